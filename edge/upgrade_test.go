@@ -19,9 +19,13 @@ func (n *Node) regionLevel() (level uint64) {
 // and a node that goes back to the old version stops by name, serves nothing, and
 // goes on when it is upgraded again.
 func TestVersionsRunTogetherUntilAllAreUpgraded(t *testing.T) {
-	r := newRegion(t, 3)
+	const old, next = command.FirstLevel, command.Level
+	r := bareRegion(t, 3)
+	for i := range r.cfgs {
+		r.cfgs[i].level = old
+	}
+	r.begin()
 	tr := r.traffic(2)
-	const old, next = command.Level, command.Level + 1
 	for i := range r.cfgs {
 		r.goesOn(tr, "an upgrade")
 		if got := r.leader().regionLevel(); got != old {

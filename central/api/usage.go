@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"net/http"
@@ -10,6 +11,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/ledger"
 	"meridian/central/usage"
+	"meridian/internal/tariff"
 )
 
 // getUsage gives a page of a region's usage, as events that can be rated again.
@@ -30,7 +32,11 @@ func (a *API) getUsage(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	page, err := a.Usage.Read(r.Context(), q.Get("region"), from, to, after, usage.MaxPage)
+	query := usage.Query{Region: q.Get("region"), From: from, To: to, Unpriced: tariff.Unit(q.Get("unpriced"))}
+	if query.ByReport, err = strconv.ParseBool(cmp.Or(q.Get("by_report"), "false")); err != nil {
+		return nil, fault.Bad("by_report", q.Get("by_report"), "this is neither true nor false", "say true, or leave it out")
+	}
+	page, err := a.Usage.Read(r.Context(), query, after, usage.MaxPage)
 	if err != nil {
 		return nil, err
 	}

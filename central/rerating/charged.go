@@ -1,10 +1,15 @@
 package rerating
 
 import (
+	"cmp"
+	"maps"
+	"slices"
+
 	"meridian/central/revenue"
 	"meridian/internal/journal"
 	"meridian/internal/money"
 	"meridian/internal/replay"
+	"meridian/internal/tariff"
 )
 
 // charged tells by component what a correction changes of what was charged: what is owed
@@ -12,9 +17,17 @@ import (
 // record, so that partners give back what they had got of it; usage that this version had
 // no price for is counted by the corrected one. By tells it of records in parts. Late entries
 // of an ended epoch are not counted: of a correction of such only what others changed is.
-func (x *run) charged(c *Correction, rec *Record, by []replay.Difference) []revenue.Charged {
+// First tells that the record was not corrected before.
+func (x *run) charged(c *Correction, rec *Record, by []replay.Difference, first bool) []revenue.Charged {
 	rest := c.Owed + c.Absorbed - c.Refunded()
-	if rest == 0 {
+	whole := money.Amount(0)
+	for _, d := range by {
+		whole += d.More
+	}
+	// Each component has its own difference, also where some rise and others fall, unless a part
+	// is waived, was corrected before, or is of what bonuses paid.
+	exact := whole == rest && first
+	if rest == 0 && !exact {
 		return nil
 	}
 	v := x.old
@@ -35,15 +48,34 @@ func (x *run) charged(c *Correction, rec *Record, by []replay.Difference) []reve
 	}
 	var out []revenue.Charged
 	for i, d := range by {
-		n := within(d.More, rest)
+		n := d.More
+		if !exact {
+			n = within(n, rest)
+		}
 		if i == len(by)-1 && !rec.Late {
 			n = rest
 		}
 		if rest -= n; n != 0 {
-			out = append(out, revenue.Charged{Offering: v.ID, Version: v.Version, Component: d.Component, Amount: n, At: x.now.UnixMicro()})
+			of := x.having(d.Component, v)
+			out = append(out, revenue.Charged{Offering: of.ID, Version: of.Version, Component: d.Component, Amount: n, At: x.now.UnixMicro()})
 		}
 	}
 	return out
+}
+
+// having is the version by which a component is counted: v where it has it, else the corrected or the
+// wrong one, or another that has rated usage which hangs on theirs.
+func (x *run) having(component string, v *Version) *tariff.Offering {
+	others := slices.DeleteFunc(slices.Collect(maps.Values(x.rates)), func(o *replay.Version) bool { return o == nil })
+	slices.SortFunc(others, func(a, b *replay.Version) int {
+		return cmp.Or(cmp.Compare(a.ID, b.ID), cmp.Compare(a.Version, b.Version))
+	})
+	for _, o := range append([]*replay.Version{v.parts, x.new.parts, x.old.parts}, others...) {
+		if o.Plan.Component(component) >= 0 {
+			return o.Offering
+		}
+	}
+	return v.Offering
 }
 
 // within is as much of an amount as another has on the same side of nothing.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"meridian/central/buckets"
 	"meridian/central/ledger"
 	"meridian/central/revenue"
 	"meridian/internal/journal"
@@ -108,10 +109,14 @@ func (r *Record) borne(earlier []Correction) {
 		c := &earlier[i]
 		r.Owed, r.Absorbed = r.Owed+c.Owed, r.Absorbed+c.Absorbed
 		for _, back := range c.Refunds {
-			r.lessen(back.Amount, "")
+			r.gotBack(Refund{Amount: back.Amount})
 		}
 	}
 }
+
+// gotBack takes what was given back off the charges: of who paid, or where his money goes instead.
+// What they lack was charged by records that are corrected apart: less than nothing is borne then.
+func (r *Record) gotBack(back Refund) { r.Owed -= r.lessen(r.lessen(back.Amount, back.Bucket), "") }
 
 // lessen takes what was given back off the charges of a bucket ("" = of any), the last one
 // first, and returns what they lacked.
@@ -153,11 +158,20 @@ func Correct(r Record, earlier []Correction, price money.Amount, policy Policy) 
 	c.Owed = -take(r.Owed)
 	c.Absorbed = -take(r.Absorbed)
 	for k := len(r.Charges) - 1; k >= 0; k-- {
-		if n := take(r.Charges[k].Amount); n > 0 {
-			c.Refunds = append(c.Refunds, Refund{r.Charges[k].Bucket, n})
-		}
+		c.refund(r.Charges[k].Bucket, take(r.Charges[k].Amount))
 	}
+	// What is left is a price below nothing: a volume tier makes usage of the days before cheaper.
+	c.refund(buckets.CashID(c.Account), over)
 	return c
+}
+
+// refund adds to what a bucket gets back.
+func (c *Correction) refund(bucket string, n money.Amount) {
+	if k := slices.IndexFunc(c.Refunds, func(r Refund) bool { return r.Bucket == bucket }); k >= 0 {
+		c.Refunds[k].Amount += n
+	} else if n > 0 {
+		c.Refunds = append(c.Refunds, Refund{bucket, n})
+	}
 }
 
 // Collect groups an account's entries, in their order, into records with what

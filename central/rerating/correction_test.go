@@ -28,6 +28,8 @@ func TestCorrect(t *testing.T) {
 		{"the last bucket too", nil, 79, Owe, []Refund{{"cash", 1}}, -15, -5, 0},
 		{"all buckets", nil, 20, Owe, []Refund{{"cash", 50}, {"bonus", 10}}, -15, -5, 0},
 		{"for nothing", nil, 0, Waive, []Refund{{"cash", 50}, {"bonus", 30}}, -15, -5, 0},
+		{"less than nothing", nil, -7, Owe, []Refund{{"cash", 50}, {"bonus", 30}, {"a/cash", 7}}, -15, -5, 0},
+		{"less than nothing before", []Correction{{Owed: -15, Absorbed: -5, Refunds: []Refund{{"cash", 87}}}}, 0, Owe, nil, 7, 0, 0},
 		{"too little, owed", nil, 101, Owe, nil, 1, 0, 0},
 		{"too little, waived", nil, 101, Waive, nil, 0, 0, 1},
 		{"given back before, and too little now", []Correction{{Owed: -15, Absorbed: -5, Refunds: []Refund{{"cash", 50}, {"bonus", 10}}}}, 70, Owe, nil, 50, 0, 0},

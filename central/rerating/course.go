@@ -32,7 +32,7 @@ const misplayed = "the usage of its allowance's period does not come to what its
 // playable are the versions of a run as one plays lives by them.
 type playable struct {
 	spans   []span // that usage is paid, or counted, for
-	lasting bool   // what allowances have hangs on all that was before
+	lasting bool   // what allowances, or promotions, have for somebody hangs on all that was before
 	limited bool   // and on how much money there was
 	untold  bool   // balances do not tell all that was before: see replay.Life.Begin
 }
@@ -43,15 +43,15 @@ type span struct {
 	calendar bool
 }
 
-// hangs tells whether other prices let allowances pay for other usage, or usage is counted
-// otherwise.
+// hangs tells whether other prices let allowances pay for other usage, usage is counted otherwise, or
+// the corrected version alone asks when it was.
 func (x *run) hangs() bool {
 	for _, v := range []*Version{x.old, x.new} {
 		if slices.ContainsFunc(v.Allowances, func(a tariff.Allowance) bool { return a.Unit == tariff.Money || a.Priority > 0 || a.RatedBy != "" }) {
 			return true
 		}
 	}
-	return !replay.CountAlike(x.old.parts, x.new.parts) || x.Late && (x.new.odd != "" || x.new.falls || x.promises())
+	return x.new.windowed() && !x.old.windowed() || !replay.CountAlike(x.old.parts, x.new.parts) || x.Late && (x.new.odd != "" || x.new.falls || x.promises())
 }
 
 // playable tells how far lives are to be known for the two versions.
@@ -73,7 +73,7 @@ func (x *run) playable() (p playable) {
 			}
 		}
 		_, counted := v.parts.Promises()
-		p.untold = p.untold || len(v.Thresholds) > 0 || counted
+		p.lasting, p.untold = p.lasting || counted, p.untold || len(v.Thresholds) > 0 || counted
 		p.spans = append(p.spans, span{v, tariff.Period{Unit: tariff.Day, Count: 1}, true})
 	}
 	return p
@@ -237,7 +237,8 @@ func (x *run) keep(records []Record) {
 				p.by = plusBy(p.by, replay.Difference{Component: d.Component, More: -d.More, Off: -d.Off})
 			}
 		}
-		if x.rated(e) || p.odd == "" && p.price != c.was.Price {
+		differs := p.price != c.was.Price || slices.ContainsFunc(p.by, func(d replay.Difference) bool { return d.More != 0 || d.Off != 0 })
+		if x.rated(e) || p.odd == "" && differs {
 			x.played[c.Place] = p
 		}
 	}

@@ -74,7 +74,7 @@ func (x *run) backOf(rec *Record, cost money.Amount, made []Correction) (price m
 			rec.Charges, rec.Unit = append(rec.Charges, r.Charges...), cmp.Or(rec.Unit, r.Unit)
 			rec.Owed, rec.Absorbed = rec.Owed+r.Owed-r.Forgiven, rec.Absorbed+r.Absorbed-r.Released
 			for _, b := range r.Back {
-				rec.lessen(rec.lessen(b.Amount, b.Bucket), "")
+				rec.gotBack(b)
 			}
 		}
 	}
@@ -82,5 +82,5 @@ func (x *run) backOf(rec *Record, cost money.Amount, made []Correction) (price m
 	for _, p := range rec.Charges {
 		price += p.Amount
 	}
-	return max(price+rec.Owed+rec.Absorbed+cost, 0)
+	return price + rec.Owed + rec.Absorbed + cost
 }

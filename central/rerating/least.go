@@ -119,13 +119,17 @@ func (x *run) least(ref, subscription, component string, from int64) *least {
 // bySession counts what a record was charged by session towards the period by which the corrected
 // version counts it, where that costs something at least.
 func (x *run) bySession(list map[string]*least, e *journal.Entry) {
-	for _, p := range e.Usage.Components() {
-		name := p.Component
-		if name == "" && x.old.meter >= 0 {
-			name = x.old.plan.Name(x.old.meter)
+	parts := e.Usage.Components()
+	for k := range x.new.Usage {
+		name, p := x.new.Usage[k].Name, &journal.UsagePart{} // of a component that the record's version lacks
+		if i := slices.IndexFunc(parts, func(p journal.UsagePart) bool {
+			return p.Component == name || p.Component == "" && x.old.meter >= 0 && x.old.plan.Name(x.old.meter) == name
+		}); i >= 0 {
+			p = &parts[i]
+		} else if e.Session.NAS == journal.SoldNAS || !x.new.MetersFor(&x.new.Usage[k], cmp.Or(e.Usage.Service, x.new.Service)) {
+			continue
 		}
-		k := x.new.plan.Component(name)
-		if p.Period != 0 || k < 0 || x.new.Usage[k].MinPeriod == 0 {
+		if p.Period != 0 || x.new.Usage[k].MinPeriod == 0 {
 			continue
 		}
 		in := func(at int64) *least {
@@ -138,7 +142,7 @@ func (x *run) bySession(list map[string]*least, e *journal.Entry) {
 		}
 		_, priced := p.Off()
 		in(e.Usage.From).usage += journal.SumOf(priced)
-		for _, u := range p.Uses { // the corrected version may count them in a later one
+		for _, u := range replay.Reported(e.Usage, p, x.new.Usage[k].Unit) { // the corrected version may count them in a later one
 			in(u.From)
 		}
 	}
@@ -210,7 +214,7 @@ func (w *whole) least(x *run, l *least, rec *Record, earlier, made []Correction)
 	for i := range w.members {
 		usage += w.members[i].of(l)
 	}
-	if short := m.Least - l.usage - others.Usage - usage; short > 0 && (l.charged || l.asked <= l.usage) {
+	if short := m.Least - l.usage - others.Usage - usage; short > 0 && m.Least > 0 && (l.charged || l.asked <= l.usage) {
 		if due = short; !l.charged && !l.idle {
 			switch x.served(x.contracts[l.subscription], l.from, l.until) {
 			case unknown:

@@ -201,7 +201,7 @@ func (s *Service) tell(ctx context.Context, tx store.Tx, x *run, entries []ledge
 // ended notes the newest record of a session, behind which late usage stands.
 func (l *life) ended(u replay.Used) {
 	e, usage := *u.Entry, *u.Entry.Usage
-	usage.Slices, usage.Parts = nil, slices.Clone(usage.Parts)
+	usage.Slices, usage.Timeline, usage.Parts = nil, nil, slices.Clone(usage.Parts)
 	for i := range usage.Parts {
 		usage.Parts[i].Uses, usage.Parts[i].Slices = nil, nil
 	}

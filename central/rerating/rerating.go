@@ -40,6 +40,13 @@ func (v *Version) unit() tariff.Unit {
 	return v.plan.Unit(v.meter)
 }
 
+// windowed tells whether some price of sessions holds in a window.
+func (v *Version) windowed() bool {
+	return slices.ContainsFunc(v.Usage, func(u tariff.Usage) bool {
+		return u.Sessions() && slices.ContainsFunc(u.Rates, func(r tariff.Rate) bool { return r.Window != "" })
+	})
+}
+
 // NewVersion compiles a published version; replay.NewVersionBy says for what it needs
 // tables.
 func NewVersion(o *tariff.Offering, tables map[string]*rating.Prefixes) (*Version, error) {

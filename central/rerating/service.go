@@ -204,10 +204,6 @@ func (s *Service) open(ctx context.Context, tx store.Tx, r Request) (*run, error
 			c.Add(fault.Bad(v.field, fmt.Sprint(v.from.Version), err.Error(), "name another version"))
 		}
 	}
-	if err := c.Err(); err != nil {
-		return nil, err
-	}
-	c.Need(out.new.meter < 0 || out.old.meter < 0 || out.old.unit() == out.new.unit(), "corrected", fmt.Sprint(r.Corrected), "it meters another unit", "name a version that meters "+string(out.old.unit()))
 	return out, c.Err()
 }
 
@@ -466,7 +462,7 @@ func (x *run) correction(rec *Record, earlier, made []Correction, price money.Am
 	c := Correct(*rec, earlier, price, x.Undercharge)
 	c.Units = x.units(rec, units, made)
 	c.Offering, c.Version, c.Run, c.At = x.Offering, x.Corrected, x.id, x.now.UnixMicro()
-	c.Charged = x.charged(&c, rec, by)
+	c.Charged = x.charged(&c, rec, by, len(earlier) == 0)
 	x.report.Records += records
 	return c, true
 }

@@ -182,8 +182,8 @@ func (w *whole) sum() (sum Record, price money.Amount, by []replay.Difference, u
 		sum.Place, sum.Entry, sum.Last = m.Place, m.Entry, m.Last
 		sum.Charges = append(sum.Charges, m.Charges...)
 		sum.Owed, sum.Absorbed = sum.Owed+m.Owed-m.Forgiven, sum.Absorbed+m.Absorbed-m.Released
-		for _, r := range m.Back { // to who paid, or where his money goes instead
-			sum.lessen(sum.lessen(r.Amount, r.Bucket), "")
+		for _, r := range m.Back {
+			sum.gotBack(r)
 		}
 		price, units = price+m.price, m.units
 		for _, d := range m.by {

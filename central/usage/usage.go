@@ -5,9 +5,11 @@
 package usage
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"meridian/central/catalog"
@@ -16,12 +18,33 @@ import (
 	"meridian/central/store"
 	"meridian/internal/journal"
 	"meridian/internal/money"
+	"meridian/internal/rating"
+	"meridian/internal/replay"
 	"meridian/internal/sheet"
 	"meridian/internal/tariff"
 )
 
 // MaxPage is the most records of one page.
 const MaxPage = 2000
+
+// pageEvents is the number of events at which a page takes no further record.
+const pageEvents = 10_000
+
+// Query says which usage is read, and how it is told.
+type Query struct {
+	Region   string
+	From, To int64       // [From, To) of region time in which it was recorded, Unix microseconds
+	ByReport bool        // an event for each report, also where the version that rated them did not tell them apart
+	Unpriced tariff.Unit // bytes or seconds, in which usage of a main service without a price is told; "" = it is left out
+}
+
+func (q *Query) validate() error {
+	var c fault.Collector
+	c.Need(q.Region != "", "region", "", "no region is named", "name the one whose usage is asked for")
+	c.Need(q.From >= 0 && q.To > q.From, "from, to", fmt.Sprint(q.From), "the period is empty", "use an end after the beginning")
+	c.Need(q.Unpriced == "" || q.Unpriced == tariff.Bytes || q.Unpriced == tariff.Seconds, "unpriced", string(q.Unpriced), "sessions do not count this", "say bytes or seconds")
+	return c.Err()
+}
 
 // Event is a row of a usage file; deploy/catalog/README.md describes the columns.
 type Event struct {
@@ -58,20 +81,16 @@ func New(runner store.Runner, ledgers func(store.Tx) ledger.Store, catalogs func
 	return &Service{runner: runner, ledger: ledgers, catalog: catalogs}
 }
 
-// Read gives the usage that a region recorded in [from, to), Unix microseconds of
-// region time, after a place, at most limit records.
-func (s *Service) Read(ctx context.Context, region string, from, to int64, after ledger.Place, limit int) (Page, error) {
-	if region == "" {
-		return Page{}, fault.Bad("region", "", "no region is named", "name the one whose usage is asked for")
-	}
-	if from < 0 || to <= from {
-		return Page{}, fault.Bad("from, to", fmt.Sprint(from), "the period is empty", "use an end after the beginning")
+// Read gives the usage after a place, at most limit records.
+func (s *Service) Read(ctx context.Context, q Query, after ledger.Place, limit int) (Page, error) {
+	if err := q.validate(); err != nil {
+		return Page{}, err
 	}
 	return store.Read(ctx, s.runner, "usage.read", func(ctx context.Context, tx store.Tx) (Page, error) {
-		after.Region = region
-		records, err := s.ledger(tx).UsageOf(ctx, after, from, to, limit)
+		after.Region = q.Region
+		records, err := s.ledger(tx).UsageOf(ctx, after, q.From, q.To, limit)
 		if err != nil {
-			return Page{}, fmt.Errorf("read the usage of region %s: %w", region, err)
+			return Page{}, fmt.Errorf("read the usage of region %s: %w", q.Region, err)
 		}
 		out := Page{Events: []Event{}}
 		versions := map[[2]any]*tariff.Offering{}
@@ -89,7 +108,12 @@ func (s *Service) Read(ctx context.Context, region string, from, to int64, after
 				out.Skipped++
 				continue
 			}
-			out.Events = append(out.Events, events(o, e)...)
+			out.Events = append(out.Events, q.events(o, e)...)
+			if len(out.Events) >= pageEvents {
+				next := records[i].Place()
+				out.Next = &next
+				return out, nil
+			}
 		}
 		if len(records) == limit {
 			next := records[limit-1].Place()
@@ -120,28 +144,24 @@ func (s *Service) version(ctx context.Context, tx store.Tx, known map[[2]any]*ta
 }
 
 // events tells a record as events: one, or one for each report where what it cost
-// hangs on them.
-func events(o *tariff.Offering, e *journal.Entry) []Event {
-	u := e.Usage
-	row := Event{Subscription: e.Subscription, Offering: o.ID, Session: fmt.Sprintf("%s#%d", e.Session, o.Version)}
-	at := func(t int64) string { return time.Unix(t, 0).UTC().Format(time.RFC3339) }
+// hangs on them or the query asks for it.
+func (q *Query) events(o *tariff.Offering, e *journal.Entry) (out []Event) {
+	u := new(*e.Usage)
+	if !q.ByReport {
+		u.Timeline = nil
+	}
+	row := Event{Subscription: e.Subscription, Offering: o.ID, Session: fmt.Sprintf("%s#%d", e.Session, o.Version), Destination: u.CalledStation}
 	if len(u.Parts) == 0 {
-		c := o.Metering()
-		if c == nil || u.Service != "" && u.Service != o.Service {
+		c := cmp.Or(o.Metering(), &tariff.Usage{Unit: q.Unpriced})
+		if c.Unit == "" || u.Service != "" && u.Service != o.Service {
 			return nil // usage is free: there is no component to rate it by
 		}
 		var sum money.Amount
 		for _, x := range u.Slices {
 			sum += x.Amount
 		}
-		quantity := u.Seconds
-		if c.Unit == tariff.Bytes {
-			quantity = int64(u.InOctets + u.OutOctets)
-		}
-		row.Usage, row.Start, row.End, row.Quantity, row.Charged = c.Name, at(u.From), at(u.To), sheet.Quantity(quantity, c.Unit), sum.String()
-		return []Event{row}
+		return row.each(c, replay.Reported(u, nil, c.Unit), sum)
 	}
-	var out []Event
 	for i := range u.Parts {
 		p := &u.Parts[i]
 		if o.Aside(p.Component) {
@@ -153,29 +173,34 @@ func events(o *tariff.Offering, e *journal.Entry) []Event {
 				sum += x.Amount
 			}
 		}
-		unit, scale := tariff.Seconds, int64(0)
-		for k := range o.Usage {
-			if o.Usage[k].Name == p.Component {
-				unit, scale = o.Usage[k].Unit, o.Usage[k].WeightScale
-			}
+		c := &tariff.Usage{Name: p.Component, Unit: tariff.Seconds}
+		if k := slices.IndexFunc(o.Usage, func(c tariff.Usage) bool { return c.Name == p.Component }); k >= 0 {
+			c = &o.Usage[k]
 		}
-		for k, x := range p.Uses {
-			row.Usage, row.Zone, row.Start, row.End = p.Component, "", at(x.From), at(x.To)
-			if row.Destination = u.CalledStation; row.Destination == "" {
-				row.Zone, _ = tariff.BaseZone(p.Zone)
-			}
-			row.Quantity, row.Charged = sheet.Quantity(x.Quantity, unit), money.Amount(0).String()
-			switch row.Weight = ""; {
-			case scale > 0 && x.Weight > 0:
-				row.Weight = fmt.Sprintf("%d/%d", x.Weight, scale)
-			case scale > 0:
-				row.Weight = "0"
-			}
-			if k == len(p.Uses)-1 { // the record's price, on its last report
-				row.Charged = sum.String()
-			}
-			out = append(out, row)
+		if row.Destination == "" {
+			row.Zone, _ = tariff.BaseZone(p.Zone)
 		}
+		out = append(out, row.each(c, replay.Reported(u, p, c.Unit), sum)...)
+	}
+	return out
+}
+
+// each gives the event once for each use of a component; the last one has what all were charged.
+func (e Event) each(c *tariff.Usage, uses []rating.Use, charged money.Amount) (out []Event) {
+	at := func(t int64) string { return time.Unix(t, 0).UTC().Format(time.RFC3339) }
+	e.Usage, e.Charged = c.Name, money.Amount(0).String()
+	for k, x := range uses {
+		e.Start, e.End, e.Quantity = at(x.From), at(x.To), sheet.Quantity(x.Quantity, c.Unit)
+		switch {
+		case c.WeightScale > 0 && x.Weight > 0:
+			e.Weight = fmt.Sprintf("%d/%d", x.Weight, c.WeightScale)
+		case c.WeightScale > 0:
+			e.Weight = "0"
+		}
+		if k == len(uses)-1 {
+			e.Charged = charged.String()
+		}
+		out = append(out, e)
 	}
 	return out
 }

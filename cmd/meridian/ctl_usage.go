@@ -19,7 +19,8 @@ func (c *ctl) usage() *cobra.Command {
 }
 
 func (c *ctl) usageExport() *cobra.Command {
-	var region, from, to, month string
+	var region, from, to, month, unpriced string
+	var byReport bool
 	cmd := &cobra.Command{
 		Use: "export", Short: "Write a region's usage as a file that rate and simulate read", Args: cobra.NoArgs,
 		Long: "Writes CSV with the columns of deploy/catalog/README.md to standard output, a line for each usage record, or for\n" +
@@ -33,6 +34,8 @@ func (c *ctl) usageExport() *cobra.Command {
 	f.StringVar(&from, "from", "", "records from this `instant` of region time on, RFC 3339 (default: the first)")
 	f.StringVar(&to, "to", "", "records before this `instant` (default: the last)")
 	f.StringVar(&month, "month", "", "records of this `month` of region time, UTC, such as 2026-11, instead of --from and --to")
+	f.BoolVar(&byReport, "by-report", false, "a line for each report of any record: for drafts with windows or days that the tariff in force has not")
+	f.StringVar(&unpriced, "unpriced", "", "also usage of flat rates, in this `unit`: bytes or seconds, as the draft meters it")
 	cmd.MarkFlagsMutuallyExclusive("month", "from")
 	cmd.MarkFlagsMutuallyExclusive("month", "to")
 	mustMark(cmd, "region")
@@ -53,7 +56,7 @@ func (c *ctl) usageExport() *cobra.Command {
 		}
 		skipped := 0
 		for after, more := "", true; more; {
-			q := url.Values{"region": {region}, "from": {from}, "to": {to}, "after": {after}}
+			q := url.Values{"region": {region}, "from": {from}, "to": {to}, "after": {after}, "by_report": {fmt.Sprint(byReport)}, "unpriced": {unpriced}}
 			answer, err := client.Raw(cmd.Context(), "/v1/usage?"+q.Encode())
 			if err != nil {
 				return c.print(cmd, answer, err)

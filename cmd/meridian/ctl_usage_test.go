@@ -79,10 +79,10 @@ func TestExportedUsageIsRatedToWhatWasCharged(t *testing.T) {
 	server := httptest.NewServer(api.New(api.Deps{Runner: db, Access: sv.Access, Usage: sv.Usage, Revenue: sv.Revenue, Log: slog.New(slog.DiscardHandler)}))
 	defer server.Close()
 	var out, errs bytes.Buffer
-	export := func(month string) {
+	export := func(month string, flags ...string) {
 		t.Helper()
 		out.Reset()
-		if code := run([]string{"ctl", "usage", "export", "--region", "north", "--month", month, "--url", server.URL, "--token", token}, &out, &errs); code != 0 || errs.Len() > 0 {
+		if code := run(append([]string{"ctl", "usage", "export", "--region", "north", "--month", month, "--url", server.URL, "--token", token}, flags...), &out, &errs); code != 0 || errs.Len() > 0 {
 			t.Fatalf("export: exit %d: %s", code, errs.String())
 		}
 	}
@@ -120,6 +120,11 @@ func TestExportedUsageIsRatedToWhatWasCharged(t *testing.T) {
 	if len(rated) != len(charged) || total < money.Micro {
 		t.Errorf("%d sessions in the file, %d in the ledger, %s charged in all", len(rated), len(charged), total)
 	}
+	simulateExported(t, file, total)
+	if export("2026-09", "--by-report"); strings.Count(out.String(), "\n") != 1+6*20*10 {
+		t.Errorf("%d lines of six people's twenty sessions of ten reports", strings.Count(out.String(), "\n"))
+	}
+	must(nil, os.WriteFile(file, out.Bytes(), 0o600))
 	simulateExported(t, file, total)
 
 	// The carrier gets an eighth of what was charged for data, which every second subscriber has.
@@ -194,7 +199,7 @@ func runRegion(t *testing.T, ctx context.Context, sv *central.Services, now int6
 			t.Fatalf("%T: code %d, %s", c, res.Code, res.Reason)
 		}
 	}
-	do(&command.Configure{Region: "north", Policy: command.DefaultPolicy()})
+	do(&command.Configure{Region: "north", Policy: command.DefaultPolicy(), Level: command.Level})
 	do(&command.OpenEpoch{Epoch: 1})
 	do(&command.SetMode{Mode: command.Connected})
 	do(&command.Tick{Clocks: []int64{now * 1e6}})

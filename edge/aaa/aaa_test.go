@@ -74,7 +74,7 @@ func newRegion(tb testing.TB) *region {
 		tb.Fatal(err)
 	}
 	r := &region{tb: tb, ring: ring, state: fsm.New(), versions: map[string]uint64{}, leader: true, change: make(chan struct{})}
-	r.apply(&command.Configure{Region: "north", Policy: command.DefaultPolicy()})
+	r.apply(&command.Configure{Region: "north", Policy: command.DefaultPolicy(), Level: command.Level})
 	r.apply(&command.OpenEpoch{Epoch: 1})
 	r.tick(epoch1)
 	return r

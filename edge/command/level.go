@@ -15,7 +15,15 @@ package command
 // Level 1 was that of builds before 2026-12-23, whose commands did one thing and then another.
 const (
 	FirstLevel = 2 // the lowest that this version does: regions are founded with it
-	Level      = 2 // the highest
+	Level      = 3 // the highest
+)
+
+// The levels from which rules hold.
+const (
+	LevelTimelines       = 3 // usage records have their reports one by one, and need not end with each day
+	LevelCalled          = 3 // sessions and their records keep the number that is called, whether or not it is priced
+	LevelUnpaid          = 3 // a report that nothing pays is acted on whatever is left of the quota
+	LevelQuarantinedStop = 3 // a Stop that goes to quarantine leaves a tombstone
 )
 
 // LevelOf is the level that a region must have before the command is proposed.

@@ -57,11 +57,13 @@ func (s *State) applyAccounting(c *command.Accounting) command.Result {
 	}
 	if s.ofEndedEpoch(c, report) {
 		s.quarantine(c, "the session began in an epoch that has ended")
+		s.buryQuarantined(c, report)
 		s.queue(&Effect{Kind: EffectDisconnect, Session: journal.SessionKey{NAS: c.NAS, ID: c.SessionID, Start: report.Start()}, Login: c.Login, FramedIP: c.FramedIP})
 		return command.Result{Code: command.Quarantined}
 	}
 	if why := s.full(len(nas.open)); why != "" {
 		s.quarantine(c, why)
+		s.buryQuarantined(c, report)
 		return command.Result{Code: command.Quarantined}
 	}
 	sess = s.openSession(nas, c, report.Start())
@@ -114,9 +116,12 @@ func (s *State) report(sess *Session, nas *NAS, c *command.Accounting, r session
 	if !sess.Open {
 		s.afterwards(sess)
 	}
+	var left unpaid
 	if d.In != 0 || d.Out != 0 || d.Seconds != 0 {
 		s.countNAS(nas, d)
-		s.use(sess, before.Event, d)
+		left = s.use(sess, before.Event, d)
+	} else if sess.Meter.Event > before.Event && len(sess.timeline) < mostTimeline { // the next usage is from here on
+		s.noteReport(sess, before.Event, d)
 	}
 	if !sess.Open && !sess.Final && c.Status == command.Interim && d.Outcome == session.Counted && r.Event > before.Event && r.Start() >= nas.BootAt {
 		s.reopen(sess)
@@ -132,7 +137,7 @@ func (s *State) report(sess *Session, nas *NAS, c *command.Accounting, r session
 		if s.cutsNow(sess) {
 			s.cut(sess)
 		}
-		s.renewHold(sess)
+		s.renewHold(sess, left)
 		s.enforceStanding(sess)
 	default:
 		s.cut(sess)
@@ -146,10 +151,13 @@ func (s *State) report(sess *Session, nas *NAS, c *command.Accounting, r session
 }
 
 // cutsNow tells whether what an open session has used is cut at its report: it was used while
-// the centre could not be told (see applySetMode), or has cost much.
+// the centre could not be told (see applySetMode), has come in many reports, or has cost much.
 func (s *State) cutsNow(sess *Session) bool {
 	if sess.Uncut == 0 || s.Mode == command.Connected && sess.Uncut < s.ModeSince/1_000_000 {
 		return sess.Uncut != 0
+	}
+	if len(sess.timeline) >= mostTimeline {
+		return true
 	}
 	if s.Policy.CutAmount == 0 {
 		return false
@@ -236,7 +244,7 @@ func (s *State) openSession(nas *NAS, c *command.Accounting, start int64) *Sessi
 	if sub := s.logins.get(c.Login); sub != nil {
 		sess.Subscription, sess.Account = sub.ID, sub.Account
 		if o := s.inForce(sub, s.seconds()).of(sess.Service); o != nil {
-			sess.Called = strings.Clone(o.number(c.Called))
+			sess.Called = strings.Clone(s.number(o, c.Called))
 		}
 	}
 	s.share(sess)

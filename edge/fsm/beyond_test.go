@@ -20,7 +20,7 @@ func TestUsageBeyondAnyPriceIsQuarantined(t *testing.T) {
 		"by period":  func(o *tariff.Offering) { o.Usage[0].Counted = tariff.ByPeriod },
 		"two components": func(o *tariff.Offering) {
 			u := o.Usage[0]
-			u.Name, u.Rates = "cheap", []tariff.Rate{{Price: tariff.Price{Per: 1}}}
+			u.Name, u.Rates = "cheap", []tariff.Rate{{Price: tariff.Price{Amount: 1, Per: 1e9}}}
 			o.Usage = append([]tariff.Usage{u}, o.Usage...)
 		},
 	} {

@@ -22,7 +22,9 @@ func TestSessionsAreBounded(t *testing.T) {
 		r.want(name+": the third", r.acct(command.Start, "3", r.now, 0, 0).Code, command.Quarantined)
 		r.want(name+": told", r.s.SessionsFull() != "", true)
 		r.want(name+": recorded", r.count(journal.KindQuarantine), 1)
+		r.want(name+": the Stop of a fourth", r.acct(command.Stop, "4", r.now, 10, 1000).Code, command.Quarantined)
 		r.want(name+": a running one", r.acct(command.Stop, "1", r.now, 10, 1000).Code, command.OK)
+		r.want(name+": the late Start of the fourth", r.acct(command.Start, "4", r.now, 0, 0).Code, command.Repeated)
 		r.want(name+": room again", r.acct(command.Start, "3", r.now, 0, 0).Code, command.OK)
 	}
 	r := newRegion(t, 100*eur, perGigabyte())

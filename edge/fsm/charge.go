@@ -19,24 +19,16 @@ import (
 
 // use rates what a report added and charges it. The version in force when the
 // stretch began prices it, so a new price never reaches back before its start.
-func (s *State) use(sess *Session, from int64, d session.Delta) {
+func (s *State) use(sess *Session, from int64, d session.Delta) (left unpaid) {
 	uncut := sess.Uncut != 0
 	if !uncut {
 		sess.Uncut = max(s.seconds(), 1)
 	}
 	sub := s.subscriptionOf(sess)
-	if sub == nil {
-		return
-	}
-	o := s.inForceThen(sub, from)
-	if o == nil { // it began later, or its offering is not valid here yet: the session goes on as it is
-		o = s.offeringVersion(sess.Offering, sess.Version)
-	}
+	o := s.pricing(sess, sub, from)
 	if o == nil {
-		o = s.inForce(sub, s.seconds())
-	}
-	if o == nil {
-		return
+		s.noteReport(sess, from, d)
+		return left
 	}
 	if o = o.of(sess.Service); o == nil || !o.reaches(sess.Called) || !rating.Timely(from, sess.Meter.Event, d.Seconds) {
 		o = nowhere()
@@ -46,16 +38,21 @@ func (s *State) use(sess *Session, from int64, d session.Delta) {
 	}
 	if sess.Offering != o.ID || sess.Version != o.Version {
 		s.switchVersion(sess, o, d, from, uncut)
-	} else if uncut && s.Mode != command.Isolated && (o.nextDay(sub, from, sess.Meter.Event) || o.nextDay(sub, sess.CutMeter.Event, from)) {
+	} else if uncut && !s.keepsTimelines() && s.Mode != command.Isolated && (o.nextDay(sub, from, sess.Meter.Event) || o.nextDay(sub, sess.CutMeter.Event, from)) {
 		s.cutBefore(sess, d, from)
 	}
 	if sess.rated != nil {
 		s.promoted(sess, sub, o, from, d)
 		s.turn(sess, sub, o, from, d)
 	}
+	s.noteReport(sess, from, d) // behind the cuts that leave it out
 	for i := range o.meters {
+		owed := sess.OverrunTotal
 		if !s.useBy(sess, sub, o, i, from, d) {
 			s.Anomalies++ // quantities and prices are bounded where they enter, and their product by payable
+		}
+		if sess.OverrunTotal > owed && s.Level >= command.LevelUnpaid {
+			left = unpaid{first: left.first || i == 0, other: i > 0}
 		}
 	}
 	x := sess.rated
@@ -67,6 +64,22 @@ func (s *State) use(sess *Session, from int64, d session.Delta) {
 		s.freed(sess.Account) // what was borrowed and is not spent after all is repaid first
 	}
 	s.passed(sess, sub, o, d)
+	return left
+}
+
+// pricing is the version that prices a session's usage from an instant on, nil where none does.
+func (s *State) pricing(sess *Session, sub *Subscription, from int64) *version {
+	if sub == nil {
+		return nil
+	}
+	if o := s.inForceThen(sub, from); o != nil {
+		return o
+	}
+	// It began later, or its offering is not valid here yet: the session goes on as it is.
+	if o := s.offeringVersion(sess.Offering, sess.Version); o != nil {
+		return o
+	}
+	return s.inForce(sub, s.seconds())
 }
 
 // payable tells whether the price of what a session and its period come to by a report fits,
@@ -99,8 +112,8 @@ func (s *State) payable(sess *Session, sub *Subscription, o *version, d session.
 }
 
 // nextDay tells whether an instant is of another day than one before it, by the calendar or
-// counted from when the subscription began. A record that does not have each report apart has
-// those of one day, or one that goes over its end: another version may give, or count, by days.
+// counted from when the subscription began. A record that gets no timeline has
+// the reports of one day, or one that goes over its end: another version may give, or count, by days.
 func (v *version) nextDay(sub *Subscription, before, now int64) bool {
 	if v.plan == nil || len(v.Windows)+len(v.Allowances) > 0 {
 		return false
@@ -237,7 +250,7 @@ func (s *State) cut(sess *Session) {
 	if sess.rated != nil {
 		s.cutParts(sess, o, base)
 	}
-	sess.Pending, sess.Overruns, sess.Slices = nil, nil, nil
+	sess.Pending, sess.Overruns, sess.Slices, sess.timeline = nil, nil, nil, nil
 	if sess.Open {
 		s.behind.move(sess.CutMeter.Event, sess.Meter.Event)
 	}
@@ -260,9 +273,14 @@ func (s *State) usageRecord(sess *Session) *journal.UsageRecord {
 	if o := s.offeringVersion(sess.Offering, sess.Version); o != nil {
 		u.Service, u.Offering, u.OfferingVersion, u.TariffHash = sess.servedBy(o), o.ID, o.Version, o.plan.Hash
 		if sess.rated != nil {
-			u.CalledStation = sess.Called
 			u.Parts = sess.rated.record()
 		}
+	}
+	if len(u.Parts) > 0 || s.Level >= command.LevelCalled {
+		u.CalledStation = sess.Called
+	}
+	if sess.timeline.Divides(u) {
+		u.Timeline = sess.timeline
 	}
 	return u
 }

@@ -358,5 +358,5 @@ func TestAChangeAtAMonthsEndKeepsItsCount(t *testing.T) {
 	r.tick(100)
 	r.octets(command.Interim, "s", start, 1160, 2_000_000_000) // began in January: 1.00
 	r.octets(command.Stop, "s", start, 1200, 2_000_000_000)
-	r.want("paid", r.paid(), "data:1000000000=0, 1:500000000=1000000, charge 1000000, 1:500000000=1000000, charge 1000000")
+	r.want("paid", r.paid(), "data:1000000000=0, 1:1000000000=2000000, charge 2000000")
 }

@@ -3,14 +3,15 @@ package fsm
 import (
 	"slices"
 
+	"meridian/edge/command"
 	"meridian/internal/rating"
 	"meridian/internal/tariff"
 )
 
-// number is what a version keeps of the number that a session says it calls:
-// nothing, where its prices ask for none.
-func (v *version) number(called string) string {
-	if !v.zoned {
+// number is what is kept of the number that a session says it calls. A version that comes into
+// force during the call, or corrects it, may ask for it though this one does not.
+func (s *State) number(v *version, called string) string {
+	if !v.zoned && s.Level < command.LevelCalled {
 		return ""
 	}
 	return called

@@ -276,3 +276,25 @@ func TestAnAllowanceOfAZone(t *testing.T) {
 	r.talk("+4930", 30) // 10 s are left of the allowance; it took the fee and the first step's place
 	r.want("paid", r.paid(), "given 100, satellite:30=1000000, charge 1000000, minutes:90=0<north/1/2, charge 90, minutes:10=0<north/1/2, 1:20=60000, charge 10, charge 60000")
 }
+
+// A version with destinations comes into force during a call that one price had rated: the rest of
+// the call has the price of its number, 2.00 a minute, and both records name that.
+func TestDestinationsComeDuringACall(t *testing.T) {
+	onePrice, next := voice(), voice()
+	onePrice.Usage[0].Destinations, onePrice.Usage[0].Rates = nil, []tariff.Rate{{Price: tariff.Price{Amount: eur, Per: 60}}}
+	next.Version, next.ValidFrom = 2, t0+30
+	r := newRegion(t, 50*eur, onePrice, next)
+	start := r.now
+	r.dial("c", "+881612345")
+	r.call(command.Start, "c", "+881612345", start, 0)
+	r.tick(60)
+	r.call(command.Interim, "c", "+881612345", start, 60)
+	r.tick(60)
+	r.call(command.Stop, "c", "+881612345", start, 120)
+	r.want("charged", r.sum(journal.KindCharge), 3*eur)
+	for _, e := range r.entries {
+		if e.Kind == journal.KindUsage {
+			r.want("called", e.Usage.CalledStation, "+881612345")
+		}
+	}
+}

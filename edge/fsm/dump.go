@@ -25,8 +25,9 @@ import (
 // by one component, and no bucket is made here. Up to format 4 nothing is closed and
 // forgotten, closed sessions are whole, and nobody was given a bonus for a payment. Up to
 // format 5 there is no watermark, and orders that wait have no place. Up to format 6 no version
-// says when it came into force here, and only the last offering before is told.
-const dumpFormat = 7
+// says when it came into force here, and only the last offering before is told. Up to format 7
+// no session has a timeline.
+const dumpFormat = 8
 
 // Hash is the SHA-256 of the dump: equal on replicas that applied the same log.
 func (s *State) Hash() journal.Hash {

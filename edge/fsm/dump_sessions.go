@@ -34,7 +34,34 @@ func (s *State) appendSession(w *canon.Writer, k journal.SessionKey) {
 	w.String(sess.Called)
 	appendRated(w, sess.rated)
 	w.String(sess.Service)
-	w.Bool(sess.late)
+	var flags byte
+	if sess.late {
+		flags = sessionLate
+	}
+	if len(sess.timeline) == 0 {
+		w.Byte(flags)
+		return
+	}
+	w.Byte(flags | sessionTimeline)
+	w.Bytes(sess.timeline)
+}
+
+// Flags at the end of a session. It is written alike in formats 7 and 8: the feature level may rise
+// while a frozen state is dumped.
+const (
+	sessionLate     = 1 << iota
+	sessionTimeline // follows
+)
+
+func (sess *Session) readFlags(r *canon.Reader) {
+	flags := r.Byte()
+	sess.late = flags&sessionLate != 0
+	if flags&sessionTimeline != 0 {
+		sess.timeline = r.Bytes()
+	}
+	if flags > sessionLate|sessionTimeline || flags&sessionTimeline != 0 && len(sess.timeline) == 0 {
+		r.Fail("flags of session %s are %d, with a timeline of %d octets", sess.Key, flags, len(sess.timeline))
+	}
 }
 
 // readOwner reads a session's login, subscription and account: the texts that its
@@ -104,7 +131,7 @@ func (s *State) loadSessions(r *canon.Reader, t *texts, format byte) {
 			}
 			s.resolveZones(sess)
 			if format >= 6 {
-				sess.late = r.Bool()
+				sess.readFlags(r)
 			}
 		}
 		if r.Err() != nil {

@@ -176,3 +176,17 @@ func TestNewEpochWhileTimeStands(t *testing.T) {
 	r.ok(&command.CutAll{Limit: 9})
 	r.want("charged", r.sum(journal.KindCharge), 5*eur)
 }
+
+// A session that seemed to be of the ended epoch, as region time stood, has ended in quarantine.
+// What comes of it once time has gone on opens no session, and charges nothing.
+func TestAStopInQuarantineEndsItsSession(t *testing.T) {
+	r := newRegion(t, 50*eur, perGigabyte())
+	r.anew(&feed.Service{Offering: "volume"}, perGigabyte())
+	start := r.now + 16
+	r.want("its Stop", r.acct(command.Stop, "s", start, 10, 1_000_000_000).Code, command.Quarantined)
+	r.tick(30)
+	r.want("its Start", r.acct(command.Start, "s", start, 0, 0).Code, command.Repeated)
+	r.want("its Stop again", r.acct(command.Stop, "s", start, 10, 1_000_000_000).Code, command.Repeated)
+	r.want("charged", r.sum(journal.KindCharge), 0)
+	r.want("the next login", r.login("next").Code, command.OK)
+}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"meridian/edge/balance"
+	"meridian/edge/command"
 	"meridian/internal/canon"
 	"meridian/internal/invariant"
 	"meridian/internal/journal"
@@ -82,13 +83,21 @@ func (s *State) Freeze() *Frozen {
 	return f
 }
 
+// format is that of the state's dump: one that all versions of its feature level read.
+func (s *State) format() byte {
+	if s.Level < command.LevelTimelines {
+		return 7
+	}
+	return dumpFormat
+}
+
 // freeze does not keep what is changed later.
 func (s *State) freeze(p part) *Frozen {
 	invariant.Check(len(s.out) == 0, "dump with %d entries not taken", len(s.out))
 	f := &Frozen{s: s, step: wholeStep()}
 	f.of.sessions, f.of.reservations, f.of.effects, f.of.waiting = s.sessions, s.reservations, s.effects, s.waiting
 	head := &canon.Writer{}
-	head.Byte(dumpFormat)
+	head.Byte(s.format())
 	s.dumpHead(head)
 	if p.of == everything || p.of == theRest {
 		f.answered = s.answeredLog // it is only appended to, and cut at its front

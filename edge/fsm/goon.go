@@ -3,6 +3,7 @@ package fsm
 import (
 	"slices"
 
+	"meridian/edge/command"
 	"meridian/edge/session"
 	"meridian/internal/charging"
 	"meridian/internal/rating"
@@ -16,6 +17,9 @@ import (
 func (s *State) switchVersion(sess *Session, o *version, d session.Delta, from int64, uncut bool) {
 	if uncut {
 		s.cutBefore(sess, d, from)
+	}
+	if old := s.offeringVersion(sess.Offering, sess.Version).of(sess.Service); s.Level >= command.LevelUnpaid && old != nil && old.metersIn(tariff.Bytes) != o.metersIn(tariff.Bytes) {
+		sess.Limit = 0 // it counted something else: see renewHold
 	}
 	next, state := o.begin(sess, sess.Meter.Seconds-d.Seconds, s.ratedBy(sess, o))
 	sess.Offering, sess.Version, sess.rated = o.ID, o.Version, next

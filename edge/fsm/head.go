@@ -40,7 +40,7 @@ func (s *State) FreezePart(h *journal.Head) *Frozen {
 func (s *State) turnPart(h *journal.Head) part {
 	parts := s.parts()
 	turn := uint64(s.StateTurn()) % uint64(len(parts))
-	h.StateForm, h.StatePart, h.StateParts = dumpFormat, uint32(turn), uint32(len(parts))
+	h.StateForm, h.StatePart, h.StateParts = s.format(), uint32(turn), uint32(len(parts))
 	return parts[turn]
 }
 

@@ -27,7 +27,7 @@ func crowd(t testing.TB, n int) *State {
 	}
 	policy := command.DefaultPolicy()
 	policy.MaxNASSessions = policy.MaxSessions // all are at one
-	apply(&command.Configure{Region: "north", Policy: policy})
+	apply(&command.Configure{Region: "north", Policy: policy, Level: command.Level})
 	apply(&command.OpenEpoch{Epoch: 1})
 	apply(&command.Tick{Clocks: []int64{t0 * 1e6}})
 	number := uint64(0)

@@ -165,6 +165,10 @@ func TestScriptsOfOldLevelsDoTheSame(t *testing.T) {
 		t.Fatalf("%s is missing (%v): record it by -record-log", own, err)
 	}
 	for _, path := range files {
+		var level uint64
+		if _, err := fmt.Sscanf(path, "testdata/level-%d.", &level); err != nil {
+			t.Fatal(err)
+		}
 		scripts, err := readScripts(path)
 		if err != nil || len(scripts) < 100 {
 			t.Fatalf("%s has %d scripts: %v", path, len(scripts), err)
@@ -176,8 +180,11 @@ func TestScriptsOfOldLevelsDoTheSame(t *testing.T) {
 				continue
 			}
 			for i := range s.commands {
+				c, _ := command.Decode(s.commands[i])
+				if to, is := c.(*command.SetLevel); is && to.Level > level {
+					break // what a later level does was not known then
+				}
 				if !bytes.Equal(sums[2*i:2*i+2], s.sums[2*i:2*i+2]) {
-					c, _ := command.Decode(s.commands[i])
 					t.Errorf("%s, %s: command %d does something else than it did: %T %+v", path, s.test, i+1, c, c)
 					break
 				}

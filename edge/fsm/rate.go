@@ -144,7 +144,7 @@ func (v *version) overrunBound() int64 {
 		}
 		most = max(most, b)
 	}
-	if len(v.meters) == 0 || !v.Usage[v.meters[0]].Priced() {
+	if len(v.meters) == 0 || !slices.ContainsFunc(v.meters, func(i int) bool { return v.Usage[i].Priced() }) {
 		return most
 	}
 	interim := int64(v.own.InterimSeconds)

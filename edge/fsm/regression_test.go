@@ -117,7 +117,7 @@ func TestWhoMayNotBeOnlineIsCutOffAtTheNextReport(t *testing.T) {
 
 func TestNothingIsTakenBeforeTheFirstTick(t *testing.T) {
 	s := New()
-	s.Apply(&command.Configure{Region: "north", Policy: command.DefaultPolicy()})
+	s.Apply(&command.Configure{Region: "north", Policy: command.DefaultPolicy(), Level: command.Level})
 	s.Apply(&command.OpenEpoch{Epoch: 1})
 	s.TakeEntries()
 	for _, c := range []command.Command{&command.Accounting{NAS: "n", SessionID: "s", Status: command.Start, Event: t0}, &command.Reserve{Login: "u"}} {

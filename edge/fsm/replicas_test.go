@@ -40,7 +40,7 @@ func newTwins(seed uint64, hostile bool) (*twins, error) {
 		twinLives: twinLives{left: map[string][]byte{}}}
 	p := command.DefaultPolicy()
 	p.CutAge, p.StaleAfter, p.TombstoneLife, p.DuePerTick = 200, 900, 4000, int64(1+w.rng.IntN(5))
-	for _, c := range []command.Command{&command.Configure{Region: "north", Policy: p}, &command.OpenEpoch{Epoch: 1}, &command.Tick{Clocks: []int64{t0 * 1e6}}} {
+	for _, c := range []command.Command{&command.Configure{Region: "north", Policy: p, Level: command.Level}, &command.OpenEpoch{Epoch: 1}, &command.Tick{Clocks: []int64{t0 * 1e6}}} {
 		if err := w.do(c); err != nil {
 			return nil, err
 		}

@@ -21,7 +21,7 @@ func (s *State) applyReserve(c *command.Reserve) command.Result {
 		return refuse(reason)
 	}
 	inSeconds := o.metersIn(tariff.Seconds)
-	called := o.number(c.Called)
+	called := s.number(o, c.Called)
 	if !o.reaches(called) {
 		return refuse(command.ReasonDestination)
 	}
@@ -48,6 +48,9 @@ func (s *State) applyReserve(c *command.Reserve) command.Result {
 		Subscription: sub.ID, Service: o.aside(), Until: s.seconds() + s.Policy.ReservationTTL,
 	}
 	if o.Metered() {
+		if !s.affordsOthers(sub, o, called) {
+			return refuse(command.ReasonNoBalance)
+		}
 		c := charging.Session{Context: o.context(called, s.seconds())}
 		s.foresee(&c, sub, o, nil, false)
 		if r.Limit = s.hold(sub, o, &c, s.owes(sub, o, nil), &r.Hold); r.Limit == 0 {
@@ -196,7 +199,7 @@ func ReserveKey(nas, sessionID, callingStation, nasPort, login string) string {
 
 // renewHold keeps a metered session's hold alive and ahead of its usage. A
 // session that has nothing left and can get nothing is cut off by a Disconnect.
-func (s *State) renewHold(sess *Session) {
+func (s *State) renewHold(sess *Session, left unpaid) {
 	sub := s.subscriptionOf(sess)
 	if sub == nil {
 		return
@@ -212,11 +215,12 @@ func (s *State) renewHold(sess *Session) {
 	if o.metersIn(tariff.Bytes) {
 		used = int64(sess.Meter.In + sess.Meter.Out)
 	}
-	if !o.reaches(sess.Called) {
+	if left.other || !o.reaches(sess.Called) {
 		s.disconnect(sess)
 		return
 	}
-	if sess.Disconnect || !lapsed && sess.Limit-used >= (o.quota+1)/2 {
+	s.affordsOthers(sub, o, sess.Called) // it goes on until a report is not paid
+	if sess.Disconnect || !lapsed && !left.first && sess.Limit-used >= (o.quota+1)/2 {
 		return
 	}
 	c, err := s.ahead(sess, sub, o)

@@ -72,7 +72,7 @@ type Session struct {
 	FramedIP       string
 	CallingStation string
 	NASPort        string
-	Called         string // number that was called, as its start said; kept where the offering has destinations
+	Called         string // number that was called, as its start said
 
 	Offering string // version by which the usage since the last cut is rated
 	Version  uint32
@@ -84,8 +84,9 @@ type Session struct {
 	CutBefore rating.State
 	Uncut     int64 // region time of the first uncut usage, 0 when there is none
 	Slices    []rating.Slice
-	Pending   []verify.Part  // charged since the last cut (U)
-	Overruns  []rating.Slice // usage that nothing could pay since the last cut, by component
+	Pending   []verify.Part    // charged since the last cut (U)
+	Overruns  []rating.Slice   // usage that nothing could pay since the last cut, by component
+	timeline  journal.Timeline // reports since the last cut
 
 	ReserveKey   string
 	Hold         []verify.Part // held for this session (H)

@@ -34,7 +34,7 @@ func TestTableAtTheBoundComesInParts(t *testing.T) {
 	u := &o.Usage[0]
 	u.Table, u.TableVersion, u.TableHash = "ported", 1, parts[0].Part.Whole
 	s := New()
-	s.Apply(&command.Configure{Region: "north", Policy: command.DefaultPolicy()})
+	s.Apply(&command.Configure{Region: "north", Policy: command.DefaultPolicy(), Level: command.Level})
 	s.Apply(&command.OpenEpoch{Epoch: 1})
 	s.TakeEntries()
 	rng := rand.New(rand.NewPCG(1, 2))

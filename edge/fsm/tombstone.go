@@ -136,6 +136,28 @@ func (s *State) bury(sess *Session) {
 	s.tombs.put(t)
 }
 
+// buryQuarantined remembers, where there is room, a session that was not opened and whose Stop went to
+// quarantine. A report of it that comes later may be judged otherwise: it would open a session that
+// no Stop ends, in a place of its subscriber's limit, and charge what is in quarantine.
+func (s *State) buryQuarantined(c *command.Accounting, r session.Report) {
+	start := r.Start()
+	if s.Level < command.LevelQuarantinedStop || c.Status != command.Stop || start < 0 || start > math.MaxUint32 || s.remembered() >= s.Policy.MaxTombstones {
+		return
+	}
+	t := tombstone{key: verify.TombstoneKey(c.NAS, c.SessionID), start: uint32(start)}
+	t.setHour(s.forgottenAfter(r.Event))
+	if t.count(session.Meter{In: r.In, Out: r.Out, Seconds: r.Seconds}) {
+		s.tombs.put(t)
+	}
+}
+
+// forgottenAfter is the hour from which a tombstone is not needed for a report that comes now, dated
+// by a clock that may be a day ahead.
+func (s *State) forgottenAfter(event int64) uint32 {
+	now := s.seconds()
+	return forgottenBy(min(max(now, event), now+86400) + s.Policy.TombstoneLife)
+}
+
 // findTombstone finds a report's session among the tombstones as findSession does
 // among those that are whole; nil when the whole one is nearer.
 func (s *State) findTombstone(c *command.Accounting, r session.Report, whole *Session) *tombstone {
@@ -169,8 +191,7 @@ func (s *State) late(t tombstone, c *command.Accounting, r session.Report) comma
 	if d.Outcome == session.Implausible {
 		s.Anomalies++
 	}
-	now := s.seconds()
-	t.setHour(max(t.hour(), forgottenBy(min(max(now, m.Event), now+86400)+s.Policy.TombstoneLife)))
+	t.setHour(max(t.hour(), s.forgottenAfter(m.Event)))
 	if !t.count(m) {
 		s.quarantine(c, "the session was closed, and its counters are beyond what is remembered of one")
 		return command.Result{Code: command.Quarantined}

@@ -22,17 +22,17 @@ func nextVersion(t *testing.T) string {
 		t.Fatal(err)
 	}
 	next := mutation.Mutation{Name: "next-version", Edits: []mutation.Edit{
-		{File: "edge/command/level.go", Old: "	Level      = 2 ", New: "	Level      = 3 "},
+		{File: "edge/command/level.go", Old: "	Level      = ", New: "	Level      = 1 + "},
 		{File: "edge/command/level.go", Old: "func LevelOf(Command) uint64 { return FirstLevel }", New: `func LevelOf(c Command) uint64 {
 	if _, is := c.(*CutAll); is {
-		return 3
+		return Level
 	}
 	return FirstLevel
 }`},
 		{File: "edge/command/codec.go", Old: "func (*CutAll) kind() kind      { return kindCutAll }", New: "func (*CutAll) kind() kind { return 200 }"},
 		{File: "edge/command/codec.go", Old: "	case kindCutAll:\n", New: "	case kindCutAll, 200:\n"},
 		{File: "edge/fsm/accounting.go", Old: "func (s *State) cutsNow(sess *Session) bool {\n", New: `func (s *State) cutsNow(sess *Session) bool {
-	if s.Level >= 3 {
+	if s.Level >= command.Level {
 		return sess.Uncut != 0
 	}
 `},
@@ -80,6 +80,7 @@ func TestRollingUpgrade(t *testing.T) {
 	u.all = append(u.all, u.region[:]...)
 	load := start(t, "load", "--dir", dir, "--witness", u.witness, "--seconds", "0", "--sessions", "24")
 	u.settles()
+	u.reaches(command.Level) // it was founded with the lowest
 	u.centre.stop(t, promised)
 	u.startCentreOf(next)
 	for n := 1; n <= nodes; n++ {
@@ -99,14 +100,7 @@ func TestRollingUpgrade(t *testing.T) {
 			u.alike(func(open, uncut int) bool { return uncut > 0 })
 		}
 	}
-	eventually(t, 30*time.Second, func() error {
-		for n := 1; n <= nodes; n++ { // a follower hears of it a moment after the leader
-			if level := u.level(n); level != command.Level+1 {
-				return fmt.Errorf("all are upgraded, and the region's level is %d for north-%d", level, n)
-			}
-		}
-		return nil
-	})
+	u.reaches(command.Level + 1)
 	if status := u.cut(1); status != http.StatusNoContent {
 		t.Errorf("the new command: %d", status)
 	}
@@ -277,4 +271,17 @@ func (u *upgrade) cut(n int) (status int) {
 		u.t.Fatal(err)
 	}
 	return status
+}
+
+// reaches waits until all nodes have a feature level.
+func (u *upgrade) reaches(want uint64) {
+	u.t.Helper()
+	eventually(u.t, 30*time.Second, func() error {
+		for n := 1; n <= nodes; n++ { // a follower hears of it a moment after the leader
+			if level := u.level(n); level != want {
+				return fmt.Errorf("the region's level is %d for north-%d, not %d", level, n, want)
+			}
+		}
+		return nil
+	})
 }

@@ -10,13 +10,14 @@ import (
 )
 
 // The first octet of an encoded entry. Format 2 has a usage record with parts, format 3
-// a service state, format 4 a fee's offering, and only such entries have it: an entry has
-// one encoding.
+// a service state, format 4 a fee's offering, format 5 a detailed usage record, and only
+// such entries have it: an entry has one encoding.
 const (
-	entryFormat      = 1
-	entryFormatParts = 2
-	entryFormatState = 3
-	entryFormatFee   = 4
+	entryFormat       = 1
+	entryFormatParts  = 2
+	entryFormatState  = 3
+	entryFormatFee    = 4
+	entryFormatDetail = 5
 )
 
 // Encode returns the entry's canonical bytes.
@@ -27,6 +28,8 @@ func (e *Entry) Encode() []byte {
 		w.Byte(entryFormatState)
 	case e.Offering != "":
 		w.Byte(entryFormatFee)
+	case e.Usage != nil && e.Usage.detailed():
+		w.Byte(entryFormatDetail)
 	case e.Usage != nil && len(e.Usage.Parts) > 0:
 		w.Byte(entryFormatParts)
 	default:
@@ -73,6 +76,11 @@ func ReadSessionKey(r *canon.Reader) SessionKey {
 	return SessionKey{NAS: r.String(), ID: r.String(), Start: r.Varint()}
 }
 
+// detailed tells whether the record says more than formats 1 and 2 have room for.
+func (u *UsageRecord) detailed() bool {
+	return len(u.Timeline) > 0 || u.CalledStation != "" && len(u.Parts) == 0
+}
+
 func (u *UsageRecord) append(w *canon.Writer) {
 	w.Uvarint(uint64(u.Number))
 	w.Varint(u.From)
@@ -91,8 +99,14 @@ func (u *UsageRecord) append(w *canon.Writer) {
 	w.String(u.Offering)
 	w.Uvarint(uint64(u.OfferingVersion))
 	w.Hash(u.TariffHash)
-	if len(u.Parts) > 0 {
+	if u.detailed() {
+		w.Bytes(u.Timeline)
+		w.Bool(len(u.Parts) > 0)
+	}
+	if u.detailed() || len(u.Parts) > 0 {
 		w.String(u.CalledStation)
+	}
+	if len(u.Parts) > 0 {
 		appendUsageParts(w, u.Parts)
 		return
 	}
@@ -134,7 +148,7 @@ func ReadSlices(r *canon.Reader) []rating.Slice {
 	return out
 }
 
-func readUsage(r *canon.Reader, parts bool) *UsageRecord {
+func readUsage(r *canon.Reader, format byte) *UsageRecord {
 	u := &UsageRecord{
 		Number: r.Uint32(), From: r.Varint(), To: r.Varint(),
 		InOctets: r.Uvarint(), OutOctets: r.Uvarint(), Seconds: r.Varint(),
@@ -143,11 +157,20 @@ func readUsage(r *canon.Reader, parts bool) *UsageRecord {
 		TerminateCause: r.Uint32(), Offering: r.String(), OfferingVersion: r.Uint32(),
 		TariffHash: r.Hash(),
 	}
-	if parts {
+	parts, detailed := format == entryFormatParts, format == entryFormatDetail
+	if detailed {
+		u.Timeline, parts = r.Bytes(), r.Bool()
+	}
+	if detailed || parts {
 		u.CalledStation = r.String()
+	}
+	if parts {
 		u.Parts = readUsageParts(r)
 	} else {
 		u.Before, u.Slices = ReadState(r), ReadSlices(r)
+	}
+	if detailed != u.detailed() {
+		r.Fail("a usage record of format %d has a timeline, or a number and no parts", format)
 	}
 	return u
 }
@@ -156,7 +179,7 @@ func readUsage(r *canon.Reader, parts bool) *UsageRecord {
 func DecodeEntry(b []byte) (Entry, error) {
 	r := canon.NewReader(b)
 	format := r.Byte()
-	if format < entryFormat || format > entryFormatFee {
+	if format < entryFormat || format > entryFormatDetail {
 		r.Fail("entry format %d is not known", format)
 	}
 	e := Entry{
@@ -166,8 +189,8 @@ func DecodeEntry(b []byte) (Entry, error) {
 		Ref: r.String(), Detail: r.String(),
 	}
 	if r.Bool() {
-		e.Usage = readUsage(r, format == entryFormatParts)
-	} else if format == entryFormatParts {
+		e.Usage = readUsage(r, format)
+	} else if format == entryFormatParts || format == entryFormatDetail {
 		r.Fail("an entry of format %d has a usage record", format)
 	}
 	if format == entryFormatState {

@@ -125,7 +125,8 @@ type UsageRecord struct {
 	Offering                    string
 	OfferingVersion             uint32
 	TariffHash                  [32]byte
-	CalledStation               string // number that was called; of a record with parts
+	CalledStation               string   // number that was called
+	Timeline                    Timeline // where it has several reports: see Reports
 
 	// How it was rated. A session that is metered by one component whose tally
 	// follows from its state, and that no allowance pays for, has Before and
@@ -212,6 +213,8 @@ func (e *Entry) Validate() error {
 		return fail("offering", e.Offering, "a fee names the version by which it is charged, and no other entry does")
 	case e.Usage != nil && e.Kind != KindNASTotals && e.Usage.Number != e.Cut:
 		return fail("cut", e.Cut, "must be the usage record's number")
+	case e.Usage != nil && len(e.Usage.Timeline) > 0 && !e.Usage.Timeline.Divides(e.Usage):
+		return fail("timeline", fmt.Sprintf("%.16x…", e.Usage.Timeline), "its reports must come to the record's time, seconds and octets")
 	}
 	return nil
 }

@@ -140,6 +140,9 @@ func FuzzDecodeEntry(f *testing.F) {
 	f.Add(sampleEntryBytes())
 	parts := samplePartsEntry()
 	f.Add(parts.Encode())
+	for _, e := range detailedEntries() {
+		f.Add(e.Encode())
+	}
 	f.Fuzz(func(t *testing.T, b []byte) {
 		e, err := DecodeEntry(b)
 		if err != nil {

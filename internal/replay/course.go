@@ -2,6 +2,7 @@ package replay
 
 import (
 	"errors"
+	"slices"
 
 	"meridian/internal/charging"
 	"meridian/internal/journal"
@@ -41,6 +42,7 @@ type stood struct {
 	guess bool                    // what promotions took off is not sure
 	lent  map[string]money.Amount // of promotions' limits for all customers, that records had
 	owed  bool                    // nobody has paid what was charged last, or something of the session
+	anew  bool                    // its newest report has it hold anew: other prices hold, or nothing could pay it
 	until int64                   // of the period, Unix seconds
 	begun map[journal.SessionKey]bool
 
@@ -88,12 +90,11 @@ func (c *course) move(m *Moved, at int64) {
 // use charges one report.
 func (c *course) use(x *Used, p *piece, u rating.Use, at int64, out *Cost) error {
 	e, v := x.Entry, p.by
-	for i := range v.Allowances {
-		c.give(e.Subscription, v, &v.Allowances[i], at)
-	}
+	c.giveAll(e.Subscription, v, at)
 	s := c.sit(x, p, &u)
 	c.lend(x, p, s)
 	zone, sure := c.zone(x, p, u.From, at)
+	s.anew = p.leads && c.holds[e.Session].repriced(x.By, p.zone, zone) && s.at.State.Quantity > 0
 	s.at.Context.Component, s.at.Context.Zone, s.guess = p.component, zone, s.guess || !sure
 	sum := Difference{Component: v.Plan.Name(p.component)}
 	for more := u; ; {
@@ -144,8 +145,9 @@ func (c *course) pay(x *Used, p *piece, s *stood, u rating.Use, at int64, out *C
 	}
 	c.fill(e, v, at)
 	if sure := true; p.asks {
+		had := slices.Clone(s.at.Draws)
 		c.wallet.Promotions, sure = c.promised(x, p, &s.at, from, at)
-		s.guess = s.guess || !sure
+		s.guess, s.anew = s.guess || !sure, s.anew || !slices.Equal(had, s.at.Draws)
 		c.dries(x, p, &s.at, u)
 	} else {
 		c.wallet.Promotions = v.holding(&job{component: p.component, promotions: p.offs}, &s.at, u)
@@ -158,6 +160,7 @@ func (c *course) pay(x *Used, p *piece, s *stood, u rating.Use, at int64, out *C
 		return 0, err
 	}
 	c.took(x, p, s, out)
+	s.anew = s.anew || c.r.Overrun > 0
 	if c.r.Overrun > 0 || len(c.r.Payments) > 0 && v.Usage[p.component].Counted == tariff.ByPeriod {
 		s.owed = c.r.Overrun > 0
 	}

@@ -3,15 +3,33 @@ package replay
 import (
 	"meridian/internal/charging"
 	"meridian/internal/journal"
+	"meridian/internal/money"
 	"meridian/internal/rating"
+	"meridian/internal/tariff"
 )
 
 // held is what a session holds ahead of its usage: others cannot use it meanwhile.
 type held struct {
 	parts       map[string]int64 // by bucket
 	used, limit int64            // counts of the leading component
+	unit        tariff.Unit      // of those
 	until       int64            // Unix seconds; without a report it ends then
 	over        bool             // nothing could be held: the session is cut off
+	by          *Version         // that charged its newest report
+	zone        int              // in which that was priced
+}
+
+// repriced notes in which zone a report is priced, and tells whether the one before was in another. Each
+// version begins in the destination's own.
+func (h *held) repriced(by *Version, own, zone int) bool {
+	if h == nil {
+		return false
+	}
+	if h.by == by {
+		own = h.zone
+	}
+	h.by, h.zone = by, zone
+	return zone != own
 }
 
 // heldFor is how long a hold lasts at least without a report, in seconds.
@@ -37,9 +55,7 @@ func (c *course) captured(session journal.SessionKey, paid charging.Payment) {
 
 // reserve is what a login holds.
 func (c *course) reserve(x *Used, p *piece, at int64) {
-	for i := range p.by.Allowances {
-		c.give(x.Entry.Subscription, p.by, &p.by.Allowances[i], at)
-	}
+	c.giveAll(x.Entry.Subscription, p.by, at)
 	s := &stood{by: p.by}
 	s.at.Context = rating.Context{Component: p.component, Zone: p.zone, Start: at}
 	c.hold(x, p, s, rating.Use{}, at)
@@ -47,12 +63,14 @@ func (c *course) reserve(x *Used, p *piece, at int64) {
 
 // hold keeps a session's hold ahead of its usage after a report, or ends it with its last one.
 func (c *course) hold(x *Used, p *piece, s *stood, u rating.Use, at int64) {
-	e, v := x.Entry, p.by
+	e := x.Entry
+	p, s = c.ahead(x, p, s, at)
+	v := p.by
 	component := &v.Usage[p.component]
-	if !component.Priced() && !v.Stops(component) || len(v.Allowances) == 0 {
+	if !component.Priced() && !v.Stops(component) || len(v.Allowances)+len(c.Wrong.Allowances)+len(c.Right.Allowances) == 0 {
 		return
 	}
-	if e.Usage.TerminateCause != 0 && len(p.uses) > 0 && u == p.uses[len(p.uses)-1] {
+	if n := len(p.uses); e.Usage.TerminateCause != 0 && n > 0 && u.From == p.uses[n-1].From && u.To == p.uses[n-1].To {
 		delete(c.holds, e.Session)
 		return
 	}
@@ -61,10 +79,13 @@ func (c *course) hold(x *Used, p *piece, s *stood, u rating.Use, at int64) {
 		h = &held{parts: map[string]int64{}}
 		c.holds[e.Session] = h
 	}
+	if h.unit != component.Unit {
+		h.unit, h.limit = component.Unit, 0
+	}
 	h.used += u.Quantity
 	quota, lapsed := v.QuotaOf(component), h.until == 0
 	h.until = at + max(v.Reservation.TTLSeconds, heldFor)
-	if h.over || !lapsed && h.limit-h.used >= (quota+1)/2 {
+	if h.over || !lapsed && !s.anew && h.limit-h.used >= (quota+1)/2 {
 		return
 	}
 	trial, quantity := s.at.Clone(), quota
@@ -85,12 +106,28 @@ func (c *course) hold(x *Used, p *piece, s *stood, u rating.Use, at int64) {
 		}
 	}
 	more := c.r.Paid
-	if paid := !s.owed && s.at.State.Prepaid() || c.r.Unpaid == 0 && s.at.State.Charged > 0; !paid && len(h.parts) == 0 && c.r.Cost >= 0 {
+	if paid := !s.owed && s.at.State.Prepaid() || c.r.Unpaid == 0 && s.at.State.Charged > 0; !paid && len(h.parts) == 0 && c.r.Cost >= 0 && c.r.Gave() <= money.Amount(len(c.r.Off)) {
 		more = unpriced(c.r.Slices)
 	}
 	if h.over = more == 0; !h.over {
 		h.limit = max(h.limit, h.used+more)
 	}
+}
+
+// ahead is by what a session goes on: its first report after the right version came into force is
+// charged by the wrong one, and holds by the right one.
+func (c *course) ahead(x *Used, p *piece, s *stood, at int64) (*piece, *stood) {
+	k := c.Right.Plan.Component(p.by.Plan.Name(p.component))
+	if p.by != c.Wrong || c.Wrong.Grandfathered || c.Right.Version != c.Wrong.Version+1 || at < c.Right.ValidFrom || k < 0 {
+		return p, s
+	}
+	c.giveAll(x.Entry.Subscription, c.Right, at)
+	piece, next := *p, &stood{by: s.by, at: s.at.Clone(), owed: s.owed, anew: s.anew}
+	piece.by, piece.component = c.Right, k
+	next.follow(c.Right, k)
+	next.at.Context.Component = k
+	next.at.Context.Zone, _ = c.Right.Plan.Zone(k, x.Entry.Usage.CalledStation)
+	return &piece, next
 }
 
 // unpriced is how much of what was rated has no price.

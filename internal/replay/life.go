@@ -184,12 +184,17 @@ func (c *course) schedule() error {
 		if err != nil {
 			return err
 		}
+		ends := reportEnds(x.Entry.Usage)
 		for k := range pieces {
 			if pieces[k].leads = k == 0 && x.Entry.Session.NAS != journal.SoldNAS; pieces[k].leads && x.Entry.Usage.Number == 1 {
 				c.steps = append(c.steps, step{at: min(x.Entry.Session.Start, x.Entry.At/1_000_000), order: int64(x.Order), use: -1, begins: true, used: x, cost: cost, piece: &pieces[k]})
 			}
 			for n := range pieces[k].uses {
-				c.steps = append(c.steps, step{at: min(pieces[k].uses[n].To, x.Entry.At/1_000_000), order: int64(x.Order), used: x, cost: cost, piece: &pieces[k], use: n})
+				at := pieces[k].uses[n].To
+				if i, _ := slices.BinarySearch(ends, at); i < len(ends) { // a part of a report came with all of it
+					at = ends[i]
+				}
+				c.steps = append(c.steps, step{at: min(at, x.Entry.At/1_000_000), order: int64(x.Order), used: x, cost: cost, piece: &pieces[k], use: n})
 			}
 		}
 	}
@@ -197,6 +202,16 @@ func (c *course) schedule() error {
 		return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.order, b.order), cmp.Compare(a.use, b.use))
 	})
 	return nil
+}
+
+// reportEnds are the event times of a record's reports, where it has a timeline.
+func reportEnds(u *journal.UsageRecord) (ends []int64) {
+	if len(u.Timeline) > 0 {
+		for r := range u.Reports() {
+			ends = append(ends, r.To)
+		}
+	}
+	return ends
 }
 
 func (c *course) until(at int64) error {
@@ -244,19 +259,11 @@ func (c *course) pieces(x *Used) (out []piece, err error) {
 			continue
 		}
 		p := piece{by: v, component: i, part: x.part(&v.Usage[i]), asks: c.Asks != nil && (v == c.Wrong || v == c.Right)}
-		switch {
-		case p.part != nil:
-			p.uses = p.part.Uses
+		if p.uses = p.reported(u); p.part != nil {
 			off, _ := p.part.Off()
 			if p.offs = v.promotions(i, off); c.corrected && v == c.Right && !p.asks {
 				p.offs = unlimited(p.offs)
 			}
-		case u.Seconds+int64(u.InOctets+u.OutOctets) > 0:
-			n := u.Seconds
-			if v.Usage[i].Unit == tariff.Bytes {
-				n = int64(u.InOctets + u.OutOctets)
-			}
-			p.uses = []rating.Use{{Quantity: n, From: u.From, To: u.To}}
 		}
 		part := p.part
 		if p.asks && part != nil { // its destination's own
@@ -270,6 +277,32 @@ func (c *course) pieces(x *Used) (out []piece, err error) {
 		out = append(out, p)
 	}
 	return out, nil
+}
+
+// reported is a record's usage as the piece's component is to rate it.
+func (p *piece) reported(u *journal.UsageRecord) []rating.Use {
+	component := &p.by.Usage[p.component]
+	if p.part != nil && !p.asks && len(p.by.Hours(component)) > 0 {
+		return p.part.Uses // cut where the promotions that it names begin and end
+	}
+	return Reported(u, p.part, component.Unit)
+}
+
+// Reported is a record's usage in a unit, report by report as far as it tells them. Part is what it
+// has of a component of that unit, or nil: that has reports as one where its own version rates them alike.
+func Reported(u *journal.UsageRecord, part *journal.UsagePart, unit tariff.Unit) (uses []rating.Use) {
+	if part != nil && len(u.Timeline) == 0 {
+		return part.Uses
+	}
+	for r := range u.Reports() {
+		use := rating.Use{Quantity: r.Seconds, From: r.From, To: r.To}
+		if unit == tariff.Bytes {
+			use.Quantity = int64(r.Octets)
+		}
+		use.New = len(uses) == 0 && part != nil && len(part.Uses) > 0 && part.Uses[0].New
+		uses = append(uses, use)
+	}
+	return uses
 }
 
 // part finds what a record has of a component: by its name, or under another one.

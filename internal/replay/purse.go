@@ -127,6 +127,12 @@ func (v *Version) Period(a *tariff.Allowance, first, now int64) (from, until int
 	return from, until
 }
 
+func (c *course) giveAll(subscription string, v *Version, at int64) {
+	for i := range v.Allowances {
+		c.give(subscription, v, &v.Allowances[i], at)
+	}
+}
+
 // give gives an allowance for each period that has begun by an instant and not been given for.
 func (c *course) give(subscription string, v *Version, a *tariff.Allowance, at int64) {
 	if a.SoldBy != "" {

@@ -40,7 +40,7 @@ func (c *Change) sorts(old, new int) error {
 	case slices.Contains(c.new.blind, u.Name) || slices.Contains(c.old.blind, u.Name):
 		return fmt.Errorf("its component %s sorts destinations by a table that is not at hand", u.Name)
 	case !c.old.Plan.Zoned(old):
-		return fmt.Errorf("its component %s is priced by destination, and the records name no number", u.Name)
+		return fmt.Errorf("its component %s is priced by destination, and the records name no zone", u.Name)
 	}
 	c.resorted = append(c.resorted, u.Name)
 	return nil
@@ -89,11 +89,13 @@ func (v *Version) named(k int, name string) (int, error) {
 // zoneOf is the zone of what a record has of a component, by a version: where it sorts
 // destinations as the record's own does that of the same name, else that of the number.
 func (v *Version) zoneOf(k int, p *journal.UsagePart, own *Version, called string) (int, error) {
+	sorted := false // the record would name a number, had there been one
 	if p != nil {
 		i := own.Plan.Component(p.Component)
 		if own == v || i >= 0 && sameZones(&own.Usage[i], &v.Usage[k]) {
 			return v.named(k, p.Zone)
 		}
+		sorted = i >= 0 && (own.Plan.Zoned(i) || !own.Usage[i].Sessions())
 	}
 	if !v.Plan.Zoned(k) {
 		return 0, nil
@@ -103,7 +105,7 @@ func (v *Version) zoneOf(k int, p *journal.UsagePart, own *Version, called strin
 	}
 	zone, ok := v.Plan.Zone(k, called)
 	switch {
-	case called == "" && p == nil:
+	case called == "" && !sorted:
 		return 0, fmt.Errorf("%w: component %s of version %d is priced by destination, and the records name no number", ErrRecord, v.Usage[k].Name, v.Version)
 	case !ok:
 		return 0, fmt.Errorf("%w: version %d has no rate for calls to the number", ErrRecord, v.Version)

@@ -26,3 +26,11 @@ func TestComesBackWithOtherAllowances(t *testing.T) {
 		t.Fatal(err)
 	}
 }
+
+// A Stop went to quarantine while region time stood at the beginning of an epoch; its Start came
+// later, and opened a session that nothing ended.
+func TestStartAfterAStopInQuarantine(t *testing.T) {
+	if _, err := Run(Homes(1182)); err != nil {
+		t.Fatal(err)
+	}
+}

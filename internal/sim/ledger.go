@@ -26,6 +26,7 @@ type books struct {
 	talked           map[priced]int64 // seconds, of calls
 	from             map[priced]int64 // octets of the session that other versions of the offering priced before
 	taken            map[priced]int64 // charges and overrun
+	torn             map[priced]bool  // an epoch ended in the midst of its cut: charges may be lost with the disks
 	stretch          map[journal.SessionKey]priced
 	seen             map[journal.SessionKey]uint64 // octets
 	spent            map[string]int64              // by account
@@ -66,19 +67,23 @@ type priced struct {
 // read reads all ledgers and holds them against what was truly used, paid and
 // ordered.
 func (a *auditor) read(offerings []*tariff.Offering) (*books, error) {
-	b := &books{kinds: map[journal.Kind]int{},
+	b := &books{kinds: map[journal.Kind]int{}, torn: map[priced]bool{},
 		used: map[priced]int64{}, talked: map[priced]int64{}, from: map[priced]int64{}, taken: map[priced]int64{}, stretch: map[journal.SessionKey]priced{}, seen: map[journal.SessionKey]uint64{},
 		spent: map[string]int64{}, debited: map[string]int64{}, answer: map[string]string{}, barred: map[string]bool{}, offering: map[string]string{}, paidFrom: map[string]int64{}, served: map[string]int64{}, lent: map[string]int64{}, repaid: map[string]int64{}, volume: map[string]*allowance{},
 		lateIn: map[string]int64{}, lateOut: map[string]int64{}, lateLent: map[string]int64{}, days: map[string][]paidDay{}, off: map[string]int64{}, drawn: map[string]int64{}, over: map[string]bool{}, closed: map[string]bool{}, of: map[string]map[string][]*journal.Entry{},
 		received: map[string]int64{}, bonus: map[string]int64{}, bonuses: map[string]*bonus{}, packs: map[string]int{},
 	}
 	for _, r := range a.w.regions {
+		var last journal.Entry
 		err := a.w.office.store.Reader().Entries(context.Background(), r.name, func(_, _ uint64, raw []byte, _ journal.Hash) error {
 			e, err := journal.DecodeEntry(raw)
 			if err != nil {
 				return err
 			}
-			b.entries++
+			if b.entries++; e.Epoch != last.Epoch && last.Cut != 0 {
+				b.torn[b.stretch[last.Session]] = true
+			}
+			last = e
 			return a.take(b, &e)
 		})
 		if err != nil {
@@ -305,6 +310,11 @@ func (a *auditor) period(b *books, e *journal.Entry) error {
 	return nil
 }
 
+// took tells whether a stretch was charged its price, as far as the centre can know.
+func (b *books) took(k priced, price int64) bool {
+	return b.taken[k] == price || b.torn[k] && b.taken[k] < price
+}
+
 // usage prices every session a second time: quantity × price ÷ per, rounded down
 // once, in big integers.
 func (a *auditor) usage(b *books, offerings []*tariff.Offering) error {
@@ -321,13 +331,13 @@ func (a *auditor) usage(b *books, offerings []*tariff.Offering) error {
 	}
 	for k, quantity := range b.used {
 		if l := a.lives[k.session]; l != nil && l.second > 0 {
-			if want := b.talked[k] * l.second; want != b.taken[k] {
+			if want := b.talked[k] * l.second; !b.took(k, want) {
 				return fmt.Errorf("call %s by %s version %d: %d s at %d are %d, %d was taken", k.session, k.offering, k.version, b.talked[k], l.second, want, b.taken[k])
 			}
 			continue
 		}
 		if isPack(k.session) {
-			if b.taken[k] != packPrice {
+			if !b.took(k, packPrice) {
 				return fmt.Errorf("pack %s costs %d, %d was taken", k.session.ID, packPrice, b.taken[k])
 			}
 			continue
@@ -342,7 +352,7 @@ func (a *auditor) usage(b *books, offerings []*tariff.Offering) error {
 		halves := func(n int64) int64 { return n + min(n, cheapAfter) } // n octets of a session, at half the price
 		want := new(big.Int).Mul(big.NewInt(halves(b.from[k]+quantity)-halves(b.from[k])), big.NewInt(int64(u.Amount)))
 		want.Quo(want, big.NewInt(2*u.Per))
-		if want.Int64() != b.taken[k] {
+		if !b.took(k, want.Int64()) {
 			return fmt.Errorf("session %s by version %d: %d octets are worth %s, %d was taken", k.session, k.version, quantity, want, b.taken[k])
 		}
 	}

@@ -28,7 +28,7 @@ var recorded = map[string]func() Config{
 	"moves":     func() Config { return Homes(1) },
 	"calls":     func() Config { return Calls(2) },
 	"transfers": func() Config { return Transfers(1) },
-	"restore":   func() Config { return Calamities(7) },
+	"restore":   func() Config { return Calamities(3) },
 }
 
 // stateEach is after how many log entries the whole state counts, besides after the last:

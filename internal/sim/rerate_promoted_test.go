@@ -12,9 +12,13 @@ import (
 	"meridian/internal/tariff"
 )
 
-// night is an offering with windows and another component, so that its records have each report apart.
+// night is an offering with windows and another component.
 func night(o tariff.Offering) tariff.Offering {
 	o.Usage = append(slices.Clone(o.Usage), tariff.Usage{Name: "time", Unit: tariff.Seconds, Rates: []tariff.Rate{{Price: tariff.Price{Per: 60}}}})
+	return windows(o)
+}
+
+func windows(o tariff.Offering) tariff.Offering {
 	o.Windows = []tariff.Window{{Name: "night", From: 20 * 3600, To: 7*3600 + 13}, {Name: "noon", From: 11 * 3600, To: 14 * 3600}}
 	return o
 }
@@ -105,10 +109,10 @@ func TestRerateGivesNoMoreThanABudget(t *testing.T) {
 	t.Parallel()
 	budget := money.Amount(3 * money.Micro)
 	wrong := with(perDay(2_000_003), bySession)
-	w := livedThrough(t, 0, wrong, less(wrong, but(percent("p", 20), func(p *tariff.Promotion) { p.Budget = budget })))
+	w := livedThrough(t, days{}, wrong, less(wrong, but(percent("p", 20), func(p *tariff.Promotion) { p.Budget = budget })))
 	done := w.rerate(t, rerating.Request{Version: 1, Corrected: 2})
 	gave := done.Refunded - done.Owed
-	if left := done.Skipped["not enough is left at the centre of what a promotion of the corrected version may give in all"]; gave <= 0 || gave > budget || left == 0 || left+done.Records < 700 {
+	if left := done.Skipped["not enough is left at the centre of what a promotion of the corrected version may give in all"]; gave <= 0 || gave > budget || left == 0 || left+done.Records < 500 {
 		t.Errorf("%s was given of %s, %+v", gave, budget, done)
 	}
 	w.holds(t)
@@ -117,29 +121,11 @@ func TestRerateGivesNoMoreThanABudget(t *testing.T) {
 // Any promotions, by any two versions.
 func TestRerateGivesAnyPromotions(t *testing.T) {
 	t.Parallel()
-	list := []uint64{228, 1071, 1122} // that once did not come to the same
-	for n := range max(*seeds, 3) {
-		list = append(list, *after+1+n)
-	}
-	if *seed != 0 {
-		list = []uint64{*seed}
-	}
-	for _, seed := range list {
+	for _, seed := range someSeeds(3, 228, 1071, 1122) {
 		rng := rand.New(rand.NewPCG(seed, 17))
-		price := func() money.Amount { return money.Amount(200_000 + rng.Int64N(2_000_000)) }
-		bases := []func() tariff.Offering{
-			func() tariff.Offering { return with(perDay(price()), bySession) },
-			func() tariff.Offering { return perDay(price()) },
-			func() tariff.Offering { return allowing(rng.Int64N(perGB / 2)) },
-			func() tariff.Offering { return with(with(perDay(price()), bySession), dearest) },
-			func() tariff.Offering { return with(perDay(price()), bounded(rng.Int64N(perGB))) },
-			func() tariff.Offering { return with(with(perDay(0), bySession), falls) },
-			func() tariff.Offering { return kept(allowing(rng.Int64N(perGB/2)), late) },
-			func() tariff.Offering { return with(perDay(price()), func(u *tariff.Usage) { u.MinPeriod = price() }) },
-		}
 		next := func() tariff.Offering {
 			for {
-				o := night(bases[rng.IntN(len(bases))]())
+				o := night(anyPrices(rng))
 				for i := range rng.IntN(4) {
 					o.Promotions = append(o.Promotions, anyPromotion(rng, i))
 				}
@@ -155,6 +141,22 @@ func TestRerateGivesAnyPromotions(t *testing.T) {
 			}
 		})
 	}
+}
+
+// anyPrices prices data by some model.
+func anyPrices(rng *rand.Rand) tariff.Offering {
+	price := func() money.Amount { return money.Amount(200_000 + rng.Int64N(2_000_000)) }
+	bases := []func() tariff.Offering{
+		func() tariff.Offering { return with(perDay(price()), bySession) },
+		func() tariff.Offering { return perDay(price()) },
+		func() tariff.Offering { return allowing(rng.Int64N(perGB / 2)) },
+		func() tariff.Offering { return with(with(perDay(price()), bySession), dearest) },
+		func() tariff.Offering { return with(perDay(price()), bounded(rng.Int64N(perGB))) },
+		func() tariff.Offering { return with(with(perDay(0), bySession), falls) },
+		func() tariff.Offering { return kept(allowing(rng.Int64N(perGB/2)), late) },
+		func() tariff.Offering { return with(perDay(price()), func(u *tariff.Usage) { u.MinPeriod = price() }) },
+	}
+	return bases[rng.IntN(len(bases))]()
 }
 
 // anyPromotion takes something off data for some.
@@ -183,7 +185,7 @@ func anyPromotion(rng *rand.Rand, i int) tariff.Promotion {
 		p.PerPerson = 1 + rng.Int64N(5)
 	}
 	if maybe(5) {
-		p.Budget = 100 * money.Micro
+		p.Budget = 1000 * money.Micro
 	}
 	if maybe(6) {
 		p.Count = 1000

@@ -3,6 +3,7 @@ package sim
 import (
 	"context"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -16,6 +17,7 @@ import (
 	"meridian/edge/command"
 	"meridian/internal/money"
 	"meridian/internal/tariff"
+	"meridian/internal/verify"
 	"meridian/internal/why"
 )
 
@@ -124,6 +126,9 @@ func TestRerateComesToWhatTheRightVersionWouldHaveCharged(t *testing.T) {
 			u.Every, u.MinPeriod = &tariff.Period{Unit: tariff.Week, Count: 1}, 14_500_000
 		})},
 		{"a price by session instead of a minimum by day", with(perDay(1_000_000), least(4_500_000)), with(perDay(2_000_003), bySession)},
+		{"free nights that lacked", with(perDay(2_000_003), bySession), with(with(windows(perDay(2_000_003)), bySession), cheapAt("night", 0))},
+		{"cheap noons that lacked, by day", perDay(2_000_003), with(windows(perDay(2_000_003)), cheapAt("noon", 300_007))},
+		{"destinations that lacked", with(perDay(2_000_003), bySession), with(with(perDay(2_000_003), bySession), abroad(3_000_001))},
 		{"a minimum by day instead of an allowance once", once, with(perDay(1_000_000), least(3_400_000))},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -136,15 +141,31 @@ func TestRerateComesToWhatTheRightVersionWouldHaveCharged(t *testing.T) {
 
 func comesToTheSame(t *testing.T, n int, wrong, right tariff.Offering) (corrected bool) {
 	t.Helper()
-	seed := uint64(n % 2)
-	wronged, model := livedThrough(t, seed, wrong, right), livedThrough(t, seed, right, right)
+	return days{seed: uint64(n % 2)}.comeToTheSame(t, n, wrong, right)
+}
+
+// days are how people live through a wrong version.
+type days struct {
+	seed   uint64
+	cutOff bool // the region is without the centre
+	twice  bool // one has two sessions at once, and money for both
+}
+
+func (d days) comeToTheSame(t *testing.T, n int, wrong, right tariff.Offering) (corrected bool) {
+	t.Helper()
+	wronged, model := livedThrough(t, d, wrong, right), livedThrough(t, d, right, right)
 	before := wronged.purse(t)
 	done := wronged.rerated(t, n)
 	if got, want := wronged.purse(t), model.purse(t); got != want {
-		t.Errorf("seed %d: everybody has\n%s, with the right version from the start\n%s, before the run\n%s: %+v", seed, got, want, before, done)
+		t.Errorf("%+v: everybody has\n%s, with the right version from the start\n%s, before the run\n%s: %+v", d, got, want, before, done)
+	}
+	// What a bonus would have paid is given back, and so not earned.
+	bonus := slices.ContainsFunc(right.Allowances, func(a tariff.Allowance) bool { return a.Unit == tariff.Money })
+	if got, want := wronged.earned(t), model.earned(t); !maps.Equal(got, want) && !bonus {
+		t.Errorf("%+v: components have earned %v, with the right version from the start %v", d, got, want)
 	}
 	if again := wronged.rerate(t, rerating.Request{Version: 1, Corrected: 2}); again.Records != 0 || len(again.Skipped) != 0 || len(again.Lines) != 0 {
-		t.Errorf("seed %d: a second run %+v", seed, again)
+		t.Errorf("%+v: a second run %+v", d, again)
 	}
 	wronged.explained(t)
 	wronged.holds(t)
@@ -176,10 +197,10 @@ func (w *World) rerated(t *testing.T, n int) (done []rerating.Report) {
 
 // livedThrough is a world in which five people use the first version for days, the next one
 // comes, and all that was used by the first is over.
-func livedThrough(t *testing.T, seed uint64, first, next tariff.Offering) *World {
+func livedThrough(t *testing.T, d days, first, next tariff.Offering) *World {
 	t.Helper()
 	w := newCalmWorld(t)
-	ctx, rng, r := context.Background(), rand.New(rand.NewPCG(seed, 7)), w.regions[0]
+	ctx, rng, r := context.Background(), rand.New(rand.NewPCG(d.seed, 7)), w.regions[0]
 	must := func(_ any, err error) {
 		t.Helper()
 		if err != nil {
@@ -187,6 +208,9 @@ func livedThrough(t *testing.T, seed uint64, first, next tariff.Offering) *World
 		}
 	}
 	must(w.office.services.Catalog.Publish(ctx, []tariff.Offering{first}))
+	policy, usual := r.lead().state.Policy, command.DefaultPolicy()
+	policy.StaleAfter, policy.CutAge = usual.StaleAfter, usual.CutAge // a record has the reports of an hour
+	must(r.do(&command.SetPolicy{Policy: policy}))
 	type line struct {
 		login, id string
 		start     int64
@@ -203,39 +227,46 @@ func livedThrough(t *testing.T, seed uint64, first, next tariff.Offering) *World
 			lines = append(lines, &line{login: id})
 		}
 	}
+	if d.twice {
+		lines = append(lines, &line{login: "w1"})
+		w.office.deposit(&subscriber{w: w, region: r, account: "w1", id: "w1", login: "w1"}, 100*money.Micro)
+	}
 	w.runUntil(w.now + 5*time.Second)
 	w.slow = true
+	if d.cutOff {
+		w.calm = false
+		r.cut(100 * time.Hour)
+	}
 	publish := func() {
+		w.calm = true
 		next.ValidFrom = w.unix() + 900
 		must(w.office.services.Catalog.Publish(ctx, []tariff.Offering{next}))
 	}
 	for n := range 301 {
 		w.runUntil(w.now + time.Duration(60+rng.IntN(700))*time.Second)
-		if a := first.Allowances; len(a) == 0 || a[0].Every != nil {
-			// A new day is told by the next tick, and a record without parts does not say when each
-			// report came. Who waits uses the same each day: a report is of the day in which it begins.
-			w.runUntil(w.now + time.Duration(max(700-w.unix()%86400, 0))*time.Second)
-		}
-		if n == 300-100*int(seed) { // usage goes on by the next version, for every other seed
+		if n == 300-100*int(d.seed%2) { // usage goes on by the next version, for every other seed
 			publish()
 			w.slow = false // it comes into force at its second
 			w.runUntil(w.now + 905*time.Second)
 			w.slow = true
 		}
-		if len(first.Thresholds) > 0 { // between two ticks, which lie a second apart, nobody reports twice
-			r.tick(r.nodes[r.leader])
-		}
-		for _, l := range lines {
+		r.tick(r.nodes[r.leader]) // as each second, which slow time leaves out
+		for i, l := range lines {
+			if i == 4 { // which of two reports of one second came first, no record says
+				w.runUntil(w.now + time.Second)
+				r.tick(r.nodes[r.leader])
+			}
 			c := command.Accounting{NAS: r.nas, Login: l.login, Status: command.Interim, Event: w.unix(), Giga: true}
 			switch {
 			case l.id == "":
-				*l = line{login: l.login, id: fmt.Sprintf("%s-%d", l.login, n), start: w.unix()}
+				*l = line{login: l.login, id: fmt.Sprintf("%d-%d", i, n), start: w.unix()}
 				c.Status = command.Start
 			case rng.IntN(30) == 0 || n == 300:
 				c.Status, c.Cause, l.octets = command.Stop, 1, l.octets+rng.Uint64N(perGB/20)
 			default:
 				l.octets += rng.Uint64N(perGB / 20)
 			}
+			c.Called = []string{"+4930", "+4366", "+1555"}[l.start%3]
 			c.SessionID, c.Seconds, c.Out = l.id, w.unix()-l.start, l.octets
 			must(r.do(&c))
 			if c.Status == command.Stop {
@@ -245,7 +276,10 @@ func livedThrough(t *testing.T, seed uint64, first, next tariff.Offering) *World
 	}
 	last := next // nobody owes a minimum for the days on which nothing is used
 	last.Usage = slices.Clone(next.Usage)
-	last.Usage[0].MinPeriod, last.ValidFrom = 0, w.unix()+901
+	for i := range last.Usage {
+		last.Usage[i].MinPeriod = 0
+	}
+	last.ValidFrom = w.unix() + 901
 	must(w.office.services.Catalog.Publish(ctx, []tariff.Offering{last}))
 	w.runUntil(w.now + 80*time.Hour)
 	w.slow = false
@@ -265,6 +299,22 @@ func (w *World) purse(t *testing.T) string {
 		out = append(out, (s.Closing - s.DebtClosing).String())
 	}
 	return strings.Join(out, " ")
+}
+
+// earned is what each component has charged, by all versions and corrections: partners have their part of it.
+func (w *World) earned(t *testing.T) map[string]int64 {
+	t.Helper()
+	sums := map[string]int64{}
+	if err := w.office.store.Reader().Revenue(t.Context(), func(r verify.Revenue) error {
+		if r.Day == 0 {
+			sums[r.Component] += r.Amount
+		}
+		return nil
+	}); err != nil {
+		t.Fatal(err)
+	}
+	maps.DeleteFunc(sums, func(_ string, n int64) bool { return n == 0 })
+	return sums
 }
 
 // rerate corrects all that lies before now, and lets the region hear of it.

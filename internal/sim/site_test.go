@@ -133,7 +133,7 @@ func newSite(t testing.TB, services *central.Services, name string) *site {
 	_, err = services.Accounts.Subscribe(ctx, accounts.NewSubscription{ID: "s-" + name, Account: "a-" + name, Home: name, Login: name, Password: "a long password", Offering: "volume"})
 	s.must(err)
 	s.pay("first")
-	s.do(&command.Configure{Region: name, Policy: policy()})
+	s.do(&command.Configure{Region: name, Policy: policy(), Level: command.Level})
 	s.do(&command.Tick{Clocks: []int64{epochStart.UnixMicro()}})
 	s.prime()
 	s.session()

@@ -46,7 +46,7 @@ func whyOfferings() []*tariff.Offering {
 // explained: what it names comes to its amount when the core computes it again.
 func TestEveryEntryIsExplained(t *testing.T) {
 	e := &x4Edge{t: t, rng: rand.New(rand.NewPCG(11, 7)), state: fsm.New(), now: 1_798_700_000}
-	e.do(&command.Configure{Region: "north", Policy: command.DefaultPolicy()})
+	e.do(&command.Configure{Region: "north", Policy: command.DefaultPolicy(), Level: command.Level})
 	e.do(&command.OpenEpoch{Epoch: 1})
 	e.do(&command.SetMode{Mode: command.Connected})
 	e.do(&command.Tick{Clocks: []int64{e.now * 1e6}})

@@ -53,7 +53,7 @@ func TestX4RecordsArePricedAgainWhoeverPaid(t *testing.T) {
 				}
 				records++
 			}
-			if records < 400 {
+			if records < 300 {
 				t.Errorf("%d records: there were to be more", records)
 			}
 		})

@@ -111,7 +111,6 @@ func x4Living(t *testing.T, life x4Life, rounds int, edit func(o *tariff.Offerin
 		e.do(&command.Tick{Clocks: []int64{e.now * 1e6}})
 		for i := range offerings {
 			if life.name == "sold" && (n+i*97)%700 == 0 {
-				e.do(&command.CutAll{Limit: 1 << 20}) // a record that has a sale in its midst counts as after it
 				e.state.Apply(&command.Event{ID: fmt.Sprint(n, "-", i), Subscription: fmt.Sprintf("s%d", i), Usage: "pack", Quantity: 1, Event: e.now})
 			}
 		}
@@ -270,9 +269,6 @@ func x4Played(t *testing.T, life x4Life, wronged func(o *tariff.Offering)) {
 	got, want := map[string]money.Amount{}, map[string]money.Amount{}
 	records, differ, off := 0, 0, 0
 	for account, l := range lives {
-		if n, _ := strconv.Atoi(account[1:]); n%10 == 0 && l.Wrong.Allowances == nil {
-			continue // who has too little for a step is asked again by each report, and the records have none apart
-		}
 		used := l.Used
 		if err := l.Until(math.MaxInt64); err != nil {
 			t.Fatal(err)

@@ -97,7 +97,7 @@ func seededX4Edge(t *testing.T, seed uint64, offerings, subscribers, poor int, e
 	e := &x4Edge{t: t, rng: rand.New(rand.NewPCG(seed, 4)), state: fsm.New(), now: 1_800_000_000}
 	policy := command.DefaultPolicy()
 	policy.CutAge, policy.TombstoneLife = 900, 3600
-	e.do(&command.Configure{Region: "north", Policy: policy})
+	e.do(&command.Configure{Region: "north", Policy: policy, Level: command.Level})
 	e.do(&command.OpenEpoch{Epoch: 1})
 	e.do(&command.SetMode{Mode: command.Connected})
 	e.do(&command.Tick{Clocks: []int64{e.now * 1e6}})

@@ -40,6 +40,7 @@ func (o *Offering) Publishable() error {
 		c.in("allowances[%d]", i).need(!a.CarryOverage || a.ValidFor == nil, "carry_overage", a.CarryOverage, "no period to come makes up for what is used beyond the last: leave it or valid_for out")
 	}
 	o.idle(c)
+	o.unheld(c)
 	return errors.Join(o.Live(), errors.Join(faults...))
 }
 

@@ -96,6 +96,18 @@ func (o *Offering) liveHold(c, at check, u *Usage) {
 	c.need(ttl >= 60 && ttl*5 > int64(interim)*12, "reservation.ttl", ttl, "%s has a price and is held ahead: use at least 60 seconds, and more than 2.4 interim intervals", u.Name)
 }
 
+// unheld reports a price of sessions that nothing would end when money does.
+func (o *Offering) unheld(c check) {
+	for i := range o.Usage {
+		u := &o.Usage[i]
+		if !u.Priced() || !o.MetersFor(u, u.Of(o)) {
+			continue
+		}
+		first := &o.Usage[slices.IndexFunc(o.Usage, func(x Usage) bool { return o.MetersFor(&x, u.Of(o)) })]
+		c.in("usage[%d]", i).need(first.Priced() || o.Stops(first), "name", u.Name, "it would go on without money: what is held ahead is sized by the first component of %s, and %s costs nothing: put this one before it", u.Of(o), first.Name)
+	}
+}
+
 // liveGardens reports a garden that a switch leads to and none leads out of.
 func (o *Offering) liveGardens(c check, service string) {
 	if o.calls(service) || o.ProfileOf(service).Garden != "" {

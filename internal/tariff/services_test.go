@@ -95,3 +95,15 @@ func TestProfileOfAService(t *testing.T) {
 		t.Errorf("held ahead are %d octets and %d s", a, b)
 	}
 }
+
+func TestAPriceBehindAFreeComponentIsNotPublished(t *testing.T) {
+	o := mobile()
+	o.Usage = []Usage{{Name: "data", Unit: Bytes, Rates: []Rate{{Price: Price{Per: 1}}}}, {Name: "time", Unit: Seconds, Rates: []Rate{{Price: Price{Amount: 1, Per: 1}}}}}
+	if faults := Faults(o.Publishable()); len(faults) != 1 || faults[0].Path != "usage[1].name" {
+		t.Errorf("behind it: %v", faults)
+	}
+	o.Usage[0], o.Usage[1] = o.Usage[1], o.Usage[0]
+	if err := o.Publishable(); err != nil {
+		t.Errorf("before it: %v", err)
+	}
+}

@@ -106,7 +106,8 @@ func (b *bill) timely(l line, x *journal.PaidSlice) bool {
 		at := b.start + t.Free - t.Lost + t.Covered - t.Base
 		return b.calendar.holds(b.rates, l.rate, at, at+x.Charged-step)
 	}
-	first, last := t.Quantity-b.from+step-1, t.Quantity-b.from+x.Quantity-step
+	begun := max(x.Quantity-x.Charged, 0) // the rest of a step of other prices, which may be a longer one
+	first, last := t.Quantity-b.from+begun+step-1, t.Quantity-b.from+x.Quantity-step
 	for i := range b.uses {
 		u := &b.uses[i]
 		switch lo, hi := max(first, 0), min(last, u.Quantity-1); {

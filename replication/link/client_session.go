@@ -46,7 +46,7 @@ type clientSession struct {
 func (s *clientSession) open() error {
 	h := s.c.source.Hello()
 	h.Region, h.Node = s.c.cfg.Region, s.c.cfg.Node
-	h.ProtocolVersion, h.MinProtocolVersion = ProtocolVersion, MinProtocolVersion
+	h.ProtocolVersion, h.MinProtocolVersion = ProtocolVersion, ProtocolVersion
 	h.Cluster, h.SoftwareVersion, h.answers = s.c.cfg.Cluster, s.c.cfg.SoftwareVersion, s.c.cfg.Answer != nil
 	if err := s.stream.Send(&pb.Up{Message: &pb.Up_Hello{Hello: helloToWire(h)}}); err != nil && !errors.Is(err, io.EOF) {
 		return fmt.Errorf("send hello: %w", err)

@@ -6,9 +6,11 @@ import (
 )
 
 // ProtocolVersion is what this package speaks; MinProtocolVersion is the oldest
-// that the server still understands.
+// that the server still understands. A client asks for its own: a server that does not know it may not
+// be able to read what the batches hold, and would acknowledge them all the same. Version 2 has the
+// messages of version 1, and entries of a format more.
 const (
-	ProtocolVersion    = 1
+	ProtocolVersion    = 2
 	MinProtocolVersion = 1
 )
 

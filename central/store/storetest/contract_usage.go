@@ -7,6 +7,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/ledger"
 	"meridian/central/regions"
+	"meridian/central/usage"
 	"meridian/internal/money"
 )
 
@@ -43,7 +44,7 @@ func testUsage(t *testing.T, open Opener) {
 		t.Helper()
 		got := ""
 		for after, more := (ledger.Place{}), true; more; {
-			page, err := w.Usage.Read(w.Ctx, "north", start+from*1e6, start+to*1e6, after, 2)
+			page, err := w.Usage.Read(w.Ctx, usage.Query{Region: "north", From: start + from*1e6, To: start + to*1e6}, after, 2)
 			w.must(err)
 			for _, x := range page.Events {
 				got += fmt.Sprintln(x.Subscription, x.Offering, x.Usage, x.Session, x.Start, x.End, x.Quantity, x.Charged)
@@ -97,10 +98,13 @@ s-u1 prepaid usage nas-1/sess-u1@1795219200#1 2026-11-21T00:06:00Z 2026-11-21T00
 s-u1 prepaid usage nas-1/next@1795219200#1 2026-11-21T00:07:00Z 2026-11-21T00:08:00Z 20MB 0.02
 `)
 	read("only late usage", 360, 400, "s-u1 prepaid usage nas-1/sess-u1@1795219200#1 2026-11-21T00:06:00Z 2026-11-21T00:07:00Z 30MB 0.03\n")
-	if page, err := w.Usage.Read(w.Ctx, "south", 0, start*2, ledger.Place{}, 10); err != nil || len(page.Events) != 0 || page.Next != nil {
+	if page, err := w.Usage.Read(w.Ctx, usage.Query{Region: "south", To: start * 2}, ledger.Place{}, 10); err != nil || len(page.Events) != 0 || page.Next != nil {
 		t.Errorf("of a region without usage: %+v, %v", page, err)
 	}
-	if _, err := w.Usage.Read(w.Ctx, "", 0, 1, ledger.Place{}, 10); !fault.Is(err, fault.Invalid) {
+	if _, err := w.Usage.Read(w.Ctx, usage.Query{Region: "north", To: 1, Unpriced: "GB"}, ledger.Place{}, 10); !fault.Is(err, fault.Invalid) {
+		t.Errorf("in no unit: %v", err)
+	}
+	if _, err := w.Usage.Read(w.Ctx, usage.Query{To: 1}, ledger.Place{}, 10); !fault.Is(err, fault.Invalid) {
 		t.Errorf("of no region: %v", err)
 	}
 }

@@ -71,7 +71,7 @@ func accountID(i int) string      { return fmt.Sprintf("acc%09d", i) }
 // fill founds the region and brings its subscribers and sessions in.
 func (c *commands) fill(ctx context.Context, s *store.Store) error {
 	for _, cmd := range []command.Command{
-		&command.Configure{Meta: c.meta(), Region: benchRegion, Policy: command.DefaultPolicy()},
+		&command.Configure{Meta: c.meta(), Region: benchRegion, Policy: command.DefaultPolicy(), Level: command.Level},
 		&command.OpenEpoch{Meta: c.meta(), Epoch: 1},
 		&command.Tick{Meta: c.meta(), Clocks: []int64{benchStart * 1_000_000}},
 	} {

@@ -100,7 +100,7 @@ func Table() []Mutation {
 			Edits: []Edit{{"edge/fsm/dump_sessions.go", "appendParts(w, sess.Pending)", "appendParts(w, nil)"}},
 		},
 		{
-			Name: "effect-lost-at-failover", Breaks: "a queued Disconnect outlives the leader", Seed: 4, Caught: "V6",
+			Name: "effect-lost-at-failover", Breaks: "a queued Disconnect outlives the leader", Seed: 35, Caught: "V6",
 			Edits: []Edit{{"edge/fsm/dump_sessions.go", "		s.lineUp(e)\n", "		_ = e\n"}},
 		},
 		{
@@ -177,7 +177,7 @@ func Table() []Mutation {
 			Edits: []Edit{{"central/regions/opening.go", "Charged: fees[sub.ID], Given", "Charged: fees[\"\"], Given"}},
 		},
 		{
-			Name: "debt-of-ended-epoch-forgotten", Breaks: "what an ended epoch had lent is owed", World: Disks, Seed: 18, Caught: "auditor",
+			Name: "debt-of-ended-epoch-forgotten", Breaks: "what an ended epoch had lent is owed", World: Disks, Seed: 4, Caught: "auditor",
 			Edits: []Edit{{"central/regions/closing.go", "\tif !ok {\n\t\treturn nil, nil", "\tif ok || !ok {\n\t\treturn nil, nil"}},
 		},
 		{
@@ -220,7 +220,7 @@ func Table() []Mutation {
 			Edits: []Edit{{"central/regions/closing.go", "	if err := s.lateFirst(ctx, tx, c); err != nil {\n", "	if err := s.lateFirst(ctx, tx, c); err != nil && c.Seq == 0 {\n"}},
 		},
 		{
-			Name: "renewal-at-both-homes", Breaks: "a period that one home charged the next one does not charge", World: Homes, Seed: 246, Caught: "paid for a day",
+			Name: "renewal-at-both-homes", Breaks: "a period that one home charged the next one does not charge", World: Homes, Seed: 312, Caught: "paid for a day",
 			Edits: []Edit{{"edge/fsm/home.go", "\tsub.Contract.Append(w)\n", "\t(&contract.State{}).Append(w)\n"}},
 		},
 		{

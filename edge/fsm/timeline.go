@@ -1,0 +1,33 @@
+package fsm
+
+import (
+	"meridian/edge/command"
+	"meridian/edge/session"
+	"meridian/internal/journal"
+)
+
+const (
+	// mostTimeline is the size in octets at which a session's timeline has it cut: some 170 reports.
+	mostTimeline = 1000
+	// hourOfTimeline is room for an hour of reports that come each five minutes.
+	hourOfTimeline = 80
+)
+
+// keepsTimelines tells whether usage records get their reports one by one. The second half of the
+// backlog's room is for serving on: timelines of weeks would take several times what records do.
+func (s *State) keepsTimelines() bool {
+	return s.Level >= command.LevelTimelines &&
+		int64(s.Backlog()) < s.Policy.MaxBacklogEntries/2 && int64(s.BacklogBytes()) < s.Policy.MaxBacklogBytes/2
+}
+
+// noteReport keeps what a report added to a session whose report before was at from, for its next
+// usage record. A timeline that lacks a report gets into none: see usageRecord.
+func (s *State) noteReport(sess *Session, from int64, d session.Delta) {
+	if !s.keepsTimelines() {
+		return
+	}
+	if sess.timeline == nil {
+		sess.timeline = make(journal.Timeline, 0, hourOfTimeline)
+	}
+	sess.timeline = sess.timeline.Append(journal.Report{From: from, To: sess.Meter.Event, Seconds: d.Seconds, Octets: d.In + d.Out})
+}
