@@ -25,6 +25,9 @@ const (
 	// this node stands last: who leads has to catch up before anything is answered, and
 	// a node that has just been started may have much to do.
 	goneBusy = 50 * time.Millisecond
+	// goneSettle is for what the leader had sent to reach the disk: raft counts it as contact then, and
+	// the member that has it may be the only one that can be elected.
+	goneSettle = 50 * time.Millisecond
 	// goneSilence is the part of Heartbeat that it must have been silent for: raft's
 	// leaders say something at least as often.
 	goneSilence = 5
@@ -60,6 +63,9 @@ func (n *Node) standIfGone(id raft.ServerID) {
 		if try == goneTries || !n.pause(goneEach) || !n.lacks(id) {
 			return
 		}
+	}
+	if !n.pause(goneSettle) {
+		return
 	}
 	// Only its listener may be out of reach from here, while it goes on to lead by
 	// connections of its own.

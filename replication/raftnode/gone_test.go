@@ -118,3 +118,24 @@ func TestWhoHasNobodyToHearFromLeadsAtOnce(t *testing.T) {
 	c.apply(c.leader(), "b")
 	c.allHave([]string{"a", "b"})
 }
+
+// A candidate has an idle connection to a member that was started anew since.
+func TestAVoteIsAskedPastConnectionsThatEnded(t *testing.T) {
+	c := newCluster(t, 3, func(cfg *Config) { cfg.Heartbeat, cfg.Election, cfg.LeaderLease = time.Hour, time.Hour, time.Hour })
+	c.leader()
+	asks, voter := c.members[0], c.members[1] // the last one leads
+	head := raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte("n1"), Addr: []byte(asks.trans.LocalAddr())}
+	vote := func() error {
+		return asks.trans.RequestVote("n2", voter.trans.LocalAddr(), &raft.RequestVoteRequest{RPCHeader: head}, &raft.RequestVoteResponse{})
+	}
+	preVote := func() error {
+		return asks.trans.(raft.WithPreVote).RequestPreVote("n2", voter.trans.LocalAddr(), &raft.RequestPreVoteRequest{RPCHeader: head}, &raft.RequestPreVoteResponse{})
+	}
+	for i, ask := range []func() error{vote, preVote, vote} {
+		if err := ask(); err != nil {
+			t.Errorf("after %d starts: %v", i, err)
+		}
+		c.stop(voter)
+		c.start(voter)
+	}
+}

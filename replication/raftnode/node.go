@@ -151,7 +151,7 @@ func open(cfg Config, fsm raft.FSM, listen func(*Node) (networkTransport, error)
 		return nil, err
 	}
 	calls := &receiving{room: snaps.takes, hangUp: n.hangUp, each: 2 * cfg.Heartbeat}
-	n.trans = guarded(trans, n.cfg.Disk, calls)
+	n.trans = guarded(canvassing{trans}, n.cfg.Disk, calls)
 	fsm, n.progress = watched(fsm)
 	log := &applying{LogCache: cache, store: n.store, snapshots: snaps, taken: func() uint64 { return n.raft.AppliedIndex() }, lost: make(chan error)}
 	if n.raft, err = newRaft(raftConfig(cfg), fsm, log, n.store, snaps, n.trans); err != nil {
