@@ -36,7 +36,7 @@ LONGEST_PATTERN := ^$(MODULE)/(central/cockroach|cmd/meridian|edge|edge/store|in
 
 GO_DIRS := $(wildcard cmd central edge replication radius proto ops internal)
 
-.PHONY: help setup build demo test test-cockroach bench sim soak chaos lint fmt proto clean
+.PHONY: help setup build demo test test-cockroach test-upgrade bench sim soak chaos lint fmt proto clean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-16s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -68,6 +68,13 @@ test: setup ## run every test; CI=true makes a skipped test a failure
 test-cockroach: ## run the central suite and the demo on the CockroachDB that COCKROACH_BINARY names
 	@GO="$(GO)" ops/test-cockroach.sh
 
+FROM ?= HEAD
+test-upgrade: setup ## upgrade a centre and a region under traffic from the build of a commit to this tree (FROM=commit)
+	@old=$$(mktemp -d); trap 'rm -rf "$$old"' EXIT; \
+	git archive '$(FROM)' | tar -x -C "$$old"; \
+	$(GO) build -C "$$old" -buildvcs=false -o meridian ./cmd/meridian; \
+	$(GO) test ./internal/acceptance -count=1 -v -run '^TestRollingUpgrade$$' -from "$$old/meridian"
+
 bench: setup build ## run every benchmark, ready for benchstat (COUNT=6 BENCH=regexp; with BENCH=. also whole processes)
 	@packages=$$(grep -rl --include='*_test.go' -E '^func Benchmark' $(GO_DIRS) | xargs -r -n1 dirname | sort -u | sed 's|^|./|'); \
 	if [[ -z "$$packages" ]]; then echo "bench: no package has a benchmark"; exit 0; fi; \
@@ -97,7 +104,7 @@ sim: ## replay one simulated run (SEED=n)
 	$(GO) test ./internal/sim -count=1 -v -run '^TestSeed$$' -seed $(SEED)
 
 soak: ## many simulated runs of each world, and for each mutation of the rules the first seed that finds it (SEEDS=2000, AFTER=n for others)
-	$(GO) test ./internal/sim -count=1 -v -timeout 600m -run '^Test(Seeds|Epochs|Homes|Budgets|Calls|Transfers)$$' -seeds $(SEEDS) -after $(AFTER)
+	$(GO) test ./internal/sim -count=1 -v -timeout 600m -run '^Test(Seeds|Epochs|Homes|Budgets|Calls|Transfers|RerateByAnyVersion|RerateIsExactOrSaysSo)$$' -seeds $(SEEDS) -after $(AFTER)
 	$(GO) test ./internal/sim/mutation -count=1 -v -timeout 60m -search 500
 
 MINUTES ?= 5

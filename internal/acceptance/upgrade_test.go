@@ -1,6 +1,7 @@
 package acceptance
 
 import (
+	"flag"
 	"fmt"
 	"net/http"
 	"path/filepath"
@@ -8,10 +9,13 @@ import (
 	"testing"
 	"time"
 
+	"meridian/central/embedded"
 	"meridian/edge/command"
 	"meridian/internal/sim/mutation"
 	"meridian/internal/verify"
 )
+
+var earlier = flag.String("from", "", "`path` of an earlier meridian: TestRollingUpgrade goes from it to this build")
 
 // nextVersion is a build that can do one feature level more. On it cutting all sessions is a
 // command that versions before do not know, and each report is cut at once.
@@ -52,8 +56,11 @@ func nextVersion(t *testing.T) string {
 // settlement go on.
 type upgrade struct {
 	*stopped
-	acks *ackCounter
-	paid int
+	old, next string // paths of the builds
+	store     *embedded.Store
+	load      *process
+	acks      *ackCounter
+	paid      int
 }
 
 // TestRollingUpgrade upgrades the centre, then three nodes one after the other, each a process
@@ -61,54 +68,100 @@ type upgrade struct {
 // before all are upgraded, and nothing is done otherwise: ledger and state of all nodes are the same
 // at each step. One that goes back then stops by name and takes part again when it is upgraded. The
 // books are equal afterwards, and no node took another for damaged.
+//
+// It goes from this build to nextVersion or, by make test-upgrade, from an earlier one to this.
 func TestRollingUpgrade(t *testing.T) {
 	t.Parallel()
-	next := nextVersion(t)
-	net, dir := network(4), t.TempDir()
-	setUp := start(t, "demo", "--once", "--no-story", "--dir", dir, "--network", net, "--subscribers", "100")
-	if code := setUp.wait(t, 2*time.Minute); code != 0 {
-		t.Fatalf("set-up ended with status %d", code)
+	if *earlier != "" {
+		upgradeFrom(t, *earlier)
+		return
 	}
-	for n := 1; n <= nodes; n++ {
-		dialCentre(t, dir, n)
-	}
-	store := runStore(t, dir)
-	u := &upgrade{stopped: &stopped{t: t, net: net, dir: dir, witness: filepath.Join(dir, "witness.jsonl"), token: readFile(t, dir, "keys", "admin.token")}}
-	u.acks = &ackCounter{path: u.witness}
-	u.startCentre()
-	copy(u.region[:], startRegion(t, net, dir))
-	u.all = append(u.all, u.region[:]...)
-	load := start(t, "load", "--dir", dir, "--witness", u.witness, "--seconds", "0", "--sessions", "24")
-	u.settles()
+	u := beginUpgrade(t, binary, nextVersion(t))
 	u.reaches(command.Level) // it was founded with the lowest
-	u.centre.stop(t, promised)
-	u.startCentreOf(next)
-	for n := 1; n <= nodes; n++ {
-		u.settles()
-		lead, _ := u.leader()
-		if level := u.level(lead); level != command.Level {
-			t.Fatalf("%d of %d nodes are upgraded, and the region's level is %d", n-1, nodes, level)
+	u.roll(func(n int) {
+		if status := u.cut(n); status != http.StatusServiceUnavailable {
+			t.Errorf("north-%d proposes what the others do not know: %d", n, status)
 		}
-		u.region[n-1].stop(t, promised)
-		u.runs(n, next)
-		u.follows(n)
-		if n < nodes {
-			if status := u.cut(n); status != http.StatusServiceUnavailable {
-				t.Errorf("north-%d proposes what the others do not know: %d", n, status)
-			}
-			u.region[n-1].prints(t, "upgrade every node", promised)
-			u.alike(func(open, uncut int) bool { return uncut > 0 })
-		}
-	}
+		u.region[n-1].prints(t, "upgrade every node", promised)
+		u.alike(someUncut)
+	})
 	u.reaches(command.Level + 1)
 	if status := u.cut(1); status != http.StatusNoContent {
 		t.Errorf("the new command: %d", status)
 	}
-	u.alike(func(open, uncut int) bool { return open > 0 && uncut == 0 })
+	u.alike(allCut)
+	u.back()
+	u.alike(allCut)
+	u.end()
+}
+
+func upgradeFrom(t *testing.T, old string) {
+	t.Helper()
+	u := beginUpgrade(t, old, binary)
+	level := u.roll(func(int) { u.alike(someUncut) })
+	u.reaches(command.Level)
+	if t.Logf("from feature level %d to %d", level, command.Level); level < command.Level {
+		u.back()
+	}
+	u.alike(someUncut)
+	u.end()
+}
+
+func someUncut(_, uncut int) bool { return uncut > 0 }
+
+func allCut(open, uncut int) bool { return open > 0 && uncut == 0 }
+
+// beginUpgrade has the old build set up centre and region, and serve traffic.
+func beginUpgrade(t *testing.T, old, next string) *upgrade {
+	t.Helper()
+	net, dir := network(4), t.TempDir()
+	setUp := startBuild(t, old, "demo", "--once", "--no-story", "--dir", dir, "--network", net, "--subscribers", "100")
+	if code := setUp.wait(t, 2*time.Minute); code != 0 {
+		t.Fatalf("set-up ended with status %d", code)
+	}
+	u := &upgrade{old: old, next: next, store: runStore(t, dir)}
+	u.stopped = &stopped{t: t, net: net, dir: dir, witness: filepath.Join(dir, "witness.jsonl"), token: readFile(t, dir, "keys", "admin.token")}
+	u.acks = &ackCounter{path: u.witness}
+	u.startCentreOf(old)
+	for n := 1; n <= nodes; n++ {
+		dialCentre(t, dir, n)
+		u.runs(n, old)
+	}
+	u.leader()
+	u.load = startBuild(t, old, "load", "--dir", dir, "--witness", u.witness, "--seconds", "0", "--sessions", "24")
 	u.settles()
-	u.back(next)
-	u.alike(func(open, uncut int) bool { return open > 0 && uncut == 0 })
-	load.stop(t, time.Minute)
+	return u
+}
+
+// roll upgrades the centre and each node, and calls mixed with each node that runs beside old ones.
+// It returns the feature level that the region kept meanwhile.
+func (u *upgrade) roll(mixed func(n int)) (kept uint64) {
+	t := u.t
+	t.Helper()
+	u.centre.stop(t, promised)
+	u.startCentreOf(u.next)
+	for n := 1; n <= nodes; n++ {
+		u.settles()
+		lead, _ := u.leader()
+		if level := u.level(lead); n == 1 {
+			kept = level
+		} else if level != kept {
+			t.Fatalf("%d of %d nodes are upgraded, and the region's level went from %d to %d", n-1, nodes, kept, level)
+		}
+		u.region[n-1].stop(t, promised)
+		u.runs(n, u.next)
+		if u.follows(n); n < nodes {
+			mixed(n)
+		}
+	}
+	return kept
+}
+
+// end stops everything, and wants equal books and no alarm about a peer.
+func (u *upgrade) end() {
+	t := u.t
+	t.Helper()
+	u.load.stop(t, time.Minute)
 	u.drained()
 	for _, p := range append(u.region[:], u.centre) {
 		p.stop(t, promised)
@@ -119,10 +172,10 @@ func TestRollingUpgrade(t *testing.T) {
 			t.Errorf("%v: %s", p.cmd.Args, raised)
 		}
 	}
-	if err := store.Close(); err != nil {
+	if err := u.store.Close(); err != nil {
 		t.Fatal(err)
 	}
-	for id, f := range findingsBy(t, next, 0, "--dir", dir, "--witness", u.witness) {
+	for id, f := range findingsBy(t, u.next, 0, "--dir", u.dir, "--witness", u.witness) {
 		if !f.OK || f.Checked == 0 && id != "V8" { // nobody took the centre away
 			t.Errorf("%s: ok %v, checked %d: %s", id, f.OK, f.Checked, f.Detail)
 		}
@@ -232,19 +285,20 @@ func (u *upgrade) follows(n int) {
 }
 
 // back starts a follower by the version of before, and upgrades it again.
-func (u *upgrade) back(next string) {
+func (u *upgrade) back() {
 	t := u.t
 	t.Helper()
+	u.settles()
 	lead, _ := u.leader()
 	n := lead%nodes + 1
 	u.region[n-1].stop(t, promised)
-	u.runs(n, binary)
+	u.runs(n, u.old)
 	u.region[n-1].prints(t, "upgrade this node", 30*time.Second)
 	u.settles()
 	u.region[n-1].signal(9)
 	u.region[n-1].wait(t, promised)
 	u.all = u.all[:len(u.all)-1] // its alarm is wanted
-	u.runs(n, next)
+	u.runs(n, u.next)
 	u.follows(n)
 	u.settles()
 }
