@@ -269,8 +269,9 @@ type books struct {
 	signal   chan struct{}
 	wanted   map[string]int64
 	health   Health
-	newest   int // FeedNewest calls
-	inside   int // Ingest calls under way
+	hello    Hello // the newest
+	newest   int   // FeedNewest calls
+	inside   int   // Ingest calls under way
 	overlap  bool
 	gate     chan struct{} // when set, Ingest takes one from it first
 	refuse   *Refused
@@ -287,6 +288,7 @@ func newBooks() *books {
 func (b *books) Hello(_ context.Context, _ string, h Hello) (Welcome, *Refused, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+	b.hello = h
 	if b.inside > 0 {
 		b.overlap = true
 	}

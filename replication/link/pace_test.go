@@ -121,3 +121,18 @@ func TestASlowLineIsSentLess(t *testing.T) {
 		})
 	}
 }
+
+// A region takes no more of a line than it was told to, however fast that is. Time is virtual.
+func TestARegionKeepsToItsRate(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const rate, size = 256_000 / 8, 100
+		sink, l := newBooks(), newLedger(0)
+		l.pad = size
+		l.add(6000)
+		startVirtual(t, sink).leader("n1", l, func(c *ClientConfig) { c.LineRate = rate })
+		time.Sleep(10 * time.Second)
+		if sent := l.ackedSeq() * size; sent > 11*rate || sent < 5*rate {
+			t.Errorf("%d octets in 10 s at %d a second", sent, rate)
+		}
+	})
+}
