@@ -258,9 +258,6 @@ func (s *Service) Answered(ctx context.Context, tx store.Tx, region string, epoc
 			moved[o.ID] = true
 		}
 	}
-	if err := s.cameBack(ctx, tx, answers, open, moved); err != nil {
-		return nil, err
-	}
 	var take, odd []Answer
 	var executed []*Order
 	for _, a := range answers {
@@ -269,6 +266,11 @@ func (s *Service) Answered(ctx context.Context, tx store.Tx, region string, epoc
 			if a.Status != Refused || !moved[a.Order] {
 				odd = append(odd, a)
 			}
+			continue
+		}
+		if back, err := s.cameBack(ctx, tx, a, o); err != nil {
+			return nil, err
+		} else if back {
 			continue
 		}
 		delete(open, a.Order)
@@ -285,24 +287,17 @@ func (s *Service) Answered(ctx context.Context, tx store.Tx, region string, epoc
 	return odd, s.project(ctx, tx, executed)
 }
 
-// cameBack counts as moved the open orders that their region refused as it served no such
-// subscription, which it does by now: it is not closed.
-func (s *Service) cameBack(ctx context.Context, tx store.Tx, answers []Answer, open map[string]*Order, moved map[string]bool) error {
-	for _, a := range answers {
-		o := open[a.Order]
-		if o == nil || !a.Away || a.Status != Refused {
-			continue
-		}
-		subs, err := s.Accounts(tx).Subscriptions(ctx, []string{o.Subscription})
-		if err != nil {
-			return fmt.Errorf("read subscription %s: %w", o.Subscription, err)
-		}
-		if len(subs) == 1 && subs[0].ClosedAt == 0 {
-			delete(open, o.ID)
-			moved[o.ID] = true
-		}
+// cameBack tells whether a region refused an open order as it served no such subscription, which it
+// does by now: it is not closed. The answer that counts follows, maybe in the same batch.
+func (s *Service) cameBack(ctx context.Context, tx store.Tx, a Answer, o *Order) (bool, error) {
+	if !a.Away || a.Status != Refused {
+		return false, nil
 	}
-	return nil
+	subs, err := s.Accounts(tx).Subscriptions(ctx, []string{o.Subscription})
+	if err != nil {
+		return false, fmt.Errorf("read subscription %s: %w", o.Subscription, err)
+	}
+	return len(subs) == 1 && subs[0].ClosedAt == 0, nil
 }
 
 func (s *Service) project(ctx context.Context, tx store.Tx, executed []*Order) error {
