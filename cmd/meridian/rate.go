@@ -295,6 +295,9 @@ func (r *rateFlags) line(b *strings.Builder, x *trial.Rated) {
 			fmt.Fprintf(b, "; %s -%s", o.Name, cmp.Or(o.Amount, o.Percent))
 		}
 	}
+	for _, p := range x.Lapsed {
+		fmt.Fprintf(b, "; %s %s lapse with %s, whose time is over", p.Amount, x.Currency, p.Balance)
+	}
 	for _, more := range []struct{ form, text string }{{"; %s is paid for", x.Paid}, {"; refused: %s", x.Refused}, {"; overrun %s", x.Overrun}, {"; raised %s", strings.Join(x.Raised, ", ")}, {"; profile %s", x.Profile}, {"; no service: %s", x.Barred}} {
 		if more.text != "" {
 			fmt.Fprintf(b, more.form, more.text)

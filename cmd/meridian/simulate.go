@@ -55,7 +55,7 @@ func simulateCommand() *cobra.Command {
 	f.BoolVar(&s.others.Skip, "skip-others", false, "leave out subscriptions of offerings that the draft lacks")
 	cmd.MarkFlagsMutuallyExclusive("as", "skip-others")
 	f.BoolVar(&s.all, "all", false, "list every customer, not only those who gain and lose most")
-	f.BoolVar(&s.fees, "fees", false, "with the recurring fees of the usage's months, of both sheets (needs --against)")
+	f.BoolVar(&s.fees, "fees", false, "with the part of recurring fees that is for the usage's months, of both sheets (needs --against)")
 	f.BoolVar(&s.json, "json", false, "print one JSON object, with every customer")
 	for _, name := range []string{"tariff", "usage"} {
 		if err := cmd.MarkFlagRequired(name); err != nil {
@@ -81,6 +81,7 @@ func (s *simulateFlags) run(cmd *cobra.Command) error {
 	if err != nil {
 		return faulty(s.tariff, err)
 	}
+	draft, backdated := trial.Backdated(draft, in.Usage)
 	taken, err := s.others.Take(draft, in.Usage)
 	if err != nil {
 		return exitcode.Misuse("--as: %w", err)
@@ -110,6 +111,7 @@ func (s *simulateFlags) run(cmd *cobra.Command) error {
 	if err != nil {
 		return exitcode.Check("%w", err)
 	}
+	result.Backdated = backdated
 	result.As, result.RatedAs, result.LeftOut, result.LeftOutOf = s.others.As, taken.RatedAs, taken.LeftOut, taken.LeftOutOf
 	if err := s.print(cmd.OutOrStdout(), result, apart); err != nil {
 		return exitcode.Check("print: %w", err)
@@ -172,6 +174,9 @@ func (f *simulateFlags) print(out io.Writer, s *trial.Simulation, apart []string
 			how = "was left out with its subscription"
 		}
 		fmt.Fprintf(&b, "\n%s %s: the draft lacks %s\n", plural(s.LeftOut, "event"), how, strings.Join(s.LeftOutOf, ", "))
+	}
+	if len(s.Backdated) > 0 {
+		b.WriteString("\nbegins after this usage, and is tried as if it had held:\n  - " + strings.Join(s.Backdated, "\n  - ") + "\n")
 	}
 	if len(apart) > 0 {
 		why := "as the file activates no subscription (--fees adds the fees)"

@@ -27,7 +27,7 @@ func serviceTables() []table {
 		}},
 		{"condition", "What may switch the profile.", []field{
 			{name: "kind", form: choice, required: true, choices: []string{"allowance-used", "balance-zero", "balance-negative", "overdue", "window", "turbo"},
-				doc: "Which.", noun: "kind"},
+				doc: "Which. A balance is negative while a region has lent more than there is; a trial takes what is owed for lent.", noun: "kind"},
 			{name: "allowance", doc: "allowance-used: which.", noun: "allowance"},
 			{name: "window", doc: "window: which.", noun: "window"},
 			{name: "days", form: count, doc: "overdue: for how many days.", noun: "days"},
@@ -49,7 +49,7 @@ func marketingTables() []table {
 			{name: "from", form: instant, doc: "Start; left out = always.", noun: "start"},
 			{name: "until", form: instant, doc: "End, exclusive; left out = for ever.", noun: "end"},
 			{name: "applies", many: true, doc: "Names of components; left out = all.", noun: "components"},
-			{name: "amount", form: amount, doc: "Off each charge.", noun: "amount off"},
+			{name: "amount", form: amount, doc: "Off each charge; off a fee for a part of its period, that part of it.", noun: "amount off"},
 			{name: "percent", form: percent, doc: "Off each charge.", noun: "part off"},
 			{name: "periods", form: count, doc: "For how many periods; left out = always.", noun: "number of periods"},
 			{name: "days", form: count, doc: "birthday: how many days; referral and welcome: how long the newcomer's first payment has to stand.", noun: "number of days"},

@@ -30,7 +30,7 @@ func gist(t *table, v reflect.Value, unit tariff.Unit, o *tariff.Offering) strin
 			text = "at " + percentText(x.Value) + " used of " + x.On
 		}
 	case tariff.Promotion:
-		text = offered(&x, o.Currency)
+		text = offered(&x, o.Currency) + bounded(&x, o)
 	default:
 		index := jsonFields(v.Type())
 		for _, name := range []string{"price", "amount"} {
@@ -87,6 +87,23 @@ func offered(p *tariff.Promotion, c money.Currency) string {
 		text += " for one period"
 	case p.Periods > 1:
 		text += fmt.Sprintf(" for %d periods", p.Periods)
+	}
+	return text
+}
+
+// bounded is for when a promotion holds and how much it gives in all, each after a comma.
+func bounded(p *tariff.Promotion, o *tariff.Offering) (text string) {
+	if p.From != 0 {
+		text += ", from " + local(p.From, o)
+	}
+	if p.Until != 0 {
+		text += ", until " + local(p.Until, o)
+	}
+	if p.Budget > 0 {
+		text += fmt.Sprintf(", up to %s %s in all", p.Budget, o.Currency)
+	}
+	if p.Count > 0 {
+		text += fmt.Sprintf(", up to %d times in all", p.Count)
 	}
 	return text
 }

@@ -73,3 +73,20 @@ func TestInlinedPrefixes(t *testing.T) {
 		t.Errorf("a wrong line in it: %v", err)
 	}
 }
+
+// JSON does not bring back what is not UTF-8, so the table would have another hash in the regions.
+func TestZonesAreUTF8(t *testing.T) {
+	for _, c := range []struct {
+		row     string
+		refused bool
+	}{
+		{"+49221,Köln,", false},
+		{"+49221,cologne,K\xf6ln", false},
+		{"+49221,K\xf6ln,", true},
+	} {
+		_, faults := ReadPrefixes("z.csv", []byte("prefix,zone,note\n"+c.row))
+		if (len(faults) > 0) != c.refused || c.refused && faults[0].Where() != "z.csv:2:1: zone" {
+			t.Errorf("%q: faults %v, want it refused for its zone: %t", c.row, faults, c.refused)
+		}
+	}
+}

@@ -7,6 +7,7 @@ import (
 	"io"
 	"io/fs"
 	"strings"
+	"unicode/utf8"
 
 	"meridian/internal/tariff"
 )
@@ -138,6 +139,9 @@ func ReadPrefixes(name string, data []byte) ([]tariff.Destination, Faults) {
 		}
 		if zone == "" {
 			faults.add(line, 1, "zone", "", "is missing", "name the prefix's zone")
+		}
+		if !utf8.ValidString(zone) { // JSON would change it, and regions refuse the table for its hash
+			faults.add(line, 1, "zone", strings.ToValidUTF8(zone, "?"), "is not UTF-8", "save the file as CSV in UTF-8")
 		}
 		if before, twice := lines[prefix]; twice {
 			faults.add(line, 1, "prefix", prefix, fmt.Sprintf("stands in line %d too", before), "keep one of them")

@@ -59,7 +59,7 @@ type ConditionKind string
 const (
 	AllowanceUsed   ConditionKind = "allowance-used"   // nothing is left of the allowance named
 	BalanceZero     ConditionKind = "balance-zero"     // no money is left
-	BalanceNegative ConditionKind = "balance-negative" // money is owed
+	BalanceNegative ConditionKind = "balance-negative" // the region has lent more than there is
 	Overdue         ConditionKind = "overdue"          // an invoice is unpaid for Days days
 	InWindow        ConditionKind = "window"           // the window named is in force
 	Turbo           ConditionKind = "turbo"            // the subscriber has switched it on

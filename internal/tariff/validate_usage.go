@@ -91,7 +91,7 @@ func (r *Rate) validate(c check, u *Usage) {
 	c.need(r.First >= 0, "first", r.First, "use a quantity that is not negative")
 	c.need(r.Next >= 0, "next", r.Next, "use a quantity that is not negative")
 	c.need(r.First <= maxStep(u.Unit) && r.Next <= maxStep(u.Unit), "next", max(r.First, r.Next), "use at most %d", maxStep(u.Unit))
-	c.need(r.First == 0 || u.Counted != ByPeriod, "first", r.First, "a first step is a session's: count by session, or use tiers")
+	c.need(r.First == 0 || u.Counted != ByPeriod, "first", r.First, "what is counted by period has no first step: give its price as min_event, or count by session")
 	c.need(amount(r.MaxCost), "max_cost", r.MaxCost, amountRemedy)
 	c.need((r.MaxCost == 0) == (r.AfterMax == ""), "after_max", r.AfterMax, "give max_cost and after_max together")
 	c.need(oneOf(r.AfterMax, "", FreeAfter, Disconnect), "after_max", r.AfterMax, `use "free after" or "disconnect"`)

@@ -9,7 +9,6 @@ import (
 
 	"meridian/internal/charging"
 	"meridian/internal/contract"
-	"meridian/internal/invariant"
 	"meridian/internal/money"
 	"meridian/internal/sheet"
 	"meridian/internal/tariff"
@@ -355,20 +354,18 @@ func (t *Trial) charge(e *Event, c *contracted, list []contract.Charge, lang why
 		for _, o := range x.Off {
 			r.Promotions = append(r.Promotions, Off{Promotion: o.Promotion, Name: o.Name, Amount: o.Amount.String()})
 		}
-		c.p.pay(&r, amount)
+		t.pay(c.p, &r, amount)
 		r.explain(lang, kind, &s)
 		*out = append(*out, r)
 	}
 }
 
 // pay takes an amount from money, or gives it back; what money lacks is owed.
-func (p *person) pay(r *Rated, amount money.Amount) {
+func (t *Trial) pay(p *person, r *Rated, amount money.Amount) {
 	n := min(int64(amount), p.money.Value)
 	p.money.Value = min(p.money.Value-n, charging.MaxValue) // on account what is given back may be more than is owed
 	rest := amount - money.Amount(n)
-	owed, err := money.Add(p.owed, rest)
-	invariant.Check(err == nil, "what is owed does not fit: %v", err)
-	p.owed = owed
+	t.owe(r.Line, p, rest)
 	r.Cost, r.CostText, r.Payable = amount, amount.String(), amount.String()
 	if n != 0 {
 		r.Payments = append(r.Payments, payment(tariff.MoneyBalance, tariff.Money, n))
@@ -421,7 +418,7 @@ func (t *Trial) bonus(e *Event, c *contracted, at int64, lang why.Language, out 
 	}
 	for _, b := range list {
 		c.p.give(b.Gives, int64(b.Amount), at)
-		t.settle(c.p, &charging.Result{})
+		c.p.keep()
 		r.Promotions = append(r.Promotions, Off{Promotion: b.Promotion, Name: b.Name, Amount: b.Amount.String(), Gives: b.Gives})
 		r.explain(lang, "bonus", &why.Charge{Kind: why.Bonus, Component: b.Name, Currency: c.p.v.Currency, Amount: b.Amount})
 	}

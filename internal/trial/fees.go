@@ -1,9 +1,11 @@
 package trial
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
+	"meridian/internal/money"
 	"meridian/internal/tariff"
 	"meridian/internal/zones"
 )
@@ -15,28 +17,34 @@ type Fees struct {
 	served      map[string]bool // subscriptions that the file does not activate itself
 }
 
-// FeesOf finds the months by the clock of an offering's zone, UTC where it has none.
+// FeesOf finds the months by the clock of an offering's zone, UTC where it has none. Usage that was
+// exported by months of UTC reaches some hours into another one, which does not count.
 func FeesOf(events []Event, o *tariff.Offering) *Fees {
 	zone, err := zones.Load(o.TZData, o.Zone)
 	if err != nil {
 		zone = time.UTC
 	}
-	f := &Fees{served: map[string]bool{}}
+	first, last := spanOf(events)
+	month := func(at int64, by *time.Location) int {
+		y, m, _ := time.Unix(at, 0).In(by).Date()
+		return y*12 + int(m)
+	}
+	by := zone
+	if month(last, time.UTC)-month(first, time.UTC) < month(last, zone)-month(first, zone) {
+		by = time.UTC
+	}
+	begin := func(month int) time.Time { return time.Date(0, time.Month(month), 1, 0, 0, 0, 0, zone) }
+	return &Fees{from: begin(month(first, by)), until: begin(month(last, by) + 1), served: map[string]bool{}}
+}
+
+// spanOf is when the first and the last of some events begin, Unix seconds.
+func spanOf(events []Event) (first, last int64) {
 	for i := range events {
-		at, err := instant(events[i].Start)
-		if err != nil {
-			continue // Rate tells it
-		}
-		y, m, _ := time.Unix(at, 0).In(zone).Date()
-		month := time.Date(y, m, 1, 0, 0, 0, 0, zone)
-		if f.from.IsZero() || month.Before(f.from) {
-			f.from = month
-		}
-		if next := month.AddDate(0, 1, 0); next.After(f.until) {
-			f.until = next
+		if at, err := instant(events[i].Start); err == nil { // of others Rate tells
+			first, last = min(cmp.Or(first, at), at), max(last, at)
 		}
 	}
-	return f
+	return first, last
 }
 
 // Months names the first and the last.
@@ -45,7 +53,8 @@ func (f *Fees) Months() (first, last string) {
 }
 
 // Standing is an offering as those have it who bought it earlier: without what is charged
-// at the sale, and without promotions for the first periods or that depend on who somebody is.
+// at the sale, and without promotions for the first periods or that depend on who somebody is. Fees for other
+// periods than a month are due at once, so that one whose period ends later is seen.
 func Standing(offerings []tariff.Offering) []tariff.Offering {
 	out := slices.Clone(offerings)
 	for i := range out {
@@ -57,7 +66,12 @@ func Standing(offerings []tariff.Offering) []tariff.Offering {
 		o.Promotions = slices.DeleteFunc(without(o.Promotions, names), func(p tariff.Promotion) bool {
 			return p.Periods > 0 || slices.Contains([]tariff.PromotionKind{tariff.Trial, tariff.Loyalty, tariff.CrossSell, tariff.Birthday}, p.Kind)
 		})
-		o.OneTime = nil
+		o.OneTime, o.Recurring = nil, slices.Clone(o.Recurring)
+		for k := range o.Recurring {
+			if fee := &o.Recurring[k]; fee.Every != (tariff.Period{Unit: tariff.Month, Count: 1}) {
+				fee.Due = tariff.Advance
+			}
+		}
 	}
 	return out
 }
@@ -147,10 +161,21 @@ func (f *Fees) Events(events []Event) []Event {
 	return slices.Concat(begin, events, end)
 }
 
-// Within leaves out what falls due for the time after the last month.
+// Within leaves of fees the part that is for the months, by time: so those of a month, of 30 days and of a
+// year compare.
 func (f *Fees) Within(rated []Rated) []Rated {
-	return slices.DeleteFunc(rated, func(r Rated) bool {
-		from, err := time.Parse(time.RFC3339, r.From)
-		return r.Event == ratedFee && f.served[r.Subscription] && err == nil && !from.Before(f.until)
-	})
+	out := rated[:0]
+	for _, r := range rated {
+		from, err1 := instant(r.From)
+		until, err2 := instant(r.Until)
+		if end := f.until.Unix(); r.Event == ratedFee && f.served[r.Subscription] && cmp.Or(err1, err2) == nil && until > end {
+			if from >= end {
+				continue
+			}
+			part, _ := money.MulDiv(int64(r.Cost), end-from, until-from, money.Floor) // less than the whole
+			r.Cost, r.CostText = money.Amount(part), money.Amount(part).String()
+		}
+		out = append(out, r)
+	}
+	return out
 }

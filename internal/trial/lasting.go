@@ -1,11 +1,13 @@
 package trial
 
 import (
+	"errors"
 	"time"
 
 	"meridian/internal/charging"
 	"meridian/internal/money"
 	"meridian/internal/rating"
+	"meridian/internal/sheet"
 	"meridian/internal/tariff"
 )
 
@@ -55,23 +57,41 @@ func (t *Trial) debit(e *Event, p *person, s *charging.Session, u rating.Use, r 
 	return looked, nil
 }
 
-// parted charges usage that has happened by the promotions of each time, where some have hours.
-func (t *Trial) parted(e *Event, p *person, s *charging.Session, u rating.Use, r *Rated, result *charging.Result) error {
-	hours := p.v.Hours(&p.v.Usage[s.Context.Component])
-	if e.mode() != charging.Owe || len(hours) == 0 {
-		err := e.debit(p, s, u, r, result)
+// parted charges usage as its event says. What a debit that is all or nothing lacks is told by the
+// quantity that is paid for.
+func (t *Trial) parted(e *Event, p *person, s *charging.Session, u rating.Use, r *Rated, result *charging.Result) (err error) {
+	if e.mode() == charging.Whole { // its first hours may be paid, and not the rest
+		probe := s.Clone()
+		err = t.byHours(e, p, &probe, p.wallet.Clone(), u, result)
+	}
+	if err == nil {
+		err = t.byHours(e, p, s, p.wallet, u, result)
 		t.took(e, p, s.Context.Component, result)
-		return err
+	}
+	if errors.Is(err, charging.ErrInsufficient) || errors.Is(err, charging.ErrMaximum) {
+		r.Refused, err = err.Error(), nil
+	}
+	if e.mode() != charging.Owe {
+		r.Event, r.Paid = e.Event, sheet.Quantity(result.Paid, r.Unit)
+	}
+	return err
+}
+
+// byHours has a wallet pay for usage by the promotions of each time, where some have hours. It
+// changes the session and the wallet alone.
+func (t *Trial) byHours(e *Event, p *person, s *charging.Session, w *charging.Wallet, u rating.Use, result *charging.Result) error {
+	hours := p.v.Hours(&p.v.Usage[s.Context.Component])
+	if len(hours) == 0 {
+		return charging.Debit(p.v.plan, s, w, u, e.mode(), result)
 	}
 	var sum charging.Result
 	for rest := u; ; {
 		u, rest = s.Hours(p.v.plan, hours, rest)
-		t.paying(e, p, s, s.Begins(p.v.plan, u))
-		if err := e.debit(p, s, u, r, result); err != nil {
+		w.Promotions = t.paying(e, p, s, s.Begins(p.v.plan, u), sum.Off)
+		if err := charging.Debit(p.v.plan, s, w, u, e.mode(), result); err != nil {
 			return err
 		}
-		t.took(e, p, s.Context.Component, result)
-		if add(&sum, result); rest.Quantity == 0 {
+		if add(&sum, result); rest.Quantity == 0 || e.mode() != charging.Owe && result.Unpaid > 0 {
 			*result = sum
 			return nil
 		}

@@ -34,3 +34,22 @@ func TestUsageOverARenewal(t *testing.T) {
 		}
 	}
 }
+
+// Three minutes from 22:59: one at 1.00 and half off, two at 2.00.
+func TestEveryKindOfEventIsCutWhereHappyHoursEnd(t *testing.T) {
+	t.Parallel()
+	const offering = `{id: h, name: H, currency: EUR, service: main, profile: {session_limit: 1, interim: 60s}, overrun: owed, reservation: {quota: 60s, ttl: 180s},
+  windows: [{name: w, from: "19:00", to: "23:00"}], promotions: [{id: p, name: P, kind: happy-hours, window: w, percent: 50%}],
+  usage: [{name: c, unit: seconds, rates: [{window: w, price: 1 per minute}, {price: 2 per minute}]}]}`
+	usage := "event,start,quantity\nactivate,2026-03-01T00:00:00Z,\n"
+	for _, event := range []string{"authorize", "debit", "debit", "debit-max"} {
+		usage += event + ",2026-03-02T22:59:00Z,3m\n"
+	}
+	var got []string
+	for _, r := range try(t, offering, usage, "balance,value\nmoney,7\n", why.English) {
+		got = append(got, told(&r, false))
+	}
+	if want := []string{"4.50 paid=3m money=4.50", "4.50 paid=3m money=4.50", "0.00 paid=0s refused=insufficient credit", "2.50 paid=2m money=2.50"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

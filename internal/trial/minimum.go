@@ -65,7 +65,7 @@ func (t *Trial) minimums(e *Event, c *contracted, at int64, lang why.Language, o
 			if short := least - k.session.State.Charged; short > 0 && c.served() {
 				r := t.row(e, c, ratedMinimum, u.Name, k.until.Unix())
 				r.From, r.Until = begin.Format(time.RFC3339), until.Format(time.RFC3339)
-				c.p.pay(&r, short)
+				t.pay(c.p, &r, short)
 				r.explain(lang, ratedMinimum, &why.Charge{Kind: why.Minimum, Component: u.Name, Currency: c.p.v.Currency, From: begin.Format(time.DateOnly), To: until.Format(time.DateOnly), Amount: short})
 				*out = append(*out, r)
 			}

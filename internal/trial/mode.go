@@ -1,7 +1,6 @@
 package trial
 
 import (
-	"errors"
 	"maps"
 	"slices"
 
@@ -68,11 +67,10 @@ func (t *Trial) authorized(e *Event, p *person, component, zone int, u rating.Us
 	if u.New {
 		s.Anew(p.v.plan)
 	}
-	t.paying(e, p, s, u.From)
-	probe.wallet.Promotions = p.wallet.Promotions
+	probe.wallet.Promotions = t.paying(e, p, s, u.From, nil)
 	var result charging.Result
 	before := s.State
-	if err := charging.Debit(probe.v.plan, s, probe.wallet, u, charging.Part, &result); err != nil {
+	if err := t.byHours(e, p, s, probe.wallet, u, &result); err != nil {
 		return err
 	}
 	atOnce(probe.v.plan, s, before, u, &result)
@@ -93,20 +91,6 @@ func atOnce(p *rating.Plan, s *charging.Session, before rating.Tally, u rating.U
 	if list, after, err := p.Rate(nil, s.Context, before, u); err == nil && after.Charged == s.State.Charged {
 		r.Slices = list
 	}
-}
-
-// debit charges the usage as its event says. What a debit that is all or nothing
-// lacks is told by the quantity that is paid for.
-func (e *Event) debit(p *person, s *charging.Session, u rating.Use, r *Rated, result *charging.Result) error {
-	err := charging.Debit(p.v.plan, s, p.wallet, u, e.mode(), result)
-	if e.mode() == charging.Owe {
-		return err
-	}
-	if errors.Is(err, charging.ErrInsufficient) || errors.Is(err, charging.ErrMaximum) {
-		r.Refused, err = err.Error(), nil
-	}
-	r.Event, r.Paid = e.Event, sheet.Quantity(result.Paid, r.Unit)
-	return err
 }
 
 // nothing is the result of an event that is not served.

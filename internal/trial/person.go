@@ -315,7 +315,8 @@ func (p *person) session(e *Event, component int, u *rating.Use) *charging.Sessi
 		p.rearm(c.Name, true)
 	}
 	if k.version != p.v.Version {
-		if _, until := p.v.within(every, tariff.Calendar, p.began, at); !until.Equal(k.until) || !p.v.plan.Same(component, k.plan) {
+		if _, until := p.v.within(every, tariff.Calendar, p.began, k.until.Add(-time.Second)); !until.Equal(k.until) || !p.v.plan.Same(component, k.plan) {
+			_, until = p.v.within(every, tariff.Calendar, p.began, at)
 			k = &counted{until: until, session: charging.Session{Context: rating.Context{Component: component, Start: u.From}}}
 			p.periods[c.Name] = k
 		} else {

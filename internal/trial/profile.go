@@ -48,7 +48,7 @@ func (p *person) holds(c *tariff.Condition, at int64) bool {
 	case tariff.BalanceZero:
 		return p.limited && p.money.Value == 0
 	case tariff.BalanceNegative:
-		return p.limited && p.owed > 0 && p.v.Overrun == tariff.Owed
+		return p.limited && int64(p.owed) > p.money.Value && p.v.Overrun == tariff.Owed
 	case tariff.Overdue:
 		return p.overdue != 0 && at >= p.overdue+int64(c.Days)*86400
 	case tariff.Turbo:

@@ -15,13 +15,12 @@ func (t *Trial) family(c *contracted) {
 	}
 }
 
-// paying tells the wallet which promotions pay a part of usage of a component, as at the edges:
-// see tariff.Offering.Paying.
-func (t *Trial) paying(e *Event, p *person, s *charging.Session, at int64) {
-	p.wallet.Promotions = nil
+// paying tells which promotions pay a part of usage of a component, as at the edges:
+// see tariff.Offering.Paying. Taken is what they have paid and took was not told yet.
+func (t *Trial) paying(e *Event, p *person, s *charging.Session, at int64, taken []charging.Off) (out []charging.Promotion) {
 	c := t.under[e.Subscription]
 	if c == nil || c.p != p {
-		return
+		return nil
 	}
 	u := &p.v.Usage[s.Context.Component]
 	list := p.v.contract().Paying(c.state, &c.facts, p.v.Paying(u), u.Name, at, s.Had)
@@ -29,10 +28,16 @@ func (t *Trial) paying(e *Event, p *person, s *charging.Session, at int64) {
 		y := charging.Promotion{ID: x.ID, Name: x.Name, Percent: x.Percent, Amount: x.Amount}
 		if x.Most > 0 {
 			y.Limit = &charging.Limit{Left: int64(c.facts.Most(c.state, x.Promotion))}
+			for _, off := range taken {
+				if off.Promotion == x.ID {
+					y.Limit.Left -= int64(off.Amount)
+				}
+			}
 		}
-		p.wallet.Promotions = append(p.wallet.Promotions, y)
+		out = append(out, y)
 	}
 	s.Hold(list)
+	return out
 }
 
 // took notes what promotions have paid of usage.

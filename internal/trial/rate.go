@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"meridian/internal/charging"
-	"meridian/internal/invariant"
 	"meridian/internal/money"
 	"meridian/internal/rating"
 	"meridian/internal/sheet"
@@ -50,7 +49,7 @@ func (t *Trial) one(e *Event, v *version, component int, u rating.Use, lang why.
 	if u.New {
 		s.Anew(v.plan)
 	}
-	t.paying(e, p, s, u.From)
+	p.wallet.Promotions = t.paying(e, p, s, u.From, nil)
 	var result charging.Result
 	before := s.State
 	looked, err := t.debit(e, p, s, u, &r, &result)
@@ -58,7 +57,7 @@ func (t *Trial) one(e *Event, v *version, component int, u rating.Use, lang why.
 		return Rated{}, err
 	}
 	atOnce(v.plan, s, before, u, &result)
-	t.settle(p, &result)
+	t.settle(e, p, &result)
 	p.home()
 	off := p.gave(&result)
 	r.tell(&result, v, component, lang)
@@ -101,13 +100,20 @@ func (p *person) keep() {
 
 // settle keeps what shared buckets have left, and what is owed: overrun that the
 // operator bears nobody owes.
-func (t *Trial) settle(p *person, r *charging.Result) {
+func (t *Trial) settle(e *Event, p *person, r *charging.Result) {
 	p.keep()
-	if p.v.Overrun != tariff.Owed {
+	if p.v.Overrun == tariff.Owed {
+		t.owe(e.Line, p, r.Overrun)
+	}
+}
+
+// owe adds to what a person owes by the event of a line; negative is less of it.
+func (t *Trial) owe(line int, p *person, more money.Amount) {
+	sum, err := money.Add(p.owed, more)
+	if err != nil {
+		t.faults.add(line, "", "", fmt.Sprintf("%s are owed, and %s more do not fit", p.owed, more), "look at the quantities and the prices")
 		return
 	}
-	sum, err := money.Add(p.owed, r.Overrun)
-	invariant.Check(err == nil, "what is owed does not fit: %v", err)
 	p.owed = max(sum, 0)
 }
 

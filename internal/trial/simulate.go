@@ -41,7 +41,8 @@ type Simulation struct {
 	LeftOut  int    `json:"left_out,omitempty"`
 	// LeftOutOf are the offerings of events that were left out, for the draft lacks them.
 	LeftOutOf []string   `json:"left_out_of,omitempty"`
-	Customers []Customer `json:"customers"` // by the change, those who gain most first
+	Backdated []string   `json:"backdated,omitempty"` // parts of the draft that begin after the usage
+	Customers []Customer `json:"customers"`           // by the change, those who gain most first
 	Histogram []Bar      `json:"histogram"`
 }
 

@@ -31,7 +31,7 @@ func (t *Trial) observe(p *person, component int, s *charging.Session, from, at 
 		if err := p.wallet.Apply(at, w.Actions); err != nil {
 			raised = append(raised, w.Name+": "+err.Error())
 		}
-		t.settle(p, &charging.Result{})
+		p.keep()
 	}
 	p.rearmAbove()
 	return raised
