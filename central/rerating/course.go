@@ -215,6 +215,7 @@ func (x *run) keep(records []Record) {
 			c.was, c.is = l.Costs(e)
 		}
 		used = append(used, c)
+		l.doubt.see(x, c.Record, c.is.Price > c.was.Price)
 		from, _ := x.plays.around(e.At / 1_000_000)
 		if l.odd || !c.was.Same(e.Usage) {
 			broken[from], l.broken[e.Session] = true, true

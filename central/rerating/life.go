@@ -20,6 +20,7 @@ type life struct {
 	told     int   // entries
 	upTo     int64 // those before are told, Unix microseconds
 	odd      bool  // a record cannot be played
+	doubt    doubt
 	broken   map[journal.SessionKey]bool
 	last     map[journal.SessionKey]replay.Used // record of each session, without what was used
 	sessions map[string]*least                  // what was charged by session in periods that cost something at least

@@ -3,10 +3,15 @@ package main
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
+	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
+	"meridian/central/rerating"
 	"meridian/cmd/meridian/exitcode"
+	"meridian/internal/money"
 )
 
 // rerateAsk is the body of POST /v1/rerate.
@@ -34,7 +39,9 @@ func (c *ctl) rerate() *cobra.Command {
 		Long: "First publish the version with the right prices. --dry-run says what a correction would come to; --propose asks\n" +
 			"for it; when another admin has approved the proposal, --run with its id does it, account by account. What was\n" +
 			"charged too much is given back to the buckets that had paid; what was charged too little is owed or waived. A record\n" +
-			"is corrected once by each version: a run that was cut off is given again.",
+			"is corrected once by each version: a run that was cut off is given again.\n\n" +
+			"Each page of accounts is printed as JSON, and their sum on standard error. What cannot be corrected is counted under\n" +
+			"skipped; accounts of which the ledger does not tell all that is needed to be exact are named under estimated.",
 		Example: "  meridian ctl rerate --dry-run --offering prepaid-volume --version 2 --corrected 3 --to 2026-12-01T00:00:00Z\n" +
 			"  meridian ctl rerate --run 6f1c…",
 	}
@@ -67,26 +74,75 @@ func (c *ctl) rerate() *cobra.Command {
 	return cmd
 }
 
-// rerateAll asks page by page and prints each answer.
+// rerateAll asks page by page and prints each answer, and at the end what all come to.
 func (c *ctl) rerateAll(cmd *cobra.Command, ask rerateAsk, key string) error {
 	client, err := c.client()
 	if err != nil {
 		return err
 	}
+	total := rerateTotal{skipped: map[string]int{}, estimated: map[string]int{}}
 	for page := 1; ; page++ {
 		answer, err := client.Send(cmd.Context(), "/v1/rerate", fmt.Sprintf("%s-%d", key, page), ask)
 		if err := c.print(cmd, answer, err); err != nil {
 			return err
 		}
-		var got struct {
-			NextAfter string `json:"next_after"`
-		}
-		if err := json.Unmarshal([]byte(answer), &got); err != nil {
-			return exitcode.Check("the answer is not a report: %w", err)
-		}
-		if got.NextAfter == "" {
+		if ask.Propose {
 			return nil
 		}
-		ask.After = got.NextAfter
+		if ask.After, err = total.add(answer); err != nil {
+			return exitcode.Check("the answer is not a report: %w", err)
+		}
+		if ask.After == "" {
+			cmd.PrintErr(total.String())
+			return nil
+		}
 	}
+}
+
+// rerateTotal is the sum of a run's pages.
+type rerateTotal struct {
+	accounts, records, before        int
+	refunded, owed, absorbed, waived money.Amount
+	skipped, estimated               map[string]int // records and accounts, by reason
+}
+
+// add takes the answer for a page, and tells after which account the next begins; "" = none does.
+func (t *rerateTotal) add(answer string) (after string, err error) {
+	var page struct {
+		rerating.Report
+		Refunded, Owed, Absorbed, Waived string
+	}
+	if err := json.Unmarshal([]byte(answer), &page); err != nil {
+		return "", err
+	}
+	for sum, text := range map[*money.Amount]string{&t.refunded: page.Refunded, &t.owed: page.Owed, &t.absorbed: page.Absorbed, &t.waived: page.Waived} {
+		n, err := money.Parse(text)
+		if err != nil {
+			return "", err
+		}
+		if *sum, err = money.Add(*sum, n); err != nil {
+			return "", err
+		}
+	}
+	t.accounts, t.records, t.before = t.accounts+page.Accounts, t.records+page.Records, t.before+page.Before
+	for why, n := range page.Skipped {
+		t.skipped[why] += n
+	}
+	for _, why := range page.Estimated {
+		t.estimated[why]++
+	}
+	return page.NextAfter, nil
+}
+
+func (t *rerateTotal) String() string {
+	var b strings.Builder
+	fmt.Fprintf(&b, "in all: accounts %d, records priced again %d, by earlier runs %d\n", t.accounts, t.records, t.before)
+	fmt.Fprintf(&b, "  refunded %s, owed %s, absorbed %s, waived %s\n", t.refunded, t.owed, t.absorbed, t.waived)
+	for _, why := range slices.Sorted(maps.Keys(t.skipped)) {
+		fmt.Fprintf(&b, "  records skipped %d: %s\n", t.skipped[why], why)
+	}
+	for _, why := range slices.Sorted(maps.Keys(t.estimated)) {
+		fmt.Fprintf(&b, "  accounts estimated %d: %s\n", t.estimated[why], why)
+	}
+	return b.String()
 }

@@ -21,6 +21,7 @@ import (
 	"meridian/central/catalog"
 	centralfeed "meridian/central/feed"
 	"meridian/central/payments"
+	"meridian/central/rerating"
 	"meridian/central/store/storetest"
 	"meridian/edge/command"
 	"meridian/edge/fsm"
@@ -28,6 +29,7 @@ import (
 	"meridian/internal/journal"
 	"meridian/internal/money"
 	"meridian/internal/sim/memstore"
+	"meridian/internal/tariff"
 	"meridian/internal/trial"
 	"meridian/replication/seal"
 )
@@ -76,7 +78,7 @@ func TestExportedUsageIsRatedToWhatWasCharged(t *testing.T) {
 	}
 	charged, records := runRegion(t, ctx, sv, now)
 
-	server := httptest.NewServer(api.New(api.Deps{Runner: db, Access: sv.Access, Usage: sv.Usage, Revenue: sv.Revenue, Log: slog.New(slog.DiscardHandler)}))
+	server := httptest.NewServer(api.New(api.Deps{Runner: db, Access: sv.Access, Usage: sv.Usage, Revenue: sv.Revenue, Rerating: sv.Rerating, Log: slog.New(slog.DiscardHandler)}))
 	defer server.Close()
 	var out, errs bytes.Buffer
 	export := func(month string, flags ...string) {
@@ -154,6 +156,21 @@ func TestExportedUsageIsRatedToWhatWasCharged(t *testing.T) {
 	}
 	if code := run([]string{"ctl", "partners", "--month", "soon"}, &out, &errs); code != 2 {
 		t.Errorf("a month that is none: exit %d", code)
+	}
+
+	// Data should have been free. Other accounts come first, so that a page ends among these.
+	for i := range rerating.PageAccounts - 3 {
+		must(sv.Accounts.OpenAccount(ctx, accounts.NewAccount{ID: fmt.Sprint("a", i), Customer: "c", Currency: "EUR"}))
+	}
+	free := drafts[1]
+	free.ValidFrom, free.Usage[0].Rates = now+86400, tariff.PerUnit(tariff.Bytes, 0, 1)[0].Rates
+	must(sv.Catalog.Publish(ctx, []tariff.Offering{free}))
+	errs.Reset()
+	run(strings.Fields("ctl rerate --dry-run --offering data --version 1 --corrected 2 --to 2026-10-01T00:00:00Z --url "+server.URL+" --token "+token), &out, &errs)
+	var back, owed string
+	must(fmt.Sscanf(strings.ReplaceAll(errs.String(), ",", ""), "in all: accounts 23 records priced again %d by earlier runs 0\n refunded %s owed %s", &records, &back, &owed))
+	if n, err := money.Parse(back); err != nil || (n-data).String() != owed {
+		t.Errorf("%s were charged or owed: %s", data, &errs)
 	}
 }
 
