@@ -15,7 +15,7 @@ package command
 // Level 1 was that of builds before 2026-12-23, whose commands did one thing and then another.
 const (
 	FirstLevel = 2 // the lowest that this version does: regions are founded with it
-	Level      = 3 // the highest
+	Level      = 4 // the highest
 )
 
 // The levels from which rules hold.
@@ -24,6 +24,11 @@ const (
 	LevelCalled          = 3 // sessions and their records keep the number that is called, whether or not it is priced
 	LevelUnpaid          = 3 // a report that nothing pays is acted on whatever is left of the quota
 	LevelQuarantinedStop = 3 // a Stop that goes to quarantine leaves a tombstone
+	LevelTurns           = 4 // who pays for usage does not hang on when it is reported: see charging.Wallet.LongTurns
+	LevelReopened        = 4 // a session that reports after it was taken for lost holds money again at once
+	LevelCountKept       = 4 // a period's count, and each session's part of it, goes on where reports of two versions come by turns
+	LevelUntimedStop     = 4 // a Stop in quarantine leaves a tombstone also without Acct-Session-Time
+	LevelAnniversary     = 4 // periods go on in a new epoch at the time of day to which a pause had moved them
 )
 
 // LevelOf is the level that a region must have before the command is proposed.

@@ -312,6 +312,9 @@ func (s *State) close(sess *Session, cause uint32, final bool) {
 func (s *State) reopen(sess *Session) {
 	s.beforeSession(sess)
 	sess.Open, sess.Cause, sess.Disconnect = true, 0, false
+	if s.Level >= command.LevelReopened {
+		sess.HoldUntil = 0 // its hold ended with it
+	}
 	s.indexOpen(sess)
 	s.wakeSession(sess, s.nextSessionDue(sess))
 }

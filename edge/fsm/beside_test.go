@@ -40,9 +40,9 @@ func TestSessionsBesideEachOtherInAPeriod(t *testing.T) {
 }
 
 // Another version without blocks and minimum comes into force while they go on: what each was charged
-// counts for what follows. By hand, of 4 MB and 12 MB that cost 0.25 each for one block and two: 10 MB more of
-// the first make 0.20. The other has 8 MB of its block left, with 10 MB more it comes to 0.22, and with 10 MB
-// more again to 0.32; the first then to 0.30.
+// counts for what follows. By hand, of 4 MB and 12 MB that cost 0.25 each for one block and two: the first has
+// 6 MB of its block left, 10 MB more make 0.14. The other has 8 MB left, with 10 MB more it comes to 0.22, and with 10 MB
+// more again to 0.32; the first with 20 MB to 0.34.
 func TestSessionsBesideEachOtherGoOnByAnotherVersion(t *testing.T) {
 	t.Parallel()
 	old, plain := read(t, blocks), read(t, blocks)
@@ -52,10 +52,10 @@ func TestSessionsBesideEachOtherGoOnByAnotherVersion(t *testing.T) {
 	for _, x := range []struct {
 		session, used string
 		from, to      int64
-	}{{"a", "4MB", 0, 60}, {"b", "12MB", 60, 120}, {"a", "0", 150, 150}, {"b", "0", 150, 150}, {"a", "10MB", 200, 260}, {"b", "10MB", 300, 360}, {"b", "10MB", 400, 460}, {"a", "10MB", 500, 560}} {
+	}{{"a", "4MB", 0, 60}, {"b", "12MB", 60, 120}, {"a", "0", 150, 150}, {"b", "0", 150, 150}, {"a", "10MB", 200, 260}, {"b", "10MB", 300, 360}, {"b", "10MB", 400, 460}, {"a", "20MB", 500, 560}} {
 		events = append(events, trial.Event{Session: x.session, Start: instantOf(t0 + x.from), End: instantOf(t0 + x.to), Quantity: x.used})
 	}
-	if got, want := same(t, []tariff.Offering{*old, *plain}, nil, events)[1:], []string{"money 250000", "money 250000", "", "", "", "", "money 70000", "money 50000"}; !slices.Equal(got, want) {
+	if got, want := same(t, []tariff.Offering{*old, *plain}, nil, events)[1:], []string{"money 250000", "money 250000", "", "", "", "", "money 70000", "money 90000"}; !slices.Equal(got, want) {
 		t.Errorf("%q, want %q", got, want)
 	}
 }

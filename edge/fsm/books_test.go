@@ -1,8 +1,10 @@
 package fsm
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"flag"
 	"fmt"
 	"strings"
 	"testing"
@@ -66,7 +68,7 @@ func (w *twins) longLived() error {
 // Whatever comes, usage is charged once and at its price, as verify works it out a second time,
 // and no more is spent than there is.
 func TestBooksHoldWhateverComes(t *testing.T) {
-	for seed := uint64(1); seed <= 60; seed++ {
+	eachSeed(t, 60, func(t *testing.T, seed uint64) {
 		w, err := newTwins(seed, false)
 		if err == nil {
 			err = w.longLived()
@@ -77,8 +79,27 @@ func TestBooksHoldWhateverComes(t *testing.T) {
 			}
 		}
 		if err != nil {
-			t.Errorf("seed %d: %v", seed, err)
+			t.Error(err)
 		}
+	}, 1993)
+}
+
+var (
+	seeds = flag.Uint64("seeds", 0, "how many seeds the tests of whatever comes take")
+	after = flag.Uint64("after", 0, "they begin after this one")
+)
+
+// eachSeed runs so many seeds, or as many as the flags say, and those that once failed.
+func eachSeed(t *testing.T, usually uint64, run func(*testing.T, uint64), failed ...uint64) {
+	t.Helper()
+	for n := range cmp.Or(*seeds, usually) {
+		failed = append(failed, *after+1+n)
+	}
+	for _, seed := range failed {
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
+			t.Parallel()
+			run(t, seed)
+		})
 	}
 }
 

@@ -3,6 +3,7 @@ package fsm
 import (
 	"slices"
 
+	"meridian/edge/command"
 	"meridian/edge/session"
 	"meridian/internal/canon"
 	"meridian/internal/charging"
@@ -56,6 +57,8 @@ func (s *State) countOf(sub *Subscription, o *version, component int, at int64) 
 	k := slices.IndexFunc(sub.seldom().counted, func(c counted) bool { return c.offering == o.ID && c.component == name })
 	if k < 0 { // a period that is over for so long may have been forgotten, and does not begin again: see keepCount
 		at = max(at, s.seconds()-s.Policy.StaleAfter)
+	} else if s.Level >= command.LevelCountKept {
+		at = max(at, sub.rare.counted[k].from)
 	}
 	from, until := o.periodOf(component, at)
 	fresh := counted{offering: o.ID, version: o.Version, component: name, from: from, until: until}
@@ -140,8 +143,17 @@ func (s *State) alternate(sess *Session, o *version, i int, next *counted) {
 		p.begun = false
 	}
 	if p.begun {
-		next.tally, next.draws = o.plan.Enter(component, t, p.left), charging.Own(o.plan, component, next.draws, p.draws)
+		next.tally, next.draws = o.plan.Enter(component, t, s.leftBy(p, o, component)), charging.Own(o.plan, component, next.draws, p.draws)
 	}
+}
+
+// leftBy is where a session was left in a period, in the terms of the version by which it goes on: the
+// session that took its place may have had another.
+func (s *State) leftBy(p *ratedPart, o *version, component int) rating.Event {
+	if old := s.offeringVersion(o.ID, p.terms); old != nil && p.terms != o.Version && s.Level >= command.LevelCountKept {
+		return o.plan.Stands(component, old.plan, p.left)
+	}
+	return p.left
 }
 
 // keepCount keeps a component's state where countOf has found it; those of other offerings
@@ -232,7 +244,7 @@ func (s *State) foresee(c *charging.Session, sub *Subscription, o *version, sess
 		p := &sess.rated.parts[max(sess.rated.part(o.Usage[o.meters[0]].Name), 0)]
 		if begun = p.period == have.from; begun {
 			t, _ := o.plan.Leave(o.meters[0], c.State)
-			c.State, c.Draws = o.plan.Enter(o.meters[0], t, p.left), charging.Own(o.plan, o.meters[0], c.Draws, p.draws)
+			c.State, c.Draws = o.plan.Enter(o.meters[0], t, s.leftBy(p, o, o.meters[0])), charging.Own(o.plan, o.meters[0], c.Draws, p.draws)
 		}
 	}
 	if !begun {

@@ -144,6 +144,7 @@ func (s *State) goOn(sub *Subscription, e *feed.Service, now int64) {
 		return
 	}
 	p := o.contract()
+	p.AnchorByDay = s.Level < command.LevelAnniversary
 	list := make([]contract.Charged, len(e.Charged))
 	for i, c := range e.Charged {
 		list[i] = contract.Charged(c)

@@ -50,6 +50,18 @@ func TestNewEpochAfterAYearsFee(t *testing.T) {
 	}
 }
 
+// A fee for each day had lapsed, and went on eight hours later in the day than it began. A new epoch goes on
+// with whole days from there.
+func TestNewEpochKeepsTheTimeOfDay(t *testing.T) {
+	const day = 86400
+	o := flat()
+	o.Recurring = tariff.EachDays(eur, 1)
+	r := newRegion(t, 0, o)
+	r.anew(&feed.Service{Offering: o.ID, Charged: feed.Fees{{Component: o.Recurring[0].Name, First: r.now - 5*day - 8*3600, Last: r.now, Until: r.now + day, Paid: eur}}}, o)
+	r.tick(day)
+	r.want("seconds that the next fee is for", lastOf(r, journal.KindRecurring).Quantity, day)
+}
+
 // A fee says for how many seconds it is, so that a new epoch knows its end.
 func TestFeesSayForHowLong(t *testing.T) {
 	r := newRegion(t, 50*eur, flat())

@@ -21,7 +21,7 @@ func (s *State) switchVersion(sess *Session, o *version, d session.Delta, from i
 	if old := s.offeringVersion(sess.Offering, sess.Version).of(sess.Service); s.Level >= command.LevelUnpaid && old != nil && old.metersIn(tariff.Bytes) != o.metersIn(tariff.Bytes) {
 		sess.Limit = 0 // it counted something else: see renewHold
 	}
-	next, state := o.begin(sess, sess.Meter.Seconds-d.Seconds, s.ratedBy(sess, o))
+	next, state := o.begin(sess, sess.Meter.Seconds-d.Seconds, s.ratedBy(sess, o), s.Level)
 	sess.Offering, sess.Version, sess.rated = o.ID, o.Version, next
 	sess.Rating, sess.CutBefore = state, state
 }
@@ -37,7 +37,7 @@ func (s *State) ratedBy(sess *Session, o *version) *version {
 // begin makes the state by which a version rates what comes after so many seconds of a
 // session, from where another version of the offering has left it, if one rated it: nil
 // and the two numbers where these are all that it needs.
-func (v *version) begin(sess *Session, seconds int64, old *version) (*rated, rating.State) {
+func (v *version) begin(sess *Session, seconds int64, old *version, level uint64) (*rated, rating.State) {
 	tallies := make([]rating.Tally, len(v.meters))
 	for i := range tallies {
 		if old != nil && !v.byPeriod(i) {
@@ -66,8 +66,9 @@ func (v *version) begin(sess *Session, seconds int64, old *version) (*rated, rat
 		p.zoneName = v.plan.ZoneName(v.meters[i], p.zone)
 		if p.begun = old != nil && old.begunBy(sess, p.component) && v.plan.Same(v.meters[i], old.plan); p.begun {
 			was := &sess.rated.parts[sess.rated.part(p.component)]
-			if p.period, p.left, p.terms = was.period, was.left, v.Version; was.terms != v.Version {
-				p.left = v.plan.Stands(v.meters[i], old.plan, was.left)
+			if p.period, p.left, p.terms = was.period, was.left, was.terms; was.terms != v.Version && level < command.LevelCountKept { // see leftBy
+				p.left, p.terms = v.plan.Stands(v.meters[i], old.plan, was.left), v.Version
+				p.left.Rule, p.left.Ahead = 0, 0
 			}
 		}
 	}

@@ -452,12 +452,9 @@ func runTwins(seed uint64, hostile bool, steps int) (err error) {
 }
 
 func TestReplicasAgreeWhateverComes(t *testing.T) {
-	for _, hostile := range []bool{false, true} {
-		for seed := uint64(1); seed <= 100; seed++ {
-			if err := runTwins(seed, hostile, 500); err != nil {
-				t.Error(err)
-				return
-			}
+	eachSeed(t, 100, func(t *testing.T, seed uint64) {
+		if err := errors.Join(runTwins(seed, false, 500), runTwins(seed, true, 500)); err != nil {
+			t.Error(err)
 		}
-	}
+	})
 }

@@ -146,6 +146,9 @@ func (s *State) buryQuarantined(c *command.Accounting, r session.Report) {
 	}
 	t := tombstone{key: verify.TombstoneKey(c.NAS, c.SessionID), start: uint32(start)}
 	t.setHour(s.forgottenAfter(r.Event))
+	if s.Level >= command.LevelUntimedStop {
+		r.Seconds = max(r.Seconds, 0)
+	}
 	if t.count(session.Meter{In: r.In, Out: r.Out, Seconds: r.Seconds}) {
 		s.tombs.put(t)
 	}

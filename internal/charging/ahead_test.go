@@ -56,9 +56,8 @@ func TestTheFlatPartOfAnIdlePeriodHasAPayer(t *testing.T) {
 	}
 }
 
-// An allowance that pays in steps has paid ahead: what goes on within its step at the
-// beginning of another period owes the period's flat part.
-func TestTheFlatPartWithinAnAllowancesStepHasAPayer(t *testing.T) {
+// A period's flat part is due with its first report also where an allowance pays for that.
+func TestTheFlatPartBesideAnAllowanceHasAPayer(t *testing.T) {
 	o := newOffering()
 	o.Usage = []tariff.Usage{{Name: "usage", Unit: tariff.Seconds, Counted: tariff.ByPeriod, Rates: []tariff.Rate{{Mode: tariff.Graduated,
 		Tiers: []tariff.Tier{{UpTo: 600, Price: tariff.Price{Amount: 1000, Per: 1}, Flat: 2_000_000}, {Price: tariff.Price{Amount: 1000, Per: 1}}}}}}}
@@ -74,7 +73,7 @@ func TestTheFlatPartWithinAnAllowancesStepHasAPayer(t *testing.T) {
 	for _, c := range []struct {
 		seconds       int64
 		cost, balance money.Amount
-	}{{10, 0, 5_000_000}, {10, 2_000_000, 3_000_000}, {50, 10_000, 2_990_000}} { // 60 s by the allowance, the flat part, 10 s
+	}{{10, 2_000_000, 3_000_000}, {10, 0, 3_000_000}, {50, 10_000, 2_990_000}} { // the flat part, 60 s by the allowance, 10 s
 		if err := Debit(plan, &s, w, rating.Use{Quantity: c.seconds}, Owe, &r); err != nil || r.Cost != c.cost || money.Amount(cash.Value) != c.balance || r.Overrun != 0 {
 			t.Errorf("%d s: cost %s, %s left, overrun %s, %v; want %+v", c.seconds, r.Cost, money.Amount(cash.Value), r.Overrun, err, c)
 		}

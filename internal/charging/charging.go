@@ -70,7 +70,12 @@ const MaxValue = 1 << 60
 type Wallet struct {
 	Buckets    []*Bucket
 	Promotions []Promotion // that pay a part of the usage at hand, in their order
-	now        int64
+
+	// LongTurns has it pay as regions below feature level 4 do: a payer goes on to the end of a report where
+	// another could take over, and an allowance pays again for the rest of a step that money has begun.
+	LongTurns bool
+
+	now int64
 }
 
 // NewWallet puts buckets, as they are at now (Unix seconds), in charging order.
@@ -124,7 +129,7 @@ func (w *Wallet) Bucket(id string) *Bucket {
 
 // Clone copies the wallet: what is tried on the copy leaves the original as it is.
 func (w *Wallet) Clone() *Wallet {
-	out := &Wallet{Buckets: make([]*Bucket, len(w.Buckets)), Promotions: clonePromotions(w.Promotions), now: w.now}
+	out := &Wallet{Buckets: make([]*Bucket, len(w.Buckets)), Promotions: clonePromotions(w.Promotions), LongTurns: w.LongTurns, now: w.now}
 	copies := make([]Bucket, len(w.Buckets))
 	for i, b := range w.Buckets {
 		copies[i] = *b

@@ -88,6 +88,10 @@ func Debit(p *rating.Plan, s *Session, w *Wallet, u rating.Use, mode Mode, r *Re
 	if err := d.run(); err != nil {
 		return err
 	}
+	if !d.keeps && !w.LongTurns {
+		r.Slices = gather(r.Slices)
+		s.Draws = slices.DeleteFunc(s.Draws, onlyAsked)
+	}
 	return nil
 }
 
@@ -149,6 +153,7 @@ type debit struct {
 	mode Mode
 
 	left   int64 // of the usage
+	turn   int64 // of that, what the next payer may take: see turn.go
 	unpaid int64 // of what is done: it has a price that nothing paid
 	falls  bool  // the price may fall: see fall.go
 	keeps  bool  // who bears what is kept with the session, as what was charged may be given back
@@ -207,6 +212,9 @@ func (d *debit) walk() error {
 		if err == nil && (!progress || blocked) {
 			progress, err = d.beyond()
 		}
+		if err == nil && progress && d.left > 0 && d.s.State.Ahead() > 0 && !d.w.LongTurns {
+			err = d.ahead() // a turn has ended within a step
+		}
 		if err != nil || !progress {
 			return err
 		}
@@ -242,6 +250,7 @@ func (d *debit) now() int64 {
 // whether one that blocks stands in the way.
 func (d *debit) round() (progress, blocked bool, err error) {
 	t, horizon, short := d.now(), int64(math.MaxInt64), false
+	d.turn = math.MaxInt64
 	for _, b := range d.w.Buckets {
 		if d.left == 0 {
 			break
@@ -254,8 +263,10 @@ func (d *debit) round() (progress, blocked bool, err error) {
 		until = min(until, horizon)
 		left, cost, whole := d.left, d.r.Cost, false
 		switch {
-		case b.RatedBy > 0:
+		case b.RatedBy > 0 && d.w.LongTurns:
 			err = d.rated(b, until-t)
+		case b.RatedBy > 0: // buckets behind it may pay its price
+			err = d.rated(b, d.lasting())
 		case b.Unit == tariff.Money:
 			whole, err = d.money(b, until-t, short)
 			short = true
@@ -266,12 +277,11 @@ func (d *debit) round() (progress, blocked bool, err error) {
 			return false, false, err
 		}
 		paid := d.left < left
-		progress = paid || d.r.Cost > cost
-		if b.Blocking && d.left > 0 && !whole && (until == math.MaxInt64 || !paid) {
-			return progress, true, nil
+		if paid || d.r.Cost > cost { // what stands before may pay for what comes now
+			return true, d.w.LongTurns && b.Blocking && d.left > 0 && !whole && (until == math.MaxInt64 || !paid), nil
 		}
-		if progress {
-			return true, false, nil // what stands before may pay for what comes now
+		if d.fellShort(b); b.Blocking {
+			return false, true, nil
 		}
 	}
 	return false, false, nil
@@ -318,7 +328,7 @@ func (d *debit) allowed(b *Bucket) bool {
 // within bounds counts of usage by the seconds for which a bucket may pay: volume lies evenly
 // over its time.
 func (d *debit) within(n, seconds int64) int64 {
-	if d.plan.Unit(d.s.Context.Component) == tariff.Seconds {
+	if n = min(n, d.turn); d.plan.Unit(d.s.Context.Component) == tariff.Seconds {
 		return min(n, seconds)
 	}
 	span := d.use.To - d.use.From
@@ -335,7 +345,7 @@ func (d *debit) within(n, seconds int64) int64 {
 // units lets an allowance without prices pay.
 func (d *debit) units(b *Bucket, seconds int64) {
 	step := max(b.Step, 1)
-	within := d.within(d.left, seconds)
+	within := d.covering(seconds)
 	want := within / step
 	if within%step > 0 && want < math.MaxInt64/step { // a last step that int64 does not hold is left to others
 		want++
@@ -430,8 +440,11 @@ func (d *debit) note(b *Bucket, amount int64) {
 }
 
 // free uses what costs nothing, or what promotions pay in full, and needs no bucket.
-func (d *debit) free() error {
-	slices, state, n, err := d.plan.Fit(d.r.Slices, d.s.Context, d.s.State, d.part(d.rising()), d.gross(0))
+func (d *debit) free(most int64) error {
+	slices, state, n, err := d.plan.Fit(d.r.Slices, d.s.Context, d.s.State, d.part(most), d.gross(0))
+	if err == nil && 0 < n && n < most && !d.keeps && !d.w.LongTurns {
+		return d.free(n) // without what is due with the count behind them
+	}
 	if err != nil || n == 0 {
 		return err
 	}

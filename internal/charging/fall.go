@@ -223,28 +223,6 @@ func (d *debit) refill(b *Bucket, n int64) {
 	d.note(b, -n)
 }
 
-// beyond goes on where no bucket pays: with what costs nothing, and, of a price that
-// may fall, with the rest of the tier as overrun, so that what the next tier gives
-// back pays for what follows it.
-func (d *debit) beyond() (progress bool, err error) {
-	if d.left == 0 {
-		return false, nil
-	}
-	left := d.left
-	if err := d.free(); err != nil || !d.falls || d.left < left {
-		return d.falls && d.left > 0, err
-	}
-	if d.mode != Owe {
-		return false, nil
-	}
-	n := d.rising()
-	if err := d.overrun(n); err != nil {
-		return false, err
-	}
-	d.unpaid += n
-	return d.left > 0, nil
-}
-
 // Ends tells whether the ledger bears what the tally charged: what must hold after
 // every debit of a component whose price may fall.
 func (l *Ledger) Ends(charged money.Amount) bool {

@@ -30,11 +30,11 @@ func TestEventsOfAPeriodBuyTheirOwnSteps(t *testing.T) {
 		cost, overrun, end money.Amount
 		paid               int64
 	}{
-		{2400, Owe, 1_000_000, 0, 600_000, 2400},  // two steps of 0.50
-		{600, Owe, 500_000, 0, 100_000, 600},      // its own step, though 1 200 s of the last one's were left
-		{600, Part, 0, 0, 100_000, 0},             // there is not enough: nothing happens
-		{7200, Owe, 500_000, 500_000, 100_000, 0}, // up to the period's 2.00
-		{7200, Owe, 0, 0, 100_000, 7200},          // and no further
+		{2400, Owe, 1_000_000, 0, 600_000, 2400},     // two steps of 0.50
+		{600, Owe, 500_000, 0, 100_000, 600},         // its own step, though 1 200 s of the last one's were left
+		{600, Part, 0, 0, 100_000, 0},                // there is not enough: nothing happens
+		{7200, Owe, 500_000, 500_000, 100_000, 5400}, // one step is owed, up to the period's 2.00
+		{7200, Owe, 0, 0, 100_000, 7200},             // and no further
 	} {
 		if err := Debit(plan, &s, w, rating.Use{Quantity: c.seconds, New: true}, c.mode, &r); err != nil {
 			t.Fatal(err)

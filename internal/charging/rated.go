@@ -58,8 +58,9 @@ func Follow(p *rating.Plan, component int, old *rating.Plan, t rating.Tally) rat
 // allowance does not give is paid by the wallet's money. The fee stays that of the
 // usage's own component.
 func (d *debit) rated(b *Bucket, seconds int64) error {
+	want := d.covering(seconds)
 	if !d.s.State.Started {
-		if a, _, _, err := d.aside(b, seconds, d.firstFee()); err != nil || a.Use.Quantity == 0 {
+		if a, _, _, err := d.aside(b, want, d.firstFee()); err != nil || a.Use.Quantity == 0 {
 			return err // it has too little for a step: the fee waits for who pays
 		}
 	}
@@ -69,12 +70,12 @@ func (d *debit) rated(b *Bucket, seconds int64) error {
 	if d.s.State.Ahead() > 0 { // of a step that others have paid for
 		return d.ahead()
 	}
-	a, next, ahead, err := d.aside(b, seconds, fee{})
+	a, next, ahead, err := d.aside(b, want, fee{})
 	n := a.Use.Quantity
 	if err != nil || n == 0 {
 		return err
 	}
-	x := d.other(b)
+	x, at := d.other(b), d.now()
 	cost := int64(next.State.Charged - x.State.Charged)
 	*x, d.s.State = next, d.plan.Skip(d.s.State, n, ahead, true)
 	d.r.Asides = append(d.r.Asides, a)
@@ -85,7 +86,10 @@ func (d *debit) rated(b *Bucket, seconds int64) error {
 		d.pay(b, cost)
 	} else {
 		_, take := d.draw(b, ahead, 1)
-		d.spread(cost)
+		if d.w.LongTurns {
+			at = d.now()
+		}
+		d.spread(cost, at)
 		d.pay(b, take)
 	}
 	d.left -= n
@@ -102,10 +106,10 @@ func (d *debit) other(b *Bucket) *Other {
 	return &d.s.Others[k]
 }
 
-// aside is what a bucket can pay of the usage left at the other component's prices, once a fee
+// aside is what a bucket can pay of so many counts at the other component's prices, once a fee
 // is paid.
-func (d *debit) aside(b *Bucket, seconds int64, f fee) (a Aside, next Other, ahead int64, err error) {
-	x, budget, want := Other{Component: b.RatedBy - 1}, b.Available(), d.within(d.left, seconds)
+func (d *debit) aside(b *Bucket, want int64, f fee) (a Aside, next Other, ahead int64, err error) {
+	x, budget := Other{Component: b.RatedBy - 1}, b.Available()
 	if k := slices.IndexFunc(d.s.Others, func(o Other) bool { return o.Component == x.Component }); k >= 0 {
 		x = d.s.Others[k]
 	}
@@ -153,9 +157,8 @@ func (d *debit) moneyLeft() int64 {
 	return min(sum, MaxValue)
 }
 
-// spread takes an amount out of the wallet's money in order.
-func (d *debit) spread(amount int64) {
-	t := d.now()
+// spread takes an amount out of the money that may pay at t, in order.
+func (d *debit) spread(amount, t int64) {
 	for _, b := range d.w.Buckets {
 		if amount == 0 {
 			return

@@ -19,6 +19,10 @@ import (
 type Plan struct {
 	*tariff.Offering
 	Rating *rating.Plan
+
+	// AnchorByDay has Restore do as regions below feature level 4: it takes an anniversary on the right day
+	// whatever its time of day, so that the next period may be short.
+	AnchorByDay bool
 }
 
 // State is what a contract has come to. Times are Unix seconds. The zero value is

@@ -23,7 +23,7 @@ func plan(t testing.TB, o tariff.Offering) *Plan {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &Plan{&o, p}
+	return &Plan{Offering: &o, Rating: p}
 }
 
 // fee is a monthly fee of the calendar, by the day, of which the rest is given back.

@@ -94,7 +94,7 @@ func (p *Plan) anchor(r *tariff.Recurring, activated int64, c Charged) int64 {
 	}
 	for _, at := range [...]int64{c.First, c.Last} { // it was paused: counted from where it went on
 		x := Part{Anchor: at, Next: next}
-		if w := p.span(r, &x); w.from == w.begin {
+		if w := p.span(r, &x); w.from == w.begin && (c.Until == 0 || p.AnchorByDay || p.clock(r, at).instant(w.from) == next) {
 			return at
 		}
 	}

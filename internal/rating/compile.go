@@ -101,6 +101,7 @@ type component struct {
 
 	freeUnits, freeEvents         int64
 	minEvent, maxEvent, maxPeriod money.Amount // maxima MaxInt64 when there are none
+	opens                         bool         // see Plan.Opens
 	weightScale                   int64
 
 	zones    []zoneRates // 0 is every destination without rates of its own that nothing else names
@@ -217,6 +218,7 @@ func (p *Plan) compileUsage(c *component, o *tariff.Offering, index int, env Env
 		if err != nil {
 			return err
 		}
+		c.opens = c.opens || c.byPeriod && !c.volume && c.weightScale == 0 && r.segments[0].flat > 0
 		z := &c.zones[c.zoneIndex(u.Rates[i].Zone)]
 		if r.window < 0 {
 			z.always = r

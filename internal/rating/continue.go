@@ -91,19 +91,23 @@ func (s *Tally) step(p *Plan, c *component, old *Plan, t *Tally) {
 		return
 	}
 	carries := old.rules[t.Rule-1].carries
+	if s.Rule = p.ruleThat(c, carries); s.Rule == 0 && c.byPeriod && !carries { // no rule of the new version's ends with its event
+		s.Lost += t.Covered - t.paid()
+	}
+}
+
+// ruleThat is 1 + a rule of a component whose steps go on beyond their event, or do not; 0 = it has none.
+func (p *Plan) ruleThat(c *component, carries bool) int32 {
 	for i := range c.zones {
 		for _, r := range c.zones[i].all() {
 			for j := range r.segments {
 				if rule := r.segments[j].rule; p.rules[rule].carries == carries {
-					s.Rule = rule + 1
-					return
+					return rule + 1
 				}
 			}
 		}
 	}
-	if c.byPeriod && !carries { // no rule of the new version's ends with its event
-		s.Lost += t.Covered - t.paid()
-	}
+	return 0
 }
 
 // levelled is the tally of weighted units in another version's terms: the level goes on,

@@ -44,7 +44,7 @@ func (p *Plan) Enter(component int, t Tally, e Event) Tally {
 		t.Floor = t.Charged
 	}
 	t.TopUp = t.total(c) - t.plain(c)
-	if e.Ahead > 0 {
+	if e.Ahead > 0 && int(e.Rule) <= len(p.rules) { // below feature level 4 it may be another version's
 		t.Lost, t.Rule = t.Lost-e.Ahead, e.Rule
 	}
 	return t
@@ -62,7 +62,7 @@ func (c *component) settled(whole money.Amount, rem uint64, used bool) (money.Am
 }
 
 // Stands is an event that an old version has left in the terms of this one: its price stands at
-// what it was charged, and its step is paid.
+// what it was charged, and its step is paid and runs to its end.
 func (p *Plan) Stands(component int, old *Plan, e Event) Event {
 	c := &p.components[component]
 	if was := old.Component(c.name); was >= 0 {
@@ -72,6 +72,8 @@ func (p *Plan) Stands(component int, old *Plan, e Event) Event {
 		e.TopUp += charged - e.Whole
 	}
 	e.Whole = min(e.Whole, c.maxEvent)
-	e.Rem, e.Rule, e.Ahead, e.HasUsage = 0, 0, 0, false
+	if e.Rem, e.Rule, e.HasUsage = 0, p.ruleThat(c, false), false; e.Rule == 0 || e.Ahead == 0 {
+		e.Rule, e.Ahead = 0, 0
+	}
 	return e
 }

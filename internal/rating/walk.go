@@ -181,13 +181,18 @@ func (w *walk) free(quantity int64) int64 {
 	return min(quantity, max(c.freeUnits-s.Free, 0))
 }
 
-// stretch prices up to limit within one segment of a rate: whole steps, n at once.
-func (w *walk) stretch(r *rate, limit, target int64) error {
-	c, s := w.c, &w.s
-	i := 0
+// segment is the one in which the next step begins.
+func (r *rate) segment(s *Tally) (i int) {
 	for r.segments[i].to <= s.Covered || r.segments[i].first && s.Events > 1 { // the latter: begun by another version
 		i++
 	}
+	return i
+}
+
+// stretch prices up to limit within one segment of a rate: whole steps, n at once.
+func (w *walk) stretch(r *rate, limit, target int64) error {
+	c, s := w.c, &w.s
+	i := r.segment(s)
 	g := &r.segments[i]
 	if !w.fee(r) || !w.flats(r, i) {
 		return nil

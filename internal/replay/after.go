@@ -18,7 +18,7 @@ func (c *Change) After(e *journal.Entry) (more money.Amount, known bool, err err
 	if err != nil {
 		return 0, false, err
 	}
-	was, err := c.new.follow(list, nil, true)
+	was, err := c.new.follow(list, nil, manner{atOnce: true})
 	if err != nil {
 		return 0, false, err
 	}
@@ -36,6 +36,8 @@ func (c *Change) After(e *journal.Entry) (more money.Amount, known bool, err err
 			j.before.Tally = c.new.Plan.Continue(j.component, c.new.Plan, s.new.Tally)
 			if p.Period == 0 {
 				j.before.Draws = charging.Kept(c.new.Plan, j.component, s.new.Draws)
+			} else {
+				c.besides(standOf(e, p))[1].Follow(c.new.Plan, j.component, c.new.Plan)
 			}
 		}
 		j.promotions = unlimited(j.promotions)
@@ -44,7 +46,7 @@ func (c *Change) After(e *journal.Entry) (more money.Amount, known bool, err err
 	if !known {
 		return 0, false, nil
 	}
-	is, err := c.new.follow(list, nil, true)
+	is, err := c.new.follow(list, nil, manner{atOnce: true})
 	if err != nil {
 		return 0, false, err
 	}

@@ -194,7 +194,7 @@ func (c *Change) price(v *Version, e *journal.Entry, side func(*pair) *State) (R
 		}
 		c.turn(v, e, &parts[i], list[i].component, &list[i].before)
 	}
-	return v.follow(list, nil, true)
+	return v.follow(list, nil, manner{atOnce: true})
 }
 
 // turn has the session of a record go on with its own part of what a period has counted.

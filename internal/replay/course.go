@@ -35,16 +35,16 @@ func (l *Life) course(corrected bool) *course {
 
 // stood is the state of a component of a session or, where it counts by period, of a subscription.
 type stood struct {
-	by    *Version
-	was   *Version // that has charged it in truth: its usage goes on anew where another one came
-	at    charging.Session
-	known bool
-	guess bool                    // what promotions took off is not sure
-	lent  map[string]money.Amount // of promotions' limits for all customers, that records had
-	owed  bool                    // nobody has paid what was charged last, or something of the session
-	anew  bool                    // its newest report has it hold anew: other prices hold, or nothing could pay it
-	until int64                   // of the period, Unix seconds
-	begun map[journal.SessionKey]bool
+	by          *Version
+	was         *Version // that has charged it in truth: its usage goes on anew where another one came
+	at          charging.Session
+	known       bool
+	guess       bool                    // what promotions took off is not sure
+	lent        map[string]money.Amount // of promotions' limits for all customers, that records had
+	owed        bool                    // nobody has paid what was charged last, or something of the session
+	anew        bool                    // its newest report has it hold anew: other prices hold, or nothing could pay it
+	from, until int64                   // of the period, Unix seconds
+	begun       map[journal.SessionKey]bool
 
 	beside charging.Beside[journal.SessionKey] // of a period
 }
@@ -208,12 +208,16 @@ func (c *course) sit(x *Used, p *piece, u *rating.Use) *stood {
 	s := c.stands[key]
 	from, until := int64(0), int64(0)
 	if period {
-		from, until = v.Plan.Around(component.CountedEvery(), true, u.From, u.From)
+		at := u.From
+		if s != nil { // usage from before the running period counts in it
+			at = max(at, s.from)
+		}
+		from, until = v.Plan.Around(component.CountedEvery(), true, at, at)
 	}
 	same := s != nil && s.by.ID == v.ID && v.Plan.Same(p.component, s.by.Plan)
 	switch {
 	case s == nil, period && (u.From >= s.until || s.by != v && s.until != until), !same:
-		next := &stood{by: v, was: x.By, until: until, begun: map[journal.SessionKey]bool{}, lent: map[string]money.Amount{}}
+		next := &stood{by: v, was: x.By, from: from, until: until, begun: map[journal.SessionKey]bool{}, lent: map[string]money.Amount{}}
 		next.known = e.Usage.Number <= 1 || p.part != nil && begins(p.part) || p.part == nil && e.Usage.Before == (rating.State{}) || s != nil && s.known || period && from >= c.From
 		if s != nil && same {
 			next.begun = s.begun

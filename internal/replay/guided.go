@@ -13,28 +13,40 @@ import (
 // guide follows the slices of a record's part: what an allowance has paid for, it
 // pays for again, whatever else it had at the time.
 type guide struct {
-	v      *Version
-	p      *Part
-	ctx    rating.Context
-	list   []journal.PaidSlice
-	at     int   // in list
-	done   int64 // of list[at], counts
-	spent  money.Amount
-	cash   *[]Paid // of money, that is left
-	atOnce bool    // a run of counts is priced at once, whoever paid
-	held   hold    // allowance that has begun the step at hand; of a Change only
-	again  bool    // the version is not the record's own
-	all    *Result
-	jobs   []job
+	v     *Version
+	p     *Part
+	ctx   rating.Context
+	list  []journal.PaidSlice
+	at    int   // in list
+	done  int64 // of list[at], counts
+	spent money.Amount
+	cash  *[]Paid // of money, that is left
+	manner
+	held  hold // allowance that has begun the step at hand; of a Change only
+	again bool // the version is not the record's own
+	all   *Result
+	jobs  []job
 
 	use    rating.Use
 	left   int64
-	bucket string // of the allowance that pays next
+	bucket string        // of the allowance that pays next
+	least  rating.Priced // what a minimum adds to the report so far
+}
+
+// manner is how a guide goes.
+type manner struct {
+	atOnce    bool // a run of counts is priced at once, whoever paid
+	longTurns bool // see charging.Wallet.LongTurns
+}
+
+// gathers tells whether a report's slices are the same whoever paid: what a minimum adds comes last.
+func (g *guide) gathers() bool {
+	return !g.longTurns && !g.v.Plan.Falls(g.ctx.Component) && !g.v.Plan.Weighted(g.ctx.Component)
 }
 
 // follow prices a record's parts by their own slices, from the states that stand in
 // the jobs; the cash that is given pays bucket by bucket as it did.
-func (v *Version) follow(list []job, cash []Paid, atOnce bool) (Result, error) {
+func (v *Version) follow(list []job, cash []Paid, how manner) (Result, error) {
 	out := Result{Parts: make([]Part, len(list))}
 	guides := make([]guide, len(list))
 	most := 0
@@ -42,7 +54,7 @@ func (v *Version) follow(list []job, cash []Paid, atOnce bool) (Result, error) {
 		j := &list[i]
 		p := &out.Parts[i]
 		*p = Part{Component: j.component, Zone: v.Plan.ZoneName(j.component, j.zone), Before: j.before, After: j.before.clone()}
-		guides[i] = guide{v: v, p: p, ctx: rating.Context{Component: j.component, Zone: j.zone, Start: j.start}, list: j.slices, cash: &cash, atOnce: atOnce, held: j.held, again: j.again, all: &out, jobs: list}
+		guides[i] = guide{v: v, p: p, ctx: rating.Context{Component: j.component, Zone: j.zone, Start: j.start}, list: j.slices, cash: &cash, manner: how, held: j.held, again: j.again, all: &out, jobs: list}
 		most = max(most, len(j.uses))
 	}
 	for n := range most {
@@ -78,7 +90,7 @@ func (g *guide) take(u rating.Use) error {
 	if u.Quantity < 0 { // weighted units that went
 		return g.price(u.Quantity)
 	}
-	if n := g.left - t.Unpaid(g.left); n > 0 || g.left == 0 { // a started step has paid for it
+	if n := g.left - t.Unpaid(g.left); n > 0 || g.left == 0 || !g.longTurns && g.v.Plan.Opens(g.ctx, t) { // a started step has paid for it, or a flat part is due
 		if err := g.price(n); err != nil {
 			return err
 		}
@@ -94,7 +106,7 @@ func (g *guide) take(u rating.Use) error {
 		case err != nil:
 		case allowance != "" && g.pays(allowance):
 			err = g.cover(allowance, min(run, g.left))
-		case allowance != "", g.atOnce || g.v.Plan.Unit(g.ctx.Component) == tariff.Seconds || run >= g.left && len(*g.cash) == 0:
+		case allowance != "", g.atOnce || g.gathers() || g.v.Plan.Unit(g.ctx.Component) == tariff.Seconds || run >= g.left && len(*g.cash) == 0:
 			err = g.price(min(run, g.left))
 		default:
 			err = g.pay(run)
@@ -105,6 +117,10 @@ func (g *guide) take(u rating.Use) error {
 		if g.left == before {
 			return fmt.Errorf("the record's slices do not go on after %d counts", t.Quantity)
 		}
+	}
+	if g.least.Amount != 0 {
+		g.p.add(g.least, "")
+		g.spent, g.least = g.spent+g.least.Amount, rating.Priced{}
 	}
 	return nil
 }
@@ -208,6 +224,11 @@ func (g *guide) rated(pieces []rating.Priced, t rating.Tally, n int64) {
 	cost := t.Charged - g.p.After.Tally.Charged
 	g.p.After.Tally = t
 	for _, x := range pieces {
+		if x.Kind == rating.KindMinimum && g.gathers() {
+			cost, x.Amount = cost-x.Amount, g.least.Amount+x.Amount
+			g.least = x
+			continue
+		}
 		g.p.add(x, "")
 	}
 	g.passed(n, cost)
@@ -250,8 +271,11 @@ func (g *guide) pay(run int64) error {
 	return nil
 }
 
-// alone settles an amount that money has paid before an allowance went on: a tier's flat part.
+// alone settles an amount that money has paid before an allowance went on: the fee, or a tier's flat part.
 func (g *guide) alone() error {
+	if g.at > 0 && g.list[g.at-1].Kind == rating.KindFee && g.done == 0 {
+		g.fee()
+	}
 	due := money.Amount(0)
 	for k := 0; k < g.at; k++ {
 		due += g.list[k].Amount
@@ -259,7 +283,7 @@ func (g *guide) alone() error {
 	if due -= g.spent; g.atOnce || due <= 0 || g.at == 0 || g.list[g.at-1].Kind != rating.KindFlat {
 		return nil
 	}
-	pieces, t, n, err := g.v.Plan.Fit(nil, g.ctx, g.p.After.Tally, g.part(g.left), due)
+	pieces, t, n, err := g.v.Plan.Fit(nil, g.ctx, g.p.After.Tally, g.part(g.left), due-g.p.After.Tally.TopUp)
 	if err != nil || n > 0 {
 		return err
 	}

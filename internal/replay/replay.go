@@ -86,15 +86,28 @@ func (v *Version) Record(start int64, u *journal.UsageRecord, paid []Paid) (r Re
 	if len(u.Parts) == 0 {
 		return v.plain(start, u)
 	}
+	// A record does not say its region's feature level.
+	if r, exact, err = v.inParts(u, paid, false); !exact {
+		if former, is, _ := v.inParts(u, paid, true); is {
+			return former, true, nil
+		}
+	}
+	return r, exact, err
+}
+
+// inParts is Record by one way of paying: see charging.Wallet.LongTurns.
+func (v *Version) inParts(u *journal.UsageRecord, paid []Paid, longTurns bool) (r Result, exact bool, err error) {
 	for try := range 3 {
 		list, err := v.jobs(u.Parts)
 		if err != nil {
 			return r, false, err
 		}
 		if try == 1 {
-			r, err = v.follow(list, cashOf(u, paid), false)
+			r, err = v.follow(list, cashOf(u, paid), manner{longTurns: longTurns})
 		} else {
-			r, err = v.run(list, v.wallet(u, paid, try == 0))
+			w := v.wallet(u, paid, try == 0)
+			w.LongTurns = longTurns
+			r, err = v.run(list, w)
 		}
 		if err != nil && try != 1 {
 			return r, false, err

@@ -23,6 +23,13 @@ func Homes(seed uint64) Config {
 	return cfg
 }
 
+// Outages is Homes for days, on some of which the centre is away: accounts are under way, and epochs end, meanwhile.
+func Outages(seed uint64) Config {
+	cfg := Homes(seed)
+	cfg.Days = 1 + int(seed%4)
+	return cfg
+}
+
 // other is the region that a subscriber of this one may move to.
 func (r *region) other() *region {
 	for _, o := range r.w.regions {

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -189,7 +190,7 @@ func (r *region) second() {
 		return
 	}
 	if !lead.state.Configured {
-		if _, err := r.do(&command.Configure{Region: r.name, Policy: r.w.cfg.policy(), Level: command.Level}); err != nil {
+		if _, err := r.do(&command.Configure{Region: r.name, Policy: r.w.cfg.policy(), Level: cmp.Or(r.w.cfg.Level, command.Level)}); err != nil {
 			return
 		}
 	}

@@ -4,8 +4,11 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"strings"
 	"testing"
 
+	"meridian/central/rerating"
+	"meridian/edge/command"
 	"meridian/internal/money"
 	"meridian/internal/tariff"
 )
@@ -15,10 +18,7 @@ func TestRerateByAnyVersion(t *testing.T) {
 	t.Parallel()
 	for _, seed := range someSeeds(2, 13, 27, 83, 114, 145, 210, 217, 231, 365, 569, 727, 1315, 1765) {
 		rng := rand.New(rand.NewPCG(seed, 19))
-		wrong, right := anyVersion(rng), anyVersion(rng)
-		for wrong.Reservation.Quota+right.Reservation.Quota < perGB/10 { // overrun of time alone has a bound, and this NAS cuts nobody off
-			right = anyVersion(rng)
-		}
+		wrong, right := anyPair(rng)
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
 			d := days{seed: seed, cutOff: rng.IntN(3) == 0, twice: rng.IntN(3) == 0}
@@ -27,6 +27,39 @@ func TestRerateByAnyVersion(t *testing.T) {
 			}
 		})
 	}
+}
+
+// Where the ledger does not tell all, an account comes to what the right version would have charged, or
+// the run says that it has left or estimated something of it.
+func TestRerateIsExactOrSaysSo(t *testing.T) {
+	t.Parallel()
+	for _, seed := range someSeeds(3, 147) {
+		rng := rand.New(rand.NewPCG(seed, 23))
+		wrong, right := anyPair(rng)
+		d := [...]days{{twice: true, poor: true}, {twice: true, silent: true}, {level: command.LevelTimelines - 1}}[seed%3]
+		d.seed, d.cutOff = seed, rng.IntN(3) == 0
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
+			t.Parallel()
+			w := livedThrough(t, d, wrong, right)
+			for i, want := range strings.Fields(livedThrough(t, d, right, right).purse(t)) {
+				account := fmt.Sprint("w", i)
+				run := w.rerate(t, rerating.Request{Version: 1, Corrected: 2, Account: account})
+				got := strings.Fields(w.purse(t))[i]
+				if got != want && len(run.Skipped)+len(run.Estimated) == 0 {
+					t.Errorf("%+v: %s has %s, with the right version from the start %s\nwrong %s\nright %s", d, account, got, want, prices(&wrong), prices(&right))
+				}
+			}
+			w.holds(t)
+		})
+	}
+}
+
+func anyPair(rng *rand.Rand) (wrong, right tariff.Offering) {
+	wrong, right = anyVersion(rng), anyVersion(rng)
+	for wrong.Reservation.Quota+right.Reservation.Quota < perGB/10 { // overrun of time alone has a bound, and this NAS cuts nobody off
+		right = anyVersion(rng)
+	}
+	return wrong, right
 }
 
 // someSeeds are those that once failed and so many more, or what the flags say.

@@ -149,6 +149,11 @@ type days struct {
 	seed   uint64
 	cutOff bool // the region is without the centre
 	twice  bool // one has two sessions at once, and money for both
+
+	// What keeps the ledger from telling all.
+	poor   bool   // that one has no more money than for one
+	silent bool   // sessions go stale between reports
+	level  uint64 // an old one of the region; 0 = the highest
 }
 
 func (d days) comeToTheSame(t *testing.T, n int, wrong, right tariff.Offering) (corrected bool) {
@@ -158,6 +163,9 @@ func (d days) comeToTheSame(t *testing.T, n int, wrong, right tariff.Offering) (
 	done := wronged.rerated(t, n)
 	if got, want := wronged.purse(t), model.purse(t); got != want {
 		t.Errorf("%+v: everybody has\n%s, with the right version from the start\n%s, before the run\n%s: %+v", d, got, want, before, done)
+	}
+	if !d.twice && slices.ContainsFunc(done, func(r rerating.Report) bool { return len(r.Estimated) > 0 }) {
+		t.Errorf("%+v: the ledger tells all, and a run has doubts: %+v", d, done)
 	}
 	// What a bonus would have paid is given back, and so not earned.
 	bonus := slices.ContainsFunc(right.Allowances, func(a tariff.Allowance) bool { return a.Unit == tariff.Money })
@@ -199,7 +207,7 @@ func (w *World) rerated(t *testing.T, n int) (done []rerating.Report) {
 // comes, and all that was used by the first is over.
 func livedThrough(t *testing.T, d days, first, next tariff.Offering) *World {
 	t.Helper()
-	w := newCalmWorld(t)
+	w := newCalmWorldAt(t, d.level)
 	ctx, rng, r := context.Background(), rand.New(rand.NewPCG(d.seed, 7)), w.regions[0]
 	must := func(_ any, err error) {
 		t.Helper()
@@ -210,6 +218,9 @@ func livedThrough(t *testing.T, d days, first, next tariff.Offering) *World {
 	must(w.office.services.Catalog.Publish(ctx, []tariff.Offering{first}))
 	policy, usual := r.lead().state.Policy, command.DefaultPolicy()
 	policy.StaleAfter, policy.CutAge = usual.StaleAfter, usual.CutAge // a record has the reports of an hour
+	if d.silent {
+		policy.StaleAfter = 700
+	}
 	must(r.do(&command.SetPolicy{Policy: policy}))
 	type line struct {
 		login, id string
@@ -229,6 +240,8 @@ func livedThrough(t *testing.T, d days, first, next tariff.Offering) *World {
 	}
 	if d.twice {
 		lines = append(lines, &line{login: "w1"})
+	}
+	if d.twice && !d.poor {
 		w.office.deposit(&subscriber{w: w, region: r, account: "w1", id: "w1", login: "w1"}, 100*money.Micro)
 	}
 	w.runUntil(w.now + 5*time.Second)
@@ -328,6 +341,7 @@ func (w *World) rerate(t *testing.T, r rerating.Request) rerating.Report {
 func (w *World) corrects(t *testing.T, r rerating.Request) (out rerating.Report) {
 	t.Helper()
 	r.Offering, r.Undercharge = "wrong", rerating.Owe
+	out.Estimated = map[string]string{}
 	if r.To == 0 {
 		r.To = w.clock().UnixMicro()
 	}
@@ -337,6 +351,7 @@ func (w *World) corrects(t *testing.T, r rerating.Request) (out rerating.Report)
 			after = page.NextAfter
 			out.Accounts, out.Records, out.Before, out.Over, out.Under = out.Accounts+page.Accounts, out.Records+page.Records, out.Before+page.Before, out.Over+page.Over, out.Under+page.Under
 			out.Refunded, out.Owed, out.Absorbed, out.Lines = out.Refunded+page.Refunded, out.Owed+page.Owed, out.Absorbed+page.Absorbed, append(out.Lines, page.Lines...)
+			maps.Copy(out.Estimated, page.Estimated)
 			for why, n := range page.Skipped {
 				if out.Skipped == nil {
 					out.Skipped = map[string]int{}

@@ -50,6 +50,7 @@ type Config struct {
 	Budget      bool          // the flat rate has a promotion with a budget
 	Calls       bool          // everybody has a telephone too
 	Transfers   bool          // accounts send each other money, customers bring others, packs are sold
+	Level       uint64        // feature level of the regions; 0 = the highest
 	Faults      Faults
 }
 

@@ -105,7 +105,12 @@ func TestX1CutOffAndBackEveryViewSays44(t *testing.T) {
 // without people of their own will.
 func newCalmWorld(t *testing.T) *World {
 	t.Helper()
-	w := newWorld(Config{Seed: 1, Regions: 1, Nodes: 3})
+	return newCalmWorldAt(t, command.Level)
+}
+
+func newCalmWorldAt(t *testing.T, level uint64) *World {
+	t.Helper()
+	w := newWorld(Config{Seed: 1, Regions: 1, Nodes: 3, Level: level})
 	w.calm = true
 	if err := w.open(); err != nil {
 		t.Fatal(err)

@@ -356,7 +356,7 @@ func (c *x4Centre) usageInParts(t *testing.T, e *journal.Entry, raw []byte, paid
 	rewritten.Usage = &want
 	mine := rewritten.Encode()
 	if !bytes.Equal(mine, raw) {
-		t.Fatalf("record %d of session %s by %s:\nedge   %+v\ncentre %+v", u.Number, e.Session, u.Offering, *u, want)
+		t.Fatalf("record %d of session %s by %s:\nedge   %+v\ncentre %+v", u.Number, e.Session, u.Offering, u.Parts, want.Parts)
 	}
 	_, _ = c.edge.Write(raw)
 	_, _ = c.here.Write(mine)

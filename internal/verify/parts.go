@@ -152,7 +152,8 @@ func (w *walk) compareParts(r *report, s *EdgeSession, have *ledgerSession, vers
 	var charged wide
 	for i := range s.Parts {
 		p := &s.Parts[i]
-		before, known := have.parts[p.Component].State, version == have.offering && have.parts != nil
+		part, recorded := have.parts[p.Component] // maybe by another version, which counted something else
+		before, known := part.State, version == have.offering && have.parts != nil && (!recorded || part.by == version)
 		if p.Period != 0 {
 			k := countedKey{s.Subscription, p.Component, version.id, p.Period}
 			var last countedState
