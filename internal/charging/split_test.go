@@ -165,3 +165,29 @@ func TestWhatIsGrantedIsPaid(t *testing.T) {
 		}
 	})
 }
+
+// A bucket with other prices falls short where neither free units nor a time without a rate come to a fee or
+// to the end of a tier: that took a turn for each octet.
+func TestTurnsAreFewWhereNothingIsPriced(t *testing.T) {
+	price := tariff.Price{Amount: 10_000_000, Per: 1 << 20}
+	for name, u := range map[string]tariff.Usage{
+		"free units": {Free: tariff.Free{Units: 1 << 30}, Rates: []tariff.Rate{{First: 2, Price: price}}},
+		"no rate":    {Partial: true, Rates: []tariff.Rate{{Window: "evening", Price: price}}},
+	} {
+		o := newOffering()
+		u.Name, u.Unit, o.Windows = "usage", tariff.Bytes, []tariff.Window{{Name: "evening", From: evening, To: evening + 120}}
+		o.Usage = []tariff.Usage{u, {Name: "friends", Unit: tariff.Bytes, Rates: []tariff.Rate{{Price: price}}}}
+		plan, err := rating.Compile(o, rating.Env{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		w := NewWallet(0, &Bucket{ID: "a", Unit: tariff.Money, Value: 1, Terms: Terms{RatedBy: 2}}, &Bucket{ID: "cash", Unit: tariff.Money, Value: MaxValue})
+		if u.Partial {
+			w.Add(&Bucket{ID: "b", Unit: tariff.Bytes, Value: 1 << 30, Terms: Terms{RatedBy: 2}})
+		}
+		var r Result
+		if err := Debit(plan, &Session{}, w, rating.Use{Quantity: 10_000}, Part, &r); err != nil || cap(r.Slices) > 100 {
+			t.Errorf("%s: room for %d slices: %v", name, cap(r.Slices), err)
+		}
+	}
+}

@@ -67,7 +67,9 @@ func (d *debit) costing(n int64, amount money.Amount) int64 {
 // be what another fell short of.
 func (d *debit) covering(seconds int64) int64 {
 	if d.turn < math.MaxInt64 && !d.s.State.Started {
-		return 1
+		if _, t := d.plan.Fee(d.r.Slices, d.s.Context, d.s.State, d.part(d.left)); t.Started { // not where there is no rate
+			return 1
+		}
 	}
 	return d.within(d.left, seconds)
 }

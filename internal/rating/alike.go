@@ -26,6 +26,7 @@ func (p *Plan) Alike(ctx Context, s Tally, u Use) int64 {
 	}
 	g := &r.segments[r.segment(&s)]
 	n := min(u.Quantity, g.to-s.Covered)
+	n = max(n, (&walk{c: c, s: s}).free(u.Quantity)) // free units do not move in the tier
 	if c.unit == tariff.Seconds && until < math.MaxInt64 {
 		n = min(n, until-t)
 	}

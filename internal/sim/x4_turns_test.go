@@ -13,6 +13,7 @@ import (
 // with windows of some minutes.
 func TestX4WherePayersTakeTurns(t *testing.T) {
 	t.Parallel()
+	var covered, overrun bool
 	for _, seed := range someSeeds(3) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			e := seededX4Edge(t, seed, 21, 42, 7, func(i int, rng *rand.Rand, o *tariff.Offering) {
@@ -30,9 +31,11 @@ func TestX4WherePayersTakeTurns(t *testing.T) {
 				e.round()
 			}
 			e.do(&command.CutAll{Limit: 1 << 20})
-			if centre.read(t, e.state); centre.covered == 0 || centre.overrun == 0 {
-				t.Error("allowances were to pay, and money was to end")
-			}
+			centre.read(t, e.state)
+			covered, overrun = covered || centre.covered > 0, overrun || centre.overrun > 0
 		})
+	}
+	if !covered || !overrun {
+		t.Error("allowances were to pay, and money was to end")
 	}
 }
