@@ -105,7 +105,7 @@ func (n *Node) pause(d time.Duration) bool {
 // given its vote has heard of somebody.
 func (n *Node) lacks(id raft.ServerID) bool {
 	_, now := n.raft.LeaderWithID()
-	return (now == id || now == "") && n.raft.State() == raft.Follower
+	return (now == id || now == "") && n.state() == raft.Follower
 }
 
 // turnAfter is this node's place among the voters beside a leader, −1 if it has no

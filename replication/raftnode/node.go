@@ -41,6 +41,7 @@ type Node struct {
 	wg        sync.WaitGroup
 	handOnce  sync.Once
 	stopBy    atomic.Int64 // Unix nanoseconds, 0 = no limit; see StopBy
+	shut      atomic.Bool  // raft is shut down: see state
 	closeOnce sync.Once
 	closeErr  error
 }
@@ -471,6 +472,7 @@ func (n *Node) release() error {
 		if limit := n.within(drainLimit); !n.requests.drain(limit) {
 			n.cfg.Logger.Warn("raft: stops with requests that it did not answer; their outcome is unknown", "waited", limit)
 		}
+		n.shut.Store(true)
 		stopped = n.raft.Shutdown()
 	}
 	// Before raft has ended: it waits for what it sends or is sent, for a snapshot hours.

@@ -8,6 +8,7 @@ import (
 	"net"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -452,5 +453,57 @@ func TestOnlyAnErrorThatRaftPanicsWithIsAnErrorOfTheStart(t *testing.T) {
 	}
 	if p, err := start("invariant broken"); err != nil || p != "invariant broken" {
 		t.Errorf("%v, %v", err, p)
+	}
+}
+
+// midway is a transport that holds raft up in a call, until raft is shut down.
+type midway struct {
+	*raft.InmemTransport
+	within, closed chan struct{}
+	once           sync.Once
+}
+
+func (m *midway) DecodePeer(addr []byte) raft.ServerAddress {
+	if string(addr) == "n2" {
+		close(m.within)
+		<-m.closed
+	}
+	return m.InmemTransport.DecodePeer(addr)
+}
+
+func (m *midway) Close() error {
+	m.once.Do(func() { close(m.closed) })
+	return m.InmemTransport.Close()
+}
+
+// A call that raft is in when it is shut down makes it a follower again, for ever.
+func TestAMemberThatIsClosedInACallSaysSo(t *testing.T) {
+	ca, err := identity.NewCA("test", time.Now(), time.Hour)
+	if err != nil {
+		t.Fatal(err)
+	}
+	cfg, err := testConfig(ca, "north", "n1", t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, own := raft.NewInmemTransport("n1")
+	_, other := raft.NewInmemTransportWithTimeout("n2", time.Minute)
+	other.Connect("n1", own)
+	held := &midway{InmemTransport: own, within: make(chan struct{}), closed: make(chan struct{})}
+	n, err := open(cfg, &listFSM{}, func(*Node) (networkTransport, error) { return held, nil })
+	if err != nil {
+		t.Fatal(err)
+	}
+	asked := make(chan error)
+	go func() {
+		head := raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, Addr: []byte("n2")}
+		asked <- other.RequestVote("n1", "n1", &raft.RequestVoteRequest{RPCHeader: head, Term: 5}, &raft.RequestVoteResponse{})
+	}()
+	<-held.within
+	if err := errors.Join(n.Close(), <-asked); err != nil {
+		t.Fatal(err)
+	}
+	if got := n.Stats().State; got != "Shutdown" {
+		t.Errorf("a closed member is a %s", got)
 	}
 }

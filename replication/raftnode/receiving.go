@@ -74,7 +74,7 @@ func (r *receiving) pass() {
 // former is the leader that this member names although it stands for election; nil: it names none, or follows.
 func (n *Node) former() []byte {
 	leader, id := n.raft.LeaderWithID()
-	if leader == "" || n.raft.State() != raft.Candidate {
+	if leader == "" || n.state() != raft.Candidate {
 		return nil
 	}
 	return n.trans.EncodePeer(id, leader)

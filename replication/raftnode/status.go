@@ -27,7 +27,7 @@ type Stats struct {
 func (n *Node) Stats() Stats {
 	first, _ := n.store.FirstIndex() // 0 once closed
 	return Stats{
-		State:          n.raft.State().String(),
+		State:          n.state().String(),
 		Term:           n.raft.CurrentTerm(),
 		FirstIndex:     first,
 		LastIndex:      n.raft.LastIndex(),
@@ -42,6 +42,15 @@ func (n *Node) Stats() Stats {
 	}
 }
 
+// state is raft's role. Raft's own word is not final: a call that it is in when it is shut down
+// makes it a follower again, and an election that ends then a leader (hashicorp/raft 1.7.3).
+func (n *Node) state() raft.RaftState {
+	if n.shut.Load() {
+		return raft.Shutdown
+	}
+	return n.raft.State()
+}
+
 // Addr is the address that peers dial.
 func (n *Node) Addr() string { return string(n.trans.LocalAddr()) }
 
@@ -53,7 +62,7 @@ func (n *Node) ID() string { return n.cfg.NodeID }
 func (n *Node) IsLeader() bool { return n.leads() && n.cfg.Disk.Err() == nil }
 
 // leads tells whether there is leadership to hand over.
-func (n *Node) leads() bool { return n.raft.State() == raft.Leader && !n.cfg.Disk.Stalled() }
+func (n *Node) leads() bool { return n.state() == raft.Leader && !n.cfg.Disk.Stalled() }
 
 // Leader is the leader that this node follows, or itself; empty when none is known.
 func (n *Node) Leader() (id, addr string) {
