@@ -40,7 +40,7 @@ type Used struct {
 	Order int  // among the entries of its ledger
 	Late  bool // it was not charged: played by the right version alone
 
-	dried  bool     // a promotion had less for it than it takes: its limit for all customers was reached
+	dried  []string // promotions that had less for it than they take: their limit for all customers was reached
 	lacked []string // promotions that held, of which nothing was left for all customers
 }
 
@@ -246,6 +246,7 @@ type piece struct {
 	part      *journal.UsagePart // nil: the record says the sum alone
 	uses      []rating.Use
 	offs      []charging.Promotion // that the record has
+	bound     []int                // those of the wallet that only what the record took of them bounds
 	lent      bool                 // see stood.lend
 	asks      bool                 // which promotions hold is asked for, not read
 	leads     bool                 // what its session holds ahead is for this component

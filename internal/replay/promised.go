@@ -116,7 +116,7 @@ func (c *course) zone(x *Used, p *piece, from, at int64) (zone int, sure bool) {
 func (c *course) promised(x *Used, p *piece, s *charging.Session, from, at int64) (out []charging.Promotion, sure bool) {
 	v := p.by
 	there := v.Paying(&v.Usage[p.component])
-	if len(there) == 0 {
+	if p.bound = p.bound[:0]; len(there) == 0 {
 		return nil, true
 	}
 	left := map[string]int64{}
@@ -144,12 +144,10 @@ func (c *course) promised(x *Used, p *piece, s *charging.Session, from, at int64
 		if l.Most > 0 {
 			y.Limit = &charging.Limit{Left: left[l.ID]}
 		}
-		if k := recorded(p.offs, l.ID); k >= 0 && shared(l.Promotion) && c.reads(x, p) && p.offs[k].Limit != nil {
-			had := *p.offs[k].Limit
-			if y.Limit != nil {
-				had.Left = min(had.Left, y.Limit.Left)
+		if k := recorded(p.offs, l.ID); k >= 0 && shared(l.Promotion) && c.reads(x, p, l.ID) && p.offs[k].Limit != nil {
+			if had := *p.offs[k].Limit; y.Limit == nil || had.Left < y.Limit.Left {
+				y.Limit, p.bound = &had, append(p.bound, len(out))
 			}
-			y.Limit = &had
 		}
 		out = append(out, y)
 	}
@@ -157,27 +155,29 @@ func (c *course) promised(x *Used, p *piece, s *charging.Session, from, at int64
 	return out, sure
 }
 
-// reads tells whether a record says how much there was for it of limits for all customers together: by the
-// version that charged it, or where they were reached.
-func (c *course) reads(x *Used, p *piece) bool { return x.By == p.by && (!c.corrected || x.dried) }
+// reads tells whether a record says how much there was for it of a promotion's limits for all customers
+// together: by the version that charged it, or where they were reached.
+func (c *course) reads(x *Used, p *piece, promotion string) bool {
+	return x.By == p.by && (!c.corrected || slices.Contains(x.dried, promotion))
+}
 
-// dries notes whether such a limit was reached by what a record uses: promotions would take more of it.
+// dries notes which of such limits were reached by what a record uses: the promotion would take more of it,
+// and the customer's own limit would let it.
 func (c *course) dries(x *Used, p *piece, s *charging.Session, u rating.Use) {
-	if c.corrected || x.By != p.by || x.dried || !slices.ContainsFunc(c.wallet.Promotions, func(y charging.Promotion) bool { return shared(p.by.Promotion(y.ID)) }) {
+	if c.corrected {
 		return
 	}
-	trial, w := s.Clone(), c.wallet.Clone()
-	for i := range w.Promotions {
-		if y := &w.Promotions[i]; y.Limit != nil && shared(p.by.Promotion(y.ID)) {
-			y.Limit.Left++
+	for _, k := range p.bound {
+		y := &c.wallet.Promotions[k]
+		if slices.Contains(x.dried, y.ID) {
+			continue
 		}
-	}
-	if charging.Debit(p.by.Plan, &trial, w, u, charging.Owe, &c.r) != nil {
-		return
-	}
-	for _, off := range c.r.Off {
-		k := recorded(p.offs, off.Promotion)
-		x.dried = x.dried || k >= 0 && p.offs[k].Limit != nil && int64(off.Amount) > p.offs[k].Limit.Left
+		trial, w := s.Clone(), c.wallet.Clone()
+		w.Promotions[k].Limit.Left++
+		more := func(off charging.Off) bool { return off.Promotion == y.ID && int64(off.Amount) > y.Limit.Left }
+		if charging.Debit(p.by.Plan, &trial, w, u, charging.Owe, &c.r) == nil && slices.ContainsFunc(c.r.Off, more) {
+			x.dried = append(x.dried, y.ID)
+		}
 	}
 }
 
@@ -241,7 +241,7 @@ func (c *course) took(x *Used, p *piece, s *stood, out *Cost) {
 		if !p.asks || !shared(l) {
 			continue
 		}
-		if k := recorded(p.offs, l.ID); c.reads(x, p) {
+		if k := recorded(p.offs, l.ID); c.reads(x, p, l.ID) {
 			if k >= 0 && p.offs[k].Limit != nil {
 				p.offs[k].Limit.Left -= int64(off.Amount)
 			}
@@ -268,7 +268,7 @@ func (c *course) lend(x *Used, p *piece, s *stood) {
 	}
 	p.lent = true
 	for i := range p.offs {
-		if limit := p.offs[i].Limit; limit != nil && !c.reads(x, p) {
+		if limit := p.offs[i].Limit; limit != nil && !c.reads(x, p, p.offs[i].ID) {
 			s.lent[p.offs[i].ID] += money.Amount(limit.Left)
 		}
 	}

@@ -33,7 +33,7 @@ func TestRerateByAnyVersion(t *testing.T) {
 // the run says that it has left or estimated something of it.
 func TestRerateIsExactOrSaysSo(t *testing.T) {
 	t.Parallel()
-	for _, seed := range someSeeds(3, 147) {
+	for _, seed := range someSeeds(3, 33, 147) {
 		rng := rand.New(rand.NewPCG(seed, 23))
 		wrong, right := anyPair(rng)
 		d := [...]days{{twice: true, poor: true}, {twice: true, silent: true}, {level: command.LevelTimelines - 1}}[seed%3]
