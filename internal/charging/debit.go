@@ -154,6 +154,7 @@ type debit struct {
 
 	left   int64 // of the usage
 	turn   int64 // of that, what the next payer may take: see turn.go
+	covers int64 // and where that is an allowance
 	unpaid int64 // of what is done: it has a price that nothing paid
 	falls  bool  // the price may fall: see fall.go
 	keeps  bool  // who bears what is kept with the session, as what was charged may be given back
@@ -250,7 +251,7 @@ func (d *debit) now() int64 {
 // whether one that blocks stands in the way.
 func (d *debit) round() (progress, blocked bool, err error) {
 	t, horizon, short := d.now(), int64(math.MaxInt64), false
-	d.turn = math.MaxInt64
+	d.turn, d.covers = math.MaxInt64, math.MaxInt64
 	for _, b := range d.w.Buckets {
 		if d.left == 0 {
 			break

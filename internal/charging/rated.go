@@ -3,6 +3,7 @@ package charging
 import (
 	"math"
 	"slices"
+	"sort"
 
 	"meridian/internal/money"
 	"meridian/internal/rating"
@@ -23,14 +24,21 @@ type Aside struct {
 	Slices          []rating.Priced
 }
 
+// by is the context in which another component prices the usage of ctx.
+func by(p *rating.Plan, component int, ctx rating.Context) rating.Context {
+	return rating.Context{Component: component, Zone: p.ZoneNamed(component, p.Called(ctx.Component, ctx.Zone)), Start: ctx.Start}
+}
+
 // At prices usage by the other component, from where the usage's own count stands. Ahead is to
-// where it is paid, in whole steps.
-func (x *Other) At(p *rating.Plan, own rating.Tally, ctx rating.Context, u rating.Use, budget money.Amount) (a Aside, next Other, ahead int64, err error) {
-	ctx.Zone = p.ZoneNamed(x.Component, p.Called(ctx.Component, ctx.Zone))
-	ctx.Component = x.Component
+// where it is paid, in whole steps. Its flat parts are its own, each due once; with longTurns (see Wallet)
+// those are left out that lie behind what the usage's own component has looked at.
+func (x *Other) At(p *rating.Plan, own rating.Tally, ctx rating.Context, u rating.Use, budget money.Amount, longTurns bool) (a Aside, next Other, ahead int64, err error) {
+	ctx = by(p, x.Component, ctx)
 	t := x.State
 	t.Quantity, t.Free, t.Lost, t.Covered, t.Base = own.Quantity, own.Free, own.Lost, own.Covered, own.Base
-	t.FlatTo, t.Events, t.Started = max(t.FlatTo, own.FlatTo), max(own.Events, 1), true
+	if t.Events, t.Started = max(own.Events, 1), true; longTurns {
+		t.FlatTo = max(t.FlatTo, own.FlatTo)
+	}
 	a = Aside{Component: x.Component, Zone: ctx.Zone}
 	a.Slices, next.State, a.Use.Quantity, err = p.Fit(nil, ctx, t, u, budget)
 	a.Use.From, a.Use.To = u.At(0), u.At(a.Use.Quantity)
@@ -71,6 +79,9 @@ func (d *debit) rated(b *Bucket, seconds int64) error {
 		return d.ahead()
 	}
 	a, next, ahead, err := d.aside(b, want, fee{})
+	if err == nil && d.turn < math.MaxInt64 && a.Use.Quantity > 1 && a.Slices[0].Kind == rating.KindFlat { // which may be what another fell short of
+		a, next, ahead, err = d.aside(b, 1, fee{})
+	}
 	n := a.Use.Quantity
 	if err != nil || n == 0 {
 		return err
@@ -119,10 +130,25 @@ func (d *debit) aside(b *Bucket, want int64, f fee) (a Aside, next Other, ahead 
 	if f.by != nil && (f.by == b || b.Unit != tariff.Money && f.by.RatedBy == 0) {
 		budget -= f.net
 	}
-	a, next, ahead, err = x.At(d.plan, d.s.State, d.s.Context, d.part(want), d.gross(money.Amount(budget)))
+	has := money.Amount(budget)
+	at := func(n int64) (Aside, Other, int64, error) {
+		return x.At(d.plan, d.s.State, d.s.Context, d.part(n), d.gross(has), d.w.LongTurns)
+	}
+	a, next, ahead, err = at(want)
+	if n := a.Use.Quantity; err == nil && n > 0 && !d.w.LongTurns {
+		spent := func(y Other) bool { return d.net(y.State.Charged-x.State.Charged) == has }
+		if b.Unit == tariff.Money && has > 0 && spent(next) { // an empty bucket has no turn, also at price 0
+			n = 1 + int64(sort.Search(int(n-1), func(k int) bool {
+				_, y, _, _ := at(int64(k) + 1)
+				return spent(y)
+			}))
+		}
+		if n < want { // without what is due with the count behind them
+			a, next, ahead, err = at(n)
+		}
+	}
 	if err == nil && b.Unit != tariff.Money && ahead > d.most(b) { // the last step is more than the bucket has
-		want = ahead - a.Slices[len(a.Slices)-1].Step
-		a, next, ahead, err = x.At(d.plan, d.s.State, d.s.Context, d.part(want), d.gross(money.Amount(budget)))
+		a, next, ahead, err = at(ahead - a.Slices[len(a.Slices)-1].Step)
 	}
 	return a, next, ahead, err
 }
@@ -226,6 +252,7 @@ func (d *debit) ownFee() bool {
 	}
 	rise := f.state.Charged - d.s.State.Charged
 	d.r.Slices, d.s.State = f.slices, f.state
+	d.s.State.Started = d.s.State.Started || !d.w.LongTurns // what begins at a time without a rate has no fee
 	d.r.Cost += rise
 	d.lessen(rise)
 	return true

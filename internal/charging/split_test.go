@@ -1,6 +1,7 @@
 package charging
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"testing"
@@ -49,6 +50,17 @@ func anyRate(t *rapid.T, window string, u *tariff.Usage) tariff.Rate {
 	return r
 }
 
+// anyAside has all that tariff.Validate lets a component have at whose prices buckets pay.
+func anyAside(t *rapid.T, unit tariff.Unit) tariff.Usage {
+	u := tariff.Usage{Name: "friends", Unit: unit}
+	for _, window := range oneOf(t, "windows", []string{""}, []string{"", "evening"}) {
+		r := anyRate(t, window, &u)
+		r.Fee, r.MaxCost, r.AfterMax = 0, 0, ""
+		u.Rates = append(u.Rates, r)
+	}
+	return u
+}
+
 // anyPlan prices usage by the time of day, and has a second component at whose prices buckets may pay. Each
 // step of time or events costs whole micro-units: a bucket that lacks one for rounding is not asked again at the same price.
 func anyPlan(t *rapid.T, unit tariff.Unit) *rating.Plan {
@@ -58,10 +70,13 @@ func anyPlan(t *rapid.T, unit tariff.Unit) *rating.Plan {
 	u.Rates = []tariff.Rate{anyRate(t, "", &u)}
 	if oneOf(t, "by the clock", false, true) {
 		u.Rates = append(u.Rates, anyRate(t, "evening", &u))
+		if u.Partial = oneOf(t, "in the evening alone", false, false, true); u.Partial {
+			u.Rates = u.Rates[1:]
+		}
 	}
 	o := newOffering()
 	o.Windows = []tariff.Window{{Name: "evening", From: evening, To: evening + 120}}
-	o.Usage = []tariff.Usage{u, {Name: "friends", Unit: unit, Rates: []tariff.Rate{{Next: oneOf[int64](t, "next", 1, 20), Price: tariff.Price{Amount: 60_000, Per: per(unit)}}}}}
+	o.Usage = []tariff.Usage{u, anyAside(t, unit)}
 	plan, err := rating.Compile(o, rating.Env{})
 	if err != nil {
 		t.Fatal(err)
@@ -91,6 +106,7 @@ func anyWallet(t *rapid.T, unit tariff.Unit) *Wallet {
 type outcome struct {
 	cost, off, overrun money.Amount
 	left               [4]int64
+	noRate             bool
 }
 
 // call charges reports of so many counts each to a copy of a wallet. Events are at one instant.
@@ -99,7 +115,9 @@ func call(t interface{ Fatal(...any) }, plan *rating.Plan, had *Wallet, start in
 	s := Session{Context: rating.Context{Start: start}}
 	var r Result
 	for _, n := range reports {
-		if err := Debit(plan, &s, w, rating.Use{Quantity: n, From: start, To: start}, Owe, &r); err != nil {
+		if err := Debit(plan, &s, w, rating.Use{Quantity: n, From: start, To: start}, Owe, &r); errors.Is(err, rating.ErrNoRate) {
+			return outcome{noRate: true}
+		} else if err != nil {
 			t.Fatal(err)
 		}
 		out.cost, out.off, out.overrun = out.cost+r.Cost, out.off+r.Gave(), out.overrun+r.Overrun
@@ -141,7 +159,7 @@ func TestTurnsAreFew(t *testing.T) {
 		plan, w := anyPlan(t, unit), anyWallet(t, unit)
 		var r Result // whose room tells how many slices there were before they were gathered
 		u := rating.Use{Quantity: 1000 * per(unit), From: evening - 60, To: evening + 240}
-		if err := Debit(plan, &Session{Context: rating.Context{Start: u.From}}, w, u, oneOf(t, "mode", Owe, Part), &r); err != nil || cap(r.Slices) > 100 {
+		if err := Debit(plan, &Session{Context: rating.Context{Start: u.From}}, w, u, oneOf(t, "mode", Owe, Part), &r); err != nil && !errors.Is(err, rating.ErrNoRate) || cap(r.Slices) > 100 {
 			t.Fatalf("room for %d slices: %v", cap(r.Slices), err)
 		}
 	})
@@ -157,11 +175,39 @@ func TestWhatIsGrantedIsPaid(t *testing.T) {
 			return
 		}
 		var r Result
-		if err := Debit(plan, &s, w.Clone(), rating.Use{Quantity: 7 * per(unit), From: start, To: start}, Part, &r); err != nil {
+		if err := Debit(plan, &s, w.Clone(), rating.Use{Quantity: 7 * per(unit), From: start, To: start}, Part, &r); errors.Is(err, rating.ErrNoRate) {
+			return
+		} else if err != nil {
 			t.Fatal(err)
 		}
 		if got := call(t, plan, w, start, r.Paid); got.overrun > r.Overrun || got.cost > r.Cost {
 			t.Fatalf("granted %+v, used %+v", r, got)
+		}
+	})
+}
+
+// As much is granted at once as would be count by count.
+func TestWhatCanBePaidIsGranted(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		unit := oneOf(t, "usage", tariff.Seconds, tariff.Events)
+		plan, had, start := anyPlan(t, unit), anyWallet(t, unit), evening+rapid.Int64Range(-150, 130).Draw(t, "start")
+		if plan.Opens(rating.Context{}, &rating.Tally{}) { // what is asked for leaves the flat part waiting
+			return
+		}
+		granted := func(each int64) (sum int64) {
+			s, w, r := Session{Context: rating.Context{Start: start}}, had.Clone(), Result{}
+			for sum < 400 && r.Unpaid == 0 {
+				if err := Debit(plan, &s, w, rating.Use{Quantity: each, From: start, To: start}, Part, &r); errors.Is(err, rating.ErrNoRate) {
+					return -1
+				} else if err != nil {
+					t.Fatal(err)
+				}
+				sum += r.Paid
+			}
+			return sum
+		}
+		if got, want := granted(400), granted(1); got != want {
+			t.Fatalf("%d are granted at once, %d one by one", got, want)
 		}
 	})
 }

@@ -28,10 +28,17 @@ func (d *debit) fellShort(b *Bucket) {
 	if d.w.LongTurns || d.keeps || b.RatedBy == 0 && b.Unit != tariff.Money {
 		return
 	}
-	d.turn = min(d.turn, d.plan.Alike(d.s.Context, d.s.State, d.part(d.left)))
+	d.endTurn(d.s.Context)
 	if b.RatedBy > 0 { // its price is paid by other buckets
+		d.endTurn(by(d.plan, b.RatedBy-1, d.s.Context))
 		d.turn = d.within(d.turn, d.lasting())
 	}
+}
+
+// endTurn does so where those of one component change.
+func (d *debit) endTurn(prices rating.Context) {
+	priced, covered := d.plan.Alike(d.s.Context, prices, d.s.State, d.part(d.left))
+	d.turn, d.covers = min(d.turn, priced), min(d.covers, covered)
 }
 
 // even is how many of n counts are priced in a turn after a bucket fell short: one where a fee, a flat
@@ -67,11 +74,9 @@ func (d *debit) costing(n int64, amount money.Amount) int64 {
 // be what another fell short of.
 func (d *debit) covering(seconds int64) int64 {
 	if d.turn < math.MaxInt64 && !d.s.State.Started {
-		if _, t := d.plan.Fee(d.r.Slices, d.s.Context, d.s.State, d.part(d.left)); t.Started { // not where there is no rate
-			return 1
-		}
+		return 1
 	}
-	return d.within(d.left, seconds)
+	return d.within(min(d.left, d.covers), seconds)
 }
 
 // beyond goes on for a turn that no bucket pays: with what costs nothing or, where usage has happened,

@@ -56,7 +56,7 @@ func (g *guide) otherwise(component int, n int64) (ahead int64, err error) {
 			x = other
 		}
 	}
-	a, next, ahead, err := x.At(g.v.Plan, *t, g.ctx, g.part(n), rating.Unlimited)
+	a, next, ahead, err := x.At(g.v.Plan, *t, g.ctx, g.part(n), rating.Unlimited, g.longTurns)
 	if err != nil {
 		return 0, err
 	}
@@ -73,6 +73,7 @@ func (g *guide) otherwise(component int, n int64) (ahead int64, err error) {
 func (g *guide) fee() {
 	before := g.p.After.Tally.Charged
 	pieces, t := g.v.Plan.Fee(nil, g.ctx, g.p.After.Tally, g.part(g.left))
+	t.Started = t.Started || !g.longTurns
 	g.p.After.Tally = t
 	for _, x := range pieces {
 		g.p.add(x, "")
