@@ -118,6 +118,15 @@ func TestWrongClocksRenewNothingEarlyAndStopNoAccounting(t *testing.T) {
 	r.stands(tr, "all clocks ran ahead")
 	r.stop(lead)
 	r.stands(tr, "a fail-over")
+	for i := range r.cfgs {
+		r.stop(i)
+	}
+	for i := range r.cfgs {
+		if i != lead {
+			r.start(i)
+		}
+	}
+	r.stands(tr, "all nodes were started anew")
 	if got := r.paidUntil(); got != first {
 		t.Fatalf("a period was charged early: paid until %d, then %d", first, got)
 	}

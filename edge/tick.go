@@ -104,7 +104,7 @@ func (n *Node) ConfirmTime() error {
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.clock = fsm.TimeGuard{}
+	n.clock.Confirm()
 	n.logger.Warn("region time follows the nodes' clocks: confirmed by a person", "ahead", n.jumped)
 	return nil
 }

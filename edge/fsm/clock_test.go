@@ -41,6 +41,11 @@ func TestTimeGuard(t *testing.T) {
 			{"begins without region time", []int64{right - day}, 0, 0, true},
 			{"is set right: nobody can tell it from a jump", []int64{right}, right - day, sec, false},
 		}},
+		{"the whole region starts with clocks that are far ahead", 1, []look{
+			{"begins", []int64{right + 400*day}, right, 0, false},
+			{"runs", []int64{right + 400*day + sec}, right, sec, false},
+			{"is set right", []int64{right + 3600*sec}, right, 2 * sec, true},
+		}},
 		{"the whole region was down for three days", 1, []look{
 			{"begins", []int64{right + 3*day}, right, 0, true},
 			{"runs", []int64{right + 3*day + sec}, right + 3*day, sec, true},
@@ -58,7 +63,7 @@ func TestTimeGuard(t *testing.T) {
 
 // A node that comes to lead and was told the time knows what has passed: a jump of the clocks does
 // not get through by killing the leader, also where region time stood still since. Who was told
-// nothing cannot tell a jump from a long outage.
+// nothing cannot tell a jump from an outage: of a long one a person has to.
 func TestTimeGuardOfANewLeader(t *testing.T) {
 	const sec, day = int64(1_000_000), 86400 * int64(1_000_000)
 	right := int64(t0) * sec
@@ -73,5 +78,10 @@ func TestTimeGuardOfANewLeader(t *testing.T) {
 	var fresh TimeGuard
 	if _, ok := fresh.Plausible([]int64{right + 3*day}, 1, right, sec); !ok {
 		t.Error("after an outage of the whole region time does not go on")
+	}
+	var confirmed TimeGuard
+	confirmed.Confirm()
+	if _, ok := confirmed.Plausible([]int64{right + 400*day}, 1, right, sec); !ok {
+		t.Error("a long outage cannot be confirmed")
 	}
 }
