@@ -14,6 +14,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"meridian/internal/money"
 	"meridian/internal/sim/history"
 	"meridian/internal/verify"
 )
@@ -173,7 +174,11 @@ func (s *story) run(seed uint64) error {
 	err = errors.Join(err, s.load.stop(), s.clerks.stop())
 	s.log("faults, each felt: %s", s.tally())
 	s.log("service: %s", s.load.facts(took))
-	s.log("centre: %d payments and %d orders answered, %d ended without an answer; %d audits read", s.clerks.deposit.Load(), s.clerks.placed.Load(), s.clerks.open.Load(), s.clerks.audits.Load())
+	s.log("centre: %d payments and %d orders answered, %d ended without an answer; %d audits read, %s returned by the region",
+		s.clerks.deposit.Load(), s.clerks.placed.Load(), s.clerks.open.Load(), s.clerks.audits.Load(), money.Amount(s.clerks.back.Load()))
+	if err == nil && s.clerks.back.Load() == 0 {
+		err = errors.New("no audit saw a lease shrink: the histories say nothing of claims")
+	}
 	if err == nil {
 		err = s.judge()
 	}

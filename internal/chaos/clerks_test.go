@@ -16,7 +16,7 @@ import (
 	"meridian/internal/verify"
 )
 
-// clerks take payments and place orders at the centre, each repeated under its own
+// clerks take payments, book some as taken back, and place orders at the centre, each repeated under its own
 // key until it is answered, and read what the account was credited. An auditor
 // reads the region through its log.
 type clerks struct {
@@ -32,6 +32,7 @@ type clerks struct {
 	failed  error
 	deposit atomic.Int64
 	placed  atomic.Int64
+	back    atomic.Int64 // returned by the region as of the newest audit, micro-units
 	audits  atomic.Int64
 	open    atomic.Int64 // ended without an answer
 }
@@ -83,6 +84,11 @@ func (c *clerks) serve(n int, rng *rand.Rand) {
 			c.order(key, person(subscribers-rng.IntN(ordered)), action, 1)
 		case 2:
 			c.debit(n, key, c.anybody(rng), 1+rng.Int64N(5))
+		case 3:
+			who, cents := c.anybody(rng), 1+rng.Int64N(50)
+			if payment := c.pay(n, key, who, cents); payment != "" {
+				c.chargeBack(n, key+"-back", who, payment, cents)
+			}
 		default:
 			c.pay(n, key, c.anybody(rng), 1+rng.Int64N(50))
 		}
@@ -120,18 +126,32 @@ func (c *clerks) persist(do func(context.Context) error) bool {
 	}
 }
 
-func (c *clerks) pay(n int, key string, who person, cents int64) {
-	in := history.Input{Account: who.account(), Kind: history.Credit, Amount: cents * 10_000}
+// pay returns the payment's id, "" when it was not answered.
+func (c *clerks) pay(n int, key string, who person, cents int64) string {
 	body := map[string]string{"account": who.account(), "amount": fmt.Sprintf("%d.%02d", cents/100, cents%100), "currency": "EUR", "method": "bank"}
+	var payment struct{ ID string }
+	if c.post(n, "/v1/deposits", key, body, &payment, history.Input{Account: who.account(), Kind: history.Credit, Amount: cents * 10_000}) {
+		c.deposit.Add(1)
+	}
+	return payment.ID
+}
+
+// chargeBack takes all of a payment back: it is leased by then, so the region has to return it.
+func (c *clerks) chargeBack(n int, key string, who person, payment string, cents int64) {
+	c.post(n, "/v1/chargebacks", key, map[string]string{"payment": payment, "reason": "chaos"}, nil, history.Input{Account: who.account(), Kind: history.Claim, Amount: cents * 10_000})
+}
+
+// post has the centre do an operation, writes it down, and tells whether it was answered.
+func (c *clerks) post(n int, path, key string, body map[string]string, answer any, in history.Input) bool {
 	call := c.clock()
 	if !c.persist(func(ctx context.Context) error {
-		return c.w.http.do(ctx, "POST", centreAddr+":8080", "/v1/deposits", key, body, nil)
+		return c.w.http.do(ctx, "POST", centreAddr+":8080", path, key, body, answer)
 	}) {
 		c.history.Lost(1000+n, call, in)
-		return
+		return false
 	}
 	c.history.Done(1000+n, call, c.clock(), in, history.Output{})
-	c.deposit.Add(1)
+	return true
 }
 
 // books reads what the centre says that the account was credited.
@@ -220,7 +240,9 @@ func (c *clerks) region(call, ret int64, r *verify.EdgeReport) {
 	c.audits.Add(1)
 	views := map[string]*history.Output{}
 	owner := map[string]string{}
+	var back int64
 	for _, b := range r.Buckets {
+		back += b.X
 		v := views[b.Account]
 		if v == nil {
 			v = &history.Output{}
@@ -228,6 +250,7 @@ func (c *clerks) region(call, ret int64, r *verify.EdgeReport) {
 		}
 		v.Granted, v.Returned, v.Charged = v.Granted+b.G, v.Returned+b.X, v.Charged+b.S+b.U
 	}
+	c.back.Store(back)
 	for p := person(1); p <= subscribers; p++ {
 		owner[p.subscription()] = p.account()
 	}

@@ -50,8 +50,7 @@ func TestMain(m *testing.M) {
 func enter() int {
 	runtime.LockOSThread() // the child's death signal belongs to this thread
 	if os.Geteuid() != 0 {
-		fmt.Fprintln(os.Stderr, "chaos: not run: network namespaces and mounts need root; run it as root")
-		return 0
+		return notRun("network namespaces and mounts need root; run it as root")
 	}
 	dir, err := os.MkdirTemp("", "meridian-chaos-bin-")
 	if err != nil {
@@ -70,8 +69,7 @@ func enter() int {
 	cmd.SysProcAttr = &syscall.SysProcAttr{Cloneflags: unix.CLONE_NEWNS | unix.CLONE_NEWNET | unix.CLONE_NEWPID, Pdeathsig: syscall.SIGKILL}
 	err = cmd.Start()
 	if errors.Is(err, syscall.EPERM) {
-		fmt.Fprintln(os.Stderr, "chaos: not run: this machine gives no new namespaces, even to root; run it where they can be had")
-		return 0
+		return notRun("this machine gives no new namespaces, even to root; run it where they can be had")
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "chaos: new namespaces:", err)
@@ -84,6 +82,14 @@ func enter() int {
 		_ = cmd.Process.Kill() // it takes all others with it
 	}()
 	return status(cmd.Wait())
+}
+
+// notRun says why. Who has asked for chaos itself, by -minutes, has not got it.
+func notRun(why string) int {
+	if fmt.Fprintln(os.Stderr, "chaos: not run:", why); *minutes > 0 {
+		return 1
+	}
+	return 0
 }
 
 // again is this program once more, at another stage.

@@ -16,10 +16,11 @@ import (
 // Kind is what an operation does.
 type Kind uint8
 
-// Kinds. Credit, Debit, Report and Stop change the register, Books and Region read it.
+// Kinds. Books and Region read the register, all others change it.
 const (
 	Credit Kind = iota // the centre takes money in
 	Debit              // the region takes money off the lease, as the centre ordered
+	Claim              // the centre takes a payment back, and asks the region for what it has of it
 	Report             // a session's cumulative counters are reported
 	Stop               // the same, for the last time
 	Books              // the centre is asked what the account was credited
@@ -43,7 +44,7 @@ type Session struct {
 type Input struct {
 	Account string
 	Kind    Kind
-	Amount  int64    // of a Credit or Debit, micro-units
+	Amount  int64    // of a Credit, Debit or Claim, micro-units
 	Session string   // of a Report or Stop
 	Usage   Counters // of a Report or Stop
 }

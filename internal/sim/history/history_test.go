@@ -45,6 +45,15 @@ func debit(call, ret, amount int64) Operation {
 	return op(call, ret, Input{Kind: Debit, Amount: amount}, Output{})
 }
 
+func claim(call, ret, amount int64) Operation {
+	return op(call, ret, Input{Kind: Claim, Amount: amount}, Output{})
+}
+
+// returned reads that so much of the opening grant has gone back.
+func returned(call, ret, amount int64) Operation {
+	return op(call, ret, Input{Kind: Region}, Output{Granted: 1000, Returned: amount})
+}
+
 func books(call, ret, credited int64) Operation {
 	return op(call, ret, Input{Kind: Books}, Output{Credited: credited})
 }
@@ -78,6 +87,9 @@ func TestModel(t *testing.T) {
 		{"granted before it was paid", []Operation{region(1, 2, 1500, 0, true), credit(3, 4, 500)}, false},
 		{"granted twice", []Operation{credit(1, 2, 500), region(3, 4, 2000, 0, true)}, false},
 		{"a grant is taken back", []Operation{region(1, 2, 1000, 0, true), region(3, 4, 900, 0, true)}, false},
+		{"what is claimed is returned, sooner or later", []Operation{claim(1, 2, 30), returned(3, 4, 0), returned(5, 6, 30)}, true},
+		{"returned twice", []Operation{claim(1, 2, 30), returned(3, 4, 60)}, false},
+		{"returned before it was claimed", []Operation{returned(1, 2, 30), claim(3, 4, 30)}, false},
 		{"a debit and usage", []Operation{report(1, 2, "a", 10), debit(3, 4, 5), region(5, 6, 1000, 25, true, 10)}, true},
 		{"a debit twice", []Operation{debit(1, 2, 5), region(3, 4, 1000, 10, true)}, false},
 		{"a debit that was answered is lost", []Operation{debit(1, 2, 5), region(3, 4, 1000, 0, true)}, false},

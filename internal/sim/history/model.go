@@ -22,9 +22,9 @@ type Rules struct {
 // register is the state of one account: what it was credited and the furthest
 // counters of its sessions. Values are never changed in place.
 type register struct {
-	credited, debited int64
-	granted, returned int64 // as last seen: they only rise
-	sessions          []session
+	credited, debited, claimed int64
+	granted, returned          int64 // as last seen: they only rise
+	sessions                   []session
 }
 
 // session is one session; a history names them by number.
@@ -54,11 +54,11 @@ func (r Rules) model(account string, ids int) porcupine.Model {
 		},
 		Equal: func(a, b any) bool {
 			x, y := a.(register), b.(register)
-			return x.credited == y.credited && x.debited == y.debited && x.granted == y.granted && x.returned == y.returned && slices.Equal(x.sessions, y.sessions)
+			return x.credited == y.credited && x.debited == y.debited && x.claimed == y.claimed && x.granted == y.granted && x.returned == y.returned && slices.Equal(x.sessions, y.sessions)
 		},
 		Hash: func(state any) uint64 {
 			s := state.(register)
-			h := maphash.Comparable(seed, [4]int64{s.credited, s.debited, s.granted, s.returned})
+			h := maphash.Comparable(seed, [5]int64{s.credited, s.debited, s.claimed, s.granted, s.returned})
 			for i := range s.sessions {
 				h = h*31 + maphash.Comparable(seed, s.sessions[i])
 			}
@@ -77,13 +77,16 @@ func (r Rules) step(s register, in entry, out Output) (register, bool) {
 	case Debit:
 		s.debited += in.Amount
 		return s, true
+	case Claim:
+		s.claimed += in.Amount
+		return s, true
 	case Report, Stop:
 		return s.report(in), true
 	case Books:
 		return s, out.Credited == s.credited
 	}
-	// What the region holds was paid in before, and totals never fall.
-	if out.Granted < s.granted || out.Returned < s.returned || out.Granted-out.Returned > s.credited {
+	// What the region holds was paid in before, what it returns was claimed, and totals never fall.
+	if out.Granted < s.granted || out.Returned < s.returned || out.Granted-out.Returned > s.credited || out.Returned > s.claimed {
 		return s, false
 	}
 	s.granted, s.returned = out.Granted, out.Returned
@@ -256,6 +259,8 @@ func (o Operation) String() string {
 		return fmt.Sprintf("%s: credit %d", when, o.Amount)
 	case Debit:
 		return fmt.Sprintf("%s: debit %d", when, o.Amount)
+	case Claim:
+		return fmt.Sprintf("%s: claim %d", when, o.Amount)
 	case Report, Stop:
 		name := "report"
 		if o.Kind == Stop {
