@@ -29,7 +29,7 @@ func whyOfferings() []*tariff.Offering {
 		{Name: "fee", Price: 19_990_000, Every: month, Anchor: tariff.Calendar, Proration: tariff.ActualDays, Cancel: tariff.PartCredit},
 		{Name: "line", Price: 7_770_000, Every: month, Due: tariff.Arrears, Anchor: tariff.Calendar, Proration: tariff.Fixed30}}
 	a.Promotions = []tariff.Promotion{{ID: "half", Name: "Half; for a start", Kind: tariff.Discount, Percent: 500_000, Periods: 2, Applies: []string{"fee"}},
-		{ID: "two", Name: "Two (off)", Kind: tariff.Discount, Amount: 2_000_000, Applies: []string{"fee", "line"}},
+		{ID: "two", Name: "Two (off)", Kind: tariff.Discount, Amount: 2_000_000, Most: 7_000_000, Applies: []string{"fee", "line"}},
 		{ID: "megabytes", Name: "Megabytes", Kind: tariff.Discount, Percent: 123_457, Amount: 100_000, Most: 3_000_000, Applies: []string{"data"}}}
 	a.Allowances = []tariff.Allowance{{Name: "pack", Unit: tariff.Bytes, Amount: 3e6, Every: &month, Anchor: tariff.Calendar}}
 	b.ID, b.Name = "b", "B"

@@ -237,7 +237,7 @@ func offBy(v *replay.Version, c *charged, price money.Amount) string {
 			n, err := money.MulDiv(int64(left), int64(p), int64(tariff.Hundred), money.Floor)
 			part, err2 := money.MulDiv(int64(x.Amount), max(c.days, 1), max(c.of, 1), money.Floor)
 			off := min(money.Amount(n+part), left)
-			fits = fits || err == nil && err2 == nil && (off == r.Amount || (x.Budget > 0 && r.Amount < off))
+			fits = fits || err == nil && err2 == nil && (off == r.Amount || (x.Budget > 0 || x.Most > 0) && r.Amount < off)
 		}
 		if !fits {
 			return fmt.Sprintf("promotion %s does not take %s off %s", r.Promotion, r.Amount, left)
