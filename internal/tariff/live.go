@@ -66,6 +66,11 @@ func (o *Offering) Warnings() error {
 			c.in("thresholds[%d].actions[%d]", i, j).need(a.Do != Credit || !t.Recurring || a.Balance != t.On, "balance", a.Balance, "it gives again each time that this is used up: leave recurring out to give once")
 		}
 	}
+	for i := range o.Switches {
+		for j, x := range o.Switches[i].When {
+			c.in("switches[%d].when[%d]", i, j).need(x.Kind != BalanceNegative || o.OfflineAllowance > 0, "kind", x.Kind, "a balance is negative only by what a region has lent, and overrun is not that: give an offline_allowance, or use balance-zero")
+		}
+	}
 	if r := o.Rounding; r != nil {
 		c.need(r.Mode == Down && r.Places == 6, "rounding", fmt.Sprintf("%s to %d places", r.Mode, r.Places), "balances are charged to the micro-unit all the same: it holds once, for what is to be paid on an invoice's line")
 	}

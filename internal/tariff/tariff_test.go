@@ -315,11 +315,12 @@ func TestWhatIsHardlyMeantIsWarnedOf(t *testing.T) {
 		{Name: "added", Unit: Bytes, Amount: 1, Every: &Period{Month, 1}, Rollover: &Rollover{Max: 1, Add: true}},
 		{Name: "refilled", Unit: Bytes, Amount: 1, Every: &Period{Month, 1}, Rollover: &Rollover{Max: 1, Min: 1}}}
 	o.Thresholds = []Threshold{{Name: "low", On: MoneyBalance, Metric: Left, Value: 5, Recurring: true, Actions: []Action{{Do: ResetAll}, {Do: Credit, Balance: MoneyBalance, Amount: 9}}}}
+	o.OfflineAllowance, o.Switches = 0, []Switch{{When: []Condition{{Kind: BalanceZero}, {Kind: BalanceNegative}}}}
 	var got []string
 	for _, x := range Faults(o.Warnings()) {
 		got = append(got, x.Path)
 	}
-	if want := []string{"id", "allowances[0].rollover.add", "thresholds[0].actions[1].balance"}; !slices.Equal(got, want) {
+	if want := []string{"id", "allowances[0].rollover.add", "thresholds[0].actions[1].balance", "switches[0].when[1].kind"}; !slices.Equal(got, want) {
 		t.Errorf("warned of %q, want %q", got, want)
 	}
 }
