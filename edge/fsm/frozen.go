@@ -49,11 +49,12 @@ type Frozen struct {
 // step is how many items are encoded, or keys collected, while the guard is held.
 type step struct{ items, keys int }
 
-// wholeStep takes about a millisecond.
-func wholeStep() step { return step{items: 1000, keys: 8000} }
+// wholeStep takes about a millisecond where each item misses the processor's caches. It has to stay far
+// below the 10 ms after which the runtime puts a goroutine aside, with the guard that it holds.
+func wholeStep() step { return step{items: 250, keys: 2000} }
 
 // partStep is for walks that pick some of the keys, each by its hash.
-func partStep() step { return step{items: 1000, keys: 3000} }
+func partStep() step { return step{items: 250, keys: 1000} }
 
 // cow is one kind of items. Each item of a dump is a record of its own.
 type cow[K comparable] struct {
@@ -192,12 +193,18 @@ func writeItems[K comparable](w *itemWriter, c *cow[K], items items[K], compare 
 		w.w.Uvarint(0)
 		return
 	}
-	keys := itemKeys(w, c, items)
+	keys, made := itemKeys(w, c, items)
 	sortInSteps(keys, compare, func() {
 		w.guard.Lock() // an owner lets others run when it is given back
 		w.guard.Unlock()
 	})
-	keys = slices.Compact(keys)
+	slices.SortFunc(made, compare)
+	keys = slices.DeleteFunc(slices.Compact(keys), func(k K) bool {
+		for len(made) > 0 && compare(made[0], k) < 0 {
+			made = made[1:]
+		}
+		return len(made) > 0 && made[0] == k
+	})
 	w.w.Uvarint(uint64(len(keys)))
 	for len(keys) > 0 && w.err == nil {
 		n := min(len(keys), w.step.items)
@@ -260,18 +267,18 @@ func partition[K any](keys []K, compare func(a, b K) int, pause func()) (less in
 	return less
 }
 
-// itemKeys are the keys of all items that there were, in no order and some of them
-// twice. Items come and go while the guard is given up: one that was neither
-// changed nor removed when its turn came is taken from the map, any other has a
-// record, which is empty if it was made since.
-func itemKeys[K comparable](w *itemWriter, c *cow[K], items items[K]) []K {
+// itemKeys are the keys of all items that there were, in no order, some of them twice, and among them
+// some of those that were made since, which it lists apart. Items come and go while the guard is given up:
+// one that was not removed when its turn came is taken from the map, any other has a record, which is
+// empty if it was made since.
+func itemKeys[K comparable](w *itemWriter, c *cow[K], items items[K]) (keys, made []K) {
 	w.guard.Lock()
 	n := items.len()
 	w.guard.Unlock()
 	if c.pick != nil {
 		n = partItems + partItems/4
 	}
-	keys := make([]K, 0, n) // a hundred megabytes, perhaps: not while commands wait
+	keys = make([]K, 0, n+n/8) // a hundred megabytes, perhaps: not while commands wait
 	w.guard.Lock()
 	defer w.guard.Unlock()
 	looked := 0
@@ -283,22 +290,20 @@ func itemKeys[K comparable](w *itemWriter, c *cow[K], items items[K]) []K {
 		}
 	}
 	items.each(func(k K) {
-		looked++
-		if c.pick != nil && !c.pick(k) {
-			return
-		}
-		if _, changed := c.kept[k]; !changed {
+		if looked++; c.pick == nil || c.pick(k) {
 			keys = append(keys, k)
 		}
 	}, pause)
 	for k, record := range c.kept {
 		if record != nil {
 			keys = append(keys, k)
+		} else {
+			made = append(made, k)
 		}
 		looked++
 		pause()
 	}
-	return keys
+	return keys, made
 }
 
 // items is a collection as a dump walks it. Each calls pause between items, which
