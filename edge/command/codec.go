@@ -395,6 +395,11 @@ func readReserve(r *canon.Reader) *Reserve {
 }
 
 func (c *Feed) append(w *canon.Writer) {
+	size := 0
+	for i := range c.Rows {
+		size += len(c.Rows[i].Kind) + len(c.Rows[i].ID) + len(c.Rows[i].Body) + 16 // about what its numbers take
+	}
+	w.B = slices.Grow(w.B, size)
 	c.Meta.append(w)
 	w.Uvarint(uint64(len(c.Rows)))
 	newest := c.kind() == kindFeedNewest
@@ -410,14 +415,16 @@ func (c *Feed) append(w *canon.Writer) {
 	}
 }
 
+// readFeed leaves the bodies where they are read from: they are decoded, and not kept.
 func readFeed(r *canon.Reader, newest bool) *Feed {
 	c := &Feed{Meta: readMeta(r)}
-	for n := r.Count(5); n > 0; n-- {
+	n := r.Count(5)
+	for c.Rows = slices.Grow(c.Rows, min(n, MaxBatch)); n > 0; n-- {
 		row := feed.Row{Number: r.Uvarint()}
 		if newest {
 			row.Skipped = r.Uvarint()
 		}
-		row.Kind, row.ID, row.Version, row.Body = feed.Kind(r.String()), r.String(), r.Uvarint(), r.Bytes()
+		row.Kind, row.ID, row.Version, row.Body = feed.Kind(r.String()), r.String(), r.Uvarint(), r.View()
 		c.Rows = append(c.Rows, row)
 	}
 	if newest && c.kind() != kindFeedNewest {

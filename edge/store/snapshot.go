@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"runtime"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -205,7 +206,7 @@ func readHeader(from io.Reader, ring *seal.Ring) (h header, err error) {
 
 // readState reads what follows a snapshot's header, to its end.
 func readState(from io.Reader, ring *seal.Ring, n *named) (*fsm.State, error) {
-	var dump []byte
+	var pieces [][]byte // joined once: a dump that grew piece by piece would leave four times its size behind
 	for i := uint64(1); ; i++ {
 		piece, err := readRecord(from, ring, i)
 		if err != nil {
@@ -214,12 +215,12 @@ func readState(from io.Reader, ring *seal.Ring, n *named) (*fsm.State, error) {
 		if len(piece) == 0 {
 			break
 		}
-		dump = append(dump, piece...)
+		pieces = append(pieces, piece)
 	}
 	if rest, err := io.Copy(io.Discard, from); err != nil || rest > 0 {
 		return nil, fmt.Errorf("%w: %d octets lie behind its end, %v", errSnapshot, rest, err)
 	}
-	state, err := fsm.Load(dump)
+	state, err := fsm.Load(slices.Concat(pieces...))
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", errSnapshot, err)
 	}

@@ -239,7 +239,7 @@ func (u *Uplink) Feed(ctx context.Context, rows []link.Row) error {
 	if u.FeedBlocked() != nil {
 		return nil
 	}
-	c := &command.Feed{Meta: u.meta()}
+	c := &command.Feed{Meta: u.meta(), Rows: make([]feed.Row, 0, len(rows))}
 	for _, r := range rows {
 		row := feed.Row{Number: r.Number, Skipped: r.Skipped, Kind: feed.Kind(r.EntityKind), ID: r.EntityID, Version: r.EntityVersion, Body: r.Body}
 		entity, err := row.Decode()

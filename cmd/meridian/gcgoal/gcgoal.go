@@ -16,7 +16,7 @@ const (
 	garbage  = 256 << 20 // octets of garbage, unless they are beyond the bounds
 	least    = 50        // per cent of what lives
 	most     = 1000
-	lookEach = 5 * time.Second
+	lookEach = 500 * time.Millisecond
 )
 
 // Percent is the garbage collector's percentage (GOGC) for so many octets that live.
@@ -25,14 +25,11 @@ func Percent(live uint64) int {
 }
 
 // next is the percentage that follows on one, when so many octets live of the used ones. It is
-// not lowered to what is nearly used already: then every request that takes memory would
-// have to collect first, for as long as a collection lasts. The next one comes soon.
+// lowered no further than to a quarter above what is used already: else every request that takes
+// memory would have to collect first, for as long as a collection lasts.
 func next(percent int, live, used uint64) int {
-	to := Percent(live)
-	if to < percent && used/4*5 > live/100*uint64(100+to) {
-		return percent
-	}
-	return to
+	roomy := int(used/4*5*100/live) - 100
+	return max(Percent(live), min(percent, roomy))
 }
 
 // Keep sets the percentage now and again until ctx ends. It leaves one that the

@@ -21,8 +21,8 @@ func TestGoalIsNotLoweredToWhatIsUsed(t *testing.T) {
 		want             int
 	}{
 		{1000, 256, 300, 100}, // the goal is 512 MiB
-		{1000, 256, 500, 1000},
-		{1000, 256, 2000, 1000},
+		{1000, 256, 500, 144}, // 625 MiB
+		{1000, 256, 2500, 1000},
 		{100, 256, 500, 100}, // as it was: the next collection is near, and right
 		{50, 256, 400, 100},
 	} {
