@@ -2,6 +2,7 @@ package fsm
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"testing"
 
 	"meridian/edge/command"
@@ -24,14 +25,14 @@ func BenchmarkInterim(b *testing.B) {
 	}
 }
 
-// BenchmarkInterims is the same of 20 000 subscribers in turn: what one needs has left
-// the processor's caches when it is his turn again.
+// BenchmarkInterims is the same of 20 000 subscribers in turn, in no order of their own: what one
+// needs has left the processor's caches when it is his turn again.
 func BenchmarkInterims(b *testing.B) {
 	for _, mode := range []command.Mode{command.Connected, command.Isolated} {
 		b.Run(map[command.Mode]string{command.Connected: "connected", command.Isolated: "isolated"}[mode], func(b *testing.B) {
 			const many = 20_000
 			r := newRegion(b, 0, perGigabyte())
-			var reports []*command.Accounting
+			var reports []command.Command
 			for i := range many {
 				id := fmt.Sprintf("%06d", i)
 				row := func(kind feed.Kind, key string, entity any) feed.Row {
@@ -51,11 +52,15 @@ func BenchmarkInterims(b *testing.B) {
 				c.Status = command.Interim
 				reports = append(reports, c)
 			}
+			rand.New(rand.NewPCG(1, 2)).Shuffle(many, func(i, k int) { reports[i], reports[k] = reports[k], reports[i] })
 			r.s.Apply(&command.SetMode{Mode: mode})
 			r.s.TakeEntries()
 			b.ReportAllocs()
 			for i := 0; b.Loop(); i++ {
-				c := reports[i%many]
+				if i%WarmBatch == 0 {
+					r.s.Warm(reports[i%many:])
+				}
+				c := reports[i%many].(*command.Accounting)
 				c.Seconds++
 				c.Event, c.Out = c.Event+1, c.Out+10_000
 				r.s.Apply(c)

@@ -158,6 +158,7 @@ type State struct {
 	accounts      index[account]
 	families      map[string][]*Subscription   // of accounts that have had several, by id
 	near          *account                     // of the session whose report is executed: looked at first; not part of the dump
+	warmed        int64                        // means nothing: see Warm
 	own           map[string][]*balance.Bucket // those that are one subscription's alone, in charging order
 	operators     map[string]*feed.Operator
 	sessions      map[journal.SessionKey]*Session

@@ -176,6 +176,9 @@ func (a *adapter) read(l *raft.Log) ([]command.Command, error) {
 func (a *adapter) applyEntry(index uint64, commands []command.Command) ([]command.Result, error) {
 	out := make([]command.Result, len(commands))
 	for i, c := range commands {
+		if i%fsm.WarmBatch == 0 && len(commands) > 1 {
+			a.state.Warm(commands[i:])
+		}
 		turn := a.state.StateTurn()
 		out[i] = a.state.Apply(c)
 		switch c := c.(type) {

@@ -1,0 +1,59 @@
+package fsm
+
+import "meridian/edge/command"
+
+// WarmBatch is how many commands Warm takes at once: what they need fits the processor's first cache.
+const WarmBatch = 32
+
+// Warm reads what the reports among the next commands are going to need, and changes nothing. A report
+// follows a dozen pointers from its session to its buckets, each of which has left the processor's caches
+// since the one before, and waits for them one by one. Here each step is taken for all reports at once, so
+// that the waits overlap (group prefetching: Chen, Ailamaki, Gibbons and Mowry, ICDE 2004).
+func (s *State) Warm(commands []command.Command) {
+	var room [WarmBatch]*Session
+	list, sum := room[:0], int64(0)
+	for _, c := range commands[:min(len(commands), WarmBatch)] {
+		if a, is := c.(*command.Accounting); is {
+			if found := s.bySessionID[nasSession{a.NAS, a.SessionID}]; len(found) > 0 {
+				list = append(list, found[len(found)-1])
+			}
+		}
+	}
+	for _, x := range list { // a field of each cache line
+		sum += x.Key.Start + int64(len(x.Service)) + x.Seen + int64(len(x.Called)) + x.Rating.Quantity + x.Uncut + int64(len(x.Overruns)) + x.Limit + x.wake
+	}
+	for _, x := range list {
+		sum += firstOctet(x.FramedIP) + firstOctet(x.CallingStation) + firstOctet(x.NASPort)
+		if len(x.Slices) > 0 {
+			sum += x.Slices[0].Quantity
+		}
+		if len(x.Pending) > 0 {
+			sum += x.Pending[0].Amount
+		}
+		if len(x.Hold) > 0 {
+			sum += x.Hold[0].Amount
+		}
+		if n := len(x.timeline); n > 0 {
+			sum += int64(x.timeline[n-1])
+		}
+		if x.sub != nil && x.account != nil {
+			sum += int64(len(x.sub.ID)+len(x.sub.Offering)+len(x.sub.open())+len(x.account.buckets)) + x.sub.Contract.Activated
+		}
+	}
+	for _, x := range list {
+		if x.account != nil && len(x.account.buckets) > 0 {
+			sum += firstOctet(x.account.id)
+			for _, b := range x.account.buckets[:min(len(x.account.buckets), nearBuckets)] {
+				sum += int64(len(b.ID)) + b.G + b.H + b.Counted
+			}
+		}
+	}
+	s.warmed = sum // or the compiler leaves the reading out
+}
+
+func firstOctet(text string) int64 {
+	if text == "" {
+		return 0
+	}
+	return int64(text[0])
+}
