@@ -77,12 +77,12 @@ func (w *World) reporting(p *subscriber, key journal.SessionKey, c *command.Acco
 	return func() { w.observer.end(op) }
 }
 
-// paying is the same for money that a clerk takes.
-func (w *World) paying(account string, amount money.Amount) func() {
+// paying is the same for money that a clerk takes in, or back.
+func (w *World) paying(kind history.Kind, account string, amount money.Amount) func() {
 	if w.observer == nil {
 		return func() {}
 	}
-	op := w.observer.begin(history.Input{Account: account, Kind: history.Credit, Amount: int64(amount)})
+	op := w.observer.begin(history.Input{Account: account, Kind: kind, Amount: int64(amount)})
 	return func() { w.observer.end(op) }
 }
 

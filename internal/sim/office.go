@@ -15,6 +15,7 @@ import (
 	"meridian/central/store"
 	"meridian/internal/feed"
 	"meridian/internal/money"
+	"meridian/internal/sim/history"
 	"meridian/internal/sim/memstore"
 	"meridian/internal/tariff"
 	"meridian/replication/link"
@@ -197,7 +198,7 @@ func (o *office) sequence() {
 func (o *office) deposit(p *subscriber, amount money.Amount) {
 	o.serial++
 	d := payments.Deposit{Key: fmt.Sprintf("pay-%d", o.serial), Account: p.account, Amount: amount, Currency: "EUR", Method: "bank"}
-	received := o.w.paying(p.account, amount)
+	received := o.w.paying(history.Credit, p.account, amount)
 	for i := range 1 + o.w.rng.IntN(2) {
 		paid, err := o.services.Payments.Deposit(context.Background(), d)
 		if err != nil {
@@ -223,6 +224,7 @@ func (o *office) chargeback() {
 	if o.w.rng.IntN(2) == 0 {
 		taken = 1 + money.Amount(o.w.rng.Int64N(int64(taken)))
 	}
+	defer o.w.paying(history.Claim, p.Account, taken)()
 	if _, err := o.services.Payments.Chargeback(context.Background(), payments.Taken{Payment: p.ID, Amount: taken, Reason: "the bank took it back"}); err != nil {
 		o.w.audit.fail("chargeback: %v", err)
 		return
