@@ -226,4 +226,13 @@ func TestWrongClocksSplitNoSession(t *testing.T) {
 			by[i].Store(0)
 		}
 	}
+	for i := range r.cfgs {
+		r.stop(i)
+	}
+	all(400 * day)
+	for i := range r.cfgs {
+		r.start(i)
+	}
+	report(r.leader(), "all nodes were started with clocks that are ahead")
+	report(r.followers()[0], "all nodes were started with clocks that are ahead")
 }

@@ -252,7 +252,7 @@ func (n *Node) RemoveMember(ctx context.Context, id string) error {
 		return err
 	}
 	if voter {
-		if err := n.quorumWith(members, n.see(ctx, members, atOnce), id); err != nil {
+		if err := n.quorumWith(members, n.see(ctx, members, beforeRemoval), id); err != nil {
 			return conflict("quorum", "start the nodes that do not answer, or remove those first", "without %s the region would stop: %s", id, err)
 		}
 	}

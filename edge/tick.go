@@ -15,6 +15,8 @@ const (
 	// atLast is how long they are asked beside it. On a starved machine a connection alone can
 	// take longer than atOnce, and would be begun anew each time.
 	atLast = 10 * time.Second
+	// beforeRemoval is how long they have to show that a region can go on without one of them.
+	beforeRemoval = 3 * time.Second
 )
 
 // tick moves region time and keeps the mode, while this node leads.
@@ -78,6 +80,9 @@ func (n *Node) plausible(clocks []int64, voters int, now int64) bool {
 	ahead, ok := n.clock.Plausible(clocks, voters, now, time.Since(n.started).Microseconds())
 	n.jumped = time.Duration(ahead) * time.Microsecond
 	n.mu.Unlock()
+	if _, known := n.regionTime.at(time.Now()); ahead > 0 && !known { // no tick has told it, and reports need dates
+		n.regionTime.set(time.UnixMicro(now), time.Now())
+	}
 	return ok
 }
 
