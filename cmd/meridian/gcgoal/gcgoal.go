@@ -63,7 +63,9 @@ func look(percent int) int {
 		}
 		return s.Value.Uint64()
 	}
-	percent = next(percent, max(octets(samples[0]), 16<<20), octets(samples[1]))
-	debug.SetGCPercent(percent)
-	return percent
+	to := next(percent, max(octets(samples[0]), 16<<20), octets(samples[1]))
+	if to != percent { // it stops the world
+		debug.SetGCPercent(to)
+	}
+	return to
 }
