@@ -32,7 +32,7 @@ SEQUENTIAL_PATTERN := ^$(MODULE)/($(SEQUENTIAL))(/|$$)
 BUILDERS_PATTERN := ^$(MODULE)/internal/(acceptance|chaos|sim/mutation)$$
 
 # Packages whose tests take longest begin first, so that none is left alone at the end.
-LONGEST_PATTERN := ^$(MODULE)/(central/cockroach|cmd/meridian|edge|edge/store|internal/sim|replication/raftnode)$$
+LONGEST_PATTERN := ^$(MODULE)/(central/cockroach|cmd/meridian|edge|edge/store|internal/sim|replication/(link|raftnode))$$
 
 GO_DIRS := $(wildcard cmd central edge replication radius proto ops internal)
 
@@ -51,7 +51,9 @@ build: ## build bin/meridian
 demo: setup build ## run the whole system on this machine (DEMO_ARGS="--once --report FILE")
 	bin/meridian demo $(DEMO_ARGS)
 
-# go vet looks for all that go test would look for again in each group.
+# go vet looks for all that go test would look for again in each group. The compiler
+# takes a fifth less time when it collects less garbage; what is tested is left as it is.
+test: export GOFLAGS += '-toolexec=env GOGC=400'
 test: setup ## run every test; CI=true makes a skipped test a failure
 	$(GO) vet ./...
 	@all=$$($(GO) list ./...); \
