@@ -150,16 +150,14 @@ func (h *household) login(t *rapid.T) {
 	}
 }
 
-// some is a visit whose session has begun, or has not.
-func (h *household) some(t *rapid.T, open bool) *visit {
-	list := slices.DeleteFunc(slices.Clone(h.visits), func(v *visit) bool { return v.open != open })
-	if len(list) == 0 {
-		t.Skip("nobody") // rapid picks another step
+// some has a visit do something, if there is one whose session has begun, or has not.
+func (h *household) some(t *rapid.T, open bool, do func(*visit)) {
+	if list := slices.DeleteFunc(slices.Clone(h.visits), func(v *visit) bool { return v.open != open }); len(list) > 0 {
+		do(list[rapid.IntRange(0, len(list)-1).Draw(t, "visit")])
 	}
-	return list[rapid.IntRange(0, len(list)-1).Draw(t, "visit")]
 }
 
-func (h *household) start(t *rapid.T) { h.begin(h.some(t, false)) }
+func (h *household) start(t *rapid.T) { h.some(t, false, h.begin) }
 
 func (h *household) begin(v *visit) {
 	v.open, v.since = true, h.now
@@ -167,11 +165,11 @@ func (h *household) begin(v *visit) {
 }
 
 func (h *household) use(t *rapid.T) {
-	h.report(h.some(t, true), command.Interim, rapid.Int64Range(1, 90).Draw(t, "octets"))
+	h.some(t, true, func(v *visit) { h.report(v, command.Interim, rapid.Int64Range(1, 90).Draw(t, "octets")) })
 }
 
 func (h *household) stop(t *rapid.T) {
-	h.report(h.some(t, true), command.Stop, rapid.Int64Range(0, 30).Draw(t, "octets"))
+	h.some(t, true, func(v *visit) { h.report(v, command.Stop, rapid.Int64Range(0, 30).Draw(t, "octets")) })
 }
 
 // report tells of octets that were used just now.
