@@ -294,6 +294,10 @@ func itemKeys[K comparable](w *itemWriter, c *cow[K], items items[K]) (keys, mad
 			keys = append(keys, k)
 		}
 	}, pause)
+	n = len(c.kept)
+	w.guard.Unlock()
+	keys = slices.Grow(keys, n+n/8) // nor this
+	w.guard.Lock()
 	for k, record := range c.kept {
 		if record != nil {
 			keys = append(keys, k)
