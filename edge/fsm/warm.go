@@ -8,7 +8,7 @@ const WarmBatch = 32
 // Warm reads what the reports among the next commands are going to need, and changes nothing. A report
 // follows a dozen pointers from its session to its buckets, each of which has left the processor's caches
 // since the one before, and waits for them one by one. Here each step is taken for all reports at once, so
-// that the waits overlap (group prefetching: Chen, Ailamaki, Gibbons and Mowry, ICDE 2004).
+// that the waits overlap (group prefetching).
 func (s *State) Warm(commands []command.Command) {
 	var room [WarmBatch]*Session
 	list, sum := room[:0], int64(0)
