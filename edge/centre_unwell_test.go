@@ -282,9 +282,10 @@ func TestTheCentresDatabaseIsNoConcernOfTheEdge(t *testing.T) {
 	if more := figure("radius_latency_seconds_count" + ofAcct); more != answers+18 || figure("radius_latency_seconds_sum"+ofAcct) <= waited || figure("disk_sync_seconds_count"+ofNode) <= synced {
 		t.Errorf("after 18 more requests %v answers are counted, before %v", more, answers)
 	}
-	if code, body := get(t, "GET", "http://"+cfg.HTTP+"/readyz", ""); code != http.StatusOK {
-		t.Errorf("the node is not ready for its NAS: %d %s", code, body)
-	}
+	until("the node is ready for its NAS", func(Status) bool {
+		code, _ := get(t, "GET", "http://"+cfg.HTTP+"/readyz", "")
+		return code == http.StatusOK
+	})
 	if _, body := get(t, "GET", "http://"+cfg.HTTP+"/metrics", ""); !strings.Contains(body, `link_failures_total{cause="unavailable",node="north-1",region="north"}`) {
 		t.Errorf("the metrics do not name the cause:\n%s", body)
 	}

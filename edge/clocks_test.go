@@ -1,7 +1,6 @@
 package edge
 
 import (
-	"context"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -156,8 +155,9 @@ func TestWrongClocksRenewNothingEarlyAndStopNoAccounting(t *testing.T) {
 	tr = r.traffic(2)
 	set(40*day, 0, 1, 2)
 	r.stands(tr, "all clocks ran ahead again")
-	r.atLeader("confirm the time", func(_ context.Context, lead *Node) error { return lead.ConfirmTime() })
-	r.until("what is due by the confirmed time is charged", func() bool { return r.paidUntil() > first })
+	r.until("what is due by the confirmed time is charged", func() bool {
+		return r.leader().ConfirmTime() == nil && r.paidUntil() > first // a next leader has to be told again
+	})
 	r.goesOn(tr, "the time was confirmed") // what is older than tombstones is recorded and acknowledged
 }
 
@@ -206,9 +206,11 @@ func TestWrongClocksSplitNoSession(t *testing.T) {
 	all(400 * day)
 	report(r.leader(), "all clocks ran ahead")
 	was := r.leader()
-	r.atLeader("hand over", func(ctx context.Context, lead *Node) error { return lead.store.Raft().TransferLeadership(ctx) })
 	r.until("another leader has looked at the clocks", func() bool {
 		lead := r.leader()
+		if lead == was {
+			_ = lead.store.Raft().TransferLeadership(t.Context()) // which may take effect although it fails
+		}
 		_, refused := raised(lead, "clock_jump")
 		return lead != was && (refused || time.Until(r.time()) > day)
 	})

@@ -107,8 +107,15 @@ func TestRolledBackDirectoryIsRefused(t *testing.T) {
 	r.stop(i)
 	fresh := filepath.Join(t.TempDir(), "fresh")
 	copyDir(t, r.cfgs[i].Dir, fresh)
-	replaceDir(t, r.cfgs[i].Dir, old)
-	_, err := r.open(i)
+	var err error
+	r.until("the old directory is refused", func() bool { // a start does not wait for nodes that are slow to answer
+		replaceDir(t, r.cfgs[i].Dir, old)
+		var n *Node
+		if n, err = r.open(i); err == nil {
+			err = n.Close()
+		}
+		return err != nil
+	})
 	if !errors.Is(err, raftnode.ErrRolledBack) || !strings.Contains(err.Error(), "node north-3 had applied index") {
 		t.Fatalf("the old directory: %v", err)
 	}

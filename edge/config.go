@@ -89,8 +89,8 @@ type Config struct {
 	// LinkRate is what the line to the centre carries, in bytes a second; 0 is not
 	// limited.
 	LinkRate int
-	// StaleAfter is how long a node may be without a leader before it accepts only
-	// what needs no exactness.
+	// StaleAfter is how long a node may be without a leader, or behind with its log, before
+	// it accepts only what needs no exactness.
 	StaleAfter time.Duration
 	// RaftLog keeps raft's log; a directory keeps what it was begun with.
 	RaftLog raftnode.Engine

@@ -117,11 +117,19 @@ func TestNodeThatIsMendedDoesNotCountAsServing(t *testing.T) {
 		_, err := r.leader().pool.Status(t.Context(), r.cfgs[i].Forward)
 		return err == nil
 	})
-	var no *refusal
-	if err := r.leader().RemoveMember(t.Context(), goes.cfg.Node); !errors.As(err, &no) || no.code != "quorum" {
-		t.Errorf("removing %s: %v", goes.cfg.Node, err)
-	}
-	if m, err := r.leader().Membership(t.Context()); err != nil || m.Tolerates != 0 {
-		t.Errorf("%+v, %v", m, err)
-	}
+	r.until("the removal is refused", func() bool {
+		var no *refusal
+		err := r.leader().RemoveMember(t.Context(), goes.cfg.Node)
+		if err == nil {
+			t.Fatalf("%s was removed", goes.cfg.Node)
+		}
+		return errors.As(err, &no) && no.code == "quorum"
+	})
+	r.until("no further node may fail", func() bool { // one that is busy is left out of what the leader sees
+		m, err := r.leader().Membership(t.Context())
+		if m.Tolerates > 0 {
+			t.Fatalf("%+v", m)
+		}
+		return err == nil && m.Tolerates == 0
+	})
 }

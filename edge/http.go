@@ -26,7 +26,7 @@ import (
 func (n *Node) openHTTP() error {
 	mux := http.NewServeMux()
 	checks, err := health.New(2*time.Second, n.logger,
-		health.Check{Name: "leader", Run: n.hasLeader}, health.Check{Name: "disk", Run: n.diskTakesWrites},
+		health.Check{Name: "leader", Run: n.upToDate}, health.Check{Name: "disk", Run: n.diskTakesWrites},
 		health.Check{Name: "heads", Run: func(context.Context) error { return n.partedFrom() }})
 	if err != nil {
 		return err
@@ -96,6 +96,14 @@ func (n *Node) hasLeader(context.Context) error {
 	return nil
 }
 
+// upToDate tells why the replica may lack what the region has had for StaleAfter.
+func (n *Node) upToDate(ctx context.Context) error {
+	if err := n.hasLeader(ctx); err != nil || time.Since(n.store.CurrentAt()) <= n.cfg.StaleAfter {
+		return err
+	}
+	return fmt.Errorf("this node is catching up with the region's log, and has applied index %d", n.store.Raft().AppliedIndex())
+}
+
 // httpError is the body of every refusal.
 type httpError struct {
 	Code    string `json:"code"`
@@ -137,10 +145,13 @@ func (n *Node) guard(what act, next http.HandlerFunc) http.HandlerFunc {
 			return
 		}
 		hash := sha256.Sum256([]byte(token))
+		stale := n.upToDate(r.Context())
 		var caller feed.Operator
 		n.store.View(func(s *fsm.State) { caller, _ = s.Operator(hash[:]) })
 		role := caller.Role
 		switch {
+		case role == "" && stale != nil:
+			n.refuse(w, http.StatusServiceUnavailable, httpError{"unavailable", "this node cannot tell whether the token is known: " + stale.Error(), "try again, or ask another node"})
 		case role == "":
 			n.refuse(w, http.StatusUnauthorized, httpError{"unauthorized", "the token is not known in this region", "ask the centre for an operator's token; a new one reaches the region by the feed"})
 		case what == administers && role != "admin":

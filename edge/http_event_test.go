@@ -78,7 +78,7 @@ func cinemaNode(t *testing.T) (*Node, Config) {
 	}
 	founded := func() (ok bool) {
 		n.store.View(func(s *fsm.State) { ok = s.Configured && s.Now != 0 })
-		return ok && n.store.IsLeader()
+		return ok && n.store.IsLeader() && n.aaa.Ready()
 	}
 	for deadline := time.Now().Add(20 * time.Second); !founded(); <-time.After(5 * time.Millisecond) {
 		if time.Now().After(deadline) {

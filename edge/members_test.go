@@ -465,6 +465,7 @@ func TestPolicyIsChangedAtARunningRegion(t *testing.T) {
 	token := []byte("admins-token")
 	r.do(&command.Feed{Rows: []feed.Row{operatorRow(t, token, "admin")}})
 	n := r.followers()[0]
+	r.until("it has caught up", n.aaa.Ready)
 	for _, c := range []struct {
 		body string
 		code int

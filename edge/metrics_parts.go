@@ -29,7 +29,7 @@ func radiusMetrics() []metrics.Metric {
 		{Name: "radius_reply_cache", Help: "Replies kept for retransmissions.", Kind: metrics.Gauge},
 		{Name: "radius_reply_cache_evictions_total", Help: "Replies that left before their time because the cache was full."},
 		{Name: "auth_accepts_total", Help: "Access-Accepts."},
-		{Name: "auth_accepts_stale_total", Help: "Of these, by a node that heard no leader."},
+		{Name: "auth_accepts_stale_total", Help: "Of these, by a stale node."},
 		{Name: "auth_rejects_total", Help: "Access-Rejects, by reason.", Labels: []string{"reason"}},
 		{Name: "auth_dropped_total", Help: "Access-Requests left without an answer by the handler, by reason.", Labels: []string{"reason"}},
 		{Name: "acct_acked_total", Help: "Accounting-Requests acknowledged, by kind.", Labels: []string{"kind"}},
@@ -98,6 +98,7 @@ func raftMetrics() []metrics.Metric {
 	return []metrics.Metric{
 		{Name: "raft_leader", Help: "1 while this node leads.", Kind: metrics.Gauge},
 		{Name: "raft_term", Help: "Raft term.", Kind: metrics.Gauge},
+		{Name: "raft_stale", Help: "1 while the replica may lack what was committed stale_after ago.", Kind: metrics.Gauge},
 		{Name: "raft_leader_heard_seconds", Help: "Time since a leader was heard; 0 on the leader.", Kind: metrics.Gauge},
 		{Name: "raft_last_index", Help: "Newest log entry on this node.", Kind: metrics.Gauge},
 		{Name: "raft_commit_index", Help: "Newest log entry that this node knows to be committed.", Kind: metrics.Gauge},
@@ -127,6 +128,7 @@ func (n *Node) raftSamples(a *adder) {
 	raft, st, limits := n.store.Raft().Stats(), n.store.Stats(), n.store.Limits()
 	a.add("raft_leader", flag(n.store.IsLeader()))
 	a.count("raft_term", raft.Term)
+	a.add("raft_stale", flag(!n.aaa.Ready()))
 	a.add("raft_leader_heard_seconds", max(0, time.Since(n.store.LeaderHeard()).Seconds()))
 	a.count("raft_last_index", raft.LastIndex)
 	a.count("raft_commit_index", raft.CommitIndex)

@@ -106,7 +106,7 @@ func TestNodeWithoutACentre(t *testing.T) {
 		}
 		<-time.After(10 * time.Millisecond)
 	}
-	for deadline := time.Now().Add(20 * time.Second); len(s.Alarms) != 1 || s.Alarms[0].Name != "region_isolated"; {
+	for deadline := time.Now().Add(20 * time.Second); len(s.Alarms) != 1 || s.Alarms[0].Name != "region_isolated" || !n.aaa.Ready(); {
 		if time.Now().After(deadline) {
 			t.Fatalf("alarms are %+v", s.Alarms)
 		}

@@ -5,7 +5,9 @@ import (
 	"io"
 	"log/slog"
 	"net"
+	"net/http"
 	"net/netip"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -185,6 +187,9 @@ func TestABarredSubscriberAtAMinority(t *testing.T) {
 			t.Errorf("%s at the minority: %s, want %s", user, got, want)
 		}
 	}
+	if code, body := get(t, "GET", "http://"+third.cfg.HTTP+"/v1/members", "a-token-of-just-now"); code != http.StatusServiceUnavailable {
+		t.Errorf("a token that the minority does not know: %d %s", code, body)
+	}
 	if here, there := open(third), open(lead); here.Open != 2 || here.Effects != 0 || there.Effects != 2 {
 		t.Errorf("%+v at the minority, %+v at the majority, want 2 sessions and 2 Disconnects", here, there)
 	}
@@ -194,4 +199,25 @@ func TestABarredSubscriberAtAMinority(t *testing.T) {
 	for _, user := range []string{"ann", "clerk"} {
 		r.until(user+" is refused everywhere", func() bool { return login(t, third, nasAddr, user) == "rejected" })
 	}
+}
+
+// A node that hears its leader and does not apply the log is as stale as one that is cut off.
+func TestANodeThatIsBehindIsNotReady(t *testing.T) {
+	r := bareRegion(t, 3)
+	for i := range r.cfgs {
+		r.cfgs[i].StaleAfter = 2 * time.Second
+	}
+	r.begin()
+	slow := r.followers()[0]
+	ready := func() (int, string) { return get(t, "GET", "http://"+slow.cfg.HTTP+"/readyz", "") }
+	r.until("it is ready", slow.aaa.Ready)
+	slow.store.View(func(*fsm.State) { // nothing is applied meanwhile, and the leader's ticks go on
+		for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); <-time.After(20 * time.Millisecond) {
+			if code, body := ready(); code == http.StatusServiceUnavailable && strings.Contains(body, "catching up") && !slow.aaa.Ready() {
+				return
+			}
+		}
+		t.Error("a minute behind, it does not say so")
+	})
+	r.until("it is ready again", func() bool { code, _ := ready(); return code == http.StatusOK && slow.aaa.Ready() })
 }

@@ -126,7 +126,7 @@ func (r *region) View(fn func(*fsm.State)) {
 	fn(r.state)
 }
 
-func (r *region) LeaderHeard() time.Time {
+func (r *region) CurrentAt() time.Time {
 	r.knobs.Lock()
 	defer r.knobs.Unlock()
 	if r.heard.IsZero() {

@@ -144,7 +144,7 @@ func (h *Handler) reserve(req *radius.Request, w *radius.Responder, v candidate)
 	})
 }
 
-// refuse rejects; a node that hears no leader gives no answer, since another may
+// refuse rejects; a stale node gives no answer, since another may
 // know of a payment or a new password.
 func (h *Handler) refuse(req *radius.Request, w *radius.Responder, why Reject, stale bool) {
 	if stale {

@@ -13,8 +13,8 @@ type Config struct {
 	// Node names this node in the commands that it proposes.
 	Node string
 
-	// StaleAfter is how long a node that hears no leader goes on answering as if
-	// its replica were current. Beyond it, it accepts only what needs no exactness, a
+	// StaleAfter is how long a node that hears no leader, or is behind with its log, goes on
+	// answering as if its replica were current. Beyond it, it accepts only what needs no exactness, a
 	// flat-rate login that does not take the last session slot, and of this only what
 	// the offering lets it (tariff.Offering.WhenStale). Everything else gets no answer,
 	// so that the NAS asks another node.

@@ -72,12 +72,12 @@ func (h *Handler) Refresh() { h.registry.refresh() }
 // Client implements radius.Clients from the newest snapshot.
 func (h *Handler) Client(source netip.Addr) (*radius.Client, bool) { return h.registry.client(source) }
 
-// Ready tells whether this node hears a leader: what Status-Server should be
+// Ready tells whether the replica is up to date: what Status-Server should be
 // answered by.
 func (h *Handler) Ready() bool { return !h.stale(time.Now()) }
 
 // stale tells whether the replica may be out of date at the instant.
-func (h *Handler) stale(now time.Time) bool { return now.Sub(h.log.LeaderHeard()) > h.cfg.StaleAfter }
+func (h *Handler) stale(now time.Time) bool { return now.Sub(h.log.CurrentAt()) > h.cfg.StaleAfter }
 
 // ServeRADIUS implements radius.Handler. It does not block.
 func (h *Handler) ServeRADIUS(req *radius.Request, w *radius.Responder) {
@@ -91,7 +91,7 @@ func (h *Handler) ServeRADIUS(req *radius.Request, w *radius.Responder) {
 	}
 }
 
-// watch refreshes the registry and says when the node loses and finds a leader.
+// watch refreshes the registry and says when the replica gets stale, and is no more.
 func (h *Handler) watch(ctx context.Context) {
 	tick := time.NewTicker(h.cfg.RefreshEvery)
 	defer tick.Stop()
@@ -112,11 +112,11 @@ func (h *Handler) watch(ctx context.Context) {
 
 func (h *Handler) logStale(stale bool) {
 	if stale {
-		h.logger.Warn("no leader heard: only what needs no exactness is accepted",
+		h.logger.Warn("no leader heard, or its log is not applied yet: only what needs no exactness is accepted",
 			slog.Duration("after", h.cfg.StaleAfter))
 		return
 	}
-	h.logger.Info("leader heard again: everything is answered")
+	h.logger.Info("the replica is up to date: everything is answered")
 }
 
 // lifecycle is Start once, Close any time, and goroutines that Close waits for.

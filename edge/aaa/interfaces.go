@@ -25,8 +25,9 @@ type Log interface {
 	// changes nothing and keeps no map of the state.
 	View(fn func(*fsm.State))
 
-	// LeaderHeard is when this node last heard a leader; now, if it is the leader.
-	LeaderHeard() time.Time
+	// CurrentAt is the last instant of which the replica is known to have all that
+	// was committed; zero if there is none.
+	CurrentAt() time.Time
 
 	// IsLeader tells whether this node leads the region.
 	IsLeader() bool

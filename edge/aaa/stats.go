@@ -124,7 +124,7 @@ type Drop uint8
 
 // Reasons of giving no answer.
 const (
-	DropStale         Drop   = iota // no leader heard, or not what time it is, and the answer must be exact
+	DropStale         Drop   = iota // the replica is stale, or the time not known, and the answer must be exact
 	DropSealed                      // the password cannot be opened on this node
 	DropLog                         // the log gave an error: outcome unknown, no leader, queue full
 	DropOverload                    // the backlog bound
@@ -184,7 +184,7 @@ func (k AcctKind) String() string {
 // Stats is a snapshot of a Handler's counters. Counters only grow; gauges say so.
 type Stats struct {
 	Accepts      uint64
-	AcceptsStale uint64 // of these, by a node that heard no leader
+	AcceptsStale uint64 // of these, by a stale node
 	Rejects      [NumRejects]uint64
 	AuthDropped  [NumDrops]uint64
 

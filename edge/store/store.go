@@ -353,6 +353,10 @@ func (s *Store) LeaderHeard() time.Time {
 	return s.Raft().LastContact()
 }
 
+// CurrentAt is the last instant of which the replica is known to have all that the region had
+// committed; zero while it has not caught up since its start.
+func (s *Store) CurrentAt() time.Time { return s.Raft().CurrentAt() }
+
 // epoch is the state's present epoch.
 func (s *Store) epoch() (epoch uint64) {
 	s.View(func(st *fsm.State) { epoch = st.Epoch })

@@ -25,7 +25,7 @@ func TestMembersChangeByCtl(t *testing.T) {
 	s := &stopped{t: t, net: net, dir: dir, witness: filepath.Join(dir, "witness.jsonl")}
 	m := members{stopped: s, nodes: map[string]*process{}}
 	m.run("north-1", "north-2", "north-3", "north-4", "north-5")
-	s.leaderOf(5)
+	m.want("north-1", "north-2", "north-3", "north-4", "north-5")
 	load := start(t, "load", "--dir", dir, "--witness", s.witness, "--seconds", "0", "--sessions", "48")
 	acks := &ackCounter{path: s.witness}
 
@@ -98,7 +98,7 @@ func (m members) ctl(words ...string) {
 	}
 }
 
-// want waits until these are the members, and all of them vote.
+// want waits until these are the members, and all of them vote and answer.
 func (m members) want(ids ...string) {
 	m.t.Helper()
 	eventually(m.t, 30*time.Second, func() error {
@@ -108,8 +108,8 @@ func (m members) want(ids ...string) {
 		}
 		var got struct {
 			Members []struct {
-				ID    string
-				Voter bool
+				ID             string
+				Voter, Answers bool
 			}
 		}
 		if err := json.Unmarshal(out, &got); err != nil {
@@ -117,7 +117,7 @@ func (m members) want(ids ...string) {
 		}
 		var voters []string
 		for _, x := range got.Members {
-			if x.Voter {
+			if x.Voter && x.Answers {
 				voters = append(voters, x.ID)
 			}
 		}

@@ -177,14 +177,8 @@ func (s *stopped) view(n int) (v view, err error) {
 // leader is the number of the node that leads, from 1.
 func (s *stopped) leader() (n int, v view) {
 	s.t.Helper()
-	return s.leaderOf(nodes)
-}
-
-// leaderOf is leader of a region of another size.
-func (s *stopped) leaderOf(size int) (n int, v view) {
-	s.t.Helper()
 	eventually(s.t, 30*time.Second, func() error {
-		for n = 1; n <= size; n++ {
+		for n = 1; n <= nodes; n++ {
 			var err error
 			if v, err = s.view(n); err == nil && v.Role == "leader" {
 				return nil

@@ -127,7 +127,9 @@ func beginUpgrade(t *testing.T, old, next string) *upgrade {
 		dialCentre(t, dir, n)
 		u.runs(n, old)
 	}
-	u.leader()
+	for n := 1; n <= nodes; n++ {
+		u.follows(n)
+	}
 	u.load = startBuild(t, old, "load", "--dir", dir, "--witness", u.witness, "--seconds", "0", "--sessions", "24")
 	u.settles()
 	return u

@@ -51,11 +51,11 @@ groups:
           summary: "region {{ $labels.region }} changed its leader {{ $value }} times in 15 minutes"
           runbook: ops/runbooks/leader_changes.md
       - alert: MeridianApplyLag
-        expr: meridian_edge_raft_apply_lag_entries > 10000
+        expr: meridian_edge_raft_stale == 1 and meridian_edge_raft_leader_heard_seconds < 10
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.node }} is {{ $value }} entries behind"
+          summary: "{{ $labels.node }} hears a leader and is stale"
           runbook: ops/runbooks/apply_lag.md
       - alert: MeridianFsyncSlow
         expr: rate(meridian_edge_disk_sync_seconds_sum[5m]) / rate(meridian_edge_disk_sync_seconds_count[5m]) > 0.1

@@ -82,8 +82,14 @@ tests:
         values: '0+1x20'
       - series: 'meridian_edge_disk_sync_seconds_count{region="north",node="north-2"}'
         values: '0+150x20'
-      - series: 'meridian_edge_raft_apply_lag_entries{region="north",node="north-2"}'
-        values: '20000x20'
+      - series: 'meridian_edge_raft_stale{region="north",node="north-2"}'
+        values: '1x20'
+      - series: 'meridian_edge_raft_leader_heard_seconds{region="north",node="north-2"}'
+        values: '0x20'
+      - series: 'meridian_edge_raft_stale{region="north",node="north-3"}'
+        values: '1x20'
+      - series: 'meridian_edge_raft_leader_heard_seconds{region="north",node="north-3"}'
+        values: '60x20'
     alert_rule_test:
       - eval_time: 10m
         alertname: MeridianNodeDown
@@ -99,7 +105,7 @@ tests:
         alertname: MeridianApplyLag
         exp_alerts:
           - exp_labels: {severity: warning, region: north, node: north-2}
-            exp_annotations: {summary: "north-2 is 20000 entries behind", runbook: ops/runbooks/apply_lag.md}
+            exp_annotations: {summary: "north-2 hears a leader and is stale", runbook: ops/runbooks/apply_lag.md}
   - name: RADIUS that is slow, drops and refuses
     interval: 1m
     input_series:

@@ -35,6 +35,7 @@ type Node struct {
 	layer    *tlsLayer // nil when the transport is not ours
 	requests requests
 	progress *progress
+	currency currency
 
 	losses    chan string // members whose connection has ended
 	stop      chan struct{}
@@ -151,7 +152,7 @@ func open(cfg Config, fsm raft.FSM, listen func(*Node) (networkTransport, error)
 	if err != nil {
 		return nil, err
 	}
-	calls := &receiving{room: snaps.takes, hangUp: n.hangUp, each: 2 * cfg.Heartbeat}
+	calls := &receiving{room: snaps.takes, hangUp: n.hangUp, committed: n.currency.tell, each: 2 * cfg.Heartbeat}
 	n.trans = guarded(canvassing{trans}, n.cfg.Disk, calls)
 	fsm, n.progress = watched(fsm)
 	log := &applying{LogCache: cache, store: n.store, snapshots: snaps, taken: func() uint64 { return n.raft.AppliedIndex() }, lost: make(chan error)}
@@ -162,6 +163,7 @@ func open(cfg Config, fsm raft.FSM, listen func(*Node) (networkTransport, error)
 	calls.applied, calls.heard, calls.former = n.raft.AppliedIndex, n.raft.LastContact, n.former
 	go calls.pass()
 	n.wg.Go(n.watchLeadership)
+	n.wg.Go(n.watchCurrency)
 	n.wg.Go(func() { n.replaceLost(log.lost) })
 	return n, nil
 }

@@ -24,6 +24,8 @@ type receiving struct {
 	applied func() uint64       // the last entry that is; every leader has the same up to there
 	former  func() []byte       // the leader that a candidate still names, or nil
 
+	committed func(index uint64) // is told what a leader says is
+
 	calls  chan raft.RPC
 	closed chan struct{}
 	once   sync.Once
@@ -36,6 +38,7 @@ func (r *receiving) pass() {
 		case call := <-r.networkTransport.Consumer():
 			switch in := call.Command.(type) {
 			case *raft.AppendEntriesRequest:
+				r.committed(in.LeaderCommitIndex)
 				call.Command = behind(*in, r.applied())
 			case *raft.RequestPreVoteRequest:
 				if leader := r.former(); leader != nil {
