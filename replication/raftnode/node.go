@@ -160,7 +160,7 @@ func open(cfg Config, fsm raft.FSM, listen func(*Node) (networkTransport, error)
 		return nil, fmt.Errorf("raftnode: start node %s of region %s: %w", cfg.NodeID, cfg.Region, err)
 	}
 	n.store.running.Store(true)
-	calls.applied, calls.heard, calls.former = n.raft.AppliedIndex, n.raft.LastContact, n.former
+	calls.applied, calls.last, calls.heard, calls.former = n.raft.AppliedIndex, n.raft.LastIndex, n.raft.LastContact, n.former
 	go calls.pass()
 	n.wg.Go(n.watchLeadership)
 	n.wg.Go(n.watchCurrency)

@@ -491,6 +491,9 @@ func TestAMemberThatIsClosedInACallSaysSo(t *testing.T) {
 	other.Connect("n1", own)
 	held := &midway{InmemTransport: own, within: make(chan struct{}), closed: make(chan struct{})}
 	n, err := open(cfg, &listFSM{}, func(*Node) (networkTransport, error) { return held, nil })
+	if err == nil {
+		err = n.Bootstrap([]Peer{{ID: "n1", Addr: "n1"}, {ID: "n3", Addr: "n3"}})
+	}
 	if err != nil {
 		t.Fatal(err)
 	}

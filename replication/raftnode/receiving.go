@@ -24,12 +24,17 @@ type receiving struct {
 	applied func() uint64       // the last entry that is; every leader has the same up to there
 	former  func() []byte       // the leader that a candidate still names, or nil
 
-	committed func(index uint64) // is told what a leader says is
+	last      func() uint64      // the last entry that it has
+	committed func(index uint64) // is told a leader's commit index
 
 	calls  chan raft.RPC
 	closed chan struct{}
 	once   sync.Once
 }
+
+// errNoMember is what a node without a log answers to candidates. Raft would vote for any, also for one that is
+// half way through its log, where a former member had this node's name.
+var errNoMember = errors.New("raftnode: this node waits to be added, and votes for nobody")
 
 // pass hands on what other members ask until the transport is closed. Nobody else hands raft entries.
 func (r *receiving) pass() {
@@ -41,12 +46,20 @@ func (r *receiving) pass() {
 				r.committed(in.LeaderCommitIndex)
 				call.Command = behind(*in, r.applied())
 			case *raft.RequestPreVoteRequest:
+				if r.last() == 0 {
+					call.Respond(&raft.RequestPreVoteResponse{}, errNoMember)
+					continue
+				}
 				if leader := r.former(); leader != nil {
 					asks := *in
 					asks.Addr = leader // raft refuses all others
 					call.Command = &asks
 				}
 			case *raft.RequestVoteRequest:
+				if r.last() == 0 {
+					call.Respond(&raft.RequestVoteResponse{}, errNoMember)
+					continue
+				}
 				if r.former() != nil {
 					asks := *in
 					asks.LeadershipTransfer = true // raft refuses all others

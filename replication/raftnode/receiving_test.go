@@ -246,3 +246,17 @@ func TestCandidateThatNamesALeaderVotes(t *testing.T) {
 		t.Errorf("in an election: %+v, %v", votes, err)
 	}
 }
+
+// Two nodes come back empty under the names of former members. The one that is added first passes, in the
+// log, the time when both voted. If its leader is silent just then, the other's vote would make it lead.
+func TestAnEmptyNodeVotesForNobody(t *testing.T) {
+	l := newLed(t, nil)
+	var would raft.RequestPreVoteResponse
+	if _ = l.by.RequestPreVote("n1", "n1", &raft.RequestPreVoteRequest{RPCHeader: l.head, Term: 3, LastLogIndex: 12, LastLogTerm: 1}, &would); would.Granted {
+		t.Error("it would vote")
+	}
+	var votes raft.RequestVoteResponse
+	if _ = l.by.RequestVote("n1", "n1", &raft.RequestVoteRequest{RPCHeader: l.head, Term: 3, LastLogIndex: 12, LastLogTerm: 1}, &votes); votes.Granted {
+		t.Error("it votes")
+	}
+}
