@@ -140,7 +140,7 @@ func readRecord(from io.Reader, ring *seal.Ring, n uint64) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	plain, err := ring.Open(nil, sealed[4:], recordAAD(n))
+	plain, err := ring.OpenInPlace(sealed[4:], recordAAD(n))
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", errSnapshot, err)
 	}

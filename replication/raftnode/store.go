@@ -24,6 +24,8 @@ const (
 	// logAdditional prefixes what binds a sealed entry to its place.
 	logAdditional = "raftlog/1"
 	markFile      = "end.mark"
+	// keptRoom bounds the memory that is kept to seal the next entries in.
+	keptRoom = 4 << 20
 
 	remedy = "empty this node's directory, remove it from the region and let it join anew; " +
 		"if it is the only node, restore the directory from a copy"
@@ -41,6 +43,7 @@ type store struct {
 	running   atomic.Bool   // raft has goroutines of its own: until then who opens the member takes an error
 	cut       atomic.Bool   // its end was taken back, which raft only notes when it stores what comes instead: that needs no room
 	command   atomic.Uint64 // the last one that the log had or has; before a snapshot that was there at the start: 0
+	sealed    []byte        // of the entries that were stored last; the engines keep none of it
 	counters  *counters
 }
 
@@ -155,7 +158,7 @@ func (s *store) GetLog(index uint64, l *raft.Log) error {
 	if err := s.logEngine.GetLog(index, l); err != nil {
 		return err // raft compares with its own sentinel
 	}
-	plain, err := s.ring.Open(nil, l.Data, entryAdditional(index, l.Term, l.Type))
+	plain, err := s.ring.OpenInPlace(l.Data, entryAdditional(index, l.Term, l.Type))
 	if err == nil && l.Index != index {
 		err = fmt.Errorf("%w: the log holds index %d at the place of %d", seal.ErrCorrupt, l.Index, index)
 	}
@@ -189,13 +192,17 @@ func (s *store) StoreLogs(logs []*raft.Log) error {
 		return fmt.Errorf("raftnode: store entries from %d: %w", logs[0].Index, err)
 	}
 	sealed := make([]*raft.Log, len(logs))
-	size := 0
+	room := s.sealed[:0]
 	for i, l := range logs {
 		s.see(l)
 		c := *l // the caller, and the cache above us, keep the clear text
-		c.Data = s.ring.SealOften(nil, l.Data, entryAdditional(l.Index, l.Term, l.Type))
+		from := len(room)
+		room = s.ring.SealOften(room, l.Data, entryAdditional(l.Index, l.Term, l.Type))
+		c.Data = room[from:]
 		sealed[i] = &c
-		size += len(c.Data)
+	}
+	if cap(room) <= keptRoom {
+		s.sealed = room
 	}
 	if err := s.logEngine.StoreLogs(sealed); err != nil {
 		err = s.broken(err)
@@ -203,7 +210,7 @@ func (s *store) StoreLogs(logs []*raft.Log) error {
 	}
 	s.cut.Store(false)
 	s.counters.entriesStored.Add(uint64(len(logs)))
-	s.counters.bytesStored.Add(uint64(size))
+	s.counters.bytesStored.Add(uint64(len(room)))
 	return s.mark.write(logs[len(logs)-1].Index)
 }
 

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"hash/crc32"
 	"sync"
+	"time"
 
 	"github.com/hashicorp/raft"
 )
@@ -16,16 +17,27 @@ import (
 type verified struct {
 	*store
 	each    uint64
-	running span // of the entries since the last checkpoint; raft stores from one goroutine
-	check   chan raft.Log
+	running span      // of the entries since the last checkpoint; raft stores from one goroutine
+	since   time.Time // of that checkpoint
+	check   chan checkpoint
+	closed  chan struct{}
 	done    sync.WaitGroup
 
 	mu    sync.Mutex
 	found Verification
 }
 
+// checkpoint is an entry with the sum of those before it.
+type checkpoint struct {
+	raft.Log
+	took time.Duration // to store them
+}
+
+// slowestReading is how long reading back is drawn out at most.
+const slowestReading = time.Second
+
 func newVerified(s *store, each uint64) *verified {
-	v := &verified{store: s, each: each, check: make(chan raft.Log, 1)}
+	v := &verified{store: s, each: each, since: time.Now(), check: make(chan checkpoint, 1), closed: make(chan struct{})}
 	v.done.Go(func() {
 		for l := range v.check {
 			v.compare(l)
@@ -57,8 +69,10 @@ func (v *verified) StoreLogs(logs []*raft.Log) error {
 	}
 	v.running = running
 	for _, l := range summed {
+		took := time.Since(v.since)
+		v.since = time.Now()
 		select {
-		case v.check <- l:
+		case v.check <- checkpoint{l, took}:
 		default: // the disk is slower than the log grows
 			v.note(func(f *Verification) { f.Skipped++ })
 		}
@@ -68,13 +82,15 @@ func (v *verified) StoreLogs(logs []*raft.Log) error {
 
 // Close ends the comparing; the store's owner closes the store.
 func (v *verified) Close() error {
+	close(v.closed)
 	close(v.check)
 	v.done.Wait()
 	return nil
 }
 
-// compare reads back the entries that a checkpoint sums up.
-func (v *verified) compare(checkpoint raft.Log) {
+// compare reads back the entries that a checkpoint sums up, in three quarters of the time that it took to
+// store them. All members come to it at once: at full speed it would hold commands up for tens of milliseconds.
+func (v *verified) compare(checkpoint checkpoint) {
 	want, known := readSpan(checkpoint.Extensions)
 	if !known {
 		v.note(func(f *Verification) { f.Unknown++ })
@@ -82,7 +98,14 @@ func (v *verified) compare(checkpoint raft.Log) {
 	}
 	var is span
 	var l raft.Log
+	due, step := time.Now(), min(checkpoint.took/4*3, slowestReading)/time.Duration(v.each)
 	for i := want.first; i < checkpoint.Index; i++ {
+		if due = due.Add(step); time.Until(due) > 5*time.Millisecond { // each waking costs as much as an entry
+			select {
+			case <-time.After(time.Until(due)):
+			case <-v.closed:
+			}
+		}
 		if err := v.GetLog(i, &l); err != nil { // a snapshot has it, or another leader took it back
 			v.note(func(f *Verification) { f.Skipped++ })
 			return

@@ -244,6 +244,13 @@ func (r *Ring) Open(dst, sealed, additional []byte) ([]byte, error) {
 	return plain, nil
 }
 
+// OpenInPlace is Open without new memory: the clear text lies in sealed, which is no record any
+// more afterwards, also when it did not open.
+func (r *Ring) OpenInPlace(sealed, additional []byte) ([]byte, error) {
+	body := min(headerBytes+nonceOf(sealed), len(sealed))
+	return r.Open(sealed[body:body], sealed, additional)
+}
+
 // KeyID reads the id of the key that sealed a record, without opening it.
 func KeyID(sealed []byte) (uint32, bool) {
 	if nonceOf(sealed) == 0 {

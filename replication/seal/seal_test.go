@@ -72,6 +72,9 @@ func TestSealOften(t *testing.T) {
 		if id, ok := KeyID(sealed); err != nil || string(got) != "two" || id != 7 || !ok || len(sealed) != len(before) || sealed[0] != before[0] {
 			t.Errorf("%x: %q, %v", sealed, got, err)
 		}
+		if got, err := r.OpenInPlace(sealed, []byte("place")); err != nil || string(got) != "two" || !bytes.Contains(sealed, got) {
+			t.Errorf("in place: %q, %v", got, err)
+		}
 	}
 }
 
@@ -88,6 +91,9 @@ func TestEveryByteIsAuthenticated(t *testing.T) {
 	for n := range sealed {
 		if _, err := r.Open(nil, sealed[:n], []byte("place")); !errors.Is(err, ErrCorrupt) {
 			t.Errorf("cut to %d bytes: %v, want ErrCorrupt", n, err)
+		}
+		if _, err := r.OpenInPlace(bytes.Clone(sealed[:n]), []byte("place")); !errors.Is(err, ErrCorrupt) {
+			t.Errorf("cut to %d bytes, in place: %v, want ErrCorrupt", n, err)
 		}
 	}
 	if _, err := r.Open(nil, sealed, []byte("elsewhere")); !errors.Is(err, ErrCorrupt) {
