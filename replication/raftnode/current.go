@@ -42,7 +42,7 @@ func (n *Node) watchCurrency() {
 		if n.IsLeader() {
 			n.currency.tell(n.LastIndex()) // its commit index is too low until an entry of its term is committed
 		}
-		if awaited != nil && (n.progress.upTo.Load() >= awaited.index || n.AppliedIndex() >= awaited.index) {
+		if awaited != nil && n.AppliedIndex() >= awaited.index {
 			n.currency.applied.Store(awaited)
 			awaited = nil
 		}

@@ -43,6 +43,7 @@ type store struct {
 	running   atomic.Bool   // raft has goroutines of its own: until then who opens the member takes an error
 	cut       atomic.Bool   // its end was taken back, which raft only notes when it stores what comes instead: that needs no room
 	command   atomic.Uint64 // the last one that the log had or has; before a snapshot that was there at the start: 0
+	other     atomic.Uint64 // the same of entries that are no commands
 	sealed    []byte        // of the entries that were stored last; the engines keep none of it
 	counters  *counters
 }
@@ -131,11 +132,13 @@ func (s *store) check(snapshotIndex, inTerm uint64) error {
 	return s.checkStable(inTerm)
 }
 
-// see notes a command. Raft stores from one goroutine.
+// see notes an entry. Raft stores from one goroutine.
 func (s *store) see(l *raft.Log) {
-	if l.Type == raft.LogCommand && l.Index > s.command.Load() {
-		s.command.Store(l.Index)
+	last := &s.other
+	if l.Type == raft.LogCommand {
+		last = &s.command
 	}
+	last.Store(max(last.Load(), l.Index))
 }
 
 // goOnAfter removes a log that ends before the newest snapshot, or has another entry at its end, of
@@ -174,6 +177,9 @@ func (s *store) GetLog(index uint64, l *raft.Log) error {
 func (s *store) isCommand(index uint64) bool {
 	if index > s.command.Load() {
 		return false
+	}
+	if index > s.other.Load() { // as nearly all are, and one may be a megabyte to read
+		return true
 	}
 	var l raft.Log
 	err := s.logEngine.GetLog(index, &l)

@@ -15,6 +15,6 @@
 // Nonces are random (NIST SP 800-38D, section 8.2.2): with 96 random bits, one
 // key may seal 2^32 records before the chance of a repeat exceeds 2^-32. A region's log
 // has as many within weeks, so what comes without end has the format 0x02 and a nonce of
-// 24 bytes: XAES-256-GCM, for 2^80 records (SealOften). Rotation is by
+// 24 bytes: XAES-256-GCM, for 2^56 records (SealOften). Rotation is by
 // adding a key: all who open learn it first (Learn), then who seals uses it (SealWith).
 package seal

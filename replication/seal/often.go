@@ -4,6 +4,7 @@ import (
 	"crypto/aes"
 	"crypto/cipher"
 	"crypto/subtle"
+	"sync/atomic"
 )
 
 const (
@@ -14,8 +15,8 @@ const (
 	OverheadOften = headerBytes + nonceOftenBytes + tagBytes
 )
 
-// SealOften is Seal for records that come without end, like a log's: one key may seal 2^80
-// of them. Each has a key of its own, made of the ring's and of half its nonce.
+// SealOften is Seal for records that come without end, like a log's: one key may seal 2^56
+// of them. Each has a key that is made of the ring's and of half its nonce, and shares it with few others.
 func (r *Ring) SealOften(dst, plain, additional []byte) []byte {
 	return r.seal(dst, plain, additional, formatOften, nonceOftenBytes)
 }
@@ -33,10 +34,22 @@ func (r *Ring) SealLike(sealed, dst, plain, additional []byte) []byte {
 type deriving struct {
 	block  cipher.Block
 	subkey [aes.BlockSize]byte
+
+	sealing, opening atomic.Pointer[derived] // the last ones
 }
 
-func newDeriving(block cipher.Block) (d deriving) {
-	d.block = block
+// derived is the cipher of records whose nonces begin alike. To make it takes longer than to seal a small record.
+type derived struct {
+	cipher.AEAD
+	half   [nonceBytes]byte
+	sealed atomic.Int64
+}
+
+// recordsEach is how many records a derived key seals. The other halves of their nonces are random too.
+const recordsEach = 256
+
+func newDeriving(block cipher.Block) *deriving {
+	d := &deriving{block: block}
 	block.Encrypt(d.subkey[:], d.subkey[:])
 	carry := d.subkey[0] >> 7
 	for i := range d.subkey {
@@ -49,8 +62,28 @@ func newDeriving(block cipher.Block) (d deriving) {
 	return d
 }
 
-// aead is the cipher of a record whose nonce begins so; its own nonce is the rest.
-func (d *deriving) aead(nonce []byte) cipher.AEAD {
+// sealer is the cipher for the next record, whose random nonce it makes begin as that needs.
+func (d *deriving) sealer(nonce []byte) cipher.AEAD {
+	k := d.sealing.Load()
+	if k == nil || k.sealed.Add(1) >= recordsEach {
+		k = d.derive(nonce)
+		d.sealing.Store(k)
+	}
+	copy(nonce, k.half[:])
+	return k
+}
+
+// opener is the cipher of a record whose nonce begins so.
+func (d *deriving) opener(nonce []byte) cipher.AEAD {
+	k := d.opening.Load()
+	if k == nil || k.half != [nonceBytes]byte(nonce) {
+		k = d.derive(nonce)
+		d.opening.Store(k)
+	}
+	return k
+}
+
+func (d *deriving) derive(nonce []byte) *derived {
 	var key [KeyBytes]byte
 	for i := range 2 {
 		half := key[i*aes.BlockSize:][:aes.BlockSize]
@@ -67,5 +100,5 @@ func (d *deriving) aead(nonce []byte) cipher.AEAD {
 	if err != nil {
 		panic(err) // AES has the right blocks
 	}
-	return aead
+	return &derived{AEAD: aead, half: [nonceBytes]byte(nonce)}
 }

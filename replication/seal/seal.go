@@ -52,7 +52,7 @@ type keySet struct {
 
 type ringKey struct {
 	aead  cipher.AEAD
-	often deriving
+	often *deriving
 	print Fingerprint
 }
 
@@ -198,14 +198,17 @@ func (r *Ring) seal(dst, plain, additional []byte, as byte, nonceLength int) []b
 	rand.Read(nonce) // never fails: crypto/rand ends the process instead
 	r.sealed.Add(1)
 	key := set.keys[set.sealing]
-	aead, nonce := key.with(nonce)
+	aead := key.aead
+	if as == formatOften {
+		aead, nonce = key.often.sealer(nonce), nonce[nonceBytes:]
+	}
 	return aead.Seal(dst, nonce, plain, bind(dst[start:start+headerBytes], additional))
 }
 
-// with is what seals or opens a record of that nonce, and its own part of it.
+// with is what opens a record of that nonce, and its own part of it.
 func (k *ringKey) with(nonce []byte) (cipher.AEAD, []byte) {
 	if len(nonce) == nonceOftenBytes {
-		return k.often.aead(nonce), nonce[nonceBytes:]
+		return k.often.opener(nonce), nonce[nonceBytes:]
 	}
 	return k.aead, nonce
 }

@@ -78,6 +78,25 @@ func TestSealOften(t *testing.T) {
 	}
 }
 
+// Records share the first half of their nonces with few others, and never the whole; they open in any order.
+func TestDerivedKeysChange(t *testing.T) {
+	r := ring(t, key(1, 'a'))
+	records, halves := map[string][]byte{}, map[string]int{}
+	for range 3 * recordsEach {
+		sealed := r.SealOften(nil, []byte("secret"), nil)
+		records[string(sealed[headerBytes:][:nonceOftenBytes])] = sealed
+		halves[string(sealed[headerBytes:][:nonceBytes])]++
+	}
+	if len(records) != 3*recordsEach || len(halves) != 3 {
+		t.Errorf("%d nonces, whose first halves are %x", len(records), halves)
+	}
+	for _, sealed := range records {
+		if got, err := r.Open(nil, sealed, nil); err != nil || string(got) != "secret" {
+			t.Fatalf("%q, %v", got, err)
+		}
+	}
+}
+
 func TestEveryByteIsAuthenticated(t *testing.T) {
 	r := ring(t, key(1, 'a'))
 	sealed := r.SealOften(nil, []byte("secret"), []byte("place"))
