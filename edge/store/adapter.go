@@ -34,6 +34,7 @@ type adapter struct {
 	hurt     func(error)           // is told of it
 
 	snapshotFailed func(error)
+	writing        *atomic.Bool // a snapshot
 	unread         unread
 	decoder        command.Decoder // raft applies from one goroutine
 
@@ -286,7 +287,7 @@ func (a *adapter) Snapshot() (raft.FSMSnapshot, error) {
 	defer func() { a.held.note(time.Since(began)) }()
 	s := &snapshot{
 		state: a.state.Freeze(), guard: &a.mu, segments: a.segments, release: a.segments.pin(), held: a.held,
-		written: a.keepNamed, failed: a.snapshotFailed,
+		written: a.keepNamed, failed: a.snapshotFailed, writing: a.writing,
 	}
 	s.named, s.head = namedBy(a.state, a.named)
 	return s, nil

@@ -59,9 +59,9 @@ func (s *Store) batch() {
 }
 
 // free gives back the place of a batch of n commands that left then. One of many counts as on
-// the way for Config.Spacing at least.
+// the way for Config.Spacing at least, and so does any while a snapshot takes a processor.
 func (s *Store) free(n int, left time.Time) {
-	if n >= crowd {
+	if n >= crowd || s.writing.Load() {
 		pause(s.ctx, time.Until(left.Add(s.cfg.Spacing)))
 	}
 	<-s.slots

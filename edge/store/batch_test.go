@@ -256,6 +256,11 @@ func TestBatchFillsWhileOthersAreOnTheWay(t *testing.T) {
 			t.Errorf("until the other is through: %d after %s", n, took)
 		}
 		s.slots <- struct{}{}
+		s.writing.Store(true)
+		if n, took := next(func() { s.free(1, time.Now()) }); n != 1 || took != cfg.Spacing {
+			t.Errorf("beside a snapshot: %d after %s", n, took)
+		}
+		s.slots <- struct{}{}
 		if n, took := next(func() { come(3) }); n != 4 || took != cfg.Linger {
 			t.Errorf("behind a slow one: %d after %s", n, took)
 		}

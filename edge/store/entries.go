@@ -3,6 +3,7 @@ package store
 import (
 	"fmt"
 	"sync"
+	"time"
 
 	"meridian/edge/fsm"
 	"meridian/internal/journal"
@@ -59,7 +60,6 @@ func (u *unread) take(epoch, seq uint64) []verify.RawEntry {
 // portion is entries that follow each other, within bounds.
 type portion struct {
 	entries    []verify.RawEntry
-	head       journal.Hash // after the last
 	bytes      int
 	maxEntries int
 	maxBytes   int // but one entry however long
@@ -73,7 +73,6 @@ func (p *portion) add(entries []verify.RawEntry) []verify.RawEntry {
 		}
 		p.entries = append(p.entries, e)
 		p.bytes += len(e.Raw)
-		p.head = journal.Chain(p.head, e.Raw)
 	}
 	return nil
 }
@@ -84,7 +83,7 @@ func (p *portion) add(entries []verify.RawEntry) []verify.RawEntry {
 // Damage, here and at HashAt.
 func (s *Store) Entries(after uint64, afterHash journal.Hash, maxEntries, maxBytes int) ([]verify.RawEntry, journal.Hash, error) {
 	a, epoch := s.live.Load().adapter, s.epoch()
-	p := portion{head: afterHash, maxEntries: maxEntries, maxBytes: maxBytes}
+	p := portion{maxEntries: maxEntries, maxBytes: maxBytes}
 	rest := p.add(a.unread.take(epoch, after+1))
 	if len(rest) == 0 {
 		from := after + 1 + uint64(len(p.entries))
@@ -97,7 +96,23 @@ func (s *Store) Entries(after uint64, afterHash journal.Hash, maxEntries, maxByt
 		}
 	}
 	a.unread.keep(rest)
-	return p.entries, p.head, nil
+	return p.entries, s.chain(afterHash, p.entries), nil
+}
+
+// chainStep is how many entries are hashed at once: a third of a millisecond.
+const chainStep = 128
+
+// chain is the hash after entries. It gives the processor up between steps: where there is only one,
+// logins would wait for the whole of each batch while a backlog is drained. To yield is not enough, since
+// the runtime looks for packets only when nothing else can run.
+func (s *Store) chain(head journal.Hash, entries []verify.RawEntry) journal.Hash {
+	for i, e := range entries {
+		if i%chainStep == chainStep-1 {
+			pause(s.ctx, 50*time.Microsecond)
+		}
+		head = journal.Chain(head, e.Raw)
+	}
+	return head
 }
 
 // HashAt returns the chain's hash at a seq that is not trimmed: AckedHash chained

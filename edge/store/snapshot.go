@@ -36,6 +36,7 @@ type snapshot struct {
 	segments *segments
 	release  func()
 	held     *holdMeter
+	writing  *atomic.Bool
 	written  func(named) error // is told when it counts
 	failed   func(error)       // is told why it was not written
 }
@@ -43,6 +44,8 @@ type snapshot struct {
 // Persist implements raft.FSMSnapshot. The segments were read back and are synced before
 // the snapshot counts: then raft drops the log entries that would write them again.
 func (s *snapshot) Persist(sink raft.SnapshotSink) error {
+	s.writing.Store(true)
+	defer s.writing.Store(false)
 	err := s.segments.name(&s.named, s.head)
 	if err == nil {
 		err = s.write(sink)

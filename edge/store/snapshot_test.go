@@ -34,7 +34,7 @@ type disked struct {
 func newDisked(t testing.TB, dir string, ledger *[]mark) *disked {
 	t.Helper()
 	d := &disked{t: t, ledger: ledger}
-	d.adapter = &adapter{dir: dir, retained: 2, levels: levels{1, 9}, state: fsm.New(), hurt: func(error) {}, changed: func(bool, bool) {}, snapshotFailed: func(error) {}}
+	d.adapter = &adapter{dir: dir, retained: 2, levels: levels{1, 9}, state: fsm.New(), writing: new(atomic.Bool), hurt: func(error) {}, changed: func(bool, bool) {}, snapshotFailed: func(error) {}}
 	d.state.Epoch, d.first = 1, 1
 	d.held = &holdMeter{guard: d.mu.RLocker(), most: new(atomic.Int64)}
 	d.open()

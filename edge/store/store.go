@@ -146,6 +146,7 @@ type Store struct {
 	heads  heads
 	damage atomic.Pointer[error] // see Damage
 
+	writing                 atomic.Bool  // a snapshot
 	snapshotHold            atomic.Int64 // nanoseconds, the longest
 	commits                 disk.Latencies
 	feedChanges             atomic.Uint64
@@ -257,7 +258,7 @@ func (s *Store) openReplica() (*replica, error) {
 	if err != nil {
 		return nil, err
 	}
-	a := &adapter{node: s.cfg.Raft.NodeID, dir: s.cfg.Raft.Dir, retained: s.cfg.Raft.SnapshotsRetained, levels: levels{s.cfg.First, s.cfg.Level}, segments: seg, state: fsm.New(), changed: s.changed, heads: &s.heads, hurt: s.hurt, spawn: s.wg.Go}
+	a := &adapter{node: s.cfg.Raft.NodeID, dir: s.cfg.Raft.Dir, retained: s.cfg.Raft.SnapshotsRetained, levels: levels{s.cfg.First, s.cfg.Level}, segments: seg, state: fsm.New(), changed: s.changed, heads: &s.heads, writing: &s.writing, hurt: s.hurt, spawn: s.wg.Go}
 	a.snapshotFailed = func(err error) {
 		s.snapshotsFailed.Add(1)
 		s.cfg.Logger.Error("a snapshot was not written", "error", a.noted(err))
