@@ -103,7 +103,7 @@ func (s *State) enforceStanding(sess *Session) {
 func (s *State) report(sess *Session, nas *NAS, c *command.Accounting, r session.Report) command.Result {
 	s.beforeSession(sess)
 	s.orphan(sess)
-	s.near = sess.account
+	s.near, s.nearVersions = sess.account, s.versionsOf(sess.Offering)
 	before := sess.Meter
 	d := sess.Meter.Advance(sess.Key.Start, r, s.speed(sess))
 	if d.Outcome == session.Implausible {

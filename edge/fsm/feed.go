@@ -69,7 +69,7 @@ func (s *State) applyEntity(entity any, ver uint64) {
 		v.came = max(e.ValidFrom, s.seconds()+1) // the changes of this very second may have been looked at
 		list := append(s.offerings[e.ID], v)
 		slices.SortFunc(list, func(a, b *version) int { return int(a.Version) - int(b.Version) })
-		s.offerings[e.ID] = list
+		s.offerings[e.ID], s.nearVersions = list, nil
 	case *tariff.Table:
 		s.addTable(e)
 	case *feed.NAS:

@@ -26,7 +26,8 @@ type Locker interface {
 type Frozen struct {
 	s    *State
 	step step
-	head []byte // what there is little of is encoded at once: all but the kinds below
+	head []byte       // what there is little of is encoded at once: all but the kinds below
+	room canon.Writer // in which what is kept is encoded
 
 	buckets       cow[string]
 	subscriptions cow[string]
@@ -354,9 +355,9 @@ func before[K comparable](s *State, kind func(*Frozen) *cow[K], k K, items items
 			if !items.has(k) {
 				return nil
 			}
-			var w canon.Writer
-			record(&w, k)
-			return w.B
+			f.room.B = f.room.B[:0]
+			record(&f.room, k)
+			return slices.Clone(f.room.B)
 		})
 	}
 }

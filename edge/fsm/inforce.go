@@ -11,7 +11,7 @@ func (s *State) inForce(sub *Subscription, t int64) *version {
 }
 
 func (s *State) heldAt(offering string, held uint32, t int64) *version {
-	versions := s.offerings[offering]
+	versions := s.versionsOf(offering)
 	var have *version
 	for _, v := range versions {
 		switch {

@@ -158,6 +158,7 @@ type State struct {
 	accounts      index[account]
 	families      map[string][]*Subscription   // of accounts that have had several, by id
 	near          *account                     // of the session whose report is executed: looked at first; not part of the dump
+	nearVersions  []*version                   // of its offering, the same way
 	warmed        int64                        // means nothing: see Warm
 	own           map[string][]*balance.Bucket // those that are one subscription's alone, in charging order
 	operators     map[string]*feed.Operator
@@ -219,11 +220,19 @@ func New() *State {
 // seconds is region time in Unix seconds.
 func (s *State) seconds() int64 { return s.Now / 1_000_000 }
 
+// versionsOf are the versions of an offering, ascending. A report asks half a dozen times.
+func (s *State) versionsOf(id string) []*version {
+	if len(s.nearVersions) > 0 && s.nearVersions[0].ID == id {
+		return s.nearVersions
+	}
+	return s.offerings[id]
+}
+
 // offeringAt returns the newest version of an offering valid at t (Unix seconds)
 // that this region has, the newest that was when none is any more, or nil.
 func (s *State) offeringAt(id string, t int64) *version {
 	var ended *version
-	versions := s.offerings[id]
+	versions := s.versionsOf(id)
 	for i := len(versions) - 1; i >= 0; i-- {
 		switch v := versions[i]; {
 		case v.ValidFrom > t:
@@ -237,7 +246,7 @@ func (s *State) offeringAt(id string, t int64) *version {
 }
 
 func (s *State) offeringVersion(id string, version uint32) *version {
-	for _, o := range s.offerings[id] {
+	for _, o := range s.versionsOf(id) {
 		if o.Version == version {
 			return o
 		}
