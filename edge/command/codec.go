@@ -127,6 +127,7 @@ type Decoder struct {
 	commands []Command
 	reports  []Accounting
 	used     int // of reports
+	rows     []feed.Row
 }
 
 // Batch reads a log entry. What it returns is good until the next call.
@@ -140,7 +141,8 @@ func (d *Decoder) Batch(b []byte) ([]Command, error) {
 		r.Fail("batch of %d commands, at most %d", n, MaxBatch)
 	}
 	clear(d.commands) // what was large is not kept
-	d.commands, d.used = slices.Grow(d.commands[:0], min(n, MaxBatch)), 0
+	clear(d.rows)
+	d.commands, d.rows, d.used = slices.Grow(d.commands[:0], min(n, MaxBatch)), d.rows[:0], 0
 	if want := min(n, decoderRoom); len(d.reports) < want {
 		d.reports = make([]Accounting, want)
 	}
@@ -265,7 +267,7 @@ func (d *Decoder) decode(b []byte) (Command, error) {
 		v.Called = readCalled(r)
 		c = v
 	case kindFeed, kindFeedNewest:
-		c = readFeed(r, k == kindFeedNewest)
+		c = d.readFeed(r, k == kindFeedNewest)
 	case kindEvent, kindMoneyEvent, kindWeighedEvent:
 		e := &Event{Meta: readMeta(r), ID: r.String(), Subscription: r.String(), Usage: r.String(), Destination: r.String(), Quantity: r.Varint(), Event: r.Varint(), Parts: k == kindMoneyEvent}
 		if e.Weighed = k == kindWeighedEvent; e.Weighed {
@@ -416,16 +418,19 @@ func (c *Feed) append(w *canon.Writer) {
 }
 
 // readFeed leaves the bodies where they are read from: they are decoded, and not kept.
-func readFeed(r *canon.Reader, newest bool) *Feed {
+func (d *Decoder) readFeed(r *canon.Reader, newest bool) *Feed {
 	c := &Feed{Meta: readMeta(r)}
-	n := r.Count(5)
-	for c.Rows = slices.Grow(c.Rows, min(n, MaxBatch)); n > 0; n-- {
+	n, first := r.Count(5), len(d.rows)
+	for d.rows = slices.Grow(d.rows, min(n, MaxBatch)); n > 0; n-- {
 		row := feed.Row{Number: r.Uvarint()}
 		if newest {
 			row.Skipped = r.Uvarint()
 		}
 		row.Kind, row.ID, row.Version, row.Body = feed.Kind(r.String()), r.String(), r.Uvarint(), r.View()
-		c.Rows = append(c.Rows, row)
+		d.rows = append(d.rows, row)
+	}
+	if len(d.rows) > first {
+		c.Rows = slices.Clip(d.rows[first:])
 	}
 	if newest && c.kind() != kindFeedNewest {
 		r.Fail("no row of the feed leaves any out")

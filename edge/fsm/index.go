@@ -152,7 +152,7 @@ func (s *shard[T]) add(h uint32, item *T) {
 }
 
 func (s *shard[T]) resize() {
-	more := newShard[T](s.bits, s.n+s.n/8+2)
+	more := newShard[T](s.bits, s.n+s.n/4+2)
 	for i, item := range s.items {
 		if item != nil {
 			more.add(s.hash[i], item)

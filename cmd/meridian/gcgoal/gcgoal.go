@@ -13,7 +13,7 @@ import (
 )
 
 const (
-	garbage  = 256 << 20 // octets of garbage, unless they are beyond the bounds
+	garbage  = 512 << 20 // octets of garbage, unless they are beyond the bounds
 	least    = 50        // per cent of what lives
 	most     = 1000
 	lookEach = 500 * time.Millisecond
