@@ -180,17 +180,20 @@ func (a *adapter) applyEntry(index uint64, commands []command.Command) ([]comman
 		if i%fsm.WarmBatch == 0 && len(commands) > 1 {
 			a.state.Warm(commands[i:])
 		}
-		turn := a.state.StateTurn()
-		out[i] = a.state.Apply(c)
+		var err error
 		switch c := c.(type) {
 		case *command.Audit:
-			if err := a.report(index, c.Meta); err != nil {
-				return nil, err
-			}
+			out[i] = a.state.Apply(c)
+			err = a.report(index, c.Meta)
 		case *command.Tick:
-			if err := a.head(index, a.state.StateTurn() != turn); err != nil {
-				return nil, err
-			}
+			turn := a.state.StateTurn()
+			out[i] = a.state.Apply(c)
+			err = a.head(index, a.state.StateTurn() != turn)
+		default:
+			out[i] = a.state.Apply(c)
+		}
+		if err != nil {
+			return nil, err
 		}
 	}
 	return out, nil

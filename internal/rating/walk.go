@@ -198,9 +198,9 @@ func (w *walk) stretch(r *rate, limit, target int64) error {
 		return nil
 	}
 	limit = min(limit, g.to)
-	n := uint64(limit-s.Covered+g.step-1) / uint64(g.step)
-	if g.step == 1 {
-		n = uint64(limit - s.Covered)
+	n := uint64(limit - s.Covered)
+	if g.step != 1 { // to divide takes long
+		n = uint64(limit-s.Covered+g.step-1) / uint64(g.step)
 	}
 	if w.ahead {
 		n = min(n, w.affordable(r, g.price))

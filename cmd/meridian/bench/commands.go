@@ -90,7 +90,7 @@ func (c *commands) fill(ctx context.Context, s *store.Store) error {
 		wg.Add(1)
 		a := c.report(i, 0)
 		a.Status = command.Start
-		s.Propose(a, func(r command.Result, err error) {
+		s.Propose(&a, func(r command.Result, err error) {
 			if err == nil && r.Code != command.OK {
 				err = fmt.Errorf("start of session %d: %+v", i, r)
 			}
@@ -157,8 +157,8 @@ func (c *commands) fillFeed(ctx context.Context, s *store.Store) error {
 }
 
 // report is an interim of a session at a step of its life, a second each.
-func (c *commands) report(session int, step int64) *command.Accounting {
-	return &command.Accounting{
+func (c *commands) report(session int, step int64) command.Accounting {
+	return command.Accounting{
 		Meta: c.meta(), NAS: benchNAS[session%len(benchNAS)], SessionID: sessionID(session), Login: login(session + 1),
 		Status: command.Interim, Event: benchStart + step, Seconds: step, In: uint64(step) * 1000, Out: uint64(step) * 9000, Giga: true,
 		CallingStation: "02-00-00-00-00-01", NASPort: "1/1/1", FramedIP: "10.0.0.1",
@@ -166,7 +166,7 @@ func (c *commands) report(session int, step int64) *command.Accounting {
 }
 
 // upcoming is the next interim: each session in turn.
-func (c *commands) upcoming() *command.Accounting {
+func (c *commands) upcoming() command.Accounting {
 	n := c.next.Add(1)
 	return c.report(int(n%uint64(c.dim.Sessions)), int64(n/uint64(c.dim.Sessions))+1)
 }
@@ -218,11 +218,13 @@ func (c *commands) closed(s *store.Store, inFlight int, d time.Duration) (reply,
 	l := &latencies{last: began}
 	slots := make(chan struct{}, inFlight)
 	var wg sync.WaitGroup
+	var a command.Accounting // Propose keeps nothing of it
 	for time.Since(began) < d {
 		slots <- struct{}{}
 		wg.Add(1)
 		sent := time.Now()
-		s.Propose(c.upcoming(), func(r command.Result, err error) {
+		a = c.upcoming()
+		s.Propose(&a, func(r command.Result, err error) {
 			l.add(sent, r, err)
 			<-slots
 			wg.Done()
@@ -239,13 +241,15 @@ func (c *commands) open(s *store.Store, perS float64, d time.Duration, until <-c
 	l := &latencies{last: began}
 	var wg sync.WaitGroup
 	slots := make(chan struct{}, lateOpenMax)
+	var a command.Accounting // Propose keeps nothing of it
 	over := false
 	for n := 0; !over; {
 		for due := int(time.Since(began).Seconds()*perS) + 1; n < due; n++ {
 			slots <- struct{}{}
 			wg.Add(1)
 			at := began.Add(time.Duration(float64(n) / perS * float64(time.Second)))
-			s.Propose(c.upcoming(), func(r command.Result, err error) {
+			a = c.upcoming()
+			s.Propose(&a, func(r command.Result, err error) {
 				l.add(at, r, err)
 				<-slots
 				wg.Done()

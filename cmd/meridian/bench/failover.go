@@ -62,7 +62,8 @@ func percentile(values []float64, q float64) float64 {
 // ack has one interim acknowledged, however long the region has no leader.
 func (c *commands) ack(ctx context.Context, s *store.Store) error {
 	for {
-		_, err := s.Do(ctx, c.upcoming())
+		a := c.upcoming()
+		_, err := s.Do(ctx, &a)
 		if !errors.Is(err, store.ErrTimeout) {
 			return err
 		}
