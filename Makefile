@@ -54,6 +54,8 @@ demo: setup build ## run the whole system on this machine (DEMO_ARGS="--once --r
 # go vet looks for all that go test would look for again in each group. The compiler
 # takes a fifth less time when it collects less garbage; what is tested is left as it is.
 test: export GOFLAGS += '-toolexec=env GOGC=400'
+# Property tests try the same cases each time, as the simulator does; make soak tries others.
+test: export RAPID_SEED ?= 1
 test: setup ## run every test; CI=true makes a skipped test a failure
 	$(GO) vet ./...
 	@all=$$($(GO) list ./...); \
@@ -108,6 +110,7 @@ sim: ## replay one simulated run (SEED=n)
 soak: ## many simulated runs of each world, and for each mutation of the rules the first seed that finds it (SEEDS=2000, AFTER=n for others)
 	$(GO) test ./internal/sim -count=1 -v -timeout 600m -run '^Test(Seeds|Epochs|Homes|Outages|Budgets|Calls|Transfers)$$' -seeds $(SEEDS) -after $(AFTER)
 	$(GO) test ./internal/sim ./edge/fsm -count=1 -p 1 -timeout 600m -run 'ByAnyVersion|ExactOrSaysSo|TakeTurns|WhateverComes' -seeds $(SEEDS) -after $(AFTER)
+	RAPID_CHECKS=$(SEEDS) $(GO) test -count=1 -p 1 -timeout 600m $$(grep -rl --include='*_test.go' pgregory.net/rapid $(GO_DIRS) | xargs -n1 dirname | sort -u | sed 's|^|./|')
 	$(GO) test ./internal/sim/mutation -count=1 -v -timeout 60m -search 500
 
 MINUTES ?= 5
