@@ -15,9 +15,9 @@ type Profile struct {
 	BarService     bool     `json:"bar_service,omitempty"` // no new sessions
 }
 
-// Stale is what a node that hears no leader does with new sessions of an offering, which
-// it may know to be out of date: who was barred elsewhere it does not hear of. What must
-// be exact (a hold, a last session slot, the zone of a call) it never accepts.
+// Stale is what a node that hears no leader, or is behind, does with new sessions of an
+// offering, which it may know to be out of date: who was barred elsewhere it does not hear of.
+// What must be exact (a hold, a last session slot, the zone of a call) it never accepts.
 type Stale string
 
 // Policies; left out is StaleAccept.

@@ -1,6 +1,7 @@
 package raftnode
 
 import (
+	"slices"
 	"sync/atomic"
 	"time"
 )
@@ -35,19 +36,22 @@ func (n *Node) CurrentAt() time.Time {
 	return time.Time{}
 }
 
-// watchCurrency waits for one word after the other to be applied. The newest may never be, under load.
+// mostAwaited bounds the words that wait to be applied; beyond it the newest takes the place of the last.
+const mostAwaited = 1024
+
+// watchCurrency waits for words to be applied. The newest may never be, under load.
 func (n *Node) watchCurrency() {
-	var awaited *word
+	var awaited []*word // ascending
 	for n.pause(n.cfg.CommitTimeout) {
 		if n.IsLeader() {
 			n.currency.tell(n.LastIndex()) // its commit index is too low until an entry of its term is committed
 		}
-		if awaited != nil && n.AppliedIndex() >= awaited.index {
-			n.currency.applied.Store(awaited)
-			awaited = nil
+		if w := n.currency.told.Load(); w != nil {
+			awaited = slices.DeleteFunc(awaited, func(o *word) bool { return o.index >= w.index }) // the end of a leader's log may be overruled
+			awaited = append(awaited[:min(len(awaited), mostAwaited-1)], w)
 		}
-		if newest := n.currency.told.Load(); awaited == nil || newest.index < awaited.index { // the end of a leader's log may be overruled
-			awaited = newest
+		for applied := n.AppliedIndex(); len(awaited) > 0 && awaited[0].index <= applied; awaited = awaited[1:] {
+			n.currency.applied.Store(awaited[0])
 		}
 	}
 }

@@ -21,7 +21,7 @@ func TestAFollowerIsCurrentOnceItHasWhatWasCommitted(t *testing.T) {
 		}
 		want := func(when string, at time.Time) {
 			t.Helper()
-			time.Sleep(time.Second)
+			time.Sleep(time.Second + time.Millisecond) // it does not look between two calls
 			if got := l.CurrentAt(); !got.Equal(at) {
 				t.Errorf("%s: current at %v, want %v", when, got, at)
 			}
@@ -32,12 +32,15 @@ func TestAFollowerIsCurrentOnceItHasWhatWasCommitted(t *testing.T) {
 		first := says(20)
 		want("with 12 of 20", time.Time{})
 		l.sends(12, 19)
-		says(25)
+		second := says(22)
 		want("with 19 of 20", time.Time{})
 		l.sends(19, 20)
 		says(25)
 		want("with 20 of 25", first)
-		l.sends(20, 25)
+		l.sends(20, 23)
+		says(25)
+		want("with 23 of 25", second)
+		l.sends(23, 25)
 		last := says(25)
 		want("with all", last)
 		says(0)

@@ -162,11 +162,11 @@ func TestEngineOfADirectory(t *testing.T) {
 func TestLogIsReadBackAndCompared(t *testing.T) {
 	c := newCluster(t, 3, func(cfg *Config) { cfg.VerifyEach = 8 })
 	lead := c.leader()
-	for i := range 60 {
-		c.apply(lead, fmt.Sprint(i))
-	}
 	for _, m := range c.members {
-		eventually(t, m.cfg.NodeID+" has read its log back", func() bool { return m.Verification().Ranges >= 3 })
+		eventually(t, m.cfg.NodeID+" has read its log back", func() bool {
+			c.apply(lead, "another")
+			return m.Verification().Ranges >= 3
+		})
 		if v := m.Verification(); v.Differ != 0 || v.Err != nil {
 			t.Errorf("%s: %+v", m.cfg.NodeID, v)
 		}

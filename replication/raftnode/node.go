@@ -43,6 +43,7 @@ type Node struct {
 	handOnce  sync.Once
 	stopBy    atomic.Int64 // Unix nanoseconds, 0 = no limit; see StopBy
 	shut      atomic.Bool  // raft is shut down: see state
+	founder   atomic.Bool  // Bootstrap was called
 	closeOnce sync.Once
 	closeErr  error
 }
@@ -160,7 +161,7 @@ func open(cfg Config, fsm raft.FSM, listen func(*Node) (networkTransport, error)
 		return nil, fmt.Errorf("raftnode: start node %s of region %s: %w", cfg.NodeID, cfg.Region, err)
 	}
 	n.store.running.Store(true)
-	calls.applied, calls.last, calls.heard, calls.former = n.raft.AppliedIndex, n.raft.LastIndex, n.raft.LastContact, n.former
+	calls.applied, calls.waits, calls.heard, calls.former = n.raft.AppliedIndex, n.waits, n.raft.LastContact, n.former
 	go calls.pass()
 	n.wg.Go(n.watchLeadership)
 	n.wg.Go(n.watchCurrency)
@@ -243,6 +244,7 @@ func (n *Node) Bootstrap(peers []Peer) error {
 	if !self {
 		return fmt.Errorf("raftnode: bootstrap peers %v do not name this node %q; give all members, itself included", peers, n.cfg.NodeID)
 	}
+	n.founder.Store(true)
 	if n.raft.LastIndex() > 0 { // also while the disk fails: the node is not refused for what it does not need
 		return nil
 	}

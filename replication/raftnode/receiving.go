@@ -24,7 +24,7 @@ type receiving struct {
 	applied func() uint64       // the last entry that is; every leader has the same up to there
 	former  func() []byte       // the leader that a candidate still names, or nil
 
-	last      func() uint64      // the last entry that it has
+	waits     func() bool        // to be added
 	committed func(index uint64) // is told a leader's commit index
 
 	calls  chan raft.RPC
@@ -32,7 +32,7 @@ type receiving struct {
 	once   sync.Once
 }
 
-// errNoMember is what a node without a log answers to candidates. Raft would vote for any, also for one that is
+// errNoMember is what a node that waits to be added answers to candidates. Raft would vote for any, also for one that is
 // half way through its log, where a former member had this node's name.
 var errNoMember = errors.New("raftnode: this node waits to be added, and votes for nobody")
 
@@ -46,7 +46,7 @@ func (r *receiving) pass() {
 				r.committed(in.LeaderCommitIndex)
 				call.Command = behind(*in, r.applied())
 			case *raft.RequestPreVoteRequest:
-				if r.last() == 0 {
+				if r.waits() {
 					call.Respond(&raft.RequestPreVoteResponse{}, errNoMember)
 					continue
 				}
@@ -56,7 +56,7 @@ func (r *receiving) pass() {
 					call.Command = &asks
 				}
 			case *raft.RequestVoteRequest:
-				if r.last() == 0 {
+				if r.waits() {
 					call.Respond(&raft.RequestVoteResponse{}, errNoMember)
 					continue
 				}
@@ -86,6 +86,9 @@ func (r *receiving) pass() {
 		}
 	}
 }
+
+// waits tells whether this node has no log and is no founder, who may have a term without one.
+func (n *Node) waits() bool { return n.raft.LastIndex() == 0 && !n.founder.Load() }
 
 // former is the leader that this member names although it stands for election; nil: it names none, or follows.
 func (n *Node) former() []byte {

@@ -195,7 +195,7 @@ func (a asked) Consumer() <-chan raft.RPC { return a.calls }
 func TestSnapshotOfWhatIsBeingApplied(t *testing.T) {
 	var applied atomic.Uint64
 	others := asked{calls: make(chan raft.RPC)}
-	r := &receiving{networkTransport: others, calls: make(chan raft.RPC), closed: make(chan struct{}), applied: applied.Load}
+	r := &receiving{networkTransport: others, calls: make(chan raft.RPC), closed: make(chan struct{}), applied: applied.Load, committed: func(uint64) {}}
 	go r.pass()
 	defer close(r.closed)
 	others.calls <- raft.RPC{Command: &raft.AppendEntriesRequest{Term: 5, LeaderCommitIndex: 28}}
@@ -258,5 +258,20 @@ func TestAnEmptyNodeVotesForNobody(t *testing.T) {
 	var votes raft.RequestVoteResponse
 	if _ = l.by.RequestVote("n1", "n1", &raft.RequestVoteRequest{RPCHeader: l.head, Term: 3, LastLogIndex: 12, LastLogTerm: 1}, &votes); votes.Granted {
 		t.Error("it votes")
+	}
+}
+
+// A founder that heard of a term before it had written its log gets none until somebody is elected.
+func TestAFounderWithoutALogVotes(t *testing.T) {
+	l := newLed(t, nil)
+	if err := l.by.AppendEntries("n1", "n1", &raft.AppendEntriesRequest{RPCHeader: l.head, Term: 2}, &raft.AppendEntriesResponse{}); err != nil {
+		t.Fatal(err)
+	}
+	if err := l.Bootstrap([]Peer{{ID: "n1", Addr: "n1"}, {ID: "n2", Addr: "n2"}}); err != nil || l.LastIndex() != 0 {
+		t.Fatalf("%d entries, %v", l.LastIndex(), err)
+	}
+	var votes raft.RequestVoteResponse
+	if err := l.by.RequestVote("n1", "n1", &raft.RequestVoteRequest{RPCHeader: l.head, Term: 3, LastLogIndex: 2, LastLogTerm: 2}, &votes); err != nil || !votes.Granted {
+		t.Errorf("%+v, %v", votes, err)
 	}
 }

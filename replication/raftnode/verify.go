@@ -20,7 +20,7 @@ type verified struct {
 	running span      // of the entries since the last checkpoint; raft stores from one goroutine
 	since   time.Time // of that checkpoint
 	check   chan checkpoint
-	closed  chan struct{}
+	hurry   chan struct{} // another checkpoint waits, or the log is closed
 	done    sync.WaitGroup
 
 	mu    sync.Mutex
@@ -37,7 +37,7 @@ type checkpoint struct {
 const slowestReading = time.Second
 
 func newVerified(s *store, each uint64) *verified {
-	v := &verified{store: s, each: each, since: time.Now(), check: make(chan checkpoint, 1), closed: make(chan struct{})}
+	v := &verified{store: s, each: each, since: time.Now(), check: make(chan checkpoint, 1), hurry: make(chan struct{}, 1)}
 	v.done.Go(func() {
 		for l := range v.check {
 			v.compare(l)
@@ -73,6 +73,10 @@ func (v *verified) StoreLogs(logs []*raft.Log) error {
 		v.since = time.Now()
 		select {
 		case v.check <- checkpoint{l, took}:
+			select {
+			case v.hurry <- struct{}{}:
+			default:
+			}
 		default: // the disk is slower than the log grows
 			v.note(func(f *Verification) { f.Skipped++ })
 		}
@@ -82,7 +86,7 @@ func (v *verified) StoreLogs(logs []*raft.Log) error {
 
 // Close ends the comparing; the store's owner closes the store.
 func (v *verified) Close() error {
-	close(v.closed)
+	close(v.hurry)
 	close(v.check)
 	v.done.Wait()
 	return nil
@@ -100,10 +104,10 @@ func (v *verified) compare(checkpoint checkpoint) {
 	var l raft.Log
 	due, step := time.Now(), min(checkpoint.took/4*3, slowestReading)/time.Duration(v.each)
 	for i := want.first; i < checkpoint.Index; i++ {
-		if due = due.Add(step); time.Until(due) > 5*time.Millisecond { // each waking costs as much as an entry
+		if due = due.Add(step); time.Until(due) > 5*time.Millisecond && len(v.check) == 0 { // each waking costs as much as an entry
 			select {
 			case <-time.After(time.Until(due)):
-			case <-v.closed:
+			case <-v.hurry:
 			}
 		}
 		if err := v.GetLog(i, &l); err != nil { // a snapshot has it, or another leader took it back

@@ -46,7 +46,7 @@ type Edge struct {
 	Policy          Policy        `yaml:"policy" doc:"given to the region when it is founded, changed by meridian ctl edge policy; in whole seconds"`
 	TickEach        time.Duration `yaml:"tick_each" doc:"how often region time moves" min:"10ms" max:"1m"`
 	IsolatedAfter   time.Duration `yaml:"isolated_after" doc:"how long the link may be away before the region calls itself isolated and lends what offerings allow; degraded after half of it, connected again after a fifth of it with a link" min:"100ms" max:"24h"`
-	StaleAfter      time.Duration `yaml:"stale_after" doc:"how long a node may hear no leader before it accepts only what needs no exactness" min:"1s" max:"1h"`
+	StaleAfter      time.Duration `yaml:"stale_after" doc:"how long a node may hear no leader, or be behind with its log, before it accepts only what needs no exactness" min:"1s" max:"1h"`
 	LinkRate        int           `yaml:"link_rate" doc:"what the line to the centre carries, in bytes a second: batches are sized and spaced for it, and compressed; 0: neither" min:"0" max:"1_000_000_000"`
 	RaftLog         string        `yaml:"raft_log" doc:"what keeps the replicated log: wal or boltdb; a directory keeps what it was begun with"`
 	SnapshotEntries uint64        `yaml:"snapshot_entries" doc:"log entries after which a snapshot is due" min:"16" max:"100_000_000"`
