@@ -21,7 +21,7 @@ func TestAFollowerIsCurrentOnceItHasWhatWasCommitted(t *testing.T) {
 		}
 		want := func(when string, at time.Time) {
 			t.Helper()
-			time.Sleep(time.Second + time.Millisecond) // it does not look between two calls
+			time.Sleep(time.Second + time.Millisecond) // virtual time; off the member's 50 ms beat, so that it sees no half-done step
 			if got := l.CurrentAt(); !got.Equal(at) {
 				t.Errorf("%s: current at %v, want %v", when, got, at)
 			}
