@@ -64,6 +64,9 @@ func (r *Row) ReadAhead() {
 	}
 }
 
+// Ahead is the entity that was read ahead, nil when none was.
+func (r *Row) Ahead() any { return r.ahead }
+
 // NAS is an entry of the NAS registry. Secret is sealed with the region's key,
 // associated data "nas/<id>".
 type NAS struct {

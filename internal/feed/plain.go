@@ -2,6 +2,7 @@ package feed
 
 import (
 	"encoding/base64"
+	"encoding/binary"
 	"encoding/json"
 	"unicode/utf8"
 
@@ -124,9 +125,12 @@ func (p *plain) skip(c byte) {
 
 func (p *plain) quoted() []byte {
 	p.skip('"')
-	ascii := true
-	for i, c := range p.rest {
-		switch {
+	ascii, i := true, 0
+	for len(p.rest)-i >= 8 && !special(binary.LittleEndian.Uint64(p.rest[i:])) {
+		i += 8
+	}
+	for ; i < len(p.rest); i++ {
+		switch c := p.rest[i]; {
 		case c == '"':
 			text := p.rest[:i]
 			p.rest = p.rest[i+1:]
@@ -141,6 +145,12 @@ func (p *plain) quoted() []byte {
 	}
 	p.odd = true
 	return nil
+}
+
+// special tells whether one of eight octets is a quote, a backslash, a control character or beyond ASCII.
+func special(x uint64) bool {
+	const ones, tops = 0x0101010101010101, 0x8080808080808080
+	return (x|(x-' '*ones)|((x^'"'*ones)-ones)|((x^'\\'*ones)-ones))&tops != 0
 }
 
 func (p *plain) text() string { return string(p.quoted()) }

@@ -54,6 +54,7 @@ func FuzzPlain(f *testing.F) {
 	for _, body := range []string{
 		``, `{}`, `{`, `{"epoch":01}`, `{"epoch":-1}`, `{"epoch":1e2}`, `{"epoch":1.0}`, `{"priority":-0}`, `{"granted":-}`, `{"granted":9223372036854775808}`,
 		`{"Epoch":1}`, `{"epoch":1,}`, `{"epoch":1}}`, `{"epoch":1} `, `{"epoch":1,"epoch":2}`, `{"id":"a\u0062","id":"c"}`, `{"id":null}`, `{"id":"` + "\xff" + `"}`, `{"id":"a`,
+		`{"id":"0123456\n89abcdef"}`, `{"id":"0123456` + "\n" + `89abcdef"}`, `{"id":"0123456` + "\xff" + `89abcdef"}`, `{"id":"0123456ü89abcdef"}`,
 		`{"password":""}`, `{"password":"AA"}`, `{"password":"AAA="}`, `{"password":"AAEC","password":""}`, `{"gone":false}`, `{"gone":true`, `{"gone":truer}`, `{,"gone":true}`, `,"gone":true}`,
 	} {
 		f.Add([]byte(body))
