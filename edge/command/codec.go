@@ -100,16 +100,19 @@ var ErrUnknown = errors.New("command is not known to this version: upgrade this 
 // MaxBatch bounds the commands of one log entry.
 const MaxBatch = 4096
 
-// batchFormat is the first octet of a log entry.
+// batchFormat is the first octet of a batch.
 const batchFormat = 1
 
-// EncodeBatch frames encoded commands as one log entry.
-func EncodeBatch(commands [][]byte) []byte {
+// EncodeBatch frames encoded commands as the batch of one log entry.
+func EncodeBatch(commands [][]byte) []byte { return AppendBatch(nil, commands) }
+
+// AppendBatch appends what EncodeBatch returns.
+func AppendBatch(b []byte, commands [][]byte) []byte {
 	size := 8
 	for _, c := range commands {
 		size += len(c) + 5
 	}
-	w := canon.Writer{B: make([]byte, 0, size)}
+	w := canon.Writer{B: slices.Grow(b, size)}
 	w.Byte(batchFormat)
 	w.Uvarint(uint64(len(commands)))
 	for _, c := range commands {
@@ -118,10 +121,10 @@ func EncodeBatch(commands [][]byte) []byte {
 	return w.B
 }
 
-// DecodeBatch reads a log entry.
+// DecodeBatch reads what EncodeBatch wrote.
 func DecodeBatch(b []byte) ([]Command, error) { return new(Decoder).Batch(b) }
 
-// Decoder reads log entries one after the other in the same memory: most commands are
+// Decoder reads batches one after the other in the same memory: most commands are
 // reports, and none is kept once it is applied.
 type Decoder struct {
 	commands []Command
@@ -130,7 +133,8 @@ type Decoder struct {
 	rows     []feed.Row
 }
 
-// Batch reads a log entry. What it returns is good until the next call.
+// Batch reads a batch. What it returns is good until the next call. The texts of its reports
+// lie in one piece: who keeps one clones it.
 func (d *Decoder) Batch(b []byte) ([]Command, error) {
 	r := canon.NewReader(b)
 	if f := r.Byte(); f != batchFormat {
@@ -142,12 +146,22 @@ func (d *Decoder) Batch(b []byte) ([]Command, error) {
 	}
 	clear(d.commands) // what was large is not kept
 	clear(d.rows)
+	clear(d.reports[:d.used])
 	d.commands, d.rows, d.used = slices.Grow(d.commands[:0], min(n, MaxBatch)), d.rows[:0], 0
 	if want := min(n, decoderRoom); len(d.reports) < want {
 		d.reports = make([]Accounting, want)
 	}
+	whole := ""
 	for i := 0; i < n && r.Err() == nil; i++ {
-		c, err := d.decode(r.View())
+		raw, text := r.View(), ""
+		if isReport(raw) {
+			if whole == "" {
+				whole = string(b)
+			}
+			end := len(b) - r.Len()
+			text = whole[end-len(raw) : end]
+		}
+		c, err := d.decode(raw, text)
 		if err != nil {
 			return nil, fmt.Errorf("command %d of %d: %w", i+1, n, err)
 		}
@@ -157,8 +171,11 @@ func (d *Decoder) Batch(b []byte) ([]Command, error) {
 }
 
 // Encode returns a command's canonical bytes.
-func Encode(c Command) []byte {
-	w := canon.Writer{B: make([]byte, 0, 160)}
+func Encode(c Command) []byte { return Append(make([]byte, 0, 160), c) }
+
+// Append appends what Encode returns.
+func Append(b []byte, c Command) []byte {
+	w := canon.Writer{B: b}
 	w.Byte(byte(c.kind()))
 	switch c := c.(type) {
 	case *Accounting:
@@ -247,11 +264,21 @@ func (d *Decoder) accounting() *Accounting {
 
 // Decode reads one command; errors wrap canon.ErrCorrupt or ErrUnknown.
 func Decode(b []byte) (Command, error) {
-	return new(Decoder).decode(b)
+	text := ""
+	if isReport(b) {
+		text = string(b)
+	}
+	return new(Decoder).decode(b, text)
 }
 
-func (d *Decoder) decode(b []byte) (Command, error) {
+func isReport(b []byte) bool {
+	return len(b) > 0 && (kind(b[0]) == kindAccounting || kind(b[0]) == kindCallAccounting)
+}
+
+// decode reads a command; its strings are parts of text, if that is given.
+func (d *Decoder) decode(b []byte, text string) (Command, error) {
 	r := canon.NewReader(b)
+	r.ShareText(text)
 	var c Command
 	switch k := kind(r.Byte()); k {
 	case kindAccounting:
@@ -371,7 +398,6 @@ func readCalled(r *canon.Reader) string {
 }
 
 func (d *Decoder) readAccounting(r *canon.Reader) *Accounting {
-	r.ShareText()
 	a := d.accounting()
 	*a = Accounting{
 		Meta: readMeta(r), NAS: r.String(), SessionID: r.String(), Login: r.String(), Status: Status(r.Byte()),

@@ -15,7 +15,7 @@ package command
 // Level 1 was that of builds before 2026-12-23, whose commands did one thing and then another.
 const (
 	FirstLevel = 2 // the lowest that this version does: regions are founded with it
-	Level      = 4 // the highest
+	Level      = 5 // the highest
 )
 
 // The levels from which rules hold.
@@ -29,6 +29,7 @@ const (
 	LevelCountKept       = 4 // a period's count, and each session's part of it, goes on where reports of two versions come by turns
 	LevelUntimedStop     = 4 // a Stop in quarantine leaves a tombstone also without Acct-Session-Time
 	LevelAnniversary     = 4 // periods go on in a new epoch at the time of day to which a pause had moved them
+	LevelPacked          = 5 // log entries may be compressed: see edge/store
 )
 
 // LevelOf is the level that a region must have before the command is proposed.

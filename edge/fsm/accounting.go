@@ -20,7 +20,7 @@ const (
 // applyAccounting takes one report. Whatever is repeated, late or reordered, a
 // session's usage is counted once: counters are cumulative.
 func (s *State) applyAccounting(c *command.Accounting) command.Result {
-	if s.BacklogUse() >= backlogReserve {
+	if s.backlogAt(backlogReserve) {
 		return command.Result{Code: command.Overloaded}
 	}
 	nas := s.nas[c.NAS]
@@ -58,7 +58,7 @@ func (s *State) applyAccounting(c *command.Accounting) command.Result {
 	if s.ofEndedEpoch(c, report) {
 		s.quarantine(c, "the session began in an epoch that has ended")
 		s.buryQuarantined(c, report)
-		s.queue(&Effect{Kind: EffectDisconnect, Session: journal.SessionKey{NAS: c.NAS, ID: c.SessionID, Start: report.Start()}, Login: c.Login, FramedIP: c.FramedIP})
+		s.disconnectStranger(c, report.Start())
 		return command.Result{Code: command.Quarantined}
 	}
 	if why := s.full(len(nas.open)); why != "" {
@@ -70,6 +70,12 @@ func (s *State) applyAccounting(c *command.Accounting) command.Result {
 	s.report(sess, nas, c, report)
 	s.enforceLimit(sess)
 	return command.Result{}
+}
+
+// disconnectStranger asks for the end of a report's session that is not known as one.
+func (s *State) disconnectStranger(c *command.Accounting, start int64) {
+	key := journal.SessionKey{NAS: s.nas[c.NAS].ID, ID: strings.Clone(c.SessionID), Start: start}
+	s.queue(&Effect{Kind: EffectDisconnect, Session: key, Login: strings.Clone(c.Login), FramedIP: strings.Clone(c.FramedIP)})
 }
 
 // enforceLimit cuts off a new session for which there was no slot: several
@@ -211,7 +217,7 @@ func fill(field *string, value string) {
 // the one whose start lies nearest within the tolerance.
 func (s *State) findSession(nas, id string, r session.Report) *Session {
 	var best *Session
-	for _, sess := range s.bySessionID[nasSession{nas, id}] { // ascending by start
+	for sess := s.bySessionID.first(nas, id); sess != nil; sess = sess.later {
 		start := sess.Key.Start
 		if r.Seconds < 0 { // the report does not say when it began: the newest that began before it
 			if start <= r.Event+session.StartTolerance {
@@ -232,10 +238,9 @@ func abs(n int64) int64 { return max(n, -n) }
 // Interim or Stop whose Start was lost.
 func (s *State) openSession(nas *NAS, c *command.Accounting, start int64) *Session {
 	sess := &Session{
-		Key:   journal.SessionKey{NAS: c.NAS, ID: c.SessionID, Start: start},
-		Login: c.Login, Open: true, Seen: s.seconds(), Service: nas.gives(c.Called),
+		Key:   journal.SessionKey{NAS: nas.ID, ID: strings.Clone(c.SessionID), Start: start},
+		Login: strings.Clone(c.Login), Open: true, Seen: s.seconds(), Service: nas.gives(c.Called),
 	}
-	sess.Key.ID = strings.Clone(c.SessionID)
 	fill(&sess.CallingStation, c.CallingStation)
 	fill(&sess.NASPort, c.NASPort)
 	sess.Meter.Event = start
@@ -260,10 +265,7 @@ func (s *State) openSession(nas *NAS, c *command.Accounting, start int64) *Sessi
 func (s *State) addSession(sess *Session) {
 	s.beforeSession(sess)
 	s.sessions[sess.Key] = sess
-	k := nasSession{sess.Key.NAS, sess.Key.ID}
-	list := append(s.bySessionID[k], sess)
-	slices.SortFunc(list, func(a, b *Session) int { return compareSession(a.Key, b.Key) })
-	s.bySessionID[k] = list
+	s.bySessionID.add(sess)
 	if sess.Open {
 		s.indexOpen(sess)
 	}
@@ -323,13 +325,7 @@ func (s *State) reopen(sess *Session) {
 func (s *State) forget(sess *Session) {
 	s.beforeSession(sess)
 	delete(s.sessions, sess.Key)
-	k := nasSession{sess.Key.NAS, sess.Key.ID}
-	list := slices.DeleteFunc(s.bySessionID[k], func(o *Session) bool { return o == sess })
-	if len(list) == 0 {
-		delete(s.bySessionID, k)
-		return
-	}
-	s.bySessionID[k] = list
+	s.bySessionID.remove(sess)
 }
 
 // applyBoot takes an Accounting-On or -Off: the NAS has no session left that

@@ -93,6 +93,15 @@ func (s *State) BacklogUse() int64 {
 		thousandths(int64(s.BacklogBytes()), s.Policy.MaxBacklogBytes), thousandths(s.BacklogAge(), s.Policy.MaxBacklogAge))
 }
 
+// backlogAt tells whether BacklogUse is at least use, backlogFull or more. Each report asks, and to divide
+// takes long: it does so only near the bound.
+func (s *State) backlogAt(use int64) bool {
+	return reaches(int64(s.Backlog()), s.Policy.MaxBacklogEntries, use) || reaches(int64(s.BacklogBytes()), s.Policy.MaxBacklogBytes, use) ||
+		reaches(s.BacklogAge(), s.Policy.MaxBacklogAge, use)
+}
+
+func reaches(n, of, use int64) bool { return n >= of/2 && thousandths(n, of) >= use }
+
 func thousandths(n, of int64) int64 {
 	if of < 1000 {
 		return n * 1000 / max(of, 1)

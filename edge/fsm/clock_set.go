@@ -18,7 +18,7 @@ func (s *State) clockSet(c *command.Accounting, r session.Report) (start int64, 
 	if r.Seconds <= 0 {
 		return 0, false
 	}
-	for _, sess := range s.bySessionID[nasSession{c.NAS, c.SessionID}] {
+	for sess := s.bySessionID.first(c.NAS, c.SessionID); sess != nil; sess = sess.later {
 		if sess.Login == c.Login && (sess.Open && s.goesOn(sess, r) || beside(sess.Key.Start, sess.Meter, r) && (sess.Open || ended(sess.Meter, r))) {
 			return sess.Key.Start, true
 		}

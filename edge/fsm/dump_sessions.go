@@ -96,7 +96,7 @@ func (s *State) appendReservation(w *canon.Writer, key string) {
 
 func (s *State) loadSessions(r *canon.Reader, t *texts, format byte) {
 	n := r.Count(30)
-	s.sessions, s.bySessionID = make(map[journal.SessionKey]*Session, n), make(map[nasSession][]*Session, n)
+	s.sessions = make(map[journal.SessionKey]*Session, n)
 	for ; n > 0; n-- {
 		sess := &Session{Key: journal.ReadSessionKey(r)}
 		s.readOwner(r, sess)

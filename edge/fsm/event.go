@@ -22,8 +22,8 @@ func (s *State) applyEvent(c *command.Event) command.Result {
 	refuse := func(r command.Reason) command.Result {
 		return command.Result{Code: command.Refused, Reason: r}
 	}
-	if have := s.bySessionID[nasSession{eventsNAS, c.ID}]; len(have) > 0 {
-		if !have[0].sells(c) {
+	if have := s.bySessionID.first(eventsNAS, c.ID); have != nil {
+		if !have.sells(c) {
 			return command.Result{Code: command.OutOfOrder}
 		}
 		return command.Result{Code: command.Repeated}

@@ -19,6 +19,9 @@ import (
 func (s *State) applyFeed(c *command.Feed) command.Result {
 	res := command.Result{Code: command.Repeated}
 	for i := range c.Rows {
+		if i%WarmBatch == 0 && len(c.Rows) > 1 {
+			s.warmRows(c.Rows[i:])
+		}
 		row := &c.Rows[i]
 		if row.Number <= s.FeedVersion {
 			continue

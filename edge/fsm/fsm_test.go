@@ -315,7 +315,7 @@ func TestNASRestartReusesSessionIDs(t *testing.T) {
 	r.acct(command.Start, "0001", t0+110, 0, 0)
 	r.acct(command.Stop, "0001", t0+110, 60, 50_000_000)
 	r.want("two sessions, both charged", r.sum(journal.KindCharge), 500_000)
-	r.want("tombstones", len(r.s.bySessionID[nasSession{"nas", "0001"}]), 2)
+	r.want("tombstones", len(r.s.sessions), 2)
 	r.tick(7*86400 + 600)
 	r.want("forgotten", len(r.s.sessions), 0)
 	r.want("too late", r.acct(command.Stop, "0001", t0+110, 60, 99_000_000).Code, command.Quarantined)

@@ -2,6 +2,7 @@ package fsm
 
 import (
 	"cmp"
+	"hash/maphash"
 	"slices"
 )
 
@@ -11,6 +12,7 @@ import (
 // is empty.
 type index[T any] struct {
 	key    func(*T) string
+	seed   maphash.Seed // of one that is never gone through, and whose keys others choose; else zero
 	n      int
 	bits   uint8       // of the hash, by which a shard is found
 	shards []*shard[T] // 1<<bits; those next to each other may be the same one
@@ -34,6 +36,14 @@ const (
 func newIndex[T any](key func(*T) string) index[T] { return index[T]{key: key} }
 
 func (x *index[T]) len() int { return x.n }
+
+// hash is the same on every replica, unless the index has a seed.
+func (x *index[T]) hash(key string) uint32 {
+	if x.seed != (maphash.Seed{}) {
+		return uint32(maphash.String(x.seed, key))
+	}
+	return mix(spread(key))
+}
 
 // mix spreads a hash over all 32 bits: ids differ in their last digits only.
 func mix(h uint32) uint32 {
@@ -71,12 +81,54 @@ func (x *index[T]) get(key string) *T {
 	if x.n == 0 {
 		return nil
 	}
-	h := mix(spread(key))
+	h := x.hash(key)
 	s := x.shard(h)
 	if i, there := x.find(s, h, key); there {
 		return s.items[i]
 	}
 	return nil
+}
+
+// probe is a search in an index that is taken step by step, beside others: see Warm.
+type probe[T any] struct {
+	in *shard[T] // nil: the index is empty
+	h  uint32
+}
+
+func (x *index[T]) probe(key string) probe[T] {
+	if x == nil || x.n == 0 {
+		return probe[T]{}
+	}
+	h := x.hash(key)
+	return probe[T]{x.shard(h), h}
+}
+
+// touch reads the place at which the search begins; what it returns means nothing.
+func (p probe[T]) touch() int64 {
+	if p.in == nil {
+		return 0
+	}
+	i := p.in.home(p.h)
+	n := int64(p.in.hash[i])
+	if p.in.items[i] != nil {
+		n++
+	}
+	return n
+}
+
+// likely is the first item that has the key's hash, nil when none has.
+func (p probe[T]) likely() *T {
+	if p.in == nil {
+		return nil
+	}
+	for i := p.in.home(p.h); ; {
+		if item := p.in.items[i]; item == nil || p.in.hash[i] == p.h {
+			return item
+		}
+		if i++; i == len(p.in.items) {
+			i = 0
+		}
+	}
 }
 
 // put files an item, in place of the one that has its key.
@@ -85,7 +137,7 @@ func (x *index[T]) put(item *T) {
 		x.shards = []*shard[T]{newShard[T](0, shardFirst)}
 	}
 	key := x.key(item)
-	h := mix(spread(key))
+	h := x.hash(key)
 	s := x.shard(h)
 	i, there := x.find(s, h, key)
 	if there {
@@ -110,7 +162,7 @@ func (x *index[T]) remove(key string) {
 	if x.n == 0 {
 		return
 	}
-	h := mix(spread(key))
+	h := x.hash(key)
 	s := x.shard(h)
 	i, there := x.find(s, h, key)
 	if !there {

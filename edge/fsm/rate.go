@@ -26,6 +26,7 @@ type version struct {
 	prices  [][]tariff.Less  // by component: what promotions may take off its prices; nil = there are none
 	pays    [][]tariff.Less  // by component: promotions that may pay a part of it; nil = there are none
 	hours   [][]string       // by component: windows at whose edges others may; nil = there are none
+	linear  *rating.Linear   // its price, where it is plain and that simple: see payLinear
 	named   map[string]*tariff.Profile
 	up      int64 // greatest speeds of any profile, bits per second; 0 = no limit
 	down    int64
@@ -97,6 +98,9 @@ func newService(o *tariff.Offering, plan *rating.Plan, terms []charging.Terms, s
 		v.resume = v.resume && plan.Resumes(i) && !windowed && rates[0].Mode != tariff.Volume && (v.pays == nil || len(v.pays[i]) == 0)
 	}
 	v.resume = v.resume && !v.zoned
+	if v.resume && len(v.meters) == 1 && v.hours == nil {
+		v.linear = plan.Linear(v.meters[0])
+	}
 	return v
 }
 

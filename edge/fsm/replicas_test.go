@@ -15,7 +15,8 @@ import (
 )
 
 // twins are two replicas of one log: one runs on, the other is dumped and loaded
-// now and then. Whatever commands come, they must agree, and what sessions and
+// now and then, and never takes the short way of payLinear. Whatever commands come,
+// they must agree, and what sessions and
 // reservations hold must be what the buckets say.
 type twins struct {
 	rng     *rand.Rand
@@ -59,6 +60,11 @@ func (w *twins) do(c command.Command) error {
 	forB, err := command.Decode(raw)
 	if err != nil {
 		return err
+	}
+	for _, versions := range w.b.offerings {
+		for _, v := range versions {
+			v.linear = nil
+		}
 	}
 	resA, resB := w.a.Apply(forA), w.b.Apply(forB)
 	entriesA, entriesB := w.a.TakeEntries(), w.b.TakeEntries()

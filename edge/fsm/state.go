@@ -100,6 +100,8 @@ type Session struct {
 	// Where they are, unless the subscription is forgotten; no account ever is. Nil until share.
 	sub     *Subscription
 	account *account // of sub when the session was filed; it may have gone to another
+
+	later *Session // see sessionIndex
 }
 
 // Reservation is a slot and a hold that no Start has adopted yet.
@@ -163,7 +165,7 @@ type State struct {
 	own           map[string][]*balance.Bucket // those that are one subscription's alone, in charging order
 	operators     map[string]*feed.Operator
 	sessions      map[journal.SessionKey]*Session
-	bySessionID   map[nasSession][]*Session // ascending by start
+	bySessionID   sessionIndex
 	tombs         tombstones
 	reservations  map[string]*Reservation
 	answered      map[string]bool  // orders executed or refused
@@ -202,8 +204,6 @@ type entityKey struct {
 	id   string
 }
 
-type nasSession struct{ nas, id string }
-
 // New returns the empty state machine that a region is founded with.
 func New() *State {
 	return &State{
@@ -211,7 +211,7 @@ func New() *State {
 		subscriptions: newIndex(func(sub *Subscription) string { return sub.ID }), logins: newIndex(func(sub *Subscription) string { return sub.Login }),
 		buckets: newIndex(func(b *balance.Bucket) string { return b.ID }), accounts: newIndex(func(a *account) string { return a.id }),
 		own: map[string][]*balance.Bucket{}, families: map[string][]*Subscription{},
-		operators: map[string]*feed.Operator{}, sessions: map[journal.SessionKey]*Session{}, bySessionID: map[nasSession][]*Session{},
+		operators: map[string]*feed.Operator{}, sessions: map[journal.SessionKey]*Session{}, bySessionID: sessionIndex{},
 		reservations: map[string]*Reservation{}, answered: map[string]bool{}, waiting: map[string]order{}, dry: map[string]bool{}, asks: asks{lacks: map[string]int64{}}, headroom: map[journal.Unit]total128{},
 		effects: map[uint64]*Effect{}, effectsOf: map[string][]*Effect{}, tombs: newTombstones(), strays: map[*Session]struct{}{},
 	}

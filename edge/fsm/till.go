@@ -147,6 +147,9 @@ func (s *State) useBy(sess *Session, sub *Subscription, o *version, i int, from 
 	if !timed {
 		u.Quantity = int64(d.In + d.Out)
 	}
+	if s.payLinear(sess, sub, o, u) {
+		return true
+	}
 	for used := sess.Meter.Seconds - d.Seconds; ; {
 		rest, ok := s.usePart(sess, sub, o, i, u, used)
 		if !ok || rest.Quantity == 0 {

@@ -219,7 +219,7 @@ func (s *State) late(t tombstone, c *command.Accounting, r session.Report) comma
 	}
 	s.emit(e)
 	if c.Status == command.Interim && r.Event > before.Event {
-		s.queue(&Effect{Kind: EffectDisconnect, Session: key, Login: c.Login, FramedIP: c.FramedIP})
+		s.disconnectStranger(c, start)
 	}
 	return command.Result{Code: command.Quarantined}
 }

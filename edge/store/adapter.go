@@ -36,7 +36,8 @@ type adapter struct {
 	snapshotFailed func(error)
 	writing        *atomic.Bool // a snapshot
 	unread         unread
-	decoder        command.Decoder // raft applies from one goroutine
+	entries        entryReader   // raft applies from one goroutine
+	level          atomic.Uint64 // of the state
 
 	mu    sync.RWMutex
 	state *fsm.State
@@ -67,6 +68,7 @@ func (a *adapter) ApplyBatch(logs []*raft.Log) []any {
 			results[i], err = a.applyLocked(l)
 		}
 	}
+	a.level.Store(a.state.Level)
 	epoch, nowAcked := a.state.Epoch, a.state.Acked
 	feed := a.state.FeedVersion != before
 	if err != nil {
@@ -151,7 +153,7 @@ func (a *adapter) onlyDisk(err error) error {
 // read decodes a log entry, also the feed's rows in it, which takes longer than to apply
 // them: nobody waits for the state meanwhile.
 func (a *adapter) read(l *raft.Log) ([]command.Command, error) {
-	commands, err := a.decoder.Batch(l.Data)
+	commands, err := a.entries.read(l.Data)
 	if errors.Is(err, command.ErrUnknown) {
 		return nil, a.noted(fmt.Errorf("%w: log index %d: %w", ErrVersion, l.Index, err))
 	}
@@ -353,6 +355,7 @@ func (a *adapter) restore(from *bufio.Reader) error {
 	a.mu.Lock()
 	a.state = state
 	a.mu.Unlock()
+	a.level.Store(state.Level)
 	a.changed(true, true)
 	return a.keepNamed(known)
 }

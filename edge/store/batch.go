@@ -19,7 +19,7 @@ const (
 	// leader or a follower takes them. A larger command goes alone.
 	batchBytes = 1 << 20
 	// crowd is how many commands a batch has when the node is busy: then the next one leaves
-	// Config.Spacing later, since fewer entries leave the processors more time than they take; see free.
+	// Config.Spacing later at least, since fewer entries leave the processors more time than they take; see free.
 	crowd = 24
 	// enqueueWait is how long raft may take to take a batch into its queue.
 	enqueueWait = time.Second
@@ -59,10 +59,12 @@ func (s *Store) batch() {
 }
 
 // free gives back the place of a batch of n commands that left then. One of many counts as on
-// the way for Config.Spacing at least, and so does any while a snapshot takes a processor.
+// the way for Config.Spacing at least, for longer the more it has, up to Config.Linger; and any for
+// Config.Spacing while a snapshot takes a processor.
 func (s *Store) free(n int, left time.Time) {
 	if n >= crowd || s.writing.Load() {
-		pause(s.ctx, time.Until(left.Add(s.cfg.Spacing)))
+		spacing := min(s.cfg.Spacing*time.Duration(max(n, 2*crowd))/(2*crowd), s.cfg.Linger)
+		pause(s.ctx, time.Until(left.Add(spacing)))
 	}
 	<-s.slots
 	s.wakeBatch()
@@ -182,7 +184,8 @@ func raws(items []*pending) [][]byte {
 // commit proposes the batch as one log entry on this node.
 func (s *Store) commit(items []*pending) error {
 	began := time.Now()
-	future := s.Raft().Apply(command.EncodeBatch(raws(items)), enqueueWait)
+	r := s.live.Load()
+	future := r.raft.Apply(logEntry(raws(items), r.adapter.level.Load() >= command.LevelPacked), enqueueWait)
 	if err := future.Error(); err != nil {
 		return err
 	}
@@ -196,6 +199,7 @@ func (s *Store) commit(items []*pending) error {
 	}
 	for i, p := range items {
 		s.finish(p, results[i], nil)
+		p.recycle()
 	}
 	return nil
 }

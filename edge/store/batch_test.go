@@ -251,6 +251,13 @@ func TestBatchFillsWhileOthersAreOnTheWay(t *testing.T) {
 		for len(s.queue) > 0 {
 			<-s.queue
 		}
+		for commands, want := range map[int]time.Duration{3 * crowd: cfg.Spacing * 3 / 2, 100 * crowd: cfg.Linger} {
+			s.slots <- struct{}{}
+			began := time.Now()
+			if s.free(commands, began); time.Since(began) != want {
+				t.Errorf("behind %d commands: after %s", commands, time.Since(began))
+			}
+		}
 		s.slots <- struct{}{} // another's, of few
 		if n, took := next(func() { come(2); time.Sleep(time.Millisecond / 2); s.free(crowd-1, time.Now()) }); n != 3 || took != 5*time.Millisecond/2 {
 			t.Errorf("until the other is through: %d after %s", n, took)

@@ -95,11 +95,12 @@ func offlineReport(o *raftnode.Offline, dir string, ring *seal.Ring, upTo uint64
 	if err := can.allowState(state); err != nil {
 		return verify.EdgeReport{}, err
 	}
+	var entries entryReader
 	err = o.Entries(o.SnapshotIndex()+1, func(i, _ uint64, data []byte) error {
 		if i > upTo {
 			return nil
 		}
-		commands, err := command.DecodeBatch(data)
+		commands, err := entries.read(data)
 		if err == nil {
 			err = can.allow(i, commands)
 		}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 	"time"
 
 	"meridian/edge/command"
@@ -19,6 +20,15 @@ type pending struct {
 	deadline time.Time
 	local    bool // came from another node, which tries again: never passed on
 	done     func(command.Result, error)
+	room     [192]byte // for raw, where it fits, as a report does
+}
+
+var pendings = sync.Pool{New: func() any { return new(pending) }}
+
+// recycle is for one that is committed: nothing has it then, or what is in it.
+func (p *pending) recycle() {
+	p.raw, p.local = nil, false
+	pendings.Put(p)
 }
 
 // Propose hands a command to the region's log from any node. done is called
@@ -28,9 +38,10 @@ type pending struct {
 // Commands are repeatable by their nature, so one whose fate is unknown is simply
 // tried again until its time is over.
 func (s *Store) Propose(c command.Command, done func(command.Result, error)) {
-	raw := command.Encode(c)
-	if len(raw) > canon.MaxBytes { // no node could read the log entry
-		done(command.Result{}, fmt.Errorf("%w: %T of %d octets, at most %d are allowed; split it", forward.ErrInvalid, c, len(raw), canon.MaxBytes))
+	p := pendings.Get().(*pending)
+	p.raw = command.Append(p.room[:0], c)
+	if len(p.raw) > canon.MaxBytes { // no node could read the log entry
+		done(command.Result{}, fmt.Errorf("%w: %T of %d octets, at most %d are allowed; split it", forward.ErrInvalid, c, len(p.raw), canon.MaxBytes))
 		return
 	}
 	if err := s.levelAllows(c); err != nil {
@@ -41,7 +52,8 @@ func (s *Store) Propose(c command.Command, done func(command.Result, error)) {
 		done(command.Result{}, err)
 		return
 	}
-	s.enqueue(&pending{raw: raw, deadline: time.Now().Add(s.cfg.ProposeTimeout), done: done})
+	p.deadline, p.done = time.Now().Add(s.cfg.ProposeTimeout), done
+	s.enqueue(p)
 }
 
 // levelAllows refuses a command that some voter could not read.
@@ -129,10 +141,13 @@ func (s *Store) ProposeBatch(ctx context.Context, cmds [][]byte) []forward.Resul
 			done <- i
 			continue
 		}
-		s.enqueue(&pending{raw: raw, deadline: deadline, local: true, done: func(r command.Result, err error) {
+		p := pendings.Get().(*pending)
+		p.raw, p.deadline, p.local = raw, deadline, true
+		p.done = func(r command.Result, err error) {
 			out[i] = toForward(r, err)
 			done <- i
-		}})
+		}
+		s.enqueue(p)
 	}
 	for range cmds {
 		<-done // every pending command ends by its deadline

@@ -61,7 +61,7 @@ type Config struct {
 	BatchMax       int           // commands in one log entry
 	BatchesMax     int           // log entries, or batches to the leader, on the way at once
 	Linger         time.Duration // how long at most a batch waits for more while others are on the way
-	Spacing        time.Duration // the time between batches of a node that is busy or writes a snapshot, at most Linger
+	Spacing        time.Duration // the least time between batches of a node that is busy or writes a snapshot, at most Linger
 	ProposeTimeout time.Duration // how long a command is tried
 	SegmentBytes   int64
 	ResealEach     time.Duration // how often a step is done to seal anew what older keys sealed

@@ -69,10 +69,9 @@ type Reader struct {
 // NewReader reads from b, which it does not change.
 func NewReader(b []byte) *Reader { return &Reader{b: b} }
 
-// ShareText has String give parts of one text of all that is read: one allocation
-// instead of one a string. Who keeps one of them keeps all; it is for values that are
-// short, or soon gone.
-func (r *Reader) ShareText() { r.text = string(r.b) }
+// ShareText has String give parts of text, which has the octets that are read, and allocate
+// nothing; "" = each string is its own. Who keeps a part keeps all.
+func (r *Reader) ShareText(text string) { r.text = text }
 
 // Fail records a fault found by the caller in a decoded value.
 func (r *Reader) Fail(format string, args ...any) {
@@ -167,6 +166,12 @@ func (r *Reader) take(n uint64) []byte {
 
 // String reads a string.
 func (r *Reader) String() string {
+	if at := r.off + 1; r.err == nil && at <= len(r.text) { // a short one of a shared text, without a call
+		if n := int(r.text[r.off]); n < 0x80 && at+n <= len(r.text) {
+			r.off = at + n
+			return r.text[at:r.off]
+		}
+	}
 	b := r.take(r.Uvarint())
 	if r.text != "" {
 		return r.text[r.off-len(b) : r.off]

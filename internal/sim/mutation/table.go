@@ -162,7 +162,7 @@ func Table() []Mutation {
 		},
 		{
 			Name: "no-accounting-without-centre", Breaks: "reports are taken up to the backlog's bound", Seed: 2, Caught: "V8",
-			Edits: []Edit{{"edge/fsm/accounting.go", "	if s.BacklogUse() >= backlogReserve {\n", "	if s.BacklogUse() >= backlogReserve || s.BacklogAge() > 60 {\n"}},
+			Edits: []Edit{{"edge/fsm/accounting.go", "	if s.backlogAt(backlogReserve) {\n", "	if s.backlogAt(backlogReserve) || s.BacklogAge() > 60 {\n"}},
 		},
 		{
 			Name: "order-of-ended-epoch", Breaks: "an order is carried out in the epoch that it was placed in", World: Disks, Seed: 1, Caught: "V9",
@@ -295,7 +295,7 @@ func Table() []Mutation {
 		},
 		{
 			Name: "pack-sold-twice", Breaks: "a shop that asks again buys nothing more", World: Trade, Seed: 4, Caught: "V2",
-			Edits: []Edit{{"edge/fsm/event.go", "[nasSession{eventsNAS, c.ID}]; len(have) > 0", "[nasSession{eventsNAS, c.ID}]; len(have) > 9"}},
+			Edits: []Edit{{"edge/fsm/event.go", "first(eventsNAS, c.ID); have != nil", "first(eventsNAS, c.ID); false"}},
 		},
 		{
 			Name: "pack-sold-at-both-homes", Breaks: "what may have been sold at the home before is not sold again", World: Trade, Seed: 4, Caught: "costs",
