@@ -54,6 +54,7 @@ type comparing struct {
 	signer *identity.Signer
 	verify *identity.Verifier
 	book   *heads.Book
+	own    atomic.Pointer[string] // the newest head that was found to be signed here: the others show it each time that they are asked
 
 	mu       sync.Mutex
 	others   map[string]map[uint64]journal.Head // by node and log index

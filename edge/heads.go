@@ -156,13 +156,14 @@ func (n *Node) ours(r forward.Heads) (journal.SignedHead, bool) {
 	if err == nil && (h.Region != n.cfg.Region || h.Node != n.cfg.Node) {
 		err = fmt.Errorf("it is of %s", h.Place())
 	}
-	if err == nil {
+	if known := n.heads.own.Load(); err == nil && (known == nil || *known != string(r.Yours)) {
 		err = n.heads.check(h)
 	}
 	if err != nil {
 		n.heads.wrongly(r.From, fmt.Errorf("a head of this node that it did not sign: %w", err))
 		return journal.SignedHead{}, false
 	}
+	n.heads.own.Store(new(string(r.Yours)))
 	return h, true
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"os"
+	"runtime"
 	"runtime/debug"
 
 	"github.com/spf13/cobra"
@@ -71,6 +72,9 @@ func runEdge(ctx context.Context, file string, start edge.Start) error {
 		return exitcode.Missing("%w", err)
 	}
 	gcgoal.Keep(ctx)
+	if runtime.GOMAXPROCS(0) == 1 && os.Getenv("GOMAXPROCS") == "" {
+		runtime.GOMAXPROCS(2) // the runtime's only processor would wait with the log's syncs, and logins behind it
+	}
 	if cfg.MemoryLimit > 0 {
 		debug.SetMemoryLimit(int64(cfg.MemoryLimit))
 	}
