@@ -20,6 +20,7 @@ func described() []metrics.Metric {
 	return []metrics.Metric{
 		{Name: "ingest_batches_total", Help: "Batches of entries taken in, repeated ones too."},
 		{Name: "ingest_entries_total", Help: "Entries taken in for the first time."},
+		{Name: "ingest_seconds_total", Help: "Time spent taking batches in. Where it rises by a second a second for each region that has a backlog, the centre is the limit, not the link."},
 		{Name: "ingest_repeated_total", Help: "Entries acknowledged again that were accepted before."},
 		{Name: "ingest_suspended_total", Help: "Entries put in front of a person."},
 		{Name: "ingest_refused_total", Help: "Hellos and batches refused by the books."},
@@ -93,6 +94,7 @@ func (s *Server) samples() []metrics.Sample {
 	in := s.services.Regions.Stats()
 	count("ingest_batches_total", &in.Batches)
 	count("ingest_entries_total", &in.Entries)
+	add("ingest_seconds_total", float64(in.Busy.Load())/1e6)
 	count("ingest_repeated_total", &in.Repeated)
 	count("ingest_suspended_total", &in.Suspended)
 	count("ingest_refused_total", &in.Refused)

@@ -88,6 +88,7 @@ const MaxBatch = 1000
 // Stats counts what the link brought.
 type Stats struct {
 	Batches, Entries   atomic.Uint64 // new ones
+	Busy               atomic.Uint64 // microseconds of taking batches in
 	Repeated           atomic.Uint64 // entries that were accepted before
 	Refused            atomic.Uint64 // hellos and batches
 	Suspended          atomic.Uint64 // entries in the review queue
