@@ -1,10 +1,11 @@
 package bench
 
 import (
-	"bytes"
 	"context"
+	"encoding/binary"
 	"errors"
 	"fmt"
+	"net"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -33,12 +34,15 @@ const (
 // commands makes the load: a region's rows, and interims of its sessions with
 // rising counters.
 type commands struct {
-	dim  loadDimensions
-	node string
-	next atomic.Uint64
+	dim   loadDimensions
+	node  string
+	next  atomic.Uint64
+	texts []string // of each session that has reported: see textsOf
 }
 
-func newCommands(d loadDimensions, node string) *commands { return &commands{dim: d, node: node} }
+func newCommands(d loadDimensions, node string) *commands {
+	return &commands{dim: d, node: node, texts: make([]string, d.Sessions)}
+}
 
 func (c *commands) meta() command.Meta {
 	return command.Meta{At: time.Now().UnixMicro(), Node: c.node}
@@ -46,25 +50,24 @@ func (c *commands) meta() command.Meta {
 
 var benchNAS = [...]string{"nas-0", "nas-1", "nas-2", "nas-3", "nas-4", "nas-5", "nas-6", "nas-7", "nas-8", "nas-9", "nas-10", "nas-11", "nas-12", "nas-13", "nas-14", "nas-15"}
 
-// sessionID and login are made without fmt, which would be a twentieth of the load.
-func sessionID(i int) string {
-	b := [8]byte{}
-	for at := len(b) - 1; at >= 0; at-- {
-		b[at] = "0123456789abcdef"[i&15]
-		i >>= 4
-	}
-	return string(b[:])
+// scatter is a number that looks random, and is another for each n (the finalizer of SplitMix64).
+// The log is compressed: what differs in real life has to differ here.
+func scatter(n uint64) uint64 {
+	n = (n ^ n>>30) * 0xbf58476d1ce4e5b9
+	n = (n ^ n>>27) * 0x94d049bb133111eb
+	return n ^ n>>31
 }
 
-func login(i int) string {
-	b := [...]byte{'u', 's', 'e', 'r', 0, 0, 0, 0, 0, 0, 0, 0, 0}
-	for at := len(b) - 1; at >= 4; at-- {
-		b[at] = byte('0' + i%10)
-		i /= 10
+// sealedOf is the size and look of the i-th subscriber's sealed password and NT hash.
+func sealedOf(i int) (password, hash []byte) {
+	b := make([]byte, 0, 96)
+	for k := range 12 {
+		b = binary.BigEndian.AppendUint64(b, scatter(uint64(12*i+k)))
 	}
-	return string(b[:])
+	return b[:48], b[48:]
 }
 
+func login(i int) string          { return fmt.Sprintf("user%09d", i) }
 func subscriptionID(i int) string { return fmt.Sprintf("sub%09d", i) }
 func accountID(i int) string      { return fmt.Sprintf("acc%09d", i) }
 
@@ -123,9 +126,9 @@ func (c *commands) entities(i int) (rows []feed.Row, err error) {
 			Profile: tariff.Profile{SessionLimit: 2, InterimSeconds: 300}, Overrun: tariff.Owed})
 		return rows, err
 	}
-	sealed := bytes.Repeat([]byte{byte(i)}, 48) // of a sealed password's size
+	password, hash := sealedOf(i)
 	add(feed.KindSubscription, subscriptionID(i), &feed.Subscription{ID: subscriptionID(i), Account: accountID(i), Login: login(i),
-		Offering: "prepaid", Password: sealed, NTHash: sealed})
+		Offering: "prepaid", Password: password, NTHash: hash})
 	for p, bucket := range []string{"/bonus", "/cash"} {
 		id := accountID(i) + bucket
 		add(feed.KindLease, id, &feed.Lease{Bucket: id, Account: accountID(i), Unit: "EUR", Priority: p, Epoch: 1, Granted: 1 << 40})
@@ -156,13 +159,30 @@ func (c *commands) fillFeed(ctx context.Context, s *store.Store) error {
 	return nil
 }
 
-// report is an interim of a session at a step of its life, a second each.
-func (c *commands) report(session int, step int64) command.Accounting {
-	return command.Accounting{
-		Meta: c.meta(), NAS: benchNAS[session%len(benchNAS)], SessionID: sessionID(session), Login: login(session + 1),
-		Status: command.Interim, Event: benchStart + step, Seconds: step, In: uint64(step) * 1000, Out: uint64(step) * 9000, Giga: true,
-		CallingStation: "02-00-00-00-00-01", NASPort: "1/1/1", FramedIP: "10.0.0.1",
+// textsOf are a session's id, login, calling station, port and address, of 16, 13, 17, 7 and some
+// octets. They are made once, to keep the load light.
+func (c *commands) textsOf(session int) string {
+	if c.texts[session] == "" {
+		n := scatter(uint64(session))
+		b := binary.BigEndian.AppendUint64(nil, scatter(n))
+		c.texts[session] = fmt.Sprintf("%016x%s%s1/1/%03d10.%d.%d.%d", n, login(session+1), net.HardwareAddr(b[:6]), b[6], b[7], byte(n), byte(n>>8))
 	}
+	return c.texts[session]
+}
+
+// report is an interim of a session at a step of its life, a second each. At step 0 it begins.
+func (c *commands) report(session int, step int64) command.Accounting {
+	text := c.textsOf(session)
+	a := command.Accounting{
+		Meta: c.meta(), NAS: benchNAS[session%len(benchNAS)], SessionID: text[:16], Login: text[16:29], Status: command.Interim, Giga: true,
+		CallingStation: text[29:46], NASPort: text[46:53], FramedIP: text[53:], Event: benchStart - int64(scatter(uint64(session))%3600),
+	}
+	if step > 0 {
+		more := scatter(uint64(session)<<32 | uint64(step))
+		a.Event, a.Seconds = benchStart+step, benchStart+step-a.Event
+		a.In, a.Out = uint64(step)*1000+more%1000, uint64(step)*9000+more>>32%9000
+	}
+	return a
 }
 
 // upcoming is the next interim: each session in turn.

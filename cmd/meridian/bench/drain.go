@@ -1,11 +1,15 @@
 package bench
 
 import (
+	"bufio"
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"os"
 	"slices"
+	"strconv"
+	"strings"
 	"sync"
 	"syscall"
 	"time"
@@ -84,11 +88,11 @@ func drain(ctx context.Context, p *plant.Plant, cfg Config, cpus split, ingestPe
 		return nil, err
 	}
 	drained := make(chan time.Time)
-	var perS float64
+	var perS, busy float64
 	var failed error
 	go func() {
 		defer close(drained)
-		perS, failed = r.drained(ctx)
+		perS, busy, failed = r.drained(ctx)
 	}()
 	meanwhile, err := r.authorizations(ctx, drained)
 	<-drained
@@ -98,7 +102,8 @@ func drain(ctx context.Context, p *plant.Plant, cfg Config, cpus split, ingestPe
 	note := fmt.Sprintf("a backlog of %d entries, 3 edge processes, %s, %s; centre and store have one of them to themselves", cfg.Backlog, p.StoreKind(), machine())
 	return []Result{
 		newResult("region/drain_per_s", "entries/s", note, []float64{perS}),
-		newResult("region/drain_ratio", "1", fmt.Sprintf("of what the centre takes in alone, %.0f entries/s; ", ingestPerS)+note, []float64{perS / ingestPerS}),
+		newResult("region/drain_ratio", "1", fmt.Sprintf("of what the centre took in alone before, into an empty store, %.0f entries/s; ", ingestPerS)+note, []float64{perS / ingestPerS}),
+		newResult("region/drain_busy", "1", "of the time the centre was taking entries in, so of its rate for these entries, in this store, meanwhile; "+note, []float64{busy}),
 		newResult("region/auth_p99_ms_quiet", "ms", fmt.Sprintf("%d authorizations/s offered; ", authPerS)+note, []float64{quiet}),
 		newResult("region/auth_p99_ms_drain", "ms", "the same while the backlog is drained; "+note, []float64{meanwhile}),
 	}, nil
@@ -132,34 +137,60 @@ func (r *region) backlog(ctx context.Context) (uint64, error) {
 	return s.Backlog, err
 }
 
-// drained waits until nothing waits any more, and returns the entries a second from
-// the moment at which the first was seen to be taken in. It looks seldom: that costs the
-// nodes, too.
-func (r *region) drained(ctx context.Context) (float64, error) {
+// drained waits until nothing waits any more. It returns the entries a second from the moment
+// at which the first was seen to be taken in, and the share of that time in which the centre was at
+// it. It looks seldom: that costs the nodes, too.
+func (r *region) drained(ctx context.Context) (perS, busy float64, err error) {
 	says := r.cfg.counts("entries that wait for the centre")
 	look := time.NewTicker(backlogLook)
 	defer look.Stop()
 	var most uint64
 	var began time.Time
+	var before float64
 	for {
 		if err := r.plant.Ended(); err != nil {
-			return 0, err
+			return 0, 0, err
 		}
 		if left, err := r.backlog(ctx); err == nil { // else the leader changes
 			if left >= most {
 				most, began = left, time.Now()
+				if before, err = r.ingestSeconds(ctx); err != nil {
+					return 0, 0, err
+				}
 			}
 			says(left, most)
 			if left*100 <= most { // the traffic that is measured meanwhile leaves some
-				return float64(most-left) / time.Since(began).Seconds(), nil
+				after, err := r.ingestSeconds(ctx)
+				took := time.Since(began).Seconds()
+				return float64(most-left) / took, (after - before) / took, err
 			}
 		}
 		select {
 		case <-look.C:
 		case <-ctx.Done():
-			return 0, ctx.Err()
+			return 0, 0, ctx.Err()
 		}
 	}
+}
+
+// ingestSeconds is for how long the centre has been taking batches in since it was started.
+func (r *region) ingestSeconds(ctx context.Context) (float64, error) {
+	const name = "meridian_central_ingest_seconds_total "
+	q, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+r.plant.CentreHTTP()+"/metrics", nil)
+	if err != nil {
+		return 0, err
+	}
+	answer, err := http.DefaultClient.Do(q)
+	if err != nil {
+		return 0, err
+	}
+	defer answer.Body.Close()
+	for lines := bufio.NewScanner(answer.Body); lines.Scan(); {
+		if value, is := strings.CutPrefix(lines.Text(), name); is {
+			return strconv.ParseFloat(value, 64)
+		}
+	}
+	return 0, fmt.Errorf("the centre's metrics (%s) lack %s", answer.Status, name)
 }
 
 // authorizations offers logins of flat-rate subscribers at a steady rate until end and

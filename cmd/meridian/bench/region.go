@@ -26,7 +26,10 @@ const (
 	throughputSubscribers = 20_000
 	throughputFlight      = 8192
 	offeredPerS           = 50_000
-	snapshotPerS          = 5_000 // commands a second while a snapshot is written
+	// warmCommands come before those that are measured. By then each member has collected its garbage once, and
+	// uses its memory again, as a node in service does: to get it from the kernel is a tenth of a new process's work.
+	warmCommands = 1_500_000
+	snapshotPerS = 5_000 // commands a second while a snapshot is written
 )
 
 // regionParts are what `bench region` measures, in this order: three processes for
@@ -80,8 +83,8 @@ func regionSpeed(ctx context.Context, cfg Config, dir string) ([]Result, error) 
 		return nil, err
 	}
 	return []Result{
-		newResult("region/commands_per_s", "1/s", fmt.Sprintf("closed loop, %d in flight; ", throughputFlight)+speedNote(), perS[1:]),
-		newResult("region/single_p50_ms", "ms", "one in flight; "+speedNote(), single[1:]),
+		newResult("region/commands_per_s", "1/s", fmt.Sprintf("closed loop, %d in flight; ", throughputFlight)+speedNote(), perS),
+		newResult("region/single_p50_ms", "ms", "one in flight; "+speedNote(), single),
 	}, nil
 }
 
@@ -107,9 +110,9 @@ func regionSteady(ctx context.Context, cfg Config, dir string) ([]Result, error)
 	}
 	note := fmt.Sprintf("open loop, %d/s offered at the leader; ", offeredPerS) + speedNote()
 	return []Result{
-		newResult("region/p99_ms_at_50k", "ms", note, p99[1:]), newResult("region/p50_ms_at_50k", "ms", note, p50[1:]),
-		newResult("region/cpu_us_at_50k", "us", "CPU of a command, all processes and the load; "+note, cpu[1:]),
-		newResult("region/batch_at_50k", "commands", "in a log entry; "+note, batch[1:]),
+		newResult("region/p99_ms_at_50k", "ms", note, p99), newResult("region/p50_ms_at_50k", "ms", note, p50),
+		newResult("region/cpu_us_at_50k", "us", "CPU of a command, all processes and the load; "+note, cpu),
+		newResult("region/batch_at_50k", "commands", "in a log entry; "+note, batch),
 	}, nil
 }
 
@@ -117,8 +120,7 @@ func speedNote() string {
 	return "interims charged by the real state machine, 3 processes, one disk, " + machine()
 }
 
-// underLoad runs a measurement of three members, once more than asked: the first one
-// warms up.
+// underLoad runs a measurement of three members that are warm.
 func underLoad(ctx context.Context, cfg Config, dir string, run func(*memberRegion, *memberProcess) error) (err error) {
 	r, err := openRegion(cfg, dir, 3, loadDimensions{Subscribers: throughputSubscribers, Sessions: throughputSubscribers}, false)
 	if err != nil {
@@ -132,7 +134,14 @@ func underLoad(ctx context.Context, cfg Config, dir string, run func(*memberRegi
 	if _, err := lead.ask(request{Do: "fill"}); err != nil {
 		return err
 	}
-	for range cfg.Runs + 1 {
+	for done := 0.0; done < warmCommands; {
+		a, err := lead.ask(request{Do: "closed", InFlight: throughputFlight, Seconds: 1})
+		if err != nil {
+			return err
+		}
+		done += a.PerS
+	}
+	for range cfg.Runs {
 		if err := run(r, lead); err != nil {
 			return err
 		}

@@ -1,7 +1,6 @@
 package bench
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -73,7 +72,7 @@ func appendSubscribers(ctx context.Context, db *cockroach.DB, cfg *Config) (last
 	for first := 1; first <= n; first += seedAppend {
 		var changes []centralfeed.Change
 		for i := first; i < min(first+seedAppend, n+1); i++ {
-			sealed := bytes.Repeat([]byte{byte(i)}, 48) // of a sealed password's size
+			password, hash := sealedOf(i)
 			bucket := accountID(i) + "/cash"
 			for _, e := range []struct {
 				kind   feed.Kind
@@ -82,7 +81,7 @@ func appendSubscribers(ctx context.Context, db *cockroach.DB, cfg *Config) (last
 			}{
 				{feed.KindLease, bucket, &feed.Lease{Bucket: bucket, Account: accountID(i), Unit: plant.Currency, Epoch: 1, Granted: 1 << 40}},
 				{feed.KindSubscription, subscriptionID(i), &feed.Subscription{ID: subscriptionID(i), Account: accountID(i), Login: fmt.Sprintf("bench%09d", i),
-					Offering: plant.Person(1).Offering(), Password: sealed, NTHash: sealed}},
+					Offering: plant.Person(1).Offering(), Password: password, NTHash: hash}},
 			} {
 				c, err := centralfeed.NewChange(plant.Region, e.kind, e.id, 1, e.entity)
 				if err != nil {
