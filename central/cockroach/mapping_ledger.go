@@ -157,11 +157,13 @@ func (t ledgerStore) BucketsBefore(ctx context.Context, account string, before i
 }
 
 // OwedBefore asks the postings of the entries: who bears an overrun stands in the
-// entry's detail, which is no column. The source is settlement.Source.
+// entry's detail, which is no column. The source is settlement.Source. It is no join, which a
+// planner may begin with the postings: an entry cannot be found by its source.
 func (t ledgerStore) OwedBefore(ctx context.Context, account string, unit journal.Unit, before int64) (int64, error) {
-	return row(ctx, t.tx, "overrun and fees owed", pgx.RowTo[int64], `SELECT coalesce(sum(p.amount), 0)::INT8
-		FROM ledger_entries AS e JOIN postings AS p ON p.source = 'entry/' || e.region || '/' || e.epoch::TEXT || '/' || e.seq::TEXT
-		WHERE e.account = $1 AND e.account <> '' AND e.at_us < $2 AND e.unit = $3 AND e.kind IN ($4, $6, $7) AND NOT e.suspense AND p.account = $5`,
+	return row(ctx, t.tx, "overrun and fees owed", pgx.RowTo[int64], `SELECT coalesce(sum(owed.amount), 0)::INT8
+		FROM ledger_entries AS e, LATERAL (SELECT sum(p.amount) AS amount FROM postings AS p
+			WHERE p.source = 'entry/' || e.region || '/' || e.epoch::TEXT || '/' || e.seq::TEXT AND p.account = $5) AS owed
+		WHERE e.account = $1 AND e.account <> '' AND e.at_us < $2 AND e.unit = $3 AND e.kind IN ($4, $6, $7) AND NOT e.suspense`,
 		account, before, string(unit), int16(journal.KindOverrun), journal.Receivable+account, int16(journal.KindOwed), int16(journal.KindReversed))
 }
 
