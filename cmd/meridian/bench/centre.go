@@ -24,9 +24,39 @@ const (
 	ingestPrepared = 20   // batches made ahead, outside the measured time
 )
 
-// centreBench takes a region's ledger in, as the link's sink does: usage records
-// and their charges by turns, settled and posted.
+// centreBench measures an intake.
 func centreBench(ctx context.Context, p *plant.Plant, cfg Config) ([]Result, error) {
+	in, err := openIntake(ctx, p, cfg)
+	if err != nil {
+		return nil, err
+	}
+	defer in.close()
+	var rates, cpu []float64
+	for range cfg.Runs {
+		perS, cpuUS, err := in.run(ctx, cfg.duration())
+		if err != nil {
+			return nil, err
+		}
+		rates, cpu = append(rates, perS), append(cpu, cpuUS)
+	}
+	note := fmt.Sprintf("one region, batches of %d, %s, %s", ingestBatch, p.StoreKind(), machine())
+	return []Result{
+		newResult("centre/ingest_per_s", "entries/s", note, rates),
+		newResult("centre/ingest_cpu_us", "us", "an entry, the centre's services and all processes of the store; "+note, cpu),
+	}, nil
+}
+
+// intake takes a region's ledger in, as the link's sink does, with no link before it: usage
+// records and their charges by turns, settled and posted.
+type intake struct {
+	plant  *plant.Plant
+	db     *cockroach.DB
+	sink   link.Sink
+	ledger ledger
+}
+
+// openIntake gives a plant its accounts, and warms its store up by one run.
+func openIntake(ctx context.Context, p *plant.Plant, cfg Config) (*intake, error) {
 	if err := p.Provision(ctx, ingestAccounts, func(int64) {}); err != nil {
 		return nil, err
 	}
@@ -38,48 +68,56 @@ func centreBench(ctx context.Context, p *plant.Plant, cfg Config) ([]Result, err
 	if err != nil {
 		return nil, err
 	}
-	defer db.Close()
 	gcgoal.Keep(ctx) // as in a centre's process
 	var ids int
-	sink := central.NewServices(db, central.Deps{Sealer: central.Rings{}, Now: time.Now, NewID: func() string { ids++; return "bench-" + strconv.Itoa(ids) }, Feed: feed.DefaultConfig(), Log: cfg.Logger}).Regions
-	l := &ledger{}
-	if err := ingest(ctx, sink, l.epoch()); err != nil {
+	newID := func() string { ids++; return "bench-" + strconv.Itoa(ids) }
+	in := &intake{plant: p, db: db}
+	in.sink = central.NewServices(db, central.Deps{Sealer: central.Rings{}, Now: time.Now, NewID: newID, Feed: feed.DefaultConfig(), Log: cfg.Logger}).Regions
+	if err = in.take(ctx, in.ledger.epoch()); err == nil {
+		_, _, err = in.run(ctx, cfg.duration())
+	}
+	if err != nil {
+		in.close()
 		return nil, err
 	}
-	note := fmt.Sprintf("one region, batches of %d, %s, %s", ingestBatch, p.StoreKind(), machine())
-	var rates, cpu []float64
-	for run := range cfg.Runs + 1 { // the first one warms up
-		var spent, used time.Duration
-		entries := 0
-		for spent < cfg.duration() {
-			batches := l.batches(ingestPrepared)
-			before, err := ingestCPU(p)
-			if err != nil {
-				return nil, err
-			}
-			began := time.Now()
-			for _, b := range batches {
-				if err := ingest(ctx, sink, b); err != nil {
-					return nil, err
-				}
-				entries += len(b.Entries)
-			}
-			spent += time.Since(began)
-			after, err := ingestCPU(p)
-			if err != nil {
-				return nil, err
-			}
-			used += after - before
+	return in, nil
+}
+
+func (in *intake) close() { in.db.Close() }
+
+// run takes batches in for d at least. It returns the entries a second, and the microseconds of CPU of one.
+func (in *intake) run(ctx context.Context, d time.Duration) (perS, cpuUS float64, err error) {
+	var spent, used time.Duration
+	entries := 0
+	for spent < d {
+		batches := in.ledger.batches(ingestPrepared)
+		before, err := ingestCPU(in.plant)
+		if err != nil {
+			return 0, 0, err
 		}
-		if run > 0 {
-			rates = append(rates, float64(entries)/spent.Seconds())
-			cpu = append(cpu, float64(used.Microseconds())/float64(entries))
+		began := time.Now()
+		for _, b := range batches {
+			if err := in.take(ctx, b); err != nil {
+				return 0, 0, err
+			}
+			entries += len(b.Entries)
 		}
+		spent += time.Since(began)
+		after, err := ingestCPU(in.plant)
+		if err != nil {
+			return 0, 0, err
+		}
+		used += after - before
 	}
-	return []Result{
-		newResult("centre/ingest_per_s", "entries/s", note, rates),
-		newResult("centre/ingest_cpu_us", "us", "an entry, the centre's services and all processes of the store; "+note, cpu),
-	}, nil
+	return float64(entries) / spent.Seconds(), float64(used.Microseconds()) / float64(entries), nil
+}
+
+func (in *intake) take(ctx context.Context, b link.Batch) error {
+	_, refused, err := in.sink.Ingest(ctx, plant.Region, b)
+	if err == nil && refused != nil {
+		err = fmt.Errorf("batch from entry %d was refused: %+v", b.FirstSeq, *refused)
+	}
+	return err
 }
 
 // ingestCPU is what the services, which run in this process, and the store have
@@ -91,19 +129,6 @@ func ingestCPU(p *plant.Plant) (time.Duration, error) {
 	}
 	store, err := familyCPU(p.StorePID())
 	return time.Duration(self.Utime.Nano()+self.Stime.Nano()) + store, err
-}
-
-// sink is the part of the link's sink that is measured.
-type sink interface {
-	Ingest(ctx context.Context, region string, b link.Batch) (link.Ack, *link.Refused, error)
-}
-
-func ingest(ctx context.Context, s sink, b link.Batch) error {
-	_, refused, err := s.Ingest(ctx, plant.Region, b)
-	if err == nil && refused != nil {
-		err = fmt.Errorf("batch from entry %d was refused: %+v", b.FirstSeq, *refused)
-	}
-	return err
 }
 
 // ledger makes a region's entries, chained.

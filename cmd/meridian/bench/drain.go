@@ -26,6 +26,8 @@ const (
 	authPerS   = 200 // authorizations offered while their latency is measured
 	// backlogLook is how often the backlog is looked at while it is drained.
 	backlogLook = 250 * time.Millisecond
+	// leastShare is the fewest entries of a backlog for one run: it must last for several looks.
+	leastShare = 100_000
 )
 
 // diskFits refuses a backlog for which the disk is too small.
@@ -41,9 +43,13 @@ func diskFits(dir string, entries int) error {
 	return nil
 }
 
-// drainBench cuts a region off until it has a backlog, and measures how fast that is
-// taken in and what it does to authorizations, beside what the centre can take in.
+// drainBench cuts a region off until it has a backlog, and measures how fast that is taken in and
+// what it does to authorizations. What it is compared with is measured by turns with it, since a
+// machine's speed drifts by more in minutes than the two differ: see drain.run.
 func drainBench(ctx context.Context, cfg Config) (_ []Result, err error) {
+	if cfg.Backlog/cfg.Runs < leastShare {
+		return nil, exitcode.Misuse("--backlog %d is drained in --runs %d parts, each too short to be measured: give %d entries a run at least", cfg.Backlog, cfg.Runs, leastShare)
+	}
 	if err := diskFits(os.TempDir(), cfg.Backlog); err != nil {
 		return nil, err
 	}
@@ -55,58 +61,103 @@ func drainBench(ctx context.Context, cfg Config) (_ []Result, err error) {
 	if err := moveTo(cpus.centre); err != nil {
 		return nil, err
 	}
-	ingest, err := inPlant(centreBench)(ctx, cfg)
-	if err != nil {
-		return nil, err
-	}
-	return inPlant(func(ctx context.Context, p *plant.Plant, cfg Config) ([]Result, error) {
-		return drain(ctx, p, cfg, cpus, ingest[0].Value)
+	return inPlant(func(ctx context.Context, other *plant.Plant, cfg Config) ([]Result, error) {
+		alone, err := openIntake(ctx, other, cfg)
+		if err != nil {
+			return nil, err
+		}
+		defer alone.close()
+		if err := errors.Join(other.KillCentre(), other.Relay.Close()); err != nil { // the next plant takes their addresses
+			return nil, err
+		}
+		return inPlant(func(ctx context.Context, p *plant.Plant, cfg Config) ([]Result, error) {
+			d := &drain{region: &region{plant: p, cfg: cfg}, cpus: cpus, alone: alone}
+			defer d.close()
+			return d.measure(ctx)
+		})(ctx, cfg)
 	})(ctx, cfg)
 }
 
-func drain(ctx context.Context, p *plant.Plant, cfg Config, cpus split, ingestPerS float64) ([]Result, error) {
-	r := &region{plant: p, cfg: cfg}
-	defer r.close()
-	if err := moveTo(cpus.region); err != nil {
+// drain is a region with a backlog, and the figures of its runs.
+type drain struct {
+	*region
+	cpus  split
+	alone *intake // with a store of its own
+
+	perS, alonePerS, busy, quietMS, meanwhileMS []float64
+}
+
+func (d *drain) measure(ctx context.Context) ([]Result, error) {
+	if err := moveTo(d.cpus.region); err != nil {
 		return nil, err
 	}
-	if err := r.open(ctx); err != nil {
+	if err := d.open(ctx); err != nil {
 		return nil, err
 	}
-	quiet, err := r.authorizations(ctx, time.After(cfg.duration()))
+	if err := d.plant.KillCentre(); err != nil {
+		return nil, err
+	}
+	if err := d.pile(ctx, uint64(d.cfg.Backlog)); err != nil {
+		return nil, err
+	}
+	share := d.cfg.Backlog / d.cfg.Runs
+	for n := 1; n <= d.cfg.Runs; n++ {
+		d.cfg.say("the backlog is there; part %d of %d is drained", n, d.cfg.Runs)
+		// The traffic that is measured meanwhile leaves some entries.
+		if err := d.run(ctx, uint64(share*(d.cfg.Runs-n)+share/100)); err != nil {
+			return nil, err
+		}
+	}
+	note := fmt.Sprintf("a backlog of %d entries, 3 edge processes, %s, %s; centre and store have one of them to themselves", d.cfg.Backlog, d.plant.StoreKind(), machine())
+	return []Result{
+		newResult("region/drain_per_s", "entries/s", note, d.perS),
+		newResult("region/drain_alone_per_s", "entries/s", "what a centre takes in with no link and a new store, just before; "+note, d.alonePerS),
+		newResult("region/drain_ratio", "1", "the one to the other, run by run; "+note, ratios(d.perS, d.alonePerS)),
+		newResult("region/drain_busy", "1", "of the time the centre was taking entries in; "+note, d.busy),
+		newResult("region/auth_p99_ms_quiet", "ms", fmt.Sprintf("%d authorizations/s offered, just before; ", authPerS)+note, d.quietMS),
+		newResult("region/auth_p99_ms_drain", "ms", "the same while the backlog is drained; "+note, d.meanwhileMS),
+		newResult("region/auth_p99_ratio", "1", "the one to the other, run by run; "+note, ratios(d.meanwhileMS, d.quietMS)),
+	}, nil
+}
+
+// run measures authorizations and the other centre while this one is away. Then it is back
+// until no more than rest entries wait.
+func (d *drain) run(ctx context.Context, rest uint64) error {
+	quiet, err := d.authorizations(ctx, time.After(d.cfg.duration()))
 	if err != nil {
-		return nil, err
+		return err
 	}
-	if err := p.KillCentre(); err != nil {
-		return nil, err
+	if err := moveTo(d.cpus.centre); err != nil {
+		return err
 	}
-	if err := r.pile(ctx, uint64(cfg.Backlog)); err != nil {
-		return nil, err
+	alone, _, err := d.alone.run(ctx, d.cfg.duration())
+	if err != nil {
+		return err
 	}
-	cfg.say("the backlog is there; the centre is started")
-	if err := errors.Join(moveTo(cpus.centre), p.StartCentre(ctx), moveTo(cpus.region)); err != nil {
-		return nil, err
+	if err := errors.Join(d.plant.StartCentre(ctx), moveTo(d.cpus.region)); err != nil {
+		return err
 	}
 	drained := make(chan time.Time)
 	var perS, busy float64
 	var failed error
 	go func() {
 		defer close(drained)
-		perS, busy, failed = r.drained(ctx)
+		perS, busy, failed = d.drained(ctx, rest)
 	}()
-	meanwhile, err := r.authorizations(ctx, drained)
+	meanwhile, err := d.authorizations(ctx, drained)
 	<-drained
-	if err = errors.Join(err, failed); err != nil {
-		return nil, err
+	d.perS, d.alonePerS, d.busy = append(d.perS, perS), append(d.alonePerS, alone), append(d.busy, busy)
+	d.quietMS, d.meanwhileMS = append(d.quietMS, quiet), append(d.meanwhileMS, meanwhile)
+	return errors.Join(err, failed, d.plant.KillCentre())
+}
+
+// ratios divides run by run.
+func ratios(of, to []float64) []float64 {
+	out := make([]float64, len(of))
+	for i := range of {
+		out[i] = of[i] / to[i]
 	}
-	note := fmt.Sprintf("a backlog of %d entries, 3 edge processes, %s, %s; centre and store have one of them to themselves", cfg.Backlog, p.StoreKind(), machine())
-	return []Result{
-		newResult("region/drain_per_s", "entries/s", note, []float64{perS}),
-		newResult("region/drain_ratio", "1", fmt.Sprintf("of what the centre took in alone before, into an empty store, %.0f entries/s; ", ingestPerS)+note, []float64{perS / ingestPerS}),
-		newResult("region/drain_busy", "1", "of the time the centre was taking entries in, so of its rate for these entries, in this store, meanwhile; "+note, []float64{busy}),
-		newResult("region/auth_p99_ms_quiet", "ms", fmt.Sprintf("%d authorizations/s offered; ", authPerS)+note, []float64{quiet}),
-		newResult("region/auth_p99_ms_drain", "ms", "the same while the backlog is drained; "+note, []float64{meanwhile}),
-	}, nil
+	return out
 }
 
 // open starts the region's nodes, its subscribers and its NAS.
@@ -137,33 +188,35 @@ func (r *region) backlog(ctx context.Context) (uint64, error) {
 	return s.Backlog, err
 }
 
-// drained waits until nothing waits any more. It returns the entries a second from the moment
-// at which the first was seen to be taken in, and the share of that time in which the centre was at
+// drained waits until no more than rest entries wait. It returns the entries a second from the moment
+// at which the first were seen to be taken in, and the share of that time in which the centre was at
 // it. It looks seldom: that costs the nodes, too.
-func (r *region) drained(ctx context.Context) (perS, busy float64, err error) {
-	says := r.cfg.counts("entries that wait for the centre")
+func (r *region) drained(ctx context.Context, rest uint64) (perS, busy float64, err error) {
 	look := time.NewTicker(backlogLook)
 	defer look.Stop()
-	var most uint64
+	var most, from uint64
 	var began time.Time
 	var before float64
 	for {
 		if err := r.plant.Ended(); err != nil {
 			return 0, 0, err
 		}
-		if left, err := r.backlog(ctx); err == nil { // else the leader changes
-			if left >= most {
-				most, began = left, time.Now()
-				if before, err = r.ingestSeconds(ctx); err != nil {
-					return 0, 0, err
-				}
+		left, err := r.backlog(ctx)
+		switch now := time.Now(); {
+		case err != nil: // the leader changes
+		case began.IsZero() && left <= rest:
+			return 0, 0, errors.New("a part of the backlog was drained between two looks: give a larger --backlog, or fewer --runs")
+		case began.IsZero() && left >= most:
+			most = left
+		case began.IsZero():
+			from, began = left, now
+			if before, err = r.ingestSeconds(ctx); err != nil {
+				return 0, 0, err
 			}
-			says(left, most)
-			if left*100 <= most { // the traffic that is measured meanwhile leaves some
-				after, err := r.ingestSeconds(ctx)
-				took := time.Since(began).Seconds()
-				return float64(most-left) / took, (after - before) / took, err
-			}
+		case left <= rest:
+			after, err := r.ingestSeconds(ctx)
+			took := now.Sub(began).Seconds()
+			return float64(from-left) / took, (after - before) / took, err
 		}
 		select {
 		case <-look.C:
