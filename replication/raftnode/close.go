@@ -42,7 +42,7 @@ func (n *Node) HandOver() { n.handOnce.Do(n.handOver) }
 
 func (n *Node) handOver() {
 	budget := n.within(n.cfg.Handover)
-	if !n.leads() || budget == 0 {
+	if !n.leads() || budget == 0 || n.store.lacks() != nil { // then no follower counts as caught up
 		return
 	}
 	peers, err := n.Peers()

@@ -21,7 +21,8 @@ type virtualCluster struct {
 	trans []*raft.InmemTransport
 }
 
-func newVirtualCluster(t *testing.T) *virtualCluster {
+// newVirtualCluster lets change, if there is one, alter each node's configuration and transport.
+func newVirtualCluster(t *testing.T, change func(*Config, networkTransport) networkTransport) *virtualCluster {
 	t.Helper()
 	ca, err := identity.NewCA("test", time.Now(), 24*365*time.Hour)
 	if err != nil {
@@ -37,8 +38,11 @@ func newVirtualCluster(t *testing.T) *virtualCluster {
 			t.Fatal(err)
 		}
 		addr, tr := raft.NewInmemTransportWithTimeout(raft.ServerAddress(id), 100*time.Millisecond)
-		fsm := &listFSM{}
-		n, err := open(cfg, fsm, func(*Node) (networkTransport, error) { return tr, nil })
+		fsm, own := &listFSM{}, networkTransport(tr)
+		if change != nil {
+			own = change(&cfg, own)
+		}
+		n, err := open(cfg, fsm, func(*Node) (networkTransport, error) { return own, nil })
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -91,7 +95,7 @@ func (v *virtualCluster) leader(t *testing.T, among ...int) (int, time.Duration)
 
 func TestPartitions(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		v := newVirtualCluster(t)
+		v := newVirtualCluster(t, nil)
 		var want []string
 		lead, _ := v.leader(t, 0, 1, 2)
 		for round := range 10 {

@@ -460,8 +460,12 @@ func TestLeaderWithAHangingDiskIsReplaced(t *testing.T) {
 	if err := lost.Error(); err == nil {
 		t.Error("the stalled leader acknowledged")
 	}
-	cl.say("healed", nil)
-	cl.allHave([]string{"before", "after", "healed"})
+	all := cl.say("healed", nil).fsm.list()
+	cl.allHave(all)
+	// What was sent before the sync hung may be committed by the next leader.
+	if all = slices.DeleteFunc(all, func(cmd string) bool { return cmd == "hangs" }); !slices.Equal(all, []string{"before", "after", "healed"}) {
+		t.Errorf("applied: %q", all)
+	}
 	if st := sick.cfg.Disk.Stats(); st.Stalls == 0 || sick.cfg.Disk.Err() != nil {
 		t.Errorf("%+v, %v", st, sick.cfg.Disk.Err())
 	}

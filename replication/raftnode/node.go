@@ -154,12 +154,13 @@ func open(cfg Config, fsm raft.FSM, listen func(*Node) (networkTransport, error)
 		return nil, err
 	}
 	calls := &receiving{room: snaps.takes, hangUp: n.hangUp, committed: n.currency.tell, each: 2 * cfg.Heartbeat}
-	n.trans = guarded(canvassing{trans}, n.cfg.Disk, calls)
+	n.trans = guarded(canvassing{trans}, n.store, calls)
 	fsm, n.progress = watched(fsm)
 	log := &applying{LogCache: cache, store: n.store, snapshots: snaps, taken: func() uint64 { return n.raft.AppliedIndex() }, lost: make(chan error)}
 	if n.raft, err = newRaft(raftConfig(cfg), fsm, log, n.store, snaps, n.trans); err != nil {
 		return nil, fmt.Errorf("raftnode: start node %s of region %s: %w", cfg.NodeID, cfg.Region, err)
 	}
+	n.store.owner = n
 	n.store.running.Store(true)
 	calls.applied, calls.waits, calls.heard, calls.former = n.raft.AppliedIndex, n.waits, n.raft.LastContact, n.former
 	go calls.pass()

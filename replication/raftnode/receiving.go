@@ -6,6 +6,8 @@ import (
 	"sync"
 	"time"
 
+	"meridian/replication/disk"
+
 	"github.com/hashicorp/raft"
 )
 
@@ -17,6 +19,7 @@ import (
 // good, and two such members would refuse each other for ever.
 type receiving struct {
 	networkTransport
+	log     *store
 	room    func(octets uint64) error
 	heard   func() time.Time    // when the leader said something last
 	hangUp  func(leader string) // ends its connections
@@ -43,11 +46,19 @@ func (r *receiving) pass() {
 		case call := <-r.networkTransport.Consumer():
 			switch in := call.Command.(type) {
 			case *raft.AppendEntriesRequest:
+				if err := r.log.synced(allEntries); err != nil { // of when this member led
+					call.Respond(&raft.AppendEntriesResponse{}, err)
+					continue
+				}
 				r.committed(in.LeaderCommitIndex)
 				call.Command = behind(*in, r.applied())
 			case *raft.RequestPreVoteRequest:
 				if r.waits() {
 					call.Respond(&raft.RequestPreVoteResponse{}, errNoMember)
+					continue
+				}
+				if r.log.disk.Stalled() { // the vote would not follow, and the term be lost
+					call.Respond(&raft.RequestPreVoteResponse{}, disk.ErrStalled)
 					continue
 				}
 				if leader := r.former(); leader != nil {

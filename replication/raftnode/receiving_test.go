@@ -195,7 +195,7 @@ func (a asked) Consumer() <-chan raft.RPC { return a.calls }
 func TestSnapshotOfWhatIsBeingApplied(t *testing.T) {
 	var applied atomic.Uint64
 	others := asked{calls: make(chan raft.RPC)}
-	r := &receiving{networkTransport: others, calls: make(chan raft.RPC), closed: make(chan struct{}), applied: applied.Load, committed: func(uint64) {}}
+	r := &receiving{networkTransport: others, log: &store{}, calls: make(chan raft.RPC), closed: make(chan struct{}), applied: applied.Load, committed: func(uint64) {}}
 	go r.pass()
 	defer close(r.closed)
 	others.calls <- raft.RPC{Command: &raft.AppendEntriesRequest{Term: 5, LeaderCommitIndex: 28}}

@@ -18,26 +18,26 @@ type networkTransport interface {
 	raft.WithClose
 }
 
-// silent is a transport that does not speak while the disk is stalled. Raft writes
-// its log in the same loop that looks after the leader's lease, but sends its
-// heartbeats in others: a leader whose disk hangs would lead on for ever without
-// committing anything. Once it is silent the others elect.
+// silent is a transport that does not speak while the disk is stalled. Raft sends its
+// heartbeats whatever its log does: a leader whose disk hangs would lead on for ever without
+// committing anything. Once it is silent the others elect. And it keeps a follower's
+// answer back until the leader has the entries on its own disk: see overlap.go.
 type silent struct {
 	networkTransport
-	disk *disk.Layer
+	log *store
 }
 
 // guarded is a transport that is silent while the disk is stalled, and minds the snapshots that come.
-func guarded(t networkTransport, layer *disk.Layer, r *receiving) raft.Transport {
-	r.networkTransport, r.calls, r.closed = t, make(chan raft.RPC), make(chan struct{})
-	return &silent{networkTransport: r, disk: layer}
+func guarded(t networkTransport, log *store, r *receiving) raft.Transport {
+	r.networkTransport, r.log, r.calls, r.closed = t, log, make(chan raft.RPC), make(chan struct{})
+	return &silent{networkTransport: r, log: log}
 }
 
 func (s *silent) mute() error {
-	if s.disk.Stalled() {
+	if s.log.disk.Stalled() {
 		return fmt.Errorf("raftnode: %w", disk.ErrStalled)
 	}
-	return nil
+	return s.log.lacks()
 }
 
 // AppendEntries implements raft.Transport.
@@ -45,7 +45,10 @@ func (s *silent) AppendEntries(id raft.ServerID, to raft.ServerAddress, in *raft
 	if err := s.mute(); err != nil {
 		return err
 	}
-	return s.networkTransport.AppendEntries(id, to, in, out)
+	if err := s.networkTransport.AppendEntries(id, to, in, out); err != nil {
+		return err
+	}
+	return s.log.counts(in)
 }
 
 // AppendEntriesPipeline implements raft.Transport.
@@ -58,6 +61,14 @@ func (s *silent) AppendEntriesPipeline(id raft.ServerID, to raft.ServerAddress) 
 		return nil, err
 	}
 	return newPipeline(p, s), nil
+}
+
+// RequestPreVote implements raft.WithPreVote: who could not lead does not stand for election.
+func (s *silent) RequestPreVote(id raft.ServerID, to raft.ServerAddress, in *raft.RequestPreVoteRequest, out *raft.RequestPreVoteResponse) error {
+	if err := s.mute(); err != nil {
+		return err
+	}
+	return s.networkTransport.RequestPreVote(id, to, in, out)
 }
 
 // InstallSnapshot implements raft.Transport.
@@ -93,6 +104,9 @@ func (p *pipeline) pass() {
 	for {
 		select {
 		case f := <-p.AppendPipeline.Consumer():
+			if f.Response().Success && p.of.log.counts(f.Request()) != nil {
+				f = refusal{}
+			}
 			last := !f.Response().Success || f.Response().Term > f.Request().Term
 			select {
 			case p.answers <- f:

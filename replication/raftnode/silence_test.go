@@ -85,7 +85,7 @@ func pipelineTo(t *testing.T, answer *raft.AppendEntriesResponse) raft.AppendPip
 	if err != nil {
 		t.Fatal(err)
 	}
-	from := guarded(ends[0], layer, &receiving{})
+	from := guarded(ends[0], &store{disk: layer}, &receiving{})
 	t.Cleanup(func() { from.(raft.WithClose).Close() })
 	p, err := from.AppendEntriesPipeline("other", ends[1].LocalAddr())
 	if err != nil {

@@ -13,7 +13,7 @@ import (
 type Stats struct {
 	State                     string // Follower, Candidate, Leader, Shutdown
 	Term                      uint64
-	FirstIndex, LastIndex     uint64 // of the log on disk; 0 when empty
+	FirstIndex, LastIndex     uint64 // of the log, with what a leader is still syncing; 0 when empty
 	CommitIndex, AppliedIndex uint64
 	EntriesStored             uint64 // since the start
 	BytesStored               uint64 // sealed, since the start

@@ -35,7 +35,7 @@ const (
 // bound to its index, term and type, and the mark of its end. It implements
 // raft.LogStore, raft.StableStore and raft.MonotonicLogStore.
 type store struct {
-	logEngine // the stable store, FirstIndex, LastIndex, IsMonotonic
+	logEngine // the stable store, FirstIndex, IsMonotonic
 	ring      *seal.Ring
 	mark      *mark
 	disk      *disk.Layer
@@ -46,6 +46,9 @@ type store struct {
 	other     atomic.Uint64 // the same of entries that are no commands
 	sealed    []byte        // of the entries that were stored last; the engines keep none of it
 	counters  *counters
+
+	owner   owner                   // set before running is
+	overlap atomic.Pointer[overlap] // the newest
 }
 
 // counters are shared by the parts of a node; see Stats.
@@ -158,6 +161,7 @@ func (s *store) goOnAfter(snapshotIndex, inTerm uint64) error {
 
 // GetLog implements raft.LogStore.
 func (s *store) GetLog(index uint64, l *raft.Log) error {
+	_ = s.synced(index) // else it is not found
 	if err := s.logEngine.GetLog(index, l); err != nil {
 		return err // raft compares with its own sentinel
 	}
@@ -186,13 +190,23 @@ func (s *store) isCommand(index uint64) bool {
 	return err == nil && l.Type == raft.LogCommand || err != nil && !errors.Is(err, raft.ErrLogNotFound)
 }
 
+// LastIndex implements raft.LogStore.
+func (s *store) LastIndex() (uint64, error) {
+	_ = s.synced(allEntries) // else it ends before them
+	return s.logEngine.LastIndex()
+}
+
 // StoreLog implements raft.LogStore.
 func (s *store) StoreLog(l *raft.Log) error { return s.StoreLogs([]*raft.Log{l}) }
 
-// StoreLogs implements raft.LogStore. It returns after the entries are synced.
+// StoreLogs implements raft.LogStore. It returns after the entries are synced, but for a leader's
+// commands: see overlap.go.
 func (s *store) StoreLogs(logs []*raft.Log) error {
 	if len(logs) == 0 {
 		return nil
+	}
+	if err := s.synced(allEntries); err != nil {
+		return err
 	}
 	if err := s.disk.Room(); err != nil && !s.cut.Load() {
 		return fmt.Errorf("raftnode: store entries from %d: %w", logs[0].Index, err)
@@ -210,14 +224,25 @@ func (s *store) StoreLogs(logs []*raft.Log) error {
 	if cap(room) <= keptRoom {
 		s.sealed = room
 	}
+	if s.overlaps(logs) {
+		s.writeBeside(sealed)
+		return nil
+	}
+	return s.write(sealed)
+}
+
+// write appends sealed entries and syncs them.
+func (s *store) write(sealed []*raft.Log) error {
+	last := sealed[len(sealed)-1].Index
 	if err := s.logEngine.StoreLogs(sealed); err != nil {
-		err = s.broken(err)
-		return fmt.Errorf("raftnode: store entries %d to %d: %w", logs[0].Index, logs[len(logs)-1].Index, err)
+		return fmt.Errorf("raftnode: store entries %d to %d: %w", sealed[0].Index, last, s.broken(err))
 	}
 	s.cut.Store(false)
-	s.counters.entriesStored.Add(uint64(len(logs)))
-	s.counters.bytesStored.Add(uint64(len(room)))
-	return s.mark.write(logs[len(logs)-1].Index)
+	s.counters.entriesStored.Add(uint64(len(sealed)))
+	for _, l := range sealed {
+		s.counters.bytesStored.Add(uint64(len(l.Data)))
+	}
+	return s.mark.write(last)
 }
 
 // DeleteRange implements raft.LogStore: the range is a prefix, a suffix, or all.
@@ -279,7 +304,10 @@ func (s *store) SetUint64(key []byte, val uint64) error {
 }
 
 // Close closes the log and its mark.
-func (s *store) Close() error { return errors.Join(s.logEngine.Close(), s.mark.close()) }
+func (s *store) Close() error {
+	_ = s.synced(allEntries) // the disk's layer has the error
+	return errors.Join(s.logEngine.Close(), s.mark.close())
+}
 
 func entryAdditional(index, term uint64, kind raft.LogType) []byte {
 	b := make([]byte, 0, len(logAdditional)+17)
