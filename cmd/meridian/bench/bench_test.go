@@ -6,9 +6,11 @@ import (
 	"os"
 	"os/exec"
 	"reflect"
+	"strings"
 	"testing"
 	"time"
 
+	"meridian/cmd/meridian/exitcode"
 	"meridian/internal/journal"
 	"meridian/replication/link"
 )
@@ -125,5 +127,23 @@ func TestRateBenchNames(t *testing.T) {
 		if !got[name] {
 			t.Errorf("%s was not measured", name)
 		}
+	}
+}
+
+func TestParseStolen(t *testing.T) {
+	const stat = "cpu  1 2 3 4 5 6 7 300 9 10\ncpu0 1 1 1 1 1 1 1 100 0 0\ncpu1 1 1 1 1 1 1 1 200 0 0\nintr 5\n"
+	if got, err := parseStolen(stat); got != 1500*time.Millisecond || err != nil {
+		t.Errorf("%s, %v", got, err)
+	}
+	if _, err := parseStolen("cpu 1 2 3\n"); err == nil {
+		t.Error("a line without steal is taken")
+	}
+}
+
+func TestDrainOfPartsTooShortIsRefused(t *testing.T) {
+	cfg := DefaultConfig()
+	cfg.Name, cfg.Backlog, cfg.Runs = "drain", 1_000_000, 11
+	if err := Run(t.Context(), cfg); exitcode.Of(err) != exitcode.Usage || !strings.Contains(err.Error(), "--runs 11") {
+		t.Errorf("got %v", err)
 	}
 }

@@ -258,7 +258,7 @@ func (c *commands) closed(s *store.Store, inFlight int, d time.Duration) (reply,
 // over. Latency counts from when a report was due.
 func (c *commands) open(s *store.Store, perS float64, d time.Duration, until <-chan struct{}) (reply, error) {
 	began := time.Now()
-	l := &latencies{last: began}
+	l := &latencies{last: began, all: make([]time.Duration, 0, int(perS*min(d, time.Minute).Seconds())+lateOpenMax)}
 	var wg sync.WaitGroup
 	slots := make(chan struct{}, lateOpenMax)
 	var a command.Accounting // Propose keeps nothing of it

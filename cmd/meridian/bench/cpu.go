@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -60,6 +61,50 @@ func familyCPU(pid int) (time.Duration, error) {
 		sum += used
 	}
 	return sum, nil
+}
+
+// stolen is the time for which the host of a virtual machine has given its processors to
+// others although they had work, since it was started: the mean of them.
+func stolen() (time.Duration, error) {
+	stat, err := os.ReadFile("/proc/stat")
+	if err != nil {
+		return 0, err
+	}
+	return parseStolen(string(stat))
+}
+
+func parseStolen(stat string) (time.Duration, error) {
+	const steal = 8 // field of the first line, which sums up those of each processor
+	fields, cpus := strings.Fields(stat), strings.Count(stat, "\ncpu")
+	if len(fields) <= steal || cpus == 0 {
+		return 0, errors.New("/proc/stat has no processors' times")
+	}
+	ticks, err := strconv.ParseInt(fields[steal], 10, 64)
+	return time.Duration(ticks) * (time.Second / clockTicks) / time.Duration(cpus), err
+}
+
+// theft measures which part of its time the machine does not get. A tail of latencies is the
+// host's where that is more than a per cent or two.
+type theft struct {
+	began  time.Time
+	before time.Duration
+	err    error
+}
+
+func watchTheft() theft {
+	before, err := stolen()
+	return theft{time.Now(), before, err}
+}
+
+// percent is that part since the watch began.
+func (t theft) percent() (float64, error) {
+	now, err := stolen()
+	return 100 * float64(now-t.before) / float64(time.Since(t.began)), errors.Join(t.err, err)
+}
+
+// stolenResult is the figure of some runs' theft.
+func stolenResult(name string, percent []float64) Result {
+	return newResult(name, "%", "of the processors' time went to other guests of the host meanwhile (steal)", percent)
 }
 
 // statFields are the fields after the second, a name in parentheses that may hold

@@ -84,7 +84,7 @@ type drain struct {
 	cpus  split
 	alone *intake // with a store of its own
 
-	perS, alonePerS, busy, quietMS, meanwhileMS []float64
+	perS, alonePerS, busy, quietMS, meanwhileMS, steal []float64
 }
 
 func (d *drain) measure(ctx context.Context) ([]Result, error) {
@@ -117,6 +117,7 @@ func (d *drain) measure(ctx context.Context) ([]Result, error) {
 		newResult("region/auth_p99_ms_quiet", "ms", fmt.Sprintf("%d authorizations/s offered, just before; ", authPerS)+note, d.quietMS),
 		newResult("region/auth_p99_ms_drain", "ms", "the same while the backlog is drained; "+note, d.meanwhileMS),
 		newResult("region/auth_p99_ratio", "1", "the one to the other, run by run; "+note, ratios(d.meanwhileMS, d.quietMS)),
+		stolenResult("region/drain_stolen_pct", d.steal),
 	}, nil
 }
 
@@ -137,7 +138,7 @@ func (d *drain) run(ctx context.Context, rest uint64) error {
 	if err := errors.Join(d.plant.StartCentre(ctx), moveTo(d.cpus.region)); err != nil {
 		return err
 	}
-	drained := make(chan time.Time)
+	drained, theft := make(chan time.Time), watchTheft()
 	var perS, busy float64
 	var failed error
 	go func() {
@@ -146,9 +147,10 @@ func (d *drain) run(ctx context.Context, rest uint64) error {
 	}()
 	meanwhile, err := d.authorizations(ctx, drained)
 	<-drained
+	lost, unknown := theft.percent()
 	d.perS, d.alonePerS, d.busy = append(d.perS, perS), append(d.alonePerS, alone), append(d.busy, busy)
-	d.quietMS, d.meanwhileMS = append(d.quietMS, quiet), append(d.meanwhileMS, meanwhile)
-	return errors.Join(err, failed, d.plant.KillCentre())
+	d.quietMS, d.meanwhileMS, d.steal = append(d.quietMS, quiet), append(d.meanwhileMS, meanwhile), append(d.steal, lost)
+	return errors.Join(err, failed, unknown, d.plant.KillCentre())
 }
 
 // ratios divides run by run.

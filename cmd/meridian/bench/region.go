@@ -90,18 +90,23 @@ func regionSpeed(ctx context.Context, cfg Config, dir string) ([]Result, error) 
 
 // regionSteady measures commands that come at a steady rate, and what they cost.
 func regionSteady(ctx context.Context, cfg Config, dir string) ([]Result, error) {
-	var p50, p99, cpu, batch []float64
+	var p50, p99, cpu, batch, steal []float64
 	err := underLoad(ctx, cfg, dir, func(r *memberRegion, lead *memberProcess) error {
 		before, err := r.cpu()
 		if err != nil {
 			return err
 		}
+		theft := watchTheft()
 		open, err := lead.ask(request{Do: "open", PerS: offeredPerS, Seconds: float64(cfg.RunSeconds)})
 		if err != nil {
 			return err
 		}
+		lost, err := theft.percent()
+		if err != nil {
+			return err
+		}
 		after, err := r.cpu()
-		p50, p99, batch = append(p50, open.P50MS), append(p99, open.P99MS), append(batch, open.Batch)
+		p50, p99, batch, steal = append(p50, open.P50MS), append(p99, open.P99MS), append(batch, open.Batch), append(steal, lost)
 		cpu = append(cpu, 1e6*(after-before).Seconds()/float64(offeredPerS*cfg.RunSeconds))
 		return err
 	})
@@ -113,6 +118,7 @@ func regionSteady(ctx context.Context, cfg Config, dir string) ([]Result, error)
 		newResult("region/p99_ms_at_50k", "ms", note, p99), newResult("region/p50_ms_at_50k", "ms", note, p50),
 		newResult("region/cpu_us_at_50k", "us", "CPU of a command, all processes and the load; "+note, cpu),
 		newResult("region/batch_at_50k", "commands", "in a log entry; "+note, batch),
+		stolenResult("region/stolen_pct_at_50k", steal),
 	}, nil
 }
 
