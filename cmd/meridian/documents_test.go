@@ -14,6 +14,10 @@ func TestMain(m *testing.M) {
 	if os.Getenv("MERIDIAN_DOCUMENT") != "" {
 		os.Exit(run(os.Args[1:], os.Stdout, os.Stderr))
 	}
+	if os.Getenv("MERIDIAN_SLACK") != "" {
+		slackChild()
+		return
+	}
 	os.Exit(m.Run())
 }
 

@@ -17,11 +17,17 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"meridian/cmd/meridian/bench"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/internal/zones"
 )
 
-func main() { os.Exit(run(os.Args[1:], os.Stdout, os.Stderr)) }
+func main() {
+	if len(os.Args) > 1 && (os.Args[1] == "edge" || os.Args[1] == bench.MemberCommand) {
+		slackenTimers()
+	}
+	os.Exit(run(os.Args[1:], os.Stdout, os.Stderr))
+}
 
 // run executes a command line and returns its exit status. The first SIGTERM or
 // SIGINT asks the command to end; a second one ends the process at once.
