@@ -278,6 +278,9 @@ func testServer(t *testing.T, beforeCommit func(op string, attempt int) error) {
 			break
 		}
 	}
+	if strings.Contains(scrape(t, s), "\nmeridian_central_ingest_seconds_total 0\n") {
+		t.Error("five batches took no time")
+	}
 	documented(t, cfg.Registry)
 	cancel()
 	for deadline := time.Now().Add(20 * time.Second); regionLink(t, s)["cause"] != "lost"; <-time.After(5 * time.Millisecond) {

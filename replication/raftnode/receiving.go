@@ -6,9 +6,9 @@ import (
 	"sync"
 	"time"
 
-	"meridian/replication/disk"
-
 	"github.com/hashicorp/raft"
+
+	"meridian/replication/disk"
 )
 
 // receiving is a transport that does for raft what this lacks (hashicorp/raft 1.7.3). Until raft has all of a
