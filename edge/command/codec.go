@@ -446,13 +446,16 @@ func (c *Feed) append(w *canon.Writer) {
 // readFeed leaves the bodies where they are read from: they are decoded, and not kept.
 func (d *Decoder) readFeed(r *canon.Reader, newest bool) *Feed {
 	c := &Feed{Meta: readMeta(r)}
-	n, first := r.Count(5), len(d.rows)
+	n, first, kind := r.Count(5), len(d.rows), feed.Kind("")
 	for d.rows = slices.Grow(d.rows, min(n, MaxBatch)); n > 0; n-- {
 		row := feed.Row{Number: r.Uvarint()}
 		if newest {
 			row.Skipped = r.Uvarint()
 		}
-		row.Kind, row.ID, row.Version, row.Body = feed.Kind(r.String()), r.String(), r.Uvarint(), r.View()
+		if k := r.View(); string(k) != string(kind) { // rows of a kind come together
+			kind = feed.Kind(k)
+		}
+		row.Kind, row.ID, row.Version, row.Body = kind, r.String(), r.Uvarint(), r.View()
 		d.rows = append(d.rows, row)
 	}
 	if len(d.rows) > first {

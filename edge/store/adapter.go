@@ -166,13 +166,7 @@ func (a *adapter) read(l *raft.Log) ([]command.Command, error) {
 	if err != nil {
 		panic(fmt.Sprintf("edge/store: node %s stops at log index %d: %v", a.node, l.Index, err))
 	}
-	for _, c := range commands {
-		if f, ok := c.(*command.Feed); ok {
-			for i := range f.Rows {
-				f.Rows[i].ReadAhead()
-			}
-		}
-	}
+	a.entries.readAhead(commands)
 	return commands, nil
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"meridian/edge/command"
 	"meridian/internal/canon"
+	"meridian/internal/feed"
 )
 
 // A log entry is a batch of commands as edge/command frames it or, from command.LevelPacked on,
@@ -52,6 +53,19 @@ func logEntry(commands [][]byte, pack bool) []byte {
 type entryReader struct {
 	decoder command.Decoder
 	batch   []byte
+	rows    feed.Reader
+}
+
+// readAhead reads the feed's rows among the commands that were read last.
+func (r *entryReader) readAhead(commands []command.Command) {
+	r.rows.Reset()
+	for _, c := range commands {
+		if f, ok := c.(*command.Feed); ok {
+			for i := range f.Rows {
+				r.rows.ReadAhead(&f.Rows[i])
+			}
+		}
+	}
 }
 
 // read returns the commands of a log entry, which are good until the next call. Errors are

@@ -21,13 +21,31 @@ type pending struct {
 	local    bool // came from another node, which tries again: never passed on
 	done     func(command.Result, error)
 	room     [192]byte // for raw, where it fits, as a report does
+	large    *[]byte   // for raw of the feed's rows, from largeRooms
 }
 
-var pendings = sync.Pool{New: func() any { return new(pending) }}
+var (
+	pendings   = sync.Pool{New: func() any { return new(pending) }}
+	largeRooms = sync.Pool{New: func() any { return new([]byte) }}
+)
+
+// encode sets raw.
+func (p *pending) encode(c command.Command) {
+	room := p.room[:0]
+	if _, rows := c.(*command.Feed); rows {
+		p.large = largeRooms.Get().(*[]byte)
+		room = (*p.large)[:0]
+	}
+	p.raw = command.Append(room, c)
+}
 
 // recycle is for one that is committed: nothing has it then, or what is in it.
 func (p *pending) recycle() {
-	p.raw, p.local = nil, false
+	if p.large != nil && cap(p.raw) <= keptRoom {
+		*p.large = p.raw
+		largeRooms.Put(p.large)
+	}
+	p.raw, p.large, p.local = nil, nil, false
 	pendings.Put(p)
 }
 
@@ -39,7 +57,7 @@ func (p *pending) recycle() {
 // tried again until its time is over.
 func (s *Store) Propose(c command.Command, done func(command.Result, error)) {
 	p := pendings.Get().(*pending)
-	p.raw = command.Append(p.room[:0], c)
+	p.encode(c)
 	if len(p.raw) > canon.MaxBytes { // no node could read the log entry
 		done(command.Result{}, fmt.Errorf("%w: %T of %d octets, at most %d are allowed; split it", forward.ErrInvalid, c, len(p.raw), canon.MaxBytes))
 		return

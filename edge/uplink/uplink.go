@@ -240,9 +240,11 @@ func (u *Uplink) Feed(ctx context.Context, rows []link.Row) error {
 		return nil
 	}
 	c := &command.Feed{Meta: u.meta(), Rows: make([]feed.Row, 0, len(rows))}
+	var reader feed.Reader
 	for _, r := range rows {
+		reader.Reset()
 		row := feed.Row{Number: r.Number, Skipped: r.Skipped, Kind: feed.Kind(r.EntityKind), ID: r.EntityID, Version: r.EntityVersion, Body: r.Body}
-		entity, err := row.Decode()
+		entity, err := reader.Decode(&row)
 		if err == nil {
 			err = u.lacks(&row, entity, c.Rows)
 		}

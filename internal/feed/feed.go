@@ -53,15 +53,7 @@ type Row struct {
 	Version uint64
 	Body    []byte
 
-	ahead any // see ReadAhead
-}
-
-// ReadAhead reads the row for the next Decode, which returns that very entity. A row that
-// cannot be read is left for Decode to say why.
-func (r *Row) ReadAhead() {
-	if entity, err := r.Decode(); err == nil {
-		r.ahead = entity
-	}
+	ahead any // see Reader.ReadAhead
 }
 
 // Ahead is the entity that was read ahead, nil when none was.
@@ -246,6 +238,11 @@ func (r *Row) Decode() (any, error) {
 		r.ahead = nil
 		return entity, nil
 	}
+	return new(Reader).Decode(r)
+}
+
+// Decode reads a row's body as Row.Decode does, but in the reader's memory: see Reset.
+func (d *Reader) Decode(r *Row) (any, error) {
 	var entity any
 	var id *string
 	switch r.Kind {
@@ -260,10 +257,10 @@ func (r *Row) Decode() (any, error) {
 		n := &NAS{}
 		entity, id = n, &n.ID
 	case KindSubscription:
-		s := &Subscription{}
+		s := fresh(&d.subscriptions)
 		entity, id = s, &s.ID
 	case KindLease:
-		l := &Lease{}
+		l := fresh(&d.leases)
 		entity, id = l, &l.Bucket
 	case KindOrder:
 		o := &Order{}
@@ -280,7 +277,7 @@ func (r *Row) Decode() (any, error) {
 	default:
 		return nil, fmt.Errorf("%w: row %d: kind %q is not known here: upgrade this node", ErrRow, r.Number, r.Kind)
 	}
-	if err := decode(r.Body, entity); err != nil {
+	if err := d.decode(r, entity); err != nil {
 		return nil, fmt.Errorf("%w: row %d (%s %s): %w", ErrRow, r.Number, r.Kind, r.ID, err)
 	}
 	if p, ok := entity.(catalogRow); ok {

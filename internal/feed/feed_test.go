@@ -137,7 +137,7 @@ func TestReadAhead(t *testing.T) {
 		t.Fatal(err)
 	}
 	row := Row{Number: 1, Kind: KindLease, ID: "b", Version: 1, Body: body}
-	row.ReadAhead()
+	new(Reader).ReadAhead(&row)
 	row.Body = nil
 	if got, err := row.Decode(); err != nil || got.(*Lease).Granted != 5 {
 		t.Errorf("%v, %+v", err, got)
@@ -145,7 +145,7 @@ func TestReadAhead(t *testing.T) {
 	if _, err := row.Decode(); !errors.Is(err, ErrRow) {
 		t.Errorf("a second time: %v", err)
 	}
-	row.ReadAhead()
+	new(Reader).ReadAhead(&row)
 	if _, err := row.Decode(); !errors.Is(err, ErrRow) {
 		t.Errorf("read ahead in vain: %v", err)
 	}

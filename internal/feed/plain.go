@@ -4,6 +4,7 @@ import (
 	"encoding/base64"
 	"encoding/binary"
 	"encoding/json"
+	"slices"
 	"unicode/utf8"
 
 	"meridian/internal/journal"
@@ -17,11 +18,13 @@ type plain struct {
 	rest []byte
 	sep  byte // what stands before the next field
 	odd  bool
+	id   string // of the row
+	in   *Reader
 }
 
-// decode reads a body as an entity, which is empty.
-func decode(body []byte, entity any) error {
-	p := plain{rest: body, sep: '{'}
+// decode reads a row's body as an entity, which is empty.
+func (d *Reader) decode(r *Row, entity any) error {
+	p := plain{rest: r.Body, sep: '{', id: r.ID, in: d}
 	switch e := entity.(type) {
 	case *Lease:
 		if p.lease(e); !p.odd {
@@ -34,18 +37,19 @@ func decode(body []byte, entity any) error {
 		}
 		*e = Subscription{}
 	}
-	return json.Unmarshal(body, entity)
+	return json.Unmarshal(r.Body, entity)
 }
 
 func (p *plain) lease(e *Lease) {
 	for name, more := p.next(); more; name, more = p.next() {
 		switch string(name) {
 		case "bucket":
-			e.Bucket = p.text()
+			e.Bucket = p.like(p.id)
 		case "account":
 			e.Account = p.text()
 		case "unit":
-			e.Unit = journal.Unit(p.text())
+			p.in.unit = p.like(p.in.unit)
+			e.Unit = journal.Unit(p.in.unit)
 		case "priority":
 			e.Priority = int(p.number())
 		case "expires_at":
@@ -72,7 +76,7 @@ func (p *plain) subscription(e *Subscription) {
 	for name, more := p.next(); more; name, more = p.next() {
 		switch string(name) {
 		case "id":
-			e.ID = p.text()
+			e.ID = p.like(p.id)
 		case "account":
 			e.Account = p.text()
 		case "login":
@@ -82,7 +86,8 @@ func (p *plain) subscription(e *Subscription) {
 		case "nt_hash":
 			e.NTHash = p.octets()
 		case "offering":
-			e.Offering = p.text()
+			p.in.offering = p.like(p.in.offering)
+			e.Offering = p.in.offering
 		case "terminated":
 			e.Terminated = p.truth()
 		case "moving":
@@ -155,12 +160,23 @@ func special(x uint64) bool {
 
 func (p *plain) text() string { return string(p.quoted()) }
 
+// like reads a text that is likely to be one that is there already.
+func (p *plain) like(known string) string {
+	if text := p.quoted(); string(text) != known {
+		return string(text)
+	}
+	return known
+}
+
 func (p *plain) octets() []byte {
-	text := p.quoted()
-	out := make([]byte, base64.StdEncoding.DecodedLen(len(text)))
-	n, err := base64.StdEncoding.Decode(out, text)
+	text, at := p.quoted(), len(p.in.octets)
+	if len(text) == 0 {
+		return []byte{} // and not nil, as encoding/json has it
+	}
+	var err error
+	p.in.octets, err = base64.StdEncoding.AppendDecode(p.in.octets, text)
 	p.odd = p.odd || err != nil
-	return out[:n]
+	return slices.Clip(p.in.octets[at:])
 }
 
 // truth reads true: what is false is not written.

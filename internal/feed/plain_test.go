@@ -31,12 +31,12 @@ func filled[E any](t testing.TB) *E {
 
 func TestPlainKnowsAllFields(t *testing.T) {
 	body, err := Encode(filled[Lease](t))
-	p, l := plain{rest: body, sep: '{'}, Lease{}
+	p, l := plain{rest: body, sep: '{', in: new(Reader)}, Lease{}
 	if p.lease(&l); err != nil || p.odd || l != *filled[Lease](t) {
 		t.Errorf("lease: %v, odd %t, got %+v of %s", err, p.odd, l, body)
 	}
 	body, err = Encode(filled[Subscription](t))
-	p, s := plain{rest: body, sep: '{'}, Subscription{}
+	p, s := plain{rest: body, sep: '{', in: new(Reader)}, Subscription{}
 	if p.subscription(&s); err != nil || p.odd || !reflect.DeepEqual(&s, filled[Subscription](t)) {
 		t.Errorf("subscription: %v, odd %t, got %+v of %s", err, p.odd, s, body)
 	}
@@ -61,23 +61,11 @@ func FuzzPlain(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, body []byte) {
 		for _, of := range [][2]any{{&Lease{}, &Lease{}}, {&Subscription{}, &Subscription{}}} {
-			got, want := decode(body, of[0]), json.Unmarshal(body, of[1])
+			used := Reader{octets: []byte{1}, unit: "EUR", offering: "a"}
+			got, want := used.decode(&Row{ID: "a", Body: body}, of[0]), json.Unmarshal(body, of[1])
 			if (got == nil) != (want == nil) || want == nil && !reflect.DeepEqual(of[0], of[1]) {
 				t.Errorf("%q: %+v, %v; encoding/json: %+v, %v", body, of[0], got, of[1], want)
 			}
 		}
 	})
-}
-
-func BenchmarkDecodeLease(b *testing.B) {
-	body, err := Encode(&Lease{Bucket: "account-000123456/cash", Account: "account-000123456", Unit: "EUR", Epoch: 1, Granted: 1 << 40})
-	if err != nil {
-		b.Fatal(err)
-	}
-	b.ReportAllocs()
-	for b.Loop() {
-		if err := decode(body, &Lease{}); err != nil {
-			b.Fatal(err)
-		}
-	}
 }

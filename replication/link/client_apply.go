@@ -39,7 +39,7 @@ func (s *clientSession) apply() error {
 			err = s.c.applier.Acked(s.ctx, ackFromWire(ack))
 		case *pb.Down_Feed:
 			var rows []Row
-			rows, next = s.joinRows(rowsFromWire(m.Feed))
+			rows, next = s.joinRows(m.Feed.GetRows())
 			last, err = s.applyFeed(rows, last)
 		default:
 			next = nil
@@ -90,22 +90,24 @@ func (s *clientSession) lastAck(ack *pb.Ack) (*pb.Ack, *pb.Down) {
 
 // joinRows adds rows of the messages that follow, and returns the first that was not
 // added.
-func (s *clientSession) joinRows(rows []Row) ([]Row, *pb.Down) {
-	size := 0
-	for _, r := range rows {
-		size += len(r.Body)
-	}
+func (s *clientSession) joinRows(rows []*pb.Row) ([]Row, *pb.Down) {
+	size := bodyBytes(rows)
 	for {
 		next := s.waiting()
 		more := next.GetFeed().GetRows()
-		for _, r := range more {
-			size += len(r.GetBody())
-		}
+		size += bodyBytes(more)
 		if len(more) == 0 || len(rows)+len(more) > applyRows || size > applyBytes {
-			return rows, next
+			return rowsFromWire(rows), next
 		}
-		rows = append(rows, rowsFromWire(next.GetFeed())...)
+		rows = append(rows, more...)
 	}
+}
+
+func bodyBytes(rows []*pb.Row) (size int) {
+	for _, r := range rows {
+		size += len(r.GetBody())
+	}
+	return size
 }
 
 func (s *clientSession) applyFeed(rows []Row, last uint64) (uint64, error) {

@@ -80,9 +80,9 @@ func rowsToWire(rows []Row) *pb.Feed {
 	return out
 }
 
-func rowsFromWire(f *pb.Feed) []Row {
-	out := make([]Row, len(f.GetRows()))
-	for i, r := range f.GetRows() {
+func rowsFromWire(rows []*pb.Row) []Row {
+	out := make([]Row, len(rows))
+	for i, r := range rows {
 		out[i] = Row{
 			Number: r.GetNumber(), Skipped: r.GetSkipped(), EntityKind: r.GetEntityKind(), EntityID: r.GetEntityId(),
 			EntityVersion: r.GetEntityVersion(), Body: r.GetBody(),
