@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"meridian/edge/balance"
-	"meridian/internal/canon"
 )
 
 // account is what a region has of an account: its buckets of money and its pools,
@@ -16,24 +15,18 @@ type account struct {
 	one     [1]*Subscription // its only one; of those that have had several see State.families
 }
 
-// account returns an account's entry, which is made if there is none.
+// account returns an account's entry, which is made if there is none. It sets near: it is not for views.
 func (s *State) account(id string) *account {
+	if s.near != nil && s.near.id == id {
+		return s.near
+	}
 	a := s.accounts.get(id)
 	if a == nil {
 		a = &account{id: s.words.keep(id)}
 		s.accounts.put(a)
 	}
+	s.near = a
 	return a
-}
-
-// accountName reads an account's id: the text that the account has already, if it is
-// there.
-func (s *State) accountName(r *canon.Reader) string {
-	b := r.View()
-	if a := s.accounts.get(string(b)); a != nil {
-		return a.id
-	}
-	return s.words.keep(string(b))
 }
 
 // bucketsOf are an account's buckets in charging order, without those that are one

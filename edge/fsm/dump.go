@@ -6,11 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/edge/balance"
 	"meridian/edge/command"
 	"meridian/edge/session"
 	"meridian/internal/canon"
-	"meridian/internal/contract"
 	"meridian/internal/feed"
 	"meridian/internal/invariant"
 	"meridian/internal/journal"
@@ -322,139 +320,6 @@ func (s *State) loadCatalog(r *canon.Reader, format byte) {
 	for n := r.Count(5); n > 0; n-- {
 		o := &feed.Operator{ID: r.String(), Login: r.String(), Role: r.String(), TokenHash: r.Bytes(), Revoked: r.Bool()}
 		s.operators[o.ID] = o
-	}
-}
-
-func (s *State) appendBucket(w *canon.Writer, id string) {
-	b := s.buckets.get(id)
-	w.String(b.ID)
-	w.String(b.Account)
-	w.String(string(b.Unit))
-	for _, v := range [...]int64{int64(b.Priority), b.Expires, b.G, b.T, b.S, b.X, b.B, b.P, b.U, b.H, b.Allowance, b.ReclaimTo, b.Wanted} {
-		w.Varint(v)
-	}
-	appendMade(w, b.Made)
-	w.Uvarint(b.Row)
-}
-
-func (s *State) appendSubscription(w *canon.Writer, id string) {
-	sub := s.subscriptions.get(id)
-	x := sub.seldom()
-	for _, v := range [...]string{sub.ID, sub.Account, sub.Login, sub.secrets[:sub.password], sub.secrets[sub.password:], sub.sold(), sub.Offering} {
-		w.String(v)
-	}
-	for _, v := range [...]bool{sub.ended, sub.Barred, sub.Terminated, sub.Lapsed, s.logins.get(sub.Login) == sub} {
-		w.Bool(v)
-	}
-	w.Uvarint(sub.Version)
-	appendFormer(w, x.former)
-	w.Varint(sub.PaidUntil)
-	w.Varint(sub.wake)
-	sub.Contract.Append(w)
-	w.Uvarint(uint64(len(x.fired)))
-	for _, name := range x.fired {
-		w.String(name)
-	}
-	w.Uvarint(sub.Row)
-	appendCounted(w, x.counted)
-	w.Uvarint(uint64(sub.Held))
-	w.Uvarint(uint64(len(x.had)))
-	for _, name := range x.had {
-		w.String(name)
-	}
-	w.Varint(x.quiet)
-	w.Uvarint(x.over)
-	w.Varint(x.turbo)
-	appendGifts(w, x.gifts)
-	appendMove(w, &x)
-	w.Varint(x.overdue)
-	w.String(x.address)
-	w.Uvarint(uint64(sub.birthday))
-}
-
-func (s *State) loadBuckets(r *canon.Reader, t *texts, format byte) {
-	for n := r.Count(16); n > 0; n-- {
-		b := &balance.Bucket{ID: t.keep(string(r.View())), Account: s.accountName(r), Unit: journal.Unit(t.read(r)), Priority: int(r.Varint())}
-		for _, p := range [...]*int64{&b.Expires, &b.G, &b.T, &b.S, &b.X, &b.B, &b.P, &b.U, &b.H, &b.Allowance, &b.ReclaimTo, &b.Wanted} {
-			*p = r.Varint()
-		}
-		if format >= 4 {
-			b.Made = readMade(r, t)
-			b.Row = r.Uvarint()
-		} else {
-			b.Row = versionOf(&t.leases, b.ID)
-		}
-		s.buckets.put(b)
-		s.fileBucket(b)
-		s.count(b)
-		if b.Wanted > b.G {
-			s.asked(b)
-		}
-	}
-}
-
-func (s *State) loadSubscriptions(r *canon.Reader, t *texts, format byte) {
-	for n := r.Count(15); n > 0; n-- {
-		sub := &Subscription{row: row{ID: t.keep(string(r.View())), Account: s.accountName(r), Login: t.keep(string(r.View()))}}
-		sub.readSecrets(r, format >= 2)
-		sold := t.read(r)
-		sub.Offering = t.read(r)
-		var x seldom
-		previous := ""
-		if format < 7 {
-			previous = t.read(r)
-		}
-		var ownsLogin bool
-		for _, p := range [...]*bool{&sub.ended, &sub.Barred, &sub.Terminated, &sub.Lapsed, &ownsLogin} {
-			*p = r.Bool()
-		}
-		if sub.Version = r.Uvarint(); format < 7 {
-			x.former = formerOnly(previous, r.Varint())
-		} else {
-			x.former = readFormer(r, t)
-		}
-		sub.PaidUntil = r.Varint()
-		if wake := r.Varint(); wake != 0 {
-			s.wakeRenewal(sub, wake)
-		}
-		if format >= 4 {
-			sub.Contract = contract.Read(r, t.one)
-			for m := r.Count(1); m > 0; m-- {
-				x.fired = append(x.fired, t.read(r))
-			}
-			sub.Row = r.Uvarint()
-			x.counted = readCounted(r, t)
-			sub.Held = r.Uint32()
-			for m := r.Count(1); m > 0; m-- {
-				x.had = append(x.had, t.read(r))
-			}
-		} else {
-			sub.Row = versionOf(&t.subscriptions, sub.ID)
-		}
-		if format >= 5 {
-			x.quiet, x.over, x.turbo = r.Varint(), r.Uvarint(), r.Varint()
-			x.gifts = readGifts(r, t)
-			readMove(r, &x)
-			if format >= 6 {
-				x.overdue = r.Varint()
-				x.address = r.String()
-				sub.birthday = uint16(r.Uvarint())
-			}
-		} else if sub.Terminated {
-			s.wakeRenewal(sub, 1)
-		}
-		if !x.none() {
-			*sub.keeps() = x
-		}
-		sub.setSold(sold)
-		s.subscriptions.put(sub)
-		if sub.Lapsed {
-			s.lack(s.bucketsOf(sub.Account), 1)
-		}
-		if ownsLogin {
-			s.logins.put(sub)
-		}
-		s.indexAccount(sub)
 	}
 }
 

@@ -159,8 +159,8 @@ type State struct {
 	buckets       index[balance.Bucket]
 	accounts      index[account]
 	families      map[string][]*Subscription   // of accounts that have had several, by id
-	near          *account                     // of the session whose report is executed: looked at first; not part of the dump
-	nearVersions  []*version                   // of its offering, the same way
+	near          *account                     // the last that reported or was filed under: looked at first, and good until the epoch ends; not part of the dump
+	nearVersions  []*version                   // of the last report's offering, the same way
 	warmed        int64                        // means nothing: see Warm
 	own           map[string][]*balance.Bucket // those that are one subscription's alone, in charging order
 	operators     map[string]*feed.Operator

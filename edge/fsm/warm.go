@@ -59,21 +59,59 @@ func (s *State) Warm(commands []command.Command) {
 	s.warmed = sum // or the compiler leaves the reading out
 }
 
-// warmRows does so for the places at which the next rows of the feed, if they were read ahead, are looked
-// for and filed.
+// places are where the buckets and subscriptions of a group are looked for and filed.
+type places struct {
+	accounts              [WarmBatch]probe[account]
+	buckets               [WarmBatch]probe[balance.Bucket]
+	subscriptions, logins [WarmBatch]probe[Subscription]
+}
+
+func (p *places) bucket(s *State, i int, id, account string) {
+	p.accounts[i], p.buckets[i] = s.accounts.probe(account), s.buckets.probe(id)
+}
+
+func (p *places) subscription(s *State, i int, id, account, login string) {
+	p.accounts[i], p.subscriptions[i], p.logins[i] = s.accounts.probe(account), s.subscriptions.probe(id), s.logins.probe(login)
+}
+
+func (p *places) touch() int64 {
+	sum := touch(p.accounts[:]) + touch(p.buckets[:]) + touch(p.subscriptions[:]) + touch(p.logins[:])
+	for _, search := range p.accounts {
+		if a := search.likely(); a != nil {
+			sum += firstOctet(a.id)
+		}
+	}
+	return sum
+}
+
+// warmRows does as Warm for the next rows of the feed, if they were read ahead.
 func (s *State) warmRows(rows []feed.Row) {
-	var accounts [WarmBatch]probe[account]
-	var buckets [WarmBatch]probe[balance.Bucket]
-	var subscriptions, logins [WarmBatch]probe[Subscription]
+	var p places
 	for i := range min(len(rows), WarmBatch) {
 		switch e := rows[i].Ahead().(type) {
 		case *feed.Lease:
-			accounts[i], buckets[i] = s.accounts.probe(e.Account), s.buckets.probe(e.Bucket)
+			p.bucket(s, i, e.Bucket, e.Account)
 		case *feed.Subscription:
-			accounts[i], subscriptions[i], logins[i] = s.accounts.probe(e.Account), s.subscriptions.probe(e.ID), s.logins.probe(e.Login)
+			p.subscription(s, i, e.ID, e.Account, e.Login)
 		}
 	}
-	s.warmed = touch(accounts[:]) + touch(buckets[:]) + touch(subscriptions[:]) + touch(logins[:])
+	s.warmed = p.touch()
+}
+
+func (s *State) warmBuckets(group []*balance.Bucket) {
+	var p places
+	for i, b := range group {
+		p.bucket(s, i, b.ID, b.Account)
+	}
+	s.warmed = p.touch()
+}
+
+func (s *State) warmSubscriptions(group []loaded) {
+	var p places
+	for i, sub := range group {
+		p.subscription(s, i, sub.ID, sub.Account, sub.Login)
+	}
+	s.warmed = p.touch()
 }
 
 func touch[T any](searches []probe[T]) (sum int64) {

@@ -105,7 +105,7 @@ func Table() []Mutation {
 		},
 		{
 			Name: "period-lost-at-failover", Breaks: "a period is paid once", Seed: 1, Caught: "V6",
-			Edits: []Edit{{"edge/fsm/dump.go", "	sub.Contract.Append(w)\n", "	(&contract.State{Activated: sub.Contract.Activated, Bought: sub.Contract.Bought}).Append(w)\n"}},
+			Edits: []Edit{{"edge/fsm/dump_subscribers.go", "	sub.Contract.Append(w)\n", "	(&contract.State{Activated: sub.Contract.Activated, Bought: sub.Contract.Bought}).Append(w)\n"}},
 		},
 		{
 			Name: "time-by-one-clock", Breaks: "one wrong clock moves no region's time", Seed: 4, Caught: "early",
