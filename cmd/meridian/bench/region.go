@@ -170,13 +170,18 @@ func regionSize(ctx context.Context, cfg Config, dir string) (_ []Result, err er
 	if err != nil {
 		return nil, err
 	}
-	var memory, stall, hold, quiet, snapshot, restart []float64
+	var memory, stall, hold, quiet, snapshot, restart, steal []float64
 	for range cfg.Runs {
 		before, err := m.ask(request{Do: "open", PerS: snapshotPerS, Seconds: float64(cfg.RunSeconds)})
 		if err != nil {
 			return nil, err
 		}
+		theft := watchTheft()
 		snap, err := m.ask(request{Do: "snapshot", PerS: snapshotPerS})
+		if err != nil {
+			return nil, err
+		}
+		percent, err := theft.percent()
 		if err != nil {
 			return nil, err
 		}
@@ -189,7 +194,7 @@ func regionSize(ctx context.Context, cfg Config, dir string) (_ []Result, err er
 			return nil, err
 		}
 		quiet, stall, hold, snapshot = append(quiet, before.GapMS), append(stall, snap.GapMS), append(hold, snap.Hold), append(snapshot, snap.TookS)
-		restart, memory = append(restart, took.Seconds()), append(memory, mem.MiB)
+		restart, memory, steal = append(restart, took.Seconds()), append(memory, mem.MiB), append(steal, percent)
 	}
 	note := fmt.Sprintf("%d subscribers, 2 buckets each, %d sessions, one process, %s", dim.Subscribers, dim.Sessions, machine())
 	return []Result{
@@ -197,7 +202,8 @@ func regionSize(ctx context.Context, cfg Config, dir string) (_ []Result, err er
 		newResult("region/snapshot_s", "s", fmt.Sprintf("with %d commands/s; ", snapshotPerS)+note, snapshot),
 		newResult("region/snapshot_stall_ms", "ms", fmt.Sprintf("longest time without an answer meanwhile, %d commands/s; ", snapshotPerS)+note, stall),
 		newResult("region/snapshot_hold_ms", "ms", "longest time that it kept commands from the state; "+note, hold),
-		newResult("region/quiet_stall_ms", "ms", "the same without a snapshot; "+note, quiet),
+		stolenResult("region/snapshot_stolen_pct", steal),
+		newResult("region/quiet_stall_ms", "ms", "longest time without an answer, without a snapshot; "+note, quiet),
 		newResult("region/restart_s", "s", "killed, started, first command acknowledged; "+note, restart),
 		newResult("region/fill_s", "s", "feed and Starts through the log; "+note, []float64{filled.TookS}),
 	}, nil

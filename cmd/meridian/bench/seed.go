@@ -35,7 +35,7 @@ func seedBench(ctx context.Context, p *plant.Plant, cfg Config) ([]Result, error
 	}
 	cfg.say("the region's nodes are started")
 	says := cfg.counts("feed rows applied")
-	began := time.Now()
+	began, theft := time.Now(), watchTheft()
 	if err := p.StartNodes(); err != nil {
 		return nil, err
 	}
@@ -61,8 +61,15 @@ func seedBench(ctx context.Context, p *plant.Plant, cfg Config) ([]Result, error
 	if err != nil {
 		return nil, err
 	}
+	percent, err := theft.percent()
+	if err != nil {
+		return nil, err
+	}
 	note := fmt.Sprintf("%d subscribers, a bucket each, %d feed rows; from the start of 3 empty nodes until each has all, %s, %s", cfg.Subscribers, last, p.StoreKind(), machine())
-	return []Result{newResult("region/seed_1m_s", "s", note, []float64{time.Since(began).Seconds()})}, nil
+	return []Result{
+		newResult("region/seed_1m_s", "s", note, []float64{time.Since(began).Seconds()}),
+		stolenResult("region/seed_stolen_pct", []float64{percent}),
+	}, nil
 }
 
 // appendSubscribers writes a row for each subscription and lease into the region's
