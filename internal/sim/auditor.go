@@ -245,7 +245,7 @@ func (a *auditor) midway() {
 func (r *region) report(n *replica) verify.EdgeReport {
 	rep := n.state.Report()
 	rep.Node, rep.Index, rep.Entries = n.id, uint64(n.applied), n.entries
-	if r.w.cfg.Faults != (Faults{}) {
+	if r.w.cfg.Faults.keepsReports() {
 		// The bound is stated for a region that takes reports and reaches its NAS.
 		rep.OverrunBound = -1
 	}

@@ -38,6 +38,18 @@ type Faults struct {
 	Restore         int           // per second: every disk of the region is lost, and the copy is put in their place, or nothing
 }
 
+// keepsReports tells whether a fault may keep a report from its region for a while, or a
+// Disconnect from its NAS.
+func (f Faults) keepsReports() bool { return f != f.sparingReports() }
+
+// sparingReports are those of the faults that do not.
+func (f Faults) sparingReports() Faults {
+	return Faults{
+		Duplicate: f.Duplicate, LateCopy: f.LateCopy, ClockJump: f.ClockJump, Snapshot: f.Snapshot,
+		LinkCut: f.LinkCut, LinkAway: f.LinkAway, CentreCrash: f.CentreCrash, FeedGap: f.FeedGap, Overlap: f.Overlap,
+	}
+}
+
 // Config is one run.
 type Config struct {
 	Seed        uint64
@@ -81,6 +93,15 @@ func Calamities(seed uint64) Config {
 	cfg := Default(seed)
 	cfg.Days = 0
 	cfg.Faults.Backup, cfg.Faults.Restore = 25, 8
+	return cfg
+}
+
+// Isolation is Default with regions that take each report in time, so that overrun has its bound,
+// and are without the centre for so long that money ends meanwhile.
+func Isolation(seed uint64) Config {
+	cfg := Default(seed)
+	cfg.Faults = cfg.Faults.sparingReports()
+	cfg.Faults.LinkAway *= 10
 	return cfg
 }
 

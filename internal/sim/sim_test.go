@@ -87,23 +87,22 @@ func TestRunIsDeterministic(t *testing.T) {
 	}
 }
 
-// Where reports arrive and NAS are reached, overrun stays within its stated
-// bound, also while the centre is away.
+// Where reports arrive and NAS are reached, overrun stays within its stated bound, whatever
+// else breaks: the link, the centre, a clock; and whatever comes twice.
 func TestOverrunBound(t *testing.T) {
 	t.Parallel()
-	var overrun int64
-	for n := uint64(1); n <= 30; n++ {
-		cfg := Default(n)
-		cfg.Faults = Faults{}
-		s, err := Run(cfg)
-		if err != nil {
-			t.Fatal(err)
-		}
-		overrun += s.Overrun
+	if total, enough := many(t, Isolation, 30, "TestIsolation"); enough && (total.Overrun == 0 || total.Cuts == 0 || total.Lent == 0) {
+		t.Errorf("the bound was not tried, or not without the centre: %+v", total)
 	}
-	if overrun == 0 {
-		t.Fatal("nobody overran: the bound was not tried")
+}
+
+// TestIsolation runs one seed of that world.
+func TestIsolation(t *testing.T) {
+	s, err := Run(Isolation(max(*seed, 1)))
+	if err != nil {
+		t.Fatal(err)
 	}
+	t.Logf("%+v", s)
 }
 
 // lacks tells whether something that the faults are for never happened.

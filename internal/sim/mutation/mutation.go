@@ -28,6 +28,7 @@ const (
 	Homes = "homes" // subscribers leave and move
 	Gifts = "gifts" // regions share a promotion's budget
 	Trade = "trade" // accounts send each other money, payments bring a bonus, packs are sold
+	Alone = "alone" // regions are isolated for long, and overrun has its bound
 )
 
 // Mutation is a mistake and what must find it.
@@ -36,7 +37,7 @@ type Mutation struct {
 	Breaks string // the rule that does not hold any more
 	Seed   uint64 // of the run that finds it
 	Caught string // a part of what the run must say
-	World  string // of the run: "" = sim.Default, Disks = sim.Calamities, Homes = sim.Homes, Gifts = sim.Budgets, Trade = sim.Transfers
+	World  string // of the run: "" = sim.Default, Disks = sim.Calamities, Homes = sim.Homes, Gifts = sim.Budgets, Trade = sim.Transfers, Alone = sim.Isolation
 	Edits  []Edit
 }
 

@@ -161,6 +161,10 @@ func Table() []Mutation {
 			Edits: []Edit{{"edge/fsm/reserve.go", "	case s.BacklogUse() >= backlogFull:\n", "	case s.BacklogUse() >= backlogFull || s.Mode == command.Isolated:\n"}},
 		},
 		{
+			Name: "no-cut-off-while-isolated", Breaks: "overrun is within its bound while the centre is away", World: Alone, Seed: 1, Caught: "V4",
+			Edits: []Edit{{"edge/fsm/reserve.go", "	if !sess.Disconnect {\n		s.beforeSession(sess)\n", "	if !sess.Disconnect && s.Mode != command.Isolated {\n		s.beforeSession(sess)\n"}},
+		},
+		{
 			Name: "no-accounting-without-centre", Breaks: "reports are taken up to the backlog's bound", Seed: 2, Caught: "V8",
 			Edits: []Edit{{"edge/fsm/accounting.go", "	if s.backlogAt(backlogReserve) {\n", "	if s.backlogAt(backlogReserve) || s.BacklogAge() > 60 {\n"}},
 		},

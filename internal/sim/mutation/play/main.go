@@ -20,6 +20,7 @@ import (
 
 var worlds = map[string]func(uint64) sim.Config{
 	"": sim.Default, mutation.Disks: sim.Calamities, mutation.Homes: sim.Homes, mutation.Gifts: sim.Budgets, mutation.Trade: sim.Transfers,
+	mutation.Alone: sim.Isolation,
 }
 
 func main() {
