@@ -107,6 +107,8 @@ func raftMetrics() []metrics.Metric {
 		{Name: "raft_log_entries", Help: "Log entries kept on disk: those since the last snapshots.", Kind: metrics.Gauge},
 		{Name: "raft_entries_stored_total", Help: "Log entries written and synced."},
 		{Name: "raft_bytes_stored_total", Help: "Octets of them, sealed."},
+		{Name: "raft_snapshots_stored_total", Help: "Snapshots written and synced: this node's own, and those of a leader."},
+		{Name: "raft_snapshots_installed_total", Help: "Snapshots of a leader that this node went on from, since it was behind that one's log."},
 		{Name: "raft_log_ranges_total", Help: "Stretches of the log read back from disk and compared with what the leader wrote, by cause: equal, skipped, unknown (summed up by another version), different.", Labels: []string{"cause"}},
 		{Name: "raft_open_failures_total", Help: "Log entries that did not open: damaged, or sealed by another key."},
 		{Name: "raft_peers_refused_total", Help: "Connections whose peer did not prove to be a node of the region."},
@@ -141,6 +143,8 @@ func (n *Node) raftSamples(a *adder) {
 	a.count("raft_log_entries", kept)
 	a.count("raft_entries_stored_total", raft.EntriesStored)
 	a.count("raft_bytes_stored_total", raft.BytesStored)
+	a.count("raft_snapshots_stored_total", raft.SnapshotsStored)
+	a.count("raft_snapshots_installed_total", raft.SnapshotsInstalled)
 	v := n.store.Raft().Verification()
 	a.add("raft_log_ranges_total", float64(v.Ranges), "equal")
 	a.add("raft_log_ranges_total", float64(v.Skipped), "skipped")

@@ -24,18 +24,20 @@ type Peer struct {
 
 // Node is a running member. Its methods are safe for concurrent use.
 type Node struct {
-	cfg      Config
-	raft     *raft.Raft
-	trans    raft.Transport
-	store    *store
-	verified *verified
-	lock     *Lock // nil: the owner's
-	lead     leadership
-	counters *counters
-	layer    *tlsLayer // nil when the transport is not ours
-	requests requests
-	progress *progress
-	currency currency
+	cfg       Config
+	raft      *raft.Raft
+	trans     raft.Transport
+	store     *store
+	verified  *verified
+	lock      *Lock // nil: the owner's
+	lead      leadership
+	counters  *counters
+	layer     *tlsLayer // nil when the transport is not ours
+	requests  requests
+	progress  *progress
+	snapshots *snapshots
+	calls     *receiving
+	currency  currency
 
 	losses    chan string // members whose connection has ended
 	stop      chan struct{}
@@ -154,7 +156,7 @@ func open(cfg Config, fsm raft.FSM, listen func(*Node) (networkTransport, error)
 		return nil, err
 	}
 	calls := &receiving{room: snaps.takes, hangUp: n.hangUp, committed: n.currency.tell, each: 2 * cfg.Heartbeat}
-	n.trans = guarded(canvassing{trans}, n.store, calls)
+	n.trans, n.snapshots, n.calls = guarded(canvassing{trans}, n.store, calls), snaps, calls
 	fsm, n.progress = watched(fsm)
 	log := &applying{LogCache: cache, store: n.store, snapshots: snaps, taken: func() uint64 { return n.raft.AppliedIndex() }, lost: make(chan error)}
 	if n.raft, err = newRaft(raftConfig(cfg), fsm, log, n.store, snaps, n.trans); err != nil {

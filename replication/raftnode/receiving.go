@@ -4,6 +4,7 @@ import (
 	"errors"
 	"io"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -29,6 +30,7 @@ type receiving struct {
 
 	waits     func() bool        // to be added
 	committed func(index uint64) // is told a leader's commit index
+	installed atomic.Uint64      // snapshots
 
 	calls  chan raft.RPC
 	closed chan struct{}
@@ -160,6 +162,9 @@ func (r *receiving) watch(leader string, answer <-chan raft.RPCResponse, to chan
 	for last := r.heard(); ; {
 		select {
 		case a := <-answer:
+			if out, ok := a.Response.(*raft.InstallSnapshotResponse); ok && out.Success {
+				r.installed.Add(1)
+			}
 			to <- a
 			return
 		case <-look.C:

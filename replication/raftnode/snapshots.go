@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -39,6 +40,7 @@ type snapshots struct {
 	log    *slog.Logger
 	before func(io.Reader) (io.ReadCloser, int64, error) // see Config.Before
 	start  string                                        // the newest that was whole when the node was started
+	stored atomic.Uint64
 
 	mu      sync.Mutex
 	writing map[string]bool // folders of those that are being written
@@ -300,6 +302,7 @@ func (s *snapshotSink) Close() error {
 		// Cancel: the operation may not have come to closing the file.
 		return errors.Join(err, s.SnapshotSink.Cancel(), s.of.ended(s.path, false))
 	}
+	s.of.stored.Add(1)
 	s.of.reap()
 	return s.of.ended(s.path, true)
 }

@@ -70,6 +70,10 @@ func TestWhatComesBeforeASnapshotGoesToOthers(t *testing.T) {
 	if n := sent.Load(); n != int64(len(before)) {
 		t.Errorf("%d of %d octets were sent", n, len(before))
 	}
+	eventually(t, "each has counted its snapshot", func() bool {
+		own, got := lead.Stats(), lags.Stats()
+		return own.SnapshotsStored == 1 && own.SnapshotsInstalled == 0 && got.SnapshotsStored == 1 && got.SnapshotsInstalled == 1
+	})
 	for _, m := range []*member{lead, lags} {
 		paths, err := filepath.Glob(filepath.Join(m.cfg.Dir, snapshotDir, "*", snapshotState))
 		if err != nil || len(paths) != 1 {

@@ -17,6 +17,8 @@ type Stats struct {
 	CommitIndex, AppliedIndex uint64
 	EntriesStored             uint64 // since the start
 	BytesStored               uint64 // sealed, since the start
+	SnapshotsStored           uint64 // since the start: its own, and those of a leader
+	SnapshotsInstalled        uint64 // those of a leader
 	OpenFailures              uint64 // entries that did not open
 	PeersRefused              uint64 // connections whose peer did not prove to be a node of the region
 	AcceptsDropped            uint64 // connections closed because too many were in their handshake
@@ -27,18 +29,20 @@ type Stats struct {
 func (n *Node) Stats() Stats {
 	first, _ := n.store.FirstIndex() // 0 once closed
 	return Stats{
-		State:          n.state().String(),
-		Term:           n.raft.CurrentTerm(),
-		FirstIndex:     first,
-		LastIndex:      n.raft.LastIndex(),
-		CommitIndex:    n.raft.CommitIndex(),
-		AppliedIndex:   n.AppliedIndex(),
-		EntriesStored:  n.counters.entriesStored.Load(),
-		BytesStored:    n.counters.bytesStored.Load(),
-		OpenFailures:   n.counters.openFailures.Load(),
-		PeersRefused:   n.counters.peersRefused.Load(),
-		AcceptsDropped: n.counters.acceptsDropped.Load(),
-		RecordsSealed:  n.cfg.Ring.Sealed(),
+		State:              n.state().String(),
+		Term:               n.raft.CurrentTerm(),
+		FirstIndex:         first,
+		LastIndex:          n.raft.LastIndex(),
+		CommitIndex:        n.raft.CommitIndex(),
+		AppliedIndex:       n.AppliedIndex(),
+		EntriesStored:      n.counters.entriesStored.Load(),
+		BytesStored:        n.counters.bytesStored.Load(),
+		SnapshotsStored:    n.snapshots.stored.Load(),
+		SnapshotsInstalled: n.calls.installed.Load(),
+		OpenFailures:       n.counters.openFailures.Load(),
+		PeersRefused:       n.counters.peersRefused.Load(),
+		AcceptsDropped:     n.counters.acceptsDropped.Load(),
+		RecordsSealed:      n.cfg.Ring.Sealed(),
 	}
 }
 
