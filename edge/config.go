@@ -77,8 +77,6 @@ type Config struct {
 	// level is the highest feature level that the node offers: the version's, unless a
 	// test makes it another version.
 	level uint64
-	// raft changes raft's limits where a test needs others.
-	raft func(*raftnode.Config)
 
 	Policy   command.Policy // given to the region when it is founded
 	Version  string
@@ -108,6 +106,8 @@ type Config struct {
 	// ClockOffset is how far this node's clock is wrong by, for what it says of the
 	// time; nil: it is the machine's. Tests put clocks wrong by it.
 	ClockOffset func() time.Duration
+	// TuneRaft changes raft's limits where a test needs others.
+	TuneRaft func(*raftnode.Config)
 
 	// ShutdownTimeout is how long the process waits for Close.
 	ShutdownTimeout time.Duration
@@ -125,7 +125,7 @@ func DefaultConfig() Config {
 	policy := command.DefaultPolicy()
 	policy.RenewalSpread, policy.RenewalsPerHour = 300, 0
 	return Config{
-		level: command.Level, raft: func(*raftnode.Config) {}, Policy: policy, TickEach: time.Second, IsolatedAfter: 10 * time.Second,
+		level: command.Level, TuneRaft: func(*raftnode.Config) {}, Policy: policy, TickEach: time.Second, IsolatedAfter: 10 * time.Second,
 		StaleAfter: 10 * time.Second, SnapshotEntries: 8192, RaftLog: raftnode.EngineWAL,
 		HeadsEach: time.Second, SignEach: 10 * time.Second, Disk: disk.DefaultConfig(),
 		ShutdownTimeout: 8 * time.Second,

@@ -174,7 +174,7 @@ func (n *Node) openReplication() error {
 	sc.Raft.TLS, sc.Raft.Logger, sc.Raft.Lock = fc.TLS, n.logger, n.lock
 	sc.Raft.SnapshotThreshold = n.cfg.SnapshotEntries
 	sc.Raft.Log = n.cfg.RaftLog
-	n.cfg.raft(&sc.Raft)
+	n.cfg.TuneRaft(&sc.Raft)
 	sc.Layer, sc.Level, sc.Others, sc.Lending = n.disk, n.cfg.level, n.others, n.lend
 	if sc.Raft.AtLeast, err = n.reached(); err != nil {
 		return err

@@ -41,7 +41,7 @@ func testConfig(t *testing.T) Config {
 	}
 	c := DefaultConfig()
 	c.Cluster = "test"
-	c.raft = func(r *raftnode.Config) { r.SegmentBytes = 1 << 18 } // of files that tests copy and change
+	c.TuneRaft = func(r *raftnode.Config) { r.SegmentBytes = 1 << 18 } // of files that tests copy and change
 	c.Region, c.Node, c.Dir, c.Version = "north", "north-1", t.TempDir(), "test"
 	c.RadiusAuth = netip.MustParseAddrPort(loopback.Free(t))
 	c.RadiusAcct = netip.MustParseAddrPort(loopback.Free(t))

@@ -16,6 +16,7 @@ import (
 
 	"meridian/edge"
 	"meridian/replication/disk"
+	"meridian/replication/raftnode"
 )
 
 // testControlSocket names the unix socket on which a node of the chaos build
@@ -24,10 +25,12 @@ const testControlSocket = "CHAOS_CONTROL_SOCKET"
 
 // testFaults are the faults that are on.
 type testFaults struct {
-	offset atomic.Int64 // of the clock, nanoseconds
-	clocks atomic.Int64 // how often the wrong clock was read
-	syncs  atomic.Int64 // how many failed or were held up
-	opened string       // address on which the node listens once its files are open
+	offset    atomic.Int64 // of the clock, nanoseconds
+	clocks    atomic.Int64 // how often the wrong clock was read
+	syncs     atomic.Int64 // how many failed or were held up
+	snapshots atomic.Int64 // how many were held up
+	hold      atomic.Bool  // the next snapshot, for good
+	opened    string       // address on which the node listens once its files are open
 
 	mu   sync.Mutex
 	disk string        // ok, fail or hang
@@ -35,8 +38,12 @@ type testFaults struct {
 }
 
 // testControl lets a test put this node's clock wrong and make its disk fail or
-// hang. The product is built without it.
+// hang, and has it write a snapshot and begin a file of its log every second or two. The product
+// is built without it.
 func testControl(cfg *edge.Config) error {
+	cfg.TuneRaft = func(r *raftnode.Config) {
+		r.SnapshotInterval, r.SnapshotThreshold, r.TrailingLogs, r.SegmentBytes = time.Second, 16, 256, 64<<10
+	}
 	path := os.Getenv(testControlSocket)
 	if path == "" {
 		return nil
@@ -71,8 +78,8 @@ func (f *testFaults) clock() time.Duration {
 	return by
 }
 
-// serve obeys one line at a time: "clock DURATION", "disk ok|fail|hang". "felt clock" and
-// "felt disk" are answered by how often a fault was felt.
+// serve obeys one line at a time: "clock DURATION", "disk ok|fail|hang", "snapshot hold". "felt clock",
+// "felt disk" and "felt snapshot" are answered by how often a fault was felt.
 func (f *testFaults) serve(c net.Conn) {
 	defer c.Close()
 	for s := bufio.NewScanner(c); s.Scan(); {
@@ -89,6 +96,10 @@ func (f *testFaults) obey(line string) string {
 		return strconv.FormatInt(f.clocks.Load(), 10)
 	case line == "felt disk":
 		return strconv.FormatInt(f.syncs.Load(), 10)
+	case line == "felt snapshot":
+		return strconv.FormatInt(f.snapshots.Load(), 10)
+	case line == "snapshot hold":
+		f.hold.Store(true)
 	case what == "clock":
 		d, err := time.ParseDuration(value)
 		if err != nil {
@@ -104,7 +115,7 @@ func (f *testFaults) obey(line string) string {
 		f.over = make(chan struct{})
 		f.mu.Unlock()
 	default:
-		return strconv.Quote(line) + ": say clock DURATION or disk ok|fail|hang"
+		return strconv.Quote(line) + ": say clock DURATION, disk ok|fail|hang or snapshot hold"
 	}
 	return "ok"
 }
@@ -123,6 +134,10 @@ func (f *testFaults) isOpen() bool {
 func (f *testFaults) hook(op disk.Op, path string, do func() error) error {
 	if op != disk.Sync && op != disk.Commit {
 		return do()
+	}
+	if f.hold.Load() && strings.Contains(path, "/snapshots/") {
+		f.snapshots.Add(1)
+		select {} // until the process is killed
 	}
 	for {
 		f.mu.Lock()

@@ -88,7 +88,7 @@ func (d *deck) next(least int) []fault {
 	var out []fault
 	for want := least + d.rng.IntN(4-least); len(out) < want; {
 		i := slices.IndexFunc(d.left, func(f fault) bool {
-			return !slices.ContainsFunc(out, func(o fault) bool { return o.group == f.group })
+			return !slices.ContainsFunc(out, func(o fault) bool { return o.group == f.group || o.group == alone || f.group == alone })
 		})
 		if i < 0 {
 			break
@@ -212,6 +212,11 @@ func (s *story) episodes(end time.Time) error {
 func (s *story) episode(list []fault, hold time.Duration) error {
 	var heals []func() error
 	var failed error
+	if list[0].group == alone {
+		if err := s.converged(90 * time.Second); err != nil {
+			return err
+		}
+	}
 	for i, f := range list {
 		heal, err := s.inflict(f)
 		if heal != nil {

@@ -70,6 +70,10 @@ func (c *client) do(ctx context.Context, method, host, path, key string, in, out
 	if out == nil || len(data) == 0 {
 		return nil
 	}
+	if text, plain := out.(*[]byte); plain {
+		*text = data
+		return nil
+	}
 	return json.Unmarshal(data, out)
 }
 

@@ -18,12 +18,14 @@ import (
 )
 
 // fault is one kind of harm. Two of the same group are never there at once, since
-// one's healing would heal the other's.
+// one's healing would heal the other's. One of the group alone has no other beside it: it needs a region that commits.
 type fault struct {
 	name, group string
 	do          func(w *world, rng *rand.Rand) (what string, heal func() error, err error)
 	felt        func(w *world) (int64, error) // how much of it was felt so far; nil: it is done when do returns
 }
+
+const alone = "alone"
 
 // faults are all kinds, in the order of their declaration.
 func faults() []fault {
@@ -32,6 +34,8 @@ func faults() []fault {
 		{"kill the leader", "node", func(w *world, _ *rand.Rand) (string, func() error, error) { return w.killNode(w.aLeader()) }, nil},
 		{"kill a follower", "node", func(w *world, rng *rand.Rand) (string, func() error, error) { return w.killNode(w.aFollower(rng)) }, nil},
 		{"kill all nodes", "node", func(w *world, _ *rand.Rand) (string, func() error, error) { return w.killNodes() }, nil},
+		{"kill a node in its snapshot", alone, func(w *world, rng *rand.Rand) (string, func() error, error) { return w.killInSnapshot(w.either(rng)) }, nil},
+		{"kill a follower that is sent a snapshot", alone, func(w *world, rng *rand.Rand) (string, func() error, error) { return w.killWhileSent(w.aFollower(rng)) }, nil},
 		{"stop the leader", "node", func(w *world, _ *rand.Rand) (string, func() error, error) { return w.freeze(w.aLeader()) }, frozen},
 		{"stop a follower", "node", func(w *world, rng *rand.Rand) (string, func() error, error) { return w.freeze(w.aFollower(rng)) }, frozen},
 		{"kill the centre", "centre", func(w *world, _ *rand.Rand) (string, func() error, error) { return w.killCentre() }, nil},
@@ -127,22 +131,21 @@ func (w *world) killStore() (string, func() error, error) {
 
 // isolate parts a node from the other nodes and the centre; its NAS still reach it.
 func (w *world) isolate(n int) (string, func() error, error) {
-	var err error
-	heal := func() error {
-		var err error
+	rejoin, err := w.part(n)
+	return name(n), func() error { return errors.Join(rejoin(), w.nodeM[n].hear(harness)) }, errors.Join(err, w.nodeM[n].deafen(harness))
+}
+
+// part parts a node from the other nodes.
+func (w *world) part(n int) (rejoin func() error, err error) {
+	each := func(do func(machine, string) error) (err error) {
 		for o := 1; o <= nodes; o++ {
 			if o != n {
-				err = errors.Join(err, w.nodeM[n].hear(nodeAddr(o)), w.nodeM[o].hear(nodeAddr(n)))
+				err = errors.Join(err, do(w.nodeM[n], nodeAddr(o)), do(w.nodeM[o], nodeAddr(n)))
 			}
 		}
-		return errors.Join(err, w.nodeM[n].hear(harness))
+		return err
 	}
-	for o := 1; o <= nodes; o++ {
-		if o != n {
-			err = errors.Join(err, w.nodeM[n].deafen(nodeAddr(o)), w.nodeM[o].deafen(nodeAddr(n)))
-		}
-	}
-	return name(n), heal, errors.Join(err, w.nodeM[n].deafen(harness))
+	return func() error { return each(machine.hear) }, each(machine.deafen)
 }
 
 // oneWay lets one node hear nothing from another, which hears it.

@@ -25,9 +25,9 @@ const (
 	subscribers = 240
 	storePort   = "26300"
 	smallDisk   = 3 // the node whose data lie on a file system of their own
-	smallMiB    = 384
-	lowMiB      = 176
-	reserveMiB  = 144 // two files of the log, each of 64 MiB, must fit in
+	smallMiB    = 192
+	lowMiB      = 96
+	reserveMiB  = 64
 )
 
 // world is the whole system: centre with its database, three nodes and the NAS'
