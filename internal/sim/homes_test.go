@@ -5,7 +5,7 @@ import "testing"
 // Subscribers leave while everything breaks: what was used is charged, what is left
 // comes back, and nobody is served any more.
 func TestHomes(t *testing.T) {
-	if total, enough := many(t, Homes, 15, "TestHome"); enough && (total.Closed == 0 || total.Moved == 0) {
+	if total, enough := many(t, Homes, 200, "TestHome"); enough && (total.Closed == 0 || total.Moved == 0) {
 		t.Error("nobody left, or nobody moved")
 	}
 }
@@ -21,7 +21,7 @@ func TestHome(t *testing.T) {
 
 // TestOutages runs many seeds in which that goes on for days.
 func TestOutages(t *testing.T) {
-	if total, enough := many(t, Outages, 6, "TestOutage"); enough && total.Moved == 0 {
+	if total, enough := many(t, Outages, 12, "TestOutage"); enough && total.Moved == 0 {
 		t.Error("nobody moved")
 	}
 }

@@ -64,8 +64,12 @@ func Table() []Mutation {
 			Edits: []Edit{{"edge/fsm/reserve.go", "Kind: journal.KindReturned, Account: b.Account, Bucket: b.ID, Unit: b.Unit, Amount: n}", "Kind: journal.KindReturned, Account: b.Account, Bucket: b.ID, Unit: b.Unit, Amount: n / 2}"}},
 		},
 		{
-			Name: "taken-in-regranted", Breaks: "what a region returned is granted again, and nothing else that it reports", Seed: 2, Caught: "V1",
-			Edits: []Edit{{"central/buckets/buckets.go", "money.Amount(s.Leases[i].Totals.X))\n		}", "money.Amount(s.Leases[i].Totals.X+s.Leases[i].Totals.T+s.Leases[i].Totals.B))\n		}"}},
+			Name: "taken-in-regranted", Breaks: "what a region took in, as a bonus is, is never granted", World: Trade, Seed: 1, Caught: "V1",
+			Edits: []Edit{{"central/buckets/buckets.go", "money.Amount(s.Leases[i].Totals.X))\n		}", "money.Amount(s.Leases[i].Totals.X+s.Leases[i].Totals.T))\n		}"}},
+		},
+		{
+			Name: "borrowed-regranted", Breaks: "what a region lent is never granted", Seed: 2, Caught: "V1",
+			Edits: []Edit{{"central/buckets/buckets.go", "money.Amount(s.Leases[i].Totals.X))\n		}", "money.Amount(s.Leases[i].Totals.X+s.Leases[i].Totals.B))\n		}"}},
 		},
 		{
 			Name: "spent-regranted", Breaks: "what a region spent or took in is never granted again", Seed: 1, Caught: "V1",
