@@ -134,17 +134,31 @@ func TestWrongClocksRenewNothingEarlyAndStopNoAccounting(t *testing.T) {
 	r.moves("the clocks were set right")
 	r.until("the alarm is over", func() bool { _, bad := raised(r.leader(), "clock_jump"); return !bad })
 
+	for _, c := range []struct {
+		what string
+		by   [3]time.Duration // the leader's first
+	}{
+		{"the leader's clock went back a day", [3]time.Duration{-day, 0, 0}},
+		{"the clocks drifted apart", [3]time.Duration{70 * time.Second, -90 * time.Second, 2 * time.Minute}},
+	} {
+		r.until("the clocks are seen to agree", func() bool { return r.leader().clockSkew() == nil })
+		lead := at(r.leader())
+		for i, d := range c.by {
+			set(d, (lead+i)%3)
+		}
+		r.until("the skew is seen after "+c.what, func() bool { return r.leader().clockSkew() != nil })
+		r.until("the skew is an alarm after "+c.what, func() bool { _, bad := raised(r.leader(), "clock_skew"); return bad })
+		r.moves(c.what)
+		r.goesOn(tr, c.what)
+		set(0, 0, 1, 2)
+	}
+
 	set(-day, 0, 1, 2)
 	was := r.time()
 	r.goesOn(tr, "all clocks went back a day")
 	if now := r.time(); now.Before(was) {
 		t.Fatalf("region time went back from %s to %s", was, now)
 	}
-	set(0, 0, 1, 2)
-	for i, d := range []time.Duration{-90 * time.Second, 70 * time.Second, 2 * time.Minute} {
-		set(d, i)
-	}
-	r.moves("the clocks drifted apart")
 	set(0, 0, 1, 2)
 	if got := r.paidUntil(); got != first {
 		t.Fatalf("a period was charged early: paid until %d, then %d", first, got)

@@ -181,7 +181,12 @@ func TestABarredSubscriberAtAMinority(t *testing.T) {
 			t.Errorf("%s at the majority: %s", user, got)
 		}
 	}
-	r.until("the third is stale", func() bool { return !third.aaa.Ready() })
+	r.until("the third misses its leader", func() bool { id, _ := third.store.Raft().Leader(); return id == "" })
+	missed := time.Now()
+	r.until("its time is over", func() bool { return time.Since(missed) > third.cfg.StaleAfter })
+	if third.aaa.Ready() {
+		t.Errorf("it is not stale, and takes itself for current as of %s after it missed its leader", third.store.CurrentAt().Sub(missed))
+	}
 	for user, want := range map[string]string{"ann": "accepted", "clerk": "nothing"} {
 		if got := login(t, third, nasAddr, user); got != want {
 			t.Errorf("%s at the minority: %s, want %s", user, got, want)

@@ -421,6 +421,48 @@ func snapshotOnAFailingDisk(t *testing.T) {
 	b.settle()
 }
 
+// Commands are acknowledged while a snapshot waits for the disk, at each of its steps.
+func TestNoCommandWaitsForASnapshot(t *testing.T) { synctest.Test(t, noCommandWaitsForASnapshot) }
+
+func noCommandWaitsForASnapshot(t *testing.T) {
+	var hold atomic.Bool
+	held, goOn := make(chan disk.Op), make(chan struct{})
+	c := newClusterOf(t, 1, func(cfg *Config) {
+		cfg.Disk.Hook = func(op disk.Op, path string, do func() error) error {
+			if hold.Load() && strings.Contains(path, "/snapshots/") {
+				held <- op
+				<-goOn
+			}
+			return do()
+		}
+	})
+	m := c.leader()
+	var logins []string
+	for i := range 3000 { // more than is written at once: the dump is under way meanwhile
+		logins = append(logins, fmt.Sprint("u", i))
+	}
+	m.found(logins...)
+	b, steps, written := &tally{c: c}, map[disk.Op]int{}, make(chan error)
+	hold.Store(true)
+	go func() { written <- m.store.Snapshot(t.Context()) }()
+	for hold.Load() {
+		select {
+		case op := <-held:
+			if steps[op]++; !b.try(m, time.Second) {
+				t.Errorf("nothing is acknowledged during a snapshot's %s", op)
+			}
+			goOn <- struct{}{}
+		case err := <-written:
+			if hold.Store(false); err != nil || steps[disk.Write] < 2 || steps[disk.Sync] == 0 {
+				t.Errorf("snapshot: %v, after %v", err, steps)
+			}
+		}
+	}
+	m.stop()
+	c.start(m)
+	b.settle()
+}
+
 // A leader with little room gives leadership up; with little room everywhere new
 // work is refused, and what frees room is taken.
 func TestLowDisk(t *testing.T) { synctest.Test(t, lowDisk) }
