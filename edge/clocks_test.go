@@ -143,11 +143,14 @@ func TestWrongClocksRenewNothingEarlyAndStopNoAccounting(t *testing.T) {
 	} {
 		r.until("the clocks are seen to agree", func() bool { return r.leader().clockSkew() == nil })
 		lead := at(r.leader())
+		before, _ := raised(r.leader(), "clock_skew") // it is held up for a while
 		for i, d := range c.by {
 			set(d, (lead+i)%3)
 		}
-		r.until("the skew is seen after "+c.what, func() bool { return r.leader().clockSkew() != nil })
-		r.until("the skew is an alarm after "+c.what, func() bool { _, bad := raised(r.leader(), "clock_skew"); return bad })
+		r.until("the skew is an alarm after "+c.what, func() bool {
+			a, bad := raised(r.leader(), "clock_skew")
+			return bad && a.Detail != before.Detail
+		})
 		r.moves(c.what)
 		r.goesOn(tr, c.what)
 		set(0, 0, 1, 2)

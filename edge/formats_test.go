@@ -60,7 +60,7 @@ func euroSession(i int) *command.Accounting {
 
 func record(t *testing.T, engine raftnode.Engine, file string) {
 	if _, err := os.Stat(file); err == nil {
-		return
+		t.Fatalf("%s is there, and is not recorded anew: give it another name first", file)
 	}
 	r, root := regionAt(t, engine, recordedAt), t.TempDir()
 	const century = 100 * 365 * day
@@ -97,7 +97,8 @@ func record(t *testing.T, engine raftnode.Engine, file string) {
 }
 
 func goOnFrom(t *testing.T, engine raftnode.Engine, file string) {
-	r, root := regionAt(t, engine, recordedAt+60), t.TempDir()
+	const later = recordedAt + 60
+	r, root := regionAt(t, engine, later), t.TempDir()
 	files, err := zip.OpenReader(file)
 	if err != nil {
 		t.Fatal(err)
@@ -109,12 +110,16 @@ func goOnFrom(t *testing.T, engine raftnode.Engine, file string) {
 	if cfg.Identity, err = identity.LoadBundle(filepath.Join(root, "node.crt"), filepath.Join(root, "node.key"), filepath.Join(root, "ca.crt")); err != nil {
 		t.Fatal(err)
 	}
-	cfg.Dir, cfg.Start, cfg.HeadsEach = filepath.Join(root, "data"), Resume, time.Hour // it signs nothing new
+	cfg.Dir, cfg.Start = filepath.Join(root, "data"), Resume
 	r.start(0)
 	defer r.stop(0) // before its files go
 	n := r.leader()
-	if head, kept := n.heads.book.Newest(n.cfg.Node); !kept || head.Seq < recordedSessions {
-		t.Errorf("the book of heads has %+v", head)
+	oldest := n.heads.book.After(n.cfg.Node, 0, 1)
+	if len(oldest) == 0 || oldest[0].At >= later*1e6 {
+		t.Fatalf("the book of heads begins with %+v", oldest)
+	}
+	if err := errors.Join(n.heads.book.Damage(), n.heads.check(oldest[0].SignedHead)); err != nil {
+		t.Errorf("the book of heads: %v", err)
 	}
 	r.until("it is ready", n.aaa.Ready)
 	spent := func() (sum money.Amount, head journal.Hash, seq uint64) {

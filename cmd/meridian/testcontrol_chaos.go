@@ -42,7 +42,8 @@ type testFaults struct {
 // is built without it.
 func testControl(cfg *edge.Config) error {
 	cfg.TuneRaft = func(r *raftnode.Config) {
-		r.SnapshotInterval, r.SnapshotThreshold, r.TrailingLogs, r.SegmentBytes = time.Second, 16, 256, 64<<10
+		r.SnapshotInterval, r.SnapshotThreshold = time.Second, 16
+		r.TrailingLogs, r.MaxAppendEntries, r.SegmentBytes = 128, 64, 64<<10
 	}
 	path := os.Getenv(testControlSocket)
 	if path == "" {

@@ -421,15 +421,14 @@ func snapshotOnAFailingDisk(t *testing.T) {
 	b.settle()
 }
 
-// Commands are acknowledged while a snapshot waits for the disk, at each of its steps.
-func TestNoCommandWaitsForASnapshot(t *testing.T) { synctest.Test(t, noCommandWaitsForASnapshot) }
-
-func noCommandWaitsForASnapshot(t *testing.T) {
+// Commands are acknowledged while a snapshot waits for the disk, at each of its steps. It is in
+// real time, which passes also for who waits for a lock.
+func TestNoCommandWaitsForASnapshot(t *testing.T) {
 	var hold atomic.Bool
 	held, goOn := make(chan disk.Op), make(chan struct{})
 	c := newClusterOf(t, 1, func(cfg *Config) {
 		cfg.Disk.Hook = func(op disk.Op, path string, do func() error) error {
-			if hold.Load() && strings.Contains(path, "/snapshots/") {
+			if hold.Load() && strings.Contains(path, "/snapshots") {
 				held <- op
 				<-goOn
 			}
@@ -448,12 +447,15 @@ func noCommandWaitsForASnapshot(t *testing.T) {
 	for hold.Load() {
 		select {
 		case op := <-held:
-			if steps[op]++; !b.try(m, time.Second) {
-				t.Errorf("nothing is acknowledged during a snapshot's %s", op)
+			steps[op]++
+			for deadline := time.Now().Add(time.Minute); !t.Failed() && !b.try(m, 10*time.Second); {
+				if time.Now().After(deadline) {
+					t.Errorf("nothing is acknowledged during a snapshot's %s", op)
+				}
 			}
 			goOn <- struct{}{}
 		case err := <-written:
-			if hold.Store(false); err != nil || steps[disk.Write] < 2 || steps[disk.Sync] == 0 {
+			if hold.Store(false); err != nil || steps[disk.Create] == 0 || steps[disk.Write] < 2 || steps[disk.Sync] == 0 {
 				t.Errorf("snapshot: %v, after %v", err, steps)
 			}
 		}

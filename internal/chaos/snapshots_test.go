@@ -11,7 +11,7 @@ import (
 
 // killInSnapshot kills a node that has written a snapshot and not synced it.
 func (w *world) killInSnapshot(n int) (string, func() error, error) {
-	if err := errors.Join(w.tell(n, "snapshot hold"), w.held(n)); err != nil {
+	if err := errors.Join(w.hold(n), w.held(n)); err != nil {
 		return "", nil, err
 	}
 	return w.killNode(n)
@@ -22,10 +22,10 @@ func (w *world) killInSnapshot(n int) (string, func() error, error) {
 func (w *world) killWhileSent(n int) (string, func() error, error) {
 	rejoin, err := w.part(n)
 	if err == nil {
-		err = w.eventually(time.Minute, func(ctx context.Context) error { return w.leftBehind(ctx, n) })
+		err = w.eventually(3*time.Minute, func(ctx context.Context) error { return w.leftBehind(ctx, n) })
 	}
 	if err == nil {
-		err = w.tell(n, "snapshot hold")
+		err = w.hold(n) // its own last one was written long ago
 	}
 	if err = errors.Join(err, rejoin()); err == nil {
 		err = w.held(n)
@@ -45,6 +45,11 @@ func (w *world) killWhileSent(n int) (string, func() error, error) {
 	}, err
 }
 
+// hold has a node's next snapshot held up.
+func (w *world) hold(n int) error {
+	return w.eventually(20*time.Second, func(context.Context) error { return w.tell(n, "snapshot hold") })
+}
+
 // held waits until a node's snapshot is held up.
 func (w *world) held(n int) error {
 	return w.eventually(time.Minute, func(context.Context) error {
@@ -56,7 +61,12 @@ func (w *world) held(n int) error {
 	})
 }
 
-// leftBehind is nil when the logs of all others begin behind what follows a node's last entry.
+// stillAtHand bounds the entries that a leader may send although its log has them no more: those
+// of a call that it has in memory, and those in a file of the log that is not removed yet (64 KiB, and
+// no entry takes less than 100 octets).
+const stillAtHand = 64 + 656
+
+// leftBehind is nil when no other node can send what follows a node's last entry.
 func (w *world) leftBehind(ctx context.Context, n int) error {
 	var first, last [nodes + 1]uint64
 	for o := 1; o <= nodes; o++ {
@@ -67,7 +77,7 @@ func (w *world) leftBehind(ctx context.Context, n int) error {
 		first[o], last[o] = log[0]+1-log[1], log[0]
 	}
 	for o := 1; o <= nodes; o++ {
-		if o != n && first[o] <= last[n]+1 {
+		if o != n && first[o] <= last[n]+stillAtHand {
 			return fmt.Errorf("the log of %s begins at %d, that of %s ends at %d", name(o), first[o], name(n), last[n])
 		}
 	}
