@@ -63,7 +63,7 @@ func (w *world) held(n int) error {
 
 // stillAtHand bounds the entries that a leader may send although its log has them no more: those
 // of a call that it has in memory, and those in a file of the log that is not removed yet (64 KiB, and
-// no entry takes less than 100 octets).
+// a tick takes some 100 octets).
 const stillAtHand = 64 + 656
 
 // leftBehind is nil when no other node can send what follows a node's last entry.
