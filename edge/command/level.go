@@ -15,7 +15,7 @@ package command
 // Level 1 was that of builds before 2026-12-23, whose commands did one thing and then another.
 const (
 	FirstLevel = 2 // the lowest that this version does: regions are founded with it
-	Level      = 5 // the highest
+	Level      = 6 // the highest
 )
 
 // The levels from which rules hold.
@@ -30,6 +30,11 @@ const (
 	LevelUntimedStop     = 4 // a Stop in quarantine leaves a tombstone also without Acct-Session-Time
 	LevelAnniversary     = 4 // periods go on in a new epoch at the time of day to which a pause had moved them
 	LevelPacked          = 5 // log entries may be compressed: see edge/store
+	LevelIdentity        = 6 // sessions keep what their NAS sent, and are told apart by login and device
+	LevelRedial          = 6 // a device that logs in again replaces its own session or reservation
+	LevelQuota           = 6 // a NAS is told a limit that lasts until the session can be given more
+	LevelEndSession      = 6 // staff can disconnect or clear one session
+	LevelNumbers         = 6 // called numbers are normalised before they are priced
 )
 
 // LevelOf is the level that a region must have before the command is proposed.
