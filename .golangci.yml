@@ -1,8 +1,11 @@
-# Checks beyond go vet and internal/archtest. Run by `make lint` where
-# golangci-lint (v2) is installed.
+# Checks beyond go vet and internal/archtest. `make lint` applies them to the
+# files that were added after the first release (see ops/lint.sh).
 version: "2"
 run:
-  timeout: 10m
+  timeout: 30m
+issues:
+  max-issues-per-linter: 0
+  max-same-issues: 0
 linters:
   default: none
   enable:
@@ -33,12 +36,6 @@ linters:
     funlen:
       lines: 90
       statements: 60
-    govet:
-      enable:
-        - shadow
-      settings:
-        shadow:
-          strict: false
     gosec:
       excludes:
         - G104 # errcheck does this

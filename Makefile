@@ -31,12 +31,18 @@ SEQUENTIAL_PATTERN := ^$(MODULE)/($(SEQUENTIAL))(/|$$)
 # run one by one beside all others.
 BUILDERS_PATTERN := ^$(MODULE)/internal/(acceptance|chaos|sim/mutation)$$
 
+# What `make test-deep` runs and `make test` leaves out: whole packages, and long
+# tests of other packages by name.
+DEEP_PACKAGES := $(MODULE)/internal/(chaos|sim|sim/mutation)
+DEEP_TESTS    := TestKillAllNodes20|TestLostRegionIsReconciled|TestRollingUpgrade
+DEEP_REQUIRED := ^$(DEEP_PACKAGES) | ($(DEEP_TESTS))(/|$$)
+
 # Packages whose tests take longest begin first, so that none is left alone at the end.
 LONGEST_PATTERN := ^$(MODULE)/(central/cockroach|cmd/meridian|edge|edge/store|internal/sim|replication/(link|raftnode))$$
 
 GO_DIRS := $(wildcard cmd central edge replication radius proto ops internal)
 
-.PHONY: help setup build demo test test-cockroach test-upgrade bench sim soak chaos lint fmt proto clean
+.PHONY: help setup build demo test test-deep test-cockroach test-upgrade bench sim soak chaos lint fmt proto clean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-16s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -51,23 +57,36 @@ build: ## build bin/meridian
 demo: setup build ## run the whole system on this machine (DEMO_ARGS="--once --report FILE")
 	bin/meridian demo $(DEMO_ARGS)
 
-# go vet looks for all that go test would look for again in each group. The compiler
-# takes a fifth less time when it collects less garbage; what is tested is left as it is.
-test: export GOFLAGS += '-toolexec=env GOGC=400'
+# The compiler takes a fifth less time when it collects less garbage.
+test test-deep: export GOFLAGS += '-toolexec=env GOGC=400'
 # Property tests try the same cases each time, as the simulator does; make soak tries others.
-test: export RAPID_SEED ?= 1
-test: setup ## run every test; CI=true makes a skipped test a failure
+test test-deep: export RAPID_SEED ?= 1
+
+test: setup bin/testrun ## run the everyday suite; CI=true makes a skipped test a failure
 	$(GO) vet ./...
-	@all=$$($(GO) list ./...); \
+	@grep -vE '$(DEEP_REQUIRED)' internal/testrun/required.txt >bin/required.txt; \
+	all=$$($(GO) list ./... | grep -vxE '$(DEEP_PACKAGES)'); \
 	all=$$(grep -E '$(LONGEST_PATTERN)' <<<"$$all"; grep -vE '$(LONGEST_PATTERN)' <<<"$$all"); \
-	plain=$$(grep -E '$(SEQUENTIAL_PATTERN)' <<<"$$all" | grep -vE '$(BUILDERS_PATTERN)'); \
-	builders=$$(grep -E '$(BUILDERS_PATTERN)' <<<"$$all"); \
-	race=$$(grep -vE '$(SEQUENTIAL_PATTERN)' <<<"$$all" || true); \
-	$(GO) build -o bin/testrun ./internal/testrun; \
-	exec bin/testrun -required internal/testrun/required.txt -beside \
-		-- -vet=off -p 1 -count=1 -timeout 20m $$builders \
-		-- -vet=off -timeout 20m $$plain \
-		-- -vet=off -race -timeout 20m $$race
+	flags='-vet=off -timeout 20m -skip=^($(DEEP_TESTS))$$'; \
+	exec bin/testrun -required bin/required.txt -beside \
+		-- $$flags -p 1 -count=1 $$(grep -E '$(BUILDERS_PATTERN)' <<<"$$all") \
+		-- $$flags $$(grep -E '$(SEQUENTIAL_PATTERN)' <<<"$$all" | grep -vE '$(BUILDERS_PATTERN)') \
+		-- $$flags -race $$(grep -vE '$(SEQUENTIAL_PATTERN)' <<<"$$all")
+
+test-deep: setup bin/testrun ## run the long tests: simulations, mutations, chaos (root)
+	@grep -E '$(DEEP_REQUIRED)' internal/testrun/required.txt >bin/required-deep.txt; \
+	whole=$$($(GO) list ./... | grep -xE '$(DEEP_PACKAGES)'); \
+	some=$$(grep -rlE --include='*_test.go' '^func ($(DEEP_TESTS))\(' $(GO_DIRS) | xargs -n1 dirname | sort -u | sed 's|^|$(MODULE)/|' | grep -vxE '$(DEEP_PACKAGES)'); \
+	flags='-vet=off -timeout 30m'; named='-run=^($(DEEP_TESTS))$$'; \
+	exec bin/testrun -required bin/required-deep.txt -beside \
+		-- $$flags -p 1 -count=1 $$(grep -E '$(BUILDERS_PATTERN)' <<<"$$whole") \
+		-- $$flags $$(grep -vE '$(BUILDERS_PATTERN)' <<<"$$whole") \
+		-- $$flags $$named -race $$(grep -vE '$(SEQUENTIAL_PATTERN)' <<<"$$some") \
+		-- $$flags $$named -count=1 $$(grep -E '$(SEQUENTIAL_PATTERN)' <<<"$$some")
+
+.PHONY: bin/testrun
+bin/testrun:
+	@$(GO) build -o $@ ./internal/testrun
 
 test-cockroach: ## run the central suite and the demo on the CockroachDB that COCKROACH_BINARY names
 	@GO="$(GO)" ops/test-cockroach.sh
@@ -91,8 +110,7 @@ lint: ## check formatting, vet, layering and style
 	@bad=$$(gofmt -l $(GO_DIRS)); if [[ -n "$$bad" ]]; then echo "not formatted, run make fmt:"; echo "$$bad"; exit 1; fi
 	$(GO) vet ./...
 	$(GO) test ./internal/archtest
-	@if command -v golangci-lint >/dev/null 2>&1; then golangci-lint run ./...; \
-	else echo "lint: golangci-lint is not installed; its checks were left out"; fi
+	ops/lint.sh
 
 fmt: ## format all Go files
 	gofmt -w $(GO_DIRS)

@@ -38,6 +38,8 @@ found /usr/lib/postgresql/*/bin/initdb initdb || missing+=(postgresql)
 found radclient || missing+=(freeradius-utils)
 found ip /usr/sbin/ip /sbin/ip || missing+=(iproute2)
 found nft /usr/sbin/nft /sbin/nft || missing+=(nftables)
+found openvpn /usr/sbin/openvpn || missing+=(openvpn)
+[[ -e /usr/lib/openvpn/radiusplugin.so ]] || missing+=(openvpn-auth-radius)
 # promtool is one program of a package whose server is not wanted here.
 want_promtool=
 found promtool || want_promtool=1
@@ -46,7 +48,7 @@ found promtool || want_promtool=1
 wanted="${missing[*]}${want_promtool:+ promtool}"
 command_line="ops/setup.sh"
 found apt-get || fail "missing: $wanted; this is not a Debian system." \
-	"Install what provides initdb and postgres, radclient, ip, nft and promtool by hand."
+	"Install what provides initdb and postgres, radclient, ip, nft, openvpn with its RADIUS plugin, and promtool."
 
 as_root=()
 if ((EUID != 0)); then
