@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"meridian/central/access"
+	"meridian/central/api"
 	"meridian/central/catalog"
 	"meridian/central/cockroach"
 	"meridian/central/feed"
@@ -68,6 +69,9 @@ type Config struct {
 	// SHA-256 of its bearer token, in hexadecimal. Empty makes none.
 	BootstrapLogin     string `yaml:"bootstrap_login"`
 	BootstrapTokenHash string `yaml:"bootstrap_token_hash"`
+
+	// Installation holds the default currency and time zone, and the single-admin waiver.
+	Installation api.Installation `yaml:"-"`
 
 	// Catalog is the policy of publishing.
 	Catalog catalog.Config `yaml:"-"`
@@ -146,7 +150,7 @@ func (c Config) Validate() error {
 	need(c.Link.MaxEntries <= regions.MaxBatch, "Link.MaxEntries is %d: use at most %d", c.Link.MaxEntries, regions.MaxBatch)
 	l := c.Link
 	l.Logger = c.Logger
-	return errors.Join(append(faults, c.Database.Validate(), c.Feed.Validate(), l.Validate())...)
+	return errors.Join(append(faults, c.Database.Validate(), c.Installation.Validate(), c.Feed.Validate(), l.Validate())...)
 }
 
 // Loopback tells whether host:port is reached from this machine only.

@@ -231,7 +231,8 @@ func (s *Server) serveHTTP(ctx context.Context) error {
 	sv := s.services
 	s.api = api.New(api.Deps{Runner: s.db, Explain: sv.Explain, Access: sv.Access, Approvals: sv.Approvals, Budgets: sv.Budgets, Rerating: sv.Rerating, Usage: sv.Usage, Revenue: sv.Revenue, Accounts: sv.Accounts, Catalog: sv.Catalog, Orders: sv.Orders, Payments: sv.Payments,
 		Registry: sv.Registry, Regions: sv.Regions, Statement: sv.Statement, AccountRows: s.db.Accounts, BucketRows: s.db.Buckets,
-		OrderRows: s.db.Orders, LedgerRows: s.db.Ledger, FeedRows: s.db.Feed, Ready: s.db.Ready, Links: s.links, Log: s.log})
+		OrderRows: s.db.Orders, LedgerRows: s.db.Ledger, FeedRows: s.db.Feed, Ready: s.db.Ready, Links: s.links, Log: s.log,
+		Installation: s.cfg.Installation})
 	handler, err := s.handler()
 	if err != nil {
 		return err

@@ -78,6 +78,8 @@ type Deps struct {
 	Ready       func(ctx context.Context) error // nil when requests can be served
 	Links       func() map[string]Link          // by region; nil where no link is served
 	Log         *slog.Logger
+
+	Installation Installation
 }
 
 // Stats counts requests by outcome.
@@ -149,6 +151,7 @@ func (a *API) routes() {
 	post("/v1/operators", access.Admin, MaxBody, a.createOperator)
 	post("/v1/operators/revoke", access.Admin, MaxBody, a.revokeOperator)
 	get := func(path string, fn reader) { a.mux.HandleFunc("GET "+path, a.read(fn)) }
+	get("/v1/installation", a.getInstallation)
 	get("/v1/accounts/{id}", a.getAccount)
 	get("/v1/accounts/{id}/statement", a.getStatement)
 	get("/v1/accounts/{id}/period", a.getPeriod)

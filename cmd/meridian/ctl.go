@@ -8,18 +8,21 @@ import (
 	"fmt"
 	"io"
 	"net/url"
-	"os"
 	"strings"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"meridian/cmd/meridian/apiclient"
 	"meridian/cmd/meridian/exitcode"
 )
 
 // ctl is what all its subcommands share.
-type ctl struct{ url, token, tokenFile string }
+type ctl struct {
+	dir, url, token, tokenFile string // flags
+
+	onEdge   bool   // the command calls an edge node, not the centre
+	resolved target // set by client
+}
 
 func ctlCommand() *cobra.Command {
 	c := &ctl{}
@@ -41,18 +44,12 @@ func ctlCommand() *cobra.Command {
 	node := group("edge", "Edge nodes",
 		c.show("status", "Show a node's view of itself and its region", "edge status --url http://127.0.1.1:8090", 0, "/status"),
 		c.show("account ID", "Show what the region knows of an account", "edge account acc000001 --url http://127.0.1.1:8090", 1, "/v1/accounts/%s"))
+	node.PersistentPreRun = func(*cobra.Command, []string) { c.onEdge = true }
 	node.AddCommand(c.memberCommands()...)
 	cmd.AddCommand(region, account, node, c.catalog(), c.proposals(), c.rerate(), c.usage(), c.why(), c.deposit(), c.chargeback(), c.order(), c.subscribe(), c.password(), c.address(), c.birthday(), c.overdue(), c.nas(), c.operator())
 	cmd.AddCommand(c.partners(), c.taxes(),
 		c.show("live SUBSCRIPTION", "Show who is online by a subscription and what is left, as its region says at this moment", "live sub000001", 1, "/v1/subscriptions/%s/live"))
 	return cmd
-}
-
-// flags are how the API is reached.
-func (c *ctl) flags(f *pflag.FlagSet) {
-	f.StringVar(&c.url, "url", "http://127.0.0.1:8080", "`URL` of the centre, or of the node for edge commands; the authority of an https one is the system's or SSL_CERT_FILE's")
-	f.StringVar(&c.token, "token", "", "operator's token; --token-file keeps it out of the process list")
-	f.StringVar(&c.tokenFile, "token-file", "", "`file` that holds an operator's token")
 }
 
 func group(name, short string, commands ...*cobra.Command) *cobra.Command {
@@ -63,20 +60,6 @@ func group(name, short string, commands ...*cobra.Command) *cobra.Command {
 	g.Example = strings.TrimSuffix(g.Example, "\n")
 	g.AddCommand(commands...)
 	return g
-}
-
-func (c *ctl) client() (*apiclient.Client, error) { return c.clientOf(c.url) }
-
-func (c *ctl) clientOf(url string) (*apiclient.Client, error) {
-	token := c.token
-	if c.tokenFile != "" {
-		data, err := os.ReadFile(c.tokenFile)
-		if err != nil {
-			return nil, exitcode.Misuse("read the token: %w", err)
-		}
-		token = strings.TrimSpace(string(data))
-	}
-	return apiclient.New(url, token), nil
 }
 
 // show is a command that asks for a path; its argument fills the path.
@@ -324,12 +307,8 @@ func (c *ctl) write(cmd *cobra.Command, path string, body func() any) {
 }
 
 func (c *ctl) print(cmd *cobra.Command, answer string, err error) error {
-	var refused *apiclient.APIError
-	switch {
-	case errors.As(err, &refused):
-		return exitcode.Check("%w", err)
-	case err != nil:
-		return exitcode.Missing("%w: see that the server of --url %s runs", err, c.url)
+	if err != nil {
+		return c.explain(err)
 	}
 	var out bytes.Buffer
 	if err := json.Indent(&out, []byte(answer), "", "  "); err != nil {

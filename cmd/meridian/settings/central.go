@@ -14,6 +14,7 @@ import (
 
 	"meridian/central"
 	"meridian/central/access"
+	"meridian/central/api"
 	"meridian/central/orders"
 	"meridian/internal/money"
 	"meridian/ops/logging"
@@ -43,6 +44,10 @@ type Central struct {
 	BootstrapLogin     string `yaml:"bootstrap_login" doc:"login of the first admin"`
 	BootstrapTokenFile string `yaml:"bootstrap_token_file" doc:"one line, the first admin's token; empty makes no admin" is:"secret file"`
 	DebugTokenFile     string `yaml:"debug_token_file" doc:"one line, the bearer token of /debug/pprof/; empty: there is no /debug/pprof/" is:"secret file"`
+
+	DefaultCurrency string `yaml:"default_currency" doc:"currency of accounts, payments and offerings that name none, such as EUR; empty: each must name its currency"`
+	DefaultZone     string `yaml:"default_zone" doc:"IANA time zone of offerings that name none, such as Europe/Berlin; empty: UTC"`
+	SingleAdmin     bool   `yaml:"single_admin" doc:"waive dual approval until a second admin has been created; the audit log records each waiver"`
 
 	CatalogLeadTime time.Duration `yaml:"catalog_lead_time" doc:"publishing needs a valid-from that is later than this from now, or a second admin: the longest outage of a region to expect; 0s asks for none" min:"0s" max:"2160h"`
 	TransferOnce    int64         `yaml:"transfer_once" doc:"most that one transfer sends from an account to another, whole units of their currency; 0: there are none" min:"0" max:"1_000_000_000"`
@@ -112,6 +117,7 @@ func LoadCentral(path string, environ []string) (central.Config, logging.Config,
 		l.fault("bootstrap_login", "is empty: name the first admin")
 	}
 	cfg.DebugTokenHash = tokenHash(read(l, "debug_token_file", s.DebugTokenFile, secret))
+	cfg.Installation = l.installation(s)
 	cfg.Catalog.LeadTime = s.CatalogLeadTime
 	cfg.Transfers = orders.Limits{Once: money.Amount(s.TransferOnce) * money.Micro, Day: money.Amount(s.TransferDay) * money.Micro}
 	cfg.Retention = access.Retention{Answers: s.KeepAnswers, AuditLog: s.KeepAuditLog}
@@ -120,6 +126,18 @@ func LoadCentral(path string, environ []string) (central.Config, logging.Config,
 	}
 	cfg.RequestTimeout, cfg.ShutdownTimeout = s.RequestTimeout, s.ShutdownTimeout
 	return cfg, s.Log.config(), l.err()
+}
+
+// installation checks the default currency and time zone.
+func (l *loader) installation(s Central) api.Installation {
+	currency := money.Currency(s.DefaultCurrency)
+	if err := (api.Installation{Currency: currency}).Validate(); err != nil {
+		l.fault("default_currency", "use a three-letter ISO 4217 code in capitals, such as EUR")
+	}
+	if err := (api.Installation{Zone: s.DefaultZone}).Validate(); err != nil {
+		l.fault("default_zone", "use an IANA time zone name, such as Europe/Berlin")
+	}
+	return api.Installation{Currency: currency, Zone: s.DefaultZone, SingleAdmin: s.SingleAdmin}
 }
 
 // tokenHash is the SHA-256 of a token in hexadecimal, empty when there is none.

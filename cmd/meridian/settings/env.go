@@ -15,6 +15,14 @@ const (
 	envCentral = "MERIDIAN_CENTRAL_"
 )
 
+// Variables that `meridian ctl` reads. Servers ignore them, so one shell can run both.
+const (
+	EnvDir       = "MERIDIAN_DIR"
+	EnvURL       = "MERIDIAN_URL"
+	EnvToken     = "MERIDIAN_TOKEN"
+	EnvTokenFile = "MERIDIAN_TOKEN_FILE"
+)
+
 // variables lists the variables of one kind of process, by name.
 func variables(prefix string, t reflect.Type) map[string]field {
 	fields, _ := fieldsOf(t)
@@ -42,7 +50,7 @@ func (l *loader) override(environ []string, into reflect.Value) {
 	slices.Sort(names)
 	for _, e := range slices.Sorted(slices.Values(environ)) {
 		name, value, _ := strings.Cut(e, "=")
-		if !strings.HasPrefix(name, envAll) {
+		if !strings.HasPrefix(name, envAll) || slices.Contains([]string{EnvDir, EnvURL, EnvToken, EnvTokenFile}, name) {
 			continue
 		}
 		if f, ok := own[name]; ok {
