@@ -14,7 +14,7 @@ type importRule struct {
 // The vocabulary and rules that everything may use; they import the standard
 // library and each other only.
 var sharedCore = []string{
-	"internal/invariant", "internal/canon", "internal/money", "internal/tariff",
+	"internal/invariant", "internal/canon", "internal/money", "internal/tariff", "internal/numbers",
 	"internal/zones", "internal/rating", "internal/charging", "internal/contract", "internal/journal", "internal/feed", "internal/verify", "internal/mschap",
 }
 
@@ -33,7 +33,8 @@ func importTable() []importRule {
 		{"internal/tariff", []string{"internal/money", "internal/invariant", "internal/canon"}, "the catalog's vocabulary is rated by others"},
 		{"internal/mschap", []string{"internal/invariant"}, "it is a protocol's arithmetic; the centre makes its hashes, the edge checks with them"},
 		{"internal/zones", nil, "the zones' data stands for itself"},
-		{"internal/rating", []string{"internal/zones", "internal/tariff", "internal/money", "internal/invariant", "internal/canon"}, "a price depends on tariff and usage alone"},
+		{"internal/numbers", nil, "replicas must read a called number alike in every build"},
+		{"internal/rating", []string{"internal/numbers", "internal/zones", "internal/tariff", "internal/money", "internal/invariant", "internal/canon"}, "a price depends on tariff and usage alone"},
 		{"internal/charging", []string{"internal/rating", "internal/tariff", "internal/money", "internal/invariant", "internal/canon"}, "who pays depends on the wallet, the price and the usage alone"},
 		{"internal/contract", []string{"internal/rating", "internal/tariff", "internal/money", "internal/invariant", "internal/canon"}, "what falls due depends on the offering, the contract and the time alone"},
 		{"internal/journal", []string{"internal/rating", "internal/money", "internal/invariant", "internal/canon"}, "a ledger stands for itself: beside amounts it holds the slices that priced a usage"},

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"meridian/internal/money"
+	"meridian/internal/numbers"
 	"meridian/internal/tariff"
 	"meridian/internal/zones"
 )
@@ -74,6 +75,7 @@ type Plan struct {
 	windows     []window
 	windowNames []string
 	zone        zone
+	country     numbers.Country // of the time zone; set only if a component has prefixes
 	rules       []rule
 	rounding    money.Rounding
 	roundUnit   money.Amount // micro-units of the last place
@@ -176,6 +178,9 @@ func Compile(o *tariff.Offering, env Env) (*Plan, error) {
 	for i := range o.Usage {
 		if err := p.compileUsage(&p.components[i], o, i, env); err != nil {
 			faults = append(faults, err)
+		}
+		if p.Zoned(i) {
+			p.country = numbers.CountryOf(o.Zone)
 		}
 	}
 	if err := errors.Join(faults...); err != nil {

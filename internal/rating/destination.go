@@ -100,18 +100,7 @@ func (p *Plan) Promoted(component, zone int, by tariff.Promoted) int {
 // destination without a zone; ok is false when such cannot be used.
 func (p *Plan) Zone(component int, destination string) (zone int, ok bool) {
 	c := &p.components[component]
-	k, _ := key(destination)
-	longest := -1
-	if c.inline != nil {
-		if z, n := c.inline.longest(k); z >= 0 {
-			zone, longest = c.own[z], n
-		}
-	}
-	if c.shared != nil {
-		if z, n := c.shared.longest(k); z >= 0 && n > longest {
-			zone = c.theirs[z]
-		}
-	}
+	zone, _ = c.longest(destination)
 	z := &c.zones[zone]
 	return zone, z.always != nil || len(z.windowed) > 0
 }
