@@ -16,6 +16,7 @@ import (
 	"meridian/central/explain"
 	"meridian/central/fault"
 	"meridian/central/feed"
+	"meridian/central/imports"
 	"meridian/central/ledger"
 	"meridian/central/orders"
 	"meridian/central/payments"
@@ -107,6 +108,7 @@ type Services struct {
 	Budgets   *budgets.Service
 	Catalog   *catalog.Service
 	Explain   *explain.Service
+	Imports   *imports.Service // nil unless the backend is an ImportBackend
 	Orders    *orders.Service
 	Payments  *payments.Service
 	Registry  *regions.Registry
@@ -178,6 +180,7 @@ func NewServices(b Backend, d Deps) *Services {
 			return s.Rerating.CountedTx(ctx, tx, subscriptions)
 		},
 		Slices: s.Budgets.Seed, Verify: d.VerifyHead, Reseal: d.Sealer.Reseal, Now: d.Now, NewID: d.NewID, Log: d.Log})
+	s.Imports = newImports(b, d, s, books)
 	s.Usage = usage.New(b, b.Ledger, b.Catalog)
 	s.Rerating = rerating.New(rerating.Deps{Runner: b, Stores: b.Rerating, Accounts: b.Accounts, Orders: b.Orders, Places: b.Regions, Ledger: b.Ledger, Payments: b.Payments, Buckets: b.Buckets, Catalog: b.Catalog,
 		Books: books, Revenue: s.Revenue, Feed: appender, Regions: s.Registry, Now: d.Now})

@@ -31,6 +31,7 @@ import (
 	"meridian/central/explain"
 	"meridian/central/fault"
 	"meridian/central/feed"
+	"meridian/central/imports"
 	"meridian/central/ledger"
 	"meridian/central/orders"
 	"meridian/central/payments"
@@ -62,6 +63,7 @@ type Deps struct {
 	Budgets     *budgets.Service
 	Catalog     *catalog.Service
 	Explain     *explain.Service
+	Imports     *imports.Service // may be nil
 	Orders      *orders.Service
 	Payments    *payments.Service
 	Registry    *regions.Registry
@@ -133,6 +135,7 @@ func (a *API) routes() {
 	post("/v1/chargebacks", access.Writer, MaxBody, a.chargeback)
 	post("/v1/orders", access.Writer, MaxBody, a.placeOrder)
 	post("/v1/subscribers", access.Writer, MaxSubscribers, a.importSubscribers)
+	a.importRoutes(post)
 	post("/v1/offerings", access.Admin, MaxCatalog, a.publish)
 	post("/v1/taxes", access.Admin, MaxBody, a.setTax)
 	post("/v1/tables", access.Admin, MaxTable, a.publishTable)

@@ -13,6 +13,7 @@ import (
 
 type accountView struct {
 	accountBody
+	importedBalanceBody
 	Buckets       []bucketBody       `json:"buckets"`
 	Subscriptions []subscriptionBody `json:"subscriptions"`
 }
@@ -24,6 +25,9 @@ func (a *API) getAccount(r *http.Request) (any, error) {
 			return accountView{}, err
 		}
 		out := accountView{accountBody: accountOf(acc), Buckets: []bucketBody{}, Subscriptions: []subscriptionBody{}}
+		if out.importedBalanceBody, err = a.importedBalanceOf(ctx, tx, acc.ID); err != nil {
+			return out, err
+		}
 		states, err := a.BucketRows(tx).OfAccount(ctx, acc.ID)
 		if err != nil {
 			return out, err

@@ -18,6 +18,8 @@ type ClaimKind string
 const (
 	Chargeback ClaimKind = "chargeback" // a payment was taken back: a receivable
 	Debt       ClaimKind = "debt"       // what an ended epoch had lent and nobody repaid: a receivable in place of the loan
+
+	OpeningDebt ClaimKind = "opening_debt" // a negative balance imported from another billing system
 )
 
 // Claim is a central debit that could not wait for what is leased: it is owed at
@@ -43,8 +45,11 @@ func (c *Claim) Open() int64 { return c.Amount - c.Served }
 // name the claim and how much of it is served.
 func (c *Claim) Owed() journal.Journal {
 	from := journal.Cash
-	if c.Kind == Debt {
+	switch c.Kind {
+	case Debt:
 		from = journal.OfflineAllowance + c.Account
+	case OpeningDebt:
+		from = journal.OpeningBalances
 	}
 	return journal.Transfer("claim/"+c.ID+"/0", c.At, string(c.Kind), journal.Receivable+c.Account, from, c.Unit, c.Amount)
 }

@@ -295,7 +295,11 @@ func (s *Service) payment(ctx context.Context, tx store.Tx, id string, l why.Lan
 		return why.Answer{}, fault.Missing("id", "payment/"+id, "the payment", "name one that exists")
 	}
 	p := list[0]
-	return why.ExplainBooked(l, &why.Booked{Kind: "payment", Source: "payment/" + p.ID, At: p.At, Account: p.Account, Bucket: p.Bucket, Unit: journal.Unit(p.Currency),
+	kind := "payment"
+	if p.IsOpeningBalance() {
+		kind = "opening_balance"
+	}
+	return why.ExplainBooked(l, &why.Booked{Kind: kind, Source: "payment/" + p.ID, At: p.At, Account: p.Account, Bucket: p.Bucket, Unit: journal.Unit(p.Currency),
 		Amount: p.Amount, Reference: p.Reference, Detail: p.Method}), nil
 }
 
@@ -309,7 +313,11 @@ func (s *Service) claim(ctx context.Context, tx store.Tx, rest string, l why.Lan
 	if err != nil {
 		return why.Answer{}, err
 	}
-	return why.ExplainBooked(l, &why.Booked{Kind: "chargeback", Source: "claim/" + c.ID + "/0", At: c.At, Account: c.Account, Bucket: c.Bucket, Unit: c.Unit,
+	kind := "chargeback"
+	if c.Kind == buckets.OpeningDebt {
+		kind = "opening_debt"
+	}
+	return why.ExplainBooked(l, &why.Booked{Kind: kind, Source: "claim/" + c.ID + "/0", At: c.At, Account: c.Account, Bucket: c.Bucket, Unit: c.Unit,
 		Amount: money.Amount(c.Amount), Reference: c.Payment, Reason: c.Reason}), nil
 }
 

@@ -51,6 +51,9 @@ func (s *Service) ChargebackTx(ctx context.Context, tx store.Tx, in Taken) (buck
 	if p[0].sent() {
 		return buckets.Claim{}, fault.New(fault.Conflict, "payment", in.Payment, "account "+p[0].Reference+" sent it, no bank can take it back", "order a transfer back")
 	}
+	if p[0].IsOpeningBalance() {
+		return buckets.Claim{}, fault.New(fault.Conflict, "payment", in.Payment, "this is an imported opening balance, not a payment", "correct it with a debit order")
+	}
 	states, err := s.Buckets(tx).Load(ctx, []string{p[0].Bucket})
 	if err != nil || len(states) != 1 {
 		return buckets.Claim{}, fmt.Errorf("read bucket %s: %d found: %w", p[0].Bucket, len(states), err)

@@ -186,10 +186,18 @@ func (s *Service) lines(ctx context.Context, tx store.Tx, out *Statement) error 
 		return fmt.Errorf("tell taxes: %w", err)
 	}
 	for _, c := range claims {
-		out.Lines = append(out.Lines, Line{At: c.At, Kind: LineChargeback, Text: c.Reason, Amount: -money.Amount(c.Amount), Source: "claim/" + c.ID + "/0"})
+		kind := LineChargeback
+		if c.Kind == buckets.OpeningDebt {
+			kind = LineOpeningDebt
+		}
+		out.Lines = append(out.Lines, Line{At: c.At, Kind: kind, Text: c.Reason, Amount: -money.Amount(c.Amount), Source: "claim/" + c.ID + "/0"})
 	}
 	for _, p := range paid {
-		out.Lines = append(out.Lines, Line{At: p.At, Kind: LinePayment, Text: p.Method + " " + p.Reference, Amount: p.Amount, Source: "payment/" + p.ID})
+		l := Line{At: p.At, Kind: LinePayment, Text: p.Method + " " + p.Reference, Amount: p.Amount, Source: "payment/" + p.ID}
+		if p.IsOpeningBalance() {
+			l.Kind, l.Text = LineOpeningBalance, "balance brought forward by import"
+		}
+		out.Lines = append(out.Lines, l)
 	}
 	for i := range corrected {
 		if c := &corrected[i]; c.Refunded() != 0 || c.Owed != 0 || c.Absorbed != 0 {

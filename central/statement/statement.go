@@ -44,6 +44,9 @@ const (
 	// A payment that was taken back. It takes from the balance at once, below zero
 	// where the money was spent: then it is a claim that new credit serves first.
 	LineChargeback LineKind = "chargeback"
+	// The balance that the account was imported with: a credit, or a debt that new credit clears first.
+	LineOpeningBalance LineKind = "opening_balance"
+	LineOpeningDebt    LineKind = "opening_debt"
 )
 
 // Line is one line. Amount is what it adds to the balance, negative when it

@@ -27,6 +27,9 @@ const (
 	RegionCash       = "asset/region-cash:"  // taken in by a region, not yet handed over
 	Partner          = "liability/partner:"  // a partner's part of what was charged, not paid out yet
 	Suspense         = "suspense/region:"    // entries that a person must look at
+
+	// OpeningBalances is the other side of balances and debts imported from another billing system.
+	OpeningBalances = "equity/opening-balances"
 )
 
 // Posting is one side of a journal: debit is positive, credit negative.

@@ -59,6 +59,9 @@ func englishEntries() entryWords {
 			"bonus_back":          "{amount} from {bucket}: {detail} was given for payment {ref}, which was taken back.",
 			"bonus_back_newcomer": "{amount} from {bucket}: {detail} was given for a newcomer's first payment, {ref}, which was taken back.",
 
+			"opening_balance": "An opening balance of {amount} was imported from the previous billing system.",
+			"opening_debt":    "A debt of {amount} was imported from the previous billing system. Payments clear it first.",
+
 			"payment":    "{amount} were paid by {detail}, reference {ref}, and credited to {bucket}.",
 			"chargeback": "{amount} of payment {ref} were taken back, reason: {reason}.",
 			"correction": "Usage of session {session} was priced again by {offering}, at {quantity}: {detail}.",
@@ -113,6 +116,9 @@ func russianEntries() entryWords {
 			"bonus_back":          "{amount}, списано с: {bucket}. {detail}: платёж {ref}, за который это дано, отозван.",
 			"bonus_back_newcomer": "{amount}, списано с: {bucket}. {detail}: первый платёж нового клиента, {ref}, за который это дано, отозван.",
 
+			"opening_balance": "Начальный остаток {amount} перенесён из прежней биллинговой системы.",
+			"opening_debt":    "Долг {amount} перенесён из прежней биллинговой системы. Платежи сначала погашают его.",
+
 			"payment":    "Платёж {amount} ({detail}), документ {ref}, зачислен на: {bucket}.",
 			"chargeback": "{amount} платежа {ref} отозвано, причина: {reason}.",
 			"correction": "Трафик сессии {session} пересчитан по тарифу «{offering}», стоимость {quantity}: {detail}.",
@@ -166,6 +172,9 @@ func arabicEntries() entryWords {
 			"promoted":            "{amount} من الحد الإجمالي للعرض {detail}، عن {ref}.",
 			"bonus_back":          "خُصم {amount} من {bucket}: {detail}، مُنحت على الدفعة {ref} التي استُردّت.",
 			"bonus_back_newcomer": "خُصم {amount} من {bucket}: {detail}، مُنحت على أول دفعة لعميل جديد، {ref}، التي استُردّت.",
+
+			"opening_balance": "نُقل رصيد افتتاحي قدره {amount} من نظام الفوترة السابق.",
+			"opening_debt":    "نُقل دين قدره {amount} من نظام الفوترة السابق. تسدده الدفعات أولاً.",
 
 			"payment":    "دُفع {amount} ({detail})، المرجع {ref}، وأُضيف إلى {bucket}.",
 			"chargeback": "استُرد {amount} من الدفعة {ref}، السبب: {reason}.",

@@ -1,0 +1,81 @@
+package api
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+
+	"meridian/central/access"
+	"meridian/central/imports"
+	"meridian/central/store"
+)
+
+// importRoutes adds the routes of `ctl import`, if the backend supports imports.
+func (a *API) importRoutes(post func(string, access.Role, int64, writer)) {
+	if a.Imports == nil {
+		return
+	}
+	post("/v1/imports/subscribers", access.Writer, MaxSubscribers, a.importBatch)
+	a.mux.HandleFunc("POST /v1/imports/subscribers/check", func(w http.ResponseWriter, r *http.Request) {
+		result, err := a.checkBatch(w, r)
+		if err != nil {
+			a.fail(w, r, err)
+			return
+		}
+		reply(w, http.StatusOK, result)
+	})
+}
+
+type importRequest struct {
+	Rows []imports.Row `json:"rows"`
+}
+
+// importBatch stores the good rows of a batch and reports the bad ones.
+func (a *API) importBatch(ctx context.Context, tx store.Tx, r request) (outcome, error) {
+	var in importRequest
+	if err := decode(r.body, &in); err != nil {
+		return outcome{}, err
+	}
+	result, err := a.Imports.ImportTx(ctx, tx, in.Rows)
+	return outcome{object: fmt.Sprintf("subscribers/%d", len(result.Imported)), after: result}, err
+}
+
+// checkBatch is the dry run of importBatch. Its transaction is read-only, so it needs no
+// idempotency key and leaves no audit row.
+func (a *API) checkBatch(w http.ResponseWriter, r *http.Request) (imports.Result, error) {
+	if _, _, err := a.caller(r, access.Writer); err != nil {
+		return imports.Result{}, err
+	}
+	body, err := readBody(w, r, MaxSubscribers)
+	if err != nil {
+		return imports.Result{}, err
+	}
+	var in importRequest
+	if err := decode(body, &in); err != nil {
+		return imports.Result{}, err
+	}
+	return store.Read(r.Context(), a.Runner, "check import", func(ctx context.Context, tx store.Tx) (imports.Result, error) {
+		return a.Imports.CheckTx(ctx, tx, in.Rows)
+	})
+}
+
+// importedBalanceBody is the part of the account view that only imported accounts have.
+type importedBalanceBody struct {
+	OpeningBalance    string `json:"opening_balance,omitempty"`     // negative for a debt
+	OpeningDebtUnpaid string `json:"opening_debt_unpaid,omitempty"` // the part of that debt that is still owed
+}
+
+func (a *API) importedBalanceOf(ctx context.Context, tx store.Tx, account string) (importedBalanceBody, error) {
+	var out importedBalanceBody
+	if a.Imports == nil {
+		return out, nil
+	}
+	found, err := a.Imports.OpeningsTx(ctx, tx, []string{account})
+	if opening, ok := found[account]; ok {
+		out.OpeningBalance = opening.Balance.String()
+		if opening.Balance < 0 {
+			out.OpeningDebtUnpaid = opening.Unpaid.String()
+		}
+	}
+	return out, err
+}
