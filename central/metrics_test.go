@@ -13,12 +13,12 @@ import (
 	"meridian/ops/metrics"
 )
 
-var update = flag.Bool("update", false, "write ops/METRICS.md")
+var update = flag.Bool("update", false, "write docs/reference/metrics.md")
 
-// TestMetricsAreDocumented: ops/METRICS.md says what is described. That this is what
+// TestMetricsAreDocumented: docs/reference/metrics.md says what is described. That this is what
 // a running server exports, TestServer shows.
 func TestMetricsAreDocumented(t *testing.T) {
-	path := filepath.Join("..", "ops", "METRICS.md")
+	path := filepath.Join("..", "docs", "reference", "metrics.md")
 	text, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
@@ -33,7 +33,7 @@ func TestMetricsAreDocumented(t *testing.T) {
 			t.Fatal(err)
 		}
 	} else if table != want {
-		t.Errorf("ops/METRICS.md is not what is described; run with -update. It should be:\n%s", want)
+		t.Errorf("docs/reference/metrics.md is not what is described; run with -update. It should be:\n%s", want)
 	}
 	allowed := []string{"alarm", "cause", "class", "code", "node", "region", "severity", "state"}
 	for _, r := range rows {

@@ -293,7 +293,7 @@ func testServer(t *testing.T, beforeCommit func(op string, attempt int) error) {
 }
 
 // documented compares what a server with a connected region exports with the list
-// in ops/METRICS.md, which is made of what is described.
+// in docs/reference/metrics.md, which is made of what is described.
 func documented(t *testing.T, reg *metrics.Registry) {
 	t.Helper()
 	const prefix = "meridian_central_"
@@ -301,7 +301,7 @@ func documented(t *testing.T, reg *metrics.Registry) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	text, err := os.ReadFile(filepath.Join("..", "ops", "METRICS.md"))
+	text, err := os.ReadFile(filepath.Join("..", "docs", "reference", "metrics.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -7,7 +7,7 @@ import (
 	"meridian/ops/metrics"
 )
 
-// describedMetrics lists the node's figures; ops/METRICS.md is made of them. No
+// describedMetrics lists the node's figures; docs/reference/metrics.md is made of them. No
 // subscriber and no secret is a label.
 func describedMetrics() []metrics.Metric {
 	list := []metrics.Metric{

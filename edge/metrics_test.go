@@ -16,7 +16,7 @@ import (
 	"meridian/ops/metrics"
 )
 
-var update = goflag.Bool("update", false, "write ops/METRICS.md")
+var update = goflag.Bool("update", false, "write docs/reference/metrics.md")
 
 // TestMetricsAreDocumented compares what a running node exports with the list, and
 // with what it describes: nothing described stays away.
@@ -62,7 +62,7 @@ func TestMetricsAreDocumented(t *testing.T) {
 			}
 		}
 	}
-	path := filepath.Join("..", "ops", "METRICS.md")
+	path := filepath.Join("..", "docs", "reference", "metrics.md")
 	text, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
@@ -77,7 +77,7 @@ func TestMetricsAreDocumented(t *testing.T) {
 			t.Fatal(err)
 		}
 	} else if table != want {
-		t.Errorf("ops/METRICS.md is not what a node exports; run with -update. It should be:\n%s", want)
+		t.Errorf("docs/reference/metrics.md is not what a node exports; run with -update. It should be:\n%s", want)
 	}
 }
 
@@ -131,7 +131,7 @@ func TestAlarmsHaveRunbooks(t *testing.T) {
 // Whatever an operator is told of a limit is in one table, with a metric that is exported
 // and an alarm that has a runbook.
 func TestBoundsAreDocumented(t *testing.T) {
-	text, err := os.ReadFile(filepath.Join("..", "ops", "BOUNDS.md"))
+	text, err := os.ReadFile(filepath.Join("..", "docs", "limits.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -139,11 +139,11 @@ func TestBoundsAreDocumented(t *testing.T) {
 	for _, m := range describedMetrics() {
 		exported[m.Name] = false
 	}
-	name, page := regexp.MustCompile("`([a-z_]+)`"), regexp.MustCompile(`\[([a-z_]+)\]\((runbooks/[a-z_]+\.md)\)`)
+	name, page := regexp.MustCompile("`([a-z_]+)`"), regexp.MustCompile(`\[([a-z_]+)\]\(\.\./ops/(runbooks/[a-z_]+\.md)\)`)
 	rows := 0
 	for _, line := range strings.Split(string(text), "\n") {
 		cells := strings.Split(line, " | ")
-		if len(cells) != 5 || strings.HasPrefix(cells[0], "| what") || strings.HasPrefix(cells[0], "| ---") {
+		if len(cells) != 5 || strings.HasPrefix(cells[0], "| resource") || strings.HasPrefix(cells[0], "| ---") {
 			continue
 		}
 		rows++

@@ -62,7 +62,7 @@ func (c *ctl) reseal() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "reseal", Short: "Seal a region's passwords and NAS secrets anew with its newest key", Args: cobra.NoArgs,
 		Long: "It goes on, 500 a page, until no older key is left but those of accounts that are moving. The last answer names the keys that are still needed\n" +
-			"(keys_needed): the others may be taken out, first of the centre's file, and of the nodes' once the region has all of its feed (ops/KEYS.md). Given again, it goes on where it was cut off.\n" +
+			"(keys_needed): the others may be taken out, first of the centre's file, and of the nodes' once the region has all of its feed (docs/keys.md). Given again, it goes on where it was cut off.\n" +
 			"Until the region has what was sealed anew, orders and changes of those subscriptions wait behind it: choose an hour when its line is good.",
 		Example: "  meridian ctl region reseal --region north",
 	}

@@ -70,7 +70,7 @@ var (
 // uses only metrics that a process exports.
 func TestAlertsAreWhole(t *testing.T) {
 	known := map[string]bool{"up": true}
-	for _, m := range listed.FindAllStringSubmatch(read(t, "..", "METRICS.md"), -1) {
+	for _, m := range listed.FindAllStringSubmatch(read(t, "..", "..", "docs", "reference", "metrics.md"), -1) {
 		known[m[1]] = true
 	}
 	pages := map[string]bool{} // that something names

@@ -8,7 +8,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// Row is a metric as it is exported: what ops/METRICS.md says of it.
+// Row is a metric as it is exported: what docs/reference/metrics.md says of it.
 type Row struct {
 	Name   string
 	Kind   string // counter, gauge or histogram
