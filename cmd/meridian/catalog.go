@@ -31,7 +31,7 @@ func catalogCommand() *cobra.Command {
 	status := c.catalogStatus("meridian catalog status --token-file .demo/keys/admin.token")
 	c.flags(status.Flags())
 	status.MarkFlagsMutuallyExclusive("token", "token-file")
-	cmd.AddCommand(validateCommand(), diffCommand(), simulateCommand(), schemaCommand(), status)
+	cmd.AddCommand(catalogExampleCommand(), validateCommand(), diffCommand(), simulateCommand(), schemaCommand(), status)
 	return cmd
 }
 
