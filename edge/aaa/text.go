@@ -81,7 +81,7 @@ func number(v []byte) string {
 	}
 	digits := strings.TrimPrefix(s, "+")
 	if digits == "" || len(digits) > maxNumber || strings.Trim(digits, "0123456789") != "" {
-		return ""
+		return formattedNumber(string(v))
 	}
 	return s
 }

@@ -14,7 +14,7 @@ func (s *State) number(v *version, called string) string {
 	if !v.zoned && s.Level < command.LevelCalled {
 		return ""
 	}
-	return called
+	return s.normalised(v, called, v.meters...)
 }
 
 // reaches tells whether a number can be called: each component that meters the call

@@ -22,6 +22,7 @@ func (s *State) applyEvent(c *command.Event) command.Result {
 	refuse := func(r command.Reason) command.Result {
 		return command.Result{Code: command.Refused, Reason: r}
 	}
+	c = s.normalisedEvent(c)
 	if have := s.bySessionID.first(eventsNAS, c.ID); have != nil {
 		if !have.sells(c) {
 			return command.Result{Code: command.OutOfOrder}
