@@ -355,6 +355,7 @@ func TestReservationByLine(t *testing.T) {
 	if !ok || len(commands) != 1 || got.At == 0 || got.Node != "north-1" {
 		t.Fatalf("commands %s", show(commands))
 	}
+	want.Details = command.Details{Present: true, Attributes: command.Attributes{NASIdentifier: nasID, NASIP: nasAddr, NASPort: "17"}}
 	if want.Meta = got.Meta; *got != *want {
 		t.Errorf("got %+v, want %+v", got, want)
 	}

@@ -116,9 +116,10 @@ func (h *Handler) report(req *radius.Request, a *attr.Accounting, received time.
 	if a.HasSessionTime {
 		c.Seconds = int64(a.SessionTimeS)
 	}
-	if a.FramedAddr.IsValid() {
+	if a.FramedAddr.IsValid() && !a.FramedAddr.IsUnspecified() {
 		c.FramedIP = a.FramedAddr.String()
 	}
+	c.Details = h.accountingDetails(req, a, c.Event)
 	return c
 }
 

@@ -66,7 +66,7 @@ func TestNumberOfACalledStation(t *testing.T) {
 // Every attribute that counts, as the command has it.
 func TestReportBecomesCommand(t *testing.T) {
 	n := newNode(t, vendor.Generic)
-	base := command.Accounting{NAS: nasID, SessionID: "s-1", Status: command.Interim, Seconds: -1}
+	base := command.Accounting{NAS: nasID, SessionID: "s-1", Status: command.Interim, Seconds: -1, Details: command.Details{Present: true, Dated: true}}
 	now := time.Now()
 	for _, c := range []struct {
 		name string
@@ -92,12 +92,14 @@ func TestReportBecomesCommand(t *testing.T) {
 			c.Login, c.Event, c.Seconds, c.In, c.Out, c.Giga = "DOM\\üser", epoch1+7, 600, 5<<32+1, 2, true
 			c.FramedIP, c.CallingStation, c.NASPort, c.Cause = "10.0.0.9", "aa-bb", "ge-0/0/1:100", 5
 			c.Called = "+4930123"
+			c.Details.Attributes = command.Attributes{NASIdentifier: "not-me", NASPort: "4", NASPortID: "ge-0/0/1:100"}
+			c.Details.Subscription, c.Details.Delay, c.Details.HasDelay = "someone-else", 99, true
 		}},
 		{"no Gigawords, a port number", func(b *attr.Builder) {
 			b.Time(attr.EventTimestamp, at(7))
 			b.Uint32(attr.AcctInputOctets, 1)
 			b.Uint32(attr.NASPort, 0)
-		}, func(c *command.Accounting) { c.Event, c.In, c.NASPort = epoch1+7, 1, "0" }},
+		}, func(c *command.Accounting) { c.Event, c.In, c.NASPort, c.Details.NASPort = epoch1+7, 1, "0", "0" }},
 		{"Gigawords of zero", func(b *attr.Builder) {
 			b.Time(attr.EventTimestamp, at(7))
 			b.Octets64(attr.AcctOutputOctets, attr.AcctOutputGigawords, 3, true)
@@ -105,7 +107,9 @@ func TestReportBecomesCommand(t *testing.T) {
 		{"IPv6", func(b *attr.Builder) {
 			b.Time(attr.EventTimestamp, at(7))
 			b.Bytes(attr.FramedIPv6Address, []byte{0x20, 1, 0xd, 0xb8, 15: 1})
-		}, func(c *command.Accounting) { c.Event, c.FramedIP = epoch1+7, "2001:db8::1" }},
+		}, func(c *command.Accounting) {
+			c.Event, c.FramedIP, c.Details.FramedIPv6 = epoch1+7, "2001:db8::1", "2001:db8::1"
+		}},
 		{"octets that are no text", func(b *attr.Builder) {
 			b.Time(attr.EventTimestamp, at(7))
 			b.Bytes(attr.CallingStationID, []byte{0, 0xff})

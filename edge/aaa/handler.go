@@ -26,6 +26,7 @@ type Handler struct {
 	sealed      limiter // warnings about passwords that do not open
 	broken      limiter // warnings about replies that cannot be built
 	counters    counters
+	detailed    atomic.Bool // see sendsDetails
 
 	lifecycle
 }

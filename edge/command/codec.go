@@ -8,6 +8,7 @@ import (
 
 	"meridian/internal/canon"
 	"meridian/internal/feed"
+	"meridian/internal/journal"
 )
 
 type kind byte
@@ -36,9 +37,16 @@ const (
 	kindMoneyEvent    // Event of an amount, in millionths
 	kindWeighedEvent  // Event of weighted units that says their weight
 	kindConfigureAt   // Configure at another level than 1
+
+	kindDetailedAccounting // Accounting with Details
+	kindDetailedReserve    // Reserve with Details
+	kindEndSession
 )
 
 func (c *Accounting) kind() kind {
+	if c.Details.Present {
+		return kindDetailedAccounting
+	}
 	if c.Called != "" {
 		return kindCallAccounting
 	}
@@ -70,6 +78,9 @@ func (c *Event) kind() kind {
 }
 
 func (c *Reserve) kind() kind {
+	if c.Details.Present {
+		return kindDetailedReserve
+	}
 	if c.Called != "" {
 		return kindCallReserve
 	}
@@ -219,6 +230,10 @@ func Append(b []byte, c Command) []byte {
 	case *CutAll:
 		c.Meta.append(&w)
 		w.Varint(int64(c.Limit))
+	case *EndSession:
+		c.Meta.append(&w)
+		c.Session.Append(&w)
+		w.Bool(c.Clear)
 	case *Audit:
 		c.Meta.append(&w)
 	case *SetLevel:
@@ -272,7 +287,7 @@ func Decode(b []byte) (Command, error) {
 }
 
 func isReport(b []byte) bool {
-	return len(b) > 0 && (kind(b[0]) == kindAccounting || kind(b[0]) == kindCallAccounting)
+	return len(b) > 0 && (kind(b[0]) == kindAccounting || kind(b[0]) == kindCallAccounting || kind(b[0]) == kindDetailedAccounting)
 }
 
 // decode reads a command; its strings are parts of text, if that is given.
@@ -293,6 +308,16 @@ func (d *Decoder) decode(b []byte, text string) (Command, error) {
 		v := readReserve(r)
 		v.Called = readCalled(r)
 		c = v
+	case kindDetailedAccounting:
+		a := d.readAccounting(r)
+		a.Called = a.Details.readTail(r)
+		c = a
+	case kindDetailedReserve:
+		v := readReserve(r)
+		v.Called = v.Details.readTail(r)
+		c = v
+	case kindEndSession:
+		c = &EndSession{Meta: readMeta(r), Session: journal.ReadSessionKey(r), Clear: r.Bool()}
 	case kindFeed, kindFeedNewest:
 		c = d.readFeed(r, k == kindFeedNewest)
 	case kindEvent, kindMoneyEvent, kindWeighedEvent:
@@ -379,7 +404,7 @@ func (c *Accounting) append(w *canon.Writer) {
 	w.String(c.CallingStation)
 	w.String(c.NASPort)
 	w.Uvarint(uint64(c.Cause))
-	appendCalled(w, c.Called)
+	c.Details.appendTail(w, c.Called)
 }
 
 // appendCalled writes the number that a call has and other commands have not.
@@ -412,7 +437,7 @@ func (c *Reserve) append(w *canon.Writer) {
 	for _, s := range []string{c.NAS, c.Key, c.SessionID, c.Login, c.CallingStation, c.NASPort} {
 		w.String(s)
 	}
-	appendCalled(w, c.Called)
+	c.Details.appendTail(w, c.Called)
 }
 
 func readReserve(r *canon.Reader) *Reserve {
@@ -420,49 +445,4 @@ func readReserve(r *canon.Reader) *Reserve {
 		Meta: readMeta(r), NAS: r.String(), Key: r.String(), SessionID: r.String(),
 		Login: r.String(), CallingStation: r.String(), NASPort: r.String(),
 	}
-}
-
-func (c *Feed) append(w *canon.Writer) {
-	size := 0
-	for i := range c.Rows {
-		size += len(c.Rows[i].Kind) + len(c.Rows[i].ID) + len(c.Rows[i].Body) + 16 // about what its numbers take
-	}
-	w.B = slices.Grow(w.B, size)
-	c.Meta.append(w)
-	w.Uvarint(uint64(len(c.Rows)))
-	newest := c.kind() == kindFeedNewest
-	for _, row := range c.Rows {
-		w.Uvarint(row.Number)
-		if newest {
-			w.Uvarint(row.Skipped)
-		}
-		w.String(string(row.Kind))
-		w.String(row.ID)
-		w.Uvarint(row.Version)
-		w.Bytes(row.Body)
-	}
-}
-
-// readFeed leaves the bodies where they are read from: they are decoded, and not kept.
-func (d *Decoder) readFeed(r *canon.Reader, newest bool) *Feed {
-	c := &Feed{Meta: readMeta(r)}
-	n, first, kind := r.Count(5), len(d.rows), feed.Kind("")
-	for d.rows = slices.Grow(d.rows, min(n, MaxBatch)); n > 0; n-- {
-		row := feed.Row{Number: r.Uvarint()}
-		if newest {
-			row.Skipped = r.Uvarint()
-		}
-		if k := r.View(); string(k) != string(kind) { // rows of a kind come together
-			kind = feed.Kind(k)
-		}
-		row.Kind, row.ID, row.Version, row.Body = kind, r.String(), r.Uvarint(), r.View()
-		d.rows = append(d.rows, row)
-	}
-	if len(d.rows) > first {
-		c.Rows = slices.Clip(d.rows[first:])
-	}
-	if newest && c.kind() != kindFeedNewest {
-		r.Fail("no row of the feed leaves any out")
-	}
-	return c
 }

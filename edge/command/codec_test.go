@@ -11,6 +11,7 @@ import (
 
 	"meridian/internal/canon"
 	"meridian/internal/feed"
+	"meridian/internal/journal"
 )
 
 func samples() []Command {
@@ -41,6 +42,12 @@ func samples() []Command {
 		&Event{Meta: m, ID: "e", Subscription: "s", Usage: "card", Quantity: 24_000_000, Event: 5, Parts: true},
 		&Event{Meta: m, ID: "e", Subscription: "s", Usage: "seats", Quantity: -2, Event: 5, Weighed: true, Weight: 15},
 		&Configure{Meta: m, Region: "north", Policy: DefaultPolicy(), Level: 2},
+		&Accounting{Meta: m, NAS: "n", SessionID: "s", Login: "u", Status: Start, Event: 5, Details: Details{
+			Present: true, Attributes: Attributes{"id", "10.0.0.1", "::1", "7", "eth0", "::2", "2001:db8::/64", "2001:db8:1::/56"},
+			Subscription: "sub", Parent: "p", Delay: 3, IsService: true, HasDelay: true, RaisesTime: true,
+		}},
+		&Reserve{Meta: m, NAS: "n", Key: "k", Login: "u", Called: "112", Details: Details{Present: true, Dated: true, RaisesVolume: true}},
+		&EndSession{Meta: m, Session: journal.SessionKey{NAS: "n", ID: "s", Start: 5}, Clear: true},
 	}
 }
 
@@ -53,8 +60,8 @@ func TestBatchRoundTrip(t *testing.T) {
 	if err != nil || !reflect.DeepEqual(got, samples()) {
 		t.Fatalf("%v: got %+v", err, got)
 	}
-	if len(samples()) != int(kindConfigureAt) {
-		t.Fatalf("%d samples for %d kinds: add one for the new kind", len(samples()), kindConfigureAt)
+	if len(samples()) != int(kindEndSession) {
+		t.Fatalf("%d samples for %d kinds: add one for the new kind", len(samples()), kindEndSession)
 	}
 }
 

@@ -49,6 +49,7 @@ type Accounting struct {
 	NASPort        string
 	Cause          uint32
 	Called         string // number that is called, "" = none
+	Details        Details
 }
 
 // Reserve asks for what must be exact before an Accept: a session slot, and for a
@@ -63,6 +64,7 @@ type Reserve struct {
 	CallingStation string
 	NASPort        string
 	Called         string // number that is to be called, "" = none
+	Details        Details
 }
 
 // Feed carries rows from the centre, dense by number.

@@ -38,4 +38,18 @@ const (
 )
 
 // LevelOf is the level that a region must have before the command is proposed.
-func LevelOf(Command) uint64 { return FirstLevel }
+func LevelOf(c Command) uint64 {
+	switch c := c.(type) {
+	case *Accounting:
+		if c.Details.Present {
+			return LevelIdentity
+		}
+	case *Reserve:
+		if c.Details.Present {
+			return LevelIdentity
+		}
+	case *EndSession:
+		return LevelEndSession
+	}
+	return FirstLevel
+}

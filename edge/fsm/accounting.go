@@ -75,7 +75,11 @@ func (s *State) applyAccounting(c *command.Accounting) command.Result {
 // disconnectStranger asks for the end of a report's session that is not known as one.
 func (s *State) disconnectStranger(c *command.Accounting, start int64) {
 	key := journal.SessionKey{NAS: s.nas[c.NAS].ID, ID: strings.Clone(c.SessionID), Start: start}
-	s.queue(&Effect{Kind: EffectDisconnect, Session: key, Login: strings.Clone(c.Login), FramedIP: strings.Clone(c.FramedIP)})
+	e := &Effect{Kind: EffectDisconnect, Session: key, Login: strings.Clone(c.Login), FramedIP: strings.Clone(c.FramedIP), Sent: s.sentOf(c)}
+	if e.Sent.Known {
+		e.CallingStation = strings.Clone(c.CallingStation)
+	}
+	s.queue(e)
 }
 
 // enforceLimit cuts off a new session for which there was no slot: several
@@ -119,6 +123,7 @@ func (s *State) report(sess *Session, nas *NAS, c *command.Accounting, r session
 	fill(&sess.FramedIP, c.FramedIP)
 	fill(&sess.CallingStation, c.CallingStation)
 	fill(&sess.NASPort, c.NASPort)
+	s.keepSent(sess, c)
 	if !sess.Open {
 		s.afterwards(sess)
 	}

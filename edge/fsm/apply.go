@@ -62,6 +62,8 @@ func (s *State) execute(c command.Command) command.Result {
 		return s.applyEffectsDone(c)
 	case *command.CutAll:
 		return s.applyCutAll(c)
+	case *command.EndSession:
+		return s.applyEndSession(c)
 	case *command.Audit:
 		return command.Result{}
 	case *command.SetLevel:

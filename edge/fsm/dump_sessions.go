@@ -38,28 +38,43 @@ func (s *State) appendSession(w *canon.Writer, k journal.SessionKey) {
 	if sess.late {
 		flags = sessionLate
 	}
-	if len(sess.timeline) == 0 {
-		w.Byte(flags)
-		return
+	if len(sess.timeline) > 0 {
+		flags |= sessionTimeline
 	}
-	w.Byte(flags | sessionTimeline)
-	w.Bytes(sess.timeline)
+	if sess.details != nil {
+		flags |= sessionDetails
+	}
+	w.Byte(flags)
+	if len(sess.timeline) > 0 {
+		w.Bytes(sess.timeline)
+	}
+	if sess.details != nil {
+		sess.details.append(w)
+	}
 }
 
-// Flags at the end of a session. It is written alike in formats 7 and 8: the feature level may rise
+// Flags at the end of a session. It is written alike in formats 7 to 9: the feature level may rise
 // while a frozen state is dumped.
 const (
 	sessionLate     = 1 << iota
 	sessionTimeline // follows
+	sessionDetails  // follow
 )
 
-func (sess *Session) readFlags(r *canon.Reader) {
+// effectSent is set in the kind of an effect whose Sent and CallingStation follow. For the same reason as
+// with sessions, a reservation marks that details follow in its own record: by the complement of its wake.
+const effectSent = 0x80
+
+func (sess *Session) readFlags(r *canon.Reader, t *texts) {
 	flags := r.Byte()
 	sess.late = flags&sessionLate != 0
 	if flags&sessionTimeline != 0 {
 		sess.timeline = r.Bytes()
 	}
-	if flags > sessionLate|sessionTimeline || flags&sessionTimeline != 0 && len(sess.timeline) == 0 {
+	if flags&sessionDetails != 0 {
+		sess.extra().read(r, t)
+	}
+	if flags > sessionLate|sessionTimeline|sessionDetails || flags&sessionTimeline != 0 && len(sess.timeline) == 0 {
 		r.Fail("flags of session %s are %d, with a timeline of %d octets", sess.Key, flags, len(sess.timeline))
 	}
 }
@@ -89,9 +104,14 @@ func (s *State) appendReservation(w *canon.Writer, key string) {
 	}
 	w.String(x.Service)
 	appendParts(w, x.Hold)
-	for _, v := range [...]int64{x.Until, x.Limit, x.wake} {
-		w.Varint(v)
+	w.Varint(x.Until)
+	w.Varint(x.Limit)
+	if x.details == nil {
+		w.Varint(x.wake)
+		return
 	}
+	w.Varint(^x.wake)
+	x.details.append(w)
 }
 
 func (s *State) loadSessions(r *canon.Reader, t *texts, format byte) {
@@ -131,7 +151,7 @@ func (s *State) loadSessions(r *canon.Reader, t *texts, format byte) {
 			}
 			s.resolveZones(sess)
 			if format >= 6 {
-				sess.readFlags(r)
+				sess.readFlags(r, t)
 			}
 		}
 		if r.Err() != nil {
@@ -163,6 +183,9 @@ func (s *State) loadSessions(r *canon.Reader, t *texts, format byte) {
 		x.Hold = s.readParts(r)
 		x.Until, x.Limit = r.Varint(), r.Varint()
 		wake := r.Varint()
+		if wake < 0 && format >= 9 {
+			wake, x.details = ^wake, readLoginDetails(r)
+		}
 		if r.Err() != nil {
 			return
 		}
@@ -177,7 +200,11 @@ func (s *State) loadSessions(r *canon.Reader, t *texts, format byte) {
 func (s *State) appendEffect(w *canon.Writer, id uint64) {
 	e := s.effects[id]
 	w.Uvarint(e.ID)
-	w.Byte(byte(e.Kind))
+	if e.Sent.Known {
+		w.Byte(byte(e.Kind) | effectSent)
+	} else {
+		w.Byte(byte(e.Kind))
+	}
 	e.Session.Append(w)
 	w.String(e.Login)
 	w.String(e.FramedIP)
@@ -187,6 +214,10 @@ func (s *State) appendEffect(w *canon.Writer, id uint64) {
 	w.Varint(e.UpBps)
 	w.Varint(e.DownBps)
 	w.String(e.Garden)
+	if e.Sent.Known {
+		e.Sent.append(w)
+		w.String(e.CallingStation)
+	}
 }
 
 func (s *State) appendOrder(w *canon.Writer, id string) {
@@ -208,6 +239,11 @@ func (s *State) loadQueues(r *canon.Reader, format byte) {
 		}
 		if format >= 6 {
 			e.Garden = r.String()
+		}
+		if e.Kind&effectSent != 0 {
+			e.Kind &^= effectSent
+			e.Sent.read(r, &s.words)
+			e.CallingStation = r.String()
 		}
 		s.lineUp(e)
 	}

@@ -30,6 +30,9 @@ type Effect struct {
 	UpBps    int64 // or NoLimit
 	DownBps  int64
 	Garden   string
+
+	Sent           Sent   // how the NAS named the session
+	CallingStation string // "" unless Sent.Known
 }
 
 // MaxEffects bounds the queue of effects; at the bound no new one is queued, and

@@ -90,6 +90,9 @@ func (s *State) format() byte {
 	if s.Level < command.LevelTimelines {
 		return 7
 	}
+	if s.Level < command.LevelIdentity {
+		return 8
+	}
 	return dumpFormat
 }
 

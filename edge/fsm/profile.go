@@ -80,8 +80,8 @@ func (s *State) switchProfile(sub *Subscription, sess *Session, o *version) {
 	if name == sess.profile || p.BarService || up == 0 && down == 0 && p.Garden == "" {
 		return
 	}
-	e := &Effect{Kind: EffectProfile, Session: sess.Key, Login: sess.Login, FramedIP: sess.FramedIP, UpBps: up, DownBps: down, Garden: p.Garden, Profile: name}
-	if s.queue(e) {
+	e := &Effect{Kind: EffectProfile, UpBps: up, DownBps: down, Garden: p.Garden, Profile: name}
+	if s.queueFor(sess, e) {
 		s.beforeSession(sess)
 		sess.profile = name
 	}

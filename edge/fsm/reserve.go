@@ -236,14 +236,14 @@ func (s *State) renewHold(sess *Session, left unpaid) {
 	s.wantNext(sub, sess.Called, o, c, sess.Hold, more)
 	if limit := used + more; limit > sess.Limit {
 		sess.Limit = limit
-		s.queue(&Effect{Kind: EffectLimit, Session: sess.Key, Login: sess.Login, FramedIP: sess.FramedIP, Limit: limit, Seconds: o.metersIn(tariff.Seconds)})
+		s.queueFor(sess, &Effect{Kind: EffectLimit, Limit: limit, Seconds: o.metersIn(tariff.Seconds)})
 	}
 }
 
 func (s *State) disconnect(sess *Session) {
 	if !sess.Disconnect {
 		s.beforeSession(sess)
-		sess.Disconnect = s.queue(&Effect{Kind: EffectDisconnect, Session: sess.Key, Login: sess.Login, FramedIP: sess.FramedIP})
+		sess.Disconnect = s.queueFor(sess, &Effect{Kind: EffectDisconnect})
 	}
 }
 

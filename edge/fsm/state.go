@@ -96,6 +96,7 @@ type Session struct {
 
 	profile string // that the NAS was told, "" = the offering's own
 	wake    int64
+	details *details // nil before command.LevelIdentity
 
 	// Where they are, unless the subscription is forgotten; no account ever is. Nil until share.
 	sub     *Subscription
@@ -118,6 +119,7 @@ type Reservation struct {
 	Hold           []verify.Part
 	Limit          int64
 	wake           int64
+	details        *loginDetails // nil before command.LevelIdentity
 }
 
 // maxOrders bounds the orders that are remembered as answered; the oldest is

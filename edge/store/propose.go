@@ -77,7 +77,7 @@ func (s *Store) Propose(c command.Command, done func(command.Result, error)) {
 // levelAllows refuses a command that some voter could not read.
 func (s *Store) levelAllows(c command.Command) error {
 	needs := s.cfg.levelOf(c)
-	if needs <= command.FirstLevel {
+	if needs <= command.FirstLevel || needs <= s.live.Load().adapter.level.Load() {
 		return nil
 	}
 	var level uint64

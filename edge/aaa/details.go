@@ -1,0 +1,164 @@
+package aaa
+
+import (
+	"bytes"
+	"net/netip"
+	"strconv"
+
+	"meridian/edge/command"
+	"meridian/edge/fsm"
+	"meridian/radius"
+	"meridian/radius/attr"
+	"meridian/radius/vendor"
+)
+
+// Attributes that tell a service session from a session of its own.
+const (
+	vendorCisco   = 9
+	vendorJuniper = 4874
+	vendorNokia   = 6527
+
+	ciscoAVPair           = 1
+	juniperServiceSession = 83  // ERX-Service-Session
+	nokiaServiceActivate  = 151 // Alc-Sub-Serv-Activate
+
+	acctLinkCount    attr.Type = 51 // RFC 2866 section 5.12
+	portTypeWireless           = 19 // NAS-Port-Type IEEE 802.11
+)
+
+// maxPrefixes bounds the IPv6 prefixes of one kind that a session keeps.
+const maxPrefixes = 4
+
+// sendsDetails reports whether every node of the region can read command.Details. A level never falls,
+// so the replica is asked only until it says yes.
+func (h *Handler) sendsDetails() bool {
+	if !h.detailed.Load() {
+		h.log.View(func(s *fsm.State) {
+			if s.Level >= command.LevelIdentity {
+				h.detailed.Store(true)
+			}
+		})
+	}
+	return h.detailed.Load()
+}
+
+// details returns what a login and an accounting request have in common.
+func (h *Handler) details(req *radius.Request) command.Details {
+	if !h.sendsDetails() {
+		return command.Details{}
+	}
+	d := command.Details{Present: true, Attributes: attributesOf(req.Attributes)}
+	if nas := h.registry.nas(req.Client.ID); nas != nil && nas.coa.IsValid() {
+		d.RaisesVolume, d.RaisesTime = req.Client.Vendor == vendor.Generic, true
+	}
+	return d
+}
+
+// accountingDetails returns the details of an accounting request whose event time is event.
+func (h *Handler) accountingDetails(req *radius.Request, a *attr.Accounting, event int64) command.Details {
+	d := h.details(req)
+	if !d.Present {
+		return d
+	}
+	l := req.Attributes
+	d.Dated = !a.EventTime.IsZero() && a.EventTime.Unix() == event
+	d.Delay, d.HasDelay = a.DelayS, l.Has(attr.AcctDelayTime)
+	if a.Class != nil {
+		d.Subscription = subscriptionOfClass(l)
+	}
+	d.Parent, d.IsService = parentOf(l, a)
+	return d
+}
+
+func attributesOf(l attr.List) (a command.Attributes) {
+	var framed, delegated int
+	for t, v := range l.All() {
+		switch {
+		case t == attr.NASIdentifier && a.NASIdentifier == "":
+			a.NASIdentifier = text(v)
+		case t == attr.NASPortID && a.NASPortID == "":
+			a.NASPortID = text(v)
+		case t == attr.NASIPAddress && len(v) == 4:
+			a.NASIP = addressText(v)
+		case t == attr.NASIPv6Address && len(v) == 16:
+			a.NASIPv6 = addressText(v)
+		case t == attr.FramedIPv6Address && len(v) == 16:
+			a.FramedIPv6 = addressText(v)
+		case t == attr.FramedIPv6Prefix && framed < maxPrefixes:
+			a.FramedPrefix, framed = appendPrefix(a.FramedPrefix, v), framed+1
+		case t == attr.DelegatedIPv6Prefix && delegated < maxPrefixes:
+			a.DelegatedPrefix, delegated = appendPrefix(a.DelegatedPrefix, v), delegated+1
+		}
+	}
+	if port, ok := l.Uint32(attr.NASPort); ok {
+		a.NASPort = strconv.FormatUint(uint64(port), 10)
+	}
+	return a
+}
+
+// addressText returns "" for the address of all zeros, which a NAS sends when it has none.
+func addressText(v []byte) string {
+	addr, ok := netip.AddrFromSlice(v)
+	if !ok || addr.IsUnspecified() {
+		return ""
+	}
+	return addr.String()
+}
+
+// appendPrefix adds a prefix in the form of RFC 3162 section 2.3 to a list. A malformed or empty one is left out.
+func appendPrefix(list string, v []byte) string {
+	if len(v) < 2 || len(v) > 18 || v[1] == 0 || int(v[1]) > 8*(len(v)-2) {
+		return list
+	}
+	var addr [16]byte
+	copy(addr[:], v[2:])
+	if list != "" {
+		list += ","
+	}
+	return list + netip.PrefixFrom(netip.AddrFrom16(addr), int(v[1])).Masked().String()
+}
+
+// subscriptionOfClass reads the subscription from a Class that classOf made. Proxies may add others.
+func subscriptionOfClass(l attr.List) string {
+	for v := range l.Values(attr.Class) {
+		if slash := bytes.LastIndexByte(v, '/'); slash > 0 && bytes.IndexByte(v[slash:], '@') > 0 && clean(v) {
+			return string(v[:slash])
+		}
+	}
+	return ""
+}
+
+// parentOf returns the session of which a request's session may be a service, and whether a vendor
+// attribute says that it is one. Without such an attribute the state machine decides, since multilink PPP
+// and Wi-Fi roaming use Acct-Multi-Session-Id too.
+func parentOf(l attr.List, a *attr.Accounting) (parent string, certain bool) {
+	for t, v := range l.VSAs(vendorCisco) {
+		if id, ok := bytes.CutPrefix(v, []byte("parent-session-id=")); ok && t == ciscoAVPair && len(id) > 0 && !bytes.Equal(id, a.SessionID) {
+			return text(id), true
+		}
+	}
+	prefix := a.SessionID[:max(bytes.LastIndexByte(a.SessionID, ':'), 0)]
+	if len(prefix) > 0 {
+		if _, ok := l.VSA(vendorJuniper, juniperServiceSession); ok {
+			return text(prefix), true
+		}
+	}
+	if len(a.MultiSessionID) == 0 || bytes.Equal(a.MultiSessionID, a.SessionID) {
+		return text(prefix), false
+	}
+	if _, ok := l.VSA(vendorNokia, nokiaServiceActivate); ok {
+		return text(a.MultiSessionID), true
+	}
+	if links, _ := l.Uint32(acctLinkCount); links > 1 || wireless(l, a.CalledStation) {
+		return "", false
+	}
+	return text(a.MultiSessionID), false
+}
+
+// wireless reports whether a request is of Wi-Fi: by its port type, or by a Called-Station-Id of the form
+// BSSID:SSID (RFC 3580 section 3.20).
+func wireless(l attr.List, called []byte) bool {
+	const bssid = len("00-10-A4-23-19-C0")
+	kind, _ := l.Uint32(attr.NASPortType)
+	return kind == portTypeWireless || len(called) > bssid && called[bssid] == ':' && called[2] == called[bssid-3]
+}

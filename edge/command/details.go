@@ -1,0 +1,99 @@
+package command
+
+import (
+	"meridian/internal/canon"
+	"meridian/internal/journal"
+)
+
+// Attributes are the attributes by which a NAS names itself and a session, as it sent them.
+// An absent attribute is "". Octets that are not clean text have the `\hex:` form of edge/aaa.
+type Attributes struct {
+	NASIdentifier   string
+	NASIP           string // NAS-IP-Address
+	NASIPv6         string // NAS-IPv6-Address
+	NASPort         string // NAS-Port in decimal
+	NASPortID       string // NAS-Port-Id
+	FramedIPv6      string // Framed-IPv6-Address
+	FramedPrefix    string // Framed-IPv6-Prefix; several are separated by commas
+	DelegatedPrefix string // Delegated-IPv6-Prefix; several are separated by commas
+}
+
+// Fields lists the attributes in the order in which they are stored.
+func (a *Attributes) Fields() [8]*string {
+	return [...]*string{&a.NASIdentifier, &a.NASIP, &a.NASIPv6, &a.NASPort, &a.NASPortID, &a.FramedIPv6, &a.FramedPrefix, &a.DelegatedPrefix}
+}
+
+// Details are what an Accounting or a Reserve carries from LevelIdentity on.
+type Details struct {
+	Attributes
+
+	Subscription string // that an echoed Class names
+	Parent       string // Acct-Session-Id of the session of which this one may be a service
+	Delay        uint32 // Acct-Delay-Time, seconds
+
+	Present      bool // false: the command has no details, and the other fields are not stored
+	IsService    bool // a vendor attribute says that this is a service of Parent
+	Dated        bool // the event time is the NAS's Event-Timestamp, not the time of arrival
+	HasDelay     bool // Acct-Delay-Time was present
+	RaisesVolume bool // the NAS accepts a new volume limit by CoA
+	RaisesTime   bool // the NAS accepts a new Session-Timeout by CoA
+}
+
+func (d *Details) flags() [5]*bool {
+	return [...]*bool{&d.IsService, &d.Dated, &d.HasDelay, &d.RaisesVolume, &d.RaisesTime}
+}
+
+// appendTail writes the end of an Accounting or a Reserve: the called number, then the details.
+func (d *Details) appendTail(w *canon.Writer, called string) {
+	if !d.Present {
+		appendCalled(w, called)
+		return
+	}
+	w.String(called)
+	for _, f := range d.Fields() {
+		w.String(*f)
+	}
+	w.String(d.Subscription)
+	w.String(d.Parent)
+	w.Uvarint(uint64(d.Delay))
+	var bits byte
+	for i, f := range d.flags() {
+		if *f {
+			bits |= 1 << i
+		}
+	}
+	w.Byte(bits)
+}
+
+// readTail reads what appendTail wrote for a command with details, and returns the called number.
+func (d *Details) readTail(r *canon.Reader) (called string) {
+	called, d.Present = r.String(), true
+	for _, f := range d.Fields() {
+		*f = r.String()
+	}
+	d.Subscription, d.Parent, d.Delay = r.String(), r.String(), r.Uint32()
+	bits, flags := r.Byte(), d.flags()
+	for i, f := range flags {
+		*f = bits&(1<<i) != 0
+	}
+	if bits>>len(flags) != 0 {
+		r.Fail("flags %#x of a request's details are not known", bits)
+	}
+	return called
+}
+
+// EndSession ends one open session on behalf of staff. It needs LevelEndSession.
+//
+// Without Clear, a Disconnect is queued and the session stays open until its NAS ends it. With Clear,
+// the session is closed in the region alone, which frees its slot and the money reserved for it; it
+// opens again if the NAS goes on reporting it.
+//
+// The result is OK; Repeated if a Disconnect is already queued; Refused with ReasonUnknown if no such
+// session is open; or Overloaded if the queue of effects is full.
+type EndSession struct {
+	Meta
+	Session journal.SessionKey
+	Clear   bool
+}
+
+func (*EndSession) kind() kind { return kindEndSession }
