@@ -39,9 +39,10 @@ func importTable() []importRule {
 		{"internal/contract", []string{"internal/rating", "internal/tariff", "internal/money", "internal/invariant", "internal/canon"}, "what falls due depends on the offering, the contract and the time alone"},
 		{"internal/journal", []string{"internal/rating", "internal/money", "internal/invariant", "internal/canon"}, "a ledger stands for itself: beside amounts it holds the slices that priced a usage"},
 		{"internal/replay", sharedCore, "a record is priced again by the rules that priced it, from what stands in it"},
-		{"internal/sheet", sharedCore, "a sheet is read at the centre and at a shell; what it may say is the vocabulary's"},
+		{"internal/tabular", []string{"internal/money", "internal/zones"}, "it reads users' tables and does not know what the columns mean"},
+		{"internal/sheet", with(sharedCore, "internal/tabular"), "a sheet is read at the centre and at a shell; what it may say is the vocabulary's"},
 		{"internal/why", with(sharedCore, "internal/replay"), "an answer says what was charged, and holds it against the core's own arithmetic"},
-		{"internal/trial", with(sharedCore, "internal/sheet", "internal/why"), "a trial prices and pays by the core alone, so that it comes to what a region comes to"},
+		{"internal/trial", with(sharedCore, "internal/tabular", "internal/sheet", "internal/why"), "a trial prices and pays by the core alone, so that it comes to what a region comes to"},
 		{"internal/feed", sharedCore, "both sides read the feed's vocabulary"},
 		{"internal/verify", sharedCore, "an auditor that shares the code it audits proves nothing"},
 		{"edge/session", []string{"internal/invariant", "internal/canon"}, "counters know no money"},
@@ -94,7 +95,7 @@ func importTable() []importRule {
 // domains is what a domain package of the centre may use: its peers, but no
 // SQL, no server and no composition root.
 func domains() []string {
-	return with(sharedCore, "internal/sheet", "internal/replay", "internal/why", "central/*", "!central/cockroach", "!central/embedded", "!central/api", "!central/console")
+	return with(sharedCore, "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "central/*", "!central/cockroach", "!central/embedded", "!central/api", "!central/console")
 }
 
 // walls hold for tests too: no test may make two sides depend on each other.
@@ -128,6 +129,7 @@ func foreignTable() []foreignRule {
 		{"github.com/anishathalye/porcupine", []string{"internal/sim/history"}, "one package judges histories"},
 		{"github.com/goccy/go-yaml", []string{"internal/sheet", "cmd/..."}, "tariff sheets are read in one place; settings are cmd's"},
 		{"github.com/santhosh-tekuri/jsonschema", nil, "the schema is checked in tests; the reader judges"},
+		{"github.com/xuri/excelize", []string{"internal/tabular"}, "users' tables are read in one place"},
 		{"layeh.com/radius", []string{"radius/..."}, "package radius wraps it, with bounds"},
 		{"github.com/hashicorp/raft", []string{"replication/...", "edge/store"}, "raft is behind edge/store"},
 		{"github.com/hashicorp/memberlist", []string{"replication/..."}, "membership is replication's"},

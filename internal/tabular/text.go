@@ -1,0 +1,253 @@
+package tabular
+
+import (
+	"bufio"
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode/utf8"
+)
+
+// record is a row as its source has it.
+type record struct {
+	line    int
+	cells   []string
+	shown   []string // of a worksheet: the cells as Excel displays them
+	comment bool
+	err     *Error // the row is malformed
+}
+
+// source yields records until io.EOF. Any other error ends the file too.
+type source interface {
+	next() (record, error)
+}
+
+// textSource splits CSV (RFC 4180) into records. It does not use encoding/csv, which cannot bound a row, continue after a
+// bad one, end lines at a lone CR, or accept ООО "Ромашка" without also accepting a quote that is never closed.
+type textSource struct {
+	in        *bufio.Reader
+	separator byte
+	line      int // lines read so far
+	comments  bool
+	secret    bool
+	// The encoding stays nil while all text has been ASCII. Decoded means that in yields UTF-8 whatever the file has.
+	encoding *charset
+	decoded  bool
+	rivals   []candidate // encodings that have read the file alike so far
+	warn     func(kind string, e *Error)
+	buf      []byte
+}
+
+var (
+	separatorLine = regexp.MustCompile(`^"?(?i:sep)=(.)"?[,;\t ]*(\r|\n|$)`)
+	hashData      = regexp.MustCompile(`^#(\d+|N/A|Н/Д|[\p{Lu}/0]+[!?])[ ]*([,;\t|]|$)`)
+)
+
+// readLine appends the next line to buf, without its end: LF, CRLF or CR.
+func (s *textSource) readLine() error {
+	start := len(s.buf)
+	for {
+		if _, err := s.in.Peek(1); err != nil {
+			if errors.Is(err, io.EOF) && len(s.buf) > start {
+				s.line++
+				return nil
+			}
+			return err
+		}
+		chunk, _ := s.in.Peek(min(s.in.Buffered(), 4096)) // these bytes are buffered
+		end := bytes.IndexAny(chunk, "\r\n")
+		if end >= 0 {
+			chunk = chunk[:end]
+		}
+		s.buf = append(s.buf, chunk...)
+		_, _ = s.in.Discard(len(chunk))
+		if len(s.buf) > MaxRowBytes {
+			return errRowTooLong
+		}
+		if end >= 0 {
+			s.line++
+			s.skipLineEnd()
+			return nil
+		}
+	}
+}
+
+// skipLineEnd also takes CR CR LF, which Windows programs write when they convert a line end twice, as one line end.
+func (s *textSource) skipLineEnd() {
+	next, _ := s.in.Peek(3) // a read error comes again with the next line
+	size := 1
+	if bytes.HasPrefix(next, []byte("\r\n")) {
+		size = 2
+	} else if bytes.HasPrefix(next, []byte("\r\r\n")) {
+		size = 3
+	}
+	_, _ = s.in.Discard(size)
+}
+
+var errRowTooLong = errors.New("row too long")
+
+func (s *textSource) next() (record, error) {
+	rec := record{line: s.line + 1}
+	s.buf = s.buf[:0]
+	err := s.readLine()
+	if err == nil {
+		if rec.comment = s.comments && bytes.HasPrefix(s.buf, []byte("#")) && !hashData.Match(s.buf); rec.comment {
+			rec.cells = strings.SplitN(string(s.buf), string(s.separator), MaxColumns)
+			return rec, nil
+		}
+		err = s.split(&rec)
+	}
+	if errors.Is(err, errRowTooLong) {
+		err = &Error{Line: rec.line, What: fmt.Sprintf("the row is longer than %d bytes", MaxRowBytes), Remedy: "check that the file is a table and that its quotes are closed"}
+	}
+	if err != nil {
+		return rec, err
+	}
+	return rec, s.decode(&rec)
+}
+
+// split cuts buf into cells, and reads more lines while a quoted cell is open.
+func (s *textSource) split(rec *record) error {
+	text := string(s.buf) // the cells share it
+	rec.cells = make([]string, 0, min(strings.Count(text, string(s.separator))+1, MaxColumns))
+	for at := 0; at <= len(text); {
+		if len(rec.cells) == MaxColumns {
+			return &Error{Line: rec.line, What: fmt.Sprintf("the row has more than %d cells", MaxColumns), Remedy: "check that the file is a table"}
+		}
+		cell, quoted := "", strings.HasPrefix(strings.TrimLeft(text[at:], " "), `"`)
+		if quoted {
+			from := at + strings.IndexByte(text[at:], '"') + 1
+			to, err := s.closingQuote(rec.line, from)
+			if err != nil {
+				return err
+			}
+			if len(s.buf) > len(text) {
+				text = string(s.buf)
+			}
+			cell, at = strings.ReplaceAll(text[from:to], `""`, `"`), to+1
+		}
+		rest, _, _ := strings.Cut(text[at:], string(s.separator))
+		at += len(rest) + 1
+		if !quoted {
+			cell = rest
+		} else if strings.TrimSpace(rest) != "" {
+			rec.err = &Error{Line: rec.line, What: fmt.Sprintf("cell %d has text after its closing quote", len(rec.cells)+1), Remedy: `put the whole cell in quotes and write each quote inside it as ""`}
+		}
+		rec.cells = append(rec.cells, cell)
+	}
+	return nil
+}
+
+func (s *textSource) closingQuote(line, at int) (int, error) {
+	for {
+		i := bytes.IndexByte(s.buf[at:], '"')
+		if i >= 0 {
+			if at += i; at+1 == len(s.buf) || s.buf[at+1] != '"' {
+				return at, nil
+			}
+			at += 2
+			continue
+		}
+		s.buf = append(s.buf, '\n')
+		at = len(s.buf)
+		if err := s.readLine(); errors.Is(err, io.EOF) {
+			return 0, &Error{Line: line, What: "a quote is opened and never closed", Remedy: "correct the quotes of this line"}
+		} else if err != nil {
+			return 0, err
+		}
+	}
+}
+
+// decode turns the cells into UTF-8. The encoding is chosen at the first row that is not ASCII, however late it comes.
+func (s *textSource) decode(rec *record) error {
+	if !slices.ContainsFunc(s.buf, func(c byte) bool { return c >= utf8.RuneSelf }) {
+		return nil
+	}
+	if s.encoding == nil || slices.ContainsFunc(s.rivals, func(c candidate) bool { return !sameReading(c.table, s.rivals[0].table, s.buf) }) {
+		if err := s.chooseEncoding(rec.line); err != nil {
+			return err
+		}
+	}
+	for i, cell := range rec.cells {
+		if s.encoding.codec != nil && !s.decoded {
+			if utf8.ValidString(cell) && len(cell)-utf8.RuneCountInString(cell) > 2 {
+				rec.err = &Error{Line: rec.line, What: fmt.Sprintf("cell %d is UTF-8, but other rows are %s", i+1, s.encoding.name), Remedy: "save the whole file in one encoding"}
+			}
+			cell, _ = s.encoding.codec.NewDecoder().String(cell) // single-byte decoders do not fail
+		}
+		if !utf8.ValidString(cell) || s.encoding.codec != nil && strings.ContainsRune(cell, utf8.RuneError) {
+			cell = strings.ToValidUTF8(cell, "\ufffd")
+			rec.err = &Error{Line: rec.line, What: fmt.Sprintf("cell %d is not %s text", i+1, strings.ToUpper(s.encoding.name)),
+				Remedy: "name the file's encoding with --encoding, or save the whole file as UTF-8"}
+		}
+		rec.cells[i] = cell
+	}
+	return nil
+}
+
+func (s *textSource) chooseEncoding(line int) error {
+	ahead, _ := s.in.Peek(sampleBytes) // a read error comes again with the next line
+	sample := slices.Concat(s.buf, []byte("\n"), ahead)
+	found, contenders := detect(sample)
+	if found == nil {
+		return &Error{Line: line, What: "the file is not UTF-8, and its encoding is not clear from its text", Remedy: encodingChoices(contenders, sample, s.secret)}
+	}
+	if s.rivals = nil; len(contenders) > 1 {
+		s.rivals = contenders
+	}
+	if s.encoding = found; found.codec != nil {
+		what := "the file is not UTF-8 and was read as " + found.name
+		if !s.secret {
+			what += fmt.Sprintf(" (%q)", firstForeignWord(sample, found.codec))
+		}
+		s.warn(found.name, &Error{Line: line, What: what, Remedy: "if that is wrong, pass --encoding"})
+	}
+	return nil
+}
+
+// openText prepares a text file: it settles a Unicode or named encoding, and the separator.
+func (r *Reader) openText(in *bufio.Reader, head []byte) (*textSource, error) {
+	s := &textSource{in: in, comments: r.schema.Comments, secret: r.secret, warn: r.warn, separator: r.settings.separator}
+	found, mark := unicodeOf(head)
+	_, _ = in.Discard(mark) // the mark is buffered
+	if s.encoding = r.settings.encoding; s.encoding == nil || mark > 0 {
+		s.encoding = found
+	}
+	if s.encoding != nil && s.encoding.codec != nil {
+		s.in, s.decoded = bufio.NewReaderSize(s.encoding.codec.NewDecoder().Reader(in), sampleBytes), true
+	}
+	head, err := s.in.Peek(sampleBytes)
+	if err != nil && !errors.Is(err, io.EOF) {
+		return nil, err
+	}
+	if bytes.IndexByte(head[:min(len(head), 16)], 0) >= 0 {
+		return nil, &Error{What: "the file is not text", Remedy: "save it as CSV or XLSX"}
+	}
+	if m := separatorLine.FindSubmatch(head); m != nil && validSeparator(m[1][0]) && s.separator == 0 {
+		s.separator = m[1][0]
+	}
+	if s.separator == 0 {
+		s.separator = r.findSeparator(*s, head)
+	}
+	return s, nil
+}
+
+// findSeparator tries each common separator on the beginning of the file, and keeps the one that gives the best header.
+func (r *Reader) findSeparator(trial textSource, head []byte) byte {
+	best, bestScore := byte(','), -1
+	trial.warn = func(string, *Error) {}
+	for _, c := range []byte(",;\t|") {
+		s := trial
+		s.in, s.separator = bufio.NewReaderSize(bytes.NewReader(head), len(head)), c
+		h, _, _ := r.findHeader(&s) // the real pass reports errors
+		trial.encoding, trial.rivals = s.encoding, s.rivals
+		if score := h.score(); score > bestScore {
+			best, bestScore = c, score
+		}
+	}
+	return best
+}
