@@ -5,14 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"net/netip"
 	"time"
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
-	"meridian/radius/attr"
 	"meridian/radius/coa"
-	"meridian/radius/vendor"
 )
 
 // attempt is what came of one request.
@@ -39,12 +36,16 @@ func (e *Effects) dispatch(ctx context.Context, now time.Time) {
 			continue
 		}
 		nas := e.handler.registry.nas(key.NAS)
+		if nas != nil && nas.client != nil && !needsRequest(&it.effect, nas.client.Vendor) {
+			it.finish(command.EffectDone)
+			continue
+		}
 		if nas == nil || nas.client == nil || !nas.coa.IsValid() {
 			it.finish(command.EffectFailed)
 			e.stats.noTarget.Add(1)
 			continue
 		}
-		attrs, err := effectAttributes(&it.effect, nas.client.Vendor)
+		attrs, err := effectAttributes(&it.effect, nas.client.Vendor, e.current(&it.effect))
 		if err != nil {
 			e.fail(it, err)
 			continue
@@ -106,6 +107,9 @@ func (e *Effects) settle(a attempt) {
 	case a.result.Outcome == coa.NAK && a.result.Cause == coa.CauseSessionNotFound:
 		it.finish(command.EffectNoSession)
 		e.stats.noSession.Add(1)
+	case a.result.Outcome == coa.NAK && a.result.Cause == coa.CauseUnsupportedAttribute && it.effect.FramedIP != "":
+		it.effect.FramedIP = "" // hostapd refuses a request with the address; the session's id is enough for it
+		e.stats.retried.Add(1)
 	case it.tries >= e.cfg.Tries:
 		e.fail(it, fmt.Errorf("%v (%v) after %d tries", a.result.Outcome, a.result.Cause, it.tries))
 	default:
@@ -123,41 +127,4 @@ func (e *Effects) fail(it *item, err error) {
 		e.logger.Warn("NAS did not do what was asked", slog.String("nas", it.effect.Session.NAS), slog.String("session", it.effect.Session.ID),
 			slog.String("error", err.Error()), slog.Uint64("failed", e.stats.failed.Load()))
 	}
-}
-
-// effectAttributes are a request's attributes: what names the session, in the
-// NAS's own octets, and for a new limit the vendor's attributes for it. The limit
-// is the total since the session's start, as in the Access-Accept.
-func effectAttributes(ef *fsm.Effect, vendorName string) (attr.List, error) {
-	var b attr.Builder
-	if ef.Login != "" {
-		b.Bytes(attr.UserName, octets(ef.Login))
-	}
-	b.Bytes(attr.AcctSessionID, octets(ef.Session.ID))
-	if ip, err := netip.ParseAddr(ef.FramedIP); err == nil {
-		if ip.Is4() {
-			b.Addr(attr.FramedIPAddress, ip)
-		} else {
-			b.Addr(attr.FramedIPv6Address, ip)
-		}
-	}
-	b.String(attr.NASIdentifier, ef.Session.NAS)
-	switch ef.Kind {
-	case fsm.EffectDisconnect:
-	case fsm.EffectLimit:
-		if err := vendor.Encode(&b, vendorName, limitProfile(ef.Limit, ef.Seconds)); err != nil {
-			return nil, fmt.Errorf("limit of session %s: %w", ef.Session, err)
-		}
-	case fsm.EffectProfile:
-		if err := vendor.Encode(&b, vendorName, vendor.Profile{UpBps: ef.UpBps, DownBps: ef.DownBps, Garden: ef.Garden}); err != nil {
-			return nil, fmt.Errorf("profile %q of session %s: %w", ef.Profile, ef.Session, err)
-		}
-	default:
-		return nil, fmt.Errorf("effect %d of kind %d: %w", ef.ID, ef.Kind, errKind)
-	}
-	list, err := b.List()
-	if err != nil {
-		return nil, fmt.Errorf("attributes of effect %d: %w", ef.ID, err)
-	}
-	return list, nil
 }

@@ -194,7 +194,7 @@ func TestEffectOutcomes(t *testing.T) {
 func TestEffectAttributes(t *testing.T) {
 	b := newBRAS(t, ack)
 	r := newRegion(t)
-	r.feed(r.nas(nasID, nasAddr, vendor.Mikrotik, b.Addr().String()), prepaid("p", tariff.Bytes, micros, 1<<30, 6<<30), r.subscriber("user", "p"), cash("user", 10*micros))
+	r.feed(r.nas(nasID, nasAddr, vendor.Generic, b.Addr().String()), prepaid("p", tariff.Bytes, micros, 1<<30, 6<<30), r.subscriber("user", "p"), cash("user", 10*micros))
 	newEffects(t, r, fastEffects(r), newSender(t))
 	key := fsm.ReserveKey(nasID, `\hex:7300`, "", "", "user")
 	if res := r.apply(&command.Reserve{NAS: nasID, Key: key, SessionID: `\hex:7300`, Login: "user"}); res.Code != command.OK {
@@ -204,14 +204,14 @@ func TestEffectAttributes(t *testing.T) {
 	r.apply(&command.Accounting{NAS: nasID, SessionID: `\hex:7300`, Login: "user", Status: command.Interim, Event: epoch1 + 60, Seconds: 60, In: 2 << 30, Out: 3 << 30, Giga: true})
 	eventually(t, "the limit is raised", func() bool { got, _ := b.requests(); return len(got) == 1 })
 	got, l := b.requests()
-	if got[0] != "CoA-Request s\x00" || l.Text(attr.UserName) != "user" || l.Text(attr.NASIdentifier) != nasID || !l.Has(attr.EventTimestamp) {
+	if got[0] != "CoA-Request s\x00" || l.Text(attr.UserName) != "user" || l.Has(attr.NASIdentifier) || !l.Has(attr.EventTimestamp) {
 		t.Errorf("%q %v", got, l)
 	}
 	if a, ok := l.Addr(attr.FramedIPAddress); !ok || a.String() != "10.1.2.3" {
 		t.Errorf("Framed-IP-Address %v", a)
 	}
-	p, err := vendor.Decode(vendor.Mikrotik, l)
-	if want := affordable(10*micros, micros, 1<<30); err != nil || p.VolumeLimitBytes != want || p.UpBps != 0 {
+	p, err := vendor.Decode(vendor.Generic, l)
+	if want := affordable(10*micros, micros, 1<<30); err != nil || p.VolumeLimitBytes != want || p.UpBps != 10_000_000 {
 		t.Errorf("limit %+v, want %d in all: %v", p, want, err)
 	}
 	r.bar("user")
@@ -219,23 +219,23 @@ func TestEffectAttributes(t *testing.T) {
 	if got, l = b.requests(); got[1] != "Disconnect-Request s\x00" {
 		t.Errorf("%q", got)
 	}
-	if p, err = vendor.Decode(vendor.Mikrotik, l); err != nil || p.VolumeLimitBytes != 0 {
+	if p, err = vendor.Decode(vendor.Generic, l); err != nil || p.VolumeLimitBytes != 0 {
 		t.Errorf("a Disconnect with %+v: %v", p, err)
 	}
 	for _, name := range []string{vendor.Mikrotik, vendor.Generic, vendor.AccelPPP} {
-		l, err := effectAttributes(&fsm.Effect{Kind: fsm.EffectProfile, Session: journal.SessionKey{NAS: nasID, ID: "s"}, Profile: "slow", UpBps: 1_000_000, DownBps: 2_000_000}, name)
+		l, err := effectAttributes(&fsm.Effect{Kind: fsm.EffectProfile, Session: journal.SessionKey{NAS: nasID, ID: "s"}, Profile: "slow", UpBps: 1_000_000, DownBps: 2_000_000}, name, vendor.Profile{})
 		if err != nil {
 			t.Fatal(name, err)
 		}
 		if p, err := vendor.Decode(name, l); name != vendor.Generic && (err != nil || p.UpBps != 1_000_000 || p.DownBps != 2_000_000 || p.VolumeLimitBytes != 0) {
 			t.Errorf("%s: profile %+v: %v", name, p, err)
 		}
-		l, err = effectAttributes(&fsm.Effect{Kind: fsm.EffectProfile, UpBps: fsm.NoLimit, DownBps: fsm.NoLimit}, name)
+		l, err = effectAttributes(&fsm.Effect{Kind: fsm.EffectProfile, UpBps: fsm.NoLimit, DownBps: fsm.NoLimit}, name, vendor.Profile{})
 		if p, bad := vendor.Decode(name, l); err != nil || bad != nil || min(p.UpBps, p.DownBps) < 2_000_000_000 {
 			t.Errorf("%s: a limit is taken off by %+v: %v", name, p, err)
 		}
 	}
-	if _, err := effectAttributes(&fsm.Effect{Kind: 99}, vendor.Generic); !errors.Is(err, errKind) {
+	if _, err := effectAttributes(&fsm.Effect{Kind: 99}, vendor.Generic, vendor.Profile{}); !errors.Is(err, errKind) {
 		t.Errorf("unknown kind: %v", err)
 	}
 }

@@ -131,8 +131,10 @@ func (d *demo) familyNAS(slowed chan<- vendor.Profile) (*radtest.NAS, error) {
 		c.Auth, c.Acct = append(c.Auth, p.Auth(k)), append(c.Acct, p.Acct(k))
 	}
 	c.OnSent = func(r radtest.Record) { d.witness.Note(verify.WitnessRecord{Sent: traffic.Line(r)}) }
-	c.OnCoA = func(_ *radtest.Session, l attr.List) {
-		if got, err := vendor.Decode(vendor.Generic, l); err == nil && got.UpBps > 0 {
+	changed := map[string]bool{} // by session: every CoA repeats the speeds, so only the first with other speeds counts
+	c.OnCoA = func(s *radtest.Session, l attr.List) {
+		if got, err := vendor.Decode(vendor.Generic, l); err == nil && got.UpBps > 0 && got.UpBps != s.Profile.UpBps && !changed[s.ID] {
+			changed[s.ID] = true
 			select {
 			case slowed <- got:
 			default: // more than were asked for: the story looks at the first

@@ -1,0 +1,76 @@
+package aaa
+
+import (
+	"fmt"
+	"net/netip"
+
+	"meridian/edge/fsm"
+	"meridian/radius/attr"
+	"meridian/radius/vendor"
+)
+
+// needsRequest reports whether a NAS can act on the effect. A higher volume limit means nothing to a NAS that cannot
+// take one by CoA: its sessions are ended by a Disconnect when the balance is used up.
+func needsRequest(ef *fsm.Effect, vendorName string) bool {
+	return ef.Kind != fsm.EffectLimit || ef.Seconds || vendor.RaisesVolume(vendorName)
+}
+
+// current returns all that the session of a CoA is allowed now. It is empty for a session that is not known any more.
+func (e *Effects) current(ef *fsm.Effect) (p vendor.Profile) {
+	if ef.Kind == fsm.EffectDisconnect {
+		return p
+	}
+	e.log.View(func(s *fsm.State) {
+		if a, ok := s.Authorization(ef.Session); ok {
+			p = limitProfile(a.Limit, a.Seconds)
+			p.UpBps, p.DownBps, p.Garden, p.InterimS = a.UpBps, a.DownBps, a.Garden, interimOf(a.Interim, ef.Login)
+		}
+	})
+	return p
+}
+
+// identify appends the attributes that name the session (RFC 5176 section 3). Each is a value that the NAS itself sent:
+// a NAS refuses a request in which any of them differs from its own.
+func identify(b *attr.Builder, ef *fsm.Effect) {
+	if ef.Login != "" {
+		b.Bytes(attr.UserName, octets(ef.Login))
+	}
+	b.Bytes(attr.AcctSessionID, octets(ef.Session.ID))
+	appendAddress(b, ef.FramedIP, attr.FramedIPAddress, attr.FramedIPv6Address)
+}
+
+// appendAddress appends an address, if there is one, as the attribute of its family.
+func appendAddress(b *attr.Builder, address string, v4, v6 attr.Type) {
+	switch ip, err := netip.ParseAddr(address); {
+	case err != nil:
+	case ip.Is4():
+		b.Addr(v4, ip)
+	default:
+		b.Addr(v6, ip)
+	}
+}
+
+// effectAttributes builds the request for an effect. A limit is the total since the session's start, as in the
+// Access-Accept.
+func effectAttributes(ef *fsm.Effect, vendorName string, current vendor.Profile) (attr.List, error) {
+	var b attr.Builder
+	identify(&b, ef)
+	var err error
+	switch ef.Kind {
+	case fsm.EffectDisconnect:
+	case fsm.EffectLimit:
+		err = vendor.EncodeCoA(&b, vendorName, limitProfile(ef.Limit, ef.Seconds), current)
+	case fsm.EffectProfile:
+		err = vendor.EncodeCoA(&b, vendorName, vendor.Profile{UpBps: ef.UpBps, DownBps: ef.DownBps, Garden: ef.Garden}, current)
+	default:
+		return nil, fmt.Errorf("effect %d of kind %d: %w", ef.ID, ef.Kind, errKind)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("CoA for session %s: %w", ef.Session, err)
+	}
+	list, err := b.List()
+	if err != nil {
+		return nil, fmt.Errorf("attributes of effect %d: %w", ef.ID, err)
+	}
+	return list, nil
+}

@@ -1,0 +1,41 @@
+package fsm
+
+import (
+	"meridian/internal/journal"
+	"meridian/internal/tariff"
+)
+
+// Authorization is all that a session is allowed at present. A CoA repeats it for a NAS that resets omitted values.
+type Authorization struct {
+	UpBps, DownBps int64 // 0 = no limit
+	Garden         string
+	Interim        int   // seconds between accounting requests
+	Limit          int64 // total since the session's start, 0 = none
+	Seconds        bool  // Limit counts seconds, not octets
+}
+
+// Authorization returns what a session is allowed, or false if it or its offering is unknown. It changes nothing.
+func (s *State) Authorization(key journal.SessionKey) (Authorization, bool) {
+	sess := s.sessions[key]
+	if sess == nil {
+		return Authorization{}, false
+	}
+	sub := s.subscriptions.get(sess.Subscription)
+	if sub == nil {
+		return Authorization{}, false
+	}
+	o := s.inForce(sub, s.seconds()).of(sess.Service)
+	if o == nil {
+		return Authorization{}, false
+	}
+	_, p := s.profile(sub, o)
+	if p.BarService { // it stops new sessions only: this one keeps the profile that it has
+		if p = o.named[sess.profile]; p == nil {
+			p = &o.own
+		}
+	}
+	return Authorization{
+		UpBps: p.UpBps, DownBps: p.DownBps, Garden: p.Garden, Interim: o.own.InterimSeconds,
+		Limit: sess.Limit, Seconds: o.metersIn(tariff.Seconds),
+	}, true
+}
