@@ -29,9 +29,10 @@ type adapter struct {
 	segments *segments
 	changed  func(feed, acked bool)
 	heads    *heads
-	spawn    func(func())          // runs something that the store waits for when it closes
-	damage   atomic.Pointer[error] // see noted
-	hurt     func(error)           // is told of it
+	written  func(...verify.RawEntry) // is told of new entries; may be nil
+	spawn    func(func())             // runs something that the store waits for when it closes
+	damage   atomic.Pointer[error]    // see noted
+	hurt     func(error)              // is told of it
 
 	snapshotFailed func(error)
 	writing        *atomic.Bool // a snapshot
@@ -116,6 +117,9 @@ func (a *adapter) unfit() error {
 // keep appends entries to the segments. The error is the disk's, or that it holds
 // other entries.
 func (a *adapter) keep(entries []verify.RawEntry) error {
+	if a.written != nil {
+		a.written(entries...)
+	}
 	return a.onlyDisk(a.noted(a.segments.append(entries)))
 }
 

@@ -121,6 +121,8 @@ type Store struct {
 	forward Forwarder
 	address func(nodeID string) (string, bool)
 
+	uncharged uncharged
+
 	queue chan *pending
 	slots chan struct{} // one of each batch on the way, and of the one that is gathered
 	wake  chan struct{} // see linger
@@ -259,6 +261,7 @@ func (s *Store) openReplica() (*replica, error) {
 		return nil, err
 	}
 	a := &adapter{node: s.cfg.Raft.NodeID, dir: s.cfg.Raft.Dir, retained: s.cfg.Raft.SnapshotsRetained, levels: levels{s.cfg.First, s.cfg.Level}, segments: seg, state: fsm.New(), changed: s.changed, heads: &s.heads, writing: &s.writing, hurt: s.hurt, spawn: s.wg.Go}
+	a.written = s.uncharged.note
 	a.snapshotFailed = func(err error) {
 		s.snapshotsFailed.Add(1)
 		s.cfg.Logger.Error("a snapshot was not written", "error", a.noted(err))
