@@ -59,6 +59,7 @@ func (n *Node) openHTTP() error {
 	mux.HandleFunc("POST /v1/keys/rotate", n.guard(administers, n.postRotateKey))
 	mux.HandleFunc("GET /v1/policy", n.guard(reads, n.getPolicy))
 	mux.HandleFunc("PUT /v1/policy", n.guard(administers, n.putPolicy))
+	mux.HandleFunc("GET /v1/logins", n.guard(reads, n.getLogins))
 	mux.HandleFunc("GET /v1/accounts/{id}", n.guard(reads, n.getAccount))
 	mux.HandleFunc("GET /v1/subscriptions/{id}", n.guard(reads, n.getSubscription))
 	mux.HandleFunc("GET /v1/subscriptions/{id}/entries", n.guard(reads, n.getEntries))

@@ -195,6 +195,7 @@ func (n *Node) openReplication() error {
 	n.forward.HearTime(func(now time.Time) { n.regionTime.set(now, time.Now()) })
 	n.forward.AnswerHeads(n.answerHeads)
 	n.forward.AnswerEntries(n.store.Lend)
+	n.forward.AnswerLogins(n.answerLogins)
 	n.grpc = grpc.NewServer(fc.GRPCOptions()...)
 	n.forward.Register(n.grpc)
 	return nil
@@ -229,6 +230,7 @@ func (n *Node) openLink() error {
 	}
 	n.uplink = uplink.New(n.cfg.Region, n.cfg.Node, n.cfg.Version, n.store, n.ledTerm, n.now, n.logger)
 	n.uplink.CarryHeads(n.heads.book)
+	n.uplink.ShowRefusals(n.lastRefusals)
 	lc := link.DefaultClientConfig()
 	lc.Region, lc.Node, lc.Addresses, lc.TLS = n.cfg.Region, n.cfg.Node, n.cfg.Centre, tlsConfig
 	lc.Cluster, lc.LineRate = n.cfg.Cluster, n.cfg.LinkRate

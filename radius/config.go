@@ -37,6 +37,9 @@ type Config struct {
 
 	// Ready says whether Status-Server is answered (RFC 5997: only when requests would be). Nil means always. Called from several goroutines.
 	Ready func() bool
+
+	// OnDrop is told about each request that is dropped before it has a reply. Nil means nobody is. Called from several goroutines; it must not block.
+	OnDrop func(Dropped)
 }
 
 // DefaultConfig listens on ports 1812 and 1813 of every IPv4 address.

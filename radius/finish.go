@@ -20,6 +20,7 @@ func (s *Server) send(ex *exchange, d *datagram, counter *atomic.Uint64) bool {
 // discard drops a packet that never reached the handler.
 func (s *Server) discard(ex *exchange, reason DropReason, err error) {
 	s.drop(ex.port, reason, ex.Source, err)
+	s.report(ex.port, reason, ex.Source, ex.Client, ex.packet.raw)
 	s.releaseExchange(ex)
 }
 
@@ -27,6 +28,7 @@ func (s *Server) discard(ex *exchange, reason DropReason, err error) {
 func (s *Server) abandon(ex *exchange, reason DropReason) {
 	s.dup.forget(ex.key(), ex.serial)
 	s.drop(ex.port, reason, ex.Source, nil)
+	s.report(ex.port, reason, ex.Source, ex.Client, ex.packet.raw)
 	s.end(ex)
 }
 

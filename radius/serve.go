@@ -46,8 +46,7 @@ func (s *Server) read(p *port) {
 			if s.closing.Load() {
 				reason = DropClosing
 			}
-			s.drop(ex.port, reason, ex.Source, nil) // what is pushed out may be of the other side
-			s.releaseExchange(ex)
+			s.discard(ex, reason, nil) // what is pushed out may be of the other side
 		}
 	}
 }
@@ -65,24 +64,29 @@ func (s *Server) receive(p *port, m *ipv4.Message, now time.Time) *exchange {
 	client, ok := s.clients.Client(source.Addr())
 	if !ok || client == nil {
 		s.drop(p, DropUnknownClient, source, nil)
+		s.report(p, DropUnknownClient, source, nil, m.Buffers[0][:m.N])
 		return nil
 	}
 	if len(client.Secret) == 0 {
 		s.drop(p, DropClientInvalid, source, nil)
+		s.report(p, DropClientInvalid, source, client, m.Buffers[0][:m.N])
 		return nil
 	}
 	packet, err := Parse(m.Buffers[0][:m.N])
 	if err != nil {
 		s.drop(p, DropMalformed, source, err)
+		s.report(p, DropMalformed, source, client, m.Buffers[0][:m.N])
 		return nil
 	}
 	if packet.count > s.cfg.MaxAttributes {
 		s.drop(p, DropAttributes, source, nil)
+		s.report(p, DropAttributes, source, client, m.Buffers[0][:m.N])
 		return nil
 	}
 	kind, ok := classify(p.acct, packet)
 	if !ok {
 		s.drop(p, DropCode, source, nil)
+		s.report(p, DropCode, source, client, m.Buffers[0][:m.N])
 		return nil
 	}
 	ex := s.exchanges.Get().(*exchange)

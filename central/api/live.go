@@ -24,6 +24,19 @@ type liveBody struct {
 	At           string        `json:"at"`
 	Sessions     []sessionBody `json:"sessions"`
 	Balances     []balanceBody `json:"balances"`
+	Refusals     []refusalBody `json:"refusals"`                // the last refused logins, newest first
+	MissingNodes []string      `json:"missing_nodes,omitempty"` // nodes whose refusals are not included
+}
+
+type refusalBody struct {
+	At             string `json:"at"`
+	Count          uint64 `json:"count"`
+	Login          string `json:"login"`
+	NAS            string `json:"nas,omitempty"`
+	Source         string `json:"source"`
+	CallingStation string `json:"calling_station,omitempty"`
+	Reason         string `json:"reason"`
+	Message        string `json:"message"`
 }
 
 type sessionBody struct {
@@ -81,6 +94,11 @@ func liveOf(s accounts.Subscription, live *feed.Live) liveBody {
 	for _, x := range live.Sessions {
 		out.Sessions = append(out.Sessions, sessionBody{NAS: x.NAS, ID: x.ID, Login: x.Login, Service: x.Service, Address: x.Address, Called: x.Called,
 			Since: instant(x.Start * 1_000_000), Seen: instant(x.Seen * 1_000_000), Seconds: x.Seconds, In: x.In, Out: x.Out})
+	}
+	out.Refusals, out.MissingNodes = []refusalBody{}, live.MissingNodes
+	for _, x := range live.Refusals {
+		out.Refusals = append(out.Refusals, refusalBody{At: instant(x.At * 1_000_000), Count: x.Count, Login: x.Login, NAS: x.NAS, Source: x.Source,
+			CallingStation: x.CallingStation, Reason: x.Reason, Message: x.Message})
 	}
 	for _, b := range live.Balances {
 		x := balanceBody{Bucket: b.Bucket, Allowance: b.Allowance, Unit: string(b.Unit), Free: inUnit(b.Unit, b.Free), Held: inUnit(b.Unit, b.Held), Expires: instant(b.Expires * 1_000_000)}

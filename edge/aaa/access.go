@@ -40,7 +40,7 @@ func (h *Handler) access(req *radius.Request, w *radius.Responder) {
 	v := candidate{user: text(name), called: number(req.Attributes.Bytes(attr.CalledStationID))}
 	h.log.View(func(s *fsm.State) { v.found = s.FindLogin(v.user, req.Client.ID, v.called) })
 	if v.found.Subscription == "" {
-		h.refuse(req, w, RejectUnknown, stale)
+		h.refuse(req, w, rejectOf(v.found.Reason), stale)
 		return
 	}
 	why, err := h.verify(req, kind, &v)

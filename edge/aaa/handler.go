@@ -27,6 +27,7 @@ type Handler struct {
 	broken      limiter // warnings about replies that cannot be built
 	counters    counters
 	detailed    atomic.Bool // see sendsDetails
+	logins      loginLog
 
 	lifecycle
 }

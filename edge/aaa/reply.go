@@ -43,6 +43,7 @@ func (h *Handler) accept(req *radius.Request, w *radius.Responder, v *candidate,
 		return
 	}
 	h.counters.accepts.Add(1)
+	h.logins.accepted(req)
 	h.answer(w, radius.CodeAccessAccept, list)
 }
 
@@ -77,6 +78,7 @@ func (h *Handler) reject(req *radius.Request, w *radius.Responder, why Reject) {
 		appendMSCHAPError(b, req, why)
 	}
 	vendor.Message(b, why.Message())
+	h.logins.rejected(req, why)
 	h.sendReject(w, why, b)
 }
 
@@ -93,6 +95,7 @@ func (h *Handler) rejectEAP(req *radius.Request, w *radius.Responder) {
 		identifier = v[1]
 	}
 	b.Bytes(attr.EAPMessage, []byte{eapFailure, identifier, 0, 4})
+	h.logins.rejected(req, RejectMethod)
 	h.sendReject(w, RejectMethod, b)
 }
 

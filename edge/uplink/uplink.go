@@ -50,6 +50,7 @@ type Uplink struct {
 	now                   func() time.Time
 	logger                *slog.Logger
 	heads                 Heads
+	refusals              func(login string) ([]feed.LiveRefusal, []string)
 
 	mu       sync.Mutex
 	sent     uint64 // last entry handed to the stream, and its hash

@@ -11,6 +11,21 @@ type Live struct {
 	At       int64         `json:"at"` // region time, Unix microseconds
 	Sessions []LiveSession `json:"sessions,omitempty"`
 	Balances []LiveBalance `json:"balances,omitempty"`
+
+	Refusals     []LiveRefusal `json:"refusals,omitempty"`      // newest first
+	MissingNodes []string      `json:"missing_nodes,omitempty"` // nodes whose refusals could not be fetched
+}
+
+// LiveRefusal is a login of the subscription that was rejected or got no reply, once or several times.
+type LiveRefusal struct {
+	At             int64  `json:"at"` // the last time, Unix seconds
+	Count          uint64 `json:"count"`
+	Login          string `json:"login"` // as the NAS sent it
+	NAS            string `json:"nas,omitempty"`
+	Source         string `json:"source"`
+	CallingStation string `json:"calling_station,omitempty"`
+	Reason         string `json:"reason"`
+	Message        string `json:"message"`
 }
 
 // LiveSession is an open session as its NAS last reported it.

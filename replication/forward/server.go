@@ -35,6 +35,7 @@ type Server struct {
 	status   func() Status
 	heads    func(asker string, q HeadsQuery) Heads
 	entries  func(q EntriesQuery) ([][]byte, error)
+	logins   func(filter []byte) ([]byte, error)
 	told     func(now time.Time)
 	lending  sync.Mutex // one node is given entries at a time
 
@@ -63,7 +64,10 @@ func NewServer(cfg Config, p Proposer, status func() Status) (*Server, error) {
 }
 
 // Register puts the service on a gRPC server, which was made with GRPCOptions.
-func (s *Server) Register(r grpc.ServiceRegistrar) { pb.RegisterForwardServer(r, s) }
+func (s *Server) Register(r grpc.ServiceRegistrar) {
+	pb.RegisterForwardServer(r, s)
+	pb.RegisterInspectServer(r, inspector{server: s})
+}
 
 // Stats reads the counters.
 func (s *Server) Stats() ServerStats {

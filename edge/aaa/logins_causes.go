@@ -1,0 +1,64 @@
+package aaa
+
+import "meridian/radius"
+
+// cause is an outcome as the login log shows it. Unlike a Reply-Message, which the subscriber may see, its message is
+// for staff: it distinguishes an unknown login from a wrong password. The tables below are read-only.
+type cause struct{ result, reason, message string }
+
+const reasonSecret = "wrong_secret"
+
+var (
+	causeAccepted = cause{result: LoginAccepted}
+	causeGarbled  = cause{LoginRejected, reasonSecret, "The password decrypts to noise: the shared secret on the NAS is probably wrong."}
+)
+
+func rejection(why Reject, message string) cause { return cause{LoginRejected, why.String(), message} }
+
+var rejectCauses = [NumRejects]cause{
+	RejectUnknown:      rejection(RejectUnknown, "No subscription in this region has this login."),
+	RejectPassword:     rejection(RejectPassword, "Wrong password."),
+	RejectNoUserName:   rejection(RejectNoUserName, "The request has no User-Name."),
+	RejectNoCredential: rejection(RejectNoCredential, "The request has no password."),
+	RejectMethod:       rejection(RejectMethod, "Unsupported authentication method: use PAP, CHAP or MS-CHAPv2."),
+	RejectNoHash:       rejection(RejectNoHash, "The stored password cannot be used for MS-CHAPv2: set it again."),
+	RejectMalformed:    rejection(RejectMalformed, "The password attribute has an invalid length."),
+	RejectTerminated:   rejection(RejectTerminated, "The subscription is terminated."),
+	RejectBarred:       rejection(RejectBarred, "The subscription is barred."),
+	RejectUnpaid:       rejection(RejectUnpaid, "The fee for the current period is not paid."),
+	RejectNoBalance:    rejection(RejectNoBalance, "The balance is used up, or is reserved for other sessions."),
+	RejectSessionLimit: rejection(RejectSessionLimit, "The session limit is reached: another session is open or starting."),
+	RejectBacklog:      rejection(RejectBacklog, "The region's backlog for the centre is full."),
+	RejectNoOffering:   rejection(RejectNoOffering, "No version of the subscription's offering is in force."),
+	RejectDestination:  rejection(RejectDestination, "The offering has no price for the called number."),
+	RejectBarredZone:   rejection(RejectBarredZone, "Calls to this destination are barred at present."),
+	RejectMoving:       rejection(RejectMoving, "The subscription is moving to another region."),
+	RejectService:      rejection(RejectService, "The offering does not include the service that this NAS provides."),
+	RejectMaximum:      rejection(RejectMaximum, "The session would exceed the offering's maximum cost."),
+	RejectOther:        rejection(RejectOther, "The region is not taking logins, as when it waits for a new epoch: see its alarms."),
+}
+
+var causeOverload = cause{LoginDropped, "overload", "The node is overloaded, or its memory or backlog is full: see its alarms."}
+
+// dropCauses has no entry for drops that are normal, such as a retransmission of a request in progress.
+var dropCauses = [radius.NumDropReasons]cause{
+	radius.DropUnknownClient: {LoginDropped, "unknown_nas", "No NAS is registered in this region with this source address."},
+	radius.DropClientInvalid: {LoginDropped, reasonSecret, "The NAS is registered without a shared secret."},
+	radius.DropAuthenticator: {LoginDropped, reasonSecret, "Wrong shared secret: the Request Authenticator does not match."},
+	radius.DropMA:            {LoginDropped, reasonSecret, "Wrong shared secret: the Message-Authenticator does not match."},
+	radius.DropMAMissing:     {LoginDropped, "no_message_authenticator", "Message-Authenticator is missing. It is required once a NAS has sent one."},
+	radius.DropProxyState:    {LoginDropped, "no_message_authenticator", "A request with Proxy-State needs a Message-Authenticator."},
+	radius.DropMAMultiple:    {LoginDropped, "bad_packet", "The packet has more than one Message-Authenticator."},
+	radius.DropMalformed:     {LoginDropped, "bad_packet", "The packet is not valid RADIUS."},
+	radius.DropAttributes:    {LoginDropped, "bad_packet", "The packet has too many attributes."},
+	radius.DropInvalid:       {LoginDropped, "bad_packet", "Acct-Session-Id or Acct-Status-Type is missing, or an attribute is invalid."},
+	radius.DropCode:          {LoginDropped, "wrong_port", "This port does not serve this packet type: check the two ports on the NAS."},
+	radius.DropBadReply:      {LoginDropped, "bad_reply", "The reply could not be built from the offering's profile: see the node's log."},
+	radius.DropPolicy:        {LoginDropped, "stale", "This node has no leader or is catching up, so it leaves the request to another node."},
+	radius.DropUnavailable:   {LoginDropped, "unavailable", "The region has no leader or is not set up yet, or this node lacks a key: see its log."},
+	radius.DropOverload:      causeOverload,
+	radius.DropShedAuth:      causeOverload,
+	radius.DropShedAcct:      causeOverload,
+	radius.DropShedInterim:   causeOverload,
+	radius.DropStale:         causeOverload,
+}
