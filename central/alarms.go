@@ -35,25 +35,25 @@ const (
 func (s *Server) watched() []watched {
 	return []watched{
 		{alarm.Definition{Name: "database_unreachable", Severity: alarm.Critical,
-			Means: "The database does not answer: the API refuses, and no entry is settled. Regions go on by themselves."}, s.db.Ping},
+			Means: "The database is unreachable. The API refuses requests and no entries are settled. Regions keep working."}, s.db.Ping},
 		{alarm.Definition{Name: "database_refuses_writes", Severity: alarm.Critical,
-			Means: "The database answers, but takes no writes: it is read-only or full. The API refuses, and no entry is settled. Regions go on by themselves."}, s.refusesWrites},
+			Means: "The database is read-only or full. The API refuses writes and no entries are settled. Regions keep working."}, s.refusesWrites},
 		{alarm.Definition{Name: "feed_stalled", Severity: alarm.Critical, Hold: 10 * time.Second,
-			Means: "Changes are not numbered: they do not reach the regions."}, s.feedStalled},
+			Means: "The sequencer is failing, so changes do not reach the regions."}, s.feedStalled},
 		{alarm.Definition{Name: "link_refusing", Severity: alarm.Critical, Hold: eventHold,
-			Means: "A region's stream was refused: its entries are not settled until a person has acted."}, s.linkRefusing},
+			Means: "A region's link was refused. Its entries are not settled until the cause is fixed."}, s.linkRefusing},
 		{alarm.Definition{Name: "entries_suspended", Severity: alarm.Warning, Hold: eventHold,
-			Means: "Entries were posted to suspense, for a person to look at."}, s.entriesSuspended},
+			Means: "Ledger entries were posted to suspense and need review."}, s.entriesSuspended},
 		{alarm.Definition{Name: "ledger_contradicted", Severity: alarm.Critical, Hold: eventHold,
-			Means: "A signed head of a region contradicts the ledger that the centre holds: the region is on hold."}, s.ledgerContradicted},
+			Means: "A region's signed checkpoint contradicts the centre's copy of its ledger. The region is on hold."}, s.ledgerContradicted},
 		{alarm.Definition{Name: "region_key_missing", Severity: alarm.Warning, Hold: eventHold,
-			Means: "An account moves, and this server lacks a key of one of its regions: the old home's entries wait for a server that has it."}, s.regionKeyMissing},
+			Means: "An account is moving, and this server lacks a key of one of its regions. The old region's entries wait for a server that has it."}, s.regionKeyMissing},
 		{alarm.Definition{Name: "centre_certificate_expiring", Severity: alarm.Warning,
-			Means: "The centre's certificate ends within 14 days: then no region connects."}, s.certificateExpiring},
+			Means: "The centre's certificate expires within 14 days. After that, no region can connect."}, s.certificateExpiring},
 		{alarm.Definition{Name: "api_certificate_expiring", Severity: alarm.Warning,
-			Means: "The certificate of this server's API ends within 14 days, or new files for it cannot be used."}, func(context.Context) error { return s.apiCert.Problem() }},
+			Means: "This server's API certificate expires within 14 days, or its new files are unusable."}, func(context.Context) error { return s.apiCert.Problem() }},
 		{alarm.Definition{Name: "api_overload", Severity: alarm.Warning, Hold: eventHold,
-			Means: "API requests were turned away because too many were at work."}, s.apiOverload},
+			Means: "API requests were refused because too many were in progress."}, s.apiOverload},
 	}
 }
 
@@ -126,35 +126,35 @@ func (s *Server) linkRefusing(context.Context) error {
 
 func (s *Server) entriesSuspended(context.Context) error {
 	if rose := s.rise.By("suspended", s.services.Regions.Stats().Suspended.Load()); rose > 0 {
-		return fmt.Errorf("%d entries: see GET /v1/reviews", rose)
+		return fmt.Errorf("%d entries: see meridian ctl region reviews", rose)
 	}
 	return nil
 }
 
 func (s *Server) apiOverload(context.Context) error {
 	if rose := s.rise.By("overload", s.api.Stats().Overload.Load()); rose > 0 {
-		return fmt.Errorf("%d requests turned away", rose)
+		return fmt.Errorf("%d requests refused", rose)
 	}
 	return nil
 }
 
 func (s *Server) ledgerContradicted(context.Context) error {
 	if rose := s.rise.By("contradicted", s.services.Regions.Stats().Contradicted.Load()); rose > 0 {
-		return fmt.Errorf("%d signed heads: the log names the region and the entry", rose)
+		return fmt.Errorf("%d signed checkpoints: the log names the region and the entry", rose)
 	}
 	return nil
 }
 
 func (s *Server) regionKeyMissing(context.Context) error {
 	if rose := s.rise.By("region key", s.services.Regions.Stats().KeyMissing.Load()); rose > 0 {
-		return fmt.Errorf("%d batches were not taken in: the log names the region and the key; add it to region_ring_files and restart this server", rose)
+		return fmt.Errorf("%d batches were not ingested: the log names the region and the key; add it to region_ring_files and restart this server", rose)
 	}
 	return nil
 }
 
 func (s *Server) certificateExpiring(context.Context) error {
 	if !s.expires.IsZero() && time.Until(s.expires) < apicert.Warning {
-		return fmt.Errorf("the certificate ends at %s: issue a new one and restart this server", s.expires.UTC().Format(time.RFC3339))
+		return fmt.Errorf("the certificate expires at %s: issue a new one and restart this server", s.expires.UTC().Format(time.RFC3339))
 	}
 	return nil
 }

@@ -38,10 +38,10 @@ func TestLooksFindTheirProblemAndItsEnd(t *testing.T) {
 		says      string
 	}{
 		"feed_stalled":                {same, func() { s.services.Sequencer.Stats().Failures.Add(2) }, "2 rounds"},
-		"entries_suspended":           {same, func() { s.services.Regions.Stats().Suspended.Add(3) }, "3 entries: see GET /v1/reviews"},
-		"ledger_contradicted":         {same, func() { s.services.Regions.Stats().Contradicted.Add(1) }, "1 signed heads"},
+		"entries_suspended":           {same, func() { s.services.Regions.Stats().Suspended.Add(3) }, "3 entries: see meridian ctl region reviews"},
+		"ledger_contradicted":         {same, func() { s.services.Regions.Stats().Contradicted.Add(1) }, "1 signed checkpoints"},
 		"region_key_missing":          {same, func() { s.services.Regions.Stats().KeyMissing.Add(2) }, "2 batches"},
-		"api_overload":                {same, func() { s.api.Stats().Overload.Add(4) }, "4 requests turned away"},
+		"api_overload":                {same, func() { s.api.Stats().Overload.Add(4) }, "4 requests refused"},
 		"centre_certificate_expiring": {ends(apicert.Warning + time.Minute), ends(apicert.Warning - time.Minute), "issue a new one"},
 	} {
 		find := func() error {

@@ -29,65 +29,65 @@ const eventHold = 5 * time.Minute
 func (n *Node) watched() []watched {
 	return []watched{
 		{alarm.Definition{Name: "no_leader", Severity: alarm.Critical,
-			Means: "This node hears no leader: accounting is not acknowledged, and only logins that need no exactness are accepted."}, n.noLeader},
+			Means: "This node hears no leader. It acknowledges no accounting and accepts only flat-rate logins."}, n.noLeader},
 		{alarm.Definition{Name: "region_isolated", Severity: alarm.Warning, Hold: 5 * time.Second,
-			Means: "The region works cut off from the centre: on its leases, with a growing backlog."}, n.isolated},
+			Means: "The region has no link to the centre. It works from its leases, and its backlog grows."}, n.isolated},
 		{alarm.Definition{Name: "link_refused", Severity: alarm.Critical,
-			Means: "The centre refuses this region's link: nothing is settled until a person has acted."}, n.linkRefused},
+			Means: "The centre refuses this region's link. Nothing is settled until the cause is fixed."}, n.linkRefused},
 		{alarm.Definition{Name: "ledger_diverged", Severity: alarm.Critical,
-			Means: "The centre's ledger of this region and the one that lies here differ: nothing is sent until a person has looked."}, n.ledgerDiverged},
+			Means: "This region's ledger differs from the centre's copy. Nothing is sent until the cause is fixed."}, n.ledgerDiverged},
 		{alarm.Definition{Name: "peer_refused", Severity: alarm.Warning, Hold: eventHold,
-			Means: "A process that is no node of this region, of another installation, or of another version tried to join in."}, n.peerRefused},
+			Means: "A process was refused because it belongs to another region or installation, or runs an incompatible version."}, n.peerRefused},
 		{alarm.Definition{Name: "feed_blocked", Severity: alarm.Critical,
-			Means: "The feed waits at a row that this version cannot read: later changes of the centre do not arrive."}, n.uplink.FeedBlocked},
+			Means: "This version cannot read a change from the centre, so later changes do not arrive."}, n.uplink.FeedBlocked},
 		{alarm.Definition{Name: "backlog_high", Severity: alarm.Warning,
-			Means: "More than half of the room for unacknowledged entries is used."}, func() error { return n.backlog(1, 2) }},
+			Means: "The backlog of entries waiting for the centre is more than half full."}, func() error { return n.backlog(1, 2) }},
 		{alarm.Definition{Name: "backlog_full", Severity: alarm.Critical,
-			Means: "The room for unacknowledged entries is used up: new sessions that cost money are refused."}, func() error { return n.backlog(1, 1) }},
+			Means: "The backlog of entries waiting for the centre is full. New sessions that cost money are refused."}, func() error { return n.backlog(1, 1) }},
 		{alarm.Definition{Name: "renewals_held", Severity: alarm.Critical,
-			Means: "More renewals fell due than an hour may see: none is charged until a person has looked."}, n.renewalsHeld},
+			Means: "More renewals fell due than the hourly limit allows. None is charged until an admin raises the limit."}, n.renewalsHeld},
 		{alarm.Definition{Name: "clock_jump", Severity: alarm.Critical,
-			Means: "The clocks of a majority jumped: region time stands still, and with it renewals and time-outs."}, n.clockJump},
+			Means: "The clocks of a majority of nodes jumped forward. Region time is paused, so renewals and timeouts wait."}, n.clockJump},
 		{alarm.Definition{Name: "time_stands", Severity: alarm.Critical,
-			Means: "Region time has not moved for a minute: renewals, expiry and time-outs wait."}, n.timeStands},
+			Means: "Region time has not advanced for a minute, so renewals, expiry and timeouts wait."}, n.timeStands},
 		{alarm.Definition{Name: "clock_skew", Severity: alarm.Warning, Hold: 30 * time.Second,
 			Means: "The clocks of the region's nodes differ by more than two seconds."}, n.clockSkew},
 		{alarm.Definition{Name: "certificate_expiring", Severity: alarm.Warning,
-			Means: "This node's certificate ends within 14 days: then no other node and no centre talks to it."}, n.certificateExpiring},
+			Means: "This node's certificate expires within 14 days. After that, the other nodes and the centre refuse it."}, n.certificateExpiring},
 		{alarm.Definition{Name: "api_certificate_expiring", Severity: alarm.Warning,
-			Means: "The certificate of this node's API ends within 14 days, or new files for it cannot be used."}, func() error { return n.apiCert.Problem() }},
+			Means: "This node's API certificate expires within 14 days, or its new files are unusable."}, func() error { return n.apiCert.Problem() }},
 		{alarm.Definition{Name: "queue_full", Severity: alarm.Critical, Hold: eventHold,
-			Means: "Commands were refused because the queue to the log was full: reports are not acknowledged in time."}, n.queueFull},
+			Means: "The command queue overflowed, so some RADIUS requests got no response."}, n.queueFull},
 		{alarm.Definition{Name: "kernel_drops", Severity: alarm.Warning, Hold: eventHold,
 			Means: "The kernel dropped RADIUS packets before they were read."}, n.kernelDrops},
 		{alarm.Definition{Name: "disconnects_failing", Severity: alarm.Warning, Hold: eventHold,
-			Means: "CoA or Disconnect requests were given up, or too many wait: sessions run on past their limit, as overrun."}, n.disconnectsFailing},
+			Means: "CoA or Disconnect requests are failing or piling up. Sessions run past their limit, as overrun."}, n.disconnectsFailing},
 		{alarm.Definition{Name: "orders_high", Severity: alarm.Warning,
-			Means: "More than half of the room for orders that wait for their time is used: beyond it further ones are refused."}, n.ordersHigh},
+			Means: "The queue of scheduled orders is at least half full. When it is full, further ones are refused."}, n.ordersHigh},
 		{alarm.Definition{Name: "heads_differ", Severity: alarm.Critical,
-			Means: "Ledger or state of the region's nodes differ: one of them was altered or is faulty. A node that differs from the majority has stopped serving."}, n.headsDiffer},
+			Means: "The region's nodes have different ledgers or states: one is faulty or was tampered with. A node that differs from the majority stops serving."}, n.headsDiffer},
 		{alarm.Definition{Name: "sessions_full", Severity: alarm.Critical,
-			Means: "A bound of sessions is reached: what new ones report is acknowledged and recorded, and not charged."}, n.sessionsFull},
+			Means: "A session limit is reached. New sessions are acknowledged and recorded, but not charged."}, n.sessionsFull},
 		{alarm.Definition{Name: "sessions_high", Severity: alarm.Warning,
-			Means: "More than four fifths of a bound of sessions is used: beyond it what new ones report is not charged."}, n.sessionsHigh},
+			Means: "A session limit is more than 80% used. At the limit, new sessions are not charged."}, n.sessionsHigh},
 		{alarm.Definition{Name: "memory_full", Severity: alarm.Critical, Hold: 5 * time.Second,
-			Means: "This node's memory is used up to nine tenths of its limit: it answers no new login; sessions that run go on."}, n.lookAtMemory},
+			Means: "This node has used 90% of its memory limit. It answers no new logins; running sessions continue."}, n.lookAtMemory},
 		{alarm.Definition{Name: "raft_log_differs", Severity: alarm.Critical,
-			Means: "Entries that this node reads back from its log are not what the leader wrote."}, n.logDiffers},
+			Means: "Entries in this node's Raft log differ from what the leader wrote."}, n.logDiffers},
 		{alarm.Definition{Name: "version_unfit", Severity: alarm.Critical,
-			Means: "The region's log needs another version than this node's: it serves nothing until it is started by that one."}, n.versionUnfit},
+			Means: "This node's version does not support the region's log. It serves nothing until it runs a version that does."}, n.versionUnfit},
 		{alarm.Definition{Name: "heads_missing", Severity: alarm.Warning, Hold: 5 * time.Second,
-			Means: "Signed heads of a member do not come or cannot be kept: less can be found of a rewritten ledger."}, n.headsMissing},
+			Means: "A member's signed checkpoints are missing or cannot be stored, so tampering is harder to detect."}, n.headsMissing},
 		{alarm.Definition{Name: "disk_low", Severity: alarm.Warning, Hold: 5 * time.Second,
-			Means: "Little room is left on the data disk: this node gives leadership up, and takes no new work if it must lead."}, n.diskLow},
+			Means: "The data disk is low on space. This node gives up leadership, or accepts no new work if it must lead."}, n.diskLow},
 		{alarm.Definition{Name: "disk_failed", Severity: alarm.Critical, Hold: 5 * time.Second,
-			Means: "The data disk is full, fails or does not answer: this node acknowledges nothing and does not lead."}, n.diskFailed},
+			Means: "The data disk is full, failing or hung. This node acknowledges nothing and does not lead."}, n.diskFailed},
 		{alarm.Definition{Name: "snapshots_failing", Severity: alarm.Warning, Hold: eventHold,
-			Means: "Snapshots cannot be written: the log grows until they can."}, n.snapshotsFailing},
+			Means: "Snapshots cannot be written, so the Raft log keeps growing."}, n.snapshotsFailing},
 		{alarm.Definition{Name: "disk_stuck", Severity: alarm.Warning, Hold: eventHold,
-			Means: "Files that this node does not need any more cannot be removed: they keep their room, and those behind them theirs."}, n.diskStuck},
+			Means: "Obsolete files cannot be deleted, so their disk space is not freed."}, n.diskStuck},
 		{alarm.Definition{Name: "ledger_healed", Severity: alarm.Warning, Hold: eventHold,
-			Means: "This node's disk had lost ledger entries, or signed heads; they are there again, from its log or from other nodes. The disk may lose more."}, n.ledgerHealed},
+			Means: "Damaged ledger entries or checkpoints on this node's disk were repaired from its log or from other nodes. The disk may be failing."}, n.ledgerHealed},
 	}
 }
 
@@ -137,9 +137,9 @@ func (n *Node) isolated() (err error) {
 		case s.Mode != command.Isolated:
 		case s.ModeSince == 0 && time.Since(n.started) < n.cfg.IsolatedAfter: // founded just now
 		case s.ModeSince == 0:
-			err = fmt.Errorf("the centre was never reached%s, %d entries wait for it", cause, s.Backlog())
+			err = fmt.Errorf("the centre was never reached%s, %d entries are waiting for it", cause, s.Backlog())
 		default:
-			err = fmt.Errorf("isolated since %s%s, %d entries wait for the centre", time.UnixMicro(s.ModeSince).UTC().Format(time.RFC3339), cause, s.Backlog())
+			err = fmt.Errorf("isolated since %s%s, %d entries are waiting for the centre", time.UnixMicro(s.ModeSince).UTC().Format(time.RFC3339), cause, s.Backlog())
 		}
 	})
 	return err
@@ -167,7 +167,7 @@ func (n *Node) peerRefused() error {
 	g := n.gossip.Stats()
 	refused := n.store.Raft().Stats().PeersRefused + n.forward.Stats().Refused + g.Foreign + g.OtherCluster + g.OtherVersion
 	if rose := n.rise.By("peers refused", refused); rose > 0 {
-		return fmt.Errorf("%d times: the log names the peer and what does not fit", rose)
+		return fmt.Errorf("refused %d times: the log names the peer and the mismatch", rose)
 	}
 	return nil
 }
@@ -176,7 +176,7 @@ func (n *Node) peerRefused() error {
 func (n *Node) backlog(share, of uint64) (err error) {
 	n.store.View(func(s *fsm.State) {
 		if p := s.Policy; s.Configured && s.BacklogUse() >= int64(1000*share/of) {
-			err = fmt.Errorf("%d entries of %d MiB wait for the centre, the oldest for %s; the bounds are %d, %d MiB and %s", s.Backlog(), s.BacklogBytes()>>20,
+			err = fmt.Errorf("%d entries (%d MiB) are waiting for the centre, the oldest for %s; the limits are %d entries, %d MiB and %s", s.Backlog(), s.BacklogBytes()>>20,
 				time.Duration(s.BacklogAge())*time.Second, p.MaxBacklogEntries, p.MaxBacklogBytes>>20, time.Duration(p.MaxBacklogAge)*time.Second)
 		}
 	})
@@ -186,7 +186,7 @@ func (n *Node) backlog(share, of uint64) (err error) {
 func (n *Node) renewalsHeld() (err error) {
 	n.store.View(func(s *fsm.State) {
 		if s.RenewalsHeld {
-			err = fmt.Errorf("%d renewals were charged in an hour, the bound is %d: see whether time and tariffs are right, then raise RenewalsPerHour", s.Renewals, s.RenewalsBound())
+			err = fmt.Errorf("%d renewals were charged in an hour, and the limit is %d: check the time and the tariffs, then raise RenewalsPerHour (meridian ctl edge set-policy)", s.Renewals, s.RenewalsBound())
 		}
 	})
 	return err
@@ -198,7 +198,7 @@ func (n *Node) clockJump() error {
 	if n.jumped == 0 {
 		return nil
 	}
-	return fmt.Errorf("the clocks' median is %s ahead of the time that passed since this node began to lead: set the clocks right; if they are, and region time is wrong, confirm it (meridian ctl edge confirm-time)", n.jumped.Round(time.Second))
+	return fmt.Errorf("the nodes' clocks are %s ahead of the expected time: correct them or, if they are right, confirm the time (meridian ctl edge confirm-time)", n.jumped.Round(time.Second))
 }
 
 // mostStill is how long region time may stand still, other than for clocks that jumped, before it is
@@ -212,7 +212,7 @@ func (n *Node) timeStands() error {
 	if n.moved.IsZero() || n.jumped != 0 || still <= mostStill {
 		return nil
 	}
-	return fmt.Errorf("region time has stood still for %s, and the clocks of %d other nodes are known: see in /status whether a majority answers, and whether the clocks were set back", still.Round(time.Second), len(n.skews))
+	return fmt.Errorf("region time has been paused for %s, and the clocks of %d other nodes are known: check in /status whether a majority responds, and whether the clocks were set back", still.Round(time.Second), len(n.skews))
 }
 
 // mostSkew is how far apart the nodes' clocks may be before it is an alarm;
@@ -221,14 +221,14 @@ const mostSkew = 2 * time.Second
 
 func (n *Node) clockSkew() error {
 	if skew := n.greatestSkew(); skew > mostSkew {
-		return fmt.Errorf("another node's clock is %s from this one's: see /status for which, and its time service", skew.Round(time.Millisecond))
+		return fmt.Errorf("another node's clock is %s from this one's: find the node in /status and check its time synchronisation", skew.Round(time.Millisecond))
 	}
 	return nil
 }
 
 func (n *Node) certificateExpiring() error {
 	if left := time.Until(n.expires); left < apicert.Warning {
-		return fmt.Errorf("the certificate ends at %s: issue a new one and restart this node", n.expires.UTC().Format(time.RFC3339))
+		return fmt.Errorf("the certificate expires at %s: issue a new one and restart this node", n.expires.UTC().Format(time.RFC3339))
 	}
 	return nil
 }
@@ -256,17 +256,17 @@ func (n *Node) disconnectsFailing() error {
 		problems = append(problems, fmt.Errorf("%d requests were not answered by their NAS", failed))
 	}
 	if noTarget > 0 {
-		problems = append(problems, fmt.Errorf("%d requests had no NAS to go to", noTarget))
+		problems = append(problems, fmt.Errorf("%d requests were for a NAS that is unknown or has no CoA address", noTarget))
 	}
 	var queued int
 	n.store.View(func(s *fsm.State) { queued = s.EffectsQueued() })
-	return errors.Join(append(problems, crowded(queued, fsm.MaxEffects, "requests wait for their NAS"))...)
+	return errors.Join(append(problems, crowded(queued, fsm.MaxEffects, "requests are waiting for their NAS"))...)
 }
 
 func (n *Node) ordersHigh() error {
 	var waiting int
 	n.store.View(func(s *fsm.State) { waiting = s.OrdersWaiting() })
-	return crowded(waiting, fsm.MaxWaiting, "orders wait for their time")
+	return crowded(waiting, fsm.MaxWaiting, "orders are scheduled")
 }
 
 // crowded is a problem from half of the room on.

@@ -104,12 +104,12 @@ func TestLooksFindTheirProblemAndItsEnd(t *testing.T) {
 	}{
 		"clock_jump":           {clocks(0, 0), clocks(time.Hour, 0), "1h0m0s ahead"},
 		"clock_skew":           {clocks(0, -mostSkew), clocks(0, -mostSkew-time.Millisecond), "2.001s from this one's"},
-		"time_stands":          {still(0), still(mostStill + time.Second), "stood still for 1m1s"},
+		"time_stands":          {still(0), still(mostStill + time.Second), "paused for 1m1s"},
 		"certificate_expiring": {ends(apicert.Warning + time.Minute), ends(apicert.Warning - time.Minute), "issue a new one and restart"},
-		"backlog_high":         {bound(1000), bound(2 * entries), "entries of"},
-		"backlog_full":         {bound(2 * entries), bound(entries), "the bounds are"},
+		"backlog_high":         {bound(1000), bound(2 * entries), "are waiting for the centre"},
+		"backlog_full":         {bound(2 * entries), bound(entries), "the limits are"},
 		"memory_full":          {func() { n.cfg.MemoryLimit = 1 << 50 }, func() { n.cfg.MemoryLimit = 1 }, "raise memory_limit_mib"},
-		"sessions_high":        {func() { sessions(10_000_000) }, func() { sessions(5) }, `5 of 5 sessions of the bound "region"`},
+		"sessions_high":        {func() { sessions(10_000_000) }, func() { sessions(5) }, `5 of 5 sessions under the limit "region"`},
 		"heads_missing":        {func() { n.heads.bookErr = nil }, func() { n.heads.bookErr = syscall.EIO }, "input/output error"},
 		"feed_blocked": {func() {
 			if err := n.uplink.Welcome(t.Context(), link.Welcome{Epoch: 1}); err != nil {
@@ -126,7 +126,7 @@ func TestLooksFindTheirProblemAndItsEnd(t *testing.T) {
 			if err := n.store.Snapshot(t.Context()); err == nil {
 				t.Fatal("a snapshot was written")
 			}
-		}, "make room for three of them"},
+		}, "make room for three snapshots"},
 		"disk_stuck": {func() {}, func() {
 			failing.Store(true)
 			defer failing.Store(false)

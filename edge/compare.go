@@ -46,8 +46,8 @@ var (
 const partedRemedy = "keep the directory as evidence, remove this member (meridian ctl edge remove), start it with an empty directory or with --join, and add it again (meridian ctl edge add)"
 
 // loneRemedy is for the only node of a region: nobody else has its entries.
-const loneRemedy = "keep the directory, and do not start the node with an empty one: it is the region's only node, and what the centre has not acknowledged lies only there. " +
-	"Put the file that is named back from a copy, remove the file " + partedFile + " and start the node; when there is no copy, close the region (meridian ctl region close) and found another"
+const loneRemedy = "keep the directory, and do not start the node with an empty one: it is the region's only node, and has the only copy of the entries that the centre has not acknowledged. " +
+	"Restore the named file from a copy, remove the file " + partedFile + " and start the node; when there is no copy, close the region (meridian ctl region close) and create it again"
 
 // comparing is what a node knows of the other nodes' heads, and signs of its own.
 type comparing struct {
@@ -235,7 +235,7 @@ func (n *Node) judge(members int) (parted bool) {
 		n.logger.Error("heads differ", "finding", findingText(v), "index", v.Index, "nodes", heads.List(v.Nodes), "detail", v.Detail)
 	}
 	if v.Finding == heads.Parted {
-		n.part("a majority of the region stands together and this node differs: " + v.Detail)
+		n.part("this node differs from the majority of its region: " + v.Detail)
 	}
 	return v.Finding == heads.Parted
 }
@@ -243,11 +243,11 @@ func (n *Node) judge(members int) (parted bool) {
 func findingText(v heads.Verdict) string {
 	switch v.Finding {
 	case heads.Parted:
-		return "this node parted from the majority"
+		return "this node differs from the majority"
 	case heads.OtherParted:
-		return heads.List(v.Nodes) + " parted from the majority"
+		return heads.List(v.Nodes) + " differs from the majority"
 	}
-	return "no majority stands together"
+	return "no majority of nodes agrees"
 }
 
 // part stops serving: no packet is answered, no command proposed, no vote given.

@@ -77,13 +77,13 @@ func TestNodeThatDiffersFromTheMajorityStopsServing(t *testing.T) {
 	// Of the two that are left one differs: nobody can say which, so both go on and say so.
 	second := r.followers()[0]
 	second.store.View(func(s *fsm.State) { s.Head[0] ^= 1 })
-	r.until("both say that no majority stands together", func() bool {
+	r.until("both say that no majority of nodes agrees", func() bool {
 		n := 0
 		for _, m := range r.nodes {
 			if m == nil {
 				continue
 			}
-			if a, bad := raised(m, "heads_differ"); bad && strings.Contains(a.Detail, "no majority stands together") && m.partedFrom() == nil {
+			if a, bad := raised(m, "heads_differ"); bad && strings.Contains(a.Detail, "no majority of nodes agrees") && m.partedFrom() == nil {
 				n++
 			}
 		}

@@ -61,10 +61,10 @@ func (n *Node) snapshotsFailing() error {
 	_, st := n.store.Disk()
 	var problems []error
 	if rose := n.rise.By("snapshot errors", st.Tolerated); rose > 0 {
-		problems = append(problems, fmt.Errorf("%d writes of snapshots failed: make room for three of them on the data disk", rose))
+		problems = append(problems, fmt.Errorf("%d snapshot writes failed: make room for three snapshots on the data disk", rose))
 	}
 	if rose := n.rise.By("snapshots failed", n.store.Stats().SnapshotsFailed); rose > 0 {
-		problems = append(problems, fmt.Errorf("%d snapshots were begun and not written: the log says why", rose))
+		problems = append(problems, fmt.Errorf("%d snapshots were started but not completed: the log says why", rose))
 	}
 	return errors.Join(problems...)
 }
@@ -72,7 +72,7 @@ func (n *Node) snapshotsFailing() error {
 func (n *Node) diskStuck() error {
 	_, st := n.store.Disk()
 	if rose := n.rise.By("removals stuck", st.Stuck); rose > 0 {
-		return fmt.Errorf("%d removals failed, and are tried again: the log names the files; look at the kernel's log and at who else changes them", rose)
+		return fmt.Errorf("%d removals failed and will be retried: the log names the files; check their permissions and the kernel log", rose)
 	}
 	return nil
 }
@@ -81,31 +81,31 @@ func (n *Node) ledgerHealed() error {
 	st := n.store.Stats()
 	var lost []string
 	if entries := n.rise.By("entries healed", st.Healed); n.rise.By("segments mended", st.Mended) > 0 {
-		lost = append(lost, fmt.Sprintf("the ledger did not read as it was written; it is whole again, %d entries were taken from other nodes", entries))
+		lost = append(lost, fmt.Sprintf("the ledger was damaged and has been repaired; %d entries were taken from other nodes", entries))
 	}
 	if n.rise.By("book rotted", uint64(flag(n.heads.book.Rotted()))) > 0 {
-		lost = append(lost, "the book of signed heads could not be read as it was written; what it lacks is asked from the other nodes")
+		lost = append(lost, "the checkpoint file (heads.book) was damaged; the missing checkpoints are requested from the other nodes")
 	}
 	if len(lost) == 0 {
 		return nil
 	}
-	return errors.New(strings.Join(lost, "; ") + ": look at the kernel's log and the disk's own tests, and replace it before it loses more")
+	return errors.New(strings.Join(lost, "; ") + ": check the kernel log and the disk's SMART data, and replace the disk if it is failing")
 }
 
 func diskMetrics() []metrics.Metric {
 	return []metrics.Metric{
-		{Name: "disk_state", Help: "1 for the data disk's present state.", Kind: metrics.Gauge, Labels: []string{"state"}},
-		{Name: "disk_free_bytes", Help: "Room left on the data disk.", Kind: metrics.Gauge},
+		{Name: "disk_state", Help: "1 for the data disk's current state.", Kind: metrics.Gauge, Labels: []string{"state"}},
+		{Name: "disk_free_bytes", Help: "Free space on the data disk.", Kind: metrics.Gauge},
 		{Name: "disk_size_bytes", Help: "Size of the data disk.", Kind: metrics.Gauge},
-		{Name: "disk_errors_total", Help: "Writes and syncs that failed, by cause.", Labels: []string{"cause"}},
-		{Name: "disk_snapshot_errors_total", Help: "Those of them that only cost a snapshot."},
-		{Name: "disk_stalls_total", Help: "Writes and syncs that ended after the stall limit."},
-		{Name: "disk_refused_total", Help: "Writes refused after a failure or below the reserve."},
-		{Name: "disk_reopened_total", Help: "Times the files were opened anew after a failure."},
-		{Name: "disk_stuck_total", Help: "Times that something that is not needed any more could not be removed; it is tried again."},
-		{Name: "disk_ledger_mended_total", Help: "Times that segments of the ledger did not read as they were written, and were mended."},
-		{Name: "disk_entries_healed_total", Help: "Ledger entries that this node's disk had lost, and other nodes gave."},
-		{Name: "disk_sync_seconds", Help: "Time that a sync of log or ledger took.", Kind: metrics.Histogram},
+		{Name: "disk_errors_total", Help: "Failed writes and syncs, by cause.", Labels: []string{"cause"}},
+		{Name: "disk_snapshot_errors_total", Help: "Failed writes and syncs that affected only a snapshot."},
+		{Name: "disk_stalls_total", Help: "Writes and syncs that took longer than disk.stall_after."},
+		{Name: "disk_refused_total", Help: "Writes refused after a failure, or because free space was below the reserve."},
+		{Name: "disk_reopened_total", Help: "Times that the files were reopened after a failure."},
+		{Name: "disk_stuck_total", Help: "Failed attempts to delete obsolete files; they are retried."},
+		{Name: "disk_ledger_mended_total", Help: "Repairs of ledger segments that did not read back as written."},
+		{Name: "disk_entries_healed_total", Help: "Lost ledger entries restored from other nodes."},
+		{Name: "disk_sync_seconds", Help: "Duration of a sync of the Raft log or the ledger.", Kind: metrics.Histogram},
 	}
 }
 

@@ -66,19 +66,19 @@ func (n *Node) headsMissing() error {
 		}
 	}
 	if len(silent) > 0 {
-		problem = errors.Join(problem, fmt.Errorf("no signed head of node %s for %s of region time: what it would contradict is not found", heads.List(silent), headsSilent))
+		problem = errors.Join(problem, fmt.Errorf("no signed checkpoint from node %s for %s of region time: check that it is running", heads.List(silent), headsSilent))
 	}
 	return problem
 }
 
 func headsMetrics() []metrics.Metric {
 	return []metrics.Metric{
-		{Name: "heads_signed_total", Help: "Heads of ledger and state that this node signed."},
-		{Name: "heads_taken_total", Help: "Heads that other nodes signed and this node keeps."},
-		{Name: "heads_compared_total", Help: "Comparisons with the other nodes' heads."},
-		{Name: "heads_refused_total", Help: "Answers with heads that their node could not have."},
-		{Name: "heads_kept", Help: "Signed heads on this node's disk.", Kind: metrics.Gauge},
-		{Name: "heads_differ", Help: "1 when heads of the region's nodes differ, by who differs.", Kind: metrics.Gauge, Labels: []string{"who"}},
+		{Name: "heads_signed_total", Help: "Checkpoints of ledger and state that this node signed."},
+		{Name: "heads_taken_total", Help: "Signed checkpoints received from other nodes and stored."},
+		{Name: "heads_compared_total", Help: "Comparisons with the other nodes' checkpoints."},
+		{Name: "heads_refused_total", Help: "Responses from other nodes with invalid checkpoints."},
+		{Name: "heads_kept", Help: "Signed checkpoints on this node's disk.", Kind: metrics.Gauge},
+		{Name: "heads_differ", Help: "1 while the nodes' checkpoints differ, by who differs.", Kind: metrics.Gauge, Labels: []string{"who"}},
 		{Name: "state_hashes_total", Help: "Parts of the state that were hashed."},
 		{Name: "state_hash_seconds_total", Help: "Time that commands waited for it."},
 	}
@@ -135,7 +135,7 @@ func (n *Node) sessionsHigh() (err error) {
 	n.store.View(func(s *fsm.State) {
 		for _, b := range s.SessionBounds() {
 			if s.Configured && err == nil && b.Have > b.Most/5*4 && b.Most > 4 {
-				err = fmt.Errorf("%d of %d sessions of the bound %q", b.Have, b.Most, b.Name)
+				err = fmt.Errorf("%d of %d sessions under the limit %q", b.Have, b.Most, b.Name)
 			}
 		}
 	})

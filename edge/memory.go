@@ -19,7 +19,7 @@ func liveHeap() uint64 {
 // no new session: nine tenths of the limit. Those that run are counted and charged.
 func (n *Node) memoryFull() error {
 	if live := n.memory.Load(); n.cfg.MemoryLimit > 0 && live >= n.cfg.MemoryLimit/10*9 {
-		return fmt.Errorf("%d of %d MiB are live: raise memory_limit_mib, or give the node fewer subscribers or sessions to hold", live>>20, n.cfg.MemoryLimit>>20)
+		return fmt.Errorf("%d of %d MiB are in use: raise memory_limit_mib, or reduce the number of subscribers or sessions", live>>20, n.cfg.MemoryLimit>>20)
 	}
 	return nil
 }

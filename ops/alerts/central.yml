@@ -28,14 +28,14 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "region {{ $labels.region }} is connected to no server"
+          summary: "region {{ $labels.region }} is not connected to any centre server"
           runbook: ops/runbooks/region_away.md
       - alert: MeridianFeedLag
         expr: max by (region) (min_over_time(meridian_central_region_feed_lag_rows[5m]) and on (instance, region) meridian_central_link_sessions) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "region {{ $labels.region }} is {{ $value }} rows behind with the centre's changes"
+          summary: "region {{ $labels.region }} is {{ $value }} rows behind the centre's changes"
           runbook: ops/runbooks/feed_lag.md
       - alert: MeridianIngestStopped
         expr: |
@@ -44,7 +44,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "regions have entries, and the centre takes none in"
+          summary: "regions have a backlog, but the centre is ingesting nothing"
           runbook: ops/runbooks/ingest_stopped.md
       # A region that is away signs on, and its heads come when it is back.
       - alert: MeridianSignedHeadOld
@@ -54,5 +54,5 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "the newest signed head of {{ $labels.node }} in region {{ $labels.region }} is {{ $value | humanizeDuration }} old"
+          summary: "the newest signed checkpoint of {{ $labels.node }} in region {{ $labels.region }} is {{ $value | humanizeDuration }} old"
           runbook: ops/runbooks/signed_head_old.md

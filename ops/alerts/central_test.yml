@@ -36,7 +36,7 @@ tests:
         alertname: MeridianRegionAway
         exp_alerts:
           - exp_labels: {severity: warning, region: south}
-            exp_annotations: {summary: "region south is connected to no server", runbook: ops/runbooks/region_away.md}
+            exp_annotations: {summary: "region south is not connected to any centre server", runbook: ops/runbooks/region_away.md}
   - name: no entry is taken in although a connected region has some
     interval: 1m
     input_series:
@@ -51,7 +51,7 @@ tests:
         alertname: MeridianIngestStopped
         exp_alerts:
           - exp_labels: {severity: critical}
-            exp_annotations: {summary: "regions have entries, and the centre takes none in", runbook: ops/runbooks/ingest_stopped.md}
+            exp_annotations: {summary: "regions have a backlog, but the centre is ingesting nothing", runbook: ops/runbooks/ingest_stopped.md}
   - name: a quiet centre is no alert
     interval: 1m
     input_series:
@@ -81,7 +81,7 @@ tests:
         alertname: MeridianFeedLag
         exp_alerts:
           - exp_labels: {severity: warning, region: north}
-            exp_annotations: {summary: "region north is 20 rows behind with the centre's changes", runbook: ops/runbooks/feed_lag.md}
+            exp_annotations: {summary: "region north is 20 rows behind the centre's changes", runbook: ops/runbooks/feed_lag.md}
   - name: a node of a connected region that signs nothing more, not one of a region that is away
     interval: 1m
     input_series:
@@ -103,4 +103,4 @@ tests:
         alertname: MeridianSignedHeadOld
         exp_alerts:
           - exp_labels: {severity: warning, region: north, node: north-2}
-            exp_annotations: {summary: "the newest signed head of north-2 in region north is 15m 0s old", runbook: ops/runbooks/signed_head_old.md}
+            exp_annotations: {summary: "the newest signed checkpoint of north-2 in region north is 15m 0s old", runbook: ops/runbooks/signed_head_old.md}

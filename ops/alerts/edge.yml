@@ -25,14 +25,14 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} does not answer"
+          summary: "{{ $labels.instance }} is not responding"
           runbook: ops/runbooks/node_down.md
       - alert: MeridianRegionHasNoLeader
         expr: max by (region) (meridian_edge_raft_leader) == 0
         for: 15s
         labels: {severity: critical}
         annotations:
-          summary: "region {{ $labels.region }} has no leader: nothing is acknowledged"
+          summary: "region {{ $labels.region }} has no leader: no accounting is acknowledged"
           runbook: ops/runbooks/region_no_leader.md
       # With no node up there is no series to say so.
       - alert: MeridianRegionGone
@@ -42,7 +42,7 @@ groups:
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "no node of region {{ $labels.region }} answers"
+          summary: "no node of region {{ $labels.region }} responds"
           runbook: ops/runbooks/region_no_leader.md
       - alert: MeridianLeaderChanges
         expr: max by (region) (changes(meridian_edge_raft_term[15m])) > 3
@@ -55,14 +55,14 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.node }} hears a leader and is stale"
+          summary: "{{ $labels.node }} is behind the Raft log"
           runbook: ops/runbooks/apply_lag.md
       - alert: MeridianFsyncSlow
         expr: rate(meridian_edge_disk_sync_seconds_sum[5m]) / rate(meridian_edge_disk_sync_seconds_count[5m]) > 0.1
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "a sync takes {{ $value | humanizeDuration }} on {{ $labels.node }}"
+          summary: "a disk sync takes {{ $value | humanizeDuration }} on {{ $labels.node }}"
           runbook: ops/runbooks/fsync_slow.md
 
       - alert: MeridianRadiusSlow
@@ -70,7 +70,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "1 % of the {{ $labels.port }} answers of {{ $labels.node }} take longer than a second"
+          summary: "1% of the {{ $labels.port }} responses of {{ $labels.node }} take longer than a second"
           runbook: ops/runbooks/radius_slow.md
       - alert: MeridianRadiusDropped
         expr: sum by (region, node, reason) (rate(meridian_edge_radius_dropped_total{reason!~"in_progress|replaced|closing|not_ready"}[5m])) > 1
@@ -87,7 +87,7 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: "region {{ $labels.region }} refuses most logins"
+          summary: "region {{ $labels.region }} rejects most logins"
           runbook: ops/runbooks/logins_rejected.md
 
       - alert: MeridianBacklogOld
@@ -95,14 +95,14 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "entries of region {{ $labels.region }} wait since {{ $value | humanizeDuration }}"
+          summary: "entries of region {{ $labels.region }} have waited for the centre for {{ $value | humanizeDuration }}"
           runbook: ops/runbooks/backlog_old.md
       - alert: MeridianLeasesWanting
         expr: max by (region) (meridian_edge_leases_wanting) > 0.05 * max by (region) (meridian_edge_leases)
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} leases of region {{ $labels.region }} have no headroom"
+          summary: "{{ $value }} leases of region {{ $labels.region }} are empty and waiting for the centre"
           runbook: ops/runbooks/leases_wanting.md
       - alert: MeridianOverrunRising
         expr: max by (region) (increase(meridian_edge_overrun_micro_total[1h])) > 100e6

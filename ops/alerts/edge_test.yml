@@ -44,7 +44,7 @@ tests:
         alertname: MeridianRegionGone
         exp_alerts:
           - exp_labels: {severity: critical, region: north}
-            exp_annotations: {summary: "no node of region north answers", runbook: ops/runbooks/region_no_leader.md}
+            exp_annotations: {summary: "no node of region north responds", runbook: ops/runbooks/region_no_leader.md}
   - name: a region whose nodes all follow has no leader, one with a leader has
     interval: 15s
     input_series:
@@ -61,7 +61,7 @@ tests:
         alertname: MeridianRegionHasNoLeader
         exp_alerts:
           - exp_labels: {severity: critical, region: north}
-            exp_annotations: {summary: "region north has no leader: nothing is acknowledged", runbook: ops/runbooks/region_no_leader.md}
+            exp_annotations: {summary: "region north has no leader: no accounting is acknowledged", runbook: ops/runbooks/region_no_leader.md}
       - eval_time: 2m
         alertname: MeridianLeaderChanges
         exp_alerts:
@@ -95,17 +95,17 @@ tests:
         alertname: MeridianNodeDown
         exp_alerts:
           - exp_labels: {severity: warning, job: meridian-edge, instance: "north-1:8090"}
-            exp_annotations: {summary: "north-1:8090 does not answer", runbook: ops/runbooks/node_down.md}
+            exp_annotations: {summary: "north-1:8090 is not responding", runbook: ops/runbooks/node_down.md}
       - eval_time: 12m
         alertname: MeridianFsyncSlow
         exp_alerts:
           - exp_labels: {severity: warning, region: north, node: north-1}
-            exp_annotations: {summary: "a sync takes 200ms on north-1", runbook: ops/runbooks/fsync_slow.md}
+            exp_annotations: {summary: "a disk sync takes 200ms on north-1", runbook: ops/runbooks/fsync_slow.md}
       - eval_time: 5m
         alertname: MeridianApplyLag
         exp_alerts:
           - exp_labels: {severity: warning, region: north, node: north-2}
-            exp_annotations: {summary: "north-2 hears a leader and is stale", runbook: ops/runbooks/apply_lag.md}
+            exp_annotations: {summary: "north-2 is behind the Raft log", runbook: ops/runbooks/apply_lag.md}
   - name: RADIUS that is slow, drops and refuses
     interval: 1m
     input_series:
@@ -132,7 +132,7 @@ tests:
         alertname: MeridianRadiusSlow
         exp_alerts:
           - exp_labels: {severity: warning, region: north, node: north-1, port: auth}
-            exp_annotations: {summary: "1 % of the auth answers of north-1 take longer than a second", runbook: ops/runbooks/radius_slow.md}
+            exp_annotations: {summary: "1% of the auth responses of north-1 take longer than a second", runbook: ops/runbooks/radius_slow.md}
       - eval_time: 15m
         alertname: MeridianRadiusDropped
         exp_alerts:
@@ -142,7 +142,7 @@ tests:
         alertname: MeridianLoginsRejected
         exp_alerts:
           - exp_labels: {severity: critical, region: north}
-            exp_annotations: {summary: "region north refuses most logins", runbook: ops/runbooks/logins_rejected.md}
+            exp_annotations: {summary: "region north rejects most logins", runbook: ops/runbooks/logins_rejected.md}
   - name: what waits, what lacks, what runs over
     interval: 1m
     input_series:
@@ -165,12 +165,12 @@ tests:
         alertname: MeridianBacklogOld
         exp_alerts:
           - exp_labels: {severity: warning, region: north}
-            exp_annotations: {summary: "entries of region north wait since 2h 0m 0s", runbook: ops/runbooks/backlog_old.md}
+            exp_annotations: {summary: "entries of region north have waited for the centre for 2h 0m 0s", runbook: ops/runbooks/backlog_old.md}
       - eval_time: 12m
         alertname: MeridianLeasesWanting
         exp_alerts:
           - exp_labels: {severity: warning, region: north}
-            exp_annotations: {summary: "51 leases of region north have no headroom", runbook: ops/runbooks/leases_wanting.md}
+            exp_annotations: {summary: "51 leases of region north are empty and waiting for the centre", runbook: ops/runbooks/leases_wanting.md}
       - eval_time: 60m
         alertname: MeridianOverrunRising
         exp_alerts:

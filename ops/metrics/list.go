@@ -57,7 +57,7 @@ func Rows(namespace string, constant []string, list []Metric) []Row {
 // Table writes rows as the lines of a Markdown table.
 func Table(rows []Row) string {
 	var b strings.Builder
-	b.WriteString("| metric | kind | labels | what it is |\n| --- | --- | --- | --- |\n")
+	b.WriteString("| metric | kind | labels | description |\n| --- | --- | --- | --- |\n")
 	for _, r := range rows {
 		fmt.Fprintf(&b, "| `%s` | %s | %s | %s |\n", r.Name, r.Kind, strings.Join(r.Labels, ", "), strings.ReplaceAll(r.Help, "|", "\\|"))
 	}

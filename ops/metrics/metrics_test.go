@@ -79,7 +79,7 @@ func TestHistogramAndList(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := "| metric | kind | labels | what it is |\n| --- | --- | --- | --- |\n" +
+	want := "| metric | kind | labels | description |\n| --- | --- | --- | --- |\n" +
 		"| `meridian_radius_latency_seconds` | histogram | node, port | How long \\| it took. |\n" +
 		"| `meridian_radius_packets_total` | counter | node, outcome | Packets taken in. |\n"
 	if got := Table(rows); got != want {

@@ -93,12 +93,12 @@ func (c Cause) String() string {
 func (c Cause) Remedy() string {
 	switch c {
 	case Low, Reserve, Full:
-		return "free space on the node's data disk or give it a larger one; the node goes on by itself"
+		return "free space on the node's data disk or give it a larger one; the node resumes by itself"
 	case Stalled:
-		return "look at the disk's latency and the kernel's log; the node goes on by itself when the disk answers"
+		return "check the disk's latency and the kernel log; the node resumes by itself when the disk responds"
 	case Failed:
-		return "look at the kernel's log; the node opens its files anew by itself once the disk takes writes; " +
-			"replace a disk that goes on failing, then remove this member and let it join again"
+		return "check the kernel log; the node reopens its files once the disk accepts writes; " +
+			"replace a disk that keeps failing, then remove this member and let it join again"
 	}
 	return ""
 }
