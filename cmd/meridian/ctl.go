@@ -47,6 +47,7 @@ func ctlCommand() *cobra.Command {
 	node.PersistentPreRun = func(*cobra.Command, []string) { c.onEdge = true }
 	node.AddCommand(c.memberCommands()...)
 	cmd.AddCommand(region, account, node, c.catalog(), c.proposals(), c.rerate(), c.usage(), c.why(), c.deposit(), c.chargeback(), c.order(), c.subscribe(), c.password(), c.address(), c.birthday(), c.overdue(), c.nas(), c.operator())
+	cmd.AddCommand(c.imports())
 	cmd.AddCommand(c.partners(), c.taxes(),
 		c.show("live SUBSCRIPTION", "Show who is online by a subscription and what is left, as its region says at this moment", "live sub000001", 1, "/v1/subscriptions/%s/live"))
 	return cmd

@@ -1,0 +1,145 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"meridian/cmd/meridian/apiclient"
+	"meridian/cmd/meridian/exitcode"
+	"meridian/cmd/meridian/importer"
+	"meridian/internal/money"
+	"meridian/internal/tabular"
+	"meridian/internal/zones"
+)
+
+// importProgressEvery is the least time between two progress lines.
+const importProgressEvery = 2 * time.Second
+
+func (c *ctl) imports() *cobra.Command {
+	var cfg importer.Config
+	var options tabular.Options
+	cmd := &cobra.Command{
+		Use: "subscribers FILE", Short: "Import subscribers and their balances from a CSV or XLSX file", Args: cobra.ExactArgs(1),
+		Long: "Each row becomes a customer, an account and a subscription. FILE is - for standard input.\n\n" +
+			"Required columns: name, login, password, offering, balance. A negative balance is a debt that the next payment clears.\n" +
+			"Optional columns: region, currency, account_id, customer_id, subscription_id, kind, segment, channel, ip_address,\n" +
+			"since, birthday. Other columns are ignored with a warning.\n\n" +
+			"Good rows are imported, and each bad row is reported on standard error with its line. The exit status is 1 if any row\n" +
+			"was refused. Run the command again after an interruption or a correction: rows that are already there are skipped.",
+		Example: "  meridian ctl import subscribers subscribers.csv --dry-run\n  meridian ctl import subscribers subscribers.csv",
+		RunE:    func(cmd *cobra.Command, args []string) error { return c.importSubscribers(cmd, args[0], cfg, options) },
+	}
+	f := cmd.Flags()
+	f.BoolVar(&cfg.DryRun, "dry-run", false, "check the file against the centre and write nothing")
+	f.StringVar(&cfg.Region, "region", "", "`region` of rows that name none (default: the only region)")
+	f.StringVar(&cfg.Currency, "currency", "", "currency `code` of rows that name none (default: the installation's, or else the offering's)")
+	f.StringVar(&cfg.Passwords, "passwords", "", "`mode` for passwords with spaces or invisible marks around them: exact or trimmed (default: refuse the row)")
+	addTableFlags(cmd, &options)
+	return group("import", "Import data from files", cmd)
+}
+
+func checkImportFlags(cfg *importer.Config, options tabular.Options) error {
+	if cfg.Passwords != "" && cfg.Passwords != importer.PasswordsExact && cfg.Passwords != importer.PasswordsTrimmed {
+		return exitcode.Misuse("--passwords is %q: use exact or trimmed", cfg.Passwords)
+	}
+	if cfg.Currency != "" && money.Currency(strings.ToUpper(cfg.Currency)).Validate() != nil {
+		return exitcode.Misuse("--currency is %q: use an ISO 4217 code such as EUR", cfg.Currency)
+	}
+	return checkTableFlags(options)
+}
+
+func (c *ctl) importSubscribers(cmd *cobra.Command, file string, cfg importer.Config, options tabular.Options) error {
+	ctx, stderr := cmd.Context(), cmd.ErrOrStderr()
+	if err := checkImportFlags(&cfg, options); err != nil {
+		return err
+	}
+	in := cmd.InOrStdin()
+	if cfg.File = "stdin"; file != "-" {
+		f, err := os.Open(file)
+		if err != nil {
+			return exitcode.Misuse("%w", err)
+		}
+		defer f.Close()
+		in, cfg.File = f, file
+	}
+	table, err := tabular.Open(ctx, cfg.File, in, importer.Schema(), options)
+	if err != nil {
+		return exitcode.Check("%w", err)
+	}
+	defer table.Close()
+	client, err := c.client()
+	if err != nil {
+		return err
+	}
+	if err := c.importDefaults(ctx, client, &cfg, table.Has("region")); err != nil {
+		return err
+	}
+
+	fmt.Fprintf(stderr, "reading %s: %s\n", cfg.File, table.Format())
+	early := table.Warnings() // about the encoding and the columns: shown while there is time to stop
+	printTableWarnings(stderr, early)
+	lastProgress := time.Now()
+	cfg.Centre = client
+	cfg.Refused = func(e *tabular.Error) { fmt.Fprintln(stderr, e) }
+	cfg.Progress = func(s *importer.Summary) {
+		if time.Since(lastProgress) >= importProgressEvery {
+			lastProgress = time.Now()
+			fmt.Fprintln(stderr, "so far", s.Counts())
+		}
+	}
+	summary, err := importer.Run(ctx, cfg, table)
+	printTableWarnings(stderr, table.Warnings()[len(early):])
+	if printErr := printImportSummary(cmd.OutOrStdout(), stderr, summary); printErr != nil {
+		err = errors.Join(err, exitcode.Missing("print the summary: %w", printErr))
+	}
+	const again = "run the command again: rows that are already there are skipped"
+	switch {
+	case err != nil:
+		return fmt.Errorf("%w\nthe rest of the file was not processed; %s", c.explain(err), again)
+	case summary.Refused > 0:
+		return exitcode.Check("%d of %d rows refused; correct them and %s", summary.Refused, summary.Rows, again)
+	case summary.Rows == 0:
+		return exitcode.Check("%s has no rows below its header", cfg.File)
+	}
+	return nil
+}
+
+// importDefaults fills in the currency, zone and region that the flags leave open.
+func (c *ctl) importDefaults(ctx context.Context, client *apiclient.Client, cfg *importer.Config, hasRegions bool) error {
+	installation, err := client.Installation(ctx)
+	if err != nil {
+		return c.explain(err)
+	}
+	cfg.Currency = cmp.Or(cfg.Currency, installation.Currency)
+	if cfg.Zone, err = zones.Load(zones.Latest, cmp.Or(installation.Zone, "UTC")); err != nil {
+		return exitcode.Check("the centre's time zone: %w", err)
+	}
+	cfg.Region, err = c.regionOr(ctx, client, cfg.Region, "--region, or add a region column")
+	if hasRegions && exitcode.Of(err) == exitcode.Usage { // several regions: only rows that name none are refused
+		return nil
+	}
+	return err
+}
+
+// printImportSummary writes sentences for a person, and JSON to a pipe.
+func printImportSummary(stdout, stderr io.Writer, summary *importer.Summary) error {
+	if f, ok := stdout.(*os.File); ok {
+		if info, err := f.Stat(); err == nil && info.Mode()&os.ModeCharDevice != 0 {
+			_, err := fmt.Fprintln(stdout, summary)
+			return err
+		}
+	}
+	fmt.Fprintln(stderr, summary)
+	out := json.NewEncoder(stdout)
+	out.SetIndent("", "  ")
+	return out.Encode(summary)
+}
