@@ -41,6 +41,7 @@ func benchCommand() *cobra.Command {
 	f.IntVar(&cfg.RunSeconds, "run-seconds", cfg.RunSeconds, "how long one run takes")
 	f.IntVar(&cfg.Subscribers, "subscribers", cfg.Subscribers, "size of the region whose memory, snapshot and restart are measured (region), or that is new (seed)")
 	f.IntVar(&cfg.Backlog, "backlog", cfg.Backlog, "entries that wait when the centre is back; each run takes its part of them (drain)")
+	f.IntVar(&cfg.Rows, "rows", cfg.Rows, "rows in the file of each run; --runs may be as low as 1 (import)")
 	f.IntVar(&cfg.Failovers, "failovers", cfg.Failovers, "how often the leader is killed, at least once (region)")
 	f.DurationVar(&cfg.Limit, "limit", cfg.Limit, "when it is given up")
 	f.StringVar(&cfg.Network, "network", cfg.Network, "first two `octets` of all addresses")

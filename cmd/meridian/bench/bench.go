@@ -34,6 +34,7 @@ type Config struct {
 	Subscribers int
 	Failovers   int           // how often the leader is killed
 	Backlog     int           // entries that wait for the centre when it is back
+	Rows        int           // of one import
 	Limit       time.Duration // at which it is given up
 	JSON        bool
 	Benchstat   bool // a line for each run, as go test -bench writes it
@@ -44,7 +45,7 @@ type Config struct {
 
 // DefaultConfig measures three runs of 4 s, on addresses beside a demo's.
 func DefaultConfig() Config {
-	return Config{Network: "127.3", Runs: 3, RunSeconds: 4, Subscribers: 1_000_000, Failovers: 50, Backlog: 5_000_000, Limit: 30 * time.Minute}
+	return Config{Network: "127.3", Runs: 3, RunSeconds: 4, Subscribers: 1_000_000, Failovers: 50, Backlog: 5_000_000, Rows: 50_000, Limit: 30 * time.Minute}
 }
 
 // Result is one figure: the median of the runs, and how far they lie apart.
@@ -80,7 +81,8 @@ type measurement func(context.Context, Config) ([]Result, error)
 func benches() map[string]measurement {
 	return map[string]measurement{
 		"radius": inPlant(radiusBench), "centre": inPlant(centreBench), "region": regionBench, "seed": inPlant(seedBench), "drain": drainBench,
-		"rate": func(_ context.Context, cfg Config) ([]Result, error) { return rateBench(cfg) }}
+		"import": importBench,
+		"rate":   func(_ context.Context, cfg Config) ([]Result, error) { return rateBench(cfg) }}
 }
 
 // Names lists what can be measured.
@@ -96,7 +98,11 @@ func Run(ctx context.Context, cfg Config) (err error) {
 		return exitcode.Misuse("--part %q of bench %s is not known: region has %s", cfg.Part, cfg.Name, strings.Join(RegionParts(), ", "))
 	}
 	layout := plant.Layout{Network: cfg.Network, Nodes: plant.DefaultNodes, Dir: "any"}
-	if err := layout.Validate(); err != nil || cfg.Runs < 3 || cfg.Runs > 100 || cfg.RunSeconds < 1 || cfg.RunSeconds > 600 || cfg.Subscribers < 100 || cfg.Subscribers > 10_000_000 || cfg.Failovers < 1 || cfg.Failovers > 1000 || cfg.Backlog < 100 || cfg.Backlog > 15_000_000 || cfg.Limit < time.Second {
+	leastRuns := 3
+	if cfg.Name == "import" { // one run of a million rows takes minutes and gigabytes
+		leastRuns = 1
+	}
+	if err := layout.Validate(); err != nil || cfg.Runs < leastRuns || cfg.Runs > 100 || cfg.RunSeconds < 1 || cfg.RunSeconds > 600 || cfg.Subscribers < 100 || cfg.Subscribers > 10_000_000 || cfg.Failovers < 1 || cfg.Failovers > 1000 || cfg.Backlog < 100 || cfg.Backlog > 15_000_000 || cfg.Limit < time.Second {
 		return exitcode.Misuse("--runs %d, --run-seconds %d, --subscribers %d, --failovers %d, --backlog %d, --limit %s, %v: use 3 to 100 runs of 1 to 600 seconds, 100 to 10000000 subscribers, 1 to 1000 fail-overs, a backlog of 100 to 15000000 entries, and a second at least",
 			cfg.Runs, cfg.RunSeconds, cfg.Subscribers, cfg.Failovers, cfg.Backlog, cfg.Limit, err)
 	}
