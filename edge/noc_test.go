@@ -74,7 +74,12 @@ func (r *nocRegion) put(kind feed.Kind, id string, entity any) {
 // send sends one packet and does not insist on a reply.
 func (r *nocRegion) send(e radtest.Exchange) {
 	r.t.Helper()
-	x, err := radtest.NewExchanger(radtest.ExchangerConfig{Local: r.source, Sockets: 1, Timeout: 50 * time.Millisecond, Tries: 1})
+	r.exchange(50*time.Millisecond, 1, e)
+}
+
+func (r *nocRegion) exchange(timeout time.Duration, tries int, e radtest.Exchange) {
+	r.t.Helper()
+	x, err := radtest.NewExchanger(radtest.ExchangerConfig{Local: r.source, Sockets: 1, Timeout: timeout, Tries: tries})
 	if err == nil {
 		err = x.Start(context.Background())
 	}

@@ -96,6 +96,8 @@ type Node struct {
 	alarms   *alarm.Board
 	watching []watched
 	rise     alarm.Rise // of watch's goroutine
+
+	uncharged unchargedWatch
 }
 
 // New opens the node's data and ports; nothing is served before Start.

@@ -112,12 +112,20 @@ func (s *search) hasMAC(station string) bool {
 	return ok && string(mac[:]) == s.MAC
 }
 
-// hasIP reports whether one of the addresses or prefixes overlaps the one searched for.
+// hasIP reports whether one of the addresses or prefixes overlaps the one searched for. An argument may list
+// several, separated by commas.
 func (s *search) hasIP(networks ...string) bool {
-	return !s.IP.IsValid() || slices.ContainsFunc(networks, func(text string) bool {
-		p, ok := parseNetwork(text)
-		return ok && p.Overlaps(s.IP)
-	})
+	if !s.IP.IsValid() {
+		return true
+	}
+	for _, list := range networks {
+		for text := range strings.SplitSeq(list, ",") {
+			if p, ok := parseNetwork(text); ok && p.Overlaps(s.IP) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // parseNetwork reads a prefix, or an address as a prefix of full length.

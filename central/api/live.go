@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"strconv"
+	"strings"
 
 	"meridian/central/accounts"
 	"meridian/central/fault"
@@ -51,6 +52,10 @@ type sessionBody struct {
 	Seconds int64  `json:"seconds"`
 	In      uint64 `json:"in"`
 	Out     uint64 `json:"out"`
+
+	IPv6Address    string   `json:"ipv6_address,omitempty"`
+	IPv6Prefixes   []string `json:"ipv6_prefixes,omitempty"` // of the link, then delegated
+	CallingStation string   `json:"calling_station,omitempty"`
 }
 
 // balanceBody has amounts of money in the major unit, others in the bucket's.
@@ -93,6 +98,7 @@ func liveOf(s accounts.Subscription, live *feed.Live) liveBody {
 	out := liveBody{Subscription: s.ID, Region: s.Home, At: instant(live.At), Sessions: []sessionBody{}, Balances: []balanceBody{}}
 	for _, x := range live.Sessions {
 		out.Sessions = append(out.Sessions, sessionBody{NAS: x.NAS, ID: x.ID, Login: x.Login, Service: x.Service, Address: x.Address, Called: x.Called,
+			IPv6Address: x.IPv6Address, IPv6Prefixes: strings.Fields(x.IPv6Prefixes), CallingStation: x.CallingStation,
 			Since: instant(x.Start * 1_000_000), Seen: instant(x.Seen * 1_000_000), Seconds: x.Seconds, In: x.In, Out: x.Out})
 	}
 	out.Refusals, out.MissingNodes = []refusalBody{}, live.MissingNodes

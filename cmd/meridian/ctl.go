@@ -46,6 +46,7 @@ func ctlCommand() *cobra.Command {
 		c.show("account ID", "Show what the region knows of an account", "edge account acc000001 --url http://127.0.1.1:8090", 1, "/v1/accounts/%s"))
 	node.PersistentPreRun = func(*cobra.Command, []string) { c.onEdge = true }
 	node.AddCommand(c.memberCommands()...)
+	node.AddCommand(c.nocCommands()...)
 	cmd.AddCommand(region, account, node, c.catalog(), c.proposals(), c.rerate(), c.usage(), c.why(), c.deposit(), c.chargeback(), c.order(), c.subscribe(), c.password(), c.address(), c.birthday(), c.overdue(), c.nas(), c.operator())
 	cmd.AddCommand(c.imports())
 	cmd.AddCommand(c.partners(), c.taxes(),

@@ -32,11 +32,20 @@ func (e *Effects) current(ef *fsm.Effect) (p vendor.Profile) {
 // identify appends the attributes that name the session (RFC 5176 section 3). Each is a value that the NAS itself sent:
 // a NAS refuses a request in which any of them differs from its own.
 func identify(b *attr.Builder, ef *fsm.Effect) {
-	if ef.Login != "" {
-		b.Bytes(attr.UserName, octets(ef.Login))
+	user := ef.Login
+	if ef.Sent.Known {
+		user = ef.Sent.UserName
+	}
+	if user != "" {
+		b.Bytes(attr.UserName, octets(user))
 	}
 	b.Bytes(attr.AcctSessionID, octets(ef.Session.ID))
 	appendAddress(b, ef.FramedIP, attr.FramedIPAddress, attr.FramedIPv6Address)
+	if ef.Sent.NASIdentifier != "" {
+		b.Bytes(attr.NASIdentifier, octets(ef.Sent.NASIdentifier))
+	}
+	appendAddress(b, ef.Sent.NASIP, attr.NASIPAddress, attr.NASIPv6Address)
+	appendAddress(b, ef.Sent.NASIPv6, attr.NASIPAddress, attr.NASIPv6Address)
 }
 
 // appendAddress appends an address, if there is one, as the attribute of its family.

@@ -2,6 +2,7 @@ package fsm
 
 import (
 	"slices"
+	"strings"
 
 	"meridian/edge/command"
 	"meridian/internal/journal"
@@ -71,6 +72,20 @@ func (s *State) Online(key journal.SessionKey) (OnlineSession, bool) {
 		return OnlineSession{}, false
 	}
 	return sess.online(), true
+}
+
+// DisconnectQueued reports whether a Disconnect for the session still waits for its NAS.
+func (s *State) DisconnectQueued(key journal.SessionKey) bool {
+	sess := s.sessions[key]
+	return sess != nil && s.disconnectQueued(sess)
+}
+
+// Prefixes returns the IPv6 prefixes of a session: those of its link, then the delegated ones.
+func (x *Sent) Prefixes() []string {
+	if x.FramedPrefix == "" && x.DelegatedPrefix == "" {
+		return nil
+	}
+	return strings.FieldsFunc(x.FramedPrefix+","+x.DelegatedPrefix, func(r rune) bool { return r == ',' })
 }
 
 func (s *State) applyEndSession(c *command.EndSession) command.Result {

@@ -3,6 +3,7 @@ package fsm
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"meridian/internal/feed"
 )
@@ -16,7 +17,9 @@ func (s *State) Live(id string) (v feed.Live, ok bool) {
 	}
 	v.At = s.Now
 	for _, sess := range sub.open() {
+		sent := sess.Sent()
 		v.Sessions = append(v.Sessions, feed.LiveSession{SessionKey: sess.Key, Login: sess.Login, Service: sess.Service, Address: sess.FramedIP, Called: sess.Called,
+			IPv6Address: sent.FramedIPv6, IPv6Prefixes: strings.Join(sent.Prefixes(), " "), CallingStation: sess.CallingStation,
 			Seen: sess.Seen, In: sess.Meter.In, Out: sess.Meter.Out, Seconds: sess.Meter.Seconds})
 	}
 	slices.SortFunc(v.Sessions, func(a, b feed.LiveSession) int {

@@ -39,6 +39,10 @@ type LiveSession struct {
 	In      uint64 `json:"in"`
 	Out     uint64 `json:"out"`
 	Seconds int64  `json:"seconds"`
+
+	IPv6Address    string `json:"ipv6_address,omitempty"`
+	IPv6Prefixes   string `json:"ipv6_prefixes,omitempty"` // of the link, then delegated; separated by spaces
+	CallingStation string `json:"calling_station,omitempty"`
 }
 
 // LiveBalance is a bucket of the account, or of this subscription alone.

@@ -27,6 +27,17 @@ tests:
       - eval_time: 6m
         alertname: MeridianEdgeAlarmWarning
         exp_alerts: []
+  - name: uncharged usage alerts within the five minutes for which its alarm lasts
+    interval: 15s
+    input_series:
+      - series: 'meridian_edge_alarm{region="north",node="north-1",alarm="usage_uncharged",severity="warning"}'
+        values: '1x19 0x10'
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: MeridianEdgeAlarmWarning
+        exp_alerts:
+          - exp_labels: {severity: warning, region: north, node: north-1, alarm: usage_uncharged}
+            exp_annotations: {summary: "north-1 of north: usage_uncharged", runbook: ops/runbooks/usage_uncharged.md}
   - name: a region none of whose nodes is seen any more is gone, one with a node left is not
     interval: 15s
     input_series:
