@@ -37,6 +37,8 @@ type CA struct {
 type Bundle struct {
 	ID                     ID
 	CertPEM, KeyPEM, CAPEM []byte
+
+	followed *followed // see Follow
 }
 
 // NewCA makes an authority that is valid from now for the given time.

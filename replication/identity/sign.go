@@ -20,6 +20,8 @@ var ErrSignature = errors.New("identity: bad signature")
 type Signer struct {
 	key  crypto.Signer
 	leaf []byte
+
+	followed *followed
 }
 
 // Signer returns what signs with the bundle's key.
@@ -32,11 +34,16 @@ func (b *Bundle) Signer() (*Signer, error) {
 	if !ok {
 		return nil, fmt.Errorf("identity: key of %s is a %T; issue one for ECDSA", b.ID, pair.PrivateKey)
 	}
-	return &Signer{key: key, leaf: pair.Certificate[0]}, nil
+	return &Signer{key: key, leaf: pair.Certificate[0], followed: b.followed}, nil
 }
 
 // Certificate is the DER certificate of the key.
-func (s *Signer) Certificate() []byte { return s.leaf }
+func (s *Signer) Certificate() []byte {
+	if s.followed != nil {
+		return s.followed.current().Certificate[0]
+	}
+	return s.leaf
+}
 
 // Sign signs a message, which must say by itself what it is.
 func (s *Signer) Sign(message []byte) ([]byte, error) {

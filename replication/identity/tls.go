@@ -57,7 +57,7 @@ func (b *Bundle) TLS(accept Accept) (*tls.Config, error) {
 	if !roots.AppendCertsFromPEM(b.CAPEM) {
 		return nil, errors.New("identity: the authority's file holds no certificate; give the PEM file ca.crt")
 	}
-	return &tls.Config{
+	return b.followed.present(&tls.Config{
 		MinVersion:   tls.VersionTLS13,
 		Certificates: []tls.Certificate{cert},
 		ClientAuth:   tls.RequireAnyClientCert,
@@ -66,7 +66,7 @@ func (b *Bundle) TLS(accept Accept) (*tls.Config, error) {
 		// also runs when a session is resumed.
 		InsecureSkipVerify: true,
 		VerifyConnection:   func(s tls.ConnectionState) error { return verifyPeer(s, roots, accept) },
-	}, nil
+	}), nil
 }
 
 func verifyPeer(s tls.ConnectionState, roots *x509.CertPool, accept Accept) error {

@@ -101,7 +101,7 @@ func (c Config) Validate() error {
 	c.checkAddresses(bad)
 	if c.TLS == nil {
 		bad("TLS is missing; nodes talk by mutual TLS only")
-	} else if len(c.TLS.Certificates) == 0 || c.TLS.VerifyConnection == nil {
+	} else if (len(c.TLS.Certificates) == 0 && c.TLS.GetCertificate == nil) || c.TLS.VerifyConnection == nil {
 		bad("TLS has no certificate or does not verify peers; build it with identity.Bundle.TLS")
 	}
 	if c.Ring == nil {

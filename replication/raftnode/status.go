@@ -107,6 +107,13 @@ func (n *Node) LastIndex() uint64 { return n.raft.LastIndex() }
 
 // leafOf parses the certificate that the settings present.
 func leafOf(c *tls.Config) (*x509.Certificate, error) {
+	if len(c.Certificates) == 0 {
+		current, err := c.GetCertificate(&tls.ClientHelloInfo{})
+		if err != nil {
+			return nil, fmt.Errorf("raftnode config: TLS certificate: %w", err)
+		}
+		c = &tls.Config{Certificates: []tls.Certificate{*current}}
+	}
 	own := c.Certificates[0]
 	if own.Leaf != nil {
 		return own.Leaf, nil
