@@ -153,8 +153,8 @@ func (s *Server) regionKeyMissing(context.Context) error {
 }
 
 func (s *Server) certificateExpiring(context.Context) error {
-	if !s.expires.IsZero() && time.Until(s.expires) < apicert.Warning {
-		return fmt.Errorf("the certificate expires at %s: issue a new one and restart this server", s.expires.UTC().Format(time.RFC3339))
+	if !s.certificateEnds().IsZero() && time.Until(s.certificateEnds()) < apicert.Warning {
+		return fmt.Errorf("the certificate expires at %s: issue a new one and restart this server", s.certificateEnds().UTC().Format(time.RFC3339))
 	}
 	return nil
 }

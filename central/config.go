@@ -65,6 +65,9 @@ type Config struct {
 	// the start.
 	Keeper seal.Keeper `yaml:"-"`
 
+	// Enrolment lets nodes join by invitation.
+	Enrolment EnrolmentConfig `yaml:"-"`
+
 	// BootstrapLogin and BootstrapTokenHash make the first admin: the hash is the
 	// SHA-256 of its bearer token, in hexadecimal. Empty makes none.
 	BootstrapLogin     string `yaml:"bootstrap_login"`
@@ -150,7 +153,7 @@ func (c Config) Validate() error {
 	need(c.Link.MaxEntries <= regions.MaxBatch, "Link.MaxEntries is %d: use at most %d", c.Link.MaxEntries, regions.MaxBatch)
 	l := c.Link
 	l.Logger = c.Logger
-	return errors.Join(append(faults, c.Database.Validate(), c.Installation.Validate(), c.Feed.Validate(), l.Validate())...)
+	return errors.Join(append(faults, c.Database.Validate(), c.Installation.Validate(), c.Feed.Validate(), l.Validate(), c.Enrolment.validate(c.LinkTLS == nil))...)
 }
 
 // Loopback tells whether host:port is reached from this machine only.

@@ -20,6 +20,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/cockroach"
+	"meridian/central/enrolment"
 	"meridian/internal/journal"
 	"meridian/ops/alarm"
 	"meridian/ops/apicert"
@@ -50,6 +51,10 @@ type Server struct {
 	watching []watched
 	rise     alarm.Rise // of the goroutine that watches
 
+	identity  *identity.Bundle   // nil when LinkTLS was given
+	keyDir    *enrolment.KeyDir  // nil without enrolment
+	enrolment *enrolment.Service // nil without enrolment
+
 	wg     sync.WaitGroup
 	failed chan error
 	once   sync.Once
@@ -62,7 +67,7 @@ func New(cfg Config) (*Server, error) {
 		return nil, fmt.Errorf("centre configuration: %w", err)
 	}
 	cfg.Link.Logger, cfg.Link.Cluster = cfg.Logger, cfg.Cluster
-	return &Server{cfg: cfg, log: cfg.Logger, failed: make(chan error, 2)}, nil
+	return &Server{cfg: cfg, log: cfg.Logger, failed: make(chan error, 3)}, nil
 }
 
 // Start opens the database, migrates it, and serves the API and the link. When
@@ -75,6 +80,10 @@ func (s *Server) Start(ctx context.Context) (err error) {
 		}
 	}()
 	rings, err := s.rings(ctx)
+	if err != nil {
+		return err
+	}
+	sealer, rings, err := s.sealer(rings)
 	if err != nil {
 		return err
 	}
@@ -95,7 +104,7 @@ func (s *Server) Start(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	s.services = NewServices(s.db, Deps{Now: time.Now, NewID: newID, Sealer: rings, Feed: s.cfg.Feed, Catalog: s.cfg.Catalog, Transfers: s.cfg.Transfers, Log: s.log, VerifyHead: verify})
+	s.services = NewServices(s.db, Deps{Now: time.Now, NewID: newID, Sealer: sealer, NewRegion: s.createRegionKeys, Feed: s.cfg.Feed, Catalog: s.cfg.Catalog, Transfers: s.cfg.Transfers, Log: s.log, VerifyHead: verify})
 	if err := s.checkKeys(ctx, rings); err != nil {
 		return err
 	}
@@ -113,9 +122,14 @@ func (s *Server) Start(ctx context.Context) (err error) {
 	if err := s.openAlarms(); err != nil {
 		return err
 	}
+	enrolling, err := s.openEnrolment(ctx)
+	if err != nil {
+		return err
+	}
 	if err := s.serveHTTP(ctx); err != nil {
 		return err
 	}
+	s.serveEnrolment(enrolling)
 	s.startWatching(context.WithoutCancel(ctx))
 	s.log.Info("the centre serves", slog.String("http", s.HTTPAddr()), slog.String("link", s.LinkAddr()))
 	return nil
@@ -139,7 +153,7 @@ func (s *Server) rings(ctx context.Context) (Rings, error) {
 func (s *Server) checkKeys(ctx context.Context, rings Rings) error {
 	var faults []error
 	for _, region := range slices.Sorted(maps.Keys(rings)) {
-		faults = append(faults, s.services.Accounts.CheckKeys(ctx, region, s.cfg.RegionKeys[region], rings[region].IDs()))
+		faults = append(faults, s.services.Accounts.CheckKeys(ctx, region, s.ringFile(region), rings[region].IDs()))
 	}
 	return errors.Join(faults...)
 }
@@ -155,6 +169,10 @@ func (s *Server) linkTLS() (_ *tls.Config, authority []byte, err error) {
 	if s.expires, err = bundle.Expires(); err != nil {
 		return nil, nil, fmt.Errorf("the centre's certificate: %w", err)
 	}
+	if err := bundle.Follow(s.cfg.CertFile); err != nil {
+		return nil, nil, err
+	}
+	s.identity = bundle
 	config, err := bundle.TLS(identity.AnyRegion())
 	return config, bundle.CAPEM, err
 }
@@ -229,7 +247,7 @@ func (s *Server) serveLink(ctx context.Context, tlsConfig *tls.Config) (err erro
 
 func (s *Server) serveHTTP(ctx context.Context) error {
 	sv := s.services
-	s.api = api.New(api.Deps{Runner: s.db, Explain: sv.Explain, Imports: sv.Imports, Access: sv.Access, Approvals: sv.Approvals, Budgets: sv.Budgets, Rerating: sv.Rerating, Usage: sv.Usage, Revenue: sv.Revenue, Accounts: sv.Accounts, Catalog: sv.Catalog, Orders: sv.Orders, Payments: sv.Payments,
+	s.api = api.New(api.Deps{Runner: s.db, Enrolment: s.enrolment, Explain: sv.Explain, Imports: sv.Imports, Access: sv.Access, Approvals: sv.Approvals, Budgets: sv.Budgets, Rerating: sv.Rerating, Usage: sv.Usage, Revenue: sv.Revenue, Accounts: sv.Accounts, Catalog: sv.Catalog, Orders: sv.Orders, Payments: sv.Payments,
 		Registry: sv.Registry, Regions: sv.Regions, Statement: sv.Statement, AccountRows: s.db.Accounts, BucketRows: s.db.Buckets,
 		OrderRows: s.db.Orders, LedgerRows: s.db.Ledger, FeedRows: s.db.Feed, Ready: s.db.Ready, Links: s.links, Log: s.log,
 		Installation: s.cfg.Installation})

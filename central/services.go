@@ -131,6 +131,9 @@ type Deps struct {
 
 	Transfers orders.Limits
 
+	// NewRegion, if set, is called in the transaction that creates a region.
+	NewRegion func(region string) error
+
 	Log *slog.Logger
 
 	VerifyHead func(journal.SignedHead) error
@@ -151,7 +154,13 @@ func NewServices(b Backend, d Deps) *Services {
 	s.Catalog = catalog.New(d.Catalog, b, b.Catalog, appender, s.Budgets, s.Revenue, d.Now)
 	s.Approvals = approvals.New(b, b.Approvals, d.Now, d.NewID)
 	s.Access = access.New(b, b.Access, appender, d.Now, d.NewID)
-	s.Registry = regions.NewRegistry(b, b.Regions, appender, d.Now, s.Catalog.Seed, s.Budgets.Seed, s.Access.Seed)
+	s.Registry = regions.NewRegistry(b, b.Regions, appender, d.Now, s.Catalog.Seed, s.Budgets.Seed, s.Access.Seed,
+		func(_ context.Context, _ store.Tx, region string) ([]feed.Change, error) {
+			if d.NewRegion == nil {
+				return nil, nil
+			}
+			return nil, d.NewRegion(region)
+		})
 	s.Accounts = accounts.New(accounts.Deps{Runner: b, Stores: b.Accounts, Buckets: b.Buckets, Feed: appender,
 		Regions: s.Registry, Catalog: s.Catalog, Sealer: d.Sealer, Now: d.Now, NewID: d.NewID})
 	s.Orders = orders.New(orders.Deps{Runner: b, Stores: b.Orders, Accounts: b.Accounts, Catalog: s.Catalog,

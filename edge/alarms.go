@@ -229,8 +229,8 @@ func (n *Node) clockSkew() error {
 }
 
 func (n *Node) certificateExpiring() error {
-	if left := time.Until(n.expires); left < apicert.Warning {
-		return fmt.Errorf("the certificate expires at %s: issue a new one and restart this node", n.expires.UTC().Format(time.RFC3339))
+	if left := time.Until(n.certificateEnds()); left < apicert.Warning {
+		return fmt.Errorf("the certificate expires at %s: issue a new one and restart this node", n.certificateEnds().UTC().Format(time.RFC3339))
 	}
 	return nil
 }

@@ -51,6 +51,7 @@ func (n *Node) openHTTP() error {
 	mux.HandleFunc("POST /v1/events", n.guard(writes, n.postEvent))
 	mux.HandleFunc("GET /v1/members", n.guard(reads, n.getMembers))
 	mux.HandleFunc("POST /v1/members", n.guard(administers, n.postMember))
+	mux.HandleFunc("POST /v1/admission", n.postAdmission)
 	mux.HandleFunc("DELETE /v1/members/{id}", n.guard(administers, n.deleteMember))
 	mux.HandleFunc("POST /v1/transfer", n.guard(administers, n.postTransfer))
 	mux.HandleFunc("POST /v1/confirm-time", n.guard(administers, n.postConfirmTime))

@@ -88,7 +88,7 @@ func (n *Node) samples() []metrics.Sample {
 	n.diskSamples(a)
 	n.keySamples(a)
 	n.headsSamples(a.add)
-	a.add("certificate_expires_timestamp_seconds", float64(n.expires.Unix()))
+	a.add("certificate_expires_timestamp_seconds", float64(n.certificateEnds().Unix()))
 	a.add("api_certificate_expires_timestamp_seconds", float64(n.apiCert.Ends()))
 	a.add("clock_skew_max_seconds", n.greatestSkew().Seconds())
 	a.add("memory_live_bytes", float64(liveHeap()))

@@ -131,6 +131,14 @@ func New(cfg Config) (_ *Node, err error) {
 	return n, n.openHTTP()
 }
 
+// certificateEnds is when the certificate in use expires. It moves with each renewal.
+func (n *Node) certificateEnds() time.Time {
+	if ends, renewed := n.cfg.Identity.RenewedUntil(); renewed {
+		return ends
+	}
+	return n.expires
+}
+
 // ErrNoState: the node's directory is empty and it was not told to found or join.
 var ErrNoState = errors.New("edge: no state in the node's directory")
 
@@ -236,7 +244,7 @@ func (n *Node) openLink() error {
 	lc := link.DefaultClientConfig()
 	lc.Region, lc.Node, lc.Addresses, lc.TLS = n.cfg.Region, n.cfg.Node, n.cfg.Centre, tlsConfig
 	lc.Cluster, lc.LineRate = n.cfg.Cluster, n.cfg.LinkRate
-	lc.SoftwareVersion, lc.Logger, lc.Answer = n.cfg.Version, n.logger, n.uplink.Answer
+	lc.SoftwareVersion, lc.Logger, lc.Answer = n.cfg.Version, n.logger, n.answerCentre
 	n.link, err = link.NewClient(lc, n.uplink, n.uplink)
 	return err
 }

@@ -94,7 +94,7 @@ func (n *Node) Status() Status {
 		Cluster: n.cfg.Cluster, Region: n.cfg.Region, Node: n.cfg.Node, Version: n.cfg.Version, TZData: zones.Versions(), At: n.now().UTC(), Started: n.started.UTC(),
 		Role: strings.ToLower(r.State), Leader: leader, Term: r.Term, Applied: r.AppliedIndex,
 		Members: n.gossip.Stats().Members, Nodes: n.peerings(),
-		CertificateEnds: n.expires.UTC(), Disk: n.diskStatus(), Alarms: n.alarms.Active(),
+		CertificateEnds: n.certificateEnds().UTC(), Disk: n.diskStatus(), Alarms: n.alarms.Active(),
 	}
 	if err := n.partedFrom(); err != nil {
 		s.Parted = err.Error()

@@ -28,6 +28,7 @@ import (
 	"meridian/central/buckets"
 	"meridian/central/budgets"
 	"meridian/central/catalog"
+	"meridian/central/enrolment"
 	"meridian/central/explain"
 	"meridian/central/fault"
 	"meridian/central/feed"
@@ -62,6 +63,7 @@ type Deps struct {
 	Approvals   *approvals.Service
 	Budgets     *budgets.Service
 	Catalog     *catalog.Service
+	Enrolment   *enrolment.Service // nil when nodes cannot join by invitation
 	Explain     *explain.Service
 	Imports     *imports.Service // may be nil
 	Orders      *orders.Service
@@ -142,6 +144,7 @@ func (a *API) routes() {
 	post("/v1/proposals/decide", access.Admin, MaxBody, a.decide)
 	post("/v1/rerate", access.Admin, MaxBody, a.rerate)
 	post("/v1/regions", access.Admin, MaxBody, a.createRegion)
+	post("/v1/regions/invite", access.Admin, MaxBody, a.invite)
 	post("/v1/regions/release", access.Admin, MaxBody, a.releaseRegion)
 	post("/v1/regions/reseal", access.Admin, MaxBody, a.reseal)
 	post("/v1/regions/close", access.Admin, MaxBody, a.closeRegion)
@@ -162,6 +165,7 @@ func (a *API) routes() {
 	get("/v1/subscriptions/{id}/live", a.getLive)
 	get("/v1/orders/{id}", a.getOrder)
 	get("/v1/regions", a.getRegions)
+	get("/v1/regions/{name}/nodes", a.getNodes)
 	get("/v1/regions/late", a.getLate)
 	get("/v1/offerings", a.getOfferings)
 	get("/v1/offerings/{id}/budgets", a.getBudgets)

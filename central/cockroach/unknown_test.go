@@ -49,8 +49,11 @@ func serverConfig(t *testing.T, url string) central.Config {
 	if err != nil {
 		t.Fatal(err)
 	}
-	tlsConfig, err := bundle.TLS(identity.AnyRegion())
-	if err != nil {
+	dir := t.TempDir()
+	if err := ca.Save(dir); err != nil {
+		t.Fatal(err)
+	}
+	if err := bundle.Save(dir, "centre"); err != nil {
 		t.Fatal(err)
 	}
 	keys := filepath.Join(t.TempDir(), "north.keys")
@@ -61,7 +64,9 @@ func serverConfig(t *testing.T, url string) central.Config {
 	cfg := central.DefaultConfig()
 	cfg.Cluster = "test"
 	cfg.Database.BeforeCommit = cockroach.FailFirstCommit
-	cfg.StoreURL, cfg.HTTPListen, cfg.LinkListen, cfg.LinkTLS = url, "127.0.0.1:0", "127.0.0.1:0", tlsConfig
+	cfg.StoreURL, cfg.HTTPListen, cfg.LinkListen = url, "127.0.0.1:0", "127.0.0.1:0"
+	cfg.CertFile, cfg.KeyFile, cfg.CAFile = filepath.Join(dir, "centre.crt"), filepath.Join(dir, "centre.key"), filepath.Join(dir, "ca.crt")
+	cfg.Enrolment = central.EnrolmentConfig{Listen: "127.0.0.1:0", CADir: dir, RegionKeyDir: filepath.Join(dir, "regions"), Validity: time.Hour}
 	cfg.RegionKeys = map[string]string{"north": keys}
 	cfg.BootstrapTokenHash = hex.EncodeToString(hash[:])
 	cfg.Catalog.LeadTime = 0
@@ -123,6 +128,7 @@ func call(t *testing.T, s *central.Server, method, path, key, body string) answe
 func writes() []struct{ path, body string } {
 	return []struct{ path, body string }{
 		{"/v1/regions", `{"name":"north"}`},
+		{"/v1/regions/invite", `{"region":"invited","secret_sha256":"` + strings.Repeat("ab", 32) + `"}`},
 		{"/v1/operators", `{"login":"clerk","role":"operator","token":"a-token-of-enough-letters"}`},
 		{"/v1/operators/revoke", `{"login":"clerk"}`},
 		{"/v1/offerings", `{"id":"prepaid","name":"P","currency":"EUR","service":"internet","usage":[{"name":"usage","unit":"bytes","rates":[{"price":"1.00 per GB"}]}],

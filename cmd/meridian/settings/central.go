@@ -41,6 +41,8 @@ type Central struct {
 
 	RingsKMS KMS `yaml:"region_rings_kms" doc:"what wraps the keys of region_ring_files; nothing: they are in clear text"`
 
+	Enrolment Enrolment `yaml:"enrolment" doc:"lets nodes join with meridian join and renew their certificates"`
+
 	BootstrapLogin     string `yaml:"bootstrap_login" doc:"login of the first admin"`
 	BootstrapTokenFile string `yaml:"bootstrap_token_file" doc:"one line, the first admin's token; empty makes no admin" is:"secret file"`
 	DebugTokenFile     string `yaml:"debug_token_file" doc:"one line, the bearer token of /debug/pprof/; empty: there is no /debug/pprof/" is:"secret file"`
@@ -66,7 +68,7 @@ func DefaultCentral() Central {
 	return Central{
 		Migrate: d.Migrate, HTTP: d.HTTPListen, Link: d.LinkListen, BootstrapLogin: d.BootstrapLogin, Rings: map[string]string{}, RingsKMS: KMS{Timeout: kms.DefaultTimeout},
 		CatalogLeadTime: d.Catalog.LeadTime, TransferOnce: int64(d.Transfers.Once / money.Micro), TransferDay: int64(d.Transfers.Day / money.Micro), KeepAnswers: d.Retention.Answers, KeepAuditLog: d.Retention.AuditLog,
-		RequestTimeout: d.RequestTimeout, ShutdownTimeout: d.ShutdownTimeout, Log: defaultLog(),
+		RequestTimeout: d.RequestTimeout, ShutdownTimeout: d.ShutdownTimeout, Log: defaultLog(), Enrolment: Enrolment{Validity: DefaultCertificateValidity},
 	}
 }
 
@@ -111,6 +113,7 @@ func LoadCentral(path string, environ []string) (central.Config, logging.Config,
 		})
 		cfg.RegionKeys[region] = l.path(s.Rings[region])
 	}
+	cfg.Enrolment = l.enrolment(s.Enrolment)
 	cfg.BootstrapLogin = s.BootstrapLogin
 	cfg.BootstrapTokenHash = tokenHash(read(l, "bootstrap_token_file", s.BootstrapTokenFile, secret))
 	if s.BootstrapTokenFile != "" && s.BootstrapLogin == "" {

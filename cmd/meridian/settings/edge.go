@@ -141,6 +141,11 @@ func LoadEdge(path string, environ []string) (edge.Config, logging.Config, error
 	if cfg.Identity != nil && cfg.Identity.ID != identity.Node(s.Region, s.Node) {
 		l.fault("identity.cert", "the certificate names %s: give the one issued to node %s of region %s", cfg.Identity.ID, s.Node, s.Region)
 	}
+	if cfg.Identity != nil {
+		if err := cfg.Identity.Follow(l.path(s.Identity.Cert)); err != nil {
+			l.fault("identity.cert", "%v", err)
+		}
+	}
 	cfg.ReadDataRing = l.ring(l.path(s.DataRingFile), "data_ring_kms", s.DataRingKMS)
 	cfg.DataRing = read(l, "data_ring_file", s.DataRingFile, func(string) (*seal.Ring, error) { return cfg.ReadDataRing(context.Background()) })
 	readRing := l.ring(l.path(s.RingFile), "region_ring_kms", s.RingKMS)

@@ -1,0 +1,94 @@
+package api
+
+import (
+	"context"
+	"net/http"
+
+	"meridian/central/enrolment"
+	"meridian/central/fault"
+	"meridian/central/store"
+	"meridian/replication/identity"
+)
+
+func errNoEnrolment() error {
+	return fault.New(fault.Conflict, "", "", "this centre does not enrol nodes",
+		"set the enrolment keys in its configuration (meridian up and meridian init do), or configure the node manually")
+}
+
+// invite stores an invitation for one new node.
+func (a *API) invite(ctx context.Context, tx store.Tx, r request) (outcome, error) {
+	var in struct {
+		Region   string `json:"region"`
+		Replaces string `json:"replaces"`
+		Hash     string `json:"secret_sha256"`
+	}
+	if err := decode(r.body, &in); err != nil {
+		return outcome{}, err
+	}
+	if a.Enrolment == nil {
+		return outcome{}, errNoEnrolment()
+	}
+	invited, err := a.Enrolment.InviteTx(ctx, tx, r.operator.Login, in.Region, in.Replaces, in.Hash)
+	return outcome{object: "region/" + in.Region, after: invited}, err
+}
+
+// getNodes lists the nodes that were enrolled in a region.
+func (a *API) getNodes(r *http.Request) (any, error) {
+	if a.Enrolment == nil {
+		return nil, errNoEnrolment()
+	}
+	nodes, err := a.Enrolment.Nodes(r.Context(), r.PathValue("name"))
+	return map[string]any{"items": nodes}, err
+}
+
+// EnrolmentHandler serves the enrolment listener. Its callers are nodes, known by
+// an invitation or by a client certificate that the listener has verified.
+func (a *API) EnrolmentHandler() http.Handler {
+	mux := http.NewServeMux()
+	mux.Handle("POST "+enrolment.JoinPath, nodeCall(a, func(r *http.Request, in enrolment.JoinRequest) (any, error) {
+		return a.Enrolment.Join(r.Context(), clientOf(r), in)
+	}))
+	mux.Handle("POST "+enrolment.AdmissionPath, nodeCall(a, func(r *http.Request, _ struct{}) (any, error) {
+		who, err := callingNode(r)
+		if err != nil {
+			return nil, err
+		}
+		return a.Enrolment.Admit(r.Context(), who)
+	}))
+	mux.Handle("POST "+enrolment.RenewPath, nodeCall(a, func(r *http.Request, in enrolment.Addresses) (any, error) {
+		who, err := callingNode(r)
+		if err != nil {
+			return nil, err
+		}
+		return a.Enrolment.Renew(r.Context(), who, in)
+	}))
+	return mux
+}
+
+func nodeCall[In any](a *API, serve func(*http.Request, In) (any, error)) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		var in In
+		var out any
+		body, err := readBody(w, r, MaxBody)
+		if err == nil {
+			err = decode(body, &in)
+		}
+		if err == nil {
+			out, err = serve(r, in)
+		}
+		if err != nil {
+			a.fail(w, r, err)
+			return
+		}
+		reply(w, http.StatusOK, out)
+	}
+}
+
+func callingNode(r *http.Request) (identity.ID, error) {
+	if r.TLS != nil && len(r.TLS.VerifiedChains) > 0 {
+		if who, err := identity.FromState(*r.TLS); err == nil && who.Node != "" {
+			return who, nil
+		}
+	}
+	return identity.ID{}, fault.New(fault.Unauthenticated, "", "", "the request has no node certificate", "connect with the certificate that meridian join obtained")
+}

@@ -1,0 +1,88 @@
+package central
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"strings"
+	"sync"
+
+	"meridian/central/enrolment"
+	"meridian/replication/identity"
+	"meridian/replication/seal"
+)
+
+// managedRings is an accounts.Sealer that also knows regions created while the
+// server runs. It loads their key files from the key directory on first use.
+type managedRings struct {
+	dir *enrolment.KeyDir
+
+	mu    sync.Mutex
+	rings Rings // replaced, never changed
+}
+
+// with returns the rings, including those of the named regions if they have one.
+func (m *managedRings) with(regions ...string) (Rings, error) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for _, region := range regions {
+		if m.rings[region] != nil || !identity.ValidName(region) {
+			continue
+		}
+		file := m.dir.File(region, enrolment.CredentialsSuffix)
+		if _, err := os.Stat(file); errors.Is(err, fs.ErrNotExist) {
+			continue
+		}
+		ring, err := seal.LoadRing(file)
+		if err != nil {
+			return nil, fmt.Errorf("keys of region %s: %w", region, err)
+		}
+		m.rings = maps.Clone(m.rings)
+		m.rings[region] = ring
+	}
+	return m.rings, nil
+}
+
+// all returns the rings of every region that has a key file.
+func (m *managedRings) all() (Rings, error) {
+	files, err := os.ReadDir(m.dir.Path)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, fmt.Errorf("enrolment.region_key_dir: %w", err)
+	}
+	var regions []string
+	for _, f := range files {
+		if region, ok := strings.CutSuffix(f.Name(), enrolment.CredentialsSuffix); ok {
+			regions = append(regions, region)
+		}
+	}
+	return m.with(regions...)
+}
+
+// Seal implements accounts.Sealer.
+func (m *managedRings) Seal(region string, plain, additional []byte) ([]byte, error) {
+	rings, err := m.with(region)
+	if err != nil {
+		return nil, err
+	}
+	return rings.Seal(region, plain, additional)
+}
+
+// Reseal implements accounts.Sealer.
+func (m *managedRings) Reseal(from, to string, sealed, additional []byte) ([]byte, error) {
+	rings, err := m.with(from, to)
+	if err != nil {
+		return nil, err
+	}
+	return rings.Reseal(from, to, sealed, additional)
+}
+
+// Newest implements accounts.Sealer.
+func (m *managedRings) Newest(region string) (uint32, error) {
+	rings, err := m.with(region)
+	if err != nil {
+		return 0, err
+	}
+	return rings.Newest(region)
+}

@@ -1,0 +1,75 @@
+package edge
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"net/http"
+	"slices"
+	"time"
+
+	"meridian/internal/feed"
+	"meridian/replication/identity"
+	"meridian/replication/link"
+	"meridian/replication/raftnode"
+)
+
+// postAdmission adds a node that was started by `meridian join`. The centre's
+// signature on the admission takes the place of a token.
+func (n *Node) postAdmission(w http.ResponseWriter, r *http.Request) {
+	var a identity.Admission
+	if !n.readBody(w, r, &a, "the admission that the centre issued") {
+		return
+	}
+	if err := a.Verify(n.heads.verify, n.cfg.Region, time.Now()); err != nil {
+		n.refuse(w, http.StatusForbidden, httpError{"forbidden", err.Error(), "check the clocks of this node and the centre, or join with a new invitation"})
+		return
+	}
+	r = calledBy(r, feed.Operator{Login: "centre"})
+	n.changeMembers(w, r, member{ID: a.Node, Raft: a.Raft}, func(ctx context.Context) error { return n.admit(ctx, a) })
+}
+
+func (n *Node) admit(ctx context.Context, a identity.Admission) error {
+	if !n.store.IsLeader() {
+		return errNotLeader
+	}
+	members, err := n.store.Raft().Servers()
+	if err != nil {
+		return err
+	}
+	if slices.ContainsFunc(members, func(m raftnode.Server) bool { return m.ID == a.Node }) {
+		return nil // a repeated request
+	}
+	// A region that began on loopback must record its new address before another
+	// machine can reach it.
+	if len(members) == 1 && members[0].Addr != n.cfg.Raft {
+		if err := n.store.Raft().AddVoter(ctx, raftnode.Peer{ID: n.cfg.Node, Addr: n.cfg.Raft}); err != nil {
+			return err
+		}
+	}
+	if a.Replaces != "" {
+		var refused *refusal
+		err := n.RemoveMember(ctx, a.Replaces)
+		if gone := errors.As(err, &refused) && refused.status == http.StatusNotFound; err != nil && !gone {
+			return err
+		}
+	}
+	return n.AddMember(ctx, a.Node, a.Raft)
+}
+
+// answerCentre answers a query that came over the link.
+func (n *Node) answerCentre(q link.Query) []byte {
+	if q.Kind != feed.QueryMembers {
+		return n.uplink.Answer(q)
+	}
+	members, err := n.store.Raft().Servers()
+	if err != nil {
+		return nil
+	}
+	ids := make([]string, len(members))
+	for i, m := range members {
+		ids[i] = m.ID
+	}
+	body, _ := json.Marshal(ids) // strings always encode
+	return body
+}
