@@ -16,6 +16,7 @@ import (
 	"meridian/cmd/meridian/apiclient"
 	"meridian/cmd/meridian/audit"
 	"meridian/cmd/meridian/exitcode"
+	"meridian/cmd/meridian/install"
 	"meridian/cmd/meridian/plant"
 	"meridian/edge/heads"
 	"meridian/edge/store"
@@ -144,6 +145,11 @@ func compare(ctx context.Context, storeURL, caFile string, source audit.Source, 
 func verifyDir(ctx context.Context, dir string, w *verify.Witness, log *slog.Logger) (result *audit.Result, err error) {
 	if dir, err = filepath.Abs(dir); err != nil {
 		return nil, exitcode.Misuse("directory: %w", err)
+	}
+	if d, err := install.Load(dir); err != nil {
+		return nil, err
+	} else if d.Kind != "" {
+		return verifyInstallation(ctx, dir, d, w, log)
 	}
 	s, err := loadState(dir)
 	if err != nil {

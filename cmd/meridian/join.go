@@ -1,0 +1,108 @@
+package main
+
+import (
+	"bufio"
+	"context"
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"meridian/central/enrolment"
+	"meridian/cmd/meridian/exitcode"
+	"meridian/cmd/meridian/install"
+)
+
+func joinCommand() *cobra.Command {
+	var i installFlags
+	cmd := &cobra.Command{
+		Use: "join --dir DIR", Short: "Make this machine a node of a region, and run it", Args: cobra.NoArgs,
+		Long: "Reads an invitation from standard input (get one with meridian ctl region invite), fetches the node's certificate,\n" +
+			"keys and configuration from the centre, and runs the node. The first node of a region founds it. Later nodes copy\n" +
+			"its data and become voters. Run 1, 3 or 5 nodes in a region.\n\n" +
+			"To start the node again later, use meridian up with the same --dir.",
+		Example: "  meridian join --dir node\n  meridian join --dir node --host 192.0.2.11 --no-start",
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return i.within(func(d *install.Dir) (err error) {
+				switch {
+				case d.Kind == install.Single || d.Kind == install.Centre:
+					err = exitcode.Misuse("%s holds a centre: give the node its own --dir", i.dir)
+				case d.Prepared:
+					cmd.PrintErrf("%s already holds node %s, so no invitation is used. A new node needs an empty --dir.\n", i.dir, d.Node.Name)
+					err = d.Configure(cmd.Context(), i.options)
+				default:
+					var token enrolment.Token
+					if token, err = readInvitation(cmd); err == nil {
+						err = d.Join(cmd.Context(), i.options, token)
+					}
+				}
+				if err != nil {
+					return err
+				}
+				return i.run(cmd, d)
+			})
+		},
+	}
+	i.node(i.common(cmd, " (default: the address that reaches the centre)"))
+	return cmd
+}
+
+// readInvitation reads the first line of standard input. Ctrl-C ends the wait.
+func readInvitation(cmd *cobra.Command) (enrolment.Token, error) {
+	if info, err := os.Stdin.Stat(); err == nil && info.Mode()&os.ModeCharDevice != 0 {
+		cmd.PrintErr("Paste the invitation: ")
+	}
+	line := make(chan string, 1)
+	go func() {
+		text, _ := bufio.NewReader(io.LimitReader(cmd.InOrStdin(), 2*enrolment.MaxToken)).ReadString('\n') // ParseToken judges what was read
+		line <- text
+	}()
+	select {
+	case <-cmd.Context().Done():
+		return enrolment.Token{}, exitcode.Check("%w", context.Cause(cmd.Context()))
+	case text := <-line:
+		token, err := enrolment.ParseToken(text)
+		if err != nil {
+			return token, exitcode.Misuse("standard input: %w", err)
+		}
+		return token, nil
+	}
+}
+
+func (c *ctl) invite() *cobra.Command {
+	var replaces string
+	cmd := &cobra.Command{
+		Use: "invite REGION", Short: "Print an invitation for one new node of a region", Args: cobra.ExactArgs(1),
+		Long: "Creates the region if it is new, and prints one line to give to meridian join on the new machine. The invitation\n" +
+			"works once, for one hour. Whoever holds it can obtain the region's keys, so treat it like a password.",
+		Example: "  meridian ctl region invite north\n  meridian ctl region invite north --replace north-2",
+		RunE: func(cmd *cobra.Command, args []string) error {
+			client, err := c.client()
+			if err != nil {
+				return err
+			}
+			token, invited, err := install.Invite(cmd.Context(), client, args[0], replaces)
+			if err != nil {
+				return c.explain(err)
+			}
+			if invited.Created {
+				cmd.PrintErrf("Created region %s.\n", invited.Region)
+			}
+			if host, _, _ := net.SplitHostPort(invited.Address); net.ParseIP(host).IsLoopback() {
+				cmd.PrintErrln("The centre listens on loopback, so only this machine can join. For other machines, restart meridian up with --host IP.")
+			}
+			cmd.PrintErrf("Give this line to `meridian join --dir DIR` on the new node. It works once, until %s.\n", invited.ExpiresAt.Format(time.RFC3339))
+			_, err = fmt.Fprintln(cmd.OutOrStdout(), token)
+			return err
+		},
+	}
+	cmd.Flags().StringVar(&replaces, "replace", "", "dead `node` that is removed from the region when the new one joins")
+	return cmd
+}
+
+func (c *ctl) regionNodes() *cobra.Command {
+	return c.show("nodes REGION", "List the nodes that joined a region by invitation", "region nodes main", 1, "/v1/regions/%s/nodes")
+}

@@ -1,0 +1,133 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"regexp"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"meridian/cmd/meridian/exitcode"
+	"meridian/cmd/meridian/install"
+	"meridian/ops/logging"
+)
+
+// installFlags are what up, init and join share.
+type installFlags struct {
+	dir     string
+	options install.Options
+	noStart bool
+}
+
+func (i *installFlags) common(cmd *cobra.Command, hostDefault string) *pflag.FlagSet {
+	f := cmd.Flags()
+	f.StringVar(&i.dir, "dir", "", "`directory` for configuration, keys, data and logs")
+	f.StringVar(&i.options.Host, "host", "", "this machine's `IP` address, by which other Meridian machines reach it"+hostDefault)
+	mustMark(cmd, "dir")
+	return f
+}
+
+func (i *installFlags) centre(f *pflag.FlagSet) {
+	f.StringVar(&i.options.Currency, "currency", "", "default `currency` of accounts and offerings (default EUR)")
+	f.StringVar(&i.options.Zone, "zone", "", "default time `zone` of offerings (default UTC)")
+	f.StringVar(&i.options.API, "api", "", "`IP[:port]` of the centre's API; any address but loopback is served over TLS (default 127.0.0.1:8080)")
+	f.StringVar(&i.options.Advertise, "advertise", "", "`name` or address by which nodes reach the centre, for DNS or NAT (default: --host)")
+}
+
+func (i *installFlags) node(f *pflag.FlagSet) {
+	f.StringVar(&i.options.RADIUS, "radius", "", "`IP[:port]` for RADIUS authentication; accounting uses the next port (default: --host, port 1812)")
+	f.BoolVar(&i.noStart, "no-start", false, "prepare the directory and exit, for example to start it with systemd")
+}
+
+// within checks the options and calls do with the locked directory.
+func (i *installFlags) within(do func(*install.Dir) error) (err error) {
+	if i.options, err = i.options.Normalise(); err != nil {
+		return err
+	}
+	d, err := install.Open(i.dir)
+	if err != nil {
+		return err
+	}
+	defer d.Close()
+	return do(d)
+}
+
+func upCommand() *cobra.Command {
+	var i installFlags
+	cmd := &cobra.Command{
+		Use: "up --dir DIR", Short: "Run an installation, and create it on the first run", Args: cobra.NoArgs,
+		Long: "In an empty directory, up creates a complete installation on this machine: an embedded database, the centre, and a\n" +
+			"region \"main\" with one node. It generates keys, certificates and the first admin, whose token is in\n" +
+			"DIR/keys/admin.token. Later runs continue with the same data and remember the flags.\n\n" +
+			"In a directory from meridian init or meridian join, up runs that centre or node.\n\n" +
+			"It restarts a part that dies, renews certificates, and stops cleanly on Ctrl-C or SIGTERM. Everything listens on\n" +
+			"loopback unless you give --radius (for a NAS), --api (for remote ctl) or --host (for more nodes and regions).",
+		Example: "  meridian up --dir billing --currency EUR --zone Europe/Berlin\n  meridian up --dir billing --radius 0.0.0.0",
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return i.within(func(d *install.Dir) error {
+				if err := d.Configure(cmd.Context(), i.options); err != nil {
+					return err
+				}
+				return i.run(cmd, d)
+			})
+		},
+	}
+	f := i.common(cmd, " (default 127.0.0.1)")
+	i.centre(f)
+	i.node(f)
+	return cmd
+}
+
+// run supervises a prepared directory until a signal arrives.
+func (i *installFlags) run(cmd *cobra.Command, d *install.Dir) error {
+	out := cmd.OutOrStdout()
+	if i.noStart {
+		_, err := fmt.Fprintf(out, "%s is prepared. Start it with:\n  %s up --dir %s\n", i.dir, program(), shellWord(i.dir))
+		return err
+	}
+	log, err := logging.New(cmd.ErrOrStderr(), logging.Config{Level: "warn", Format: logging.Text})
+	if err != nil {
+		return exitcode.Misuse("%w", err)
+	}
+	return d.Run(cmd.Context(), log, func(s install.Serving) { _, _ = io.WriteString(out, readyText(s)) })
+}
+
+func readyText(s install.Serving) string {
+	var b strings.Builder
+	b.WriteString("Meridian is ready. Ctrl-C stops it.\n")
+	if s.API != "" {
+		fmt.Fprintf(&b, "  API     %s (token in %s)\n", s.API, s.TokenFile)
+	}
+	if s.Node != "" {
+		fmt.Fprintf(&b, "  RADIUS  %s, accounting %s\n  Node    %s of region %s, status at %s/status\n", s.Auth, s.Acct, s.Node, s.Region, s.NodeAPI)
+	}
+	fmt.Fprintf(&b, "  Logs    %s/logs\n", s.Dir)
+	self, dir := program(), " --dir "+shellWord(s.Dir)
+	switch s.Kind {
+	case install.Single:
+		fmt.Fprintf(&b, "\nNext, in another terminal: publish a tariff, import subscribers (columns name, login, password, offering, balance), add a NAS.\n"+
+			"  %[1]s catalog example starter > starter.yaml && %[1]s ctl catalog publish starter.yaml%[2]s\n"+
+			"  %[1]s ctl import subscribers subscribers.csv%[2]s\n"+
+			"  echo YOUR-RADIUS-SECRET | %[1]s ctl nas create --id nas1 --address 127.0.0.1 --vendor generic%[2]s\n", self, dir)
+	case install.Centre:
+		fmt.Fprintf(&b, "\nNext: invite a node, give the invitation to join on the node's machine, and list the region's nodes.\n"+
+			"  %[1]s ctl region invite north%[2]s\n  meridian join --dir /var/lib/meridian\n  %[1]s ctl region nodes north%[2]s\n", self, dir)
+	}
+	return b.String()
+}
+
+// program returns this program as the user called it.
+func program() string { return shellWord(os.Args[0]) }
+
+var plainWord = regexp.MustCompile(`^[\w./:@%+=,-]+$`)
+
+// shellWord quotes s for a POSIX shell where that is needed.
+func shellWord(s string) string {
+	if plainWord.MatchString(s) {
+		return s
+	}
+	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
+}
