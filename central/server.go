@@ -250,7 +250,7 @@ func (s *Server) serveHTTP(ctx context.Context) error {
 	s.api = api.New(api.Deps{Runner: s.db, Enrolment: s.enrolment, Explain: sv.Explain, Imports: sv.Imports, Access: sv.Access, Approvals: sv.Approvals, Budgets: sv.Budgets, Rerating: sv.Rerating, Usage: sv.Usage, Revenue: sv.Revenue, Accounts: sv.Accounts, Catalog: sv.Catalog, Orders: sv.Orders, Payments: sv.Payments,
 		Registry: sv.Registry, Regions: sv.Regions, Statement: sv.Statement, AccountRows: s.db.Accounts, BucketRows: s.db.Buckets,
 		OrderRows: s.db.Orders, LedgerRows: s.db.Ledger, FeedRows: s.db.Feed, Ready: s.db.Ready, Links: s.links, Log: s.log,
-		Installation: s.cfg.Installation})
+		Installation: s.cfg.Installation, Directory: s.db.Directory, AuditTail: s.db.AuditTail})
 	handler, err := s.handler()
 	if err != nil {
 		return err

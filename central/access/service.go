@@ -124,6 +124,7 @@ func (s *Service) CreateTx(ctx context.Context, tx store.Tx, login string, role 
 	if err := c.Err(); err != nil {
 		return before, o, err
 	}
+	o.WasAdmin = o.WasAdmin || before.Role == Admin
 	o.Role, o.TokenHash, o.Revoked, o.Version = role, tokenHash, false, o.Version+1
 	if err := keep(ctx, o); err != nil {
 		return before, o, fmt.Errorf("store operator %s: %w", login, err)

@@ -9,6 +9,7 @@ type Operator struct {
 	Role      Role
 	TokenHash [32]byte // SHA-256 of the bearer token
 	Revoked   bool
+	WasAdmin  bool   // it had the admin role before it was revoked and created again
 	Version   uint64 // of its feed row
 	CreatedAt int64  // Unix microseconds
 }

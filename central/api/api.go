@@ -84,6 +84,8 @@ type Deps struct {
 	Log         *slog.Logger
 
 	Installation Installation
+	Directory    func(store.Tx) accounts.Directory
+	AuditTail    func(store.Tx) access.AuditTail
 }
 
 // Stats counts requests by outcome.
@@ -158,6 +160,10 @@ func (a *API) routes() {
 	post("/v1/operators/revoke", access.Admin, MaxBody, a.revokeOperator)
 	get := func(path string, fn reader) { a.mux.HandleFunc("GET "+path, a.read(fn)) }
 	get("/v1/installation", a.getInstallation)
+	get("/v1/customers", a.listCustomers)
+	get("/v1/customers/{id}", a.getCustomer)
+	get("/v1/accounts", a.listAccounts)
+	get("/v1/subscriptions", a.listSubscriptions)
 	get("/v1/accounts/{id}", a.getAccount)
 	get("/v1/accounts/{id}/statement", a.getStatement)
 	get("/v1/accounts/{id}/period", a.getPeriod)
@@ -237,6 +243,7 @@ func (a *API) caller(r *http.Request, need access.Role) (access.Operator, string
 // request is a write with what its handler needs to know.
 type request struct {
 	operator access.Operator
+	from     string // client's address
 	key      string
 	query    url.Values
 	body     []byte
@@ -260,7 +267,7 @@ func (a *API) write(role access.Role, limit int64, fn writer) http.HandlerFunc {
 			a.fail(w, r, err)
 			return
 		}
-		req := request{operator: o, key: r.Header.Get("Idempotency-Key"), query: r.URL.Query()}
+		req := request{operator: o, from: clientOf(r), key: r.Header.Get("Idempotency-Key"), query: r.URL.Query()}
 		if req.key == "" || len(req.key) > maxKey || strings.IndexFunc(req.key, func(c rune) bool { return c <= ' ' || c > '~' }) >= 0 {
 			a.fail(w, r, fault.Bad("Idempotency-Key", req.key, "a write needs an idempotency key", "send 1 to 128 printable ASCII characters, the same when you repeat the request"))
 			return
@@ -333,7 +340,7 @@ func (a *API) perform(ctx context.Context, tx store.Tx, r *http.Request, req req
 	if err := a.Access.Keep(ctx, tx, answer); err != nil {
 		return access.Answer{}, err
 	}
-	return answer, a.Access.Record(ctx, tx, access.Audit{Operator: req.operator.Login, From: clientOf(r),
+	return answer, a.Access.Record(ctx, tx, access.Audit{Operator: req.operator.Login, From: req.from,
 		Action: r.Method + " " + r.URL.Path, Object: did.object, Before: before, After: after})
 }
 

@@ -22,6 +22,10 @@ type closingBody struct {
 	ReleasedAt string        `json:"release_allowed_at,omitempty"`
 	Released   string        `json:"release_reason,omitempty"`
 	Proposal   *proposalBody `json:"proposal,omitempty"`
+
+	// Set when dual approval is waived: the result, and whether to repeat the request for the next page.
+	Did  any  `json:"did,omitempty"`
+	More bool `json:"more,omitempty"`
 }
 
 func closingOf(c regions.Closing) closingBody {
@@ -72,9 +76,13 @@ func (a *API) proposeFor(ctx context.Context, tx store.Tx, r request, action str
 	} else if waits {
 		return outcome{}, fault.New(fault.Conflict, "region", in.Region, "proposal "+p.ID+" of "+p.ProposedBy+" asks for this already", "approve or reject that one")
 	}
-	p, err := a.Approvals.ProposeTx(ctx, tx, r.operator, action, body, in.Reason, []string{says})
+	p, did, err := a.propose(ctx, tx, r, action, body, in.Reason, []string{says})
 	if err != nil {
 		return outcome{}, err
+	}
+	if did != nil {
+		more := action == approvals.ReleaseSuspense || action == approvals.NewEpoch
+		return outcome{object: did.object, before: did.before, after: closingBody{Region: in.Region, Proposal: proposalOf(p), Did: did.after, More: more}}, nil
 	}
 	return outcome{object: "proposal/" + p.ID, after: closingBody{Region: in.Region, Proposal: proposalOf(p)}}, nil
 }

@@ -12,7 +12,7 @@ import (
 // Installation holds the settings that apply to a whole installation. The zero value sets no
 // default and waives nothing.
 type Installation struct {
-	// Currency applies to accounts, payments and offerings that name none.
+	// Currency applies to accounts and payments that name none.
 	Currency money.Currency `json:"currency"`
 	// Zone is the IANA time zone of offerings that name none. Empty means UTC.
 	Zone string `json:"zone"`

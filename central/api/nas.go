@@ -22,6 +22,9 @@ func (a *API) registerNAS(ctx context.Context, tx store.Tx, r request) (outcome,
 	if err := decode(r.body, &in); err != nil {
 		return outcome{}, err
 	}
+	if err := checkVendor(in.Vendor); err != nil {
+		return outcome{}, err
+	}
 	n, err := a.Accounts.RegisterNASTx(ctx, tx, accounts.NewNAS{ID: in.ID, Region: in.Region, Address: in.Address, Vendor: in.Vendor, Secret: in.Secret, CoA: in.CoA, Service: in.Service, Calls: in.Calls})
 	if err != nil {
 		return outcome{}, err
@@ -55,6 +58,9 @@ func (a *API) changeNAS(ctx context.Context, tx store.Tx, r request) (outcome, e
 		CoA     string `json:"coa"`
 	}
 	if err := decode(r.body, &in); err != nil {
+		return outcome{}, err
+	}
+	if err := a.checkVendorChange(ctx, tx, in.NAS, in.Vendor); err != nil {
 		return outcome{}, err
 	}
 	before, after, err := a.Accounts.ChangeNASTx(ctx, tx, accounts.NASChange(in))

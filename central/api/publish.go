@@ -2,7 +2,6 @@ package api
 
 import (
 	"context"
-	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -27,11 +26,16 @@ type proposalBody struct {
 	DecidedBy  string   `json:"decided_by,omitempty"`
 	DecidedAt  string   `json:"decided_at,omitempty"`
 	Outcome    string   `json:"outcome,omitempty"`
+	Waived     string   `json:"waived,omitempty"` // why no second admin approved it
 }
 
 func proposalOf(p approvals.Proposal) *proposalBody {
-	return &proposalBody{ID: p.ID, Action: p.Action, Says: p.Says, Reason: p.Reason, ProposedBy: p.ProposedBy, ProposedAt: instant(p.ProposedAt),
+	b := &proposalBody{ID: p.ID, Action: p.Action, Says: p.Says, Reason: p.Reason, ProposedBy: p.ProposedBy, ProposedAt: instant(p.ProposedAt),
 		DecidedBy: p.DecidedBy, DecidedAt: instant(p.DecidedAt), Outcome: string(p.Outcome)}
+	if p.Waived() {
+		b.Waived = waiverReason
+	}
+	return b
 }
 
 // publishedBody answers a publication: what was published, or the proposal that
@@ -44,22 +48,20 @@ type publishedBody struct {
 // publish takes a tariff sheet. A zero price, and a valid-from nearer than the lead
 // time (asked for by ?urgent=REASON), are kept as a proposal for another admin.
 func (a *API) publish(ctx context.Context, tx store.Tx, r request) (outcome, error) {
-	drafts, err := catalog.Parse("request", r.body)
+	drafts, notes, err := a.readDrafts(ctx, tx, "request", r.body)
 	if err != nil {
 		return outcome{}, err
 	}
-	review, err := a.Catalog.ReviewTx(ctx, tx, drafts)
+	review, err := a.review(ctx, tx, drafts)
 	if err != nil {
 		return outcome{}, err
 	}
 	urgent := r.query.Get("urgent")
 	if len(review.Early) > 0 && urgent == "" {
-		return outcome{}, fault.Bad("valid_from", strings.Join(review.Early, ", "),
-			fmt.Sprintf("a region that is cut off now would not have it in time: the lead time is %s", a.Catalog.LeadTime()),
-			"use "+time.Unix(review.Earliest, 0).UTC().Format(time.RFC3339)+" or later, or ask with ?urgent=REASON for another admin's approval")
+		return outcome{}, a.tooEarly(ctx, tx, review)
 	}
 	if len(review.Early)+len(review.Costless) == 0 {
-		return a.publishNow(ctx, tx, drafts)
+		return a.publishNow(ctx, tx, drafts, notes)
 	}
 	// What would be refused is refused now, not when another person approves it.
 	if err := a.Catalog.CheckTx(ctx, tx, drafts); err != nil {
@@ -82,13 +84,18 @@ func (a *API) publish(ctx context.Context, tx store.Tx, r request) (outcome, err
 	}
 	for i := range drafts {
 		_, nowhere := ratedBy(&drafts[i], given)
-		for _, what := range append(warnings(&drafts[i], overtaken), nowhere...) {
+		for _, what := range slices.Concat(warnings(&drafts[i], overtaken), nowhere, notes[drafts[i].ID]) {
 			says = append(says, "warning: "+drafts[i].ID+": "+what)
 		}
 	}
-	p, err := a.Approvals.ProposeTx(ctx, tx, r.operator, approvals.Publish, r.body, urgent, says)
+	p, did, err := a.propose(ctx, tx, r, approvals.Publish, r.body, urgent, says)
 	if err != nil {
 		return outcome{}, err
+	}
+	if did != nil {
+		published := did.after.(publishedBody)
+		published.Proposal = proposalOf(p)
+		return outcome{object: did.object, before: did.before, after: published}, nil
 	}
 	return outcome{object: "proposal/" + p.ID, after: publishedBody{Offerings: []offeringBody{}, Proposal: proposalOf(p)}}, nil
 }
@@ -104,7 +111,7 @@ func warnings(o *tariff.Offering, overtaken map[string]string) (out []string) {
 	return out
 }
 
-func (a *API) publishNow(ctx context.Context, tx store.Tx, drafts []tariff.Offering) (outcome, error) {
+func (a *API) publishNow(ctx context.Context, tx store.Tx, drafts []tariff.Offering, notes map[string][]string) (outcome, error) {
 	overtaken, err := a.Catalog.OvertakenTx(ctx, tx, drafts)
 	if err != nil {
 		return outcome{}, err
@@ -123,7 +130,7 @@ func (a *API) publishNow(ctx context.Context, tx store.Tx, drafts []tariff.Offer
 	for i, o := range published {
 		b := offeringOf(catalog.Version{Offering: o, Hash: o.Hash()})
 		b.RatedBy, b.Warnings = ratedBy(&o, given)
-		b.Warnings = append(warnings(&o, overtaken), b.Warnings...)
+		b.Warnings = slices.Concat(warnings(&o, overtaken), b.Warnings, notes[o.ID])
 		after.Offerings, ids[i] = append(after.Offerings, b), o.ID
 		if o.Version > 1 { // a version is named by (id, version) and never changes
 			before = append(before, offeringBody{ID: o.ID, Version: o.Version - 1})
@@ -144,7 +151,7 @@ func (a *API) decide(ctx context.Context, tx store.Tx, r request) (outcome, erro
 	if in.Outcome != approvals.Approved && in.Outcome != approvals.Rejected {
 		return outcome{}, fault.Bad("outcome", string(in.Outcome), "this is no decision", "say approved or rejected")
 	}
-	p, err := a.Approvals.DecideTx(ctx, tx, r.operator, in.ID, in.Outcome)
+	p, err := a.decideOn(ctx, tx, r, in.ID, in.Outcome)
 	if err != nil {
 		return outcome{}, err
 	}
@@ -170,11 +177,11 @@ func (a *API) decide(ctx context.Context, tx store.Tx, r request) (outcome, erro
 func (a *API) carryOut(ctx context.Context, tx store.Tx, _ request, p approvals.Proposal) (outcome, error) {
 	switch p.Action {
 	case approvals.Publish:
-		drafts, err := catalog.Parse("proposal", p.Body)
+		drafts, notes, err := a.readDrafts(ctx, tx, "proposal", p.Body)
 		if err != nil {
 			return outcome{}, err
 		}
-		return a.publishNow(ctx, tx, drafts)
+		return a.publishNow(ctx, tx, drafts, notes)
 	case approvals.Rerate:
 		return outcome{object: "run/" + p.ID, after: map[string]string{"run": p.ID}}, nil
 	case approvals.CloseRegion:

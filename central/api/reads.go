@@ -13,13 +13,14 @@ import (
 
 type accountView struct {
 	accountBody
+	Balance string `json:"balance"`
 	importedBalanceBody
 	Buckets       []bucketBody       `json:"buckets"`
 	Subscriptions []subscriptionBody `json:"subscriptions"`
 }
 
 func (a *API) getAccount(r *http.Request) (any, error) {
-	return store.Read(r.Context(), a.Runner, "GET account", func(ctx context.Context, tx store.Tx) (accountView, error) {
+	view, err := store.Read(r.Context(), a.Runner, "GET account", func(ctx context.Context, tx store.Tx) (accountView, error) {
 		acc, err := a.Accounts.Account(ctx, tx, "id", r.PathValue("id"))
 		if err != nil {
 			return accountView{}, err
@@ -41,6 +42,10 @@ func (a *API) getAccount(r *http.Request) (any, error) {
 		}
 		return out, err
 	})
+	if err == nil {
+		view.Balance, err = a.balance(r.Context(), view.ID)
+	}
+	return view, err
 }
 
 func (a *API) getStatement(r *http.Request) (any, error) {
@@ -169,7 +174,7 @@ func (a *API) getAudit(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	list, err := a.Access.AuditAfter(r.Context(), after, q.Get("after_id"), limit)
+	list, err := a.auditLines(r, after, limit)
 	if err != nil {
 		return nil, err
 	}

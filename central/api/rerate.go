@@ -107,7 +107,7 @@ func (a *API) rerate(ctx context.Context, tx store.Tx, r request) (outcome, erro
 	if req.Late {
 		says = append(says, "usage in quarantine is charged")
 	}
-	p, err := a.Approvals.ProposeTx(ctx, tx, r.operator, approvals.Rerate, body, in.Reason, says)
+	p, _, err := a.propose(ctx, tx, r, approvals.Rerate, body, in.Reason, says)
 	if err != nil {
 		return outcome{}, err
 	}

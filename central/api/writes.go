@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"encoding/hex"
 	"fmt"
@@ -54,7 +55,7 @@ func (a *API) openAccount(ctx context.Context, tx store.Tx, r request) (outcome,
 	if err := decode(r.body, &in); err != nil {
 		return outcome{}, err
 	}
-	got, err := a.Accounts.OpenAccountsTx(ctx, tx, []accounts.NewAccount{{ID: in.ID, Customer: in.Customer, Currency: in.Currency}})
+	got, err := a.Accounts.OpenAccountsTx(ctx, tx, []accounts.NewAccount{{ID: in.ID, Customer: in.Customer, Currency: cmp.Or(in.Currency, a.Installation.Currency)}})
 	if err != nil {
 		return outcome{}, err
 	}
@@ -172,7 +173,7 @@ func (a *API) deposit(ctx context.Context, tx store.Tx, r request) (outcome, err
 		return outcome{}, err
 	}
 	got, err := a.Payments.DepositsTx(ctx, tx, []payments.Deposit{{Key: paymentKey(r), Account: in.Account, Amount: sum,
-		Currency: in.Currency, Method: in.Method, Reference: in.Reference}})
+		Currency: cmp.Or(in.Currency, a.Installation.Currency), Method: in.Method, Reference: in.Reference}})
 	if err != nil {
 		return outcome{}, err
 	}
@@ -403,7 +404,7 @@ func (a *API) importSubscribers(ctx context.Context, tx store.Tx, r request) (ou
 	}
 	fresh := make([]accounts.NewAccount, n)
 	for i, s := range in.Subscribers {
-		fresh[i] = accounts.NewAccount{ID: s.AccountID, Customer: people[i].ID, Currency: s.Currency}
+		fresh[i] = accounts.NewAccount{ID: s.AccountID, Customer: people[i].ID, Currency: cmp.Or(s.Currency, a.Installation.Currency)}
 	}
 	opened, err := a.Accounts.OpenAccountsTx(ctx, tx, fresh)
 	if err != nil {
@@ -445,7 +446,7 @@ func (a *API) importDeposits(ctx context.Context, tx store.Tx, r request, in []s
 		}
 		// No caller's key has a space, so none is that of a deposit by itself.
 		deposits = append(deposits, payments.Deposit{Key: fmt.Sprintf("%s %d", paymentKey(r), i), Account: list[i].Account, Amount: sum,
-			Currency: s.Currency, Method: method, Opening: true})
+			Currency: cmp.Or(s.Currency, a.Installation.Currency), Method: method, Opening: true})
 		at = append(at, i)
 	}
 	if len(deposits) == 0 {

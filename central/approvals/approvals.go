@@ -124,6 +124,19 @@ func (s *Service) WaitingTx(ctx context.Context, tx store.Tx, kind func(Proposal
 // DecideTx approves or rejects a proposal. Nobody approves his own; he may take it
 // back by rejecting it. The caller carries an approved one out.
 func (s *Service) DecideTx(ctx context.Context, tx store.Tx, by access.Operator, id string, outcome Outcome) (Proposal, error) {
+	return s.decide(ctx, tx, by, id, outcome, false)
+}
+
+// ApproveAloneTx approves a proposal even if by made it. The caller has checked that dual approval
+// is waived, and carries the proposal out.
+func (s *Service) ApproveAloneTx(ctx context.Context, tx store.Tx, by access.Operator, id string) (Proposal, error) {
+	return s.decide(ctx, tx, by, id, Approved, true)
+}
+
+// Waived reports whether the proposal was approved by its own proposer.
+func (p *Proposal) Waived() bool { return p.Outcome == Approved && p.Decider == p.Proposer }
+
+func (s *Service) decide(ctx context.Context, tx store.Tx, by access.Operator, id string, outcome Outcome, alone bool) (Proposal, error) {
 	p, err := s.stores(tx).Get(ctx, id)
 	if errors.Is(err, store.ErrNotFound) {
 		return p, fault.Missing("id", id, "the proposal", "list those that wait")
@@ -135,7 +148,7 @@ func (s *Service) DecideTx(ctx context.Context, tx store.Tx, by access.Operator,
 	switch {
 	case p.Outcome != "":
 		return p, fault.New(fault.Conflict, "id", id, "the proposal was "+string(p.Outcome)+" by "+p.DecidedBy, "propose it anew if it is still wanted")
-	case outcome == Approved && p.Proposer == by.ID:
+	case outcome == Approved && p.Proposer == by.ID && !alone:
 		return p, fault.New(fault.Forbidden, "id", id, "nobody approves what he proposed himself", "ask another admin to approve it")
 	case outcome == Approved && now.UnixMicro()-p.ProposedAt > Life.Microseconds():
 		return p, fault.New(fault.Conflict, "id", id, "the proposal is older than "+Life.String(), "reject it and propose it anew")

@@ -17,6 +17,9 @@ type Config struct {
 	// of a region to expect. Within it every region has the version before it is in
 	// force. 0 = none is asked for.
 	LeadTime time.Duration
+	// FirstAtOnce exempts an offering's first publication from LeadTime while the installation has
+	// no subscriptions: nobody can be charged by a version that a region lacks.
+	FirstAtOnce bool
 }
 
 // Review is what publishing drafts would do, for the persons who decide on it.
@@ -30,6 +33,15 @@ type Review struct {
 // ReviewTx looks at drafts before they are published. Faults of a draft are
 // PublishTx's to tell.
 func (s *Service) ReviewTx(ctx context.Context, tx store.Tx, drafts []tariff.Offering) (Review, error) {
+	return s.review(ctx, tx, drafts, false)
+}
+
+// ReviewWithoutSubscribersTx is ReviewTx for an installation that has no subscriptions.
+func (s *Service) ReviewWithoutSubscribersTx(ctx context.Context, tx store.Tx, drafts []tariff.Offering) (Review, error) {
+	return s.review(ctx, tx, drafts, s.cfg.FirstAtOnce)
+}
+
+func (s *Service) review(ctx context.Context, tx store.Tx, drafts []tariff.Offering, firstAtOnce bool) (Review, error) {
 	now := s.now()
 	out := Review{Earliest: now.Add(s.cfg.LeadTime + time.Second - 1).Unix()}
 	ids := make([]string, len(drafts))
@@ -58,7 +70,8 @@ func (s *Service) ReviewTx(ctx context.Context, tx store.Tx, drafts []tariff.Off
 		for _, what := range o.Costless() {
 			out.Costless = append(out.Costless, o.ID+": "+what)
 		}
-		if s.cfg.LeadTime > 0 && o.ValidFrom < out.Earliest {
+		exempt := firstAtOnce && !slices.ContainsFunc(latest, func(v Version) bool { return v.Offering.ID == o.ID })
+		if !exempt && s.cfg.LeadTime > 0 && o.ValidFrom < out.Earliest {
 			out.Early = append(out.Early, fmt.Sprintf("%s: valid from %s", o.ID, time.Unix(o.ValidFrom, 0).UTC().Format(time.RFC3339)))
 		}
 	}

@@ -15,24 +15,24 @@ import (
 
 type accessStore struct{ *tx }
 
-const operatorColumns = `id, login, role, token_hash, revoked, version, created_at`
+const operatorColumns = `id, login, role, token_hash, revoked, version, created_at, was_admin`
 
 func scanOperator(r pgx.CollectableRow) (o access.Operator, err error) {
 	var hash []byte
-	err = r.Scan(&o.ID, &o.Login, &o.Role, &hash, &o.Revoked, &o.Version, &o.CreatedAt)
+	err = r.Scan(&o.ID, &o.Login, &o.Role, &hash, &o.Revoked, &o.Version, &o.CreatedAt, &o.WasAdmin)
 	copy(o.TokenHash[:], hash)
 	return o, err
 }
 
 func (t accessStore) InsertOperator(ctx context.Context, o access.Operator) error {
-	_, err := t.exec(ctx, "insert operator", `INSERT INTO operators (`+operatorColumns+`) VALUES ($1, $2, $3, $4, $5, $6, $7)`,
-		o.ID, o.Login, string(o.Role), o.TokenHash[:], o.Revoked, int64(o.Version), o.CreatedAt)
+	_, err := t.exec(ctx, "insert operator", `INSERT INTO operators (`+operatorColumns+`) VALUES ($1, $2, $3, $4, $5, $6, $7, $8)`,
+		o.ID, o.Login, string(o.Role), o.TokenHash[:], o.Revoked, int64(o.Version), o.CreatedAt, o.WasAdmin)
 	return err
 }
 
 func (t accessStore) SaveOperator(ctx context.Context, o access.Operator) error {
-	_, err := t.exec(ctx, "save operator", `UPDATE operators SET role = $2, revoked = $3, version = $4, token_hash = $5 WHERE id = $1`,
-		o.ID, string(o.Role), o.Revoked, int64(o.Version), o.TokenHash[:])
+	_, err := t.exec(ctx, "save operator", `UPDATE operators SET role = $2, revoked = $3, version = $4, token_hash = $5, was_admin = $6 WHERE id = $1`,
+		o.ID, string(o.Role), o.Revoked, int64(o.Version), o.TokenHash[:], o.WasAdmin)
 	return err
 }
 
@@ -56,13 +56,15 @@ func (t accessStore) AppendAudit(ctx context.Context, lines []access.Audit) erro
 	return err
 }
 
+func scanAudit(r pgx.CollectableRow) (a access.Audit, err error) {
+	var before, after string
+	err = r.Scan(&a.ID, &a.At, &a.Operator, &a.From, &a.Action, &a.Object, &before, &after)
+	a.Before, a.After = []byte(before), []byte(after)
+	return a, err
+}
+
 func (t accessStore) AuditAfter(ctx context.Context, at int64, id string, limit int) ([]access.Audit, error) {
-	return rows(ctx, t.tx, "audit log", func(r pgx.CollectableRow) (a access.Audit, err error) {
-		var before, after string
-		err = r.Scan(&a.ID, &a.At, &a.Operator, &a.From, &a.Action, &a.Object, &before, &after)
-		a.Before, a.After = []byte(before), []byte(after)
-		return a, err
-	}, `SELECT id, at_us, operator, origin, action, object, before, after FROM audit_log
+	return rows(ctx, t.tx, "audit log", scanAudit, `SELECT id, at_us, operator, origin, action, object, before, after FROM audit_log
 		WHERE (at_us, id) > ($1, $2) ORDER BY at_us, id LIMIT $3`, at, id, limit)
 }
 

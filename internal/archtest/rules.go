@@ -72,7 +72,7 @@ func importTable() []importRule {
 		{"central/feed", with(sharedCore, "central/store", "central/fault"), "changes of every domain pass through it"},
 		{"central/regions", with(domains(), "replication/...", "proto/..."), "it ends the link"},
 		{"central/enrolment", with(domains(), "replication/identity", "replication/seal", "replication/gossip"), "it issues the certificates and keys that nodes use"},
-		{"central/api", with(domains(), "central/regions", "replication/identity", "proto/..."), "it speaks to services, not to SQL"},
+		{"central/api", with(domains(), "central/regions", "radius/vendor", "replication/identity", "proto/..."), "it speaks to services, not to SQL"},
 		{"central/console", with(domains(), "central/regions", "central/api"), "it speaks to services, not to SQL"},
 		{"central/*", domains(), "a domain declares the Store it needs and never sees SQL"},
 		{"central/*/...", domains(), "a domain declares the Store it needs and never sees SQL"},
