@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -15,29 +16,36 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"meridian/central/api"
+	"meridian/cmd/meridian/apiclient"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/internal/sheet"
 	"meridian/internal/tariff"
 )
 
 func (c *ctl) catalog() *cobra.Command {
-	return group("catalog", "The published catalog", c.publish(), c.publishTable(), c.catalogStatus("meridian ctl catalog status"),
-		c.show("budgets OFFERING", "Show what is left of the budgets and counts of an offering's promotions, by region", "catalog budgets student", 1, "/v1/offerings/%s/budgets"))
+	return group("catalog", "Publish and list offerings", c.publish(), c.listOfferings(), c.publishTable(), c.catalogStatus("meridian ctl catalog status --dir .demo"),
+		c.show("budgets OFFERING", "Show what is left of an offering's promotion budgets, by region", "catalog budgets flat-home --dir .demo", 1, "/v1/offerings/%s/budgets"))
 }
 
 func (c *ctl) publish() *cobra.Command {
 	var urgent, key string
 	cmd := &cobra.Command{
-		Use: "publish FILE", Short: "Publish the offerings of a tariff sheet", Args: cobra.ExactArgs(1),
-		Long: "Each offering becomes its next version and goes to every region. A price of zero is kept as a proposal until\n" +
-			"another admin approves it. So is a valid-from nearer than the centre's lead time, when --urgent says why; a region\n" +
-			"that is cut off goes on by the version before until it has the new one.",
-		Example: "  meridian ctl catalog publish deploy/catalog/demo/flat-home.yaml",
+		Use: "publish FILE", Short: "Publish the offerings of a catalog file", Args: cobra.ExactArgs(1),
+		Long: "Publishes each offering of FILE as its next version and sends it to every region. FILE may be - for standard input.\n" +
+			"An offering without a zone gets the installation's time zone.\n\n" +
+			"valid_from must be at least the lead time ahead (catalog_lead_time, 72 hours by default), so that a region that is\n" +
+			"offline gets the version before it applies. A new offering is exempt while the installation has no subscriptions.\n" +
+			"To publish sooner, give --urgent. An offline region keeps charging by the previous version until it reconnects.\n\n" +
+			"--urgent and a price of zero need a second admin's approval (meridian ctl proposal), unless that is waived because\n" +
+			"the installation has only ever had one admin.",
+		Example: "  meridian catalog example starter > starter.yaml\n" +
+			"  meridian ctl catalog publish starter.yaml --dir .demo --urgent 'launch today'",
 	}
-	cmd.Flags().StringVar(&urgent, "urgent", "", "`reason` for a valid-from within the lead time")
-	cmd.Flags().StringVar(&key, "key", "", "idempotency `key`: repeated with it, the request has one effect (default: a new one)")
+	cmd.Flags().StringVar(&urgent, "urgent", "", "publish within the lead time, for this `reason`")
+	cmd.Flags().StringVar(&key, "key", "", keyUsage)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		text, err := withPrefixes(args[0])
+		text, err := catalogText(cmd, args[0])
 		if err != nil {
 			return err
 		}
@@ -50,24 +58,53 @@ func (c *ctl) publish() *cobra.Command {
 			path += "?urgent=" + url.QueryEscape(urgent)
 		}
 		answer, err := client.SendText(cmd.Context(), path, newKey(key), "application/yaml", text)
+		var refused *apiclient.APIError
+		if errors.As(err, &refused) { // the API's remedy names its query parameter
+			refused.Remedy = strings.Replace(refused.Remedy, "ask with ?urgent=REASON", "add --urgent 'REASON'", 1)
+		}
 		return c.print(cmd, answer, err)
 	}
-	return cmd
+	return withoutFields(cmd, "hash")
+}
+
+// catalogText reads a catalog file, or standard input for "-".
+func catalogText(cmd *cobra.Command, file string) ([]byte, error) {
+	if file != "-" {
+		return withPrefixes(file)
+	}
+	text, err := io.ReadAll(io.LimitReader(cmd.InOrStdin(), api.MaxCatalog+1)) // the centre refuses a longer one
+	if err != nil {
+		return nil, exitcode.Misuse("cannot read the catalog from standard input: %w", err)
+	}
+	return text, nil
+}
+
+func (c *ctl) listOfferings() *cobra.Command {
+	var after string
+	cmd := &cobra.Command{
+		Use: "list", Short: "List the published offering versions, up to 500 at a time", Args: cobra.NoArgs,
+		Example: examples("ctl catalog list --dir .demo"),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return c.get(cmd, "/v1/offerings?"+url.Values{"after": {after}, "limit": {fmt.Sprint(maxPage)}}.Encode())
+		},
+	}
+	cmd.Flags().StringVar(&after, "after", "", "start after the offering with this `id`")
+	return withoutFields(cmd, "hash")
 }
 
 // withPrefixes reads a sheet with the prefix files that lie beside it.
 func withPrefixes(file string) ([]byte, error) {
 	data, err := os.ReadFile(file)
 	if err != nil {
-		return nil, exitcode.Misuse("tariff sheet: %w", err)
+		return nil, exitcode.Misuse("cannot read the catalog file: %w", err)
 	}
 	root, err := os.OpenRoot(filepath.Dir(file))
 	if err != nil {
-		return nil, exitcode.Misuse("tariff sheet: %w", err)
+		return nil, exitcode.Misuse("cannot read the catalog file: %w", err)
 	}
 	defer root.Close()
 	if data, err = sheet.Inline(data, root.FS()); err != nil {
-		return nil, exitcode.Misuse("tariff sheet %s: %w", file, err)
+		return nil, exitcode.Misuse("catalog file %s: %w", file, err)
 	}
 	return data, nil
 }
@@ -75,17 +112,17 @@ func withPrefixes(file string) ([]byte, error) {
 func (c *ctl) publishTable() *cobra.Command {
 	var key string
 	cmd := &cobra.Command{
-		Use: "table NAME FILE", Short: "Publish a table of destinations that offerings share", Args: cobra.ExactArgs(2),
-		Long: "FILE is CSV with the columns prefix and zone. The table becomes the next version of NAME and goes to every region.\n" +
-			"Offerings that name it (table: NAME) keep the version that they were published with: publish them again to have\n" +
-			"them rate by this one.",
-		Example: "  meridian ctl catalog table world world.csv",
+		Use: "table NAME FILE", Short: "Publish a table of call destinations that offerings share", Args: cobra.ExactArgs(2),
+		Long: "Publishes FILE, which has the columns prefix and zone, as the next version of table NAME. No price changes yet:\n" +
+			"an offering that names the table (table: NAME) uses the new version once it is published again.",
+		Example: "  printf 'prefix,zone\\n+49,national\\n+1,america\\n' > world.csv\n" +
+			"  meridian ctl catalog table world world.csv --dir .demo",
 	}
-	cmd.Flags().StringVar(&key, "key", "", "idempotency `key`: repeated with it, the request has one effect (default: a new one)")
+	cmd.Flags().StringVar(&key, "key", "", keyUsage)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		table, err := os.ReadFile(args[1])
 		if err != nil {
-			return exitcode.Misuse("table of destinations: %w", err)
+			return exitcode.Misuse("cannot read the table: %w", err)
 		}
 		client, err := c.client()
 		if err != nil {
@@ -133,15 +170,15 @@ func (c *ctl) catalogStatus(example string) *cobra.Command {
 	var asJSON bool
 	cmd := &cobra.Command{
 		Use: "status", Short: "Show which regions have which offering version", Args: cobra.NoArgs,
-		Long: "Of each published version: since when it is valid, how many regions have said that they have it, and which have\n" +
-			"not. A region that this server has not heard since it started is unheard.",
+		Long: "Shows when each published version becomes valid, and which regions have confirmed that they have it. \"unheard\" means\n" +
+			"that the region has not contacted this centre server since the server started.",
 		Example: "  " + example,
 	}
 	f := cmd.Flags()
-	f.StringVar(&offering, "offering", "", "only the versions of this `id`")
-	f.StringVar(&after, "after", "", "offerings whose id comes after this `id`")
+	f.StringVar(&offering, "offering", "", "only the versions of the offering with this `id`")
+	f.StringVar(&after, "after", "", "start after the offering with this `id`")
 	f.IntVar(&limit, "limit", 100, "most versions to show, 1 to 500")
-	f.BoolVar(&asJSON, "json", false, "print the API's answer")
+	f.BoolVar(&asJSON, "json", false, "print JSON")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		client, err := c.client()
 		if err != nil {
@@ -149,12 +186,15 @@ func (c *ctl) catalogStatus(example string) *cobra.Command {
 		}
 		q := url.Values{"limit": {fmt.Sprint(limit)}, "offering": {offering}, "after": {after}}
 		answer, err := client.Raw(cmd.Context(), "/v1/catalog/status?"+q.Encode())
-		if err != nil || asJSON {
+		if asJSON {
+			c.json = true
+		}
+		if err != nil || c.json || c.output == outputJSON {
 			return c.print(cmd, answer, err)
 		}
 		var in catalogAnswer
 		if err := json.Unmarshal([]byte(answer), &in); err != nil {
-			return exitcode.Check("the answer is not the catalog's status: %w", err)
+			return exitcode.Check("the response is not a catalog status: %w", err)
 		}
 		return in.print(cmd.OutOrStdout())
 	}
@@ -215,13 +255,13 @@ func (c *ctl) proposals() *cobra.Command {
 			Outcome string `json:"outcome"`
 		}
 		d.Outcome = outcome
-		cmd := &cobra.Command{Use: use + " ID", Short: short, Args: cobra.ExactArgs(1), Example: "  meridian ctl proposal " + use + " 6f1c…"}
+		cmd := &cobra.Command{Use: use + " ID", Short: short, Args: cobra.ExactArgs(1), Example: "  meridian ctl proposal " + use + " PROPOSAL_ID --dir .demo"}
 		cmd.PreRun = func(_ *cobra.Command, args []string) { d.ID = args[0] }
 		c.write(cmd, "/v1/proposals/decide", func() any { return d })
 		return cmd
 	}
-	return group("proposal", "What waits for a second person",
-		c.show("list", "List what waits for a second admin", "proposal list", 0, "/v1/proposals"),
-		decide("approve", "approved", "Approve another admin's proposal; it is carried out at once"),
-		decide("reject", "rejected", "Reject a proposal, or take one's own back"))
+	return group("proposal", "Approve or reject changes that need a second admin",
+		c.show("list", "List the proposals that wait for approval", "proposal list --dir .demo", 0, "/v1/proposals"),
+		decide("approve", "approved", "Approve another admin's proposal and carry it out"),
+		decide("reject", "rejected", "Reject a proposal, or withdraw your own"))
 }

@@ -22,16 +22,17 @@ type aboutRegion struct {
 func (b *aboutRegion) flags(cmd *cobra.Command) {
 	f := cmd.Flags()
 	f.StringVar(&b.Region, "region", "", "the region's `name`")
-	f.StringVar(&b.Reason, "reason", "", "what happened and what was decided")
+	f.StringVar(&b.Reason, "reason", "", "`text` that says what happened and what was decided")
 }
 
 func (c *ctl) closeRegion() *cobra.Command {
 	var b aboutRegion
 	cmd := &cobra.Command{
-		Use: "close", Short: "Propose the end of a region that is lost for good", Args: cobra.NoArgs,
-		Long: "Another admin approves it (meridian ctl proposal). Then nothing is taken of the region any more, its epoch ends with the\n" +
-			"last entry accepted, and what its leases had goes to suspense: nobody can know what it still spent.",
-		Example: "  meridian ctl region close --region north --reason 'the site burnt down, no disk was saved'",
+		Use: "close", Short: "Close a region that is permanently lost", Args: cobra.NoArgs,
+		Long: "Proposes to close a region; another admin must approve (meridian ctl proposal). The centre then accepts nothing more\n" +
+			"from the region, and its epoch ends at the last accepted ledger entry. The money leased to the region goes to\n" +
+			"suspense, because nobody knows how much of it was spent.",
+		Example: "  meridian ctl region close --dir .demo --region north --reason 'the site burnt down and no disk was saved'",
 	}
 	b.flags(cmd)
 	c.write(cmd, "/v1/regions/close", func() any { return b })
@@ -43,14 +44,15 @@ func (c *ctl) closeRegion() *cobra.Command {
 func (c *ctl) releaseSuspense() *cobra.Command {
 	var b aboutRegion
 	cmd := &cobra.Command{
-		Use: "release-suspense", Short: "Give back what an ended epoch had, as a named loss", Args: cobra.NoArgs,
-		Long: "The first call proposes it, and another admin approves it. The next one gives back what the region had, 500 buckets a page,\n" +
-			"until nothing is left; --after goes on where one was cut off. Repeated, it gives nothing twice.",
-		Example: "  meridian ctl region release-suspense --region north --reason 'no disk of it was found'",
+		Use: "release-suspense", Short: "Return an ended epoch's suspended money to customers", Args: cobra.NoArgs,
+		Long: "Returns the money in suspense to its accounts. Whatever the region spent without reporting it is the provider's loss.\n\n" +
+			"The first call makes a proposal, which another admin approves. The second call returns the money, 500 buckets at a\n" +
+			"time. Repeating it returns nothing twice; --after resumes an interrupted run.",
+		Example: "  meridian ctl region release-suspense --dir .demo --region north --reason 'no disk was found'",
 	}
 	b.flags(cmd)
-	cmd.Flags().StringVar(&b.After, "after", "", "go on after this `bucket`")
-	cmd.Flags().Uint64Var(&b.Epoch, "epoch", 0, "the `epoch` that has ended (default: the newest)")
+	cmd.Flags().StringVar(&b.After, "after", "", "resume after this `bucket`")
+	cmd.Flags().Uint64Var(&b.Epoch, "epoch", 0, "`number` of the ended epoch (default: the latest)")
 	c.writePages(cmd, "/v1/regions/release-suspense", &b)
 	mustMark(cmd, "region")
 	mustMark(cmd, "reason")
@@ -60,11 +62,13 @@ func (c *ctl) releaseSuspense() *cobra.Command {
 func (c *ctl) reseal() *cobra.Command {
 	var b aboutRegion
 	cmd := &cobra.Command{
-		Use: "reseal", Short: "Seal a region's passwords and NAS secrets anew with its newest key", Args: cobra.NoArgs,
-		Long: "It goes on, 500 a page, until no older key is left but those of accounts that are moving. The last answer names the keys that are still needed\n" +
-			"(keys_needed): the others may be taken out, first of the centre's file, and of the nodes' once the region has all of its feed (docs/keys.md). Given again, it goes on where it was cut off.\n" +
-			"Until the region has what was sealed anew, orders and changes of those subscriptions wait behind it: choose an hour when its line is good.",
-		Example: "  meridian ctl region reseal --region north",
+		Use: "reseal", Short: "Re-encrypt a region's passwords and NAS secrets with its newest key", Args: cobra.NoArgs,
+		Long: "Re-encrypts credentials, 500 at a time, except those of accounts that are moving to another region. Run it again to\n" +
+			"resume after an interruption. Orders and other changes for these subscriptions queue behind the new credentials, so\n" +
+			"choose a time when the region's link is good.\n\n" +
+			"The last response lists the keys still in use (keys_needed). Remove the others from the centre's key file first, and\n" +
+			"from the nodes' once the region has received all changes.",
+		Example: "  meridian ctl region reseal --dir .demo --region north",
 	}
 	cmd.Flags().StringVar(&b.Region, "region", "", "the region's `name`")
 	c.writePages(cmd, "/v1/regions/reseal", &b)
@@ -75,16 +79,18 @@ func (c *ctl) reseal() *cobra.Command {
 func (c *ctl) newEpoch() *cobra.Command {
 	var b aboutRegion
 	cmd := &cobra.Command{
-		Use: "new-epoch", Short: "Give a region that was restored, or is set up anew, its next epoch", Args: cobra.NoArgs,
-		Long: "The first call proposes it, and another admin approves it: then the present epoch ends with the last entry accepted, and what its\n" +
-			"leases had goes to suspense (meridian ctl region release-suspense gives it back). The next call tells the region's feed of its\n" +
-			"subscriptions, 500 a page, until the epoch is ready: given again, it goes on where it was cut off. Only the ledger that --heir names may take the epoch: the refusal in the status of\n" +
-			"the region's leader says where its ledger ends.",
-		Example: "  meridian ctl region new-epoch --region north --heir 1/1200/9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08 --reason 'restored from the backup of Monday'\n" +
-			"  meridian ctl region new-epoch --region north --heir new --reason 'the site was built again'",
+		Use: "new-epoch", Short: "Start a new epoch for a region that was restored or rebuilt", Args: cobra.NoArgs,
+		Long: "The first call makes a proposal, which another admin approves. The current epoch then ends at the last accepted\n" +
+			"ledger entry, and the money leased to the region goes to suspense (see meridian ctl region release-suspense).\n\n" +
+			"The second call queues the region's subscriptions for it, 500 at a time, until the new epoch is ready. Run it again\n" +
+			"to resume after an interruption.\n\n" +
+			"--heir names the successor ledger, the only one that may start the epoch. The status of the region's leader shows\n" +
+			"it in the centre's refusal. For a region rebuilt from scratch, write \"new\".",
+		Example: "  meridian ctl region new-epoch --dir .demo --region north --heir EPOCH/SEQ/HASH --reason 'restored from backup'\n" +
+			"  meridian ctl region new-epoch --dir .demo --region north --heir new --reason 'the site was rebuilt'",
 	}
 	b.flags(cmd)
-	cmd.Flags().StringVar(&b.Heir, "heir", "", "the `ledger` that takes the epoch, EPOCH/SEQ/HASH, or new")
+	cmd.Flags().StringVar(&b.Heir, "heir", "", "the successor `ledger`: EPOCH/SEQ/HASH, or new")
 	c.writePages(cmd, "/v1/regions/new-epoch", &b)
 	mustMark(cmd, "region")
 	mustMark(cmd, "reason")
@@ -94,15 +100,16 @@ func (c *ctl) newEpoch() *cobra.Command {
 func (c *ctl) takeRelease() *cobra.Command {
 	var b aboutRegion
 	cmd := &cobra.Command{
-		Use: "take-release", Short: "Give an account a home whose release was refused for review", Args: cobra.NoArgs,
-		Long: "An account that moves is served nowhere when the centre cannot take in that its old home has released it: the entry is among the reviews\n" +
-			"(meridian ctl region reviews). Another admin approves this; then the account is at home where it was to move, or in the region that --to names.",
-		Example: "  meridian ctl region take-release --region north --epoch 1 --seq 1207 --reason 'its closed subscription was entered by hand'",
+		Use: "take-release", Short: "Complete an account move that is held for review", Args: cobra.NoArgs,
+		Long: "When the centre cannot accept the ledger entry by which a region released a moving account, no region serves that\n" +
+			"account. meridian ctl region reviews lists the entry. This command proposes to accept it. Once another admin\n" +
+			"approves, the account's home is the region it was moving to, or the one that --to names.",
+		Example: "  meridian ctl region take-release --dir .demo --region north --epoch 1 --seq 1207 --reason 'checked against the order'",
 	}
 	b.flags(cmd)
-	cmd.Flags().Uint64Var(&b.Epoch, "epoch", 1, "the `epoch` of the entry")
-	cmd.Flags().Uint64Var(&b.Seq, "seq", 0, "the `number` of the entry that released the account")
-	cmd.Flags().StringVar(&b.To, "to", "", "the `region` that becomes its home (default: where it was to move)")
+	cmd.Flags().Uint64Var(&b.Epoch, "epoch", 1, "the entry's `epoch`")
+	cmd.Flags().Uint64Var(&b.Seq, "seq", 0, "sequence `number` of the entry that released the account")
+	cmd.Flags().StringVar(&b.To, "to", "", "the new home `region` (default: the one it was moving to)")
 	c.write(cmd, "/v1/regions/take-release", func() any { return b })
 	mustMark(cmd, "region")
 	mustMark(cmd, "seq")

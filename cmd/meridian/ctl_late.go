@@ -30,7 +30,7 @@ const (
 )
 
 func (c *ctl) late() *cobra.Command {
-	return group("late", "Entries of an ended epoch that were found later",
+	return group("late", "Settle ledger entries that were found after their epoch ended",
 		c.lateExport(), c.lateUpload(), c.lateShow(), c.lateReconcile(), c.lateSettle())
 }
 
@@ -43,13 +43,13 @@ type lateSource struct {
 func (s *lateSource) flags(cmd *cobra.Command, file bool) {
 	f := cmd.Flags()
 	if file {
-		f.StringVar(&s.file, "file", "", "`file` that late export wrote")
+		f.StringVar(&s.file, "file", "", "`file` written by late export")
 	}
 	f.StringVar(&s.dir, "dir", "", "data `directory` of a stopped node")
-	f.StringVar(&s.key, "key-file", "", "`file` with the keys that the node's data is sealed with, for --dir")
-	f.StringVar(&s.edge, "edge", "", "`URL` of a node that runs, and that the centre refuses")
-	f.Uint64Var(&s.epoch, "epoch", 0, "the `epoch` that has ended (default: the newest of the directory)")
-	f.StringVar(&s.previous, "previous", "", "`hash` before the directory's first entry, where it does not say it: of an epoch that its node has left since")
+	f.StringVar(&s.key, "key-file", "", "key `file` that encrypts the node's data, for --dir")
+	f.StringVar(&s.edge, "edge", "", "`URL` of a running node that the centre refuses")
+	f.Uint64Var(&s.epoch, "epoch", 0, "`number` of the ended epoch (default: the latest in the directory)")
+	f.StringVar(&s.previous, "previous", "", "`hash` of the entry before the directory's first; needed for an epoch that the node has since left")
 	names := []string{"dir", "edge"}
 	if file {
 		names = append(names, "file")
@@ -90,7 +90,7 @@ func (s *lateSource) read(ctx context.Context, c *ctl) (l latefile.Ledger, err e
 		l.Sign(book)
 	}
 	if len(l.Entries) == 0 {
-		return l, exitcode.Check("nothing is there that the centre had not acknowledged")
+		return l, exitcode.Check("there are no late entries: the centre has acknowledged everything this node wrote")
 	}
 	return l, nil
 }
@@ -107,7 +107,7 @@ func (s *lateSource) readDir() (l latefile.Ledger, err error) {
 		return latefile.Of(&reports[0]), nil
 	}
 	if s.epoch == 0 {
-		return l, fmt.Errorf("%w: where only segments are left, name their --epoch", err)
+		return l, fmt.Errorf("%w: if only ledger segments are left, give their --epoch", err)
 	}
 	l.Epoch = s.epoch
 	err = store.ReadEnded(s.dir, ring, s.epoch, func(e verify.RawEntry) error {
@@ -126,7 +126,7 @@ func (s *lateSource) readDir() (l latefile.Ledger, err error) {
 	}
 	hash, err := hex.DecodeString(s.previous)
 	if err != nil || len(hash) != len(l.Previous) {
-		return l, fmt.Errorf("its first entry is %d, and it does not say which hash that follows: give --previous", l.First)
+		return l, fmt.Errorf("the first entry is %d, and the hash of the entry before it is not stored here: give it with --previous", l.First)
 	}
 	l.Previous = journal.Hash(hash)
 	return l, nil
@@ -136,8 +136,8 @@ func (c *ctl) lateExport() *cobra.Command {
 	var s lateSource
 	var out string
 	cmd := &cobra.Command{
-		Use: "export", Short: "Write what a node has and the centre never took into a file", Args: cobra.NoArgs,
-		Long:    "For a disk that cannot be brought to where the centre is reached. The node's directory is only read.",
+		Use: "export", Short: "Save a node's unsent ledger entries to a file", Args: cobra.NoArgs,
+		Long:    "Use this when the node's disk cannot be brought to a machine that reaches the centre. The data directory is only read.",
 		Example: "  meridian ctl region late export --dir /mnt/found/north-2 --key-file data.keys --out north-2.late",
 	}
 	s.flags(cmd, false)
@@ -167,14 +167,16 @@ func (c *ctl) lateUpload() *cobra.Command {
 	var s lateSource
 	var key string
 	cmd := &cobra.Command{
-		Use: "upload", Short: "Give the centre what an ended epoch's node had written and it never took", Args: cobra.NoArgs,
-		Long: "The entries are kept apart: nothing is posted before two persons approve it (late reconcile). Each must follow the last accepted one\n" +
-			"by its hash; what parts from the ledger is kept as evidence, and the exit status is 1. Repeated, or from a second disk, it adds only what is new.",
-		Example: "  meridian ctl region late upload --dir /mnt/found/north-2 --key-file data.keys\n" +
-			"  meridian ctl region late upload --edge http://127.0.1.1:8090 --token-file admin.token",
+		Use: "upload", Short: "Upload a node's unsent ledger entries to the centre", Args: cobra.NoArgs,
+		Long: "The centre stores the entries separately and posts nothing until that is approved (meridian ctl region late reconcile).\n" +
+			"Each entry's hash must chain to the last accepted one. Entries that diverge are kept as evidence, and the exit status\n" +
+			"is then 1. Uploading again, or from a second disk, adds only new entries.\n\n" +
+			"Here --dir is the node's data directory. Name the centre with MERIDIAN_DIR, or with --url and --token-file.",
+		Example: "  meridian ctl region late upload --dir /mnt/found/north-2 --key-file data.keys --token-file .demo/keys/admin.token\n" +
+			"  meridian ctl region late upload --edge http://127.0.1.1:8090 --token-file .demo/keys/admin.token",
 	}
 	s.flags(cmd, true)
-	cmd.Flags().StringVar(&key, "key", "", "idempotency `key` (default: a new one)")
+	cmd.Flags().StringVar(&key, "key", "", keyUsage)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		l, err := s.read(cmd.Context(), c)
 		if err != nil {
@@ -216,7 +218,7 @@ func (c *ctl) sendLate(cmd *cobra.Command, l *latefile.Ledger, key string) error
 			Parts string `json:"parts"`
 		}
 		if err := json.Unmarshal([]byte(answer), &got); err != nil {
-			return exitcode.Check("the answer is not JSON: %w", err)
+			return exitcode.Check("the response is not JSON: %w", err)
 		}
 		if parts == "" {
 			parts = got.Parts
@@ -227,7 +229,7 @@ func (c *ctl) sendLate(cmd *cobra.Command, l *latefile.Ledger, key string) error
 		at += n
 	}
 	if parts != "" {
-		return exitcode.Check("this disk parts from the ledger, %s: what follows is kept as evidence and is not settled; look at the other disks first", parts)
+		return exitcode.Check("this disk diverges from the ledger, %s: the later entries are kept as evidence and will not be settled; check the other disks first", parts)
 	}
 	return nil
 }
@@ -235,14 +237,15 @@ func (c *ctl) sendLate(cmd *cobra.Command, l *latefile.Ledger, key string) error
 func (c *ctl) lateShow() *cobra.Command {
 	var b aboutRegion
 	cmd := &cobra.Command{
-		Use: "show", Short: "Show what settling an ended epoch's late entries would do", Args: cobra.NoArgs,
-		Long: "For each account and bucket: what was in suspense, what the late entries spent, took in and borrowed, how much of that counts, is the\n" +
-			"operator's loss or void, and what is given back; and each entry that does not count whole, with the reason. First comes what the region's\n" +
-			"nodes signed: up to which entry their heads vouch for the ledger, and which node signed another one.",
-		Example: "  meridian ctl region late show --region north --epoch 1",
+		Use: "show", Short: "Preview the settlement of an ended epoch's late entries", Args: cobra.NoArgs,
+		Long: "Shows up to which entry the nodes' signed checkpoints confirm the ledger, and any node that signed a different one.\n\n" +
+			"For each account and bucket, it then shows the amount in suspense; what the late entries spent, credited and\n" +
+			"borrowed; how much of that is charged, written off or void; and what is refunded. Entries that do not count in full\n" +
+			"are listed with the reason.",
+		Example: "  meridian ctl region late show --dir .demo --region north --epoch 1",
 	}
 	cmd.Flags().StringVar(&b.Region, "region", "", "the region's `name`")
-	cmd.Flags().Uint64Var(&b.Epoch, "epoch", 0, "the `epoch` that has ended (default: the newest)")
+	cmd.Flags().Uint64Var(&b.Epoch, "epoch", 0, "`number` of the ended epoch (default: the latest)")
 	mustMark(cmd, "region")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		client, err := c.client()
@@ -271,18 +274,19 @@ func (c *ctl) lateShow() *cobra.Command {
 func (c *ctl) lateReconcile() *cobra.Command {
 	var b aboutRegion
 	cmd := &cobra.Command{
-		Use: "reconcile", Short: "Propose to settle late entries as late show says", Args: cobra.NoArgs,
-		Long: "Another admin approves it (meridian ctl proposal); then meridian ctl region late settle does it. The last entry and its hash are those\n" +
-			"of late show: entries that come later need a proposal of their own. Entries that signed heads contradict are refused: settle up to the one\n" +
-			"that is vouched for, or find out who is right and say how many contradict.",
-		Example: "  meridian ctl region late reconcile --region north --epoch 1 --through 1200 --hash 9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08 --reason 'the disk of north-2 was found'",
+		Use: "reconcile", Short: "Propose to settle late entries as previewed", Args: cobra.NoArgs,
+		Long: "Take --through and --hash from meridian ctl region late show. Once another admin has approved the proposal, run\n" +
+			"meridian ctl region late settle. Entries that are uploaded later need a proposal of their own.\n\n" +
+			"Entries that contradict signed checkpoints are refused. Either settle only up to the last confirmed entry, or find\n" +
+			"out which is right and give the number of contradicting checkpoints with --contradicted.",
+		Example: "  meridian ctl region late reconcile --dir .demo --region north --epoch 1 --through 1200 --hash HASH --reason 'the disk of north-2 was found'",
 	}
 	b.flags(cmd)
 	f := cmd.Flags()
-	f.Uint64Var(&b.Epoch, "epoch", 0, "the `epoch` that has ended (default: the newest)")
-	f.Uint64Var(&b.Through, "through", 0, "`number` of the last late entry that is settled")
-	f.StringVar(&b.Hash, "hash", "", "its `hash`")
-	f.IntVar(&b.Contradicted, "contradicted", 0, "`number` of signed heads that contradict what is settled, as was looked into")
+	f.Uint64Var(&b.Epoch, "epoch", 0, "`number` of the ended epoch (default: the latest)")
+	f.Uint64Var(&b.Through, "through", 0, "sequence `number` of the last entry to settle")
+	f.StringVar(&b.Hash, "hash", "", "that entry's `hash`")
+	f.IntVar(&b.Contradicted, "contradicted", 0, "`number` of contradicting signed checkpoints that you have examined and accept")
 	c.write(cmd, "/v1/regions/late/reconcile", func() any { return b })
 	for _, name := range []string{"region", "reason", "through", "hash"} {
 		mustMark(cmd, name)
@@ -293,12 +297,12 @@ func (c *ctl) lateReconcile() *cobra.Command {
 func (c *ctl) lateSettle() *cobra.Command {
 	var b aboutRegion
 	cmd := &cobra.Command{
-		Use: "settle", Short: "Settle late entries that two persons approved, and give back what is left", Args: cobra.NoArgs,
-		Long:    "It goes on page by page until nothing is left. Each entry is settled once: a run that was cut off is given again.",
-		Example: "  meridian ctl region late settle --region north --epoch 1 --reason 'the disk of north-2 was found'",
+		Use: "settle", Short: "Settle approved late entries and refund the remaining suspense", Args: cobra.NoArgs,
+		Long:    "Works page by page until done. Each entry is settled once, so an interrupted run can be repeated.",
+		Example: "  meridian ctl region late settle --dir .demo --region north --epoch 1 --reason 'the disk of north-2 was found'",
 	}
 	b.flags(cmd)
-	cmd.Flags().Uint64Var(&b.Epoch, "epoch", 0, "the `epoch` that has ended (default: the newest)")
+	cmd.Flags().Uint64Var(&b.Epoch, "epoch", 0, "`number` of the ended epoch (default: the latest)")
 	c.writePages(cmd, "/v1/regions/late/settle", &b)
 	mustMark(cmd, "region")
 	mustMark(cmd, "reason")

@@ -14,27 +14,29 @@ func (c *ctl) nas() *cobra.Command {
 		Calls   string `json:"calls"`
 	}
 	cmd := &cobra.Command{
-		Use: "nas", Short: "List the NAS, say what services one gives, change or remove it", Args: cobra.NoArgs,
-		Long: "Without --service its sessions are of the main service of each subscription. A NAS that gives calls beside it,\n" +
-			"a gateway in front of internet and telephony, has --calls: a request whose Called-Station-Id is a telephone number\n" +
-			"is of that service. It holds for sessions that begin from then on.",
-		Example: "  meridian ctl nas --nas gateway-1 --service voice\n  meridian ctl nas --nas bng-1 --service internet --calls voice\n  meridian ctl nas change --nas bng-1 --coa 192.0.2.1:3799",
+		Use: "nas", Short: "Register, list, change and remove NAS", Args: subcommandOnly,
+		Long: "Manages the NAS that may send RADIUS packets to a region.\n\n" +
+			"Without a subcommand, it sets the services of one NAS, for sessions that start from then on. By default a session\n" +
+			"belongs to the subscription's main service. For a gateway that carries both internet and calls, use --calls.",
+		Example: "  meridian ctl nas list --dir .demo\n" +
+			"  meridian ctl nas --dir .demo --nas nas-1 --service internet --calls voice",
 	}
 	f := cmd.Flags()
 	f.StringVar(&n.NAS, "nas", "", "the NAS's `id`")
-	f.StringVar(&n.Service, "service", "", "the `service` of its sessions, as offerings name it")
-	f.StringVar(&n.Calls, "calls", "", "the `service` of those that name a number")
+	f.StringVar(&n.Service, "service", "", serviceUsage)
+	f.StringVar(&n.Calls, "calls", "", callsUsage)
 	c.write(cmd, "/v1/nas/services", func() any { return n })
 	mustMark(cmd, "nas")
-	cmd.AddCommand(c.listNAS(), c.changeNAS(), c.removeNAS())
+	cmd.AddCommand(c.createNAS(), c.listNAS(), c.changeNAS(), c.removeNAS())
 	return cmd
 }
 
 func (c *ctl) listNAS() *cobra.Command {
 	var region, after string
 	cmd := &cobra.Command{
-		Use: "list", Short: "List the registry by id, 500 at a time", Args: cobra.NoArgs,
-		Example: "  meridian ctl nas list --region north\n  meridian ctl nas list --after bng-500",
+		Use: "list", Short: "List the NAS by id, up to 500 at a time", Args: cobra.NoArgs,
+		Example: "  meridian ctl nas list --dir .demo\n" +
+			"  meridian ctl nas list --dir .demo --region north --after nas-1",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			client, err := c.client()
 			if err != nil {
@@ -44,8 +46,8 @@ func (c *ctl) listNAS() *cobra.Command {
 			return c.print(cmd, answer, err)
 		},
 	}
-	cmd.Flags().StringVar(&region, "region", "", "those of a `region` (default: of all)")
-	cmd.Flags().StringVar(&after, "after", "", "go on after this `id`")
+	cmd.Flags().StringVar(&region, "region", "", "only the NAS of this `region`")
+	cmd.Flags().StringVar(&after, "after", "", "start after this `id`")
 	return cmd
 }
 
@@ -54,10 +56,10 @@ func (c *ctl) removeNAS() *cobra.Command {
 		NAS string `json:"nas"`
 	}
 	cmd := &cobra.Command{
-		Use: "remove", Short: "Take a NAS out of the registry", Args: cobra.NoArgs,
-		Long: "As soon as its region has it, the region refuses its packets, charges what the sessions there have used and ends them.\n" +
-			"The NAS itself is not told: take its subscribers off it first. Another NAS may have its address.",
-		Example: "  meridian ctl nas remove --nas bng-1",
+		Use: "remove", Short: "Remove a NAS", Args: cobra.NoArgs,
+		Long: "Removes a NAS. Its region then refuses its packets, and charges and closes its sessions. The NAS itself is not\n" +
+			"notified, so move its subscribers elsewhere first. Another NAS may then use its address.",
+		Example: "  meridian ctl nas remove --dir .demo --nas nas-3",
 	}
 	cmd.Flags().StringVar(&n.NAS, "nas", "", "the NAS's `id`")
 	c.write(cmd, "/v1/nas/remove", func() any { return n })
@@ -75,20 +77,22 @@ func (c *ctl) changeNAS() *cobra.Command {
 	}
 	cmd := &cobra.Command{
 		Use: "change", Short: "Change a NAS's address, vendor, CoA address or shared secret", Args: cobra.NoArgs,
-		Long:    "What is not named stays. It holds as soon as the region has it; a new secret replaces the old one at once.",
-		Example: "  meridian ctl nas change --nas bng-1 --coa 192.0.2.1:3799\n  meridian ctl nas change --nas bng-1 --new-secret < secret.txt",
+		Long: "Changes only what the flags name. The change applies as soon as the region receives it. A new secret replaces the\n" +
+			"old one at once.",
+		Example: "  meridian ctl nas change --dir .demo --nas nas-2 --coa 127.0.2.2:3799\n" +
+			"  echo 'another-shared-secret' | meridian ctl nas change --dir .demo --nas nas-2 --new-secret",
 	}
 	f := cmd.Flags()
 	f.StringVar(&n.NAS, "nas", "", "the NAS's `id`")
-	f.StringVar(&n.Address, "address", "", "the source `address` of its packets")
-	f.StringVar(&n.Vendor, "vendor", "", "its `make`, e.g. mikrotik")
-	f.StringVar(&n.CoA, "coa", "", "where it takes CoA and Disconnect, `address:port`")
-	secret := f.Bool("new-secret", false, "the first line of standard input is its shared secret from now on")
+	f.StringVar(&n.Address, "address", "", "source IP `address` of its RADIUS packets")
+	f.StringVar(&n.Vendor, "vendor", "", vendorUsage())
+	f.StringVar(&n.CoA, "coa", "", coaUsage)
+	secret := f.Bool("new-secret", false, "read a new shared secret from standard input")
 	cmd.PreRunE = func(cmd *cobra.Command, args []string) error {
 		if !*secret {
 			return nil
 		}
-		return passwordTo(&n.Secret)(cmd, args)
+		return secretTo(&n.Secret, "new shared secret")(cmd, args)
 	}
 	c.write(cmd, "/v1/nas/change", func() any { return n })
 	mustMark(cmd, "nas")

@@ -5,10 +5,11 @@ import "github.com/spf13/cobra"
 // operator says who may call the centre's and the regions' APIs.
 func (c *ctl) operator() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "operator", Short: "Say who may call the APIs", Args: cobra.NoArgs,
-		Example: "  meridian ctl operator add --login ann --role auditor < ann.token\n  meridian ctl operator revoke --login ann",
+		Use: "operator", Short: "Create, list and revoke staff users of the APIs", Args: subcommandOnly,
+		RunE:    func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+		Example: "  meridian ctl operator list --dir .demo",
 	}
-	cmd.AddCommand(c.show("list", "List who may call, and whose token was revoked", "operator list", 0, "/v1/operators"), c.addOperator(), c.revokeOperator())
+	cmd.AddCommand(withColumns(c.show("list", "List the staff users, including revoked ones", "operator list --dir .demo", 0, "/v1/operators"), "login role revoked"), c.addOperator(), c.revokeOperator())
 	return cmd
 }
 
@@ -19,15 +20,17 @@ func (c *ctl) addOperator() *cobra.Command {
 		Token string `json:"token"`
 	}
 	cmd := &cobra.Command{
-		Use: "add", Short: "Let somebody call, by a token of their own", Args: cobra.NoArgs,
-		Long: "The first line of standard input is the token, 20 random characters or more. Only its SHA-256 is kept.\n" +
-			"Who was revoked gets another token by the same login.",
-		Example: "  openssl rand -hex 24 > ann.token\n  meridian ctl operator add --login ann --role auditor < ann.token",
-		PreRunE: passwordTo(&o.Token),
+		Use: "create", Aliases: []string{"add"}, Short: "Create a staff user with an API token", Args: cobra.NoArgs,
+		Long: "Creates a staff user. Their token is generated (--new-token-file) or read from standard input, where it must be at\n" +
+			"least 20 random characters. The centre stores only its SHA-256. To give a user a new token or role, revoke the\n" +
+			"login and create it again.\n\n" +
+			"Creating a second admin ends the single-admin waiver for good: from then on, a proposal needs two admins.",
+		Example: "  meridian ctl operator create --dir .demo --login ann --role operator --new-token-file ann.token",
 	}
-	cmd.Flags().StringVar(&o.Login, "login", "", "the `name` that the audit log has")
-	cmd.Flags().StringVar(&o.Role, "role", "", "auditor reads, operator also writes, admin also manages catalog, regions and operators")
+	cmd.Flags().StringVar(&o.Login, "login", "", "the user's `name`, as the audit log will show it")
+	cmd.Flags().StringVar(&o.Role, "role", "", "`role`: auditor reads; operator also manages customers, payments and NAS; admin may do everything")
 	c.write(cmd, "/v1/operators", func() any { return o })
+	newTokenFlag(cmd, &o.Token)
 	mustMark(cmd, "login")
 	mustMark(cmd, "role")
 	return cmd
@@ -38,11 +41,12 @@ func (c *ctl) revokeOperator() *cobra.Command {
 		Login string `json:"login"`
 	}
 	cmd := &cobra.Command{
-		Use: "revoke", Short: "End somebody's token", Args: cobra.NoArgs,
-		Long:    "The centre refuses it at once, a region as soon as it hears of it: one that is cut off goes on to take it.",
-		Example: "  meridian ctl operator revoke --login ann",
+		Use: "revoke", Short: "Revoke a staff user's token", Args: cobra.NoArgs,
+		Long: "Revokes a token. The centre refuses it at once. A region that is offline accepts it until its link is back.\n" +
+			"The last admin cannot be revoked.",
+		Example: "  meridian ctl operator revoke --dir .demo --login LOGIN",
 	}
-	cmd.Flags().StringVar(&o.Login, "login", "", "the operator's `name`")
+	cmd.Flags().StringVar(&o.Login, "login", "", "the user's `name`")
 	c.write(cmd, "/v1/operators/revoke", func() any { return o })
 	mustMark(cmd, "login")
 	return cmd

@@ -17,7 +17,7 @@ type page struct {
 
 func readPage(answer string) (p page, err error) {
 	if err := json.Unmarshal([]byte(answer), &p); err != nil {
-		return p, exitcode.Check("the answer is not a page: %w", err)
+		return p, exitcode.Check("the response is not a page: %w", err)
 	}
 	return p, nil
 }
@@ -26,7 +26,7 @@ func readPage(answer string) (p page, err error) {
 // follows, each page under a key of its own, and print every answer.
 func (c *ctl) writePages(cmd *cobra.Command, path string, b *aboutRegion) {
 	var key string
-	cmd.Flags().StringVar(&key, "key", "", "idempotency `key`: page N has it with -N (default: a new one)")
+	cmd.Flags().StringVar(&key, "key", "", keyUsage)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		client, err := c.client()
 		if err != nil {

@@ -35,42 +35,45 @@ func (c *ctl) rerate() *cobra.Command {
 	var dry bool
 	var key string
 	cmd := &cobra.Command{
-		Use: "rerate", Short: "Price usage again by a corrected version, or usage that came late", Args: cobra.NoArgs,
-		Long: "First publish the version with the right prices. --dry-run says what a correction would come to; --propose asks\n" +
-			"for it; when another admin has approved the proposal, --run with its id does it, account by account. What was\n" +
-			"charged too much is given back to the buckets that had paid; what was charged too little is owed or waived. A record\n" +
-			"is corrected once by each version: a run that was cut off is given again.\n\n" +
-			"Each page of accounts is printed as JSON, and their sum on standard error. What cannot be corrected is counted under\n" +
-			"skipped; accounts of which the ledger does not tell all that is needed to be exact are named under estimated.",
-		Example: "  meridian ctl rerate --dry-run --offering prepaid-volume --version 2 --corrected 3 --to 2026-12-01T00:00:00Z\n" +
-			"  meridian ctl rerate --run 6f1c…",
+		Use: "rerate", Short: "Re-rate usage with a corrected offering version, or charge late usage", Args: cobra.NoArgs,
+		Long: "Corrects charges after a pricing mistake:\n\n" +
+			"  1. Publish a version of the offering with the right prices.\n" +
+			"  2. See the effect with --dry-run.\n" +
+			"  3. Make a proposal with --propose, and have another admin approve it.\n" +
+			"  4. Apply it with --run and the proposal's id.\n\n" +
+			"An overcharge is refunded to the buckets that paid. An undercharge is waived or becomes a debt (--undercharge).\n" +
+			"Each version corrects a record once, so an interrupted run can be repeated.\n\n" +
+			"Each page of accounts is printed, and the totals go to standard error. \"skipped\" counts the records that cannot be\n" +
+			"corrected. \"estimated\" lists the accounts for which the ledger lacks the detail for an exact result.",
+		Example: "  meridian ctl rerate --dir .demo --dry-run --offering prepaid-volume --version 1 --corrected 2 --to 2026-12-01\n" +
+			"  meridian ctl rerate --dir .demo --run PROPOSAL_ID",
 	}
 	f := cmd.Flags()
-	f.BoolVar(&dry, "dry-run", false, "change nothing")
-	f.BoolVar(&ask.Propose, "propose", false, "ask another admin to approve it")
-	f.StringVar(&ask.Run, "run", "", "`id` of an approved proposal: do it")
-	f.StringVar(&ask.Offering, "offering", "", "whose usage: the offering's `id`")
-	f.Uint32Var(&ask.Version, "version", 0, "version that rated it")
-	f.Uint32Var(&ask.Corrected, "corrected", 0, "version with the right prices")
-	f.StringVar(&ask.Account, "account", "", "only this account's `id` (default: all)")
-	f.StringVar(&ask.From, "from", "", "records from this `instant` on (default: the first)")
-	f.StringVar(&ask.To, "to", "", "records before this `instant`, RFC 3339")
-	f.StringVar(&ask.Undercharge, "undercharge", "waive", "usage charged too little: receivable or waive")
-	f.BoolVar(&ask.Late, "late", false, "charge usage that lies in quarantine because it came too late")
-	f.StringVar(&ask.Reason, "reason", "", "why, for the person who approves it")
-	f.StringVar(&key, "key", "", "idempotency `key` (default: a new one)")
+	f.BoolVar(&dry, "dry-run", false, "show the effect and change nothing")
+	f.BoolVar(&ask.Propose, "propose", false, "propose the correction for approval")
+	f.StringVar(&ask.Run, "run", "", "apply the approved proposal with this `id`")
+	f.StringVar(&ask.Offering, "offering", "", "`id` of the offering that rated the usage")
+	f.Uint32Var(&ask.Version, "version", 0, "the offering `version` that rated the usage")
+	f.Uint32Var(&ask.Corrected, "corrected", 0, "the offering `version` with the right prices")
+	f.StringVar(&ask.Account, "account", "", "only the account with this `id`")
+	f.StringVar(&ask.Undercharge, "undercharge", "waive", "`policy` for an undercharge: receivable (the customer owes it) or waive")
+	f.BoolVar(&ask.Late, "late", false, "also charge usage that was quarantined because it arrived too late")
+	f.StringVar(&ask.Reason, "reason", "", "`text` that tells the approving admin why")
+	f.StringVar(&key, "key", "", keyUsage)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		switch {
 		case ask.Run != "" && (dry || ask.Propose || ask.Offering != "" || ask.Account != "" || ask.From != "" || ask.To != ""):
-			return exitcode.Misuse("--run does what was approved: give none of the others")
+			return exitcode.Misuse("--run applies the approved proposal as it is: give none of the others")
 		case ask.Run == "" && dry == ask.Propose:
-			return exitcode.Misuse("give --dry-run to see what it comes to, --propose to ask for it, or --run to do it")
+			return exitcode.Misuse("give one of --dry-run (show the effect), --propose (ask for approval) or --run (apply it)")
 		}
 		if ask.Run != "" {
 			ask.Undercharge, ask.Reason = "", ""
 		}
 		return c.rerateAll(cmd, ask, newKey(key))
 	}
+	c.timeFlag(cmd, &ask.From, "from", "only records at or after this `time`")
+	c.timeFlag(cmd, &ask.To, "to", "only records before this `time`")
 	return cmd
 }
 
@@ -90,7 +93,7 @@ func (c *ctl) rerateAll(cmd *cobra.Command, ask rerateAsk, key string) error {
 			return nil
 		}
 		if ask.After, err = total.add(answer); err != nil {
-			return exitcode.Check("the answer is not a report: %w", err)
+			return exitcode.Check("the response is not a re-rating report: %w", err)
 		}
 		if ask.After == "" {
 			cmd.PrintErr(total.String())

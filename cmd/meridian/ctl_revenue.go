@@ -15,10 +15,11 @@ import (
 
 // partners reports what is owed to partners for a span of days.
 func (c *ctl) partners() *cobra.Command {
-	return c.spanReport("partners", "Report partners' parts of what was charged",
-		"A line for each partner and price component. Days are those of the offering's zone. What a region has not sent yet is\n"+
-			"not in it. An amount is the partner's percentage of all that the component has charged, rounded down once, less what\n"+
-			"it was before the span: the lines of months add up to what the books owe the partner.",
+	return c.spanReport("partners", "Report the revenue shares owed to partners",
+		"Prints one line for each partner and price component. Days are those of the offering's time zone. Usage that a\n"+
+			"region has not sent yet is not included.\n\n"+
+			"A share is the partner's percentage of everything the component has charged, rounded down once, less the share\n"+
+			"before the period. Monthly reports therefore add up to what the general ledger owes the partner.",
 		"/v1/partners", "partners", []string{"partner", "currency", "offering", "version", "component", "charged", "percent", "amount"})
 }
 
@@ -27,12 +28,12 @@ func (c *ctl) partners() *cobra.Command {
 func (c *ctl) spanReport(use, short, long, path, list string, columns []string) *cobra.Command {
 	var from, to, month string
 	var asCSV bool
-	cmd := &cobra.Command{Use: use, Short: short, Long: long, Args: cobra.NoArgs, Example: "  meridian ctl " + use + " --month 2026-11 --csv > november.csv"}
+	cmd := &cobra.Command{Use: use, Short: short, Long: long, Args: cobra.NoArgs, Example: "  meridian ctl " + use + " --dir .demo --month 2026-11 --csv > november.csv"}
 	f := cmd.Flags()
-	f.StringVar(&from, "from", "", "from this `day` on, such as 2026-11-01 (default: the first)")
-	f.StringVar(&to, "to", "", "before this `day` (default: the last)")
+	f.StringVar(&from, "from", "", "first `day` of the period, such as 2026-11-01 (default: no limit)")
+	f.StringVar(&to, "to", "", "the `day` after the period (default: no limit)")
 	f.StringVar(&month, "month", "", "a `month`, such as 2026-11, instead of --from and --to")
-	f.BoolVar(&asCSV, "csv", false, "write CSV instead of JSON")
+	f.BoolVar(&asCSV, "csv", false, "write CSV")
 	cmd.MarkFlagsMutuallyExclusive("month", "from")
 	cmd.MarkFlagsMutuallyExclusive("month", "to")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
@@ -53,7 +54,7 @@ func (c *ctl) spanReport(use, short, long, path, list string, columns []string) 
 		d := json.NewDecoder(strings.NewReader(answer))
 		d.UseNumber()
 		if err := d.Decode(&body); err != nil {
-			return exitcode.Check("the answer is no report: %w", err)
+			return exitcode.Check("the response is not a report: %w", err)
 		}
 		out := csv.NewWriter(cmd.OutOrStdout())
 		rows := [][]string{columns}
@@ -76,7 +77,7 @@ func (c *ctl) spanReport(use, short, long, path, list string, columns []string) 
 func spanOf(month, layout string) (from, to string, err error) {
 	first, err := time.Parse("2006-01", month)
 	if err != nil {
-		return "", "", exitcode.Misuse("--month %s is no month: write one such as 2026-11", month)
+		return "", "", exitcode.Misuse("--month %s is not a month: write one such as 2026-11", month)
 	}
 	return first.Format(layout), first.AddDate(0, 1, 0).Format(layout), nil
 }
@@ -89,20 +90,23 @@ func (c *ctl) taxes() *cobra.Command {
 	}
 	set := &cobra.Command{
 		Use: "set", Short: "Set the rate of a tax code", Args: cobra.NoArgs,
-		Long:    "A code's first rate may hold from the beginning; another one begins on a day to come, and what was charged before keeps\nits rate. Prices of tariff sheets include the tax.",
-		Example: "  meridian ctl tax set --code STD --percent 20%\n  meridian ctl tax set --code STD --percent 21% --from 2027-01-01",
+		Long: "Sets the rate that prices with this tax code include. A code's first rate may apply from the beginning. A later rate\n" +
+			"must start on a future day, and earlier charges keep their rate.",
+		Example: "  meridian ctl tax set --dir .demo --code STD --percent 20%\n" +
+			"  meridian ctl tax set --dir .demo --code STD --percent 21% --from 2035-01-01",
 	}
 	f := set.Flags()
-	f.StringVar(&t.Code, "code", "", "the `code` that components name")
+	f.StringVar(&t.Code, "code", "", "the tax `code`, as price components name it")
 	f.StringVar(&t.Percent, "percent", "", "the `rate`, such as 20%")
-	f.StringVar(&t.From, "from", "", "the first `day` of it, such as 2027-01-01, in the zone of each offering")
+	f.StringVar(&t.From, "from", "", "first `day` of the rate, such as 2027-01-01, in each offering's time zone")
 	c.write(set, "/v1/taxes", func() any { return t })
 	mustMark(set, "code")
 	mustMark(set, "percent")
-	report := c.spanReport("tax report", "Report the tax in what was charged",
-		"A line for each tax code, rate and currency. Prices include tax: at 20 % a sixth of what was charged. It is computed once,\n"+
-			"of the span's total. Days are those of the offering's zone. What a region has not sent yet is not in it.",
+	report := c.spanReport("tax report", "Report the tax included in charges",
+		"Prints one line for each tax code, rate and currency. Prices include tax: at 20%, it is a sixth of the charge. Tax is\n"+
+			"calculated once, on the period's total. Days are those of the offering's time zone. Usage that a region has not\n"+
+			"sent yet is not included.",
 		"/v1/taxes/report", "taxes", []string{"code", "percent", "currency", "charged", "tax", "net"})
 	report.Use = "report"
-	return group("tax", "Tax codes", set, c.show("list", "List tax codes with the history of their rates", "tax list", 0, "/v1/taxes"), report)
+	return group("tax", "Set tax rates and report tax", set, c.show("list", "List tax codes with the history of their rates", "tax list --dir .demo", 0, "/v1/taxes"), report)
 }

@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/url"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -15,39 +14,27 @@ import (
 )
 
 func (c *ctl) usage() *cobra.Command {
-	return group("usage", "Recorded usage", c.usageExport())
+	return group("usage", "Export recorded usage", c.usageExport())
 }
 
 func (c *ctl) usageExport() *cobra.Command {
-	var region, from, to, month, unpriced string
+	var region, from, to, unpriced string
 	var byReport bool
 	cmd := &cobra.Command{
-		Use: "export", Short: "Write a region's usage as a file that rate and simulate read", Args: cobra.NoArgs,
-		Long: "Writes CSV with the columns of deploy/catalog/README.md to standard output, a line for each usage record, or for\n" +
-			"each report where the price hangs on them, as the centre has them. A session that began before --from is rated as if\n" +
-			"it had begun with the first line: export from before its beginning where tiers and steps matter.",
-		Example: "  meridian ctl usage export --region north --month 2026-11 > november.csv\n" +
-			"  meridian catalog simulate --tariff draft.yaml --usage november.csv",
+		Use: "export", Short: "Export a region's usage as CSV for rate and catalog simulate", Args: cobra.NoArgs,
+		Long: "Writes the usage that has reached the centre to standard output. There is one line for each usage record, or for\n" +
+			"each accounting request where the price depends on their timing.\n\n" +
+			"A session that began before --from is rated as if it began with its first exported line. Where tiers or steps\n" +
+			"matter, export from before its start.",
+		Example: "  meridian ctl usage export --dir .demo --month 2026-11 > november.csv",
 	}
 	f := cmd.Flags()
-	f.StringVar(&region, "region", "", "the region's `name`")
-	f.StringVar(&from, "from", "", "records from this `instant` of region time on, RFC 3339 (default: the first)")
-	f.StringVar(&to, "to", "", "records before this `instant` (default: the last)")
-	f.StringVar(&month, "month", "", "records of this `month` of region time, UTC, such as 2026-11, instead of --from and --to")
-	f.BoolVar(&byReport, "by-report", false, "a line for each report of any record: for drafts with windows or days that the tariff in force has not")
-	f.StringVar(&unpriced, "unpriced", "", "also usage of flat rates, in this `unit`: bytes or seconds, as the draft meters it")
-	cmd.MarkFlagsMutuallyExclusive("month", "from")
-	cmd.MarkFlagsMutuallyExclusive("month", "to")
-	mustMark(cmd, "region")
+	f.BoolVar(&byReport, "by-report", false, "write one line for each accounting request, to try a tariff with other time windows or days")
+	f.StringVar(&unpriced, "unpriced", "", "include the usage of flat rates, in this `unit`: bytes or seconds")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		client, err := c.client()
 		if err != nil {
 			return err
-		}
-		if month != "" {
-			if from, to, err = spanOf(month, time.RFC3339); err != nil {
-				return err
-			}
 		}
 		buffered := bufio.NewWriter(cmd.OutOrStdout())
 		out := csv.NewWriter(buffered)
@@ -67,7 +54,7 @@ func (c *ctl) usageExport() *cobra.Command {
 				Next    string        `json:"next"`
 			}
 			if err := json.Unmarshal([]byte(answer), &page); err != nil {
-				return exitcode.Check("the answer is no usage: %w", err)
+				return exitcode.Check("the response is not a usage list: %w", err)
 			}
 			for _, e := range page.Usage {
 				if err := out.Write([]string{e.Subscription, e.Offering, e.Usage, e.Session, e.Start, e.End, e.Quantity, e.Destination, e.Zone, e.Weight, e.Charged}); err != nil {
@@ -86,5 +73,7 @@ func (c *ctl) usageExport() *cobra.Command {
 		}
 		return buffered.Flush()
 	}
+	c.periodFlags(cmd, &from, &to, "records")
+	c.regionFlag(cmd, &region, "region", "the `region` that recorded the usage")
 	return cmd
 }

@@ -10,11 +10,12 @@ import (
 func (c *ctl) why() *cobra.Command {
 	var lang string
 	cmd := &cobra.Command{
-		Use: "why ENTRY", Short: "Say why an entry of the books is what it is", Args: cobra.ExactArgs(1),
-		Long: "ENTRY is the source of a statement's line (entry/north/1/17, payment/ID, claim/ID/0, correction/north/1/17/2), or an\n" +
-			"entry's place (north/1/17). The answer has rule, tariff version, quantity, price, discounts, rounding and who paid, and\n" +
-			"says whether the amount was computed again and came to the same; where it was not, why not.",
-		Example: "  meridian ctl why entry/north/1/17 --lang ru --token-file .demo/keys/admin.token",
+		Use: "why ENTRY", Short: "Explain how a charge or payment was calculated", Args: cobra.ExactArgs(1),
+		Long: "ENTRY is the source of a statement line (entry/north/1/17, payment/ID, claim/ID/0, correction/north/1/17/2) or a\n" +
+			"ledger position (north/1/17). The explanation gives the rule, offering version, quantity, price, discounts, rounding\n" +
+			"and the balance that paid. It also says whether calculating the amount again gives the same result.",
+		Example: "  meridian ctl why entry/north/1/17 --dir .demo\n" +
+			"  meridian ctl why entry/north/1/17 --dir .demo --lang ru",
 	}
 	cmd.Flags().StringVar(&lang, "lang", "en", "`language` of the sentences: en, ru or ar")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {

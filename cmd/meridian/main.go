@@ -19,6 +19,7 @@ import (
 
 	"meridian/cmd/meridian/bench"
 	"meridian/cmd/meridian/exitcode"
+	"meridian/cmd/meridian/render"
 	"meridian/internal/zones"
 )
 
@@ -39,12 +40,12 @@ func run(args []string, stdout, stderr io.Writer) int {
 	root.SetArgs(args)
 	root.SetOut(stdout)
 	root.SetErr(stderr)
-	err := root.ExecuteContext(ctx)
+	cmd, err := root.ExecuteContextC(ctx)
 	code := exitcode.Of(err)
 	if err != nil {
-		fmt.Fprintln(stderr, "meridian:", err)
+		fmt.Fprintln(stderr, "meridian:", render.Lines(err.Error()))
 		if code == exitcode.Usage {
-			fmt.Fprintln(stderr, "run `meridian --help`, or `meridian COMMAND --help` for an example")
+			fmt.Fprintf(stderr, "run `%s --help` for its flags and examples\n", cmd.CommandPath())
 		}
 	}
 	return code
@@ -59,7 +60,7 @@ func newRoot() *cobra.Command {
 			"not be reached or installed.",
 		Example:      "  meridian demo\n  meridian rate --tariff deploy/catalog/library/turbo.yaml --usage deploy/catalog/library/turbo.usage.csv --explain",
 		SilenceUsage: true, SilenceErrors: true,
-		Args: cobra.NoArgs,
+		Args: subcommandOnly,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	root.CompletionOptions.HiddenDefaultCmd = true
@@ -69,7 +70,7 @@ func newRoot() *cobra.Command {
 
 func versionCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: "version", Short: "Print the version, and the versions of the zone data inside", Example: "  meridian version", Args: cobra.NoArgs,
+		Use: "version", Short: "Print the version of Meridian and of its time zone data", Example: "  meridian version", Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			_, err := fmt.Fprintf(cmd.OutOrStdout(), "%s\nzone data IANA %s\n", version(), strings.Join(zones.Versions(), ", "))
 			return err

@@ -1,0 +1,124 @@
+package main
+
+import (
+	"net/url"
+	"strconv"
+
+	"github.com/spf13/cobra"
+
+	"meridian/cmd/meridian/apiclient"
+)
+
+func (c *ctl) account() *cobra.Command {
+	show := c.show("show [ID]", "Show an account with its balance, buckets and subscriptions", "account show acc000001 --dir .demo", 1, "/v1/accounts/%s")
+	return group("account", "Create and list accounts; show balances and statements",
+		c.createAccount(), c.listAccounts(), c.orLogin(show, ownerAccount), c.statement(), c.period())
+}
+
+func (c *ctl) createAccount() *cobra.Command {
+	var b struct {
+		ID       string `json:"id"`
+		Customer string `json:"customer"`
+		Currency string `json:"currency"`
+	}
+	cmd := &cobra.Command{
+		Use: "create", Aliases: []string{"add"}, Short: "Create an account for a customer", Args: cobra.NoArgs,
+		Long:    "Creates an account, which holds a customer's money in one currency and pays for its subscriptions.",
+		Example: examples("ctl account create --dir .demo --id second-home --customer cus000001"),
+	}
+	cmd.Flags().StringVar(&b.ID, "id", "", "the new account's `id` (default: a random one)")
+	cmd.Flags().StringVar(&b.Customer, "customer", "", "the customer's `id`")
+	c.write(cmd, "/v1/accounts", func() any { return b })
+	c.currencyFlag(cmd, &b.Currency)
+	mustMark(cmd, "customer")
+	return cmd
+}
+
+func (c *ctl) listAccounts() *cobra.Command {
+	cmd := &cobra.Command{
+		Use: "list", Short: "List accounts with their balances", Args: cobra.NoArgs,
+		Long: "Lists accounts by id. A balance is the account's money less its debt, counting the usage that has reached the\n" +
+			"centre. For the amount that a region has at this moment, use meridian ctl live.",
+		Example: examples("ctl account list --dir .demo", "ctl account list --dir .demo --customer cus000001"),
+	}
+	customer := cmd.Flags().String("customer", "", "only the accounts of the customer with this `id`")
+	quick := cmd.Flags().Bool("no-balances", false, "leave out the balances, which is much faster for long lists")
+	c.list(cmd, "/v1/accounts", func() url.Values {
+		return url.Values{"customer": {*customer}, "balances": {strconv.FormatBool(!*quick)}}
+	})
+	return withColumns(cmd, "id customer customer_name balance currency overdue_since")
+}
+
+func (c *ctl) statement() *cobra.Command {
+	var from, to string
+	cmd := &cobra.Command{
+		Use: "statement [ID]", Short: "Show an account's payments and charges",
+		Long: "Shows the opening balance, each payment and charge, and the closing balance. Pass the source of a line to\n" +
+			"meridian ctl why to see how it was calculated.",
+		Example: examples("ctl account statement acc000001 --dir .demo", "ctl account statement --dir .demo --login user000001 --month 2026-12"),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return c.get(cmd, "/v1/accounts/"+url.PathEscape(args[0])+"/statement?"+url.Values{"from": {from}, "to": {to}}.Encode())
+		},
+	}
+	c.periodFlags(cmd, &from, &to, "lines")
+	return withoutFields(c.orLogin(cmd, ownerAccount), "session cut")
+}
+
+func (c *ctl) deposit() *cobra.Command {
+	var d apiclient.Deposit
+	cmd := &cobra.Command{
+		Use: "deposit", Short: "Record a payment to an account", Args: cobra.NoArgs,
+		Long: "Credits a payment to an account. Use the receipt number as --key: the command can then be repeated safely,\n" +
+			"and credits the payment once.",
+		Example: examples("ctl deposit --dir .demo --login user000001 --amount 5.00 --key receipt-4711",
+			"ctl deposit --dir .demo --account acc000002 --amount 20.00 --method bank --reference 'invoice 17'"),
+	}
+	f := cmd.Flags()
+	f.StringVar(&d.Amount, "amount", "", "the amount as a `decimal`, such as 5.00")
+	f.StringVar(&d.Method, "method", "desk", "payment `method`, such as bank, card or desk")
+	f.StringVar(&d.Reference, "reference", "", "the payer's `reference`")
+	c.write(cmd, "/v1/deposits", func() any { return d })
+	c.currencyFlag(cmd, &d.Currency)
+	c.ownerFlags(cmd, &d.Account, ownerAccount)
+	mustMark(cmd, "amount")
+	return cmd
+}
+
+func (c *ctl) chargeback() *cobra.Command {
+	var b struct {
+		Payment string `json:"payment"`
+		Amount  string `json:"amount,omitempty"`
+		Reason  string `json:"reason"`
+	}
+	cmd := &cobra.Command{
+		Use: "chargeback", Short: "Reverse a payment that the bank or card issuer took back", Args: cobra.NoArgs,
+		Long: "Debits the account at once. Money that the centre holds pays first. The rest becomes a debt, which is collected\n" +
+			"from money that regions return and from later payments. A statement shows a payment's id as payment/ID.",
+		Example: examples("ctl chargeback --dir .demo --payment PAYMENT_ID --reason 'card issuer, case 4711'"),
+	}
+	f := cmd.Flags()
+	f.StringVar(&b.Payment, "payment", "", "the payment's `id`")
+	f.StringVar(&b.Amount, "amount", "", "the amount as a `decimal` (default: all that has not been reversed yet)")
+	f.StringVar(&b.Reason, "reason", "", "`text` that says who reversed the payment and why")
+	c.write(cmd, "/v1/chargebacks", func() any { return b })
+	mustMark(cmd, "payment")
+	mustMark(cmd, "reason")
+	return cmd
+}
+
+func (c *ctl) overdue() *cobra.Command {
+	var o struct {
+		Account string `json:"account"`
+		Since   string `json:"since,omitempty"`
+	}
+	cmd := &cobra.Command{
+		Use: "overdue", Short: "Mark an account as overdue, or as paid up", Args: cobra.NoArgs,
+		Long: "Records when an account's oldest unpaid invoice was due. An offering with an \"overdue\" condition can then slow,\n" +
+			"redirect or bar the service after a number of days. Without --since, the account is marked as paid up.",
+		Example: examples("ctl overdue --dir .demo --account acc000001 --since 2026-12-01", "ctl overdue --dir .demo --account acc000001"),
+	}
+	c.write(cmd, "/v1/accounts/overdue", func() any { return o })
+	c.timeFlag(cmd, &o.Since, "since", "due `time` of the oldest unpaid invoice")
+	c.ownerFlags(cmd, &o.Account, ownerAccount)
+	return cmd
+}
