@@ -49,8 +49,8 @@ type region struct {
 // account is a stored or new account with everything that a row is checked against.
 type account struct {
 	accounts.Account
-	cash          buckets.State
-	subscriptions []accounts.Subscription
+	cash          buckets.State           // of a stored account: set by loadJoined
+	subscriptions []accounts.Subscription // likewise
 	opening       money.Amount
 	stored        bool // it existed before this batch
 	changed       bool
@@ -104,6 +104,9 @@ func (b *batch) load(ctx context.Context, rows []Row) error {
 	if err := b.loadAccounts(ctx, accountIDs); err != nil {
 		return err
 	}
+	if err := b.loadJoined(ctx, rows); err != nil {
+		return err
+	}
 	customerIDs := values(rows, func(r *Row) string { return r.CustomerID })
 	for _, a := range b.accounts {
 		customerIDs = append(customerIDs, a.Customer)
@@ -140,9 +143,9 @@ func (b *batch) loadAccounts(ctx context.Context, ids []string) error {
 	if len(found) == 0 {
 		return nil
 	}
-	ids, cashIDs := make([]string, len(found)), make([]string, len(found))
+	ids = make([]string, len(found))
 	for i, a := range found {
-		ids[i], cashIDs[i] = a.ID, buckets.CashID(a.ID)
+		ids[i] = a.ID
 	}
 	openings, err := b.OpeningsTx(ctx, b.tx, ids)
 	if err != nil {
@@ -150,6 +153,30 @@ func (b *batch) loadAccounts(ctx context.Context, ids []string) error {
 	}
 	for _, a := range found {
 		b.accounts[a.ID] = &account{Account: a, stored: true, opening: openings[a.ID].Balance}
+	}
+	return nil
+}
+
+// loadJoined reads the money and the subscriptions of stored accounts that rows may share. Reading
+// a bucket locks it, so the plain rows of a repeated import leave theirs alone.
+func (b *batch) loadJoined(ctx context.Context, rows []Row) error {
+	ids := values(rows, func(r *Row) string {
+		a := b.accounts[r.AccountID]
+		if a == nil {
+			return ""
+		}
+		balance, _ := money.Parse(r.Balance) // 0 for an empty cell; checkFormats reports a bad one
+		if _, exists := b.logins[r.Login]; exists && balance == a.opening {
+			return ""
+		}
+		return a.ID
+	})
+	if len(ids) == 0 {
+		return nil
+	}
+	cashIDs := make([]string, len(ids))
+	for i, id := range ids {
+		cashIDs[i] = buckets.CashID(id)
 	}
 	states, err := b.Accounts.Buckets(b.tx).Load(ctx, cashIDs)
 	if err != nil {

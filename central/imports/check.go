@@ -119,7 +119,7 @@ func (b *batch) compare(c *fault.Collector, r *Row, balance money.Amount, sub *a
 		differs("since", "another start date")
 	}
 	// The balance of a shared account may stand on just one of its rows.
-	if balance != a.opening && (balance != 0 || len(a.subscriptions) == 1) {
+	if balance != a.opening && (balance != 0 || len(a.subscriptions) < 2) {
 		c.Add(refusal("balance", "the login already exists with an opening balance of "+a.opening.String(),
 			"an import changes no balance: restore the row, and correct account "+a.ID+" with a deposit or a debit order"))
 	}

@@ -106,7 +106,8 @@ func (c *ctl) importSubscribers(cmd *cobra.Command, file string, cfg importer.Co
 	case err != nil:
 		return fmt.Errorf("%w\nthe rest of the file was not processed; %s", c.explain(err), again)
 	case summary.Refused > 0:
-		return exitcode.Check("%d of %d rows refused; correct them and %s", summary.Refused, summary.Rows, again)
+		return exitcode.Check("%d of %d rows refused, the first on line %d (%s); correct them and %s",
+			summary.Refused, summary.Rows, summary.Errors[0].Line, summary.Errors[0].Message, again)
 	case summary.Rows == 0:
 		return exitcode.Check("%s has no rows below its header", cfg.File)
 	}

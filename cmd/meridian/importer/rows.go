@@ -9,7 +9,6 @@ import (
 	"unicode"
 
 	"meridian/central/imports"
-	"meridian/internal/money"
 	"meridian/internal/tabular"
 	"meridian/internal/tariff"
 )
@@ -60,6 +59,8 @@ type entry struct {
 	row    imports.Row
 	size   int // of its cells, in bytes
 	errors []*tabular.Error
+
+	noBalance bool // the cell is empty
 }
 
 func (e *entry) refuse(err error) {
@@ -98,7 +99,7 @@ func (p *parser) parse(row *tabular.Row) (entry, error) {
 		return text
 	}
 	e.row = imports.Row{
-		Name: code("name"), Login: code("login"), Password: p.password(&e, row), Offering: code("offering"),
+		Name: oneLine(code("name")), Login: code("login"), Password: p.password(&e, row), Offering: code("offering"),
 		Region: cmp.Or(row.Text("region"), p.Region), Currency: strings.ToUpper(cmp.Or(row.Text("currency"), p.Currency)),
 		AccountID: code("account_id"), CustomerID: code("customer_id"), SubscriptionID: code("subscription_id"),
 		Kind: strings.ToLower(row.Text("kind")), Segment: row.Text("segment"), Channel: row.Text("channel"), IPAddress: row.Text("ip_address"),
@@ -147,15 +148,31 @@ func trimCell(cell string) string {
 	return cell
 }
 
+// oneLine replaces the tabs and line breaks in a name with spaces. A name with as many separators as
+// a row is left for the centre to refuse: after a stray quotation mark it holds other rows.
+func oneLine(name string) string {
+	const rowSeparators = 4 // between the required columns
+	if !strings.ContainsAny(name, "\t\r\n") {
+		return name
+	}
+	for _, separator := range []string{",", ";", "\t", "|"} {
+		if strings.Count(name, separator) >= rowSeparators {
+			return name
+		}
+	}
+	return strings.Join(strings.Fields(name), " ")
+}
+
 func readBalance(e *entry, row *tabular.Row) {
+	e.noBalance = row.Text("balance") == ""
 	if e.row.Currency == "" {
 		if _, unit, err := row.Quantity("balance"); err == nil && unit != "" {
-			e.refuse(row.Problem("balance", "has a currency sign, but the row has no currency", "pass --currency, or add a currency column"))
+			e.refuse(row.Problem("balance", "is not a plain number", "write it like 1234.50; to read a currency sign, pass --currency"))
 			return
 		}
 	}
 	balance, err := row.Money("balance", e.row.Currency)
-	if e.refuse(err); balance != money.Amount(0) {
+	if e.refuse(err); balance != 0 {
 		e.row.Balance = balance.String()
 	}
 }

@@ -22,6 +22,8 @@ type Summary struct {
 	Refused   int             `json:"refused"`
 	Totals    []imports.Total `json:"totals"` // opening balances of the imported rows
 	Errors    []RowError      `json:"errors"` // the first MaxErrors
+
+	EmptyBalances int `json:"empty_balances"` // good rows whose balance cell is empty
 }
 
 // RowError is one reason why a row was refused.
@@ -47,6 +49,8 @@ func (s *Summary) add(batch []entry, result *imports.Result) error {
 		problems := batch[i].errors
 		if len(problems) > 0 {
 			s.Refused++
+		} else if batch[i].noBalance {
+			s.EmptyBalances++
 		}
 		for _, e := range problems[:min(len(problems), MaxErrors-len(s.Errors))] {
 			message := tabular.Error{Value: e.Value, What: e.What}
@@ -102,6 +106,9 @@ func (s *Summary) String() string {
 	lines := []string{s.Counts()}
 	for _, t := range s.Totals {
 		lines = append(lines, fmt.Sprintf("opening balances: %s %s in credit, %s %s in debt", t.Credit, t.Currency, t.Debt, t.Currency))
+	}
+	if s.EmptyBalances > 0 {
+		lines = append(lines, fmt.Sprintf("rows with an empty balance, read as 0: %d", s.EmptyBalances))
 	}
 	if s.DryRun {
 		lines = append(lines, "dry run: nothing was written")
