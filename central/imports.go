@@ -28,6 +28,15 @@ func (r Rings) Open(region string, sealed, additional []byte) ([]byte, error) {
 	return plain, nil
 }
 
+// Open implements imports.Opener.
+func (m *managedRings) Open(region string, sealed, additional []byte) ([]byte, error) {
+	rings, err := m.with(region)
+	if err != nil {
+		return nil, err
+	}
+	return rings.Open(region, sealed, additional)
+}
+
 // newImports builds the import service, or returns nil if the backend or the sealer cannot support it.
 func newImports(b Backend, d Deps, s *Services, books payments.Books) *imports.Service {
 	backend, stores := b.(ImportBackend)
