@@ -1,11 +1,10 @@
 package main
 
 import (
+	"bufio"
 	"cmp"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"slices"
 	"strings"
@@ -13,9 +12,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"meridian/cmd/meridian/exitcode"
-	"meridian/internal/money"
 	"meridian/internal/rating"
 	"meridian/internal/sheet"
+	"meridian/internal/tabular"
 	"meridian/internal/tariff"
 	"meridian/internal/trial"
 	"meridian/internal/why"
@@ -26,48 +25,52 @@ type rateFlags struct {
 	tariff, usage, balances, lang string
 	tables, taxes                 []string
 	explain, json                 bool
+	reading                       tabular.Options
 }
 
 func rateCommand() *cobra.Command {
 	var r rateFlags
 	cmd := &cobra.Command{
-		Use: "rate --tariff FILE --usage FILE", Short: "Rate usage from a file by a tariff sheet",
-		Long: "Rates each event of the usage file in order, and prints what it costs and which balances pay.\n\n" +
-			"Usage is CSV with the columns' names in its first line, or JSON, a list of objects with the same names:\n" +
-			"  subscription  who; rows of one share balances and periods          offering  id, when the sheet has several\n" +
-			"  usage         component, or service: which of the offering's        session   rows of one session go on with it\n" +
-			"  start         2026-03-02T18:00:00Z                                  end       volume lies evenly from start to end\n" +
-			"  quantity      500MB, 65s, 3, 12.50; time: end − start               destination  number, or zone\n" +
-			"  weight        weighted units: parts of the component's weight_scale\n" +
-			"  event         left out = usage that has happened; debit (all is paid, or nothing), debit-max (as much as the\n" +
-			"                balances pay for), authorize (how much that would be; nothing changes); balances (what each\n" +
-			"                has then), reset (the allowances' periods end and begin anew), overdue and paid (of an invoice);\n" +
-			"                or what happens to the subscription: activate, renew (time passes), change (to the offering),\n" +
-			"                cancel, pause, resume, top-up, referral and welcome (of the quantity). From activate on fees,\n" +
-			"                promotions and minima are charged as they fall due, each a line of its own\n" +
-			"  account, born, since, holds  of an activate event: who pays, day of birth, a customer since, ids of other offerings\n" +
-			"  charged       what it cost when it happened: catalog simulate compares with it\n" +
-			"Balances (--balances, or the list balances of a JSON object {\"usage\": …, \"balances\": …}):\n" +
-			"  subscription, balance (an allowance's name, or money), value, from, expires, renews (when it is next given)\n" +
-			"A subscription begins with the offering's allowances, given at its first event, and pays money on account unless\n" +
-			"it is given a money balance. What then cannot be paid is shown as overrun. deploy/catalog/README.md tells it in\n" +
-			"full, with examples. Exit status 1 when the sheet or an event has a fault; events without one are rated.",
-		Example: "  meridian rate --tariff deploy/catalog/demo/prepaid-volume.yaml --usage usage.csv --explain\n" +
-			"  printf 'event,start\\nactivate,2026-03-11T09:00:00Z\\nrenew,2026-05-01T00:00:00Z\\n' | meridian rate --tariff deploy/catalog/library/triple-play.yaml --usage - --explain\n" +
-			"  printf 'start,quantity\\n2026-03-02T18:00:00Z,1500MB\\n' | meridian rate --tariff deploy/catalog/demo/prepaid-volume.yaml --usage - --explain --lang ru\n" +
-			"  meridian rate --tariff voice.yaml --table world=prefixes.csv --usage calls.csv --balances start.csv --json",
+		Use: "rate --tariff FILE --usage FILE", Short: "Try a tariff on a file of usage",
+		Long: `Rates the rows of a usage file in order, and prints what each costs and which balances pay. It needs no running
+installation and stores nothing.
+
+The usage file is CSV, TSV or XLSX with a header row, or a JSON list of objects. Only start is always required:
+  subscription  who used the service; its rows share balances and periods
+  start, end    2026-03-02T18:00:00Z, or a local time such as 02.03.2026 19:00 (in the offering's zone, or --zone)
+  quantity      500MB, 65s, 00:01:05, 3 or 12.50; for time it defaults to end minus start
+  destination   the called number; or name its zone in the column zone
+  usage         the usage component, if several fit; or name its service in the column service
+  offering      the offering's id, if the tariff file has several
+  session       rows with the same value continue one session
+  event         empty for usage; activate starts fees and promotions; renew charges those that are due; also change,
+                cancel, pause, resume, top-up, referral, welcome, debit, debit-max, authorize, balances, reset,
+                overdue and paid
+  weight, charged, account, born, since, holds: see docs/rate.md
+
+The balances file has the columns subscription, balance (money, or an allowance's name) and value, and optionally from,
+expires and renews. A subscription without a money balance has unlimited credit. With one, the cost that it cannot pay
+is shown as overrun.
+
+Rows with errors are skipped and listed at the end; the exit status is then 1.`,
+		Example: `  meridian catalog example starter > starter.yaml
+  meridian catalog example starter --usage > usage.csv
+  meridian rate --tariff starter.yaml --usage usage.csv --explain
+  meridian rate --tariff starter.yaml --usage usage.csv --json
+  printf 'event,start\nactivate,2026-03-11T09:00:00Z\nrenew,2026-05-01T00:00:00Z\n' | meridian rate --tariff starter.yaml --usage -`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return r.run(cmd) },
 	}
 	f := cmd.Flags()
-	f.StringVar(&r.tariff, "tariff", "", "tariff sheet, a `file` of YAML or JSON")
-	f.StringVar(&r.usage, "usage", "", "`file` of usage, CSV or JSON; - is standard input")
-	f.StringVar(&r.balances, "balances", "", "`file` of starting balances, CSV or JSON")
+	f.StringVar(&r.tariff, "tariff", "", "catalog `file` with the offerings, YAML or JSON")
+	f.StringVar(&r.usage, "usage", "", "`file` of usage: CSV, XLSX or JSON; - is standard input")
+	f.StringVar(&r.balances, "balances", "", "`file` of starting balances: CSV, XLSX or JSON")
 	f.StringSliceVar(&r.tables, "table", nil, tableHelp)
-	f.StringSliceVar(&r.taxes, "tax", nil, "rate of a tax code, `code=percentage`, such as STD=20%: --json tells the tax that each cost includes")
-	f.BoolVar(&r.explain, "explain", false, "print each priced piece and why it costs what it does")
-	f.StringVar(&r.lang, "lang", string(why.English), "`language` of the sentences: en, ru or ar")
-	f.BoolVar(&r.json, "json", false, "print one JSON object a line for each event")
+	f.StringSliceVar(&r.taxes, "tax", nil, "tax rate as `code=percentage`, such as STD=20%; --json then shows the tax included in each cost")
+	f.BoolVar(&r.explain, "explain", false, "explain how each price was computed")
+	f.StringVar(&r.lang, "lang", string(why.English), "`language` of the explanations: en, ru or ar")
+	f.BoolVar(&r.json, "json", false, "print each result as one line of JSON")
+	addTableFlags(cmd, &r.reading)
 	for _, name := range []string{"tariff", "usage"} {
 		if err := cmd.MarkFlagRequired(name); err != nil {
 			panic(err) // a flag of this name is defined above
@@ -80,6 +83,9 @@ func (r *rateFlags) run(cmd *cobra.Command) error {
 	lang := why.Language(r.lang)
 	if !slices.Contains(why.Languages(), lang) {
 		return exitcode.Misuse("--lang is %q: use en, ru or ar", r.lang)
+	}
+	if err := checkTableFlags(r.reading); err != nil {
+		return err
 	}
 	tables, err := readTables(r.tables)
 	if err != nil {
@@ -98,16 +104,9 @@ func (r *rateFlags) run(cmd *cobra.Command) error {
 	if err != nil {
 		return faulty(r.tariff, err)
 	}
-	in, err := readUsage(cmd.InOrStdin(), r.usage, r.balances)
-	if err != nil {
-		return faulty(r.usage, err)
-	}
 	t, err := trial.New(offerings, tables)
 	if err != nil {
 		return exitcode.Check("%w", err)
-	}
-	if err := t.Start(r.usage, in.Balances); err != nil {
-		return faulty(r.usage, err)
 	}
 	for _, w := range toldOf(r.tariff, tables, offerings, (*tariff.Offering).Warnings) {
 		if strings.Contains(w.Path, "allowances[") { // who pays is not as one would think
@@ -117,19 +116,7 @@ func (r *rateFlags) run(cmd *cobra.Command) error {
 	if !r.explain && !r.json {
 		lang = "" // the sums alone
 	}
-	rated, faults := t.Rate(r.usage, in.Usage, lang)
-	t.Taxes(rated, taxes)
-	if n, line := t.Disorder(); n > 0 {
-		fmt.Fprintf(cmd.ErrOrStderr(), "%s:%d:1: start: warning: this is more than a day before an event above it (%s): balances and periods go by the order of lines: sort them by start\n",
-			r.usage, line, plural(n, "such event"))
-	}
-	if err := r.print(cmd.OutOrStdout(), rated); err != nil {
-		return exitcode.Check("print: %w", err)
-	}
-	if faults != nil {
-		return faulty(r.usage, faults)
-	}
-	return nil
+	return r.stream(cmd, t, trial.Output{Language: lang, Taxes: taxes})
 }
 
 func readTables(list []string) (map[string]*rating.Prefixes, error) {
@@ -158,76 +145,6 @@ func readTables(list []string) (map[string]*rating.Prefixes, error) {
 		}
 	}
 	return tables, nil
-}
-
-// maxUsage bounds a file of usage or balances.
-const maxUsage = 1 << 30
-
-func readUsage(stdin io.Reader, file, balances string) (*trial.Input, error) {
-	data, err := readAll(stdin, file)
-	if err != nil {
-		return nil, err
-	}
-	in, err := trial.ReadUsage(file, data)
-	if err != nil || balances == "" {
-		return in, err
-	}
-	if data, err = readAll(stdin, balances); err != nil {
-		return nil, err
-	}
-	more, err := trial.ReadBalances(balances, data)
-	in.Balances = append(in.Balances, more...)
-	return in, err
-}
-
-func readAll(stdin io.Reader, file string) ([]byte, error) {
-	from := stdin
-	if file != "-" {
-		f, err := os.Open(file)
-		if err != nil {
-			return nil, exitcode.Misuse("%w", err)
-		}
-		defer f.Close()
-		from = f
-	}
-	data, err := io.ReadAll(io.LimitReader(from, maxUsage+1))
-	if err != nil {
-		return nil, exitcode.Misuse("read %s: %w", file, err)
-	}
-	if len(data) > maxUsage {
-		return nil, exitcode.Misuse("%s has more than %d octets: split it", file, maxUsage)
-	}
-	return data, nil
-}
-
-func (r *rateFlags) print(out io.Writer, rated []trial.Rated) error {
-	var b strings.Builder
-	totals := map[[2]string]money.Amount{}
-	var order [][2]string
-	for i := range rated {
-		x := &rated[i]
-		if r.json {
-			if err := json.NewEncoder(&b).Encode(x); err != nil {
-				return err
-			}
-			continue
-		}
-		r.line(&b, x)
-		key := [2]string{x.Subscription, x.Currency}
-		if _, seen := totals[key]; !seen {
-			order = append(order, key)
-		}
-		sum, err := money.Add(totals[key], x.Cost)
-		if err != nil {
-			return err
-		}
-		totals[key] = sum
-	}
-	for _, key := range order {
-		fmt.Fprintf(&b, "total%s: %s %s\n", after(" ", key[0]), totals[key], key[1])
-	}
-	_, err := io.WriteString(out, b.String())
-	return err
 }
 
 func after(gap, s string) string {
@@ -275,16 +192,16 @@ func balances(x *trial.Rated) string {
 	return strings.Join(list, "; ")
 }
 
-func (r *rateFlags) line(b *strings.Builder, x *trial.Rated) {
+func (r *rateFlags) line(b *bufio.Writer, x *trial.Rated) {
 	if len(x.Balances) > 0 {
-		fmt.Fprintf(b, "%s%s  balances: %s\n", x.Start, after(" ", x.Subscription), balances(x))
+		fmt.Fprintf(b, "%s%s  balances: %s\n", x.Start, after(" ", oneLine(x.Subscription)), balances(x))
 		return
 	}
 	what := x.Usage + after(" ", x.Quantity) + after(" to ", x.Zone)
 	if x.Event != "" {
 		what = x.Event + after(" ", x.Usage) + after(" ", x.Quantity) + after(" from ", x.From) + after(" to ", x.Until) + after(", ", x.Part)
 	}
-	fmt.Fprintf(b, "%s%s  %s: %s %s", x.Start, after(" ", x.Subscription), what, x.CostText, x.Currency)
+	fmt.Fprintf(b, "%s%s  %s: %s %s", x.Start, after(" ", oneLine(x.Subscription)), what, x.CostText, x.Currency)
 	if paid := payers(x); paid != "" {
 		fmt.Fprintf(b, " (%s)", paid)
 	}
@@ -296,14 +213,14 @@ func (r *rateFlags) line(b *strings.Builder, x *trial.Rated) {
 		}
 	}
 	for _, p := range x.Lapsed {
-		fmt.Fprintf(b, "; %s %s lapse with %s, whose time is over", p.Amount, x.Currency, p.Balance)
+		fmt.Fprintf(b, "; %s %s not refunded to %s, which has expired", p.Amount, x.Currency, p.Balance)
 	}
 	for _, more := range []struct{ form, text string }{{"; %s is paid for", x.Paid}, {"; refused: %s", x.Refused}, {"; overrun %s", x.Overrun}, {"; raised %s", strings.Join(x.Raised, ", ")}, {"; profile %s", x.Profile}, {"; no service: %s", x.Barred}} {
 		if more.text != "" {
 			fmt.Fprintf(b, more.form, more.text)
 		}
 	}
-	b.WriteString("\n")
+	fmt.Fprintln(b)
 	if !r.explain {
 		return
 	}

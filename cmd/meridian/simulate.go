@@ -13,6 +13,7 @@ import (
 	"meridian/cmd/meridian/exitcode"
 	"meridian/internal/rating"
 	"meridian/internal/sheet"
+	"meridian/internal/tabular"
 	"meridian/internal/tariff"
 	"meridian/internal/trial"
 	"meridian/internal/why"
@@ -25,6 +26,7 @@ type simulateFlags struct {
 	json, all, fees                  bool
 	months                           *trial.Fees // with --fees
 	others                           trial.Others
+	reading                          tabular.Options
 }
 
 func simulateCommand() *cobra.Command {
@@ -57,6 +59,7 @@ func simulateCommand() *cobra.Command {
 	f.BoolVar(&s.all, "all", false, "list every customer, not only those who gain and lose most")
 	f.BoolVar(&s.fees, "fees", false, "with the part of recurring fees that is for the usage's months, of both sheets (needs --against)")
 	f.BoolVar(&s.json, "json", false, "print one JSON object, with every customer")
+	addTableFlags(cmd, &s.reading)
 	for _, name := range []string{"tariff", "usage"} {
 		if err := cmd.MarkFlagRequired(name); err != nil {
 			panic(err) // a flag of this name is defined above
@@ -73,13 +76,13 @@ func (s *simulateFlags) run(cmd *cobra.Command) error {
 	if err != nil {
 		return err
 	}
-	in, err := readUsage(cmd.InOrStdin(), s.usage, s.balances)
-	if err != nil {
-		return faulty(s.usage, err)
-	}
 	draft, err := readSheet(s.tariff, tables)
 	if err != nil {
 		return faulty(s.tariff, err)
+	}
+	in, err := loadUsage(cmd, draft, tables, s.usage, s.balances, s.reading)
+	if err != nil {
+		return err
 	}
 	draft, backdated := trial.Backdated(draft, in.Usage)
 	taken, err := s.others.Take(draft, in.Usage)
@@ -130,8 +133,8 @@ func (s *simulateFlags) side(file string, offerings []tariff.Offering, events []
 	if err != nil {
 		return nil, exitcode.Check("%w", err)
 	}
-	if err := t.Start(s.usage, balances); err != nil {
-		return nil, faulty(s.usage, err)
+	if err := t.Start(cmp.Or(s.balances, s.usage), balances); err != nil {
+		return nil, faulty(cmp.Or(s.balances, s.usage), err)
 	}
 	rated, err := t.Rate(s.usage, events, why.Language(""))
 	if err != nil {

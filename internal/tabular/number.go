@@ -161,6 +161,9 @@ func (r *Row) Quantity(column string) (value, unit string, err error) {
 	withPoint, point := n.value('.')
 	withComma, comma := n.value(',')
 	mark := r.reader.settings.decimal
+	if ok && n.exponent > 0 && scientific.MatchString(text) {
+		r.reader.warn("exponent", r.Problem(column, "may have been rounded by a spreadsheet", "show all digits of the column and export it again"))
+	}
 	switch {
 	case !ok || !point && !comma:
 		return "", "", r.Problem(column, "is not a number", "write it like 1234.50")

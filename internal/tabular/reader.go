@@ -138,6 +138,17 @@ func (r *Reader) Has(column string) bool {
 	return has
 }
 
+// Ignored lists the headers that match no column of the schema. Warnings mentions them too.
+func (r *Reader) Ignored() []string {
+	var list []string
+	for i, cell := range r.header.cells {
+		if cell = Clean(cell); cell != "" && r.names[i] == "" {
+			list = append(list, cell)
+		}
+	}
+	return list
+}
+
 // HeaderLine is the line of the header row.
 func (r *Reader) HeaderLine() int { return r.header.line }
 
@@ -265,7 +276,7 @@ func (r *Reader) malformed(rec *record) *Error {
 		return rec.err
 	}
 	if r.text != nil && len(rec.cells) > r.width && (!blank(rec.cells[r.width:]) || r.splitDecimal(rec)) {
-		return &Error{Line: rec.line, What: fmt.Sprintf("the row has %d cells, but the header names %d columns", len(rec.cells), r.width),
+		return &Error{Line: rec.line, What: fmt.Sprintf("the row has %d cells, but the header has %d", len(rec.cells), r.width),
 			Remedy: fmt.Sprintf("put quotes around a cell that contains %q, or name the column in the header", string(r.text.separator))}
 	}
 	for i, cell := range rec.cells {

@@ -56,6 +56,9 @@ func (r *Row) Code(column string) (string, error) {
 	if scientific.MatchString(text) {
 		return "", r.Problem(column, "is a number that a spreadsheet has shortened", "format the column as text and export it again")
 	}
+	if r.reader.book != nil && len(text) > 16 && allDigits(text) && strings.Trim(text[15:], "0") == "" {
+		r.reader.warn("digits", r.Problem(column, "may have lost digits, since Excel keeps 15 of a number", "check it, and format the column as text"))
+	}
 	if spreadsheetError.MatchString(text) {
 		return "", r.Problem(column, "is a spreadsheet's error value", "correct the cell")
 	}

@@ -155,7 +155,7 @@ func (s *textSource) closingQuote(line, at int) (int, error) {
 		s.buf = append(s.buf, '\n')
 		at = len(s.buf)
 		if err := s.readLine(); errors.Is(err, io.EOF) {
-			return 0, &Error{Line: line, What: "a quote is opened and never closed", Remedy: "correct the quotes of this line"}
+			return 0, &Error{Line: line, What: "this is not CSV, since a quote is never closed", Remedy: "correct the quotes of this line"}
 		} else if err != nil {
 			return 0, err
 		}

@@ -33,7 +33,7 @@ type Left struct {
 func (t *Trial) showBalances(e *Event, at int64, out *[]Rated) {
 	versions := t.offerings[cmp.Or(e.Offering, t.inForce(e.Subscription), t.only)]
 	if len(versions) == 0 {
-		t.faults.add(e.Line, "offering", e.Offering, "is no offering of the sheet", "name one by its id")
+		t.faults.add(e.Line, "offering", e.Offering, "is not an offering of the catalog file", "write the id of one of its offerings")
 		return
 	}
 	v := validAt(versions, at)

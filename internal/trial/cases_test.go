@@ -164,7 +164,7 @@ overrun: owed
 	}
 }
 
-// A word that is no event is told as such, also before any activation.
+// A word that is not a known event is told as such, also before any activation.
 func TestAnEventThatIsNone(t *testing.T) {
 	offerings, err := sheet.Read("t.yaml", []byte(converged), nil)
 	if err != nil {
@@ -175,7 +175,7 @@ func TestAnEventThatIsNone(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, err = x.Rate("u.csv", []Event{{Line: 2, Start: "2026-03-02T10:00:00Z", Event: "actvate"}}, why.English)
-	if err == nil || !strings.Contains(err.Error(), "is no event: use usage, debit, debit-max, authorize, balances, reset, overdue, paid, activate") {
+	if err == nil || !strings.Contains(err.Error(), "is not a known event: use usage, debit, debit-max, authorize, balances, reset, overdue, paid, activate") {
 		t.Errorf("got %v", err)
 	}
 }

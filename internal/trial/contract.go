@@ -82,7 +82,7 @@ func (v *version) contract() *contract.Plan {
 func (t *Trial) life(e *Event, lang why.Language, out *[]Rated) {
 	at, err := instant(e.Start)
 	if err != nil {
-		t.faults.add(e.Line, "start", e.Start, err.Error(), "write an instant such as 2026-12-01T08:00:00Z")
+		t.faults.add(e.Line, "start", e.Start, err.Error(), "write a time such as 2026-12-01T08:00:00Z")
 		return
 	}
 	c := t.under[e.Subscription]
@@ -95,10 +95,10 @@ func (t *Trial) life(e *Event, lang why.Language, out *[]Rated) {
 		t.showBalances(e, at, out)
 		return
 	case !slices.Contains([]string{eventRenew, eventChange, eventCancel, eventPause, eventResume, eventTopUp, eventReferral, eventWelcome}, e.Event):
-		t.faults.add(e.Line, "event", e.Event, "is no event", "use usage, debit, debit-max, authorize, balances, reset, overdue, paid, activate, renew, change, cancel, pause, resume, top-up, referral or welcome")
+		t.faults.add(e.Line, "event", e.Event, "is not a known event", "use usage, debit, debit-max, authorize, balances, reset, overdue, paid, activate, renew, change, cancel, pause, resume, top-up, referral or welcome")
 		return
 	case c == nil:
-		t.faults.add(e.Line, "event", e.Event, "is of a subscription that was not activated", "write an event activate before it")
+		t.faults.add(e.Line, "event", e.Event, "is of a subscription that was not activated", "add an activate event above it")
 		return
 	case c.state.Ended != 0:
 		t.faults.add(e.Line, "event", e.Event, "is of a subscription that has ended", "leave it out, or activate it again")
@@ -128,7 +128,7 @@ func (t *Trial) activate(e *Event, at int64, lang why.Language, out *[]Rated) {
 	c := t.under[e.Subscription]
 	switch {
 	case len(versions) == 0:
-		t.faults.add(e.Line, "offering", e.Offering, "is no offering of the sheet", "name one by its id")
+		t.faults.add(e.Line, "offering", e.Offering, "is not an offering of the catalog file", "write the id of one of its offerings")
 		return
 	case c != nil && c.state.Ended == 0:
 		t.faults.add(e.Line, "event", e.Event, "is of a subscription that is active", "use change, or cancel it first")
@@ -140,7 +140,7 @@ func (t *Trial) activate(e *Event, at int64, lang why.Language, out *[]Rated) {
 	if e.Since != "" {
 		since, err := instant(e.Since)
 		if err != nil {
-			t.faults.add(e.Line, "since", e.Since, err.Error(), "write an instant such as 2020-12-01T00:00:00Z")
+			t.faults.add(e.Line, "since", e.Since, err.Error(), "write a time such as 2020-12-01T00:00:00Z")
 			return
 		}
 		c.state.Since = since
@@ -148,7 +148,7 @@ func (t *Trial) activate(e *Event, at int64, lang why.Language, out *[]Rated) {
 	if e.Born != "" {
 		days, ok := tariff.Date(e.Born).Days()
 		if !ok {
-			t.faults.add(e.Line, "born", e.Born, "is no date", "write a date such as 1990-12-31")
+			t.faults.add(e.Line, "born", e.Born, "is not a date", "write a date such as 1990-12-31")
 			return
 		}
 		_, month, day := tariff.Civil(days)
@@ -164,7 +164,7 @@ func (t *Trial) activate(e *Event, at int64, lang why.Language, out *[]Rated) {
 func (t *Trial) change(e *Event, c *contracted, at int64, lang why.Language, out *[]Rated) {
 	versions := t.offerings[e.Offering]
 	if len(versions) == 0 || e.Offering == c.p.v.ID {
-		t.faults.add(e.Line, "offering", e.Offering, "is no other offering of the sheet", "name one by its id")
+		t.faults.add(e.Line, "offering", e.Offering, "is no other offering of the catalog file", "write the id of the offering to change to")
 		return
 	}
 	to := validAt(versions, at)
@@ -235,7 +235,7 @@ func (t *Trial) fallDue(e *Event, c *contracted, at int64, lang why.Language, ou
 		c.state = next
 		t.chargeDue(e, c, bill, lang, out)
 	}
-	t.faults.add(e.Line, "start", e.Start, "lets too many charges fall due", fmt.Sprintf("write an event renew for each %d of them", maxDue))
+	t.faults.add(e.Line, "start", e.Start, "is so late that too many charges are due at once", fmt.Sprintf("add a renew event at least every %d charges", maxDue))
 }
 
 // bill takes what is due from a contract, or only what is due first.
@@ -396,7 +396,7 @@ func (t *Trial) bonus(e *Event, c *contracted, at int64, lang why.Language, out 
 	if e.Event == eventTopUp || e.Quantity != "" {
 		n, err := sheet.ParseQuantity(e.Quantity, tariff.Money)
 		if err != nil || n <= 0 || n > int64(tariff.MaxPrice) {
-			t.faults.add(e.Line, "quantity", e.Quantity, "is no amount", "write what was paid, e.g. 20.00")
+			t.faults.add(e.Line, "quantity", e.Quantity, "is not a positive amount", "write what was paid, e.g. 20.00")
 			return
 		}
 		amount = money.Amount(n)
@@ -431,7 +431,7 @@ func (t *Trial) givesMoney(e *Event, v *version, list []contract.Bonus) bool {
 	for _, b := range list {
 		for i := range v.Allowances {
 			if a := &v.Allowances[i]; a.Name == b.Gives && a.Unit != tariff.Money {
-				t.faults.add(e.Line, "event", e.Event, fmt.Sprintf("brings promotion %s, which gives money to allowance %s of %s", b.Promotion, a.Name, a.Unit), "let the promotion give to an allowance of money, or to the account's money")
+				t.faults.add(e.Line, "event", e.Event, fmt.Sprintf("brings promotion %s, which gives money to allowance %s of %s", b.Promotion, a.Name, a.Unit), "make the promotion credit a money allowance or the account's money")
 				return false
 			}
 		}

@@ -195,10 +195,10 @@ overrun: owed
 
 func TestLifeFaults(t *testing.T) {
 	_, err := live(t, "event,offering,start,quantity,born,since\nrenew,,2026-03-01T00:00:00Z\nactivate,gold,2026-03-01T00:00:00Z\nactivate,basic,soon\n"+
-		"activate,basic,2026-03-01T00:00:00Z,,31.12.1990\nactivate,basic,2026-03-01T00:00:00Z,,,then\nactivate,basic,2026-03-01T00:00:00Z\nactivate,basic,2026-03-01T00:00:00Z\n"+
+		"activate,basic,2026-03-01T00:00:00Z,,31.13.1990\nactivate,basic,2026-03-01T00:00:00Z,,,then\nactivate,basic,2026-03-01T00:00:00Z\nactivate,basic,2026-03-01T00:00:00Z\n"+
 		"change,basic,2026-03-02T00:00:00Z\ntop-up,,2026-03-02T00:00:00Z,-1\nmarry,,2026-03-02T00:00:00Z\ncancel,,2026-03-02T00:00:00Z\ncancel,,2026-03-03T00:00:00Z\n", "")
 	text := fmt.Sprint(err)
-	for _, want := range []string{`life.csv:2:1: event: "renew" is of a subscription that was not activated`, `3:1: offering: "gold"`, `4:1: start: "soon"`, `5:1: born: "31.12.1990"`, `6:1: since: "then"`,
+	for _, want := range []string{`life.csv:2:1: event: "renew" is of a subscription that was not activated`, `3:1: offering: "gold"`, `4:1: start: "soon"`, `5:1: born: "31.13.1990"`, `6:1: since: "then"`,
 		`8:1: event: "activate" is of a subscription that is active`, `9:1: offering: "basic" is no other`, `10:1: quantity: "-1"`, `11:1: event: "marry"`, `13:1: event: "cancel" is of a subscription that has ended`} {
 		if !strings.Contains(text, want) {
 			t.Errorf("%s is not told in\n%s", want, text)

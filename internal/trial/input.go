@@ -2,20 +2,16 @@ package trial
 
 import (
 	"bytes"
-	"encoding/csv"
-	"encoding/json"
+	"context"
 	"errors"
 	"fmt"
-	"io"
-	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"meridian/internal/sheet"
 )
 
-// MaxRows bounds a file of usage or balances.
+// MaxRows bounds a file of usage or balances that is read into memory. RateFile does not limit the rows of usage.
 const MaxRows = 2_000_000
 
 // Event is a row of usage.
@@ -57,231 +53,59 @@ type Input struct {
 	Balances []Balance `json:"balances"`
 }
 
-func (e *Event) columns() map[string]*string {
-	return map[string]*string{"subscription": &e.Subscription, "offering": &e.Offering, "usage": &e.Usage, "service": &e.Service,
-		"session": &e.Session, "start": &e.Start, "end": &e.End, "quantity": &e.Quantity, "destination": &e.Destination,
-		"zone": &e.Zone, "weight": &e.Weight, "charged": &e.Charged,
-		"event": &e.Event, "born": &e.Born, "since": &e.Since, "holds": &e.Holds, "account": &e.Account}
-}
-
-func (b *Balance) columns() map[string]*string {
-	return map[string]*string{"subscription": &b.Subscription, "balance": &b.Balance, "value": &b.Value, "from": &b.From, "expires": &b.Expires, "renews": &b.Renews}
-}
-
-// ReadUsage reads a usage file: CSV with the columns of Event in its first line,
-// or JSON: a list of events, or an object with the lists usage and balances. The
-// error is sheet.Faults, all of them.
+// ReadUsage reads a usage file: a table with the columns of Event, or JSON (a list of events, or an object with the
+// lists usage and balances). The error is sheet.Faults. Values that cannot be read are left for Rate to report.
+// Trial.Load also reads local times, and ignores unknown columns with a warning.
 func ReadUsage(name string, data []byte) (*Input, error) {
-	f := &faults{file: name}
-	in := &Input{}
-	if isJSON(data) {
-		readJSON(f, data, in)
-	} else {
-		readCSV(f, data, func() (map[string]*string, *int) {
-			in.Usage = append(in.Usage, Event{})
-			e := &in.Usage[len(in.Usage)-1]
-			return e.columns(), &e.Line
-		})
-	}
-	if len(in.Usage) == 0 && len(f.list) == 0 {
-		f.add(1, "", "", "the file holds no usage", "write a line for each event")
-	}
-	return in, f.err()
+	return inMemory(name, data).usage(context.Background())
 }
 
-// ReadBalances reads a file of starting balances: CSV with the columns of Balance,
-// or a JSON list of them.
+// ReadBalances reads a file of starting balances: a table with the columns of Balance, or a JSON list of them.
 func ReadBalances(name string, data []byte) ([]Balance, error) {
-	f := &faults{file: name}
-	in := &Input{}
-	if isJSON(data) {
-		in.Balances = jsonList[Balance](f, data, "", data, func(b *Balance) (map[string]*string, *int) { return b.columns(), &b.Line })
-	} else {
-		readCSV(f, data, func() (map[string]*string, *int) {
-			in.Balances = append(in.Balances, Balance{})
-			b := &in.Balances[len(in.Balances)-1]
-			return b.columns(), &b.Line
-		})
-	}
-	return in.Balances, f.err()
+	s := inMemory(name, data)
+	list, err := s.balances(context.Background(), false)
+	return list, s.result(err)
+}
+
+func inMemory(name string, data []byte) *source {
+	s := new(Trial).source(File{Name: name, Data: bytes.NewReader(data)}, &faults{file: name})
+	s.lenient = true
+	return s
 }
 
 type faults struct {
 	file string
 	list sheet.Faults
+	more int // that the list has no room for
 }
 
 const maxFaults = 1000
 
 func (f *faults) add(line int, path, value, what, remedy string) {
-	if len(f.list) < maxFaults {
-		f.list = append(f.list, &sheet.Fault{File: f.file, Line: line, Column: 1, Path: path, Value: value, What: what, Remedy: remedy})
+	if len(f.list) == maxFaults {
+		f.more++
+		return
 	}
+	f.list = append(f.list, &sheet.Fault{File: f.file, Line: line, Column: 1, Path: path, Value: excerpt(value), What: what, Remedy: remedy})
 }
 
 func (f *faults) err() error {
 	if len(f.list) == 0 {
 		return nil
 	}
-	return f.list
+	if f.more == 0 {
+		return f.list
+	}
+	return append(slices.Clip(f.list), &sheet.Fault{File: f.file, Line: f.list[maxFaults-1].Line, Column: 1,
+		What: fmt.Sprintf("%d more errors are not listed", f.more), Remedy: "correct these first"})
 }
-
-func isJSON(data []byte) bool {
-	t := bytes.TrimLeft(data, " \t\r\n")
-	return len(t) > 0 && (t[0] == '[' || t[0] == '{')
-}
-
-// readCSV reads rows into what next gives: fields by column, and the row's line.
-func readCSV(f *faults, data []byte, next func() (map[string]*string, *int)) {
-	r := sheet.Rows(data)
-	var header []string
-	told := false // what is wrong with the header
-	for rows := 0; ; rows++ {
-		row, err := r.Read()
-		if errors.Is(err, io.EOF) {
-			return
-		}
-		var bad *csv.ParseError
-		if errors.As(err, &bad) {
-			f.add(bad.Line, "", "", "this is not CSV: "+bad.Err.Error(), "correct the quotes of this line")
-			return
-		}
-		line, _ := r.FieldPos(0)
-		if rows == 0 {
-			for _, name := range row {
-				header = append(header, strings.ToLower(strings.TrimSpace(name)))
-			}
-			continue
-		}
-		if sheet.Blank(row) {
-			continue
-		}
-		if rows > MaxRows {
-			f.add(line, "", "", "the file has too many rows", fmt.Sprintf("split it into files of at most %d", MaxRows))
-			return
-		}
-		columns, at := next()
-		*at = line
-		if len(row) > len(header) && !sheet.Blank(row[len(header):]) {
-			f.add(line, "", row[len(header)], "has no column", "name the column in the first line")
-		}
-		for i, name := range header {
-			to, known := columns[name]
-			if !known {
-				if !told && (name != "" || i < len(row) && row[i] != "") {
-					f.add(1, name, "", "is not a column", "use "+strings.Join(names(columns), ", "))
-				}
-				continue
-			}
-			if i < len(row) {
-				*to = strings.TrimSpace(row[i])
-			}
-		}
-		told = true
-	}
-}
-
-func names(columns map[string]*string) []string {
-	var out []string
-	for _, name := range []string{"subscription", "offering", "usage", "service", "session", "start", "end", "quantity", "destination", "zone", "weight", "charged", "event", "born", "since", "holds", "account", "balance", "value", "from", "expires", "renews"} {
-		if columns[name] != nil {
-			out = append(out, name)
-		}
-	}
-	return out
-}
-
-func readJSON(f *faults, data []byte, in *Input) {
-	usage, balances := json.RawMessage(data), json.RawMessage(nil)
-	if bytes.TrimLeft(data, " \t\r\n")[0] == '{' {
-		var object struct{ Usage, Balances json.RawMessage }
-		if !decode(f, data, "", &object, data) {
-			return
-		}
-		usage, balances = object.Usage, object.Balances
-	}
-	if len(usage) > 0 {
-		in.Usage = jsonList[Event](f, data, "usage", usage, func(e *Event) (map[string]*string, *int) { return e.columns(), &e.Line })
-	}
-	if len(balances) > 0 {
-		in.Balances = jsonList[Balance](f, data, "balances", balances, func(b *Balance) (map[string]*string, *int) { return b.columns(), &b.Line })
-	}
-}
-
-// jsonList decodes a list element by element, so that each tells its faults.
-func jsonList[T any](f *faults, data []byte, path string, raw json.RawMessage, columns func(*T) (map[string]*string, *int)) []T {
-	var parts []json.RawMessage
-	if !decode(f, data, path, &parts, raw) {
-		return nil
-	}
-	if len(parts) > MaxRows {
-		f.add(1, path, "", "the file has too many rows", fmt.Sprintf("split it into files of at most %d", MaxRows))
-		return nil
-	}
-	out := make([]T, len(parts))
-	base := max(bytes.Index(data, raw), 0)
-	at, lines := base, 1+bytes.Count(data[:base], []byte("\n"))
-	for i, p := range parts {
-		if next := bytes.Index(data[at:], p); next >= 0 {
-			lines += bytes.Count(data[at:at+next], []byte("\n"))
-			at += next
-		}
-		fields, line := columns(&out[i])
-		*line = lines
-		f.object(lines, fmt.Sprintf("%s[%d]", path, i), p, fields)
-	}
-	return out
-}
-
-// object reads a JSON object by its columns. A number is taken as it is written, so that
-// a decimal stays exact.
-func (f *faults) object(line int, path string, raw json.RawMessage, columns map[string]*string) {
-	var values map[string]json.RawMessage
-	if err := json.Unmarshal(raw, &values); err != nil {
-		f.add(line, path, "", jsonSays(err), "write an object with the columns of deploy/catalog/README.md")
-		return
-	}
-	for _, name := range slices.Sorted(maps.Keys(values)) {
-		to, value := columns[name], values[name]
-		switch {
-		case to == nil:
-			f.add(line, path+"."+name, "", "is not a column", "use "+strings.Join(names(columns), ", "))
-		case value[0] == '"':
-			_ = json.Unmarshal(value, to) // it is a text: the object was read
-		case value[0] == '{' || value[0] == '[' || value[0] == 't' || value[0] == 'f':
-			f.add(line, path+"."+name, string(value[:min(len(value), 40)]), "is no text and no number", "write one value")
-		case value[0] != 'n': // null = left out
-			*to = string(value)
-		}
-	}
-}
-
-func decode(f *faults, data []byte, path string, into any, raw []byte) bool {
-	d := json.NewDecoder(bytes.NewReader(raw))
-	d.DisallowUnknownFields()
-	err := d.Decode(into)
-	if err == nil {
-		return true
-	}
-	line := 1
-	var bad *json.SyntaxError
-	if errors.As(err, &bad) && bad.Offset <= int64(len(data)) {
-		line += bytes.Count(data[:bad.Offset], []byte("\n"))
-	} else if errors.Is(err, io.ErrUnexpectedEOF) {
-		line, err = line+bytes.Count(bytes.TrimSpace(data), []byte("\n")), errors.New("the file ends before its last bracket")
-	}
-	f.add(line, path, "", jsonSays(err), "write a list of events, or an object with the lists usage and balances")
-	return false
-}
-
-func jsonSays(err error) string { return strings.TrimPrefix(err.Error(), "json: ") }
 
 func instant(s string) (int64, error) {
 	if s == "" {
 		return 0, errors.New("is missing")
 	}
 	var t time.Time
-	err := errors.New("is not an instant")
+	err := errors.New("is not a date and time")
 	for _, layout := range []string{time.RFC3339, "2006-01-02 15:04:05Z07:00", "2006-01-02T15:04:05Z0700"} {
 		if x, bad := time.Parse(layout, s); bad == nil {
 			t, err = x, nil
@@ -291,13 +115,13 @@ func instant(s string) (int64, error) {
 	if err != nil {
 		for _, layout := range []string{"2006-01-02T15:04:05", "2006-01-02 15:04:05", "2006-01-02T15:04", "2006-01-02 15:04"} {
 			if x, bad := time.Parse(layout, s); bad == nil {
-				return 0, fmt.Errorf("does not say by which clock (%s is UTC, with +02:00 for Z two hours ahead of it)", x.Format(time.RFC3339))
+				return 0, fmt.Errorf("has no time zone (in UTC it is written %s)", x.Format(time.RFC3339))
 			}
 		}
 		return 0, err
 	}
 	if t.Unix() < 0 || t.Year() > 2200 {
-		return 0, errors.New("is out of range")
+		return 0, errors.New("is out of range (1970 to 2200)")
 	}
 	return t.Unix(), nil
 }

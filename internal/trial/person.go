@@ -82,6 +82,7 @@ type counted struct {
 	until   time.Time
 	beside  charging.Beside[string] // sessions that go on in it
 	begun   map[string]bool         // those that have begun
+	ended   string                  // the last one that has ended
 }
 
 func (t *Trial) person(e *Event, v *version, at int64) *person {

@@ -15,16 +15,16 @@ import (
 )
 
 // one rates one event.
-func (t *Trial) one(e *Event, v *version, component int, u rating.Use, lang why.Language) (Rated, error) {
+func (t *Trial) one(e *Event, v *version, component int, number string, u rating.Use, lang why.Language) (Rated, error) {
 	p := t.person(e, v, u.From)
 	t.follows(e, p, u.From)
 	at := time.Unix(u.From, 0).In(v.zone)
 	t.renew(p, at)
 	p.wallet.Advance(u.From)
-	zone, ok := v.plan.Zone(component, e.Destination)
+	zone, ok := v.plan.Zone(component, number)
 	if e.Zone != "" {
 		if zone, ok = v.plan.ZoneNamed(component, e.Zone), true; v.plan.ZoneName(component, zone) != e.Zone {
-			return Rated{}, fmt.Errorf("zone %q is none of %s: name one of the sheet's, or the number as destination", e.Zone, v.plan.Name(component))
+			return Rated{}, fmt.Errorf("zone %q is not a zone of %s: name one of its zones, or give the number as destination", e.Zone, v.plan.Name(component))
 		}
 	}
 	if !ok {
@@ -63,7 +63,7 @@ func (t *Trial) one(e *Event, v *version, component int, u rating.Use, lang why.
 	r.tell(&result, v, component, lang)
 	r.cheaper(&result, v, component)
 	r.takenOff(v, off, lang)
-	r.Payable = v.plan.Payable(component, s.State).String()
+	r.Payable = payable(v.plan, component, s)
 	r.Raised = append(r.Raised, t.observe(p, component, s, looked, u.From)...)
 	p.boost(component, u.From, s.State.Quantity-before.Quantity)
 	p.bring(component, u.From, s.State.Quantity-before.Quantity)
@@ -111,7 +111,7 @@ func (t *Trial) settle(e *Event, p *person, r *charging.Result) {
 func (t *Trial) owe(line int, p *person, more money.Amount) {
 	sum, err := money.Add(p.owed, more)
 	if err != nil {
-		t.faults.add(line, "", "", fmt.Sprintf("%s are owed, and %s more do not fit", p.owed, more), "look at the quantities and the prices")
+		t.faults.add(line, "", "", fmt.Sprintf("the debt of %s plus %s is too large", p.owed, more), "check the quantities and the prices")
 		return
 	}
 	p.owed = max(sum, 0)

@@ -63,7 +63,7 @@ func Charged(file string, events []Event) ([]Rated, error) {
 			if e.Charged == "" {
 				what = "is missing"
 			}
-			f.add(e.Line, "charged", e.Charged, what, "write what the event cost, e.g. 1.25, or name the sheet to compare with")
+			f.add(e.Line, "charged", e.Charged, what, "write what the event cost, e.g. 1.25, or pass --against with the tariff to compare with")
 			continue
 		}
 		out = append(out, Rated{Line: e.Line, Subscription: e.Subscription, Cost: a})
@@ -95,7 +95,7 @@ func Compare(before, after []Rated) (*Simulation, error) {
 			to := side(&s.Customers[at])
 			sum, err := money.Add(*to, r.Cost)
 			if err != nil {
-				return fmt.Errorf("the sum of subscription %q does not fit: %w", r.Subscription, err)
+				return fmt.Errorf("the total of subscription %q is too large: %w", r.Subscription, err)
 			}
 			*to = sum
 		}
@@ -121,7 +121,7 @@ func (s *Simulation) sum() error {
 		after, err2 = money.Add(after, c.After)
 		change, err3 := money.Sub(c.After, c.Before)
 		if err := cmp.Or(err1, err2, err3); err != nil {
-			return fmt.Errorf("the sum of all does not fit: %w", err)
+			return fmt.Errorf("the total is too large: %w", err)
 		}
 		c.BeforeText, c.AfterText, c.Change = c.Before.String(), c.After.String(), signed(change)
 		switch {

@@ -15,17 +15,24 @@ type Tax struct {
 
 // Taxes tells the tax in what events cost, by the rates of tax codes. Prices include it.
 func (t *Trial) Taxes(rated []Rated, rates map[string]tariff.Percent) {
+	tax := t.taxer(rates)
+	for i := range rated {
+		tax(&rated[i])
+	}
+}
+
+// taxer returns a function that adds the tax to one result after another.
+func (t *Trial) taxer(rates map[string]tariff.Percent) func(*Rated) {
 	type total struct{ code, currency string }
 	sums := map[total]money.Amount{}
-	for i := range rated {
-		r := &rated[i]
+	return func(r *Rated) {
 		versions := t.offerings[r.Offering]
 		if r.Version == 0 || int(r.Version) > len(versions) {
-			continue
+			return
 		}
 		code, _ := versions[r.Version-1].Earning(r.Usage)
 		if code == "" {
-			continue
+			return
 		}
 		r.Tax = &Tax{Code: code}
 		if percent, ok := rates[code]; ok {

@@ -3,7 +3,6 @@ package trial
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -28,6 +27,8 @@ type Trial struct {
 	under    map[string]*contracted        // by subscription: those that were activated
 	pools    map[string]*pool              // shared buckets, by pool and allowance
 	faults   faults
+	warnings warnings
+	unused   map[string]place // subscriptions that have a balance and no event so far
 
 	back, backAt int // events that lie before others above them, and the first one's line
 }
@@ -99,25 +100,26 @@ func New(offerings []tariff.Offering, tables map[string]*rating.Prefixes) (*Tria
 // sheet.Faults.
 func (t *Trial) Start(file string, balances []Balance) error {
 	f := &faults{file: file}
+	t.noteBalances(file, balances)
 	for _, b := range balances {
 		if t.balances[b.Subscription] == nil {
 			t.balances[b.Subscription] = map[string]Balance{}
 		}
 		if _, twice := t.balances[b.Subscription][b.Balance]; twice {
-			f.add(b.Line, "balance", b.Balance, "is given twice", "keep one of them")
+			f.add(b.Line, "balance", b.Balance, "appears twice for this subscription", "keep one of the rows")
 		}
 		unit := t.unitOf(b.Balance)
 		if unit == "" {
-			f.add(b.Line, "balance", b.Balance, "is no balance", "name an allowance of an offering, or money")
+			f.add(b.Line, "balance", b.Balance, "is not a balance", "name an allowance of an offering, or money")
 		} else if n, err := sheet.ParseQuantity(b.Value, unit); err != nil || n < 0 || n > charging.MaxValue {
 			f.add(b.Line, "value", b.Value, "is not a quantity", sheet.QuantityRemedy(unit))
 		}
 		if b.Renews != "" && !t.renewed(b.Balance) {
-			f.add(b.Line, "renews", b.Renews, "is of a balance that is not given anew", "leave it out, or give the allowance a period (every)")
+			f.add(b.Line, "renews", b.Renews, "is set for a balance that does not renew", "leave it out, or give the allowance a period (every)")
 		}
 		for _, x := range []struct{ column, value string }{{"from", b.From}, {"expires", b.Expires}, {"renews", b.Renews}} {
 			if _, err := instant(x.value); x.value != "" && err != nil {
-				f.add(b.Line, x.column, x.value, err.Error(), "write an instant such as 2026-12-01T00:00:00Z")
+				f.add(b.Line, x.column, x.value, err.Error(), "write a time such as 2026-12-01T00:00:00Z")
 			}
 		}
 		t.balances[b.Subscription][b.Balance] = b
@@ -231,28 +233,37 @@ func (t *Trial) Rate(file string, events []Event, lang why.Language) ([]Rated, e
 	t.faults = faults{file: file}
 	var out []Rated
 	for i := range events {
-		e := &events[i]
-		if !e.ofUsage() {
-			t.life(e, lang, &out)
-			continue
-		}
-		v, component, ok := t.find(e)
-		if !ok {
-			continue
-		}
-		u, ok := t.use(e, v, component)
-		if !ok {
-			continue
-		}
-		t.catchUp(e, u.From, lang, &out)
-		r, err := t.one(e, v, component, u, lang)
-		if err != nil {
-			t.faults.add(e.Line, "", "", err.Error(), "correct the event or the tariff")
-			continue
-		}
-		out = append(out, r)
+		t.event(&events[i], lang, &out)
 	}
 	return out, t.faults.err()
+}
+
+// event appends the results of one event: what fell due before it, and its own.
+func (t *Trial) event(e *Event, lang why.Language, out *[]Rated) {
+	delete(t.unused, e.Subscription)
+	if !e.ofUsage() {
+		t.life(e, lang, out)
+		return
+	}
+	v, component, ok := t.find(e)
+	if !ok {
+		return
+	}
+	u, ok := t.use(e, v, component)
+	if !ok {
+		return
+	}
+	number, ok := t.called(e, v, component)
+	if !ok {
+		return
+	}
+	t.catchUp(e, u.From, lang, out)
+	r, err := t.one(e, v, component, number, u, lang)
+	if err != nil {
+		t.faults.add(e.Line, "", "", err.Error(), "correct the event or the tariff")
+		return
+	}
+	*out = append(*out, r)
 }
 
 // find resolves an event's offering version and usage component.
@@ -260,19 +271,14 @@ func (t *Trial) find(e *Event) (*version, int, bool) {
 	id := cmp.Or(e.Offering, t.inForce(e.Subscription), t.only)
 	versions := t.offerings[id]
 	if len(versions) == 0 {
-		t.faults.add(e.Line, "offering", e.Offering, "is no offering of the sheet", "name one by its id")
+		t.faults.add(e.Line, "offering", e.Offering, "is not an offering of the catalog file", "write the id of one of its offerings")
 		return nil, 0, false
 	}
 	start, err := instant(e.Start)
 	if err != nil {
-		t.faults.add(e.Line, "start", e.Start, err.Error(), "write an instant such as 2026-12-01T08:00:00Z")
+		t.faults.add(e.Line, "start", e.Start, err.Error(), "write a time such as 2026-12-01T08:00:00Z")
 		return nil, 0, false
 	}
-	if rounded.MatchString(e.Destination) {
-		t.faults.add(e.Line, "destination", e.Destination, "is a number that a spreadsheet has rounded", "give the column the format text, and write the digits again")
-		return nil, 0, false
-	}
-	e.Destination = called(e.Destination)
 	v := validAt(versions, start)
 	if p := t.people[[2]string{e.Subscription, id}]; p != nil {
 		v = t.following(p.v, start)
@@ -288,7 +294,7 @@ func (t *Trial) find(e *Event) (*version, int, bool) {
 		found = i
 	}
 	if e.Usage == "" && len(fits) > 1 {
-		t.faults.add(e.Line, "usage", "", "is not clear", "name one of "+strings.Join(fits, ", "))
+		t.faults.add(e.Line, "usage", "", "is needed, since several usage components fit", "name one of "+strings.Join(fits, ", "))
 		return nil, 0, false
 	}
 	if found < 0 {
@@ -296,18 +302,6 @@ func (t *Trial) find(e *Event) (*version, int, bool) {
 		return nil, 0, false
 	}
 	return v, found, true
-}
-
-// rounded is a telephone number that a spreadsheet took for an amount: 4.91512E+11.
-var rounded = regexp.MustCompile(`^\+?[0-9]([.,][0-9]+)?[eE]\+?[0-9]+$`)
-
-// called is a number as people write it, +49 151-23, in digits; what is none stays as it is.
-func called(text string) string {
-	n := strings.NewReplacer(" ", "", "-", "", ".", "", "/", "", "(", "", ")", "").Replace(text)
-	if strings.Trim(strings.TrimPrefix(n, "+"), "0123456789") != "" {
-		return text
-	}
-	return n
 }
 
 // following is the version in force at a time for who has one: the newest valid,
@@ -347,7 +341,7 @@ func (t *Trial) use(e *Event, v *version, component int) (rating.Use, bool) {
 	if e.End != "" {
 		end, err := instant(e.End)
 		if err != nil || end < start {
-			return fault("end", e.End, "is not an instant after the start", "write an instant such as 2026-12-01T08:05:00Z")
+			return fault("end", e.End, "is not a time at or after the start", "write a time such as 2026-12-01T08:05:00Z")
 		}
 		u.To = end
 	}

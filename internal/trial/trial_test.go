@@ -134,13 +134,13 @@ func TestJSON(t *testing.T) {
 func TestFaults(t *testing.T) {
 	for name, c := range map[string]struct{ text, want string }{
 		"empty":   {"subscription,start\n", "no usage"},
-		"column":  {"subscription,begin\na,b\n", `u:1:1: begin: is not a column`},
-		"more":    {"start\na,b\n", `u:2:1: "b" has no column`},
+		"column":  {"subscription,begin\na,b\n", `u:1:1: the header has no column start`},
+		"more":    {"start\na,b\n", `u:2:1: the row has 2 cells`},
 		"quotes":  {"start\n\"a\n", "not CSV"},
 		"field":   {"[{\"strt\": \"x\"}]", "u:1:1: usage[0].strt: is not a column"},
 		"list":    {"[\n{\"quantity\": [5]}]", "u:2:1: usage[0].quantity"},
 		"syntax":  {"[\n{]", "u:2:1: usage"},
-		"nothing": {"", "no usage"},
+		"nothing": {"", "the file is empty"},
 	} {
 		if _, err := ReadUsage("u", []byte(c.text)); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: got %v, want %q", name, err, c.want)

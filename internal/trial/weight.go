@@ -14,6 +14,9 @@ import (
 // change reads a quantity; of weighted units, a level's change, it may be negative.
 func change(text string, unit tariff.Unit, weighted bool) (int64, error) {
 	body, lower := strings.CutPrefix(text, "-")
+	if whole, fraction, _ := strings.Cut(body, "."); unit == tariff.Events && strings.Trim(fraction, "0") == "" {
+		body = whole // a spreadsheet writes 3 as 3.0
+	}
 	n, err := sheet.ParseQuantity(body, unit)
 	switch {
 	case err != nil:
@@ -30,7 +33,7 @@ func change(text string, unit tariff.Unit, weighted bool) (int64, error) {
 // fraction, which must be a whole number of them; it is all of them at most.
 func weight(text string, scale int64) (int64, error) {
 	if scale == 0 {
-		return 0, errors.New("is given to a component without weight_scale")
+		return 0, errors.New("is set, but the component has no weight_scale")
 	}
 	if !strings.ContainsAny(text, "./") {
 		n, err := sheet.ParseQuantity(text, tariff.Events)
@@ -45,7 +48,7 @@ func weight(text string, scale int64) (int64, error) {
 	}
 	n, err := money.MulDiv(scale, r.Num, r.Den, money.Floor)
 	if up, _ := money.MulDiv(scale, r.Num, r.Den, money.Ceil); err != nil || up != n || n > scale {
-		return 0, fmt.Errorf("is no whole number of at most %d parts", scale)
+		return 0, fmt.Errorf("is not a whole number of at most %d parts", scale)
 	}
 	return n, nil
 }
