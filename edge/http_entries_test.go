@@ -49,7 +49,7 @@ func TestEntriesAreExplainedAtTheEdge(t *testing.T) {
 		t.Fatalf("%+v", all)
 	}
 	for lang, sentence := range map[why.Language]string{
-		"en": "6.50 EUR from the cash balance for cinema from " + when + " to " + when + ", by Cinema, version 1: Connection fee of tickets: 0.50 EUR; 2 events of tickets at 3.00 EUR per event: 6.00 EUR.",
+		"en": "6.50 EUR from the cash balance for cinema from " + when + " to " + when + ", under Cinema, version 1: Connection fee for tickets: 0.50 EUR; 2 events of tickets at 3.00 EUR per event: 6.00 EUR.",
 		"ru": "6.50 EUR, списано с: денежный баланс. Услуга cinema с " + when + " по " + when + ", тариф «Cinema, версия 1»: tickets: плата за соединение — 0.50 EUR; tickets: 2 события по цене 3.00 EUR за событие — 6.00 EUR.",
 		"ar": "6.50 EUR من الرصيد النقدي عن الخدمة cinema من " + when + " إلى " + when + " حسب Cinema، الإصدار 1: tickets: رسم الاتصال 0.50 EUR; tickets: حدثان بسعر 3.00 EUR لكل حدث، المبلغ 6.00 EUR.",
 	} {

@@ -18,7 +18,7 @@ func testWhy(t *testing.T, c *client) {
 	if a["sentence"] != "Платёж 5.00 EUR (bank), документ 4711, зачислен на: денежный баланс." || a["explained"] != true || a["entry"] != line["source"] {
 		t.Errorf("%v", a)
 	}
-	if a := c.get(200, path); !strings.HasPrefix(a["sentence"].(string), "5.00 EUR were paid by bank") {
+	if a := c.get(200, path); !strings.HasPrefix(a["sentence"].(string), "5.00 EUR was paid by bank") {
 		t.Errorf("%v", a)
 	}
 	c.get(400, path+"?lang=xx")

@@ -213,7 +213,7 @@ func TestUsageDiscountIsTold(t *testing.T) {
 		off, cost string
 		want      []string
 	}{
-		{"percent: 50%", "1.50", []string{"usage 1.50 3 GB of data in the window night (50% less by Half price at night) at 0.50 EUR per GB: 1.50 EUR."}},
+		{"percent: 50%", "1.50", []string{"usage 1.50 3 GB of data in the window night (50% off with Half price at night) at 0.50 EUR per GB: 1.50 EUR."}},
 		{`amount: "1.20"`, "1.80", []string{"usage 3.00 3 GB of data at 1.00 EUR per GB: 3.00 EUR.", "discount -1.20 Half price at night takes 1.20 EUR off data."}},
 	} {
 		offerings, err := sheet.Read("life.yaml", []byte(strings.Replace(lifeSheet, "applies: [data], percent: 50%", "applies: [data], "+c.off, 1)), nil)

@@ -278,7 +278,7 @@ func (x *explain) sentence(template string) string {
 
 // detail is an entry's own text, where it is one of a few in the reader's language.
 func (x *explain) detail() string {
-	d := x.q.Entry.Detail
+	d := PlainDetail(x.q.Entry.Kind, x.q.Entry.Detail)
 	if by := journal.ReadActed(d); by.Threshold != "" {
 		d = by.Threshold
 	}

@@ -35,5 +35,5 @@ func (x *explain) acted(a journal.Acted) {
 			return
 		}
 	}
-	x.unexplained("no version of the subscription's offerings that is known has a threshold %s that does so", a.Threshold)
+	x.unexplained("no known version of the subscription's offerings has a threshold %s with this action", a.Threshold)
 }

@@ -33,7 +33,7 @@ func readCharge(e *journal.Entry) (c charged, err error) {
 	rest, ok := strings.CutPrefix(e.Ref, e.Subscription+"/")
 	i := strings.LastIndexByte(rest, '/')
 	if !ok || i < 0 {
-		return c, fmt.Errorf("its reference %q names no component: it is of a format before components had names", e.Ref)
+		return c, fmt.Errorf("its reference %q names no component: it has an older format", e.Ref)
 	}
 	c.component = rest[:i]
 	if c.from, err = strconv.ParseInt(rest[i+1:], 10, 64); err != nil {
@@ -69,7 +69,7 @@ func readCharge(e *journal.Entry) (c charged, err error) {
 		}
 	}
 	if begun != "" {
-		return c, fmt.Errorf("its detail %q is of another format", begun)
+		return c, fmt.Errorf("its detail %q has an unknown format", begun)
 	}
 	return c, nil
 }
@@ -120,7 +120,7 @@ func (x *explain) fee() {
 		price += r.Amount
 	}
 	if c.priced && c.price != price {
-		x.unexplained("its price %s less its discounts is not the %s that were charged", c.price, net)
+		x.unexplained("its price %s less its discounts does not equal the %s charged", c.price, net)
 	}
 	s := Charge{Kind: Fee, Component: c.component, Currency: money.Currency(e.Unit), From: day(nil, c.from), Price: price, Amount: net, Off: c.off, Days: c.days, Of: c.of}
 	x.a.Fee = &Part{Component: c.component, From: instant(c.from), Days: c.days, Of: c.of, Price: price.String()}
@@ -171,7 +171,7 @@ func (x *explain) byVersion(c *charged, s *Charge, price money.Amount) {
 		return
 	}
 	if said == "" {
-		said = "none of the subscription's offerings that are known has the component"
+		said = "none of the subscription's known offerings has the component"
 	}
 	x.unexplained("no version of the subscription's offerings has %s at %s: %s", c.component, price, said)
 }
@@ -260,7 +260,7 @@ func (x *explain) credit() {
 	s := Charge{Kind: Credit, Component: c.component, Currency: money.Currency(e.Unit), Days: c.days, Of: c.of, Price: paid, Amount: money.Amount(e.Amount)}
 	x.a.Fee = &Part{Component: c.component, From: instant(c.from), Days: c.days, Of: c.of}
 	if !known {
-		x.unexplained("the fee that it gives back is not in the ledger")
+		x.unexplained("the fee that it refunds is not in the ledger")
 		s.Price = s.Amount
 		x.charge = ChargeSentence(x.l, &s)
 		return
@@ -325,14 +325,14 @@ func (x *explain) given() {
 			x.priced(v)
 			x.a.Rounding, x.a.Recomputed = nil, amountText(a.Amount, e.Unit)
 			if e.Amount != a.Amount && a.Rollover == nil {
-				x.unexplained("the allowance is %s; the rest was in use by sessions, or was there", amountText(a.Amount, e.Unit))
+				x.unexplained("the allowance is %s; the rest was reserved by sessions or was already in the balance", amountText(a.Amount, e.Unit))
 			} else if e.Amount != a.Amount {
-				x.unexplained("the allowance is %s; the rest is what its rollover kept, which the entry does not say", amountText(a.Amount, e.Unit))
+				x.unexplained("the allowance is %s; the rest is rollover, which the entry does not record", amountText(a.Amount, e.Unit))
 			}
 			return
 		}
 	}
-	x.unexplained("no version of the subscription's offerings that is known has an allowance %s of so much", e.Detail)
+	x.unexplained("no known version of the subscription's offerings has an allowance %s of this size", e.Detail)
 }
 
 // order explains a debit by what was ordered.
@@ -341,7 +341,7 @@ func (x *explain) order() {
 	case o == nil:
 		x.unexplained("the order %s is not known", x.q.Entry.Ref)
 	case int64(o.Amount) != x.q.Entry.Amount:
-		x.unexplained("the order is of %s", o.Amount)
+		x.unexplained("the order is for %s", o.Amount)
 	default:
 		x.a.Recomputed = o.Amount.String()
 	}

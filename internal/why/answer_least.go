@@ -8,7 +8,7 @@ func (x *explain) least(c *charged, s *Charge) {
 	s.Kind, s.To = Minimum, day(nil, c.from+x.q.Entry.Quantity)
 	x.a.Fee.To, x.a.Fee.Whole, x.a.Recomputed = instant(c.from+x.q.Entry.Quantity), l.Minimum.String(), short.String()
 	if short != s.Amount {
-		x.unexplained("a minimum of %s less %s of usage is not the %s that were charged", l.Minimum, l.Usage, s.Amount)
+		x.unexplained("a minimum of %s less %s of usage does not equal the %s charged", l.Minimum, l.Usage, s.Amount)
 	}
 	for _, v := range x.q.Versions {
 		if v.ID != l.Offering || v.Version != l.Version {
@@ -21,5 +21,5 @@ func (x *explain) least(c *charged, s *Charge) {
 		}
 		return
 	}
-	x.unexplained("%s version %d, by which it costs at least %s, is not known", l.Offering, l.Version, l.Minimum)
+	x.unexplained("%s version %d, which sets the minimum of %s, is not known", l.Offering, l.Version, l.Minimum)
 }

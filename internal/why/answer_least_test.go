@@ -28,9 +28,9 @@ func TestAMinimumByHand(t *testing.T) {
 		entry        *journal.Entry
 		says, reason string
 	}{
-		{"what money had", &paid, "1.00 EUR from the cash balance: data from 2026-03-01 to 2026-04-01: difference to the minimum of the period: 1.30 EUR.", ""},
-		{"another sum", &wrong, "", "a minimum of 2.00 less 0.70 of usage is not the 1.40 that were charged"},
-		{"a version that is not known", &old, "", "least version 1, by which it costs at least 2.00, is not known"},
+		{"what money had", &paid, "1.00 EUR from the cash balance: data from 2026-03-01 to 2026-04-01: added to reach the period's minimum charge: 1.30 EUR.", ""},
+		{"another sum", &wrong, "", "a minimum of 2.00 less 0.70 of usage does not equal the 1.40 charged"},
+		{"a version that is not known", &old, "", "least version 1, which sets the minimum of 2.00, is not known"},
 	} {
 		a := Explain(English, &Question{Entry: c.entry, Beside: []*journal.Entry{c.entry, &owed}, Versions: []*replay.Version{v}})
 		if a.Reason != c.reason || a.Explained != (c.reason == "") || c.says != "" && a.Sentence != c.says {

@@ -97,12 +97,12 @@ func TestFeeByHand(t *testing.T) {
 		reason string
 	}{
 		{"a fee of two buckets", ask(two, one, &two), "4.145162 EUR from the allowance gift: monthly fee from 2026-03-11 to 2026-04-01, 21 days of 31 at 31.00 EUR: 21.00 EUR, less Half 10.50 EUR, less Two off 1.354838 EUR: 9.145162 EUR.", ""},
-		{"what comes back", ask(back, &back), "4.354839 EUR to the allowance gift: monthly fee: 9.145162 EUR were paid, 10 days of 21 are not used; given back: 4.354839 EUR.", ""},
+		{"what comes back", ask(back, &back), "4.354839 EUR to the allowance gift: monthly fee: 9.145162 EUR was paid, 10 days of 21 unused; refund: 4.354839 EUR.", ""},
 		{"once", ask(once, &once), "5.00 EUR from the cash balance: connection, once: 5.00 EUR.", ""},
 		{"a discount that is none", ask(wrongOff, one, &wrongOff), "", "promotion two does not take 1.354839 off 10.50"},
 		{"a sum that is none", ask(wrongSum, one, &wrongSum), "", "no version of the subscription's offerings has monthly fee at 21.000001: home version 2 has the price 21.00"},
 		{"too much back", ask(wrongBack, &wrongBack), "", "of 9.145162 paid from 2026-03-11T00:00:00Z on, the unused part is 4.354839"},
-		{"an old format", ask(old, &old), "", "its reference \"s/1/1773187200\" names no component: it is of a format before components had names"},
+		{"an old format", ask(old, &old), "", "its reference \"s/1/1773187200\" names no component: it has an older format"},
 		{"no version", &Question{Entry: &once, Beside: []*journal.Entry{&once}, Unknown: "the offering is not known"}, "", "the offering is not known"},
 	} {
 		a := Explain(English, c.q)
@@ -134,28 +134,28 @@ func TestUsageByHand(t *testing.T) {
 	}
 	const pieces = "3200 MB of data at 2.50 EUR per GB: 8.00 EUR."
 	for e, want := range map[*journal.Entry]string{
-		&charge: "7.90 EUR from the cash balance for internet from 2026-03-11 00:00:00 to 2026-03-11 01:00:00, by Home, version 2: " + pieces,
-		&over:   "0.10 EUR for 40 MB that no balance could pay, owed: internet from 2026-03-11 00:00:00 to 2026-03-11 01:00:00, by Home, version 2: " + pieces,
-		record:  "Usage of internet from 2026-03-11 00:00:00 to 2026-03-11 01:00:00, by Home, version 2: " + pieces,
+		&charge: "7.90 EUR from the cash balance for internet from 2026-03-11 00:00:00 to 2026-03-11 01:00:00, under Home, version 2: " + pieces,
+		&over:   "0.10 EUR for 40 MB that no balance could pay, owed: internet from 2026-03-11 00:00:00 to 2026-03-11 01:00:00, under Home, version 2: " + pieces,
+		record:  "Usage of internet from 2026-03-11 00:00:00 to 2026-03-11 01:00:00, under Home, version 2: " + pieces,
 	} {
 		if a := Explain(English, ask(e)); !a.Explained || a.Sentence != want || a.Recomputed != "8.00" || len(a.Paid) != 2 || a.Rounding.Payable != "9.25" {
 			t.Errorf("%s\nreason %q, %+v", a.Sentence, a.Reason, a.Paid)
 		}
 	}
 	charge.Amount++
-	if a := Explain(English, ask(&charge)); a.Explained || a.Reason != "the record comes to 8.00, its charges sum to 8.000001" {
+	if a := Explain(English, ask(&charge)); a.Explained || a.Reason != "the record totals 8.00, but its charges add up to 8.000001" {
 		t.Errorf("%q", a.Reason)
 	}
 	charge.Amount--
 	u.Slices[0].Amount += money.Micro
-	if a := Explain(English, ask(&charge)); a.Explained || a.Reason != "the record says 9.00, by the version's prices it comes to 8.00" {
+	if a := Explain(English, ask(&charge)); a.Explained || a.Reason != "the record says 9.00, but the version's prices give 8.00" {
 		t.Errorf("%q", a.Reason)
 	}
 	u.TariffHash[0]++
-	if a := Explain(English, ask(&charge)); a.Explained || !strings.HasPrefix(a.Reason, "the catalog's home version 2 has other content") {
+	if a := Explain(English, ask(&charge)); a.Explained || !strings.HasPrefix(a.Reason, "home version 2 in the catalog differs") {
 		t.Errorf("%q", a.Reason)
 	}
-	if a := Explain(English, &Question{Entry: &charge}); a.Explained || a.Reason != "the usage record of cut 2 of session n/x@1773187000 is not in the ledger" {
+	if a := Explain(English, &Question{Entry: &charge}); a.Explained || a.Reason != "usage record 2 of session n/x@1773187000 is not in the ledger" {
 		t.Errorf("%q", a.Reason)
 	}
 }
@@ -175,7 +175,7 @@ func TestARecordThatIsNotReproducedIsToldAsItStands(t *testing.T) {
 	for _, amount := range []money.Amount{8_000_000, 7_000_000} {
 		u.Parts[0].Slices[0].Amount, charge.Amount = amount, int64(amount)
 		a := Explain(English, &Question{Entry: &charge, Beside: []*journal.Entry{record, &charge}, Versions: []*replay.Version{v}})
-		if a.Explained || !strings.Contains(a.Reason, "not reproduced") || a.Recomputed != "" || len(a.Pieces) != 1 || a.Pieces[0].Rule != "home@2/other" || a.Pieces[0].Amount != amount.String() {
+		if a.Explained || !strings.Contains(a.Reason, "do not reproduce") || a.Recomputed != "" || len(a.Pieces) != 1 || a.Pieces[0].Rule != "home@2/other" || a.Pieces[0].Amount != amount.String() {
 			t.Errorf("%t, %q, recomputed %q, %+v", a.Explained, a.Reason, a.Recomputed, a.Pieces)
 		}
 	}
@@ -188,11 +188,11 @@ func TestARecordThatIsNotReproducedIsToldAsItStands(t *testing.T) {
 // What an allowance lends of its next period is told by its name.
 func TestWhatIsUsedAhead(t *testing.T) {
 	e := &journal.Entry{Kind: journal.KindBorrowed, Account: "a", Bucket: "north/1/2", Unit: "bytes", Amount: 100_000_000, Detail: "data"}
-	if a := Explain(English, &Question{Entry: e}); !a.Explained || a.Sentence != "100 MB of data are used ahead of its next period." {
+	if a := Explain(English, &Question{Entry: e}); !a.Explained || a.Sentence != "100 MB of data was used in advance from the next period." {
 		t.Errorf("%q", a.Sentence)
 	}
 	e.Kind = journal.KindRepaid
-	if a := Explain(English, &Question{Entry: e}); !a.Explained || a.Sentence != "100 MB of data make up for what was used ahead." {
+	if a := Explain(English, &Question{Entry: e}); !a.Explained || a.Sentence != "100 MB of data was deducted to cover earlier overage." {
 		t.Errorf("%q", a.Sentence)
 	}
 }
@@ -212,9 +212,9 @@ func TestWhatAThresholdDid(t *testing.T) {
 		{journal.KindGiven, 1_000_000, "half", "1.00 EUR to the cash balance: threshold half was reached.", ""},
 		{journal.KindExpired, 200_000, "half", "0.20 EUR from the cash balance: threshold half was reached.", ""},
 		{journal.KindExpired, 9_000_000, "over", "9.00 EUR from the cash balance: threshold over was reached.", ""},
-		{journal.KindGiven, 900_000, "half", "", "no version of the subscription's offerings that is known has a threshold half that does so"},
-		{journal.KindExpired, 300_001, "half", "", "no version of the subscription's offerings that is known has a threshold half that does so"},
-		{journal.KindGiven, 1_000_000, "over", "", "no version of the subscription's offerings that is known has a threshold over that does so"},
+		{journal.KindGiven, 900_000, "half", "", "no known version of the subscription's offerings has a threshold half with this action"},
+		{journal.KindExpired, 300_001, "half", "", "no known version of the subscription's offerings has a threshold half with this action"},
+		{journal.KindGiven, 1_000_000, "over", "", "no known version of the subscription's offerings has a threshold over with this action"},
 	} {
 		e := &journal.Entry{Kind: c.kind, Account: "a", Subscription: "s", Bucket: "a/cash", Unit: "EUR", Amount: c.amount, Ref: "s/0", Detail: journal.Acted{Balance: tariff.MoneyBalance, Threshold: c.by}.String()}
 		a := Explain(English, &Question{Entry: e, Beside: []*journal.Entry{e}, Versions: []*replay.Version{v}})

@@ -41,7 +41,7 @@ func (x *explain) usage() {
 		e = x.q.Entry
 	}
 	if e == nil {
-		x.unexplained("the usage record of cut %d of session %s is not in the ledger", x.q.Entry.Cut, x.q.Entry.Session)
+		x.unexplained("usage record %d of session %s is not in the ledger", x.q.Entry.Cut, x.q.Entry.Session)
 		x.pieces = x.w.unknown
 		return
 	}
@@ -55,7 +55,7 @@ func (x *explain) usage() {
 	}
 	v := x.q.Versions[0]
 	if v.Hash() != u.TariffHash {
-		x.unexplained("the catalog's %s version %d has other content than the one that priced this: %x", v.ID, v.Version, v.Hash())
+		x.unexplained("%s version %d in the catalog differs from the version that priced this entry: its hash is %x", v.ID, v.Version, v.Hash())
 		x.pieces = x.plainly(u)
 		return
 	}
@@ -67,7 +67,7 @@ func (x *explain) usage() {
 		return
 	}
 	if !exact && len(u.Parts) > 0 { // the sum of a try that has other pieces is not the version's price
-		x.unexplained("its pieces are not reproduced by the version's prices from what stands in the record and in its cut's charges")
+		x.unexplained("the version's prices do not reproduce the breakdown from the usage record and its charges")
 		x.pieces = x.plainly(u)
 		return
 	}
@@ -183,11 +183,11 @@ func (x *explain) judge(u *journal.UsageRecord, r *replay.Result, exact bool, bo
 	x.a.Recomputed = r.Amount().String()
 	switch {
 	case r.Amount() != sum:
-		x.unexplained("the record says %s, by the version's prices it comes to %s", sum, r.Amount())
+		x.unexplained("the record says %s, but the version's prices give %s", sum, r.Amount())
 	case int64(sum) != bore && len(x.a.Paid) > 0:
-		x.unexplained("the record comes to %s, its charges sum to %s", sum, money.Amount(bore))
+		x.unexplained("the record totals %s, but its charges add up to %s", sum, money.Amount(bore))
 	case !exact:
-		x.unexplained("the record's sum is right, but not its pieces")
+		x.unexplained("the record's total is correct, but its breakdown is not")
 	}
 }
 

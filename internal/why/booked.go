@@ -53,7 +53,7 @@ func ExplainBooked(l Language, b *Booked) Answer {
 			a.Recomputed = ""
 			x.unexplained("%s", b.Unexplained)
 		case b.Recomputed != b.Price:
-			x.unexplained("the correction says that the usage comes to %s, by the version's prices it comes to %s", b.Price, b.Recomputed)
+			x.unexplained("the correction prices the usage at %s, but the version's prices give %s", b.Price, b.Recomputed)
 		}
 		detail = x.corrected(b, sum)
 	}

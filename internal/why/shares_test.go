@@ -36,10 +36,10 @@ func TestPartnersPartsByHand(t *testing.T) {
 		want     Share
 		sentence string
 	}{
-		{sale(25_500_000), English, Share{"cinema", "tickets", "80%", "25.50", "20.40"}, " For the partner cinema, 80%: 20.40 EUR."},
+		{sale(25_500_000), English, Share{"cinema", "tickets", "80%", "25.50", "20.40"}, " Share of partner cinema, 80%: 20.40 EUR."},
 		{sale(-6_500_000), Russian, Share{"cinema", "tickets", "80%", "-6.50", "-5.20"}, " Партнёру cinema, 80%: -5.20 EUR."},
 		{cash, Arabic, Share{"broadcasters", "television", "40%", "10.00", "4.00"}, " للشريك broadcasters، 40%: 4.00 EUR."},
-		{&bonus, English, Share{"broadcasters", "television", "40%", "10.00", "4.00"}, " For the partner broadcasters, 40%: 4.00 EUR."},
+		{&bonus, English, Share{"broadcasters", "television", "40%", "10.00", "4.00"}, " Share of partner broadcasters, 40%: 4.00 EUR."},
 	} {
 		beside := []*journal.Entry{c.entry}
 		if c.entry.Kind == journal.KindRecurring {

@@ -47,7 +47,7 @@ func TestSentences(t *testing.T) {
 		f    Facts
 		want string
 	}{
-		{English, seats, "3 events of seats for a part of the period, at 10.00 EUR per event for all of it: 15.00 EUR."},
+		{English, seats, "3 events of seats for part of the period, at 10.00 EUR per event for a full period: 15.00 EUR."},
 		{Russian, seats, "seats: 3 события на часть периода, при цене 10.00 EUR за событие за весь период — 15.00 EUR."},
 		{English, call, "61 seconds of calls to Malta at 0.12 EUR per minute, charged as 2 minutes in whole steps of 1 minute: 0.24 EUR."},
 		{Russian, call, "calls, направление Malta: 61 секунда по цене 0.12 EUR за минуту, к оплате 2 минуты (шаг тарификации: 1 минута) — 0.24 EUR."},
@@ -82,7 +82,7 @@ func TestChargeSentences(t *testing.T) {
 		{English, fee, "monthly fee from 2026-03-11 to 2026-04-01, 21 days of 31 at 31.00 EUR: 21.00 EUR, less Half 10.50 EUR: 10.50 EUR."},
 		{Russian, fee, "monthly fee с 2026-03-11 по 2026-04-01, 21 день из 31 при цене 31.00 EUR: 21.00 EUR, скидка «Half» 10.50 EUR — 10.50 EUR."},
 		{Arabic, fee, "monthly fee من 2026-03-11 إلى 2026-04-01، 21 يومًا من 31 بسعر 31.00 EUR: 21.00 EUR، خصم «Half» 10.50 EUR، المبلغ 10.50 EUR."},
-		{English, back, "monthly fee from 2026-03-22 to 2026-04-01: 21.00 EUR were paid, 10 days of 21 are not used; given back: 10.00 EUR."},
+		{English, back, "monthly fee from 2026-03-22 to 2026-04-01: 21.00 EUR was paid, 10 days of 21 unused; refund: 10.00 EUR."},
 		{Russian, back, "monthly fee с 2026-03-22 по 2026-04-01: было оплачено 21.00 EUR, не использовано: 10 дней из 21; возвращается 10.00 EUR."},
 		{Arabic, back, "monthly fee من 2026-03-22 إلى 2026-04-01: دُفع 21.00 EUR، غير مستخدم: 10 أيام من 21، والمُعاد 10.00 EUR."},
 	} {
@@ -119,7 +119,7 @@ func TestSentencesOfWhatIsNotPlain(t *testing.T) {
 		want [3]string
 	}{
 		{0, rating.Priced{Kind: rating.KindCovered, Rule: "m@1/calls", Quantity: 5}, [3]string{
-			"5 seconds of calls: within a step that an allowance has paid for already.",
+			"5 seconds of calls: within a step that an allowance already paid for.",
 			"calls: 5 секунд в пределах шага, уже оплаченного из пакета.",
 			"calls: 5 ثوانٍ ضمن خطوة مدفوعة من قبل من رصيد باقة."}},
 		{0, rating.Priced{Kind: rating.KindCovered, Rule: "pack", Quantity: 5}, [3]string{"5 seconds of calls: paid by the allowance pack.",
@@ -128,10 +128,10 @@ func TestSentencesOfWhatIsNotPlain(t *testing.T) {
 			"1 second of calls in the window night at 2.00 EUR per second: 2.00 EUR.", "calls, период night: 1 секунда по цене 2.00 EUR за секунду — 2.00 EUR.",
 			"calls، الفترة night: ثانية واحدة بسعر 2.00 EUR لكل ثانية، المبلغ 2.00 EUR."}},
 		{1, use, [3]string{"3 events of mails at 0.000008 EUR per event: 0.000024 EUR.", "", ""}},
-		{1, up, [3]string{"3 events of mails in the tier that prices all usage so far at 0.000008 EUR per event; difference to what was charged before: 0.12 EUR.",
+		{1, up, [3]string{"3 events of mails in the volume tier that prices all usage so far at 0.000008 EUR per event, less earlier charges: 0.12 EUR.",
 			"mails: 3 события в ступени, по которой весь объём считается по цене 0.000008 EUR за событие; разница с начисленным ранее — 0.12 EUR.", ""}},
-		{1, down, [3]string{"3 events of mails in the tier that prices all usage so far at 0.000008 EUR per event: 0.16 EUR are given back.", "", ""}},
-		{1, less, [3]string{"mails less by 3 events: 0.24 EUR are given back.", "mails: уменьшение на 3 события; возвращается 0.24 EUR.", ""}},
+		{1, down, [3]string{"3 events of mails in the volume tier that prices all usage so far at 0.000008 EUR per event: 0.16 EUR is refunded.", "", ""}},
+		{1, less, [3]string{"mails reduced by 3 events: 0.24 EUR is refunded.", "mails: уменьшение на 3 события; возвращается 0.24 EUR.", ""}},
 	} {
 		f := FactsOf(o, c.i, "", c.x)
 		for k, l := range Languages() {
@@ -158,10 +158,10 @@ func TestAMinimumThatIsReachedIsTakenOff(t *testing.T) {
 		total   money.Amount
 		want    [3][]string
 	}{
-		{2, 50_000, [3][]string{{"2 seconds of calls at 0.01 EUR per second: 0.02 EUR.", "Difference to the minimum price of calls: 0.03 EUR."},
+		{2, 50_000, [3][]string{{"2 seconds of calls at 0.01 EUR per second: 0.02 EUR.", "Added to reach the minimum charge for calls: 0.03 EUR."},
 			{"calls: 2 секунды по цене 0.01 EUR за секунду — 0.02 EUR.", "calls: доплата до минимальной стоимости — 0.03 EUR."},
 			{"calls: ثانيتان بسعر 0.01 EUR لكل ثانية، المبلغ 0.02 EUR.", "calls: الفرق إلى الحد الأدنى للسعر 0.03 EUR."}}},
-		{8, 50_000, [3][]string{{"8 seconds of calls at 0.01 EUR per second: 0.08 EUR.", "0.03 EUR charged before up to the minimum price of calls are taken off."},
+		{8, 50_000, [3][]string{{"8 seconds of calls at 0.01 EUR per second: 0.08 EUR.", "0.03 EUR is deducted, because it was already paid as part of the minimum charge for calls."},
 			{"calls: 8 секунд по цене 0.01 EUR за секунду — 0.08 EUR.", "calls: вычтено 0.03 EUR из начисленной ранее доплаты до минимальной стоимости."},
 			{"calls: 8 ثوانٍ بسعر 0.01 EUR لكل ثانية، المبلغ 0.08 EUR.", "calls: خُصم 0.03 EUR مما احتُسب من قبل لبلوغ الحد الأدنى للسعر."}}},
 	} {
@@ -194,7 +194,7 @@ func TestASumIsSaidOnce(t *testing.T) {
 			t.Errorf("%s, want %s", got, want)
 		}
 	}
-	for l, want := range map[Language][2]string{English: {"Half takes 0.50 EUR off data.", "Half takes 0.50 EUR less off data than before."},
+	for l, want := range map[Language][2]string{English: {"Half takes 0.50 EUR off data.", "The discount Half on data is reduced by 0.50 EUR."},
 		Russian: {"data: скидка «Half» 0.50 EUR.", "data: скидка «Half» уменьшена на 0.50 EUR."}, Arabic: {"data: خصم «Half» بقيمة 0.50 EUR.", "data: نقص خصم «Half» بمقدار 0.50 EUR."}} {
 		for i, amount := range []money.Amount{500_000, -500_000} {
 			if got := OffSentence(l, "data", "EUR", &rating.Reduction{Name: "Half", Amount: amount}); got != want[i] {

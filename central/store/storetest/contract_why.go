@@ -66,7 +66,7 @@ func testWhy(t *testing.T, open Opener) {
 	}
 	for id, want := range map[string]string{
 		"entry/north/1/3":        "2.00 EUR from the cash balance for internet from",
-		"correction/north/1/2/2": "Usage of session sess-u1 was priced again by Prepaid, version 2, at 1.50 EUR: 0.50 EUR come back to the cash balance; the debt changes by -1.00 EUR.",
+		"correction/north/1/2/2": "Usage of session sess-u1 was re-rated under Prepaid, version 2, at 1.50 EUR: 0.50 EUR is refunded to the cash balance; the debt changes by -1.00 EUR.",
 	} {
 		if a := of(id, why.English); !strings.HasPrefix(a.Sentence, want) {
 			t.Errorf("%s: %s", id, a.Sentence)
@@ -133,9 +133,9 @@ func testWhyFees(t *testing.T, open Opener) {
 		"north/1/2":                "Order ",
 		"north/1/3":                "0.50 EUR from the cash balance: set-up, once: 0.50 EUR.",
 		"north/1/4":                "1.00 EUR from the cash balance: fee from 2026-11-21 to 2026-12-01, 10 days of 30 at 3.00 EUR: 1.00 EUR.",
-		"north/1/5":                "0.50 EUR to the cash balance: fee: 1.00 EUR were paid, 5 days of 10 are not used; given back: 0.50 EUR.",
+		"north/1/5":                "0.50 EUR to the cash balance: fee: 1.00 EUR was paid, 5 days of 10 unused; refund: 0.50 EUR.",
 		"north/1/6":                "0.25 EUR from the cash balance by order " + debit.Ref + ", reason: a letter.",
-		"claim/" + claim.ID + "/0": "0.10 EUR of payment " + paid.ID + " were taken back, reason: card company.",
+		"claim/" + claim.ID + "/0": "0.10 EUR of payment " + paid.ID + " was reversed, reason: card company.",
 	} {
 		a, err := w.Explain.Of(w.Ctx, id, why.English)
 		w.must(err)
