@@ -20,10 +20,11 @@ import (
 
 func catalogCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "catalog", Short: "Check, compare and simulate tariff sheets, and see where the published ones are",
-		Long: "Tariff sheets are YAML or JSON; deploy/catalog/README.md says how they are written, deploy/catalog/schema.json\n" +
-			"is their JSON Schema.",
-		Example: "  meridian catalog validate deploy/catalog/demo/*.yaml\n  meridian catalog diff current.yaml draft.yaml",
+		Use: "catalog", Short: "Write, check, compare and simulate tariffs",
+		Long: "A catalog file describes offerings (tariffs) in YAML or JSON and may have up to 8 MiB. Start from an example,\n" +
+			"check it here, and publish it with `meridian ctl catalog publish`. Only `status` needs a server.\n" +
+			"The manual's page docs/tariffs.md explains how to write one.",
+		Example: "  meridian catalog example starter > starter.yaml\n  meridian catalog validate starter.yaml",
 		Args:    cobra.NoArgs,
 		RunE:    func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
@@ -31,34 +32,24 @@ func catalogCommand() *cobra.Command {
 	status := c.catalogStatus("meridian catalog status --token-file .demo/keys/admin.token")
 	c.flags(status.Flags())
 	status.MarkFlagsMutuallyExclusive("token", "token-file")
-	cmd.AddCommand(catalogExampleCommand(), validateCommand(), diffCommand(), simulateCommand(), schemaCommand(), status)
+	cmd.AddCommand(catalogExampleCommand(), endsOnInterrupt(validateCommand()), endsOnInterrupt(diffCommand()),
+		endsOnInterrupt(simulateCommand()), schemaCommand(), status)
 	return cmd
 }
 
 // tableHelp is the help of --table.
-const tableHelp = "`name=file` of a shared table of prefixes, CSV with the columns prefix and zone"
-
-// maxSheet bounds a tariff sheet's size.
-const maxSheet = 64 << 20
+const tableHelp = "a shared prefix table as `name=file`: CSV, TSV or XLSX with the columns prefix and zone"
 
 // readSheet reads a file's offerings, with the prefix tables that lie beside it.
 // Faults of the sheet come as sheet.Faults, and so do those of more checks.
 func readSheet(file string, tables map[string]*rating.Prefixes, more ...func(*tariff.Offering) error) ([]tariff.Offering, error) {
-	f, err := os.Open(file)
+	data, err := readCatalogFile(file)
 	if err != nil {
-		return nil, exitcode.Misuse("tariff sheet: %w", err)
-	}
-	defer f.Close()
-	data, err := io.ReadAll(io.LimitReader(f, maxSheet+1))
-	if err != nil {
-		return nil, exitcode.Misuse("tariff sheet: %w", err)
-	}
-	if len(data) > maxSheet {
-		return nil, exitcode.Misuse("tariff sheet %s has more than %d octets: split it", file, maxSheet)
+		return nil, err
 	}
 	root, err := os.OpenRoot(filepath.Dir(file))
 	if err != nil {
-		return nil, exitcode.Misuse("tariff sheet: %w", err)
+		return nil, exitcode.Misuse("catalog file: %w", err)
 	}
 	defer root.Close()
 	return sheet.Read(file, data, root.FS(), append(more, ratable(tables))...)
@@ -101,19 +92,19 @@ func validateCommand() *cobra.Command {
 	var asJSON bool
 	var shared []string
 	cmd := &cobra.Command{
-		Use: "validate FILE…", Short: "Check tariff sheets and name every fault",
-		Long: "Reads the sheets and prints every fault with file, line, column, path, value and remedy; exit status 1 when\n" +
-			"there is one. Of a sheet without faults it says what publishing refuses, as the edges do not execute it yet,\n" +
-			"and warns of what is hardly meant.",
-		Example: "  meridian catalog validate deploy/catalog/demo/*.yaml\n  meridian catalog validate --json draft.yaml",
+		Use: "validate FILE…", Short: "Check catalog files and list every error",
+		Long: "Prints every error with its file, line, column, field and remedy, and exits with status 1 if there is one.\n" +
+			"For a valid file, it lists anything that publishing would refuse, and warns of likely mistakes.",
+		Example: "  meridian catalog example starter > starter.yaml\n  meridian catalog validate starter.yaml\n" +
+			"  meridian catalog validate --json starter.yaml",
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) == 0 {
-				return exitcode.Misuse("no file was given: name the sheets to check")
+				return exitcode.Misuse("no file was given: name the catalog files to check")
 			}
 			return nil
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
-			tables, err := readTables(shared)
+			tables, err := loadSharedTables(cmd, shared)
 			if err != nil {
 				return err
 			}
@@ -132,7 +123,7 @@ func validateCommand() *cobra.Command {
 				return exitcode.Check("print: %w", err)
 			}
 			if broken > 0 {
-				return exitcode.Check("%s in %d of %s: correct them at the places named", plural(faults, "fault"), broken, plural(len(files), "file"))
+				return exitcode.Check("%s in %d of %s: correct them and run again", plural(faults, "error"), broken, plural(len(files), "file"))
 			}
 			return nil
 		},
@@ -184,7 +175,7 @@ func printChecked(out io.Writer, files []checkedFile, asJSON bool) error {
 		for _, o := range f.Offerings {
 			fmt.Fprintf(&b, "%s: %s is valid", f.File, o.ID)
 			if !o.Live {
-				b.WriteString(", and cannot be published yet")
+				b.WriteString(", but cannot be published")
 			}
 			fmt.Fprintln(&b)
 		}
@@ -203,18 +194,19 @@ func diffCommand() *cobra.Command {
 	var asJSON bool
 	var shared []string
 	cmd := &cobra.Command{
-		Use: "diff A B", Short: "Say in words what changes from one tariff sheet to another",
-		Long: "Offerings are matched by id, their parts by name. Exit status 0 whether they differ or not; 1 when a sheet has\n" +
-			"faults.",
-		Example: "  meridian catalog diff current.yaml draft.yaml\n  meridian catalog diff --json current.yaml draft.yaml",
+		Use: "diff A B", Short: "Describe the changes between two catalog files",
+		Long: "Matches offerings by id and their components by name. The exit status is 0 whether or not the files differ,\n" +
+			"and 1 if one of them has errors.",
+		Example: "  meridian catalog example starter > starter.yaml\n" +
+			"  sed 's/0.01 per MB/0.02 per MB/' starter.yaml > draft.yaml\n  meridian catalog diff starter.yaml draft.yaml",
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) != 2 {
-				return exitcode.Misuse("%d files were given: name the sheet before and the sheet after", len(args))
+				return exitcode.Misuse("%d files were given: name the old file and the new file", len(args))
 			}
 			return nil
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
-			tables, err := readTables(shared)
+			tables, err := loadSharedTables(cmd, shared)
 			if err != nil {
 				return err
 			}
@@ -236,7 +228,7 @@ func diffCommand() *cobra.Command {
 func faulty(name string, err error) error {
 	var faults sheet.Faults
 	if errors.As(err, &faults) {
-		return exitcode.Check("%s has %s:\n%w", name, plural(len(faults), "fault"), err)
+		return exitcode.Check("%s has %s:\n%w", name, plural(len(faults), "error"), err)
 	}
 	return err
 }
@@ -266,7 +258,7 @@ func printChanges(out io.Writer, changes []sheet.Change, asJSON bool) error {
 
 func schemaCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: "schema", Short: "Print the JSON Schema of tariff sheets", Example: "  meridian catalog schema > schema.json", Args: cobra.NoArgs,
+		Use: "schema", Short: "Print the JSON Schema of catalog files, for editors", Example: "  meridian catalog schema > schema.json", Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			_, err := cmd.OutOrStdout().Write(sheet.Schema())
 			return err

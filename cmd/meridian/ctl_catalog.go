@@ -20,6 +20,7 @@ import (
 	"meridian/cmd/meridian/apiclient"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/internal/sheet"
+	"meridian/internal/tabular"
 	"meridian/internal/tariff"
 )
 
@@ -94,9 +95,9 @@ func (c *ctl) listOfferings() *cobra.Command {
 
 // withPrefixes reads a sheet with the prefix files that lie beside it.
 func withPrefixes(file string) ([]byte, error) {
-	data, err := os.ReadFile(file)
+	data, err := readCatalogFile(file)
 	if err != nil {
-		return nil, exitcode.Misuse("cannot read the catalog file: %w", err)
+		return nil, err
 	}
 	root, err := os.OpenRoot(filepath.Dir(file))
 	if err != nil {
@@ -119,16 +120,23 @@ func (c *ctl) publishTable() *cobra.Command {
 			"  meridian ctl catalog table world world.csv --dir .demo",
 	}
 	cmd.Flags().StringVar(&key, "key", "", keyUsage)
+	var format tabular.Options
+	cmd.Flags().StringVar(&format.Encoding, "encoding", "", "the file's text `encoding`, such as windows-1251 (default: detected)")
+	cmd.Flags().StringVar(&format.Separator, "separator", "", "the `character` between columns (default: detected)")
+	cmd.Flags().StringVar(&format.Sheet, "sheet", "", "`name` or number of the worksheet in an XLSX file")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		table, err := os.ReadFile(args[1])
+		if err := checkTableFlags(format); err != nil {
+			return err
+		}
+		table, err := readPrefixTable(cmd, args[1], &format)
 		if err != nil {
-			return exitcode.Misuse("cannot read the table: %w", err)
+			return err
 		}
 		client, err := c.client()
 		if err != nil {
 			return err
 		}
-		answer, err := client.SendText(cmd.Context(), "/v1/tables?id="+url.QueryEscape(args[0]), newKey(key), "text/csv", table)
+		answer, err := client.SendText(cmd.Context(), "/v1/tables?id="+url.QueryEscape(args[0]), newKey(key), "text/csv", table.CSV())
 		return c.print(cmd, answer, err)
 	}
 	return cmd

@@ -32,24 +32,23 @@ type simulateFlags struct {
 func simulateCommand() *cobra.Command {
 	var s simulateFlags
 	cmd := &cobra.Command{
-		Use: "simulate --tariff DRAFT --usage FILE", Short: "Say what past usage would cost by a draft, and who gains and loses",
-		Long: "Rates usage, as `meridian rate` reads it, by a draft and compares with what it cost: by the sheet that --against\n" +
-			"names, or else by the usage file's column charged. Prints the sums, how many customers see which change, and who\n" +
-			"gains and loses most. What usage costs is compared, overrun and promotions off usage included; fees and other\n" +
-			"promotions of subscriptions that the file activates too: of others it names them, or takes the fees in with\n" +
-			"--fees. Of subscriptions of offerings that the draft lacks, --as rates the usage as one that it has, and\n" +
-			"--skip-others leaves them out; the result says how many events that were. Exit status 1 when a sheet or an\n" +
-			"event has a fault.",
-		Example: "  meridian catalog simulate --tariff draft.yaml --usage last-month.csv\n" +
-			"  meridian catalog simulate --tariff draft.yaml --against current.yaml --fees --usage last-month.csv\n" +
-			"  meridian catalog simulate --tariff draft.yaml --against current.yaml --usage last-month.csv --json\n" +
-			"  meridian catalog simulate --tariff draft.yaml --as home-300 --usage last-month.csv",
+		Use: "simulate --tariff DRAFT --usage FILE", Short: "Show what past usage would cost under a draft tariff",
+		Long: "Rates a usage file (see `meridian rate`) under a draft, and compares the result with the catalog file given by\n" +
+			"--against, or else with the usage file's `charged` column. Prints the totals, a histogram of the changes, and\n" +
+			"the customers who gain or lose most.\n\n" +
+			"The comparison includes overrun and discounts on usage. Fees and other promotions count for subscriptions that\n" +
+			"the file activates; --fees adds the recurring fees of the others. If the usage names offerings that the draft\n" +
+			"lacks, pass --as or --skip-others. The exit status is 1 if a file or a row has an error.",
+		Example: "  meridian catalog example starter > starter.yaml\n" +
+			"  meridian catalog example starter --usage > usage.csv\n" +
+			"  sed 's/0.01 per MB/0.02 per MB/' starter.yaml > draft.yaml\n" +
+			"  meridian catalog simulate --tariff draft.yaml --against starter.yaml --usage usage.csv",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return s.run(cmd) },
 	}
 	f := cmd.Flags()
-	f.StringVar(&s.tariff, "tariff", "", "the draft, a `file` of YAML or JSON")
-	f.StringVar(&s.against, "against", "", "the sheet to compare with, a `file` of YAML or JSON")
+	f.StringVar(&s.tariff, "tariff", "", "the draft catalog `file`")
+	f.StringVar(&s.against, "against", "", "the catalog `file` to compare with")
 	f.StringVar(&s.usage, "usage", "", "`file` of usage, CSV or JSON; - is standard input")
 	f.StringVar(&s.balances, "balances", "", "`file` of starting balances, CSV or JSON")
 	f.StringSliceVar(&s.tables, "table", nil, tableHelp)
@@ -57,7 +56,7 @@ func simulateCommand() *cobra.Command {
 	f.BoolVar(&s.others.Skip, "skip-others", false, "leave out subscriptions of offerings that the draft lacks")
 	cmd.MarkFlagsMutuallyExclusive("as", "skip-others")
 	f.BoolVar(&s.all, "all", false, "list every customer, not only those who gain and lose most")
-	f.BoolVar(&s.fees, "fees", false, "with the part of recurring fees that is for the usage's months, of both sheets (needs --against)")
+	f.BoolVar(&s.fees, "fees", false, "include the recurring fees for the months of the usage (needs --against)")
 	f.BoolVar(&s.json, "json", false, "print one JSON object, with every customer")
 	addTableFlags(cmd, &s.reading)
 	for _, name := range []string{"tariff", "usage"} {
@@ -70,9 +69,9 @@ func simulateCommand() *cobra.Command {
 
 func (s *simulateFlags) run(cmd *cobra.Command) error {
 	if s.fees && s.against == "" {
-		return exitcode.Misuse("--fees needs --against: what usage cost has no fees to compare with")
+		return exitcode.Misuse("--fees needs --against: the charged column has no fees to compare with")
 	}
-	tables, err := readTables(s.tables)
+	tables, err := loadSharedTables(cmd, s.tables)
 	if err != nil {
 		return err
 	}
@@ -164,7 +163,7 @@ func (f *simulateFlags) print(out io.Writer, s *trial.Simulation, apart []string
 		if last != months {
 			months += " to " + last
 		}
-		fmt.Fprintf(&b, "with the fees of %s, as for customers who have had the offering before\n", months)
+		fmt.Fprintf(&b, "with the fees of %s, as for existing customers\n", months)
 	}
 	fmt.Fprintf(&b, "%d pay less, %d pay more, %d the same\n\n", s.Gain, s.Lose, s.Same)
 	histogram(&b, s.Histogram)
@@ -179,12 +178,12 @@ func (f *simulateFlags) print(out io.Writer, s *trial.Simulation, apart []string
 		fmt.Fprintf(&b, "\n%s %s: the draft lacks %s\n", plural(s.LeftOut, "event"), how, strings.Join(s.LeftOutOf, ", "))
 	}
 	if len(s.Backdated) > 0 {
-		b.WriteString("\nbegins after this usage, and is tried as if it had held:\n  - " + strings.Join(s.Backdated, "\n  - ") + "\n")
+		b.WriteString("\ntakes effect after this usage, and was simulated as if already in force:\n  - " + strings.Join(s.Backdated, "\n  - ") + "\n")
 	}
 	if len(apart) > 0 {
 		why := "as the file activates no subscription (--fees adds the fees)"
 		if f.fees {
-			why = "as only new customers see it, or it depends on who one is"
+			why = "as it applies only to new customers or depends on the customer"
 		}
 		b.WriteString("\nnot in these figures, " + why + ":\n  - " + strings.Join(apart, "\n  - ") + "\n")
 	}

@@ -15,7 +15,7 @@ import (
 )
 
 // library holds, for each row of an offering's usage file, what it costs, what the
-// balances pay, and what else happens. The sums are worked out by hand in the usage
+// balances pay, and what else happens. The sums are computed independently in the usage
 // files' comments.
 func library() map[string][]string {
 	return map[string][]string{
@@ -109,7 +109,7 @@ func TestLibraryLives(t *testing.T) {
 }
 
 // Every offering passes schema and reader, and its usage comes to the money that was
-// worked out by hand.
+// computed independently.
 func TestLibrary(t *testing.T) {
 	files, err := fs.Sub(catalog.Library, "library")
 	if err != nil {

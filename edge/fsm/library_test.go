@@ -353,7 +353,7 @@ func same(t *testing.T, offerings []tariff.Offering, balances []trial.Balance, e
 }
 
 // Each offering of the library charges at the edge, by each row of its usage and its life,
-// what `meridian rate` says, which deploy/catalog holds against sums worked out by hand.
+// what `meridian rate` says, which deploy/catalog holds against sums computed independently.
 func TestLibraryAtTheEdge(t *testing.T) {
 	files, err := fs.Sub(catalog.Library, "library")
 	if err != nil {

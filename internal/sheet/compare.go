@@ -164,7 +164,7 @@ func (c *comparison) list(f *field, path, place string, x, y reflect.Value, unit
 		c.add(fmt.Sprintf("%s[%s]", path, name), name, "", said(place, "the "+f.noun+" "+name+" is gone"+bracketed(gist(t, x.Index(i), unit, c.a))))
 	}
 	if !slices.Equal(kept, keptBefore) && slices.Contains([]string{"switch", "window"}, f.of) {
-		c.add(path, strings.Join(keptBefore, ", "), strings.Join(kept, ", "), said(place, "the order of the list changes, and with it which one wins"))
+		c.add(path, strings.Join(keptBefore, ", "), strings.Join(kept, ", "), said(place, "the order of the list changes, which affects precedence"))
 	}
 }
 
@@ -322,7 +322,7 @@ func (c *comparison) price(x, y tariff.Price, unit tariff.Unit, before, after st
 	hi2, lo2 := bits.Mul64(uint64(y.Amount), uint64(x.Per))
 	switch {
 	case hi1 == hi2 && lo1 == lo2:
-		how = "is written anew, at the same value,"
+		how = "is written differently, with the same value,"
 	case hi1 > hi2 || hi1 == hi2 && lo1 > lo2:
 		how = "falls"
 	}

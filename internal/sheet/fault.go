@@ -82,7 +82,7 @@ func (s *sink) faults() Faults {
 		return s.list
 	}
 	last := s.list[len(s.list)-1]
-	return append(s.list, &Fault{File: s.file, Line: last.Line, Column: last.Column, What: "there are more faults", Remedy: fmt.Sprintf("correct these %d first", len(s.list))})
+	return append(s.list, &Fault{File: s.file, Line: last.Line, Column: last.Column, What: "there are more errors", Remedy: fmt.Sprintf("correct these %d first", len(s.list))})
 }
 
 func (s *sink) add(line, col int, path, value, what, remedy string) {

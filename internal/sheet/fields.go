@@ -60,85 +60,85 @@ func language() []table {
 }
 
 func offeringTable() table {
-	return table{"offering", "What is sold: a package of services with what they cost, what is included and how they behave.", []field{
-		{name: "id", required: true, doc: "Short name, for ever the same, 1 to 64 characters.", noun: "id"},
+	return table{"offering", "A product: its services, prices, allowances and network settings.", []field{
+		{name: "id", required: true, doc: "Permanent identifier, 1 to 64 characters.", noun: "id"},
 		{name: "name", required: true, doc: "The name that subscribers see.", noun: "name"},
 		{name: "currency", required: true, doc: "ISO 4217 code, e.g. EUR.", noun: "currency"},
-		{name: "valid_from", form: instant, doc: "From when the version holds; left out = from publishing.", noun: "start of validity"},
-		{name: "valid_until", form: instant, doc: "Until when, exclusive; left out = for ever.", noun: "end of validity"},
-		{name: "grandfathered", form: yesNo, doc: "Those who have this version keep it when a new one comes.", noun: "grandfathering"},
+		{name: "valid_from", form: instant, doc: "When this version takes effect. Default: when it is published.", noun: "start of validity"},
+		{name: "valid_until", form: instant, doc: "When this version ends (exclusive). Default: never.", noun: "end of validity"},
+		{name: "grandfathered", form: yesNo, doc: "Subscribers on this version keep it when a newer one takes effect.", noun: "grandfathering"},
 		{name: "service", required: true, doc: "The main service: internet, voice, tv, mobile, sms, partner, …", noun: "main service"},
 		{name: "services", many: true, doc: "The other services of the package.", noun: "other services"},
-		{name: "zone", doc: "IANA time zone of days, windows and months, e.g. Europe/Berlin; left out = UTC.", noun: "time zone"},
-		{name: "rounding", form: record, of: "rounding", doc: "How what is to be paid is rounded; left out = half-even to the places that the currency has.", noun: "rounding"},
-		{name: "windows", form: record, of: "window", many: true, doc: "Named parts of the calendar that rates and conditions refer to.", noun: "window"},
-		{name: "holidays", form: date, many: true, doc: "Days on which windows marked holidays hold.", noun: "holidays"},
+		{name: "zone", doc: "IANA time zone for days, windows and months, e.g. Europe/Berlin. Its country is the home country of called numbers. Default: UTC.", noun: "time zone"},
+		{name: "rounding", form: record, of: "rounding", doc: "How the payable amount is rounded. Default: half-even, to the currency's decimal places.", noun: "rounding"},
+		{name: "windows", form: record, of: "window", many: true, doc: "Named time windows that rates and conditions refer to.", noun: "window"},
+		{name: "holidays", form: date, many: true, doc: "Dates on which windows with holidays: true apply.", noun: "holidays"},
 		{name: "one_time", form: record, of: "one_time", many: true, doc: "Charges at activation or sale.", noun: "one-time charge"},
 		{name: "recurring", form: record, of: "recurring", many: true, doc: "Charges for each period.", noun: "recurring charge"},
-		{name: "usage", form: record, of: "usage", many: true, doc: "What metered use costs.", noun: "usage"},
-		{name: "allowances", form: record, of: "allowance", many: true, doc: "Balances that the offering brings.", noun: "allowance"},
-		{name: "profile", form: record, of: "profile", required: true, doc: "The service as it normally is.", noun: "service profile"},
-		{name: "profiles", form: record, of: "named_profile", many: true, doc: "Other profiles, by name, that switches put in force.", noun: "profile"},
-		{name: "switches", form: record, of: "switch", many: true, doc: "Which profile holds when; the first that fits wins.", noun: "switch"},
-		{name: "thresholds", form: record, of: "threshold", many: true, doc: "Values of balances and usage that raise events.", noun: "threshold"},
-		{name: "promotions", form: record, of: "promotion", many: true, doc: "Discounts and gifts.", noun: "promotion"},
+		{name: "usage", form: record, of: "usage", many: true, doc: "Prices of metered usage.", noun: "usage"},
+		{name: "allowances", form: record, of: "allowance", many: true, doc: "Included volume, time, events or money.", noun: "allowance"},
+		{name: "profile", form: record, of: "profile", required: true, doc: "The normal network settings of the service.", noun: "service profile"},
+		{name: "profiles", form: record, of: "named_profile", many: true, doc: "Alternative profiles that switches and thresholds select.", noun: "profile"},
+		{name: "switches", form: record, of: "switch", many: true, doc: "Rules that select a profile. The first match wins.", noun: "switch"},
+		{name: "thresholds", form: record, of: "threshold", many: true, doc: "Levels of a balance or of usage that raise an event.", noun: "threshold"},
+		{name: "promotions", form: record, of: "promotion", many: true, doc: "Discounts and bonuses.", noun: "promotion"},
 		{name: "eligibility", form: record, of: "eligibility", doc: "Who may buy it, where, how and when.", noun: "eligibility"},
-		{name: "requires", many: true, doc: "Ids of offerings that must be held.", noun: "required offerings"},
-		{name: "excludes", many: true, doc: "Ids of offerings that must not be held.", noun: "excluded offerings"},
-		{name: "price_of", doc: "Makes this the price of another offering for one company.", noun: "offering whose price it is"},
+		{name: "requires", many: true, doc: "Ids of offerings that the account must also have.", noun: "required offerings"},
+		{name: "excludes", many: true, doc: "Ids of offerings that the account must not have.", noun: "excluded offerings"},
+		{name: "price_of", doc: "Id of the offering for which this is one company's custom price.", noun: "offering whose price it is"},
 		{name: "company", doc: "Account of that company.", noun: "company"},
-		{name: "reservation", form: record, of: "reservation", doc: "What is held ahead for a session; required where use of the main service has a price.", noun: "reservation"},
+		{name: "reservation", form: record, of: "reservation", doc: "How much is reserved for a session. Required if usage of the main service has a price.", noun: "reservation"},
 		{name: "overrun", form: choice, required: true, choices: []string{"owed", "absorbed"},
-			doc: "Who bears usage that nothing could pay: owed by the subscriber or absorbed by the operator.", noun: "overrun"},
-		{name: "offline_allowance", form: amount, doc: "What a subscriber may borrow while the region is cut off.", noun: "offline allowance"},
-		{name: "when_stale", form: choice, choices: []string{"accept", "refuse"}, noun: "policy of nodes that are cut off",
-			doc: "New sessions at a node that is cut off from its region's other nodes; left out = accept. What is metered and calls are never accepted there."},
+			doc: "Who pays for usage beyond all balances: the subscriber (owed) or the provider (absorbed).", noun: "overrun"},
+		{name: "offline_allowance", form: amount, doc: "Credit that a subscriber may use while the region cannot reach the centre.", noun: "offline allowance"},
+		{name: "when_stale", form: choice, choices: []string{"accept", "refuse"}, noun: "policy of isolated nodes",
+			doc: "Whether a node that has lost its region's other nodes accepts new sessions. Metered sessions and calls are always refused there. Default: accept."},
 	}}
 }
 
 func calendarTables() []table {
 	return []table{
-		{"rounding", "Rounding of what is to be paid, once, to decimal places.", []field{
-			{name: "mode", form: choice, required: true, choices: []string{"half-even", "half-up", "up", "down"}, doc: "Which way.", noun: "mode"},
+		{"rounding", "Rounding of the payable amount. It is applied once, to the total.", []field{
+			{name: "mode", form: choice, required: true, choices: []string{"half-even", "half-up", "up", "down"}, doc: "The rounding direction.", noun: "mode"},
 			{name: "places", form: count, required: true, doc: "Decimal places, 0 to 6.", noun: "places"},
 		}},
-		{"window", "A part of the calendar in the offering's zone; all conditions given must hold.", []field{
-			{name: "name", required: true, doc: "What rates call it.", noun: "name"},
+		{"window", "A time window in the offering's time zone. All its conditions must be met.", []field{
+			{name: "name", required: true, doc: "The name that rates refer to.", noun: "name"},
 			{name: "days", form: weekday, many: true, doc: "Weekdays, also as ranges: mon-fri.", noun: "days"},
 			{name: "months", form: count, many: true, doc: "Months, 1 to 12.", noun: "months"},
 			{name: "month_days", form: count, many: true, doc: "Days of the month, 1 to 31.", noun: "days of the month"},
 			{name: "dates", form: date, many: true, doc: "Single days.", noun: "dates"},
 			{name: "holidays", form: yesNo, doc: "On the offering's holidays only.", noun: "holidays"},
-			{name: "from", form: clock, doc: "Start, time of day; left out = 00:00.", noun: "start"},
-			{name: "to", form: clock, doc: "End; before the start it runs over midnight; left out = 24:00.", noun: "end"},
-			{name: "weight", form: count, doc: "Where windows overlap the heavier wins, 0 to 1000.", noun: "weight"},
+			{name: "from", form: clock, doc: "Start time. Default: 00:00.", noun: "start"},
+			{name: "to", form: clock, doc: "End time. If it is before the start, the window crosses midnight. Default: 24:00.", noun: "end"},
+			{name: "weight", form: count, doc: "Where windows overlap, the higher weight wins. 0 to 1000.", noun: "weight"},
 		}},
 	}
 }
 
 func chargeTables() []table {
-	shares := field{name: "shares", form: record, of: "share", many: true, doc: "Partners' parts of what it earns.", noun: "partner's share"}
+	shares := field{name: "shares", form: record, of: "share", many: true, doc: "Partners' shares of the revenue.", noun: "partner's share"}
 	tax := field{name: "tax", doc: "Tax code.", noun: "tax code"}
 	return []table{
 		{"one_time", "Charged once, at activation or sale.", []field{
-			{name: "name", required: true, doc: "What the bill calls it.", noun: "name"},
+			{name: "name", required: true, doc: "The name on the bill.", noun: "name"},
 			{name: "price", form: amount, required: true, doc: "The price.", noun: "price"}, tax, shares,
 		}},
 		{"recurring", "Charged for each period.", []field{
-			{name: "name", required: true, doc: "What the bill calls it.", noun: "name"},
+			{name: "name", required: true, doc: "The name on the bill.", noun: "name"},
 			{name: "price", form: amount, required: true, doc: "The price of a whole period.", noun: "price"},
 			{name: "every", form: period, required: true, doc: "The period: month, 30 days, 2 weeks, half-month, year.", noun: "period"},
-			{name: "anchor", form: choice, choices: []string{"calendar", "anniversary"}, doc: "Periods of the calendar or from the activation (default).", noun: "start of periods", absent: "anniversary"},
-			{name: "day", form: count, doc: "Calendar months: the day on which they begin, 1 to 31, in a shorter month its last; left out = 1.", noun: "billing day"},
-			{name: "month", form: count, doc: "Calendar quarters and years: a month with which one begins, 1 to 12; left out = 1, January.", noun: "first month"},
-			{name: "due", form: choice, choices: []string{"advance", "arrears"}, doc: "At the period's start (default) or end.", noun: "time of the charge", absent: "advance"},
-			{name: "proration", form: choice, choices: []string{"actual-days", "fixed-30", "none"}, doc: "What a part of a period costs; none (default) = the whole price.", noun: "proration", absent: "none"},
-			{name: "cancel", form: choice, choices: []string{"none", "unused", "full"}, doc: "What is given back at cancellation of a period paid in advance.", noun: "credit at cancellation", absent: "none"},
+			{name: "anchor", form: choice, choices: []string{"calendar", "anniversary"}, doc: "Whether periods follow the calendar or start at activation. Default: anniversary.", noun: "start of periods", absent: "anniversary"},
+			{name: "day", form: count, doc: "First day of a calendar period, 1 to 31. A shorter month uses its last day. Default: 1.", noun: "billing day"},
+			{name: "month", form: count, doc: "A month in which a calendar quarter or year starts, 1 to 12. Default: 1.", noun: "first month"},
+			{name: "due", form: choice, choices: []string{"advance", "arrears"}, doc: "Charged at the start or the end of the period. Default: advance.", noun: "time of the charge", absent: "advance"},
+			{name: "proration", form: choice, choices: []string{"actual-days", "fixed-30", "none"}, doc: "How a partial period is priced. Default: none, the full price.", noun: "proration", absent: "none"},
+			{name: "cancel", form: choice, choices: []string{"none", "unused", "full"}, doc: "How much of a period paid in advance is refunded on cancellation. Default: none.", noun: "credit at cancellation", absent: "none"},
 			tax, shares,
 		}},
-		{"share", "A partner's part of what a component earns.", []field{
+		{"share", "A partner's share of a component's revenue.", []field{
 			{name: "partner", required: true, doc: "The partner's id.", noun: "partner"},
-			{name: "percent", form: percent, required: true, doc: "The part.", noun: "part"},
+			{name: "percent", form: percent, required: true, doc: "The share.", noun: "part"},
 		}},
 	}
 }
@@ -149,86 +149,86 @@ func units() []string {
 
 func usageTables() []table {
 	return []table{
-		{"usage", "What a service's metered use costs.", []field{
-			{name: "name", required: true, doc: "What the bill calls it.", noun: "name"},
-			{name: "service", doc: "One of the offering's services; left out = the main one.", noun: "service"},
-			{name: "unit", form: choice, required: true, choices: units(), doc: "What is counted.", noun: "unit"},
-			{name: "counted", form: choice, choices: []string{"session", "period"}, doc: "Over what tiers, free units and steps count.", noun: "counting", absent: "session"},
-			{name: "every", form: period, doc: "Counted by period: which; left out = calendar month.", noun: "counting period"},
+		{"usage", "A usage component: the price of one kind of metered usage.", []field{
+			{name: "name", required: true, doc: "The name on the bill.", noun: "name"},
+			{name: "service", doc: "One of the offering's services. Default: the main service.", noun: "service"},
+			{name: "unit", form: choice, required: true, choices: units(), doc: "The unit of usage.", noun: "unit"},
+			{name: "counted", form: choice, choices: []string{"session", "period"}, doc: "Whether tiers, free units and steps count per session or per period. Default: session.", noun: "counting", absent: "session"},
+			{name: "every", form: period, doc: "The period for counted: period. Default: a calendar month.", noun: "counting period"},
 			{name: "destinations", form: record, of: "destination", many: true, doc: "Zones and the prefixes of their numbers; the longest prefix wins.", noun: "destination"},
-			{name: "prefixes_csv", form: csvFile, doc: "A CSV file beside the sheet with the columns prefix,zone: more destinations.", noun: "prefix file"},
-			{name: "table", doc: "Name of a prefix table that the catalog's tariffs share.", noun: "shared prefix table"},
-			{name: "free", form: record, of: "free", doc: "What costs nothing at the start of each session or period; of units and events whichever ends first.", noun: "free use"},
+			{name: "prefixes_csv", form: csvFile, doc: "More destinations: a CSV, TSV or XLSX file in the same directory, or CSV text, with the columns prefix and zone.", noun: "prefix file"},
+			{name: "table", doc: "Name of a shared prefix table.", noun: "shared prefix table"},
+			{name: "free", form: record, of: "free", doc: "Free usage at the start of each session or period. With both units and events, it ends when either runs out.", noun: "free use"},
 			{name: "rates", form: record, of: "rate", many: true, required: true, doc: "Prices by zone and window.", noun: "rate"},
-			{name: "min_event", form: amount, doc: "Least price of a session or event with paid use.", noun: "minimum of a session"},
-			{name: "max_event", form: amount, doc: "Most that a session or event costs.", noun: "maximum of a session"},
-			{name: "min_period", form: amount, doc: "Least price of a whole period, be it of no use.", noun: "minimum of a period"},
-			{name: "max_period", form: amount, doc: "Most that a period costs.", noun: "maximum of a period"},
-			{name: "partial", form: yesNo, doc: "There may be times without a rate: there is no service then.", noun: "service at some times only"},
-			{name: "weight_scale", form: count, doc: "Weighted units: parts of a whole weight; with one rate, without steps.", noun: "weight scale"},
+			{name: "min_event", form: amount, doc: "Minimum charge of a session or event that has priced usage.", noun: "minimum of a session"},
+			{name: "max_event", form: amount, doc: "Maximum charge of a session or event.", noun: "maximum of a session"},
+			{name: "min_period", form: amount, doc: "Minimum charge of a period, even without usage.", noun: "minimum of a period"},
+			{name: "max_period", form: amount, doc: "Maximum charge of a period.", noun: "maximum of a period"},
+			{name: "partial", form: yesNo, doc: "Allows times without a rate. The service is refused at those times.", noun: "service at some times only"},
+			{name: "weight_scale", form: count, doc: "Makes the units weighted, and sets the number of parts in a period. Needs one rate without steps.", noun: "weight scale"},
 			{name: "tax", doc: "Tax code.", noun: "tax code"},
-			{name: "shares", form: record, of: "share", many: true, doc: "Partners' parts of what it earns.", noun: "partner's share"},
+			{name: "shares", form: record, of: "share", many: true, doc: "Partners' shares of the revenue.", noun: "partner's share"},
 		}},
 		{"destination", "A zone and the prefixes of the numbers in it.", []field{
 			{name: "zone", required: true, doc: "The zone's name.", noun: "zone"},
 			{name: "prefixes", form: digits, many: true, required: true, doc: "Digits, + before them for an international number: +49.", noun: "prefixes"},
 		}},
-		{"free", "What costs nothing at the start.", []field{
+		{"free", "Free usage at the start of a session or period.", []field{
 			{name: "units", form: measure, doc: "A quantity.", noun: "quantity"},
 			{name: "events", form: count, doc: "A number of events; counted by period only.", noun: "number of events"},
 		}},
-		{"rate", "The price of use in a zone while a window is in force.", []field{
-			{name: "name", doc: "What explanations call it; left out = zone and window.", noun: "name"},
-			{name: "zone", doc: "Left out = every destination without a rate of its own.", noun: "zone"},
-			{name: "window", doc: "Left out = when no window of another rate is in force.", noun: "window"},
-			{name: "fee", form: amount, doc: "Connection fee, due once for each session or event with paid use.", noun: "connection fee"},
+		{"rate", "The price of usage for one destination zone and time window.", []field{
+			{name: "name", doc: "The name in explanations. Default: its zone and window.", noun: "name"},
+			{name: "zone", doc: "The destination zone. Default: every destination that has no rate of its own.", noun: "zone"},
+			{name: "window", doc: "The time window. Default: whenever no other rate's window applies.", noun: "window"},
+			{name: "fee", form: amount, doc: "Connection fee, charged once for each session or event that has priced usage.", noun: "connection fee"},
 			{name: "price", form: price, doc: `"2.50 per 1GB", "0.10 per minute", "0.05" for each event, or "1.3%" of money.`, noun: "price"},
-			{name: "first", form: measure, doc: "The first step, charged whole.", noun: "first step"},
-			{name: "next", form: measure, doc: "Each further step, charged whole; left out = by the count.", noun: "step"},
-			{name: "mode", form: choice, choices: []string{"graduated", "volume"}, doc: "How tiers price: each unit at its own tier, or all at the tier reached.", noun: "tier mode"},
+			{name: "first", form: measure, doc: "The first billing increment, charged in full.", noun: "first step"},
+			{name: "next", form: measure, doc: "Each further increment, charged in full. Default: the smallest unit.", noun: "step"},
+			{name: "mode", form: choice, choices: []string{"graduated", "volume"}, doc: "graduated prices each unit at its own tier; volume prices all units at the tier reached.", noun: "tier mode"},
 			{name: "tiers", form: record, of: "tier", many: true, doc: "Prices by quantity; the last has no up_to.", noun: "tier"},
-			{name: "max_cost", form: amount, doc: "Most that a session costs by this rate, its fee included.", noun: "maximum cost"},
+			{name: "max_cost", form: amount, doc: "Maximum charge of a session at this rate, including its fee.", noun: "maximum cost"},
 			{name: "after_max", form: choice, choices: []string{"free after", "disconnect"}, doc: "What happens at the maximum cost.", noun: "what happens at the maximum cost"},
 		}},
 		{"tier", "A range of quantity.", []field{
-			{name: "up_to", form: measure, doc: "Where it ends; the last tier has none.", noun: "end"},
-			{name: "flat", form: amount, doc: "Due once when the tier is entered; the first tier's by the first use, or, counted by period, with the period's first report, be it of nothing.", noun: "flat part"},
+			{name: "up_to", form: measure, doc: "The last quantity in the tier. The last tier has none.", noun: "end"},
+			{name: "flat", form: amount, doc: "Charged once on entering the tier. The first tier is entered by the first usage or, if counted by period, by the period's first accounting request.", noun: "flat part"},
 			{name: "price", form: price, required: true, doc: `As a rate's price, e.g. "2.50 per 1GB".`, noun: "price"},
-			{name: "step", form: measure, doc: "A package: whole steps within the tier.", noun: "step"},
+			{name: "step", form: measure, doc: "Package size: usage in this tier is charged in whole steps.", noun: "step"},
 		}},
 	}
 }
 
 func allowanceTables() []table {
 	return []table{
-		{"allowance", "A balance that the offering brings.", []field{
-			{name: "name", required: true, doc: "What the subscriber sees.", noun: "name"},
-			{name: "unit", form: choice, required: true, choices: units(), doc: "What it holds.", noun: "unit"},
-			{name: "amount", form: measure, required: true, doc: "How much is given.", noun: "amount"},
+		{"allowance", "A balance included in the offering.", []field{
+			{name: "name", required: true, doc: "The name that subscribers see.", noun: "name"},
+			{name: "unit", form: choice, required: true, choices: units(), doc: "The unit of the balance.", noun: "unit"},
+			{name: "amount", form: measure, required: true, doc: "The quantity allocated.", noun: "amount"},
 			{name: "priority", form: count, doc: "Lower pays first, -1000 to 1000; the subscriber's money has 0.", noun: "priority"},
-			{name: "every", form: period, doc: "Given anew each period; left out = once.", noun: "period"},
-			{name: "anchor", form: choice, choices: []string{"calendar", "anniversary"}, doc: "Periods of the calendar or from the activation.", noun: "start of periods", absent: "anniversary"},
-			{name: "valid_for", form: period, doc: "How long it is good; left out = while the offering lasts.", noun: "validity"},
-			{name: "sold_by", doc: "Usage component of events: each that is sold gives the amount; left out = it comes with the offering.", noun: "sale"},
-			{name: "rollover", form: record, of: "rollover", doc: "What is kept when it is given anew; left out = nothing.", noun: "rollover"},
-			{name: "carry_overage", form: yesNo, doc: "Use beyond the amount costs nothing and is taken from the next period's.", noun: "carrying of overage"},
+			{name: "every", form: period, doc: "The period after which it is allocated again. Default: allocated once.", noun: "period"},
+			{name: "anchor", form: choice, choices: []string{"calendar", "anniversary"}, doc: "Whether periods follow the calendar or start at activation. Default: anniversary.", noun: "start of periods", absent: "anniversary"},
+			{name: "valid_for", form: period, doc: "How long it is valid. Default: as long as the subscription has the offering.", noun: "validity"},
+			{name: "sold_by", doc: "Makes it a pack: each event sold of this usage component allocates the amount.", noun: "sale"},
+			{name: "rollover", form: record, of: "rollover", doc: "How much unused allowance carries into the next period. Default: none.", noun: "rollover"},
+			{name: "carry_overage", form: yesNo, doc: "Usage beyond the amount is not charged but deducted from the next period's allowance.", noun: "carrying of overage"},
 			{name: "shared", form: record, of: "shared", doc: "One balance for a family or company.", noun: "sharing"},
-			{name: "filter", form: record, of: "filter", doc: "For what it may pay.", noun: "filter"},
-			{name: "factor", form: ratio, doc: "What is taken for each second, event, octet or unit of usage: 2, 3/2 or 0.5.", noun: "factor"},
-			{name: "step", form: measure, doc: "Usage that it pays at once.", noun: "step"},
-			{name: "rated_by", doc: "Usage component whose prices hold while it pays; left out = free.", noun: "rating while it pays"},
-			{name: "blocking", form: yesNo, doc: "What it cannot pay is not paid by those behind it.", noun: "blocking"},
+			{name: "filter", form: record, of: "filter", doc: "Restricts the usage that it pays for.", noun: "filter"},
+			{name: "factor", form: ratio, doc: "Allowance units deducted for each second, event, byte or unit of usage: 2, 3/2 or 0.5.", noun: "factor"},
+			{name: "step", form: measure, doc: "The increment in which it pays for usage.", noun: "step"},
+			{name: "rated_by", doc: "Usage component whose prices apply to the usage it covers. Default: covered usage is free.", noun: "rating while it pays"},
+			{name: "blocking", form: yesNo, doc: "When it runs out, no later balance pays and the usage stops.", noun: "blocking"},
 		}},
-		{"rollover", "Bounds of what is kept.", []field{
-			{name: "min", form: measure, doc: "At least.", noun: "minimum"},
-			{name: "max", form: measure, required: true, doc: "At most.", noun: "maximum"},
-			{name: "add", form: yesNo, doc: "The new amount comes on top; left out = the balance is what is kept, and no more.", noun: "adding"},
+		{"rollover", "Limits on the allowance carried into the next period.", []field{
+			{name: "min", form: measure, doc: "The minimum carried over.", noun: "minimum"},
+			{name: "max", form: measure, required: true, doc: "The maximum carried over.", noun: "maximum"},
+			{name: "add", form: yesNo, doc: "Adds the period's amount to the carried balance. Default: nothing is added.", noun: "adding"},
 		}},
-		{"shared", "One balance of several subscribers.", []field{
+		{"shared", "A pool that several subscriptions share.", []field{
 			{name: "pool", required: true, doc: "The pool's name.", noun: "pool"},
-			{name: "per_child", form: measure, doc: "What each may use in a period; left out = no limit.", noun: "limit of each"},
+			{name: "per_child", form: measure, doc: "The most that each subscription may use in a period. Default: no limit.", noun: "limit of each"},
 		}},
-		{"filter", "For what a balance may pay; what is left out is not asked.", []field{
+		{"filter", "The usage that an allowance pays for. An omitted field matches everything.", []field{
 			{name: "services", many: true, doc: "Services.", noun: "services"},
 			{name: "usage", many: true, doc: "Usage components.", noun: "usage components"},
 			{name: "zones", many: true, doc: "Zones of destinations.", noun: "zones"},
@@ -237,15 +237,15 @@ func allowanceTables() []table {
 		{"threshold", "Raises an event when a value is crossed.", []field{
 			{name: "name", required: true, doc: "The event's name.", noun: "name"},
 			{name: "on", required: true, doc: "An allowance, a usage component, or money.", noun: "watched balance"},
-			{name: "metric", form: choice, required: true, choices: []string{"left", "used-percent", "used"}, doc: "What is watched.", noun: "metric"},
-			{name: "value", form: threshold, required: true, doc: "A quantity of what is watched, or a percentage for used-percent.", noun: "value"},
-			{name: "recurring", form: yesNo, doc: "Once each period; left out = once.", noun: "recurrence"},
-			{name: "actions", form: record, of: "action", many: true, doc: "What happens beside the event.", noun: "action"},
+			{name: "metric", form: choice, required: true, choices: []string{"left", "used-percent", "used"}, doc: "The measure that is compared with value.", noun: "metric"},
+			{name: "value", form: threshold, required: true, doc: "A quantity, or a percentage for used-percent.", noun: "value"},
+			{name: "recurring", form: yesNo, doc: "Fires again in each period. Default: fires once.", noun: "recurrence"},
+			{name: "actions", form: record, of: "action", many: true, doc: "Actions to run when it fires.", noun: "action"},
 		}},
-		{"action", "One act of a threshold.", []field{
-			{name: "do", form: choice, required: true, choices: []string{"credit", "debit", "reset", "profile"}, doc: "What.", noun: "act"},
+		{"action", "An action of a threshold.", []field{
+			{name: "do", form: choice, required: true, choices: []string{"credit", "debit", "reset", "profile"}, doc: "The action.", noun: "action"},
 			{name: "balance", doc: "An allowance, or money.", noun: "balance"},
-			{name: "amount", form: measure, doc: "How much.", noun: "amount"},
+			{name: "amount", form: measure, doc: "The quantity to credit or debit.", noun: "amount"},
 			{name: "profile", doc: "The profile to switch to.", noun: "profile"},
 		}},
 	}

@@ -2,80 +2,80 @@ package sheet
 
 func profileFields(own bool) []field {
 	return []field{
-		{name: "up", form: speed, doc: "Speed from the subscriber; left out = no limit.", noun: "upload speed"},
-		{name: "down", form: speed, doc: "Speed to the subscriber; left out = no limit.", noun: "download speed"},
+		{name: "up", form: speed, doc: "Upload speed. Default: no limit.", noun: "upload speed"},
+		{name: "down", form: speed, doc: "Download speed. Default: no limit.", noun: "download speed"},
 		{name: "pool", doc: "Address pool.", noun: "address pool"},
-		{name: "session_limit", form: count, required: own, doc: "Sessions at once.", noun: "session limit"},
-		{name: "interim", form: span, required: own, doc: "Interval of reports, at least 60s.", noun: "reporting interval"},
-		{name: "garden", doc: "Walled garden: the filter, address list or set on the NAS that says what can be reached.", noun: "walled garden"},
+		{name: "session_limit", form: count, required: own, doc: "Maximum number of concurrent sessions.", noun: "session limit"},
+		{name: "interim", form: span, required: own, doc: "Interval between Interim-Updates, at least 60s.", noun: "reporting interval"},
+		{name: "garden", doc: "Walled garden: the name of a filter, address list or set on the NAS.", noun: "walled garden"},
 		{name: "bar_zones", many: true, doc: "Zones that cannot be called.", noun: "barred zones"},
-		{name: "bar_service", form: yesNo, doc: "No new sessions.", noun: "barring"},
+		{name: "bar_service", form: yesNo, doc: "Refuses new sessions.", noun: "barring"},
 	}
 }
 
 func serviceTables() []table {
 	named := append([]field{
-		{name: "name", required: true, doc: "What switches call it.", noun: "name"},
-		{name: "service", doc: "Of which service; left out = the main one.", noun: "service"},
+		{name: "name", required: true, doc: "The name that switches refer to.", noun: "name"},
+		{name: "service", doc: "The service it applies to. Default: the main service.", noun: "service"},
 	}, profileFields(false)...)
 	return []table{
-		{"profile", "The service that the network is told to give.", profileFields(true)},
+		{"profile", "Network settings sent to the NAS.", profileFields(true)},
 		{"named_profile", "A profile that a switch or an action names.", named},
-		{"switch", "Puts a profile in force while all its conditions hold.", []field{
+		{"switch", "Selects a profile while all its conditions are met.", []field{
 			{name: "when", form: record, of: "condition", many: true, required: true, doc: "The conditions.", noun: "condition"},
 			{name: "profile", required: true, doc: "The profile.", noun: "profile"},
 		}},
-		{"condition", "What may switch the profile.", []field{
+		{"condition", "A condition of a switch.", []field{
 			{name: "kind", form: choice, required: true, choices: []string{"allowance-used", "balance-zero", "balance-negative", "overdue", "window", "turbo"},
-				doc: "Which. A balance is negative while a region has lent more than there is; a trial takes what is owed for lent.", noun: "kind"},
-			{name: "allowance", doc: "allowance-used: which.", noun: "allowance"},
-			{name: "window", doc: "window: which.", noun: "window"},
-			{name: "days", form: count, doc: "overdue: for how many days.", noun: "days"},
+				doc: "The condition. balance-negative means that offline credit is in use; meridian rate counts debt as offline credit.", noun: "kind"},
+			{name: "allowance", doc: "For allowance-used: the allowance.", noun: "allowance"},
+			{name: "window", doc: "For window: the window.", noun: "window"},
+			{name: "days", form: count, doc: "For overdue: days since the due date.", noun: "days"},
 		}},
-		{"reservation", "What is held ahead for a metered session.", []field{
-			{name: "quota", form: measure, doc: "How much of the metered unit.", noun: "quota"},
-			{name: "ttl", form: span, doc: "How long after the last report, 60s to 30d.", noun: "time to live"},
+		{"reservation", "The balance reserved for a metered session.", []field{
+			{name: "quota", form: measure, doc: "The quantity reserved at a time, in the main service's unit.", noun: "quota"},
+			{name: "ttl", form: span, doc: "How long the reservation lasts after the last accounting request, 60s to 30d.", noun: "time to live"},
 		}},
 	}
 }
 
 func marketingTables() []table {
 	return []table{
-		{"promotion", "Takes something off what components cost, or gives something.", []field{
+		{"promotion", "A discount or a bonus.", []field{
 			{name: "id", required: true, doc: "Short name, unique in the offering.", noun: "id"},
-			{name: "name", required: true, doc: "What the bill calls it.", noun: "name"},
+			{name: "name", required: true, doc: "The name on the bill.", noun: "name"},
 			{name: "kind", form: choice, required: true,
-				choices: []string{"discount", "trial", "top-up", "referral", "welcome", "loyalty", "cross-sell", "happy-hours", "birthday"}, doc: "The reason.", noun: "kind"},
-			{name: "from", form: instant, doc: "Start; left out = always.", noun: "start"},
-			{name: "until", form: instant, doc: "End, exclusive; left out = for ever.", noun: "end"},
-			{name: "applies", many: true, doc: "Names of components; left out = all.", noun: "components"},
-			{name: "amount", form: amount, doc: "Off each charge; off a fee for a part of its period, that part of it.", noun: "amount off"},
-			{name: "percent", form: percent, doc: "Off each charge.", noun: "part off"},
-			{name: "periods", form: count, doc: "For how many periods; left out = always.", noun: "number of periods"},
-			{name: "days", form: count, doc: "birthday: how many days; referral and welcome: how long the newcomer's first payment has to stand.", noun: "number of days"},
-			{name: "window", doc: "happy-hours: the window.", noun: "window"},
-			{name: "with", many: true, doc: "cross-sell: ids of offerings held too.", noun: "other offerings"},
-			{name: "tenure", form: record, of: "tenure", many: true, doc: "loyalty: by months, rising.", noun: "tier of tenure"},
-			{name: "bonus", form: record, of: "bonus", many: true, doc: "top-up, referral and welcome: by amount, rising.", noun: "tier of bonus"},
-			{name: "gives", doc: "The allowance that the bonus goes to; left out = money.", noun: "balance of the bonus"},
-			{name: "budget", form: amount, doc: "For all customers together; left out = no limit.", noun: "budget"},
-			{name: "count", form: count, doc: "Times in all; left out = no limit.", noun: "limit of times"},
-			{name: "per_person", form: count, doc: "Times for each; left out = no limit.", noun: "limit for each person"},
-			{name: "budget_per_person", form: amount, doc: "For each customer in all; left out = no limit.", noun: "budget for each person"},
+				choices: []string{"discount", "trial", "top-up", "referral", "welcome", "loyalty", "cross-sell", "happy-hours", "birthday"}, doc: "The kind of promotion.", noun: "kind"},
+			{name: "from", form: instant, doc: "Start. Default: no start.", noun: "start"},
+			{name: "until", form: instant, doc: "End (exclusive). Default: never.", noun: "end"},
+			{name: "applies", many: true, doc: "Names of the components it discounts. Default: all.", noun: "components"},
+			{name: "amount", form: amount, doc: "Amount off each charge. It is prorated with a prorated fee.", noun: "amount off"},
+			{name: "percent", form: percent, doc: "Percentage off each charge.", noun: "percentage off"},
+			{name: "periods", form: count, doc: "Number of periods it lasts. Default: no limit.", noun: "number of periods"},
+			{name: "days", form: count, doc: "For birthday: its length. For referral and welcome: the wait after the new customer's first payment.", noun: "number of days"},
+			{name: "window", doc: "For happy-hours: the window.", noun: "window"},
+			{name: "with", many: true, doc: "For cross-sell: ids of offerings that the account must also have.", noun: "other offerings"},
+			{name: "tenure", form: record, of: "tenure", many: true, doc: "For loyalty: tiers by months, ascending.", noun: "tier of tenure"},
+			{name: "bonus", form: record, of: "bonus", many: true, doc: "For top-up, referral and welcome: tiers by amount, ascending.", noun: "tier of bonus"},
+			{name: "gives", doc: "The allowance that receives the bonus. Default: the cash balance.", noun: "balance of the bonus"},
+			{name: "budget", form: amount, doc: "Total budget for all customers. Default: no limit.", noun: "budget"},
+			{name: "count", form: count, doc: "Total number of uses. Default: no limit.", noun: "limit of times"},
+			{name: "per_person", form: count, doc: "Number of uses per customer. Default: no limit.", noun: "limit for each person"},
+			{name: "budget_per_person", form: amount, doc: "Budget per customer. Default: no limit.", noun: "budget for each person"},
 			{name: "order", form: count, doc: "Lower applies first.", noun: "order"},
-			{name: "group", doc: "Of those of one group only the best applies.", noun: "group"},
-			{name: "exclusive", form: yesNo, doc: "Applies alone.", noun: "exclusiveness"},
+			{name: "group", doc: "Only the best promotion of a group applies.", noun: "group"},
+			{name: "exclusive", form: yesNo, doc: "Never combined with other promotions.", noun: "exclusiveness"},
 		}},
-		{"tenure", "What a subscription of some age gets.", []field{
-			{name: "months", form: count, required: true, doc: "From how many months on.", noun: "months"},
-			{name: "percent", form: percent, required: true, doc: "Off.", noun: "part off"},
+		{"tenure", "A loyalty tier.", []field{
+			{name: "months", form: count, required: true, doc: "Months as a customer from which it applies.", noun: "months"},
+			{name: "percent", form: percent, required: true, doc: "The discount.", noun: "percentage off"},
 		}},
-		{"bonus", "What a top-up, or a newcomer's first payment, brings.", []field{
-			{name: "from", form: amount, required: true, doc: "From what amount on.", noun: "least top-up"},
-			{name: "amount", form: amount, doc: "An amount.", noun: "amount"},
-			{name: "percent", form: percent, doc: "A part of the payment.", noun: "part"},
+		{"bonus", "A bonus tier for a top-up or a new customer's first payment.", []field{
+			{name: "from", form: amount, required: true, doc: "The smallest payment in this tier.", noun: "minimum top-up"},
+			{name: "amount", form: amount, doc: "A fixed bonus.", noun: "amount"},
+			{name: "percent", form: percent, doc: "A bonus as a percentage of the payment.", noun: "part"},
 		}},
-		{"eligibility", "Who may buy; what is left out is not asked.", []field{
+		{"eligibility", "Who may buy the offering. An omitted field matches everyone.", []field{
 			{name: "regions", many: true, doc: "Regions.", noun: "regions"},
 			{name: "segments", many: true, doc: "Segments of customers.", noun: "segments"},
 			{name: "customer_types", form: choice, many: true, choices: []string{"person", "company"}, doc: "Types of customer.", noun: "customer types"},

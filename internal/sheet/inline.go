@@ -9,7 +9,7 @@ import (
 )
 
 // prefixFile is where a sheet names a CSV file beside it.
-var prefixFile = regexp.MustCompile(`(prefixes_csv"?\s*:[ \t]*)("[^"\n]*"|'[^'\n]*'|[^\s"',}\]#]+)`)
+var prefixFile = regexp.MustCompile(`(?m)^[ \t]*#.*$|(prefixes_csv"?\s*:[ \t]*)("[^"\n]*"|'[^'\n]*'|[^\s"',}\]#]+)`)
 
 // Inline writes the prefix files that a sheet names into it, so that it can be sent to
 // where there are no files. The error names a file that cannot be read.
@@ -18,18 +18,34 @@ func Inline(data []byte, beside fs.FS) ([]byte, error) {
 	text := prefixFile.ReplaceAllStringFunc(string(plain(data)), func(found string) string {
 		m := prefixFile.FindStringSubmatch(found)
 		name := strings.Trim(m[2], `"'`)
-		table, err := readTable(beside, name)
+		if name == "" || name[0] == '|' || strings.Contains(name, `\n`) { // a comment, or the table itself
+			return found
+		}
+		table, err := plainTable(beside, name)
 		if err != nil {
 			if fault == nil {
 				fault = fmt.Errorf("prefixes_csv %s: %w", name, err)
 			}
 			return found
 		}
-		quoted, err := json.Marshal(string(plain(table))) // a JSON text is a YAML one
+		quoted, err := json.Marshal(string(table)) // a JSON text is a YAML one
 		if err != nil {
 			return found
 		}
 		return m[1] + string(quoted)
 	})
 	return []byte(text), fault
+}
+
+// plainTable reads a prefix table of any format and returns it as plain CSV.
+func plainTable(files fs.FS, name string) ([]byte, error) {
+	data, err := readTable(files, name)
+	if err != nil {
+		return nil, err
+	}
+	zones, faults := ReadPrefixes(name, data)
+	if len(faults) > 0 {
+		return nil, faults
+	}
+	return PrefixTable{Zones: zones}.CSV(), nil
 }

@@ -56,7 +56,7 @@ func suffixed(s string, list []suffix, what string) (int64, error) {
 			return 0, errors.New("is too large")
 		}
 		if up, _ := money.MulDiv(n, x.factor, parts, money.Ceil); up != v {
-			return 0, errors.New("is not a whole number: it has a part of the smallest unit")
+			return 0, errors.New("is not a whole number of the smallest unit")
 		}
 		return v, nil
 	}
@@ -96,7 +96,7 @@ func decimalOf(s string) (money.Amount, error) {
 func parseInstant(s string) (int64, error) {
 	t, err := time.Parse(time.RFC3339, s)
 	if err != nil {
-		return 0, errors.New("is not an instant")
+		return 0, errors.New("is not a date and time")
 	}
 	return t.Unix(), nil
 }
@@ -171,7 +171,7 @@ func parsePrice(s string, u tariff.Unit) (tariff.Price, error) {
 	if strings.HasSuffix(s, "%") {
 		ppm, err := parsePercent(s)
 		if err == nil && u != tariff.Money {
-			err = errors.New("is a percentage, which is for the unit money")
+			err = errors.New("is a percentage, which needs unit: money")
 		}
 		if err != nil {
 			return tariff.Price{}, err
@@ -192,7 +192,7 @@ func parsePrice(s string, u tariff.Unit) (tariff.Price, error) {
 	}
 	if !has {
 		if (u == tariff.Bytes || u == tariff.Seconds || u == tariff.Money) && a != 0 {
-			return tariff.Price{}, errors.New("does not say for how much")
+			return tariff.Price{}, errors.New("has no quantity")
 		}
 		return tariff.Price{Amount: a, Per: max(u.Scale(), 1) * more}, nil
 	}
@@ -201,10 +201,10 @@ func parsePrice(s string, u tariff.Unit) (tariff.Price, error) {
 		return tariff.Price{}, fmt.Errorf("%q %w", strings.TrimSpace(per), err)
 	}
 	if n <= 0 {
-		return tariff.Price{}, errors.New("is a price for nothing")
+		return tariff.Price{}, errors.New("is a price for a quantity of zero")
 	}
 	if n, err = money.MulDiv(n, more, 1, money.Floor); err != nil {
-		return tariff.Price{}, errors.New("is too fine a price of so much")
+		return tariff.Price{}, errors.New("has too many decimal places for so large a quantity")
 	}
 	return tariff.Price{Amount: a, Per: n}, nil
 }

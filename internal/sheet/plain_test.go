@@ -62,7 +62,7 @@ func TestInlinedPrefixes(t *testing.T) {
 			t.Errorf("%s: %v\n%s", form, err, text)
 		}
 	}
-	if text, err := Inline([]byte(`{"usage": [{"prefixes_csv": "zones.csv", "unit": "seconds"}]}`), beside()); err != nil || !strings.Contains(string(text), `"prefixes_csv": "zone,prefix\n`) {
+	if text, err := Inline([]byte(`{"usage": [{"prefixes_csv": "zones.csv", "unit": "seconds"}]}`), beside()); err != nil || !strings.Contains(string(text), `"prefixes_csv": "prefix,zone\n`) {
 		t.Errorf("JSON: %v\n%s", err, text)
 	}
 	if _, err := Inline([]byte("prefixes_csv: nowhere.csv"), beside()); err == nil || !strings.Contains(err.Error(), "nowhere.csv") {
@@ -76,17 +76,14 @@ func TestInlinedPrefixes(t *testing.T) {
 
 // JSON does not bring back what is not UTF-8, so the table would have another hash in the regions.
 func TestZonesAreUTF8(t *testing.T) {
-	for _, c := range []struct {
-		row     string
-		refused bool
-	}{
-		{"+49221,Köln,", false},
-		{"+49221,cologne,K\xf6ln", false},
-		{"+49221,K\xf6ln,", true},
-	} {
-		_, faults := ReadPrefixes("z.csv", []byte("prefix,zone,note\n"+c.row))
-		if (len(faults) > 0) != c.refused || c.refused && faults[0].Where() != "z.csv:2:1: zone" {
-			t.Errorf("%q: faults %v, want it refused for its zone: %t", c.row, faults, c.refused)
+	for _, row := range []string{"+49221,Köln,", "+49221,K\xf6ln,K\xf6ln", "+49221,K\xf6ln,"} {
+		list, faults := ReadPrefixes("z.csv", []byte("prefix,zone,note\n"+row))
+		if len(faults) > 0 || list[0].Zone != "Köln" {
+			t.Errorf("%q: got %+v, %v", row, list, faults)
 		}
+	}
+	_, faults := ReadPrefixes("z.csv", []byte("\ufeffprefix,zone\n+49221,K\xf6ln"))
+	if len(faults) != 1 || faults[0].Line != 2 {
+		t.Errorf("a wrong byte in a UTF-8 file: faults %v, want one on line 2", faults)
 	}
 }

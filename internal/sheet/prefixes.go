@@ -1,19 +1,15 @@
 package sheet
 
 import (
-	"encoding/csv"
-	"errors"
+	"bytes"
+	"context"
 	"fmt"
 	"io"
 	"io/fs"
 	"strings"
-	"unicode/utf8"
 
 	"meridian/internal/tariff"
 )
-
-// maxTable bounds a prefix file.
-const maxTable = 24 << 20
 
 // prefixes adds the rows of a CSV file beside the sheet to a component's
 // destinations, zones in the order of their first row.
@@ -24,7 +20,7 @@ func (r *reader) prefixes(n *node, path string, u *tariff.Usage) {
 }
 
 func (r *reader) destinations(n *node, path string, u *tariff.Usage) bool {
-	const remedy = "name a CSV file that lies beside the sheet, e.g. zones.csv"
+	const remedy = "name a CSV, TSV or XLSX file in the same directory, e.g. zones.csv"
 	if n.kind == text && strings.Contains(n.text, "\n") { // the table itself
 		rows, faults := ReadPrefixes(path, []byte(n.text))
 		for _, f := range faults {
@@ -34,11 +30,11 @@ func (r *reader) destinations(n *node, path string, u *tariff.Usage) bool {
 		return len(faults) == 0
 	}
 	if n.kind != text || strings.ContainsAny(n.text, `/\`) || !fs.ValidPath(n.text) || n.text == "." {
-		r.fault(n, path, "is not the name of a file beside the sheet", remedy)
+		r.fault(n, path, "is not the name of a file in the same directory", remedy)
 		return false
 	}
 	if r.beside == nil {
-		r.fault(n, path, "no file can be read here", "write the destinations into the sheet")
+		r.fault(n, path, "cannot be read by the server", "publish with meridian ctl catalog publish, or write the prefixes under destinations")
 		return false
 	}
 	rows, seen := r.csv[n.text]
@@ -85,81 +81,15 @@ func readTable(files fs.FS, name string) ([]byte, error) {
 		return nil, err
 	}
 	defer f.Close()
-	data, err := io.ReadAll(io.LimitReader(f, maxTable+1))
-	if err == nil && len(data) > maxTable {
-		err = fmt.Errorf("it has more than %d octets", maxTable)
+	data, err := io.ReadAll(io.LimitReader(f, MaxTableBytes+1))
+	if err == nil && len(data) > MaxTableBytes {
+		err = fmt.Errorf("it is larger than the limit of %d MiB", MaxTableBytes>>20)
 	}
 	return data, err
 }
 
-// ReadPrefixes reads a prefix table: CSV with the columns prefix and zone, named
-// in the first line. Zones come in the order of their first row.
+// ReadPrefixes reads a prefix table as ReadPrefixTable does, without options or warnings.
 func ReadPrefixes(name string, data []byte) ([]tariff.Destination, Faults) {
-	faults := &sink{file: name}
-	rows := Rows(data)
-	var out []tariff.Destination
-	prefixAt, zoneAt := -1, -1
-	zones, lines := map[string]int{}, map[string]int{}
-	for first := true; ; first = false {
-		row, err := rows.Read()
-		if errors.Is(err, io.EOF) {
-			break
-		}
-		var bad *csv.ParseError
-		if errors.As(err, &bad) {
-			faults.add(bad.Line, bad.Column, "", "", "this is not CSV: "+bad.Err.Error(), "correct the quotes of this line")
-			break
-		}
-		line, _ := rows.FieldPos(0)
-		if first {
-			for i, c := range row {
-				switch strings.ToLower(strings.TrimSpace(c)) {
-				case "prefix":
-					prefixAt = i
-				case "zone":
-					zoneAt = i
-				}
-			}
-			if prefixAt < 0 || zoneAt < 0 {
-				faults.add(line, 1, "", strings.Join(row, ","), "does not name the columns", "write prefix,zone in the first line")
-				break
-			}
-			continue
-		}
-		if Blank(row) {
-			continue
-		}
-		if len(row) <= max(prefixAt, zoneAt) {
-			faults.add(line, 1, "", strings.Join(row, ","), "has too few columns", "write a prefix and its zone")
-			continue
-		}
-		prefix, zone := strings.TrimSpace(row[prefixAt]), strings.TrimSpace(row[zoneAt])
-		if !tariff.ValidPrefix(prefix) {
-			faults.add(line, 1, "prefix", prefix, "is not a prefix", "write 1 to 15 digits, + before them for an international number")
-		}
-		if zone == "" {
-			faults.add(line, 1, "zone", "", "is missing", "name the prefix's zone")
-		}
-		if !utf8.ValidString(zone) { // JSON would change it, and regions refuse the table for its hash
-			faults.add(line, 1, "zone", strings.ToValidUTF8(zone, "?"), "is not UTF-8", "save the file as CSV in UTF-8")
-		}
-		if before, twice := lines[prefix]; twice {
-			faults.add(line, 1, "prefix", prefix, fmt.Sprintf("stands in line %d too", before), "keep one of them")
-		}
-		lines[prefix] = line
-		i, has := zones[zone]
-		if !has {
-			i = len(out)
-			zones[zone] = i
-			out = append(out, tariff.Destination{Zone: zone})
-		}
-		out[i].Prefixes = append(out[i].Prefixes, prefix)
-	}
-	if len(out) == 0 && len(faults.list) == 0 {
-		faults.add(1, 1, "", "", "the table holds no prefix", "write prefix,zone and a line for each prefix")
-	}
-	if len(faults.list) > 0 {
-		return nil, faults.faults()
-	}
-	return out, nil
+	table, faults := ReadPrefixTable(context.Background(), name, bytes.NewReader(data), nil)
+	return table.Zones, faults
 }

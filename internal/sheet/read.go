@@ -24,6 +24,9 @@ const MaxOfferings = 5000
 // Versions are 0: publishing numbers them. An offering without a fault is given to
 // the checks, whose *tariff.Fault errors are told at their places too.
 func Read(name string, data []byte, beside fs.FS, checks ...func(*tariff.Offering) error) ([]tariff.Offering, error) {
+	if len(data) > MaxFileBytes {
+		return nil, tooLarge(name)
+	}
 	faults := &sink{file: name}
 	r := &reader{faults: faults, beside: beside, checks: checks, tables: map[string]*table{}, index: map[reflect.Type]map[string][]int{}}
 	lang := language()
@@ -38,13 +41,13 @@ func Read(name string, data []byte, beside fs.FS, checks ...func(*tariff.Offerin
 		r.offering(n, at, o)
 		key := fmt.Sprint(o.ValidFrom, " ", o.ID)
 		if line, twice := lines[key]; twice && o.ID != "" {
-			r.fault(cmp.Or(n.field("id"), n), join(at, "id"), fmt.Sprintf("stands in line %d too", line), "give another id, or each version a valid_from of its own")
+			r.fault(cmp.Or(n.field("id"), n), join(at, "id"), fmt.Sprintf("is also on line %d", line), "use another id, or give each version its own valid_from")
 		}
 		lines[key] = n.line
 	}
 	for n := range built(documents(string(plain(data))), faults) {
 		if total := len(out) + max(len(n.items), 1); total > MaxOfferings {
-			faults.add(n.line, n.col, "", strconv.Itoa(total), "are too many offerings", fmt.Sprintf("split the sheet into files of at most %d", MaxOfferings))
+			faults.add(n.line, n.col, "", strconv.Itoa(total), "is too many offerings", fmt.Sprintf("split the file into files of at most %d offerings", MaxOfferings))
 			break
 		}
 		if n.kind != list {
@@ -55,7 +58,7 @@ func Read(name string, data []byte, beside fs.FS, checks ...func(*tariff.Offerin
 		}
 	}
 	if len(out) == 0 && len(faults.list) == 0 {
-		faults.add(1, 1, "", "", "the sheet holds no offering", "write at least one")
+		faults.add(1, 1, "", "", "the file has no offering", "write at least one")
 	}
 	if len(faults.list) > 0 {
 		return nil, faults.faults()

@@ -35,7 +35,7 @@ func Schema() []byte {
 	e.SetIndent("", "  ")
 	err := e.Encode(map[string]any{
 		"$schema": "https://json-schema.org/draft/2020-12/schema",
-		"title":   "Tariff sheet",
+		"title":   "Catalog file",
 		"oneOf":   []any{offering, map[string]any{"type": "array", "minItems": 1, "maxItems": MaxOfferings, "items": offering}},
 		"$defs":   defs,
 	})

@@ -193,7 +193,7 @@ func TestBombs(t *testing.T) {
 		"brackets":  {"id: " + strings.Repeat("[", 100_000), "nested too deeply"},
 		"dashes":    {strings.Repeat("- ", 100_000) + "x", "nested too deeply"},
 		"depth":     {"id: " + strings.Repeat("{a: ", maxDepth+2) + "1" + strings.Repeat("}", maxDepth+2), "nested too deeply"},
-		"tag":       {"id: !!binary aGVsbG8=\n", "no place in a sheet"},
+		"tag":       {"id: !!binary aGVsbG8=\n", "not allowed in a catalog file"},
 		"empty":     {"# nothing\n", "no offering"},
 		"a word":    {"hello", "not an offering"},
 		"offerings": {"[" + strings.Repeat("{},", MaxOfferings+1) + "]", "too many offerings"},
@@ -210,7 +210,7 @@ func TestMoreFaultsThanAreListed(t *testing.T) {
 	for _, text := range []string{strings.Repeat("colour: red\n", 3000), strings.Repeat("a: [\n---\n", 3000)} {
 		_, err := Read("a.yaml", []byte(text), nil)
 		list, _ := err.(Faults)
-		if len(list) != maxFaults+1 || list[maxFaults].What != "there are more faults" {
+		if len(list) != maxFaults+1 || list[maxFaults].What != "there are more errors" {
 			t.Errorf("%d faults, the last of them %v", len(list), list[max(len(list)-1, 0)])
 		}
 	}
@@ -235,7 +235,7 @@ func TestTwoOfOneID(t *testing.T) {
 		t.Errorf("two versions: %v", err)
 	}
 	_, err := Read("a.yaml", []byte(one+"---\n"+one), nil)
-	if err == nil || err.Error() != `a.yaml:9:5: id: "a" stands in line 1 too: give another id, or each version a valid_from of its own` {
+	if err == nil || err.Error() != `a.yaml:9:5: id: "a" is also on line 1: use another id, or give each version its own valid_from` {
 		t.Errorf("got %v", err)
 	}
 }
@@ -278,13 +278,13 @@ overrun: owed
 
 func TestPrefixFaults(t *testing.T) {
 	for name, c := range map[string]struct{ text, want string }{
-		"columns": {"a,b\n1,2\n", "name the columns"},
+		"columns": {"a,b\n1,2\n", "no header row"},
 		"none":    {"prefix,zone\n", "no prefix"},
 		"letters": {"prefix,zone\n+4x,home\n", "t.csv:2:1: prefix"},
 		"zone":    {"prefix,zone\n+49,\n", "t.csv:2:1: zone"},
-		"twice":   {"prefix,zone\n+49,a\n+49,b\n", "stands in line 2"},
-		"quotes":  {"prefix,zone\n\"+49,a\n", "not CSV"},
-		"short":   {"prefix,zone\n+49\n", "too few columns"},
+		"twice":   {"prefix,zone\n+49,a\n+49,b\n", "is also on line 2"},
+		"quotes":  {"prefix,zone\n\"+49,a\n", "never closed"},
+		"short":   {"prefix,zone\n+49\n", "zone: is missing"},
 	} {
 		if _, faults := ReadPrefixes("t.csv", []byte(c.text)); len(faults) == 0 || !strings.Contains(faults.Error(), c.want) {
 			t.Errorf("%s: got %v, want %q", name, faults, c.want)
@@ -472,7 +472,7 @@ func BenchmarkCatalog(b *testing.B) {
 // Of what is no YAML the commonest mistakes have remedies of their own.
 func TestSyntaxRemedies(t *testing.T) {
 	for text, want := range map[string]string{
-		"name: Offer: the best\n": "in quotes", "usage:\n\t- {name: a}\n": "indent with spaces", "name: \"Offer\nid: a\n": "close the quotes", "name: 'Offer\n": "close the quotes", "id: a\n}": "correct the syntax",
+		"name: Offer: the best\n": "quote text", "usage:\n\t- {name: a}\n": "indent with spaces", "name: \"Offer\nid: a\n": "close the quotes", "name: 'Offer\n": "close the quotes", "id: a\n}": "correct the syntax",
 	} {
 		if _, err := Read("a.yaml", []byte(text), nil); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: got %v, want %q", text, err, want)

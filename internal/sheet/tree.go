@@ -9,9 +9,11 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"unicode/utf8"
 
 	"github.com/goccy/go-yaml"
 	"github.com/goccy/go-yaml/ast"
+	"github.com/goccy/go-yaml/lexer"
 	"github.com/goccy/go-yaml/parser"
 )
 
@@ -36,7 +38,7 @@ const (
 )
 
 func (k kind) String() string {
-	return [...]string{"nothing", "a text", "a number", "a decimal number", "true or false", "a mapping", "a list"}[k]
+	return [...]string{"empty", "text", "a number", "a decimal number", "true or false", "a mapping", "a list"}[k]
 }
 
 // node is a value of a document with its place.
@@ -147,6 +149,7 @@ type builder struct {
 	anchors map[string]*node // nil while its value is being built
 	nodes   int
 	full    bool
+	notUTF8 bool // the parser has replaced some bytes by U+FFFD
 }
 
 // build parses one document; nil when it is empty or unreadable.
@@ -155,7 +158,17 @@ func build(c chunk, faults *sink) *node {
 		faults.add(c.before+1, 1, "", "", "is nested too deeply", fmt.Sprintf("nest at most %d levels", maxDepth))
 		return nil
 	}
-	file, err := parser.ParseBytes([]byte(c.text), 0, parser.AllowDuplicateMapKey())
+	if separators(c.text) > maxSeparators {
+		faults.add(c.before+1, 1, "", "", fmt.Sprintf("the document has more than %d separators such as , and :", maxSeparators),
+			"put a --- line between offerings, and move long prefix lists into a shared table")
+		return nil
+	}
+	tokens := lexer.Tokenize(c.text)
+	if key, what := excessKey(tokens); key != nil {
+		faults.add(c.before+key.Position.Line, key.Position.Column, "", "", what, "remove the unknown fields; the rest of the document was not read")
+		tokens = tokens[:max(slices.Index(tokens, key), 0)]
+	}
+	file, err := parser.Parse(tokens, 0, parser.AllowDuplicateMapKey())
 	if err != nil {
 		line, col, what := 1, 1, err.Error()
 		var e yaml.Error
@@ -165,7 +178,7 @@ func build(c chunk, faults *sink) *node {
 		faults.add(c.before+line, col, "", "", "this is not YAML: "+what, syntax(what))
 		return nil
 	}
-	b := &builder{faults: faults, before: c.before, anchors: map[string]*node{}}
+	b := &builder{faults: faults, before: c.before, anchors: map[string]*node{}, notUTF8: !utf8.ValidString(c.text)}
 	for _, doc := range file.Docs {
 		if doc.Body == nil || doc.Body.Type() == ast.NullType || doc.Body.Type() == ast.CommentType {
 			continue
@@ -179,9 +192,9 @@ func build(c chunk, faults *sink) *node {
 func syntax(what string) string {
 	switch {
 	case strings.Contains(what, "mapping value is not allowed"):
-		return "put a text that has a colon in it in quotes, or begin the field in a line of its own"
+		return "quote text that contains a colon, or start the field on its own line"
 	case strings.Contains(what, "\t"):
-		return "indent with spaces: YAML takes no tabulators"
+		return "indent with spaces: YAML does not allow tabs"
 	case strings.Contains(what, "-quoted text"):
 		return "close the quotes of this text"
 	}
@@ -258,7 +271,7 @@ func (b *builder) tooMuch(n *node, path string, depth int) {
 		b.faults.at(n, path, "is nested too deeply", fmt.Sprintf("nest at most %d levels", maxDepth))
 		return
 	}
-	b.faults.at(n, path, "the document stands for too many values", fmt.Sprintf("use at most %d, those repeated by aliases counted each time", maxNodes))
+	b.faults.at(n, path, "the document expands to too many values", fmt.Sprintf("use at most %d, counting every use of an alias", maxNodes))
 }
 
 func (b *builder) alias(v *ast.AliasNode, out *node, path string) *node {
@@ -266,9 +279,9 @@ func (b *builder) alias(v *ast.AliasNode, out *node, path string) *node {
 	target, known := b.anchors[name]
 	switch {
 	case !known:
-		b.faults.add(out.line, out.col, path, "*"+name, "there is no anchor of this name", "write &"+name+" where the value stands first")
+		b.faults.add(out.line, out.col, path, "*"+name, "there is no anchor of this name", "write &"+name+" before the value's first occurrence")
 	case target == nil:
-		b.faults.add(out.line, out.col, path, "*"+name, "refers to itself", "let an alias stand outside of its anchor's value")
+		b.faults.add(out.line, out.col, path, "*"+name, "refers to itself", "move the alias out of its anchor's value")
 	default:
 		if b.nodes += target.size; b.nodes > maxNodes {
 			b.tooMuch(out, path, 0)
@@ -295,7 +308,10 @@ func (b *builder) scalar(n ast.Node, out *node, path string) {
 	case *ast.NullNode:
 		out.kind, out.text = null, ""
 	default:
-		b.faults.at(out, path, n.Type().String()+" has no place in a sheet", "write plain values, lists and mappings")
+		b.faults.at(out, path, n.Type().String()+" is not allowed in a catalog file", "write plain values, lists and mappings")
+	}
+	if b.notUTF8 && strings.ContainsRune(out.text, utf8.RuneError) {
+		b.faults.add(out.line, out.col, path, "", "is not UTF-8", "save the file in UTF-8, not as ANSI or another code page")
 	}
 }
 

@@ -60,6 +60,10 @@ func elsewhere() map[string][]string {
 
 // unknown says of a field that the language does not have which one may be meant.
 func (r *reader) unknown(t *table, e *entry, at string) {
+	if r.faults.more { // nothing more is reported, and the offering already has errors
+		r.wrong = append(r.wrong[:0], at)
+		return
+	}
 	var meant []string
 	key := strings.ToLower(strings.NewReplacer("-", "_", " ", "_").Replace(e.key))
 	others, far := elsewhere(), 3
@@ -77,10 +81,12 @@ func (r *reader) unknown(t *table, e *entry, at string) {
 	switch {
 	case t.name == "offering" && (e.key == "version" || e.key == "tzdata"):
 		remedy = "leave it out: publishing sets it"
+	case t.name == "offering" && key == "country":
+		remedy = "remove it: the country is that of the time zone, such as zone: Europe/Berlin"
 	case t.name == "tier" && key == "from":
 		remedy = "remove it: a tier begins where the one before ends, at its up_to"
 	case t.name == "usage" && slices.Contains([]string{"price", "tiers", "fee", "mode"}, key):
-		remedy = "prices stand in rates: write rates: [{" + key + ": …}]"
+		remedy = "prices belong in rates: write rates: [{" + key + ": …}]"
 	case len(meant) > 0:
 		remedy = "did you mean " + strings.Join(meant, " or ") + "?"
 	case e.key != "" && strings.Trim(e.key[:1], "0123456789") == "":

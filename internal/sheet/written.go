@@ -47,7 +47,7 @@ func setBool(v reflect.Value, s string) error { v.SetBool(strings.EqualFold(s, "
 
 func setDate(v reflect.Value, s string) error {
 	if _, ok := tariff.Date(s).Days(); !ok {
-		return errors.New("is not a day of the calendar")
+		return errors.New("is not a valid date")
 	}
 	v.SetString(s)
 	return nil
@@ -65,7 +65,7 @@ func written(f *field, unit tariff.Unit, asPercent bool) writing {
 					return nil
 				}
 			}
-			return errors.New("is none of the choices")
+			return errors.New("is not an allowed value")
 		}, "write " + strings.Join(f.choices, ", ")}
 	case count:
 		return writing{both, ints(parseCount), "write a whole number"}
@@ -74,7 +74,7 @@ func written(f *field, unit tariff.Unit, asPercent bool) writing {
 	case amount:
 		return writing{decimals, ints(parseAmount), "write a decimal of at most six places, e.g. 5.00, without the currency"}
 	case instant:
-		return writing{texts, ints(parseInstant), "write an instant such as 2026-12-01T00:00:00Z"}
+		return writing{texts, ints(parseInstant), "write a date and time such as 2026-12-01T00:00:00Z"}
 	case clock:
 		return writing{texts, ints(parseTimeOfDay), `write a time of day such as "22:00" or "06:30:15"`}
 	case span:
@@ -99,7 +99,7 @@ func written(f *field, unit tariff.Unit, asPercent bool) writing {
 		}
 		return measured(unit)
 	}
-	return writing{texts, setText, "write a text; what looks like a number, or true and false, in quotes"}
+	return writing{texts, setText, "write text, in quotes if it looks like a number, true or false"}
 }
 
 func measured(unit tariff.Unit) writing {
@@ -118,7 +118,7 @@ func measured(unit tariff.Unit) writing {
 	}
 	return writing{[]kind{text, number}, func(reflect.Value, string) error {
 		return errors.New("cannot be read without its unit")
-	}, "give the unit of what it belongs to: bytes, seconds, events, money or units"}
+	}, "set the unit of its component or allowance: bytes, seconds, events, money or units"}
 }
 
 func priceRemedy(unit tariff.Unit) string {

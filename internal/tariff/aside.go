@@ -40,14 +40,14 @@ func (a *Allowance) liveAside(c check, o *Offering) {
 	by, of := &o.Usage[k], o.RatesFor(a.RatedBy)
 	for i := range o.Usage {
 		if u := &o.Usage[i]; o.covers(a, u) && !o.Aside(u.Name) {
-			c.need(i == of, "filter.usage", u.Name, "%s has prices for usage of %s already: name one component here, and give each such prices of its own", a.RatedBy, o.Usage[max(of, 0)].Name)
-			c.need(len(o.Paying(u)) == 0, "rated_by", a.RatedBy, "promotions with an amount or a limit, or beside happy hours, pay a part of what %s costs, and know no prices but its own: leave them or rated_by out", u.Name)
-			c.need(u.Unit == by.Unit, "rated_by", a.RatedBy, "it counts %s, and %s counts %s: name a component of the same unit", by.Unit, u.Name, u.Unit)
+			c.need(i == of, "filter.usage", u.Name, "%s already prices the usage of %s: name one component here, and give every other one its own rated_by component", a.RatedBy, o.Usage[max(of, 0)].Name)
+			c.need(len(o.Paying(u)) == 0, "rated_by", a.RatedBy, "rated_by cannot be combined with a promotion on %s that has an amount or a limit, or that runs alongside happy hours: remove the promotion or rated_by", u.Name)
+			c.need(u.Unit == by.Unit, "rated_by", a.RatedBy, "this component counts %s, but %s counts %s: name a component of the same unit", by.Unit, u.Name, u.Unit)
 		}
 	}
 	c.need(of >= 0, "rated_by", a.RatedBy, "the allowance pays for no other component: name one in filter.usage")
-	c.need(a.Step == 0, "step", a.Step, "its steps are those of %s: leave it out", a.RatedBy)
-	c.need(by.Counted != ByPeriod, "rated_by", a.RatedBy, "it is counted by period, and goes by the counts of what it prices: leave its counted out")
+	c.need(a.Step == 0, "step", a.Step, "the steps of %s apply: remove this field", a.RatedBy)
+	c.need(by.Counted != ByPeriod, "rated_by", a.RatedBy, "a rated_by component follows the count of the usage it prices: remove its counted field")
 	c.need(by.Free == Free{} && by.MinEvent == 0 && by.MaxEvent == 0 && !slices.ContainsFunc(by.Rates, func(r Rate) bool { return r.Fee > 0 || r.MaxCost > 0 }),
-		"rated_by", a.RatedBy, "an allowance takes the prices of it alone: leave its fee, its free units and its bounds out")
+		"rated_by", a.RatedBy, "a rated_by component can only have prices: remove its fee, free units, minimum and maximum")
 }

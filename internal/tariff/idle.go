@@ -10,11 +10,11 @@ func (o *Offering) idle(c check) {
 	}
 	for i := range o.Allowances {
 		a := &o.Allowances[i]
-		c.in("allowances[%d]", i).need(a.Anchor == "" || a.Every != nil, "anchor", a.Anchor, "it says where periods begin, and this has none: leave it out, or say every")
+		c.in("allowances[%d]", i).need(a.Anchor == "" || a.Every != nil, "anchor", a.Anchor, "anchor needs a period: add every, or remove anchor")
 	}
 	for i := range o.Recurring {
 		r := &o.Recurring[i]
-		c.in("recurring[%d]", i).need(r.Due != Arrears || !oneOf(r.Cancel, PartCredit, FullCredit), "cancel", r.Cancel, "nothing is paid ahead that could be given back: leave it out, or charge in advance")
+		c.in("recurring[%d]", i).need(r.Due != Arrears || !oneOf(r.Cancel, PartCredit, FullCredit), "cancel", r.Cancel, "a fee charged in arrears has nothing to refund: remove cancel, or write due: advance")
 	}
 	for i := range o.Switches {
 		for j := range o.Switches[i].When {
@@ -30,7 +30,7 @@ func (o *Offering) idle(c check) {
 
 // asks reports a field that is set though its part's kind is none of those that ask for it.
 func asks[K ~string](c check, field string, set bool, value any, kind K, of ...K) {
-	c.need(!set || slices.Contains(of, kind), field, value, "%s does not use it: leave it out", kind)
+	c.need(!set || slices.Contains(of, kind), field, value, "%s does not use this field: remove it", kind)
 }
 
 func (p *Promotion) idle(c check) {
@@ -42,7 +42,7 @@ func (p *Promotion) idle(c check) {
 	asks(c, "days", p.Days != 0, p.Days, p.Kind, Birthday)
 	asks(c, "percent", p.Percent != 0, p.Percent.Text(), p.Kind, Discount, CrossSell, HappyHours, Birthday)
 	asks(c, "amount", p.Amount != 0, p.Amount, p.Kind, Discount, Loyalty, CrossSell, HappyHours, Birthday)
-	c.need(p.Gives == "", "gives", p.Gives, "%s takes something off and gives nothing: leave it out", p.Kind)
+	c.need(p.Gives == "", "gives", p.Gives, "%s is a discount and pays no bonus: remove this field", p.Kind)
 }
 
 func (x *Condition) idle(c check) {

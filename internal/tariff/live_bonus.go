@@ -4,9 +4,9 @@ import "slices"
 
 // liveBonus reports what of a bonus for a payment the edges do not execute.
 func (p *Promotion) liveBonus(c check, o *Offering) {
-	c.need(len(p.Applies) == 0, "applies", len(p.Applies), "a bonus is given for a payment and not for a component: leave it out")
-	c.need(p.Periods == 0 && p.Percent == 0 && p.Amount == 0, "percent", p.Percent, "a bonus is told by its tiers: leave percent, amount and periods out")
-	c.need(p.Kind != TopUpBonus || p.Days == 0, "days", p.Days, "a top-up brings its bonus at once: leave it out")
+	c.need(len(p.Applies) == 0, "applies", len(p.Applies), "a bonus applies to a payment, not to a component: remove this field")
+	c.need(p.Periods == 0 && p.Percent == 0 && p.Amount == 0, "percent", p.Percent, "the tiers under bonus set its size: remove percent, amount and periods")
+	c.need(p.Kind != TopUpBonus || p.Days == 0, "days", p.Days, "a top-up bonus is credited at once: remove this field")
 	if p.Gives == "" || p.Gives == MoneyBalance {
 		return
 	}
@@ -15,6 +15,6 @@ func (p *Promotion) liveBonus(c check, o *Offering) {
 		return // Validate names it
 	}
 	a := &o.Allowances[i]
-	c.need(a.Unit == Money, "gives", p.Gives, "the tiers are money: name an allowance of money, or leave it out for the account's money")
-	c.need(a.Every == nil, "gives", p.Gives, "what is given anew each period would end the bonus: name an allowance that is given once")
+	c.need(a.Unit == Money, "gives", p.Gives, "a bonus is money: name an allowance with unit: money, or remove this field to credit the cash balance")
+	c.need(a.Every == nil, "gives", p.Gives, "the allowance's renewal would erase the bonus: name an allowance without every")
 }

@@ -80,6 +80,6 @@ func (p *Promotion) livePaying(c check, o *Offering, u *Usage) {
 		if x == p || !x.touches(u.Name) || p.Group == "" || x.Group != p.Group {
 			continue
 		}
-		c.need(p.Amount == 0 || x.Amount > 0 && p.Percent+x.Percent == 0, "group", p.Group, "which of it takes most changes while a session lasts: let all of it take percentages, or all amounts alone")
+		c.need(p.Amount == 0 || x.Amount > 0 && p.Percent+x.Percent == 0, "group", p.Group, "the best promotion of this group could change during a session: use only percentages or only amounts in one group")
 	}
 }

@@ -142,11 +142,11 @@ func (o *Offering) Promotes(u *Usage) []Promoted {
 
 // livePrices reports what of a promotion cannot be told by prices of a usage component.
 func (p *Promotion) livePrices(c check, o *Offering, u *Usage) {
-	c.need(!strings.ContainsAny(p.ID, mark+" :/"), "id", p.ID, "prices are named after it: leave %%, :, / and spaces out")
-	c.need(p.Kind != Trial || u.MinEvent == 0 && u.MinPeriod == 0, "applies", u.Name, "it costs something at least, which a trial does not change: leave the minimum out, or name the recurring and one-time charges that it is for (applies)")
+	c.need(!strings.ContainsAny(p.ID, mark+" :/"), "id", p.ID, "the id becomes part of rule names: remove %%, :, / and spaces")
+	c.need(p.Kind != Trial || u.MinEvent == 0 && u.MinPeriod == 0, "applies", u.Name, "a free trial does not waive this component's minimum: remove the minimum, or list only recurring and one-time charges in applies")
 	for i := range u.Rates {
 		r := &u.Rates[i]
-		c.need(!strings.Contains(r.Zone+r.Name, mark), "applies", u.Name, "a zone or rate of it has %% in its name, which marks a promotion's prices")
+		c.need(!strings.Contains(r.Zone+r.Name, mark), "applies", u.Name, "a zone or rate of this component has %% in its name, which is reserved for promotions: rename it")
 	}
 }
 

@@ -78,7 +78,7 @@ func (o *Offering) liveServices(c check) {
 		o.liveGardens(c, service)
 		if k := o.unled(service, 0); k >= 0 {
 			k = o.unled(service, k+1)
-			c.in("services[%d]", i).need(k < 0, "", service, "two of its profiles hold always: lead to one by a switch, or leave it out")
+			c.in("services[%d]", i).need(k < 0, "", service, "the service has two profiles that no switch selects: add a switch for one, or remove it")
 		}
 	}
 	for i := range o.Usage {
@@ -91,9 +91,9 @@ func (o *Offering) liveServices(c check) {
 // liveHold reports a component of another service of which nobody says how much a session
 // holds ahead.
 func (o *Offering) liveHold(c, at check, u *Usage) {
-	at.need(o.QuotaOf(u) > 0 || u.Unit == Seconds, "unit", u.Unit, "the reservation's quota is of what meters the main service: make this the main one, or give that a component in %s", u.Unit)
+	at.need(o.QuotaOf(u) > 0 || u.Unit == Seconds, "unit", u.Unit, "reservation.quota is in the main service's unit: make this the main service, or give the main service a component in %s", u.Unit)
 	ttl, interim := o.Reservation.TTLSeconds, o.ProfileOf(u.Service).InterimSeconds
-	c.need(ttl >= 60 && ttl*5 > int64(interim)*12, "reservation.ttl", ttl, "%s has a price and is held ahead: use at least 60 seconds, and more than 2.4 interim intervals", u.Name)
+	c.need(ttl >= 60 && ttl*5 > int64(interim)*12, "reservation.ttl", ttl, "%s has a price, so it needs a reservation: use at least 60 seconds, and more than 2.4 interim intervals", u.Name)
 }
 
 // unheld reports a price of sessions that nothing would end when money does.
@@ -104,7 +104,7 @@ func (o *Offering) unheld(c check) {
 			continue
 		}
 		first := &o.Usage[slices.IndexFunc(o.Usage, func(x Usage) bool { return o.MetersFor(&x, u.Of(o)) })]
-		c.in("usage[%d]", i).need(first.Priced() || o.Stops(first), "name", u.Name, "it would go on without money: what is held ahead is sized by the first component of %s, and %s costs nothing: put this one before it", u.Of(o), first.Name)
+		c.in("usage[%d]", i).need(first.Priced() || o.Stops(first), "name", u.Name, "sessions would continue without money, because the first component of %s sizes the reservation and %s is free: list this component first", u.Of(o), first.Name)
 	}
 }
 
@@ -116,7 +116,7 @@ func (o *Offering) liveGardens(c check, service string) {
 	gardens := slices.ContainsFunc(o.Profiles, func(p NamedProfile) bool {
 		return (p.Service == service || p.Service == "" && service == o.Service) && o.leads(p.Name) && !p.BarService && p.Garden != ""
 	})
-	c.need(!gardens, "profile.garden", "absent", "no message to a NAS takes a subscriber out of a garden: name one here, too, that lets everything pass, e.g. open")
+	c.need(!gardens, "profile.garden", "absent", "a NAS can only replace a walled garden, not remove it: name one here that allows all traffic, e.g. open")
 }
 
 // priced tells whether anything costs money that the allowance may pay for.
@@ -136,16 +136,16 @@ func (a *Allowance) liveBlocking(c check, o *Offering) {
 	if !a.Blocking || a.priced(o) {
 		return
 	}
-	c.need(a.SoldBy == "" && a.ValidFor == nil, "blocking", a.Blocking, "what it pays for costs nothing and goes on where the allowance is not there: leave sold_by and valid_for out, or give it a price")
-	c.need(slices.ContainsFunc(o.Usage, func(u Usage) bool { return o.covers(a, &u) }), "blocking", a.Blocking, "there is nothing that it could end: name what it pays for, or leave it out")
+	c.need(a.SoldBy == "" && a.ValidFor == nil, "blocking", a.Blocking, "the usage is free and would continue while the allowance is absent: remove sold_by and valid_for, or give the usage a price")
+	c.need(slices.ContainsFunc(o.Usage, func(u Usage) bool { return o.covers(a, &u) }), "blocking", a.Blocking, "the allowance covers no usage that it could block: correct its filter, or remove blocking")
 	for i := range o.Usage {
 		u := &o.Usage[i]
 		if !u.Sessions() || !o.covers(a, u) {
 			continue
 		}
 		first := slices.IndexFunc(o.Usage, func(x Usage) bool { return x.Sessions() && x.Of(o) == u.Of(o) })
-		c.need(first == i, "blocking", a.Blocking, "%s would go on: what is held ahead is sized by the first component of %s: put it there, or give it a price", u.Name, u.Of(o))
+		c.need(first == i, "blocking", a.Blocking, "%s would not be blocked, because the first component of %s sizes the reservation: list it first, or give it a price", u.Name, u.Of(o))
 		ttl, interim := o.Reservation.TTLSeconds, o.ProfileOf(u.Service).InterimSeconds
-		c.need(o.QuotaOf(u) > 0 && ttl >= 60 && ttl*5 > int64(interim)*12, "blocking", a.Blocking, "%s is held ahead: write reservation: {quota: …, ttl: 180s}, a ttl of more than 2.4 interim intervals", u.Name)
+		c.need(o.QuotaOf(u) > 0 && ttl >= 60 && ttl*5 > int64(interim)*12, "blocking", a.Blocking, "%s needs a reservation: write reservation: {quota: …, ttl: 180s}, with a ttl of more than 2.4 interim intervals", u.Name)
 	}
 }

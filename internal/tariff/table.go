@@ -49,14 +49,14 @@ func (t *Table) Validate() error {
 	if p := t.Part; p != nil {
 		prefixes, octets = MaxPartPrefixes, MaxPartOctets
 		c.need(p.Number > 0 && p.Number <= p.Of && p.Of <= MaxTableParts, "part", p.Number, "parts are numbered from 1, at most %d", MaxTableParts)
-		c.need(len(p.Whole) == 2*sha256.Size, "part", p.Whole, "name the content of the whole table")
+		c.need(len(p.Whole) == 2*sha256.Size, "part", p.Whole, "give the hash of the whole table")
 	}
 	c.need(n > 0, "destinations", "absent", "give at least one prefix")
-	c.need(n <= prefixes, "destinations", n, "use at most %d prefixes: leave out those whose shorter prefix is of the same zone", prefixes)
+	c.need(n <= prefixes, "destinations", n, "use at most %d prefixes: remove those that a shorter prefix of the same zone already covers", prefixes)
 	validateZones(c, t.Destinations, make(map[string]bool, n), map[string]bool{})
 	if n <= prefixes {
 		size := len(t.json())
-		c.need(size <= octets, "destinations", size, "use at most %d octets of JSON: shorten the zones' names", octets)
+		c.need(size <= octets, "destinations", size, "the table may take at most %d bytes as JSON: shorten the zone names", octets)
 	}
 	return errors.Join(faults...)
 }

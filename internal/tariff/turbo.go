@@ -20,11 +20,11 @@ func (o *Offering) liveTurbo(c check) {
 	for i := range o.Switches {
 		for j, x := range o.Switches[i].When {
 			switched = switched || x.Kind == Turbo
-			c.in("switches[%d].when[%d]", i, j).need(x.Kind != Turbo || sold, "kind", x.Kind, "nothing sells it: add a usage component of service turbo in seconds")
+			c.in("switches[%d].when[%d]", i, j).need(x.Kind != Turbo || sold, "kind", x.Kind, "turbo cannot be bought: add a usage component with service: turbo and unit: seconds")
 		}
 	}
 	for i := range o.Usage {
-		c.in("usage[%d]", i).need(!o.Usage[i].Boosts() || switched, "service", TurboService, "turbo time does nothing: add a switch with the condition turbo")
+		c.in("usage[%d]", i).need(!o.Usage[i].Boosts() || switched, "service", TurboService, "turbo time has no effect: add a switch with the condition turbo")
 	}
-	c.need(o.Service != TurboService, "service", o.Service, "turbo is bought beside a service: name that as the main one")
+	c.need(o.Service != TurboService, "service", o.Service, "turbo is an add-on: name the service it speeds up as the main service")
 }

@@ -87,7 +87,7 @@ func (o *Offering) names(c check) known {
 	add := func(set map[string]bool, name, format string, place ...int) {
 		at := c.in(format, place...)
 		at.need(name != "" && len(name) <= maxName && !strings.ContainsAny(name, "/@"), "", name, "give a name of 1 to 64 characters without / and @")
-		at.need(name == "" || !set[name], "", name, "this name is taken: give another")
+		at.need(name == "" || !set[name], "", name, "this name is already used: choose another")
 		set[name] = true
 	}
 	for i, s := range o.Services {
@@ -151,7 +151,7 @@ func (o *Offering) calendar(c check) {
 		at.need(len(w.Dates) <= MaxHolidays, "dates", len(w.Dates), "use at most %d", MaxHolidays)
 		at.need(w.From >= 0 && w.From < 86400, "from", w.From, "use a time of day from 00:00:00 to 23:59:59")
 		at.need(w.To >= 0 && w.To <= 86400, "to", w.To, "use a time of day up to 24:00:00")
-		at.need(w.From != w.To || w.From == 0, "to", w.To, "end at another time than from, or leave both out for the whole day")
+		at.need(w.From != w.To || w.From == 0, "to", w.To, "use a time other than from, or leave both out for the whole day")
 		at.need(!w.Holidays || len(o.Holidays) > 0, "holidays", w.Holidays, "list the offering's holidays")
 		at.need(w.Weight >= 0 && w.Weight <= 1000, "weight", w.Weight, "use 0 to 1000")
 	}
@@ -175,11 +175,11 @@ func (o *Offering) charges(c check) {
 		at.need(oneOf(r.Proration, "", ActualDays, Fixed30, NoProrate), "proration", r.Proration, "use actual-days, fixed-30 or none")
 		at.need(oneOf(r.Cancel, "", NoCredit, PartCredit, FullCredit), "cancel", r.Cancel, "use none, unused or full")
 		at.need(r.Day >= 0 && r.Day <= 31, "day", r.Day, "use 1 to 31")
-		at.need(r.Day == 0 || r.Anchor == Calendar && r.Every.Unit == Month, "day", r.Day, "it is of calendar months: use anchor: calendar and every: month, or leave it out")
+		at.need(r.Day == 0 || r.Anchor == Calendar && r.Every.Unit == Month, "day", r.Day, "day applies to calendar months: use anchor: calendar and every: month, or remove it")
 		at.need(r.Month >= 0 && r.Month <= 12, "month", r.Month, "use 1 to 12")
-		at.need(r.Month == 0 || r.Anchor == Calendar && (r.Every.Unit == Year || r.Every.Unit == Month && r.Every.Count > 1), "month", r.Month, "it is of calendar quarters and years: use anchor: calendar and every: 3 months or year, or leave it out")
-		at.need(r.Anchor != Calendar || r.Every.Unit != Day || r.Every.Count == 1, "every", r.Every.Count, "calendar periods of days are single days: use anniversary")
-		at.need(r.Every.Unit != HalfMonth || r.Anchor == Calendar, "anchor", r.Anchor, "half months are the calendar's: use calendar")
+		at.need(r.Month == 0 || r.Anchor == Calendar && (r.Every.Unit == Year || r.Every.Unit == Month && r.Every.Count > 1), "month", r.Month, "month applies to calendar quarters and years: use anchor: calendar and every: 3 months or year, or remove it")
+		at.need(r.Anchor != Calendar || r.Every.Unit != Day || r.Every.Count == 1, "every", r.Every.Count, "a period of several days cannot follow the calendar: use anchor: anniversary")
+		at.need(r.Every.Unit != HalfMonth || r.Anchor == Calendar, "anchor", r.Anchor, "half months always follow the calendar: use anchor: calendar")
 		tax(at, r.Tax)
 		shares(at, r.Shares)
 	}
@@ -204,7 +204,7 @@ func (o *Offering) service(c check, k known) {
 		}
 	}
 	o.reservation(c)
-	c.need(o.Overrun == Owed || o.Overrun == Absorbed, "overrun", o.Overrun, "say owed or absorbed")
+	c.need(o.Overrun == Owed || o.Overrun == Absorbed, "overrun", o.Overrun, "use owed or absorbed")
 	c.need(amount(o.OfflineAllowance), "offline_allowance", o.OfflineAllowance, amountRemedy)
 }
 
@@ -213,14 +213,14 @@ func (o *Offering) reservation(c check) {
 		return
 	}
 	if o.Reservation == (Reservation{}) {
-		c.need(false, "reservation", "absent", "use that has a price is held ahead: write reservation: {quota: …, ttl: 180s} with a quantity such as 5m or 10MB")
+		c.need(false, "reservation", "absent", "priced usage needs a reservation: write reservation: {quota: …, ttl: 180s} with a quantity such as 5m or 10MB")
 		return
 	}
-	c.need(o.Reservation.Quota > 0, "reservation.quota", o.Reservation.Quota, "say how many units a session may hold ahead")
+	c.need(o.Reservation.Quota > 0, "reservation.quota", o.Reservation.Quota, "give the quantity to reserve for a session, such as 5m or 10MB")
 	ttl := o.Reservation.TTLSeconds
 	c.need(ttl >= 60 && ttl <= maxTTLSeconds, "reservation.ttl", ttl, "use 60 seconds to 30 days")
 	// A NAS is told an interim interval of up to a fifth more.
-	c.need(ttl*5 > int64(o.Profile.InterimSeconds)*12, "reservation.ttl", ttl, "use more than 2.4 interim intervals, so that one lost report does not end the hold")
+	c.need(ttl*5 > int64(o.Profile.InterimSeconds)*12, "reservation.ttl", ttl, "use more than 2.4 interim intervals, so that the reservation survives one lost Interim-Update")
 }
 
 func (p *Profile) validate(c check, k known, own bool) {
@@ -229,7 +229,7 @@ func (p *Profile) validate(c check, k known, own bool) {
 	c.need(p.InterimSeconds <= maxTTLSeconds, "interim", p.InterimSeconds, "use at most 30 days")
 	c.need(p.UpBps >= 0, "up", p.UpBps, "use bits per second, 0 for no limit")
 	c.need(p.DownBps >= 0, "down", p.DownBps, "use bits per second, 0 for no limit")
-	c.need(len(p.Garden) <= maxName && !strings.ContainsFunc(p.Garden, func(r rune) bool { return r <= ' ' || r > '~' }), "garden", p.Garden, "use at most 64 letters, digits and signs, without spaces: a NAS knows it by this name")
+	c.need(len(p.Garden) <= maxName && !strings.ContainsFunc(p.Garden, func(r rune) bool { return r <= ' ' || r > '~' }), "garden", p.Garden, "use the name configured on the NAS: at most 64 ASCII characters, without spaces")
 	for _, z := range p.BarZones {
 		c.need(z != "" && (k.zones[z] || k.table), "bar_zones", z, "name a zone that a usage component has")
 	}
@@ -257,7 +257,7 @@ func TaxCode(code string) bool {
 }
 
 func tax(c check, code string) {
-	c.need(code == "" || TaxCode(code), "tax", code, "name a code such as VAT, of 1 to 32 ASCII characters without spaces and %%; meridian ctl tax set gives it its rate: --code VAT --percent 20%%")
+	c.need(code == "" || TaxCode(code), "tax", code, "use a code such as VAT: 1 to 32 ASCII characters without spaces or %%; set its rate with meridian ctl tax set --code VAT --percent 20%%")
 }
 
 func shares(c check, list []Share) {
@@ -268,5 +268,5 @@ func shares(c check, list []Share) {
 		at.need(s.Percent > 0 && s.Percent <= Hundred, "percent", s.Percent, "use more than 0 and at most 100 %%")
 		sum += max(s.Percent, 0)
 	}
-	c.need(sum <= Hundred, "shares", sum, "share out at most 100 %% in all")
+	c.need(sum <= Hundred, "shares", sum, "the shares may add up to at most 100 %%")
 }

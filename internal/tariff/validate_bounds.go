@@ -9,16 +9,16 @@ const (
 	MaxSpeed    = 10_000_000_000_000 // bits per second: what two such carry in 36 days fits 64 bits
 	MaxSessions = 1_000_000          // beside each other
 	maxInstant  = 253_402_300_799    // the end of 9999, Unix seconds
-	quotaWhy    = "that is what must be payable of one session, so that its price and its sum with what was used fit 64 bits"
+	quotaWhy    = "a larger quota could overflow a session's 64-bit totals"
 )
 
 // bounds refuses numbers that other rules leave open and that could overflow where the
 // offering is executed.
 func (o *Offering) bounds(c check) {
-	c.need(o.ValidFrom >= -maxInstant && o.ValidFrom <= maxInstant, "valid_from", o.ValidFrom, "use an instant up to the year 9999")
-	c.need(o.ValidUntil >= 0 && o.ValidUntil <= maxInstant, "valid_until", o.ValidUntil, "use an instant up to the year 9999")
+	c.need(o.ValidFrom >= -maxInstant && o.ValidFrom <= maxInstant, "valid_from", o.ValidFrom, "use a time up to the year 9999")
+	c.need(o.ValidUntil >= 0 && o.ValidUntil <= maxInstant, "valid_until", o.ValidUntil, "use a time up to the year 9999")
 	e := &o.Eligibility
-	c.need(min(e.From, e.Until) >= 0 && max(e.From, e.Until) <= maxInstant, "eligibility.until", max(e.From, e.Until), "use instants up to the year 9999")
+	c.need(min(e.From, e.Until) >= 0 && max(e.From, e.Until) <= maxInstant, "eligibility.until", max(e.From, e.Until), "use times up to the year 9999")
 	most := int64(1 << 50)
 	if m := o.Metering(); m != nil && m.Unit.Scale() > 0 {
 		most = m.Unit.Most()
@@ -38,10 +38,10 @@ func (o *Offering) bounds(c check) {
 	}
 	for i := range o.Promotions {
 		p, at := &o.Promotions[i], c.in("promotions[%d]", i)
-		at.need(min(p.From, p.Until) >= 0 && max(p.From, p.Until) <= maxInstant, "until", max(p.From, p.Until), "use instants up to the year 9999")
+		at.need(min(p.From, p.Until) >= 0 && max(p.From, p.Until) <= maxInstant, "until", max(p.From, p.Until), "use times up to the year 9999")
 		at.quantity("count", p.Count)
 		at.quantity("per_person", p.PerPerson)
-		at.need(p.Order >= math.MinInt32 && p.Order <= math.MaxInt32, "order", p.Order, "use a number of 32 bits")
+		at.need(p.Order >= math.MinInt32 && p.Order <= math.MaxInt32, "order", p.Order, "use a number that fits 32 bits")
 	}
 	o.Profile.bounds(c.in("profile"))
 	for i := range o.Profiles {
@@ -65,7 +65,7 @@ func (u *Usage) bounds(c check) {
 }
 
 func (p *Profile) bounds(c check) {
-	c.need(p.UpBps <= MaxSpeed, "up", p.UpBps, "use at most %d bits per second, so that what it carries fits 64 bits", int64(MaxSpeed))
-	c.need(p.DownBps <= MaxSpeed, "down", p.DownBps, "use at most %d bits per second, so that what it carries fits 64 bits", int64(MaxSpeed))
+	c.need(p.UpBps <= MaxSpeed, "up", p.UpBps, "use at most %d bits per second, so that the volume fits 64 bits", int64(MaxSpeed))
+	c.need(p.DownBps <= MaxSpeed, "down", p.DownBps, "use at most %d bits per second, so that the volume fits 64 bits", int64(MaxSpeed))
 	c.need(p.SessionLimit <= MaxSessions, "session_limit", p.SessionLimit, "use at most %d", MaxSessions)
 }

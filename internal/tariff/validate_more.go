@@ -7,29 +7,29 @@ import (
 
 func (a *Allowance) validate(c check, k known) {
 	c.need(a.Unit.Scale() > 0, "unit", a.Unit, "use bytes, seconds, events, money or units")
-	c.need(a.Amount > 0 || a.Amount == 0 && k.given[a.Name] && a.Every == nil, "amount", a.Amount, "use a quantity from 1 to 2^53; 0 is for one that is given once and that a promotion gives to")
+	c.need(a.Amount > 0 || a.Amount == 0 && k.given[a.Name] && a.Every == nil, "amount", a.Amount, "use a quantity from 1 to 2^53; 0 is allowed only for an allowance without a period that receives a promotion's bonus")
 	c.need(a.Amount <= 1<<53, "amount", a.Amount, "use at most 2^53")
 	c.need(a.Priority >= -1000 && a.Priority <= 1000, "priority", a.Priority, "use -1000 to 1000")
 	c.need(oneOf(a.Anchor, "", Calendar, Anniversary), "anchor", a.Anchor, "use calendar or anniversary")
 	if a.Every != nil {
 		period(c.in("every"), a.Every)
-		c.need(a.Every.Unit != HalfMonth || a.Anchor == Calendar, "anchor", a.Anchor, "half months are the calendar's: use calendar")
+		c.need(a.Every.Unit != HalfMonth || a.Anchor == Calendar, "anchor", a.Anchor, "half months always follow the calendar: use anchor: calendar")
 	}
 	if a.ValidFor != nil {
 		if v := a.ValidFor; v.Unit.longest() > 0 && v.Count > v.Unit.longest() {
-			c.need(false, "valid_for", v.Count, "use at most %d %ss, or leave it out: then it has no end", v.Unit.longest(), v.Unit)
+			c.need(false, "valid_for", v.Count, "use at most %d %ss, or remove it for an allowance that never expires", v.Unit.longest(), v.Unit)
 		} else {
 			period(c.in("valid_for"), v)
 		}
-		c.need(a.ValidFor.Unit != HalfMonth, "valid_for", a.ValidFor.Unit, "half months are the calendar's: use 15 days")
+		c.need(a.ValidFor.Unit != HalfMonth, "valid_for", a.ValidFor.Unit, "half months always follow the calendar: use 15 days")
 	}
 	c.need(a.SoldBy == "" || k.usage[a.SoldBy], "sold_by", a.SoldBy, "name a usage component")
-	c.need(a.SoldBy == "" || a.Every == nil, "every", a.Every, "it is given when it is sold: leave the period out, and say for how long by valid_for")
+	c.need(a.SoldBy == "" || a.Every == nil, "every", a.Every, "a pack is allocated when it is sold: remove every, and set its lifetime with valid_for")
 	if r := a.Rollover; r != nil {
 		c.need(a.Every != nil, "rollover", r.Max, "give the allowance a period, or leave the rollover out")
 		c.need(r.Min >= 0 && r.Min <= r.Max, "rollover.min", r.Min, "use 0 to the maximum")
 		c.need(r.Max <= 1<<53, "rollover.max", r.Max, "use at most 2^53")
-		c.need(!r.Add || r.Min == 0, "rollover.min", r.Min, "with add the new amount comes on top: use 0")
+		c.need(!r.Add || r.Min == 0, "rollover.min", r.Min, "min cannot be combined with add: remove one of them")
 	}
 	c.need(!a.CarryOverage || a.Every != nil, "carry_overage", a.CarryOverage, "give the allowance a period")
 	if s := a.Shared; s != nil {
@@ -40,12 +40,12 @@ func (a *Allowance) validate(c check, k known) {
 	if a.Factor != (Ratio{}) {
 		c.need(a.Factor.Num > 0 && a.Factor.Num <= 1_000_000_000, "factor", a.Factor.Num, "use 1 to 1 000 000 000")
 		c.need(a.Factor.Den > 0 && a.Factor.Den <= 1_000_000_000, "factor", a.Factor.Den, "divide by 1 to 1 000 000 000")
-		c.need(a.Unit != Money, "factor", a.Factor.Num, "money pays prices: leave the factor out")
-		c.need(a.Unit != Events || a.Factor.Den > 0 && a.Factor.Num%a.Factor.Den == 0, "factor", fmt.Sprintf("%d/%d", a.Factor.Num, a.Factor.Den), "there is no part of an event: use a whole number, or an allowance of unit: units")
+		c.need(a.Unit != Money, "factor", a.Factor.Num, "a money allowance pays the price itself: remove factor")
+		c.need(a.Unit != Events || a.Factor.Den > 0 && a.Factor.Num%a.Factor.Den == 0, "factor", fmt.Sprintf("%d/%d", a.Factor.Num, a.Factor.Den), "events cannot be split: use a whole number, or an allowance with unit: units")
 	}
 	c.need(a.Step >= 0 && a.Step <= 1<<40, "step", a.Step, "use 0 to 2^40")
 	c.need(a.RatedBy == "" || k.usage[a.RatedBy], "rated_by", a.RatedBy, "name a usage component")
-	c.need(a.Unit != Money || a.Step == 0, "step", a.Step, "money pays whole steps of the price: leave it out")
+	c.need(a.Unit != Money || a.Step == 0, "step", a.Step, "a money allowance uses the steps of the rate: remove this field")
 }
 
 func (f *Filter) validate(c check, k known) {
@@ -95,9 +95,9 @@ func (o *Offering) marketing(c check, k known) {
 			c.need(id != "" && id != o.ID, l.field, id, "name another offering")
 		}
 	}
-	c.need((o.PriceOf == "") == (o.Company == ""), "price_of", o.PriceOf, "give price_of and company together: a price of one's own is for a company")
+	c.need((o.PriceOf == "") == (o.Company == ""), "price_of", o.PriceOf, "give price_of and company together: a custom price belongs to one company")
 	c.need(o.Company == "" || len(e.CustomerTypes) == 1 && e.CustomerTypes[0] == Company, "eligibility.customer_types", e.CustomerTypes,
-		"private persons get no prices of their own: write eligibility: {customer_types: [company]}")
+		"custom prices are for companies only: write eligibility: {customer_types: [company]}")
 }
 
 // Ambiguous reports, each a *Fault, what no new offering may have, and those that were published
@@ -108,7 +108,7 @@ func (o *Offering) Ambiguous() error {
 	c, fired := check{faults: &faults}, map[string]bool{}
 	for i := range o.Thresholds {
 		name := o.Thresholds[i].Name
-		c.in("thresholds[%d]", i).need(!fired[name], "name", name, "another threshold has this name, and one would keep the other from firing: give another")
+		c.in("thresholds[%d]", i).need(!fired[name], "name", name, "another threshold has this name, so only one of them would fire: choose another")
 		fired[name] = true
 	}
 	return errors.Join(faults...)
@@ -121,10 +121,10 @@ func (t *Threshold) validate(c check, k known) {
 	c.need(t.Value >= 0, "value", t.Value, "use a value that is not negative")
 	if t.Metric == UsedPercent {
 		c.need(t.Value > 0 && t.Value <= int64(Hundred), "value", t.Value, "use more than 0 and at most 100 %%")
-		c.need(t.On != MoneyBalance && k.allowances[t.On], "on", t.On, "a part is of an allowance: name one")
+		c.need(t.On != MoneyBalance && k.allowances[t.On], "on", t.On, "used-percent watches an allowance: name one")
 	}
-	c.need(t.Metric != Used || k.usage[t.On], "on", t.On, "used counts usage: name a usage component")
-	c.need(t.Metric != Left || k.allowances[t.On], "on", t.On, "what is left is of a balance: name an allowance, or money")
+	c.need(t.Metric != Used || k.usage[t.On], "on", t.On, "used watches usage: name a usage component")
+	c.need(t.Metric != Left || k.allowances[t.On], "on", t.On, "left watches a balance: name an allowance, or money")
 	c.need(len(t.Actions) <= 8, "actions", len(t.Actions), "use at most 8")
 	for i, a := range t.Actions {
 		at := c.in("actions[%d]", i)
@@ -152,7 +152,7 @@ func (p *Promotion) validate(c check, k known) {
 	c.need(p.Kind != Birthday || p.Days >= 1 && p.Days <= 31, "days", p.Days, "use 1 to 31 days")
 	c.need(!oneOf(p.Kind, Referral, Welcome) || p.Days >= 0 && p.Days <= 366, "days", p.Days, "use 0 to 366 days")
 	c.need(p.Kind != HappyHours || k.windows[p.Window], "window", p.Window, "name one of the windows")
-	c.need(p.Kind != CrossSell || len(p.With) > 0, "with", "absent", "name the offerings that must be held too")
+	c.need(p.Kind != CrossSell || len(p.With) > 0, "with", "absent", "name the offerings that the customer must also have")
 	if oneOf(p.Kind, Discount, CrossSell, HappyHours, Birthday) {
 		c.need(p.Amount > 0 || p.Percent > 0, "percent", p.Percent, "give an amount or a percentage")
 	}
@@ -162,12 +162,12 @@ func (p *Promotion) validate(c check, k known) {
 	c.need(p.Count >= 0, "count", p.Count, "use a number that is not negative")
 	c.need(p.PerPerson >= 0, "per_person", p.PerPerson, "use a number that is not negative")
 	c.need(amount(p.Most), "budget_per_person", p.Most, amountRemedy)
-	c.need(p.Most == 0 || !p.Kind.Gives(), "budget_per_person", p.Most, "what a payment brings is told by the tiers of bonus: say how often by per_person")
+	c.need(p.Most == 0 || !p.Kind.Gives(), "budget_per_person", p.Most, "a bonus cannot have this limit: use per_person to limit how often it is paid")
 }
 
 func (p *Promotion) validateTiers(c check) {
-	c.need((p.Kind == Loyalty) == (len(p.Tenure) > 0), "tenure", len(p.Tenure), "loyalty, and it alone, needs tiers of tenure")
-	c.need(p.Kind.Gives() == (len(p.Bonus) > 0), "bonus", len(p.Bonus), "top-up, referral and welcome, and they alone, need tiers of bonus")
+	c.need((p.Kind == Loyalty) == (len(p.Tenure) > 0), "tenure", len(p.Tenure), "tenure is required for kind loyalty, and not allowed for other kinds")
+	c.need(p.Kind.Gives() == (len(p.Bonus) > 0), "bonus", len(p.Bonus), "bonus is required for kinds top-up, referral and welcome, and not allowed for other kinds")
 	c.need(len(p.Tenure) <= MaxTiers, "tenure", len(p.Tenure), "use at most %d", MaxTiers)
 	c.need(len(p.Bonus) <= MaxTiers, "bonus", len(p.Bonus), "use at most %d", MaxTiers)
 	for i, t := range p.Tenure {

@@ -21,7 +21,7 @@ func (u *Usage) falls(c check) {
 			before, err1 := r.Tiers[j-1].whole(last, r.Next)
 			after, err2 := r.Tiers[j].whole(last+1, r.Next)
 			c.in("rates[%d].tiers[%d]", i, j).need(err1 != nil || err2 != nil || after >= before, "price", r.Tiers[j].Price.Amount,
-				"with this tier all usage costs less than just before it, and the difference is given back: keep it if that is meant, or use graduated tiers")
+				"reaching this tier lowers the total, and the difference is refunded: keep it if that is intended, or use graduated tiers")
 		}
 	}
 }
@@ -45,7 +45,7 @@ func (o *Offering) factors(c check) {
 		}
 		for i := range o.Usage {
 			if u := &o.Usage[i]; o.covers(a, u) {
-				c.in("allowances[%d]", j).need(scale == 0 || scale == u.Unit.Scale(), "filter.usage", u.Name, "a factor cannot be both of whole counts and of units or money: name components of one unit")
+				c.in("allowances[%d]", j).need(scale == 0 || scale == u.Unit.Scale(), "filter.usage", u.Name, "one factor cannot apply both to whole counts and to units or money: name components of one unit")
 				scale = u.Unit.Scale()
 			}
 		}
@@ -67,11 +67,11 @@ func (o *Offering) volumes(c check) {
 		for j := range o.Allowances {
 			a, at := &o.Allowances[j], c.in("allowances[%d]", j)
 			at.need(a.RatedBy != u.Name, "rated_by", a.RatedBy, "this component has volume tiers: name one with graduated tiers or one price")
-			at.need(a.Unit == Money && a.RatedBy == "" || !o.covers(a, u), "filter.usage", u.Name, "an allowance cannot pay for a part of what volume tiers price as a whole: name other components, or use graduated tiers")
+			at.need(a.Unit == Money && a.RatedBy == "" || !o.covers(a, u), "filter.usage", u.Name, "an allowance cannot cover usage with volume tiers: name other components, or use graduated tiers")
 		}
 		for j := range o.Promotions {
 			p := &o.Promotions[j]
-			c.in("promotions[%d]", j).need(!p.touches(u.Name) || !p.pays(), "applies", u.Name, "of volume tiers a promotion takes a percentage alone, of which a fall gives its part back: leave amounts and limits out, or name other components")
+			c.in("promotions[%d]", j).need(!p.touches(u.Name) || !p.pays(), "applies", u.Name, "a promotion on volume tiers can only be a percentage: remove its amounts and limits, or name other components")
 		}
 	}
 }
@@ -81,12 +81,12 @@ func (o *Offering) weighted(c check, u *Usage) {
 	for j := range o.Allowances {
 		a, at := &o.Allowances[j], c.in("allowances[%d]", j)
 		at.need(a.RatedBy != u.Name, "rated_by", a.RatedBy, "this component has weighted units: name another")
-		at.need(a.SoldBy != u.Name, "sold_by", a.SoldBy, "this component has weighted units, which may be given back: name another")
+		at.need(a.SoldBy != u.Name, "sold_by", a.SoldBy, "this component has weighted units, which can be refunded: name another")
 		at.need(a.Unit == Money && a.RatedBy == "" || !o.covers(a, u), "filter.usage", u.Name, "an allowance cannot pay for a part of weighted units: name other components")
 	}
 	for j := range o.Promotions {
 		p := &o.Promotions[j]
-		c.in("promotions[%d]", j).need(!p.touches(u.Name), "applies", u.Name, "a promotion cannot take off weighted units, whose price may be given back: name other components")
+		c.in("promotions[%d]", j).need(!p.touches(u.Name), "applies", u.Name, "a promotion cannot discount weighted units, which can be refunded: name other components")
 	}
 }
 

@@ -1,7 +1,6 @@
-# Internet for a family: each line has a bundle of its own and, beyond it, a share of
-# the family's pool. A line whose bundle is used up goes on slowly, at a price by the octet
-# once its share of the pool is used up too. Money pays last: it has priority 0. The
-# volumes are those of a demonstration.
+# Family internet: a bundle for each line, plus a shared pool.
+# A line that has used its bundle is slowed down. Once its share of the pool is used too, it pays for data.
+# Money pays last, because its priority is 0. The volumes are small so that the demo reaches them.
 id: family
 name: Family
 currency: EUR

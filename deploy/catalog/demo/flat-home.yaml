@@ -1,4 +1,4 @@
-# Home internet at a flat rate: a fee for each 30 days in advance, usage is free.
+# Flat-rate home internet: a fee every 30 days in advance, and free usage.
 id: flat-home
 name: Home flat rate
 currency: EUR

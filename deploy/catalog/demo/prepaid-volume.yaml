@@ -1,4 +1,4 @@
-# Prepaid internet by volume: money is paid in first and spent by the octet.
+# Prepaid internet, charged by volume.
 id: prepaid-volume
 name: Prepaid by volume
 currency: EUR
@@ -13,11 +13,11 @@ profile:
   down: 40Mbit
   session_limit: 1
   interim: 60s
-# What a session may hold ahead, and for how long after its last report.
+# How much is reserved for a session, and for how long after its last accounting request.
 reservation:
   quota: 25MB
   ttl: 180s
-# Usage that nothing could pay is owed by the subscriber.
+# Usage beyond the balance becomes the subscriber's debt.
 overrun: owed
-# What a subscriber may borrow while the region is cut off.
+# Credit that a subscriber may use while the region cannot reach the centre.
 offline_allowance: "0.02"

@@ -1,5 +1,5 @@
-# A partner's cinema tickets: a group of ten or more pays less for all of them; paid by
-# card they cost 1.5 % and 0.10 more. The cinema gets 80 % of the tickets.
+# A partner's tickets, with volume tiers, a revenue share and a percentage fee.
+# Ten or more tickets are all cheaper. Card payment costs 1.5 % plus 0.10. The cinema gets 80 % of ticket sales.
 id: cinema-ticket
 name: Cinema night
 currency: EUR

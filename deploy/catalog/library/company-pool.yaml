@@ -1,5 +1,5 @@
-# A company's minutes in one pool. The main line pays for the pool, once; branches need it,
-# pay no fee, and none may use more than 400 minutes of the pool.
+# A company's shared pool of minutes, with a limit for each branch.
+# The main line pays for the pool. Branches require it, pay no fee, and may use up to 400 minutes each.
 id: company-pool
 name: Company pool 600
 currency: EUR

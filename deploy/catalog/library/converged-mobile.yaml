@@ -1,5 +1,5 @@
-# Minutes, messages and gigabytes in one package; what is left of the volume goes
-# into the next month, at most 5 GB.
+# Minutes, messages and data in one package, with rollover.
+# Up to 5 GB of unused data carries into the next month.
 id: converged-mobile
 name: Mobile M
 currency: EUR

@@ -1,5 +1,5 @@
-# Home internet without a limit of volume. Beyond 200 GB in a month it slows down,
-# unless a pack of 5 GB at full speed is bought.
+# Unlimited home internet with a fair-use limit and speed packs.
+# It slows down after 200 GB in a month, unless the subscriber buys a 5 GB pack at full speed.
 id: home-fair-use
 name: Home 100 unlimited
 currency: EUR

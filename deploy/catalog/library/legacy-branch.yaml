@@ -1,5 +1,5 @@
-# The tariff of an acquired branch, kept for those who have it: dial-up by the minute,
-# by day and by night, a dial-in at least 0.50.
+# A grandfathered dial-up tariff, with another currency and rounding.
+# It charges by the minute at day and night rates, and at least 0.50 for a session.
 id: legacy-branch
 name: Classic dial-up (east)
 currency: PLN

@@ -1,4 +1,4 @@
-# The longer a customer stays, the less the fee; and half an hour of calls each month.
+# Discounts that grow with tenure, graduated monthly tiers, and 30 included minutes.
 id: loyalty
 name: Evergreen
 currency: EUR

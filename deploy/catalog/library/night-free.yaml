@@ -1,4 +1,4 @@
-# Metered by day, free by night and on holidays.
+# Metered by day, free at night and on holidays.
 id: night-free
 name: Night owl
 currency: EUR

@@ -1,4 +1,4 @@
-# Prepaid internet by the hour: each started hour is charged whole.
+# Prepaid internet by the hour: each started hour is charged in full.
 id: prepaid-hour
 name: Hour by hour
 currency: EUR

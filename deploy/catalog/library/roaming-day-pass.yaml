@@ -1,6 +1,6 @@
-# At home data costs nothing. Abroad a day with data costs 2.99 with 500 MB in it, and 1.00
-# for each 100 MB more. What comes from abroad is told by the NAS that it comes through:
-# meridian ctl nas --nas GATEWAY --service roaming. Calls cost by the zone that is called.
+# A roaming day pass with data packages, and calls priced by zone.
+# Data at home is free. Abroad, a day with data costs 2.99 and includes 500 MB; each further 100 MB costs 1.00.
+# The NAS identifies roaming traffic: meridian ctl nas --nas GATEWAY --service roaming.
 id: roaming-day-pass
 name: Day pass
 currency: EUR

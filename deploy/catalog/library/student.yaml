@@ -1,5 +1,5 @@
-# Half the fee for students in their first twelve months, and data by the day that
-# never costs more than 1.00, half of it off for the first 5.00 of each, 10 000 in all.
+# Student discounts with budgets, and a daily cap on data charges.
+# Half the fee for twelve months. Data is at most 1.00 a day, and half price up to 5.00 a student and 10 000 in all.
 id: student
 name: Campus
 currency: EUR

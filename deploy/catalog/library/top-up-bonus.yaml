@@ -1,5 +1,5 @@
-# A top-up brings a bonus that pays for calls before the money does, for 30 days. Nobody
-# has one without a top-up: the allowance itself gives nothing.
+# A top-up bonus that pays for calls for 30 days.
+# The bonus is spent before the subscriber's money. The allowance starts empty; only top-ups fill it.
 id: top-up-bonus
 name: Charge and talk
 currency: EUR

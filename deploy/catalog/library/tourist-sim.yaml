@@ -1,5 +1,5 @@
-# A card for visitors: 10 GB and an hour of calls for 30 days, then by use. Without money
-# each of the two stops when its own part is used, or the 30 days are over.
+# A visitor's SIM card with 10 GB and an hour of calls for 30 days.
+# Further usage is charged. Without money, each service stops when its allowance is used up or expires.
 id: tourist-sim
 name: Visitor 30
 currency: EUR

@@ -1,6 +1,6 @@
-# 100 Mbit/s, television and a fixed address. One film a month is included. The address
-# itself is the subscription's: meridian ctl address --subscription ID --address 192.0.2.17.
-# Until it has one it gets one of the pool.
+# Internet, television and a fixed address, with partners' shares.
+# One film a month is included. Assign the address with: meridian ctl address --subscription ID --address 192.0.2.17.
+# Until then the subscription gets an address from the pool.
 id: triple-play
 name: Home 100 + TV + fixed address
 currency: EUR

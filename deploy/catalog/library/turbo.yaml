@@ -1,4 +1,4 @@
-# A plain line that is made fast by the half hour, at most 2.00 a day.
+# A basic line with a speed boost sold by the half hour, at most 2.00 a day.
 id: turbo
 name: Home 10 with turbo
 currency: EUR

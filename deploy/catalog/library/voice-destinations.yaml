@@ -1,4 +1,4 @@
-# Voice by destination: the longest prefix finds the zone, prefixes lie in a CSV file.
+# Calls priced by destination from a prefix table, with evening and weekend rates.
 id: voice-destinations
 name: World voice
 currency: EUR

@@ -1,0 +1,51 @@
+package sheet
+
+import (
+	"fmt"
+	"reflect"
+	"strings"
+	"testing"
+	"testing/fstest"
+)
+
+func TestLimitsAreCheckedBeforeParsing(t *testing.T) {
+	var keys strings.Builder
+	for i := range 20_000 {
+		fmt.Fprintf(&keys, "key%d: 1\n", i)
+	}
+	for want, text := range map[string]string{
+		"limit of 8 MiB":                 strings.Repeat(" ", MaxFileBytes+1),
+		"more than 500000 separators":    "[" + strings.Repeat("a,", maxSeparators) + "a]",
+		":2001:1: a mapping has more":    keys.String(),
+		"name is longer than 1024 bytes": strings.Repeat("k", 1025) + ": 1",
+	} {
+		if _, err := Read("f.yaml", []byte(text), nil); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("want %q, got %.200v", want, err)
+		}
+	}
+}
+
+func TestKeysOfListItemsAreCountedSeparately(t *testing.T) {
+	_, err := Read("f.yaml", []byte("x:\n"+strings.Repeat("- a: 1\n  b: {c: 1}\n", 2*maxKeys)), nil)
+	if err == nil || strings.Contains(err.Error(), "a mapping has more") {
+		t.Errorf("got %.300v", err)
+	}
+}
+
+func TestInlineLeavesCommentsAndInlineTables(t *testing.T) {
+	for _, text := range []string{"# prefixes_csv: old.csv\n", "prefixes_csv: |\n  prefix,zone\n  +1,a\n", `prefixes_csv: "prefix,zone\n+1,a"`} {
+		if got, err := Inline([]byte(text), fstest.MapFS{}); err != nil || string(got) != text {
+			t.Errorf("%q became %q, %v", text, got, err)
+		}
+	}
+}
+
+func TestAPrefixTableSurvivesItsCSV(t *testing.T) {
+	want, faults := ReadPrefixes("z.csv", []byte("prefix;zone\n+1;\"US, \"\"east\"\"\"\n030;a|b\n+44;#1\n"))
+	if len(faults) > 0 {
+		t.Fatal(faults)
+	}
+	if got, faults := ReadPrefixes("z.csv", PrefixTable{Zones: want}.CSV()); !reflect.DeepEqual(got, want) {
+		t.Errorf("got %+v, %v; want %+v", got, faults, want)
+	}
+}
