@@ -31,12 +31,12 @@ func TestCommandsOfDocuments(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	block := regexp.MustCompile("(?ms)^```(yaml)?\n(.*?)^```")
+	block := regexp.MustCompile("(?ms)^```(yaml|sh)?\n(.*?)^```")
 	for _, c := range []struct {
 		document, sheet string // the sheet is the document's own
 		commands        int
-	}{{"README.md", "evening.yaml", 4}, {"CASES.md", "case.yaml", 1}} {
-		text, err := os.ReadFile(filepath.Join(deploy, "catalog", c.document))
+	}{{"tariffs.md", "evening.yaml", 10}, {"reference/tariff-recipes.md", "case.yaml", 1}} {
+		text, err := os.ReadFile(filepath.Join("../../docs", c.document))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -51,6 +51,9 @@ func TestCommandsOfDocuments(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, m := range block.FindAllStringSubmatch(string(text), -1) {
+			if m[1] == "sh" { // needs a running installation
+				continue
+			}
 			if m[1] != "" {
 				save(c.sheet, m[2])
 				continue

@@ -9,10 +9,10 @@ import (
 	"meridian/internal/sheet"
 )
 
-// What CASES.md says can be written can be: its sheet, and that sheet with each of the
+// What the recipes page says can be written can be: its sheet, and that sheet with each of the
 // parts in its table.
 func TestCasesCanBeWritten(t *testing.T) {
-	text, err := os.ReadFile("CASES.md")
+	text, err := os.ReadFile("../../docs/reference/tariff-recipes.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -41,7 +41,7 @@ func TestLibraryPublishable(t *testing.T) {
 	}
 }
 
-// The commonest fair-use offer, as the README writes it, runs at the edges.
+// The commonest fair-use offer, as the manual writes it, runs at the edges.
 func TestFairUseWithoutALimit(t *testing.T) {
 	offerings, err := sheet.Read("fair.yaml", []byte(`id: fair
 name: Fair

@@ -19,7 +19,7 @@ import (
 
 // The peers' cases speak their own vocabulary. peers_rating_test.go and
 // peers_billing_test.go write each as a person would: a sheet, a file of usage and one of
-// balances, by the words of deploy/catalog/CASES.md. Numbers are taken as text.
+// balances, by the words of docs/reference/tariff-recipes.md. Numbers are taken as text.
 
 type node = map[string]any
 
