@@ -334,7 +334,7 @@ func TestRepeatedLoginGetsTheSameLimit(t *testing.T) {
 			t.Errorf("held %d after the repetition", held)
 		}
 	})
-	if first != second || first != 2<<20 {
+	if first != second || first != affordable(5*micros, micros, 1<<20) { // this NAS cannot be told more later
 		t.Errorf("limits %d and %d", first, second)
 	}
 }

@@ -49,7 +49,7 @@ func (h *Handler) details(req *radius.Request) command.Details {
 	}
 	d := command.Details{Present: true, Attributes: attributesOf(req.Attributes)}
 	if nas := h.registry.nas(req.Client.ID); nas != nil && nas.coa.IsValid() {
-		d.RaisesVolume, d.RaisesTime = req.Client.Vendor == vendor.Generic, true
+		d.RaisesVolume, d.RaisesTime = vendor.RaisesVolume(req.Client.Vendor), true
 	}
 	return d
 }

@@ -30,14 +30,20 @@ func (s *State) applyAccounting(c *command.Accounting) command.Result {
 		s.nas[nas.ID] = nas
 	}
 	if c.Status == command.On || c.Status == command.Off {
+		if c.Details.Present {
+			return s.applyDeviceBoot(nas, c)
+		}
 		return s.applyBoot(nas, c)
 	}
 	report := session.Report{Event: c.Event, Seconds: c.Seconds, In: c.In, Out: c.Out, Giga: c.Giga}
 	if c.Status == command.Start {
 		report.Seconds = 0
 	}
+	if c.Details.Present {
+		return s.applyDetailed(nas, c, report)
+	}
 	if s.Now != 0 && c.Event < s.seconds()-s.Policy.TombstoneLife {
-		s.quarantine(c, "older than closed sessions are remembered")
+		s.quarantine(c, tooOld)
 		return command.Result{Code: command.Quarantined}
 	}
 	sess := s.findSession(c.NAS, c.SessionID, report)
@@ -55,21 +61,34 @@ func (s *State) applyAccounting(c *command.Accounting) command.Result {
 	if sess != nil {
 		return s.report(sess, nas, c, report)
 	}
+	if s.turnsAway(nas, c, report) {
+		return command.Result{Code: command.Quarantined}
+	}
+	sess = s.openSession(nas, c, report.Start())
+	if s.Level >= command.LevelRedial && c.Status != command.Stop {
+		s.admitSession(sess)
+	}
+	s.report(sess, nas, c, report)
+	if s.Level < command.LevelRedial {
+		s.enforceLimit(sess)
+	}
+	return command.Result{}
+}
+
+// turnsAway quarantines a request for which no session may be opened, and reports whether it did.
+func (s *State) turnsAway(nas *NAS, c *command.Accounting, report session.Report) bool {
 	if s.ofEndedEpoch(c, report) {
 		s.quarantine(c, "the session began in an epoch that has ended")
 		s.buryQuarantined(c, report)
 		s.disconnectStranger(c, report.Start())
-		return command.Result{Code: command.Quarantined}
+		return true
 	}
 	if why := s.full(len(nas.open)); why != "" {
 		s.quarantine(c, why)
 		s.buryQuarantined(c, report)
-		return command.Result{Code: command.Quarantined}
+		return true
 	}
-	sess = s.openSession(nas, c, report.Start())
-	s.report(sess, nas, c, report)
-	s.enforceLimit(sess)
-	return command.Result{}
+	return false
 }
 
 // disconnectStranger asks for the end of a report's session that is not known as one.
@@ -120,22 +139,32 @@ func (s *State) report(sess *Session, nas *NAS, c *command.Accounting, r session
 		s.Anomalies++
 	}
 	sess.Seen = max(sess.Seen, s.seconds())
-	fill(&sess.FramedIP, c.FramedIP)
+	if sess.FramedIP == "" || c.FramedIP != c.Details.FramedIPv6 { // an IPv6 address does not displace the IPv4 one
+		fill(&sess.FramedIP, c.FramedIP)
+	}
 	fill(&sess.CallingStation, c.CallingStation)
 	fill(&sess.NASPort, c.NASPort)
 	s.keepSent(sess, c)
+	sess.outlives(c)
 	if !sess.Open {
 		s.afterwards(sess)
 	}
 	var left unpaid
 	if d.In != 0 || d.Out != 0 || d.Seconds != 0 {
+		if !sess.Open {
+			s.dropReauthentication(sess, c)
+		}
 		s.countNAS(nas, d)
 		left = s.use(sess, before.Event, d)
 	} else if sess.Meter.Event > before.Event && len(sess.timeline) < mostTimeline { // the next usage is from here on
 		s.noteReport(sess, before.Event, d)
 	}
 	if !sess.Open && !sess.Final && c.Status == command.Interim && d.Outcome == session.Counted && r.Event > before.Event && r.Start() >= nas.BootAt {
-		s.reopen(sess)
+		if s.Level >= command.LevelRedial {
+			s.comeBack(sess, c, d)
+		} else {
+			s.reopen(sess)
+		}
 	}
 	switch {
 	case c.Status == command.Stop && sess.Open:
@@ -148,8 +177,10 @@ func (s *State) report(sess *Session, nas *NAS, c *command.Accounting, r session
 		if s.cutsNow(sess) {
 			s.cut(sess)
 		}
+		s.enforceSurplus(sess)
 		s.renewHold(sess, left)
 		s.enforceStanding(sess)
+		s.renewGrant(sess)
 	default:
 		s.cut(sess)
 	}
@@ -359,7 +390,7 @@ func (s *State) removeNAS(n *NAS) {
 const bootSweep = 500
 
 func (s *State) sweepBoot(n *NAS) {
-	before := least(maps.Keys(n.open), bootSweep+1, func(sess *Session) bool { return sess.Key.Start < n.BootAt },
+	before := least(maps.Keys(n.open), bootSweep+1, s.forgotten,
 		func(a, b *Session) int { return compareSession(a.Key, b.Key) })
 	if len(before) > bootSweep {
 		before = before[:bootSweep]

@@ -197,6 +197,9 @@ func (s *State) applyEffectsDone(c *command.EffectsDone) command.Result {
 		}
 		s.takeOff(e)
 		sess := s.sessions[e.Session]
+		if sess != nil && s.Level >= command.LevelRedial {
+			s.settleEffect(sess, e, d.Outcome)
+		}
 		if sess == nil || !sess.Open || e.Kind == EffectLimit {
 			continue
 		}

@@ -23,11 +23,11 @@ type details struct {
 
 	skew     int64 // seconds by which the NAS's clock is ahead of the session's dates
 	rebooted int64 // when its device sent Accounting-On or -Off, Unix seconds; 0 = it has not
-	granted  int64 // limit that the NAS has, where that is more than Session.Limit: see grant
+	granted  int64 // limit that the NAS has, 0 = Session.Limit: see grant.go
 
 	raisesVolume, raisesTime bool // as in command.Details
-	replaced                 bool // a later login took its slot
-	unreachable              bool // a Disconnect for it has failed
+	surplus                  bool // it reported while the session limit left no room for it
+	unreachable              bool // a Disconnect has failed since then
 }
 
 // line is where a subscriber's device is attached.
@@ -117,7 +117,7 @@ func (d *details) append(w *canon.Writer) {
 	for _, v := range [...]int64{d.skew, d.rebooted, d.granted} {
 		w.Varint(v)
 	}
-	for _, v := range [...]bool{d.raisesVolume, d.raisesTime, d.replaced, d.unreachable} {
+	for _, v := range [...]bool{d.raisesVolume, d.raisesTime, d.surplus, d.unreachable} {
 		w.Bool(v)
 	}
 }
@@ -126,7 +126,7 @@ func (d *details) read(r *canon.Reader, t *texts) {
 	d.Sent.read(r, t)
 	d.login.station, d.login.port, d.parent, d.via = r.String(), r.String(), r.String(), r.String()
 	d.skew, d.rebooted, d.granted = r.Varint(), r.Varint(), r.Varint()
-	d.raisesVolume, d.raisesTime, d.replaced, d.unreachable = r.Bool(), r.Bool(), r.Bool(), r.Bool()
+	d.raisesVolume, d.raisesTime, d.surplus, d.unreachable = r.Bool(), r.Bool(), r.Bool(), r.Bool()
 }
 
 // loginDetails are what a reservation keeps from command.LevelIdentity on.

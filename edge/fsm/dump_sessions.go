@@ -190,6 +190,7 @@ func (s *State) loadSessions(r *canon.Reader, t *texts, format byte) {
 			return
 		}
 		s.reservations[x.Key] = x
+		s.pending.add(x)
 		if sub := s.subscriptions.get(x.Subscription); sub != nil {
 			sub.reserveFor(x)
 		}

@@ -196,6 +196,8 @@ func (w *twins) step(i int) error {
 			&command.Accounting{NAS: "nas", Status: command.On, Event: w.now - w.rng.Int64N(100), Seconds: -1},
 			&command.CutAll{Limit: w.rng.IntN(4) - 1},
 			&command.Acked{Epoch: w.a.Epoch, Seq: w.a.Acked + uint64(w.rng.IntN(5)), Hash: journal.Hash{1}},
+			&command.Accounting{NAS: "nas", Status: command.Off, Event: w.now, Seconds: -1, Details: w.details()},
+			w.endSession(),
 			&command.Audit{}))
 	case 13:
 		return w.live(i)
@@ -404,6 +406,7 @@ func (w *twins) reserve() error {
 		}
 	}
 	c.Key = ReserveKey(nas, c.SessionID, c.CallingStation, "p", login)
+	c.Details = w.details()
 	return w.do(c)
 }
 
@@ -425,7 +428,12 @@ func (w *twins) accounting() error {
 		c.Seconds = -1
 	case 7:
 		c.Login = "nobody"
+	case 8:
+		c.Login = ""
+	case 9:
+		c.Seconds = 0
 	}
+	c.Details = w.details()
 	if w.hostile && w.rng.IntN(10) == 0 {
 		c.In, c.Event, c.Seconds = w.rng.Uint64(), int64(w.rng.Uint32()), int64(w.rng.Uint32())
 	}

@@ -29,15 +29,17 @@ func (s *State) applyReserve(c *command.Reserve) command.Result {
 		return refuse(command.ReasonBarredZone)
 	}
 	if r := s.reservations[c.Key]; r != nil && r.Subscription == sub.ID && r.Called == called && r.Service == o.aside() {
-		return command.Result{LimitUnits: r.Limit, Seconds: inSeconds}
+		return command.Result{LimitUnits: r.told(), Seconds: inSeconds}
 	}
-	if sess := s.sameSession(sub, c); sess != nil {
-		return command.Result{LimitUnits: sess.Limit, Seconds: inSeconds}
+	if sess := s.sameSession(sub, o, c); sess != nil {
+		return command.Result{LimitUnits: s.limitAgain(sess, sub, o), Seconds: inSeconds}
 	}
 	if r := s.reservations[c.Key]; r != nil { // the login was another subscription's, or the call goes elsewhere
 		s.dropReservation(r)
 	}
-	if !o.zoned || s.taken(sub, o) >= o.own.SessionLimit { // a line may have calls beside each other
+	if s.Level >= command.LevelRedial {
+		s.makeRoom(sub, o, c)
+	} else if !o.zoned || s.taken(sub, o) >= o.own.SessionLimit { // a line may have calls beside each other
 		s.takeOver(sub, o, c)
 	}
 	if s.taken(sub, o) >= o.own.SessionLimit {
@@ -47,27 +49,35 @@ func (s *State) applyReserve(c *command.Reserve) command.Result {
 		Key: c.Key, NAS: c.NAS, SessionID: c.SessionID, CallingStation: c.CallingStation, NASPort: c.NASPort, Called: called,
 		Subscription: sub.ID, Service: o.aside(), Until: s.seconds() + s.Policy.ReservationTTL,
 	}
+	if s.Level >= command.LevelRedial {
+		r.details = &loginDetails{Attributes: c.Details.Attributes, made: s.seconds()}
+	}
 	if o.Metered() {
+		if c.Details.Present {
+			s.freeMoney(sub, o, c, called)
+		}
 		if !s.affordsOthers(sub, o, called) {
 			return refuse(command.ReasonNoBalance)
 		}
-		c := charging.Session{Context: o.context(called, s.seconds())}
-		s.foresee(&c, sub, o, nil, false)
-		if r.Limit = s.hold(sub, o, &c, s.owes(sub, o, nil), &r.Hold); r.Limit == 0 {
+		at := charging.Session{Context: o.context(called, s.seconds())}
+		s.foresee(&at, sub, o, nil, false)
+		if r.Limit = s.hold(sub, o, &at, s.owes(sub, o, nil), &r.Hold); r.Limit == 0 {
 			s.releaseHold(&r.Hold, sub.Account)
 			if s.till.result.Ended {
 				return refuse(command.ReasonMaximum)
 			}
-			s.want(sub, called, o, &c)
+			s.want(sub, called, o, &at)
 			return refuse(command.ReasonNoBalance)
 		}
-		s.wantNext(sub, called, o, &c, r.Hold, r.Limit)
+		s.wantNext(sub, called, o, &at, r.Hold, r.Limit)
+		s.grantLogin(sub, o, c, &at, r)
 	}
 	sub.reserveFor(r)
 	s.beforeReservation(r)
 	s.reservations[r.Key] = r
+	s.pending.add(r)
 	s.wakeReservation(r, r.Until)
-	return command.Result{LimitUnits: r.Limit, Seconds: inSeconds}
+	return command.Result{LimitUnits: r.told(), Seconds: inSeconds}
 }
 
 // admit finds the subscription of a login and the offering in force, as the service that
@@ -121,7 +131,10 @@ func (s *State) standing(sub *Subscription) (*Subscription, *version, command.Re
 
 // sameSession finds the open session that this very request had reserved: a
 // request that arrives again after its Start gets the first answer.
-func (s *State) sameSession(sub *Subscription, c *command.Reserve) *Session {
+func (s *State) sameSession(sub *Subscription, o *version, c *command.Reserve) *Session {
+	if s.Level >= command.LevelRedial {
+		return s.reauthenticated(sub, o, c)
+	}
 	for _, sess := range sub.open() {
 		if sess.ReserveKey == c.Key && c.SessionID != "" && sess.Key.ID == c.SessionID {
 			return sess
@@ -149,7 +162,7 @@ func (s *State) takeOver(sub *Subscription, o *version, c *command.Reserve) {
 func (s *State) openCount(sub *Subscription, o *version) int {
 	n := 0
 	for _, sess := range sub.open() {
-		if nas := s.nas[sess.Key.NAS]; o.same(sess.Service) && (nas == nil || sess.Key.Start >= nas.BootAt) {
+		if o.same(sess.Service) && !s.forgotten(sess) {
 			n++
 		}
 	}
@@ -168,9 +181,19 @@ func (s *State) adopt(sess *Session) {
 		}
 		r = nil
 	}
+	s.takeReservation(sess, r)
+}
+
+// takeReservation moves a reservation's slot and hold to a session; r may be nil.
+func (s *State) takeReservation(sess *Session, r *Reservation) {
 	if r == nil {
 		return
 	}
+	if r.details != nil {
+		d := sess.extra()
+		d.login, d.granted = line{r.CallingStation, r.NASPort}, r.details.granted
+	}
+	s.pending.remove(r)
 	s.beforeReservation(r)
 	delete(s.reservations, r.Key)
 	sub := s.subscriptions.get(r.Subscription)
@@ -211,9 +234,10 @@ func (s *State) renewHold(sess *Session, left unpaid) {
 	s.beforeSession(sess)
 	lapsed := sess.HoldUntil == 0
 	sess.HoldUntil = s.seconds() + max(o.Reservation.TTLSeconds, s.Policy.ReservationTTL)
-	used := sess.Meter.Seconds
-	if o.metersIn(tariff.Bytes) {
-		used = int64(sess.Meter.In + sess.Meter.Out)
+	used := sess.usedOf(o)
+	granting, raises := sess.grantSize(o)
+	if sess.details != nil && (granting == 0 || raises && sess.Limit == 0) { // the price or the unit has changed
+		sess.details.granted = 0
 	}
 	if left.other || !o.reaches(sess.Called) {
 		s.disconnect(sess)
@@ -236,6 +260,9 @@ func (s *State) renewHold(sess *Session, left unpaid) {
 	s.wantNext(sub, sess.Called, o, c, sess.Hold, more)
 	if limit := used + more; limit > sess.Limit {
 		sess.Limit = limit
+		if granting > 0 {
+			return
+		}
 		s.queueFor(sess, &Effect{Kind: EffectLimit, Limit: limit, Seconds: o.metersIn(tariff.Seconds)})
 	}
 }
@@ -248,6 +275,7 @@ func (s *State) disconnect(sess *Session) {
 }
 
 func (s *State) dropReservation(r *Reservation) {
+	s.pending.remove(r)
 	s.beforeReservation(r)
 	delete(s.reservations, r.Key)
 	if sub := s.subscriptions.get(r.Subscription); sub != nil {

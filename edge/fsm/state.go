@@ -170,6 +170,7 @@ type State struct {
 	bySessionID   sessionIndex
 	tombs         tombstones
 	reservations  map[string]*Reservation
+	pending       pending
 	answered      map[string]bool  // orders executed or refused
 	answeredLog   []string         // the same, oldest first
 	waiting       map[string]order // not yet due
@@ -214,7 +215,7 @@ func New() *State {
 		buckets: newIndex(func(b *balance.Bucket) string { return b.ID }), accounts: newIndex(func(a *account) string { return a.id }),
 		own: map[string][]*balance.Bucket{}, families: map[string][]*Subscription{},
 		operators: map[string]*feed.Operator{}, sessions: map[journal.SessionKey]*Session{}, bySessionID: sessionIndex{},
-		reservations: map[string]*Reservation{}, answered: map[string]bool{}, waiting: map[string]order{}, dry: map[string]bool{}, asks: asks{lacks: map[string]int64{}}, headroom: map[journal.Unit]total128{},
+		reservations: map[string]*Reservation{}, pending: pending{}, answered: map[string]bool{}, waiting: map[string]order{}, dry: map[string]bool{}, asks: asks{lacks: map[string]int64{}}, headroom: map[journal.Unit]total128{},
 		effects: map[uint64]*Effect{}, effectsOf: map[string][]*Effect{}, tombs: newTombstones(), strays: map[*Session]struct{}{},
 	}
 }

@@ -124,6 +124,8 @@ func (s *State) bury(sess *Session) {
 	switch {
 	case sess.Key.Start < 0 || sess.Key.Start > math.MaxUint32 || s.tombs.get(t.key, t.start) != nil:
 		return
+	case sess.skew() != 0: // a tombstone would not recognise the dates of its NAS
+		return
 	case t.sale && sess.rated == nil:
 		return
 	case t.sale:

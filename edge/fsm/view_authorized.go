@@ -36,6 +36,6 @@ func (s *State) Authorization(key journal.SessionKey) (Authorization, bool) {
 	}
 	return Authorization{
 		UpBps: p.UpBps, DownBps: p.DownBps, Garden: p.Garden, Interim: o.own.InterimSeconds,
-		Limit: sess.Limit, Seconds: o.metersIn(tariff.Seconds),
+		Limit: sess.told(), Seconds: o.metersIn(tariff.Seconds),
 	}, true
 }
