@@ -23,6 +23,10 @@ const (
 	admissionTTL = 15 * time.Minute
 )
 
+// ReplaceAll in place of a node's name makes the new node found a lost region again.
+// No node has this name.
+const ReplaceAll = "all"
+
 // Invitation allows one node to join one region. Only the secret's hash is stored.
 type Invitation struct {
 	Hash      []byte

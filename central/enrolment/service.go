@@ -86,7 +86,7 @@ func (s *Service) InviteTx(ctx context.Context, tx store.Tx, operator, region, r
 	if err != nil {
 		return Invited{}, err
 	}
-	if replaces != "" && find(nodes, replaces) == nil {
+	if replaces != "" && replaces != ReplaceAll && find(nodes, replaces) == nil {
 		return Invited{}, fault.Missing("replaces", replaces, "the node", "see the names in: meridian ctl region nodes "+region)
 	}
 	return out, s.Stores(tx).PutInvitation(ctx, Invitation{Hash: hash, Region: region, Replaces: replaces, InvitedBy: operator, ExpiresAt: out.ExpiresAt})
@@ -160,13 +160,16 @@ func (s *Service) Join(ctx context.Context, from string, in JoinRequest) (Joined
 	})
 }
 
-// enrol records a new node and uses up the invitation. It marks the replaced node
+// enrol records a new node and uses up the invitation. It marks replaced nodes
 // in nodes too.
 func (s *Service) enrol(ctx context.Context, tx store.Tx, from string, invitation Invitation, nodes []Node, in JoinRequest) (*Node, error) {
 	rows, now := s.Stores(tx), s.Now().UTC()
-	if old := find(nodes, invitation.Replaces); old != nil && old.ReplacedAt == nil {
-		old.ReplacedAt = &now
-		if err := rows.PutNode(ctx, *old); err != nil {
+	for i, old := range nodes {
+		if old.ReplacedAt != nil || (invitation.Replaces != old.Name && invitation.Replaces != ReplaceAll) {
+			continue
+		}
+		nodes[i].ReplacedAt = &now
+		if err := rows.PutNode(ctx, nodes[i]); err != nil {
 			return nil, err
 		}
 	}

@@ -99,7 +99,7 @@ func (c *ctl) invite() *cobra.Command {
 			return err
 		},
 	}
-	cmd.Flags().StringVar(&replaces, "replace", "", "dead `node` that is removed from the region when the new one joins")
+	cmd.Flags().StringVar(&replaces, "replace", "", "dead `node` that is removed from the region when the new one joins; \"all\" founds a lost region again")
 	return cmd
 }
 
