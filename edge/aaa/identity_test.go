@@ -67,6 +67,7 @@ func TestSessionIsOneWhateverItsTimes(t *testing.T) {
 	playScripts(t, append(scripts, []script{
 		{"a short session's Stop is repeated without a delay", "generic coa", `login user=ann; start user=ann id=a; sleep 5; stop user=ann id=a time=5 out=10MB
 			sleep 90; stop user=ann id=a time=5 out=10MB` + once},
+		{"a Stop without time and counters", "generic coa", "login user=ann; start user=ann id=a; sleep 60; interim user=ann id=a time=60 out=10MB; stop user=ann id=a time=0" + once},
 		{"the first Stop is held up", "generic coa", "login user=ann; start user=ann id=a; sleep 95; stop user=ann id=a time=5 out=10MB" + once},
 		{"the Start is repeated late", "generic coa", `login user=ann; start user=ann id=a; sleep 60; interim user=ann id=a time=60 out=1MB; start user=ann id=a
 			sleep 60; interim user=ann id=a time=120 out=2MB; online ann 1; stop user=ann id=a time=120 out=10MB` + once},

@@ -69,24 +69,13 @@ func (s *State) affordable(sub *Subscription, o *version, at *charging.Session, 
 	return s.till.result.Paid
 }
 
-// grant is how many of size units are granted. If the region's money falls short, the centre is asked for more.
-func (s *State) grant(sub *Subscription, o *version, called string, at *charging.Session, hold []verify.Part, size int64) int64 {
-	units := s.affordable(sub, o, at, hold, size)
-	if need := min(size, grantIntervals*o.perInterval()); units < need && need > o.quota {
-		larger := *o
-		larger.quota = need
-		s.want(sub, called, &larger, at)
-	}
-	return units
-}
-
 // grantLogin sets the grant of a new reservation.
 func (s *State) grantLogin(sub *Subscription, o *version, c *command.Reserve, at *charging.Session, r *Reservation) {
 	if !c.Details.Present || r.details == nil {
 		return
 	}
 	if size, _ := o.grantSize(c.Details.RaisesVolume, c.Details.RaisesTime); size > 0 {
-		r.details.granted = max(s.grant(sub, o, r.Called, at, r.Hold, size), r.Limit)
+		r.details.granted = max(s.affordable(sub, o, at, r.Hold, size), r.Limit)
 	}
 }
 
@@ -128,7 +117,7 @@ func (s *State) regrant(sess *Session, sub *Subscription, o *version, size int64
 	if err != nil {
 		return false
 	}
-	limit := max(sess.usedOf(o)+s.grant(sub, o, sess.Called, at, sess.Hold, size), sess.Limit)
+	limit := max(sess.usedOf(o)+s.affordable(sub, o, at, sess.Hold, size), sess.Limit)
 	if limit <= sess.details.granted {
 		return false
 	}

@@ -69,7 +69,7 @@ func (s *State) continues(sess *Session, c *command.Accounting, r session.Report
 	dated := r
 	if r.Seconds <= 0 { // Acct-Session-Time is absent or always 0: the time since the last request counts
 		dated.Seconds, dated.Event = m.Seconds, m.Event
-		if sess.Final || !hasCounted(r, m) {
+		if empty := sess.Open && r.In|r.Out == 0; !empty && (sess.Final || !hasCounted(r, m)) {
 			return dated, repeats(m, r) || !sess.Final && r.In|r.Out != 0 && covers(m, r)
 		}
 		dated.Seconds, dated.Event = m.Seconds+max(passed, 0), m.Event+max(passed, 0)

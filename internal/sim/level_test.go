@@ -28,6 +28,7 @@ var recorded = map[string]func() Config{
 	"moves":     func() Config { return Homes(1) },
 	"calls":     func() Config { return Calls(2) },
 	"transfers": func() Config { return Transfers(1) },
+	"details":   func() Config { return Detailed(3) },
 	"restore":   func() Config { return Calamities(3) },
 }
 

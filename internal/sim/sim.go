@@ -62,6 +62,7 @@ type Config struct {
 	Budget      bool          // the flat rate has a promotion with a budget
 	Calls       bool          // everybody has a telephone too
 	Transfers   bool          // accounts send each other money, customers bring others, packs are sold
+	Details     bool          // requests have command.Details, as those of edge/aaa do from level 6 on
 	Level       uint64        // feature level of the regions; 0 = the highest
 	Faults      Faults
 }

@@ -108,7 +108,7 @@ func (p *subscriber) dial() {
 	}
 	answered := false
 	w.send(func() {
-		res, err := r.ask(&command.Reserve{NAS: p.region.nas, Key: fsm.ReserveKey(p.region.nas, id, "", "", p.login), SessionID: id, Login: p.login, Called: p.called})
+		res, err := r.ask(&command.Reserve{NAS: p.region.nas, Key: fsm.ReserveKey(p.region.nas, id, "", "", p.login), SessionID: id, Login: p.login, Called: p.called, Details: p.details()})
 		if err != nil {
 			return
 		}
@@ -229,7 +229,7 @@ func (p *subscriber) persist(c *command.Accounting, truth *life) {
 			if after > 3*24*time.Hour {
 				w.audit.late++
 			}
-			_, _ = r.ask(c)
+			_, _ = r.ask(p.sent(c))
 		})
 	}
 	var try func()
@@ -240,7 +240,7 @@ func (p *subscriber) persist(c *command.Accounting, truth *life) {
 		}
 		tries--
 		w.send(func() {
-			res, err := r.ask(c)
+			res, err := r.ask(p.sent(c))
 			if err == nil {
 				w.audit.took(r, c, res)
 				if truth != nil && res.Code == command.Quarantined && r.unsure(c) {
