@@ -162,7 +162,7 @@ func testRerate(t *testing.T, c *client) {
 // and to the second person who is asked.
 func TestPublishingWarns(t *testing.T) {
 	each(t, func(t *testing.T, c *client) {
-		const rule, says = "rounding: {mode: half-up, places: 2}, overrun: owed", "charged to the micro-unit all the same"
+		const rule, says = "rounding: {mode: half-up, places: 2}, overrun: owed", "still charged to six decimal places"
 		out := c.post(201, "/v1/offerings", adminToken, offering+"rounding: {mode: half-up, places: 2}\n")
 		if told := fmt.Sprint(out["offerings"]); versions(c) != 1 || !strings.Contains(told, says) {
 			t.Errorf("%d versions; it says %s", versions(c), told)

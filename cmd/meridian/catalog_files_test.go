@@ -22,6 +22,8 @@ func TestCatalogFilesAsSpreadsheetsSaveThem(t *testing.T) {
 		code int
 		want string
 	}{
+		{rate + "03-plus-lost.zones.csv", 0, "total anna: 0.06 EUR"},
+		{rate + "03-plus-lost.zones.csv", 0, "no prefix starts with + or 0"},
 		{"catalog validate voice.yaml --table world=03-plus-lost.zones.csv", 0, "no prefix starts with + or 0"},
 		{rate + "04-zone-case.zones.csv", 1, `zones.csv:3:1: zone: "national" differs only in letter case from "National"`},
 		{"catalog validate voice.yaml --table world=04-zone-case.zones.csv", 1, "differs only in letter case"},

@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 
@@ -87,7 +86,7 @@ func (r *rateFlags) run(cmd *cobra.Command) error {
 	if err := checkTableFlags(r.reading); err != nil {
 		return err
 	}
-	tables, err := readTables(r.tables)
+	tables, err := loadSharedTables(cmd, r.tables)
 	if err != nil {
 		return err
 	}
@@ -117,34 +116,6 @@ func (r *rateFlags) run(cmd *cobra.Command) error {
 		lang = "" // the sums alone
 	}
 	return r.stream(cmd, t, trial.Output{Language: lang, Taxes: taxes})
-}
-
-func readTables(list []string) (map[string]*rating.Prefixes, error) {
-	tables := map[string]*rating.Prefixes{}
-	for _, pair := range list {
-		name, file, ok := strings.Cut(pair, "=")
-		if !ok {
-			return nil, exitcode.Misuse("--table is %q: write name=file", pair)
-		}
-		data, err := os.ReadFile(file)
-		if err != nil {
-			return nil, exitcode.Misuse("table %s: %w", name, err)
-		}
-		zones, faults := sheet.ReadPrefixes(file, data)
-		if len(faults) > 0 {
-			return nil, faulty(file, faults)
-		}
-		var lines []rating.PrefixZone
-		for _, z := range zones {
-			for _, p := range z.Prefixes {
-				lines = append(lines, rating.PrefixZone{Prefix: p, Zone: z.Zone})
-			}
-		}
-		if tables[name], err = rating.NewPrefixes(lines); err != nil {
-			return nil, exitcode.Check("table %s: %w", name, err)
-		}
-	}
-	return tables, nil
 }
 
 func after(gap, s string) string {

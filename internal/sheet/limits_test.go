@@ -49,3 +49,23 @@ func TestAPrefixTableSurvivesItsCSV(t *testing.T) {
 		t.Errorf("got %+v, %v; want %+v", got, faults, want)
 	}
 }
+
+func TestTextCopiedFromAPage(t *testing.T) {
+	const offering = "id: a\nname: A\ncurrency: EUR\nservice: voice\noverrun: owed\nprofile: {session_limit: 1, interim: 60s}\n"
+	list, err := Read("f.yaml", []byte(offering+"recurring: [{name: fee, price: ٥, every: 30\u00a0days}]"), nil)
+	if err != nil || list[0].Recurring[0].Every.Count != 30 || list[0].Recurring[0].Price != 5_000_000 {
+		t.Errorf("got %+v, %v", list, err)
+	}
+	for want, text := range map[string]string{
+		"no-break spaces": strings.Replace(offering, ": ", ":\u00a0", 1),
+		"remove the ```":  "```yaml\n" + offering + "```\n",
+	} {
+		if _, err := Read("f.yaml", []byte(text), nil); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("want %q, got %v", want, err)
+		}
+	}
+	zones, faults := ReadPrefixes("z.csv", []byte("prefix,zone\n+٩٦٦,منطقة ١\u200f\n"))
+	if len(faults) > 0 || zones[0].Zone != "منطقة ١" || zones[0].Prefixes[0] != "+966" {
+		t.Errorf("got %+v, %v", zones, faults)
+	}
+}

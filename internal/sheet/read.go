@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"meridian/internal/rating"
+	"meridian/internal/tabular"
 	"meridian/internal/tariff"
 )
 
@@ -341,7 +342,11 @@ func (r *reader) value(n *node, path string, f *field, v reflect.Value, unit tar
 		r.fault(n, path, what, w.remedy)
 		return
 	}
-	if err := w.set(v, n.text); err != nil {
+	value := n.text
+	if f.form != words { // names stay as typed: balances and rules are stored under them
+		value = tabular.Clean(value)
+	}
+	if err := w.set(v, value); err != nil {
 		r.fault(n, path, err.Error(), w.remedy)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"strings"
+	"unicode"
 
 	"meridian/internal/tabular"
 	"meridian/internal/tariff"
@@ -110,7 +111,7 @@ func (t *tableReader) fail(err error) {
 }
 
 func (t *tableReader) row(row *tabular.Row) {
-	prefix, zone := strings.ReplaceAll(row.Text("prefix"), " ", ""), row.Text("zone")
+	prefix, zone := strings.ReplaceAll(row.Text("prefix"), " ", ""), zoneName(row)
 	if _, err := row.Code("prefix"); err != nil {
 		t.fail(err)
 	} else if !tariff.ValidPrefix(prefix) {
@@ -135,4 +136,13 @@ func (t *tableReader) row(row *tabular.Row) {
 		t.fail(row.Problem("zone", fmt.Sprintf("differs only in letter case from %q on line %d", d.Zone, first.line), "spell both alike"))
 	}
 	d.Prefixes = append(d.Prefixes, prefix)
+}
+
+// zoneName is the row's zone. Digits of other scripts stay as they are, because rates name the zone with them.
+func zoneName(row *tabular.Row) string {
+	raw := row.Raw("zone")
+	if strings.ContainsFunc(raw, func(c rune) bool { return c > unicode.MaxASCII && unicode.IsDigit(c) }) {
+		return strings.TrimFunc(raw, func(c rune) bool { return unicode.IsSpace(c) || unicode.Is(unicode.Bidi_Control, c) })
+	}
+	return row.Text("zone")
 }

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"regexp"
 	"runtime"
 	"slices"
 	"strings"
@@ -175,7 +176,11 @@ func build(c chunk, faults *sink) *node {
 		if errors.As(err, &e) && e.GetToken() != nil {
 			line, col, what = e.GetToken().Position.Line, e.GetToken().Position.Column, e.GetMessage()
 		}
-		faults.add(c.before+line, col, "", "", "this is not YAML: "+what, syntax(what))
+		remedy := syntax(what)
+		if pastedSpace.MatchString(c.text) {
+			remedy = "the file has no-break spaces (U+00A0), as text copied from a web page does: replace them with plain spaces"
+		}
+		faults.add(c.before+line, col, "", "", "this is not YAML: "+what, remedy)
 		return nil
 	}
 	b := &builder{faults: faults, before: c.before, anchors: map[string]*node{}, notUTF8: !utf8.ValidString(c.text)}
@@ -188,6 +193,9 @@ func build(c chunk, faults *sink) *node {
 	return nil
 }
 
+// pastedSpace finds a no-break space where YAML needs a plain one.
+var pastedSpace = regexp.MustCompile(`(?m)(^[ -]*|:)\x{a0}`)
+
 // syntax says what to do about what people's sheets most often have.
 func syntax(what string) string {
 	switch {
@@ -195,6 +203,8 @@ func syntax(what string) string {
 		return "quote text that contains a colon, or start the field on its own line"
 	case strings.Contains(what, "\t"):
 		return "indent with spaces: YAML does not allow tabs"
+	case strings.Contains(what, "'`' is a reserved"):
+		return "remove the ``` lines around the text"
 	case strings.Contains(what, "-quoted text"):
 		return "close the quotes of this text"
 	}

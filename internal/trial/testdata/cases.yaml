@@ -1,4 +1,4 @@
-# Cases of `meridian rate`, each worked out by hand or by exact fractions apart from
+# Cases of `meridian rate`, each computed independently of
 # the product; how is said by `why`. `sheet` lacks what all share: id, name, currency,
 # service, profile, reservation and overrun. A line of `want` is what an event comes to:
 # its cost, then what differs from nothing of payable (with a rounding only), paid,
