@@ -50,6 +50,7 @@ var unchargedCauses = [...]struct{ prefix, reason, message string }{
 	{"usage of a session that was closed", "too_late", "The usage was reported too long after the session was closed."},
 	{"the session was closed", "too_late", "The usage was reported too long after the session was closed."},
 	{"the session began in an epoch", "old_epoch", "The session began before the region started a new epoch."},
+	{"a second service of a session", "second_service", "The NAS reports several services of a session but not the session: only one is charged."},
 	{"the NAS has as many", "sessions_full", "The NAS has reached the limit MaxNASSessions."},
 	{"the region has as many", "sessions_full", "The region has reached the limit MaxSessions."},
 	{"the region remembers as many", "sessions_full", "The region has reached the limit MaxTombstones."},

@@ -18,11 +18,11 @@ import (
 // asked: changes are made at the one that leads.
 func (c *ctl) memberCommands() []*cobra.Command {
 	return []*cobra.Command{
-		c.show("members", "List the region's members", "edge members --url http://127.0.1.1:8090", 0, "/v1/members"),
+		c.show("members", "List the region's nodes and its leader", "edge members --dir .demo", 0, "/v1/members"),
 		c.addMember(), c.removeMember(), c.replaceMember(), c.transfer(),
-		c.show("policy", "Show the region's policy", "edge policy --url http://127.0.1.1:8090", 0, "/v1/policy"),
+		c.show("policy", "Show the region's policy: its limits and time-outs", "edge policy --dir .demo", 0, "/v1/policy"),
 		c.setPolicy(), c.confirmTime(),
-		c.show("keys", "Show which data keys a node uses, and the oldest that it still needs", "edge keys --url http://127.0.1.1:8090", 0, "/v1/keys"),
+		c.show("keys", "Show a node's data encryption keys and the oldest one still in use", "edge keys --dir .demo", 0, "/v1/keys"),
 		c.reloadKeys(), c.rotateKey(), c.event(), c.entries(), c.edgeWhy(),
 	}
 }
@@ -36,25 +36,25 @@ func (c *ctl) addMember() *cobra.Command {
 	var raft string
 	var wait time.Duration
 	cmd := &cobra.Command{
-		Use: "add NODE", Short: "Add a node that waits to join", Args: cobra.ExactArgs(1),
-		Long: "The node gets the log and the state, and votes once it has caught up. Start it before, with the same command line as\n" +
-			"all nodes and one of the region's nodes among its peers.",
-		Example: "  meridian ctl edge add north-4 --url http://127.0.1.1:8090 --token-file admin.token",
+		Use: "add NODE", Short: "Add a waiting node to the region", Args: cobra.ExactArgs(1),
+		Long: "Adds a node that is running and waiting to join. The node receives the region's state and votes once it has caught up.\n" +
+			"This is for nodes with their own configuration file; meridian join adds its node automatically.",
+		Example: "  meridian ctl edge add NODE --dir .demo",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return c.members(cmd, wait, func(ctx context.Context, client *apiclient.Client) error { return add(ctx, client, args[0], raft) })
 		},
 	}
-	cmd.Flags().StringVar(&raft, "raft", "", "its raft `address`, when gossip does not know the node")
+	cmd.Flags().StringVar(&raft, "raft", "", "the node's Raft `address`, if it is not discovered automatically")
 	waitFlag(cmd, &wait)
 	return cmd
 }
 
 func (c *ctl) removeMember() *cobra.Command {
 	return &cobra.Command{
-		Use: "remove NODE", Short: "Take a node out of the region", Args: cobra.ExactArgs(1),
-		Long: "Refused when the nodes that would be left are no majority that answers. Stop the node afterwards; its directory is of no\n" +
-			"use any more.",
-		Example: "  meridian ctl edge remove north-2 --url http://127.0.1.1:8090 --token-file admin.token",
+		Use: "remove NODE", Short: "Remove a node from the region", Args: cobra.ExactArgs(1),
+		Long: "Removes a node. This is refused if the remaining nodes that respond would not be a majority. Stop the node afterwards;\n" +
+			"its data directory cannot be used again.",
+		Example: "  meridian ctl edge remove NODE --dir .demo",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return c.members(cmd, time.Minute, func(ctx context.Context, client *apiclient.Client) error { return remove(ctx, client, args[0]) })
 		},
@@ -65,10 +65,10 @@ func (c *ctl) replaceMember() *cobra.Command {
 	var raft string
 	var wait time.Duration
 	cmd := &cobra.Command{
-		Use: "replace OLD NEW", Short: "Put a node in the place of one that is lost", Args: cobra.ExactArgs(2),
-		Long: "Adds the new node, waits until it votes, and removes the old one. With the same name twice, for a node whose disk was\n" +
-			"lost, it is removed first: start it between, when asked.",
-		Example: "  meridian ctl edge replace north-2 north-4 --url http://127.0.1.1:8090 --token-file admin.token",
+		Use: "replace OLD NEW", Short: "Replace a lost node with a new one", Args: cobra.ExactArgs(2),
+		Long: "Adds the new node, waits until it votes, and removes the old one. For a node that lost its disk, give its name twice:\n" +
+			"it is removed first, and you are asked to start it with an empty directory.",
+		Example: "  meridian ctl edge replace OLD NEW --dir .demo",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return c.members(cmd, wait, func(ctx context.Context, client *apiclient.Client) error {
 				if args[0] != args[1] {
@@ -80,20 +80,21 @@ func (c *ctl) replaceMember() *cobra.Command {
 				if err := remove(ctx, client, args[0]); err != nil {
 					return err
 				}
-				fmt.Fprintf(cmd.ErrOrStderr(), "%s is removed: start it with an empty directory; it is added when it is seen\n", args[0])
+				fmt.Fprintf(cmd.ErrOrStderr(), "%s is removed: start it with an empty directory; it will be added as soon as it appears\n", args[0])
 				return add(ctx, client, args[1], raft)
 			})
 		},
 	}
-	cmd.Flags().StringVar(&raft, "raft", "", "the new node's raft `address`, when gossip does not know it")
+	cmd.Flags().StringVar(&raft, "raft", "", "the new node's Raft `address`, if it is not discovered automatically")
 	waitFlag(cmd, &wait)
 	return cmd
 }
 
 func (c *ctl) transfer() *cobra.Command {
 	return &cobra.Command{
-		Use: "transfer [NODE]", Short: "Hand leadership over, to a node or to the one that has the most", Args: cobra.MaximumNArgs(1),
-		Example: "  meridian ctl edge transfer north-2 --url http://127.0.1.1:8090 --token-file admin.token",
+		Use: "transfer [NODE]", Short: "Make another node the leader", Args: cobra.MaximumNArgs(1),
+		Long:    "Transfers leadership to the named node, or to the most up-to-date one. Use it before maintenance on the leader.",
+		Example: "  meridian ctl edge transfer --dir .demo",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			to := ""
 			if len(args) == 1 {
@@ -106,10 +107,10 @@ func (c *ctl) transfer() *cobra.Command {
 
 func (c *ctl) confirmTime() *cobra.Command {
 	return &cobra.Command{
-		Use: "confirm-time", Short: "Let region time follow the nodes' clocks, however far ahead they are", Args: cobra.NoArgs,
-		Long: "Region time stands still when the clocks of a majority run ahead of the time that passed (alarm clock_jump). Look at the\n" +
-			"clocks first: what is due by then is charged at once, and region time never goes back.",
-		Example: "  meridian ctl edge confirm-time --url http://127.0.1.1:8090 --token-file admin.token",
+		Use: "confirm-time", Short: "Accept the nodes' clocks after they jumped forward", Args: cobra.NoArgs,
+		Long: "Region time pauses when the clocks of most nodes jump forward (alarm clock_jump). This command resumes it at the clocks'\n" +
+			"time. Check the clocks first: all fees due by then are charged at once, and region time never goes back.",
+		Example: "  meridian ctl edge confirm-time --dir .demo",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return c.members(cmd, time.Minute, func(ctx context.Context, client *apiclient.Client) error { return client.ConfirmTime(ctx) })
 		},
@@ -119,9 +120,9 @@ func (c *ctl) confirmTime() *cobra.Command {
 func (c *ctl) setPolicy() *cobra.Command {
 	var fields string
 	cmd := &cobra.Command{
-		Use: "set-policy --fields JSON", Short: "Change fields of the region's policy", Args: cobra.NoArgs,
-		Long:    "The fields are those that 'policy' shows; times are seconds. What is not named stays.",
-		Example: `  meridian ctl edge set-policy --fields '{"MaxBacklogAge":5184000}' --url http://127.0.1.1:8090 --token-file admin.token`,
+		Use: "set-policy --fields JSON", Short: "Change settings of the region's policy", Args: cobra.NoArgs,
+		Long:    "Changes the named fields and keeps the others. \"meridian ctl edge policy\" lists the fields. Durations are in seconds.",
+		Example: "  meridian ctl edge set-policy --dir .demo --fields '{\"MaxBacklogAge\":5184000}'",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			client, err := c.client()
 			if err != nil {
@@ -131,7 +132,7 @@ func (c *ctl) setPolicy() *cobra.Command {
 			return c.print(cmd, answer, err)
 		},
 	}
-	cmd.Flags().StringVar(&fields, "fields", "", "a JSON `object`")
+	cmd.Flags().StringVar(&fields, "fields", "", "the fields to change, as a JSON `object`")
 	mustMark(cmd, "fields")
 	return cmd
 }
@@ -146,7 +147,7 @@ func (c *ctl) members(cmd *cobra.Command, wait time.Duration, change func(contex
 	defer cancel()
 	if err := change(ctx, client); err != nil {
 		if errors.Is(err, context.DeadlineExceeded) {
-			return exitcode.Check("not within %s: %w", wait, err)
+			return exitcode.Check("the change did not finish within %s: %w", wait, err)
 		}
 		return c.print(cmd, "", err)
 	}
@@ -207,7 +208,7 @@ func add(ctx context.Context, client *apiclient.Client, id, raft string) error {
 func remove(ctx context.Context, client *apiclient.Client, id string) error {
 	m, err := client.Members(ctx)
 	if err == nil && !has(m, func(o edge.Member) bool { return o.ID == id }) {
-		return exitcode.Check("node %s is no member: see meridian ctl edge members", id)
+		return exitcode.Check("node %s is not a member: see meridian ctl edge members", id)
 	}
 	return until(ctx, func(ctx context.Context) error {
 		err := client.RemoveMember(ctx, id)

@@ -95,9 +95,10 @@ func (c *ctl) edgeLogins() *cobra.Command {
 		Long: "Lists the logins that any node of the region accepted, rejected or dropped, newest first. Packets from an\n" +
 			"unregistered address or with a wrong shared secret are listed too. Repetitions share one row with a count.\n" +
 			"Each node keeps its part of the log in memory, so a restart empties it.",
-		Example: "  meridian ctl edge logins --refused\n  meridian ctl edge logins alice\n  meridian ctl edge logins --ip 192.0.2.1",
+		Example: "  meridian ctl edge logins --dir .demo --refused\n  meridian ctl edge logins --dir .demo user000001\n  meridian ctl edge logins --dir .demo --ip 192.0.2.1",
 	}
 	cmd.Flags().Bool("refused", false, "leave out accepted logins")
+	withColumns(cmd, "at login result count nas source calling_station accounting reason message")
 	return c.listing(cmd, "/v1/logins", filterFlags(cmd, "only packets from this NAS `address` or prefix", "mac"))
 }
 
@@ -106,9 +107,10 @@ func (c *ctl) edgeSessions() *cobra.Command {
 		Use: "sessions [LOGIN]", Short: "List and search the open sessions",
 		Long: "Lists the region's open sessions, newest first. A session must match every filter. An IPv6 address also finds\n" +
 			"the session whose prefix contains it. The counters are those of the last accounting request.",
-		Example: "  meridian ctl edge sessions alice\n  meridian ctl edge sessions --ip 2001:db8:100::1\n" +
-			"  meridian ctl edge sessions --mac 0200.5e00.5301\n  meridian ctl edge sessions --nas bng-1",
+		Example: "  meridian ctl edge sessions --dir .demo user000001\n  meridian ctl edge sessions --dir .demo --ip 2001:db8:100::1\n" +
+			"  meridian ctl edge sessions --dir .demo --mac 0200.5e00.5301\n  meridian ctl edge sessions --dir .demo --nas nas-1",
 	}
+	withColumns(cmd, "login nas id address ipv6_prefixes calling_station since seen in out")
 	return c.listing(cmd, "/v1/sessions", filterFlags(cmd, subscriberIPUsage, "mac", "id"))
 }
 
@@ -116,9 +118,10 @@ func (c *ctl) edgeUncharged() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "uncharged [LOGIN]", Short: "List usage that was acknowledged but not charged",
 		Long: "Lists recent usage that the region could not charge, newest first, with the reason. The usual cause is accounting\n" +
-			"for a login that no subscription has. A row without an entry belongs to a session that is still open.",
-		Example: "  meridian ctl edge uncharged\n  meridian ctl edge uncharged --nas bng-1",
+			"for a login that no subscription has. Sessions that are still open are included.",
+		Example: "  meridian ctl edge uncharged --dir .demo\n  meridian ctl edge uncharged --dir .demo --nas nas-1",
 	}
+	withColumns(cmd, "at login nas id in out seconds reason message")
 	return c.listing(cmd, "/v1/uncharged", filterFlags(cmd, subscriberIPUsage))
 }
 
@@ -127,7 +130,7 @@ func (c *ctl) edgeDisconnect() *cobra.Command {
 		Use: "disconnect [LOGIN]", Short: "Ask the NAS to end a session",
 		Long: "Sends a Disconnect-Request to the CoA address of the NAS and waits up to five seconds for the reply. The subscriber\n" +
 			"can log in again; bar the subscription to prevent that. The filters must select one session, unless --all is given.",
-		Example: "  meridian ctl edge disconnect alice\n  meridian ctl edge disconnect --nas bng-1 --id 81a00003",
+		Example: "  meridian ctl edge disconnect --dir .demo LOGIN\n  meridian ctl edge disconnect --dir .demo --nas NAS --id SESSION",
 	}, "/v1/sessions/disconnect")
 }
 
@@ -136,7 +139,7 @@ func (c *ctl) edgeClear() *cobra.Command {
 		Use: "clear [LOGIN]", Short: "Close a dead session without contacting the NAS",
 		Long: "Charges the usage reported so far, and frees the session's slot and reserved money. If the NAS reports the session\n" +
 			"again, it is reopened and charged. The filters must select one session, unless --all is given.",
-		Example: "  meridian ctl edge clear alice\n  meridian ctl edge clear --nas bng-1 --all",
+		Example: "  meridian ctl edge clear --dir .demo LOGIN\n  meridian ctl edge clear --dir .demo --nas NAS --all",
 	}, "/v1/sessions/clear")
 }
 

@@ -14,11 +14,10 @@ func (c *ctl) entries() *cobra.Command {
 	var before uint64
 	var lang string
 	cmd := &cobra.Command{
-		Use: "entries SUBSCRIPTION", Short: "List a subscription's ledger entries that a node still has, newest first", Args: cobra.ExactArgs(1),
-		Long: "A node keeps entries until the centre has acknowledged them, and a while longer; it lists them also while the region is\n" +
-			"cut off. What is older than first_kept is at the centre: meridian ctl account statement. Where the answer has a number before,\n" +
-			"--before it gives the next page.",
-		Example: "  meridian ctl edge entries s-user000001 --lang ru --url http://127.0.1.1:8090 --token-file .demo/keys/admin.token",
+		Use: "entries SUBSCRIPTION", Short: "List a subscription's recent ledger entries, newest first", Args: cobra.ExactArgs(1),
+		Long: "Lists the entries that a node still has on disk, also while the centre is unreachable. Entries before first_kept are\n" +
+			"only at the centre: see meridian ctl account statement. For the next page, pass the response's \"before\" to --before.",
+		Example: "  meridian ctl edge entries sub000001 --dir .demo --lang en",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			client, err := c.client()
 			if err != nil {
@@ -39,18 +38,18 @@ func (c *ctl) entries() *cobra.Command {
 		},
 	}
 	f := cmd.Flags()
-	f.IntVar(&limit, "limit", 0, "how many, 1 to 200 (default 50)")
-	f.Uint64Var(&before, "before", 0, "those before this `number`, which the page before has given")
-	f.StringVar(&lang, "lang", "", "`language` in which each says why it is what it is: en, ru or ar (default: none does)")
+	f.IntVar(&limit, "limit", 0, "number of entries, 1 to 200 (default 50)")
+	f.Uint64Var(&before, "before", 0, "only entries before this sequence `number`")
+	f.StringVar(&lang, "lang", "", "explain each entry in this `language`: en, ru or ar")
 	return cmd
 }
 
 // edgeWhy asks a node, which knows what the centre does not have yet.
 func (c *ctl) edgeWhy() *cobra.Command {
 	cmd := c.why()
-	cmd.Short = "Say why an entry that a node still has is what it is, also while the region is cut off"
-	cmd.Long = "ENTRY is an entry's name (entry/north/1/17, or north/1/17), as meridian ctl edge entries lists it. The answer is that of\n" +
-		"meridian ctl why, from what the node keeps: what the centre has acknowledged long ago is asked there."
-	cmd.Example = "  meridian ctl edge why entry/north/1/17 --lang ar --url http://127.0.1.1:8090 --token-file .demo/keys/admin.token"
+	cmd.Short = "Explain a recent ledger entry, also while the centre is unreachable"
+	cmd.Long = "Explains an entry as meridian ctl why does, from the data on a node. ENTRY is a name that meridian ctl edge entries\n" +
+		"lists, such as entry/north/1/17. For an entry that the node no longer has, use meridian ctl why."
+	cmd.Example = "  meridian ctl edge why ENTRY --dir .demo"
 	return cmd
 }

@@ -15,10 +15,10 @@ func (c *ctl) event() *cobra.Command {
 	}
 	var weight int64
 	cmd := &cobra.Command{
-		Use: "event", Short: "Sell events of a usage component to a subscription, once for each id", Args: cobra.NoArgs,
-		Long: "Messages, tickets, a partner's service, kilowatt hours, a percentage of a payment: all of it is charged, or it is refused with a reason\n" +
-			"and nothing is. When no answer came, send it again with the same --id and --at: it is charged once. Any node of the region may be asked.",
-		Example: "  meridian ctl edge event --id order-4711 --subscription s-user000001 --usage tickets --quantity 2 --at 2026-11-25T19:00:00Z --url http://127.0.1.1:8090 --token-file admin.token",
+		Use: "event", Short: "Charge a one-off event to a subscription", Args: cobra.NoArgs,
+		Long: "Charges an event such as a message, a ticket or a meter reading. It is charged in full, or refused with a reason.\n" +
+			"If no response arrives, repeat the command with the same --id and --at on any node: it is charged only once.",
+		Example: "  meridian ctl edge event --dir .demo --id order-4711 --subscription SUBSCRIPTION --usage COMPONENT --quantity 2 --at \"$(date -u +%FT%TZ)\"",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if cmd.Flags().Changed("weight") {
 				e.Weight = &weight
@@ -32,14 +32,14 @@ func (c *ctl) event() *cobra.Command {
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&e.ID, "id", "", "the sale's `id`, the same whenever it is sent")
+	f.StringVar(&e.ID, "id", "", "a unique `id` for the event; keep it when you retry")
 	f.StringVar(&e.Subscription, "subscription", "", "the subscription's `id`")
-	f.StringVar(&e.Usage, "usage", "", "usage component of the offering in force, by `name`")
-	f.StringVar(&e.At, "at", "", "when it was (RFC 3339 `time`), within the last hour")
-	f.Int64Var(&e.Quantity, "quantity", 0, "how many; left out, one; less than 0 gives weighted units back: -2")
-	f.StringVar(&e.Amount, "amount", "", "`decimal` that it is of, in place of a quantity, where the component counts money (24.00) or units of its own (12.5 kWh)")
-	f.StringVar(&e.Destination, "destination", "", "`number` that it goes to, where the component has destinations")
-	f.Int64Var(&weight, "weight", 0, "for which part of the period weighted units count, in `parts` of weight_scale; left out, for what is left of it")
+	f.StringVar(&e.Usage, "usage", "", "`name` of a usage component of the subscription's offering")
+	f.StringVar(&e.At, "at", "", "RFC 3339 `time` of the event, within the last hour")
+	f.Int64Var(&e.Quantity, "quantity", 0, "number of units (default 1); a negative number returns weighted units")
+	f.StringVar(&e.Amount, "amount", "", "a `decimal` instead of --quantity, for a component that counts money (24.00) or its own unit (12.5 for kWh)")
+	f.StringVar(&e.Destination, "destination", "", "the called `number`, for a component with destinations")
+	f.Int64Var(&weight, "weight", 0, "share of the period for which weighted units count, in `parts` of weight_scale (default: the rest of the period)")
 	for _, name := range []string{"id", "subscription", "usage", "at"} {
 		mustMark(cmd, name)
 	}

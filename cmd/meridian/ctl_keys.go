@@ -14,10 +14,10 @@ import (
 
 func (c *ctl) reloadKeys() *cobra.Command {
 	return &cobra.Command{
-		Use: "reload-keys", Short: "Have every node of the region read its key file again", Args: cobra.NoArgs,
-		Long: "New keys open from then on; what seals stays. Keys that the file lacks are forgotten, unless something still needs\n" +
-			"them: then the file is refused by name and the keys in use stay.",
-		Example: "  meridian ctl edge reload-keys --url http://127.0.1.1:8090 --token-file admin.token",
+		Use: "reload-keys", Short: "Make every node of the region reload its key file", Args: cobra.NoArgs,
+		Long: "Each node can then decrypt with new keys, and still encrypts with its current one. Keys that are no longer in the file\n" +
+			"are dropped. If stored data still needs one of them, the node names it and keeps its present keys.",
+		Example: "  meridian ctl edge reload-keys --dir .demo",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return c.onAllNodes(cmd, func(ctx context.Context, n apiclient.Node) (edge.KeysView, error) { return n.ReloadKeys(ctx) })
 		},
@@ -26,11 +26,11 @@ func (c *ctl) reloadKeys() *cobra.Command {
 
 func (c *ctl) rotateKey() *cobra.Command {
 	return &cobra.Command{
-		Use: "rotate-key", Short: "Have every node of the region seal with the newest key of its key file", Args: cobra.NoArgs,
-		Long: "Add a key (meridian keys add) and copy the file to every node first. All nodes read it, then each seals with the new key\n" +
-			"and seals anew what older ones sealed; traffic goes on. 'edge keys' says which is the oldest that is still needed: the\n" +
-			"ones before it may be removed from the file then (meridian keys drop, reload-keys). Can be repeated when a node failed.",
-		Example: "  meridian ctl edge rotate-key --url http://127.0.1.1:8090 --token-file admin.token",
+		Use: "rotate-key", Short: "Make every node encrypt with the newest key in its key file", Args: cobra.NoArgs,
+		Long: "First add a key (meridian keys add) and copy the file to every node. Each node then switches to the new key and\n" +
+			"re-encrypts its data while it serves. \"meridian ctl edge keys\" shows the oldest key still in use; remove older ones\n" +
+			"with meridian keys drop and reload-keys. If a node fails, run the command again.",
+		Example: "  meridian ctl edge rotate-key --dir .demo",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return c.onAllNodes(cmd,
 				func(ctx context.Context, n apiclient.Node) (edge.KeysView, error) { return n.ReloadKeys(ctx) },

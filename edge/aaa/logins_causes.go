@@ -10,7 +10,7 @@ const reasonSecret = "wrong_secret"
 
 var (
 	causeAccepted = cause{result: LoginAccepted}
-	causeGarbled  = cause{LoginRejected, reasonSecret, "The password decrypts to noise: the shared secret on the NAS is probably wrong."}
+	causeGarbled  = cause{LoginRejected, reasonSecret, "The password is garbled: probably a wrong shared secret."}
 )
 
 func rejection(why Reject, message string) cause { return cause{LoginRejected, why.String(), message} }
@@ -27,7 +27,7 @@ var rejectCauses = [NumRejects]cause{
 	RejectBarred:       rejection(RejectBarred, "The subscription is barred."),
 	RejectUnpaid:       rejection(RejectUnpaid, "The fee for the current period is not paid."),
 	RejectNoBalance:    rejection(RejectNoBalance, "The balance is used up, or is reserved for other sessions."),
-	RejectSessionLimit: rejection(RejectSessionLimit, "The session limit is reached: another session is open or starting."),
+	RejectSessionLimit: rejection(RejectSessionLimit, "Session limit reached: another session is open or starting."),
 	RejectBacklog:      rejection(RejectBacklog, "The region's backlog for the centre is full."),
 	RejectNoOffering:   rejection(RejectNoOffering, "No version of the subscription's offering is in force."),
 	RejectDestination:  rejection(RejectDestination, "The offering has no price for the called number."),
@@ -42,10 +42,10 @@ var causeOverload = cause{LoginDropped, "overload", "The node is overloaded, or 
 
 // dropCauses has no entry for drops that are normal, such as a retransmission of a request in progress.
 var dropCauses = [radius.NumDropReasons]cause{
-	radius.DropUnknownClient: {LoginDropped, "unknown_nas", "No NAS is registered in this region with this source address."},
+	radius.DropUnknownClient: {LoginDropped, "unknown_nas", "No NAS of this region has this source address."},
 	radius.DropClientInvalid: {LoginDropped, reasonSecret, "The NAS is registered without a shared secret."},
-	radius.DropAuthenticator: {LoginDropped, reasonSecret, "Wrong shared secret: the Request Authenticator does not match."},
-	radius.DropMA:            {LoginDropped, reasonSecret, "Wrong shared secret: the Message-Authenticator does not match."},
+	radius.DropAuthenticator: {LoginDropped, reasonSecret, "Wrong shared secret (invalid Request Authenticator)."},
+	radius.DropMA:            {LoginDropped, reasonSecret, "Wrong shared secret (invalid Message-Authenticator)."},
 	radius.DropMAMissing:     {LoginDropped, "no_message_authenticator", "Message-Authenticator is missing. It is required once a NAS has sent one."},
 	radius.DropProxyState:    {LoginDropped, "no_message_authenticator", "A request with Proxy-State needs a Message-Authenticator."},
 	radius.DropMAMultiple:    {LoginDropped, "bad_packet", "The packet has more than one Message-Authenticator."},
