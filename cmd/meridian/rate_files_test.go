@@ -59,6 +59,7 @@ func TestRateReadsFilesAsPeopleSaveThem(t *testing.T) {
 		{"rate --usage -", call + "a;calls;2026-03-05T10:00:00Z;1 мин;0012025550100\n", 0, "total a: 0.90 EUR", "matches no prefix"},
 		{"rate --usage -", call + "a;calls;2026-03-05T10:00:00Z;60;\n", 0, "total a: 0.90 EUR", "destination: warning: is empty"},
 		{"rate --usage -", "start;usage;quantity;destinaton\n", 1, "", "resembles destination"},
+		{"rate --usage -", call + "a;Calls;2026-03-05T10:00:00Z;60;+4930123\n;CALLS;2026-03-05T10:00:00Z;60;+4930123\n", 0, "total a: 0.06 EUR\ntotal: 0.06 EUR", "3:1: subscription: warning: is empty"},
 		{"rate --usage - --decimal semicolon", "", 2, "", "use point"},
 		{"rate --usage -", `{"usage": [{"usage": "payments", "start": "2026-03-05T10:00:00Z", "quantity": 100}], "balances": [{"balance": "money", "value": 0.25}]}`, 0, "overrun 0.75", ""},
 		{"rate --usage -", "\ufeff[]\n[]", 1, "", "more text after the last bracket"},

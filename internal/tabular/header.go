@@ -16,6 +16,7 @@ type header struct {
 	record
 	index    map[string]int // position by Column.Name
 	missing  []string       // required columns that it lacks
+	widest   record         // the row above it that has the most cells filled
 	repeated string         // a column that it has twice
 }
 
@@ -69,6 +70,7 @@ func (h *header) score() int {
 // findHeader returns the first row that names all required columns and at least two columns, or else the row that comes
 // closest. It also returns the rows that it read beyond that one, and the error that ended its reading.
 func (r *Reader) findHeader(src source) (best header, below []record, err error) {
+	var widest record
 	for seen := 0; seen <= MaxTitleRows; {
 		rec, err := src.next()
 		if err != nil {
@@ -81,6 +83,10 @@ func (r *Reader) findHeader(src source) (best header, below []record, err error)
 		below = append(below, rec)
 		if h := r.asHeader(rec); best.cells == nil || h.score() > best.score() {
 			best, below = h, nil
+			best.widest = widest
+		}
+		if filled(rec.cells) > filled(widest.cells) {
+			widest = rec
 		}
 		if best.complete() && len(best.index) >= min(2, len(r.schema.Columns)) {
 			break
@@ -110,6 +116,9 @@ func (r *Reader) readHeader() error {
 		return &Error{Line: h.line, Column: h.repeated, What: "the header has this column twice", Remedy: "remove or rename one of them"}
 	case h.err != nil:
 		return h.err
+	}
+	if filled(h.widest.cells) >= max(filled(h.cells)-1, 2) {
+		r.warn("title", &Error{Line: h.widest.line, What: fmt.Sprintf("rows above the header in line %d were skipped, though this one looks like data", h.line), Remedy: "if it is, move the header to the top"})
 	}
 	r.names = make([]string, len(h.cells))
 	for name, i := range h.index {
@@ -170,6 +179,15 @@ func (r *Reader) columnNames() string {
 		names[i] = c.Name
 	}
 	return strings.Join(names, ", ")
+}
+
+func filled(cells []string) (n int) {
+	for _, cell := range cells {
+		if Clean(cell) != "" {
+			n++
+		}
+	}
+	return n
 }
 
 func blank(cells []string) bool {

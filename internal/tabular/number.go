@@ -127,7 +127,7 @@ func (r *Reader) columnMark(i int) byte {
 		return mark
 	}
 	for _, rec := range r.sample {
-		if i >= len(rec.cells) || rec.comment {
+		if i >= len(rec.cells) || rec.comment || r.book.numeric(rec.cells[i]) { // a number does not show how text was typed
 			continue
 		}
 		n, ok := splitNumber(Clean(rec.cells[i]))
@@ -167,15 +167,12 @@ func (r *Row) Quantity(column string) (value, unit string, err error) {
 	switch {
 	case !ok || !point && !comma:
 		return "", "", r.Problem(column, "is not a number", "write it like 1234.50")
-	case point && r.reader.book != nil && (mark == 0 || text == withPoint): // a numeric cell has a point in every locale
+	case point && r.reader.book.numeric(r.Raw(column)):
 		mark = '.'
 	case mark == '.' && !point, mark == ',' && !comma:
 		return "", "", r.Problem(column, "does not have the decimal mark that --decimal names", "correct the cell or the flag")
 	case mark == 0 && point != comma, withPoint == withComma:
 		return cmp.Or(withPoint, withComma), n.unit, nil
-	}
-	if strings.Contains(n.digits, ",") && r.reader.settings.decimal == 0 && point && comma {
-		mark = 0 // 1,234 is text, also in a workbook
 	}
 	if mark == 0 {
 		if mark, err = r.ambiguousMark(column, n, withPoint, withComma); err != nil {
@@ -192,9 +189,6 @@ func (r *Row) Quantity(column string) (value, unit string, err error) {
 func (r *Row) ambiguousMark(column string, n number, withPoint, withComma string) (byte, error) {
 	reader := r.reader
 	mark := reader.columnMark(r.position(column))
-	if reader.book != nil && mark == '.' {
-		mark = '?' // numeric cells say nothing about how the text cells were typed
-	}
 	if mark == '.' || mark == ',' {
 		return mark, nil
 	}
@@ -202,7 +196,7 @@ func (r *Row) ambiguousMark(column string, n number, withPoint, withComma string
 		if reader.text != nil && reader.text.separator == ',' { // where the comma is the decimal mark, it is no separator
 			return '.', nil
 		}
-		if reader.schema.AssumePoint {
+		if reader.schema.AssumePoint && reader.text != nil {
 			reader.warn("decimal", r.Problem(column, "was read with a decimal point", "if it means "+withComma+", pass --decimal comma"))
 			return '.', nil
 		}

@@ -54,7 +54,7 @@ func Open(ctx context.Context, name string, src io.Reader, schema Schema, option
 	}
 	r := &Reader{name: name, schema: schema, settings: set, cancelled: ctx.Err, marks: map[int]byte{}, orders: map[int]string{}}
 	r.secret = slices.ContainsFunc(schema.Columns, func(c Column) bool { return c.Secret })
-	if err := r.open(bufio.NewReaderSize(Interruptible(ctx, src), sampleBytes)); err != nil {
+	if err := r.open(bufio.NewReaderSize(&sticky{src: Interruptible(ctx, src)}, sampleBytes)); err != nil {
 		return nil, errors.Join(r.located(err), r.Close())
 	}
 	return r, nil
@@ -305,6 +305,19 @@ func (r *Reader) splitDecimal(rec *record) bool {
 		}
 	}
 	return false
+}
+
+// sticky repeats a read error, so that one met while looking ahead is met again and not taken for the end of the file.
+type sticky struct {
+	src io.Reader
+	err error
+}
+
+func (s *sticky) Read(p []byte) (n int, err error) {
+	if s.err == nil {
+		n, s.err = s.src.Read(p)
+	}
+	return n, s.err
 }
 
 // Interruptible returns a reader whose Read ends with ctx, even while src blocks as a terminal or a pipe can.

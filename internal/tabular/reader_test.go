@@ -164,6 +164,47 @@ func TestSecretsAreNeitherCleanedNorQuoted(t *testing.T) {
 	}
 }
 
+func TestDataAboveTheHeaderIsWarnedOf(t *testing.T) {
+	if got, warnings := read(t, "anna,Anna\nlogin,name\nzoe,Zoe\n", Options{}); got != "zoe/Zoe/" || !strings.Contains(warnings, "f:1: rows above the header") {
+		t.Error(got, warnings)
+	}
+}
+
+// failsOnce reports its error one time, and then the end of the file, as the body of a broken HTTP request does.
+type failsOnce struct{ failed bool }
+
+func (f *failsOnce) Read([]byte) (int, error) {
+	if f.failed {
+		return 0, io.EOF
+	}
+	f.failed = true
+	return 0, io.ErrUnexpectedEOF
+}
+
+func TestAReadErrorIsNotTheEndOfTheFile(t *testing.T) {
+	src := io.MultiReader(strings.NewReader("login,name\n"+strings.Repeat("u,"+strings.Repeat("a", 1000)+"\n", 2000)), &failsOnce{})
+	r, err := Open(t.Context(), "f", src, people(), Options{})
+	for err == nil {
+		_, err = r.Next()
+	}
+	if !errors.Is(err, io.ErrUnexpectedEOF) {
+		t.Error(err)
+	}
+}
+
+func TestAnotherColumnShowsTheDateOrder(t *testing.T) {
+	r, err := Open(t.Context(), "f", strings.NewReader("from,to\n03/02/2026,03/20/2026\n"), Schema{Columns: []Column{{Name: "from"}, {Name: "to"}}}, Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	row, err := r.Next()
+	if err != nil {
+		t.Fatal(err)
+	}
+	day, err := row.Date("from")
+	expect(t, "from", day.Month(), err, "March")
+}
+
 func TestCancellingEndsABlockedRead(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	in, out := io.Pipe()

@@ -112,32 +112,38 @@ func (s *textSource) next() (record, error) {
 
 // split cuts buf into cells, and reads more lines while a quoted cell is open.
 func (s *textSource) split(rec *record) error {
-	text := string(s.buf) // the cells share it
-	rec.cells = make([]string, 0, min(strings.Count(text, string(s.separator))+1, MaxColumns))
-	for at := 0; at <= len(text); {
-		if len(rec.cells) == MaxColumns {
+	type span struct {
+		from, to int
+		quoted   bool
+	}
+	spans := make([]span, 0, 32)
+	for at := 0; at <= len(s.buf); {
+		if len(spans) == MaxColumns {
 			return &Error{Line: rec.line, What: fmt.Sprintf("the row has more than %d cells", MaxColumns), Remedy: "check that the file is a table"}
 		}
-		cell, quoted := "", strings.HasPrefix(strings.TrimLeft(text[at:], " "), `"`)
-		if quoted {
-			from := at + strings.IndexByte(text[at:], '"') + 1
-			to, err := s.closingQuote(rec.line, from)
-			if err != nil {
+		cell := span{from: at, quoted: bytes.HasPrefix(bytes.TrimLeft(s.buf[at:], " "), []byte(`"`))}
+		if cell.quoted {
+			var err error
+			cell.from += bytes.IndexByte(s.buf[at:], '"') + 1
+			if cell.to, err = s.closingQuote(rec.line, cell.from); err != nil {
 				return err
 			}
-			if len(s.buf) > len(text) {
-				text = string(s.buf)
-			}
-			cell, at = strings.ReplaceAll(text[from:to], `""`, `"`), to+1
+			at = cell.to + 1
 		}
-		rest, _, _ := strings.Cut(text[at:], string(s.separator))
-		at += len(rest) + 1
-		if !quoted {
-			cell = rest
-		} else if strings.TrimSpace(rest) != "" {
-			rec.err = &Error{Line: rec.line, What: fmt.Sprintf("cell %d has text after its closing quote", len(rec.cells)+1), Remedy: `put the whole cell in quotes and write each quote inside it as ""`}
+		rest, _, _ := bytes.Cut(s.buf[at:], []byte{s.separator})
+		if at += len(rest) + 1; !cell.quoted {
+			cell.to = at - 1
+		} else if len(bytes.TrimSpace(rest)) > 0 {
+			rec.err = &Error{Line: rec.line, What: fmt.Sprintf("cell %d has text after its closing quote", len(spans)+1), Remedy: `put the whole cell in quotes and write each quote inside it as ""`}
 		}
-		rec.cells = append(rec.cells, cell)
+		spans = append(spans, cell)
+	}
+	text := string(s.buf) // the cells share it
+	rec.cells = make([]string, len(spans))
+	for i, cell := range spans {
+		if rec.cells[i] = text[cell.from:cell.to]; cell.quoted {
+			rec.cells[i] = strings.ReplaceAll(rec.cells[i], `""`, `"`)
+		}
 	}
 	return nil
 }

@@ -178,6 +178,19 @@ func (r *Reader) columnOrder(i int) string {
 	return order
 }
 
+// fileOrder is columnOrder for all columns of the schema together.
+func (r *Reader) fileOrder() string {
+	order := ""
+	for _, i := range r.header.index {
+		if seen := r.columnOrder(i); order == "" {
+			order = seen
+		} else if seen != "" && seen != order {
+			return "?"
+		}
+	}
+	return order
+}
+
 func (r *Row) stamp(column string) (stamp, *Error) {
 	text := r.Text(column)
 	if r.reader.settings.order == "" && shortDashed.MatchString(text) {
@@ -188,6 +201,9 @@ func (r *Row) stamp(column string) (stamp, *Error) {
 			return order
 		}
 		order := r.reader.columnOrder(r.position(column))
+		if order == "" && !dotted {
+			order = r.reader.fileOrder()
+		}
 		if order == "" && dotted { // no country writes month.day.year
 			return DayFirst
 		}

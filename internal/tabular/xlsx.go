@@ -1,7 +1,10 @@
 package tabular
 
 import (
+	"archive/zip"
 	"bytes"
+	"cmp"
+	"encoding/xml"
 	"errors"
 	"fmt"
 	"io"
@@ -21,6 +24,7 @@ type workbook struct {
 	from1904      bool
 	stored, shown *excelize.Rows
 	line          int
+	texts         map[string]bool // text cells such as 1.234, which Rows does not tell from numbers
 	cancelled     func() error
 }
 
@@ -55,6 +59,9 @@ func (r *Reader) openWorkbook(in io.Reader) (err error) {
 	if err != nil {
 		return damaged(err)
 	}
+	if err := r.book.inspect(data); err != nil {
+		return err
+	}
 	properties, err := file.GetWorkbookProps()
 	if err != nil {
 		return damaged(err)
@@ -65,6 +72,55 @@ func (r *Reader) openWorkbook(in io.Reader) (err error) {
 		return err
 	}
 	return r.book.start(sheet)
+}
+
+// inspect reads the XML of the cells once. The XLSX library takes malformed XML for the end of a sheet, which would drop
+// rows without a word.
+func (b *workbook) inspect(data []byte) error {
+	archive, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
+	if err != nil {
+		return damaged(err)
+	}
+	b.texts = map[string]bool{}
+	for _, part := range archive.File {
+		if name := strings.ToLower(part.Name); strings.HasSuffix(name, ".xml") && (strings.Contains(name, "worksheets") || strings.Contains(name, "sharedstrings")) {
+			if err := b.inspectPart(part); err != nil {
+				return cmp.Or(b.cancelled(), error(damaged(err)))
+			}
+		}
+	}
+	return nil
+}
+
+var pointOrGroup = regexp.MustCompile(`^-?[1-9]\d{0,2}\.\d{3}$`)
+
+func (b *workbook) inspectPart(part *zip.File) error {
+	in, err := part.Open()
+	if err != nil {
+		return err
+	}
+	defer in.Close()
+	decoder := xml.NewDecoder(in)
+	decoder.CharsetReader = b.file.CharsetReader
+	for inText := false; b.cancelled() == nil; {
+		token, err := decoder.Token()
+		if errors.Is(err, io.EOF) {
+			return nil
+		} else if err != nil {
+			return err
+		}
+		if text, ok := token.(xml.CharData); ok && inText && pointOrGroup.Match(text) {
+			b.texts[string(text)] = true
+		}
+		start, ok := token.(xml.StartElement)
+		inText = ok && start.Name.Local == "t"
+	}
+	return b.cancelled()
+}
+
+// numeric reports whether a cell is a number, which has a decimal point in every locale, as far as that matters to it.
+func (b *workbook) numeric(cell string) bool {
+	return b != nil && storedFloat.MatchString(cell) && !b.texts[cell]
 }
 
 // chooseSheet returns the sheet that --sheet names, or else the only visible one that has the columns.

@@ -1,7 +1,9 @@
 package tabular
 
 import (
+	"archive/zip"
 	"bytes"
+	"io/fs"
 	"strings"
 	"testing"
 	"time"
@@ -56,11 +58,8 @@ func TestWorkbookCellsAreReadAsTyped(t *testing.T) {
 		[]any{4930123456789, "", "12,50"},
 		[]any{"u", "", 1.234},
 		[]any{"v", "", "1,234"})
-	const want = "000123/Иванов/1234.567\n8970101234567890123/محمد/12.34\n4930123456789//12.50\nu//1.234\n" + `f:9: balance: "1,234" can be read in two ways`
-	if got, _ := read(t, data, Options{}); !strings.HasPrefix(got, want) {
-		t.Error(got)
-	}
-	if got, _ := read(t, data, Options{Decimal: Comma}); !strings.HasSuffix(got, "\nu//1.234\nv//1.234") {
+	const want = "000123/Иванов/1234.567\n8970101234567890123/محمد/12.34\n4930123456789//12.50\nu//1.234\nv//1.234"
+	if got, _ := read(t, data, Options{}); got != want {
 		t.Error(got)
 	}
 }
@@ -85,6 +84,45 @@ func TestWorkbookTimesAndLongNumbers(t *testing.T) {
 			t.Errorf("card %s: %v", card, err)
 		}
 		expect(t, "format", r.Format(), r.Close(), `XLSX, sheet "a"`)
+	}
+}
+
+func TestTextInAWorkbookIsNotTakenForANumber(t *testing.T) {
+	data := workbookOf(t, false, []string{"a"}, []any{"login", "balance"}, []any{"u", 2.345}, []any{"v", "1.234"})
+	if got, _ := read(t, data, Options{}); !strings.HasPrefix(got, "u//2.345\nf:4: balance: \"1.234\" can be read in two ways") {
+		t.Error(got)
+	}
+	if got, _ := read(t, data, Options{Decimal: Comma}); got != "u//2.345\nv//1234" {
+		t.Error(got)
+	}
+}
+
+func TestAMalformedSheetIsRefused(t *testing.T) {
+	data := workbookOf(t, false, []string{"a"}, []any{"login", "balance"}, []any{"u", 1}, []any{"v", 777})
+	in, err := zip.NewReader(strings.NewReader(data), int64(len(data)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var out bytes.Buffer
+	archive := zip.NewWriter(&out)
+	for _, part := range in.File {
+		content, err := fs.ReadFile(in, part.Name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		w, err := archive.Create(part.Name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, err := w.Write(bytes.ReplaceAll(content, []byte(">777<"), []byte(">7&7<"))); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := archive.Close(); err != nil {
+		t.Fatal(err)
+	}
+	if got, _ := read(t, out.String(), Options{}); !strings.HasPrefix(got, "f: the file is not a readable XLSX") {
+		t.Error(got)
 	}
 }
 

@@ -264,6 +264,28 @@ func russianUnit(unit string) string {
 	return ""
 }
 
+// spelled returns a usage component and a service in the offering's letter case.
+func (v *version) spelled(usage, service string) (string, string) {
+	exact := usage == "" || v.plan.Component(usage) >= 0
+	for i := range v.Usage {
+		if !exact && strings.EqualFold(v.Usage[i].Name, usage) {
+			usage, exact = v.Usage[i].Name, true
+		}
+		if strings.ToLower(service) == v.plan.Service(i) {
+			service = v.plan.Service(i)
+		}
+	}
+	return usage, service
+}
+
+func (v *version) components() []string {
+	names := make([]string, len(v.Usage))
+	for i := range v.Usage {
+		names[i] = v.Usage[i].Name
+	}
+	return names
+}
+
 // balances reads a file of balances. With inUsage the file is one of usage, which has balances only as a JSON object.
 func (s *source) balances(ctx context.Context, inUsage bool) ([]Balance, error) {
 	if form, err := s.form(); err != nil || inUsage && form != '{' {

@@ -53,7 +53,10 @@ func (t *Trial) locale(offering, subscription string) (zone *time.Location, curr
 
 // StartFile reads starting balances from a file, as Start takes them. Errors in its content are sheet.Faults.
 func (t *Trial) StartFile(ctx context.Context, file File) error {
-	_, err := t.start(ctx, file, false)
+	list, err := t.start(ctx, file, false)
+	if err == nil && len(list) == 0 {
+		t.warnings.add("empty", file.Name, 1, "", "", "the file has no balances", "write a row for each balance")
+	}
 	return err
 }
 
@@ -97,12 +100,14 @@ func (t *Trial) RateFile(ctx context.Context, file File, out Output) (complete b
 	s, tax, rows := t.source(file, &t.faults), t.taxer(out.Taxes), 0
 	var e Event
 	var results []Rated
+	var unnamed unnamedRows
 	err = s.scan(ctx, usageList, &e, func(ok bool) error {
 		rows++
 		delete(t.unused, e.Subscription)
 		if !ok {
 			return nil
 		}
+		unnamed.see(&e)
 		results = results[:0]
 		t.event(&e, out.Language, &results)
 		if len(t.people) > MaxSubscriptions {
@@ -122,6 +127,9 @@ func (t *Trial) RateFile(ctx context.Context, file File, out Output) (complete b
 	})
 	if err == nil && rows == 0 {
 		s.noUsage()
+	}
+	if unnamed.others && unnamed.count > 0 {
+		t.warnings.add("unnamed", file.Name, unnamed.line, "subscription", "", "is empty"+andMore(unnamed.count), "fill it in, or such rows count as one more subscription")
 	}
 	return err == nil, s.result(err)
 }

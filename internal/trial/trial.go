@@ -283,6 +283,7 @@ func (t *Trial) find(e *Event) (*version, int, bool) {
 	if p := t.people[[2]string{e.Subscription, id}]; p != nil {
 		v = t.following(p.v, start)
 	}
+	e.Usage, e.Service = v.spelled(e.Usage, e.Service)
 	var fits []string
 	found := -1
 	for i := range v.Usage {
@@ -298,7 +299,7 @@ func (t *Trial) find(e *Event) (*version, int, bool) {
 		return nil, 0, false
 	}
 	if found < 0 {
-		t.faults.add(e.Line, "usage", cmp.Or(e.Usage, e.Service), "is not priced by offering "+v.ID, "name one of its usage components")
+		t.faults.add(e.Line, "usage", cmp.Or(e.Usage, e.Service), "is not priced by offering "+v.ID, "name one of its usage components: "+strings.Join(v.components(), ", "))
 		return nil, 0, false
 	}
 	return v, found, true

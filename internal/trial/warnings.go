@@ -53,6 +53,20 @@ func excerpt(value string) string {
 	return value
 }
 
+// unnamedRows counts rows without a subscription, which are suspect if other rows have one.
+type unnamedRows struct {
+	count, line int
+	others      bool
+}
+
+func (u *unnamedRows) see(e *Event) {
+	if e.Subscription != "" {
+		u.others = true
+	} else if u.count++; u.count == 1 {
+		u.line = e.Line
+	}
+}
+
 // place is a line of a file.
 type place struct {
 	file string
