@@ -81,6 +81,7 @@ func importTable() []importRule {
 		// Around them.
 		{"ops/...", []string{"ops/..."}, "metrics, logs and health are given values; they know no domain"},
 		{"internal/archtest", nil, "it reads source text"},
+		{"internal/doctest", nil, "it reads the documents"},
 		{"internal/testrun", nil, "it runs go test"},
 		{"internal/loopback", nil, "tests of every part use it"},
 		{"internal/sim", with(core, "internal/sim/...", "edge/...", "central/...", "replication/...", "proto/..."), "it tests both sides together"},
