@@ -29,7 +29,7 @@ func catalogCommand() *cobra.Command {
 		RunE:    func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	c := &ctl{}
-	status := c.catalogStatus("meridian catalog status --token-file .demo/keys/admin.token")
+	status := c.catalogStatus("meridian catalog status --dir .demo")
 	c.flags(status.Flags())
 	status.MarkFlagsMutuallyExclusive("token", "token-file")
 	cmd.AddCommand(catalogExampleCommand(), endsOnInterrupt(validateCommand()), endsOnInterrupt(diffCommand()),

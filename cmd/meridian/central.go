@@ -24,10 +24,11 @@ func centralCommand() *cobra.Command {
 	var defaults bool
 	cmd := &cobra.Command{
 		Use: "central --config FILE", Short: "Run a centre server",
-		Long: "Runs a centre server: the API, the link that regions connect to, and the books in the database. It ends\n" +
-			"on SIGTERM or SIGINT within 10 seconds. Any number of them may share one database.\n\n" +
-			"A variable MERIDIAN_CENTRAL_ and the field's name in capitals (MERIDIAN_CENTRAL_HTTP) overrides the file;\n" +
-			"one that begins with MERIDIAN_ and is no field is refused. Secrets are read from files of mode 0600 only.",
+		Long: "Runs a centre server from a configuration file: the API, the link that regions connect to, and the general ledger in\n" +
+			"the database. Several servers may share one database. SIGTERM or SIGINT stops it within 10 seconds.\n" +
+			"meridian up and meridian init write the configuration for you.\n\n" +
+			"A variable such as MERIDIAN_CENTRAL_HTTP (the prefix and a key in capitals) overrides the file. An unknown\n" +
+			"MERIDIAN_ variable is an error. Files that hold secrets must have mode 0600.",
 		Example: "  meridian central --print-defaults > centre.yaml\n  meridian central --config centre.yaml", Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if defaults {
@@ -42,7 +43,7 @@ func centralCommand() *cobra.Command {
 
 func configFlags(cmd *cobra.Command, config *string, defaults *bool) {
 	cmd.Flags().StringVar(config, "config", "", "configuration `file` (YAML)")
-	cmd.Flags().BoolVar(defaults, "print-defaults", false, "print a configuration with all fields and their defaults")
+	cmd.Flags().BoolVar(defaults, "print-defaults", false, "print a configuration file with every key, its meaning and its default")
 	cmd.MarkFlagsOneRequired("config", "print-defaults")
 	cmd.MarkFlagsMutuallyExclusive("config", "print-defaults")
 }
@@ -74,7 +75,7 @@ func runCentral(ctx context.Context, file string) error {
 	select {
 	case <-ctx.Done():
 	case failed := <-server.Failed():
-		err = exitcode.Check("the centre ended: %w", failed)
+		err = exitcode.Check("the centre failed: %w", failed)
 	}
 	// Requests are waited for up to ShutdownTimeout, the rest takes a moment.
 	return errors.Join(err, within(cfg.ShutdownTimeout+time.Second, "the centre", func() error {
@@ -91,7 +92,7 @@ func notStarted(ctx context.Context, log *slog.Logger, err error) error {
 		return nil
 	}
 	if errors.Is(err, store.ErrUnavailable) {
-		err = fmt.Errorf("%w: see that the database of store_url runs", err)
+		err = fmt.Errorf("%w: check that the database of store_url is running", err)
 	}
 	return exitcode.Missing("%w", err)
 }
@@ -110,6 +111,6 @@ func within(budget time.Duration, what string, stop func() error) error {
 		}
 		return nil
 	case <-timer.C:
-		return exitcode.Check("%s did not stop within %s: it is left as it is; nothing acknowledged is lost", what, budget)
+		return exitcode.Check("%s did not stop within %s, so the process exits without waiting; no acknowledged data is lost", what, budget)
 	}
 }

@@ -70,7 +70,7 @@ func (c *ctl) deposit() *cobra.Command {
 		Use: "deposit", Short: "Record a payment to an account", Args: cobra.NoArgs,
 		Long: "Credits a payment to an account. Use the receipt number as --key: the command can then be repeated safely,\n" +
 			"and credits the payment once.",
-		Example: examples("ctl deposit --dir .demo --login user000001 --amount 5.00 --key receipt-4711",
+		Example: examples("ctl deposit --dir .demo --login user000001 --amount 5.00 --key receipt-1001",
 			"ctl deposit --dir .demo --account acc000002 --amount 20.00 --method bank --reference 'invoice 17'"),
 	}
 	f := cmd.Flags()

@@ -23,7 +23,7 @@ func (c *ctl) createCustomer() *cobra.Command {
 		Use: "create", Aliases: []string{"add"}, Short: "Create a customer", Args: cobra.NoArgs,
 		Long: "Creates a person or a company. To get online, they also need an account (meridian ctl account create) and a\n" +
 			"subscription (meridian ctl subscription create).",
-		Example: examples("ctl customer create --dir .demo --id ann --name 'Ann Lee'"),
+		Example: examples("ctl customer create --dir .demo --id lee --name 'Ann Lee'"),
 	}
 	f := cmd.Flags()
 	f.StringVar(&b.ID, "id", "", "the new customer's `id` (default: a random one)")

@@ -35,7 +35,9 @@ func (c *ctl) imports() *cobra.Command {
 			"since, birthday. Other columns are ignored with a warning.\n\n" +
 			"Good rows are imported, and each bad row is reported on standard error with its line. The exit status is 1 if any row\n" +
 			"was refused. Run the command again after an interruption or a correction: rows that are already there are skipped.",
-		Example: "  meridian ctl import subscribers subscribers.csv --dry-run\n  meridian ctl import subscribers subscribers.csv",
+		Example: "  printf 'name,login,password,offering,balance\\nBo Berg,bo,secret,prepaid-volume,10.00\\n' > subscribers.csv\n" +
+			"  meridian ctl import subscribers subscribers.csv --dir .demo --dry-run\n" +
+			"  meridian ctl import subscribers subscribers.csv --dir .demo",
 		RunE:    func(cmd *cobra.Command, args []string) error { return c.importSubscribers(cmd, args[0], cfg, options) },
 	}
 	f := cmd.Flags()

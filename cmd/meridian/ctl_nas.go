@@ -59,7 +59,7 @@ func (c *ctl) removeNAS() *cobra.Command {
 		Use: "remove", Short: "Remove a NAS", Args: cobra.NoArgs,
 		Long: "Removes a NAS. Its region then refuses its packets, and charges and closes its sessions. The NAS itself is not\n" +
 			"notified, so move its subscribers elsewhere first. Another NAS may then use its address.",
-		Example: "  meridian ctl nas remove --dir .demo --nas nas-3",
+		Example: "  meridian ctl nas remove --dir .demo --nas nas-2",
 	}
 	cmd.Flags().StringVar(&n.NAS, "nas", "", "the NAS's `id`")
 	c.write(cmd, "/v1/nas/remove", func() any { return n })

@@ -14,8 +14,8 @@ func (c *ctl) why() *cobra.Command {
 		Long: "ENTRY is the source of a statement line (entry/north/1/17, payment/ID, claim/ID/0, correction/north/1/17/2) or a\n" +
 			"ledger position (north/1/17). The explanation gives the rule, offering version, quantity, price, discounts, rounding\n" +
 			"and the balance that paid. It also says whether calculating the amount again gives the same result.",
-		Example: "  meridian ctl why entry/north/1/17 --dir .demo\n" +
-			"  meridian ctl why entry/north/1/17 --dir .demo --lang ru",
+		Example: "  meridian ctl why entry/north/1/3 --dir .demo\n" +
+			"  meridian ctl why entry/north/1/3 --dir .demo --lang ru",
 	}
 	cmd.Flags().StringVar(&lang, "lang", "en", "`language` of the sentences: en, ru or ar")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {

@@ -11,7 +11,7 @@ import (
 
 // TestMain is the program itself for the commands of documents.
 func TestMain(m *testing.M) {
-	if os.Getenv("MERIDIAN_DOCUMENT") != "" {
+	if os.Getenv("MERIDIAN_DOCUMENT") != "" || filepath.Base(os.Args[0]) == "meridian" {
 		os.Exit(run(os.Args[1:], os.Stdout, os.Stderr))
 	}
 	if os.Getenv("MERIDIAN_SLACK") != "" {

@@ -21,16 +21,19 @@ func edgeCommand() *cobra.Command {
 	var config string
 	var defaults, found, join bool
 	cmd := &cobra.Command{
-		Use: "edge --config FILE", Short: "Run a node of a region",
-		Long: "Runs one node of a region: RADIUS, the replicated state, and the link to the centre while it leads. It\n" +
-			"ends on SIGTERM or SIGINT within shutdown_timeout; a leader hands over first, and nothing acknowledged is lost.\n" +
-			"Asked to stop while it still opens its data, it ends at once, with status 0: it has taken nothing in yet.\n\n" +
-			"A variable MERIDIAN_EDGE_ and the field's name in capitals (MERIDIAN_EDGE_POLICY_CUT_AGE) overrides the file;\n" +
-			"one that begins with MERIDIAN_ and is no field is refused. Secrets are read from files of mode 0600 only.\n\n" +
-			"Every node is started by the same command line. One without state waits until all its peers are there: if all of\n" +
-			"them are as empty and name the same peers, they found the region; if the region runs and does not know the node, it\n" +
-			"waits to be added (meridian ctl edge add). A member that lost its disk is refused until it was removed: it would vote\n" +
-			"without what it had acknowledged. --found and --join say it beforehand, for who orchestrates nodes by himself.",
+		Use: "edge --config FILE", Short: "Run an edge node",
+		Long: "Runs one node of a region from a configuration file: RADIUS, the replicated state and, while it leads, the link to\n" +
+			"the centre. meridian up and meridian join write the configuration for you.\n\n" +
+			"SIGTERM or SIGINT stops it within shutdown_timeout. A leader hands over first, and no acknowledged data is lost.\n" +
+			"A node that is still opening its data stops at once, with status 0.\n\n" +
+			"A variable such as MERIDIAN_EDGE_POLICY_CUT_AGE (the prefix and a key in capitals) overrides the file. An unknown\n" +
+			"MERIDIAN_ variable is an error. Files that hold secrets must have mode 0600.\n\n" +
+			"Every node starts with the same command line. A node without data waits for its peers, and then:\n" +
+			"  - if all of them are empty and list the same peers, they create the region together;\n" +
+			"  - if the region is running and does not know the node, it waits to be added (meridian ctl edge add);\n" +
+			"  - if it is a member that lost its disk, it is refused until it has been removed, because it would otherwise vote\n" +
+			"    without the data that it had acknowledged.\n" +
+			"Use --found or --join if your own orchestration makes this choice.",
 		Example: "  meridian edge --print-defaults > north-1.yaml\n  meridian edge --config north-1.yaml", Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if defaults {
@@ -47,8 +50,8 @@ func edgeCommand() *cobra.Command {
 		},
 	}
 	configFlags(cmd, &config, &defaults)
-	cmd.Flags().BoolVar(&found, "found", false, "found a new region together with all peers, if there is no state yet")
-	cmd.Flags().BoolVar(&join, "join", false, "wait to be added by the region's leader, if there is no state yet")
+	cmd.Flags().BoolVar(&found, "found", false, "if the node has no data, create a new region together with all peers")
+	cmd.Flags().BoolVar(&join, "join", false, "if the node has no data, wait to be added to the running region")
 	cmd.MarkFlagsMutuallyExclusive("found", "join")
 	return cmd
 }

@@ -78,7 +78,7 @@ func (c *ctl) invite() *cobra.Command {
 		Use: "invite REGION", Short: "Print an invitation for one new node of a region", Args: cobra.ExactArgs(1),
 		Long: "Creates the region if it is new, and prints one line to give to meridian join on the new machine. The invitation\n" +
 			"works once, for one hour. Whoever holds it can obtain the region's keys, so treat it like a password.",
-		Example: "  meridian ctl region invite north\n  meridian ctl region invite north --replace north-2",
+		Example: "  meridian ctl region invite north --dir billing\n  meridian ctl region invite north --dir billing --replace north-2",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			client, err := c.client()
 			if err != nil {
@@ -104,5 +104,5 @@ func (c *ctl) invite() *cobra.Command {
 }
 
 func (c *ctl) regionNodes() *cobra.Command {
-	return c.show("nodes REGION", "List the nodes that joined a region by invitation", "region nodes main", 1, "/v1/regions/%s/nodes")
+	return c.show("nodes REGION", "List the nodes that joined a region by invitation", "region nodes north --dir billing", 1, "/v1/regions/%s/nodes")
 }

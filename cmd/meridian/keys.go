@@ -23,34 +23,34 @@ type keyFile struct {
 func keysCommand() *cobra.Command {
 	k := &keyFile{}
 	cmd := &cobra.Command{
-		Use: "keys", Short: "Make and change the files of keys that seal data at rest",
-		Long: "A key file holds the data keys of a region, the same on all nodes. They are wrapped by the key-encryption key of a\n" +
-			"keyring, a program or a server, as data_ring_kms in the nodes' configuration says; without one they are in clear text.\n" +
-			"What the program or server is asked and answers is in the documentation of package replication/kms.",
-		Example: "  meridian keys new --file keys/north.data.ring --kms-socket /run/kms.sock\n" +
-			"  meridian keys add --file keys/north.data.ring --kms-socket /run/kms.sock",
-		Args: cobra.NoArgs, RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+		Use: "keys", Short: "Create and change the key files that encrypt stored data",
+		Long: "A key file holds a region's data keys and is the same on all its nodes. The keys can be wrapped (encrypted) by a key\n" +
+			"management system: a keyring file, a program or a server, matching data_ring_kms in the nodes' configuration.\n" +
+			"Without one of the --kms flags, they are stored in clear text. These commands never print a key.",
+		Example: "  meridian keys new --file wrapping.ring\n" +
+			"  meridian keys new --file wrapped.ring --kms-keyring wrapping.ring",
+		Args: subcommandOnly, RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	f := cmd.PersistentFlags()
 	f.StringVar(&k.path, "file", "", "the key `file`")
-	f.StringVar(&k.kms.KeyringFile, "kms-keyring", "", "key `file` whose keys wrap")
-	f.StringArrayVar(&k.kms.Command, "kms-command", nil, "`program` that wraps; repeat the flag for its arguments")
-	f.StringVar(&k.kms.Socket, "kms-socket", "", "`path` of the Unix socket of a server that wraps")
-	f.DurationVar(&k.kms.Timeout, "kms-timeout", kms.DefaultTimeout, "how long an answer is awaited")
+	f.StringVar(&k.kms.KeyringFile, "kms-keyring", "", "key `file` whose keys wrap those of --file")
+	f.StringArrayVar(&k.kms.Command, "kms-command", nil, "`program` that wraps the keys; repeat the flag for its arguments")
+	f.StringVar(&k.kms.Socket, "kms-socket", "", "`path` of the Unix socket of a server that wraps the keys")
+	f.DurationVar(&k.kms.Timeout, "kms-timeout", kms.DefaultTimeout, "how long to wait for the program or server")
 	cmd.MarkFlagsMutuallyExclusive("kms-keyring", "kms-command", "kms-socket")
 	cmd.AddCommand(
-		k.with("new", "Make a key file with one random key", seal.GenerateBy),
-		k.with("add", "Add a random key, which is to seal from the next rotation on", seal.RotateBy),
-		k.with("rewrap", "Wrap all keys anew by today's key-encryption key, those in clear text too", k.rewrap),
+		k.with("new", "Create a key file with one random key", "", seal.GenerateBy),
+		k.with("add", "Add a random key, to be used from the next rotation on", "", seal.RotateBy),
+		k.with("rewrap", "Wrap all keys, including clear-text ones, with the current wrapping key", " --kms-keyring wrapping.ring", k.rewrap),
 		k.drop(), k.list())
 	return cmd
 }
 
 // with is a command that needs whoever wraps.
-func (k *keyFile) with(use, short string, do func(context.Context, string, seal.Keeper) (*seal.Ring, error)) *cobra.Command {
+func (k *keyFile) with(use, short, exampleFlags string, do func(context.Context, string, seal.Keeper) (*seal.Ring, error)) *cobra.Command {
 	return &cobra.Command{
 		Use: use, Short: short, Args: cobra.NoArgs,
-		Example: "  meridian keys " + use + " --file keys/north.data.ring --kms-keyring /media/token/kek.ring",
+		Example: "  meridian keys " + use + " --file data.ring" + exampleFlags,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := k.named(); err != nil {
 				return err
@@ -75,23 +75,24 @@ func (k *keyFile) with(use, short string, do func(context.Context, string, seal.
 
 func (k *keyFile) named() error {
 	if k.path == "" {
-		return exitcode.Misuse("name the key file by --file")
+		return exitcode.Misuse("name the key file with --file")
 	}
 	return nil
 }
 
 func (k *keyFile) rewrap(ctx context.Context, path string, keeper seal.Keeper) (*seal.Ring, error) {
 	if keeper == nil {
-		return nil, exitcode.Misuse("say who wraps: --kms-keyring, --kms-command or --kms-socket")
+		return nil, exitcode.Misuse("name what wraps the keys: --kms-keyring, --kms-command or --kms-socket")
 	}
 	return seal.Rewrap(ctx, path, keeper)
 }
 
 func (k *keyFile) drop() *cobra.Command {
 	return &cobra.Command{
-		Use: "drop ID…", Short: "Remove keys that nothing needs any more", Args: cobra.MinimumNArgs(1),
-		Long:    "What a removed key sealed cannot be opened: ask every node first (meridian ctl edge keys), and keep a copy as long as backups.",
-		Example: "  meridian keys drop --file keys/north.data.ring 1",
+		Use: "drop ID…", Short: "Remove keys that are no longer needed", Args: cobra.MinimumNArgs(1),
+		Long: "Data that a removed key encrypted cannot be read again. Check every node first (meridian ctl edge keys), and keep a\n" +
+			"copy of the key for as long as you keep backups.",
+		Example: "  meridian keys drop --file data.ring 1",
 		RunE: func(_ *cobra.Command, args []string) error {
 			if err := k.named(); err != nil {
 				return err
@@ -114,8 +115,8 @@ func (k *keyFile) drop() *cobra.Command {
 
 func (k *keyFile) list() *cobra.Command {
 	return &cobra.Command{
-		Use: "list", Short: "List the ids of a file's keys and who wraps them", Args: cobra.NoArgs,
-		Example: "  meridian keys list --file keys/north.data.ring",
+		Use: "list", Short: "List the ids of a file's keys and what wraps them", Args: cobra.NoArgs,
+		Example: "  meridian keys list --file data.ring",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := k.named(); err != nil {
 				return err

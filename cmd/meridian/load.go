@@ -21,10 +21,11 @@ func loadCommand() *cobra.Command {
 	var seconds, sessions int
 	var seed uint64
 	cmd := &cobra.Command{
-		Use: "load --dir DIR", Short: "Put subscribers to work on a running demo",
-		Long: "Lets simulated NAS log the demo's subscribers in, report their usage and obey Disconnect, until the time is\n" +
-			"over or it is interrupted. What was acknowledged is appended to a witness, for `meridian verify --witness`.",
-		Example: "  meridian demo --dir .demo\n  meridian load --dir .demo --seconds 30", Args: cobra.NoArgs,
+		Use: "load --dir DIR", Short: "Generate RADIUS traffic against a running demo",
+		Long: "Simulates NAS that log the demo's subscribers in, report their usage and obey Disconnect requests, until the time is\n" +
+			"up or you interrupt it. Acknowledged requests are appended to a witness file for meridian verify --witness.\n" +
+			"Start the demo first, with \"meridian demo --no-story --dir .demo\".",
+		Example: "  meridian load --dir .demo --seconds 30", Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) (err error) {
 			s, err := loadState(dir)
 			if err != nil {
@@ -47,10 +48,10 @@ func loadCommand() *cobra.Command {
 	}
 	f := cmd.Flags()
 	f.StringVar(&dir, "dir", "", "`directory` of the demo")
-	f.IntVar(&seconds, "seconds", 10, "how long to go on; 0: until interrupted")
+	f.IntVar(&seconds, "seconds", 10, "how long to run; 0 means until interrupted")
 	f.IntVar(&sessions, "sessions", traffic.DefaultConfig().Sessions, "subscribers online at a time")
-	f.Uint64Var(&seed, "seed", 1, "chooses who does what")
-	f.StringVar(&file, "witness", "", "`file` for what was acknowledged (default: witness.jsonl in the directory)")
+	f.Uint64Var(&seed, "seed", 1, "seed of the random traffic")
+	f.StringVar(&file, "witness", "", "`file` that logs the acknowledged accounting requests (default: witness.jsonl in the directory)")
 	mustMark(cmd, "dir")
 	return cmd
 }

@@ -54,11 +54,14 @@ func run(args []string, stdout, stderr io.Writer) int {
 func newRoot() *cobra.Command {
 	root := &cobra.Command{
 		Use:   "meridian",
-		Short: "Convergent billing that goes on when the centre cannot be reached",
-		Long: "Meridian is one settlement centre and regional edge clusters that keep authorizing, counting and charging\n" +
-			"when the centre cannot be reached. Exit status: 0 done, 1 a check failed, 2 wrong use, 3 something could\n" +
-			"not be reached or installed.",
-		Example:      "  meridian demo\n  meridian rate --tariff deploy/catalog/library/turbo.yaml --usage deploy/catalog/library/turbo.usage.csv --explain",
+		Short: "Telecom billing that keeps charging when the centre is unreachable",
+		Long: "Meridian is a telecom billing system. Regional edge clusters authorize and charge RADIUS sessions, and keep doing so\n" +
+			"while the settlement centre is unreachable.\n\n" +
+			"Exit status: 0 success, 1 a check failed or a request was refused, 2 wrong usage, 3 something could not be reached\n" +
+			"or installed.",
+		Example: "  meridian up --dir billing\n" +
+			"  meridian demo\n" +
+			"  meridian catalog example starter",
 		SilenceUsage: true, SilenceErrors: true,
 		Args: subcommandOnly,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },

@@ -35,23 +35,23 @@ type verifyFlags struct {
 func verifyCommand() *cobra.Command {
 	var v verifyFlags
 	cmd := &cobra.Command{
-		Use: "verify (--dir DIR | --store-url URL --edge HOST:PORT,… --token-file FILE)", Short: "Check what must always hold (V1–V9)",
-		Long: "Compares the centre's books with the ledgers and live state of the edge nodes, and with a witness of what was\n" +
-			"acknowledged, and prints one line for each invariant. Exit status 1 when one is broken; the line names the\n" +
-			"first offending record. With --dir it checks a demo, running or stopped.",
-		Example: "  meridian verify --dir .demo --witness .demo/witness.jsonl\n" +
+		Use: "verify (--dir DIR | --store-url URL --edge HOST:PORT,… --token-file FILE)", Short: "Check that the centre and the regions agree about all money",
+		Long: "Compares the centre's general ledger with the ledgers and live state of the edge nodes, and optionally with a witness\n" +
+			"file of acknowledged accounting requests. It prints one line for each invariant (V1 to V9). If one is violated, its\n" +
+			"line names the first offending record and the exit status is 1.",
+		Example: "  meridian verify --dir .demo\n" +
 			"  meridian verify --store-url postgresql://meridian@127.0.0.1:26257/meridian --edge 127.0.1.1:8090,127.0.1.2:8090 --token-file admin.token --ca ca.crt",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return v.run(cmd) },
 	}
 	f := cmd.Flags()
-	f.StringVar(&v.dir, "dir", "", "`directory` of a demo, running or stopped")
+	f.StringVar(&v.dir, "dir", "", "`directory` of an installation or a demo")
 	f.StringVar(&v.storeURL, "store-url", "", "`URL` of the centre's database")
-	f.StringSliceVar(&v.edges, "edge", nil, "`host:port` of the nodes' API, separated by commas; https://host:port of those with http_cert_file, whose authority the system or SSL_CERT_FILE names")
-	f.StringVar(&v.token, "token", "", "operator's token; --token-file keeps it out of the process list")
-	f.StringVar(&v.tokenFile, "token-file", "", "`file` that holds an operator's token")
-	f.StringVar(&v.ca, "ca", "", "`file` with the certificate of the nodes' authority, to check who signed heads (with --dir the demo's)")
-	f.StringVar(&v.witness, "witness", "", "`file` of what was acknowledged to the NAS")
+	f.StringSliceVar(&v.edges, "edge", nil, "`host:port` of each node's API, separated by commas; write https://host:port for TLS, and set SSL_CERT_FILE for a private CA")
+	f.StringVar(&v.token, "token", "", "API `token`; other users can see it in the process list, so prefer --token-file")
+	f.StringVar(&v.tokenFile, "token-file", "", "`file` that holds the API token")
+	f.StringVar(&v.ca, "ca", "", "CA certificate `file`, to check the signatures of the nodes' checkpoints (default: that of --dir)")
+	f.StringVar(&v.witness, "witness", "", "`file` of acknowledged accounting requests, as meridian load writes it")
 	f.BoolVar(&v.json, "json", false, "print the findings as a JSON array")
 	cmd.MarkFlagsOneRequired("dir", "store-url")
 	cmd.MarkFlagsMutuallyExclusive("dir", "store-url")
@@ -110,7 +110,7 @@ func (v *verifyFlags) live(ctx context.Context, w *verify.Witness, log *slog.Log
 		token = strings.TrimSpace(string(data))
 	}
 	if len(v.edges) > 0 && token == "" {
-		return nil, exitcode.Misuse("--edge needs --token-file: give the file of an operator's token")
+		return nil, exitcode.Misuse("--edge needs --token-file: give a file that holds an API token")
 	}
 	source := audit.Fixed(nil)
 	if len(v.edges) > 0 {
@@ -130,7 +130,7 @@ func clients(addrs []string, token string) []*apiclient.Client {
 func compare(ctx context.Context, storeURL, caFile string, source audit.Source, w *verify.Witness, log *slog.Logger) (*audit.Result, error) {
 	books, err := audit.OpenBooks(ctx, storeURL, caFile)
 	if err != nil {
-		return nil, exitcode.Missing("%w: see that the database runs and the URL is right", err)
+		return nil, exitcode.Missing("%w: check that the database is running and the URL is right", err)
 	}
 	defer books.Close()
 	result, err := books.Run(ctx, source, w, log)
@@ -173,7 +173,7 @@ func verifyDir(ctx context.Context, dir string, w *verify.Witness, log *slog.Log
 	}
 	for i, dir := range s.NodesDir() { // OpenOffline reports in the order of the directories
 		if reports[i].Heads, err = heads.ReadBook(filepath.Join(dir, heads.File)); err != nil {
-			return nil, exitcode.Check("node %s: %w: compare with the other nodes' books", reports[i].Node, err)
+			return nil, exitcode.Check("node %s: %w: compare with the other nodes' checkpoint files", reports[i].Node, err)
 		}
 	}
 	storeURL, err := plant.ReadStoreURL(s)

@@ -26,39 +26,39 @@ import (
 // Central is the file of `meridian central`. Paths are taken from the file's own
 // folder.
 type Central struct {
-	Cluster      string `yaml:"cluster" doc:"name of the installation, the same at the centre and in all its regions" is:"name" need:"acme"`
-	StoreURL     string `yaml:"store_url" doc:"database, CockroachDB or PostgreSQL, without a password: postgresql://user@host:port/database"`
-	StoreURLFile string `yaml:"store_url_file" doc:"or a file of mode 0600 that holds the URL, with a password; all paths are taken from this file's folder" is:"secret file"`
-	Migrate      bool   `yaml:"migrate" doc:"bring the schema up to date at the start"`
+	Cluster      string `yaml:"cluster" doc:"name of the installation; the centre and all its regions must use the same" is:"name" need:"acme"`
+	StoreURL     string `yaml:"store_url" doc:"URL of the PostgreSQL or CockroachDB database, without a password: postgresql://user@host:port/database"`
+	StoreURLFile string `yaml:"store_url_file" doc:"file that holds the URL, which may then include a password; use instead of store_url" is:"secret file"`
+	Migrate      bool   `yaml:"migrate" doc:"update the database schema at startup"`
 
-	HTTP         string `yaml:"http" doc:"the API, metrics, health and profiles" is:"host:port" need:"127.0.0.1:8080"`
-	HTTPCertFile string `yaml:"http_cert_file" doc:"certificate of the API, PEM, new files are taken without a restart; may be empty on a loopback address only" is:"file"`
-	HTTPKeyFile  string `yaml:"http_key_file" doc:"its key, PEM, mode 0600" is:"secret file"`
-	Link         string `yaml:"link" doc:"regions connect here, mutual TLS" is:"host:port" need:"0.0.0.0:7000"`
+	HTTP         string `yaml:"http" doc:"listen address of the API, metrics, health checks and profiling" is:"host:port" need:"127.0.0.1:8080"`
+	HTTPCertFile string `yaml:"http_cert_file" doc:"TLS certificate of the API, in PEM, reloaded when the file changes; required unless http is a loopback address" is:"file"`
+	HTTPKeyFile  string `yaml:"http_key_file" doc:"private key of http_cert_file, in PEM" is:"secret file"`
+	Link         string `yaml:"link" doc:"listen address for regions, with mutual TLS" is:"host:port" need:"0.0.0.0:7000"`
 
-	Identity Identity          `yaml:"identity" doc:"who this process is"`
-	Rings    map[string]string `yaml:"region_ring_files" doc:"key file of each region, by name: the region's credentials are sealed with it"`
+	Identity Identity          `yaml:"identity" doc:"certificate that identifies this process to the others"`
+	Rings    map[string]string `yaml:"region_ring_files" doc:"key file of each region, by region name; it encrypts the passwords and NAS secrets of that region"`
 
-	RingsKMS KMS `yaml:"region_rings_kms" doc:"what wraps the keys of region_ring_files; nothing: they are in clear text"`
+	RingsKMS KMS `yaml:"region_rings_kms" doc:"key management system that wraps the keys of region_ring_files; without one they are in clear text"`
 
 	Enrolment Enrolment `yaml:"enrolment" doc:"lets nodes join with meridian join and renew their certificates"`
 
 	BootstrapLogin     string `yaml:"bootstrap_login" doc:"login of the first admin"`
-	BootstrapTokenFile string `yaml:"bootstrap_token_file" doc:"one line, the first admin's token; empty makes no admin" is:"secret file"`
-	DebugTokenFile     string `yaml:"debug_token_file" doc:"one line, the bearer token of /debug/pprof/; empty: there is no /debug/pprof/" is:"secret file"`
+	BootstrapTokenFile string `yaml:"bootstrap_token_file" doc:"file with the first admin's token; empty creates no admin" is:"secret file"`
+	DebugTokenFile     string `yaml:"debug_token_file" doc:"file with the bearer token for /debug/pprof/; empty turns profiling off" is:"secret file"`
 
 	DefaultCurrency string `yaml:"default_currency" doc:"currency of accounts and payments that name none, such as EUR; empty: each must name its currency"`
 	DefaultZone     string `yaml:"default_zone" doc:"IANA time zone of offerings that name none, such as Europe/Berlin; empty: UTC"`
 	SingleAdmin     bool   `yaml:"single_admin" doc:"waive dual approval until a second admin has been created; the audit log records each waiver"`
 
-	CatalogLeadTime time.Duration `yaml:"catalog_lead_time" doc:"publishing needs a valid-from that is later than this from now, or a second admin: the longest outage of a region to expect; 0s asks for none" min:"0s" max:"2160h"`
-	TransferOnce    int64         `yaml:"transfer_once" doc:"most that one transfer sends from an account to another, whole units of their currency; 0: there are none" min:"0" max:"1_000_000_000"`
-	TransferDay     int64         `yaml:"transfer_day" doc:"most that an account sends others in 24 hours" min:"0" max:"1_000_000_000"`
-	KeepAnswers     time.Duration `yaml:"keep_answers" doc:"stored answers of writes: an idempotency key that is repeated later is a new request" min:"24h" max:"8784h"`
-	KeepAuditLog    time.Duration `yaml:"keep_audit_log" doc:"lines of the audit log, 8784h (a year) or more; 0s keeps them for ever" min:"0s" max:"876000h"`
-	RequestTimeout  time.Duration `yaml:"request_timeout" doc:"bounds one request of the API" min:"1s" max:"10m"`
-	ShutdownTimeout time.Duration `yaml:"shutdown_timeout" doc:"after SIGTERM: running requests are waited for, and the process ends within this" min:"1s" max:"8s"`
-	Log             Log           `yaml:"log" doc:"what is logged, on standard error"`
+	CatalogLeadTime time.Duration `yaml:"catalog_lead_time" doc:"minimum time from publishing an offering to its valid_from; set it to the longest region outage you expect, or 0s for none" min:"0s" max:"2160h"`
+	TransferOnce    int64         `yaml:"transfer_once" doc:"largest single transfer between accounts, in whole currency units; 0 disables transfers" min:"0" max:"1_000_000_000"`
+	TransferDay     int64         `yaml:"transfer_day" doc:"most that an account may transfer in 24 hours, in whole currency units" min:"0" max:"1_000_000_000"`
+	KeepAnswers     time.Duration `yaml:"keep_answers" doc:"how long idempotency records are kept; after that, a repeated key counts as a new request" min:"24h" max:"8784h"`
+	KeepAuditLog    time.Duration `yaml:"keep_audit_log" doc:"how long the audit log is kept: at least 8784h (a year), or 0s for ever" min:"0s" max:"876000h"`
+	RequestTimeout  time.Duration `yaml:"request_timeout" doc:"time limit of one API request" min:"1s" max:"10m"`
+	ShutdownTimeout time.Duration `yaml:"shutdown_timeout" doc:"how long running requests may take to finish after SIGTERM" min:"1s" max:"8s"`
+	Log             Log           `yaml:"log" doc:"logging to standard error"`
 }
 
 // DefaultCentral returns the documented defaults; store and keys are the

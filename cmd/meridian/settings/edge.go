@@ -17,51 +17,51 @@ import (
 // Edge is the file of `meridian edge`. Paths are taken from the file's own
 // folder.
 type Edge struct {
-	Cluster string `yaml:"cluster" doc:"name of the installation, the same at the centre and in all its regions" is:"name" need:"acme"`
+	Cluster string `yaml:"cluster" doc:"name of the installation; the centre and all its regions must use the same" is:"name" need:"acme"`
 	Region  string `yaml:"region" doc:"name of the region" is:"name" need:"north"`
-	Node    string `yaml:"node" doc:"name of this node, one of peers, never given to another machine" is:"name" need:"north-1"`
-	Dir     string `yaml:"dir" doc:"data directory; all paths are taken from this file's folder" need:"data"`
+	Node    string `yaml:"node" doc:"name of this node; it must be in peers and must never be reused for another machine" is:"name" need:"north-1"`
+	Dir     string `yaml:"dir" doc:"data directory" need:"data"`
 
-	RadiusAuth string `yaml:"radius_auth" doc:"Access-Requests come in here" is:"address:port" need:"192.0.2.11:1812"`
-	RadiusAcct string `yaml:"radius_acct" doc:"Accounting-Requests come in here" is:"address:port" need:"192.0.2.11:1813"`
-	HTTP       string `yaml:"http" doc:"status, metrics and the node's API" is:"host:port" need:"192.0.2.11:8090"`
+	RadiusAuth string `yaml:"radius_auth" doc:"listen address for RADIUS Access-Requests" is:"address:port" need:"192.0.2.11:1812"`
+	RadiusAcct string `yaml:"radius_acct" doc:"listen address for RADIUS Accounting-Requests" is:"address:port" need:"192.0.2.11:1813"`
+	HTTP       string `yaml:"http" doc:"listen address of the node's API, status and metrics" is:"host:port" need:"192.0.2.11:8090"`
 
-	HTTPCertFile string `yaml:"http_cert_file" doc:"certificate of the node's API, PEM, new files are taken without a restart; may be empty on a loopback address only" is:"file"`
-	HTTPKeyFile  string `yaml:"http_key_file" doc:"its key, PEM, mode 0600" is:"secret file"`
+	HTTPCertFile string `yaml:"http_cert_file" doc:"TLS certificate of the API, in PEM, reloaded when the file changes; required unless http is a loopback address" is:"file"`
+	HTTPKeyFile  string `yaml:"http_key_file" doc:"private key of http_cert_file, in PEM" is:"secret file"`
 
-	Raft    string   `yaml:"raft" doc:"between nodes, mutual TLS" is:"host:port" need:"192.0.2.11:7001"`
-	Forward string   `yaml:"forward" doc:"between nodes, mutual TLS" is:"host:port" need:"192.0.2.11:7002"`
-	Gossip  string   `yaml:"gossip" doc:"between nodes, TCP and UDP, encrypted" is:"address:port" need:"192.0.2.11:7946"`
-	Centre  []string `yaml:"centre" doc:"link servers of the centre, tried in turn" is:"host:port" need:"[\"198.51.100.1:7000\"]"`
-	Peers   []Peer   `yaml:"peers" doc:"all nodes that found the region, this one included: id, raft, forward and gossip of each" need:"the four fields of this node"`
+	Raft    string   `yaml:"raft" doc:"address for Raft replication between nodes, with mutual TLS" is:"host:port" need:"192.0.2.11:7001"`
+	Forward string   `yaml:"forward" doc:"address for commands forwarded between nodes, with mutual TLS" is:"host:port" need:"192.0.2.11:7002"`
+	Gossip  string   `yaml:"gossip" doc:"address for encrypted membership gossip between nodes, TCP and UDP" is:"address:port" need:"192.0.2.11:7946"`
+	Centre  []string `yaml:"centre" doc:"link addresses of the centre's servers, tried in turn" is:"host:port" need:"[\"198.51.100.1:7000\"]"`
+	Peers   []Peer   `yaml:"peers" doc:"the founding nodes of the region, including this one, each with id, raft, forward and gossip" need:"the four fields of this node"`
 
-	Identity       Identity `yaml:"identity" doc:"who this process is"`
-	DataRingFile   string   `yaml:"data_ring_file" doc:"keys that seal log, segments and snapshots, the same on all nodes" is:"secret file" need:"keys/north.data.ring"`
-	DataRingKMS    KMS      `yaml:"data_ring_kms" doc:"what wraps the keys of data_ring_file; nothing: they are in clear text"`
-	RingFile       string   `yaml:"region_ring_file" doc:"keys with which the centre seals the region's credentials" is:"secret file" need:"keys/north.ring"`
-	RingKMS        KMS      `yaml:"region_ring_kms" doc:"what wraps the keys of region_ring_file; nothing: they are in clear text"`
-	GossipKeyFile  string   `yaml:"gossip_key_file" doc:"32 octets in hexadecimal, the same on all nodes; a second line while the key is changed" is:"secret file" need:"keys/north.gossip"`
-	DebugTokenFile string   `yaml:"debug_token_file" doc:"one line, the bearer token of /debug/pprof/; empty: there is no /debug/pprof/" is:"secret file"`
+	Identity       Identity `yaml:"identity" doc:"certificate that identifies this process to the others"`
+	DataRingFile   string   `yaml:"data_ring_file" doc:"key file that encrypts the Raft log, ledger segments and snapshots; the same on all nodes" is:"secret file" need:"keys/north.data.ring"`
+	DataRingKMS    KMS      `yaml:"data_ring_kms" doc:"key management system that wraps the keys of data_ring_file; without one they are in clear text"`
+	RingFile       string   `yaml:"region_ring_file" doc:"key file with which the centre encrypts the region's passwords and NAS secrets" is:"secret file" need:"keys/north.ring"`
+	RingKMS        KMS      `yaml:"region_ring_kms" doc:"key management system that wraps the keys of region_ring_file; without one they are in clear text"`
+	GossipKeyFile  string   `yaml:"gossip_key_file" doc:"file with 32 bytes in hexadecimal, the same on all nodes; it has a second line during a key change" is:"secret file" need:"keys/north.gossip"`
+	DebugTokenFile string   `yaml:"debug_token_file" doc:"file with the bearer token for /debug/pprof/; empty turns profiling off" is:"secret file"`
 
-	Policy          Policy        `yaml:"policy" doc:"given to the region when it is founded, changed by meridian ctl edge policy; in whole seconds"`
-	TickEach        time.Duration `yaml:"tick_each" doc:"how often region time moves" min:"10ms" max:"1m"`
-	IsolatedAfter   time.Duration `yaml:"isolated_after" doc:"how long the link may be away before the region calls itself isolated and lends what offerings allow; degraded after half of it, connected again after a fifth of it with a link" min:"100ms" max:"24h"`
-	StaleAfter      time.Duration `yaml:"stale_after" doc:"how long a node may hear no leader, or be behind with its log, before it accepts only what needs no exactness" min:"1s" max:"1h"`
-	LinkRate        int           `yaml:"link_rate" doc:"what the line to the centre carries, in bytes a second: batches are sized and spaced for it, and compressed; 0: neither" min:"0" max:"1_000_000_000"`
-	RaftLog         string        `yaml:"raft_log" doc:"what keeps the replicated log: wal or boltdb; a directory keeps what it was begun with"`
-	SnapshotEntries uint64        `yaml:"snapshot_entries" doc:"log entries after which a snapshot is due" min:"16" max:"100_000_000"`
-	MemoryLimitMiB  uint64        `yaml:"memory_limit_mib" doc:"live memory of the process, by which the collector works too; from nine tenths of it on the node answers no new login; 0: three quarters of what the cgroup, or else the machine, has" min:"0" max:"10_000_000"`
-	Disk            Disk          `yaml:"disk" doc:"when the data disk counts as low, full or hanging"`
-	ShutdownTimeout time.Duration `yaml:"shutdown_timeout" doc:"after SIGTERM: hand over, answer what was taken in, and end within this" min:"1s" max:"9s"`
-	Log             Log           `yaml:"log" doc:"what is logged, on standard error"`
+	Policy          Policy        `yaml:"policy" doc:"rules of the region, in whole seconds; read only when the region is created, and changed later with meridian ctl edge set-policy"`
+	TickEach        time.Duration `yaml:"tick_each" doc:"interval at which region time advances" min:"10ms" max:"1m"`
+	IsolatedAfter   time.Duration `yaml:"isolated_after" doc:"how long the link may be down before the region is isolated and grants offline credit; it is degraded after half of this, and connected again after a fifth of it with a link" min:"100ms" max:"24h"`
+	StaleAfter      time.Duration `yaml:"stale_after" doc:"how long a node may be without a leader, or behind with its log, before it accepts only requests that need no exact state" min:"1s" max:"1h"`
+	LinkRate        int           `yaml:"link_rate" doc:"capacity of the link to the centre in bytes per second; batches are compressed, sized and paced for it, and 0 turns that off" min:"0" max:"1_000_000_000"`
+	RaftLog         string        `yaml:"raft_log" doc:"storage engine of the Raft log, wal or boltdb; an existing data directory keeps its engine"`
+	SnapshotEntries uint64        `yaml:"snapshot_entries" doc:"number of log entries between snapshots" min:"16" max:"100_000_000"`
+	MemoryLimitMiB  uint64        `yaml:"memory_limit_mib" doc:"memory limit in MiB, also for the garbage collector; at 90% the node answers no new logins; 0 means 75% of the cgroup's or machine's memory" min:"0" max:"10_000_000"`
+	Disk            Disk          `yaml:"disk" doc:"thresholds for a low, full or stalled data disk"`
+	ShutdownTimeout time.Duration `yaml:"shutdown_timeout" doc:"time allowed after SIGTERM to hand over leadership and answer pending requests" min:"1s" max:"9s"`
+	Log             Log           `yaml:"log" doc:"logging to standard error"`
 }
 
 // KMS names the one provider that wraps the keys of a file.
 type KMS struct {
-	KeyringFile string        `yaml:"keyring_file" doc:"a key file whose keys wrap those of the other" is:"secret file"`
-	Command     []string      `yaml:"command" doc:"a program and its arguments that wraps and unwraps, by the protocol of replication/kms"`
-	Socket      string        `yaml:"socket" doc:"path of a Unix socket where a server wraps and unwraps, by the same protocol"`
-	Timeout     time.Duration `yaml:"timeout" doc:"how long an answer is awaited" min:"10ms" max:"1m"`
+	KeyringFile string        `yaml:"keyring_file" doc:"key file whose keys do the wrapping" is:"secret file"`
+	Command     []string      `yaml:"command" doc:"program, with its arguments, that wraps and unwraps keys"`
+	Socket      string        `yaml:"socket" doc:"Unix socket of a server that wraps and unwraps keys"`
+	Timeout     time.Duration `yaml:"timeout" doc:"how long to wait for the program or server" min:"10ms" max:"1m"`
 }
 
 // Peer is a founding member of the region.
@@ -74,27 +74,27 @@ type Peer struct {
 
 // Disk are the limits of the data disk.
 type Disk struct {
-	LowMiB     uint64        `yaml:"low_mib" doc:"with less than this free the node hands leadership over or takes no new work" min:"1" max:"10_000_000"`
-	ReserveMiB uint64        `yaml:"reserve_mib" doc:"with less than this free nothing is appended to the log; at most low_mib" min:"1" max:"10_000_000"`
+	LowMiB     uint64        `yaml:"low_mib" doc:"with less free space, in MiB, the node hands over leadership or takes no new work" min:"1" max:"10_000_000"`
+	ReserveMiB uint64        `yaml:"reserve_mib" doc:"with less free space, in MiB, nothing is appended to the log; at most low_mib" min:"1" max:"10_000_000"`
 	StallAfter time.Duration `yaml:"stall_after" doc:"a write or sync that takes longer makes the node give up leadership" min:"100ms" max:"1m"`
 }
 
 // Policy is given to the region once, when it is founded.
 type Policy struct {
-	CutAge            time.Duration `yaml:"cut_age" doc:"usage is cut into the ledger at this age, less often while the region has been isolated for half a day and more" min:"1s" max:"24h"`
-	CutAmount         int64         `yaml:"cut_amount" doc:"usage is cut into the ledger when it has cost so many micro-units of its currency; 0: at no amount" min:"0" max:"1_000_000_000_000_000"`
-	StaleAfter        time.Duration `yaml:"stale_after" doc:"a session that was silent for so long is closed" min:"1m" max:"168h"`
-	TombstoneLife     time.Duration `yaml:"tombstone_life" doc:"closed sessions are remembered for so long; what is later is recorded and not charged" min:"1h" max:"8760h"`
-	ReservationTTL    time.Duration `yaml:"reservation_ttl" doc:"a reservation that no Start adopts ends after this" min:"1s" max:"1h"`
-	MaxBacklogEntries int64         `yaml:"max_backlog_entries" doc:"unacknowledged entries at which new sessions are refused" min:"1" max:"10_000_000_000"`
-	DuePerTick        int64         `yaml:"due_per_tick" doc:"due items that one tick handles" min:"1" max:"1_000_000"`
-	MaxBacklogMiB     int64         `yaml:"max_backlog_mib" doc:"size of the unacknowledged entries at which new sessions are refused" min:"1" max:"10_000_000"`
-	MaxBacklogAge     time.Duration `yaml:"max_backlog_age" doc:"age of the oldest unacknowledged entry at which new sessions are refused" min:"1h" max:"8760h"`
-	MaxTombstones     int64         `yaml:"max_tombstones" doc:"closed sessions and sales of events that are remembered; beyond it reports of new sessions are recorded and not charged, and sales stop at three quarters of it" min:"1" max:"1_000_000_000"`
-	MaxSessions       int64         `yaml:"max_sessions" doc:"open sessions of the region; reports of more are recorded and not charged" min:"1" max:"100_000_000"`
-	RenewalSpread     time.Duration `yaml:"renewal_spread" doc:"renewals that fall due at one instant are spread over so long; service goes on" min:"0s" max:"24h"`
-	RenewalsPerHour   int64         `yaml:"renewals_per_hour" doc:"renewals in an hour of region time; beyond it none is charged until a person raises the bound; 0: one for each subscription, and 100" min:"0" max:"1_000_000_000"`
-	MaxNASSessions    int64         `yaml:"max_nas_sessions" doc:"the same, of one NAS" min:"1" max:"100_000_000"`
+	CutAge            time.Duration `yaml:"cut_age" doc:"age at which the usage of a session is written to the ledger as a partial record; longer once the region has been isolated for half a day" min:"1s" max:"24h"`
+	CutAmount         int64         `yaml:"cut_amount" doc:"cost, in millionths of the currency, at which a partial record is written; 0 turns this off" min:"0" max:"1_000_000_000_000_000"`
+	StaleAfter        time.Duration `yaml:"stale_after" doc:"a session without accounting requests for this long is closed" min:"1m" max:"168h"`
+	TombstoneLife     time.Duration `yaml:"tombstone_life" doc:"how long closed sessions are remembered; usage that arrives later is recorded but not charged" min:"1h" max:"8760h"`
+	ReservationTTL    time.Duration `yaml:"reservation_ttl" doc:"how long the reservation of a login waits for its Accounting-Start" min:"1s" max:"1h"`
+	MaxBacklogEntries int64         `yaml:"max_backlog_entries" doc:"number of ledger entries not yet acknowledged by the centre at which new sessions are refused" min:"1" max:"10_000_000_000"`
+	DuePerTick        int64         `yaml:"due_per_tick" doc:"most scheduled items, such as renewals and expiries, that one tick handles" min:"1" max:"1_000_000"`
+	MaxBacklogMiB     int64         `yaml:"max_backlog_mib" doc:"size in MiB of the unacknowledged ledger entries at which new sessions are refused" min:"1" max:"10_000_000"`
+	MaxBacklogAge     time.Duration `yaml:"max_backlog_age" doc:"age of the oldest unacknowledged ledger entry at which new sessions are refused" min:"1h" max:"8760h"`
+	MaxTombstones     int64         `yaml:"max_tombstones" doc:"most closed sessions and charged events that are remembered; beyond it, usage of new sessions is recorded but not charged, and events are refused from 75% of it" min:"1" max:"1_000_000_000"`
+	MaxSessions       int64         `yaml:"max_sessions" doc:"most open sessions in the region; usage of further sessions is recorded but not charged" min:"1" max:"100_000_000"`
+	RenewalSpread     time.Duration `yaml:"renewal_spread" doc:"renewals due at the same instant are spread over this long, while service continues" min:"0s" max:"24h"`
+	RenewalsPerHour   int64         `yaml:"renewals_per_hour" doc:"most renewals per hour; beyond it, none is charged until the limit is raised; 0 means the number of subscriptions plus 100" min:"0" max:"1_000_000_000"`
+	MaxNASSessions    int64         `yaml:"max_nas_sessions" doc:"most open sessions of one NAS; usage of further sessions is recorded but not charged" min:"1" max:"100_000_000"`
 }
 
 // DefaultEdge returns the documented defaults; who, where and the keys are the
@@ -159,7 +159,7 @@ func LoadEdge(path string, environ []string) (edge.Config, logging.Config, error
 		l.fault("raft_log", "write wal or boltdb")
 	}
 	if cfg.MemoryLimit = s.MemoryLimitMiB << 20; s.MemoryLimitMiB != 0 && s.MemoryLimitMiB < 64 {
-		l.fault("memory_limit_mib", "an empty node needs as much: give at least 64, or 0 for three quarters of what there is")
+		l.fault("memory_limit_mib", "too little even for an empty node: give at least 64, or 0 for 75%% of the available memory")
 	}
 	if cfg.MemoryLimit == 0 {
 		cfg.MemoryLimit = memoryShare()

@@ -74,7 +74,7 @@ func (fs *faults) err() error {
 	var out []error
 	for i, f := range fs.found {
 		if i == maxFaults {
-			out = append(out, fmt.Errorf("%s: %d faults more", fs.file, len(fs.found)-i))
+			out = append(out, fmt.Errorf("%s: %d more errors", fs.file, len(fs.found)-i))
 			break
 		}
 		out = append(out, f)

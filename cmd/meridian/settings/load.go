@@ -25,15 +25,15 @@ const maxFile = 1 << 20
 
 // Identity names the PEM files of a process's certificate.
 type Identity struct {
-	Cert string `yaml:"cert" doc:"certificate of this process, PEM" is:"file" need:"keys/own.crt"`
-	Key  string `yaml:"key" doc:"its key, PEM, mode 0600" is:"secret file" need:"keys/own.key"`
-	CA   string `yaml:"ca" doc:"certificate of the authority that both sides trust, PEM" is:"file" need:"keys/ca.crt"`
+	Cert string `yaml:"cert" doc:"certificate of this process, in PEM" is:"file" need:"keys/own.crt"`
+	Key  string `yaml:"key" doc:"private key of the certificate, in PEM" is:"secret file" need:"keys/own.key"`
+	CA   string `yaml:"ca" doc:"certificate of the installation's CA, in PEM" is:"file" need:"keys/ca.crt"`
 }
 
 // Log says how the process logs.
 type Log struct {
-	Level  string `yaml:"level" doc:"least level that is logged" is:"debug|info|warn|error"`
-	Format string `yaml:"format" doc:"text for people, json for machines" is:"text|json"`
+	Level  string `yaml:"level" doc:"lowest level that is logged" is:"debug|info|warn|error"`
+	Format string `yaml:"format" doc:"log format" is:"text|json"`
 }
 
 func defaultLog() Log {
@@ -56,7 +56,7 @@ type loader struct {
 func load(path string, environ []string, prefix string, into any) (*loader, error) {
 	f, err := os.Open(path)
 	if err != nil {
-		return nil, fmt.Errorf("read configuration: %w: name the file by --config, --print-defaults shows its fields", err)
+		return nil, fmt.Errorf("read configuration: %w: name the file with --config; --print-defaults prints a template", err)
 	}
 	defer f.Close()
 	data, err := io.ReadAll(io.LimitReader(f, maxFile+1))
@@ -64,7 +64,7 @@ func load(path string, environ []string, prefix string, into any) (*loader, erro
 		return nil, fmt.Errorf("read configuration %s: %w", path, err)
 	}
 	if len(data) > maxFile {
-		return nil, fmt.Errorf("configuration %s has more than %d octets: this is not a configuration file", path, maxFile)
+		return nil, fmt.Errorf("configuration %s is larger than %d bytes: check that --config names the right file", path, maxFile)
 	}
 	abs, err := filepath.Abs(path)
 	if err != nil {
@@ -161,7 +161,7 @@ func secret(path string) (string, error) {
 		return "", fmt.Errorf("%w: create it with mode 0600", err)
 	}
 	if info.Size() > 4096 {
-		return "", fmt.Errorf("%s has %d octets: it should hold one line", path, info.Size())
+		return "", fmt.Errorf("%s has %d bytes: it should hold one line", path, info.Size())
 	}
 	data, err := os.ReadFile(path)
 	if err != nil {

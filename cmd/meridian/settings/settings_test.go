@@ -260,8 +260,8 @@ F:30: disk.stall_after: "1ms": allowed are 100ms to 1m
 F:30: disk.reserve_mib: "20": disk.low_mib is 10: make it at most that, so that new work ends first
 environment: MERIDIAN_EDGE_HTP: no such variable: unset it; perhaps MERIDIAN_EDGE_HTTP is meant
 environment: MERIDIAN_EDGE_STALE_AFTER: "soon": write a duration with its unit, e.g. 10s
-F: identity.ca: must be given: certificate of the authority that both sides trust, PEM, e.g. keys/ca.crt
-F: gossip_key_file: must be given: 32 octets in hexadecimal, the same on all nodes; a second line while the key is changed, e.g. keys/north.gossip`)
+F: identity.ca: must be given: certificate of the installation's CA, in PEM, e.g. keys/ca.crt
+F: gossip_key_file: must be given: file with 32 bytes in hexadecimal, the same on all nodes; it has a second line during a key change, e.g. keys/north.gossip`)
 }
 
 // TestAPIInClearText: tokens and balances leave the machine by TLS only.
@@ -309,10 +309,10 @@ F:4: region_ring_files.west: "west.ring": stat DIR/west.ring: no such file or di
 		{"alias", "x: &x acme\ncluster: *x\n" + strings.TrimPrefix(goodCentral, "cluster: acme\n"), `F:1: x: no such field: take it out; --print-defaults shows all fields
 F:2: cluster: anchors, aliases and tags are not read here: write the value out`},
 		{"a list", "- cluster\n", `F:1: write fields here, each as name: value
-F: cluster: must be given: name of the installation, the same at the centre and in all its regions, e.g. acme
-F: identity.cert: must be given: certificate of this process, PEM, e.g. keys/own.crt
-F: identity.key: must be given: its key, PEM, mode 0600, e.g. keys/own.key
-F: identity.ca: must be given: certificate of the authority that both sides trust, PEM, e.g. keys/ca.crt
+F: cluster: must be given: name of the installation; the centre and all its regions must use the same, e.g. acme
+F: identity.cert: must be given: certificate of this process, in PEM, e.g. keys/own.crt
+F: identity.key: must be given: private key of the certificate, in PEM, e.g. keys/own.key
+F: identity.ca: must be given: certificate of the installation's CA, in PEM, e.g. keys/ca.crt
 F: store_url: neither it nor store_url_file is given: name the database, e.g. postgresql://meridian@127.0.0.1:26257/meridian`},
 	} {
 		path := write(t, dir, "centre.yaml", c.text)
@@ -330,7 +330,7 @@ func TestTheFileItself(t *testing.T) {
 		t.Error(err)
 	}
 	_, _, err = LoadEdge(write(t, t.TempDir(), "big.yaml", strings.Repeat("#", maxFile+1)), nil)
-	if err == nil || !strings.Contains(err.Error(), "octets") {
+	if err == nil || !strings.Contains(err.Error(), "bytes") {
 		t.Error(err)
 	}
 }
