@@ -19,7 +19,7 @@ import (
 )
 
 // patience is how long a step may take on a busy machine.
-const patience = 3 * time.Minute
+const patience = 90 * time.Second
 
 // host is a machine for a test: a network namespace and a working directory, with
 // meridian on its PATH.

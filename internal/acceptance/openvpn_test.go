@@ -1,11 +1,9 @@
 package acceptance
 
 import (
-	"fmt"
+	binenc "encoding/binary"
 	"io"
 	"net"
-	"os"
-	"path/filepath"
 	"strings"
 	"syscall"
 	"testing"
@@ -32,8 +30,6 @@ status status.log 1
 status-version 1
 keepalive 2 60
 plugin /usr/lib/openvpn/radiusplugin.so radiusplugin.cnf
-script-security 2
-client-disconnect "/bin/sh record.sh"
 `
 	openVPNPlugin = `NAS-Identifier=OpenVPN
 Service-Type=5
@@ -57,8 +53,7 @@ sharedsecret=my-radius-secret
 	connected     = "Initialization Sequence Completed"
 )
 
-// startOpenVPN runs a server that uses RADIUS, and gives the client its CA. The server
-// appends its own byte counts of each finished session to the file "sessions".
+// startOpenVPN runs a server that uses RADIUS, and gives the client its CA.
 func startOpenVPN(t *testing.T, server, client *host) {
 	t.Helper()
 	ca, err := identity.NewCA("vpn", time.Now(), time.Hour)
@@ -75,9 +70,40 @@ func startOpenVPN(t *testing.T, server, client *host) {
 	client.write("ca.crt", string(ca.Certificate()))
 	server.write("server.conf", openVPNServer)
 	server.write("radiusplugin.cnf", openVPNPlugin)
-	server.write("record.sh", `echo "$bytes_received $bytes_sent" >> sessions`)
 	server.run("mkdir ccd")
 	server.start("openvpn --config server.conf").prints(t, connected, patience)
+}
+
+// captureStops reads accounting packets off the host's loopback, independently of
+// Meridian. The returned function waits for the Stops of n sessions and returns the
+// octets that each reported.
+func captureStops(t *testing.T, h *host) func(n int) map[string]int64 {
+	var raw net.PacketConn
+	h.inside(func() (err error) { raw, err = net.ListenPacket("ip4:udp", "127.0.0.1"); return err })
+	t.Cleanup(func() { raw.Close() })
+	return func(n int) map[string]int64 {
+		const udpHeader, radiusHeader, statusType, inOctets, outOctets, sessionID, stop = 8, 20, 40, 42, 43, 44, 2
+		raw.SetDeadline(time.Now().Add(patience))
+		octets, buffer := map[string]int64{}, make([]byte, 1<<16)
+		for len(octets) < n {
+			size, _, err := raw.ReadFrom(buffer)
+			if err != nil {
+				t.Fatalf("saw the Stops %v: %v", octets, err)
+			}
+			if binenc.BigEndian.Uint16(buffer[2:]) != 1813 {
+				continue
+			}
+			values := map[byte][]byte{}
+			for rest := buffer[udpHeader+radiusHeader : size]; len(rest) > 0; rest = rest[rest[1]:] {
+				values[rest[0]] = rest[2:rest[1]]
+			}
+			number := func(attribute byte) int64 { return int64(binenc.BigEndian.Uint32(values[attribute])) }
+			if number(statusType) == stop {
+				octets[string(values[sessionID])] = number(inOctets) + number(outOctets)
+			}
+		}
+		return octets
+	}
 }
 
 // echoThroughTunnel sends size bytes to the server's end of the tunnel and back.
@@ -121,6 +147,7 @@ func TestOpenVPNIsCharged(t *testing.T) {
 		t.Errorf("the imported customers are %s", customers)
 	}
 
+	reported := captureStops(t, server)
 	startOpenVPN(t, server, client)
 	client.write("login", "ivan\nivan-password\n")
 	// The second client starts at once, while the server still holds the dead session.
@@ -128,23 +155,22 @@ func TestOpenVPNIsCharged(t *testing.T) {
 		vpn := client.start(openVPNClient)
 		vpn.prints(t, connected, patience)
 		echoThroughTunnel(t, server, client, 1_000_000)
+		// The plugin reports the counters of the status file, which is written once a second.
+		eventually(t, patience, func() error {
+			_, err := server.try(`grep -E '^ivan,[^,]*,[0-9]{7},[0-9]{7},' status.log`)
+			return err
+		})
 		vpn.signal(end)
 		vpn.wait(t, patience)
 	}
 
 	var charge amounts.Amount
-	eventually(t, patience, func() error {
-		sessions, _ := os.ReadFile(filepath.Join(server.dir, "sessions"))
-		var in, out [2]int64
-		if _, err := fmt.Sscan(string(sessions), &in[0], &out[0], &in[1], &out[1]); err != nil {
-			return fmt.Errorf("OpenVPN has not ended both sessions: %q", sessions)
+	stopped := reported(2)
+	for session, octets := range stopped {
+		if octets < 2_000_000 {
+			t.Errorf("OpenVPN reported %d bytes for session %s, which moved 2 MB", octets, session)
 		}
-		// At 0.01 EUR per MB, 100 bytes cost one micro-unit. Each session is rounded down.
-		charge = amounts.Amount((in[0]+out[0])/100 + (in[1]+out[1])/100)
-		return nil
-	})
-	if charge < 40_000 {
-		t.Fatalf("OpenVPN counted less than the 4 MB that were moved: they cost %d micro-units", charge)
+		charge += amounts.Amount(octets / 100) // at 0.01 EUR per MB, 100 bytes cost one micro-unit
 	}
 	server.statementIs("ivan", charge.String(), (12_500_000 - charge).String())
 
