@@ -160,10 +160,10 @@ func tamperings() []tampering {
 		{"an entry dropped", sql(`DELETE FROM ledger_entries WHERE seq = 4`),
 			map[string]string{"V5": "entry north/1/5 follows 1/3: 1 entries are missing", "V1": "a-u1/cash"}},
 		{"the last entry dropped", sql(`DELETE FROM ledger_entries WHERE seq = 6`),
-			map[string]string{"V5": "region north: the cursor stands at 1/6", "V7": "journal entry/north/1/6 is of no entry", "V1": "T is 2070000 at the centre, its entries sum to 2000000"}},
+			map[string]string{"V5": "region north: the cursor is at 1/6", "V7": "journal entry/north/1/6 has no ledger entry", "V1": "T is 2070000 at the centre, its entries sum to 2000000"}},
 		{"an entry doubled", sql(`INSERT INTO ledger_entries (region, epoch, seq, raw, hash, kind, account, subscription, bucket, unit, amount, at_us, session, cut, ref, suspense)
 			SELECT region, epoch, 7, raw, hash, kind, account, subscription, bucket, unit, amount, at_us, session, cut, ref, suspense FROM ledger_entries WHERE seq = 2`),
-			map[string]string{"V5": "entry north/1/7: stored hash is", "V1": "a-u1/cash", "V7": "entry/north/1/7"}},
+			map[string]string{"V5": "entry north/1/7: the stored hash is", "V1": "a-u1/cash", "V7": "entry/north/1/7"}},
 		{"an entry inserted at the end, chained, and the cursor moved", func(t *testing.T, s *sqlWorld) {
 			s.edge.Add(storetest.Moved(journal.KindReturned, "u1", 1))
 			defer func() { s.edge.Raw, s.edge.Hashes = s.edge.Raw[:6], s.edge.Hashes[:7] }()
@@ -171,7 +171,7 @@ func tamperings() []tampering {
 				SELECT region, epoch, 7, $1, $2, kind, account, subscription, bucket, unit, 1, at_us + 3000000, session, cut, ref, suspense FROM ledger_entries WHERE seq = 4`, s.edge.Raw[6], s.edge.Hashes[7][:])
 			s.exec(t, `UPDATE epochs SET seq = 7, hash = $1`, s.edge.Hashes[7][:])
 		}, map[string]string{"V1": "lease a-u1/cash of region north, epoch 1: X is 250000 at the centre, its entries sum to 250001"}},
-		{"the cursor moved back", sql(`UPDATE epochs SET seq = 5`), map[string]string{"V5": "region north: the cursor stands at 1/5"}},
+		{"the cursor moved back", sql(`UPDATE epochs SET seq = 5`), map[string]string{"V5": "region north: the cursor is at 1/5"}},
 		{"a balance row altered", sql(`UPDATE ledger_balances SET amount = amount + 3 WHERE account = 'income/recurring' AND slot = (SELECT min(slot) FROM ledger_balances WHERE account = 'income/recurring')`),
 			map[string]string{"V7": "balance of income/recurring in EUR is -1999997, its postings sum to -2000000: off by 3"}},
 		{"a journal edited on one side", sql(`UPDATE postings SET amount = amount + 1 WHERE source = 'entry/north/1/6' AND amount > 0`),
@@ -182,7 +182,7 @@ func tamperings() []tampering {
 			map[string]string{"V7": "EUR is 2070000, its postings sum to 2000000: off by 70000", "V1": "account a-u1 in EUR"}},
 		{"a feed row skipped", sql(`DELETE FROM feed_rows WHERE number = 2`), map[string]string{"V9": "feed row"}},
 		{"a lease's total altered", sql(`UPDATE leases SET spent = spent - 5`), map[string]string{"V1": "lease a-u1/cash of region north, epoch 1: S is 1999995 at the centre"}},
-		{"a bucket's credit altered", sql(`UPDATE buckets SET credited = credited + 7`), map[string]string{"V1": "account a-u1 in EUR: its buckets say 10000007 credited"}},
+		{"a bucket's credit altered", sql(`UPDATE buckets SET credited = credited + 7`), map[string]string{"V1": "account a-u1 in EUR: its buckets show 10000007 credited"}},
 		{"a signed head altered", alterHead, map[string]string{"V5": "kept at the centre"}},
 		{"a hold removed by hand leaves the head that contradicts", func(t *testing.T, s *sqlWorld) {
 			forged := storetest.NewEdge("north")

@@ -77,7 +77,7 @@ func (a *audit) keepRecord(s *WitnessSession, c, quarantined Counters, open bool
 // acknowledged.
 func (a *audit) checkWitness() {
 	if a.witness == nil {
-		a.v3.note("no witness was given: only the client knows what was acknowledged to it")
+		a.v3.note("no --witness was given, and only the client knows what was acknowledged to it")
 		return
 	}
 	var newest int64 // region time
@@ -94,18 +94,18 @@ func (a *audit) checkWitness() {
 			a.notLost(s, r, newest)
 		}
 	}
-	a.v3.note("%d sessions are in ledger or live state with all that was acknowledged of them", a.v3.checked)
+	a.v3.note("%d sessions have all their acknowledged usage in the ledger or live state", a.v3.checked)
 	if a.unknown > 0 {
 		a.v3.note("%d sessions could not be looked up: no node of their region was reached", a.unknown)
 	}
 	if a.stray > 0 {
-		a.v3.note("%d sessions are not the witness's", a.stray)
+		a.v3.note("%d sessions are not in the witness file", a.stray)
 	}
 	if a.ended > 0 {
-		a.v3.note("%d sessions of ended epochs lack what was acknowledged of them: their region's disks were lost", a.ended)
+		a.v3.note("%d sessions of ended epochs lack acknowledged usage, because their region's disks were lost", a.ended)
 	}
 	if a.forgotten > 0 {
-		a.v3.note("%d sessions without usage are older than closed sessions are remembered", a.forgotten)
+		a.v3.note("%d sessions without usage are older than the retention of closed sessions", a.forgotten)
 	}
 }
 
@@ -131,15 +131,15 @@ func (a *audit) notLost(s *WitnessSession, r *recorded, newest int64) {
 		a.ended++
 		return
 	case less:
-		a.v3.fail("session %s: %d/%d octets and %d s were acknowledged, ledger and live state hold %d/%d and %d s: acknowledged usage is lost",
+		a.v3.fail("session %s: %d/%d octets and %d s were acknowledged, but the ledger and live state hold %d/%d and %d s: acknowledged usage is lost",
 			s.Key, s.Acked.In, s.Acked.Out, s.Acked.Seconds, held.In, held.Out, held.Seconds)
 	case !r.found && newest-s.LastAcked > a.opt.TombstoneSeconds:
 		a.forgotten++
 		return
 	case !r.found:
-		a.v3.fail("session %s: %d requests were acknowledged, neither ledger nor live state knows it: an acknowledged session is lost", s.Key, s.Acks)
+		a.v3.fail("session %s: %d requests were acknowledged, but it is in neither the ledger nor the live state: an acknowledged session is lost", s.Key, s.Acks)
 	case s.Stopped && r.open:
-		a.v3.fail("session %s: its Stop was acknowledged, and it is still open: an acknowledged Stop is lost", s.Key)
+		a.v3.fail("session %s: its Stop was acknowledged, but it is still open: an acknowledged Stop is lost", s.Key)
 	}
 	a.v3.checked++
 }
@@ -152,11 +152,11 @@ func (a *audit) chargedOnce(s *WitnessSession, r *recorded) {
 	a.v2.checked++
 	most := r.total
 	if most.In > s.Sent.In || most.Out > s.Sent.Out || most.Seconds > s.Sent.Seconds {
-		a.v2.fail("session %s: its client sent %d/%d octets and %d s at most, %d/%d and %d s are recorded in %d sessions: usage is charged twice",
+		a.v2.fail("session %s: its client sent at most %d/%d octets and %d s, but %d/%d and %d s are recorded in %d sessions: usage is charged twice",
 			s.Key, s.Sent.In, s.Sent.Out, s.Sent.Seconds, most.In, most.Out, most.Seconds, r.keys)
 	}
 	if q := r.tolerated; q.In > s.Sent.In || q.Out > s.Sent.Out || q.Seconds > s.Sent.Seconds {
-		a.v2.fail("session %s: its client sent %d/%d octets and %d s at most, %d/%d and %d s are in quarantine", s.Key, s.Sent.In, s.Sent.Out, s.Sent.Seconds, q.In, q.Out, q.Seconds)
+		a.v2.fail("session %s: its client sent at most %d/%d octets and %d s, but %d/%d and %d s are in quarantine", s.Key, s.Sent.In, s.Sent.Out, s.Sent.Seconds, q.In, q.Out, q.Seconds)
 	}
 }
 
@@ -165,7 +165,7 @@ func (a *audit) chargedOnce(s *WitnessSession, r *recorded) {
 func (a *audit) checkAutonomy() {
 	v := &a.v8
 	if a.witness == nil {
-		v.note("no witness was given: only the client knows what was answered to it")
+		v.note("no --witness was given, and only the client knows which responses it got")
 		return
 	}
 	for _, name := range []string{PhaseLinkCut, PhaseCentreKilled} {
@@ -177,11 +177,11 @@ func (a *audit) checkAutonomy() {
 		v.checked += p.Accepts + p.Acked
 		switch timeouts := p.AuthTimeouts + p.AcctTimeouts; {
 		case p.Accepts == 0:
-			v.fail("phase %s: no login was accepted (%d refused, %d timed out): the region does not live without the centre", name, p.Rejects, p.AuthTimeouts)
+			v.fail("phase %s: no login was accepted (%d refused, %d timed out): the region did not work without the centre", name, p.Rejects, p.AuthTimeouts)
 		case p.Acked == 0:
-			v.fail("phase %s: no accounting request was acknowledged (%d timed out): the region does not live without the centre", name, p.AcctTimeouts)
+			v.fail("phase %s: no accounting request was acknowledged (%d timed out): the region did not work without the centre", name, p.AcctTimeouts)
 		case timeouts > 0:
-			v.fail("phase %s: %d logins and %d accounting requests timed out, beside %d accepted and %d acknowledged: the region noticed that the centre was away", name, p.AuthTimeouts, p.AcctTimeouts, p.Accepts, p.Acked)
+			v.fail("phase %s: %d logins and %d accounting requests timed out (%d accepted, %d acknowledged): the centre's outage affected the region", name, p.AuthTimeouts, p.AcctTimeouts, p.Accepts, p.Acked)
 		}
 		v.note("%s: %d logins accepted, %d requests acknowledged, no timeout", name, p.Accepts, p.Acked)
 	}

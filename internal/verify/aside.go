@@ -63,7 +63,7 @@ func (w *walk) paidAside(e *journal.Entry) {
 	}
 	for _, name := range sortedKeys(left) {
 		if n := left[name]; !n.isZero() {
-			w.a.v2.fail("%s: usage record %d of session %s: component %s prices %s units more than allowances gave at its prices", w.here(), u.Number, e.Session, name, n)
+			w.a.v2.fail("%s: usage record %d of session %s: component %s prices %s units more than the allowances that are rated by it covered", w.here(), u.Number, e.Session, name, n)
 		}
 	}
 }

@@ -129,7 +129,7 @@ func (b *bill) price(p *journal.UsagePart) *big.Int {
 		b.take(&priced[i], &ahead)
 	}
 	if rest := t.Covered - (t.Quantity - t.Free + t.Lost); !b.volume() && (rest < 0 || rest > ahead+b.lost) && b.odd == "" {
-		b.odd = fmt.Sprintf("%d units are charged beyond those used, of steps that have %d at most", rest, ahead)
+		b.odd = fmt.Sprintf("%d units are charged beyond those used, but the billing steps allow at most %d", rest, ahead)
 	}
 	return b.charged()
 }

@@ -28,7 +28,7 @@ func (w *walk) bonus(e *journal.Entry) {
 	w.a.v2.checked++
 	if e.Kind == journal.KindBonus {
 		if b.at != "" {
-			w.a.v2.fail("%s gives %d for payment %s by %s, %s had given %s: a payment brings its bonus twice", w.here(), e.Amount, e.Ref, e.Detail, b.at, b.given)
+			w.a.v2.fail("%s credits a bonus of %d for payment %s by %s, but %s already credited %s: the bonus is paid twice", w.here(), e.Amount, e.Ref, e.Detail, b.at, b.given)
 		}
 		b.at, b.given = w.here(), b.given.plus(e.Amount)
 		return
@@ -44,7 +44,7 @@ func (a *audit) checkBonuses() {
 	}
 	for _, k := range slices.SortedFunc(maps.Keys(a.bonuses), less) {
 		if b := a.bonuses[k]; b.given.minus(b.back).negative() {
-			a.v2.fail("%s takes of the bonus for payment %s by %s back: in all %s of %s that was given", b.taken, k.payment, k.promotion, b.back, b.given)
+			a.v2.fail("%s reverses the bonus for payment %s by %s: %s is reversed in total, but only %s was credited", b.taken, k.payment, k.promotion, b.back, b.given)
 		}
 	}
 }

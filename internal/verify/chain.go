@@ -82,15 +82,15 @@ func (w *walk) stored(epoch, seq uint64, raw []byte, hash journal.Hash) {
 	a.v5.checked++
 	if epoch != w.epoch {
 		if epoch < w.epoch || epoch > w.region.Epoch {
-			a.v5.fail("%s: epoch %d follows epoch %d, and the centre issued %d at most", w.place(epoch, seq), epoch, w.epoch, w.region.Epoch)
+			a.v5.fail("%s: epoch %d follows epoch %d, but the newest epoch that the centre issued is %d", w.place(epoch, seq), epoch, w.epoch, w.region.Epoch)
 		}
 		w.beginEpoch(epoch)
 	}
 	if seq != w.seq+1 {
-		a.v5.fail("%s follows %d/%d: %d entries are missing or out of order: the ledger is not dense", w.place(epoch, seq), epoch, w.seq, int64(seq)-int64(w.seq)-1)
+		a.v5.fail("%s follows %d/%d: %d entries are missing or out of order: the ledger has a gap", w.place(epoch, seq), epoch, w.seq, int64(seq)-int64(w.seq)-1)
 	}
 	if want := journal.Chain(w.hash, raw); want != hash {
-		a.v5.fail("%s: stored hash is %s, the entry chains to %s: an entry at or before it was changed", w.place(epoch, seq), short(hash), short(want))
+		a.v5.fail("%s: the stored hash is %s, but the computed hash is %s: this entry or an earlier one was changed", w.place(epoch, seq), short(hash), short(want))
 	}
 	w.seq, w.hash = seq, hash
 	w.compareHashes(hash)
@@ -107,12 +107,12 @@ func (w *walk) compareHashes(hash journal.Hash) {
 		if w.seq == r.Acked {
 			r.acked = true
 			if r.AckedHash != hash {
-				w.a.v5.fail("%s: %s had hash %s acknowledged, the centre stores %s: the ledger was changed after it", w.place(w.epoch, w.seq), r.label, short(r.AckedHash), short(hash))
+				w.a.v5.fail("%s: %s had hash %s acknowledged, but the centre stores %s: the ledger was changed afterwards", w.place(w.epoch, w.seq), r.label, short(r.AckedHash), short(hash))
 			}
 			continue
 		}
 		if i := w.seq - r.Acked - 1; i < uint64(len(r.hashes)) && r.hashes[i] != hash {
-			w.a.v5.fail("%s: %s has hash %s, the centre stores %s: the two ledgers part here", w.place(w.epoch, w.seq), r.label, short(r.hashes[i]), short(hash))
+			w.a.v5.fail("%s: %s has hash %s, but the centre stores %s: the two ledgers diverge here", w.place(w.epoch, w.seq), r.label, short(r.hashes[i]), short(hash))
 		}
 	}
 }
@@ -128,12 +128,12 @@ func (w *walk) take(raw []byte) {
 		w.arrive()
 		return
 	case e.Region != w.region.Name || e.Epoch != w.epoch || e.Seq != w.seq:
-		a.v5.fail("%s says that it is %s: it was moved", w.place(w.epoch, w.seq), w.placeOf(&e))
+		a.v5.fail("%s identifies itself as %s: it was moved", w.place(w.epoch, w.seq), w.placeOf(&e))
 	}
 	if first := w.seq == 1; first != (e.Kind == journal.KindEpoch) {
-		a.v5.fail("%s is of kind %s: the first entry of an epoch and no other opens it", w.place(w.epoch, w.seq), e.Kind)
+		a.v5.fail("%s is of kind %s: an epoch's first entry, and only that one, must open the epoch", w.place(w.epoch, w.seq), e.Kind)
 	} else if want := fmt.Sprintf("%x", w.previous); first && e.Ref != want {
-		a.v5.fail("%s names %.16s… as the last hash of the epoch before, it is %.16s…", w.place(w.epoch, w.seq), e.Ref, want)
+		a.v5.fail("%s gives %.16s… as the previous epoch's last hash, but that hash is %.16s…", w.place(w.epoch, w.seq), e.Ref, want)
 	}
 	w.newestAt = e.At
 	if e.Kind == journal.KindEpoch && e.Epoch > 1 {
@@ -216,9 +216,9 @@ func (w *walk) checkCursor() {
 	r := w.region
 	switch {
 	case w.epoch == r.Epoch && (r.Seq != w.seq || r.Hash != w.hash):
-		w.a.v5.fail("region %s: the cursor stands at %d/%d with hash %s, the last entry stored is %d with %s: the end of the ledger is not what was accepted", r.Name, r.Epoch, r.Seq, short(r.Hash), w.seq, short(w.hash))
+		w.a.v5.fail("region %s: the cursor is at %d/%d with hash %s, but the last stored entry is %d with %s: the end of the ledger differs from what was accepted", r.Name, r.Epoch, r.Seq, short(r.Hash), w.seq, short(w.hash))
 	case w.epoch != r.Epoch && (r.Seq != 0 || r.Hash != journal.Hash{}):
-		w.a.v5.fail("region %s: the cursor stands at %d/%d, no entry of epoch %d is stored: %d are missing", r.Name, r.Epoch, r.Seq, r.Epoch, r.Seq)
+		w.a.v5.fail("region %s: the cursor is at %d/%d, but no entry of epoch %d is stored: %d are missing", r.Name, r.Epoch, r.Seq, r.Epoch, r.Seq)
 	}
 }
 
@@ -252,7 +252,7 @@ func (w *walk) compareNodes(r *report) {
 			continue
 		}
 		if i := w.seq - o.Acked - 1; i < uint64(len(o.hashes)) && o.hashes[i] != w.hash {
-			w.a.v6.fail("%s: %s has hash %s, %s has %s: the replicas part here", w.here(), o.label, short(o.hashes[i]), r.label, short(w.hash))
+			w.a.v6.fail("%s: %s has hash %s, %s has %s: the replicas diverge here", w.here(), o.label, short(o.hashes[i]), r.label, short(w.hash))
 		}
 	}
 }
@@ -267,11 +267,11 @@ func (w *walk) checkReached() {
 		case r.Epoch != w.epoch && !r.walked:
 			w.a.v5.note("%s is still in epoch %d", r.label, r.Epoch)
 		case r.Acked > w.region.Seq && r.Epoch == w.region.Epoch:
-			w.a.v5.fail("%s had %d/%d acknowledged, the centre's cursor stands at %d: %d acknowledged entries are lost at the centre", r.label, r.Epoch, r.Acked, w.region.Seq, r.Acked-w.region.Seq)
+			w.a.v5.fail("%s had %d/%d acknowledged, but the centre's cursor is at %d: %d acknowledged entries are lost at the centre", r.label, r.Epoch, r.Acked, w.region.Seq, r.Acked-w.region.Seq)
 		case !r.walked:
-			w.a.v5.fail("%s stands at %d/%d, the entries reach to %d only: its totals cannot be followed", r.label, r.Epoch, r.Seq, w.seq)
+			w.a.v5.fail("%s is at %d/%d, but the entries end at %d: its totals cannot be checked", r.label, r.Epoch, r.Seq, w.seq)
 		case r.Acked > 0 && !r.acked:
-			w.a.v5.fail("%s had %d/%d acknowledged, the centre stores no such entry", r.label, r.Epoch, r.Acked)
+			w.a.v5.fail("%s had %d/%d acknowledged, but the centre stores no such entry", r.label, r.Epoch, r.Acked)
 		}
 	}
 }
@@ -281,7 +281,7 @@ func (w *walk) checkReached() {
 func (a *audit) checkTail(r *report) {
 	place := func(seq uint64) string { return fmt.Sprintf("entry %s/%d/%d at %s", r.Region, r.Epoch, seq, r.label) }
 	if r.Acked > r.Seq || r.Seq == 0 {
-		a.v5.fail("%s: its ledger ends at %d/%d, and %d was acknowledged: no epoch entry, or a ledger that went back", r.label, r.Epoch, r.Seq, r.Acked)
+		a.v5.fail("%s: its ledger ends at %d/%d, but %d was acknowledged: the epoch entry is missing, or the ledger was rolled back", r.label, r.Epoch, r.Seq, r.Acked)
 		return
 	}
 	if r.Acked == 0 && r.AckedHash != (journal.Hash{}) {
@@ -291,18 +291,18 @@ func (a *audit) checkTail(r *report) {
 	for i, e := range r.Entries {
 		want := r.Acked + 1 + uint64(i)
 		if e.Seq != want {
-			a.v5.fail("%s stands where %d should: the node's segments are not dense", place(e.Seq), want)
+			a.v5.fail("%s is where entry %d should be: the node's segments have a gap", place(e.Seq), want)
 			return
 		}
 		hash = journal.Chain(hash, e.Raw)
 		r.hashes = append(r.hashes, hash)
 	}
 	if got := r.Acked + uint64(len(r.Entries)); got != r.Seq {
-		a.v5.fail("%s is the last, the ledger's head is %d: %d entries are not in the node's segments", place(got), r.Seq, int64(r.Seq)-int64(got))
+		a.v5.fail("%s is the last one stored, but the ledger ends at %d: %d entries are not in the node's segments", place(got), r.Seq, int64(r.Seq)-int64(got))
 		return
 	}
 	if hash != r.Head {
-		a.v5.fail("%s: the entries after %d chain to %s, the head is %s: an entry was changed on the node", place(r.Seq), r.Acked, short(hash), short(r.Head))
+		a.v5.fail("%s: the entries after %d hash to %s, but the ledger's last hash is %s: an entry was changed on the node", place(r.Seq), r.Acked, short(hash), short(r.Head))
 	}
 }
 

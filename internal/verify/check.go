@@ -144,7 +144,7 @@ func (a *audit) unread(what string, err error, checks ...*check) bool {
 		return false
 	}
 	for _, c := range checks {
-		c.fail("not checked: reading %s at the centre: %v; see that the store answers and run again", what, err)
+		c.fail("not checked: reading %s at the centre: %v; check that the database responds, then run again", what, err)
 	}
 	return true
 }
@@ -152,7 +152,7 @@ func (a *audit) unread(what string, err error, checks ...*check) bool {
 func (a *audit) readBuckets() {
 	err := a.centre.Buckets(a.ctx, func(b CentreBucket) error {
 		if a.buckets[b.ID] != nil {
-			a.v1.fail("bucket %s stands twice at the centre: its money would count twice", b.ID)
+			a.v1.fail("bucket %s appears twice at the centre: its money would count twice", b.ID)
 			return nil
 		}
 		a.bucketIDs = append(a.bucketIDs, b.ID)
@@ -200,7 +200,7 @@ func (a *audit) openReports(edges []EdgeReport) {
 		case region == nil:
 			a.v5.fail("%s: the centre knows no such region: its ledger cannot be compared", r.label)
 		case r.Epoch > region.Epoch:
-			a.v5.fail("%s is in epoch %d, the centre issued %d at most", r.label, r.Epoch, region.Epoch)
+			a.v5.fail("%s is in epoch %d, but the newest epoch that the centre issued is %d", r.label, r.Epoch, region.Epoch)
 		default:
 			a.checkTail(r)
 			a.reports[r.Region] = append(a.reports[r.Region], r)
@@ -219,50 +219,50 @@ func (a *audit) summarize() {
 	for _, list := range a.reports {
 		nodes += len(list)
 	}
-	edges := fmt.Sprintf("%d edge reports", nodes)
+	edges := fmt.Sprintf("%d nodes compared", nodes)
 	if nodes == 0 {
-		edges = "no edge was asked: live state was not compared"
+		edges = "no node was queried, so live state was not compared"
 	}
-	a.v1.note("%d buckets, three ways: journals, entries and leases agree; %s", len(a.bucketIDs), edges)
+	a.v1.note("%d buckets: journals, entries and leases agree; %s", len(a.bucketIDs), edges)
 	if !a.suspense.isZero() {
 		a.v1.note("%s in suspense, left by ended epochs", a.suspense)
 	}
 	if !a.epochLoss.isZero() {
-		a.v4.note("%s lost by ended epochs: released, and spent before they ended", a.epochLoss)
+		a.v4.note("%s written off for ended epochs: released to customers although already spent", a.epochLoss)
 	}
 	if a.late > 0 {
 		a.v1.note("%d late entries of ended epochs, %d of them not settled", a.late, a.unsettled)
 	}
 	if a.claimCount > 0 {
-		a.v1.note("%d claims, %s of them not served yet", a.claimCount, a.claimOpen)
+		a.v1.note("%d receivables, %s still unpaid", a.claimCount, a.claimOpen)
 	}
-	priced := "each priced a second time"
+	priced := "each priced again independently"
 	if len(a.opt.Offerings) == 0 {
-		priced = "their sums only: the catalog's prices were not given"
+		priced = "sums only, because the catalog's prices were not given"
 	} else if a.naked > 0 {
-		priced = fmt.Sprintf("%d of them without a version of the catalog", a.naked)
+		priced = fmt.Sprintf("%d of them without an offering version in the catalog", a.naked)
 	}
-	a.v2.note("%d usage records dense and contiguous, %s; %s", a.usageRecords, priced, edges)
+	a.v2.note("%d usage records without gaps or overlaps, %s; %s", a.usageRecords, priced, edges)
 	if a.witness == nil {
-		a.v2.note("no witness: what clients sent was not compared")
+		a.v2.note("no --witness, so the usage that clients sent was not compared")
 	}
-	a.v5.note("%d entries of %d regions chain; %s", a.v5.checked-a.met, len(a.regions), edges)
+	a.v5.note("the hash chain of %d entries in %d regions is intact; %s", a.v5.checked-a.met, len(a.regions), edges)
 	if a.again > 0 {
-		a.v5.note("%d heads signed twice at one log index of an ended epoch: nodes were restored from a backup, or others have their keys", a.again)
+		a.v5.note("%d checkpoints were signed twice at one log index of an ended epoch: nodes were restored from a backup, or someone else has their keys", a.again)
 	}
 	switch {
 	case a.heads == 0:
-		a.v5.note("no signed heads")
+		a.v5.note("no signed checkpoints")
 	case a.opt.VerifyHead == nil:
-		a.v5.note("%d signed heads match, %d wait for their entries; their signatures were not checked: no authority was given", a.heads-a.waiting-a.doubted, a.waiting)
+		a.v5.note("%d signed checkpoints match, %d wait for their entries; their signatures were not checked, because no --ca was given", a.heads-a.waiting-a.doubted, a.waiting)
 	default:
-		a.v5.note("%d signed heads match, %d wait for their entries", a.heads-a.waiting-a.doubted, a.waiting)
+		a.v5.note("%d signed checkpoints match, %d wait for their entries", a.heads-a.waiting-a.doubted, a.waiting)
 	}
 	if a.doubted > 0 {
-		a.v5.note("%d signed heads contradict late entries, which two persons judge: %s", a.doubted, a.doubts)
+		a.v5.note("%d signed checkpoints contradict late entries, which need dual approval: %s", a.doubted, a.doubts)
 	}
 	a.v7.note("%d journals balance and match their entries; %d entries in suspense", a.v7.checked, len(a.suspended))
-	a.v9.note("%d feed rows in order, %d orders answered once; %s", a.v9.checked, len(a.answered), edges)
+	a.v9.note("%d feed rows in order, %d orders with exactly one result; %s", a.v9.checked, len(a.answered), edges)
 	if nodes == 0 {
 		a.v4.note("%s", edges)
 	}

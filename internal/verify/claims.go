@@ -44,7 +44,7 @@ func (a *audit) checkClaims(b *CentreBucket, unleased wide) {
 	for _, c := range b.Claims {
 		a.claimCount++
 		if c.Served < 0 || c.Served > c.Amount {
-			a.v1.fail("claim %s on bucket %s: %d of %d are served", c.ID, b.ID, c.Served, c.Amount)
+			a.v1.fail("receivable %s on bucket %s: %d of %d are paid", c.ID, b.ID, c.Served, c.Amount)
 		}
 		open = open.plus(c.Amount).minus(wideOf(c.Served))
 		j := a.claims[c.ID]
@@ -53,11 +53,11 @@ func (a *audit) checkClaims(b *CentreBucket, unleased wide) {
 		}
 		delete(a.claims, c.ID)
 		if j.owed != wideOf(c.Amount) || j.served != wideOf(c.Served) {
-			a.v1.fail("claim %s on bucket %s says %d owed and %d served, its journals %s and %s", c.ID, b.ID, c.Amount, c.Served, j.owed, j.served)
+			a.v1.fail("receivable %s on bucket %s shows %d owed and %d paid, but its journals show %s and %s", c.ID, b.ID, c.Amount, c.Served, j.owed, j.served)
 		}
 	}
 	if open != (wide{}) && unleased != (wide{}) {
-		a.v1.fail("bucket %s: claims lack %s and %s are unleased: claims are served before anything else", b.ID, open, unleased)
+		a.v1.fail("bucket %s: receivables of %s are unpaid while %s is unleased: receivables must be paid first", b.ID, open, unleased)
 	}
 	a.claimOpen = a.claimOpen.sum(open)
 }
@@ -65,6 +65,6 @@ func (a *audit) checkClaims(b *CentreBucket, unleased wide) {
 // strayClaims finds journals of claims that the centre has no row of.
 func (a *audit) strayClaims() {
 	for _, id := range sortedKeys(a.claims) {
-		a.v1.fail("claim %s: journals say %s owed and %s served, the centre has no row of it", id, a.claims[id].owed, a.claims[id].served)
+		a.v1.fail("receivable %s: journals show %s owed and %s paid, but the centre has no row for it", id, a.claims[id].owed, a.claims[id].served)
 	}
 }

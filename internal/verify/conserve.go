@@ -62,7 +62,7 @@ func (a *audit) checkLease(b *CentreBucket, l *LeaseTotals, s *accountSum) {
 	s.owed = s.owed.plus(t.T).plus(t.B).minus(wideOf(t.P)).minus(wideOf(t.S))
 	s.owed = s.owed.minus(wideOf(held.T)).minus(wideOf(held.B)).plus(held.P).plus(held.S)
 	if n := wideOf(t.Low).plus(l.G); n.negative() {
-		a.v4.fail("entry %s/%d/%d: bucket %s had %d more spent and returned than taken in and borrowed, %d were granted in all: overspent by %s",
+		a.v4.fail("entry %s/%d/%d: bucket %s spent and returned %d more than it was credited locally and borrowed, but only %d was granted: overspent by %s",
 			l.Region, l.Epoch, t.LowSeq, b.ID, -t.Low, l.G, wide{}.minus(n))
 	}
 }
@@ -75,7 +75,7 @@ func (a *audit) checkWhole(b *CentreBucket) {
 		unleased = unleased.minus(wideOf(b.Leases[i].G)).plus(b.Leases[i].X).plus(b.Leases[i].Released)
 	}
 	if unleased.negative() {
-		a.v1.fail("bucket %s: unleased is %s: more was granted than credited, %d − %d, and returned", b.ID, unleased, b.Credited, b.Debited)
+		a.v1.fail("bucket %s: the unleased amount is %s: more was granted than was credited (%d − %d) and returned", b.ID, unleased, b.Credited, b.Debited)
 	}
 	a.checkClaims(b, unleased)
 	in, there := wideOf(b.Credited).minus(wideOf(b.Debited)), unleased
@@ -95,7 +95,7 @@ func (a *audit) checkWhole(b *CentreBucket) {
 		there = there.plus(p.available).plus(p.spent).sum(p.pending).sum(p.held)
 	}
 	if in != there {
-		a.v1.fail("bucket %s: %s were put in and %s are there (unleased %s): off by %s over centre, wire and regions", b.ID, in, there, unleased, there.minus(in))
+		a.v1.fail("bucket %s: %s was put in, but %s is accounted for (unleased %s): off by %s across the centre, the link and the regions", b.ID, in, there, unleased, there.minus(in))
 	}
 }
 
@@ -109,7 +109,7 @@ func (a *audit) checkReleased(b *CentreBucket, l *LeaseTotals) {
 		}
 	}
 	if l.Released != 0 && !ended {
-		a.v1.fail("lease %s of region %s, epoch %d: %d were released, and the epoch has not ended: what a region has is not the centre's", b.ID, l.Region, l.Epoch, l.Released)
+		a.v1.fail("lease %s of region %s, epoch %d: %d was released, but the epoch has not ended and the region still holds it", b.ID, l.Region, l.Epoch, l.Released)
 	}
 	if !ended {
 		return
@@ -145,12 +145,12 @@ func (a *audit) checkAccounts(sums map[BalanceKey]*accountSum) {
 			c = &central{}
 		}
 		if s.credited != c.credited || s.debited != c.debited {
-			a.v1.fail("account %s in %s: its buckets say %s credited and %s debited, the journals %s and %s: off by %s and %s",
+			a.v1.fail("account %s in %s: its buckets show %s credited and %s debited, but the journals show %s and %s: off by %s and %s",
 				k.Account, k.Unit, s.credited, s.debited, c.credited, c.debited, s.credited.minus(c.credited), s.debited.minus(c.debited))
 		}
 		owed := wide{}.minus(a.books[BalanceKey{journal.CustomerPrepaid + k.Account, k.Unit}])
 		if owed != s.owed {
-			a.v1.fail("account %s in %s: the books owe it %s, its buckets and entries come to %s: off by %s", k.Account, k.Unit, owed, s.owed, owed.minus(s.owed))
+			a.v1.fail("account %s in %s: the general ledger owes it %s, but its buckets and entries sum to %s: off by %s", k.Account, k.Unit, owed, s.owed, owed.minus(s.owed))
 		}
 	}
 }
@@ -168,6 +168,6 @@ func (a *audit) strayTotals() {
 		return cmp.Or(cmp.Compare(x.region, y.region), cmp.Compare(x.epoch, y.epoch), cmp.Compare(x.bucket, y.bucket))
 	})
 	for _, k := range keys {
-		a.v1.fail("lease %s of region %s, epoch %d: entries raise it, the centre has no row of it", k.bucket, k.region, k.epoch)
+		a.v1.fail("lease %s of region %s, epoch %d: entries change its totals, but the centre has no row for it", k.bucket, k.region, k.epoch)
 	}
 }

@@ -12,7 +12,7 @@ type point struct {
 // compareEdge compares a node with the ledger at the place where it stands.
 func (w *walk) compareEdge(r *report) {
 	granted, err := w.a.centre.GrantedAt(w.a.ctx, r.Region, r.Epoch, r.FeedVersion)
-	if w.a.unread("what was granted to "+r.Region, err, &w.a.v1) {
+	if w.a.unread("the grants to "+r.Region, err, &w.a.v1) {
 		return
 	}
 	w.compareBuckets(r, granted)
@@ -45,10 +45,10 @@ func (w *walk) compareBuckets(r *report, granted map[string]int64) {
 		}
 		w.compareTotals(r, b, granted[b.ID], &t)
 		if got := wideOf(b.U); got != pending[b.ID] {
-			v.fail("bucket %s at %s: U is %s, its sessions have %s pending: off by %s", b.ID, r.label, got, pending[b.ID], got.minus(pending[b.ID]))
+			v.fail("bucket %s at %s: the unrecorded total (U) is %s, but its sessions have %s pending: off by %s", b.ID, r.label, got, pending[b.ID], got.minus(pending[b.ID]))
 		}
 		if got := wideOf(b.H); got != held[b.ID] {
-			v.fail("bucket %s at %s: H is %s, its reservations hold %s: off by %s", b.ID, r.label, got, held[b.ID], got.minus(held[b.ID]))
+			v.fail("bucket %s at %s: the reserved total (H) is %s, but its reservations hold %s: off by %s", b.ID, r.label, got, held[b.ID], got.minus(held[b.ID]))
 		}
 		w.checkSpending(r, b, &t)
 		if furthest {
@@ -66,7 +66,7 @@ func (w *walk) compareBuckets(r *report, granted map[string]int64) {
 func (w *walk) compareTotals(r *report, b *EdgeBucket, granted int64, t *totals) {
 	v := &w.a.v1
 	if b.G != granted {
-		v.fail("bucket %s at %s: G is %d, %d were granted up to feed row %d: off by %d", b.ID, r.label, b.G, granted, r.FeedVersion, b.G-granted)
+		v.fail("bucket %s at %s: the granted total (G) is %d, but %d was granted up to feed row %d: off by %d", b.ID, r.label, b.G, granted, r.FeedVersion, b.G-granted)
 	}
 	for _, c := range []struct {
 		name      string
@@ -82,7 +82,7 @@ func (w *walk) compareTotals(r *report, b *EdgeBucket, granted int64, t *totals)
 func (w *walk) missingBuckets(r *report, granted map[string]int64, has map[string]bool) {
 	for _, id := range w.names() {
 		if !has[id] {
-			w.a.v1.fail("bucket %s: entries of region %s raise its totals, %s has no such bucket", id, r.Region, r.label)
+			w.a.v1.fail("bucket %s: entries of region %s change its totals, but %s has no such bucket", id, r.Region, r.label)
 		}
 	}
 	for _, id := range sortedKeys(granted) {
@@ -97,23 +97,23 @@ func (w *walk) checkSpending(r *report, b *EdgeBucket, t *totals) {
 	v := &w.a.v4
 	v.checked++
 	if n := b.Available(); n < 0 {
-		v.fail("bucket %s at %s: available is %d: %d more is held or spent than there is", b.ID, r.label, n, -n)
+		v.fail("bucket %s at %s: available is %d: %d more is reserved or spent than the bucket has", b.ID, r.label, n, -n)
 	}
 	if b.U < 0 || b.H < 0 {
-		v.fail("bucket %s at %s: U is %d and H %d: neither may be negative", b.ID, r.label, b.U, b.H)
+		v.fail("bucket %s at %s: the unrecorded total (U) is %d and the reserved total (H) is %d: neither may be negative", b.ID, r.label, b.U, b.H)
 	}
 	allowance := b.Allowance
 	if c := w.a.buckets[b.ID]; c != nil {
 		allowance = max(allowance, c.Allowance)
 	}
 	if debt := b.B - b.P; debt < 0 || debt > allowance {
-		v.fail("bucket %s at %s: %d are borrowed and not repaid, the allowance is %d: off by %d", b.ID, r.label, debt, allowance, debt-allowance)
+		v.fail("bucket %s at %s: %d is borrowed and not repaid, but the offline allowance is %d: off by %d", b.ID, r.label, debt, allowance, debt-allowance)
 	}
 	if t.PeakDebt > allowance {
-		v.fail("%s: bucket %s had %d borrowed and not repaid, the allowance is %d: %d too much", w.place(r.Epoch, t.PeakSeq), b.ID, t.PeakDebt, allowance, t.PeakDebt-allowance)
+		v.fail("%s: bucket %s had %d borrowed and not repaid, but the offline allowance is %d: %d too much", w.place(r.Epoch, t.PeakSeq), b.ID, t.PeakDebt, allowance, t.PeakDebt-allowance)
 	}
 	if n := wideOf(t.Low).plus(b.G); n.negative() {
-		v.fail("%s: bucket %s had %d more spent and returned than taken in and borrowed, %d were granted in all: overspent by %s", w.place(r.Epoch, t.LowSeq), b.ID, -t.Low, b.G, wide{}.minus(n))
+		v.fail("%s: bucket %s spent and returned %d more than it was credited locally and borrowed, but only %d was granted: overspent by %s", w.place(r.Epoch, t.LowSeq), b.ID, -t.Low, b.G, wide{}.minus(n))
 	}
 }
 
@@ -145,10 +145,10 @@ func (w *walk) compareOverrun(r *report) {
 		}
 	}
 	if got := wideOf(r.OverrunSum); got != sum {
-		v.fail("%s says %s micro-units of overrun in all, entries and sessions sum to %s: off by %s", r.label, got, sum, got.minus(sum))
+		v.fail("%s reports %s micro-units of overrun in total, but entries and sessions sum to %s: off by %s", r.label, got, sum, got.minus(sum))
 	}
 	if worst != r.OverrunWorst {
-		v.fail("%s says that one session overran by %d micro-units at most, session %s did by %d", r.label, r.OverrunWorst, worstOf, worst)
+		v.fail("%s reports that no session overran by more than %d micro-units, but session %s overran by %d", r.label, r.OverrunWorst, worstOf, worst)
 	}
 	if r.OverrunBound >= 0 && worst > r.OverrunBound {
 		v.fail("session %s of region %s overran by %d micro-units, the bound is %d: %d too much", worstOf, r.Region, worst, r.OverrunBound, worst-r.OverrunBound)
@@ -156,9 +156,9 @@ func (w *walk) compareOverrun(r *report) {
 	if w.reports[0] != r {
 		return
 	}
-	bound := "not bounded: an offering names no speed"
+	bound := "no bound, because an offering sets no speed"
 	if r.OverrunBound >= 0 {
 		bound = "bound " + wideOf(r.OverrunBound).String()
 	}
-	v.note("%s: no bucket below zero, debt within the allowance at every entry; overrun %s micro-units in all, %d at worst, %s", r.Region, sum, worst, bound)
+	v.note("%s: no bucket below zero, offline credit always within its limit; overrun %s micro-units in total, at most %d in one session, %s", r.Region, sum, worst, bound)
 }

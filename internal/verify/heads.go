@@ -31,14 +31,14 @@ func (w *walk) readHeads() {
 		h, err := journal.DecodeSignedHead(raw)
 		switch {
 		case err != nil:
-			a.v5.fail("a signed head of region %s, kept %s, cannot be read: %v", w.region.Name, where, err)
+			a.v5.fail("a signed checkpoint of region %s, stored %s, cannot be read: %v", w.region.Name, where, err)
 			return
 		case h.Region != w.region.Name:
-			a.v5.fail("a signed head of region %s is kept %s as one of region %s", h.Region, where, w.region.Name)
+			a.v5.fail("a signed checkpoint of region %s is stored %s under region %s", h.Region, where, w.region.Name)
 			return
 		case a.opt.VerifyHead != nil:
 			if err := a.opt.VerifyHead(h); err != nil {
-				a.v5.fail("%s, kept %s: the signature does not hold: %v", h.Place(), where, err)
+				a.v5.fail("%s, stored %s: the signature is invalid: %v", h.Place(), where, err)
 				return
 			}
 		}
@@ -50,7 +50,7 @@ func (w *walk) readHeads() {
 		take(raw, "at the centre", false)
 		return nil
 	})
-	a.unread("the signed heads of "+w.region.Name, err, &a.v5)
+	a.unread("the signed checkpoints of "+w.region.Name, err, &a.v5)
 	for _, r := range w.reports {
 		for _, raw := range r.Heads {
 			take(raw, "at "+r.label, true)
@@ -76,9 +76,9 @@ func (w *walk) compareSigned() {
 			case o.Node == h.Node && (h.Epoch < w.region.Epoch || w.region.Closed):
 				w.a.again++ // restored from a backup it came to this index twice; each is held against the ledger
 			case o.Node == h.Node && o.Head != h.Head:
-				w.a.v5.fail("%s signed two heads there: hash %s and hash %s at entry %d", o.Place(), short(o.Hash), short(h.Hash), h.Seq)
+				w.a.v5.fail("%s signed two conflicting checkpoints: hash %s and hash %s at entry %d", o.Place(), short(o.Hash), short(h.Hash), h.Seq)
 			case o.Node != h.Node && !o.Same(&h.Head) && o.Seq == h.Seq && o.Hash == h.Hash:
-				w.a.v6.fail("at log index %d node %s signed state hash %s, node %s %s: the replicas had parted", h.Index, o.Node, short(o.State), h.Node, short(h.State))
+				w.a.v6.fail("at log index %d node %s signed state hash %s, but node %s signed %s: the replicas had diverged", h.Index, o.Node, short(o.State), h.Node, short(h.State))
 			}
 		}
 	}
@@ -98,7 +98,7 @@ func (w *walk) compareWithSigned() {
 		if h.Hash != w.hash && w.region.may(&h.SignedHead) {
 			w.parted = append(w.parted, parted{h, w.hash})
 		} else if h.Hash != w.hash {
-			w.a.v5.fail("%s: node %s signed hash %s at log index %d, %s %s: an entry at or before it was changed after it was signed",
+			w.a.v5.fail("%s: node %s signed hash %s at log index %d, but %s %s: this entry or an earlier one was changed after it was signed",
 				w.here(), h.Node, short(h.Hash), h.Index, what, short(w.hash))
 		}
 	}
@@ -120,7 +120,7 @@ func (w *walk) compareLate(here string, e *LateEntry) {
 
 func (a *audit) doubt(here string, h *signed, found journal.Hash) {
 	if a.doubted++; a.doubted == 1 {
-		a.doubts = fmt.Sprintf("%s: node %s signed hash %s at log index %d, it has %s", here, h.Node, short(h.Hash), h.Index, short(found))
+		a.doubts = fmt.Sprintf("%s: node %s signed hash %s at log index %d, but the entry has %s", here, h.Node, short(h.Hash), h.Index, short(found))
 	}
 }
 
@@ -138,7 +138,7 @@ func (w *walk) checkParted() {
 			w.a.again++
 			continue
 		}
-		w.a.v5.fail("%s: node %s signed hash %s at log index %d, the centre stores %s: an entry at or before it was changed after it was signed",
+		w.a.v5.fail("%s: node %s signed hash %s at log index %d, but the centre stores %s: this entry or an earlier one was changed after it was signed",
 			w.place(h.Epoch, h.Seq), h.Node, short(h.Hash), h.Index, short(h.stored))
 	}
 }
@@ -146,7 +146,7 @@ func (w *walk) checkParted() {
 // checkSigned looks at what was signed of entries that the ledger does not have.
 func (w *walk) checkSigned() {
 	if w.region.Held != "" {
-		w.a.v5.fail("region %s is held until a person has looked: %s", w.region.Name, w.region.Held)
+		w.a.v5.fail("region %s is on hold until it is reviewed: %s", w.region.Name, w.region.Held)
 	}
 	furthest := uint64(0)
 	for _, r := range w.reports {
@@ -160,7 +160,7 @@ func (w *walk) checkSigned() {
 		case h.Epoch < w.region.Epoch:
 			w.a.waiting++ // what an ended epoch had beyond what was accepted is reconciled by persons
 		case h.Epoch == w.region.Epoch && h.Seq <= w.region.Seq:
-			w.a.v5.fail("%s signed an entry that the centre accepted and does not have any more", h.Place())
+			w.a.v5.fail("%s signed an entry that the centre accepted but no longer has", h.Place())
 		case h.Epoch > w.region.Epoch:
 			w.a.v5.fail("%s signed an entry of an epoch that the centre never issued", h.Place())
 		case w.rolledBack(h, furthest):

@@ -90,7 +90,7 @@ func headMutations() []mutation {
 			w.rebalance()
 			w.regions[0].Seq = 15
 			w.edges, w.witness = nil, nil
-		}), map[string]string{"V5": "region north: the cursor stands at 1/15"}},
+		}), map[string]string{"V5": "region north: the cursor is at 1/15"}},
 		{"signed: nodes rewrote what is not acknowledged, all together", signed(func(w *world) {
 			for i := range w.edges {
 				r := &w.edges[i]
@@ -112,7 +112,7 @@ func headMutations() []mutation {
 		{"signed: the region was rolled back, the centre has its heads", add("north-1", 19, 950, func(h *journal.Head) { h.Seq, h.At = 25, now*1_000_000-1 }),
 			map[string]string{"V5": "log index 950 signed an entry that no node has any more: the ledger ends at 1/19, the nodes at log index 900"}},
 		{"signed: two ledgers", add("north-2", 9, 100, func(h *journal.Head) { h.Hash[0] ^= 1 }),
-			map[string]string{"V5": "node north-2 of region north at entry 1/9, log index 100 signed two heads"}},
+			map[string]string{"V5": "node north-2 of region north at entry 1/9, log index 100 signed two conflicting checkpoints"}},
 		{"signed: states that differ at one index", signed(func(w *world) {
 			w.heads["north"] = append(w.heads["north"], w.head("north-1", 9, 150), w.head("north-2", 9, 150, func(h *journal.Head) { h.State[3] ^= 1 }))
 		}), map[string]string{"V6": "at log index 150 node north-1 signed state hash"}},
@@ -123,18 +123,18 @@ func headMutations() []mutation {
 			}
 			h.Node = "north-3"
 			w.heads["north"] = append(w.heads["north"], h.Encode())
-		}), map[string]string{"V5": "node north-3 of region north at entry 1/9, log index 100, kept at the centre: the signature does not hold: not made by the key of north-3"}},
+		}), map[string]string{"V5": "node north-3 of region north at entry 1/9, log index 100, stored at the centre: the signature is invalid: not made by the key of north-3"}},
 		{"signed: altered on a node's disk", signed(func(w *world) { w.edges[1].Heads[1][70] ^= 1 }), map[string]string{"V5": "at node north-2 of region north"}},
 		{"signed: kept as another region's", signed(func(w *world) { w.heads["south"] = w.heads["north"][:1] }),
-			map[string]string{"V5": "a signed head of region north is kept at the centre as one of region south"}},
+			map[string]string{"V5": "a signed checkpoint of region north is stored at the centre under region south"}},
 		{"signed: cannot be read", signed(func(w *world) { w.heads["north"] = append(w.heads["north"], []byte{9}) }),
-			map[string]string{"V5": "a signed head of region north, kept at the centre, cannot be read"}},
+			map[string]string{"V5": "a signed checkpoint of region north, stored at the centre, cannot be read"}},
 		{"signed: of an epoch never issued", add("north-1", 9, 100, func(h *journal.Head) { h.Epoch = 7 }),
 			map[string]string{"V5": "signed an entry of an epoch that the centre never issued"}},
 		{"a row's column altered", func(w *world) { w.broken = "row" },
 			map[string]string{"V5": "columns and bytes differ: entry north/1/3: the row's amount is 1, its bytes say 2"}},
 		{"region is held", signed(func(w *world) { w.regions[0].Held = "node north-2 signed another hash" }),
-			map[string]string{"V5": "region north is held until a person has looked: node north-2 signed another hash"}},
+			map[string]string{"V5": "region north is on hold until it is reviewed: node north-2 signed another hash"}},
 	}
 }
 
@@ -155,22 +155,22 @@ func TestSignedHeadsThatMatch(t *testing.T) {
 	w := newWorld()
 	w.sign()
 	w.heads["north"] = append(w.heads["north"], w.head("north-1", 19, 950, func(h *journal.Head) { h.Seq, h.At = 30, now*1_000_000+5 }))
-	if got := detail(w); !strings.Contains(got, "6 signed heads match, 1 wait for their entries") {
+	if got := detail(w); !strings.Contains(got, "6 signed checkpoints match, 1 wait for their entries") {
 		t.Error(got)
 	}
 	w.opt.VerifyHead = nil
-	if got := detail(w); !strings.Contains(got, "their signatures were not checked: no authority was given") {
+	if got := detail(w); !strings.Contains(got, "their signatures were not checked, because no --ca was given") {
 		t.Error(got)
 	}
 	w = newWorld()
-	if got := detail(w); !strings.Contains(got, "no signed heads") {
+	if got := detail(w); !strings.Contains(got, "no signed checkpoints") {
 		t.Error(got)
 	}
 	w = newWorld()
 	w.sign()
 	w.broken = "heads"
 	for _, f := range w.check(t) {
-		if f.ID == "V5" && (f.OK || !strings.Contains(f.Detail, "reading the signed heads of north")) {
+		if f.ID == "V5" && (f.OK || !strings.Contains(f.Detail, "reading the signed checkpoints of north")) {
 			t.Errorf("%+v", f)
 		}
 	}

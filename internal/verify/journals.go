@@ -140,7 +140,7 @@ func (a *audit) readJournals() {
 	err := a.centre.Journals(a.ctx, func(j journal.Journal) error {
 		a.v7.checked++
 		if j.Source == last {
-			a.v7.fail("journal %s stands twice: what it says is booked twice", j.Source)
+			a.v7.fail("journal %s appears twice, so it is posted twice", j.Source)
 		}
 		last = j.Source
 		a.balanced(&j)
@@ -186,13 +186,13 @@ func (a *audit) balanced(j *journal.Journal) {
 	sums := map[journal.Unit]wide{}
 	for i, p := range j.Postings {
 		if p.Account == "" || p.Unit == "" {
-			a.v7.fail("journal %s: posting %d names no account or unit", j.Source, i)
+			a.v7.fail("journal %s: posting %d has no account or unit", j.Source, i)
 		}
 		sums[p.Unit] = sums[p.Unit].plus(p.Amount)
 	}
 	for _, unit := range sortedKeys(sums) {
 		if sum := sums[unit]; !sum.isZero() {
-			a.v7.fail("journal %s: %s sums to %s instead of 0: value was made or lost", j.Source, unit, sum)
+			a.v7.fail("journal %s: %s sums to %s instead of 0: value was created or lost", j.Source, unit, sum)
 		}
 	}
 }
@@ -278,10 +278,10 @@ func (a *audit) traceJournals(differ map[uint32]bool) {
 		}
 	}
 	for _, source := range sortedKeys(journals) {
-		a.v7.fail("journal %s is of no entry that the ledger holds and that posts: %s", source, describe(journals[source]))
+		a.v7.fail("journal %s has no ledger entry that posts it: %s", source, describe(journals[source]))
 	}
 	if a.v7.faults == before {
-		a.v7.fail("journals and entries differ in the set of what is posted: an entry is counted more than once")
+		a.v7.fail("the journals and the posted entries differ: an entry is counted more than once")
 	}
 }
 
@@ -296,9 +296,9 @@ func (a *audit) traceEntry(source, region string, raw []byte, journals map[strin
 	case want == nil:
 		return
 	case !found:
-		a.v7.fail("%s (%s of %d %s) has no journal of its own: it is missing from the books", source, e.Kind, e.Amount, e.Unit)
+		a.v7.fail("%s (%s of %d %s) has no journal: it is missing from the general ledger", source, e.Kind, e.Amount, e.Unit)
 	case digest(source, want) != digest(source, got):
-		a.v7.fail("%s posts %s, its journal says %s", source, describe(want), describe(got))
+		a.v7.fail("%s should post %s, but its journal has %s", source, describe(want), describe(got))
 	}
 	delete(journals, source)
 }

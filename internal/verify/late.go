@@ -118,10 +118,10 @@ func (w *walk) checkLate() {
 			usage = w.after(e.Epoch, at)
 		}
 		if e.Seq != at.seq+1 {
-			a.v5.fail("%s follows %d: late entries are not dense after the last accepted one", here(&e), at.seq)
+			a.v5.fail("%s follows %d: the late entries have a gap after the last accepted entry", here(&e), at.seq)
 		}
 		if want := journal.Chain(at.hash, e.Raw); want != e.Hash {
-			a.v5.fail("%s: stored hash is %s, it chains to %s after the entry before it: it is not of this ledger, or was changed", here(&e), short(e.Hash), short(want))
+			a.v5.fail("%s: the stored hash is %s, but the computed hash is %s: the entry belongs to another ledger, or was changed", here(&e), short(e.Hash), short(want))
 		}
 		at.seq, at.hash = e.Seq, e.Hash
 		w.compareLate(here(&e), &e)
@@ -143,7 +143,7 @@ func (w *walk) lateSums(here string, e *LateEntry) {
 			a.unsettled++
 		}
 		if e.Counted != 0 || e.Lost != 0 || e.Void != 0 {
-			a.v1.fail("%s counts for %d, %d are lost and %d void, and nobody has settled it", here, e.Counted, e.Lost, e.Void)
+			a.v1.fail("%s has %d applied, %d written off and %d void, but it was never settled", here, e.Counted, e.Lost, e.Void)
 		}
 		return
 	}
@@ -152,7 +152,7 @@ func (w *walk) lateSums(here string, e *LateEntry) {
 		return
 	}
 	if e.Counted < 0 || e.Lost < 0 || e.Void < 0 || wideOf(e.Counted).plus(e.Lost).plus(e.Void) != wideOf(x.Amount) {
-		a.v1.fail("%s of %d: %d count, %d are lost, %d void: they must make the whole", here, x.Amount, e.Counted, e.Lost, e.Void)
+		a.v1.fail("%s of %d: %d applied, %d written off and %d void do not add up to that amount", here, x.Amount, e.Counted, e.Lost, e.Void)
 	}
 	if x.Unit.IsMoney() {
 		a.epochLoss = a.epochLoss.plus(e.Lost)
@@ -199,7 +199,7 @@ func (a *audit) traceLate(region string, differ map[uint32]bool, journals map[st
 		case !found:
 			a.v7.fail("%s (%s of %d %s) is settled and has no journal", source, x.Kind, x.Amount, x.Unit)
 		case digest(source, want) != digest(source, got):
-			a.v7.fail("%s must post %s, its journal says %s", source, describe(want), describe(got))
+			a.v7.fail("%s should post %s, but its journal has %s", source, describe(want), describe(got))
 		}
 		delete(journals, source)
 		return nil

@@ -77,20 +77,20 @@ func TestLateEntriesAreChecked(t *testing.T) {
 		says   string
 	}{
 		{"as it is", func(*world) {}, "", ""},
-		{"of another ledger", func(w *world) { w.late["south"][0].Hash[0] ^= 1 }, "V5", "is not of this ledger"},
-		{"one is missing", func(w *world) { w.late["south"] = w.late["south"][1:] }, "V5", "not dense"},
+		{"of another ledger", func(w *world) { w.late["south"][0].Hash[0] ^= 1 }, "V5", "belongs to another ledger"},
+		{"one is missing", func(w *world) { w.late["south"] = w.late["south"][1:] }, "V5", "have a gap"},
 		{"of an epoch that lives", func(w *world) {
 			for i := range w.regions {
 				w.regions[i].Closed = false
 			}
 		}, "V5", "has not ended"},
-		{"counts for more than it is", func(w *world) { w.late["south"][0].Lost = 11 }, "V1", "must make the whole"},
-		{"counts before it is settled", func(w *world) { w.late["south"][1].Counted = 40 }, "V1", "nobody has settled it"},
-		{"posted for the owner whole", func(w *world) { posted(w).Postings[2].Account = journal.CustomerPrepaid + w.buckets[0].Account }, "V7", "must post"},
+		{"counts for more than it is", func(w *world) { w.late["south"][0].Lost = 11 }, "V1", "do not add up to that amount"},
+		{"counts before it is settled", func(w *world) { w.late["south"][1].Counted = 40 }, "V1", "but it was never settled"},
+		{"posted for the owner whole", func(w *world) { posted(w).Postings[2].Account = journal.CustomerPrepaid + w.buckets[0].Account }, "V7", "should post"},
 		{"settled and not posted", func(w *world) { posted(w).Source = "payment/x" }, "V7", "has no journal"},
 		{"posted and not settled", func(w *world) {
 			w.late["south"][0] = verify.LateEntry{RawEntry: w.late["south"][0].RawEntry, Hash: w.late["south"][0].Hash}
-		}, "V7", "is of no entry"},
+		}, "V7", "has no ledger entry"},
 	} {
 		w := lateWorld(t)
 		c.change(w)
@@ -136,8 +136,8 @@ func TestLateUsageIsChecked(t *testing.T) {
 		{"octets twice", []journal.Entry{record(1, 100, 100, 0, 50), charge(1, 50), record(2, 160, 70, 50, 35)}, false, "usage is missing or counted twice"},
 		{"charged less", []journal.Entry{record(1, 100, 100, 0, 50), charge(1, 49), record(2, 160, 60, 50, 30)}, false, "off by -1"},
 		{"charged twice", []journal.Entry{record(1, 100, 100, 0, 50), charge(1, 50), charge(1, 50), record(2, 160, 60, 50, 30)}, false, "off by 50"},
-		{"charged without a record", []journal.Entry{charge(1, 50)}, false, "does not follow that cut's usage record"},
-		{"nobody has settled it", []journal.Entry{charge(1, 50)}, true, ""},
+		{"charged without a record", []journal.Entry{charge(1, 50)}, false, "does not follow that usage record"},
+		{"but it was never settled", []journal.Entry{charge(1, 50)}, true, ""},
 	} {
 		w := newWorld()
 		w.late = map[string][]verify.LateEntry{}

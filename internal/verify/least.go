@@ -37,7 +37,7 @@ func (w *walk) minimum(e *journal.Entry) {
 			}
 		}
 		if last, known := w.counted[countedKey{e.Subscription, component, l.Offering, period}]; known && last.Charged != l.Usage {
-			v.fail("%s: %s says that usage of %s was charged %s, its records come to %s", w.here(), e.Ref, component, l.Usage, last.Charged)
+			v.fail("%s: %s states that usage of %s was charged %s, but its records sum to %s", w.here(), e.Ref, component, l.Usage, last.Charged)
 		}
 	}
 	w.least.paid = w.least.paid.plus(e.Amount)
@@ -50,7 +50,7 @@ func (w *walk) closeLeast(ref string) {
 		return
 	}
 	if x := &w.least; x.paid != x.due {
-		w.a.v2.fail("%s: %s lacked %s micro-units of its minimum, %s are charged", x.here, x.ref, x.due, x.paid)
+		w.a.v2.fail("%s: %s was %s micro-units short of its minimum, but %s are charged", x.here, x.ref, x.due, x.paid)
 	}
 	w.least = least{}
 }

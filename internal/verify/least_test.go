@@ -26,9 +26,9 @@ func TestAMinimumIsWhatThePeriodLacked(t *testing.T) {
 	}{
 		{"one balance", []journal.Entry{entry(1_300_000, said)}, ""},
 		{"two balances", []journal.Entry{entry(1_000_000, said), entry(300_000, said)}, ""},
-		{"too little", []journal.Entry{entry(1_299_999, said)}, "lacked 1300000 micro-units of its minimum, 1299999 are charged"},
+		{"too little", []journal.Entry{entry(1_299_999, said)}, "was 1300000 micro-units short of its minimum, but 1299999 are charged"},
 		{"too much", []journal.Entry{entry(1_300_000, said), entry(1, said)}, "1300001 are charged"},
-		{"other usage", []journal.Entry{entry(1_400_000, usage)}, "usage of data was charged 0.60, its records come to 0.70"},
+		{"other usage", []journal.Entry{entry(1_400_000, usage)}, "usage of data was charged 0.60, but its records sum to 0.70"},
 		{"another minimum", []journal.Entry{entry(1_200_000, least)}, "o version 2 has no minimum of 1.90 for component \"data\""},
 		{"a version that the catalog lacks", []journal.Entry{entry(1_300_000, other)}, ""},
 	} {

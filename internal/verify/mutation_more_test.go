@@ -29,7 +29,7 @@ func placeMutations() []mutation {
 	}
 	return []mutation{
 		{"entry says another place, hashes right", func(w *world) { forge(w, 14, func(e *journal.Entry) { e.Seq = 13 }) },
-			map[string]string{"V5": "entry north/1/14 says that it is entry north/1/13: it was moved"}},
+			map[string]string{"V5": "entry north/1/14 identifies itself as entry north/1/13: it was moved"}},
 		{"epoch entry in the middle", func(w *world) {
 			forge(w, 14, func(e *journal.Entry) {
 				*e = journal.Entry{Kind: journal.KindEpoch, Region: "north", Epoch: 1, Seq: 14}
@@ -38,17 +38,17 @@ func placeMutations() []mutation {
 		}, map[string]string{"V5": "entry north/1/14 is of kind epoch"}},
 		{"entries of an epoch that was not issued", func(w *world) {
 			w.regions[1] = verify.Region{Name: "south", Epoch: 1, Seq: 2, Hash: w.entries["south"][1].hash, FeedLast: 1}
-		}, map[string]string{"V5": "entry south/2/1: epoch 2 follows epoch 1, and the centre issued 1 at most"}},
+		}, map[string]string{"V5": "entry south/2/1: epoch 2 follows epoch 1, but the newest epoch that the centre issued is 1"}},
 		{"cursor in an epoch without entries", func(w *world) { w.regions[1].Epoch, w.regions[1].Seq = 3, 4 },
-			map[string]string{"V5": "region south: the cursor stands at 3/4, no entry of epoch 3 is stored: 4 are missing"}},
+			map[string]string{"V5": "region south: the cursor is at 3/4, but no entry of epoch 3 is stored: 4 are missing"}},
 		{"edge in an epoch that was not issued", func(w *world) { w.edges[1].Epoch = 2 },
-			map[string]string{"V5": "node north-2 of region north is in epoch 2, the centre issued 1 at most"}},
+			map[string]string{"V5": "node north-2 of region north is in epoch 2, but the newest epoch that the centre issued is 1"}},
 		{"acknowledged beyond the ledger's end", func(w *world) { w.edges[1].Acked = 30 },
-			map[string]string{"V5": "node north-2 of region north: its ledger ends at 1/19, and 30 was acknowledged"}},
+			map[string]string{"V5": "node north-2 of region north: its ledger ends at 1/19, but 30 was acknowledged"}},
 		{"nothing acknowledged, but a hash", func(w *world) { w.edges[1].Acked, w.edges[1].Entries = 0, nil },
 			map[string]string{"V5": "nothing was acknowledged in epoch 1, but its hash is"}},
 		{"segments with a gap", func(w *world) { w.edges[1].Entries = slices.Delete(slices.Clone(w.edges[1].Entries), 1, 2) },
-			map[string]string{"V5": "entry north/1/19 at node north-2 of region north stands where 18 should"}},
+			map[string]string{"V5": "entry north/1/19 at node north-2 of region north is where entry 18 should"}},
 		{"acknowledged hash differs from the centre's", func(w *world) {
 			w.edges[1].AckedHash[0] ^= 1
 			head(&w.edges[1])
@@ -58,7 +58,7 @@ func placeMutations() []mutation {
 			r.Entries = append(slices.Clone(r.Entries), verify.RawEntry{})
 			number(r, 3, with(journal.Entry{Kind: journal.KindOrder}, "o-1", "executed"))
 			head(r)
-		}, map[string]string{"V6": "at log index 900: node north-2 of region north wrote entries up to 20, node north-1 of region north up to 19", "V9": "entry north/1/20 answers order o-1"}},
+		}, map[string]string{"V6": "at log index 900: node north-2 of region north wrote entries up to 20, node north-1 of region north up to 19", "V9": "entry north/1/20 is a result of order o-1"}},
 		{"bucket lost at the edge when quiet", func(w *world) {
 			w.buckets = append(w.buckets, verify.CentreBucket{ID: "dora/cash", Account: "dora", Unit: "EUR", Credited: 5, Leases: []verify.LeaseTotals{{Region: "north", Epoch: 1, G: 5}}})
 			w.journals = append(w.journals, journal.Transfer("payment/7", now, "test", journal.Cash, journal.CustomerPrepaid+"dora", "EUR", 5))
@@ -66,7 +66,7 @@ func placeMutations() []mutation {
 			w.granted["north"][6]["dora/cash"] = 5
 		}, map[string]string{"V6": "bucket dora/cash: the centre has a lease of region north", "V1": "bucket dora/cash: 5 were granted to region north up to feed row 6"}},
 		{"bucket stands twice at the centre", func(w *world) { w.buckets = append(w.buckets, w.buckets[1]) },
-			map[string]string{"V1": "bucket bob/cash stands twice at the centre"}},
+			map[string]string{"V1": "bucket bob/cash appears twice at the centre"}},
 	}
 }
 
@@ -86,7 +86,7 @@ func ruleMutations() []mutation {
 			}
 		}, map[string]string{"V4": "entry north/1/21: bucket ann/cash has 9 repaid of 0 borrowed: 9 too much"}},
 		{"entry of a bucket that no node has", tail(on(journal.KindTaken, "dora", 9)),
-			map[string]string{"V1": "bucket dora/cash: entries of region north raise its totals, node north-1 of region north has no such bucket"}},
+			map[string]string{"V1": "bucket dora/cash: entries of region north change its totals, but node north-1 of region north has no such bucket"}},
 		{"fee without a period", func(w *world) {
 			tail(with(on(journal.KindRecurring, "bob", 1), "monthly", ""))(w)
 			for i := range w.edges {
@@ -102,9 +102,9 @@ func ruleMutations() []mutation {
 				w.edges[i].Buckets[1].H = -5
 				w.edges[i].Reservations = append(slices.Clone(w.edges[i].Reservations), verify.EdgeReservation{Key: "r", Bucket: "bob/cash", Held: -5})
 			}
-		}, map[string]string{"V4": "bucket bob/cash at node north-1 of region north: U is 0 and H -5"}},
+		}, map[string]string{"V4": "bucket bob/cash at node north-1 of region north: the unrecorded total (U) is 0 and the reserved total (H) is -5"}},
 		{"worst overrun hidden", func(w *world) { w.edges[0].OverrunWorst = 1 },
-			map[string]string{"V4": "says that one session overran by 1 micro-units at most, session nas-1/s-carl@1759998000 did by 7"}},
+			map[string]string{"V4": "reports that no session overran by more than 1 micro-units, but session nas-1/s-carl@1759998000 overran by 7"}},
 		{"free usage charged", func(w *world) {
 			o := prepaidOffering()
 			o.Usage = nil
@@ -147,7 +147,7 @@ func ruleMutations() []mutation {
 		}, map[string]string{"V2": "session nas-1/s-carl@1759998000 at node north-1 of region north has 2 micro-units pending, and used nothing since record 1"}},
 		{"posting without an account", func(w *world) {
 			w.journals = append(w.journals, journal.Journal{Source: "manual/1", Postings: []journal.Posting{{Unit: "EUR"}}})
-		}, map[string]string{"V7": "journal manual/1: posting 0 names no account or unit"}},
+		}, map[string]string{"V7": "journal manual/1: posting 0 has no account or unit"}},
 		{"quarantined more than was sent", func(w *world) {
 			for _, s := range w.witness.Sessions {
 				if s.Key.ID == lateSession.ID {
@@ -173,7 +173,7 @@ func TestWitnessThatCannotBeLookedUp(t *testing.T) {
 		if f.ID != "V3" {
 			continue
 		}
-		for _, want := range []string{"3 sessions are in ledger", "1 sessions could not be looked up", "1 sessions are not the witness's", "1 sessions without usage are older"} {
+		for _, want := range []string{"3 sessions have all their acknowledged usage in the ledger", "1 sessions could not be looked up", "1 sessions are not in the witness file", "1 sessions without usage are older"} {
 			if !strings.Contains(f.Detail, want) {
 				t.Errorf("%q is not said: %s", want, f.Detail)
 			}

@@ -48,11 +48,11 @@ func sessionMutations() []mutation {
 	}
 	return []mutation{
 		{"usage record's octets below its counters", usage(func(u *journal.UsageRecord) { u.InOctets, u.Slices[0].Quantity = 5, 5 }),
-			map[string]string{"V2": "entry north/1/18: usage record 2 of session nas-1/s-ann@1759997000 goes to 107/0 octets"}},
+			map[string]string{"V2": "entry north/1/18: usage record 2 of session nas-1/s-ann@1759997000 reaches 107/0 octets"}},
 		{"usage priced for less than was used", usage(func(u *journal.UsageRecord) { u.Slices[0].Quantity = 5 }),
 			map[string]string{"V2": "prices 5 bytes, it used 6: off by -1"}},
 		{"priced on top of another state", usage(func(u *journal.UsageRecord) { u.Before = rating.State{} }),
-			map[string]string{"V2": "is priced on top of 0 units at 0 micro-units, the record before ended at 101 at 30"}},
+			map[string]string{"V2": "starts from 0 units and 0 micro-units, but the previous record ended at 101 and 30"}},
 		{"rated by a version with other content", usage(func(u *journal.UsageRecord) { u.TariffHash[0] ^= 1 }),
 			map[string]string{"V2": "was rated by prepaid@1 with content"}},
 		{"rounded up", func(w *world) {
@@ -88,7 +88,7 @@ func sessionMutations() []mutation {
 				w.edges[i].Buckets = slices.Clone(w.edges[i].Buckets)
 				w.edges[i].Buckets[0].S, w.edges[i].Buckets[0].T = 54, 42
 			}
-		}, map[string]string{"V2": "entry north/1/21: charge of 2 EUR for cut 2 of session nas-1/s-ann@1759997000 does not follow"}},
+		}, map[string]string{"V2": "entry north/1/21: charge of 2 EUR for record 2 of session nas-1/s-ann@1759997000 does not follow"}},
 		{"fee of a period charged twice", func(w *world) {
 			retail(w, func(list []journal.Entry) []journal.Entry {
 				return append(list, with(on(journal.KindRecurring, "bob", 500), "sub-bob/1759592000", ""))
@@ -106,12 +106,12 @@ func sessionMutations() []mutation {
 				w.edges[i].Buckets = slices.Clone(w.edges[i].Buckets)
 				w.edges[i].Buckets[1].T += 1001
 			}
-		}, map[string]string{"V2": "entry north/1/20 gives 1001 EUR of subscription sub-bob back from 1759592000: it gives back twice, or more than was charged"}},
+		}, map[string]string{"V2": "entry north/1/20 refunds 1001 EUR of subscription sub-bob from 1759592000: it refunds twice, or more than was charged"}},
 		{"cut forgotten in the live state", session(func(s *verify.EdgeSession) {
 			s.Cuts, s.CutIn, s.CutSeconds = 1, 101, 60
 			s.CutBefore = rating.State{Quantity: 101, Charged: 30}
 		}),
-			map[string]string{"V2": "session nas-1/s-ann@1759997000 at node north-1 of region north says 1 records up to 101/0"}},
+			map[string]string{"V2": "session nas-1/s-ann@1759997000 at node north-1 of region north reports 1 records up to 101/0"}},
 		{"counters went down", session(func(s *verify.EdgeSession) { s.In = 100 }),
 			map[string]string{"V2": "counters went down", "V3": "session nas-1/s-ann@1759997002: 117/0 octets and 150 s were acknowledged"}},
 		{"live usage rated for less", session(func(s *verify.EdgeSession) { s.Rated.Quantity = 116 }),
@@ -124,7 +124,7 @@ func sessionMutations() []mutation {
 				w.edges[i].AckedHash = at(w, 16).hash
 				head(&w.edges[i])
 			}
-		}, map[string]string{"V2": "NAS nas-1 of region north: its hourly totals up to entry 19 count 500 octets, its sessions 397 in records and 10 uncut: 93 are hidden"}},
+		}, map[string]string{"V2": "NAS nas-1 of region north: its hourly totals up to entry 19 count 500 octets, but its sessions have 397 in records and 10 not yet recorded: 93 are hidden"}},
 	}
 }
 
@@ -134,24 +134,24 @@ func orderMutations() []mutation {
 			retail(w, func(list []journal.Entry) []journal.Entry {
 				return append(list, with(journal.Entry{Kind: journal.KindOrder}, "o-1", "executed"))
 			})
-		}, map[string]string{"V9": "entry north/1/20 answers order o-1, which entry north/1/11 had answered"}},
+		}, map[string]string{"V9": "entry north/1/20 is a result of order o-1, which already has the result entry north/1/11"}},
 		{"order that nobody gave", func(w *world) {
 			retail(w, func(list []journal.Entry) []journal.Entry {
 				return append(list, with(journal.Entry{Kind: journal.KindOrder}, "o-2", "executed"))
 			})
-		}, map[string]string{"V9": "entry north/1/20 answers order o-2, which the region's feed does not hold"}},
+		}, map[string]string{"V9": "entry north/1/20 is a result of order o-2, which is not in the region's feed"}},
 		{"feed row skipped", func(w *world) { w.rows["north"] = slices.Delete(w.rows["north"], 2, 3) },
 			map[string]string{"V9": "feed row north/4 (lease carl/cash version 1) follows row 2"}},
 		{"entity version repeated", func(w *world) { w.rows["north"][5].version = 1 },
 			map[string]string{"V9": "feed row north/6 (lease ann/cash version 1) comes after version 1"}},
 		{"last feed row lost", func(w *world) { w.rows["north"] = w.rows["north"][:5] },
-			map[string]string{"V9": "feed of region north: the sequencer gave number 6 last, the last row is 5"}},
+			map[string]string{"V9": "feed of region north: the sequencer's last number is 6, but the last row is 5"}},
 		{"edge skipped a feed row", func(w *world) { w.edges[1].FeedApplied = 4 },
-			map[string]string{"V9": "node north-2 of region north stands at feed row 5 and applied 4 rows"}},
+			map[string]string{"V9": "node north-2 of region north is at feed row 5, but applied 4 rows"}},
 		{"edge ahead of the feed", func(w *world) {
 			w.edges[0].FeedVersion, w.edges[0].FeedApplied = 7, 7
 			w.granted["north"][7] = w.granted["north"][5]
-		}, map[string]string{"V9": "node north-1 of region north stands at feed row 7, the centre numbered 6"}},
+		}, map[string]string{"V9": "node north-1 of region north is at feed row 7, but the centre numbered only 6"}},
 	}
 }
 
@@ -162,14 +162,14 @@ func witnessMutations() []mutation {
 	return []mutation{
 		{"acknowledged usage lost", func(w *world) {
 			w.witness.Add(verify.WitnessRecord{Acked: acct(annSession, verify.StatusInterim, 150, 118)})
-		}, map[string]string{"V3": "session nas-1/s-ann@1759997002: 118/0 octets and 150 s were acknowledged, ledger and live state hold 117/0"}},
+		}, map[string]string{"V3": "session nas-1/s-ann@1759997002: 118/0 octets and 150 s were acknowledged, but the ledger and live state hold 117/0"}},
 		{"acknowledged session lost", func(w *world) {
 			key := journal.SessionKey{NAS: "nas-1", ID: "s-new", Start: now - 60}
 			w.witness.Add(verify.WitnessRecord{Acked: acct(key, verify.StatusStart, 0, 0)})
-		}, map[string]string{"V3": "session nas-1/s-new@1759999940: 1 requests were acknowledged, neither ledger nor live state knows it"}},
+		}, map[string]string{"V3": "session nas-1/s-new@1759999940: 1 requests were acknowledged, but it is in neither the ledger nor the live state"}},
 		{"acknowledged Stop lost", func(w *world) {
 			w.witness.Add(verify.WitnessRecord{Acked: acct(annSession, verify.StatusStop, 150, 117)})
-		}, map[string]string{"V3": "session nas-1/s-ann@1759997002: its Stop was acknowledged, and it is still open"}},
+		}, map[string]string{"V3": "session nas-1/s-ann@1759997002: its Stop was acknowledged, but it is still open"}},
 		{"more recorded than sent", func(w *world) {
 			w.witness = witness()
 			for _, s := range w.witness.Sessions {
@@ -177,7 +177,7 @@ func witnessMutations() []mutation {
 					s.Sent.In, s.Acked.In = 289, 289
 				}
 			}
-		}, map[string]string{"V2": "session nas-1/s-carl@1759998002: its client sent 289/0 octets and 60 s at most, 290/0"}},
+		}, map[string]string{"V2": "session nas-1/s-carl@1759998002: its client sent at most 289/0 octets and 60 s, but 290/0"}},
 		{"one session of the client counted as two", func(w *world) {
 			for i := range w.edges {
 				twin := w.edges[i].Sessions[1]
@@ -185,7 +185,7 @@ func witnessMutations() []mutation {
 				twin.Open, twin.Cuts, twin.CutIn, twin.CutSeconds = true, 0, 0, 0
 				w.edges[i].Sessions = append(slices.Clone(w.edges[i].Sessions), twin)
 			}
-		}, map[string]string{"V2": "290/0 octets and 60 s at most, 580/0 and 120 s are recorded in 2 sessions", "V3": "its Stop was acknowledged, and it is still open"}},
+		}, map[string]string{"V2": "290/0 octets and 60 s, but 580/0 and 120 s are recorded in 2 sessions", "V3": "its Stop was acknowledged, but it is still open"}},
 		{"region noticed that the link was cut", func(w *world) {
 			w.witness.Add(verify.WitnessRecord{Phase: verify.PhaseLinkCut})
 			w.witness.Add(verify.WitnessRecord{Auth: &verify.WitnessAuth{Login: "ann", Result: verify.AuthTimeout}})

@@ -19,12 +19,12 @@ func (a *audit) readFeed(region *Region) map[string]bool {
 		v.checked++
 		row := fmt.Sprintf("feed row %s/%d (%s %s version %d)", region.Name, number, kind, id, version)
 		if number != last+1 {
-			v.fail("%s follows row %d: the feed is not dense, an edge would stop before it", row, last)
+			v.fail("%s follows row %d: the feed has a gap, at which a region would stop", row, last)
 		}
 		last = number
 		e := entity{kind, id}
 		if before, ok := newest[e]; ok && version <= before {
-			v.fail("%s comes after version %d: an edge passes it over", row, before)
+			v.fail("%s comes after version %d, so a region would skip it", row, before)
 		}
 		newest[e] = version
 		if kind == string(feed.KindOrder) {
@@ -36,15 +36,15 @@ func (a *audit) readFeed(region *Region) map[string]bool {
 		return nil
 	}
 	if last != region.FeedLast {
-		v.fail("feed of region %s: the sequencer gave number %d last, the last row is %d: %d rows are missing", region.Name, region.FeedLast, last, int64(region.FeedLast)-int64(last))
+		v.fail("feed of region %s: the sequencer's last number is %d, but the last row is %d: %d rows are missing", region.Name, region.FeedLast, last, int64(region.FeedLast)-int64(last))
 	}
 	for _, r := range a.reports[region.Name] {
 		v.checked++
 		if r.FeedVersion > region.FeedLast {
-			v.fail("%s stands at feed row %d, the centre numbered %d: it has %d that the centre never sent", r.label, r.FeedVersion, region.FeedLast, r.FeedVersion-region.FeedLast)
+			v.fail("%s is at feed row %d, but the centre numbered only %d: it has %d that the centre never sent", r.label, r.FeedVersion, region.FeedLast, r.FeedVersion-region.FeedLast)
 		}
 		if r.FeedApplied != r.FeedVersion {
-			v.fail("%s stands at feed row %d and applied %d rows: %d were skipped or applied twice", r.label, r.FeedVersion, r.FeedApplied, int64(r.FeedVersion)-int64(r.FeedApplied))
+			v.fail("%s is at feed row %d, but applied %d rows: %d were skipped or applied twice", r.label, r.FeedVersion, r.FeedApplied, int64(r.FeedVersion)-int64(r.FeedApplied))
 		}
 	}
 	return orders

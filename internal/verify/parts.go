@@ -32,7 +32,7 @@ func (w *walk) priceParts(e *journal.Entry, s *ledgerSession) wide {
 			reported = reported.plus(x.Quantity)
 		}
 		if quantity != reported {
-			v.fail("%s: usage record %d of session %s, component %s: its reports come to %s units, its slices to %s: off by %s",
+			v.fail("%s: usage record %d of session %s, component %s: its accounting requests sum to %s units, but its slices sum to %s: off by %s",
 				w.here(), u.Number, e.Session, p.Component, reported, quantity, quantity.minus(reported))
 		}
 		due = due.sum(amount).minus(w.promoted(e, p, off, amount))
@@ -58,7 +58,7 @@ func (w *walk) priceParts(e *journal.Entry, s *ledgerSession) wide {
 			}
 		}
 		if p.Before.State != before {
-			v.fail("%s: usage record %d of session %s, component %s, is priced on top of %d units at %d micro-units, the record before ended at %d at %d",
+			v.fail("%s: usage record %d of session %s, component %s, starts from %d units and %d micro-units, but the previous record ended at %d and %d",
 				w.here(), u.Number, e.Session, p.Component, p.Before.Quantity, p.Before.Charged, before.Quantity, before.Charged)
 		}
 		after := rating.State{Quantity: before.Quantity + int64(quantity.lo), Charged: before.Charged + moneyOf(amount)}
@@ -122,12 +122,12 @@ func (w *walk) repricePart(e *journal.Entry, p *journal.UsagePart, quantity wide
 		return at
 	}
 	if begin := b.charged().String(); begin != wideOf(int64(p.Before.Charged)).String() || stood.known && stood != (position{p.Before.Covered, p.Before.Free, true}) {
-		v.fail("%s: usage record %d of session %s, component %s: it goes on from %s micro-units, %d units priced and %d free, the record before ended at %d, %d and %d",
+		v.fail("%s: usage record %d of session %s, component %s: it starts from %s micro-units, %d units priced and %d free, but the previous record ended at %d, %d and %d",
 			w.here(), u.Number, e.Session, p.Component, begin, p.Before.Covered, p.Before.Free, p.Before.Charged, stood.covered, stood.free)
 	}
 	if price.asides[p.Component] {
 		if total := b.aside(p).String(); b.odd != "" || total != wideOf(int64(after.Charged)).String() {
-			v.fail("%s: usage record %d of session %s: allowances gave at the prices of component %s of %s, which come to %s micro-units, %d are charged%s",
+			v.fail("%s: usage record %d of session %s: allowance usage rated by component %s of %s costs %s micro-units, but %d are charged%s",
 				w.here(), u.Number, e.Session, p.Component, version, total, after.Charged, b.odd)
 		}
 		return at
@@ -162,7 +162,7 @@ func (w *walk) compareParts(r *report, s *EdgeSession, have *ledgerSession, vers
 			}
 		}
 		if known && p.CutBefore != before {
-			v.fail("session %s at %s, component %s, goes on from %d units at %d micro-units, the last record ended at %d at %d",
+			v.fail("session %s at %s, component %s, continues from %d units and %d micro-units, but the last record ended at %d and %d",
 				s.Key, r.label, p.Component, p.CutBefore.Quantity, p.CutBefore.Charged, before.Quantity, before.Charged)
 		}
 		charged = charged.plus(int64(p.Rated.Charged)).minus(wideOf(int64(p.CutBefore.Charged)))

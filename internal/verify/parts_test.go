@@ -43,17 +43,17 @@ func TestRecordsInParts(t *testing.T) {
 		want   string // "" = all is well
 	}{
 		{"as they are", none, still, ""},
-		{"slices beside the reports", func(u *journal.UsageRecord, _ *journal.Entry) { u.Parts[0].Slices[0].Quantity = 5 }, still, "its reports come to 6 units, its slices to 5: off by -1"},
+		{"slices beside the reports", func(u *journal.UsageRecord, _ *journal.Entry) { u.Parts[0].Slices[0].Quantity = 5 }, still, "its accounting requests sum to 6 units, but its slices sum to 5: off by -1"},
 		{"reports beside the counters", func(u *journal.UsageRecord, _ *journal.Entry) {
 			u.Parts[0].Slices[0].Quantity, u.Parts[0].Uses[0].Quantity = 7, 7
 		}, still, "prices 7 bytes by component usage, it used 6: off by 1"},
 		{"a component that the offering has not", func(u *journal.UsageRecord, _ *journal.Entry) { u.Parts[0].Component = "calls" }, still, `prepaid@1 has no component "calls"`},
 		{"a component of another service", func(u *journal.UsageRecord, _ *journal.Entry) { u.Service = "voice" }, still, "is of service voice, component usage of prepaid@1 prices internet"},
 		{"other content", func(u *journal.UsageRecord, _ *journal.Entry) { u.TariffHash[0] ^= 1 }, still, "was rated by prepaid@1 with content"},
-		{"by session, on top of nothing", func(u *journal.UsageRecord, _ *journal.Entry) { u.Parts[0].Period = 0 }, still, "component usage, is priced on top of 101 units at 30 micro-units, the record before ended at 0 at 0"},
-		{"an allowance that no slice names", func(_ *journal.UsageRecord, e *journal.Entry) { e.Unit = "bytes" }, still, "2 bytes of bucket ann/cash are charged for cut 2"},
+		{"by session, on top of nothing", func(u *journal.UsageRecord, _ *journal.Entry) { u.Parts[0].Period = 0 }, still, "component usage, starts from 101 units and 30 micro-units, but the previous record ended at 0 and 0"},
+		{"an allowance that no slice names", func(_ *journal.UsageRecord, e *journal.Entry) { e.Unit = "bytes" }, still, "2 bytes of bucket ann/cash are charged for record 2"},
 		{"more charged than priced", func(u *journal.UsageRecord, _ *journal.Entry) { u.Parts[0].Slices[0].Amount = 1 }, still, "107 units cost 32 micro-units by component usage of prepaid@1, 31 are charged"},
-		{"a session that goes on from elsewhere", none, func(p *verify.EdgePart) { p.CutBefore.Quantity = 106 }, "goes on from 106 units at 32 micro-units, the last record ended at 107 at 32"},
+		{"a session that goes on from elsewhere", none, func(p *verify.EdgePart) { p.CutBefore.Quantity = 106 }, "continues from 106 units and 32 micro-units, but the last record ended at 107 and 32"},
 		{"usage that was not rated", none, func(p *verify.EdgePart) { p.Uncut = 11 }, "10 units were rated since record 2, it used 11"},
 		{"charged and not pending", none, func(p *verify.EdgePart) { p.Rated.Charged = 36 }, "was charged 4 micro-units since record 2, 3 are pending: off by -1"},
 	} {

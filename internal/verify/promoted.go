@@ -30,14 +30,14 @@ func (w *walk) promoted(e *journal.Entry, p *journal.UsagePart, off []journal.Pa
 		promotion := price.promotions[x.Rule]
 		switch {
 		case promotion == nil:
-			v.fail("%s: usage record %d of session %s, component %s: promotion %s, which took %s micro-units, is none of %s@%d", w.here(), u.Number, e.Session, p.Component, x.Rule, took, u.Offering, u.OfferingVersion)
+			v.fail("%s: usage record %d of session %s, component %s: promotion %s, which discounted %s micro-units, is not in %s@%d", w.here(), u.Number, e.Session, p.Component, x.Rule, took, u.Offering, u.OfferingVersion)
 		case falls: // it may have paid for more before, or get back of what it did
 		case took.negative() || most(promotion, rise).minus(took).negative():
-			v.fail("%s: usage record %d of session %s, component %s: promotion %s took %s micro-units off %s: more than it takes", w.here(), u.Number, e.Session, p.Component, x.Rule, took, rise)
+			v.fail("%s: usage record %d of session %s, component %s: promotion %s discounted %s micro-units from %s: more than it allows", w.here(), u.Number, e.Session, p.Component, x.Rule, took, rise)
 		}
 	}
 	if !falls && rise.minus(sum).negative() {
-		v.fail("%s: usage record %d of session %s, component %s: promotions took %s micro-units off %s", w.here(), u.Number, e.Session, p.Component, sum, rise)
+		v.fail("%s: usage record %d of session %s, component %s: promotions discounted %s micro-units from %s", w.here(), u.Number, e.Session, p.Component, sum, rise)
 	}
 	return sum
 }

@@ -23,10 +23,10 @@ func TestAPromotionTakesWhatItsVersionSays(t *testing.T) {
 	}{
 		{"p", 15, 15, ""},
 		{"p", 16, 16, ""},
-		{"p", 17, 17, "promotion p took 17 micro-units off 100: more than it takes"},
-		{"p", -1, 0, "promotion p took -1 micro-units off 100: more than it takes"},
+		{"p", 17, 17, "promotion p discounted 17 micro-units from 100: more than it allows"},
+		{"p", -1, 0, "promotion p discounted -1 micro-units from 100: more than it allows"},
 		{"p", 15, 14, "takes 15 of bucket promotion/o/p/budget by its version's terms, 14 are charged: off by -1"},
-		{"q", 1, 0, "promotion q, which took 1 micro-units, is none of o@1"},
+		{"q", 1, 0, "promotion q, which discounted 1 micro-units, is not in o@1"},
 	} {
 		k := offeringKey{"o", 1}
 		w := &walk{a: &audit{prices: map[offeringKey]*price{k: {promotions: promotionsOf(o)}}}, region: &Region{Name: "north"}}

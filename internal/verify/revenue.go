@@ -124,7 +124,7 @@ func (a *audit) checkRevenue() {
 		}
 		return nil
 	})
-	if a.unread("what was charged by component", err, &a.v7) {
+	if a.unread("the revenue by component", err, &a.v7) {
 		return
 	}
 	owed := map[BalanceKey]*big.Int{}
@@ -139,7 +139,7 @@ func (a *audit) checkRevenue() {
 			a.v7.fail("component %s of %s charged %s %s in region %s by its entries, the centre has summed %s", k.component, k.offering, x.entries, k.unit, k.region, x.all)
 		}
 		if x.days != x.all {
-			a.v7.fail("component %s of %s in region %q: its days sum to %s %s, all of it to %s", k.component, k.offering, k.region, x.days, k.unit, x.all)
+			a.v7.fail("component %s of %s in region %q: its days sum to %s %s, but its all-time total is %s", k.component, k.offering, k.region, x.days, k.unit, x.all)
 		}
 		if p := a.prices[k.offering]; p != nil {
 			for _, share := range p.shares[k.component] {
@@ -152,7 +152,7 @@ func (a *audit) checkRevenue() {
 	}
 	for _, unit := range sortedKeys(corrections) {
 		if got := a.corrected[unit]; got != corrections[unit] {
-			a.v7.fail("corrections changed what was charged by %s %s, the centre has summed %s", got, unit, corrections[unit])
+			a.v7.fail("corrections changed the charges by %s %s, but the centre has summed %s", got, unit, corrections[unit])
 		}
 	}
 	a.checkPartners(owed)
@@ -182,7 +182,7 @@ func (a *audit) checkPartners(owed map[BalanceKey]*big.Int) {
 	slices.SortFunc(keys, compareBalance)
 	for _, k := range keys {
 		if booked := (wide{}).minus(a.books[k]).String(); booked != owed[k].String() {
-			a.v7.fail("%s has %s %s, the partner's part of what was charged is %s", k.Account, booked, k.Unit, owed[k])
+			a.v7.fail("%s has %s %s, but the partner's share of the charges is %s", k.Account, booked, k.Unit, owed[k])
 		}
 	}
 }

@@ -85,11 +85,11 @@ func (w *walk) usage(e *journal.Entry) {
 	v.checked++
 	w.a.usageRecords++
 	if u.Number != s.records+1 {
-		v.fail("%s: usage record %d of session %s follows record %d: one is missing or stands twice", w.here(), u.Number, e.Session, s.records)
+		v.fail("%s: usage record %d of session %s follows record %d: one is missing or duplicated", w.here(), u.Number, e.Session, s.records)
 	}
 	from := s.counters
 	if now.In-u.InOctets != from.In || now.Out-u.OutOctets != from.Out || now.Seconds-u.Seconds != from.Seconds {
-		v.fail("%s: usage record %d of session %s goes to %d/%d octets and %d s by %d/%d and %d s, the record before ended at %d/%d and %d s: usage is missing or counted twice",
+		v.fail("%s: usage record %d of session %s reaches %d/%d octets and %d s by adding %d/%d and %d s, but the previous record ended at %d/%d and %d s: usage is missing or counted twice",
 			w.here(), u.Number, e.Session, now.In, now.Out, now.Seconds, u.InOctets, u.OutOctets, u.Seconds, from.In, from.Out, from.Seconds)
 	}
 	w.octets(e.Session.NAS).recorded += u.InOctets + u.OutOctets
@@ -121,7 +121,7 @@ func (w *walk) priceRecord(e *journal.Entry, s *ledgerSession) wide {
 		before = w.wentOn(s, version, w.a.metering(version), u.Before)
 	}
 	if u.Before != before {
-		v.fail("%s: usage record %d of session %s is priced on top of %d units at %d micro-units, the record before ended at %d at %d",
+		v.fail("%s: usage record %d of session %s starts from %d units and %d micro-units, but the previous record ended at %d and %d",
 			w.here(), u.Number, e.Session, u.Before.Quantity, u.Before.Charged, before.Quantity, before.Charged)
 	}
 	if s.offering != version || len(u.Slices) > 0 {
@@ -160,7 +160,7 @@ func (w *walk) bear(e *journal.Entry) {
 		s.owed = s.owed.minus(amount)
 	}
 	if s.paid.negative() || s.owed.negative() {
-		w.a.v4.fail("%s: %s of %d %s for session %s: that leaves %s paid and %s owed: more is given back than was paid or owed", w.here(), e.Kind, e.Amount, e.Unit, e.Session, s.paid, s.owed)
+		w.a.v4.fail("%s: %s of %d %s for session %s: that leaves %s paid and %s owed: more is refunded than was paid or owed", w.here(), e.Kind, e.Amount, e.Unit, e.Session, s.paid, s.owed)
 	}
 }
 
@@ -177,7 +177,7 @@ func (w *walk) borneBy(subscription string) *borne {
 func (w *walk) charge(e *journal.Entry) {
 	g := &w.group
 	if !g.open || g.session != e.Session || g.cut != e.Cut || e.Cut == 0 {
-		w.a.v2.fail("%s: %s of %d %s for cut %d of session %s does not follow that cut's usage record: usage is charged twice or without a record",
+		w.a.v2.fail("%s: %s of %d %s for record %d of session %s does not follow that usage record: usage is charged twice or without a record",
 			w.here(), e.Kind, e.Amount, e.Unit, e.Cut, e.Session)
 		return
 	}
@@ -189,13 +189,13 @@ func (w *walk) charge(e *journal.Entry) {
 	case e.Kind == journal.KindPromoted && g.covers[e.Bucket] != nil:
 		g.covers[e.Bucket].paid = g.covers[e.Bucket].paid.plus(e.Amount)
 	case e.Kind == journal.KindPromoted:
-		w.a.v2.fail("%s: %d %s of promotion's budget %s are taken for cut %d of session %s, whose slices do not name it", w.here(), e.Amount, e.Unit, e.Bucket, e.Cut, e.Session)
+		w.a.v2.fail("%s: %d %s of promotion budget %s are used for record %d of session %s, whose slices do not name it", w.here(), e.Amount, e.Unit, e.Bucket, e.Cut, e.Session)
 	case e.Kind == journal.KindRefund || e.Kind == journal.KindReversed:
 		g.paid = g.paid.minus(wideOf(e.Amount))
 	case e.Unit.IsMoney():
 		g.paid = g.paid.plus(e.Amount)
 	case g.covers[e.Bucket] == nil:
-		w.a.v2.fail("%s: %d %s of bucket %s are charged for cut %d of session %s, whose slices do not name it", w.here(), e.Amount, e.Unit, e.Bucket, e.Cut, e.Session)
+		w.a.v2.fail("%s: %d %s of bucket %s are charged for record %d of session %s, whose slices do not name it", w.here(), e.Amount, e.Unit, e.Bucket, e.Cut, e.Session)
 	default:
 		g.covers[e.Bucket].paid = g.covers[e.Bucket].paid.plus(e.Amount)
 	}
@@ -243,7 +243,7 @@ func (w *walk) compareSessions(r *report) {
 		}
 		cut := Counters{In: s.CutIn, Out: s.CutOut, Seconds: s.CutSeconds}
 		if s.Cuts != have.records || cut != have.counters {
-			v.fail("session %s at %s says %d records up to %d/%d octets and %d s, the ledger has %d up to %d/%d and %d s: usage is lost or counted twice",
+			v.fail("session %s at %s reports %d records up to %d/%d octets and %d s, but the ledger has %d up to %d/%d and %d s: usage is lost or counted twice",
 				s.Key, r.label, s.Cuts, cut.In, cut.Out, cut.Seconds, have.records, have.counters.In, have.counters.Out, have.counters.Seconds)
 		}
 		if s.In < s.CutIn || s.Out < s.CutOut || s.Seconds < s.CutSeconds {
@@ -256,7 +256,7 @@ func (w *walk) compareSessions(r *report) {
 	w.compareTombstones(r)
 	for _, nas := range sortedKeys(w.nas) {
 		if n := w.nas[nas]; n.recorded+live[nas] < n.totals {
-			v.fail("NAS %s of region %s: its hourly totals up to entry %d count %d octets, its sessions %d in records and %d uncut: %d are hidden",
+			v.fail("NAS %s of region %s: its hourly totals up to entry %d count %d octets, but its sessions have %d in records and %d not yet recorded: %d are hidden",
 				nas, w.region.Name, w.seq, n.totals, n.recorded, live[nas], n.totals-n.recorded-live[nas])
 		}
 	}
@@ -282,7 +282,7 @@ func (w *walk) comparePending(r *report, s *EdgeSession, have *ledgerSession, un
 		return
 	}
 	if have.records > 0 && version == have.offering && s.CutBefore != have.after {
-		w.a.v2.fail("session %s at %s goes on from %d units at %d micro-units, its last record ended at %d at %d",
+		w.a.v2.fail("session %s at %s continues from %d units and %d micro-units, but its last record ended at %d and %d",
 			s.Key, r.label, s.CutBefore.Quantity, s.CutBefore.Charged, have.after.Quantity, have.after.Charged)
 	}
 	if got := wideOf(int64(s.Rated.Charged)).minus(wideOf(int64(s.CutBefore.Charged))); got != pending {

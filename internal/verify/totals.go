@@ -141,14 +141,14 @@ func (w *walk) order(e *journal.Entry) {
 	v := &w.a.v9
 	now := answer{w.region.Name, w.here(), strings.HasPrefix(e.Detail, "refused"), e.Account == ""}
 	if before, twice := w.a.answered[e.Ref]; twice && (before.region == now.region && !(before.refused && before.away) || !before.refused && !now.refused) {
-		v.fail("%s answers order %s, which %s had answered: it was carried out twice", w.here(), e.Ref, before.place)
+		v.fail("%s is a result of order %s, which already has the result %s: it was executed twice", w.here(), e.Ref, before.place)
 		return
 	}
 	if before, twice := w.a.answered[e.Ref]; !twice || before.refused {
 		w.a.answered[e.Ref] = now
 	}
 	if w.orders != nil && !w.orders[e.Ref] {
-		v.fail("%s answers order %s, which the region's feed does not hold", w.here(), e.Ref)
+		v.fail("%s is a result of order %s, which is not in the region's feed", w.here(), e.Ref)
 	}
 }
 
@@ -175,7 +175,7 @@ func (w *walk) recurring(e *journal.Entry) {
 	if e.Kind == journal.KindCredit {
 		last.net = last.net.plus(-e.Amount)
 		if !later(start, last.back) || last.net.negative() {
-			w.a.v2.fail("%s gives %d %s of subscription %s back from %s: it gives back twice, or more than was charged", w.here(), e.Amount, e.Unit, of, start)
+			w.a.v2.fail("%s refunds %d %s of subscription %s from %s: it refunds twice, or more than was charged", w.here(), e.Amount, e.Unit, of, start)
 		}
 		last.back = start
 		w.periods[of] = last

@@ -7,7 +7,7 @@ import "meridian/internal/journal"
 func (w *walk) watermark(e *journal.Entry) {
 	w.a.v2.checked++
 	if e.Quantity <= w.closed || e.Quantity > e.At/1_000_000 {
-		w.a.v2.fail("%s closes the period until %d at %d, after %d: a watermark rises, and lies in the past", w.here(), e.Quantity, e.At/1_000_000, w.closed)
+		w.a.v2.fail("%s closes the period until %d at %d, after %d: a watermark must rise and lie in the past", w.here(), e.Quantity, e.At/1_000_000, w.closed)
 	}
 	w.closed = max(w.closed, e.Quantity)
 }
@@ -19,7 +19,7 @@ func (w *walk) inPeriod(e *journal.Entry) {
 		return
 	}
 	if late := e.Usage.From < w.closed; late != (e.Detail == journal.Adjustment) {
-		w.a.v2.fail("%s: usage record %d of session %s begins at %d, the period until %d was closed before, and its detail is %q: the region closed a period whose usage it did not have",
+		w.a.v2.fail("%s: usage record %d of session %s begins at %d, but the period until %d was already closed, and its detail is %q: the region closed a period before it had all the usage",
 			w.here(), e.Usage.Number, e.Session, e.Usage.From, w.closed, e.Detail)
 	}
 }

@@ -71,7 +71,7 @@ func ReadWitness(r io.Reader) (*Witness, error) {
 			w.Torn = len(line) > 0
 			return w, nil
 		case errors.Is(err, bufio.ErrBufferFull):
-			return nil, fmt.Errorf("%w: line %d is longer than %d octets: this is not a witness, or it is damaged there", ErrWitness, number, maxWitnessLine)
+			return nil, fmt.Errorf("%w: line %d is longer than %d bytes: the file is not a witness file, or is damaged", ErrWitness, number, maxWitnessLine)
 		case err != nil:
 			return nil, fmt.Errorf("read line %d of the witness: %w", number, err)
 		}

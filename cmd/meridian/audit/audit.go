@@ -44,7 +44,7 @@ func Reports(ctx context.Context, nodes []*apiclient.Client) (reports []verify.E
 		faults = append(faults, fmt.Errorf("node %s: %w", n.Addr(), err))
 	}
 	if len(faults) == len(nodes) {
-		return nil, nil, fmt.Errorf("no node takes an audit: %w", errors.Join(faults...))
+		return nil, nil, fmt.Errorf("no node accepted the audit request: %w", errors.Join(faults...))
 	}
 	newest := func(ctx context.Context) error {
 		reports, missing = nil, nil
@@ -60,7 +60,7 @@ func Reports(ctx context.Context, nodes []*apiclient.Client) (reports []verify.E
 	}
 	// A node that stays behind is reported as it is: the checks say by how much.
 	if err := apiclient.Await(ctx, newest); err != nil && len(reports) == 0 {
-		return nil, missing, fmt.Errorf("no node reports an audit: %w", err)
+		return nil, missing, fmt.Errorf("no node returned an audit: %w", err)
 	}
 	return reports, missing, nil
 }
@@ -69,11 +69,11 @@ func Reports(ctx context.Context, nodes []*apiclient.Client) (reports []verify.E
 // gives the one before.
 func ofOneAudit(asked edge.Audited, reports []verify.EdgeReport, missing int) error {
 	if missing > 0 || len(reports) == 0 {
-		return fmt.Errorf("%d nodes do not answer", missing)
+		return fmt.Errorf("%d nodes do not respond", missing)
 	}
 	for _, r := range reports {
 		if r.AskedBy != asked.AskedBy || r.AskedAt != asked.AskedAt {
-			return fmt.Errorf("node %s is at index %d and has not come to the audit yet", r.Node, r.Index)
+			return fmt.Errorf("node %s is at log index %d and has not reached the audit yet", r.Node, r.Index)
 		}
 	}
 	return nil
@@ -142,7 +142,7 @@ func headVerifier(caFile string) (func(journal.SignedHead) error, error) {
 	}
 	pem, err := os.ReadFile(caFile)
 	if err != nil {
-		return nil, fmt.Errorf("read the authority's certificate: %w", err)
+		return nil, fmt.Errorf("read the CA certificate: %w", err)
 	}
 	v, err := identity.NewVerifier(pem)
 	if err != nil {
@@ -211,7 +211,7 @@ func (b *Books) Run(ctx context.Context, source Source, w *verify.Witness, log *
 		}
 		result = &Result{Missing: missing, Reports: reports}
 		if err := b.check(ctx, result, w); err != nil {
-			return nil, fmt.Errorf("read the books: %w", err)
+			return nil, fmt.Errorf("read the centre's database: %w", err)
 		}
 		if result.OK() || n == attempts {
 			return result, nil
@@ -275,7 +275,7 @@ func (r *Result) Lines() []string {
 		out = append(out, fmt.Sprintf("%s %s %8d  %s", f.ID, mark, f.Checked, f.Detail))
 	}
 	for _, err := range r.Missing {
-		out = append(out, fmt.Sprintf("not asked: %v", err))
+		out = append(out, fmt.Sprintf("not queried: %v", err))
 	}
 	return out
 }
