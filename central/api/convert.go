@@ -17,7 +17,9 @@ import (
 	"meridian/central/payments"
 	"meridian/central/regions"
 	"meridian/central/statement"
+	"meridian/internal/journal"
 	"meridian/internal/money"
+	"meridian/internal/why"
 )
 
 // decode reads a JSON body strictly: unknown fields and anything after the value
@@ -25,7 +27,7 @@ import (
 func decode(body []byte, into any) error {
 	nul := []byte(`\u0000`)
 	if bytes.Contains(body, nul) && bytes.Contains(bytes.ReplaceAll(body, []byte(`\\`), nil), nul) { // a database takes none
-		return fault.Bad("body", "", "a text has a NUL", "leave it out")
+		return fault.Bad("body", "", "a string contains a NUL character", "remove it")
 	}
 	d := json.NewDecoder(bytes.NewReader(body))
 	d.DisallowUnknownFields()
@@ -34,10 +36,10 @@ func decode(body []byte, into any) error {
 		if errors.As(err, &typed) {
 			return fault.Bad(typed.Field, typed.Value, "the value has the wrong type", "send "+typed.Type.String())
 		}
-		return fault.Bad("body", "", "the body is not what this path takes: "+err.Error(), "send one JSON object with the fields described")
+		return fault.Bad("body", "", "the request body is not valid for this path: "+err.Error(), "send one JSON object with this path's fields")
 	}
 	if _, err := d.Token(); !errors.Is(err, io.EOF) {
-		return fault.Bad("body", "", "something follows the JSON object", "send one JSON object")
+		return fault.Bad("body", "", "there is extra data after the JSON object", "send one JSON object")
 	}
 	return nil
 }
@@ -46,7 +48,7 @@ func decode(body []byte, into any) error {
 func amount(field, s string) (money.Amount, error) {
 	a, err := money.Parse(s)
 	if err != nil {
-		return 0, fault.Bad(field, s, "this is no amount", `write a decimal in quotes with at most six places, e.g. "25.00"`)
+		return 0, fault.Bad(field, s, "not a valid amount", `write a decimal in quotes with at most six places, e.g. "25.00"`)
 	}
 	return a, nil
 }
@@ -66,7 +68,7 @@ func parseInstant(field, s string) (int64, error) {
 	}
 	t, err := time.Parse(time.RFC3339, s)
 	if err != nil {
-		return 0, fault.Bad(field, s, "this is no instant", "write RFC 3339, e.g. 2026-11-01T00:00:00Z")
+		return 0, fault.Bad(field, s, "not a valid time", "write RFC 3339, e.g. 2026-11-01T00:00:00Z")
 	}
 	return t.UnixMicro(), nil
 }
@@ -78,7 +80,7 @@ func limitOf(s string) (int, error) {
 	}
 	n, err := strconv.Atoi(s)
 	if err != nil || n < 1 || n > 500 {
-		return 0, fault.Bad("limit", s, "this is no page size", "use 1 to 500")
+		return 0, fault.Bad("limit", s, "not a valid page size", "use 1 to 500")
 	}
 	return n, nil
 }
@@ -166,12 +168,14 @@ type orderBody struct {
 	PlacedAt     string `json:"placed_at"`
 	Status       string `json:"status"`
 	Detail       string `json:"detail,omitempty"`
+	Result       string `json:"result,omitempty"` // Detail in plain words; Detail is the ledger's text, which never changes
 	DoneAt       string `json:"done_at,omitempty"`
 }
 
 func orderOf(o orders.Order) orderBody {
 	out := orderBody{ID: o.ID, Subscription: o.Subscription, Account: o.Account, Region: o.Region, Action: string(o.Action), Offering: o.Offering, To: o.To,
-		Reason: o.Reason, PlacedAt: instant(o.PlacedAt), Status: o.Status, Detail: o.Detail, DoneAt: instant(o.DoneAt)}
+		Reason: o.Reason, PlacedAt: instant(o.PlacedAt), Status: o.Status, Detail: o.Detail, DoneAt: instant(o.DoneAt),
+		Result: why.PlainDetail(journal.KindOrder, o.Detail)}
 	if o.Amount != 0 {
 		out.Amount = o.Amount.String()
 	}

@@ -27,6 +27,8 @@ func PlainDetail(kind journal.Kind, detail string) string {
 		"is not leased here for this account", "is not leased to this region for this account",
 		"the offering was changed this very second", "the offering was already changed in the same second",
 		"orders wait here for their time already: place it again", "scheduled orders are already waiting in this region: place it again",
+		"of what it was lent while the region was cut off: order it again, the centre repays what it knows of",
+		"micro-units of offline credit: order it again, and the centre repays the credit that it knows of",
 		"the newcomer has left", "the new customer has left",
 		"no such bonus waits here", "no such bonus is pending in this region",
 		"no promotion of the account's offerings gives anything for", "no promotion of the account's offerings pays a bonus for",
