@@ -123,10 +123,10 @@ func (c Config) Validate() error {
 			faults = append(faults, fmt.Errorf(format, args...))
 		}
 	}
-	need(identity.ValidName(c.Cluster), "cluster is %q: name the installation by 1 to 63 of a-z, 0-9 and hyphen", c.Cluster)
-	need(c.StoreURL != "", "store_url is empty: name the database, e.g. postgresql://meridian@127.0.0.1:26257/meridian")
+	need(identity.ValidName(c.Cluster), "cluster is %q: use 1 to 63 lower-case letters, digits and hyphens", c.Cluster)
+	need(c.StoreURL != "", "store_url is empty: set it to the database's URL, e.g. postgresql://meridian@127.0.0.1:26257/meridian")
 	need(c.Logger != nil, "Logger is missing: give one")
-	need((c.HTTPCertFile == "") == (c.HTTPKeyFile == ""), "http_cert_file is %q, http_key_file is %q: give both or none", c.HTTPCertFile, c.HTTPKeyFile)
+	need((c.HTTPCertFile == "") == (c.HTTPKeyFile == ""), "http_cert_file is %q and http_key_file is %q: set both or neither", c.HTTPCertFile, c.HTTPKeyFile)
 	for _, l := range [...]struct{ name, addr string }{{"http_listen", c.HTTPListen}, {"link_listen", c.LinkListen}} {
 		_, _, err := net.SplitHostPort(l.addr)
 		need(err == nil, "%s is %q: write host:port", l.name, l.addr)
@@ -134,18 +134,18 @@ func (c Config) Validate() error {
 	if err := c.Retention.Validate(); err != nil {
 		faults = append(faults, err)
 	}
-	need(c.HTTPCertFile != "" || Loopback(c.HTTPListen), "http_listen is %q, not a loopback address, and there is no http_cert_file: give a certificate, tokens and passwords would travel in clear text", c.HTTPListen)
+	need(c.HTTPCertFile != "" || Loopback(c.HTTPListen), "http_listen is %q, which is not a loopback address, so tokens and passwords would travel in clear text: set http_cert_file and http_key_file", c.HTTPListen)
 	need(c.LinkTLS != nil || (c.CertFile != "" && c.KeyFile != "" && c.CAFile != ""),
-		"cert_file is %q, key_file is %q, ca_file is %q: give all three", c.CertFile, c.KeyFile, c.CAFile)
+		"cert_file is %q, key_file is %q, ca_file is %q: set all three", c.CertFile, c.KeyFile, c.CAFile)
 	if c.BootstrapTokenHash != "" {
 		b, err := hex.DecodeString(c.BootstrapTokenHash)
 		need(err == nil && len(b) == 32, "bootstrap_token_hash is not a SHA-256 in hexadecimal: write its 64 digits")
-		need(c.BootstrapLogin != "", "bootstrap_login is empty: name the first admin")
+		need(c.BootstrapLogin != "", "bootstrap_login is empty: set it to the first admin's login")
 	}
 	for _, region := range slices.Sorted(maps.Keys(c.RegionKeys)) {
-		need(identity.ValidName(region), "region_keys: %q is no region's name: use 1 to 63 of a-z, 0-9 and hyphen", region)
+		need(identity.ValidName(region), "region_keys: %q is not a valid region name: use 1 to 63 lower-case letters, digits and hyphens", region)
 		_, err := os.Stat(c.RegionKeys[region])
-		need(err == nil, "region_keys.%s is %q: %v: name the region's key file", region, c.RegionKeys[region], err)
+		need(err == nil, "region_keys.%s is %q: %v: set it to the region's key file", region, c.RegionKeys[region], err)
 	}
 	need(c.Catalog.LeadTime >= 0, "Catalog.LeadTime is %s: use 0 or more", c.Catalog.LeadTime)
 	need(c.RequestTimeout > 0, "request_timeout is %s: use more than zero", c.RequestTimeout)

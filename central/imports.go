@@ -23,7 +23,7 @@ func (r Rings) Open(region string, sealed, additional []byte) ([]byte, error) {
 	plain, err := ring.Open(nil, sealed, additional)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", err, fault.New(fault.Conflict, "region", region,
-			"this server's keys of the region cannot open the stored password", "give the server the region's current key file"))
+			"this server's keys for the region cannot decrypt the stored password", "give the server the region's current key file"))
 	}
 	return plain, nil
 }

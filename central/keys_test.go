@@ -42,7 +42,7 @@ func TestKeyIsTakenOutAfterItsTime(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := early.Start(t.Context()); !errors.Is(err, accounts.ErrKeyNeeded) || !strings.Contains(err.Error(), file+" has no key [1]") {
+	if err := early.Start(t.Context()); !errors.Is(err, accounts.ErrKeyNeeded) || !strings.Contains(err.Error(), file+" lacks key [1]") {
 		t.Fatalf("started without the key: %v", err)
 	}
 	if err := os.WriteFile(file, both, 0o600); err != nil {

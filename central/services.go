@@ -58,7 +58,7 @@ func (r Rings) of(region string) (*seal.Ring, error) {
 	ring := r[region]
 	if ring == nil {
 		return nil, fmt.Errorf("%w: %w", accounts.ErrKeyNeeded,
-			fault.New(fault.Conflict, "region", region, "this server has no keys of the region", "name its key file in region_ring_files, and restart the centre's servers"))
+			fault.New(fault.Conflict, "region", region, "this server has no keys for the region", "add the region's key file to region_ring_files and restart the centre's servers"))
 	}
 	return ring, nil
 }
@@ -81,10 +81,10 @@ func (r Rings) Reseal(from, to string, sealed, additional []byte) ([]byte, error
 	plain, err := ring.Open(nil, sealed, additional)
 	if errors.Is(err, seal.ErrUnknownKey) {
 		return nil, fmt.Errorf("%w: %w: %w", accounts.ErrKeyNeeded, err,
-			fault.New(fault.Conflict, "region", from, "this server lacks a newer key of the region", "copy its key file anew from one of its nodes to where region_ring_files says, and restart this server"))
+			fault.New(fault.Conflict, "region", from, "this server lacks a newer key of the region", "copy the current key file from one of the region's nodes to the path in region_ring_files, then restart this server"))
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%w: %w", err, fault.New(fault.Conflict, "region", from, "what is sealed for it there cannot be opened: "+string(additional), "set it anew"))
+		return nil, fmt.Errorf("%w: %w", err, fault.New(fault.Conflict, "region", from, "a password or secret that is stored for the region cannot be decrypted: "+string(additional), "set that password or secret again"))
 	}
 	return r.Seal(to, plain, additional)
 }

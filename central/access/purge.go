@@ -36,7 +36,7 @@ func DefaultRetention() Retention { return Retention{Answers: 7 * 24 * time.Hour
 func (r Retention) Validate() error {
 	var faults []error
 	if r.Answers < MinAnswers {
-		faults = append(faults, fmt.Errorf("keep_answers is %s: use %s or more, so long may a client repeat a request", r.Answers, MinAnswers))
+		faults = append(faults, fmt.Errorf("keep_answers is %s: use %s or more, because clients may retry a request for that long", r.Answers, MinAnswers))
 	}
 	if r.AuditLog != 0 && r.AuditLog < MinAuditLog {
 		faults = append(faults, fmt.Errorf("keep_audit_log is %s: use %s or more, or 0s to keep it for ever", r.AuditLog, MinAuditLog))

@@ -97,8 +97,8 @@ func (s *Service) Authenticate(ctx context.Context, token string) (Operator, err
 func (s *Service) CreateTx(ctx context.Context, tx store.Tx, login string, role Role, tokenHash [32]byte) (before, o Operator, err error) {
 	var c fault.Collector
 	c.Need(login != "" && len(login) <= 64 && strings.IndexFunc(login, func(r rune) bool { return r <= ' ' || r > '~' }) < 0,
-		"login", login, "this cannot be a login", "use 1 to 64 printable ASCII characters without spaces")
-	c.Need(role.rank() > 0, "role", string(role), "this is no role", "use admin, operator or auditor")
+		"login", login, "not a valid login", "use 1 to 64 printable ASCII characters without spaces")
+	c.Need(role.rank() > 0, "role", string(role), "unknown role", "use admin, operator or auditor")
 	c.Need(tokenHash != [32]byte{}, "token", "", "no token was given", fmt.Sprintf("give at least %d characters", MinToken))
 	if err := c.Err(); err != nil {
 		return before, o, err
@@ -111,14 +111,14 @@ func (s *Service) CreateTx(ctx context.Context, tx store.Tx, login string, role 
 	keep := s.stores(tx).InsertOperator
 	for i := range all {
 		if all[i].TokenHash == tokenHash {
-			c.Add(fault.New(fault.Exists, "token", "", "the token is or was an operator's", "make another"))
+			c.Add(fault.New(fault.Exists, "token", "", "this token belongs, or once belonged, to a staff user", "generate a new token"))
 		}
 		switch {
 		case all[i].Login != login:
 		case all[i].Revoked:
 			before, o, keep = all[i], all[i], s.stores(tx).SaveOperator
 		default:
-			c.Add(fault.New(fault.Exists, "login", login, "the login is taken", "choose another, or revoke it first: it may have another token and role then"))
+			c.Add(fault.New(fault.Exists, "login", login, "the login is taken", "choose another login, or revoke this one first and create it again with a new token and role"))
 		}
 	}
 	if err := c.Err(); err != nil {
@@ -163,7 +163,7 @@ func (s *Service) RevokeTx(ctx context.Context, tx store.Tx, login string) (o Op
 	case o.Revoked:
 		return o, false, nil
 	case o.Role == Admin && admins == 1:
-		return o, false, fault.New(fault.Conflict, "login", login, "nobody else is an admin", "create another admin first")
+		return o, false, fault.New(fault.Conflict, "login", login, "this is the only admin", "create another admin first")
 	}
 	o.Revoked, o.Version = true, o.Version+1
 	if err := s.stores(tx).SaveOperator(ctx, o); err != nil {
@@ -239,7 +239,7 @@ func (s *Service) Answered(ctx context.Context, tx store.Tx, operator, key strin
 	case err != nil:
 		return nil, fmt.Errorf("look the idempotency key up: %w", err)
 	case a.RequestHash != hash:
-		return nil, fault.New(fault.Conflict, "Idempotency-Key", key, "the key was used for another request", "use a new key for a new request")
+		return nil, fault.New(fault.Conflict, "Idempotency-Key", key, "this idempotency key was already used for a different request", "use a new key for a new request")
 	}
 	return &a, nil
 }

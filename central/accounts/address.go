@@ -78,10 +78,10 @@ func (s *Service) addresses(ctx context.Context, tx store.Tx, c *fault.Collector
 		}
 		field, at := Path(len(in), i, "address"), [2]string{n.Home, n.Address}
 		if taken[at] {
-			c.Add(fault.New(fault.Exists, field, n.Address, "another subscription of region "+n.Home+" has the address", "choose another"))
+			c.Add(fault.New(fault.Exists, field, n.Address, "another subscription of region "+n.Home+" already uses this address", "choose another address"))
 		}
 		taken[at] = true
-		c.Need(offerings[n.Offering].Profile.SessionLimit == 1, field, n.Address, "offering "+n.Offering+" lets several sessions run at once, which cannot share an address",
+		c.Need(offerings[n.Offering].Profile.SessionLimit == 1, field, n.Address, "offering "+n.Offering+" allows several sessions at once, and they cannot share a fixed address",
 			"choose an offering with session_limit 1, or leave the address out")
 	}
 	return nil
@@ -92,7 +92,7 @@ func checkAddress(c *fault.Collector, field, address string) {
 		return
 	}
 	ip, err := netip.ParseAddr(address)
-	c.Need(err == nil && ip.Is4() && (ip.IsGlobalUnicast() || ip.IsLoopback()), field, address, "this is no IPv4 address of a host", "write e.g. 192.0.2.17, or leave it out for one of the pool")
+	c.Need(err == nil && ip.Is4() && (ip.IsGlobalUnicast() || ip.IsLoopback()), field, address, "not an IPv4 host address", "write e.g. 192.0.2.17, or omit it to use an address from the pool")
 }
 
 // sinceOf reads from when tenure counts, Unix seconds; "" is 0.

@@ -44,5 +44,5 @@ func (s *Service) SetBirthdayTx(ctx context.Context, tx store.Tx, in NewBirthday
 
 func checkBirthday(c *fault.Collector, field, day string) {
 	_, _, ok := tariff.MonthDay(day)
-	c.Need(ok || day == "", field, day, "this is no day of the year", "write month and day, e.g. 12-31, without the year, or leave it out")
+	c.Need(ok || day == "", field, day, "not a valid month and day", "write month and day, e.g. 12-31, without the year, or leave it out")
 }

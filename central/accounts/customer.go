@@ -23,7 +23,7 @@ func (s *Service) ChangeCustomerTx(ctx context.Context, tx store.Tx, in Customer
 		return before, after, fmt.Errorf("read customer %s: %w", in.Customer, err)
 	}
 	if len(found) == 0 {
-		return before, after, fault.Missing("customer", in.Customer, "the customer", "name one that exists")
+		return before, after, fault.Missing("customer", in.Customer, "the customer", "check the customer id")
 	}
 	before, after = found[0], found[0]
 	if in.Name != nil {
@@ -33,7 +33,7 @@ func (s *Service) ChangeCustomerTx(ctx context.Context, tx store.Tx, in Customer
 		after.Segment = *in.Segment
 	}
 	var c fault.Collector
-	c.Need(in.Name != nil || in.Segment != nil, "name", "", "nothing of the customer is to change", "give another name or segment")
+	c.Need(in.Name != nil || in.Segment != nil, "name", "", "the request changes nothing", "give a new name or segment")
 	s.rules.customer(&c, 1, 0, NewCustomer{ID: after.ID, Kind: after.Kind, Name: after.Name, Segment: after.Segment})
 	if err := c.Err(); err != nil || after == before {
 		return before, before, err

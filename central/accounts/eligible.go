@@ -38,25 +38,25 @@ func Eligible(c *fault.Collector, field string, o *tariff.Offering, b *Buyer, no
 		c.Need(len(list) == 0 || slices.Contains(list, value), field, o.ID, what, remedy+strings.Join(list, ", ")+", or choose another offering")
 	}
 	among(e.Regions, b.Home, "the offering is not sold in region "+b.Home, "sell it in ")
-	c.Need(b.TakenOver || now >= e.From, field, o.ID, "the sale of the offering begins at "+date(e.From), "wait, or choose another offering")
+	c.Need(b.TakenOver || now >= e.From, field, o.ID, "the sale of the offering begins at "+date(e.From), "wait until then, or choose another offering")
 	c.Need(b.TakenOver || e.Until == 0 || now < e.Until, field, o.ID, "the sale of the offering ended at "+date(e.Until), "choose another offering")
-	c.Need(o.Company == "" || o.Company == b.Account, field, o.ID, "the offering is the price of account "+o.Company+" alone", "choose offering "+o.PriceOf)
+	c.Need(o.Company == "" || o.Company == b.Account, field, o.ID, "the offering is a special price for account "+o.Company+" only", "choose offering "+o.PriceOf)
 	kind := tariff.Person
 	if b.Kind == Company {
 		kind = tariff.Company
 	}
 	among(e.CustomerTypes, kind, "the offering is not sold to a customer of type "+kind, "sell it to ")
 	among(e.Segments, b.Segment, "the offering is not sold to customers of segment "+cmp.Or(b.Segment, "(none)"), "sell it to ")
-	among(e.Channels, b.Channel, "the offering is not sold in channel "+cmp.Or(b.Channel, "(not said)"), "sell it, and say so in channel, in ")
+	among(e.Channels, b.Channel, "the offering is not sold in channel "+cmp.Or(b.Channel, "(none)"), "set channel to one of ")
 	holds := func(id string) bool {
 		return slices.ContainsFunc(b.Holds, func(h tariff.Offering) bool { return h.Is(id) })
 	}
 	for _, id := range o.Requires {
-		c.Need(holds(id), field, o.ID, "the offering needs offering "+id, "subscribe the account to "+id+" first")
+		c.Need(holds(id), field, o.ID, "the offering requires offering "+id, "subscribe the account to "+id+" first")
 	}
 	for i := range b.Holds {
 		h := &b.Holds[i]
-		c.Need(!slices.ContainsFunc(o.Excludes, h.Is) && !slices.ContainsFunc(h.Excludes, o.Is), field, o.ID, "the offering cannot be held with offering "+h.ID, "end that first, or choose another offering")
+		c.Need(!slices.ContainsFunc(o.Excludes, h.Is) && !slices.ContainsFunc(h.Excludes, o.Is), field, o.ID, "the offering cannot be combined with offering "+h.ID, "terminate that subscription first, or choose another offering")
 	}
 }
 

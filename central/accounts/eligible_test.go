@@ -21,15 +21,15 @@ func TestEligible(t *testing.T) {
 		{"another region", asks(tariff.Eligibility{Regions: []string{"south", "east"}}), "is not sold in region north"},
 		{"not yet", asks(tariff.Eligibility{From: 101}), "begins at 1970-01-01T00:01:41Z"},
 		{"no longer", asks(tariff.Eligibility{Until: 100}), "ended at 1970-01-01T00:01:40Z"},
-		{"another company's price", tariff.Offering{Company: "other", PriceOf: "list"}, "is the price of account other alone"},
+		{"another company's price", tariff.Offering{Company: "other", PriceOf: "list"}, "is a special price for account other"},
 		{"persons only", asks(tariff.Eligibility{CustomerTypes: []string{"person"}}), "is not sold to a customer of type company"},
 		{"another segment", asks(tariff.Eligibility{Segments: []string{"silver"}}), "is not sold to customers of segment gold"},
 		{"another channel", asks(tariff.Eligibility{Channels: []string{"shop", "phone"}}), "is not sold in channel web"},
-		{"needs what is not held", tariff.Offering{Requires: []string{"line", "tv"}}, "needs offering tv"},
+		{"needs what is not held", tariff.Offering{Requires: []string{"line", "tv"}}, "requires offering tv"},
 		{"needs what is held at a price of one's own", tariff.Offering{Requires: []string{"mobile"}}, ""},
-		{"excludes what is held so", tariff.Offering{Excludes: []string{"mobile"}}, "cannot be held with offering mobile-acme"},
-		{"excludes what is held", tariff.Offering{Excludes: []string{"line"}}, "cannot be held with offering line"},
-		{"what is held excludes it", tariff.Offering{ID: "rival"}, "cannot be held with offering line"},
+		{"excludes what is held so", tariff.Offering{Excludes: []string{"mobile"}}, "cannot be combined with offering mobile-acme"},
+		{"excludes what is held", tariff.Offering{Excludes: []string{"line"}}, "cannot be combined with offering line"},
+		{"what is held excludes it", tariff.Offering{ID: "rival"}, "cannot be combined with offering line"},
 	} {
 		var f fault.Collector
 		if c.o.ID == "" {
@@ -51,7 +51,7 @@ func TestEligible(t *testing.T) {
 	}
 	var f fault.Collector
 	Eligible(&f, "offering", &tariff.Offering{ID: "special", Eligibility: tariff.Eligibility{Segments: []string{"gold"}, Channels: []string{"web"}}}, &Buyer{Kind: Individual}, 100)
-	if list := fault.List(f.Err()); len(list) != 2 || !strings.Contains(list[0].Message, "segment (none)") || !strings.Contains(list[1].Message, "channel (not said)") {
+	if list := fault.List(f.Err()); len(list) != 2 || !strings.Contains(list[0].Message, "segment (none)") || !strings.Contains(list[1].Message, "channel (none)") {
 		t.Errorf("of nobody in particular: %v", f.Err())
 	}
 }

@@ -56,7 +56,7 @@ func (s *Service) SetNASServicesTx(ctx context.Context, tx store.Tx, in NASServi
 		return before, after, fmt.Errorf("read NAS %s: %w", in.NAS, err)
 	}
 	if len(found) == 0 {
-		return before, after, fault.Missing("nas", in.NAS, "the NAS", "register it first, or name one that exists")
+		return before, after, fault.Missing("nas", in.NAS, "the NAS", "check the NAS id, or register the NAS first")
 	}
 	before, after = found[0], found[0]
 	after.Service, after.Calls = in.Service, in.Calls
@@ -82,12 +82,12 @@ func (s *Service) ChangeNASTx(ctx context.Context, tx store.Tx, in NASChange) (b
 		return before, after, fmt.Errorf("read NAS %s: %w", in.NAS, err)
 	}
 	if len(found) == 0 {
-		return before, after, fault.Missing("nas", in.NAS, "the NAS", "register it first, or name one that exists")
+		return before, after, fault.Missing("nas", in.NAS, "the NAS", "check the NAS id, or register the NAS first")
 	}
 	before, after = found[0], found[0]
 	after.Address, after.Vendor, after.CoA = cmp.Or(sameAddress(in.Address), before.Address), cmp.Or(in.Vendor, before.Vendor), cmp.Or(in.CoA, before.CoA)
 	var c fault.Collector
-	c.Need(in != NASChange{NAS: in.NAS}, "nas", in.NAS, "nothing of it is to change", "give another address, vendor, secret or coa")
+	c.Need(in != NASChange{NAS: in.NAS}, "nas", in.NAS, "the request changes nothing", "give a new address, vendor, secret or coa")
 	s.rules.nas(&c, NewNAS{ID: in.NAS, Address: after.Address, Vendor: after.Vendor, Secret: cmp.Or(in.Secret, "that it has"), CoA: after.CoA, Service: after.Service, Calls: after.Calls})
 	if err := c.Err(); err != nil {
 		return before, after, err
@@ -122,7 +122,7 @@ func (s *Service) RemoveNASTx(ctx context.Context, tx store.Tx, id string) (befo
 		case err != nil:
 			return before, after, fmt.Errorf("read removed NAS %s: %w", id, err)
 		case len(removed) == 0:
-			return before, after, fault.Missing("nas", id, "the NAS", "name one that exists")
+			return before, after, fault.Missing("nas", id, "the NAS", "check the NAS id")
 		}
 		return removed[0], removed[0], nil
 	}

@@ -31,7 +31,7 @@ func (s *Service) SetOverdueTx(ctx context.Context, tx store.Tx, in Overdue) (be
 		return before, after, err
 	}
 	if now := s.Now().Unix(); in.Since < 0 || in.Since > now {
-		return before, after, fault.Bad("since", fmt.Sprint(in.Since), "the invoice is not due yet", "give when it was due, or leave it out when all are paid")
+		return before, after, fault.Bad("since", fmt.Sprint(in.Since), "the invoice is not due yet", "give the invoice's due time, or omit it when all invoices are paid")
 	}
 	after = before
 	if after.OverdueSince = in.Since; after == before {

@@ -75,9 +75,9 @@ func (s *Service) changeable(ctx context.Context, tx store.Tx, id string) (Subsc
 	case err != nil:
 		return sub, err
 	case sub.Terminated:
-		return sub, fault.New(fault.Conflict, "subscription", sub.ID, "the subscription has ended", "subscribe anew")
+		return sub, fault.New(fault.Conflict, "subscription", sub.ID, "the subscription has ended", "create a new subscription")
 	case sub.MovingTo != "":
-		return sub, fault.New(fault.Conflict, "subscription", sub.ID, "the subscription moves to region "+sub.MovingTo, "wait until its home has released it")
+		return sub, fault.New(fault.Conflict, "subscription", sub.ID, "the subscription is moving to region "+sub.MovingTo, "try again when the move has finished")
 	}
 	return sub, nil
 }

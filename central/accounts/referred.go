@@ -54,13 +54,13 @@ func (s *Service) referred(ctx context.Context, tx store.Tx, c *fault.Collector,
 		field := Path(len(in), i, "referred_by")
 		a, ok := by[n.ReferredBy]
 		if !ok {
-			c.Add(fault.Missing(field, n.ReferredBy, "the account", "name the account of who brought the customer, or leave it out"))
+			c.Add(fault.Missing(field, n.ReferredBy, "the account", "give the referrer's account id, or omit it"))
 			continue
 		}
-		c.Need(a.Customer != own.Customer, field, n.ReferredBy, "it is the customer's own", "name another customer's account, or leave it out")
-		c.Need(a.Currency == own.Currency, field, n.ReferredBy, fmt.Sprintf("it is kept in %s, the newcomer's in %s", a.Currency, own.Currency), "a bonus is a part of the newcomer's payment: leave it out")
-		c.Need(n.TakenOver || subscribed[a.ID], field, n.ReferredBy, "it never had a subscription: two who come together do not bring each other", "name the account of one who was subscribed before, or leave it out")
-		c.Need(!old[own.Customer], field, n.ReferredBy, "customer "+own.Customer+" had a subscription before: he is not new", "leave it out")
+		c.Need(a.Customer != own.Customer, field, n.ReferredBy, "a customer cannot be their own referrer", "give another customer's account, or omit it")
+		c.Need(a.Currency == own.Currency, field, n.ReferredBy, fmt.Sprintf("the referrer's account is in %s, but the new customer's is in %s", a.Currency, own.Currency), "omit the referrer: the bonus is a share of the new customer's payment, so the currencies must match")
+		c.Need(n.TakenOver || subscribed[a.ID], field, n.ReferredBy, "the referrer has never had a subscription", "give the account of someone who subscribed earlier, or omit it")
+		c.Need(!old[own.Customer], field, n.ReferredBy, "customer "+own.Customer+" has had a subscription before, and only new customers can be referred", "omit the referrer")
 	}
 	return nil
 }

@@ -126,7 +126,7 @@ func (s *Service) CheckKeys(ctx context.Context, region, file string, held []uin
 		return fmt.Errorf("see which keys region %s needs: %w", region, err)
 	}
 	if lacks := slices.DeleteFunc(needed, func(id uint32) bool { return slices.Contains(held, id) }); len(lacks) > 0 {
-		return fmt.Errorf("%w: %s has no key %v, which passwords or NAS secrets of region %s are sealed with: copy the file anew from a node of the region or another server of the centre, and take a key out only when meridian ctl region reseal --region %s does not name it any more",
+		return fmt.Errorf("%w: %s lacks key %v, which encrypts passwords or NAS secrets of region %s: copy the file again from a node of the region or another centre server; remove a key only when meridian ctl region reseal --region %s no longer lists it",
 			ErrKeyNeeded, file, lacks, region, region)
 	}
 	return nil

@@ -85,17 +85,17 @@ func Path(n, i int, name string) string {
 }
 
 func (r rules) checkID(c *fault.Collector, field, id string) {
-	c.Need(r.id.MatchString(id), field, id, "this cannot be an id", "use 1 to 64 letters, digits, '.', '_' or '-', starting with a letter or digit")
+	c.Need(r.id.MatchString(id), field, id, "not a valid id", "use 1 to 64 letters, digits, '.', '_' or '-', starting with a letter or digit")
 }
 
 func checkText(c *fault.Collector, field, s string, most int) {
 	ok := s != "" && len(s) <= most && utf8.ValidString(s) && strings.IndexFunc(s, unicode.IsControl) < 0
-	c.Need(ok, field, s, "this text cannot be used", fmt.Sprintf("give 1 to %d octets of UTF-8 without control characters", most))
+	c.Need(ok, field, s, "the text is empty, too long or contains invalid characters", fmt.Sprintf("use 1 to %d bytes of UTF-8 without control characters", most))
 }
 
 func (r rules) customer(c *fault.Collector, n, i int, in NewCustomer) {
 	r.checkID(c, Path(n, i, "id"), in.ID)
-	c.Need(in.Kind == Individual || in.Kind == Company, Path(n, i, "kind"), string(in.Kind), "this is no kind of customer", "use individual or company")
+	c.Need(in.Kind == Individual || in.Kind == Company, Path(n, i, "kind"), string(in.Kind), "unknown kind of customer", "use individual or company")
 	checkText(c, Path(n, i, "name"), in.Name, maxName)
 	if in.Segment != "" {
 		checkText(c, Path(n, i, "segment"), in.Segment, 64)
@@ -106,7 +106,7 @@ func (r rules) account(c *fault.Collector, n, i int, in NewAccount) {
 	r.checkID(c, Path(n, i, "id"), in.ID)
 	r.checkID(c, Path(n, i, "customer"), in.Customer)
 	if err := in.Currency.Validate(); err != nil {
-		c.Add(fault.Bad(Path(n, i, "currency"), string(in.Currency), "this is no currency", "write an ISO 4217 code such as EUR"))
+		c.Add(fault.Bad(Path(n, i, "currency"), string(in.Currency), "not a valid currency", "write an ISO 4217 code such as EUR"))
 	}
 }
 
@@ -117,26 +117,26 @@ func (r rules) subscription(c *fault.Collector, n, i int, in NewSubscription) {
 	checkAddress(c, Path(n, i, "address"), in.Address)
 	checkBirthday(c, Path(n, i, "birthday"), in.Birthday)
 	_, err := sinceOf(in.Since)
-	c.Need(err == nil, Path(n, i, "since"), in.Since, "this is no instant since 1970", "write e.g. 2019-05-01T00:00:00Z, or leave it out")
+	c.Need(err == nil, Path(n, i, "since"), in.Since, "not a valid time after 1970", "write e.g. 2019-05-01T00:00:00Z, or leave it out")
 }
 
 // checkPassword never quotes the value. A NUL at the end would be lost in
 // User-Password, which is padded with them.
 func checkPassword(c *fault.Collector, field, password string) {
 	ok := password != "" && len(password) <= MaxPassword && utf8.ValidString(password) && !strings.ContainsRune(password, 0)
-	c.Need(ok, field, "", "the password cannot be used", fmt.Sprintf("give 1 to %d octets of UTF-8 without NUL", MaxPassword))
+	c.Need(ok, field, "", "the password is empty, too long or contains invalid characters", fmt.Sprintf("use 1 to %d bytes of UTF-8 without NUL", MaxPassword))
 }
 
 func (r rules) nas(c *fault.Collector, in NewNAS) {
 	r.checkID(c, "id", in.ID)
 	_, err := netip.ParseAddr(in.Address)
-	c.Need(err == nil, "address", in.Address, "this is no IP address", "write the source address of its packets, e.g. 192.0.2.1")
+	c.Need(err == nil, "address", in.Address, "not an IP address", "give the source address of the NAS's RADIUS packets, e.g. 192.0.2.1")
 	checkText(c, "vendor", in.Vendor, 64)
 	checkServices(c, in.Service, in.Calls)
-	c.Need(len(in.Secret) >= 8 && len(in.Secret) <= 256, "secret", "", "the shared secret cannot be used", "give 8 to 256 octets, better 16 or more (RFC 2865 section 3)")
+	c.Need(len(in.Secret) >= 8 && len(in.Secret) <= 256, "secret", "", "the shared secret is too short or too long", "use 8 to 256 bytes, preferably 16 or more (RFC 2865 section 3)")
 	if in.CoA != "" {
 		coa, err := netip.ParseAddrPort(in.CoA)
-		c.Need(err == nil && coa.Port() != 0, "coa", in.CoA, "this is no address with a port", "write e.g. 192.0.2.1:3799")
+		c.Need(err == nil && coa.Port() != 0, "coa", in.CoA, "not an IP address with a port", "write e.g. 192.0.2.1:3799")
 	}
 }
 

@@ -74,7 +74,7 @@ func New(d Deps) *Service { return &Service{Deps: d, rules: newRules()} }
 // exists turns store.ErrExists into a fault about an id or login.
 func exists(err error, what, field, value string) error {
 	if errors.Is(err, store.ErrExists) {
-		return fault.New(fault.Exists, field, value, what+" exists already", "choose another, or use the one that exists")
+		return fault.New(fault.Exists, field, value, what+" already exists", "choose another value, or use the existing record")
 	}
 	return fmt.Errorf("store %s: %w", what, err)
 }
@@ -95,7 +95,7 @@ func unused[T any](c *fault.Collector, what string, ids []string, existing []T, 
 	}
 	for i, id := range ids {
 		if taken[id] {
-			c.Add(fault.New(fault.Exists, Path(len(ids), i, "id"), id, what+" exists already", "choose another, or use the one that exists"))
+			c.Add(fault.New(fault.Exists, Path(len(ids), i, "id"), id, what+" already exists", "choose another value, or use the existing record"))
 		}
 		taken[id] = true
 	}
@@ -240,7 +240,7 @@ func (s *Service) Account(ctx context.Context, tx store.Tx, field, id string) (A
 		return Account{}, fmt.Errorf("read account %s: %w", id, err)
 	}
 	if len(found) == 0 {
-		return Account{}, fault.Missing(field, id, "the account", "open it first, or name one that exists")
+		return Account{}, fault.Missing(field, id, "the account", "check the account id, or create the account first")
 	}
 	return found[0], nil
 }
@@ -252,7 +252,7 @@ func (s *Service) Subscription(ctx context.Context, tx store.Tx, field, id strin
 		return Subscription{}, fmt.Errorf("read subscription %s: %w", id, err)
 	}
 	if len(found) == 0 {
-		return Subscription{}, fault.Missing(field, id, "the subscription", "name one that exists")
+		return Subscription{}, fault.Missing(field, id, "the subscription", "check the subscription id")
 	}
 	return found[0], nil
 }

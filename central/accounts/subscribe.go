@@ -174,22 +174,22 @@ func (k *references) admit(c *fault.Collector, n, i int, in NewSubscription) err
 	account, ok := k.accounts[in.Account]
 	at, hasBucket := k.byBucket[buckets.CashID(in.Account)]
 	if !ok || !hasBucket {
-		c.Add(fault.Missing(Path(n, i, "account"), in.Account, "the account", "open it first"))
+		c.Add(fault.Missing(Path(n, i, "account"), in.Account, "the account", "check the account id, or create the account first"))
 		return nil
 	}
 	if k.taken[in.Login] {
-		c.Add(fault.New(fault.Exists, Path(n, i, "login"), in.Login, "the login is taken", "choose another"))
+		c.Add(fault.New(fault.Exists, Path(n, i, "login"), in.Login, "the login is taken", "choose another login"))
 		return nil
 	}
 	k.taken[in.Login] = true
 	offering := k.offerings[in.Offering]
 	c.Need(offering.Currency == account.Currency, Path(n, i, "offering"), in.Offering,
-		fmt.Sprintf("the offering is priced in %s, the account is kept in %s", offering.Currency, account.Currency),
-		"choose an offering in the account's currency, or open an account in the offering's")
+		fmt.Sprintf("the offering is priced in %s, but the account is in %s", offering.Currency, account.Currency),
+		"choose an offering in the account's currency, or create an account in the offering's currency")
 	state := &k.states[at]
 	if state.Home != "" && state.Home != in.Home {
-		c.Add(fault.New(fault.Conflict, Path(n, i, "home"), in.Home, "the account's money is at home in region "+state.Home,
-			"subscribe there, or open another account"))
+		c.Add(fault.New(fault.Conflict, Path(n, i, "home"), in.Home, "the account's home region is "+state.Home,
+			"create the subscription in that region, or use another account"))
 		return nil
 	}
 	return k.lease(state, in.Home, int64(offering.OfflineAllowance))
@@ -265,7 +265,7 @@ func (s *Service) still(ctx context.Context, tx store.Tx, in []NewSubscription, 
 		}
 		for _, sub := range list {
 			if sub.MovingTo != "" {
-				return fault.New(fault.Conflict, Path(len(in), i, "account"), n.Account, "its subscription "+sub.ID+" moves to region "+sub.MovingTo, "wait until its home has released it")
+				return fault.New(fault.Conflict, Path(len(in), i, "account"), n.Account, "the account's subscription "+sub.ID+" is moving to region "+sub.MovingTo, "try again when the move has finished")
 			}
 		}
 	}

@@ -192,7 +192,7 @@ func (a *API) routes() {
 	})
 	a.mux.HandleFunc("GET /readyz", a.readyz)
 	a.mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
-		a.fail(w, r, fault.Missing("path", r.URL.Path, "the resource or method", "see the API's description for paths and methods"))
+		a.fail(w, r, fault.Missing("path", r.URL.Path, "the resource or method", "check the path and the HTTP method"))
 	})
 }
 
@@ -204,13 +204,13 @@ func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		defer func() { <-a.inFlight }()
 	default:
 		a.stats.Overload.Add(1)
-		a.fail(w, r, fault.New(fault.Unavailable, "", "", "too many requests are at work", "repeat after a second"))
+		a.fail(w, r, fault.New(fault.Unavailable, "", "", "the server is busy with too many requests", "retry after a second"))
 		return
 	}
 	defer func() {
 		if p := recover(); p != nil {
 			a.Log.Error("a request panicked", slog.String("path", r.URL.Path), slog.Any("panic", p))
-			a.fail(w, r, fault.New(fault.Internal, "", "", "the request failed", "repeat it with the same Idempotency-Key; if it fails again, report it"))
+			a.fail(w, r, fault.New(fault.Internal, "", "", "the request failed", "retry with the same Idempotency-Key; if it fails again, check the centre's log"))
 		}
 	}()
 	a.mux.ServeHTTP(w, r)
@@ -228,14 +228,14 @@ func (a *API) readyz(w http.ResponseWriter, r *http.Request) {
 func (a *API) caller(r *http.Request, need access.Role) (access.Operator, string, error) {
 	token, ok := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer ")
 	if !ok {
-		return access.Operator{}, "", fault.New(fault.Unauthenticated, "Authorization", "", "the request carries no token", "send Authorization: Bearer with a valid token")
+		return access.Operator{}, "", fault.New(fault.Unauthenticated, "Authorization", "", "the request has no token", "send Authorization: Bearer with a valid token")
 	}
 	o, err := a.Access.Authenticate(r.Context(), token)
 	if err != nil {
 		return o, "", err
 	}
 	if !o.Role.Covers(need) {
-		return o, "", fault.New(fault.Forbidden, "Authorization", string(o.Role), "the role may not do this", "ask an operator with role "+string(need))
+		return o, "", fault.New(fault.Forbidden, "Authorization", string(o.Role), "your role does not allow this", "use the token of a staff user with role "+string(need))
 	}
 	return o, token, nil
 }
@@ -269,7 +269,7 @@ func (a *API) write(role access.Role, limit int64, fn writer) http.HandlerFunc {
 		}
 		req := request{operator: o, from: clientOf(r), key: r.Header.Get("Idempotency-Key"), query: r.URL.Query()}
 		if req.key == "" || len(req.key) > maxKey || strings.IndexFunc(req.key, func(c rune) bool { return c <= ' ' || c > '~' }) >= 0 {
-			a.fail(w, r, fault.Bad("Idempotency-Key", req.key, "a write needs an idempotency key", "send 1 to 128 printable ASCII characters, the same when you repeat the request"))
+			a.fail(w, r, fault.Bad("Idempotency-Key", req.key, "a write needs an idempotency key", "send 1 to 128 printable ASCII characters, and reuse the same key when you retry"))
 			return
 		}
 		if req.body, err = readBody(w, r, limit); err != nil {
@@ -362,7 +362,7 @@ func (a *API) read(fn reader) http.HandlerFunc {
 			return
 		}
 		if !storable(r.URL) {
-			a.fail(w, r, fault.Bad("path", r.URL.RequestURI(), "it has a NUL, or is not UTF-8", "leave that out"))
+			a.fail(w, r, fault.Bad("path", r.URL.RequestURI(), "the URL contains a NUL character or is not UTF-8", "remove the invalid characters"))
 			return
 		}
 		out, err := fn(r)
@@ -390,9 +390,9 @@ func readBody(w http.ResponseWriter, r *http.Request, limit int64) ([]byte, erro
 	var tooLarge *http.MaxBytesError
 	switch {
 	case errors.As(err, &tooLarge):
-		return nil, fault.New(fault.TooLarge, "body", "", "the request's body is too large", "send less in one request")
+		return nil, fault.New(fault.TooLarge, "body", "", "the request body is too large", "split it into smaller requests")
 	case err != nil:
-		return nil, fault.Bad("body", "", "the request's body could not be read", "send it again")
+		return nil, fault.Bad("body", "", "the request body could not be read", "send it again")
 	}
 	return body, nil
 }

@@ -26,7 +26,7 @@ profile: {session_limit: 1, interim: 60s}, overrun: owed}`)
 		return `{id: town, name: Town, currency: EUR, service: internet, recurring: [{name: fee, price: "10.00", every: 30 days}], promotions: [{id: spring, name: Spring, kind: discount, percent: 50%, applies: [fee], budget: "` +
 			budget + `"}], profile: {session_limit: 1, interim: 60s}, overrun: owed}`
 	}
-	if status, out, _ := c.call("POST", "/v1/offerings", adminToken, "two-versions", home("100.00")+"\n---\n"+strings.Replace(home("50.00"), "name: Town", "name: Town, valid_from: 2099-01-01T00:00:00Z", 1)); status != 400 || !strings.Contains(fmt.Sprint(out), "not lowered") {
+	if status, out, _ := c.call("POST", "/v1/offerings", adminToken, "two-versions", home("100.00")+"\n---\n"+strings.Replace(home("50.00"), "name: Town", "name: Town, valid_from: 2099-01-01T00:00:00Z", 1)); status != 400 || !strings.Contains(fmt.Sprint(out), "cannot be lowered") {
 		t.Errorf("a budget that the second of two versions lowers: %d, %v", status, out)
 	}
 }

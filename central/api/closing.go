@@ -55,7 +55,7 @@ func readRegionReason(body []byte, what string) (in regionReason, err error) {
 		return in, err
 	}
 	if in.Reason == "" || len(in.Reason) > 500 {
-		return in, fault.Bad("reason", in.Reason, what+" needs a reason", "say in 1 to 500 octets what happened and what was decided")
+		return in, fault.Bad("reason", in.Reason, what+" needs a reason", "say what happened and what was decided, in 1 to 500 bytes")
 	}
 	return in, nil
 }
@@ -74,7 +74,7 @@ func (a *API) proposeFor(ctx context.Context, tx store.Tx, r request, action str
 	if p, waits, err := a.Approvals.WaitingTx(ctx, tx, same); err != nil {
 		return outcome{}, err
 	} else if waits {
-		return outcome{}, fault.New(fault.Conflict, "region", in.Region, "proposal "+p.ID+" of "+p.ProposedBy+" asks for this already", "approve or reject that one")
+		return outcome{}, fault.New(fault.Conflict, "region", in.Region, "proposal "+p.ID+" of "+p.ProposedBy+" already asks for this", "approve or reject that proposal")
 	}
 	p, did, err := a.propose(ctx, tx, r, action, body, in.Reason, []string{says})
 	if err != nil {
@@ -90,7 +90,7 @@ func (a *API) proposeFor(ctx context.Context, tx store.Tx, r request, action str
 // closeRegion asks for the end of a region that is lost for good; another admin
 // approves it.
 func (a *API) closeRegion(ctx context.Context, tx store.Tx, r request) (outcome, error) {
-	in, err := readRegionReason(r.body, "a closing")
+	in, err := readRegionReason(r.body, "closing a region")
 	if err != nil {
 		return outcome{}, err
 	}
@@ -98,11 +98,11 @@ func (a *API) closeRegion(ctx context.Context, tx store.Tx, r request) (outcome,
 		return outcome{}, err
 	}
 	return a.proposeFor(ctx, tx, r, approvals.CloseRegion, in,
-		"region "+in.Region+" ends for good: nothing is taken of it any more, and what its leases had goes to suspense")
+		"region "+in.Region+" is closed permanently: the centre accepts no more entries from it, and the balances of its leases go to suspense")
 }
 
 func (a *API) closeNow(ctx context.Context, tx store.Tx, p approvals.Proposal) (outcome, error) {
-	in, err := readRegionReason(p.Body, "a closing")
+	in, err := readRegionReason(p.Body, "closing a region")
 	if err != nil {
 		return outcome{}, err
 	}
@@ -165,7 +165,7 @@ func (a *API) releaseSuspense(ctx context.Context, tx store.Tx, r request) (outc
 	}
 	if in.Epoch = c.Epoch; c.ReleasedAt == 0 {
 		return a.proposeFor(ctx, tx, r, approvals.ReleaseSuspense, in,
-			fmt.Sprintf("what region %s had at the end of epoch %d is given back to its owners; what it spent after its last accepted entry, %d, is the operator's loss", in.Region, c.Epoch, c.Seq))
+			fmt.Sprintf("the balances that region %s held at the end of epoch %d are returned to their accounts; anything it spent after its last accepted entry, %d, is written off", in.Region, c.Epoch, c.Seq))
 	}
 	page, err := a.Regions.ReleaseSuspenseTx(ctx, tx, in.Region, in.Epoch, in.After)
 	if err != nil {
@@ -202,7 +202,7 @@ func (a *API) takeRelease(ctx context.Context, tx store.Tx, r request) (outcome,
 		return outcome{}, err
 	}
 	return a.proposeFor(ctx, tx, r, approvals.TakeRelease, in,
-		fmt.Sprintf("account %s, which region %s released, is at home in region %s, with its money; what was charged and given is not again, but of subscriptions that the release does not tell of", e.Account, in.Region, cmp.Or(in.To, e.Detail)))
+		fmt.Sprintf("account %s, which region %s released, moves with its money to region %s; fees and allowances are not applied again, except for subscriptions that the release does not list", e.Account, in.Region, cmp.Or(in.To, e.Detail)))
 }
 
 func (a *API) takeReleaseNow(ctx context.Context, tx store.Tx, p approvals.Proposal) (outcome, error) {

@@ -33,11 +33,11 @@ func faultsOf(err error) []*fault.Error {
 	var unknown *store.UnknownOutcomeError
 	switch {
 	case errors.As(err, &unknown):
-		return []*fault.Error{fault.New(fault.Unavailable, "", "", "it is not known whether the request took effect", "repeat it with the same Idempotency-Key: it takes effect once")}
+		return []*fault.Error{fault.New(fault.Unavailable, "", "", "it is not known whether the request took effect", "retry with the same Idempotency-Key: the request takes effect only once")}
 	case errors.Is(err, store.ErrUnavailable):
 		return []*fault.Error{databaseFault(store.CauseOf(err))}
 	}
-	return []*fault.Error{fault.New(fault.Internal, "", "", "the request failed", "repeat it with the same Idempotency-Key; if it fails again, report it")}
+	return []*fault.Error{fault.New(fault.Internal, "", "", "the request failed", "retry with the same Idempotency-Key; if it fails again, check the centre's log")}
 }
 
 // databaseFault tells a client what is the matter with the database: it is the
@@ -46,15 +46,15 @@ func databaseFault(cause store.Cause) *fault.Error {
 	message, remedy := "the database is not available", ""
 	switch cause {
 	case store.ReadOnly:
-		message, remedy = "the database takes no writes", "; the operator has to end its read-only mode"
+		message, remedy = "the database is read-only", "; an administrator must make the database writable"
 	case store.Full:
-		message, remedy = "the database is full", "; the operator has to free or add disk space"
+		message, remedy = "the database is full", "; an administrator must free or add disk space"
 	case store.Overloaded:
-		message = "the database has too much to do"
+		message = "the database is overloaded"
 	case store.Contended:
-		message = "too many others change the same data"
+		message = "too many concurrent requests are changing the same data"
 	}
-	return fault.New(fault.Unavailable, "database", string(cause), message, "repeat the request with the same Idempotency-Key after Retry-After seconds"+remedy)
+	return fault.New(fault.Unavailable, "database", string(cause), message, "retry with the same Idempotency-Key after Retry-After seconds"+remedy)
 }
 
 // retryAfter is the hint of a 503, in seconds: longer for what a person has to mend.

@@ -176,7 +176,7 @@ func lateReportOf(r *regions.LateReport) lateReportBody {
 func hashOf(field, text string) (h journal.Hash, err error) {
 	b, err := hex.DecodeString(text)
 	if err != nil || len(b) != len(h) {
-		return h, fault.Bad(field, text, "this is no hash", "write 64 hexadecimal digits")
+		return h, fault.Bad(field, text, "not a valid hash", "write 64 hexadecimal digits")
 	}
 	return journal.Hash(b), nil
 }
@@ -192,7 +192,7 @@ func (a *API) takeLate(ctx context.Context, tx store.Tx, r request) (outcome, er
 		return outcome{}, err
 	}
 	if in.Epoch == 0 {
-		return outcome{}, fault.Bad("epoch", "0", "no epoch is named", "name the one that has ended")
+		return outcome{}, fault.Bad("epoch", "0", "the epoch is missing", "give the number of the ended epoch")
 	}
 	got, err := a.Regions.TakeLateTx(ctx, tx, regions.LateBatch{Region: in.Region, Epoch: in.Epoch, First: in.First, Previous: previous, Entries: in.Entries, Heads: in.Heads})
 	if err != nil {
@@ -209,7 +209,7 @@ func (a *API) getLate(r *http.Request) (any, error) {
 	if text := q.Get("epoch"); text != "" {
 		var err error
 		if epoch, err = strconv.ParseUint(text, 10, 62); err != nil {
-			return nil, fault.Bad("epoch", text, "this is no epoch", "write its number")
+			return nil, fault.Bad("epoch", text, "not a valid epoch", "give the epoch's number")
 		}
 	}
 	return store.Read(r.Context(), a.Runner, "api.late", func(ctx context.Context, tx store.Tx) (lateReportBody, error) {
@@ -234,7 +234,7 @@ func (a *API) reconcileLate(ctx context.Context, tx store.Tx, r request) (outcom
 		return outcome{}, err
 	}
 	if in.Through == 0 {
-		return outcome{}, fault.Bad("through", "0", "no entry is named", "name the last one of the report, and its hash")
+		return outcome{}, fault.Bad("through", "0", "the last entry to settle is missing", "give the last entry of the late-entries report, and its hash")
 	}
 	hash, err := hashOf("hash", in.Hash)
 	if err != nil {
@@ -245,9 +245,9 @@ func (a *API) reconcileLate(ctx context.Context, tx store.Tx, r request) (outcom
 		return outcome{}, err
 	}
 	in.Epoch = c.Epoch
-	says := fmt.Sprintf("late entries %d to %d of epoch %d of region %s are settled as the report says, and what is left of the suspense is given back", max(c.Seq, l.Approved)+1, in.Through, c.Epoch, in.Region)
+	says := fmt.Sprintf("late entries %d to %d of epoch %d of region %s are settled as shown in the report, and the remaining suspense is returned to the accounts", max(c.Seq, l.Approved)+1, in.Through, c.Epoch, in.Region)
 	if in.Contradicted > 0 {
-		says += fmt.Sprintf("; %d heads that the region's nodes signed contradict them: an entry was changed after it was signed", in.Contradicted)
+		says += fmt.Sprintf("; %d checkpoints signed by the region's nodes contradict them: an entry was changed after it was signed", in.Contradicted)
 	}
 	return a.proposeFor(ctx, tx, r, approvals.ReconcileLate, in, says)
 }

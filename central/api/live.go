@@ -79,17 +79,17 @@ func (a *API) getLive(r *http.Request) (any, error) {
 	}
 	body, err := a.Regions.Ask(r.Context(), s.Home, feed.QueryLive, s.ID)
 	if errors.Is(err, regions.ErrNoAnswer) {
-		return nil, fault.New(fault.Unavailable, "region", s.Home, err.Error(), "it may be cut off: ask one of its nodes, GET /v1/subscriptions/"+s.ID)
+		return nil, fault.New(fault.Unavailable, "region", s.Home, err.Error(), "the region may be offline: ask one of its nodes with GET /v1/subscriptions/"+s.ID)
 	}
 	if err != nil {
 		return nil, err
 	}
 	if len(body) == 0 {
-		return nil, fault.Missing("subscription", s.ID, "the subscription in region "+s.Home, "it is on its way there, or was closed: see GET /v1/subscriptions/"+s.ID)
+		return nil, fault.Missing("subscription", s.ID, "the subscription in region "+s.Home, "it has not reached the region yet, or was closed: see GET /v1/subscriptions/"+s.ID)
 	}
 	var live feed.Live
 	if err := json.Unmarshal(body, &live); err != nil {
-		return nil, fmt.Errorf("answer of region %s: %w", s.Home, err)
+		return nil, fmt.Errorf("response of region %s: %w", s.Home, err)
 	}
 	return liveOf(s, &live), nil
 }

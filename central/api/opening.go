@@ -51,7 +51,7 @@ func (a *API) newEpoch(ctx context.Context, tx store.Tx, r request) (outcome, er
 		return outcome{}, err
 	}
 	return a.proposeFor(ctx, tx, r, approvals.NewEpoch, in,
-		"epoch "+strconv.FormatUint(in.Epoch, 10)+" of region "+in.Region+" ends, what its leases have goes to suspense, and the next one is given to "+heir.String())
+		"epoch "+strconv.FormatUint(in.Epoch, 10)+" of region "+in.Region+" ends, the balances of its leases go to suspense, and the next epoch is assigned to the successor ledger "+heir.String())
 }
 
 func (a *API) openEpochNow(ctx context.Context, tx store.Tx, p approvals.Proposal) (outcome, error) {

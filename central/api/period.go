@@ -21,7 +21,7 @@ func (a *API) getPeriod(r *http.Request) (any, error) {
 		return nil, err
 	}
 	if until == 0 {
-		return nil, fault.Bad("until", given, "the period's end is not named", "give an instant such as 2026-12-01T00:00:00Z")
+		return nil, fault.Bad("until", given, "the end of the period is missing", "give a time such as 2026-12-01T00:00:00Z")
 	}
 	list, err := a.Regions.Awaits(r.Context(), r.PathValue("id"), (until+999_999)/1_000_000)
 	if err != nil {

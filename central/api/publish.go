@@ -72,7 +72,7 @@ func (a *API) publish(ctx context.Context, tx store.Tx, r request) (outcome, err
 		says = append(says, "costs nothing: "+what)
 	}
 	for _, what := range review.Early {
-		says = append(says, "nearer than the lead time: "+what)
+		says = append(says, "starts within the lead time: "+what)
 	}
 	given, err := a.Accounts.GivenTx(ctx, tx)
 	if err != nil {
@@ -149,7 +149,7 @@ func (a *API) decide(ctx context.Context, tx store.Tx, r request) (outcome, erro
 		return outcome{}, err
 	}
 	if in.Outcome != approvals.Approved && in.Outcome != approvals.Rejected {
-		return outcome{}, fault.Bad("outcome", string(in.Outcome), "this is no decision", "say approved or rejected")
+		return outcome{}, fault.Bad("outcome", string(in.Outcome), "unknown outcome", "use approved or rejected")
 	}
 	p, err := a.decideOn(ctx, tx, r, in.ID, in.Outcome)
 	if err != nil {
@@ -195,7 +195,7 @@ func (a *API) carryOut(ctx context.Context, tx store.Tx, _ request, p approvals.
 	case approvals.NewEpoch:
 		return a.openEpochNow(ctx, tx, p)
 	}
-	return outcome{}, fault.New(fault.Conflict, "id", p.ID, "this server does not know the action "+p.Action, "approve it at a server of the version that proposed it")
+	return outcome{}, fault.New(fault.Conflict, "id", p.ID, "this server does not know the action "+p.Action, "approve it on a server that runs the version that proposed it")
 }
 
 func (a *API) getProposals(r *http.Request) (any, error) {

@@ -82,10 +82,10 @@ func TestPublishingNeedsLeadTime(t *testing.T) {
 	c.post(201, "/v1/offerings", adminToken, at(72*time.Hour+time.Minute))
 	out := c.post(201, "/v1/offerings?urgent="+url.QueryEscape("the price of the wrong decimal point"), adminToken, offering)
 	p := out["proposal"].(map[string]any)
-	if says := fmt.Sprint(p["says"]); !strings.Contains(says, "warning: prepaid: valid_from: version 1, which was to hold from ") {
+	if says := fmt.Sprint(p["says"]); !strings.Contains(says, "warning: prepaid: valid_from: version 1, which was to start on ") {
 		t.Errorf("nobody is told that the version to come will not: %s", says)
 	}
-	if says := fmt.Sprint(p["says"]); p["reason"] != "the price of the wrong decimal point" || !strings.Contains(says, "nearer than the lead time: prepaid") || versions(c) != 1 {
+	if says := fmt.Sprint(p["says"]); p["reason"] != "the price of the wrong decimal point" || !strings.Contains(says, "starts within the lead time: prepaid") || versions(c) != 1 {
 		t.Errorf("proposal %v", p)
 	}
 	c.post(201, "/v1/proposals/decide", secondToken, `{"id":"`+p["id"].(string)+`","outcome":"approved"}`)
@@ -186,7 +186,7 @@ func TestPublishingTellsOfAVersionThatWillNotCome(t *testing.T) {
 		list := c.post(201, "/v1/offerings", adminToken, sheet)["offerings"].([]any)
 		return fmt.Sprint(list[0].(map[string]any)["warnings"])
 	}
-	const gone = "which was to hold from"
+	const gone = "which was to start on"
 	for _, x := range []struct {
 		sheet string
 		told  bool
@@ -211,7 +211,7 @@ profile: {session_limit: 1, interim: 60s}, reservation: {ttl: 180s}, overrun: ow
 	c.post(201, "/v1/regions", adminToken, `{"name":"north"}`)
 	c.post(201, "/v1/nas", clerkToken, `{"id":"n1","region":"north","address":"127.0.2.1","vendor":"generic","secret":"nas-secret-word"}`)
 	const internet, rest = "[map[of:sessions regions:[north] service:internet] ", " map[of:events service:sms] map[of:sessions service:tv]] "
-	want := internet + "map[of:sessions service:voice]" + rest + "[service voice: no NAS gives it, so nothing of it is rated: say which does by meridian ctl nas]"
+	want := internet + "map[of:sessions service:voice]" + rest + "[service voice: no NAS provides it, so none of its usage is rated: assign it to a NAS with meridian ctl nas]"
 	if got := said(); got != want {
 		t.Errorf("without a gateway:\n%s, want\n%s", got, want)
 	}
@@ -227,7 +227,7 @@ func TestPeriodsOfAComponentStay(t *testing.T) {
 	weekly := strings.Replace(offering, "unit: bytes,", "unit: bytes, min_period: 2.00, every: week, counted: period,", 1)
 	c.post(201, "/v1/offerings", adminToken, weekly)
 	status, out, _ := c.call("POST", "/v1/offerings", adminToken, "monthly", strings.Replace(weekly, "every: week", "every: month", 1))
-	if text := fmt.Sprint(out); status != 400 || !strings.Contains(text, "prepaid.usage[0].every") || !strings.Contains(text, "another name") {
+	if text := fmt.Sprint(out); status != 400 || !strings.Contains(text, "prepaid.usage[0].every") || !strings.Contains(text, "a new name") {
 		t.Errorf("%d, %v", status, out)
 	}
 }

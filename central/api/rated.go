@@ -42,7 +42,7 @@ func ratedBy(o *tariff.Offering, given []accounts.Given) (out []ratedBody, warni
 		}
 		out = append(out, x)
 		if priced && len(x.Regions) == 0 && service != o.Service {
-			warnings = append(warnings, fmt.Sprintf("service %s: no NAS gives it, so nothing of it is rated: say which does by meridian ctl nas", service))
+			warnings = append(warnings, fmt.Sprintf("service %s: no NAS provides it, so none of its usage is rated: assign it to a NAS with meridian ctl nas", service))
 		}
 	}
 	return out, warnings

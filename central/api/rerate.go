@@ -102,10 +102,10 @@ func (a *API) rerate(ctx context.Context, tx store.Tx, r request) (outcome, erro
 	if req.Account != "" {
 		who = "account " + req.Account
 	}
-	says := []string{fmt.Sprintf("price again what %s version %d rated for %s from %s to %s, by version %d", req.Offering, req.Version, who, in.From, in.To, req.Corrected),
-		"what was charged too much is given back; what was charged too little: " + string(req.Undercharge)}
+	says := []string{fmt.Sprintf("re-rate the usage that %s version %d rated for %s from %s to %s, using version %d", req.Offering, req.Version, who, in.From, in.To, req.Corrected),
+		"overcharges are refunded; policy for undercharges: " + string(req.Undercharge)}
 	if req.Late {
-		says = append(says, "usage in quarantine is charged")
+		says = append(says, "quarantined usage is charged")
 	}
 	p, _, err := a.propose(ctx, tx, r, approvals.Rerate, body, in.Reason, says)
 	if err != nil {
@@ -119,7 +119,7 @@ func (a *API) rerate(ctx context.Context, tx store.Tx, r request) (outcome, erro
 // rerateRun corrects a page of accounts under a run that a second person approved.
 func (a *API) rerateRun(ctx context.Context, tx store.Tx, in rerateBody) (outcome, error) {
 	if in.Offering != "" || in.Account != "" || in.From != "" || in.To != "" || in.Propose {
-		return outcome{}, fault.Bad("run", in.Run, "a run does what was approved", "give run and after only")
+		return outcome{}, fault.Bad("run", in.Run, "the parameters of an approved run cannot be changed", "send only run and after")
 	}
 	p, err := a.Approvals.ApprovedTx(ctx, tx, in.Run, approvals.Rerate)
 	if err != nil {

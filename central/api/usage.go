@@ -34,7 +34,7 @@ func (a *API) getUsage(r *http.Request) (any, error) {
 	}
 	query := usage.Query{Region: q.Get("region"), From: from, To: to, Unpriced: tariff.Unit(q.Get("unpriced"))}
 	if query.ByReport, err = strconv.ParseBool(cmp.Or(q.Get("by_report"), "false")); err != nil {
-		return nil, fault.Bad("by_report", q.Get("by_report"), "this is neither true nor false", "say true, or leave it out")
+		return nil, fault.Bad("by_report", q.Get("by_report"), "must be true or false", "use true, or omit it")
 	}
 	page, err := a.Usage.Read(r.Context(), query, after, usage.MaxPage)
 	if err != nil {
@@ -57,7 +57,7 @@ func placeOf(s string) (p ledger.Place, err error) {
 		p.Seq, err = strconv.ParseUint(seq, 10, 62)
 	}
 	if err != nil {
-		return p, fault.Bad("after", s, "this is no place of a ledger", "give what the page before said as next")
+		return p, fault.Bad("after", s, "not a valid ledger position", "use the value of next from the previous page")
 	}
 	return p, nil
 }

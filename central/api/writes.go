@@ -197,7 +197,7 @@ func (a *API) chargeback(ctx context.Context, tx store.Tx, r request) (outcome, 
 			return outcome{}, err
 		}
 		if taken.Amount == 0 {
-			return outcome{}, fault.Bad("amount", in.Amount, "nothing would be taken back", "give more than zero, or leave it out for all")
+			return outcome{}, fault.Bad("amount", in.Amount, "a chargeback must be more than zero", "give a positive amount, or omit it to reverse the whole payment")
 		}
 	}
 	claim, err := a.Payments.ChargebackTx(ctx, tx, taken)
@@ -275,7 +275,7 @@ func (a *API) releaseRegion(ctx context.Context, tx store.Tx, r request) (outcom
 		return outcome{}, err
 	}
 	if in.Reason == "" || len(in.Reason) > 500 {
-		return outcome{}, fault.Bad("reason", in.Reason, "a release needs a reason", "say in 1 to 500 octets what was found and done")
+		return outcome{}, fault.Bad("reason", in.Reason, "a release needs a reason", "say what was found and done, in 1 to 500 bytes")
 	}
 	released, err := a.Regions.ReleaseTx(ctx, tx, in.Region, in.DiscardHeads)
 	if err != nil {
@@ -388,7 +388,7 @@ func (a *API) importSubscribers(ctx context.Context, tx store.Tx, r request) (ou
 	}
 	n := len(in.Subscribers)
 	if n == 0 || n > MaxImport {
-		return outcome{}, fault.New(fault.TooLarge, "subscribers", fmt.Sprint(n), "an import takes 1 to 500 subscribers", "split it")
+		return outcome{}, fault.New(fault.TooLarge, "subscribers", fmt.Sprint(n), "an import takes 1 to 500 subscribers", "split it into smaller requests")
 	}
 	customers := make([]accounts.NewCustomer, n)
 	for i, s := range in.Subscribers {
@@ -469,7 +469,7 @@ func (a *API) orderByID(ctx context.Context, tx store.Tx, id string) (orders.Ord
 		return orders.Order{}, err
 	}
 	if len(found) == 0 {
-		return orders.Order{}, fault.Missing("id", id, "the order", "name one that exists")
+		return orders.Order{}, fault.Missing("id", id, "the order", "check the order id")
 	}
 	return found[0], nil
 }

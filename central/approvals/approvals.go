@@ -93,14 +93,14 @@ func New(runner store.Runner, stores func(store.Tx) Store, now func() time.Time,
 // ProposeTx keeps a request until another operator decides.
 func (s *Service) ProposeTx(ctx context.Context, tx store.Tx, by access.Operator, action string, body []byte, reason string, says []string) (Proposal, error) {
 	if len(reason) > maxText {
-		return Proposal{}, fault.Bad("reason", reason[:maxText], "the reason is too long", fmt.Sprintf("use at most %d octets", maxText))
+		return Proposal{}, fault.Bad("reason", reason[:maxText], "the reason is too long", fmt.Sprintf("use at most %d bytes", maxText))
 	}
 	open, err := s.open(ctx, tx, MaxOpen)
 	if err != nil {
 		return Proposal{}, fmt.Errorf("list open proposals: %w", err)
 	}
 	if len(open) >= MaxOpen {
-		return Proposal{}, fault.New(fault.Conflict, "", "", fmt.Sprintf("%d proposals wait for a second person", len(open)), "decide some of them first")
+		return Proposal{}, fault.New(fault.Conflict, "", "", fmt.Sprintf("too many proposals are waiting for approval: %d", len(open)), "approve or reject some of them first")
 	}
 	p := Proposal{ID: s.newID(), Action: action, Body: body, Says: says, Reason: reason, Proposer: by.ID, ProposedBy: by.Login, ProposedAt: s.now().UnixMicro()}
 	if err := s.stores(tx).Insert(ctx, p); err != nil {
@@ -139,7 +139,7 @@ func (p *Proposal) Waived() bool { return p.Outcome == Approved && p.Decider == 
 func (s *Service) decide(ctx context.Context, tx store.Tx, by access.Operator, id string, outcome Outcome, alone bool) (Proposal, error) {
 	p, err := s.stores(tx).Get(ctx, id)
 	if errors.Is(err, store.ErrNotFound) {
-		return p, fault.Missing("id", id, "the proposal", "list those that wait")
+		return p, fault.Missing("id", id, "the proposal", "check the id in the list of pending proposals")
 	}
 	if err != nil {
 		return p, fmt.Errorf("read proposal %s: %w", id, err)
@@ -147,16 +147,16 @@ func (s *Service) decide(ctx context.Context, tx store.Tx, by access.Operator, i
 	now := s.now()
 	switch {
 	case p.Outcome != "":
-		return p, fault.New(fault.Conflict, "id", id, "the proposal was "+string(p.Outcome)+" by "+p.DecidedBy, "propose it anew if it is still wanted")
+		return p, fault.New(fault.Conflict, "id", id, "the proposal was "+string(p.Outcome)+" by "+p.DecidedBy, "make a new proposal if you still need it")
 	case outcome == Approved && p.Proposer == by.ID && !alone:
-		return p, fault.New(fault.Forbidden, "id", id, "nobody approves what he proposed himself", "ask another admin to approve it")
+		return p, fault.New(fault.Forbidden, "id", id, "you cannot approve your own proposal", "ask another admin to approve it")
 	case outcome == Approved && now.UnixMicro()-p.ProposedAt > Life.Microseconds():
-		return p, fault.New(fault.Conflict, "id", id, "the proposal is older than "+Life.String(), "reject it and propose it anew")
+		return p, fault.New(fault.Conflict, "id", id, "the proposal is older than "+Life.String(), "reject it and make a new proposal")
 	}
 	p.Decider, p.DecidedBy, p.DecidedAt, p.Outcome = by.ID, by.Login, now.UnixMicro(), outcome
 	if err := s.stores(tx).Decide(ctx, p); err != nil {
 		if errors.Is(err, store.ErrConflict) {
-			return p, fault.New(fault.Conflict, "id", id, "the proposal was decided at this moment", "look at it again")
+			return p, fault.New(fault.Conflict, "id", id, "someone else has just decided this proposal", "read the proposal again to see the outcome")
 		}
 		return p, fmt.Errorf("decide proposal %s: %w", id, err)
 	}

@@ -25,7 +25,7 @@ func CashID(account string) string { return account + "/cash" }
 const MaxTotal = 1 << 60
 
 // ErrTooMuch: a bucket would be credited more than MaxTotal in all.
-var ErrTooMuch = errors.New("a bucket cannot be credited that much in all")
+var ErrTooMuch = errors.New("the total credited to the bucket would exceed its limit")
 
 // Bucket is the central part of a bucket. Amounts count units of Unit.
 type Bucket struct {

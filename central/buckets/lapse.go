@@ -45,9 +45,9 @@ func (s *State) DebtOf(l *Lease, at int64) (c Claim, ok bool) {
 	if !s.Unit.IsMoney() { // an allowance's next periods had lent it: they end with the epoch
 		n = 0
 	}
-	why := "lent while region %s was cut off, epoch %d"
+	why := "offline credit used while region %s was offline, epoch %d"
 	if s.Given {
-		why = "used ahead of an allowance in region %s, epoch %d"
+		why = "allowance used in advance in region %s, epoch %d"
 	}
 	return Claim{ID: fmt.Sprintf("debt/%s/%d/%s", l.Region, l.Epoch, s.ID), Bucket: s.ID, Account: s.Account, Unit: s.Unit, Kind: Debt, Amount: n, At: at,
 		Reason: fmt.Sprintf(why, l.Region, l.Epoch)}, n > 0

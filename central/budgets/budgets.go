@@ -121,9 +121,9 @@ func (s *Service) load(ctx context.Context, tx store.Tx, published []tariff.Offe
 		if b := known[x.bucket]; b != nil {
 			had[x.bucket] = max(had[x.bucket], b.Credited)
 		}
-		c.Need(x.amount <= buckets.MaxTotal, x.account+"."+field, what, "no promotion can give that much", "use less, or leave it out")
-		c.Need(x.amount >= had[x.bucket], x.account+"."+field, what, "regions may have given more already: it can be raised and not lowered",
-			"keep it and end the promotion earlier, or give the promotion another id")
+		c.Need(x.amount <= buckets.MaxTotal, x.account+"."+field, what, "the promotion's budget is too large", "use a smaller value, or omit it")
+		c.Need(x.amount >= had[x.bucket], x.account+"."+field, what, "a promotion's budget cannot be lowered, because regions may already have used it",
+			"keep the budget and end the promotion earlier, or give the promotion a new id")
 		had[x.bucket] = x.amount
 	}
 	return limits, known, c.Err()

@@ -38,10 +38,10 @@ func (s *Service) OvertakenTx(ctx context.Context, tx store.Tx, drafts []tariff.
 		}
 		var says []string
 		for _, t := range overtaken(old, list, now) {
-			says = append(says, fmt.Sprintf("version %d, which was to hold from %s, will not", t.version, time.Unix(t.from, 0).UTC().Format(time.RFC3339)))
+			says = append(says, fmt.Sprintf("version %d, which was to start on %s, will not take effect", t.version, time.Unix(t.from, 0).UTC().Format(time.RFC3339)))
 		}
 		if len(says) > 0 {
-			out[id] = "valid_from: " + strings.Join(says, "; ") + ": publish it again after this one if it is to come"
+			out[id] = "valid_from: " + strings.Join(says, "; ") + ": if you still want it, publish it again after this version"
 		}
 	}
 	return out, nil

@@ -143,25 +143,25 @@ func number(drafts []tariff.Offering, known map[string]tariff.Offering, tables m
 			o.ValidFrom = now.Unix()
 		}
 		faults.Need(!has || before.Currency == o.Currency, o.ID+".currency", string(o.Currency),
-			"an offering keeps its currency", "use "+string(before.Currency)+", or publish under another id")
+			"an offering's currency cannot change", "use "+string(before.Currency)+", or publish under another id")
 		for _, x := range o.Others() {
 			other, published := known[x.ID]
 			if k := slices.IndexFunc(drafts, func(d tariff.Offering) bool { return d.ID == x.ID }); k >= 0 {
 				other, published = drafts[k], true
 			}
-			faults.Need(published, o.ID+"."+x.Path, x.ID, "no offering of this id is published", "correct the id, or publish both at once")
+			faults.Need(published, o.ID+"."+x.Path, x.ID, "no offering with this id is published", "correct the id, or publish both at once")
 			faults.Need(!published || x.Path != "price_of" || other.Currency == o.Currency && other.PriceOf == "", o.ID+"."+x.Path, x.ID,
-				"a company's price is of an offering for all, in its currency", "name the offering that the company would have without it, and its currency")
+				"a company's special price must be based on a general offering in the same currency", "give the offering that the company would otherwise have, and use its currency")
 		}
 		for _, x := range o.Recounted(&before) {
-			faults.Need(!has, o.ID+"."+x.Path, x.ID, "the component has other periods in the version before, and the running ones cannot be cut short",
-				"keep them (every, and the offering's zone), or give the component another name")
+			faults.Need(!has, o.ID+"."+x.Path, x.ID, "the component's billing periods differ from the previous version, and running periods cannot be shortened",
+				"keep the same periods (every, and the offering's zone), or give the component a new name")
 		}
 		pin(o, tables, &faults)
 		if err := o.Validate(); err != nil {
-			faults.Add(fault.Bad(o.ID, "", err.Error(), "correct the fields named and publish again"))
+			faults.Add(fault.Bad(o.ID, "", err.Error(), "correct the listed fields and publish again"))
 		} else if err := cmp.Or(o.Publishable(), feedrow.CheckOffering(o)); err != nil {
-			faults.Add(fault.Bad(o.ID, "", err.Error(), "correct the fields named, and leave out what the edges do not execute"))
+			faults.Add(fault.Bad(o.ID, "", err.Error(), "correct the listed fields, and remove features that the regions do not support"))
 		} else if _, err := feed.NewChange("", feedrow.KindOffering, feedrow.OfferingKey(o.ID, o.Version), 1, o); err != nil {
 			faults.Add(err)
 		}
@@ -179,7 +179,7 @@ func (s *Service) Latest(ctx context.Context, tx store.Tx, field, id string) (ta
 		return tariff.Offering{}, fmt.Errorf("read offering %s: %w", id, err)
 	}
 	if len(found) == 0 {
-		return tariff.Offering{}, fault.Missing(field, id, "the offering", "publish it first, or name one that is")
+		return tariff.Offering{}, fault.Missing(field, id, "the offering", "check the offering id, or publish the offering first")
 	}
 	return found[0].Offering, nil
 }

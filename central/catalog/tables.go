@@ -124,7 +124,7 @@ func pin(o *tariff.Offering, tables map[string]Table, faults *fault.Collector) {
 		}
 		at := fmt.Sprintf("%s.usage[%d]", o.ID, i)
 		t, has := tables[u.Table]
-		faults.Need(has, at+".table", u.Table, "no table of this name is published", "publish it first, or name one that is")
+		faults.Need(has, at+".table", u.Table, "no table with this name is published", "check the name, or publish the table first")
 		if !has {
 			continue
 		}
@@ -134,14 +134,14 @@ func pin(o *tariff.Offering, tables map[string]Table, faults *fault.Collector) {
 			zone := u.Rates[k].Zone
 			known := func(d tariff.Destination) bool { return d.Zone == zone }
 			faults.Need(zone == "" || slices.ContainsFunc(u.Destinations, known) || slices.ContainsFunc(t.Table.Destinations, known),
-				fmt.Sprintf("%s.rates[%d].zone", at, k), zone, fmt.Sprintf("table %s version %d has no such zone", u.Table, t.Table.Version), "name one of its zones")
+				fmt.Sprintf("%s.rates[%d].zone", at, k), zone, fmt.Sprintf("table %s version %d has no such zone", u.Table, t.Table.Version), "use one of its zones")
 		}
 	}
 	for _, z := range o.NamedZones() {
 		known := func(d tariff.Destination) bool { return d.Zone == z.ID }
 		faults.Need(!shared || slices.ContainsFunc(o.Usage, func(u tariff.Usage) bool {
 			return slices.ContainsFunc(u.Destinations, known) || slices.ContainsFunc(tables[u.Table].Table.Destinations, known)
-		}), o.ID+"."+z.Path, z.ID, "no table that the offering names has such a zone", "name one of their zones")
+		}), o.ID+"."+z.Path, z.ID, "none of the offering's tables has this zone", "use one of their zones")
 	}
 }
 
@@ -157,7 +157,7 @@ func (s *Service) seedTables(ctx context.Context, tx store.Tx, region string, ou
 			t := &page[i].Table
 			rows := t.RowsOf(page[i].Hash)
 			if rows == nil {
-				return nil, fault.New(fault.Conflict, "table", tariff.TableKey(t.ID, t.Version), "this server does not know how it was sent to the other regions", "use a server of the newest build")
+				return nil, fault.New(fault.Conflict, "table", tariff.TableKey(t.ID, t.Version), "this server's version does not know the format in which the table was sent to other regions", "use a server that runs the newest version")
 			}
 			changes, err := changesOf(region, rows)
 			if err != nil {

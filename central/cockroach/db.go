@@ -154,7 +154,7 @@ func (db *DB) Ready(ctx context.Context) error {
 		return connected(err)
 	}
 	if readOnly == "on" {
-		return unavailable(store.ReadOnly, errors.New("transactions are read-only by default: it is a standby, or was set so"))
+		return unavailable(store.ReadOnly, errors.New("the database is read-only: it is a standby, or default_transaction_read_only is on"))
 	}
 	if t := db.trouble.Load(); t != nil && time.Since(t.at) < troubleHold {
 		return t.err

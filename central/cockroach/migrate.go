@@ -110,7 +110,7 @@ func (m *migrator) keep(ctx context.Context, cancel context.CancelCauseFunc) {
 		tag, err := m.db.pool.Exec(ctx, `UPDATE schema_lease SET expires_at = $2 WHERE id = 1 AND holder = $1`,
 			m.holder, time.Now().Add(m.lease).UnixMicro())
 		if err == nil && tag.RowsAffected() != 1 {
-			cancel(fmt.Errorf("%w: another runner took the lease over: start again", ErrMigration))
+			cancel(fmt.Errorf("%w: another server took over the migration lock: start this server again", ErrMigration))
 			return
 		}
 		// A failure to renew is tried again; if it lasts, step finds out.
@@ -181,7 +181,7 @@ func (m *migrator) apply(ctx context.Context, c *pgx.Conn) error {
 		checksum := hex.EncodeToString(digest[:])
 		if before, done := applied[file]; done {
 			if before != checksum {
-				return fmt.Errorf("%w: %s was applied with checksum %.12s…, this program has %.12s…: run the program that fits, or restore the file and add a new one",
+				return fmt.Errorf("%w: %s was applied with checksum %.12s…, but this build has %.12s…: run the matching build, or restore the file and add a new migration",
 					ErrMigration, file, before, checksum)
 			}
 			continue
@@ -201,7 +201,7 @@ func (m *migrator) step(ctx context.Context, c *pgx.Conn, file, sql, checksum st
 		return fmt.Errorf("keep the migration lease: %w", classify(err))
 	}
 	if err == nil && tag.RowsAffected() != 1 {
-		return fmt.Errorf("%w: another runner took the lease over: start again", ErrMigration)
+		return fmt.Errorf("%w: another server took over the migration lock: start this server again", ErrMigration)
 	}
 	m.before(file)
 	err = execAlone(ctx, c, sql)

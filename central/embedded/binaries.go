@@ -15,7 +15,7 @@ import (
 const debianPostgres = "/usr/lib/postgresql"
 
 // installRemedy is the last part of every 'not installed' error.
-const installRemedy = "run `make setup` (or `apt-get install postgresql` as root), or name a cockroach binary in COCKROACH_BINARY"
+const installRemedy = "install PostgreSQL (`apt-get install postgresql` as root; see docs/install.md), or set COCKROACH_BINARY to a cockroach binary"
 
 // findCockroach returns the cockroach binary to use, or "" if there is none. A
 // binary that is named and missing is an error: silently running another

@@ -158,7 +158,7 @@ func (c *cockroach) awaitPort(ctx context.Context, p *process) (int, error) {
 			return port, err
 		}
 		if p.exited() {
-			return 0, fmt.Errorf("%w: the server ended: %s", ErrNotReady, p.ending())
+			return 0, fmt.Errorf("%w: the server exited: %s", ErrNotReady, p.ending())
 		}
 		if err := pause(ctx); err != nil {
 			return 0, fmt.Errorf("%w: %w", ErrNotReady, err)

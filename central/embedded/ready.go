@@ -32,10 +32,10 @@ func (s server) ready(ctx context.Context, adminURL string) error {
 	var last error
 	for {
 		if s.proc != nil && s.proc.exited() {
-			return fmt.Errorf("%w: the server ended: %s", ErrNotReady, s.proc.ending())
+			return fmt.Errorf("%w: the server exited: %s", ErrNotReady, s.proc.ending())
 		}
 		if s.proc == nil && !alive(s.pid) {
-			return fmt.Errorf("%w: the server ended", ErrNotReady)
+			return fmt.Errorf("%w: the server exited", ErrNotReady)
 		}
 		if last = createDatabase(attempt, adminURL, s.kind); last == nil {
 			return nil

@@ -102,7 +102,7 @@ func chooseKind(cfg Config) (kind, binary string, err error) {
 	switch {
 	case prefer == Cockroach && holdsPostgres && !holdsCockroach,
 		prefer == Postgres && holdsCockroach && !holdsPostgres:
-		return "", "", fmt.Errorf("%w: it holds a store of the other kind than %q: use another directory, or Prefer %q",
+		return "", "", fmt.Errorf("%w: it holds a different kind of database than %q: use another directory, or Prefer %q",
 			ErrForeignStore, prefer, Auto)
 	case prefer == Auto && holdsCockroach:
 		prefer = Cockroach
@@ -120,7 +120,7 @@ func chooseKind(cfg Config) (kind, binary string, err error) {
 	case binary != "":
 		return Cockroach, binary, nil
 	case prefer == Cockroach:
-		return "", "", fmt.Errorf("%w: no cockroach binary: name one in COCKROACH_BINARY or put it in PATH", ErrNotInstalled)
+		return "", "", fmt.Errorf("%w: no cockroach binary: set COCKROACH_BINARY or add it to PATH", ErrNotInstalled)
 	}
 	return Postgres, "", nil
 }

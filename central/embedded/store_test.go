@@ -295,7 +295,7 @@ func TestBrokenStores(t *testing.T) {
 			cfg := testConfig(dir)
 			cfg.Prefer = Cockroach
 			return cfg
-		}, ErrForeignStore, "other kind"},
+		}, ErrForeignStore, "different kind"},
 		{"named cockroach is missing", func(t *testing.T, dir string) Config {
 			cfg := testConfig(dir)
 			cfg.Prefer, cfg.CockroachBinary = Cockroach, filepath.Join(dir, "none")

@@ -73,7 +73,7 @@ func New(d Deps) *Service { return &Service{Deps: d} }
 // ("north/1/17"). All of it is read at one instant.
 func (s *Service) Of(ctx context.Context, id string, l why.Language) (why.Answer, error) {
 	if !slices.Contains(why.Languages(), l) {
-		return why.Answer{}, fault.Bad("lang", string(l), "there are no sentences in this language", "use en, ru or ar")
+		return why.Answer{}, fault.Bad("lang", string(l), "explanations are not available in this language", "use en, ru or ar")
 	}
 	return store.Read(ctx, s.Runner, "explain", func(ctx context.Context, tx store.Tx) (why.Answer, error) {
 		kind, rest, _ := strings.Cut(id, "/")
@@ -90,7 +90,7 @@ func (s *Service) Of(ctx context.Context, id string, l why.Language) (why.Answer
 		}
 		place, ok := placeOf(rest)
 		if !ok {
-			return why.Answer{}, fault.Bad("id", id, "this names no entry", "give the source of a statement's line, such as entry/north/1/17")
+			return why.Answer{}, fault.Bad("id", id, "not a valid entry id", "use the source of a statement line, such as entry/north/1/17")
 		}
 		return s.entry(ctx, tx, place, l)
 	})
@@ -112,7 +112,7 @@ func placeOf(s string) (p ledger.Place, ok bool) {
 func (s *Service) read(ctx context.Context, tx store.Tx, p ledger.Place) (ledger.Record, error) {
 	rec, err := s.Ledger(tx).Entry(ctx, p)
 	if errors.Is(err, store.ErrNotFound) {
-		return rec, fault.Missing("id", fmt.Sprintf("entry/%s/%d/%d", p.Region, p.Epoch, p.Seq), "the entry", "name one that the centre has; what a region has not sent is not here yet")
+		return rec, fault.Missing("id", fmt.Sprintf("entry/%s/%d/%d", p.Region, p.Epoch, p.Seq), "the entry", "check the id; an entry appears here only after its region has sent it")
 	}
 	return rec, err
 }
@@ -123,7 +123,7 @@ func (s *Service) entry(ctx context.Context, tx store.Tx, p ledger.Place, l why.
 		return why.Answer{}, err
 	}
 	if rec.Entry == nil {
-		return why.Answer{}, fault.New(fault.Conflict, "id", fmt.Sprintf("entry/%s/%d/%d", p.Region, p.Epoch, p.Seq), "the entry's bytes cannot be read by this version: it is in suspense", "look at the review queue")
+		return why.Answer{}, fault.New(fault.Conflict, "id", fmt.Sprintf("entry/%s/%d/%d", p.Region, p.Epoch, p.Seq), "this version of Meridian cannot decode the entry, so it is in suspense", "see meridian ctl region reviews")
 	}
 	q, err := s.question(ctx, tx, rec.Entry)
 	if err != nil {
@@ -138,7 +138,7 @@ func (s *Service) entry(ctx context.Context, tx store.Tx, p ledger.Place, l why.
 	}
 	a := why.Explain(l, q)
 	if rec.Suspense {
-		a.Explained, a.Reason = false, "the entry is in suspense and waits for a person: it has charged nobody"
+		a.Explained, a.Reason = false, "the entry is in suspense and awaits review; nobody has been charged for it"
 	}
 	return a, nil
 }
@@ -292,7 +292,7 @@ func (s *Service) payment(ctx context.Context, tx store.Tx, id string, l why.Lan
 		return why.Answer{}, err
 	}
 	if len(list) == 0 {
-		return why.Answer{}, fault.Missing("id", "payment/"+id, "the payment", "name one that exists")
+		return why.Answer{}, fault.Missing("id", "payment/"+id, "the payment", "check the id")
 	}
 	p := list[0]
 	kind := "payment"
@@ -308,7 +308,7 @@ func (s *Service) claim(ctx context.Context, tx store.Tx, rest string, l why.Lan
 	id, _, _ := strings.Cut(rest, "/")
 	c, err := s.Buckets(tx).Claim(ctx, id)
 	if errors.Is(err, store.ErrNotFound) {
-		return why.Answer{}, fault.Missing("id", "claim/"+id, "the claim", "name one that exists")
+		return why.Answer{}, fault.Missing("id", "claim/"+id, "the receivable", "check the id")
 	}
 	if err != nil {
 		return why.Answer{}, err
@@ -328,7 +328,7 @@ func (s *Service) correction(ctx context.Context, tx store.Tx, rest string, l wh
 	period, idle := strings.CutSuffix(rest[:max(i, 0)], "/0/0")
 	version, err := strconv.ParseUint(rest[i+1:], 10, 32)
 	if !ok && !idle || err != nil {
-		return why.Answer{}, fault.Bad("id", "correction/"+rest, "this names no correction", "give the source of a statement's line, such as correction/north/1/17/2")
+		return why.Answer{}, fault.Bad("id", "correction/"+rest, "not a valid correction id", "use the source of a statement line, such as correction/north/1/17/2")
 	}
 	var rec ledger.Record
 	account := ""
@@ -347,7 +347,7 @@ func (s *Service) correction(ctx context.Context, tx store.Tx, rest string, l wh
 	}
 	at := slices.IndexFunc(list, func(c rerating.Correction) bool { return c.Place == place && uint64(c.Version) == version })
 	if at < 0 {
-		return why.Answer{}, fault.Missing("id", "correction/"+rest, "the correction", "name one that exists")
+		return why.Answer{}, fault.Missing("id", "correction/"+rest, "the correction", "check the id")
 	}
 	c := &list[at]
 	b := &why.Booked{Kind: "correction", Source: c.Source(), At: c.At, Account: c.Account, Subscription: c.Subscription, Unit: c.Unit, Amount: c.Refunded(),
@@ -380,7 +380,7 @@ func (s *Service) accountOf(ctx context.Context, tx store.Tx, period string) (st
 		return "", fmt.Errorf("read subscriptions: %w", err)
 	}
 	if len(found) == 0 {
-		return "", fault.Missing("id", "correction/"+period, "the subscription", "name one that exists")
+		return "", fault.Missing("id", "correction/"+period, "the subscription", "check the id")
 	}
 	return slices.MaxFunc(found, func(a, b accounts.Subscription) int { return len(a.ID) - len(b.ID) }).Account, nil
 }

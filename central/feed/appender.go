@@ -36,7 +36,7 @@ func NewChange(region string, kind feed.Kind, id string, version uint64, entity 
 		return Change{}, err
 	}
 	if len(body) > feed.MaxBody {
-		return Change{}, fault.New(fault.TooLarge, string(kind), id, fmt.Sprintf("it would have %d octets on its way to the regions, at most %d are sent", len(body), feed.MaxBody), shorter(kind))
+		return Change{}, fault.New(fault.TooLarge, string(kind), id, fmt.Sprintf("the record is too large to send to the regions: %d bytes, and the limit is %d", len(body), feed.MaxBody), shorter(kind))
 	}
 	c := Change{Region: region, Kind: kind, ID: id, Version: version, Body: body}
 	if kind == feed.KindTable || kind == feed.KindOffering { // a table has twenty megabytes
@@ -54,7 +54,7 @@ func NewChange(region string, kind feed.Kind, id string, version uint64, entity 
 // shorter says how an entity of a kind gets smaller.
 func shorter(kind feed.Kind) string {
 	if kind == feed.KindOffering {
-		return "name a shared table in place of destinations of its own, or make several offerings of it"
+		return "use a shared prefix table instead of inline destinations, or split the offering"
 	}
 	return "shorten its longest fields"
 }

@@ -7,7 +7,7 @@ import (
 )
 
 // ErrChain: the bytes of a batch do not lead from its first hash to its last.
-var ErrChain = errors.New("the entries do not chain to the hash that was sent with them")
+var ErrChain = errors.New("the entries do not match the chain hash that was sent with them")
 
 // Chain computes the hash of each entry of a batch, starting from the hash
 // before it, and checks the last against head. It returns ErrChain when they

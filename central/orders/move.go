@@ -17,7 +17,7 @@ import (
 // that it has moves together.
 func (s *Service) checkMove(ctx context.Context, tx store.Tx, to string, sub *accounts.Subscription) error {
 	if sub.MovingTo != "" {
-		return fault.New(fault.Conflict, "subscription", sub.ID, "it moves to region "+sub.MovingTo+" already", "wait until its home has released it")
+		return fault.New(fault.Conflict, "subscription", sub.ID, "the subscription is moving to region "+sub.MovingTo+" already", "try again when the move has finished")
 	}
 	if err := s.Serves(ctx, tx, "to", to); err != nil {
 		return err
@@ -27,8 +27,8 @@ func (s *Service) checkMove(ctx context.Context, tx store.Tx, to string, sub *ac
 		return err
 	}
 	if len(all) > feed.MaxMoved {
-		return fault.New(fault.Conflict, "subscription", sub.ID, fmt.Sprintf("its account has %d subscriptions, and at most %d move together", len(all), feed.MaxMoved),
-			"leave the account where it is, and subscribe in the other region with another")
+		return fault.New(fault.Conflict, "subscription", sub.ID, fmt.Sprintf("the account has %d subscriptions, and at most %d can move together", len(all), feed.MaxMoved),
+			"leave this account where it is, and use a new account in the other region")
 	}
 	return accounts.Sealable(all, to, s.Reseal) // as is done when the home has released them
 }

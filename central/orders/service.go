@@ -123,7 +123,7 @@ func (s *Service) PlaceInTx(ctx context.Context, tx store.Tx, in feedrow.Order, 
 		return Order{}, fmt.Errorf("read subscription %s: %w", in.Subscription, err)
 	}
 	if len(found) == 0 {
-		return Order{}, fault.Missing("subscription", in.Subscription, "the subscription", "name one that exists")
+		return Order{}, fault.Missing("subscription", in.Subscription, "the subscription", "check the subscription id")
 	}
 	sub := found[0]
 	if (in.Action == feedrow.ActionDebit || in.Action == feedrow.ActionTransfer) && in.Bucket == "" {
@@ -153,7 +153,7 @@ func (s *Service) PlaceInTx(ctx context.Context, tx store.Tx, in feedrow.Order, 
 	in.PlacedAt = s.instant()
 	o := Order{Order: in, Account: sub.Account, Region: sub.Home, Status: Open}
 	if err := s.Stores(tx).Insert(ctx, o); errors.Is(err, store.ErrExists) {
-		return Order{}, fault.New(fault.Exists, "id", in.ID, "the order exists already", "choose another id")
+		return Order{}, fault.New(fault.Exists, "id", in.ID, "the order already exists", "choose another id")
 	} else if err != nil {
 		return Order{}, fmt.Errorf("store order %s: %w", in.ID, err)
 	}
@@ -182,7 +182,7 @@ func (s *Service) checkOffering(ctx context.Context, tx store.Tx, offering strin
 		return fmt.Errorf("read account %s: %w", account, err)
 	}
 	if len(found) == 1 && found[0].Currency != o.Currency {
-		return fault.Bad("offering", offering, fmt.Sprintf("the offering is priced in %s, the account is kept in %s", o.Currency, found[0].Currency),
+		return fault.Bad("offering", offering, fmt.Sprintf("the offering is priced in %s, but the account is in %s", o.Currency, found[0].Currency),
 			"choose an offering in the account's currency")
 	}
 	b, err := accounts.BuyerTx(ctx, tx, s.Accounts(tx), s.Catalog, account, sub.Home, channel, sub.ID)
@@ -200,34 +200,34 @@ func check(in feedrow.Order, sub accounts.Subscription) error {
 	var c fault.Collector
 	switch in.Action {
 	case feedrow.ActionBar, feedrow.ActionUnbar, feedrow.ActionTerminate:
-		c.Need(in.Offering == "", "offering", in.Offering, "this action changes no offering", "leave it out")
-		c.Need(in.Amount == 0, "amount", in.Amount.String(), "this action debits nothing", "leave it out")
+		c.Need(in.Offering == "", "offering", in.Offering, "this action does not take an offering", "omit the field")
+		c.Need(in.Amount == 0, "amount", in.Amount.String(), "this action does not take an amount", "omit the field")
 	case feedrow.ActionChange:
-		c.Need(in.Offering != "", "offering", "", "no offering is named", "name the new offering")
-		c.Need(in.Amount == 0, "amount", in.Amount.String(), "this action debits nothing", "leave it out")
+		c.Need(in.Offering != "", "offering", "", "the offering is missing", "give the id of the new offering")
+		c.Need(in.Amount == 0, "amount", in.Amount.String(), "this action does not take an amount", "omit the field")
 	case feedrow.ActionMove:
-		c.Need(in.To != "" && in.To != sub.Home, "to", in.To, "the subscription is at home in region "+sub.Home, "name the region that becomes its home")
-		c.Need(in.Offering == "", "offering", in.Offering, "this action changes no offering", "leave it out")
-		c.Need(in.Amount == 0, "amount", in.Amount.String(), "this action debits nothing", "leave it out")
+		c.Need(in.To != "" && in.To != sub.Home, "to", in.To, "the subscription's home region is "+sub.Home, "give a different region to move it to")
+		c.Need(in.Offering == "", "offering", in.Offering, "this action does not take an offering", "omit the field")
+		c.Need(in.Amount == 0, "amount", in.Amount.String(), "this action does not take an amount", "omit the field")
 	case feedrow.ActionDebit, feedrow.ActionTransfer:
-		c.Need(in.Action == feedrow.ActionDebit || in.To != "" && in.To != sub.Account, "to", in.To, "money goes to another account", "name that account")
+		c.Need(in.Action == feedrow.ActionDebit || in.To != "" && in.To != sub.Account, "to", in.To, "a transfer needs a different account as its recipient", "give the recipient's account id")
 		c.Need(in.Amount > 0, "amount", in.Amount.String(), "a debit must be more than zero", `write e.g. "5.00"`)
 		c.Need(in.Amount <= tariff.MaxPrice, "amount", in.Amount.String(), "the debit is too large", "debit at most "+tariff.MaxPrice.String())
-		c.Need(in.Bucket == buckets.CashID(sub.Account), "bucket", in.Bucket, "the bucket is not the account's", "leave it out to debit the account's money")
+		c.Need(in.Bucket == buckets.CashID(sub.Account), "bucket", in.Bucket, "the bucket does not belong to the account", "omit it to debit the account's money balance")
 	case feedrow.ActionTopUp, feedrow.ActionReferral, feedrow.ActionWelcome, feedrow.ActionTakeBack, feedrow.ActionForgo:
-		c.Need(in.Payment != "" && in.Amount > 0, "action", string(in.Action), "this action is of a payment", "take the payment, or take it back: the order follows")
+		c.Need(in.Payment != "" && in.Amount > 0, "action", string(in.Action), "this action cannot be ordered directly", "record the payment or chargeback; the centre then creates the order")
 	default:
-		c.Need(false, "action", string(in.Action), "this is no action", "use bar, unbar, change_offering, terminate, move, debit or transfer")
+		c.Need(false, "action", string(in.Action), "unknown action", "use bar, unbar, change_offering, terminate, move, debit or transfer")
 	}
-	c.Need(in.To == "" || in.Action == feedrow.ActionMove || in.Action == feedrow.ActionTransfer, "to", in.To, "this action goes nowhere", "leave it out")
+	c.Need(in.To == "" || in.Action == feedrow.ActionMove || in.Action == feedrow.ActionTransfer, "to", in.To, "this action does not take a destination", "omit the field")
 	c.Need(len(in.ID) <= maxID, "id", in.ID, "the id is too long", fmt.Sprintf("use at most %d characters", maxID))
-	c.Need(in.Action.OfBonus() || !strings.Contains(in.ID, "/"), "id", in.ID, "the centre gives its own orders such an id", "leave '/' out")
-	c.Need(in.NotBefore >= 0 && in.NotBefore <= maxInstant, "not_before", fmt.Sprint(in.NotBefore), "this is no instant", "write Unix seconds, up to the year 9999")
-	c.Need(in.Expires <= maxInstant, "expires", fmt.Sprint(in.Expires), "this is no instant", "write Unix seconds, up to the year 9999, or 0 for never")
-	c.Need(in.Expires == 0 || in.Expires > in.NotBefore, "expires", fmt.Sprint(in.Expires), "the order would end before it may begin", "use a later instant, or 0 for never")
-	c.Need(len(in.Reason) <= maxReason, "reason", in.Reason, "the reason is too long", fmt.Sprintf("use at most %d octets", maxReason))
+	c.Need(in.Action.OfBonus() || !strings.Contains(in.ID, "/"), "id", in.ID, "ids with a slash are reserved for the centre's own orders", "leave '/' out")
+	c.Need(in.NotBefore >= 0 && in.NotBefore <= maxInstant, "not_before", fmt.Sprint(in.NotBefore), "not a valid time", "write Unix seconds, up to the year 9999")
+	c.Need(in.Expires <= maxInstant, "expires", fmt.Sprint(in.Expires), "not a valid time", "write Unix seconds, up to the year 9999, or 0 for never")
+	c.Need(in.Expires == 0 || in.Expires > in.NotBefore, "expires", fmt.Sprint(in.Expires), "the order would expire before not_before", "use a later time, or 0 for never")
+	c.Need(len(in.Reason) <= maxReason, "reason", in.Reason, "the reason is too long", fmt.Sprintf("use at most %d bytes", maxReason))
 	if sub.Terminated && in.Action != feedrow.ActionTakeBack && in.Action != feedrow.ActionForgo {
-		c.Add(fault.New(fault.Conflict, "subscription", sub.ID, "the subscription is terminated", "name one that is served"))
+		c.Add(fault.New(fault.Conflict, "subscription", sub.ID, "the subscription is terminated", "choose an active subscription"))
 	}
 	return c.Err()
 }

@@ -62,7 +62,7 @@ func (s *Service) checkTransfer(ctx context.Context, tx store.Tx, in *feedrow.Or
 		return fmt.Errorf("read the money of account %s: %w", in.To, err)
 	}
 	if len(found) < 2 || len(states) == 0 {
-		return fault.Missing("to", in.To, "the account", "name another account that exists")
+		return fault.Missing("to", in.To, "the account", "check the recipient's account id")
 	}
 	now := s.Now().UnixMicro()
 	others, err := s.Stores(tx).TransfersOf(ctx, sub.Account, now-day)
@@ -71,10 +71,10 @@ func (s *Service) checkTransfer(ctx context.Context, tx store.Tx, in *feedrow.Or
 	}
 	sent := busiest(others, max(now, in.NotBefore*1_000_000), now)
 	var c fault.Collector
-	c.Need(found[0].Currency == found[1].Currency, "to", in.To, fmt.Sprintf("the accounts are kept in %s and %s", found[0].Currency, found[1].Currency), "name an account in the same currency")
-	c.Need(in.Amount <= s.Transfers.Once, "amount", in.Amount.String(), "it is more than one transfer may be of (transfer_once)", "send at most "+s.Transfers.Once.String())
-	c.Need(in.Amount <= s.Transfers.Day-sent, "amount", in.Amount.String(), "with the "+sent.String()+" of the same 24 hours it is more than "+s.Transfers.Day.String()+" (transfer_day)", "send less, or later")
-	c.Need(states[0].Credited <= buckets.MaxTotal/2, "to", in.To, "the account was credited more than it can count", "name another account")
+	c.Need(found[0].Currency == found[1].Currency, "to", in.To, fmt.Sprintf("the accounts have different currencies, %s and %s", found[0].Currency, found[1].Currency), "choose an account in the same currency")
+	c.Need(in.Amount <= s.Transfers.Once, "amount", in.Amount.String(), "the amount exceeds the limit for one transfer (transfer_once)", "send at most "+s.Transfers.Once.String())
+	c.Need(in.Amount <= s.Transfers.Day-sent, "amount", in.Amount.String(), "together with the "+sent.String()+" already sent within 24 hours, the amount exceeds the daily limit of "+s.Transfers.Day.String()+" (transfer_day)", "send less, or try again later")
+	c.Need(states[0].Credited <= buckets.MaxTotal/2, "to", in.To, "the recipient's account has reached the limit of its total credits", "choose another account")
 	return c.Err()
 }
 

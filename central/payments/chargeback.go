@@ -35,9 +35,9 @@ func (s *Service) Chargeback(ctx context.Context, in Taken) (buckets.Claim, erro
 // stands.
 func (s *Service) ChargebackTx(ctx context.Context, tx store.Tx, in Taken) (buckets.Claim, error) {
 	var c fault.Collector
-	c.Need(in.Payment != "", "payment", "", "no payment is named", "name the payment that was taken back")
-	c.Need(in.Amount >= 0, "amount", in.Amount.String(), "the amount is negative", "give what was taken back, or leave it out for all")
-	c.Need(in.Reason != "" && len(in.Reason) <= maxReason, "reason", in.Reason, "a chargeback needs a reason", fmt.Sprintf("say in 1 to %d octets who took it back and why", maxReason))
+	c.Need(in.Payment != "", "payment", "", "the payment is missing", "give the id of the payment that was reversed")
+	c.Need(in.Amount >= 0, "amount", in.Amount.String(), "the amount is negative", "give the reversed amount, or omit it to reverse the whole payment")
+	c.Need(in.Reason != "" && len(in.Reason) <= maxReason, "reason", in.Reason, "a chargeback needs a reason", fmt.Sprintf("say who reversed the payment and why, in 1 to %d bytes", maxReason))
 	if err := c.Err(); err != nil {
 		return buckets.Claim{}, err
 	}
@@ -46,10 +46,10 @@ func (s *Service) ChargebackTx(ctx context.Context, tx store.Tx, in Taken) (buck
 		return buckets.Claim{}, fmt.Errorf("read payment %s: %w", in.Payment, err)
 	}
 	if len(p) == 0 {
-		return buckets.Claim{}, fault.Missing("payment", in.Payment, "the payment", "name one that was made")
+		return buckets.Claim{}, fault.Missing("payment", in.Payment, "the payment", "check the payment id")
 	}
 	if p[0].sent() {
-		return buckets.Claim{}, fault.New(fault.Conflict, "payment", in.Payment, "account "+p[0].Reference+" sent it, no bank can take it back", "order a transfer back")
+		return buckets.Claim{}, fault.New(fault.Conflict, "payment", in.Payment, "account "+p[0].Reference+" sent this money as a transfer, so it cannot be charged back", "order a transfer in the opposite direction")
 	}
 	if p[0].IsOpeningBalance() {
 		return buckets.Claim{}, fault.New(fault.Conflict, "payment", in.Payment, "this is an imported opening balance, not a payment", "correct it with a debit order")
@@ -67,7 +67,7 @@ func (s *Service) ChargebackTx(ctx context.Context, tx store.Tx, in Taken) (buck
 		in.Amount = left
 	}
 	if in.Amount > left || left <= 0 {
-		return buckets.Claim{}, fault.New(fault.Conflict, "amount", in.Amount.String(), "of this payment "+left.String()+" can be taken back, no more", "give at most that, or name another payment")
+		return buckets.Claim{}, fault.New(fault.Conflict, "amount", in.Amount.String(), "only "+left.String()+" of this payment can still be charged back", "give at most that amount, or check the payment id")
 	}
 	claim, err := s.claim(ctx, tx, &states[0], buckets.Claim{
 		ID: s.NewID(), Bucket: p[0].Bucket, Account: p[0].Account, Unit: states[0].Unit, Kind: buckets.Chargeback,

@@ -88,12 +88,12 @@ func (d *Deposit) hash() [32]byte {
 
 func (d *Deposit) check(c *fault.Collector, n, i int) {
 	path := func(name string) string { return accounts.Path(n, i, name) }
-	c.Need(d.Key != "" && len(d.Key) <= maxKey, path("key"), d.Key, "a deposit needs an idempotency key", fmt.Sprintf("give 1 to %d characters, the same when you repeat it", maxKey))
-	c.Need(d.Account != "", path("account"), "", "no account is named", "name the account to credit")
+	c.Need(d.Key != "" && len(d.Key) <= maxKey, path("key"), d.Key, "a deposit needs an idempotency key", fmt.Sprintf("give 1 to %d characters, and reuse the same key when you retry", maxKey))
+	c.Need(d.Account != "", path("account"), "", "the account is missing", "give the id of the account to credit")
 	c.Need(d.Amount > 0, path("amount"), d.Amount.String(), "a deposit must be more than zero", `write e.g. "25.00"`)
 	c.Need(d.Amount <= tariff.MaxPrice, path("amount"), d.Amount.String(), "the deposit is too large", "deposit at most "+tariff.MaxPrice.String()+" at once")
-	c.Need(d.Method != "" && len(d.Method) <= maxText, path("method"), d.Method, "no method is named", "say how it was paid, e.g. bank, card or desk")
-	c.Need(len(d.Reference) <= maxText, path("reference"), d.Reference, "the reference is too long", fmt.Sprintf("use at most %d octets", maxText))
+	c.Need(d.Method != "" && len(d.Method) <= maxText, path("method"), d.Method, "the payment method is missing", "say how it was paid, e.g. bank, card or desk")
+	c.Need(len(d.Reference) <= maxText, path("reference"), d.Reference, "the reference is too long", fmt.Sprintf("use at most %d bytes", maxText))
 }
 
 // Deposit is DepositsTx for one, in a transaction of its own.
@@ -146,7 +146,7 @@ func (s *Service) DepositsTx(ctx context.Context, tx store.Tx, in []Deposit) ([]
 		if !repeated {
 			fresh = append(fresh, in[i])
 		} else if p.RequestHash != in[i].hash() {
-			c.Add(fault.New(fault.Conflict, accounts.Path(len(in), i, "key"), in[i].Key, "the key was used for another deposit", "use a new key for a new deposit"))
+			c.Add(fault.New(fault.Conflict, accounts.Path(len(in), i, "key"), in[i].Key, "this idempotency key was already used for a different deposit", "use a new key for a new deposit"))
 		}
 	}
 	if err := c.Err(); err != nil {
@@ -239,11 +239,11 @@ func (s *Service) load(ctx context.Context, tx store.Tx, fresh []Deposit) ([]buc
 		a, ok := known[d.Account]
 		_, hasBucket := at[buckets.CashID(d.Account)]
 		if !ok || !hasBucket {
-			c.Add(fault.Missing(accounts.Path(len(fresh), i, "account"), d.Account, "the account", "open it first"))
+			c.Add(fault.Missing(accounts.Path(len(fresh), i, "account"), d.Account, "the account", "check the account id, or create the account first"))
 			continue
 		}
 		c.Need(a.Currency == d.Currency, accounts.Path(len(fresh), i, "currency"), string(d.Currency),
-			"the account is kept in "+string(a.Currency), "deposit in the account's currency")
+			"the account's currency is "+string(a.Currency), "deposit in the account's currency")
 	}
 	return states, at, c.Err()
 }

@@ -21,7 +21,7 @@ const (
 )
 
 // ErrNoAnswer: the region is cut off, or did not answer in time.
-var ErrNoAnswer = errors.New("the region did not answer")
+var ErrNoAnswer = errors.New("the region did not respond")
 
 // Query is one that somebody waits for.
 type Query struct{ ID, Kind, Subject string }

@@ -23,14 +23,14 @@ func (s *Service) CloseTx(ctx context.Context, tx store.Tx, region, reason strin
 	st := s.Stores(tx)
 	r, err := st.Get(ctx, region, true)
 	if errors.Is(err, store.ErrNotFound) {
-		return Closing{}, fault.Missing("region", region, "the region", "name one that exists")
+		return Closing{}, fault.Missing("region", region, "the region", "check the name with meridian ctl region list")
 	}
 	if err != nil {
 		return Closing{}, fmt.Errorf("read region %s: %w", region, err)
 	}
 	c := Closing{Region: region, Epoch: r.Epoch, Seq: r.Seq, At: s.Now().UnixMicro(), Reason: reason}
 	if err := st.Revoke(ctx, region); errors.Is(err, store.ErrConflict) || r.Revoked {
-		return Closing{}, fault.New(fault.Conflict, "region", region, "the region is closed already", "look at its closing")
+		return Closing{}, fault.New(fault.Conflict, "region", region, "the region is already closed", "to release its suspense, use meridian ctl region release-suspense")
 	} else if err != nil {
 		return Closing{}, fmt.Errorf("close region %s: %w", region, err)
 	}
@@ -53,7 +53,7 @@ func (s *Service) AllowReleaseTx(ctx context.Context, tx store.Tx, region string
 	}
 	c.ReleasedAt, c.ReleaseReason = s.Now().UnixMicro(), reason
 	if err := s.Stores(tx).AllowRelease(ctx, region, c.Epoch, c.ReleasedAt, reason); errors.Is(err, store.ErrConflict) {
-		return c, fault.New(fault.Conflict, "region", region, "its release was allowed already", "go on with the release")
+		return c, fault.New(fault.Conflict, "region", region, "the release is already approved", "run meridian ctl region release-suspense again to finish it")
 	} else if err != nil {
 		return c, fmt.Errorf("allow the release of region %s: %w", region, err)
 	}
@@ -74,7 +74,7 @@ func (s *Service) ClosingTx(ctx context.Context, tx store.Tx, region string, epo
 		c, err = st.Closing(ctx, region, epoch)
 	}
 	if errors.Is(err, store.ErrNotFound) {
-		return c, fault.Missing("region", region, "an ended epoch of the region", "name a region that was closed for good or has a new epoch, and which of its epochs")
+		return c, fault.Missing("region", region, "an ended epoch of the region", "give a region that was closed or has started a new epoch, and the number of an ended epoch")
 	}
 	if err != nil {
 		return c, fmt.Errorf("read the closing of region %s: %w", region, err)
@@ -100,7 +100,7 @@ func (s *Service) ReleaseSuspenseTx(ctx context.Context, tx store.Tx, region str
 		return out, err
 	}
 	if c.ReleasedAt == 0 {
-		return out, fault.New(fault.Conflict, "region", region, "nobody has allowed the release", "propose it, and have another admin approve it")
+		return out, fault.New(fault.Conflict, "region", region, "the release has not been approved", "propose it, and have another admin approve it")
 	}
 	if err := s.lateFirst(ctx, tx, c); err != nil {
 		return out, err

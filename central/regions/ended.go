@@ -56,7 +56,7 @@ func (s *Service) answersAndEnds(ctx context.Context, tx store.Tx, r Region, a *
 // under way comes back. The row tells those who take the feed again that it is gone.
 func (s *Service) closed(ctx context.Context, tx store.Tx, r Region, e *journal.Entry, sub accounts.Subscription) (string, error) {
 	if sub.Home != r.Name || sub.Account != e.Account || !sub.Terminated || sub.ClosedAt != 0 {
-		return fmt.Sprintf("subscription %s is closed: the centre has it as terminated %t in region %s, closed at %d", sub.ID, sub.Terminated, sub.Home, sub.ClosedAt), nil
+		return fmt.Sprintf("the region closed subscription %s, but the centre's record differs: terminated %t, home region %s, closed at %d", sub.ID, sub.Terminated, sub.Home, sub.ClosedAt), nil
 	}
 	sub.ClosedAt, sub.MovingTo = e.At, ""
 	sub.Version++

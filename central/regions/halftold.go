@@ -71,7 +71,7 @@ func (s *Service) wholeOrder(ctx context.Context, tx store.Tx, c Closing, throug
 			return nil
 		}
 		if i > 0 && e.Entry.Kind == journal.KindOrder {
-			return fault.New(fault.Conflict, "through", strconv.FormatUint(through, 10), fmt.Sprintf("entry %d answers the order that this one is of", e.Seq), fmt.Sprintf("name entry %d", e.Seq))
+			return fault.New(fault.Conflict, "through", strconv.FormatUint(through, 10), fmt.Sprintf("cannot settle only part of an order: this entry belongs to an order whose result is entry %d", e.Seq), fmt.Sprintf("set through to %d", e.Seq))
 		}
 		if _, part := ofOrder(e.Entry); !part {
 			return nil

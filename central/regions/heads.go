@@ -30,7 +30,7 @@ type Signed struct {
 }
 
 func held(reason string) *link.Refused {
-	return refuse(link.CodeHeld, "find out which node is right, take the other out of the region, then release the region (POST /v1/regions/release)", "%s", reason)
+	return refuse(link.CodeHeld, "find out which node is right, remove the other from the region, then release the hold (POST /v1/regions/release)", "%s", reason)
 }
 
 // Heads implements link.Sink. A head whose entries are here is compared with the
@@ -40,7 +40,7 @@ func held(reason string) *link.Refused {
 func (s *Service) Heads(ctx context.Context, region string, raw [][]byte) (*link.Refused, error) {
 	heads, err := s.readHeads(region, raw)
 	if err != nil {
-		refused := refuse(link.CodeProtocol, "see that the node's certificate is of this centre's authority, and its software of this version", "signed head: %v", err)
+		refused := refuse(link.CodeProtocol, "check that this centre's CA issued the node's certificate, and that both run the same version", "signed checkpoint: %v", err)
 		s.finish(region, "heads", refused)
 		return refused, nil
 	}
@@ -82,9 +82,9 @@ func (s *Service) readHeads(region string, raw [][]byte) ([]SignedHead, error) {
 		switch {
 		case err != nil:
 		case h.Region != region:
-			err = fmt.Errorf("it is of region %q", h.Region)
+			err = fmt.Errorf("it belongs to region %q", h.Region)
 		case s.Verify == nil:
-			err = errors.New("this centre has no authority to check it by")
+			err = errors.New("this centre has no CA certificate to verify it with")
 		default:
 			err = s.Verify(h)
 		}
@@ -115,9 +115,9 @@ func (s *Service) takeHeads(ctx context.Context, tx store.Tx, r Region, heads []
 		before, again := known[place{h.Node, h.Index}]
 		switch {
 		case h.Epoch > r.Epoch:
-			return refuse(link.CodeRegionMismatch, "connect the region to the centre that it belongs to", "signed head of epoch %d, which was never issued here", h.Epoch), 0, nil
+			return refuse(link.CodeRegionMismatch, "connect the region to the centre that it belongs to", "signed checkpoint of epoch %d, which this centre never issued", h.Epoch), 0, nil
 		case again && before.Head != h.Head:
-			refused, err = s.hold(ctx, tx, h, fmt.Sprintf("%s signed two heads: entry %d with hash %.12x… and entry %d with hash %.12x…",
+			refused, err = s.hold(ctx, tx, h, fmt.Sprintf("%s signed two conflicting checkpoints: entry %d with hash %.12x… and entry %d with hash %.12x…",
 				h.Place(), before.Seq, before.Hash, h.Seq, h.Hash))
 			return refused, 0, err
 		case h.Epoch < r.Epoch:
@@ -179,9 +179,9 @@ func (s *Service) keepChecked(ctx context.Context, tx store.Tx, heads []SignedHe
 // entries are reconciled by persons.
 func (s *Service) compare(ctx context.Context, tx store.Tx, r Region, h *SignedHead, a *arrived) (*link.Refused, error) {
 	var got journal.Hash
-	what := "the ledger that was accepted has"
+	what := "the accepted ledger has"
 	if a != nil && h.Epoch == a.epoch && h.Seq >= a.first {
-		got, what = a.hashAt(h.Seq), "the entries that were sent have"
+		got, what = a.hashAt(h.Seq), "the received entries have"
 	} else {
 		var err error
 		got, err = s.Ledger(tx).EntryHash(ctx, ledger.Place{Region: h.Region, Epoch: h.Epoch, Seq: h.Seq})
@@ -189,7 +189,7 @@ func (s *Service) compare(ctx context.Context, tx store.Tx, r Region, h *SignedH
 		case errors.Is(err, store.ErrNotFound) && h.Epoch < r.Epoch:
 			return nil, nil
 		case errors.Is(err, store.ErrNotFound):
-			return s.hold(ctx, tx, h, fmt.Sprintf("%s signed an entry that the centre accepted and does not have any more", h.Place()))
+			return s.hold(ctx, tx, h, fmt.Sprintf("%s signed an entry that the centre accepted but no longer has", h.Place()))
 		case err != nil:
 			return nil, fmt.Errorf("read entry %d: %w", h.Seq, err)
 		}
@@ -197,7 +197,7 @@ func (s *Service) compare(ctx context.Context, tx store.Tx, r Region, h *SignedH
 	if got == h.Hash {
 		return nil, nil
 	}
-	return s.hold(ctx, tx, h, fmt.Sprintf("%s signed hash %.12x…, %s %.12x… there: an entry at or before it was changed", h.Place(), h.Hash, what, got))
+	return s.hold(ctx, tx, h, fmt.Sprintf("%s signed hash %.12x…, but %s %.12x…: this entry or an earlier one was changed", h.Place(), h.Hash, what, got))
 }
 
 // hold keeps the region out, with the head that says why.
@@ -252,7 +252,7 @@ func (s *Service) ReleaseTx(ctx context.Context, tx store.Tx, region string, dis
 	st := s.Stores(tx)
 	h, err := st.Release(ctx, region)
 	if errors.Is(err, store.ErrNotFound) {
-		return Released{}, fault.Missing("region", region, "a hold of the region", "list the regions to see which are held")
+		return Released{}, fault.Missing("region", region, "a hold on the region", "meridian ctl region list shows which regions are on hold")
 	}
 	if err != nil {
 		return Released{}, fmt.Errorf("release region %s: %w", region, err)

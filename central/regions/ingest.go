@@ -83,13 +83,13 @@ func ack(epoch, seq uint64, hash journal.Hash) link.Ack {
 func (s *Service) continues(ctx context.Context, tx store.Tx, r Region, a *arrived, term uint64) (*link.Refused, error) {
 	switch {
 	case a.epoch < r.Epoch:
-		return refuse(link.CodeStaleEpoch, "send the entries of the present epoch", "batch of epoch %d, the region is in epoch %d", a.epoch, r.Epoch), nil
+		return refuse(link.CodeStaleEpoch, "send the entries of the current epoch", "the batch is from epoch %d, but the region is in epoch %d", a.epoch, r.Epoch), nil
 	case a.epoch > r.Epoch:
-		return refuse(link.CodeRegionMismatch, "connect the region to the centre that it belongs to", "epoch %d was never issued here", a.epoch), nil
+		return refuse(link.CodeRegionMismatch, "connect the region to the centre that it belongs to", "this centre never issued epoch %d", a.epoch), nil
 	case term < r.RaftTerm:
-		return refuse(link.CodeStaleTerm, "let the region's present leader send", "raft term %d, a leader of term %d has been here", term, r.RaftTerm), nil
+		return refuse(link.CodeStaleTerm, "only the region's current leader may send entries", "the sender has Raft term %d, but a leader of term %d has already connected", term, r.RaftTerm), nil
 	case a.first > r.Seq+1:
-		return refuse(link.CodeGap, "send from the cursor of the welcome on", "batch starts at entry %d, the cursor is at %d", a.first, r.Seq), nil
+		return refuse(link.CodeGap, "resend from the cursor that the centre gave when the link opened", "the batch starts at entry %d, but the centre's cursor is at %d", a.first, r.Seq), nil
 	}
 	at, want := r.Seq, r.Hash
 	if a.last() < r.Seq {
@@ -108,7 +108,7 @@ func (s *Service) continues(ctx context.Context, tx store.Tx, r Region, a *arriv
 
 // otherHash refuses a ledger that has another entry than the one accepted.
 func otherHash(epoch, seq uint64) *link.Refused {
-	r := refuse(link.CodeBadHash, "compare the edge's segments from the last acknowledged entry on", "entry %d of epoch %d has another hash than the one accepted", seq, epoch)
+	r := refuse(link.CodeBadHash, "compare the nodes' ledger segments, starting at the last acknowledged entry", "entry %d of epoch %d has a different hash from the entry already accepted", seq, epoch)
 	r.Seq = seq
 	return r
 }

@@ -49,18 +49,18 @@ func refuse(code link.Code, remedy, format string, args ...any) *link.Refused {
 func prepare(region string, b link.Batch, most int) (*arrived, *link.Refused) {
 	switch {
 	case len(b.Entries) == 0 || len(b.Entries) > most:
-		return nil, refuse(link.CodeProtocol, fmt.Sprintf("send 1 to %d entries a batch", most), "batch of %d entries", len(b.Entries))
+		return nil, refuse(link.CodeProtocol, fmt.Sprintf("send 1 to %d entries per batch", most), "batch of %d entries", len(b.Entries))
 	case b.FirstSeq == 0 || b.Epoch == 0 || b.LastSeq() > 1<<62 || b.Epoch > 1<<62:
 		return nil, refuse(link.CodeProtocol, "number epochs and entries from 1", "batch of epoch %d starts at %d", b.Epoch, b.FirstSeq)
 	case len(b.HeadHash) != len(journal.Hash{}) || (len(b.PrevHash) != len(journal.Hash{}) && (b.FirstSeq != 1 || len(b.PrevHash) != 0)):
-		return nil, refuse(link.CodeBadHash, "send hashes of 32 octets", "hashes of %d and %d octets", len(b.PrevHash), len(b.HeadHash))
+		return nil, refuse(link.CodeBadHash, "send hashes of 32 bytes", "the hashes have %d and %d bytes", len(b.PrevHash), len(b.HeadHash))
 	}
 	a := &arrived{region: region, epoch: b.Epoch, first: b.FirstSeq,
 		records: make([]ledger.Record, len(b.Entries)), reasons: make([]string, len(b.Entries))}
 	copy(a.prev[:], b.PrevHash)
 	hashes, err := ledger.Chain(a.prev, b.Entries, journal.Hash(b.HeadHash))
 	if err != nil {
-		return nil, refuse(link.CodeBadHash, "compare the edge's segments from the last acknowledged entry on",
+		return nil, refuse(link.CodeBadHash, "compare the nodes' ledger segments, starting at the last acknowledged entry",
 			"epoch %d, entries %d to %d: %v", b.Epoch, b.FirstSeq, b.LastSeq(), err)
 	}
 	for i, raw := range b.Entries {
@@ -80,7 +80,7 @@ func inspect(region string, epoch, seq uint64, raw []byte) (*journal.Entry, stri
 	}
 	reason := ""
 	if e.Region != region || e.Epoch != epoch || e.Seq != seq {
-		reason = fmt.Sprintf("says it is %s/%d/%d", printable(e.Region), e.Epoch, e.Seq)
+		reason = fmt.Sprintf("the entry identifies itself as %s/%d/%d", printable(e.Region), e.Epoch, e.Seq)
 	}
 	for _, f := range [...]struct {
 		name string
@@ -88,13 +88,13 @@ func inspect(region string, epoch, seq uint64, raw []byte) (*journal.Entry, stri
 	}{{"account", &e.Account}, {"subscription", &e.Subscription}, {"bucket", &e.Bucket},
 		{"unit", (*string)(&e.Unit)}, {"session NAS", &e.Session.NAS}, {"session id", &e.Session.ID}, {"ref", &e.Ref}} {
 		if len(*f.text) > maxText || printable(*f.text) != *f.text {
-			reason = f.name + " is not a text that can be stored"
+			reason = f.name + " is not valid text and cannot be stored"
 			*f.text = ""
 		}
 	}
 	e.Detail = printable(e.Detail)
 	if e.Amount > maxPosted {
-		reason, e.Amount = fmt.Sprintf("amount %d is beyond what is posted", e.Amount), 0
+		reason, e.Amount = fmt.Sprintf("amount %d is too large to post", e.Amount), 0
 	}
 	return &e, reason
 }
@@ -116,6 +116,6 @@ func epochFault(e *journal.Entry, prev journal.Hash) string {
 	if want := hex.EncodeToString(prev[:]); e.Ref == want || (e.Ref == "" && prev == (journal.Hash{})) {
 		return ""
 	} else {
-		return fmt.Sprintf("epoch begins after hash %.16s…, the centre accepted %.16s… last", e.Ref, want)
+		return fmt.Sprintf("the epoch begins after hash %.16s…, but the last hash that the centre accepted is %.16s…", e.Ref, want)
 	}
 }

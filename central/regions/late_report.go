@@ -84,7 +84,7 @@ func (s *Service) lateFirst(ctx context.Context, tx store.Tx, c Closing) error {
 		return fmt.Errorf("list accounts with late entries: %w", err)
 	}
 	if len(waiting) > 0 {
-		return fault.New(fault.Conflict, "region", c.Region, fmt.Sprintf("late entries of epoch %d up to %d were approved and are not settled", c.Epoch, l.Approved),
+		return fault.New(fault.Conflict, "region", c.Region, fmt.Sprintf("late entries of epoch %d up to entry %d are approved but not yet settled", c.Epoch, l.Approved),
 			"settle them first (meridian ctl region late settle)")
 	}
 	return nil

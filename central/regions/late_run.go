@@ -115,14 +115,14 @@ func (s *Service) CheckLateTx(ctx context.Context, tx store.Tx, region string, e
 	}
 	text := strconv.FormatUint(through, 10)
 	if through <= c.Seq || through > l.Seq || through <= l.Approved {
-		return l, c, fault.New(fault.Conflict, "through", text, fmt.Sprintf("epoch %d has late entries %d to %d, settled up to %d", c.Epoch, c.Seq+1, l.Seq, l.Approved), "name the last entry of the report")
+		return l, c, fault.New(fault.Conflict, "through", text, fmt.Sprintf("epoch %d has late entries %d to %d, settled up to %d", c.Epoch, c.Seq+1, l.Seq, l.Approved), "set through to the last entry in the late-entries report")
 	}
 	known, err := s.lateHash(ctx, tx, c, through)
 	if err != nil {
 		return l, c, err
 	}
 	if known != hash {
-		return l, c, fault.New(fault.Conflict, "hash", hex.EncodeToString(hash[:]), "entry "+text+" has another hash", "look at the report again")
+		return l, c, fault.New(fault.Conflict, "hash", hex.EncodeToString(hash[:]), "entry "+text+" has a different hash", "take the hash from a fresh report (meridian ctl region late show)")
 	}
 	if err := s.wholeOrder(ctx, tx, c, through); err != nil {
 		return l, c, err
@@ -135,11 +135,11 @@ func (s *Service) CheckLateTx(ctx context.Context, tx store.Tx, region string, e
 		return l, c, fmt.Errorf("read the opening of epoch %d of region %s: %w", c.Epoch+1, region, err)
 	}
 	if err == nil && o.ReadyAt == 0 {
-		return l, c, fault.New(fault.Conflict, "region", region, fmt.Sprintf("epoch %d is being prepared", o.Epoch), "go on with meridian ctl region new-epoch until it is ready, and look at the report again")
+		return l, c, fault.New(fault.Conflict, "region", region, fmt.Sprintf("epoch %d is still being prepared", o.Epoch), "repeat meridian ctl region new-epoch until the epoch is ready, then check the report again")
 	}
 	if h := o.Heir; err == nil && h.Epoch == c.Epoch && h.Seq > c.Seq && h.Seq <= through {
 		if known, err := s.lateHash(ctx, tx, c, h.Seq); err != nil || known != h.Hash {
-			return l, c, errors.Join(err, fault.New(fault.Conflict, "region", region, fmt.Sprintf("the late entries do not lead to the ledger that epoch %d was given to, %s", o.Epoch, h), "find out which of the two was changed"))
+			return l, c, errors.Join(err, fault.New(fault.Conflict, "region", region, fmt.Sprintf("the late entries do not match the successor ledger of epoch %d, %s", o.Epoch, h), "find out which of the two was changed"))
 		}
 	}
 	return l, c, nil
@@ -162,7 +162,7 @@ func (s *Service) SettleLateTx(ctx context.Context, tx store.Tx, region string, 
 		return out, err
 	}
 	if l.Approved == 0 {
-		return out, fault.New(fault.Conflict, "region", region, "nobody has approved it", "propose it, and have another admin approve it")
+		return out, fault.New(fault.Conflict, "region", region, "the late entries have not been approved", "propose the settlement, and have another admin approve it")
 	}
 	accounts, err := s.Stores(tx).LateAccounts(ctx, region, c.Epoch, l.Approved, "", LatePage)
 	if err != nil {
@@ -211,7 +211,7 @@ func (s *Service) lateAccount(ctx context.Context, tx store.Tx, l LateLedger, c 
 		return nil, fmt.Errorf("read the late entries of account %s: %w", account, err)
 	}
 	if len(entries) > MaxLateOf {
-		return nil, fault.New(fault.TooLarge, "account", account, fmt.Sprintf("it has more than %d late entries", MaxLateOf), "approve fewer entries first: name an earlier one as the last")
+		return nil, fault.New(fault.TooLarge, "account", account, fmt.Sprintf("the account has more than %d late entries", MaxLateOf), "approve fewer entries first: set through to an earlier entry")
 	}
 	w := &lateWork{account: account, entries: entries, lateRules: &lateRules{region: l.Region, epoch: l.Epoch, ended: c.At, now: s.Now().UnixMicro(), buckets: map[string]*lateBucket{},
 		others: map[string][]stretch{}, own: map[string][]stretch{}, once: map[string]bool{}, sessions: map[string]string{}, ungiven: map[string]bool{}}}
@@ -422,7 +422,7 @@ func (s *Service) lateDebts(ctx context.Context, tx store.Tx, w *lateWork, b *la
 		return out, nil
 	}
 	c := buckets.Claim{ID: fmt.Sprintf("late/%s/%d/%d/%s", w.region, w.epoch, w.entries[0].Seq, b.state.ID), Bucket: b.state.ID, Account: b.state.Account, Unit: b.state.Unit,
-		Kind: buckets.Debt, Amount: b.lent, At: w.now, Reason: fmt.Sprintf("lent while region %s was cut off, epoch %d, as late entries tell", w.region, w.epoch)}
+		Kind: buckets.Debt, Amount: b.lent, At: w.now, Reason: fmt.Sprintf("offline credit used while region %s was offline, epoch %d, according to late entries", w.region, w.epoch)}
 	made, err := s.claimLent(ctx, tx, b.state, c)
 	return append(out, made...), err
 }

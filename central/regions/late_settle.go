@@ -97,7 +97,7 @@ func (x *lateRules) settle(e *LateEntry) {
 	case k.Spends():
 		e.Counted = min(due, b.pool)
 		if e.Lost = due - e.Counted; e.Lost > 0 {
-			e.Why = "it was given back before"
+			e.Why = "the amount was already returned to the customer"
 		}
 		if k == journal.KindExpired || k == journal.KindOrderDebit && e.Entry.Detail != "" { // what is gone cannot expire, nor go to another account
 			e.Lost, e.Void = 0, e.Void+e.Lost
@@ -123,9 +123,9 @@ func (x *lateRules) due(e *LateEntry) (int64, string) {
 		case b == nil:
 			return 0, "bucket " + e.Entry.Bucket + " was not leased to this region and epoch"
 		case b.state.Account != e.Entry.Account:
-			return 0, "bucket " + e.Entry.Bucket + " is of account " + b.state.Account
+			return 0, "bucket " + e.Entry.Bucket + " belongs to account " + b.state.Account
 		case b.state.Unit != e.Entry.Unit:
-			return 0, fmt.Sprintf("bucket %s counts %s", e.Entry.Bucket, b.state.Unit)
+			return 0, fmt.Sprintf("the unit of bucket %s is %s", e.Entry.Bucket, b.state.Unit)
 		}
 	}
 	switch e.Entry.Kind {
@@ -135,16 +135,16 @@ func (x *lateRules) due(e *LateEntry) (int64, string) {
 		return x.credit(e.Entry)
 	case journal.KindOrderDebit:
 		if !x.executed[e.Entry.Ref] {
-			return 0, "order " + e.Entry.Ref + " is the next epoch's: this one ended before the answer was here"
+			return 0, "order " + e.Entry.Ref + " belongs to the next epoch: this epoch ended before its result reached the centre"
 		}
 	case journal.KindBonus:
 		if order := feed.BonusOrder(e.Entry.Ref); !x.executed[order] {
 			x.ungiven[e.Entry.Ref] = true
-			return 0, "order " + order + " is the next epoch's: this one ended before the answer was here"
+			return 0, "order " + order + " belongs to the next epoch: this epoch ended before its result reached the centre"
 		}
 	case journal.KindBonusBack:
 		if x.ungiven[e.Entry.Ref] {
-			return 0, "the bonus of payment " + e.Entry.Ref + " does not count"
+			return 0, "the bonus of payment " + e.Entry.Ref + " was not applied"
 		}
 	case journal.KindUsage, journal.KindCharge, journal.KindOverrun, journal.KindRefund, journal.KindReversed:
 		if by := x.sessions[e.Entry.Session.String()]; by != "" {
@@ -199,9 +199,9 @@ func (x *lateRules) part(amount int64, component string, s stretch) (int64, stri
 	}
 	part, err := money.MulDiv(amount, left, whole, money.Floor)
 	if err != nil {
-		return 0, "its part cannot be computed"
+		return 0, "its share of the fee cannot be computed"
 	}
-	return part, fmt.Sprintf("for %d of %d seconds: the rest is the next epoch's", left, whole)
+	return part, fmt.Sprintf("for %d of %d seconds; the next epoch charges the rest", left, whole)
 }
 
 // uncharged is how many seconds of a stretch lie before the next epoch and in no other

@@ -26,7 +26,7 @@ type LateHead struct {
 func (h *LateHead) Contradicts() bool { return h.Here && h.Hash != h.Found }
 
 func (h *LateHead) String() string {
-	return fmt.Sprintf("%s signed hash %.12x…, the late entries have %.12x… there", h.Place(), h.Hash, h.Found)
+	return fmt.Sprintf("%s signed hash %.12x…, but the late entries have %.12x…", h.Place(), h.Hash, h.Found)
 }
 
 // MaxLateHeads bounds what is kept of what was signed beyond the end of an epoch; what
@@ -106,10 +106,10 @@ func (s *Service) agreed(ctx context.Context, tx store.Tx, c Closing, through ui
 	if len(wrong) == contradicted {
 		return nil
 	}
-	why, remedy := "no signed head contradicts these entries", "look at the report again"
+	why, remedy := "no signed checkpoint contradicts these entries", "check the report again (meridian ctl region late show)"
 	if len(wrong) > 0 {
-		why = fmt.Sprintf("%d signed heads contradict these entries: %s: an entry at or before it was changed", len(wrong), &wrong[0])
-		remedy = fmt.Sprintf("look for another disk, or settle up to entry %d, for which signed heads vouch; who has found out that the entries are right says contradicted %d", vouch(heads).UpTo, len(wrong))
+		why = fmt.Sprintf("%d signed checkpoints contradict these entries: %s: this entry or an earlier one was changed", len(wrong), &wrong[0])
+		remedy = fmt.Sprintf("try another disk, or settle only up to entry %d, which signed checkpoints confirm; if you have verified that the entries are right, set contradicted to %d", vouch(heads).UpTo, len(wrong))
 	}
 	return fault.New(fault.Conflict, "contradicted", strconv.Itoa(contradicted), why, remedy)
 }

@@ -45,10 +45,10 @@ type Taken struct {
 func (s *Service) TakeLateTx(ctx context.Context, tx store.Tx, b LateBatch) (Taken, error) {
 	var c fault.Collector
 	c.Need(len(b.Entries)+len(b.Heads) > 0 && len(b.Entries) <= MaxBatch, "entries", strconv.Itoa(len(b.Entries)), "the batch is empty or too long", fmt.Sprintf("send 1 to %d entries", MaxBatch))
-	c.Need(len(b.Heads) <= MaxBatch, "heads", strconv.Itoa(len(b.Heads)), "there are too many", fmt.Sprintf("send at most %d heads", MaxBatch))
+	c.Need(len(b.Heads) <= MaxBatch, "heads", strconv.Itoa(len(b.Heads)), "too many signed checkpoints", fmt.Sprintf("send at most %d checkpoints", MaxBatch))
 	heads, err := s.readHeads(b.Region, b.Heads)
-	c.Need(err == nil, "heads", strconv.Itoa(len(b.Heads)), fmt.Sprintf("signed head: %v", err), "send those that the disk's nodes signed under this centre's authority")
-	c.Need(b.First > 0 && b.First < 1<<62, "first", strconv.FormatUint(b.First, 10), "entries are numbered from 1", "say the number of the first entry")
+	c.Need(err == nil, "heads", strconv.Itoa(len(b.Heads)), fmt.Sprintf("signed checkpoint: %v", err), "send only checkpoints signed by nodes with a certificate from this centre's CA")
+	c.Need(b.First > 0 && b.First < 1<<62, "first", strconv.FormatUint(b.First, 10), "entries are numbered from 1", "give the number of the batch's first entry")
 	if err := c.Err(); err != nil {
 		return Taken{}, err
 	}
@@ -61,15 +61,15 @@ func (s *Service) TakeLateTx(ctx context.Context, tx store.Tx, b LateBatch) (Tak
 	}
 	out := Taken{Ledger: l, Accepted: closing.Seq}
 	if b.First > l.Seq+1 {
-		return out, fault.New(fault.Conflict, "first", strconv.FormatUint(b.First, 10), fmt.Sprintf("entries %d to %d of epoch %d are not here", l.Seq+1, b.First-1, b.Epoch),
-			fmt.Sprintf("send from entry %d on, from a disk that has it", l.Seq+1))
+		return out, fault.New(fault.Conflict, "first", strconv.FormatUint(b.First, 10), fmt.Sprintf("the centre does not have entries %d to %d of epoch %d", l.Seq+1, b.First-1, b.Epoch),
+			fmt.Sprintf("start at entry %d, from a disk that has it", l.Seq+1))
 	}
 	before, err := s.lateHash(ctx, tx, closing, b.First-1)
 	if err != nil {
 		return out, err
 	}
 	if before != b.Previous {
-		out.Parts = fmt.Sprintf("entry %d has hash %.16s… there, %.16s… here", b.First-1, hex.EncodeToString(b.Previous[:]), hex.EncodeToString(before[:]))
+		out.Parts = fmt.Sprintf("entry %d has hash %.16s… on the disk, but %.16s… at the centre", b.First-1, hex.EncodeToString(b.Previous[:]), hex.EncodeToString(before[:]))
 	}
 	now := s.Now().UnixMicro()
 	var fresh []LateEntry
@@ -87,7 +87,7 @@ func (s *Service) TakeLateTx(ctx context.Context, tx store.Tx, b LateBatch) (Tak
 				out.Repeated++
 				continue
 			}
-			out.Parts = fmt.Sprintf("entry %d is another one than the one that is here", seq)
+			out.Parts = fmt.Sprintf("entry %d differs from the centre's copy", seq)
 		}
 		if out.Parts != "" {
 			forks = append(forks, Fork{Region: b.Region, Epoch: b.Epoch, Seq: seq, Hash: hash, Raw: raw, Reason: out.Parts, ReceivedAt: now})
@@ -104,8 +104,8 @@ func (s *Service) TakeLateTx(ctx context.Context, tx store.Tx, b LateBatch) (Tak
 func (s *Service) keepLate(ctx context.Context, tx store.Tx, out Taken, fresh []LateEntry, forks []Fork) (_ Taken, err error) {
 	st, l := s.Stores(tx), &out.Ledger
 	if l.Forks+uint64(len(forks)) > MaxForks {
-		return out, fault.New(fault.Conflict, "entries", strconv.FormatUint(l.Forks, 10), fmt.Sprintf("%d entries that part from this ledger are kept already, the most is %d", l.Forks, MaxForks),
-			"keep this disk; look at those that are here first (meridian ctl region late show)")
+		return out, fault.New(fault.Conflict, "entries", strconv.FormatUint(l.Forks, 10), fmt.Sprintf("the centre already stores %d entries that diverge from this ledger, and the limit is %d", l.Forks, MaxForks),
+			"keep this disk, and review the stored entries first (meridian ctl region late show)")
 	}
 	if len(fresh) > 0 {
 		if err := st.PutLate(ctx, fresh); err != nil {

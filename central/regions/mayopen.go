@@ -27,27 +27,27 @@ func (s *Service) MayOpenTx(ctx context.Context, tx store.Tx, region string, hei
 func (s *Service) mayOpen(ctx context.Context, tx store.Tx, region string, heir Heir) (Region, error) {
 	r, err := s.Stores(tx).Get(ctx, region, true)
 	if errors.Is(err, store.ErrNotFound) {
-		return r, fault.Missing("region", region, "the region", "name one that exists")
+		return r, fault.Missing("region", region, "the region", "check the name with meridian ctl region list")
 	}
 	if err != nil {
 		return r, fmt.Errorf("read region %s: %w", region, err)
 	}
 	if heir.Epoch > r.Epoch {
-		return r, fault.New(fault.Conflict, "heir", heir.String(), fmt.Sprintf("epoch %d was never issued here, the newest is %d", heir.Epoch, r.Epoch),
-			"name the ledger that the region's refusal names")
+		return r, fault.New(fault.Conflict, "heir", heir.String(), fmt.Sprintf("this centre never issued epoch %d; the newest is %d", heir.Epoch, r.Epoch),
+			"use the ledger position from the link error in the region's /status")
 	}
 	if r.Revoked || r.Seq == 0 && r.RaftTerm == 0 { // closed, or nobody has taken the present epoch
 		return r, nil
 	}
-	const closeIt = "if what the centre does not have of it is lost for good, close the region first (meridian ctl region close)"
+	const closeIt = "if the entries that the centre lacks are lost for good, close the region first (meridian ctl region close)"
 	report, heard := s.Report(region)
 	switch {
 	case heard && s.Now().Sub(report.At) < heardLately:
-		return r, fault.New(fault.Conflict, "region", region, fmt.Sprintf("the region is connected: node %s was heard at %s", report.Node, report.At.UTC().Format(time.RFC3339)), closeIt)
+		return r, fault.New(fault.Conflict, "region", region, fmt.Sprintf("the region is still connected: node %s reported at %s", report.Node, report.At.UTC().Format(time.RFC3339)), closeIt)
 	case heir == Heir{}:
-		return r, fault.New(fault.Conflict, "heir", NewHeir, fmt.Sprintf("epoch %d of the region was not closed, and its nodes may go on with it", r.Epoch), closeIt)
+		return r, fault.New(fault.Conflict, "heir", NewHeir, fmt.Sprintf("epoch %d of the region was not closed, and its nodes may still resume it", r.Epoch), closeIt)
 	case heir.Epoch == r.Epoch && heir.Seq > r.Seq, heir == Heir{r.Epoch, r.Seq, r.Hash}:
-		return r, fault.New(fault.Conflict, "heir", heir.String(), fmt.Sprintf("the centre has accepted entries up to %d, so this ledger may go on as it is", r.Seq),
+		return r, fault.New(fault.Conflict, "heir", heir.String(), fmt.Sprintf("the centre has accepted entries up to %d, so this ledger can resume without a new epoch", r.Seq),
 			"connect the region; if it is fenced, or "+closeIt[len("if "):])
 	}
 	return r, nil

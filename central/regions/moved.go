@@ -24,10 +24,10 @@ import (
 // old one is its home again. Fixed addresses are of the old home's network, and stay there.
 func (s *Service) released(ctx context.Context, tx store.Tx, r Region, e *journal.Entry, sub accounts.Subscription, out *settled) (string, error) {
 	if sub.Home != r.Name || sub.Account != e.Account || sub.MovingTo == "" || sub.ClosedAt != 0 {
-		return fmt.Sprintf("subscription %s is released: the centre has it at home in region %s, moving to %q, closed at %d", sub.ID, sub.Home, sub.MovingTo, sub.ClosedAt), nil
+		return fmt.Sprintf("the region released subscription %s, but the centre's record differs: home region %s, moving to %q, closed at %d", sub.ID, sub.Home, sub.MovingTo, sub.ClosedAt), nil
 	}
 	if len(e.State) > feedrow.MaxState {
-		return fmt.Sprintf("account %s is released with a service state of %d octets, at most %d", e.Account, len(e.State), feedrow.MaxState), nil
+		return fmt.Sprintf("account %s was released with a service state of %d bytes, and the limit is %d", e.Account, len(e.State), feedrow.MaxState), nil
 	}
 	to := sub.MovingTo
 	epoch, revoked, err := s.Stores(tx).Current(ctx, to)
@@ -44,12 +44,12 @@ func (s *Service) released(ctx context.Context, tx store.Tx, r Region, e *journa
 	if i := slices.IndexFunc(subs, func(x accounts.Subscription) bool {
 		return x.Home != sub.Home || x.MovingTo != sub.MovingTo || x.Terminated
 	}); i >= 0 {
-		return fmt.Sprintf("account %s is released: its subscription %s does not move", e.Account, subs[i].ID), nil
+		return fmt.Sprintf("account %s was released, but its subscription %s is not moving", e.Account, subs[i].ID), nil
 	}
 	if err := accounts.Sealable(subs, to, s.Reseal); errors.Is(err, accounts.ErrKeyNeeded) && !s.keyAwaited(r) {
 		return "", err // another server may have it
 	} else if err != nil {
-		return fmt.Sprintf("account %s is released: %v", e.Account, err), nil
+		return fmt.Sprintf("account %s was released: %v", e.Account, err), nil
 	}
 	return "", s.give(ctx, tx, r, e, subs, to, epoch, out)
 }

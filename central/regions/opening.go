@@ -32,7 +32,7 @@ const NewHeir = "new"
 // ParseHeir reads epoch/seq/hash, the hash in hex, or NewHeir.
 func ParseHeir(text string) (Heir, error) {
 	bad := func() (Heir, error) {
-		return Heir{}, fault.Bad("heir", text, "this names no ledger", `write EPOCH/SEQ/HASH as the refusal of the region says it (its /status, "ledger ends at"), or "`+NewHeir+`" for one that is founded anew`)
+		return Heir{}, fault.Bad("heir", text, "not a valid ledger position", `write EPOCH/SEQ/HASH as shown after "ledger ends at" in the region's /status, or "`+NewHeir+`" for a region that is recreated from scratch`)
 	}
 	if text == NewHeir {
 		return Heir{}, nil
@@ -70,17 +70,17 @@ func heirOf(h link.Hello) Heir {
 func (o *Opening) greet(r Region, h link.Hello) *link.Refused {
 	switch here := heirOf(h); {
 	case o.Epoch == 0:
-		return refuse(link.CodeStaleEpoch, "give the region a new epoch (meridian ctl region new-epoch)", "epoch %d was not given to the ledger that ends at %s", r.Epoch, here)
+		return refuse(link.CodeStaleEpoch, "start a new epoch for the region (meridian ctl region new-epoch)", "epoch %d was not assigned to the ledger that ends at %s", r.Epoch, here)
 	case h.Epoch == 0 && o.Heir == Heir{}, here == o.Heir:
 	case h.Epoch == 0:
-		return refuse(link.CodeStaleEpoch, "start the region from the directories that have that ledger, or give it a new epoch",
-			"the region was founded anew, and epoch %d was given to the ledger that ends at %s", r.Epoch, o.Heir)
+		return refuse(link.CodeStaleEpoch, "start the region from the data directories that hold that ledger, or start a new epoch for it",
+			"the region was recreated from scratch, but epoch %d was assigned to the ledger that ends at %s", r.Epoch, o.Heir)
 	default:
-		return refuse(link.CodeStaleEpoch, "stop these nodes and keep their directories: what the centre does not have of their ledger is not taken in",
-			"epoch %d was given to %s, this ledger ends at %s", r.Epoch, o.Heir, here)
+		return refuse(link.CodeStaleEpoch, "stop these nodes and keep their data directories: the link does not accept the entries that the centre lacks",
+			"epoch %d was assigned to %s, but this ledger ends at %s", r.Epoch, o.Heir, here)
 	}
 	if o.ReadyAt == 0 {
-		return refuse(link.CodeStaleEpoch, "go on with meridian ctl region new-epoch until it says that the epoch is ready", "epoch %d is being prepared", r.Epoch)
+		return refuse(link.CodeStaleEpoch, "repeat meridian ctl region new-epoch until it reports that the epoch is ready", "epoch %d is still being prepared", r.Epoch)
 	}
 	return nil
 }
@@ -96,8 +96,8 @@ func (s *Service) OpenEpochTx(ctx context.Context, tx store.Tx, region string, e
 		return Opening{}, err
 	}
 	if ends != r.Epoch {
-		return Opening{}, fault.New(fault.Conflict, "epoch", strconv.FormatUint(ends, 10), fmt.Sprintf("this was proposed to end epoch %d, and the region is in epoch %d", ends, r.Epoch),
-			"reject it; propose it anew if epoch "+strconv.FormatUint(r.Epoch, 10)+" shall end too")
+		return Opening{}, fault.New(fault.Conflict, "epoch", strconv.FormatUint(ends, 10), fmt.Sprintf("the proposal ends epoch %d, but the region is now in epoch %d", ends, r.Epoch),
+			"reject it, and make a new proposal if epoch "+strconv.FormatUint(r.Epoch, 10)+" must end too")
 	}
 	now := s.Now().UnixMicro()
 	if _, err := st.Closing(ctx, region, r.Epoch); errors.Is(err, store.ErrNotFound) {
@@ -131,7 +131,7 @@ func (s *Service) OpenEpochTx(ctx context.Context, tx store.Tx, region string, e
 func (s *Service) OpeningTx(ctx context.Context, tx store.Tx, region string) (o Opening, ok bool, err error) {
 	epoch, _, err := s.Stores(tx).Current(ctx, region)
 	if errors.Is(err, store.ErrNotFound) {
-		return o, false, fault.Missing("region", region, "the region", "name one that exists")
+		return o, false, fault.Missing("region", region, "the region", "check the name with meridian ctl region list")
 	}
 	if err == nil {
 		o, err = s.Stores(tx).Opening(ctx, region, epoch)

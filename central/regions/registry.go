@@ -53,11 +53,11 @@ func (g *Registry) Create(ctx context.Context, name string) (Region, error) {
 // CreateTx makes a region with epoch 1 and its feed.
 func (g *Registry) CreateTx(ctx context.Context, tx store.Tx, name string) (Region, error) {
 	if !identity.ValidName(name) {
-		return Region{}, fault.Bad("name", name, "this cannot name a region", "use 1 to 63 of a-z, 0-9 and hyphen, not at the ends")
+		return Region{}, fault.Bad("name", name, "not a valid region name", "use 1 to 63 lower-case letters, digits and hyphens, with no hyphen at either end")
 	}
 	r := Region{Name: name, Epoch: 1, CreatedAt: g.now().UnixMicro()}
 	if err := g.stores(tx).Insert(ctx, r); errors.Is(err, store.ErrExists) {
-		return Region{}, fault.New(fault.Exists, "name", name, "the region exists already", "use it, or choose another name")
+		return Region{}, fault.New(fault.Exists, "name", name, "the region already exists", "use the existing region, or choose another name")
 	} else if err != nil {
 		return Region{}, fmt.Errorf("create region %s: %w", name, err)
 	}
@@ -82,11 +82,11 @@ func (g *Registry) Epoch(ctx context.Context, tx store.Tx, field, name string) (
 	epoch, revoked, err := g.stores(tx).Current(ctx, name)
 	switch {
 	case errors.Is(err, store.ErrNotFound):
-		return 0, fault.Missing(field, name, "the region", "create it first, or name one that exists")
+		return 0, fault.Missing(field, name, "the region", "check the name with meridian ctl region list, or create the region first")
 	case err != nil:
 		return 0, fmt.Errorf("read region %s: %w", name, err)
 	case revoked:
-		return 0, fault.New(fault.Conflict, field, name, "the region is revoked", "name another region")
+		return 0, fault.New(fault.Conflict, field, name, "the region is revoked", "choose another region")
 	}
 	return epoch, nil
 }
@@ -96,7 +96,7 @@ func (g *Registry) GetTx(ctx context.Context, tx store.Tx, field, name string) (
 	r, err := g.stores(tx).Get(ctx, name, false)
 	switch {
 	case errors.Is(err, store.ErrNotFound):
-		return r, fault.Missing(field, name, "the region", "name one that exists")
+		return r, fault.Missing(field, name, "the region", "check the name with meridian ctl region list")
 	case err != nil:
 		return r, fmt.Errorf("read region %s: %w", name, err)
 	}

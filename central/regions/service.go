@@ -258,25 +258,25 @@ func (s *Service) hello(ctx context.Context, tx store.Tx, region string, h link.
 // as long as nothing was accepted in this one; the ledger that the epoch was given to
 // is, in its stead, when the epoch is not the region's first.
 func greet(r Region, h link.Hello, o Opening) *link.Refused {
-	const newEpoch = "give the region a new epoch (meridian ctl region new-epoch); until then it must spend nothing"
+	const newEpoch = "start a new epoch for the region (meridian ctl region new-epoch); until then it must spend nothing"
 	if r.Epoch > 1 && h.Epoch < r.Epoch && r.Seq == 0 {
 		return o.greet(r, h)
 	}
 	switch {
 	case h.Epoch == 0 && r.Seq > 0:
-		return refuse(link.CodeStaleEpoch, newEpoch, "the region comes without an epoch, the centre has its epoch %d up to entry %d", r.Epoch, r.Seq)
+		return refuse(link.CodeStaleEpoch, newEpoch, "the region has no epoch, but the centre has its epoch %d up to entry %d", r.Epoch, r.Seq)
 	case h.Epoch == 0:
 		return nil
 	case h.Epoch < r.Epoch:
-		return refuse(link.CodeStaleEpoch, "stop these nodes and keep their directories: what the centre does not have of their ledger is not taken in",
-			"epoch %d has ended, the region is in epoch %d; this ledger ends at %s", h.Epoch, r.Epoch, heirOf(h))
+		return refuse(link.CodeStaleEpoch, "stop these nodes and keep their data directories: the link does not accept the entries that the centre lacks",
+			"epoch %d has ended and the region is now in epoch %d; this ledger ends at %s", h.Epoch, r.Epoch, heirOf(h))
 	case h.Epoch > r.Epoch:
 		return refuse(link.CodeRegionMismatch, "connect the region to the centre that it belongs to, or restore the centre's newest backup",
-			"epoch %d was never issued here, the newest is %d", h.Epoch, r.Epoch)
+			"this centre never issued epoch %d; the newest is %d", h.Epoch, r.Epoch)
 	case h.LastSeq < r.Seq: // before the term: what was restored has an old one
-		return refuse(link.CodeStaleEpoch, newEpoch, "the region's ledger ends at %s, the centre has accepted %d", heirOf(h), r.Seq)
+		return refuse(link.CodeStaleEpoch, newEpoch, "the region's ledger ends at %s, but the centre has accepted entries up to %d", heirOf(h), r.Seq)
 	case h.Term < r.RaftTerm && r.Seq > 0:
-		return refuse(link.CodeStaleTerm, "let the region's present leader connect", "raft term %d, a leader of term %d has been here", h.Term, r.RaftTerm)
+		return refuse(link.CodeStaleTerm, "only the region's current leader may connect", "the node has Raft term %d, but a leader of term %d has already connected", h.Term, r.RaftTerm)
 	case h.LastSeq == r.Seq && r.Seq > 0 && string(h.HeadHash) != string(r.Hash[:]):
 		return otherHash(r.Epoch, r.Seq)
 	}

@@ -189,7 +189,7 @@ func (k *known) fault(e *journal.Entry, prev journal.Hash) string {
 		return epochFault(e, prev)
 	case !touchesLease(e.Kind):
 		if (e.Kind == journal.KindOverrun || e.Kind == journal.KindReversed || e.Kind == journal.KindOwed) && (e.Account == "" || e.Unit == "") && e.Amount > 0 {
-			return e.Kind.String() + " names no account or unit"
+			return e.Kind.String() + " has no account or unit"
 		}
 		if e.Account != "" && !k.accounts[e.Account] {
 			return "account " + e.Account + " does not exist"
@@ -208,9 +208,9 @@ func (k *known) fault(e *journal.Entry, prev journal.Hash) string {
 	case !ok:
 		return "bucket " + e.Bucket + " is not leased to this region and epoch"
 	case l.Account != e.Account:
-		return fmt.Sprintf("bucket %s is of account %s, not %s", e.Bucket, l.Account, e.Account)
+		return fmt.Sprintf("bucket %s belongs to account %s, not %s", e.Bucket, l.Account, e.Account)
 	case l.Unit != e.Unit:
-		return fmt.Sprintf("bucket %s counts %s, not %s", e.Bucket, l.Unit, e.Unit)
+		return fmt.Sprintf("the unit of bucket %s is %s, not %s", e.Bucket, l.Unit, e.Unit)
 	}
 	return ""
 }

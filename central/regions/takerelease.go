@@ -28,13 +28,13 @@ type Rehomed struct {
 func (s *Service) RefusedReleaseTx(ctx context.Context, tx store.Tx, p ledger.Place) (*journal.Entry, error) {
 	rec, err := s.Ledger(tx).Entry(ctx, p)
 	if errors.Is(err, store.ErrNotFound) {
-		return nil, fault.Missing("seq", fmt.Sprint(p.Seq), fmt.Sprintf("the entry in epoch %d of region %s", p.Epoch, p.Region), "name one of meridian ctl region reviews")
+		return nil, fault.Missing("seq", fmt.Sprint(p.Seq), fmt.Sprintf("the entry in epoch %d of region %s", p.Epoch, p.Region), "choose an entry from meridian ctl region reviews")
 	}
 	if err != nil {
 		return nil, fmt.Errorf("read entry %v: %w", p, err)
 	}
 	if !rec.Suspense || rec.Entry == nil || rec.Entry.Kind != journal.KindReleased {
-		return nil, fault.New(fault.Conflict, "seq", fmt.Sprint(p.Seq), "the entry is not the release of an account that waits for a person", "name one of meridian ctl region reviews")
+		return nil, fault.New(fault.Conflict, "seq", fmt.Sprint(p.Seq), "the entry is not an account release that awaits review", "choose an entry from meridian ctl region reviews")
 	}
 	return rec.Entry, nil
 }
@@ -59,7 +59,7 @@ func (s *Service) TakeReleaseTx(ctx context.Context, tx store.Tx, p ledger.Place
 	out = Rehomed{Account: e.Account, Home: cmp.Or(to, e.Detail)}
 	epoch, revoked, err := s.Stores(tx).Current(ctx, out.Home)
 	if errors.Is(err, store.ErrNotFound) || revoked {
-		return out, fault.Bad("to", out.Home, "no such region serves", "name the region that becomes the account's home")
+		return out, fault.Bad("to", out.Home, "the region does not exist or is closed", "give the account's new home region")
 	}
 	if err != nil {
 		return out, fmt.Errorf("read region %s: %w", out.Home, err)
@@ -102,21 +102,21 @@ func (s *Service) unserved(ctx context.Context, tx store.Tx, r Region, e *journa
 		return fault.New(fault.Conflict, "seq", fmt.Sprint(e.Seq), fmt.Sprintf(format, args...), "leave the entry as it is")
 	}
 	if e.Epoch != r.Epoch || r.Revoked {
-		return nil, conflict("epoch %d of region %s has ended: the next one serves account %s", e.Epoch, r.Name, e.Account)
+		return nil, conflict("epoch %d of region %s has ended, and the next epoch serves account %s", e.Epoch, r.Name, e.Account)
 	}
 	if len(e.State) > feedrow.MaxState {
-		return nil, fault.New(fault.TooLarge, "seq", fmt.Sprint(e.Seq), fmt.Sprintf("its service state has %d octets, at most %d are sent to a region", len(e.State), feedrow.MaxState), "terminate the account's subscriptions and sell them anew")
+		return nil, fault.New(fault.TooLarge, "seq", fmt.Sprint(e.Seq), fmt.Sprintf("the account's service state has %d bytes, and at most %d can be sent to a region", len(e.State), feedrow.MaxState), "terminate the account's subscriptions and create them again")
 	}
 	subs, err := accounts.Served(ctx, s.Accounts(tx), e.Account)
 	if err != nil {
 		return nil, err
 	}
 	if len(subs) == 0 {
-		return nil, conflict("account %s has no subscription any more", e.Account)
+		return nil, conflict("account %s no longer has a subscription", e.Account)
 	}
 	for _, x := range subs {
 		if x.Home != r.Name {
-			return nil, conflict("subscription %s is at home in region %s", x.ID, x.Home)
+			return nil, conflict("the home region of subscription %s is %s", x.ID, x.Home)
 		}
 	}
 	since, err := s.Ledger(tx).EntriesOf(ctx, e.Account, e.At, 1<<62, 100)
@@ -125,7 +125,7 @@ func (s *Service) unserved(ctx context.Context, tx store.Tx, r Region, e *journa
 	}
 	for _, rec := range since {
 		if x := rec.Entry; x != nil && x.Region == r.Name && x.Epoch == e.Epoch && x.Seq > e.Seq && x.Kind != journal.KindQuarantine && x.Kind != journal.KindUsage && x.Kind != journal.KindClosed {
-			return nil, conflict("region %s has served account %s since: entry %d", r.Name, e.Account, x.Seq)
+			return nil, conflict("region %s has served account %s since the release: see entry %d", r.Name, e.Account, x.Seq)
 		}
 	}
 	return subs, nil

@@ -19,7 +19,7 @@ func (s *Service) AgainTx(ctx context.Context, tx store.Tx, c *Correction, e *jo
 	if e == nil {
 		from, err := journal.PeriodOf(c.Place.Region)
 		if err != nil {
-			return 0, fmt.Errorf("%w: it names no period", ErrRecord)
+			return 0, fmt.Errorf("%w: it has no period", ErrRecord)
 		}
 		version := c.Version
 		if len(c.Charged) > 0 {
@@ -34,7 +34,7 @@ func (s *Service) AgainTx(ctx context.Context, tx store.Tx, c *Correction, e *jo
 		version = e.Usage.OfferingVersion
 	}
 	if version == 0 {
-		return 0, fmt.Errorf("%w: it came too late for its session", ErrRecord)
+		return 0, fmt.Errorf("%w: it arrived too late for its session", ErrRecord)
 	}
 	if version == c.Version { // it went on from what the version before had counted
 		version = max(version, 2) - 1

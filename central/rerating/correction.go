@@ -210,7 +210,7 @@ func (r *Record) charged(e *journal.Entry) {
 	}
 	if e.Kind == journal.KindCharge && !e.Unit.IsMoney() {
 		if len(r.Entry.Usage.Parts) == 0 {
-			r.Odd = "an allowance paid a part of it"
+			r.Odd = "an allowance paid for part of it"
 		}
 		return // what allowances pay for stays paid by them
 	}

@@ -27,7 +27,7 @@ type played struct {
 }
 
 // misplayed is why a record is left of which the order of usage cannot be told.
-const misplayed = "the usage of its allowance's period does not come to what its own version's allowances make of it, or not all of it is at hand"
+const misplayed = "replaying its allowance period does not reproduce the original charges, or some of the period's usage is unavailable"
 
 // playable are the versions of a run as one plays lives by them.
 type playable struct {

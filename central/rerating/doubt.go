@@ -11,8 +11,8 @@ import (
 
 // Why the ledger does not tell to the micro-unit what the corrected version would have charged.
 const (
-	lumped    = "a record has several reports as one: its usage is taken to lie evenly in its time"
-	contested = "sessions drew on an allowance at once, and the ledger does not tell what each would have held of it"
+	lumped    = "a record combines several accounting requests, so its usage is assumed to be spread evenly over its time"
+	contested = "concurrent sessions shared an allowance, and the ledger does not record how much each would have reserved"
 )
 
 // causeLostService is the Acct-Terminate-Cause of a session that fell silent (RFC 2866 section 5.10).

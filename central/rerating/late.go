@@ -93,7 +93,7 @@ func (s *Service) late(ctx context.Context, tx store.Tx, x *run, rec *Record, ma
 		return Priced{}, 0, fmt.Errorf("read entries: %w", err)
 	}
 	if len(entries) > MaxEntries {
-		rec.Odd = "its session lies too many entries back"
+		rec.Odd = "its session began too many entries earlier"
 		return Priced{}, 0, nil
 	}
 	var rated []*journal.UsageRecord // of the session
@@ -122,7 +122,7 @@ func (s *Service) late(ctx context.Context, tx store.Tx, x *run, rec *Record, ma
 	last := rated[len(rated)-1]
 	by := x.new.of(cmp.Or(last.Service, x.new.Service))
 	if by.meter < 0 {
-		rec.Odd = "the corrected version has no price for use of " + last.Service
+		rec.Odd = "the corrected version has no price for service " + last.Service
 		return Priced{}, 0, nil
 	}
 	total, known := by.quantity(e.Usage.CumulativeIn+e.Usage.CumulativeOut, e.Usage.CumulativeSeconds), int64(0)

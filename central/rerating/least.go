@@ -199,7 +199,7 @@ func (s *Service) inForce(ctx context.Context, tx store.Tx, x *run, l *least) (f
 }
 
 // unserved is why a minimum that was reached, and is not by the run's version, is left.
-const unserved = "its period costs something at least, and whether it was served at its end cannot be told"
+const unserved = "its period has a minimum charge, and it is unknown whether the subscription was active at the period's end"
 
 // least puts what a period lacked of its minimum into a whole: who paid for it, and what is
 // due by the run's version. Earlier are the corrections of the same records; others have

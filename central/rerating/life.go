@@ -28,7 +28,7 @@ type life struct {
 
 // runAgain is why a run leaves the rest of an account; tooMany is why it leaves all of it.
 const (
-	runAgain = "a run corrects no more of an account at once: give it again"
+	runAgain = "the run reached its limit of corrections for one account: run it again"
 	tooMany  = "its account has too many corrections"
 )
 

@@ -74,7 +74,7 @@ func (x *run) plain(rec *Record) (Priced, error) {
 			return Priced{Amount: cost}, err
 		}
 		if !x.new.plan.ByPosition(x.new.meter) && !x.old.alone(start, u.Before) {
-			rec.Odd = "another version had begun its session, and its last record by that one is not at hand"
+			rec.Odd = "its session began under another version, and the last record of that version is unavailable"
 		} else {
 			x.change.Passed(rec.Entry.Session, u)
 		}

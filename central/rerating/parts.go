@@ -40,7 +40,7 @@ func (x *run) parts(rec *Record) (inParts bool, more money.Amount, back []replay
 		return true, 0, nil, err.Error()
 	}
 	if _, exact, err := x.old.parts.Record(e.Session.Start, u, rec.Paid); err != nil || !exact {
-		return true, 0, nil, "it does not come to what its own version's prices make of it"
+		return true, 0, nil, "its original version's prices do not reproduce its charge"
 	}
 	return true, more, back, ""
 }

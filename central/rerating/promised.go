@@ -16,10 +16,10 @@ import (
 )
 
 // unpromised is why usage is left of which the centre cannot tell what promotions would have taken off.
-const unpromised = "what promotions of the corrected version would have taken off cannot be told"
+const unpromised = "the discounts of the corrected version's promotions cannot be determined"
 
 // givenAway is why it is left where a promotion has a budget, or count, for all customers.
-const givenAway = "not enough is left at the centre of what a promotion of the corrected version may give in all"
+const givenAway = "a promotion of the corrected version has too little budget left at the centre"
 
 // promises tells whether promotions take something off usage by either version.
 func (x *run) promises() bool {

@@ -88,7 +88,7 @@ const byDestination = "the corrected version prices by destination"
 
 // notByQuantity is why records with parts, or with prices by the time of use, are
 // left as they are.
-const notByQuantity = "its price does not follow from its quantity alone"
+const notByQuantity = "its price depends on more than its quantity"
 
 // Priced is what a record comes to.
 type Priced struct {
@@ -150,7 +150,7 @@ func (v *Version) PriceAfter(old *Version, start int64, u *journal.UsageRecord) 
 	again := *u
 	total, own := v.quantity(u.CumulativeIn+u.CumulativeOut, u.CumulativeSeconds), v.quantity(u.InOctets+u.OutOctets, u.Seconds)
 	if again.Before = (rating.State{Quantity: total - own}); total < own {
-		return Priced{}, fmt.Errorf("%w: its session had counted %d in all, and it has %d of them", ErrRecord, total, own)
+		return Priced{}, fmt.Errorf("%w: its session counted %d in total, and this record has %d of that", ErrRecord, total, own)
 	}
 	return v.Price(start, &again)
 }
@@ -167,7 +167,7 @@ func (v *Version) quantity(octets uint64, seconds int64) int64 {
 func (v *Version) why() string {
 	switch {
 	case v.falls:
-		return "the corrected version prices all usage by the tier that it reaches, and this came late"
+		return "the corrected version prices all usage by the tier reached, and this record arrived late"
 	case v.zoned:
 		return byDestination
 	}

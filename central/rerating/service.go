@@ -134,10 +134,10 @@ type run struct {
 
 func (s *Service) open(ctx context.Context, tx store.Tx, r Request) (*run, error) {
 	var c fault.Collector
-	c.Need(r.Offering != "", "offering", "", "no offering is named", "name the one whose usage is priced again")
-	c.Need(r.Corrected != r.Version, "corrected", fmt.Sprint(r.Corrected), "the records were rated by this version", "name the version with the right prices: publish it first")
-	c.Need(r.From >= 0 && r.To > r.From, "from, to", fmt.Sprint(r.From), "the period is empty", "use an end after the beginning")
-	c.Need(r.Undercharge == Owe || r.Undercharge == Waive, "undercharge", string(r.Undercharge), "this is no policy", "say receivable or waive")
+	c.Need(r.Offering != "", "offering", "", "the offering is missing", "give the offering whose usage you want to re-rate")
+	c.Need(r.Corrected != r.Version, "corrected", fmt.Sprint(r.Corrected), "the records were already rated by this version", "publish a version with the right prices, then give its number")
+	c.Need(r.From >= 0 && r.To > r.From, "from, to", fmt.Sprint(r.From), "the period is empty", "set to later than from")
+	c.Need(r.Undercharge == Owe || r.Undercharge == Waive, "undercharge", string(r.Undercharge), "unknown undercharge policy", "use receivable or waive")
 	if err := c.Err(); err != nil {
 		return nil, err
 	}
@@ -163,7 +163,7 @@ func (s *Service) open(ctx context.Context, tx store.Tx, r Request) (*run, error
 		to    **Version
 	}{{"version", old, &out.old}, {"corrected", corrected, &out.new}} {
 		if *v.to, err = NewVersion(v.from, tables); err != nil {
-			c.Add(fault.Bad(v.field, fmt.Sprint(v.from.Version), err.Error(), "name another version"))
+			c.Add(fault.Bad(v.field, fmt.Sprint(v.from.Version), err.Error(), "choose another version"))
 		}
 	}
 	return out, c.Err()
@@ -285,7 +285,7 @@ func (s *Service) corrections(ctx context.Context, tx store.Tx, x *run, entries 
 	for i := range records {
 		r := &records[i]
 		if regions[i], r.Late = r.Place.Region, x.isLate(r.Place); x.lost[place{r.Entry.Session, r.Entry.Cut}] {
-			r.Odd = "the operator lost a part of it when its region's epoch ended"
+			r.Odd = "part of its charge was written off when its region's epoch ended"
 		}
 	}
 	if err := s.hear(ctx, tx, x, regions); err != nil {
@@ -403,7 +403,7 @@ func (s *Service) record(ctx context.Context, tx store.Tx, x *run, rec Record, m
 		rec.Odd = "an allowance paid for it"
 	}
 	if rec.Odd == "" && (len(rec.Back) > 0 || rec.Forgiven+rec.Released > 0) {
-		rec.Odd = "its cut gave something back itself"
+		rec.Odd = "the record itself includes a refund"
 	}
 	if rec.Odd != "" {
 		x.report.Skipped[rec.Odd]++

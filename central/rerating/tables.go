@@ -19,7 +19,7 @@ func (s *Service) version(ctx context.Context, tx store.Tx, c *fault.Collector, 
 		return nil, fmt.Errorf("read offering %s version %d: %w", offering, version, err)
 	}
 	if version == 0 || len(found) == 0 || found[0].Offering.ID != offering || found[0].Offering.Version != version {
-		c.Add(fault.Missing(field, fmt.Sprint(version), "the version", "name one that is published"))
+		c.Add(fault.Missing(field, fmt.Sprint(version), "the version", "choose a published version"))
 		return nil, nil
 	}
 	return &found[0].Offering, nil

@@ -93,11 +93,11 @@ func (x *run) addUnits(l *Line, list []Correction) {
 
 // Why counts of an allowance cannot come back.
 const (
-	lostUnknown = "the centre does not know the balance"
+	lostUnknown = "the centre has no record of the balance"
 	lostEpoch   = "the balance ended with its region's epoch"
-	lostPeriod  = "the period that it was taken from has ended"
+	lostPeriod  = "the allowance period that it was taken from has ended"
 	lostExpired = "the balance has expired"
-	lostMany    = "the account has too many entries since to tell whether the balance lives"
+	lostMany    = "the account has too many later entries to determine whether the balance is still valid"
 )
 
 // lost finds the period of what comes back to allowances, and says of what cannot come

@@ -41,10 +41,10 @@ type member struct {
 }
 
 // otherContent is why a record that names another hash than its version has is left.
-const otherContent = "it was rated by other content than the catalog has"
+const otherContent = "it was rated by a definition that differs from the catalog's version"
 
 // goesOn is why a session or period waits for another run.
-const goesOn = "it is corrected as a whole, and its session or period is not over, or not all of it lies in the run's time"
+const goesOn = "its session or period must be corrected as a whole, but is still open or extends beyond the run's time range"
 
 // wholeOf finds what a record is a part of; nil where it is corrected by itself.
 func (x *run) wholeOf(list *[]*whole, rec *Record) *whole {

@@ -85,7 +85,7 @@ func (s *Service) credit(ctx context.Context, tx store.Tx, x *run, account strin
 			}
 			n, ok := at[r.Bucket]
 			if !ok || states[n].Unit != list[i].Unit {
-				return buckets.Outcome{}, fault.New(fault.Conflict, "account", account, "the account has no cash bucket in "+string(list[i].Unit), "leave the account out")
+				return buckets.Outcome{}, fault.New(fault.Conflict, "account", account, "the account has no money balance in "+string(list[i].Unit), "exclude the account from the run")
 			}
 			sums[n] += r.Amount
 		}
@@ -109,7 +109,7 @@ func (s *Service) grant(ctx context.Context, tx store.Tx, x *run, states []bucke
 		}
 		state := &states[i]
 		if err := state.Credit(int64(sum)); err != nil {
-			return out, fault.New(fault.Conflict, "account", state.Account, err.Error(), "leave the account out")
+			return out, fault.New(fault.Conflict, "account", state.Account, err.Error(), "exclude the account from the run")
 		}
 		epoch := uint64(0)
 		if state.Home != "" {

@@ -25,12 +25,12 @@ func days(from, to string) (a, b int32, err error) {
 		}
 		at, err := time.Parse(time.DateOnly, x.text)
 		if err != nil || at.Unix() < 86400 {
-			return 0, 0, fault.Bad(x.field, x.text, "this is no day", "write one such as 2026-11-01")
+			return 0, 0, fault.Bad(x.field, x.text, "not a valid date", "write it as YYYY-MM-DD, e.g. 2026-11-01")
 		}
 		*x.day = int32(at.Unix() / 86400)
 	}
 	if b <= a {
-		return 0, 0, fault.Bad("from, to", from, "the span is empty", "use a day after the first: the second is left out")
+		return 0, 0, fault.Bad("from, to", from, "the period is empty", "set to later than from; the day in to is not included")
 	}
 	return a, b, nil
 }
@@ -87,7 +87,7 @@ func (s *Service) between(ctx context.Context, tx store.Tx, from, to int32) ([]S
 // tooMuch turns a sum that does not fit into the asker's fault.
 func tooMuch(err error) error {
 	if errors.Is(err, money.ErrOverflow) {
-		return fault.New(fault.TooLarge, "from, to", "", "the sum does not fit 64 bits of micro-units", "ask for a shorter span")
+		return fault.New(fault.TooLarge, "from, to", "", "the total is too large to report", "ask for a shorter period")
 	}
 	return err
 }

@@ -81,10 +81,10 @@ func (s *Service) SetTaxTx(ctx context.Context, tx store.Tx, code, percent, from
 	now := s.now().UTC()
 	r := TaxRate{Code: code, From: AllTime + 1, SetAt: now.UnixMicro(), Operator: operator}
 	var c fault.Collector
-	c.Need(tariff.TaxCode(code), "code", code, "this is no code",
-		"use 1 to 32 ASCII characters without spaces and %, such as STD")
+	c.Need(tariff.TaxCode(code), "code", code, "not a valid tax code",
+		"use 1 to 32 ASCII characters other than space and %, such as STD")
 	ppm, err := sheet.ParsePercent(percent)
-	c.Need(err == nil && tariff.Percent(ppm) <= tariff.Hundred, "percent", percent, "this is no rate", "write a percentage from 0% to 100%, such as 20%")
+	c.Need(err == nil && tariff.Percent(ppm) <= tariff.Hundred, "percent", percent, "not a valid tax rate", "write a percentage from 0% to 100%, such as 20%")
 	r.Percent = tariff.Percent(ppm)
 	if from != "" {
 		if r.From, _, err = days(from, ""); err != nil {
@@ -93,12 +93,12 @@ func (s *Service) SetTaxTx(ctx context.Context, tx store.Tx, code, percent, from
 	}
 	// The day has begun somewhere up to 14 hours before it does in UTC.
 	soonest := int32(now.Add(14*time.Hour).Unix()/86400) + 1
-	c.Need(len(known[code]) == 0 || r.From >= soonest, "from", from, "the code has a rate by which tax has been told", "begin on "+dayText(soonest)+" or later")
+	c.Need(len(known[code]) == 0 || r.From >= soonest, "from", from, "this tax code already has a rate, and past tax cannot be changed", "start the new rate on "+dayText(soonest)+" or later")
 	total := 0
 	for _, list := range known {
 		total += len(list)
 	}
-	c.Need(total < maxTaxRates, "code", code, "the table is full", fmt.Sprintf("it holds %d rates", maxTaxRates))
+	c.Need(total < maxTaxRates, "code", code, "the tax table is full", fmt.Sprintf("it holds at most %d rates", maxTaxRates))
 	if err := c.Err(); err != nil {
 		return TaxRate{}, err
 	}
@@ -130,8 +130,8 @@ func (s *Service) CheckTaxesTx(ctx context.Context, tx store.Tx, offerings []tar
 				}
 			}
 			_, ok := known.on(x.tax, v.day(o.ValidFrom*1_000_000))
-			c.Need(ok, o.ID+"."+x.name+".tax", x.tax, "the tax code has no rate when the offering begins",
-				"set it first, meridian ctl tax set --code "+x.tax+" --percent 20%, or name one of the table (meridian ctl tax list)")
+			c.Need(ok, o.ID+"."+x.name+".tax", x.tax, "the tax code has no rate on the offering's first day",
+				"set a rate with meridian ctl tax set --code "+x.tax+" --percent 20%, or use a code from meridian ctl tax list")
 		}
 	}
 	return c.Err()

@@ -57,7 +57,7 @@ func (s *Service) Of(ctx context.Context, account string, from, to int64) (*Stat
 		to = math.MaxInt64
 	}
 	if from < 0 || to <= from {
-		return nil, fault.Bad("from, to", strconv.FormatInt(from, 10), "the period is empty", "use an end after the beginning")
+		return nil, fault.Bad("from, to", strconv.FormatInt(from, 10), "the period is empty", "set to later than from")
 	}
 	out, err := store.Read(ctx, s.Runner, "statement", func(ctx context.Context, tx store.Tx) (*Statement, error) {
 		return s.read(ctx, tx, account, from, to)
@@ -80,7 +80,7 @@ func (s *Service) read(ctx context.Context, tx store.Tx, account string, from, t
 		return nil, err
 	}
 	if len(found) == 0 {
-		return nil, fault.Missing("account", account, "the account", "name one that exists")
+		return nil, fault.Missing("account", account, "the account", "check the account id")
 	}
 	a := found[0]
 	out := &Statement{Account: a.ID, Customer: a.Customer, Currency: a.Currency, From: from, To: to}
@@ -206,9 +206,9 @@ func (s *Service) lines(ctx context.Context, tx store.Tx, out *Statement) error 
 	}
 	for _, l := range lapsed {
 		if l.Unit == journal.Unit(out.Currency) {
-			x := Line{At: l.At, Kind: LineExpired, Text: "what no region has of an allowance that ended", Amount: -money.Amount(l.Amount), Source: l.Source}
+			x := Line{At: l.At, Kind: LineExpired, Text: "unused part of an expired allowance", Amount: -money.Amount(l.Amount), Source: l.Source}
 			if x.Amount > 0 {
-				x.Kind, x.Text = LineGiven, "for what was used ahead of an allowance that ended"
+				x.Kind, x.Text = LineGiven, "cover for advance use of an expired allowance"
 			}
 			out.Lines = append(out.Lines, x)
 		}
@@ -236,7 +236,7 @@ func (s *Service) lines(ctx context.Context, tx store.Tx, out *Statement) error 
 // correctionLine says by which version a record was priced again; which record is in
 // the source.
 func correctionLine(c *rerating.Correction) Line {
-	return Line{At: c.At, Kind: LineCorrection, Text: fmt.Sprintf("rated again by %s@%d", c.Offering, c.Version), Subscription: c.Subscription,
+	return Line{At: c.At, Kind: LineCorrection, Text: fmt.Sprintf("re-rated with %s@%d", c.Offering, c.Version), Subscription: c.Subscription,
 		Session: c.Session.String(), Amount: c.Refunded(), Owed: c.Owed, Absorbed: c.Absorbed, Source: c.Source()}
 }
 

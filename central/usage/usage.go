@@ -40,9 +40,9 @@ type Query struct {
 
 func (q *Query) validate() error {
 	var c fault.Collector
-	c.Need(q.Region != "", "region", "", "no region is named", "name the one whose usage is asked for")
-	c.Need(q.From >= 0 && q.To > q.From, "from, to", fmt.Sprint(q.From), "the period is empty", "use an end after the beginning")
-	c.Need(q.Unpriced == "" || q.Unpriced == tariff.Bytes || q.Unpriced == tariff.Seconds, "unpriced", string(q.Unpriced), "sessions do not count this", "say bytes or seconds")
+	c.Need(q.Region != "", "region", "", "the region is missing", "give the region whose usage you want")
+	c.Need(q.From >= 0 && q.To > q.From, "from, to", fmt.Sprint(q.From), "the period is empty", "set to later than from")
+	c.Need(q.Unpriced == "" || q.Unpriced == tariff.Bytes || q.Unpriced == tariff.Seconds, "unpriced", string(q.Unpriced), "not a unit of session usage", "use bytes or seconds")
 	return c.Err()
 }
 

@@ -112,7 +112,7 @@ func TestRerateGivesNoMoreThanABudget(t *testing.T) {
 	w := livedThrough(t, days{}, wrong, less(wrong, but(percent("p", 20), func(p *tariff.Promotion) { p.Budget = budget })))
 	done := w.rerate(t, rerating.Request{Version: 1, Corrected: 2})
 	gave := done.Refunded - done.Owed
-	if left := done.Skipped["not enough is left at the centre of what a promotion of the corrected version may give in all"]; gave <= 0 || gave > budget || left == 0 || left+done.Records < 500 {
+	if left := done.Skipped["a promotion of the corrected version has too little budget left at the centre"]; gave <= 0 || gave > budget || left == 0 || left+done.Records < 500 {
 		t.Errorf("%s was given of %s, %+v", gave, budget, done)
 	}
 	w.holds(t)

@@ -51,22 +51,22 @@ func testEligible(t *testing.T, open Opener) {
 	}
 	says("gold to poor", subscribe("poor", "p1", "gold", ""), "segment (none)")
 	says("gold to rich", subscribe("rich", "r1", "gold", ""), "")
-	says("web in no channel", subscribe("poor", "p2", "web", ""), "channel (not said)")
+	says("web in no channel", subscribe("poor", "p2", "web", ""), "channel (none)")
 	says("web in the web", subscribe("poor", "p2", "web", "web"), "")
-	says("extra alone", subscribe("poor", "p3", "extra", ""), "needs offering prepaid")
+	says("extra alone", subscribe("poor", "p3", "extra", ""), "requires offering prepaid")
 	says("prepaid", subscribe("poor", "p4", "prepaid", ""), "")
 	says("extra with prepaid", subscribe("poor", "p3", "extra", ""), "")
-	says("lonely with prepaid", subscribe("poor", "p5", "lonely", ""), "cannot be held with offering prepaid")
+	says("lonely with prepaid", subscribe("poor", "p5", "lonely", ""), "cannot be combined with offering prepaid")
 
 	change := func(sub, offering string) error {
 		_, err := w.Orders.Place(w.Ctx, feed.Order{Subscription: sub, Action: feed.ActionChange, Offering: offering})
 		return err
 	}
 	says("change to gold", change("p4", "gold"), "segment (none)")
-	says("change to web, no channel said", change("p4", "web"), "channel (not said)")
+	says("change to web, no channel said", change("p4", "web"), "channel (none)")
 	says("change of prepaid to lonely", change("p4", "lonely"), "")
-	says("change of another to lonely", change("p2", "lonely"), "cannot be held with offering prepaid")
-	says("change of rich to extra", change("r1", "extra"), "needs offering prepaid")
+	says("change of another to lonely", change("p2", "lonely"), "cannot be combined with offering prepaid")
+	says("change of rich to extra", change("r1", "extra"), "requires offering prepaid")
 
 	gold := "gold"
 	w.must(w.Backend.Do(w.Ctx, "test", func(ctx context.Context, tx store.Tx) error {
@@ -101,10 +101,10 @@ func testCompanyPrice(t *testing.T, open Opener) {
 	says("a price without a company", publish(own("special", "", "company")), "price_of")
 	typo, dollars, second := own("acme-special", "acme", "company"), own("acme-special", "acme", "company"), own("acme-more", "acme", "company")
 	typo.PriceOf, dollars.Currency, second.PriceOf = "prepiad", "USD", "acme-special"
-	says("a price of nothing", publish(typo), "no offering of this id is published")
-	says("a price in another currency", publish(dollars), "in its currency")
+	says("a price of nothing", publish(typo), "no offering with this id is published")
+	says("a price in another currency", publish(dollars), "in the same currency")
 	says("acme's and ann's", publish(own("acme-special", "acme", "company"), own("ann-special", "ann", "company"), addon), "")
-	says("a price of a price", publish(second), "of an offering for all")
+	says("a price of a price", publish(second), "based on a general offering")
 	for id, kind := range map[string]accounts.CustomerKind{"acme": accounts.Company, "other": accounts.Company, "ann": accounts.Individual} {
 		_, err := w.Accounts.CreateCustomer(w.Ctx, accounts.NewCustomer{ID: id, Kind: kind, Name: id})
 		w.must(err)
@@ -115,9 +115,9 @@ func testCompanyPrice(t *testing.T, open Opener) {
 		_, err := w.Accounts.Subscribe(w.Ctx, accounts.NewSubscription{ID: id, Account: account, Home: "north", Login: id, Password: "pw", Offering: offering})
 		return err
 	}
-	says("another company", subscribe("other", "o1", "acme-special"), "is the price of account acme alone")
+	says("another company", subscribe("other", "o1", "acme-special"), "is a special price for account acme")
 	says("a person who is named", subscribe("ann", "p1", "ann-special"), "is not sold to a customer of type person")
-	says("an addon to nothing", subscribe("acme", "a2", "addon"), "needs offering prepaid")
+	says("an addon to nothing", subscribe("acme", "a2", "addon"), "requires offering prepaid")
 	says("acme", subscribe("acme", "a1", "acme-special"), "")
 	says("an addon to acme's own", subscribe("acme", "a2", "addon"), "")
 }

@@ -97,7 +97,7 @@ func testNewEpoch(t *testing.T, open Opener) {
 	o, err := w.open(1, heir)
 	w.must(err)
 	_, refused = w.hello(e, 3, 1)
-	w.stale("before it is prepared", "is being prepared", refused)
+	w.stale("before it is prepared", "is still being prepared", refused)
 	w.suspense("the epoch has ended", 0, 50)
 	w.Deposit("u1", "k2", 10)
 	if o = w.prepare(o); o.Epoch != 2 || o.Services != 2 || o.ReadyAt == 0 {
@@ -325,7 +325,7 @@ func testFoundedAnew(t *testing.T, open Opener) {
 	w.must(err)
 	w.prepare(o)
 	_, refused := w.hello(e, 9, 9)
-	w.stale("a node that was thought burnt", "was given to new", refused)
+	w.stale("a node that was thought burnt", "was assigned to new", refused)
 	welcome, refused := w.hello(NewEdge("north"), 0, 1)
 	if refused != nil || welcome.Epoch != 2 {
 		t.Fatalf("founded anew: %+v, %v", welcome, refused)

@@ -205,7 +205,7 @@ func testHeadsHeld(t *testing.T, open Opener) {
 				return r
 			}
 			return w.sent("north", node.Sign(forged, 7, 70))
-		}, "node north-2 of region north at entry 1/7, log index 70 signed two heads", 0},
+		}, "node north-2 of region north at entry 1/7, log index 70 signed two conflicting checkpoints", 0},
 	} {
 		t.Run(strings.ReplaceAll(c.name, " ", "_"), func(t *testing.T) {
 			w := NewWorld(t, open)

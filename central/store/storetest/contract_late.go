@@ -217,7 +217,7 @@ func (w *World) uploads(e *Edge) {
 		return list, err
 	})
 	w.must(err)
-	if len(list) != 6 || list[0].Seq != 4 || !strings.Contains(list[0].Reason, "entry 3 has hash") || !strings.Contains(list[1].Reason, "entry 5 is another one") {
+	if len(list) != 6 || list[0].Seq != 4 || !strings.Contains(list[0].Reason, "entry 3 has hash") || !strings.Contains(list[1].Reason, "entry 5 differs") {
 		w.T.Errorf("forks %+v", list)
 	}
 }

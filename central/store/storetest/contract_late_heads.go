@@ -84,7 +84,7 @@ func testLateSigned(t *testing.T, open Opener) {
 	}
 	torn := n1.Sign(e, 9, 90)
 	torn[len(torn)-1] ^= 1
-	if err := upload(e, 11, 10, torn); !fault.Is(err, fault.Invalid) || !strings.Contains(err.Error(), "signed head") {
+	if err := upload(e, 11, 10, torn); !fault.Is(err, fault.Invalid) || !strings.Contains(err.Error(), "signed checkpoint") {
 		t.Errorf("a head that nobody signed: %v", err)
 	}
 	// He signs with the key that he has, at the log index of what was signed before.
@@ -114,7 +114,7 @@ func (w *World) doubted() {
 	w.T.Helper()
 	w.Drain()
 	for _, f := range verify.Check(w.Ctx, w.Reader(), nil, nil, verify.Options{}) {
-		if f.ID == "V5" && (!f.OK || !strings.Contains(f.Detail, "3 signed heads contradict late entries, which two persons judge: late entry north/1/8: node north-2 signed hash")) {
+		if f.ID == "V5" && (!f.OK || !strings.Contains(f.Detail, "3 signed checkpoints contradict late entries, which need dual approval: late entry north/1/8: node north-2 signed hash")) {
 			w.T.Errorf("%+v", f)
 		}
 	}

@@ -175,7 +175,7 @@ func testReratingLate(t *testing.T, open Opener) {
 	got, err := page("run-1")
 	w.must(err)
 	// 1.1 GB are in the ledger, 1.5 GB were reported: 0.40 are owed, once.
-	if got.Owed != 400_000 || got.Records != 4 || got.Skipped["it was rated by other content than the catalog has"] != 1 {
+	if got.Owed != 400_000 || got.Records != 4 || got.Skipped["it was rated by a definition that differs from the catalog's version"] != 1 {
 		t.Errorf("late usage: %+v", got)
 	}
 	if again, err := page("run-2"); err != nil || again.Owed != 0 || again.Before != 4 {

@@ -63,7 +63,7 @@ func testReratingParts(t *testing.T, open Opener) {
 		t.Errorf("again: %+v", got)
 	}
 	request.Corrected = 3
-	if got := w.page(request, "run-3"); got.Records != 0 || got.Skipped["it is corrected as a whole, and its session or period is not over, or not all of it lies in the run's time"] != 2 {
+	if got := w.page(request, "run-3"); got.Records != 0 || got.Skipped["its session or period must be corrected as a whole, but is still open or extends beyond the run's time range"] != 2 {
 		t.Errorf("by version 3, on the day: %+v", got)
 	}
 	w.clock.Store(start + 60*3600e6)

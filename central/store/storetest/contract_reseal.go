@@ -54,7 +54,7 @@ func testReseal(t *testing.T, open Opener) {
 	}
 	save("south")
 	w.Drain()
-	if err := w.Accounts.CheckKeys(w.Ctx, "north", "the file", []uint32{2}); !errors.Is(err, accounts.ErrKeyNeeded) || !strings.Contains(err.Error(), "no key [1]") {
+	if err := w.Accounts.CheckKeys(w.Ctx, "north", "the file", []uint32{2}); !errors.Is(err, accounts.ErrKeyNeeded) || !strings.Contains(err.Error(), "lacks key [1]") {
 		t.Errorf("the old key is taken out too early: %v", err)
 	}
 	for i, want := range []string{"{north 2 500 true []}", "{north 2 1 false [1 2]}", "{north 2 1 false [2]}", "{north 2 0 false [2]}"} {
