@@ -87,7 +87,7 @@ func LoadCentral(path string, environ []string) (central.Config, logging.Config,
 	cfg.HTTPCertFile, cfg.HTTPKeyFile = l.path(s.HTTPCertFile), l.path(s.HTTPKeyFile)
 	if b := l.bundle("identity", s.Identity); b != nil {
 		if b.ID != identity.Centre() {
-			l.fault("identity.cert", "the certificate names %s: give the one issued to the centre", b.ID)
+			l.fault("identity.cert", "the certificate was issued to %s: use the centre's certificate", b.ID)
 		}
 		cfg.CertFile, cfg.KeyFile, cfg.CAFile = l.path(s.Identity.Cert), l.path(s.Identity.Key), l.path(s.Identity.CA)
 	}
@@ -99,12 +99,12 @@ func LoadCentral(path string, environ []string) (central.Config, logging.Config,
 	for _, region := range slices.Sorted(maps.Keys(s.Rings)) {
 		field := "region_ring_files." + region
 		if !identity.ValidName(region) {
-			l.fault(field, "%q is no region's name: use 1 to 63 of a-z, 0-9 and hyphen", region)
+			l.fault(field, "%q is not a valid region name: use 1 to 63 lower-case letters, digits and hyphens", region)
 		}
 		switch {
 		case l.faulty(field):
 		case s.Rings[region] == "":
-			l.fault(field, "is empty: name the region's key file")
+			l.fault(field, "is empty: set it to the region's key file")
 		default:
 			l.checkText(field, "secret file", s.Rings[region])
 		}
@@ -117,7 +117,7 @@ func LoadCentral(path string, environ []string) (central.Config, logging.Config,
 	cfg.BootstrapLogin = s.BootstrapLogin
 	cfg.BootstrapTokenHash = tokenHash(read(l, "bootstrap_token_file", s.BootstrapTokenFile, secret))
 	if s.BootstrapTokenFile != "" && s.BootstrapLogin == "" {
-		l.fault("bootstrap_login", "is empty: name the first admin")
+		l.fault("bootstrap_login", "is empty: set it to the first admin's login")
 	}
 	cfg.DebugTokenHash = tokenHash(read(l, "debug_token_file", s.DebugTokenFile, secret))
 	cfg.Installation = l.installation(s)
@@ -125,7 +125,7 @@ func LoadCentral(path string, environ []string) (central.Config, logging.Config,
 	cfg.Transfers = orders.Limits{Once: money.Amount(s.TransferOnce) * money.Micro, Day: money.Amount(s.TransferDay) * money.Micro}
 	cfg.Retention = access.Retention{Answers: s.KeepAnswers, AuditLog: s.KeepAuditLog}
 	if s.KeepAuditLog != 0 && s.KeepAuditLog < access.MinAuditLog && !l.faulty("keep_audit_log") {
-		l.fault("keep_audit_log", "%s is less than %s: give that or more, or 0s to keep it for ever", s.KeepAuditLog, access.MinAuditLog)
+		l.fault("keep_audit_log", "%s is below the minimum of %s: use at least that, or 0s to keep the log for ever", s.KeepAuditLog, access.MinAuditLog)
 	}
 	cfg.RequestTimeout, cfg.ShutdownTimeout = s.RequestTimeout, s.ShutdownTimeout
 	return cfg, s.Log.config(), l.err()
@@ -156,13 +156,13 @@ func tokenHash(token string) string {
 func (l *loader) store(s Central) string {
 	switch {
 	case s.StoreURL == "" && s.StoreURLFile == "":
-		l.fault("store_url", "neither it nor store_url_file is given: name the database, e.g. postgresql://meridian@127.0.0.1:26257/meridian")
+		l.fault("store_url", "is required unless store_url_file is set: give the database's URL, e.g. postgresql://meridian@127.0.0.1:26257/meridian")
 	case s.StoreURL != "" && s.StoreURLFile != "":
-		l.faultOf("store_url", "", "store_url_file is given, too: keep one of them")
+		l.faultOf("store_url", "", "store_url_file is also set: keep only one of them")
 	case s.StoreURLFile != "":
 		text := read(l, "store_url_file", s.StoreURLFile, secret)
 		if problem := storeProblem(text, true); text != "" && problem != "" {
-			l.fault("store_url_file", "what the file holds %s", problem)
+			l.fault("store_url_file", "the file's content %s", problem)
 		}
 		return text
 	default:
@@ -176,11 +176,11 @@ func (l *loader) store(s Central) string {
 func storeProblem(text string, passwordAllowed bool) string {
 	u, err := url.Parse(text)
 	if err != nil || (u.Scheme != "postgresql" && u.Scheme != "postgres") {
-		return "is no URL of a database: write postgresql://user@host:port/database"
+		return "is not a database URL: write postgresql://user@host:port/database"
 	}
 	_, has := u.User.Password()
 	if (has || u.Query().Has("password") || u.Query().Has("sslpassword")) && !passwordAllowed {
-		return "holds a password, which anyone who reads this file would see: write the URL into a file of mode 0600 and name it by store_url_file"
+		return "contains a password, which anyone who reads this file could see: put the URL in a file with mode 0600 and set store_url_file"
 	}
 	return ""
 }
@@ -188,7 +188,7 @@ func storeProblem(text string, passwordAllowed bool) string {
 func (l *loader) listeners(s Central) {
 	l.api(s.HTTP, s.HTTPCertFile, s.HTTPKeyFile)
 	if s.HTTP == s.Link && !strings.HasSuffix(s.HTTP, ":0") {
-		l.faultOf("link", s.Link, "the same address as http: give each listener its own")
+		l.faultOf("link", s.Link, "http uses the same address: give each listener its own")
 	}
 }
 
@@ -196,14 +196,14 @@ func (l *loader) listeners(s Central) {
 func (l *loader) api(addr, certFile, keyFile string) {
 	switch {
 	case (certFile == "") != (keyFile == ""):
-		l.fault("http_cert_file", "http_cert_file is %q, http_key_file is %q: give both or none", certFile, keyFile)
+		l.fault("http_cert_file", "http_cert_file is %q and http_key_file is %q: set both or neither", certFile, keyFile)
 	case certFile != "" && !l.faulty("http_cert_file") && !l.faulty("http_key_file"):
 		if _, err := tls.LoadX509KeyPair(l.path(certFile), l.path(keyFile)); err != nil {
-			l.fault("http_cert_file", "%v: give a certificate and in http_key_file the key that belongs to it, both PEM", err)
+			l.fault("http_cert_file", "%v: set it to a PEM certificate, and http_key_file to the matching PEM key", err)
 		}
 	}
 	if certFile == "" && addr != "" && !l.faulty("http") && !central.Loopback(addr) {
-		l.faultOf("http", addr, "this is no loopback address and there is no http_cert_file: give a certificate, tokens and passwords would travel in clear text")
+		l.faultOf("http", addr, "not a loopback address, so tokens and passwords would travel in clear text: set http_cert_file and http_key_file")
 	}
 }
 

@@ -25,7 +25,7 @@ func (l *loader) check(v reflect.Value, prefix string) {
 			l.check(value, path+".")
 		case l.faulty(path):
 		case f.Tag.Get("need") != "" && empty(value):
-			l.fault(path, "must be given: %s, e.g. %s", f.Tag.Get("doc"), f.Tag.Get("need"))
+			l.fault(path, "is required: %s, e.g. %s", f.Tag.Get("doc"), f.Tag.Get("need"))
 		case f.Type.Kind() == reflect.Slice:
 			l.checkList(f, value, path)
 		case f.Type.Kind() == reflect.String && value.String() != "":
@@ -63,7 +63,7 @@ func (l *loader) checkRange(path string, f reflect.StructField, v reflect.Value)
 		below, above = v.Int() < number(least), v.Int() > number(most)
 	}
 	if below || above {
-		l.faultOf(path, fmt.Sprint(v.Interface()), "allowed are %s to %s", least, most)
+		l.faultOf(path, fmt.Sprint(v.Interface()), "must be between %s and %s", least, most)
 	}
 }
 
@@ -89,7 +89,7 @@ func (l *loader) checkText(path, is, value string) {
 	case is == "":
 	case is == "name":
 		if !identity.ValidName(value) {
-			l.faultOf(path, value, "use 1 to 63 of a-z, 0-9 and hyphen, not at the ends")
+			l.faultOf(path, value, "use 1 to 63 lower-case letters, digits and hyphens, with no hyphen at either end")
 		}
 	case is == "host:port":
 		if !hostPort(value) {
@@ -103,7 +103,7 @@ func (l *loader) checkText(path, is, value string) {
 		switch problem := l.fileProblem(value, is == "secret file"); {
 		case problem == "":
 		case is == "secret file" && looksSecret(value):
-			l.faultOf(path, "", "this looks like the secret itself: write it into a file of mode 0600 and name the file here")
+			l.faultOf(path, "", "this looks like the secret itself: put it in a file with mode 0600 and give the file's path here")
 		default:
 			l.faultOf(path, value, "%s", problem)
 		}
@@ -134,9 +134,9 @@ func (l *loader) fileProblem(path string, hidden bool) string {
 	info, err := os.Stat(full)
 	switch {
 	case err != nil:
-		return fmt.Sprintf("%v: create the file or correct the path, which is taken from %s", err, l.dir)
+		return fmt.Sprintf("%v: create the file or correct the path, which is relative to %s", err, l.dir)
 	case !info.Mode().IsRegular():
-		return full + " is no regular file: name a file"
+		return full + " is not a regular file: give the path of a file"
 	case hidden && info.Mode().Perm()&0o077 != 0:
 		return fmt.Sprintf("%s has mode %#o and others may read it: run chmod 600 %s", full, info.Mode().Perm(), full)
 	}

@@ -139,7 +139,7 @@ func LoadEdge(path string, environ []string) (edge.Config, logging.Config, error
 	l.peers(s)
 	cfg.Identity = l.bundle("identity", s.Identity)
 	if cfg.Identity != nil && cfg.Identity.ID != identity.Node(s.Region, s.Node) {
-		l.fault("identity.cert", "the certificate names %s: give the one issued to node %s of region %s", cfg.Identity.ID, s.Node, s.Region)
+		l.fault("identity.cert", "the certificate was issued to %s: use the certificate of node %s in region %s", cfg.Identity.ID, s.Node, s.Region)
 	}
 	if cfg.Identity != nil {
 		if err := cfg.Identity.Follow(l.path(s.Identity.Cert)); err != nil {
@@ -166,7 +166,7 @@ func LoadEdge(path string, environ []string) (edge.Config, logging.Config, error
 	}
 	cfg.Disk.LowBytes, cfg.Disk.ReserveBytes, cfg.Disk.StallAfter = s.Disk.LowMiB<<20, s.Disk.ReserveMiB<<20, s.Disk.StallAfter
 	if s.Disk.ReserveMiB > s.Disk.LowMiB {
-		l.fault("disk.reserve_mib", "disk.low_mib is %d: make it at most that, so that new work ends first", s.Disk.LowMiB)
+		l.fault("disk.reserve_mib", "must not exceed disk.low_mib (%d), so that new work is refused before the reserve is used", s.Disk.LowMiB)
 	}
 	p := &cfg.Policy
 	p.CutAge, p.CutAmount = l.seconds("policy.cut_age", s.Policy.CutAge), s.Policy.CutAmount
@@ -218,7 +218,7 @@ func (l *loader) peers(s Edge) {
 	seen := map[string]string{}
 	once := func(path, value string) {
 		if first, twice := seen[value]; twice && value != "" {
-			l.fault(path, "the same as %s: give each its own", first)
+			l.fault(path, "the same as %s: each must be unique", first)
 			return
 		}
 		seen[value] = path
@@ -235,12 +235,12 @@ func (l *loader) peers(s Edge) {
 		self = true
 		for _, own := range []struct{ name, here, there string }{{"raft", s.Raft, p.Raft}, {"forward", s.Forward, p.Forward}, {"gossip", s.Gossip, p.Gossip}} {
 			if own.here != own.there {
-				l.fault(at+"."+own.name, "this node's own %s is %q: write the same in both places", own.name, own.here)
+				l.fault(at+"."+own.name, "this node's own %s is %q: use the same value in both places", own.name, own.here)
 			}
 		}
 	}
 	if !self && s.Node != "" {
-		l.fault("peers", "this node %q is not among them: list all founding members", s.Node)
+		l.fault("peers", "this node, %q, is not in the list: list all founding members", s.Node)
 	}
 	l.apart(s)
 }
@@ -255,7 +255,7 @@ func (l *loader) apart(s Edge) {
 		seen := map[string]string{}
 		for _, x := range group {
 			if first, twice := seen[x.addr]; twice && x.addr != "" {
-				l.fault(x.name, "the same address as %s: give each listener its own", first)
+				l.fault(x.name, "%s uses the same address: give each listener its own", first)
 			}
 			seen[x.addr] = x.name
 		}

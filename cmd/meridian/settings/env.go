@@ -64,9 +64,9 @@ func (l *loader) override(environ []string, into reflect.Value) {
 		if _, ok := all[name]; !ok {
 			remedy := "unset it"
 			if near := nearest(name, names); near != "" {
-				remedy = fmt.Sprintf("unset it; perhaps %s is meant", near)
+				remedy = fmt.Sprintf("unset it; did you mean %s?", near)
 			}
-			l.add(Fault{Field: name, Problem: "no such variable: " + remedy})
+			l.add(Fault{Field: name, Problem: "unknown variable: " + remedy})
 		}
 	}
 }

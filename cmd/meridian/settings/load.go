@@ -148,7 +148,7 @@ func (l *loader) bundle(field string, id Identity) *identity.Bundle {
 		return nil
 	}
 	if _, err := b.TLS(identity.TheCentre()); err != nil {
-		l.fault(field+".key", "%v: give the key that belongs to the certificate, and the authority's certificate", err)
+		l.fault(field+".key", "%v: use the key that matches the certificate, and the certificate of the CA that issued it", err)
 		return nil
 	}
 	return b
@@ -169,7 +169,7 @@ func secret(path string) (string, error) {
 	}
 	line := strings.TrimSpace(string(data))
 	if line == "" || strings.ContainsAny(line, "\r\n") {
-		return "", fmt.Errorf("%s should hold exactly one line", path)
+		return "", fmt.Errorf("%s should contain exactly one line", path)
 	}
 	return line, nil
 }

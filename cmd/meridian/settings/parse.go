@@ -44,12 +44,12 @@ func (r *reader) parse(data []byte, into reflect.Value) bool {
 		if errors.As(err, &syntax) && syntax.GetToken() != nil {
 			line, err = syntax.GetToken().Position.Line, errors.New(syntax.GetMessage())
 		}
-		r.add(Fault{File: r.file, Line: line, Problem: fmt.Sprintf("this is not YAML: %v: correct it; --print-defaults shows a whole file", err)})
+		r.add(Fault{File: r.file, Line: line, Problem: fmt.Sprintf("invalid YAML: %v: correct it; --print-defaults shows a complete file", err)})
 		return false
 	}
 	docs := slices.DeleteFunc(file.Docs, func(d *ast.DocumentNode) bool { return blank(d.Body) })
 	if len(docs) > 1 {
-		r.faultAt(docs[1].Body, "", "", "a second document begins here: keep one")
+		r.faultAt(docs[1].Body, "", "", "a second YAML document begins here: keep only one")
 	}
 	if len(docs) > 0 {
 		r.group(docs[0].Body, into, "")
@@ -105,18 +105,18 @@ func pairs(n ast.Node) ([]*ast.MappingValueNode, bool) {
 func (r *reader) keys(n ast.Node, path string, each func(key string, pair *ast.MappingValueNode)) {
 	list, ok := pairs(n)
 	if !ok {
-		r.faultAt(n, path, written(n), "write fields here, each as name: value")
+		r.faultAt(n, path, written(n), "expected fields here, each written as name: value")
 		return
 	}
 	seen := map[string]int{}
 	for _, p := range list {
 		key, ok := keyText(p.Key)
 		if !ok {
-			r.faultAt(p.Key, join(path, key), "", "this cannot be a field's name: write plain text")
+			r.faultAt(p.Key, join(path, key), "", "not a valid field name: use plain text")
 			continue
 		}
 		if first, twice := seen[key]; twice {
-			r.faultAt(p.Key, join(path, key), "", "given twice, first in line %d: keep one", first)
+			r.faultAt(p.Key, join(path, key), "", "set twice, first on line %d: keep only one", first)
 			continue
 		}
 		seen[key] = lineOf(p.Key)
@@ -153,7 +153,7 @@ func (r *reader) group(n ast.Node, into reflect.Value, path string) {
 	r.keys(n, path, func(key string, p *ast.MappingValueNode) {
 		i := slices.Index(names, key)
 		if i < 0 {
-			r.faultAt(p.Key, join(path, key), "", "no such field: %s", remedyFor(key, names))
+			r.faultAt(p.Key, join(path, key), "", "unknown field: %s", remedyFor(key, names))
 			return
 		}
 		f := t.Field(i)
@@ -169,12 +169,12 @@ func (r *reader) group(n ast.Node, into reflect.Value, path string) {
 // the file is told to move; its value is never repeated.
 func remedyFor(key string, names []string) string {
 	if slices.Contains(names, key+"_file") {
-		return "secrets are kept in files: write the value into a file of mode 0600 and name it by " + key + "_file"
+		return "secrets are kept in files: put the value in a file with mode 0600 and give its path in " + key + "_file"
 	}
 	if near := nearest(key, names); near != "" {
-		return "perhaps " + near + " is meant; --print-defaults shows all fields"
+		return "did you mean " + near + "? --print-defaults shows all fields"
 	}
-	return "take it out; --print-defaults shows all fields"
+	return "remove it; --print-defaults shows all fields"
 }
 
 // leaf reads a value, a list or a map.
@@ -183,10 +183,10 @@ func (r *reader) leaf(n ast.Node, into reflect.Value, path string) {
 	r.places[path] = place{line: lineOf(n), value: value}
 	switch n.(type) {
 	case *ast.AnchorNode, *ast.AliasNode, *ast.TagNode:
-		r.faultAt(n, path, "", "anchors, aliases and tags are not read here: write the value out")
+		r.faultAt(n, path, "", "YAML anchors, aliases and tags are not supported: write the value in full")
 		return
 	case *ast.NullNode:
-		r.faultAt(n, path, "", "has no value: write %s, or take the line out for the default", kindOf(into.Type()))
+		r.faultAt(n, path, "", "has no value: write %s, or remove the line to use the default", kindOf(into.Type()))
 		return
 	}
 	switch {

@@ -226,42 +226,42 @@ disk: {low_mib: 10, reserve_mib: 20, stall_after: 1ms}
 `)
 	_, _, err := LoadEdge(path, []string{"HOME=/root", "MERIDIAN_EDGE_NODE=north-1", "MERIDIAN_EDGE_HTP=x", "MERIDIAN_CENTRAL_HTTP=x", "MERIDIAN_EDGE_STALE_AFTER=soon"})
 	wantFaults(t, err, path, `
-F:1: cluster: "Acme": use 1 to 63 of a-z, 0-9 and hyphen, not at the ends
+F:1: cluster: "Acme": use 1 to 63 lower-case letters, digits and hyphens, with no hyphen at either end
 F:2: region: "5": YAML reads this as integer: write it in quotes
-F:3: nod: no such field: perhaps node is meant; --print-defaults shows all fields
+F:3: nod: unknown field: did you mean node? --print-defaults shows all fields
 F:4: radius_auth: "here": write an IP address and a port, e.g. 192.0.2.10:1812
 F:6: http: "127.0.1.1:99999": write host:port with a port from 0 to 65535, e.g. 192.0.2.10:7001
-F:8: raft: given twice, first in line 7: keep one
-F:9: forward: "127.0.1.1:7001": the same address as raft: give each listener its own
+F:8: raft: set twice, first on line 7: keep only one
+F:9: forward: "127.0.1.1:7001": raft uses the same address: give each listener its own
 F:10: gossip: "localhost:7946": write an IP address and a port, e.g. 192.0.2.10:1812
 F:11: centre[1]: "nowhere": write host:port with a port from 0 to 65535, e.g. 192.0.2.10:7001
-F:13: peers[0].forward: "127.0.1.1:7002": this node's own forward is "127.0.1.1:7001": write the same in both places
-F:13: peers[0].gossip: "127.0.1.1:7946": this node's own gossip is "localhost:7946": write the same in both places
-F:14: peers[1].port: no such field: take it out; --print-defaults shows all fields
-F:14: peers[1].gossip: must be given: its gossip address, e.g. 192.0.2.11:7946
-F:14: peers[1].id: "north-1": the same as peers[0].id: give each its own
-F:14: peers[1].raft: "127.0.1.2:7001": this node's own raft is "127.0.1.1:7001": write the same in both places
-F:14: peers[1].forward: "127.0.1.2:7002": this node's own forward is "127.0.1.1:7001": write the same in both places
-F:14: peers[1].gossip: this node's own gossip is "localhost:7946": write the same in both places
-F:17: identity.key: "none.key": stat DIR/none.key: no such file or directory: create the file or correct the path, which is taken from DIR
-F:18: data_ring_file: this looks like the secret itself: write it into a file of mode 0600 and name the file here
+F:13: peers[0].forward: "127.0.1.1:7002": this node's own forward is "127.0.1.1:7001": use the same value in both places
+F:13: peers[0].gossip: "127.0.1.1:7946": this node's own gossip is "localhost:7946": use the same value in both places
+F:14: peers[1].port: unknown field: remove it; --print-defaults shows all fields
+F:14: peers[1].gossip: is required: its gossip address, e.g. 192.0.2.11:7946
+F:14: peers[1].id: "north-1": the same as peers[0].id: each must be unique
+F:14: peers[1].raft: "127.0.1.2:7001": this node's own raft is "127.0.1.1:7001": use the same value in both places
+F:14: peers[1].forward: "127.0.1.2:7002": this node's own forward is "127.0.1.1:7001": use the same value in both places
+F:14: peers[1].gossip: this node's own gossip is "localhost:7946": use the same value in both places
+F:17: identity.key: "none.key": stat DIR/none.key: no such file or directory: create the file or correct the path, which is relative to DIR
+F:18: data_ring_file: this looks like the secret itself: put it in a file with mode 0600 and give the file's path here
 F:19: region_ring_file: "open.ring": DIR/open.ring has mode 0644 and others may read it: run chmod 600 DIR/open.ring
-F:20: gossip_key: no such field: secrets are kept in files: write the value into a file of mode 0600 and name it by gossip_key_file
+F:20: gossip_key: unknown field: secrets are kept in files: put the value in a file with mode 0600 and give its path in gossip_key_file
 F:22: policy.cut_age: "1500ms": write whole seconds
-F:23: policy.stale_after: "30s": allowed are 1m to 168h
+F:23: policy.stale_after: "30s": must be between 1m and 168h
 F:24: policy.due_per_tick: "many": write a whole number
 F:25: tick_each: "5": write a duration with its unit, e.g. 10s
-F:26: isolated_after: has no value: write a duration with its unit, e.g. 10s, or take the line out for the default
+F:26: isolated_after: has no value: write a duration with its unit, e.g. 10s, or remove the line to use the default
 F:27: link_rate: "500": write a whole number without quotes
 F:28: snapshot_entries: "-1": write a whole number
 F:29: log.format: write one value: text
 F:29: log.level: "loud": write debug, info, warn or error
-F:30: disk.stall_after: "1ms": allowed are 100ms to 1m
-F:30: disk.reserve_mib: "20": disk.low_mib is 10: make it at most that, so that new work ends first
-environment: MERIDIAN_EDGE_HTP: no such variable: unset it; perhaps MERIDIAN_EDGE_HTTP is meant
+F:30: disk.stall_after: "1ms": must be between 100ms and 1m
+F:30: disk.reserve_mib: "20": must not exceed disk.low_mib (10), so that new work is refused before the reserve is used
+environment: MERIDIAN_EDGE_HTP: unknown variable: unset it; did you mean MERIDIAN_EDGE_HTTP?
 environment: MERIDIAN_EDGE_STALE_AFTER: "soon": write a duration with its unit, e.g. 10s
-F: identity.ca: must be given: certificate of the installation's CA, in PEM, e.g. keys/ca.crt
-F: gossip_key_file: must be given: file with 32 bytes in hexadecimal, the same on all nodes; it has a second line during a key change, e.g. keys/north.gossip`)
+F: identity.ca: is required: certificate of the installation's CA, in PEM, e.g. keys/ca.crt
+F: gossip_key_file: is required: file with 32 bytes in hexadecimal, the same on all nodes; it has a second line during a key change, e.g. keys/north.gossip`)
 }
 
 // TestAPIInClearText: tokens and balances leave the machine by TLS only.
@@ -269,11 +269,11 @@ func TestAPIInClearText(t *testing.T) {
 	dir := keys(t)
 	far := strings.Replace(goodEdge, "http: 127.0.1.1:8090", "http: 192.0.2.11:8090", 1)
 	for _, c := range []struct{ name, text, want string }{
-		{"clear text", far, `F:6: http: "192.0.2.11:8090": this is no loopback address and there is no http_cert_file: give a certificate, tokens and passwords would travel in clear text`},
-		{"all addresses", strings.Replace(goodEdge, "http: 127.0.1.1:8090", "http: :8090", 1), `F:6: http: ":8090": this is no loopback address and there is no http_cert_file: give a certificate, tokens and passwords would travel in clear text`},
-		{"no key", far + "http_cert_file: north-1.crt\n", `F:19: http_cert_file: "north-1.crt": http_cert_file is "north-1.crt", http_key_file is "": give both or none`},
+		{"clear text", far, `F:6: http: "192.0.2.11:8090": not a loopback address, so tokens and passwords would travel in clear text: set http_cert_file and http_key_file`},
+		{"all addresses", strings.Replace(goodEdge, "http: 127.0.1.1:8090", "http: :8090", 1), `F:6: http: ":8090": not a loopback address, so tokens and passwords would travel in clear text: set http_cert_file and http_key_file`},
+		{"no key", far + "http_cert_file: north-1.crt\n", `F:19: http_cert_file: "north-1.crt": http_cert_file is "north-1.crt" and http_key_file is "": set both or neither`},
 		{"another's key", far + "http_cert_file: north-1.crt\nhttp_key_file: centre.key\n",
-			`F:19: http_cert_file: "north-1.crt": tls: private key does not match public key: give a certificate and in http_key_file the key that belongs to it, both PEM`},
+			`F:19: http_cert_file: "north-1.crt": tls: private key does not match public key: set it to a PEM certificate, and http_key_file to the matching PEM key`},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			path := write(t, dir, "edge.yaml", c.text)
@@ -291,29 +291,29 @@ func TestCentralFaults(t *testing.T) {
 	dir := keys(t)
 	for _, c := range []struct{ name, text, want string }{
 		{"password in the file", "cluster: a\nstore_url: postgresql://u:hush@h/d\nidentity: {cert: centre.crt, key: centre.key, ca: ca.crt}\n",
-			"F:2: store_url: holds a password, which anyone who reads this file would see: write the URL into a file of mode 0600 and name it by store_url_file"},
+			"F:2: store_url: contains a password, which anyone who reads this file could see: put the URL in a file with mode 0600 and set store_url_file"},
 		{"password as a parameter", "cluster: a\nstore_url: postgresql://h/d?password=hush\nidentity: {cert: centre.crt, key: centre.key, ca: ca.crt}\n",
-			"F:2: store_url: holds a password, which anyone who reads this file would see: write the URL into a file of mode 0600 and name it by store_url_file"},
-		{"two stores", strings.Replace(goodCentral, "cluster: acme", "cluster: acme\nstore_url: postgresql://h/d", 1), "F:2: store_url: store_url_file is given, too: keep one of them"},
+			"F:2: store_url: contains a password, which anyone who reads this file could see: put the URL in a file with mode 0600 and set store_url_file"},
+		{"two stores", strings.Replace(goodCentral, "cluster: acme", "cluster: acme\nstore_url: postgresql://h/d", 1), "F:2: store_url: store_url_file is also set: keep only one of them"},
 		{"a region's certificate", strings.ReplaceAll(goodCentral, "centre.", "north-1."),
-			`F:3: identity.cert: "north-1.crt": the certificate names meridian://region/north/node/north-1: give the one issued to the centre`},
+			`F:3: identity.cert: "north-1.crt": the certificate was issued to meridian://region/north/node/north-1: use the centre's certificate`},
 		{"another's key", strings.ReplaceAll(goodCentral, "centre.key", "north-1.key"),
-			`F:3: identity.key: "north-1.key": identity: certificate and key of meridian://centre: tls: private key does not match public key: give the key that belongs to the certificate, and the authority's certificate`},
-		{"clear text", goodCentral + "http: 192.0.2.1:80\nregion_ring_files: {}\n", `F:6: http: "192.0.2.1:80": this is no loopback address and there is no http_cert_file: give a certificate, tokens and passwords would travel in clear text
-F:7: region_ring_files: given twice, first in line 4: keep one`},
-		{"regions", strings.Replace(goodCentral, "{north: north.ring}", "{North: north.ring, south: '', west: west.ring}", 1), `F:4: region_ring_files.North: "north.ring": "North" is no region's name: use 1 to 63 of a-z, 0-9 and hyphen
-F:4: region_ring_files.south: is empty: name the region's key file
-F:4: region_ring_files.west: "west.ring": stat DIR/west.ring: no such file or directory: create the file or correct the path, which is taken from DIR`},
-		{"syntax", "http: [1, 2\n", "F:1: this is not YAML: sequence end token ']' not found: correct it; --print-defaults shows a whole file"},
-		{"two documents", goodCentral + "---\ncluster: b\n", "F:7: a second document begins here: keep one"},
-		{"alias", "x: &x acme\ncluster: *x\n" + strings.TrimPrefix(goodCentral, "cluster: acme\n"), `F:1: x: no such field: take it out; --print-defaults shows all fields
-F:2: cluster: anchors, aliases and tags are not read here: write the value out`},
-		{"a list", "- cluster\n", `F:1: write fields here, each as name: value
-F: cluster: must be given: name of the installation; the centre and all its regions must use the same, e.g. acme
-F: identity.cert: must be given: certificate of this process, in PEM, e.g. keys/own.crt
-F: identity.key: must be given: private key of the certificate, in PEM, e.g. keys/own.key
-F: identity.ca: must be given: certificate of the installation's CA, in PEM, e.g. keys/ca.crt
-F: store_url: neither it nor store_url_file is given: name the database, e.g. postgresql://meridian@127.0.0.1:26257/meridian`},
+			`F:3: identity.key: "north-1.key": identity: certificate and key of meridian://centre: tls: private key does not match public key: use the key that matches the certificate, and the certificate of the CA that issued it`},
+		{"clear text", goodCentral + "http: 192.0.2.1:80\nregion_ring_files: {}\n", `F:6: http: "192.0.2.1:80": not a loopback address, so tokens and passwords would travel in clear text: set http_cert_file and http_key_file
+F:7: region_ring_files: set twice, first on line 4: keep only one`},
+		{"regions", strings.Replace(goodCentral, "{north: north.ring}", "{North: north.ring, south: '', west: west.ring}", 1), `F:4: region_ring_files.North: "north.ring": "North" is not a valid region name: use 1 to 63 lower-case letters, digits and hyphens
+F:4: region_ring_files.south: is empty: set it to the region's key file
+F:4: region_ring_files.west: "west.ring": stat DIR/west.ring: no such file or directory: create the file or correct the path, which is relative to DIR`},
+		{"syntax", "http: [1, 2\n", "F:1: invalid YAML: sequence end token ']' not found: correct it; --print-defaults shows a complete file"},
+		{"two documents", goodCentral + "---\ncluster: b\n", "F:7: a second YAML document begins here: keep only one"},
+		{"alias", "x: &x acme\ncluster: *x\n" + strings.TrimPrefix(goodCentral, "cluster: acme\n"), `F:1: x: unknown field: remove it; --print-defaults shows all fields
+F:2: cluster: YAML anchors, aliases and tags are not supported: write the value in full`},
+		{"a list", "- cluster\n", `F:1: expected fields here, each written as name: value
+F: cluster: is required: name of the installation; the centre and all its regions must use the same, e.g. acme
+F: identity.cert: is required: certificate of this process, in PEM, e.g. keys/own.crt
+F: identity.key: is required: private key of the certificate, in PEM, e.g. keys/own.key
+F: identity.ca: is required: certificate of the installation's CA, in PEM, e.g. keys/ca.crt
+F: store_url: is required unless store_url_file is set: give the database's URL, e.g. postgresql://meridian@127.0.0.1:26257/meridian`},
 	} {
 		path := write(t, dir, "centre.yaml", c.text)
 		_, _, err := LoadCentral(path, nil)
@@ -349,8 +349,8 @@ func TestEnvironmentOverrides(t *testing.T) {
 		[]string{"MERIDIAN_CENTRAL_CLUSTER=acme", "MERIDIAN_CENTRAL_STORE_URL=postgresql://u:hush@h/d", "MERIDIAN_CENTRAL_MIGRATE=maybe", "MERIDIAN_CENTRAL_RINGS=x"})
 	wantFaults(t, err, "centre.yaml", `
 environment: MERIDIAN_CENTRAL_MIGRATE: "maybe": write true or false
-environment: MERIDIAN_CENTRAL_RINGS: no such variable: unset it; perhaps MERIDIAN_CENTRAL_LINK is meant
-environment: MERIDIAN_CENTRAL_STORE_URL: holds a password, which anyone who reads this file would see: write the URL into a file of mode 0600 and name it by store_url_file`)
+environment: MERIDIAN_CENTRAL_RINGS: unknown variable: unset it; did you mean MERIDIAN_CENTRAL_LINK?
+environment: MERIDIAN_CENTRAL_STORE_URL: contains a password, which anyone who reads this file could see: put the URL in a file with mode 0600 and set store_url_file`)
 }
 
 // TestTagsAreWhole holds what the tags promise: every field is documented, every
@@ -381,7 +381,7 @@ func TestTagsAreWhole(t *testing.T) {
 		l := &loader{reader: newReader("defaults")}
 		l.check(v, "")
 		for _, f := range l.found {
-			if !strings.HasPrefix(f.Problem, "must be given") {
+			if !strings.HasPrefix(f.Problem, "is required") {
 				t.Errorf("default of %v", f)
 			}
 		}
