@@ -134,7 +134,7 @@ func TestLooksFindTheirProblemAndItsEnd(t *testing.T) {
 				t.Fatal("it was removed")
 			}
 		}, "1 removals failed"},
-		"no_leader": {func() { n.cfg.StaleAfter = time.Hour }, func() { n.cfg.StaleAfter = -time.Hour }, "no leader was heard"},
+		"no_leader": {func() { n.cfg.StaleAfter = time.Hour }, func() { n.cfg.StaleAfter = -time.Hour }, "no contact with a leader"},
 	} {
 		for _, step := range []struct {
 			make func()

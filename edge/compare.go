@@ -38,9 +38,9 @@ const (
 
 var (
 	// ErrParted: this node had parted from the majority and does not serve.
-	ErrParted = errors.New("edge: this node parted from its region")
+	ErrParted = errors.New("edge: this node has diverged from its region")
 	// ErrForeign: the directory holds heads that another cluster signed.
-	ErrForeign = errors.New("edge: the directory is of another cluster")
+	ErrForeign = errors.New("edge: the data directory belongs to another cluster")
 )
 
 const partedRemedy = "keep the directory as evidence, remove this member (meridian ctl edge remove), start it with an empty directory or with --join, and add it again (meridian ctl edge add)"
@@ -106,7 +106,7 @@ func (n *Node) compareHeads(ctx context.Context) {
 			n.misfit(damage)
 			return
 		} else if damage != nil {
-			n.part("its own log contradicts its ledger, or one of them cannot be read as it was written: " + damage.Error())
+			n.part("its Raft log contradicts its ledger, or one of them is damaged: " + damage.Error())
 			return
 		}
 		n.signHeads()
@@ -150,7 +150,7 @@ func (n *Node) askMembers(ctx context.Context, members []raftnode.Peer) string {
 			if h, ok := n.ours(r); ok && h.At >= n.heads.born && h.Index > n.store.Raft().LastIndex() {
 				mu.Lock()
 				defer mu.Unlock()
-				why = fmt.Sprintf("node %s keeps a head that this node signed at log index %d, its log ends at %d: it was rolled back", p.ID, h.Index, n.store.Raft().LastIndex())
+				why = fmt.Sprintf("node %s holds a checkpoint that this node signed at log index %d, but this node's log ends at %d: it was rolled back", p.ID, h.Index, n.store.Raft().LastIndex())
 			}
 		})
 	}
@@ -179,7 +179,7 @@ func (n *Node) takeHeads(node string, r forward.Heads) {
 	for _, b := range r.Points {
 		h, err := journal.DecodeHead(b)
 		if err != nil || h.Node != node || h.Region != n.cfg.Region {
-			c.wrongly(node, fmt.Errorf("a head that is not its own: %s: %w", h.Place(), errors.Join(err, identity.ErrWrongPeer)))
+			c.wrongly(node, fmt.Errorf("a checkpoint that is not its own: %s: %w", h.Place(), errors.Join(err, identity.ErrWrongPeer)))
 			return
 		}
 		points = append(points, h)
@@ -188,13 +188,13 @@ func (n *Node) takeHeads(node string, r forward.Heads) {
 	for _, b := range r.Signed {
 		h, err := journal.DecodeSignedHead(b)
 		if err == nil && (h.Node != node || h.Region != n.cfg.Region) {
-			err = fmt.Errorf("it is of %s", h.Place())
+			err = fmt.Errorf("it belongs to %s", h.Place())
 		}
 		if err == nil {
 			err = c.check(h)
 		}
 		if err != nil {
-			c.wrongly(node, fmt.Errorf("a head that it did not sign: %w", err))
+			c.wrongly(node, fmt.Errorf("a checkpoint that it did not sign: %w", err))
 			return
 		}
 		list, points = append(list, h), append(points, h.Head)

@@ -173,7 +173,7 @@ func TestRolledBackMemberIsFoundWhenItMeetsTheOthers(t *testing.T) {
 		t.Fatal(err)
 	}
 	r.until("north-1 stops serving", func() bool { return n.partedFrom() != nil })
-	if got := n.Status().Parted; !strings.Contains(got, "node north-2 keeps a head that this node signed at log index 1099511627776") {
+	if got := n.Status().Parted; !strings.Contains(got, "node north-2 holds a checkpoint that this node signed at log index 1099511627776") {
 		t.Error(got)
 	}
 }

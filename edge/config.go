@@ -137,13 +137,13 @@ func (c *Config) Validate() error {
 	var faults []error
 	bad := func(format string, args ...any) { faults = append(faults, fmt.Errorf("edge config: "+format, args...)) }
 	if !identity.ValidName(c.Region) || !identity.ValidName(c.Node) {
-		bad("region %q, node %q: give both, each 1 to 63 of a-z, 0-9 and hyphen", c.Region, c.Node)
+		bad("region %q, node %q: set both, each to 1 to 63 lower-case letters, digits and hyphens", c.Region, c.Node)
 	}
 	if !identity.ValidName(c.Cluster) {
-		bad("cluster %q: name the installation by 1 to 63 of a-z, 0-9 and hyphen", c.Cluster)
+		bad("cluster %q: use 1 to 63 lower-case letters, digits and hyphens", c.Cluster)
 	}
 	if c.Dir == "" {
-		bad("dir is empty: name the node's data directory")
+		bad("dir is empty: set it to the node's data directory")
 	}
 	if !c.RadiusAuth.IsValid() || !c.RadiusAcct.IsValid() {
 		bad("radius_auth %v, radius_acct %v: give both as address:port", c.RadiusAuth, c.RadiusAcct)
@@ -154,14 +154,14 @@ func (c *Config) Validate() error {
 		}
 	}
 	if (c.HTTPCertFile == "") != (c.HTTPKeyFile == "") {
-		bad("http_cert_file %q, http_key_file %q: give both or none", c.HTTPCertFile, c.HTTPKeyFile)
+		bad("http_cert_file %q, http_key_file %q: set both or neither", c.HTTPCertFile, c.HTTPKeyFile)
 	}
 	self := false
 	for _, p := range c.Peers {
 		self = self || p.ID == c.Node
 	}
 	if !self {
-		bad("peers: this node %q is not among them: list all founding members", c.Node)
+		bad("peers: this node, %q, is not in the list: list all founding members", c.Node)
 	}
 	if len(c.Centre) == 0 {
 		bad("centre is empty: give host:port of at least one link server")

@@ -36,7 +36,7 @@ const (
 
 // ErrStillMember: the region counts on what this node's lost directory had
 // acknowledged.
-var ErrStillMember = errors.New("edge: the region still counts this node among its members")
+var ErrStillMember = errors.New("edge: the region still lists this node as a member")
 
 // Settle decides what a node does that has no state and was not told: it founds the
 // region together with all peers, once all of them are there, have no state and name
@@ -162,7 +162,7 @@ func (w *waiting) settle(ctx context.Context) (Start, []forward.Member, error) {
 		select {
 		case <-t.C:
 		case <-ctx.Done():
-			return Resume, nil, fmt.Errorf("edge: no state, and waited for %s: %w", why, ctx.Err())
+			return Resume, nil, fmt.Errorf("edge: the node has no data and gave up waiting for %s: %w", why, ctx.Err())
 		}
 	}
 }
@@ -219,13 +219,13 @@ func (w *waiting) judge(seen map[string]forward.Status) (start Start, founders [
 			continue
 		}
 		if slices.ContainsFunc(st.Members, func(m forward.Member) bool { return m.Node == w.cfg.Node }) {
-			return Resume, nil, "", fmt.Errorf("%w: %s has no state, and %s, which leads, lists node %s: if its disk was lost, remove it from the region "+
-				"(meridian ctl edge remove %s), start it again, and add it (meridian ctl edge add %s)", ErrStillMember, w.cfg.Dir, id, w.cfg.Node, w.cfg.Node, w.cfg.Node)
+			return Resume, nil, "", fmt.Errorf("%w: %s has no data, but the leader, %s, lists node %s: if its disk was lost, remove it from the " +
+"region (meridian ctl edge remove %s), start it again, and add it (meridian ctl edge add %s)", ErrStillMember, w.cfg.Dir, id, w.cfg.Node, w.cfg.Node, w.cfg.Node)
 		}
 		return Join, nil, "", nil
 	}
 	if running != "" {
-		return Resume, nil, "a leader of the region: " + running + " runs and does not lead", nil
+		return Resume, nil, "a leader of the region: " + running + " is running but is not the leader", nil
 	}
 	own, births := w.peers(nil), map[string]string{}
 	var missing []string
@@ -240,7 +240,7 @@ func (w *waiting) judge(seen map[string]forward.Status) (start Start, founders [
 		births[p.Node] = st.Birth
 	}
 	if len(missing) > 0 {
-		return Resume, nil, "all peers: " + strings.Join(missing, ", ") + " do not answer", nil
+		return Resume, nil, "all peers: " + strings.Join(missing, ", ") + " did not respond", nil
 	}
 	return Found, w.peers(births), "", nil
 }

@@ -49,7 +49,7 @@ func (n *Node) openHeads() (err error) {
 	}
 	c.signedAt = own.At
 	if err := c.check(own.SignedHead); errors.Is(err, identity.ErrUntrusted) {
-		return fmt.Errorf("%w: its newest head, %s, was signed under another authority (%w): give the node the directory or the certificates of its own cluster",
+		return fmt.Errorf("%w: its newest checkpoint, %s, was signed under another CA (%w): give the node the data directory or the certificates of its own cluster",
 			ErrForeign, own.Place(), err)
 	}
 	return nil
@@ -105,7 +105,7 @@ func (n *Node) reached() (index uint64, err error) {
 		n.heads.born, err = strconv.ParseInt(strings.TrimSpace(string(text)), 10, 64)
 	}
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
-		return 0, fmt.Errorf("edge: read since when the directory is this node's: %w; put %s back from a copy, or replace the node (meridian ctl edge replace)", err, path)
+		return 0, fmt.Errorf("edge: read when this node took over its data directory: %w; restore %s from a copy, or replace the node (meridian ctl edge replace)", err, path)
 	}
 	for _, h := range told {
 		if h.At >= n.heads.born {
@@ -154,13 +154,13 @@ func (n *Node) ours(r forward.Heads) (journal.SignedHead, bool) {
 	}
 	h, err := journal.DecodeSignedHead(r.Yours)
 	if err == nil && (h.Region != n.cfg.Region || h.Node != n.cfg.Node) {
-		err = fmt.Errorf("it is of %s", h.Place())
+		err = fmt.Errorf("it belongs to %s", h.Place())
 	}
 	if known := n.heads.own.Load(); err == nil && (known == nil || *known != string(r.Yours)) {
 		err = n.heads.check(h)
 	}
 	if err != nil {
-		n.heads.wrongly(r.From, fmt.Errorf("a head of this node that it did not sign: %w", err))
+		n.heads.wrongly(r.From, fmt.Errorf("a checkpoint in this node's name that it did not sign: %w", err))
 		return journal.SignedHead{}, false
 	}
 	n.heads.own.Store(new(string(r.Yours)))

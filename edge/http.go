@@ -97,7 +97,7 @@ func (n *Node) hasLeader(context.Context) error {
 		if heard.IsZero() {
 			since = "since this node started"
 		}
-		return fmt.Errorf("no leader was heard %s: a majority of the region's nodes must be up", since)
+		return fmt.Errorf("no contact with a leader %s: a majority of the region's nodes must be up", since)
 	}
 	return nil
 }
@@ -147,7 +147,7 @@ func (n *Node) guard(what act, next http.HandlerFunc) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		token, ok := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer ")
 		if !ok || token == "" {
-			n.refuse(w, http.StatusUnauthorized, httpError{"unauthorized", "no bearer token", "send Authorization: Bearer with an operator's token"})
+			n.refuse(w, http.StatusUnauthorized, httpError{"unauthorized", "the request has no bearer token", "send Authorization: Bearer with a staff user's token"})
 			return
 		}
 		hash := sha256.Sum256([]byte(token))
@@ -157,13 +157,13 @@ func (n *Node) guard(what act, next http.HandlerFunc) http.HandlerFunc {
 		role := caller.Role
 		switch {
 		case role == "" && stale != nil:
-			n.refuse(w, http.StatusServiceUnavailable, httpError{"unavailable", "this node cannot tell whether the token is known: " + stale.Error(), "try again, or ask another node"})
+			n.refuse(w, http.StatusServiceUnavailable, httpError{"unavailable", "this node cannot check the token now: " + stale.Error(), "try again, or ask another node"})
 		case role == "":
-			n.refuse(w, http.StatusUnauthorized, httpError{"unauthorized", "the token is not known in this region", "ask the centre for an operator's token; a new one reaches the region by the feed"})
+			n.refuse(w, http.StatusUnauthorized, httpError{"unauthorized", "the token is not known in this region", "use a token created at the centre; a new token works here once the region has received it"})
 		case what == administers && role != "admin":
-			n.refuse(w, http.StatusForbidden, httpError{"forbidden", "role " + role + " may not change the region's members, policy or keys", "use a token of role admin"})
+			n.refuse(w, http.StatusForbidden, httpError{"forbidden", "role " + role + " may not change the region's members, policy or keys", "use a token with role admin"})
 		case what == writes && role != "admin" && role != "operator":
-			n.refuse(w, http.StatusForbidden, httpError{"forbidden", "role " + role + " may only read", "use a token of role operator or admin"})
+			n.refuse(w, http.StatusForbidden, httpError{"forbidden", "role " + role + " may only read", "use a token with role operator or admin"})
 		default:
 			next(w, calledBy(r, caller))
 		}
@@ -218,7 +218,7 @@ func (n *Node) getAccount(w http.ResponseWriter, r *http.Request) {
 	var view []fsm.AccountView
 	n.store.View(func(s *fsm.State) { view = s.Account(r.PathValue("id")) })
 	if view == nil {
-		n.refuse(w, http.StatusNotFound, httpError{"not_found", "this region has no bucket of account " + r.PathValue("id"), "ask the account's home region"})
+		n.refuse(w, http.StatusNotFound, httpError{"not_found", "this region has no balance for account " + r.PathValue("id"), "ask the account's home region"})
 		return
 	}
 	n.answer(w, view)

@@ -70,7 +70,7 @@ func pageOf(q url.Values) (limit int, before uint64, lang why.Language, err erro
 	}
 	if s := q.Get("before"); s != "" {
 		if before, err = strconv.ParseUint(s, 10, 63); err != nil || before == 0 {
-			return 0, 0, "", fmt.Errorf("before is %q: it must be the number that the page before gave", s)
+			return 0, 0, "", fmt.Errorf("before is %q: use the number from the previous page", s)
 		}
 	}
 	if s := q.Get("lang"); s != "" {
@@ -83,7 +83,7 @@ func pageOf(q url.Values) (limit int, before uint64, lang why.Language, err erro
 
 func langOf(s string) (why.Language, error) {
 	if !slices.Contains(why.Languages(), why.Language(s)) {
-		return "", fmt.Errorf("lang is %q: there are sentences in en, ru and ar", s)
+		return "", fmt.Errorf("lang is %q: use en, ru or ar", s)
 	}
 	return why.Language(s), nil
 }
@@ -108,7 +108,7 @@ func (n *Node) getEntries(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if !n.lookups.TryLock() {
-		n.refuse(w, http.StatusServiceUnavailable, httpError{"busy", "another call looks through the ledger", "ask again in a second"})
+		n.refuse(w, http.StatusServiceUnavailable, httpError{"busy", "another request is searching the ledger", "retry in a second"})
 		return
 	}
 	defer n.lookups.Unlock()
@@ -168,11 +168,11 @@ func (n *Node) getWhy(w http.ResponseWriter, r *http.Request) {
 		seq, err2 = strconv.ParseUint(parts[2], 10, 62)
 	}
 	if len(parts) != 3 || err1 != nil || err2 != nil || epoch == 0 {
-		bad(fmt.Sprintf("%q names no entry", id), "give its name, such as entry/north/1/17")
+		bad(fmt.Sprintf("%q is not a valid entry id", id), "give an id such as entry/north/1/17")
 		return
 	}
 	if parts[0] != n.cfg.Region {
-		bad(fmt.Sprintf("entry %s is of another region: this is %s", id, n.cfg.Region), "ask a node of that region, or the centre")
+		bad(fmt.Sprintf("entry %s belongs to another region; this node is in %s", id, n.cfg.Region), "ask a node of that region, or the centre")
 		return
 	}
 	lang := why.English
@@ -184,7 +184,7 @@ func (n *Node) getWhy(w http.ResponseWriter, r *http.Request) {
 		}
 	}
 	if !n.lookups.TryLock() {
-		n.refuse(w, http.StatusServiceUnavailable, httpError{"busy", "another call looks through the ledger", "ask again in a second"})
+		n.refuse(w, http.StatusServiceUnavailable, httpError{"busy", "another request is searching the ledger", "retry in a second"})
 		return
 	}
 	defer n.lookups.Unlock()
@@ -198,9 +198,9 @@ func (n *Node) getWhy(w http.ResponseWriter, r *http.Request) {
 
 func (n *Node) refuseEntry(w http.ResponseWriter, err error) {
 	if errors.Is(err, errNoEntry) {
-		n.refuse(w, http.StatusNotFound, httpError{"not_found", "this node keeps no such entry: it is not written yet, or the centre has acknowledged it", "ask the centre: meridian ctl why ENTRY"})
+		n.refuse(w, http.StatusNotFound, httpError{"not_found", "this node does not have the entry: it is not written yet, or was removed after the centre acknowledged it", "ask the centre: meridian ctl why ENTRY"})
 		return
 	}
 	n.logger.Error("the ledger on disk cannot be read", "error", err)
-	n.refuse(w, http.StatusInternalServerError, httpError{"ledger", "the ledger on this node's disk cannot be read", "ask another node, and look at this one's log"})
+	n.refuse(w, http.StatusInternalServerError, httpError{"ledger", "the ledger on this node's disk cannot be read", "ask another node, and check this node's log"})
 }

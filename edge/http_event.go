@@ -42,31 +42,31 @@ func (b *eventBody) check() error {
 	}{{"id", b.ID, true}, {"subscription", b.Subscription, true}, {"usage", b.Usage, true}, {"destination", b.Destination, false}} {
 		switch {
 		case f.needed && f.value == "":
-			return fmt.Errorf("%s is not named", f.name)
+			return fmt.Errorf("%s is missing", f.name)
 		case len(f.value) > maxEventName:
-			return fmt.Errorf("%s has %d octets: %d are the most", f.name, len(f.value), maxEventName)
+			return fmt.Errorf("%s has %d bytes, and the limit is %d", f.name, len(f.value), maxEventName)
 		case strings.ContainsFunc(f.value, func(r rune) bool { return unicode.IsControl(r) || r == utf8.RuneError }):
 			return fmt.Errorf("%s is %q: it must be UTF-8 without control characters", f.name, f.value)
 		}
 	}
 	switch {
 	case b.Weight != nil && (*b.Weight < 0 || b.Amount != ""):
-		return fmt.Errorf("weight is %d: it must not be negative, and is of a quantity", *b.Weight)
+		return fmt.Errorf("weight is %d: it must not be negative, and it requires a quantity", *b.Weight)
 	case b.At.IsZero():
-		return errors.New("at is not named: say when it was, the same each time that it is sent")
+		return errors.New("at is missing: give the time of the event, and use the same value when you retry")
 	case b.Amount != "" && b.Quantity != nil:
-		return errors.New("amount and quantity are both named: give the amount where the component counts money or units of its own, else the quantity")
+		return errors.New("amount and quantity are both set: give amount if the component counts money or its own units, otherwise quantity")
 	case b.Amount != "":
 		a, err := money.Parse(b.Amount)
 		if err != nil || a < 1 || a > command.MaxParts {
-			return fmt.Errorf("amount is %q: it must be a decimal of at most six places, more than 0 and at most %s", b.Amount, money.Amount(command.MaxParts))
+			return fmt.Errorf("amount is %q: it must be a decimal with at most six places, more than 0 and at most %s", b.Amount, money.Amount(command.MaxParts))
 		}
 		b.Quantity = (*int64)(&a)
 	case b.Quantity == nil:
 		b.Quantity = new(int64)
 		*b.Quantity = 1
 	case *b.Quantity == 0 || *b.Quantity < -command.MaxEvents || *b.Quantity > command.MaxEvents:
-		return fmt.Errorf("quantity is %d: it must be 1 to %d, or as many less than 0 where weighted units are given back", *b.Quantity, command.MaxEvents)
+		return fmt.Errorf("quantity is %d: it must be 1 to %d, or negative within the same range to refund weighted units", *b.Quantity, command.MaxEvents)
 	}
 	return nil
 }
@@ -92,7 +92,7 @@ func (n *Node) postEvent(w http.ResponseWriter, r *http.Request) {
 	defer cancel()
 	res, err := n.store.Do(ctx, c)
 	if err == nil && res.Code == command.NotConfigured {
-		err = errors.New("the region is not founded, or has no epoch")
+		err = errors.New("the region is not set up yet, or has no epoch")
 	}
 	outcome := err
 	if res.Code == command.Refused {
@@ -108,11 +108,11 @@ func (n *Node) postEvent(w http.ResponseWriter, r *http.Request) {
 	n.audit(r, outcome, append([]any{"event", in.ID, "subscription", in.Subscription, "usage", in.Usage}, size...)...)
 	switch {
 	case err != nil:
-		n.refuse(w, http.StatusServiceUnavailable, httpError{"unavailable", err.Error(), "send it again with the same id: it is charged once"})
+		n.refuse(w, http.StatusServiceUnavailable, httpError{"unavailable", err.Error(), "retry with the same id: the event is charged only once"})
 	case res.Code == command.Refused:
 		n.refuse(w, http.StatusUnprocessableEntity, httpError{"refused", res.Reason.String(), "nothing was charged"})
 	case res.Code == command.OutOfOrder:
-		n.refuse(w, http.StatusConflict, httpError{"conflict", "an event of this id was sold to another subscription, or of another usage, quantity, amount or destination", "use an id of its own for each sale"})
+		n.refuse(w, http.StatusConflict, httpError{"conflict", "this id was already used for an event with a different subscription, usage, quantity, amount or destination", "use a unique id for each event"})
 	default:
 		n.answer(w, map[string]any{"id": in.ID, "repeated": res.Code == command.Repeated})
 	}

@@ -28,7 +28,7 @@ func TestEventsAreSoldOverHTTP(t *testing.T) {
 	}{
 		{"sold", `{"id":"e1","subscription":"s","usage":"tickets","quantity":2,"at":%q}`, http.StatusOK, `{"id":"e1","repeated":false}`, 3_860_000},
 		{"repeated", `{"id":"e1","subscription":"s","usage":"tickets","quantity":2,"at":%q}`, http.StatusOK, `{"id":"e1","repeated":true}`, 3_860_000},
-		{"another sale", `{"id":"e1","subscription":"s","usage":"tickets","at":%q}`, http.StatusConflict, "use an id of its own", 3_860_000},
+		{"another sale", `{"id":"e1","subscription":"s","usage":"tickets","at":%q}`, http.StatusConflict, "use a unique id", 3_860_000},
 		{"no money", `{"id":"e2","subscription":"s","usage":"tickets","quantity":2,"at":%q}`, http.StatusUnprocessableEntity, "balance used up", 3_860_000},
 		{"given back", `{"id":"e2","subscription":"s","usage":"tickets","quantity":-2,"at":%q}`, http.StatusUnprocessableEntity, "only units with a weight_scale", 3_860_000},
 		{"weighed", `{"id":"e2","subscription":"s","usage":"tickets","weight":3,"at":%q}`, http.StatusUnprocessableEntity, "only units with a weight_scale", 3_860_000},
@@ -37,11 +37,11 @@ func TestEventsAreSoldOverHTTP(t *testing.T) {
 		{"control character", `{"id":"e\u0000","subscription":"s","usage":"tickets","at":%q}`, http.StatusBadRequest, "without control characters", 3_860_000},
 		{"unknown field", `{"price":1,"at":%q}`, http.StatusBadRequest, "price", 3_860_000},
 		{"too fine", `{"id":"e2","subscription":"s","usage":"card","amount":"0.0000001","at":%q}`, http.StatusBadRequest, "amount is", 3_860_000},
-		{"both", `{"id":"e2","subscription":"s","usage":"card","amount":"1.00","quantity":1,"at":%q}`, http.StatusBadRequest, "both named", 3_860_000},
+		{"both", `{"id":"e2","subscription":"s","usage":"card","amount":"1.00","quantity":1,"at":%q}`, http.StatusBadRequest, "both set", 3_860_000},
 		{"a quantity of money", `{"id":"e2","subscription":"s","usage":"card","quantity":24,"at":%q}`, http.StatusUnprocessableEntity, "counts another unit", 3_860_000},
 		{"by card", `{"id":"c1","subscription":"s","usage":"card","amount":"24.00","at":%q}`, http.StatusOK, `"repeated":false`, 3_500_000},
 		{"by card again", `{"id":"c1","subscription":"s","usage":"card","amount":"24.00","at":%q}`, http.StatusOK, `"repeated":true`, 3_500_000},
-		{"too long", `{"id":"` + strings.Repeat("e", 129) + `","at":%q}`, http.StatusBadRequest, "id has 129 octets", 3_500_000},
+		{"too long", `{"id":"` + strings.Repeat("e", 129) + `","at":%q}`, http.StatusBadRequest, "id has 129 bytes", 3_500_000},
 		{"one", `{"id":"e2","subscription":"s","usage":"tickets","at":%q}`, http.StatusOK, `"repeated":false`, 0},
 	} {
 		code, body := send(t, "POST", "http://"+cfg.HTTP+"/v1/events", "sellers-token", fmt.Sprintf(c.body, at))
@@ -54,7 +54,7 @@ func TestEventsAreSoldOverHTTP(t *testing.T) {
 			t.Errorf("%s: %d are left of the balance, not %d", c.name, left, c.left)
 		}
 	}
-	if code, body := send(t, "POST", "http://"+cfg.HTTP+"/v1/events", "sellers-token", `{"id":"e3","subscription":"s","usage":"tickets"}`); code != http.StatusBadRequest || !strings.Contains(body, "at is not named") {
+	if code, body := send(t, "POST", "http://"+cfg.HTTP+"/v1/events", "sellers-token", `{"id":"e3","subscription":"s","usage":"tickets"}`); code != http.StatusBadRequest || !strings.Contains(body, "at is missing") {
 		t.Errorf("without a time: %d %s", code, body)
 	}
 }

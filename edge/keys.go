@@ -48,14 +48,14 @@ func sealForAll(ring *seal.Ring, seen map[string]forward.Status) error {
 			return ring.SealWith(id)
 		}
 	}
-	return fmt.Errorf("edge: data_ring_file has the keys %v, and none that all of %s have: copy the region's key file to this node", ids, strings.Join(sortedIDs(seen), ", "))
+	return fmt.Errorf("edge: data_ring_file has the keys %v, but none that all of %s have: copy the region's key file to this node", ids, strings.Join(sortedIDs(seen), ", "))
 }
 
 // LearnKeys reads the key file again: what it has opens from here on, what it lacks
 // and nothing needs is forgotten. The key that seals stays.
 func (n *Node) LearnKeys(ctx context.Context) error {
 	if n.cfg.ReadDataRing == nil {
-		return &refusal{http.StatusConflict, "no_key_file", "this node was given its data keys and no file to read them from again", "restart it with the new keys"}
+		return &refusal{http.StatusConflict, "no_key_file", "this node has no key file to reload its data keys from", "restart it with the new keys"}
 	}
 	file, err := n.cfg.ReadDataRing(ctx)
 	if err == nil {
@@ -67,11 +67,11 @@ func (n *Node) LearnKeys(ctx context.Context) error {
 	case errors.Is(err, store.ErrKeyNeeded):
 		return &refusal{http.StatusConflict, "key_needed", err.Error(), "see GET /v1/keys for what each part needs"}
 	case errors.Is(err, seal.ErrOtherKey):
-		return &refusal{http.StatusConflict, "other_key", err.Error(), "copy the key file from a node that has the right one"}
+		return &refusal{http.StatusConflict, "other_key", err.Error(), "copy the key file from a node that has the correct one"}
 	case errors.Is(err, seal.ErrBadKeyFile):
-		return &refusal{http.StatusConflict, "bad_key_file", err.Error(), "the keys in use stay; correct the file and call again"}
+		return &refusal{http.StatusConflict, "bad_key_file", err.Error(), "the current keys stay in use; correct the file and try again"}
 	case errors.Is(err, seal.ErrKeeper):
-		return &refusal{http.StatusServiceUnavailable, "key_management", err.Error(), "the keys in use stay; call again when key management answers"}
+		return &refusal{http.StatusServiceUnavailable, "key_management", err.Error(), "the current keys stay in use; try again when the key management service responds"}
 	}
 	return err
 }
@@ -85,7 +85,7 @@ func (n *Node) RotateKey(ctx context.Context) error {
 	ring := n.cfg.DataRing
 	id := ring.Newest()
 	if id == ring.Sealing() {
-		return &refusal{http.StatusConflict, "no_new_key", fmt.Sprintf("the key file's newest key, %d, seals already", id),
+		return &refusal{http.StatusConflict, "no_new_key", fmt.Sprintf("the key file's newest key, %d, is already the active key", id),
 			"add a key to the file (meridian keys add) and copy the file to every node first"}
 	}
 	print, _ := ring.Fingerprint(id)
@@ -101,8 +101,8 @@ func (n *Node) RotateKey(ctx context.Context) error {
 		}
 	}
 	if len(without) > 0 {
-		return &refusal{http.StatusConflict, "key_missing", fmt.Sprintf("key id %d is not known to have been read by %s", id, strings.Join(without, ", ")),
-			"copy the key file to those nodes and have them read it (meridian ctl edge reload-keys); a node that is lost for good is to be removed first"}
+		return &refusal{http.StatusConflict, "key_missing", fmt.Sprintf("key %d is not confirmed as loaded by %s", id, strings.Join(without, ", ")),
+			"copy the key file to those nodes and reload it (meridian ctl edge reload-keys); remove any permanently lost node first"}
 	}
 	err = n.store.RotateKey(id)
 	if err == nil {
@@ -131,7 +131,7 @@ type KeysView struct {
 func (n *Node) getKeys(w http.ResponseWriter, _ *http.Request) {
 	k, err := n.store.Keys()
 	if err != nil {
-		n.refuse(w, http.StatusServiceUnavailable, httpError{"unavailable", err.Error(), "look at the disk's state in GET /status"})
+		n.refuse(w, http.StatusServiceUnavailable, httpError{"unavailable", err.Error(), "check the disk's state in GET /status"})
 		return
 	}
 	n.answer(w, KeysView{Node: n.cfg.Node, Keys: k, Names: n.keyNames()})
@@ -155,6 +155,6 @@ func (n *Node) changeKeys(w http.ResponseWriter, r *http.Request, change func(co
 	case errors.As(err, &no):
 		n.refuse(w, no.status, httpError{no.code, no.message, no.remedy})
 	default:
-		n.refuse(w, http.StatusServiceUnavailable, httpError{"unavailable", err.Error(), "look at GET /status of the nodes and try again"})
+		n.refuse(w, http.StatusServiceUnavailable, httpError{"unavailable", err.Error(), "check GET /status on the nodes and try again"})
 	}
 }

@@ -120,7 +120,7 @@ func TestRegionRotatesItsKey(t *testing.T) {
 	refusedAs(t, r.nodes[1].RotateKey(t.Context()), "key_missing", "north-3")
 	r.cfgs[2].ReadDataRing, n = nil, r.nodes[2]
 	n.cfg.ReadDataRing = func(context.Context) (*seal.Ring, error) { return nil, fmt.Errorf("%w: no answer", seal.ErrKeeper) }
-	refusedAs(t, n.LearnKeys(t.Context()), "key_management", "call again when key management answers")
+	refusedAs(t, n.LearnKeys(t.Context()), "key_management", "try again when the key management service responds")
 	n.cfg.ReadDataRing = func(context.Context) (*seal.Ring, error) { return seal.LoadRing(files[0]) }
 	if err := n.LearnKeys(t.Context()); err != nil {
 		t.Fatal(err)
@@ -130,7 +130,7 @@ func TestRegionRotatesItsKey(t *testing.T) {
 		r.until(n.cfg.Node+" rotates", func() bool { // a node that is too busy to answer counts as one without the key
 			err := n.RotateKey(t.Context())
 			if err != nil {
-				refusedAs(t, err, "key_missing", "not known to have been read")
+				refusedAs(t, err, "key_missing", "not confirmed as loaded")
 			}
 			return err == nil
 		})

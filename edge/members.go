@@ -122,7 +122,7 @@ func (n *Node) quorumWith(members []raftnode.Server, seen map[string]forward.Sta
 		}
 	}
 	if voters == 0 || alive < quorum(voters) {
-		return fmt.Errorf("of the %d voters that would be left %d answer, and %d are needed", voters, alive, quorum(voters))
+		return fmt.Errorf("of the %d voters that would remain, %d respond, and %d are needed", voters, alive, quorum(voters))
 	}
 	return nil
 }
@@ -184,13 +184,13 @@ func conflict(code, remedy, format string, args ...any) error {
 	return &refusal{409, code, fmt.Sprintf(format, args...), remedy}
 }
 
-var errNotLeader = errors.New("edge: members are changed by the leader")
+var errNotLeader = errors.New("edge: only the leader can change the members")
 
 // oneAtATime refuses a change while another is under way.
 func oneAtATime(members []raftnode.Server, but string) error {
 	for _, m := range members {
 		if !m.Voter && m.ID != but {
-			return conflict("busy", "wait until it votes, or remove it", "member %s is still catching up", m.ID)
+			return conflict("busy", "wait until it becomes a voter, or remove it", "member %s is still catching up", m.ID)
 		}
 	}
 	return nil
@@ -200,7 +200,7 @@ func oneAtATime(members []raftnode.Server, but string) error {
 // it has caught up. addr may be "" when gossip knows the node.
 func (n *Node) AddMember(ctx context.Context, id, addr string) error {
 	if !identity.ValidName(id) {
-		return &refusal{400, "invalid", fmt.Sprintf("%q is no name of a node", id), "give 1 to 63 of a-z, 0-9 and hyphen"}
+		return &refusal{400, "invalid", fmt.Sprintf("%q is not a valid node name", id), "use 1 to 63 lower-case letters, digits and hyphens"}
 	}
 	if !n.store.IsLeader() {
 		return errNotLeader
@@ -212,7 +212,7 @@ func (n *Node) AddMember(ctx context.Context, id, addr string) error {
 	for _, m := range members {
 		switch {
 		case m.ID == id && m.Voter:
-			return conflict("is_member", "nothing is to be done; if its disk was lost, remove it first, then add it", "node %s is a voter already", id)
+			return conflict("is_member", "no action is needed; if its disk was lost, remove it first, then add it", "node %s is already a voter", id)
 		case m.ID == id:
 			return nil
 		}
@@ -224,7 +224,7 @@ func (n *Node) AddMember(ctx context.Context, id, addr string) error {
 		addr = g.RaftAddr
 	}
 	if addr == "" {
-		return &refusal{404, "not_found", "no node " + id + " is seen", "start it, with one of this region's nodes among its peers, or give its raft address"}
+		return &refusal{404, "not_found", "no node " + id + " was found", "start it, with one of this region's nodes among its peers, or give its raft address"}
 	}
 	return n.store.Raft().AddNonvoter(ctx, raftnode.Peer{ID: id, Addr: addr})
 }
@@ -246,14 +246,14 @@ func (n *Node) RemoveMember(ctx context.Context, id string) error {
 		}
 	}
 	if !found {
-		return &refusal{404, "not_found", "node " + id + " is no member", "see GET /v1/members"}
+		return &refusal{404, "not_found", "node " + id + " is not a member", "see GET /v1/members"}
 	}
 	if err := oneAtATime(members, id); err != nil {
 		return err
 	}
 	if voter {
 		if err := n.quorumWith(members, n.see(ctx, members, beforeRemoval), id); err != nil {
-			return conflict("quorum", "start the nodes that do not answer, or remove those first", "without %s the region would stop: %s", id, err)
+			return conflict("quorum", "start the nodes that do not respond, or remove them first", "without %s the region would stop: %s", id, err)
 		}
 	}
 	if id == n.cfg.Node {
@@ -289,7 +289,7 @@ func (n *Node) Transfer(ctx context.Context, to string) error {
 			return n.store.Raft().TransferTo(ctx, v)
 		}
 	}
-	return &refusal{404, "not_found", "node " + to + " is no voter", "see GET /v1/members"}
+	return &refusal{404, "not_found", "node " + to + " is not a voter", "see GET /v1/members"}
 }
 
 // others are the region's other nodes, as they are configured and as gossip knows them.

@@ -24,7 +24,7 @@ type member struct {
 func (n *Node) getMembers(w http.ResponseWriter, r *http.Request) {
 	m, err := n.Membership(r.Context())
 	if err != nil {
-		n.refuse(w, http.StatusServiceUnavailable, httpError{"unavailable", err.Error(), "look at GET /status of the nodes and try again"})
+		n.refuse(w, http.StatusServiceUnavailable, httpError{"unavailable", err.Error(), "check GET /status on the nodes and try again"})
 		return
 	}
 	n.answer(w, m)
@@ -35,7 +35,7 @@ func (n *Node) readBody(w http.ResponseWriter, r *http.Request, into any, exampl
 	d := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxMemberBody))
 	d.DisallowUnknownFields()
 	if err := d.Decode(into); err != nil {
-		n.refuse(w, http.StatusBadRequest, httpError{"invalid", "the body is not understood: " + err.Error(), "send " + example})
+		n.refuse(w, http.StatusBadRequest, httpError{"invalid", "the request body is not valid: " + err.Error(), "send " + example})
 		return false
 	}
 	return true
@@ -58,7 +58,7 @@ func (n *Node) postTransfer(w http.ResponseWriter, r *http.Request) {
 	var to struct {
 		To string `json:"to"`
 	}
-	if n.readBody(w, r, &to, `{"to":"north-2"}, or {} for the node that has the most`) {
+	if n.readBody(w, r, &to, `{"to":"north-2"}, or {} for the most up-to-date node`) {
 		n.changeMembers(w, r, to, func(ctx context.Context) error { return n.Transfer(ctx, to.To) })
 	}
 }
@@ -80,15 +80,15 @@ func (n *Node) changeMembers(w http.ResponseWriter, r *http.Request, asked any, 
 		n.getMembers(w, r)
 	case errors.Is(err, errNotLeader):
 		leader, _ := n.store.Raft().Leader()
-		n.refuse(w, http.StatusConflict, httpError{"not_leader", "members are changed by the leader", "ask node " + leader})
+		n.refuse(w, http.StatusConflict, httpError{"not_leader", "only the leader can change the members", "send the request to node " + leader})
 	case errors.As(err, &no):
 		n.refuse(w, no.status, httpError{no.code, no.message, no.remedy})
 	default:
-		n.refuse(w, http.StatusServiceUnavailable, httpError{"unavailable", err.Error(), "look at GET /status of the nodes and try again"})
+		n.refuse(w, http.StatusServiceUnavailable, httpError{"unavailable", err.Error(), "check GET /status on the nodes and try again"})
 	}
 }
 
-var errPolicyChanged = errors.New("the policy in force is not the one that this node had: another call changed it, or the node is behind")
+var errPolicyChanged = errors.New("this node's copy of the policy is out of date: another request changed it, or the node is behind")
 
 func (n *Node) getPolicy(w http.ResponseWriter, _ *http.Request) {
 	var p command.Policy
@@ -107,7 +107,7 @@ func (n *Node) putPolicy(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if err := p.Validate(); err != nil {
-		n.refuse(w, http.StatusBadRequest, httpError{"invalid", err.Error(), "correct the fields that are named"})
+		n.refuse(w, http.StatusBadRequest, httpError{"invalid", err.Error(), "correct the listed fields"})
 		return
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), 10*time.Second)
@@ -115,7 +115,7 @@ func (n *Node) putPolicy(w http.ResponseWriter, r *http.Request) {
 	res, err := n.store.Do(ctx, &command.SetPolicy{Meta: n.meta(), Policy: p, Before: &before})
 	if err == nil && res.Code == command.OutOfOrder {
 		n.audit(r, errPolicyChanged, "before", before, "after", p)
-		n.refuse(w, http.StatusConflict, httpError{"policy_changed", errPolicyChanged.Error(), "look at GET /v1/policy and send the fields again"})
+		n.refuse(w, http.StatusConflict, httpError{"policy_changed", errPolicyChanged.Error(), "check GET /v1/policy and send the fields again"})
 		return
 	}
 	n.audit(r, err, "before", before, "after", p)

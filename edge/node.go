@@ -140,7 +140,7 @@ func (n *Node) certificateEnds() time.Time {
 }
 
 // ErrNoState: the node's directory is empty and it was not told to found or join.
-var ErrNoState = errors.New("edge: no state in the node's directory")
+var ErrNoState = errors.New("edge: no data in the node's directory")
 
 // mayStart refuses to bring an empty member back: the others count on what it
 // acknowledged before.
@@ -149,8 +149,8 @@ func (n *Node) mayStart() error {
 	if err != nil || has || n.cfg.Start != Resume {
 		return err
 	}
-	return fmt.Errorf("%w %s: Settle decides what to do; to be told, start it with --found together with all peers of a new region, or with --join "+
-		"after the leader was told to remove it (meridian ctl edge remove %s), and add it again (meridian ctl edge add %s)",
+	return fmt.Errorf("%w %s: for a new region, start the node with --found together with all its peers; to rejoin a region, remove " +
+"it there (meridian ctl edge remove %s), start it with --join, and add it again (meridian ctl edge add %s)",
 		ErrNoState, n.cfg.Dir, n.cfg.Node, n.cfg.Node)
 }
 

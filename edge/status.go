@@ -255,7 +255,7 @@ func (n *Node) getStatus(w http.ResponseWriter, r *http.Request) {
 	var b bytes.Buffer
 	if err := n.page.Execute(&b, n.Status()); err != nil {
 		n.logger.Error("status page", "error", err)
-		n.refuse(w, http.StatusInternalServerError, httpError{"internal", "the page cannot be written", "ask for it as JSON: GET /status?format=json"})
+		n.refuse(w, http.StatusInternalServerError, httpError{"internal", "the status page cannot be rendered", "ask for it as JSON: GET /status?format=json"})
 		return
 	}
 	h := w.Header()

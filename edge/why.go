@@ -21,7 +21,7 @@ const (
 )
 
 // errNoEntry: a seq that the ledger does not have yet, or not any more.
-var errNoEntry = errors.New("no such entry is kept here")
+var errNoEntry = errors.New("this node does not have the entry")
 
 // asking is one look into the part of the ledger that this node has on disk.
 type asking struct {

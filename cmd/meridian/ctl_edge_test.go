@@ -108,7 +108,7 @@ func TestMembersAreChangedAtTheLeader(t *testing.T) {
 	if _, err := run("remove", "north-2"); err == nil || !strings.Contains(err.Error(), "start the nodes") {
 		t.Errorf("a removal that would stop the region: %v", err)
 	}
-	if _, err := run("remove", "north-9"); err == nil || !strings.Contains(err.Error(), "no member") {
+	if _, err := run("remove", "north-9"); err == nil || !strings.Contains(err.Error(), "not a member") {
 		t.Errorf("no member: %v", err)
 	}
 }

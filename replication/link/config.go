@@ -75,7 +75,7 @@ func DefaultClientConfig() ClientConfig {
 func (c ClientConfig) Validate() error {
 	f := faults{where: "link client config"}
 	if err := identity.Node(c.Region, c.Node).Validate(); err != nil || c.Node == "" {
-		f.add("Region %q, Node %q: give both, each 1 to 63 of a-z, 0-9 and hyphen", c.Region, c.Node)
+		f.add("Region %q, Node %q: set both, each to 1 to 63 lower-case letters, digits and hyphens", c.Region, c.Node)
 	}
 	if len(c.Addresses) == 0 {
 		f.add("Addresses is empty; give host:port of at least one server of the centre")
@@ -185,7 +185,7 @@ func (f *faults) add(format string, args ...any) {
 
 func (f *faults) between(name string, v, least, most int) {
 	if v < least || v > most {
-		f.add("%s is %d; allowed are %d to %d", name, v, least, most)
+		f.add("%s is %d; it must be between %d and %d", name, v, least, most)
 	}
 }
 

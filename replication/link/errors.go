@@ -4,7 +4,7 @@ import "errors"
 
 var (
 	// ErrSilent: nothing was heard from the other side for too long.
-	ErrSilent = errors.New("link: the other side is silent")
+	ErrSilent = errors.New("link: the other side stopped responding")
 	// ErrTakenOver: a newer stream of the same region took this one's place.
 	ErrTakenOver = errors.New("link: taken over by a newer stream")
 	// ErrProtocol: the other side sent what may not come here.
@@ -30,7 +30,7 @@ type Unavailable struct {
 
 // Error implements error.
 func (u *Unavailable) Error() string {
-	return "link: the centre cannot take this now: " + u.Reason + ": " + u.Err.Error()
+	return "link: the centre is temporarily unavailable: " + u.Reason + ": " + u.Err.Error()
 }
 
 // Unwrap gives the cause.

@@ -22,7 +22,7 @@ func (s *Server) slotOf(region string) (*slot, error) {
 	sl := s.slots[region]
 	if sl == nil {
 		if len(s.slots) >= s.cfg.MaxRegions {
-			return nil, fmt.Errorf("link: %d regions are known, the most allowed; raise MaxRegions", len(s.slots))
+			return nil, fmt.Errorf("link: the limit of %d regions is reached; raise MaxRegions", len(s.slots))
 		}
 		sl = &slot{admitting: make(chan struct{}, 1)}
 		s.slots[region] = sl
@@ -107,20 +107,20 @@ func (sl *slot) judge(h Hello) *Refused {
 		return &Refused{
 			Code:   CodeStaleTerm,
 			Detail: fmt.Sprintf("node %s of this region is connected as the leader of epoch %d, term %d", sl.node, h.Epoch, h.Term),
-			Remedy: "none needed if the other was just deposed: its stream ends by itself; if this goes on, check that both nodes belong to the same cluster",
+			Remedy: "no action is needed just after a change of leader; if this continues, check that both nodes belong to the same cluster",
 		}
 	}
 	if h.Epoch < sl.epoch {
 		return &Refused{
 			Code:   CodeStaleEpoch,
-			Detail: fmt.Sprintf("epoch %d, node %s of this region is connected with epoch %d; this ledger ends at %d/%d/%x", h.Epoch, sl.node, sl.epoch, h.Epoch, h.LastSeq, h.HeadHash),
-			Remedy: "this data is from before the region was closed or restored; keep it for reconciliation",
+			Detail: fmt.Sprintf("the node is in epoch %d, but node %s of this region is connected with epoch %d; this ledger ends at %d/%d/%x", h.Epoch, sl.node, sl.epoch, h.Epoch, h.LastSeq, h.HeadHash),
+			Remedy: "this data predates the region's closing or restore; keep it for reconciliation",
 		}
 	}
 	return &Refused{
 		Code:   CodeStaleTerm,
-		Detail: fmt.Sprintf("term %d, node %s leads with term %d", h.Term, sl.node, sl.term),
-		Remedy: "none needed: a newer leader has taken over",
+		Detail: fmt.Sprintf("the node has term %d, but node %s leads with term %d", h.Term, sl.node, sl.term),
+		Remedy: "no action is needed: a newer leader has taken over",
 	}
 }
 

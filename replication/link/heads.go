@@ -48,7 +48,7 @@ func (ss *serverSession) takeHeads(heads [][]byte) {
 	if len(heads) == 0 || len(heads) > maxHeads || longest > MaxHeadBytes {
 		ss.refuse(&Refused{
 			Code:   CodeProtocol,
-			Detail: fmt.Sprintf("message of %d signed heads, the longest of %d octets; 1 to %d heads of %d octets are allowed", len(heads), longest, maxHeads, MaxHeadBytes),
+			Detail: fmt.Sprintf("the message has %d signed checkpoints, the longest of %d bytes; the limit is 1 to %d checkpoints of %d bytes", len(heads), longest, maxHeads, MaxHeadBytes),
 			Remedy: "upgrade the region's software",
 		})
 		return
@@ -57,8 +57,8 @@ func (ss *serverSession) takeHeads(heads [][]byte) {
 	case ss.heads <- heads:
 	default:
 		ss.refuse(&Refused{
-			Code: CodeProtocol, Detail: fmt.Sprintf("more than %d messages of signed heads wait", maxHeadMessages),
-			Remedy: "connect again; they are sent anew",
+			Code: CodeProtocol, Detail: fmt.Sprintf("more than %d messages of signed checkpoints are queued", maxHeadMessages),
+			Remedy: "reconnect; they will be sent again",
 		})
 	}
 }

@@ -229,12 +229,12 @@ func asStatus(err error) error {
 	case errors.Is(err, ErrClosed):
 		return status.Error(codes.Unavailable, "this server is stopping; connect to another")
 	case errors.Is(err, context.DeadlineExceeded):
-		return status.Error(codes.DeadlineExceeded, "the centre did not answer in time; try again")
+		return status.Error(codes.DeadlineExceeded, "the centre did not respond in time; try again")
 	case errors.Is(err, context.Canceled):
 		return status.Error(codes.Canceled, "stream ended")
 	case errors.As(err, &unavailable):
-		return status.Error(codes.Unavailable, "the centre cannot take this now ("+unavailable.Reason+"); try again")
+		return status.Error(codes.Unavailable, "the centre is temporarily unavailable ("+unavailable.Reason+"); try again")
 	default:
-		return status.Error(codes.Unavailable, "the centre cannot take this now; try again")
+		return status.Error(codes.Unavailable, "the centre is temporarily unavailable; try again")
 	}
 }

@@ -115,20 +115,20 @@ func (ss *serverSession) checkHello() *Refused {
 	case mismatch != nil && mismatch.Cause == identity.CauseCluster:
 		return &Refused{
 			Code:   CodeCluster,
-			Detail: fmt.Sprintf("the region belongs to cluster %q, this centre to %q", theirs.Cluster, ours.Cluster),
+			Detail: fmt.Sprintf("the region belongs to cluster %q, but this centre belongs to %q", theirs.Cluster, ours.Cluster),
 			Remedy: "give the node the addresses of its own centre, or correct the cluster in the configuration",
 		}
 	case mismatch != nil:
 		return &Refused{
 			Code: CodeVersion,
-			Detail: fmt.Sprintf("the region speaks protocol %d to %d (software %s), this centre %d to %d (software %s)",
+			Detail: fmt.Sprintf("the region supports protocol %d to %d (software %s), but this centre supports %d to %d (software %s)",
 				theirs.Min, theirs.Max, theirs.Software, ours.Min, ours.Max, ours.Software),
 			Remedy: "upgrade the older side",
 		}
 	case h.Region != ss.who.Region || ss.who.Node != "" && h.Node != ss.who.Node:
 		return &Refused{
 			Code:   CodeRegionMismatch,
-			Detail: fmt.Sprintf("the hello names %s, the certificate %s", identity.Node(h.Region, h.Node), ss.who),
+			Detail: fmt.Sprintf("the node identifies itself as %s, but its certificate was issued to %s", identity.Node(h.Region, h.Node), ss.who),
 			Remedy: "give the node the certificate that was issued for it",
 		}
 	}
@@ -178,8 +178,8 @@ func (ss *serverSession) receive() error {
 		case *pb.Up_Wanted:
 			if !ss.wanted.add(wantedFromWire(m.Wanted)) {
 				ss.refuse(&Refused{
-					Code: CodeProtocol, Detail: fmt.Sprintf("more than %d wanted totals wait", ss.srv.cfg.MaxWanted),
-					Remedy: "connect again; they are sent anew",
+					Code: CodeProtocol, Detail: fmt.Sprintf("more than %d lease requests are queued", ss.srv.cfg.MaxWanted),
+					Remedy: "reconnect; they will be sent again",
 				})
 			}
 		case *pb.Up_Heads:
@@ -195,7 +195,7 @@ func (ss *serverSession) receive() error {
 			ss.applied <- h.FeedVersion
 			ss.srv.sink.Health(ss.ctx, ss.region, h)
 		default:
-			ss.refuse(&Refused{Code: CodeProtocol, Detail: fmt.Sprintf("%T in the stream", m), Remedy: "upgrade the region's software"})
+			ss.refuse(&Refused{Code: CodeProtocol, Detail: fmt.Sprintf("unexpected %T in the stream", m), Remedy: "upgrade the region's software"})
 		}
 	}
 }
@@ -208,7 +208,7 @@ func (ss *serverSession) take(b Batch) {
 	if n == 0 || n > cfg.MaxEntries || n > 1 && b.Bytes() > cfg.MaxBytes {
 		ss.refuse(&Refused{
 			Code:   CodeProtocol,
-			Detail: fmt.Sprintf("batch of %d entries, %d bytes; 1 to %d entries and %d bytes are allowed", n, b.Bytes(), cfg.MaxEntries, cfg.MaxBytes),
+			Detail: fmt.Sprintf("the batch has %d entries and %d bytes; the limit is 1 to %d entries and %d bytes", n, b.Bytes(), cfg.MaxEntries, cfg.MaxBytes),
 			Remedy: "lower the region's batch limits",
 		})
 		return
@@ -218,7 +218,7 @@ func (ss *serverSession) take(b Batch) {
 	case ss.batches <- b:
 	default:
 		ss.refuse(&Refused{
-			Code: CodeProtocol, Detail: fmt.Sprintf("more than %d unacknowledged batches", cfg.Credit), Remedy: "honour the credit",
+			Code: CodeProtocol, Detail: fmt.Sprintf("more than %d unacknowledged batches", cfg.Credit), Remedy: "wait for acknowledgements before sending more batches",
 		})
 	}
 }
