@@ -58,7 +58,7 @@ func (c *Config) Validate() error {
 	need(c.Subscribers >= 20 && c.Subscribers <= 1_000_000, "--subscribers is %d: use 20 to 1000000", c.Subscribers)
 	need(c.PhaseSeconds >= 1 && c.PhaseSeconds <= 3600, "--phase-seconds is %d: use 1 to 3600", c.PhaseSeconds)
 	need(c.Sessions >= 1 && c.Sessions <= 20_000, "--sessions is %d: use 1 to 20000", c.Sessions)
-	need(!c.NoStory || c.Report == "", "--report needs the story: leave --no-story out")
+	need(!c.NoStory || c.Report == "", "--report needs the scenario: omit --no-story")
 	layout := plant.Layout{Dir: "any", Network: cmp.Or(c.Network, plant.DefaultNetwork), Nodes: cmp.Or(c.Nodes, plant.DefaultNodes)}
 	if err := layout.Validate(); err != nil {
 		faults = append(faults, err)
@@ -90,7 +90,7 @@ func Run(ctx context.Context, cfg Config) (err error) {
 	temporary := cfg.Dir == ""
 	if temporary {
 		if d.cfg.Dir, err = os.MkdirTemp("", "meridian-demo-"); err != nil {
-			return exitcode.Missing("make a temporary directory: %w: name one by --dir", err)
+			return exitcode.Missing("make a temporary directory: %w: choose one with --dir", err)
 		}
 	}
 	if d.cfg.Witness == "" {
@@ -113,7 +113,7 @@ func (d *demo) run(ctx context.Context) error {
 		return classify(err, exitcode.Unreachable)
 	}
 	if d.cfg.NoStory {
-		d.out.line("no story was asked for")
+		d.out.line("the scenario is skipped (--no-story)")
 	} else if err := d.story(ctx); err != nil {
 		return classify(err, exitcode.Failed)
 	}
@@ -153,7 +153,7 @@ func (d *demo) stop() error {
 	if d.witness != nil {
 		faults = append(faults, d.witness.Close())
 	}
-	d.out.line("stopping: nodes, centre, store")
+	d.out.line("stopping: nodes, centre, database")
 	if err := d.plant.Close(); err != nil {
 		faults = append(faults, exitcode.Check("stop: %w", err))
 	}

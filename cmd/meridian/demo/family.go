@@ -87,9 +87,9 @@ func (d *demo) familyJoins(ctx context.Context) error {
 			}
 		}
 		if bundles != 2 || given != familyPool || spent != 2*familyFee {
-			return fmt.Errorf("the region gave the family %d bundles and a pool of %d octets and charged it %d micro-units: 2, %d and %d are its offering's", bundles, given, spent, familyPool, 2*familyFee)
+			return fmt.Errorf("the region allocated %d bundles and a pool of %d bytes to the family and charged %d micro-units: the offering requires 2, %d and %d", bundles, given, spent, familyPool, 2*familyFee)
 		}
-		d.out.line("  a family of two lines: each was given a bundle of 10 MB, both a pool of 4 MB (2 MB for each at most); two fees of 10.00 cost 5.00 each by a promotion")
+		d.out.line("  a family with two lines: each has a 10 MB bundle, and they share a 4 MB pool (at most 2 MB each); a promotion halves both fees from 10.00 to 5.00")
 		return nil
 	})
 }
@@ -177,10 +177,10 @@ func (d *demo) familyVisit(ctx context.Context, nas *radtest.NAS, l *familyLine,
 	select {
 	case got := <-slowed:
 		if got.UpBps != slowBps || got.DownBps != slowBps {
-			return fmt.Errorf("the NAS was told %d bit/s up and %d down: %d is the slow profile's", got.UpBps, got.DownBps, slowBps)
+			return fmt.Errorf("the NAS was sent %d bit/s up and %d down, but the slow profile has %d", got.UpBps, got.DownBps, slowBps)
 		}
 	case <-wait.Done():
-		return fmt.Errorf("the bundle is used up and the NAS was told of no other speed: %w", wait.Err())
+		return fmt.Errorf("the bundle is used up, but the NAS was not sent a new speed: %w", wait.Err())
 	}
 	l.throttled = time.Now()
 	l.counted = l.octets[len(l.octets)-1] + slowOctets
@@ -207,18 +207,18 @@ func (d *demo) familyPaid(ctx context.Context) error {
 		switch {
 		case v.Allowance == "":
 		case v.Subscription != "" && v.Available != 0:
-			return fmt.Errorf("%d octets of the bundle of %s are left: the pool pays after it", v.Available, v.Subscription)
+			return fmt.Errorf("%d bytes of the bundle of %s are left, but the pool may be used only after the bundle", v.Available, v.Subscription)
 		case v.Subscription == "":
 			if v.Available != familyPool-total || len(v.Children) != len(want) {
-				return fmt.Errorf("%d octets of the pool are left after %v: %d must be", v.Available, v.Children, familyPool-total)
+				return fmt.Errorf("%d bytes of the pool are left after %v, expected %d", v.Available, v.Children, familyPool-total)
 			}
 			for _, c := range v.Children {
 				if c.Used != want[c.Subscription] {
-					return fmt.Errorf("the pool paid %d octets for %s: %d must be", c.Used, c.Subscription, want[c.Subscription])
+					return fmt.Errorf("the pool covered %d bytes for %s, expected %d", c.Used, c.Subscription, want[c.Subscription])
 				}
-				d.out.line("  the family's pool paid %d octets for %s", c.Used, c.Subscription)
+				d.out.line("  the family's pool covered %d bytes for %s", c.Used, c.Subscription)
 			}
-			d.out.line("  and has %d octets left", v.Available)
+			d.out.line("  and has %d bytes left", v.Available)
 		}
 	}
 	return nil
@@ -237,7 +237,7 @@ func (d *demo) familyStatement(ctx context.Context) error {
 		}
 	}
 	if notices != len(d.family.lines) {
-		return fmt.Errorf("the statement of %s has %d notices: %d lines used four fifths of their bundles", s.Account, notices, len(d.family.lines))
+		return fmt.Errorf("the statement of %s has %d notices, but %d lines used four fifths of their bundles", s.Account, notices, len(d.family.lines))
 	}
 	return d.printStatement(&s)
 }

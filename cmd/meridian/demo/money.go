@@ -44,7 +44,7 @@ func (d *demo) payments(ctx context.Context) error {
 		if left == 0 {
 			spent++
 		}
-		p := apiclient.Deposit{Account: who.Account(), Amount: paymentAmount, Currency: plant.Currency, Method: "bank", Reference: "paid while the region is cut off"}
+		p := apiclient.Deposit{Account: who.Account(), Amount: paymentAmount, Currency: plant.Currency, Method: "bank", Reference: "paid while the region is offline"}
 		key := fmt.Sprintf("demo-%d-pay-%s", run, who.Account())
 		if err := d.plant.Centre.Deposit(ctx, key, p); err != nil {
 			return err
@@ -56,7 +56,7 @@ func (d *demo) payments(ctx context.Context) error {
 		}
 		d.paid = append(d.paid, payment{who: who, before: granted, amount: amount})
 	}
-	d.out.line("  of %d accounts that had next to nothing, %d are spent to the last micro-unit and none below", len(d.paid), spent)
+	d.out.line("  of %d accounts with a tiny balance, %d reached exactly zero and none went below", len(d.paid), spent)
 	return nil
 }
 
@@ -112,7 +112,7 @@ func repriced(sheet, price string) (string, error) {
 	const of = "price: %s per GB"
 	before := fmt.Sprintf(of, priceInFile)
 	if n := strings.Count(sheet, before); n != 1 {
-		return "", fmt.Errorf("the sheet of %s has %q %d times: it must have it once", plant.OfferingPrepaid, before, n)
+		return "", fmt.Errorf("the catalog file of %s has %q %d times, expected once", plant.OfferingPrepaid, before, n)
 	}
 	return strings.Replace(sheet, before, fmt.Sprintf(of, price), 1), nil
 }
@@ -134,7 +134,7 @@ func (d *demo) accountsAddUp(ctx context.Context) error {
 			return err
 		}
 	}
-	d.out.line("  all %d payments of the outage have reached the edge, each once", len(d.paid))
+	d.out.line("  all %d payments made during the outage reached the region, each exactly once", len(d.paid))
 	s, err := d.tellingStatement(ctx)
 	if err != nil {
 		return err
@@ -179,7 +179,7 @@ func (d *demo) printStatement(s *apiclient.Statement) error {
 		d.out.line("    %s  %-34s %14s", l.At.UTC().Format("15:04:05"), l.Words(), l.Amount)
 	}
 	d.out.line("    %-44s %14s", "credits", s.Credits)
-	d.out.line("    %-44s %14s", "charges, to be taken off", s.Charges)
+	d.out.line("    %-44s %14s", "charges", s.Charges)
 	d.out.line("    %-44s %14s", "closing", s.Closing)
 	if err := s.AddsUp(); err != nil {
 		return err

@@ -33,10 +33,10 @@ func (d *demo) story(ctx context.Context) error {
 		during     func(context.Context) error
 	}{
 		{phaseOnline, "subscribers log in and use the service", d.familyJoins},
-		{verify.PhaseLinkCut, "the link is a black hole; the centre lives, takes payments and changes a price", d.linkCut},
+		{verify.PhaseLinkCut, "the link is down; the centre keeps taking payments and changes a price", d.linkCut},
 		{verify.PhaseCentreKilled, "the centre is killed too", d.centreKilled},
-		{verify.PhaseLeaderKilled, "the leader is killed in mid-traffic, later started again", d.leaderKilled},
-		{phaseDrained, "centre and link are back; traffic goes on, then ends", d.drained},
+		{verify.PhaseLeaderKilled, "the leader is killed during traffic and restarted later", d.leaderKilled},
+		{phaseDrained, "the centre and the link are back; traffic continues, then ends", d.drained},
 	} {
 		if err := d.phase(ctx, p.name, p.what, p.during); err != nil {
 			return fmt.Errorf("phase %s: %w", p.name, err)
@@ -58,7 +58,7 @@ func (d *demo) phase(ctx context.Context, name, what string, during func(context
 	before, began := d.traffic.Counters(), time.Now()
 	stop := d.out.watch(func() string {
 		c := d.traffic.Counters().Minus(before)
-		return fmt.Sprintf("  %5.1f s  auth %d ok %d rejected  acct %d acked %d given up%s", time.Since(began).Seconds(), c.AuthOK, c.AuthReject, c.AcctAcked, c.AcctTimeouts, d.regionLine(ctx))
+		return fmt.Sprintf("  %5.1f s  auth %d ok %d rejected  acct %d acked %d timed out%s", time.Since(began).Seconds(), c.AuthOK, c.AuthReject, c.AcctAcked, c.AcctTimeouts, d.regionLine(ctx))
 	})
 	var err error
 	if during != nil {
@@ -74,7 +74,7 @@ func (d *demo) phase(ctx context.Context, name, what string, during func(context
 	took, c := time.Since(began), d.traffic.Counters().Minus(before)
 	p := newPhase(name, took, c)
 	d.report.Phases = append(d.report.Phases, p)
-	d.out.line("  %.1f s: %d logins (%.0f/s, %d rejected), %d reports acknowledged (%.0f/s, %d given up), %d at their limit, %d disconnected, %d fail-overs",
+	d.out.line("  %.1f s: %d logins (%.0f/s, %d rejected), %d accounting requests acknowledged (%.0f/s, %d timed out), %d at their limit, %d disconnected, %d fail-overs",
 		p.Seconds, p.AuthOK, p.AuthPerS, p.AuthReject, p.AcctAcked, p.AcctPerS, p.AcctTimeouts, c.LimitStops, c.Disconnected, c.Failovers)
 	return errors.Join(err, d.traffic.Err())
 }
@@ -88,7 +88,7 @@ func (d *demo) regionLine(ctx context.Context) string {
 			return fmt.Sprintf("  [%s leads, %s, backlog %d, %d online]", s.Node, s.Mode, s.Backlog, s.Live.Open)
 		}
 	}
-	return "  [no leader answers]"
+	return "  [no leader responds]"
 }
 
 func pause(ctx context.Context, d time.Duration) error {
@@ -230,7 +230,7 @@ func (d *demo) drained(ctx context.Context) error {
 		return err
 	}
 	d.report.DrainSeconds = round(time.Since(began).Seconds())
-	d.out.line("  %d entries drained in %.2f s", at.Seq-at.Acked, d.report.DrainSeconds)
+	d.out.line("  a backlog of %d entries reached the centre in %.2f s", at.Seq-at.Acked, d.report.DrainSeconds)
 	return d.plant.FeedApplied(ctx)
 }
 

@@ -25,8 +25,8 @@ func (d *demo) setUp(ctx context.Context) error {
 		return exitcode.Misuse("%w", err)
 	}
 	d.plant = p
-	d.out.line("Meridian %s in %s: store, centre, %d edge nodes, each a process of its own", d.cfg.Version, p.Dir, p.State.Nodes)
-	err = d.step("store", func() (string, error) {
+	d.out.line("Meridian %s in %s: database, centre and %d edge nodes, each in its own process", d.cfg.Version, p.Dir, p.State.Nodes)
+	err = d.step("database", func() (string, error) {
 		err := p.StartStore(ctx)
 		return p.StoreKind(), err
 	})
@@ -47,7 +47,7 @@ func (d *demo) setUp(ctx context.Context) error {
 			}
 			return "every node has every subscriber; leases are granted", p.Founded()
 		}),
-		d.step("periods", func() (string, error) { return "the edge has charged the flat rates", p.PeriodsPaid(ctx) }),
+		d.step("periods", func() (string, error) { return "the region has charged the flat-rate fees", p.PeriodsPaid(ctx) }),
 	)
 }
 

@@ -25,7 +25,7 @@ func (d *demo) audit(ctx context.Context) error {
 		return err
 	}
 	defer books.Close()
-	d.out.line("verify: books, ledgers, replicas and witness are compared")
+	d.out.line("verify: comparing the general ledger, the region's ledger, the replicas and the clients' records")
 	stop := d.out.watch(func() string { return "  reading …" })
 	result, err := books.Run(ctx, audit.Live(d.plant.Nodes), w, d.cfg.Logger)
 	stop()
@@ -52,22 +52,22 @@ func (d *demo) tellOverrun(reports []verify.EdgeReport) {
 		return
 	}
 	r := &reports[0]
-	d.out.line("overrun by NAS that ignore limits: %s %s in all, %s at worst, bound %s",
+	d.out.line("overrun by NAS that ignore limits: %s %s in total, at most %s in one session, bound %s",
 		money.Amount(r.OverrunSum), plant.Currency, money.Amount(r.OverrunWorst), money.Amount(r.OverrunBound))
 }
 
 // verdict is the story's outcome: an error when something that must hold did not.
 func (d *demo) verdict() error {
 	r := &d.report
-	d.out.line("%d accounting reports were acknowledged: %d sessions lost any, %d were charged twice; %d ledger entries; %.0f s",
+	d.out.line("%d accounting requests were acknowledged: %d sessions lost usage, %d were charged twice; %d ledger entries; %.0f s",
 		r.AcctAcknowledged, r.AcctLost, r.ChargedTwice, r.Entries, r.Seconds)
 	for _, f := range r.Verify {
 		if !f.OK {
-			return exitcode.Check("%s is broken: %s", f.ID, f.Detail)
+			return exitcode.Check("check %s failed: %s", f.ID, f.Detail)
 		}
 	}
 	if r.AcctLost > 0 || r.ChargedTwice > 0 {
-		return exitcode.Check("%d sessions lost acknowledged reports, %d were charged twice: compare %s with the ledger", r.AcctLost, r.ChargedTwice, d.cfg.Witness)
+		return exitcode.Check("%d sessions lost acknowledged usage, %d were charged twice: compare %s with the ledger", r.AcctLost, r.ChargedTwice, d.cfg.Witness)
 	}
 	return nil
 }
