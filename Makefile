@@ -34,7 +34,7 @@ BUILDERS_PATTERN := ^$(MODULE)/internal/(acceptance|chaos|sim/mutation)$$
 # What `make test-deep` runs and `make test` leaves out: whole packages, and long
 # tests of other packages by name.
 DEEP_PACKAGES := $(MODULE)/internal/(chaos|sim|sim/mutation)
-DEEP_TESTS    := TestKillAllNodes20|TestLostRegionIsReconciled|TestRollingUpgrade
+DEEP_TESTS    := TestKillAllNodes20|TestLostRegionIsReconciled|TestRollingUpgrade|TestDebianPackage|TestInstallFromClone
 DEEP_REQUIRED := ^$(DEEP_PACKAGES) | ($(DEEP_TESTS))(/|$$)
 
 # Packages whose tests take longest begin first, so that none is left alone at the end.
@@ -42,7 +42,7 @@ LONGEST_PATTERN := ^$(MODULE)/(central/cockroach|cmd/meridian|edge|edge/store|in
 
 GO_DIRS := $(wildcard cmd central edge replication radius proto ops internal)
 
-.PHONY: help setup build demo test test-deep test-cockroach test-upgrade bench sim soak chaos lint fmt proto clean
+.PHONY: help setup build install uninstall deb demo test test-deep test-cockroach test-upgrade bench sim soak chaos lint fmt proto clean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-16s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -53,6 +53,15 @@ setup: ## install what is missing on this machine (root or sudo for that step on
 build: ## build bin/meridian
 	@mkdir -p bin
 	$(GO) build -o bin/meridian ./cmd/meridian
+
+install: ## install the program, completion and manual, and PostgreSQL if missing (PREFIX=/usr/local, DESTDIR, POSTGRESQL=no)
+	@GO="$(GO)" ops/package.sh install
+
+uninstall: ## remove what make install copied; data stays (PREFIX, DESTDIR)
+	@ops/package.sh uninstall
+
+deb: ## build a Debian package with systemd units (DEB_DIR=bin, VERSION)
+	@GO="$(GO)" ops/package.sh deb
 
 demo: setup build ## run the whole system on this machine (DEMO_ARGS="--once --report FILE")
 	bin/meridian demo $(DEMO_ARGS)

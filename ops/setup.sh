@@ -6,7 +6,7 @@
 #
 # PostgreSQL is installed for its programs alone: Meridian starts private
 # servers from them. The distribution's own cluster is neither created nor
-# started.
+# started. With --runtime, nothing else is installed: that is all `meridian up` needs.
 set -euo pipefail
 
 fail() {
@@ -27,28 +27,31 @@ found() {
 	return 1
 }
 
-for tool in go gcc git; do
-	found "$tool" || fail "$tool was not found in PATH." \
-		"Install it: Go 1.26 or newer from https://go.dev/dl/, gcc and git by: apt-get install -y gcc libc6-dev git"
-done
-
 shopt -s nullglob
 missing=()
-found /usr/lib/postgresql/*/bin/initdb initdb || missing+=(postgresql)
-found radclient || missing+=(freeradius-utils)
-found ip /usr/sbin/ip /sbin/ip || missing+=(iproute2)
-found nft /usr/sbin/nft /sbin/nft || missing+=(nftables)
-found openvpn /usr/sbin/openvpn || missing+=(openvpn)
-[[ -e /usr/lib/openvpn/radiusplugin.so ]] || missing+=(openvpn-auth-radius)
-# promtool is one program of a package whose server is not wanted here.
 want_promtool=
-found promtool || want_promtool=1
+needed="initdb and postgres"
+found /usr/lib/postgresql/*/bin/initdb initdb || missing+=(postgresql)
+if [[ ${1:-} != --runtime ]]; then
+	for tool in go gcc git; do
+		found "$tool" || fail "$tool was not found in PATH." \
+			"Install it: Go 1.26 or newer from https://go.dev/dl/, gcc and git by: apt-get install -y gcc libc6-dev git"
+	done
+	needed+=", radclient, ip, nft, openvpn with its RADIUS plugin, and promtool"
+	found radclient || missing+=(freeradius-utils)
+	found ip /usr/sbin/ip /sbin/ip || missing+=(iproute2)
+	found nft /usr/sbin/nft /sbin/nft || missing+=(nftables)
+	found openvpn /usr/sbin/openvpn || missing+=(openvpn)
+	[[ -e /usr/lib/openvpn/radiusplugin.so ]] || missing+=(openvpn-auth-radius)
+	# promtool is one program of a package whose server is not wanted here.
+	found promtool || want_promtool=1
+fi
 ((${#missing[@]})) || [[ $want_promtool ]] || exit 0
 
 wanted="${missing[*]}${want_promtool:+ promtool}"
-command_line="ops/setup.sh"
+command_line="ops/setup.sh${1:+ $1}"
 found apt-get || fail "missing: $wanted; this is not a Debian system." \
-	"Install what provides initdb and postgres, radclient, ip, nft, openvpn with its RADIUS plugin, and promtool."
+	"Install what provides $needed."
 
 as_root=()
 if ((EUID != 0)); then
