@@ -56,7 +56,7 @@ func TestNodeStartsWithoutItsBookOfHeads(t *testing.T) {
 			t.Error(err)
 		}
 	}()
-	if err := look(n, "ledger_healed"); err == nil || !strings.Contains(err.Error(), "the book of signed heads") {
+	if err := look(n, "ledger_healed"); err == nil || !strings.Contains(err.Error(), "the checkpoint file") {
 		t.Errorf("the alarm says %v", err)
 	}
 	if err := look(n, "ledger_healed"); err != nil {

@@ -90,7 +90,7 @@ func TestOperatorCallsAreLogged(t *testing.T) {
 	}{
 		{"PUT", "/v1/policy", `{"CutAge":77}`, http.StatusOK, []string{`"outcome":"done"`, `"CutAge":77`, `"before":{`}},
 		{"PUT", "/v1/policy", `{"CutAge":78}`, http.StatusOK, []string{`"before":{`, `"CutAge":77`, `"CutAge":78`}},
-		{"POST", "/v1/members", `{"id":"north-9","raft":""}`, http.StatusNotFound, []string{"no node north-9 is seen", `"id":"north-9"`, cfg.Node + " (voter)"}},
+		{"POST", "/v1/members", `{"id":"north-9","raft":""}`, http.StatusNotFound, []string{"no node north-9 was found", `"id":"north-9"`, cfg.Node + " (voter)"}},
 		{"DELETE", "/v1/members/north-8", "", http.StatusNotFound, []string{`"asked":"north-8"`, "is not a member"}},
 		{"POST", "/v1/transfer", `{"to":"north-7"}`, http.StatusNotFound, []string{"is not a voter", `"to":"north-7"`}},
 		{"POST", "/v1/audit", "", http.StatusOK, []string{`"outcome":"done"`}},

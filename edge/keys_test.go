@@ -136,7 +136,7 @@ func TestRegionRotatesItsKey(t *testing.T) {
 		})
 	}
 	r.goesOn(tr, "the rotation")
-	refusedAs(t, r.nodes[0].RotateKey(t.Context()), "no_new_key", "key, 2, seals already")
+	refusedAs(t, r.nodes[0].RotateKey(t.Context()), "no_new_key", "key, 2, is already the active key")
 
 	if s := r.nodes[0].Status(); s.DataKey != 2 || s.OldestDataKey < 1 {
 		t.Fatalf("status: seals with %d, needs %d", s.DataKey, s.OldestDataKey)

@@ -437,7 +437,7 @@ func TestSettlingJudges(t *testing.T) {
 		start Start
 		says  string
 	}{
-		"alone":                          {[]forward.Status{own}, Resume, "north-2, north-3 do not answer"},
+		"alone":                          {[]forward.Status{own}, Resume, "north-2, north-3 did not respond"},
 		"all there":                      {[]forward.Status{own, two.status(), three.status()}, Found, ""},
 		"other peers":                    {[]forward.Status{own, two.status(), odd.status()}, Resume, "same peers in the configuration of north-3"},
 		"another founded with this life": {[]forward.Status{own, founded}, Found, ""},
