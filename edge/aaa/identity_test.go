@@ -73,6 +73,8 @@ func TestSessionIsOneWhateverItsTimes(t *testing.T) {
 			sleep 60; interim user=ann id=a time=120 out=2MB; online ann 1; stop user=ann id=a time=120 out=10MB` + once},
 		{"a repeated Stop without session time adds no time", "generic", `subscriber ann minutes 20; login user=ann; start user=ann id=a; sleep 60; stop user=ann id=a
 			sleep 20; stop user=ann id=a; charged ann 0.06`},
+		{"hours without session time by a clock that is behind", "generic", `subscriber ann minutes 20; login user=ann; start user=ann id=a clock=-3600; sleep 3000
+			interim user=ann id=a clock=-3600; sleep 3000; stop user=ann id=a clock=-3600; charged ann 6`},
 		{"a flat rate at a NAS whose clock is behind", "generic", "subscriber ann flat 0; login user=ann; start user=ann id=a clock=-3000000 delay=0; online ann 1"},
 		{"an old request without a login is not of now", "generic", "stop user=ann id=a clock=-3000000 delay=0 time=5 out=1MB; quarantined 1; charged ann 0"},
 		{"nor is one with a long delay", "generic", "login user=ann; stop user=ann id=a clock=-3000000 delay=3000000 time=5 out=1MB; quarantined 1; charged ann 0"},

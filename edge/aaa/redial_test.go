@@ -28,6 +28,10 @@ func TestRedial(t *testing.T) {
 		{"re-authentication with the session id", "generic coa", first + "login user=ann id=a mac=02:00:00:00:00:0a port=1; online ann 1; held ann 0.05; disconnects - 0"},
 		{"re-authentication without it", "generic coa", "subscriber ann prepaid-volume 0.05;" + first + `login user=ann mac=02:00:00:00:00:0a port=1; sleep 50
 			interim user=ann id=a time=60 out=1MB; online ann 1; owes ann 0; disconnects - 0`},
+		{"the last money pays for the old session's late Stop", "generic coa", "subscriber ann prepaid-volume 0.05;" + first + `login user=ann mac=02:00:00:00:00:0a port=2
+			stop user=ann id=a time=10 out=5MB; owes ann 0; start user=ann id=b port=2; held ann 0.04; limit 20MB 21MB`},
+		{"also after the new Start", "generic coa", "subscriber ann prepaid-volume 0.05;" + first + `login user=ann mac=02:00:00:00:00:0a port=2; start user=ann id=b port=2
+			stop user=ann id=a time=10 out=5MB; owes ann 0; sleep 60; interim user=ann id=b time=60; held ann 0.04; limit 20MB 21MB`},
 		{"a dead session holds all the money", "generic", "subscriber ann two 0.05;" + first + "login user=ann mac=02:00:00:00:00:0a port=2; limit 25MB 26MB"},
 		{"a dead session does not keep a second device out", "generic coa", "subscriber ann two 20;" + first + `login user=ann mac=02:00:00:00:00:0a port=2
 			start user=ann id=b mac=02:00:00:00:00:0a port=2; login user=ann mac=B port=3; disconnected a`},

@@ -151,8 +151,9 @@ func (s *State) report(sess *Session, nas *NAS, c *command.Accounting, r session
 	}
 	var left unpaid
 	if d.In != 0 || d.Out != 0 || d.Seconds != 0 {
-		if !sess.Open {
+		if !sess.Open && !sess.Final && c.Details.Present {
 			s.dropReauthentication(sess, c)
+			s.yieldTo(sess, d)
 		}
 		s.countNAS(nas, d)
 		left = s.use(sess, before.Event, d)

@@ -99,3 +99,16 @@ func TestStationKey(t *testing.T) {
 		}
 	}
 }
+
+// BenchmarkInterimWithDetails is BenchmarkInterim as edge/aaa proposes it.
+func BenchmarkInterimWithDetails(b *testing.B) {
+	r := newRegion(b, 900_000_000*eur, perGigabyte())
+	r.onlineNow("s1")
+	c := &command.Accounting{NAS: "nas", SessionID: "s1", Login: "u", Status: command.Interim, Giga: true, CallingStation: "aa", Details: dualStack()}
+	b.ReportAllocs()
+	for b.Loop() {
+		c.Seconds += 60
+		c.Event, c.Out = t0+c.Seconds, c.Out+10_000_000
+		r.s.Apply(c)
+	}
+}

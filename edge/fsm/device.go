@@ -12,6 +12,9 @@ func differ(a, b string) bool { return a != "" && b != "" && a != b }
 
 // otherNAS reports whether two requests from one source address come from different devices.
 func otherNAS(a, b *command.Attributes) bool {
+	if a == nil || b == nil {
+		return false
+	}
 	return differ(a.NASIdentifier, b.NASIdentifier) || differ(a.NASIP, b.NASIP) || differ(a.NASIPv6, b.NASIPv6)
 }
 
@@ -76,12 +79,12 @@ func bareName(name string) string {
 // place is where a login or a session is: its NAS, the device behind that address, and its line.
 type place struct {
 	nas    string
-	device *command.Attributes
+	device *command.Attributes // nil = not known
 	line
 }
 
 func (sess *Session) place() place {
-	p := place{nas: sess.Key.NAS, device: &command.Attributes{}, line: line{sess.CallingStation, sess.NASPort}}
+	p := place{nas: sess.Key.NAS, line: line{sess.CallingStation, sess.NASPort}}
 	if sess.details != nil {
 		p.device = &sess.details.Attributes
 	}
@@ -98,7 +101,7 @@ func (sess *Session) loginPlace() place {
 }
 
 func (r *Reservation) place() place {
-	p := place{nas: r.NAS, device: &command.Attributes{}, line: line{r.CallingStation, r.NASPort}}
+	p := place{nas: r.NAS, line: line{r.CallingStation, r.NASPort}}
 	if r.details != nil {
 		p.device = &r.details.Attributes
 	}

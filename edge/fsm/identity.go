@@ -68,7 +68,7 @@ func (s *State) locate(c *command.Accounting, r session.Report) (best *Session, 
 	most, nearest := -1, int64(0)
 	dated = r
 	for sess := s.bySessionID.first(c.NAS, c.SessionID); sess != nil; sess = sess.later {
-		x, away, ok := sess.dates(c, r)
+		x, away, ok := s.dates(sess, c, r)
 		if !ok {
 			continue
 		}
@@ -88,9 +88,13 @@ func (s *State) locate(c *command.Accounting, r session.Report) (best *Session, 
 
 // dates converts a report to the session's dates, and tells how far from the session's start it says it began. The
 // NAS's clock may have been set right since the skew was measured.
-func (sess *Session) dates(c *command.Accounting, r session.Report) (dated session.Report, away int64, ok bool) {
+func (s *State) dates(sess *Session, c *command.Accounting, r session.Report) (dated session.Report, away int64, ok bool) {
 	start := sess.Key.Start
-	if skew := sess.skew(); c.Details.Dated && abs(r.Start()-skew-start) < abs(r.Start()-start) {
+	off := r.Start() - start
+	if r.Seconds < 0 {
+		off = r.Event - sess.Meter.Event - (s.arrived(c) - sess.Seen)
+	}
+	if skew := sess.skew(); c.Details.Dated && abs(off-skew) < abs(off) {
 		r.Event -= skew
 	}
 	away = abs(r.Start() - start)

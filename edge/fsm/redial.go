@@ -7,6 +7,7 @@ import (
 	"meridian/edge/command"
 	"meridian/edge/session"
 	"meridian/internal/charging"
+	"meridian/internal/tariff"
 )
 
 // Seconds after which a reservation that no session has adopted yields to another login of the subscription.
@@ -261,7 +262,7 @@ func (s *State) comeBack(sess *Session, c *command.Accounting, d session.Delta) 
 // re-authentication, and its money is needed for the session's usage.
 func (s *State) dropReauthentication(sess *Session, c *command.Accounting) {
 	sub := s.subscriptionOf(sess)
-	if sub == nil || !c.Details.Present || c.Status != command.Interim || sess.Final || s.forgotten(sess) {
+	if sub == nil || c.Status != command.Interim || s.forgotten(sess) {
 		return
 	}
 	o := s.inForce(sub, s.seconds()).of(sess.Service)
@@ -269,6 +270,37 @@ func (s *State) dropReauthentication(sess *Session, c *command.Accounting) {
 		if o != nil && !o.zoned && r.Service == o.aside() && r.SessionID == "" && r.place().agrees(sess.loginPlace()) {
 			s.dropReservation(r)
 			return
+		}
+	}
+}
+
+// yieldTo releases what the successors of a replaced session hold, if its late usage could not be paid otherwise. They
+// hold what is left at their next report.
+func (s *State) yieldTo(sess *Session, d session.Delta) {
+	sub := s.subscriptionOf(sess)
+	if sub == nil {
+		return
+	}
+	o := s.inForce(sub, s.seconds()).of(sess.Service)
+	if o == nil || !o.Metered() || o.zoned {
+		return
+	}
+	units := d.Seconds
+	if o.metersIn(tariff.Bytes) {
+		units = int64(min(d.In+d.Out, mostGrantedBytes))
+	}
+	if at, err := s.ahead(sess, sub, o); err != nil || s.affordable(sub, o, at, nil, units) >= units {
+		return
+	}
+	for _, x := range s.leftovers(sub, o, sess.loginPlace()) {
+		if r := x.reserved; r != nil && r.details != nil {
+			s.beforeReservation(r)
+			r.details.granted, r.Limit = r.told(), 0
+			s.releaseHold(&r.Hold, sub.Account)
+		} else if next := x.sess; next != nil && len(next.Hold) > 0 {
+			s.beforeSession(next)
+			next.extra().granted, next.Limit, next.HoldUntil = next.told(), 0, 0
+			s.releaseHold(&next.Hold, next.Account)
 		}
 	}
 }

@@ -27,7 +27,7 @@ func (s *State) applyServiceSession(nas *NAS, c *command.Accounting, r session.R
 		return res, false
 	case parent.details == nil || parent.details.via == "":
 	case parent.details.via == c.SessionID:
-		dated, _, _ := parent.dates(c, r)
+		dated, _, _ := s.dates(parent, c, r)
 		return s.report(parent, nas, &asParent, dated), true
 	case c.Status == command.Stop && !covers(parent.Meter, r):
 		s.quarantine(c, "a second service of a session that sends no accounting of its own")
@@ -54,7 +54,7 @@ func (s *State) parentOf(c *command.Accounting, r session.Report) (parent *Sessi
 		if s.affinity(sess, c, false) < 0 || !certain && !sess.place().agrees(placeOf(c)) {
 			continue
 		}
-		x, _, _ := sess.dates(c, r)
+		x, _, _ := s.dates(sess, c, r)
 		via := ""
 		if sess.details != nil {
 			via = sess.details.via
