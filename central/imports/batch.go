@@ -232,6 +232,14 @@ func (b *batch) offering(ctx context.Context, id string) (*tariff.Offering, erro
 	return b.offerings[id], nil
 }
 
+// offeringID returns the id that a cell means: "Home" is offering "home" unless "Home" exists too.
+func (b *batch) offeringID(ctx context.Context, cell string) (string, error) {
+	if o, err := b.offering(ctx, cell); o != nil || err != nil {
+		return cell, err
+	}
+	return strings.ToLower(cell), nil
+}
+
 // offeringRemedy says what to do about an unknown offering, and names the first published ones.
 func (b *batch) offeringRemedy(ctx context.Context) (string, error) {
 	const listed = 10

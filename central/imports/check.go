@@ -23,6 +23,9 @@ func (b *batch) add(ctx context.Context, i int, r *Row) error {
 	balance := b.checkFormats(&c, r)
 	existing, exists := b.logins[r.Login]
 	var err error
+	if r.Offering, err = b.offeringID(ctx, r.Offering); err != nil {
+		return err
+	}
 	switch {
 	case !exists:
 		err = b.checkNew(ctx, &c, r, balance)

@@ -145,8 +145,8 @@ func (s *Service) PrepareTx(ctx context.Context, tx store.Tx, rows []Row) (Resul
 	if err := b.load(ctx, rows); err != nil {
 		return Result{}, nil, err
 	}
-	for i := range rows {
-		if err := b.add(ctx, i, &rows[i]); err != nil {
+	for i, row := range rows { // a copy, which add may change
+		if err := b.add(ctx, i, &row); err != nil {
 			return Result{}, nil, err
 		}
 	}

@@ -21,7 +21,7 @@ func TestRepeatedImportAddsNothing(t *testing.T) {
 	rows := []imports.Row{row("ann", "12.50", withoutIDs), row("ben", "-3.20", withoutIDs), row("cy", "", withoutIDs), row("dee", "7")}
 	rows[3].Offering = "mistyped"
 	w.expect("3 new, 0 unchanged, EUR +12.50 -3.20, 3:offering", rows...)
-	rows[3].Offering = "prepaid"
+	rows[3].Offering = "Prepaid"
 	w.expect("1 new, 3 unchanged, EUR +7.00 -0.00", rows...)
 	w.expect("0 new, 4 unchanged", rows...)
 	w.expect("1 new, 1 unchanged, EUR +1.00 -0.00", row("eve", "1", withoutIDs), row("eve", "1", withoutIDs))

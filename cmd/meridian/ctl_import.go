@@ -106,7 +106,7 @@ func (c *ctl) importSubscribers(cmd *cobra.Command, file string, cfg importer.Co
 	const again = "run the command again: rows that are already there are skipped"
 	switch {
 	case err != nil:
-		return fmt.Errorf("%w\nthe rest of the file was not processed; %s", c.explain(err), again)
+		return fmt.Errorf("%w\nthe import is incomplete; %s", c.explain(err), again)
 	case summary.Refused > 0:
 		return exitcode.Check("%d of %d rows refused, the first on line %d (%s); correct them and %s",
 			summary.Refused, summary.Rows, summary.Errors[0].Line, summary.Errors[0].Message, again)
