@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"strings"
 	"time"
@@ -100,7 +99,7 @@ func (c *ctl) importSubscribers(cmd *cobra.Command, file string, cfg importer.Co
 	}
 	summary, err := importer.Run(ctx, cfg, table)
 	printTableWarnings(stderr, table.Warnings()[len(early):])
-	if printErr := printImportSummary(cmd.OutOrStdout(), stderr, summary); printErr != nil {
+	if printErr := c.printImportSummary(cmd, summary); printErr != nil {
 		err = errors.Join(err, exitcode.Missing("print the summary: %w", printErr))
 	}
 	const again = "run the command again: rows that are already there are skipped"
@@ -133,16 +132,14 @@ func (c *ctl) importDefaults(ctx context.Context, client *apiclient.Client, cfg 
 	return err
 }
 
-// printImportSummary writes sentences for a person, and JSON to a pipe.
-func printImportSummary(stdout, stderr io.Writer, summary *importer.Summary) error {
-	if f, ok := stdout.(*os.File); ok {
-		if info, err := f.Stat(); err == nil && info.Mode()&os.ModeCharDevice != 0 {
-			_, err := fmt.Fprintln(stdout, summary)
-			return err
-		}
+// printImportSummary writes sentences for a person. For a program it writes JSON, and the sentences to standard error.
+func (c *ctl) printImportSummary(cmd *cobra.Command, summary *importer.Summary) error {
+	if c.tables(cmd) {
+		_, err := fmt.Fprintln(cmd.OutOrStdout(), summary)
+		return err
 	}
-	fmt.Fprintln(stderr, summary)
-	out := json.NewEncoder(stdout)
+	fmt.Fprintln(cmd.ErrOrStderr(), summary)
+	out := json.NewEncoder(cmd.OutOrStdout())
 	out.SetIndent("", "  ")
 	return out.Encode(summary)
 }
