@@ -69,14 +69,14 @@ func (c *ctl) importSubscribers(cmd *cobra.Command, file string, cfg importer.Co
 		if err != nil {
 			return exitcode.Misuse("%w", err)
 		}
-		defer f.Close()
+		defer func() { _ = f.Close() }()
 		in, cfg.File = f, file
 	}
 	table, err := tabular.Open(ctx, cfg.File, in, importer.Schema(), options)
 	if err != nil {
 		return exitcode.Check("%w", err)
 	}
-	defer table.Close()
+	defer func() { _ = table.Close() }()
 	client, err := c.client()
 	if err != nil {
 		return err
@@ -85,16 +85,16 @@ func (c *ctl) importSubscribers(cmd *cobra.Command, file string, cfg importer.Co
 		return err
 	}
 
-	fmt.Fprintf(stderr, "reading %s: %s\n", cfg.File, table.Format())
+	_, _ = fmt.Fprintf(stderr, "reading %s: %s\n", cfg.File, table.Format())
 	early := table.Warnings() // about the encoding and the columns: shown while there is time to stop
 	printTableWarnings(stderr, early)
 	lastProgress := time.Now()
 	cfg.Centre = client
-	cfg.Refused = func(e *tabular.Error) { fmt.Fprintln(stderr, e) }
+	cfg.Refused = func(e *tabular.Error) { _, _ = fmt.Fprintln(stderr, e) }
 	cfg.Progress = func(s *importer.Summary) {
 		if time.Since(lastProgress) >= importProgressEvery {
 			lastProgress = time.Now()
-			fmt.Fprintln(stderr, "so far", s.Counts())
+			_, _ = fmt.Fprintln(stderr, "so far", s.Counts())
 		}
 	}
 	summary, err := importer.Run(ctx, cfg, table)
@@ -138,7 +138,7 @@ func (c *ctl) printImportSummary(cmd *cobra.Command, summary *importer.Summary) 
 		_, err := fmt.Fprintln(cmd.OutOrStdout(), summary)
 		return err
 	}
-	fmt.Fprintln(cmd.ErrOrStderr(), summary)
+	_, _ = fmt.Fprintln(cmd.ErrOrStderr(), summary)
 	out := json.NewEncoder(cmd.OutOrStdout())
 	out.SetIndent("", "  ")
 	return out.Encode(summary)

@@ -80,10 +80,10 @@ func writeImportFile(name string, first, count int) error {
 		return err
 	}
 	w := bufio.NewWriter(f)
-	fmt.Fprintln(w, "name,login,password,offering,balance")
+	_, _ = fmt.Fprintln(w, "name,login,password,offering,balance") // Flush returns any write error
 	for n := first; n < first+count; n++ {
 		r := importRow(n)
-		fmt.Fprintf(w, "%s,%s,%s,%s,%s\n", r.Name, r.Login, r.Password, r.Offering, r.Balance)
+		_, _ = fmt.Fprintf(w, "%s,%s,%s,%s,%s\n", r.Name, r.Login, r.Password, r.Offering, r.Balance)
 	}
 	return errors.Join(w.Flush(), f.Close())
 }

@@ -56,7 +56,7 @@ func Run(ctx context.Context, cfg Config, table *tabular.Reader) (*Summary, erro
 	if err != nil {
 		return summary, exitcode.Missing("%w", err)
 	}
-	defer index.file.Close()
+	defer func() { _ = index.file.Close() }()
 
 	// The next batch is parsed while the centre stores this one. Batches go one at a time, since
 	// rows may depend on earlier rows and concurrent batches would conflict in the database.

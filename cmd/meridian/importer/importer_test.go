@@ -50,7 +50,7 @@ func run(ctx context.Context, cfg Config, text string) (summary *Summary, printe
 	if err != nil {
 		return nil, nil, err
 	}
-	defer table.Close()
+	defer func() { _ = table.Close() }()
 	cfg.File, cfg.Region, cfg.Currency = "f.csv", "main", "EUR"
 	cfg.Refused, cfg.Progress = func(e *tabular.Error) { printed = append(printed, e.Error()) }, func(*Summary) {}
 	summary, err = Run(ctx, cfg, table)
@@ -158,7 +158,7 @@ func TestSeenKeepsFirstLinesWhileItGrows(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer s.file.Close()
+	defer func() { _ = s.file.Close() }()
 	const keys = 5000
 	for i := range 2 * keys {
 		if first, err := s.add(fmt.Sprint(i%keys), i+1); err != nil || first != max(i+1-keys, 0) {
