@@ -37,7 +37,7 @@ func (c *ctl) imports() *cobra.Command {
 		Example: "  printf 'name,login,password,offering,balance\\nBo Berg,bo,secret,prepaid-volume,10.00\\n' > subscribers.csv\n" +
 			"  meridian ctl import subscribers subscribers.csv --dir .demo --dry-run\n" +
 			"  meridian ctl import subscribers subscribers.csv --dir .demo",
-		RunE:    func(cmd *cobra.Command, args []string) error { return c.importSubscribers(cmd, args[0], cfg, options) },
+		RunE: func(cmd *cobra.Command, args []string) error { return c.importSubscribers(cmd, args[0], cfg, options) },
 	}
 	f := cmd.Flags()
 	f.BoolVar(&cfg.DryRun, "dry-run", false, "check the file against the centre and write nothing")
