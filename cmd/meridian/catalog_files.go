@@ -20,7 +20,7 @@ func readCatalogFile(file string) ([]byte, error) {
 	if err != nil {
 		return nil, exitcode.Misuse("catalog file: %w", err)
 	}
-	defer f.Close()
+	defer func() { _ = f.Close() }() // only read
 	data, err := io.ReadAll(io.LimitReader(f, sheet.MaxFileBytes+1))
 	if err != nil {
 		return nil, exitcode.Misuse("catalog file: %w", err)
@@ -38,7 +38,7 @@ func readPrefixTable(cmd *cobra.Command, file string, options *tabular.Options) 
 	if err != nil {
 		return sheet.PrefixTable{}, exitcode.Misuse("prefix table: %w", err)
 	}
-	defer f.Close()
+	defer func() { _ = f.Close() }() // only read
 	table, faults := sheet.ReadPrefixTable(cmd.Context(), file, f, options)
 	if len(faults) > 0 {
 		return table, faulty(file, faults)
