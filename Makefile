@@ -42,7 +42,7 @@ LONGEST_PATTERN := ^$(MODULE)/(central/cockroach|cmd/meridian|edge|edge/store|in
 
 GO_DIRS := $(wildcard cmd central edge replication radius proto ops internal)
 
-.PHONY: help setup build install uninstall deb demo test test-deep test-cockroach test-upgrade bench sim soak chaos lint fmt proto clean
+.PHONY: help setup build install uninstall deb demo test test-deep test-cockroach test-upgrade bench sim soak chaos lint fmt docs proto clean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-16s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -123,6 +123,10 @@ lint: ## check formatting, vet, layering and style
 
 fmt: ## format all Go files
 	gofmt -w $(GO_DIRS)
+
+docs: ## regenerate the pages in docs/reference from the code
+	$(GO) test ./cmd/meridian -run TestReference -update
+	$(GO) test -p 1 ./edge ./central -run MetricsAreDocumented -update
 
 proto: ## generate Go code from the .proto files
 	proto/generate.sh

@@ -154,7 +154,7 @@ func (s *Server) regionKeyMissing(context.Context) error {
 
 func (s *Server) certificateExpiring(context.Context) error {
 	if !s.certificateEnds().IsZero() && time.Until(s.certificateEnds()) < apicert.Warning {
-		return fmt.Errorf("the certificate expires at %s: issue a new one and restart this server", s.certificateEnds().UTC().Format(time.RFC3339))
+		return fmt.Errorf("the certificate expires at %s: fix the renewal error that meridian up prints, or issue a new one and restart this server", s.certificateEnds().UTC().Format(time.RFC3339))
 	}
 	return nil
 }

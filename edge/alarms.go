@@ -230,7 +230,7 @@ func (n *Node) clockSkew() error {
 
 func (n *Node) certificateExpiring() error {
 	if left := time.Until(n.certificateEnds()); left < apicert.Warning {
-		return fmt.Errorf("the certificate expires at %s: issue a new one and restart this node", n.certificateEnds().UTC().Format(time.RFC3339))
+		return fmt.Errorf("the certificate expires at %s: fix the renewal error that meridian up prints, or issue a new one and restart this node", n.certificateEnds().UTC().Format(time.RFC3339))
 	}
 	return nil
 }

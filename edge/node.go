@@ -131,14 +131,6 @@ func New(cfg Config) (_ *Node, err error) {
 	return n, n.openHTTP()
 }
 
-// certificateEnds is when the certificate in use expires. It moves with each renewal.
-func (n *Node) certificateEnds() time.Time {
-	if ends, renewed := n.cfg.Identity.RenewedUntil(); renewed {
-		return ends
-	}
-	return n.expires
-}
-
 // ErrNoState: the node's directory is empty and it was not told to found or join.
 var ErrNoState = errors.New("edge: no data in the node's directory")
 
