@@ -114,7 +114,8 @@ const (
 
 // cost says how unlikely the non-ASCII character r is between its neighbours.
 func (a alphabet) cost(before, r, after rune) float64 {
-	lower, cost := unicode.ToLower(r), 0.0
+	var cost float64
+	lower := unicode.ToLower(r)
 	switch {
 	case strings.ContainsRune("\u00a0«»–—‘’“”„…€£№°§·•،؛؟\u200e\u200f\u200cºª´®©™µ²³½×¿¡", r):
 		if unicode.IsLetter(before) && unicode.IsLetter(after) && !strings.ContainsRune("\u00a0’´–—\u200c", r) {

@@ -99,7 +99,7 @@ func (b *workbook) inspectPart(part *zip.File) error {
 	if err != nil {
 		return err
 	}
-	defer in.Close()
+	defer func() { _ = in.Close() }() // it was only read
 	decoder := xml.NewDecoder(in)
 	decoder.CharsetReader = b.file.CharsetReader
 	for inText := false; b.cancelled() == nil; {

@@ -110,7 +110,7 @@ func (s *source) scan(ctx context.Context, list string, rec record, each func(ok
 	if err != nil {
 		return s.stop(err)
 	}
-	defer r.Close()
+	defer func() { _ = r.Close() }() // it only removes temporary files
 	if s.needs != "" && !r.Has(s.needs) {
 		return nil
 	}
