@@ -94,7 +94,7 @@ func (v *verifyFlags) print(cmd *cobra.Command, result *audit.Result) error {
 	}
 	for _, f := range result.Findings {
 		if !f.OK {
-			return exitcode.Check("%s is broken: %s", f.ID, f.Detail)
+			return exitcode.Check("check %s failed: %s", f.ID, f.Detail)
 		}
 	}
 	return nil

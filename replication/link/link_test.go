@@ -361,7 +361,7 @@ func TestProtocolRules(t *testing.T) {
 	foreign.Cluster = "test"
 	s = openRaw(t, ca, "north", "n1", srv.addr)
 	s.hello(foreign)
-	if r := s.next().GetRefused(); Code(r.GetCode()) != CodeCluster || !strings.Contains(r.GetDetail(), `"test", this centre to ""`) || r.GetRemedy() == "" {
+	if r := s.next().GetRefused(); Code(r.GetCode()) != CodeCluster || !strings.Contains(r.GetDetail(), `"test", but this centre belongs to ""`) || r.GetRemedy() == "" {
 		t.Errorf("another cluster: %v", r)
 	}
 	if n := srv.Stats().Refusals; n[CodeCluster] != 1 || n[CodeVersion] != 1 {

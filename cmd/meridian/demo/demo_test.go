@@ -71,7 +71,7 @@ func TestVerdict(t *testing.T) {
 		want string // part of the error, empty for none
 	}{
 		{"all well", Report{Verify: good}, ""},
-		{"broken", Report{Verify: []verify.Finding{{ID: "V1", OK: true}, {ID: "V5", Detail: "entry 7 of north"}}}, "V5 is broken: entry 7 of north"},
+		{"broken", Report{Verify: []verify.Finding{{ID: "V1", OK: true}, {ID: "V5", Detail: "entry 7 of north"}}}, "check V5 failed: entry 7 of north"},
 		{"lost", Report{Verify: good, AcctLost: 2}, "2 sessions lost"},
 		{"twice", Report{Verify: good, ChargedTwice: 3}, "3 were charged twice"},
 	} {
