@@ -65,7 +65,7 @@ func (c *ctl) publish() *cobra.Command {
 		}
 		return c.print(cmd, answer, err)
 	}
-	return withoutFields(cmd, "hash")
+	return withoutFields(cmd, "hash action proposed_at decided_by decided_at")
 }
 
 // catalogText reads a catalog file, or standard input for "-".

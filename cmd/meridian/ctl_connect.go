@@ -49,7 +49,7 @@ func readDirectory(dir string) (directory, error) {
 		return d, nil
 	}
 	file := filepath.Join(dir, "client.json")
-	data, err := os.ReadFile(file)
+	data, err := os.ReadFile(file) //nolint:gosec // the user names their own file
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		demo, err := plant.LoadState(dir)
@@ -71,7 +71,7 @@ func readDirectory(dir string) (directory, error) {
 		d.CAFile = filepath.Join(dir, d.CAFile)
 	}
 	token := filepath.Join(dir, "keys", "admin.token")
-	if _, err := os.Stat(token); err == nil {
+	if _, err := os.Stat(token); err == nil { //nolint:gosec // the user names their own directory
 		d.tokenFile = token
 	}
 	return d, nil
@@ -122,7 +122,7 @@ func (c *ctl) findToken(d directory) (string, error) {
 			return "", nil // some routes of a node need none
 		}
 	}
-	data, err := os.ReadFile(file)
+	data, err := os.ReadFile(file) //nolint:gosec // the user names their own file
 	if err != nil {
 		return "", exitcode.Misuse("cannot read the token: %w", err)
 	}

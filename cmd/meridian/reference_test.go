@@ -143,9 +143,9 @@ func writeKeys(b *strings.Builder, prefix string, v reflect.Value) {
 		if tag.Get("min") != "" {
 			values = tag.Get("min") + " to " + tag.Get("max")
 		}
-		switch kind := value.Kind(); {
-		case kind == reflect.Struct || kind == reflect.Map:
-		case kind == reflect.Slice:
+		switch value.Kind() {
+		case reflect.Struct, reflect.Map:
+		case reflect.Slice:
 			values = strings.TrimSuffix("list of "+values, " of ")
 		default:
 			byDefault = markdownCode(strings.NewReplacer("h0m0s", "h", "m0s", "m").Replace(fmt.Sprint(value.Interface())))
