@@ -76,6 +76,9 @@ func testRegionGetsANewEpoch(t *testing.T, c *client) {
 		t.Errorf("before the new epoch: %v", was)
 	}
 	c.post(400, path, adminToken, `{"region":"north","reason":"once more"}`)
+	if again := c.post(201, path, adminToken, `{"region":"north","heir":"new","reason":"once more"}`); again["epoch"] != 2.0 || again["proposal"] != nil {
+		t.Errorf("a repeated request gave %v, want the epoch that is waiting", again)
+	}
 }
 
 // was is what the audit log has of a thing from before the decisions about it, which are in

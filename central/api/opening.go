@@ -47,6 +47,13 @@ func (a *API) newEpoch(ctx context.Context, tx store.Tx, r request) (outcome, er
 	if err != nil {
 		return outcome{}, err
 	}
+	if ok && o.Heir == heir {
+		// A repeated request must not end the epoch that still waits for this ledger.
+		region, err := a.Registry.GetTx(ctx, tx, "region", in.Region)
+		if waits := !region.Revoked && region.Seq == 0 && region.RaftTerm == 0; err != nil || waits {
+			return outcome{object: "region/" + in.Region, after: openingOf(o)}, err
+		}
+	}
 	if in.Epoch, err = a.Regions.MayOpenTx(ctx, tx, in.Region, heir); err != nil {
 		return outcome{}, err
 	}
