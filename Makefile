@@ -127,6 +127,7 @@ fmt: ## format all Go files
 docs: ## regenerate the pages in docs/reference from the code
 	$(GO) test ./cmd/meridian -run TestReference -update
 	$(GO) test -p 1 ./edge ./central -run MetricsAreDocumented -update
+	$(GO) test ./internal/sheet -run Reference -rewrite
 
 proto: ## generate Go code from the .proto files
 	proto/generate.sh

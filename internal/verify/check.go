@@ -225,7 +225,7 @@ func (a *audit) summarize() {
 	}
 	a.v1.note("%d buckets: journals, entries and leases agree; %s", len(a.bucketIDs), edges)
 	if !a.suspense.isZero() {
-		a.v1.note("%s in suspense, left by ended epochs", a.suspense)
+		a.v1.note("%s micro-units and allowance units in suspense, left by ended epochs", a.suspense)
 	}
 	if !a.epochLoss.isZero() {
 		a.v4.note("%s written off for ended epochs: released to customers although already spent", a.epochLoss)
@@ -234,7 +234,7 @@ func (a *audit) summarize() {
 		a.v1.note("%d late entries of ended epochs, %d of them not settled", a.late, a.unsettled)
 	}
 	if a.claimCount > 0 {
-		a.v1.note("%d receivables, %s still unpaid", a.claimCount, a.claimOpen)
+		a.v1.note("%d receivables, %s micro-units still unpaid", a.claimCount, a.claimOpen)
 	}
 	priced := "each priced again independently"
 	if len(a.opt.Offerings) == 0 {
