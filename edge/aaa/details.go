@@ -22,9 +22,10 @@ const (
 	juniperServiceSession = 83  // ERX-Service-Session
 	nokiaServiceActivate  = 151 // Alc-Sub-Serv-Activate
 
-	acctLinkCount    attr.Type = 51 // RFC 2866 section 5.12
-	portTypeWireless           = 19 // NAS-Port-Type IEEE 802.11
+	portTypeWireless = 19 // NAS-Port-Type IEEE 802.11
 )
+
+const acctLinkCount attr.Type = 51 // RFC 2866 section 5.12
 
 // maxPrefixes bounds the IPv6 prefixes of one kind that a session keeps.
 const maxPrefixes = 4
