@@ -145,7 +145,7 @@ func tamperings() []tampering {
 			}
 			e.Amount--
 			s.exec(t, `UPDATE ledger_entries SET raw = $1, amount = $2 WHERE seq = 3`, e.Encode(), e.Amount)
-		}, map[string]string{"V5": "entry north/1/3: stored hash is", "V1": "a-u1/cash", "V7": "entry/north/1/3 posts"}},
+		}, map[string]string{"V5": "entry north/1/3: the stored hash is", "V1": "a-u1/cash", "V7": "entry/north/1/3 should post"}},
 		{"an amount changed in an entry's column", sql(`UPDATE ledger_entries SET amount = amount - 1 WHERE seq = 3`),
 			map[string]string{"V5": "entry north/1/3: the row's amount is 999999, its bytes say 1000000"}},
 		{"an entry given to another account", sql(`UPDATE ledger_entries SET account = 'a-u2' WHERE seq = 3`),
@@ -183,7 +183,7 @@ func tamperings() []tampering {
 		{"a feed row skipped", sql(`DELETE FROM feed_rows WHERE number = 2`), map[string]string{"V9": "feed row"}},
 		{"a lease's total altered", sql(`UPDATE leases SET spent = spent - 5`), map[string]string{"V1": "lease a-u1/cash of region north, epoch 1: S is 1999995 at the centre"}},
 		{"a bucket's credit altered", sql(`UPDATE buckets SET credited = credited + 7`), map[string]string{"V1": "account a-u1 in EUR: its buckets show 10000007 credited"}},
-		{"a signed head altered", alterHead, map[string]string{"V5": "kept at the centre"}},
+		{"a signed head altered", alterHead, map[string]string{"V5": "stored at the centre"}},
 		{"a hold removed by hand leaves the head that contradicts", func(t *testing.T, s *sqlWorld) {
 			forged := storetest.NewEdge("north")
 			forged.Add(storetest.Epoch(), storetest.Moved(journal.KindTaken, "u1", 9), storetest.Moved(journal.KindTaken, "u1", 9))
