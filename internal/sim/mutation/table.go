@@ -48,7 +48,7 @@ func Table() []Mutation {
 			},
 		},
 		{
-			Name: "claim-not-reclaimed", Breaks: "what a claim lacks is asked back from the regions", Seed: 3, Caught: "auditor",
+			Name: "claim-not-reclaimed", Breaks: "what a claim lacks is asked back from the regions", Seed: 1, Caught: "auditor",
 			Edits: []Edit{{"central/buckets/claims.go", "	lack := s.OpenClaims()\n", "	lack := 0 * s.OpenClaims()\n"}},
 		},
 		{
@@ -92,7 +92,7 @@ func Table() []Mutation {
 			Edits: []Edit{{"central/regions/ingest.go", "r.Seq, a.last(), a.hashAt(a.last())); err != nil {", "r.Seq, r.Seq, r.Hash); err != nil {"}},
 		},
 		{
-			Name: "batch-taken-twice", Breaks: "entries below the cursor are compared and not taken again", Seed: 11, Caught: "auditor",
+			Name: "batch-taken-twice", Breaks: "entries below the cursor are compared and not taken again", Seed: 3, Caught: "auditor",
 			Edits: []Edit{{"central/regions/ingest.go", "	skip := r.Seq + 1 - a.first\n", "	skip := uint64(0)\n"}},
 		},
 		{
@@ -116,7 +116,7 @@ func Table() []Mutation {
 			Edits: []Edit{{"edge/fsm/apply.go", "clocks[(len(clocks)-1)/2])", "clocks[len(clocks)-1])"}},
 		},
 		{
-			Name: "time-stands-after-failover", Breaks: "region time goes on when a clock that was behind is right again", Seed: 23, Caught: "auditor",
+			Name: "time-stands-after-failover", Breaks: "region time goes on when a clock that was behind is right again", Seed: 1, Caught: "auditor",
 			Edits: []Edit{{"edge/fsm/clock.go", "max(median, now), passed", "median, passed"}},
 		},
 		{
@@ -185,7 +185,7 @@ func Table() []Mutation {
 			Edits: []Edit{{"central/regions/opening.go", "Charged: fees[sub.ID], Given", "Charged: fees[\"\"], Given"}},
 		},
 		{
-			Name: "debt-of-ended-epoch-forgotten", Breaks: "what an ended epoch had lent is owed", World: Disks, Seed: 4, Caught: "auditor",
+			Name: "debt-of-ended-epoch-forgotten", Breaks: "what an ended epoch had lent is owed", World: Disks, Seed: 17, Caught: "auditor",
 			Edits: []Edit{{"central/regions/closing.go", "\tif !ok {\n\t\treturn nil, nil", "\tif ok || !ok {\n\t\treturn nil, nil"}},
 		},
 		{
@@ -228,7 +228,7 @@ func Table() []Mutation {
 			Edits: []Edit{{"central/regions/closing.go", "	if err := s.lateFirst(ctx, tx, c); err != nil {\n", "	if err := s.lateFirst(ctx, tx, c); err != nil && c.Seq == 0 {\n"}},
 		},
 		{
-			Name: "renewal-at-both-homes", Breaks: "a period that one home charged the next one does not charge", World: Homes, Seed: 312, Caught: "paid for a day",
+			Name: "renewal-at-both-homes", Breaks: "a period that one home charged the next one does not charge", World: Homes, Seed: 73, Caught: "paid for a day",
 			Edits: []Edit{{"edge/fsm/home.go", "\tsub.Contract.Append(w)\n", "\t(&contract.State{}).Append(w)\n"}},
 		},
 		{
