@@ -47,7 +47,7 @@ func ParseToken(text string) (Token, error) {
 	const secretLength = 26
 	rest, ok := strings.CutPrefix(strings.TrimSpace(text), tokenPrefix)
 	if !ok {
-		return Token{}, errors.New("this is not an invitation: use the line from `meridian ctl region invite`, which begins with " + tokenPrefix)
+		return Token{}, errors.New("this is not an invitation: use the line from `meridian ctl region invite`, which begins with meridian-join")
 	}
 	damaged := errors.New("the invitation is incomplete or damaged: copy the whole line again")
 	parts := strings.Split(rest, ".")

@@ -109,7 +109,7 @@ func printUsageWarnings(stderr io.Writer, list sheet.Faults) {
 		if w.Value != "" {
 			value = strconv.Quote(w.Value) + " "
 		}
-		fmt.Fprintf(stderr, "%s: warning: %s%s: %s\n", w.Where(), value, w.What, w.Remedy)
+		_, _ = fmt.Fprintf(stderr, "%s: warning: %s%s: %s\n", w.Where(), value, w.What, w.Remedy)
 	}
 }
 
@@ -158,7 +158,7 @@ func (r *rateFlags) stream(cmd *cobra.Command, t *trial.Trial, output trial.Outp
 	complete, err := t.RateFile(cmd.Context(), files.usage, output)
 	if complete {
 		for _, sum := range totals.list {
-			fmt.Fprintf(out, "total%s: %s %s\n", after(" ", oneLine(sum.subscription)), sum.cost, sum.currency)
+			_, _ = fmt.Fprintf(out, "total%s: %s %s\n", after(" ", oneLine(sum.subscription)), sum.cost, sum.currency)
 		}
 	}
 	if err := out.Flush(); err != nil {
@@ -168,7 +168,7 @@ func (r *rateFlags) stream(cmd *cobra.Command, t *trial.Trial, output trial.Outp
 		printUsageWarnings(cmd.ErrOrStderr(), t.Warnings())
 	}
 	if n, line := t.Disorder(); n > 0 {
-		fmt.Fprintf(cmd.ErrOrStderr(), "%s:%d:1: start: warning: this is more than a day before an event above it (%s): balances and periods follow the order of the rows, so sort them by start\n",
+		_, _ = fmt.Fprintf(cmd.ErrOrStderr(), "%s:%d:1: start: warning: this is more than a day before an event above it (%s): balances and periods follow the order of the rows, so sort them by start\n",
 			r.usage, line, plural(n, "such event"))
 	}
 	return usageError(cmd, err)

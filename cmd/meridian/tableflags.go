@@ -41,6 +41,6 @@ func checkTableFlags(o tabular.Options) error {
 // printTableWarnings shows what a reader skipped or assumed.
 func printTableWarnings(stderr io.Writer, warnings []*tabular.Error) {
 	for _, w := range warnings {
-		fmt.Fprintln(stderr, "warning:", w)
+		_, _ = fmt.Fprintln(stderr, "warning:", w)
 	}
 }
