@@ -2,7 +2,6 @@ package edge
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -12,6 +11,7 @@ import (
 	"unicode/utf8"
 
 	"meridian/edge/command"
+	"meridian/internal/jsonkeys"
 	"meridian/internal/money"
 )
 
@@ -74,9 +74,7 @@ func (b *eventBody) check() error {
 // postEvent sells events: charged in full and once, or refused with a reason.
 func (n *Node) postEvent(w http.ResponseWriter, r *http.Request) {
 	var in eventBody
-	d := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxEventBody))
-	d.DisallowUnknownFields()
-	err := d.Decode(&in)
+	err := jsonkeys.Decode(http.MaxBytesReader(w, r.Body, maxEventBody), &in)
 	if err == nil {
 		err = in.check()
 	}

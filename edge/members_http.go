@@ -2,13 +2,13 @@ package edge
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"net/http"
 	"time"
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
+	"meridian/internal/jsonkeys"
 )
 
 // maxMemberBody bounds a request about members or policy.
@@ -32,9 +32,7 @@ func (n *Node) getMembers(w http.ResponseWriter, r *http.Request) {
 
 // readBody decodes a small JSON body, which may be empty when nothing is needed.
 func (n *Node) readBody(w http.ResponseWriter, r *http.Request, into any, example string) bool {
-	d := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxMemberBody))
-	d.DisallowUnknownFields()
-	if err := d.Decode(into); err != nil {
+	if err := jsonkeys.Decode(http.MaxBytesReader(w, r.Body, maxMemberBody), into); err != nil {
 		n.refuse(w, http.StatusBadRequest, httpError{"invalid", "the request body is not valid: " + err.Error(), "send " + example})
 		return false
 	}

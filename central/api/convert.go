@@ -18,12 +18,13 @@ import (
 	"meridian/central/regions"
 	"meridian/central/statement"
 	"meridian/internal/journal"
+	"meridian/internal/jsonkeys"
 	"meridian/internal/money"
 	"meridian/internal/why"
 )
 
-// decode reads a JSON body strictly: unknown fields and anything after the value
-// are faults.
+// decode reads a JSON body strictly: unknown fields, repeated keys and anything after
+// the value are errors.
 func decode(body []byte, into any) error {
 	nul := []byte(`\u0000`)
 	if bytes.Contains(body, nul) && bytes.Contains(bytes.ReplaceAll(body, []byte(`\\`), nil), nul) { // a database takes none
@@ -40,6 +41,9 @@ func decode(body []byte, into any) error {
 	}
 	if _, err := d.Token(); !errors.Is(err, io.EOF) {
 		return fault.Bad("body", "", "there is extra data after the JSON object", "send one JSON object")
+	}
+	if repeated := jsonkeys.Find(body); repeated != nil {
+		return fault.Bad(repeated.Path, repeated.Again, repeated.Error(), "send each key once; letter case does not make keys different")
 	}
 	return nil
 }
