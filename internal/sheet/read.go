@@ -346,6 +346,9 @@ func (r *reader) value(n *node, path string, f *field, v reflect.Value, unit tar
 	if f.form != words { // names stay as typed: balances and rules are stored under them
 		value = tabular.Clean(value)
 	}
+	if f.form == instant && r.plainDate(n, path, value, v) {
+		return
+	}
 	if err := w.set(v, value); err != nil {
 		r.fault(n, path, err.Error(), w.remedy)
 	}

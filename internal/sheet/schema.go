@@ -67,7 +67,7 @@ func formSchema(f *field) map[string]any {
 	case amount:
 		return decimalOr(decimals)
 	case instant:
-		return map[string]any{"type": "string", "format": "date-time"}
+		return pattern(`[0-9]{4}-[0-9]{2}-[0-9]{2}(T[0-9:.]+(Z|[+-][0-9:]+))?`)
 	case clock:
 		return pattern(`[0-2]?[0-9]:[0-5][0-9](:[0-5][0-9])?`)
 	case span:

@@ -74,7 +74,7 @@ func written(f *field, unit tariff.Unit, asPercent bool) writing {
 	case amount:
 		return writing{decimals, ints(parseAmount), "write a decimal of at most six places, e.g. 5.00, without the currency"}
 	case instant:
-		return writing{texts, ints(parseInstant), "write a date and time such as 2026-12-01T00:00:00Z"}
+		return writing{texts, ints(parseInstant), "write a date such as 2026-12-01, or a time with its offset such as 2026-12-01T18:00:00+03:00"}
 	case clock:
 		return writing{texts, ints(parseTimeOfDay), `write a time of day such as "22:00" or "06:30:15"`}
 	case span:
