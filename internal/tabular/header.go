@@ -46,6 +46,9 @@ func (r *Reader) asHeader(rec record) header {
 			slices.Sort(at)
 			at = slices.Compact(at)
 		}
+		if len(at) == 0 && c.Money {
+			at = withCurrency(rec.cells, &c)
+		}
 		if len(at) > 1 {
 			h.repeated = c.Name
 		}
@@ -111,7 +114,7 @@ func (r *Reader) readHeader() error {
 		}
 		return &Error{Line: h.line, What: "no header row was found", Remedy: remedy}
 	case !h.complete():
-		return &Error{Line: h.line, What: "the header has no column " + strings.Join(h.missing, " and no column "), Remedy: "add or rename it; the columns are " + r.columnNames()}
+		return &Error{Line: h.line, What: "the header has no column " + strings.Join(h.missing, " and no column ") + r.foundHeaders(), Remedy: "add or rename it; the columns are " + r.columnNames()}
 	case h.repeated != "":
 		return &Error{Line: h.line, Column: h.repeated, What: "the header has this column twice", Remedy: "remove or rename one of them"}
 	case h.err != nil:
@@ -120,13 +123,35 @@ func (r *Reader) readHeader() error {
 	if filled(h.widest.cells) >= max(filled(h.cells)-1, 2) {
 		r.warn("title", &Error{Line: h.widest.line, What: fmt.Sprintf("rows above the header in line %d were skipped, though this one looks like data", h.line), Remedy: "if it is, move the header to the top"})
 	}
-	r.names = make([]string, len(h.cells))
+	r.names, r.currencies = make([]string, len(h.cells)), map[string]string{}
 	for name, i := range h.index {
 		r.names[i] = name
+		if slices.ContainsFunc(r.schema.Columns, func(c Column) bool { return c.Name == name && c.Money }) {
+			_, r.currencies[name] = cutCurrency(h.cells[i])
+		}
 	}
 	r.padded = r.book == nil && len(h.cells) > 1 && !slices.ContainsFunc(h.cells[1:], func(c string) bool { return c != "" && c[0] != ' ' })
 	r.padded = r.padded && !blank(h.cells[1:])
 	return r.checkOtherColumns()
+}
+
+// foundHeaders lists the header's cells for a message. A row with just one known name may be data, so it is not quoted
+// from a file that holds secrets.
+func (r *Reader) foundHeaders() string {
+	const most = 20
+	if r.secret && len(r.header.index) < 2 {
+		return ""
+	}
+	var found []string
+	for _, cell := range r.header.cells {
+		if cell, _, _ = strings.Cut(Clean(cell), "\n"); cell != "" {
+			found = append(found, fmt.Sprintf("%q", shorten(cell)))
+		}
+	}
+	if n := len(found); n > most {
+		found = append(found[:most], fmt.Sprintf("and %d more", n-most))
+	}
+	return " (it has " + strings.Join(found, ", ") + ")"
 }
 
 // checkOtherColumns warns of the columns that are ignored. One that looks like a misspelling of an absent column is an

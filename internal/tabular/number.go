@@ -236,6 +236,9 @@ func (r *Row) Money(column, currency string) (money.Amount, error) {
 	if unit != "" && !IsCurrency(unit, currency) {
 		return 0, r.Problem(column, "is not an amount in "+currency, "write the amount in "+currency+", like 12.50")
 	}
+	if err := r.checkMoney(column, currency, value); err != nil {
+		return 0, err
+	}
 	amount, err := money.Parse(value)
 	if bad, ok := errors.AsType[*money.SyntaxError](err); ok {
 		return 0, r.Problem(column, bad.Why, "write the amount like 12.50")

@@ -103,6 +103,7 @@ type Column struct {
 	Name     string
 	Aliases  []string // other headers for it; a header that is Name itself wins
 	Required bool     // the header must have it; its cells may still be empty
+	Money    bool     // the header may end with a currency, as in "Balance, EUR"; Row.Money checks it, and is stricter about 1,250
 	Secret   bool     // messages about this file never quote a cell that might be of this column
 }
 

@@ -15,6 +15,8 @@ import (
 
 // Reader reads one table. It and its rows are for one goroutine.
 type Reader struct {
+	currencies map[string]string // of each Column.Money: the currency that its header ends with, or ""
+
 	name      string
 	schema    Schema
 	settings  settings

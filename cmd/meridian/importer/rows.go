@@ -29,7 +29,7 @@ func Schema() tabular.Schema {
 		{Name: "login", Required: true, Aliases: []string{"username", "логин", "اسم المستخدم"}},
 		{Name: "password", Required: true, Secret: true, Aliases: []string{"passwd", "пароль", "كلمة المرور"}},
 		{Name: "offering", Required: true, Aliases: []string{"tariff", "plan", "тариф", "الباقة"}},
-		{Name: "balance", Required: true, Aliases: []string{"opening balance", "баланс", "الرصيد"}},
+		{Name: "balance", Required: true, Money: true, Aliases: []string{"opening balance", "баланс", "الرصيد"}},
 		{Name: "region"},
 		{Name: "currency", Aliases: []string{"валюта", "العملة"}},
 		{Name: "account_id", Aliases: []string{"account"}},
