@@ -11,6 +11,7 @@ import (
 	"meridian/internal/money"
 	"meridian/internal/replay"
 	"meridian/internal/tariff"
+	"meridian/internal/zones"
 )
 
 // Question is a ledger entry and what is kept around it. The answer follows from
@@ -243,10 +244,21 @@ func (x *explain) priced(v *replay.Version) {
 	x.a.Rounding = &Rounding{Charge: "micro-units", Mode: string(r.Mode), Places: r.Places}
 }
 
+// zone is the time zone of the offering, or UTC if that is not known.
+func (x *explain) zone() *time.Location {
+	if len(x.q.Versions) > 0 {
+		if zone, err := zones.Load(x.q.Versions[0].TZData, x.q.Versions[0].Zone); err == nil {
+			return zone
+		}
+	}
+	return time.UTC
+}
+
 // sentence fills a template of entries.
 func (x *explain) sentence(template string) string {
 	e := x.q.Entry
-	at := func(t int64) string { return time.Unix(t, 0).UTC().Format("2006-01-02 15:04:05") }
+	zone := x.zone()
+	at := func(t int64) string { return time.Unix(t, 0).In(zone).Format("2006-01-02 15:04:05 MST") }
 	from, to, service, octets := "", "", "", ""
 	if u := x.record(); u != nil {
 		from, to, service = at(u.From), at(u.To), u.Service

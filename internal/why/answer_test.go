@@ -134,9 +134,9 @@ func TestUsageByHand(t *testing.T) {
 	}
 	const pieces = "3200 MB of data at 2.50 EUR per GB: 8.00 EUR."
 	for e, want := range map[*journal.Entry]string{
-		&charge: "7.90 EUR from the cash balance for internet from 2026-03-11 00:00:00 to 2026-03-11 01:00:00, under Home, version 2: " + pieces,
-		&over:   "0.10 EUR for 40 MB that no balance could pay, owed: internet from 2026-03-11 00:00:00 to 2026-03-11 01:00:00, under Home, version 2: " + pieces,
-		record:  "Usage of internet from 2026-03-11 00:00:00 to 2026-03-11 01:00:00, under Home, version 2: " + pieces,
+		&charge: "7.90 EUR from the cash balance for internet from 2026-03-11 00:00:00 UTC to 2026-03-11 01:00:00 UTC, under Home, version 2: " + pieces,
+		&over:   "0.10 EUR for 40 MB that no balance could pay, owed: internet from 2026-03-11 00:00:00 UTC to 2026-03-11 01:00:00 UTC, under Home, version 2: " + pieces,
+		record:  "Usage of internet from 2026-03-11 00:00:00 UTC to 2026-03-11 01:00:00 UTC, under Home, version 2: " + pieces,
 	} {
 		if a := Explain(English, ask(e)); !a.Explained || a.Sentence != want || a.Recomputed != "8.00" || len(a.Paid) != 2 || a.Rounding.Payable != "9.25" {
 			t.Errorf("%s\nreason %q, %+v", a.Sentence, a.Reason, a.Paid)

@@ -2,6 +2,7 @@ package why
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"meridian/internal/journal"
@@ -159,7 +160,8 @@ func (x *explain) tell(v *replay.Version, r *replay.Result) {
 				told = append(told, strings.TrimSuffix(said, "."))
 			}
 		}
-		if x.a.Rounding != nil && len(r.Parts) == 1 {
+		// With rated_by, earlier records may hold charges of another component, so this one does not give the session's total.
+		if x.a.Rounding != nil && len(r.Parts) == 1 && !slices.ContainsFunc(v.Allowances, func(a tariff.Allowance) bool { return a.RatedBy != "" }) {
 			x.a.Rounding.Payable = v.Plan.Payable(p.Component, p.After.Tally).String()
 		}
 	}

@@ -120,7 +120,7 @@ func Sentence(l Language, f *Facts) string {
 		what += fmt.Sprintf(w.less, p.Percent.Text(), p.Name)
 	}
 	text := strings.NewReplacer(
-		"{what}", what, "{quantity}", w.quantity(l, size(f.Quantity), f.Unit), "{price}", w.price(l, f),
+		"{what}", what, "{quantity}", w.priced(l, size(f.Quantity), f), "{price}", w.price(l, f),
 		"{steps}", w.stepsOf(l, f), "{amount}", fmt.Sprintf("%s %s", size(f.Amount), f.Currency), "{by}", f.Rule,
 	).Replace(pick)
 	if f.Capped {
@@ -134,7 +134,7 @@ func (w *words) stepsOf(l Language, f *Facts) string {
 	if f.Step <= 1 || f.Kind != rating.KindUsage || f.Charged == f.Quantity {
 		return ""
 	}
-	return fmt.Sprintf(w.steps, w.quantity(l, f.Charged, f.Unit), w.quantity(l, f.Step, f.Unit))
+	return fmt.Sprintf(w.steps, w.priced(l, f.Charged, f), w.quantity(l, f.Step, f.Unit))
 }
 
 func (w *words) price(l Language, f *Facts) string {
