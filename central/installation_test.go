@@ -107,10 +107,11 @@ profile: {session_limit: 1, interim: 60s}, reservation: {quota: 10MB, ttl: 180s}
 func TestFirstVersionNeedsNoLeadTimeBeforeTheFirstSubscription(t *testing.T) {
 	o := newOffice(t, api.Installation{Currency: "EUR"})
 	o.post("/v1/offerings", plan("one", "1.00"), 201, `"id":"one","version":1`)
-	o.post("/v1/offerings", plan("one", "2.00"), 400, "lead time of 72h")
+	o.post("/v1/offerings", plan("one", "2.00"), 201, `"id":"one","version":2`)
 	o.post("/v1/offerings", plan("two", "2.00"), 201, `"id":"two","version":1`)
 	o.post("/v1/offerings", plan("free", "0"), 201, `"offerings":[]`) // a zero price still needs approval
 	o.subscribe("ann", "Ann", "one")
+	o.post("/v1/offerings", plan("one", "3.00"), 400, "lead time of 72h")
 	refusal := o.post("/v1/offerings", plan("three", "3.00"), 400, "?urgent=REASON to publish it as soon as another admin approves")
 	_, advice, _ := strings.Cut(refusal, "set valid_from to ")
 	suggested, _, _ := strings.Cut(advice, " ")

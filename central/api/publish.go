@@ -230,7 +230,8 @@ type deliveryBody struct {
 type statusBody struct {
 	offeringBody
 	InForce bool           `json:"in_force"` // valid-from has passed
-	Applied int            `json:"applied"`  // regions that have said so
+	Stage   catalog.Stage  `json:"stage"`
+	Applied int            `json:"applied"` // regions that have said so
 	Regions []deliveryBody `json:"regions"`
 }
 
@@ -268,7 +269,7 @@ func (a *API) getCatalogStatus(r *http.Request) (any, error) {
 		if only != "" && s.Offering.ID != only {
 			break
 		}
-		b := statusBody{offeringBody: offeringOf(s.Version), InForce: s.Offering.ValidFrom <= now && !s.Offering.Ended(now), Regions: []deliveryBody{}}
+		b := statusBody{offeringBody: offeringOf(s.Version), InForce: s.Offering.ValidFrom <= now && !s.Offering.Ended(now), Stage: s.Stage, Regions: []deliveryBody{}}
 		for _, d := range s.Deliveries {
 			report, heard := a.Regions.Report(d.Region)
 			x := deliveryBody{Region: d.Region, State: stateWaiting, Number: d.Number}
@@ -292,5 +293,5 @@ func (a *API) getCatalogStatus(r *http.Request) (any, error) {
 			feeds = append(feeds, f)
 		}
 	}
-	return map[string]any{"tzdata": zones.Latest, "lead_time_seconds": int64(a.Catalog.LeadTime() / time.Second), "regions": feeds, "versions": out}, nil
+	return map[string]any{"tzdata": zones.Latest, "zone": a.Installation.Zone, "lead_time_seconds": int64(a.Catalog.LeadTime() / time.Second), "regions": feeds, "versions": out}, nil
 }

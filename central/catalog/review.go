@@ -17,7 +17,7 @@ type Config struct {
 	// of a region to expect. Within it every region has the version before it is in
 	// force. 0 = none is asked for.
 	LeadTime time.Duration
-	// FirstAtOnce exempts an offering's first publication from LeadTime while the installation has
+	// FirstAtOnce exempts every version from LeadTime while the installation has
 	// no subscriptions: nobody can be charged by a version that a region lacks.
 	FirstAtOnce bool
 }
@@ -41,7 +41,7 @@ func (s *Service) ReviewWithoutSubscribersTx(ctx context.Context, tx store.Tx, d
 	return s.review(ctx, tx, drafts, s.cfg.FirstAtOnce)
 }
 
-func (s *Service) review(ctx context.Context, tx store.Tx, drafts []tariff.Offering, firstAtOnce bool) (Review, error) {
+func (s *Service) review(ctx context.Context, tx store.Tx, drafts []tariff.Offering, exempt bool) (Review, error) {
 	now := s.now()
 	out := Review{Earliest: now.Add(s.cfg.LeadTime + time.Second - 1).Unix()}
 	ids := make([]string, len(drafts))
@@ -70,7 +70,6 @@ func (s *Service) review(ctx context.Context, tx store.Tx, drafts []tariff.Offer
 		for _, what := range o.Costless() {
 			out.Costless = append(out.Costless, o.ID+": "+what)
 		}
-		exempt := firstAtOnce && !slices.ContainsFunc(latest, func(v Version) bool { return v.Offering.ID == o.ID })
 		if !exempt && s.cfg.LeadTime > 0 && o.ValidFrom < out.Earliest {
 			out.Early = append(out.Early, fmt.Sprintf("%s: valid from %s", o.ID, time.Unix(o.ValidFrom, 0).UTC().Format(time.RFC3339)))
 		}

@@ -27,6 +27,7 @@ type Delivery struct {
 type Status struct {
 	Version
 	Deliveries []Delivery // by region
+	Stage      Stage
 }
 
 // Status lists versions by (id, version) after a key, at most limit, with their
@@ -53,9 +54,13 @@ func (s *Service) Status(ctx context.Context, rows func(store.Tx) FeedRows, afte
 		for _, n := range found {
 			number[[2]string{n.Region, n.ID}] = n.Number
 		}
+		stages, err := s.stages(ctx, tx, versions)
+		if err != nil {
+			return nil, err
+		}
 		out := make([]Status, len(versions))
 		for i := range versions {
-			out[i].Version = versions[i]
+			out[i].Version, out[i].Stage = versions[i], stages[i]
 			for _, h := range heads {
 				out[i].Deliveries = append(out[i].Deliveries, Delivery{h.Region, number[[2]string{h.Region, ids[i]}]})
 			}

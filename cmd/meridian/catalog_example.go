@@ -3,17 +3,21 @@ package main
 import (
 	"fmt"
 	"io"
+	"regexp"
 	"slices"
+	"strings"
 	"text/tabwriter"
 
 	"github.com/spf13/cobra"
 
 	"meridian/cmd/meridian/exitcode"
 	"meridian/deploy/catalog"
+	"meridian/internal/money"
 )
 
 func catalogExampleCommand() *cobra.Command {
 	var usage, life, balances, table bool
+	var currency string
 	cmd := &cobra.Command{
 		Use: "example [NAME]", Short: "List the example offerings, or print one", Args: cobra.MaximumNArgs(1),
 		Long: "Without NAME, lists the example offerings built into this program. With NAME, prints the offering as YAML\n" +
@@ -28,13 +32,20 @@ func catalogExampleCommand() *cobra.Command {
 	f.BoolVar(&life, "life", false, "print sample subscription events (CSV) that show fees and promotions")
 	f.BoolVar(&balances, "balances", false, "print starting balances (CSV) for the sample usage")
 	f.BoolVar(&table, "table", false, "print the prefix table (CSV)")
-	cmd.MarkFlagsMutuallyExclusive("usage", "life", "balances", "table")
+	f.StringVar(&currency, "currency", "", "print the offering with this currency `code`; the prices are not converted")
+	cmd.MarkFlagsMutuallyExclusive("usage", "life", "balances", "table", "currency")
 	for _, e := range catalog.Examples() {
 		cmd.ValidArgs = append(cmd.ValidArgs, e.Name)
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		file, text := "", func(e catalog.Example) string { return e.Offering }
 		switch {
+		case currency != "":
+			currency = strings.ToUpper(currency)
+			if err := money.Currency(currency).Validate(); err != nil {
+				return exitcode.Misuse("--currency: %w", err)
+			}
+			text = func(e catalog.Example) string { return withCurrency(e.Offering, currency) }
 		case usage:
 			file, text = "sample usage", func(e catalog.Example) string { return e.Usage }
 		case life:
@@ -59,6 +70,17 @@ func catalogExampleCommand() *cobra.Command {
 		return err
 	}
 	return cmd
+}
+
+var currencyLine = regexp.MustCompile(`(?m)^currency: ([A-Z]{3})\b`)
+
+// withCurrency replaces an example's currency, in its comments too.
+func withCurrency(offering, currency string) string {
+	old := currencyLine.FindStringSubmatch(offering)
+	if old == nil {
+		return offering
+	}
+	return regexp.MustCompile(`\b`+old[1]+`\b`).ReplaceAllLiteralString(offering, currency)
 }
 
 func listExamples(out io.Writer, list []catalog.Example) error {

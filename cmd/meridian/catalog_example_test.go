@@ -5,6 +5,8 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"meridian/cmd/meridian/install"
 )
 
 // catalogRun runs a command line and returns its exit status and everything it printed.
@@ -53,5 +55,21 @@ func TestExamplesRateTheirSampleUsage(t *testing.T) {
 		if code, out := catalogRun("catalog example " + args); code != 2 || !strings.Contains(out, "list") {
 			t.Errorf("%s: exit %d: %s", args, code, out)
 		}
+	}
+}
+
+func TestUpSuggestsTheExampleInItsCurrency(t *testing.T) {
+	const args = "starter --currency RUB"
+	if text := readyText(install.Serving{Kind: install.Single, Dir: "d", Currency: "RUB"}); !strings.Contains(text, "catalog example "+args+" >") {
+		t.Errorf("up prints:\n%s", text)
+	}
+	t.Chdir(t.TempDir())
+	saveExample(t, args, "x.yaml")
+	saveExample(t, "starter --usage", "x.csv")
+	if code, out := catalogRun("rate --tariff x.yaml --usage x.csv"); code != 0 || !strings.Contains(out, "total bob: 12.00 RUB") {
+		t.Errorf("exit %d: %s", code, out)
+	}
+	if code, out := catalogRun("catalog example starter --currency roubles"); code != 2 || !strings.Contains(out, "ISO 4217") {
+		t.Errorf("exit %d: %s", code, out)
 	}
 }

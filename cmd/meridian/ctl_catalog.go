@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -22,6 +23,7 @@ import (
 	"meridian/internal/sheet"
 	"meridian/internal/tabular"
 	"meridian/internal/tariff"
+	"meridian/internal/zones"
 )
 
 func (c *ctl) catalog() *cobra.Command {
@@ -36,7 +38,7 @@ func (c *ctl) publish() *cobra.Command {
 		Long: "Publishes each offering of FILE as its next version and sends it to every region. FILE may be - for standard input.\n" +
 			"An offering without a zone gets the installation's time zone.\n\n" +
 			"valid_from must be at least the lead time ahead (catalog_lead_time, 72 hours by default), so that a region that is\n" +
-			"offline gets the version before it applies. A new offering is exempt while the installation has no subscriptions.\n" +
+			"offline gets the version before it applies. No lead time applies while the installation has no subscriptions.\n" +
 			"To publish sooner, give --urgent. An offline region keeps charging by the previous version until it reconnects.\n\n" +
 			"--urgent and a price of zero need a second admin's approval (meridian ctl proposal), unless that is waived because\n" +
 			"the installation has only ever had one admin.",
@@ -153,6 +155,7 @@ func newKey(key string) string {
 // catalogAnswer is GET /v1/catalog/status.
 type catalogAnswer struct {
 	TZData   string `json:"tzdata"`
+	Zone     string `json:"zone"`
 	LeadTime int64  `json:"lead_time_seconds"`
 	Regions  []struct {
 		Region    string `json:"region"`
@@ -164,6 +167,7 @@ type catalogAnswer struct {
 		Version   uint32 `json:"version"`
 		ValidFrom string `json:"valid_from"`
 		InForce   bool   `json:"in_force"`
+		Stage     string `json:"stage"` // an older centre sends none
 		Applied   int    `json:"applied"`
 		Regions   []struct {
 			Region string `json:"region"`
@@ -179,7 +183,8 @@ func (c *ctl) catalogStatus(example string) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "status", Short: "Show which regions have which offering version", Args: cobra.NoArgs,
 		Long: "Shows when each published version becomes valid, and which regions have confirmed that they have it. \"unheard\" means\n" +
-			"that the region has not contacted this centre server since the server started.",
+			"that the region has not contacted this centre server since the server started. A superseded version\n" +
+			"no longer applies, or never will, because a newer one covers its time.",
 		Example: "  " + example,
 	}
 	f := cmd.Flags()
@@ -209,6 +214,16 @@ func (c *ctl) catalogStatus(example string) *cobra.Command {
 	return cmd
 }
 
+// local rewrites an RFC 3339 time with the offset of the installation's zone.
+func (in *catalogAnswer) local(text string) string {
+	t, err := time.Parse(time.RFC3339, text)
+	zone, unknown := zones.Load(zones.Latest, in.Zone)
+	if err != nil || unknown != nil {
+		return text
+	}
+	return t.In(zone).Format(time.RFC3339)
+}
+
 func (in *catalogAnswer) print(out io.Writer) error {
 	for _, r := range in.Regions {
 		state := "connected"
@@ -216,7 +231,7 @@ func (in *catalogAnswer) print(out io.Writer) error {
 			state = "not connected"
 		}
 		if r.HeardAt != "" {
-			state += ", heard at " + r.HeardAt
+			state += ", heard at " + in.local(r.HeardAt)
 		}
 		if _, err := fmt.Fprintf(out, "region %s: %s\n", r.Region, state); err != nil {
 			return err
@@ -233,12 +248,13 @@ func (in *catalogAnswer) print(out io.Writer) error {
 		if v.InForce {
 			force = "in force"
 		}
+		force = cmp.Or(strings.ReplaceAll(v.Stage, "_", " "), force)
 		for _, r := range v.Regions {
 			if r.State != "applied" {
 				missing = append(missing, r.Region+" ("+r.State+")")
 			}
 		}
-		fmt.Fprintf(w, "%s\t%d\t%s\t%s\t%d of %d\t%s\n", v.ID, v.Version, v.ValidFrom, force, v.Applied, len(v.Regions), strings.Join(missing, ", "))
+		fmt.Fprintf(w, "%s\t%d\t%s\t%s\t%d of %d\t%s\n", v.ID, v.Version, in.local(v.ValidFrom), force, v.Applied, len(v.Regions), strings.Join(missing, ", "))
 		if v.InForce {
 			if behind[v.ID] = ""; len(missing) > 0 {
 				behind[v.ID] = fmt.Sprintf("%s version %d is in force, and regions that lack it go on by what they have: %s\n", v.ID, v.Version, strings.Join(missing, ", "))

@@ -108,10 +108,14 @@ func readyText(s install.Serving) string {
 	self, dir := program(), " --dir "+shellWord(s.Dir)
 	switch s.Kind {
 	case install.Single:
+		currency := ""
+		if s.Currency != "" {
+			currency = " --currency " + shellWord(s.Currency)
+		}
 		fmt.Fprintf(&b, "\nNext, in another terminal: publish a tariff, import subscribers (columns name, login, password, offering, balance), add a NAS.\n"+
-			"  %[1]s catalog example starter > starter.yaml && %[1]s ctl catalog publish starter.yaml%[2]s\n"+
+			"  %[1]s catalog example starter%[3]s > starter.yaml && %[1]s ctl catalog publish starter.yaml%[2]s\n"+
 			"  %[1]s ctl import subscribers subscribers.csv%[2]s\n"+
-			"  echo YOUR-RADIUS-SECRET | %[1]s ctl nas create --id nas1 --address 127.0.0.1 --vendor generic%[2]s\n", self, dir)
+			"  echo YOUR-RADIUS-SECRET | %[1]s ctl nas create --id nas1 --address 127.0.0.1 --vendor generic%[2]s\n", self, dir, currency)
 	case install.Centre:
 		fmt.Fprintf(&b, "\nNext: invite a node, give the invitation to join on the node's machine, and list the region's nodes.\n"+
 			"  %[1]s ctl region invite north%[2]s\n  meridian join --dir /var/lib/meridian\n  %[1]s ctl region nodes north%[2]s\n", self, dir)

@@ -38,6 +38,7 @@ type Serving struct {
 	API, TokenFile        string
 	Region, Node, NodeAPI string
 	Auth, Acct            string
+	Currency              string // the default one, if it was chosen
 }
 
 // supervisor runs the parts of one directory.
@@ -57,7 +58,7 @@ func (d *Dir) Run(ctx context.Context, log *slog.Logger, ready func(Serving)) er
 	if err != nil {
 		return exitcode.Missing("find this program: %w", err)
 	}
-	s := &supervisor{Dir: d, log: log, binary: binary, serving: Serving{Kind: d.Kind, Dir: d.root}}
+	s := &supervisor{Dir: d, log: log, binary: binary, serving: Serving{Kind: d.Kind, Dir: d.root, Currency: d.Options.Currency}}
 	ctx, cancel := context.WithCancel(ctx)
 	if err = s.start(ctx); err == nil {
 		ready(s.serving)
