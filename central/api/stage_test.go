@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/store/memstore"
+	"meridian/internal/sim/memstore"
 )
 
 func TestCatalogStatusMarksSupersededVersions(t *testing.T) {
