@@ -38,13 +38,17 @@ func testRegionIsClosedByTwoPersons(t *testing.T, c *client) {
 	if !revoked() || unleased() != "0.00" {
 		t.Errorf("closed %t, unleased %v", revoked(), unleased())
 	}
+	suspense := func() any { return c.get(200, "/v1/accounts/a1/statement")["in_suspense"] }
+	if suspense() != "5.00" {
+		t.Errorf("in suspense after closing: %v", suspense())
+	}
 	c.post(409, "/v1/regions/close", adminToken, closing)
 	twice("/v1/regions/release-suspense")
 	if unleased() != "0.00" {
 		t.Errorf("unleased %v before the release was carried out", unleased())
 	}
 	page := c.post(201, "/v1/regions/release-suspense", adminToken, closing)
-	if page["buckets"] != 1.0 || page["more"] != false || unleased() != "5.00" {
+	if page["buckets"] != 1.0 || page["more"] != false || unleased() != "5.00" || suspense() != nil {
 		t.Errorf("page %v, unleased %v", page, unleased())
 	}
 	if was := c.was("region/north"); len(was) != 2 || was[0]["revoked"] != false || was[1]["closed_at"] == nil || was[1]["release_allowed_at"] != nil {

@@ -318,6 +318,7 @@ type statementBody struct {
 	DebtClosing string         `json:"debt_closing"`
 	Absorbed    string         `json:"absorbed"`
 	Unleased    string         `json:"unleased"`
+	Suspense    string         `json:"in_suspense,omitempty"`
 	Leased      []leasedBody   `json:"leased"`
 	Taxes       []taxBody      `json:"taxes,omitempty"` // in what was charged, owed included
 	Lines       []lineBody     `json:"lines"`
@@ -358,7 +359,7 @@ func statementOf(s *statement.Statement) statementBody {
 	out := statementBody{Account: s.Account, Customer: s.Customer, Currency: s.Currency, From: instant(s.From), To: instant(s.To),
 		Opening: s.Opening.String(), Credits: s.Credits.String(), Charges: s.Charges.String(), Closing: s.Closing.String(),
 		DebtOpening: s.DebtOpening.String(), Overrun: s.Overrun.String(), DebtClosing: s.DebtClosing.String(), Absorbed: s.Absorbed.String(),
-		Unleased: s.Unleased.String(), Leased: []leasedBody{}, Lines: []lineBody{}}
+		Unleased: s.Unleased.String(), Suspense: unlessZero(s.Suspense), Leased: []leasedBody{}, Lines: []lineBody{}}
 	for _, l := range s.Leased {
 		b := leasedBody{Region: l.Region, Amount: l.Amount.String()}
 		if l.Pending != nil {

@@ -256,6 +256,7 @@ func (s *Service) leased(ctx context.Context, tx store.Tx, out *Statement) error
 		}
 		out.Unleased += money.Amount(free)
 		for _, l := range state.Leases {
+			out.Suspense += money.Amount(l.Suspense())
 			leased := Leased{Region: l.Region, Amount: money.Amount(l.Totals.Out())}
 			if s.Pending != nil {
 				leased.Pending = s.Pending(l.Region)

@@ -103,6 +103,7 @@ type Statement struct {
 	Lines       []Line
 	Leased      []Leased
 	Unleased    money.Amount // what no region holds
+	Suspense    money.Amount // held now by ended epochs: part of the balance, but it cannot be spent
 }
 
 // ErrSum is returned when a statement's sums do not fit 64 bits.
