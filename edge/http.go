@@ -66,6 +66,7 @@ func (n *Node) openHTTP() error {
 	mux.HandleFunc("POST /v1/sessions/clear", n.guard(writes, n.postClear))
 	mux.HandleFunc("GET /v1/uncharged", n.guard(reads, n.getUncharged))
 	mux.HandleFunc("GET /v1/accounts/{id}", n.guard(reads, n.getAccount))
+	mux.HandleFunc("GET /v1/subscriptions", n.guard(reads, n.findSubscription))
 	mux.HandleFunc("GET /v1/subscriptions/{id}", n.guard(reads, n.getSubscription))
 	mux.HandleFunc("GET /v1/subscriptions/{id}/entries", n.guard(reads, n.getEntries))
 	mux.HandleFunc("GET /v1/entries/{id}/why", n.guard(reads, n.getWhy))

@@ -118,6 +118,12 @@ func TestSessionsAreFoundAndEndedWithoutTheCentre(t *testing.T) {
 		t.Errorf("live view %s", live)
 	}
 
+	for query, want := range map[string]string{"?login=ann": `"ID":"sub-ann"`, "?login=nobody": "has the login", "": "login is missing"} {
+		if _, text := send(t, "GET", "http://"+r.cfgs[2].HTTP+"/v1/subscriptions"+query, nocToken, ""); !strings.Contains(text, want) {
+			t.Errorf("subscriptions%s: %s", query, text)
+		}
+	}
+
 	follower := r.followers()[0]
 	r.until("every node has both sessions", func() bool { return follower.findSessions(search{Limit: 1}).Total == 2 })
 	r.expectEnd(follower, "disconnect", `{"nas":"nas","id":"a1"}`, http.StatusOK, `"login":"ann"`)
