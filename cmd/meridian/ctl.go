@@ -51,8 +51,8 @@ func ctlCommand() *cobra.Command {
 		c.release(), c.closeRegion(), c.releaseSuspense(), c.reseal(), c.newEpoch(), c.takeRelease(), c.late())
 	node := group("edge", "Inspect and manage the edge nodes of a region",
 		c.show("status", "Show the status of a node and its region", "edge status --dir .demo", 0, "/status"),
-		c.show("account ID", "Show an account's balances as its region has them", "edge account acc000001 --dir .demo", 1, "/v1/accounts/%s"))
-	node.PersistentPreRun = func(*cobra.Command, []string) { c.onEdge = true }
+		c.edgeAccount())
+	c.edgeFlags(node)
 	node.AddCommand(c.memberCommands()...)
 	node.AddCommand(c.nocCommands()...)
 	cmd.AddCommand(region, node, c.nas(), c.operator(), c.catalog(), c.proposals(), c.audit())

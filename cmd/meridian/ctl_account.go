@@ -7,6 +7,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"meridian/cmd/meridian/apiclient"
+	"meridian/cmd/meridian/exitcode"
+	"meridian/cmd/meridian/render"
 )
 
 func (c *ctl) account() *cobra.Command {
@@ -51,17 +53,30 @@ func (c *ctl) listAccounts() *cobra.Command {
 
 func (c *ctl) statement() *cobra.Command {
 	var from, to string
+	var sources bool
 	cmd := &cobra.Command{
 		Use: "statement [ID]", Short: "Show an account's payments and charges",
-		Long: "Shows the opening balance, each payment and charge, and the closing balance. Pass the source of a line to\n" +
-			"meridian ctl why to see how it was calculated.",
+		Long: "Shows each payment and charge, and the opening and closing balance, in a form for the customer. To see how a line\n" +
+			"was calculated, add --sources and pass its source to meridian ctl why. JSON has every ledger line and the leases.",
 		Example: examples("ctl account statement acc000001 --dir .demo", "ctl account statement --dir .demo --login user000001 --month 2026-12"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return c.get(cmd, "/v1/accounts/"+url.PathEscape(args[0])+"/statement?"+url.Values{"from": {from}, "to": {to}}.Encode())
+			client, err := c.client()
+			if err != nil {
+				return err
+			}
+			answer, err := client.Raw(cmd.Context(), "/v1/accounts/"+url.PathEscape(args[0])+"/statement?"+url.Values{"from": {from}, "to": {to}}.Encode())
+			if err != nil || !c.tables(cmd) {
+				return c.print(cmd, answer, err)
+			}
+			if err := render.Statement(cmd.OutOrStdout(), answer, c.displayZone(cmd), sources); err != nil {
+				return exitcode.Check("cannot print the statement: %w", err)
+			}
+			return nil
 		},
 	}
+	cmd.Flags().BoolVar(&sources, "sources", false, "add each line's source, for meridian ctl why and chargeback")
 	c.periodFlags(cmd, &from, &to, "lines")
-	return withoutFields(c.orLogin(cmd, ownerAccount), "session cut")
+	return c.orLogin(cmd, ownerAccount)
 }
 
 func (c *ctl) deposit() *cobra.Command {
@@ -80,6 +95,7 @@ func (c *ctl) deposit() *cobra.Command {
 	c.write(cmd, "/v1/deposits", func() any { return d })
 	c.currencyFlag(cmd, &d.Currency)
 	c.ownerFlags(cmd, &d.Account, ownerAccount)
+	checkAmount(cmd, &d.Amount)
 	mustMark(cmd, "amount")
 	return cmd
 }
@@ -93,7 +109,7 @@ func (c *ctl) chargeback() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "chargeback", Short: "Reverse a payment that the bank or card issuer took back", Args: cobra.NoArgs,
 		Long: "Debits the account at once. Money that the centre holds pays first. The rest becomes a debt, which is collected\n" +
-			"from money that regions return and from later payments. A statement shows a payment's id as payment/ID.",
+			"from money that regions return and from later payments. account statement --sources shows the id as payment/ID.",
 		Example: examples("ctl chargeback --dir .demo --payment PAYMENT_ID --reason 'card issuer, case 4711'"),
 	}
 	f := cmd.Flags()
@@ -101,6 +117,7 @@ func (c *ctl) chargeback() *cobra.Command {
 	f.StringVar(&b.Amount, "amount", "", "the amount as a `decimal` (default: all that has not been reversed yet)")
 	f.StringVar(&b.Reason, "reason", "", "`text` that says who reversed the payment and why")
 	c.write(cmd, "/v1/chargebacks", func() any { return b })
+	checkAmount(cmd, &b.Amount)
 	mustMark(cmd, "payment")
 	mustMark(cmd, "reason")
 	return cmd

@@ -176,6 +176,8 @@ func TestCtlAppliesInstallationDefaults(t *testing.T) {
 		}
 	}
 	check("deposit --login ann --amount 5", 0, `"account": "a1", "amount": "5", "currency": "CLP"`)
+	check("deposit --login ann --amount 500,00", 0, `"amount": "500.00"`)
+	check("deposit --login ann --amount 1,250", exitcode.Usage, "write it like 1250.50")
 	check("account add --customer c --currency USD", 0, `"currency": "USD"`)
 	check("order --login ann --action bar", 0, `"subscription": "s1"`)
 	check("deposit --login= --amount 5", exitcode.Failed, "no subscription has the login")

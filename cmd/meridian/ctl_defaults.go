@@ -139,6 +139,9 @@ func (c *ctl) idOfLogin(ctx context.Context, login, owner string) (string, error
 	if err != nil {
 		return "", err
 	}
+	if c.onEdge {
+		return c.idOfLoginAtNode(ctx, client, login, owner)
+	}
 	answer, err := client.Raw(ctx, "/v1/subscriptions?"+url.Values{"login": {login}}.Encode())
 	if err != nil {
 		return "", c.explain(err)

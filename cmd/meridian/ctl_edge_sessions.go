@@ -84,7 +84,11 @@ func (c *ctl) listing(cmd *cobra.Command, path string, filter edgeFilter) *cobra
 			return err
 		}
 		answer, err := client.Raw(cmd.Context(), path+"?"+q.Encode())
-		return c.print(cmd, answer, err)
+		if err := c.print(cmd, answer, err); err != nil {
+			return err
+		}
+		c.sayRegion(cmd, client)
+		return nil
 	}
 	return cmd
 }
@@ -198,7 +202,7 @@ func selectSessions(ctx context.Context, client *apiclient.Client, q url.Values,
 	more = list.Total - len(list.Sessions)
 	switch {
 	case len(list.Sessions) == 0:
-		return nil, 0, exitcode.Check("no open session matches: list them with meridian ctl edge sessions")
+		return nil, 0, exitcode.Check("no open session of this region matches: list them with meridian ctl edge sessions, or add --region")
 	case len(sessions) == 0:
 		return nil, 0, exitcode.Check("no open session has exactly the login %q; similar ones are:%s", q.Get("login"), describeSessions(list.Sessions))
 	case len(sessions) > 1 && !all:

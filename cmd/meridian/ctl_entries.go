@@ -14,7 +14,7 @@ func (c *ctl) entries() *cobra.Command {
 	var before uint64
 	var lang string
 	cmd := &cobra.Command{
-		Use: "entries SUBSCRIPTION", Short: "List a subscription's recent ledger entries, newest first", Args: cobra.ExactArgs(1),
+		Use: "entries [SUBSCRIPTION]", Short: "List a subscription's recent ledger entries, newest first",
 		Long: "Lists the entries that a node still has on disk, also while the centre is unreachable. Entries before first_kept are\n" +
 			"only at the centre: see meridian ctl account statement. For the next page, pass the response's \"before\" to --before.",
 		Example: "  meridian ctl edge entries sub000001 --dir .demo --lang en",
@@ -41,7 +41,7 @@ func (c *ctl) entries() *cobra.Command {
 	f.IntVar(&limit, "limit", 0, "number of entries, 1 to 200 (default 50)")
 	f.Uint64Var(&before, "before", 0, "only entries before this sequence `number`")
 	f.StringVar(&lang, "lang", "", "explain each entry in this `language`: en, ru or ar")
-	return cmd
+	return c.orLogin(cmd, ownerSubscription)
 }
 
 // edgeWhy asks a node, which knows what the centre does not have yet.

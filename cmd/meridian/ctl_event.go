@@ -40,6 +40,7 @@ func (c *ctl) event() *cobra.Command {
 	f.StringVar(&e.Amount, "amount", "", "a `decimal` instead of --quantity, for a component that counts money (24.00) or its own unit (12.5 for kWh)")
 	f.StringVar(&e.Destination, "destination", "", "the called `number`, for a component with destinations")
 	f.Int64Var(&weight, "weight", 0, "share of the period for which weighted units count, in `parts` of weight_scale (default: the rest of the period)")
+	checkAmount(cmd, &e.Amount)
 	for _, name := range []string{"id", "subscription", "usage", "at"} {
 		mustMark(cmd, name)
 	}

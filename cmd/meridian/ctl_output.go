@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -13,7 +14,10 @@ import (
 	"golang.org/x/term"
 
 	"meridian/cmd/meridian/exitcode"
+	"meridian/cmd/meridian/install"
 	"meridian/cmd/meridian/render"
+	"meridian/cmd/meridian/settings"
+	"meridian/internal/zones"
 )
 
 // outputFormat is the value of --output.
@@ -105,11 +109,15 @@ func (c *ctl) print(cmd *cobra.Command, answer string, err error) error {
 	return nil
 }
 
-// displayZone is the installation's time zone. A node does not know it, so edge commands use the
-// machine's, as does a command that could not read it: each time is printed with its zone.
+// displayZone is the installation's time zone. A node does not know it, so edge commands take it from
+// the centre's directory. Failing that it is the machine's: each time is printed with its zone.
 func (c *ctl) displayZone(cmd *cobra.Command) *time.Location {
 	if !c.onEdge {
 		if zone, err := c.zone(cmd.Context(), time.Local); err == nil {
+			return zone
+		}
+	} else if d, err := install.Load(cmp.Or(c.dir, os.Getenv(settings.EnvDir))); err == nil && d.Options.Zone != "" {
+		if zone, err := zones.Load(zones.Latest, d.Options.Zone); err == nil {
 			return zone
 		}
 	}

@@ -130,8 +130,9 @@ func (c *ctl) order() *cobra.Command {
 	}
 	cmd := &cobra.Command{
 		Use: "order", Short: "Bar, unbar, change, move, debit or terminate a subscription", Args: cobra.NoArgs,
-		Long: "Places an order, which takes effect when the subscription's home region executes it. meridian ctl order show gives\n" +
-			"the result. A move takes all subscriptions of the account to the new region and removes their fixed addresses;\n" +
+		Long: "Places an order, which takes effect when the subscription's home region executes it. On a terminal, it waits up to\n" +
+			"five seconds for the result and fails if the region refuses. Otherwise meridian ctl order show gives the result.\n\n" +
+			"A move takes all subscriptions of the account to the new region and removes their fixed addresses;\n" +
 			"the response lists those.",
 		Example: examples("ctl order --dir .demo --login user000004 --action bar --reason 'requested by the customer'",
 			"ctl order --dir .demo --login user000005 --action change_offering --offering flat-home"),
@@ -143,8 +144,9 @@ func (c *ctl) order() *cobra.Command {
 	f.StringVar(&o.Amount, "amount", "", "the amount as a `decimal`, for debit and transfer")
 	f.StringVar(&o.Reason, "reason", "", "`text` that says why")
 	f.StringVar(&o.Channel, "channel", "", "sales `channel`, for change_offering to an offering that is sold through certain channels only")
-	c.write(cmd, "/v1/orders", func() any { return o })
+	c.placeOrder(cmd, func() any { return o })
 	c.ownerFlags(cmd, &o.Subscription, ownerSubscription)
+	checkAmount(cmd, &o.Amount)
 	mustMark(cmd, "action")
 	cmd.AddCommand(c.show("show ID", "Show the status and result of an order", "order show ORDER_ID --dir .demo", 1, "/v1/orders/%s"))
 	return cmd

@@ -85,6 +85,7 @@ func TestJoinThreeNodes(t *testing.T) {
 		echo my-radius-secret | meridian ctl nas create --id nas1 --address 192.0.2.1 --vendor generic`)
 	centre.session("anna", "192.0.2.13", "s1")
 	centre.statementIs("anna", "0.10", "9.90")
+	centre.run("meridian ctl edge account --region north --login anna")
 	centre.run(check)
 
 	stranger := plug(newHost(t), "192.0.2.20")
