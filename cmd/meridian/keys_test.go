@@ -28,7 +28,7 @@ func TestKeysCommand(t *testing.T) {
 		{"new --file " + kek, exitcode.Done, "keys [1]"},
 		{"new --file " + data, exitcode.Done, "keys [1]"},
 		{"new --file " + data, exitcode.Failed, "exists"},
-		{"rewrap --file " + data, exitcode.Usage, "say who wraps"},
+		{"rewrap --file " + data, exitcode.Usage, "name what wraps the keys"},
 		{"rewrap --file " + data + " --kms-keyring " + kek, exitcode.Done, "keys [1]"},
 		{"add --file " + data, exitcode.Failed, "no key management is configured"},
 		{"add --file " + data + " --kms-keyring " + kek, exitcode.Done, "keys [1 2]"},
