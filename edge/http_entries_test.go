@@ -16,7 +16,7 @@ import (
 func TestEntriesAreExplainedAtTheEdge(t *testing.T) {
 	_, cfg := cinemaNode(t)
 	now := time.Now().UTC()
-	at, when := now.Format(time.RFC3339), now.Format(time.DateTime)
+	at, when := now.Format(time.RFC3339), now.Format(time.DateTime)+" UTC"
 	for i, quantity := range []int{2, 1} {
 		if code, body := send(t, "POST", "http://"+cfg.HTTP+"/v1/events", "sellers-token", fmt.Sprintf(`{"id":"e%d","subscription":"s","usage":"tickets","quantity":%d,"at":%q}`, i, quantity, at)); code != http.StatusOK {
 			t.Fatalf("%d %s", code, body)
