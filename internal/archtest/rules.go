@@ -147,8 +147,9 @@ func pure() []string { return with(sharedCore, edgeCore...) }
 // world may name what the interface's implementations need, and no more.
 func portImports() map[string][]string {
 	return map[string][]string{
-		"internal/verify": {"context"}, // readers of a live system can be cancelled
-		"internal/zones":  {"embed"},   // what is in the binary is no input
+		"internal/verify": {"context"},   // readers of a live system can be cancelled
+		"internal/zones":  {"embed"},     // what is in the binary is no input
+		"edge/fsm":        {"net/netip"}, // parses address text; it never touches the network
 	}
 }
 
