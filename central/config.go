@@ -73,6 +73,9 @@ type Config struct {
 	BootstrapLogin     string `yaml:"bootstrap_login"`
 	BootstrapTokenHash string `yaml:"bootstrap_token_hash"`
 
+	// AuditKeyFile holds the audit key (access.Key), the same on every server. It may be empty.
+	AuditKeyFile string `yaml:"-"`
+
 	// Installation holds the default currency and time zone, and the single-admin waiver.
 	Installation api.Installation `yaml:"-"`
 

@@ -55,6 +55,8 @@ type Server struct {
 	keyDir    *enrolment.KeyDir  // nil without enrolment
 	enrolment *enrolment.Service // nil without enrolment
 
+	auditKey *access.Key // nil when none is configured
+
 	wg     sync.WaitGroup
 	failed chan error
 	once   sync.Once
@@ -93,6 +95,9 @@ func (s *Server) Start(ctx context.Context) (err error) {
 	}
 	verify, err := headVerifier(authority)
 	if err != nil {
+		return err
+	}
+	if s.auditKey, err = access.LoadKey(s.cfg.AuditKeyFile); err != nil {
 		return err
 	}
 	if s.db, err = cockroach.Open(ctx, s.cfg.StoreURL, s.cfg.Database); err != nil {
@@ -250,7 +255,7 @@ func (s *Server) serveHTTP(ctx context.Context) error {
 	s.api = api.New(api.Deps{Runner: s.db, Enrolment: s.enrolment, Explain: sv.Explain, Imports: sv.Imports, Access: sv.Access, Approvals: sv.Approvals, Budgets: sv.Budgets, Rerating: sv.Rerating, Usage: sv.Usage, Revenue: sv.Revenue, Accounts: sv.Accounts, Catalog: sv.Catalog, Orders: sv.Orders, Payments: sv.Payments,
 		Registry: sv.Registry, Regions: sv.Regions, Statement: sv.Statement, AccountRows: s.db.Accounts, BucketRows: s.db.Buckets,
 		OrderRows: s.db.Orders, LedgerRows: s.db.Ledger, FeedRows: s.db.Feed, Ready: s.db.Ready, Links: s.links, Log: s.log,
-		Installation: s.cfg.Installation, Directory: s.db.Directory, AuditTail: s.db.AuditTail})
+		Installation: s.cfg.Installation, Directory: s.db.Directory, AuditTail: s.db.AuditTail, AuditKey: s.auditKey})
 	handler, err := s.handler()
 	if err != nil {
 		return err

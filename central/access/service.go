@@ -232,16 +232,7 @@ func (s *Service) AuditAfter(ctx context.Context, at int64, id string, limit int
 // Answered returns the stored answer of a repeated request, nil for a new one,
 // and a conflict fault when the key was used for another request.
 func (s *Service) Answered(ctx context.Context, tx store.Tx, operator, key string, hash [32]byte) (*Answer, error) {
-	a, err := s.stores(tx).Answer(ctx, operator, key)
-	switch {
-	case errors.Is(err, store.ErrNotFound):
-		return nil, nil
-	case err != nil:
-		return nil, fmt.Errorf("look the idempotency key up: %w", err)
-	case a.RequestHash != hash:
-		return nil, fault.New(fault.Conflict, "Idempotency-Key", key, "this idempotency key was already used for a different request", "use a new key for a new request")
-	}
-	return &a, nil
+	return s.Replay(ctx, tx, Answer{Operator: operator, Key: key, RequestHash: hash})
 }
 
 // Keep stores the answer of a request, in the transaction of its effect.

@@ -35,6 +35,7 @@ type Answer struct {
 	Status      int
 	Body        []byte
 	At          int64
+	UserHash    [32]byte // like RequestHash, but independent of the token; zero without an audit key
 }
 
 // Store keeps operators, the audit log and answers.

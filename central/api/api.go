@@ -8,8 +8,6 @@ package api
 
 import (
 	"context"
-	"crypto/hmac"
-	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"io"
@@ -86,6 +84,7 @@ type Deps struct {
 	Installation Installation
 	Directory    func(store.Tx) accounts.Directory
 	AuditTail    func(store.Tx) access.AuditTail
+	AuditKey     *access.Key // nil: a request replays only with the token that first sent it
 }
 
 // Stats counts requests by outcome.
@@ -276,12 +275,8 @@ func (a *API) write(role access.Role, limit int64, fn writer) http.HandlerFunc {
 			a.fail(w, r, err)
 			return
 		}
-		// Bodies carry passwords: a plain hash could be searched, one keyed by the
-		// caller's token, which is stored nowhere, cannot.
-		mac := hmac.New(sha256.New, []byte(token))
-		mac.Write([]byte(r.Method + " " + r.URL.RequestURI() + "\n"))
-		mac.Write(req.body)
-		answer, err := a.once(r, req, [32]byte(mac.Sum(nil)), fn)
+		record := access.NewAnswer(a.AuditKey, o.ID, token, req.key, r.Method+" "+r.URL.RequestURI(), req.body)
+		answer, err := a.once(r, req, record, fn)
 		if err != nil {
 			a.fail(w, r, err)
 			return
@@ -294,7 +289,7 @@ func (a *API) write(role access.Role, limit int64, fn writer) http.HandlerFunc {
 
 // once runs a write in one transaction with its audit line and stored answer, or
 // returns the answer stored for its key.
-func (a *API) once(r *http.Request, req request, hash [32]byte, fn writer) (access.Answer, error) {
+func (a *API) once(r *http.Request, req request, record access.Answer, fn writer) (access.Answer, error) {
 	type result struct {
 		access.Answer
 		replayed bool
@@ -303,14 +298,14 @@ func (a *API) once(r *http.Request, req request, hash [32]byte, fn writer) (acce
 	var err error
 	for range attempts {
 		out, err = store.Run(r.Context(), a.Runner, r.Method+" "+r.URL.Path, func(ctx context.Context, tx store.Tx) (result, error) {
-			stored, err := a.Access.Answered(ctx, tx, req.operator.ID, req.key, hash)
+			stored, err := a.Access.Replay(ctx, tx, record)
 			if err != nil {
 				return result{}, err
 			}
 			if stored != nil {
 				return result{*stored, true}, nil
 			}
-			answer, err := a.perform(ctx, tx, r, req, hash, fn)
+			answer, err := a.perform(ctx, tx, r, req, record, fn)
 			return result{answer, false}, err
 		})
 		if !errors.Is(err, store.ErrExists) || len(fault.List(err)) > 0 {
@@ -323,7 +318,7 @@ func (a *API) once(r *http.Request, req request, hash [32]byte, fn writer) (acce
 	return out.Answer, err
 }
 
-func (a *API) perform(ctx context.Context, tx store.Tx, r *http.Request, req request, hash [32]byte, fn writer) (access.Answer, error) {
+func (a *API) perform(ctx context.Context, tx store.Tx, r *http.Request, req request, answer access.Answer, fn writer) (access.Answer, error) {
 	did, err := fn(ctx, tx, req)
 	if err != nil {
 		return access.Answer{}, err
@@ -336,7 +331,7 @@ func (a *API) perform(ctx context.Context, tx store.Tx, r *http.Request, req req
 	if err != nil {
 		return access.Answer{}, err
 	}
-	answer := access.Answer{Operator: req.operator.ID, Key: req.key, RequestHash: hash, Status: http.StatusCreated, Body: append(after, '\n')}
+	answer.Status, answer.Body = http.StatusCreated, append(after, '\n')
 	if err := a.Access.Keep(ctx, tx, answer); err != nil {
 		return access.Answer{}, err
 	}

@@ -70,16 +70,17 @@ func (t accessStore) AuditAfter(ctx context.Context, at int64, id string, limit 
 
 func (t accessStore) Answer(ctx context.Context, operator, key string) (access.Answer, error) {
 	return row(ctx, t.tx, "stored answer", func(r pgx.CollectableRow) (a access.Answer, err error) {
-		var hash []byte
-		err = r.Scan(&a.Operator, &a.Key, &hash, &a.Status, &a.Body, &a.At)
+		var hash, userHash []byte
+		err = r.Scan(&a.Operator, &a.Key, &hash, &a.Status, &a.Body, &a.At, &userHash)
+		copy(a.UserHash[:], userHash)
 		copy(a.RequestHash[:], hash)
 		return a, err
-	}, `SELECT operator, key, request_hash, status, body, at_us FROM idempotency WHERE operator = $1 AND key = $2`, operator, key)
+	}, `SELECT operator, key, request_hash, status, body, at_us, user_hash FROM idempotency WHERE operator = $1 AND key = $2`, operator, key)
 }
 
 func (t accessStore) InsertAnswer(ctx context.Context, a access.Answer) error {
-	_, err := t.exec(ctx, "store an answer", `INSERT INTO idempotency (operator, key, request_hash, status, body, at_us) VALUES ($1, $2, $3, $4, $5, $6)`,
-		a.Operator, a.Key, a.RequestHash[:], a.Status, a.Body, a.At)
+	_, err := t.exec(ctx, "store an answer", `INSERT INTO idempotency (operator, key, request_hash, status, body, at_us, user_hash) VALUES ($1, $2, $3, $4, $5, $6, $7)`,
+		a.Operator, a.Key, a.RequestHash[:], a.Status, a.Body, a.At, a.UserHash[:])
 	return err
 }
 

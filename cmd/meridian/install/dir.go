@@ -37,6 +37,7 @@ const (
 	regionKeysDir  = "keys/regions"
 	caFile         = "keys/ca.crt"
 	tokenFile      = "keys/admin.token" //nolint:gosec // a file's name, not a credential
+	auditKeyFile   = "keys/audit.key"
 	storeURLFile   = "keys/store.url"
 	centreCertFile = "keys/centre.crt"
 	centreKeyFile  = "keys/centre.key"

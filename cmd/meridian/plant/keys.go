@@ -8,6 +8,7 @@ import (
 	"os"
 	"time"
 
+	"meridian/central/access"
 	"meridian/replication/gossip"
 	"meridian/replication/identity"
 	"meridian/replication/seal"
@@ -35,6 +36,11 @@ func (l Layout) makeKeys(now time.Time) error {
 	}
 	if missing(l.gossipKeyFile()) {
 		if _, err := gossip.GenerateKey(l.gossipKeyFile()); err != nil {
+			return err
+		}
+	}
+	if missing(l.AuditKeyFile()) {
+		if err := replaceFile(l.AuditKeyFile(), access.NewKeyFile()); err != nil {
 			return err
 		}
 	}

@@ -143,6 +143,9 @@ func (l Layout) KeyFiles(name string) (cert, key, ca string) {
 	return l.path("keys", name+".crt"), l.path("keys", name+".key"), l.path("keys", "ca.crt")
 }
 
+// AuditKeyFile holds the centre's audit key.
+func (l Layout) AuditKeyFile() string { return l.path("keys", "audit.key") }
+
 // TokenFile holds the admin's token.
 func (l Layout) TokenFile() string { return l.path("keys", "admin.token") }
 
