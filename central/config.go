@@ -75,6 +75,8 @@ type Config struct {
 
 	// AuditKeyFile holds the audit key (access.Key), the same on every server. It may be empty.
 	AuditKeyFile string `yaml:"-"`
+	// AuditCheckpointFile is where this server records the end of the audit chain. It may be empty.
+	AuditCheckpointFile string `yaml:"-"`
 
 	// Installation holds the default currency and time zone, and the single-admin waiver.
 	Installation api.Installation `yaml:"-"`

@@ -72,7 +72,7 @@ func TestIdempotencyKeyOutlivesTheToken(t *testing.T) {
 	}
 
 	post(t, keyed, "/v1/operators/revoke", `{"login":"clerk"}`)
-	post(t, keyed, "/v1/operators", `{"login":"clerk","role":"operator","token":"`+second+`"}`)
+	post(t, keyed, "/v1/operators?again", `{"login":"clerk","role":"operator","token":"`+second+`"}`) // post takes the path as its key
 	if again := create(other, second, "k", ann, 201); again != id {
 		t.Errorf("the new token replays %v as %v", id, again)
 	}

@@ -61,6 +61,7 @@ func described() []metrics.Metric {
 		{Name: "http_overload_total", Help: "API requests refused because too many were in progress."},
 		{Name: "answers_purged_total", Help: "Expired idempotency records deleted by this server."},
 		{Name: "audit_lines_purged_total", Help: "Expired audit log lines deleted by this server."},
+		{Name: "audit_seal_failures_total", Help: "Failed rounds of sealing the audit log. If it keeps rising, read the centre's log and run meridian verify."},
 		{Name: "purge_failures_total", Help: "Failed rounds of deleting expired rows."},
 		{Name: "api_certificate_expires_timestamp_seconds", Help: "Expiry time of this server's API certificate; 0 without TLS.", Kind: metrics.Gauge},
 		{Name: "db_connections", Help: "Connections to the database, by state.", Kind: metrics.Gauge, Labels: []string{"state"}},
@@ -160,6 +161,7 @@ func (s *Server) samples() []metrics.Sample {
 
 	count("answers_purged_total", &s.purger.Stats().Answers)
 	count("audit_lines_purged_total", &s.purger.Stats().AuditLines)
+	add("audit_seal_failures_total", float64(s.auditSealer.Failures()))
 	count("purge_failures_total", &s.purger.Stats().Failures)
 	add("api_certificate_expires_timestamp_seconds", float64(s.apiCert.Ends()))
 	pool := s.db.Pool()

@@ -19,6 +19,7 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/auditchain"
 	"meridian/central/cockroach"
 	"meridian/central/enrolment"
 	"meridian/internal/journal"
@@ -55,7 +56,8 @@ type Server struct {
 	keyDir    *enrolment.KeyDir  // nil without enrolment
 	enrolment *enrolment.Service // nil without enrolment
 
-	auditKey *access.Key // nil when none is configured
+	auditKey    *access.Key        // nil when none is configured
+	auditSealer *auditchain.Sealer // nil without auditKey
 
 	wg     sync.WaitGroup
 	failed chan error
@@ -118,6 +120,7 @@ func (s *Server) Start(ctx context.Context) (err error) {
 	}
 	s.services.Sequencer.Start(context.WithoutCancel(ctx))
 	s.undo = append(s.undo, s.services.Sequencer.Close)
+	s.startSealing(ctx)
 	if err := s.startPurging(ctx); err != nil {
 		return err
 	}

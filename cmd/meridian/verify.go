@@ -30,6 +30,9 @@ type verifyFlags struct {
 	storeURL, ca, token, tokenFile, dir, witness string
 	edges                                        []string
 	json                                         bool
+
+	auditKey, auditCheckpoint string
+	auditLog                  auditLog // found from the two flags above, or in dir
 }
 
 func verifyCommand() *cobra.Command {
@@ -38,7 +41,8 @@ func verifyCommand() *cobra.Command {
 		Use: "verify (--dir DIR | --store-url URL --edge HOST:PORT,… --token-file FILE)", Short: "Check that the centre and the regions agree about all money",
 		Long: "Compares the centre's general ledger with the ledgers and live state of the edge nodes, and optionally with a witness\n" +
 			"file of acknowledged accounting requests. It prints one line for each invariant (V1 to V9). If one is violated, its\n" +
-			"line names the first offending record and the exit status is 1.",
+			"line names the first offending record and the exit status is 1. With the centre's audit key it also checks\n" +
+			"that no row of the audit log was edited or deleted (A1).",
 		Example: "  meridian verify --dir .demo\n" +
 			"  meridian verify --store-url postgresql://meridian@127.0.0.1:26257/meridian --edge 127.0.1.1:8090,127.0.1.2:8090 --token-file admin.token --ca ca.crt",
 		Args: cobra.NoArgs,
@@ -52,6 +56,8 @@ func verifyCommand() *cobra.Command {
 	f.StringVar(&v.tokenFile, "token-file", "", "`file` that holds the API token")
 	f.StringVar(&v.ca, "ca", "", "CA certificate `file`, to check the signatures of the nodes' checkpoints (default: that of --dir)")
 	f.StringVar(&v.witness, "witness", "", "`file` of acknowledged accounting requests, as meridian load writes it")
+	f.StringVar(&v.auditKey, "audit-key", "", "the centre's audit key `file`, to check the audit log (default: that of --dir)")
+	f.StringVar(&v.auditCheckpoint, "audit-checkpoint", "", "a centre server's audit checkpoint `file` (default: that of --dir)")
 	f.BoolVar(&v.json, "json", false, "print the findings as a JSON array")
 	cmd.MarkFlagsOneRequired("dir", "store-url")
 	cmd.MarkFlagsMutuallyExclusive("dir", "store-url")
@@ -69,9 +75,12 @@ func (v *verifyFlags) run(cmd *cobra.Command) error {
 	if err != nil {
 		return exitcode.Misuse("%w", err)
 	}
+	if v.auditLog, err = v.findAuditLog(); err != nil {
+		return err
+	}
 	var result *audit.Result
 	if v.dir != "" {
-		result, err = verifyDir(cmd.Context(), v.dir, w, log)
+		result, err = v.verifyDir(cmd.Context(), v.dir, w, log)
 	} else {
 		result, err = v.live(cmd.Context(), w, log)
 	}
@@ -91,6 +100,12 @@ func (v *verifyFlags) print(cmd *cobra.Command, result *audit.Result) error {
 		for _, line := range result.Lines() {
 			fmt.Fprintln(out, line)
 		}
+	}
+	if v.auditLog.key == nil {
+		if v.json {
+			out = cmd.ErrOrStderr()
+		}
+		fmt.Fprintln(out, logNotChecked)
 	}
 	for _, f := range result.Findings {
 		if !f.OK {
@@ -116,7 +131,7 @@ func (v *verifyFlags) live(ctx context.Context, w *verify.Witness, log *slog.Log
 	if len(v.edges) > 0 {
 		source = audit.Live(clients(v.edges, token))
 	}
-	return compare(ctx, v.storeURL, v.ca, source, w, log)
+	return v.compare(ctx, v.storeURL, v.ca, source, w, log)
 }
 
 func clients(addrs []string, token string) []*apiclient.Client {
@@ -127,7 +142,7 @@ func clients(addrs []string, token string) []*apiclient.Client {
 	return out
 }
 
-func compare(ctx context.Context, storeURL, caFile string, source audit.Source, w *verify.Witness, log *slog.Logger) (*audit.Result, error) {
+func (v *verifyFlags) compare(ctx context.Context, storeURL, caFile string, source audit.Source, w *verify.Witness, log *slog.Logger) (*audit.Result, error) {
 	books, err := audit.OpenBooks(ctx, storeURL, caFile)
 	if err != nil {
 		return nil, exitcode.Missing("%w: check that the database is running and the URL is right", err)
@@ -137,19 +152,26 @@ func compare(ctx context.Context, storeURL, caFile string, source audit.Source, 
 	if err != nil {
 		return nil, exitcode.Missing("%w", err)
 	}
+	if v.auditLog.key != nil {
+		finding, err := books.CheckLog(ctx, v.auditLog.key, v.auditLog.checkpoint)
+		if err != nil {
+			return nil, exitcode.Missing("%w", err)
+		}
+		result.Findings = append(result.Findings, finding)
+	}
 	return result, nil
 }
 
 // verifyDir checks a demo's directory: live when it runs, else from what lies on
 // disk, with the store started for the time of the check.
-func verifyDir(ctx context.Context, dir string, w *verify.Witness, log *slog.Logger) (result *audit.Result, err error) {
+func (v *verifyFlags) verifyDir(ctx context.Context, dir string, w *verify.Witness, log *slog.Logger) (result *audit.Result, err error) {
 	if dir, err = filepath.Abs(dir); err != nil {
 		return nil, exitcode.Misuse("directory: %w", err)
 	}
 	if d, err := install.Load(dir); err != nil {
 		return nil, err
 	} else if d.Kind != "" {
-		return verifyInstallation(ctx, dir, d, w, log)
+		return v.verifyInstallation(ctx, dir, d, w, log)
 	}
 	s, err := loadState(dir)
 	if err != nil {
@@ -157,7 +179,7 @@ func verifyDir(ctx context.Context, dir string, w *verify.Witness, log *slog.Log
 	}
 	unlock, err := plant.Lock(dir)
 	if errors.Is(err, plant.ErrRunning) {
-		return verifyRunning(ctx, s, w, log)
+		return v.verifyRunning(ctx, s, w, log)
 	}
 	if err != nil {
 		return nil, exitcode.Missing("%w", err)
@@ -188,10 +210,10 @@ func verifyDir(ctx context.Context, dir string, w *verify.Witness, log *slog.Log
 		defer func(db *embedded.Store) { err = errors.Join(err, db.Close()) }(db)
 		storeURL = db.URL()
 	}
-	return compare(ctx, storeURL, s.AuthorityFile(), audit.Fixed(reports), w, log)
+	return v.compare(ctx, storeURL, s.AuthorityFile(), audit.Fixed(reports), w, log)
 }
 
-func verifyRunning(ctx context.Context, s plant.State, w *verify.Witness, log *slog.Logger) (*audit.Result, error) {
+func (v *verifyFlags) verifyRunning(ctx context.Context, s plant.State, w *verify.Witness, log *slog.Logger) (*audit.Result, error) {
 	token, err := os.ReadFile(s.TokenFile())
 	if err != nil {
 		return nil, exitcode.Missing("read the token: %w", err)
@@ -200,5 +222,5 @@ func verifyRunning(ctx context.Context, s plant.State, w *verify.Witness, log *s
 	if err != nil {
 		return nil, exitcode.Missing("%w", err)
 	}
-	return compare(ctx, storeURL, s.AuthorityFile(), audit.Live(clients(s.NodesHTTP(), strings.TrimSpace(string(token)))), w, log)
+	return v.compare(ctx, storeURL, s.AuthorityFile(), audit.Live(clients(s.NodesHTTP(), strings.TrimSpace(string(token)))), w, log)
 }

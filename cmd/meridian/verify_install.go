@@ -19,14 +19,14 @@ import (
 
 // verifyInstallation checks a directory of `meridian up` or `meridian init`. While it
 // runs, every region is asked. When it is stopped, only its own node can be read.
-func verifyInstallation(ctx context.Context, dir string, d *install.Dir, w *verify.Witness, log *slog.Logger) (*audit.Result, error) {
+func (v *verifyFlags) verifyInstallation(ctx context.Context, dir string, d *install.Dir, w *verify.Witness, log *slog.Logger) (*audit.Result, error) {
 	if d.Kind == install.Node {
 		return nil, exitcode.Misuse("%s holds only a node: run verify with the centre's directory", dir)
 	}
 	locked, err := install.Open(dir)
 	if err == nil {
 		defer locked.Close()
-		return verifyStopped(ctx, locked, w, log)
+		return v.verifyStopped(ctx, locked, w, log)
 	}
 	if !errors.Is(err, install.ErrRunning) {
 		return nil, err
@@ -39,7 +39,7 @@ func verifyInstallation(ctx context.Context, dir string, d *install.Dir, w *veri
 	if err != nil {
 		return nil, err
 	}
-	return compare(ctx, storeURL, d.CAFile(), source, w, log)
+	return v.compare(ctx, storeURL, d.CAFile(), source, w, log)
 }
 
 // allRegions returns a source that audits each region. A region that cannot be
@@ -99,7 +99,7 @@ func membersOf(ctx context.Context, c *ctl, centre *apiclient.Client, region str
 	return nil, errors.New("no node that joined by invitation responds and has a leader")
 }
 
-func verifyStopped(ctx context.Context, d *install.Dir, w *verify.Witness, log *slog.Logger) (_ *audit.Result, err error) {
+func (v *verifyFlags) verifyStopped(ctx context.Context, d *install.Dir, w *verify.Witness, log *slog.Logger) (_ *audit.Result, err error) {
 	var reports []verify.EdgeReport
 	if d.Kind == install.Single {
 		if d.Node == nil {
@@ -118,7 +118,7 @@ func verifyStopped(ctx context.Context, d *install.Dir, w *verify.Witness, log *
 	if err != nil {
 		return nil, exitcode.Missing("%w", err)
 	}
-	return compare(ctx, storeURL, d.CAFile(), audit.Fixed(reports), w, log)
+	return v.compare(ctx, storeURL, d.CAFile(), audit.Fixed(reports), w, log)
 }
 
 func readStoppedNode(d *install.Dir) ([]verify.EdgeReport, error) {

@@ -83,7 +83,7 @@ func (d *Dir) prepareCentre(kind Kind, o Options, storeURL string) error {
 	s.Cluster, s.StoreURLFile, s.BootstrapTokenFile, s.SingleAdmin = clusterName, storeURLFile, tokenFile, kind == Single
 	s.Identity = settings.Identity{Cert: centreCertFile, Key: centreKeyFile, CA: caFile}
 	s.Enrolment.CADir, s.Enrolment.RegionKeyDir = caDir, regionKeysDir
-	s.AuditKeyFile = auditKeyFile
+	s.AuditKeyFile, s.AuditCheckpointFile = auditKeyFile, checkpointFile
 	applyToCentre(&s, Options{}, o)
 	err = errors.Join(
 		os.RemoveAll(d.path(caDir)), ca.Save(d.path(caDir)), d.write(caFile, ca.Certificate()), d.write(centreKeyFile, key),

@@ -136,6 +136,21 @@ func (d *Dir) centreSettings() (settings.Central, error) {
 	return s, nil
 }
 
+// AuditFiles returns the centre's audit key and checkpoint files. A path that is not configured is empty.
+func (d *Dir) AuditFiles() (key, checkpoint string, err error) {
+	if d.Kind == Node || !d.Prepared {
+		return "", "", nil
+	}
+	s, err := d.centreSettings()
+	if s.AuditKeyFile != "" {
+		key = d.Resolve(s.AuditKeyFile)
+	}
+	if s.AuditCheckpointFile != "" {
+		checkpoint = d.Resolve(s.AuditCheckpointFile)
+	}
+	return key, checkpoint, err
+}
+
 // NodeSettings returns the node's configuration.
 func (d *Dir) NodeSettings() (settings.Edge, error) {
 	s, err := settings.ReadEdge(d.path(nodeConfig), os.Environ())

@@ -27,6 +27,7 @@ const (
 	stateFile      = "installation.json"
 	lockFile       = "installation.lock"
 	clientFile     = "client.json"
+	checkpointFile = "audit.checkpoint"
 	centreConfig   = "centre.yaml"
 	nodeConfig     = "node.yaml"
 	storeDir       = "store"

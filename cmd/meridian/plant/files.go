@@ -49,7 +49,7 @@ func (l Layout) centreSettings() settings.Central {
 	s.Rings = map[string]string{Region: l.rel(Region + ".ring")}
 	s.CatalogLeadTime = 0 // its story changes a price at once, while the region is cut off
 	s.BootstrapLogin, s.BootstrapTokenFile = "admin", l.rel("admin.token")
-	s.AuditKeyFile = l.rel("audit.key")
+	s.AuditKeyFile, s.AuditCheckpointFile = l.rel("audit.key"), "audit.checkpoint"
 	return s
 }
 

@@ -146,6 +146,9 @@ func (l Layout) KeyFiles(name string) (cert, key, ca string) {
 // AuditKeyFile holds the centre's audit key.
 func (l Layout) AuditKeyFile() string { return l.path("keys", "audit.key") }
 
+// AuditCheckpointFile is where the centre records the end of its audit chain.
+func (l Layout) AuditCheckpointFile() string { return l.path("audit.checkpoint") }
+
 // TokenFile holds the admin's token.
 func (l Layout) TokenFile() string { return l.path("keys", "admin.token") }
 

@@ -47,7 +47,8 @@ type Central struct {
 	BootstrapTokenFile string `yaml:"bootstrap_token_file" doc:"file with the first admin's token; empty creates no admin" is:"secret file"`
 	DebugTokenFile     string `yaml:"debug_token_file" doc:"file with the bearer token for /debug/pprof/; empty turns profiling off" is:"secret file"`
 
-	AuditKeyFile string `yaml:"audit_key_file" doc:"file with the audit key (openssl rand -hex 32), the same on every server; without it the audit log is not sealed, and a request replays only with the token that first sent it" is:"secret file"`
+	AuditKeyFile        string `yaml:"audit_key_file" doc:"file with the audit key (openssl rand -hex 32), the same on every server; without it the audit log is not sealed, and a request replays only with the token that first sent it" is:"secret file"`
+	AuditCheckpointFile string `yaml:"audit_checkpoint_file" doc:"file in which this server records the end of the audit chain, so that meridian verify detects a chain that was rolled back or replaced; needs audit_key_file"`
 
 	DefaultCurrency string `yaml:"default_currency" doc:"currency of accounts and payments that name none, such as EUR; empty: each must name its currency"`
 	DefaultZone     string `yaml:"default_zone" doc:"IANA time zone of offerings that name none, such as Europe/Berlin; empty: UTC"`
@@ -123,7 +124,10 @@ func LoadCentral(path string, environ []string) (central.Config, logging.Config,
 	}
 	cfg.DebugTokenHash = tokenHash(read(l, "debug_token_file", s.DebugTokenFile, secret))
 	read(l, "audit_key_file", s.AuditKeyFile, access.LoadKey)
-	cfg.AuditKeyFile = l.path(s.AuditKeyFile)
+	cfg.AuditKeyFile, cfg.AuditCheckpointFile = l.path(s.AuditKeyFile), l.path(s.AuditCheckpointFile)
+	if s.AuditCheckpointFile != "" && s.AuditKeyFile == "" {
+		l.fault("audit_checkpoint_file", "has no effect without audit_key_file: set both")
+	}
 	cfg.Installation = l.installation(s)
 	cfg.Catalog.LeadTime = s.CatalogLeadTime
 	cfg.Transfers = orders.Limits{Once: money.Amount(s.TransferOnce) * money.Micro, Day: money.Amount(s.TransferDay) * money.Micro}

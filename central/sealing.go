@@ -1,0 +1,20 @@
+package central
+
+import (
+	"context"
+	"time"
+
+	"meridian/central/auditchain"
+)
+
+// startSealing seals the audit log until Close, if the server has the audit key. It must run
+// before the purger, whose deletions the chain has to allow first.
+func (s *Server) startSealing(ctx context.Context) {
+	if s.auditKey == nil {
+		return
+	}
+	chain := auditchain.Chain{Runner: s.db, Stores: s.db.AuditChain, Key: s.auditKey, CheckpointFile: s.cfg.AuditCheckpointFile}
+	s.auditSealer = auditchain.NewSealer(chain, s.cfg.Retention.AuditLog, time.Now, s.log)
+	s.auditSealer.Start(ctx)
+	s.undo = append(s.undo, s.auditSealer.Close)
+}

@@ -1,0 +1,35 @@
+package audit
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"meridian/central/access"
+	"meridian/central/auditchain"
+	"meridian/internal/verify"
+)
+
+// LogCheck is the id of the audit log's finding. It is not V10, which a search for V1 would match.
+const LogCheck = "A1"
+
+// CheckLog checks the audit log against its chain. checkpointFile may be empty.
+func (b *Books) CheckLog(ctx context.Context, key *access.Key, checkpointFile string) (verify.Finding, error) {
+	r, err := auditchain.Chain{Runner: b.db, Stores: b.db.AuditChain, Key: key, CheckpointFile: checkpointFile}.Verify(ctx)
+	f := verify.Finding{ID: LogCheck, OK: err == nil, Checked: r.Checked}
+	if errors.Is(err, auditchain.ErrBroken) {
+		f.Detail = err.Error()
+		return f, nil
+	}
+	if err != nil {
+		return f, fmt.Errorf("check the audit log: %w", err)
+	}
+	f.Detail = "no sealed row of the audit log was edited or deleted"
+	if r.Unsealed > 0 {
+		f.Detail += fmt.Sprintf("; rows not sealed yet: %d", r.Unsealed)
+	}
+	if r.Checkpoint == 0 {
+		f.Detail += "; without a checkpoint file, a chain that was replaced as a whole is not detected"
+	}
+	return f, nil
+}
