@@ -34,7 +34,10 @@ BUILDERS_PATTERN := ^$(MODULE)/internal/(acceptance|chaos|sim/mutation)$$
 # What `make test-deep` runs and `make test` leaves out: whole packages, and long
 # tests of other packages by name.
 DEEP_PACKAGES := $(MODULE)/internal/(chaos|sim|sim/mutation)
-DEEP_TESTS    := TestKillAllNodes20|TestLostRegionIsReconciled|TestRollingUpgrade|TestDebianPackage|TestInstallFromClone
+DEEP_NAMES    := TestKillAllNodes20 TestLostRegionIsReconciled TestRollingUpgrade TestDebianPackage TestInstallFromClone \
+	TestContractWithFailingCommits TestLongTables TestNodeWithARottenFileIsRefusedAndReplaced TestMembersChangeByCtl \
+	TestANewRegionTakesPaymentsWhileItsSubscribersFlow
+DEEP_TESTS    := $(subst $() ,|,$(DEEP_NAMES))
 DEEP_REQUIRED := ^$(DEEP_PACKAGES) | ($(DEEP_TESTS))(/|$$)
 
 # Packages whose tests take longest begin first, so that none is left alone at the end.

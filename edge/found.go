@@ -219,8 +219,8 @@ func (w *waiting) judge(seen map[string]forward.Status) (start Start, founders [
 			continue
 		}
 		if slices.ContainsFunc(st.Members, func(m forward.Member) bool { return m.Node == w.cfg.Node }) {
-			return Resume, nil, "", fmt.Errorf("%w: %s has no data, but the leader, %s, lists node %s: if its disk was lost, remove it from the " +
-"region (meridian ctl edge remove %s), start it again, and add it (meridian ctl edge add %s)", ErrStillMember, w.cfg.Dir, id, w.cfg.Node, w.cfg.Node, w.cfg.Node)
+			return Resume, nil, "", fmt.Errorf("%w: %s has no data, but the leader, %s, lists node %s: if its disk was lost, remove it from the "+
+				"region (meridian ctl edge remove %s), start it again, and add it (meridian ctl edge add %s)", ErrStillMember, w.cfg.Dir, id, w.cfg.Node, w.cfg.Node, w.cfg.Node)
 		}
 		return Join, nil, "", nil
 	}

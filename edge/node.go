@@ -141,8 +141,8 @@ func (n *Node) mayStart() error {
 	if err != nil || has || n.cfg.Start != Resume {
 		return err
 	}
-	return fmt.Errorf("%w %s: for a new region, start the node with --found together with all its peers; to rejoin a region, remove " +
-"it there (meridian ctl edge remove %s), start it with --join, and add it again (meridian ctl edge add %s)",
+	return fmt.Errorf("%w %s: for a new region, start the node with --found together with all its peers; to rejoin a region, remove "+
+		"it there (meridian ctl edge remove %s), start it with --join, and add it again (meridian ctl edge add %s)",
 		ErrNoState, n.cfg.Dir, n.cfg.Node, n.cfg.Node)
 }
 
