@@ -177,6 +177,8 @@ func (c *commands) report(session int, step int64) command.Accounting {
 		Meta: c.meta(), NAS: benchNAS[session%len(benchNAS)], SessionID: text[:16], Login: text[16:29], Status: command.Interim, Giga: true,
 		CallingStation: text[29:46], NASPort: text[46:53], FramedIP: text[53:], Event: benchStart - int64(scatter(uint64(session))%3600),
 	}
+	a.Details = command.Details{Present: true, HasDelay: true, RaisesVolume: true, RaisesTime: true,
+		Attributes: command.Attributes{NASIdentifier: a.NAS, NASIP: "192.0.2.1", NASPortID: a.NASPort}}
 	if step > 0 {
 		more := scatter(uint64(session)<<32 | uint64(step))
 		a.Event, a.Seconds = benchStart+step, benchStart+step-a.Event
