@@ -5,6 +5,7 @@ import (
 
 	"meridian/edge/command"
 	"meridian/internal/charging"
+	"meridian/internal/journal"
 	"meridian/internal/rating"
 	"meridian/internal/tariff"
 	"meridian/internal/verify"
@@ -113,6 +114,9 @@ func (sess *Session) usedOf(o *version) int64 {
 
 // regrant raises a session's grant to size units ahead, as far as the money goes, and reports whether it rose.
 func (s *State) regrant(sess *Session, sub *Subscription, o *version, size int64) bool {
+	if s.grantedAll(sess, sub, o) {
+		return false
+	}
 	at, err := s.ahead(sess, sub, o)
 	if err != nil {
 		return false
@@ -124,6 +128,35 @@ func (s *State) regrant(sess *Session, sub *Subscription, o *version, size int64
 	s.beforeSession(sess)
 	sess.details.granted = limit
 	return true
+}
+
+// grantedAll reports whether a session's grant already covers all that the money buys. That holds at most reports of a
+// prepaid session, and for a linear price it needs no trial debit. False means only that a trial debit must decide.
+func (s *State) grantedAll(sess *Session, sub *Subscription, o *version) bool {
+	left := sess.details.granted - sess.usedOf(o)
+	if o.linear == nil || sess.rated != nil || sess.Offering != o.ID || sess.Version != o.Version || len(s.own[sub.ID]) > 0 ||
+		left < 0 || sess.Limit > sess.details.granted {
+		return false
+	}
+	before, ok := o.linear.Cost(sess.Rating.Quantity)
+	beyond, fits := o.linear.Cost(sess.Rating.Quantity + left + 1)
+	if !ok || !fits || before != sess.Rating.Charged {
+		return false
+	}
+	lacking := int64(beyond - before)
+	for _, h := range sess.Hold {
+		lacking -= h.Amount
+	}
+	for _, b := range s.bucketsOf(sub.Account) {
+		if lacking <= 0 || b.Unit != journal.Unit(o.Currency) || b.Made != nil {
+			return false
+		}
+		lacking -= max(b.Available(), 0)
+		if s.Mode == command.Isolated {
+			lacking -= max(b.Allowance-b.Debt(), 0)
+		}
+	}
+	return lacking > 0
 }
 
 // renewGrant raises the NAS's limit by CoA when half of the grant is used.
