@@ -131,7 +131,7 @@ func (c *commands) entities(i int) (rows []feed.Row, err error) {
 		Offering: "prepaid", Password: password, NTHash: hash})
 	for p, bucket := range []string{"/bonus", "/cash"} {
 		id := accountID(i) + bucket
-		add(feed.KindLease, id, &feed.Lease{Bucket: id, Account: accountID(i), Unit: "EUR", Priority: p, Epoch: 1, Granted: 1 << 40})
+		add(feed.KindLease, id, &feed.Lease{Bucket: id, Account: accountID(i), Unit: "EUR", Priority: p, Epoch: 1, Granted: int64(1_000_000 * money.Micro)})
 	}
 	return rows, err
 }

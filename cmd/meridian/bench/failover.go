@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"meridian/edge/command"
 	"meridian/edge/store"
 )
 
@@ -63,6 +64,7 @@ func percentile(values []float64, q float64) float64 {
 func (c *commands) ack(ctx context.Context, s *store.Store) error {
 	for {
 		a := c.upcoming()
+		a.Details = command.Details{} // a node that has just started may not know the level of the region yet
 		_, err := s.Do(ctx, &a)
 		if !errors.Is(err, store.ErrTimeout) {
 			return err
