@@ -27,12 +27,11 @@ func nextVersion(t *testing.T) string {
 	}
 	next := mutation.Mutation{Name: "next-version", Edits: []mutation.Edit{
 		{File: "edge/command/level.go", Old: "	Level      = ", New: "	Level      = 1 + "},
-		{File: "edge/command/level.go", Old: "func LevelOf(Command) uint64 { return FirstLevel }", New: `func LevelOf(c Command) uint64 {
+		{File: "edge/command/level.go", Old: "func LevelOf(c Command) uint64 {\n", New: `func LevelOf(c Command) uint64 {
 	if _, is := c.(*CutAll); is {
 		return Level
 	}
-	return FirstLevel
-}`},
+`},
 		{File: "edge/command/codec.go", Old: "func (*CutAll) kind() kind      { return kindCutAll }", New: "func (*CutAll) kind() kind { return 200 }"},
 		{File: "edge/command/codec.go", Old: "	case kindCutAll:\n", New: "	case kindCutAll, 200:\n"},
 		{File: "edge/fsm/accounting.go", Old: "func (s *State) cutsNow(sess *Session) bool {\n", New: `func (s *State) cutsNow(sess *Session) bool {
