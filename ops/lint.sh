@@ -41,4 +41,6 @@ packages=("$@")
 if ((${#packages[@]} == 0)); then
 	mapfile -t packages < <(dirname "${added[@]/#/./}" | sort -u)
 fi
+# Cached findings hold absolute paths, so a cache shared with another checkout would hide them.
+export GOLANGCI_LINT_CACHE="$PWD/bin/lint-cache"
 "$linter" run --allow-serial-runners --new-from-patch "$patch" "${packages[@]}"
