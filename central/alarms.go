@@ -48,6 +48,8 @@ func (s *Server) watched() []watched {
 			Means: "A region's signed checkpoint contradicts the centre's copy of its ledger. The region is on hold."}, s.ledgerContradicted},
 		{alarm.Definition{Name: "region_key_missing", Severity: alarm.Warning, Hold: eventHold,
 			Means: "An account is moving, and this server lacks a key of one of its regions. The old region's entries wait for a server that has it."}, s.regionKeyMissing},
+		{alarm.Definition{Name: "data_key_wrong", Severity: alarm.Critical,
+			Means: "This server's data key is not the database's. It refuses requests that need personal data or two-step sign-in."}, s.dataKeyWrong},
 		{alarm.Definition{Name: "centre_certificate_expiring", Severity: alarm.Warning,
 			Means: "The centre's certificate expires within 14 days. After that, no region can connect."}, s.certificateExpiring},
 		{alarm.Definition{Name: "api_certificate_expiring", Severity: alarm.Warning,

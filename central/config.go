@@ -77,6 +77,8 @@ type Config struct {
 	AuditKeyFile string `yaml:"-"`
 	// AuditCheckpointFile is where this server records the end of the audit chain. It may be empty.
 	AuditCheckpointFile string `yaml:"-"`
+	// DataKeyFile holds the data key (datakey.Key), the same on every server. It may be empty.
+	DataKeyFile string `yaml:"-"`
 
 	// Installation holds the default currency and time zone, and the single-admin waiver.
 	Installation api.Installation `yaml:"-"`

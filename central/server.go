@@ -21,6 +21,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/auditchain"
 	"meridian/central/cockroach"
+	"meridian/central/datakey"
 	"meridian/central/enrolment"
 	"meridian/internal/journal"
 	"meridian/ops/alarm"
@@ -58,6 +59,7 @@ type Server struct {
 
 	auditKey    *access.Key        // nil when none is configured
 	auditSealer *auditchain.Sealer // nil without auditKey
+	dataKey     *datakey.Key       // nil when none is configured
 
 	wg     sync.WaitGroup
 	failed chan error
@@ -113,6 +115,9 @@ func (s *Server) Start(ctx context.Context) (err error) {
 	}
 	s.services = NewServices(s.db, Deps{Now: time.Now, NewID: newID, Sealer: sealer, NewRegion: s.createRegionKeys, Feed: s.cfg.Feed, Catalog: s.cfg.Catalog, Transfers: s.cfg.Transfers, Log: s.log, VerifyHead: verify})
 	if err := s.checkKeys(ctx, rings); err != nil {
+		return err
+	}
+	if err := s.openDataKey(ctx); err != nil {
 		return err
 	}
 	if err := s.bootstrap(ctx); err != nil {

@@ -14,6 +14,7 @@ import (
 	"meridian/central"
 	"meridian/central/access"
 	"meridian/central/cockroach"
+	"meridian/central/datakey"
 	"meridian/central/embedded"
 	"meridian/central/store"
 	"meridian/cmd/meridian/exitcode"
@@ -84,10 +85,11 @@ func (d *Dir) prepareCentre(kind Kind, o Options, storeURL string) error {
 	s.Identity = settings.Identity{Cert: centreCertFile, Key: centreKeyFile, CA: caFile}
 	s.Enrolment.CADir, s.Enrolment.RegionKeyDir = caDir, regionKeysDir
 	s.AuditKeyFile, s.AuditCheckpointFile = auditKeyFile, checkpointFile
+	s.DataKeyFile = dataKeyFile
 	applyToCentre(&s, Options{}, o)
 	err = errors.Join(
 		os.RemoveAll(d.path(caDir)), ca.Save(d.path(caDir)), d.write(caFile, ca.Certificate()), d.write(centreKeyFile, key),
-		d.write(auditKeyFile, access.NewKeyFile()),
+		d.write(auditKeyFile, access.NewKeyFile()), d.write(dataKeyFile, datakey.NewFile()),
 		d.write(tokenFile, []byte(rand.Text()+rand.Text()+"\n")), d.write(storeURLFile, []byte(storeURL+"\n")), d.write(centreConfig, s.Describe()),
 	)
 	if err != nil {

@@ -17,6 +17,9 @@ import (
 func (d *Dir) Configure(ctx context.Context, o Options) error {
 	switch {
 	case d.Prepared:
+		if err := d.addDataKey(); err != nil {
+			return err
+		}
 		return d.change(ctx, o.over(d.Options))
 	case d.Kind == Node:
 		return exitcode.Misuse("%s has not finished joining: run meridian join --dir %s again", d.root, d.root)

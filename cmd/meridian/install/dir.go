@@ -39,6 +39,7 @@ const (
 	caFile         = "keys/ca.crt"
 	tokenFile      = "keys/admin.token" //nolint:gosec // a file's name, not a credential
 	auditKeyFile   = "keys/audit.key"
+	dataKeyFile    = "keys/data.key"
 	storeURLFile   = "keys/store.url"
 	centreCertFile = "keys/centre.crt"
 	centreKeyFile  = "keys/centre.key"

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"meridian/central/access"
+	"meridian/central/datakey"
 	"meridian/replication/gossip"
 	"meridian/replication/identity"
 	"meridian/replication/seal"
@@ -41,6 +42,11 @@ func (l Layout) makeKeys(now time.Time) error {
 	}
 	if missing(l.AuditKeyFile()) {
 		if err := replaceFile(l.AuditKeyFile(), access.NewKeyFile()); err != nil {
+			return err
+		}
+	}
+	if file := l.path("keys", "data.key"); missing(file) {
+		if err := replaceFile(file, datakey.NewFile()); err != nil {
 			return err
 		}
 	}

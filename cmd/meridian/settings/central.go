@@ -15,6 +15,7 @@ import (
 	"meridian/central"
 	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/datakey"
 	"meridian/central/orders"
 	"meridian/internal/money"
 	"meridian/ops/logging"
@@ -49,6 +50,8 @@ type Central struct {
 
 	AuditKeyFile        string `yaml:"audit_key_file" doc:"file with the audit key (openssl rand -hex 32), the same on every server; without it the audit log is not sealed, and a request replays only with the token that first sent it" is:"secret file"`
 	AuditCheckpointFile string `yaml:"audit_checkpoint_file" doc:"file in which this server records the end of the audit chain, so that meridian verify detects a chain that was rolled back or replaced; needs audit_key_file"`
+
+	DataKeyFile string `yaml:"data_key_file" doc:"file with the centre's data key (openssl rand -hex 32), the same on every server; it encrypts personal data and TOTP seeds, which are refused without it" is:"secret file"`
 
 	DefaultCurrency string `yaml:"default_currency" doc:"currency of accounts and payments that name none, such as EUR; empty: each must name its currency"`
 	DefaultZone     string `yaml:"default_zone" doc:"IANA time zone of offerings that name none, such as Europe/Berlin; empty: UTC"`
@@ -128,6 +131,8 @@ func LoadCentral(path string, environ []string) (central.Config, logging.Config,
 	if s.AuditCheckpointFile != "" && s.AuditKeyFile == "" {
 		l.fault("audit_checkpoint_file", "has no effect without audit_key_file: set both")
 	}
+	read(l, "data_key_file", s.DataKeyFile, datakey.Load)
+	cfg.DataKeyFile = l.path(s.DataKeyFile)
 	cfg.Installation = l.installation(s)
 	cfg.Catalog.LeadTime = s.CatalogLeadTime
 	cfg.Transfers = orders.Limits{Once: money.Amount(s.TransferOnce) * money.Micro, Day: money.Amount(s.TransferDay) * money.Micro}
