@@ -18,6 +18,7 @@ import (
 	"meridian/central/feed"
 	"meridian/central/imports"
 	"meridian/central/ledger"
+	"meridian/central/observe"
 	"meridian/central/orders"
 	"meridian/central/payments"
 	"meridian/central/regions"
@@ -107,6 +108,7 @@ type Services struct {
 	Approvals *approvals.Service
 	Budgets   *budgets.Service
 	Catalog   *catalog.Service
+	Changes   *observe.Hub // subscribe before the services are used
 	Explain   *explain.Service
 	Imports   *imports.Service // nil unless the backend is an ImportBackend
 	Orders    *orders.Service
@@ -144,7 +146,7 @@ func NewServices(b Backend, d Deps) *Services {
 	if d.Log == nil {
 		d.Log = slog.New(slog.DiscardHandler)
 	}
-	s := &Services{}
+	s := &Services{Changes: &observe.Hub{}}
 	s.Sequencer = feed.NewSequencer(d.Feed, b, b.Feed, d.Log)
 	appender := feed.NewAppender(b.Feed, s.Sequencer.Wake)
 	books := ledger.NewBooks(b.Ledger)
@@ -162,9 +164,9 @@ func NewServices(b Backend, d Deps) *Services {
 			return nil, d.NewRegion(region)
 		})
 	s.Accounts = accounts.New(accounts.Deps{Runner: b, Stores: b.Accounts, Buckets: b.Buckets, Feed: appender,
-		Regions: s.Registry, Catalog: s.Catalog, Sealer: d.Sealer, Now: d.Now, NewID: d.NewID})
+		Regions: s.Registry, Catalog: s.Catalog, Sealer: d.Sealer, Now: d.Now, NewID: d.NewID, Changes: s.Changes})
 	s.Orders = orders.New(orders.Deps{Runner: b, Stores: b.Orders, Accounts: b.Accounts, Catalog: s.Catalog,
-		Feed: appender, Now: d.Now, NewID: d.NewID, Buckets: b.Buckets,
+		Feed: appender, Now: d.Now, NewID: d.NewID, Buckets: b.Buckets, Changes: s.Changes,
 		Serves: func(ctx context.Context, tx store.Tx, field, region string) error {
 			_, err := s.Registry.Epoch(ctx, tx, field, region)
 			return err
@@ -179,7 +181,7 @@ func NewServices(b Backend, d Deps) *Services {
 			return s.Payments.RepayTx(ctx, tx, o, before)
 		}})
 	s.Payments = payments.New(payments.Deps{Runner: b, Stores: b.Payments, Accounts: b.Accounts, Buckets: b.Buckets,
-		Books: books, Feed: appender, Catalog: s.Catalog, Orders: s.Orders, Regions: s.Registry, Now: d.Now, NewID: d.NewID})
+		Books: books, Feed: appender, Catalog: s.Catalog, Orders: s.Orders, Regions: s.Registry, Now: d.Now, NewID: d.NewID, Changes: s.Changes})
 	s.Regions = regions.New(regions.Deps{Runner: b, Stores: b.Regions, Accounts: b.Accounts, Buckets: b.Buckets,
 		Ledger: b.Ledger, Books: books, Revenue: s.Revenue, Orders: s.Orders, Changes: appender, Rows: s.Sequencer,
 		FeedLast: func(ctx context.Context, tx store.Tx, region string) (uint64, error) {

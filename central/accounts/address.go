@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"meridian/central/fault"
+	"meridian/central/observe"
 	"meridian/central/store"
 	"meridian/internal/tariff"
 )
@@ -50,7 +51,7 @@ func (s *Service) SetAddressTx(ctx context.Context, tx store.Tx, in NewAddress) 
 	if err := s.Stores(tx).SaveAddress(ctx, after); err != nil {
 		return before, after, fmt.Errorf("store the address of subscription %s: %w", after.ID, err)
 	}
-	return before, after, s.announce(ctx, tx, after)
+	return before, after, s.announceChange(ctx, tx, observe.AddressChanged, after)
 }
 
 // addresses checks that the fixed addresses of new subscriptions are free in their homes,

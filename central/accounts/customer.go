@@ -41,5 +41,5 @@ func (s *Service) ChangeCustomerTx(ctx context.Context, tx store.Tx, in Customer
 	if err := s.Stores(tx).SaveCustomer(ctx, after); err != nil {
 		return before, after, fmt.Errorf("store customer %s: %w", after.ID, err)
 	}
-	return before, after, nil
+	return before, after, s.notifyCustomer(ctx, tx, before, after)
 }

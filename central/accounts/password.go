@@ -6,6 +6,7 @@ import (
 
 	"meridian/central/fault"
 	"meridian/central/feed"
+	"meridian/central/observe"
 	"meridian/central/store"
 	feedrow "meridian/internal/feed"
 )
@@ -43,7 +44,7 @@ func (s *Service) SetPasswordTx(ctx context.Context, tx store.Tx, in NewPassword
 	if err := s.Stores(tx).SavePassword(ctx, after); err != nil {
 		return before, after, fmt.Errorf("store the password of subscription %s: %w", after.ID, err)
 	}
-	return before, after, s.announce(ctx, tx, after)
+	return before, after, s.announceChange(ctx, tx, observe.PasswordReset, after)
 }
 
 // FeedRow is what a subscription's home is told of it.

@@ -16,6 +16,7 @@ import (
 	"meridian/central/buckets"
 	"meridian/central/fault"
 	"meridian/central/feed"
+	"meridian/central/observe"
 	"meridian/central/store"
 	"meridian/internal/journal"
 	"meridian/internal/tariff"
@@ -60,6 +61,7 @@ type Deps struct {
 	Sealer  Sealer
 	Now     func() time.Time
 	NewID   func() string
+	Changes *observe.Hub // may be nil
 }
 
 // Service creates and reads accounts.
@@ -130,7 +132,7 @@ func (s *Service) CreateCustomersTx(ctx context.Context, tx store.Tx, in []NewCu
 	if err := s.Stores(tx).InsertCustomers(ctx, out); err != nil {
 		return nil, exists(err, "the customer", "id", out[0].ID)
 	}
-	return out, nil
+	return out, s.notifyCreated(ctx, tx, out, nil, nil)
 }
 
 // OpenAccount is OpenAccountsTx for one, in a transaction of its own.
@@ -182,7 +184,7 @@ func (s *Service) OpenAccountsTx(ctx context.Context, tx store.Tx, in []NewAccou
 	if err := s.Buckets(tx).InsertBuckets(ctx, cash); err != nil {
 		return nil, exists(err, "the account's money bucket", "id", cash[0].ID)
 	}
-	return out, nil
+	return out, s.notifyCreated(ctx, tx, nil, out, nil)
 }
 
 // RegisterNAS is RegisterNASTx in a transaction of its own.

@@ -90,7 +90,10 @@ func (s *Service) SubscribeTx(ctx context.Context, tx store.Tx, in []NewSubscrip
 	if !slices.ContainsFunc(in, func(n NewSubscription) bool { return !n.TakenOver }) {
 		rows = feed.As(feed.Bulk, rows)
 	}
-	return out, s.Feed.Append(ctx, tx, rows...)
+	if err := s.Feed.Append(ctx, tx, rows...); err != nil {
+		return nil, err
+	}
+	return out, s.notifyCreated(ctx, tx, nil, nil, out)
 }
 
 // sealPassword seals a password and its NT hash with the home's key.

@@ -9,6 +9,7 @@ import (
 	"meridian/central/accounts"
 	"meridian/central/buckets"
 	"meridian/central/feed"
+	"meridian/central/observe"
 	"meridian/central/payments"
 	"meridian/central/store"
 	"meridian/internal/journal"
@@ -148,6 +149,15 @@ func (b *batch) lease(a *account) error {
 	return nil
 }
 
+// changes lists the new customers, accounts and subscriptions for the observers.
+func (r *Records) changes() []observe.Change {
+	out := accounts.Created(r.Customers, r.Accounts, r.Subscriptions)
+	for i := range out {
+		out[i].Imported = true
+	}
+	return out
+}
+
 // write stores the records with one statement for each table.
 func (s *Service) write(ctx context.Context, tx store.Tx, r *Records) error {
 	if len(r.Subscriptions) == 0 {
@@ -166,6 +176,7 @@ func (s *Service) write(ctx context.Context, tx store.Tx, r *Records) error {
 		func() error { return cash.SaveClaims(ctx, r.changedClaims) },
 		func() error { return s.Books.Post(ctx, tx, "import/"+r.Subscriptions[0].ID, r.Journals) },
 		func() error { return s.Accounts.Feed.Append(ctx, tx, r.Feed...) },
+		func() error { return s.Accounts.Changes.Notify(ctx, tx, r.changes) },
 	} {
 		if err := step(); err != nil {
 			return fmt.Errorf("import %d subscribers: %w", len(r.Subscriptions), err)

@@ -19,6 +19,7 @@ import (
 	"meridian/central/buckets"
 	"meridian/central/fault"
 	"meridian/central/feed"
+	"meridian/central/observe"
 	"meridian/central/store"
 	feedrow "meridian/internal/feed"
 	"meridian/internal/tariff"
@@ -38,6 +39,8 @@ type Deps struct {
 	Reseal accounts.Reseal
 	Now    func() time.Time
 	NewID  func() string
+
+	Changes *observe.Hub // may be nil
 
 	Transfers Limits
 	// Receive credits what a transfer sent, once.
@@ -166,7 +169,10 @@ func (s *Service) PlaceInTx(ctx context.Context, tx store.Tx, in feedrow.Order, 
 	if err != nil {
 		return Order{}, err
 	}
-	return o, s.Feed.Append(ctx, tx, row)
+	if err := s.Feed.Append(ctx, tx, row); err != nil {
+		return Order{}, err
+	}
+	return o, s.Changes.Notify(ctx, tx, func() []observe.Change { return []observe.Change{o.Placed()} })
 }
 
 // checkOffering tells why a subscription may not change to an offering: what is asked
@@ -284,7 +290,10 @@ func (s *Service) Answered(ctx context.Context, tx store.Tx, region string, epoc
 			return nil, fmt.Errorf("record %d answers: %w", len(take), err)
 		}
 	}
-	return odd, s.project(ctx, tx, executed)
+	if err := s.project(ctx, tx, executed); err != nil {
+		return nil, err
+	}
+	return odd, s.notifyResolved(ctx, tx, found, take)
 }
 
 // cameBack tells whether a region refused an open order as it served no such subscription, which it

@@ -76,6 +76,9 @@ func (s *Service) ChargebackTx(ctx context.Context, tx store.Tx, in Taken) (buck
 	if err != nil {
 		return claim, err
 	}
+	if err := s.notifyReversed(ctx, tx, &p[0], &claim); err != nil {
+		return claim, err
+	}
 	return claim, s.bonusBack(ctx, tx, &p[0], money.Amount(before)+in.Amount)
 }
 

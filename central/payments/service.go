@@ -19,6 +19,7 @@ import (
 	"meridian/central/buckets"
 	"meridian/central/fault"
 	"meridian/central/feed"
+	"meridian/central/observe"
 	"meridian/central/store"
 	"meridian/internal/canon"
 	"meridian/internal/journal"
@@ -44,6 +45,7 @@ type Deps struct {
 	Regions  accounts.Regions
 	Now      func() time.Time
 	NewID    func() string
+	Changes  *observe.Hub // may be nil
 }
 
 // Service takes payments.
@@ -200,6 +202,9 @@ func (s *Service) take(ctx context.Context, tx store.Tx, fresh []Deposit, made m
 		rows = feed.As(feed.Bulk, rows)
 	}
 	if err := s.Feed.Append(ctx, tx, rows...); err != nil {
+		return err
+	}
+	if err := s.notifyReceived(ctx, tx, list); err != nil {
 		return err
 	}
 	brings := make([]Payment, 0, len(list))

@@ -1,0 +1,35 @@
+package orders
+
+import (
+	"context"
+
+	"meridian/central/observe"
+	"meridian/central/store"
+)
+
+// Placed is the change that placing the order is.
+func (o *Order) Placed() observe.Change {
+	return observe.Change{Kind: observe.OrderPlaced, At: o.PlacedAt, Account: o.Account, Subscription: o.Subscription, Region: o.Region,
+		Order: o.ID, Action: string(o.Action), Offering: o.Offering, To: o.To, Amount: o.Amount}
+}
+
+// Resolved is the change that the region's result of the order is.
+func (o *Order) Resolved(a *Answer) observe.Change {
+	c := o.Placed()
+	c.Kind, c.At, c.Detail = observe.OrderExecuted, a.At, a.Detail
+	if a.Status == Refused {
+		c.Kind = observe.OrderRefused
+	}
+	return c
+}
+
+// notifyResolved notifies the observers of the results of orders.
+func (s *Service) notifyResolved(ctx context.Context, tx store.Tx, orders []Order, results []Answer) error {
+	return s.Changes.Notify(ctx, tx, func() []observe.Change {
+		byID := make(map[string]*Order, len(orders))
+		for i := range orders {
+			byID[orders[i].ID] = &orders[i]
+		}
+		return observe.Each(results, func(a *Answer) observe.Change { return byID[a.Order].Resolved(a) })
+	})
+}
