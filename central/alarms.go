@@ -61,6 +61,9 @@ func (s *Server) watched() []watched {
 
 func (s *Server) openAlarms() (err error) {
 	s.watching = s.watched()
+	for _, w := range s.office.Env.Alarms() {
+		s.watching = append(s.watching, watched{w.Definition, w.Find})
+	}
 	definitions := make([]alarm.Definition, len(s.watching))
 	for i, w := range s.watching {
 		definitions[i] = w.Definition

@@ -83,6 +83,9 @@ type Config struct {
 	// Installation holds the default currency and time zone, and the single-admin waiver.
 	Installation api.Installation `yaml:"-"`
 
+	// OfficeClock is the clock of the office's features; nil is the machine's. Tests set it.
+	OfficeClock func() time.Time `yaml:"-"`
+
 	// Catalog is the policy of publishing.
 	Catalog catalog.Config `yaml:"-"`
 	// Transfers bounds what accounts may send each other.

@@ -23,6 +23,7 @@ import (
 	"meridian/central/cockroach"
 	"meridian/central/datakey"
 	"meridian/central/enrolment"
+	"meridian/central/office"
 	"meridian/internal/journal"
 	"meridian/ops/alarm"
 	"meridian/ops/apicert"
@@ -40,6 +41,7 @@ type Server struct {
 	db       *cockroach.DB
 	services *Services
 	api      *api.API
+	office   *office.Office
 	purger   *access.Purger
 	http     *http.Server
 	link     *link.Server
@@ -127,6 +129,10 @@ func (s *Server) Start(ctx context.Context) (err error) {
 	s.undo = append(s.undo, s.services.Sequencer.Close)
 	s.startSealing(ctx)
 	if err := s.startPurging(ctx); err != nil {
+		return err
+	}
+	s.openAPI()
+	if err := s.openOffice(ctx); err != nil {
 		return err
 	}
 	if err := s.serveLink(ctx, linkTLS); err != nil {
@@ -258,12 +264,16 @@ func (s *Server) serveLink(ctx context.Context, tlsConfig *tls.Config) (err erro
 	return nil
 }
 
-func (s *Server) serveHTTP(ctx context.Context) error {
+func (s *Server) openAPI() {
 	sv := s.services
-	s.api = api.New(api.Deps{Runner: s.db, Enrolment: s.enrolment, Explain: sv.Explain, Imports: sv.Imports, Access: sv.Access, Approvals: sv.Approvals, Budgets: sv.Budgets, Rerating: sv.Rerating, Usage: sv.Usage, Revenue: sv.Revenue, Accounts: sv.Accounts, Catalog: sv.Catalog, Orders: sv.Orders, Payments: sv.Payments,
+	s.api = api.New(api.Deps{Runner: s.db, Explain: sv.Explain, Imports: sv.Imports, Access: sv.Access, Approvals: sv.Approvals, Budgets: sv.Budgets, Rerating: sv.Rerating, Usage: sv.Usage, Revenue: sv.Revenue, Accounts: sv.Accounts, Catalog: sv.Catalog, Orders: sv.Orders, Payments: sv.Payments,
 		Registry: sv.Registry, Regions: sv.Regions, Statement: sv.Statement, AccountRows: s.db.Accounts, BucketRows: s.db.Buckets,
 		OrderRows: s.db.Orders, LedgerRows: s.db.Ledger, FeedRows: s.db.Feed, Ready: s.db.Ready, Links: s.links, Log: s.log,
 		Installation: s.cfg.Installation, Directory: s.db.Directory, AuditTail: s.db.AuditTail, AuditKey: s.auditKey})
+}
+
+func (s *Server) serveHTTP(ctx context.Context) error {
+	s.api.Enrolment = s.enrolment
 	handler, err := s.handler()
 	if err != nil {
 		return err

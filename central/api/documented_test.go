@@ -2,10 +2,10 @@ package api_test
 
 import (
 	"os"
-	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
+
+	"meridian/internal/sim/memstore"
 )
 
 // Each route that the package registers is in the API's page of the manual.
@@ -14,25 +14,9 @@ func TestEveryRouteIsDocumented(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	files, err := filepath.Glob("*.go")
-	if err != nil {
-		t.Fatal(err)
-	}
-	registration := regexp.MustCompile(`(?m)^\t(?:(get|post)\("|a\.mux\.HandleFunc\("(GET|POST) )(/v1/[^"]+)"`)
-	routes := 0
-	for _, file := range files {
-		source, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
+	for _, r := range newClient(t, memstore.New()).api.Routes() {
+		if !strings.Contains(string(page), "`"+r.Pattern()+"`") {
+			t.Errorf("docs/api.md lacks %s", r.Pattern())
 		}
-		for _, m := range registration.FindAllStringSubmatch(string(source), -1) {
-			routes++
-			if route := strings.ToUpper(m[1]+m[2]) + " " + m[3]; !strings.Contains(string(page), "`"+route+"`") {
-				t.Errorf("docs/api.md lacks %s", route)
-			}
-		}
-	}
-	if routes < 60 {
-		t.Errorf("only %d routes were found: has the way of registering them changed?", routes)
 	}
 }

@@ -11,19 +11,14 @@ import (
 )
 
 // importRoutes adds the routes of `ctl import`, if the backend supports imports.
-func (a *API) importRoutes(post func(string, access.Role, int64, writer)) {
+func (a *API) importRoutes() {
 	if a.Imports == nil {
 		return
 	}
-	post("/v1/imports/subscribers", access.Writer, MaxSubscribers, a.importBatch)
-	a.mux.HandleFunc("POST /v1/imports/subscribers/check", func(w http.ResponseWriter, r *http.Request) {
-		result, err := a.checkBatch(w, r)
-		if err != nil {
-			a.fail(w, r, err)
-			return
-		}
-		reply(w, http.StatusOK, result)
-	})
+	op := Op{Path: "/v1/imports/subscribers", Permission: access.CustomersImport, Scope: National, MaxBody: MaxSubscribers}
+	a.post(op, a.importBatch)
+	op.Path += "/check"
+	a.add(describe(&Route{Op: op, Method: http.MethodPost, read: a.checkBatch}))
 }
 
 type importRequest struct {
@@ -42,17 +37,10 @@ func (a *API) importBatch(ctx context.Context, tx store.Tx, r request) (outcome,
 
 // checkBatch is the dry run of importBatch. Its transaction is read-only, so it needs no
 // idempotency key and leaves no audit row.
-func (a *API) checkBatch(w http.ResponseWriter, r *http.Request) (imports.Result, error) {
-	if _, _, err := a.caller(r, access.Writer); err != nil {
-		return imports.Result{}, err
-	}
-	body, err := readBody(w, r, MaxSubscribers)
-	if err != nil {
-		return imports.Result{}, err
-	}
+func (a *API) checkBatch(r *http.Request, req request) (any, error) {
 	var in importRequest
-	if err := decode(body, &in); err != nil {
-		return imports.Result{}, err
+	if err := decode(req.body, &in); err != nil {
+		return nil, err
 	}
 	return store.Read(r.Context(), a.Runner, "check import", func(ctx context.Context, tx store.Tx) (imports.Result, error) {
 		return a.Imports.CheckTx(ctx, tx, in.Rows)

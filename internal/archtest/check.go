@@ -243,7 +243,7 @@ func (c *checker) functions(f *file) {
 }
 
 func inSQLHome(dir string) bool {
-	return matches("central/cockroach/...", dir) || dir == "central/embedded"
+	return matches("central/cockroach/...", dir) || dir == "central/embedded" || matches("central/office/...", dir)
 }
 
 func (c *checker) sqlFile(f *file) {

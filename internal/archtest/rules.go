@@ -40,6 +40,7 @@ func importTable() []importRule {
 		{"internal/journal", []string{"internal/rating", "internal/money", "internal/invariant", "internal/canon"}, "a ledger stands for itself: beside amounts it holds the slices that priced a usage"},
 		{"internal/replay", sharedCore, "a record is priced again by the rules that priced it, from what stands in it"},
 		{"internal/tabular", []string{"internal/money", "internal/zones"}, "it reads users' tables and does not know what the columns mean"},
+		{"internal/web/...", []string{"internal/web/...", "internal/invariant", "internal/zones"}, "the page kit knows no billing"},
 		{"internal/jsonkeys", nil, "both APIs check request bodies with it; it knows no route"},
 		{"internal/sheet", with(sharedCore, "internal/tabular"), "a sheet is read at the centre and at a shell; what it may say is the vocabulary's"},
 		{"internal/why", with(sharedCore, "internal/replay"), "an answer says what was charged, and holds it against the core's own arithmetic"},
@@ -60,6 +61,7 @@ func importTable() []importRule {
 		{"edge/store", with(core, "proto/...", "replication/..."), "it owns raft; rules are in edge/fsm"},
 		{"edge/aaa", with(core, "radius/...", "edge/store"), "it turns packets into commands"},
 		{"edge/uplink", with(core, "proto/...", "replication/link", "edge/store"), "it turns the feed into commands and the outbox into batches"},
+		{"edge/console", with(core, "edge/store", "internal/web/..."), "the NOC's pages are given what they show"},
 		{"edge/*", with(core, "edge/store"), "local services speak to the state machine by commands"},
 		{"edge", with(core, "internal/jsonkeys", "internal/replay", "internal/why", "edge/...", "radius/...", "replication/...", "proto/...", "ops/..."), "a node's composition root"},
 
@@ -74,7 +76,9 @@ func importTable() []importRule {
 		{"central/regions", with(domains(), "replication/...", "proto/..."), "it ends the link"},
 		{"central/enrolment", with(domains(), "replication/identity", "replication/seal", "replication/gossip"), "it issues the certificates and keys that nodes use"},
 		{"central/api", with(domains(), "central/regions", "radius/vendor", "replication/identity", "proto/..."), "it speaks to services, not to SQL"},
-		{"central/console", with(domains(), "central/regions", "central/api"), "it speaks to services, not to SQL"},
+		{"central/office/officetest", with(sharedCore, "central/...", "internal/web/...", "replication/...", "ops/..."), "it starts a whole centre for tests"},
+		{"central/office/db", []string{"central/cockroach", "central/store", "central/fault", "internal/invariant"}, "it runs statements and knows no feature"},
+		{"central/office/...", office(), "features stand on the core, which never imports them"},
 		{"central/*", domains(), "a domain declares the Store it needs and never sees SQL"},
 		{"central/*/...", domains(), "a domain declares the Store it needs and never sees SQL"},
 		{"central", with(sharedCore, "central/...", "replication/...", "proto/...", "ops/..."), "the centre's composition root"},
@@ -98,7 +102,13 @@ func importTable() []importRule {
 // domains is what a domain package of the centre may use: its peers, but no
 // SQL, no server and no composition root.
 func domains() []string {
-	return with(sharedCore, "internal/jsonkeys", "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "central/*", "!central/cockroach", "!central/embedded", "!central/api", "!central/console")
+	return with(sharedCore, "internal/jsonkeys", "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "central/*", "!central/cockroach", "!central/embedded", "!central/api", "!central/office")
+}
+
+// office is what a feature may use. It reaches SQL through central/office/db.
+func office() []string {
+	return with(sharedCore, "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "internal/trial", "internal/web/...", "!internal/web/webtest",
+		"central/*", "central/office/...", "!central/office/officetest", "!central/embedded", "radius/vendor", "replication/seal", "ops/...")
 }
 
 // walls hold for tests too: no test may make two sides depend on each other.
@@ -125,7 +135,8 @@ func foreignTable() []foreignRule {
 	return []foreignRule{
 		{"github.com/prometheus", []string{"ops/...", "cmd/..."}, "packages count in plain fields; ops exports them"},
 		{"github.com/spf13", []string{"cmd/..."}, "flags are read in cmd only"},
-		{"github.com/jackc", []string{"central/cockroach/...", "central/embedded"}, "SQL is spoken in central/cockroach"},
+		{"github.com/jackc", []string{"central/cockroach/...", "central/embedded", "central/office/db"}, "SQL is spoken in central/cockroach, and by features through central/office/db"},
+		{"github.com/danielgtaylor/huma", []string{"central/api"}, "routes are described in one pipeline"},
 		{"github.com/cockroachdb", []string{"central/cockroach/..."}, "SQL is spoken in central/cockroach"},
 		{"github.com/lib/pq", nil, "pgx is the one driver"},
 		{"database/sql", []string{"central/cockroach/..."}, "SQL is spoken in central/cockroach"},

@@ -1,0 +1,63 @@
+package access
+
+import "slices"
+
+// Permission allows one kind of request. Its name is resource:verb.
+type Permission string
+
+// Permissions. Every route and page names one.
+const (
+	// SignedIn is held by every user. It guards the user's own profile and harmless settings.
+	SignedIn Permission = "profile:use"
+
+	// PersonalRead and MoneyRead also decide which fields of a response a user gets.
+	PersonalRead Permission = "personal:read"
+	MoneyRead    Permission = "money:read"
+
+	CustomersRead   Permission = "customers:read"
+	CustomersWrite  Permission = "customers:write"
+	CustomersReveal Permission = "customers:reveal"
+	CustomersExport Permission = "customers:export"
+	CustomersErase  Permission = "customers:erase"
+	CustomersImport Permission = "customers:import"
+	ServicesWrite   Permission = "services:write"
+
+	PaymentsTake    Permission = "payments:take"
+	PaymentsReverse Permission = "payments:reverse"
+	BalancesAdjust  Permission = "balances:adjust"
+	BooksRead       Permission = "books:read"
+	BooksCorrect    Permission = "books:correct"
+	TaxesWrite      Permission = "taxes:write"
+
+	CatalogRead  Permission = "catalog:read"
+	CatalogWrite Permission = "catalog:write"
+
+	SessionsRead       Permission = "sessions:read"
+	SessionsDisconnect Permission = "sessions:disconnect"
+	SessionsTrace      Permission = "sessions:trace"
+	NetworkRead        Permission = "network:read"
+	NASWrite           Permission = "nas:write"
+	RegionsManage      Permission = "regions:manage"
+
+	ApprovalsRead   Permission = "approvals:read"
+	ApprovalsDecide Permission = "approvals:decide"
+	StaffRead       Permission = "staff:read"
+	StaffManage     Permission = "staff:manage"
+	AuditRead       Permission = "audit:read"
+	JobsRead        Permission = "jobs:read"
+	JobsManage      Permission = "jobs:manage"
+)
+
+// AllPermissions lists every permission.
+func AllPermissions() []Permission {
+	return []Permission{
+		SignedIn, PersonalRead, MoneyRead,
+		CustomersRead, CustomersWrite, CustomersReveal, CustomersExport, CustomersErase, CustomersImport, ServicesWrite,
+		PaymentsTake, PaymentsReverse, BalancesAdjust, BooksRead, BooksCorrect, TaxesWrite, CatalogRead, CatalogWrite,
+		SessionsRead, SessionsDisconnect, SessionsTrace, NetworkRead, NASWrite, RegionsManage,
+		ApprovalsRead, ApprovalsDecide, StaffRead, StaffManage, AuditRead, JobsRead, JobsManage,
+	}
+}
+
+// Known reports whether p is one of AllPermissions.
+func (p Permission) Known() bool { return slices.Contains(AllPermissions(), p) }

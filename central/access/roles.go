@@ -1,0 +1,43 @@
+package access
+
+import "slices"
+
+// Built-in roles beside Admin, Writer and ReadOnly.
+const (
+	Agent    Role = "agent"
+	Cashier  Role = "cashier"
+	Finance  Role = "finance"
+	Marketer Role = "marketer"
+	NOC      Role = "noc"
+	Analyst  Role = "analyst"
+	Security Role = "security"
+)
+
+// BuiltInRoles returns the default permissions of each built-in role.
+func BuiltInRoles() map[Role][]Permission {
+	auditor := []Permission{
+		PersonalRead, MoneyRead, CustomersRead, BooksRead, CatalogRead, SessionsRead, NetworkRead, ApprovalsRead, StaffRead, AuditRead, JobsRead,
+	}
+	return map[Role][]Permission{
+		Admin:    AllPermissions(),
+		ReadOnly: auditor,
+		Writer: slices.Concat(auditor, []Permission{
+			CustomersWrite, CustomersImport, ServicesWrite, PaymentsTake, PaymentsReverse, BalancesAdjust, SessionsDisconnect, NASWrite,
+		}),
+		Agent: {
+			PersonalRead, MoneyRead, CustomersRead, CustomersWrite, CustomersReveal, ServicesWrite, PaymentsTake, CatalogRead, SessionsRead, SessionsDisconnect,
+		},
+		Cashier: {PersonalRead, MoneyRead, CustomersRead, PaymentsTake, CatalogRead},
+		Finance: {
+			PersonalRead, MoneyRead, CustomersRead, CustomersExport, PaymentsTake, PaymentsReverse, BalancesAdjust, BooksRead, BooksCorrect, TaxesWrite,
+			CatalogRead, ApprovalsRead, ApprovalsDecide, JobsRead,
+		},
+		Marketer: {MoneyRead, CatalogRead, CatalogWrite, ApprovalsRead},
+		NOC:      {PersonalRead, CustomersRead, SessionsRead, SessionsDisconnect, SessionsTrace, NetworkRead, NASWrite},
+		Analyst:  {MoneyRead, CustomersRead, CustomersExport, BooksRead, CatalogRead},
+		Security: {
+			PersonalRead, MoneyRead, CustomersRead, CustomersReveal, CustomersExport, CustomersErase, CatalogRead, SessionsRead, SessionsTrace,
+			NetworkRead, ApprovalsRead, StaffRead, AuditRead,
+		},
+	}
+}

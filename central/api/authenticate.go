@@ -1,0 +1,22 @@
+package api
+
+import (
+	"net/http"
+	"strings"
+
+	"meridian/central/access"
+	"meridian/central/fault"
+)
+
+// authenticate returns a request's user, and the secret that keys its idempotency record.
+func (a *API) authenticate(r *http.Request) (access.Principal, string, error) {
+	if user, ok := r.Context().Value(inProcess{}).(access.Principal); ok {
+		return user, a.localSecret, nil
+	}
+	token, ok := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer ")
+	if !ok {
+		return access.Principal{}, "", fault.New(fault.Unauthenticated, "Authorization", "", "the request has no token", "send Authorization: Bearer with a valid token")
+	}
+	o, err := a.Access.Authenticate(r.Context(), token)
+	return access.PrincipalOf(o), token, err
+}

@@ -1,0 +1,72 @@
+package api
+
+import (
+	"encoding/json"
+	"net/http"
+	"strings"
+
+	"meridian/central/access"
+	"meridian/central/fault"
+)
+
+// serve is the one way into every route: authenticate, authorise, run, hide fields, respond.
+func (a *API) serve(route *Route, w http.ResponseWriter, r *http.Request) {
+	status, body, err := a.respond(route, w, r)
+	if err != nil {
+		a.fail(w, r, err)
+		return
+	}
+	w.Header().Set("Content-Type", "application/json")
+	w.WriteHeader(status)
+	_, _ = w.Write(body) //nolint:gosec // it is JSON; a client that has gone retries with its key
+}
+
+func (a *API) respond(route *Route, w http.ResponseWriter, r *http.Request) (status int, body []byte, err error) {
+	user, token, err := a.authenticate(r)
+	if err != nil {
+		return 0, nil, err
+	}
+	if err := a.permit(route, user); err != nil {
+		return 0, nil, err
+	}
+	r = r.WithContext(access.WithPrincipal(r.Context(), user))
+	req, err := readRequest(route, w, r, user)
+	if err != nil {
+		return 0, nil, err
+	}
+	if route.Changes {
+		record := access.NewAnswer(a.AuditKey, user.ID, token, req.key, r.Method+" "+r.URL.RequestURI(), req.body)
+		answer, err := a.once(r, req, record, route.write)
+		if err != nil {
+			return 0, nil, err
+		}
+		body, err = route.hide(answer.Body, user)
+		return answer.Status, body, err
+	}
+	out, err := route.read(r, req)
+	if err != nil {
+		return 0, nil, err
+	}
+	if body, err = json.Marshal(out); err != nil {
+		return 0, nil, err
+	}
+	body, err = route.hide(append(body, '\n'), user)
+	return http.StatusOK, body, err
+}
+
+func readRequest(route *Route, w http.ResponseWriter, r *http.Request, user access.Principal) (req request, err error) {
+	req = request{user: user, operator: user.Operator, from: clientOf(r), query: r.URL.Query(), path: r.PathValue}
+	if !storable(r.URL) {
+		return req, fault.Bad("path", r.URL.RequestURI(), "the URL contains a NUL character or is not UTF-8", "remove the invalid characters")
+	}
+	if route.Changes {
+		req.key = r.Header.Get("Idempotency-Key")
+		if req.key == "" || len(req.key) > maxKey || strings.IndexFunc(req.key, func(c rune) bool { return c <= ' ' || c > '~' }) >= 0 {
+			return req, fault.Bad("Idempotency-Key", req.key, "a write needs an idempotency key", "send 1 to 128 printable ASCII characters, and reuse the same key when you retry")
+		}
+	}
+	if route.Method == http.MethodPost {
+		req.body, err = readBody(w, r, route.MaxBody)
+	}
+	return req, err
+}

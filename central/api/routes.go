@@ -1,0 +1,114 @@
+package api
+
+import (
+	"net/http"
+
+	"meridian/central/access"
+	"meridian/central/fault"
+)
+
+// routes registers the settlement core's routes. Their types and summaries are in described.go.
+func (a *API) routes() {
+	a.customerRoutes()
+	a.catalogRoutes()
+	a.networkRoutes()
+	a.companyRoutes()
+	a.importRoutes()
+	a.mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) {
+		reply(w, http.StatusOK, map[string]string{"status": "ok"})
+	})
+	a.mux.HandleFunc("GET /readyz", a.readyz)
+	a.mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
+		a.fail(w, r, fault.Missing("path", r.URL.Path, "the resource or method", "check the path and the HTTP method"))
+	})
+}
+
+func (a *API) post(op Op, fn writer) {
+	a.add(describe(&Route{Op: op, Method: http.MethodPost, Changes: true, write: fn}))
+	a.writes = append(a.writes, op.Path)
+}
+
+func (a *API) get(op Op, fn reader) {
+	a.add(describe(&Route{Op: op, Method: http.MethodGet, read: func(r *http.Request, _ request) (any, error) { return fn(r) }}))
+}
+
+func (a *API) customerRoutes() {
+	customer, account, subscription := Refs{"customer": CustomerRef}, Refs{"account": AccountRef}, Refs{"subscription": SubscriptionRef}
+	a.post(Op{Path: "/v1/customers", Permission: access.CustomersWrite, Scope: Shared}, a.createCustomer)
+	a.post(Op{Path: "/v1/customers/change", Permission: access.CustomersWrite, Scope: ByRef, Refs: customer}, a.changeCustomer)
+	a.post(Op{Path: "/v1/accounts", Permission: access.CustomersWrite, Scope: ByRef, Refs: customer}, a.openAccount)
+	a.post(Op{Path: "/v1/accounts/overdue", Permission: access.BalancesAdjust, Scope: ByRef, Refs: account}, a.setOverdue)
+	a.post(Op{Path: "/v1/subscriptions", Permission: access.ServicesWrite, Scope: ByRef, Refs: Refs{"account": AccountRef, "home": RegionRef}}, a.subscribe)
+	a.post(Op{Path: "/v1/subscriptions/password", Permission: access.ServicesWrite, Scope: ByRef, Refs: subscription}, a.setPassword)
+	a.post(Op{Path: "/v1/subscriptions/address", Permission: access.ServicesWrite, Scope: ByRef, Refs: subscription}, a.setAddress)
+	a.post(Op{Path: "/v1/subscriptions/birthday", Permission: access.ServicesWrite, Scope: ByRef, Refs: subscription}, a.setBirthday)
+	a.post(Op{Path: "/v1/deposits", Permission: access.PaymentsTake, Scope: ByRef, Refs: account, Amount: "amount"}, a.deposit)
+	a.post(Op{Path: "/v1/chargebacks", Permission: access.PaymentsReverse, Scope: ByRef, Refs: Refs{"payment": PaymentRef}, Amount: "amount"}, a.chargeback)
+	a.post(Op{Path: "/v1/orders", Permission: access.ServicesWrite, Scope: ByRef, Refs: subscription, Amount: "amount"}, a.placeOrder)
+	a.post(Op{Path: "/v1/subscribers", Permission: access.CustomersImport, Scope: National, MaxBody: MaxSubscribers}, a.importSubscribers)
+
+	account, subscription = Refs{"id": AccountRef}, Refs{"id": SubscriptionRef}
+	a.get(Op{Path: "/v1/customers", Permission: access.CustomersRead, Scope: National}, a.listCustomers)
+	a.get(Op{Path: "/v1/customers/{id}", Permission: access.CustomersRead, Scope: ByRef, Refs: Refs{"id": CustomerRef}}, a.getCustomer)
+	a.get(Op{Path: "/v1/accounts", Permission: access.CustomersRead, Scope: National}, a.listAccounts)
+	a.get(Op{Path: "/v1/subscriptions", Permission: access.CustomersRead, Scope: National}, a.listSubscriptions)
+	a.get(Op{Path: "/v1/accounts/{id}", Permission: access.MoneyRead, Scope: ByRef, Refs: account}, a.getAccount)
+	a.get(Op{Path: "/v1/accounts/{id}/statement", Permission: access.MoneyRead, Scope: ByRef, Refs: account}, a.getStatement)
+	a.get(Op{Path: "/v1/accounts/{id}/period", Permission: access.MoneyRead, Scope: ByRef, Refs: account}, a.getPeriod)
+	a.get(Op{Path: "/v1/subscriptions/{id}", Permission: access.CustomersRead, Scope: ByRef, Refs: subscription}, a.getSubscription)
+	a.get(Op{Path: "/v1/subscriptions/{id}/live", Permission: access.CustomersRead, Scope: ByRef, Refs: subscription}, a.getLive)
+	a.get(Op{Path: "/v1/orders/{id}", Permission: access.CustomersRead, Scope: ByRef, Refs: Refs{"id": OrderRef}}, a.getOrder)
+	a.get(Op{Path: "/v1/entries/{id}/why", Permission: access.MoneyRead, Scope: ByRef, Refs: Refs{"id": EntryRef}}, a.getWhy)
+}
+
+func (a *API) catalogRoutes() {
+	a.post(Op{Path: "/v1/offerings", Permission: access.CatalogWrite, Scope: National, MaxBody: MaxCatalog}, a.publish)
+	a.post(Op{Path: "/v1/tables", Permission: access.CatalogWrite, Scope: National, MaxBody: MaxTable}, a.publishTable)
+	a.post(Op{Path: "/v1/taxes", Permission: access.TaxesWrite, Scope: National}, a.setTax)
+	a.get(Op{Path: "/v1/offerings", Permission: access.CatalogRead, Scope: Shared}, a.getOfferings)
+	a.get(Op{Path: "/v1/offerings/{id}/budgets", Permission: access.CatalogRead, Scope: National}, a.getBudgets)
+	a.get(Op{Path: "/v1/tables", Permission: access.CatalogRead, Scope: Shared}, a.getTables)
+	a.get(Op{Path: "/v1/catalog/status", Permission: access.CatalogRead, Scope: Shared}, a.getCatalogStatus)
+	a.get(Op{Path: "/v1/taxes", Permission: access.CatalogRead, Scope: Shared}, a.getTaxes)
+}
+
+func (a *API) networkRoutes() {
+	nas := Refs{"id": NASRef}
+	a.post(Op{Path: "/v1/nas", Permission: access.NASWrite, Scope: ByRef, Refs: Refs{"region": RegionRef}}, a.registerNAS)
+	a.post(Op{Path: "/v1/nas/services", Permission: access.NASWrite, Scope: ByRef, Refs: nas}, a.setNASServices)
+	a.post(Op{Path: "/v1/nas/change", Permission: access.NASWrite, Scope: ByRef, Refs: nas}, a.changeNAS)
+	a.post(Op{Path: "/v1/nas/remove", Permission: access.NASWrite, Scope: ByRef, Refs: nas}, a.removeNAS)
+	manage := func(path string, limit int64, fn writer) {
+		a.post(Op{Path: path, Permission: access.RegionsManage, Scope: National, MaxBody: limit}, fn)
+	}
+	manage("/v1/regions", MaxBody, a.createRegion)
+	manage("/v1/regions/invite", MaxBody, a.invite)
+	manage("/v1/regions/release", MaxBody, a.releaseRegion)
+	manage("/v1/regions/reseal", MaxBody, a.reseal)
+	manage("/v1/regions/close", MaxBody, a.closeRegion)
+	manage("/v1/regions/new-epoch", MaxBody, a.newEpoch)
+	manage("/v1/regions/release-suspense", MaxBody, a.releaseSuspense)
+	manage("/v1/regions/take-release", MaxBody, a.takeRelease)
+	manage("/v1/regions/late", MaxLate, a.takeLate)
+	manage("/v1/regions/late/reconcile", MaxBody, a.reconcileLate)
+	manage("/v1/regions/late/settle", MaxBody, a.settleLate)
+	a.get(Op{Path: "/v1/regions", Permission: access.SignedIn, Scope: Filtered}, a.getRegions)
+	a.get(Op{Path: "/v1/regions/{name}/nodes", Permission: access.NetworkRead, Scope: ByRef, Refs: Refs{"name": RegionRef}}, a.getNodes)
+	a.get(Op{Path: "/v1/nas", Permission: access.NetworkRead, Scope: Filtered}, a.getNAS)
+}
+
+func (a *API) companyRoutes() {
+	a.post(Op{Path: "/v1/proposals/decide", Permission: access.ApprovalsDecide, Scope: National}, a.decide)
+	a.post(Op{Path: "/v1/rerate", Permission: access.BooksCorrect, Scope: National}, a.rerate)
+	a.post(Op{Path: "/v1/operators", Permission: access.StaffManage, Scope: National}, a.createOperator)
+	a.post(Op{Path: "/v1/operators/revoke", Permission: access.StaffManage, Scope: National}, a.revokeOperator)
+	a.get(Op{Path: "/v1/installation", Permission: access.SignedIn, Scope: Shared}, a.getInstallation)
+	a.get(Op{Path: "/v1/proposals", Permission: access.ApprovalsRead, Scope: National}, a.getProposals)
+	a.get(Op{Path: "/v1/regions/late", Permission: access.BooksRead, Scope: National}, a.getLate)
+	a.get(Op{Path: "/v1/reviews", Permission: access.BooksRead, Scope: National}, a.getReviews)
+	a.get(Op{Path: "/v1/usage", Permission: access.BooksRead, Scope: National}, a.getUsage)
+	a.get(Op{Path: "/v1/partners", Permission: access.BooksRead, Scope: National}, a.getPartners)
+	a.get(Op{Path: "/v1/taxes/report", Permission: access.BooksRead, Scope: National}, a.getTaxReport)
+	a.get(Op{Path: "/v1/operators", Permission: access.StaffRead, Scope: National}, a.getOperators)
+	a.get(Op{Path: "/v1/audit", Permission: access.AuditRead, Scope: National}, a.getAudit)
+}

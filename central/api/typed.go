@@ -1,0 +1,103 @@
+package api
+
+import (
+	"context"
+	"net/http"
+	"reflect"
+
+	"meridian/central/access"
+	"meridian/central/store"
+)
+
+// Call is what a typed handler knows of its request, and what a write tells the audit log.
+type Call struct {
+	User access.Principal
+	From string // the client's address
+	Key  string // the idempotency key of a write
+
+	// Object names what a write changed, such as "customer/42". The default is the request's path.
+	Object string
+	// Before and After are the values for the audit log. After defaults to the stored response.
+	Before, After any
+	// Stored, if set, is kept and replayed in place of the response. Set it when the response holds
+	// a secret or personal data that must not stay in the database. It has the response's type.
+	Stored any
+}
+
+// Page is the paging parameters of a list. Embed it in the request's type.
+type Page struct {
+	Limit int    `default:"100" doc:"The most items to return."                  json:"-" maximum:"1000" minimum:"1" query:"limit"`
+	After string `doc:"The value of next in the previous page's response." json:"-" query:"after"`
+}
+
+// List is one page of a list.
+type List[T any] struct {
+	Items []T    `json:"items" nullable:"false"`
+	Next  string `doc:"The value of after for the next page. Empty on the last page." json:"next"`
+}
+
+// ListOf makes a page from rows that were fetched with limit+1. cursor names a row's position.
+func ListOf[T any](rows []T, limit int, cursor func(T) string) List[T] {
+	if len(rows) > limit {
+		return List[T]{Items: rows[:limit], Next: cursor(rows[limit-1])}
+	}
+	return List[T]{Items: append([]T{}, rows...)}
+}
+
+// Reader handles a request that changes nothing.
+type Reader[In, Out any] func(ctx context.Context, c *Call, in In) (Out, error)
+
+// Writer handles a write, inside the transaction of its audit row and idempotency record. It may
+// run more than once, so it must have no effect outside tx.
+type Writer[In, Out any] func(ctx context.Context, tx store.Tx, c *Call, in In) (Out, error)
+
+// Get adds a GET route. In has fields tagged path or query.
+func Get[In, Out any](a *API, op Op, fn Reader[In, Out]) {
+	a.add(readRoute(a, http.MethodGet, op, fn))
+}
+
+// Query adds a POST route that changes nothing, such as a preview. It responds with 200.
+func Query[In, Out any](a *API, op Op, fn Reader[In, Out]) {
+	a.add(readRoute(a, http.MethodPost, op, fn))
+}
+
+// Post adds a write. It responds with 201. A JSON field of In is required unless it is omitempty.
+func Post[In, Out any](a *API, op Op, fn Writer[In, Out]) { a.add(writeRoute(a, op, fn)) }
+
+// ReplaceGet puts a new handler in the place of a registered GET route.
+func ReplaceGet[In, Out any](a *API, op Op, fn Reader[In, Out]) {
+	a.replace(readRoute(a, http.MethodGet, op, fn))
+}
+
+// ReplacePost puts a new handler in the place of a registered write.
+func ReplacePost[In, Out any](a *API, op Op, fn Writer[In, Out]) { a.replace(writeRoute(a, op, fn)) }
+
+func (r request) call() *Call { return &Call{User: r.user, From: r.from, Key: r.key} }
+
+func readRoute[In, Out any](a *API, method string, op Op, fn Reader[In, Out]) *Route {
+	route := &Route{Op: op, Method: method, In: reflect.TypeFor[In](), Out: reflect.TypeFor[Out]()}
+	input := newInput(a.schemas, route)
+	route.read = func(r *http.Request, req request) (any, error) {
+		var in In
+		if err := input.read(req, &in); err != nil {
+			return nil, err
+		}
+		return fn(r.Context(), req.call(), in)
+	}
+	return route
+}
+
+func writeRoute[In, Out any](a *API, op Op, fn Writer[In, Out]) *Route {
+	route := &Route{Op: op, Method: http.MethodPost, Changes: true, In: reflect.TypeFor[In](), Out: reflect.TypeFor[Out]()}
+	input := newInput(a.schemas, route)
+	route.write = func(ctx context.Context, tx store.Tx, req request) (outcome, error) {
+		var in In
+		if err := input.read(req, &in); err != nil {
+			return outcome{}, err
+		}
+		c := req.call()
+		out, err := fn(ctx, tx, c, in)
+		return outcome{object: c.Object, before: c.Before, after: out, audited: c.After, stored: c.Stored}, err
+	}
+	return route
+}

@@ -1,0 +1,32 @@
+package central
+
+import (
+	"context"
+	"time"
+
+	"meridian/central/office"
+	"meridian/central/office/feature"
+)
+
+// openOffice registers the office's features and starts their loops.
+func (s *Server) openOffice(ctx context.Context) (err error) {
+	sv := s.services
+	env := &feature.Env{
+		DB: s.db, Installation: s.cfg.Installation, Now: s.cfg.OfficeClock, NewID: newID, Log: s.log, Metrics: s.cfg.Registry, API: s.api,
+		Core: feature.Core{
+			Access: sv.Access, Accounts: sv.Accounts, Approvals: sv.Approvals, Catalog: sv.Catalog, Explain: sv.Explain, Orders: sv.Orders,
+			Payments: sv.Payments, Regions: sv.Regions, Registry: sv.Registry, Statement: sv.Statement, Usage: sv.Usage,
+		},
+	}
+	if env.Now == nil {
+		env.Now = time.Now
+	}
+	if s.office, err = office.Register(env); err != nil {
+		return err
+	}
+	s.undo = append(s.undo, env.Start(context.WithoutCancel(ctx)))
+	return nil
+}
+
+// Office gives the office's features, after Start.
+func (s *Server) Office() *office.Office { return s.office }

@@ -1,0 +1,89 @@
+// Package feature holds what every feature of the office is given: the database, the clock, the
+// settlement core's services, and the places to register routes, pages, loops and alarms.
+package feature
+
+import (
+	"context"
+	"log/slog"
+	"sync"
+	"time"
+
+	"meridian/central/access"
+	"meridian/central/accounts"
+	"meridian/central/api"
+	"meridian/central/approvals"
+	"meridian/central/catalog"
+	"meridian/central/cockroach"
+	"meridian/central/explain"
+	"meridian/central/orders"
+	"meridian/central/payments"
+	"meridian/central/regions"
+	"meridian/central/statement"
+	"meridian/central/usage"
+	"meridian/ops/alarm"
+	"meridian/ops/metrics"
+)
+
+// Core is the settlement core. A feature changes money or service only through it.
+type Core struct {
+	Access    *access.Service
+	Accounts  *accounts.Service
+	Approvals *approvals.Service
+	Catalog   *catalog.Service
+	Explain   *explain.Service
+	Orders    *orders.Service
+	Payments  *payments.Service
+	Regions   *regions.Service
+	Registry  *regions.Registry
+	Statement *statement.Service
+	Usage     *usage.Service
+}
+
+// Env is a feature's surroundings. Features register with it while the server starts, before any
+// request or region is served.
+type Env struct {
+	// DB runs transactions (store.Runner), and gives the core's stores for reading.
+	DB           *cockroach.DB
+	Core         Core
+	Installation api.Installation
+	Now          func() time.Time
+	NewID        func() string
+	Log          *slog.Logger
+	Metrics      *metrics.Registry // nil when the server exports none
+
+	API *api.API
+
+	loops  []func(ctx context.Context)
+	alarms []Watch
+}
+
+// Watch is an alarm and the check behind it. Find is called every second, so it must be cheap. It
+// returns nil when all is well.
+type Watch struct {
+	alarm.Definition
+	Find func(ctx context.Context) error
+}
+
+// Run registers a background loop. It must return when its context ends.
+func (e *Env) Run(loop func(ctx context.Context)) { e.loops = append(e.loops, loop) }
+
+// Alarm registers an alarm. It needs a runbook of its name.
+func (e *Env) Alarm(d alarm.Definition, find func(ctx context.Context) error) {
+	e.alarms = append(e.alarms, Watch{d, find})
+}
+
+// Alarms lists the registered alarms.
+func (e *Env) Alarms() []Watch { return e.alarms }
+
+// Start starts the loops. stop ends them and waits.
+func (e *Env) Start(ctx context.Context) (stop func()) {
+	ctx, cancel := context.WithCancel(ctx)
+	var wg sync.WaitGroup
+	for _, loop := range e.loops {
+		wg.Go(func() { loop(ctx) })
+	}
+	return func() {
+		cancel()
+		wg.Wait()
+	}
+}

@@ -1,0 +1,26 @@
+// Package office lists the features that stand on the settlement core. See docs/design/office.md.
+package office
+
+import "meridian/central/office/feature"
+
+// Office is the registered features.
+type Office struct {
+	Env *feature.Env
+}
+
+// Register adds every feature's routes, pages, jobs and loops to env.
+func Register(env *feature.Env) (*Office, error) {
+	o := &Office{Env: env}
+
+	// Platform.
+
+	// Staff.
+
+	// Customers.
+
+	// Products.
+
+	// Network.
+
+	return o, nil
+}
