@@ -59,6 +59,12 @@ func (n *Node) admit(ctx context.Context, a identity.Admission) error {
 
 // answerCentre answers a query that came over the link.
 func (n *Node) answerCentre(q link.Query) []byte {
+	switch q.Kind {
+	case feed.QueryQuote:
+		return n.answerQuote(q.Subject)
+	case feed.QueryDisconnect:
+		return n.answerDisconnect(q.Subject)
+	}
 	if q.Kind != feed.QueryMembers {
 		return n.uplink.Answer(q)
 	}

@@ -27,8 +27,10 @@ func (s *State) Live(id string) (v feed.Live, ok bool) {
 	})
 	for _, b := range s.Account(sub.Account) {
 		if b.Subscription == "" || b.Subscription == id {
-			v.Balances = append(v.Balances, feed.LiveBalance{Bucket: b.Bucket, Allowance: b.Allowance, Unit: b.Unit, Free: b.Available, Held: b.Held, Lent: b.LentUnpaid, Expires: b.Expires})
+			v.Balances = append(v.Balances, feed.LiveBalance{Bucket: b.Bucket, Allowance: b.Allowance, Unit: b.Unit, Free: b.Available, Held: b.Held, Lent: b.LentUnpaid, Expires: b.Expires,
+				Granted: b.Granted, Given: s.allowanceSize(b.Bucket)})
 		}
 	}
+	v.Standing = s.standingView(sub)
 	return v, true
 }

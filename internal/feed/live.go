@@ -14,6 +14,8 @@ type Live struct {
 
 	Refusals     []LiveRefusal `json:"refusals,omitempty"`      // newest first
 	MissingNodes []string      `json:"missing_nodes,omitempty"` // nodes whose refusals could not be fetched
+
+	Standing *Standing `json:"standing,omitempty"` // nil from a region of an older version
 }
 
 // LiveRefusal is a login of the subscription that was rejected or got no reply, once or several times.
@@ -54,4 +56,7 @@ type LiveBalance struct {
 	Held      int64        `json:"held"` // for sessions and logins
 	Lent      int64        `json:"lent,omitempty"`
 	Expires   int64        `json:"expires,omitempty"` // Unix seconds, 0 = never
+
+	Given   int64 `json:"given,omitempty"`   // the size of an allowance in this period
+	Granted int64 `json:"granted,omitempty"` // by the centre in all, as far as the region has received it
 }

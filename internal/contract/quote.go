@@ -1,0 +1,163 @@
+package contract
+
+import (
+	"meridian/internal/money"
+)
+
+// Position is a contract with everything else that decides what an order will charge. Its quotes follow the
+// same steps as a region that executes the order, on a copy of the state.
+type Position struct {
+	Plan   *Plan
+	State  *State
+	Facts  func(*Plan) *Facts // for promotions, as if the subscription had that plan; may be nil
+	Unpaid bool               // a charge fell due and could not be paid
+	Barred bool
+	Money  money.Amount // that can pay fees
+	Now    int64        // Unix seconds
+}
+
+// Quote is what an order will charge and refund. Regions send it to the centre as JSON.
+type Quote struct {
+	Closing []QuoteLine `json:"closing,omitempty"` // refunds and fees in arrears of the plan that ends
+	Opening []QuoteLine `json:"opening,omitempty"` // due at once; service needs all of them paid
+	Next    []QuoteLine `json:"next,omitempty"`    // the first charges after those
+
+	Money money.Amount `json:"money"`           // available before the order
+	Left  money.Amount `json:"left"`            // available after it
+	Short money.Amount `json:"short,omitempty"` // missing for Opening, which then is not charged
+	Owed  money.Amount `json:"owed,omitempty"`  // the part of Closing that becomes a debt
+}
+
+// QuoteLine is one charge or refund of a quote.
+type QuoteLine struct {
+	Kind      Kind         `json:"kind"`
+	Component string       `json:"component"`
+	From      int64        `json:"from"`
+	To        int64        `json:"to"`
+	Due       int64        `json:"due"`
+	Amount    money.Amount `json:"amount"`
+	Discount  money.Amount `json:"discount,omitempty"`
+}
+
+// maxQuoteLines bounds the charges that one step of a quote takes from a contract.
+const maxQuoteLines = 64
+
+// Resume quotes what starts the service: the first charges of a new contract, the charges that an unpaid one
+// waits for, or those that lifting a bar brings. For a contract in good standing it has only Next.
+func (x Position) Resume() (Quote, error) {
+	q := Quote{Money: x.Money, Left: x.Money}
+	return q, x.open(&q, x.Plan, x.begun(), x.Unpaid || x.Barred)
+}
+
+// Change quotes a change to another plan. A barred contract pays for the new plan when the bar is lifted.
+func (x Position) Change(to *Plan) (Quote, error) {
+	q, s := Quote{Money: x.Money, Left: x.Money}, x.begun()
+	if to.ID != x.Plan.ID {
+		closing, err := Change(x.Plan, to, s, x.facts(x.Plan), x.Now)
+		if err != nil {
+			return q, err
+		}
+		q.close(closing)
+	}
+	if x.Barred {
+		return q, nil
+	}
+	to.Sync(s, x.Now)
+	return q, x.open(&q, to, s, x.Unpaid)
+}
+
+// Cancel quotes a termination.
+func (x Position) Cancel() (Quote, error) {
+	q := Quote{Money: x.Money, Left: x.Money}
+	closing, err := x.Plan.Cancel(x.State.Clone(), x.facts(x.Plan), x.Now)
+	q.close(closing)
+	return q, err
+}
+
+func (x Position) facts(p *Plan) *Facts {
+	if x.Facts == nil {
+		return nil
+	}
+	return x.Facts(p)
+}
+
+// begun returns a copy of the state, activated and with the plan's components.
+func (x Position) begun() *State {
+	s := x.State.Clone()
+	if s.Activated == 0 {
+		x.Plan.Activate(s, x.Now)
+	}
+	x.Plan.Sync(s, x.Now)
+	return s
+}
+
+// open adds the charges that are due now, and those that follow them.
+func (x Position) open(q *Quote, p *Plan, s *State, paused bool) (err error) {
+	f := x.facts(p)
+	if q.Opening, err = p.takeDue(s, f, x.Now); err != nil {
+		return err
+	}
+	if paused {
+		p.Resume(s, x.Now)
+		more, err := p.takeDue(s, f, x.Now)
+		if err != nil {
+			return err
+		}
+		q.Opening = append(q.Opening, more...)
+	}
+	if price := Total(q.Opening); price > q.Left {
+		q.Short = price - q.Left
+	} else {
+		q.Left -= price
+	}
+	if at, ok := p.Due(s); ok {
+		q.Next, err = p.takeDue(s, f, at)
+	}
+	return err
+}
+
+func (p *Plan) takeDue(s *State, f *Facts, now int64) (lines []QuoteLine, err error) {
+	for range maxQuoteLines {
+		c, due, err := p.Next(s, f, now)
+		if err != nil || !due {
+			return lines, err
+		}
+		p.Take(s, &c)
+		f.Take(&c)
+		lines = append(lines, lineOf(&c))
+	}
+	return lines, nil
+}
+
+func (q *Quote) close(charges []Charge) {
+	for i := range charges {
+		c := &charges[i]
+		q.Closing = append(q.Closing, lineOf(c))
+		if c.Kind == Credit {
+			q.Left += c.Amount
+			continue
+		}
+		paid := min(q.Left, c.Amount)
+		q.Left, q.Owed = q.Left-paid, q.Owed+c.Amount-paid
+	}
+}
+
+func lineOf(c *Charge) QuoteLine {
+	l := QuoteLine{Kind: c.Kind, Component: c.Component, From: c.From, To: c.To, Due: c.Due, Amount: c.Amount}
+	if c.Kind != Credit {
+		l.Discount = c.Price - c.Amount
+	}
+	return l
+}
+
+// Total is the charges of a list less its refunds. The catalog bounds prices, so the sum cannot overflow.
+func Total(lines []QuoteLine) (sum money.Amount) {
+	for _, l := range lines {
+		if l.Kind == Credit {
+			sum -= l.Amount
+		} else {
+			sum += l.Amount
+		}
+	}
+	return sum
+}
