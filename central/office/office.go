@@ -1,7 +1,10 @@
 // Package office lists the features that stand on the settlement core. See docs/design/office.md.
 package office
 
-import "meridian/central/office/feature"
+import (
+	"meridian/central/office/feature"
+	"meridian/central/office/offerings"
+)
 
 // Office is the registered features.
 type Office struct {
@@ -19,6 +22,7 @@ func Register(env *feature.Env) (*Office, error) {
 	// Customers.
 
 	// Products.
+	offerings.Register(env)
 
 	// Network.
 

@@ -1,0 +1,1 @@
+CREATE INDEX IF NOT EXISTS subscriptions_offering ON subscriptions (offering, home, id) WHERE NOT terminated

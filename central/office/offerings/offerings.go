@@ -1,0 +1,165 @@
+// Package offerings is the marketer's catalog: it reads published offerings back, keeps drafts, turns the form into
+// YAML, checks a draft, and previews its cost on real usage. Publishing is central/catalog's, and every price comes
+// from internal/trial.
+package offerings
+
+import (
+	"context"
+	"slices"
+	"strconv"
+	"time"
+
+	"meridian/central/access"
+	"meridian/central/api"
+	"meridian/central/fault"
+	"meridian/central/office/db"
+	"meridian/central/office/feature"
+	"meridian/central/store"
+	"meridian/internal/sheet"
+	"meridian/internal/tariff"
+)
+
+type service struct{ env *feature.Env }
+
+// Register adds the catalog's routes and pages.
+func Register(env *feature.Env) {
+	s := &service{env}
+	s.routes()
+}
+
+// Offering is an offering with the version that a new subscriber gets now.
+type Offering struct {
+	Summary
+	State       State     `enum:"on_sale,scheduled,withdrawn"                                json:"state"`
+	Regions     []string  `doc:"The only regions where it is sold. Absent means all."        json:"regions,omitempty"`
+	Latest      uint32    `doc:"The number of the newest version."                           json:"latest_version"`
+	ChangesAt   time.Time `doc:"When the newest version starts, if that is in the future."   json:"changes_at,omitzero"`
+	Subscribers *int64    `doc:"Subscriptions in the user's regions that are not terminated." json:"subscribers,omitempty"`
+}
+
+// Published is one version of an offering, read back.
+type Published struct {
+	Summary
+	YAML        string           `doc:"A catalog file that publishes the same offering again."            json:"yaml,omitempty"      needs:"money:read"`
+	Form        *Form            `doc:"Absent if the form cannot show everything in this version."        json:"form,omitempty"      needs:"money:read"`
+	State       State            `doc:"Of the offering, not of this version."                             json:"state"`
+	Latest      uint32           `doc:"The number of the newest version."                                 json:"latest_version"`
+	Changes     []string         `doc:"What differs from the previous version."                           json:"changes,omitempty"   needs:"money:read"`
+	Subscribers map[string]int64 `doc:"Subscriptions that are not terminated, in each of the user's regions." json:"subscribers"`
+	Proposals   []Proposal       `doc:"Versions that wait for approval."                                  json:"proposals,omitempty" needs:"approvals:read,money:read"`
+}
+
+// Proposal is a publication that waits for a second person.
+type Proposal struct {
+	ID         string    `json:"id"`
+	Says       []string  `json:"says"`
+	Reason     string    `json:"reason,omitempty"`
+	ProposedBy string    `json:"proposed_by"`
+	ProposedAt time.Time `json:"proposed_at"`
+}
+
+type listRequest struct {
+	api.Page
+	Subscribers bool `doc:"Also count each offering's subscribers." query:"subscribers"`
+}
+
+func (s *service) list(ctx context.Context, c *api.Call, in listRequest) (api.List[Offering], error) {
+	after, now := "", s.env.Now()
+	if err := db.ParseCursor(in.After, &after); err != nil {
+		return api.List[Offering]{}, err
+	}
+	items, err := store.Read(ctx, s.env.DB, "offerings.list", func(ctx context.Context, tx store.Tx) (items []Offering, err error) {
+		ids, err := offeringIDs(ctx, tx, after, in.Limit+1)
+		if err != nil {
+			return nil, err
+		}
+		versions, err := versionsOf(ctx, tx, ids)
+		if err != nil {
+			return nil, err
+		}
+		for _, id := range ids {
+			items = append(items, describe(versions[id], now))
+		}
+		if !in.Subscribers {
+			return items, nil
+		}
+		counts, err := subscriberCounts(ctx, tx, ids, c.User)
+		for i := range items {
+			items[i].Subscribers = new(total(counts[items[i].ID]))
+		}
+		return items, err
+	})
+	return api.ListOf(items, in.Limit, func(o Offering) string { return db.Cursor(o.ID) }), err
+}
+
+func describe(versions []tariff.Offering, now time.Time) Offering {
+	o, state := current(versions, now.Unix())
+	newest := &versions[len(versions)-1]
+	out := Offering{Summary: Summarize(o, now), State: state, Regions: o.Eligibility.Regions, Latest: newest.Version}
+	if newest.ValidFrom > now.Unix() {
+		out.ChangesAt = instant(newest.ValidFrom)
+	}
+	return out
+}
+
+func total(byRegion map[string]int64) (n int64) {
+	for _, count := range byRegion {
+		n += count
+	}
+	return n
+}
+
+type getRequest struct {
+	ID      string `path:"id"`
+	Version int    `doc:"Default: the newest." minimum:"1" query:"version"`
+}
+
+func (s *service) get(ctx context.Context, c *api.Call, in getRequest) (Published, error) {
+	return store.Read(ctx, s.env.DB, "offerings.get", func(ctx context.Context, tx store.Tx) (Published, error) {
+		versions, err := published(ctx, tx, "id", in.ID)
+		if err != nil {
+			return Published{}, err
+		}
+		newest, at := &versions[len(versions)-1], len(versions)-1
+		if in.Version != 0 {
+			at = slices.IndexFunc(versions, func(o tariff.Offering) bool { return int(o.Version) == in.Version })
+		}
+		if at < 0 {
+			return Published{}, fault.Missing("version", strconv.Itoa(in.Version), "the version", "use 1 to "+strconv.Itoa(int(newest.Version)))
+		}
+		o := versions[at]
+		if o.Zone == "" && newest.Zone != "" { // without a zone, publishing would give it the newest version's
+			o.Zone = "UTC"
+		}
+		out := Published{Summary: Summarize(&o, s.env.Now()), YAML: string(sheet.Write(&o)), Latest: newest.Version}
+		_, out.State = current(versions, s.env.Now().Unix())
+		if at > 0 {
+			out.Changes = changes(&versions[at-1], &versions[at])
+		}
+		counts, err := subscriberCounts(ctx, tx, []string{o.ID}, c.User)
+		if out.Subscribers = counts[o.ID]; err != nil || !c.User.Can(access.ApprovalsRead) {
+			return out, err
+		}
+		out.Proposals, err = s.proposals(ctx, tx, o.ID)
+		return out, err
+	})
+}
+
+// changes says in words how a version differs from another, apart from its start.
+func changes(before, after *tariff.Offering) (out []string) {
+	from := *before
+	from.ValidFrom = after.ValidFrom
+	for _, c := range sheet.Compare([]tariff.Offering{from}, []tariff.Offering{*after}) {
+		out = append(out, c.Says)
+	}
+	return out
+}
+
+// published returns all versions of an offering in order, or a fault that names field.
+func published(ctx context.Context, tx store.Tx, field, id string) ([]tariff.Offering, error) {
+	versions, err := versionsOf(ctx, tx, []string{id})
+	if err == nil && len(versions[id]) == 0 {
+		err = fault.Missing(field, id, "the offering", "choose one of the published offerings")
+	}
+	return versions[id], err
+}

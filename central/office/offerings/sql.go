@@ -1,0 +1,68 @@
+package offerings
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"time"
+
+	"meridian/central/access"
+	"meridian/central/approvals"
+	"meridian/central/catalog"
+	"meridian/central/office/db"
+	"meridian/central/store"
+	"meridian/internal/tariff"
+)
+
+func offeringIDs(ctx context.Context, tx store.Tx, after string, limit int) ([]string, error) {
+	return db.Values[string](ctx, tx, "offering ids", `SELECT DISTINCT id FROM offerings WHERE id > $1 ORDER BY id LIMIT $2`, after, limit)
+}
+
+// versionsOf returns the versions of each offering in order.
+func versionsOf(ctx context.Context, tx store.Tx, ids []string) (map[string][]tariff.Offering, error) {
+	bodies, err := db.Values[string](ctx, tx, "offering versions", `SELECT body FROM offerings WHERE id = ANY($1) ORDER BY id, version`, ids)
+	out := map[string][]tariff.Offering{}
+	for _, body := range bodies {
+		var o tariff.Offering
+		if err := json.Unmarshal([]byte(body), &o); err != nil {
+			return nil, fmt.Errorf("decode a published offering: %w", err)
+		}
+		out[o.ID] = append(out[o.ID], o)
+	}
+	return out, err
+}
+
+// subscriberCounts counts by offering and region, in the user's regions.
+func subscriberCounts(ctx context.Context, tx store.Tx, ids []string, user access.Principal) (map[string]map[string]int64, error) {
+	rows, err := db.Rows[struct {
+		Offering, Home string
+		N              int64
+	}](ctx, tx, "subscribers of offerings",
+		`SELECT offering, home, count(*) AS n FROM subscriptions WHERE offering = ANY($1) AND NOT terminated GROUP BY offering, home`, ids)
+	out := map[string]map[string]int64{}
+	for _, id := range ids {
+		out[id] = map[string]int64{}
+	}
+	for _, r := range rows {
+		if user.InRegion(r.Home) {
+			out[r.Offering][r.Home] = r.N
+		}
+	}
+	return out, err
+}
+
+// proposals returns the waiting publications that have a version of an offering.
+func (s *service) proposals(ctx context.Context, tx store.Tx, id string) (out []Proposal, _ error) {
+	open, err := s.env.DB.Approvals(tx).Open(ctx, s.env.Now().Add(-approvals.Life).UnixMicro(), approvals.MaxOpen)
+	for _, p := range open {
+		if p.Action != approvals.Publish {
+			continue
+		}
+		drafts, _ := catalog.Parse("proposal", p.Body) // it was valid when it was proposed
+		if slices.ContainsFunc(drafts, func(o tariff.Offering) bool { return o.ID == id }) {
+			out = append(out, Proposal{ID: p.ID, Says: p.Says, Reason: p.Reason, ProposedBy: p.ProposedBy, ProposedAt: time.UnixMicro(p.ProposedAt).UTC()})
+		}
+	}
+	return out, err
+}

@@ -1,0 +1,178 @@
+package offerings
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"meridian/internal/sheet"
+	"meridian/internal/tariff"
+)
+
+// Summary is one version of an offering, as far as a person needs it to choose a plan. The YAML has the rest.
+type Summary struct {
+	ID         string      `json:"id"`
+	Version    uint32      `json:"version"`
+	Name       string      `json:"name"`
+	Currency   string      `json:"currency"`
+	Service    string      `doc:"The main service, such as internet."                        json:"service"`
+	ValidFrom  time.Time   `json:"valid_from,omitzero"`
+	Fees       []Fee       `doc:"Recurring fees."                                            json:"fees,omitempty"       needs:"money:read"`
+	SetupFees  []Fee       `doc:"Fees charged once, at activation."                          json:"setup_fees,omitempty" needs:"money:read"`
+	DownBps    int64       `doc:"Download speed in bits per second. Absent means unlimited." json:"down_bps,omitempty"`
+	UpBps      int64       `doc:"Upload speed in bits per second. Absent means unlimited."   json:"up_bps,omitempty"`
+	Allowances []Allowance `json:"allowances,omitempty"`
+	Usage      []Price     `doc:"Prices of usage beyond the allowances."                     json:"usage,omitempty"      needs:"money:read"`
+	Promotions []Promotion `doc:"Promotions that have not ended."                            json:"promotions,omitempty" needs:"money:read"`
+}
+
+// Every is a period of Count calendar units.
+type Every struct {
+	Count int    `json:"count"`
+	Unit  string `enum:"day,week,half-month,month,year" json:"unit"`
+}
+
+// Fee is a recurring or one-time charge.
+type Fee struct {
+	Name  string `json:"name"`
+	Price string `doc:"A decimal in the offering's currency." json:"price"`
+	Every Every  `json:"every,omitzero"`
+}
+
+// Allowance is volume, time, events or money that the plan includes.
+type Allowance struct {
+	Name     string `json:"name"`
+	Unit     string `enum:"bytes,seconds,events,money,units"                          json:"unit"`
+	Amount   string `doc:"As in a catalog file, such as 50GB."                        json:"amount"`
+	Quantity int64  `doc:"The amount in bytes, seconds or events, or in millionths."  json:"quantity"`
+	Every    Every  `doc:"How often it is allocated. Absent means once."              json:"every,omitzero"`
+	Pack     bool   `doc:"It is bought separately, and does not come with the plan."  json:"pack,omitempty"`
+}
+
+// Price is the price of one usage component.
+type Price struct {
+	Name   string `json:"name"`
+	Unit   string `enum:"bytes,seconds,events,money,units"                                       json:"unit"`
+	Price  string `doc:"A decimal in the offering's currency: the first rate that is not zero."  json:"price"`
+	Per    string `doc:"The quantity that the price is for, such as 1GB."                        json:"per"`
+	Varies bool   `doc:"Other rates, tiers, connection fees or limits apply too."                json:"varies,omitempty"`
+}
+
+// Promotion is a discount or a bonus.
+type Promotion struct {
+	Name    string    `json:"name"`
+	Kind    string    `json:"kind"`
+	Percent string    `doc:"The discount, such as 50%."                   json:"percent,omitempty"`
+	Amount  string    `doc:"The amount off each charge."                  json:"amount,omitempty"`
+	Periods int       `doc:"How many periods it lasts. Absent means all." json:"periods,omitempty"`
+	Until   time.Time `json:"until,omitzero"`
+}
+
+// Summarize describes a version as of now.
+func Summarize(o *tariff.Offering, now time.Time) Summary {
+	s := Summary{
+		ID: o.ID, Version: o.Version, Name: o.Name, Currency: string(o.Currency), Service: o.Service, ValidFrom: instant(o.ValidFrom),
+		DownBps: o.Profile.DownBps, UpBps: o.Profile.UpBps,
+	}
+	for _, r := range o.Recurring {
+		s.Fees = append(s.Fees, Fee{Name: r.Name, Price: r.Price.String(), Every: everyOf(&r.Every)})
+	}
+	for _, x := range o.OneTime {
+		s.SetupFees = append(s.SetupFees, Fee{Name: x.Name, Price: x.Price.String()})
+	}
+	for _, a := range o.Allowances {
+		s.Allowances = append(s.Allowances, Allowance{
+			Name: a.Name, Unit: string(a.Unit), Amount: sheet.Quantity(a.Amount, a.Unit), Quantity: a.Amount, Every: everyOf(a.Every), Pack: a.SoldBy != "",
+		})
+	}
+	for i := range o.Usage {
+		if u := &o.Usage[i]; u.Priced() && !o.Aside(u.Name) {
+			s.Usage = append(s.Usage, priceOf(u))
+		}
+	}
+	for _, p := range o.Promotions {
+		if p.Until != 0 && p.Until <= now.Unix() {
+			continue
+		}
+		x := Promotion{Name: p.Name, Kind: string(p.Kind), Periods: p.Periods, Until: instant(p.Until)}
+		if p.Percent > 0 {
+			x.Percent = p.Percent.Text()
+		}
+		if p.Amount > 0 {
+			x.Amount = p.Amount.String()
+		}
+		s.Promotions = append(s.Promotions, x)
+	}
+	return s
+}
+
+func priceOf(u *tariff.Usage) Price {
+	prices, extras := []tariff.Price{}, u.MinEvent+u.MaxEvent+u.MinPeriod+u.MaxPeriod > 0 || u.Free != tariff.Free{}
+	for _, r := range u.Rates {
+		prices, extras = append(prices, r.Price), extras || r.Fee+r.MaxCost > 0
+		for _, tier := range r.Tiers {
+			prices = append(prices, tier.Price)
+		}
+	}
+	p := tariff.Price{Per: u.Unit.Scale()}
+	if i := slices.IndexFunc(prices, func(p tariff.Price) bool { return p.Amount > 0 }); i >= 0 {
+		p = prices[i]
+	}
+	if u.Unit == tariff.Money { // a percentage is clearest as the price of 100
+		if percent, ok := strings.CutSuffix(sheet.PriceText(p, u.Unit, ""), "%"); ok {
+			return Price{Name: u.Name, Unit: string(u.Unit), Price: percent, Per: "100", Varies: extras || len(prices) > 1}
+		}
+	}
+	return Price{Name: u.Name, Unit: string(u.Unit), Price: p.Amount.String(), Per: sheet.Quantity(p.Per, u.Unit), Varies: extras || len(prices) > 1}
+}
+
+func everyOf(p *tariff.Period) Every {
+	if p == nil {
+		return Every{}
+	}
+	return Every{Count: p.Count, Unit: string(p.Unit)}
+}
+
+// instant turns Unix seconds into a time, and 0 into the zero time.
+func instant(seconds int64) time.Time {
+	if seconds == 0 {
+		return time.Time{}
+	}
+	return time.Unix(seconds, 0).UTC()
+}
+
+// State says whether an offering can be sold now.
+type State string
+
+// States of an offering.
+const (
+	OnSale    State = "on_sale"
+	Scheduled State = "scheduled" // its first version, or its sale, has not started
+	Withdrawn State = "withdrawn" // its sale is over; subscribers keep it
+)
+
+// current returns the version that a new subscriber gets now: the newest valid one. If none is valid, it is the last
+// that has started, or else the newest. versions is in order and not empty.
+func current(versions []tariff.Offering, now int64) (*tariff.Offering, State) {
+	var started *tariff.Offering
+	for i := len(versions) - 1; i >= 0; i-- {
+		o := &versions[i]
+		switch sale := o.Eligibility; {
+		case o.ValidFrom > now:
+		case o.Ended(now):
+			if started == nil {
+				started = o
+			}
+		case sale.Until != 0 && sale.Until <= now:
+			return o, Withdrawn
+		case sale.From > now:
+			return o, Scheduled
+		default:
+			return o, OnSale
+		}
+	}
+	if started != nil {
+		return started, Withdrawn
+	}
+	return &versions[len(versions)-1], Scheduled
+}
