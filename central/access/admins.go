@@ -8,7 +8,8 @@ import (
 )
 
 // OnlyOneAdminEverTx reports whether at most one staff user has ever had the admin role. Admins who
-// were revoked, or whose login now has another role, count.
+// were revoked, or whose login now has another role, count. So do users whose own role could
+// approve everything that an admin can.
 func (s *Service) OnlyOneAdminEverTx(ctx context.Context, tx store.Tx) (bool, error) {
 	all, err := s.stores(tx).Operators(ctx)
 	if err != nil {
@@ -16,7 +17,7 @@ func (s *Service) OnlyOneAdminEverTx(ctx context.Context, tx store.Tx) (bool, er
 	}
 	admins := 0
 	for i := range all {
-		if all[i].Role == Admin || all[i].WasAdmin {
+		if all[i].FullAdmin() || all[i].WasAdmin {
 			admins++
 		}
 	}

@@ -59,6 +59,8 @@ type Service struct {
 	feed   Feed
 	now    func() time.Time
 	newID  func() string
+
+	watchers []Watcher
 }
 
 // New builds the service.
@@ -95,41 +97,10 @@ func (s *Service) Authenticate(ctx context.Context, token string) (Operator, err
 // another, and stays the same person, who does not approve what he proposed before. The first
 // result is that one as it was; a new one has none.
 func (s *Service) CreateTx(ctx context.Context, tx store.Tx, login string, role Role, tokenHash [32]byte) (before, o Operator, err error) {
-	var c fault.Collector
-	c.Need(login != "" && len(login) <= 64 && strings.IndexFunc(login, func(r rune) bool { return r <= ' ' || r > '~' }) < 0,
-		"login", login, "not a valid login", "use 1 to 64 printable ASCII characters without spaces")
-	c.Need(role.rank() > 0, "role", string(role), "unknown role", "use admin, operator or auditor")
-	c.Need(tokenHash != [32]byte{}, "token", "", "no token was given", fmt.Sprintf("give at least %d characters", MinToken))
-	if err := c.Err(); err != nil {
-		return before, o, err
+	if tokenHash == [32]byte{} {
+		return before, o, fault.Bad("token", "", "no token was given", fmt.Sprintf("give at least %d characters", MinToken))
 	}
-	all, err := s.stores(tx).Operators(ctx)
-	if err != nil {
-		return before, o, fmt.Errorf("list operators: %w", err)
-	}
-	o = Operator{ID: s.newID(), Login: login, CreatedAt: s.now().UnixMicro()}
-	keep := s.stores(tx).InsertOperator
-	for i := range all {
-		if all[i].TokenHash == tokenHash {
-			c.Add(fault.New(fault.Exists, "token", "", "this token belongs, or once belonged, to a staff user", "generate a new token"))
-		}
-		switch {
-		case all[i].Login != login:
-		case all[i].Revoked:
-			before, o, keep = all[i], all[i], s.stores(tx).SaveOperator
-		default:
-			c.Add(fault.New(fault.Exists, "login", login, "the login is taken", "choose another login, or revoke this one first and create it again with a new token and role"))
-		}
-	}
-	if err := c.Err(); err != nil {
-		return before, o, err
-	}
-	o.WasAdmin = o.WasAdmin || before.Role == Admin
-	o.Role, o.TokenHash, o.Revoked, o.Version = role, tokenHash, false, o.Version+1
-	if err := keep(ctx, o); err != nil {
-		return before, o, fmt.Errorf("store operator %s: %w", login, err)
-	}
-	return before, o, s.feed.Broadcast(ctx, tx, feedrow.KindOperator, o.ID, o.Version, o.row())
+	return s.CreateUserTx(ctx, tx, NewUser{Login: login, Role: role, TokenHash: tokenHash})
 }
 
 // Operators lists who may call, and who might, by login.
@@ -144,32 +115,8 @@ func (s *Service) Operators(ctx context.Context) ([]Operator, error) {
 // RevokeTx ends an operator's token, here at once and in a region as soon as it hears of it.
 // An admin is always left. Changed is false when the token had ended before.
 func (s *Service) RevokeTx(ctx context.Context, tx store.Tx, login string) (o Operator, changed bool, err error) {
-	all, err := s.stores(tx).Operators(ctx)
-	if err != nil {
-		return Operator{}, false, fmt.Errorf("list operators: %w", err)
-	}
-	admins := 0
-	for i := range all {
-		if all[i].Role == Admin && !all[i].Revoked {
-			admins++
-		}
-		if all[i].Login == login {
-			o = all[i]
-		}
-	}
-	switch {
-	case o.ID == "":
-		return o, false, fault.Missing("login", login, "the operator", "give the login that the operator was created with")
-	case o.Revoked:
-		return o, false, nil
-	case o.Role == Admin && admins == 1:
-		return o, false, fault.New(fault.Conflict, "login", login, "this is the only admin", "create another admin first")
-	}
-	o.Revoked, o.Version = true, o.Version+1
-	if err := s.stores(tx).SaveOperator(ctx, o); err != nil {
-		return o, false, fmt.Errorf("revoke operator %s: %w", login, err)
-	}
-	return o, true, s.feed.Broadcast(ctx, tx, feedrow.KindOperator, o.ID, o.Version, o.row())
+	before, o, err := s.ChangeUserTx(ctx, tx, login, UserChange{Disabled: new(true)})
+	return o, err == nil && !before.Revoked, err
 }
 
 func (o *Operator) row() *feedrow.Operator {
@@ -197,20 +144,24 @@ func (s *Service) Bootstrap(ctx context.Context, login string, tokenHash [32]byt
 	})
 }
 
-// Seed returns the feed rows that a new region starts with: all operators.
+// Seed returns the feed rows that a new region starts with: the users whom every release may admit.
 func (s *Service) Seed(ctx context.Context, tx store.Tx, region string) ([]feed.Change, error) {
 	all, err := s.stores(tx).Operators(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("list operators: %w", err)
 	}
-	out := make([]feed.Change, len(all))
+	var out []feed.Change
 	for i := range all {
-		out[i], err = feed.NewChange(region, feedrow.KindOperator, all[i].ID, all[i].Version, all[i].row())
+		if !all[i].inFeed() {
+			continue
+		}
+		c, err := feed.NewChange(region, feedrow.KindOperator, all[i].ID, all[i].Version, all[i].row())
 		if err != nil {
 			return nil, err
 		}
+		out = append(out, c)
 	}
-	return out, nil
+	return out, s.notify(ctx, tx, all, region)
 }
 
 // Record appends a line to the audit log, in the transaction of the change.

@@ -7,11 +7,14 @@ type Operator struct {
 	ID        string
 	Login     string
 	Role      Role
-	TokenHash [32]byte // SHA-256 of the bearer token
+	TokenHash [32]byte // SHA-256 of the bearer token; zero if the user has none
 	Revoked   bool
 	WasAdmin  bool   // it had the admin role before it was revoked and created again
 	Version   uint64 // of its feed row
 	CreatedAt int64  // Unix microseconds
+
+	Scope   RegionList // empty: every region
+	Profile Profile
 }
 
 // Audit is one change by a person: who, when, from where, what, and the value

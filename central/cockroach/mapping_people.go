@@ -15,35 +15,6 @@ import (
 
 type accessStore struct{ *tx }
 
-const operatorColumns = `id, login, role, token_hash, revoked, version, created_at, was_admin`
-
-func scanOperator(r pgx.CollectableRow) (o access.Operator, err error) {
-	var hash []byte
-	err = r.Scan(&o.ID, &o.Login, &o.Role, &hash, &o.Revoked, &o.Version, &o.CreatedAt, &o.WasAdmin)
-	copy(o.TokenHash[:], hash)
-	return o, err
-}
-
-func (t accessStore) InsertOperator(ctx context.Context, o access.Operator) error {
-	_, err := t.exec(ctx, "insert operator", `INSERT INTO operators (`+operatorColumns+`) VALUES ($1, $2, $3, $4, $5, $6, $7, $8)`,
-		o.ID, o.Login, string(o.Role), o.TokenHash[:], o.Revoked, int64(o.Version), o.CreatedAt, o.WasAdmin)
-	return err
-}
-
-func (t accessStore) SaveOperator(ctx context.Context, o access.Operator) error {
-	_, err := t.exec(ctx, "save operator", `UPDATE operators SET role = $2, revoked = $3, version = $4, token_hash = $5, was_admin = $6 WHERE id = $1`,
-		o.ID, string(o.Role), o.Revoked, int64(o.Version), o.TokenHash[:], o.WasAdmin)
-	return err
-}
-
-func (t accessStore) ByToken(ctx context.Context, hash [32]byte) (access.Operator, error) {
-	return row(ctx, t.tx, "operator by token", scanOperator, `SELECT `+operatorColumns+` FROM operators WHERE token_hash = $1`, hash[:])
-}
-
-func (t accessStore) Operators(ctx context.Context) ([]access.Operator, error) {
-	return rows(ctx, t.tx, "operators", scanOperator, `SELECT `+operatorColumns+` FROM operators ORDER BY id`)
-}
-
 func (t accessStore) AppendAudit(ctx context.Context, lines []access.Audit) error {
 	_, err := t.exec(ctx, "append to the audit log", `INSERT INTO audit_log (id, at_us, operator, origin, action, object, before, after)
 		SELECT id, at_us, operator, origin, action, object, before, after

@@ -24,7 +24,7 @@ func (t accessStore) InsertOperator(_ context.Context, o access.Operator) error 
 	_, id := t.s.operators[o.ID]
 	_, token := t.s.tokens[o.TokenHash]
 	_, login := t.s.logins[o.Login]
-	if id || token || login {
+	if id || token && o.HasToken() || login {
 		return fmt.Errorf("operator %s: %w", o.Login, store.ErrExists)
 	}
 	put(t.tx, t.s.operators, o.ID, o)
@@ -35,7 +35,7 @@ func (t accessStore) InsertOperator(_ context.Context, o access.Operator) error 
 
 func (t accessStore) SaveOperator(_ context.Context, o access.Operator) error {
 	before := t.s.operators[o.ID].TokenHash
-	if by, taken := t.s.tokens[o.TokenHash]; taken && by != o.ID {
+	if by, taken := t.s.tokens[o.TokenHash]; taken && by != o.ID && o.HasToken() {
 		return fmt.Errorf("operator %s: %w", o.Login, store.ErrExists)
 	}
 	drop(t.tx, t.s.tokens, before)
