@@ -130,7 +130,9 @@ func (e RoleEdit) Apply(base RoleDefinition) RoleDefinition {
 	for p, limit := range e.Limits {
 		d.Limits[p] = money.Amount(limit)
 	}
-	maps.DeleteFunc(d.Limits, func(p Permission, limit money.Amount) bool { return limit == noLimit || !slices.Contains(d.Permissions, p) })
+	maps.DeleteFunc(d.Limits, func(p Permission, limit money.Amount) bool {
+		return limit == noLimit || !slices.Contains(d.Permissions, p)
+	})
 	return d
 }
 

@@ -12,13 +12,12 @@ type Principal struct {
 	Language    string // "en", "ru" or "ar"; empty for the browser's
 	Zone        string // IANA time zone; empty for the installation's
 	Permissions []Permission
+	Limits      Limits
 	Regions     []string // the only regions that the user may see; empty for all
 }
 
-// PrincipalOf gives a user the default permissions of their built-in role, in all regions.
-func PrincipalOf(o Operator) Principal {
-	return Principal{Operator: o, Permissions: BuiltInRoles()[o.Role]}
-}
+// PrincipalOf gives a user the defaults of their built-in role. Service.Principal also applies edits.
+func PrincipalOf(o Operator) Principal { return DefaultRoles().Principal(o) }
 
 // Can reports whether the user holds a permission.
 func (p Principal) Can(need Permission) bool {

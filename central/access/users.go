@@ -114,7 +114,7 @@ func (s *Service) CreateUserTx(ctx context.Context, tx store.Tx, in NewUser) (be
 	case err != nil:
 		return before, after, err
 	case !before.Revoked:
-		return Operator{}, after, fault.New(fault.Exists, "login", in.Login, "the login is taken", "choose another login, or change the existing user")
+		return Operator{}, after, fault.New(fault.Exists, "login", in.Login, "the login is taken", "choose another login, or revoke this one first and create it again with a new token and role")
 	default:
 		after = before
 	}

@@ -18,5 +18,9 @@ func (a *API) authenticate(r *http.Request) (access.Principal, string, error) {
 		return access.Principal{}, "", fault.New(fault.Unauthenticated, "Authorization", "", "the request has no token", "send Authorization: Bearer with a valid token")
 	}
 	o, err := a.Access.Authenticate(r.Context(), token)
-	return access.PrincipalOf(o), token, err
+	if err != nil {
+		return access.Principal{}, "", err
+	}
+	user, err := a.Access.Principal(r.Context(), o)
+	return user, token, err
 }
