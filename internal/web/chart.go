@@ -1,0 +1,151 @@
+package web
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"strconv"
+	"strings"
+)
+
+// Chart is data for BarChart and LineChart. Values are not negative. They only place marks: an exact amount
+// belongs in Series.Texts.
+type Chart struct {
+	Title  string   // for screen readers; put the chart in a Card for a visible title
+	Axis   string   // what the labels are, such as "Day"
+	Labels []string // along the horizontal axis
+	Series []Series
+}
+
+// Series is one set of bars or one line. Bars of several series are stacked.
+type Series struct {
+	Name   string
+	Values []float64 // one for each label
+	Texts  []string  // the values as the table shows them; optional
+	Tone   Tone      // the colour; chosen by position if empty
+}
+
+// The plot is a square of 100 units that is stretched to the space available.
+const plotSize = 100.0
+
+type bar struct {
+	x, y, width, height string
+	tone                Tone
+	title               string
+}
+
+type tick struct{ x, anchor, text string }
+
+func (s Series) at(i int) float64 {
+	if i >= len(s.Values) || math.IsNaN(s.Values[i]) || math.IsInf(s.Values[i], 0) {
+		return 0
+	}
+	return max(s.Values[i], 0)
+}
+
+func (s Series) text(ctx context.Context, i int) string {
+	if i < len(s.Texts) {
+		return s.Texts[i]
+	}
+	return Decimal(ctx, coordinate(s.at(i)))
+}
+
+func coordinate(v float64) string { return strconv.FormatFloat(math.Round(v*100)/100, 'f', -1, 64) }
+
+func (c Chart) tone(series int) Tone {
+	if tone := c.Series[series].Tone; tone != "" {
+		return tone
+	}
+	return []Tone{Info, Warn, OK, Bad, Neutral}[series%5]
+}
+
+// top returns a round number that no mark exceeds.
+func (c Chart) top(stacked bool) float64 {
+	highest := 0.0
+	for i := range c.Labels {
+		sum := 0.0
+		for _, s := range c.Series {
+			if !stacked {
+				sum = 0
+			}
+			sum += s.at(i)
+			highest = max(highest, sum)
+		}
+	}
+	if highest == 0 {
+		return 2
+	}
+	power := math.Pow(10, math.Floor(math.Log10(highest)))
+	for _, step := range []float64{1, 2, 3, 4, 6, 8} {
+		if step*power >= highest {
+			return step * power
+		}
+	}
+	return 10 * power
+}
+
+func (c Chart) scale(ctx context.Context, stacked bool) []string {
+	top := c.top(stacked)
+	label := func(v float64) string { return Decimal(ctx, strconv.FormatFloat(v, 'f', -1, 32)) }
+	return []string{label(top), label(top / 2), "0"}
+}
+
+func (c Chart) centre(i int) float64 { return (float64(i) + 0.5) * plotSize / float64(len(c.Labels)) }
+
+func (c Chart) bars(ctx context.Context) []bar {
+	var bars []bar
+	top, width := c.top(true), min(0.62*plotSize/float64(len(c.Labels)), 8)
+	for i, label := range c.Labels {
+		y := plotSize
+		for n, s := range c.Series {
+			if height := s.at(i) / top * plotSize; height > 0 {
+				y -= height
+				bars = append(bars, bar{coordinate(c.centre(i) - width/2), coordinate(y), coordinate(width), coordinate(height),
+					c.tone(n), Join(ctx, label, s.Name, s.text(ctx, i))})
+			}
+		}
+	}
+	return bars
+}
+
+func (c Chart) points(s Series) string {
+	var b strings.Builder
+	top := c.top(false)
+	for i := range c.Labels {
+		fmt.Fprintf(&b, "%s,%s ", coordinate(c.centre(i)), coordinate(plotSize-s.at(i)/top*plotSize))
+	}
+	return b.String()
+}
+
+// ticks returns at most five labels, which fit on a phone.
+func (c Chart) ticks() []tick {
+	var ticks []tick
+	for i := 0; i < len(c.Labels); i += (len(c.Labels) + 4) / 5 {
+		t := tick{coordinate(c.centre(i)) + "%", "middle", c.Labels[i]}
+		if c.centre(i) < 5 {
+			t.x, t.anchor = "0", "start"
+		}
+		ticks = append(ticks, t)
+	}
+	return ticks
+}
+
+// table returns the chart as columns over row numbers.
+func (c Chart) table(ctx context.Context) (columns []Column[int], rows []int) {
+	axis := c.Axis
+	if axis == "" {
+		axis = T(ctx, "Time")
+	}
+	columns = []Column[int]{{Title: axis, Cell: func(i int) Cell { return Text(c.Labels[i]) }}}
+	for _, s := range c.Series {
+		name := s.Name
+		if name == "" {
+			name = c.Title
+		}
+		columns = append(columns, Column[int]{Title: name, Numeric: true, Cell: func(i int) Cell { return Text(s.text(ctx, i)) }})
+	}
+	for i := range c.Labels {
+		rows = append(rows, i)
+	}
+	return columns, rows
+}
