@@ -19,6 +19,7 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"unicode/utf8"
 
@@ -105,6 +106,8 @@ type API struct {
 	inFlight chan struct{}
 
 	table       []*Route
+	described   map[string]map[string]description
+	spec        func() ([]byte, error) // the OpenAPI document, built on first use
 	schemas     huma.Registry
 	localSecret string // keys the idempotency records of Local requests
 }
@@ -112,6 +115,7 @@ type API struct {
 // New builds the API.
 func New(d Deps) *API {
 	a := &API{Deps: d, mux: http.NewServeMux(), inFlight: make(chan struct{}, MaxInFlight), schemas: newSchemas(), localSecret: rand.Text()}
+	a.described, a.spec = descriptions(), sync.OnceValues(a.OpenAPI)
 	a.routes()
 	return a
 }

@@ -127,9 +127,7 @@ type suspendedBody struct {
 
 // reseal seals anew a page of what older keys of a region have sealed.
 func (a *API) reseal(ctx context.Context, tx store.Tx, r request) (outcome, error) {
-	var in struct {
-		Region string `json:"region"`
-	}
+	var in resealRequest
 	if err := decode(r.body, &in); err != nil {
 		return outcome{}, err
 	}

@@ -262,6 +262,8 @@ type bucketBody struct {
 	Debited  int64       `json:"debited"`
 	Leases   []leaseBody `json:"leases"`
 	Claims   []claimBody `json:"claims"` // open ones
+
+	Amounts bucketAmounts `doc:"credited and debited as decimals of the unit, not as millionths of a currency." json:"amounts"`
 }
 
 type claimBody struct {
@@ -273,10 +275,13 @@ type claimBody struct {
 	Served  int64  `json:"served"`
 	At      string `json:"at"`
 	Reason  string `json:"reason,omitempty"`
+
+	Amounts claimAmounts `doc:"amount and served as decimals, not as millionths." json:"amounts"`
 }
 
 func claimOf(c buckets.Claim) claimBody {
-	return claimBody{ID: c.ID, Account: c.Account, Kind: string(c.Kind), Payment: c.Payment, Amount: c.Amount, Served: c.Served, At: instant(c.At), Reason: c.Reason}
+	return claimBody{ID: c.ID, Account: c.Account, Kind: string(c.Kind), Payment: c.Payment, Amount: c.Amount, Served: c.Served, At: instant(c.At), Reason: c.Reason,
+		Amounts: claimAmountsOf(c)}
 }
 
 type leaseBody struct {
@@ -289,16 +294,20 @@ type leaseBody struct {
 	Borrowed int64  `json:"borrowed"`
 	Repaid   int64  `json:"repaid"`
 	Reclaim  int64  `json:"reclaim_to,omitempty"`
+
+	Amounts leaseAmounts `doc:"The totals as decimals of the unit, not as millionths of a currency." json:"amounts"`
 }
 
 func bucketOf(s buckets.State) bucketBody {
 	out := bucketBody{ID: s.ID, Unit: string(s.Unit), Home: s.Home, Credited: s.Credited, Debited: s.Debited, Leases: []leaseBody{}, Claims: []claimBody{}}
+	out.Amounts = bucketAmounts{Credited: inUnit(s.Unit, s.Credited), Debited: inUnit(s.Unit, s.Debited)}
 	for _, c := range s.Claims {
 		out.Claims = append(out.Claims, claimOf(c))
 	}
 	for _, l := range s.Leases {
 		t := l.Totals
-		out.Leases = append(out.Leases, leaseBody{Region: l.Region, Epoch: l.Epoch, Granted: t.G, Taken: t.T, Spent: t.S, Returned: t.X, Borrowed: t.B, Repaid: t.P, Reclaim: l.ReclaimTo})
+		out.Leases = append(out.Leases, leaseBody{Region: l.Region, Epoch: l.Epoch, Granted: t.G, Taken: t.T, Spent: t.S, Returned: t.X, Borrowed: t.B, Repaid: t.P, Reclaim: l.ReclaimTo,
+			Amounts: leaseAmountsOf(s.Unit, l)})
 	}
 	return out
 }

@@ -17,11 +17,7 @@ func errNoEnrolment() error {
 
 // invite stores an invitation for one new node.
 func (a *API) invite(ctx context.Context, tx store.Tx, r request) (outcome, error) {
-	var in struct {
-		Region   string `json:"region"`
-		Replaces string `json:"replaces"`
-		Hash     string `json:"secret_sha256"`
-	}
+	var in inviteRequest
 	if err := decode(r.body, &in); err != nil {
 		return outcome{}, err
 	}

@@ -18,7 +18,7 @@ func (a *API) importRoutes() {
 	op := Op{Path: "/v1/imports/subscribers", Permission: access.CustomersImport, Scope: National, MaxBody: MaxSubscribers}
 	a.post(op, a.importBatch)
 	op.Path += "/check"
-	a.add(describe(&Route{Op: op, Method: http.MethodPost, read: a.checkBatch}))
+	a.add(a.describe(&Route{Op: op, Method: http.MethodPost, read: a.checkBatch}))
 }
 
 type importRequest struct {

@@ -9,16 +9,7 @@ import (
 )
 
 func (a *API) registerNAS(ctx context.Context, tx store.Tx, r request) (outcome, error) {
-	var in struct {
-		ID      string `json:"id"`
-		Region  string `json:"region"`
-		Address string `json:"address"`
-		Vendor  string `json:"vendor"`
-		Secret  string `json:"secret"`
-		CoA     string `json:"coa"`
-		Service string `json:"service"`
-		Calls   string `json:"calls"`
-	}
+	var in registerNASRequest
 	if err := decode(r.body, &in); err != nil {
 		return outcome{}, err
 	}
@@ -33,11 +24,7 @@ func (a *API) registerNAS(ctx context.Context, tx store.Tx, r request) (outcome,
 }
 
 func (a *API) setNASServices(ctx context.Context, tx store.Tx, r request) (outcome, error) {
-	var in struct {
-		NAS     string `json:"nas"`
-		Service string `json:"service"`
-		Calls   string `json:"calls"`
-	}
+	var in setNASServicesRequest
 	if err := decode(r.body, &in); err != nil {
 		return outcome{}, err
 	}
@@ -50,13 +37,7 @@ func (a *API) setNASServices(ctx context.Context, tx store.Tx, r request) (outco
 
 // changeNAS changes how a NAS is reached and known: what the body leaves out stays.
 func (a *API) changeNAS(ctx context.Context, tx store.Tx, r request) (outcome, error) {
-	var in struct {
-		NAS     string `json:"nas"`
-		Address string `json:"address"`
-		Vendor  string `json:"vendor"`
-		Secret  string `json:"secret"`
-		CoA     string `json:"coa"`
-	}
+	var in changeNASRequest
 	if err := decode(r.body, &in); err != nil {
 		return outcome{}, err
 	}
@@ -71,9 +52,7 @@ func (a *API) changeNAS(ctx context.Context, tx store.Tx, r request) (outcome, e
 }
 
 func (a *API) removeNAS(ctx context.Context, tx store.Tx, r request) (outcome, error) {
-	var in struct {
-		NAS string `json:"nas"`
-	}
+	var in removeNASRequest
 	if err := decode(r.body, &in); err != nil {
 		return outcome{}, err
 	}

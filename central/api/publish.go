@@ -141,10 +141,7 @@ func (a *API) publishNow(ctx context.Context, tx store.Tx, drafts []tariff.Offer
 
 // decide approves a proposal and carries it out, or rejects it.
 func (a *API) decide(ctx context.Context, tx store.Tx, r request) (outcome, error) {
-	var in struct {
-		ID      string            `json:"id"`
-		Outcome approvals.Outcome `json:"outcome"`
-	}
+	var in decideRequest
 	if err := decode(r.body, &in); err != nil {
 		return outcome{}, err
 	}
@@ -154,10 +151,6 @@ func (a *API) decide(ctx context.Context, tx store.Tx, r request) (outcome, erro
 	p, err := a.decideOn(ctx, tx, r, in.ID, in.Outcome)
 	if err != nil {
 		return outcome{}, err
-	}
-	type decidedBody struct {
-		Proposal *proposalBody `json:"proposal"`
-		Did      any           `json:"did,omitempty"`
 	}
 	out := outcome{object: "proposal/" + p.ID}
 	after := decidedBody{Proposal: proposalOf(p)}

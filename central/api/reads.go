@@ -2,7 +2,6 @@ package api
 
 import (
 	"context"
-	"encoding/json"
 	"net/http"
 	"slices"
 
@@ -149,16 +148,9 @@ func (a *API) getReviews(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	type line struct {
-		Region string `json:"region"`
-		Epoch  uint64 `json:"epoch"`
-		Seq    uint64 `json:"seq"`
-		At     string `json:"at"`
-		Reason string `json:"reason"`
-	}
-	out := make([]line, len(list))
+	out := make([]reviewLine, len(list))
 	for i, v := range list {
-		out[i] = line{Region: v.Region, Epoch: v.Epoch, Seq: v.Seq, At: instant(v.At), Reason: v.Reason}
+		out[i] = reviewLine{Region: v.Region, Epoch: v.Epoch, Seq: v.Seq, At: instant(v.At), Reason: v.Reason}
 	}
 	return map[string]any{"reviews": out}, nil
 }
@@ -178,19 +170,9 @@ func (a *API) getAudit(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	type line struct {
-		ID       string          `json:"id"`
-		At       string          `json:"at"`
-		Operator string          `json:"operator"`
-		From     string          `json:"from"`
-		Action   string          `json:"action"`
-		Object   string          `json:"object"`
-		Before   json.RawMessage `json:"before"`
-		After    json.RawMessage `json:"after"`
-	}
-	out := make([]line, len(list))
+	out := make([]auditLine, len(list))
 	for i, l := range list {
-		out[i] = line{ID: l.ID, At: instant(l.At), Operator: l.Operator, From: l.From, Action: l.Action, Object: l.Object, Before: l.Before, After: l.After}
+		out[i] = auditLine{ID: l.ID, At: instant(l.At), Operator: l.Operator, From: l.From, Action: l.Action, Object: l.Object, Before: l.Before, After: l.After}
 	}
 	return map[string]any{"audit": out}, nil
 }

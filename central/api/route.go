@@ -65,6 +65,7 @@ type Route struct {
 
 	read  func(r *http.Request, req request) (any, error)
 	write writer
+	core  *description        // nil for a typed route
 	needs []access.Permission // that fields of Out ask for
 }
 

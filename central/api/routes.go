@@ -18,18 +18,19 @@ func (a *API) routes() {
 		reply(w, http.StatusOK, map[string]string{"status": "ok"})
 	})
 	a.mux.HandleFunc("GET /readyz", a.readyz)
+	a.mux.HandleFunc("GET /openapi.json", a.serveOpenAPI)
 	a.mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
 		a.fail(w, r, fault.Missing("path", r.URL.Path, "the resource or method", "check the path and the HTTP method"))
 	})
 }
 
 func (a *API) post(op Op, fn writer) {
-	a.add(describe(&Route{Op: op, Method: http.MethodPost, Changes: true, write: fn}))
+	a.add(a.describe(&Route{Op: op, Method: http.MethodPost, Changes: true, write: fn}))
 	a.writes = append(a.writes, op.Path)
 }
 
 func (a *API) get(op Op, fn reader) {
-	a.add(describe(&Route{Op: op, Method: http.MethodGet, read: func(r *http.Request, _ request) (any, error) { return fn(r) }}))
+	a.add(a.describe(&Route{Op: op, Method: http.MethodGet, read: func(r *http.Request, _ request) (any, error) { return fn(r) }}))
 }
 
 func (a *API) customerRoutes() {
@@ -73,7 +74,7 @@ func (a *API) catalogRoutes() {
 }
 
 func (a *API) networkRoutes() {
-	nas := Refs{"id": NASRef}
+	nas := Refs{"nas": NASRef}
 	a.post(Op{Path: "/v1/nas", Permission: access.NASWrite, Scope: ByRef, Refs: Refs{"region": RegionRef}}, a.registerNAS)
 	a.post(Op{Path: "/v1/nas/services", Permission: access.NASWrite, Scope: ByRef, Refs: nas}, a.setNASServices)
 	a.post(Op{Path: "/v1/nas/change", Permission: access.NASWrite, Scope: ByRef, Refs: nas}, a.changeNAS)

@@ -8,7 +8,9 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 )
 
-func newSchemas() huma.Registry { return huma.NewMapRegistry("#/components/schemas/", schemaName) }
+const schemaPrefix = "#/components/schemas/"
+
+func newSchemas() huma.Registry { return huma.NewMapRegistry(schemaPrefix, schemaName) }
 
 var importPath = regexp.MustCompile(`[\w.]+/`)
 

@@ -35,11 +35,7 @@ func (a *API) createCustomer(ctx context.Context, tx store.Tx, r request) (outco
 
 // changeCustomer gives a customer another name or segment: what the body leaves out stays.
 func (a *API) changeCustomer(ctx context.Context, tx store.Tx, r request) (outcome, error) {
-	var in struct {
-		Customer string  `json:"customer"`
-		Name     *string `json:"name"`
-		Segment  *string `json:"segment"`
-	}
+	var in changeCustomerRequest
 	if err := decode(r.body, &in); err != nil {
 		return outcome{}, err
 	}
@@ -65,10 +61,7 @@ func (a *API) openAccount(ctx context.Context, tx store.Tx, r request) (outcome,
 
 // setOverdue takes over from billing since when an account owes an invoice.
 func (a *API) setOverdue(ctx context.Context, tx store.Tx, r request) (outcome, error) {
-	var in struct {
-		Account string `json:"account"`
-		Since   string `json:"since"`
-	}
+	var in setOverdueRequest
 	if err := decode(r.body, &in); err != nil {
 		return outcome{}, err
 	}
@@ -84,19 +77,7 @@ func (a *API) setOverdue(ctx context.Context, tx store.Tx, r request) (outcome, 
 }
 
 func (a *API) subscribe(ctx context.Context, tx store.Tx, r request) (outcome, error) {
-	var in struct {
-		ID         string `json:"id"`
-		Account    string `json:"account"`
-		Home       string `json:"home"`
-		Login      string `json:"login"`
-		Password   string `json:"password"`
-		Offering   string `json:"offering"`
-		Channel    string `json:"channel"`
-		Address    string `json:"address"`
-		Since      string `json:"since"`
-		Birthday   string `json:"birthday"`
-		ReferredBy string `json:"referred_by"`
-	}
+	var in subscribeRequest
 	if err := decode(r.body, &in); err != nil {
 		return outcome{}, err
 	}
@@ -109,10 +90,7 @@ func (a *API) subscribe(ctx context.Context, tx store.Tx, r request) (outcome, e
 }
 
 func (a *API) setAddress(ctx context.Context, tx store.Tx, r request) (outcome, error) {
-	var in struct {
-		Subscription string `json:"subscription"`
-		Address      string `json:"address"`
-	}
+	var in setAddressRequest
 	if err := decode(r.body, &in); err != nil {
 		return outcome{}, err
 	}
@@ -124,10 +102,7 @@ func (a *API) setAddress(ctx context.Context, tx store.Tx, r request) (outcome, 
 }
 
 func (a *API) setBirthday(ctx context.Context, tx store.Tx, r request) (outcome, error) {
-	var in struct {
-		Subscription string `json:"subscription"`
-		Birthday     string `json:"birthday"`
-	}
+	var in setBirthdayRequest
 	if err := decode(r.body, &in); err != nil {
 		return outcome{}, err
 	}
@@ -139,10 +114,7 @@ func (a *API) setBirthday(ctx context.Context, tx store.Tx, r request) (outcome,
 }
 
 func (a *API) setPassword(ctx context.Context, tx store.Tx, r request) (outcome, error) {
-	var in struct {
-		Subscription string `json:"subscription"`
-		Password     string `json:"password"`
-	}
+	var in setPasswordRequest
 	if err := decode(r.body, &in); err != nil {
 		return outcome{}, err
 	}
@@ -158,13 +130,7 @@ func (a *API) setPassword(ctx context.Context, tx store.Tx, r request) (outcome,
 func paymentKey(r request) string { return r.operator.ID + "/" + r.key }
 
 func (a *API) deposit(ctx context.Context, tx store.Tx, r request) (outcome, error) {
-	var in struct {
-		Account   string         `json:"account"`
-		Amount    string         `json:"amount"`
-		Currency  money.Currency `json:"currency"`
-		Method    string         `json:"method"`
-		Reference string         `json:"reference"`
-	}
+	var in depositRequest
 	if err := decode(r.body, &in); err != nil {
 		return outcome{}, err
 	}
@@ -182,11 +148,7 @@ func (a *API) deposit(ctx context.Context, tx store.Tx, r request) (outcome, err
 
 // chargeback books a payment that the bank or card company took back.
 func (a *API) chargeback(ctx context.Context, tx store.Tx, r request) (outcome, error) {
-	var in struct {
-		Payment string `json:"payment"`
-		Amount  string `json:"amount"`
-		Reason  string `json:"reason"`
-	}
+	var in chargebackRequest
 	if err := decode(r.body, &in); err != nil {
 		return outcome{}, err
 	}
@@ -208,19 +170,7 @@ func (a *API) chargeback(ctx context.Context, tx store.Tx, r request) (outcome, 
 }
 
 func (a *API) placeOrder(ctx context.Context, tx store.Tx, r request) (outcome, error) {
-	var in struct {
-		ID           string `json:"id"`
-		Subscription string `json:"subscription"`
-		Action       string `json:"action"`
-		NotBefore    string `json:"not_before"`
-		Expires      string `json:"expires"`
-		IfVersion    uint64 `json:"if_version"`
-		Offering     string `json:"offering"`
-		Amount       string `json:"amount"`
-		Reason       string `json:"reason"`
-		Channel      string `json:"channel"`
-		To           string `json:"to"`
-	}
+	var in placeOrderRequest
 	if err := decode(r.body, &in); err != nil {
 		return outcome{}, err
 	}
@@ -251,9 +201,7 @@ func (a *API) placeOrder(ctx context.Context, tx store.Tx, r request) (outcome, 
 }
 
 func (a *API) createRegion(ctx context.Context, tx store.Tx, r request) (outcome, error) {
-	var in struct {
-		Name string `json:"name"`
-	}
+	var in createRegionRequest
 	if err := decode(r.body, &in); err != nil {
 		return outcome{}, err
 	}
@@ -266,11 +214,7 @@ func (a *API) createRegion(ctx context.Context, tx store.Tx, r request) (outcome
 
 // releaseRegion lets a region speak again that a signed head had put on hold.
 func (a *API) releaseRegion(ctx context.Context, tx store.Tx, r request) (outcome, error) {
-	var in struct {
-		Region       string `json:"region"`
-		Reason       string `json:"reason"`
-		DiscardHeads bool   `json:"discard_heads"`
-	}
+	var in releaseRegionRequest
 	if err := decode(r.body, &in); err != nil {
 		return outcome{}, err
 	}
@@ -291,11 +235,7 @@ func (a *API) releaseRegion(ctx context.Context, tx store.Tx, r request) (outcom
 }
 
 func (a *API) createOperator(ctx context.Context, tx store.Tx, r request) (outcome, error) {
-	var in struct {
-		Login string      `json:"login"`
-		Role  access.Role `json:"role"`
-		Token string      `json:"token"`
-	}
+	var in createOperatorRequest
 	if err := decode(r.body, &in); err != nil {
 		return outcome{}, err
 	}
@@ -315,9 +255,7 @@ func (a *API) createOperator(ctx context.Context, tx store.Tx, r request) (outco
 
 // revokeOperator ends an operator's token.
 func (a *API) revokeOperator(ctx context.Context, tx store.Tx, r request) (outcome, error) {
-	var in struct {
-		Login string `json:"login"`
-	}
+	var in revokeOperatorRequest
 	if err := decode(r.body, &in); err != nil {
 		return outcome{}, err
 	}
@@ -380,9 +318,7 @@ type importedBody struct {
 // importSubscribers takes over up to MaxImport subscribers with their contracts, all or none:
 // of an offering whose sale is over, too.
 func (a *API) importSubscribers(ctx context.Context, tx store.Tx, r request) (outcome, error) {
-	var in struct {
-		Subscribers []subscriber `json:"subscribers"`
-	}
+	var in importSubscribersRequest
 	if err := decode(r.body, &in); err != nil {
 		return outcome{}, err
 	}

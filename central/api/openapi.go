@@ -1,0 +1,156 @@
+package api
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"net/http"
+	"reflect"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/danielgtaylor/huma/v2"
+)
+
+const aboutAPI = `The settlement centre's API. Amounts are decimal strings, and times are RFC 3339. A write needs an ` +
+	`Idempotency-Key: repeating it with the same key has no further effect. Later versions may add fields to a response.`
+
+// OpenAPI describes every route in OpenAPI 3.1, as JSON.
+func (a *API) OpenAPI() ([]byte, error) {
+	schemas := newSchemas()
+	spec := &huma.OpenAPI{
+		OpenAPI: "3.1.0", Info: &huma.Info{Title: "Meridian", Version: "1", Description: aboutAPI},
+		Components: &huma.Components{Schemas: schemas, SecuritySchemes: map[string]*huma.SecurityScheme{"token": {Type: "http", Scheme: "bearer"}}},
+		Security:   []map[string][]string{{"token": {}}},
+	}
+	for _, r := range a.table {
+		spec.AddOperation(operationOf(schemas, r))
+	}
+	for name, s := range schemas.Map() {
+		relax(s)
+		markHidden(schemas.TypeFromRef(schemaPrefix+name), s)
+	}
+	text, err := json.MarshalIndent(spec, "", " ")
+	if err != nil {
+		return nil, fmt.Errorf("encode the OpenAPI document: %w", err)
+	}
+	return append(text, '\n'), nil
+}
+
+func (a *API) serveOpenAPI(w http.ResponseWriter, r *http.Request) {
+	text, err := a.spec()
+	if err != nil {
+		a.fail(w, r, err)
+		return
+	}
+	w.Header().Set("Content-Type", "application/json")
+	_, _ = w.Write(text) // a client that has gone needs no answer
+}
+
+func operationOf(schemas huma.Registry, r *Route) *huma.Operation {
+	op := &huma.Operation{
+		OperationID: r.ID, Method: r.Method, Path: r.Path, Summary: r.Summary, Description: r.Description, Tags: []string{r.Tag},
+		Parameters: parametersOf(schemas, r), RequestBody: requestBodyOf(schemas, r),
+		Extensions: map[string]any{"x-permission": r.Permission, "x-scope": r.Scope},
+	}
+	response := func(description string, t reflect.Type) *huma.Response {
+		return &huma.Response{Description: description, Content: map[string]*huma.MediaType{"application/json": {Schema: schemas.Schema(t, true, schemaHint(r, "Response"))}}}
+	}
+	status := http.StatusOK
+	if r.Changes {
+		status = http.StatusCreated
+	}
+	op.Responses = map[string]*huma.Response{
+		strconv.Itoa(status): response(http.StatusText(status), r.Out),
+		"default":            response("An error, with the field and the remedy.", reflect.TypeFor[errorBody]()),
+	}
+	if r.Amount != "" {
+		op.Responses["202"] = response("The amount is above the role's limit, and waits for a second person.", reflect.TypeFor[decidedBody]())
+	}
+	return op
+}
+
+var pathParameter = regexp.MustCompile(`\{(\w+)\}`)
+
+func parametersOf(schemas huma.Registry, r *Route) (out []*huma.Param) {
+	text := &huma.Schema{Type: huma.TypeString}
+	for _, p := range paramsOf(schemas, r.In) {
+		out = append(out, &huma.Param{
+			Name: p.name, In: p.in, Required: p.in == "path" || p.field.Tag.Get("required") == "true", Description: p.schema.Description, Schema: p.schema,
+		})
+	}
+	for _, m := range pathParameter.FindAllStringSubmatch(r.Path, -1) {
+		if !slices.ContainsFunc(out, func(p *huma.Param) bool { return p.In == "path" && p.Name == m[1] }) {
+			out = append(out, &huma.Param{Name: m[1], In: "path", Required: true, Schema: text})
+		}
+	}
+	if r.core != nil && r.In == nil {
+		for field := range strings.FieldsSeq(r.core.fields) {
+			name, required := strings.CutSuffix(field, "!")
+			out = append(out, &huma.Param{Name: name, In: "query", Required: required, Schema: text})
+		}
+	}
+	if r.Changes {
+		out = append(out, &huma.Param{
+			Name: "Idempotency-Key", In: "header", Required: true, Schema: text, Description: "1 to 128 printable ASCII characters without spaces.",
+		})
+	}
+	return out
+}
+
+func requestBodyOf(schemas huma.Registry, r *Route) *huma.RequestBody {
+	if r.Method != http.MethodPost {
+		return nil
+	}
+	mediaType, schema := "application/json", &huma.Schema{Type: huma.TypeString}
+	switch {
+	case r.core == nil:
+		schema = schemas.Schema(r.In, true, schemaHint(r, "Request"))
+	case r.In == nil:
+		mediaType = r.core.upload
+	default:
+		// The core's request types do not mark optional fields, and some are also responses.
+		schema = allOptional(schemas, huma.SchemaFromType(schemas, r.In))
+		schema.Required = strings.Fields(r.core.fields)
+	}
+	return &huma.RequestBody{
+		Required: true, Description: fmt.Sprintf("At most %d KiB.", r.MaxBody>>10), Content: map[string]*huma.MediaType{mediaType: {Schema: schema}},
+	}
+}
+
+// allOptional returns a copy of a schema, with references resolved, that requires no field.
+func allOptional(schemas huma.Registry, s *huma.Schema) *huma.Schema {
+	if s == nil {
+		return nil
+	}
+	out := *cmp.Or(schemas.SchemaFromRef(s.Ref), s)
+	out.Required, out.Items, out.Properties = nil, allOptional(schemas, out.Items), maps.Clone(out.Properties)
+	for name, p := range out.Properties {
+		out.Properties[name] = allOptional(schemas, p)
+	}
+	return &out
+}
+
+// relax allows fields that a later version may add, so that a generated client keeps working.
+func relax(s *huma.Schema) {
+	if closed, ok := s.AdditionalProperties.(bool); ok && !closed {
+		s.AdditionalProperties = nil
+	}
+}
+
+// markHidden makes the fields that need a permission optional, and says so.
+func markHidden(t reflect.Type, s *huma.Schema) {
+	if t.Kind() != reflect.Struct {
+		return
+	}
+	for _, f := range reflect.VisibleFields(t) {
+		name, ok := jsonName(f)
+		if p := s.Properties[name]; ok && p != nil && f.Tag.Get("needs") != "" {
+			p.Description = strings.TrimSpace(p.Description + " Absent without " + f.Tag.Get("needs") + ".")
+			s.Required = slices.DeleteFunc(s.Required, func(required string) bool { return required == name })
+		}
+	}
+}

@@ -1,0 +1,134 @@
+package api
+
+import (
+	"encoding/json"
+
+	"meridian/central/access"
+	"meridian/central/enrolment"
+	"meridian/central/usage"
+)
+
+// The responses of the core's routes whose handlers build a map or a local type. They describe the
+// JSON for OpenAPI and for the `needs` tags. A test checks real responses against them.
+
+type offeringsResponse struct {
+	Offerings []offeringBody `json:"offerings"`
+}
+
+type budgetsResponse struct {
+	Budgets []budgetBody `json:"budgets"`
+}
+
+type tablesResponse struct {
+	Tables []tableBody `json:"tables"`
+}
+
+type catalogStatusResponse struct {
+	TZData   string       `doc:"The version of the time zone data." json:"tzdata"`
+	Zone     string       `json:"zone"`
+	LeadTime int64        `json:"lead_time_seconds"`
+	Regions  []feedBody   `json:"regions"`
+	Versions []statusBody `json:"versions"`
+}
+
+type ratesResponse struct {
+	Rates []rateBody `json:"rates"`
+}
+
+type taxReportResponse struct {
+	Taxes []taxBody `json:"taxes"`
+}
+
+type partnersResponse struct {
+	Partners []partnerBody `json:"partners"`
+}
+
+type regionsResponse struct {
+	Regions []regionBody `json:"regions"`
+}
+
+type nodesResponse struct {
+	Items []enrolment.Node `json:"items"`
+}
+
+type nasResponse struct {
+	NAS []nasBody `json:"nas"`
+}
+
+type periodResponse struct {
+	Account string        `json:"account"`
+	Until   string        `json:"until"`
+	Closed  bool          `doc:"No region can still report usage before until." json:"closed"`
+	Awaits  []awaitedBody `json:"awaits"`
+}
+
+type usageResponse struct {
+	Usage   []usage.Event `json:"usage"`
+	Skipped int           `doc:"Records whose offering version the catalog lacks." json:"skipped"`
+	Next    string        `json:"next,omitempty"`
+}
+
+type reviewsResponse struct {
+	Reviews []reviewLine `json:"reviews"`
+}
+
+type reviewLine struct {
+	Region string `json:"region"`
+	Epoch  uint64 `json:"epoch"`
+	Seq    uint64 `json:"seq"`
+	At     string `json:"at"`
+	Reason string `json:"reason"`
+}
+
+type auditResponse struct {
+	Audit []auditLine `json:"audit"`
+}
+
+type auditLine struct {
+	ID       string          `json:"id"`
+	At       string          `json:"at"`
+	Operator string          `json:"operator"`
+	From     string          `json:"from"`
+	Action   string          `json:"action"`
+	Object   string          `json:"object"`
+	Before   json.RawMessage `json:"before"`
+	After    json.RawMessage `json:"after"`
+}
+
+type proposalsResponse struct {
+	Proposals []*proposalBody `json:"proposals"`
+}
+
+type decidedBody struct {
+	Proposal *proposalBody `json:"proposal"`
+	Did      any           `doc:"The result of an approved proposal." json:"did,omitempty"`
+}
+
+type operatorBody struct {
+	ID      string      `json:"id"`
+	Login   string      `json:"login"`
+	Role    access.Role `json:"role"`
+	Revoked bool        `json:"revoked"`
+}
+
+type operatorsResponse struct {
+	Operators []operatorBody `json:"operators"`
+}
+
+type subscribersResponse struct {
+	Subscribers []importedBody `json:"subscribers"`
+}
+
+// The next two routes first return a proposal, and then one page of the approved work per request.
+
+type newEpochResponse struct {
+	openingBody
+	Proposal *proposalBody `json:"proposal,omitempty"`
+	Did      any           `json:"did,omitempty"`
+}
+
+type releaseSuspenseResponse struct {
+	suspendedBody
+	Proposal *proposalBody `json:"proposal,omitempty"`
+	Did      any           `json:"did,omitempty"`
+}
