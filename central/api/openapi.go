@@ -29,9 +29,13 @@ func (a *API) OpenAPI() ([]byte, error) {
 	for _, r := range a.table {
 		spec.AddOperation(operationOf(schemas, r))
 	}
-	for name, s := range schemas.Map() {
-		relax(s)
-		markHidden(schemas.TypeFromRef(schemaPrefix+name), s)
+	for done := map[string]bool{}; len(done) < len(schemas.Map()); { // finishing a schema may add others
+		for _, name := range slices.Sorted(maps.Keys(schemas.Map())) {
+			if !done[name] {
+				done[name] = true
+				finish(schemas, name)
+			}
+		}
 	}
 	text, err := json.MarshalIndent(spec, "", " ")
 	if err != nil {
@@ -134,23 +138,24 @@ func allOptional(schemas huma.Registry, s *huma.Schema) *huma.Schema {
 	return &out
 }
 
-// relax allows fields that a later version may add, so that a generated client keeps working.
-func relax(s *huma.Schema) {
-	if closed, ok := s.AdditionalProperties.(bool); ok && !closed {
-		s.AdditionalProperties = nil
-	}
-}
-
-// markHidden makes the fields that need a permission optional, and says so.
-func markHidden(t reflect.Type, s *huma.Schema) {
-	if t.Kind() != reflect.Struct {
+// finish completes the schema of a struct.
+func finish(schemas huma.Registry, name string) {
+	t, s := schemas.TypeFromRef(schemaPrefix+name), schemas.Map()[name]
+	if t.Kind() != reflect.Struct || s.Properties == nil {
 		return
 	}
+	s.AdditionalProperties = nil // a generated client must accept the fields of later versions
 	for _, f := range reflect.VisibleFields(t) {
-		name, ok := jsonName(f)
-		if p := s.Properties[name]; ok && p != nil && f.Tag.Get("needs") != "" {
-			p.Description = strings.TrimSpace(p.Description + " Absent without " + f.Tag.Get("needs") + ".")
-			s.Required = slices.DeleteFunc(s.Required, func(required string) bool { return required == name })
+		key, ok := jsonName(f)
+		if !ok {
+			continue
+		}
+		if s.Properties[key] == nil { // huma leaves out the fields of an unexported embedded struct
+			s.Properties[key] = huma.SchemaFromField(schemas, f, name+f.Name)
+		}
+		if p, needs := s.Properties[key], f.Tag.Get("needs"); needs != "" {
+			p.Description = strings.TrimSpace(p.Description + " Absent without " + needs + ".")
+			s.Required = slices.DeleteFunc(s.Required, func(required string) bool { return required == key })
 		}
 	}
 }
