@@ -17,6 +17,7 @@ import (
 	"meridian/central/catalog"
 	"meridian/central/cockroach"
 	"meridian/central/feed"
+	"meridian/central/office/feature"
 	"meridian/central/orders"
 	"meridian/central/regions"
 	"meridian/internal/money"
@@ -79,6 +80,8 @@ type Config struct {
 	AuditCheckpointFile string `yaml:"-"`
 	// DataKeyFile holds the data key (datakey.Key), the same on every server. It may be empty.
 	DataKeyFile string `yaml:"-"`
+	// Security holds the settings of sign-in and throttling.
+	Security feature.Security `yaml:"-"`
 
 	// Installation holds the default currency and time zone, and the single-admin waiver.
 	Installation api.Installation `yaml:"-"`

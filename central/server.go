@@ -24,6 +24,7 @@ import (
 	"meridian/central/datakey"
 	"meridian/central/enrolment"
 	"meridian/central/office"
+	"meridian/central/office/throttle"
 	"meridian/internal/journal"
 	"meridian/ops/alarm"
 	"meridian/ops/apicert"
@@ -287,7 +288,7 @@ func (s *Server) serveHTTP(ctx context.Context) error {
 	}
 	s.httpAddr = listener.Addr()
 	s.http = &http.Server{
-		Handler:           handler,
+		Handler:           throttle.BehindProxies(s.cfg.Security.TrustedProxies, handler),
 		ReadHeaderTimeout: 5 * time.Second, ReadTimeout: s.cfg.RequestTimeout, WriteTimeout: s.cfg.RequestTimeout + 5*time.Second,
 		IdleTimeout: 2 * time.Minute, TLSConfig: s.apiCert.TLS(), MaxHeaderBytes: 16 << 10, ErrorLog: slog.NewLogLogger(s.log.Handler(), slog.LevelWarn),
 	}

@@ -90,6 +90,9 @@ type Deps struct {
 	Directory    func(store.Tx) accounts.Directory
 	AuditTail    func(store.Tx) access.AuditTail
 	AuditKey     *access.Key // nil: a request replays only with the token that first sent it
+
+	// BadToken, if set, hears of each unknown token and its sender's address. Its error replaces the refusal.
+	BadToken func(ctx context.Context, from string) error
 }
 
 // Stats counts requests by outcome.

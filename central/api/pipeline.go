@@ -24,7 +24,7 @@ func (a *API) serve(route *Route, w http.ResponseWriter, r *http.Request) {
 func (a *API) respond(route *Route, w http.ResponseWriter, r *http.Request) (status int, body []byte, err error) {
 	user, token, err := a.authenticate(r)
 	if err != nil {
-		return 0, nil, err
+		return 0, nil, a.refuseToken(r, err)
 	}
 	if err := a.permit(route, user); err != nil {
 		return 0, nil, err

@@ -23,6 +23,7 @@ const (
 	Exists          Code = "exists"          // the id or login is taken
 	Conflict        Code = "conflict"        // the idempotency key was used with another body, or a state forbids it
 	TooLarge        Code = "too_large"       // the body or batch is beyond its limit
+	Throttled       Code = "throttled"       // too many attempts or too much data in a period; repeat later
 	Unavailable     Code = "unavailable"     // the store cannot be reached or the outcome is unknown; repeat with the same key
 	Internal        Code = "internal"        // a defect here
 )

@@ -4,6 +4,7 @@ package office
 import (
 	"meridian/central/office/feature"
 	"meridian/central/office/offerings"
+	"meridian/central/office/throttle"
 )
 
 // Office is the registered features.
@@ -18,6 +19,7 @@ func Register(env *feature.Env) (*Office, error) {
 	// Platform.
 
 	// Staff.
+	throttle.Register(env)
 
 	// Customers.
 

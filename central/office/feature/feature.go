@@ -14,6 +14,7 @@ import (
 	"meridian/central/approvals"
 	"meridian/central/catalog"
 	"meridian/central/cockroach"
+	"meridian/central/datakey"
 	"meridian/central/explain"
 	"meridian/central/orders"
 	"meridian/central/payments"
@@ -50,6 +51,13 @@ type Env struct {
 	NewID        func() string
 	Log          *slog.Logger
 	Metrics      *metrics.Registry // nil when the server exports none
+
+	// DataKey seals secrets at rest and keys search hashes. Its methods work on nil: without a
+	// usable key they return a fault with the remedy.
+	DataKey  *datakey.Key
+	Security Security
+	// Disclose must be called before customers' data is revealed or exported.
+	Disclose DiscloseFunc
 
 	API *api.API
 

@@ -15,6 +15,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/cockroach/testdb"
+	"meridian/central/datakey"
 	"meridian/central/office/feature"
 	"meridian/replication/identity"
 	"meridian/replication/seal"
@@ -101,6 +102,8 @@ func config(t testing.TB, ca *identity.CA) central.Config {
 	}
 	cfg.AuditKeyFile = filepath.Join(dir, "audit.key")
 	must(t, os.WriteFile(cfg.AuditKeyFile, access.NewKeyFile(), 0o600))
+	cfg.DataKeyFile = filepath.Join(dir, "data.key")
+	must(t, os.WriteFile(cfg.DataKeyFile, datakey.NewFile(), 0o600))
 	hash := access.HashToken(AdminToken)
 	cfg.Cluster, cfg.BootstrapTokenHash = "test", hex.EncodeToString(hash[:])
 	cfg.StoreURL, cfg.HTTPListen, cfg.LinkListen = testdb.Used(t), "127.0.0.1:0", "127.0.0.1:0"

@@ -53,6 +53,10 @@ type Central struct {
 
 	DataKeyFile string `yaml:"data_key_file" doc:"file with the centre's data key (openssl rand -hex 32), the same on every server; it encrypts personal data and TOTP seeds, which are refused without it" is:"secret file"`
 
+	Console        Console  `yaml:"console" doc:"the staff's web console"`
+	OIDC           OIDC     `yaml:"oidc" doc:"single sign-on to the console with OpenID Connect"`
+	TrustedProxies []string `yaml:"trusted_proxies" doc:"addresses or networks of reverse proxies whose X-Forwarded-For header names the client, for throttling and the audit log"`
+
 	DefaultCurrency string `yaml:"default_currency" doc:"currency of accounts and payments that name none, such as EUR; empty: each must name its currency"`
 	DefaultZone     string `yaml:"default_zone" doc:"IANA time zone of offerings that name none, such as Europe/Berlin; empty: UTC"`
 	SingleAdmin     bool   `yaml:"single_admin" doc:"waive dual approval until a second admin has been created; the audit log records each waiver"`
@@ -71,7 +75,9 @@ type Central struct {
 // operator's to give.
 func DefaultCentral() Central {
 	d := central.DefaultConfig()
+	console, oidc := defaultSecurity()
 	return Central{
+		Console: console, OIDC: oidc, TrustedProxies: []string{},
 		Migrate: d.Migrate, HTTP: d.HTTPListen, Link: d.LinkListen, BootstrapLogin: d.BootstrapLogin, Rings: map[string]string{}, RingsKMS: KMS{Timeout: kms.DefaultTimeout},
 		CatalogLeadTime: d.Catalog.LeadTime, TransferOnce: int64(d.Transfers.Once / money.Micro), TransferDay: int64(d.Transfers.Day / money.Micro), KeepAnswers: d.Retention.Answers, KeepAuditLog: d.Retention.AuditLog,
 		RequestTimeout: d.RequestTimeout, ShutdownTimeout: d.ShutdownTimeout, Log: defaultLog(), Enrolment: Enrolment{Validity: DefaultCertificateValidity},
@@ -133,6 +139,7 @@ func LoadCentral(path string, environ []string) (central.Config, logging.Config,
 	}
 	read(l, "data_key_file", s.DataKeyFile, datakey.Load)
 	cfg.DataKeyFile = l.path(s.DataKeyFile)
+	cfg.Security = l.security(s)
 	cfg.Installation = l.installation(s)
 	cfg.Catalog.LeadTime = s.CatalogLeadTime
 	cfg.Transfers = orders.Limits{Once: money.Amount(s.TransferOnce) * money.Micro, Day: money.Amount(s.TransferDay) * money.Micro}
