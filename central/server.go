@@ -24,6 +24,7 @@ import (
 	"meridian/central/datakey"
 	"meridian/central/enrolment"
 	"meridian/central/office"
+	"meridian/central/office/reference"
 	"meridian/central/office/throttle"
 	"meridian/internal/journal"
 	"meridian/ops/alarm"
@@ -337,6 +338,7 @@ func (s *Server) handler() (http.Handler, error) {
 	if err := profile.Register(mux, s.cfg.DebugTokenHash); err != nil {
 		return nil, err
 	}
+	mux.Handle(reference.Base+"/", reference.Handler(s.api.OpenAPI, s.log))
 	if s.cfg.Registry == nil {
 		return mux, nil
 	}
