@@ -16,7 +16,7 @@ func (s *Server) openOffice(ctx context.Context) (err error) {
 		DataKey: s.dataKey, Security: s.cfg.Security.WithDefaults(),
 		Core: feature.Core{
 			Access: sv.Access, Accounts: sv.Accounts, Approvals: sv.Approvals, Catalog: sv.Catalog, Explain: sv.Explain, Orders: sv.Orders,
-			Payments: sv.Payments, Regions: sv.Regions, Registry: sv.Registry, Statement: sv.Statement, Usage: sv.Usage,
+			Payments: sv.Payments, Regions: sv.Regions, Registry: sv.Registry, Statement: sv.Statement, Usage: sv.Usage, Changes: sv.Changes,
 		},
 	}
 	if env.Now == nil {

@@ -4,6 +4,7 @@ package office
 import (
 	"meridian/central/office/feature"
 	"meridian/central/office/offerings"
+	"meridian/central/office/platform"
 	"meridian/central/office/throttle"
 )
 
@@ -17,6 +18,7 @@ func Register(env *feature.Env) (*Office, error) {
 	o := &Office{Env: env}
 
 	// Platform.
+	platform.Register(env)
 
 	// Staff.
 	throttle.Register(env)

@@ -16,6 +16,9 @@ import (
 	"meridian/central/cockroach"
 	"meridian/central/datakey"
 	"meridian/central/explain"
+	"meridian/central/observe"
+	"meridian/central/office/events"
+	"meridian/central/office/jobs"
 	"meridian/central/orders"
 	"meridian/central/payments"
 	"meridian/central/regions"
@@ -31,6 +34,7 @@ type Core struct {
 	Accounts  *accounts.Service
 	Approvals *approvals.Service
 	Catalog   *catalog.Service
+	Changes   *observe.Hub // Subscribe to run inside the core's transactions
 	Explain   *explain.Service
 	Orders    *orders.Service
 	Payments  *payments.Service
@@ -60,6 +64,9 @@ type Env struct {
 	Disclose DiscloseFunc
 
 	API *api.API
+
+	Jobs   *jobs.Queue
+	Events *events.Log
 
 	loops  []func(ctx context.Context)
 	alarms []Watch

@@ -1,0 +1,1 @@
+CREATE INDEX IF NOT EXISTS jobs_state ON jobs (state, created_at, id)

@@ -1,0 +1,2 @@
+-- The generation of the projections that has taken the row in; 0 = none.
+ALTER TABLE corrections ADD COLUMN IF NOT EXISTS projected INT8 NOT NULL DEFAULT 0

@@ -1,0 +1,1 @@
+CREATE INDEX IF NOT EXISTS corrections_projected ON corrections (projected, account)

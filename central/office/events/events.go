@@ -1,0 +1,198 @@
+// Package events records what happens to customers, in the transaction that makes it happen.
+//
+// Events feed a customer's history, and through jobs whatever must react to them exactly once. They
+// hold ids and amounts but no personal data, so erasing a customer leaves them alone.
+package events
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"time"
+
+	"meridian/central/access"
+	"meridian/central/observe"
+	"meridian/central/office/db"
+	"meridian/central/office/jobs"
+	"meridian/central/store"
+	"meridian/internal/money"
+)
+
+// Kind names what happened, as object.verb. The core's kinds are the constants of package observe,
+// and a feature may add its own.
+type Kind = observe.Kind
+
+// Kinds that the projections write.
+const (
+	ServiceSuspended Kind = "service.suspended" // a fee could not be paid; data: since
+	ServiceResumed   Kind = "service.resumed"   // data: paid_until, if the fee is paid in advance
+)
+
+// Event is one thing that happened to a customer.
+type Event struct {
+	ID           string // default: a new id
+	Kind         Kind
+	At           time.Time // default: now
+	Customer     string    // default: the owner of Account
+	Account      string
+	Subscription string
+	Actor        string            // the staff user's login; default: the user in the context, or none
+	Amount       money.Amount      // 0 when the event moves no money
+	Currency     money.Currency    // of Amount; default: the account's
+	Data         map[string]string // ids and codes; never personal data, free text or amounts
+}
+
+// Log writes events. Consume must be called before it is used.
+type Log struct {
+	queue     *jobs.Queue
+	consumers []consumer
+}
+
+type consumer struct {
+	job   string
+	kinds []Kind
+}
+
+// New builds the log. It takes its clock and ids from the queue.
+func New(queue *jobs.Queue) *Log { return &Log{queue: queue} }
+
+// Consume has fn called exactly once for each later event of the given kinds, in no fixed order.
+// Each event enqueues a job of the kind name, and fn runs in the transaction that completes it.
+func (l *Log) Consume(name string, kinds []Kind, fn func(ctx context.Context, tx store.Tx, e Event) error) {
+	l.queue.Register(jobs.Kind{Name: name, Run: jobs.Steps(func(ctx context.Context, tx store.Tx, job *jobs.Job, p *jobs.Progress) error {
+		var e Event
+		if err := job.Decode(&e); err != nil {
+			return err
+		}
+		p.Finished = true
+		return fn(ctx, tx, e)
+	})})
+	l.consumers = append(l.consumers, consumer{name, kinds})
+}
+
+// Emit writes events in the caller's transaction. Each needs a Kind, and a Customer or an Account.
+func (l *Log) Emit(ctx context.Context, tx store.Tx, events ...Event) error {
+	events = slices.Clone(events)
+	user, _ := access.PrincipalFrom(ctx)
+	for i := range events {
+		e := &events[i]
+		if e.ID == "" {
+			e.ID = l.queue.NewID()
+		}
+		if e.At.IsZero() {
+			e.At = l.queue.Now()
+		}
+		if e.Actor == "" {
+			e.Actor = user.Login
+		}
+	}
+	if err := insert(ctx, tx, events); err != nil {
+		return err
+	}
+	var requests []jobs.Request
+	for _, c := range l.consumers {
+		for i := range events {
+			if e := &events[i]; slices.Contains(c.kinds, e.Kind) {
+				requests = append(requests, jobs.Request{Kind: c.job, ID: c.job + "@" + e.ID, Args: e})
+			}
+		}
+	}
+	_, err := l.queue.Enqueue(ctx, tx, requests...)
+	return err
+}
+
+// complete fills in the customer and the currency from the account.
+func complete(ctx context.Context, tx store.Tx, events []Event) error {
+	type owner struct {
+		ID, Customer string
+		Currency     money.Currency
+	}
+	incomplete := func(e *Event) bool { return e.Customer == "" || e.Amount != 0 && e.Currency == "" }
+	var ids []string
+	for i := range events {
+		if incomplete(&events[i]) {
+			ids = append(ids, events[i].Account)
+		}
+	}
+	if len(ids) == 0 {
+		return nil
+	}
+	found, err := db.Rows[owner](ctx, tx, "owners of accounts", `SELECT id, customer, currency FROM accounts WHERE id = ANY($1::TEXT[])`, ids)
+	if err != nil {
+		return err
+	}
+	owners := make(map[string]owner, len(found))
+	for _, o := range found {
+		owners[o.ID] = o
+	}
+	for i := range events {
+		e := &events[i]
+		if !incomplete(e) {
+			continue
+		}
+		o, ok := owners[e.Account]
+		if !ok {
+			return fmt.Errorf("write an event %s: account %q does not exist", e.Kind, e.Account)
+		}
+		if e.Customer == "" {
+			e.Customer = o.Customer
+		}
+		if e.Amount != 0 && e.Currency == "" {
+			e.Currency = o.Currency
+		}
+	}
+	return nil
+}
+
+// insert completes and stores events, except those that are stored already.
+func insert(ctx context.Context, tx store.Tx, events []Event) error {
+	if len(events) == 0 {
+		return nil
+	}
+	if err := complete(ctx, tx, events); err != nil {
+		return err
+	}
+	data := make([]string, len(events))
+	for i := range events {
+		text, err := json.Marshal(events[i].Data)
+		if err != nil {
+			return fmt.Errorf("encode an event %s: %w", events[i].Kind, err)
+		}
+		data[i] = string(text)
+	}
+	text := func(get func(Event) string) []string { return db.Column(events, get) }
+	_, err := db.Exec(ctx, tx, "write events", `INSERT INTO events (`+columns+`) SELECT `+columns+`
+		FROM unnest($1::TEXT[], $2::TIMESTAMPTZ[], $3::TEXT[], $4::TEXT[], $5::TEXT[], $6::TEXT[], $7::TEXT[], $8::INT8[], $9::TEXT[], $10::TEXT[]) AS t (`+columns+`)
+		ON CONFLICT (customer, at, id) DO NOTHING`,
+		text(func(e Event) string { return e.Customer }), db.Column(events, func(e Event) time.Time { return e.At }),
+		text(func(e Event) string { return e.ID }), text(func(e Event) string { return string(e.Kind) }),
+		text(func(e Event) string { return e.Account }), text(func(e Event) string { return e.Subscription }),
+		text(func(e Event) string { return e.Actor }), db.Column(events, func(e Event) int64 { return int64(e.Amount) }),
+		text(func(e Event) string { return string(e.Currency) }), data)
+	return err
+}
+
+const columns = `customer, at, id, kind, account, subscription, actor, amount, currency, data`
+
+// Filter selects a customer's events.
+type Filter struct {
+	Customer string
+	Kinds    []Kind // empty for all
+	After    string // the Cursor of the previous page's last event
+	Limit    int
+}
+
+// Cursor is the event's position in a list: db.Cursor of its time and id.
+func (e Event) Cursor() string { return db.Cursor(e.At, e.ID) }
+
+// List returns a customer's events, newest first.
+func List(ctx context.Context, tx store.Tx, f Filter) ([]Event, error) {
+	before, id := time.Date(9999, time.January, 1, 0, 0, 0, 0, time.UTC), ""
+	if err := db.ParseCursor(f.After, &before, &id); err != nil {
+		return nil, err
+	}
+	return db.Rows[Event](ctx, tx, "events", `SELECT customer, at, id, kind, account, subscription, actor, amount, currency, data::JSONB AS data FROM events
+		WHERE customer = $1 AND (at, id) < ($2, $3) AND ($4::BOOL OR kind = ANY($5::TEXT[])) ORDER BY at DESC, id DESC LIMIT $6`,
+		f.Customer, before, id, len(f.Kinds) == 0, f.Kinds, f.Limit)
+}

@@ -1,0 +1,207 @@
+package jobs
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"strings"
+	"sync"
+	"time"
+
+	"meridian/central/office/db"
+	"meridian/central/store"
+)
+
+// ErrLost is returned by Commit when the job was cancelled or another server has taken it over.
+var ErrLost = errors.New("the job was cancelled or taken over")
+
+// Progress is how far a job has come.
+type Progress struct {
+	Checkpoint  string // where to resume; empty at the start
+	Done, Total int64  // for display
+	Finished    bool   `db:"-"` // set it to complete the job with this step
+}
+
+// Step is one transaction of a job. It gets the stored progress and changes it. Like any
+// transaction it may run more than once, so it must have no effect outside tx.
+type Step func(ctx context.Context, tx store.Tx, job *Job, p *Progress) error
+
+// Steps makes the Run function of a job that repeats one step until it sets Finished.
+func Steps(step Step) func(context.Context, *Run) error {
+	return func(ctx context.Context, r *Run) error {
+		for !r.finished {
+			if err := r.Commit(ctx, step); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+}
+
+// Run is one attempt at a job.
+type Run struct {
+	Job
+	q        *Queue
+	finished bool
+}
+
+// Commit runs a step and stores its progress in one transaction, and renews the lease.
+func (r *Run) Commit(ctx context.Context, step Step) error {
+	ctx, cancel := context.WithTimeout(ctx, r.q.cfg.Lease)
+	defer cancel()
+	p, err := store.Run(ctx, r.q.DB, "jobs.step", func(ctx context.Context, tx store.Tx) (Progress, error) {
+		p, err := db.Row[Progress](ctx, tx, "fence a job", `SELECT checkpoint, done, total FROM jobs
+			WHERE id = $1 AND attempt = $2 AND state = 'running' FOR UPDATE`, r.ID, r.Attempt)
+		if errors.Is(err, store.ErrNotFound) {
+			err = ErrLost
+		}
+		if err != nil {
+			return p, err
+		}
+		if err := step(ctx, tx, &r.Job, &p); err != nil {
+			return p, err
+		}
+		now, state, finishedAt := r.q.Now(), Running, (*time.Time)(nil)
+		if p.Finished {
+			state, finishedAt = Done, &now
+		}
+		_, err = db.Exec(ctx, tx, "store a job's progress", `UPDATE jobs SET checkpoint = $2, done = $3, total = $4, state = $5,
+			finished_at = $6, run_at = $7, failures = 0, error = '' WHERE id = $1`,
+			r.ID, p.Checkpoint, p.Done, p.Total, state, finishedAt, now.Add(r.q.cfg.Lease))
+		return p, err
+	})
+	r.finished = p.Finished
+	return err
+}
+
+// Serve fires the schedules and runs due jobs until ctx ends. It then hands its jobs back.
+func (q *Queue) Serve(ctx context.Context) {
+	var wg sync.WaitGroup
+	defer wg.Wait()
+	slots := make(chan struct{}, q.cfg.Workers)
+	poll := time.NewTicker(q.cfg.Poll)
+	defer poll.Stop()
+	for failing := false; ; {
+		err := q.fire(ctx)
+		for err == nil && len(slots) < cap(slots) {
+			var r *Run
+			if r, err = q.claim(ctx); r == nil {
+				break
+			}
+			slots <- struct{}{}
+			wg.Go(func() {
+				q.work(ctx, r)
+				<-slots
+				q.poke()
+			})
+		}
+		if err != nil && !failing && ctx.Err() == nil {
+			q.Log.Warn("jobs cannot be started", slog.Any("error", err))
+		}
+		failing = err != nil
+		select {
+		case <-ctx.Done():
+			return
+		case <-poll.C:
+		case <-q.wake:
+		}
+	}
+}
+
+// claim takes the job that has been due longest, or returns nil. An idle server only reads.
+func (q *Queue) claim(ctx context.Context) (*Run, error) {
+	now := q.Now()
+	due, err := store.Read(ctx, q.DB, "jobs.due", func(ctx context.Context, tx store.Tx) ([]Job, error) {
+		return db.Rows[Job](ctx, tx, "due jobs", `SELECT j.id, j.attempt FROM unnest($1::TEXT[]) AS k (kind), LATERAL (
+				SELECT id, attempt, run_at FROM jobs WHERE kind = k.kind AND finished_at IS NULL AND run_at <= $2 ORDER BY run_at LIMIT 8) AS j
+			ORDER BY j.run_at LIMIT 8`, q.Kinds(), now)
+	})
+	if err != nil {
+		return nil, err
+	}
+	for i := range due {
+		// An expired lease counts as a failure, so a job that kills its server is given up in the end.
+		job, err := store.Run(ctx, q.DB, "jobs.claim", func(ctx context.Context, tx store.Tx) (Job, error) {
+			return db.Row[Job](ctx, tx, "claim a job", `UPDATE jobs SET attempt = attempt + 1, state = 'running', run_at = $4,
+					failures = CASE WHEN state = 'running' THEN failures + 1 ELSE failures END, started_at = coalesce(started_at, $3)
+				WHERE id = $1 AND attempt = $2 AND finished_at IS NULL AND run_at <= $3 RETURNING `+columns,
+				due[i].ID, due[i].Attempt, now, q.Now().Add(q.cfg.Lease))
+		})
+		if err == nil {
+			return &Run{Job: job, q: q}, nil
+		}
+		if !errors.Is(err, store.ErrNotFound) {
+			return nil, err
+		}
+	}
+	return nil, nil //nolint:nilnil // no job is due
+}
+
+// work runs a claimed job and records how the attempt ended.
+func (q *Queue) work(ctx context.Context, r *Run) {
+	err := errors.New("the server stopped during each attempt, or a step took longer than the lease")
+	if r.Failures < q.cfg.MaxFailures {
+		err = r.call(ctx)
+	}
+	if err == nil && !r.finished {
+		err = r.Commit(ctx, func(_ context.Context, _ store.Tx, _ *Job, p *Progress) error {
+			p.Finished = true
+			return nil
+		})
+	}
+	switch {
+	case err == nil:
+		q.completed.Add(1)
+		return
+	case errors.Is(err, ErrLost):
+		return
+	case ctx.Err() != nil:
+		err = nil // the server is stopping, which is not the job's failure
+	default:
+		q.errors.Add(1)
+		q.Log.Warn("a job's attempt failed", slog.String("job", r.ID), slog.String("kind", r.Kind), slog.Any("error", err))
+	}
+	const releaseTimeout = 2 * time.Second
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), releaseTimeout)
+	defer cancel()
+	if err := q.DB.Do(ctx, "jobs.release", func(ctx context.Context, tx store.Tx) error { return q.release(ctx, tx, r, err) }); err != nil {
+		q.Log.Warn("a job stays claimed until its lease ends", slog.String("job", r.ID), slog.Any("error", err))
+	}
+}
+
+// call runs the job's function. A panic fails the attempt and not the server, as in an HTTP handler.
+func (r *Run) call(ctx context.Context) (err error) {
+	defer func() {
+		if p := recover(); p != nil {
+			err = fmt.Errorf("internal error: %v", p)
+		}
+	}()
+	return r.q.kinds[r.Kind].Run(ctx, r)
+}
+
+// release queues a job again, after a back-off if it failed, or gives it up.
+func (q *Queue) release(ctx context.Context, tx store.Tx, r *Run, failure error) error {
+	const maxError, maxDoublings = 1000, 10
+	job, err := db.Row[Job](ctx, tx, "fence a job", `SELECT failures, error FROM jobs
+		WHERE id = $1 AND attempt = $2 AND state = 'running' FOR UPDATE`, r.ID, r.Attempt)
+	if errors.Is(err, store.ErrNotFound) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	now := q.Now()
+	job.State, job.RunAt = Queued, now
+	if failure != nil {
+		text := strings.ReplaceAll(failure.Error(), "\x00", "")
+		job.Error = strings.ToValidUTF8(text[:min(len(text), maxError)], "")
+		job.RunAt = now.Add(q.cfg.Backoff << min(job.Failures, maxDoublings))
+		if job.Failures++; job.Failures >= q.cfg.MaxFailures {
+			job.State, job.FinishedAt = Failed, &now
+		}
+	}
+	_, err = db.Exec(ctx, tx, "release a job", `UPDATE jobs SET state = $2, run_at = $3, failures = $4, error = $5, finished_at = $6 WHERE id = $1`,
+		r.ID, job.State, job.RunAt, job.Failures, job.Error, job.FinishedAt)
+	return err
+}

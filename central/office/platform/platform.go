@@ -1,0 +1,18 @@
+// Package platform gives the features their job queue and event log, and serves the routes, page,
+// metrics and alarm of both. Packages jobs and events cannot do that, because feature.Env holds them.
+package platform
+
+import (
+	"meridian/central/office/events"
+	"meridian/central/office/feature"
+	"meridian/central/office/jobs"
+)
+
+// Register sets env.Jobs and env.Events. It must run before the features that use them.
+func Register(env *feature.Env) {
+	env.Jobs = jobs.New(jobs.DefaultConfig(), jobs.Deps{DB: env.DB, Now: env.Now, NewID: env.NewID, Log: env.Log})
+	env.Events = events.New(env.Jobs)
+	env.Core.Changes.Subscribe(env.Events.Observe)
+	env.Run(env.Jobs.Serve)
+	registerRoutes(env)
+}
