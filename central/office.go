@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"meridian/central/office"
+	"meridian/central/office/console"
 	"meridian/central/office/feature"
 )
 
@@ -22,6 +23,7 @@ func (s *Server) openOffice(ctx context.Context) (err error) {
 	if env.Now == nil {
 		env.Now = time.Now
 	}
+	env.Console = console.New(console.Config{API: s.api, Zone: s.cfg.Installation.Zone, Timeout: s.cfg.RequestTimeout, Now: env.Now, Log: s.log})
 	if s.office, err = office.Register(env); err != nil {
 		return err
 	}

@@ -335,6 +335,8 @@ func (s *Server) handler() (http.Handler, error) {
 		`{"code":"unavailable","message":"the request took too long","remedy":"repeat it with the same Idempotency-Key"}`))
 	mux := http.NewServeMux()
 	mux.Handle("/", counted)
+	mux.Handle("/console/", s.office.Env.Console)
+	mux.Handle("GET /{$}", http.RedirectHandler("/console/", http.StatusFound))
 	if err := profile.Register(mux, s.cfg.DebugTokenHash); err != nil {
 		return nil, err
 	}

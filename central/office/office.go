@@ -19,6 +19,7 @@ func Register(env *feature.Env) (*Office, error) {
 
 	// Platform.
 	platform.Register(env)
+	auditExports(env)
 
 	// Staff.
 	throttle.Register(env)

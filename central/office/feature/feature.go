@@ -17,6 +17,7 @@ import (
 	"meridian/central/datakey"
 	"meridian/central/explain"
 	"meridian/central/observe"
+	"meridian/central/office/console"
 	"meridian/central/office/events"
 	"meridian/central/office/jobs"
 	"meridian/central/orders"
@@ -63,7 +64,8 @@ type Env struct {
 	// Disclose must be called before customers' data is revealed or exported.
 	Disclose DiscloseFunc
 
-	API *api.API
+	API     *api.API
+	Console *console.Console
 
 	Jobs   *jobs.Queue
 	Events *events.Log

@@ -1,0 +1,230 @@
+// Package console routes the staff console's pages. It checks the session and the page's permission, and gives each
+// page a Request through which it calls the API as the signed-in user.
+//
+//	//go:embed locales
+//	var locales embed.FS
+//
+//	pages := env.Console.Pages(locales)
+//	pages.Get("/console/tickets", access.TicketsRead, listPage) // see List
+//	pages.Form("/console/tickets/{id}/reply", access.TicketsWrite, replyPage)
+//	pages.Nav(console.Entry{Group: console.Customers, Label: web.Mark("Tickets"), Path: "/console/tickets"})
+//
+//	func replyPage(r *console.Request) error {
+//		var t Ticket
+//		if err := r.Get(web.Path("/v1/tickets", r.Param("id")), &t); err != nil {
+//			return err // becomes a 403, 404 or 503 page
+//		}
+//		if r.Submitted() && r.Submit(web.Path("/v1/tickets", t.ID, "replies"), Reply{Text: r.Form.Get("text")}, nil) {
+//			return r.Redirect(web.Path("/console/tickets", t.ID), web.T(r, "The reply was sent."))
+//		}
+//		return r.Render(t.Subject, replyForm(t, r.Form)) // with the input and its errors, if it was refused
+//	}
+//
+// Name a form's fields like the route's JSON fields, so that each error appears beside its field.
+// The components and translations are described in internal/web.
+package console
+
+import (
+	"context"
+	"embed"
+	"io/fs"
+	"log/slog"
+	"net/http"
+	"runtime/debug"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"meridian/central/access"
+	"meridian/central/api"
+	"meridian/central/fault"
+	"meridian/internal/invariant"
+	"meridian/internal/web"
+	"meridian/internal/zones"
+)
+
+//go:embed locales
+var locales embed.FS
+
+// Addresses that the router and the frame refer to.
+const (
+	HomePath   = "/console/"
+	SignInPath = "/console/sign-in" // receives the parameter next, the page that was asked for
+	SearchPath = "/console/search"  // the search box appears for users who may open this page
+)
+
+// Config is what a Console needs.
+type Config struct {
+	API     *api.API
+	Zone    string // the installation's time zone
+	Timeout time.Duration
+	Now     func() time.Time
+	Log     *slog.Logger
+}
+
+// Console is the handler of everything under /console/. Register with it only while the server starts.
+type Console struct {
+	// Session returns the user of a request. A fault.Unauthenticated sends the browser to SignInPath.
+	Session func(r *http.Request) (access.Principal, error)
+	// BeforeExport is called before a list is handed over as a file. An error refuses the export.
+	BeforeExport func(r *Request, e Export) error
+
+	cfg      Config
+	mux      *http.ServeMux
+	handler  http.Handler
+	catalogs []*web.Catalog
+	zones    sync.Map // *time.Location by name
+
+	pages    []Page
+	entries  []Entry
+	status   []statusSource
+	userMenu []web.Action
+}
+
+// New returns a console without pages, in which nobody is signed in.
+func New(cfg Config) *Console {
+	c := &Console{cfg: cfg, mux: http.NewServeMux(), catalogs: []*web.Catalog{web.MustCatalog(locales)}}
+	c.Session = func(*http.Request) (access.Principal, error) {
+		return access.Principal{}, fault.New(fault.Unauthenticated, "", "", "nobody is signed in", "sign in")
+	}
+	c.handler = web.Site{Base: "/console", Now: cfg.Now}.Handler(c.mux)
+	c.mux.HandleFunc(HomePath, func(w http.ResponseWriter, r *http.Request) {
+		c.serve(w, r, Page{Permission: access.SignedIn}, c.catalogs[0], unknownPage)
+	})
+	return c
+}
+
+func unknownPage(r *Request) error {
+	if r.HTTP.URL.Path == HomePath {
+		return r.Render(web.T(r, "Home"), web.Header(web.Head{Title: web.T(r, "Home")}))
+	}
+	return fault.New(fault.NotFound, "", "", web.T(r, "There is no page at this address."), "")
+}
+
+// ServeHTTP implements http.Handler.
+func (c *Console) ServeHTTP(w http.ResponseWriter, r *http.Request) { c.handler.ServeHTTP(w, r) }
+
+// Page is a registered page.
+type Page struct {
+	Method, Path string
+	Permission   access.Permission // empty only if Public
+	Public       bool
+}
+
+// Registered lists the pages in the order of registration.
+func (c *Console) Registered() []Page { return slices.Clone(c.pages) }
+
+// Handler serves a page. An error that it returns becomes an error page.
+type Handler func(r *Request) error
+
+// Pages registers one feature's pages.
+type Pages struct {
+	console *Console
+	catalog *web.Catalog
+}
+
+// Pages adds a feature's translations, from the folder locales. The feature's pages prefer them to those of others.
+func (c *Console) Pages(translations fs.FS) Pages {
+	p := Pages{c, web.MustCatalog(translations)}
+	c.catalogs = append(c.catalogs, p.catalog)
+	return p
+}
+
+// Get adds a page. The path is as in http.ServeMux, except that a final slash matches nothing below it.
+func (p Pages) Get(path string, need access.Permission, h Handler) {
+	p.add(Page{Method: http.MethodGet, Path: path, Permission: need}, h)
+}
+
+// Post adds the target of a form or button.
+func (p Pages) Post(path string, need access.Permission, h Handler) {
+	p.add(Page{Method: http.MethodPost, Path: path, Permission: need}, h)
+}
+
+// Form adds a page that also receives its own form. See Request.Submitted.
+func (p Pages) Form(path string, need access.Permission, h Handler) {
+	p.Get(path, need, h)
+	p.Post(path, need, h)
+}
+
+// Public adds a page that needs no session. Its Request has no User, and renders in the bare layout.
+func (p Pages) Public(method, path string, h Handler) {
+	p.add(Page{Method: method, Path: path, Public: true}, h)
+}
+
+// add panics on a mistake in the program, as http.ServeMux does.
+func (p Pages) add(page Page, h Handler) {
+	invariant.Check(page.Public || page.Permission.Known(), "the page %s names no permission", page.Path)
+	invariant.Check(strings.HasPrefix(page.Path, HomePath), "the page %s is not under %s", page.Path, HomePath)
+	c, pattern := p.console, page.Method+" "+page.Path
+	if strings.HasSuffix(pattern, "/") {
+		pattern += "{$}"
+	}
+	c.pages = append(c.pages, page)
+	c.mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) { c.serve(w, r, page, p.catalog, h) })
+}
+
+func (c *Console) serve(w http.ResponseWriter, req *http.Request, page Page, catalog *web.Catalog, h Handler) {
+	ctx, cancel := context.WithTimeout(req.Context(), c.cfg.Timeout)
+	defer cancel()
+	req = req.WithContext(ctx)
+
+	r := &Request{W: w, Form: web.NewForm(), console: c}
+	var err error
+	if !page.Public {
+		r.User, err = c.Session(req)
+		r.signedIn = err == nil
+	}
+	r.Context = web.WithLocale(ctx, c.locale(req, r.User, catalog))
+	r.HTTP = req.WithContext(r.Context)
+	if err == nil {
+		err = r.run(page, h)
+	}
+	if err != nil {
+		r.fail(err)
+	}
+}
+
+func (r *Request) run(page Page, h Handler) (err error) {
+	defer func() {
+		if p := recover(); p != nil {
+			r.console.cfg.Log.Error("a page panicked", slog.String("path", page.Path), slog.Any("panic", p), slog.String("stack", string(debug.Stack())))
+			err = fault.New(fault.Internal, "", "", "", "")
+		}
+	}()
+	if !page.Public && !r.Can(page.Permission) {
+		return r.forbidden(page.Permission)
+	}
+	if r.Form, err = web.ReadForm(r.HTTP); err != nil {
+		return fault.Bad("", "", web.T(r, "The request is malformed, or larger than {size}.", web.Bytes(r, web.MaxBody)), "")
+	}
+	return h(r)
+}
+
+// locale prefers the language picked in the browser to the profile's, and that to the browser's own.
+func (c *Console) locale(r *http.Request, user access.Principal, first *web.Catalog) web.Locale {
+	l := web.LocaleOf(r.Context())
+	l.Catalogs = append([]*web.Catalog{first}, c.catalogs...)
+	if web.ChosenLanguage(r) == "" && web.IsLanguage(user.Language) {
+		l.Language = user.Language
+	}
+	for _, name := range []string{c.cfg.Zone, user.Zone} {
+		if zone := c.zone(name); zone != nil {
+			l.Zone = zone
+		}
+	}
+	return l
+}
+
+// zone returns nil for an empty or unknown name.
+func (c *Console) zone(name string) *time.Location {
+	if known, ok := c.zones.Load(name); ok {
+		return known.(*time.Location)
+	}
+	zone, err := zones.Load("", name)
+	if name == "" || err != nil {
+		return nil
+	}
+	c.zones.Store(name, zone)
+	return zone
+}

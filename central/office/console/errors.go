@@ -1,0 +1,131 @@
+package console
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"net/http"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"meridian/central/access"
+	"meridian/central/fault"
+	"meridian/central/store"
+	"meridian/internal/web"
+)
+
+func (r *Request) forbidden(need access.Permission) error {
+	return fault.New(fault.Forbidden, "", "", web.T(r, "Your role does not allow this. Ask an admin for the permission {permission}.", need), "")
+}
+
+// faults returns the faults in err. Any other error is logged, and replaced by a fault that reveals nothing.
+func (r *Request) faults(err error) []*fault.Error {
+	if list := fault.List(err); len(list) > 0 {
+		return list
+	}
+	if !errors.Is(r.Err(), context.Canceled) {
+		r.console.cfg.Log.Error("a page failed", slog.String("path", r.HTTP.URL.Path), slog.Any("error", err))
+	}
+	if errors.Is(err, store.ErrUnavailable) || errors.Is(err, context.DeadlineExceeded) {
+		return []*fault.Error{fault.New(fault.Unavailable, "", "", "the database is not available", "")}
+	}
+	return []*fault.Error{fault.New(fault.Internal, "", "", "", "")}
+}
+
+// Explain turns an error into sentences for the user, in their language where a translation exists.
+func (r *Request) Explain(err error) string {
+	var texts []string
+	for _, f := range r.faults(err) {
+		texts = append(texts, r.explain(f))
+	}
+	return strings.Join(texts, " ")
+}
+
+// explain replaces the remedies that are meant for programs.
+func (r *Request) explain(f *fault.Error) string {
+	message, remedy := web.T(r, f.Message), web.T(r, f.Remedy)
+	need, lacksPermission := strings.CutPrefix(f.Remedy, "ask an admin for a role with the permission ")
+	switch {
+	case f.Code == fault.Internal:
+		return web.T(r, "Something went wrong. Try again; if it fails again, ask an admin to check the centre's log.")
+	case f.Field == "Idempotency-Key" && f.Code == fault.Conflict:
+		return web.T(r, "This form was already submitted with other values, and that took effect. Submit it again only to do this a second time.")
+	case lacksPermission:
+		return fault.List(r.forbidden(access.Permission(need)))[0].Message
+	case f.Message == "this field is required":
+		return web.T(r, "Fill in this field.")
+	case strings.Contains(f.Remedy, "Idempotency-Key"):
+		remedy = web.T(r, "Try again in a moment. Submitting the same form again has only one effect.")
+	case strings.Contains(f.Remedy, "/v1/"):
+		remedy = ""
+	}
+	return strings.TrimSpace(web.Isolate(r, sentence(message)) + " " + web.Isolate(r, sentence(remedy)))
+}
+
+func sentence(text string) string {
+	if text == "" {
+		return ""
+	}
+	if last, _ := utf8.DecodeLastRuneInString(text); !strings.ContainsRune(".!?؟", last) {
+		text += "."
+	}
+	first, size := utf8.DecodeRuneInString(text)
+	return string(unicode.ToUpper(first)) + text[size:]
+}
+
+func statusOf(code fault.Code) int {
+	switch code {
+	case fault.Invalid:
+		return http.StatusBadRequest
+	case fault.Unauthenticated:
+		return http.StatusUnauthorized
+	case fault.Forbidden:
+		return http.StatusForbidden
+	case fault.NotFound:
+		return http.StatusNotFound
+	case fault.Exists, fault.Conflict:
+		return http.StatusConflict
+	case fault.TooLarge:
+		return http.StatusRequestEntityTooLarge
+	case fault.Throttled:
+		return http.StatusTooManyRequests
+	case fault.Unavailable:
+		return http.StatusServiceUnavailable
+	}
+	return http.StatusInternalServerError
+}
+
+// fail responds with the page for err.
+func (r *Request) fail(err error) {
+	faults := r.faults(err)
+	if faults[0].Code == fault.Unauthenticated && r.HTTP.URL.Path != SignInPath {
+		next := ""
+		if !r.Submitted() && r.HTTP.URL.Path != HomePath {
+			next = r.HTTP.URL.RequestURI()
+		}
+		web.Redirect(r.W, r.HTTP, web.URL(SignInPath, "next", next), web.Info, "")
+		return
+	}
+	r.Status = statusOf(faults[0].Code)
+	title := web.T(r, "This could not be done")
+	switch r.Status {
+	case http.StatusForbidden:
+		title = web.T(r, "Not allowed")
+	case http.StatusNotFound:
+		title = web.T(r, "Not found")
+	case http.StatusServiceUnavailable:
+		title = web.T(r, "Temporarily unavailable")
+	}
+	var texts []string
+	for _, f := range faults {
+		texts = append(texts, r.explain(f))
+	}
+	notice := web.Notice(web.Bad, "", strings.Join(texts, " "), web.Action{Label: web.T(r, "Home"), Href: HomePath})
+	if r.signedIn {
+		notice = web.Group(web.Header(web.Head{Title: title}), notice)
+	}
+	if r.Render(title, notice) != nil {
+		http.Error(r.W, title, r.Status)
+	}
+}

@@ -1,0 +1,134 @@
+package console
+
+import (
+	"cmp"
+	"context"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"meridian/central/access"
+	"meridian/internal/web"
+)
+
+// Group is a part of the side navigation.
+type Group int
+
+// Groups, from top to bottom.
+const (
+	Top Group = iota
+	Customers
+	Money
+	Products
+	Network
+	Company
+)
+
+func (g Group) title(ctx context.Context) string {
+	return []string{"", web.T(ctx, "Customers"), web.T(ctx, "Money"), web.T(ctx, "Products"), web.T(ctx, "Network"), web.T(ctx, "Company")}[g]
+}
+
+// Entry is a link in the side navigation. Users see it if they may open the page at its Path.
+type Entry struct {
+	Group Group
+	Label string // in English, through web.Mark
+	Path  string
+	Order int                  // within the group; entries of equal order stay as registered
+	Count func(r *Request) int // optional badge; it runs for every page, so it must be cheap
+}
+
+// Nav adds entries to the side navigation.
+func (p Pages) Nav(entries ...Entry) {
+	c := p.console
+	for _, e := range entries {
+		if e.Path != HomePath { // it is always there
+			c.entries = append(c.entries, e)
+		}
+	}
+	slices.SortStableFunc(c.entries, func(a, b Entry) int { return cmp.Or(cmp.Compare(a.Group, b.Group), cmp.Compare(a.Order, b.Order)) })
+}
+
+type statusSource struct {
+	need access.Permission
+	tags func(r *Request) []web.Cell
+}
+
+// Status adds tags to the top bar of users who hold a permission. tags runs for every page, so it must be cheap.
+func (p Pages) Status(need access.Permission, tags func(r *Request) []web.Cell) {
+	p.console.status = append(p.console.status, statusSource{need, tags})
+}
+
+// UserMenu adds entries to the menu under the user's name. Their labels are in English, through web.Mark.
+func (p Pages) UserMenu(actions ...web.Action) {
+	p.console.userMenu = append(p.console.userMenu, actions...)
+}
+
+// CanOpen reports whether a page is registered under path, with its wildcards, and the user may open it.
+func (r *Request) CanOpen(path string) bool {
+	return slices.ContainsFunc(r.console.pages, func(p Page) bool {
+		return p.Method == http.MethodGet && p.Path == path && (p.Public || r.Can(p.Permission))
+	})
+}
+
+// RoleName returns the name of a role as pages show it.
+func RoleName(ctx context.Context, role access.Role) string {
+	names := map[access.Role]string{
+		access.Admin: web.Mark("Admin"), access.Writer: web.Mark("Operator"), access.ReadOnly: web.Mark("Auditor"),
+		access.Agent: web.Mark("Agent"), access.Cashier: web.Mark("Cashier"), access.Finance: web.Mark("Finance"),
+		access.Marketer: web.Mark("Marketer"), access.NOC: web.Mark("NOC"), access.Analyst: web.Mark("Analyst"), access.Security: web.Mark("Security"),
+	}
+	return cmp.Or(web.T(ctx, names[role]), string(role))
+}
+
+// frameTimeout bounds the badges and status tags, so that they cannot hold up a page.
+const frameTimeout = 2 * time.Second
+
+func (r *Request) frame(title string) web.Frame {
+	ctx, cancel := context.WithTimeout(r.Context, frameTimeout)
+	defer cancel()
+	brief := *r
+	brief.Context = ctx
+
+	f := web.Frame{Title: title, Nav: brief.navigation(), User: web.Join(r, cmp.Or(r.User.Name, r.User.Login), RoleName(r, r.User.Role))}
+	if r.CanOpen(SearchPath) {
+		f.Search = web.Search{Action: SearchPath, Suggest: true, Placeholder: web.T(r, "Search name, phone, login, account, IP or MAC")}
+	}
+	for _, s := range r.console.status {
+		if r.Can(s.need) {
+			f.Status = append(f.Status, s.tags(&brief)...)
+		}
+	}
+	for _, a := range r.console.userMenu {
+		a.Label = web.T(r, a.Label)
+		f.UserMenu = append(f.UserMenu, a)
+	}
+	return f
+}
+
+func (r *Request) navigation() []web.NavGroup {
+	here := r.HTTP.URL.Path
+	groups := []web.NavGroup{{Links: []web.NavLink{{Label: web.T(r, "Home"), Href: HomePath, Current: here == HomePath}}}}
+	current := ""
+	for _, e := range r.console.entries {
+		if strings.HasPrefix(here+"/", e.Path+"/") && len(e.Path) > len(current) {
+			current = e.Path
+		}
+	}
+	last := Top
+	for _, e := range r.console.entries {
+		if !r.CanOpen(e.Path) {
+			continue
+		}
+		if e.Group != last {
+			groups, last = append(groups, web.NavGroup{Title: e.Group.title(r)}), e.Group
+		}
+		link := web.NavLink{Label: web.T(r, e.Label), Href: e.Path, Current: e.Path == current}
+		if e.Count != nil && !web.Background(r.HTTP) {
+			link.Count = e.Count(r)
+		}
+		group := &groups[len(groups)-1]
+		group.Links = append(group.Links, link)
+	}
+	return groups
+}

@@ -1,0 +1,100 @@
+package tabular
+
+import (
+	"encoding/csv"
+	"errors"
+	"fmt"
+	"io"
+	"regexp"
+	"strconv"
+	"strings"
+	"unicode"
+
+	"github.com/xuri/excelize/v2"
+)
+
+// Table is data to be written as CSV or XLSX.
+type Table struct {
+	Header  []string
+	Numeric []bool // by column; a plain decimal in such a column is written as a number
+	Rows    [][]string
+}
+
+var plainDecimal = regexp.MustCompile(`^-?(0|[1-9][0-9]*)(\.[0-9]+)?$`)
+
+func (t Table) isNumber(column int, value string) bool {
+	return column < len(t.Numeric) && t.Numeric[column] && plainDecimal.MatchString(value)
+}
+
+// WriteCSV writes UTF-8 with a byte order mark, without which Excel misreads it. Text that a spreadsheet would
+// take for a formula gets a leading apostrophe.
+func (t Table) WriteCSV(w io.Writer) error {
+	if _, err := io.WriteString(w, "\ufeff"); err != nil {
+		return fmt.Errorf("writing CSV: %w", err)
+	}
+	records := make([][]string, 0, len(t.Rows)+1)
+	for _, row := range append([][]string{t.Header}, t.Rows...) {
+		record := make([]string, len(row))
+		for i, value := range row {
+			if record[i] = value; !t.isNumber(i, value) {
+				record[i] = formulaStart.ReplaceAllString(value, "$1'$2")
+			}
+		}
+		records = append(records, record)
+	}
+	out := csv.NewWriter(w)
+	out.UseCRLF = true
+	if err := out.WriteAll(records); err != nil {
+		return fmt.Errorf("writing CSV: %w", err)
+	}
+	return nil
+}
+
+// formulaStart also looks after semicolons, tabs and line breaks: Excel splits there in many locales.
+var formulaStart = regexp.MustCompile(`(^|[;\t\r\n])([ "]*[-=+@])`)
+
+// WriteXLSX writes a workbook with one sheet. Text is stored as text, so it is never a formula.
+func (t Table) WriteXLSX(w io.Writer) (err error) {
+	book := excelize.NewFile()
+	defer func() {
+		if err = errors.Join(err, book.Close()); err != nil {
+			err = fmt.Errorf("writing XLSX: %w", err)
+		}
+	}()
+	sheet, err := book.NewStreamWriter(book.GetSheetName(0))
+	if err != nil {
+		return err
+	}
+	if err := sheet.SetColWidth(1, max(len(t.Header), 1), 22); err != nil {
+		return err
+	}
+	for n, row := range append([][]string{t.Header}, t.Rows...) {
+		cells := make([]any, len(row))
+		for i, value := range row {
+			cells[i] = t.workbookValue(i, value)
+		}
+		if err := sheet.SetRow("A"+strconv.Itoa(n+1), cells); err != nil {
+			return err
+		}
+	}
+	if err := sheet.Flush(); err != nil {
+		return err
+	}
+	return book.Write(w)
+}
+
+// workbookValue keeps a number of more than 15 digits as text, because a spreadsheet would round it.
+func (t Table) workbookValue(column int, value string) any {
+	digits := len(strings.Map(func(r rune) rune {
+		if unicode.IsDigit(r) {
+			return r
+		}
+		return -1
+	}, value))
+	if t.isNumber(column, value) && digits <= 15 {
+		if number, err := strconv.ParseFloat(value, 64); err == nil {
+			return number
+		}
+	}
+	return value
+}
