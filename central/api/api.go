@@ -178,8 +178,9 @@ type outcome struct {
 	object        string
 	before, after any
 
-	stored  any // if set, it is kept and replayed in place of after
-	audited any // if set, the audit log has it in place of what is stored
+	stored   any  // if set, it is kept and replayed in place of after
+	accepted bool // it waits for approval: the status is 202
+	audited  any  // if set, the audit log has it in place of what is stored
 }
 
 type writer func(ctx context.Context, tx store.Tx, r request) (outcome, error)
@@ -233,6 +234,9 @@ func (a *API) perform(ctx context.Context, tx store.Tx, r *http.Request, req req
 		}
 	}
 	answer.Status, answer.Body = http.StatusCreated, append(stored, '\n')
+	if did.accepted {
+		answer.Status = http.StatusAccepted
+	}
 	if err := a.Access.Keep(ctx, tx, answer); err != nil {
 		return access.Answer{}, err
 	}

@@ -92,7 +92,7 @@ func limitOf(s string) (int, error) {
 type customerBody struct {
 	ID   string                `json:"id"`
 	Kind accounts.CustomerKind `json:"kind"`
-	Name string                `json:"name"`
+	Name string                `json:"name" needs:"personal:read"`
 
 	Segment string `json:"segment,omitempty"`
 }
@@ -106,7 +106,7 @@ type accountBody struct {
 	Customer string         `json:"customer"`
 	Currency money.Currency `json:"currency"`
 
-	OverdueSince string `json:"overdue_since,omitempty"` // when its oldest unpaid invoice was due
+	OverdueSince string `json:"overdue_since,omitempty" needs:"money:read"` // when its oldest unpaid invoice was due
 }
 
 func accountOf(a accounts.Account) accountBody {
@@ -117,16 +117,16 @@ type subscriptionBody struct {
 	ID         string `json:"id"`
 	Account    string `json:"account"`
 	Home       string `json:"home"`
-	Login      string `json:"login"`
+	Login      string `json:"login" needs:"personal:read"`
 	Offering   string `json:"offering"`
 	Barred     bool   `json:"barred"`
 	Terminated bool   `json:"terminated"`
-	ClosedAt   string `json:"closed_at,omitempty"`   // when its home had settled it and forgot it
-	MovingTo   string `json:"moving_to,omitempty"`   // becomes its home once the present one has released it
-	Address    string `json:"address,omitempty"`     // fixed
-	Since      string `json:"since,omitempty"`       // from when the customer's tenure counts, when not from the activation
-	Birthday   string `json:"birthday,omitempty"`    // of the customer, month and day
-	ReferredBy string `json:"referred_by,omitempty"` // account of who brought the customer
+	ClosedAt   string `json:"closed_at,omitempty"`                      // when its home had settled it and forgot it
+	MovingTo   string `json:"moving_to,omitempty"`                      // becomes its home once the present one has released it
+	Address    string `json:"address,omitempty" needs:"personal:read"`  // fixed
+	Since      string `json:"since,omitempty"`                          // from when the customer's tenure counts, when not from the activation
+	Birthday   string `json:"birthday,omitempty" needs:"personal:read"` // of the customer, month and day
+	ReferredBy string `json:"referred_by,omitempty"`                    // account of who brought the customer
 }
 
 func subscriptionOf(s accounts.Subscription) subscriptionBody {
@@ -137,7 +137,7 @@ func subscriptionOf(s accounts.Subscription) subscriptionBody {
 // passwordBody tells which password is in force without telling it.
 type passwordBody struct {
 	Subscription string `json:"subscription"`
-	Login        string `json:"login"`
+	Login        string `json:"login" needs:"personal:read"`
 	Version      uint64 `json:"version"`
 }
 
@@ -151,7 +151,7 @@ type paymentBody struct {
 	Amount    string         `json:"amount"`
 	Currency  money.Currency `json:"currency"`
 	Method    string         `json:"method"`
-	Reference string         `json:"reference,omitempty"`
+	Reference string         `json:"reference,omitempty" needs:"personal:read"`
 	At        string         `json:"at"`
 }
 
@@ -167,12 +167,12 @@ type orderBody struct {
 	Action       string `json:"action"`
 	Offering     string `json:"offering,omitempty"`
 	To           string `json:"to,omitempty"`
-	Amount       string `json:"amount,omitempty"`
-	Reason       string `json:"reason,omitempty"`
+	Amount       string `json:"amount,omitempty" needs:"money:read"`
+	Reason       string `json:"reason,omitempty" needs:"personal:read"`
 	PlacedAt     string `json:"placed_at"`
 	Status       string `json:"status"`
-	Detail       string `json:"detail,omitempty"`
-	Result       string `json:"result,omitempty"` // Detail in plain words; Detail is the ledger's text, which never changes
+	Detail       string `json:"detail,omitempty" needs:"money:read"`
+	Result       string `json:"result,omitempty" needs:"money:read"` // Detail in plain words; Detail is the ledger's text, which never changes
 	DoneAt       string `json:"done_at,omitempty"`
 }
 
@@ -274,7 +274,7 @@ type claimBody struct {
 	Amount  int64  `json:"amount"`
 	Served  int64  `json:"served"`
 	At      string `json:"at"`
-	Reason  string `json:"reason,omitempty"`
+	Reason  string `json:"reason,omitempty" needs:"personal:read"`
 
 	Amounts claimAmounts `doc:"amount and served as decimals, not as millionths." json:"amounts"`
 }
@@ -344,7 +344,7 @@ type leasedBody struct {
 type lineBody struct {
 	At           string             `json:"at"`
 	Kind         statement.LineKind `json:"kind"`
-	Text         string             `json:"text,omitempty"`
+	Text         string             `json:"text,omitempty" needs:"personal:read"`
 	Subscription string             `json:"subscription,omitempty"`
 	Session      string             `json:"session,omitempty"`
 	Cut          uint32             `json:"cut,omitempty"`

@@ -15,8 +15,11 @@ func (a *API) importRoutes() {
 	if a.Imports == nil {
 		return
 	}
-	op := Op{Path: "/v1/imports/subscribers", Permission: access.CustomersImport, Scope: National, MaxBody: MaxSubscribers}
-	a.post(op, a.importBatch)
+	op := Op{Path: "/v1/imports/subscribers", Permission: access.CustomersImport, Scope: ByRef, MaxBody: MaxSubscribers, Refs: Refs{
+		"rows.region": RegionRef, "rows.customer_id": CustomerRef, "rows.account_id": AccountRef, "rows.subscription_id": SubscriptionRef, "rows.login": loginRef,
+	}}
+	op.And = []access.Permission{access.PersonalRead, access.MoneyRead} // its errors quote stored values
+	a.post(op, limitOpenings("rows.balance", a.importBatch))
 	op.Path += "/check"
 	a.add(a.describe(&Route{Op: op, Method: http.MethodPost, read: a.checkBatch}))
 }

@@ -101,8 +101,8 @@ func (a *API) getCustomer(r *http.Request) (any, error) {
 
 type accountItem struct {
 	accountBody
-	CustomerName string `json:"customer_name,omitempty"`
-	Balance      string `json:"balance,omitempty"`
+	CustomerName string `json:"customer_name,omitempty" needs:"personal:read"`
+	Balance      string `json:"balance,omitempty" needs:"money:read"`
 }
 
 func (a *API) listAccounts(r *http.Request) (any, error) {
@@ -159,7 +159,7 @@ func (a *API) balance(ctx context.Context, account string) (string, error) {
 
 type subscriptionItem struct {
 	subscriptionBody
-	CustomerName string `json:"customer_name"`
+	CustomerName string `json:"customer_name" needs:"personal:read"`
 }
 
 func (a *API) listSubscriptions(r *http.Request) (any, error) {

@@ -24,7 +24,7 @@ type liveBody struct {
 	Region       string        `json:"region"`
 	At           string        `json:"at"`
 	Sessions     []sessionBody `json:"sessions"`
-	Balances     []balanceBody `json:"balances"`
+	Balances     []balanceBody `json:"balances" needs:"money:read"`
 	Refusals     []refusalBody `json:"refusals"`                // the last refused logins, newest first
 	MissingNodes []string      `json:"missing_nodes,omitempty"` // nodes whose refusals are not included
 }
@@ -32,30 +32,30 @@ type liveBody struct {
 type refusalBody struct {
 	At             string `json:"at"`
 	Count          uint64 `json:"count"`
-	Login          string `json:"login"`
+	Login          string `json:"login" needs:"personal:read"`
 	NAS            string `json:"nas,omitempty"`
 	Source         string `json:"source"`
-	CallingStation string `json:"calling_station,omitempty"`
+	CallingStation string `json:"calling_station,omitempty" needs:"personal:read"`
 	Reason         string `json:"reason"`
-	Message        string `json:"message"`
+	Message        string `json:"message" needs:"personal:read"`
 }
 
 type sessionBody struct {
 	NAS     string `json:"nas"`
 	ID      string `json:"id"`
-	Login   string `json:"login"`
+	Login   string `json:"login" needs:"personal:read"`
 	Service string `json:"service,omitempty"`
-	Address string `json:"address,omitempty"`
-	Called  string `json:"called,omitempty"`
+	Address string `json:"address,omitempty" needs:"personal:read"`
+	Called  string `json:"called,omitempty" needs:"personal:read"`
 	Since   string `json:"since"`
 	Seen    string `json:"seen"`
 	Seconds int64  `json:"seconds"`
 	In      uint64 `json:"in"`
 	Out     uint64 `json:"out"`
 
-	IPv6Address    string   `json:"ipv6_address,omitempty"`
-	IPv6Prefixes   []string `json:"ipv6_prefixes,omitempty"` // of the link, then delegated
-	CallingStation string   `json:"calling_station,omitempty"`
+	IPv6Address    string   `json:"ipv6_address,omitempty" needs:"personal:read"`
+	IPv6Prefixes   []string `json:"ipv6_prefixes,omitempty" needs:"personal:read"` // of the link, then delegated
+	CallingStation string   `json:"calling_station,omitempty" needs:"personal:read"`
 }
 
 // balanceBody has amounts of money in the major unit, others in the bucket's.

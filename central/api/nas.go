@@ -86,7 +86,7 @@ func (a *API) getNAS(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	list, err := a.Accounts.ListNAS(r.Context(), q.Get("region"), q.Get("after"), limit)
+	list, err := a.listNAS(r.Context(), q.Get("region"), q.Get("after"), limit)
 	if err != nil {
 		return nil, err
 	}

@@ -26,7 +26,7 @@ func (a *API) respond(route *Route, w http.ResponseWriter, r *http.Request) (sta
 	if err != nil {
 		return 0, nil, a.refuseToken(r, err)
 	}
-	if err := a.permit(route, user); err != nil {
+	if err := route.permit(user); err != nil {
 		return 0, nil, err
 	}
 	r = r.WithContext(access.WithPrincipal(r.Context(), user))
@@ -36,12 +36,15 @@ func (a *API) respond(route *Route, w http.ResponseWriter, r *http.Request) (sta
 	}
 	if route.Changes {
 		record := access.NewAnswer(a.AuditKey, user.ID, token, req.key, r.Method+" "+r.URL.RequestURI(), req.body)
-		answer, err := a.once(r, req, record, route.write)
+		answer, err := a.change(r, route, req, record)
 		if err != nil {
 			return 0, nil, err
 		}
 		body, err = route.hide(answer.Body, user)
 		return answer.Status, body, err
+	}
+	if err := a.admitRead(r, route, req); err != nil {
+		return 0, nil, err
 	}
 	out, err := route.read(r, req)
 	if err != nil {

@@ -167,8 +167,10 @@ func (a *API) decide(ctx context.Context, tx store.Tx, r request) (outcome, erro
 }
 
 // carryOut does what a proposal that was just approved asks for.
-func (a *API) carryOut(ctx context.Context, tx store.Tx, _ request, p approvals.Proposal) (outcome, error) {
+func (a *API) carryOut(ctx context.Context, tx store.Tx, r request, p approvals.Proposal) (outcome, error) {
 	switch p.Action {
+	case OverLimit:
+		return a.release(ctx, tx, r, p)
 	case approvals.Publish:
 		drafts, notes, err := a.readDrafts(ctx, tx, "proposal", p.Body)
 		if err != nil {
@@ -196,7 +198,7 @@ func (a *API) getProposals(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	list, err := a.Approvals.Open(r.Context(), limit)
+	list, err := a.visibleProposals(r.Context(), limit)
 	if err != nil {
 		return nil, err
 	}
@@ -250,6 +252,9 @@ func (a *API) getCatalogStatus(r *http.Request) (any, error) {
 	list, err := a.Catalog.Status(r.Context(), func(tx store.Tx) catalog.FeedRows { return a.FeedRows(tx) }, after, version, limit)
 	if err != nil {
 		return nil, err
+	}
+	for i := range list {
+		list[i].Deliveries = inRegions(userOf(r.Context()), list[i].Deliveries, func(d catalog.Delivery) string { return d.Region })
 	}
 	links := map[string]Link{}
 	if a.Links != nil {

@@ -101,6 +101,7 @@ func (a *API) getRegions(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+	out = inRegions(userOf(r.Context()), out, func(g regionBody) string { return g.Name })
 	for _, h := range a.Regions.SignedHeads() {
 		if i := slices.IndexFunc(out, func(r regionBody) bool { return r.Name == h.Region }); i >= 0 {
 			out[i].Signed = append(out[i].Signed, signedBody{Node: h.Node, Seq: h.Seq, At: instant(h.At)})

@@ -87,9 +87,10 @@ type releaseRegionRequest struct {
 }
 
 type createOperatorRequest struct {
-	Login string      `json:"login"`
-	Role  access.Role `json:"role"`
-	Token string      `json:"token"`
+	Login   string      `json:"login"`
+	Role    access.Role `json:"role"`
+	Token   string      `json:"token"`
+	Regions []string    `doc:"The only regions that the user may see. Leave it out for all." json:"regions,omitempty"`
 }
 
 type revokeOperatorRequest struct {

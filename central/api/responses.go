@@ -91,8 +91,8 @@ type auditLine struct {
 	From     string          `json:"from"`
 	Action   string          `json:"action"`
 	Object   string          `json:"object"`
-	Before   json.RawMessage `json:"before"`
-	After    json.RawMessage `json:"after"`
+	Before   json.RawMessage `json:"before" needs:"personal:read,money:read"`
+	After    json.RawMessage `json:"after" needs:"personal:read,money:read"`
 }
 
 type proposalsResponse struct {
@@ -109,6 +109,7 @@ type operatorBody struct {
 	Login   string      `json:"login"`
 	Role    access.Role `json:"role"`
 	Revoked bool        `json:"revoked"`
+	Regions []string    `doc:"Absent for a user of all regions." json:"regions,omitempty"`
 }
 
 type operatorsResponse struct {

@@ -35,7 +35,8 @@ const (
 	RegionRef       Kind = "region"
 )
 
-// Refs maps the name of a path parameter, query parameter or JSON field to what it names.
+// Refs maps the name of a path parameter, query parameter or JSON field to what it names. A dotted
+// name, such as rows.region, reaches into objects and arrays.
 type Refs map[string]Kind
 
 // Op describes a route.
@@ -47,6 +48,8 @@ type Op struct {
 	Tag         string // section of the reference page: "Customers"
 
 	Permission access.Permission
+	Or         []access.Permission // any of these does in place of Permission
+	And        []access.Permission // all of these are needed as well
 	Scope      Scope
 	Refs       Refs
 	Amount     string // the JSON field that is held against the role's amount limit
@@ -63,10 +66,11 @@ type Route struct {
 	// Changes is true for a write: it needs an idempotency key and is audited.
 	Changes bool
 
-	read  func(r *http.Request, req request) (any, error)
-	write writer
-	core  *description        // nil for a typed route
-	needs []access.Permission // that fields of Out ask for
+	read   func(r *http.Request, req request) (any, error)
+	write  writer
+	core   *description          // nil for a typed route
+	refine func(fields, *demand) // adds what depends on the values of a request
+	needs  []access.Permission   // that fields of Out ask for
 }
 
 // Pattern is the method and the path.

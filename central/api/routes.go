@@ -39,14 +39,21 @@ func (a *API) customerRoutes() {
 	a.post(Op{Path: "/v1/customers/change", Permission: access.CustomersWrite, Scope: ByRef, Refs: customer}, a.changeCustomer)
 	a.post(Op{Path: "/v1/accounts", Permission: access.CustomersWrite, Scope: ByRef, Refs: customer}, a.openAccount)
 	a.post(Op{Path: "/v1/accounts/overdue", Permission: access.BalancesAdjust, Scope: ByRef, Refs: account}, a.setOverdue)
-	a.post(Op{Path: "/v1/subscriptions", Permission: access.ServicesWrite, Scope: ByRef, Refs: Refs{"account": AccountRef, "home": RegionRef}}, a.subscribe)
+	a.post(Op{Path: "/v1/subscriptions", Permission: access.ServicesWrite, Scope: ByRef, Refs: Refs{
+		"account": AccountRef, "home": RegionRef, "referred_by": AccountRef,
+	}}, a.subscribe)
 	a.post(Op{Path: "/v1/subscriptions/password", Permission: access.ServicesWrite, Scope: ByRef, Refs: subscription}, a.setPassword)
 	a.post(Op{Path: "/v1/subscriptions/address", Permission: access.ServicesWrite, Scope: ByRef, Refs: subscription}, a.setAddress)
 	a.post(Op{Path: "/v1/subscriptions/birthday", Permission: access.ServicesWrite, Scope: ByRef, Refs: subscription}, a.setBirthday)
 	a.post(Op{Path: "/v1/deposits", Permission: access.PaymentsTake, Scope: ByRef, Refs: account, Amount: "amount"}, a.deposit)
 	a.post(Op{Path: "/v1/chargebacks", Permission: access.PaymentsReverse, Scope: ByRef, Refs: Refs{"payment": PaymentRef}, Amount: "amount"}, a.chargeback)
-	a.post(Op{Path: "/v1/orders", Permission: access.ServicesWrite, Scope: ByRef, Refs: subscription, Amount: "amount"}, a.placeOrder)
-	a.post(Op{Path: "/v1/subscribers", Permission: access.CustomersImport, Scope: National, MaxBody: MaxSubscribers}, a.importSubscribers)
+	a.post(Op{
+		Path: "/v1/orders", Permission: access.ServicesWrite, Or: []access.Permission{access.BalancesAdjust}, Scope: ByRef, Refs: subscription, Amount: "amount",
+	}, a.placeOrder)
+	a.table[len(a.table)-1].refine = refineOrder
+	a.post(Op{Path: "/v1/subscribers", Permission: access.CustomersImport, Scope: ByRef, MaxBody: MaxSubscribers, Refs: Refs{
+		"subscribers.home": RegionRef, "subscribers.referred_by": AccountRef,
+	}}, limitOpenings("subscribers.deposit", a.importSubscribers))
 
 	account, subscription = Refs{"id": AccountRef}, Refs{"id": SubscriptionRef}
 	a.get(Op{Path: "/v1/customers", Permission: access.CustomersRead, Scope: National}, a.listCustomers)
@@ -59,7 +66,8 @@ func (a *API) customerRoutes() {
 	a.get(Op{Path: "/v1/subscriptions/{id}", Permission: access.CustomersRead, Scope: ByRef, Refs: subscription}, a.getSubscription)
 	a.get(Op{Path: "/v1/subscriptions/{id}/live", Permission: access.CustomersRead, Scope: ByRef, Refs: subscription}, a.getLive)
 	a.get(Op{Path: "/v1/orders/{id}", Permission: access.CustomersRead, Scope: ByRef, Refs: Refs{"id": OrderRef}}, a.getOrder)
-	a.get(Op{Path: "/v1/entries/{id}/why", Permission: access.MoneyRead, Scope: ByRef, Refs: Refs{"id": EntryRef}}, a.getWhy)
+	// An explanation's sentence quotes called numbers and payment references.
+	a.get(Op{Path: "/v1/entries/{id}/why", Permission: access.MoneyRead, And: []access.Permission{access.PersonalRead}, Scope: ByRef, Refs: Refs{"id": EntryRef}}, a.getWhy)
 }
 
 func (a *API) catalogRoutes() {
@@ -67,15 +75,15 @@ func (a *API) catalogRoutes() {
 	a.post(Op{Path: "/v1/tables", Permission: access.CatalogWrite, Scope: National, MaxBody: MaxTable}, a.publishTable)
 	a.post(Op{Path: "/v1/taxes", Permission: access.TaxesWrite, Scope: National}, a.setTax)
 	a.get(Op{Path: "/v1/offerings", Permission: access.CatalogRead, Scope: Shared}, a.getOfferings)
-	a.get(Op{Path: "/v1/offerings/{id}/budgets", Permission: access.CatalogRead, Scope: National}, a.getBudgets)
+	a.get(Op{Path: "/v1/offerings/{id}/budgets", Permission: access.CatalogRead, And: []access.Permission{access.MoneyRead}, Scope: National}, a.getBudgets)
 	a.get(Op{Path: "/v1/tables", Permission: access.CatalogRead, Scope: Shared}, a.getTables)
-	a.get(Op{Path: "/v1/catalog/status", Permission: access.CatalogRead, Scope: Shared}, a.getCatalogStatus)
+	a.get(Op{Path: "/v1/catalog/status", Permission: access.CatalogRead, Scope: Filtered}, a.getCatalogStatus)
 	a.get(Op{Path: "/v1/taxes", Permission: access.CatalogRead, Scope: Shared}, a.getTaxes)
 }
 
 func (a *API) networkRoutes() {
 	nas := Refs{"nas": NASRef}
-	a.post(Op{Path: "/v1/nas", Permission: access.NASWrite, Scope: ByRef, Refs: Refs{"region": RegionRef}}, a.registerNAS)
+	a.post(Op{Path: "/v1/nas", Permission: access.NASWrite, Scope: ByRef, Refs: Refs{"region": RegionRef, "id": NASRef}}, a.registerNAS)
 	a.post(Op{Path: "/v1/nas/services", Permission: access.NASWrite, Scope: ByRef, Refs: nas}, a.setNASServices)
 	a.post(Op{Path: "/v1/nas/change", Permission: access.NASWrite, Scope: ByRef, Refs: nas}, a.changeNAS)
 	a.post(Op{Path: "/v1/nas/remove", Permission: access.NASWrite, Scope: ByRef, Refs: nas}, a.removeNAS)
@@ -95,21 +103,22 @@ func (a *API) networkRoutes() {
 	manage("/v1/regions/late/settle", MaxBody, a.settleLate)
 	a.get(Op{Path: "/v1/regions", Permission: access.SignedIn, Scope: Filtered}, a.getRegions)
 	a.get(Op{Path: "/v1/regions/{name}/nodes", Permission: access.NetworkRead, Scope: ByRef, Refs: Refs{"name": RegionRef}}, a.getNodes)
-	a.get(Op{Path: "/v1/nas", Permission: access.NetworkRead, Scope: Filtered}, a.getNAS)
+	a.get(Op{Path: "/v1/nas", Permission: access.NetworkRead, Scope: Filtered, Refs: Refs{"region": RegionRef}}, a.getNAS)
 }
 
 func (a *API) companyRoutes() {
-	a.post(Op{Path: "/v1/proposals/decide", Permission: access.ApprovalsDecide, Scope: National}, a.decide)
+	region, money := Refs{"region": RegionRef}, []access.Permission{access.MoneyRead}
+	a.post(Op{Path: "/v1/proposals/decide", Permission: access.ApprovalsDecide, Scope: Filtered}, a.decide)
 	a.post(Op{Path: "/v1/rerate", Permission: access.BooksCorrect, Scope: National}, a.rerate)
 	a.post(Op{Path: "/v1/operators", Permission: access.StaffManage, Scope: National}, a.createOperator)
 	a.post(Op{Path: "/v1/operators/revoke", Permission: access.StaffManage, Scope: National}, a.revokeOperator)
 	a.get(Op{Path: "/v1/installation", Permission: access.SignedIn, Scope: Shared}, a.getInstallation)
-	a.get(Op{Path: "/v1/proposals", Permission: access.ApprovalsRead, Scope: National}, a.getProposals)
-	a.get(Op{Path: "/v1/regions/late", Permission: access.BooksRead, Scope: National}, a.getLate)
-	a.get(Op{Path: "/v1/reviews", Permission: access.BooksRead, Scope: National}, a.getReviews)
-	a.get(Op{Path: "/v1/usage", Permission: access.BooksRead, Scope: National}, a.getUsage)
-	a.get(Op{Path: "/v1/partners", Permission: access.BooksRead, Scope: National}, a.getPartners)
-	a.get(Op{Path: "/v1/taxes/report", Permission: access.BooksRead, Scope: National}, a.getTaxReport)
+	a.get(Op{Path: "/v1/proposals", Permission: access.ApprovalsRead, Scope: Filtered}, a.getProposals)
+	a.get(Op{Path: "/v1/regions/late", Permission: access.BooksRead, And: money, Scope: ByRef, Refs: region}, a.getLate)
+	a.get(Op{Path: "/v1/reviews", Permission: access.BooksRead, And: money, Scope: National}, a.getReviews)
+	a.get(Op{Path: "/v1/usage", Permission: access.BooksRead, And: money, Scope: ByRef, Refs: region}, a.getUsage)
+	a.get(Op{Path: "/v1/partners", Permission: access.BooksRead, And: money, Scope: National}, a.getPartners)
+	a.get(Op{Path: "/v1/taxes/report", Permission: access.BooksRead, And: money, Scope: National}, a.getTaxReport)
 	a.get(Op{Path: "/v1/operators", Permission: access.StaffRead, Scope: National}, a.getOperators)
 	a.get(Op{Path: "/v1/audit", Permission: access.AuditRead, Scope: National}, a.getAudit)
 }

@@ -14,9 +14,9 @@ const waiverAction = "dual approval waived"
 
 const waiverReason = "single_admin is set and there has never been a second admin"
 
-// waived reports whether an admin may approve their own proposal.
+// waived reports whether the request's user is the one admin, who may approve their own proposal.
 func (a *API) waived(ctx context.Context, tx store.Tx) (bool, error) {
-	if !a.Installation.SingleAdmin {
+	if !a.Installation.SingleAdmin || !userOf(ctx).FullAdmin() {
 		return false, nil
 	}
 	return a.Access.OnlyOneAdminEverTx(ctx, tx)
@@ -42,11 +42,11 @@ func (a *API) propose(ctx context.Context, tx store.Tx, r request, action string
 
 // decideOn records a decision. The only admin may approve a proposal made before the waiver was set.
 func (a *API) decideOn(ctx context.Context, tx store.Tx, r request, id string, decision approvals.Outcome) (approvals.Proposal, error) {
-	waived, err := a.waived(ctx, tx)
+	p, err := a.mayDecide(ctx, tx, r.user, id, decision)
 	switch {
 	case err != nil:
 		return approvals.Proposal{}, err
-	case waived && decision == approvals.Approved:
+	case p.Proposer == r.user.ID && p.Outcome == "" && decision == approvals.Approved:
 		return a.approveAlone(ctx, tx, r, id)
 	}
 	return a.Approvals.DecideTx(ctx, tx, r.operator, id, decision)

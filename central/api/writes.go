@@ -242,7 +242,10 @@ func (a *API) createOperator(ctx context.Context, tx store.Tx, r request) (outco
 	if len(in.Token) < access.MinToken {
 		return outcome{}, fault.Bad("token", "", "the token is too short", fmt.Sprintf("give at least %d random characters", access.MinToken))
 	}
-	before, o, err := a.Access.CreateTx(ctx, tx, in.Login, in.Role, access.HashToken(in.Token))
+	if err := a.CheckRegions(ctx, tx, "regions", in.Regions); err != nil {
+		return outcome{}, err
+	}
+	before, o, err := a.Access.CreateUserTx(ctx, tx, access.NewUser{Login: in.Login, Role: in.Role, Regions: in.Regions, TokenHash: access.HashToken(in.Token)})
 	if err != nil {
 		return outcome{}, err
 	}
@@ -282,7 +285,11 @@ func (a *API) getOperators(r *http.Request) (any, error) {
 }
 
 func operatorOf(o access.Operator) map[string]any {
-	return map[string]any{"id": o.ID, "login": o.Login, "role": o.Role, "revoked": o.Revoked}
+	out := map[string]any{"id": o.ID, "login": o.Login, "role": o.Role, "revoked": o.Revoked}
+	if o.Scope != "" {
+		out["regions"] = o.Scope.Names()
+	}
+	return out
 }
 
 // subscriber is one line of an import: a person with an account, a subscription

@@ -55,9 +55,9 @@ type Event struct {
 	Start        string `json:"start"`
 	End          string `json:"end"`
 	Quantity     string `json:"quantity"`
-	Destination  string `json:"destination,omitempty"` // number that was called
-	Zone         string `json:"zone,omitempty"`        // where the record names no number: another version may sort it otherwise
-	Weight       string `json:"weight,omitempty"`      // of weighted units: for which part of the period
+	Destination  string `json:"destination,omitempty" needs:"personal:read"` // number that was called
+	Zone         string `json:"zone,omitempty"`                              // where the record names no number: another version may sort it otherwise
+	Weight       string `json:"weight,omitempty"`                            // of weighted units: for which part of the period
 	Charged      string `json:"charged"`
 }
 

@@ -9,7 +9,7 @@ func (c *ctl) operator() *cobra.Command {
 		RunE:    func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 		Example: "  meridian ctl operator list --dir .demo",
 	}
-	cmd.AddCommand(withColumns(c.show("list", "List the staff users, including revoked ones", "operator list --dir .demo", 0, "/v1/operators"), "login role revoked"), c.addOperator(), c.revokeOperator())
+	cmd.AddCommand(withColumns(c.show("list", "List the staff users, including revoked ones", "operator list --dir .demo", 0, "/v1/operators"), "login role revoked regions"), c.addOperator(), c.revokeOperator())
 	return cmd
 }
 
@@ -18,17 +18,20 @@ func (c *ctl) addOperator() *cobra.Command {
 		Login string `json:"login"`
 		Role  string `json:"role"`
 		Token string `json:"token"`
+
+		Regions []string `json:"regions,omitempty"`
 	}
 	cmd := &cobra.Command{
 		Use: "create", Aliases: []string{"add"}, Short: "Create a staff user with an API token", Args: cobra.NoArgs,
 		Long: "Creates a staff user. Their token is generated (--new-token-file) or read from standard input, where it must be at\n" +
-			"least 20 random characters. The centre stores only its SHA-256. To give a user a new token or role, revoke the\n" +
-			"login and create it again.\n\n" +
+			"least 20 random characters. The centre stores only its SHA-256. To give a user a new token or role, use the console,\n" +
+			"or revoke the login and create it again.\n\n" +
 			"Creating a second admin ends the single-admin waiver for good: from then on, a proposal needs two admins.",
 		Example: "  meridian ctl operator create --dir .demo --login ann --role operator --new-token-file ann.token",
 	}
 	cmd.Flags().StringVar(&o.Login, "login", "", "the user's `name`, as the audit log will show it")
-	cmd.Flags().StringVar(&o.Role, "role", "", "`role`: auditor reads; operator also manages customers, payments and NAS; admin may do everything")
+	cmd.Flags().StringVar(&o.Role, "role", "", "`role`: admin, agent, cashier, finance, marketer, noc, analyst, security, operator, auditor, or one of your own")
+	cmd.Flags().StringSliceVar(&o.Regions, "regions", nil, "the only `regions` that the user may see, separated by commas (default: all)")
 	c.write(cmd, "/v1/operators", func() any { return o })
 	newTokenFlag(cmd, &o.Token)
 	mustMark(cmd, "login")

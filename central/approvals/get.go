@@ -1,0 +1,22 @@
+package approvals
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"meridian/central/fault"
+	"meridian/central/store"
+)
+
+// GetTx reads a proposal, decided or not.
+func (s *Service) GetTx(ctx context.Context, tx store.Tx, id string) (Proposal, error) {
+	p, err := s.stores(tx).Get(ctx, id)
+	if errors.Is(err, store.ErrNotFound) {
+		return p, fault.Missing("id", id, "the proposal", "check the id in the list of pending proposals")
+	}
+	if err != nil {
+		return p, fmt.Errorf("read proposal %s: %w", id, err)
+	}
+	return p, nil
+}
