@@ -45,7 +45,7 @@ LONGEST_PATTERN := ^$(MODULE)/(central/cockroach|cmd/meridian|edge|edge/store|in
 
 GO_DIRS := $(wildcard cmd central edge replication radius proto ops internal)
 
-.PHONY: help setup build install uninstall deb demo test test-deep test-cockroach test-upgrade bench sim soak chaos lint fmt docs proto clean
+.PHONY: help setup build install uninstall deb demo test test-deep test-cockroach test-upgrade bench sim soak chaos lint fmt generate docs proto clean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-16s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -122,10 +122,14 @@ lint: ## check formatting, vet, layering and style
 	@bad=$$(gofmt -l $(GO_DIRS)); if [[ -n "$$bad" ]]; then echo "not formatted, run make fmt:"; echo "$$bad"; exit 1; fi
 	$(GO) vet ./...
 	$(GO) test ./internal/archtest
+	ops/templ.sh --check
 	ops/lint.sh
 
 fmt: ## format all Go files
 	gofmt -w $(GO_DIRS)
+
+generate: ## regenerate *_templ.go from the pages' templates
+	ops/templ.sh
 
 docs: ## regenerate the pages in docs/reference from the code
 	$(GO) test ./cmd/meridian -run TestReference -update

@@ -37,12 +37,18 @@ if [[ ${1:-} != --runtime ]]; then
 		found "$tool" || fail "$tool was not found in PATH." \
 			"Install it: Go 1.26 or newer from https://go.dev/dl/, gcc and git by: apt-get install -y gcc libc6-dev git"
 	done
-	needed+=", radclient, ip, nft, openvpn with its RADIUS plugin, and promtool"
+	needed+=", radclient, ip, nft, openvpn with its RADIUS plugin, chromium with Arabic fonts, and promtool"
 	found radclient || missing+=(freeradius-utils)
 	found ip /usr/sbin/ip /sbin/ip || missing+=(iproute2)
 	found nft /usr/sbin/nft /sbin/nft || missing+=(nftables)
 	found openvpn /usr/sbin/openvpn || missing+=(openvpn)
 	[[ -e /usr/lib/openvpn/radiusplugin.so ]] || missing+=(openvpn-auth-radius)
+	found chromium || missing+=(chromium)
+	# For the browser tests' screenshots. Other systems keep their fonts elsewhere.
+	if found apt-get; then
+		[[ -e /usr/share/fonts/truetype/noto/NotoSansArabic-Regular.ttf ]] || missing+=(fonts-noto-core)
+		[[ -d /usr/share/fonts/opentype/inter ]] || missing+=(fonts-inter)
+	fi
 	# promtool is one program of a package whose server is not wanted here.
 	found promtool || want_promtool=1
 fi

@@ -105,6 +105,23 @@ func unknownPage(r *Request) error {
 // ServeHTTP implements http.Handler.
 func (c *Console) ServeHTTP(w http.ResponseWriter, r *http.Request) { c.handler.ServeHTTP(w, r) }
 
+// givenUser is the context key of the user of As. No network request can set it.
+type givenUser struct{}
+
+// As returns the console as one user sees it, without a session. It is for tests and benchmarks.
+func (c *Console) As(user access.Principal) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		c.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), givenUser{}, user)))
+	})
+}
+
+func (c *Console) user(r *http.Request) (access.Principal, error) {
+	if user, ok := r.Context().Value(givenUser{}).(access.Principal); ok {
+		return user, nil
+	}
+	return c.Session(r)
+}
+
 // Page is a registered page.
 type Page struct {
 	Method, Path string
@@ -172,7 +189,7 @@ func (c *Console) serve(w http.ResponseWriter, req *http.Request, page Page, cat
 	r := &Request{W: w, Form: web.NewForm(), console: c}
 	var err error
 	if !page.Public {
-		r.User, err = c.Session(req)
+		r.User, err = c.user(req)
 		r.signedIn = err == nil
 	}
 	r.Context = web.WithLocale(ctx, c.locale(req, r.User, catalog))
