@@ -11,22 +11,25 @@ if [[ ! -x $tools/templ ]]; then
 	GOBIN="$tools" go install "github.com/a-h/templ/cmd/templ@$version" || exit 3
 fi
 
-# The generated code names its template relative to the folder in which templ runs.
-without_folder() { sed -E 's|FileName: `[^`]*/|FileName: `|'; }
+copy=$(mktemp -d)
+trap 'rm -rf "$copy"' EXIT
+mapfile -t templates < <(find central edge internal -name '*.templ')
+cp --parents "${templates[@]}" "$copy"
+"$tools/templ" generate -log-level error -path "$copy"
+
+# The generated code names its template relative to the folder in which templ ran.
+without_folder() { sed -E 's|FileName: `[^`]*/|FileName: `|' "$1"; }
 
 status=0
-while read -r template; do
-	[[ -e $template ]] || continue
-	code=$("$tools/templ" generate -f "$PWD/$template" -stdout | without_folder)
-	[[ $code ]] || { echo "templ generated nothing from $template" >&2 && exit 1; }
+for template in "${templates[@]}"; do
 	target="${template%.templ}_templ.go"
-	if [[ -e $target && $code == "$(without_folder <"$target")" ]]; then
+	if [[ -e $target ]] && cmp -s <(without_folder "$copy/$target") <(without_folder "$target"); then
 		continue
 	elif [[ ${1:-} == --check ]]; then
 		echo "$target is not current: run make generate" >&2
 		status=1
 	else
-		printf '%s\n' "$code" >"$target"
+		without_folder "$copy/$target" >"$target"
 	fi
-done < <(git ls-files --cached --others --exclude-standard '*.templ')
+done
 exit $status
