@@ -26,8 +26,9 @@ func BuiltInRoles() map[Role][]Permission {
 		}),
 		Agent: {
 			PersonalRead, MoneyRead, CustomersRead, CustomersWrite, CustomersReveal, ServicesWrite, PaymentsTake, CatalogRead, SessionsRead, SessionsDisconnect,
+			ApprovalsRead,
 		},
-		Cashier: {PersonalRead, MoneyRead, CustomersRead, PaymentsTake, CatalogRead},
+		Cashier: {PersonalRead, MoneyRead, CustomersRead, PaymentsTake, CatalogRead, ApprovalsRead},
 		Finance: {
 			PersonalRead, MoneyRead, CustomersRead, CustomersExport, PaymentsTake, PaymentsReverse, BalancesAdjust, BooksRead, BooksCorrect, TaxesWrite,
 			CatalogRead, ApprovalsRead, ApprovalsDecide, JobsRead,

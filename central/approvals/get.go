@@ -20,3 +20,13 @@ func (s *Service) GetTx(ctx context.Context, tx store.Tx, id string) (Proposal, 
 	}
 	return p, nil
 }
+
+// OpenTx lists all proposals that wait, oldest first.
+func (s *Service) OpenTx(ctx context.Context, tx store.Tx) ([]Proposal, error) {
+	return s.open(ctx, tx, MaxOpen)
+}
+
+// Expired reports whether a proposal is too old to be approved.
+func (s *Service) Expired(p Proposal) bool {
+	return s.now().UnixMicro()-p.ProposedAt > Life.Microseconds()
+}

@@ -3,8 +3,10 @@ package office
 
 import (
 	"meridian/central/office/feature"
+	"meridian/central/office/inbox"
 	"meridian/central/office/offerings"
 	"meridian/central/office/platform"
+	"meridian/central/office/roles"
 	"meridian/central/office/throttle"
 )
 
@@ -23,6 +25,8 @@ func Register(env *feature.Env) (*Office, error) {
 
 	// Staff.
 	throttle.Register(env)
+	roles.Register(env)
+	inbox.Register(env)
 
 	// Customers.
 
