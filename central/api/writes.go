@@ -313,6 +313,8 @@ type subscriber struct {
 	Since          string                `json:"since"`
 	Birthday       string                `json:"birthday"`
 	ReferredBy     string                `json:"referred_by"`
+	Phone          string                `json:"phone"`
+	Email          string                `json:"email"`
 }
 
 type importedBody struct {
@@ -343,6 +345,9 @@ func (a *API) importSubscribers(ctx context.Context, tx store.Tx, r request) (ou
 	}
 	people, err := a.Accounts.CreateCustomersTx(ctx, tx, customers)
 	if err != nil {
+		return outcome{}, err
+	}
+	if err := a.importContacts(ctx, tx, in.Subscribers, people); err != nil {
 		return outcome{}, err
 	}
 	fresh := make([]accounts.NewAccount, n)

@@ -43,6 +43,7 @@ func (b *batch) add(ctx context.Context, i int, r *Row) error {
 	case len(refusals) > 0:
 	case exists:
 		b.result.Unchanged++
+		b.noteContact(r, b.accounts[existing.Account].Customer, true)
 	default:
 		return b.accept(i, r, balance)
 	}
@@ -77,6 +78,7 @@ func (b *batch) checkFormats(c *fault.Collector, r *Row) money.Amount {
 			b.Accounts.CheckID(c, id.field, id.value)
 		}
 	}
+	b.CheckContact(c, "", Contact{Phone: r.Phone, Email: r.Email})
 	if r.Currency != "" && money.Currency(r.Currency).Validate() != nil {
 		c.Add(refusal("currency", "not a currency code", "write an ISO 4217 code such as EUR"))
 	}

@@ -45,6 +45,8 @@ type Row struct {
 	IPAddress      string `json:"ip_address,omitempty"`
 	Since          string `json:"since,omitempty"`    // RFC 3339
 	Birthday       string `json:"birthday,omitempty"` // month and day: 12-31
+	Phone          string `json:"phone,omitempty"`    // commas or semicolons separate several
+	Email          string `json:"email,omitempty"`
 }
 
 // Result says what became of a batch. Row numbers count from 0.
@@ -106,6 +108,7 @@ type Deps struct {
 	Opener   Opener
 	Now      func() time.Time
 	NewID    func() string
+	Base     Base // may be nil
 }
 
 // Service imports subscribers.
@@ -120,7 +123,10 @@ func (s *Service) ImportTx(ctx context.Context, tx store.Tx, rows []Row) (Result
 	if err != nil {
 		return Result{}, err
 	}
-	return result, s.write(ctx, tx, records)
+	if err := s.write(ctx, tx, records); err != nil {
+		return Result{}, err
+	}
+	return result, s.AddContactsTx(ctx, tx, records.Contacts)
 }
 
 // CheckTx reports what ImportTx would do. It only reads.

@@ -28,6 +28,7 @@ type Records struct {
 	Debts         []buckets.Claim
 	Journals      []journal.Journal
 	Feed          []feed.Change
+	Contacts      []Contact
 
 	// Stored accounts that get another subscription need updates too.
 	changedBuckets []buckets.Bucket
@@ -67,6 +68,7 @@ func (b *batch) accept(i int, r *Row, balance money.Amount) error {
 	if !a.changed {
 		a.changed, b.changed = true, append(b.changed, a)
 	}
+	b.noteContact(r, a.Customer, false)
 	b.result.Imported = append(b.result.Imported, Imported{Row: i, Customer: a.Customer, Account: a.ID, Subscription: sub.ID})
 	return nil
 }
@@ -165,8 +167,7 @@ func (s *Service) write(ctx context.Context, tx store.Tx, r *Records) error {
 	}
 	people, cash := s.Accounts.Stores(tx), s.Accounts.Buckets(tx)
 	for _, step := range []func() error{
-		func() error { return people.InsertCustomers(ctx, r.Customers) },
-		func() error { return people.InsertAccounts(ctx, r.Accounts) },
+		func() error { return s.insertCustomers(ctx, tx, r) },
 		func() error { return people.InsertSubscriptions(ctx, r.Subscriptions) },
 		func() error { return cash.InsertBuckets(ctx, r.Buckets) },
 		func() error { return cash.SaveBuckets(ctx, r.changedBuckets) },

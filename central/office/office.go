@@ -2,6 +2,7 @@
 package office
 
 import (
+	"meridian/central/office/customers"
 	"meridian/central/office/feature"
 	"meridian/central/office/inbox"
 	"meridian/central/office/offerings"
@@ -12,7 +13,8 @@ import (
 
 // Office is the registered features.
 type Office struct {
-	Env *feature.Env
+	Env       *feature.Env
+	Customers *customers.Service
 }
 
 // Register adds every feature's routes, pages, jobs and loops to env.
@@ -29,6 +31,7 @@ func Register(env *feature.Env) (*Office, error) {
 	inbox.Register(env)
 
 	// Customers.
+	o.Customers = customers.Register(env)
 
 	// Products.
 	offerings.Register(env)

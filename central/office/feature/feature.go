@@ -16,6 +16,7 @@ import (
 	"meridian/central/cockroach"
 	"meridian/central/datakey"
 	"meridian/central/explain"
+	"meridian/central/imports"
 	"meridian/central/observe"
 	"meridian/central/office/console"
 	"meridian/central/office/events"
@@ -37,6 +38,7 @@ type Core struct {
 	Catalog   *catalog.Service
 	Changes   *observe.Hub // Subscribe to run inside the core's transactions
 	Explain   *explain.Service
+	Imports   *imports.Service
 	Orders    *orders.Service
 	Payments  *payments.Service
 	Regions   *regions.Service

@@ -41,6 +41,8 @@ func Schema() tabular.Schema {
 		{Name: "ip_address", Aliases: []string{"ip", "fixed address", "fixed ip", "static ip", "Framed-IP-Address", "IP-адрес"}},
 		{Name: "since", Aliases: []string{"customer since"}},
 		{Name: "birthday", Aliases: []string{"date of birth"}},
+		{Name: "phone", Aliases: []string{"phones", "phone number", "telephone", "mobile", "телефон", "الهاتف"}},
+		{Name: "email", Aliases: []string{"emails", "e-mail", "электронная почта", "البريد الإلكتروني"}},
 	}}
 }
 
@@ -50,6 +52,7 @@ func textFields(r *imports.Row) map[string]string {
 		"name": r.Name, "login": r.Login, "offering": r.Offering, "balance": r.Balance, "region": r.Region, "currency": r.Currency,
 		"account_id": r.AccountID, "customer_id": r.CustomerID, "subscription_id": r.SubscriptionID, "kind": r.Kind,
 		"segment": r.Segment, "channel": r.Channel, "ip_address": r.IPAddress, "since": r.Since, "birthday": r.Birthday,
+		"phone": r.Phone, "email": r.Email,
 	}
 }
 
@@ -103,6 +106,7 @@ func (p *parser) parse(row *tabular.Row) (entry, error) {
 		Region: cmp.Or(row.Text("region"), p.Region), Currency: strings.ToUpper(cmp.Or(row.Text("currency"), p.Currency)),
 		AccountID: code("account_id"), CustomerID: code("customer_id"), SubscriptionID: code("subscription_id"),
 		Kind: strings.ToLower(row.Text("kind")), Segment: row.Text("segment"), Channel: row.Text("channel"), IPAddress: row.Text("ip_address"),
+		Phone: code("phone"), Email: row.Text("email"),
 	}
 	if e.row.Region == "" {
 		e.refuse(row.Problem("region", "the cell is empty, and there is no default region", "fill it in, or pass --region"))

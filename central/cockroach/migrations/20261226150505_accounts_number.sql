@@ -1,0 +1,1 @@
+CREATE UNIQUE INDEX IF NOT EXISTS accounts_number ON accounts (number)

@@ -1,0 +1,1 @@
+CREATE INDEX IF NOT EXISTS payments_at ON payments (at_us, id)

@@ -1,0 +1,98 @@
+package customers
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"meridian/central/accounts"
+	"meridian/central/fault"
+	"meridian/central/imports"
+	"meridian/central/office/db"
+	"meridian/central/store"
+)
+
+// importBase is the customer base as the subscriber import uses it.
+type importBase struct{ s *Service }
+
+// cell splits a cell that holds several values.
+func cell(text string) []string {
+	return strings.FieldsFunc(text, func(r rune) bool { return r == ',' || r == ';' || r == '\n' })
+}
+
+// CheckContact implements imports.Base.
+func (b importBase) CheckContact(c *fault.Collector, prefix string, contact imports.Contact) {
+	phones(c, prefix+"phone", cell(contact.Phone))
+	emails(c, prefix+"email", cell(contact.Email))
+	c.Add(b.s.env.DataKey.Err())
+}
+
+// Insert implements imports.Base. It writes each row once, already indexed and numbered.
+func (b importBase) Insert(ctx context.Context, tx store.Tx, customers []accounts.Customer, opened []accounts.Account) error {
+	if len(opened) == 0 {
+		return nil
+	}
+	_, err := db.Exec(ctx, tx, "insert indexed customers", `
+		INSERT INTO customers (id, kind, name, indexed_name, created_at, segment)
+		SELECT id, kind, name, name, created_at, segment
+		FROM unnest($1::TEXT[], $2::TEXT[], $3::TEXT[], $4::INT8[], $5::TEXT[]) AS t (id, kind, name, created_at, segment)`,
+		db.Column(customers, func(c accounts.Customer) string { return c.ID }), db.Column(customers, func(c accounts.Customer) string { return string(c.Kind) }),
+		db.Column(customers, func(c accounts.Customer) string { return c.Name }), db.Column(customers, func(c accounts.Customer) int64 { return c.CreatedAt }),
+		db.Column(customers, func(c accounts.Customer) string { return c.Segment }))
+	if err != nil {
+		return err
+	}
+	var terms []term
+	for _, c := range customers {
+		terms = appendNameTerms(terms, c.ID, c.Name)
+	}
+	if err := replaceTerms(ctx, tx, nil, terms); err != nil {
+		return err
+	}
+	numbers, err := newNumbers(ctx, tx, len(opened))
+	if err != nil {
+		return err
+	}
+	_, err = db.Exec(ctx, tx, "insert numbered accounts", `
+		INSERT INTO accounts (id, customer, currency, created_at, number)
+		SELECT id, customer, currency, created_at, number
+		FROM unnest($1::TEXT[], $2::TEXT[], $3::TEXT[], $4::INT8[], $5::INT8[]) AS t (id, customer, currency, created_at, number)`,
+		db.Column(opened, func(a accounts.Account) string { return a.ID }), db.Column(opened, func(a accounts.Account) string { return a.Customer }),
+		db.Column(opened, func(a accounts.Account) string { return string(a.Currency) }), db.Column(opened, func(a accounts.Account) int64 { return a.CreatedAt }), numbers)
+	return err
+}
+
+// AddContacts implements imports.Base. A customer keeps the first maxContacts of each kind.
+func (b importBase) AddContacts(ctx context.Context, tx store.Tx, contacts []imports.Contact) error {
+	found, err := b.s.profiles(ctx, tx, db.Column(contacts, func(c imports.Contact) string { return c.Customer }))
+	if err != nil {
+		return err
+	}
+	var edits []edit
+	var faults fault.Collector
+	edited := map[string]bool{}
+	for _, c := range contacts {
+		p := found[c.Customer]
+		if p.ErasedAt != nil || (c.Repeated && p.wrappedKey != nil) {
+			continue
+		}
+		if !edited[p.ID] {
+			edits, edited[p.ID] = append(edits, editOf(p)), true
+		}
+		p.Phones, p.Emails = merge(p.Phones, phones(&faults, "phone", cell(c.Phone))), merge(p.Emails, emails(&faults, "email", cell(c.Email)))
+	}
+	if err := faults.Err(); err != nil || len(edits) == 0 {
+		return err
+	}
+	return b.s.save(ctx, tx, edits...)
+}
+
+func merge(have, more []string) []string {
+	have = slices.Clone(have)
+	for _, value := range more {
+		if len(have) < maxContacts && !slices.Contains(have, value) {
+			have = append(have, value)
+		}
+	}
+	return have
+}

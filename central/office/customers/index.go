@@ -1,0 +1,227 @@
+package customers
+
+import (
+	"context"
+	"encoding/base64"
+	"log/slog"
+	"math/rand/v2"
+	"strings"
+	"time"
+
+	"meridian/central/observe"
+	"meridian/central/office/customers/normal"
+	"meridian/central/office/db"
+	"meridian/central/store"
+)
+
+// The first character of a term that is no word of a name.
+const (
+	tagMark  = "!"
+	hashMark = "#"
+)
+
+// Account numbers are firstNumber + slots × a slot's counter + the slot, followed by a check digit.
+const (
+	firstNumber = 10_000
+	slots       = 8
+)
+
+const (
+	catchUpEvery = time.Second
+	catchUpBatch = 500
+)
+
+// term is a row of the search index.
+type term struct{ Word, Other, Customer string }
+
+func appendNameTerms(terms []term, customer, name string) []term {
+	for _, pair := range normal.Pairs(normal.Words(name)) {
+		terms = append(terms, term{pair[0], pair[1], customer})
+	}
+	return terms
+}
+
+// appendTerms adds the terms of a record's tags and personal data.
+func (s *Service) appendTerms(terms []term, r *Record) ([]term, error) {
+	for _, tag := range r.Tags {
+		terms = append(terms, term{Word: tagMark + tag, Customer: r.ID})
+	}
+	h := hasher{s: s}
+	for _, phone := range r.Phones {
+		word, other := h.phone(strings.TrimPrefix(phone, "+"))
+		terms = append(terms, term{word, other, r.ID})
+	}
+	for _, email := range r.Emails {
+		terms = append(terms, term{Word: h.email(email), Customer: r.ID})
+	}
+	if r.Document != nil {
+		terms = append(terms, term{Word: h.code(r.Document.Number), Customer: r.ID})
+	}
+	if r.TaxNumber != "" {
+		terms = append(terms, term{Word: h.code(r.TaxNumber), Customer: r.ID})
+	}
+	return terms, h.err
+}
+
+// hasher makes the keyed hashes by which sealed values are found, and keeps the first error.
+type hasher struct {
+	s   *Service
+	err error
+}
+
+func (h *hasher) sum(kind, value string, size int) string {
+	sum, err := h.s.env.DataKey.Sum("customer search", []byte(kind), []byte(value))
+	if err != nil {
+		h.err = err
+		return ""
+	}
+	return base64.RawStdEncoding.EncodeToString(sum[:size])
+}
+
+func (h *hasher) word(kind, value string) string { return hashMark + h.sum(kind, value, 12) }
+func (h *hasher) email(email string) string      { return h.word("email", strings.ToLower(email)) }
+func (h *hasher) code(code string) string        { return h.word("code", normal.Code(code)) }
+
+// phone hashes the last four digits as the word, and each longer tail as the next part of other.
+// One row then serves every length: the hashes of a shorter tail are a prefix.
+func (h *hasher) phone(digits string) (word, other string) {
+	for n := normal.MinTail + 1; n <= min(len(digits), normal.MaxTail); n++ {
+		other += h.sum("phone", digits[len(digits)-n:], 3)
+	}
+	return h.word("phone", digits[len(digits)-normal.MinTail:]), other
+}
+
+func termColumns(terms []term) []any {
+	return []any{
+		db.Column(terms, func(t term) string { return t.Word }), db.Column(terms, func(t term) string { return t.Other }),
+		db.Column(terms, func(t term) string { return t.Customer }),
+	}
+}
+
+func replaceTerms(ctx context.Context, tx store.Tx, old, fresh []term) error {
+	for _, t := range old {
+		_, err := db.Exec(ctx, tx, "delete a search term", `DELETE FROM customer_terms WHERE word = $1 AND other = $2 AND customer = $3`, t.Word, t.Other, t.Customer)
+		if err != nil {
+			return err
+		}
+	}
+	if len(fresh) == 0 {
+		return nil
+	}
+	_, err := db.Exec(ctx, tx, "insert search terms", `
+		INSERT INTO customer_terms (word, other, customer)
+		SELECT word, other, customer FROM unnest($1::TEXT[], $2::TEXT[], $3::TEXT[]) AS t (word, other, customer)
+		ON CONFLICT (word, other, customer) DO NOTHING`, termColumns(fresh)...)
+	return err
+}
+
+// observe indexes and numbers what the core has just written. The import has done both already.
+func (s *Service) observe(ctx context.Context, tx store.Tx, changes []observe.Change) error {
+	var customers, accounts, subscribed []string
+	for i := range changes {
+		switch c := &changes[i]; {
+		case c.Imported:
+		case c.Kind == observe.CustomerCreated, c.Kind == observe.CustomerChanged:
+			customers = append(customers, c.Customer)
+		case c.Kind == observe.AccountOpened:
+			accounts = append(accounts, c.Account)
+		case c.Kind == observe.SubscriptionCreated:
+			subscribed = append(subscribed, c.Account)
+		}
+	}
+	if err := s.refuseErased(ctx, tx, subscribed); err != nil {
+		return err
+	}
+	if err := indexNames(ctx, tx, customers); err != nil {
+		return err
+	}
+	return numberAccounts(ctx, tx, accounts)
+}
+
+// indexNames rebuilds the name terms of those customers whose name has changed.
+func indexNames(ctx context.Context, tx store.Tx, ids []string) error {
+	if len(ids) == 0 {
+		return nil
+	}
+	// The comparison of names is left to Go. In SQL it would lock the whole index of unindexed customers.
+	rows, err := db.Rows[struct{ ID, Name, IndexedName string }](ctx, tx, "read names",
+		`SELECT id, name, indexed_name FROM customers WHERE id = ANY($1::TEXT[])`, ids)
+	if err != nil {
+		return err
+	}
+	var old, fresh []term
+	for _, r := range rows {
+		if r.Name != r.IndexedName {
+			old, fresh = appendNameTerms(old, r.ID, r.IndexedName), appendNameTerms(fresh, r.ID, r.Name)
+		}
+	}
+	if err := replaceTerms(ctx, tx, old, fresh); err != nil {
+		return err
+	}
+	_, err = db.Exec(ctx, tx, "mark names as indexed", `UPDATE customers SET indexed_name = name WHERE id = ANY($1::TEXT[])`, ids)
+	return err
+}
+
+// newNumbers takes n unused account numbers.
+func newNumbers(ctx context.Context, tx store.Tx, n int) ([]int64, error) {
+	slot := rand.Int64N(slots) //nolint:gosec // it only spreads the load
+	used, err := db.Value[int64](ctx, tx, "take account numbers", `
+		INSERT INTO account_number_slots (slot, used) VALUES ($1, $2)
+		ON CONFLICT (slot) DO UPDATE SET used = account_number_slots.used + excluded.used RETURNING used`, slot, n)
+	numbers := make([]int64, n)
+	for i := range numbers {
+		numbers[i] = normal.WithCheckDigit(firstNumber + slots*(used-int64(n-i)) + slot)
+	}
+	return numbers, err
+}
+
+// numberAccounts gives a number to those of the accounts that have none.
+func numberAccounts(ctx context.Context, tx store.Tx, ids []string) error {
+	if len(ids) == 0 {
+		return nil
+	}
+	numbers, err := newNumbers(ctx, tx, len(ids))
+	if err != nil {
+		return err
+	}
+	_, err = db.Exec(ctx, tx, "number accounts", `
+		UPDATE accounts SET number = coalesce(accounts.number, t.number) FROM unnest($1::TEXT[], $2::INT8[]) AS t (id, number) WHERE accounts.id = t.id`, ids, numbers)
+	return err
+}
+
+// catchUp indexes the customers and numbers the accounts that earlier releases have written,
+// before the upgrade or beside this server.
+func (s *Service) catchUp(ctx context.Context) {
+	tick := time.NewTicker(catchUpEvery)
+	defer tick.Stop()
+	for failing := false; ; {
+		err := s.drain(ctx, `SELECT id FROM accounts WHERE number IS NULL LIMIT $1`, numberAccounts)
+		if err == nil {
+			err = s.drain(ctx, `SELECT id FROM customers WHERE name <> indexed_name ORDER BY id LIMIT $1`, indexNames)
+		}
+		if err != nil && !failing && ctx.Err() == nil {
+			s.env.Log.Warn("cannot index customers; retrying every second", slog.Any("error", err))
+		}
+		failing = err != nil
+		select {
+		case <-ctx.Done():
+			return
+		case <-tick.C:
+		}
+	}
+}
+
+// drain looks for work in a read-only transaction, which conflicts with no writer.
+func (s *Service) drain(ctx context.Context, pending string, work func(context.Context, store.Tx, []string) error) error {
+	for {
+		ids, err := store.Read(ctx, s.env.DB, "customers.pending", func(ctx context.Context, tx store.Tx) ([]string, error) {
+			return db.Values[string](ctx, tx, "find unindexed rows", pending, catchUpBatch)
+		})
+		if err != nil || len(ids) == 0 {
+			return err
+		}
+		if err := s.env.DB.Do(ctx, "customers.catch_up", func(ctx context.Context, tx store.Tx) error { return work(ctx, tx, ids) }); err != nil {
+			return err
+		}
+	}
+}

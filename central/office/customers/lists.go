@@ -1,0 +1,310 @@
+package customers
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	"meridian/central/access"
+	"meridian/central/api"
+	"meridian/central/cockroach"
+	"meridian/central/office/db"
+	"meridian/central/store"
+)
+
+const (
+	tag = "Customers"
+	// maxQuery bounds the text of a search, in bytes.
+	maxQuery = 200
+	// listedAccounts is how many of a customer's accounts a list shows.
+	listedAccounts = 5
+)
+
+func (s *Service) listRoutes() {
+	op := func(path, id, summary string) api.Op {
+		return api.Op{Path: path, ID: id, Summary: summary, Tag: tag, Permission: access.CustomersRead, Scope: api.Filtered}
+	}
+	api.ReplaceGet(s.env.API, op("/v1/customers", "list-customers", "List or search customers"), s.listCustomers)
+	api.ReplaceGet(s.env.API, op("/v1/accounts", "list-accounts", "List accounts"), s.listAccounts)
+	api.ReplaceGet(s.env.API, op("/v1/subscriptions", "list-subscriptions", "List subscriptions"), s.listSubscriptions)
+	api.Get(s.env.API, op("/v1/orders", "list-orders", "List orders"), s.listOrders)
+	payments := op("/v1/payments", "list-payments", "List payments")
+	payments.Permission = access.MoneyRead
+	api.Get(s.env.API, payments, s.listPayments)
+}
+
+// source is where a list's rows come from.
+type source[T any] struct {
+	name, id, from string
+	read           func(context.Context, store.Tx, *query) ([]T, error)
+	idOf           func(*T) string
+}
+
+// list selects a page's ids and then reads only those rows, so that columns such as the balance are
+// not computed for rows that are sorted out.
+func (src source[T]) list(ctx context.Context, s *Service, c *api.Call, q *query, o order, l *Listing) (api.List[T], error) {
+	return store.Read(ctx, s.env.DB, "customers.list_"+src.name, func(ctx context.Context, tx store.Tx) (api.List[T], error) {
+		ids, err := q.page(ctx, tx, src.id, src.from, o, l)
+		if err != nil {
+			return api.List[T]{}, err
+		}
+		rows, err := src.read(ctx, tx, among(c.User, src.id, ids.Items))
+		return api.List[T]{Items: inOrder(ids.Items, rows, src.idOf), Next: ids.Next}, err
+	})
+}
+
+// Summary is a customer in a list.
+type Summary struct {
+	Record
+	Accounts     []Account `doc:"The first five accounts." json:"accounts" nullable:"false"`
+	AccountCount int       `json:"account_count"`
+	Regions      []string  `json:"regions"  nullable:"false"`
+	Statuses     []string  `doc:"The statuses that the customer's subscriptions have." json:"statuses" nullable:"false"`
+	MatchedBy    string    `doc:"What q has found." enum:"name,phone,email,document,login,account,id,ip,mac" json:"matched_by,omitempty"`
+}
+
+// Page is a page of the list of customers.
+type Page struct {
+	api.List[Summary]
+	Incomplete bool `doc:"The search stopped at its limit, and more customers may match. Add a word." json:"incomplete,omitempty"`
+}
+
+type customerFilter struct {
+	Listing
+	ServiceFilter
+	BalanceFilter
+	Q       string `doc:"A name, phone number, e-mail address, document number, login, account number, IP address or MAC address." query:"q"`
+	Search  string `doc:"Text that the name contains. It reads all names; prefer q." query:"search"`
+	Kind    string `enum:"individual,company" query:"kind"`
+	Segment string `query:"segment"`
+	Tag     string `query:"tag"`
+	Sort    string `doc:"The default is id, and with q the best match first." enum:"id,-id,name,-name,created,-created" query:"sort"`
+}
+
+func (f *customerFilter) query(user access.Principal) *query {
+	q := &query{user: user}
+	for _, text := range [...][2]string{{"q", f.Q}, {"search", f.Search}} {
+		q.faults.Need(len(text[1]) <= maxQuery, text[0], "", "the search text is too long", "use at most 200 bytes")
+	}
+	if f.Search != "" {
+		q.needs(access.PersonalRead, "search")
+		q.and("c.name ~ " + q.arg(cockroach.AnyCase(f.Search)) + "::TEXT")
+	}
+	if strings.HasSuffix(f.Sort, "name") {
+		q.needs(access.PersonalRead, "sort")
+	}
+	q.equal("c.kind", f.Kind)
+	q.equal("c.segment", f.Segment)
+	q.tagged(f.Tag)
+	f.Listing.apply(q, "c.created_at")
+	q.exists(ofCustomer, func() { f.ServiceFilter.apply(q) })
+	q.exists(` FROM accounts AS a WHERE a.customer = c.id`, func() {
+		if f.BalanceFilter.apply(q); len(q.where) > 0 {
+			q.visibleAccount()
+		}
+	})
+	q.visibleCustomer()
+	return q
+}
+
+func (f *customerFilter) order() order {
+	return orderBy(cmp.Or(f.Sort, "id"), map[string]order{
+		"id": {key: "c.id"}, "name": {key: "c.name", id: "c.id"}, "created": {key: "c.created_at", id: "c.id", numeric: true},
+	})
+}
+
+func (s *Service) listCustomers(ctx context.Context, c *api.Call, in customerFilter) (Page, error) {
+	return store.Read(ctx, s.env.DB, "customers.list", func(ctx context.Context, tx store.Tx) (out Page, err error) {
+		var ids api.List[string]
+		found := &search{s: s, tx: tx, user: c.User, filter: &in}
+		if strings.TrimSpace(in.Q) == "" {
+			ids, err = in.query(c.User).page(ctx, tx, "c.id", "customers AS c", in.order(), &in.Listing)
+		} else {
+			ids, err = found.page(ctx)
+		}
+		if err != nil {
+			return out, err
+		}
+		out.Next, out.Incomplete = ids.Next, found.incomplete
+		out.Items, err = s.summaries(ctx, tx, c.User, ids.Items, found.matchedBy)
+		return out, err
+	})
+}
+
+func (s *Service) summaries(ctx context.Context, tx store.Tx, user access.Principal, ids []string, matchedBy map[string]string) ([]Summary, error) {
+	out := make([]Summary, len(ids))
+	if len(ids) == 0 {
+		return out, nil
+	}
+	profiles, err := s.profiles(ctx, tx, ids)
+	if err != nil {
+		return nil, err
+	}
+	byID := make(map[string]*Summary, len(ids))
+	for i, id := range ids {
+		out[i] = Summary{Record: profiles[id].view(), MatchedBy: matchedBy[id], Accounts: []Account{}, Regions: []string{}, Statuses: []string{}}
+		byID[id] = &out[i]
+	}
+	accounts, err := readAccounts(ctx, tx, among(user, "a.customer", ids))
+	if err != nil {
+		return nil, err
+	}
+	for _, a := range accounts {
+		owner := byID[a.Customer]
+		if owner.AccountCount++; owner.AccountCount <= listedAccounts {
+			owner.Accounts = append(owner.Accounts, a)
+		}
+	}
+	q := among(user, "a.customer", ids)
+	q.inRegions("s.home")
+	services, err := db.Rows[struct{ Customer, Home, Status string }](ctx, tx, "read statuses", `
+		SELECT DISTINCT a.customer, s.home, `+statusSQL+` AS status
+		FROM accounts AS a JOIN subscriptions AS s ON s.account = a.id WHERE `+q.conditions(), q.args...)
+	for _, row := range services {
+		owner := byID[row.Customer]
+		owner.Regions, owner.Statuses = addSorted(owner.Regions, row.Home), addSorted(owner.Statuses, row.Status)
+	}
+	return out, err
+}
+
+func addSorted(set []string, value string) []string {
+	if i, found := slices.BinarySearch(set, value); !found {
+		return slices.Insert(set, i, value)
+	}
+	return set
+}
+
+type accountFilter struct {
+	Listing
+	ServiceFilter
+	BalanceFilter
+	Customer string `query:"customer"`
+	Currency string `query:"currency"`
+	Tag      string `doc:"A tag of the customer." query:"tag"`
+	Balances string `doc:"false leaves the balances out." query:"balances"`
+	Sort     string `default:"id" enum:"id,-id,number,-number,balance,-balance,created,-created" query:"sort"`
+}
+
+func (s *Service) listAccounts(ctx context.Context, c *api.Call, in accountFilter) (api.List[Account], error) {
+	q := &query{user: c.User}
+	q.equal("a.customer", in.Customer)
+	q.equal("a.currency", in.Currency)
+	q.tagged(in.Tag)
+	in.Listing.apply(q, "a.created_at")
+	q.exists(ofAccount, func() { in.ServiceFilter.apply(q) })
+	in.BalanceFilter.apply(q)
+	q.visibleAccount()
+	switch strings.TrimPrefix(in.Sort, "-") {
+	case "balance":
+		q.needs(access.MoneyRead, "sort")
+	case "number":
+		q.and("a.number IS NOT NULL")
+	}
+	o := orderBy(in.Sort, map[string]order{
+		"id": {key: "a.id"}, "number": {key: "a.number", numeric: true},
+		"balance": {key: balanceSQL, id: "a.id", numeric: true}, "created": {key: "a.created_at", id: "a.id", numeric: true},
+	})
+	out, err := source[Account]{"accounts", "a.id", accountsFrom, readAccounts, func(a *Account) string { return a.ID }}.list(ctx, s, c, q, o, &in.Listing)
+	if in.Balances == "false" {
+		for i := range out.Items {
+			out.Items[i].Balance = ""
+		}
+	}
+	return out, err
+}
+
+type subscriptionFilter struct {
+	Listing
+	ServiceFilter
+	BalanceFilter
+	Login    string `query:"login"`
+	Account  string `query:"account"`
+	Customer string `query:"customer"`
+	Tag      string `doc:"A tag of the customer." query:"tag"`
+	Sort     string `doc:"The default is login, and id for a user without personal:read." enum:"login,-login,id,-id,created,-created" query:"sort"`
+}
+
+func (s *Service) listSubscriptions(ctx context.Context, c *api.Call, in subscriptionFilter) (api.List[Subscription], error) {
+	q := &query{user: c.User}
+	if in.Login != "" || strings.HasSuffix(in.Sort, "login") {
+		q.needs(access.PersonalRead, "login")
+	}
+	if in.Sort == "" && c.User.Can(access.PersonalRead) {
+		in.Sort = "login"
+	}
+	q.equal("s.login", in.Login)
+	q.equal("s.account", in.Account)
+	q.equal("a.customer", in.Customer)
+	q.tagged(in.Tag)
+	in.Listing.apply(q, "s.created_at")
+	in.ServiceFilter.apply(q)
+	in.BalanceFilter.apply(q)
+	q.inRegions("s.home")
+	o := orderBy(cmp.Or(in.Sort, "id"), map[string]order{"id": {key: "s.id"}, "login": {key: "s.login"}, "created": {key: "s.created_at", id: "s.id", numeric: true}})
+	return source[Subscription]{"subscriptions", "s.id", subscriptionsFrom, readSubscriptions, func(s *Subscription) string { return s.ID }}.list(ctx, s, c, q, o, &in.Listing)
+}
+
+type paymentFilter struct {
+	Listing
+	Account   string `query:"account"`
+	Customer  string `query:"customer"`
+	Region    string `doc:"The home region of the account." query:"region"`
+	Method    string `query:"method"`
+	Reference string `query:"reference"`
+	Tag       string `doc:"A tag of the customer." query:"tag"`
+	MinAmount string `query:"min_amount"`
+	MaxAmount string `query:"max_amount"`
+	Sort      string `default:"-at" enum:"at,-at,amount,-amount" query:"sort"`
+}
+
+// customerPayments leaves out the internal payment that repays an offline loan when an account moves.
+const customerPayments = "p.lent = 0"
+
+func (s *Service) listPayments(ctx context.Context, c *api.Call, in paymentFilter) (api.List[Payment], error) {
+	q := &query{user: c.User}
+	if in.Reference != "" {
+		q.needs(access.PersonalRead, "reference")
+	}
+	q.and(customerPayments)
+	q.equal("p.account", in.Account)
+	q.equal("a.customer", in.Customer)
+	q.equal("p.method", in.Method)
+	q.equal("p.reference", in.Reference)
+	q.tagged(in.Tag)
+	q.amount("p.amount >= ", "min_amount", in.MinAmount)
+	q.amount("p.amount <= ", "max_amount", in.MaxAmount)
+	in.apply(q, "p.at_us")
+	q.exists(ofAccount, func() { (&ServiceFilter{Region: in.Region}).apply(q) })
+	q.visibleAccount()
+	o := orderBy(in.Sort, map[string]order{"at": {key: "p.at_us", id: "p.id", numeric: true}, "amount": {key: "p.amount", id: "p.id", numeric: true}})
+	return source[Payment]{"payments", "p.id", paymentsFrom, readPayments, func(p *Payment) string { return p.ID }}.list(ctx, s, c, q, o, &in.Listing)
+}
+
+type orderFilter struct {
+	Listing
+	Subscription string `query:"subscription"`
+	Account      string `query:"account"`
+	Customer     string `query:"customer"`
+	Region       string `query:"region"`
+	Action       string `doc:"Such as bar, unbar, change_offering, terminate or debit." query:"action"`
+	Status       string `enum:"open,executed,refused" query:"status"`
+	Sort         string `default:"-placed" enum:"placed,-placed" query:"sort"`
+}
+
+func (s *Service) listOrders(ctx context.Context, c *api.Call, in orderFilter) (api.List[Order], error) {
+	q := &query{user: c.User}
+	if in.Subscription != "" { // orders are indexed by account
+		id := q.arg(in.Subscription)
+		q.and("o.subscription = " + id + " AND o.account = (SELECT s.account FROM subscriptions AS s WHERE s.id = " + id + ")")
+	}
+	q.equal("o.account", in.Account)
+	q.equal("a.customer", in.Customer)
+	q.equal("o.region", in.Region)
+	q.equal("o.action", in.Action)
+	q.equal("o.status", in.Status)
+	in.apply(q, "o.placed_at")
+	q.inRegions("o.region")
+	o := orderBy(in.Sort, map[string]order{"placed": {key: "o.placed_at", id: "o.id", numeric: true}})
+	return source[Order]{"orders", "o.id", ordersFrom, readOrders, func(o *Order) string { return o.ID }}.list(ctx, s, c, q, o, &in.Listing)
+}

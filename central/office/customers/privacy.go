@@ -1,0 +1,265 @@
+package customers
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"time"
+
+	"meridian/central/access"
+	"meridian/central/accounts"
+	"meridian/central/api"
+	"meridian/central/fault"
+	"meridian/central/office/db"
+	"meridian/central/office/events"
+	"meridian/central/office/feature"
+	"meridian/central/store"
+)
+
+// Holder is another feature that keeps data about customers. Either function may be nil.
+type Holder struct {
+	Name string // its key in Export.Other
+	// Export returns the data for JSON.
+	Export func(ctx context.Context, tx store.Tx, customer string) (any, error)
+	// Erase removes the data, in the transaction of the erasure.
+	Erase func(ctx context.Context, tx store.Tx, customer string) error
+}
+
+// Hold makes a feature part of exports and erasures. Call it while the features register.
+func (s *Service) Hold(h Holder) { s.holders = append(s.holders, h) }
+
+// The first two are GET routes, because the response of a write is stored.
+func (s *Service) privacyRoutes() {
+	reveal := customerOp("/personal", "reveal-customer", "Reveal a customer's personal data", access.CustomersReveal)
+	export := customerOp("/export", "export-customer", "Export all data about a customer", access.CustomersReveal)
+	reveal.Description = "Each call is audited and counts against the user's hourly limit."
+	export.Description = reveal.Description
+	api.Get(s.env.API, reveal, s.reveal)
+	api.Get(s.env.API, export, s.export)
+	api.Post(s.env.API, customerOp("/erase", "erase-customer", "Erase a customer's personal data", access.CustomersErase), s.erase)
+}
+
+// disclose counts and audits a customer whose data is about to be handed over by the route under path.
+func (s *Service) disclose(ctx context.Context, c *api.Call, customer, path string, what any) error {
+	after, err := json.Marshal(what)
+	if err != nil {
+		return err
+	}
+	return s.env.DB.Do(ctx, "customers.disclose", func(ctx context.Context, tx store.Tx) error {
+		if err := s.env.Disclose(ctx, tx, c.User, c.From, feature.Reveal, 1); err != nil {
+			return err
+		}
+		return s.env.Core.Access.Record(ctx, tx, access.Audit{
+			Operator: c.User.Login, From: c.From, Action: "GET /v1/customers/" + customer + path, Object: "customer/" + customer, Before: []byte("null"), After: after,
+		})
+	})
+}
+
+// opened reads a customer whose personal fields are needed.
+func (s *Service) opened(ctx context.Context, tx store.Tx, id string) (*profile, error) {
+	p, err := s.profile(ctx, tx, "id", id)
+	if err == nil && p.Locked {
+		return nil, s.env.DataKey.Err()
+	}
+	return p, err
+}
+
+func (s *Service) reveal(ctx context.Context, c *api.Call, in customerRef) (Personal, error) {
+	p, err := store.Read(ctx, s.env.DB, "customers.reveal", func(ctx context.Context, tx store.Tx) (*profile, error) { return s.opened(ctx, tx, in.ID) })
+	if err != nil {
+		return Personal{}, err
+	}
+	if p.Empty() {
+		return p.Personal, nil
+	}
+	what := map[string]any{"revealed": changedFields(&Record{}, &Record{Personal: p.Personal})}
+	return p.Personal, s.disclose(ctx, c, p.ID, "/personal", what)
+}
+
+// Export is all data about one customer, unmasked.
+type Export struct {
+	ExportedAt time.Time      `json:"exported_at"`
+	Customer   Customer       `json:"customer"`
+	Payments   []Payment      `json:"payments" needs:"money:read" nullable:"false"`
+	Orders     []Order        `json:"orders"   nullable:"false"`
+	Other      map[string]any `doc:"The data of other features, such as sessions and history." json:"other" needs:"personal:read,money:read,sessions:read"`
+}
+
+func (s *Service) export(ctx context.Context, c *api.Call, in customerRef) (Export, error) {
+	out, err := store.Read(ctx, s.env.DB, "customers.export", func(ctx context.Context, tx store.Tx) (Export, error) { return s.gather(ctx, tx, c.User, in.ID) })
+	if err != nil {
+		return out, err
+	}
+	return out, s.disclose(ctx, c, in.ID, "/export", map[string]any{"exported": 1})
+}
+
+func (s *Service) gather(ctx context.Context, tx store.Tx, user access.Principal, id string) (out Export, err error) {
+	p, err := s.opened(ctx, tx, id)
+	if err != nil {
+		return out, err
+	}
+	var everywhere access.Principal
+	out = Export{ExportedAt: s.env.Now().UTC(), Other: map[string]any{}}
+	if out.Customer, err = withServices(ctx, tx, everywhere, &p.Record); err != nil {
+		return out, err
+	}
+	if err := needAllRegions(user, out.Customer.Subscriptions); err != nil {
+		return out, err
+	}
+	paid := among(everywhere, "a.customer", []string{id})
+	paid.and(customerPayments)
+	if out.Payments, err = readPayments(ctx, tx, paid); err != nil {
+		return out, err
+	}
+	if out.Orders, err = readOrders(ctx, tx, among(everywhere, "a.customer", []string{id})); err != nil {
+		return out, err
+	}
+	for _, h := range s.holders {
+		if h.Export == nil {
+			continue
+		}
+		if out.Other[h.Name], err = h.Export(ctx, tx, id); err != nil {
+			return out, fmt.Errorf("export %s: %w", h.Name, err)
+		}
+	}
+	return out, nil
+}
+
+// needAllRegions refuses to export or erase a customer of whom the user sees only a part.
+func needAllRegions(user access.Principal, subscriptions []Subscription) error {
+	for i := range subscriptions {
+		if !user.InRegion(subscriptions[i].Home) {
+			return fault.New(fault.Forbidden, "id", "", "the customer also has services outside your regions", "ask a colleague who works in all of the customer's regions")
+		}
+	}
+	return nil
+}
+
+func errErased(field, id string) error {
+	return fault.New(fault.Conflict, field, id, "the customer's personal data has been erased", "create a new customer")
+}
+
+func (s *Service) erase(ctx context.Context, tx store.Tx, c *api.Call, in customerRef) (Record, error) {
+	p, err := s.opened(ctx, tx, in.ID)
+	if err != nil {
+		return Record{}, err
+	}
+	if c.Object = "customer/" + p.ID; p.ErasedAt != nil {
+		return p.Record, nil
+	}
+	if err := mayErase(ctx, tx, c.User, p.ID); err != nil {
+		return Record{}, err
+	}
+	if _, _, err := s.env.Core.Accounts.ChangeCustomerTx(ctx, tx, accounts.CustomerChange{Customer: p.ID, Name: new(ErasedName)}); err != nil {
+		return Record{}, err
+	}
+	e := editOf(p)
+	p.Name, p.Personal, p.wrappedKey, p.Details = ErasedName, Personal{}, nil, Details{Unit: p.Unit, ErasedAt: new(s.env.Now().UTC())}
+	if err := s.save(ctx, tx, e); err != nil {
+		return Record{}, err
+	}
+	if err := s.forgetBirthday(ctx, tx, p.ID); err != nil {
+		return Record{}, err
+	}
+	if err := scrubResponses(ctx, tx, &p.Record); err != nil {
+		return Record{}, err
+	}
+	for _, h := range s.holders {
+		if h.Erase == nil {
+			continue
+		}
+		if err := h.Erase(ctx, tx, p.ID); err != nil {
+			return Record{}, fmt.Errorf("erase %s: %w", h.Name, err)
+		}
+	}
+	return p.Record, s.env.Events.Emit(ctx, tx, events.Event{Kind: Erased, Customer: p.ID})
+}
+
+func mayErase(ctx context.Context, tx store.Tx, user access.Principal, id string) error {
+	subscriptions, err := readSubscriptions(ctx, tx, among(access.Principal{}, "a.customer", []string{id}))
+	if err != nil {
+		return err
+	}
+	if err := needAllRegions(user, subscriptions); err != nil {
+		return err
+	}
+	for i := range subscriptions {
+		if !subscriptions[i].Terminated {
+			return fault.New(fault.Conflict, "id", id, "the customer still has a service", "terminate all their services, wait until the region confirms it, and erase again")
+		}
+	}
+	units, _, err := subtree(ctx, tx, id)
+	if err != nil {
+		return err
+	}
+	names, err := db.Values[string](ctx, tx, "read units", `SELECT name FROM customers WHERE id = ANY($1::TEXT[]) AND name <> $2`, units[1:], ErasedName)
+	if err == nil && len(names) > 0 {
+		return fault.New(fault.Conflict, "id", id, "the customer has branches or departments", "erase or move them first")
+	}
+	return err
+}
+
+// forgetBirthday keeps each subscription's version, because its region has ended it and needs no update.
+func (s *Service) forgetBirthday(ctx context.Context, tx store.Tx, customer string) error {
+	core := s.env.DB.Accounts(tx)
+	owned, err := core.AccountsOf(ctx, []string{customer})
+	if err != nil {
+		return err
+	}
+	subscriptions, err := core.SubscriptionsOfAll(ctx, db.Column(owned, func(a accounts.Account) string { return a.ID }))
+	for _, sub := range subscriptions {
+		if err == nil && sub.Birthday != "" {
+			sub.Birthday = ""
+			err = core.SaveBirthday(ctx, sub)
+		}
+	}
+	return err
+}
+
+// scrubResponses replaces the stored responses that describe a customer with the erased record.
+// They stay plain JSON until then, so that a server of an earlier release can replay them.
+func scrubResponses(ctx context.Context, tx store.Tx, erased *Record) error {
+	stored, err := db.Rows[struct {
+		Operator, Key string
+		Body          []byte
+	}](ctx, tx, "read stored responses", `
+		SELECT i.operator, i.key, i.body FROM customer_responses AS r JOIN idempotency AS i ON i.operator = r.operator AND i.key = r.key
+		WHERE r.customer = $1`, erased.ID)
+	if err != nil {
+		return err
+	}
+	for _, r := range stored {
+		var old Created
+		if json.Unmarshal(r.Body, &old) != nil || old.ID != erased.ID || old.Kind != erased.Kind {
+			continue // the key has expired and was used again
+		}
+		body, err := json.Marshal(Created{Record: *erased, Account: old.Account})
+		if err != nil {
+			return err
+		}
+		_, err = db.Exec(ctx, tx, "scrub a stored response", `UPDATE idempotency SET body = $3 WHERE operator = $1 AND key = $2`, r.Operator, r.Key, append(body, '\n'))
+		if err != nil {
+			return err
+		}
+	}
+	_, err = db.Exec(ctx, tx, "forget stored responses", `DELETE FROM customer_responses WHERE customer = $1`, erased.ID)
+	return err
+}
+
+// refuseErased refuses new subscriptions on the accounts of erased customers.
+func (s *Service) refuseErased(ctx context.Context, tx store.Tx, accountIDs []string) error {
+	if len(accountIDs) == 0 {
+		return nil
+	}
+	owners, err := db.Values[string](ctx, tx, "read owners", `SELECT customer FROM accounts WHERE id = ANY($1::TEXT[])`, accountIDs)
+	if err != nil {
+		return err
+	}
+	profiles, err := s.profiles(ctx, tx, owners)
+	for _, p := range profiles {
+		if p.ErasedAt != nil {
+			return errErased("account", "")
+		}
+	}
+	return err
+}

@@ -1,0 +1,95 @@
+package customers_test
+
+import (
+	"encoding/hex"
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+
+	"meridian/central"
+	"meridian/central/access"
+	"meridian/central/office/customers"
+	"meridian/central/office/officetest"
+)
+
+// traces lists the tables that contain a text, in a text or a binary column.
+func traces(t *testing.T, c *officetest.Centre, text string) (tables []string) {
+	t.Helper()
+	for _, table := range texts(t, c, `SELECT table_name::TEXT FROM information_schema.tables WHERE table_schema = 'public' ORDER BY 1`) {
+		rows := strings.Join(texts(t, c, `SELECT to_json(t)::TEXT FROM `+table+` AS t`), "\n")
+		if strings.Contains(strings.ToLower(rows), strings.ToLower(text)) || strings.Contains(rows, hex.EncodeToString([]byte(text))) {
+			tables = append(tables, table)
+		}
+	}
+	return tables
+}
+
+func TestErasureLeavesNoNameOrContact(t *testing.T) {
+	t.Parallel()
+	c := officetest.Start(t)
+	const create = `{"id":"c1","kind":"individual","name":"Zelda Quimby","phones":["+447700900123"],"emails":["zq@postbox.example"],
+		"addresses":[{"street":"1 Mill Lane","city":"Whitby"}],"document":{"number":"XK482913"}}`
+	first := c.Do(http.MethodPost, "/v1/customers", "create", create)
+	if again := c.Do(http.MethodPost, "/v1/customers", "create", create); again != first || !strings.Contains(again.Body, "Zelda Quimby") {
+		t.Fatalf("the replay is %v, and the response was %v", again, first)
+	}
+	c.Post("/v1/customers/change", `{"customer":"c1","name":"Zelda Yardley"}`, nil)
+	c.Post("/v1/accounts", `{"id":"a1","customer":"c1"}`, nil)
+	c.Post("/v1/subscriptions", `{"id":"s1","account":"a1","home":"north","login":"u1","password":"secret","offering":"home","birthday":"12-31"}`, nil)
+	c.Post("/v1/deposits", `{"account":"a1","amount":"5.00","method":"cash"}`, nil)
+
+	var export customers.Export
+	c.Get("/v1/customers/c1/export", &export)
+	if history, _ := export.Other["history"].([]any); export.Customer.Phones[0] != "+447700900123" || len(export.Payments) != 1 || len(history) < 4 {
+		t.Errorf("the export is %+v", export)
+	}
+	for _, sealed := range []string{"7700900123", "zq@postbox", "Mill Lane", "XK482913"} {
+		if tables := traces(t, c, sealed); tables != nil {
+			t.Errorf("%s is readable in %v", sealed, tables)
+		}
+	}
+	if tables := traces(t, c, "Yardley"); !slices.Equal(tables, []string{"customer_terms", "customers", "idempotency"}) {
+		t.Errorf("before the erasure, the name is in %v", tables)
+	}
+
+	if got := c.Refused(http.StatusConflict, http.MethodPost, "/v1/customers/c1/erase", nil); !strings.Contains(got.Remedy, "terminate") {
+		t.Errorf("%+v", got)
+	}
+	exec(t, c, `UPDATE subscriptions SET terminated = true`)
+	c.Post("/v1/customers/c1/erase", nil, nil)
+	c.Post("/v1/customers/c1/erase", nil, nil)
+
+	for _, text := range []string{"Zelda", "Quimby", "Yardley", "postbox", "Whitby"} {
+		if tables := traces(t, c, text); tables != nil {
+			t.Errorf("%s survives in %v", text, tables)
+		}
+	}
+	left := texts(t, c, `SELECT customer FROM customer_profiles WHERE wrapped_key IS NOT NULL OR personal IS NOT NULL UNION ALL SELECT word FROM customer_terms WHERE word LIKE '#%'`)
+	got := get(c.Client, "c1")
+	if len(left) > 0 || got.Name != customers.ErasedName || got.ErasedAt == nil || got.Accounts[0].Balance != "5.00" || got.Subscriptions[0].Birthday != "" {
+		t.Errorf("left: %q; the customer is %+v", left, got)
+	}
+	if again := c.Do(http.MethodPost, "/v1/customers", "create", create); again.Status != http.StatusCreated || !strings.Contains(again.Body, customers.ErasedName) {
+		t.Errorf("the replay is %v", again)
+	}
+	c.Refused(http.StatusConflict, http.MethodPost, "/v1/customers/change", `{"customer":"c1","name":"Zelda"}`)
+	c.Refused(http.StatusConflict, http.MethodPost, "/v1/subscriptions", `{"account":"a1","home":"north","login":"u2","password":"secret","offering":"metered"}`)
+}
+
+func TestRevealIsAuditedAndLimited(t *testing.T) {
+	t.Parallel()
+	c := officetest.Start(t, func(cfg *central.Config) { cfg.Security.RevealsPerHour = 2 })
+	subscriber(c, "ann", "Ann Lee", "north", object{"phone": "+447700900123"})
+	c.User("cashier", access.Cashier).Refused(http.StatusForbidden, http.MethodGet, "/v1/customers/ann/personal", nil)
+	agent := c.User("omar", access.Agent)
+	agent.Get("/v1/customers/ann/personal", nil)
+	agent.Get("/v1/customers/ann/export", nil)
+	if got := agent.Do(http.MethodGet, "/v1/customers/ann/personal", "", nil); got.Status != http.StatusTooManyRequests || strings.Contains(got.Body, "7700") {
+		t.Errorf("the third reveal: %v", got)
+	}
+	rows := texts(t, c, `SELECT action FROM audit_log WHERE operator = 'omar' AND object = 'customer/ann' ORDER BY at_us`)
+	if !slices.Equal(rows, []string{"GET /v1/customers/ann/personal", "GET /v1/customers/ann/export"}) {
+		t.Errorf("the audit log has %q", rows)
+	}
+}

@@ -1,0 +1,171 @@
+package customers
+
+import (
+	"context"
+	"crypto/aes"
+	"crypto/cipher"
+	"crypto/rand"
+	"encoding/json"
+	"fmt"
+	"time"
+
+	"meridian/central/fault"
+	"meridian/central/office/db"
+	"meridian/central/store"
+)
+
+const (
+	keyPurpose = "customer key"
+	keySize    = 32
+)
+
+// profile is a customer as stored. Its Record is not masked.
+type profile struct {
+	Record
+	wrappedKey []byte // nil until the customer has personal data, and after erasure
+	sealed     []byte
+	stored     bool // it has a row in customer_profiles
+}
+
+// view is the record as staff see it.
+func (p *profile) view() Record {
+	r := p.Record
+	r.Personal = p.masked()
+	return r
+}
+
+// profiles reads those of the customers that exist, by id.
+func (s *Service) profiles(ctx context.Context, tx store.Tx, ids []string) (map[string]*profile, error) {
+	rows, err := db.Rows[struct {
+		ID, Kind, Name, Segment, Parent, Details string
+		CreatedAt                                int64
+		WrappedKey, Personal                     []byte
+	}](ctx, tx, "read customers", `
+		SELECT c.id, c.kind, c.name, c.segment, c.created_at, coalesce(p.parent, '') AS parent, coalesce(p.details, '') AS details, p.wrapped_key, p.personal
+		FROM customers AS c LEFT JOIN customer_profiles AS p ON p.customer = c.id WHERE c.id = ANY($1::TEXT[])`, ids)
+	if err != nil {
+		return nil, err
+	}
+	out := make(map[string]*profile, len(rows))
+	for _, r := range rows {
+		p := &profile{
+			Record:     Record{ID: r.ID, Kind: r.Kind, Name: r.Name, Segment: r.Segment, CreatedAt: time.UnixMicro(r.CreatedAt).UTC(), Parent: r.Parent},
+			wrappedKey: r.WrappedKey, sealed: r.Personal, stored: r.Details != "",
+		}
+		if err := s.decode(p, r.Details); err != nil {
+			return nil, fmt.Errorf("read the profile of customer %s: %w", p.ID, err)
+		}
+		out[p.ID] = p
+	}
+	return out, nil
+}
+
+func (s *Service) decode(p *profile, details string) error {
+	if !p.stored {
+		return nil
+	}
+	if err := json.Unmarshal([]byte(details), &p.Details); err != nil {
+		return err
+	}
+	// Without the key, staff can still serve the customer by name.
+	if p.Locked = p.sealed != nil && s.env.DataKey.Err() != nil; p.Locked || p.sealed == nil {
+		return nil
+	}
+	aead, err := s.cipherOf(p)
+	if err != nil {
+		return err
+	}
+	plain, err := aead.Open(nil, nil, p.sealed, []byte(p.ID))
+	if err != nil {
+		return err
+	}
+	return json.Unmarshal(plain, &p.Personal)
+}
+
+// profile reads one customer, or returns a fault that names field.
+func (s *Service) profile(ctx context.Context, tx store.Tx, field, id string) (*profile, error) {
+	found, err := s.profiles(ctx, tx, []string{id})
+	if err != nil {
+		return nil, err
+	}
+	if found[id] == nil {
+		return nil, fault.Missing(field, id, "the customer", "find the id in the list of customers")
+	}
+	return found[id], nil
+}
+
+// cipherOf returns the customer's cipher, and makes their key if they have none.
+func (s *Service) cipherOf(p *profile) (aead cipher.AEAD, err error) {
+	key := make([]byte, keySize)
+	if p.wrappedKey == nil {
+		rand.Read(key)
+		p.wrappedKey, err = s.env.DataKey.Seal(keyPurpose, p.ID, key)
+	} else {
+		key, err = s.env.DataKey.Open(keyPurpose, p.ID, p.wrappedKey)
+	}
+	if err != nil {
+		return nil, err
+	}
+	block, err := aes.NewCipher(key)
+	if err != nil {
+		return nil, err
+	}
+	return cipher.NewGCMWithRandomNonce(block)
+}
+
+func (s *Service) seal(p *profile) error {
+	if p.Locked {
+		return nil
+	}
+	if p.sealed = nil; p.Empty() {
+		return nil
+	}
+	aead, err := s.cipherOf(p)
+	if err != nil {
+		return err
+	}
+	plain, err := json.Marshal(p.Personal)
+	p.sealed = aead.Seal(nil, nil, plain, []byte(p.ID))
+	return err
+}
+
+// edit is a profile with its changes, and its record before them.
+type edit struct {
+	*profile
+	before Record
+}
+
+func editOf(p *profile) edit { return edit{profile: p, before: p.Record} }
+
+// save stores profiles and brings their search terms up to date. Names are the core's to store.
+func (s *Service) save(ctx context.Context, tx store.Tx, edits ...edit) error {
+	var old, fresh []term
+	details := make([]string, len(edits))
+	for i, e := range edits {
+		if err := s.seal(e.profile); err != nil {
+			return err
+		}
+		text, err := json.Marshal(e.Details)
+		if err != nil {
+			return err
+		}
+		details[i] = string(text)
+		if old, err = s.appendTerms(old, &e.before); err != nil {
+			return err
+		}
+		if fresh, err = s.appendTerms(fresh, &e.Record); err != nil {
+			return err
+		}
+	}
+	_, err := db.Exec(ctx, tx, "save profiles", `
+		INSERT INTO customer_profiles (customer, parent, details, wrapped_key, personal)
+		SELECT customer, parent, details, wrapped_key, personal
+		FROM unnest($1::TEXT[], $2::TEXT[], $3::TEXT[], $4::BYTEA[], $5::BYTEA[]) AS t (customer, parent, details, wrapped_key, personal)
+		ON CONFLICT (customer) DO UPDATE SET parent = excluded.parent, details = excluded.details, wrapped_key = excluded.wrapped_key, personal = excluded.personal`,
+		db.Column(edits, func(e edit) string { return e.ID }), db.Column(edits, func(e edit) string { return e.Parent }), details,
+		db.Column(edits, func(e edit) []byte { return e.wrappedKey }), db.Column(edits, func(e edit) []byte { return e.sealed }))
+	if err != nil {
+		return err
+	}
+	return replaceTerms(ctx, tx, old, fresh)
+}

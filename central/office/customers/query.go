@@ -1,0 +1,251 @@
+package customers
+
+import (
+	"context"
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"meridian/central/access"
+	"meridian/central/api"
+	"meridian/central/fault"
+	"meridian/central/office/db"
+	"meridian/central/store"
+	"meridian/internal/journal"
+	"meridian/internal/money"
+)
+
+// In these expressions c is a customer, a an account and s a subscription.
+const (
+	// balanceSQL reads the general ledger. It equals the statement's closing balance less its debt,
+	// and costs two index lookups however long the account's history is.
+	balanceSQL = `(0 - coalesce((SELECT sum(b.amount) FROM ledger_balances AS b WHERE b.account = '` + journal.CustomerPrepaid + `' || a.id AND b.unit = a.currency), 0)
+		- coalesce((SELECT sum(b.amount) FROM ledger_balances AS b WHERE b.account = '` + journal.Receivable + `' || a.id AND b.unit = a.currency), 0))::INT8`
+	statusSQL = `CASE WHEN s.terminated THEN 'terminated' WHEN s.barred THEN 'barred'
+		WHEN (SELECT u.unpaid FROM subscription_status AS u WHERE u.subscription = s.id) THEN 'unpaid' ELSE 'active' END`
+
+	ofAccount  = ` FROM subscriptions AS s WHERE s.account = a.id`
+	ofCustomer = ` FROM accounts AS a JOIN subscriptions AS s ON s.account = a.id WHERE a.customer = c.id`
+)
+
+// query collects the conditions and arguments of a statement, and the faults of its filters.
+// Unused filters stay out of the text, so that a cached plan uses the index of those that are given.
+type query struct {
+	user   access.Principal
+	where  []string
+	args   []any
+	faults fault.Collector
+}
+
+// arg returns the placeholder of a new argument.
+func (q *query) arg(value any) string {
+	q.args = append(q.args, value)
+	return "$" + strconv.Itoa(len(q.args))
+}
+
+func (q *query) and(condition string) { q.where = append(q.where, condition) }
+
+func (q *query) conditions() string {
+	return strings.Join(append([]string{"true"}, q.where...), " AND ")
+}
+
+// equal adds a condition unless the value is empty.
+func (q *query) equal(expression, value string) {
+	if value != "" {
+		q.and(expression + " = " + q.arg(value))
+	}
+}
+
+// exists adds the conditions that build makes as a subquery, unless it makes none.
+func (q *query) exists(from string, build func()) {
+	outer := q.where
+	q.where = nil
+	if build(); len(q.where) > 0 {
+		outer = append(outer, "EXISTS (SELECT 1"+from+" AND "+q.conditions()+")")
+	}
+	q.where = outer
+}
+
+// needs refuses a filter or sort order that would show what the user may not see.
+func (q *query) needs(permission access.Permission, field string) {
+	if !q.user.Can(permission) {
+		q.faults.Add(fault.New(fault.Forbidden, field, "", "your role does not allow this", "ask an admin for a role with the permission "+string(permission)))
+	}
+}
+
+// inRegions keeps the rows whose region is one of the user's.
+func (q *query) inRegions(column string) {
+	if q.user.Limited() {
+		q.and(q.anyRegion(column))
+	}
+}
+
+func (q *query) anyRegion(column string) string {
+	return column + " = ANY(" + q.arg(q.user.Regions) + "::TEXT[])"
+}
+
+// visibleCustomer keeps customers with a subscription in the user's regions, or with none at all.
+func (q *query) visibleCustomer() {
+	if q.user.Limited() {
+		q.and("coalesce((SELECT bool_or(" + q.anyRegion("s.home") + ")" + ofCustomer + "), true)")
+	}
+}
+
+// visibleAccount does the same for accounts. One without a subscription follows its customer.
+func (q *query) visibleAccount() {
+	if q.user.Limited() {
+		inside := "(SELECT bool_or(" + q.anyRegion("s.home") + ")"
+		q.and("coalesce(" + inside + ofAccount + "), " + inside + ofCustomer + "), true)")
+	}
+}
+
+// ServiceFilter selects by subscription. A customer or account matches if one subscription meets all of it.
+type ServiceFilter struct {
+	Region   string `doc:"The home region."  query:"region"`
+	Offering string `doc:"The id of a plan." query:"offering"`
+	Status   string `enum:"active,unpaid,barred,terminated" query:"status"`
+}
+
+func (f *ServiceFilter) apply(q *query) {
+	q.equal("s.home", f.Region)
+	q.equal("s.offering", f.Offering)
+	q.equal(statusSQL, f.Status)
+	if f.Status == Unpaid { // lets the planner start from the index of unpaid subscriptions
+		q.and("s.id IN (SELECT u.subscription FROM subscription_status AS u WHERE u.unpaid)")
+	}
+	if *f != (ServiceFilter{}) {
+		q.inRegions("s.home")
+	}
+}
+
+// BalanceFilter selects by an account's balance, in the account's currency.
+type BalanceFilter struct {
+	Balance    string `enum:"negative,zero,positive"     query:"balance"`
+	MinBalance string `doc:"The lowest balance to list."  query:"min_balance"`
+	MaxBalance string `doc:"The highest balance to list." query:"max_balance"`
+}
+
+func (f *BalanceFilter) apply(q *query) {
+	if *f == (BalanceFilter{}) {
+		return
+	}
+	q.needs(access.MoneyRead, "balance")
+	if sign := map[string]string{"negative": " < 0", "zero": " = 0", "positive": " > 0"}[f.Balance]; sign != "" {
+		q.and(balanceSQL + sign)
+	}
+	q.amount(balanceSQL+" >= ", "min_balance", f.MinBalance)
+	q.amount(balanceSQL+" <= ", "max_balance", f.MaxBalance)
+}
+
+func (q *query) amount(comparison, field, text string) {
+	if text != "" {
+		amount, err := money.Parse(text)
+		q.faults.Need(err == nil, field, text, "not a valid amount", "write a decimal such as 25.00 or -3.20")
+		q.and(comparison + q.arg(int64(amount)))
+	}
+}
+
+func (q *query) tagged(tag string) {
+	if tag != "" {
+		q.and("EXISTS (SELECT 1 FROM customer_terms AS t WHERE t.word = " + q.arg(tagMark+foldTag(tag)) + " AND t.other = '' AND t.customer = c.id)")
+	}
+}
+
+// Listing is the parameters that all lists share.
+type Listing struct {
+	Limit int       `default:"100" doc:"The most items to return." maximum:"500" minimum:"1" query:"limit"`
+	After string    `doc:"The value of next in the previous page's response." query:"after"`
+	From  time.Time `doc:"Only items created at or after this time."          query:"from"`
+	To    time.Time `doc:"Only items created before this time."               query:"to"`
+}
+
+func (l *Listing) apply(q *query, created string) {
+	if !l.From.IsZero() {
+		q.and(created + " >= " + q.arg(l.From.UnixMicro()))
+	}
+	if !l.To.IsZero() {
+		q.and(created + " < " + q.arg(l.To.UnixMicro()))
+	}
+}
+
+// order is how a list is sorted: by key, then by id. A unique key has no id and is its own cursor.
+type order struct {
+	key, id    string
+	numeric    bool
+	descending bool
+}
+
+// orderBy picks an order by the parameter sort, in which a leading minus reverses it.
+func orderBy(sort string, choices map[string]order) order {
+	name, descending := strings.CutPrefix(sort, "-")
+	o := choices[name]
+	o.descending = descending
+	return o
+}
+
+// page selects the ids of one page. from is the statement's FROM clause, and id the column to return.
+func (q *query) page(ctx context.Context, tx store.Tx, id, from string, o order, l *Listing) (api.List[string], error) {
+	beyond, direction := " > ", ""
+	if o.descending {
+		beyond, direction = " < ", " DESC"
+	}
+	sorted := o.key + direction
+	if o.id != "" {
+		sorted += ", " + o.id + direction
+	}
+	if l.After != "" {
+		q.after(o, beyond, l.After)
+	}
+	if err := q.faults.Err(); err != nil {
+		return api.List[string]{}, err
+	}
+	type row struct{ ID, Position string }
+	text := fmt.Sprintf("SELECT %s AS id, (%s)::TEXT AS position FROM %s WHERE %s ORDER BY %s LIMIT %d", id, o.key, from, q.conditions(), sorted, l.Limit+1)
+	rows, err := db.Rows[row](ctx, tx, "list a page", text, q.args...)
+	list := api.ListOf(rows, l.Limit, func(r row) string {
+		if o.id == "" {
+			return r.Position
+		}
+		return db.Cursor(r.Position, r.ID)
+	})
+	return api.List[string]{Items: db.Column(list.Items, func(r row) string { return r.ID }), Next: list.Next}, err
+}
+
+func (q *query) after(o order, beyond, cursor string) {
+	position, id := cursor, ""
+	if o.id != "" {
+		if err := db.ParseCursor(cursor, &position, &id); err != nil {
+			q.faults.Add(err)
+			return
+		}
+	}
+	var key string
+	if o.numeric {
+		n, err := strconv.ParseInt(position, 10, 64)
+		q.faults.Need(err == nil, "after", cursor, "this is not a position in the list", "use the value of next from the previous page, with the same filters and sorting")
+		key = q.arg(n) + "::INT8"
+	} else {
+		key = q.arg(position) + "::TEXT"
+	}
+	if o.id == "" {
+		q.and(o.key + beyond + key)
+	} else {
+		q.and("(" + o.key + ", " + o.id + ")" + beyond + "(" + key + ", " + q.arg(id) + "::TEXT)")
+	}
+}
+
+// inOrder returns the rows in the order of ids.
+func inOrder[T any](ids []string, rows []T, id func(*T) string) []T {
+	at := make(map[string]int, len(rows))
+	for i := range rows {
+		at[id(&rows[i])] = i
+	}
+	out := make([]T, 0, len(ids))
+	for _, id := range ids {
+		if i, ok := at[id]; ok {
+			out = append(out, rows[i])
+		}
+	}
+	return out
+}

@@ -1,0 +1,230 @@
+package customers
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"meridian/central/access"
+	"meridian/central/api"
+	"meridian/central/fault"
+	"meridian/central/office/customers/normal"
+	"meridian/central/office/db"
+	"meridian/central/store"
+)
+
+// Limits of one search. They keep its cost independent of the number of customers.
+const (
+	maxFound     = 1000   // customers that all its pages return
+	maxExamined  = 10_000 // index rows that it reads
+	maxLeadWords = 4096   // different words that begin with the query's longest word
+	maxUnindexed = 500    // customers of other servers that catchUp has not reached yet
+
+	leadWordsAtOnce = 64
+	largestBatch    = 1000
+)
+
+// afterAll sorts after every text that begins with a prefix, when appended to the prefix.
+const afterAll = "\U0010FFFF"
+
+// search is one run of the search box. It asks its sources in the order of their precision, and
+// stops when it has enough customers. A later page repeats the search and skips what was shown.
+type search struct {
+	s      *Service
+	tx     store.Tx
+	user   access.Principal
+	filter *customerFilter
+
+	want       int
+	found      []string
+	matchedBy  map[string]string
+	wholeLogin bool
+	examined   int
+	incomplete bool
+}
+
+func (x *search) page(ctx context.Context) (api.List[string], error) {
+	f := x.filter
+	if err := f.query(x.user).faults.Err(); err != nil {
+		return api.List[string]{}, err
+	}
+	if f.Sort != "" {
+		if err := x.run(ctx, maxFound); err != nil {
+			return api.List[string]{}, err
+		}
+		return among(x.user, "c.id", x.found).page(ctx, x.tx, "c.id", "customers AS c", f.order(), &f.Listing)
+	}
+	var skip int
+	if err := db.ParseCursor(f.After, &skip); err != nil {
+		return api.List[string]{}, err
+	}
+	if skip < 0 || skip > maxFound {
+		return api.List[string]{}, fault.Bad("after", f.After, "this is not a position in the list", "start again at the first page")
+	}
+	if err := x.run(ctx, min(skip+f.Limit+1, maxFound)); err != nil {
+		return api.List[string]{}, err
+	}
+	return api.ListOf(x.found[min(skip, len(x.found)):], f.Limit, func(string) string { return db.Cursor(skip + f.Limit) }), nil
+}
+
+func (x *search) run(ctx context.Context, want int) error {
+	x.want, x.matchedBy = want, map[string]string{}
+	text := strings.TrimSpace(x.filter.Q)
+	sources := []func(context.Context, string) error{x.byAccount}
+	if x.user.Can(access.PersonalRead) {
+		sources = append(sources, x.byLogin, x.byNetworkAddress, x.bySealed, x.byUnindexedName, x.byName, x.byLoginPrefix)
+	}
+	for _, source := range sources {
+		if x.done() {
+			break
+		}
+		if err := source(ctx, text); err != nil {
+			return err
+		}
+	}
+	x.found = x.found[:min(len(x.found), want)]
+	x.incomplete = x.incomplete || len(x.found) == maxFound || (x.done() && len(x.found) < want)
+	return nil
+}
+
+func (x *search) done() bool { return len(x.found) >= x.want || x.examined >= maxExamined }
+
+// add takes those of the candidates that are new, pass the filters and are visible to the user.
+func (x *search) add(ctx context.Context, by string, ids []string) error {
+	if len(ids) == 0 {
+		return nil
+	}
+	passed := ids
+	if q := x.filter.query(x.user); len(q.where) > 0 {
+		var err error
+		q.and("c.id = ANY(" + q.arg(ids) + "::TEXT[])")
+		if passed, err = db.Values[string](ctx, x.tx, "filter matches", `SELECT c.id FROM customers AS c WHERE `+q.conditions(), q.args...); err != nil {
+			return err
+		}
+	}
+	for _, id := range ids {
+		if x.matchedBy[id] == "" && slices.Contains(passed, id) {
+			x.found, x.matchedBy[id] = append(x.found, id), by
+		}
+	}
+	return nil
+}
+
+// lookup adds the customers that a statement selects. rest follows its WHERE clause.
+func (x *search) lookup(ctx context.Context, by string, q *query, selection, rest string) error {
+	ids, err := db.Values[string](ctx, x.tx, "search by "+by, selection+" WHERE "+q.conditions()+rest, q.args...)
+	if err != nil {
+		return err
+	}
+	x.wholeLogin = x.wholeLogin || (by == "login" && len(ids) > 0)
+	return x.add(ctx, by, ids)
+}
+
+// byName finds the names in which each word of the text begins a word.
+func (x *search) byName(ctx context.Context, text string) error {
+	words := normal.LongestFirst(normal.Words(text))
+	switch len(words) {
+	case 0:
+		return nil
+	case 1:
+		return x.scan(ctx, "name", term{Word: words[0]}, nil, func(after term, limit int) ([]term, error) {
+			return db.Rows[term](ctx, x.tx, "search by one word", `
+				SELECT word, other, customer FROM customer_terms WHERE (word, other, customer) > ($1, $2, $3) AND word < $4
+				ORDER BY word, other, customer LIMIT $5`, after.Word, after.Other, after.Customer, words[0]+afterAll, limit)
+		})
+	}
+	var verify func(*profile) bool
+	if len(words) > 2 {
+		verify = func(p *profile) bool { return normal.Matches(normal.Words(p.Name), words) }
+	}
+	// The index is read by skipping: once for each different word that begins with the first prefix.
+	for from, seen := words[0], 0; !x.done(); seen += leadWordsAtOnce {
+		if seen >= maxLeadWords {
+			x.incomplete = true
+			break
+		}
+		leads, err := x.leadWords(ctx, from, words[0]+afterAll)
+		if err != nil {
+			return err
+		}
+		if err := x.byPairs(ctx, "name", leads, words[1], verify); err != nil || len(leads) < leadWordsAtOnce {
+			return err
+		}
+		from = leads[len(leads)-1] + " " // the space sorts before every letter and digit
+	}
+	return nil
+}
+
+// leadWords lists the first different words of the index in [from, to).
+func (x *search) leadWords(ctx context.Context, from, to string) ([]string, error) {
+	return db.Values[string](ctx, x.tx, "list words", `
+		WITH RECURSIVE leads (word, n) AS (
+			SELECT (SELECT t.word FROM customer_terms AS t WHERE t.word >= $1 AND t.word < $2 ORDER BY t.word LIMIT 1), 1::INT8
+			UNION ALL
+			SELECT (SELECT t.word FROM customer_terms AS t WHERE t.word > l.word AND t.word < $2 ORDER BY t.word LIMIT 1), l.n + 1
+			FROM leads AS l WHERE l.word IS NOT NULL AND l.n < $3)
+		SELECT word FROM leads WHERE word IS NOT NULL ORDER BY word`, from, to, leadWordsAtOnce)
+}
+
+// byPairs adds the customers that have one of the words together with another that begins with prefix.
+func (x *search) byPairs(ctx context.Context, by string, words []string, prefix string, verify func(*profile) bool) (err error) {
+	if len(words) > 1 {
+		words, err = db.Values[string](ctx, x.tx, "find words with a pair", `
+			SELECT w.word FROM unnest($1::TEXT[]) AS w (word)
+			WHERE (SELECT t.other FROM customer_terms AS t WHERE t.word = w.word AND t.other >= $2 ORDER BY t.other LIMIT 1) < $3
+			ORDER BY w.word`, words, prefix, prefix+afterAll)
+	}
+	for _, word := range words {
+		if err != nil {
+			break
+		}
+		err = x.scan(ctx, by, term{Other: prefix}, verify, func(after term, limit int) ([]term, error) {
+			return db.Rows[term](ctx, x.tx, "search by two words", `
+				SELECT word, other, customer FROM customer_terms WHERE word = $1 AND other >= $2 AND (other, customer) > ($2, $3) AND other < $4
+				ORDER BY other, customer LIMIT $5`, word, after.Other, after.Customer, prefix+afterAll, limit)
+		})
+	}
+	return err
+}
+
+// scan reads a range of the index in growing batches, until the search is done. verify may be nil.
+func (x *search) scan(ctx context.Context, by string, after term, verify func(*profile) bool, read func(after term, limit int) ([]term, error)) error {
+	for limit := min(2*(x.want-len(x.found)), largestBatch); !x.done(); limit = min(4*limit, largestBatch) {
+		terms, err := read(after, limit)
+		if err != nil || len(terms) == 0 {
+			return err
+		}
+		x.examined += len(terms)
+		ids := db.Column(terms, func(t term) string { return t.Customer })
+		if verify != nil {
+			profiles, err := x.s.profiles(ctx, x.tx, ids)
+			if err != nil {
+				return err
+			}
+			ids = slices.DeleteFunc(ids, func(id string) bool { return !verify(profiles[id]) })
+		}
+		if err := x.add(ctx, by, ids); err != nil || len(terms) < limit {
+			return err
+		}
+		after = terms[len(terms)-1]
+	}
+	return nil
+}
+
+// byUnindexedName covers the second in which another server's new or renamed customer has no terms.
+func (x *search) byUnindexedName(ctx context.Context, text string) error {
+	rows, err := db.Rows[struct{ ID, Name string }](ctx, x.tx, "read unindexed names",
+		`SELECT id, name FROM customers WHERE name <> indexed_name ORDER BY id LIMIT $1`, maxUnindexed)
+	if err != nil {
+		return err
+	}
+	x.incomplete = x.incomplete || len(rows) == maxUnindexed
+	words := normal.Words(text)
+	var ids []string
+	for _, r := range rows {
+		if normal.Matches(normal.Words(r.Name), words) {
+			ids = append(ids, r.ID)
+		}
+	}
+	return x.add(ctx, "name", ids)
+}

@@ -1,0 +1,123 @@
+package customers
+
+import (
+	"context"
+	"net/netip"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"meridian/central/office/customers/normal"
+	"meridian/central/office/projection"
+)
+
+const (
+	// minPrefix is the fewest characters that find a login by its beginning, or a document.
+	minPrefix = 3
+	// maxByAddress is how many of the latest users of an IP or MAC address are found.
+	maxByAddress = 20
+
+	subscribersSQL = `SELECT a.customer FROM subscriptions AS s JOIN accounts AS a ON a.id = s.account`
+)
+
+// byAccount finds an account number, or the id of a customer, account or subscription.
+func (x *search) byAccount(ctx context.Context, text string) error {
+	const selection = `SELECT a.customer FROM ` + accountsFrom
+	if number, ok := normal.AccountNumber(text); ok {
+		q := &query{user: x.user}
+		q.and("a.number = " + q.arg(number))
+		q.visibleAccount()
+		if err := x.lookup(ctx, "account", q, selection, ""); err != nil {
+			return err
+		}
+	}
+	if strings.ContainsFunc(text, func(r rune) bool { return r <= ' ' || r > unicode.MaxASCII }) {
+		return nil // no id has such a character
+	}
+	account := among(x.user, "a.id", []string{text})
+	account.visibleAccount()
+	if err := x.lookup(ctx, "account", account, selection, ""); err != nil {
+		return err
+	}
+	if err := x.lookup(ctx, "id", among(x.user, "c.id", []string{text}), `SELECT c.id FROM customers AS c`, ""); err != nil {
+		return err
+	}
+	return x.subscribers(ctx, "id", among(x.user, "s.id", []string{text}), "")
+}
+
+func (x *search) subscribers(ctx context.Context, by string, q *query, rest string) error {
+	q.inRegions("s.home")
+	return x.lookup(ctx, by, q, subscribersSQL, rest)
+}
+
+// byLogin tries the text as typed and in both cases, because logins are case-sensitive.
+func (x *search) byLogin(ctx context.Context, text string) error {
+	return x.subscribers(ctx, "login", among(x.user, "s.login", []string{text, strings.ToLower(text), strings.ToUpper(text)}), " ORDER BY s.login")
+}
+
+// byLoginPrefix is skipped when the text is a whole login, so that user1 does not find user10.
+func (x *search) byLoginPrefix(ctx context.Context, text string) error {
+	if utf8.RuneCountInString(text) < minPrefix || x.wholeLogin {
+		return nil
+	}
+	for _, prefix := range slices.Compact([]string{text, strings.ToLower(text)}) {
+		q := &query{user: x.user}
+		q.and("s.login >= " + q.arg(prefix) + " AND s.login < " + q.arg(prefix+afterAll))
+		limit := x.want
+		if len(x.filter.query(x.user).where) > 0 {
+			limit = maxFound
+		}
+		if err := x.subscribers(ctx, "login", q, " ORDER BY s.login LIMIT "+strconv.Itoa(limit)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// byNetworkAddress finds a fixed IP address, and then the newest sessions that had an IP or MAC address.
+func (x *search) byNetworkAddress(ctx context.Context, text string) error {
+	by := "mac"
+	if address, err := netip.ParseAddr(text); err == nil {
+		by = "ip"
+		q := &query{user: x.user}
+		q.and("s.home IN (SELECT name FROM regions) AND s.address <> '' AND s.closed_at = 0")
+		q.equal("s.address", address.Unmap().String())
+		if err := x.subscribers(ctx, by, q, " ORDER BY s.id"); err != nil {
+			return err
+		}
+	}
+	ids, err := projection.SubscriptionsByAddress(ctx, x.tx, text, maxByAddress)
+	if err != nil || len(ids) == 0 {
+		return err
+	}
+	return x.subscribers(ctx, by, among(x.user, "s.id", ids), " ORDER BY array_position($1::TEXT[], s.id)")
+}
+
+// bySealed finds phone numbers, e-mail addresses, and document and tax numbers by their keyed hashes.
+func (x *search) bySealed(ctx context.Context, text string) error {
+	if x.s.env.DataKey.Err() != nil {
+		return nil //nolint:nilerr // the other sources work without the key
+	}
+	h := hasher{s: x.s}
+	if email, ok := normal.Email(text); ok {
+		return x.byPairs(ctx, "email", []string{h.email(email)}, "", nil)
+	}
+	if digits, ok := normal.Digits(text); ok && len(digits) >= normal.MinTail {
+		var verify func(*profile) bool
+		if len(digits) > normal.MaxTail {
+			verify = func(p *profile) bool {
+				return slices.ContainsFunc(p.Phones, func(phone string) bool { return normal.SamePhone(phone, digits) })
+			}
+		}
+		word, other := h.phone(digits)
+		if err := x.byPairs(ctx, "phone", []string{word}, other, verify); err != nil {
+			return err
+		}
+	}
+	if len(normal.Code(text)) < minPrefix || !strings.ContainsFunc(text, unicode.IsDigit) {
+		return nil
+	}
+	return x.byPairs(ctx, "document", []string{h.code(text)}, "", nil)
+}
