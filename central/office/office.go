@@ -8,6 +8,7 @@ import (
 	"meridian/central/office/offerings"
 	"meridian/central/office/platform"
 	"meridian/central/office/roles"
+	"meridian/central/office/signin"
 	"meridian/central/office/throttle"
 )
 
@@ -26,9 +27,9 @@ func Register(env *feature.Env) (*Office, error) {
 	auditExports(env)
 
 	// Staff.
-	throttle.Register(env)
 	roles.Register(env)
 	inbox.Register(env)
+	signin.Register(env, throttle.Register(env))
 
 	// Customers.
 	o.Customers = customers.Register(env)

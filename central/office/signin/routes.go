@@ -1,0 +1,238 @@
+package signin
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"meridian/central/access"
+	"meridian/central/api"
+	"meridian/central/fault"
+	"meridian/central/store"
+	"meridian/internal/web"
+)
+
+// Status says how a user can sign in.
+type Status struct {
+	Login       string     `json:"login"`
+	Disabled    bool       `json:"disabled"`
+	Password    bool       `doc:"The user has a password."                                  json:"password"`
+	TOTP        bool       `doc:"A code from an authenticator app is needed as well."       json:"totp"`
+	OIDC        bool       `doc:"The user is linked to an account at the OIDC provider."    json:"oidc"`
+	LinkExpires *time.Time `doc:"When the unused set-password link expires, if there is one." json:"link_expires_at,omitempty"`
+	Sessions    []Session  `doc:"The live console sessions, most recently used first."      json:"sessions" nullable:"false"`
+}
+
+// Session is a signed-in browser.
+type Session struct {
+	ID        string    `json:"id"`
+	From      string    `doc:"The address at sign-in."     json:"from"`
+	UserAgent string    `doc:"As the browser gave it."     json:"user_agent"`
+	StartedAt time.Time `json:"started_at"`
+	SeenAt    time.Time `doc:"The last request, to a minute." json:"seen_at"`
+}
+
+// Preferences are the settings that users choose for themselves.
+type Preferences struct {
+	Language string `doc:"en, ru or ar. Empty follows the browser."              json:"language"`
+	Zone     string `doc:"An IANA time zone. Empty follows the installation." json:"zone"`
+}
+
+// Profile is the calling user.
+type Profile struct {
+	Status
+	Preferences
+	Name    string   `json:"name"`
+	Role    string   `json:"role"`
+	Regions []string `doc:"Empty for all regions." json:"regions" nullable:"false"`
+}
+
+// Link lets its holder set a user's password once.
+type Link struct {
+	Login     string    `json:"login"`
+	Path      string    `doc:"The link without scheme and host. It is not stored, so a replayed response lacks it." json:"path,omitempty"`
+	URL       string    `doc:"The whole link, if console.url is configured."                                        json:"url,omitempty"`
+	ExpiresAt time.Time `json:"expires_at"`
+}
+
+type ofUser struct {
+	Login string `json:"-" path:"login"`
+}
+
+type ofSession struct {
+	ID string `json:"-" path:"id"`
+}
+
+type newPassword struct {
+	ofUser
+	Password string `doc:"12 to 128 characters." json:"password"`
+}
+
+type reset struct {
+	ofUser
+	Password bool `doc:"Remove the password."                                              json:"password,omitempty"`
+	TOTP     bool `doc:"Turn two-step sign-in off."                                        json:"totp,omitempty"`
+	OIDC     bool `doc:"Unlink the provider's account. The next single sign-on links one." json:"oidc,omitempty"`
+}
+
+func (s *Service) routes() {
+	own := func(path, id, summary string) api.Op {
+		return api.Op{Path: "/v1/profile" + path, ID: id, Summary: summary, Tag: "Sign-in", Permission: access.SignedIn, Scope: api.Shared}
+	}
+	api.Get(s.env.API, own("", "get-profile", "Get your own profile and sessions"), s.getProfile)
+	api.Post(s.env.API, own("", "set-preferences", "Set your language and time zone"), s.setPreferences)
+	api.Post(s.env.API, own("/sessions/{id}/end", "end-own-session", "End one of your console sessions"), s.endOwnSession)
+
+	other := func(path, id, summary, description string, need access.Permission) api.Op {
+		return api.Op{Path: "/v1/users/{login}/sign-in" + path, ID: id, Summary: summary, Description: description, Tag: "Sign-in", Permission: need, Scope: api.National}
+	}
+	api.Get(s.env.API, other("", "get-sign-in", "Get how a user signs in", "", access.StaffRead), s.getStatus)
+	api.Post(s.env.API, other("/link", "issue-sign-in-link", "Issue a set-password link",
+		"The link works once, for 24 hours, and replaces an earlier one. The present password works until the link is used.", access.StaffManage), s.issueLink)
+	api.Post(s.env.API, other("/password", "set-user-password", "Set a user's password",
+		"Ends the user's sessions. Prefer a link, with which only the user learns the password.", access.StaffManage), s.setUserPassword)
+	api.Post(s.env.API, other("/reset", "reset-sign-in", "Sign a user out everywhere, and remove credentials",
+		"Always ends the user's sessions and voids their link. The API token is not affected.", access.StaffManage), s.resetSignIn)
+}
+
+func (s *Service) status(ctx context.Context, tx store.Tx, user access.Principal) (Status, error) {
+	c, err := loadCredentials(ctx, tx, user.ID)
+	if err != nil {
+		return Status{}, err
+	}
+	out := Status{Login: user.Login, Disabled: user.Revoked, Password: c.Password != "", TOTP: c.twoStep(), OIDC: c.OIDCSubject != "", Sessions: []Session{}}
+	links, err := listTickets(ctx, tx, user.ID, kindLink, s.env.Now())
+	if err != nil {
+		return out, err
+	}
+	if len(links) > 0 {
+		out.LinkExpires = new(links[0].ExpiresAt.UTC())
+	}
+	sessions, err := s.sessions(ctx, tx, user.ID)
+	for _, t := range sessions {
+		out.Sessions = append(out.Sessions, Session{ID: t.id(), From: t.Origin, UserAgent: t.Agent, StartedAt: t.CreatedAt.UTC(), SeenAt: t.SeenAt.UTC()})
+	}
+	return out, err
+}
+
+func (s *Service) getProfile(ctx context.Context, c *api.Call, _ struct{}) (Profile, error) {
+	return store.Read(ctx, s.env.DB, "signin.profile", func(ctx context.Context, tx store.Tx) (Profile, error) {
+		user, err := s.env.Core.Access.PrincipalByIDTx(ctx, tx, c.User.ID)
+		if err != nil {
+			return Profile{}, err
+		}
+		status, err := s.status(ctx, tx, user)
+		return Profile{Status: status, Preferences: Preferences{user.Language, user.Zone}, Name: user.Name, Role: string(user.Role),
+			Regions: append([]string{}, user.Regions...)}, err
+	})
+}
+
+func (s *Service) setPreferences(ctx context.Context, tx store.Tx, c *api.Call, in Preferences) (Preferences, error) {
+	before, _, err := s.env.Core.Access.ChangeUserTx(ctx, tx, c.User.Login, access.UserChange{Language: &in.Language, Zone: &in.Zone})
+	c.Object, c.Before = objectOf(c.User.Login), Preferences{before.Profile.Language, before.Profile.Zone}
+	return in, err
+}
+
+func (s *Service) endOwnSession(ctx context.Context, tx store.Tx, c *api.Call, in ofSession) (Status, error) {
+	c.Object, c.After = objectOf(c.User.Login), map[string]string{"ended_session": in.ID}
+	if err := s.endSession(ctx, tx, c.User.ID, in.ID); err != nil {
+		return Status{}, err
+	}
+	return s.status(ctx, tx, c.User)
+}
+
+func (s *Service) user(ctx context.Context, tx store.Tx, login string) (access.Principal, error) {
+	user, err := s.env.Core.Access.PrincipalByLoginTx(ctx, tx, login)
+	if errors.Is(err, store.ErrNotFound) {
+		err = access.NoSuchUser(login)
+	}
+	return user, err
+}
+
+func (s *Service) getStatus(ctx context.Context, _ *api.Call, in ofUser) (Status, error) {
+	return store.Read(ctx, s.env.DB, "signin.status", func(ctx context.Context, tx store.Tx) (Status, error) {
+		user, err := s.user(ctx, tx, in.Login)
+		if err != nil {
+			return Status{}, err
+		}
+		return s.status(ctx, tx, user)
+	})
+}
+
+// managed returns a user whose credentials the caller may replace, and so could sign in as.
+func (s *Service) managed(ctx context.Context, tx store.Tx, c *api.Call, login string) (a account, err error) {
+	if a.Principal, err = s.user(ctx, tx, login); err != nil {
+		return a, err
+	}
+	if err := c.User.MayManage(a.Principal); err != nil {
+		return a, err
+	}
+	c.Object = objectOf(login)
+	a.credentials, err = loadCredentials(ctx, tx, a.ID)
+	return a, err
+}
+
+func (s *Service) issueLink(ctx context.Context, tx store.Tx, c *api.Call, in ofUser) (Link, error) {
+	a, err := s.managed(ctx, tx, c, in.Login)
+	if err != nil {
+		return Link{}, err
+	}
+	if a.Revoked {
+		return Link{}, fault.New(fault.Conflict, "login", in.Login, "the user is disabled", "enable the user first")
+	}
+	if err := deleteTickets(ctx, tx, a.ID, kindLink); err != nil {
+		return Link{}, err
+	}
+	token, err := s.issue(ctx, tx, a.ID, kindLink, linkLife, browser{from: c.From})
+	link := Link{Login: a.Login, ExpiresAt: s.env.Now().Add(linkLife).UTC().Truncate(time.Second)}
+	c.Stored = link
+	link.Path = web.URL(setPasswordPath, "token", token)
+	if base := s.env.Security.ConsoleURL; base != "" {
+		link.URL = base + link.Path
+	}
+	return link, err
+}
+
+// summary is what the audit log shows of credentials.
+func (c credentials) summary() map[string]bool {
+	return map[string]bool{"password": c.Password != "", "totp": c.twoStep(), "oidc": c.OIDCSubject != ""}
+}
+
+func (s *Service) setUserPassword(ctx context.Context, tx store.Tx, c *api.Call, in newPassword) (Status, error) {
+	a, err := s.managed(ctx, tx, c, in.Login)
+	if err != nil {
+		return Status{}, err
+	}
+	c.Before = a.summary()
+	if a.Password, err = s.newHash(ctx, in.Password, a.Login); err != nil {
+		return Status{}, err
+	}
+	return s.replaced(ctx, tx, c, a)
+}
+
+func (s *Service) resetSignIn(ctx context.Context, tx store.Tx, c *api.Call, in reset) (Status, error) {
+	a, err := s.managed(ctx, tx, c, in.Login)
+	if err != nil {
+		return Status{}, err
+	}
+	c.Before = a.summary()
+	if in.Password {
+		a.Password = ""
+	}
+	if in.TOTP {
+		a.TOTPSeed = nil
+	}
+	if in.OIDC {
+		a.OIDCSubject = ""
+	}
+	return s.replaced(ctx, tx, c, a)
+}
+
+// replaced finishes an admin's change of credentials.
+func (s *Service) replaced(ctx context.Context, tx store.Tx, c *api.Call, a account) (Status, error) {
+	c.After = a.summary()
+	if err := replaceCredentials(ctx, tx, a); err != nil {
+		return Status{}, err
+	}
+	return s.status(ctx, tx, a.Principal)
+}
