@@ -1,5 +1,11 @@
 package offerings
 
+import (
+	"strings"
+
+	"meridian/internal/web"
+)
+
 // Form holds what the catalog form shows, as typed. It describes an internet plan with at most one fee, allowance,
 // usage price and promotion. An empty field is left out of the offering, or takes the default that its doc names.
 type Form struct {
@@ -49,4 +55,39 @@ type Form struct {
 	UsageName     string `json:"usage_name,omitempty"`
 	AllowanceName string `json:"allowance_name,omitempty"`
 	PromotionID   string `json:"promotion_id,omitempty"`
+}
+
+// numberFields are the fields that hold a plain decimal.
+func numberFields() []string {
+	return strings.Fields("fee setup_fee down up allowance slow_to usage_price promotion_percent promotion_amount promotion_periods promotion_budget sessions offline_credit")
+}
+
+// problems returns the mistakes that are clearer in the form's terms than in those of its YAML.
+func (f *Form) problems() (out []Problem) {
+	d := f.withDefaults()
+	need := func(ok bool, field, message string) {
+		if !ok {
+			out = append(out, Problem{Field: field, Message: message})
+		}
+	}
+	values := d.texts()
+	for _, name := range []string{"id", "name", "currency"} {
+		need(*values[name] != "", name, web.Mark("Fill in this field."))
+	}
+	for _, name := range numberFields() {
+		need(*values[name] == "" || plainNumber.MatchString(*values[name]), name, web.Mark("Enter a number such as 20 or 19.90, without a unit."))
+	}
+	for _, name := range []string{"down", "up", "slow_to"} {
+		need(*values[name] == "" || strings.Trim(*values[name], "0.") != "", name, web.Mark("Enter a speed above zero, or leave the field empty."))
+	}
+	need(d.Fee+d.SetupFee+d.UsagePrice != "", "fee", web.Mark("Enter a fee, a usage price, or both."))
+	need(d.Allowance == "" || d.UsagePrice+d.SlowTo != "", "usage_price", web.Mark("Say what follows the allowance: enter a usage price or a reduced speed."))
+	need(d.SlowTo == "" || d.Allowance != "", "allowance", web.Mark("Enter the allowance after which the speed is reduced."))
+	if d.hasPromotion() {
+		need(d.PromotionName != "", "promotion_name", web.Mark("Fill in this field."))
+		need(d.PromotionPercent+d.PromotionAmount != "", "promotion_percent", web.Mark("Enter a percentage or an amount."))
+		need(d.PromotionOn != "fee" || d.Fee != "", "promotion_on", web.Mark("The offering has no such charge."))
+		need(d.PromotionOn != "usage" || d.UsagePrice != "", "promotion_on", web.Mark("The offering has no such charge."))
+	}
+	return out
 }

@@ -4,9 +4,10 @@
 package offerings
 
 import (
+	"cmp"
 	"context"
-	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"meridian/central/access"
@@ -19,12 +20,16 @@ import (
 	"meridian/internal/tariff"
 )
 
-type service struct{ env *feature.Env }
+type service struct {
+	env      *feature.Env
+	previews chan struct{} // one element for each preview that is running
+}
 
 // Register adds the catalog's routes and pages.
 func Register(env *feature.Env) {
-	s := &service{env}
+	s := &service{env: env, previews: make(chan struct{}, maxPreviews)}
 	s.routes()
+	registerPages(env.Console.Pages(locales))
 }
 
 // Offering is an offering with the version that a new subscriber gets now.
@@ -41,7 +46,6 @@ type Offering struct {
 type Published struct {
 	Summary
 	YAML        string           `doc:"A catalog file that publishes the same offering again."            json:"yaml,omitempty"      needs:"money:read"`
-	Form        *Form            `doc:"Absent if the form cannot show everything in this version."        json:"form,omitempty"      needs:"money:read"`
 	State       State            `doc:"Of the offering, not of this version."                             json:"state"`
 	Latest      uint32           `doc:"The number of the newest version."                                 json:"latest_version"`
 	Changes     []string         `doc:"What differs from the previous version."                           json:"changes,omitempty"   needs:"money:read"`
@@ -60,16 +64,38 @@ type Proposal struct {
 
 type listRequest struct {
 	api.Page
-	Subscribers bool `doc:"Also count each offering's subscribers." query:"subscribers"`
+	Query       string `doc:"Part of the name or id, in any letter case." query:"q"`
+	State       State  `enum:"on_sale,scheduled,withdrawn"                query:"state"`
+	Subscribers bool   `doc:"Also count each offering's subscribers."     query:"subscribers"`
+}
+
+func (in *listRequest) matches(o *Offering) bool {
+	return (in.State == "" || in.State == o.State) && strings.Contains(strings.ToLower(o.Name+"\n"+o.ID), strings.ToLower(in.Query))
 }
 
 func (s *service) list(ctx context.Context, c *api.Call, in listRequest) (api.List[Offering], error) {
-	after, now := "", s.env.Now()
+	after := ""
 	if err := db.ParseCursor(in.After, &after); err != nil {
 		return api.List[Offering]{}, err
 	}
-	items, err := store.Read(ctx, s.env.DB, "offerings.list", func(ctx context.Context, tx store.Tx) (items []Offering, err error) {
-		ids, err := offeringIDs(ctx, tx, after, in.Limit+1)
+	items, err := store.Read(ctx, s.env.DB, "offerings.list", func(ctx context.Context, tx store.Tx) ([]Offering, error) {
+		items, err := s.matching(ctx, tx, &in, after)
+		if err != nil || !in.Subscribers {
+			return items, err
+		}
+		counts, err := subscriberCounts(ctx, tx, db.Column(items, func(o Offering) string { return o.ID }), c.User)
+		for i := range items {
+			items[i].Subscribers = new(total(counts[items[i].ID]))
+		}
+		return items, err
+	})
+	return api.ListOf(items, in.Limit, func(o Offering) string { return db.Cursor(o.ID) }), err
+}
+
+// matching reads offerings in the order of their ids until more than a page of them pass the filters.
+func (s *service) matching(ctx context.Context, tx store.Tx, in *listRequest, after string) (items []Offering, _ error) {
+	for batch := max(in.Limit+1, 50); len(items) <= in.Limit; {
+		ids, err := offeringIDs(ctx, tx, after, batch)
 		if err != nil {
 			return nil, err
 		}
@@ -77,19 +103,16 @@ func (s *service) list(ctx context.Context, c *api.Call, in listRequest) (api.Li
 		if err != nil {
 			return nil, err
 		}
-		for _, id := range ids {
-			items = append(items, describe(versions[id], now))
+		for _, after = range ids {
+			if o := describe(versions[after], s.env.Now()); len(items) <= in.Limit && in.matches(&o) {
+				items = append(items, o)
+			}
 		}
-		if !in.Subscribers {
-			return items, nil
+		if len(ids) < batch {
+			break
 		}
-		counts, err := subscriberCounts(ctx, tx, ids, c.User)
-		for i := range items {
-			items[i].Subscribers = new(total(counts[items[i].ID]))
-		}
-		return items, err
-	})
-	return api.ListOf(items, in.Limit, func(o Offering) string { return db.Cursor(o.ID) }), err
+	}
+	return items, nil
 }
 
 func describe(versions []tariff.Offering, now time.Time) Offering {
@@ -116,25 +139,14 @@ type getRequest struct {
 
 func (s *service) get(ctx context.Context, c *api.Call, in getRequest) (Published, error) {
 	return store.Read(ctx, s.env.DB, "offerings.get", func(ctx context.Context, tx store.Tx) (Published, error) {
-		versions, err := published(ctx, tx, "id", in.ID)
+		o, versions, err := readBack(ctx, tx, "id", in.ID, in.Version)
 		if err != nil {
 			return Published{}, err
 		}
-		newest, at := &versions[len(versions)-1], len(versions)-1
-		if in.Version != 0 {
-			at = slices.IndexFunc(versions, func(o tariff.Offering) bool { return int(o.Version) == in.Version })
-		}
-		if at < 0 {
-			return Published{}, fault.Missing("version", strconv.Itoa(in.Version), "the version", "use 1 to "+strconv.Itoa(int(newest.Version)))
-		}
-		o := versions[at]
-		if o.Zone == "" && newest.Zone != "" { // without a zone, publishing would give it the newest version's
-			o.Zone = "UTC"
-		}
-		out := Published{Summary: Summarize(&o, s.env.Now()), YAML: string(sheet.Write(&o)), Latest: newest.Version}
+		out := Published{Summary: Summarize(&o, s.env.Now()), YAML: string(sheet.Write(&o)), Latest: versions[len(versions)-1].Version}
 		_, out.State = current(versions, s.env.Now().Unix())
-		if at > 0 {
-			out.Changes = changes(&versions[at-1], &versions[at])
+		if o.Version > 1 {
+			out.Changes = changes(&versions[o.Version-2], &versions[o.Version-1])
 		}
 		counts, err := subscriberCounts(ctx, tx, []string{o.ID}, c.User)
 		if out.Subscribers = counts[o.ID]; err != nil || !c.User.Can(access.ApprovalsRead) {
@@ -162,4 +174,20 @@ func published(ctx context.Context, tx store.Tx, field, id string) ([]tariff.Off
 		err = fault.Missing(field, id, "the offering", "choose one of the published offerings")
 	}
 	return versions[id], err
+}
+
+// readBack returns a version, the newest for 0, in the form that publishes it again. It also returns all versions,
+// which are numbered from 1 without gaps.
+func readBack(ctx context.Context, tx store.Tx, field, id string, version int) (o tariff.Offering, versions []tariff.Offering, err error) {
+	if versions, err = published(ctx, tx, field, id); err != nil {
+		return o, nil, err
+	}
+	if version > len(versions) {
+		return o, nil, fault.Missing("version", strconv.Itoa(version), "the version", "use 1 to "+strconv.Itoa(len(versions)))
+	}
+	o = versions[cmp.Or(version, len(versions))-1]
+	if o.Zone == "" && versions[len(versions)-1].Zone != "" { // without a zone, it would get the newest version's
+		o.Zone = "UTC"
+	}
+	return o, versions, nil
 }

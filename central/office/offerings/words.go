@@ -1,0 +1,232 @@
+package offerings
+
+import (
+	"context"
+	"strings"
+	"time"
+
+	"meridian/internal/money"
+	"meridian/internal/sheet"
+	"meridian/internal/tariff"
+	"meridian/internal/web"
+)
+
+// everyText says a period in the reader's language: "a month", "every 30 days".
+func everyText(ctx context.Context, e Every) string {
+	switch unit := tariff.PeriodUnit(e.Unit); {
+	case e.Count == 0:
+		return web.T(ctx, "once")
+	case e.Count == 1:
+		return web.T(ctx, map[tariff.PeriodUnit]string{
+			tariff.Day: web.Mark("a day"), tariff.Week: web.Mark("a week"), tariff.HalfMonth: web.Mark("twice a month"),
+			tariff.Month: web.Mark("a month"), tariff.Year: web.Mark("a year"),
+		}[unit])
+	case unit == tariff.Day:
+		return web.N(ctx, e.Count, "every {n} day", "every {n} days")
+	case unit == tariff.Week:
+		return web.N(ctx, e.Count, "every {n} week", "every {n} weeks")
+	case unit == tariff.Year:
+		return web.N(ctx, 12*e.Count, "every {n} month", "every {n} months")
+	}
+	return web.N(ctx, e.Count, "every {n} month", "every {n} months")
+}
+
+func countText(ctx context.Context, n int64, unit, currency string) string {
+	switch u := tariff.Unit(unit); {
+	case u == tariff.Bytes:
+		return web.Bytes(ctx, n)
+	case u == tariff.Seconds && n%60 == 0:
+		return web.Number(ctx, n/60) + " " + web.T(ctx, "min")
+	case u == tariff.Seconds:
+		return web.Number(ctx, n) + " " + web.T(ctx, "s")
+	case u == tariff.Money:
+		return web.Money(ctx, money.Amount(n).String(), currency)
+	default:
+		return web.Decimal(ctx, sheet.Quantity(n, u))
+	}
+}
+
+// part is one component of an offering in words.
+type part struct{ text, name string }
+
+func feeParts(ctx context.Context, s *Summary, fees []Fee) (out []part) {
+	for _, f := range fees {
+		out = append(out, part{web.Money(ctx, f.Price, s.Currency) + " " + everyText(ctx, f.Every), f.Name})
+	}
+	return out
+}
+
+func allowanceParts(ctx context.Context, s *Summary) (out []part) {
+	for _, a := range s.Allowances {
+		when := everyText(ctx, a.Every)
+		if a.Pack {
+			when = web.T(ctx, "as a pack")
+		}
+		out = append(out, part{countText(ctx, a.Quantity, a.Unit, s.Currency) + " " + when, a.Name})
+	}
+	return out
+}
+
+func usageParts(ctx context.Context, s *Summary) (out []part) {
+	for _, p := range s.Usage {
+		text := web.T(ctx, "{price} each", web.Money(ctx, p.Price, s.Currency))
+		if n, err := sheet.ParseQuantity(p.Per, tariff.Unit(p.Unit)); err == nil && p.Per != "1" {
+			text = web.T(ctx, "{price} per {quantity}", web.Money(ctx, p.Price, s.Currency), countText(ctx, n, p.Unit, s.Currency))
+		}
+		if p.Varies {
+			text = web.T(ctx, "{price}, with other rates or limits", text)
+		}
+		out = append(out, part{text, p.Name})
+	}
+	return out
+}
+
+func promotionParts(ctx context.Context, s *Summary) (out []part) {
+	for _, p := range s.Promotions {
+		var terms []string
+		if p.Percent != "" {
+			terms = append(terms, web.T(ctx, "{discount} off", web.LTR(ctx, p.Percent)))
+		}
+		if p.Amount != "" {
+			terms = append(terms, web.T(ctx, "{discount} off", web.Money(ctx, p.Amount, s.Currency)))
+		}
+		if p.Periods > 0 {
+			terms = append(terms, web.N(ctx, p.Periods, "for {n} period", "for {n} periods"))
+		}
+		if !p.Until.IsZero() {
+			terms = append(terms, web.T(ctx, "until {time}", web.DateTime(ctx, p.Until)))
+		}
+		out = append(out, part{p.Name, web.Join(ctx, terms...)})
+	}
+	return out
+}
+
+// firstPart is a list's cell: the first component, and how many others there are.
+func firstPart(ctx context.Context, parts []part) web.Cell {
+	switch len(parts) {
+	case 0:
+		return web.Cell{}
+	case 1:
+		return web.Text(parts[0].text)
+	}
+	return web.Text(parts[0].text).WithNote(web.T(ctx, "and {count} more", web.Number(ctx, len(parts)-1)))
+}
+
+func speedText(ctx context.Context, bps int64) string {
+	if bps == 0 {
+		return web.T(ctx, "Unlimited")
+	}
+	return web.Speed(ctx, bps)
+}
+
+// facts describes an offering in plain words.
+func facts(ctx context.Context, s *Summary) (out []web.Fact) {
+	add := func(label string, parts []part) {
+		for _, p := range parts {
+			out = append(out, web.Fact{Label: label, Value: web.Text(p.text).WithNote(p.name)})
+		}
+	}
+	add(web.T(ctx, "Fee"), feeParts(ctx, s, s.Fees))
+	add(web.T(ctx, "Setup fee"), feeParts(ctx, s, s.SetupFees))
+	if s.Service == "internet" || s.DownBps+s.UpBps > 0 {
+		add(web.T(ctx, "Speed"), []part{{text: web.T(ctx, "{down} down, {up} up", speedText(ctx, s.DownBps), speedText(ctx, s.UpBps))}})
+	}
+	add(web.T(ctx, "Allowance"), allowanceParts(ctx, s))
+	add(web.T(ctx, "Usage price"), usageParts(ctx, s))
+	add(web.T(ctx, "Promotion"), promotionParts(ctx, s))
+	start := web.Text(web.T(ctx, "When it is published"))
+	if !s.ValidFrom.IsZero() {
+		start = web.TimeCell(ctx, s.ValidFrom)
+	}
+	return append(out, web.Fact{Label: web.T(ctx, "Starts"), Value: start})
+}
+
+func stateTag(ctx context.Context, state State) web.Cell {
+	return map[State]web.Cell{
+		OnSale: web.Tag(web.OK, web.T(ctx, "On sale")), Scheduled: web.Tag(web.Info, web.T(ctx, "Scheduled")),
+		Withdrawn: web.Tag(web.Neutral, web.T(ctx, "No longer sold")),
+	}[state]
+}
+
+func draftTag(ctx context.Context, state DraftState) web.Cell {
+	return map[DraftState]web.Cell{
+		Waiting: web.Tag(web.Warn, web.T(ctx, "Waiting for approval")), Rejected: web.Tag(web.Bad, web.T(ctx, "Not approved")),
+		Editing: web.Tag(web.Neutral, web.T(ctx, "Draft")),
+	}[state]
+}
+
+// stageTag names a catalog.Stage.
+func stageTag(ctx context.Context, stage string) web.Cell {
+	return map[string]web.Cell{
+		"in_force": web.Tag(web.OK, web.T(ctx, "In force")), "to_come": web.Tag(web.Info, web.T(ctx, "Scheduled")),
+		"superseded": web.Tag(web.Neutral, web.T(ctx, "Superseded")), "ended": web.Tag(web.Neutral, web.T(ctx, "Ended")),
+		"grandfathered": web.Tag(web.Info, web.T(ctx, "Kept by its subscribers")),
+	}[stage]
+}
+
+func deliveryTag(ctx context.Context, state string) web.Cell {
+	return map[string]web.Cell{
+		"applied": web.Tag(web.OK, web.T(ctx, "Has it")), "waiting": web.Tag(web.Warn, web.T(ctx, "Not yet received")),
+		"unheard": web.Tag(web.Warn, web.T(ctx, "Not connected")),
+	}[state]
+}
+
+// bandText translates the label of a Band, which internal/trial writes in English.
+func bandText(ctx context.Context, label string) string {
+	numbers := strings.FieldsFunc(label, func(c rune) bool { return c < '0' || c > '9' })
+	share := web.LTR(ctx, strings.Join(numbers, "–")+"%")
+	switch {
+	case strings.Contains(label, "or more"):
+		share = web.LTR(ctx, "≥ "+numbers[0]+"%")
+	case strings.Contains(label, "over"):
+		share = web.LTR(ctx, "> "+numbers[0]+"%")
+	case strings.Contains(label, "up to"):
+		share = web.LTR(ctx, "0–"+numbers[0]+"%")
+	}
+	switch {
+	case strings.HasPrefix(label, "less"):
+		return web.T(ctx, "{share} less", share)
+	case strings.HasPrefix(label, "more"):
+		return web.T(ctx, "{share} more", share)
+	case label == "the same":
+		return web.T(ctx, "The same")
+	}
+	return web.T(ctx, "Paid nothing before")
+}
+
+// roundedMoney shows a preview's sum in the currency's usual places, with its plus sign if it has one.
+func roundedMoney(ctx context.Context, amount, currency string) string {
+	digits, plus := strings.CutPrefix(amount, "+")
+	a, err := money.Parse(digits)
+	if err != nil {
+		return web.None
+	}
+	step := int64(money.Micro)
+	for range money.Currency(currency).Places() {
+		step /= 10
+	}
+	rounded := (max(int64(a), -int64(a)) + step/2) / step * step
+	if a < 0 {
+		rounded = -rounded
+	}
+	if digits = money.Amount(rounded).String(); plus {
+		digits = "+" + digits
+	}
+	return web.Money(ctx, digits, currency)
+}
+
+func monthText(ctx context.Context, p *Preview) string {
+	return web.Month(ctx, p.From.Add(14*24*time.Hour)) // the middle of the month is in it in every zone
+}
+
+// bands returns the distribution from its first to its last band with subscribers.
+func (p *Preview) bands() []Band {
+	bands := p.Distribution
+	for len(bands) > 0 && bands[0].Subscribers == 0 {
+		bands = bands[1:]
+	}
+	for len(bands) > 0 && bands[len(bands)-1].Subscribers == 0 {
+		bands = bands[:len(bands)-1]
+	}
+	return bands
+}
