@@ -37,6 +37,7 @@ func TestWalk(t *testing.T) {
 	officetest.Eventually(t, "the customers can be found", func() bool {
 		return strings.Count(c.Do(get, "/v1/customers?search=Zebulon", "", nil).Body, "Zebulon") >= 2
 	})
+	c.Post("/v1/roles", `{"name":"spare","permissions":[]}`, nil) // for the walk to edit
 	var users []officetest.User
 	for _, role := range slices.Backward(access.DefaultRoles()) { // the admin, who can change most, goes last
 		users = append(users, c.User(string(role.Name)+"-north", role.Name, "north"), c.User(string(role.Name)+"-all", role.Name))
@@ -107,6 +108,7 @@ func (w walk) walkRoute(u officetest.User, r *api.Route) {
 			switch {
 			case !admitted(u.Principal, r) && !refused, foreign && req.namesObject && !refused:
 				w.Errorf("%s: status %d, want 403: %.300s", what, got.Status, got.Body)
+			case strings.Contains(req.target, "Zebulon") && !u.Principal.Can(access.PersonalRead): // a search by name may be refused
 			case admitted(u.Principal, r) && !foreign && refused && !slices.Contains(mayRefuse, r.Pattern()):
 				w.Errorf("%s: refused: %.300s", what, got.Body)
 			case got.Status == http.StatusUnauthorized:

@@ -50,7 +50,7 @@ func furnish(t *testing.T, c *officetest.Centre, region string) site {
 		api.OrderRef: "o-" + region, api.NASRef: "nas-" + region, api.EntryRef: "entry/" + region + "/1/3",
 	}}
 	send := func(path, body string, out any) { c.Post(path, strings.ReplaceAll(body, "REGION", region), out) }
-	send("/v1/customers", `{"id":"c-REGION","kind":"individual","name":"Zebulon Quill REGION"`+contacts(c)+`}`, nil)
+	send("/v1/customers", `{"id":"c-REGION","kind":"individual","name":"Zebulon Quill REGION","phones":["+447700900123"],"emails":["quill@REGION.example"]}`, nil)
 	send("/v1/accounts", `{"id":"a-REGION","customer":"c-REGION"}`, nil)
 	send("/v1/subscriptions", `{"id":"s-REGION","account":"a-REGION","home":"REGION","login":"quill-REGION","password":"secret","offering":"metered","address":"100.64.77.31"}`, nil)
 	var paid struct{ ID string }
@@ -75,16 +75,6 @@ func furnish(t *testing.T, c *officetest.Centre, region string) site {
 	}
 	answerQueries(t, c, region, usage.Session)
 	return s
-}
-
-// contacts is the phone and e-mail fields of a new customer.
-func contacts(c *officetest.Centre) string {
-	for _, r := range c.Env.API.Routes() {
-		if r.Pattern() == "POST /v1/customers" && hasField(r.In, "phones") {
-			return `,"phones":["+447700900123"],"emails":["quill@REGION.example"]`
-		}
-	}
-	return ""
 }
 
 func held(t *testing.T, u officetest.User, deposit string) string {
@@ -139,7 +129,7 @@ func (s site) value(path, name string) string {
 	}
 	now := time.Now().UTC()
 	return map[string]string{
-		"entrie": s.ids[api.EntryRef], "approval": s.proposal, "user": s.user, "role": "cashier", "offering": "home", "catalog": "home", "version": "1",
+		"entrie": s.ids[api.EntryRef], "approval": s.proposal, "user": s.user, "role": "spare", "offering": "home", "catalog": "home", "version": "1",
 		"home": s.region, "amount": "1.00", "method": "cash", "reason": "a test", "text": "a note", "password": "another-long-secret", "action": "bar",
 		"kind": "individual", "q": "Zebulon", "search": "Zebulon", "ip": "100.64.77.31", "address": "100.64.77.31",
 		"at": now.Add(-time.Minute).Format(time.RFC3339), "until": now.Format(time.RFC3339), "balances": "true",
