@@ -44,6 +44,9 @@ func reportOrder(cmd *cobra.Command, client *apiclient.Client, placed string) er
 	if err := json.Unmarshal([]byte(placed), &o); err != nil {
 		return exitcode.Check("the response is not an order: %w", err)
 	}
+	if o.ID == "" { // it is above the user's limit, and waits for approval
+		return nil
+	}
 	ctx, cancel := context.WithTimeout(cmd.Context(), orderWait)
 	defer cancel()
 	// The order is placed, so a failure to read it only means that its result is not known yet.

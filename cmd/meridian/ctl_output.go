@@ -138,6 +138,8 @@ func nextStep(cmd *cobra.Command, answer string) string {
 	case json.Unmarshal([]byte(answer), &r) != nil: // an array, for one
 	case r.Next != "" && cmd.Flags().Lookup("after") != nil:
 		return fmt.Sprintf("There are more rows. For the next page, add --after %q", r.Next)
+	case p.Action == "over_limit" && p.Outcome == "":
+		return "Nothing has changed yet. A colleague with a higher limit must run: meridian ctl proposal approve " + p.ID
 	case p.ID != "" && p.Outcome == "":
 		return "Nothing has changed yet. Another admin must run: meridian ctl proposal approve " + p.ID
 	case p.Action == "rerate" && p.Outcome == "approved":
