@@ -64,6 +64,12 @@ func (n *Node) answerCentre(q link.Query) []byte {
 		return n.answerQuote(q.Subject)
 	case feed.QueryDisconnect:
 		return n.answerDisconnect(q.Subject)
+	case feed.QueryStatus:
+		return n.answerStatus()
+	case feed.QuerySessions:
+		return n.answerSessions(q.Subject)
+	case feed.QueryLogins:
+		return n.answerLoginLog(q.Subject)
 	}
 	if q.Kind != feed.QueryMembers {
 		return n.uplink.Answer(q)

@@ -5,6 +5,7 @@ import (
 	"meridian/central/office/customers"
 	"meridian/central/office/feature"
 	"meridian/central/office/inbox"
+	"meridian/central/office/network"
 	"meridian/central/office/offerings"
 	"meridian/central/office/platform"
 	"meridian/central/office/roles"
@@ -38,6 +39,7 @@ func Register(env *feature.Env) (*Office, error) {
 	offerings.Register(env)
 
 	// Network.
+	network.Register(env)
 
 	return o, nil
 }

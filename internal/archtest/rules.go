@@ -41,6 +41,7 @@ func importTable() []importRule {
 		{"internal/replay", sharedCore, "a record is priced again by the rules that priced it, from what stands in it"},
 		{"internal/tabular", []string{"internal/money", "internal/zones"}, "it reads users' tables and does not know what the columns mean"},
 		{"internal/web/...", []string{"internal/web/...", "internal/invariant", "internal/zones"}, "the page kit knows no billing"},
+		{"internal/nocwords", []string{"internal/web"}, "both consoles show its words"},
 		{"internal/jsonkeys", nil, "both APIs check request bodies with it; it knows no route"},
 		{"internal/sheet", with(sharedCore, "internal/tabular"), "a sheet is read at the centre and at a shell; what it may say is the vocabulary's"},
 		{"internal/why", with(sharedCore, "internal/replay"), "an answer says what was charged, and holds it against the core's own arithmetic"},
@@ -107,7 +108,7 @@ func domains() []string {
 
 // office is what a feature may use. It reaches SQL through central/office/db.
 func office() []string {
-	return with(sharedCore, "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "internal/trial", "internal/web/...", "!internal/web/webtest",
+	return with(sharedCore, "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "internal/trial", "internal/nocwords", "internal/web/...", "!internal/web/webtest",
 		"central/*", "central/office/...", "!central/office/officetest", "!central/embedded", "radius/vendor", "replication/seal", "ops/...")
 }
 

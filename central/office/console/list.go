@@ -46,6 +46,7 @@ type List[T any] struct {
 
 	Header templ.Component // replaces the title and actions, as on a tab of another page
 	Above  templ.Component // between the header and the table
+	Lead   templ.Component // between the filters and the rows; it is rendered after Fetch, and reloads with the rows
 
 	// ExportColumns replace Columns in files.
 	ExportColumns []web.Column[T]

@@ -1,0 +1,58 @@
+// Package network shows the regions from the centre: their state, nodes, alarms and NAS, their open sessions and
+// their login logs. Everything but the state and the NAS is asked of the region over the link, and is not stored.
+package network
+
+import (
+	"embed"
+
+	"meridian/central/access"
+	"meridian/central/api"
+	"meridian/central/office/console"
+	"meridian/central/office/feature"
+	"meridian/internal/web"
+)
+
+//go:embed locales
+var locales embed.FS
+
+type service struct{ *feature.Env }
+
+// Register adds the routes and pages, and the loop that shares heartbeats among the centre's servers.
+func Register(env *feature.Env) {
+	s := service{env}
+	env.Run(s.shareContacts)
+	s.routes()
+
+	pages := env.Console.Pages(locales)
+	pages.Get("/console/regions", access.NetworkRead, regionsPage)
+	pages.Get("/console/regions/{name}", access.NetworkRead, regionPage)
+	pages.Form("/console/regions/{name}/add-nas", access.NASWrite, addNASPage)
+	pages.Form("/console/nas/{id}/edit", access.NASWrite, editNASPage)
+	pages.Form("/console/nas/{id}/remove", access.NASWrite, removeNASPage)
+	pages.Get("/console/sessions", access.SessionsRead, sessionsPage)
+	pages.Form("/console/sessions/{subscription}/disconnect", access.SessionsDisconnect, disconnectPage)
+	pages.Get("/console/logins", access.SessionsRead, loginsPage)
+	pages.Nav(
+		console.Entry{Group: console.Network, Label: web.Mark("Regions"), Path: "/console/regions", Order: -3},
+		console.Entry{Group: console.Network, Label: web.Mark("Sessions"), Path: "/console/sessions", Order: -2},
+		console.Entry{Group: console.Network, Label: web.Mark("Login log"), Path: "/console/logins", Order: -1},
+	)
+	pages.Status(access.SignedIn, statusTags)
+}
+
+func (s service) routes() {
+	const tag = "Network"
+	api.Get(s.API, api.Op{Path: "/v1/network/regions", ID: "list-region-states", Summary: "List the regions' states", Tag: tag,
+		Description: "Every server of the centre gives the same result, whichever holds a region's link.",
+		Permission:  access.SignedIn, Scope: api.Filtered}, s.listRegions)
+	api.Get(s.API, api.Op{Path: "/v1/network/regions/{name}", ID: "get-region-status", Summary: "Get a region's nodes and alarms", Tag: tag,
+		Permission: access.NetworkRead, Scope: api.ByRef, Refs: api.Refs{"name": api.RegionRef}}, s.getRegion)
+	api.Get(s.API, api.Op{Path: "/v1/network/sessions", ID: "list-open-sessions", Summary: "List open sessions", Tag: tag,
+		Description: "The regions are asked now. Those that cannot respond are named in gaps.",
+		Permission:  access.SessionsRead, Scope: api.Filtered, Refs: api.Refs{"region": api.RegionRef}}, s.listSessions)
+	api.Get(s.API, api.Op{Path: "/v1/network/logins", ID: "list-logins", Summary: "Search the login log", Tag: tag,
+		Description: "The regions are asked now. Their nodes keep recent logins in memory only.",
+		Permission:  access.SessionsRead, Scope: api.Filtered, Refs: api.Refs{"region": api.RegionRef}}, s.listLogins)
+	api.Get(s.API, api.Op{Path: "/v1/nas/{id}", ID: "get-nas", Summary: "Get a NAS", Tag: tag,
+		Permission: access.NetworkRead, Scope: api.ByRef, Refs: api.Refs{"id": api.NASRef}}, s.getNAS)
+}

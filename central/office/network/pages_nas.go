@@ -1,0 +1,109 @@
+package network
+
+import (
+	"slices"
+
+	"meridian/central/access"
+	"meridian/central/office/console"
+	"meridian/internal/web"
+	"meridian/radius/vendor"
+)
+
+func nasColumns(r *console.Request) []web.Column[NAS] {
+	return []web.Column[NAS]{
+		{Title: web.T(r, "Name"), Cell: func(n NAS) web.Cell { return web.ID(n.ID) }},
+		{Title: web.T(r, "Address"), Cell: func(n NAS) web.Cell { return web.ID(n.Address) }},
+		{Title: web.T(r, "Vendor"), Cell: func(n NAS) web.Cell { return web.Text(n.Vendor) }},
+		{Title: web.T(r, "CoA address"), Cell: func(n NAS) web.Cell {
+			if n.CoA == "" {
+				return web.Tag(web.Warn, web.T(r, "Cannot disconnect"))
+			}
+			return web.ID(n.CoA)
+		}},
+		{Cell: func(n NAS) web.Cell {
+			return web.Custom(links(
+				web.Action{Label: web.T(r, "Sessions"), Href: web.URL("/console/sessions", "region", n.Region, "nas", n.ID), Hide: !r.Can(access.SessionsRead)},
+				web.Action{Label: web.T(r, "Edit"), Href: web.Path("/console/nas", n.ID, "edit"), Hide: !r.Can(access.NASWrite)},
+				web.Action{Label: web.T(r, "Remove"), Href: web.Path("/console/nas", n.ID, "remove"), Hide: !r.Can(access.NASWrite)}))
+		}},
+	}
+}
+
+// vendorOptions also has the vendor of a NAS that was registered before the names were checked.
+func vendorOptions(current string) []web.Option {
+	names := vendor.Names()
+	if current != "" && !slices.Contains(names, current) {
+		names = append([]string{current}, names...)
+	}
+	return append([]web.Option{{}}, web.Options(names...)...)
+}
+
+func addNASPage(r *console.Request) error {
+	region, f := r.Param("name"), r.Form
+	if _, err := regionFilter(r, region); err != nil {
+		return err
+	}
+	if r.Submitted() && f.Require(r, "id", "address", "vendor", "secret") && r.Submit("/v1/nas", map[string]string{
+		"id": f.Get("id"), "region": region, "address": f.Get("address"), "vendor": f.Get("vendor"), "secret": f.Values.Get("secret"),
+		"coa": f.Get("coa"), "service": f.Get("service"), "calls": f.Get("calls"),
+	}, nil) {
+		return r.Redirect(regionPath(region), web.T(r, "NAS {name} was added. The region accepts its requests as soon as the change reaches it.", f.Get("id")))
+	}
+	title := web.T(r, "Add a NAS")
+	return r.Render(title, nasForm(title, f, NAS{Region: region}))
+}
+
+func editNASPage(r *console.Request) error {
+	var n NAS
+	if err := r.Get(web.Path("/v1/nas", r.Param("id")), &n); err != nil {
+		return err
+	}
+	if !r.Submitted() {
+		r.Form = web.NewForm("address", n.Address, "vendor", n.Vendor, "coa", n.CoA, "service", n.Service, "calls", n.Calls)
+	} else if changeNAS(r, n) {
+		return r.Redirect(regionPath(n.Region), web.T(r, "NAS {name} was changed.", n.ID))
+	}
+	title := web.T(r, "Edit NAS {name}", n.ID)
+	return r.Render(title, nasForm(title, r.Form, n))
+}
+
+// changeNAS makes two writes, because the API keeps a NAS's connection and its services apart.
+func changeNAS(r *console.Request, n NAS) bool {
+	f := r.Form
+	if n.CoA != "" && f.Get("coa") == "" {
+		f.Fail("coa", web.T(r, "A CoA address can be changed, but not removed."))
+	}
+	if !f.Require(r, "address", "vendor") {
+		return false
+	}
+	secret := f.Values.Get("secret")
+	if secret != "" || f.Get("address") != n.Address || f.Get("vendor") != n.Vendor || f.Get("coa") != n.CoA {
+		if !r.Submit("/v1/nas/change", map[string]string{"nas": n.ID, "address": f.Get("address"), "vendor": f.Get("vendor"), "secret": secret, "coa": f.Get("coa")}, nil) {
+			return false
+		}
+		// If the second write is refused, the form comes back without the secret, and must not repeat this key.
+		defer func() { f.Key = web.NewForm().Key }()
+	}
+	return f.Get("service") == n.Service && f.Get("calls") == n.Calls ||
+		r.Submit("/v1/nas/services", map[string]string{"nas": n.ID, "service": f.Get("service"), "calls": f.Get("calls")}, nil)
+}
+
+func removeNASPage(r *console.Request) error {
+	n := NAS{ID: r.Param("id")}
+	// A confirmation that is sent twice finds the NAS gone, so the write comes first.
+	if r.Form.Confirmed() && r.Submit("/v1/nas/remove", map[string]string{"nas": n.ID}, &n) {
+		return r.Redirect(regionPath(n.Region), web.T(r, "NAS {name} was removed.", n.ID))
+	}
+	if err := r.Get(web.Path("/v1/nas", n.ID), &n); err != nil {
+		return err
+	}
+	open := web.T(r, "Unknown")
+	var sessions OpenSessions
+	if r.Get(web.URL("/v1/network/sessions", "region", n.Region, "nas", n.ID, "limit", "1"), &sessions) == nil && len(sessions.Gaps) == 0 {
+		open = web.Number(r, sessions.Total)
+	}
+	title := web.T(r, "Remove NAS {name}", n.ID)
+	return r.Render(title, removeNASView(title, r.Form, n, open))
+}
+
+func (n NAS) back() web.Action { return web.Action{Label: n.Region, Href: regionPath(n.Region)} }

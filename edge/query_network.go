@@ -1,0 +1,104 @@
+package edge
+
+import (
+	"context"
+	"encoding/json"
+	"time"
+
+	"meridian/edge/fsm"
+	"meridian/internal/feed"
+	"meridian/replication/link"
+)
+
+// centreLoginsTimeout is short, because the centre's other queries wait behind this one.
+const centreLoginsTimeout = time.Second
+
+// answerStatus responds to feed.QueryStatus.
+func (n *Node) answerStatus() []byte {
+	s := n.Status()
+	s.Headroom = nil
+	body, _ := json.Marshal(s) // GET /status encodes the same value
+	return body
+}
+
+// readings returns a filter for each thing that the text can be. A login may look like a MAC or an IP address.
+func readings(req feed.NetworkSearch) []search {
+	base := search{NAS: req.NAS, Refused: req.Refused, Limit: min(max(req.Limit, 1), listMax)}
+	var all []search
+	for _, name := range []string{"mac", "ip", "login"} {
+		if s := base; s.set(name, req.Text) == "" {
+			all = append(all, s)
+		}
+	}
+	return all
+}
+
+func positionOf(o *fsm.OnlineSession) feed.SessionPosition {
+	return feed.SessionPosition{Start: o.Key.Start, NAS: o.Key.NAS, ID: o.Key.ID}
+}
+
+// answerSessions responds to feed.QuerySessions.
+func (n *Node) answerSessions(subject string) []byte {
+	var req feed.NetworkSearch
+	if json.Unmarshal([]byte(subject), &req) != nil {
+		return nil
+	}
+	filters, total := readings(req), 0
+	found := newest[fsm.OnlineSession]{limit: filters[0].Limit, order: func(a, b fsm.OnlineSession) int { return positionOf(&a).Compare(positionOf(&b)) }}
+	n.store.View(func(state *fsm.State) {
+		state.EachOnline(req.NAS, func(o fsm.OnlineSession) bool {
+			matches := req.Text == o.Key.ID || req.Text == o.Subscription
+			for i := 0; i < len(filters) && !matches; i++ {
+				matches = filters[i].hasSession(&o)
+			}
+			if matches {
+				total++
+				if req.After == nil || req.After.Compare(positionOf(&o)) < 0 {
+					found.add(o)
+				}
+			}
+			return true
+		})
+	})
+	var views []SessionView
+	for _, o := range found.sorted() {
+		views = append(views, viewSession(&o))
+	}
+	return fitLink(len(views), func(rows int) any {
+		return struct {
+			SessionList
+			More bool `json:"more,omitempty"`
+		}{SessionList{Sessions: views[:rows], Total: total}, rows < found.total}
+	})
+}
+
+// answerLoginLog responds to feed.QueryLogins.
+func (n *Node) answerLoginLog(subject string) []byte {
+	var req feed.NetworkSearch
+	if json.Unmarshal([]byte(subject), &req) != nil {
+		return nil
+	}
+	var log LoginLog
+	for _, s := range readings(req) { // at most two: no text is both a MAC and an IP address
+		ctx, cancel := context.WithTimeout(context.Background(), centreLoginsTimeout)
+		log = n.regionLogins(ctx, s)
+		cancel()
+		if len(log.Logins) > 0 {
+			break
+		}
+	}
+	return fitLink(len(log.Logins), func(rows int) any {
+		return LoginLog{Logins: log.Logins[:rows], More: log.More || rows < len(log.Logins), MissingNodes: log.MissingNodes}
+	})
+}
+
+// fitLink encodes a response with as many of its rows as the link carries.
+func fitLink(rows int, response func(rows int) any) []byte {
+	for {
+		body, _ := json.Marshal(response(rows)) // the API encodes the same values
+		if len(body) <= link.MaxAnswerBytes || rows == 0 {
+			return body
+		}
+		rows = rows * 3 / 4
+	}
+}

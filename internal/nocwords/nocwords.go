@@ -1,0 +1,121 @@
+// Package nocwords puts the codes of an edge's login log and alarms into words, for the consoles of both the edge
+// and the centre. A code of a later version is shown as it is.
+package nocwords
+
+import (
+	"cmp"
+	"context"
+	"embed"
+	"sync"
+	"time"
+
+	"meridian/internal/web"
+)
+
+//go:embed locales
+var locales embed.FS
+
+var catalog = sync.OnceValue(func() *web.Catalog { return web.MustCatalog(locales) })
+
+func translating(ctx context.Context) context.Context {
+	l := web.LocaleOf(ctx)
+	l.Catalogs = []*web.Catalog{catalog()}
+	return web.WithLocale(ctx, l)
+}
+
+// Reason says why a login was refused.
+func Reason(ctx context.Context, code string) string {
+	return web.T(translating(ctx), cmp.Or(reasons[code], code))
+}
+
+// Alarm is a headline for an alarm, whose own texts are English.
+func Alarm(ctx context.Context, name string) string {
+	return web.T(translating(ctx), cmp.Or(alarms[name], name))
+}
+
+// Result is a tag for the outcome of a login.
+func Result(ctx context.Context, result string) web.Cell {
+	switch ctx = translating(ctx); result {
+	case "accepted":
+		return web.Tag(web.OK, web.T(ctx, "Accepted"))
+	case "rejected":
+		return web.Tag(web.Bad, web.T(ctx, "Rejected"))
+	}
+	return web.Tag(web.Warn, web.T(ctx, "No reply"))
+}
+
+// Attempts shows when a login was last tried, and how often if it was repeated.
+func Attempts(ctx context.Context, last, first time.Time, count uint64) web.Cell {
+	c := web.Cell{Text: web.Timestamp(ctx, last), NoWrap: true}
+	if count > 1 {
+		c.Note = web.N(translating(ctx), count, "{n} time since {time}", "{n} times since {time}", web.DateTime(ctx, first))
+	}
+	return c
+}
+
+var reasons = map[string]string{
+	"unknown":                  web.Mark("Unknown login"),
+	"password":                 web.Mark("Wrong password"),
+	"no_user_name":             web.Mark("No User-Name in the request"),
+	"no_credential":            web.Mark("No password in the request"),
+	"method":                   web.Mark("Unsupported authentication method"),
+	"no_nt_hash":               web.Mark("Set the password again for MS-CHAPv2"),
+	"malformed":                web.Mark("Malformed password attribute"),
+	"terminated":               web.Mark("The subscription is terminated"),
+	"barred":                   web.Mark("The subscription is barred"),
+	"unpaid":                   web.Mark("The fee is not paid"),
+	"no_balance":               web.Mark("The balance is used up"),
+	"session_limit":            web.Mark("Session limit reached"),
+	"backlog":                  web.Mark("The backlog for the centre is full"),
+	"no_offering":              web.Mark("No plan is in force"),
+	"destination":              web.Mark("The called number has no price"),
+	"barred_zone":              web.Mark("The destination is barred"),
+	"moving":                   web.Mark("Moving to another region"),
+	"no_service":               web.Mark("The plan lacks this service"),
+	"maximum_cost":             web.Mark("Above the maximum cost of a session"),
+	"other":                    web.Mark("The region is not taking logins"),
+	"wrong_secret":             web.Mark("Wrong shared secret"),
+	"unknown_nas":              web.Mark("No NAS has this address"),
+	"no_message_authenticator": web.Mark("Message-Authenticator is missing"),
+	"bad_packet":               web.Mark("Invalid packet"),
+	"wrong_port":               web.Mark("Sent to the wrong port"),
+	"bad_reply":                web.Mark("The reply could not be built"),
+	"stale":                    web.Mark("The node has no leader or is catching up"),
+	"unavailable":              web.Mark("The region is unavailable"),
+	"overload":                 web.Mark("The node is overloaded"),
+}
+
+var alarms = map[string]string{
+	"no_leader":                web.Mark("No leader"),
+	"region_isolated":          web.Mark("Centre unreachable"),
+	"link_refused":             web.Mark("The centre refuses the link"),
+	"ledger_diverged":          web.Mark("The ledger differs from the centre's"),
+	"peer_refused":             web.Mark("A foreign process was refused"),
+	"node_sign_ins_failing":    web.Mark("Many failed sign-ins"),
+	"feed_blocked":             web.Mark("Changes from the centre are blocked"),
+	"backlog_high":             web.Mark("The backlog is half full"),
+	"backlog_full":             web.Mark("The backlog for the centre is full"),
+	"renewals_held":            web.Mark("Renewals are held"),
+	"clock_jump":               web.Mark("The clocks jumped"),
+	"time_stands":              web.Mark("Region time is paused"),
+	"clock_skew":               web.Mark("The clocks differ"),
+	"certificate_expiring":     web.Mark("The node's certificate expires soon"),
+	"api_certificate_expiring": web.Mark("The API certificate expires soon"),
+	"queue_full":               web.Mark("The command queue overflowed"),
+	"kernel_drops":             web.Mark("The kernel drops packets"),
+	"disconnects_failing":      web.Mark("Disconnects are failing"),
+	"orders_high":              web.Mark("Many scheduled orders"),
+	"heads_differ":             web.Mark("The nodes disagree"),
+	"sessions_full":            web.Mark("Too many sessions"),
+	"sessions_high":            web.Mark("Nearly too many sessions"),
+	"usage_uncharged":          web.Mark("Usage is not charged"),
+	"memory_full":              web.Mark("Memory is full"),
+	"raft_log_differs":         web.Mark("The Raft log is damaged"),
+	"version_unfit":            web.Mark("The node needs an upgrade"),
+	"heads_missing":            web.Mark("Signed checkpoints are missing"),
+	"disk_low":                 web.Mark("Low disk space"),
+	"disk_failed":              web.Mark("The disk has failed"),
+	"snapshots_failing":        web.Mark("Snapshots are failing"),
+	"disk_stuck":               web.Mark("Old files cannot be deleted"),
+	"ledger_healed":            web.Mark("Damaged entries were repaired"),
+}
