@@ -60,6 +60,10 @@ func (n *Node) admit(ctx context.Context, a identity.Admission) error {
 // answerCentre answers a query that came over the link.
 func (n *Node) answerCentre(q link.Query) []byte {
 	switch q.Kind {
+	case feed.QueryFees:
+		return n.answerFees(q.Subject)
+	case feed.QueryAddress:
+		return n.answerAddress(q.Subject)
 	case feed.QueryQuote:
 		return n.answerQuote(q.Subject)
 	case feed.QueryDisconnect:

@@ -223,7 +223,7 @@ func (s *State) cut(sess *Session) {
 	if sess.Subscription == "" || sess.Offering == "" {
 		e.Kind, e.Detail = journal.KindQuarantine, s.unrated(sess)
 	}
-	e.Quantity = sess.sold()
+	e.Quantity, e.Ref = sess.sold(), sess.ipv6()
 	s.emit(e)
 	o := s.offeringVersion(sess.Offering, sess.Version)
 	for _, p := range sess.Pending {

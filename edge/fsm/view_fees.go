@@ -1,0 +1,38 @@
+package fsm
+
+import (
+	"cmp"
+	"strings"
+
+	"meridian/internal/feed"
+)
+
+// Fees says how the fees of subscriptions stand. It is not ok until the region has its time and
+// all that its epoch begins with.
+func (s *State) Fees(ids []string) (v feed.FeeStatuses, ok bool) {
+	if s.Now == 0 || s.Gathering {
+		return v, false
+	}
+	v = feed.FeeStatuses{At: s.Now, Subscriptions: make([]*feed.FeeStatus, len(ids))}
+	for i, id := range ids {
+		sub := s.subscriptions.get(id)
+		if sub == nil || sub.seldom().move != nil {
+			continue
+		}
+		fee := &feed.FeeStatus{PaidUntil: sub.PaidUntil, Next: sub.wake, Terminated: sub.Terminated}
+		if sub.Lapsed {
+			fee.UnpaidSince = cmp.Or(sub.Contract.Paused, s.seconds())
+		}
+		v.Subscriptions[i] = fee
+	}
+	return v, true
+}
+
+// ipv6 lists a session's IPv6 address and prefixes for its usage records; see journal.Entry.IPv6.
+// Sessions have them only from command.LevelIdentity on.
+func (sess *Session) ipv6() string {
+	if sess.details == nil {
+		return ""
+	}
+	return strings.TrimSpace(sess.details.FramedIPv6 + " " + strings.Join(sess.details.Prefixes(), " "))
+}

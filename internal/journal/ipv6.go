@@ -1,0 +1,13 @@
+package journal
+
+import "strings"
+
+// IPv6 returns the IPv6 address and prefixes of a usage record's session, which a region writes from
+// feature level 6 on. They stand in Ref, separated by spaces: a usage record has no other use for
+// that field, so every version of the centre can read the entry.
+func (e *Entry) IPv6() []string {
+	if e.Usage == nil || e.Kind == KindNASTotals {
+		return nil
+	}
+	return strings.Fields(e.Ref)
+}
