@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"meridian/central/api"
+	"meridian/central/office"
 	"meridian/central/regions"
 	"meridian/ops/metrics"
 	"meridian/replication/link"
@@ -17,7 +18,7 @@ import (
 // described are the server's metrics. Labels name regions, codes and outcomes;
 // no subscriber, account or secret is one.
 func described() []metrics.Metric {
-	return []metrics.Metric{
+	return append([]metrics.Metric{
 		{Name: "ingest_batches_total", Help: "Batches of ledger entries ingested, including repeats."},
 		{Name: "ingest_entries_total", Help: "Ledger entries ingested for the first time."},
 		{Name: "ingest_seconds_total", Help: "Time spent ingesting batches. If its rate is 1 for each region with a backlog, the centre is the bottleneck, not the link."},
@@ -69,7 +70,7 @@ func described() []metrics.Metric {
 		{Name: "db_waits_total", Help: "Times that a request waited for a database connection."},
 		{Name: "db_waits_given_up_total", Help: "Waits for a database connection that timed out or were cancelled."},
 		{Name: "alarm", Help: "1 while the alarm is raised. Each alarm has a runbook in ops/runbooks.", Kind: metrics.Gauge, Labels: []string{"alarm", "severity"}},
-	}
+	}, office.Metrics()...)
 }
 
 // exportMetrics registers the server's figures until Close.
@@ -86,7 +87,7 @@ func (s *Server) exportMetrics() error {
 }
 
 func (s *Server) samples() []metrics.Sample {
-	var out []metrics.Sample
+	out := s.office.Env.Samples()
 	add := func(name string, v float64, labels ...string) {
 		out = append(out, metrics.Sample{Name: name, Value: v, Labels: labels})
 	}

@@ -8,6 +8,7 @@ import (
 	"meridian/central/office/network"
 	"meridian/central/office/offerings"
 	"meridian/central/office/platform"
+	"meridian/central/office/projection"
 	"meridian/central/office/roles"
 	"meridian/central/office/signin"
 	"meridian/central/office/throttle"
@@ -25,6 +26,7 @@ func Register(env *feature.Env) (*Office, error) {
 
 	// Platform.
 	platform.Register(env)
+	projection.Register(env)
 	auditExports(env)
 
 	// Staff.

@@ -41,8 +41,9 @@ func verifyCommand() *cobra.Command {
 		Use: "verify (--dir DIR | --store-url URL --edge HOST:PORT,… --token-file FILE)", Short: "Check that the centre and the regions agree about all money",
 		Long: "Compares the centre's general ledger with the ledgers and live state of the edge nodes, and optionally with a witness\n" +
 			"file of acknowledged accounting requests. It prints one line for each invariant (V1 to V9). If one is violated, its\n" +
-			"line names the first offending record and the exit status is 1. With the centre's audit key it also checks\n" +
-			"that no row of the audit log was edited or deleted (A1).",
+			"line names the first offending record and the exit status is 1. It also checks that the tables of sessions, traffic\n" +
+			"and charges equal the ledgers (P1), and with the centre's audit key that no row of the audit log was edited or\n" +
+			"deleted (A1).",
 		Example: "  meridian verify --dir .demo\n" +
 			"  meridian verify --store-url postgresql://meridian@127.0.0.1:26257/meridian --edge 127.0.1.1:8090,127.0.1.2:8090 --token-file admin.token --ca ca.crt",
 		Args: cobra.NoArgs,
@@ -152,6 +153,11 @@ func (v *verifyFlags) compare(ctx context.Context, storeURL, caFile string, sour
 	if err != nil {
 		return nil, exitcode.Missing("%w", err)
 	}
+	projections, err := books.CheckProjections(ctx)
+	if err != nil {
+		return nil, exitcode.Missing("%w", err)
+	}
+	result.Findings = append(result.Findings, projections)
 	if v.auditLog.key != nil {
 		finding, err := books.CheckLog(ctx, v.auditLog.key, v.auditLog.checkpoint)
 		if err != nil {

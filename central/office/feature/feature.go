@@ -72,8 +72,9 @@ type Env struct {
 	Jobs   *jobs.Queue
 	Events *events.Log
 
-	loops  []func(ctx context.Context)
-	alarms []Watch
+	loops    []func(ctx context.Context)
+	alarms   []Watch
+	samplers []func(ctx context.Context) []metrics.Sample
 }
 
 // Watch is an alarm and the check behind it. Find is called every second, so it must be cheap. It
@@ -93,6 +94,21 @@ func (e *Env) Alarm(d alarm.Definition, find func(ctx context.Context) error) {
 
 // Alarms lists the registered alarms.
 func (e *Env) Alarms() []Watch { return e.alarms }
+
+// Sample registers a source of values for metrics that office.Metrics describes. It runs at each scrape.
+func (e *Env) Sample(source func(ctx context.Context) []metrics.Sample) {
+	e.samplers = append(e.samplers, source)
+}
+
+// Samples collects the values of the features' metrics. A source that waits for the database is cut short.
+func (e *Env) Samples() (out []metrics.Sample) {
+	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+	defer cancel()
+	for _, source := range e.samplers {
+		out = append(out, source(ctx)...)
+	}
+	return out
+}
 
 // Start starts the loops. stop ends them and waits.
 func (e *Env) Start(ctx context.Context) (stop func()) {

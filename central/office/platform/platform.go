@@ -14,5 +14,8 @@ func Register(env *feature.Env) {
 	env.Events = events.New(env.Jobs)
 	env.Core.Changes.Subscribe(env.Events.Observe)
 	env.Run(env.Jobs.Serve)
+	env.Jobs.Schedule(jobs.Kind{Name: "events.backfill", Run: jobs.Steps(events.Backfill)}, jobs.Once)
 	registerRoutes(env)
+	registerPages(env)
+	watch(env)
 }

@@ -22,6 +22,36 @@ func NormalizeMAC(text string) string {
 	return strings.Join([]string{hex[:2], hex[2:4], hex[4:6], hex[6:8], hex[8:10], hex[10:]}, ":")
 }
 
+// macOf returns the MAC address in a Calling-Station-Id. Twelve bare digits count only if one of them
+// is a letter or the first is 0: otherwise they may be a caller's number.
+func macOf(station string) string {
+	if strings.Trim(station, "0123456789") == "" && !strings.HasPrefix(station, "0") {
+		return ""
+	}
+	return NormalizeMAC(station)
+}
+
+// setAddresses sorts addresses and prefixes into the session's fields, and returns them as networks.
+func (s *Session) setAddresses(texts []string) (networks []string) {
+	var prefixes []string
+	for _, text := range texts {
+		p, ok := parseNetwork(text)
+		switch {
+		case !ok:
+			continue
+		case p.Addr().Is4():
+			s.IPv4 = p.Addr().String()
+		case p.IsSingleIP() && !strings.Contains(text, "/"):
+			s.IPv6 = p.Addr().String()
+		default:
+			prefixes = append(prefixes, p.String())
+		}
+		networks = append(networks, p.String())
+	}
+	s.IPv6Prefixes = strings.Join(prefixes, " ")
+	return networks
+}
+
 // parseNetwork reads a prefix, or an address as a prefix of full length.
 func parseNetwork(text string) (netip.Prefix, bool) {
 	if p, err := netip.ParsePrefix(text); err == nil {

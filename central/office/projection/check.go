@@ -1,0 +1,175 @@
+package projection
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"log/slog"
+	"time"
+
+	"meridian/central/office/db"
+	"meridian/central/regions"
+	"meridian/central/store"
+	"meridian/internal/feed"
+)
+
+// A fee that cannot be paid leaves no ledger entry, so the centre asks the region: when a
+// subscription is new, after each entry about its contract, and when its next fee is due. These
+// waits are in real time, like the regions' clocks, and not by the office's clock.
+const (
+	checkBatch    = 500
+	checkEvery    = time.Second
+	minRecheck    = 2 * time.Second
+	maxRecheck    = 24 * time.Hour // a new version of an offering can add a fee at any time
+	silentPause   = 30 * time.Second
+	linkHeardLast = 3 * time.Second
+)
+
+// errSilent means that a region is too old to know the query, or is still starting its epoch.
+var errSilent = errors.New("the region does not report fees")
+
+// check keeps the statuses current until ctx ends. Each region is asked by the server that has its link.
+func (p *Projector) check(ctx context.Context) {
+	paused := map[string]time.Time{}  // until when, by region
+	derived := map[string]time.Time{} // up to which watermark, by region
+	for ctx.Err() == nil {
+		more := false
+		for _, r := range p.env.Core.Regions.Reports() {
+			if time.Since(r.At) > linkHeardLast || time.Now().Before(paused[r.Region]) {
+				continue
+			}
+			full, err := p.askRegion(ctx, r.Region)
+			if more = more || full; err != nil {
+				paused[r.Region] = time.Now().Add(silentPause)
+				p.logCheck(ctx, r.Region, err)
+			}
+		}
+		for _, r := range p.progress() {
+			if !r.current || r.CompleteUntil.Equal(derived[r.Region]) {
+				continue
+			}
+			err := p.deriveUnpaid(ctx, r.Region, *r.CompleteUntil)
+			if p.logCheck(ctx, r.Region, err); err == nil {
+				derived[r.Region] = *r.CompleteUntil
+			}
+		}
+		if !more {
+			sleep(ctx, checkEvery)
+		}
+	}
+}
+
+func (p *Projector) logCheck(ctx context.Context, region string, err error) {
+	expected := errors.Is(err, errSilent) || errors.Is(err, regions.ErrNoAnswer) || errors.Is(err, store.ErrUnavailable)
+	if err != nil && !expected && ctx.Err() == nil {
+		p.env.Log.Warn("unpaid subscriptions cannot be checked", slog.String("region", region), slog.Any("error", err))
+	}
+}
+
+// askRegion asks about one batch of subscriptions that are due for it, and reports whether more are.
+func (p *Projector) askRegion(ctx context.Context, region string) (more bool, err error) {
+	due, err := store.Read(ctx, p.env.DB, "projection.due", func(ctx context.Context, tx store.Tx) ([]statusRow, error) {
+		return db.Rows[statusRow](ctx, tx, "statuses to check", `SELECT subscription, version FROM subscription_status
+			WHERE region = $1 AND check_at <= $2 ORDER BY check_at LIMIT $3`, region, time.Now(), checkBatch)
+	})
+	if err != nil || len(due) == 0 {
+		return false, err
+	}
+	ids := db.Column(due, func(r statusRow) string { return r.Subscription })
+	subject, err := json.Marshal(ids)
+	if err != nil {
+		return false, err
+	}
+	body, err := p.env.Core.Regions.Ask(ctx, region, feed.QueryFees, string(subject))
+	if err != nil {
+		return false, err
+	}
+	if len(body) == 0 {
+		return false, errSilent
+	}
+	var reply feed.FeeStatuses
+	if err := json.Unmarshal(body, &reply); err != nil || len(reply.Subscriptions) != len(ids) {
+		return false, fmt.Errorf("the response about %d subscriptions has %d: %w", len(ids), len(reply.Subscriptions), err)
+	}
+	err = p.env.DB.Do(ctx, "projection.checked", func(ctx context.Context, tx store.Tx) error {
+		rows, err := readStatuses(ctx, tx, ids)
+		if err != nil {
+			return err
+		}
+		var c statusChanges
+		for i := range due {
+			// A row that the ledger has changed meanwhile stays due.
+			if r := rows[ids[i]]; r != nil && r.Version == due[i].Version {
+				c.applyReply(r, reply.Subscriptions[i], time.UnixMicro(reply.At), time.Now())
+			}
+		}
+		return p.saveStatuses(ctx, tx, &c)
+	})
+	return err == nil && len(due) == checkBatch, err
+}
+
+// applyReply stores what the region said at its time at, and decides when to ask again.
+func (c *statusChanges) applyReply(r *statusRow, fee *feed.FeeStatus, at, now time.Time) {
+	c.touch(r)
+	if fee == nil { // the subscription is on its way there, or is moving; wait as long again as it has been
+		since := time.UnixMicro(r.CreatedAt)
+		if r.AsOf != nil {
+			since = *r.AsOf
+		}
+		r.CheckAt = new(now.Add(min(max(now.Sub(since), minRecheck), maxRecheck)))
+		return
+	}
+	wait := maxRecheck
+	if fee.Next != 0 {
+		wait = min(max(instant(fee.Next).Sub(at), 0)+minRecheck, maxRecheck)
+	}
+	r.AsOf, r.CheckAt = &at, new(now.Add(wait))
+	if fee.PaidUntil != 0 {
+		r.PaidUntil = new(instant(fee.PaidUntil))
+	} else if fee.UnpaidSince == 0 {
+		r.PaidUntil = nil
+	}
+	switch {
+	case fee.Terminated:
+		c.end(r)
+	case fee.UnpaidSince != 0:
+		c.setUnpaid(r, new(instant(fee.UnpaidSince)), at)
+	default:
+		c.setUnpaid(r, nil, at)
+	}
+}
+
+// deriveUnpaid serves regions that cannot be asked. A watermark follows all fees that were due before
+// it, so a subscription whose paid period ended earlier has lapsed.
+func (p *Projector) deriveUnpaid(ctx context.Context, region string, watermark time.Time) error {
+	const lapsed = `SELECT t.subscription FROM subscription_status AS t JOIN subscriptions AS s ON s.id = t.subscription
+		WHERE NOT t.unpaid AND t.paid_until < $1 AND t.as_of <= t.paid_until AND t.offering = s.offering
+			AND s.home = $2 AND s.moving_to = '' AND NOT s.barred AND NOT s.terminated AND `
+	for {
+		ids, err := store.Read(ctx, p.env.DB, "projection.lapsed", func(ctx context.Context, tx store.Tx) ([]string, error) {
+			return db.Values[string](ctx, tx, "lapsed subscriptions", lapsed+`t.region = $2 AND t.check_at <= $3 LIMIT $4`, watermark, region, time.Now(), checkBatch)
+		})
+		if err != nil || len(ids) == 0 {
+			return err
+		}
+		if err := p.env.DB.Do(ctx, "projection.lapse", func(ctx context.Context, tx store.Tx) error {
+			still, err := db.Values[string](ctx, tx, "lapsed subscriptions", lapsed+`t.subscription = ANY($3::TEXT[])`, watermark, region, ids)
+			if err != nil {
+				return err
+			}
+			rows, err := readStatuses(ctx, tx, still)
+			var c statusChanges
+			for _, r := range rows {
+				r.AsOf = &watermark
+				c.setUnpaid(r, r.PaidUntil, *r.PaidUntil)
+			}
+			if err != nil {
+				return err
+			}
+			return p.saveStatuses(ctx, tx, &c)
+		}); err != nil {
+			return err
+		}
+	}
+}

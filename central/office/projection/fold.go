@@ -1,0 +1,213 @@
+package projection
+
+import (
+	"math/bits"
+	"strings"
+	"time"
+
+	"meridian/central/settlement"
+	"meridian/internal/journal"
+	"meridian/internal/money"
+)
+
+// maxCounter bounds a counter of one record (281 TB), so that a faulty NAS cannot overflow a sum.
+const maxCounter = 1 << 48
+
+func counter(n uint64) int64 { return int64(min(n, maxCounter)) } //nolint:gosec // bounded
+
+type sessionKey struct {
+	Subscription string
+	StartedAt    time.Time
+	Region, NAS  string
+	SessionID    string
+}
+
+type addressKey struct {
+	Network string
+	sessionKey
+}
+
+type span struct{ FirstSeen, LastSeen time.Time }
+
+type trafficKey struct {
+	Subscription string
+	Day          time.Time
+}
+
+type traffic struct{ BytesIn, BytesOut, Seconds int64 }
+
+// batch is what some entries change in the projections, with one value for each row.
+type batch struct {
+	sessions  map[sessionKey]Session
+	addresses map[addressKey]span
+	traffic   map[trafficKey]traffic
+	charges   map[Charge]money.Amount // the keys have no Amount
+	contracts []contractNote          // in ledger order
+	watermark int64
+}
+
+func newBatch() *batch {
+	return &batch{sessions: map[sessionKey]Session{}, addresses: map[addressKey]span{}, traffic: map[trafficKey]traffic{}, charges: map[Charge]money.Amount{}}
+}
+
+// add folds in one entry. For a usage charge, record is its usage record, and t are that record's terms.
+func (b *batch) add(r *ledgerRow, e, record *journal.Entry, t *terms) {
+	amount := money.Amount(e.Amount)
+	if r.Late {
+		amount = money.Amount(r.Counted)
+	} else {
+		b.noteContract(e, t)
+	}
+	switch {
+	case e.Kind == journal.KindUsage && !r.Voided:
+		b.addSession(e)
+		b.addTraffic(e, t)
+	case e.Kind == journal.KindUsage || e.Kind == journal.KindQuarantine:
+		b.addSession(e)
+	case e.Kind == journal.KindWatermark && !r.Late:
+		b.watermark = max(b.watermark, e.Quantity)
+	case chargesUsage(e):
+		b.addUsageCharge(e, record, t, amount)
+	case e.Unit.IsMoney():
+		b.addFee(e, t, amount)
+	}
+	if e.Kind == journal.KindUsage && !r.Late {
+		b.splitByComponent(e, t)
+	}
+}
+
+func (b *batch) charge(key Charge, amount money.Amount) {
+	if amount != 0 {
+		b.charges[key] += amount
+	}
+}
+
+// usageKey is the row of a usage record's first component.
+func usageKey(e *journal.Entry, u *journal.UsageRecord, t *terms) Charge {
+	key := Charge{Account: e.Account, Day: t.day(u.From), Subscription: e.Subscription, Kind: Usage, Offering: u.Offering, Component: t.meter, Currency: money.Currency(e.Unit)}
+	if len(u.Parts) > 0 {
+		key.Component = u.Parts[0].Component
+	}
+	return key
+}
+
+// addUsageCharge books money that a usage record moved. Such an entry names no component, so it goes
+// to the record's first one, and splitByComponent moves the others' shares. An account's total thus
+// comes from the entries that moved its money, and never from the record's prices.
+func (b *batch) addUsageCharge(e, record *journal.Entry, t *terms, amount money.Amount) {
+	key := usageKey(e, record.Usage, t)
+	if e.Kind == journal.KindRefund || e.Kind == journal.KindReversed {
+		amount = -amount
+	}
+	b.charge(key, amount)
+	if (e.Kind == journal.KindOverrun || e.Kind == journal.KindReversed) && e.Detail == settlement.DetailAbsorbed {
+		// The provider bears it, so it comes off the component that ran over: offering@version/component.
+		if _, component, ok := strings.Cut(e.Ref, "/"); ok && len(record.Usage.Parts) > 1 {
+			key.Component = component
+		}
+		b.charge(key, -amount)
+	}
+}
+
+func (b *batch) splitByComponent(e *journal.Entry, t *terms) {
+	if len(e.Usage.Parts) < 2 || t.currency == "" {
+		return
+	}
+	first := usageKey(e, e.Usage, t)
+	first.Currency = t.currency
+	for i := range e.Usage.Parts[1:] {
+		part, key := &e.Usage.Parts[i+1], first
+		key.Component = part.Component
+		price := min(max(journal.SumOf(part.Slices), -maxCounter), maxCounter)
+		b.charge(key, price)
+		b.charge(first, -price)
+	}
+}
+
+// addFee books a fee on the day on which it fell due, and a refund or debit on the day it was made.
+func (b *batch) addFee(e *journal.Entry, t *terms, amount money.Amount) {
+	key := Charge{Account: e.Account, Subscription: e.Subscription, Offering: e.Offering, Component: e.Component(), Currency: money.Currency(e.Unit)}
+	due := time.UnixMicro(e.At).Unix()
+	switch {
+	case e.Kind == journal.KindRecurring || e.Kind == journal.KindOwed:
+		key.Kind = Fee
+		advance, recurring := t.advance[key.Component]
+		if start, err := journal.PeriodOf(e.Ref); err == nil && advance {
+			due = start
+		} else if err == nil && recurring {
+			due = start + e.Quantity
+		}
+	case e.Kind == journal.KindOneTime:
+		key.Kind = OneTime
+	case e.Kind == journal.KindCredit:
+		key.Kind, amount = FeeRefund, -amount
+	case e.Kind == journal.KindOrderDebit && e.Detail == "": // with a detail it is a transfer
+		key.Kind = Debit
+	default:
+		return
+	}
+	key.Day = t.day(due)
+	b.charge(key, amount)
+}
+
+// addSession merges a usage record into its session. Counters are cumulative, so they only rise,
+// and the newest record gives the attributes.
+func (b *batch) addSession(e *journal.Entry) {
+	if e.Session.NAS == journal.SoldNAS {
+		return // the sale of a one-off event
+	}
+	u := e.Usage
+	key := sessionKey{e.Subscription, instant(e.Session.Start), e.Region, e.Session.NAS, e.Session.ID}
+	s := Session{Subscription: key.Subscription, StartedAt: key.StartedAt, Region: key.Region, NAS: key.NAS, SessionID: key.SessionID,
+		Account: e.Account, Service: u.Service, LastSeen: instant(u.To), Seconds: u.CumulativeSeconds, BytesIn: counter(u.CumulativeIn), BytesOut: counter(u.CumulativeOut),
+		Cause: int64(u.TerminateCause), MAC: macOf(u.CallingStation), CallingStation: u.CallingStation, CalledStation: u.CalledStation, NASPort: u.NASPort}
+	for _, network := range s.setAddresses(append([]string{u.FramedIP}, e.IPv6()...)) {
+		k, seen := addressKey{network, key}, span{instant(u.From), s.LastSeen}
+		if old, ok := b.addresses[k]; ok {
+			seen = span{earliest(old.FirstSeen, seen.FirstSeen), latest(old.LastSeen, seen.LastSeen)}
+		}
+		b.addresses[k] = seen
+	}
+	if old, ok := b.sessions[key]; ok {
+		if old.LastSeen.After(s.LastSeen) {
+			s, old = old, s
+		}
+		s.Seconds, s.BytesIn, s.BytesOut = max(s.Seconds, old.Seconds), max(s.BytesIn, old.BytesIn), max(s.BytesOut, old.BytesOut)
+	}
+	b.sessions[key] = s
+}
+
+func earliest(a, b time.Time) time.Time {
+	if b.Before(a) {
+		return b
+	}
+	return a
+}
+
+func latest(a, b time.Time) time.Time {
+	if b.After(a) {
+		return b
+	}
+	return a
+}
+
+// addTraffic puts each accounting request of a record on the day on which its interval ended. A
+// request's upload and download are not recorded apart, so the record's ratio divides them.
+func (b *batch) addTraffic(e *journal.Entry, t *terms) {
+	if e.Session.NAS == journal.SoldNAS {
+		return
+	}
+	u := e.Usage
+	in, left := u.InOctets, u.InOctets+u.OutOctets
+	for r := range u.Reports() {
+		var share uint64
+		if r.Octets > 0 && r.Octets <= left && in <= left {
+			hi, lo := bits.Mul64(in, r.Octets)
+			share, _ = bits.Div64(hi, lo, left)
+		}
+		in, left = in-share, left-r.Octets
+		key := trafficKey{e.Subscription, t.day(max(r.From, r.To-1))}
+		sum := b.traffic[key]
+		b.traffic[key] = traffic{sum.BytesIn + counter(share), sum.BytesOut + counter(r.Octets-share), sum.Seconds + min(max(r.Seconds, 0), maxCounter)}
+	}
+}

@@ -1,0 +1,216 @@
+package projection
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"time"
+
+	"meridian/central/office/db"
+	"meridian/central/store"
+)
+
+const (
+	// batchSize is how many entries one transaction projects. An entry changes at most three rows.
+	batchSize = 2000
+	// pollEvery is how often a server that has caught up looks for new entries.
+	pollEvery = 500 * time.Millisecond
+)
+
+// errOvertaken means that another server has projected the batch, or that a rebuild has begun.
+var errOvertaken = errors.New("the batch is no longer next")
+
+// cursor is how far one epoch of a region is projected.
+type cursor struct {
+	Region      string
+	Epoch       int64
+	Seq, Head   int64 // the last projected entry, and the last settled one
+	Watermark   int64 // the newest projected one, Unix seconds
+	ClosedUntil int64 // the newest settled watermark
+}
+
+// generation numbers the rebuilds, from 1.
+type generation struct {
+	Generation int64
+	Clearing   bool
+}
+
+// position is where all projections stand.
+type position struct {
+	generation
+	cursors []cursor // by region and epoch
+	extras  bool     // corrections or settled late entries wait
+}
+
+func readGeneration(ctx context.Context, tx store.Tx) (generation, error) {
+	g, err := db.Row[generation](ctx, tx, "the projections' generation", `SELECT generation, clearing FROM projection_state WHERE id = 1`)
+	if errors.Is(err, store.ErrNotFound) {
+		return generation{Generation: 1}, nil
+	}
+	return g, err
+}
+
+func readPosition(ctx context.Context, tx store.Tx) (p position, err error) {
+	if p.generation, err = readGeneration(ctx, tx); err != nil {
+		return p, err
+	}
+	p.cursors, err = db.Rows[cursor](ctx, tx, "the projections' cursors", `SELECT e.region, e.epoch, coalesce(c.seq, 0) AS seq, e.seq AS head,
+			coalesce(c.watermark, 0) AS watermark, e.closed_until
+		FROM epochs AS e LEFT JOIN projection_cursors AS c ON c.region = e.region AND c.epoch = e.epoch WHERE e.region > '' ORDER BY e.region, e.epoch`)
+	if err != nil {
+		return p, err
+	}
+	p.extras, err = db.Value[bool](ctx, tx, "unprojected corrections", `SELECT EXISTS (SELECT 1 FROM corrections WHERE projected < $1)
+		OR EXISTS (SELECT 1 FROM late_entries WHERE projected < $1 AND settled_at <> 0)`, p.Generation)
+	return p, err
+}
+
+func (p *Projector) position(ctx context.Context) (position, error) {
+	return store.Read(ctx, p.env.DB, "projection.position", readPosition)
+}
+
+// next returns the oldest unfinished epoch of each region.
+func (p *position) next() (out []cursor) {
+	for _, c := range p.cursors {
+		if c.Seq < c.Head && (len(out) == 0 || out[len(out)-1].Region != c.Region) {
+			out = append(out, c)
+		}
+	}
+	return out
+}
+
+// follow projects until ctx ends.
+func (p *Projector) follow(ctx context.Context) {
+	for ctx.Err() == nil {
+		more, err := p.step(ctx)
+		if ctx.Err() != nil {
+			return
+		}
+		if p.noteStep(err) {
+			p.env.Log.Warn("the projections cannot advance", slog.Any("error", err))
+		}
+		if err != nil || !more {
+			sleep(ctx, pollEvery)
+		}
+	}
+}
+
+func sleep(ctx context.Context, d time.Duration) {
+	t := time.NewTimer(d)
+	defer t.Stop()
+	select {
+	case <-ctx.Done():
+	case <-t.C:
+	}
+}
+
+// step projects one batch of each region, and reports whether more is waiting. A region that fails
+// does not hold up the others.
+func (p *Projector) step(ctx context.Context) (more bool, err error) {
+	pos, err := p.position(ctx)
+	if err != nil {
+		return false, err
+	}
+	p.seen.Store(&pos)
+	if pos.Clearing {
+		return true, p.env.DB.Do(ctx, "projection.clear", clearBatch)
+	}
+	var failures []error
+	note := func(full bool, err error) {
+		// The loser of a race between servers pauses, and so leaves a backlog to the winner.
+		more = more || full && err == nil
+		if !errors.Is(err, errOvertaken) {
+			failures = append(failures, err)
+		}
+	}
+	for _, c := range pos.next() {
+		note(c.Head-c.Seq > batchSize, p.projectEntries(ctx, pos.generation, c))
+	}
+	if pos.extras {
+		note(true, p.commit(ctx, pos.generation, func(ctx context.Context, tx store.Tx) error { return p.projectExtras(ctx, tx, pos.Generation) }))
+	}
+	return more, errors.Join(failures...)
+}
+
+// commit runs a writing transaction, unless a rebuild has begun since g was read.
+func (p *Projector) commit(ctx context.Context, g generation, fn func(context.Context, store.Tx) error) error {
+	return p.env.DB.Do(ctx, "projection.write", func(ctx context.Context, tx store.Tx) error {
+		now, err := readGeneration(ctx, tx)
+		if err != nil {
+			return err
+		}
+		if now != g {
+			return errOvertaken
+		}
+		return fn(ctx, tx)
+	})
+}
+
+// projectEntries projects the batch after a cursor. Entries never change, so they are read outside
+// the writing transaction, which then cannot conflict with settlement. Moving the cursor from the
+// value that was read makes the batch count once.
+func (p *Projector) projectEntries(ctx context.Context, g generation, c cursor) error {
+	upTo := min(c.Head, c.Seq+batchSize)
+	b, err := store.Read(ctx, p.env.DB, "projection.read", func(ctx context.Context, tx store.Tx) (*batch, error) {
+		rows, err := readLedger(ctx, tx, c.Region, c.Epoch, c.Seq, upTo)
+		if err != nil {
+			return nil, err
+		}
+		b := newBatch()
+		return b, p.tariffs.foldEntries(ctx, tx, b, rows)
+	})
+	if err != nil {
+		return err
+	}
+	return p.commit(ctx, g, func(ctx context.Context, tx store.Tx) error {
+		moved, err := db.Exec(ctx, tx, "move a projection's cursor", `INSERT INTO projection_cursors AS c (region, epoch, seq, watermark) VALUES ($1, $2, $3, $4)
+			ON CONFLICT (region, epoch) DO UPDATE SET seq = excluded.seq, watermark = excluded.watermark WHERE c.seq = $5`,
+			c.Region, c.Epoch, upTo, max(c.Watermark, b.watermark), c.Seq)
+		if err != nil {
+			return err
+		}
+		if moved == 0 {
+			return errOvertaken
+		}
+		if err := b.write(ctx, tx); err != nil {
+			return err
+		}
+		return p.applyContracts(ctx, tx, b.contracts)
+	})
+}
+
+// projectExtras projects a batch of corrections and of settled late entries. They commit in no order
+// that a cursor could follow, so each row is marked with the generation that has taken it in.
+func (p *Projector) projectExtras(ctx context.Context, tx store.Tx, generation int64) error {
+	const limit = 500
+	corrections, err := db.Rows[correctionRow](ctx, tx, "unprojected corrections", selectCorrections+`WHERE projected < $1 ORDER BY projected, account LIMIT $2`, generation, limit)
+	if err != nil {
+		return err
+	}
+	late, err := db.Rows[ledgerRow](ctx, tx, "unprojected late entries", selectLate+`WHERE projected < $1 AND settled_at <> 0 ORDER BY projected, region, epoch, seq LIMIT $2`, generation, limit)
+	if err != nil {
+		return err
+	}
+	b := newBatch()
+	if err := p.tariffs.foldCorrections(ctx, tx, b, corrections); err != nil {
+		return err
+	}
+	if err := p.tariffs.foldEntries(ctx, tx, b, late); err != nil {
+		return err
+	}
+	if _, err := db.Exec(ctx, tx, "mark corrections", `UPDATE corrections AS c SET projected = $1
+		FROM unnest($2::TEXT[], $3::TEXT[], $4::INT8[], $5::INT8[], $6::INT8[]) AS t (account, region, epoch, seq, version)
+		WHERE c.account = t.account AND c.region = t.region AND c.epoch = t.epoch AND c.seq = t.seq AND c.version = t.version`, generation,
+		db.Column(corrections, func(r correctionRow) string { return r.Account }), db.Column(corrections, func(r correctionRow) string { return r.Region }),
+		db.Column(corrections, func(r correctionRow) int64 { return r.Epoch }), db.Column(corrections, func(r correctionRow) int64 { return r.Seq }),
+		db.Column(corrections, func(r correctionRow) int64 { return r.Version })); err != nil {
+		return err
+	}
+	if _, err := db.Exec(ctx, tx, "mark late entries", `UPDATE late_entries AS l SET projected = $1
+		FROM unnest($2::TEXT[], $3::INT8[], $4::INT8[]) AS t (region, epoch, seq) WHERE l.region = t.region AND l.epoch = t.epoch AND l.seq = t.seq`, generation,
+		db.Column(late, func(r ledgerRow) string { return r.Region }), db.Column(late, func(r ledgerRow) int64 { return r.Epoch }),
+		db.Column(late, func(r ledgerRow) int64 { return r.Seq })); err != nil {
+		return err
+	}
+	return b.write(ctx, tx)
+}

@@ -1,0 +1,89 @@
+package projection
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"meridian/central/office/feature"
+	"meridian/central/office/jobs"
+	"meridian/ops/alarm"
+	"meridian/ops/metrics"
+)
+
+// stalledAfter is how long the projections may fail before the alarm is raised.
+const stalledAfter = time.Minute
+
+// Projector keeps the projections current. Every server runs one.
+type Projector struct {
+	env     *feature.Env
+	tariffs *tariffs
+	seen    atomic.Pointer[position] // at the last poll
+
+	mu           sync.Mutex
+	failure      error
+	failingSince time.Time
+}
+
+// Register starts the projections with env, and adds their routes, jobs, metric and alarm.
+func Register(env *feature.Env) *Projector {
+	p := &Projector{env: env, tariffs: &tariffs{catalog: env.DB.Catalog}}
+	env.Core.Changes.Subscribe(watchCreated)
+	env.Jobs.Register(jobs.Kind{Name: rebuildJob, Run: p.watchRebuild, Irrevocable: true})
+	env.Jobs.Schedule(jobs.Kind{Name: "subscriptions.sweep", Run: jobs.Steps(sweep)}, jobs.Every(24*time.Hour))
+	env.Run(p.follow)
+	env.Run(p.check)
+	env.Sample(p.samples)
+	env.Alarm(alarm.Definition{Name: "projection_stalled", Severity: alarm.Warning,
+		Means: "The projections are failing, so sessions, traffic and charges in the console are out of date. Charging is not affected."}, p.stalled)
+	p.registerRoutes()
+	registerPages(env)
+	return p
+}
+
+// Metrics describes the package's metrics.
+func Metrics() []metrics.Metric {
+	return []metrics.Metric{{Name: "projection_lag_entries", Kind: metrics.Gauge, Labels: []string{"region"},
+		Help: "Ledger entries that are settled and not yet in the tables of sessions, traffic and charges."}}
+}
+
+func (p *Projector) samples(ctx context.Context) (out []metrics.Sample) {
+	pos, err := p.position(ctx)
+	if err != nil {
+		return nil
+	}
+	for _, r := range pos.regions() {
+		out = append(out, metrics.Sample{Name: "projection_lag_entries", Value: float64(r.Lag), Labels: []string{r.Region}})
+	}
+	return out
+}
+
+// progress is each region's progress at the last poll.
+func (p *Projector) progress() []RegionProgress {
+	if pos := p.seen.Load(); pos != nil {
+		return pos.regions()
+	}
+	return nil
+}
+
+// noteStep records the outcome of a step, and reports whether it is the first failure in a row.
+func (p *Projector) noteStep(err error) (first bool) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if first = err != nil && p.failure == nil; first {
+		p.failingSince = time.Now()
+	}
+	p.failure = err
+	return first
+}
+
+func (p *Projector) stalled(context.Context) error {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.failure == nil || time.Since(p.failingSince) < stalledAfter {
+		return nil
+	}
+	return fmt.Errorf("failing since %s: %w", p.failingSince.UTC().Format(time.RFC3339), p.failure)
+}

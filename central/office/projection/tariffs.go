@@ -1,0 +1,74 @@
+package projection
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"time"
+
+	"meridian/central/catalog"
+	"meridian/central/store"
+	"meridian/internal/money"
+	"meridian/internal/tariff"
+	"meridian/internal/zones"
+)
+
+// terms are what the projections need to know of an offering's version.
+type terms struct {
+	zone     *time.Location
+	currency money.Currency
+	meter    string // the component of a usage record that names none
+	// advance says of each recurring component whether it is paid in advance or in arrears.
+	advance map[string]bool
+}
+
+// day is the date of an instant in the offering's time zone, as midnight UTC.
+func (t *terms) day(unix int64) time.Time {
+	y, m, d := instant(unix).In(t.zone).Date()
+	return time.Date(y, m, d, 0, 0, 0, 0, time.UTC)
+}
+
+func instant(unix int64) time.Time { return time.Unix(min(max(unix, 0), maxUnix), 0).UTC() }
+
+type versionID struct {
+	offering string
+	version  uint32
+}
+
+// tariffs caches terms. A published version never changes.
+type tariffs struct {
+	catalog func(store.Tx) catalog.Store
+	cache   sync.Map // versionID to *terms
+}
+
+// of returns the terms of a version. An unknown version has UTC and no components.
+func (c *tariffs) of(ctx context.Context, tx store.Tx, id versionID) (*terms, error) {
+	cached, _ := c.cache.Load(id)
+	if t, ok := cached.(*terms); ok {
+		return t, nil
+	}
+	t := &terms{zone: time.UTC, advance: map[string]bool{}}
+	if id.offering == "" || id.version == 0 {
+		return t, nil
+	}
+	list, err := c.catalog(tx).Versions(ctx, id.offering, id.version-1, 1)
+	if err != nil {
+		return nil, fmt.Errorf("read offering %s version %d: %w", id.offering, id.version, err)
+	}
+	if len(list) == 0 || (versionID{list[0].Offering.ID, list[0].Offering.Version}) != id {
+		return t, nil
+	}
+	o := &list[0].Offering
+	if t.zone, err = zones.Load(o.TZData, o.Zone); err != nil {
+		return nil, fmt.Errorf("offering %s version %d: %w", id.offering, id.version, err)
+	}
+	t.currency = o.Currency
+	if meter := o.Metering(); meter != nil {
+		t.meter = meter.Name
+	}
+	for i := range o.Recurring {
+		t.advance[o.Recurring[i].Name] = o.Recurring[i].Due != tariff.Arrears
+	}
+	c.cache.Store(id, t)
+	return t, nil
+}

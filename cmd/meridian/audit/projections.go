@@ -1,0 +1,30 @@
+package audit
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"meridian/central/office/projection"
+	"meridian/internal/verify"
+)
+
+// ProjectionCheck is the id of the projections' finding.
+const ProjectionCheck = "P1"
+
+// CheckProjections checks the tables of sessions, traffic and charges against the ledgers.
+func (b *Books) CheckProjections(ctx context.Context) (verify.Finding, error) {
+	v, err := projection.Verify(ctx, b.db)
+	f := verify.Finding{ID: ProjectionCheck, OK: err == nil, Checked: v.Entries, Detail: "sessions, traffic and charges equal the ledgers"}
+	switch {
+	case errors.Is(err, projection.ErrDiffers):
+		f.Detail = err.Error() + ": run meridian ctl job rebuild-projections"
+	case err != nil:
+		return f, fmt.Errorf("check the projections: %w", err)
+	case v.Absent:
+		f.Detail = "there are no projections to check: the centre is not upgraded yet, or a rebuild has just begun"
+	case v.Lag > 0:
+		f.Detail += fmt.Sprintf("; entries not projected yet: %d", v.Lag)
+	}
+	return f, nil
+}

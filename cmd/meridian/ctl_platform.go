@@ -1,0 +1,69 @@
+package main
+
+import (
+	"net/url"
+
+	"github.com/spf13/cobra"
+)
+
+func (c *ctl) ipLookup() *cobra.Command {
+	var at, reason string
+	cmd := &cobra.Command{
+		Use: "ip-lookup ADDRESS", Short: "Find who had an IP address at a time", Args: cobra.ExactArgs(1),
+		Long: "Searches recorded sessions, open sessions and fixed addresses in all regions that you may see. An IPv6 address\n" +
+			"also matches the prefixes around it. If \"complete\" is false, a region may know more than the centre does.\n" +
+			"The lookup is written to the audit log.",
+		Example: examples(`ctl ip-lookup 10.0.0.17 --dir .demo --at "2026-12-01 21:40" --reason "abuse report 4711"`),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return c.get(cmd, "/v1/ip-lookup?"+given(url.Values{"ip": args, "at": {at}, "reason": {reason}}).Encode())
+		},
+	}
+	c.timeFlag(cmd, &at, "at", "the `time` at which the address was used (default: now)")
+	cmd.Flags().StringVar(&reason, "reason", "", "`text` for the audit log, such as a case number")
+	return withoutFields(cmd, "account subscription nas_port online")
+}
+
+// given removes the parameters that are empty.
+func given(q url.Values) url.Values {
+	for name := range q {
+		if q.Get(name) == "" {
+			q.Del(name)
+		}
+	}
+	return q
+}
+
+func (c *ctl) jobs() *cobra.Command {
+	var state, kind string
+	list := &cobra.Command{Use: "list", Short: "List jobs, newest first", Args: cobra.NoArgs, Example: examples("ctl job list --dir .demo --state failed")}
+	list.Flags().StringVar(&state, "state", "", "only jobs in this `state`: queued, running, done, failed or cancelled")
+	list.Flags().StringVar(&kind, "kind", "", "only jobs of this `kind`")
+	c.list(list, "/v1/jobs", func() url.Values { return given(url.Values{"state": {state}, "kind": {kind}}) })
+
+	rebuild := &cobra.Command{Use: "rebuild-projections", Short: "Rebuild sessions, traffic and charges from the ledgers", Args: cobra.NoArgs,
+		Long:    "Starts a job that cannot be cancelled. Sessions, traffic, charges and IP lookups are incomplete until it is done.",
+		Example: examples("ctl job rebuild-projections --dir .demo")}
+	c.write(rebuild, "/v1/projections/rebuild", func() any { return struct{}{} })
+
+	return group("job", "Watch and manage the centre's background jobs",
+		withColumns(list, "id kind state done total created_at error"),
+		c.show("show ID", "Show a job and its progress", "job show JOB --dir .demo", 1, "/v1/jobs/%s"),
+		c.changeJob("cancel", "Stop a job, or dismiss a failed one"),
+		c.changeJob("retry", "Resume a failed or cancelled job from its checkpoint"),
+		rebuild)
+}
+
+func (c *ctl) changeJob(verb, short string) *cobra.Command {
+	var key string
+	cmd := &cobra.Command{Use: verb + " ID", Short: short, Args: cobra.ExactArgs(1), Example: examples("ctl job " + verb + " JOB --dir .demo"),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			client, err := c.client()
+			if err != nil {
+				return err
+			}
+			answer, err := client.Send(cmd.Context(), "/v1/jobs/"+url.PathEscape(args[0])+"/"+verb, newKey(key), struct{}{})
+			return c.print(cmd, answer, err)
+		}}
+	cmd.Flags().StringVar(&key, "key", "", keyUsage)
+	return cmd
+}
