@@ -45,6 +45,7 @@ import (
 	"meridian/central/statement"
 	"meridian/central/store"
 	"meridian/central/usage"
+	feedrow "meridian/internal/feed"
 )
 
 // Limits of request bodies, in octets, and of requests at work at once.
@@ -103,6 +104,9 @@ type Stats struct {
 // API is the handler of all routes.
 type API struct {
 	Deps
+	// OrderWarnings, if set, gives the warnings of an order that has just been placed.
+	OrderWarnings func(ctx context.Context, tx store.Tx, o feedrow.Order) ([]string, error)
+
 	stats    Stats
 	mux      *http.ServeMux
 	writes   []string

@@ -174,6 +174,8 @@ type orderBody struct {
 	Detail       string `json:"detail,omitempty" needs:"money:read"`
 	Result       string `json:"result,omitempty" needs:"money:read"` // Detail in plain words; Detail is the ledger's text, which never changes
 	DoneAt       string `json:"done_at,omitempty"`
+
+	Warnings []string `doc:"When the order is placed: why it will stop the service, such as a balance that does not cover the new plan." json:"warnings,omitempty" needs:"money:read"`
 }
 
 func orderOf(o orders.Order) orderBody {

@@ -197,7 +197,11 @@ func (a *API) placeOrder(ctx context.Context, tx store.Tx, r request) (outcome, 
 	if err != nil {
 		return outcome{}, err
 	}
-	return outcome{object: "order/" + placed.ID, before: subscriptionOf(before), after: orderOf(placed)}, nil
+	body := orderOf(placed)
+	if a.OrderWarnings != nil {
+		body.Warnings, err = a.OrderWarnings(ctx, tx, placed.Order)
+	}
+	return outcome{object: "order/" + placed.ID, before: subscriptionOf(before), after: body}, err
 }
 
 func (a *API) createRegion(ctx context.Context, tx store.Tx, r request) (outcome, error) {

@@ -2,6 +2,8 @@
 package office
 
 import (
+	"meridian/central/office/care"
+	carepages "meridian/central/office/care/pages"
 	"meridian/central/office/customers"
 	"meridian/central/office/feature"
 	"meridian/central/office/inbox"
@@ -36,6 +38,8 @@ func Register(env *feature.Env) (*Office, error) {
 
 	// Customers.
 	o.Customers = customers.Register(env)
+	care.Register(env, o.Customers)
+	carepages.Register(env.Console)
 
 	// Products.
 	offerings.Register(env)

@@ -65,6 +65,7 @@ type Line struct {
 	Owed         money.Amount
 	Absorbed     money.Amount
 	Source       string // journal source that it was posted from
+	Offering     string // of a fee, if its entry names it
 }
 
 // Leased is what a region holds of the account's money and has not reported as
@@ -143,7 +144,7 @@ func opening(totals map[journal.Kind]int64, paid, claimed money.Amount) (balance
 // line turns an entry into its line; ok is false for kinds that no subscriber
 // sees.
 func line(e *journal.Entry) (l Line, ok bool) {
-	l = Line{At: e.At, Subscription: e.Subscription, Cut: e.Cut}
+	l = Line{At: e.At, Subscription: e.Subscription, Cut: e.Cut, Offering: e.Offering}
 	if e.Session.ID != "" {
 		l.Session = e.Session.String()
 	}

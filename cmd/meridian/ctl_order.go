@@ -24,17 +24,27 @@ const orderWait = 5 * time.Second
 // placeOrder makes cmd post an order. A program gets the centre's response at once; a person also gets the result.
 func (c *ctl) placeOrder(cmd *cobra.Command, body func() any) {
 	key := cmd.Flags().String("key", "", keyUsage)
-	withoutFields(cmd, "status")
+	withoutFields(cmd, "status warnings")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		client, err := c.client()
 		if err != nil {
 			return err
 		}
 		answer, err := client.Send(cmd.Context(), "/v1/orders", newKey(*key), body())
+		defer printOrderWarnings(cmd, answer)
 		if err := c.print(cmd, answer, err); err != nil || !c.tables(cmd) {
 			return err
 		}
 		return reportOrder(cmd, client, answer)
+	}
+}
+
+// printOrderWarnings goes to standard error, so that whoever runs a script sees it too.
+func printOrderWarnings(cmd *cobra.Command, placed string) {
+	var o struct{ Warnings []string }
+	_ = json.Unmarshal([]byte(placed), &o) // a failed request has no warnings
+	for _, w := range o.Warnings {
+		cmd.PrintErrln("warning: " + render.Text(w))
 	}
 }
 

@@ -161,3 +161,20 @@ func Total(lines []QuoteLine) (sum money.Amount) {
 	}
 	return sum
 }
+
+// Renewed returns the position after its region has looked at the charges that are due: they are paid, or the
+// contract is unpaid. The centre needs it, because its copy of the contract may lag.
+func (x Position) Renewed() (Position, error) {
+	if x.State = x.begun(); x.Barred {
+		return x, nil
+	}
+	paid := x.State.Clone()
+	due, err := x.Plan.takeDue(paid, x.facts(x.Plan), x.Now)
+	if price := Total(due); price <= x.Money {
+		x.State, x.Money = paid, x.Money-price
+	} else {
+		x.State.Pause(due[0].Due)
+		x.Unpaid = true
+	}
+	return x, err
+}

@@ -1,0 +1,177 @@
+package care
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+
+	"meridian/central/accounts"
+	"meridian/central/api"
+	"meridian/central/fault"
+	"meridian/central/regions"
+	"meridian/central/store"
+	"meridian/internal/contract"
+	"meridian/internal/feed"
+	"meridian/internal/tariff"
+)
+
+// sale is a new service that has passed the rules of sale.
+type sale struct {
+	offering *tariff.Offering
+	preview  Preview
+}
+
+// sale checks a new service and estimates its first charges.
+func (s *service) sale(ctx context.Context, tx store.Tx, in offersRequest, offering string) (out sale, err error) {
+	buyer, currency, err := s.buyer(ctx, tx, in)
+	if err != nil {
+		return out, err
+	}
+	if out.offering, err = s.offeringFor(ctx, tx, offering, currency); err != nil {
+		return out, err
+	}
+	if err := s.eligible(out.offering, buyer); err != nil {
+		return out, err
+	}
+	f, err := s.funds(ctx, tx, in.Account, out.offering.Currency)
+	if err != nil {
+		return out, err
+	}
+	plan, err := contractOf(out.offering)
+	if err != nil {
+		return out, err
+	}
+	facts := func(*contract.Plan) *contract.Facts {
+		f := &contract.Facts{Holds: []string{offering}}
+		for i := range buyer.Holds {
+			f.Holds = append(f.Holds, buyer.Holds[i].ID)
+		}
+		return f
+	}
+	now := max(s.Now().Unix(), out.offering.ValidFrom)
+	q, err := contract.Position{Plan: plan, State: &contract.State{}, Facts: facts, Money: f.available, Now: now}.Resume()
+	out.preview = previewOf(q, out.offering, out.offering, f)
+	out.preview.warnOfUsage(q, out.offering)
+	return out, err
+}
+
+type servicePreviewRequest struct {
+	Customer string `json:"-" path:"id"`
+	Offering string `json:"-" query:"offering" required:"true"`
+	Region   string `json:"-" query:"region"`
+	Account  string `doc:"Leave it out for a new account." json:"-" query:"account"`
+}
+
+func (s *service) previewService(ctx context.Context, _ *api.Call, in servicePreviewRequest) (Preview, error) {
+	return store.Read(ctx, s.DB, "care.preview_service", func(ctx context.Context, tx store.Tx) (Preview, error) {
+		sale, err := s.sale(ctx, tx, offersRequest{Customer: in.Customer, Region: in.Region, Account: in.Account}, in.Offering)
+		return sale.preview, err
+	})
+}
+
+type addServiceRequest struct {
+	Customer string `json:"-" path:"id"`
+	Account  string `doc:"One of the customer's accounts. Leave it out to open an account in the plan's currency." json:"account,omitempty"`
+	Region   string `json:"region" minLength:"1"`
+	Offering string `json:"offering" minLength:"1"`
+	Login    string `json:"login" minLength:"1"`
+	Password string `json:"password" minLength:"1"`
+}
+
+// AddedService is the response of POST /v1/customers/{id}/services.
+type AddedService struct {
+	Subscription string   `json:"subscription"`
+	Account      string   `json:"account"`
+	Offering     string   `json:"offering"`
+	Region       string   `json:"region"`
+	Warnings     []string `doc:"Why logins will be refused, such as a balance that does not cover the first fee." json:"warnings,omitempty" needs:"money:read"`
+}
+
+func (s *service) addService(ctx context.Context, tx store.Tx, c *api.Call, in addServiceRequest) (AddedService, error) {
+	sale, err := s.sale(ctx, tx, offersRequest{Customer: in.Customer, Region: in.Region, Account: in.Account}, in.Offering)
+	if err != nil {
+		return AddedService{}, err
+	}
+	if in.Account == "" {
+		opened, err := s.Core.Accounts.OpenAccountsTx(ctx, tx, []accounts.NewAccount{{Customer: in.Customer, Currency: sale.offering.Currency}})
+		if err != nil {
+			return AddedService{}, err
+		}
+		in.Account = opened[0].ID
+	}
+	subs, err := s.Core.Accounts.SubscribeTx(ctx, tx, []accounts.NewSubscription{
+		{Account: in.Account, Home: in.Region, Login: in.Login, Password: in.Password, Offering: in.Offering, Channel: Channel},
+	})
+	if err != nil {
+		return AddedService{}, renameField(err, "home", "region")
+	}
+	c.Object = "subscription/" + subs[0].ID
+	return AddedService{Subscription: subs[0].ID, Account: in.Account, Offering: in.Offering, Region: in.Region, Warnings: sale.preview.Warnings}, nil
+}
+
+// renameField makes the core's faults name the field as this route's request does.
+func renameField(err error, from, to string) error {
+	for _, f := range fault.List(err) {
+		if f.Field == from {
+			f.Field = to
+		}
+	}
+	return err
+}
+
+type subscriptionRequest struct {
+	Subscription string `json:"-" path:"id"`
+}
+
+// Disconnection is the response of POST /v1/subscriptions/{id}/disconnect.
+type Disconnection struct {
+	Subscription string   `json:"subscription"`
+	Queued       int      `doc:"Sessions whose NAS is being sent a Disconnect-Request." json:"queued"`
+	Failed       int      `doc:"Sessions for which none could be sent." json:"failed"`
+	NoCoA        []string `doc:"The NAS that have no CoA address." json:"no_coa,omitempty"`
+}
+
+// disconnect reaches outside its transaction, which is safe because a repeated request changes nothing more.
+func (s *service) disconnect(ctx context.Context, tx store.Tx, c *api.Call, in subscriptionRequest) (Disconnection, error) {
+	sub, err := s.Core.Accounts.Subscription(ctx, tx, "id", in.Subscription)
+	if err != nil {
+		return Disconnection{}, err
+	}
+	const remedy = "use the console of one of the region's nodes, or meridian ctl edge disconnect"
+	limited, cancel := context.WithTimeout(ctx, regions.AskTimeout) // also bounds the wait for a second connection
+	defer cancel()
+	body, err := s.Core.Regions.Ask(limited, sub.Home, feed.QueryDisconnect, sub.ID)
+	switch {
+	case errors.Is(err, regions.ErrNoAnswer) || err != nil && limited.Err() != nil:
+		return Disconnection{}, fault.New(fault.Unavailable, "region", sub.Home, "the region did not respond", remedy)
+	case err != nil:
+		return Disconnection{}, err
+	case len(body) == 0:
+		return Disconnection{}, fault.New(fault.Conflict, "region", sub.Home, "the region's version cannot disconnect on the centre's request", "upgrade the region")
+	}
+	var done feed.Disconnected
+	if err := json.Unmarshal(body, &done); err != nil {
+		return Disconnection{}, fmt.Errorf("read the response of region %s: %w", sub.Home, err)
+	}
+	c.Object = "subscription/" + sub.ID
+	return Disconnection{Subscription: sub.ID, Queued: done.Queued, Failed: done.Failed, NoCoA: done.NoCoA}, nil
+}
+
+func (s *service) customer(ctx context.Context, tx store.Tx, id string) (accounts.Customer, error) {
+	found, err := s.DB.Accounts(tx).Customers(ctx, []string{id})
+	if err != nil || len(found) == 0 {
+		return accounts.Customer{}, cmp.Or(err, fault.Missing("id", id, "the customer", "search for the customer"))
+	}
+	return found[0], nil
+}
+
+// accountOf reads an account, which must be the customer's.
+func (s *service) accountOf(ctx context.Context, tx store.Tx, customer, id string) (accounts.Account, error) {
+	account, err := s.Core.Accounts.Account(ctx, tx, "account", id)
+	if err == nil && account.Customer != customer {
+		err = fault.Bad("account", id, "the account belongs to another customer", "choose one of this customer's accounts")
+	}
+	return account, err
+}

@@ -1,0 +1,57 @@
+// Package care serves the staff who talk to customers: whether a customer's service works and why not, statements,
+// history and notes, previews of orders, and the actions on a service. Its pages are in package pages.
+//
+// It prices nothing. A preview comes from the subscriber's region, or from the contract rules of internal/contract
+// while the region is offline.
+package care
+
+import (
+	"meridian/central/access"
+	"meridian/central/api"
+	"meridian/central/office/customers"
+	"meridian/central/office/feature"
+)
+
+// Channel is the sales channel of the console, for offerings that are limited to channels.
+const Channel = "office"
+
+type service struct {
+	*feature.Env
+	customers *customers.Service
+	asker     *asker
+}
+
+// Register adds the routes.
+func Register(env *feature.Env, base *customers.Service) {
+	s := &service{Env: env, customers: base, asker: newAsker(env.Core.Regions)}
+	base.Hold(customers.Holder{Name: "notes", Export: s.exportNotes, Erase: eraseNotes})
+	env.Run(s.asker.probe)
+	env.API.OrderWarnings = s.orderWarnings
+
+	op := func(path, id, summary string, need access.Permission, refs api.Refs) api.Op {
+		return api.Op{Path: path, ID: id, Summary: summary, Tag: "Customer care", Permission: need, Scope: api.ByRef, Refs: refs}
+	}
+	filtered := func(o api.Op) api.Op {
+		o.Scope = api.Filtered
+		return o
+	}
+	customer, subscription := api.Refs{"id": api.CustomerRef}, api.Refs{"id": api.SubscriptionRef}
+	sale := api.Refs{"id": api.CustomerRef, "account": api.AccountRef, "region": api.RegionRef}
+	offers := api.Refs{"id": api.CustomerRef, "account": api.AccountRef, "region": api.RegionRef, "subscription": api.SubscriptionRef}
+
+	api.Get(env.API, filtered(op("/v1/customers/{id}/overview", "get-customer-overview",
+		"Get whether a customer's services work, with balances and allowances", access.CustomersRead, customer)), s.overview)
+	api.Get(env.API, filtered(op("/v1/customers/{id}/history", "list-customer-history",
+		"List a customer's history with notes, newest first", access.CustomersRead, customer)), s.history)
+	api.Post(env.API, op("/v1/customers/{id}/notes", "add-note", "Add a note to a customer's history", access.CustomersWrite, customer), s.addNote)
+	api.Get(env.API, op("/v1/accounts/{id}/activity", "get-account-activity",
+		"Get an account's charges and payments, with usage summed by day", access.MoneyRead, api.Refs{"id": api.AccountRef}), s.activity)
+
+	api.Get(env.API, op("/v1/customers/{id}/offers", "list-customer-offers", "List the plans that a customer may buy", access.CustomersRead, offers), s.offers)
+	api.Get(env.API, op("/v1/customers/{id}/service-preview", "preview-service", "Preview the first charges of a new service", access.CustomersRead, sale), s.previewService)
+	api.Post(env.API, op("/v1/customers/{id}/services", "add-service", "Add a service, and open an account if none is named", access.ServicesWrite, sale), s.addService)
+	api.Get(env.API, op("/v1/subscriptions/{id}/order-preview", "preview-order",
+		"Preview what a plan change, an unbar or a termination will charge", access.CustomersRead, subscription), s.previewOrder)
+	api.Post(env.API, op("/v1/subscriptions/{id}/disconnect", "disconnect-subscription",
+		"Disconnect a subscription's open sessions", access.SessionsDisconnect, subscription), s.disconnect)
+}

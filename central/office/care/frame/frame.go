@@ -1,0 +1,242 @@
+// Package frame is the top of every tab of the customer page: the header, the answer to "does the service work?",
+// the balances, and the tabs.
+//
+//	o, err := frame.Load(r)
+//	if err != nil {
+//		return err
+//	}
+//	return r.Render(frame.Title(r, o), frame.Top(r, o), content)
+package frame
+
+import (
+	"cmp"
+	"context"
+	"embed"
+	"time"
+
+	"github.com/a-h/templ"
+
+	"meridian/central/access"
+	"meridian/central/office/care/status"
+	"meridian/central/office/console"
+	"meridian/internal/web"
+)
+
+//go:embed locales
+var locales embed.FS
+
+// Register adds the package's translations to the console.
+func Register(c *console.Console) { c.Pages(locales) }
+
+// Load reads the overview of the customer that the page's wildcard {id} names. The pairs are further parameters
+// of the route, as name, value.
+func Load(r *console.Request, pairs ...string) (*status.Overview, error) {
+	var o status.Overview
+	return &o, r.Get(web.URL(web.Path("/v1/customers", r.Param("id"), "overview"), pairs...), &o)
+}
+
+// Title is the customer's name, or a stand-in for a user who may not see it.
+func Title(ctx context.Context, o *status.Overview) string {
+	switch {
+	case o.Erased:
+		return web.T(ctx, "Erased customer")
+	case o.Name == "" && len(o.Accounts) > 0:
+		return web.T(ctx, "Account {number}", o.Accounts[0].Label())
+	}
+	return cmp.Or(o.Name, web.T(ctx, "Customer"))
+}
+
+// Link returns the address of one of a customer's pages; page is empty for the overview.
+func Link(customer, page string, pairs ...string) string {
+	if page == "" {
+		return web.URL(web.Path("/console/customers", customer), pairs...)
+	}
+	return web.URL(web.Path("/console/customers", customer, page), pairs...)
+}
+
+// Top is everything above a tab's own content.
+func Top(r *console.Request, o *status.Overview) templ.Component {
+	return web.Group(Header(r, o), Summary(r, o), Tabs(r, o))
+}
+
+// Header is the customer's name and state, with the actions that the user may take.
+func Header(r *console.Request, o *status.Overview) templ.Component {
+	head := web.Head{Title: Title(r, o), Tags: []web.Cell{overallTag(r, o)}, Details: details(r, o)}
+	if o.Parent != "" {
+		head.Back = web.Action{Label: cmp.Or(o.ParentName, web.T(r, "Parent company")), Href: Link(o.Parent, "")}
+	}
+	pay := web.Action{Label: web.T(r, "Take payment"), Href: Link(o.ID, "pay"), Primary: true, Hide: !r.Can(access.PaymentsTake) || len(o.Accounts) == 0}
+	add := web.Action{Label: web.T(r, "Add service"), Href: Link(o.ID, "add-service"), Hide: !r.Can(access.ServicesWrite) || o.Erased}
+	active := o.Active()
+	if len(active) == 0 {
+		add.Primary = pay.Hide
+		head.Actions = []web.Action{pay, add}
+		return web.Header(head)
+	}
+	var only *status.Service // without it, each action first asks for the service
+	if len(active) == 1 {
+		only = &active[0]
+	}
+	actions := ServiceActions(r, o, only)
+	head.Actions, head.More = []web.Action{pay, actions[0]}, append([]web.Action{add}, actions[1:]...)
+	if !r.Can(access.ServicesWrite) { // a menu of one entry is no use
+		head.Actions, head.More = append(head.Actions, head.More...), nil
+	}
+	return web.Header(head)
+}
+
+// ServiceActions lists the actions on one service, or on a service still to be chosen if s is nil. The first one
+// is Change plan.
+func ServiceActions(r *console.Request, o *status.Overview, s *status.Service) []web.Action {
+	id, write := "", r.Can(access.ServicesWrite)
+	if s != nil {
+		id = s.ID
+	}
+	action := func(label, page string, allowed bool) web.Action {
+		return web.Action{Label: label, Href: Link(o.ID, page, "service", id), Hide: !allowed || s != nil && s.State == status.Terminated, Danger: page == "terminate"}
+	}
+	return []web.Action{
+		action(web.T(r, "Change plan"), "change-plan", write),
+		action(web.T(r, "Reset password"), "password", write),
+		action(web.T(r, "Disconnect"), "disconnect", r.Can(access.SessionsDisconnect)),
+		action(web.T(r, "Bar"), "bar", write && (s == nil || !s.Barred)),
+		action(web.T(r, "Unbar"), "unbar", write && (s == nil || s.Barred)),
+		action(web.T(r, "Terminate"), "terminate", write),
+	}
+}
+
+func details(ctx context.Context, o *status.Overview) (out []string) {
+	if o.Kind == "company" {
+		out = append(out, web.T(ctx, "Company"))
+	}
+	if len(o.Accounts) == 1 {
+		out = append(out, web.T(ctx, "Account {number}", o.Accounts[0].Label()), o.Accounts[0].Region)
+	} else if len(o.Accounts) > 1 {
+		out = append(out, web.N(ctx, o.AccountCount, "{n} account", "{n} accounts"))
+	}
+	if o.Phone != "" {
+		out = append(out, web.LTR(ctx, o.Phone))
+	}
+	return append(out, web.T(ctx, "customer since {month}", web.Month(ctx, o.Since)))
+}
+
+// Tabs links the views of the customer that the user may open.
+func Tabs(r *console.Request, o *status.Overview) templ.Component {
+	tab := func(label, page string) web.NavLink {
+		href := Link(o.ID, page)
+		return web.NavLink{Label: label, Href: href, Current: href == r.HTTP.URL.EscapedPath(), Hide: page != "" && !r.CanOpen("/console/customers/{id}/"+page)}
+	}
+	return web.Tabs(web.T(r, "Customer"),
+		tab(web.T(r, "Overview"), ""), tab(web.T(r, "Statement"), "statement"), tab(web.T(r, "Sessions"), "sessions"),
+		tab(web.T(r, "History"), "history"), tab(web.T(r, "Details"), "details"))
+}
+
+// Summary says what is wrong and what fixes it, and shows the main figures.
+func Summary(r *console.Request, o *status.Overview) templ.Component {
+	parts := notices(r, o)
+	if list := tiles(r, o); len(list) > 0 {
+		parts = append(parts, web.Tiles(list...))
+	}
+	return web.Group(parts...)
+}
+
+// maxTiles fills one row.
+const maxTiles = 4
+
+func tiles(r *console.Request, o *status.Overview) (out []web.Tile) {
+	for _, a := range o.Accounts {
+		if a.Balance != "" && len(out) < maxTiles-1 {
+			out = append(out, balanceTile(r, o, a))
+		}
+	}
+	active := o.Active()
+	if len(active) == 0 {
+		return out
+	}
+	for i := range active {
+		for _, a := range active[i].Allowances {
+			if len(active) <= 2 && len(out) < maxTiles-1 {
+				out = append(out, allowanceTile(r, &active[i], a))
+			}
+		}
+	}
+	if fee, ok := feeTile(r, o, active); ok && len(out) < maxTiles-1 {
+		out = append(out, fee)
+	}
+	return append(out, connectionTile(r, o, active))
+}
+
+func balanceTile(r *console.Request, o *status.Overview, a status.Account) web.Tile {
+	t := web.Tile{Label: web.T(r, "Balance"), Value: web.Money(r, Rounded(a.Balance, a.Currency), a.Currency), Href: Link(o.ID, "statement", "account", a.ID)}
+	if len(o.Accounts) > 1 {
+		t.Label = web.T(r, "Balance of account {number}", a.Label())
+	}
+	if a.Balance[0] == '-' {
+		t.Tone = web.Bad
+	}
+	if a.Region != "" {
+		t.Note = freshness(r, a.Region, a.Live, a.AsOf)
+	}
+	return t
+}
+
+func freshness(ctx context.Context, region string, live bool, asOf time.Time) string {
+	switch {
+	case live:
+		return web.T(ctx, "Live from {region}", region)
+	case asOf.IsZero():
+		return web.T(ctx, "Nothing heard from {region} yet", region)
+	}
+	return web.T(ctx, "As reported by {region} {ago}", region, web.Ago(ctx, asOf))
+}
+
+func allowanceTile(ctx context.Context, s *status.Service, a status.Allowance) web.Tile {
+	t := web.Tile{Label: AllowanceName(ctx, a), Value: AllowanceLeft(ctx, a), Note: freshness(ctx, s.Region, s.Live, s.AsOf)}
+	if !a.Until.IsZero() {
+		t.Note = web.T(ctx, "Until {date}", web.Date(ctx, a.Until))
+	}
+	if a.Left <= 0 {
+		t.Tone = web.Warn
+	}
+	return t
+}
+
+// feeTile shows what must be paid now, or else the fee that comes next.
+func feeTile(ctx context.Context, o *status.Overview, active []status.Service) (web.Tile, bool) {
+	var next *status.Service
+	for i := range active {
+		s := &active[i]
+		if a := o.Account(s.Account); s.ToPay != "" && a.ToPay != "" {
+			return web.Tile{Label: web.T(ctx, "To pay now"), Value: web.Money(ctx, a.ToPay, a.Currency), Note: s.Plan.Name, Tone: web.Bad}, true
+		}
+		if s.NextFee != "" && (next == nil || s.NextFeeAt.Before(next.NextFeeAt)) {
+			next = s
+		}
+	}
+	if next == nil || o.Next != "" {
+		return web.Tile{}, false
+	}
+	return web.Tile{
+		Label: web.T(ctx, "Next fee"), Value: web.Money(ctx, Rounded(next.NextFee, next.Plan.Currency), next.Plan.Currency),
+		Note: web.Join(ctx, web.Date(ctx, next.NextFeeAt), next.Plan.Name),
+	}, true
+}
+
+func connectionTile(ctx context.Context, o *status.Overview, active []status.Service) web.Tile {
+	if len(active) > 1 {
+		t := web.Tile{Label: web.T(ctx, "Services"), Value: web.Number(ctx, o.InService)}
+		if o.Stopped > 0 {
+			t.Note = web.T(ctx, "Barred or unpaid: {count}", web.Number(ctx, o.Stopped))
+		}
+		return t
+	}
+	s := &active[0]
+	t := web.Tile{Label: web.T(ctx, "Connection"), Value: web.T(ctx, "Not connected"), Note: freshness(ctx, s.Region, s.Live, s.AsOf)}
+	switch {
+	case !s.Live:
+		t.Value = web.T(ctx, "Unknown")
+	case !s.OnlineSince.IsZero():
+		t.Value, t.Tone, t.Note = web.T(ctx, "Online"), web.OK, web.T(ctx, "Since {time}", web.DateTime(ctx, s.OnlineSince))
+	}
+	return t
+}

@@ -1,0 +1,129 @@
+package care
+
+import (
+	"context"
+	"strings"
+	"time"
+
+	"meridian/central/access"
+	"meridian/central/api"
+	"meridian/central/observe"
+	"meridian/central/office/db"
+	"meridian/central/office/events"
+	"meridian/central/orders"
+	"meridian/central/store"
+	"meridian/internal/journal"
+	"meridian/internal/why"
+)
+
+type historyRequest struct {
+	api.Page
+	Customer string `json:"-" path:"id"`
+	Topic    string `doc:"Only entries of this topic." enum:"notes,payments,services" json:"-" query:"topic"`
+}
+
+// HistoryEntry is an event with the names and texts that it refers to.
+type HistoryEntry struct {
+	ID    string    `json:"id"`
+	At    time.Time `json:"at"`
+	Kind  string    `doc:"The kind of the event, such as payment.received or note.added." json:"kind"`
+	Actor string    `doc:"The login of the staff user. Absent when the system acted." json:"actor,omitempty"`
+
+	Subscription string `json:"subscription,omitempty"`
+	Login        string `json:"login,omitempty" needs:"personal:read"`
+	Plan         string `doc:"The plan's name." json:"plan,omitempty"`
+	Imported     bool   `json:"imported,omitempty"`
+	Text         string `doc:"A note, an order's reason or a payment's reference." json:"text,omitempty" needs:"personal:read"`
+	Amount       string `json:"amount,omitempty" needs:"money:read"`
+	Currency     string `json:"currency,omitempty" needs:"money:read"`
+	Method       string `doc:"Of a payment." json:"method,omitempty"`
+
+	Action string `doc:"Of an order." json:"action,omitempty"`
+	Status string `doc:"The order's state now." enum:"open,executed,refused" json:"status,omitempty"`
+	Result string `doc:"Why the region refused the order." json:"result,omitempty" needs:"money:read"`
+
+	cursor string
+}
+
+// history lists a customer's events. An order is one entry, with its outcome.
+func (s *service) history(ctx context.Context, c *api.Call, in historyRequest) (api.List[HistoryEntry], error) {
+	before, id := time.Date(9999, time.January, 1, 0, 0, 0, 0, time.UTC), ""
+	if err := db.ParseCursor(in.After, &before, &id); err != nil {
+		return api.List[HistoryEntry]{}, err
+	}
+	topics := map[string][]string{"notes": {"note"}, "payments": {"payment"}, "services": {"subscription", "service", "order"}}[in.Topic]
+	hidden := []string{string(observe.OrderExecuted), string(observe.OrderRefused)}
+	if !c.User.Can(access.MoneyRead) {
+		hidden = append(hidden, string(observe.PaymentReceived), string(observe.PaymentReversed))
+	}
+	if !c.User.Can(access.PersonalRead) {
+		hidden = append(hidden, string(NoteAdded))
+	}
+	entries, err := store.Read(ctx, s.DB, "care.history", func(ctx context.Context, tx store.Tx) ([]HistoryEntry, error) {
+		if _, err := s.customer(ctx, tx, in.Customer); err != nil {
+			return nil, err
+		}
+		// The centre orders a bonus for every payment that may earn one. Those orders have a slash in their id,
+		// and the statement shows the bonuses that were given.
+		list, err := db.Rows[events.Event](ctx, tx, "read a customer's history", `
+			SELECT customer, at, id, kind, account, subscription, actor, amount, currency, data::JSONB AS data FROM events e
+			WHERE customer = $1 AND (at, id) < ($2, $3) AND kind <> ALL($4::TEXT[]) AND id NOT LIKE 'order.placed:%/%'
+				AND ($5::BOOL OR split_part(kind, '.', 1) = ANY($6::TEXT[]))
+				AND ($7::BOOL OR account = '' OR NOT EXISTS (SELECT 1 FROM subscriptions s WHERE s.account = e.account)
+					OR EXISTS (SELECT 1 FROM subscriptions s WHERE s.account = e.account AND s.home = ANY($8::TEXT[])))
+			ORDER BY at DESC, id DESC LIMIT $9`,
+			in.Customer, before, id, hidden, in.Topic == "", topics, !c.User.Limited(), c.User.Regions, in.Limit+1)
+		if err != nil {
+			return nil, err
+		}
+		return s.describe(ctx, tx, in.Customer, list)
+	})
+	return api.ListOf(entries, in.Limit, func(e HistoryEntry) string { return e.cursor }), err
+}
+
+func (s *service) describe(ctx context.Context, tx store.Tx, customer string, list []events.Event) ([]HistoryEntry, error) {
+	var n names
+	var noteIDs []string
+	for i := range list {
+		e := &list[i]
+		n.want(e.Subscription, e.Data["offering"])
+		n.paymentIDs, n.orderIDs = append(n.paymentIDs, e.Data["payment"]), append(n.orderIDs, e.Data["order"])
+		if e.Kind == NoteAdded {
+			noteIDs = append(noteIDs, e.ID)
+		}
+	}
+	if err := s.readNames(ctx, tx, &n); err != nil {
+		return nil, err
+	}
+	notes, err := s.noteTexts(ctx, tx, customer, noteIDs)
+	return db.Column(list, func(e events.Event) HistoryEntry {
+		out := HistoryEntry{
+			ID: e.ID, At: e.At.UTC(), Kind: string(e.Kind), Actor: e.Actor, Subscription: e.Subscription, Login: n.logins[e.Subscription],
+			Plan: n.plans[e.Data["offering"]], Imported: e.Data["imported"] != "", Text: notes[e.ID], Amount: unlessZero(e.Amount),
+			Currency: string(e.Currency), Method: e.Data["method"], Action: e.Data["action"], cursor: e.Cursor(),
+		}
+		if e.Kind == observe.PaymentReceived {
+			out.Text = n.payments[e.Data["payment"]].Reference
+		}
+		if order, ok := n.orders[e.Data["order"]]; ok {
+			if out.Status, out.Text = order.Status, order.Reason; order.Status == orders.Refused {
+				out.Result = OrderRefusal(order.Detail)
+			}
+		}
+		return out
+	}), err
+}
+
+// OrderRefusal puts a region's refusal of an order into words for staff.
+func OrderRefusal(detail string) string {
+	text := strings.TrimPrefix(why.PlainDetail(journal.KindOrder, detail), "refused: ")
+	switch {
+	case strings.HasPrefix(text, "available balance is"):
+		return "the balance is too low"
+	case strings.HasPrefix(text, "bucket "):
+		return "the account has no money in the region"
+	case strings.Contains(text, "micro-units of offline credit"):
+		return "the account owes offline credit: order it again"
+	}
+	return text
+}

@@ -1,0 +1,134 @@
+package pages
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/a-h/templ"
+
+	"meridian/central/access"
+	"meridian/central/api"
+	"meridian/central/observe"
+	"meridian/central/office/care"
+	"meridian/central/office/care/frame"
+	"meridian/central/office/care/status"
+	"meridian/central/office/console"
+	"meridian/central/office/customers"
+	"meridian/central/office/events"
+	"meridian/central/orders"
+	"meridian/internal/feed"
+	"meridian/internal/web"
+)
+
+func historyPage(r *console.Request) error {
+	o, err := frame.Load(r)
+	if err != nil {
+		return err
+	}
+	var history api.List[care.HistoryEntry]
+	if err := r.Get(web.URL(web.Path("/v1/customers", o.ID, "history"), "limit", "50", "after", r.Query("after"), "topic", r.Query("topic")), &history); err != nil {
+		return err
+	}
+	topics := []web.Option{{Value: "notes", Label: web.T(r, "Notes")}, {Value: "services", Label: web.T(r, "Services")}}
+	if r.Can(access.MoneyRead) {
+		topics = append(topics, web.Option{Value: "payments", Label: web.T(r, "Payments")})
+	}
+	return r.Render(web.Join(r, frame.Title(r, o), web.T(r, "History")), frame.Top(r, o), inside(web.Card(web.T(r, "History"), addNote(r, o)),
+		web.Filters(web.Field{Name: "topic", Label: web.T(r, "Topic"), Options: topics}), timeline(r, o, history.Items), web.Pager(history.Next, false)))
+}
+
+func addNote(r *console.Request, o *status.Overview) web.Action {
+	return web.Action{Label: web.T(r, "Add note"), Href: frame.Link(o.ID, "note"), Hide: !r.Can(access.CustomersWrite) || o.Erased}
+}
+
+func notePage(r *console.Request) error {
+	id := r.Param("id")
+	if r.Submitted() && r.Submit(web.Path("/v1/customers", id, "notes"), map[string]string{"text": r.Form.Get("text")}, nil) {
+		return r.Redirect(frame.Link(id, ""), web.T(r, "The note was added."))
+	}
+	o, err := frame.Load(r, "limit", "1")
+	if err != nil {
+		return err
+	}
+	title := web.T(r, "Add note")
+	return r.Render(title, subHeader(r, o, title), panel(inside(r.Form.Post(""),
+		r.Form.TextArea(web.Field{Name: "text", Label: web.T(r, "Note"), Rows: 5, Required: true, Autofocus: true,
+			Hint: web.T(r, "A note cannot be edited. It is part of the customer's data export, and is deleted when the customer is erased.")}),
+		web.Submit(title, frame.Link(id, "")))))
+}
+
+// timeline shows entries, and among them the refused logins that the regions still remember.
+func timeline(r *console.Request, o *status.Overview, entries []care.HistoryEntry) templ.Component {
+	list := make([]web.Event, 0, len(entries))
+	for i := range entries {
+		list = append(list, eventOf(r, o, &entries[i]))
+	}
+	for i := range o.Services {
+		s := &o.Services[i]
+		if len(s.Refusals) == 0 || r.Query("after") != "" || r.Query("topic") != "" {
+			continue
+		}
+		x := s.Refusals[0]
+		text := web.N(r, x.Count, "Login refused {n} time: {reason}", "Login refused {n} times: {reason}", frame.RefusalText(r, x))
+		list = append(list, web.Event{Text: text, At: x.At, Note: web.Join(r, loginIfSeveral(o, s.Login), x.NAS)})
+	}
+	if len(list) == 0 {
+		return web.Empty(web.T(r, "Nothing is recorded yet."))
+	}
+	slices.SortStableFunc(list, func(a, b web.Event) int { return b.At.Compare(a.At) })
+	return web.Timeline(list)
+}
+
+func loginIfSeveral(o *status.Overview, login string) string {
+	if o.Total < 2 {
+		return ""
+	}
+	return login
+}
+
+func eventOf(ctx context.Context, o *status.Overview, e *care.HistoryEntry) web.Event {
+	out := web.Event{At: e.At, Text: eventText(ctx, e), Note: web.Join(ctx, loginIfSeveral(o, e.Login), e.Text, e.Result, e.Actor)}
+	switch {
+	case e.Kind == string(care.NoteAdded):
+		out.Tag, out.Note = web.Tag(web.Info, web.T(ctx, "Note")), e.Actor
+	case e.Status == orders.Open:
+		out.Tag = web.Tag(web.Warn, web.T(ctx, "Waits for the region"))
+	case e.Status == orders.Refused:
+		out.Tag = web.Tag(web.Bad, web.T(ctx, "Refused"))
+	}
+	return out
+}
+
+func eventText(ctx context.Context, e *care.HistoryEntry) string {
+	sum := web.Money(ctx, e.Amount, e.Currency)
+	switch kind := observe.Kind(e.Kind); kind {
+	case care.NoteAdded:
+		return cmp.Or(e.Text, web.T(ctx, "The text is no longer available."))
+	case observe.SubscriptionCreated:
+		if e.Imported {
+			return web.T(ctx, "Imported with {plan}", e.Plan)
+		}
+		return web.T(ctx, "Service added: {plan}", e.Plan)
+	case observe.PaymentReceived:
+		return web.Join(ctx, web.T(ctx, "Payment of {amount}", sum), methodName(ctx, e.Method))
+	case observe.PaymentReversed:
+		return web.T(ctx, "Payment of {amount} reversed", sum)
+	case observe.OrderPlaced:
+		switch {
+		case e.Action == string(feed.ActionChange):
+			return web.T(ctx, "Plan change to {plan}", e.Plan)
+		case e.Amount != "":
+			return web.Join(ctx, frame.OrderName(ctx, e.Action), sum)
+		}
+		return frame.OrderName(ctx, e.Action)
+	default:
+		return web.T(ctx, cmp.Or(map[observe.Kind]string{
+			observe.CustomerCreated: web.Mark("Became a customer"), observe.CustomerChanged: web.Mark("Details changed"),
+			observe.AccountOpened: web.Mark("Account opened"), observe.PasswordReset: web.Mark("Password reset"),
+			observe.AddressChanged: web.Mark("Fixed IP address changed"), customers.Erased: web.Mark("Personal data erased"),
+			customers.PayerChanged:  web.Mark("Payer changed"),
+			events.ServiceSuspended: web.Mark("Service stopped: the fee is not paid"), events.ServiceResumed: web.Mark("Service resumed: the fee is paid"),
+		}[kind], e.Kind))
+	}
+}

@@ -1,0 +1,38 @@
+// Package pages is the customer page with its tabs and actions, and the console's home page.
+package pages
+
+import (
+	"embed"
+
+	"meridian/central/access"
+	"meridian/central/office/care/frame"
+	"meridian/central/office/console"
+)
+
+//go:embed locales
+var locales embed.FS
+
+// Register adds the pages.
+func Register(c *console.Console) {
+	frame.Register(c)
+	p := c.Pages(locales)
+	p.Get(console.HomePath, access.SignedIn, homePage)
+
+	const customer = "/console/customers/{id}"
+	p.Get(customer, access.CustomersRead, overviewPage)
+	p.Get(customer+"/service", access.CustomersRead, onService(servicePage))
+	p.Get(customer+"/statement", access.MoneyRead, statementPage)
+	p.Get(customer+"/why", access.MoneyRead, whyPage)
+	p.Get(customer+"/sessions", access.SessionsRead, sessionsPage)
+	p.Get(customer+"/history", access.CustomersRead, historyPage)
+
+	p.Form(customer+"/note", access.CustomersWrite, notePage)
+	p.Form(customer+"/pay", access.PaymentsTake, payPage)
+	p.Form(customer+"/add-service", access.ServicesWrite, addServicePage)
+	p.Form(customer+"/change-plan", access.ServicesWrite, onService(changePlanPage))
+	p.Form(customer+"/bar", access.ServicesWrite, onService(barPage))
+	p.Form(customer+"/unbar", access.ServicesWrite, onService(unbarPage))
+	p.Form(customer+"/terminate", access.ServicesWrite, onService(terminatePage))
+	p.Form(customer+"/password", access.ServicesWrite, onService(passwordPage))
+	p.Form(customer+"/disconnect", access.SessionsDisconnect, onService(disconnectPage))
+}

@@ -1,0 +1,120 @@
+package pages
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/a-h/templ"
+
+	"meridian/central/office/care/frame"
+	"meridian/central/office/care/status"
+	"meridian/central/office/console"
+	"meridian/internal/feed"
+	"meridian/internal/money"
+	"meridian/internal/web"
+)
+
+func payPage(r *console.Request) error {
+	f, title := r.Form, web.T(r, "Take payment")
+	if r.Submitted() && !f.WentBack() && f.Require(r, "account", "amount", "method") {
+		if done, err := confirmPayment(r); done {
+			return err
+		}
+	}
+	o, err := frame.Load(r)
+	if err != nil {
+		return err
+	}
+	if len(o.Accounts) == 0 {
+		return r.Render(title, subHeader(r, o, title), panel(web.Empty(web.T(r, "This customer has no account yet. Adding a service opens one."))))
+	}
+	if !r.Submitted() {
+		account := o.Account(cmp.Or(r.Query("account"), o.Accounts[0].ID))
+		f.Set("account", account.ID)
+		f.Set("amount", cmp.Or(r.Query("amount"), account.ToPay))
+		f.Set("method", "cash")
+	}
+	first := o.Accounts[0]
+	accountField, unit := f.Select(web.Field{Name: "account", Label: web.T(r, "Account"), Options: accountOptions(r, o), Required: true}), ""
+	if !slices.ContainsFunc(o.Accounts, func(a status.Account) bool { return a.Currency != first.Currency }) {
+		unit = first.Currency
+	}
+	if len(o.Accounts) == 1 {
+		accountField = web.Group(f.Hidden("account"), web.Facts(accountFacts(r, first)...))
+	}
+	methods := web.Options("cash", "card", "bank")
+	for i := range methods {
+		methods[i].Label = methodName(r, methods[i].Value)
+	}
+	return r.Render(title, subHeader(r, o, title), panel(inside(f.Post(""), accountField,
+		f.Input(web.Field{Name: "amount", Label: web.T(r, "Amount"), Type: "decimal", Unit: unit, Required: true, Autofocus: true}),
+		f.Radios(web.Field{Name: "method", Label: web.T(r, "Method"), Options: methods, Required: true}),
+		f.Input(web.Field{Name: "reference", Label: web.T(r, "Reference"), Hint: web.T(r, "The number of the receipt or bank transaction, if there is one.")}),
+		web.Submit(web.T(r, "Continue"), frame.Link(o.ID, "")))))
+}
+
+func accountFacts(r *console.Request, a status.Account) []web.Fact {
+	return []web.Fact{
+		{Label: web.T(r, "Account"), Value: web.ID(a.Label())},
+		{Label: web.T(r, "Balance"), Value: web.Text(amount(r, a.Balance, a.Currency)), Hide: a.Balance == ""},
+		{Label: web.T(r, "To pay now"), Value: web.Text(web.Money(r, a.ToPay, a.Currency)), Hide: a.ToPay == ""},
+	}
+}
+
+// confirmPayment shows what a payment will do, or takes it. It reports false if the form must be corrected.
+func confirmPayment(r *console.Request) (bool, error) {
+	f := r.Form
+	o, err := frame.Load(r, "account", f.Get("account"))
+	if err != nil {
+		return true, err
+	}
+	account := o.Account(f.Get("account"))
+	sum, err := money.Parse(f.Decimal("amount"))
+	switch {
+	case account.ID == "":
+		f.Fail("account", web.T(r, "This customer has no such account."))
+	case err != nil || sum <= 0 || sum%status.MinorUnit(money.Currency(account.Currency)) != 0:
+		f.Fail("amount", web.T(r, "Enter an amount above zero, such as 25.00."))
+	}
+	if f.Failed() {
+		return false, nil
+	}
+	paid := web.Money(r, sum.String(), account.Currency)
+	if !f.Confirmed() {
+		title := web.T(r, "Take payment")
+		confirm := web.Confirmation{Label: web.T(r, "Take {amount}", paid), Back: true, Cancel: frame.Link(o.ID, "")}
+		return true, r.Render(title, subHeader(r, o, title), panel(inside(f.Confirm(confirm), paymentEffect(r, o, account, sum))))
+	}
+	in := map[string]string{"account": account.ID, "amount": sum.String(), "currency": account.Currency, "method": f.Get("method"), "reference": f.Get("reference")}
+	if !r.Submit("/v1/deposits", in, nil) {
+		return false, nil
+	}
+	if account.Live && !r.Proposed {
+		await(r, func() bool {
+			now, err := frame.Load(r, "account", account.ID)
+			return err != nil || !slices.ContainsFunc(now.Services, func(s status.Service) bool { return s.Cause == status.PaymentInTransit })
+		})
+	}
+	return true, r.Redirect(frame.Link(o.ID, ""), web.T(r, "The payment of {amount} was taken.", paid))
+}
+
+func paymentEffect(r *console.Request, o *status.Overview, account status.Account, sum money.Amount) templ.Component {
+	facts := append(accountFacts(r, account),
+		web.Fact{Label: web.T(r, "Payment"), Value: web.Text(web.Money(r, sum.String(), account.Currency)).WithNote(web.Join(r, methodName(r, r.Form.Get("method")), r.Form.Get("reference")))})
+	var effect templ.Component
+	needed, err := money.Parse(account.ToPay)
+	balance, balanceErr := money.Parse(account.Balance)
+	switch unpaid := err == nil; {
+	case unpaid && sum < needed:
+		effect = web.Notice(web.Warn, "", web.T(r, "This does not pay all that is due: {amount} more is needed to restore service.", web.Money(r, (needed-sum).String(), account.Currency)))
+	case unpaid:
+		effect = web.Notice(web.OK, "", web.T(r, "The unpaid fee is charged from this payment, and service is restored."))
+	case balanceErr == nil:
+		facts = append(facts, web.Fact{Label: web.T(r, "Balance afterwards"), Value: web.Text(amount(r, (balance + sum).String(), account.Currency))})
+	}
+	barred := slices.ContainsFunc(o.Services, func(s status.Service) bool { return s.Cause == feed.BlockedBarred })
+	return web.Group(web.Facts(facts...), effect,
+		when(barred, web.Notice(web.Warn, "", web.T(r, "A payment does not lift a bar."))),
+		when(account.Region != "" && !account.Live && len(o.Active()) > 0,
+			web.Notice(web.Warn, "", web.T(r, "Region {region} does not respond. The payment is booked now, and reaches the service when the region is back.", account.Region))))
+}

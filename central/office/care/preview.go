@@ -1,0 +1,244 @@
+package care
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"time"
+
+	"meridian/central/accounts"
+	"meridian/central/api"
+	"meridian/central/fault"
+	"meridian/central/office/care/status"
+	"meridian/central/store"
+	"meridian/internal/contract"
+	"meridian/internal/feed"
+	"meridian/internal/money"
+	"meridian/internal/tariff"
+)
+
+// Preview is what an order or a new service will charge.
+type Preview struct {
+	Plan     status.Plan `doc:"The plan after the order." json:"plan"`
+	Currency string      `json:"currency"`
+	Exact    bool        `doc:"The region computed it from the balance of this moment. Otherwise it is the centre's estimate." json:"exact"`
+
+	Lines     []PreviewLine `doc:"Charged or refunded at once." json:"lines,omitempty" needs:"money:read"`
+	Total     string        `doc:"Charges less refunds." json:"total,omitempty" needs:"money:read"`
+	Available string        `doc:"The money that can pay for it." json:"available,omitempty" needs:"money:read"`
+	Left      string        `doc:"The money afterwards, if it is enough." json:"left,omitempty" needs:"money:read"`
+	ToPay     string        `doc:"The payment without which the service stops or does not start." json:"to_pay,omitempty" needs:"money:read"`
+	Owed      string        `doc:"Fees for past service that become a debt." json:"owed,omitempty" needs:"money:read"`
+	NextFee   string        `json:"next_fee,omitempty" needs:"money:read"`
+	NextFeeAt time.Time     `json:"next_fee_at,omitzero"`
+
+	Short        bool     `doc:"The balance does not cover the charges." json:"short"`
+	NoUsageMoney bool     `doc:"The plan charges for usage, and no money is left for it." json:"no_usage_money"`
+	Warnings     []string `doc:"The same in sentences." json:"warnings,omitempty" needs:"money:read"`
+}
+
+// PreviewLine is one charge or refund.
+type PreviewLine struct {
+	Kind      string    `enum:"fee,one_time,refund" json:"kind"`
+	Plan      string    `doc:"The plan's name." json:"plan"`
+	Component string    `json:"component"`
+	From      time.Time `json:"from"`
+	To        time.Time `json:"to"`
+	Amount    string    `doc:"Negative for a refund." json:"amount"`
+	Discount  string    `doc:"Already deducted from the amount." json:"discount,omitempty"`
+}
+
+// previewOf words a quote. from is the plan before the order, and to the one after it.
+func previewOf(q contract.Quote, from, to *tariff.Offering, f funds) Preview {
+	out := Preview{
+		Plan: planOf(to), Currency: string(f.currency), Available: q.Money.String(), Short: q.Short > 0,
+		Total: (contract.Total(q.Closing) + contract.Total(q.Opening)).String(),
+	}
+	for _, l := range q.Closing {
+		out.Lines = append(out.Lines, previewLine(l, from))
+	}
+	for _, l := range q.Opening {
+		out.Lines = append(out.Lines, previewLine(l, to))
+	}
+	if len(q.Next) > 0 {
+		out.NextFee, out.NextFeeAt = contract.Total(q.Next).String(), unix(q.Next[0].Due)
+	}
+	if q.Owed > 0 {
+		out.Owed = q.Owed.String()
+		out.Warnings = append(out.Warnings, fmt.Sprintf("the balance does not cover the fees for past service: %s %s becomes a debt", q.Owed, f.currency))
+	}
+	if !out.Short {
+		out.Left = q.Left.String()
+		return out
+	}
+	out.ToPay = f.toPay(q.Short).String()
+	out.Warnings = append(out.Warnings, fmt.Sprintf("the balance does not cover %s, which costs %s %s now: logins are refused until %s %s is paid",
+		to.Name, contract.Total(q.Opening), f.currency, out.ToPay, f.currency))
+	return out
+}
+
+// warnOfUsage adds the warning that a service would start with no money for its usage.
+func (p *Preview) warnOfUsage(q contract.Quote, to *tariff.Offering) {
+	if p.NoUsageMoney = needsUsageMoney(to) && (q.Short > 0 || q.Left == 0); p.NoUsageMoney {
+		p.Warnings = append(p.Warnings, to.Name+" charges for usage, and no money is left for it: logins are refused until the balance is topped up")
+	}
+}
+
+func previewLine(l contract.QuoteLine, o *tariff.Offering) PreviewLine {
+	out := PreviewLine{Kind: "fee", Plan: o.Name, Component: l.Component, From: unix(l.From), To: unix(l.To), Amount: l.Amount.String(), Discount: unlessZero(l.Discount)}
+	switch l.Kind {
+	case contract.OneTime:
+		out.Kind = "one_time"
+	case contract.Credit:
+		out.Kind, out.Amount = "refund", (-l.Amount).String()
+	case contract.Fee:
+	}
+	return out
+}
+
+type orderPreviewRequest struct {
+	Subscription string `json:"-" path:"id"`
+	Action       string `default:"change_offering" enum:"change_offering,unbar,terminate" json:"-" query:"action"`
+	Offering     string `doc:"The new plan of a change." json:"-" query:"offering"`
+}
+
+// orderFacts is what the centre knows about an order before it is placed.
+type orderFacts struct {
+	action   feed.Action
+	sub      accounts.Subscription
+	from, to *tariff.Offering
+	funds    funds
+	estimate contract.Quote
+}
+
+func (f *orderFacts) preview(q contract.Quote) Preview {
+	out := previewOf(q, f.from, f.to, f.funds)
+	if f.action != feed.ActionTerminate {
+		out.warnOfUsage(q, f.to)
+	}
+	return out
+}
+
+// previewOrder asks the region for a quote, and falls back on the centre's estimate.
+func (s *service) previewOrder(ctx context.Context, _ *api.Call, in orderPreviewRequest) (Preview, error) {
+	req := feed.QuoteRequest{Subscription: in.Subscription, Action: feed.Action(in.Action), Offering: in.Offering}
+	facts, err := store.Read(ctx, s.DB, "care.preview_order", func(ctx context.Context, tx store.Tx) (orderFacts, error) {
+		facts, err := s.orderFacts(ctx, tx, req)
+		if err == nil && req.Action == feed.ActionChange {
+			err = s.mayChange(ctx, tx, &facts)
+		}
+		return facts, err
+	})
+	if err != nil {
+		return Preview{}, err
+	}
+	subject, err := json.Marshal(req)
+	if err != nil {
+		return Preview{}, err
+	}
+	var quote contract.Quote
+	if s.asker.ask(ctx, facts.sub.Home, feed.QueryQuote, string(subject), &quote) != answered {
+		return facts.preview(facts.estimate), nil
+	}
+	out := facts.preview(quote)
+	out.Exact = true
+	return out, nil
+}
+
+// mayChange reports why the order would be refused.
+func (s *service) mayChange(ctx context.Context, tx store.Tx, f *orderFacts) error {
+	if f.to.ValidFrom > s.Now().Unix() {
+		return fault.Bad("offering", f.to.ID, "the offering is not in force yet", "wait until "+unix(f.to.ValidFrom).Format(time.RFC3339))
+	}
+	buyer, err := accounts.BuyerTx(ctx, tx, s.DB.Accounts(tx), &offeringCache{Catalog: s.Core.Catalog}, f.sub.Account, f.sub.Home, Channel, f.sub.ID)
+	if err != nil {
+		return err
+	}
+	return s.eligible(f.to, *buyer)
+}
+
+func (s *service) orderFacts(ctx context.Context, tx store.Tx, req feed.QuoteRequest) (f orderFacts, err error) {
+	f.action = req.Action
+	if f.sub, err = s.Core.Accounts.Subscription(ctx, tx, "id", req.Subscription); err != nil {
+		return f, err
+	}
+	if f.sub.Terminated {
+		return f, fault.New(fault.Conflict, "subscription", f.sub.ID, "the subscription is terminated", "choose an active subscription")
+	}
+	if f.from, err = s.offeringAt(ctx, tx, f.sub.Offering); err != nil {
+		return f, err
+	}
+	if f.to = f.from; req.Action == feed.ActionChange {
+		if f.to, err = s.offeringFor(ctx, tx, req.Offering, f.from.Currency); err != nil {
+			return f, err
+		}
+	}
+	if f.funds, err = s.funds(ctx, tx, f.sub.Account, f.from.Currency); err != nil {
+		return f, err
+	}
+	position, err := s.position(ctx, tx, &f.sub, f.from, f.funds.available)
+	if err != nil {
+		return f, err
+	}
+	switch req.Action {
+	case feed.ActionChange:
+		var plan *contract.Plan
+		if plan, err = contractOf(f.to); err == nil {
+			f.estimate, err = position.Change(plan)
+		}
+	case feed.ActionTerminate:
+		f.estimate, err = position.Cancel()
+	default:
+		f.estimate, err = position.Resume()
+	}
+	return f, err
+}
+
+// offeringFor reads the offering that is to be sold to an account in a currency, which may be empty.
+func (s *service) offeringFor(ctx context.Context, tx store.Tx, id string, currency money.Currency) (*tariff.Offering, error) {
+	if id == "" {
+		return nil, fault.Bad("offering", "", "the offering is missing", "choose a plan")
+	}
+	o, err := s.offeringAt(ctx, tx, id)
+	if err == nil && currency != "" && o.Currency != currency {
+		err = fault.Bad("offering", id, fmt.Sprintf("the offering is priced in %s, but the account is in %s", o.Currency, currency),
+			"choose an offering in the account's currency")
+	}
+	return o, err
+}
+
+// orderWarnings says whether an order that was just placed will stop the service. It runs in the order's
+// transaction, so it uses the centre's estimate and does not wait for the region.
+func (s *service) orderWarnings(ctx context.Context, tx store.Tx, o feed.Order) ([]string, error) {
+	if o.Action != feed.ActionChange && o.Action != feed.ActionUnbar || o.NotBefore > s.Now().Unix() {
+		return nil, nil
+	}
+	facts, err := s.orderFacts(ctx, tx, feed.QuoteRequest{Subscription: o.Subscription, Action: o.Action, Offering: o.Offering})
+	if err != nil {
+		return nil, err
+	}
+	return facts.preview(facts.estimate).Warnings, nil
+}
+
+// unix converts Unix seconds; 0 becomes the zero time.
+func unix(seconds int64) time.Time {
+	if seconds == 0 {
+		return time.Time{}
+	}
+	return time.Unix(seconds, 0).UTC()
+}
+
+// micros converts Unix microseconds; 0 becomes the zero time.
+func micros(us int64) time.Time {
+	if us == 0 {
+		return time.Time{}
+	}
+	return time.UnixMicro(us).UTC()
+}
+
+func unlessZero(a money.Amount) string {
+	if a == 0 {
+		return ""
+	}
+	return a.String()
+}
