@@ -39,7 +39,9 @@ func overview(ctx context.Context, visits int64) templ.Component {
 		{Title: "Plan", Sort: "plan", Cell: func(s string) web.Cell { return web.Link(s, "/s/form").WithNote("apetrova") }},
 		{Title: "Status", Cell: func(string) web.Cell { return web.Tag(web.OK, "Active") }},
 		{Title: "Monthly", Numeric: true, Cell: func(string) web.Cell { return web.MoneyCell(ctx, "-1029.900000", "EUR") }},
-		{Cell: func(string) web.Cell { return web.Custom(web.TextButton(web.Action{Label: "Stop", Href: "/s/form", Post: true})) }},
+		{Cell: func(string) web.Cell {
+			return web.Custom(web.TextButton(web.Action{Label: "Stop", Href: "/s/form", Post: true}))
+		}},
 	}
 	return web.Group(
 		web.Header(web.Head{Title: "Anna Petrova", Tags: []web.Cell{web.Tag(web.Bad, "Internet suspended")}, Details: []string{"Account 100234", "ليلى", web.LTR(ctx, "+44 7700 9•• •23")},

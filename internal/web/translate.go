@@ -94,7 +94,12 @@ var placeholder = regexp.MustCompile(`\{[a-z0-9_]+\}`)
 
 // fill gives args to the placeholders of english that have no value yet, and puts the values into pattern.
 func fill(ctx context.Context, english, pattern string, values map[string]string, args []any) string {
+	// A sentence with any Arabic in it is Arabic, even if it begins with "NAS".
+	rtl := LocaleOf(ctx).RTL() && pattern != english && strings.ContainsFunc(pattern, rightToLeft)
 	if len(args) == 0 && len(values) == 0 {
+		if rtl {
+			return directed(pattern, true)
+		}
 		return pattern
 	}
 	for _, name := range placeholder.FindAllString(english, -1) {
@@ -102,16 +107,35 @@ func fill(ctx context.Context, english, pattern string, values map[string]string
 			values[name], args = Isolate(ctx, fmt.Sprint(args[0])), args[1:]
 		}
 	}
-	return placeholder.ReplaceAllStringFunc(pattern, func(name string) string {
+	return directed(placeholder.ReplaceAllStringFunc(pattern, func(name string) string {
 		if value, ok := values[name]; ok {
 			return value
 		}
 		return name
-	})
+	}), rtl)
 }
 
-// Unicode's isolates (UAX #9).
+// directed puts a mark before text whose first letter runs the other way. A bdi element takes its direction
+// from that letter, even if it is inside an isolate.
+func directed(text string, rtl bool) string {
+	for _, r := range text {
+		p, _ := bidi.LookupRune(r)
+		switch class := p.Class(); {
+		case class == bidi.L && rtl:
+			return rightToLeftMark + text
+		case (class == bidi.R || class == bidi.AL) && !rtl:
+			return leftToRightMark + text
+		case class == bidi.L || class == bidi.R || class == bidi.AL:
+			return text
+		}
+	}
+	return text
+}
+
+// Unicode's marks and isolates (UAX #9).
 const (
+	leftToRightMark    = "\u200e"
+	rightToLeftMark    = "\u200f"
 	leftToRightIsolate = "\u2066"
 	firstStrongIsolate = "\u2068"
 	endOfIsolate       = "\u2069"
@@ -133,10 +157,10 @@ func LTR(ctx context.Context, text string) string {
 	return leftToRightIsolate + text + endOfIsolate
 }
 
-// Plain removes the isolates that the formats add, for text that leaves the page.
+// Plain removes the marks and isolates that the formats add, for text that leaves the page.
 func Plain(text string) string {
 	return strings.Map(func(r rune) rune {
-		if r >= '\u2066' && r <= '\u2069' {
+		if r >= '\u2066' && r <= '\u2069' || r == '\u200e' || r == '\u200f' {
 			return -1
 		}
 		return r
@@ -151,7 +175,7 @@ func Join(ctx context.Context, parts ...string) string {
 			kept = append(kept, Isolate(ctx, part))
 		}
 	}
-	return strings.Join(kept, " · ")
+	return directed(strings.Join(kept, " · "), LocaleOf(ctx).RTL())
 }
 
 func rightToLeft(r rune) bool {

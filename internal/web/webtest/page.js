@@ -1,6 +1,6 @@
 // Finds controls as a person does, by their visible text. It is evaluated in the page under test.
 (() => {
-  const clean = (text) => text.replace(/[\u2066-\u2069]/g, "").replace(/\s+/g, " ").trim();
+  const clean = (text) => text.replace(/[\u200e\u200f\u2066-\u2069]/g, "").replace(/\s+/g, " ").trim();
   const reachable = (e) => e.checkVisibility() || e.closest("details:not([open]), [popover]");
 
   // find prefers an exact match to a partial one, and the page's content to its frame.

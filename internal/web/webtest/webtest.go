@@ -302,7 +302,11 @@ func (b *Browser) Screenshot(name string) {
 	if dir == "" {
 		return
 	}
-	picture := run(b, "taking a screenshot", chromedp.FullScreenshot(100))
+	// Chromium's own capture beyond the window sometimes shifts a right-to-left page.
+	size := run(b, "measuring the page", chromedp.Evaluate[[]int64](`[innerWidth, innerHeight, document.documentElement.scrollHeight]`))
+	b.Resize(size[0], size[2])
+	picture := run(b, "taking a screenshot", chromedp.CaptureScreenshot())
+	b.Resize(size[0], size[1])
 	if err := os.MkdirAll(dir, 0o750); err != nil { //nolint:gosec // the developer names the directory
 		b.t.Fatal(err)
 	}
