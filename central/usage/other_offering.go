@@ -10,9 +10,9 @@ import (
 	"meridian/internal/tariff"
 )
 
-// Events returns a usage record as one event for each accounting request. rated is the version that priced it.
+// Events returns a usage record as the events of an export. rated is the version that priced it.
 func Events(rated *tariff.Offering, e *journal.Entry) []Event {
-	return (&Query{ByReport: true}).events(rated, e)
+	return new(Query).events(rated, e)
 }
 
 // EventsAs returns a usage record as the events that another offering would rate: a session by that offering's own
@@ -22,7 +22,10 @@ func EventsAs(other, rated *tariff.Offering, e *journal.Entry) (events []Event, 
 	if e.Session.NAS == journal.SoldNAS {
 		return salesAs(other, rated, e)
 	}
-	u, service := e.Usage, cmp.Or(e.Usage.Service, rated.Service)
+	u, service := new(*e.Usage), cmp.Or(e.Usage.Service, rated.Service)
+	if len(other.Windows) == 0 { // the time of each accounting request does not matter, and there may be one a minute
+		u.Timeline = nil
+	}
 	row := Event{Subscription: e.Subscription, Offering: other.ID, Session: fmt.Sprintf("%s#%d", e.Session, rated.Version), Destination: u.CalledStation}
 	for i := range other.Usage {
 		c := &other.Usage[i]

@@ -48,7 +48,7 @@ func TestErrorsHaveTheirPlace(t *testing.T) {
 		"a tax code":      {form(offerings.Form{Fee: "20", Tax: "NONE"}), 0, "tax", "has no rate"},
 		"a percentage":    {form(offerings.Form{Fee: "20", PromotionName: "P", PromotionPercent: "120"}), 0, "promotion_percent", "0 to 100"},
 		"an allowance":    {form(offerings.Form{Fee: "20", Allowance: "5"}), 0, "usage_price", "follows the allowance"},
-		"a period":        {form(offerings.Form{Fee: "20", Every: "30 days", Anchor: "calendar"}), 0, "every", "calendar"},
+		"a period":        {form(offerings.Form{Fee: "20", Every: "30 days", Anchor: "calendar"}), 0, "every", "day of activation"},
 	} {
 		var got offerings.Checked
 		c.Post("/v1/catalog/check", x.draft, &got)

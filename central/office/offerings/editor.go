@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"meridian/central/office/console"
+	"meridian/internal/sheet"
 	"meridian/internal/tariff"
 	"meridian/internal/web"
 )
@@ -22,7 +23,10 @@ type editorView struct {
 	errors   []Problem // of the YAML
 	onlyYAML bool      // the form cannot show this offering
 	unsaved  bool      // saving was refused
+	advanced bool      // one of the advanced settings has an error
 }
+
+const advancedFieldNames = "zone tax offline_credit overrun sessions interim pool quota ttl fee_name setup_name usage_name allowance_name"
 
 // editorPage saves the draft on every submission, so that no input is lost, and shows its errors when it is opened.
 func editorPage(r *console.Request) error {
@@ -66,6 +70,9 @@ func (v *editorView) start(r *console.Request) error {
 			f.ID, f.Name, f.Fee, f.Down, f.Up = "new-plan", "New plan", "19.90", "100", "40"
 		}
 		v.content.YAML, v.content.Form = f.YAML(), nil
+		if o, problems := parse(v.content.YAML); len(problems) == 0 {
+			v.content.YAML = string(sheet.Write(&o))
+		}
 	}
 	v.fill(0)
 	return nil
@@ -89,6 +96,7 @@ func (v *editorView) open(r *console.Request) error {
 	}
 	for _, p := range checked.Errors {
 		r.Form.Fail(p.Field, problemText(r, p))
+		v.advanced = v.advanced || slices.Contains(strings.Fields(advancedFieldNames), p.Field)
 	}
 	return nil
 }

@@ -83,6 +83,8 @@ func (f *Form) problems() (out []Problem) {
 	need(d.Fee+d.SetupFee+d.UsagePrice != "", "fee", web.Mark("Enter a fee, a usage price, or both."))
 	need(d.Allowance == "" || d.UsagePrice+d.SlowTo != "", "usage_price", web.Mark("Say what follows the allowance: enter a usage price or a reduced speed."))
 	need(d.SlowTo == "" || d.Allowance != "", "allowance", web.Mark("Enter the allowance after which the speed is reduced."))
+	need(d.Anchor != "calendar" || !strings.HasSuffix(d.Every, " days") || d.Fee+d.Allowance == "", "every",
+		web.Mark("A period of several days cannot follow the calendar. Let periods start on the day of activation."))
 	if d.hasPromotion() {
 		need(d.PromotionName != "", "promotion_name", web.Mark("Fill in this field."))
 		need(d.PromotionPercent+d.PromotionAmount != "", "promotion_percent", web.Mark("Enter a percentage or an amount."))

@@ -1,17 +1,25 @@
 package offerings_test
 
 import (
+	"context"
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"net/url"
+	"os"
 	"reflect"
 	"strings"
 	"testing"
 	"time"
 
+	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/catalog"
+	"meridian/central/office/db"
 	"meridian/central/office/offerings"
 	"meridian/central/office/officetest"
+	"meridian/central/store"
+	"meridian/internal/tariff"
 )
 
 func TestMain(m *testing.M) { officetest.Main(m) }
@@ -77,4 +85,41 @@ func TestAVersionIsReadBackAndPublishesTheSameOffering(t *testing.T) {
 		t.Errorf("an unknown version: %+v", got)
 	}
 	c.Refused(http.StatusNotFound, http.MethodGet, "/v1/offerings/none", nil)
+}
+
+// The file holds the example offerings of b42dbaf as that version stores them in the table offerings.
+func TestOfferingsStoredByTheReleasedVersionAreReadBack(t *testing.T) {
+	c := officetest.Start(t)
+	analyst := c.User("ana", access.Analyst)
+	file, err := os.ReadFile("testdata/released_offerings.jsonl")
+	if err != nil || strings.Count(string(file), "\n") < 15 {
+		t.Fatal("the file is incomplete: ", err)
+	}
+	for body := range strings.Lines(string(file)) {
+		var stored tariff.Offering
+		body = strings.TrimSpace(body)
+		_, err := store.Run(t.Context(), c.Env.DB, "store", func(ctx context.Context, tx store.Tx) (int64, error) {
+			if err := json.Unmarshal([]byte(body), &stored); err != nil {
+				return 0, err
+			}
+			return db.Exec(ctx, tx, "store", `INSERT INTO offerings (id, version, valid_from, body, hash, published_at) VALUES ($1, $2, $3, $4, $5, 1)`,
+				stored.ID, int64(stored.Version), stored.ValidFrom, body, make([]byte, 32))
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		var got offerings.Published
+		c.Get("/v1/offerings/"+stored.ID, &got)
+		again, err := catalog.Parse("read back", []byte(got.YAML))
+		if err != nil {
+			t.Fatalf("%v\n%s", err, got.YAML)
+		}
+		again[0].Version, again[0].TZData = stored.Version, stored.TZData
+		if text, err := json.Marshal(&again[0]); err != nil || string(text) != body {
+			t.Errorf("%s would be stored as\n%s\nwant\n%s", stored.ID, text, body)
+		}
+		if page := c.Page(analyst, "/console/catalog/"+stored.ID); page.Status != http.StatusOK {
+			t.Errorf("the page of %s: %s", stored.ID, page.Text())
+		}
+	}
 }

@@ -22,9 +22,10 @@ import (
 // Limits of previews.
 const (
 	defaultSample     = 200
-	maxPreviews       = 2       // at once on one server; others wait
-	maxEntries        = 500_000 // of the ledger for one preview; the sample ends there
-	maxAccountEntries = 50_000  // an account with more is left out
+	maxPreviews       = 2         // at once on one server; others wait
+	maxWork           = 1_000_000 // ledger entries read and events rated for one preview; the sample ends there
+	maxAccountEntries = 50_000    // an account with more is left out
+	maxAccountEvents  = 250_000   // likewise
 )
 
 // PreviewRequest asks what a draft would have cost the subscribers of a published offering.
@@ -141,7 +142,7 @@ func (s *service) compare(ctx context.Context, user access.Principal, r *replaye
 		return out, false, err
 	}
 	var compared []*member
-	for read := 0; len(members) > 0 && read < maxEntries; {
+	for work, inTime := 0, halfTime(ctx); len(members) > 0 && work < maxWork && inTime(); {
 		n := 1
 		for n < len(members) && members[n].Account == members[0].Account {
 			n++
@@ -154,11 +155,15 @@ func (s *service) compare(ctx context.Context, user access.Principal, r *replaye
 		if err != nil {
 			return out, false, err
 		}
-		if read += len(records); len(records) > maxAccountEntries {
+		h, err := r.read(account, records)
+		if err != nil {
+			return out, false, err
+		}
+		if work += len(records) + h.size(); len(records) > maxAccountEntries || h.size() > maxAccountEvents {
 			out.TooLarge, active = out.TooLarge+n, true
 			continue
 		}
-		if err := r.account(account, records); err != nil {
+		if err := r.price(account, &h); err != nil {
 			return out, false, err
 		}
 		for _, m := range account {
@@ -173,6 +178,14 @@ func (s *service) compare(ctx context.Context, user access.Principal, r *replaye
 		}
 	}
 	return out, active, out.sum(compared)
+}
+
+// halfTime returns a function that reports true during the first half of the time that a request has left. A busy
+// server then gives a smaller sample instead of a timeout.
+func halfTime(ctx context.Context) func() bool {
+	deadline, limited := ctx.Deadline()
+	half := time.Until(deadline) / 2
+	return func() bool { return !limited || time.Until(deadline) > half }
 }
 
 func (p *Preview) sum(members []*member) error {

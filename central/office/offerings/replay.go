@@ -46,6 +46,8 @@ func (r *replayer) warmUp() time.Time { return r.from.AddDate(0, 0, -32) }
 // history is an account's usage as events. Line is 1 for usage in the month, and 0 for earlier usage.
 type history struct{ byPlan, byDraft []trial.Event }
 
+func (h *history) size() int { return len(h.byPlan) + len(h.byDraft) }
+
 // A guess says when a subscriber's billing periods began; 0 means that it does not apply. Periods move when a fee is
 // not paid, and imported subscriptions bring their own.
 type guess struct {
@@ -66,14 +68,10 @@ func (r *replayer) guesses() []guess {
 	}
 }
 
-// account fills in the members of one account from its ledger entries. The draft is tried under the first guess by
+// price fills in what the month comes to for the members of one account. The draft is tried under the first guess by
 // which the member's own plan gives the real charges within 1 %. The tolerance covers usage that spans a renewal,
 // which a region and the replay split differently.
-func (r *replayer) account(members []*member, records []ledger.Record) error {
-	h, err := r.read(members, records)
-	if err != nil {
-		return err
-	}
+func (r *replayer) price(members []*member, h *history) error {
 	for _, g := range r.guesses() {
 		open := slices.DeleteFunc(slices.Clone(members), func(m *member) bool { return m.reproduced || g.start(m) == 0 })
 		if len(open) == 0 {
@@ -114,7 +112,7 @@ func (r *replayer) read(members []*member, records []ledger.Record) (h history, 
 	for _, m := range members {
 		byID[m.ID] = m
 	}
-	for i := range records {
+	for i := 0; i < len(records) && h.size() <= maxAccountEvents; i++ {
 		e := records[i].Entry
 		if e == nil || byID[e.Subscription] == nil {
 			continue

@@ -46,12 +46,20 @@ func countText(ctx context.Context, n int64, unit, currency string) string {
 	}
 }
 
+// phrase keeps the page's direction for text that starts with an amount. A browser would take it from the currency.
+func phrase(ctx context.Context, text string) string {
+	if web.LocaleOf(ctx).RTL() {
+		return "\u200f" + text
+	}
+	return text
+}
+
 // part is one component of an offering in words.
 type part struct{ text, name string }
 
 func feeParts(ctx context.Context, s *Summary, fees []Fee) (out []part) {
 	for _, f := range fees {
-		out = append(out, part{web.Money(ctx, f.Price, s.Currency) + " " + everyText(ctx, f.Every), f.Name})
+		out = append(out, part{phrase(ctx, web.Money(ctx, f.Price, s.Currency)+" "+everyText(ctx, f.Every)), f.Name})
 	}
 	return out
 }
@@ -62,7 +70,7 @@ func allowanceParts(ctx context.Context, s *Summary) (out []part) {
 		if a.Pack {
 			when = web.T(ctx, "as a pack")
 		}
-		out = append(out, part{countText(ctx, a.Quantity, a.Unit, s.Currency) + " " + when, a.Name})
+		out = append(out, part{phrase(ctx, countText(ctx, a.Quantity, a.Unit, s.Currency)+" "+when), a.Name})
 	}
 	return out
 }
@@ -76,7 +84,7 @@ func usageParts(ctx context.Context, s *Summary) (out []part) {
 		if p.Varies {
 			text = web.T(ctx, "{price}, with other rates or limits", text)
 		}
-		out = append(out, part{text, p.Name})
+		out = append(out, part{phrase(ctx, text), p.Name})
 	}
 	return out
 }
