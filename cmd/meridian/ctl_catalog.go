@@ -27,7 +27,7 @@ import (
 )
 
 func (c *ctl) catalog() *cobra.Command {
-	return group("catalog", "Publish and list offerings", c.publish(), c.listOfferings(), c.publishTable(), c.catalogStatus("meridian ctl catalog status --dir .demo"),
+	return group("catalog", "Publish and list offerings", c.publish(), c.listOfferings(), c.showOffering(), c.publishTable(), c.catalogStatus("meridian ctl catalog status --dir .demo"),
 		c.show("budgets OFFERING", "Show what is left of an offering's promotion budgets, by region", "catalog budgets flat-home --dir .demo", 1, "/v1/offerings/%s/budgets"))
 }
 
