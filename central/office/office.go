@@ -2,6 +2,7 @@
 package office
 
 import (
+	"meridian/central/office/auditlog"
 	"meridian/central/office/care"
 	carepages "meridian/central/office/care/pages"
 	"meridian/central/office/customers"
@@ -35,6 +36,7 @@ func Register(env *feature.Env) (*Office, error) {
 	roles.Register(env)
 	inbox.Register(env)
 	signin.Register(env, throttle.Register(env))
+	auditlog.Register(env)
 
 	// Customers.
 	o.Customers = customers.Register(env)

@@ -1,0 +1,138 @@
+package auditlog
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"unicode"
+
+	"golang.org/x/text/cases"
+	"golang.org/x/text/language"
+
+	"meridian/central/access"
+	"meridian/central/office/db"
+	"meridian/central/store"
+)
+
+const (
+	// scanRows bounds the rows that one request reads for the filters that no index serves.
+	scanRows = 50_000
+	// maxObject is how many characters of an object the column object_start has.
+	maxObject = 200
+	// maxListedValues is the largest size of before and after, together, that a list carries.
+	maxListedValues = 16 << 10
+)
+
+// position is a place in the log's order.
+type position struct {
+	AtUS int64
+	ID   string
+}
+
+type row struct {
+	AtUS                                                int64
+	ID, Operator, Origin, Action, Object, Before, After string
+	Truncated                                           bool
+}
+
+func getRow(ctx context.Context, tx store.Tx, id string) (row, error) {
+	return db.Row[row](ctx, tx, "an audit entry", `SELECT id, at_us, operator, origin, action, object, before, after FROM audit_log WHERE id = $1`, id)
+}
+
+// condition is SQL with ? for its argument.
+type condition struct {
+	sql string
+	arg any
+}
+
+// filter separates the conditions that narrow an index scan from those that test each row.
+type filter struct{ indexed, scanned []condition }
+
+func (s *service) filterOf(in Search, users []access.Operator, reader access.Principal) (f filter) {
+	since := int64(math.MinInt64)
+	if !in.Since.IsZero() {
+		since = in.Since.UnixMicro()
+	}
+	f.indexed = []condition{{`at_us >= ?`, since}}
+	if in.User != "" {
+		f.indexed = append(f.indexed, condition{`operator = ?`, in.User})
+	}
+	// Changes of a user's rights name the user by id, and sign-ins by login.
+	user := slices.IndexFunc(users, func(u access.Operator) bool { return in.Object == "user/"+u.Login || in.Object == "operator/"+u.ID })
+	switch {
+	case user >= 0:
+		f.indexed = append(f.indexed, condition{`object_start = ANY(?::TEXT[])`, []string{"user/" + users[user].Login, "operator/" + users[user].ID}})
+	case strings.Contains(strings.Trim(in.Object, "/"), "/"):
+		f.indexed = append(f.indexed, condition{`object_start = ?`, in.Object})
+	case in.Object != "":
+		f.scanned = append(f.scanned, contains(`object`, in.Object))
+	}
+	if i := slices.IndexFunc(s.actions(), func(a action) bool { return a.name == in.Action }); i >= 0 {
+		f.scanned = append(f.scanned, condition{`action ~ ?::TEXT`, s.actions()[i].pattern.String()})
+	} else if in.Action != "" {
+		f.scanned = append(f.scanned, contains(`action`, in.Action))
+	}
+	if in.Text != "" {
+		columns := `operator || ' ' || origin || ' ' || action || ' ' || object`
+		if reader.Can(access.PersonalRead) && reader.Can(access.MoneyRead) { // a match would reveal hidden values
+			columns += ` || ' ' || before || ' ' || after`
+		}
+		f.scanned = append(f.scanned, contains(columns, in.Text))
+	}
+	return f
+}
+
+// contains looks for text, also as JSON writes it. PostgreSQL in the C locale folds the case of
+// ASCII only, so other scripts are tried as typed, in lower case, in upper case and capitalised.
+func contains(column, text string) condition {
+	escape := strings.NewReplacer(`\`, `\\`, `%`, `\%`, `_`, `\_`)
+	var patterns []string
+	for _, variant := range []string{text, strings.ToLower(text), strings.ToUpper(text), cases.Title(language.Und).String(text)} {
+		variant = strings.Map(func(r rune) rune {
+			if r > unicode.MaxASCII {
+				return r
+			}
+			return unicode.ToLower(r)
+		}, variant)
+		quoted, _ := json.Marshal(variant) // a string always encodes
+		patterns = append(patterns, "%"+escape.Replace(variant)+"%", "%"+escape.Replace(string(quoted[1:len(quoted)-1]))+"%")
+	}
+	slices.Sort(patterns)
+	return condition{`lower(` + column + `) LIKE ANY(?::TEXT[])`, slices.Compact(patterns)}
+}
+
+// where joins conditions, and numbers their arguments after args.
+func where(args []any, conditions []condition) (string, []any) {
+	var sql strings.Builder
+	for _, c := range conditions {
+		args = append(args, c.arg)
+		sql.WriteString(" AND " + strings.Replace(c.sql, "?", fmt.Sprintf("$%d", len(args)), 1))
+	}
+	return sql.String(), args
+}
+
+// find returns up to limit rows before from, newest first. If it read scanRows without reaching
+// the start of the log, paused is the last of them.
+func (f filter) find(ctx context.Context, tx store.Tx, from position, limit int) (rows []row, paused *position, err error) {
+	to := position{AtUS: math.MinInt64}
+	if len(f.scanned) > 0 {
+		conditions, args := where([]any{from.AtUS, from.ID, scanRows - 1}, f.indexed)
+		last, err := db.Rows[position](ctx, tx, "bound an audit search", `SELECT at_us, id FROM audit_log
+			WHERE (at_us, id) < ($1, $2)`+conditions+` ORDER BY at_us DESC, id DESC LIMIT 1 OFFSET $3`, args...)
+		if err != nil {
+			return nil, nil, err
+		}
+		if len(last) > 0 {
+			to, paused = last[0], &last[0]
+		}
+	}
+	const large = `octet_length(before) + octet_length(after) > $6::INT8`
+	conditions, args := where([]any{from.AtUS, from.ID, to.AtUS, to.ID, limit, maxListedValues}, slices.Concat(f.indexed, f.scanned))
+	rows, err = db.Rows[row](ctx, tx, "search the audit log", `SELECT id, at_us, operator, origin, action, object, `+large+` AS truncated,
+			CASE WHEN `+large+` THEN 'null' ELSE before END AS before, CASE WHEN `+large+` THEN 'null' ELSE after END AS after
+		FROM audit_log WHERE (at_us, id) < ($1, $2) AND (at_us, id) >= ($3, $4)`+conditions+` ORDER BY at_us DESC, id DESC LIMIT $5`, args...)
+	return rows, paused, err
+}
