@@ -19,12 +19,17 @@ type auditPage struct {
 func (c *ctl) audit() *cobra.Command {
 	var since string
 	var limit int
+	var filters auditFilters
 	cmd := &cobra.Command{
 		Use: "audit", Short: "Show who changed what, and when", Args: cobra.NoArgs,
 		Long: "Shows the newest lines of the audit log, or with --since all lines from that time on. The oldest comes first.\n" +
-			"JSON output also has each object's value before and after the change.",
-		Example: examples("ctl audit --dir .demo", "ctl audit --dir .demo --since 2026-12-01 --json"),
+			"JSON output also has each object's value before and after the change. Filters narrow either list.",
+		Example: examples("ctl audit --dir .demo", "ctl audit --dir .demo --since 2026-12-01 --json",
+			"ctl audit --dir .demo --user admin --action deposits --text 29.90"),
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			if filters != (auditFilters{}) {
+				return c.auditSearch(cmd, filters, since, limit)
+			}
 			if since == "" {
 				return c.get(cmd, "/v1/audit?tail=true&limit="+strconv.Itoa(limit))
 			}
@@ -33,6 +38,7 @@ func (c *ctl) audit() *cobra.Command {
 	}
 	cmd.Flags().IntVar(&limit, "limit", 50, fmt.Sprintf("how many of the newest `lines` to show, 1 to %d", maxPage))
 	c.timeFlag(cmd, &since, "since", "show all lines from this `time` on")
+	c.auditFilterFlags(cmd, &filters)
 	cmd.MarkFlagsMutuallyExclusive("limit", "since")
 	return withColumns(cmd, "at operator from action object")
 }

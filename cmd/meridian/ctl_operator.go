@@ -9,7 +9,8 @@ func (c *ctl) operator() *cobra.Command {
 		RunE:    func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 		Example: "  meridian ctl operator list --dir .demo",
 	}
-	cmd.AddCommand(withColumns(c.show("list", "List the staff users, including revoked ones", "operator list --dir .demo", 0, "/v1/operators"), "login role revoked regions"), c.addOperator(), c.revokeOperator())
+	cmd.AddCommand(withColumns(c.show("list", "List the staff users, including revoked ones", "operator list --dir .demo", 0, "/v1/operators"), "login role revoked regions"), c.addOperator(), c.revokeOperator(),
+		c.signInLink(), c.setStaffPassword(), c.resetSignIn())
 	return cmd
 }
 

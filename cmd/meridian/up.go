@@ -92,13 +92,19 @@ func (i *installFlags) run(cmd *cobra.Command, d *install.Dir) error {
 	if err != nil {
 		return exitcode.Misuse("%w", err)
 	}
-	return d.Run(cmd.Context(), log, func(s install.Serving) { _, _ = io.WriteString(out, readyText(s)) })
+	return d.Run(cmd.Context(), log, func(s install.Serving) {
+		if s.API != "" && isTerminal(out) { // other output goes to a log, where a link must not stay
+			s.SignInLink = d.FirstSignInLink(cmd.Context())
+		}
+		_, _ = io.WriteString(out, readyText(s))
+	})
 }
 
 func readyText(s install.Serving) string {
 	var b strings.Builder
 	b.WriteString("Meridian is ready. Ctrl-C stops it.\n")
 	if s.API != "" {
+		fmt.Fprintf(&b, "  Console %s/console/\n", s.Site)
 		fmt.Fprintf(&b, "  API     %s (token in %s)\n", s.API, s.TokenFile)
 	}
 	if s.Node != "" {
@@ -106,6 +112,7 @@ func readyText(s install.Serving) string {
 	}
 	fmt.Fprintf(&b, "  Logs    %s/logs\n", s.Dir)
 	self, dir := program(), " --dir "+shellWord(s.Dir)
+	b.WriteString(signInText(s))
 	switch s.Kind {
 	case install.Single:
 		currency := ""
@@ -121,6 +128,18 @@ func readyText(s install.Serving) string {
 			"  %[1]s ctl region invite north%[2]s\n  meridian join --dir /var/lib/meridian\n  %[1]s ctl region nodes north%[2]s\n", self, dir)
 	}
 	return b.String()
+}
+
+// signInText tells the first admin how to get into the console.
+func signInText(s install.Serving) string {
+	switch {
+	case s.API == "":
+		return ""
+	case s.SignInLink != "":
+		return fmt.Sprintf("\nTo sign in to the console as %s, open this link and choose a password. It works once:\n  %s\n", s.Admin, s.SignInLink)
+	}
+	return fmt.Sprintf("\nSign in to the console as %s. To choose the password, or if it is lost, run this and open the link that it prints:\n"+
+		"  %s ctl operator sign-in-link --login %s --dir %s\n", s.Admin, program(), shellWord(s.Admin), shellWord(s.Dir))
 }
 
 // program returns this program as the user called it.

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"os"
 	"slices"
 	"time"
 
@@ -59,19 +58,11 @@ func (d *Dir) Join(ctx context.Context, o Options, token enrolment.Token) error 
 // enrolLocalNode makes this machine the first node of the main region, by the same
 // protocol as any other node.
 func (d *Dir) enrolLocalNode(ctx context.Context, centre settings.Central) error {
-	secret, err := d.readLine(tokenFile)
+	client, err := d.adminClient(centre)
 	if err != nil {
 		return err
 	}
-	ca, err := os.ReadFile(d.CAFile())
-	if err != nil {
-		return err
-	}
-	client := apiclient.New(centreURL(centre), secret)
 	defer client.Close()
-	if err := client.Trust(ca); err != nil {
-		return err
-	}
 	token, _, err := Invite(ctx, client, mainRegion, "")
 	if err != nil {
 		return fmt.Errorf("create region %s: %w", mainRegion, err)

@@ -39,6 +39,10 @@ type Serving struct {
 	Region, Node, NodeAPI string
 	Auth, Acct            string
 	Currency              string // the default one, if it was chosen
+
+	Site       string // the scheme and host of the console
+	Admin      string // the first admin's login
+	SignInLink string // see Dir.FirstSignInLink; Run leaves it empty
 }
 
 // supervisor runs the parts of one directory.
@@ -136,6 +140,7 @@ func (s *supervisor) startCentre(ctx context.Context) error {
 		return err
 	}
 	s.serving.API, s.serving.TokenFile = centreURL(cfg), s.path(tokenFile)
+	s.serving.Site, s.serving.Admin = consoleSite(cfg), cfg.BootstrapLogin
 	if err := s.await(ctx, "the centre", exits, 50*time.Millisecond, func() error { return probe(ctx, s.serving.API+"/readyz", nil) }); err != nil {
 		return err
 	}
