@@ -123,7 +123,7 @@ func (s Site) prepare(w http.ResponseWriter, r *http.Request) *http.Request {
 	if l.Language == "" {
 		l.Language = browserLanguage(r)
 	}
-	if code := r.URL.Query().Get("lang"); IsLanguage(code) {
+	if code := r.URL.Query().Get("lang"); IsLanguage(code) && !Background(r) { // a refresh is no new choice
 		SetLanguage(w, r, code)
 	}
 	v := visit{base: s.Base, url: *r.URL}
