@@ -29,6 +29,8 @@ type Handler struct {
 	detailed    atomic.Bool // see sendsDetails
 	logins      loginLog
 
+	unregistered nasCounters // see countersOf
+
 	lifecycle
 }
 
@@ -83,6 +85,7 @@ func (h *Handler) stale(now time.Time) bool { return now.Sub(h.log.CurrentAt()) 
 
 // ServeRADIUS implements radius.Handler. It does not block.
 func (h *Handler) ServeRADIUS(req *radius.Request, w *radius.Responder) {
+	h.countersOf(req.Client).noteRequest(req)
 	switch req.Code {
 	case radius.CodeAccessRequest:
 		h.access(req, w)

@@ -145,6 +145,7 @@ func (h *Handler) NoteDrop(d radius.Dropped) {
 	if c.reason == "" {
 		return
 	}
+	h.countersOf(d.Client).dropped.Add(1)
 	key := keyOf(d.Attributes, d.Client, d.Source, c)
 	key.accounting = d.Accounting
 	h.logins.drops.add(key, time.Now())

@@ -45,6 +45,8 @@ type nasEntry struct {
 	prefix netip.Prefix
 	coa    netip.AddrPort
 	fault  string // what is wrong with the row, "" for nothing
+
+	counters *nasCounters
 }
 
 func (r *registry) snapshot() *registrySnapshot { return r.snap.Load() }
@@ -120,7 +122,10 @@ func (r *registry) entry(row *feed.NAS, before *nasEntry) *nasEntry {
 		taken := *before
 		return &taken
 	}
-	e := &nasEntry{row: *row}
+	e := &nasEntry{row: *row, counters: new(nasCounters)}
+	if before != nil {
+		e.counters = before.counters
+	}
 	var faults []error
 	prefix, err := parseAddress(row.Address)
 	if err != nil {

@@ -78,6 +78,7 @@ func (h *Handler) reject(req *radius.Request, w *radius.Responder, why Reject) {
 		appendMSCHAPError(b, req, why)
 	}
 	vendor.Message(b, why.Message())
+	h.countersOf(req.Client).rejected.Add(1)
 	h.logins.rejected(req, why)
 	h.sendReject(w, why, b)
 }
@@ -95,6 +96,7 @@ func (h *Handler) rejectEAP(req *radius.Request, w *radius.Responder) {
 		identifier = v[1]
 	}
 	b.Bytes(attr.EAPMessage, []byte{eapFailure, identifier, 0, 4})
+	h.countersOf(req.Client).rejected.Add(1)
 	h.logins.rejected(req, RejectMethod)
 	h.sendReject(w, RejectMethod, b)
 }

@@ -36,6 +36,7 @@ type Server struct {
 	heads    func(asker string, q HeadsQuery) Heads
 	entries  func(q EntriesQuery) ([][]byte, error)
 	logins   func(filter []byte) ([]byte, error)
+	traffic  func(query []byte) ([]byte, error)
 	told     func(now time.Time)
 	lending  sync.Mutex // one node is given entries at a time
 

@@ -113,6 +113,96 @@ func (x *LoginsReply) GetRecords() []byte {
 	return nil
 }
 
+type TrafficRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Which counters are wanted, in JSON. The transport does not read it.
+	Query         []byte `protobuf:"bytes,1,opt,name=query,proto3" json:"query,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TrafficRequest) Reset() {
+	*x = TrafficRequest{}
+	mi := &file_meridian_v1_inspect_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TrafficRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TrafficRequest) ProtoMessage() {}
+
+func (x *TrafficRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_meridian_v1_inspect_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TrafficRequest.ProtoReflect.Descriptor instead.
+func (*TrafficRequest) Descriptor() ([]byte, []int) {
+	return file_meridian_v1_inspect_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *TrafficRequest) GetQuery() []byte {
+	if x != nil {
+		return x.Query
+	}
+	return nil
+}
+
+type TrafficReply struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The counters, in JSON.
+	Counters      []byte `protobuf:"bytes,1,opt,name=counters,proto3" json:"counters,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TrafficReply) Reset() {
+	*x = TrafficReply{}
+	mi := &file_meridian_v1_inspect_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TrafficReply) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TrafficReply) ProtoMessage() {}
+
+func (x *TrafficReply) ProtoReflect() protoreflect.Message {
+	mi := &file_meridian_v1_inspect_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TrafficReply.ProtoReflect.Descriptor instead.
+func (*TrafficReply) Descriptor() ([]byte, []int) {
+	return file_meridian_v1_inspect_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *TrafficReply) GetCounters() []byte {
+	if x != nil {
+		return x.Counters
+	}
+	return nil
+}
+
 var File_meridian_v1_inspect_proto protoreflect.FileDescriptor
 
 const file_meridian_v1_inspect_proto_rawDesc = "" +
@@ -121,9 +211,14 @@ const file_meridian_v1_inspect_proto_rawDesc = "" +
 	"\rLoginsRequest\x12\x16\n" +
 	"\x06filter\x18\x01 \x01(\fR\x06filter\"'\n" +
 	"\vLoginsReply\x12\x18\n" +
-	"\arecords\x18\x01 \x01(\fR\arecords2I\n" +
+	"\arecords\x18\x01 \x01(\fR\arecords\"&\n" +
+	"\x0eTrafficRequest\x12\x14\n" +
+	"\x05query\x18\x01 \x01(\fR\x05query\"*\n" +
+	"\fTrafficReply\x12\x1a\n" +
+	"\bcounters\x18\x01 \x01(\fR\bcounters2\x8c\x01\n" +
 	"\aInspect\x12>\n" +
-	"\x06Logins\x12\x1a.meridian.v1.LoginsRequest\x1a\x18.meridian.v1.LoginsReplyB'Z%meridian/proto/meridian/v1;meridianv1b\x06proto3"
+	"\x06Logins\x12\x1a.meridian.v1.LoginsRequest\x1a\x18.meridian.v1.LoginsReply\x12A\n" +
+	"\aTraffic\x12\x1b.meridian.v1.TrafficRequest\x1a\x19.meridian.v1.TrafficReplyB'Z%meridian/proto/meridian/v1;meridianv1b\x06proto3"
 
 var (
 	file_meridian_v1_inspect_proto_rawDescOnce sync.Once
@@ -137,16 +232,20 @@ func file_meridian_v1_inspect_proto_rawDescGZIP() []byte {
 	return file_meridian_v1_inspect_proto_rawDescData
 }
 
-var file_meridian_v1_inspect_proto_msgTypes = make([]protoimpl.MessageInfo, 2)
+var file_meridian_v1_inspect_proto_msgTypes = make([]protoimpl.MessageInfo, 4)
 var file_meridian_v1_inspect_proto_goTypes = []any{
-	(*LoginsRequest)(nil), // 0: meridian.v1.LoginsRequest
-	(*LoginsReply)(nil),   // 1: meridian.v1.LoginsReply
+	(*LoginsRequest)(nil),  // 0: meridian.v1.LoginsRequest
+	(*LoginsReply)(nil),    // 1: meridian.v1.LoginsReply
+	(*TrafficRequest)(nil), // 2: meridian.v1.TrafficRequest
+	(*TrafficReply)(nil),   // 3: meridian.v1.TrafficReply
 }
 var file_meridian_v1_inspect_proto_depIdxs = []int32{
 	0, // 0: meridian.v1.Inspect.Logins:input_type -> meridian.v1.LoginsRequest
-	1, // 1: meridian.v1.Inspect.Logins:output_type -> meridian.v1.LoginsReply
-	1, // [1:2] is the sub-list for method output_type
-	0, // [0:1] is the sub-list for method input_type
+	2, // 1: meridian.v1.Inspect.Traffic:input_type -> meridian.v1.TrafficRequest
+	1, // 2: meridian.v1.Inspect.Logins:output_type -> meridian.v1.LoginsReply
+	3, // 3: meridian.v1.Inspect.Traffic:output_type -> meridian.v1.TrafficReply
+	2, // [2:4] is the sub-list for method output_type
+	0, // [0:2] is the sub-list for method input_type
 	0, // [0:0] is the sub-list for extension type_name
 	0, // [0:0] is the sub-list for extension extendee
 	0, // [0:0] is the sub-list for field type_name
@@ -163,7 +262,7 @@ func file_meridian_v1_inspect_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_meridian_v1_inspect_proto_rawDesc), len(file_meridian_v1_inspect_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   2,
+			NumMessages:   4,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -21,7 +21,8 @@ import (
 const _ = grpc.SupportPackageIsVersion9
 
 const (
-	Inspect_Logins_FullMethodName = "/meridian.v1.Inspect/Logins"
+	Inspect_Logins_FullMethodName  = "/meridian.v1.Inspect/Logins"
+	Inspect_Traffic_FullMethodName = "/meridian.v1.Inspect/Traffic"
 )
 
 // InspectClient is the client API for Inspect service.
@@ -33,6 +34,8 @@ const (
 type InspectClient interface {
 	// Logins searches the login log, which each node keeps in its own memory.
 	Logins(ctx context.Context, in *LoginsRequest, opts ...grpc.CallOption) (*LoginsReply, error)
+	// Traffic reads the request counters, which each node keeps in its own memory.
+	Traffic(ctx context.Context, in *TrafficRequest, opts ...grpc.CallOption) (*TrafficReply, error)
 }
 
 type inspectClient struct {
@@ -53,6 +56,16 @@ func (c *inspectClient) Logins(ctx context.Context, in *LoginsRequest, opts ...g
 	return out, nil
 }
 
+func (c *inspectClient) Traffic(ctx context.Context, in *TrafficRequest, opts ...grpc.CallOption) (*TrafficReply, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(TrafficReply)
+	err := c.cc.Invoke(ctx, Inspect_Traffic_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 // InspectServer is the server API for Inspect service.
 // All implementations must embed UnimplementedInspectServer
 // for forward compatibility.
@@ -62,6 +75,8 @@ func (c *inspectClient) Logins(ctx context.Context, in *LoginsRequest, opts ...g
 type InspectServer interface {
 	// Logins searches the login log, which each node keeps in its own memory.
 	Logins(context.Context, *LoginsRequest) (*LoginsReply, error)
+	// Traffic reads the request counters, which each node keeps in its own memory.
+	Traffic(context.Context, *TrafficRequest) (*TrafficReply, error)
 	mustEmbedUnimplementedInspectServer()
 }
 
@@ -74,6 +89,9 @@ type UnimplementedInspectServer struct{}
 
 func (UnimplementedInspectServer) Logins(context.Context, *LoginsRequest) (*LoginsReply, error) {
 	return nil, status.Error(codes.Unimplemented, "method Logins not implemented")
+}
+func (UnimplementedInspectServer) Traffic(context.Context, *TrafficRequest) (*TrafficReply, error) {
+	return nil, status.Error(codes.Unimplemented, "method Traffic not implemented")
 }
 func (UnimplementedInspectServer) mustEmbedUnimplementedInspectServer() {}
 func (UnimplementedInspectServer) testEmbeddedByValue()                 {}
@@ -114,6 +132,24 @@ func _Inspect_Logins_Handler(srv interface{}, ctx context.Context, dec func(inte
 	return interceptor(ctx, in, info, handler)
 }
 
+func _Inspect_Traffic_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(TrafficRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(InspectServer).Traffic(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Inspect_Traffic_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(InspectServer).Traffic(ctx, req.(*TrafficRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 // Inspect_ServiceDesc is the grpc.ServiceDesc for Inspect service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -124,6 +160,10 @@ var Inspect_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "Logins",
 			Handler:    _Inspect_Logins_Handler,
+		},
+		{
+			MethodName: "Traffic",
+			Handler:    _Inspect_Traffic_Handler,
 		},
 	},
 	Streams:  []grpc.StreamDesc{},
