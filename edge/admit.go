@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"meridian/internal/feed"
+	"meridian/internal/grant"
 	"meridian/replication/identity"
 	"meridian/replication/link"
 	"meridian/replication/raftnode"
@@ -25,7 +26,7 @@ func (n *Node) postAdmission(w http.ResponseWriter, r *http.Request) {
 		n.refuse(w, http.StatusForbidden, httpError{"forbidden", err.Error(), "check the clocks of this node and the centre, or join with a new invitation"})
 		return
 	}
-	r = calledBy(r, feed.Operator{Login: "centre"})
+	r = calledBy(r, grant.Grant{Login: "centre"})
 	n.changeMembers(w, r, member{ID: a.Node, Raft: a.Raft}, func(ctx context.Context) error { return n.admit(ctx, a) })
 }
 
@@ -74,6 +75,9 @@ func (n *Node) answerCentre(q link.Query) []byte {
 		return n.answerSessions(q.Subject)
 	case feed.QueryLogins:
 		return n.answerLoginLog(q.Subject)
+	}
+	if q.Kind == grant.QueryConsoles {
+		return n.answerConsoles(q.Subject)
 	}
 	if q.Kind != feed.QueryMembers {
 		return n.uplink.Answer(q)

@@ -38,6 +38,8 @@ func (n *Node) watched() []watched {
 			Means: "This region's ledger differs from the centre's copy. Nothing is sent until the cause is fixed."}, n.ledgerDiverged},
 		{alarm.Definition{Name: "peer_refused", Severity: alarm.Warning, Hold: eventHold,
 			Means: "A process was refused because it belongs to another region or installation, or runs an incompatible version."}, n.peerRefused},
+		{alarm.Definition{Name: "node_sign_ins_failing", Severity: alarm.Warning, Hold: eventHold,
+			Means: "Many wrong tokens or regional credentials were sent to this node. Valid ones still work."}, n.throttle.problem},
 		{alarm.Definition{Name: "feed_blocked", Severity: alarm.Critical,
 			Means: "This version cannot read a change from the centre, so later changes do not arrive."}, n.uplink.FeedBlocked},
 		{alarm.Definition{Name: "backlog_high", Severity: alarm.Warning,

@@ -2,19 +2,16 @@ package edge
 
 import (
 	"context"
-	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"log/slog"
 	"net"
 	"net/http"
-	"strings"
 	"time"
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
-	"meridian/internal/feed"
 	"meridian/ops/apicert"
 	"meridian/ops/health"
 	"meridian/ops/metrics"
@@ -45,31 +42,11 @@ func (n *Node) openHTTP() error {
 		return fmt.Errorf("edge: status page: %w", err)
 	}
 	mux.HandleFunc("GET /status", n.getStatus)
-	mux.HandleFunc("POST /v1/audit", n.guard(writes, n.postAudit))
-	mux.HandleFunc("GET /v1/audit", n.guard(reads, n.getAudit))
-	mux.HandleFunc("POST /v1/cut", n.guard(writes, n.postCut))
-	mux.HandleFunc("POST /v1/events", n.guard(writes, n.postEvent))
-	mux.HandleFunc("GET /v1/members", n.guard(reads, n.getMembers))
-	mux.HandleFunc("POST /v1/members", n.guard(administers, n.postMember))
 	mux.HandleFunc("POST /v1/admission", n.postAdmission)
-	mux.HandleFunc("DELETE /v1/members/{id}", n.guard(administers, n.deleteMember))
-	mux.HandleFunc("POST /v1/transfer", n.guard(administers, n.postTransfer))
-	mux.HandleFunc("POST /v1/confirm-time", n.guard(administers, n.postConfirmTime))
-	mux.HandleFunc("GET /v1/keys", n.guard(reads, n.getKeys))
-	mux.HandleFunc("POST /v1/keys/reload", n.guard(administers, n.postReloadKeys))
-	mux.HandleFunc("POST /v1/keys/rotate", n.guard(administers, n.postRotateKey))
-	mux.HandleFunc("GET /v1/policy", n.guard(reads, n.getPolicy))
-	mux.HandleFunc("PUT /v1/policy", n.guard(administers, n.putPolicy))
-	mux.HandleFunc("GET /v1/logins", n.guard(reads, n.getLogins))
-	mux.HandleFunc("GET /v1/sessions", n.guard(reads, n.getSessions))
-	mux.HandleFunc("POST /v1/sessions/disconnect", n.guard(writes, n.postDisconnect))
-	mux.HandleFunc("POST /v1/sessions/clear", n.guard(writes, n.postClear))
-	mux.HandleFunc("GET /v1/uncharged", n.guard(reads, n.getUncharged))
-	mux.HandleFunc("GET /v1/accounts/{id}", n.guard(reads, n.getAccount))
-	mux.HandleFunc("GET /v1/subscriptions", n.guard(reads, n.findSubscription))
-	mux.HandleFunc("GET /v1/subscriptions/{id}", n.guard(reads, n.getSubscription))
-	mux.HandleFunc("GET /v1/subscriptions/{id}/entries", n.guard(reads, n.getEntries))
-	mux.HandleFunc("GET /v1/entries/{id}/why", n.guard(reads, n.getWhy))
+	for _, rt := range n.routes() {
+		mux.HandleFunc(rt.pattern, n.guard(rt))
+	}
+	n.addConsole(mux)
 	n.http = &http.Server{Handler: mux, ReadHeaderTimeout: 5 * time.Second, ReadTimeout: 30 * time.Second, IdleTimeout: time.Minute, MaxHeaderBytes: 1 << 16,
 		ErrorLog: slog.NewLogLogger(n.logger.Handler(), slog.LevelWarn)}
 	if n.apiCert, err = apicert.Open(n.cfg.HTTPCertFile, n.cfg.HTTPKeyFile); err != nil {
@@ -131,43 +108,6 @@ func (n *Node) answer(w http.ResponseWriter, body any) {
 	w.Header().Set("Cache-Control", "no-store")
 	if err := json.NewEncoder(w).Encode(body); err != nil {
 		n.logger.Debug("answer was not delivered", "error", err)
-	}
-}
-
-// act is what a call does, by who may do it.
-type act uint8
-
-const (
-	reads       act = iota // every role
-	writes                 // operator and admin
-	administers            // admin: the region's members, policy and keys
-)
-
-// guard lets operators in by bearer token, for what their role may do.
-func (n *Node) guard(what act, next http.HandlerFunc) http.HandlerFunc {
-	return func(w http.ResponseWriter, r *http.Request) {
-		token, ok := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer ")
-		if !ok || token == "" {
-			n.refuse(w, http.StatusUnauthorized, httpError{"unauthorized", "the request has no bearer token", "send Authorization: Bearer with a staff user's token"})
-			return
-		}
-		hash := sha256.Sum256([]byte(token))
-		stale := n.upToDate(r.Context())
-		var caller feed.Operator
-		n.store.View(func(s *fsm.State) { caller, _ = s.Operator(hash[:]) })
-		role := caller.Role
-		switch {
-		case role == "" && stale != nil:
-			n.refuse(w, http.StatusServiceUnavailable, httpError{"unavailable", "this node cannot check the token now: " + stale.Error(), "try again, or ask another node"})
-		case role == "":
-			n.refuse(w, http.StatusUnauthorized, httpError{"unauthorized", "the token is not known in this region", "use a token created at the centre; a new token works here once the region has received it"})
-		case what == administers && role != "admin":
-			n.refuse(w, http.StatusForbidden, httpError{"forbidden", "role " + role + " may not change the region's members, policy or keys", "use a token with role admin"})
-		case what == writes && role != "admin" && role != "operator":
-			n.refuse(w, http.StatusForbidden, httpError{"forbidden", "role " + role + " may only read", "use a token with role operator or admin"})
-		default:
-			next(w, calledBy(r, caller))
-		}
 	}
 }
 
@@ -237,5 +177,5 @@ func (n *Node) getSubscription(w http.ResponseWriter, r *http.Request) {
 		n.refuse(w, http.StatusNotFound, httpError{"not_found", "this region does not serve subscription " + r.PathValue("id"), "ask the subscription's home region"})
 		return
 	}
-	n.answer(w, view)
+	n.answer(w, visibleSubscription(r, view))
 }

@@ -1,30 +1,21 @@
 package edge
 
 import (
-	"context"
 	"net/http"
 
 	"meridian/edge/fsm"
-	"meridian/internal/feed"
 )
-
-type callerKey struct{}
-
-// calledBy gives a request the operator whose token it bears.
-func calledBy(r *http.Request, o feed.Operator) *http.Request {
-	return r.WithContext(context.WithValue(r.Context(), callerKey{}, o))
-}
 
 // audit logs who changed what, from where and with what outcome: one line for each call
 // that may change something, refused ones too.
 func (n *Node) audit(r *http.Request, err error, details ...any) {
-	o, _ := r.Context().Value(callerKey{}).(feed.Operator) // guard has let an operator in
+	o, _ := callerOf(r) // guard has let an operator in
 	outcome := "done"
 	if err != nil {
 		outcome = err.Error()
 	}
-	n.logger.Info("operator call", append([]any{"operator", o.Login, "operator_id", o.ID, "role", o.Role, "from", r.RemoteAddr,
-		"call", r.Method + " " + r.URL.Path, "outcome", outcome}, details...)...)
+	n.logger.Info("operator call", append([]any{"operator", o.Login, "operator_id", o.User, "role", o.Role, "from", r.RemoteAddr,
+		"call", r.Method + " " + r.URL.Path, "outcome", outcome, "by", o.Kind}, details...)...)
 }
 
 // standing is who belongs to the region and who leads, before a change.

@@ -82,6 +82,12 @@ func (n *Node) postEvent(w http.ResponseWriter, r *http.Request) {
 		n.refuse(w, http.StatusBadRequest, httpError{"invalid", err.Error(), `send {"id", "subscription", "usage", "at"} (RFC 3339) and, where needed, quantity or amount, destination and weight`})
 		return
 	}
+	caller, _ := callerOf(r)
+	if e := overLimit(caller, &in); e != nil {
+		n.audit(r, errors.New("refused: "+e.Message), "event", in.ID, "subscription", in.Subscription, "usage", in.Usage)
+		n.refuse(w, http.StatusForbidden, *e)
+		return
+	}
 	c := &command.Event{Meta: n.meta(), ID: in.ID, Subscription: in.Subscription, Usage: in.Usage, Quantity: *in.Quantity, Parts: in.Amount != "", Event: in.At.Unix(), Destination: in.Destination}
 	if in.Weight != nil {
 		c.Weighed, c.Weight = true, *in.Weight

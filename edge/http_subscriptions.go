@@ -22,5 +22,5 @@ func (n *Node) findSubscription(w http.ResponseWriter, r *http.Request) {
 			"check the spelling, or ask the subscriber's home region"})
 		return
 	}
-	n.answer(w, view)
+	n.answer(w, visibleSubscription(r, view))
 }

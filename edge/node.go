@@ -23,6 +23,7 @@ import (
 	"google.golang.org/grpc"
 
 	"meridian/edge/aaa"
+	"meridian/edge/activity"
 	"meridian/edge/command"
 	"meridian/edge/fsm"
 	"meridian/edge/store"
@@ -98,6 +99,8 @@ type Node struct {
 	rise     alarm.Rise // of watch's goroutine
 
 	uncharged unchargedWatch
+	history   activity.History
+	throttle  throttle
 }
 
 // New opens the node's data and ports; nothing is served before Start.
@@ -198,6 +201,7 @@ func (n *Node) openReplication() error {
 	n.forward.AnswerHeads(n.answerHeads)
 	n.forward.AnswerEntries(n.store.Lend)
 	n.forward.AnswerLogins(n.answerLogins)
+	n.forward.AnswerTraffic(n.answerTraffic)
 	n.grpc = grpc.NewServer(fc.GRPCOptions()...)
 	n.forward.Register(n.grpc)
 	return nil
@@ -304,6 +308,7 @@ func (n *Node) Start(ctx context.Context) error {
 	}
 	n.wg.Go(func() { n.refresh(ctx) })
 	n.wg.Go(func() { n.watch(ctx) })
+	n.wg.Go(func() { n.recordTraffic(ctx) })
 	n.wg.Go(func() { n.lead(serving) })
 	n.wg.Go(func() { n.compareHeads(ctx) })
 	return nil

@@ -52,6 +52,14 @@ func (s *State) EachOnline(nas string, fn func(OnlineSession) bool) {
 	}
 }
 
+// OnlineAt returns the number of open sessions of a NAS.
+func (s *State) OnlineAt(nas string) int {
+	if n := s.nas[nas]; n != nil {
+		return len(n.open)
+	}
+	return 0
+}
+
 // OnlineOf returns the open sessions of a subscription, ordered by key.
 func (s *State) OnlineOf(subscription string) []OnlineSession {
 	sub := s.subscriptions.get(subscription)

@@ -47,6 +47,7 @@ func importTable() []importRule {
 		{"internal/why", with(sharedCore, "internal/replay"), "an answer says what was charged, and holds it against the core's own arithmetic"},
 		{"internal/trial", with(sharedCore, "internal/tabular", "internal/sheet", "internal/why"), "a trial prices and pays by the core alone, so that it comes to what a region comes to"},
 		{"internal/feed", sharedCore, "both sides read the feed's vocabulary"},
+		{"internal/grant", []string{"internal/feed", "internal/money"}, "the centre writes grants and the edges read them"},
 		{"internal/verify", sharedCore, "an auditor that shares the code it audits proves nothing"},
 		{"edge/session", []string{"internal/invariant", "internal/canon"}, "counters know no money"},
 		{"edge/balance", []string{"internal/journal", "internal/money", "internal/invariant", "internal/canon"}, "buckets count in the ledger's units; they know no sessions and no tariffs"},
@@ -62,9 +63,9 @@ func importTable() []importRule {
 		{"edge/store", with(core, "proto/...", "replication/..."), "it owns raft; rules are in edge/fsm"},
 		{"edge/aaa", with(core, "radius/...", "edge/store"), "it turns packets into commands"},
 		{"edge/uplink", with(core, "proto/...", "replication/link", "edge/store"), "it turns the feed into commands and the outbox into batches"},
-		{"edge/console", with(core, "edge/store", "internal/web/..."), "the NOC's pages are given what they show"},
+		{"edge/console", []string{"edge/activity", "internal/grant", "internal/nocwords", "internal/web", "ops/alarm"}, "the NOC's pages call the node's API, and never see its state"},
 		{"edge/*", with(core, "edge/store"), "local services speak to the state machine by commands"},
-		{"edge", with(core, "internal/jsonkeys", "internal/replay", "internal/why", "edge/...", "radius/...", "replication/...", "proto/...", "ops/..."), "a node's composition root"},
+		{"edge", with(core, "internal/grant", "internal/jsonkeys", "internal/replay", "internal/why", "edge/...", "radius/...", "replication/...", "proto/...", "ops/..."), "a node's composition root"},
 
 		// The centre.
 		{"central/cockroach/testdb", []string{"central/embedded"}, "tests of every part of the centre use it"},
@@ -109,7 +110,7 @@ func domains() []string {
 // office is what a feature may use. It reaches SQL through central/office/db.
 func office() []string {
 	return with(sharedCore, "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "internal/trial", "internal/nocwords", "internal/web/...", "!internal/web/webtest",
-		"central/*", "central/office/...", "!central/office/officetest", "!central/embedded", "radius/vendor", "replication/seal", "ops/...")
+		"central/*", "central/office/...", "!central/office/officetest", "!central/embedded", "radius/vendor", "replication/seal", "internal/grant", "ops/...")
 }
 
 // walls hold for tests too: no test may make two sides depend on each other.
