@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"meridian/central/feed"
 	"meridian/central/office"
 	"meridian/central/office/console"
 	"meridian/central/office/feature"
@@ -18,6 +19,7 @@ func (s *Server) openOffice(ctx context.Context) (err error) {
 		Core: feature.Core{
 			Access: sv.Access, Accounts: sv.Accounts, Approvals: sv.Approvals, Catalog: sv.Catalog, Explain: sv.Explain, Imports: sv.Imports, Orders: sv.Orders,
 			Payments: sv.Payments, Regions: sv.Regions, Registry: sv.Registry, Statement: sv.Statement, Usage: sv.Usage, Changes: sv.Changes,
+			Feed: feed.NewAppender(s.db.Feed, sv.Sequencer.Wake),
 		},
 	}
 	if env.Now == nil {

@@ -9,6 +9,7 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/office/inbox"
 	"meridian/central/office/network"
+	"meridian/central/office/nocaccess"
 	"meridian/central/office/offerings"
 	"meridian/central/office/platform"
 	"meridian/central/office/projection"
@@ -48,6 +49,7 @@ func Register(env *feature.Env) (*Office, error) {
 
 	// Network.
 	network.Register(env)
+	nocaccess.Register(env)
 
 	return o, nil
 }

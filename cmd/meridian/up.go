@@ -109,6 +109,7 @@ func readyText(s install.Serving) string {
 	}
 	if s.Node != "" {
 		fmt.Fprintf(&b, "  RADIUS  %s, accounting %s\n  Node    %s of region %s, status at %s/status\n", s.Auth, s.Acct, s.Node, s.Region, s.NodeAPI)
+		fmt.Fprintf(&b, "  NOC     %s/console/ (credential from the centre: ctl regional-credential create --region %s)\n", s.NodeAPI, s.Region)
 	}
 	fmt.Fprintf(&b, "  Logs    %s/logs\n", s.Dir)
 	self, dir := program(), " --dir "+shellWord(s.Dir)

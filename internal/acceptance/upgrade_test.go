@@ -97,7 +97,10 @@ func TestRollingUpgrade(t *testing.T) {
 func upgradeFrom(t *testing.T, old string) {
 	t.Helper()
 	u := beginUpgrade(t, old, binary)
-	level := u.roll(func(int) { u.alike(someUncut) })
+	level := u.roll(func(n int) {
+		u.grantsInAMixedRegion(n)
+		u.alike(someUncut)
+	})
 	u.reaches(command.Level)
 	if t.Logf("from feature level %d to %d", level, command.Level); level < command.Level {
 		u.back()

@@ -16,6 +16,7 @@ import (
 	"meridian/central/cockroach"
 	"meridian/central/datakey"
 	"meridian/central/explain"
+	"meridian/central/feed"
 	"meridian/central/imports"
 	"meridian/central/observe"
 	"meridian/central/office/console"
@@ -39,6 +40,7 @@ type Core struct {
 	Changes   *observe.Hub // Subscribe to run inside the core's transactions
 	Explain   *explain.Service
 	Imports   *imports.Service
+	Feed      *feed.Appender
 	Orders    *orders.Service
 	Payments  *payments.Service
 	Regions   *regions.Service
