@@ -6,6 +6,7 @@ import (
 	"meridian/central/office/care"
 	carepages "meridian/central/office/care/pages"
 	"meridian/central/office/customers"
+	customerpages "meridian/central/office/customers/pages"
 	"meridian/central/office/feature"
 	"meridian/central/office/inbox"
 	"meridian/central/office/network"
@@ -41,6 +42,7 @@ func Register(env *feature.Env) (*Office, error) {
 
 	// Customers.
 	o.Customers = customers.Register(env)
+	customerpages.Register(env.Console)
 	care.Register(env, o.Customers)
 	carepages.Register(env.Console)
 

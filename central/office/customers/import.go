@@ -9,11 +9,15 @@ import (
 	"meridian/central/fault"
 	"meridian/central/imports"
 	"meridian/central/office/db"
+	"meridian/central/office/feature"
 	"meridian/central/store"
 )
 
 // importBase is the customer base as the subscriber import uses it.
 type importBase struct{ s *Service }
+
+// ImportBase gives an import outside a server the customer base. It uses only env's data key.
+func ImportBase(env *feature.Env) imports.Base { return importBase{&Service{env: env}} }
 
 // cell splits a cell that holds several values.
 func cell(text string) []string {

@@ -1,0 +1,122 @@
+package pages
+
+import (
+	"cmp"
+	"net/url"
+	"strconv"
+	"time"
+
+	"meridian/central/access"
+	"meridian/central/api"
+	"meridian/central/fault"
+	"meridian/central/office/console"
+	"meridian/central/office/customers"
+	"meridian/internal/web"
+)
+
+// maxPage is the most items that the lists' routes return at once.
+const maxPage = 500
+
+// fetch calls a list's route with a page's filters. Their days and amounts are as the user writes them.
+func fetch(r *console.Request, path string, query url.Values, out any) error {
+	if limit, _ := strconv.Atoi(query.Get("limit")); limit > maxPage {
+		query.Set("limit", strconv.Itoa(maxPage))
+	}
+	typed := &web.Form{Values: query}
+	for _, name := range []string{"min_balance", "max_balance", "min_amount", "max_amount"} {
+		if query.Has(name) {
+			query.Set(name, typed.Decimal(name))
+		}
+	}
+	for name, daysLater := range map[string]int{"from": 0, "to": 1} { // the last day is included
+		if !query.Has(name) {
+			continue
+		}
+		day, err := time.ParseInLocation(time.DateOnly, query.Get(name), web.LocaleOf(r).Zone)
+		if err != nil {
+			return fault.Bad(name, "", web.T(r, "Enter a valid date."), "")
+		}
+		query.Set(name, day.AddDate(0, 0, daysLater).Format(time.RFC3339))
+	}
+	return r.Get(path+"?"+query.Encode(), out)
+}
+
+// serve shows a list of customers' data.
+func serve[T any](r *console.Request, l console.List[T]) error {
+	l.Personal = true
+	if l.Fetch == nil {
+		l.Fetch = func(query url.Values) (page api.List[T], err error) {
+			err = fetch(r, l.Path, query, &page)
+			return page, err
+		}
+	}
+	return l.Serve(r)
+}
+
+// choices are the regions and plans that the filters offer.
+type choices struct {
+	r       *console.Request
+	regions []web.Option
+	plans   []web.Option // nil for a user who may not read the catalog
+}
+
+func loadChoices(r *console.Request) (*choices, error) {
+	c := &choices{r: r, regions: []web.Option{}}
+	var known struct {
+		Regions []struct {
+			Name string `json:"name"`
+		} `json:"regions"`
+	}
+	if err := r.Get("/v1/regions", &known); err != nil {
+		return nil, err
+	}
+	for _, region := range known.Regions {
+		c.regions = append(c.regions, web.Option{Value: region.Name, Label: region.Name})
+	}
+	if !r.Can(access.CatalogRead) {
+		return c, nil
+	}
+	var catalog api.List[struct {
+		ID   string `json:"id"`
+		Name string `json:"name"`
+	}]
+	err := r.Get("/v1/catalog/offerings?limit=1000", &catalog)
+	for _, plan := range catalog.Items {
+		c.plans = append(c.plans, web.Option{Value: plan.ID, Label: cmp.Or(plan.Name, plan.ID)})
+	}
+	return c, err
+}
+
+func (c *choices) planName(id string) string {
+	for _, plan := range c.plans {
+		if plan.Value == id {
+			return plan.Label
+		}
+	}
+	return id
+}
+
+func (c *choices) region() web.Field {
+	return web.Field{Name: "region", Label: web.T(c.r, "Region"), Options: c.regions}
+}
+
+// filters are those that customers, accounts and subscriptions share.
+func (c *choices) filters() []web.Field {
+	r := c.r
+	fields := []web.Field{
+		c.region(), {Name: "offering", Label: web.T(r, "Plan"), Options: c.plans},
+		{Name: "status", Label: web.T(r, "Status"), Options: options(r, customers.Active, customers.Unpaid, customers.Barred, customers.Terminated)},
+	}
+	if r.Can(access.MoneyRead) {
+		fields = append(fields, web.Field{Name: "balance", Label: web.T(r, "Balance"), Options: options(r, "negative", "zero", "positive")})
+	}
+	return append(fields, web.Field{Name: "tag", Label: web.T(r, "Tag")}, dateField(web.T(r, "Created from"), "from"), dateField(web.T(r, "Created until"), "to"))
+}
+
+func dateField(label, name string) web.Field {
+	return web.Field{Name: name, Label: label, Type: "date"}
+}
+
+func amountField(label, name string) web.Field {
+	return web.Field{Name: name, Label: label, Type: "decimal"}
+}

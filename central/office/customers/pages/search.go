@@ -1,0 +1,157 @@
+package pages
+
+import (
+	"cmp"
+	"context"
+	"io"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/a-h/templ"
+
+	"meridian/central/access"
+	"meridian/central/api"
+	"meridian/central/fault"
+	"meridian/central/office/care/frame"
+	"meridian/central/office/console"
+	"meridian/central/office/customers"
+	"meridian/internal/web"
+)
+
+const suggestions = "8"
+
+// searchPage opens the customer if only one matches, and otherwise lists the matches.
+func searchPage(r *console.Request) error {
+	var found customers.Page
+	if q := r.Query("q"); q != "" {
+		if err := r.Get(web.URL(apiPath, "q", q, "limit", suggestions), &found); err != nil && !fault.Is(err, fault.Invalid) {
+			return err
+		}
+	}
+	if r.Suggesting() {
+		cells := make([]web.Cell, len(found.Items))
+		for i := range found.Items {
+			c := &found.Items[i]
+			cells[i] = customerCell(r, c.ID, c.Name).WithNote(web.Join(r, numbers(c), strings.Join(c.Regions, ", "), web.LTR(r, first(c.Phones)), foundBy(r, c)))
+		}
+		return r.Fragment(web.Suggestions(cells))
+	}
+	if len(found.Items) == 1 && !found.Incomplete {
+		return r.Redirect(frame.Link(found.Items[0].ID, ""), "")
+	}
+	return customersPage(r)
+}
+
+func first(values []string) string {
+	if len(values) == 0 {
+		return ""
+	}
+	return values[0]
+}
+
+func numbers(c *customers.Summary) string {
+	list := make([]string, len(c.Accounts))
+	for i := range c.Accounts {
+		list[i] = cmp.Or(c.Accounts[i].Number, c.Accounts[i].ID)
+	}
+	if c.AccountCount > len(list) {
+		list = append(list, "…")
+	}
+	return strings.Join(list, ", ")
+}
+
+// foundBy explains a match that the row itself does not show.
+func foundBy(ctx context.Context, c *customers.Summary) string {
+	if slices.Contains([]string{"", "name", "account", "id"}, c.MatchedBy) {
+		return ""
+	}
+	return web.T(ctx, "Found by: {field}", label(ctx, c.MatchedBy))
+}
+
+func customersPage(r *console.Request) error {
+	choices, err := loadChoices(r)
+	if err != nil {
+		return err
+	}
+	incomplete := false
+	list := console.List[customers.Summary]{
+		Title: web.T(r, "Customers"), Path: apiPath, Columns: customerColumns(r, false), ExportColumns: customerColumns(r, true),
+		Filters: slices.Concat([]web.Field{{Name: "q", Label: web.T(r, "Find"), Type: "search"}, {Name: "kind", Label: web.T(r, "Kind"), Options: options(r, "individual", "company")}}, choices.filters()),
+		Actions: []web.Action{{Label: web.T(r, "New customer"), Href: newPath, Primary: true, Hide: !r.Can(access.CustomersWrite)}},
+		Empty:   web.T(r, "There are no customers yet. Create one, or import a file with meridian ctl import subscribers."),
+		Fetch: func(query url.Values) (api.List[customers.Summary], error) {
+			if !query.Has("q") && !query.Has("sort") {
+				query.Set("sort", "-created")
+			}
+			var page customers.Page
+			err := fetch(r, apiPath, query, &page)
+			incomplete = page.Incomplete
+			return page.List, err
+		},
+		Above: templ.ComponentFunc(func(ctx context.Context, w io.Writer) error {
+			switch {
+			case incomplete:
+				return web.Notice(web.Warn, "", web.T(ctx, "More customers may match than one search can show. Add a word or more digits.")).Render(ctx, w)
+			case r.Query("q") != "" && !r.Can(access.PersonalRead):
+				return web.Notice(web.Info, "", web.T(ctx, "Your role can search by account number only.")).Render(ctx, w)
+			}
+			return nil
+		}),
+	}
+	return serve(r, list)
+}
+
+// customerColumns are for the page or for a file, which has plain values in more columns.
+func customerColumns(r *console.Request, file bool) []web.Column[customers.Summary] {
+	type row = customers.Summary
+	personal, money := r.Can(access.PersonalRead), r.Can(access.MoneyRead)
+	name := web.Column[row]{Title: web.T(r, "Name"), Cell: func(c row) web.Cell {
+		kind := ""
+		if c.Kind == "company" {
+			kind = label(r, cmp.Or(c.Unit, c.Kind))
+		}
+		return customerCell(r, c.ID, c.Name).WithNote(web.Join(r, kind, strings.Join(c.Tags, ", "), foundBy(r, &c)))
+	}}
+	if personal {
+		name.Sort = "name"
+	}
+	return []web.Column[row]{
+		name,
+		{Title: web.T(r, "Kind"), Hide: !file, Cell: func(c row) web.Cell { return web.Text(label(r, cmp.Or(c.Unit, c.Kind))) }},
+		{Title: web.T(r, "Account"), Cell: func(c row) web.Cell { return web.Text(numbers(&c)) }},
+		{Title: web.T(r, "Phone"), Hide: !personal || file, Cell: func(c row) web.Cell { return web.ID(first(c.Phones)) }},
+		{Title: web.T(r, "Region"), Cell: func(c row) web.Cell { return web.Text(strings.Join(c.Regions, ", ")) }},
+		{Title: web.T(r, "Status"), Cell: func(c row) web.Cell { return overallStatus(r, c.Statuses) }},
+		{Title: web.T(r, "Balance"), Numeric: true, Hide: !money, Cell: func(c row) web.Cell { return balanceOf(r, &c) }},
+		{Title: web.T(r, "Currency"), Hide: !money || !file, Cell: func(c row) web.Cell {
+			if c.AccountCount != 1 {
+				return web.Cell{}
+			}
+			return web.Text(c.Accounts[0].Currency)
+		}},
+		{Title: web.T(r, "Tags"), Hide: !file, Cell: func(c row) web.Cell { return web.Text(strings.Join(c.Tags, ", ")) }},
+		{Title: web.T(r, "Created"), Sort: "created", Cell: func(c row) web.Cell { return dayCell(r, c.CreatedAt) }},
+	}
+}
+
+// overallStatus shows the status that most needs attention.
+func overallStatus(ctx context.Context, statuses []string) web.Cell {
+	for _, status := range []string{customers.Unpaid, customers.Barred, customers.Active, customers.Terminated} {
+		if slices.Contains(statuses, status) {
+			return statusTag(ctx, status)
+		}
+	}
+	return web.Tag(web.Neutral, web.T(ctx, "No services"))
+}
+
+// balanceOf links to the accounts if there are several: money in one does not pay for another.
+func balanceOf(ctx context.Context, c *customers.Summary) web.Cell {
+	switch c.AccountCount {
+	case 0:
+		return web.Cell{}
+	case 1:
+		return moneyCell(ctx, c.Accounts[0].Balance, c.Accounts[0].Currency)
+	}
+	return web.Link(web.N(ctx, c.AccountCount, "{n} account", "{n} accounts"), web.URL("/console/accounts", "customer", c.ID))
+}
