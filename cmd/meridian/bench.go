@@ -42,6 +42,7 @@ func benchCommand() *cobra.Command {
 	f.IntVar(&cfg.Subscribers, "subscribers", cfg.Subscribers, "region and seed: subscribers in the measured region")
 	f.IntVar(&cfg.Backlog, "backlog", cfg.Backlog, "drain: ledger entries queued when the centre returns, divided among the runs")
 	f.IntVar(&cfg.Rows, "rows", cfg.Rows, "import: rows in the file of each run; --runs may be as low as 1")
+	f.IntSliceVar(&cfg.Customers, "customers", cfg.Customers, "office: the two `sizes` of the customer base")
 	f.IntVar(&cfg.Failovers, "failovers", cfg.Failovers, "region: how many times the leader is killed, at least 1")
 	f.DurationVar(&cfg.Limit, "limit", cfg.Limit, "give up after this long")
 	f.StringVar(&cfg.Network, "network", cfg.Network, "first two `octets` of the loopback addresses to use")

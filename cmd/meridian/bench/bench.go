@@ -35,6 +35,7 @@ type Config struct {
 	Failovers   int           // how often the leader is killed
 	Backlog     int           // entries that wait for the centre when it is back
 	Rows        int           // of one import
+	Customers   []int         // the two sizes of the office benchmark
 	Limit       time.Duration // at which it is given up
 	JSON        bool
 	Benchstat   bool // a line for each run, as go test -bench writes it
@@ -45,7 +46,7 @@ type Config struct {
 
 // DefaultConfig measures three runs of 4 s, on addresses beside a demo's.
 func DefaultConfig() Config {
-	return Config{Network: "127.3", Runs: 3, RunSeconds: 4, Subscribers: 1_000_000, Failovers: 50, Backlog: 5_000_000, Rows: 50_000, Limit: 30 * time.Minute}
+	return Config{Network: "127.3", Runs: 3, RunSeconds: 4, Subscribers: 1_000_000, Failovers: 50, Backlog: 5_000_000, Rows: 50_000, Customers: []int{100_000, 1_000_000}, Limit: 30 * time.Minute}
 }
 
 // Result is one figure: the median of the runs, and how far they lie apart.
@@ -57,6 +58,8 @@ type Result struct {
 	Min   float64 `json:"min"`
 	Max   float64 `json:"max"`
 	Note  string  `json:"note"`
+
+	Customers int `json:"customers,omitempty"` // tells apart figures of one name that were measured at several sizes
 
 	samples []float64 // of the runs, in their order
 }
@@ -81,8 +84,8 @@ type measurement func(context.Context, Config) ([]Result, error)
 func benches() map[string]measurement {
 	return map[string]measurement{
 		"radius": inPlant(radiusBench), "centre": inPlant(centreBench), "region": regionBench, "seed": inPlant(seedBench), "drain": drainBench,
-		"import": importBench,
-		"rate":   func(_ context.Context, cfg Config) ([]Result, error) { return rateBench(cfg) }}
+		"import": importBench, "office": officeBench,
+		"rate": func(_ context.Context, cfg Config) ([]Result, error) { return rateBench(cfg) }}
 }
 
 // Names lists what can be measured.
@@ -157,6 +160,9 @@ func (r *Result) print(cfg Config) error {
 	case cfg.Benchstat:
 		for _, v := range r.samples {
 			name := strings.ToUpper(r.Name[:1]) + r.Name[1:]
+			if r.Customers > 0 {
+				name += fmt.Sprintf("/customers=%d", r.Customers)
+			}
 			if _, err := fmt.Fprintf(cfg.Out, "Benchmark%s 1 %.2f %s\n", name, v, r.Unit); err != nil {
 				return err
 			}

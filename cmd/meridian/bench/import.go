@@ -192,15 +192,20 @@ func (r *importRuns) bare(ctx context.Context, p *plant.Plant, cfg Config) error
 	return nil
 }
 
-// insertBare prepares the records of one batch, and returns how long their insertion takes.
-func insertBare(ctx context.Context, db *cockroach.DB, service *imports.Service, rows []imports.Row) (time.Duration, error) {
-	r, err := store.Read(ctx, db, "bench.prepare", func(ctx context.Context, tx store.Tx) (*imports.Records, error) {
+// prepareRows builds the records of one batch, all of whose rows must be valid.
+func prepareRows(ctx context.Context, db *cockroach.DB, service *imports.Service, rows []imports.Row) (*imports.Records, error) {
+	return store.Read(ctx, db, "bench.prepare", func(ctx context.Context, tx store.Tx) (*imports.Records, error) {
 		result, records, err := service.PrepareTx(ctx, tx, rows)
 		if err == nil && len(result.Imported) != len(rows) {
 			err = fmt.Errorf("only %d of %d rows are valid: %v", len(result.Imported), len(rows), result.Errors)
 		}
 		return records, err
 	})
+}
+
+// insertBare prepares the records of one batch, and returns how long their insertion takes.
+func insertBare(ctx context.Context, db *cockroach.DB, service *imports.Service, rows []imports.Row) (time.Duration, error) {
+	r, err := prepareRows(ctx, db, service, rows)
 	if err != nil {
 		return 0, err
 	}

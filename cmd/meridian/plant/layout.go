@@ -149,6 +149,9 @@ func (l Layout) AuditKeyFile() string { return l.path("keys", "audit.key") }
 // AuditCheckpointFile is where the centre records the end of its audit chain.
 func (l Layout) AuditCheckpointFile() string { return l.path("audit.checkpoint") }
 
+// DataKeyFile is the key that seals personal data.
+func (l Layout) DataKeyFile() string { return l.path("keys", "data.key") }
+
 // TokenFile holds the admin's token.
 func (l Layout) TokenFile() string { return l.path("keys", "admin.token") }
 
