@@ -44,11 +44,11 @@ func (c *ctl) listAccounts() *cobra.Command {
 		Example: examples("ctl account list --dir .demo", "ctl account list --dir .demo --customer cus000001"),
 	}
 	customer := cmd.Flags().String("customer", "", "only the accounts of the customer with this `id`")
-	quick := cmd.Flags().Bool("no-balances", false, "leave out the balances, which is much faster for long lists")
+	quick := cmd.Flags().Bool("no-balances", false, "leave out the balances")
 	c.list(cmd, "/v1/accounts", func() url.Values {
 		return url.Values{"customer": {*customer}, "balances": {strconv.FormatBool(!*quick)}}
 	})
-	return withColumns(cmd, "id customer customer_name balance currency overdue_since")
+	return withColumns(cmd, "id number customer customer_name balance currency overdue_since")
 }
 
 func (c *ctl) statement() *cobra.Command {

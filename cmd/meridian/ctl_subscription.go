@@ -60,7 +60,7 @@ func (c *ctl) listSubscriptions() *cobra.Command {
 	c.list(cmd, "/v1/subscriptions", func() url.Values {
 		return url.Values{"login": {*login}, "account": {*account}, "region": {*region}, "offering": {*offering}}
 	})
-	return withColumns(cmd, "login customer_name offering home barred terminated address id")
+	return withColumns(cmd, "login customer_name offering home status barred terminated address id")
 }
 
 func (c *ctl) live() *cobra.Command {
