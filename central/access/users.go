@@ -199,7 +199,7 @@ func (s *Service) save(ctx context.Context, tx store.Tx, before, after Operator,
 
 func (s *Service) check(ctx context.Context, tx store.Tx, roles Roles, before, after Operator, newToken bool) error {
 	var c fault.Collector
-	if _, known := roles.Find(after.Role); !known && !(after.Revoked && after.Role == before.Role) {
+	if _, known := roles.Find(after.Role); !known && (!after.Revoked || after.Role != before.Role) {
 		c.Add(fault.Bad("role", string(after.Role), "unknown role", "use one of "+strings.Join(roles.Names(), ", ")))
 	}
 	after.Profile.check(&c)

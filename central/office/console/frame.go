@@ -36,6 +36,8 @@ type Entry struct {
 	Path  string
 	Order int                  // within the group; entries of equal order stay as registered
 	Count func(r *Request) int // optional badge; it runs for every page, so it must be cheap
+
+	National bool // hide it from users who are limited to regions
 }
 
 // Nav adds entries to the side navigation.
@@ -117,7 +119,7 @@ func (r *Request) navigation() []web.NavGroup {
 	}
 	last := Top
 	for _, e := range r.console.entries {
-		if !r.CanOpen(e.Path) {
+		if !r.CanOpen(e.Path) || e.National && r.User.Limited() {
 			continue
 		}
 		if e.Group != last {

@@ -10,6 +10,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"meridian/central/access"
@@ -26,14 +27,14 @@ type walk struct {
 	*testing.T
 	centre       *officetest.Centre
 	north, south site
-	seen         map[*regexp.Regexp]bool // markers that some response showed
+	seen         *sync.Map // markers that some response showed
 }
 
 // TestWalk calls every registered route and page as every built-in role, with and without a region
 // limit. A feature is included as soon as it registers.
 func TestWalk(t *testing.T) {
 	c := officetest.Start(t)
-	w := walk{T: t, centre: c, north: furnish(t, c, "north"), south: furnish(t, c, "south"), seen: map[*regexp.Regexp]bool{}}
+	w := walk{T: t, centre: c, north: furnish(t, c, "north"), south: furnish(t, c, "south"), seen: &sync.Map{}}
 	officetest.Eventually(t, "the customers can be found", func() bool {
 		return strings.Count(c.Do(get, "/v1/customers?search=Zebulon", "", nil).Body, "Zebulon") >= 2
 	})
@@ -48,23 +49,27 @@ func TestWalk(t *testing.T) {
 	}
 	// Reads come first, because writes may erase the markers.
 	for _, method := range []string{get, post} {
+		var wg sync.WaitGroup
 		for _, u := range users {
-			for _, page := range pages {
-				if page.Method == method {
-					w.walkPage(u, page)
+			wg.Go(func() {
+				for _, page := range pages {
+					if page.Method == method {
+						w.walkPage(u, page)
+					}
 				}
-			}
-		}
-		for _, u := range users {
-			for i := range routes {
-				if routes[i].Method == method {
-					w.walkRoute(u, &routes[i])
+				for i := range routes {
+					if routes[i].Method == method {
+						w.walkRoute(u, &routes[i])
+					}
 				}
+			})
+			if method == post || !u.Principal.Limited() { // two users read at a time, and one writes
+				wg.Wait()
 			}
 		}
 	}
 	for _, marker := range []*regexp.Regexp{southern, personal, amounts} {
-		if !w.seen[marker] {
+		if _, seen := w.seen.Load(marker); !seen {
 			t.Errorf("no response showed %s, so the walk proves nothing about it", marker)
 		}
 	}
@@ -112,7 +117,7 @@ func (w walk) walkRoute(u officetest.User, r *api.Route) {
 			case admitted(u.Principal, r) && !foreign && refused && !slices.Contains(mayRefuse, r.Pattern()):
 				w.Errorf("%s: refused: %.300s", what, got.Body)
 			case got.Status == http.StatusUnauthorized:
-				w.Fatalf("%s: an earlier request ended the user's token", what)
+				w.Errorf("%s: an earlier request ended the user's token", what)
 			}
 			w.inspect(what, u, s, got.Status, got.Body, req.target+req.body)
 		}
@@ -124,6 +129,8 @@ func (w walk) walkPage(u officetest.User, page console.Page) {
 		w.Errorf("the page %s names no permission", page.Path)
 	}
 	allowed := page.Public || u.Principal.Can(page.Permission)
+	// The routes behind a page refuse other regions' objects, and customers' records to money:read alone.
+	mayBeRefused := u.Principal.Limited() || page.Permission == access.MoneyRead && !u.Principal.Can(access.CustomersRead)
 	for _, s := range w.sitesFor(u, allowed) {
 		path := s.fill(page.Path, nil)
 		targets := []string{path}
@@ -141,7 +148,7 @@ func (w walk) walkPage(u officetest.User, page console.Page) {
 			switch refused := got.Status == http.StatusForbidden; {
 			case !allowed && !refused:
 				w.Errorf("%s: status %d, want 403", what, got.Status)
-			case allowed && refused && page.Method == get && !u.Principal.Limited():
+			case allowed && refused && page.Method == get && !mayBeRefused:
 				w.Errorf("%s: the page admits the user, and a route behind it does not: %.600s", what, got.Text())
 			}
 			w.inspect(what, u, s, got.Status, got.Body, target)
@@ -171,6 +178,8 @@ func (w walk) sitesFor(u officetest.User, allowed bool) []site {
 	return []site{w.north}
 }
 
+var southernID = regexp.MustCompile(`\w+-south|\bsouth\b`)
+
 // inspect looks for what the user must not see. A response may repeat what its request said.
 func (w walk) inspect(what string, u officetest.User, s site, status int, body, sent string) {
 	if status >= http.StatusInternalServerError {
@@ -181,7 +190,7 @@ func (w walk) inspect(what string, u officetest.User, s site, status int, body, 
 			body = strings.ReplaceAll(body, id, "")
 		}
 	}
-	for _, id := range regexp.MustCompile(`\w+-south|\bsouth\b`).FindAllString(sent, -1) {
+	for _, id := range southernID.FindAllString(sent, -1) {
 		body = regexp.MustCompile(`(^|[^\w -]|is |region )`+id+`\b`).ReplaceAllString(body, "$1")
 	}
 	user := u.Principal
@@ -191,8 +200,11 @@ func (w walk) inspect(what string, u officetest.User, s site, status int, body, 
 		personal: user.Role == access.Analyst || !user.Can(access.PersonalRead),
 	} {
 		at := marker.FindStringIndex(body)
-		w.seen[marker] = w.seen[marker] || at != nil
-		if at != nil && hidden {
+		if at == nil {
+			continue
+		}
+		w.seen.Store(marker, true)
+		if hidden {
 			w.Errorf("%s: shows %q in …%s…", what, body[at[0]:at[1]], body[max(at[0]-80, 0):min(at[1]+40, len(body))])
 		}
 	}
@@ -322,7 +334,9 @@ func TestWhatEachRoleIsFor(t *testing.T) {
 		"GET /v1/audit":                   "admin security operator auditor",
 	} {
 		r := routes[slices.IndexFunc(routes, func(r api.Route) bool { return r.Pattern() == pattern })]
-		got := slices.DeleteFunc(access.DefaultRoles(), func(d access.RoleDefinition) bool { return !r.Allows(access.PrincipalOf(access.Operator{Role: d.Name})) })
+		got := slices.DeleteFunc(access.DefaultRoles(), func(d access.RoleDefinition) bool {
+			return !r.Allows(access.PrincipalOf(access.Operator{Role: d.Name}))
+		})
 		if names := strings.Join(got.Names(), " "); names != want {
 			t.Errorf("%s admits %s, want %s", pattern, names, want)
 		}
