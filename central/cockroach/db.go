@@ -51,6 +51,8 @@ type DB struct {
 	pool  *pgxpool.Pool
 	stats Stats
 
+	severalHosts bool
+
 	trouble atomic.Pointer[trouble] // of the newest write, nil when it succeeded
 }
 
@@ -91,11 +93,12 @@ func Open(ctx context.Context, url string, cfg Config) (*DB, error) {
 		pc.ConnConfig.RuntimeParams[k] = v
 	}
 	pc.AfterConnect = planByIndex
+	prepareFailover(&pc.ConnConfig.Config, url)
 	pool, err := pgxpool.NewWithConfig(ctx, pc)
 	if err != nil {
 		return nil, fmt.Errorf("open the database: %w", connected(err))
 	}
-	db := &DB{cfg: cfg, pool: pool}
+	db := &DB{cfg: cfg, pool: pool, severalHosts: severalHosts(&pc.ConnConfig.Config)}
 	if err := pool.Ping(ctx); err != nil {
 		pool.Close()
 		return nil, fmt.Errorf("connect to the database: %w", connected(err))
@@ -122,6 +125,7 @@ func (db *DB) Close() { db.pool.Close() }
 
 // note keeps the outcome of a transaction.
 func (db *DB) note(write bool, err error) {
+	db.leaveStandby(err)
 	cause := store.CauseOf(err)
 	for i, c := range store.Causes() {
 		if c == cause {
