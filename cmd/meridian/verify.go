@@ -191,18 +191,16 @@ func (v *verifyFlags) verifyDir(ctx context.Context, dir string, w *verify.Witne
 		return nil, exitcode.Missing("%w", err)
 	}
 	defer unlock()
-	ring, err := seal.LoadRing(s.DataRingFile())
+	reports, err := readStoppedRegion(s.NodesDir(), s.DataRingFile())
 	if err != nil {
-		return nil, exitcode.Missing("%w", err)
+		return nil, err
 	}
-	reports, err := store.OpenOffline(s.NodesDir(), ring)
-	if err != nil {
-		return nil, exitcode.Check("the nodes' data cannot be read: %w", err)
-	}
-	for i, dir := range s.NodesDir() { // OpenOffline reports in the order of the directories
-		if reports[i].Heads, err = heads.ReadBook(filepath.Join(dir, heads.File)); err != nil {
-			return nil, exitcode.Check("node %s: %w: compare with the other nodes' checkpoint files", reports[i].Node, err)
+	if s.SouthFounded {
+		south, err := readStoppedRegion([]string{s.SouthDir()}, s.SouthDataRingFile())
+		if err != nil {
+			return nil, err
 		}
+		reports = append(reports, south...)
 	}
 	storeURL, err := plant.ReadStoreURL(s)
 	if err != nil {
@@ -228,5 +226,27 @@ func (v *verifyFlags) verifyRunning(ctx context.Context, s plant.State, w *verif
 	if err != nil {
 		return nil, exitcode.Missing("%w", err)
 	}
-	return v.compare(ctx, storeURL, s.AuthorityFile(), audit.Live(clients(s.NodesHTTP(), strings.TrimSpace(string(token)))), w, log)
+	source := audit.Live(clients(s.NodesHTTP(), strings.TrimSpace(string(token))))
+	if s.SouthFounded {
+		source = source.And(audit.Live(clients([]string{s.SouthHTTP()}, strings.TrimSpace(string(token)))))
+	}
+	return v.compare(ctx, storeURL, s.AuthorityFile(), source, w, log)
+}
+
+// readStoppedRegion reads the data directories of one region's nodes.
+func readStoppedRegion(dirs []string, ringFile string) ([]verify.EdgeReport, error) {
+	ring, err := seal.LoadRing(ringFile)
+	if err != nil {
+		return nil, exitcode.Missing("%w", err)
+	}
+	reports, err := store.OpenOffline(dirs, ring)
+	if err != nil {
+		return nil, exitcode.Check("the nodes' data cannot be read: %w", err)
+	}
+	for i, dir := range dirs { // OpenOffline reports in the order of the directories
+		if reports[i].Heads, err = heads.ReadBook(filepath.Join(dir, heads.File)); err != nil {
+			return nil, exitcode.Check("node %s: %w: compare with the other nodes' checkpoint files", reports[i].Node, err)
+		}
+	}
+	return reports, nil
 }

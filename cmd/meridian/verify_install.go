@@ -5,16 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"path/filepath"
 
 	"meridian/cmd/meridian/apiclient"
 	"meridian/cmd/meridian/audit"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/install"
-	"meridian/edge/heads"
-	"meridian/edge/store"
 	"meridian/internal/verify"
-	"meridian/replication/seal"
 )
 
 // verifyInstallation checks a directory of `meridian up` or `meridian init`. While it
@@ -106,7 +102,7 @@ func (v *verifyFlags) verifyStopped(ctx context.Context, d *install.Dir, w *veri
 			return nil, exitcode.Misuse("the installation has never run: start it with meridian up")
 		}
 		if reports, err = readStoppedNode(d); err != nil {
-			return nil, exitcode.Check("cannot read the node's data: %w", err)
+			return nil, err
 		}
 		db, startErr := d.StartStore(ctx, 0, log)
 		if startErr != nil {
@@ -126,15 +122,5 @@ func readStoppedNode(d *install.Dir) ([]verify.EdgeReport, error) {
 	if err != nil {
 		return nil, err
 	}
-	ring, err := seal.LoadRing(d.Resolve(cfg.DataRingFile))
-	if err != nil {
-		return nil, err
-	}
-	data := d.Resolve(cfg.Dir)
-	reports, err := store.OpenOffline([]string{data}, ring)
-	if err != nil {
-		return nil, err
-	}
-	reports[0].Heads, err = heads.ReadBook(filepath.Join(data, heads.File))
-	return reports, err
+	return readStoppedRegion([]string{d.Resolve(cfg.Dir)}, d.Resolve(cfg.DataRingFile))
 }

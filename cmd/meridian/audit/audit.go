@@ -106,6 +106,18 @@ func Live(nodes []*apiclient.Client) Source {
 	return func(ctx context.Context) ([]verify.EdgeReport, []error, error) { return Reports(ctx, nodes) }
 }
 
+// And adds another region's nodes. If none of them responds, they are listed as missing.
+func (s Source) And(other Source) Source {
+	return func(ctx context.Context) ([]verify.EdgeReport, []error, error) {
+		reports, missing, err := s(ctx)
+		more, silent, failed := other(ctx)
+		if failed != nil {
+			silent = append(silent, failed)
+		}
+		return append(reports, more...), append(missing, silent...), err
+	}
+}
+
 // Fixed gives reports that were read before.
 func Fixed(reports []verify.EdgeReport) Source {
 	return func(context.Context) ([]verify.EdgeReport, []error, error) { return reports, nil, nil }

@@ -46,7 +46,7 @@ func (l Layout) centreSettings() settings.Central {
 	s.StoreURLFile = l.rel("store.url")
 	s.HTTP, s.Link = l.CentreHTTP(), l.CentreLink()
 	s.Identity = l.identityFiles("centre")
-	s.Rings = map[string]string{Region: l.rel(Region + ".ring")}
+	s.Rings = map[string]string{Region: l.rel(Region + ".ring"), South: l.rel(South + ".ring")}
 	s.CatalogLeadTime = 0 // its story changes a price at once, while the region is cut off
 	s.BootstrapLogin, s.BootstrapTokenFile = "admin", l.rel("admin.token")
 	s.AuditKeyFile, s.AuditCheckpointFile = l.rel("audit.key"), "audit.checkpoint"

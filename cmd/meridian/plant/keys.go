@@ -40,6 +40,9 @@ func (l Layout) makeKeys(now time.Time) error {
 			return err
 		}
 	}
+	if err := l.makeSouthKeys(); err != nil {
+		return err
+	}
 	if missing(l.AuditKeyFile()) {
 		if err := replaceFile(l.AuditKeyFile(), access.NewKeyFile()); err != nil {
 			return err
@@ -78,7 +81,7 @@ func (l Layout) makeCertificates(now time.Time) error {
 	if err != nil {
 		return err
 	}
-	ids := map[string]identity.ID{"centre": identity.Centre()}
+	ids := map[string]identity.ID{"centre": identity.Centre(), SouthNode: identity.Node(South, SouthNode)}
 	for n := 1; n <= l.Nodes; n++ {
 		ids[l.NodeID(n)] = identity.Node(Region, l.NodeID(n))
 	}

@@ -174,6 +174,9 @@ type State struct {
 	Subscribers   int  `json:"subscribers"`    // provisioned so far
 	ExternalStore bool `json:"external_store"` // the store is not ours to start
 	Founded       bool `json:"founded"`        // every node has had its place in the region
+
+	SouthFounded bool `json:"south_founded,omitempty"` // the second region exists
+	Showcase     bool `json:"showcase,omitempty"`      // the console's sample data was created
 }
 
 // ErrNoPlant: the directory holds no plant.

@@ -12,6 +12,7 @@ import (
 
 	"meridian/cmd/meridian/apiclient"
 	"meridian/cmd/meridian/audit"
+	"meridian/cmd/meridian/invented"
 	"meridian/deploy/catalog"
 )
 
@@ -20,6 +21,9 @@ const (
 	batchesAtOnce  = 4
 	appliedTimeout = 5 * time.Minute
 )
+
+// NamesKept is how many invented people are left for customers outside the scenario.
+const NamesKept = 100
 
 // ConsoleNAS is the registry id of this machine itself, so that radclient can be
 // used from a shell.
@@ -104,7 +108,7 @@ func (p *Plant) batch(ctx context.Context, first, last int) error {
 	list := make([]apiclient.Subscriber, 0, last-first+1)
 	for n := Person(first); n <= Person(last); n++ {
 		list = append(list, apiclient.Subscriber{
-			CustomerID: n.Customer(), Name: "Subscriber " + n.Login(), AccountID: n.Account(), Currency: Currency, SubscriptionID: n.Subscription(),
+			CustomerID: n.Customer(), Name: invented.Nth(int(n) + NamesKept).Name, AccountID: n.Account(), Currency: Currency, SubscriptionID: n.Subscription(),
 			Home: Region, Login: n.Login(), Password: n.Password(), Offering: n.Offering(), Deposit: n.Deposit(),
 		})
 	}

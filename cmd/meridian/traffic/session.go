@@ -1,6 +1,7 @@
 package traffic
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -139,7 +140,7 @@ func (t *Traffic) online(ctx context.Context, b *box, rng *rand.Rand, who int) {
 
 func (v *visit) login(ctx context.Context, who int) bool {
 	l := radtest.Login{
-		User: v.sub.Login, Password: v.sub.Password, CallingStation: fmt.Sprintf("02-00-00-%02x-%02x-%02x", who>>16&255, who>>8&255, who&255),
+		User: v.sub.Login, Password: v.sub.Password, CallingStation: cmp.Or(v.sub.MAC, fmt.Sprintf("02-00-00-%02x-%02x-%02x", who>>16&255, who>>8&255, who&255)),
 		Port: uint32(who), SessionID: fmt.Sprintf("%s-%s-%06x", v.box.id, v.cfg.Run, v.serial.Add(1)),
 		Method: radtest.Method(v.rng.IntN(radtest.NumMethods)),
 	}
@@ -168,6 +169,7 @@ func (v *visit) login(ctx context.Context, who int) bool {
 		v.box.limits.Delete(l.SessionID)
 		return false
 	}
+	s.Profile.FramedIP = cmp.Or(s.Profile.FramedIP, v.sub.Address)
 	v.limit.CompareAndSwap(0, s.Profile.VolumeLimitBytes)
 	return true
 }

@@ -36,6 +36,9 @@ type Subscriber struct {
 	Login, Password string
 	UpBps, DownBps  int64
 	Eager           bool // comes online again sooner than others
+
+	MAC     string     // empty: made from the subscriber's position
+	Address netip.Addr // that the NAS gives the subscriber, unless the server gives one
 }
 
 // Config is what the traffic is made of.
