@@ -18,12 +18,15 @@ func demoCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "demo", Short: "Run a demo with simulated subscribers and failures on this machine",
 		Long: "Starts a database, a centre and a region of edge nodes as separate processes, and runs a scenario (the story): normal\n" +
-			"traffic, a broken link, a killed centre, a killed leader, catching up, and verification. The system then keeps\n" +
-			"running until Ctrl-C. With --once it stops instead, with exit status 0 only if every check passed.\n\n" +
+			"traffic, a broken link, a killed centre, a killed leader, catching up, and verification. With --once it stops\n" +
+			"there, with exit status 0 only if every check passed. Otherwise it adds a second region, staff and invented customers\n" +
+			"with live traffic, says how to sign in to the console, and keeps running until Ctrl-C.\n\n" +
 			"Addresses, after the two octets of --network:\n" +
 			"  .0.1   centre: API 8080, link 7000, and at 7100 the relay through which the demo breaks the link\n" +
 			"  .1.N   node N: RADIUS 1812 and 1813, API 8090\n" +
-			"  .2.N   simulated NAS N: CoA and Disconnect 3799\n\n" +
+			"  .2.N   simulated NAS N: CoA and Disconnect 3799\n" +
+			"  .3.1   the node of region south\n" +
+			"  .4.N   the simulated NAS of the invented customers\n\n" +
 			"The shared secret is demo-secret. Subscribers are user000001 and so on, with passwords such as pw-user000001.",
 		Example: "  meridian demo\n" +
 			"  meridian demo --no-story --dir .demo\n" +
@@ -45,6 +48,7 @@ func demoCommand() *cobra.Command {
 	f.StringVar(&cfg.Network, "network", "", "first two `octets` of the loopback addresses (default "+plant.DefaultNetwork+", or the value stored in --dir)")
 	f.BoolVar(&cfg.Once, "once", false, "stop after the scenario")
 	f.BoolVar(&cfg.NoStory, "no-story", false, "start the system without running the scenario")
+	f.BoolVar(&cfg.NoShowcase, "no-showcase", false, "leave out the second region, the staff, the invented customers and their traffic")
 	f.IntVar(&cfg.PhaseSeconds, "phase-seconds", cfg.PhaseSeconds, "minimum length of each phase of the scenario in seconds")
 	f.IntVar(&cfg.Sessions, "sessions", cfg.Sessions, "subscribers online at a time")
 	f.StringVar(&cfg.Report, "report", "", "write the measurements to this JSON `file`")

@@ -52,7 +52,7 @@ func usage(user, session, status string, start int64, seconds, in, out int) []st
 func TestRadclientThreeNodes(t *testing.T) {
 	t.Parallel()
 	net, dir := network(0), t.TempDir()
-	demo := start(t, "demo", "--no-story", "--dir", dir, "--network", net, "--subscribers", "20")
+	demo := start(t, "demo", "--no-story", "--no-showcase", "--dir", dir, "--network", net, "--subscribers", "20")
 	demo.prints(t, "goes on running", 2*time.Minute)
 	auth := func(n int) string { return fmt.Sprintf("%s.1.%d:1812", net, n) }
 	acct := func(n int) string { return fmt.Sprintf("%s.1.%d:1813", net, n) }

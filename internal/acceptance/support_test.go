@@ -14,7 +14,7 @@ import (
 func TestSupportBundleHasNoSecretsOrPersonalData(t *testing.T) {
 	t.Parallel()
 	net, dir, file := network(111), t.TempDir(), filepath.Join(t.TempDir(), "bundle.zip")
-	demo := start(t, "demo", "--no-story", "--nodes", "1", "--dir", dir, "--network", net, "--subscribers", "20")
+	demo := start(t, "demo", "--no-story", "--no-showcase", "--nodes", "1", "--dir", dir, "--network", net, "--subscribers", "20")
 	demo.prints(t, "Ctrl-C", 3*time.Minute)
 	// The node logs whom an event was for.
 	event := `{"id":"e1","subscription":"sub000001","usage":"usage","at":"` + time.Now().Format(time.RFC3339) + `"}`

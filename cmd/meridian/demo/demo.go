@@ -31,6 +31,7 @@ type Config struct {
 	StoreURL     string
 	Once         bool
 	NoStory      bool
+	NoShowcase   bool // leave out the second region and the console's sample data
 	PhaseSeconds int
 	Sessions     int
 	Report       string
@@ -78,6 +79,8 @@ type demo struct {
 	failed  bool      // a step of the set-up failed
 	paid    []payment // while the link was cut
 	family  *family
+
+	stopShowcase func() error
 }
 
 // Run sets the system up, tells the story, and leaves it running until ctx ends
@@ -127,6 +130,11 @@ func (d *demo) run(ctx context.Context) error {
 	if d.cfg.Once || ctx.Err() != nil {
 		return broken
 	}
+	if !d.cfg.NoShowcase {
+		if err := d.openOffice(ctx); err != nil {
+			return errors.Join(broken, classify(err, exitcode.Failed))
+		}
+	}
 	d.tellWhere()
 	<-ctx.Done()
 	return broken
@@ -150,6 +158,9 @@ func (d *demo) stop() error {
 	if d.traffic != nil {
 		faults = append(faults, d.traffic.Stop())
 	}
+	if d.stopShowcase != nil {
+		faults = append(faults, d.stopShowcase())
+	}
 	if d.witness != nil {
 		faults = append(faults, d.witness.Close())
 	}
@@ -168,10 +179,14 @@ func (d *demo) tellWhere() {
 	for n := 1; n <= p.State.Nodes; n++ {
 		d.out.line("  %-12s http://%s/status   RADIUS %s, %s", p.NodeID(n), p.NodeHTTP(n), p.Auth(n), p.Acct(n))
 	}
+	if !d.cfg.NoShowcase {
+		d.out.line("  %-12s http://%s/status   RADIUS %s, %s", plant.SouthNode, p.SouthHTTP(), p.SouthAuth(), p.SouthAcct())
+	}
 	d.out.line("  data, logs   %s", p.Dir)
 	d.out.line("Try:")
 	d.out.line("  echo 'User-Name=user000001,User-Password=pw-user000001,Message-Authenticator=0x00' | radclient -x %s auth %s", p.Auth(1), plant.Secret)
 	d.out.line("  curl -s -H \"Authorization: Bearer $(cat %s)\" http://%s/v1/accounts/acc000001/statement", p.TokenFile(), p.CentreHTTP())
 	d.out.line("  meridian load --dir %s --seconds 30", p.Dir)
 	d.out.line("  meridian verify --dir %s --witness %s", p.Dir, d.cfg.Witness)
+	d.tellConsole()
 }

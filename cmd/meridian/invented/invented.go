@@ -47,7 +47,7 @@ func traditions() []tradition {
 		},
 		{
 			language: "ar", address: "%[1]d شارع %[2]s، حي الواحة", streets: []string{"النخيل", "الزهور", "الميناء", "الجامعة", "السلام"},
-			given: strings.Fields(`ليلى:l أحمد:a فاطمة:f يوسف:y نور:n خالد:k سلمى:s إبراهيم:i هدى:h طارق:t آمنة:a كريم:k ريم:r سامي:s`),
+			given: strings.Fields(`ليلى:l أحمد:a فاطمة:f يوسف:y نور:n خالد:k سلمى:s إبراهيم:i هدى:h طارق:t مريم:m كريم:k ريم:r سامي:s`),
 			family: strings.Fields(`الحداد:haddad النجار:najjar الخطيب:khatib منصور:mansour الصباغ:sabbagh عثمان:othman البستاني:bustani درويش:darwish
 				الزيات:zayyat شاهين:shahin العطار:attar رمضان:ramadan القاسم:qasim سليمان:sulaiman الرفاعي:rifai حمدان:hamdan الطحان:tahhan ناصر:nasser
 				الكيلاني:kilani`),

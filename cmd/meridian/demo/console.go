@@ -1,0 +1,54 @@
+package demo
+
+import (
+	"context"
+	"strings"
+	"time"
+
+	"meridian/cmd/meridian/plant"
+	"meridian/cmd/meridian/showcase"
+)
+
+const showcaseTimeout = 5 * time.Minute
+
+// openOffice adds the second region, the console's sample data and its traffic.
+func (d *demo) openOffice(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, showcaseTimeout)
+	defer cancel()
+	p := d.plant
+	if err := d.step("region south", func() (string, error) { return plant.SouthNode + " serves a second region", p.StartSouth(ctx) }); err != nil {
+		return err
+	}
+	if !p.Showcase {
+		err := d.step("office", func() (string, error) {
+			if err := showcase.Create(ctx, p); err != nil {
+				return "", err
+			}
+			p.Showcase = true
+			return "staff, plans, customers, companies and debtors", p.Save()
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return d.step("traffic", func() (_ string, err error) {
+		d.stopShowcase, err = showcase.StartTraffic(ctx, p.State, d.cfg.Logger)
+		return "those customers are coming online", err
+	})
+}
+
+// tellConsole says where the console is and how to sign in.
+func (d *demo) tellConsole() {
+	logins := []string{"admin"}
+	for _, m := range showcase.Staff() {
+		logins = append(logins, m.Login)
+	}
+	d.out.line("")
+	d.out.line("Open the console: http://%s/console/", d.plant.CentreHTTP())
+	if !d.plant.Showcase {
+		d.out.line("  For a password, run: meridian ctl operator sign-in-link --dir %s --login admin", d.plant.Dir)
+		return
+	}
+	d.out.line("  users        %s", strings.Join(logins, ", "))
+	d.out.line("  password     %s", showcase.Password)
+}

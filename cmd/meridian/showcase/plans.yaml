@@ -1,0 +1,52 @@
+id: fibre-100
+name: Fibre 100
+currency: EUR
+service: internet
+recurring:
+  - {name: monthly fee, price: 24.90, every: 30 days}
+profile: {down: 100Mbit, up: 50Mbit, session_limit: 1, interim: 60s}
+overrun: absorbed
+---
+id: fibre-500
+name: Fibre 500
+currency: EUR
+service: internet
+recurring:
+  - {name: monthly fee, price: 39.90, every: 30 days}
+promotions:
+  - {id: welcome, name: Welcome discount, kind: discount, applies: [monthly fee], percent: 25%, periods: 3, order: 1}
+profile: {down: 500Mbit, up: 250Mbit, session_limit: 1, interim: 60s}
+overrun: absorbed
+---
+id: wireless-200
+name: Wireless 200 GB
+currency: EUR
+service: internet
+recurring:
+  - {name: monthly fee, price: 17.50, every: 30 days}
+usage:
+  - {name: data, unit: bytes, rates: [{price: 0.50 per GB}]}
+allowances:
+  - {name: included data, unit: bytes, amount: 200GB, every: 30 days}
+profile: {down: 50Mbit, up: 10Mbit, session_limit: 1, interim: 60s}
+reservation: {quota: 500MB, ttl: 180s}
+overrun: owed
+---
+id: by-the-gigabyte
+name: By the gigabyte
+currency: EUR
+service: internet
+usage:
+  - {name: data, unit: bytes, rates: [{price: 0.80 per GB}]}
+profile: {down: 50Mbit, up: 10Mbit, session_limit: 1, interim: 60s}
+reservation: {quota: 500MB, ttl: 180s}
+overrun: owed
+---
+id: business-1000
+name: Business 1000
+currency: EUR
+service: internet
+recurring:
+  - {name: monthly fee, price: 149.00, every: 30 days}
+profile: {down: 1000Mbit, up: 1000Mbit, session_limit: 2, interim: 60s}
+overrun: absorbed

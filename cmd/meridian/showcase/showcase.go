@@ -1,0 +1,180 @@
+// Package showcase fills the demo with what makes its console worth opening: staff, plans,
+// customers, companies, debtors, waiting approvals and live traffic, in two regions.
+//
+// Everything is created through the API, by the staff user whose job it is. Every request has a
+// fixed idempotency key, so a run that was interrupted can be repeated.
+package showcase
+
+import (
+	"context"
+	"crypto/sha256"
+	_ "embed"
+	"encoding/hex"
+	"encoding/json"
+	"fmt"
+
+	"meridian/cmd/meridian/apiclient"
+	"meridian/cmd/meridian/plant"
+)
+
+// Password is that of every staff user of the demo.
+const Password = "meridian-demo-console" //nolint:gosec // printed by the demo, which listens on loopback only
+
+//go:embed plans.yaml
+var plans []byte
+
+// Member is a staff user of the demo.
+type Member struct{ Login, Name, Role, Region string }
+
+// Staff lists the users beside admin.
+func Staff() []Member {
+	return []Member{
+		{"agent", "Omar Haddad", "agent", ""},
+		{"cashier", "Vera Lapina", "cashier", ""},
+		{"finance", "Grace Kendal", "finance", ""},
+		{"marketer", "Lewis Penrose", "marketer", ""},
+		{"noc", "Tariq Mansour", "noc", ""},
+		{"analyst", "Daria Gromova", "analyst", ""},
+		{"security", "Henry Stanway", "security", ""},
+		{"agent-south", "Salma Darwish", "agent", plant.South},
+	}
+}
+
+type object = map[string]any
+
+// builder sends requests until one fails.
+type builder struct {
+	ctx   context.Context //nolint:containedctx // it lives for one call of Create
+	plant *plant.Plant
+	as    map[string]*apiclient.Client // by login
+	err   error
+}
+
+// Create fills the centre. Both regions must be running.
+func Create(ctx context.Context, p *plant.Plant) error {
+	b := &builder{ctx: ctx, plant: p, as: map[string]*apiclient.Client{"admin": p.Centre}}
+	b.addStaff()
+	if b.err == nil {
+		_, b.err = p.Centre.SendText(ctx, "/v1/offerings", "showcase-plans", "application/yaml", plans)
+	}
+	for _, g := range gateways(p.Layout) {
+		b.post("noc", "/v1/nas", g.nas.ID, object{
+			"id": g.nas.ID, "region": g.region, "address": g.nas.CoA.Addr().String(), "coa": g.nas.CoA.String(), "vendor": "generic", "secret": plant.Secret,
+		})
+	}
+	b.addCompanies()
+	payments := map[string]string{}
+	for _, l := range lines() {
+		payments[l.id] = b.addLine(l)
+	}
+	b.addHistory(payments)
+	return b.err
+}
+
+func (b *builder) addStaff() {
+	b.post("admin", "/v1/users/admin/sign-in/password", "admin", object{"password": Password})
+	for _, m := range Staff() {
+		sum := sha256.Sum256([]byte(b.plant.Token + m.Login))
+		token := hex.EncodeToString(sum[:])
+		user := object{"login": m.Login, "role": m.Role, "token": token}
+		if m.Region != "" {
+			user["regions"] = []string{m.Region}
+		}
+		b.post("admin", "/v1/operators", m.Login, user)
+		b.post("admin", "/v1/users/"+m.Login, m.Login, object{"name": m.Name})
+		b.post("admin", "/v1/users/"+m.Login+"/sign-in/password", m.Login, object{"password": Password})
+		b.as[m.Login] = apiclient.New(b.plant.CentreHTTP(), token)
+	}
+}
+
+// post sends a write as a user, and returns the id in the response. name tells it from other writes to the path.
+func (b *builder) post(user, path, name string, body object) string {
+	if b.err != nil {
+		return ""
+	}
+	text, err := b.as[user].Send(b.ctx, path, "showcase"+path+"/"+name, body)
+	var out struct {
+		ID string `json:"id"`
+	}
+	if err == nil {
+		err = json.Unmarshal([]byte(text), &out)
+	}
+	if err != nil {
+		b.err = fmt.Errorf("%s %s as %s: %w", path, name, user, err)
+	}
+	return out.ID
+}
+
+func (b *builder) addCompanies() {
+	for _, c := range companies() {
+		b.post("agent", "/v1/customers", c.id, object{
+			"id": c.id, "kind": "company", "name": c.name, "language": c.language, "tax_number": c.taxNumber, "credit_class": "A",
+			"tags": []string{"key-account"}, "emails": []string{"accounts@" + c.id + ".example"},
+		})
+	}
+}
+
+// addLine creates a customer with an account and a service, and returns the id of their first payment.
+func (b *builder) addLine(l line) string {
+	b.post("agent", "/v1/customers", l.id, l.customer)
+	b.post("agent", "/v1/accounts", l.id, object{"id": l.account(), "customer": l.id, "currency": plant.Currency})
+	if l.payer != "" {
+		b.post("agent", "/v1/accounts/"+l.account()+"/payer", l.id, object{"payer": l.payer})
+	}
+	payment := ""
+	if l.deposit != "" {
+		clerk := "finance"
+		if l.method == "cash" {
+			clerk = "cashier"
+		}
+		payment = b.post(clerk, "/v1/deposits", l.id, object{"account": l.account(), "amount": l.deposit, "currency": plant.Currency, "method": l.method})
+	}
+	b.post("agent", "/v1/subscriptions", l.id, object{
+		"id": l.subscription(), "account": l.account(), "home": l.region, "login": l.login, "password": l.password(), "offering": l.plan,
+	})
+	return payment
+}
+
+// addHistory adds what happens after the sale.
+func (b *builder) addHistory(payments map[string]string) {
+	for _, l := range lines() {
+		note := func(text string) { b.post("agent", "/v1/customers/"+l.id+"/notes", l.id, object{"text": text}) }
+		switch l.story {
+		case debtor:
+			b.awaitCharge(l)
+			b.post("finance", "/v1/chargebacks", l.id, object{"payment": payments[l.id], "reason": "The bank returned the direct debit"})
+			note("Called about the returned payment. Will pay at the desk this week.")
+		case barred:
+			b.awaitCharge(l)
+			b.post("agent", "/v1/orders", l.id, object{"subscription": l.subscription(), "action": "bar", "reason": "Router reported stolen"})
+		case unpaid:
+			note("Connected today. Will pay the first month at the desk.")
+		case wrongPassword:
+			note("Has a new router and is setting it up.")
+		case upgraded:
+			b.awaitCharge(l)
+			b.post("agent", "/v1/orders", l.id, object{"subscription": l.subscription(), "action": "change_offering", "offering": "fibre-500"})
+			note("Works from home now and wants a faster line.")
+		case ordinary:
+		}
+	}
+	// Above the cashier's limit, so it waits in the approvals inbox.
+	all := lines()
+	b.post("cashier", "/v1/deposits", "large", object{
+		"account": all[len(all)-1].account(), "amount": "5400.00", "currency": plant.Currency, "method": "cash", "reference": "Three years in advance",
+	})
+}
+
+// awaitCharge waits until the line's first fee has reached the centre.
+func (b *builder) awaitCharge(l line) {
+	if b.err != nil {
+		return
+	}
+	b.err = apiclient.Await(b.ctx, func(ctx context.Context) error {
+		s, err := b.plant.Centre.Statement(ctx, l.account())
+		if err == nil && s.Charges == "0.00" {
+			err = fmt.Errorf("region %s has not charged the first fee of %s", l.region, l.login)
+		}
+		return err
+	})
+}
