@@ -37,9 +37,10 @@ func knownActions(routes []api.Route) []action {
 		{name: "token throttled", label: web.Mark("API tokens throttled"), tone: web.Bad},
 		{name: "disclosure throttled", label: web.Mark("Too many customers revealed or exported"), tone: web.Bad},
 	}
+	labels := routeLabels()
 	for _, r := range routes {
 		if r.Changes {
-			all = append(all, action{name: r.Pattern(), label: cmp.Or(r.Summary, r.Pattern())})
+			all = append(all, action{name: r.Pattern(), label: cmp.Or(labels[r.Path], r.Summary, r.Pattern())})
 		}
 	}
 	for i, a := range all {

@@ -43,7 +43,7 @@ func (s *service) listPage(r *console.Request) error {
 			{Name: "user", Label: web.T(r, "User"), Code: true},
 			{Name: "action", Label: web.T(r, "Action"), Options: s.actionOptions(r)},
 			{Name: "object", Label: web.T(r, "Object"), Code: true, Placeholder: "user/anna"},
-			{Name: "q", Label: web.T(r, "Text"), Type: "search"},
+			{Name: "q", Label: web.T(r, "Text")},
 			{Name: "since", Label: web.T(r, "From"), Type: "datetime-local"},
 			{Name: "until", Label: web.T(r, "Until"), Type: "datetime-local"},
 		},
@@ -123,7 +123,7 @@ func userCell(ctx context.Context, e Entry) web.Cell {
 
 func (s *service) actionCell(ctx context.Context, e Entry) web.Cell {
 	a := s.describe(e.Action)
-	return web.Cell{Text: web.T(ctx, a.label), Tone: a.tone, Title: e.Action}
+	return web.Cell{Text: web.T(ctx, a.label), Tone: a.tone, Title: e.Action, NoWrap: len(a.label) < 30}
 }
 
 func (e Entry) objectName() string {
