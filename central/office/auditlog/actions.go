@@ -25,6 +25,8 @@ func knownActions(routes []api.Route) []action {
 	all := []action{
 		{name: "bootstrap", label: web.Mark("First admin created")},
 		{name: "export", label: web.Mark("List exported")},
+		{name: "GET /v1/customers/{id}/personal", label: web.Mark("Personal data revealed")},
+		{name: "GET /v1/customers/{id}/export", label: web.Mark("Personal data exported")},
 		{name: "sign-in", label: web.Mark("Signed in")},
 		{name: "sign-out", label: web.Mark("Signed out")},
 		{name: "password changed", label: web.Mark("Password changed")},
