@@ -198,7 +198,7 @@ func (v *editorView) excerpt(line int) string {
 // value means too. A value that the list lacks is added, so that saving cannot change it.
 func (v *editorView) choice(name, title string, pairs ...string) web.Field {
 	field, value := web.Field{Name: name, Label: title}, v.form.Get(name)
-	for i := 0; i < len(pairs); i += 2 {
+	for i := 0; i+1 < len(pairs); i += 2 {
 		field.Options = append(field.Options, web.Option{Value: pairs[i], Label: pairs[i+1]})
 	}
 	switch {
