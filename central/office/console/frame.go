@@ -84,7 +84,7 @@ func RoleName(ctx context.Context, role access.Role) string {
 }
 
 // frameTimeout bounds the badges and status tags, so that they cannot hold up a page.
-const frameTimeout = 2 * time.Second
+const frameTimeout = 5 * time.Second
 
 func (r *Request) frame(title string) web.Frame {
 	ctx, cancel := context.WithTimeout(r.Context, frameTimeout)

@@ -74,7 +74,8 @@ func (l List[T]) Serve(r *Request) error {
 	if sort := r.Query("sort"); sort != "" {
 		query.Set("sort", sort)
 	}
-	if format := r.Query("export"); format != "" && !l.NoExport {
+	// A link on another site must not use up the user's export limit.
+	if format := r.Query("export"); format != "" && !l.NoExport && r.HTTP.Header.Get("Sec-Fetch-Site") != "cross-site" {
 		return l.export(r, query, format)
 	}
 

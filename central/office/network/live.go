@@ -62,7 +62,7 @@ func ask[T any](ctx context.Context, link asker, region RegionState, kind, subje
 }
 
 // askAll asks the regions at the same time, and passes each response to use, in the regions' order.
-// Regions that never had a subscriber online, or are closed, leave no gap.
+// Regions that have never connected, or are closed, leave no gap.
 func askAll[T any](ctx context.Context, link asker, states []RegionState, kind string, search feed.NetworkSearch, use func(region string, response T)) ([]Gap, error) {
 	subject, err := json.Marshal(search)
 	if err != nil {
