@@ -29,6 +29,8 @@ const (
 const (
 	catchUpEvery = time.Second
 	catchUpBatch = 500
+
+	unindexedSQL = `SELECT id FROM customers WHERE name <> indexed_name ORDER BY id LIMIT $1`
 )
 
 // term is a row of the search index.
@@ -197,7 +199,7 @@ func (s *Service) catchUp(ctx context.Context) {
 	for failing := false; ; {
 		err := s.drain(ctx, `SELECT id FROM accounts WHERE number IS NULL LIMIT $1`, numberAccounts)
 		if err == nil {
-			err = s.drain(ctx, `SELECT id FROM customers WHERE name <> indexed_name ORDER BY id LIMIT $1`, indexNames)
+			err = s.drain(ctx, unindexedSQL, indexNames)
 		}
 		if err != nil && !failing && ctx.Err() == nil {
 			s.env.Log.Warn("cannot index customers; retrying every second", slog.Any("error", err))

@@ -133,9 +133,9 @@ func (x *search) byName(ctx context.Context, text string) error {
 				ORDER BY word, other, customer LIMIT $5`, after.Word, after.Other, after.Customer, words[0]+afterAll, limit)
 		})
 	}
-	var verify func(*profile) bool
+	var verify verifier
 	if len(words) > 2 {
-		verify = func(p *profile) bool { return normal.Matches(normal.Words(p.Name), words) }
+		verify = func(ids []string) ([]string, error) { return x.named(ctx, words, ids) }
 	}
 	// The index is read by skipping: once for each different word that begins with the first prefix.
 	for from, seen := words[0], 0; !x.done(); seen += leadWordsAtOnce {
@@ -167,7 +167,7 @@ func (x *search) leadWords(ctx context.Context, from, to string) ([]string, erro
 }
 
 // byPairs adds the customers that have one of the words together with another that begins with prefix.
-func (x *search) byPairs(ctx context.Context, by string, words []string, prefix string, verify func(*profile) bool) (err error) {
+func (x *search) byPairs(ctx context.Context, by string, words []string, prefix string, verify verifier) (err error) {
 	if len(words) > 1 {
 		words, err = db.Values[string](ctx, x.tx, "find words with a pair", `
 			SELECT w.word FROM unnest($1::TEXT[]) AS w (word)
@@ -187,8 +187,22 @@ func (x *search) byPairs(ctx context.Context, by string, words []string, prefix 
 	return err
 }
 
+// verifier returns those of the candidates that match the whole query, where the index holds only a part.
+type verifier func(ids []string) ([]string, error)
+
+// named returns those of the customers whose name matches the words.
+func (x *search) named(ctx context.Context, words, candidates []string) (ids []string, err error) {
+	rows, err := db.Rows[struct{ ID, Name string }](ctx, x.tx, "read names", `SELECT id, name FROM customers WHERE id = ANY($1::TEXT[]) ORDER BY id`, candidates)
+	for _, r := range rows {
+		if normal.Matches(normal.Words(r.Name), words) {
+			ids = append(ids, r.ID)
+		}
+	}
+	return ids, err
+}
+
 // scan reads a range of the index in growing batches, until the search is done. verify may be nil.
-func (x *search) scan(ctx context.Context, by string, after term, verify func(*profile) bool, read func(after term, limit int) ([]term, error)) error {
+func (x *search) scan(ctx context.Context, by string, after term, verify verifier, read func(after term, limit int) ([]term, error)) error {
 	for limit := min(2*(x.want-len(x.found)), largestBatch); !x.done(); limit = min(4*limit, largestBatch) {
 		terms, err := read(after, limit)
 		if err != nil || len(terms) == 0 {
@@ -197,11 +211,11 @@ func (x *search) scan(ctx context.Context, by string, after term, verify func(*p
 		x.examined += len(terms)
 		ids := db.Column(terms, func(t term) string { return t.Customer })
 		if verify != nil {
-			profiles, err := x.s.profiles(ctx, x.tx, ids)
+			right, err := verify(ids)
 			if err != nil {
 				return err
 			}
-			ids = slices.DeleteFunc(ids, func(id string) bool { return !verify(profiles[id]) })
+			ids = slices.DeleteFunc(ids, func(id string) bool { return !slices.Contains(right, id) })
 		}
 		if err := x.add(ctx, by, ids); err != nil || len(terms) < limit {
 			return err
@@ -213,18 +227,14 @@ func (x *search) scan(ctx context.Context, by string, after term, verify func(*p
 
 // byUnindexedName covers the second in which another server's new or renamed customer has no terms.
 func (x *search) byUnindexedName(ctx context.Context, text string) error {
-	rows, err := db.Rows[struct{ ID, Name string }](ctx, x.tx, "read unindexed names",
-		`SELECT id, name FROM customers WHERE name <> indexed_name ORDER BY id LIMIT $1`, maxUnindexed)
-	if err != nil {
+	pending, err := db.Values[string](ctx, x.tx, "find unindexed names", unindexedSQL, maxUnindexed)
+	if err != nil || len(pending) == 0 {
 		return err
 	}
-	x.incomplete = x.incomplete || len(rows) == maxUnindexed
-	words := normal.Words(text)
-	var ids []string
-	for _, r := range rows {
-		if normal.Matches(normal.Words(r.Name), words) {
-			ids = append(ids, r.ID)
-		}
+	x.incomplete = x.incomplete || len(pending) == maxUnindexed
+	ids, err := x.named(ctx, normal.Words(text), pending)
+	if err != nil {
+		return err
 	}
 	return x.add(ctx, "name", ids)
 }

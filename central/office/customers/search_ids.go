@@ -105,11 +105,9 @@ func (x *search) bySealed(ctx context.Context, text string) error {
 		return x.byPairs(ctx, "email", []string{h.email(email)}, "", nil)
 	}
 	if digits, ok := normal.Digits(text); ok && len(digits) >= normal.MinTail {
-		var verify func(*profile) bool
+		var verify verifier
 		if len(digits) > normal.MaxTail {
-			verify = func(p *profile) bool {
-				return slices.ContainsFunc(p.Phones, func(phone string) bool { return normal.SamePhone(phone, digits) })
-			}
+			verify = func(ids []string) ([]string, error) { return x.withPhone(ctx, digits, ids) }
 		}
 		word, other := h.phone(digits)
 		if err := x.byPairs(ctx, "phone", []string{word}, other, verify); err != nil {
@@ -120,4 +118,15 @@ func (x *search) bySealed(ctx context.Context, text string) error {
 		return nil
 	}
 	return x.byPairs(ctx, "document", []string{h.code(text)}, "", nil)
+}
+
+// withPhone returns those of the customers who have a phone number that the digits are a notation of.
+func (x *search) withPhone(ctx context.Context, digits string, candidates []string) (ids []string, err error) {
+	profiles, err := x.s.profiles(ctx, x.tx, candidates)
+	for _, p := range profiles {
+		if slices.ContainsFunc(p.Phones, func(phone string) bool { return normal.SamePhone(phone, digits) }) {
+			ids = append(ids, p.ID)
+		}
+	}
+	return ids, err
 }

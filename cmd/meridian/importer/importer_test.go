@@ -81,6 +81,17 @@ func TestCellsBecomeARow(t *testing.T) {
 	}
 }
 
+func TestContactsAreSentAsWritten(t *testing.T) {
+	centre := &recorder{}
+	text := "name,login,password,offering,balance,Телефон,E-mail\nAnn,ann,pw,home,0,+44 7700 900123; 0205550101,ann@example.com\n"
+	if _, printed, err := run(t.Context(), Config{Centre: centre}, text); err != nil || printed != nil {
+		t.Fatal(printed, err)
+	}
+	if got := centre.rows[0]; got.Phone != "+44 7700 900123; 0205550101" || got.Email != "ann@example.com" {
+		t.Errorf("got %+v", got)
+	}
+}
+
 func TestEveryBadRowIsReportedInOrder(t *testing.T) {
 	text := header + "A,ann,hunter2,gold,1\nB,ben,hunter2,home,much\nSmith, C,cy,hunter2,home,1\n" + manyRows(imports.MaxRows) +
 		"D,u0,hunter2,home,1\nE,eve,hunter2" + strings.Repeat("x", maxCell) + ",home,1\nF,fay,hunter2,home,\n"

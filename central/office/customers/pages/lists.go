@@ -91,8 +91,12 @@ func paymentsPage(r *console.Request) error {
 	if err != nil {
 		return err
 	}
+	methods := []string{"cash", "card", "bank", "opening balance"}
+	if other := r.Query("method"); other != "" && !slices.Contains(methods, other) { // the API takes any text
+		methods = append(methods, other)
+	}
 	filters := []web.Field{
-		choices.region(), {Name: "method", Label: web.T(r, "Method"), Placeholder: "cash, card, bank"},
+		choices.region(), {Name: "method", Label: web.T(r, "Method"), Options: options(r, methods...)},
 		amountField(web.T(r, "Amount at least"), "min_amount"), amountField(web.T(r, "Amount at most"), "max_amount"),
 		dateField(web.T(r, "From date"), "from"), dateField(web.T(r, "Until date"), "to"),
 	}
