@@ -16,7 +16,7 @@ func (o *Order) Placed() observe.Change {
 // Resolved is the change that the region's result of the order is.
 func (o *Order) Resolved(a *Answer) observe.Change {
 	c := o.Placed()
-	c.Kind, c.At, c.Detail = observe.OrderExecuted, a.At, a.Detail
+	c.Kind, c.At, c.Detail = observe.OrderExecuted, max(a.At, o.PlacedAt+1), a.Detail // region time may lag the centre's
 	if a.Status == Refused {
 		c.Kind = observe.OrderRefused
 	}

@@ -67,3 +67,8 @@ func (c *ctl) changeJob(verb, short string) *cobra.Command {
 	cmd.Flags().StringVar(&key, "key", "", keyUsage)
 	return cmd
 }
+
+func (c *ctl) customerEvents() *cobra.Command {
+	return withColumns(c.show("events ID", "List a customer's last 100 events, newest first", "customer events CUSTOMER --dir .demo", 1, "/v1/customers/%s/events"),
+		"at kind subscription amount currency actor")
+}

@@ -127,7 +127,7 @@ func actions(ctx context.Context, j *jobs.Job) []web.Action {
 func tiles(ctx context.Context, regions []projection.RegionProgress) []web.Tile {
 	const behind = 10_000 // entries; a busy region is always a few behind
 	return db.Column(regions, func(p projection.RegionProgress) web.Tile {
-		t := web.Tile{Label: web.T(ctx, "Usage data of {region}", p.Region), Value: web.T(ctx, "Up to date")}
+		t := web.Tile{Label: web.T(ctx, "Usage data of {region}", p.Region), Value: web.T(ctx, "Nothing to process")}
 		if p.Lag > 0 {
 			t.Value = web.T(ctx, "{count} to process", web.Number(ctx, p.Lag))
 		}

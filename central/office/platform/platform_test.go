@@ -1,16 +1,28 @@
 package platform_test
 
 import (
+	"context"
 	"net/http"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
+	"time"
 
+	"meridian/central"
+	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/cockroach"
+	"meridian/central/observe"
 	"meridian/central/office/db"
+	"meridian/central/office/events"
+	"meridian/central/office/feature"
 	"meridian/central/office/jobs"
 	"meridian/central/office/officetest"
 	"meridian/central/office/platform"
+	"meridian/central/store"
+	"meridian/central/store/storetest"
+	"meridian/internal/journal"
 )
 
 func TestMain(m *testing.M) { officetest.Main(m) }
@@ -68,4 +80,107 @@ func TestJobRoutes(t *testing.T) {
 	c.Refused(http.StatusConflict, http.MethodPost, "/v1/jobs/"+job.ID+"/retry", "{}")
 	c.Refused(http.StatusNotFound, http.MethodGet, "/v1/jobs/none", nil)
 	c.Refused(http.StatusBadRequest, http.MethodGet, "/v1/jobs?state=lost", nil)
+}
+
+func exec(t *testing.T, c *officetest.Centre, sql string) {
+	t.Helper()
+	if err := c.Env.DB.Do(t.Context(), "test", func(ctx context.Context, tx store.Tx) error {
+		_, err := db.Exec(ctx, tx, "test", sql)
+		return err
+	}); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func awaitJob(t *testing.T, c *officetest.Centre, id string) {
+	t.Helper()
+	officetest.Eventually(t, "job "+id+" is done", func() bool {
+		return strings.Contains(c.Do(http.MethodGet, "/v1/jobs/"+id, "", nil).Body, `"state":"done"`)
+	})
+}
+
+func TestOrderResultsAndTheBackfillOfAnUpgradedDatabase(t *testing.T) {
+	c := officetest.Start(t)
+	awaitJob(t, c, "events.backfill@19700101T000000Z")
+	s := c.Subscriber("Anna", "anna", "north", "25.00")
+	c.Post("/v1/chargebacks", map[string]string{"payment": s.Payment, "amount": "5.00", "reason": "bank"}, nil)
+	north := storetest.NewEdge("north")
+	north.Add(storetest.Epoch())
+	for _, o := range [][2]string{{"bar", "executed"}, {"unbar", "refused: expired"}} {
+		c.Post("/v1/orders", map[string]string{"id": o[0], "subscription": s.Subscription, "action": o[0]}, nil)
+		north.Add(journal.Entry{Kind: journal.KindOrder, At: time.Now().UnixMicro(), Account: s.Account, Subscription: s.Subscription, Ref: o[0], Detail: o[1]})
+	}
+	for range 2 { // a repeated batch repeats no event
+		if _, refused, err := c.Env.Core.Regions.Ingest(t.Context(), "north", north.All()); err != nil || refused != nil {
+			t.Fatal(err, refused)
+		}
+	}
+	const want = "customer.created account.opened subscription.created payment.received payment.reversed order.placed order.executed order.placed order.refused"
+	if got := history(c, s.Customer); kinds(got) != want || got[8].Actor != "" || got[8].Data["result"] != "refused: expired" {
+		t.Fatalf("events: %+v", got)
+	}
+
+	for _, lost := range []string{`kind <> 'payment.received'`, `FALSE`} {
+		exec(t, c, `DELETE FROM events WHERE `+lost)
+		exec(t, c, `UPDATE jobs SET state = 'queued', finished_at = NULL, checkpoint = '', created_at = now(), run_at = now() WHERE kind = 'events.backfill'`)
+		awaitJob(t, c, "events.backfill@19700101T000000Z")
+		if got := history(c, s.Customer); kinds(got) != want || got[3].Actor != "admin" || got[4].Amount != "5.00" {
+			t.Errorf("after the backfill: %+v", got)
+		}
+	}
+}
+
+func TestAnImportedSubscriberHasOneEvent(t *testing.T) {
+	c := officetest.Start(t)
+	awaitJob(t, c, "events.backfill@19700101T000000Z")
+	c.Post("/v1/imports/subscribers", `{"rows":[{"name":"Anna","login":"anna","password":"secret","offering":"home","region":"north","customer_id":"c1","balance":"5.00"}]}`, nil)
+	if got := history(c, "c1"); kinds(got) != "subscription.created" || got[0].Data["imported"] != "true" {
+		t.Errorf("events: %+v", got)
+	}
+}
+
+func TestAConsumerGetsEachEventOnce(t *testing.T) {
+	c := officetest.Start(t, func(cfg *central.Config) { cfg.Database.BeforeCommit = cockroach.FailFirstCommit })
+	queue := jobs.New(jobs.DefaultConfig(), c.Env.Jobs.Deps)
+	log := events.New(queue)
+	log.Consume("receipts", []events.Kind{observe.PaymentReceived}, func(ctx context.Context, tx store.Tx, e events.Event) error {
+		return log.Emit(ctx, tx, events.Event{Kind: "receipt.sent", Customer: e.Customer, Amount: e.Amount, Currency: e.Currency})
+	})
+	c.Env.Core.Changes.Subscribe(log.Observe)
+	var wg sync.WaitGroup
+	t.Cleanup(wg.Wait)
+	wg.Go(func() { queue.Serve(t.Context()) })
+
+	s := c.Subscriber("Anna", "anna", "north", "25.00")
+	awaitJob(t, c, "receipts@payment.received:"+s.Payment)
+	var sent api.List[platform.CustomerEvent]
+	if c.Get("/v1/customers/"+s.Customer+"/events?kind=receipt.sent", &sent); len(sent.Items) != 1 || sent.Items[0].Amount != "25.00" {
+		t.Errorf("receipts: %+v", sent.Items)
+	}
+}
+
+func TestJobsPageAndAlarm(t *testing.T) {
+	c := officetest.Start(t)
+	exec(t, c, `INSERT INTO jobs (id, kind, args, state, run_at, failures, done, total, error, created_by, created_at, started_at, finished_at) VALUES
+		('a', 'invoices.issue', '{}', 'running', now(), 0, 4200, 12000, '', 'maria', now(), now(), NULL),
+		('b', 'jobs.purge', '{}', 'failed', now(), 8, 0, 0, 'database unavailable: <script>', '', now(), now(), now())`)
+	alarm := c.Env.Alarms()[slices.IndexFunc(c.Env.Alarms(), func(w feature.Watch) bool { return w.Name == "job_failed" })]
+	if alarm.Find(t.Context()) == nil {
+		t.Error("a failed job raises no alarm")
+	}
+	b := c.Browser(access.Admin)
+	b.Open("/console/jobs")
+	b.See("4,200 of 12,000", "database unavailable: <script>", "Usage data of north")
+	b.Check("jobs")
+	exec(t, c, `UPDATE jobs SET done = 9000 WHERE id = 'a'`)
+	b.See("9,000 of 12,000")
+	b.Click("Retry")
+	awaitJob(t, c, "b")
+	if err := alarm.Find(t.Context()); err != nil {
+		t.Errorf("the alarm stays: %v", err)
+	}
+	b.Click("Rebuild usage data")
+	b.Check("jobs-rebuild")
+	b.Click("Start the rebuild")
+	b.See("The rebuild has begun.")
 }

@@ -3,6 +3,7 @@ package projection_test
 import (
 	"context"
 	"fmt"
+	"os"
 	"strings"
 	"testing"
 	"time"
@@ -19,7 +20,13 @@ import (
 	"meridian/internal/rating"
 )
 
-func TestMain(m *testing.M) { officetest.Main(m) }
+func TestMain(m *testing.M) {
+	if spec := os.Getenv(victimEnv); spec != "" {
+		fmt.Fprintln(os.Stderr, victim(spec))
+		os.Exit(1)
+	}
+	officetest.Main(m)
+}
 
 // at reads a time of March 2026 in UTC, written as "10 22:00".
 func at(text string) time.Time {

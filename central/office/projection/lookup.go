@@ -50,6 +50,7 @@ type Holder struct {
 // Coverage says whether a region's part of a lookup is final.
 type Coverage struct {
 	Region        string     `json:"region"`
+	Lost          bool       `doc:"The region was closed or restored after that time, so sessions may have been lost with it." json:"lost,omitempty"`
 	Complete      bool       `doc:"False if the region may know of sessions at that time which the centre has not seen." json:"complete"`
 	CompleteUntil *time.Time `doc:"For an incomplete region: the time before which its data is complete, if there is one." json:"complete_until,omitempty"`
 }
@@ -100,18 +101,32 @@ func (p *Projector) lookup(ctx context.Context, ip netip.Addr, at time.Time, vis
 		if err != nil {
 			return out, err
 		}
+		lost, err := lostRegions(ctx, tx, at)
+		if err != nil {
+			return out, err
+		}
 		for _, r := range pos.regions() {
 			if !visible(r.Region) {
 				continue
 			}
 			c := Coverage{Region: r.Region, Complete: r.covers(at) || pos.has(r.Region, live[r.Region]) || r.Lag == 0 && slices.Contains(closed, r.Region)}
-			if c.Complete = c.Complete && !pos.Clearing; !c.Complete {
+			if c.Lost = slices.Contains(lost, r.Region); c.Lost {
+				c.Complete, out.Complete = false, false
+			} else if !c.Complete {
 				c.CompleteUntil, out.Complete = r.CompleteUntil, false
 			}
 			out.Regions = append(out.Regions, c)
 		}
 		return out, out.find(ctx, tx, ip, live)
 	})
+}
+
+// lostRegions returns the regions for which a time lies between an epoch's last watermark and its
+// end. The next epoch's watermark says nothing about what the ended one had not sent.
+func lostRegions(ctx context.Context, tx store.Tx, at time.Time) ([]string, error) {
+	return db.Values[string](ctx, tx, "ended epochs", `SELECT e.region FROM epochs AS e
+		LEFT JOIN epochs AS n ON n.region = e.region AND n.epoch = e.epoch + 1 LEFT JOIN epoch_closings AS c ON c.region = e.region AND c.epoch = e.epoch
+		WHERE e.region > '' AND e.closed_until <= $1 AND coalesce(n.started_at, c.closed_at, 0) > $2`, at.Unix(), at.UnixMicro())
 }
 
 func (r *RegionProgress) covers(at time.Time) bool {

@@ -75,6 +75,15 @@ func TestWhoHadThisAddress(t *testing.T) {
 	if n := number(t, c.Env.DB, `SELECT count(*) FROM audit_log WHERE operator = 'sara' AND object = 'ip/10.0.0.7' AND after LIKE '%case 4711%'`); n != 1 {
 		t.Errorf("%d audit rows, want 1", n)
 	}
+	exec(t, c.Env.DB, `INSERT INTO epochs (region, epoch, prev_hash, seq, hash, raft_term, started_at)
+		SELECT region, 2, hash, 0, hash, 0, $1::INT8 FROM epochs WHERE region = 'south'`, at("26 00:00").UnixMicro())
+	exec(t, c.Env.DB, `INSERT INTO projection_cursors (region, epoch, seq, watermark) VALUES ('south', 2, 0, $1)`, at("28 00:00").Unix())
+	south := c.User("samir", access.Security, "south").Client
+	for when, lost := range map[string]bool{"24 23:00": false, "25 12:00": true, "27 00:00": false} {
+		if _, out := lookUp(south, "10.0.0.7", at(when)); out.Regions[0].Lost != lost || out.Complete == lost {
+			t.Errorf("around a restore, at %s: %+v", when, out)
+		}
+	}
 	for query, field := range map[string]string{"": "ip", "ip=10.0.0.7:443": "ip", "ip=%27+OR+1%3D1": "ip", "ip=10.0.0.7&at=2999-01-01T00:00:00Z": "at"} {
 		if got := c.Refused(http.StatusBadRequest, http.MethodGet, "/v1/ip-lookup?"+query, nil); got.Field != field {
 			t.Errorf("%s: %+v", query, got)

@@ -110,6 +110,9 @@ func holderColumns(r *console.Request) []web.Column[Holder] {
 }
 
 func incomplete(ctx context.Context, c Coverage) string {
+	if c.Lost {
+		return web.T(ctx, "It was closed or restored after that time, so sessions may have been lost. Check the logs of its NAS.")
+	}
 	if c.CompleteUntil == nil {
 		return web.T(ctx, "Sessions of that time may be missing. Look again when the region is online and has caught up.")
 	}

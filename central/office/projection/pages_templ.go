@@ -139,7 +139,7 @@ func lookupView(f *web.Form, result *Lookup, columns []web.Column[Holder]) templ
 				}
 				return nil
 			})
-			templ_7745c5c3_Err = web.Card(web.Join(ctx, web.LTR(ctx, result.IP), web.Timestamp(ctx, result.At))).Render(templ.WithChildren(ctx, templ_7745c5c3_Var5), templ_7745c5c3_Buffer)
+			templ_7745c5c3_Err = web.Card(web.Join(ctx, web.LTR(ctx, result.IP), web.Timestamp(ctx, result.At), web.LocaleOf(ctx).Zone.String())).Render(templ.WithChildren(ctx, templ_7745c5c3_Var5), templ_7745c5c3_Buffer)
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}

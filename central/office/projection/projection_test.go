@@ -216,11 +216,9 @@ func TestUnpaidByTheWatermarkWhereTheRegionCannotBeAsked(t *testing.T) {
 
 	c.Post("/v1/projections/rebuild", "{}", nil)
 	caughtUp(t, c)
-	for _, kind := range []string{"service.suspended", "service.resumed"} {
-		var list api.List[platform.CustomerEvent]
-		if c.Get("/v1/customers/"+anna.Customer+"/events?kind="+kind, &list); len(list.Items) != 1 {
-			t.Errorf("%s: %+v, want one event", kind, list.Items)
-		}
+	var list api.List[platform.CustomerEvent]
+	if c.Get("/v1/customers/"+anna.Customer+"/events", &list); len(list.Items) != 6 || list.Items[0].Kind != "service.resumed" || list.Items[1].Kind != "service.suspended" {
+		t.Errorf("want one suspension and then one resumption: %+v", list.Items)
 	}
 	if a := status(anna); a.Unpaid || !a.PaidUntil.Equal(at("20 00:00")) || a.AsOf.Before(at("12 00:00").Add(time.Minute)) {
 		t.Errorf("after a rebuild: %+v", a)

@@ -91,7 +91,29 @@ func (p *Projector) saveStatuses(ctx context.Context, tx store.Tx, c *statusChan
 	if err != nil {
 		return err
 	}
+	if err := orderAfterCauses(ctx, tx, c.events); err != nil {
+		return err
+	}
 	return p.env.Events.Emit(ctx, tx, c.events...)
+}
+
+// orderAfterCauses dates events after the customer's events of the same few seconds. Region time
+// moves in steps, so a resumption could otherwise precede its payment or its suspension.
+func orderAfterCauses(ctx context.Context, tx store.Tx, list []events.Event) error {
+	const tolerance = 5 * time.Second
+	if len(list) == 0 {
+		return nil
+	}
+	last, err := db.Values[*time.Time](ctx, tx, "the events before", `SELECT (SELECT e.at FROM events AS e
+			WHERE e.customer = (SELECT customer FROM accounts WHERE id = t.account) AND e.at <= t.until ORDER BY e.at DESC LIMIT 1)
+		FROM unnest($1::TEXT[], $2::TIMESTAMPTZ[]) WITH ORDINALITY AS t (account, until, n) ORDER BY t.n`,
+		db.Column(list, func(e events.Event) string { return e.Account }), db.Column(list, func(e events.Event) time.Time { return e.At.Add(tolerance) }))
+	for i, at := range last {
+		if at != nil {
+			list[i].At = latest(list[i].At, at.Add(time.Microsecond))
+		}
+	}
+	return err
 }
 
 // contractNote is an entry after which a subscription's fee may stand differently.
