@@ -27,6 +27,10 @@ const (
 	recentDays, recentEntries = 35, 1000
 )
 
+// RegionLag is how far a region's time may be behind the centre's, because it advances in ticks. A fee that a
+// payment made possible can therefore bear an earlier time than the payment.
+const RegionLag = 5 * time.Second
+
 type activityRequest struct {
 	Account      string    `json:"-" path:"id"`
 	Period       string    `default:"range" doc:"range takes from and to. since_payment begins with the last payment. recent is about a month." enum:"range,since_payment,recent" json:"-" query:"period"`
@@ -82,7 +86,7 @@ func (s *service) activity(ctx context.Context, c *api.Call, in activityRequest)
 		if err != nil {
 			return Activity{}, err
 		}
-		out := summarize(st, zone, in.Itemized)
+		out := summarize(st, groupLines(st.Lines, zone, in.Itemized), in.Period == "since_payment")
 		if out.From, out.To = micros(from), in.To; in.Subscription != "" {
 			out.Rows = slices.DeleteFunc(out.Rows, func(r ActivityRow) bool { return r.Subscription != in.Subscription })
 		}
@@ -99,6 +103,7 @@ func (s *service) periodOf(ctx context.Context, tx store.Tx, in activityRequest)
 	case "since_payment":
 		from, err = db.Value[int64](ctx, tx, "find the last payment", `
 			SELECT coalesce(max(at_us), 0) FROM payments WHERE account = $1 AND method <> 'loan'`, in.Account)
+		from = max(from-RegionLag.Microseconds(), 0)
 	case "recent":
 		from, err = db.Value[int64](ctx, tx, "find the recent entries", `
 			SELECT coalesce((SELECT at_us FROM ledger_entries WHERE account = $1 AND account <> '' AND at_us >= $2 ORDER BY at_us DESC LIMIT 1 OFFSET $3), $2)`,
@@ -147,13 +152,11 @@ func (s *service) longStatement(ctx context.Context, tx store.Tx, account string
 // rowKey is what the lines of one row have in common.
 type rowKey struct{ kind, subscription, when string }
 
-// summarize turns a statement's lines into rows. The balance is money less debt, as everywhere in the API.
-func summarize(st *statement.Statement, zone *time.Location, itemized bool) Activity {
-	var rows []ActivityRow
+// groupLines turns a statement's lines into rows, oldest first.
+func groupLines(lines []statement.Line, zone *time.Location, itemized bool) (rows []ActivityRow) {
 	index := map[rowKey]int{}
-	for i := range st.Lines {
-		l := &st.Lines[i]
-		row, key := rowOf(l, zone, itemized)
+	for i := range lines {
+		row, key := rowOf(&lines[i], zone, itemized)
 		at, seen := index[key]
 		if !seen {
 			index[key], rows = len(rows), append(rows, row)
@@ -173,7 +176,29 @@ func summarize(st *statement.Statement, zone *time.Location, itemized bool) Acti
 	}
 	rows = slices.DeleteFunc(rows, func(r ActivityRow) bool { return r.amount == 0 && r.Component == "" })
 	slices.SortStableFunc(rows, func(a, b ActivityRow) int { return a.At.Compare(b.At) })
-	balance := st.Opening - st.DebtOpening
+	for i := range rows { // a payment goes before the fees that it has just paid
+		for k := i; k > 0 && rows[k].isPayment() && rows[k-1].Component != "" && rows[k].At.Sub(rows[k-1].At) < RegionLag; k-- {
+			rows[k-1].At = rows[k].At
+			rows[k-1], rows[k] = rows[k], rows[k-1]
+		}
+	}
+	return rows
+}
+
+func (r *ActivityRow) isPayment() bool { return strings.HasPrefix(r.Source, "payment/") }
+
+// summarize adds the rows up. The balance is money less debt, as everywhere in the API.
+func summarize(st *statement.Statement, rows []ActivityRow, fromLastPayment bool) Activity {
+	balance, first := st.Opening-st.DebtOpening, 0
+	for i := range rows {
+		if fromLastPayment && rows[i].isPayment() {
+			first = i
+		}
+	}
+	for i := range first {
+		balance += rows[i].amount
+	}
+	rows = rows[first:]
 	out := Activity{Account: st.Account, Currency: string(st.Currency), Opening: balance.String(), Rows: append([]ActivityRow{}, rows...)}
 	var credits, charges money.Amount
 	for i := range out.Rows {

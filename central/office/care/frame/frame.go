@@ -167,7 +167,7 @@ func tiles(r *console.Request, o *status.Overview) (out []web.Tile) {
 }
 
 func balanceTile(r *console.Request, o *status.Overview, a status.Account) web.Tile {
-	t := web.Tile{Label: web.T(r, "Balance"), Value: web.Money(r, Rounded(a.Balance, a.Currency), a.Currency), Href: Link(o.ID, "statement", "account", a.ID)}
+	t := web.Tile{Label: web.T(r, "Balance"), Value: web.Money(r, Rounded(a.Balance, a.Currency), a.Currency)}
 	if len(o.Accounts) > 1 {
 		t.Label = web.T(r, "Balance of account {number}", a.Label())
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"time"
 
 	"github.com/a-h/templ"
 
@@ -62,7 +63,11 @@ func notePage(r *console.Request) error {
 func timeline(r *console.Request, o *status.Overview, entries []care.HistoryEntry) templ.Component {
 	list := make([]web.Event, 0, len(entries))
 	for i := range entries {
-		list = append(list, eventOf(r, o, &entries[i]))
+		e := eventOf(r, o, &entries[i])
+		if i > 0 && entries[i].Kind == string(events.ServiceResumed) && entries[i-1].At.Sub(e.At) < care.RegionLag {
+			e.At = entries[i-1].At.Add(time.Microsecond) // after the payment that resumed the service
+		}
+		list = append(list, e)
 	}
 	for i := range o.Services {
 		s := &o.Services[i]

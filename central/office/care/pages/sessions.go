@@ -29,7 +29,8 @@ func sessionsPage(r *console.Request) error {
 	type past = projection.Session
 	personal := r.Can(access.PersonalRead)
 	return console.List[past]{
-		Title: web.Join(r, frame.Title(r, o), web.T(r, "Sessions")), Path: path, Header: frame.Top(r, o), Above: liveCards(r, o), Personal: true,
+		Title: web.Join(r, frame.Title(r, o), web.T(r, "Sessions")), Path: path, Header: frame.Top(r, o), Personal: true,
+		Above: web.Group(liveCards(r, o), heading(web.T(r, "Past sessions"))),
 		Empty: web.T(r, "No past sessions are recorded. A session appears here a few minutes after it ends."),
 		Columns: []web.Column[past]{
 			{Title: web.T(r, "Started"), Cell: func(s past) web.Cell { return web.TimeCell(r, s.StartedAt) }},
