@@ -95,7 +95,7 @@ func TestNOCAndRolesAtTheEdge(t *testing.T) {
 	s := &stopped{t: t, net: net, dir: dir, witness: filepath.Join(dir, "witness.jsonl"), token: readFile(t, dir, "keys", "admin.token")}
 	s.startCentre()
 	copy(s.region[:], startRegion(t, net, dir))
-	start(t, "load", "--dir", dir, "--witness", s.witness, "--seconds", "0", "--sessions", "12")
+	load := start(t, "load", "--dir", dir, "--witness", s.witness, "--seconds", "0", "--sessions", "12")
 
 	admin := officetest.NewClient(t, s.url(""), s.token)
 	admin.Post("/v1/regions", `{"name":"elsewhere"}`, nil)
@@ -114,6 +114,7 @@ func TestNOCAndRolesAtTheEdge(t *testing.T) {
 		t.Errorf("ctl regional-credential list: %v: %s", err, listed)
 	}
 	s.goesOn(&ackCounter{path: s.witness})
+	load.stop(t, time.Minute)
 	s.centre.stop(t, promised)
 
 	for _, token := range []string{stranger.token, leaver.token, leaver.credential} {
