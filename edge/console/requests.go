@@ -40,7 +40,7 @@ type line struct {
 }
 
 // rateChart plots requests per minute. The last interval is still running, so it is divided by its elapsed part.
-func rateChart(ctx context.Context, title string, s activity.Series, lines ...line) web.Chart {
+func rateChart(title string, s activity.Series, lines ...line) web.Chart {
 	chart := web.Chart{Title: title, Series: make([]web.Series, len(lines))}
 	step, layout := time.Duration(s.StepSeconds)*time.Second, "15:04"
 	if step < time.Minute {
@@ -58,13 +58,13 @@ func rateChart(ctx context.Context, title string, s activity.Series, lines ...li
 }
 
 func requestChart(ctx context.Context, s activity.Series) web.Chart {
-	return rateChart(ctx, web.T(ctx, "Requests per minute"), s,
+	return rateChart(web.T(ctx, "Requests per minute"), s,
 		line{web.T(ctx, "Logins"), web.OK, func(c activity.Counts) uint64 { return c.Accepted + c.Rejected }},
 		line{web.T(ctx, "Accounting"), web.Info, func(c activity.Counts) uint64 { return c.Accounting }})
 }
 
 func refusalChart(ctx context.Context, s activity.Series) web.Chart {
-	return rateChart(ctx, web.T(ctx, "Refusals per minute"), s,
+	return rateChart(web.T(ctx, "Refusals per minute"), s,
 		line{web.T(ctx, "Rejected"), web.Bad, func(c activity.Counts) uint64 { return c.Rejected }},
 		line{web.T(ctx, "No reply"), web.Warn, func(c activity.Counts) uint64 { return c.Dropped }})
 }
