@@ -320,25 +320,6 @@ func (n *Node) served(what string, err error) {
 	}
 }
 
-// deadlines are until when the steps of Close may wait for others, in their order.
-type deadlines struct{ radius, http, store, gossip time.Time }
-
-// shares divides the time to stop: each step waits for its own limit or until its part
-// of the time is over, whichever comes first. What is left is for closing files.
-func shares(now time.Time, all time.Duration) deadlines {
-	part := func(eighths time.Duration) time.Time { return now.Add(all / 8 * eighths) }
-	return deadlines{radius: part(4), http: part(5), store: part(6), gossip: part(7)}
-}
-
-// stopBy gives the steps of Close their shares of ShutdownTimeout.
-func (n *Node) stopBy(now time.Time) {
-	d := shares(now, n.cfg.ShutdownTimeout)
-	n.radius.StopBy(d.radius)
-	n.httpBy = d.http
-	n.store.StopBy(d.store)
-	n.gossip.StopBy(d.gossip)
-}
-
 // Close hands leadership over while the node still serves, then stops taking
 // packets, answers those it has and stops. Nothing that was acknowledged is lost.
 func (n *Node) Close() error {
