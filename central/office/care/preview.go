@@ -214,6 +214,9 @@ func (s *service) orderWarnings(ctx context.Context, tx store.Tx, o feed.Order) 
 		return nil, nil
 	}
 	facts, err := s.orderFacts(ctx, tx, feed.QuoteRequest{Subscription: o.Subscription, Action: o.Action, Offering: o.Offering})
+	if len(fault.List(err)) > 0 {
+		return nil, nil // the core has accepted the order, so one that cannot be estimated still stands
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -76,10 +76,10 @@ func place(r *console.Request, o *status.Overview, s *status.Service, in order, 
 		})
 	}
 	overview := frame.Link(o.ID, "")
-	switch {
-	case placed.Status == orders.Refused:
+	switch placed.Status {
+	case orders.Refused:
 		return true, r.RedirectWith(overview, web.Bad, web.T(r, "Region {region} refused the order: {reason}.", s.Region, care.OrderRefusal(placed.Detail)))
-	case placed.Status == orders.Open:
+	case orders.Open:
 		return true, r.RedirectWith(overview, web.Warn, web.T(r, "The order is placed. It takes effect when region {region} receives it.", s.Region))
 	}
 	return true, r.Redirect(overview, success)

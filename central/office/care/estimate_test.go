@@ -1,0 +1,31 @@
+package care
+
+import (
+	"testing"
+
+	"meridian/internal/contract"
+	"meridian/internal/money"
+	"meridian/internal/tariff"
+)
+
+func TestNextFeeAfterALateFirstPayment(t *testing.T) {
+	const activated, price = 1_800_000_000, 45 * money.Micro // on 15 January 2027
+	for every, days := range map[tariff.Period]int64{{Unit: tariff.Day, Count: 30}: 30, {Unit: tariff.Month, Count: 1}: 31} {
+		plan, err := contractOf(&tariff.Offering{
+			ID: "giga", Version: 1, Name: "Giga", Currency: "EUR", Service: "internet", Overrun: tariff.Owed,
+			Recurring: []tariff.Recurring{{Name: "fee", Price: price, Every: every, Proration: tariff.ActualDays}},
+			Profile:   tariff.Profile{SessionLimit: 1, InterimSeconds: 60},
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, paid := range []int64{activated, activated + 60, activated + 5*86400} {
+			state := plan.Restore([]contract.Charged{{Component: "fee", First: paid, Last: paid, Until: activated + days*86400, Paid: price}}, 0)
+			alignAnchors(plan, &state, paid+60)
+			q, err := contract.Position{Plan: plan, State: &state, Now: paid + 60}.Resume()
+			if got := contract.Total(q.Next); err != nil || got != price || len(q.Opening) > 0 {
+				t.Errorf("%v, paid %d s late: the next fee is %s, and %v is due now (%v)", every, paid-activated, got, q.Opening, err)
+			}
+		}
+	}
+}
