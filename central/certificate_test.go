@@ -10,6 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"meridian/central/office"
+	"meridian/central/office/feature"
 	"meridian/ops/apicert"
 	"meridian/replication/identity"
 )
@@ -22,8 +24,9 @@ func TestAPICertificateIsTakenAnew(t *testing.T) {
 		t.Fatal(err)
 	}
 	dir := t.TempDir()
-	s := &Server{log: slog.New(slog.DiscardHandler), services: &Services{}, failed: make(chan error, 1)}
+	s := &Server{log: slog.New(slog.DiscardHandler), services: &Services{}, failed: make(chan error, 1), office: &office.Office{Env: &feature.Env{}}}
 	s.cfg = DefaultConfig()
+	s.openAPI()
 	s.cfg.HTTPListen = "127.0.0.1:0"
 	s.cfg.HTTPCertFile, s.cfg.HTTPKeyFile = filepath.Join(dir, "api.crt"), filepath.Join(dir, "api.key")
 	place := func(life time.Duration, at time.Time) {

@@ -10,6 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"meridian/central/office"
+	"meridian/central/office/feature"
 	"meridian/ops/metrics"
 )
 
@@ -47,7 +49,7 @@ func TestMetricsAreDocumented(t *testing.T) {
 
 // TestAlarmsHaveRunbooks wants a page for each alarm.
 func TestAlarmsHaveRunbooks(t *testing.T) {
-	s := &Server{log: slog.New(slog.DiscardHandler)}
+	s := &Server{log: slog.New(slog.DiscardHandler), office: &office.Office{Env: &feature.Env{}}}
 	if err := s.openAlarms(); err != nil {
 		t.Fatal(err)
 	}
