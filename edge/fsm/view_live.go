@@ -15,7 +15,7 @@ func (s *State) Live(id string) (v feed.Live, ok bool) {
 	if sub == nil {
 		return v, false
 	}
-	v.At = s.Now
+	v.At, v.Standing = s.Now, s.standingView(sub)
 	for _, sess := range sub.open() {
 		sent := sess.Sent()
 		v.Sessions = append(v.Sessions, feed.LiveSession{SessionKey: sess.Key, Login: sess.Login, Service: sess.Service, Address: sess.FramedIP, Called: sess.Called,
@@ -28,9 +28,9 @@ func (s *State) Live(id string) (v feed.Live, ok bool) {
 	for _, b := range s.Account(sub.Account) {
 		if b.Subscription == "" || b.Subscription == id {
 			v.Balances = append(v.Balances, feed.LiveBalance{Bucket: b.Bucket, Allowance: b.Allowance, Unit: b.Unit, Free: b.Available, Held: b.Held, Lent: b.LentUnpaid, Expires: b.Expires,
-				Granted: b.Granted, Given: s.allowanceSize(b.Bucket)})
+				Given: s.allowanceSize(b.Bucket)})
+			v.Standing.Granted[b.Bucket] = b.Granted
 		}
 	}
-	v.Standing = s.standingView(sub)
 	return v, true
 }

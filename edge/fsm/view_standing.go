@@ -72,7 +72,7 @@ func (s *State) allowanceSize(bucket string) int64 {
 
 // standingView reports whether a login to the subscription's main service would be accepted. It changes nothing.
 func (s *State) standingView(sub *Subscription) *feed.Standing {
-	out := &feed.Standing{Offering: sub.Offering, PaidUntil: sub.PaidUntil}
+	out := &feed.Standing{Offering: sub.Offering, PaidUntil: sub.PaidUntil, Granted: map[string]int64{}}
 	_, _, reason := s.standing(sub)
 	out.Blocked = blockedBy(reason)
 	o := s.inForce(sub, s.seconds())

@@ -57,6 +57,5 @@ type LiveBalance struct {
 	Lent      int64        `json:"lent,omitempty"`
 	Expires   int64        `json:"expires,omitempty"` // Unix seconds, 0 = never
 
-	Given   int64 `json:"given,omitempty"`   // the size of an allowance in this period
-	Granted int64 `json:"granted,omitempty"` // by the centre in all, as far as the region has received it
+	Given int64 `json:"given,omitempty"` // the size of an allowance in this period
 }

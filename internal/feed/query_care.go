@@ -53,6 +53,9 @@ type Standing struct {
 	DownBps    int64  `json:"down_bps,omitempty"` // of the profile in force
 	Garden     bool   `json:"garden,omitempty"`
 
+	// Granted is what the centre has granted to each bucket in all, as far as the region has received it.
+	Granted map[string]int64 `json:"granted,omitempty"`
+
 	// Resume is what starts the service if it is stopped, and the next fees.
 	Resume contract.Quote `json:"resume"`
 }

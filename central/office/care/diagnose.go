@@ -67,7 +67,7 @@ func (f *overviewFacts) unreported(a *accountFacts) (difference money.Amount, li
 			totals := leased(a.funds.buckets, b.Bucket, x.sub.Home)
 			difference += money.Amount(b.Free + b.Held - totals.Out())
 			if x.live.Standing != nil {
-				difference += money.Amount(totals.G - b.Granted)
+				difference += money.Amount(totals.G - x.live.Standing.Granted[b.Bucket])
 			}
 		}
 	}
@@ -132,7 +132,7 @@ func (x *serviceFacts) inTransit(account *accountFacts) money.Amount {
 	cash := buckets.CashID(account.ID)
 	for _, b := range x.live.Balances {
 		if b.Bucket == cash && x.live.Standing != nil {
-			return money.Amount(leased(account.funds.buckets, cash, x.sub.Home).G - b.Granted)
+			return money.Amount(leased(account.funds.buckets, cash, x.sub.Home).G - x.live.Standing.Granted[b.Bucket])
 		}
 	}
 	return 0
