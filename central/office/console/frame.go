@@ -37,7 +37,8 @@ type Entry struct {
 	Order int                  // within the group; entries of equal order stay as registered
 	Count func(r *Request) int // optional badge; it runs for every page, so it must be cheap
 
-	National bool // hide it from users who are limited to regions
+	National bool              // hide it from users who are limited to regions
+	Also     access.Permission // if set, hide it from users who lack this one too
 }
 
 // Nav adds entries to the side navigation.
@@ -119,7 +120,7 @@ func (r *Request) navigation() []web.NavGroup {
 	}
 	last := Top
 	for _, e := range r.console.entries {
-		if !r.CanOpen(e.Path) || e.National && r.User.Limited() {
+		if !r.CanOpen(e.Path) || e.National && r.User.Limited() || e.Also != "" && !r.Can(e.Also) {
 			continue
 		}
 		if e.Group != last {

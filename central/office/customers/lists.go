@@ -30,7 +30,7 @@ func (s *Service) listRoutes() {
 	api.ReplaceGet(s.env.API, op("/v1/subscriptions", "list-subscriptions", "List subscriptions"), s.listSubscriptions)
 	api.Get(s.env.API, op("/v1/orders", "list-orders", "List orders"), s.listOrders)
 	payments := op("/v1/payments", "list-payments", "List payments")
-	payments.Permission = access.MoneyRead
+	payments.And = []access.Permission{access.MoneyRead}
 	api.Get(s.env.API, payments, s.listPayments)
 }
 

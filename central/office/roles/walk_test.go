@@ -331,6 +331,7 @@ func TestWhatEachRoleIsFor(t *testing.T) {
 		"POST /v1/proposals/decide":       "admin finance",
 		"POST /v1/users":                  "admin",
 		"GET /v1/accounts/{id}/statement": "admin agent cashier finance analyst security operator auditor",
+		"GET /v1/payments":                "admin agent cashier finance analyst security operator auditor",
 		"GET /v1/audit":                   "admin security operator auditor",
 	} {
 		r := routes[slices.IndexFunc(routes, func(r api.Route) bool { return r.Pattern() == pattern })]

@@ -46,7 +46,7 @@ func Register(c *console.Console) {
 		console.Entry{Group: console.Customers, Label: web.Mark("Accounts"), Path: "/console/accounts"},
 		console.Entry{Group: console.Customers, Label: web.Mark("Subscriptions"), Path: "/console/subscriptions"},
 		console.Entry{Group: console.Customers, Label: web.Mark("Orders"), Path: "/console/orders"},
-		console.Entry{Group: console.Money, Label: web.Mark("Payments"), Path: "/console/payments"},
+		console.Entry{Group: console.Money, Label: web.Mark("Payments"), Path: "/console/payments", Also: access.CustomersRead},
 	)
 }
 
@@ -58,11 +58,8 @@ func nameOf(ctx context.Context, name string) string {
 	return cmp.Or(name, web.T(ctx, "Customer"))
 }
 
-// customerCell links a customer, for a user who may open the page.
+// customerCell links a customer.
 func customerCell(r *console.Request, id, name string) web.Cell {
-	if !r.Can(access.CustomersRead) {
-		return web.Text(nameOf(r, name))
-	}
 	return web.Link(nameOf(r, name), frame.Link(id, ""))
 }
 
