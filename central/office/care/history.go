@@ -47,32 +47,22 @@ type HistoryEntry struct {
 
 // history lists a customer's events. An order is one entry, with its outcome.
 func (s *service) history(ctx context.Context, c *api.Call, in historyRequest) (api.List[HistoryEntry], error) {
-	before, id := time.Date(9999, time.January, 1, 0, 0, 0, 0, time.UTC), ""
-	if err := db.ParseCursor(in.After, &before, &id); err != nil {
-		return api.List[HistoryEntry]{}, err
-	}
 	topics := map[string][]string{"notes": {"note"}, "payments": {"payment"}, "services": {"subscription", "service", "order"}}[in.Topic]
-	hidden := []string{string(observe.OrderExecuted), string(observe.OrderRefused)}
+	hidden := []events.Kind{observe.OrderExecuted, observe.OrderRefused}
 	if !c.User.Can(access.MoneyRead) {
-		hidden = append(hidden, string(observe.PaymentReceived), string(observe.PaymentReversed))
+		hidden = append(hidden, observe.PaymentReceived, observe.PaymentReversed)
 	}
 	if !c.User.Can(access.PersonalRead) {
-		hidden = append(hidden, string(NoteAdded))
+		hidden = append(hidden, NoteAdded)
 	}
 	entries, err := store.Read(ctx, s.DB, "care.history", func(ctx context.Context, tx store.Tx) ([]HistoryEntry, error) {
 		if _, err := s.customer(ctx, tx, in.Customer); err != nil {
 			return nil, err
 		}
-		// The centre orders a bonus for every payment that may earn one. Those orders have a slash in their id,
-		// and the statement shows the bonuses that were given.
-		list, err := db.Rows[events.Event](ctx, tx, "read a customer's history", `
-			SELECT customer, at, id, kind, account, subscription, actor, amount, currency, data::JSONB AS data FROM events e
-			WHERE customer = $1 AND (at, id) < ($2, $3) AND kind <> ALL($4::TEXT[]) AND id NOT LIKE 'order.placed:%/%'
-				AND ($5::BOOL OR split_part(kind, '.', 1) = ANY($6::TEXT[]))
-				AND ($7::BOOL OR account = '' OR NOT EXISTS (SELECT 1 FROM subscriptions s WHERE s.account = e.account)
-					OR EXISTS (SELECT 1 FROM subscriptions s WHERE s.account = e.account AND s.home = ANY($8::TEXT[])))
-			ORDER BY at DESC, id DESC LIMIT $9`,
-			in.Customer, before, id, hidden, in.Topic == "", topics, !c.User.Limited(), c.User.Regions, in.Limit+1)
+		// The centre orders a bonus for every payment that may earn one. The statement shows those that were given.
+		list, err := events.List(ctx, tx, events.Filter{
+			Customer: in.Customer, Objects: topics, Except: hidden, Regions: c.User.Regions, NoBonuses: true, After: in.After, Limit: in.Limit + 1,
+		})
 		if err != nil {
 			return nil, err
 		}

@@ -40,7 +40,7 @@ type Event struct {
 	Actor        string            // the staff user's login; default: the user in the context, or none
 	Amount       money.Amount      // 0 when the event moves no money
 	Currency     money.Currency    // of Amount; default: the account's
-	Data         map[string]string // ids and codes; never personal data, free text or amounts
+	Data         map[string]string // ids and codes; never personal data. Only an order's result may quote an amount.
 }
 
 // Log writes events. Consume must be called before it is used.
@@ -177,10 +177,14 @@ const columns = `customer, at, id, kind, account, subscription, actor, amount, c
 
 // Filter selects a customer's events.
 type Filter struct {
-	Customer string
-	Kinds    []Kind // empty for all
-	After    string // the Cursor of the previous page's last event
-	Limit    int
+	Customer  string
+	Kinds     []Kind   // empty for all
+	Objects   []string // the first words of the kinds, such as payment; empty for all
+	Except    []Kind
+	Regions   []string // leaves out the events of accounts that are served only elsewhere; empty for all
+	NoBonuses bool     // leaves out the placing of the centre's own orders, whose ids have a slash
+	After     string   // the Cursor of the previous page's last event
+	Limit     int
 }
 
 // Cursor is the event's position in a list: db.Cursor of its time and id.
@@ -192,7 +196,13 @@ func List(ctx context.Context, tx store.Tx, f Filter) ([]Event, error) {
 	if err := db.ParseCursor(f.After, &before, &id); err != nil {
 		return nil, err
 	}
-	return db.Rows[Event](ctx, tx, "events", `SELECT customer, at, id, kind, account, subscription, actor, amount, currency, data::JSONB AS data FROM events
-		WHERE customer = $1 AND (at, id) < ($2, $3) AND ($4::BOOL OR kind = ANY($5::TEXT[])) ORDER BY at DESC, id DESC LIMIT $6`,
-		f.Customer, before, id, len(f.Kinds) == 0, f.Kinds, f.Limit)
+	return db.Rows[Event](ctx, tx, "events", `SELECT customer, at, id, kind, account, subscription, actor, amount, currency, data::JSONB AS data FROM events AS e
+		WHERE customer = $1 AND (at, id) < ($2, $3) AND ($4::BOOL OR kind = ANY($5::TEXT[]))
+			AND ($6::BOOL OR split_part(kind, '.', 1) = ANY($7::TEXT[])) AND ($8::BOOL OR kind <> ALL($9::TEXT[]))
+			AND ($10::BOOL OR account = '' OR NOT EXISTS (SELECT 1 FROM subscriptions AS s WHERE s.account = e.account)
+				OR EXISTS (SELECT 1 FROM subscriptions AS s WHERE s.account = e.account AND s.home = ANY($11::TEXT[])))
+			AND ($12::BOOL OR id NOT LIKE 'order.placed:%/%')
+		ORDER BY at DESC, id DESC LIMIT $13`,
+		f.Customer, before, id, len(f.Kinds) == 0, f.Kinds, len(f.Objects) == 0, f.Objects, len(f.Except) == 0, f.Except,
+		len(f.Regions) == 0, f.Regions, !f.NoBonuses, f.Limit)
 }

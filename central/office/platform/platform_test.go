@@ -64,6 +64,34 @@ func TestTheCoreWritesACustomersEvents(t *testing.T) {
 	c.Refused(http.StatusNotFound, http.MethodGet, "/v1/customers/nobody/events", nil)
 }
 
+func TestEventsKeepToTheUsersRegionsAndPermissions(t *testing.T) {
+	c := officetest.Start(t)
+	s := c.Subscriber("Anna Petrova", "apetrova", "north", "25.00")
+	c.Post("/v1/accounts", map[string]string{"id": "far", "customer": s.Customer}, nil)
+	c.Post("/v1/subscriptions", `{"account":"far","home":"south","login":"far","password":"secret","offering":"home"}`, nil)
+	c.Post("/v1/deposits", `{"account":"far","amount":"77.00","method":"cash"}`, nil)
+	if err := c.Env.DB.Do(t.Context(), "test", func(ctx context.Context, tx store.Tx) error {
+		return c.Env.Events.Observe(ctx, tx, []observe.Change{
+			{Kind: observe.OrderRefused, At: time.Now().UnixMicro(), Account: s.Account, Order: "o1", Detail: "available balance is 25000000"},
+		})
+	}); err != nil {
+		t.Fatal(err)
+	}
+	for _, test := range []struct {
+		user          officetest.User
+		south, result bool
+	}{
+		{c.User("everywhere", access.Agent), true, true},
+		{c.User("northern", access.Agent, "north"), false, true},
+		{c.User("noc", access.NOC), true, false},
+	} {
+		body := test.user.Do(http.MethodGet, "/v1/customers/"+s.Customer+"/events", "", nil).Body
+		if !strings.Contains(body, "order.refused") || strings.Contains(body, `"far"`) != test.south || strings.Contains(body, "25000000") != test.result {
+			t.Errorf("%s gets %s", test.user.Principal.Login, body)
+		}
+	}
+}
+
 func TestJobRoutes(t *testing.T) {
 	c := officetest.Start(t)
 	var list api.List[jobs.Job]

@@ -55,7 +55,7 @@ func registerRoutes(env *feature.Env) {
 	api.Post(env.API, op("/v1/jobs/{id}/cancel", "cancel-job", "Stop a job, or dismiss a failed one", access.JobsManage), changeJob(env.Jobs.Cancel))
 	api.Post(env.API, op("/v1/jobs/{id}/retry", "retry-job", "Resume a failed or cancelled job", access.JobsManage), changeJob(env.Jobs.Retry))
 	api.Get(env.API, api.Op{Path: "/v1/customers/{id}/events", ID: "list-customer-events", Summary: "List a customer's events, newest first",
-		Tag: "Customers", Permission: access.CustomersRead, Scope: api.ByRef, Refs: api.Refs{"id": api.CustomerRef}}, r.listEvents)
+		Tag: "Customers", Permission: access.CustomersRead, Scope: api.Filtered, Refs: api.Refs{"id": api.CustomerRef}}, r.listEvents)
 }
 
 func (r routes) listJobs(ctx context.Context, _ *api.Call, in jobFilter) (api.List[jobs.Job], error) {
@@ -76,8 +76,8 @@ func changeJob(change func(context.Context, store.Tx, string) (jobs.Job, error))
 	}
 }
 
-func (r routes) listEvents(ctx context.Context, _ *api.Call, in eventFilter) (api.List[CustomerEvent], error) {
-	filter := events.Filter{Customer: in.Customer, After: in.After, Limit: in.Limit + 1}
+func (r routes) listEvents(ctx context.Context, c *api.Call, in eventFilter) (api.List[CustomerEvent], error) {
+	filter := events.Filter{Customer: in.Customer, Regions: c.User.Regions, After: in.After, Limit: in.Limit + 1}
 	if in.Kind != "" {
 		filter.Kinds = []events.Kind{events.Kind(in.Kind)}
 	}
@@ -94,6 +94,9 @@ func (r routes) listEvents(ctx context.Context, _ *api.Call, in eventFilter) (ap
 	page := api.ListOf(list, in.Limit, events.Event.Cursor)
 	return api.List[CustomerEvent]{Next: page.Next, Items: db.Column(page.Items, func(e events.Event) CustomerEvent {
 		out := CustomerEvent{ID: e.ID, Kind: string(e.Kind), At: e.At, Account: e.Account, Subscription: e.Subscription, Actor: e.Actor, Data: e.Data}
+		if !c.User.Can(access.MoneyRead) {
+			delete(out.Data, "result") // a region's refusal may quote the balance
+		}
 		if e.Amount != 0 {
 			out.Amount, out.Currency = e.Amount.String(), string(e.Currency)
 		}
