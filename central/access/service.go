@@ -60,7 +60,8 @@ type Service struct {
 	now    func() time.Time
 	newID  func() string
 
-	watchers []Watcher
+	watchers   []Watcher
+	onTakeOver []func(ctx context.Context, tx store.Tx, id string) error
 }
 
 // New builds the service.

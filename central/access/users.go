@@ -101,8 +101,15 @@ func (s *Service) notify(ctx context.Context, tx store.Tx, changed []Operator, n
 	return nil
 }
 
-// CreateUserTx creates a staff user. A disabled login is taken over, and stays the same person for
-// dual approval: before is then that user. If ctx has a Principal, it must hold all that it grants.
+// OnTakeOver adds a function that is called, in the transaction, when a disabled user's login is
+// created again. It must forget what let the earlier holder in. Call it before requests are served.
+func (s *Service) OnTakeOver(forget func(ctx context.Context, tx store.Tx, id string) error) {
+	s.onTakeOver = append(s.onTakeOver, forget)
+}
+
+// CreateUserTx creates a staff user. A disabled login is taken over without its profile and
+// credentials, and stays the same person for dual approval: before is then that user. If ctx has a
+// Principal, it must hold all that it grants.
 func (s *Service) CreateUserTx(ctx context.Context, tx store.Tx, in NewUser) (before, after Operator, err error) {
 	if in.Login == "" || len(in.Login) > 64 || strings.IndexFunc(in.Login, func(r rune) bool { return r <= ' ' || r > '~' }) >= 0 {
 		return before, after, fault.Bad("login", in.Login, "not a valid login", "use 1 to 64 printable ASCII characters without spaces")
@@ -119,11 +126,16 @@ func (s *Service) CreateUserTx(ctx context.Context, tx store.Tx, in NewUser) (be
 		after = before
 	}
 	after.Role, after.Scope, after.TokenHash, after.Revoked = in.Role, ListRegions(in.Regions), in.TokenHash, false
-	if in.Profile != (Profile{}) {
-		after.Profile = in.Profile
+	after.Profile = in.Profile // single sign-on finds a user by the e-mail address
+	if after, err = s.save(ctx, tx, before, after, after.HasToken()); err != nil || before.ID == "" {
+		return before, after, err
 	}
-	after, err = s.save(ctx, tx, before, after, after.HasToken())
-	return before, after, err
+	for _, forget := range s.onTakeOver {
+		if err := forget(ctx, tx, after.ID); err != nil {
+			return before, after, err
+		}
+	}
+	return before, after, nil
 }
 
 // ChangeUserTx changes a staff user. An admin of all regions is always left. If ctx has a Principal,

@@ -30,6 +30,7 @@ type Service struct {
 func Register(env *feature.Env, guard *throttle.Guard) {
 	s := &Service{env: env, guard: guard, hasher: make(hasher, maxHashing), oidc: newProvider(env)}
 	env.Core.Access.Watch(signOutDisabled)
+	env.Core.Access.OnTakeOver(forgetUser)
 	s.routes()
 	s.pages()
 }

@@ -157,3 +157,11 @@ func signOutDisabled(ctx context.Context, tx store.Tx, users []access.Principal,
 	}
 	return nil
 }
+
+// forgetUser keeps the earlier holder of a login from signing in with the new holder's role.
+func forgetUser(ctx context.Context, tx store.Tx, id string) error {
+	if err := deleteCredentials(ctx, tx, id); err != nil {
+		return err
+	}
+	return deleteAllTickets(ctx, tx, id)
+}

@@ -266,3 +266,20 @@ func TestPreferences(t *testing.T) {
 	}
 	v.post("/console/profile", "language", "", "zone", "").isProfile("Time zone")
 }
+
+func TestALoginThatIsCreatedAgainKeepsNoCredentials(t *testing.T) {
+	w := start(t)
+	w.clerk("anna")
+	w.Post("/v1/users/anna", `{"email":"anna@example.com"}`, nil)
+	w.Post("/v1/users/anna/disable", nil, nil)
+	w.Post("/v1/users/anna/enable", nil, nil)
+	w.visitor(home).signIn("anna", password).isProfile()
+
+	w.Post("/v1/operators/revoke", `{"login":"anna"}`, nil)
+	w.Post("/v1/operators", `{"login":"anna","role":"finance","token":"the-token-of-another-anna-in-finance"}`, nil)
+	w.visitor(home).signIn("anna", password).is(http.StatusUnauthorized, signInPath, "The login or password is wrong")
+	var user struct{ Role, Email string }
+	if w.Get("/v1/users/anna", &user); user.Role != "finance" || user.Email != "" {
+		t.Errorf("the user is %+v", user)
+	}
+}

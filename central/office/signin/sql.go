@@ -38,6 +38,11 @@ func saveCredentials(ctx context.Context, tx store.Tx, user string, c credential
 	return err
 }
 
+func deleteCredentials(ctx context.Context, tx store.Tx, user string) error {
+	_, err := db.Exec(ctx, tx, "delete credentials", `DELETE FROM staff_credentials WHERE user_id = $1`, user)
+	return err
+}
+
 // Kinds of ticket.
 const (
 	kindSession = "session"
