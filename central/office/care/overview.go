@@ -13,6 +13,7 @@ import (
 	"meridian/central/accounts"
 	"meridian/central/api"
 	"meridian/central/office/care/status"
+	"meridian/central/office/customers"
 	"meridian/central/office/db"
 	"meridian/central/office/projection"
 	"meridian/central/store"
@@ -96,7 +97,7 @@ func (s *service) overview(ctx context.Context, c *api.Call, in overviewRequest)
 
 // listServices reads the customer, their accounts in the user's regions, and one page of services.
 func (s *service) listServices(ctx context.Context, tx store.Tx, user access.Principal, in overviewRequest) (f overviewFacts, err error) {
-	if f.out, err = s.identify(ctx, tx, in.Customer); err != nil {
+	if f.out, err = s.identify(ctx, tx, user, in.Customer); err != nil {
 		return f, err
 	}
 	var offset uint32
@@ -140,17 +141,15 @@ func (s *service) listServices(ctx context.Context, tx store.Tx, user access.Pri
 }
 
 // identify begins an overview with who the customer is.
-func (s *service) identify(ctx context.Context, tx store.Tx, id string) (status.Overview, error) {
+func (s *service) identify(ctx context.Context, tx store.Tx, user access.Principal, id string) (status.Overview, error) {
 	c, err := s.customers.Masked(ctx, tx, id)
 	out := status.Overview{ID: c.ID, Name: c.Name, Kind: c.Kind, Since: c.CreatedAt, Parent: c.Parent, Erased: c.ErasedAt != nil}
 	if len(c.Phones) > 0 {
 		out.Phone = c.Phones[0]
 	}
-	if err != nil || c.Parent == "" {
-		return out, err
+	if err == nil {
+		out.ParentName, err = customers.ParentName(ctx, tx, user, &c)
 	}
-	parent, err := s.customer(ctx, tx, c.Parent)
-	out.ParentName = parent.Name
 	return out, err
 }
 

@@ -77,6 +77,25 @@ func TestErasureLeavesNoNameOrContact(t *testing.T) {
 	c.Refused(http.StatusConflict, http.MethodPost, "/v1/subscriptions", `{"account":"a1","home":"north","login":"u2","password":"secret","offering":"metered"}`)
 }
 
+func TestAParentInAnotherRegionIsNotNamed(t *testing.T) {
+	t.Parallel()
+	c := officetest.Start(t)
+	subscriber(c, "head", "Acme Holding", "south", object{"kind": "company"})
+	subscriber(c, "shop", "Corner Shop", "north", object{"kind": "company"})
+	c.Post("/v1/customers/change", `{"customer":"shop","parent":"head"}`, nil)
+	northern := c.User("northern", access.Agent, "north")
+	for _, path := range []string{"/v1/customers/shop", "/v1/customers/shop/overview"} {
+		var all, limited struct {
+			Name       string `json:"name"`
+			ParentName string `json:"parent_name"`
+		}
+		c.Get(path, &all)
+		if northern.Get(path, &limited); all.ParentName != "Acme Holding" || limited.Name != "Corner Shop" || limited.ParentName != "" {
+			t.Errorf("%s: an admin gets %+v, and a user of the north %+v", path, all, limited)
+		}
+	}
+}
+
 func TestRevealIsAuditedAndLimited(t *testing.T) {
 	t.Parallel()
 	c := officetest.Start(t, func(cfg *central.Config) { cfg.Security.RevealsPerHour = 2 })

@@ -156,18 +156,22 @@ func readOrders(ctx context.Context, tx store.Tx, q *query) ([]Order, error) {
 // withServices adds a customer's accounts and subscriptions to a record.
 func withServices(ctx context.Context, tx store.Tx, user access.Principal, r *Record) (out Customer, err error) {
 	out.Record = *r
-	if r.Parent != "" {
-		parent := among(user, "c.id", []string{r.Parent})
-		parent.visibleCustomer()
-		out.ParentName, err = db.Value[string](ctx, tx, "read the parent's name",
-			`SELECT coalesce(max(c.name), '') FROM customers AS c WHERE `+parent.conditions(), parent.args...)
-		if err != nil {
-			return out, err
-		}
+	if out.ParentName, err = ParentName(ctx, tx, user, r); err != nil {
+		return out, err
 	}
 	if out.Accounts, err = readAccounts(ctx, tx, among(user, "a.customer", []string{r.ID})); err != nil {
 		return out, err
 	}
 	out.Subscriptions, err = readSubscriptions(ctx, tx, among(user, "a.customer", []string{r.ID}))
 	return out, err
+}
+
+// ParentName returns the name of the unit above a customer, or "" if there is none in the user's regions.
+func ParentName(ctx context.Context, tx store.Tx, user access.Principal, r *Record) (string, error) {
+	if r.Parent == "" {
+		return "", nil
+	}
+	parent := among(user, "c.id", []string{r.Parent})
+	parent.visibleCustomer()
+	return db.Value[string](ctx, tx, "read the parent's name", `SELECT coalesce(max(c.name), '') FROM customers AS c WHERE `+parent.conditions(), parent.args...)
 }
