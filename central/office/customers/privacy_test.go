@@ -77,6 +77,18 @@ func TestErasureLeavesNoNameOrContact(t *testing.T) {
 	c.Refused(http.StatusConflict, http.MethodPost, "/v1/subscriptions", `{"account":"a1","home":"north","login":"u2","password":"secret","offering":"metered"}`)
 }
 
+func TestNotesOfExpiredResponsesAreDropped(t *testing.T) {
+	t.Parallel()
+	c := officetest.Start(t)
+	c.Do(http.MethodPost, "/v1/customers", "expired", `{"id":"c1","kind":"individual","name":"Zelda"}`)
+	c.Do(http.MethodPost, "/v1/customers/change", "kept", `{"customer":"c1","segment":"gold"}`)
+	exec(t, c, `DELETE FROM idempotency WHERE key = 'expired'`)
+	c.Do(http.MethodPost, "/v1/customers/change", "new", `{"customer":"c1","segment":"silver"}`)
+	if keys := texts(t, c, `SELECT key FROM customer_responses WHERE customer = 'c1' ORDER BY key`); !slices.Equal(keys, []string{"kept", "new"}) {
+		t.Errorf("the noted keys are %q", keys)
+	}
+}
+
 func TestAParentInAnotherRegionIsNotNamed(t *testing.T) {
 	t.Parallel()
 	c := officetest.Start(t)

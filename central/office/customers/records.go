@@ -181,9 +181,16 @@ func auditOf(r *Record, changed []string) audited {
 }
 
 // remember names the write's object, and notes that its stored response describes the customer.
+// The notes of expired responses go, so that a program which updates customers daily does not fill the table.
 func remember(ctx context.Context, tx store.Tx, c *api.Call, customer string) error {
 	c.Object = "customer/" + customer
-	_, err := db.Exec(ctx, tx, "note a stored response", `
+	_, err := db.Exec(ctx, tx, "forget expired responses", `
+		DELETE FROM customer_responses AS r WHERE r.customer = $1
+			AND NOT EXISTS (SELECT 1 FROM idempotency AS i WHERE i.operator = r.operator AND i.key = r.key)`, customer)
+	if err != nil {
+		return err
+	}
+	_, err = db.Exec(ctx, tx, "note a stored response", `
 		INSERT INTO customer_responses (customer, operator, key) VALUES ($1, $2, $3) ON CONFLICT (customer, operator, key) DO NOTHING`, customer, c.User.ID, c.Key)
 	return err
 }
