@@ -105,7 +105,7 @@ func TestSessionsEnd(t *testing.T) {
 	v := fresh()
 	w.Post("/v1/operators/revoke", `{"login":"anna"}`, nil)
 	v.signIn("anna", password).is(401, signInPath)
-	w.Post("/v1/operators", `{"login":"anna","role":"auditor","token":"another-token-for-anna"}`, nil)
+	w.Post("/v1/users/anna/enable", nil, nil)
 	if v.signedIn() {
 		t.Error("enabling the user revived a session")
 	}
