@@ -3,6 +3,7 @@ module meridian
 go 1.26.0
 
 require (
+	filippo.io/age v1.3.2
 	github.com/KimMachineGun/automemlimit v1.0.2
 	github.com/a-h/templ v0.3.1118
 	github.com/anishathalye/porcupine v1.3.1
@@ -35,6 +36,8 @@ require (
 	layeh.com/radius v0.0.0-20231213012653-1006025d24f8
 	pgregory.net/rapid v1.3.0
 )
+
+require filippo.io/hpke v0.4.0 // indirect
 
 require (
 	github.com/armon/go-metrics v0.4.1 // indirect

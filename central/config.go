@@ -80,6 +80,8 @@ type Config struct {
 	AuditCheckpointFile string `yaml:"-"`
 	// DataKeyFile holds the data key (datakey.Key), the same on every server. It may be empty.
 	DataKeyFile string `yaml:"-"`
+	// Backups says where backups are watched and erasures are listed.
+	Backups feature.Backups `yaml:"-"`
 	// Security holds the settings of sign-in and throttling.
 	Security feature.Security `yaml:"-"`
 

@@ -3,6 +3,7 @@ package office
 
 import (
 	"meridian/central/office/auditlog"
+	"meridian/central/office/backups"
 	"meridian/central/office/care"
 	carepages "meridian/central/office/care/pages"
 	"meridian/central/office/customers"
@@ -33,6 +34,7 @@ func Register(env *feature.Env) (*Office, error) {
 	platform.Register(env)
 	projection.Register(env)
 	auditExports(env)
+	backups.Register(env)
 
 	// Staff.
 	roles.Register(env)

@@ -6,10 +6,12 @@ import (
 	"os"
 	"regexp"
 	"strings"
+	"sync"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"meridian/cmd/meridian/backup"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/install"
 	"meridian/ops/logging"
@@ -92,7 +94,10 @@ func (i *installFlags) run(cmd *cobra.Command, d *install.Dir) error {
 	if err != nil {
 		return exitcode.Misuse("%w", err)
 	}
+	var backups sync.WaitGroup
+	defer backups.Wait() // once it is ready, Run returns only when the context ends
 	return d.Run(cmd.Context(), log, func(s install.Serving) {
+		backups.Go(func() { backup.Supervise(cmd.Context(), d, verifyRestored(log), log) })
 		if s.API != "" && isTerminal(out) { // other output goes to a log, where a link must not stay
 			s.SignInLink = d.FirstSignInLink(cmd.Context())
 		}

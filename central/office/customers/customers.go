@@ -6,6 +6,7 @@
 package customers
 
 import (
+	"sync/atomic"
 	"time"
 
 	"meridian/central/office/customers/normal"
@@ -177,6 +178,8 @@ type Subscription struct {
 type Service struct {
 	env     *feature.Env
 	holders []Holder
+
+	lastErasure atomic.Int64 // when this server last began one, in Unix microseconds
 }
 
 // Register adds the routes, and the upkeep of search terms and account numbers.
@@ -191,6 +194,7 @@ func Register(env *feature.Env) *Service {
 		env.Core.Imports.Base = importBase{s}
 	}
 	env.Run(s.catchUp)
+	env.Run(s.keepErasures)
 	return s
 }
 

@@ -150,29 +150,36 @@ func (s *Service) erase(ctx context.Context, tx store.Tx, c *api.Call, in custom
 	if err := mayErase(ctx, tx, c.User, p.ID); err != nil {
 		return Record{}, err
 	}
+	s.lastErasure.Store(time.Now().UnixMicro())
+	err = s.wipe(ctx, tx, p)
+	return p.Record, err
+}
+
+// wipe removes a customer's personal data, from p as well.
+func (s *Service) wipe(ctx context.Context, tx store.Tx, p *profile) error {
 	if _, _, err := s.env.Core.Accounts.ChangeCustomerTx(ctx, tx, accounts.CustomerChange{Customer: p.ID, Name: new(ErasedName)}); err != nil {
-		return Record{}, err
+		return err
 	}
 	e := editOf(p)
 	p.Name, p.Personal, p.wrappedKey, p.Details = ErasedName, Personal{}, nil, Details{Unit: p.Unit, ErasedAt: new(s.env.Now().UTC())}
 	if err := s.save(ctx, tx, e); err != nil {
-		return Record{}, err
+		return err
 	}
 	if err := s.forgetBirthday(ctx, tx, p.ID); err != nil {
-		return Record{}, err
+		return err
 	}
 	if err := scrubResponses(ctx, tx, &p.Record); err != nil {
-		return Record{}, err
+		return err
 	}
 	for _, h := range s.holders {
 		if h.Erase == nil {
 			continue
 		}
 		if err := h.Erase(ctx, tx, p.ID); err != nil {
-			return Record{}, fmt.Errorf("erase %s: %w", h.Name, err)
+			return fmt.Errorf("erase %s: %w", h.Name, err)
 		}
 	}
-	return p.Record, s.env.Events.Emit(ctx, tx, events.Event{Kind: Erased, Customer: p.ID})
+	return s.env.Events.Emit(ctx, tx, events.Event{Kind: Erased, Customer: p.ID})
 }
 
 func mayErase(ctx context.Context, tx store.Tx, user access.Principal, id string) error {

@@ -65,6 +65,7 @@ type Env struct {
 	// usable key they return a fault with the remedy.
 	DataKey  *datakey.Key
 	Security Security
+	Backups  Backups
 	// Disclose must be called before customers' data is revealed or exported.
 	Disclose DiscloseFunc
 

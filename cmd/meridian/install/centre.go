@@ -85,7 +85,7 @@ func (d *Dir) prepareCentre(kind Kind, o Options, storeURL string) error {
 	s.Identity = settings.Identity{Cert: centreCertFile, Key: centreKeyFile, CA: caFile}
 	s.Enrolment.CADir, s.Enrolment.RegionKeyDir = caDir, regionKeysDir
 	s.AuditKeyFile, s.AuditCheckpointFile = auditKeyFile, checkpointFile
-	s.DataKeyFile = dataKeyFile
+	s.DataKeyFile, s.ErasureFile = dataKeyFile, erasureFile
 	applyToCentre(&s, Options{}, o)
 	err = errors.Join(
 		os.RemoveAll(d.path(caDir)), ca.Save(d.path(caDir)), d.write(caFile, ca.Certificate()), d.write(centreKeyFile, key),

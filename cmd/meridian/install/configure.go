@@ -20,6 +20,9 @@ func (d *Dir) Configure(ctx context.Context, o Options) error {
 		if err := d.addDataKey(); err != nil {
 			return err
 		}
+		if err := d.addErasureFile(); err != nil {
+			return err
+		}
 		return d.change(ctx, o.over(d.Options))
 	case d.Kind == Node:
 		return exitcode.Misuse("%s has not finished joining: run meridian join --dir %s again", d.root, d.root)

@@ -28,6 +28,7 @@ const (
 	lockFile       = "installation.lock"
 	clientFile     = "client.json"
 	checkpointFile = "audit.checkpoint"
+	erasureFile    = "erasures.jsonl"
 	centreConfig   = "centre.yaml"
 	nodeConfig     = "node.yaml"
 	storeDir       = "store"

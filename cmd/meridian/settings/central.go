@@ -53,6 +53,9 @@ type Central struct {
 
 	DataKeyFile string `yaml:"data_key_file" doc:"file with the centre's data key (openssl rand -hex 32), the same on every server; it encrypts personal data and TOTP seeds, which are refused without it" is:"secret file"`
 
+	ErasureFile string `yaml:"erasure_file" doc:"file in which this server lists the ids of erased customers, so that it erases them again after a restore; best on another disk than the database"`
+	Backup      Backup `yaml:"backup" doc:"scheduled backups and their alarm"`
+
 	Console        Console  `yaml:"console" doc:"the staff's web console"`
 	OIDC           OIDC     `yaml:"oidc" doc:"single sign-on to the console with OpenID Connect"`
 	TrustedProxies []string `yaml:"trusted_proxies" doc:"addresses or networks of reverse proxies whose X-Forwarded-For header names the client, for throttling and the audit log"`
@@ -77,7 +80,7 @@ func DefaultCentral() Central {
 	d := central.DefaultConfig()
 	console, oidc := defaultSecurity()
 	return Central{
-		Console: console, OIDC: oidc, TrustedProxies: []string{},
+		Console: console, OIDC: oidc, TrustedProxies: []string{}, Backup: defaultBackup(),
 		Migrate: d.Migrate, HTTP: d.HTTPListen, Link: d.LinkListen, BootstrapLogin: d.BootstrapLogin, Rings: map[string]string{}, RingsKMS: KMS{Timeout: kms.DefaultTimeout},
 		CatalogLeadTime: d.Catalog.LeadTime, TransferOnce: int64(d.Transfers.Once / money.Micro), TransferDay: int64(d.Transfers.Day / money.Micro), KeepAnswers: d.Retention.Answers, KeepAuditLog: d.Retention.AuditLog,
 		RequestTimeout: d.RequestTimeout, ShutdownTimeout: d.ShutdownTimeout, Log: defaultLog(), Enrolment: Enrolment{Validity: DefaultCertificateValidity},
@@ -140,6 +143,7 @@ func LoadCentral(path string, environ []string) (central.Config, logging.Config,
 	read(l, "data_key_file", s.DataKeyFile, datakey.Load)
 	cfg.DataKeyFile = l.path(s.DataKeyFile)
 	cfg.Security = l.security(s)
+	cfg.Backups = l.backups(s)
 	cfg.Installation = l.installation(s)
 	cfg.Catalog.LeadTime = s.CatalogLeadTime
 	cfg.Transfers = orders.Limits{Once: money.Amount(s.TransferOnce) * money.Micro, Day: money.Amount(s.TransferDay) * money.Micro}

@@ -1,0 +1,185 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"meridian/central/access"
+	"meridian/cmd/meridian/audit"
+	"meridian/cmd/meridian/backup"
+	"meridian/cmd/meridian/exitcode"
+	"meridian/cmd/meridian/install"
+	"meridian/cmd/meridian/settings"
+	"meridian/internal/verify"
+	"meridian/ops/logging"
+)
+
+// backupFlags are the flags of backup and restore.
+type backupFlags struct {
+	dir, config, passphraseFile string
+	file                        backup.File
+	centreOnly, trial, record   bool
+	log                         *slog.Logger
+}
+
+// runE reads the passphrase, calls do and prints its text.
+func (b *backupFlags) runE(do func(context.Context) (string, error)) func(*cobra.Command, []string) error {
+	return func(cmd *cobra.Command, _ []string) (err error) {
+		if b.log, err = logging.New(cmd.ErrOrStderr(), logging.Config{Level: "warn", Format: logging.Text}); err != nil {
+			return exitcode.Misuse("%w", err)
+		}
+		if b.passphraseFile != "" {
+			if b.file.Passphrase, err = settings.ReadSecret(b.passphraseFile); err != nil {
+				return exitcode.Misuse("--passphrase-file: %w", err)
+			}
+		}
+		text, err := do(cmd.Context())
+		if known := new(*exitcode.Error); err != nil && !errors.As(err, known) {
+			return exitcode.Missing("%w", err)
+		}
+		if err == nil {
+			_, err = fmt.Fprint(cmd.OutOrStdout(), text)
+		}
+		return err
+	}
+}
+
+func backupCommand() *cobra.Command {
+	var b backupFlags
+	cmd := &cobra.Command{
+		Use: "backup --dir DIR --to FILE", Short: "Back up an installation of meridian up, running or stopped", Args: cobra.NoArgs,
+		Long: "Writes the database, the keys, the configuration and the node's data to one file, as they were at one instant. A running\n" +
+			"node pauses while its newest files are copied. Without a passphrase, the file holds all keys in clear text.\n" +
+			"docs/backup.md covers schedules and external databases.",
+		Example: "  meridian backup --dir billing --to billing.backup --passphrase-file passphrase",
+		RunE:    b.runE(b.create),
+	}
+	f := cmd.Flags()
+	f.StringVar(&b.dir, "dir", "", "`directory` of the installation")
+	f.StringVar(&b.file.Path, "to", "", "`file` to create")
+	f.StringVar(&b.passphraseFile, "passphrase-file", "", "`file` with the passphrase that encrypts the backup (default: backup.passphrase_file of the centre)")
+	mustMark(cmd, "dir")
+	mustMark(cmd, "to")
+	return cmd
+}
+
+func (b *backupFlags) create(ctx context.Context) (string, error) {
+	if b.file.Path == "" {
+		return "", exitcode.Misuse("--to is empty: name the file to create")
+	}
+	m, encrypted, err := backup.Create(ctx, b.dir, b.file, b.log)
+	text := fmt.Sprintf("Wrote %s, with the state of %s.\n", b.file.Path, m.TakenAt.Format(time.RFC3339))
+	if !m.NodeData {
+		text += "It holds the centre only, because the node has no data or is not its region's only one.\n"
+	}
+	if !encrypted {
+		text += "It is not encrypted, and holds all keys and customers' data. Keep it safe, or use --passphrase-file.\n"
+	}
+	return text, err
+}
+
+func restoreCommand() *cobra.Command {
+	var b backupFlags
+	cmd := &cobra.Command{
+		Use: "restore (--dir DIR --from FILE | --trial --from FILE | --record --dir DIR)", Short: "Restore an installation from a backup, or try a backup out", Args: cobra.NoArgs,
+		Long: "Restores a backup into an empty directory or over a stopped installation. It checks the whole file first, and moves\n" +
+			"what it replaces to DIR/replaced-TIME. The restore is recorded in the audit log, and all console sessions end.\n\n" +
+			"After you have restored the database with its own tools, run restore --record on each centre server.",
+		Example: "  meridian restore --dir billing --from billing.backup --passphrase-file passphrase\n" +
+			"  meridian restore --trial --from billing.backup --passphrase-file passphrase\n" +
+			"  meridian restore --record --dir billing",
+		RunE: b.runE(b.restore),
+	}
+	f := cmd.Flags()
+	f.StringVar(&b.dir, "dir", "", "`directory` of the installation")
+	f.StringVar(&b.file.Path, "from", "", "backup `file`")
+	f.StringVar(&b.passphraseFile, "passphrase-file", "", "`file` with the passphrase of an encrypted backup")
+	f.BoolVar(&b.centreOnly, "centre-only", false, "replace only the database, and leave the node, keys and configuration as they are")
+	f.BoolVar(&b.trial, "trial", false, "restore into a scratch directory under TMPDIR, verify the result and delete it")
+	f.BoolVar(&b.record, "record", false, "only record a restore that was made with the database's own tools")
+	f.StringVar(&b.config, "config", "", "with --record: configuration `file` of a manually configured centre server")
+	cmd.MarkFlagsOneRequired("from", "record")
+	cmd.MarkFlagsOneRequired("dir", "trial", "config")
+	cmd.MarkFlagsMutuallyExclusive("dir", "trial", "config")
+	cmd.MarkFlagsMutuallyExclusive("centre-only", "trial", "record")
+	cmd.MarkFlagsMutuallyExclusive("from", "record")
+	cmd.MarkFlagsMutuallyExclusive("from", "config")
+	return cmd
+}
+
+const (
+	recordedText = "The restore is in the audit log, and all console sessions have ended. Staff users who were disabled after the\n" +
+		"backup are enabled again, with their old tokens and passwords: disable them again.\n"
+	centreBehindText = "A region that has exchanged anything with the centre since the backup is now ahead of it. Read \"Restoring only the\n" +
+		"centre\" in docs/backup.md before you start the centre.\n"
+)
+
+func (b *backupFlags) restore(ctx context.Context) (string, error) {
+	switch {
+	case b.record && b.config != "":
+		return recordedText, backup.RecordByConfig(ctx, b.config, b.log)
+	case b.record:
+		return recordedText, backup.RecordInDir(ctx, b.dir, b.log)
+	case b.trial:
+		scratch, err := os.MkdirTemp("", "meridian-trial-")
+		if err != nil {
+			return "", err
+		}
+		defer func() { _ = os.Remove(scratch) }() // Trial reports what it cannot delete
+		return "The backup can be restored, and passes meridian verify.\n", backup.Trial(ctx, b.file, scratch+"/copy", verifyRestored(b.log), b.log)
+	}
+	r, err := backup.Restore(ctx, b.dir, b.file, b.centreOnly, b.log)
+	var text strings.Builder
+	if at := r.TakenAt.Format(time.RFC3339); r.CentreOnly {
+		fmt.Fprintf(&text, "Restored the centre to its state of %s. The node's data was not changed.\n%s", at, centreBehindText)
+	} else {
+		fmt.Fprintf(&text, "Restored the centre and its node to their state of %s. Later payments, usage and changes are not in it.\n"+
+			"If the installation has nodes on other machines, read docs/backup.md before you start it.\n", at)
+	}
+	if r.Replaced != "" {
+		fmt.Fprintf(&text, "What was replaced is in %s. Delete that when you no longer need it.\n", r.Replaced)
+	}
+	fmt.Fprintf(&text, "%sStart the installation with:\n  %s up --dir %s\n", recordedText, program(), shellWord(b.dir))
+	return text.String(), err
+}
+
+// verifyRestored runs the checks of meridian verify on the copy that a trial restore has made.
+func verifyRestored(log *slog.Logger) backup.Verifier {
+	return func(ctx context.Context, d *install.Dir, storeURL, nodeData string) error {
+		var v verifyFlags
+		keyFile, _, err := d.AuditFiles()
+		if err != nil {
+			return err
+		}
+		if v.auditLog.key, err = access.LoadKey(keyFile); err != nil {
+			return err
+		}
+		var reports []verify.EdgeReport
+		if nodeData != "" {
+			node, err := d.NodeSettings()
+			if err != nil {
+				return err
+			}
+			if reports, err = readStoppedRegion([]string{nodeData}, d.Resolve(node.DataRingFile)); err != nil {
+				return err
+			}
+		}
+		result, err := v.compare(ctx, storeURL, d.CAFile(), audit.Fixed(reports), nil, log)
+		if err != nil {
+			return err
+		}
+		for _, f := range result.Findings {
+			if !f.OK {
+				return exitcode.Check("the restored copy fails check %s: %s", f.ID, f.Detail)
+			}
+		}
+		return nil
+	}
+}

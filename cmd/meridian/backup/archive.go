@@ -1,0 +1,228 @@
+// Package backup backs up and restores a one-machine installation.
+//
+// It owns the backup file's format, the consistent copy of the database and the node, the
+// schedule, and the record that a restore leaves in the audit log. docs/backup.md is its manual.
+package backup
+
+import (
+	"archive/tar"
+	"bufio"
+	"compress/gzip"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"filippo.io/age"
+
+	"meridian/central/cockroach"
+	"meridian/cmd/meridian/exitcode"
+	"meridian/cmd/meridian/install"
+)
+
+// A backup is a gzipped tar archive, which age may encrypt. Its first entry is the manifest. The
+// gzip trailer has the checksum and length of the whole.
+const (
+	format       = 1
+	manifestName = "manifest.json"
+	dumpName     = "database.dump"
+	erasuresName = "erasures"
+	ageMagic     = "age-encryption.org/"
+	maxManifest  = 1 << 20
+)
+
+// setup names the configuration and keys of a directory.
+func setup() []string {
+	return []string{install.KeysDir, install.CentreConfig, install.NodeConfig, install.ClientFile, install.StateFile}
+}
+
+// Manifest describes a backup.
+type Manifest struct {
+	Format     int       `json:"format"`
+	TakenAt    time.Time `json:"taken_at"`
+	Migrations []string  `json:"migrations"`
+	NodeData   bool      `json:"node_data"` // false if the region has other nodes, or the node has no data
+}
+
+// File is a backup file. Passphrase is empty if it is not encrypted.
+type File struct{ Path, Passphrase string }
+
+// pack writes the manifest and everything in dir to out.
+func pack(ctx context.Context, out io.Writer, passphrase string, m Manifest, dir string) (err error) {
+	if passphrase != "" {
+		recipient, failed := age.NewScryptRecipient(passphrase)
+		if failed != nil {
+			return failed
+		}
+		encrypted, failed := age.Encrypt(out, recipient)
+		if failed != nil {
+			return failed
+		}
+		defer func() { err = errors.Join(err, encrypted.Close()) }()
+		out = encrypted
+	}
+	buffered := bufio.NewWriterSize(out, 1<<16)
+	zipped, err := gzip.NewWriterLevel(buffered, gzip.BestSpeed)
+	if err != nil {
+		return err
+	}
+	archive := tar.NewWriter(zipped)
+	manifest, err := json.Marshal(m)
+	if err != nil {
+		return err
+	}
+	if err := archive.WriteHeader(&tar.Header{Name: manifestName, Mode: 0o600, Size: int64(len(manifest)), ModTime: m.TakenAt}); err != nil {
+		return err
+	}
+	if _, err := archive.Write(manifest); err != nil {
+		return err
+	}
+	if err := archive.AddFS(cancellable{ctx, os.DirFS(dir)}); err != nil {
+		return err
+	}
+	return errors.Join(archive.Close(), zipped.Close(), buffered.Flush())
+}
+
+// cancellable is a file system that stops opening files when its context ends.
+type cancellable struct {
+	ctx   context.Context //nolint:containedctx // fs.FS has no other way to take it
+	files fs.FS
+}
+
+// Open implements fs.FS.
+func (c cancellable) Open(name string) (fs.File, error) {
+	if err := c.ctx.Err(); err != nil {
+		return nil, err
+	}
+	return c.files.Open(name)
+}
+
+// unpack reads the whole file and extracts it into dir. With an empty dir it only checks the file.
+func (f File) unpack(ctx context.Context, dir string) (Manifest, error) {
+	file, err := os.Open(f.Path)
+	if err != nil {
+		return Manifest{}, exitcode.Misuse("--from: %w", err)
+	}
+	defer func() { _ = file.Close() }() // it was only read
+	in, err := f.decrypt(bufio.NewReader(file))
+	if err != nil {
+		return Manifest{}, err
+	}
+	m, err := extract(ctx, in, dir)
+	var known *exitcode.Error
+	var disk *fs.PathError
+	if err != nil && !errors.As(err, &known) && !errors.As(err, &disk) && ctx.Err() == nil {
+		return m, f.damaged(err)
+	}
+	return m, err
+}
+
+func (f File) damaged(err error) error {
+	return exitcode.Check("%s is damaged or is not a Meridian backup: %w: use another copy", f.Path, err)
+}
+
+func (f File) decrypt(in *bufio.Reader) (io.Reader, error) {
+	if magic, _ := in.Peek(len(ageMagic)); string(magic) != ageMagic { // a shorter file fails later
+		return in, nil
+	}
+	if f.Passphrase == "" {
+		return nil, exitcode.Misuse("%s is encrypted: give --passphrase-file", f.Path)
+	}
+	identity, err := age.NewScryptIdentity(f.Passphrase)
+	if err != nil {
+		return nil, err
+	}
+	plain, err := age.Decrypt(in, identity)
+	if wrong := new(*age.NoIdentityMatchError); errors.As(err, wrong) {
+		return nil, exitcode.Check("the passphrase does not open %s: check --passphrase-file", f.Path)
+	}
+	if err != nil {
+		return nil, f.damaged(err)
+	}
+	return plain, nil
+}
+
+func extract(ctx context.Context, in io.Reader, dir string) (Manifest, error) {
+	unzipped, err := gzip.NewReader(in)
+	if err != nil {
+		return Manifest{}, err
+	}
+	archive := tar.NewReader(unzipped)
+	m, err := readManifest(archive)
+	if err != nil {
+		return m, err
+	}
+	seen := map[string]bool{}
+	for ctx.Err() == nil {
+		h, err := archive.Next()
+		if errors.Is(err, io.EOF) {
+			if _, err := io.Copy(io.Discard, unzipped); err != nil { //nolint:gosec // reads up to the checksum, and stores nothing
+				return m, err
+			}
+			return m, requireEntries(m, seen)
+		}
+		if err != nil {
+			return m, err
+		}
+		name := strings.TrimSuffix(h.Name, "/")
+		top, _, _ := strings.Cut(name, "/")
+		known := slices.Contains(setup(), top) || top == install.DataDir || name == dumpName || name == erasuresName
+		if !known || !fs.ValidPath(name) || seen[name] || (h.Typeflag != tar.TypeReg && h.Typeflag != tar.TypeDir) {
+			return m, fmt.Errorf("it has the unexpected entry %.200q", h.Name)
+		}
+		seen[name] = true
+		switch {
+		case dir == "":
+		case h.Typeflag == tar.TypeDir:
+			err = os.MkdirAll(filepath.Join(dir, name), 0o700)
+		default:
+			err = writeFile(filepath.Join(dir, name), archive)
+		}
+		if err != nil {
+			return m, err
+		}
+	}
+	return m, ctx.Err()
+}
+
+func readManifest(archive *tar.Reader) (m Manifest, err error) {
+	h, err := archive.Next()
+	if err != nil {
+		return m, err
+	}
+	if h.Name != manifestName {
+		return m, errors.New("it has no manifest")
+	}
+	if err := json.NewDecoder(io.LimitReader(archive, maxManifest)).Decode(&m); err != nil {
+		return m, err
+	}
+	if m.Format != format {
+		return m, exitcode.Check("the backup has format %d and this version reads %d: upgrade Meridian", m.Format, format)
+	}
+	for _, name := range m.Migrations {
+		if !cockroach.KnowsMigration(name) {
+			return m, exitcode.Check("the backup has a newer schema (%.100q): upgrade Meridian", name)
+		}
+	}
+	return m, nil
+}
+
+func requireEntries(m Manifest, seen map[string]bool) error {
+	required := append(setup(), dumpName)
+	if m.NodeData {
+		required = append(required, install.DataDir)
+	}
+	for _, name := range required {
+		if !seen[name] {
+			return fmt.Errorf("it lacks %s", name)
+		}
+	}
+	return nil
+}

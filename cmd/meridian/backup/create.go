@@ -1,0 +1,228 @@
+package backup
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"syscall"
+	"time"
+
+	"meridian/central/cockroach"
+	"meridian/central/embedded"
+	"meridian/central/enrolment"
+	"meridian/central/store"
+	"meridian/cmd/meridian/exitcode"
+	"meridian/cmd/meridian/install"
+	"meridian/cmd/meridian/settings"
+	"meridian/replication/raftnode"
+)
+
+const (
+	lockFile   = "backup.lock"
+	stagingDir = "backup.tmp"
+	partial    = ".partial" // ends the name of a file that is being written
+)
+
+// requireSingle refuses a directory that has no embedded database.
+func requireSingle(d *install.Dir) error {
+	switch {
+	case d.Kind == install.Centre:
+		return exitcode.Misuse("%s uses an external database: use the database's own tools, as docs/backup.md describes", d.Resolve(""))
+	case d.Kind == install.Node:
+		return exitcode.Misuse("%s holds only a node, which its region's other nodes protect: use the centre's directory", d.Resolve(""))
+	case d.Kind != install.Single || d.Node == nil:
+		return exitcode.Misuse("%s is not an installation that meridian up has run: correct --dir", d.Resolve(""))
+	}
+	return nil
+}
+
+func centreSettings(d *install.Dir) (settings.Central, error) {
+	return settings.ReadCentral(d.Resolve(install.CentreConfig), os.Environ())
+}
+
+// Create backs up a running or stopped installation. Without a passphrase it uses the configured
+// one, if any, and reports whether the file is encrypted.
+func Create(ctx context.Context, dir string, to File, log *slog.Logger) (m Manifest, encrypted bool, err error) {
+	d, err := install.Load(dir)
+	if err == nil {
+		err = requireSingle(d)
+	}
+	if err != nil {
+		return m, false, err
+	}
+	if to.Passphrase == "" {
+		if to.Passphrase, err = configuredPassphrase(d); err != nil {
+			return m, false, err
+		}
+	}
+	if exists(to.Path) {
+		return m, false, exitcode.Misuse("%s exists: choose another --to", to.Path)
+	}
+	locked, err := install.Open(dir)
+	running := errors.Is(err, install.ErrRunning)
+	if err != nil && !running {
+		return m, false, err
+	}
+	if !running {
+		defer locked.Close()
+	}
+	if m, err = write(ctx, d, running, File{to.Path + partial, to.Passphrase}, log); err != nil {
+		return m, false, err
+	}
+	return m, to.Passphrase != "", publish(to.Path+partial, to.Path)
+}
+
+func configuredPassphrase(d *install.Dir) (string, error) {
+	cfg, err := centreSettings(d)
+	if err != nil || cfg.Backup.PassphraseFile == "" {
+		return "", err
+	}
+	return settings.ReadSecret(d.Resolve(cfg.Backup.PassphraseFile))
+}
+
+func publish(from, to string) error {
+	if err := os.Rename(from, to); err != nil {
+		return err
+	}
+	return syncPath(filepath.Dir(to))
+}
+
+// write writes a backup, or leaves no file.
+func write(ctx context.Context, d *install.Dir, running bool, to File, log *slog.Logger) (m Manifest, err error) {
+	lock, err := os.OpenFile(d.Resolve(lockFile), os.O_RDWR|os.O_CREATE, 0o600)
+	if err != nil {
+		return m, err
+	}
+	defer func() { _ = lock.Close() }() // nothing was written to it
+	if err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
+		return m, fmt.Errorf("another backup is being made: wait until it has ended (%w)", err)
+	}
+	out, err := os.OpenFile(to.Path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	if err != nil {
+		return m, exitcode.Misuse("%w: choose another place for the backup", err)
+	}
+	staging := d.Resolve(stagingDir)
+	defer func() {
+		if err = errors.Join(err, out.Sync(), out.Close(), os.RemoveAll(staging)); err != nil {
+			err = errors.Join(err, os.Remove(to.Path))
+		}
+	}()
+	if err := errors.Join(os.RemoveAll(staging), os.Mkdir(staging, 0o700)); err != nil {
+		return m, err
+	}
+	if m, err = stageDatabase(ctx, d, running, staging, log); err != nil {
+		return m, err
+	}
+	if err := stageSetup(d, staging); err != nil { // afterwards, so that no key of the data is missing
+		return m, err
+	}
+	return m, pack(ctx, out, to.Passphrase, m, staging)
+}
+
+func stageSetup(d *install.Dir, staging string) error {
+	cfg, err := centreSettings(d)
+	if err != nil {
+		return err
+	}
+	files := newMirror()
+	for _, name := range setup() {
+		if !exists(d.Resolve(name)) {
+			return fmt.Errorf("%s is missing", d.Resolve(name))
+		}
+		err = errors.Join(err, files.update(d.Resolve(name), filepath.Join(staging, name)))
+	}
+	if cfg.ErasureFile != "" {
+		err = errors.Join(err, files.update(d.Resolve(cfg.ErasureFile), filepath.Join(staging, erasuresName)))
+	}
+	return err
+}
+
+// stageDatabase dumps the database, and copies the node's data as it is at the same instant.
+func stageDatabase(ctx context.Context, d *install.Dir, running bool, staging string, log *slog.Logger) (m Manifest, err error) {
+	tools, err := embedded.ToolsFor(d.Resolve(install.StoreDir))
+	if errors.Is(err, embedded.ErrNoDump) {
+		return m, exitcode.Misuse("%w, which meridian backup does not support: stop the installation and copy its directory", err)
+	}
+	if err != nil {
+		return m, err
+	}
+	if !running {
+		server, failed := d.StartStore(ctx, 0, log)
+		if failed != nil {
+			return m, failed
+		}
+		defer func() { err = errors.Join(err, server.Close()) }()
+	}
+	url, err := d.StoreURL()
+	if err != nil {
+		return m, err
+	}
+	db, err := cockroach.Open(ctx, url, cockroach.DefaultConfig())
+	if err != nil {
+		return m, err
+	}
+	defer db.Close()
+	data, err := soleNodeData(ctx, d, db)
+	if err != nil {
+		return m, err
+	}
+	m = Manifest{Format: format, NodeData: data != ""}
+	err = tools.Dump(ctx, url, filepath.Join(staging, dumpName), func(fix func() error) error {
+		defer func() { m.TakenAt = time.Now().UTC().Truncate(time.Second) }()
+		if !m.NodeData {
+			return fix()
+		}
+		return copyNode(ctx, d, running, data, filepath.Join(staging, install.DataDir), fix)
+	})
+	if err != nil {
+		return m, err
+	}
+	m.Migrations, err = db.AppliedMigrations(ctx)
+	return m, err
+}
+
+// soleNodeData returns the node's directory, or "" if a backup must not hold it. A node that came
+// back with an old log among other nodes would have forgotten its votes.
+func soleNodeData(ctx context.Context, d *install.Dir, db *cockroach.DB) (string, error) {
+	nodes, err := store.Read(ctx, db, "backup.nodes", func(ctx context.Context, tx store.Tx) ([]enrolment.Node, error) {
+		return db.Enrolment(tx).Nodes(ctx, d.Node.Region)
+	})
+	if err != nil {
+		return "", err
+	}
+	for i := range nodes {
+		if nodes[i].Name != d.Node.Name && nodes[i].ReplacedAt == nil {
+			return "", nil
+		}
+	}
+	cfg, err := d.NodeSettings()
+	if err != nil {
+		return "", err
+	}
+	if has, err := raftnode.HasState(d.Resolve(cfg.Dir)); err != nil || !has {
+		return "", err
+	}
+	return d.Resolve(cfg.Dir), nil
+}
+
+// copyNode copies the node's data and calls fix while it does not change. The node and the dump
+// are then as a power failure would have left them, so they resume without a new epoch. Most files
+// are copied beforehand, which keeps the pause short.
+func copyNode(ctx context.Context, d *install.Dir, running bool, from, to string, fix func() error) error {
+	files := newMirror()
+	if err := files.update(from, to); err != nil {
+		return err
+	}
+	finish := func() error { return errors.Join(fix(), files.update(from, to)) }
+	pid := findNode(d)
+	switch {
+	case pid != 0:
+		return whilePaused(ctx, d, pid, finish)
+	case running:
+		return errors.New("the directory is in use, but its node is not running here: try again when it is, as the same user and in the same container")
+	}
+	return finish()
+}

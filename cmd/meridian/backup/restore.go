@@ -1,0 +1,224 @@
+package backup
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"meridian/central/cockroach"
+	"meridian/central/embedded"
+	"meridian/cmd/meridian/exitcode"
+	"meridian/cmd/meridian/install"
+	"meridian/cmd/meridian/settings"
+)
+
+const restoreDir = "restore.tmp"
+
+// Restored is the outcome of a restore.
+type Restored struct {
+	Manifest
+	CentreOnly bool   // the node's data was not restored
+	Replaced   string // the directory that keeps what was replaced; empty if nothing was
+}
+
+// Restore replaces a stopped installation with a backup, or fills an empty directory.
+func Restore(ctx context.Context, dir string, from File, centreOnly bool, log *slog.Logger) (r Restored, err error) {
+	if r.Manifest, err = from.unpack(ctx, ""); err != nil {
+		return r, err
+	}
+	r.CentreOnly = centreOnly || !r.NodeData
+	d, err := install.Open(dir)
+	if err != nil {
+		return r, err
+	}
+	defer d.Close()
+	if d.Kind != "" {
+		if err := requireSingle(d); err != nil {
+			return r, err
+		}
+	}
+	if findNode(d) != 0 {
+		return r, errors.New("the directory's node is still running: stop it first")
+	}
+	staging := d.Resolve(restoreDir)
+	defer func() { err = errors.Join(err, os.RemoveAll(staging)) }()
+	if err := stage(ctx, from, staging, log, func(Manifest, string) error { return sameInstallation(d, staging) }); err != nil {
+		return r, err
+	}
+	names, err := prepare(d, staging, r.CentreOnly)
+	if err != nil {
+		return r, err
+	}
+	if r.Replaced, err = swap(d.Resolve(""), staging, names); err != nil {
+		return r, err
+	}
+	// An interrupt must not leave a restore without its record.
+	if err := recordIn(context.WithoutCancel(ctx), dir, false, &r, log); err != nil {
+		return r, fmt.Errorf("the backup was restored, but not recorded: %w: correct that, then run meridian restore --record --dir %s", err, dir)
+	}
+	return r, nil
+}
+
+// stage extracts a backup into dir, loads its database there, and calls then while that runs.
+func stage(ctx context.Context, from File, dir string, log *slog.Logger, then func(m Manifest, storeURL string) error) (err error) {
+	if err := errors.Join(os.RemoveAll(dir), os.Mkdir(dir, 0o700)); err != nil {
+		return err
+	}
+	m, err := from.unpack(ctx, dir)
+	if err != nil {
+		return err
+	}
+	cfg := embedded.DefaultConfig()
+	cfg.Dir, cfg.Prefer, cfg.Log = filepath.Join(dir, install.StoreDir), embedded.Postgres, log
+	server, err := embedded.Start(ctx, cfg)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, server.Close()) }()
+	tools, err := embedded.ToolsFor(cfg.Dir)
+	if err != nil {
+		return err
+	}
+	if err := tools.Load(ctx, server.URL(), filepath.Join(dir, dumpName)); err != nil {
+		return err
+	}
+	db, err := cockroach.Open(ctx, server.URL(), cockroach.DefaultConfig())
+	if err != nil {
+		return err
+	}
+	defer db.Close()
+	if err := db.Migrate(ctx); err != nil {
+		return err
+	}
+	return then(m, server.URL())
+}
+
+// sameInstallation refuses to replace one installation with the backup of another.
+func sameInstallation(d *install.Dir, staging string) error {
+	staged, err := install.Load(staging)
+	if err != nil {
+		return err
+	}
+	theirs, err := os.ReadFile(staged.CAFile())
+	if err != nil {
+		return err
+	}
+	if ours, err := os.ReadFile(d.CAFile()); err == nil && !bytes.Equal(ours, theirs) {
+		return exitcode.Misuse("the backup is of another installation than %s: restore it into an empty --dir", d.Resolve(""))
+	}
+	return nil
+}
+
+// prepare completes the staged files, and returns the names that replace those of d.
+func prepare(d *install.Dir, staging string, centreOnly bool) ([]string, error) {
+	names, config := []string{install.StoreDir}, d.Resolve(install.CentreConfig)
+	if !centreOnly {
+		if err := useOwnDataDir(filepath.Join(staging, install.NodeConfig)); err != nil {
+			return nil, err
+		}
+		names = append(names, install.DataDir)
+	}
+	if !centreOnly || d.Kind == "" {
+		names, config = append(names, setup()...), filepath.Join(staging, install.CentreConfig)
+	}
+	for _, name := range names[1:] { // the database has synced its own files
+		if err := syncTree(filepath.Join(staging, name)); err != nil {
+			return nil, err
+		}
+	}
+	return names, mergeErasures(d, config, filepath.Join(staging, erasuresName))
+}
+
+// useOwnDataDir points the node at the restored data. A directory elsewhere stays as it is.
+func useOwnDataDir(config string) error {
+	s, err := settings.ReadEdge(config, nil)
+	if err != nil || s.Dir == install.DataDir {
+		return err
+	}
+	s.Dir = install.DataDir
+	return os.WriteFile(config, s.Describe(), 0o600)
+}
+
+// mergeErasures adds the erasures that the backup and the present installation know to the file
+// that config names.
+func mergeErasures(d *install.Dir, config, backedUp string) error {
+	next, err := settings.ReadCentral(config, os.Environ())
+	if err != nil || next.ErasureFile == "" {
+		return err
+	}
+	target := d.Resolve(next.ErasureFile)
+	sources := []string{target, backedUp}
+	if present, err := centreSettings(d); err == nil && present.ErasureFile != "" { // there may be none
+		sources = append(sources, d.Resolve(present.ErasureFile))
+	}
+	var lines []string
+	for _, file := range sources {
+		data, err := os.ReadFile(file) //nolint:gosec // named in the configuration
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+		lines = append(lines, strings.Split(string(data), "\n")...)
+	}
+	slices.Sort(lines)
+	merged := strings.NewReader(strings.Join(slices.Compact(lines), "\n") + "\n")
+	if err := errors.Join(os.RemoveAll(target+partial), writeFile(target+partial, merged), syncPath(target+partial)); err != nil {
+		return err
+	}
+	return publish(target+partial, target)
+}
+
+// swap moves names from root into a new directory, which it returns, and then from staging to root.
+// The state file leaves first and arrives last, so a directory that a crash left mixed does not start.
+func swap(root, staging string, names []string) (replaced string, err error) {
+	var moves [][2]string
+	for _, name := range slices.Backward(names) {
+		if !exists(filepath.Join(root, name)) {
+			continue
+		}
+		if replaced == "" {
+			if replaced, err = os.MkdirTemp(root, "replaced-"+stamp(time.Now())+"-"); err != nil {
+				return "", err
+			}
+		}
+		moves = append(moves, [2]string{filepath.Join(root, name), filepath.Join(replaced, name)})
+	}
+	for _, name := range names {
+		moves = append(moves, [2]string{filepath.Join(staging, name), filepath.Join(root, name)})
+	}
+	for i, move := range moves {
+		if err := os.Rename(move[0], move[1]); err != nil {
+			for _, done := range slices.Backward(moves[:i]) {
+				err = errors.Join(err, os.Rename(done[1], done[0]))
+			}
+			return "", fmt.Errorf("%w: restore into an empty --dir instead", err)
+		}
+	}
+	return replaced, syncPath(root)
+}
+
+// Verifier checks the money in a restored copy: its database, and the node in nodeData unless that is empty.
+type Verifier func(ctx context.Context, restored *install.Dir, storeURL, nodeData string) error
+
+// Trial restores a backup into the directory scratch, verifies it and deletes that directory.
+func Trial(ctx context.Context, from File, scratch string, verify Verifier, log *slog.Logger) error {
+	err := stage(ctx, from, scratch, log, func(m Manifest, storeURL string) error {
+		restored, err := install.Load(scratch)
+		if err != nil {
+			return err
+		}
+		nodeData := ""
+		if m.NodeData {
+			nodeData = restored.Resolve(install.DataDir)
+		}
+		return verify(ctx, restored, storeURL, nodeData)
+	})
+	return errors.Join(err, os.RemoveAll(scratch))
+}

@@ -1,0 +1,12 @@
+package install
+
+// The names in a directory that a backup reads and a restore replaces.
+const (
+	StateFile    = stateFile
+	ClientFile   = clientFile
+	CentreConfig = centreConfig
+	NodeConfig   = nodeConfig
+	KeysDir      = keysDir
+	StoreDir     = storeDir
+	DataDir      = dataDir
+)

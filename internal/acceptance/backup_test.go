@@ -1,0 +1,134 @@
+package acceptance
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+)
+
+// newBilling starts an installation in the directory billing, with a NAS and two subscribers.
+func newBilling(t *testing.T) (*host, *process) {
+	t.Helper()
+	h := newHost(t)
+	up := h.serve("meridian up --dir billing")
+	h.env = "export MERIDIAN_DIR=billing"
+	h.write("passphrase", "correct horse\n")
+	h.write("subscribers.csv", "name,login,password,offering,balance\nAnna,anna,anna-password,starter,10.00\nBusy,busy,busy-password,starter,9000.00\n")
+	h.run(`meridian catalog example starter | meridian ctl catalog publish -
+		meridian ctl import subscribers subscribers.csv
+		meridian ctl customer create --id gone --name 'Zelda Quimby'
+		echo my-radius-secret | meridian ctl nas create --id nas1 --address 127.0.0.1 --vendor generic`)
+	h.session("anna", "127.0.0.1", "s1")
+	h.statementIs("anna", "0.10", "9.90")
+	return h, up
+}
+
+// printsSoon waits until a command prints a text.
+func (h *host) printsSoon(command, text string) {
+	h.t.Helper()
+	eventually(h.t, patience, func() error {
+		out, err := h.try(command)
+		if err == nil && !strings.Contains(out, text) {
+			err = fmt.Errorf("%s does not print %q:\n%.2000s", command, text, out)
+		}
+		return err
+	})
+}
+
+func TestBackupUnderTrafficRestoresOnAnotherMachine(t *testing.T) {
+	t.Parallel()
+	h, up := newBilling(t)
+	h.write("traffic.sh", `for i in $(seq 100000); do
+		echo "User-Name=busy, Acct-Session-Id=b$i, NAS-Port=2, Acct-Status-Type=Stop, Acct-Session-Time=1, Acct-Output-Octets=1000000" |
+			radclient -r 5 -t 3 127.0.0.1:1813 acct my-radius-secret > /dev/null || exit 1
+		echo "acknowledged $i"; [ ! -e stop ] || exit 0
+	done`)
+	traffic := h.start("bash traffic.sh")
+	traffic.prints(t, "acknowledged 10", patience)
+	h.run("meridian backup --dir billing --to b.backup --passphrase-file passphrase; touch stop")
+	if status := traffic.wait(t, patience); status != 0 {
+		t.Fatalf("a request went unanswered during the backup:\n%s", traffic.output())
+	}
+	h.refuses("meridian backup --dir billing --to b.backup", "exists")
+	h.refuses("meridian restore --dir billing --from b.backup --passphrase-file passphrase", "already running")
+	h.session("anna", "127.0.0.1", "lost")
+	h.run("meridian ctl customer erase gone --yes")
+	h.statementIs("anna", "0.20", "9.80")
+	up.stop(t, patience)
+
+	other := newHost(t)
+	other.env = h.env
+	other.run(fmt.Sprintf("meridian restore --dir billing --from %[1]s/b.backup --passphrase-file %[1]s/passphrase", h.dir))
+	other.run("meridian verify --dir billing")
+	h.run("meridian restore --dir billing --from b.backup --passphrase-file passphrase; test -d billing/replaced-*/store -a -d billing/replaced-*/data")
+	for _, m := range []*host{other, h} {
+		up := m.serve("meridian up --dir billing")
+		m.statementIs("anna", "0.10", "9.90")
+		m.session("anna", "127.0.0.1", "s2")
+		m.statementIs("anna", "0.20", "9.80")
+		m.printsSoon("meridian ctl audit", `"restore"`)
+		if m == h {
+			m.printsSoon("meridian ctl customer show gone", "Erased customer")
+		}
+		m.run("meridian verify --dir billing")
+		up.stop(t, patience)
+	}
+}
+
+func TestRestoreOfTheCentreIsRecordedAndASilentOneDetected(t *testing.T) {
+	t.Parallel()
+	h, up := newBilling(t)
+	up.stop(t, patience)
+	if out := h.run("meridian backup --dir billing --to b.backup; cp -a billing/store old-store"); !strings.Contains(out, "not encrypted") {
+		t.Errorf("no warning about the keys:\n%s", out)
+	}
+	h.run(`cp -a billing/data old-data
+		meridian restore --dir billing --from b.backup --centre-only
+		diff -r old-data billing/data; test -d billing/replaced-*/store -a ! -e billing/replaced-*/keys
+		meridian verify --dir billing`)
+
+	h.run("rm -r billing/store; mv old-store billing/store") // it lacks the audit row of the restore
+	h.refuses("meridian verify --dir billing", "rolled back")
+	h.run("meridian restore --record --dir billing; meridian verify --dir billing")
+}
+
+func TestScheduledBackups(t *testing.T) {
+	t.Parallel()
+	h := newHost(t)
+	h.write("passphrase", "correct horse\n")
+	h.env = "export MERIDIAN_CENTRAL_BACKUP_DIR=backups MERIDIAN_CENTRAL_BACKUP_KEEP=1 MERIDIAN_CENTRAL_BACKUP_PASSPHRASE_FILE=$PWD/passphrase"
+	h.run("mkdir -p billing/backups; cd billing/backups; echo old | tee mine.backup meridian-scheduled-20200101-000000.backup; touch -d 2020-01-01 *")
+	h.run("mkdir billing/backup.lock") // makes the first attempts fail
+	up := h.serve("env MERIDIAN_CENTRAL_BACKUP_EVERY=2s meridian up --dir billing")
+	const metrics = `exec 3<>/dev/tcp/127.0.0.1/8080; printf 'GET /metrics HTTP/1.0\r\n\r\n' >&3; grep backup <&3`
+	up.prints(t, "the scheduled backup failed", patience)
+	h.printsSoon(metrics, `alarm="backup_overdue",severity="warning"} 1`)
+	h.run("rmdir billing/backup.lock")
+	h.printsSoon(metrics, `alarm="backup_overdue",severity="warning"} 0`)
+	h.printsSoon(metrics, "meridian_central_backup_age_seconds")
+	up.stop(t, patience)
+	h.run("cd billing/backups; test -e mine.backup -a ! -e meridian-scheduled-20200101-000000.backup")
+	h.refuses("meridian restore --trial --from billing/backups/meridian-scheduled-*.backup", "is encrypted")
+	h.run("meridian restore --trial --from billing/backups/meridian-scheduled-*.backup --passphrase-file passphrase")
+}
+
+func TestNodeThatAKilledBackupLeftPausedIsResumed(t *testing.T) {
+	t.Parallel()
+	h := newHost(t)
+	node := children(t, h.serve("meridian up --dir billing"))["node"]
+	if node == 0 {
+		t.Fatal("no process runs the node")
+	}
+	if err := syscall.Kill(node, syscall.SIGSTOP); err != nil {
+		t.Fatal(err)
+	}
+	h.write("billing/backup.paused", "")
+	long := time.Now().Add(-time.Minute)
+	_ = os.Chtimes(filepath.Join(h.dir, "billing/backup.paused"), long, long) // only shortens the wait
+	h.printsSoon("ls billing/backup.paused || echo gone", "gone")
+	h.run("meridian ctl edge members --dir billing")
+}
