@@ -154,16 +154,16 @@ func (b *backupFlags) restore(ctx context.Context) (string, error) {
 func verifyRestored(log *slog.Logger) backup.Verifier {
 	return func(ctx context.Context, d *install.Dir, storeURL, nodeData string) error {
 		var v verifyFlags
-		keyFile, _, err := d.AuditFiles()
-		if err != nil {
-			return err
+		centre, err := settings.PeekCentral(d.Resolve(install.CentreConfig), os.Environ())
+		if err == nil && centre.AuditKeyFile != "" {
+			v.auditLog.key, err = access.LoadKey(d.Resolve(centre.AuditKeyFile))
 		}
-		if v.auditLog.key, err = access.LoadKey(keyFile); err != nil {
+		if err != nil {
 			return err
 		}
 		var reports []verify.EdgeReport
 		if nodeData != "" {
-			node, err := d.NodeSettings()
+			node, err := settings.PeekEdge(d.Resolve(install.NodeConfig), os.Environ())
 			if err != nil {
 				return err
 			}

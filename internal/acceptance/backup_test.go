@@ -49,7 +49,8 @@ func TestBackupUnderTrafficRestoresOnAnotherMachine(t *testing.T) {
 	done`)
 	traffic := h.start("bash traffic.sh")
 	traffic.prints(t, "acknowledged 10", patience)
-	h.run("meridian backup --dir billing --to b.backup --passphrase-file passphrase; touch stop")
+	// The configuration names a file that is not in the backup.
+	h.run(`sed -i 's|^\( *passphrase_file:\).*|\1 ../passphrase|' billing/centre.yaml; meridian backup --dir billing --to b.backup; touch stop`)
 	if status := traffic.wait(t, patience); status != 0 {
 		t.Fatalf("a request went unanswered during the backup:\n%s", traffic.output())
 	}
@@ -63,7 +64,8 @@ func TestBackupUnderTrafficRestoresOnAnotherMachine(t *testing.T) {
 	other := newHost(t)
 	other.env = h.env
 	other.run(fmt.Sprintf("meridian restore --dir billing --from %[1]s/b.backup --passphrase-file %[1]s/passphrase", h.dir))
-	other.run("meridian verify --dir billing")
+	other.run("cp -p " + h.dir + "/passphrase .; meridian verify --dir billing")
+	h.refuses("meridian restore --dir billing --from b.backup", "is encrypted")
 	h.run("meridian restore --dir billing --from b.backup --passphrase-file passphrase; test -d billing/replaced-*/store -a -d billing/replaced-*/data")
 	for _, m := range []*host{other, h} {
 		up := m.serve("meridian up --dir billing")

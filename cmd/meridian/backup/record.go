@@ -110,7 +110,7 @@ func record(ctx context.Context, config string, r *Restored, log *slog.Logger) e
 // readRecordSettings resolves the paths and the URL that record needs. It loads no certificate,
 // because those of an old backup may have expired.
 func readRecordSettings(config string) (settings.Central, error) {
-	cfg, err := settings.ReadCentral(config, os.Environ())
+	cfg, err := settings.PeekCentral(config, os.Environ())
 	if err != nil {
 		return cfg, err
 	}

@@ -139,7 +139,7 @@ func prepare(d *install.Dir, staging string, centreOnly bool) ([]string, error) 
 
 // useOwnDataDir points the node at the restored data. A directory elsewhere stays as it is.
 func useOwnDataDir(config string) error {
-	s, err := settings.ReadEdge(config, nil)
+	s, err := settings.PeekEdge(config, nil)
 	if err != nil || s.Dir == install.DataDir {
 		return err
 	}
@@ -150,13 +150,13 @@ func useOwnDataDir(config string) error {
 // mergeErasures adds the erasures that the backup and the present installation know to the file
 // that config names.
 func mergeErasures(d *install.Dir, config, backedUp string) error {
-	next, err := settings.ReadCentral(config, os.Environ())
+	next, err := settings.PeekCentral(config, os.Environ())
 	if err != nil || next.ErasureFile == "" {
 		return err
 	}
 	target := d.Resolve(next.ErasureFile)
 	sources := []string{target, backedUp}
-	if present, err := centreSettings(d); err == nil && present.ErasureFile != "" { // there may be none
+	if present, err := settings.PeekCentral(d.Resolve(install.CentreConfig), os.Environ()); err == nil && present.ErasureFile != "" { // there may be none
 		sources = append(sources, d.Resolve(present.ErasureFile))
 	}
 	var lines []string
