@@ -36,6 +36,7 @@ BUILDERS_PATTERN := ^$(MODULE)/internal/(acceptance|chaos|sim/mutation)$$
 DEEP_PACKAGES := $(MODULE)/internal/(chaos|sim|sim/mutation)
 DEEP_NAMES    := TestKillAllNodes20 TestLostRegionIsReconciled TestRollingUpgrade TestDebianPackage TestInstallFromClone \
 	TestContractWithFailingCommits TestLongTables TestNodeWithARottenFileIsRefusedAndReplaced TestMembersChangeByCtl \
+	TestScheduledBackups TestRestoreOfTheCentreIsRecordedAndASilentOneDetected TestRestoreRefusesTheNodeOfARegionThatHasGrown \
 	TestDatabaseFailover TestANewRegionTakesPaymentsWhileItsSubscribersFlow
 DEEP_TESTS    := $(subst $() ,|,$(DEEP_NAMES))
 DEEP_REQUIRED := ^$(DEEP_PACKAGES) | ($(DEEP_TESTS))(/|$$)

@@ -98,6 +98,22 @@ func TestRestoreOfTheCentreIsRecordedAndASilentOneDetected(t *testing.T) {
 	h.run("meridian restore --record --dir billing; meridian verify --dir billing")
 }
 
+func TestRestoreRefusesTheNodeOfARegionThatHasGrown(t *testing.T) {
+	t.Parallel()
+	plug := newLAN(t)
+	h, second := plug(newHost(t), "192.0.2.1"), plug(newHost(t), "192.0.2.2")
+	up := h.serve("meridian up --dir billing --host 192.0.2.1")
+	h.run("meridian backup --dir billing --to alone.backup")
+	second.write("invitation", h.run("meridian ctl region invite main --dir billing"))
+	second.run("meridian join --dir node --no-start < invitation")
+	if out := h.run("meridian backup --dir billing --to grown.backup"); !strings.Contains(out, "centre only") {
+		t.Errorf("the backup of a region with two nodes prints:\n%s", out)
+	}
+	up.stop(t, patience)
+	h.refuses("meridian restore --dir billing --from alone.backup", "other nodes have joined")
+	h.run("meridian restore --trial --from grown.backup")
+}
+
 func TestScheduledBackups(t *testing.T) {
 	t.Parallel()
 	h := newHost(t)

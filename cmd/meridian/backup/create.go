@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"slices"
 	"syscall"
 	"time"
 
@@ -187,16 +188,8 @@ func stageDatabase(ctx context.Context, d *install.Dir, running bool, staging st
 // soleNodeData returns the node's directory, or "" if a backup must not hold it. A node that came
 // back with an old log among other nodes would have forgotten its votes.
 func soleNodeData(ctx context.Context, d *install.Dir, db *cockroach.DB) (string, error) {
-	nodes, err := store.Read(ctx, db, "backup.nodes", func(ctx context.Context, tx store.Tx) ([]enrolment.Node, error) {
-		return db.Enrolment(tx).Nodes(ctx, d.Node.Region)
-	})
-	if err != nil {
+	if shared, err := hasOtherNodes(ctx, d, db); err != nil || shared {
 		return "", err
-	}
-	for i := range nodes {
-		if nodes[i].Name != d.Node.Name && nodes[i].ReplacedAt == nil {
-			return "", nil
-		}
 	}
 	cfg, err := d.NodeSettings()
 	if err != nil {
@@ -225,4 +218,12 @@ func copyNode(ctx context.Context, d *install.Dir, running bool, from, to string
 		return errors.New("the directory is in use, but its node is not running here: try again when it is, as the same user and in the same container")
 	}
 	return finish()
+}
+
+// hasOtherNodes reports whether other nodes are enrolled in the region of the directory's node.
+func hasOtherNodes(ctx context.Context, d *install.Dir, db *cockroach.DB) (bool, error) {
+	nodes, err := store.Read(ctx, db, "backup.nodes", func(ctx context.Context, tx store.Tx) ([]enrolment.Node, error) {
+		return db.Enrolment(tx).Nodes(ctx, d.Node.Region)
+	})
+	return slices.ContainsFunc(nodes, func(n enrolment.Node) bool { return n.Name != d.Node.Name && n.ReplacedAt == nil }), err
 }

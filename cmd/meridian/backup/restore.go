@@ -48,6 +48,10 @@ func Restore(ctx context.Context, dir string, from File, centreOnly bool, log *s
 	if findNode(d) != 0 {
 		return r, errors.New("the directory's node is still running: stop it first")
 	}
+	if !r.CentreOnly && d.Kind != "" && regionHasGrown(ctx, d, log) {
+		return r, exitcode.Misuse("other nodes have joined region %s since the backup, so its node cannot be restored: "+
+			"see \"Restoring only the centre\" in docs/backup.md", d.Node.Region)
+	}
 	staging := d.Resolve(restoreDir)
 	defer func() { err = errors.Join(err, os.RemoveAll(staging)) }()
 	if err := stage(ctx, from, staging, log, func(Manifest, string) error { return sameInstallation(d, staging) }); err != nil {
@@ -65,6 +69,23 @@ func Restore(ctx context.Context, dir string, from File, centreOnly bool, log *s
 		return r, fmt.Errorf("the backup was restored, but not recorded: %w: correct that, then run meridian restore --record --dir %s", err, dir)
 	}
 	return r, nil
+}
+
+// regionHasGrown asks the database that is about to be replaced. If that cannot be read, which
+// may be the reason for the restore, it reports false.
+func regionHasGrown(ctx context.Context, d *install.Dir, log *slog.Logger) bool {
+	server, err := d.StartStore(ctx, 0, log)
+	if err != nil {
+		return false
+	}
+	defer func() { _ = server.Close() }() // it was only read
+	db, err := cockroach.Open(ctx, server.URL(), cockroach.DefaultConfig())
+	if err != nil {
+		return false
+	}
+	defer db.Close()
+	grown, _ := hasOtherNodes(ctx, d, db)
+	return grown
 }
 
 // stage extracts a backup into dir, loads its database there, and calls then while that runs.
