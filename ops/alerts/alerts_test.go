@@ -74,6 +74,13 @@ func TestAlertsAreWhole(t *testing.T) {
 		known[m[1]] = true
 	}
 	pages := map[string]bool{} // that something names
+	// The office's features define their own alarms.
+	officeName := regexp.MustCompile(`(?:Definition\{Name: |\.alarm\()"([a-z_]+)"`)
+	for _, path := range glob(t, filepath.Join("..", "..", "central", "office", "*", "*.go")) {
+		for _, m := range officeName.FindAllStringSubmatch(read(t, path), -1) {
+			pages[m[1]] = true
+		}
+	}
 	for _, part := range []string{"edge", "central"} {
 		// The alarms of the processes; that each has a page is tested beside them.
 		for _, m := range name.FindAllStringSubmatch(read(t, "..", "..", part, "alarms.go"), -1) {
