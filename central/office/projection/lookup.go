@@ -289,7 +289,10 @@ func addressSince(ctx context.Context, tx store.Tx, h *Holder) (time.Time, error
 func (l *Lookup) dropSuperseded() {
 	all := slices.Clone(l.Holders)
 	l.Holders = slices.DeleteFunc(l.Holders, func(h Holder) bool {
-		return h.Match == Probable && slices.ContainsFunc(all, func(o Holder) bool { return o.Region == h.Region && o.From.After(*h.To) })
+		// A session's start can be later than its last report, because they come from different clocks.
+		return h.Match == Probable && slices.ContainsFunc(all, func(o Holder) bool {
+			return o.Region == h.Region && !h.sameSession(o) && o.From.After(*h.To)
+		})
 	})
 }
 
