@@ -146,6 +146,9 @@ func TestKitInBrowser(t *testing.T) {
 	}
 	b.Click("Take it")
 	b.See("Took 1250.5 from " + hostile)
+	b.Eval(`setTimeout(() => history.back())`)
+	b.See("As on the slip.")
+	b.Open("/s/")
 
 	b.Dark(true)
 	b.Resize(320, 700)

@@ -3,6 +3,10 @@
 const all = (selector, root = document) => [...root.querySelectorAll(selector)];
 const search = document.getElementById("search");
 
+// A page that answers a form cannot be fetched again, so Back would end on the browser's error page. This makes its
+// history entry a plain visit to the form.
+history.replaceState(history.state, "", location.href);
+
 // load fetches a page without counting as the user's activity. It returns null if the session has ended.
 async function load(url, signal) {
   const response = await fetch(url, { headers: { "X-Background": "1" }, redirect: "manual", signal });
