@@ -95,6 +95,7 @@ func TestCare(t *testing.T) {
 	for name, test := range map[string]func(*testing.T, centre){
 		"add a service": testAddService, "preview": testPreview, "roles": testRoles, "many services": testManyServices,
 		"notes": testNotes, "activity": testActivity, "pages": testPages, "payment page": testPaymentPage,
+		"reversal page": testReversalPage, "page hints": testPageHints,
 	} {
 		t.Run(name, func(t *testing.T) { test(t, c) })
 	}

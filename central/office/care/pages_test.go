@@ -7,6 +7,7 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/office/care/status"
+	"meridian/central/office/officetest"
 )
 
 func testPages(t *testing.T, c centre) {
@@ -47,11 +48,14 @@ func testPaymentPage(t *testing.T, c centre) {
 		p := c.SubmitPage(cashier, page+"/pay", "_key", key, "account", account, "method", "cash", "reference", "=1+1", "amount", amount, "_step", step)
 		return p.Text(), p.Status
 	}
-	for _, bad := range []string{"0", "-5", "ten", "1.001", "1,250"} {
+	for bad, want := range map[string]string{"0": "above zero", "-5": "above zero", "ten": "above zero", "1.001": "too many decimals for EUR", "1,250": "what the comma means"} {
 		text, _ := pay("bad", bad, "confirm")
-		contains(t, text, "Enter an amount above zero")
+		contains(t, text, want)
 	}
-	text, _ := pay("first", "4,50", "")
+	text, _ := pay("large", "900000", "")
+	contains(t, text, "above your limit of 1,000.00 EUR", "Send 900,000.00 EUR for approval")
+	lacks(t, text, "service is restored")
+	text, _ = pay("first", "4,50", "")
 	contains(t, text, "Take 4.50 EUR", "5.50 EUR more is needed")
 	for _, submit := range [][2]string{{"first", "4,50"}, {"first", "4,50"}, {"large", "900000"}} {
 		_, code := pay(submit[0], submit[1], "confirm")
@@ -62,5 +66,55 @@ func testPaymentPage(t *testing.T, c centre) {
 	equal(t, "balance after a repeated payment and one above the limit", o.Accounts[0].Balance, "4.50")
 	contains(t, cashier.Do(http.MethodGet, "/v1/approvals?view=mine", "", nil).Body, `"900000.00"`)
 	contains(t, c.Page(cashier, page+"/statement?export=csv").Body, "Payment · Cash", "'=1+1", "4.50")
-	lacks(t, c.Page(cashier, page).Text(), "Change plan", "Terminate", "Add note")
+	lacks(t, c.Page(cashier, page).Text(), "Change plan", "Terminate", "Add note", "Reverse payment")
+}
+
+func testReversalPage(t *testing.T, c centre) {
+	const page = "/console/customers/mistyped/reverse-payment"
+	finance := c.User("reverser", access.Finance)
+	c.customer("mistyped", "Mistyped")
+	c.customer("unrelated", "Unrelated")
+	account := c.service("mistyped", "", "north", "basic", "mistyped").Account
+	var payment struct{ ID string }
+	c.Post("/v1/deposits", map[string]string{"account": account, "amount": "5000.00", "method": "cash"}, &payment)
+	c.Post("/v1/deposits", map[string]string{"account": account, "amount": "7.00", "method": "cash"}, nil)
+	query := "?payment=" + payment.ID
+	contains(t, c.Page(finance, "/console/customers/mistyped").Body, page)
+	contains(t, c.Page(finance, page).Body, query)
+
+	reverse := func(key, amount, reason string) officetest.Page {
+		return c.SubmitPage(finance, page+query, "_key", key, "amount", amount, "reason", reason)
+	}
+	contains(t, reverse("no reason", "4950", "").Text(), "Fill in this field.")
+	contains(t, reverse("zero", "0", "typo").Text(), "above zero")
+	for range 2 {
+		equal(t, "status of a reversal", reverse("once", "4 950", "typo").Status, http.StatusSeeOther)
+	}
+	contains(t, reverse("too much", "51", "typo").Text(), "Only 50.00 of this payment")
+	form := c.Page(finance, page+query)
+	contains(t, form.Text(), "Already reversed 4,950.00 EUR")
+	contains(t, form.Body, `value="50.00"`)
+	equal(t, "another customer's payment", c.Page(finance, "/console/customers/unrelated/reverse-payment"+query).Status, http.StatusNotFound)
+	equal(t, "a cashier", c.Page(c.User("no-reverser", access.Cashier), page+query).Status, http.StatusForbidden)
+}
+
+func testPageHints(t *testing.T, c centre) {
+	agent := c.User("hinted", access.Agent)
+	c.Post("/v1/customers", `{"id":"head","kind":"company","name":"Head Ltd"}`, nil)
+	c.Post("/v1/customers", `{"id":"depot","kind":"company","name":"Harbour Depot","parent":"head","unit":"branch"}`, nil)
+	contains(t, c.Page(agent, "/console/customers/head").Text(), "Branches and departments", "Harbour Depot")
+	lacks(t, c.Page(agent, "/console/customers/depot").Text(), "Branches and departments")
+	contains(t, c.Page(agent, "/console/search?q=192.0.2.99").Body, "/console/sessions?q=192.0.2.99")
+	lacks(t, c.Page(agent, "/console/search?q=nobody").Text(), "Search open sessions")
+}
+
+func TestHomeNamesTheFirstSteps(t *testing.T) {
+	c := officetest.Start(t)
+	admin := c.User("founder", access.Admin)
+	home := c.Page(admin, "/console/").Text()
+	contains(t, home, "No NAS is registered yet")
+	lacks(t, home, "No plan is published yet")
+	lacks(t, c.Page(c.User("teller", access.Cashier), "/console/").Text(), "No NAS is registered yet")
+	c.Post("/v1/nas", `{"id":"bng","region":"north","address":"192.0.2.1","vendor":"generic","secret":"a-long-shared-secret"}`, nil)
+	lacks(t, c.Page(admin, "/console/").Text(), "No NAS is registered yet")
 }

@@ -247,6 +247,7 @@ func (s *Service) listSubscriptions(ctx context.Context, c *api.Call, in subscri
 
 type paymentFilter struct {
 	Listing
+	ID        string `query:"id"`
 	Account   string `query:"account"`
 	Customer  string `query:"customer"`
 	Region    string `doc:"The home region of the account." query:"region"`
@@ -267,6 +268,7 @@ func (s *Service) listPayments(ctx context.Context, c *api.Call, in paymentFilte
 		q.needs(access.PersonalRead, "reference")
 	}
 	q.and(customerPayments)
+	q.equal("p.id", in.ID)
 	q.equal("p.account", in.Account)
 	q.equal("a.customer", in.Customer)
 	q.equal("p.method", in.Method)

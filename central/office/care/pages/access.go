@@ -163,6 +163,9 @@ func addServiceForm(r *console.Request, o *status.Overview) error {
 	if plans = slices.CompactFunc(plans, func(a, b status.Plan) bool { return a.ID == b.ID }); len(plans) == 0 {
 		return r.Render(title, subHeader(r, o, title), panel(web.Empty(web.T(r, "No plan is on sale for this customer. Publish one in the catalog first."))))
 	}
+	if len(plans) == 1 {
+		f.Set("offering", plans[0].ID)
+	}
 	accounts := append(accountOptions(r, o), web.Option{Label: web.T(r, "A new account")})
 	return r.Render(title, subHeader(r, o, title), panel(inside(f.Post(""),
 		f.Radios(web.Field{Name: "offering", Label: web.T(r, "Plan"), Options: planOptions(r, plans, ""), Required: true}),

@@ -36,7 +36,22 @@ func homePage(r *console.Request) error {
 	head := web.Head{Title: title, Actions: []web.Action{
 		{Label: web.T(r, "New customer"), Href: "/console/customers/new", Primary: true, Hide: !r.CanOpen("/console/customers/new")},
 	}}
-	return r.Render(title, web.Header(head), approvalsNotice(r), inside(web.Columns(), inside(web.Stack(), main...), inside(web.Stack(), side...)))
+	return r.Render(title, web.Header(head), firstSteps(r), approvalsNotice(r), inside(web.Columns(), inside(web.Stack(), main...), inside(web.Stack(), side...)))
+}
+
+// firstSteps names what a new installation lacks before anyone can log in, to those who can add it.
+func firstSteps(r *console.Request) templ.Component {
+	var plans api.List[struct{}]
+	var registry struct {
+		NAS []struct{} `json:"nas"`
+	}
+	noPlan := r.Can(access.CatalogWrite) && r.Get("/v1/catalog/offerings?limit=1", &plans) == nil && len(plans.Items) == 0
+	noNAS := r.Can(access.NASWrite) && r.Get("/v1/nas?limit=1", &registry) == nil && len(registry.NAS) == 0
+	return web.Group(
+		when(noPlan, web.Notice(web.Info, "", web.T(r, "No plan is published yet. Customers need one to get a service."),
+			web.Action{Label: web.T(r, "Plans and prices"), Href: "/console/catalog"})),
+		when(noNAS, web.Notice(web.Info, "", web.T(r, "No NAS is registered yet, so nobody can log in. Add one on its region's page."),
+			web.Action{Label: web.T(r, "Regions"), Href: "/console/regions"})))
 }
 
 func approvalsNotice(r *console.Request) templ.Component {

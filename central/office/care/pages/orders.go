@@ -108,6 +108,8 @@ func changePlanPage(r *console.Request, o *status.Overview, s *status.Service) e
 			confirm := web.Confirmation{Label: web.T(r, "Change to {plan}", p.Plan.Name), Danger: p.Short, Back: true, Cancel: cancel}
 			return renderAction(r, o, s, title, inside(f.Confirm(confirm),
 				web.Facts(planFact(r, web.T(r, "Present plan"), s.Plan), planFact(r, web.T(r, "New plan"), p.Plan)), costs(r, o, s.Account, &p),
+				when(!s.Barred && len(p.Lines) == 0 && p.NextFee != "" && paidUntil(r, s) != "",
+					paragraph(web.T(r, "The period that is already paid keeps running, so the new plan's fee is first charged on {date}.", web.Date(r, p.NextFeeAt)))),
 				when(s.Barred, paragraph(web.T(r, "The service is barred. The new plan is charged when the bar is lifted.")))))
 		}
 	}

@@ -28,6 +28,7 @@ func Register(c *console.Console) {
 
 	p.Form(customer+"/note", access.CustomersWrite, notePage)
 	p.Form(customer+"/pay", access.PaymentsTake, payPage)
+	p.Form(customer+"/reverse-payment", access.PaymentsReverse, reversePage)
 	p.Form(customer+"/add-service", access.ServicesWrite, addServicePage)
 	p.Form(customer+"/change-plan", access.ServicesWrite, onService(changePlanPage))
 	p.Form(customer+"/bar", access.ServicesWrite, onService(barPage))

@@ -3,9 +3,11 @@ package pages
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/a-h/templ"
 
+	"meridian/central/access"
 	"meridian/central/office/care/frame"
 	"meridian/central/office/care/status"
 	"meridian/central/office/console"
@@ -61,6 +63,21 @@ func accountFacts(r *console.Request, a status.Account) []web.Fact {
 	}
 }
 
+// typedAmount reads the form's field amount. If it is not an amount that can be paid, the form gets an error.
+func typedAmount(r *console.Request, currency string) money.Amount {
+	text := r.Form.Decimal("amount")
+	sum, err := money.Parse(text)
+	switch {
+	case strings.Contains(text, ","):
+		r.Form.Fail("amount", web.T(r, "It is not clear what the comma means. Write an amount such as 1250 or 1.25."))
+	case err != nil || sum <= 0:
+		r.Form.Fail("amount", web.T(r, "Enter an amount above zero, such as 25.00."))
+	case sum%status.MinorUnit(money.Currency(currency)) != 0:
+		r.Form.Fail("amount", web.T(r, "This amount has too many decimals for {currency}.", currency))
+	}
+	return sum
+}
+
 // confirmPayment shows what a payment will do, or takes it. It reports false if the form must be corrected.
 func confirmPayment(r *console.Request) (bool, error) {
 	f := r.Form
@@ -69,13 +86,11 @@ func confirmPayment(r *console.Request) (bool, error) {
 		return true, err
 	}
 	account := o.Account(f.Get("account"))
-	sum, err := money.Parse(f.Decimal("amount"))
-	switch {
-	case account.ID == "":
+	if account.ID == "" {
 		f.Fail("account", web.T(r, "This customer has no such account."))
-	case err != nil || sum <= 0 || sum%status.MinorUnit(money.Currency(account.Currency)) != 0:
-		f.Fail("amount", web.T(r, "Enter an amount above zero, such as 25.00."))
+		return false, nil
 	}
+	sum := typedAmount(r, account.Currency)
 	if f.Failed() {
 		return false, nil
 	}
@@ -83,6 +98,9 @@ func confirmPayment(r *console.Request) (bool, error) {
 	if !f.Confirmed() {
 		title := web.T(r, "Take payment")
 		confirm := web.Confirmation{Label: web.T(r, "Take {amount}", paid), Back: true, Cancel: frame.Link(o.ID, "")}
+		if !r.User.Within(access.PaymentsTake, sum) {
+			confirm.Label = web.T(r, "Send {amount} for approval", paid)
+		}
 		return true, r.Render(title, subHeader(r, o, title), panel(inside(f.Confirm(confirm), paymentEffect(r, o, account, sum))))
 	}
 	in := map[string]string{"account": account.ID, "amount": sum.String(), "currency": account.Currency, "method": f.Get("method"), "reference": f.Get("reference")}
@@ -105,6 +123,9 @@ func paymentEffect(r *console.Request, o *status.Overview, account status.Accoun
 	needed, err := money.Parse(account.ToPay)
 	balance, balanceErr := money.Parse(account.Balance)
 	switch unpaid := err == nil; {
+	case !r.User.Within(access.PaymentsTake, sum):
+		limit := web.Money(r, r.User.Limits[access.PaymentsTake].String(), account.Currency)
+		effect = web.Notice(web.Warn, "", web.T(r, "This is above your limit of {amount}. It is credited only when a second person approves it.", limit))
 	case unpaid && sum < needed:
 		effect = web.Notice(web.Warn, "", web.T(r, "This does not pay all that is due: {amount} more is needed to restore service.", web.Money(r, (needed-sum).String(), account.Currency)))
 	case unpaid:

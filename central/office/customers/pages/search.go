@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"io"
+	"net"
 	"net/url"
 	"slices"
 	"strings"
@@ -43,6 +44,12 @@ func searchPage(r *console.Request) error {
 	return customersPage(r)
 }
 
+// isAddress reports whether text is an IP or MAC address.
+func isAddress(text string) bool {
+	_, err := net.ParseMAC(text)
+	return err == nil || net.ParseIP(text) != nil
+}
+
 func first(values []string) string {
 	if len(values) == 0 {
 		return ""
@@ -74,7 +81,7 @@ func customersPage(r *console.Request) error {
 	if err != nil {
 		return err
 	}
-	incomplete := false
+	incomplete, none := false, false
 	list := console.List[customers.Summary]{
 		Title: web.T(r, "Customers"), Path: apiPath, Columns: customerColumns(r, false), ExportColumns: customerColumns(r, true),
 		Filters: slices.Concat([]web.Field{{Name: "q", Label: web.T(r, "Find"), Type: "search"}, {Name: "kind", Label: web.T(r, "Kind"), Options: options(r, "individual", "company")}}, choices.filters()),
@@ -86,7 +93,7 @@ func customersPage(r *console.Request) error {
 			}
 			var page customers.Page
 			err := fetch(r, apiPath, query, &page)
-			incomplete = page.Incomplete
+			incomplete, none = page.Incomplete, err == nil && len(page.Items) == 0
 			return page.List, err
 		},
 		Above: templ.ComponentFunc(func(ctx context.Context, w io.Writer) error {
@@ -95,6 +102,9 @@ func customersPage(r *console.Request) error {
 				return web.Notice(web.Warn, "", web.T(ctx, "More customers may match than one search can show. Add a word or more digits.")).Render(ctx, w)
 			case r.Query("q") != "" && !r.Can(access.PersonalRead):
 				return web.Notice(web.Info, "", web.T(ctx, "Your role can search by account number only.")).Render(ctx, w)
+			case none && isAddress(r.Query("q")) && r.CanOpen("/console/sessions"):
+				return web.Notice(web.Info, "", web.T(ctx, "The address of a session that has just begun is not in the search yet."),
+					web.Action{Label: web.T(ctx, "Search open sessions"), Href: web.URL("/console/sessions", "q", r.Query("q"))}).Render(ctx, w)
 			}
 			return nil
 		}),
