@@ -162,7 +162,7 @@ func (n *Node) getAccount(w http.ResponseWriter, r *http.Request) {
 		n.refuse(w, http.StatusNotFound, httpError{"not_found", "this region has no balance for account " + r.PathValue("id"), "ask the account's home region"})
 		return
 	}
-	n.answer(w, view)
+	n.answer(w, bucketResponses(view))
 }
 
 func (n *Node) getSubscription(w http.ResponseWriter, r *http.Request) {

@@ -27,6 +27,8 @@ func overLimit(caller grant.Grant, sale *eventBody) *httpError {
 // restrictedSubscription lists what a user without money:read or personal:read may see of an fsm.SubscriptionView. A
 // field that is added there stays hidden from such users until it is added here.
 type restrictedSubscription struct {
+	State subscriptionState `json:"state"`
+
 	ID, Account, Offering      string
 	Login                      string `json:",omitempty"`
 	Version                    uint64
@@ -49,10 +51,10 @@ type restrictedSession struct {
 func visibleSubscription(r *http.Request, v fsm.SubscriptionView) any {
 	caller, _ := callerOf(r)
 	if caller.Can(grant.MoneyRead) && caller.Can(grant.PersonalRead) {
-		return v
+		return subscriptionResponse{v, stateOf(r, &v)}
 	}
 	out := restrictedSubscription{ID: v.ID, Account: v.Account, Offering: v.Offering, Version: v.Version,
-		Barred: v.Barred, Terminated: v.Terminated, Lapsed: v.Lapsed, PaidUntil: v.PaidUntil, MovingTo: v.MovingTo}
+		Barred: v.Barred, Terminated: v.Terminated, Lapsed: v.Lapsed, PaidUntil: v.PaidUntil, MovingTo: v.MovingTo, State: stateOf(r, &v)}
 	for i := range v.Sessions {
 		s := &v.Sessions[i]
 		out.Sessions = append(out.Sessions, restrictedSession{Key: s.Key, Service: s.Service, Open: s.Open, In: s.In, Out: s.Out, Seconds: s.Seconds})
