@@ -37,7 +37,7 @@ DEEP_PACKAGES := $(MODULE)/internal/(chaos|sim|sim/mutation)
 DEEP_NAMES    := TestKillAllNodes20 TestLostRegionIsReconciled TestRollingUpgrade TestDebianPackage TestInstallFromClone \
 	TestContractWithFailingCommits TestLongTables TestNodeWithARottenFileIsRefusedAndReplaced TestMembersChangeByCtl \
 	TestScheduledBackups TestRestoreOfTheCentreIsRecordedAndASilentOneDetected TestRestoreRefusesTheNodeOfARegionThatHasGrown \
-	TestDatabaseFailover TestANewRegionTakesPaymentsWhileItsSubscribersFlow
+	TestDatabaseFailover TestDemoConsole TestANewRegionTakesPaymentsWhileItsSubscribersFlow
 DEEP_TESTS    := $(subst $() ,|,$(DEEP_NAMES))
 DEEP_REQUIRED := ^$(DEEP_PACKAGES) | ($(DEEP_TESTS))(/|$$)
 
@@ -135,6 +135,7 @@ generate: ## regenerate *_templ.go from the pages' templates
 docs: ## regenerate the pages in docs/reference from the code
 	$(GO) test ./cmd/meridian -run TestReference -update
 	$(GO) test -p 1 ./edge ./central -run MetricsAreDocumented -update
+	$(GO) test ./central/office -run RoutesAreDocumented -update
 	$(GO) test ./internal/sheet -run Reference -rewrite
 
 proto: ## generate Go code from the .proto files

@@ -1,0 +1,105 @@
+package acceptance
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"meridian/internal/web/webtest"
+)
+
+// The demo ends at a console with data in it. Every kind of page that an admin can reach by links
+// opens and passes axe in English and Arabic, and the books agree afterwards.
+//
+// With WEBTEST_SCREENSHOTS set, this test takes the README's pictures.
+func TestDemoConsole(t *testing.T) {
+	t.Parallel()
+	net, dir := network(112), t.TempDir()
+	args := []string{"demo", "--no-story", "--nodes", "1", "--dir", dir, "--network", net, "--subscribers", "20"}
+	demo := start(t, args...)
+	demo.prints(t, "  password ", 5*time.Minute)
+	base := "http://" + net + ".0.1:8080"
+	if !strings.Contains(demo.output(), "Open the console: "+base+"/console/") {
+		t.Error("the demo does not print the console's address")
+	}
+	_, password, _ := strings.Cut(demo.output(), "  password ")
+	awaitShowcase(t, base, readFile(t, dir, "keys", "admin.token"))
+
+	b := webtest.New(t, base)
+	b.Open("/console/")
+	b.Fill("Login", "admin")
+	b.Fill("Password", strings.Fields(password)[0])
+	b.Click("Sign in")
+	for search, finds := range map[string]string{"bramley james": "James Bramley", "Северлес": "Северлесснаб", "احمد النجار": "أحمد النجار", "100.64.1.10": "Olivia Ashford"} {
+		b.Open("/console/search?q=" + strings.ReplaceAll(search, " ", "+"))
+		b.See(finds)
+	}
+	b.Open("/console/approvals")
+	b.See("5400")
+	if pages := crawl(t, b, "/console/", "/console/customers/anajjar", "/console/customers/larkspur/details", "/docs/"); pages < 40 {
+		t.Errorf("only %d kinds of page were reached", pages)
+	}
+	for name, path := range map[string]string{"debtor": "/console/customers/anajjar", "online": "/console/customers/agromova"} {
+		b.Open(path)
+		b.Check("demo-" + name)
+	}
+	b.Close()
+	demo.stop(t, time.Minute)
+
+	again := start(t, args...) // resumes, and creates nothing twice
+	again.prints(t, "  password ", 5*time.Minute)
+	again.stop(t, time.Minute)
+	findings(t, 0, "--dir", dir)
+}
+
+// awaitShowcase waits until the centre knows of unpaid services and of traffic in both regions.
+func awaitShowcase(t *testing.T, base, token string) {
+	t.Helper()
+	for _, path := range []string{
+		"/v1/subscriptions?status=unpaid", "/v1/subscriptions?status=barred", "/v1/customers/oashford/sessions", "/v1/customers/lhaddad/sessions",
+		"/v1/customers/anajjar/sessions", "/v1/customers/jbramley/sessions", "/v1/customers/agromova/sessions",
+	} {
+		eventually(t, 3*time.Minute, func() error {
+			var list struct{ Items []any }
+			if status, err := ask(t, http.MethodGet, base+path, token, "", &list); err != nil || len(list.Items) == 0 {
+				return fmt.Errorf("%s is empty, status %d: %w", path, status, err)
+			}
+			return nil
+		})
+	}
+}
+
+// crawl follows links, checks one page of each kind, and returns how many kinds there were.
+func crawl(t *testing.T, b *webtest.Browser, queue ...string) int {
+	t.Helper()
+	seen := map[string]bool{}
+	for ; len(queue) > 0; queue = queue[1:] {
+		kind := pageKind(queue[0])
+		if seen[kind] {
+			continue
+		}
+		seen[kind] = true
+		b.Open(queue[0])
+		if b.Status() != http.StatusOK {
+			t.Errorf("%s: status %d", queue[0], b.Status())
+		}
+		b.Check("demo" + strings.NewReplacer("/", "-", "*", "x").Replace(kind))
+		queue = append(queue, strings.Fields(b.Eval(`[...document.querySelectorAll('a[href^="/console/"], a[href^="/docs/"]')]
+			.filter(a => !a.hasAttribute('download') && !/[?&](export|format|lang)=/.test(a.search)).map(a => a.pathname + a.search).join(' ')`))...)
+	}
+	return len(seen)
+}
+
+// pageKind replaces the ids in an address: paths go /console/things/ID/things/ID, and /docs/ID.
+func pageKind(address string) string {
+	path, _, _ := strings.Cut(address, "?")
+	parts := strings.Split(strings.Replace(path, "/docs/", "/docs/routes/", 1), "/")
+	for i := 3; i < len(parts); i += 2 {
+		if parts[i] != "new" && parts[i] != "" && parts[2] != "profile" {
+			parts[i] = "*"
+		}
+	}
+	return strings.Join(parts, "/")
+}
