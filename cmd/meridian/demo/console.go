@@ -38,7 +38,7 @@ func (d *demo) openOffice(ctx context.Context) error {
 }
 
 // tellConsole says where the console is and how to sign in.
-func (d *demo) tellConsole() {
+func (d *demo) tellConsole(ctx context.Context) {
 	logins := []string{"admin"}
 	for _, m := range showcase.Staff() {
 		logins = append(logins, m.Login)
@@ -51,4 +51,8 @@ func (d *demo) tellConsole() {
 	}
 	d.out.line("  users        %s", strings.Join(logins, ", "))
 	d.out.line("  password     %s", showcase.Password)
+	// This fails if the user noc was changed in the console, which is no fault of the demo.
+	if credential, err := showcase.RegionalCredential(ctx, d.plant); err == nil {
+		d.out.line("A node's own console: http://%s/console/ (user noc, credential %s)", d.plant.NodeHTTP(1), credential)
+	}
 }

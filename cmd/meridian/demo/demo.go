@@ -136,6 +136,7 @@ func (d *demo) run(ctx context.Context) error {
 		}
 	}
 	d.tellWhere()
+	d.tellConsole(ctx)
 	<-ctx.Done()
 	return broken
 }
@@ -188,5 +189,4 @@ func (d *demo) tellWhere() {
 	d.out.line("  curl -s -H \"Authorization: Bearer $(cat %s)\" http://%s/v1/accounts/acc000001/statement", p.TokenFile(), p.CentreHTTP())
 	d.out.line("  meridian load --dir %s --seconds 30", p.Dir)
 	d.out.line("  meridian verify --dir %s --witness %s", p.Dir, d.cfg.Witness)
-	d.tellConsole()
 }

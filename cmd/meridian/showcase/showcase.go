@@ -7,6 +7,7 @@ package showcase
 
 import (
 	"context"
+	"crypto/rand"
 	"crypto/sha256"
 	_ "embed"
 	"encoding/hex"
@@ -74,8 +75,7 @@ func Create(ctx context.Context, p *plant.Plant) error {
 func (b *builder) addStaff() {
 	b.post("admin", "/v1/users/admin/sign-in/password", "admin", object{"password": Password})
 	for _, m := range Staff() {
-		sum := sha256.Sum256([]byte(b.plant.Token + m.Login))
-		token := hex.EncodeToString(sum[:])
+		token := tokenOf(b.plant, m.Login)
 		user := object{"login": m.Login, "role": m.Role, "token": token}
 		if m.Region != "" {
 			user["regions"] = []string{m.Region}
@@ -85,6 +85,26 @@ func (b *builder) addStaff() {
 		b.post("admin", "/v1/users/"+m.Login+"/sign-in/password", m.Login, object{"password": Password})
 		b.as[m.Login] = apiclient.New(b.plant.CentreHTTP(), token)
 	}
+}
+
+// tokenOf derives a staff user's API token from the admin's, so that a later run knows it too.
+func tokenOf(p *plant.Plant, login string) string {
+	sum := sha256.Sum256([]byte(p.Token + login))
+	return hex.EncodeToString(sum[:])
+}
+
+// RegionalCredential issues the user noc a new credential for the consoles of the first region's nodes.
+func RegionalCredential(ctx context.Context, p *plant.Plant) (string, error) {
+	noc := apiclient.New(p.CentreHTTP(), tokenOf(p, "noc"))
+	defer noc.Close()
+	text, err := noc.Send(ctx, "/v1/regional-credentials", rand.Text(), object{"region": plant.Region})
+	var out struct {
+		Credential string `json:"credential"`
+	}
+	if err == nil {
+		err = json.Unmarshal([]byte(text), &out)
+	}
+	return out.Credential, err
 }
 
 // post sends a write as a user, and returns the id in the response. name tells it from other writes to the path.
