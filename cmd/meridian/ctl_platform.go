@@ -47,7 +47,7 @@ func (c *ctl) jobs() *cobra.Command {
 
 	return group("job", "Watch and manage the centre's background jobs",
 		withColumns(list, "id kind state done total created_at error"),
-		c.show("show ID", "Show a job and its progress", "job show JOB --dir .demo", 1, "/v1/jobs/%s"),
+		c.show("show ID", "Show a job and its progress", "job show JOB_ID --dir .demo", 1, "/v1/jobs/%s"),
 		c.changeJob("cancel", "Stop a job, or dismiss a failed one"),
 		c.changeJob("retry", "Resume a failed or cancelled job from its checkpoint"),
 		rebuild)
@@ -55,7 +55,7 @@ func (c *ctl) jobs() *cobra.Command {
 
 func (c *ctl) changeJob(verb, short string) *cobra.Command {
 	var key string
-	cmd := &cobra.Command{Use: verb + " ID", Short: short, Args: cobra.ExactArgs(1), Example: examples("ctl job " + verb + " JOB --dir .demo"),
+	cmd := &cobra.Command{Use: verb + " ID", Short: short, Args: cobra.ExactArgs(1), Example: examples("ctl job " + verb + " JOB_ID --dir .demo"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			client, err := c.client()
 			if err != nil {
