@@ -41,7 +41,7 @@ func TestDemoConsole(t *testing.T) {
 	if pages := crawl(t, b, "/console/", "/console/customers/anajjar", "/console/customers/larkspur/details", "/docs/"); pages < 40 {
 		t.Errorf("only %d kinds of page were reached", pages)
 	}
-	for name, path := range map[string]string{"debtor": "/console/customers/anajjar", "online": "/console/customers/agromova"} {
+	for name, path := range map[string]string{"debtor": "/console/customers/anajjar", "online": "/console/customers/ymansour"} {
 		b.Open(path)
 		b.Check("demo-" + name)
 	}
@@ -58,8 +58,7 @@ func TestDemoConsole(t *testing.T) {
 func awaitShowcase(t *testing.T, base, token string) {
 	t.Helper()
 	for _, path := range []string{
-		"/v1/subscriptions?status=unpaid", "/v1/subscriptions?status=barred", "/v1/customers/oashford/sessions", "/v1/customers/lhaddad/sessions",
-		"/v1/customers/anajjar/sessions", "/v1/customers/jbramley/sessions", "/v1/customers/agromova/sessions",
+		"/v1/subscriptions?status=unpaid", "/v1/subscriptions?status=barred", "/v1/customers/oashford/sessions", "/v1/customers/ymansour/sessions",
 	} {
 		eventually(t, 3*time.Minute, func() error {
 			var list struct{ Items []any }

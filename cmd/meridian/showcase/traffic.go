@@ -27,7 +27,7 @@ func gateways(l plant.Layout) []gateway {
 	return []gateway{{plant.Region, north}, {plant.South, south}}
 }
 
-// StartTraffic keeps most of the showcase's customers online, in sessions of a few minutes, until stop.
+// StartTraffic keeps the showcase's customers online, in sessions of a few minutes, until stop.
 func StartTraffic(ctx context.Context, s plant.State, log *slog.Logger) (stop func() error, err error) {
 	var running []*traffic.Traffic
 	stop = func() (err error) {
@@ -39,7 +39,7 @@ func StartTraffic(ctx context.Context, s plant.State, log *slog.Logger) (stop fu
 	for i, g := range gateways(s.Layout) {
 		c := plant.State{Layout: s.Layout}.Traffic()
 		c.NAS, c.Subscribers, c.Logger = []traffic.NAS{g.nas}, subscribersOf(g.region, byte(i+1)), log
-		c.Sessions, c.Interval, c.MinReports, c.MaxReports, c.Disobey, c.GiveUp = len(c.Subscribers)*4/5, 4*time.Second, 3, 150, 0, 3*time.Second
+		c.Sessions, c.Interval, c.MinReports, c.MaxReports, c.Disobey, c.GiveUp = len(c.Subscribers), 4*time.Second, 3, 150, 0, 3*time.Second
 		t, err := traffic.New(c)
 		if err == nil {
 			err = t.Start(context.WithoutCancel(ctx)) // stop still has to send the Stops
