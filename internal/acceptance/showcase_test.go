@@ -37,7 +37,7 @@ func TestDemoConsole(t *testing.T) {
 		b.See(finds)
 	}
 	b.Open("/console/approvals")
-	b.See("5400")
+	b.See("Three years in advance")
 	if pages := crawl(t, b, "/console/", "/console/customers/anajjar", "/console/customers/larkspur/details", "/docs/"); pages < 40 {
 		t.Errorf("only %d kinds of page were reached", pages)
 	}
