@@ -41,7 +41,7 @@ func TestDemoConsole(t *testing.T) {
 	if pages := crawl(t, b, "/console/", "/console/customers/anajjar", "/console/customers/larkspur/details", "/docs/"); pages < 40 {
 		t.Errorf("only %d kinds of page were reached", pages)
 	}
-	for name, path := range map[string]string{"debtor": "/console/customers/anajjar", "online": "/console/customers/ymansour"} {
+	for name, path := range map[string]string{"unpaid": "/console/customers/abelova", "online": "/console/customers/ymansour"} {
 		b.Open(path)
 		b.Check("demo-" + name)
 	}

@@ -68,7 +68,7 @@ func lines() []line {
 func individual(n int) line {
 	p := invented.Nth(n)
 	l := line{
-		id: p.Latin, login: p.Latin, region: regionOf(n), story: map[int]story{1: unpaid, 5: debtor, 9: barred, 13: wrongPassword, 17: upgraded}[n%22],
+		id: p.Latin, login: p.Latin, region: regionOf(n), story: map[int]story{1: unpaid, 5: debtor, 9: barred, 13: wrongPassword, 17: upgraded}[n%21],
 		plan:    [...]string{"fibre-100", "wireless-200", "fibre-500", "fibre-100", "by-the-gigabyte"}[n%5],
 		deposit: [...]string{"50.00", "60.00", "75.00", "100.00"}[n%4], method: [...]string{"bank", "cash", "card", "bank", "bank", "cash", "card"}[n%7],
 		customer: object{
