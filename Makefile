@@ -37,7 +37,8 @@ DEEP_PACKAGES := $(MODULE)/internal/(chaos|sim|sim/mutation)
 DEEP_NAMES    := TestKillAllNodes20 TestLostRegionIsReconciled TestRollingUpgrade TestDebianPackage TestInstallFromClone \
 	TestContractWithFailingCommits TestLongTables TestNodeWithARottenFileIsRefusedAndReplaced TestMembersChangeByCtl \
 	TestScheduledBackups TestRestoreOfTheCentreIsRecordedAndASilentOneDetected TestRestoreRefusesTheNodeOfARegionThatHasGrown \
-	TestDatabaseFailover TestDemoConsole TestANewRegionTakesPaymentsWhileItsSubscribersFlow
+	TestDatabaseFailover TestDemoConsole TestNOCAndRolesAtTheEdge TestNetworkPagesShowARealRegion \
+	TestANewRegionTakesPaymentsWhileItsSubscribersFlow
 DEEP_TESTS    := $(subst $() ,|,$(DEEP_NAMES))
 DEEP_REQUIRED := ^$(DEEP_PACKAGES) | ($(DEEP_TESTS))(/|$$)
 

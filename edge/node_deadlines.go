@@ -8,7 +8,7 @@ type deadlines struct{ radius, http, store, gossip time.Time }
 // shares divides the time to stop: each step waits for its own limit or until its part
 // of the time is over, whichever comes first. What is left is for closing files.
 func shares(now time.Time, all time.Duration) deadlines {
-	part := func(eighths time.Duration) time.Time { return now.Add(all / 8 * eighths) }
+	part := func(eighths int) time.Time { return now.Add(all / 8 * time.Duration(eighths)) }
 	return deadlines{radius: part(4), http: part(5), store: part(6), gossip: part(7)}
 }
 

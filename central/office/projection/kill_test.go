@@ -45,7 +45,7 @@ func tally(database store.Runner, now func() time.Time) *jobs.Queue {
 // before it, or while the commit is under way.
 func victim(spec string) error {
 	var op, when, url string
-	var minutes time.Duration
+	var minutes int
 	if _, err := fmt.Sscan(spec, &op, &when, &minutes, &url); err != nil {
 		return err
 	}
@@ -62,7 +62,7 @@ func victim(spec string) error {
 		return err
 	}
 	cfg.Cluster, cfg.StoreURL, cfg.HTTPListen, cfg.LinkListen, cfg.Logger = "test", url, "127.0.0.1:0", "127.0.0.1:0", slog.New(slog.DiscardHandler)
-	cfg.OfficeClock = func() time.Time { return time.Now().Add(minutes * time.Minute) } // past the last victim's leases
+	cfg.OfficeClock = func() time.Time { return time.Now().Add(time.Duration(minutes) * time.Minute) } // past the last victim's leases
 	var commits atomic.Int64
 	kill := func() { _ = syscall.Kill(os.Getpid(), syscall.SIGKILL) }
 	cfg.Database.BeforeCommit = func(name string, _ int) error {
