@@ -3,7 +3,7 @@ name: Fibre 100
 currency: EUR
 service: internet
 recurring:
-  - {name: monthly fee, price: 24.90, every: 30 days}
+  - {name: monthly fee, price: 24.90, every: 30 days, proration: actual-days, cancel: unused}
 profile: {down: 100Mbit, up: 50Mbit, session_limit: 1, interim: 60s}
 overrun: absorbed
 ---
@@ -12,7 +12,7 @@ name: Fibre 500
 currency: EUR
 service: internet
 recurring:
-  - {name: monthly fee, price: 39.90, every: 30 days}
+  - {name: monthly fee, price: 39.90, every: 30 days, proration: actual-days, cancel: unused}
 promotions:
   - {id: welcome, name: Welcome discount, kind: discount, applies: [monthly fee], percent: 25%, periods: 3, order: 1}
 profile: {down: 500Mbit, up: 250Mbit, session_limit: 1, interim: 60s}
@@ -23,7 +23,7 @@ name: Wireless 200 GB
 currency: EUR
 service: internet
 recurring:
-  - {name: monthly fee, price: 17.50, every: 30 days}
+  - {name: monthly fee, price: 17.50, every: 30 days, proration: actual-days, cancel: unused}
 usage:
   - {name: data, unit: bytes, rates: [{price: 0.50 per GB}]}
 allowances:
@@ -47,6 +47,6 @@ name: Business 1000
 currency: EUR
 service: internet
 recurring:
-  - {name: monthly fee, price: 149.00, every: 30 days}
+  - {name: monthly fee, price: 149.00, every: 30 days, proration: actual-days, cancel: unused}
 profile: {down: 1000Mbit, up: 1000Mbit, session_limit: 2, interim: 60s}
 overrun: absorbed
