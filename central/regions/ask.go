@@ -56,12 +56,13 @@ func (s *Service) Ask(ctx context.Context, region, kind, subject string) ([]byte
 	case s.asked(region) <- struct{}{}:
 	default:
 	}
-	over, look := time.NewTimer(AskTimeout), time.NewTicker(answerPoll)
+	over, look := time.NewTimer(AskTimeout), time.NewTimer(answerPoll/8)
 	defer over.Stop()
 	defer look.Stop()
-	for {
+	for wait := answerPoll / 8; ; wait = min(2*wait, answerPoll) { // a nearby region answers within milliseconds
 		select {
 		case <-look.C:
+			look.Reset(wait)
 		case <-over.C:
 			return nil, fmt.Errorf("%w within %s", ErrNoAnswer, AskTimeout)
 		case <-ctx.Done():
