@@ -35,7 +35,7 @@ func findNode(d *install.Dir) int {
 		if len(args) < 4 || args[1] != "edge" || args[2] != "--config" {
 			continue
 		}
-		if its, err := os.Stat(dir + "/root" + args[3]); err == nil && os.SameFile(config, its) {
+		if its, err := os.Stat(dir + "/root" + args[3]); err == nil && os.SameFile(config, its) { //nolint:gosec // only compares the file's identity
 			pid, _ := strconv.Atoi(filepath.Base(dir))
 			return pid
 		}
