@@ -94,6 +94,10 @@ type Config struct {
 	RaftLog raftnode.Engine
 	// SnapshotEntries is how many log entries make a new snapshot due.
 	SnapshotEntries uint64
+	// KeepAcknowledged and KeepAcknowledgedBytes limit the acknowledged entries that the node keeps for a
+	// centre that is restored from a backup.
+	KeepAcknowledged      time.Duration
+	KeepAcknowledgedBytes int64
 	// HeadsEach is how often the node compares its heads with the other nodes', SignEach
 	// how much region time may pass until it signs one.
 	HeadsEach, SignEach time.Duration
@@ -128,7 +132,7 @@ func DefaultConfig() Config {
 		level: command.Level, TuneRaft: func(*raftnode.Config) {}, Policy: policy, TickEach: time.Second, IsolatedAfter: 10 * time.Second,
 		StaleAfter: 10 * time.Second, SnapshotEntries: 8192, RaftLog: raftnode.EngineWAL,
 		HeadsEach: time.Second, SignEach: 10 * time.Second, Disk: disk.DefaultConfig(),
-		ShutdownTimeout: 8 * time.Second,
+		ShutdownTimeout: 8 * time.Second, KeepAcknowledged: 72 * time.Hour, KeepAcknowledgedBytes: 4 << 30,
 	}
 }
 

@@ -177,7 +177,7 @@ func (n *Node) openReplication() error {
 	sc.Raft.Cluster = n.cfg.Cluster
 	sc.Raft.NodeID, sc.Raft.Region, sc.Raft.Dir, sc.Raft.Bind = n.cfg.Node, n.cfg.Region, n.cfg.Dir, n.cfg.Raft
 	sc.Raft.TLS, sc.Raft.Logger, sc.Raft.Lock = fc.TLS, n.logger, n.lock
-	sc.Raft.SnapshotThreshold = n.cfg.SnapshotEntries
+	sc.Raft.SnapshotThreshold, sc.Retention = n.cfg.SnapshotEntries, store.Retention{Age: n.cfg.KeepAcknowledged, Bytes: n.cfg.KeepAcknowledgedBytes}
 	sc.Raft.Log = n.cfg.RaftLog
 	n.cfg.TuneRaft(&sc.Raft)
 	sc.Layer, sc.Level, sc.Others, sc.Lending = n.disk, n.cfg.level, n.others, n.lend

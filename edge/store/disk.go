@@ -83,6 +83,7 @@ func (s *Store) lookAtDisk() {
 			"error", now.Err, "remedy", now.Cause.Remedy())
 	}
 	low := now.Cause == disk.Low || now.Cause == disk.Reserve
+	s.limitRetention(low)
 	s.freeAcked(low, now.FreeBytes)
 	if !s.IsLeader() || !low && !s.disk.Slow(slowFor) || !s.handed.IsZero() && time.Since(s.handed) < handoverEach {
 		return

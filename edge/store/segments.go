@@ -66,6 +66,7 @@ type segments struct {
 	resets uint64    // how often the files were taken from their readers
 	stuck  time.Time // when the first file, which nobody needs, could not be removed
 	gone   bool      // the files are another's
+	retain Retention // of acknowledged entries
 
 	endedMu sync.Mutex // taken behind mu
 	ended   map[uint64]*segments
@@ -369,7 +370,7 @@ func (s *segments) need(from place) {
 }
 
 // trim removes files that hold only entries of the epoch up to acked which no snapshot
-// needs. What a reader pins is left to the next acknowledgement, until it is too much:
+// needs and whose retention is over. What a reader pins is left to the next acknowledgement, until it is too much:
 // then the files are taken from their readers. One that cannot be removed is left for a while,
 // and all behind it: there is no gap between files.
 func (s *segments) trim(epoch, acked uint64) {
@@ -387,7 +388,7 @@ func (s *segments) trim(epoch, acked uint64) {
 	for n+1 < len(s.files) && s.files[n+1].frames[0].first <= gone {
 		n++
 	}
-	if n == 0 || s.pins > 0 && n <= pinnedFiles || !s.stuck.IsZero() && time.Since(s.stuck) < trimAgain {
+	if n = s.expired(n); n == 0 || s.pins > 0 && n <= pinnedFiles || !s.stuck.IsZero() && time.Since(s.stuck) < trimAgain {
 		return
 	}
 	s.stuck = time.Time{}

@@ -64,6 +64,7 @@ type Config struct {
 	Spacing        time.Duration // the least time between batches of a node that is busy or writes a snapshot, at most Linger
 	ProposeTimeout time.Duration // how long a command is tried
 	SegmentBytes   int64
+	Retention      Retention     // of acknowledged entries; zero keeps none
 	ResealEach     time.Duration // how often a step is done to seal anew what older keys sealed
 	HealWait       time.Duration // how long a start waits for another node that may have entries which this one's disk has lost
 
@@ -260,6 +261,7 @@ func (s *Store) openReplica() (*replica, error) {
 	if err != nil {
 		return nil, err
 	}
+	seg.retain = s.cfg.Retention
 	a := &adapter{node: s.cfg.Raft.NodeID, dir: s.cfg.Raft.Dir, retained: s.cfg.Raft.SnapshotsRetained, levels: levels{s.cfg.First, s.cfg.Level}, segments: seg, state: fsm.New(), changed: s.changed, heads: &s.heads, writing: &s.writing, hurt: s.hurt, spawn: s.wg.Go}
 	a.written = s.uncharged.note
 	a.snapshotFailed = func(err error) {

@@ -54,6 +54,9 @@ type Edge struct {
 	Disk            Disk          `yaml:"disk" doc:"thresholds for a low, full or stalled data disk"`
 	ShutdownTimeout time.Duration `yaml:"shutdown_timeout" doc:"time allowed after SIGTERM to hand over leadership and answer pending requests" min:"1s" max:"9s"`
 	Log             Log           `yaml:"log" doc:"logging to standard error"`
+
+	KeepAcknowledged    time.Duration `yaml:"keep_acknowledged" doc:"how long the node keeps ledger entries that the centre has acknowledged, to resend them if the centre is restored from a backup; 0 keeps none" min:"0s" max:"8760h"`
+	KeepAcknowledgedMiB int64         `yaml:"keep_acknowledged_mib" doc:"disk space in MiB for those entries; the oldest go first, and all go when the disk is low" min:"0" max:"10_000_000"`
 }
 
 // KMS names the one provider that wraps the keys of a file.
@@ -105,6 +108,7 @@ func DefaultEdge() Edge {
 	return Edge{
 		Dir: "data", TickEach: d.TickEach, IsolatedAfter: d.IsolatedAfter, StaleAfter: d.StaleAfter,
 		SnapshotEntries: d.SnapshotEntries, RaftLog: string(d.RaftLog), ShutdownTimeout: d.ShutdownTimeout, Log: defaultLog(),
+		KeepAcknowledged: d.KeepAcknowledged, KeepAcknowledgedMiB: d.KeepAcknowledgedBytes >> 20,
 		DataRingKMS: KMS{Timeout: kms.DefaultTimeout}, RingKMS: KMS{Timeout: kms.DefaultTimeout},
 		Disk: Disk{LowMiB: d.Disk.LowBytes >> 20, ReserveMiB: d.Disk.ReserveBytes >> 20, StallAfter: d.Disk.StallAfter},
 		Policy: Policy{
@@ -155,6 +159,7 @@ func LoadEdge(path string, environ []string) (edge.Config, logging.Config, error
 	cfg.TickEach, cfg.IsolatedAfter, cfg.StaleAfter = s.TickEach, s.IsolatedAfter, s.StaleAfter
 	cfg.LinkRate = s.LinkRate
 	cfg.SnapshotEntries, cfg.ShutdownTimeout = s.SnapshotEntries, s.ShutdownTimeout
+	cfg.KeepAcknowledged, cfg.KeepAcknowledgedBytes = s.KeepAcknowledged, s.KeepAcknowledgedMiB<<20
 	if cfg.RaftLog = raftnode.Engine(s.RaftLog); !cfg.RaftLog.Valid() {
 		l.fault("raft_log", "write wal or boltdb")
 	}
