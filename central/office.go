@@ -18,7 +18,7 @@ func (s *Server) openOffice(ctx context.Context) (err error) {
 		DataKey: s.dataKey, Security: s.cfg.Security.WithDefaults(), Backups: s.cfg.Backups,
 		Core: feature.Core{
 			Access: sv.Access, Accounts: sv.Accounts, Approvals: sv.Approvals, Catalog: sv.Catalog, Explain: sv.Explain, Imports: sv.Imports, Orders: sv.Orders,
-			Payments: sv.Payments, Regions: sv.Regions, Registry: sv.Registry, Statement: sv.Statement, Usage: sv.Usage, Changes: sv.Changes,
+			Payments: sv.Payments, Recovery: sv.Recovery, Regions: sv.Regions, Registry: sv.Registry, Statement: sv.Statement, Usage: sv.Usage, Changes: sv.Changes,
 			Feed: feed.NewAppender(s.db.Feed, sv.Sequencer.Wake),
 		},
 	}

@@ -15,6 +15,7 @@ func (s *Server) startSealing(ctx context.Context) {
 	}
 	chain := auditchain.Chain{Runner: s.db, Stores: s.db.AuditChain, Key: s.auditKey, CheckpointFile: s.cfg.AuditCheckpointFile}
 	s.auditSealer = auditchain.NewSealer(chain, s.cfg.Retention.AuditLog, time.Now, s.log)
+	s.services.Recovery.OnRestore(s.auditSealer.Restored)
 	s.auditSealer.Start(ctx)
 	s.undo = append(s.undo, s.auditSealer.Close)
 }

@@ -242,7 +242,7 @@ func (s *Server) startPurging(ctx context.Context) (err error) {
 func (s *Server) serveLink(ctx context.Context, tlsConfig *tls.Config) (err error) {
 	cfg := s.cfg.Link
 	cfg.Queries = s.services.Regions
-	if s.link, err = link.NewServer(cfg, s.services.Regions); err != nil {
+	if s.link, err = link.NewServer(cfg, s.services.Recovery); err != nil {
 		return err
 	}
 	listener, err := (&net.ListenConfig{}).Listen(ctx, "tcp", s.cfg.LinkListen)

@@ -21,6 +21,7 @@ import (
 	"meridian/central/observe"
 	"meridian/central/orders"
 	"meridian/central/payments"
+	"meridian/central/recovery"
 	"meridian/central/regions"
 	"meridian/central/rerating"
 	"meridian/central/revenue"
@@ -113,6 +114,7 @@ type Services struct {
 	Imports   *imports.Service // nil unless the backend is an ImportBackend
 	Orders    *orders.Service
 	Payments  *payments.Service
+	Recovery  *recovery.Service // nil unless the backend is a RecoveryBackend
 	Registry  *regions.Registry
 	Rerating  *rerating.Service
 	Regions   *regions.Service // the link's Sink
@@ -192,6 +194,7 @@ func NewServices(b Backend, d Deps) *Services {
 		},
 		Slices: s.Budgets.Seed, Verify: d.VerifyHead, Reseal: d.Sealer.Reseal, Now: d.Now, NewID: d.NewID, Log: d.Log})
 	s.Imports = newImports(b, d, s, books)
+	s.Recovery = newRecovery(b, d, s, books, appender)
 	s.Usage = usage.New(b, b.Ledger, b.Catalog)
 	s.Rerating = rerating.New(rerating.Deps{Runner: b, Stores: b.Rerating, Accounts: b.Accounts, Orders: b.Orders, Places: b.Regions, Ledger: b.Ledger, Payments: b.Payments, Buckets: b.Buckets, Catalog: b.Catalog,
 		Books: books, Revenue: s.Revenue, Feed: appender, Regions: s.Registry, Now: d.Now})

@@ -28,8 +28,9 @@ type Sealer struct {
 	now      func() time.Time
 	log      *slog.Logger
 	failures atomic.Uint64
-	reported string    // the last error in the log
-	expired  time.Time // when expire last found nothing more to do
+	restored atomic.Bool // see Restored
+	reported string      // the last error in the log
+	expired  time.Time   // when expire last found nothing more to do
 	cancel   context.CancelFunc
 	done     chan struct{}
 }
@@ -105,7 +106,7 @@ func (s *Sealer) Step(ctx context.Context) (more bool, err error) {
 	if more, err = s.seal(ctx); err != nil {
 		return false, err
 	}
-	behind, err := s.chain.advanceCheckpoint(ctx)
+	behind, err := s.advanceCheckpoint(ctx)
 	if now := s.now(); s.keep != 0 && now.Sub(s.expired).Abs() >= expireEvery {
 		left, failed := s.expire(ctx, now)
 		if !left && failed == nil {

@@ -16,6 +16,8 @@ type Report struct {
 	Checked    int64 // rows that match their link
 	Unsealed   int64 // rows that have no link yet, and so are not protected
 	Checkpoint int64 // the link that the checkpoint file names; zero without one
+
+	BeforeRestores []string // checkpoint files that were set aside because a restore lost the rows that they name
 }
 
 // Verify checks the whole log at one instant. The error wraps ErrBroken and names the first
@@ -28,7 +30,7 @@ func (c Chain) Verify(ctx context.Context) (Report, error) {
 	var r Report
 	err = c.Runner.View(ctx, "auditchain.verify", func(ctx context.Context, tx store.Tx) (err error) {
 		s := c.Stores(tx)
-		r = Report{Checkpoint: cp.Seq}
+		r = Report{Checkpoint: cp.Seq, BeforeRestores: c.setAside()}
 		if r.Unsealed, err = s.CountUnsealed(ctx); err != nil {
 			return err
 		}

@@ -101,6 +101,7 @@ type State struct {
 	Leases []Lease
 	Claims []Claim
 	Period int64 // start of the period of an allowance that something is credited to, Unix seconds; told to its region, not kept
+	Paid   bool  // what is unleased has just come from a payment; not kept
 }
 
 // Unleased is what no region holds: credited − debited − ΣG + ΣX, and what was

@@ -20,6 +20,10 @@ const (
 	Debt       ClaimKind = "debt"       // what an ended epoch had lent and nobody repaid: a receivable in place of the loan
 
 	OpeningDebt ClaimKind = "opening_debt" // a negative balance imported from another billing system
+
+	// Excess is what a region was granted by payments that the centre lost in a restore. The subscriber does
+	// not owe it: it is never reclaimed, and statements leave it out. It only absorbs later credit.
+	Excess ClaimKind = "restore_excess"
 )
 
 // Claim is a central debit that could not wait for what is leased: it is owed at
@@ -46,18 +50,20 @@ func (c *Claim) Open() int64 { return c.Amount - c.Served }
 func (c *Claim) Owed() journal.Journal {
 	from := journal.Cash
 	switch c.Kind {
+	case Excess:
+		from = journal.CustomerPrepaid + c.Account
 	case Debt:
 		from = journal.OfflineAllowance + c.Account
 	case OpeningDebt:
 		from = journal.OpeningBalances
 	}
-	return journal.Transfer("claim/"+c.ID+"/0", c.At, string(c.Kind), journal.Receivable+c.Account, from, c.Unit, c.Amount)
+	return journal.Transfer("claim/"+c.ID+"/0", c.At, string(c.Kind), c.ledgerAccount(), from, c.Unit, c.Amount)
 }
 
 // instalment is the journal of n that was just served, so that Served includes it.
 func (c *Claim) instalment(n, at int64) journal.Journal {
 	return journal.Transfer(fmt.Sprintf("claim/%s/%d", c.ID, c.Served), at, "claim_served",
-		journal.CustomerPrepaid+c.Account, journal.Receivable+c.Account, c.Unit, n)
+		journal.CustomerPrepaid+c.Account, c.ledgerAccount(), c.Unit, n)
 }
 
 // OpenClaims is what all open claims on the bucket still lack.
@@ -148,7 +154,9 @@ func (s *State) serve(out *Outcome, at int64) error {
 		return err
 	}
 	invariant.Check(free >= 0, "bucket %s: %d are unleased", s.ID, free)
-	slices.SortFunc(s.Claims, func(a, b Claim) int { return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.ID, b.ID)) })
+	slices.SortFunc(s.Claims, func(a, b Claim) int {
+		return cmp.Or(cmp.Compare(s.rank(&a), s.rank(&b)), cmp.Compare(a.At, b.At), cmp.Compare(a.ID, b.ID))
+	})
 	for i := range s.Claims {
 		c := &s.Claims[i]
 		n := min(free, c.Open())
@@ -170,7 +178,7 @@ func (s *State) serve(out *Outcome, at int64) error {
 // it. It returns the leases that changed.
 func (s *State) reclaim() map[*Lease]bool {
 	told := map[*Lease]bool{}
-	lack := s.OpenClaims()
+	lack := s.OpenClaims() - s.OpenExcess()
 	for i := range s.Leases {
 		l := &s.Leases[i]
 		if l.Ended {

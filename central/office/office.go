@@ -15,6 +15,7 @@ import (
 	"meridian/central/office/offerings"
 	"meridian/central/office/platform"
 	"meridian/central/office/projection"
+	"meridian/central/office/restored"
 	"meridian/central/office/roles"
 	"meridian/central/office/signin"
 	"meridian/central/office/throttle"
@@ -33,6 +34,7 @@ func Register(env *feature.Env) (*Office, error) {
 	// Platform.
 	platform.Register(env)
 	projection.Register(env)
+	restored.Register(env)
 	auditExports(env)
 	backups.Register(env)
 

@@ -177,12 +177,13 @@ func (s *Service) take(ctx context.Context, tx store.Tx, fresh []Deposit, made m
 	now := s.Now().UnixMicro()
 	list := make([]Payment, 0, len(fresh))
 	journals := make([]journal.Journal, 0, len(fresh))
+	again := enteredAgain(fresh, states, at)
 	for _, d := range fresh {
 		state := &states[at[buckets.CashID(d.Account)]]
 		if err := s.credit(ctx, tx, state, int64(d.Amount), epochs); err != nil {
 			return fmt.Errorf("deposit to account %s: %w", d.Account, err)
 		}
-		if d.lent != 0 {
+		if state.Paid = true; d.lent != 0 {
 			state.Claims = nil // they go on when this one's is made
 		}
 		p := Payment{ID: s.NewID(), Key: d.Key, RequestHash: d.hash(), Account: d.Account, Bucket: state.ID,
@@ -209,7 +210,7 @@ func (s *Service) take(ctx context.Context, tx store.Tx, fresh []Deposit, made m
 	}
 	brings := make([]Payment, 0, len(list))
 	for i := range list {
-		if !fresh[i].Opening {
+		if !fresh[i].Opening && !again[i] {
 			brings = append(brings, list[i])
 		}
 	}

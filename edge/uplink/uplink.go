@@ -62,6 +62,8 @@ type Uplink struct {
 
 	headsTold uint64 // serial of the last signed head told on this stream
 
+	resendFrom cursor // the newest cursor of a restored centre that was found to be in this ledger
+
 	hello   link.Hello // the newest
 	refused *link.Refused
 	behind  *command.Fence // to be proposed: the centre has more of the ledger
@@ -154,15 +156,12 @@ func (u *Uplink) Welcome(ctx context.Context, w link.Welcome) error {
 	if w.Epoch != epoch {
 		return fmt.Errorf("%w: the centre is at epoch %d, the region at %d", ErrDiverged, w.Epoch, epoch)
 	}
-	if w.CursorSeq < acked {
-		return fmt.Errorf("%w: the centre has entries up to %d, but acknowledged %d before", ErrDiverged, w.CursorSeq, acked)
-	}
 	if w.CursorSeq > seq {
 		return fmt.Errorf("%w: the centre has entries up to %d, the region up to %d", ErrDiverged, w.CursorSeq, seq)
 	}
-	hash, err := u.log.HashAt(w.CursorSeq)
+	hash, err := u.hashAtCursor(w, acked)
 	if err != nil {
-		return fmt.Errorf("uplink: %w", err)
+		return err
 	}
 	if w.CursorSeq > 0 && hash != hashOf(w.CursorHash) {
 		if err := u.whole(); err != nil {

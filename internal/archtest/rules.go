@@ -76,6 +76,7 @@ func importTable() []importRule {
 		{"central/store/storetest", with(sharedCore, "internal/replay", "internal/why", "central/...", "replication/..."), "the contract that every backend passes, through the services"},
 		{"central/feed", with(sharedCore, "central/store", "central/fault"), "changes of every domain pass through it"},
 		{"central/regions", with(domains(), "replication/...", "proto/..."), "it ends the link"},
+		{"central/recovery", with(domains(), "replication/link", "internal/grant"), "it stands between the link and central/regions"},
 		{"central/enrolment", with(domains(), "replication/identity", "replication/seal", "replication/gossip"), "it issues the certificates and keys that nodes use"},
 		{"central/api", with(domains(), "central/regions", "radius/vendor", "replication/identity", "proto/..."), "it speaks to services, not to SQL"},
 		{"central/office/officetest", with(sharedCore, "central/...", "internal/web/...", "replication/...", "ops/..."), "it starts a whole centre for tests"},

@@ -124,3 +124,13 @@ func releasedPermissions(role string) []Permission {
 	}
 	return nil
 }
+
+// ParseID returns the kind and the user of a grant's row. ok is false for the id of a plain operator row.
+func ParseID(id string) (kind Kind, user string, ok bool) {
+	rest, ok := strings.CutPrefix(id, format)
+	if !ok {
+		return "", "", false
+	}
+	name, user, ok := strings.Cut(rest, "/")
+	return Kind(name), user, ok
+}

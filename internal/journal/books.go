@@ -30,6 +30,11 @@ const (
 
 	// OpeningBalances is the other side of balances and debts imported from another billing system.
 	OpeningBalances = "equity/opening-balances"
+
+	// RestoreExcess is money that a region holds and that the restored centre has no payment for.
+	RestoreExcess = "suspense/restore:"
+	// RestoreLoss is such money that was written off.
+	RestoreLoss = "expense/restore-loss"
 )
 
 // Posting is one side of a journal: debit is positive, credit negative.

@@ -28,7 +28,7 @@ func (a *audit) readClaim(j *journal.Journal) {
 	}
 	for _, p := range j.Postings {
 		switch {
-		case !strings.HasPrefix(p.Account, journal.Receivable):
+		case !strings.HasPrefix(p.Account, journal.Receivable) && !strings.HasPrefix(p.Account, journal.RestoreExcess):
 		case instalment:
 			c.served = c.served.minus(wideOf(p.Amount))
 		default:

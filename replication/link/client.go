@@ -177,6 +177,10 @@ func (c *Client) attempt(ctx context.Context, addr string) (good bool, told meta
 		return false, s.told(), c.why(sctx, addr, err)
 	}
 	late.Stop()
+	if s.welcome.WantsInventory {
+		err = s.sendInventory()
+		return false, s.told(), c.why(sctx, addr, err)
+	}
 	c.connected(s)
 	began := time.Now()
 	err = s.run()

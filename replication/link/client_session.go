@@ -48,6 +48,7 @@ func (s *clientSession) open() error {
 	h.Region, h.Node = s.c.cfg.Region, s.c.cfg.Node
 	h.ProtocolVersion, h.MinProtocolVersion = ProtocolVersion, ProtocolVersion
 	h.Cluster, h.SoftwareVersion, h.answers = s.c.cfg.Cluster, s.c.cfg.SoftwareVersion, s.c.cfg.Answer != nil
+	_, h.HasInventory = s.c.source.(InventorySource)
 	if err := s.stream.Send(&pb.Up{Message: &pb.Up_Hello{Hello: helloToWire(h)}}); err != nil && !errors.Is(err, io.EOF) {
 		return fmt.Errorf("send hello: %w", err)
 	} // io.EOF: the stream has ended, Recv says why
@@ -63,6 +64,9 @@ func (s *clientSession) open() error {
 		return refusedFromWire(m.Refused)
 	default:
 		return fmt.Errorf("%w: %T before the welcome", ErrProtocol, m)
+	}
+	if s.welcome.WantsInventory {
+		return nil
 	}
 	if err := s.c.applier.Welcome(s.ctx, s.welcome); err != nil {
 		return fmt.Errorf("%w: welcome: %w", errApply, err)

@@ -7,6 +7,7 @@ func helloToWire(h Hello) *pb.Hello {
 		Region: h.Region, Node: h.Node, Epoch: h.Epoch, RaftTerm: h.Term, LastSeq: h.LastSeq, HeadHash: h.HeadHash,
 		AckedSeq: h.AckedSeq, FeedVersion: h.FeedVersion, ProtocolVersion: h.ProtocolVersion, MinProtocolVersion: h.MinProtocolVersion,
 		SoftwareVersion: h.SoftwareVersion, Cluster: h.Cluster, TakesNewest: true, TellsApplied: true, Answers: h.answers,
+		HasInventory: h.HasInventory,
 	}
 }
 
@@ -16,6 +17,7 @@ func helloFromWire(h *pb.Hello) Hello {
 		HeadHash: h.GetHeadHash(), AckedSeq: h.GetAckedSeq(), FeedVersion: h.GetFeedVersion(),
 		ProtocolVersion: h.GetProtocolVersion(), MinProtocolVersion: h.GetMinProtocolVersion(),
 		SoftwareVersion: h.GetSoftwareVersion(), Cluster: h.GetCluster(), takesNewest: h.GetTakesNewest(), tellsApplied: h.GetTellsApplied(), answers: h.GetAnswers(),
+		HasInventory: h.GetHasInventory(),
 	}
 }
 
@@ -56,13 +58,14 @@ func healthFromWire(h *pb.Health) Health {
 func welcomeToWire(w Welcome) *pb.Welcome {
 	return &pb.Welcome{
 		Epoch: w.Epoch, EpochPrevHash: w.EpochPrevHash, CursorSeq: w.CursorSeq, CursorHash: w.CursorHash, FeedLast: w.FeedLast,
+		WantsInventory: w.WantsInventory,
 	}
 }
 
 func welcomeFromWire(w *pb.Welcome) Welcome {
 	return Welcome{
 		Epoch: w.GetEpoch(), EpochPrevHash: w.GetEpochPrevHash(), CursorSeq: w.GetCursorSeq(),
-		CursorHash: w.GetCursorHash(), FeedLast: w.GetFeedLast(),
+		CursorHash: w.GetCursorHash(), FeedLast: w.GetFeedLast(), WantsInventory: w.GetWantsInventory(),
 	}
 }
 

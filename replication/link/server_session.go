@@ -138,6 +138,9 @@ func (ss *serverSession) checkHello() *Refused {
 // run serves until the first failure. It returns once nothing uses the Sink any
 // more; the two goroutines that are inside gRPC end when the handler returns.
 func (ss *serverSession) run() error {
+	if ss.welcome.WantsInventory {
+		return ss.receiveInventory()
+	}
 	fail := func(loop func() error) func() {
 		return func() {
 			if err := loop(); err != nil {

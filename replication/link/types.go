@@ -34,6 +34,8 @@ type Hello struct {
 	takesNewest  bool // rows may be left out of its feed
 	tellsApplied bool // Health follows rows at once
 	answers      bool // queries
+
+	HasInventory bool // set by the client if its Source is an InventorySource
 }
 
 // Batch is a run of entries without gaps: Entries[i] has seq FirstSeq+i.
@@ -92,6 +94,10 @@ type Welcome struct {
 	CursorSeq     uint64 // last entry of the epoch that the centre has
 	CursorHash    []byte
 	FeedLast      uint64 // number of the last row in the region's feed
+
+	// WantsInventory makes the stream carry the region's inventory and nothing else. Only an InventorySink
+	// sets it, and only in reply to Hello.HasInventory.
+	WantsInventory bool
 }
 
 // Ack says that everything up to Seq is settled durably.

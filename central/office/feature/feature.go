@@ -24,6 +24,7 @@ import (
 	"meridian/central/office/jobs"
 	"meridian/central/orders"
 	"meridian/central/payments"
+	"meridian/central/recovery"
 	"meridian/central/regions"
 	"meridian/central/statement"
 	"meridian/central/usage"
@@ -43,6 +44,7 @@ type Core struct {
 	Feed      *feed.Appender
 	Orders    *orders.Service
 	Payments  *payments.Service
+	Recovery  *recovery.Service
 	Regions   *regions.Service
 	Registry  *regions.Registry
 	Statement *statement.Service

@@ -32,6 +32,7 @@ type service struct{ env *feature.Env }
 func Register(env *feature.Env) {
 	s := &service{env}
 	env.Core.Access.Watch(s.usersChanged)
+	env.Core.Recovery.OnLostGrant(s.replaceLost)
 	env.Run(s.reconcileOften)
 	s.routes()
 	s.pages()

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	"meridian/central/access"
 	"meridian/central/auditchain"
@@ -25,6 +26,9 @@ func (b *Books) CheckLog(ctx context.Context, key *access.Key, checkpointFile st
 		return f, fmt.Errorf("check the audit log: %w", err)
 	}
 	f.Detail = "no sealed row of the audit log was edited or deleted"
+	if len(r.BeforeRestores) > 0 {
+		f.Detail += ", except that rows were lost in a restore of the database: see " + strings.Join(r.BeforeRestores, ", ")
+	}
 	if r.Unsealed > 0 {
 		f.Detail += fmt.Sprintf("; rows not sealed yet: %d", r.Unsealed)
 	}

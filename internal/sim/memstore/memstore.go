@@ -25,6 +25,7 @@ import (
 	"meridian/central/ledger"
 	"meridian/central/orders"
 	"meridian/central/payments"
+	"meridian/central/recovery"
 	"meridian/central/regions"
 	"meridian/central/rerating"
 	"meridian/central/revenue"
@@ -115,6 +116,10 @@ type Store struct {
 	taxes         map[taxKey]revenue.TaxRate
 	late          late
 	queries       map[queryKey]query
+	marks         map[string]recovery.Mark
+	findings      map[findingKey]recovery.Finding
+
+	sinceBackup []func() // undoes what was committed since Backup; nil without one
 }
 
 // New returns an empty database.
@@ -135,6 +140,7 @@ func New() *Store {
 		paymentsOf: map[string][]string{}, regions: map[string]regions.Region{},
 		holds: map[string]regions.Hold{}, closings: map[epochKey]regions.Closing{}, openings: map[epochKey]regions.Opening{}, signed: map[headKey]regions.SignedHead{},
 		proposals: map[string]approvals.Proposal{}, corrections: map[correctionKey]rerating.Correction{}, revenue: map[revenueKey]int64{}, taxes: map[taxKey]revenue.TaxRate{}, late: newLate(), queries: map[queryKey]query{},
+		marks: map[string]recovery.Mark{}, findings: map[findingKey]recovery.Finding{},
 	}
 }
 
@@ -203,6 +209,9 @@ func (t *tx) attempt(ctx context.Context, fn func(ctx context.Context, tx store.
 	done := false
 	defer func() {
 		if done && err == nil {
+			if t.s.sinceBackup != nil {
+				t.s.sinceBackup = append(t.s.sinceBackup, t.undo...)
+			}
 			return
 		}
 		for _, undo := range slices.Backward(t.undo) {

@@ -119,6 +119,7 @@ type Up struct {
 	//	*Up_Health
 	//	*Up_Heads
 	//	*Up_Answer
+	//	*Up_Inventory
 	Message       isUp_Message `protobuf_oneof:"message"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -215,6 +216,15 @@ func (x *Up) GetAnswer() *Answer {
 	return nil
 }
 
+func (x *Up) GetInventory() *Inventory {
+	if x != nil {
+		if x, ok := x.Message.(*Up_Inventory); ok {
+			return x.Inventory
+		}
+	}
+	return nil
+}
+
 type isUp_Message interface {
 	isUp_Message()
 }
@@ -243,6 +253,10 @@ type Up_Answer struct {
 	Answer *Answer `protobuf:"bytes,6,opt,name=answer,proto3,oneof"`
 }
 
+type Up_Inventory struct {
+	Inventory *Inventory `protobuf:"bytes,7,opt,name=inventory,proto3,oneof"`
+}
+
 func (*Up_Hello) isUp_Message() {}
 
 func (*Up_Batch) isUp_Message() {}
@@ -254,6 +268,8 @@ func (*Up_Health) isUp_Message() {}
 func (*Up_Heads) isUp_Message() {}
 
 func (*Up_Answer) isUp_Message() {}
+
+func (*Up_Inventory) isUp_Message() {}
 
 // Down is a message from the centre to the region.
 type Down struct {
@@ -430,7 +446,9 @@ type Hello struct {
 	// centre may hold further rows back until then.
 	TellsApplied bool `protobuf:"varint,14,opt,name=tells_applied,json=tellsApplied,proto3" json:"tells_applied,omitempty"`
 	// Queries are answered.
-	Answers       bool `protobuf:"varint,15,opt,name=answers,proto3" json:"answers,omitempty"`
+	Answers bool `protobuf:"varint,15,opt,name=answers,proto3" json:"answers,omitempty"`
+	// The region can send an Inventory.
+	HasInventory  bool `protobuf:"varint,16,opt,name=has_inventory,json=hasInventory,proto3" json:"has_inventory,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -570,6 +588,68 @@ func (x *Hello) GetAnswers() bool {
 	return false
 }
 
+func (x *Hello) GetHasInventory() bool {
+	if x != nil {
+		return x.HasInventory
+	}
+	return false
+}
+
+// Inventory is one page of what the region holds of the centre's data. It is sent
+// only after Welcome.wants_inventory. An empty page is a heartbeat.
+type Inventory struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Page  []byte                 `protobuf:"bytes,1,opt,name=page,proto3" json:"page,omitempty"`
+	// No page follows.
+	Last          bool `protobuf:"varint,2,opt,name=last,proto3" json:"last,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Inventory) Reset() {
+	*x = Inventory{}
+	mi := &file_meridian_v1_link_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Inventory) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Inventory) ProtoMessage() {}
+
+func (x *Inventory) ProtoReflect() protoreflect.Message {
+	mi := &file_meridian_v1_link_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Inventory.ProtoReflect.Descriptor instead.
+func (*Inventory) Descriptor() ([]byte, []int) {
+	return file_meridian_v1_link_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *Inventory) GetPage() []byte {
+	if x != nil {
+		return x.Page
+	}
+	return nil
+}
+
+func (x *Inventory) GetLast() bool {
+	if x != nil {
+		return x.Last
+	}
+	return false
+}
+
 // Batch is a run of entries without gaps: entries[i] has seq first_seq + i.
 type Batch struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
@@ -587,7 +667,7 @@ type Batch struct {
 
 func (x *Batch) Reset() {
 	*x = Batch{}
-	mi := &file_meridian_v1_link_proto_msgTypes[3]
+	mi := &file_meridian_v1_link_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -599,7 +679,7 @@ func (x *Batch) String() string {
 func (*Batch) ProtoMessage() {}
 
 func (x *Batch) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_link_proto_msgTypes[3]
+	mi := &file_meridian_v1_link_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -612,7 +692,7 @@ func (x *Batch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Batch.ProtoReflect.Descriptor instead.
 func (*Batch) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_link_proto_rawDescGZIP(), []int{3}
+	return file_meridian_v1_link_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *Batch) GetEpoch() uint64 {
@@ -663,7 +743,7 @@ type Wanted struct {
 
 func (x *Wanted) Reset() {
 	*x = Wanted{}
-	mi := &file_meridian_v1_link_proto_msgTypes[4]
+	mi := &file_meridian_v1_link_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -675,7 +755,7 @@ func (x *Wanted) String() string {
 func (*Wanted) ProtoMessage() {}
 
 func (x *Wanted) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_link_proto_msgTypes[4]
+	mi := &file_meridian_v1_link_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -688,7 +768,7 @@ func (x *Wanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Wanted.ProtoReflect.Descriptor instead.
 func (*Wanted) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_link_proto_rawDescGZIP(), []int{4}
+	return file_meridian_v1_link_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Wanted) GetItems() []*WantedItem {
@@ -716,7 +796,7 @@ type WantedItem struct {
 
 func (x *WantedItem) Reset() {
 	*x = WantedItem{}
-	mi := &file_meridian_v1_link_proto_msgTypes[5]
+	mi := &file_meridian_v1_link_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -728,7 +808,7 @@ func (x *WantedItem) String() string {
 func (*WantedItem) ProtoMessage() {}
 
 func (x *WantedItem) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_link_proto_msgTypes[5]
+	mi := &file_meridian_v1_link_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -741,7 +821,7 @@ func (x *WantedItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WantedItem.ProtoReflect.Descriptor instead.
 func (*WantedItem) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_link_proto_rawDescGZIP(), []int{5}
+	return file_meridian_v1_link_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *WantedItem) GetBucket() string {
@@ -779,7 +859,7 @@ type Health struct {
 
 func (x *Health) Reset() {
 	*x = Health{}
-	mi := &file_meridian_v1_link_proto_msgTypes[6]
+	mi := &file_meridian_v1_link_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -791,7 +871,7 @@ func (x *Health) String() string {
 func (*Health) ProtoMessage() {}
 
 func (x *Health) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_link_proto_msgTypes[6]
+	mi := &file_meridian_v1_link_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -804,7 +884,7 @@ func (x *Health) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Health.ProtoReflect.Descriptor instead.
 func (*Health) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_link_proto_rawDescGZIP(), []int{6}
+	return file_meridian_v1_link_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Health) GetMode() string {
@@ -847,7 +927,7 @@ type Heads struct {
 
 func (x *Heads) Reset() {
 	*x = Heads{}
-	mi := &file_meridian_v1_link_proto_msgTypes[7]
+	mi := &file_meridian_v1_link_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -859,7 +939,7 @@ func (x *Heads) String() string {
 func (*Heads) ProtoMessage() {}
 
 func (x *Heads) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_link_proto_msgTypes[7]
+	mi := &file_meridian_v1_link_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -872,7 +952,7 @@ func (x *Heads) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Heads.ProtoReflect.Descriptor instead.
 func (*Heads) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_link_proto_rawDescGZIP(), []int{7}
+	return file_meridian_v1_link_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Heads) GetHeads() [][]byte {
@@ -896,7 +976,7 @@ type Query struct {
 
 func (x *Query) Reset() {
 	*x = Query{}
-	mi := &file_meridian_v1_link_proto_msgTypes[8]
+	mi := &file_meridian_v1_link_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -908,7 +988,7 @@ func (x *Query) String() string {
 func (*Query) ProtoMessage() {}
 
 func (x *Query) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_link_proto_msgTypes[8]
+	mi := &file_meridian_v1_link_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -921,7 +1001,7 @@ func (x *Query) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Query.ProtoReflect.Descriptor instead.
 func (*Query) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_link_proto_rawDescGZIP(), []int{8}
+	return file_meridian_v1_link_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Query) GetId() string {
@@ -956,7 +1036,7 @@ type Answer struct {
 
 func (x *Answer) Reset() {
 	*x = Answer{}
-	mi := &file_meridian_v1_link_proto_msgTypes[9]
+	mi := &file_meridian_v1_link_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -968,7 +1048,7 @@ func (x *Answer) String() string {
 func (*Answer) ProtoMessage() {}
 
 func (x *Answer) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_link_proto_msgTypes[9]
+	mi := &file_meridian_v1_link_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -981,7 +1061,7 @@ func (x *Answer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Answer.ProtoReflect.Descriptor instead.
 func (*Answer) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_link_proto_rawDescGZIP(), []int{9}
+	return file_meridian_v1_link_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Answer) GetId() string {
@@ -1009,14 +1089,17 @@ type Welcome struct {
 	CursorSeq  uint64 `protobuf:"varint,3,opt,name=cursor_seq,json=cursorSeq,proto3" json:"cursor_seq,omitempty"`
 	CursorHash []byte `protobuf:"bytes,4,opt,name=cursor_hash,json=cursorHash,proto3" json:"cursor_hash,omitempty"`
 	// Number of the last row in the region's feed at this moment.
-	FeedLast      uint64 `protobuf:"varint,5,opt,name=feed_last,json=feedLast,proto3" json:"feed_last,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	FeedLast uint64 `protobuf:"varint,5,opt,name=feed_last,json=feedLast,proto3" json:"feed_last,omitempty"`
+	// The region has applied feed rows that the centre's database has no record of
+	// sending. The stream carries only the Inventory, and the centre then ends it.
+	WantsInventory bool `protobuf:"varint,6,opt,name=wants_inventory,json=wantsInventory,proto3" json:"wants_inventory,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *Welcome) Reset() {
 	*x = Welcome{}
-	mi := &file_meridian_v1_link_proto_msgTypes[10]
+	mi := &file_meridian_v1_link_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1028,7 +1111,7 @@ func (x *Welcome) String() string {
 func (*Welcome) ProtoMessage() {}
 
 func (x *Welcome) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_link_proto_msgTypes[10]
+	mi := &file_meridian_v1_link_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1041,7 +1124,7 @@ func (x *Welcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Welcome.ProtoReflect.Descriptor instead.
 func (*Welcome) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_link_proto_rawDescGZIP(), []int{10}
+	return file_meridian_v1_link_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Welcome) GetEpoch() uint64 {
@@ -1079,6 +1162,13 @@ func (x *Welcome) GetFeedLast() uint64 {
 	return 0
 }
 
+func (x *Welcome) GetWantsInventory() bool {
+	if x != nil {
+		return x.WantsInventory
+	}
+	return false
+}
+
 // Ack says that everything up to seq is settled durably.
 type Ack struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1091,7 +1181,7 @@ type Ack struct {
 
 func (x *Ack) Reset() {
 	*x = Ack{}
-	mi := &file_meridian_v1_link_proto_msgTypes[11]
+	mi := &file_meridian_v1_link_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1103,7 +1193,7 @@ func (x *Ack) String() string {
 func (*Ack) ProtoMessage() {}
 
 func (x *Ack) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_link_proto_msgTypes[11]
+	mi := &file_meridian_v1_link_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1116,7 +1206,7 @@ func (x *Ack) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ack.ProtoReflect.Descriptor instead.
 func (*Ack) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_link_proto_rawDescGZIP(), []int{11}
+	return file_meridian_v1_link_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Ack) GetEpoch() uint64 {
@@ -1150,7 +1240,7 @@ type Feed struct {
 
 func (x *Feed) Reset() {
 	*x = Feed{}
-	mi := &file_meridian_v1_link_proto_msgTypes[12]
+	mi := &file_meridian_v1_link_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1162,7 +1252,7 @@ func (x *Feed) String() string {
 func (*Feed) ProtoMessage() {}
 
 func (x *Feed) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_link_proto_msgTypes[12]
+	mi := &file_meridian_v1_link_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1175,7 +1265,7 @@ func (x *Feed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Feed.ProtoReflect.Descriptor instead.
 func (*Feed) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_link_proto_rawDescGZIP(), []int{12}
+	return file_meridian_v1_link_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Feed) GetRows() []*Row {
@@ -1202,7 +1292,7 @@ type Row struct {
 
 func (x *Row) Reset() {
 	*x = Row{}
-	mi := &file_meridian_v1_link_proto_msgTypes[13]
+	mi := &file_meridian_v1_link_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1214,7 +1304,7 @@ func (x *Row) String() string {
 func (*Row) ProtoMessage() {}
 
 func (x *Row) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_link_proto_msgTypes[13]
+	mi := &file_meridian_v1_link_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1227,7 +1317,7 @@ func (x *Row) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Row.ProtoReflect.Descriptor instead.
 func (*Row) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_link_proto_rawDescGZIP(), []int{13}
+	return file_meridian_v1_link_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Row) GetNumber() uint64 {
@@ -1287,7 +1377,7 @@ type Credit struct {
 
 func (x *Credit) Reset() {
 	*x = Credit{}
-	mi := &file_meridian_v1_link_proto_msgTypes[14]
+	mi := &file_meridian_v1_link_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1299,7 +1389,7 @@ func (x *Credit) String() string {
 func (*Credit) ProtoMessage() {}
 
 func (x *Credit) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_link_proto_msgTypes[14]
+	mi := &file_meridian_v1_link_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1312,7 +1402,7 @@ func (x *Credit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Credit.ProtoReflect.Descriptor instead.
 func (*Credit) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_link_proto_rawDescGZIP(), []int{14}
+	return file_meridian_v1_link_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Credit) GetBatches() uint32 {
@@ -1349,7 +1439,7 @@ type Refused struct {
 
 func (x *Refused) Reset() {
 	*x = Refused{}
-	mi := &file_meridian_v1_link_proto_msgTypes[15]
+	mi := &file_meridian_v1_link_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1361,7 +1451,7 @@ func (x *Refused) String() string {
 func (*Refused) ProtoMessage() {}
 
 func (x *Refused) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_link_proto_msgTypes[15]
+	mi := &file_meridian_v1_link_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1374,7 +1464,7 @@ func (x *Refused) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Refused.ProtoReflect.Descriptor instead.
 func (*Refused) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_link_proto_rawDescGZIP(), []int{15}
+	return file_meridian_v1_link_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Refused) GetCode() RefusedCode {
@@ -1409,14 +1499,15 @@ var File_meridian_v1_link_proto protoreflect.FileDescriptor
 
 const file_meridian_v1_link_proto_rawDesc = "" +
 	"\n" +
-	"\x16meridian/v1/link.proto\x12\vmeridian.v1\"\xa0\x02\n" +
+	"\x16meridian/v1/link.proto\x12\vmeridian.v1\"\xd8\x02\n" +
 	"\x02Up\x12*\n" +
 	"\x05hello\x18\x01 \x01(\v2\x12.meridian.v1.HelloH\x00R\x05hello\x12*\n" +
 	"\x05batch\x18\x02 \x01(\v2\x12.meridian.v1.BatchH\x00R\x05batch\x12-\n" +
 	"\x06wanted\x18\x03 \x01(\v2\x13.meridian.v1.WantedH\x00R\x06wanted\x12-\n" +
 	"\x06health\x18\x04 \x01(\v2\x13.meridian.v1.HealthH\x00R\x06health\x12*\n" +
 	"\x05heads\x18\x05 \x01(\v2\x12.meridian.v1.HeadsH\x00R\x05heads\x12-\n" +
-	"\x06answer\x18\x06 \x01(\v2\x13.meridian.v1.AnswerH\x00R\x06answerB\t\n" +
+	"\x06answer\x18\x06 \x01(\v2\x13.meridian.v1.AnswerH\x00R\x06answer\x126\n" +
+	"\tinventory\x18\a \x01(\v2\x16.meridian.v1.InventoryH\x00R\tinventoryB\t\n" +
 	"\amessage\"\x9f\x02\n" +
 	"\x04Down\x120\n" +
 	"\awelcome\x18\x01 \x01(\v2\x14.meridian.v1.WelcomeH\x00R\awelcome\x12$\n" +
@@ -1425,7 +1516,7 @@ const file_meridian_v1_link_proto_rawDesc = "" +
 	"\x06credit\x18\x04 \x01(\v2\x13.meridian.v1.CreditH\x00R\x06credit\x120\n" +
 	"\arefused\x18\x05 \x01(\v2\x14.meridian.v1.RefusedH\x00R\arefused\x12*\n" +
 	"\x05query\x18\x06 \x01(\v2\x12.meridian.v1.QueryH\x00R\x05queryB\t\n" +
-	"\amessage\"\xe2\x03\n" +
+	"\amessage\"\x87\x04\n" +
 	"\x05Hello\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x12\n" +
 	"\x04node\x18\x02 \x01(\tR\x04node\x12\x14\n" +
@@ -1442,7 +1533,11 @@ const file_meridian_v1_link_proto_rawDesc = "" +
 	"\x14min_protocol_version\x18\f \x01(\rR\x12minProtocolVersion\x12!\n" +
 	"\ftakes_newest\x18\r \x01(\bR\vtakesNewest\x12#\n" +
 	"\rtells_applied\x18\x0e \x01(\bR\ftellsApplied\x12\x18\n" +
-	"\aanswers\x18\x0f \x01(\bR\aanswers\"\x8e\x01\n" +
+	"\aanswers\x18\x0f \x01(\bR\aanswers\x12#\n" +
+	"\rhas_inventory\x18\x10 \x01(\bR\fhasInventory\"3\n" +
+	"\tInventory\x12\x12\n" +
+	"\x04page\x18\x01 \x01(\fR\x04page\x12\x12\n" +
+	"\x04last\x18\x02 \x01(\bR\x04last\"\x8e\x01\n" +
 	"\x05Batch\x12\x14\n" +
 	"\x05epoch\x18\x01 \x01(\x04R\x05epoch\x12\x1b\n" +
 	"\tfirst_seq\x18\x02 \x01(\x04R\bfirstSeq\x12\x1b\n" +
@@ -1470,7 +1565,7 @@ const file_meridian_v1_link_proto_rawDesc = "" +
 	"\asubject\x18\x03 \x01(\tR\asubject\",\n" +
 	"\x06Answer\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
-	"\x04body\x18\x02 \x01(\fR\x04body\"\xa4\x01\n" +
+	"\x04body\x18\x02 \x01(\fR\x04body\"\xcd\x01\n" +
 	"\aWelcome\x12\x14\n" +
 	"\x05epoch\x18\x01 \x01(\x04R\x05epoch\x12&\n" +
 	"\x0fepoch_prev_hash\x18\x02 \x01(\fR\repochPrevHash\x12\x1d\n" +
@@ -1478,7 +1573,8 @@ const file_meridian_v1_link_proto_rawDesc = "" +
 	"cursor_seq\x18\x03 \x01(\x04R\tcursorSeq\x12\x1f\n" +
 	"\vcursor_hash\x18\x04 \x01(\fR\n" +
 	"cursorHash\x12\x1b\n" +
-	"\tfeed_last\x18\x05 \x01(\x04R\bfeedLast\"A\n" +
+	"\tfeed_last\x18\x05 \x01(\x04R\bfeedLast\x12'\n" +
+	"\x0fwants_inventory\x18\x06 \x01(\bR\x0ewantsInventory\"A\n" +
 	"\x03Ack\x12\x14\n" +
 	"\x05epoch\x18\x01 \x01(\x04R\x05epoch\x12\x10\n" +
 	"\x03seq\x18\x02 \x01(\x04R\x03seq\x12\x12\n" +
@@ -1532,49 +1628,51 @@ func file_meridian_v1_link_proto_rawDescGZIP() []byte {
 }
 
 var file_meridian_v1_link_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_meridian_v1_link_proto_msgTypes = make([]protoimpl.MessageInfo, 16)
+var file_meridian_v1_link_proto_msgTypes = make([]protoimpl.MessageInfo, 17)
 var file_meridian_v1_link_proto_goTypes = []any{
 	(RefusedCode)(0),   // 0: meridian.v1.RefusedCode
 	(*Up)(nil),         // 1: meridian.v1.Up
 	(*Down)(nil),       // 2: meridian.v1.Down
 	(*Hello)(nil),      // 3: meridian.v1.Hello
-	(*Batch)(nil),      // 4: meridian.v1.Batch
-	(*Wanted)(nil),     // 5: meridian.v1.Wanted
-	(*WantedItem)(nil), // 6: meridian.v1.WantedItem
-	(*Health)(nil),     // 7: meridian.v1.Health
-	(*Heads)(nil),      // 8: meridian.v1.Heads
-	(*Query)(nil),      // 9: meridian.v1.Query
-	(*Answer)(nil),     // 10: meridian.v1.Answer
-	(*Welcome)(nil),    // 11: meridian.v1.Welcome
-	(*Ack)(nil),        // 12: meridian.v1.Ack
-	(*Feed)(nil),       // 13: meridian.v1.Feed
-	(*Row)(nil),        // 14: meridian.v1.Row
-	(*Credit)(nil),     // 15: meridian.v1.Credit
-	(*Refused)(nil),    // 16: meridian.v1.Refused
+	(*Inventory)(nil),  // 4: meridian.v1.Inventory
+	(*Batch)(nil),      // 5: meridian.v1.Batch
+	(*Wanted)(nil),     // 6: meridian.v1.Wanted
+	(*WantedItem)(nil), // 7: meridian.v1.WantedItem
+	(*Health)(nil),     // 8: meridian.v1.Health
+	(*Heads)(nil),      // 9: meridian.v1.Heads
+	(*Query)(nil),      // 10: meridian.v1.Query
+	(*Answer)(nil),     // 11: meridian.v1.Answer
+	(*Welcome)(nil),    // 12: meridian.v1.Welcome
+	(*Ack)(nil),        // 13: meridian.v1.Ack
+	(*Feed)(nil),       // 14: meridian.v1.Feed
+	(*Row)(nil),        // 15: meridian.v1.Row
+	(*Credit)(nil),     // 16: meridian.v1.Credit
+	(*Refused)(nil),    // 17: meridian.v1.Refused
 }
 var file_meridian_v1_link_proto_depIdxs = []int32{
 	3,  // 0: meridian.v1.Up.hello:type_name -> meridian.v1.Hello
-	4,  // 1: meridian.v1.Up.batch:type_name -> meridian.v1.Batch
-	5,  // 2: meridian.v1.Up.wanted:type_name -> meridian.v1.Wanted
-	7,  // 3: meridian.v1.Up.health:type_name -> meridian.v1.Health
-	8,  // 4: meridian.v1.Up.heads:type_name -> meridian.v1.Heads
-	10, // 5: meridian.v1.Up.answer:type_name -> meridian.v1.Answer
-	11, // 6: meridian.v1.Down.welcome:type_name -> meridian.v1.Welcome
-	12, // 7: meridian.v1.Down.ack:type_name -> meridian.v1.Ack
-	13, // 8: meridian.v1.Down.feed:type_name -> meridian.v1.Feed
-	15, // 9: meridian.v1.Down.credit:type_name -> meridian.v1.Credit
-	16, // 10: meridian.v1.Down.refused:type_name -> meridian.v1.Refused
-	9,  // 11: meridian.v1.Down.query:type_name -> meridian.v1.Query
-	6,  // 12: meridian.v1.Wanted.items:type_name -> meridian.v1.WantedItem
-	14, // 13: meridian.v1.Feed.rows:type_name -> meridian.v1.Row
-	0,  // 14: meridian.v1.Refused.code:type_name -> meridian.v1.RefusedCode
-	1,  // 15: meridian.v1.Link.Sync:input_type -> meridian.v1.Up
-	2,  // 16: meridian.v1.Link.Sync:output_type -> meridian.v1.Down
-	16, // [16:17] is the sub-list for method output_type
-	15, // [15:16] is the sub-list for method input_type
-	15, // [15:15] is the sub-list for extension type_name
-	15, // [15:15] is the sub-list for extension extendee
-	0,  // [0:15] is the sub-list for field type_name
+	5,  // 1: meridian.v1.Up.batch:type_name -> meridian.v1.Batch
+	6,  // 2: meridian.v1.Up.wanted:type_name -> meridian.v1.Wanted
+	8,  // 3: meridian.v1.Up.health:type_name -> meridian.v1.Health
+	9,  // 4: meridian.v1.Up.heads:type_name -> meridian.v1.Heads
+	11, // 5: meridian.v1.Up.answer:type_name -> meridian.v1.Answer
+	4,  // 6: meridian.v1.Up.inventory:type_name -> meridian.v1.Inventory
+	12, // 7: meridian.v1.Down.welcome:type_name -> meridian.v1.Welcome
+	13, // 8: meridian.v1.Down.ack:type_name -> meridian.v1.Ack
+	14, // 9: meridian.v1.Down.feed:type_name -> meridian.v1.Feed
+	16, // 10: meridian.v1.Down.credit:type_name -> meridian.v1.Credit
+	17, // 11: meridian.v1.Down.refused:type_name -> meridian.v1.Refused
+	10, // 12: meridian.v1.Down.query:type_name -> meridian.v1.Query
+	7,  // 13: meridian.v1.Wanted.items:type_name -> meridian.v1.WantedItem
+	15, // 14: meridian.v1.Feed.rows:type_name -> meridian.v1.Row
+	0,  // 15: meridian.v1.Refused.code:type_name -> meridian.v1.RefusedCode
+	1,  // 16: meridian.v1.Link.Sync:input_type -> meridian.v1.Up
+	2,  // 17: meridian.v1.Link.Sync:output_type -> meridian.v1.Down
+	17, // [17:18] is the sub-list for method output_type
+	16, // [16:17] is the sub-list for method input_type
+	16, // [16:16] is the sub-list for extension type_name
+	16, // [16:16] is the sub-list for extension extendee
+	0,  // [0:16] is the sub-list for field type_name
 }
 
 func init() { file_meridian_v1_link_proto_init() }
@@ -1589,6 +1687,7 @@ func file_meridian_v1_link_proto_init() {
 		(*Up_Health)(nil),
 		(*Up_Heads)(nil),
 		(*Up_Answer)(nil),
+		(*Up_Inventory)(nil),
 	}
 	file_meridian_v1_link_proto_msgTypes[1].OneofWrappers = []any{
 		(*Down_Welcome)(nil),
@@ -1604,7 +1703,7 @@ func file_meridian_v1_link_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_meridian_v1_link_proto_rawDesc), len(file_meridian_v1_link_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   16,
+			NumMessages:   17,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -1,0 +1,131 @@
+// Package restored shows staff what central/recovery found after a restore of the centre, and raises the alarm for it.
+package restored
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"meridian/central/access"
+	"meridian/central/api"
+	"meridian/central/office/db"
+	"meridian/central/office/feature"
+	"meridian/central/recovery"
+	"meridian/central/store"
+	"meridian/internal/money"
+	"meridian/ops/alarm"
+)
+
+// RestoreFinding is something that a region holds and the restored centre could not explain.
+type RestoreFinding struct {
+	Region    string    `json:"region"`
+	Kind      string    `doc:"One of restore, excess, chargeback, account, subscription, order, staff, nas, catalog and bucket." json:"kind"`
+	Subject   string    `doc:"The id or login that the finding is about." json:"subject"`
+	Detail    string    `doc:"What was done, and what is left to do." json:"detail"`
+	FoundAt   time.Time `json:"found_at"`
+	Remaining string    `doc:"The part of an excess that no payment has explained yet." json:"remaining,omitempty" needs:"money:read"`
+	Currency  string    `json:"currency,omitempty" needs:"money:read"`
+}
+
+type findingFilter struct {
+	api.Page
+	Kind string `json:"-" maxLength:"100" query:"kind"`
+}
+
+type reviewRequest struct {
+	Kind string `doc:"Only findings of this kind." json:"kind,omitempty" maxLength:"100"`
+}
+
+// RestoreReview is the result of marking findings as reviewed.
+type RestoreReview struct {
+	Reviewed int64 `json:"reviewed"`
+	Open     int64 `doc:"Findings that stay open, such as an excess that is not explained yet." json:"open"`
+}
+
+type writeOffRequest struct {
+	Account string `json:"account" maxLength:"200" minLength:"1"`
+	Reason  string `json:"reason" maxLength:"200" minLength:"1"`
+}
+
+// RestoreWriteOff is an excess that was booked as a loss.
+type RestoreWriteOff struct {
+	Account  string `json:"account"`
+	Payment  string `doc:"The id under which it appears among the account's payments." json:"payment"`
+	Amount   string `json:"amount" needs:"money:read"`
+	Currency string `json:"currency" needs:"money:read"`
+}
+
+type service struct{ *feature.Env }
+
+// Register adds the routes and the alarm.
+func Register(env *feature.Env) {
+	s := service{env}
+	op := func(path, id, summary string, need access.Permission) api.Op {
+		return api.Op{Path: "/v1/recovery/" + path, ID: id, Summary: summary, Tag: "Regions", Permission: need, Scope: api.National}
+	}
+	api.Get(env.API, op("findings", "list-restore-findings", "List what needs attention after a restore of the centre", access.BooksRead), s.list)
+	api.Post(env.API, op("review", "review-restore-findings", "Mark the findings of a restore as reviewed", access.RegionsManage), s.review)
+	api.Post(env.API, op("write-off", "write-off-restore-excess", "Book an account's unexplained excess as a loss", access.BooksCorrect), s.writeOff)
+	env.Alarm(alarm.Definition{Name: "centre_restored", Severity: alarm.Critical,
+		Means: "The centre's database is older than what a region has seen. Payments and other changes may have to be entered again."}, s.problem)
+}
+
+func (s service) problem(ctx context.Context) error {
+	found, _ := store.Read(ctx, s.DB, "restored.any", func(ctx context.Context, tx store.Tx) ([]string, error) { // the database has its own alarms
+		return db.Values[string](ctx, tx, "an open finding", `SELECT region FROM restore_findings WHERE NOT reviewed LIMIT 1`)
+	})
+	if len(found) == 0 {
+		return nil
+	}
+	return errors.New("region " + found[0] + " has open findings: see meridian ctl recovery list")
+}
+
+// remainingExcess is the open excess of the account that finding f is about.
+const remainingExcess = `(SELECT coalesce(sum(c.amount - c.served), 0)::INT8 FROM claims AS c
+	WHERE f.kind = 'excess' AND c.bucket = f.subject || '/cash' AND c.kind = 'restore_excess')`
+
+type findingRow struct {
+	Region, Kind, Subject, Detail, Currency string
+	AtUs, Remaining                         int64
+}
+
+func (s service) list(ctx context.Context, _ *api.Call, in findingFilter) (out api.List[RestoreFinding], err error) {
+	var after findingRow
+	if in.After != "" {
+		if err := db.ParseCursor(in.After, &after.Region, &after.Kind, &after.Subject); err != nil {
+			return out, err
+		}
+	}
+	rows, err := store.Read(ctx, s.DB, "restored.list", func(ctx context.Context, tx store.Tx) ([]findingRow, error) {
+		return db.Rows[findingRow](ctx, tx, "findings", `SELECT f.region, f.kind, f.subject, f.detail, coalesce(a.currency, '') AS currency, f.at_us, `+remainingExcess+` AS remaining
+			FROM restore_findings AS f LEFT JOIN accounts AS a ON f.kind = 'excess' AND a.id = f.subject
+			WHERE NOT f.reviewed AND (f.region, f.kind, f.subject) > ($1, $2, $3) AND $4::TEXT IN ('', f.kind)
+			ORDER BY f.region, f.kind, f.subject LIMIT $5`, after.Region, after.Kind, after.Subject, in.Kind, in.Limit+1)
+	})
+	found := db.Column(rows, func(r findingRow) RestoreFinding {
+		f := RestoreFinding{Region: r.Region, Kind: r.Kind, Subject: r.Subject, Detail: r.Detail, FoundAt: time.UnixMicro(r.AtUs).UTC(), Currency: r.Currency}
+		if r.Kind == recovery.KindExcess {
+			f.Remaining = money.Amount(r.Remaining).String()
+		}
+		return f
+	})
+	return api.ListOf(found, in.Limit, func(f RestoreFinding) string { return db.Cursor(f.Region, f.Kind, f.Subject) }), err
+}
+
+// review leaves an unexplained excess open, because it would absorb the account's next payments unnoticed.
+func (s service) review(ctx context.Context, tx store.Tx, c *api.Call, in reviewRequest) (out RestoreReview, err error) {
+	c.Object = "recovery/findings"
+	out.Reviewed, err = db.Exec(ctx, tx, "review findings", `UPDATE restore_findings AS f SET reviewed = true
+		WHERE NOT f.reviewed AND $1::TEXT IN ('', f.kind) AND `+remainingExcess+` = 0`, in.Kind)
+	if err != nil {
+		return out, err
+	}
+	out.Open, err = db.Value[int64](ctx, tx, "open findings", `SELECT count(*) FROM restore_findings WHERE NOT reviewed`)
+	return out, err
+}
+
+func (s service) writeOff(ctx context.Context, tx store.Tx, c *api.Call, in writeOffRequest) (RestoreWriteOff, error) {
+	c.Object = "account/" + in.Account
+	p, err := s.Core.Payments.WriteOffExcessTx(ctx, tx, in.Account, in.Reason)
+	return RestoreWriteOff{Account: p.Account, Payment: p.ID, Amount: p.Amount.String(), Currency: string(p.Currency)}, err
+}
