@@ -38,7 +38,7 @@ DEEP_NAMES    := TestKillAllNodes20 TestLostRegionIsReconciled TestRollingUpgrad
 	TestContractWithFailingCommits TestLongTables TestNodeWithARottenFileIsRefusedAndReplaced TestMembersChangeByCtl \
 	TestScheduledBackups TestRestoreOfTheCentreIsRecordedAndASilentOneDetected TestRestoreRefusesTheNodeOfARegionThatHasGrown \
 	TestDatabaseFailover TestDemoConsole TestNOCAndRolesAtTheEdge TestNetworkPagesShowARealRegion \
-	TestANewRegionTakesPaymentsWhileItsSubscribersFlow
+	TestRestoredCentreBeyondRetention TestANewRegionTakesPaymentsWhileItsSubscribersFlow
 DEEP_TESTS    := $(subst $() ,|,$(DEEP_NAMES))
 DEEP_REQUIRED := ^$(DEEP_PACKAGES) | ($(DEEP_TESTS))(/|$$)
 
@@ -150,7 +150,7 @@ sim: ## replay one simulated run (SEED=n)
 	$(GO) test ./internal/sim -count=1 -v -run '^TestSeed$$' -seed $(SEED)
 
 soak: ## many simulated runs of each world, and for each mutation of the rules the first seed that finds it (SEEDS=2000, AFTER=n for others)
-	$(GO) test ./internal/sim -count=1 -v -timeout 600m -run '^Test(Seeds|Epochs|Homes|Outages|Budgets|Calls|Transfers|OverrunBound)$$' -seeds $(SEEDS) -after $(AFTER)
+	$(GO) test ./internal/sim -count=1 -v -timeout 600m -run '^Test(Seeds|Epochs|Homes|Outages|Budgets|Calls|Transfers|OverrunBound|CentreRestores)$$' -seeds $(SEEDS) -after $(AFTER)
 	$(GO) test ./internal/sim ./edge/fsm -count=1 -p 1 -timeout 600m -run 'ByAnyVersion|ExactOrSaysSo|TakeTurns|WhateverComes' -seeds $(SEEDS) -after $(AFTER)
 	RAPID_CHECKS=$(SEEDS) $(GO) test -count=1 -p 1 -timeout 600m $$(grep -rl --include='*_test.go' pgregory.net/rapid $(GO_DIRS) | xargs -n1 dirname | sort -u | sed 's|^|./|')
 	$(GO) test ./internal/sim/mutation -count=1 -v -timeout 60m -search 500

@@ -154,6 +154,9 @@ func (a *auditor) check() (Summary, error) {
 		sum.Anew += r.anew
 		sum.Found += r.late
 	}
+	if w.office.restore.done {
+		w.office.afterRestore(&sum)
+	}
 	broken := a.failures
 	reports, err := a.reports()
 	if err != nil {
@@ -209,7 +212,7 @@ func (a *auditor) verify(reports []verify.EdgeReport, offerings []*tariff.Offeri
 // system: at a point of each region's log that a majority of its nodes has reached.
 // A region that cannot commit just then is looked at another time.
 func (a *auditor) midway() {
-	if a.w.calm || len(a.failures) > 0 {
+	if a.w.calm || len(a.failures) > 0 || a.w.office.restore.done {
 		return
 	}
 	for _, r := range a.w.regions {
@@ -245,6 +248,9 @@ func (a *auditor) midway() {
 func (r *region) report(n *replica) verify.EdgeReport {
 	rep := n.state.Report()
 	rep.Node, rep.Index, rep.Entries = n.id, uint64(n.applied), n.entries
+	if n.retains { // a report has only the backlog
+		rep.Entries = n.entries[n.state.Acked:]
+	}
 	if r.w.cfg.Faults.keepsReports() {
 		// The bound is stated for a region that takes reports and reaches its NAS.
 		rep.OverrunBound = -1

@@ -37,6 +37,7 @@ type office struct {
 	leaving  map[string]bool   // subscriptions of which the end was ordered
 	brought  map[string]string // accounts of newcomers, and of who brought them
 	cuts     int
+	restore  centreRestore
 }
 
 func newOffice(w *World) (*office, error) {
@@ -69,6 +70,9 @@ func (o *office) survives() bool {
 
 // stale delivers an old batch once more: it must change nothing.
 func (o *office) stale(region string, b link.Batch) {
+	if o.restore.done { // its stream ended with the restored centre's servers
+		return
+	}
 	if _, _, err := o.sink.Ingest(context.Background(), region, b); err != nil {
 		o.w.audit.fail("an old batch: %v", err)
 	}
@@ -181,6 +185,9 @@ func (w *World) open() error {
 	w.every(500*time.Millisecond, 5*time.Minute, o.sequence)
 	w.every(7*time.Second, time.Hour, o.business)
 	w.exchanges()
+	if w.cfg.RestoreCentre {
+		o.planRestore()
+	}
 	w.every(97*time.Second, 11*time.Hour, w.audit.midway)
 	for _, p := range w.people {
 		w.after(time.Second+w.upTo(20*time.Second), p.act)
@@ -218,7 +225,7 @@ func (o *office) chargeback() {
 	i := o.w.rng.IntN(len(o.paid))
 	p := &o.paid[i]
 	taken := p.Amount - p.back
-	if taken == 0 {
+	if taken == 0 || o.restore.entering {
 		return
 	}
 	if o.w.rng.IntN(2) == 0 {
@@ -254,6 +261,9 @@ func (o *office) business() {
 	case 0, 1, 2, 3:
 		o.deposit(p, money.Amount(o.w.rng.IntN(2*money.Micro)+1))
 	case 4:
+		if o.restore.done { // a version number may be taken already: see docs/recovery.md
+			return
+		}
 		price := money.Amount(1+o.w.rng.IntN(9)) * money.Micro
 		if _, err := o.services.Catalog.Publish(context.Background(), []tariff.Offering{o.w.offered(volume(0, o.w.unix()+int64(o.w.rng.IntN(30)), price))}); err != nil {
 			o.w.audit.fail("price change: %v", err)

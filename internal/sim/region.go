@@ -43,6 +43,7 @@ type region struct {
 type replica struct {
 	id        string
 	up        bool
+	retains   bool // acknowledged entries, for the whole run
 	term      uint64
 	leads     bool
 	ready     bool          // as a leader: it has applied all that leaders before it committed
@@ -65,7 +66,7 @@ type replica struct {
 func newRegion(w *World, name string) *region {
 	r := &region{w: w, name: name, nas: "nas-" + name, leader: -1}
 	for i := range w.cfg.Nodes {
-		r.nodes = append(r.nodes, &replica{id: fmt.Sprintf("%s-%d", name, i+1), up: true, state: fsm.New()})
+		r.nodes = append(r.nodes, &replica{id: fmt.Sprintf("%s-%d", name, i+1), up: true, retains: w.cfg.RestoreCentre, state: fsm.New()})
 	}
 	return r
 }
@@ -149,7 +150,9 @@ func (n *replica) catchUp() []command.Result {
 		n.applied++
 		n.entries = append(n.entries, n.state.TakeEntries()...)
 	}
-	n.keep()
+	if !n.retains {
+		n.keep()
+	}
 	return results
 }
 

@@ -181,6 +181,13 @@ func (a *auditor) statements() {
 				return err
 			}
 			books = -sums[code]
+			if o.restore.done { // a statement leaves out what no payment explains
+				excess, err := o.store.Ledger(tx).BalancesOf(ctx, []string{journal.RestoreExcess + p.account}, "EUR")
+				if err != nil {
+					return err
+				}
+				books -= excess[journal.RestoreExcess+p.account]
+			}
 			list, err := o.store.Buckets(tx).ClaimsOf(ctx, p.account, 0, math.MaxInt64, 1<<20)
 			for i := range list {
 				books -= list[i].Open()

@@ -65,6 +65,8 @@ type Config struct {
 	Details     bool          // requests have command.Details, as those of edge/aaa do from level 6 on
 	Level       uint64        // feature level of the regions; 0 = the highest
 	Faults      Faults
+
+	RestoreCentre bool // the centre's database goes back to a backup once
 }
 
 // Default returns the run that the tests use for a seed: every fault, each with
@@ -313,10 +315,12 @@ type Summary struct {
 	Promoted                      int64 // given out of a promotion's budget
 	Talked                        int64 // seconds of calls
 	Sent, Brought, Sold           int   // transfers that were carried out, bonuses for payments and newcomers, packs
+	Resent, Excesses, Adopted     int   // after a restore of the centre: ledgers, accounts, orders
 }
 
 func (s *Summary) add(o Summary) {
 	s.Checks += o.Checks
+	s.Resent, s.Excesses, s.Adopted = s.Resent+o.Resent, s.Excesses+o.Excesses, s.Adopted+o.Adopted
 	s.Sessions += o.Sessions
 	s.Packets += o.Packets
 	s.Acked += o.Acked

@@ -114,7 +114,7 @@ func (s *stream) keepMode() {
 func (s *stream) connect() {
 	w := s.w
 	h := s.up.Hello()
-	h.ProtocolVersion = link.ProtocolVersion
+	h.ProtocolVersion, h.HasInventory = link.ProtocolVersion, true
 	s.calling, s.hello = true, h
 	s.carry(&s.upFree, func() {
 		welcome, refused, err := w.office.sink.Hello(context.Background(), s.region.name, h)
@@ -126,6 +126,10 @@ func (s *stream) connect() {
 			return
 		}
 		s.carry(&s.downFree, func() {
+			if welcome.WantsInventory {
+				s.sendInventory(welcome)
+				return
+			}
 			if err := s.up.Welcome(context.Background(), welcome); err != nil {
 				s.fault("welcome", err)
 				s.region.fence(s)
