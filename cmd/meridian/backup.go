@@ -117,8 +117,8 @@ func restoreCommand() *cobra.Command {
 const (
 	recordedText = "The restore is in the audit log, and all console sessions have ended. Staff users who were disabled after the\n" +
 		"backup are enabled again, with their old tokens and passwords: disable them again.\n"
-	centreBehindText = "A region that has exchanged anything with the centre since the backup is now ahead of it. Read \"Restoring only the\n" +
-		"centre\" in docs/backup.md before you start the centre.\n"
+	centreBehindText = "A region that has exchanged anything with the centre since the backup is now ahead of it. Start the centre,\n" +
+		"wait for the regions, and run meridian ctl recovery list: see docs/recovery.md.\n"
 )
 
 func (b *backupFlags) restore(ctx context.Context) (string, error) {

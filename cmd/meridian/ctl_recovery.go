@@ -23,7 +23,7 @@ func (c *ctl) recovery() *cobra.Command {
 
 	writeOff := &cobra.Command{Use: "write-off", Short: "Book an account's unexplained excess as a loss", Args: cobra.NoArgs,
 		Long:    "The subscriber keeps the money, and later payments are credited in full again.",
-		Example: examples(`ctl recovery write-off --dir .demo --account acc-000001 --reason "not on any bank statement"`)}
+		Example: examples(`ctl recovery write-off --dir .demo --account acc000001 --reason "not on any bank statement"`)}
 	writeOff.Flags().StringVar(&account, "account", "", "the account's `id`")
 	writeOff.Flags().StringVar(&reason, "reason", "", "`text` for the account's statement and the audit log")
 	c.write(writeOff, "/v1/recovery/write-off", func() any { return map[string]string{"account": account, "reason": reason} })

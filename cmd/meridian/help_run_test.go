@@ -29,7 +29,7 @@ func notRun() []string {
 		// They need a failure, a second node or an enrolment listener that the demo does not have.
 		"ctl region release", "ctl region release-suspense", "ctl region new-epoch", "ctl region take-release",
 		"ctl region late", "ctl region invite", "ctl region nodes", "ctl rerate",
-		"ctl edge replace", "ctl edge transfer", "ctl edge clear",
+		"ctl edge replace", "ctl edge transfer", "ctl edge clear", "ctl recovery write-off",
 	}
 }
 
