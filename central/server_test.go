@@ -323,8 +323,8 @@ func documented(t *testing.T, reg *metrics.Registry) {
 		delete(lines, line)
 	}
 	for line := range lines {
-		// These have no value before a node has signed, or the database has refused.
-		if !strings.Contains(line, "region_signed_") && !strings.Contains(line, "transactions_refused_total") {
+		// These have no value before a node has signed, the database has refused, or there is a backup.
+		if !strings.Contains(line, "region_signed_") && !strings.Contains(line, "backup_age_seconds") && !strings.Contains(line, "transactions_refused_total") {
 			t.Errorf("documented and not exported: %s", line)
 		}
 	}
