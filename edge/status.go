@@ -37,6 +37,7 @@ type Status struct {
 	ModeSince   time.Time `json:"mode_since,omitzero"` // absent before the first change
 	RegionTime  time.Time `json:"region_time"`
 	Epoch       uint64    `json:"epoch"`
+	Level       uint64    `json:"feature_level"`
 	Fenced      bool      `json:"fenced,omitempty"` // spends nothing, until it has all that a new epoch begins with
 	Seq         uint64    `json:"seq"`
 	Acked       uint64    `json:"acked"`
@@ -112,6 +113,7 @@ func (n *Node) Status() Status {
 			s.ModeSince = time.UnixMicro(st.ModeSince).UTC()
 		}
 		s.Epoch, s.Seq, s.Acked, s.FeedVersion = st.Epoch, st.Seq, st.Acked, st.FeedVersion
+		s.Level = st.Level
 		s.Fenced = st.Fenced || st.Gathering
 		s.Live, s.Headroom = st.Count(), st.Headroom()
 	})

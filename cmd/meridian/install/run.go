@@ -18,6 +18,7 @@ import (
 	"meridian/central/fault"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/edge"
+	"meridian/edge/command"
 	"meridian/replication/raftnode"
 )
 
@@ -196,6 +197,7 @@ func (s *supervisor) startNode(ctx context.Context) error {
 	}
 	url := nodeURL(cfg)
 	s.serving.Region, s.serving.Node, s.serving.NodeAPI, s.serving.Auth, s.serving.Acct = cfg.Region, cfg.Node, url, cfg.RadiusAuth, cfg.RadiusAcct
+	founding := s.Node.Founder && !s.Node.Member
 	if !s.Node.Member {
 		if err := s.becomeMember(ctx, url, exits); err != nil {
 			return err
@@ -210,7 +212,7 @@ func (s *supervisor) startNode(ctx context.Context) error {
 	if s.Kind == Single {
 		exits = nil // a failing node must not take the centre down
 	}
-	if err := s.await(ctx, "the region", exits, 50*time.Millisecond, func() error { return s.nodeServes(ctx, url) }); err != nil {
+	if err := s.await(ctx, "the region", exits, 50*time.Millisecond, func() error { return s.nodeServes(ctx, url, founding) }); err != nil {
 		return err
 	}
 	first := time.Second
@@ -253,7 +255,7 @@ func (s *supervisor) becomeMember(ctx context.Context, url string, exits <-chan 
 }
 
 // nodeServes returns nil once the node answers RADIUS with data from the centre.
-func (s *supervisor) nodeServes(ctx context.Context, url string) error {
+func (s *supervisor) nodeServes(ctx context.Context, url string, founding bool) error {
 	if err := probe(ctx, url+"/readyz", nil); err != nil {
 		return err
 	}
@@ -263,6 +265,10 @@ func (s *supervisor) nodeServes(ctx context.Context, url string) error {
 	}
 	if status.FeedVersion == 0 || (s.Kind == Single && status.Role == "leader" && !status.LinkConnected) {
 		return fmt.Errorf("the region is not connected to the centre yet: %s", status.LinkError)
+	}
+	// A region begins at the lowest level, whose rules would apply to the first sessions.
+	if founding && status.Members == 1 && status.Level < command.Level {
+		return fmt.Errorf("the region is still at feature level %d", status.Level)
 	}
 	return nil
 }
