@@ -166,9 +166,12 @@ func (s *service) accessOf(ctx context.Context, user string, wanted func(region 
 		return items, err
 	})
 	var wg sync.WaitGroup
-	for _, row := range rows {
-		if i := slices.IndexFunc(items, func(a RegionalAccess) bool { return a.Region == row.Region }); i >= 0 && row.SecretHash != nil {
-			wg.Go(func() { s.describe(ctx, &items[i], row) })
+	for i := range items {
+		for _, row := range rows {
+			if row.Region == items[i].Region && row.SecretHash != nil {
+				wg.Go(func() { s.describe(ctx, &items[i], row) })
+				break
+			}
 		}
 	}
 	wg.Wait()
