@@ -49,7 +49,7 @@ func Table() []Mutation {
 		},
 		{
 			Name: "claim-not-reclaimed", Breaks: "what a claim lacks is asked back from the regions", Seed: 1, Caught: "auditor",
-			Edits: []Edit{{"central/buckets/claims.go", "	lack := s.OpenClaims()\n", "	lack := 0 * s.OpenClaims()\n"}},
+			Edits: []Edit{{"central/buckets/claims.go", "	lack := s.OpenClaims() - s.OpenExcess()\n", "	lack := 0 * s.OpenClaims()\n"}},
 		},
 		{
 			Name: "claim-served-twice", Breaks: "what serves a claim is debited once", Seed: 1, Caught: "V1",
