@@ -156,8 +156,8 @@ func changesCell(ctx context.Context, e Entry, brief bool) web.Cell {
 func objectPage(r *console.Request, e Entry) string {
 	kind, id, _ := strings.Cut(e.objectName(), "/")
 	switch {
-	case e.User != "" && r.CanOpen("/console/users/{login}"):
-		return web.Path("/console/users", e.User)
+	case e.User != "" && r.CanOpen("/console/users/{login}/details"):
+		return web.Path("/console/users", e.User, "details")
 	case kind == "customer" && r.CanOpen("/console/customers/{id}"):
 		return web.Path("/console/customers", id)
 	}

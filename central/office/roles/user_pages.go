@@ -41,7 +41,7 @@ func registerPages(env *feature.Env) {
 	)
 }
 
-func (u User) page(name string) string { return web.Path(usersPath, u.Login, name) }
+func (u User) page(name string) string { return web.Path(usersPath, u.Login) + "/" + name }
 func (u User) title() string           { return cmp.Or(u.Name, u.Login) }
 
 func (u User) status(r *console.Request) web.Cell {

@@ -816,7 +816,7 @@ func userView(st Status, link Link, issue, undo *web.Form, manage bool) templ.Co
 		}
 		ctx = templ.InitializeContext(ctx)
 		ctx = templ.ClearChildren(ctx)
-		templ_7745c5c3_Err = web.Header(web.Head{Title: web.T(ctx, "Sign-in of {login}", st.Login), Back: web.Action{Label: st.Login, Href: web.Path("/console/users", st.Login)}}).Render(ctx, templ_7745c5c3_Buffer)
+		templ_7745c5c3_Err = web.Header(web.Head{Title: web.T(ctx, "Sign-in of {login}", st.Login), Back: web.Action{Label: st.Login, Href: web.Path("/console/users", st.Login, "details")}}).Render(ctx, templ_7745c5c3_Buffer)
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
