@@ -28,6 +28,14 @@ const (
 	BooksRead       Permission = "books:read"
 	BooksCorrect    Permission = "books:correct"
 	TaxesWrite      Permission = "taxes:write"
+	BooksClose      Permission = "books:close"
+	BankImport      Permission = "bank:import"
+	CreditWrite     Permission = "credit:write"
+
+	InvoicesRead     Permission = "invoices:read"
+	InvoicesIssue    Permission = "invoices:issue"
+	InvoicesCorrect  Permission = "invoices:correct"
+	BillingConfigure Permission = "billing:configure"
 
 	CatalogRead  Permission = "catalog:read"
 	CatalogWrite Permission = "catalog:write"
@@ -46,6 +54,7 @@ const (
 	AuditRead       Permission = "audit:read"
 	JobsRead        Permission = "jobs:read"
 	JobsManage      Permission = "jobs:manage"
+	ArchiveManage   Permission = "archive:manage"
 )
 
 // AllPermissions lists every permission.
@@ -54,8 +63,9 @@ func AllPermissions() []Permission {
 		SignedIn, PersonalRead, MoneyRead,
 		CustomersRead, CustomersWrite, CustomersReveal, CustomersExport, CustomersErase, CustomersImport, ServicesWrite,
 		PaymentsTake, PaymentsReverse, BalancesAdjust, BooksRead, BooksCorrect, TaxesWrite, CatalogRead, CatalogWrite,
+		BooksClose, BankImport, CreditWrite, InvoicesRead, InvoicesIssue, InvoicesCorrect, BillingConfigure,
 		SessionsRead, SessionsDisconnect, SessionsTrace, NetworkRead, NASWrite, RegionsManage,
-		ApprovalsRead, ApprovalsDecide, StaffRead, StaffManage, AuditRead, JobsRead, JobsManage,
+		ApprovalsRead, ApprovalsDecide, StaffRead, StaffManage, AuditRead, JobsRead, JobsManage, ArchiveManage,
 	}
 }
 

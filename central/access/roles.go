@@ -17,28 +17,31 @@ const (
 func BuiltInRoles() map[Role][]Permission {
 	auditor := []Permission{
 		PersonalRead, MoneyRead, CustomersRead, BooksRead, CatalogRead, SessionsRead, NetworkRead, ApprovalsRead, StaffRead, AuditRead, JobsRead,
+		InvoicesRead,
 	}
 	return map[Role][]Permission{
 		Admin:    AllPermissions(),
 		ReadOnly: auditor,
 		Writer: slices.Concat(auditor, []Permission{
 			CustomersWrite, CustomersImport, ServicesWrite, PaymentsTake, PaymentsReverse, BalancesAdjust, SessionsDisconnect, NASWrite,
+			CreditWrite, InvoicesIssue,
 		}),
 		Agent: {
 			PersonalRead, MoneyRead, CustomersRead, CustomersWrite, CustomersReveal, ServicesWrite, PaymentsTake, CatalogRead, SessionsRead, SessionsDisconnect,
-			ApprovalsRead,
+			ApprovalsRead, InvoicesRead,
 		},
-		Cashier: {PersonalRead, MoneyRead, CustomersRead, PaymentsTake, CatalogRead, ApprovalsRead},
+		Cashier: {PersonalRead, MoneyRead, CustomersRead, PaymentsTake, CatalogRead, ApprovalsRead, InvoicesRead},
 		Finance: {
 			PersonalRead, MoneyRead, CustomersRead, CustomersExport, PaymentsTake, PaymentsReverse, BalancesAdjust, BooksRead, BooksCorrect, TaxesWrite,
 			CatalogRead, ApprovalsRead, ApprovalsDecide, JobsRead,
+			BooksClose, BankImport, CreditWrite, InvoicesRead, InvoicesIssue, InvoicesCorrect, BillingConfigure,
 		},
 		Marketer: {MoneyRead, CatalogRead, CatalogWrite, ApprovalsRead},
 		NOC:      {PersonalRead, CustomersRead, SessionsRead, SessionsDisconnect, SessionsTrace, NetworkRead, NASWrite},
 		Analyst:  {MoneyRead, CustomersRead, CustomersExport, BooksRead, CatalogRead},
 		Security: {
 			PersonalRead, MoneyRead, CustomersRead, CustomersReveal, CustomersExport, CustomersErase, CatalogRead, SessionsRead, SessionsTrace,
-			NetworkRead, ApprovalsRead, StaffRead, AuditRead,
+			NetworkRead, ApprovalsRead, StaffRead, AuditRead, InvoicesRead,
 		},
 	}
 }

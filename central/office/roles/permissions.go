@@ -42,6 +42,13 @@ func permissions() []Permission {
 	add(access.BooksRead, web.Mark("Read revenue, tax and usage reports"))
 	add(access.BooksCorrect, web.Mark("Re-rate usage"))
 	add(access.TaxesWrite, web.Mark("Set tax rates"))
+	add(access.CreditWrite, web.Mark("Set credit limits"))
+	add(access.BankImport, web.Mark("Import bank statements"))
+	add(access.BooksClose, web.Mark("Close periods and pay partners"))
+	add(access.InvoicesRead, web.Mark("See invoices"))
+	add(access.InvoicesIssue, web.Mark("Run billing and issue invoices"))
+	add(access.InvoicesCorrect, web.Mark("Issue credit and debit notes, and write off invoices"))
+	add(access.BillingConfigure, web.Mark("Set up legal entities, credit classes and billing"))
 
 	group = web.Mark("Products")
 	add(access.CatalogRead, web.Mark("Read the catalog"))
@@ -63,6 +70,7 @@ func permissions() []Permission {
 	add(access.AuditRead, web.Mark("Read the audit log"))
 	add(access.JobsRead, web.Mark("See jobs"))
 	add(access.JobsManage, web.Mark("Start, retry and cancel jobs"))
+	add(access.ArchiveManage, web.Mark("Archive and restore old ledger entries"))
 	return out
 }
 
