@@ -23,6 +23,7 @@ type Service struct {
 	Charged      Fees         `json:"charged,omitempty"` // by component
 	Given        []string     `json:"given,omitempty"`   // names of the allowances that were ever given
 	Counted      []Counted    `json:"counted,omitempty"`
+	Pauses       []Pause      `json:"pauses,omitempty"` // that are running
 }
 
 // Counted is how far a subscription has come with a component that is counted by period.

@@ -118,6 +118,12 @@ type Lease struct {
 	// LowWater is below how much available of a slice of a promotion's budget the region asks
 	// for more.
 	LowWater int64 `json:"low_water,omitempty"`
+
+	// CreditLimit is how much of an account's cash bucket is credit, promised payments included. The amount itself is
+	// granted like money. Postpaid has fees booked whether or not the bucket can pay them. Regions below feature
+	// level 6 ignore both fields.
+	CreditLimit int64 `json:"credit_limit,omitempty"`
+	Postpaid    bool  `json:"postpaid,omitempty"`
 }
 
 // Action is what an order asks the home edge to do.
@@ -137,6 +143,8 @@ const (
 	ActionWelcome   Action = "welcome"     // and to himself
 	ActionForgo     Action = "forgo"       // do not give a bonus that waits: the newcomer has left
 	ActionMove      Action = "move"
+	ActionPause     Action = "pause"  // stop service and fees; To is the cause, PauseHoliday or PauseDebt
+	ActionResume    Action = "resume" // end or cancel the pause whose order To names; without To, every running pause
 )
 
 // Gives is the kind of promotions whose bonus an action gives, "" when it gives none.
@@ -365,6 +373,8 @@ func check(entity any) string {
 			return "account, unit and epoch must be named"
 		case outside(e.LowWater):
 			return fmt.Sprintf("low_water is %d: must be from 0 to 2^60", e.LowWater)
+		case outside(e.CreditLimit):
+			return fmt.Sprintf("credit_limit is %d: must be from 0 to 2^60", e.CreditLimit)
 		case outside(e.ExpiresAt):
 			return fmt.Sprintf("expires_at is %d: give Unix seconds, or 0", e.ExpiresAt)
 		}

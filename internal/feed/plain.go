@@ -66,6 +66,10 @@ func (p *plain) lease(e *Lease) {
 			e.Period = p.number()
 		case "low_water":
 			e.LowWater = p.number()
+		case "credit_limit":
+			e.CreditLimit = p.number()
+		case "postpaid":
+			e.Postpaid = p.truth()
 		default:
 			p.odd = true
 		}
