@@ -8,6 +8,7 @@ import (
 	carepages "meridian/central/office/care/pages"
 	"meridian/central/office/customers"
 	customerpages "meridian/central/office/customers/pages"
+	"meridian/central/office/entities"
 	"meridian/central/office/feature"
 	"meridian/central/office/inbox"
 	"meridian/central/office/network"
@@ -52,6 +53,9 @@ func Register(env *feature.Env) (*Office, error) {
 
 	// Products.
 	offerings.Register(env)
+
+	// Billing.
+	entities.Register(env)
 
 	// Network.
 	network.Register(env)

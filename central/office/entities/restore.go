@@ -1,0 +1,42 @@
+package entities
+
+import (
+	"context"
+	"strings"
+
+	"meridian/central/office/db"
+	"meridian/central/store"
+)
+
+// history identifies this copy of the database. It changes when the database is loaded from a dump, because the
+// table and the server then have other ids, and when a region reports that the database has lost history.
+func history(ctx context.Context, tx store.Tx) (string, error) {
+	found, err := db.Row[struct{ Server, Copy string }](ctx, tx, "identify the database", `SELECT version() AS server,
+		'number_series'::REGCLASS::OID::TEXT || ' ' || (SELECT coalesce(max(f.at_us), 0) FROM regions AS r
+			JOIN restore_findings AS f ON f.region = r.name AND f.kind = 'restore')::TEXT AS copy`)
+	if err != nil || !strings.HasPrefix(found.Server, "PostgreSQL") {
+		return found.Copy, err
+	}
+	// A standby has the same identifier, so a failover is not taken for a restore.
+	cluster, err := db.Value[string](ctx, tx, "identify the database server", `SELECT system_identifier::TEXT FROM pg_control_system()`)
+	return found.Copy + " " + cluster, err
+}
+
+// HoldSeries stops the issue of documents until a person confirms each active series. It is called when a restore is recorded.
+func HoldSeries(ctx context.Context, tx store.Tx) error {
+	if err := ensureDefault(ctx, tx); err != nil {
+		return err
+	}
+	_, err := db.Exec(ctx, tx, "hold the number series", `UPDATE number_series SET history = '' WHERE active`)
+	return err
+}
+
+// Unconfirmed returns the active series that wait for confirmation after a restore.
+func Unconfirmed(ctx context.Context, tx store.Tx) ([]NumberSeries, error) {
+	current, err := history(ctx, tx)
+	if err != nil {
+		return nil, err
+	}
+	return db.Rows[NumberSeries](ctx, tx, "list unconfirmed series", `SELECT `+seriesColumns+` FROM number_series
+		WHERE active AND history <> $1 ORDER BY entity, id`, current)
+}
