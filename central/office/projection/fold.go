@@ -42,12 +42,15 @@ type batch struct {
 	addresses map[addressKey]span
 	traffic   map[trafficKey]traffic
 	charges   map[Charge]money.Amount // the keys have no Amount
-	contracts []contractNote          // in ledger order
+	details   map[Charge]*detail
+	movements map[Movement]money.Amount
+	contracts []contractNote // in ledger order
 	watermark int64
 }
 
 func newBatch() *batch {
-	return &batch{sessions: map[sessionKey]Session{}, addresses: map[addressKey]span{}, traffic: map[trafficKey]traffic{}, charges: map[Charge]money.Amount{}}
+	return &batch{sessions: map[sessionKey]Session{}, addresses: map[addressKey]span{}, traffic: map[trafficKey]traffic{}, charges: map[Charge]money.Amount{},
+		details: map[Charge]*detail{}, movements: map[Movement]money.Amount{}}
 }
 
 // add folds in one entry. For a usage charge, record is its usage record, and t are that record's terms.
@@ -62,23 +65,18 @@ func (b *batch) add(r *ledgerRow, e, record *journal.Entry, t *terms) {
 	case e.Kind == journal.KindUsage && !r.Voided:
 		b.addSession(e)
 		b.addTraffic(e, t)
+		b.addQuantities(e, t)
 	case e.Kind == journal.KindUsage || e.Kind == journal.KindQuarantine:
 		b.addSession(e)
 	case e.Kind == journal.KindWatermark && !r.Late:
 		b.watermark = max(b.watermark, e.Quantity)
 	case chargesUsage(e):
 		b.addUsageCharge(e, record, t, amount)
-	case e.Unit.IsMoney():
+	case e.Unit.IsMoney() && !b.addMovement(e, amount):
 		b.addFee(e, t, amount)
 	}
 	if e.Kind == journal.KindUsage && !r.Late {
 		b.splitByComponent(e, t)
-	}
-}
-
-func (b *batch) charge(key Charge, amount money.Amount) {
-	if amount != 0 {
-		b.charges[key] += amount
 	}
 }
 
@@ -99,13 +97,13 @@ func (b *batch) addUsageCharge(e, record *journal.Entry, t *terms, amount money.
 	if e.Kind == journal.KindRefund || e.Kind == journal.KindReversed {
 		amount = -amount
 	}
-	b.charge(key, amount)
+	b.chargeUsage(key, t, record.Usage, piece{amount: amount})
 	if (e.Kind == journal.KindOverrun || e.Kind == journal.KindReversed) && e.Detail == settlement.DetailAbsorbed {
 		// The provider bears it, so it comes off the component that ran over: offering@version/component.
 		if _, component, ok := strings.Cut(e.Ref, "/"); ok && len(record.Usage.Parts) > 1 {
 			key.Component = component
 		}
-		b.charge(key, -amount)
+		b.chargeUsage(key, t, record.Usage, piece{amount: -amount})
 	}
 }
 
@@ -118,9 +116,9 @@ func (b *batch) splitByComponent(e *journal.Entry, t *terms) {
 	for i := range e.Usage.Parts[1:] {
 		part, key := &e.Usage.Parts[i+1], first
 		key.Component = part.Component
-		price := min(max(journal.SumOf(part.Slices), -maxCounter), maxCounter)
-		b.charge(key, price)
-		b.charge(first, -price)
+		price := bounded(journal.SumOf(part.Slices))
+		b.chargeUsage(key, t, e.Usage, piece{amount: price})
+		b.chargeUsage(first, t, e.Usage, piece{amount: -price})
 	}
 }
 
@@ -128,11 +126,16 @@ func (b *batch) splitByComponent(e *journal.Entry, t *terms) {
 func (b *batch) addFee(e *journal.Entry, t *terms, amount money.Amount) {
 	key := Charge{Account: e.Account, Subscription: e.Subscription, Offering: e.Offering, Component: e.Component(), Currency: money.Currency(e.Unit)}
 	due := time.UnixMicro(e.At).Unix()
+	from, to, discount := due, due, feeDiscount(e, amount)
+	start, err := journal.PeriodOf(e.Ref)
 	switch {
 	case e.Kind == journal.KindRecurring || e.Kind == journal.KindOwed:
 		key.Kind = Fee
 		advance, recurring := t.advance[key.Component]
-		if start, err := journal.PeriodOf(e.Ref); err == nil && advance {
+		if err == nil {
+			from, to = start, start+e.Quantity
+		}
+		if err == nil && advance {
 			due = start
 		} else if err == nil && recurring {
 			due = start + e.Quantity
@@ -140,14 +143,17 @@ func (b *batch) addFee(e *journal.Entry, t *terms, amount money.Amount) {
 	case e.Kind == journal.KindOneTime:
 		key.Kind = OneTime
 	case e.Kind == journal.KindCredit:
-		key.Kind, amount = FeeRefund, -amount
-	case e.Kind == journal.KindOrderDebit && e.Detail == "": // with a detail it is a transfer
+		key.Kind, amount, discount = FeeRefund, -amount, 0
+		if err == nil {
+			from, to = start, start
+		}
+	case e.Kind == journal.KindOrderDebit: // a transfer is a movement
 		key.Kind = Debit
 	default:
 		return
 	}
 	key.Day = t.day(due)
-	b.charge(key, amount)
+	b.charge(key, t, piece{at: due, amount: amount, discount: discount}, from, to)
 }
 
 // addSession merges a usage record into its session. Counters are cumulative, so they only rise,

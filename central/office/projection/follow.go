@@ -172,7 +172,7 @@ func (p *Projector) projectEntries(ctx context.Context, g generation, c cursor) 
 		if moved == 0 {
 			return errOvertaken
 		}
-		if err := b.write(ctx, tx); err != nil {
+		if err := p.write(ctx, tx, b); err != nil {
 			return err
 		}
 		return p.applyContracts(ctx, tx, b.contracts)
@@ -212,5 +212,5 @@ func (p *Projector) projectExtras(ctx context.Context, tx store.Tx, generation i
 		db.Column(late, func(r ledgerRow) int64 { return r.Seq })); err != nil {
 		return err
 	}
-	return b.write(ctx, tx)
+	return p.write(ctx, tx, b)
 }

@@ -22,6 +22,8 @@ type Projector struct {
 	tariffs *tariffs
 	seen    atomic.Pointer[position] // at the last poll
 
+	observers []MovementObserver
+
 	mu           sync.Mutex
 	failure      error
 	failingSince time.Time

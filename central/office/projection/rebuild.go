@@ -23,8 +23,8 @@ func (p *Projector) startRebuild(ctx context.Context, tx store.Tx) (jobs.Job, er
 	if len(running) > 0 {
 		return jobs.Job{}, fault.New(fault.Conflict, "job", running[0], "the projections are already being rebuilt", "wait until that job is done")
 	}
-	if _, err := db.Exec(ctx, tx, "begin a generation", `INSERT INTO projection_state AS s (id, generation, clearing) VALUES (1, 2, TRUE)
-		ON CONFLICT (id) DO UPDATE SET generation = s.generation + 1, clearing = TRUE`); err != nil {
+	if _, err := db.Exec(ctx, tx, "begin a generation", `INSERT INTO projection_state AS s (id, generation, clearing, rebuilding) VALUES (1, 2, TRUE, TRUE)
+		ON CONFLICT (id) DO UPDATE SET generation = s.generation + 1, clearing = TRUE, rebuilding = TRUE, cleared_account = ''`); err != nil {
 		return jobs.Job{}, err
 	}
 	if _, err := db.Exec(ctx, tx, "reset the cursors", `DELETE FROM projection_cursors WHERE region > ''`); err != nil {
@@ -46,13 +46,16 @@ func clearBatch(ctx context.Context, tx store.Tx) error {
 		{"network_sessions", sessionKeyColumns},
 		{"session_addresses", addressColumns},
 		{"daily_traffic", "subscription, day"},
-		{"daily_charges", chargeKey},
+		{"daily_movements", movementKey},
 	} {
 		n, err := db.Exec(ctx, tx, "clear "+t.table, `DELETE FROM `+t.table+` WHERE (`+t.key+`) IN (
 			SELECT `+t.key+` FROM `+t.table+` ORDER BY `+t.key+` LIMIT `+strconv.Itoa(batchSize)+`)`)
 		if err != nil || n > 0 {
 			return err
 		}
+	}
+	if more, err := resetCharges(ctx, tx); err != nil || more {
+		return err
 	}
 	_, err := db.Exec(ctx, tx, "end the clearing", `UPDATE projection_state SET clearing = FALSE WHERE id = 1`)
 	return err
@@ -78,9 +81,10 @@ func (p *Projector) watchRebuild(ctx context.Context, r *jobs.Run) error {
 			done += min(pos.seq(t.Region, t.Epoch), t.Head)
 		}
 		finished = done == total && !pos.Clearing && !pos.extras
-		if err := r.Commit(ctx, func(_ context.Context, _ store.Tx, _ *jobs.Job, progress *jobs.Progress) error {
+		if err := r.Commit(ctx, func(ctx context.Context, tx store.Tx, _ *jobs.Job, progress *jobs.Progress) error {
 			progress.Done, progress.Total, progress.Finished = done, total, finished
-			return nil
+			_, err := db.Exec(ctx, tx, "end the rebuild", `UPDATE projection_state SET rebuilding = FALSE WHERE id = 1 AND $1::BOOL`, finished)
+			return err
 		}); err != nil {
 			return err
 		}

@@ -23,8 +23,8 @@ type ledgerRow struct {
 	Voided  bool  // of a late usage record: another ledger has charged the session
 }
 
-// Usage records and the kinds that charge, refund or change a contract; see journal.Kind.
-const projectedKinds = `2, 3, 4, 5, 10, 11, 12, 16, 18, 19, 20, 21, 22, 27, 28`
+// Usage records and the kinds that move money or change a contract; see journal.Kind.
+const projectedKinds = `2, 3, 4, 5, 6, 10, 11, 12, 14, 15, 16, 18, 19, 20, 21, 22, 23, 24, 27, 28`
 
 // readLedger reads the entries of an epoch in (after, upTo].
 func readLedger(ctx context.Context, tx store.Tx, region string, epoch, after, upTo int64) ([]ledgerRow, error) {
@@ -131,8 +131,9 @@ func (c *tariffs) foldCorrections(ctx context.Context, tx store.Tx, b *batch, ro
 		if err != nil {
 			return err
 		}
-		b.charge(Charge{Account: r.Account, Day: t.day(time.UnixMicro(r.AtUS).Unix()), Subscription: r.Subscription, Kind: Correction,
-			Offering: r.Offering, Component: r.component(), Currency: r.Unit}, r.Amount)
+		at := time.UnixMicro(r.AtUS).Unix()
+		b.charge(Charge{Account: r.Account, Day: t.day(at), Subscription: r.Subscription, Kind: Correction,
+			Offering: r.Offering, Component: r.component(), Currency: r.Unit}, t, piece{at: at, amount: r.Amount}, at, at)
 	}
 	return nil
 }

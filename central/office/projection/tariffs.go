@@ -20,6 +20,8 @@ type terms struct {
 	meter    string // the component of a usage record that names none
 	// advance says of each recurring component whether it is paid in advance or in arrears.
 	advance map[string]bool
+	// tax and unit are by component. A charge without a component has the tax code of the first usage component.
+	tax, unit map[string]string
 }
 
 // day is the date of an instant in the offering's time zone, as midnight UTC.
@@ -47,7 +49,7 @@ func (c *tariffs) of(ctx context.Context, tx store.Tx, id versionID) (*terms, er
 	if t, ok := cached.(*terms); ok {
 		return t, nil
 	}
-	t := &terms{zone: time.UTC, advance: map[string]bool{}}
+	t := &terms{zone: time.UTC, advance: map[string]bool{}, tax: map[string]string{}, unit: map[string]string{}}
 	if id.offering == "" || id.version == 0 {
 		return t, nil
 	}
@@ -68,6 +70,14 @@ func (c *tariffs) of(ctx context.Context, tx store.Tx, id versionID) (*terms, er
 	}
 	for i := range o.Recurring {
 		t.advance[o.Recurring[i].Name] = o.Recurring[i].Due != tariff.Arrears
+		t.tax[o.Recurring[i].Name] = o.Recurring[i].Tax
+	}
+	for i := range o.OneTime {
+		t.tax[o.OneTime[i].Name] = o.OneTime[i].Tax
+	}
+	for i := range o.Usage {
+		t.tax[o.Usage[i].Name], t.unit[o.Usage[i].Name] = o.Usage[i].Tax, string(o.Usage[i].Unit)
+		t.tax[""] = o.Usage[0].Tax
 	}
 	c.cache.Store(id, t)
 	return t, nil

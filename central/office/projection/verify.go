@@ -52,6 +52,7 @@ func Verify(ctx context.Context, database *cockroach.DB) (v Verified, err error)
 type digest struct {
 	seed             maphash.Seed
 	charges, traffic map[string]uint64 // by account, by subscription
+	movements        map[string]uint64 // by account
 	sessions         map[uint64]sessionDigest
 	addresses        map[uint64][2]int64 // first and last seen
 }
@@ -62,7 +63,7 @@ type sessionDigest struct {
 }
 
 func newDigest() *digest {
-	return &digest{seed: maphash.MakeSeed(), charges: map[string]uint64{}, traffic: map[string]uint64{},
+	return &digest{seed: maphash.MakeSeed(), charges: map[string]uint64{}, traffic: map[string]uint64{}, movements: map[string]uint64{},
 		sessions: map[uint64]sessionDigest{}, addresses: map[uint64][2]int64{}}
 }
 
@@ -97,6 +98,9 @@ func (d *digest) address(k *addressKey) uint64 {
 func (d *digest) add(b *batch) {
 	for c, amount := range b.charges {
 		d.addCharge(&c, int64(amount))
+	}
+	for m, amount := range b.movements {
+		d.addMovement(&m, amount)
 	}
 	for k, t := range b.traffic {
 		d.addTraffic(k, t, 1)
@@ -177,7 +181,7 @@ func (d *digest) addLedgers(ctx context.Context, tx store.Tx, t *tariffs, pos *p
 
 // compare takes the tables' rows out of the digest, which must then be empty.
 func (d *digest) compare(ctx context.Context, tx store.Tx) error {
-	for _, table := range []func(context.Context, store.Tx) error{d.compareCharges, d.compareTraffic, d.compareSessions, d.compareAddresses} {
+	for _, table := range []func(context.Context, store.Tx) error{d.compareCharges, d.compareMovements, d.compareTraffic, d.compareSessions, d.compareAddresses} {
 		if err := table(ctx, tx); err != nil {
 			return err
 		}

@@ -19,7 +19,7 @@ const (
 
 // write adds a batch to the tables, with one statement for each.
 func (b *batch) write(ctx context.Context, tx store.Tx) error {
-	for _, table := range []func(context.Context, store.Tx) error{b.writeSessions, b.writeAddresses, b.writeTraffic, b.writeCharges} {
+	for _, table := range []func(context.Context, store.Tx) error{b.writeSessions, b.writeAddresses, b.writeTraffic, b.writeCharges, b.writeMovements} {
 		if err := table(ctx, tx); err != nil {
 			return err
 		}
@@ -100,20 +100,47 @@ func (b *batch) writeTraffic(ctx context.Context, tx store.Tx) error {
 	return err
 }
 
+// chargeRow is what is added to a row of daily_charges. The amount is the Share's.
+type chargeRow struct {
+	Charge
+	Share
+	unit, taxCode string
+	from, to      time.Time
+}
+
 func (b *batch) writeCharges(ctx context.Context, tx store.Tx) error {
-	if len(b.charges) == 0 {
+	return addToCharges(ctx, tx, db.Column(sortedKeys(b.details, func(k *Charge) string { return k.Account }), func(key Charge) chargeRow {
+		d := b.details[key]
+		row := chargeRow{Charge: key, Share: d.total(), unit: d.unit, taxCode: d.taxCode, from: instant(d.from), to: instant(d.to)}
+		row.Timeline = d.timeline()
+		return row
+	}))
+}
+
+func addToCharges(ctx context.Context, tx store.Tx, rows []chargeRow) error {
+	if len(rows) == 0 {
 		return nil
 	}
-	keys := sortedKeys(b.charges, func(k *Charge) string { return k.Account })
-	text := func(get func(Charge) string) []string { return db.Column(keys, get) }
-	_, err := db.Exec(ctx, tx, "project charges", `INSERT INTO daily_charges AS c (`+chargeKey+`, amount)
-		SELECT account, day, subscription, kind, offering, component, currency, '', amount
-		FROM unnest($1::TEXT[], $2::DATE[], $3::TEXT[], $4::TEXT[], $5::TEXT[], $6::TEXT[], $7::TEXT[], $8::INT8[])
-			AS t (account, day, subscription, kind, offering, component, currency, amount)
-		ON CONFLICT (`+chargeKey+`) DO UPDATE SET amount = c.amount + excluded.amount`,
-		text(func(c Charge) string { return c.Account }), db.Column(keys, func(c Charge) time.Time { return c.Day }),
-		text(func(c Charge) string { return c.Subscription }), text(func(c Charge) string { return string(c.Kind) }),
-		text(func(c Charge) string { return c.Offering }), text(func(c Charge) string { return c.Component }),
-		text(func(c Charge) string { return string(c.Currency) }), db.Column(keys, func(c Charge) int64 { return int64(b.charges[c]) }))
+	text := func(get func(chargeRow) string) []string { return db.Column(rows, get) }
+	number := func(get func(chargeRow) int64) []int64 { return db.Column(rows, get) }
+	times := func(get func(chargeRow) time.Time) []time.Time { return db.Column(rows, get) }
+	const columns = chargeKey + `, amount, discount, quantity, unit, tax_code, first_at, last_at, period_start, period_end, timeline`
+	_, err := db.Exec(ctx, tx, "project charges", `INSERT INTO daily_charges AS c (`+columns+`) SELECT `+columns+`
+		FROM unnest($1::TEXT[], $2::DATE[], $3::TEXT[], $4::TEXT[], $5::TEXT[], $6::TEXT[], $7::TEXT[], $8::TEXT[], $9::INT8[], $10::INT8[], $11::INT8[],
+			$12::TEXT[], $13::TEXT[], $14::TIMESTAMPTZ[], $15::TIMESTAMPTZ[], $16::TIMESTAMPTZ[], $17::TIMESTAMPTZ[], $18::BYTEA[]) AS t (`+columns+`)
+		ON CONFLICT (`+chargeKey+`) DO UPDATE SET amount = c.amount + excluded.amount, discount = c.discount + excluded.discount,
+			quantity = c.quantity + excluded.quantity, unit = excluded.unit, tax_code = excluded.tax_code,
+			first_at = least(c.first_at, excluded.first_at), last_at = greatest(c.last_at, excluded.last_at),
+			period_start = least(c.period_start, excluded.period_start), period_end = greatest(c.period_end, excluded.period_end),
+			timeline = CASE WHEN length(c.timeline) < $19 THEN c.timeline || excluded.timeline ELSE c.timeline END`,
+		text(func(r chargeRow) string { return r.Account }), times(func(r chargeRow) time.Time { return r.Day }),
+		text(func(r chargeRow) string { return r.Subscription }), text(func(r chargeRow) string { return string(r.Kind) }),
+		text(func(r chargeRow) string { return r.Offering }), text(func(r chargeRow) string { return r.Component }),
+		text(func(r chargeRow) string { return string(r.Currency) }), text(func(r chargeRow) string { return r.Invoice }),
+		number(func(r chargeRow) int64 { return int64(r.Share.Amount) }), number(func(r chargeRow) int64 { return int64(r.Discount) }),
+		number(func(r chargeRow) int64 { return r.Quantity }), text(func(r chargeRow) string { return r.unit }), text(func(r chargeRow) string { return r.taxCode }),
+		times(func(r chargeRow) time.Time { return r.FirstAt }), times(func(r chargeRow) time.Time { return r.LastAt }),
+		times(func(r chargeRow) time.Time { return r.from }), times(func(r chargeRow) time.Time { return r.to }),
+		db.Column(rows, func(r chargeRow) []byte { return r.Timeline }), maxTimeline)
 	return err
 }

@@ -1,0 +1,119 @@
+package projection
+
+import (
+	"context"
+	"time"
+
+	"meridian/central/office/db"
+	"meridian/central/store"
+	"meridian/internal/money"
+)
+
+// CutOff says up to which instant an account is billed. It must not be earlier than the account's last one.
+type CutOff struct {
+	Account string
+	Until   time.Time
+	Invoice string // for CloseCharges
+}
+
+// Unbilled is an open row of daily_charges, or the part of it before a cut-off.
+type Unbilled struct {
+	Charge
+	Discount               money.Amount // what promotions took off; Amount is after it
+	Quantity               int64        // of usage, in counts of Unit
+	Unit, TaxCode          string
+	FirstAt, LastAt        time.Time // when the first and the last usage record began or fee fell due
+	PeriodStart, PeriodEnd time.Time
+
+	rest *Share // the part after the cut-off
+}
+
+// billableRows joins the open rows c to the cut-offs t. It agrees with ChargeKind.Billable.
+const billableRows = `c.account = t.account AND c.invoice = '' AND (c.first_at < t.until OR c.first_at = t.until AND c.kind <> 'usage')`
+
+// UnbilledCharges reads the charges of accounts up to their cut-offs, by account.
+func UnbilledCharges(ctx context.Context, tx store.Tx, cuts []CutOff) (map[string][]Unbilled, error) {
+	type row struct {
+		Unbilled
+		Until    time.Time
+		Timeline []byte
+	}
+	rows, err := db.Rows[row](ctx, tx, "unbilled charges", `SELECT c.account, day, subscription, kind, offering, component, currency, amount, discount, quantity,
+			unit, tax_code, first_at, last_at, period_start, period_end, t.until, CASE WHEN last_at >= t.until THEN timeline END AS timeline
+		FROM unnest($1::TEXT[], $2::TIMESTAMPTZ[]) AS t (account, until) JOIN daily_charges AS c ON `+billableRows,
+		db.Column(cuts, func(c CutOff) string { return c.Account }), db.Column(cuts, func(c CutOff) time.Time { return c.Until }))
+	out := make(map[string][]Unbilled, len(cuts))
+	for i := range rows {
+		r := &rows[i]
+		if rest, found := shareAfter(r.Kind, r.Timeline, r.Until); found {
+			rest := rest // only a divided row allocates
+			r.rest = &rest
+			r.Amount, r.Discount, r.Quantity = r.Amount-rest.Amount, r.Discount-rest.Discount, r.Quantity-rest.Quantity
+			r.LastAt = r.Until
+		}
+		out[r.Account] = append(out[r.Account], r.Unbilled)
+	}
+	return out, err
+}
+
+// CloseCharges puts the charges that UnbilledCharges has returned in the same transaction on the
+// cut-offs' invoices. The part of a row after its cut-off becomes a new open row.
+func CloseCharges(ctx context.Context, tx store.Tx, cuts []CutOff, unbilled map[string][]Unbilled) error {
+	if len(cuts) == 0 {
+		return nil
+	}
+	if _, err := db.Exec(ctx, tx, "close charges", `UPDATE daily_charges AS c SET invoice = t.invoice, timeline = ''
+		FROM unnest($1::TEXT[], $2::TIMESTAMPTZ[], $3::TEXT[]) AS t (account, until, invoice) WHERE `+billableRows,
+		db.Column(cuts, func(c CutOff) string { return c.Account }), db.Column(cuts, func(c CutOff) time.Time { return c.Until }),
+		db.Column(cuts, func(c CutOff) string { return c.Invoice })); err != nil {
+		return err
+	}
+	var closed, open []chargeRow
+	for _, cut := range cuts {
+		for _, u := range unbilled[cut.Account] {
+			if u.rest == nil {
+				continue
+			}
+			open = append(open, chargeRow{Charge: u.Charge, Share: *u.rest, unit: u.Unit, taxCode: u.TaxCode, from: u.rest.FirstAt, to: u.PeriodEnd})
+			u.Invoice = cut.Invoice
+			closed = append(closed, chargeRow{Charge: u.Charge, unit: u.Unit, taxCode: u.TaxCode, from: u.PeriodStart, to: u.PeriodEnd,
+				Share: Share{Amount: -u.rest.Amount, Discount: -u.rest.Discount, Quantity: -u.rest.Quantity, FirstAt: u.FirstAt, LastAt: u.FirstAt, Timeline: []byte{}}})
+		}
+	}
+	return addToCharges(ctx, tx, append(closed, open...))
+}
+
+// Rebuilding reports whether a rebuild is under way. The open charges are then incomplete, and must not be billed.
+func Rebuilding(ctx context.Context, tx store.Tx) (bool, error) {
+	return db.Value[bool](ctx, tx, "the projections' state", `SELECT EXISTS (SELECT 1 FROM projection_state WHERE id = 1 AND rebuilding)`)
+}
+
+// resetCharges prepares the charges of some accounts for a rebuild, and reports whether any were left.
+// Closed rows stay. Each open row starts at minus the closed rows of its key, so that projecting the
+// whole ledger again leaves the unbilled amount in it.
+func resetCharges(ctx context.Context, tx store.Tx) (more bool, err error) {
+	after, err := db.Value[string](ctx, tx, "the cleared account", `SELECT cleared_account FROM projection_state WHERE id = 1`)
+	if err != nil {
+		return false, err
+	}
+	last, err := db.Value[*string](ctx, tx, "accounts to clear", `SELECT max(account) FROM (
+		SELECT account FROM daily_charges WHERE account > $1 ORDER BY account LIMIT $2) AS c`, after, batchSize)
+	if err != nil {
+		return false, err
+	}
+	if last == nil { // rows without an account are never closed
+		_, err := db.Exec(ctx, tx, "clear charges", `DELETE FROM daily_charges WHERE account = ''`)
+		return false, err
+	}
+	if _, err := db.Exec(ctx, tx, "clear charges", `DELETE FROM daily_charges WHERE account > $1 AND account <= $2 AND invoice = ''`, after, *last); err != nil {
+		return false, err
+	}
+	const key = `account, day, subscription, kind, offering, component, currency`
+	if _, err := db.Exec(ctx, tx, "offset closed charges", `INSERT INTO daily_charges (`+chargeKey+`, amount, discount, quantity, first_at, last_at, period_start, period_end)
+		SELECT `+key+`, '', (-sum(amount))::INT8, (-sum(discount))::INT8, (-sum(quantity))::INT8, min(first_at), min(first_at), min(period_start), min(period_end)
+		FROM daily_charges WHERE account > $1 AND account <= $2 GROUP BY `+key, after, *last); err != nil {
+		return false, err
+	}
+	_, err = db.Exec(ctx, tx, "note the cleared account", `UPDATE projection_state SET cleared_account = $1 WHERE id = 1`, *last)
+	return true, err
+}
