@@ -335,6 +335,11 @@ func (s *Server) handler() (http.Handler, error) {
 		`{"code":"unavailable","message":"the request took too long","remedy":"repeat it with the same Idempotency-Key"}`))
 	mux := http.NewServeMux()
 	mux.Handle("/", counted)
+	for _, route := range s.api.Routes() {
+		if route.MediaType != "" { // the timeout's handler would hold the whole file in memory
+			mux.Handle(route.Pattern(), s.answers.count(s.api))
+		}
+	}
 	mux.Handle("/console/", s.office.Env.Console)
 	mux.Handle("GET /{$}", http.RedirectHandler("/console/", http.StatusFound))
 	if err := profile.Register(mux, s.cfg.DebugTokenHash); err != nil {

@@ -71,6 +71,9 @@ func operationOf(schemas huma.Registry, r *Route) *huma.Operation {
 		strconv.Itoa(status): response(http.StatusText(status), r.Out),
 		"default":            response("An error, with the field and the remedy.", reflect.TypeFor[errorBody]()),
 	}
+	if r.MediaType != "" {
+		op.Responses["200"].Content = map[string]*huma.MediaType{r.MediaType: {Schema: &huma.Schema{Type: huma.TypeString, Format: "binary"}}}
+	}
 	if r.Amount != "" {
 		op.Responses["202"] = response("The amount is above the role's limit, and waits for a second person.", reflect.TypeFor[decidedBody]())
 	}

@@ -11,6 +11,10 @@ import (
 
 // serve is the one way into every route: authenticate, authorise, run, hide fields, respond.
 func (a *API) serve(route *Route, w http.ResponseWriter, r *http.Request) {
+	if route.MediaType != "" {
+		a.serveFile(route, w, r)
+		return
+	}
 	status, body, err := a.respond(route, w, r)
 	if err != nil {
 		a.fail(w, r, err)

@@ -65,6 +65,8 @@ type Route struct {
 	In, Out reflect.Type
 	// Changes is true for a write: it needs an idempotency key and is audited.
 	Changes bool
+	// MediaType is set for a route that responds with a file instead of JSON.
+	MediaType string
 
 	read   func(r *http.Request, req request) (any, error)
 	write  writer

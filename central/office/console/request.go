@@ -159,6 +159,11 @@ func (r *Request) RedirectWith(path string, tone web.Tone, message string) error
 	return nil
 }
 
+// Relay hands over the response of a file route (see api.GetFile), which the page's time limit does not apply to.
+func (r *Request) Relay(target string) error {
+	return r.console.cfg.API.Relay(context.WithoutCancel(r.Context), r.User, target, r.From(), r.W)
+}
+
 // Download hands over a file.
 func (r *Request) Download(name, contentType string, data []byte) error {
 	r.W.Header().Set("Content-Type", contentType)
