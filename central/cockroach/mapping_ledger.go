@@ -40,6 +40,9 @@ func pointers[R any](rows []R) []*R {
 // AppendEntries has the arrays in the list of what is selected, where both servers walk them
 // side by side. In a FROM PostgreSQL stores each as a table first.
 func (t ledgerStore) AppendEntries(ctx context.Context, records []ledger.Record) error {
+	if t.copies(len(records)) {
+		return t.copyEntries(ctx, "ledger_entries", records)
+	}
 	in := pointers(records)
 	text := func(get func(*journal.Entry) string) []string {
 		return column(in, func(r *ledger.Record) string { return get(entryOf(r)) })
@@ -76,6 +79,9 @@ func (t ledgerStore) EntryHash(ctx context.Context, p ledger.Place) (h journal.H
 }
 
 func (t ledgerStore) InsertJournals(ctx context.Context, in []journal.Journal) error {
+	if t.copies(len(in)) {
+		return t.copyJournals(ctx, in)
+	}
 	if _, err := t.exec(ctx, "insert journals", `INSERT INTO journals (source, at_us, kind)
 		SELECT unnest($1::TEXT[]), unnest($2::INT8[]), unnest($3::TEXT[])`,
 		column(in, func(j journal.Journal) string { return j.Source }), column(in, func(j journal.Journal) int64 { return j.At }),

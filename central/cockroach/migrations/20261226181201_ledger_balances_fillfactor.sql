@@ -1,0 +1,2 @@
+-- As for leases.
+ALTER TABLE ledger_balances SET (fillfactor = 45)
