@@ -31,18 +31,23 @@ func centreBench(ctx context.Context, p *plant.Plant, cfg Config) ([]Result, err
 		return nil, err
 	}
 	defer in.close()
-	var rates, cpu []float64
+	in.plain = &plainCopy{}
+	if in.plain.write, err = in.db.PlainCopy(ctx); err != nil {
+		return nil, err
+	}
+	var rates, cpu, ratios []float64
 	for range cfg.Runs {
 		perS, cpuUS, err := in.run(ctx, cfg.duration())
 		if err != nil {
 			return nil, err
 		}
-		rates, cpu = append(rates, perS), append(cpu, cpuUS)
+		rates, cpu, ratios = append(rates, perS), append(cpu, cpuUS), append(ratios, perS/in.plain.rate())
 	}
 	note := fmt.Sprintf("one region, batches of %d, %s, %s", ingestBatch, p.StoreKind(), machine())
 	return []Result{
 		newResult("centre/ingest_per_s", "entries/s", note, rates),
 		newResult("centre/ingest_cpu_us", "us", "an entry, the centre's services and all processes of the store; "+note, cpu),
+		newResult("centre/ingest_vs_copy", "ratio", "to a plain COPY of the same entries into a table with the same indexes; "+note, ratios),
 	}, nil
 }
 
@@ -53,6 +58,7 @@ type intake struct {
 	db     *cockroach.DB
 	sink   link.Sink
 	ledger ledger
+	plain  *plainCopy // may be nil; it repeats every batch outside the measured time
 }
 
 // openIntake gives a plant its accounts, and warms its store up by one run.
@@ -108,6 +114,11 @@ func (in *intake) run(ctx context.Context, d time.Duration) (perS, cpuUS float64
 			return 0, 0, err
 		}
 		used += after - before
+		if in.plain != nil {
+			if err := in.plain.copy(ctx, batches); err != nil {
+				return 0, 0, err
+			}
+		}
 	}
 	return float64(entries) / spent.Seconds(), float64(used.Microseconds()) / float64(entries), nil
 }
