@@ -77,6 +77,7 @@ type Node struct {
 	regionTime regionTime
 	clocksSeen clocksSeen
 	asking     atomic.Bool // members who did not answer at once are being asked on
+	tickNow    chan struct{}
 
 	mu     sync.Mutex
 	modes  uplink.Standing // what follows from the link
@@ -112,7 +113,7 @@ func New(cfg Config) (_ *Node, err error) {
 	if err != nil {
 		return nil, err
 	}
-	n := &Node{expires: expires, started: time.Now(), cfg: cfg, logger: cfg.Logger.With("region", cfg.Region, "node", cfg.Node)}
+	n := &Node{tickNow: make(chan struct{}, 1), expires: expires, started: time.Now(), cfg: cfg, logger: cfg.Logger.With("region", cfg.Region, "node", cfg.Node)}
 	n.warnOfReserve()
 	defer func() {
 		if err != nil {
@@ -237,6 +238,7 @@ func (n *Node) openLink() error {
 	n.uplink = uplink.New(n.cfg.Region, n.cfg.Node, n.cfg.Version, n.store, n.ledTerm, n.now, n.logger)
 	n.uplink.CarryHeads(n.heads.book)
 	n.uplink.ShowRefusals(n.lastRefusals)
+	n.uplink.OnOffering(n.tickSoon)
 	lc := link.DefaultClientConfig()
 	lc.Region, lc.Node, lc.Addresses, lc.TLS = n.cfg.Region, n.cfg.Node, n.cfg.Centre, tlsConfig
 	lc.Cluster, lc.LineRate = n.cfg.Cluster, n.cfg.LinkRate

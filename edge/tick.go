@@ -48,9 +48,19 @@ func (n *Node) tick(ctx context.Context) {
 		n.keepMode(ctx)
 		select {
 		case <-t.C:
+		case <-n.tickNow:
 		case <-ctx.Done():
 			return
 		}
+	}
+}
+
+// tickSoon moves region time without waiting for the next tick. An offering that is valid from the
+// moment of its publication is not in force until then, and its subscribers would be refused.
+func (n *Node) tickSoon() {
+	select {
+	case n.tickNow <- struct{}{}:
+	default:
 	}
 }
 

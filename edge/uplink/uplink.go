@@ -51,6 +51,7 @@ type Uplink struct {
 	logger                *slog.Logger
 	heads                 Heads
 	refusals              func(login string) ([]feed.LiveRefusal, []string)
+	offered               func()
 
 	mu       sync.Mutex
 	sent     uint64 // last entry handed to the stream, and its hash
@@ -263,8 +264,16 @@ func (u *Uplink) Feed(ctx context.Context, rows []link.Row) error {
 	if len(c.Rows) == 0 {
 		return nil
 	}
-	return u.do(ctx, c)
+	err := u.do(ctx, c)
+	if err == nil && u.offered != nil && slices.ContainsFunc(rows, func(r link.Row) bool { return feed.Kind(r.EntityKind) == feed.KindOffering }) {
+		u.offered()
+	}
+	return err
 }
+
+// OnOffering sets a function that is called after an offering has arrived. It must not block.
+// Call OnOffering before the link runs.
+func (u *Uplink) OnOffering(fn func()) { u.offered = fn }
 
 // errLacks is wrapped by what lacks reports.
 var errLacks = errors.New("are not here")

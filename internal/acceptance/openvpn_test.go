@@ -147,6 +147,9 @@ func TestOpenVPNIsCharged(t *testing.T) {
 		t.Errorf("the imported customers are %s", customers)
 	}
 
+	// OpenVPN does not retry, so wait until the region has the offering and the subscribers.
+	server.printsSoon("echo User-Name=anna, User-Password=anna-password | radclient -x -r 1 -t 1 127.0.0.1 auth my-radius-secret || true", "The balance is used up")
+
 	reported := captureStops(t, server)
 	startOpenVPN(t, server, client)
 	client.write("login", "ivan\nivan-password\n")
