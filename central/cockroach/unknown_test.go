@@ -269,7 +269,9 @@ func count(t *testing.T, url string) map[string]int64 {
 	}
 	// A change is pending or numbered: which of the two is the sequencer's pace.
 	out["feed_rows"], out["feed_pending"] = out["feed_rows"]+out["feed_pending"], 0
-	delete(out, "ledger_balances") // whose slot a payment adds to hangs on its id
+	delete(out, "ledger_balances")      // whose slot a payment adds to hangs on its id
+	delete(out, "account_number_slots") // chosen at random
+	delete(out, "jobs")                 // schedules add some at any time
 	return out
 }
 
