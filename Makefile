@@ -38,7 +38,8 @@ DEEP_NAMES    := TestKillAllNodes20 TestLostRegionIsReconciled TestRollingUpgrad
 	TestContractWithFailingCommits TestLongTables TestNodeWithARottenFileIsRefusedAndReplaced TestMembersChangeByCtl \
 	TestScheduledBackups TestRestoreOfTheCentreIsRecordedAndASilentOneDetected TestRestoreRefusesTheNodeOfARegionThatHasGrown \
 	TestDatabaseFailover TestDemoConsole TestNOCAndRolesAtTheEdge TestNetworkPagesShowARealRegion \
-	TestRestoredCentreBeyondRetention TestANewRegionTakesPaymentsWhileItsSubscribersFlow
+	TestRestoredCentreBeyondRetention TestANewRegionTakesPaymentsWhileItsSubscribersFlow \
+	TestDeep[A-Z][A-Za-z0-9]* TestBrowser[A-Z][A-Za-z0-9]*
 DEEP_TESTS    := $(subst $() ,|,$(DEEP_NAMES))
 DEEP_REQUIRED := ^$(DEEP_PACKAGES) | ($(DEEP_TESTS))(/|$$)
 
