@@ -39,7 +39,9 @@ DEEP_NAMES    := TestKillAllNodes20 TestLostRegionIsReconciled TestRollingUpgrad
 	TestScheduledBackups TestRestoreOfTheCentreIsRecordedAndASilentOneDetected TestRestoreRefusesTheNodeOfARegionThatHasGrown \
 	TestDatabaseFailover TestDemoConsole TestNOCAndRolesAtTheEdge TestNetworkPagesShowARealRegion \
 	TestRestoredCentreBeyondRetention TestANewRegionTakesPaymentsWhileItsSubscribersFlow \
-	TestDeep[A-Z][A-Za-z0-9]* TestBrowser[A-Z][A-Za-z0-9]*
+	TestWalk TestAgentFindsCreatesAndEditsCustomers TestFinanceApprovesInTheBrowser TestAdminManagesUsersAndRolesInTheBrowser \
+	TestAMarketerCreatesPreviewsAndPublishesAnOffering TestRegionalAccessPage TestNetworkPages TestLookupPage TestKitInBrowser \
+	TestDeep[A-Z][A-Za-z0-9]* TestBrowser[A-Za-z0-9]*
 DEEP_TESTS    := $(subst $() ,|,$(DEEP_NAMES))
 DEEP_REQUIRED := ^$(DEEP_PACKAGES) | ($(DEEP_TESTS))(/|$$)
 

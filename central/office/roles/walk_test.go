@@ -199,6 +199,9 @@ func (w walk) inspect(what string, u officetest.User, s site, status int, body, 
 		amounts:  user.Role == access.NOC || !user.Can(access.MoneyRead),
 		personal: user.Role == access.Analyst || !user.Can(access.PersonalRead),
 	} {
+		if _, seen := w.seen.Load(marker); seen && !hidden {
+			continue
+		}
 		at := marker.FindStringIndex(body)
 		if at == nil {
 			continue
