@@ -37,13 +37,18 @@ if [[ ${1:-} != --runtime ]]; then
 		found "$tool" || fail "$tool was not found in PATH." \
 			"Install it: Go 1.26 or newer from https://go.dev/dl/, gcc and git by: apt-get install -y gcc libc6-dev git"
 	done
-	needed+=", radclient, ip, nft, openvpn with its RADIUS plugin, chromium with Arabic fonts, and promtool"
+	needed+=", radclient, ip, nft, openvpn with its RADIUS plugin, chromium with Arabic fonts, qpdf, pdftotext, zbarimg, hb-shape, and promtool"
 	found radclient || missing+=(freeradius-utils)
 	found ip /usr/sbin/ip /sbin/ip || missing+=(iproute2)
 	found nft /usr/sbin/nft /sbin/nft || missing+=(nftables)
 	found openvpn /usr/sbin/openvpn || missing+=(openvpn)
 	[[ -e /usr/lib/openvpn/radiusplugin.so ]] || missing+=(openvpn-auth-radius)
 	found chromium || missing+=(chromium)
+	# The tests of PDF files read them with these.
+	found qpdf || missing+=(qpdf)
+	found pdftotext || missing+=(poppler-utils)
+	found zbarimg || missing+=(zbar-tools)
+	found hb-shape || missing+=(libharfbuzz-bin)
 	# For the browser tests' screenshots. Other systems keep their fonts elsewhere.
 	if found apt-get; then
 		[[ -e /usr/share/fonts/truetype/noto/NotoSansArabic-Regular.ttf ]] || missing+=(fonts-noto-core)

@@ -41,6 +41,7 @@ func importTable() []importRule {
 		{"internal/replay", sharedCore, "a record is priced again by the rules that priced it, from what stands in it"},
 		{"internal/tabular", []string{"internal/money", "internal/zones"}, "it reads users' tables and does not know what the columns mean"},
 		{"internal/web/...", []string{"internal/web/...", "internal/invariant", "internal/zones"}, "the page kit knows no billing"},
+		{"internal/pdf/...", []string{"internal/invariant"}, "it lays out text and knows no billing"},
 		{"internal/nocwords", []string{"internal/web"}, "both consoles show its words"},
 		{"internal/jsonkeys", nil, "both APIs check request bodies with it; it knows no route"},
 		{"internal/sheet", with(sharedCore, "internal/tabular"), "a sheet is read at the centre and at a shell; what it may say is the vocabulary's"},
@@ -110,7 +111,7 @@ func domains() []string {
 
 // office is what a feature may use. It reaches SQL through central/office/db.
 func office() []string {
-	return with(sharedCore, "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "internal/trial", "internal/nocwords", "internal/web/...", "!internal/web/webtest",
+	return with(sharedCore, "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "internal/trial", "internal/nocwords", "internal/pdf", "internal/web/...", "!internal/web/webtest",
 		"central/*", "central/office/...", "!central/office/officetest", "!central/embedded", "radius/vendor", "replication/seal", "internal/grant", "ops/...")
 }
 
@@ -147,6 +148,8 @@ func foreignTable() []foreignRule {
 		{"github.com/goccy/go-yaml", []string{"internal/sheet", "cmd/..."}, "tariff sheets are read in one place; settings are cmd's"},
 		{"github.com/santhosh-tekuri/jsonschema", nil, "the schema is checked in tests; the reader judges"},
 		{"github.com/xuri/excelize", []string{"internal/tabular"}, "users' tables are read in one place"},
+		{"github.com/go-text", []string{"internal/pdf"}, "text is shaped in one place"},
+		{"github.com/carlos7ags/folio", []string{"internal/pdf"}, "only its font subsetter is used: its layout misplaces Arabic"},
 		{"layeh.com/radius", []string{"radius/..."}, "package radius wraps it, with bounds"},
 		{"github.com/hashicorp/raft", []string{"replication/...", "edge/store"}, "raft is behind edge/store"},
 		{"github.com/hashicorp/memberlist", []string{"replication/..."}, "membership is replication's"},

@@ -32,8 +32,14 @@ func (t Table) WriteCSV(w io.Writer) error {
 	if _, err := io.WriteString(w, "\ufeff"); err != nil {
 		return fmt.Errorf("writing CSV: %w", err)
 	}
-	records := make([][]string, 0, len(t.Rows)+1)
-	for _, row := range append([][]string{t.Header}, t.Rows...) {
+	t.Rows = append([][]string{t.Header}, t.Rows...)
+	return t.AppendCSV(w)
+}
+
+// AppendCSV continues a file that WriteCSV began: it writes the rows alone.
+func (t Table) AppendCSV(w io.Writer) error {
+	records := make([][]string, 0, len(t.Rows))
+	for _, row := range t.Rows {
 		record := make([]string, len(row))
 		for i, value := range row {
 			if record[i] = value; !t.isNumber(i, value) {
