@@ -1,0 +1,36 @@
+package invoices
+
+import (
+	"time"
+
+	"meridian/central/office/customers"
+	"meridian/central/office/events"
+	"meridian/central/office/feature"
+	"meridian/internal/zones"
+)
+
+// Kinds of events. Their data has invoice (the id), number and kind.
+const (
+	EventIssued   events.Kind = "invoice.issued"   // a document of any kind; the amount is its total
+	EventPaid     events.Kind = "invoice.paid"     // it was open after its issue, and is now paid
+	EventReopened events.Kind = "invoice.reopened" // the amount is what is open again
+)
+
+// Service saves, issues and settles documents.
+type Service struct {
+	env       *feature.Env
+	customers *customers.Service
+	zone      *time.Location
+}
+
+// Register builds the service, and adds its routes and its observer of payments.
+func Register(env *feature.Env, c *customers.Service) *Service {
+	s := &Service{env: env, customers: c, zone: time.UTC}
+	if zone, err := zones.Load(env.Installation.Zone); err == nil {
+		s.zone = zone
+	}
+	return s
+}
+
+// Today is the date in the installation's time zone.
+func (s *Service) Today() time.Time { return Day(s.env.Now().In(s.zone)) }
