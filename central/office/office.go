@@ -11,6 +11,7 @@ import (
 	"meridian/central/office/entities"
 	"meridian/central/office/feature"
 	"meridian/central/office/inbox"
+	"meridian/central/office/invoices"
 	"meridian/central/office/network"
 	"meridian/central/office/nocaccess"
 	"meridian/central/office/offerings"
@@ -26,6 +27,7 @@ import (
 type Office struct {
 	Env       *feature.Env
 	Customers *customers.Service
+	Invoices  *invoices.Service
 }
 
 // Register adds every feature's routes, pages, jobs and loops to env.
@@ -56,6 +58,7 @@ func Register(env *feature.Env) (*Office, error) {
 
 	// Billing.
 	entities.Register(env)
+	o.Invoices = invoices.Register(env, o.Customers)
 
 	// Network.
 	network.Register(env)

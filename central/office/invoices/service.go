@@ -26,7 +26,7 @@ type Service struct {
 // Register builds the service, and adds its routes and its observer of payments.
 func Register(env *feature.Env, c *customers.Service) *Service {
 	s := &Service{env: env, customers: c, zone: time.UTC}
-	if zone, err := zones.Load(env.Installation.Zone); err == nil {
+	if zone, err := zones.Load(zones.Latest, env.Installation.Zone); err == nil {
 		s.zone = zone
 	}
 	return s
