@@ -69,6 +69,9 @@ func (*overLimitError) Error() string { return "the amount is above the limit" }
 // change runs a write once for its key. A request above the user's limit runs too, so that its
 // mistakes are reported at once. It is then rolled back and stored as a proposal.
 func (a *API) change(r *http.Request, route *Route, req request, record access.Answer) (access.Answer, error) {
+	if route.DualApproval {
+		return a.changeByTwo(r, route, req, record)
+	}
 	d := route.demandOf(req)
 	answer, err := a.once(r, req, record, func(ctx context.Context, tx store.Tx, req request) (outcome, error) {
 		if err := a.admit(ctx, tx, route, req.user, d); err != nil {
@@ -146,8 +149,12 @@ func (a *API) hold(ctx context.Context, tx store.Tx, route *Route, req request, 
 	if err != nil {
 		return outcome{}, fmt.Errorf("encode the request: %w", err)
 	}
+	whose := "account " + held.Account
+	if partner := held.Field("partner"); partner != "" {
+		whose = "partner " + partner
+	}
 	says := []string{
-		fmt.Sprintf("%s: %s %s, account %s", strings.TrimSpace(held.Summary+" "+held.Field("action")), held.Amount, held.Currency, held.Account),
+		fmt.Sprintf("%s: %s %s, %s", strings.TrimSpace(held.Summary+" "+held.Field("action")), held.Amount, held.Currency, whose),
 		fmt.Sprintf("the limit of %s is %s", req.user.Login, held.Limit),
 	}
 	p, err := a.Approvals.ProposeTx(ctx, tx, req.operator, OverLimit, body, "", says)
@@ -156,7 +163,7 @@ func (a *API) hold(ctx context.Context, tx store.Tx, route *Route, req request, 
 
 // findPayer fills in the account that a held request is about, and its currency.
 func (a *API) findPayer(ctx context.Context, tx store.Tx, held *HeldRequest) (err error) {
-	held.Currency = a.Installation.Currency
+	held.Currency = cmp.Or(money.Currency(held.Field("currency")), a.Installation.Currency)
 	for _, ref := range held.Refs {
 		if held.Account, err = a.accountOfRef(ctx, tx, ref.Kind, ref.ID); err != nil {
 			return err

@@ -60,7 +60,7 @@ func (a *API) measure(ctx context.Context, tx store.Tx, user access.Principal, p
 		return access.CatalogWrite, scope, nil, nil
 	case approvals.Rerate:
 		return access.BooksCorrect, scope, nil, nil
-	case OverLimit:
+	case OverLimit, DualApproval:
 	default:
 		return access.RegionsManage, scope, nil, nil
 	}

@@ -77,6 +77,9 @@ func operationOf(schemas huma.Registry, r *Route) *huma.Operation {
 	if r.Amount != "" {
 		op.Responses["202"] = response("The amount is above the role's limit, and waits for a second person.", reflect.TypeFor[decidedBody]())
 	}
+	if r.DualApproval {
+		op.Responses["202"] = response("The request waits for a second person.", reflect.TypeFor[decidedBody]())
+	}
 	return op
 }
 

@@ -169,7 +169,7 @@ func (a *API) decide(ctx context.Context, tx store.Tx, r request) (outcome, erro
 // carryOut does what a proposal that was just approved asks for.
 func (a *API) carryOut(ctx context.Context, tx store.Tx, r request, p approvals.Proposal) (outcome, error) {
 	switch p.Action {
-	case OverLimit:
+	case OverLimit, DualApproval:
 		return a.release(ctx, tx, r, p)
 	case approvals.Publish:
 		drafts, notes, err := a.readDrafts(ctx, tx, "proposal", p.Body)

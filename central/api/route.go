@@ -54,6 +54,9 @@ type Op struct {
 	Refs       Refs
 	Amount     string // the JSON field that is held against the role's amount limit
 
+	// DualApproval makes every request to a write wait for a second person. The request must hold no secret.
+	DualApproval bool
+
 	MaxBody int64 // in bytes; 0 means the constant MaxBody
 }
 

@@ -31,6 +31,7 @@ type Approval struct {
 	Says       []string  `doc:"What it would do, in English." json:"says" needs:"money:read"`
 	Reason     string    `json:"reason,omitempty"`
 	Request    *Request  `doc:"Present for an amount above a limit." json:"request,omitempty"`
+	Month      string    `doc:"The accounting period that it would reopen." json:"month,omitempty"`
 	ProposedBy string    `json:"proposed_by"`
 	ProposedAt time.Time `json:"proposed_at"`
 	ExpiresAt  time.Time `json:"expires_at"`
@@ -52,6 +53,7 @@ type Request struct {
 	Account  string `json:"account,omitempty"`
 	Payer    *Party `json:"customer,omitempty"`
 	To       *Party `doc:"The receiver of a transfer." json:"to,omitempty"`
+	Partner  string `doc:"The receiver of a partner payout." json:"partner,omitempty"`
 	Method   string `json:"method,omitempty"`
 	Note     string `doc:"The payment's reference, or the reason." json:"note,omitempty" needs:"personal:read"`
 }
@@ -214,6 +216,11 @@ func (s service) view(ctx context.Context, tx store.Tx, user access.Principal, p
 	if p.Action == api.OverLimit {
 		err = s.addRequest(ctx, tx, a, p)
 	}
+	if p.Action == api.DualApproval {
+		var held api.HeldRequest
+		held, err = api.HeldRequestOf(p)
+		a.Month = held.Path["month"]
+	}
 	return a, err
 }
 
@@ -224,7 +231,7 @@ func (s service) addRequest(ctx context.Context, tx store.Tx, a *Approval, p app
 	}
 	a.Request = &Request{
 		Amount: held.Amount.String(), Limit: held.Limit.String(), Currency: string(held.Currency), Account: held.Account,
-		Method: held.Field("method"), Note: cmp.Or(held.Field("reference"), held.Field("reason")),
+		Partner: held.Field("partner"), Method: held.Field("method"), Note: cmp.Or(held.Field("reference"), held.Field("reason")),
 	}
 	switch action := held.Field("action"); {
 	case held.Permission == access.PaymentsTake:

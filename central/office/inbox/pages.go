@@ -6,6 +6,7 @@ import (
 	"embed"
 
 	"meridian/central/access"
+	"meridian/central/api"
 	"meridian/central/approvals"
 	"meridian/central/office/console"
 	"meridian/central/office/feature"
@@ -33,6 +34,9 @@ func registerPages(env *feature.Env) {
 func (a Approval) title(ctx context.Context) string {
 	if q := a.Request; q != nil {
 		amount, who := web.Money(ctx, q.Amount, q.Currency), q.Payer.name()
+		if q.Partner != "" {
+			return web.T(ctx, "Pay {amount} to the partner {partner}", amount, q.Partner)
+		}
 		switch a.Kind {
 		case "payment":
 			return web.T(ctx, "Take a payment of {amount} from {customer}", amount, who)
@@ -44,6 +48,12 @@ func (a Approval) title(ctx context.Context) string {
 			return web.T(ctx, "Transfer {amount} from {customer} to {receiver}", amount, who, q.To.name())
 		}
 		return web.T(ctx, "Book {amount} for {customer}", amount, who)
+	}
+	if a.Month != "" {
+		return web.T(ctx, "Reopen the books of {month}", a.Month)
+	}
+	if a.Kind == api.DualApproval && len(a.Says) > 0 {
+		return a.Says[0]
 	}
 	return web.T(ctx, cmp.Or(map[string]string{
 		approvals.Publish:         web.Mark("Publish offerings"),
@@ -141,7 +151,7 @@ func approvalPage(r *console.Request) error {
 func (a Approval) facts(r *console.Request) (facts []web.Fact) {
 	if q := a.Request; q != nil {
 		facts = []web.Fact{
-			{Label: web.T(r, "Customer"), Value: q.Payer.link(r)},
+			{Label: web.T(r, "Customer"), Value: q.Payer.link(r), Hide: q.Partner != ""},
 			{Label: web.T(r, "Receiver"), Value: q.To.link(r), Hide: q.To == nil},
 			{Label: web.T(r, "Amount"), Value: web.MoneyCell(r, q.Amount, q.Currency)},
 			{Label: web.T(r, "Sender's limit"), Value: web.MoneyCell(r, q.Limit, q.Currency)},

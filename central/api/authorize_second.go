@@ -1,0 +1,52 @@
+package api
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+
+	"meridian/central/access"
+	"meridian/central/store"
+)
+
+// DualApproval is the action of a proposal that holds a request to a route with Op.DualApproval. Its body is a HeldRequest.
+const DualApproval = "dual_approval"
+
+// errTried rolls back a request that was run only to report its mistakes at once.
+var errTried = errors.New("the request needs a second person")
+
+// changeByTwo stores a valid request as a proposal. While dual approval is waived, it also carries the request out.
+func (a *API) changeByTwo(r *http.Request, route *Route, req request, record access.Answer) (access.Answer, error) {
+	d := route.demandOf(req)
+	answer, err := a.once(r, req, record, func(ctx context.Context, tx store.Tx, req request) (outcome, error) {
+		if err := a.admit(ctx, tx, route, req.user, d); err != nil {
+			return outcome{}, err
+		}
+		if _, err := route.write(ctx, tx, req); err != nil {
+			return outcome{}, err
+		}
+		return outcome{}, errTried
+	})
+	if !errors.Is(err, errTried) {
+		return answer, err
+	}
+	held := HeldRequest{Route: route.Pattern(), Path: map[string]string{}, Query: req.query, Body: req.body, Summary: route.Summary, Permission: d.permission, Refs: d.refs}
+	says := route.Summary
+	for _, m := range pathParameter.FindAllStringSubmatch(route.Path, -1) {
+		held.Path[m[1]] = req.path(m[1])
+		says += ": " + req.path(m[1])
+	}
+	body, err := json.Marshal(held)
+	if err != nil {
+		return answer, fmt.Errorf("encode the request: %w", err)
+	}
+	return a.once(r, req, record, func(ctx context.Context, tx store.Tx, req request) (outcome, error) {
+		p, did, err := a.propose(ctx, tx, req, DualApproval, body, held.Field("reason"), []string{says})
+		if did != nil {
+			return *did, err
+		}
+		return outcome{object: "proposal/" + p.ID, after: acceptedBody{proposalOf(p)}, accepted: true}, err
+	})
+}
