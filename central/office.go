@@ -12,14 +12,19 @@ import (
 
 // openOffice registers the office's features and starts their loops.
 func (s *Server) openOffice(ctx context.Context) (err error) {
+	reports, err := s.db.OpenReports(context.WithoutCancel(ctx))
+	if err != nil {
+		return err
+	}
+	s.undo = append(s.undo, reports.Close)
 	sv := s.services
 	env := &feature.Env{
-		DB: s.db, Installation: s.cfg.Installation, Now: s.cfg.OfficeClock, NewID: newID, Log: s.log, Metrics: s.cfg.Registry, API: s.api,
+		DB: s.db, Reports: reports, Installation: s.cfg.Installation, Now: s.cfg.OfficeClock, NewID: newID, Log: s.log, Metrics: s.cfg.Registry, API: s.api,
 		DataKey: s.dataKey, Security: s.cfg.Security.WithDefaults(), Backups: s.cfg.Backups,
 		Core: feature.Core{
 			Access: sv.Access, Accounts: sv.Accounts, Approvals: sv.Approvals, Catalog: sv.Catalog, Explain: sv.Explain, Imports: sv.Imports, Orders: sv.Orders,
 			Payments: sv.Payments, Recovery: sv.Recovery, Regions: sv.Regions, Registry: sv.Registry, Statement: sv.Statement, Usage: sv.Usage, Changes: sv.Changes,
-			Feed: feed.NewAppender(s.db.Feed, sv.Sequencer.Wake),
+			Feed: feed.NewAppender(s.db.Feed, sv.Sequencer.Wake), Revenue: sv.Revenue,
 		},
 	}
 	if env.Now == nil {

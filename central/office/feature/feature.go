@@ -26,7 +26,9 @@ import (
 	"meridian/central/payments"
 	"meridian/central/recovery"
 	"meridian/central/regions"
+	"meridian/central/revenue"
 	"meridian/central/statement"
+	"meridian/central/store"
 	"meridian/central/usage"
 	"meridian/ops/alarm"
 	"meridian/ops/metrics"
@@ -47,6 +49,7 @@ type Core struct {
 	Recovery  *recovery.Service
 	Regions   *regions.Service
 	Registry  *regions.Registry
+	Revenue   *revenue.Service
 	Statement *statement.Service
 	Usage     *usage.Service
 }
@@ -55,7 +58,9 @@ type Core struct {
 // request or region is served.
 type Env struct {
 	// DB runs transactions (store.Runner), and gives the core's stores for reading.
-	DB           *cockroach.DB
+	DB *cockroach.DB
+	// Reports is a read-only pool for queries that read many rows. It may scan tables, which DB avoids.
+	Reports      store.Runner
 	Core         Core
 	Installation api.Installation
 	Now          func() time.Time
