@@ -34,3 +34,10 @@ func CheckDate(ctx context.Context, tx store.Tx, date time.Time) error {
 	return errors.Join(ErrClosed, fault.New(fault.Conflict, "date", date.Format(time.DateOnly),
 		"the books are closed for this date", "use "+open.Format(time.DateOnly)+" or a later date, or have the period reopened"))
 }
+
+// LockSeries orders the closing of a period among the transactions that take numbers: one that passed CheckDate before
+// the close commits before it too, or starts again.
+func LockSeries(ctx context.Context, tx store.Tx) error {
+	_, err := db.Exec(ctx, tx, "lock the number series", `UPDATE number_series SET active = true WHERE active`)
+	return err
+}

@@ -2,19 +2,62 @@ package entities
 
 import (
 	"context"
+	"fmt"
 	"time"
 
+	"meridian/central/access"
+	"meridian/central/api"
 	"meridian/central/office/feature"
+	"meridian/central/store"
+	"meridian/internal/invariant"
+	"meridian/internal/zones"
+	"meridian/ops/alarm"
 )
 
-type service struct{ *feature.Env }
+type service struct {
+	*feature.Env
+	zone *time.Location
+}
 
 // Register creates the default entity, and adds the routes, the pages and the alarm.
 func Register(env *feature.Env) {
-	s := service{env}
+	zone, err := zones.Load("", env.Installation.Zone)
+	invariant.Check(err == nil, "the installation's zone was validated: %v", err)
+	s := service{env, zone}
 	if !s.seed(context.Background()) {
 		env.Run(s.keepSeeding)
 	}
+
+	read := func(path, id, summary string) api.Op {
+		return api.Op{Path: path, ID: id, Summary: summary, Tag: "Legal entities", Scope: api.Shared,
+			Permission: access.InvoicesRead, Or: []access.Permission{access.BooksRead, access.BillingConfigure}}
+	}
+	write := func(path, id, summary string) api.Op {
+		return api.Op{Path: path, ID: id, Summary: summary, Tag: "Legal entities", Scope: api.National, Permission: access.BillingConfigure}
+	}
+	api.Get(env.API, read("/v1/entities", "list-entities", "List the legal entities"), s.list)
+	api.Get(env.API, read("/v1/entities/{id}", "get-entity", "Get a legal entity"), s.get)
+	api.Get(env.API, read("/v1/entities/{id}/logo", "get-entity-logo", "Get a legal entity's logo"), s.logo)
+	api.Post(env.API, write("/v1/entities", "create-entity", "Create a legal entity"), s.create)
+	api.Post(env.API, write("/v1/entities/{id}", "change-entity", "Replace a legal entity's details"), s.change)
+	logo := write("/v1/entities/{id}/logo", "set-entity-logo", "Set or remove a legal entity's logo")
+	logo.MaxBody = 2 * maxLogoBytes
+	api.Post(env.API, logo, s.setLogo)
+	api.Get(env.API, read("/v1/number-series", "list-number-series", "List the number series"), s.listSeries)
+	api.Post(env.API, write("/v1/number-series", "set-number-series", "Set how a legal entity numbers a kind of document"), s.setSeries)
+	api.Post(env.API, write("/v1/number-series/confirm", "confirm-number-series", "Confirm a series' last number after a restore"), s.confirm)
+
+	env.Alarm(alarm.Definition{Name: "series_unconfirmed", Severity: alarm.Warning,
+		Means: "The centre was restored from a backup. No invoice is issued until a person confirms the last number of its series."}, s.problem)
+	registerPages(env.Console)
+}
+
+func (s service) problem(ctx context.Context) error {
+	waiting, _ := store.Read(ctx, s.DB, "entities.unconfirmed", Unconfirmed) // the database has its own alarms
+	if len(waiting) == 0 {
+		return nil
+	}
+	return fmt.Errorf("%d number series wait for confirmation: see meridian ctl series list", len(waiting))
 }
 
 // seed creates the default entity at the start, so that every backup has its series.

@@ -130,8 +130,7 @@ func TakeNumbers(ctx context.Context, tx store.Tx, entity, kind string, date tim
 	case err != nil:
 		return nil, err
 	case s.History != current:
-		return nil, errors.Join(ErrUnconfirmed, fault.New(fault.Conflict, "entity", entity,
-			"the centre was restored from a backup, so the next number may have been used already", "confirm the last number of each series under Legal entities"))
+		return nil, errUnconfirmed(entity)
 	}
 	out := make([]Number, n)
 	for i := range out {
@@ -139,4 +138,9 @@ func TakeNumbers(ctx context.Context, tx store.Tx, entity, kind string, date tim
 		out[i] = Number{Series: s.ID, Seq: seq, Text: s.Format(seq, date)}
 	}
 	return out, nil
+}
+
+func errUnconfirmed(entity string) error {
+	return errors.Join(ErrUnconfirmed, fault.New(fault.Conflict, "entity", entity,
+		"the centre was restored from a backup, so the next number may have been used already", "confirm the last number of each series under Legal entities"))
 }

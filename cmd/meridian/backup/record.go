@@ -15,6 +15,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/auditchain"
 	"meridian/central/cockroach"
+	"meridian/central/office/entities"
 	"meridian/central/store"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/install"
@@ -62,8 +63,8 @@ func recordIn(ctx context.Context, dir string, running bool, r *Restored, log *s
 	return record(ctx, d.Resolve(install.CentreConfig), r, log)
 }
 
-// record writes the restore to the audit log and ends all console sessions. It then starts the
-// audit checkpoint again, whose old value is kept in that row. r is nil for a restore by other tools.
+// record writes the restore to the audit log, ends all console sessions and holds the number series. It then starts
+// the audit checkpoint again, whose old value is kept in that row. r is nil for a restore by other tools.
 func record(ctx context.Context, config string, r *Restored, log *slog.Logger) error {
 	cfg, err := readRecordSettings(config)
 	if err != nil {
@@ -89,6 +90,9 @@ func record(ctx context.Context, config string, r *Restored, log *slog.Logger) e
 	}
 	err = db.Do(ctx, "restore.record", func(ctx context.Context, tx store.Tx) error {
 		if err := cockroach.EndSignIns(ctx, tx); err != nil {
+			return err
+		}
+		if err := entities.HoldSeries(ctx, tx); err != nil {
 			return err
 		}
 		return db.Access(tx).AppendAudit(ctx, []access.Audit{row})

@@ -1,0 +1,5 @@
+package entities
+
+import "meridian/central/office/console"
+
+func registerPages(*console.Console) {}
