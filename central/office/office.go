@@ -4,6 +4,7 @@ package office
 import (
 	"meridian/central/office/auditlog"
 	"meridian/central/office/backups"
+	"meridian/central/office/books"
 	"meridian/central/office/care"
 	carepages "meridian/central/office/care/pages"
 	"meridian/central/office/customers"
@@ -59,6 +60,7 @@ func Register(env *feature.Env) (*Office, error) {
 	// Billing.
 	entities.Register(env)
 	o.Invoices = invoices.Register(env, o.Customers)
+	books.Register(env)
 
 	// Network.
 	network.Register(env)

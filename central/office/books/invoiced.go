@@ -1,0 +1,155 @@
+package books
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"meridian/central/api"
+	"meridian/central/fault"
+	"meridian/central/office/db"
+	"meridian/central/office/entities"
+	"meridian/central/store"
+	"meridian/internal/tariff"
+)
+
+type receivablesQuery struct {
+	api.Page
+	Through string `doc:"As at the end of this day, YYYY-MM-DD. Default: today." json:"-" query:"through"`
+	Entity  string `doc:"Only invoices of this legal entity." json:"-" maxLength:"64" query:"entity"`
+	Region  string `json:"-" maxLength:"100" query:"region"`
+}
+
+// ReceivableRow is what one account owed on invoices and debit notes, by days past the due date.
+type ReceivableRow struct {
+	Currency     string `json:"currency"`
+	Account      string `json:"account,omitempty"`
+	Customer     string `json:"customer,omitempty"`
+	CustomerName string `json:"customer_name,omitempty" needs:"personal:read"`
+	NotDue       string `json:"not_due"`
+	Days30       string `json:"days_1_30"`
+	Days60       string `json:"days_31_60"`
+	Days90       string `json:"days_61_90"`
+	Older        string `json:"days_over_90"`
+	Total        string `json:"total"`
+}
+
+// agedInvoices has each document's open amount at the end of day $1, which is the instant $2: today's, plus what was
+// allocated later. Funds that were allocated on issue count from the document's date.
+const agedInvoices = `WITH later AS (SELECT a.invoice AS id, sum(a.amount) AS amount FROM invoice_allocations AS a JOIN invoices AS v ON v.id = a.invoice
+		WHERE a.at >= $2::TIMESTAMPTZ AND a.at > v.created_at GROUP BY a.invoice),
+	owed AS (SELECT id, sum(amount) AS amount FROM (SELECT id, amount FROM later UNION ALL SELECT id, open::DECIMAL FROM invoices WHERE open > 0) AS u GROUP BY id),
+	aged AS (SELECT v.currency, v.account, v.customer, o.amount, $1::DATE - v.due_date AS days FROM owed AS o JOIN invoices AS v ON v.id = o.id
+		WHERE o.amount > 0 AND v.state <> 'draft' AND v.kind IN ('invoice', 'debit_note') AND v.issue_date <= $1::DATE
+			AND $3::TEXT IN ('', v.entity) AND $4::TEXT IN ('', v.region)) `
+
+const ageColumns = `sum(CASE WHEN days <= 0 THEN amount ELSE 0 END)::TEXT AS a, sum(CASE WHEN days BETWEEN 1 AND 30 THEN amount ELSE 0 END)::TEXT AS b,
+	sum(CASE WHEN days BETWEEN 31 AND 60 THEN amount ELSE 0 END)::TEXT AS c, sum(CASE WHEN days BETWEEN 61 AND 90 THEN amount ELSE 0 END)::TEXT AS d,
+	sum(CASE WHEN days > 90 THEN amount ELSE 0 END)::TEXT AS e, sum(amount)::TEXT AS f`
+
+type agedRow struct {
+	Currency, Account, Customer, Name string
+	A, B, C, D, E, F                  sum
+}
+
+func (r agedRow) shown() ReceivableRow {
+	t := columns{r.A, r.B, r.C, r.D, r.E, r.F}.texts(r.Currency)
+	return ReceivableRow{r.Currency, r.Account, r.Customer, r.Name, t[0], t[1], t[2], t[3], t[4], t[5]}
+}
+
+func (s *service) receivables(ctx context.Context, _ *api.Call, in receivablesQuery) (out Report[ReceivableRow], err error) {
+	out.Through = cmp.Or(in.Through, s.today())
+	day, err := time.Parse(time.DateOnly, out.Through)
+	if err != nil || !isDay(out.Through) {
+		return out, fault.Bad("through", in.Through, "not a valid date", "write it as YYYY-MM-DD")
+	}
+	var after agedRow
+	if err := db.ParseCursor(in.After, &after.Currency, &after.Account, &after.Customer); err != nil {
+		return out, err
+	}
+	end := time.Date(day.Year(), day.Month(), day.Day()+1, 0, 0, 0, 0, s.zone)
+	err = s.Reports.View(ctx, "books.receivables", func(ctx context.Context, tx store.Tx) error {
+		closed, err := lastClosed(ctx, tx)
+		if err != nil {
+			return err
+		}
+		out.setClosed(closed)
+		totals, err := db.Rows[agedRow](ctx, tx, "sum receivables", agedInvoices+`SELECT currency, `+ageColumns+` FROM aged GROUP BY currency ORDER BY currency`,
+			day, end, in.Entity, in.Region)
+		if err != nil {
+			return err
+		}
+		rows, err := db.Rows[agedRow](ctx, tx, "list receivables", agedInvoices+`SELECT currency, account, customer,
+				(SELECT name FROM customers WHERE id = aged.customer) AS name, `+ageColumns+`
+			FROM aged WHERE (currency, account, customer) > ($5, $6, $7) GROUP BY currency, account, customer ORDER BY currency, account, customer LIMIT $8`,
+			day, end, in.Entity, in.Region, after.Currency, after.Account, after.Customer, in.Limit+1)
+		page := api.ListOf(db.Column(rows, agedRow.shown), in.Limit, func(r ReceivableRow) string { return db.Cursor(r.Currency, r.Account, r.Customer) })
+		out.Items, out.Next, out.Totals = page.Items, page.Next, db.Column(totals, agedRow.shown)
+		return err
+	})
+	return out, err
+}
+
+// TaxRow is what one legal entity invoiced at one rate. Credit notes count as negative.
+type TaxRow struct {
+	Currency   string `json:"currency"`
+	Entity     string `json:"entity,omitempty"`
+	EntityName string `json:"entity_name,omitempty"`
+	Category   string `doc:"As in EN 16931: S standard, Z zero-rated, E exempt, O not subject to tax." json:"category,omitempty"`
+	Rate       string `doc:"In per cent." json:"rate,omitempty"`
+	Documents  int64  `doc:"Absent from the totals, because a document may have several rates." json:"documents,omitempty"`
+	Net        string `json:"net"`
+	Tax        string `json:"tax"`
+	Gross      string `json:"gross"`
+	Credited   string `doc:"The part of tax that is on credit notes." json:"credited_tax"`
+}
+
+type taxSum struct {
+	Currency, Entity, Category string
+	Rate, Documents            int64
+	Net, Tax, Credited         sum
+}
+
+func (s *service) tax(ctx context.Context, _ *api.Call, in entityQuery) (Report[TaxRow], error) {
+	dates, err := in.resolve(s.today())
+	out := Report[TaxRow]{From: dates.From, Through: dates.Through, Items: []TaxRow{}, Totals: []TaxRow{}}
+	if err != nil {
+		return out, err
+	}
+	var directory entities.Directory
+	rows, err := store.Read(ctx, s.Reports, "books.tax", func(ctx context.Context, tx store.Tx) ([]taxSum, error) {
+		closed, err := lastClosed(ctx, tx)
+		if err != nil {
+			return nil, err
+		}
+		out.setClosed(closed)
+		if directory, err = entities.All(ctx, tx); err != nil {
+			return nil, err
+		}
+		return db.Rows[taxSum](ctx, tx, "sum invoiced tax", `SELECT v.currency, v.entity, t.category, t.rate, count(DISTINCT v.id) AS documents,
+				sum(t.net)::TEXT AS net, sum(t.tax)::TEXT AS tax, sum(CASE WHEN v.kind = 'credit_note' THEN t.tax ELSE 0 END)::TEXT AS credited
+			FROM invoices AS v JOIN invoice_taxes AS t ON t.invoice = v.id
+			WHERE v.issue_date BETWEEN $1::TEXT::DATE AND $2::TEXT::DATE AND v.state <> 'draft' AND v.kind <> 'pro_forma' AND $3::TEXT IN ('', v.entity)
+			GROUP BY 1, 2, 3, 4 ORDER BY 1, 2, 4 DESC, 3`, dates.From, dates.Through, in.Entity)
+	})
+	amounts := func(currency string, c columns) TaxRow {
+		t := c.texts(currency)
+		return TaxRow{Currency: currency, Net: t[0], Tax: t[1], Gross: t[2], Credited: t[3]}
+	}
+	totals := map[string]columns{}
+	for _, r := range rows {
+		c := columns{r.Net, r.Tax, r.Net.plus(r.Tax), r.Credited}
+		row := amounts(r.Currency, c)
+		row.Entity, row.EntityName, row.Category, row.Rate, row.Documents = r.Entity, entityName(directory, r.Entity), r.Category, percent(tariff.Percent(r.Rate)), r.Documents
+		out.Items, totals[r.Currency] = append(out.Items, row), totals[r.Currency].plus(c)
+	}
+	for _, currency := range slices.Sorted(maps.Keys(totals)) {
+		out.Totals = append(out.Totals, amounts(currency, totals[currency]))
+	}
+	return out, err
+}
+
+func percent(p tariff.Percent) string { return strings.TrimSuffix(p.Text(), "%") }

@@ -1,0 +1,8 @@
+package books
+
+import (
+	"meridian/central/office/console"
+	"time"
+)
+
+func registerPages(*console.Console, *time.Location) {}

@@ -1,0 +1,143 @@
+package books
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"unicode"
+
+	"meridian/central/api"
+	"meridian/central/fault"
+	"meridian/central/office/db"
+	"meridian/central/store"
+)
+
+// BookAccount is one of Meridian's accounts, and the account of the accounting program that it is exported to.
+type BookAccount struct {
+	Account    string `json:"account"`
+	Name       string `json:"name"`
+	Code       string `doc:"The account's code in the accounting program." json:"code"`
+	ExportName string `doc:"Its name there, if one was entered." json:"export_name,omitempty"`
+}
+
+// AccountMapping sets where an account is exported to.
+type AccountMapping struct {
+	Account    string `json:"account" maxLength:"100"`
+	Code       string `doc:"Empty restores the suggested code." json:"code,omitempty" maxLength:"40"`
+	ExportName string `json:"export_name,omitempty" maxLength:"100"`
+}
+
+type mappingRequest struct {
+	Accounts []AccountMapping `doc:"Accounts that are not named keep their mapping." json:"accounts" maxItems:"200" minItems:"1"`
+}
+
+func readAccounts(ctx context.Context, tx store.Tx) ([]BookAccount, error) {
+	stored, err := db.Rows[AccountMapping](ctx, tx, "read the account mapping", `SELECT account, code, name AS export_name FROM account_mappings`)
+	return db.Column(chart(), func(a chartAccount) BookAccount {
+		out := BookAccount{Account: a.account, Name: a.name, Code: a.code}
+		if i := slices.IndexFunc(stored, func(m AccountMapping) bool { return m.Account == a.account }); i >= 0 {
+			out.Code, out.ExportName = cmp.Or(stored[i].Code, a.code), stored[i].ExportName
+		}
+		return out
+	}), err
+}
+
+func (s *service) accounts(ctx context.Context, _ *api.Call, _ struct{}) (api.List[BookAccount], error) {
+	items, err := store.Read(ctx, s.DB, "books.accounts", readAccounts)
+	return api.List[BookAccount]{Items: items}, err
+}
+
+func (s *service) mapAccounts(ctx context.Context, tx store.Tx, c *api.Call, in mappingRequest) (out api.List[BookAccount], err error) {
+	before, err := readAccounts(ctx, tx)
+	if err != nil {
+		return out, err
+	}
+	var faults fault.Collector
+	for i, m := range in.Accounts {
+		field := fmt.Sprintf("accounts[%d].", i)
+		faults.Need(slices.ContainsFunc(before, func(a BookAccount) bool { return a.Account == m.Account }), field+"account", m.Account,
+			"there is no such account", "use an account from GET /v1/books/accounts")
+		faults.Need(!strings.ContainsFunc(m.Code, unicode.IsControl), field+"code", m.Code, "it has a control character", "write it on one line")
+		faults.Need(!strings.ContainsFunc(m.ExportName, unicode.IsControl), field+"export_name", m.ExportName, "it has a control character", "write it on one line")
+	}
+	if err := faults.Err(); err != nil {
+		return out, err
+	}
+	for _, m := range in.Accounts {
+		if _, err := db.Exec(ctx, tx, "map an account", `INSERT INTO account_mappings (account, code, name) VALUES ($1, $2, $3)
+			ON CONFLICT (account) DO UPDATE SET code = excluded.code, name = excluded.name`, m.Account, strings.TrimSpace(m.Code), strings.TrimSpace(m.ExportName)); err != nil {
+			return out, err
+		}
+	}
+	out.Items, err = readAccounts(ctx, tx)
+	c.Object, c.Before = "books/accounts", api.List[BookAccount]{Items: before}
+	return out, err
+}
+
+// SummaryLine is a period's net movement on one account of the accounting program. The lines of one legal entity and
+// currency are a journal that balances.
+type SummaryLine struct {
+	Currency  string `json:"currency"`
+	Date      string `doc:"The period's last day." json:"date,omitempty"`
+	Reference string `doc:"The same for all lines of one journal." json:"reference,omitempty"`
+	Entity    string `json:"entity,omitempty"`
+	Code      string `json:"code,omitempty"`
+	Name      string `json:"name,omitempty"`
+	Debit     string `json:"debit"`
+	Credit    string `json:"credit"`
+}
+
+// movements returns the net movement by currency, entity and code. It is the rounded closing balance less the rounded
+// opening balance, so the exports of consecutive periods add up to the rounded balance. What is left over in a journal
+// goes to the rounding account.
+func movements(totals []total, codeOf func(account string) string) map[[3]string]sum {
+	opening, closing := map[[3]string]sum{}, map[[3]string]sum{}
+	for _, t := range totals {
+		k := [3]string{t.Currency, t.Entity, codeOf(rolledUp(t.Account))}
+		if closing[k] = closing[k].plus(t.balance()); t.Before {
+			opening[k] = opening[k].plus(t.balance())
+		}
+	}
+	out := map[[3]string]sum{}
+	for k := range closing {
+		moved, rest := closing[k].rounded(k[0]).minus(opening[k].rounded(k[0])), [3]string{k[0], k[1], codeOf(roundingAccount)}
+		out[k] = out[k].plus(moved)
+		out[rest] = out[rest].minus(moved)
+	}
+	maps.DeleteFunc(out, func(_ [3]string, a sum) bool { return a.sign() == 0 })
+	return out
+}
+
+func (s *service) summary(ctx context.Context, _ *api.Call, in entityQuery) (Report[SummaryLine], error) {
+	out, err := begin[SummaryLine](ctx, s, in.DateRange)
+	if err != nil {
+		return out, err
+	}
+	accounts, err := store.Read(ctx, s.DB, "books.accounts", readAccounts)
+	if err != nil {
+		return out, err
+	}
+	codes, entered, own := map[string]string{}, map[string]string{}, map[string]string{}
+	for _, a := range accounts {
+		codes[a.Account], entered[a.Code] = a.Code, cmp.Or(entered[a.Code], a.ExportName)
+		if own[a.Code] == "" || a.Account == "liability/prepaid" { // it follows the assets that are netted against it
+			own[a.Code] = a.Name
+		}
+	}
+	v, err := view(ctx, s, &out, in.Entity)
+	moved, totals := movements(v.totals, func(account string) string { return cmp.Or(codes[account], account) }), map[string]turnover{}
+	for _, k := range sortedKeys(moved) {
+		currency, entity, code := k[0], k[1], k[2]
+		debit, credit := moved[k].sides()
+		totals[currency] = totals[currency].plus(debit, credit)
+		out.Items = append(out.Items, SummaryLine{Currency: currency, Date: out.Through, Reference: strings.Join([]string{entity, currency, out.From, out.Through}, "_"),
+			Entity: entity, Code: code, Name: cmp.Or(entered[code], own[code], code), Debit: debit.text(currency), Credit: credit.text(currency)})
+	}
+	for _, currency := range slices.Sorted(maps.Keys(totals)) {
+		out.Totals = append(out.Totals, SummaryLine{Currency: currency, Debit: totals[currency].debit.text(currency), Credit: totals[currency].credit.text(currency)})
+	}
+	return out, err
+}
