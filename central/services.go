@@ -179,13 +179,16 @@ func NewServices(b Backend, d Deps) *Services {
 			return epoch, err
 		},
 		Transfers: d.Transfers, Receive: func(ctx context.Context, tx store.Tx, o *orders.Order) error { return s.Payments.ReceiveTx(ctx, tx, o) },
+		Withdraw: func(ctx context.Context, tx store.Tx, account string) error {
+			return s.Payments.WithdrawCreditTx(ctx, tx, account)
+		},
 		Repay: func(ctx context.Context, tx store.Tx, o *orders.Order, before []string) error {
 			return s.Payments.RepayTx(ctx, tx, o, before)
 		}})
-	s.Payments = payments.New(payments.Deps{Runner: b, Stores: b.Payments, Accounts: b.Accounts, Buckets: b.Buckets,
+	s.Payments = payments.New(payments.Deps{Runner: b, Stores: b.Payments, Accounts: b.Accounts, Buckets: b.Buckets, Ledger: b.Ledger,
 		Books: books, Feed: appender, Catalog: s.Catalog, Orders: s.Orders, Regions: s.Registry, Now: d.Now, NewID: d.NewID, Changes: s.Changes})
 	s.Regions = regions.New(regions.Deps{Runner: b, Stores: b.Regions, Accounts: b.Accounts, Buckets: b.Buckets,
-		Ledger: b.Ledger, Books: books, Revenue: s.Revenue, Orders: s.Orders, Changes: appender, Rows: s.Sequencer,
+		Ledger: b.Ledger, Books: books, Revenue: s.Revenue, Orders: s.Orders, Changes: appender, Rows: s.Sequencer, Collect: s.Payments.CollectTx,
 		FeedLast: func(ctx context.Context, tx store.Tx, region string) (uint64, error) {
 			return b.Feed(tx).Last(ctx, region)
 		},
@@ -197,7 +200,7 @@ func NewServices(b Backend, d Deps) *Services {
 	s.Recovery = newRecovery(b, d, s, books, appender)
 	s.Usage = usage.New(b, b.Ledger, b.Catalog)
 	s.Rerating = rerating.New(rerating.Deps{Runner: b, Stores: b.Rerating, Accounts: b.Accounts, Orders: b.Orders, Places: b.Regions, Ledger: b.Ledger, Payments: b.Payments, Buckets: b.Buckets, Catalog: b.Catalog,
-		Books: books, Revenue: s.Revenue, Feed: appender, Regions: s.Registry, Now: d.Now})
+		Books: books, Revenue: s.Revenue, Feed: appender, Regions: s.Registry, Now: d.Now, Collect: s.Payments.CollectTx})
 	s.Explain = explain.New(explain.Deps{Runner: b, Accounts: b.Accounts, Buckets: b.Buckets, Catalog: b.Catalog, Corrections: b.Rerating,
 		Ledger: b.Ledger, Orders: b.Orders, Payments: b.Payments, Rates: s.Revenue.RatesTx,
 		Late: func(tx store.Tx) regions.LateStore { return b.Regions(tx) }, Again: s.Rerating.AgainTx})

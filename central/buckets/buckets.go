@@ -39,6 +39,9 @@ type Bucket struct {
 	Credited  int64
 	Debited   int64
 	Given     bool // made at a region for an allowance: it ends with the epoch that made it
+
+	Terms Credit // of a cash bucket
+	Owed  int64  // overrun and unpaid fees that a cash bucket has yet to pay
 }
 
 // Totals are a lease's monotonic totals: granted, taken in, spent, returned,
@@ -102,6 +105,8 @@ type State struct {
 	Claims []Claim
 	Period int64 // start of the period of an allowance that something is credited to, Unix seconds; told to its region, not kept
 	Paid   bool  // what is unleased has just come from a payment; not kept
+
+	termsChanged bool // Rebalance must announce the home's lease
 }
 
 // Unleased is what no region holds: credited − debited − ΣG + ΣX, and what was
@@ -191,6 +196,7 @@ func (s *State) Announce(l *Lease) (centralfeed.Change, error) {
 	row := feed.Lease{
 		Bucket: s.ID, Account: s.Account, Unit: s.Unit, Priority: s.Priority, ExpiresAt: s.ExpiresAt,
 		Epoch: l.Epoch, Granted: l.Totals.G, ReclaimTo: l.ReclaimTo, Allowance: s.Allowance, Period: s.Period,
+		CreditLimit: s.Terms.Total(), Postpaid: s.Terms.Postpaid,
 	}
 	if s.sliced() {
 		row.LowWater = s.lowWater()
@@ -213,7 +219,7 @@ type Store interface {
 	// Load returns the buckets that exist, by id, with all their leases and open
 	// claims, and in a writing transaction keeps other writers of them waiting.
 	Load(ctx context.Context, ids []string) ([]State, error)
-	// SaveBuckets writes home, allowance, credited and debited.
+	// SaveBuckets writes home, allowance, credited, debited, the terms and what is owed.
 	SaveBuckets(ctx context.Context, buckets []Bucket) error
 	// SaveLeases writes G, wanted, reclaim_to, feed version and what was released, and adds leases
 	// that are not there; it never touches T, S, X, B, P.

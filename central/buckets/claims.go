@@ -48,12 +48,14 @@ func (c *Claim) Open() int64 { return c.Amount - c.Served }
 // Owed is the journal of a new claim: owed at once, whatever regions hold. Sources
 // name the claim and how much of it is served.
 func (c *Claim) Owed() journal.Journal {
-	from := journal.Cash
+	from := cmp.Or(c.Kind.Counterpart(), journal.Cash)
 	switch c.Kind {
 	case Excess:
 		from = journal.CustomerPrepaid + c.Account
 	case Debt:
 		from = journal.OfflineAllowance + c.Account
+	case LimitLowered:
+		from = journal.CreditLine + c.Account
 	case OpeningDebt:
 		from = journal.OpeningBalances
 	}
@@ -66,9 +68,9 @@ func (c *Claim) instalment(n, at int64) journal.Journal {
 		journal.CustomerPrepaid+c.Account, c.ledgerAccount(), c.Unit, n)
 }
 
-// OpenClaims is what all open claims on the bucket still lack.
+// OpenClaims is what all open claims on the bucket still lack, Owed included.
 func (s *State) OpenClaims() int64 {
-	var sum int64
+	sum := s.Owed
 	for i := range s.Claims {
 		sum += s.Claims[i].Open()
 	}
@@ -114,6 +116,11 @@ func (s *State) Rebalance(homeEpoch uint64, at int64) (Outcome, error) {
 		home, _ = s.Open(s.Home, homeEpoch)
 	}
 	told := s.reclaim()
+	// A region resumes a postpaid account that went over its limit when it gets a lease row.
+	backInLimit := s.Terms.Postpaid && len(out.Journals) > 0 && s.OpenClaims() == s.OpenExcess()
+	if home != nil && (s.termsChanged || backInLimit) {
+		told[home] = true
+	}
 	spare := home != nil && home.enough() && len(told) == 0
 	if home != nil {
 		granted, err := s.Grant(home, MaxTotal)
@@ -159,6 +166,9 @@ func (s *State) serve(out *Outcome, at int64) error {
 	})
 	for i := range s.Claims {
 		c := &s.Claims[i]
+		if s.rank(c) > 0 {
+			free -= s.serveOwed(out, free, at)
+		}
 		n := min(free, c.Open())
 		if n <= 0 {
 			continue
@@ -169,6 +179,7 @@ func (s *State) serve(out *Outcome, at int64) error {
 		out.Journals = append(out.Journals, c.instalment(n, at))
 		out.Claims = append(out.Claims, *c)
 	}
+	s.serveOwed(out, free, at)
 	return nil
 }
 

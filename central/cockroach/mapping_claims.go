@@ -63,7 +63,7 @@ func (t bucketStore) SaveClaims(ctx context.Context, in []buckets.Claim) error {
 
 func (t bucketStore) ClaimsOf(ctx context.Context, account string, from, to int64, limit int) ([]buckets.Claim, error) {
 	return rows(ctx, t.tx, "claims of an account", scanClaim, `SELECT `+claimColumns+` FROM claims
-		WHERE account = $1 AND at_us >= $2 AND at_us < $3 AND kind <> 'restore_excess' ORDER BY at_us, id LIMIT $4`, account, from, to, limit)
+		WHERE account = $1 AND at_us >= $2 AND at_us < $3 AND kind IN ('chargeback', 'debt', 'opening_debt') ORDER BY at_us, id LIMIT $4`, account, from, to, limit)
 }
 
 func (t bucketStore) Claim(ctx context.Context, id string) (buckets.Claim, error) {
@@ -72,7 +72,7 @@ func (t bucketStore) Claim(ctx context.Context, id string) (buckets.Claim, error
 
 func (t bucketStore) ClaimedBefore(ctx context.Context, account string, before int64) (int64, error) {
 	return row(ctx, t.tx, "claims before", pgx.RowTo[int64],
-		`SELECT coalesce(sum(amount), 0)::INT8 FROM claims WHERE account = $1 AND at_us < $2 AND kind <> 'restore_excess'`, account, before)
+		`SELECT coalesce(sum(amount), 0)::INT8 FROM claims WHERE account = $1 AND at_us < $2 AND kind IN ('chargeback', 'debt', 'opening_debt')`, account, before)
 }
 
 func (t bucketStore) ClaimedOf(ctx context.Context, payment string) (int64, error) {

@@ -143,6 +143,9 @@ type bucketStore struct{ *tx }
 
 const bucketColumns = `id, account, unit, home, priority, expires_at, allowance, credited, debited, given`
 
+// bucketRead adds the columns that a new bucket leaves at their defaults.
+const bucketRead = bucketColumns + `, postpaid, credit_limit, promised, owed`
+
 func (t bucketStore) InsertBuckets(ctx context.Context, in []buckets.Bucket) error {
 	_, err := t.exec(ctx, "insert buckets", `INSERT INTO buckets (`+bucketColumns+`)
 		SELECT `+bucketColumns+` FROM unnest($1::TEXT[], $2::TEXT[], $3::TEXT[], $4::TEXT[], $5::INT4[], $6::INT8[], $7::INT8[], $8::INT8[], $9::INT8[], $10::BOOL[])
@@ -157,7 +160,8 @@ func (t bucketStore) InsertBuckets(ctx context.Context, in []buckets.Bucket) err
 
 func scanBucket(r pgx.CollectableRow) (b buckets.Bucket, err error) {
 	var unit string
-	err = r.Scan(&b.ID, &b.Account, &unit, &b.Home, &b.Priority, &b.ExpiresAt, &b.Allowance, &b.Credited, &b.Debited, &b.Given)
+	err = r.Scan(&b.ID, &b.Account, &unit, &b.Home, &b.Priority, &b.ExpiresAt, &b.Allowance, &b.Credited, &b.Debited, &b.Given,
+		&b.Terms.Postpaid, &b.Terms.Limit, &b.Terms.Promised, &b.Owed)
 	b.Unit = journal.Unit(unit)
 	return b, err
 }
@@ -177,7 +181,7 @@ func (t bucketStore) Load(ctx context.Context, ids []string) ([]buckets.State, e
 	if t.write {
 		lock = " FOR UPDATE"
 	}
-	found, err := rows(ctx, t.tx, "buckets", scanBucket, `SELECT `+bucketColumns+` FROM buckets WHERE id = ANY($1::TEXT[]) ORDER BY id`+lock, ids)
+	found, err := rows(ctx, t.tx, "buckets", scanBucket, `SELECT `+bucketRead+` FROM buckets WHERE id = ANY($1::TEXT[]) ORDER BY id`+lock, ids)
 	if err != nil {
 		return nil, err
 	}
@@ -185,7 +189,7 @@ func (t bucketStore) Load(ctx context.Context, ids []string) ([]buckets.State, e
 }
 
 func (t bucketStore) OfAccount(ctx context.Context, account string) ([]buckets.State, error) {
-	found, err := rows(ctx, t.tx, "buckets of an account", scanBucket, `SELECT `+bucketColumns+` FROM buckets WHERE account = $1 ORDER BY id`, account)
+	found, err := rows(ctx, t.tx, "buckets of an account", scanBucket, `SELECT `+bucketRead+` FROM buckets WHERE account = $1 ORDER BY id`, account)
 	if err != nil {
 		return nil, err
 	}
@@ -223,11 +227,15 @@ func (t bucketStore) SaveBuckets(ctx context.Context, in []buckets.Bucket) error
 		return nil
 	}
 	return t.execN(ctx, len(in), store.ErrNotFound, "save buckets", `UPDATE buckets AS b
-		SET home = d.home, allowance = d.allowance, credited = d.credited, debited = d.debited
-		FROM unnest($1::TEXT[], $2::TEXT[], $3::INT8[], $4::INT8[], $5::INT8[]) AS d (id, home, allowance, credited, debited) WHERE b.id = d.id`,
+		SET home = d.home, allowance = d.allowance, credited = d.credited, debited = d.debited,
+			postpaid = d.postpaid, credit_limit = d.credit_limit, promised = d.promised, owed = d.owed
+		FROM unnest($1::TEXT[], $2::TEXT[], $3::INT8[], $4::INT8[], $5::INT8[], $6::BOOL[], $7::INT8[], $8::INT8[], $9::INT8[])
+			AS d (id, home, allowance, credited, debited, postpaid, credit_limit, promised, owed) WHERE b.id = d.id`,
 		column(in, func(b buckets.Bucket) string { return b.ID }), column(in, func(b buckets.Bucket) string { return b.Home }),
 		column(in, func(b buckets.Bucket) int64 { return b.Allowance }), column(in, func(b buckets.Bucket) int64 { return b.Credited }),
-		column(in, func(b buckets.Bucket) int64 { return b.Debited }))
+		column(in, func(b buckets.Bucket) int64 { return b.Debited }), column(in, func(b buckets.Bucket) bool { return b.Terms.Postpaid }),
+		column(in, func(b buckets.Bucket) int64 { return b.Terms.Limit }), column(in, func(b buckets.Bucket) int64 { return b.Terms.Promised }),
+		column(in, func(b buckets.Bucket) int64 { return b.Owed }))
 }
 
 func (t bucketStore) SaveLeases(ctx context.Context, in []buckets.Lease) error {

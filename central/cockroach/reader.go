@@ -168,7 +168,7 @@ func (r *Reader) Buckets(ctx context.Context, fn func(verify.CentreBucket) error
 		if last != nil {
 			after = last.ID
 		}
-		found, err := rows(ctx, r.t, "buckets", scanBucket, `SELECT `+bucketColumns+` FROM buckets WHERE id > $1 ORDER BY id LIMIT $2`, after, readerPage)
+		found, err := rows(ctx, r.t, "buckets", scanBucket, `SELECT `+bucketRead+` FROM buckets WHERE id > $1 ORDER BY id LIMIT $2`, after, readerPage)
 		if err != nil {
 			return nil, err
 		}

@@ -56,7 +56,7 @@ func (b *Books) Post(ctx context.Context, tx store.Tx, writer string, journals [
 			return fmt.Errorf("note %d lapses: %w", len(list), err)
 		}
 	}
-	return nil
+	return noteMovements(ctx, st, journals)
 }
 
 // Fold sums journals into one change for each (account, unit, slot), sorted.

@@ -28,6 +28,10 @@ const (
 	OrderPlaced         Kind = "order.placed"                 // Account, Subscription, Region, Order, Action, Offering, To, Amount
 	OrderExecuted       Kind = "order.executed"               // as OrderPlaced, and Detail
 	OrderRefused        Kind = "order.refused"                // as OrderPlaced, and Detail
+
+	AdjustmentPosted   Kind = "adjustment.posted"            // Account, Movement, Action (its kind), Amount (negative for a debit), Currency
+	CreditLimitChanged Kind = "account.credit_limit_changed" // Account, Movement, Action (prepaid or postpaid), Amount (the new limit), Currency
+	PromiseChanged     Kind = "account.promise_changed"      // as CreditLimitChanged; Amount is the promised payment, or 0 at its end
 )
 
 // Change is one change that the core has stored.
@@ -50,6 +54,7 @@ type Change struct {
 	Offering string
 	Payment  string
 	Claim    string
+	Movement string
 	Order    string
 	Action   string
 	To       string // the region of a move, or the account of a transfer

@@ -48,6 +48,8 @@ type Deps struct {
 	// Repay has an account that moves owe the centre what its home has lent it, but for what the
 	// open orders before it, that are named, have done so with.
 	Repay func(ctx context.Context, tx store.Tx, o *Order, before []string) error
+	// Withdraw ends an account's credit if its last subscription was terminated. It may be nil.
+	Withdraw func(ctx context.Context, tx store.Tx, account string) error
 }
 
 // Feed is what orders need of central/feed.

@@ -112,6 +112,12 @@ func (s *Service) Deliver(ctx context.Context, tx store.Tx, answers []Answer) er
 			if err := s.left(ctx, tx, o.Account); err != nil {
 				return fmt.Errorf("end what account %s brings as a newcomer's: %w", o.Account, err)
 			}
+			if s.Withdraw == nil {
+				continue
+			}
+			if err := s.Withdraw(ctx, tx, o.Account); err != nil {
+				return fmt.Errorf("withdraw the credit of account %s: %w", o.Account, err)
+			}
 		}
 	}
 	return nil

@@ -7,7 +7,6 @@ import (
 	"meridian/central/buckets"
 	"meridian/central/fault"
 	"meridian/central/store"
-	"meridian/internal/journal"
 	"meridian/internal/money"
 )
 
@@ -88,13 +87,16 @@ func (s *Service) claim(ctx context.Context, tx store.Tx, state *buckets.State, 
 	if err := s.epoch(ctx, tx, state, epochs); err != nil {
 		return c, err
 	}
+	states := []buckets.State{*state}
+	journals, err := s.reconcile(ctx, tx, states, c.At)
+	if err != nil {
+		return c, err
+	}
 	if err := s.Buckets(tx).InsertClaim(ctx, c); err != nil {
 		return c, fmt.Errorf("store claim %s: %w", c.ID, err)
 	}
-	states := []buckets.State{*state}
 	states[0].Claims = append(states[0].Claims, c)
-	owed := c.Owed()
-	rows, err := s.save(ctx, tx, "claim/"+c.ID, states, epochs, []journal.Journal{owed}, c.At)
+	rows, err := s.save(ctx, tx, "claim/"+c.ID, states, epochs, append(journals, c.Owed()), c.At)
 	if err != nil {
 		return c, err
 	}

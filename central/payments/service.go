@@ -2,8 +2,8 @@
 // makes it a liability until it is earned, a credit of the account's money
 // bucket and a grant to the bucket's home, in one transaction.
 //
-// It owns payments and the rule that a repeated deposit has one effect. Refunds
-// and invoices are not its.
+// It owns payments and the rule that a repeated deposit has one effect. It also
+// books credit limits and adjustments, collects overrun, and reads the one balance.
 package payments
 
 import (
@@ -19,6 +19,7 @@ import (
 	"meridian/central/buckets"
 	"meridian/central/fault"
 	"meridian/central/feed"
+	"meridian/central/ledger"
 	"meridian/central/observe"
 	"meridian/central/store"
 	"meridian/internal/canon"
@@ -46,6 +47,8 @@ type Deps struct {
 	Now      func() time.Time
 	NewID    func() string
 	Changes  *observe.Hub // may be nil
+	// Ledger may be nil: the service then has no credit limits or adjustments, and collects no overrun.
+	Ledger func(store.Tx) ledger.Store
 }
 
 // Service takes payments.
@@ -176,7 +179,10 @@ func (s *Service) take(ctx context.Context, tx store.Tx, fresh []Deposit, made m
 	epochs := make(map[string]uint64)
 	now := s.Now().UnixMicro()
 	list := make([]Payment, 0, len(fresh))
-	journals := make([]journal.Journal, 0, len(fresh))
+	journals, err := s.reconcile(ctx, tx, states, now)
+	if err != nil {
+		return err
+	}
 	again := enteredAgain(fresh, states, at)
 	for _, d := range fresh {
 		state := &states[at[buckets.CashID(d.Account)]]
@@ -184,7 +190,7 @@ func (s *Service) take(ctx context.Context, tx store.Tx, fresh []Deposit, made m
 			return fmt.Errorf("deposit to account %s: %w", d.Account, err)
 		}
 		if state.Paid = true; d.lent != 0 {
-			state.Claims = nil // they go on when this one's is made
+			state.Claims, state.Owed = nil, 0 // they go on when this one's is made
 		}
 		p := Payment{ID: s.NewID(), Key: d.Key, RequestHash: d.hash(), Account: d.Account, Bucket: state.ID,
 			Amount: d.Amount, Currency: d.Currency, Method: d.Method, Reference: d.Reference, At: now, Lent: d.lent}

@@ -126,6 +126,10 @@ func (s *Service) accept(ctx context.Context, tx store.Tx, r Region, a *arrived)
 	}
 	now := s.Now().UnixMicro()
 	out := settle(a, records, reasons, r.PrevHash, k, now)
+	debtors, err := s.lockDebtors(ctx, tx, records)
+	if err != nil {
+		return 0, err
+	}
 	if err := s.openMade(ctx, tx, &out); err != nil {
 		return 0, err
 	}
@@ -163,6 +167,9 @@ func (s *Service) accept(ctx context.Context, tx store.Tx, r Region, a *arrived)
 		if err := s.Stores(tx).ClosePeriod(ctx, r.Name, r.Epoch, out.closed); err != nil {
 			return 0, fmt.Errorf("close the period until %d: %w", out.closed, err)
 		}
+	}
+	if err := s.collect(ctx, tx, debtors...); err != nil {
+		return 0, err
 	}
 	return len(out.reviews), s.Orders.Deliver(ctx, tx, out.answers)
 }

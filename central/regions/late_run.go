@@ -179,6 +179,9 @@ func (s *Service) SettleLateTx(ctx context.Context, tx store.Tx, region string, 
 			err = s.writeLate(ctx, tx, w)
 		}
 		if err == nil {
+			err = s.collect(ctx, tx, account)
+		}
+		if err == nil {
 			err = s.Orders.Deliver(ctx, tx, w.answers)
 		}
 		if err != nil {

@@ -80,6 +80,8 @@ type Deps struct {
 	Now    func() time.Time
 	NewID  func() string
 	Log    *slog.Logger
+	// Collect claims what accounts owe after their receivable has changed. It may be nil.
+	Collect func(ctx context.Context, tx store.Tx, accounts []string) error
 }
 
 // MaxBatch is the most entries taken in one transaction.

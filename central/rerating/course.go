@@ -190,6 +190,13 @@ func (s *Service) moved(ctx context.Context, tx store.Tx, life *replay.Life, acc
 	for _, c := range claims {
 		life.Moved = append(life.Moved, replay.Moved{At: c.At, Amount: -c.Amount})
 	}
+	movements, err := ledger.MovementsOf(ctx, s.Ledger(tx), account, 0, math.MaxInt64, MaxEntries+1)
+	if err != nil {
+		return fmt.Errorf("read adjustments and changes of the credit limit: %w", err)
+	}
+	for _, m := range movements {
+		life.Moved = append(life.Moved, replay.Moved{At: m.At, Amount: int64(m.Amount)})
+	}
 	for i := range made {
 		life.Moved = append(life.Moved, replay.Moved{At: made[i].At, Amount: int64(made[i].Refunded()), Corrects: true})
 	}

@@ -73,6 +73,8 @@ type Deps struct {
 	Regions  accounts.Regions
 	Now      func() time.Time
 	Page     int // entries of an account that are read at once; 0 = MaxEntries
+	// Collect claims what accounts owe after their receivable has changed. It may be nil.
+	Collect func(ctx context.Context, tx store.Tx, accounts []string) error
 }
 
 // Service prices records again and corrects. It is safe for concurrent use.

@@ -44,7 +44,11 @@ func (s *Service) write(ctx context.Context, tx store.Tx, x *run, account string
 			return fmt.Errorf("take of promotions' budgets: %w", err)
 		}
 	}
-	return s.Books.Post(ctx, tx, "correction/"+account, slices.Concat(journals, served.Journals, parts, x.given))
+	err = s.Books.Post(ctx, tx, "correction/"+account, slices.Concat(journals, served.Journals, parts, x.given))
+	if err != nil || s.Collect == nil || !slices.ContainsFunc(list, func(c Correction) bool { return c.Owed != 0 }) {
+		return err
+	}
+	return s.Collect(ctx, tx, []string{account})
 }
 
 // credit gives refunds to the buckets that had paid, or to the account's cash where
@@ -78,6 +82,9 @@ func (s *Service) credit(ctx context.Context, tx store.Tx, x *run, account strin
 	}
 	sums := make([]money.Amount, len(states))
 	for i := range list {
+		if n, ok := at[cash]; ok && list[i].Owed < 0 { // a refund must not pay the debt that is reversed with it
+			states[n].Owed = max(states[n].Owed+int64(list[i].Owed), 0)
+		}
 		for k := range list[i].Refunds {
 			r := &list[i].Refunds[k]
 			if n, ok := at[r.Bucket]; !ok || states[n].Unit != list[i].Unit {

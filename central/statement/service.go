@@ -87,6 +87,9 @@ func (s *Service) read(ctx context.Context, tx store.Tx, account string, from, t
 	if err := s.open(ctx, tx, out); err != nil {
 		return nil, err
 	}
+	if err := s.openMovements(ctx, tx, out); err != nil {
+		return nil, err
+	}
 	if err := s.lines(ctx, tx, out); err != nil {
 		return nil, err
 	}
@@ -199,6 +202,11 @@ func (s *Service) lines(ctx context.Context, tx store.Tx, out *Statement) error 
 		}
 		out.Lines = append(out.Lines, l)
 	}
+	moved, err := s.movementLines(ctx, tx, out)
+	if err != nil {
+		return err
+	}
+	out.Lines = append(out.Lines, moved...)
 	for i := range corrected {
 		if c := &corrected[i]; c.Refunded() != 0 || c.Owed != 0 || c.Absorbed != 0 {
 			out.Lines = append(out.Lines, correctionLine(c))

@@ -48,9 +48,7 @@ func (s *service) funds(ctx context.Context, tx store.Tx, account string, curren
 				free += l.Totals.Out() - (l.Totals.B - l.Totals.P)
 			}
 		}
-		for _, c := range b.Claims {
-			free -= c.Amount - c.Served
-		}
+		free -= b.OpenClaims()
 		out.available += money.Amount(max(free, 0))
 		out.debts += money.Amount(max(-free, 0))
 	}

@@ -14,7 +14,7 @@ import (
 // Observe writes the events of the core's changes. It is an observe.Observer.
 //
 // The keys of Data are region, offering, segment, renamed, imported, payment, method, claim, order,
-// action, to and result, where the change has them.
+// movement, action, to and result, where the change has them.
 func (l *Log) Observe(ctx context.Context, tx store.Tx, changes []observe.Change) error {
 	return l.Emit(ctx, tx, fromChanges(changes)...)
 }
@@ -34,6 +34,7 @@ func fromChanges(changes []observe.Change) []Event {
 			Subscription: c.Subscription, Amount: c.Amount, Currency: c.Currency, Data: map[string]string{
 				"region": c.Region, "offering": c.Offering, "segment": c.Segment, "renamed": flag(c.Renamed), "imported": flag(c.Imported),
 				"payment": c.Payment, "method": c.Method, "claim": c.Claim, "order": c.Order, "action": c.Action, "to": c.To, "result": c.Detail,
+				"movement": c.Movement,
 			}}
 		maps.DeleteFunc(e.Data, func(_, v string) bool { return v == "" })
 		out = append(out, e)
@@ -50,7 +51,7 @@ func flag(set bool) string {
 
 // idOf derives an event's id from its object, so that the backfill finds the event already written.
 func idOf(c *observe.Change) string {
-	id := string(c.Kind) + ":" + cmp.Or(c.Claim, c.Payment, c.Order, c.Subscription, c.Account, c.Customer)
+	id := string(c.Kind) + ":" + cmp.Or(c.Movement, c.Claim, c.Payment, c.Order, c.Subscription, c.Account, c.Customer)
 	if c.Kind == observe.CustomerChanged || c.Kind == observe.PasswordReset || c.Kind == observe.AddressChanged {
 		id += ":" + strconv.FormatInt(c.At, 10) // these can happen again
 	}

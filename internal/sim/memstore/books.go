@@ -62,6 +62,7 @@ func (t bucketStore) SaveBuckets(_ context.Context, rows []buckets.Bucket) error
 			return fmt.Errorf("bucket %s: %w", r.ID, store.ErrNotFound)
 		}
 		b.Home, b.Allowance, b.Credited, b.Debited = r.Home, r.Allowance, r.Credited, r.Debited
+		b.Terms, b.Owed = r.Terms, r.Owed
 		put(t.tx, t.s.buckets, r.ID, b)
 	}
 	return nil

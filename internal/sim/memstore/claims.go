@@ -54,7 +54,7 @@ func (t bucketStore) ClaimsOf(_ context.Context, account string, from, to int64,
 	var out []buckets.Claim
 	for _, id := range t.s.bucketsOf[account] {
 		for _, k := range t.s.claimsOf[id] {
-			if c := t.s.claims[k]; from <= c.At && c.At < to && c.Kind != buckets.Excess {
+			if c := t.s.claims[k]; from <= c.At && c.At < to && c.Kind != buckets.Excess && !c.Kind.IsMovement() {
 				out = append(out, c)
 			}
 		}

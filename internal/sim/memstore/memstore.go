@@ -99,6 +99,8 @@ type Store struct {
 	journals      map[string]journal.Journal
 	counted       map[countedKey]ledger.Counted
 	lapses        map[string][]ledger.Lapse // by account
+	movements     map[string]ledger.Movement
+	movementsOf   map[string][]string
 	balances      map[balanceKey]int64
 	reviews       map[ledger.Place]ledger.Review
 	orders        map[string]orders.Order
@@ -136,6 +138,7 @@ func New() *Store {
 		heads: map[string]uint64{}, pending: map[changeKey]feed.Change{}, appended: map[changeKey]bool{}, rows: map[string][]feedrow.Row{},
 		entries: map[string][]ledger.Record{}, entryAt: map[ledger.Place]int{}, entriesOf: map[string][]ledger.Record{},
 		counted: map[countedKey]ledger.Counted{}, journals: map[string]journal.Journal{}, lapses: map[string][]ledger.Lapse{}, balances: map[balanceKey]int64{}, reviews: map[ledger.Place]ledger.Review{},
+		movements: map[string]ledger.Movement{}, movementsOf: map[string][]string{},
 		orders: map[string]orders.Order{}, payments: map[string]payments.Payment{}, paymentIDs: map[string]bool{},
 		paymentsOf: map[string][]string{}, regions: map[string]regions.Region{},
 		holds: map[string]regions.Hold{}, closings: map[epochKey]regions.Closing{}, openings: map[epochKey]regions.Opening{}, signed: map[headKey]regions.SignedHead{},

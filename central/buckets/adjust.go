@@ -1,0 +1,37 @@
+package buckets
+
+import "meridian/internal/journal"
+
+// Kinds of adjustments that debit an account. Each is a kind of claim, so it needs no funds.
+const (
+	ManualCharge ClaimKind = "manual_charge"
+	LateFee      ClaimKind = "late_fee"
+	InvoiceTax   ClaimKind = "invoice_tax"
+	DebitNote    ClaimKind = "debit_note"
+	Payout       ClaimKind = "payout"
+	PaidFor      ClaimKind = "paid_for_account"
+)
+
+// Counterpart is the account of the general ledger that an adjustment of this kind credits. It is empty for other
+// kinds of claims.
+func (k ClaimKind) Counterpart() string {
+	switch k {
+	case ManualCharge:
+		return journal.ManualCharges
+	case LateFee:
+		return journal.LateFees
+	case InvoiceTax:
+		return journal.TaxPayable
+	case DebitNote:
+		return journal.DebitNotes
+	case Payout:
+		return journal.Cash
+	case PaidFor:
+		return journal.Transfers
+	}
+	return ""
+}
+
+// IsMovement reports whether claims of this kind are also kept as a ledger.Movement. Statements and re-rating read
+// them from there, so Store.ClaimsOf and Store.ClaimedBefore leave them out.
+func (k ClaimKind) IsMovement() bool { return k == LimitLowered || k.Counterpart() != "" }
