@@ -40,6 +40,7 @@ func importTable() []importRule {
 		{"internal/journal", []string{"internal/rating", "internal/money", "internal/invariant", "internal/canon"}, "a ledger stands for itself: beside amounts it holds the slices that priced a usage"},
 		{"internal/replay", sharedCore, "a record is priced again by the rules that priced it, from what stands in it"},
 		{"internal/tabular", []string{"internal/money", "internal/zones"}, "it reads users' tables and does not know what the columns mean"},
+		{"internal/bankfile", []string{"internal/money", "internal/tabular"}, "it reads what a bank booked, and knows no customers"},
 		{"internal/web/...", []string{"internal/web/...", "internal/invariant", "internal/zones"}, "the page kit knows no billing"},
 		{"internal/pdf/...", []string{"internal/invariant"}, "it lays out text and knows no billing"},
 		{"internal/nocwords", []string{"internal/web"}, "both consoles show its words"},
@@ -111,7 +112,7 @@ func domains() []string {
 
 // office is what a feature may use. It reaches SQL through central/office/db.
 func office() []string {
-	return with(sharedCore, "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "internal/trial", "internal/nocwords", "internal/pdf", "internal/web/...", "!internal/web/webtest",
+	return with(sharedCore, "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "internal/trial", "internal/bankfile", "internal/nocwords", "internal/pdf", "internal/web/...", "!internal/web/webtest",
 		"central/*", "central/office/...", "!central/office/officetest", "!central/embedded", "radius/vendor", "replication/seal", "internal/grant", "ops/...")
 }
 

@@ -1,0 +1,335 @@
+package bankfile
+
+import (
+	"cmp"
+	"encoding/xml"
+	"errors"
+	"io"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"meridian/internal/money"
+	"meridian/internal/tabular"
+)
+
+// These types cover versions .02 to .13 of camt.053. Names match in any namespace.
+
+type camtAmount struct {
+	Value    string `xml:",chardata"`
+	Currency string `xml:"Ccy,attr"`
+}
+
+func (a camtAmount) currency() money.Currency { return currencyCode(a.Currency) }
+
+type camtDate struct {
+	Text string `xml:",chardata"`
+	Date string `xml:"Dt"`
+	Time string `xml:"DtTm"`
+}
+
+func (d camtDate) day() string {
+	text := strings.TrimSpace(cmp.Or(d.Date, d.Time, d.Text))
+	day := text[:min(len(text), len(time.DateOnly))]
+	if _, err := time.Parse(time.DateOnly, day); err != nil {
+		return ""
+	}
+	return day
+}
+
+type camtAccount struct {
+	IBAN     string `xml:"Id>IBAN"`
+	Other    string `xml:"Id>Othr>Id"`
+	Currency string `xml:"Ccy"`
+}
+
+func (a camtAccount) id() string { return cmp.Or(a.IBAN, a.Other) }
+
+type camtParty struct {
+	Name  string `xml:"Nm"`
+	Party string `xml:"Pty>Nm"` // from version .07
+}
+
+type camtBalance struct {
+	Code        string     `xml:"Tp>CdOrPrtry>Cd"`
+	Proprietary string     `xml:"Tp>CdOrPrtry>Prtry"`
+	Amount      camtAmount `xml:"Amt"`
+	Direction   string     `xml:"CdtDbtInd"`
+	Date        camtDate   `xml:"Dt"`
+}
+
+type camtEntry struct {
+	Amount    camtAmount `xml:"Amt"`
+	Direction string     `xml:"CdtDbtInd"`
+	Reversal  string     `xml:"RvslInd"`
+	Status    struct {
+		Text string `xml:",chardata"`
+		Code string `xml:"Cd"`
+	} `xml:"Sts"`
+	Booked    camtDate          `xml:"BookgDt"`
+	Value     camtDate          `xml:"ValDt"`
+	Reference string            `xml:"AcctSvcrRef"`
+	Kind      string            `xml:"BkTxCd>Domn>Fmly>SubFmlyCd"`
+	Counts    []string          `xml:"NtryDtls>Btch>NbOfTxs"`
+	Details   []camtTransaction `xml:"NtryDtls>TxDtls"`
+	Info      string            `xml:"AddtlNtryInf"`
+}
+
+type camtTransaction struct {
+	BankReference   string      `xml:"Refs>AcctSvcrRef"`
+	EndToEnd        string      `xml:"Refs>EndToEndId"`
+	Amount          camtAmount  `xml:"Amt"`
+	Booked          camtAmount  `xml:"AmtDtls>TxAmt>Amt"`
+	Instructed      camtAmount  `xml:"AmtDtls>InstdAmt>Amt"`
+	Direction       string      `xml:"CdtDbtInd"`
+	Debtor          camtParty   `xml:"RltdPties>Dbtr"`
+	DebtorAccount   camtAccount `xml:"RltdPties>DbtrAcct"`
+	Creditor        camtParty   `xml:"RltdPties>Cdtr"`
+	CreditorAccount camtAccount `xml:"RltdPties>CdtrAcct"`
+	Texts           []string    `xml:"RmtInf>Ustrd"`
+	References      []string    `xml:"RmtInf>Strd>CdtrRefInf>Ref"`
+	Documents       []string    `xml:"RmtInf>Strd>RfrdDocInf>Nb"`
+	Remarks         []string    `xml:"RmtInf>Strd>AddtlRmtInf"`
+	Return          *struct{}   `xml:"RtrInf"`
+	Info            string      `xml:"AddtlTxInf"`
+}
+
+var declaredEncoding = regexp.MustCompile(`^<\?xml[^>]*encoding\s*=\s*["']([\w.:-]+)`)
+
+// xmlEncoding believes the declaration unless the file is UTF-8, as it is after many editors have saved it.
+func xmlEncoding(data []byte, head, given string) string {
+	m := declaredEncoding.FindStringSubmatch(head)
+	if given != "" || m == nil || utf8.Valid(data) || strings.HasPrefix(strings.ToLower(m[1]), "utf") || (tabular.Options{Encoding: m[1]}).Validate() != nil {
+		return given
+	}
+	return m[1]
+}
+
+func currencyCode(text string) money.Currency {
+	code := money.Currency(strings.ToUpper(strings.TrimSpace(text)))
+	if code == "RUR" {
+		return "RUB"
+	}
+	if code.Validate() != nil && code != "" {
+		return "XXX" // ISO 4217: no currency. No account has it, so such an entry is never credited.
+	}
+	return code
+}
+
+// boundedXML refuses a document whose elements would take far more memory than a statement's.
+type boundedXML struct {
+	*xml.Decoder
+	depth, repeated int
+}
+
+func (b *boundedXML) Token() (xml.Token, error) {
+	const maxDepth = 64
+	token, err := b.Decoder.Token()
+	switch t := token.(type) {
+	case xml.StartElement:
+		if name := t.Name.Local; name == "Ntry" || name == "TxDtls" || name == "Bal" || name == "Stmt" {
+			b.repeated++
+		}
+		if b.depth++; b.depth > maxDepth {
+			return nil, problem(b.line(), "the XML is nested too deeply", downloadAgain)
+		}
+		if b.repeated > 2*MaxTransactions+10*MaxStatements {
+			return nil, tooMany()
+		}
+	case xml.EndElement:
+		b.depth--
+	}
+	return token, err
+}
+
+func (b *boundedXML) line() int {
+	line, _ := b.InputPos()
+	return line
+}
+
+func readCamt(text string) (*File, error) {
+	source := &boundedXML{Decoder: xml.NewDecoder(strings.NewReader(text))}
+	source.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return r, nil } // it is decoded already
+	d, f := xml.NewTokenDecoder(source), &File{Format: Camt053}
+	for {
+		token, err := d.Token()
+		if start, ok := token.(xml.StartElement); ok {
+			switch start.Name.Local {
+			case "Stmt":
+				var s Statement
+				s, err = camtStatement(d, source)
+				f.Statements = append(f.Statements, s)
+			case "BkToCstmrAcctRpt", "BkToCstmrDbtCdtNtfctn":
+				err = problem(0, "the file is an intraday report or a notification (camt.052 or camt.054), not a statement", "export the statement as camt.053")
+			}
+		}
+		if errors.Is(err, io.EOF) {
+			break
+		}
+		if _, ours := errors.AsType[*Error](err); ours {
+			return nil, err
+		} else if err != nil {
+			return nil, problem(source.line(), "the XML is damaged or incomplete ("+tidy(err.Error(), maxField)+")", downloadAgain)
+		}
+	}
+	if len(f.Statements) == 0 {
+		return nil, problem(0, "the XML has no statement (Stmt)", "export the statement as camt.053")
+	}
+	return f, nil
+}
+
+// camtStatement reads the children of a Stmt element.
+func camtStatement(d *xml.Decoder, source *boundedXML) (s Statement, _ error) {
+	var balances []camtBalance
+	for {
+		token, err := d.Token()
+		if err != nil {
+			return s, err
+		}
+		if _, end := token.(xml.EndElement); end {
+			return s, s.setCamtBalances(balances, source.line())
+		}
+		start, ok := token.(xml.StartElement)
+		if !ok {
+			continue
+		}
+		switch line := source.line(); start.Name.Local {
+		case "Id":
+			err = d.DecodeElement(&s.ID, &start)
+		case "Acct":
+			var a camtAccount
+			err = d.DecodeElement(&a, &start)
+			s.Account, s.Currency = a.id(), currencyCode(a.Currency)
+		case "Bal":
+			balances = append(balances, camtBalance{})
+			err = d.DecodeElement(&balances[len(balances)-1], &start)
+		case "Ntry":
+			var e camtEntry
+			if err = d.DecodeElement(&e, &start); err == nil {
+				err = s.addCamtEntry(&e, line)
+			}
+		default:
+			err = d.Skip()
+		}
+		if err != nil {
+			return s, err
+		}
+	}
+}
+
+// setCamtBalances picks the booked balances. The pages of a long statement have interim ones (ITBD).
+func (s *Statement) setCamtBalances(all []camtBalance, line int) error {
+	byCode := map[string][]camtBalance{}
+	for _, b := range all {
+		code := strings.TrimSpace(cmp.Or(b.Code, b.Proprietary))
+		byCode[code] = append(byCode[code], b)
+	}
+	opening, closing, interim := slices.Concat(byCode["OPBD"], byCode["PRCD"]), byCode["CLBD"], byCode["ITBD"]
+	if len(opening) == 0 && len(interim) > 0 {
+		opening, interim = interim[:1], interim[1:]
+	}
+	if len(closing) == 0 {
+		closing = interim
+	}
+	var err1, err2 error
+	if len(opening) > 0 {
+		s.Opening, err1 = opening[0].balance(line)
+		s.From = opening[0].Date.day()
+	}
+	if len(closing) > 0 {
+		s.Closing, err2 = closing[len(closing)-1].balance(line)
+		s.To = closing[len(closing)-1].Date.day()
+	}
+	for i := range s.Entries {
+		e := &s.Entries[i]
+		if e.Date = cmp.Or(e.Date, s.To, s.From); e.Date == "" {
+			return problem(line, "an entry of the statement that ends here has no date", downloadAgain)
+		}
+	}
+	return cmp.Or(err1, err2)
+}
+
+func (b camtBalance) balance(line int) (*Balance, error) {
+	amount, ok := parseAmount(b.Amount.Value)
+	if !ok {
+		return nil, problem(line, "a balance of the statement that ends here has no valid amount", downloadAgain)
+	}
+	if strings.TrimSpace(b.Direction) == "DBIT" && amount > 0 {
+		amount = -amount
+	}
+	return &Balance{Amount: amount, Currency: b.Amount.currency()}, nil
+}
+
+func (s *Statement) addCamtEntry(in *camtEntry, line int) error {
+	if status := strings.ToUpper(strings.TrimSpace(cmp.Or(in.Status.Code, in.Status.Text))); status != "" && status != "BOOK" {
+		s.Pending++
+		return nil
+	}
+	amount, ok := parseAmount(in.Amount.Value)
+	direction := strings.TrimSpace(in.Direction)
+	if !ok || direction != "CRDT" && direction != "DBIT" || amount < 0 && direction == "CRDT" {
+		return problem(line, "the entry has no valid amount (Amt) or direction (CdtDbtInd)", downloadAgain)
+	}
+	flag := strings.TrimSpace(in.Reversal)
+	e := Entry{Date: cmp.Or(in.Booked.day(), in.Value.day()), Debit: direction == "DBIT", Currency: in.Amount.currency(),
+		Reversal: flag == "true" || flag == "1" || slices.Contains([]string{"RRTN", "UPDD", "PRDD"}, in.Kind) ||
+			len(in.Details) > 0 && !slices.ContainsFunc(in.Details, func(t camtTransaction) bool { return t.Return == nil }),
+		Batch: len(in.Details) > 1 || len(in.Counts) > 1 || len(in.Counts) == 1 && !slices.Contains([]string{"", "1"}, strings.TrimLeft(in.Counts[0], "0 ")),
+	}
+	if len(in.Details) == 1 { // the entry's amount counts, because that of the details may be before charges or conversion
+		e.Transaction = in.Details[0].transaction(&e, s.Account)
+	}
+	e.Amount, e.BankReference, e.Text = max(amount, -amount), cmp.Or(identifier(in.Reference), e.BankReference), cmp.Or(e.Text, in.Info)
+	if len(in.Details) > 1 {
+		if e.Parts = camtParts(in.Details, &e, s.Account); e.Parts == nil {
+			s.Problems = append(s.Problems, "the parts of a batch of "+Format(e.Amount, e.Currency)+" do not add up to it")
+			for i := 0; i < len(in.Details) && len(e.Text) < maxText; i++ {
+				t := in.Details[i].transaction(&e, s.Account)
+				e.Text += " | " + cmp.Or(in.Details[i].Amount.Value, in.Details[i].Booked.Value) + " " + t.Party + " " + t.Text
+			}
+			e.Text = strings.TrimPrefix(e.Text, " | ")
+		}
+	}
+	s.Entries = append(s.Entries, e)
+	return nil
+}
+
+// camtParts splits a batch. It returns nil unless all parts go the entry's way and add up to it.
+func camtParts(details []camtTransaction, e *Entry, own string) []Transaction {
+	parts, left := make([]Transaction, len(details)), e.Amount
+	for i := range details {
+		t := &details[i]
+		amounts := []camtAmount{t.Amount, t.Booked, t.Instructed}
+		at := slices.IndexFunc(amounts, func(a camtAmount) bool { return a.Value != "" && cmp.Or(a.currency(), e.Currency) == e.Currency })
+		if direction := strings.TrimSpace(t.Direction); at < 0 || direction != "" && (direction == "DBIT") != e.Debit {
+			return nil
+		}
+		amount, ok := parseAmount(amounts[at].Value)
+		if left -= amount; !ok || amount < 0 || left < 0 {
+			return nil
+		}
+		parts[i] = t.transaction(e, own)
+		parts[i].Amount = amount
+	}
+	if left != 0 {
+		return nil
+	}
+	return parts
+}
+
+func (t *camtTransaction) transaction(e *Entry, own string) Transaction {
+	debtor := Transaction{Party: cmp.Or(t.Debtor.Name, t.Debtor.Party), PartyAccount: t.DebtorAccount.id()}
+	creditor := Transaction{Party: cmp.Or(t.Creditor.Name, t.Creditor.Party), PartyAccount: t.CreditorAccount.id()}
+	out, other := debtor, creditor
+	if e.Debit != e.Reversal { // a reversal keeps the roles of the original
+		out, other = creditor, debtor
+	}
+	if e.Reversal && (out == Transaction{} || own != "" && Compact(out.PartyAccount) == Compact(own)) { // though not at every bank
+		out = other
+	}
+	out.BankReference, out.Reference = t.BankReference, t.EndToEnd
+	out.Text = cmp.Or(strings.Join(slices.Concat(t.References, t.Documents, t.Texts, t.Remarks), " "), t.Info)
+	return out
+}
