@@ -102,7 +102,9 @@ func (v *Invoice) Compute() error {
 	v.Taxes, v.Shares, v.Net, v.Tax = nil, nil, 0, 0
 	for i := range v.Lines {
 		l := &v.Lines[i]
-		k := slices.IndexFunc(v.Taxes, func(t Tax) bool { return t.Category == l.TaxCategory && t.Rate == l.TaxRate && t.Exemption == l.Exemption })
+		k := slices.IndexFunc(v.Taxes, func(t Tax) bool {
+			return t.Category == l.TaxCategory && t.Rate == l.TaxRate && t.Exemption == l.Exemption
+		})
 		if k < 0 {
 			k, bases = len(v.Taxes), append(bases, base{})
 			v.Taxes = append(v.Taxes, Tax{Code: l.TaxCode, Category: l.TaxCategory, Rate: l.TaxRate, Exemption: l.Exemption})
