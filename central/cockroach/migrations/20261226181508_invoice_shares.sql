@@ -1,5 +1,5 @@
 -- Each account's part of a document. carry is the charges less the printed lines. open is exact, so it may be less than a cent.
--- balance and paid_in are the account's debt and all its payments at issue: the next invoice starts from them.
+-- debt_change and payments are what changed on the account since its previous invoice. Their sums are where the next one starts.
 CREATE TABLE IF NOT EXISTS invoice_shares (
 	invoice TEXT NOT NULL,
 	account TEXT NOT NULL,
@@ -12,7 +12,7 @@ CREATE TABLE IF NOT EXISTS invoice_shares (
 	added_tax INT8 NOT NULL,
 	carry INT8 NOT NULL,
 	open INT8 NOT NULL,
-	balance INT8 NOT NULL,
-	paid_in INT8 NOT NULL,
+	debt_change INT8 NOT NULL,
+	payments INT8 NOT NULL,
 	PRIMARY KEY (invoice, account)
 )

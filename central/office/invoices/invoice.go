@@ -84,7 +84,7 @@ type Invoice struct {
 
 	// These follow the allocations.
 	Open       money.Amount
-	Credited   money.Amount // settled by credit notes that refer to it
+	Credited   money.Amount // the sum of the credit notes that refer to it, as a positive amount
 	WrittenOff money.Amount
 }
 
@@ -199,8 +199,10 @@ type Share struct {
 	AddedTax money.Amount // the part of Total that came on top of net prices
 	Carry    money.Amount // the ledger's charges less the printed lines
 	Open     money.Amount // exact, so it may be less than a minor unit
-	Balance  money.Amount // the account's debt at issue, this share included
-	PaidIn   money.Amount // all the account's payments until then
+
+	// Since the account's previous invoice.
+	DebtChange money.Amount // this share included
+	Payments   money.Amount
 }
 
 // AccountNumber is the paying account's number for payment slips.

@@ -68,20 +68,44 @@ func (s *Service) Issue(ctx context.Context, tx store.Tx, docs []*Invoice) error
 	if err := s.prepare(ctx, tx, docs); err != nil {
 		return err
 	}
-	for _, v := range docs {
-		v.State = Issued
+	accounts := accountsOf(docs)
+	p, err := readOpen(ctx, tx, accounts)
+	if err != nil {
+		return err
+	}
+	if err := p.readFunds(ctx, tx, accounts); err != nil {
+		return err
+	}
+	if err := p.summarise(ctx, tx, accounts, docs); err != nil {
+		return err
+	}
+	if err := p.readCorrected(ctx, tx, docs); err != nil {
+		return err
 	}
 	if err := number(ctx, tx, docs); err != nil {
 		return err
 	}
+	for _, v := range docs {
+		p.add(v)
+	}
+	if err := p.solve(ctx, tx); err != nil {
+		return err
+	}
+	issued := make([]events.Event, len(docs))
+	for i, v := range docs {
+		if v.Kind != KindProForma && v.Total > 0 {
+			v.Prepaid = v.Total - v.Open
+		}
+		issued[i] = v.event(EventIssued)
+		issued[i].Amount = v.Total
+	}
 	if err := s.insert(ctx, tx, docs); err != nil {
 		return err
 	}
-	return s.env.Events.Emit(ctx, tx, db.Column(docs, func(v *Invoice) events.Event {
-		e := v.event(EventIssued)
-		e.Amount = v.Total
-		return e
-	})...)
+	if err := s.book(ctx, tx, docs); err != nil {
+		return err
+	}
+	return s.save(ctx, tx, p, docs[0].CreatedAt, issued)
 }
 
 func (v *Invoice) event(kind events.Kind) events.Event {

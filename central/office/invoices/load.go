@@ -102,7 +102,7 @@ func loadShares(ctx context.Context, tx store.Tx, ids []string, byID map[string]
 	shares, err := db.Rows[struct {
 		Invoice string
 		Share
-	}](ctx, tx, "read invoice shares", `SELECT invoice, account, name, number, total, added_tax, carry, open, balance, paid_in FROM invoice_shares
+	}](ctx, tx, "read invoice shares", `SELECT invoice, account, name, number, total, added_tax, carry, open, debt_change, payments FROM invoice_shares
 		WHERE invoice = ANY($1::TEXT[]) ORDER BY invoice, n`, ids)
 	for _, s := range shares {
 		byID[s.Invoice].Shares = append(byID[s.Invoice].Shares, s.Share)

@@ -6,6 +6,7 @@ import (
 	"meridian/central/office/customers"
 	"meridian/central/office/events"
 	"meridian/central/office/feature"
+	"meridian/central/office/jobs"
 	"meridian/internal/zones"
 )
 
@@ -29,6 +30,8 @@ func Register(env *feature.Env, c *customers.Service) *Service {
 	if zone, err := zones.Load(zones.Latest, env.Installation.Zone); err == nil {
 		s.zone = zone
 	}
+	env.Core.Changes.Subscribe(s.observe)
+	env.Jobs.Schedule(jobs.Kind{Name: "invoices.allocate", Run: jobs.Steps(s.sweep)}, jobs.Every(24*time.Hour))
 	return s
 }
 

@@ -198,7 +198,7 @@ func insertShares(ctx context.Context, tx store.Tx, docs []*Invoice) error {
 	c.amount("added_tax", func(s row) money.Amount { return s.v.AddedTax })
 	c.amount("carry", func(s row) money.Amount { return s.v.Carry })
 	c.amount("open", func(s row) money.Amount { return s.v.Open })
-	c.amount("balance", func(s row) money.Amount { return s.v.Balance })
-	c.amount("paid_in", func(s row) money.Amount { return s.v.PaidIn })
+	c.amount("debt_change", func(s row) money.Amount { return s.v.DebtChange })
+	c.amount("payments", func(s row) money.Amount { return s.v.Payments })
 	return c.insert(ctx, tx, "invoice_shares")
 }

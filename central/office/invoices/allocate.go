@@ -1,0 +1,171 @@
+package invoices
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strconv"
+	"time"
+
+	"meridian/central/observe"
+	"meridian/central/office/db"
+	"meridian/central/office/events"
+	"meridian/central/office/jobs"
+	"meridian/central/office/projection"
+	"meridian/central/payments"
+	"meridian/central/store"
+	"meridian/internal/money"
+)
+
+// Allocate compares the accounts' funds with what is allocated to their invoices, and allocates or releases the
+// difference. It runs by itself with every payment, chargeback and adjustment.
+func (s *Service) Allocate(ctx context.Context, tx store.Tx, accounts []string) error {
+	return s.allocate(ctx, tx, accounts, true)
+}
+
+// allocate stops after one statement if nothing is open and the funds cannot have shrunk.
+func (s *Service) allocate(ctx context.Context, tx store.Tx, accounts []string, mayShrink bool) error {
+	p, err := readOpen(ctx, tx, accounts)
+	if err != nil || len(p.docs) == 0 && !mayShrink {
+		return err
+	}
+	if err := p.readFunds(ctx, tx, accounts); err != nil {
+		return err
+	}
+	if err := p.solve(ctx, tx); err != nil {
+		return err
+	}
+	return s.save(ctx, tx, p, s.env.Now(), nil)
+}
+
+// observe allocates in the transaction that changes an account's funds.
+func (s *Service) observe(ctx context.Context, tx store.Tx, changes []observe.Change) error {
+	if ctx.Value(ownAdjustment{}) != nil {
+		return nil
+	}
+	var accounts []string
+	mayShrink := false
+	for i := range changes {
+		c := &changes[i]
+		if !c.Imported && (c.Kind == observe.PaymentReceived || c.Kind == observe.PaymentReversed || c.Kind == observe.AdjustmentPosted) {
+			accounts, mayShrink = append(accounts, c.Account), mayShrink || c.Kind != observe.PaymentReceived
+		}
+	}
+	if len(accounts) == 0 {
+		return nil
+	}
+	return s.allocate(ctx, tx, accounts, mayShrink)
+}
+
+// ObserveMovements allocates after a region's bonuses, transfers, expiries and cash. It is a projection.MovementObserver.
+func (s *Service) ObserveMovements(ctx context.Context, tx store.Tx, accounts []string) error {
+	if rebuilding, err := projection.Rebuilding(ctx, tx); err != nil || rebuilding {
+		return err
+	}
+	return s.Allocate(ctx, tx, accounts)
+}
+
+// sweep is a step of the daily job that allocates what no observer saw: payments taken by a server of an earlier
+// version, and movements that arrived while the projections were rebuilt.
+func (s *Service) sweep(ctx context.Context, tx store.Tx, _ *jobs.Job, p *jobs.Progress) error {
+	const batch = 200
+	accounts, err := db.Values[string](ctx, tx, "list debtors", `SELECT DISTINCT account FROM invoices WHERE open > 0 AND account > $1 ORDER BY account LIMIT $2`, p.Checkpoint, batch)
+	if p.Finished = len(accounts) < batch; err != nil || len(accounts) == 0 {
+		return err
+	}
+	p.Checkpoint, p.Done = accounts[len(accounts)-1], p.Done+int64(len(accounts))
+	return s.ObserveMovements(ctx, tx, accounts)
+}
+
+// save stores what a plan has changed, and emits its events after the given ones.
+func (s *Service) save(ctx context.Context, tx store.Tx, p *plan, now time.Time, emit []events.Event) error {
+	batch, n := s.env.NewID(), 0
+	c := columns[allocation]{rows: p.changes}
+	c.text("account", func(a allocation) string { return a.Account })
+	c.text("id", func(allocation) string { n++; return batch + "-" + strconv.Itoa(n) })
+	c.text("invoice", func(a allocation) string { return a.Invoice })
+	c.text("debtor", func(a allocation) string { return a.Debtor })
+	c.text("kind", func(a allocation) string { return a.Kind })
+	c.text("source", func(a allocation) string { return a.Source })
+	c.amount("amount", func(a allocation) money.Amount { return a.Amount })
+	c.time("at", "TIMESTAMPTZ", func(allocation) time.Time { return now })
+	if err := c.insert(ctx, tx, "invoice_allocations"); err != nil {
+		return err
+	}
+	touched := map[string]bool{}
+	for _, a := range p.changes {
+		touched[a.Invoice] = true
+	}
+	var changed []*Invoice
+	for _, id := range slices.Sorted(maps.Keys(p.before)) {
+		v, was := p.docs[id], p.before[id]
+		if touched[id] || v.Credited != was.Credited {
+			changed = append(changed, v)
+		}
+		if kind := transition(&was, v); kind != "" {
+			e := v.event(kind)
+			e.Amount = v.Open
+			emit = append(emit, e)
+		}
+	}
+	if err := updateOpen(ctx, tx, changed); err != nil {
+		return err
+	}
+	if err := s.adjust(ctx, tx, p.transfers(batch)); err != nil || len(emit) == 0 {
+		return err
+	}
+	return s.env.Events.Emit(ctx, tx, emit...)
+}
+
+// transition names the event of a document's change, if it has one.
+func transition(was, now *Invoice) events.Kind {
+	switch {
+	case was.Open > 0 && now.State == Paid:
+		return EventPaid
+	case was.Open == 0 && now.Open > 0:
+		return EventReopened
+	}
+	return ""
+}
+
+func updateOpen(ctx context.Context, tx store.Tx, docs []*Invoice) error {
+	if len(docs) == 0 {
+		return nil
+	}
+	c := columns[*Invoice]{rows: docs}
+	c.text("id", func(v *Invoice) string { return v.ID })
+	c.text("state", func(v *Invoice) string { return string(v.State) })
+	c.amount("open", func(v *Invoice) money.Amount { return v.Open })
+	c.amount("credited", func(v *Invoice) money.Amount { return v.Credited })
+	c.amount("written_off", func(v *Invoice) money.Amount { return v.WrittenOff })
+	_, from, args := c.source()
+	if _, err := db.Exec(ctx, tx, "settle invoices", `UPDATE invoices SET state = t.state, open = t.open, credited = t.credited, written_off = t.written_off
+		FROM `+from+` WHERE invoices.id = t.id`, args...); err != nil {
+		return err
+	}
+	shares := partsOf(docs, func(v *Invoice) []Share { return v.Shares })
+	shares.text("account", func(s part[Share]) string { return s.v.Account })
+	shares.amount("open", func(s part[Share]) money.Amount { return s.v.Open })
+	_, from, args = shares.source()
+	_, err := db.Exec(ctx, tx, "settle shares", `UPDATE invoice_shares AS s SET open = t.open FROM `+from+`
+		WHERE s.invoice = t.invoice AND s.account = t.account AND s.open <> t.open`, args...)
+	return err
+}
+
+// transfers moves the money with which one account has settled another's share, or moves it back after a release.
+// A branch thus has its credit limit again when the company pays.
+func (p *plan) transfers(batch string) (out []payments.Adjustment) {
+	for i, a := range p.changes {
+		if a.Account == a.Debtor {
+			continue
+		}
+		from, to := a.Account, a.Debtor
+		if a.Amount < 0 {
+			from, to = to, from
+		}
+		key, reason := "invoice/transfer/"+batch+"-"+strconv.Itoa(i+1), p.docs[a.Invoice].Number
+		out = append(out, payments.Adjustment{Key: key + "/from", Account: from, Kind: payments.PaidFor, Amount: abs(a.Amount), Reason: reason},
+			payments.Adjustment{Key: key + "/to", Account: to, Kind: payments.PaidBy, Amount: abs(a.Amount), Reason: reason})
+	}
+	return out
+}

@@ -1,0 +1,69 @@
+package invoices
+
+import (
+	"context"
+
+	"meridian/central/ledger"
+	"meridian/central/payments"
+	"meridian/central/store"
+	"meridian/internal/journal"
+	"meridian/internal/money"
+)
+
+// TaxIncluded is the account of the general ledger that reduces revenue, which is booked gross, by the tax in it.
+const TaxIncluded = "income/tax-included"
+
+// ownAdjustment marks the context of this package's adjustments. Their caller allocates, so the observer does not.
+type ownAdjustment struct{}
+
+func (s *Service) adjust(ctx context.Context, tx store.Tx, list []payments.Adjustment) error {
+	if len(list) == 0 {
+		return nil
+	}
+	_, err := s.env.Core.Payments.AdjustAllTx(context.WithValue(ctx, ownAdjustment{}, true), tx, list)
+	return err
+}
+
+// book moves the money that the core has not moved yet, and posts the documents' tax to tax payable.
+func (s *Service) book(ctx context.Context, tx store.Tx, docs []*Invoice) error {
+	var adjustments []payments.Adjustment
+	var journals []journal.Journal
+	for _, v := range docs {
+		if v.Kind == KindProForma {
+			continue
+		}
+		tax := v.Tax
+		for i := range v.Shares {
+			a := v.adjustment(&v.Shares[i])
+			if a.Kind == payments.InvoiceTax {
+				tax -= a.Amount // the core posts it with the debit
+			}
+			if a.Amount != 0 {
+				adjustments = append(adjustments, a)
+			}
+		}
+		if unit := journal.Unit(v.Currency); tax != 0 {
+			journals = append(journals, journal.Journal{Source: "invoice-tax/" + v.Region + "/" + v.ID, At: v.CreatedAt.UnixMicro(), Kind: "invoice_tax",
+				Postings: []journal.Posting{{Account: TaxIncluded, Unit: unit, Amount: int64(tax)}, {Account: journal.TaxPayable, Unit: unit, Amount: -int64(tax)}}})
+		}
+	}
+	if err := s.adjust(ctx, tx, adjustments); err != nil || len(journals) == 0 {
+		return err
+	}
+	return ledger.NewBooks(s.env.DB.Ledger).Post(ctx, tx, journals[0].Source, journals)
+}
+
+// adjustment is what a share changes of its account's balance. Charges from the ledger lack only the tax on net prices.
+func (v *Invoice) adjustment(s *Share) payments.Adjustment {
+	var amount money.Amount
+	var kind payments.AdjustmentKind
+	if v.fromLedger() {
+		amount, kind = s.AddedTax, payments.InvoiceTax
+	} else {
+		amount, kind = s.Total, payments.DebitNote
+	}
+	if amount < 0 {
+		kind = payments.CreditNote
+	}
+	return payments.Adjustment{Key: "invoice/" + v.ID + "/" + s.Account, Account: s.Account, Kind: kind, Amount: abs(amount), Reason: v.Number}
+}

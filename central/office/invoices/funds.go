@@ -1,0 +1,188 @@
+package invoices
+
+import (
+	"context"
+	"slices"
+
+	"meridian/central/fault"
+	"meridian/central/office/db"
+	"meridian/central/office/projection"
+	"meridian/central/store"
+	"meridian/internal/money"
+)
+
+// fundRows lists the funds of the accounts $1. It leaves out the movements that this package makes for documents, whose
+// shares count in their place, and manual charges and credits, which become invoice lines.
+const fundRows = `
+	SELECT account, 'payment' AS kind, id AS source, amount, at_us AS at, key, reference FROM payments WHERE account = ANY($1::TEXT[])
+	UNION ALL SELECT account, CASE kind WHEN 'chargeback' THEN 'payment' ELSE 'old_debt' END, payment, -amount, 0, '', '' FROM claims
+		WHERE account = ANY($1::TEXT[]) AND kind IN ('chargeback', 'opening_debt')
+	UNION ALL SELECT account, CASE WHEN kind = 'write_off' THEN kind WHEN kind = 'payout' OR amount > 0 THEN 'other' ELSE 'old_debt' END,
+			CASE kind WHEN 'write_off' THEN id ELSE '' END, amount, at_us, key, '' FROM centre_movements
+		WHERE account = ANY($1::TEXT[]) AND (kind IN ('write_off', 'payout', 'late_fee')
+			OR kind IN ('invoice_tax', 'debit_note', 'credit_note') AND key NOT LIKE 'invoice/%')
+	UNION ALL SELECT m.account, 'other', '', m.amount, 9223372036854775807, '', '' FROM daily_movements AS m
+		WHERE m.account = ANY($1::TEXT[]) AND m.currency = (SELECT a.currency FROM accounts AS a WHERE a.id = m.account)
+	UNION ALL SELECT account, 'credit', invoice, -total, 0, '', '' FROM invoice_shares
+		WHERE account = ANY($1::TEXT[]) AND total < 0 AND issued_at IS NOT NULL AND kind <> 'pro_forma'`
+
+// readFunds reads the accounts' funds that are not exactly allocated.
+func (p *plan) readFunds(ctx context.Context, tx store.Tx, accounts []string) error {
+	funds, err := db.Rows[fund](ctx, tx, "read funds", `SELECT f.account, f.kind, f.source, f.free, f.at, f.reference, coalesce(t.invoice, '') AS target
+		FROM (SELECT account, kind, source, sum(amount)::INT8 AS free, max(at) AS at, max(key) AS key, max(reference) AS reference
+			FROM (`+fundRows+`
+				UNION ALL SELECT account, kind, source, -amount, 0, '', '' FROM invoice_allocations WHERE account = ANY($1::TEXT[])) AS u
+			GROUP BY account, kind, source HAVING sum(amount) <> 0) AS f
+		LEFT JOIN invoice_targets AS t ON t.key = f.key ORDER BY f.account, f.kind, f.source`, accounts)
+	for i := range funds {
+		p.funds[funds[i].Account] = append(p.funds[funds[i].Account], &funds[i])
+	}
+	return err
+}
+
+// openIDs selects the documents in which the accounts $1 owe something, or which they pay.
+const openIDs = `SELECT invoice FROM invoice_shares WHERE account = ANY($1::TEXT[]) AND open > 0
+	UNION SELECT id FROM invoices WHERE account = ANY($1::TEXT[]) AND open > 0`
+
+// readOpen starts a plan with the accounts' open documents. Without any, it takes one statement.
+func readOpen(ctx context.Context, tx store.Tx, accounts []string) (*plan, error) {
+	ids, err := db.Values[string](ctx, tx, "find open invoices", openIDs, accounts)
+	if err != nil {
+		return nil, err
+	}
+	p := newPlan()
+	return p, p.readDocs(ctx, tx, ids)
+}
+
+// readDocs adds stored documents with their shares, unless the plan has them.
+func (p *plan) readDocs(ctx context.Context, tx store.Tx, ids []string) error {
+	if ids = slices.DeleteFunc(ids, func(id string) bool { return id == "" || p.docs[id] != nil }); len(ids) == 0 {
+		return nil
+	}
+	docs, err := readHeaders(ctx, tx, ids)
+	if err != nil {
+		return err
+	}
+	for i := range docs {
+		p.docs[docs[i].ID], p.before[docs[i].ID] = &docs[i], docs[i]
+	}
+	return loadShares(ctx, tx, ids, p.docs)
+}
+
+func readHeaders(ctx context.Context, tx store.Tx, ids []string) ([]Invoice, error) {
+	return db.Rows[Invoice](ctx, tx, "read invoices", `SELECT `+headerColumns+` FROM invoices AS i WHERE i.id = ANY($1::TEXT[])`, ids)
+}
+
+// readCorrected adds the invoices that new notes refer to.
+func (p *plan) readCorrected(ctx context.Context, tx store.Tx, docs []*Invoice) error {
+	if err := p.readDocs(ctx, tx, db.Column(docs, func(v *Invoice) string { return v.Corrects })); err != nil {
+		return err
+	}
+	for _, v := range docs {
+		if v.Corrects == "" {
+			continue
+		}
+		c := p.docs[v.Corrects]
+		if c == nil || !c.isDebt() || c.Currency != v.Currency {
+			return fault.Bad("corrects", v.Corrects, "a note cannot refer to this document", "name an issued invoice or debit note in the same currency")
+		}
+		v.CorrectsNumber, v.CorrectsDate = c.Number, c.Date
+	}
+	return nil
+}
+
+// isDebt reports whether the document is one that the customer must pay.
+func (v *Invoice) isDebt() bool {
+	return v.State != Draft && (v.Kind == KindInvoice || v.Kind == KindDebitNote)
+}
+
+// solve reads the allocations that may have to be released, and runs the plan.
+func (p *plan) solve(ctx context.Context, tx store.Tx) error {
+	if accounts := p.mayRelease(); len(accounts) > 0 {
+		held, err := db.Rows[allocation](ctx, tx, "read allocations", `SELECT account, kind, source, invoice, debtor, sum(amount)::INT8 AS amount
+			FROM invoice_allocations WHERE account = ANY($1::TEXT[]) AND kind IN ('payment', 'other')
+			GROUP BY account, kind, source, invoice, debtor HAVING sum(amount) > 0 ORDER BY account, kind, source, invoice, debtor`, accounts)
+		if err != nil {
+			return err
+		}
+		for i := range held {
+			p.held[held[i].Account] = append(p.held[held[i].Account], &held[i])
+		}
+		if err := p.readDocs(ctx, tx, db.Column(held, func(a allocation) string { return a.Invoice })); err != nil {
+			return err
+		}
+		if p.frozen, err = projection.Rebuilding(ctx, tx); err != nil {
+			return err
+		}
+	}
+	p.run()
+	return nil
+}
+
+// standing is an account's position for the summary of its next invoice.
+type standing struct {
+	Account  string
+	Previous money.Amount // the debt after the previous invoice, or the imported one
+	Payments money.Amount // since then
+	debt     money.Amount // now
+}
+
+// summarise sets the previous balance, payments and adjustments of new invoices, before they enter the plan.
+func (p *plan) summarise(ctx context.Context, tx store.Tx, accounts []string, docs []*Invoice) error {
+	rows, err := db.Rows[standing](ctx, tx, "read previous balances", `SELECT account, sum(previous)::INT8 AS previous, sum(payments)::INT8 AS payments FROM (
+		SELECT account, debt_change AS previous, -payments AS payments FROM invoice_shares WHERE account = ANY($1::TEXT[])
+		UNION ALL SELECT account, CASE WHEN key LIKE 'opening/%' THEN -amount ELSE 0 END, CASE WHEN key LIKE 'opening/%' THEN 0 ELSE amount END
+			FROM payments WHERE account = ANY($1::TEXT[])
+		UNION ALL SELECT account, CASE kind WHEN 'chargeback' THEN 0 ELSE amount END, CASE kind WHEN 'chargeback' THEN -amount ELSE 0 END
+			FROM claims WHERE account = ANY($1::TEXT[]) AND kind IN ('chargeback', 'opening_debt')
+		UNION ALL SELECT account, 0, amount FROM daily_movements WHERE account = ANY($1::TEXT[]) AND kind = 'region_cash') AS u GROUP BY account`, accounts)
+	if err != nil {
+		return err
+	}
+	of := make(map[string]standing, len(accounts))
+	for _, r := range rows {
+		of[r.Account] = r
+	}
+	owe := func(account string, amount money.Amount) {
+		s := of[account]
+		s.debt += amount
+		of[account] = s
+	}
+	for account, funds := range p.funds {
+		for _, f := range funds {
+			owe(account, -f.Free)
+		}
+	}
+	for _, v := range p.docs {
+		for i := range v.Shares {
+			owe(v.Shares[i].Account, v.Shares[i].Open)
+		}
+	}
+	for _, v := range docs {
+		if v.Kind == KindProForma {
+			continue
+		}
+		for i := range v.Shares {
+			owe(v.Shares[i].Account, v.Shares[i].Total)
+		}
+		if v.Kind == KindInvoice {
+			v.summarise(of)
+		}
+	}
+	return nil
+}
+
+// summarise takes the accounts' standings, which include the invoice, and starts their next period.
+func (v *Invoice) summarise(of map[string]standing) {
+	var sum standing
+	for i := range v.Shares {
+		share := &v.Shares[i]
+		s := of[share.Account]
+		share.DebtChange, share.Payments = s.debt-s.Previous, s.Payments
+		sum.Previous, sum.Payments, sum.debt = sum.Previous+s.Previous, sum.Payments+s.Payments, sum.debt+s.debt
+		of[share.Account] = standing{Previous: s.debt, debt: s.debt}
+	}
+	unit := MinorUnit(v.Currency)
+	v.PreviousBalance, v.Payments = floor(sum.Previous, unit), floor(sum.Payments, unit)
+	v.Adjustments = floor(sum.debt, unit) - v.PreviousBalance + v.Payments - v.Total
+}
