@@ -3,6 +3,7 @@ package invoices
 import (
 	"context"
 
+	"meridian/central/buckets"
 	"meridian/central/ledger"
 	"meridian/central/payments"
 	"meridian/central/store"
@@ -43,7 +44,7 @@ func (s *Service) book(ctx context.Context, tx store.Tx, docs []*Invoice) error 
 			}
 		}
 		if unit := journal.Unit(v.Currency); tax != 0 {
-			journals = append(journals, journal.Journal{Source: "invoice-tax/" + v.Region + "/" + v.ID, At: v.CreatedAt.UnixMicro(), Kind: "invoice_tax",
+			journals = append(journals, journal.Journal{Source: v.taxJournal(), At: v.CreatedAt.UnixMicro(), Kind: "invoice_tax",
 				Postings: []journal.Posting{{Account: TaxIncluded, Unit: unit, Amount: int64(tax)}, {Account: journal.TaxPayable, Unit: unit, Amount: -int64(tax)}}})
 		}
 	}
@@ -66,4 +67,18 @@ func (v *Invoice) adjustment(s *Share) payments.Adjustment {
 		kind = payments.CreditNote
 	}
 	return payments.Adjustment{Key: "invoice/" + v.ID + "/" + s.Account, Account: s.Account, Kind: kind, Amount: abs(amount), Reason: v.Number}
+}
+
+func (v *Invoice) taxJournal() string { return "invoice-tax/" + v.Region + "/" + v.ID }
+
+// taxJournals lists the sources of the journals that may post the document's tax.
+func (v *Invoice) taxJournals() []string {
+	sources := []string{v.taxJournal()}
+	for i := range v.Shares {
+		if a := v.adjustment(&v.Shares[i]); a.Kind == payments.InvoiceTax && a.Amount > 0 {
+			claim := buckets.Claim{ID: payments.AdjustmentID(a.Key), Account: a.Account, Unit: journal.Unit(v.Currency), Kind: buckets.InvoiceTax}
+			sources = append(sources, claim.Owed().Source)
+		}
+	}
+	return sources
 }

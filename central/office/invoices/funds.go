@@ -23,6 +23,8 @@ const fundRows = `
 			OR kind IN ('invoice_tax', 'debit_note', 'credit_note') AND key NOT LIKE 'invoice/%')
 	UNION ALL SELECT m.account, 'other', '', m.amount, 9223372036854775807, '', '' FROM daily_movements AS m
 		WHERE m.account = ANY($1::TEXT[]) AND m.currency = (SELECT a.currency FROM accounts AS a WHERE a.id = m.account)
+	UNION ALL SELECT l.account, 'other', '', -l.amount, 0, '', '' FROM lapses AS l
+		WHERE l.account = ANY($1::TEXT[]) AND l.unit = (SELECT a.currency FROM accounts AS a WHERE a.id = l.account)
 	UNION ALL SELECT account, 'credit', invoice, -total, 0, '', '' FROM invoice_shares
 		WHERE account = ANY($1::TEXT[]) AND total < 0 AND issued_at IS NOT NULL AND kind <> 'pro_forma'`
 

@@ -28,6 +28,7 @@ type fund struct {
 	Reference             string       // of a payment
 
 	usable money.Amount // Free, less the account's negative funds
+	redo   bool         // a payment whose allocations are all released first
 }
 
 // allocation is money of a fund that settles the debtor's share of an invoice.
@@ -77,7 +78,7 @@ func (p *plan) mayRelease() (accounts []string) {
 			if f.Kind != fundOldDebt {
 				free += f.Free
 			}
-			need = need || f.Kind == fundPayment && f.Free < 0
+			need = need || f.Kind == fundPayment && f.Free < 0 || f.redo
 			if v := p.docs[f.Target]; v != nil && f.Kind == fundCredit && p.docs[f.Source] != nil {
 				need, accounts = true, append(accounts, v.Account)
 			}
@@ -134,8 +135,11 @@ func (p *plan) run() {
 // applyCorrections takes back what was charged back, and applies credit notes and write-offs to their invoices.
 func (p *plan) applyCorrections(account string) {
 	for _, f := range p.funds[account] {
-		if f.Kind == fundPayment && f.Free < 0 {
-			p.release(account, -f.Free, func(a *allocation) bool { return a.Source == f.Source })
+		its := func(a *allocation) bool { return a.Source == f.Source }
+		if f.redo {
+			p.release(account, MaxAmount, its)
+		} else if f.Kind == fundPayment {
+			p.release(account, -f.Free, its)
 		}
 	}
 	for _, f := range p.funds[account] {

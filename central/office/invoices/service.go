@@ -12,9 +12,10 @@ import (
 
 // Kinds of events. Their data has invoice (the id), number and kind.
 const (
-	EventIssued   events.Kind = "invoice.issued"   // a document of any kind; the amount is its total
-	EventPaid     events.Kind = "invoice.paid"     // it was open after its issue, and is now paid
-	EventReopened events.Kind = "invoice.reopened" // the amount is what is open again
+	EventIssued     events.Kind = "invoice.issued"   // a document of any kind; the amount is its total
+	EventPaid       events.Kind = "invoice.paid"     // it was open after its issue, and is now paid
+	EventReopened   events.Kind = "invoice.reopened" // the amount is what is open again
+	EventWrittenOff events.Kind = "invoice.written_off"
 )
 
 // Service saves, issues and settles documents.
@@ -30,6 +31,7 @@ func Register(env *feature.Env, c *customers.Service) *Service {
 	if zone, err := zones.Load(zones.Latest, env.Installation.Zone); err == nil {
 		s.zone = zone
 	}
+	s.routes()
 	env.Core.Changes.Subscribe(s.observe)
 	env.Jobs.Schedule(jobs.Kind{Name: "invoices.allocate", Run: jobs.Steps(s.sweep)}, jobs.Every(24*time.Hour))
 	return s

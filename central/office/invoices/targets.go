@@ -2,7 +2,10 @@ package invoices
 
 import (
 	"context"
+	"errors"
+	"slices"
 
+	"meridian/central/fault"
 	"meridian/central/office/db"
 	"meridian/central/store"
 )
@@ -30,4 +33,39 @@ func NameInvoices(ctx context.Context, tx store.Tx, targets ...Target) error {
 func ByNumbers(ctx context.Context, tx store.Tx, numbers []string) ([]Invoice, error) {
 	return db.Rows[Invoice](ctx, tx, "find invoices by number", `SELECT `+headerColumns+` FROM invoices AS i
 		WHERE i.number = ANY($1::TEXT[]) AND i.number <> '' ORDER BY i.number, i.entity`, numbers)
+}
+
+// Assign moves a payment that was taken earlier to an open invoice. The invoices that it paid before are open again.
+func (s *Service) Assign(ctx context.Context, tx store.Tx, v *Invoice, payment string) error {
+	if v.Open <= 0 {
+		return errNothingOpen(v)
+	}
+	named, err := db.Row[struct{ Key, Account string }](ctx, tx, "read a payment", `SELECT key, account FROM payments WHERE id = $1`, payment)
+	if errors.Is(err, store.ErrNotFound) || err == nil && !slices.Contains(accountsOf([]*Invoice{v}), named.Account) {
+		return fault.Missing("payment", payment, "a payment with this id on the invoice's accounts", "choose one of the customer's payments")
+	} else if err != nil {
+		return err
+	}
+	if _, err := db.Exec(ctx, tx, "name an invoice", `INSERT INTO invoice_targets (key, invoice) VALUES ($1, $2)
+		ON CONFLICT (key) DO UPDATE SET invoice = excluded.invoice`, named.Key, v.ID); err != nil {
+		return err
+	}
+	accounts := []string{named.Account}
+	p, err := readOpen(ctx, tx, accounts)
+	if err != nil {
+		return err
+	}
+	if err := p.readFunds(ctx, tx, accounts); err != nil {
+		return err
+	}
+	funds := p.funds[named.Account]
+	i := slices.IndexFunc(funds, func(f *fund) bool { return f.Source == payment })
+	if i < 0 {
+		i, funds = len(funds), append(funds, &fund{Account: named.Account, Kind: fundPayment, Source: payment, Target: v.ID})
+	}
+	funds[i].redo, p.funds[named.Account] = true, funds
+	if err := p.solve(ctx, tx); err != nil {
+		return err
+	}
+	return s.save(ctx, tx, p, s.env.Now(), nil)
 }

@@ -1,0 +1,57 @@
+package invoices
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"meridian/central/office/db"
+	"meridian/central/store"
+	"meridian/internal/money"
+)
+
+// Debt is what is open of one invoice or debit note for one subscription. Subscription is empty for lines without one.
+type Debt struct {
+	Invoice, Number       string
+	Due                   time.Time
+	Account, Subscription string
+	Currency              money.Currency
+	Open                  money.Amount
+}
+
+// Debts lists what is open on the documents that the accounts have a share in or pay, oldest first. What is open of a
+// share is divided among its subscriptions in proportion to their lines.
+func Debts(ctx context.Context, tx store.Tx, accounts []string) ([]Debt, error) {
+	p, err := readOpen(ctx, tx, accounts)
+	if err != nil {
+		return nil, err
+	}
+	type sumOfLines struct {
+		Invoice, Account, Subscription string
+		Total                          money.Amount
+	}
+	rows, err := db.Rows[sumOfLines](ctx, tx, "sum lines by subscription", `SELECT invoice, account, subscription, sum(net + tax)::INT8 AS total FROM invoice_lines
+		WHERE invoice = ANY($1::TEXT[]) GROUP BY invoice, account, subscription ORDER BY invoice, account, subscription`, slices.Collect(maps.Keys(p.docs)))
+	if err != nil {
+		return nil, err
+	}
+	byShare := map[[2]string][]sumOfLines{}
+	for _, r := range rows {
+		key := [2]string{r.Invoice, r.Account}
+		byShare[key] = append(byShare[key], r)
+	}
+	var out []Debt
+	for _, v := range slices.SortedFunc(maps.Values(p.docs), oldestFirst) {
+		unit := MinorUnit(v.Currency)
+		for _, share := range v.Shares {
+			sums := byShare[[2]string{v.ID, share.Account}]
+			for i, open := range spread(floor(share.Open, unit), db.Column(sums, func(r sumOfLines) money.Amount { return r.Total }), unit) {
+				if open > 0 {
+					out = append(out, Debt{v.ID, v.Number, v.Due, share.Account, sums[i].Subscription, v.Currency, open})
+				}
+			}
+		}
+	}
+	return out, nil
+}

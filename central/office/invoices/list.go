@@ -1,0 +1,133 @@
+package invoices
+
+import (
+	"context"
+	"strconv"
+	"strings"
+	"time"
+
+	"meridian/central/access"
+	"meridian/central/api"
+	"meridian/central/fault"
+	"meridian/central/office/db"
+	"meridian/central/store"
+)
+
+type invoiceFilter struct {
+	api.Page
+	Account  string `doc:"Documents that the account pays or has a share in." json:"-" query:"account"`
+	Customer string `doc:"Documents to the customer, or with a share of one of their accounts." json:"-" query:"customer"`
+	State    string `doc:"open is anything with an amount to pay." enum:"open,draft,issued,partly_paid,paid,overdue,credited,written_off" json:"-" query:"state"`
+	Kind     string `enum:"invoice,credit_note,debit_note,pro_forma" json:"-" query:"kind"`
+	Entity   string `json:"-" query:"entity"`
+	Region   string `json:"-" query:"region"`
+	Number   string `doc:"The printed number or its beginning, in capitals or as printed." json:"-" maxLength:"100" query:"number"`
+	Run      string `doc:"The id of a billing run." json:"-" query:"run"`
+	From     string `doc:"The first date, such as 2027-01-01." json:"-" query:"from"`
+	To       string `doc:"The last date." json:"-" query:"to"`
+	Sort     string `default:"-date" enum:"date,-date" json:"-" query:"sort"`
+
+	id, corrects string
+}
+
+// conditions builds a WHERE clause on invoices AS i.
+type conditions struct {
+	where []string
+	args  []any
+}
+
+// and adds a condition in which each ? stands for the next value.
+func (c *conditions) and(condition string, values ...any) {
+	for _, v := range values {
+		c.args = append(c.args, v)
+		condition = strings.Replace(condition, "?", "$"+strconv.Itoa(len(c.args)), 1)
+	}
+	c.where = append(c.where, condition)
+}
+
+func (c *conditions) given(condition, value string) {
+	if value != "" {
+		c.and(condition, value)
+	}
+}
+
+func (f *invoiceFilter) conditions(user access.Principal, today time.Time) (*conditions, error) {
+	c := &conditions{where: []string{"TRUE"}}
+	c.given(`i.id = ?`, f.id)
+	c.given(`i.corrects = ?`, f.corrects)
+	c.given(`i.id IN (SELECT invoice FROM invoice_shares WHERE account = ?)`, f.Account)
+	c.given(`i.kind = ?`, f.Kind)
+	c.given(`i.entity = ?`, f.Entity)
+	c.given(`i.region = ?`, f.Region)
+	c.given(`i.run <> '' AND i.run = ?`, f.Run)
+	if f.Customer != "" {
+		// A company may pay for accounts of the units below it without having an account of its own.
+		c.and(`i.id IN (WITH RECURSIVE units (id) AS (SELECT ?::TEXT UNION SELECT p.customer FROM customer_profiles AS p JOIN units ON p.parent = units.id WHERE p.parent <> '')
+			SELECT s.invoice FROM units JOIN accounts AS a ON a.customer = units.id JOIN invoice_shares AS s ON s.account = a.id
+			JOIN invoices AS d ON d.id = s.invoice WHERE ?::TEXT IN (a.customer, d.customer))`, f.Customer, f.Customer)
+	}
+	if n := strings.TrimSpace(f.Number); n != "" {
+		const last = "\U0010FFFF"
+		c.and(`i.number <> '' AND (i.number = ? OR i.number >= ? AND i.number < ?)`, n, strings.ToUpper(n), strings.ToUpper(n)+last)
+	}
+	switch State(f.State) {
+	case "open":
+		c.and(`i.open > 0`)
+	case Overdue:
+		c.and(`i.open > 0 AND i.due_date < ?::DATE`, today)
+	case Issued, PartlyPaid:
+		c.and(`i.state = ? AND (i.open = 0 OR i.due_date >= ?::DATE)`, f.State, today)
+	default:
+		c.given(`i.state = ?`, f.State)
+	}
+	for _, bound := range [][3]string{{"from", f.From, `i.issue_date >= ?::DATE`}, {"to", f.To, `i.issue_date <= ?::DATE`}} {
+		if day, err := time.Parse(time.DateOnly, bound[1]); err == nil {
+			c.and(bound[2], day)
+		} else if bound[1] != "" {
+			return nil, fault.Bad(bound[0], bound[1], "this is not a date", "write a date such as 2027-01-31")
+		}
+	}
+	if user.Limited() {
+		c.and(`(i.region = ANY(?::TEXT[]) OR EXISTS (SELECT 1 FROM subscriptions AS s WHERE s.account = i.account AND s.home = ANY(?::TEXT[])))`, user.Regions, user.Regions)
+	}
+	return c, nil
+}
+
+func (s *Service) list(ctx context.Context, c *api.Call, in invoiceFilter) (api.List[InvoiceSummary], error) {
+	rows, err := store.Read(ctx, s.env.DB, "invoices.list", func(ctx context.Context, tx store.Tx) ([]InvoiceSummary, error) {
+		return s.summaries(ctx, tx, c.User, in)
+	})
+	return api.ListOf(rows, in.Limit, func(v InvoiceSummary) string { return v.cursor }), err
+}
+
+// summaries reads one row more than the filter's limit.
+func (s *Service) summaries(ctx context.Context, tx store.Tx, user access.Principal, f invoiceFilter) ([]InvoiceSummary, error) {
+	today := s.Today()
+	c, err := f.conditions(user, today)
+	if err != nil {
+		return nil, err
+	}
+	beyond, order := "<", "i.issue_date DESC, i.seq DESC, i.id DESC"
+	if f.Sort == "date" {
+		beyond, order = ">", "i.issue_date, i.seq, i.id"
+	}
+	var last Invoice
+	if err := db.ParseCursor(f.After, &last.Date, &last.Seq, &last.ID); err != nil {
+		return nil, err
+	}
+	if f.After != "" {
+		c.and(`(i.issue_date, i.seq, i.id) `+beyond+` (?::DATE, ?::INT8, ?::TEXT)`, last.Date, last.Seq, last.ID)
+	}
+	type row struct {
+		Invoice
+		CustomerName, PayerNumber string
+	}
+	rows, err := db.Rows[row](ctx, tx, "list invoices", `SELECT `+headerColumns+`, (SELECT name FROM customers WHERE id = i.customer) AS customer_name,
+		(SELECT coalesce(number::TEXT, '') FROM accounts WHERE id = i.account) AS payer_number
+		FROM invoices AS i WHERE `+strings.Join(c.where, " AND ")+` ORDER BY `+order+` LIMIT `+strconv.Itoa(f.Limit+1), c.args...)
+	return db.Column(rows, func(r row) InvoiceSummary {
+		out := r.summary(today)
+		out.CustomerName, out.AccountNumber, out.cursor = r.CustomerName, r.PayerNumber, db.Cursor(r.Date, r.Seq, r.ID)
+		return out
+	}), err
+}

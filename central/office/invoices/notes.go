@@ -1,0 +1,233 @@
+package invoices
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"meridian/central/fault"
+	"meridian/central/office/db"
+	"meridian/central/payments"
+	"meridian/central/store"
+	"meridian/internal/money"
+)
+
+// Credit asks for a credit note. Its amounts are positive and include tax. Without Amount and Lines it credits all
+// that is left of the invoice.
+type Credit struct {
+	Reason string
+	Amount money.Amount // spread over the invoice's lines in proportion
+	Lines  []LineCredit
+}
+
+// LineCredit credits one line of an invoice.
+type LineCredit struct {
+	Line   int          // from 1
+	Amount money.Amount // 0 for all that is left of it
+}
+
+// Creditable is how much of a document can still be credited.
+func (v *Invoice) Creditable() money.Amount {
+	if !v.isDebt() {
+		return 0
+	}
+	return max(v.Total-v.Credited-v.WrittenOff, 0)
+}
+
+func errNoDebt(v *Invoice) error {
+	return fault.New(fault.Conflict, "id", v.ID, "only an issued invoice or debit note can be corrected", "choose the invoice itself")
+}
+
+func errNothingOpen(v *Invoice) error {
+	return fault.New(fault.Conflict, "id", v.ID, "nothing is open on this document", "choose an invoice that is not settled")
+}
+
+// note starts a note that refers to v.
+func (v *Invoice) note(kind Kind, reason string) *Invoice {
+	return &Invoice{Kind: kind, Entity: v.Entity, Account: v.Account, Customer: v.Customer, Region: v.Region, Currency: v.Currency,
+		Language: v.Language, From: v.From, To: v.To, Corrects: v.ID, Reason: reason, Buyer: v.Buyer}
+}
+
+// CreditNote builds a credit note for a loaded invoice. Pass it to Issue.
+func CreditNote(ctx context.Context, tx store.Tx, v *Invoice, c Credit) (*Invoice, error) {
+	left, err := linesLeft(ctx, tx, v)
+	if err != nil {
+		return nil, err
+	}
+	return v.creditNote(left, c)
+}
+
+// linesLeft returns what earlier credit notes have left of each line, with tax.
+func linesLeft(ctx context.Context, tx store.Tx, v *Invoice) ([]money.Amount, error) {
+	left := db.Column(v.Lines, func(l Line) money.Amount { return l.Net + l.Tax })
+	if v.Credited == 0 {
+		return left, nil
+	}
+	credited, err := db.Rows[Line](ctx, tx, "read credited lines", `SELECT l.corrects, l.net, l.tax FROM invoice_shares AS s
+		JOIN invoices AS i ON i.id = s.invoice JOIN invoice_lines AS l ON l.invoice = i.id
+		WHERE s.account = $1 AND i.corrects = $2 AND i.kind = 'credit_note' AND i.state <> 'draft'`, v.Account, v.ID)
+	for i := range credited {
+		if l := &credited[i]; l.Corrects >= 1 && l.Corrects <= len(left) {
+			left[l.Corrects-1] += l.Net + l.Tax
+		}
+	}
+	return left, err
+}
+
+func (v *Invoice) creditNote(left []money.Amount, c Credit) (*Invoice, error) {
+	if !v.isDebt() {
+		return nil, errNoDebt(v)
+	}
+	amounts, err := v.creditAmounts(left, c)
+	if err != nil {
+		return nil, err
+	}
+	mirror := v.Credited == 0 && slices.Equal(amounts, left)
+	note := v.note(KindCreditNote, c.Reason)
+	for i, l := range v.Lines {
+		switch {
+		case mirror:
+			l.Amount, l.Discount = -l.Amount, -l.Discount
+		case amounts[i] != 0: // priced with tax, so that the note's total is exactly what was asked for
+			l.Amount, l.NetPrice, l.Quantity, l.Unit, l.Discount = -amounts[i], false, 0, UnitPiece, 0
+		default:
+			continue
+		}
+		l.Corrects, l.Exact, l.Ref = i+1, 0, ""
+		note.Lines = append(note.Lines, l)
+	}
+	return note, note.Compute()
+}
+
+// creditAmounts returns what to credit of each line.
+func (v *Invoice) creditAmounts(left []money.Amount, c Credit) ([]money.Amount, error) {
+	most := v.Creditable()
+	switch {
+	case most == 0:
+		return nil, fault.New(fault.Conflict, "id", v.ID, "nothing is left to credit on this document", "see its credit notes and write-offs")
+	case c.Amount != 0 && len(c.Lines) > 0:
+		return nil, fault.Bad("amount", c.Amount.String(), "amount and lines exclude each other", "give one of them")
+	case len(c.Lines) == 0 && (c.Amount == 0 || c.Amount == most) && sum(left) == most:
+		return left, nil
+	case len(c.Lines) == 0 && c.Amount == 0:
+		return spread(most, left, MinorUnit(v.Currency)), nil
+	case len(c.Lines) == 0:
+		if err := v.checkAmount("amount", c.Amount, most); err != nil {
+			return nil, err
+		}
+		return spread(c.Amount, left, MinorUnit(v.Currency)), nil
+	}
+	amounts := make([]money.Amount, len(left))
+	for i, l := range c.Lines {
+		field, n := fmt.Sprintf("lines[%d]", i), l.Line-1
+		if n < 0 || n >= len(left) || amounts[n] != 0 || left[n] <= 0 {
+			return nil, fault.Bad(field+".line", fmt.Sprint(l.Line), "the invoice has no such line to credit", "name each line once, and only lines with an amount left")
+		}
+		if amounts[n] = l.Amount; l.Amount == 0 {
+			amounts[n] = left[n]
+		}
+		if err := v.checkAmount(field+".amount", amounts[n], left[n]); err != nil {
+			return nil, err
+		}
+	}
+	return amounts, v.checkAmount("lines", sum(amounts), most)
+}
+
+func (v *Invoice) checkAmount(field string, a, most money.Amount) error {
+	switch {
+	case a <= 0:
+		return fault.Bad(field, a.String(), "the amount must be more than zero", "leave out the sign")
+	case a%MinorUnit(v.Currency) != 0:
+		return fault.Bad(field, a.String(), "the amount has too many decimals", fmt.Sprintf("use at most %d for %s", v.Currency.Places(), v.Currency))
+	case a > most:
+		return fault.Bad(field, a.String(), "the amount is too large", "give at most "+AmountText(most, v.Currency))
+	}
+	return nil
+}
+
+func sum(amounts []money.Amount) (total money.Amount) {
+	for _, a := range amounts {
+		total += a
+	}
+	return total
+}
+
+// spread divides an amount among the positive weights, in whole units that add up to it.
+func spread(amount money.Amount, weights []money.Amount, unit money.Amount) []money.Amount {
+	out := make([]money.Amount, len(weights))
+	var all, running, given money.Amount
+	for _, w := range weights {
+		all += max(w, 0)
+	}
+	for i, w := range weights {
+		if w > 0 {
+			running += w
+			upTo := scale(amount/unit, int64(running), int64(all), 1) * unit
+			out[i], given = upTo-given, upTo
+		}
+	}
+	return out
+}
+
+// Debit asks for a debit note of one line.
+type Debit struct {
+	Reason  string       // also the line's text
+	Amount  money.Amount // with tax
+	TaxLike int          // the invoice's line whose tax applies, from 1; 0 for a charge outside tax, such as a late fee
+}
+
+// DebitNote builds a debit note for a loaded invoice. Pass it to Issue.
+func DebitNote(v *Invoice, d Debit) (*Invoice, error) {
+	if !v.isDebt() {
+		return nil, errNoDebt(v)
+	}
+	if err := v.checkAmount("amount", d.Amount, MaxAmount); err != nil {
+		return nil, err
+	}
+	if d.TaxLike < 0 || d.TaxLike > len(v.Lines) {
+		return nil, fault.Bad("tax_like_line", fmt.Sprint(d.TaxLike), "the invoice has no such line", "name one of its lines, or 0 for no tax")
+	}
+	line := Line{Kind: LineManual, Description: d.Reason, Amount: d.Amount}
+	if d.TaxLike > 0 {
+		like := &v.Lines[d.TaxLike-1]
+		line.TaxCode, line.TaxCategory, line.TaxRate, line.Exemption = like.TaxCode, like.TaxCategory, like.TaxRate, like.Exemption
+	}
+	note := v.note(KindDebitNote, d.Reason)
+	note.Lines = []Line{line}
+	return note, note.Compute()
+}
+
+// WriteOff books an amount of what is open on a loaded invoice as bad debt, or all of it if amount is 0.
+// It returns the amount. The invoice's tax stays payable.
+func (s *Service) WriteOff(ctx context.Context, tx store.Tx, v *Invoice, amount money.Amount, reason string) (money.Amount, error) {
+	if v.Open <= 0 {
+		return 0, errNothingOpen(v)
+	}
+	if amount == 0 {
+		amount = v.Open
+	}
+	if err := v.checkAmount("amount", amount, v.Open); err != nil {
+		return 0, err
+	}
+	var list []payments.Adjustment
+	rest, id := amount, s.env.NewID()
+	for i := range v.Shares {
+		if part := min(rest, v.Shares[i].Open); part > 0 {
+			account := v.Shares[i].Account
+			list = append(list, payments.Adjustment{Key: "invoice/write-off/" + id + "/" + account, Account: account, Kind: payments.WriteOff, Amount: part, Reason: v.Number + ": " + reason})
+			rest -= part
+		}
+	}
+	if err := NameInvoices(ctx, tx, db.Column(list, func(a payments.Adjustment) Target { return Target{a.Key, v.ID} })...); err != nil {
+		return 0, err
+	}
+	if err := s.adjust(ctx, tx, list); err != nil {
+		return 0, err
+	}
+	if err := s.Allocate(ctx, tx, accountsOf([]*Invoice{v})); err != nil {
+		return 0, err
+	}
+	e := v.event(EventWrittenOff)
+	e.Amount = amount
+	return amount, s.env.Events.Emit(ctx, tx, e)
+}
