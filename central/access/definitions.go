@@ -22,7 +22,7 @@ type Limits map[Permission]money.Amount
 
 // LimitedPermissions lists the permissions that can have an amount limit.
 func LimitedPermissions() []Permission {
-	return []Permission{PaymentsTake, PaymentsReverse, BalancesAdjust, BooksClose}
+	return []Permission{PaymentsTake, PaymentsReverse, BalancesAdjust, BooksClose, InvoicesCorrect}
 }
 
 func builtInLimits(role Role) Limits {
@@ -30,7 +30,7 @@ func builtInLimits(role Role) Limits {
 	return map[Role]Limits{
 		Agent:   {PaymentsTake: 200 * unit},
 		Cashier: {PaymentsTake: 1_000 * unit},
-		Finance: {PaymentsTake: 100_000 * unit, PaymentsReverse: 10_000 * unit, BalancesAdjust: 10_000 * unit, BooksClose: 10_000 * unit},
+		Finance: {PaymentsTake: 100_000 * unit, PaymentsReverse: 10_000 * unit, BalancesAdjust: 10_000 * unit, BooksClose: 10_000 * unit, InvoicesCorrect: 10_000 * unit},
 	}[role]
 }
 

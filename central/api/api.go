@@ -185,6 +185,8 @@ type outcome struct {
 	stored   any  // if set, it is kept and replayed in place of after
 	accepted bool // it waits for approval: the status is 202
 	audited  any  // if set, the audit log has it in place of what is stored
+
+	moved *Moved // if set, it is held against the user's limit
 }
 
 type writer func(ctx context.Context, tx store.Tx, r request) (outcome, error)

@@ -82,8 +82,12 @@ func (a *API) change(r *http.Request, route *Route, req request, record access.A
 			return did, err
 		}
 		sum, err := a.amountOfDemand(ctx, tx, route, d)
+		held := d
+		if did.moved != nil {
+			sum, held.refs = did.moved.Amount, append(slices.Clone(d.refs), Ref{Field: "account", Kind: AccountRef, ID: did.moved.Account})
+		}
 		if err == nil && !req.user.Within(d.permission, sum) {
-			err = &overLimitError{d, sum}
+			err = &overLimitError{held, sum}
 		}
 		return did, err
 	})

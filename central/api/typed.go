@@ -7,6 +7,7 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/store"
+	"meridian/internal/money"
 )
 
 // Call is what a typed handler knows of its request, and what a write tells the audit log.
@@ -22,6 +23,15 @@ type Call struct {
 	// Stored, if set, is kept and replayed in place of the response. Set it when the response holds
 	// a secret or personal data that must not stay in the database. It has the response's type.
 	Stored any
+	// Moved, if set, is held against the role's limit in place of the field Op.Amount. Set it where the
+	// request may leave the amount out.
+	Moved *Moved
+}
+
+// Moved is the money that a write has moved on an account.
+type Moved struct {
+	Account string
+	Amount  money.Amount
 }
 
 // Page is the paging parameters of a list. Embed it in the request's type.
@@ -97,7 +107,7 @@ func writeRoute[In, Out any](a *API, op Op, fn Writer[In, Out]) *Route {
 		}
 		c := req.call()
 		out, err := fn(ctx, tx, c, in)
-		return outcome{object: c.Object, before: c.Before, after: out, audited: c.After, stored: c.Stored}, err
+		return outcome{object: c.Object, before: c.Before, after: out, audited: c.After, stored: c.Stored, moved: c.Moved}, err
 	}
 	return route
 }

@@ -37,7 +37,7 @@ func Register(env *feature.Env) (*Office, error) {
 
 	// Platform.
 	platform.Register(env)
-	projection.Register(env)
+	projector := projection.Register(env)
 	restored.Register(env)
 	auditExports(env)
 	backups.Register(env)
@@ -60,6 +60,7 @@ func Register(env *feature.Env) (*Office, error) {
 	// Billing.
 	entities.Register(env)
 	o.Invoices = invoices.Register(env, o.Customers)
+	projector.OnMovements(o.Invoices.ObserveMovements)
 	books.Register(env)
 
 	// Network.

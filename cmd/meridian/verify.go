@@ -157,7 +157,11 @@ func (v *verifyFlags) compare(ctx context.Context, storeURL, caFile string, sour
 	if err != nil {
 		return nil, exitcode.Missing("%w", err)
 	}
-	result.Findings = append(result.Findings, projections)
+	documents, err := books.CheckInvoices(ctx)
+	if err != nil {
+		return nil, exitcode.Missing("%w", err)
+	}
+	result.Findings = append(append(result.Findings, projections), documents...)
 	if v.auditLog.key != nil {
 		finding, err := books.CheckLog(ctx, v.auditLog.key, v.auditLog.checkpoint)
 		if err != nil {

@@ -1,0 +1,141 @@
+package invoices_test
+
+import (
+	"context"
+	"sync"
+	"testing"
+
+	"meridian/central/office/invoices"
+	"meridian/central/payments"
+	"meridian/central/store"
+)
+
+func TestAllocation(t *testing.T) {
+	o := start(t)
+	for name, run := range map[string]func(office){
+		"oldest first, and the summary": oldestFirst, "named": namedPayments, "prepaid": prepaid, "bonuses": bonuses,
+		"company": company, "a branch in credit": branchInCredit, "at once": atOnce,
+	} {
+		t.Run(name, func(t *testing.T) {
+			o := o
+			o.t = t
+			run(o)
+			o.verify()
+		})
+	}
+}
+
+func oldestFirst(o office) {
+	a := o.account("oldest")
+	first, second := o.bill(a, line(a, "100.00", 0)), o.bill(a, line(a, "50.00", 0))
+	early := o.pay(a, "100.00", "")
+	o.pay(a, "20.00", "")
+	o.expect("paid 0.00, partly_paid 30.00", first, second)
+	third := o.bill(a, line(a, "10.00", 0))
+	if d := o.get(third.ID); d.PreviousBalance != "150.00" || d.Payments != "120.00" || d.Adjustments != "0.00" || d.AmountDue != "40.00" {
+		o.t.Errorf("summary: %+v", d)
+	}
+	o.chargeBack(early)
+	o.expect("issued 100.00, partly_paid 30.00, issued 10.00", first, second, third)
+	o.pay(a, "145.00", "")
+	o.expect("paid 0.00, paid 0.00, paid 0.00", first, second, third)
+	if last := o.bill(a, line(a, "8.00", 0)); last.Prepaid != amount("5.00") || last.AmountDue() != amount("3.00") || last.Payments != amount("45.00") {
+		o.t.Errorf("the credit does not settle the next invoice: %+v", last)
+	}
+}
+
+func namedPayments(o office) {
+	a := o.account("named")
+	first, second, third := o.bill(a, line(a, "10.00", 0)), o.bill(a, line(a, "20.00", 0)), o.bill(a, line(a, "30.00", 0))
+	byReference := o.pay(a, "20.00", "invoice "+second.Number)
+	o.do(func(ctx context.Context, tx store.Tx) error {
+		if err := invoices.NameInvoices(ctx, tx, invoices.Target{Key: "named", Invoice: third.ID}); err != nil {
+			return err
+		}
+		_, err := o.Env.Core.Payments.DepositsTx(ctx, tx, []payments.Deposit{{Key: "named", Account: a, Amount: amount("34.00"), Currency: "EUR", Method: "bank"}})
+		return err
+	})
+	o.expect("partly_paid 6.00, paid 0.00, paid 0.00", first, second, third)
+	o.chargeBack(byReference)
+	o.expect("partly_paid 6.00, issued 20.00, paid 0.00", first, second, third)
+	misplaced := o.pay(a, "6.00", "")
+	o.Post("/v1/invoices/"+second.ID+"/payments", map[string]string{"payment": misplaced}, nil)
+	o.expect("partly_paid 6.00, partly_paid 14.00, paid 0.00", first, second, third)
+}
+
+func prepaid(o office) {
+	a := o.account("prepaid")
+	o.pay(a, "20.00", "")
+	first, second := o.bill(a, line(a, "4.995", 0), line(a, "5.009", 0)), o.bill(a, line(a, "9.996", 0))
+	if first.Total != amount("10.00") || second.Total != amount("10.00") || second.State != invoices.Paid || second.AmountDue() != 0 {
+		o.t.Errorf("%+v\n%+v", first, second)
+	}
+	o.pay(a, "0.995", "")
+	o.expect("paid 0.00", o.bill(a, line(a, "1.00", 0))) // half a cent is no debt
+}
+
+// bonuses adds rows as the projection does. They cancel out, because no ledger has their entries.
+func bonuses(o office) {
+	a := o.account("bonus")
+	v := o.bill(a, line(a, "10.00", 0))
+	move := func(kind, sum string) {
+		o.exec(`INSERT INTO daily_movements (account, day, kind, currency, amount) VALUES ($1, '2027-03-01', $2, 'EUR', $3)`, a, kind, int64(amount(sum)))
+		o.do(func(ctx context.Context, tx store.Tx) error { return o.s.ObserveMovements(ctx, tx, []string{a}) })
+	}
+	move("bonus", "10.00")
+	o.expect("paid 0.00", v)
+	move("expiry", "-10.00")
+	o.expect("issued 10.00", v)
+}
+
+func company(o office) {
+	head, east, west := o.account("head"), o.account("east"), o.account("west")
+	o.pay(east, "5.00", "")
+	v := o.bill(head, line(east, "40.00", 200_000), line(west, "60.00", 200_000))
+	o.expect("partly_paid 95.00", v)
+	payment := o.pay(head, "95.00", "")
+	o.expect("paid 0.00", v)
+	for _, account := range []string{head, east, west} {
+		o.expectBalance(account, "0")
+	}
+	o.chargeBack(payment)
+	o.expect("partly_paid 95.00", v)
+	o.expectBalance(head, "0")
+	o.expectBalance(west, "-60.00")
+	o.do(func(ctx context.Context, tx store.Tx) error {
+		debts, err := invoices.Debts(ctx, tx, []string{head})
+		if len(debts) != 2 || debts[0].Open != amount("35.00") || debts[1].Account != west {
+			o.t.Errorf("debts: %+v", debts)
+		}
+		return err
+	})
+	o.pay(head, "95.00", "")
+	o.Post("/v1/invoices/"+v.ID+"/credit-notes", `{"reason":"wrong company"}`, nil)
+	o.expect("credited 0.00", v)
+	o.expectBalance(head, "95.00")
+	o.expectBalance(east, "5.00")
+}
+
+func branchInCredit(o office) {
+	head, branch := o.account("main"), o.account("refunded")
+	v := o.bill(head, line(head, "100.00", 0), line(branch, "-30.00", 0))
+	o.expect("issued 70.00", v)
+	o.verify()
+	o.Post("/v1/invoices/"+v.ID+"/credit-notes", `{"reason":"void"}`, nil)
+	o.expect("credited 0.00", v)
+	o.expectBalance(head, "0")
+	o.expectBalance(branch, "0")
+}
+
+func atOnce(o office) {
+	a := o.account("busy")
+	var wg sync.WaitGroup
+	docs := make([]*invoices.Invoice, 3)
+	for i := range docs {
+		wg.Go(func() { docs[i] = o.bill(a, line(a, "10.00", 0)) })
+		wg.Go(func() { o.pay(a, "10.00", "") })
+	}
+	o.verify()
+	wg.Wait()
+	o.expect("paid 0.00, paid 0.00, paid 0.00", docs...)
+}
