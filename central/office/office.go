@@ -12,6 +12,7 @@ import (
 	"meridian/central/office/entities"
 	"meridian/central/office/feature"
 	"meridian/central/office/inbox"
+	"meridian/central/office/invoiceforms"
 	"meridian/central/office/invoices"
 	"meridian/central/office/network"
 	"meridian/central/office/nocaccess"
@@ -62,6 +63,7 @@ func Register(env *feature.Env) (*Office, error) {
 	o.Invoices = invoices.Register(env, o.Customers)
 	projector.OnMovements(o.Invoices.ObserveMovements)
 	books.Register(env)
+	invoiceforms.Register(env, o.Invoices)
 
 	// Network.
 	network.Register(env)

@@ -14,7 +14,7 @@
 // A [Writer] takes any number of documents, and holds only the current one in memory. The same calls give the same
 // bytes. Text can be searched and copied.
 //
-// Each paragraph takes its direction from its first letter (UAX #9). Inside Arabic text, put dates, phone numbers,
+// Each paragraph takes its direction from its first letter. Inside Arabic text, put dates, phone numbers,
 // ids and signed amounts between U+2066 and U+2069. A character that no font has is drawn as U+FFFD, and is copied
 // as itself.
 package pdf

@@ -20,6 +20,7 @@ const (
 	Start Align = iota
 	End
 	Center
+	Right // in both directions, so that the decimals of a column line up
 )
 
 // Style says how text looks.
@@ -148,12 +149,10 @@ func (d *Document) drawLine(x, y, width float64, s Style, l line) {
 		size = math.Floor(width*em/float64(l.width)*100) / 100
 	}
 	used := float64(l.width) * size / em
-	switch s.Align {
-	case End:
+	if s.Align == End || s.Align == Right && !d.layout.RTL {
 		x += width - used
-	case Center:
+	} else if s.Align == Center {
 		x += (width - used) / 2
-	case Start:
 	}
 	b := append(appendColor(d.pages[d.page], s.Color), "BT "...)
 	b = appendOp(b, "Td", d.left(x, used), Height-y-s.Size)

@@ -14,6 +14,7 @@ import (
 	"github.com/go-text/typesetting/font/opentype"
 	"github.com/go-text/typesetting/shaping"
 	"golang.org/x/image/math/fixed"
+	classes "golang.org/x/text/unicode/bidi"
 )
 
 // em is the font size in the unit of glyphs and lines.
@@ -134,11 +135,24 @@ func (t *typesetter) paragraph(text string, figures bool) paragraph {
 	p.levels = make([]bidi.Level, len(p.text))
 	// The library's runs join neighbouring levels of one direction, which would misplace the Latin text in
 	// "Latin عربي 100 Latin". It does not export the level of each character.
-	levels := reflect.ValueOf(t.bidi.Segment(p.drawn, bidi.Neutral)).FieldByName("levels")
+	levels := reflect.ValueOf(t.bidi.Segment(p.drawn, directionOf(p.drawn))).FieldByName("levels")
 	for i := range levels.Len() {
 		p.levels[i] = bidi.Level(levels.Index(i).Int())
 	}
 	return p
+}
+
+// directionOf is that of the first letter. Unlike UAX #9 it looks into isolates, because a line may consist of them.
+func directionOf(text []rune) bidi.Direction {
+	for _, r := range text {
+		properties, _ := classes.LookupRune(r)
+		if class := properties.Class(); class == classes.R || class == classes.AL {
+			return bidi.RightToLeft
+		} else if class == classes.L {
+			break
+		}
+	}
+	return bidi.LeftToRight
 }
 
 // wrap breaks at spaces, and inside a word only if the word alone is too wide.

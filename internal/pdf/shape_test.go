@@ -74,11 +74,12 @@ func mirrored(text string) string {
 
 func TestMixedDirections(t *testing.T) {
 	for text, want := range map[string]string{
-		"اشتراك إنترنت 100 ميجا (منزلي)": mirrored("ميجا (منزلي)") + " 100 " + mirrored("اشتراك إنترنت"),
-		"Plan عربي 100 Mbit":             "Plan 100 " + mirrored("عربي") + " Mbit",
-		"تاريخ \u20662026-12-01\u2069":   "2026-12-01 " + mirrored("تاريخ"),
-		"−1,250.50":                      "−1,250.50",
-		"Тариф «Дом» 5":                  "Тариф «Дом» 5",
+		"اشتراك إنترنت 100 ميجا (منزلي)":     mirrored("ميجا (منزلي)") + " 100 " + mirrored("اشتراك إنترنت"),
+		"Plan عربي 100 Mbit":                 "Plan 100 " + mirrored("عربي") + " Mbit",
+		"تاريخ \u20662026-12-01\u2069":       "2026-12-01 " + mirrored("تاريخ"),
+		"\u2068جدة\u2069 · \u2068عربي\u2069": mirrored("جدة · عربي"),
+		"−1,250.50":     "−1,250.50",
+		"Тариф «Дом» 5": "Тариф «Дом» 5",
 	} {
 		if got := seen(newTypesetter().lines(request{text: text, width: math.MaxInt32})); len(got) != 1 || got[0] != want {
 			t.Errorf("%+q\nshows as %+q,\n    want %+q", text, got, want)
@@ -102,6 +103,16 @@ func TestWrapping(t *testing.T) {
 		if got := seen(set.lines(request{text: c.text, width: widthOf(c.room)})); !slices.Equal(got, c.want) {
 			t.Errorf("%q wraps as %q, want %q", c.text, got, c.want)
 		}
+	}
+}
+
+func TestFiguresHaveOneWidth(t *testing.T) {
+	set := newTypesetter()
+	widthOf := func(text string, figures bool) int32 {
+		return set.lines(request{text: text, width: math.MaxInt32, figures: figures})[0].width
+	}
+	if widthOf("11.11", false) == widthOf("20.48", false) || widthOf("11.11", true) != widthOf("20.48", true) || widthOf("1", false) == widthOf("2", false) {
+		t.Error("digits should have one width in figures, and only there")
 	}
 }
 

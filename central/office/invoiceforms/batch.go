@@ -1,0 +1,190 @@
+package invoiceforms
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"meridian/central/access"
+	"meridian/central/api"
+	"meridian/central/fault"
+	"meridian/central/office/db"
+	"meridian/central/store"
+	"meridian/internal/pdf"
+)
+
+const (
+	// MaxBatch is the most documents in a print batch. Addresses are sealed, so the server sorts them, and holds a
+	// sort key of about 150 bytes for each.
+	MaxBatch = 250_000
+
+	listPage  = 1000 // ids that are read at once
+	printPage = 50   // documents that are in memory at once
+)
+
+// BatchFilter selects the issued invoices and notes of a print batch.
+type BatchFilter struct {
+	Run    string `doc:"A billing run. Give it, or from and to." json:"-" query:"run"`
+	From   string `doc:"The first date of issue, as 2026-12-01." json:"-" query:"from"`
+	To     string `doc:"The last date of issue." json:"-" query:"to"`
+	Entity string `doc:"Only the documents of this legal entity." json:"-" query:"entity"`
+	Unpaid bool   `doc:"Only documents with an open amount." json:"-" query:"unpaid"`
+}
+
+type batchRequest struct {
+	BatchFilter
+	Duplex bool `doc:"Add empty pages so that each document begins on a new sheet when both sides are printed." json:"-" query:"duplex"`
+}
+
+// BatchCount describes a print batch.
+type BatchCount struct {
+	Documents      int `json:"documents"`
+	WithoutAddress int `doc:"Those whose buyer has no street. They come last." json:"without_address"`
+}
+
+// letter is a document's place in postal order.
+type letter struct {
+	id, key   string
+	addressed bool
+}
+
+// position is a document's place in the index that a filter uses.
+type position struct {
+	ID   string
+	Date time.Time `db:"issue_date"`
+	Seq  int64
+}
+
+func (f *BatchFilter) dates() (first, last time.Time, err error) {
+	var c fault.Collector
+	parse := func(field, text string, otherwise time.Time) time.Time {
+		if text == "" && f.Run != "" {
+			return otherwise
+		}
+		day, err := time.Parse(time.DateOnly, text)
+		c.Need(err == nil, field, text, "a print batch needs a run, or two dates", "write the date as 2026-12-01")
+		return day
+	}
+	first, last = parse("from", f.From, time.Time{}), parse("to", f.To, time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC))
+	if c.Err() == nil {
+		c.Need(!first.After(last), "from", f.From, "the first day is after the last", "swap from and to")
+	}
+	return first, last, c.Err()
+}
+
+func (f *BatchFilter) next(ctx context.Context, tx store.Tx, user access.Principal, first, last time.Time, after position) ([]position, error) {
+	const selected = `SELECT id, issue_date, seq FROM invoices WHERE state <> 'draft' AND kind <> 'pro_forma'
+		AND issue_date >= $1::DATE AND issue_date <= $2::DATE AND ($3::TEXT = '' OR entity = $3::TEXT) AND (NOT $4::BOOL OR open > 0)
+		AND (NOT $5::BOOL OR region = '' OR region = ANY($6::TEXT[])) `
+	args := []any{first, last, f.Entity, f.Unpaid, user.Limited(), user.Regions, listPage, after.ID}
+	if f.Run != "" {
+		return db.Rows[position](ctx, tx, "list a run's invoices", selected+`AND run = $9 AND run <> '' AND id > $8 ORDER BY id LIMIT $7`, append(args, f.Run)...)
+	}
+	return db.Rows[position](ctx, tx, "list invoices by date", selected+`AND (issue_date, seq, id) > ($9::DATE, $10, $8) ORDER BY issue_date, seq, id LIMIT $7`,
+		append(args, after.Date, after.Seq)...)
+}
+
+// letters lists a batch in postal order.
+func (s *Service) letters(ctx context.Context, user access.Principal, f BatchFilter) (all []letter, err error) {
+	first, last, err := f.dates()
+	if err != nil {
+		return nil, err
+	}
+	type page struct {
+		letters []letter
+		end     position
+	}
+	for p, more := (page{}), true; more; more = len(p.letters) == listPage {
+		after := p.end
+		p, err = store.Read(ctx, s.env.DB, "invoiceforms.letters", func(ctx context.Context, tx store.Tx) (page, error) {
+			found, err := f.next(ctx, tx, user, first, last, after)
+			if err != nil || len(found) == 0 {
+				return page{}, err
+			}
+			buyers, err := s.invoices.Buyers(ctx, tx, db.Column(found, func(p position) string { return p.ID }))
+			return page{end: found[len(found)-1], letters: db.Column(found, func(p position) letter {
+				b := buyers[p.ID]
+				b.Country = cmp.Or(countryCode(b.Country), b.Country)
+				return letter{p.ID, fmt.Sprintf("%s\x00%011d%012d", b.PostalKey(), p.Date.Unix(), p.Seq), b.Street != ""}
+			})}, err
+		})
+		if err != nil {
+			return nil, err
+		}
+		if all = append(all, p.letters...); len(all) > MaxBatch {
+			return nil, fault.Bad("to", f.To, fmt.Sprintf("a print batch has at most %d documents", MaxBatch), "choose fewer days, one legal entity, or only unpaid documents")
+		}
+	}
+	slices.SortFunc(all, func(a, b letter) int {
+		switch {
+		case a.addressed == b.addressed:
+			return cmp.Or(strings.Compare(a.key, b.key), strings.Compare(a.id, b.id))
+		case a.addressed:
+			return -1
+		}
+		return 1
+	})
+	return all, nil
+}
+
+func (s *Service) countRoute(ctx context.Context, c *api.Call, in BatchFilter) (BatchCount, error) {
+	letters, err := s.letters(ctx, c.User, in)
+	count := BatchCount{Documents: len(letters)}
+	for _, l := range letters {
+		if !l.addressed {
+			count.WithoutAddress++
+		}
+	}
+	return count, err
+}
+
+func (s *Service) batchRoute(ctx context.Context, c *api.Call, in batchRequest) (api.File, error) {
+	letters, err := s.letters(ctx, c.User, in.BatchFilter)
+	if err != nil {
+		return api.File{}, err
+	}
+	if len(letters) == 0 {
+		return api.File{}, fault.New(fault.NotFound, "", "", "no issued document matches", "check the run or the dates")
+	}
+	file := api.File{Name: "print-batch.pdf", Write: func(out io.Writer) error { return s.print(ctx, out, letters, in.Duplex) }}
+	return file, s.disclose(ctx, c, len(letters), "print-batch", map[string]any{"documents": len(letters), "run": in.Run, "from": in.From, "to": in.To, "entity": in.Entity})
+}
+
+// print writes the documents as one file, each in its own language.
+func (s *Service) print(ctx context.Context, out io.Writer, letters []letter, duplex bool) error {
+	w := pdf.NewWriter(out, pdf.Info{Title: "Print batch", Language: "mul"})
+	for chunk := range slices.Chunk(letters, printPage) {
+		documents, err := s.documents(ctx, db.Column(chunk, func(l letter) string { return l.id }))
+		if err != nil {
+			return err
+		}
+		for _, d := range documents {
+			f, err := s.form(d)
+			if err != nil {
+				return fmt.Errorf("print %s: %w", d.Invoice.Number, err)
+			}
+			if drawForm(w, f); duplex && w.Pages()%2 == 1 {
+				w.Begin(pdf.Layout{}).End(nil)
+			}
+		}
+		if w.Err() != nil {
+			break
+		}
+	}
+	return w.Close()
+}
+
+func (s *Service) documents(ctx context.Context, ids []string) ([]Document, error) {
+	return store.Read(ctx, s.env.DB, "invoiceforms.print", func(ctx context.Context, tx store.Tx) ([]Document, error) {
+		loaded, err := s.invoices.LoadMany(ctx, tx, ids)
+		out := make([]Document, len(loaded))
+		for i := 0; i < len(loaded) && err == nil; i++ {
+			out[i], err = s.Document(ctx, tx, loaded[i], "")
+		}
+		return out, err
+	})
+}

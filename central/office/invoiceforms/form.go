@@ -1,0 +1,182 @@
+package invoiceforms
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	"meridian/central/office/invoices"
+	"meridian/internal/money"
+	"meridian/internal/pdf"
+	"meridian/internal/web"
+)
+
+// form is all that the PDF and the HTML show, as text in the document's language.
+type form struct {
+	language string
+	rtl      bool
+	logo     *Logo
+
+	title, name string // name is the title with the number
+	brand       string // stands in for the logo
+	sellerName  string
+	sellerLines []string
+	sender      string   // the return address, in one line
+	recipient   []string // for the envelope's window
+	facts       []fact
+	notices     []string
+
+	summary  []fact // how the amount due comes about
+	due      fact
+	payTitle string
+	payment  []fact
+	qr       *pdf.QR // nil when nothing is due
+	qrLabel  string
+
+	columns   []string // of the lines: description, period, quantity, perhaps discount, tax, amount
+	rows      []row
+	taxHead   []string
+	taxes     [][]string
+	totals    []fact // the last is the total
+	footnotes []string
+	footer    string
+
+	pageNumber func(page, pages int) string
+}
+
+type fact struct{ label, value string }
+
+// present drops the facts without a value.
+func present(facts ...fact) []fact {
+	return slices.DeleteFunc(facts, func(f fact) bool { return f.value == "" })
+}
+
+// wording turns one document's values into text.
+type wording struct {
+	context.Context
+	v *invoices.Invoice
+}
+
+func (r *Renderer) form(d Document) (*form, error) {
+	w := wording{r.locale(d), d.Invoice}
+	v, l := d.Invoice, web.LocaleOf(w)
+	f := &form{language: l.Language, rtl: l.RTL(), logo: d.Logo, title: w.title(), facts: w.facts(), notices: w.notices()}
+	f.name = strings.TrimSpace(f.title + " " + web.LTR(w, v.Number))
+	f.pageNumber = func(page, pages int) string { return web.T(w, "Page {page} of {pages}", page, pages) }
+	w.parties(f)
+	w.summary(f)
+	w.lines(f)
+	w.totals(f)
+	return f, w.payment(f)
+}
+
+func (w wording) title() string {
+	title := web.T(w, "Invoice")
+	switch w.v.Kind {
+	case invoices.KindCreditNote:
+		title = web.T(w, "Credit note")
+	case invoices.KindDebitNote:
+		title = web.T(w, "Debit note")
+	case invoices.KindProForma:
+		title = web.T(w, "Pro-forma invoice")
+	case invoices.KindInvoice:
+	}
+	if w.v.State == invoices.Draft {
+		return web.T(w, "{document} (draft)", title)
+	}
+	return title
+}
+
+func (w wording) facts() []fact {
+	v := w.v
+	facts := present(
+		fact{web.T(w, "Number"), web.LTR(w, v.Number)},
+		fact{web.T(w, "Date"), w.day(v.Date)},
+		fact{web.T(w, "Period"), w.period(v.From, v.To)},
+		fact{web.T(w, "Customer account"), v.AccountNumber()},
+		fact{web.T(w, "Buyer's tax number"), web.LTR(w, v.Buyer.TaxNumber)},
+	)
+	if v.CorrectsNumber != "" {
+		facts = append(facts, fact{web.T(w, "Corrects invoice"), web.LTR(w, v.CorrectsNumber) + "\n" + w.day(v.CorrectsDate)})
+	}
+	return facts
+}
+
+func (w wording) notices() (out []string) {
+	switch {
+	case w.v.State == invoices.Draft:
+		out = append(out, web.T(w, "This is a draft. It may change before it is issued. Do not pay it."))
+	case w.v.Kind == invoices.KindProForma:
+		out = append(out, web.T(w, "This is a request for prepayment, not a tax invoice."))
+	}
+	if w.v.Reason != "" {
+		out = append(out, web.T(w, "Reason: {reason}", oneLine(w.v.Reason)))
+	}
+	return out
+}
+
+func (w wording) parties(f *form) {
+	s, b := &w.v.Seller, &w.v.Buyer
+	street, town := s.Address.Street, joined(" ", s.Address.Postcode, s.Address.City)
+	f.brand = cmp.Or(s.TradingName, s.Name)
+	f.sender = web.Join(w, s.Name, street, town)
+	labelled := func(label, value string) string {
+		if value == "" {
+			return ""
+		}
+		return label + " " + web.LTR(w, value)
+	}
+	f.sellerName, f.sellerLines = s.Name, nonEmpty(
+		web.Join(w, street, s.Address.District, town, s.Address.Province, w.country(s.Address.Country)),
+		web.Join(w, labelled(web.T(w, "Tax number"), s.TaxID), labelled(web.T(w, "KPP"), s.TaxBranchCode), labelled(web.T(w, "Reg. no."), s.RegistrationID)),
+		web.Join(w, web.LTR(w, s.Phone), s.Email, s.Website),
+	)
+	if f.logo != nil && s.TradingName != "" {
+		f.sellerLines = slices.Insert(f.sellerLines, 0, s.TradingName)
+	}
+	f.footer = s.Footer
+	f.recipient = nonEmpty(b.Name, b.Street, joined(" ", web.LTR(w, b.Postcode), b.City))
+	if b.Country != "" && (s.Address.Country == "" || countryCode(b.Country) != s.Address.Country) { // domestic mail names no country
+		f.recipient = append(f.recipient, w.country(b.Country))
+	}
+}
+
+func (w wording) summary(f *form) {
+	v := w.v
+	add := func(label string, a money.Amount) { f.summary = append(f.summary, fact{label, w.amount(a)}) }
+	f.due = fact{web.T(w, "Amount due"), w.money(v.AmountDue())}
+	switch {
+	case v.State == invoices.Draft || v.Kind == invoices.KindCreditNote:
+		add(web.T(w, "Total without tax"), v.Net)
+		add(web.T(w, "Tax"), v.Tax)
+		f.due = fact{web.T(w, "Total"), w.money(v.Total)}
+	case v.Kind == invoices.KindInvoice:
+		add(web.T(w, "Previous balance"), v.PreviousBalance)
+		add(web.T(w, "Payments received"), -v.Payments)
+		if v.Adjustments != 0 {
+			add(web.T(w, "Adjustments"), v.Adjustments)
+		}
+		add(web.T(w, "This invoice"), v.Total)
+		if v.Balance() < 0 {
+			add(web.T(w, "Credit left on your account"), -v.Balance())
+		}
+	default:
+		add(web.T(w, "Total"), v.Total)
+		if v.Prepaid != 0 {
+			add(web.T(w, "Already paid"), -v.Prepaid)
+		}
+	}
+}
+
+func (w wording) totals(f *form) {
+	v := w.v
+	f.taxHead = []string{web.T(w, "Tax rate"), web.T(w, "Without tax"), web.T(w, "Tax"), web.T(w, "With tax")}
+	for _, t := range v.Taxes {
+		f.taxes = append(f.taxes, []string{w.rate(t.Category, t.Rate), w.amount(t.Net), w.amount(t.Tax), w.amount(t.Net + t.Tax)})
+		if t.Exemption != "" {
+			f.footnotes = append(f.footnotes, web.T(w, "Exempt from tax: {reason}", oneLine(t.Exemption)))
+		}
+	}
+	f.totals = []fact{{web.T(w, "Total without tax"), w.amount(v.Net)}, {web.T(w, "Tax"), w.amount(v.Tax)}, {web.T(w, "Total"), w.money(v.Total)}}
+}
