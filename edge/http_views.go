@@ -32,6 +32,9 @@ type bucketBalance struct {
 	Spent         string       `json:"spent"`
 	OfflineCredit string       `json:"offline_credit"`
 	ExpiresAt     time.Time    `json:"expires_at,omitzero"`
+	CreditLimit   string       `json:"credit_limit,omitempty"` // which Available includes
+	Net           string       `json:"net"`                    // without credit, offline credit and debts
+	Postpaid      bool         `json:"postpaid,omitempty"`
 }
 
 func bucketResponses(views []fsm.AccountView) []bucketResponse {
@@ -47,7 +50,11 @@ func bucketResponses(views []fsm.AccountView) []bucketResponse {
 			Bucket: v.Bucket, Unit: v.Unit, Allowance: v.Allowance, Subscription: v.Subscription, ExpiresAt: timeOrZero(v.Expires),
 			Available: decimal(v.Available), Reserved: decimal(v.Held), Unrecorded: decimal(v.Uncut),
 			Granted: decimal(v.Granted), Spent: decimal(v.Spent), OfflineCredit: decimal(v.LentUnpaid),
+			Net: decimal(v.Net()), Postpaid: v.Postpaid,
 		}}
+		if v.CreditLimit > 0 || v.Postpaid {
+			out[i].Balance.CreditLimit = decimal(v.CreditLimit)
+		}
 	}
 	return out
 }
@@ -65,6 +72,8 @@ type subscriptionState struct {
 	Barred       bool      `json:"barred"`
 	Terminated   bool      `json:"terminated"`
 	Unpaid       bool      `json:"unpaid"`
+	Paused       bool      `json:"paused,omitempty"`
+	OverLimit    bool      `json:"over_limit,omitempty"`
 	PaidUntil    time.Time `json:"paid_until,omitzero"`
 	MovingTo     string    `json:"moving_to,omitempty"`
 	OpenSessions int       `json:"open_sessions"`
@@ -75,6 +84,7 @@ func stateOf(r *http.Request, v *fsm.SubscriptionView) subscriptionState {
 	out := subscriptionState{
 		ID: v.ID, Account: v.Account, Offering: v.Offering, Barred: v.Barred, Terminated: v.Terminated, Unpaid: v.Lapsed,
 		PaidUntil: timeOrZero(v.PaidUntil), MovingTo: v.MovingTo, OpenSessions: len(v.Sessions),
+		Paused: len(v.Pauses) > 0, OverLimit: v.OverLimit,
 	}
 	caller, _ := callerOf(r)
 	if caller.Can(grant.PersonalRead) {

@@ -17,6 +17,7 @@ import (
 	"meridian/central/office/network"
 	"meridian/central/office/nocaccess"
 	"meridian/central/office/offerings"
+	"meridian/central/office/pauses"
 	"meridian/central/office/platform"
 	"meridian/central/office/projection"
 	"meridian/central/office/restored"
@@ -54,6 +55,7 @@ func Register(env *feature.Env) (*Office, error) {
 	customerpages.Register(env.Console)
 	care.Register(env, o.Customers)
 	carepages.Register(env.Console)
+	pauses.Register(env)
 
 	// Products.
 	offerings.Register(env)

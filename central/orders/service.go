@@ -120,6 +120,13 @@ func (s *Service) FindTx(ctx context.Context, tx store.Tx, id string) (o Order, 
 
 // PlaceInTx is PlaceTx for an order that was taken in a channel of sale.
 func (s *Service) PlaceInTx(ctx context.Context, tx store.Tx, in feedrow.Order, channel string) (Order, error) {
+	if pauses(in.Action) {
+		return Order{}, fault.Bad("action", string(in.Action), "this action cannot be ordered directly", "use POST /v1/subscriptions/{id}/pauses")
+	}
+	return s.place(ctx, tx, in, channel)
+}
+
+func (s *Service) place(ctx context.Context, tx store.Tx, in feedrow.Order, channel string) (Order, error) {
 	if in.ID == "" {
 		in.ID = s.NewID()
 	}
@@ -207,7 +214,7 @@ func (s *Service) checkOffering(ctx context.Context, tx store.Tx, offering strin
 func check(in feedrow.Order, sub accounts.Subscription) error {
 	var c fault.Collector
 	switch in.Action {
-	case feedrow.ActionBar, feedrow.ActionUnbar, feedrow.ActionTerminate:
+	case feedrow.ActionBar, feedrow.ActionUnbar, feedrow.ActionTerminate, feedrow.ActionPause, feedrow.ActionResume:
 		c.Need(in.Offering == "", "offering", in.Offering, "this action does not take an offering", "omit the field")
 		c.Need(in.Amount == 0, "amount", in.Amount.String(), "this action does not take an amount", "omit the field")
 	case feedrow.ActionChange:
@@ -227,9 +234,9 @@ func check(in feedrow.Order, sub accounts.Subscription) error {
 	default:
 		c.Need(false, "action", string(in.Action), "unknown action", "use bar, unbar, change_offering, terminate, move, debit or transfer")
 	}
-	c.Need(in.To == "" || in.Action == feedrow.ActionMove || in.Action == feedrow.ActionTransfer, "to", in.To, "this action does not take a destination", "omit the field")
+	c.Need(in.To == "" || in.Action == feedrow.ActionMove || in.Action == feedrow.ActionTransfer || pauses(in.Action), "to", in.To, "this action does not take a destination", "omit the field")
 	c.Need(len(in.ID) <= maxID, "id", in.ID, "the id is too long", fmt.Sprintf("use at most %d characters", maxID))
-	c.Need(in.Action.OfBonus() || !strings.Contains(in.ID, "/"), "id", in.ID, "ids with a slash are reserved for the centre's own orders", "leave '/' out")
+	c.Need(in.Action.OfBonus() || in.Action == feedrow.ActionResume && in.ID == feedrow.PauseEnd(in.To) || !strings.Contains(in.ID, "/"), "id", in.ID, "ids with a slash are reserved for the centre's own orders", "leave '/' out")
 	c.Need(in.NotBefore >= 0 && in.NotBefore <= maxInstant, "not_before", fmt.Sprint(in.NotBefore), "not a valid time", "write Unix seconds, up to the year 9999")
 	c.Need(in.Expires <= maxInstant, "expires", fmt.Sprint(in.Expires), "not a valid time", "write Unix seconds, up to the year 9999, or 0 for never")
 	c.Need(in.Expires == 0 || in.Expires > in.NotBefore, "expires", fmt.Sprint(in.Expires), "the order would expire before not_before", "use a later time, or 0 for never")
@@ -353,7 +360,7 @@ func tells(a feedrow.Action) bool {
 
 // changes tells whether an action changes the centre's copy of the subscription.
 func changes(a feedrow.Action) bool {
-	return a != feedrow.ActionDebit && a != feedrow.ActionTransfer && !a.OfBonus()
+	return a != feedrow.ActionDebit && a != feedrow.ActionTransfer && !a.OfBonus() && !pauses(a)
 }
 
 // Apply changes the centre's copy of a subscription as an executed order did.

@@ -238,6 +238,12 @@ func (s *Service) services(ctx context.Context, tx store.Tx, o Opening, subs []a
 	if err != nil {
 		return nil, err
 	}
+	var paused map[string][]feedrow.Pause
+	if pauses, ok := s.Orders.(Pauses); ok {
+		if paused, err = pauses.Running(ctx, tx, ids); err != nil {
+			return nil, err
+		}
+	}
 	known, err := s.knownUntil(ctx, tx, o)
 	if err != nil {
 		return nil, err
@@ -248,6 +254,7 @@ func (s *Service) services(ctx context.Context, tx store.Tx, o Opening, subs []a
 		row := &feedrow.Service{
 			Subscription: feedrow.Subscription{ID: sub.ID, Account: sub.Account, Login: sub.Login, Password: sub.Password, NTHash: sub.NTHash, Offering: sub.Offering, Terminated: sub.Terminated, OverdueSince: sub.OverdueSince, Address: sub.Address, Since: sub.Since, Birthday: sub.Birthday},
 			Version:      sub.Version, Epoch: o.Epoch, At: s.Now().Unix(), Known: known, Offering: sub.Offering, Barred: sub.Barred, BarredSince: barred[sub.ID] / 1_000_000, Terminated: sub.Terminated, Charged: fees[sub.ID], Given: given[sub.ID], Counted: counted[sub.ID],
+			Pauses: paused[sub.ID],
 		}
 		if out[i], err = feed.NewChange(o.Region, feedrow.KindService, sub.ID, o.Epoch, row); err != nil {
 			return nil, err

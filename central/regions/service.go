@@ -49,6 +49,11 @@ type Orders interface {
 	Waiting(ctx context.Context, tx store.Tx, epoch uint64, ids []string) (map[string]bool, error)
 }
 
+// Pauses is an Orders that knows which pauses are running, by subscription.
+type Pauses interface {
+	Running(ctx context.Context, tx store.Tx, subscriptions []string) (map[string][]feed.Pause, error)
+}
+
 // Rows reads numbered feed rows and tells when there may be new ones.
 type Rows interface {
 	// Newest is Rows without what newer rows have overtaken; see feed.Row.Skipped.

@@ -18,7 +18,8 @@ import (
 // contract is what the centre knows of when a subscription was served, and by what.
 type contract struct {
 	accounts.Subscription
-	bars    []orders.Order  // and their ends, as they were executed
+	bars    []orders.Order // and their ends, as they were executed
+	pauses  []orders.Pause
 	changes []orders.Order  // of its offering
 	first   string          // offering before those, which no order says; "" = not known
 	ended   int64           // Unix seconds, 0 = it was not
@@ -68,6 +69,13 @@ func (s *Service) contracts(ctx context.Context, tx store.Tx, x *run, account st
 	}
 	for _, o := range bars {
 		x.contracts[o.Subscription].bars = append(x.contracts[o.Subscription].bars, o)
+	}
+	pauses, err := orders.Pauses(ctx, s.Orders(tx), ids)
+	if err != nil {
+		return err
+	}
+	for _, p := range pauses {
+		x.contracts[p.Subscription].pauses = append(x.contracts[p.Subscription].pauses, p)
 	}
 	changes, err := s.Orders(tx).ChangesOf(ctx, ids)
 	if err != nil {
@@ -244,6 +252,15 @@ func (x *run) served(k *contract, from, until int64) standing {
 			barred = k.bars[i].Action == feed.ActionBar
 		case at < until+silent/1_000_000: // the edge may have come to the period before, or not
 			return unknown
+		}
+	}
+	for _, p := range k.pauses {
+		switch from, to := p.StartedAt/1_000_000, p.EndedAt/1_000_000; {
+		case from == 0, from >= until+silent/1_000_000, to != 0 && to < until:
+		case from >= until, to != 0 && to < until+silent/1_000_000:
+			return unknown
+		default:
+			barred = true
 		}
 	}
 	if barred {

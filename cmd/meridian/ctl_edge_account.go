@@ -22,7 +22,8 @@ func (c *ctl) edgeAccount() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "account [ID]", Short: "Show an account's balances as its region has them",
 		Long: "Shows the money and allowances that the region holds for an account, also while the centre is unreachable.\n" +
-			"Available can be spent now, reserved is held for open sessions, and credit used was spent beyond the balance.",
+			"Available can be spent now, reserved is held for open sessions, and credit used was spent beyond the balance.\n" +
+			"Available includes the credit limit; net is the customer's own money, negative while credit is in use.",
 		Example: examples("ctl edge account acc000001 --dir .demo", "ctl edge account --dir .demo --login user000001"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			client, err := c.client()
@@ -36,7 +37,7 @@ func (c *ctl) edgeAccount() *cobra.Command {
 			return c.print(cmd, answer, err)
 		},
 	}
-	withColumns(cmd, "balance unit available reserved spent credit_used expires subscription")
+	withColumns(cmd, "balance unit available reserved spent credit_used credit_limit net expires subscription")
 	return c.orLogin(cmd, ownerAccount)
 }
 
@@ -61,6 +62,12 @@ func plainBalances(answer string) (string, error) {
 		}
 		if b.Allowance == "" && strings.HasSuffix(b.Bucket, "/cash") {
 			rows[i]["balance"] = "money"
+		}
+		if b.CreditLimit > 0 || b.Postpaid {
+			rows[i]["credit_limit"] = amount(b.CreditLimit)
+		}
+		if b.Unit.IsMoney() {
+			rows[i]["net"] = amount(b.Net())
 		}
 		if b.Expires != 0 {
 			rows[i]["expires"] = time.Unix(b.Expires, 0).UTC().Format(time.RFC3339)

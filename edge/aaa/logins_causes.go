@@ -35,6 +35,9 @@ var rejectCauses = [NumRejects]cause{
 	RejectMoving:       rejection(RejectMoving, "The subscription is moving to another region."),
 	RejectService:      rejection(RejectService, "The offering does not include the service that this NAS provides."),
 	RejectMaximum:      rejection(RejectMaximum, "The session would exceed the offering's maximum cost."),
+	RejectPaused:       rejection(RejectPaused, "The subscription is on a holiday pause."),
+	RejectSuspended:    rejection(RejectSuspended, "The subscription is suspended for debt."),
+	RejectOverLimit:    rejection(RejectOverLimit, "A fee has exceeded the credit limit: service resumes after a payment."),
 	RejectOther:        rejection(RejectOther, "The region is not taking logins, as when it waits for a new epoch: see its alarms."),
 }
 

@@ -60,7 +60,7 @@ func (r Reject) mschapCode() int {
 	switch r {
 	case RejectUnknown, RejectPassword, RejectNoHash, RejectMalformed:
 		return msWrongPassword
-	case RejectTerminated, RejectBarred:
+	case RejectTerminated, RejectBarred, RejectPaused, RejectSuspended:
 		return msAccountDisabled
 	}
 	return msNoPermission

@@ -31,8 +31,11 @@ const (
 	RejectMoving
 	RejectService
 	RejectMaximum
-	RejectOther        // a reason of a later version
-	NumRejects  = iota // how many there are
+	RejectOther // a reason of a later version
+	RejectPaused
+	RejectSuspended
+	RejectOverLimit
+	NumRejects = iota // how many there are
 )
 
 // String names the reason as a metric's label spells it.
@@ -40,8 +43,12 @@ func (r Reject) String() string {
 	names := [NumRejects]string{
 		"unknown", "password", "no_user_name", "no_credential", "method", "no_nt_hash", "malformed", "terminated", "barred", "unpaid",
 		"no_balance", "session_limit", "backlog", "no_offering", "destination", "barred_zone", "moving", "no_service", "maximum_cost", "other",
+		"paused", "suspended", "over_limit",
 	}
-	return names[min(int(r), NumRejects-1)]
+	if r >= NumRejects {
+		r = RejectOther
+	}
+	return names[r]
 }
 
 // Message is the Reply-Message of a rejection: general words for the subscriber.
@@ -66,6 +73,12 @@ func (r Reject) Message() string {
 		return "Your offering does not include this service."
 	case RejectBarred:
 		return "This service is barred. Please contact your operator."
+	case RejectPaused:
+		return "This service is paused at your request."
+	case RejectSuspended:
+		return "This service is suspended. Please pay your overdue invoices."
+	case RejectOverLimit:
+		return "The credit limit is exceeded. Please make a payment."
 	case RejectUnpaid:
 		return "The period is not paid. Please top up your account."
 	case RejectNoBalance:
@@ -95,6 +108,12 @@ func rejectOf(r command.Reason) Reject {
 		return RejectTerminated
 	case command.ReasonBarred:
 		return RejectBarred
+	case command.ReasonPaused:
+		return RejectPaused
+	case command.ReasonSuspended:
+		return RejectSuspended
+	case command.ReasonOverLimit:
+		return RejectOverLimit
 	case command.ReasonUnpaid:
 		return RejectUnpaid
 	case command.ReasonNoBalance:

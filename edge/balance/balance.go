@@ -29,6 +29,9 @@ type Bucket struct {
 	ReclaimTo int64 // X should reach this
 	Wanted    int64 // G should reach this
 
+	CreditLimit int64 // how much of the grants is credit
+	Postpaid    bool  // fees are booked even if the bucket cannot pay them
+
 	Row  uint64 // version of the lease's row in the feed, 0 for one made here
 	Made *Made  // nil for one that the centre granted, unless it is a slice of a promotion's budget
 
@@ -81,6 +84,9 @@ func (b *Bucket) Available() int64 { return b.G + b.T + b.B - b.P - b.S - b.U - 
 
 // Debt is what was borrowed and not repaid.
 func (b *Bucket) Debt() int64 { return b.B - b.P }
+
+// Own is what is available and is not credit.
+func (b *Bucket) Own() int64 { return max(b.Available()-b.CreditLimit, 0) }
 
 // Check panics when the totals contradict each other.
 func (b *Bucket) Check() {

@@ -35,6 +35,9 @@ const (
 	LevelQuota           = 6 // a NAS is told a limit that lasts until the session can be given more
 	LevelEndSession      = 6 // staff can disconnect or clear one session
 	LevelNumbers         = 6 // called numbers are normalised before they are priced
+	LevelPostpaid        = 6 // credit cannot be transferred, and a postpaid account's fees are booked beyond its limit
+	LevelPauses          = 6 // orders pause and resume a subscription
+	LevelAligned         = 6 // a new epoch keeps the anniversaries of a contract whose first fee was paid late
 )
 
 // LevelOf is the level that a region must have before the command is proposed.

@@ -123,7 +123,7 @@ func (s *State) enforceStanding(sess *Session) {
 		}
 		return
 	}
-	if sub.Terminated || sub.Barred || sub.Lapsed || sub.seldom().move != nil || s.lacks(sub, sess) {
+	if sub.Terminated || sub.stopped() || sub.Lapsed || sub.seldom().move != nil || s.lacks(sub, sess) {
 		s.disconnect(sess)
 	}
 }

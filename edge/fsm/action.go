@@ -34,7 +34,7 @@ func (s *State) fire(sub *Subscription, o *version, t *tariff.Threshold, quantit
 				}
 			}
 			for _, b := range slices.Clone(s.usable(sub.Account, journal.Unit(o.Currency))) {
-				s.takeAway(sub, b, tariff.MoneyBalance, t, b.Available())
+				s.takeAway(sub, b, tariff.MoneyBalance, t, b.Own())
 			}
 		}
 	}

@@ -42,7 +42,7 @@ func (s *State) giveAllowances(sub *Subscription) {
 // inStanding tells whether a subscription is served: it has paid what keeps it
 // going, and does not move: the next home gives what is given from then on.
 func (s *State) inStanding(sub *Subscription, o *version) bool {
-	return !sub.Terminated && !sub.Barred && !sub.unpaid(o) && sub.seldom().move == nil
+	return !sub.Terminated && !sub.stopped() && !sub.unpaid(o) && sub.seldom().move == nil
 }
 
 // giveAllowance gives the i-th allowance, if its period has begun and it was not

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"meridian/edge/command"
+	"meridian/internal/feed"
 	"meridian/internal/journal"
 )
 
@@ -64,13 +65,21 @@ func TestStaffDisconnectAndClearASession(t *testing.T) {
 	r.want("cleared twice", r.apply(&command.EndSession{Session: key, Clear: true}).Reason, command.ReasonUnknown)
 }
 
-// Format 9 has the details of a session, a reservation and an effect.
+// Format 9 has the details of a session, a reservation and an effect. Format 10 adds credit limits and pauses.
 func TestDumpWithDetails(t *testing.T) {
 	r := newRegion(t, 10*eur, perGigabyte())
 	r.s.Level = command.LevelIdentity
 	r.ok(&command.EndSession{Session: r.onlineNow("s")})
 	r.ok(&command.Reserve{NAS: "nas", Key: ReserveKey("nas", "t", "", "", "u"), SessionID: "t", Login: "u", CallingStation: "aa", Details: dualStack()})
-	const path = "testdata/dump-9.golden"
+	old, err := os.ReadFile("testdata/dump-9.golden")
+	r.want("format 9 is read", err, nil)
+	loaded, err := Load(old)
+	r.want("format 9 is loaded", err, nil)
+	r.want("format 9 has the same state", loaded.Hash(), r.s.Hash())
+	r.lease(feed.Lease{Granted: 10 * eur, CreditLimit: 4 * eur, Postpaid: true})
+	r.pause("trip", 0, r.now+86400)
+	r.tick(1)
+	const path = "testdata/dump-10.golden"
 	if *rewrite {
 		r.want("written", os.WriteFile(path, r.s.Dump(), 0o600), nil)
 	}

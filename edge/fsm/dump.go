@@ -24,8 +24,9 @@ import (
 // forgotten, closed sessions are whole, and nobody was given a bonus for a payment. Up to
 // format 5 there is no watermark, and orders that wait have no place. Up to format 6 no version
 // says when it came into force here, and only the last offering before is told. Up to format 7
-// no session has a timeline. Up to format 8 no session, reservation or effect has details.
-const dumpFormat = 9
+// no session has a timeline. Up to format 8 no session, reservation or effect has details. Up to format 9 there
+// are no credit limits and no pauses.
+const dumpFormat = 10
 
 // Hash is the SHA-256 of the dump: equal on replicas that applied the same log.
 func (s *State) Hash() journal.Hash {

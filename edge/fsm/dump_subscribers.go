@@ -7,8 +7,8 @@ import (
 	"meridian/internal/journal"
 )
 
-func (s *State) appendBucket(w *canon.Writer, id string) {
-	b := s.buckets.get(id)
+func (f *Frozen) appendBucket(w *canon.Writer, id string) {
+	b := f.s.buckets.get(id)
 	w.String(b.ID)
 	w.String(b.Account)
 	w.String(string(b.Unit))
@@ -17,9 +17,14 @@ func (s *State) appendBucket(w *canon.Writer, id string) {
 	}
 	appendMade(w, b.Made)
 	w.Uvarint(b.Row)
+	if f.form >= 10 {
+		w.Varint(b.CreditLimit)
+		w.Bool(b.Postpaid)
+	}
 }
 
-func (s *State) appendSubscription(w *canon.Writer, id string) {
+func (f *Frozen) appendSubscription(w *canon.Writer, id string) {
+	s := f.s
 	sub := s.subscriptions.get(id)
 	x := sub.seldom()
 	for _, v := range [...]string{sub.ID, sub.Account, sub.Login, sub.secrets[:sub.password], sub.secrets[sub.password:], sub.sold(), sub.Offering} {
@@ -52,6 +57,11 @@ func (s *State) appendSubscription(w *canon.Writer, id string) {
 	w.Varint(x.overdue)
 	w.String(x.address)
 	w.Uvarint(uint64(sub.birthday))
+	if f.form >= 10 {
+		appendPauses(w, x.pauses)
+		w.Varint(x.excess.amount)
+		w.Uvarint(x.excess.seq)
+	}
 }
 
 // loadInGroups reads n items, and files those of a group once warm has read where they go: a million of
@@ -93,6 +103,9 @@ func readBucket(r *canon.Reader, t *texts, format byte) *balance.Bucket {
 		b.Row = r.Uvarint()
 	} else {
 		b.Row = versionOf(&t.leases, b.ID)
+	}
+	if format >= 10 {
+		b.CreditLimit, b.Postpaid = r.Varint(), r.Bool()
 	}
 	return b
 }
@@ -162,6 +175,9 @@ func (s *State) readSubscription(r *canon.Reader, t *texts, format byte) loaded 
 			x.overdue = r.Varint()
 			x.address = r.String()
 			sub.birthday = uint16(r.Uvarint())
+		}
+		if format >= 10 {
+			x.pauses, x.excess = readPauses(r), excess{amount: r.Varint(), seq: r.Uvarint()}
 		}
 	} else if sub.Terminated {
 		s.wakeRenewal(sub, 1)

@@ -130,6 +130,7 @@ func (s *State) applyService(e *feed.Service) {
 	}
 	now := max(e.At, s.seconds())
 	s.goOn(sub, e, now)
+	s.restorePauses(sub, e.Pauses)
 	s.countOn(sub, e.Counted, now)
 	s.services++
 	s.serve()
@@ -157,6 +158,9 @@ func (s *State) goOn(sub *Subscription, e *feed.Service, now int64) {
 	sub.Contract.Since = since
 	if sub.Contract.Activated == 0 {
 		return
+	}
+	if s.Level >= command.LevelAligned {
+		p.Align(&sub.Contract, now)
 	}
 	sub.PaidUntil = sub.Contract.PaidUntil(p)
 	over, barred := sub.Contract.Over(p), cmp.Or(e.BarredSince, now)

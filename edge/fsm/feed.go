@@ -9,6 +9,7 @@ import (
 	"meridian/internal/feed"
 	"meridian/internal/invariant"
 	"meridian/internal/journal"
+	"meridian/internal/money"
 	"meridian/internal/tariff"
 )
 
@@ -160,10 +161,14 @@ func (s *State) applyLease(l *feed.Lease, ver uint64) {
 	}
 	err := b.Grant(l.Granted, l.ReclaimTo, allowance)
 	invariant.Check(err == nil, "%v", err)
+	if s.Level >= command.LevelPostpaid {
+		b.CreditLimit, b.Postpaid = l.CreditLimit, l.Postpaid
+	}
 	if feed.IsBudget(l.Account) {
 		s.applySlice(b, l.LowWater, b.G-had)
 	}
 	s.settle(b)
+	s.withinLimit(b)
 	for _, sub := range s.subscriptionsOf(l.Account) {
 		if given && (b.Made.Subscription == "" || b.Made.Subscription == sub.ID) {
 			s.cameBack(sub, b, l.Period, b.G-had)
@@ -193,7 +198,7 @@ func (s *State) applyOrder(o feed.Order) {
 
 // executeOrder carries an order out or refuses it, and answers with an entry.
 func (s *State) executeOrder(o feed.Order) {
-	if due := s.stands(&o); due > s.seconds() {
+	if due := max(s.stands(&o), s.pauseDue(&o)); due > s.seconds() {
 		s.await(order{o, due})
 		return
 	}
@@ -253,6 +258,10 @@ func (s *State) tryOrder(o *feed.Order) (refused, rest string) {
 			sub.Barred = false
 			s.resume(sub)
 		}
+	case feed.ActionPause, feed.ActionResume:
+		if refused = s.tryPause(sub, o); refused != "" {
+			return refused, ""
+		}
 	case feed.ActionTerminate:
 		s.terminate(sub)
 	case feed.ActionMove:
@@ -282,6 +291,9 @@ func (s *State) tryOrder(o *feed.Order) (refused, rest string) {
 		}
 		if b.Available() < int64(o.Amount) {
 			return "available balance is " + fmt.Sprint(b.Available()) + " micro-units", ""
+		}
+		if o.Action == feed.ActionTransfer && b.Own() < int64(o.Amount) {
+			return "credit cannot be transferred: the account's own money is " + money.Amount(b.Own()).String(), ""
 		}
 		s.beforeBucket(b)
 		b.Cut(b.Charge(int64(o.Amount)))

@@ -26,6 +26,7 @@ type Locker interface {
 type Frozen struct {
 	s    *State
 	step step
+	form byte         // of the dump; the feature level may rise while it is written
 	head []byte       // what there is little of is encoded at once: all but the kinds below
 	room canon.Writer // in which what is kept is encoded
 
@@ -99,7 +100,7 @@ func (s *State) format() byte {
 // freeze does not keep what is changed later.
 func (s *State) freeze(p part) *Frozen {
 	invariant.Check(len(s.out) == 0, "dump with %d entries not taken", len(s.out))
-	f := &Frozen{s: s, step: wholeStep()}
+	f := &Frozen{s: s, step: wholeStep(), form: s.format()}
 	f.of.sessions, f.of.reservations, f.of.effects, f.of.waiting = s.sessions, s.reservations, s.effects, s.waiting
 	head := &canon.Writer{}
 	head.Byte(s.format())
@@ -158,8 +159,8 @@ func (f *Frozen) Hash(guard Locker) journal.Hash {
 func (f *Frozen) Dump(guard Locker, out func([]byte) error) error {
 	s := f.s
 	w := &itemWriter{guard: guard, step: f.step, out: out, w: canon.Writer{B: f.head}}
-	writeItems(w, &f.buckets, inIndex[balance.Bucket]{&s.buckets}, strings.Compare, s.appendBucket)
-	writeItems(w, &f.subscriptions, inIndex[Subscription]{&s.subscriptions}, strings.Compare, s.appendSubscription)
+	writeItems(w, &f.buckets, inIndex[balance.Bucket]{&s.buckets}, strings.Compare, f.appendBucket)
+	writeItems(w, &f.subscriptions, inIndex[Subscription]{&s.subscriptions}, strings.Compare, f.appendSubscription)
 	writeItems(w, &f.sessions, inMap[journal.SessionKey, *Session](f.of.sessions), compareSession, s.appendSession)
 	writeItems(w, &f.reservations, inMap[string, *Reservation](f.of.reservations), strings.Compare, s.appendReservation)
 	writeItems(w, &f.effects, inMap[uint64, *Effect](f.of.effects), cmp.Compare[uint64], s.appendEffect)
@@ -354,28 +355,35 @@ func (i inIndex[T]) each(fn func(string), pause func()) {
 // not written its kind yet. It is called before each change.
 func before[K comparable](s *State, kind func(*Frozen) *cow[K], k K, items items[K], record func(*canon.Writer, K)) {
 	for _, f := range s.frozen {
-		kind(f).keep(k, func() []byte {
-			if !items.has(k) {
-				return nil
-			}
-			f.room.B = f.room.B[:0]
-			record(&f.room, k)
-			return slices.Clone(f.room.B)
-		})
+		keepIn(f, kind(f), k, items, record)
 	}
+}
+
+func keepIn[K comparable](f *Frozen, kind *cow[K], k K, items items[K], record func(*canon.Writer, K)) {
+	kind.keep(k, func() []byte {
+		if !items.has(k) {
+			return nil
+		}
+		f.room.B = f.room.B[:0]
+		record(&f.room, k)
+		return slices.Clone(f.room.B)
+	})
 }
 
 func (s *State) beforeBucket(b *balance.Bucket) {
 	s.touch(b)
-	if len(s.frozen) > 0 {
-		before(s, func(f *Frozen) *cow[string] { return &f.buckets }, b.ID, inIndex[balance.Bucket]{&s.buckets}, s.appendBucket)
+	for _, f := range s.frozen {
+		keepIn(f, &f.buckets, b.ID, inIndex[balance.Bucket]{&s.buckets}, f.appendBucket)
 	}
 }
 
 // beforeSubscription may be called with nil.
 func (s *State) beforeSubscription(sub *Subscription) {
-	if len(s.frozen) > 0 && sub != nil {
-		before(s, func(f *Frozen) *cow[string] { return &f.subscriptions }, sub.ID, inIndex[Subscription]{&s.subscriptions}, s.appendSubscription)
+	if sub == nil {
+		return
+	}
+	for _, f := range s.frozen {
+		keepIn(f, &f.subscriptions, sub.ID, inIndex[Subscription]{&s.subscriptions}, f.appendSubscription)
 	}
 }
 

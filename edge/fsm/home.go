@@ -46,6 +46,11 @@ func (s *State) startMove(sub *Subscription, o *feed.Order) (refused, rest strin
 	case len(subs) > feed.MaxMoved:
 		return fmt.Sprintf("the account has %d subscriptions, at most %d move together", len(subs), feed.MaxMoved), ""
 	}
+	for _, x := range subs {
+		if len(x.pauses()) > 0 && !x.Terminated {
+			return "subscription " + x.ID + " is paused: end the pause, or order the move again after it", ""
+		}
+	}
 	for _, b := range s.allOf(sub.Account) {
 		if b.Made == nil && b.Debt() > 0 {
 			return fmt.Sprintf("the account owes %d of what it was lent while the region was cut off: order it again, the centre repays what it knows of", b.Debt()), ""
@@ -187,7 +192,7 @@ func (s *State) appendService(w *canon.Writer, sub *Subscription) {
 	w.Varint(sub.PaidUntil)
 	w.Bool(sub.Barred)
 	w.Bool(sub.Lapsed)
-	sub.Contract.Append(w)
+	sub.Contract.Portable().Append(w)
 	appendNames(w, x.fired)
 	appendNames(w, x.had)
 	appendCounted(w, x.counted)
@@ -330,6 +335,7 @@ func (s *State) applyHome(e *feed.Home, ver uint64) {
 	}
 	for _, sub := range subs {
 		if sub != nil {
+			s.arriveOverLimit(sub)
 			s.renewSoon(sub)
 		}
 	}

@@ -108,7 +108,7 @@ func (s *State) leastOf(sub *Subscription, o *version, c *counted) journal.Least
 // pays is owed. Who is not served at its end owes nothing.
 func (s *State) payLeast(sub *Subscription, o *version, c *counted, l journal.Least) {
 	short := int64(l.Minimum - l.Usage)
-	if short <= 0 || sub.Barred || sub.unpaid(o) {
+	if short <= 0 || sub.stopped() || sub.unpaid(o) {
 		return
 	}
 	unit := journal.Unit(o.Currency)

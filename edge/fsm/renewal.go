@@ -27,7 +27,7 @@ func (v *version) contract() *contract.Plan {
 // are cut off, and new credit tries again.
 func (s *State) renew(sub *Subscription) {
 	now := s.seconds()
-	if sub.Terminated || sub.Barred || now == 0 {
+	if sub.Terminated || sub.stopped() || now == 0 {
 		return
 	}
 	s.beforeSubscription(sub)
@@ -43,7 +43,7 @@ func (s *State) renew(sub *Subscription) {
 	p := o.contract()
 	s.activate(sub, p, now)
 	s.minimums(sub, o, now-s.Policy.StaleAfter)
-	if sub.Lapsed {
+	if sub.feesStopped() {
 		s.recover(sub, p, now)
 		return
 	}
@@ -72,7 +72,7 @@ func (s *State) renew(sub *Subscription) {
 // are charged.
 func (s *State) rest(sub *Subscription, p *contract.Plan, more bool) {
 	sub.PaidUntil = sub.Contract.PaidUntil(p)
-	if sub.Lapsed {
+	if sub.feesStopped() {
 		return
 	}
 	p.Begun(&sub.Contract, func(component string, at int64) {
@@ -95,6 +95,9 @@ func (s *State) activate(sub *Subscription, p *contract.Plan, now int64) {
 		}
 		if sub.Lapsed {
 			k.Pause(max(sub.PaidUntil, 1))
+		}
+		if len(sub.pauses()) > 0 {
+			k.Pause(now)
 		}
 	}
 	p.Sync(k, s.began(sub, p.ID, p.Version, now))
@@ -145,7 +148,7 @@ func (s *State) recover(sub *Subscription, p *contract.Plan, now int64) {
 		s.payUsed(sub, p, bill)
 		return
 	}
-	sub.Contract, sub.Lapsed = *next, false
+	sub.Contract, sub.Lapsed = *next, sub.overLimit()
 	if len(bill) > 0 {
 		sub.Version++
 	}
@@ -173,6 +176,9 @@ func (s *State) payUsed(sub *Subscription, p *contract.Plan, bill []contract.Cha
 // resume goes on with a contract whose bar was lifted: what passed meanwhile is not
 // owed.
 func (s *State) resume(sub *Subscription) {
+	if sub.stopped() {
+		return
+	}
 	if sub.Contract.Activated == 0 {
 		s.renewSoon(sub)
 		return
@@ -229,7 +235,7 @@ func (s *State) renewAll(sub *Subscription) {
 	}
 }
 
-// payBill pays charges at once, all or nothing.
+// payBill pays charges at once, all or nothing. A postpaid account's are always booked.
 func (s *State) payBill(sub *Subscription, p *contract.Plan, bill []contract.Charge) bool {
 	unit, price := journal.Unit(p.Currency), int64(0)
 	for i := range bill {
@@ -241,6 +247,10 @@ func (s *State) payBill(sub *Subscription, p *contract.Plan, bill []contract.Cha
 	}
 	buckets := s.usable(sub.Account, unit)
 	if have := s.gather(buckets, price); have < price {
+		if postpaid(buckets) {
+			s.bookOverLimit(sub, p, buckets, bill, price-have)
+			return true
+		}
 		for _, b := range buckets {
 			s.settle(b)
 		}

@@ -116,6 +116,8 @@ func (s *State) standing(sub *Subscription) (*Subscription, *version, command.Re
 		return sub, nil, command.ReasonMoving
 	case sub.Barred:
 		return sub, nil, command.ReasonBarred
+	case len(sub.pauses()) > 0:
+		return sub, nil, sub.pauseReason()
 	case s.BacklogUse() >= backlogFull:
 		return sub, nil, command.ReasonBacklog
 	}
@@ -123,6 +125,8 @@ func (s *State) standing(sub *Subscription) (*Subscription, *version, command.Re
 	switch {
 	case o == nil:
 		return sub, nil, command.ReasonNoOffering
+	case sub.overLimit():
+		return sub, o, command.ReasonOverLimit
 	case sub.unpaid(o):
 		return sub, o, command.ReasonUnpaid
 	}
@@ -325,5 +329,6 @@ func (s *State) settle(b *balance.Bucket) {
 	}
 	if n := b.Return(); n > 0 {
 		s.emit(journal.Entry{Kind: journal.KindReturned, Account: b.Account, Bucket: b.ID, Unit: b.Unit, Amount: n})
+		s.withinLimit(b)
 	}
 }

@@ -36,6 +36,8 @@ type seldom struct {
 	address string // fixed, by the row
 	arrived int64  // when another home released it, Unix seconds by that one's time; 0 = none did
 	overdue int64  // when the oldest unpaid invoice was due, by the row, Unix seconds; 0 = all are paid
+	pauses  []feed.Pause
+	excess  excess
 }
 
 // seldom is what the subscription has of it, to be read.
@@ -55,7 +57,7 @@ func (sub *Subscription) keeps() *seldom {
 }
 
 func (x *seldom) none() bool {
-	return x.quiet == 0 && x.over == 0 && x.turbo == 0 && x.moving == "" && x.address == "" && x.move == nil && x.arrived == 0 && x.overdue == 0 && len(x.fired)+len(x.counted)+len(x.had)+len(x.gifts)+len(x.former) == 0
+	return x.quiet == 0 && x.over == 0 && x.turbo == 0 && x.moving == "" && x.address == "" && x.move == nil && x.arrived == 0 && x.overdue == 0 && x.excess.amount == 0 && len(x.pauses)+len(x.fired)+len(x.counted)+len(x.had)+len(x.gifts)+len(x.former) == 0
 }
 
 // setRow takes a row of the feed over.

@@ -178,6 +178,15 @@ type AccountView struct {
 	Available, Held, Uncut     int64
 	Granted, Spent, LentUnpaid int64
 	Children                   []balance.Child `json:",omitempty"` // what each subscription has used of a pool since it was given
+
+	CreditLimit int64 `json:",omitempty"` // the part of the grants that is credit
+	Postpaid    bool  `json:",omitempty"`
+	Reclaimed   int64 `json:",omitempty"` // what the centre still asks back for a debt or a lowered limit
+}
+
+// Net is the customer's own money as the region knows it, negative while credit is in use.
+func (v *AccountView) Net() int64 {
+	return v.Available + v.Held - v.LentUnpaid - v.Reclaimed - v.CreditLimit
 }
 
 // Account returns the account's buckets in charging order, those that are one
@@ -186,6 +195,10 @@ func (s *State) Account(id string) []AccountView {
 	var out []AccountView
 	add := func(b *balance.Bucket) {
 		v := AccountView{Bucket: b.ID, Unit: b.Unit, Expires: b.Expires, Available: b.Available(), Held: b.H, Uncut: b.U, Granted: b.G, Spent: b.S, LentUnpaid: b.Debt()}
+		v.CreditLimit, v.Postpaid = b.CreditLimit, b.Postpaid
+		if b.ReclaimTo < returnAll {
+			v.Reclaimed = max(b.ReclaimTo-b.X, 0)
+		}
 		if b.Made != nil {
 			v.Allowance, v.Subscription, v.Children = b.Made.Allowance, b.Made.Subscription, slices.Clone(b.Made.Children)
 		}
@@ -211,6 +224,8 @@ type SubscriptionView struct {
 	MovingTo                     string // region that becomes its home, "" = none
 	Sessions                     []verify.EdgeSession
 	Charged                      money.Amount // by the open sessions, cumulative
+	Pauses                       []feed.Pause `json:",omitempty"`
+	OverLimit                    bool         `json:",omitempty"` // a fee has exceeded the credit limit
 }
 
 // Subscription returns a subscription's service state and open sessions.
@@ -222,6 +237,7 @@ func (s *State) Subscription(id string) (SubscriptionView, bool) {
 	v := SubscriptionView{
 		ID: sub.ID, Account: sub.Account, Login: sub.Login, Offering: sub.Offering, Version: sub.Version,
 		Barred: sub.Barred, Terminated: sub.Terminated, Lapsed: sub.Lapsed, PaidUntil: sub.PaidUntil,
+		Pauses: slices.Clone(sub.pauses()), OverLimit: sub.overLimit(),
 	}
 	if m := sub.seldom().move; m != nil {
 		v.MovingTo = m.to

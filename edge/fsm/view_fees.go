@@ -20,7 +20,7 @@ func (s *State) Fees(ids []string) (v feed.FeeStatuses, ok bool) {
 			continue
 		}
 		fee := &feed.FeeStatus{PaidUntil: sub.PaidUntil, Next: sub.wake, Terminated: sub.Terminated}
-		if sub.Lapsed {
+		if sub.feesStopped() && len(sub.pauses()) == 0 {
 			fee.UnpaidSince = cmp.Or(sub.Contract.Paused, s.seconds())
 		}
 		v.Subscriptions[i] = fee

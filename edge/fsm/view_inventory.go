@@ -50,7 +50,7 @@ func (s *State) Held(kind feed.Kind, at uint64) (out []HeldEntity, next uint64, 
 		next = s.buckets.some(at, func(b *balance.Bucket) {
 			if b.Row > 0 {
 				out = append(out, HeldEntity{b.ID, b.Row, &feed.Lease{Bucket: b.ID, Account: b.Account, Unit: b.Unit, Priority: b.Priority,
-					ExpiresAt: b.Expires, Epoch: s.Epoch, Granted: b.G, ReclaimTo: b.ReclaimTo, Allowance: b.Allowance}})
+					ExpiresAt: b.Expires, Epoch: s.Epoch, Granted: b.G, ReclaimTo: b.ReclaimTo, Allowance: b.Allowance, CreditLimit: b.CreditLimit, Postpaid: b.Postpaid}})
 			}
 		})
 	case feed.KindSubscription:

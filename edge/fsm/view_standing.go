@@ -43,7 +43,7 @@ func (s *State) Quote(req feed.QuoteRequest) (q contract.Quote, ok bool) {
 }
 
 func (s *State) position(sub *Subscription, o *version) contract.Position {
-	x := contract.Position{Plan: o.contract(), State: &sub.Contract, Unpaid: sub.Lapsed, Barred: sub.Barred, Now: s.seconds()}
+	x := contract.Position{Plan: o.contract(), State: &sub.Contract, Unpaid: sub.feesStopped(), Barred: sub.stopped(), Now: s.seconds()}
 	for _, b := range s.usable(sub.Account, journal.Unit(o.Currency)) {
 		x.Money += money.Amount(b.Available())
 	}
@@ -72,7 +72,7 @@ func (s *State) allowanceSize(bucket string) int64 {
 
 // standingView reports whether a login to the subscription's main service would be accepted. It changes nothing.
 func (s *State) standingView(sub *Subscription) *feed.Standing {
-	out := &feed.Standing{Offering: sub.Offering, PaidUntil: sub.PaidUntil, Granted: map[string]int64{}}
+	out := &feed.Standing{Offering: sub.Offering, PaidUntil: sub.PaidUntil, Granted: map[string]int64{}, Pauses: slices.Clone(sub.pauses())}
 	_, _, reason := s.standing(sub)
 	out.Blocked = blockedBy(reason)
 	o := s.inForce(sub, s.seconds())
@@ -113,6 +113,12 @@ func blockedBy(reason command.Reason) string {
 		return feed.BlockedMoving
 	case command.ReasonBarred:
 		return feed.BlockedBarred
+	case command.ReasonPaused:
+		return feed.BlockedPaused
+	case command.ReasonSuspended:
+		return feed.BlockedSuspended
+	case command.ReasonOverLimit:
+		return feed.BlockedOverLimit
 	case command.ReasonUnpaid:
 		return feed.BlockedUnpaid
 	case command.ReasonNoOffering:

@@ -12,6 +12,7 @@ const (
 	format  = 1
 	waiting = 2 // for its activation; only Since follows
 	limited = 3 // as 1, and each use of a promotion says what it gave
+	paused  = 4 // as 3, and each part has its interruption
 )
 
 // Append writes the state in canonical form. A contract that was not activated is
@@ -27,9 +28,14 @@ func (s *State) Append(w *canon.Writer) {
 		return
 	}
 	given := slices.ContainsFunc(s.Uses, func(x Use) bool { return x.Given != 0 })
-	if given {
+	interrupted := slices.ContainsFunc(s.Parts, func(x Part) bool { return x.Interrupted != Interruption{} })
+	switch {
+	case interrupted:
+		given = true
+		w.Byte(paused)
+	case given:
 		w.Byte(limited)
-	} else {
+	default:
 		w.Byte(format)
 	}
 	for _, v := range [...]int64{s.Activated, s.Since, s.Bought, int64(s.Once), s.Paused, s.Ended, s.Rest} {
@@ -41,6 +47,11 @@ func (s *State) Append(w *canon.Writer) {
 		w.String(x.Component)
 		for _, v := range [...]int64{x.Anchor, x.Next, x.From, x.To, int64(x.Paid)} {
 			w.Varint(v)
+		}
+		if interrupted {
+			w.Bool(x.Interrupted.ByDays)
+			w.Varint(int64(x.Interrupted.Refunded))
+			w.Varint(x.Interrupted.Until)
 		}
 	}
 	w.Uvarint(uint64(len(s.Uses)))
@@ -66,7 +77,7 @@ func Read(r *canon.Reader, text func(string) string) State {
 	case waiting:
 		s.Since = r.Varint()
 		return s
-	case format, limited:
+	case format, limited, paused:
 	default:
 		r.Fail("contract format %d is not known", f)
 		return s
@@ -85,6 +96,9 @@ func Read(r *canon.Reader, text func(string) string) State {
 			*p = r.Varint()
 		}
 		x.Paid = money.Amount(paid)
+		if f == paused {
+			x.Interrupted = Interruption{ByDays: r.Bool(), Refunded: money.Amount(r.Varint()), Until: r.Varint()}
+		}
 		s.Parts = append(s.Parts, x)
 	}
 	n := r.Count(4)
@@ -93,7 +107,7 @@ func Read(r *canon.Reader, text func(string) string) State {
 	}
 	for ; n > 0 && r.Err() == nil; n-- {
 		x := Use{Promotion: text(r.String()), Component: text(r.String()), Periods: r.Varint(), Times: r.Varint()}
-		if f == limited {
+		if f >= limited {
 			x.Given = money.Amount(r.Varint())
 		}
 		s.Uses = append(s.Uses, x)

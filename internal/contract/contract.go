@@ -49,6 +49,8 @@ type Part struct {
 	// newest Next that a charge's end or Begun has told.
 	From, To int64
 	Paid     money.Amount
+
+	Interrupted Interruption // see Suspend
 }
 
 // Use is how often a promotion was used for a component.

@@ -85,8 +85,12 @@ func (p *Plan) Next(s *State, f *Facts, now int64) (c Charge, due bool, err erro
 		c = Charge{Kind: OneTime, Component: o.Name, From: at, To: at, Due: at, Days: 1, Of: 1, Price: o.Price}
 	} else {
 		r := &p.Recurring[i-len(p.OneTime)]
-		c = Charge{Kind: Fee, Component: r.Name, From: s.part(r.Name).Next, To: w.until, Due: at}
-		if c.Price, c.Days, c.Of, err = w.price(r); err != nil {
+		x := s.part(r.Name)
+		if c, due, err = p.rest(r, x, x.Next); due || err != nil {
+			return c, due, err
+		}
+		c = Charge{Kind: Fee, Component: r.Name, From: x.Next, To: w.until, Due: at}
+		if c.Price, c.Days, c.Of, err = w.price(x.rule(r)); err != nil {
 			return c, false, fmt.Errorf("price of %s: %w", r.Name, err)
 		}
 	}
@@ -103,6 +107,9 @@ func (p *Plan) Take(s *State, c *Charge) {
 		x := s.part(c.Component)
 		invariant.Check(x != nil && x.Next == c.From && c.To > c.From, "charge %s from %d to %d does not go on from the contract", c.Component, c.From, c.To)
 		x.Next = c.To
+		if s.Paused == 0 {
+			x.Interrupted = Interruption{}
+		}
 		switch r := p.recurring(c.Component); {
 		case r == nil:
 		case r.Due != tariff.Arrears:

@@ -85,7 +85,7 @@ func (p *Plan) Resume(s *State, at int64) {
 			continue
 		}
 		x.Next = at
-		if !prorates(r) {
+		if !prorates(x.rule(r)) {
 			x.Anchor = at
 		}
 	}
@@ -99,8 +99,12 @@ func (p *Plan) Cancel(s *State, f *Facts, at int64) ([]Charge, error) {
 	if err != nil {
 		return nil, err
 	}
+	forfeited, err := p.forfeit(s, at)
+	if err != nil {
+		return nil, err
+	}
 	s.Ended, s.Parts = at, nil
-	return out, nil
+	return append(out, forfeited...), nil
 }
 
 // Change ends the old plan's charges at an instant and begins the new one's. Of
@@ -167,6 +171,7 @@ func (p *Plan) close(s *State, f *Facts, at int64, cancel bool) ([]Charge, error
 		if x == nil {
 			continue
 		}
+		r = x.rule(r)
 		for range maxOwed {
 			var c Charge
 			var err error

@@ -24,7 +24,7 @@ type Quote struct {
 
 	Money money.Amount `json:"money"`           // available before the order
 	Left  money.Amount `json:"left"`            // available after it
-	Short money.Amount `json:"short,omitempty"` // missing for Opening, which then is not charged
+	Short money.Amount `json:"short,omitempty"` // missing for Opening, which a prepaid account then is not charged
 	Owed  money.Amount `json:"owed,omitempty"`  // the part of Closing that becomes a debt
 }
 

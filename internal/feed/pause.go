@@ -6,6 +6,9 @@ const (
 	PauseDebt    = "debt"    // the service is suspended for debt
 )
 
+// Cancelled is the reason with which a region refuses an order that a resume order has made needless.
+const Cancelled = "cancelled"
+
 // MaxPauses is the most pauses that can run for one subscription at once.
 const MaxPauses = 8
 

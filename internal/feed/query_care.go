@@ -59,6 +59,8 @@ type Standing struct {
 	// Granted is what the centre has granted to each bucket in all, as far as the region has received it.
 	Granted map[string]int64 `json:"granted,omitempty"`
 
+	Pauses []Pause `json:"pauses,omitempty"` // that are running
+
 	// Resume is what starts the service if it is stopped, and the next fees.
 	Resume contract.Quote `json:"resume"`
 }

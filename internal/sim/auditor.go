@@ -179,6 +179,7 @@ func (a *auditor) check() (Summary, error) {
 	sum.Orders, sum.Returned, sum.Lent, sum.Repaid = books.kinds[journal.KindOrder], books.kinds[journal.KindReturned], books.kinds[journal.KindBorrowed], books.kinds[journal.KindRepaid]
 	sum.Moved, sum.Promoted = books.moved, books.promoted
 	sum.Sent, sum.Brought, sum.Sold = books.sent, len(books.bonuses), len(books.packs)
+	sum.Refunded = books.refunds
 	for _, n := range books.talked {
 		sum.Talked += n
 	}

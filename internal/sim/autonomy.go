@@ -56,6 +56,10 @@ func mayRefuse(p *subscriber, s *fsm.State, reason command.Reason) bool {
 		return sub.MovingTo != ""
 	case command.ReasonBarred:
 		return sub.Barred
+	case command.ReasonPaused, command.ReasonSuspended:
+		return len(sub.Pauses) > 0
+	case command.ReasonOverLimit:
+		return sub.OverLimit
 	case command.ReasonUnpaid:
 		return sub.PaidUntil <= s.Now/int64(time.Second/time.Microsecond)
 	case command.ReasonNoBalance:

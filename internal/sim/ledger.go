@@ -44,8 +44,10 @@ type books struct {
 	over             map[string]bool               // subscriptions whose end was carried out
 	closed           map[string]bool               // of these, those that their home has closed
 	moved            int
-	off, drawn       map[string]int64 // what the promotion took, by fee: as that says, and as the budget's entries do
-	times            int64            // that it was given, as the count's entries say
+	pauses           map[string]*pausing // by subscription
+	refunds          int                 // by pauses
+	off, drawn       map[string]int64    // what the promotion took, by fee: as that says, and as the budget's entries do
+	times            int64               // that it was given, as the count's entries say
 	promoted         int64
 	sent             int                                    // transfers that were carried out
 	received, bonus  map[string]int64                       // by account: sent by others, given for newcomers
@@ -105,7 +107,7 @@ func (a *auditor) read(offerings []*tariff.Offering) (*books, error) {
 	if err := a.budget(b); err != nil {
 		return nil, err
 	}
-	for _, check := range []func(*books) error{a.transfers, a.promised, a.packs} {
+	for _, check := range []func(*books) error{a.transfers, a.promised, a.packs, a.pauses} {
 		if err := check(b); err != nil {
 			return nil, err
 		}
@@ -169,7 +171,7 @@ func (a *auditor) take(b *books, e *journal.Entry) error {
 		b.taken[b.stretch[e.Session]] -= e.Amount
 	case journal.KindOrderDebit:
 		b.debited[e.Ref] += e.Amount
-	case journal.KindBonus:
+	case journal.KindBonus, journal.KindCredit:
 		b.bonus[e.Account] += e.Amount
 	case journal.KindOrder:
 		if !strings.HasPrefix(b.answer[e.Ref], "executed") { // the home before refuses what has followed a subscription
@@ -192,7 +194,7 @@ func homes(e *journal.Entry) bool {
 	case journal.KindRecurring:
 		_, least := journal.ReadLeast(e.Detail) // of a period's minimum, which V2 follows
 		return !least
-	case journal.KindClosed, journal.KindReleased:
+	case journal.KindClosed, journal.KindReleased, journal.KindCredit:
 		return true
 	}
 	return e.Unit == tariffBytes
@@ -212,6 +214,8 @@ func (a *auditor) service(b *books, e *journal.Entry) error {
 		switch o.Action {
 		case feed.ActionBar, feed.ActionUnbar:
 			b.barred[o.Subscription] = o.Action == feed.ActionBar
+		case feed.ActionPause, feed.ActionResume:
+			b.pausesOf(o.Subscription).follow(&o, e.At)
 		case feed.ActionChange:
 			b.offering[o.Subscription] = o.Offering
 		case feed.ActionTerminate:
@@ -224,6 +228,8 @@ func (a *auditor) service(b *books, e *journal.Entry) error {
 		b.closed[e.Subscription] = true
 	case journal.KindRecurring:
 		return a.period(b, e)
+	case journal.KindCredit:
+		return b.refund(e)
 	}
 	return nil
 }
@@ -297,6 +303,9 @@ func (a *auditor) period(b *books, e *journal.Entry) error {
 	start, err := strconv.ParseInt(from, 10, 64)
 	if err != nil {
 		return fmt.Errorf("fee of period %q: %w", e.Ref, err)
+	}
+	if b.resumed(e, start) {
+		return nil
 	}
 	before, paid := b.paidFrom[e.Subscription]
 	if paid && start < before+day {

@@ -29,6 +29,7 @@ var recorded = map[string]func() Config{
 	"calls":     func() Config { return Calls(2) },
 	"transfers": func() Config { return Transfers(1) },
 	"details":   func() Config { return Detailed(3) },
+	"pauses":    func() Config { return Pauses(1) },
 	"restore":   func() Config { return Calamities(3) },
 }
 

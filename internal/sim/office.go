@@ -255,6 +255,9 @@ func (o *office) business() {
 		o.leaving[p.id] = true
 		return
 	}
+	if o.pause(p) {
+		return
+	}
 	switch o.w.rng.IntN(9) {
 	case 8:
 		o.chargeback()

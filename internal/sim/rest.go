@@ -37,6 +37,8 @@ func (a *auditor) standing() {
 		case !ok:
 		case sub.Barred:
 			why = "is barred"
+		case len(sub.Pauses) > 0:
+			why = "is paused"
 		case sub.Terminated:
 			why = "is terminated"
 		case (sub.Offering == "volume" || p.phone) && len(money) == 1 && money[0].Available+money[0].Held == 0:
@@ -140,6 +142,8 @@ func (a *auditor) probe(b *books, p *subscriber, offering string) {
 		want = command.ReasonTerminated
 	case b.barred[p.id]:
 		want = command.ReasonBarred
+	case b.pausesOf(p.id).refusal() != command.ReasonNone:
+		want = b.pausesOf(p.id).refusal()
 	case offering == "flat" && (!ever || from+day <= now):
 		want = command.ReasonUnpaid
 		if left >= dayPrice {

@@ -62,6 +62,7 @@ type Config struct {
 	Budget      bool          // the flat rate has a promotion with a budget
 	Calls       bool          // everybody has a telephone too
 	Transfers   bool          // accounts send each other money, customers bring others, packs are sold
+	Pauses      bool          // subscriptions are paused and resumed
 	Details     bool          // requests have command.Details, as those of edge/aaa do from level 6 on
 	Level       uint64        // feature level of the regions; 0 = the highest
 	Faults      Faults
@@ -315,6 +316,7 @@ type Summary struct {
 	Promoted                      int64 // given out of a promotion's budget
 	Talked                        int64 // seconds of calls
 	Sent, Brought, Sold           int   // transfers that were carried out, bonuses for payments and newcomers, packs
+	Refunded                      int   // fees, by pauses
 	Resent, Excesses, Adopted     int   // after a restore of the centre: ledgers, accounts, orders
 }
 
@@ -355,4 +357,5 @@ func (s *Summary) add(o Summary) {
 	s.Sent += o.Sent
 	s.Brought += o.Brought
 	s.Sold += o.Sold
+	s.Refunded += o.Refunded
 }

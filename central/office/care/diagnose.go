@@ -99,8 +99,10 @@ func (x *serviceFacts) diagnose(account *accountFacts, now time.Time) (status.Se
 	if standing == nil {
 		standing = x.estimatedStanding()
 	}
+	x.addPauses(&out, standing, now)
 	out.PaidUntil = unix(standing.PaidUntil)
-	if next := standing.Resume.Next; len(next) > 0 && standing.Blocked != feed.BlockedUnpaid && standing.Blocked != feed.BlockedBarred {
+	stopped := []string{feed.BlockedUnpaid, feed.BlockedBarred, feed.BlockedPaused, feed.BlockedSuspended}
+	if next := standing.Resume.Next; len(next) > 0 && !slices.Contains(stopped, standing.Blocked) {
 		out.NextFee, out.NextFeeAt = contract.Total(next).String(), unix(next[0].Due)
 	}
 	if out.Live {
@@ -164,7 +166,7 @@ func (x *serviceFacts) state(out *status.Service, standing *feed.Standing) (stat
 func (x *serviceFacts) stillFailing(out *status.Service) bool {
 	last := out.Refusals[0]
 	switch last.Reason {
-	case "barred", "unpaid", "moving", "no_offering": // the standing says that these are over
+	case "barred", "unpaid", "moving", "no_offering", "paused", "suspended", "over_limit": // the standing says that these are over
 		return false
 	case "no_balance":
 		if x.live.Standing != nil && x.live.Standing.Resume.Money > 0 {

@@ -1,11 +1,8 @@
 package care
 
 import (
-	"cmp"
 	"context"
 	"fmt"
-	"slices"
-	"time"
 
 	"meridian/central/accounts"
 	"meridian/central/buckets"
@@ -84,40 +81,13 @@ func (s *service) position(ctx context.Context, tx store.Tx, sub *accounts.Subsc
 	}
 	state := plan.Restore(charged, paidBefore)
 	state.Since = sub.Since
-	alignAnchors(plan, &state, now)
+	plan.Align(&state, now)
 	if over := state.Over(plan); sub.Barred && over != 0 {
 		state.Pause(min(over, now))
 	}
 	month, day, _ := tariff.MonthDay(sub.Birthday)
 	facts := func(*contract.Plan) *contract.Facts { return &contract.Facts{BirthMonth: month, BirthDay: day} }
 	return contract.Position{Plan: plan, State: &state, Facts: facts, Barred: sub.Barred, Money: available, Now: now}.Renewed()
-}
-
-// alignAnchors makes each running paid period end on an anniversary. Restore counts periods from the first fee,
-// but the region counts them from the activation, which is earlier if that fee was paid late.
-func alignAnchors(plan *contract.Plan, state *contract.State, now int64) {
-	const day = 86400
-	for i := range plan.Recurring {
-		r := &plan.Recurring[i]
-		k := slices.IndexFunc(state.Parts, func(p contract.Part) bool { return p.Component == r.Name })
-		if k < 0 || r.Anchor == tariff.Calendar || r.Due == tariff.Arrears || state.Parts[k].Next <= now {
-			continue
-		}
-		date, second := plan.Rating.Local(state.Parts[k].Next)
-		switch n := r.Every.Count; r.Every.Unit {
-		case tariff.Day:
-			date -= int64(n)
-		case tariff.Week:
-			date -= 7 * int64(n)
-		case tariff.Month, tariff.Year: // whole leap cycles keep the day of the month
-			date = time.Unix(date*day, 0).UTC().AddDate(-4*n, 0, 0).Unix() / day
-		default:
-			continue
-		}
-		state.Parts[k].Anchor = plan.Rating.Instant(date, second)
-		state.Since = cmp.Or(state.Since, state.Activated)
-		state.Activated = min(state.Activated, state.Parts[k].Anchor)
-	}
 }
 
 func hasFee(o *tariff.Offering, name string) bool {

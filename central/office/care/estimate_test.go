@@ -21,7 +21,7 @@ func TestNextFeeAfterALateFirstPayment(t *testing.T) {
 		}
 		for _, paid := range []int64{activated, activated + 60, activated + 5*86400} {
 			state := plan.Restore([]contract.Charged{{Component: "fee", First: paid, Last: paid, Until: activated + days*86400, Paid: price}}, 0)
-			alignAnchors(plan, &state, paid+60)
+			plan.Align(&state, paid+60)
 			q, err := contract.Position{Plan: plan, State: &state, Now: paid + 60}.Resume()
 			if got := contract.Total(q.Next); err != nil || got != price || len(q.Opening) > 0 {
 				t.Errorf("%v, paid %d s late: the next fee is %s, and %v is due now (%v)", every, paid-activated, got, q.Opening, err)

@@ -16,6 +16,7 @@ import (
 	"meridian/central/office/customers"
 	"meridian/central/office/db"
 	"meridian/central/office/projection"
+	"meridian/central/orders"
 	"meridian/central/store"
 	"meridian/internal/contract"
 	"meridian/internal/feed"
@@ -45,6 +46,7 @@ type accountFacts struct {
 }
 
 type serviceFacts struct {
+	pauses    []orders.Pause // running or scheduled
 	sub       accounts.Subscription
 	offering  *tariff.Offering
 	known     projection.Status
@@ -234,6 +236,10 @@ func (s *service) readServices(ctx context.Context, tx store.Tx, f *overviewFact
 	if err != nil {
 		return fmt.Errorf("read open orders: %w", err)
 	}
+	pauses, err := orders.Pauses(ctx, s.DB.Orders(tx), ids)
+	if err != nil {
+		return err
+	}
 	offerings := map[string]*tariff.Offering{}
 	for i := range f.services {
 		x := &f.services[i]
@@ -243,8 +249,9 @@ func (s *service) readServices(ctx context.Context, tx store.Tx, f *overviewFact
 			}
 		}
 		x.offering, x.known, x.waiting = offerings[x.sub.Offering], known[x.sub.ID], nil
+		x.pauses = livePauses(pauses, x.sub.ID)
 		for k := range open {
-			if o := &open[k]; o.Subscription == x.sub.ID && !o.Action.OfBonus() {
+			if o := &open[k]; o.Subscription == x.sub.ID && !o.Action.OfBonus() && !scheduledPause(o) {
 				x.waiting = append(x.waiting, status.Order{ID: o.ID, Action: string(o.Action), PlacedAt: micros(o.PlacedAt)})
 			}
 		}

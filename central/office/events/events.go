@@ -29,6 +29,12 @@ const (
 	ServiceResumed   Kind = "service.resumed"   // data: paid_until, if the fee is paid in advance
 )
 
+// Kinds that package pauses writes when a region reports them. Their data: pause, cause.
+const (
+	PauseStarted Kind = "service.paused"
+	PauseEnded   Kind = "service.pause_ended"
+)
+
 // Event is one thing that happened to a customer.
 type Event struct {
 	ID           string // default: a new id

@@ -150,6 +150,12 @@ func (t orderStore) BarsOf(_ context.Context, subscriptions []string) ([]orders.
 	return t.executed(subscriptions, feed.ActionBar, feed.ActionUnbar), nil
 }
 
+func (t orderStore) PausesOf(_ context.Context, subscriptions []string) ([]orders.Order, error) {
+	return t.placed(func(o *orders.Order) bool {
+		return (o.Action == feed.ActionPause || o.Action == feed.ActionResume) && slices.Contains(subscriptions, o.Subscription)
+	}), nil
+}
+
 func (t orderStore) ChangesOf(_ context.Context, subscriptions []string) ([]orders.Order, error) {
 	return t.executed(subscriptions, feed.ActionChange, feed.ActionTerminate), nil
 }

@@ -100,6 +100,7 @@ func ServiceActions(r *console.Request, o *status.Overview, s *status.Service) [
 		action(web.T(r, "Change plan"), "change-plan", write),
 		action(web.T(r, "Reset password"), "password", write),
 		action(web.T(r, "Disconnect"), "disconnect", r.Can(access.SessionsDisconnect)),
+		action(web.T(r, "Holiday pause"), "pause", write),
 		action(web.T(r, "Bar"), "bar", write && (s == nil || !s.Barred)),
 		action(web.T(r, "Unbar"), "unbar", write && (s == nil || s.Barred)),
 		action(web.T(r, "Terminate"), "terminate", write),

@@ -37,6 +37,12 @@ func notices(r *console.Request, o *status.Overview) (out []templ.Component) {
 		if !s.Live && s.State != status.Pending && once("offline "+s.Region) {
 			out = append(out, web.Notice(web.Warn, web.T(r, "Region {region} does not respond.", s.Region), offlineText(r, s)))
 		}
+		for _, p := range s.Pauses {
+			if !p.Running && p.Until != "" && len(out) < 2*maxNotices {
+				out = append(out, web.Notice(web.Info, web.Join(r, web.T(r, "Holiday pause"), s.Login)+":",
+					web.T(r, "from {from}; service resumes on {until}.", web.Day(r, p.From), web.Day(r, p.Until))))
+			}
+		}
 		for _, order := range s.Orders {
 			if len(out) < 2*maxNotices {
 				out = append(out, web.Notice(web.Info, web.Join(r, OrderName(r, order.Action), s.Login)+":",
@@ -45,6 +51,15 @@ func notices(r *console.Request, o *status.Overview) (out []templ.Component) {
 		}
 	}
 	return out
+}
+
+func pausedText(ctx context.Context, s *status.Service) string {
+	for _, p := range s.Pauses {
+		if p.Running && p.Until != "" {
+			return web.T(ctx, "the service is on a holiday pause. It resumes by itself on {date}.", web.Day(ctx, p.Until))
+		}
+	}
+	return web.T(ctx, "the service is on a holiday pause.")
 }
 
 func offlineText(ctx context.Context, s *status.Service) string {
@@ -61,6 +76,9 @@ func trouble(r *console.Request, o *status.Overview, s *status.Service) templ.Co
 		tone, lead = web.Warn, web.T(r, "Logins are refused:")
 	case status.Pending:
 		tone, lead = web.Info, web.T(r, "Not working yet:")
+	}
+	if s.Cause == feed.BlockedPaused {
+		tone = web.Info
 	}
 	if len(o.Active()) > 1 {
 		lead = web.Join(r, ServiceName(r, s), lead)
@@ -105,6 +123,12 @@ func diagnosis(r *console.Request, o *status.Overview, s *status.Service) (text 
 			text = web.T(r, "the service is barred ({reason}).", s.BarReason)
 		}
 		return text, on(web.T(r, "Unbar"), "unbar", access.ServicesWrite)
+	case feed.BlockedPaused:
+		return pausedText(r, s), on(web.T(r, "Manage the pause"), "pause", access.ServicesWrite)
+	case feed.BlockedSuspended:
+		return web.T(r, "the service is suspended for debt. Its fees are stopped too."), pay
+	case feed.BlockedOverLimit:
+		return web.T(r, "a fee has exceeded the credit limit. Service resumes when a payment or a higher limit covers it."), pay
 	case feed.BlockedAllowance:
 		return allowanceText(r, s), on(web.T(r, "Change plan"), "change-plan", access.ServicesWrite)
 	case feed.BlockedByPlan:

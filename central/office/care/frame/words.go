@@ -30,9 +30,13 @@ func StateTag(ctx context.Context, s *status.Service) web.Cell {
 	case status.Unchecked:
 		return web.Tag(web.Neutral, web.T(ctx, "Active, unconfirmed"))
 	}
+	if s.Cause == feed.BlockedPaused {
+		return web.Tag(web.Info, web.T(ctx, "Paused"))
+	}
 	return web.Tag(web.Bad, web.T(ctx, cmp.Or(map[string]string{
 		feed.BlockedBarred: web.Mark("Barred"), feed.BlockedUnpaid: web.Mark("Unpaid"), feed.BlockedNoMoney: web.Mark("No money"),
 		feed.BlockedAllowance: web.Mark("Allowance used up"), feed.BlockedMoving: web.Mark("Moving"),
+		feed.BlockedSuspended: web.Mark("Suspended for debt"), feed.BlockedOverLimit: web.Mark("Over the credit limit"),
 	}[s.Cause], web.Mark("Stopped"))))
 }
 
@@ -70,6 +74,7 @@ func OrderName(ctx context.Context, action string) string {
 		feed.ActionChange: web.Mark("Plan change"), feed.ActionBar: web.Mark("Barring"), feed.ActionUnbar: web.Mark("Unbarring"),
 		feed.ActionTerminate: web.Mark("Termination"), feed.ActionMove: web.Mark("Move to another region"),
 		feed.ActionDebit: web.Mark("One-off charge"), feed.ActionTransfer: web.Mark("Transfer to another account"),
+		feed.ActionPause: web.Mark("Pause"), feed.ActionResume: web.Mark("End of a pause"),
 		feed.ActionTakeBack: web.Mark("Bonus withdrawn"), feed.ActionForgo: web.Mark("Bonus withdrawn"),
 	}[feed.Action(action)], web.Mark("Bonus")))
 }
@@ -80,6 +85,8 @@ func RefusalText(ctx context.Context, r status.Refusal) string {
 		"password": web.Mark("wrong password"), "no_nt_hash": web.Mark("the password must be set again"),
 		"session_limit": web.Mark("another session is still open"), "barred": web.Mark("the service is barred"),
 		"unpaid": web.Mark("the fee is not paid"), "no_balance": web.Mark("no money for usage"),
+		"paused": web.Mark("the service is paused"), "suspended": web.Mark("the service is suspended for debt"),
+		"over_limit": web.Mark("the credit limit is exceeded"),
 		"terminated": web.Mark("the service is terminated"), "unknown": web.Mark("the login was typed differently"),
 	}[r.Reason]
 	if text == "" {

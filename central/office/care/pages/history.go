@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/a-h/templ"
@@ -63,6 +64,9 @@ func notePage(r *console.Request) error {
 func timeline(r *console.Request, o *status.Overview, entries []care.HistoryEntry) templ.Component {
 	list := make([]web.Event, 0, len(entries))
 	for i := range entries {
+		if strings.HasSuffix(entries[i].ID, feed.PauseEnd("")) { // the planned end of a pause is placed with its start
+			continue
+		}
 		e := eventOf(r, o, &entries[i])
 		if i > 0 && entries[i].Kind == string(events.ServiceResumed) && entries[i-1].At.Sub(e.At) < care.RegionLag {
 			e.At = entries[i-1].At.Add(time.Microsecond) // after the payment that resumed the service
@@ -97,6 +101,10 @@ func eventOf(ctx context.Context, o *status.Overview, e *care.HistoryEntry) web.
 	switch {
 	case e.Kind == string(care.NoteAdded):
 		out.Tag, out.Note = web.Tag(web.Info, web.T(ctx, "Note")), e.Actor
+	case e.Action == string(feed.ActionPause) && e.Status == orders.Open:
+		out.Tag = web.Tag(web.Info, web.T(ctx, "Scheduled"))
+	case e.Result == feed.Cancelled:
+		out.Tag, out.Note = web.Tag(web.Neutral, web.T(ctx, "Cancelled")), web.Join(ctx, loginIfSeveral(o, e.Login), e.Text, e.Actor)
 	case e.Status == orders.Open:
 		out.Tag = web.Tag(web.Warn, web.T(ctx, "Waits for the region"))
 	case e.Status == orders.Refused:
@@ -132,7 +140,8 @@ func eventText(ctx context.Context, e *care.HistoryEntry) string {
 			observe.CustomerCreated: web.Mark("Became a customer"), observe.CustomerChanged: web.Mark("Details changed"),
 			observe.AccountOpened: web.Mark("Account opened"), observe.PasswordReset: web.Mark("Password reset"),
 			observe.AddressChanged: web.Mark("Fixed IP address changed"), customers.Erased: web.Mark("Personal data erased"),
-			customers.PayerChanged:  web.Mark("Payer changed"),
+			customers.PayerChanged: web.Mark("Payer changed"),
+			events.PauseStarted:    web.Mark("Pause started"), events.PauseEnded: web.Mark("Pause ended"),
 			events.ServiceSuspended: web.Mark("Service stopped: the fee is not paid"), events.ServiceResumed: web.Mark("Service resumed: the fee is paid"),
 		}[kind], e.Kind))
 	}

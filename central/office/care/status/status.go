@@ -70,7 +70,7 @@ type Service struct {
 	Barred  bool   `json:"barred"`
 
 	State string `enum:"online,ready,limited,failing,blocked,pending,terminated,unchecked" json:"state"`
-	Cause string `doc:"Why it is blocked or limited: barred, unpaid, no_money, allowance_used, overdue, plan_rule, moving, no_offering or region_unhealthy. When failing, the reason of the last refusal, such as password. When pending, it may be payment_in_transit." json:"cause,omitempty"`
+	Cause string `doc:"Why it is blocked or limited: barred, paused, suspended, over_limit, unpaid, no_money, allowance_used, overdue, plan_rule, moving, no_offering or region_unhealthy. When failing, the reason of the last refusal, such as password. When pending, it may be payment_in_transit." json:"cause,omitempty"`
 
 	BarReason string    `json:"bar_reason,omitempty" needs:"personal:read"`
 	ToPay     string    `doc:"The payment that starts an unpaid service." json:"to_pay,omitempty" needs:"money:read"`
@@ -86,6 +86,16 @@ type Service struct {
 	Sessions    []Session   `json:"sessions,omitempty" needs:"sessions:read"`
 	Refusals    []Refusal   `doc:"The last refused logins, newest first." json:"refusals,omitempty"`
 	Orders      []Order     `doc:"Orders that wait for the region." json:"orders,omitempty"`
+	Pauses      []Pause     `doc:"Pauses that are running or scheduled." json:"pauses,omitempty"`
+}
+
+// Pause is a pause of a service in brief.
+type Pause struct {
+	ID      string `json:"id"`
+	Cause   string `enum:"holiday,debt" json:"cause"`
+	From    string `format:"date" json:"from"`
+	Until   string `doc:"The day on which service resumes." format:"date" json:"until,omitempty"`
+	Running bool   `json:"running"`
 }
 
 // Plan is an offering in brief.

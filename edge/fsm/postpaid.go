@@ -1,0 +1,77 @@
+package fsm
+
+import (
+	"slices"
+
+	"meridian/edge/balance"
+	"meridian/edge/command"
+	"meridian/internal/contract"
+)
+
+// The centre grants a credit limit like money, so every rule about balances enforces it. This file has the exceptions:
+// credit is not the customer's to give away, and a postpaid account's fees are booked even beyond the limit.
+
+// excess is the part of a postpaid subscription's fees that the credit limit did not cover. Until it is paid the
+// subscription is Lapsed, but its contract is not paused, so later fees are booked too.
+type excess struct {
+	amount int64  // micro-units; 0 = none
+	seq    uint64 // of the newest entry that booked some of it
+}
+
+func (sub *Subscription) overLimit() bool { return sub.rare != nil && sub.rare.excess.amount > 0 }
+
+// feesStopped reports whether the subscription's fees wait for money.
+func (sub *Subscription) feesStopped() bool {
+	return sub.Lapsed && (!sub.overLimit() || sub.Contract.Paused != 0)
+}
+
+func postpaid(buckets []*balance.Bucket) bool {
+	return slices.ContainsFunc(buckets, func(b *balance.Bucket) bool { return b.Postpaid })
+}
+
+// bookOverLimit books charges of which the buckets lack an amount, and stops the service.
+func (s *State) bookOverLimit(sub *Subscription, p *contract.Plan, buckets []*balance.Bucket, bill []contract.Charge, lacking int64) {
+	for i := range bill {
+		s.payCharge(sub, p, buckets, &bill[i], true)
+	}
+	x := sub.keeps()
+	x.excess = excess{amount: x.excess.amount + lacking, seq: s.Seq}
+	sub.Lapsed = true
+	s.disconnectAll(sub)
+}
+
+// withinLimit restarts the subscriptions that were over the limit, if the bucket has no debt left. The centre claims an
+// excess when it ingests the entry, and asks for money back until the claim is paid. Before that, only a grant that
+// covers the excess shows that it is paid.
+func (s *State) withinLimit(b *balance.Bucket) {
+	if s.Level < command.LevelPostpaid || b.Made != nil || b.X < b.ReclaimTo || b.Debt() > 0 || !b.Unit.IsMoney() {
+		return
+	}
+	free := b.Available()
+	for _, sub := range s.subscriptionsOf(b.Account) {
+		if !sub.overLimit() {
+			continue
+		}
+		if owed := sub.rare.excess; s.Acked < owed.seq {
+			if free < owed.amount {
+				continue
+			}
+			free -= owed.amount
+		}
+		s.beforeSubscription(sub)
+		sub.rare.excess = excess{}
+		sub.Lapsed = sub.Contract.Paused != 0
+		s.wakeRenewal(sub, s.seconds()+1)
+	}
+}
+
+// arriveOverLimit keeps a subscription stopped that left its last home over the limit. The service state has no field
+// for that: it is the only way to be lapsed with a running contract. The centre has ingested the excess by now.
+func (s *State) arriveOverLimit(sub *Subscription) {
+	if s.Level < command.LevelPostpaid || !sub.Lapsed || sub.Contract.Activated == 0 || sub.Contract.Paused != 0 {
+		return
+	}
+	if sub.Lapsed = slices.ContainsFunc(s.bucketsOf(sub.Account), func(b *balance.Bucket) bool { return b.Postpaid && b.Available() == 0 }); sub.Lapsed {
+		sub.keeps().excess = excess{amount: 1}
+	}
+}
