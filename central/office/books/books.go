@@ -59,7 +59,7 @@ func Register(env *feature.Env) {
 	payout.Amount = "amount"
 	api.Post(env.API, payout, s.payOut)
 
-	registerPages(env.Console, zone)
+	registerPages(env.Console)
 }
 
 func (s *service) today() string { return s.Now().In(s.zone).Format(time.DateOnly) }

@@ -37,14 +37,17 @@ type ReceivableRow struct {
 	Total        string `json:"total"`
 }
 
-// agedInvoices has each document's open amount at the end of day $1, which is the instant $2: today's, plus what was
-// allocated later. Funds that were allocated on issue count from the document's date.
-const agedInvoices = `WITH later AS (SELECT a.invoice AS id, sum(a.amount) AS amount FROM invoice_allocations AS a JOIN invoices AS v ON v.id = a.invoice
-		WHERE a.at >= $2::TIMESTAMPTZ AND a.at > v.created_at GROUP BY a.invoice),
-	owed AS (SELECT id, sum(amount) AS amount FROM (SELECT id, amount FROM later UNION ALL SELECT id, open::DECIMAL FROM invoices WHERE open > 0) AS u GROUP BY id),
-	aged AS (SELECT v.currency, v.account, v.customer, o.amount, $1::DATE - v.due_date AS days FROM owed AS o JOIN invoices AS v ON v.id = o.id
-		WHERE o.amount > 0 AND v.state <> 'draft' AND v.kind IN ('invoice', 'debit_note') AND v.issue_date <= $1::DATE
-			AND $3::TEXT IN ('', v.entity) AND $4::TEXT IN ('', v.region)) `
+// agedInvoices has each document's open amount at the end of day $1, which is the instant $2. Funds that were allocated
+// on issue count from the document's date. Like the invoice itself, it drops what is less than a minor unit: $5 and $6
+// are the currencies and their units.
+const agedInvoices = `WITH candidates AS (SELECT id FROM invoices WHERE open > 0 UNION SELECT invoice FROM invoice_allocations WHERE at >= $2::TIMESTAMPTZ),
+	owed AS (SELECT v.currency, v.account, v.customer, v.due_date, v.total - coalesce(sum(a.amount), 0) AS amount
+		FROM candidates AS c JOIN invoices AS v ON v.id = c.id
+			LEFT JOIN invoice_allocations AS a ON a.invoice = v.id AND (a.at < $2::TIMESTAMPTZ OR a.at <= v.created_at)
+		WHERE v.state <> 'draft' AND v.kind IN ('invoice', 'debit_note') AND v.issue_date <= $1::DATE AND $3::TEXT IN ('', v.entity) AND $4::TEXT IN ('', v.region)
+		GROUP BY v.id, v.currency, v.account, v.customer, v.due_date, v.total),
+	aged AS (SELECT o.currency, o.account, o.customer, o.amount - o.amount % u.unit AS amount, $1::DATE - o.due_date AS days
+		FROM owed AS o JOIN unnest($5::TEXT[], $6::INT8[]) AS u (currency, unit) ON u.currency = o.currency WHERE o.amount >= u.unit) `
 
 const ageColumns = `sum(CASE WHEN days <= 0 THEN amount ELSE 0 END)::TEXT AS a, sum(CASE WHEN days BETWEEN 1 AND 30 THEN amount ELSE 0 END)::TEXT AS b,
 	sum(CASE WHEN days BETWEEN 31 AND 60 THEN amount ELSE 0 END)::TEXT AS c, sum(CASE WHEN days BETWEEN 61 AND 90 THEN amount ELSE 0 END)::TEXT AS d,
@@ -77,15 +80,19 @@ func (s *service) receivables(ctx context.Context, _ *api.Call, in receivablesQu
 			return err
 		}
 		out.setClosed(closed)
-		totals, err := db.Rows[agedRow](ctx, tx, "sum receivables", agedInvoices+`SELECT currency, `+ageColumns+` FROM aged GROUP BY currency ORDER BY currency`,
-			day, end, in.Entity, in.Region)
+		currencies, err := db.Values[string](ctx, tx, "list currencies", `SELECT DISTINCT currency FROM accounts`)
+		if err != nil {
+			return err
+		}
+		args := []any{day, end, in.Entity, in.Region, currencies, db.Column(currencies, minorUnit)}
+		totals, err := db.Rows[agedRow](ctx, tx, "sum receivables", agedInvoices+`SELECT currency, `+ageColumns+` FROM aged GROUP BY currency ORDER BY currency`, args...)
 		if err != nil {
 			return err
 		}
 		rows, err := db.Rows[agedRow](ctx, tx, "list receivables", agedInvoices+`SELECT currency, account, customer,
 				(SELECT name FROM customers WHERE id = aged.customer) AS name, `+ageColumns+`
-			FROM aged WHERE (currency, account, customer) > ($5, $6, $7) GROUP BY currency, account, customer ORDER BY currency, account, customer LIMIT $8`,
-			day, end, in.Entity, in.Region, after.Currency, after.Account, after.Customer, in.Limit+1)
+			FROM aged WHERE (currency, account, customer) > ($7, $8, $9) GROUP BY currency, account, customer ORDER BY currency, account, customer LIMIT $10`,
+			append(args, after.Currency, after.Account, after.Customer, in.Limit+1)...)
 		page := api.ListOf(db.Column(rows, agedRow.shown), in.Limit, func(r ReceivableRow) string { return db.Cursor(r.Currency, r.Account, r.Customer) })
 		out.Items, out.Next, out.Totals = page.Items, page.Next, db.Column(totals, agedRow.shown)
 		return err

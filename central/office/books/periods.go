@@ -200,7 +200,7 @@ func (s *service) mayClose(ctx context.Context, in closeRequest) error {
 			"wait for the regions, or close without waiting: late usage is then reported in the first open month")
 	}
 	if !s.catchUp(ctx, closeWait) {
-		return fault.New(fault.Conflict, "month", in.Month, "journals still wait to be booked", "try again in a few minutes")
+		return errBehind()
 	}
 	return nil
 }

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"meridian/central/fault"
 	"meridian/central/office/db"
 	"meridian/central/store"
 	"meridian/internal/journal"
@@ -75,6 +76,10 @@ func (s *service) catchUp(ctx context.Context, wait time.Duration) bool {
 			return true
 		}
 	}
+}
+
+func errBehind() error {
+	return fault.New(fault.Conflict, "", "", "journals still wait to be booked", "try again in a few minutes")
 }
 
 // postBatches books one batch of each region and one of the centre. Each is read outside the writing transaction, so

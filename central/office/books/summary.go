@@ -80,14 +80,15 @@ func (s *service) mapAccounts(ctx context.Context, tx store.Tx, c *api.Call, in 
 // SummaryLine is a period's net movement on one account of the accounting program. The lines of one legal entity and
 // currency are a journal that balances.
 type SummaryLine struct {
-	Currency  string `json:"currency"`
-	Date      string `doc:"The period's last day." json:"date,omitempty"`
-	Reference string `doc:"The same for all lines of one journal." json:"reference,omitempty"`
-	Entity    string `json:"entity,omitempty"`
-	Code      string `json:"code,omitempty"`
-	Name      string `json:"name,omitempty"`
-	Debit     string `json:"debit"`
-	Credit    string `json:"credit"`
+	Currency   string `json:"currency"`
+	Date       string `doc:"The period's last day." json:"date,omitempty"`
+	Reference  string `doc:"The same for all lines of one journal." json:"reference,omitempty"`
+	Entity     string `json:"entity,omitempty"`
+	EntityName string `json:"entity_name,omitempty"`
+	Code       string `json:"code,omitempty"`
+	Name       string `json:"name,omitempty"`
+	Debit      string `json:"debit"`
+	Credit     string `json:"credit"`
 }
 
 // movements returns the net movement by currency, entity and code. It is the rounded closing balance less the rounded
@@ -134,7 +135,7 @@ func (s *service) summary(ctx context.Context, _ *api.Call, in entityQuery) (Rep
 		debit, credit := moved[k].sides()
 		totals[currency] = totals[currency].plus(debit, credit)
 		out.Items = append(out.Items, SummaryLine{Currency: currency, Date: out.Through, Reference: strings.Join([]string{entity, currency, out.From, out.Through}, "_"),
-			Entity: entity, Code: code, Name: cmp.Or(entered[code], own[code], code), Debit: debit.text(currency), Credit: credit.text(currency)})
+			Entity: entity, EntityName: entityName(v.directory, entity), Code: code, Name: cmp.Or(entered[code], own[code], code), Debit: debit.text(currency), Credit: credit.text(currency)})
 	}
 	for _, currency := range slices.Sorted(maps.Keys(totals)) {
 		out.Totals = append(out.Totals, SummaryLine{Currency: currency, Debit: totals[currency].debit.text(currency), Credit: totals[currency].credit.text(currency)})
