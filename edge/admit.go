@@ -65,6 +65,8 @@ func (n *Node) answerCentre(q link.Query) []byte {
 		return n.answerFees(q.Subject)
 	case feed.QueryAddress:
 		return n.answerAddress(q.Subject)
+	case feed.QueryCut:
+		return n.answerCut(q.Subject)
 	case feed.QueryQuote:
 		return n.answerQuote(q.Subject)
 	case feed.QueryDisconnect:
