@@ -4,6 +4,7 @@ package office
 import (
 	"meridian/central/office/auditlog"
 	"meridian/central/office/backups"
+	"meridian/central/office/billing"
 	"meridian/central/office/books"
 	"meridian/central/office/care"
 	carepages "meridian/central/office/care/pages"
@@ -31,6 +32,7 @@ type Office struct {
 	Env       *feature.Env
 	Customers *customers.Service
 	Invoices  *invoices.Service
+	Billing   *billing.Service
 }
 
 // Register adds every feature's routes, pages, jobs and loops to env.
@@ -64,6 +66,7 @@ func Register(env *feature.Env) (*Office, error) {
 	entities.Register(env)
 	o.Invoices = invoices.Register(env, o.Customers)
 	projector.OnMovements(o.Invoices.ObserveMovements)
+	o.Billing = billing.Register(env, o.Invoices)
 	books.Register(env)
 	invoiceforms.Register(env, o.Invoices)
 

@@ -1,0 +1,294 @@
+package billing
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"time"
+
+	"meridian/central/fault"
+	"meridian/central/office/db"
+	"meridian/central/office/entities"
+	"meridian/central/office/invoices"
+	"meridian/central/office/projection"
+	"meridian/central/store"
+	"meridian/internal/money"
+)
+
+// errRebuilding is wrapped by the refusal to bill while the projections are rebuilt.
+var errRebuilding = errors.New("the projections are being rebuilt")
+
+func checkProjections(ctx context.Context, tx store.Tx) error {
+	rebuilding, err := projection.Rebuilding(ctx, tx)
+	if err != nil || !rebuilding {
+		return err
+	}
+	return errors.Join(errRebuilding, fault.New(fault.Conflict, "", "", "usage data is being rebuilt, so charges are incomplete", "bill when that job is done"))
+}
+
+// order says how far to bill.
+type order struct {
+	until  time.Time
+	cycles bool // only up to the end of each account's last cycle before until
+	hold   bool // keep outliers as drafts
+	run    string
+}
+
+// outcome is what becomes of one account.
+type outcome int
+
+const (
+	skipped outcome = iota // not due, or on another account's invoice
+	empty                  // nothing to bill
+	issued
+	held
+	waiting // for a person to decide on an earlier draft
+	failed
+)
+
+// bill is the plan for one account and its branches.
+type bill struct {
+	*account
+	outcome     outcome
+	cycle       cycle
+	from, until time.Time
+	invoice     *invoices.Invoice // if issued or held
+	err         error             // if failed
+}
+
+// cutOffs never go back, because a rebuilt row no longer knows which of its charges were billed.
+func (b *bill) cutOffs() []projection.CutOff {
+	return db.Column(b.members(), func(a *account) projection.CutOff {
+		cut := projection.CutOff{Account: a.ID, Until: later(b.until, a.BilledUntil)}
+		if b.invoice != nil {
+			cut.Invoice = b.invoice.ID
+		}
+		return cut
+	})
+}
+
+// batch is the plan for some accounts, with what it was made from.
+type batch struct {
+	bills []*bill
+
+	settings    Settings
+	tax         *taxTable
+	sellers     entities.Directory
+	offerings   map[string]*offering
+	charges     map[string][]projection.Unbilled
+	adjustments map[string][]adjustment
+	carries     map[string]money.Amount
+}
+
+// plan works out the invoices of accounts in a few queries, and writes nothing. A problem of one
+// account becomes its outcome.
+func (s *Service) plan(ctx context.Context, tx store.Tx, o order, accounts []*account) (*batch, error) {
+	if err := checkProjections(ctx, tx); err != nil {
+		return nil, err
+	}
+	b := &batch{bills: db.Column(accounts, func(a *account) *bill { return s.begin(o, a) })}
+	var cuts []projection.CutOff
+	for _, x := range b.bills {
+		if x.outcome == empty {
+			cuts = append(cuts, x.cutOffs()...)
+		}
+	}
+	if len(cuts) == 0 {
+		return b, nil
+	}
+	if err := s.load(ctx, tx, b, cuts); err != nil {
+		return nil, err
+	}
+	for _, x := range b.bills {
+		if x.outcome != empty {
+			continue
+		}
+		switch x.invoice, x.err = s.compose(ctx, b, x, o.run); {
+		case x.err != nil:
+			x.outcome = failed
+		case x.invoice == nil:
+		case o.hold && b.settings.isOutlier(x):
+			x.outcome = held
+		default:
+			x.outcome = issued
+		}
+	}
+	return b, nil
+}
+
+// begin decides whether an account is due, and up to when. One that is due starts as empty.
+func (s *Service) begin(o order, a *account) *bill {
+	b := &bill{account: a, until: o.until}
+	if b.cycle, b.err = s.cycleOf(&a.profile); b.err != nil {
+		b.outcome = failed
+		return b
+	}
+	if o.cycles {
+		b.until = b.cycle.lastEnd(o.until)
+	}
+	switch {
+	case a.Held != "":
+		b.outcome = waiting
+	case a.billedBy != "" || b.until.Before(a.BilledUntil) || o.cycles && b.until.Equal(a.BilledUntil):
+	default:
+		b.outcome = empty
+	}
+	return b
+}
+
+func (s *Service) load(ctx context.Context, tx store.Tx, b *batch, cuts []projection.CutOff) (err error) {
+	if b.settings, err = loadSettings(ctx, tx); err != nil {
+		return err
+	}
+	if b.tax, err = s.loadTax(ctx, tx); err != nil {
+		return err
+	}
+	if b.sellers, err = entities.All(ctx, tx); err != nil {
+		return err
+	}
+	if b.charges, err = projection.UnbilledCharges(ctx, tx, cuts); err != nil {
+		return err
+	}
+	if b.adjustments, err = unbilledAdjustments(ctx, tx, cuts); err != nil {
+		return err
+	}
+	accounts, _ := cutOffColumns(cuts)
+	if b.carries, err = invoices.Carries(ctx, tx, accounts); err != nil {
+		return err
+	}
+	used := map[string]bool{}
+	for _, list := range b.charges {
+		for i := range list {
+			used[list[i].Offering] = true
+		}
+	}
+	b.offerings, err = s.loadOfferings(ctx, tx, slices.Collect(maps.Keys(used)))
+	return err
+}
+
+// document returns an account's invoice without lines.
+func (s *Service) document(a *account, settings Settings, sellers entities.Directory) *invoices.Invoice {
+	region := a.Home
+	for _, branch := range a.branches {
+		region = cmp.Or(region, branch.Home)
+	}
+	a.seller = cmp.Or(a.Entity, sellers.ForRegion(region).ID, entities.DefaultID)
+	term := a.TermDays
+	if term < 0 {
+		term = settings.TermDays
+	}
+	today := s.invoices.Today()
+	return &invoices.Invoice{Kind: invoices.KindInvoice, Entity: a.seller, Account: a.ID, Currency: a.Currency,
+		Language: cmp.Or(a.Language, a.BuyerLanguage, "en"), Date: today, Due: today.AddDate(0, 0, term)}
+}
+
+// compose makes the invoice of a bill, or returns nil if its total would be zero.
+func (s *Service) compose(ctx context.Context, b *batch, x *bill, run string) (*invoices.Invoice, error) {
+	v := s.document(x.account, b.settings, b.sellers)
+	x.from = b.periodStart(x)
+	v.From = invoices.Day(x.from.In(x.cycle.zone))
+	v.To = later(v.From, invoices.Day(x.until.Add(-time.Microsecond).In(x.cycle.zone)))
+	ctx = s.inLanguage(ctx, v.Language)
+	maker := lineMaker{batch: b, payer: x.account, zone: x.cycle.zone, from: v.From}
+	for _, a := range x.members() {
+		lines, err := maker.lines(ctx, a)
+		if err != nil {
+			return nil, err
+		}
+		v.Lines = append(v.Lines, lines...)
+	}
+	if err := v.Round(b.carries); err != nil || v.Total == 0 {
+		return nil, err
+	}
+	if v.Total < 0 { // the core has refunded the money already
+		v.Kind, v.Booked = invoices.KindCreditNote, true
+	}
+	v.ID, v.Run = s.env.NewID(), run
+	return v, nil
+}
+
+// periodStart is where the last invoice ended. A first invoice begins with the account or its earliest charge.
+func (b *batch) periodStart(x *bill) time.Time {
+	opened := earlier(x.opened(), x.until)
+	if x.billed() && x.BilledUntil.After(opened) {
+		return x.BilledUntil
+	}
+	for _, a := range x.members() {
+		for i := range b.charges[a.ID] {
+			opened = earlier(opened, b.charges[a.ID][i].FirstAt)
+		}
+	}
+	return later(opened, x.BilledUntil)
+}
+
+// endsCycle reports whether a cycle ends within the bill's period.
+func (b *bill) endsCycle() bool { return b.cycle.lastEnd(b.until).After(b.from) }
+
+// isOutlier compares an invoice with the account's previous cycle. A longer period may cost more in
+// proportion and a shorter one less, and an invoice within a cycle is never too low.
+func (s Settings) isOutlier(b *bill) bool {
+	if s.OutlierFactor == 0 || b.BaselineDays == 0 {
+		return false
+	}
+	scaled, err := money.MulDiv(int64(b.Baseline), max(days(b.from, b.until), 1), b.BaselineDays, money.Floor)
+	if err != nil {
+		return false
+	}
+	minimum, _ := money.Parse(s.OutlierMinimum) // it was checked when it was set
+	total, factor := b.invoice.Total, money.Amount(s.OutlierFactor)
+	high, low := max(b.Baseline, money.Amount(scaled)), min(b.Baseline, money.Amount(scaled))
+	return total/factor >= high && total-high >= minimum || b.endsCycle() && total <= low/factor && low-total >= minimum
+}
+
+// apply carries out a plan that was made in the same transaction. A held draft closes no charges,
+// so discarding it has nothing to undo.
+func (s *Service) apply(ctx context.Context, tx store.Tx, b *batch) error {
+	var issue, drafts []*invoices.Invoice
+	var cuts, manual []projection.CutOff
+	var changed []*account
+	for _, x := range b.bills {
+		switch x.outcome {
+		case held:
+			x.Held, x.HeldUntil = x.invoice.ID, &x.until
+			drafts, changed = append(drafts, x.invoice), append(changed, x.account)
+		case issued:
+			issue, cuts = append(issue, x.invoice), append(cuts, x.cutOffs()...)
+			if x.endsCycle() && x.invoice.Total > 0 {
+				x.Baseline, x.BaselineDays = x.invoice.Total, max(days(x.from, x.until), 1)
+			}
+			changed = append(changed, x.advance()...)
+		case empty:
+			changed = append(changed, x.advance()...)
+		default:
+		}
+	}
+	for _, cut := range cuts {
+		if len(b.adjustments[cut.Account]) > 0 {
+			manual = append(manual, cut)
+		}
+	}
+	if err := projection.CloseCharges(ctx, tx, cuts, b.charges); err != nil {
+		return err
+	}
+	if err := closeAdjustments(ctx, tx, manual); err != nil {
+		return err
+	}
+	if err := saveProgress(ctx, tx, changed); err != nil {
+		return err
+	}
+	if err := s.invoices.SaveDrafts(ctx, tx, drafts); err != nil {
+		return err
+	}
+	return s.invoices.Issue(ctx, tx, issue)
+}
+
+// advance marks the accounts of a bill as billed, and returns them.
+func (b *bill) advance() []*account {
+	members := b.members()
+	for _, a := range members {
+		a.BilledUntil = later(a.BilledUntil, b.until)
+	}
+	return members
+}

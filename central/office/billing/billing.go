@@ -1,0 +1,68 @@
+// Package billing decides what goes on which invoice: billing profiles and cycles, lines, tax rates, and the billing run.
+// Package invoices computes the totals and issues the documents. See docs/billing.md and docs/design/billing.md.
+package billing
+
+import (
+	"embed"
+	"sync"
+	"time"
+
+	"meridian/central/office/feature"
+	"meridian/central/office/invoices"
+	"meridian/central/office/jobs"
+	"meridian/internal/web"
+	"meridian/internal/zones"
+)
+
+//go:embed locales
+var locales embed.FS
+
+// Service bills accounts. Its clock is the office's.
+type Service struct {
+	env      *feature.Env
+	invoices *invoices.Service
+	texts    *web.Catalog
+
+	zones     sync.Map // *time.Location by name
+	offerings sync.Map // *offering by id
+
+	// issuing admits one batch at a time. Batches take their numbers from one counter, so of two that overlap one
+	// would be rolled back.
+	issuing chan struct{}
+	// settingsChanged wakes the scheduler.
+	settingsChanged chan struct{}
+}
+
+// Register adds the routes, pages, jobs and scheduler of billing.
+func Register(env *feature.Env, documents *invoices.Service) *Service {
+	s := &Service{env: env, invoices: documents, texts: web.MustCatalog(locales), issuing: make(chan struct{}, 1), settingsChanged: make(chan struct{}, 1)}
+	env.Jobs.Register(jobs.Kind{Name: prepareJob, Run: s.prepareRun})
+	env.Jobs.Register(jobs.Kind{Name: partJob, Run: s.billPart})
+	env.Jobs.Register(jobs.Kind{Name: finalJob, Run: s.billFinal})
+	env.Core.Changes.Subscribe(s.checkNetSales)
+	env.Core.Changes.Subscribe(s.watchTerminations)
+	env.Run(s.keepSchedule)
+	s.runRoutes()
+	s.accountRoutes()
+	s.settingsRoutes()
+	registerPages(env.Console)
+	return s
+}
+
+// now is the office's time, as exact as the database stores it.
+func (s *Service) now() time.Time { return s.env.Now().UTC().Truncate(time.Microsecond) }
+
+// zone loads a time zone. The empty name is the installation's.
+func (s *Service) zone(name string) (*time.Location, error) {
+	if name == "" {
+		name = s.env.Installation.Zone
+	}
+	if known, ok := s.zones.Load(name); ok {
+		return known.(*time.Location), nil
+	}
+	zone, err := zones.Load("", name)
+	if err == nil {
+		s.zones.Store(name, zone)
+	}
+	return zone, err
+}

@@ -1,0 +1,241 @@
+package billing
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"meridian/central/fault"
+	"meridian/central/office/db"
+	"meridian/central/office/invoices"
+	"meridian/central/office/projection"
+	"meridian/central/store"
+	"meridian/internal/money"
+	"meridian/internal/tariff"
+	"meridian/internal/web"
+	"meridian/internal/zones"
+)
+
+// shortFeeDays is the longest period of a fee that shares its line with the same fee of other periods.
+const shortFeeDays = 7
+
+// offering is what lines show of an offering's newest version.
+type offering struct {
+	version uint32
+	name    string
+	zone    *time.Location
+	taxCode string // of its first fee, or else of its first usage component
+}
+
+// loadOfferings returns those of the offerings that exist, by id.
+func (s *Service) loadOfferings(ctx context.Context, tx store.Tx, ids []string) (map[string]*offering, error) {
+	newest, err := db.Rows[struct {
+		ID      string
+		Version uint32
+	}](ctx, tx, "read offerings", `SELECT id, max(version)::INT8 AS version FROM offerings WHERE id = ANY($1::TEXT[]) GROUP BY id`, ids)
+	if err != nil {
+		return nil, err
+	}
+	out := make(map[string]*offering, len(newest))
+	for _, n := range newest {
+		cached, _ := s.offerings.Load(n.ID)
+		if o, ok := cached.(*offering); ok && o.version == n.Version {
+			out[n.ID] = o
+			continue
+		}
+		list, err := s.env.DB.Catalog(tx).Versions(ctx, n.ID, n.Version-1, 1)
+		if err != nil {
+			return nil, fmt.Errorf("read offering %s: %w", n.ID, err)
+		}
+		for i := range list {
+			if out[n.ID], err = newOffering(&list[i].Offering); err != nil {
+				return nil, err
+			}
+			s.offerings.Store(n.ID, out[n.ID])
+		}
+	}
+	return out, nil
+}
+
+func newOffering(o *tariff.Offering) (*offering, error) {
+	zone, err := zones.Load(o.TZData, o.Zone)
+	if err != nil {
+		return nil, fmt.Errorf("read the time zone of offering %s: %w", o.ID, err)
+	}
+	out := &offering{version: o.Version, name: cmp.Or(o.Name, o.ID), zone: zone}
+	if len(o.Recurring) > 0 {
+		out.taxCode = o.Recurring[0].Tax
+	} else if len(o.Usage) > 0 {
+		out.taxCode = o.Usage[0].Tax
+	}
+	return out, nil
+}
+
+// adjustment is a manual charge, or with a negative amount a manual credit.
+type adjustment struct {
+	Account, ID          string
+	Amount               money.Amount
+	Description, TaxCode string
+	CreatedAt            time.Time
+}
+
+// billableAdjustments joins the adjustments j to the cut-offs t.
+const billableAdjustments = `j.account = t.account AND j.invoice = '' AND j.kind IN ('manual_charge', 'manual_credit') AND j.created_at <= t.until`
+
+func cutOffColumns(cuts []projection.CutOff) (accounts []string, until []time.Time) {
+	return db.Column(cuts, func(c projection.CutOff) string { return c.Account }), db.Column(cuts, func(c projection.CutOff) time.Time { return c.Until })
+}
+
+func unbilledAdjustments(ctx context.Context, tx store.Tx, cuts []projection.CutOff) (map[string][]adjustment, error) {
+	accounts, until := cutOffColumns(cuts)
+	rows, err := db.Rows[adjustment](ctx, tx, "unbilled adjustments", `SELECT j.account, j.id, j.amount, j.description, j.tax_code, j.created_at
+		FROM unnest($1::TEXT[], $2::TIMESTAMPTZ[]) AS t (account, until) JOIN adjustments AS j ON `+billableAdjustments+` ORDER BY j.created_at, j.id`, accounts, until)
+	out := map[string][]adjustment{}
+	for _, r := range rows {
+		out[r.Account] = append(out[r.Account], r)
+	}
+	return out, err
+}
+
+func closeAdjustments(ctx context.Context, tx store.Tx, cuts []projection.CutOff) error {
+	if len(cuts) == 0 {
+		return nil
+	}
+	accounts, until := cutOffColumns(cuts)
+	_, err := db.Exec(ctx, tx, "close adjustments", `UPDATE adjustments AS j SET invoice = t.invoice
+		FROM unnest($1::TEXT[], $2::TIMESTAMPTZ[], $3::TEXT[]) AS t (account, until, invoice) WHERE `+billableAdjustments,
+		accounts, until, db.Column(cuts, func(c projection.CutOff) string { return c.Invoice }))
+	return err
+}
+
+// inLanguage returns a context in which web.T translates the texts of invoices.
+func (s *Service) inLanguage(ctx context.Context, language string) context.Context {
+	return web.WithLocale(ctx, web.Locale{Language: language, Zone: time.UTC, Now: s.env.Now(), Catalogs: []*web.Catalog{s.texts}})
+}
+
+// lineKey says which charges share a line.
+type lineKey struct {
+	subscription, offering, component, taxCode string
+	kind                                       projection.ChargeKind
+	rate                                       tariff.Percent
+	late                                       bool
+	at                                         int64 // of a charge that has a line to itself
+}
+
+// lineMaker turns charges into the lines of one invoice.
+type lineMaker struct {
+	*batch
+	payer *account
+	zone  *time.Location
+	from  time.Time // the first day of the invoice's period
+}
+
+// lines returns an account's lines: those of each subscription by kind and date, and then the manual ones.
+// ctx has the invoice's language.
+func (m *lineMaker) lines(ctx context.Context, a *account) (lines []invoices.Line, err error) {
+	index := map[lineKey]int{}
+	charges := m.charges[a.ID]
+	for i := range charges {
+		c := &charges[i]
+		if c.Amount == 0 && c.Discount == 0 && c.Quantity == 0 {
+			continue
+		}
+		l, key, err := m.chargeLine(a, c)
+		if err != nil {
+			return nil, err
+		}
+		n, seen := index[key]
+		if !seen {
+			index[key], l.Description = len(lines), describe(ctx, key)
+			lines = append(lines, l)
+			continue
+		}
+		sum := &lines[n]
+		sum.From, sum.To, sum.Quantity, sum.Discount = earlier(sum.From, l.From), later(sum.To, l.To), sum.Quantity+l.Quantity, sum.Discount+l.Discount
+		if sum.Exact, err = money.Add(sum.Exact, l.Exact); err != nil {
+			return nil, err
+		}
+	}
+	slices.SortFunc(lines, compareLines)
+	for _, j := range m.adjustments[a.ID] {
+		day := invoices.Day(j.CreatedAt.In(m.zone))
+		l := invoices.Line{Account: a.ID, Kind: invoices.LineManual, Ref: j.ID, Description: j.Description, From: day, To: day, Exact: j.Amount, TaxCode: j.TaxCode}
+		if err := m.tax.apply(&l, m.payer, day); err != nil {
+			return nil, err
+		}
+		lines = append(lines, l)
+	}
+	return lines, nil
+}
+
+// chargeLine returns the line of one row of charges, without its description.
+func (m *lineMaker) chargeLine(a *account, c *projection.Unbilled) (invoices.Line, lineKey, error) {
+	l := invoices.Line{Account: a.ID, Subscription: c.Subscription, Service: c.Offering, Kind: string(c.Kind), Offering: c.Offering, Component: c.Component,
+		From: c.Day, To: c.Day, Exact: c.Amount, Discount: c.Discount, TaxCode: c.TaxCode}
+	if c.Currency != a.Currency {
+		return l, lineKey{}, fault.New(fault.Conflict, "currency", string(c.Currency),
+			"the account is in "+string(a.Currency)+" and has charges in "+string(c.Currency), "check the currency of offering "+c.Offering)
+	}
+	zone := m.zone
+	if o := m.offerings[c.Offering]; o != nil {
+		l.Service, zone = o.name, o.zone
+	}
+	err := m.tax.apply(&l, m.payer, c.Day)
+	key := lineKey{subscription: c.Subscription, offering: c.Offering, component: c.Component, taxCode: c.TaxCode, kind: c.Kind, rate: l.TaxRate,
+		late: c.Day.Before(m.from) && c.Kind.Billable(c.LastAt, a.BilledUntil)}
+	switch c.Kind {
+	case projection.Usage:
+		if unit := tariff.Unit(c.Unit); unit.Scale() == 1 {
+			l.Quantity, l.Unit = c.Quantity, c.Unit
+		}
+	case projection.Fee:
+		l.From = invoices.Day(c.PeriodStart.In(zone))
+		l.To = later(l.From, invoices.Day(c.PeriodEnd.Add(-time.Second).In(zone)))
+		if length := days(c.PeriodStart, c.PeriodEnd); length <= shortFeeDays {
+			l.Quantity, l.Unit = length, invoices.UnitDays
+		} else {
+			l.Quantity, key.at = 1, c.PeriodStart.Unix()
+		}
+	case projection.OneTime:
+		l.Quantity, key.at = 1, c.Day.Unix()
+	default:
+		key.at = c.Day.Unix()
+	}
+	return l, key, err
+}
+
+func describe(ctx context.Context, key lineKey) string {
+	var text string
+	switch key.kind {
+	case projection.Usage:
+		text = web.T(ctx, "Usage")
+	case projection.Fee:
+		text = web.T(ctx, "Subscription fee")
+	case projection.FeeRefund:
+		text = web.T(ctx, "Refund for unused days")
+	case projection.OneTime:
+		text = web.T(ctx, "One-time charge")
+	case projection.Correction:
+		text = web.T(ctx, "Price correction")
+	default:
+		text = web.T(ctx, "Other charge")
+	}
+	if key.late {
+		text += " (" + web.T(ctx, "earlier period") + ")"
+	}
+	if key.component != "" && key.component != string(key.kind) { // "Usage: usage" says nothing more
+		text += ": " + key.component
+	}
+	return web.Plain(text)
+}
+
+// compareLines keeps a subscription's lines together, and within them each offering's.
+func compareLines(a, b invoices.Line) int {
+	rank := func(kind string) int {
+		return slices.Index([]projection.ChargeKind{projection.OneTime, projection.Fee, projection.FeeRefund, projection.Usage, projection.Correction}, projection.ChargeKind(kind))
+	}
+	return cmp.Or(cmp.Compare(a.Subscription, b.Subscription), cmp.Compare(a.Offering, b.Offering), cmp.Compare(rank(a.Kind), rank(b.Kind)),
+		cmp.Compare(a.Component, b.Component), a.From.Compare(b.From), cmp.Compare(a.TaxRate, b.TaxRate), cmp.Compare(a.TaxCode, b.TaxCode))
+}
