@@ -63,6 +63,7 @@ func ctlCommand() *cobra.Command {
 	cmd.AddCommand(group("invoice", "Work with invoices and notes", c.invoiceForms()...))
 	cmd.AddCommand(c.books(), c.series())
 	cmd.AddCommand(c.regionalCredential())
+	cmd.AddCommand(c.billing())
 	return cmd
 }
 
