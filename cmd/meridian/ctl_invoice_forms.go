@@ -17,7 +17,7 @@ import (
 func (c *ctl) invoiceForms() []*cobra.Command {
 	form := func(name, short, extension string) *cobra.Command {
 		var lang, by string
-		cmd := &cobra.Command{Use: name + " ID", Short: short, Args: cobra.ExactArgs(1),
+		cmd := &cobra.Command{Use: name + " ID|NUMBER", Short: short, Args: cobra.ExactArgs(1),
 			Example: examples("ctl invoice " + name + " INVOICE_ID --dir .demo --out invoice." + extension)}
 		cmd.Flags().StringVar(&lang, "lang", "", "the `language` of the labels: en, ru or ar (default: the invoice's)")
 		if name == "usage" {

@@ -155,9 +155,3 @@ func TestOutputErrorIsReturned(t *testing.T) {
 		t.Errorf("Close: %v", err)
 	}
 }
-
-func BenchmarkQR(b *testing.B) {
-	for b.Loop() {
-		pdf.NewQR(strings.Repeat("BCD 002 1 SCT ", 9))
-	}
-}

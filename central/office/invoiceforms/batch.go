@@ -13,6 +13,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/db"
+	"meridian/central/office/entities"
 	"meridian/central/store"
 	"meridian/internal/pdf"
 )
@@ -54,9 +55,9 @@ type letter struct {
 
 // position is a document's place in the index that a filter uses.
 type position struct {
-	ID   string
-	Date time.Time `db:"issue_date"`
-	Seq  int64
+	ID, Entity string
+	Date       time.Time `db:"issue_date"`
+	Seq        int64
 }
 
 func (f *BatchFilter) dates() (first, last time.Time, err error) {
@@ -77,9 +78,10 @@ func (f *BatchFilter) dates() (first, last time.Time, err error) {
 }
 
 func (f *BatchFilter) next(ctx context.Context, tx store.Tx, user access.Principal, first, last time.Time, after position) ([]position, error) {
-	const selected = `SELECT id, issue_date, seq FROM invoices WHERE state <> 'draft' AND kind <> 'pro_forma'
+	const selected = `SELECT id, entity, issue_date, seq FROM invoices AS i WHERE state <> 'draft' AND kind <> 'pro_forma'
 		AND issue_date >= $1::DATE AND issue_date <= $2::DATE AND ($3::TEXT = '' OR entity = $3::TEXT) AND (NOT $4::BOOL OR open > 0)
-		AND (NOT $5::BOOL OR region = '' OR region = ANY($6::TEXT[])) `
+		AND (NOT $5::BOOL OR region = ANY($6::TEXT[])
+			OR EXISTS (SELECT 1 FROM subscriptions AS s WHERE s.account = i.account AND s.home = ANY($6::TEXT[]))) `
 	args := []any{first, last, f.Entity, f.Unpaid, user.Limited(), user.Regions, listPage, after.ID}
 	if f.Run != "" {
 		return db.Rows[position](ctx, tx, "list a run's invoices", selected+`AND run = $9 AND run <> '' AND id > $8 ORDER BY id LIMIT $7`, append(args, f.Run)...)
@@ -98,23 +100,28 @@ func (s *Service) letters(ctx context.Context, user access.Principal, f BatchFil
 		letters []letter
 		end     position
 	}
-	for p, more := (page{}), true; more; more = len(p.letters) == listPage {
-		after := p.end
-		p, err = store.Read(ctx, s.env.DB, "invoiceforms.letters", func(ctx context.Context, tx store.Tx) (page, error) {
+	for after, more := (position{Date: first}), true; more; {
+		p, err := store.Read(ctx, s.env.DB, "invoiceforms.letters", func(ctx context.Context, tx store.Tx) (page, error) {
 			found, err := f.next(ctx, tx, user, first, last, after)
 			if err != nil || len(found) == 0 {
+				return page{}, err
+			}
+			sellers, err := entities.All(ctx, tx)
+			if err != nil {
 				return page{}, err
 			}
 			buyers, err := s.invoices.Buyers(ctx, tx, db.Column(found, func(p position) string { return p.ID }))
 			return page{end: found[len(found)-1], letters: db.Column(found, func(p position) letter {
 				b := buyers[p.ID]
-				b.Country = cmp.Or(countryCode(b.Country), b.Country)
+				seller, _ := sellers.Find(p.Entity)
+				b.Country = cmp.Or(countryCode(b.Country), b.Country, seller.Address.Country) // an address without a country is domestic
 				return letter{p.ID, fmt.Sprintf("%s\x00%011d%012d", b.PostalKey(), p.Date.Unix(), p.Seq), b.Street != ""}
 			})}, err
 		})
 		if err != nil {
 			return nil, err
 		}
+		after, more = p.end, len(p.letters) == listPage
 		if all = append(all, p.letters...); len(all) > MaxBatch {
 			return nil, fault.Bad("to", f.To, fmt.Sprintf("a print batch has at most %d documents", MaxBatch), "choose fewer days, one legal entity, or only unpaid documents")
 		}

@@ -198,7 +198,7 @@ func (s sheet) lines() {
 		case serviceRow:
 			out.Cells = []pdf.Cell{{Text: r.cells[0], Style: bold(body), Span: last + 1}}
 		case subtotalRow:
-			out.Cells = []pdf.Cell{{Text: r.cells[0], Style: atEnd(bold(body)), Span: last}, {Text: r.cells[1], Style: figure(bold(body))}}
+			out.Cells = []pdf.Cell{{Text: r.cells[0], Style: bold(body), Span: last}, {Text: r.cells[1], Style: figure(bold(body))}}
 		case itemRow:
 			out.Rule, out.Cells = hair, []pdf.Cell{{Text: r.cells[0], Style: body}, {Text: r.cells[1], Style: detail}}
 			for _, text := range r.cells[2:last] {

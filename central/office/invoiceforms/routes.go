@@ -58,18 +58,15 @@ func Register(env *feature.Env, documents *invoices.Service) *Service {
 
 // FormRequest names a document and a language.
 type FormRequest struct {
-	ID       string `json:"-" path:"id"`
+	ID       string `doc:"The document's id or its printed number." json:"-" path:"id"`
 	Language string `doc:"The language of the labels. The default is the document's." enum:"en,ru,ar" json:"-" query:"lang"`
 }
 
 // load reads a document of the user's regions.
 func (s *Service) load(ctx context.Context, c *api.Call, in FormRequest) (Document, error) {
 	return store.Read(ctx, s.env.DB, "invoiceforms.load", func(ctx context.Context, tx store.Tx) (Document, error) {
-		v, err := s.invoices.Load(ctx, tx, in.ID)
+		v, err := s.invoices.LoadFor(ctx, tx, c.User, in.ID)
 		if err != nil {
-			return Document{}, err
-		}
-		if err := s.env.API.CheckScope(ctx, tx, c.User, api.Ref{Field: "id", Kind: api.AccountRef, ID: v.Account}); err != nil {
 			return Document{}, err
 		}
 		return s.Document(ctx, tx, v, in.Language)

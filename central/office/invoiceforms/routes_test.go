@@ -37,8 +37,8 @@ func startOffice(t *testing.T, changes ...func(*central.Config)) *office {
 	o.Post("/v1/entities/default/logo", map[string]any{"image": logoFile()}, nil)
 	nemo, boris := o.Subscriber("Nemo", "nemo", "north", ""), o.Subscriber("Boris", "boris", "south", "")
 	o.anna = o.Subscriber("Anna", "=1+1", "north", "")
-	for customer, address := range map[string][3]string{o.anna.Customer: {"Lindenweg 7", "Kiel", "24103"}, boris.Customer: {"Markt 1", "Bonn", "53111"}} {
-		o.Post("/v1/customers/change", map[string]any{"customer": customer, "addresses": []map[string]string{{"street": address[0], "city": address[1], "postcode": address[2]}}}, nil)
+	for customer, address := range map[string][4]string{o.anna.Customer: {"Lindenweg 7", "Kiel", "24103", "Germany"}, boris.Customer: {"Markt 1", "Bonn", "53111"}} {
+		o.Post("/v1/customers/change", map[string]any{"customer": customer, "addresses": []map[string]string{{"street": address[0], "city": address[1], "postcode": address[2], "country": address[3]}}}, nil)
 	}
 	invoice := func(s officetest.Subscriber) *invoices.Invoice {
 		return &invoices.Invoice{Account: s.Account, Currency: "EUR", Run: "r1", From: date(1, 1), To: date(1, 31), Lines: []invoices.Line{{Subscription: s.Subscription,
@@ -85,7 +85,7 @@ func TestRoutes(t *testing.T) {
 		}
 		page := o.Page(finance, "/console/invoices/"+o.kiel.ID+"/html?language=ar")
 		wantAll(t, page.Body+page.Header.Get("Content-Security-Policy"), `dir="rtl"`, "data:image/png", "default-src 'none'; style-src 'unsafe-inline'")
-		wantAll(t, fetch(t, o.Client, path+"/ubl"), "<cbc:ID>"+o.kiel.Number, "Lindenweg 7", `<cbc:PayableAmount currencyID="EUR">11.90<`)
+		wantAll(t, fetch(t, o.Client, "/v1/invoices/"+o.kiel.Number+"/ubl"), "<cbc:ID>"+o.kiel.Number, "Lindenweg 7", `<cbc:PayableAmount currencyID="EUR">11.90<`)
 		wantAll(t, fetch(t, o.Client, "/v1/invoices/"+o.draft.ID+"/html?lang=ru"), "черновик")
 		o.Refused(http.StatusConflict, http.MethodGet, "/v1/invoices/"+o.draft.ID+"/ubl", nil)
 		o.Refused(http.StatusNotFound, http.MethodGet, "/v1/invoices/unknown/pdf", nil)
@@ -166,6 +166,25 @@ func TestRoutes(t *testing.T) {
 		}
 		finance.Refused(http.StatusForbidden, http.MethodGet, path+"/usage?by=session", nil)
 	})
+}
+
+func TestDeepBatchOfMoreThanAPageOfIDs(t *testing.T) {
+	const count = 1100
+	o := startOffice(t)
+	day := o.kiel.Date.AddDate(0, 0, 2)
+	o.write(t, func(ctx context.Context, tx store.Tx) error {
+		docs := make([]*invoices.Invoice, count)
+		for i := range docs {
+			docs[i] = &invoices.Invoice{Account: o.anna.Account, Currency: "EUR", Run: "r2", Date: day, Lines: []invoices.Line{{Exact: cent, Amount: cent}}}
+		}
+		return o.Server.Office().Invoices.Issue(ctx, tx, docs)
+	})
+	wantAll(t, fetch(t, o.Client, fmt.Sprintf("/v1/print-batch?from=%s&to=%[1]s", day.Format(time.DateOnly))), fmt.Sprintf(`"documents":%d,`, count))
+	pages := pdftest.Open(t, "large-batch", []byte(fetch(t, o.Client, "/v1/print-batch/pdf?run=r2"))).Pages()
+	numbers := db.Column(pages, regexp.MustCompile(`INV-[-\d]+`).FindString)
+	if len(pages) != count || !slices.IsSorted(numbers) || len(slices.Compact(numbers)) != count {
+		t.Errorf("%d pages, or not each invoice once and in order", len(pages))
+	}
 }
 
 func TestBrowserPrintBatchAndInvoice(t *testing.T) {
