@@ -1,0 +1,67 @@
+package intake
+
+import (
+	"context"
+	"time"
+
+	"meridian/central/api"
+	"meridian/central/fault"
+	"meridian/central/office/care/status"
+	"meridian/central/payments"
+	"meridian/central/store"
+	"meridian/internal/money"
+)
+
+type accountRef struct {
+	ID string `path:"id"`
+}
+
+// Payable is what an account could be paid back.
+type Payable struct {
+	Amount   string         `doc:"The balance without credit and bonuses, rounded down." json:"amount"`
+	Currency money.Currency `json:"currency"`
+}
+
+func (s *Service) getPayable(ctx context.Context, _ *api.Call, in accountRef) (Payable, error) {
+	return store.Read(ctx, s.env.DB, "intake.payable", func(ctx context.Context, tx store.Tx) (Payable, error) {
+		account, err := s.env.Core.Accounts.Account(ctx, tx, "id", in.ID)
+		if err != nil {
+			return Payable{}, err
+		}
+		sum, err := s.env.Core.Payments.PayableTx(ctx, tx, in.ID)
+		return Payable{Amount: (sum - sum%status.MinorUnit(account.Currency)).String(), Currency: account.Currency}, err
+	})
+}
+
+type payoutRequest struct {
+	Account string `json:"account"`
+	Amount  string `json:"amount"`
+	Reason  string `doc:"Why and how the money is returned. It appears on the statement, so leave personal data out." json:"reason" maxLength:"200" minLength:"1"`
+}
+
+type payoutResponse struct {
+	ID       string         `json:"id"`
+	Account  string         `json:"account"`
+	Amount   string         `json:"amount"`
+	Currency money.Currency `json:"currency"`
+	At       time.Time      `json:"at"`
+}
+
+func (s *Service) payOut(ctx context.Context, tx store.Tx, c *api.Call, in payoutRequest) (out payoutResponse, _ error) {
+	sum, err := ParseAmount("amount", in.Amount)
+	if err != nil {
+		return out, err
+	}
+	account, err := s.env.Core.Accounts.Account(ctx, tx, "account", in.Account)
+	if err != nil {
+		return out, err
+	}
+	if sum%status.MinorUnit(account.Currency) != 0 {
+		return out, fault.Bad("amount", in.Amount, "the amount has too many decimals for its currency", "round it down")
+	}
+	m, err := s.env.Core.Payments.AdjustTx(ctx, tx, payments.Adjustment{
+		Key: "payout/" + c.User.ID + "/" + c.Key, Account: in.Account, Kind: payments.Payout, Amount: sum, Reason: in.Reason,
+	})
+	c.Object = "account/" + in.Account
+	return payoutResponse{ID: m.ID, Account: in.Account, Amount: sum.String(), Currency: account.Currency, At: time.UnixMicro(m.At).UTC()}, err
+}

@@ -1,0 +1,175 @@
+package intake
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"meridian/central/access"
+	"meridian/central/api"
+	"meridian/central/fault"
+	"meridian/central/office/db"
+	"meridian/central/office/invoices"
+	"meridian/central/payments"
+	"meridian/central/store"
+	"meridian/internal/money"
+)
+
+const tag = "Payments"
+
+func (s *Service) routes() {
+	a, account := s.env.API, api.Refs{"account": api.AccountRef}
+	api.ReplacePost(a, api.Op{
+		Path: "/v1/deposits", ID: "take-payment", Summary: "Book a payment", Tag: tag,
+		Description: "With channel and channel_payment_id it is booked once, whoever reports it and whenever.",
+		Permission:  access.PaymentsTake, Scope: api.ByRef, Refs: account, Amount: "amount",
+	}, s.takePayment)
+	api.Post(a, api.Op{
+		Path: "/v1/deposits/reverse", ID: "reverse-channel-payment", Summary: "Reverse a payment by its channel's id", Tag: tag,
+		Permission: access.PaymentsReverse, Scope: api.National, Amount: "amount",
+	}, s.reversePayment)
+	api.Get(a, api.Op{
+		Path: "/v1/deposits/duplicates", ID: "list-duplicate-payments", Summary: "List probable duplicate payments", Tag: tag,
+		Description: "A payment leaves the list when it or the earlier one is reversed, or when it is dismissed.",
+		Permission:  access.PaymentsReverse, Scope: api.National,
+	}, s.listDuplicates)
+	api.Post(a, api.Op{
+		Path: "/v1/deposits/duplicates/dismiss", ID: "dismiss-duplicate-payment", Summary: "Mark a payment as no duplicate", Tag: tag,
+		Permission: access.PaymentsReverse, Scope: api.National,
+	}, dismissDuplicate)
+	api.Get(a, api.Op{
+		Path: "/v1/accounts/{id}/payable", ID: "get-payable", Summary: "Get the amount that can be paid out", Tag: tag,
+		Permission: access.MoneyRead, Scope: api.ByRef, Refs: api.Refs{"id": api.AccountRef},
+	}, s.getPayable)
+	api.Post(a, api.Op{
+		Path: "/v1/payouts", ID: "pay-out", Summary: "Pay out a credit balance", Tag: tag,
+		Description: "It books the payout. Hand over the money only after a response with status 201.",
+		Permission:  access.BalancesAdjust, Scope: api.ByRef, Refs: account, Amount: "amount",
+	}, s.payOut)
+}
+
+// ParseAmount reads a request's amount, which must be more than zero.
+func ParseAmount(field, text string) (money.Amount, error) {
+	sum, err := money.Parse(text)
+	if err != nil {
+		return 0, fault.Bad(field, text, "not a valid amount", `write a decimal in quotes with at most six places, e.g. "25.00"`)
+	}
+	if sum <= 0 {
+		return 0, fault.Bad(field, text, "the amount must be more than zero", `write e.g. "25.00"`)
+	}
+	return sum, nil
+}
+
+type depositRequest struct {
+	Account   string         `json:"account"`
+	Amount    string         `json:"amount"`
+	Currency  money.Currency `json:"currency,omitempty"`
+	Method    string         `json:"method"`
+	Reference string         `json:"reference,omitempty"`
+	Channel   string         `doc:"Where the payment came from, such as a gateway's name." json:"channel,omitempty"`
+	ID        string         `doc:"The channel's id of the payment." json:"channel_payment_id,omitempty"`
+	Invoice   string         `doc:"The number or id of the invoice to settle first." json:"invoice,omitempty"`
+}
+
+// Deposit is the response of POST /v1/deposits.
+type Deposit struct {
+	ID          string         `json:"id"`
+	Account     string         `json:"account"`
+	Amount      string         `json:"amount"`
+	Currency    money.Currency `json:"currency"`
+	Method      string         `json:"method"`
+	Reference   string         `json:"reference,omitempty" needs:"personal:read"`
+	At          string         `json:"at"`
+	Channel     string         `json:"channel,omitempty"`
+	ChannelID   string         `json:"channel_payment_id,omitempty"`
+	Repeated    bool           `doc:"The channel had reported it before, so nothing was added." json:"repeated,omitempty"`
+	DuplicateOf string         `doc:"The id of an earlier payment that this one probably repeats. Both are credited." json:"probable_duplicate_of,omitempty"`
+}
+
+func (s *Service) takePayment(ctx context.Context, tx store.Tx, c *api.Call, in depositRequest) (out Deposit, _ error) {
+	sum, err := ParseAmount("amount", in.Amount)
+	if err != nil {
+		return out, err
+	}
+	invoice, err := InvoiceOf(ctx, tx, "invoice", in.Account, in.Invoice)
+	if err != nil {
+		return out, err
+	}
+	p := Payment{Channel: in.Channel, ID: in.ID, Account: in.Account, Amount: sum, Currency: in.Currency, Method: in.Method, Reference: in.Reference, Invoice: invoice}
+	var got Receipt
+	if in.Channel == "" && in.ID == "" {
+		got.Payment, out.DuplicateOf, err = s.receiveWithoutID(ctx, tx, c.User.ID+"/"+c.Key, p)
+	} else {
+		var all []Receipt
+		if all, err = s.ReceiveTx(ctx, tx, p); err == nil {
+			got = all[0]
+		}
+	}
+	c.Object = "payment/" + got.ID
+	return Deposit{ID: got.ID, Account: got.Account, Amount: got.Amount.String(), Currency: got.Currency, Method: got.Method, Reference: got.Reference,
+		At: time.UnixMicro(got.At).UTC().Format(time.RFC3339Nano), Channel: in.Channel, ChannelID: in.ID, Repeated: got.Repeated, DuplicateOf: out.DuplicateOf}, err
+}
+
+// receiveWithoutID books a payment once for its user's idempotency key.
+func (s *Service) receiveWithoutID(ctx context.Context, tx store.Tx, key string, p Payment) (_ payments.Payment, duplicateOf string, _ error) {
+	var targets []invoices.Target
+	if p.Invoice != "" {
+		targets = append(targets, invoices.Target{Key: key, Invoice: p.Invoice})
+	}
+	made, err := s.deposit(ctx, tx, []payments.Deposit{{Key: key, Account: p.Account, Amount: p.Amount,
+		Currency: cmp.Or(p.Currency, s.env.Installation.Currency), Method: p.Method, Reference: p.Reference}}, targets)
+	if err != nil {
+		return payments.Payment{}, "", err
+	}
+	duplicateOf, err = flagDuplicate(ctx, tx, &made[0])
+	return made[0], duplicateOf, err
+}
+
+// InvoiceOf returns the id of an account's invoice, given its number or id. An empty name gives an empty id.
+func InvoiceOf(ctx context.Context, tx store.Tx, field, account, name string) (string, error) {
+	if name == "" {
+		return "", nil
+	}
+	found, err := db.Values[string](ctx, tx, "find an invoice", `SELECT i.id FROM invoice_shares AS s JOIN invoices AS i ON i.id = s.invoice
+		WHERE s.account = $1 AND (i.id = $2 OR i.number = $2) AND i.number <> '' ORDER BY i.open DESC LIMIT 1`, account, name)
+	if err == nil && len(found) == 0 {
+		err = fault.Bad(field, name, "the account has no such invoice", "check the number, or leave it out to settle the oldest invoice")
+	}
+	return cmp.Or(found...), err
+}
+
+type reversalRequest struct {
+	Channel   string `json:"channel"`
+	PaymentID string `json:"channel_payment_id"`
+	ID        string `doc:"The channel's id of the reversal. Each of several partial reversals needs its own." json:"reversal_id,omitempty"`
+	Amount    string `doc:"The default is all that is not reversed yet." json:"amount,omitempty"`
+	Reason    string `json:"reason"`
+}
+
+type reversalResponse struct {
+	ID       string         `json:"id"`
+	Payment  string         `json:"payment"`
+	Account  string         `json:"account"`
+	Amount   string         `json:"amount"`
+	Currency money.Currency `json:"currency"`
+	Repeated bool           `doc:"The channel had reported it before, so nothing more was taken." json:"repeated,omitempty"`
+}
+
+func (s *Service) reversePayment(ctx context.Context, tx store.Tx, c *api.Call, in reversalRequest) (out reversalResponse, err error) {
+	r := Reversal{Channel: in.Channel, PaymentID: in.PaymentID, ID: in.ID, Reason: in.Reason}
+	if in.Amount != "" {
+		if r.Amount, err = ParseAmount("amount", in.Amount); err != nil {
+			return out, err
+		}
+	}
+	got, err := s.ReverseTx(ctx, tx, r)
+	if err != nil {
+		return out, err
+	}
+	// The pipeline holds only a stated amount against the user's limit.
+	if in.Amount == "" && !got.Repeated && !c.User.Within(access.PaymentsReverse, got.Amount) {
+		return out, fault.Bad("amount", "", "the payment is above your limit", "give the amount, so that the request can wait for approval")
+	}
+	c.Object = "claim/" + got.Claim
+	return reversalResponse{ID: got.Claim, Payment: got.Payment.ID, Account: got.Payment.Account, Amount: got.Amount.String(), Currency: got.Payment.Currency, Repeated: got.Repeated}, nil
+}
