@@ -1,0 +1,141 @@
+package bank
+
+import (
+	"cmp"
+	"context"
+	"strings"
+
+	"meridian/central/api"
+	"meridian/central/fault"
+	"meridian/central/office/db"
+	"meridian/central/store"
+	"meridian/internal/bankfile"
+)
+
+// Payer is a known payer of an account, or an agent.
+type Payer struct {
+	ID          string `json:"id"`
+	Account     string `doc:"The account that it pays for. Absent for an agent." json:"account,omitempty"`
+	Name        string `json:"name,omitempty" needs:"personal:read"`
+	BankAccount string `doc:"Masked, except for an agent." json:"bank_account,omitempty" needs:"personal:read"`
+}
+
+// NewAgent is the request of POST /v1/bank/agents.
+type NewAgent struct {
+	Name        string `json:"name" maxLength:"200"`
+	BankAccount string `doc:"As the statement gives it." json:"bank_account" maxLength:"200"`
+}
+
+func (s *service) savePayers(ctx context.Context, tx store.Tx, list []Payer) (err error) {
+	sealed := make([][]byte, len(list))
+	for i, p := range list {
+		if sealed[i], err = s.seal("bank payer", p.ID, NewAgent{p.Name, p.BankAccount}); err != nil {
+			return err
+		}
+	}
+	_, err = db.Exec(ctx, tx, "store known payers", `INSERT INTO bank_payers (payer, account, sealed) SELECT payer, account, sealed
+		FROM unnest($1::TEXT[], $2::TEXT[], $3::BYTEA[]) AS t (payer, account, sealed) ON CONFLICT (payer, account) DO NOTHING`,
+		db.Column(list, func(p Payer) string { return p.ID }), db.Column(list, func(p Payer) string { return p.Account }), sealed)
+	return err
+}
+
+func (s *service) rememberPayers(ctx context.Context, tx store.Tx, lines []*line) error {
+	var list []Payer
+	for _, l := range lines {
+		if hash := s.payerHash(&l.Details); hash != "" && l.State == Credited {
+			for account := range l.accounts() {
+				list = append(list, Payer{ID: hash, Account: account, Name: l.Details.Party, BankAccount: l.Details.PartyAccount})
+			}
+		}
+	}
+	return s.savePayers(ctx, tx, list)
+}
+
+func (s *service) addAgent(ctx context.Context, tx store.Tx, c *api.Call, in NewAgent) (Payer, error) {
+	const shortest = 5
+	account := bankfile.Compact(in.BankAccount)
+	if len(account) < shortest {
+		return Payer{}, fault.Bad("bank_account", "", "this is not a bank account", "copy it from one of the agent's transfers")
+	}
+	p := Payer{ID: s.agentHash(account), Name: strings.TrimSpace(in.Name), BankAccount: account}
+	c.Object = "bank-agent/" + p.ID
+	return Payer{ID: p.ID}, s.savePayers(ctx, tx, []Payer{p})
+}
+
+func (s *service) readPayers(ctx context.Context, tx store.Tx, where string, args ...any) ([]Payer, error) {
+	rows, err := db.Rows[struct {
+		Payer, Account string
+		Sealed         []byte
+	}](ctx, tx, "list known payers", `SELECT payer, account, sealed FROM bank_payers WHERE `+where, args...)
+	out := make([]Payer, len(rows))
+	for i, r := range rows {
+		var plain NewAgent
+		err = cmp.Or(err, s.open("bank payer", r.Payer, r.Sealed, &plain))
+		out[i] = Payer{ID: r.Payer, Account: r.Account, Name: plain.Name, BankAccount: plain.BankAccount}
+	}
+	return out, err
+}
+
+type payersRequest struct {
+	Account string `doc:"The id of the account whose payers are wanted. Without it, the agents are listed." query:"account"`
+	api.Page
+}
+
+func (s *service) listPayers(ctx context.Context, tx store.Tx, in payersRequest) (api.List[Payer], error) {
+	var after string
+	if err := db.ParseCursor(in.After, &after); err != nil {
+		return api.List[Payer]{}, err
+	}
+	list, err := s.readPayers(ctx, tx, `account = $1 AND payer > $2 ORDER BY payer LIMIT $3`, in.Account, after, in.Limit+1)
+	for i := 0; i < len(list) && in.Account != ""; i++ {
+		list[i].BankAccount = maskAccount(list[i].BankAccount)
+	}
+	return api.ListOf(list, in.Limit, func(p Payer) string { return db.Cursor(p.ID) }), err
+}
+
+type forgetRequest struct {
+	ID      string `json:"-" path:"id"`
+	Account string `doc:"Leave it out for an agent." json:"account,omitempty"`
+}
+
+func forgetPayer(ctx context.Context, tx store.Tx, _ *api.Call, in forgetRequest) (Payer, error) {
+	n, err := deletePayer(ctx, tx, in.ID, in.Account)
+	if err == nil && n == 0 {
+		err = fault.Missing("id", in.ID, "the payer", "reload the list")
+	}
+	return Payer{ID: in.ID, Account: in.Account}, err
+}
+
+func deletePayer(ctx context.Context, tx store.Tx, hash, account string) (int64, error) {
+	return db.Exec(ctx, tx, "forget a payer", `DELETE FROM bank_payers WHERE payer = $1 AND account = $2`, hash, account)
+}
+
+// Conditions on the rows of the customer $1. An account's terms begin with its id and a space, and "!" follows the space.
+const (
+	payersOfCustomer = `account IN (SELECT id FROM accounts WHERE customer = $1)`
+	linesOfCustomer  = `id IN (SELECT t.line FROM accounts AS a JOIN bank_terms AS t ON t.term > a.id || ' ' AND t.term < a.id || '!' WHERE a.customer = $1)`
+)
+
+func (s *service) exportCustomer(ctx context.Context, tx store.Tx, customer string) (any, error) {
+	payers, err := s.readPayers(ctx, tx, payersOfCustomer+` ORDER BY account, payer`, customer)
+	if err != nil {
+		return nil, err
+	}
+	lines, err := s.readLines(ctx, tx, linesOfCustomer+` ORDER BY day, id`, customer)
+	return map[string]any{"payers": payers, "transactions": db.Column(lines, func(l *line) Line {
+		v := l.bare()
+		if len(l.accounts()) == 1 { // the text of a split transfer is about other customers too
+			v.Party, v.PartyAccount, v.Text, v.Reference = l.Details.Party, l.Details.PartyAccount, l.Details.Text, l.Details.Reference
+		}
+		return v
+	})}, err
+}
+
+// eraseCustomer keeps the lines' ids, so that an old file still adds nothing.
+func eraseCustomer(ctx context.Context, tx store.Tx, customer string) error {
+	if _, err := db.Exec(ctx, tx, "erase known payers", `DELETE FROM bank_payers WHERE `+payersOfCustomer, customer); err != nil {
+		return err
+	}
+	_, err := db.Exec(ctx, tx, "erase bank lines", `UPDATE bank_lines SET sealed = NULL WHERE `+linesOfCustomer, customer)
+	return err
+}

@@ -1,0 +1,172 @@
+package bank
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"meridian/central/office/db"
+	"meridian/central/office/entities"
+	"meridian/central/office/intake"
+	"meridian/central/store"
+	"meridian/internal/bankfile"
+	"meridian/internal/money"
+)
+
+// planner decides what becomes of a file's lines. It only reads. It remembers its own decisions, so that a
+// preview, which stores none of them, comes to the same result as the import.
+type planner struct {
+	*service
+	tx       store.Tx
+	inFile   map[string]bool // the ids of all the file's lines
+	patterns []seriesPattern
+
+	credits  map[string][]*line  // by term
+	learned  map[string][]string // accounts by the payer's hash
+	currency map[string]money.Currency
+	returned map[string]*line // the credits that debits took back, by id
+}
+
+func (s *service) newPlanner(ctx context.Context, tx store.Tx, inFile map[string]bool) (*planner, error) {
+	if err := s.DataKey.Err(); err != nil {
+		return nil, err
+	}
+	series, err := entities.AllSeries(ctx, tx)
+	return &planner{service: s, tx: tx, inFile: inFile, patterns: patternsOf(series), credits: map[string][]*line{},
+		learned: map[string][]string{}, currency: map[string]money.Currency{}, returned: map[string]*line{}}, err
+}
+
+// plan sets the state of each line, and returns those that were not imported before.
+func (p *planner) plan(ctx context.Context, all []*line) (fresh []*line, _ error) {
+	known, err := db.Values[string](ctx, p.tx, "find imported lines", `SELECT id FROM bank_lines WHERE id = ANY($1::TEXT[])`, db.Column(all, func(l *line) string { return l.ID }))
+	if err != nil {
+		return nil, err
+	}
+	for _, l := range all {
+		if l.State = Repeated; !slices.Contains(known, l.ID) {
+			fresh = append(fresh, l)
+		}
+	}
+	d, named, err := p.directoryFor(ctx, fresh)
+	if err != nil {
+		return nil, err
+	}
+	for i, l := range fresh {
+		p.classify(d, l, &named[i])
+	}
+	if err := p.holdDuplicates(ctx, p.tx, fresh, p.sameFile); err != nil {
+		return nil, err
+	}
+	for _, l := range fresh {
+		if l.Amount > 0 {
+			for _, term := range p.originalTerms(l) {
+				p.credits[term] = append(p.credits[term], l)
+			}
+		} else if l.Reason == Outgoing {
+			if err := p.planDebit(ctx, l, d.payers[p.payerHash(&l.Details)]); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return fresh, nil
+}
+
+func (p *planner) sameFile(l *line) bool { return p.inFile[l.ID] }
+
+func (p *planner) directoryFor(ctx context.Context, lines []*line) (*directory, []mentions, error) {
+	var hashes []string
+	named := make([]mentions, len(lines))
+	for i, l := range lines {
+		named[i], hashes = mentionsIn(&l.Details, p.patterns), append(hashes, p.payerHash(&l.Details), p.agentHash(l.Details.PartyAccount))
+	}
+	d, err := lookUp(ctx, p.tx, named, hashes)
+	return d, named, err
+}
+
+func (p *planner) classify(d *directory, l *line, m *mentions) {
+	payer := p.payerHash(&l.Details)
+	payers := distinct(slices.Concat(d.payers[payer], p.learned[payer]))
+	switch {
+	case l.Details.Internal:
+		l.set(Ignored, Internal)
+	case d.payers[p.agentHash(l.Details.PartyAccount)] != nil:
+		l.set(Ignored, Agent)
+	case l.Amount < 0:
+		l.set(Ignored, Outgoing)
+	case l.Details.Reversal && len(payers) > 0: // perhaps a payout, which the customer has then not received
+		l.set(Unidentified, CameBack)
+	case l.Details.Reversal:
+		l.set(Ignored, CameBack)
+	case l.Details.Batch:
+		l.set(Unidentified, Batch)
+	default:
+		for _, id := range p.learned[payer] {
+			d.currency[id] = p.currency[id]
+		}
+		d.match(l, m, payers)
+		for _, b := range l.Bookings {
+			if payer != "" {
+				p.learned[payer], p.currency[b.Account] = distinct(append(p.learned[payer], b.Account)), l.Currency
+			}
+		}
+	}
+}
+
+// holdDuplicates leaves for a person the lines that seem to be booked already: by a file of another format, by a
+// download that words them differently, or by a clerk. A line of the same file is another transaction.
+func (s *service) holdDuplicates(ctx context.Context, tx store.Tx, lines []*line, sameFile func(*line) bool) error {
+	var terms, days, accounts []string
+	for _, l := range lines {
+		for account, sum := range l.accounts() {
+			terms, days, accounts = append(terms, accountTerm(account, sum)), append(days, l.Day), append(accounts, account)
+		}
+	}
+	if len(terms) == 0 {
+		return nil
+	}
+	ids, err := db.Values[string](ctx, tx, "find similar lines", `SELECT DISTINCT t.line FROM unnest($1::TEXT[], $2::TEXT[]) AS k (term, day)
+		JOIN bank_terms AS t ON t.term = k.term AND t.day = k.day`, terms, days)
+	if err != nil {
+		return err
+	}
+	twins, err := s.readLines(ctx, tx, `id = ANY($1::TEXT[])`, ids)
+	if err != nil {
+		return err
+	}
+	twins = slices.DeleteFunc(twins, sameFile)
+	// A clerk books a transfer around its day, from the payer's receipt or from the online bank.
+	const before, after = 3 * 24 * time.Hour, 7 * 24 * time.Hour
+	typed, err := db.Rows[typedPayment](ctx, tx, "find typed payments", `SELECT p.account, p.amount, p.at_us AS at FROM payments AS p
+		WHERE p.account = ANY($1::TEXT[]) AND p.at_us >= $2 AND p.method = $3 AND p.key NOT LIKE $4 AND `+intake.Unreversed,
+		accounts, midnight(slices.Min(days)).Add(-before).UnixMicro(), Channel, intake.Key(Channel, linePrefix+"%"))
+	for _, l := range lines {
+		for account, sum := range l.accounts() {
+			if slices.ContainsFunc(twins, func(t *line) bool { return t.Day == l.Day && t.accounts()[account] == sum && !differ(l, t) }) ||
+				slices.ContainsFunc(typed, func(t typedPayment) bool {
+					since := time.UnixMicro(t.At).Sub(midnight(l.Day))
+					return t.Account == account && t.Amount == sum && since >= -before && since <= after
+				}) {
+				l.set(Unidentified, Duplicate)
+			}
+		}
+	}
+	return err
+}
+
+type typedPayment struct {
+	Account string
+	Amount  money.Amount
+	At      int64
+}
+
+func midnight(day string) time.Time {
+	t, _ := time.Parse(time.DateOnly, day) // the parsers have checked it
+	return t
+}
+
+// differ reports whether two lines are certainly different transactions. Only camt.053 promises a stable reference.
+func differ(a, b *line) bool {
+	x, y := &a.Details, &b.Details
+	return x.Format == y.Format && (x.OwnAccount != y.OwnAccount ||
+		x.Format == bankfile.Camt053 && x.BankReference != "" && y.BankReference != "" && x.BankReference != y.BankReference)
+}

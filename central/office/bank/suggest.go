@@ -1,0 +1,153 @@
+package bank
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"meridian/central/access"
+	"meridian/central/api"
+	"meridian/central/office/customers/normal"
+	"meridian/central/office/db"
+	"meridian/central/office/intake"
+	"meridian/central/store"
+	"meridian/internal/money"
+	"meridian/internal/tabular"
+)
+
+const maxSuggestions = 10
+
+func because(why string, accounts []string) []Suggestion {
+	return db.Column(accounts, func(id string) Suggestion { return Suggestion{Holder: Holder{Account: id}, Why: why} })
+}
+
+func (d *directory) suggestInvoices(numbers []string) (out []Suggestion) {
+	for _, number := range numbers {
+		for _, v := range d.invoices[number] {
+			out = append(out, Suggestion{Holder: Holder{Account: v.Account}, Why: "invoice", Invoice: v.Number})
+		}
+	}
+	return out
+}
+
+// suggest lists the accounts that a line points to, the likeliest first. For a debit, it lists their payments.
+func (s *service) suggest(ctx context.Context, tx store.Tx, l *line, q string) (out []Suggestion, _ error) {
+	p, err := s.newPlanner(ctx, tx, nil)
+	if err != nil {
+		return nil, err
+	}
+	if q == "" {
+		out, err = p.suggestAccounts(ctx, l)
+	} else {
+		var found api.List[Suggestion]
+		found, err = findAccounts(ctx, tx, findRequest{q})
+		out = found.Items
+	}
+	if err == nil && l.Amount < 0 {
+		out, err = suggestPayments(ctx, tx, -l.Amount, out)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return complete(ctx, tx, out)
+}
+
+func (p *planner) suggestAccounts(ctx context.Context, l *line) (out []Suggestion, _ error) {
+	if l.Amount < 0 {
+		found, err := p.originals(ctx, l)
+		if err != nil {
+			return nil, err
+		}
+		for _, o := range found {
+			out = append(out, because("original", db.Column(o.Bookings, func(b booking) string { return b.Account }))...)
+		}
+	}
+	d, named, err := p.directoryFor(ctx, []*line{l})
+	if err != nil {
+		return nil, err
+	}
+	similar, err := byName(ctx, p.tx, l.Details.Party)
+	m := named[0]
+	return slices.Concat(out, d.suggestInvoices(slices.Concat(m.invoices, m.numbered, m.bare)), because("account", d.accountsOf(m.accounts...)),
+		because("payer", d.payers[p.payerHash(&l.Details)]), because("account", d.accountsOf(slices.Concat(m.bare, m.numbered, m.other)...)), because("name", similar)), err
+}
+
+// suggestPayments lists the accounts' bank payments that could cover a debit.
+func suggestPayments(ctx context.Context, tx store.Tx, amount money.Amount, accounts []Suggestion) (out []Suggestion, _ error) {
+	for _, a := range accounts[:min(len(accounts), maxSuggestions)] {
+		paid, err := db.Rows[struct {
+			ID     string
+			Amount money.Amount
+			At     int64
+		}](ctx, tx, "find payments to reverse", `SELECT p.id, p.amount, p.at_us AS at FROM payments AS p
+			WHERE p.account = $1 AND p.method = $2 AND p.amount >= $3 AND `+intake.Unreversed+` ORDER BY p.amount, p.at_us DESC LIMIT 3`, a.Account, Channel, int64(amount))
+		if err != nil {
+			return nil, err
+		}
+		for _, x := range paid {
+			a.Payment, a.Amount, a.Date = x.ID, x.Amount.String(), time.UnixMicro(x.At).UTC().Format(time.DateOnly)
+			out = append(out, a)
+		}
+	}
+	return out, nil
+}
+
+// byName returns the accounts of the customers whose names share most pairs of words with a name.
+func byName(ctx context.Context, tx store.Tx, name string) ([]string, error) {
+	const mostWords = 8
+	words := normal.Words(name)
+	if words = words[:min(len(words), mostWords)]; len(words) == 0 {
+		return nil, nil
+	}
+	return db.Values[string](ctx, tx, "find customers by name", `SELECT a.id FROM (
+			SELECT customer, count(*) AS pairs FROM (
+				SELECT t.customer FROM unnest($1::TEXT[]) AS w (word), unnest($2::TEXT[]) AS o (other),
+					LATERAL (SELECT customer FROM customer_terms WHERE word = w.word AND other = o.other LIMIT 200) AS t) AS hits
+			GROUP BY customer ORDER BY count(*) DESC, customer LIMIT 5) AS best
+		JOIN accounts AS a ON a.customer = best.customer ORDER BY best.pairs DESC, a.id LIMIT 10`, words, slices.Concat(words, []string{""}))
+}
+
+// complete drops repeats, and adds the customers.
+func complete(ctx context.Context, tx store.Tx, all []Suggestion) ([]Suggestion, error) {
+	out := []Suggestion{}
+	for _, x := range all {
+		if len(out) < maxSuggestions && !slices.ContainsFunc(out, func(y Suggestion) bool { return x.Account == y.Account && x.Payment == y.Payment }) {
+			out = append(out, x)
+		}
+	}
+	owners, err := holders(ctx, tx, db.Column(out, func(x Suggestion) string { return x.Account }))
+	for i := range out {
+		out[i].Holder = owners[out[i].Account]
+	}
+	return out, err
+}
+
+type findRequest struct {
+	Q string `doc:"An account's number or id, an invoice number, a login, or a customer's whole name." maxLength:"200" query:"q"`
+}
+
+// findAccounts tries the name only if nothing else matches.
+func findAccounts(ctx context.Context, tx store.Tx, in findRequest) (out api.List[Suggestion], _ error) {
+	q := tabular.Clean(in.Q)
+	numbers := []string{q, strings.ToUpper(q)}
+	d, err := lookUp(ctx, tx, []mentions{{invoices: numbers, accounts: []string{q}}}, nil)
+	if err != nil {
+		return out, err
+	}
+	found := slices.Concat(because("account", d.accountsOf(q)), d.suggestInvoices(numbers))
+	if user, _ := access.PrincipalFrom(ctx); len(found) == 0 && user.Can(access.PersonalRead) {
+		why := "login"
+		ids, err := db.Values[string](ctx, tx, "find a login", `SELECT account FROM subscriptions WHERE login = $1`, q)
+		if err == nil && len(ids) == 0 {
+			why = "name"
+			ids, err = byName(ctx, tx, q)
+		}
+		if err != nil {
+			return out, err
+		}
+		found = because(why, ids)
+	}
+	out.Items, err = complete(ctx, tx, found)
+	return out, err
+}
