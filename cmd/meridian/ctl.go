@@ -59,6 +59,7 @@ func ctlCommand() *cobra.Command {
 	cmd.AddCommand(c.customer(), c.account(), c.deposit(), c.chargeback(), c.overdue(), c.imports())
 	cmd.AddCommand(c.subscription(), c.subscribe("subscribe", "second-line"), c.live(), c.order(), c.password(), c.address(), c.birthday())
 	cmd.AddCommand(c.pause(), c.ipLookup(), c.jobs(), c.recovery())
+	cmd.AddCommand(c.bank())
 	cmd.AddCommand(c.rerate(), c.usage(), c.why(), c.partners(), c.taxes())
 	cmd.AddCommand(group("invoice", "Work with invoices and notes", c.invoiceForms()...))
 	cmd.AddCommand(c.books(), c.series())

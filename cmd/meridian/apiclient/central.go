@@ -46,6 +46,9 @@ type Deposit struct {
 	Currency  string `json:"currency"`
 	Method    string `json:"method"`
 	Reference string `json:"reference,omitempty"`
+	Channel   string `json:"channel,omitempty"`
+	ChannelID string `json:"channel_payment_id,omitempty"`
+	Invoice   string `json:"invoice,omitempty"`
 }
 
 // OfferingVersion is a published version.

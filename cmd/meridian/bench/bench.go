@@ -84,7 +84,7 @@ type measurement func(context.Context, Config) ([]Result, error)
 func benches() map[string]measurement {
 	return map[string]measurement{
 		"radius": inPlant(radiusBench), "centre": inPlant(centreBench), "region": regionBench, "seed": inPlant(seedBench), "drain": drainBench,
-		"import": importBench, "office": officeBench,
+		"import": importBench, "office": officeBench, "payments": inPlant(paymentsBench),
 		"rate": func(_ context.Context, cfg Config) ([]Result, error) { return rateBench(cfg) }}
 }
 
