@@ -4,6 +4,8 @@ package office
 import (
 	"meridian/central/office/auditlog"
 	"meridian/central/office/backups"
+	"meridian/central/office/bank"
+	bankpages "meridian/central/office/bank/pages"
 	"meridian/central/office/billing"
 	"meridian/central/office/books"
 	"meridian/central/office/care"
@@ -13,6 +15,7 @@ import (
 	"meridian/central/office/entities"
 	"meridian/central/office/feature"
 	"meridian/central/office/inbox"
+	"meridian/central/office/intake"
 	"meridian/central/office/invoiceforms"
 	"meridian/central/office/invoices"
 	"meridian/central/office/network"
@@ -33,6 +36,7 @@ type Office struct {
 	Customers *customers.Service
 	Invoices  *invoices.Service
 	Billing   *billing.Service
+	Intake    *intake.Service
 }
 
 // Register adds every feature's routes, pages, jobs and loops to env.
@@ -69,6 +73,11 @@ func Register(env *feature.Env) (*Office, error) {
 	o.Billing = billing.Register(env, o.Invoices)
 	books.Register(env)
 	invoiceforms.Register(env, o.Invoices)
+
+	// Payments.
+	o.Intake = intake.Register(env)
+	bank.Register(env, o.Customers, o.Intake)
+	bankpages.Register(env.Console)
 
 	// Network.
 	network.Register(env)

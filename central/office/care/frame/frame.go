@@ -68,10 +68,11 @@ func Header(r *console.Request, o *status.Overview) templ.Component {
 	pay := web.Action{Label: web.T(r, "Take payment"), Href: Link(o.ID, "pay"), Primary: true, Hide: !r.Can(access.PaymentsTake) || len(o.Accounts) == 0}
 	add := web.Action{Label: web.T(r, "Add service"), Href: Link(o.ID, "add-service"), Hide: !r.Can(access.ServicesWrite) || o.Erased}
 	reverse := web.Action{Label: web.T(r, "Reverse payment"), Href: Link(o.ID, "reverse-payment"), Hide: !r.Can(access.PaymentsReverse) || len(o.Accounts) == 0}
+	payOut := web.Action{Label: web.T(r, "Pay out"), Href: Link(o.ID, "payout"), Hide: !r.Can(access.BalancesAdjust) || len(o.Accounts) == 0}
 	active := o.Active()
 	if len(active) == 0 {
 		add.Primary = pay.Hide
-		head.Actions = []web.Action{pay, add, reverse}
+		head.Actions = []web.Action{pay, add, reverse, payOut}
 		return web.Header(head)
 	}
 	var only *status.Service // without it, each action first asks for the service
@@ -79,7 +80,7 @@ func Header(r *console.Request, o *status.Overview) templ.Component {
 		only = &active[0]
 	}
 	actions := ServiceActions(r, o, only)
-	head.Actions, head.More = []web.Action{pay, actions[0]}, append([]web.Action{add, reverse}, actions[1:]...)
+	head.Actions, head.More = []web.Action{pay, actions[0]}, append([]web.Action{add, reverse, payOut}, actions[1:]...)
 	if !r.Can(access.ServicesWrite) { // a menu of one entry is no use
 		head.Actions, head.More = append(head.Actions, head.More...), nil
 	}

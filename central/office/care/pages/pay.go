@@ -104,8 +104,14 @@ func confirmPayment(r *console.Request) (bool, error) {
 		return true, r.Render(title, subHeader(r, o, title), panel(inside(f.Confirm(confirm), paymentEffect(r, o, account, sum))))
 	}
 	in := map[string]string{"account": account.ID, "amount": sum.String(), "currency": account.Currency, "method": f.Get("method"), "reference": f.Get("reference")}
-	if !r.Submit("/v1/deposits", in, nil) {
+	var taken struct {
+		DuplicateOf string `json:"probable_duplicate_of"`
+	}
+	if !r.Submit("/v1/deposits", in, &taken) {
 		return false, nil
+	}
+	if taken.DuplicateOf != "" {
+		return true, r.RedirectWith(frame.Link(o.ID, ""), web.Warn, web.T(r, "The payment of {amount} was taken. It looks like a repeat of an earlier one: check the statement.", paid))
 	}
 	if account.Live && !r.Proposed {
 		await(r, func() bool {
