@@ -75,35 +75,35 @@ func TestSamplesLeaveTheCustomersMoney(t *testing.T) {
 
 func TestQueueAndKnownPayers(t *testing.T) {
 	f := start(t)
-	f.account("100230", "Anna Quill", "EUR")
-	f.account("100248", "Bob Stone", "EUR")
+	f.account("100231", "Anna Quill", "EUR")
+	f.account("100249", "Bob Stone", "EUR")
 	row := func(day, rest string) string { return csv("2027-02-" + day + "," + rest) }
 	l := f.run(row("01", "20.00,QUILL ANNA,XX00TEST0000000001,internet"), "20.00 unidentified/no_match")[0]
 	path := "/v1/bank/transactions/" + l.ID
-	if f.Get(path, &l); len(l.Suggestions) != 1 || l.Suggestions[0].Account != "100230" || l.PartyAccount != "XX•••0001" {
+	if f.Get(path, &l); len(l.Suggestions) != 1 || l.Suggestions[0].Account != "100231" || l.PartyAccount != "XX•••0001" {
 		t.Errorf("%+v", l)
 	}
 
 	// A wrong choice is undone with its payer.
-	f.Post(path+"/assign", body{"parts": []body{{"account": "100248"}}, "remember": true}, nil)
+	f.Post(path+"/assign", body{"parts": []body{{"account": "100249"}}, "remember": true}, nil)
 	f.Post(path+"/undo", nil, nil)
-	f.Post(path+"/assign", body{"parts": []body{{"account": "100230"}}, "remember": true}, nil)
+	f.Post(path+"/assign", body{"parts": []body{{"account": "100231"}}, "remember": true}, nil)
 	f.run(row("02", "21.00,Quill Anna,XX00 TEST 0000 0000 01,internet"), "21.00 credited/payer")
 	f.run(row("03", "22.00,Somebody Else,XX00TEST0000000001,internet"), "22.00 unidentified/no_match")
-	f.wantBalances("100230", "41.00", "100248", "0.00")
+	f.wantBalances("100231", "41.00", "100249", "0.00")
 
 	settlement := f.run(row("04", "900.00,Kiosk Pay,XX00TEST0000000009,register"), "900.00 unidentified/no_match")[0]
 	f.Post("/v1/bank/transactions/"+settlement.ID+"/ignore", body{"agent": true}, nil)
-	f.run(row("05", "800.00,Kiosk Pay,XX00TEST0000000009,account 100248"), "800.00 ignored/agent")
+	f.run(row("05", "800.00,Kiosk Pay,XX00TEST0000000009,account 100249"), "800.00 ignored/agent")
 
 	// A payout's transfer takes nothing more. Another transfer to the customer waits.
-	f.Post("/v1/payouts", body{"account": "100230", "amount": "21.00", "reason": "overpaid"}, nil)
+	f.Post("/v1/payouts", body{"account": "100231", "amount": "21.00", "reason": "overpaid"}, nil)
 	today := time.Now().UTC().Format(time.DateOnly)
 	debit := f.run(csv(today+",-21.00,QUILL ANNA,XX00TEST0000000001,refund", today+",-5.00,QUILL ANNA,XX00TEST0000000001,refund"),
 		"-21.00 ignored/payout, -5.00 unidentified/possible_return")[1]
 	f.Get("/v1/bank/transactions/"+debit.ID, &debit)
 	f.Post("/v1/bank/transactions/"+debit.ID+"/reverse", body{"payment": debit.Suggestions[0].Payment}, nil)
-	f.wantBalances("100230", "15.00")
+	f.wantBalances("100231", "15.00")
 
 	// The payer's name and account are nowhere in clear text, and erasure removes them.
 	stored, err := store.Read(t.Context(), f.Env.DB, "test", func(ctx context.Context, tx store.Tx) ([]string, error) {
@@ -113,11 +113,11 @@ func TestQueueAndKnownPayers(t *testing.T) {
 	if must(t, err); strings.Contains(strings.Join(stored, " "), "QUILL") || strings.Contains(strings.Join(stored, " "), "XX00TEST") {
 		t.Errorf("personal data in clear text: %q", stored)
 	}
-	if export := f.Do(http.MethodGet, "/v1/customers/c-100230/export", "", nil).Body; strings.Count(export, "XX00TEST0000000001") != 4 {
+	if export := f.Do(http.MethodGet, "/v1/customers/c-100231/export", "", nil).Body; strings.Count(export, "XX00TEST0000000001") != 4 {
 		t.Errorf("the export: %s", export)
 	}
-	f.Post("/v1/customers/c-100230/erase", nil, nil)
-	if after := f.Do(http.MethodGet, path, "", nil).Body + f.Do(http.MethodGet, "/v1/bank/payers?account=100230", "", nil).Body; strings.Contains(strings.ToUpper(after), "QUILL") {
+	f.Post("/v1/customers/c-100231/erase", nil, nil)
+	if after := f.Do(http.MethodGet, path, "", nil).Body + f.Do(http.MethodGet, "/v1/bank/payers?account=100231", "", nil).Body; strings.Contains(strings.ToUpper(after), "QUILL") {
 		t.Errorf("after the erasure: %s", after)
 	}
 	f.run(row("01", "20.00,QUILL ANNA,XX00TEST0000000001,internet"), "")
@@ -125,26 +125,26 @@ func TestQueueAndKnownPayers(t *testing.T) {
 
 func TestSamePaymentInAnotherFormWaits(t *testing.T) {
 	f := start(t)
-	f.account("100230", "Anna Quill", "EUR")
-	const paid, returned = "2027-02-01,20.00,Anna,XX00TEST0000000001,account 100230", "2027-02-02,-20.00,Anna,XX00TEST0000000001,Return of payment"
+	f.account("100231", "Anna Quill", "EUR")
+	const paid, returned = "2027-02-01,20.00,Anna,XX00TEST0000000001,account 100231", "2027-02-02,-20.00,Anna,XX00TEST0000000001,Return of payment"
 	f.run(csv(paid, paid), "20.00 credited/account, 20.00 credited/account")
 	f.run(csv(paid, paid, paid, returned), "20.00 returned/account, -20.00 reversal/original")
-	mt940 := ":25:1\n:60F:C270201EUR0,\n:61:270201C20,NTRF\n:86:ACCOUNT 100230\n:61:270202RC20,NTRF\n:86:/IBAN/XX00TEST0000000001/NAME/Anna/REMI/back\n:62F:C270202EUR0,\n"
+	mt940 := ":25:1\n:60F:C270201EUR0,\n:61:270201C20,NTRF\n:86:ACCOUNT 100231\n:61:270202RC20,NTRF\n:86:/IBAN/XX00TEST0000000001/NAME/Anna/REMI/back\n:62F:C270202EUR0,\n"
 	again := f.run(mt940+mt940, "20.00 unidentified/duplicate, -20.00 unidentified/duplicate")[0]
-	assign := body{"parts": []body{{"account": "100230"}}}
+	assign := body{"parts": []body{{"account": "100231"}}}
 	if r := f.Refused(http.StatusConflict, http.MethodPost, "/v1/bank/transactions/"+again.ID+"/assign", assign); r.Field != "not_duplicate" {
 		t.Errorf("%+v", r)
 	}
-	f.wantBalances("100230", "40.00")
+	f.wantBalances("100231", "40.00")
 
-	f.Post("/v1/deposits", body{"account": "100230", "amount": "7.00", "method": "bank"}, nil)
-	typed := f.run(csv(time.Now().UTC().Format(time.DateOnly)+",7.00,Anna,,account 100230"), "7.00 unidentified/duplicate")[0]
+	f.Post("/v1/deposits", body{"account": "100231", "amount": "7.00", "method": "bank"}, nil)
+	typed := f.run(csv(time.Now().UTC().Format(time.DateOnly)+",7.00,Anna,,account 100231"), "7.00 unidentified/duplicate")[0]
 	assign["not_duplicate"] = true
 	f.Post("/v1/bank/transactions/"+typed.ID+"/assign", assign, nil)
-	f.wantBalances("100230", "54.00")
+	f.wantBalances("100231", "54.00")
 
 	// A saved mapping reads a table that is refused without it.
-	in := upload("Tag;Wert;Zweck\n21.02.2027;1.000,50;Konto 100230\n")
+	in := upload("Tag;Wert;Zweck\n21.02.2027;1.000,50;Konto 100231\n")
 	if r := f.Refused(http.StatusBadRequest, http.MethodPost, "/v1/bank/imports", in); !strings.Contains(r.Remedy, "column mapping") {
 		t.Errorf("%+v", r)
 	}
@@ -153,6 +153,6 @@ func TestSamePaymentInAnotherFormWaits(t *testing.T) {
 	in.Mapping, in.Start = "City Bank", true
 	f.Post("/v1/bank/imports", in, &i)
 	f.await(i.ID)
-	f.wantBalances("100230", "1054.50")
+	f.wantBalances("100231", "1054.50")
 	f.Refused(http.StatusConflict, http.MethodPost, "/v1/bank/imports/"+i.ID+"/discard", nil)
 }

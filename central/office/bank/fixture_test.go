@@ -51,7 +51,7 @@ func sample(t *testing.T, name string) string {
 	return string(data)
 }
 
-// account opens an account of a new customer, whose id is c-ID.
+// account opens an account of a new customer, whose id is c-ID. An id must not be a number that the centre might assign.
 func (f fixture) account(id, name, currency string) {
 	f.Post("/v1/customers", body{"id": "c-" + id, "kind": "company", "name": name}, nil)
 	f.Post("/v1/accounts", body{"id": id, "customer": "c-" + id, "currency": currency}, nil)

@@ -85,9 +85,9 @@ func TestDeepKillingTheCentreDuringAnImport(t *testing.T) {
 	var rows []string
 	for i := range transactions {
 		if i < 10 {
-			f.account(fmt.Sprint(500000+i), "Customer", "EUR")
+			f.account(fmt.Sprint(50000000+i), "Customer", "EUR")
 		}
-		rows = append(rows, fmt.Sprintf("2027-02-01,1.00,Payer,,account %d", 500000+i%10))
+		rows = append(rows, fmt.Sprintf("2027-02-01,1.00,Payer,,account %d", 50000000+i%10))
 	}
 	var i bank.Import
 	in := upload(csv(rows...))
@@ -128,5 +128,5 @@ func TestDeepKillingTheCentreDuringAnImport(t *testing.T) {
 	if must(t, err); paid != transactions || credited != transactions {
 		t.Errorf("%d payments were made, and the imports count %d", paid, credited)
 	}
-	f.wantBalances("500000", "150.00", "500009", "150.00")
+	f.wantBalances("50000000", "150.00", "50000009", "150.00")
 }

@@ -12,8 +12,8 @@ import (
 
 func TestPagesSplitIgnoreAndSettings(t *testing.T) {
 	f := start(t)
-	f.account("100230", "Anna Quill", "EUR")
-	f.account("100248", "Bob Stone", "EUR")
+	f.account("100231", "Anna Quill", "EUR")
+	f.account("100249", "Bob Stone", "EUR")
 	user := f.User("fay", access.Finance)
 	see := func(p officetest.Page, want string) {
 		t.Helper()
@@ -31,15 +31,15 @@ func TestPagesSplitIgnoreAndSettings(t *testing.T) {
 	see(f.Page(user, "/console/bank/unidentified?amount=50"), "<script>x")
 	page := "/console/bank/transactions/" + lines[0].ID
 	see(f.Page(user, page+"?q=stone+bob"), "Bob Stone")
-	see(f.SubmitPage(user, page+"/assign", "parts[0].account", "100230", "parts[0].amount", "20"), "must add up to 50.00")
+	see(f.SubmitPage(user, page+"/assign", "parts[0].account", "100231", "parts[0].amount", "20"), "must add up to 50.00")
 	see(f.SubmitPage(user, page+"/assign", "parts[0].account", "Anna Quill"), "Enter the number")
-	split := []string{"parts[0].account", "100230", "parts[0].amount", "20,50", "parts[2].account", "100248"}
+	split := []string{"parts[0].account", "100231", "parts[0].amount", "20,50", "parts[2].account", "100249"}
 	see(f.SubmitPage(user, page+"/assign", split...), "29.50")
 	done(f.SubmitPage(user, page+"/assign", append(split, "_step", "confirm", "remember", "true")...))
-	f.wantBalances("100230", "20.50", "100248", "29.50")
-	see(f.Page(user, "/console/bank/agents?account=100248"), "XX•••0001")
+	f.wantBalances("100231", "20.50", "100249", "29.50")
+	see(f.Page(user, "/console/bank/agents?account=100249"), "XX•••0001")
 	done(f.SubmitPage(user, page+"/undo"))
-	f.wantBalances("100230", "0.00", "100248", "0.00")
+	f.wantBalances("100231", "0.00", "100249", "0.00")
 
 	done(f.SubmitPage(user, "/console/bank/transactions/"+lines[1].ID+"/ignore", "note", "paid by the bank"))
 	see(f.Page(user, "/console/bank/transactions/"+lines[1].ID), "paid by the bank")
@@ -53,11 +53,11 @@ func TestPagesSplitIgnoreAndSettings(t *testing.T) {
 
 func TestBrowserImportsAStatement(t *testing.T) {
 	f := start(t)
-	f.account("100230", "Anna Quill", "EUR")
-	f.account("100248", "Northwind Trading GmbH", "EUR")
-	f.issue("100230", "EUR", "29.90")
+	f.account("100231", "Anna Quill", "EUR")
+	f.account("100249", "Northwind Trading GmbH", "EUR")
+	f.issue("100231", "EUR", "29.90")
 	file := "Date,Amount,Payer,Payer account,Purpose,Balance\n" +
-		"2027-02-01,329.56,Northwind Trading GmbH,XX00TEST0000000002,Invoice " + f.issue("100248", "EUR", "329.56") + ",1329.56\n" +
+		"2027-02-01,329.56,Northwind Trading GmbH,XX00TEST0000000002,Invoice " + f.issue("100249", "EUR", "329.56") + ",1329.56\n" +
 		"2027-02-01,29.90,QUILL ANNA,XX00TEST0000000001,Internet February,1359.46\n2027-02-02,-4.50,City Bank,,Account fee,1344.96\n"
 	b := f.Browser(access.Finance)
 	b.Open("/console/bank/upload")
@@ -77,7 +77,7 @@ func TestBrowserImportsAStatement(t *testing.T) {
 	b.Check("bank-assign")
 	b.Click("Credit 29.90 EUR")
 	b.See("was credited", "Every imported transaction has been dealt with.")
-	f.wantBalances("100230", "0.00", "100248", "0.00")
-	b.Open("/console/customers/c-100230/payout")
+	f.wantBalances("100231", "0.00", "100249", "0.00")
+	b.Open("/console/customers/c-100231/payout")
 	b.Check("payout")
 }

@@ -200,12 +200,12 @@ func problems(i *bank.Import) string {
 	var all []string
 	for _, s := range i.File.Statements {
 		for _, p := range s.Problems {
-			if len(all) < most && !slices.Contains(all, p) {
+			if p = strings.ToUpper(p[:1]) + p[1:] + "."; len(all) < most && !slices.Contains(all, p) {
 				all = append(all, p)
 			}
 		}
 	}
-	return strings.Join(all, "; ")
+	return strings.Join(all, " ")
 }
 
 func startImport(r *console.Request) error {

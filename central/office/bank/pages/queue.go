@@ -138,6 +138,9 @@ func typedParts(r *console.Request, t *transaction) (parts []bank.Booking) {
 		if !r.Check(err) {
 			return nil
 		}
+		if id := f.Get("chosen"); id != "" { // one account's id may be another's number
+			found = slices.DeleteFunc(found, func(s bank.Suggestion) bool { return s.Account != id })
+		}
 		if len(found) != 1 || found[0].Why == "name" {
 			f.Fail(who, web.T(r, "Enter the number of one account or invoice, or a login."))
 			continue
@@ -168,6 +171,7 @@ func assignPage(r *console.Request) error {
 	}
 	f, chosen := r.Form, !r.Submitted() && r.Query("account") != ""
 	if chosen {
+		f.Set("chosen", r.Query("account"))
 		f.Set(partField(0, "account"), r.Query("account"))
 		f.Set(partField(0, "invoice"), r.Query("invoice"))
 	}
