@@ -138,7 +138,7 @@ func TestNoteForReRatingMovesNoMoney(t *testing.T) {
 func TestDraftsListsAndBuyers(t *testing.T) {
 	o := start(t)
 	north, south := o.Subscriber("Nadia", "nadia", "north", ""), o.Subscriber("Sam", "sam", "south", "")
-	o.Post("/v1/customers/"+north.Customer, `{"addresses":[{"street":"1 Mill Lane","city":"Leeds","postcode":"LS1","country":"GB"}]}`, nil)
+	o.Post("/v1/customers/change", `{"customer":"`+north.Customer+`","addresses":[{"street":"1 Mill Lane","city":"Leeds","postcode":"LS1","country":"GB"}]}`, nil)
 	first, foreign := o.bill(north.Account, line(north.Account, "10.00", 0)), o.bill(south.Account, line(south.Account, "10.00", 0))
 	o.do(func(ctx context.Context, tx store.Tx) error {
 		return o.s.SaveDrafts(ctx, tx, []*invoices.Invoice{{ID: "draft", Kind: invoices.KindProForma, Account: north.Account, Currency: "EUR", Lines: []invoices.Line{{Amount: amount("5.00")}}}})
@@ -163,7 +163,7 @@ func TestDraftsListsAndBuyers(t *testing.T) {
 	clerk.Refused(http.StatusBadRequest, http.MethodGet, "/v1/invoices?from=March", nil)
 
 	// With March closed, a document of March is issued on 1 April.
-	o.Post("/v1/customers/"+north.Customer, `{"name":"Nadia Reed","addresses":[]}`, nil)
+	o.Post("/v1/customers/change", `{"customer":"`+north.Customer+`","name":"Nadia Reed","addresses":[]}`, nil)
 	o.exec(`INSERT INTO accounting_periods (month, closed_at, closed_by) VALUES ('2027-03', $1, 'admin')`, o.Env.Now())
 	o.do(func(ctx context.Context, tx store.Tx) error {
 		_, err := o.s.IssueDrafts(ctx, tx, []string{"draft"})
