@@ -18,6 +18,7 @@ import (
 	"meridian/central/office/intake"
 	"meridian/central/office/invoiceforms"
 	"meridian/central/office/invoices"
+	invoicepages "meridian/central/office/invoices/pages"
 	"meridian/central/office/network"
 	"meridian/central/office/nocaccess"
 	"meridian/central/office/offerings"
@@ -70,6 +71,7 @@ func Register(env *feature.Env) (*Office, error) {
 	entities.Register(env)
 	o.Invoices = invoices.Register(env, o.Customers)
 	projector.OnMovements(o.Invoices.ObserveMovements)
+	invoicepages.Register(env.Console)
 	o.Billing = billing.Register(env, o.Invoices)
 	books.Register(env)
 	invoiceforms.Register(env, o.Invoices)

@@ -10,6 +10,7 @@ import (
 	"meridian/central/observe"
 	"meridian/central/office/db"
 	"meridian/central/office/events"
+	"meridian/central/office/invoices"
 	"meridian/central/orders"
 	"meridian/central/store"
 	"meridian/internal/journal"
@@ -19,7 +20,7 @@ import (
 type historyRequest struct {
 	api.Page
 	Customer string `json:"-" path:"id"`
-	Topic    string `doc:"Only entries of this topic." enum:"notes,payments,services" json:"-" query:"topic"`
+	Topic    string `doc:"Only entries of this topic." enum:"notes,payments,services,invoices" json:"-" query:"topic"`
 }
 
 // HistoryEntry is an event with the names and texts that it refers to.
@@ -42,15 +43,22 @@ type HistoryEntry struct {
 	Status string `doc:"The order's state now." enum:"open,executed,refused" json:"status,omitempty"`
 	Result string `doc:"Why the region refused the order." json:"result,omitempty" needs:"money:read"`
 
+	Invoice       string `doc:"The id of the invoice or note." json:"invoice,omitempty"`
+	InvoiceNumber string `json:"invoice_number,omitempty"`
+	InvoiceKind   string `json:"invoice_kind,omitempty"`
+
 	cursor string
 }
 
 // history lists a customer's events. An order is one entry, with its outcome.
 func (s *service) history(ctx context.Context, c *api.Call, in historyRequest) (api.List[HistoryEntry], error) {
-	topics := map[string][]string{"notes": {"note"}, "payments": {"payment"}, "services": {"subscription", "service", "order"}}[in.Topic]
+	topics := map[string][]string{"notes": {"note"}, "payments": {"payment"}, "invoices": {"invoice"}, "services": {"subscription", "service", "order"}}[in.Topic]
 	hidden := []events.Kind{observe.OrderExecuted, observe.OrderRefused}
 	if !c.User.Can(access.MoneyRead) {
 		hidden = append(hidden, observe.PaymentReceived, observe.PaymentReversed)
+	}
+	if !c.User.Can(access.InvoicesRead) || !c.User.Can(access.MoneyRead) {
+		hidden = append(hidden, invoices.EventIssued, invoices.EventPaid, invoices.EventReopened, invoices.EventWrittenOff)
 	}
 	if !c.User.Can(access.PersonalRead) {
 		hidden = append(hidden, NoteAdded)
@@ -91,6 +99,9 @@ func (s *service) describe(ctx context.Context, tx store.Tx, customer string, li
 			ID: e.ID, At: e.At.UTC(), Kind: string(e.Kind), Actor: e.Actor, Subscription: e.Subscription, Login: n.logins[e.Subscription],
 			Plan: n.plans[e.Data["offering"]], Imported: e.Data["imported"] != "", Text: notes[e.ID], Amount: unlessZero(e.Amount),
 			Currency: string(e.Currency), Method: e.Data["method"], Action: e.Data["action"], cursor: e.Cursor(),
+		}
+		if out.Invoice = e.Data["invoice"]; out.Invoice != "" {
+			out.InvoiceNumber, out.InvoiceKind = e.Data["number"], e.Data["kind"]
 		}
 		if e.Kind == observe.PaymentReceived {
 			out.Text = n.payments[e.Data["payment"]].Reference

@@ -19,14 +19,14 @@ const maxReason = 400
 type CreditNoteRequest struct {
 	ID     string           `json:"-" path:"id"`
 	Reason string           `doc:"Printed on the note." json:"reason"`
-	Amount string           `doc:"With tax. It is spread over the lines in proportion." json:"amount,omitempty"`
+	Amount string           `doc:"With tax. It is spread over the lines in proportion." json:"amount,omitempty" minLength:"1"`
 	Lines  []CreditNoteLine `json:"lines,omitempty" maxItems:"1000"`
 }
 
 // CreditNoteLine credits one line.
 type CreditNoteLine struct {
 	Line   int    `doc:"The number of the invoice's line, from 1." json:"line"`
-	Amount string `doc:"With tax. The default is all that is left of the line." json:"amount,omitempty"`
+	Amount string `doc:"With tax. The default is all that is left of the line." json:"amount,omitempty" minLength:"1"`
 }
 
 // DebitNoteRequest asks for a debit note.
@@ -41,7 +41,7 @@ type DebitNoteRequest struct {
 type InvoiceWriteOff struct {
 	ID     string `json:"-" path:"id"`
 	Reason string `json:"reason"`
-	Amount string `doc:"The default is all that is open." json:"amount,omitempty"`
+	Amount string `doc:"The default is all that is open." json:"amount,omitempty" minLength:"1"`
 }
 
 // PaymentAssignment names a payment of one of the invoice's accounts.

@@ -27,7 +27,7 @@ type invoiceFilter struct {
 	To       string `doc:"The last date." json:"-" query:"to"`
 	Sort     string `default:"-date" enum:"date,-date" json:"-" query:"sort"`
 
-	id, corrects string
+	id, corrects, buyer string
 }
 
 // conditions builds a WHERE clause on invoices AS i.
@@ -56,6 +56,7 @@ func (f *invoiceFilter) conditions(user access.Principal, today time.Time) (*con
 	c.given(`i.id = ?`, f.id)
 	c.given(`i.corrects = ?`, f.corrects)
 	c.given(`i.id IN (SELECT invoice FROM invoice_shares WHERE account = ?)`, f.Account)
+	c.given(`i.customer = ?`, f.buyer)
 	c.given(`i.kind = ?`, f.Kind)
 	c.given(`i.entity = ?`, f.Entity)
 	c.given(`i.region = ?`, f.Region)
@@ -130,4 +131,10 @@ func (s *Service) summaries(ctx context.Context, tx store.Tx, user access.Princi
 		out.CustomerName, out.AccountNumber, out.cursor = r.CustomerName, r.PayerNumber, db.Cursor(r.Date, r.Seq, r.ID)
 		return out
 	}), err
+}
+
+// export lists a customer's documents for the export of their data.
+func (s *Service) export(ctx context.Context, tx store.Tx, customer string) (any, error) {
+	const most = 100_000
+	return s.summaries(ctx, tx, access.Principal{}, invoiceFilter{Page: api.Page{Limit: most}, Customer: customer, Sort: "date", buyer: customer})
 }

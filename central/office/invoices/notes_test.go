@@ -81,7 +81,7 @@ func TestCorrections(t *testing.T) {
 	}
 	for body, field := range map[string]string{
 		`{"reason":"x","amount":"108.01"}`: "amount", `{"reason":"x","amount":"0"}`: "amount", `{"reason":"x","amount":"1.001"}`: "amount",
-		`{"reason":" "}`: "reason", `{"reason":"x","lines":[{"line":2}]}`: "lines[0].line", `{"reason":"x","lines":[]}`: "lines",
+		`{"reason":"x","amount":""}`: "amount", `{"reason":" "}`: "reason", `{"reason":"x","lines":[{"line":2}]}`: "lines[0].line", `{"reason":"x","lines":[]}`: "lines",
 	} {
 		if got := o.Refused(http.StatusBadRequest, http.MethodPost, path+"/credit-notes", body); got.Field != field {
 			t.Errorf("%s: %+v", body, got)

@@ -32,6 +32,7 @@ func Register(env *feature.Env, c *customers.Service) *Service {
 		s.zone = zone
 	}
 	s.routes()
+	c.Hold(customers.Holder{Name: "invoices", Export: s.export})
 	env.Core.Changes.Subscribe(s.observe)
 	env.Jobs.Schedule(jobs.Kind{Name: "invoices.allocate", Run: jobs.Steps(s.sweep)}, jobs.Every(24*time.Hour))
 	return s

@@ -36,6 +36,9 @@ func historyPage(r *console.Request) error {
 	if r.Can(access.MoneyRead) {
 		topics = append(topics, web.Option{Value: "payments", Label: web.T(r, "Payments")})
 	}
+	if r.Can(access.InvoicesRead) {
+		topics = append(topics, web.Option{Value: "invoices", Label: web.T(r, "Invoices")})
+	}
 	return r.Render(web.Join(r, frame.Title(r, o), web.T(r, "History")), frame.Top(r, o), inside(web.Card(web.T(r, "History"), addNote(r, o)),
 		web.Filters(web.Field{Name: "topic", Label: web.T(r, "Topic"), Options: topics}), timeline(r, o, history.Items), web.Pager(history.Next, false)))
 }
@@ -99,6 +102,8 @@ func loginIfSeveral(o *status.Overview, login string) string {
 func eventOf(ctx context.Context, o *status.Overview, e *care.HistoryEntry) web.Event {
 	out := web.Event{At: e.At, Text: eventText(ctx, e), Note: web.Join(ctx, loginIfSeveral(o, e.Login), e.Text, e.Result, e.Actor)}
 	switch {
+	case e.InvoiceNumber != "":
+		out.Text, out.Href = cmp.Or(invoiceText(ctx, e), out.Text), web.Path("/console/invoices", e.Invoice)
 	case e.Kind == string(care.NoteAdded):
 		out.Tag, out.Note = web.Tag(web.Info, web.T(ctx, "Note")), e.Actor
 	case e.Action == string(feed.ActionPause) && e.Status == orders.Open:

@@ -35,6 +35,7 @@ func payPage(r *console.Request) error {
 		f.Set("account", account.ID)
 		f.Set("amount", cmp.Or(r.Query("amount"), account.ToPay))
 		f.Set("method", "cash")
+		f.Set("reference", r.Query("reference"))
 	}
 	first := o.Accounts[0]
 	accountField, unit := f.Select(web.Field{Name: "account", Label: web.T(r, "Account"), Options: accountOptions(r, o), Required: true}), ""

@@ -30,13 +30,19 @@ func searchPage(r *console.Request) error {
 			return err
 		}
 	}
+	documents := findInvoices(r)
 	if r.Suggesting() {
 		cells := make([]web.Cell, len(found.Items))
 		for i := range found.Items {
 			c := &found.Items[i]
 			cells[i] = customerCell(r, c.ID, c.Name).WithNote(web.Join(r, numbers(c), strings.Join(c.Regions, ", "), web.LTR(r, first(c.Phones)), foundBy(r, c)))
 		}
-		return r.Fragment(web.Suggestions(cells))
+		return r.Fragment(web.Suggestions(append(cells, documents...)))
+	}
+	if len(found.Items) == 0 && len(documents) == 1 {
+		return r.Redirect(documents[0].Href, "")
+	} else if len(found.Items) == 0 && len(documents) > 1 {
+		return r.Redirect(web.URL("/console/invoices", "number", r.Query("q")), "")
 	}
 	if len(found.Items) == 1 && !found.Incomplete {
 		return r.Redirect(frame.Link(found.Items[0].ID, ""), "")

@@ -27,7 +27,7 @@ func listPage(r *console.Request) error {
 		Filters:  append(filters, entity, web.Field{Name: "run", Type: "hidden"}, web.Field{Name: "account", Type: "hidden"}),
 		Empty:    web.T(r, "No invoice has been issued yet. A billing run issues them."),
 		Actions: []web.Action{
-			{Label: web.T(r, "Print batch"), Href: web.URL(listPath+"/print", "run", r.Query("run")), Hide: !r.CanOpen(listPath + "/print")},
+			{Label: web.T(r, "Print batch"), Href: web.URL(listPath+"/print", "run", r.Query("run")), Hide: !r.CanOpen(listPath+"/print") || !r.Can(access.CustomersExport)},
 		},
 	}.Serve(r)
 }

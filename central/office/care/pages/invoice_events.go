@@ -1,0 +1,30 @@
+package pages
+
+import (
+	"context"
+
+	"meridian/central/office/care"
+	"meridian/central/office/events"
+	"meridian/central/office/invoices"
+	"meridian/internal/web"
+)
+
+// invoiceText describes an event of an invoice or note, or returns "" for a kind that it does not know.
+func invoiceText(ctx context.Context, e *care.HistoryEntry) string {
+	number, sum := web.LTR(ctx, e.InvoiceNumber), web.Money(ctx, e.Amount, e.Currency)
+	switch events.Kind(e.Kind) {
+	case invoices.EventPaid:
+		return web.T(ctx, "Invoice {number} paid", number)
+	case invoices.EventReopened:
+		return web.T(ctx, "Invoice {number} is unpaid again: {amount}", number, sum)
+	case invoices.EventWrittenOff:
+		return web.T(ctx, "Invoice {number} written off: {amount}", number, sum)
+	case invoices.EventIssued:
+		return web.T(ctx, map[invoices.Kind]string{
+			invoices.KindInvoice: web.Mark("Invoice {number} issued: {amount}"), invoices.KindCreditNote: web.Mark("Credit note {number} issued: {amount}"),
+			invoices.KindDebitNote: web.Mark("Debit note {number} issued: {amount}"), invoices.KindProForma: web.Mark("Pro-forma {number} issued: {amount}"),
+		}[invoices.Kind(e.InvoiceKind)], number, sum)
+	default:
+		return ""
+	}
+}

@@ -1,0 +1,26 @@
+package pages
+
+import (
+	"strings"
+
+	"meridian/central/access"
+	"meridian/central/api"
+	"meridian/central/office/console"
+	"meridian/central/office/invoices"
+	"meridian/internal/web"
+)
+
+// findInvoices links the documents whose number begins with the search text. Text without a digit is a name.
+func findInvoices(r *console.Request) (cells []web.Cell) {
+	q := r.Query("q")
+	if !r.Can(access.InvoicesRead) || !strings.ContainsAny(q, "0123456789") {
+		return nil
+	}
+	var found api.List[invoices.InvoiceSummary]
+	_ = r.Get(web.URL("/v1/invoices", "number", q, "limit", "5"), &found) // the search for customers reports failures
+	for i := range found.Items {
+		v := &found.Items[i]
+		cells = append(cells, web.Link(v.Number, web.Path("/console/invoices", v.ID)).WithNote(web.Join(r, v.CustomerName, web.Day(r, v.Date))))
+	}
+	return cells
+}
