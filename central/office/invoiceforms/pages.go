@@ -22,9 +22,6 @@ func registerPages(c *console.Console) {
 		})
 	}
 	pages.Get(printPath, access.InvoicesRead, printBatchPage)
-	pages.Get(printPath+"/file", access.InvoicesRead, func(r *console.Request) error {
-		return r.Relay(web.URL("/v1/print-batch/pdf", batchParameters(r)...))
-	})
 }
 
 func batchParameters(r *console.Request) (pairs []string) {
@@ -58,7 +55,10 @@ func printBatchPage(r *console.Request) error {
 		today := l.Now.In(l.Zone)
 		return r.Redirect(web.Here(r, "from", today.Format("2006-01")+"-01", "to", today.Format(time.DateOnly)), "")
 	}
-	view := batchView{fields: batchFields(r), file: web.URL(printPath+"/file", batchParameters(r)...)}
+	if r.Query("export") == "pdf" {
+		return r.Relay(web.URL("/v1/print-batch/pdf", batchParameters(r)...))
+	}
+	view := batchView{fields: batchFields(r), file: web.Here(r, "export", "pdf")}
 	filter := web.URL("/v1/print-batch", batchParameters(r)...)
 	if err := r.Get(filter, &view.count); fault.Is(err, fault.Invalid) {
 		view.problem = web.T(r, "Choose a first and a last date, with at most {limit} documents between them.", web.Number(r, MaxBatch))

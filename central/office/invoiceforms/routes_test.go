@@ -105,6 +105,7 @@ func TestRoutes(t *testing.T) {
 		}
 		cashier := o.User("cashier", access.Cashier)
 		cashier.Refused(http.StatusForbidden, http.MethodGet, "/v1/print-batch/pdf?run=r1", nil)
+		wantAll(t, o.Page(cashier, "/console/invoices/print?run=r1&export=pdf").Text(), "needs the permission customers:export")
 		if page := fetch(t, cashier.Client, path+"/html"); strings.Contains(page, "Lindenweg") || !strings.Contains(page, "Anna") {
 			t.Error("a cashier should see the name, and not the street")
 		}
@@ -132,7 +133,7 @@ func TestRoutes(t *testing.T) {
 		o.Refused(http.StatusNotFound, http.MethodGet, "/v1/print-batch/pdf?run=r1&entity=other", nil)
 		wantAll(t, o.Page(finance, "/console/invoices/print?run=r1").Text(), "3 documents", "without a postal address: 1")
 		wantAll(t, o.Page(finance, "/console/invoices/print?from=2027-02-01&to=2027-01-01").Text(), "Choose a first and a last date")
-		wantAll(t, o.Page(finance, "/console/invoices/print/file?run=r1").Body, "%%EOF")
+		wantAll(t, o.Page(finance, "/console/invoices/print?run=r1&export=pdf").Body, "%%EOF")
 	})
 
 	t.Run("usage", func(t *testing.T) {
