@@ -22,6 +22,9 @@ func (s *Service) AccountTx(ctx context.Context, tx store.Tx, id string) (string
 		claim, _, _ := strings.Cut(rest, "/")
 		c, err := s.Buckets(tx).Claim(ctx, claim)
 		return c.Account, err
+	case "adjustment", "debt":
+		m, err := s.findMovement(ctx, tx, id)
+		return m.Account, err
 	case "correction":
 		rest = rest[:max(strings.LastIndexByte(rest, '/'), 0)]
 		if period, idle := strings.CutSuffix(rest, "/0/0"); idle {

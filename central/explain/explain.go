@@ -82,6 +82,8 @@ func (s *Service) Of(ctx context.Context, id string, l why.Language) (why.Answer
 			return s.payment(ctx, tx, rest, l)
 		case "claim":
 			return s.claim(ctx, tx, rest, l)
+		case "adjustment", "debt":
+			return s.movement(ctx, tx, id, l)
 		case "correction":
 			return s.correction(ctx, tx, rest, l)
 		case "entry":
@@ -314,8 +316,8 @@ func (s *Service) claim(ctx context.Context, tx store.Tx, rest string, l why.Lan
 		return why.Answer{}, err
 	}
 	kind := "chargeback"
-	if c.Kind == buckets.OpeningDebt {
-		kind = "opening_debt"
+	if c.Kind == buckets.OpeningDebt || c.Kind.IsMovement() {
+		kind = string(c.Kind)
 	}
 	return why.ExplainBooked(l, &why.Booked{Kind: kind, Source: "claim/" + c.ID + "/0", At: c.At, Account: c.Account, Bucket: c.Bucket, Unit: c.Unit,
 		Amount: money.Amount(c.Amount), Reference: c.Payment, Reason: c.Reason}), nil

@@ -74,8 +74,32 @@ func (s *Service) checkTransfer(ctx context.Context, tx store.Tx, in *feedrow.Or
 	c.Need(found[0].Currency == found[1].Currency, "to", in.To, fmt.Sprintf("the accounts have different currencies, %s and %s", found[0].Currency, found[1].Currency), "choose an account in the same currency")
 	c.Need(in.Amount <= s.Transfers.Once, "amount", in.Amount.String(), "the amount exceeds the limit for one transfer (transfer_once)", "send at most "+s.Transfers.Once.String())
 	c.Need(in.Amount <= s.Transfers.Day-sent, "amount", in.Amount.String(), "together with the "+sent.String()+" already sent within 24 hours, the amount exceeds the daily limit of "+s.Transfers.Day.String()+" (transfer_day)", "send less, or try again later")
+	own, limited, err := s.ownMoney(ctx, tx, sub.Account)
+	if err != nil {
+		return err
+	}
+	c.Need(!limited || in.Amount <= own, "amount", in.Amount.String(), "credit cannot be transferred, and the account has "+own.String()+" of its own", "send at most that amount")
 	c.Need(states[0].Credited <= buckets.MaxTotal/2, "to", in.To, "the recipient's account has reached the limit of its total credits", "choose another account")
 	return c.Err()
+}
+
+// ownMoney is the cash of an account without its credit, and whether it has credit. A region checks this too, but only
+// from feature level 6 on.
+func (s *Service) ownMoney(ctx context.Context, tx store.Tx, account string) (own money.Amount, limited bool, err error) {
+	states, err := s.Buckets(tx).OfAccount(ctx, account)
+	if err != nil {
+		return 0, false, fmt.Errorf("read the money of account %s: %w", account, err)
+	}
+	i := slices.IndexFunc(states, func(b buckets.State) bool { return b.Terms.Total() > 0 })
+	if i < 0 {
+		return 0, false, nil
+	}
+	b := &states[i]
+	sum := b.Credited - b.Debited - b.Terms.Total() - b.OpenClaims()
+	for _, l := range b.Leases {
+		sum += l.Totals.T - l.Totals.S
+	}
+	return money.Amount(max(sum, 0)), true, nil
 }
 
 // Deliver does what executed orders bring elsewhere: it credits what transfers sent, and a

@@ -55,9 +55,14 @@ func (p *page) lease(ctx context.Context, state *buckets.State, held *feed.Lease
 	}
 	p.adopted = true
 	if held.ReclaimTo > l.ReclaimTo && held.ReclaimTo != buckets.MaxTotal {
-		p.report(KindChargeback, state.Account, "The centre had reclaimed money of this account, usually for a chargeback. Enter the chargeback again.")
+		p.report(KindChargeback, state.Account, "The centre had reclaimed money of this account, usually for a chargeback or a manual charge. Enter it again. Overrun and a lowered credit limit need nothing.")
 	}
 	var out buckets.Outcome
+	if version >= l.FeedVersion || held.Granted > l.Totals.G {
+		if err := p.adoptCredit(ctx, state, held, &out); err != nil {
+			return err
+		}
+	}
 	if err := p.bookExcess(ctx, state, l, held.Granted, &out); err != nil {
 		return err
 	}
@@ -98,7 +103,7 @@ func (p *page) bookExcess(ctx context.Context, state *buckets.State, l *buckets.
 	if err := p.Tables.Buckets(p.tx).InsertClaim(ctx, c); err != nil {
 		return fmt.Errorf("store the excess: %w", err)
 	}
-	state.Claims, out.Journals = append(state.Claims, c), []journal.Journal{c.Owed()}
+	state.Claims, out.Journals = append(state.Claims, c), append(out.Journals, c.Owed())
 	if state.ID == buckets.CashID(state.Account) {
 		p.report(KindExcess, state.Account, "The region holds money that no payment explains. Enter the account's payments again; they are not credited twice.")
 	} else {

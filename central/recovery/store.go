@@ -33,6 +33,7 @@ const (
 	KindNAS          = "nas"
 	KindCatalog      = "catalog"
 	KindBucket       = "bucket"
+	KindCredit       = "credit"
 )
 
 // Finding is something that a region holds and the restored centre could not explain.

@@ -44,6 +44,7 @@ type books struct {
 	over             map[string]bool               // subscriptions whose end was carried out
 	closed           map[string]bool               // of these, those that their home has closed
 	moved            int
+	owed, claimed    map[string]int64    // by account: left unpaid by entries; claimed by the centre itself
 	pauses           map[string]*pausing // by subscription
 	refunds          int                 // by pauses
 	off, drawn       map[string]int64    // what the promotion took, by fee: as that says, and as the budget's entries do
@@ -73,7 +74,7 @@ func (a *auditor) read(offerings []*tariff.Offering) (*books, error) {
 		used: map[priced]int64{}, talked: map[priced]int64{}, from: map[priced]int64{}, taken: map[priced]int64{}, stretch: map[journal.SessionKey]priced{}, seen: map[journal.SessionKey]uint64{},
 		spent: map[string]int64{}, debited: map[string]int64{}, answer: map[string]string{}, barred: map[string]bool{}, offering: map[string]string{}, paidFrom: map[string]int64{}, served: map[string]int64{}, lent: map[string]int64{}, repaid: map[string]int64{}, volume: map[string]*allowance{},
 		lateIn: map[string]int64{}, lateOut: map[string]int64{}, lateLent: map[string]int64{}, days: map[string][]paidDay{}, off: map[string]int64{}, drawn: map[string]int64{}, over: map[string]bool{}, closed: map[string]bool{}, of: map[string]map[string][]*journal.Entry{},
-		received: map[string]int64{}, bonus: map[string]int64{}, bonuses: map[string]*bonus{}, packs: map[string]int{},
+		owed: map[string]int64{}, claimed: map[string]int64{}, received: map[string]int64{}, bonus: map[string]int64{}, bonuses: map[string]*bonus{}, packs: map[string]int{},
 	}
 	for _, r := range a.w.regions {
 		var last journal.Entry
@@ -135,6 +136,7 @@ func (a *auditor) take(b *books, e *journal.Entry) error {
 		b.charged += e.Amount
 	}
 	b.brings(e, e.Amount)
+	b.follow(e)
 	switch e.Kind {
 	case journal.KindUsage:
 		if isPack(e.Session) {
@@ -403,6 +405,9 @@ func (a *auditor) accounts(b *books) error {
 		if feed.IsBudget(c.Account) || strings.Count(c.ID, "/") == 2 { // made at a region: an allowance of money
 			return nil
 		}
+		if err := a.ownClaims(b, &c); err != nil {
+			return err
+		}
 		b.served[c.Account] += c.Debited
 		for _, claim := range c.Claims {
 			if strings.HasPrefix(claim.ID, "debt/") || strings.HasPrefix(claim.ID, "late/") {
@@ -410,7 +415,7 @@ func (a *auditor) accounts(b *books) error {
 				b.repaid[c.Account] += claim.Served
 			}
 		}
-		if claimed := a.w.office.claimed[c.Account]; c.Debited > int64(claimed)+b.lent[c.Account]+b.lateOut[c.Account] {
+		if claimed := a.w.office.claimed[c.Account]; c.Debited > int64(claimed)+b.claimed[c.Account]+b.lent[c.Account]+b.lateOut[c.Account] {
 			return fmt.Errorf("account %s had %s taken back, the centre debited %d", c.Account, claimed, c.Debited)
 		}
 		if paid := a.w.office.deposits[c.Account]; c.Credited != int64(paid)+b.received[c.Account]+b.lateIn[c.Account]+b.lateLent[c.Account] {

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"context"
+	"strings"
 	"time"
 
 	"meridian/edge/command"
@@ -18,6 +19,7 @@ const readEach = 7 * time.Second
 // this world. Its clock counts what it wrote, so that nothing happens at one
 // instant with something else. Most runs have none.
 type observer struct {
+	owed  map[string]int64 // overrun that was claimed, by account
 	w     *World
 	clock int64
 	open  []*call
@@ -42,7 +44,7 @@ type call struct {
 
 // observe begins to write down, before the world opens.
 func (w *World) observe() *observer {
-	o := &observer{w: w, sessions: map[closedKey]closedSession{}}
+	o := &observer{owed: map[string]int64{}, w: w, sessions: map[closedKey]closedSession{}}
 	w.observer = o
 	w.every(readEach, time.Hour, o.read)
 	return o
@@ -107,6 +109,7 @@ func (o *observer) read() {
 
 // region writes down what a report says of each account whose home the region is.
 func (o *observer) region(begun int64, r *region, report *verify.EdgeReport) {
+	o.overrun()
 	o.clock++
 	o.reads++
 	views, accounts := map[string]*history.Output{}, map[string]string{}
@@ -135,6 +138,24 @@ func (o *observer) region(begun int64, r *region, report *verify.EdgeReport) {
 			told[p.account] = true
 			o.open = append(o.open, &call{begun, o.clock, history.Input{Account: p.account, Kind: history.Region}, *views[p.account]})
 		}
+	}
+}
+
+// overrun writes down what the centre has claimed for overrun since the last read.
+func (o *observer) overrun() {
+	err := o.w.office.store.Reader().Buckets(context.Background(), func(b verify.CentreBucket) error {
+		if !strings.HasSuffix(b.ID, "/cash") {
+			return nil
+		}
+		paid, _ := o.w.office.debtsPaid(b.Account)
+		if more := paid + b.Owed - o.owed[b.Account]; more > 0 {
+			o.owed[b.Account] += more
+			o.w.paying(history.Claim, b.Account, money.Amount(more))()
+		}
+		return nil
+	})
+	if err != nil {
+		o.w.audit.fail("read the centre's buckets: %v", err)
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"meridian/central"
 	"meridian/central/accounts"
+	"meridian/central/buckets"
 	"meridian/central/fault"
 	centralfeed "meridian/central/feed"
 	"meridian/central/orders"
@@ -34,8 +35,9 @@ type office struct {
 	paid     []payment
 	claimed  map[string]money.Amount // taken back, by account
 	orders   map[string]feed.Order
-	leaving  map[string]bool   // subscriptions of which the end was ordered
-	brought  map[string]string // accounts of newcomers, and of who brought them
+	leaving  map[string]bool           // subscriptions of which the end was ordered
+	brought  map[string]string         // accounts of newcomers, and of who brought them
+	terms    map[string]buckets.Credit // as the clerks have set them, by account
 	cuts     int
 	restore  centreRestore
 }
@@ -49,7 +51,7 @@ func newOffice(w *World) (*office, error) {
 	if w.cfg.FailCommits {
 		database = memstore.NewFailingFirstCommits()
 	}
-	o := &office{w: w, store: database, deposits: map[string]money.Amount{}, claimed: map[string]money.Amount{}, orders: map[string]feed.Order{}, leaving: map[string]bool{}, brought: map[string]string{}}
+	o := &office{w: w, store: database, deposits: map[string]money.Amount{}, claimed: map[string]money.Amount{}, orders: map[string]feed.Order{}, leaving: map[string]bool{}, brought: map[string]string{}, terms: map[string]buckets.Credit{}}
 	o.services = central.NewServices(o.store, central.Deps{
 		Now: w.clock, NewID: func() string { o.serial++; return fmt.Sprintf("id-%06d", o.serial) },
 		Sealer: central.Rings{"north": ring, "south": ring}, Feed: centralfeed.DefaultConfig(), Transfers: orders.Limits{Once: sentOnce, Day: sentDay},
@@ -255,7 +257,7 @@ func (o *office) business() {
 		o.leaving[p.id] = true
 		return
 	}
-	if o.pause(p) {
+	if o.pause(p) || o.credit(p) {
 		return
 	}
 	switch o.w.rng.IntN(9) {
@@ -278,6 +280,9 @@ func (o *office) business() {
 			order = feed.Order{Subscription: p.id, Action: []feed.Action{feed.ActionBar, feed.ActionUnbar}[o.w.rng.IntN(2)]}
 		case 2:
 			order = feed.Order{Subscription: p.id, Action: feed.ActionChange, Offering: []string{"volume", "flat"}[o.w.rng.IntN(2)]}
+		}
+		if o.w.cfg.Credit && order.Action == feed.ActionChange { // see metered
+			return
 		}
 		switch o.w.rng.IntN(6) {
 		case 0, 1:

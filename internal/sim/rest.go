@@ -102,7 +102,7 @@ func (a *auditor) balances(b *books, when string) {
 				continue
 			}
 			left := a.left(b, p.account)
-			open := int64(a.w.office.claimed[p.account]) - (b.served[p.account] - b.repaid[p.account] - b.lateOut[p.account])
+			open := int64(a.w.office.claimed[p.account]) + b.claimed[p.account] - (b.served[p.account] - b.repaid[p.account] - b.lateOut[p.account])
 			lent := b.lent[p.account] - b.repaid[p.account]
 			for _, n := range r.nodes {
 				v := moneyOf(n.state, p.account)
@@ -184,7 +184,11 @@ func (a *auditor) statements() {
 			if err != nil {
 				return err
 			}
-			books = -sums[code]
+			credit, err := o.notMoney(ctx, tx, p.account)
+			if err != nil {
+				return err
+			}
+			books = -sums[code] - credit
 			if o.restore.done { // a statement leaves out what no payment explains
 				excess, err := o.store.Ledger(tx).BalancesOf(ctx, []string{journal.RestoreExcess + p.account}, "EUR")
 				if err != nil {

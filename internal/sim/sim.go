@@ -68,6 +68,7 @@ type Config struct {
 	Faults      Faults
 
 	RestoreCentre bool // the centre's database goes back to a backup once
+	Credit        bool // accounts have credit limits and adjustments
 }
 
 // Default returns the run that the tests use for a seed: every fault, each with

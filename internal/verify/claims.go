@@ -40,7 +40,7 @@ func (a *audit) readClaim(j *journal.Journal) {
 // checkClaims holds a bucket's claims against the journals: each is owed whole, served
 // once, and before anything is granted.
 func (a *audit) checkClaims(b *CentreBucket, unleased wide) {
-	open := wide{}
+	open := wideOf(b.Owed)
 	for _, c := range b.Claims {
 		a.claimCount++
 		if c.Served < 0 || c.Served > c.Amount {
@@ -59,6 +59,7 @@ func (a *audit) checkClaims(b *CentreBucket, unleased wide) {
 	if open != (wide{}) && unleased != (wide{}) {
 		a.v1.fail("bucket %s: receivables of %s are unpaid while %s is unleased: receivables must be paid first", b.ID, open, unleased)
 	}
+	a.checkCredit(b, open)
 	a.claimOpen = a.claimOpen.sum(open)
 }
 

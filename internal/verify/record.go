@@ -68,6 +68,9 @@ type CentreBucket struct {
 	Allowance         int64 // the greatest offline allowance ever announced, 0 when the reader does not know
 	Leases            []LeaseTotals
 	Claims            []ClaimTotals // served ones too
+
+	CreditLimit int64 // with a promised payment
+	Owed        int64 // overrun and unpaid fees that the bucket has yet to pay
 }
 
 // ErrRow is wrapped by an error of Entries that tells of a row whose columns are not

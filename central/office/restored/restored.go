@@ -19,7 +19,7 @@ import (
 // RestoreFinding is something that a region holds and the restored centre could not explain.
 type RestoreFinding struct {
 	Region    string    `json:"region"`
-	Kind      string    `doc:"One of restore, excess, chargeback, account, subscription, order, staff, nas, catalog and bucket." json:"kind"`
+	Kind      string    `doc:"One of restore, excess, chargeback, credit, account, subscription, order, staff, nas, catalog and bucket." json:"kind"`
 	Subject   string    `doc:"The id or login that the finding is about." json:"subject"`
 	Detail    string    `doc:"What was done, and what is left to do." json:"detail"`
 	FoundAt   time.Time `json:"found_at"`

@@ -166,10 +166,10 @@ func testLateEntries(t *testing.T, open Opener) {
 	if !slices.Equal(lines, want) || !slices.Equal(report.Lines, want) || len(odd) != 0 {
 		t.Errorf("settled %+v\nreported %+v\nwant %+v; odd %+v", lines, report.Lines, want, odd)
 	}
-	w.suspense("settled", 55, 0)
+	w.suspense("settled, and the unpaid fee is collected", 52, 0)
 	w.green("settled")
 	books := w.balances("EUR", journal.Receivable+"a-u1", journal.EpochLoss, journal.RegionCash+"north", journal.OfflineAllowance+"a-u1")
-	if books[journal.Receivable+"a-u1"] != 3 || books[journal.EpochLoss] != 0 || books[journal.RegionCash+"north"] != 8 || books[journal.OfflineAllowance+"a-u1"] != 0 {
+	if books[journal.Receivable+"a-u1"] != 0 || books[journal.EpochLoss] != 0 || books[journal.RegionCash+"north"] != 8 || books[journal.OfflineAllowance+"a-u1"] != 0 {
 		t.Errorf("books %v", books)
 	}
 	w.carriedOver()
@@ -250,8 +250,8 @@ func (w *World) carriedOver() {
 	if born != "12-31" {
 		w.T.Errorf("the new epoch is told of the birthday %q", born)
 	}
-	if l := w.bucketLease("u1", 2); l != 55 {
-		w.T.Errorf("epoch 2 has %d of u1, want 55", l)
+	if l := w.bucketLease("u1", 2); l != 52 {
+		w.T.Errorf("epoch 2 has %d of u1, want 52", l)
 	}
 }
 

@@ -188,13 +188,14 @@ func testStatement(t *testing.T, open Opener) {
 
 	s, err := w.Statement.Of(w.Ctx, "a-u1", noon, 0)
 	w.must(err)
-	if s.Opening != 6_000_000 || s.Credits != 5_000_000 || s.Charges != 3_000_000 || s.Closing != 8_000_000 {
+	// The second payment has cleared the first overrun.
+	if s.Opening != 6_000_000 || s.Credits != 5_000_000 || s.Charges != 3_050_000 || s.Closing != 7_950_000 {
 		t.Errorf("opening %s + credits %s − charges %s = closing %s", s.Opening, s.Credits, s.Charges, s.Closing)
 	}
-	if s.DebtOpening != 50_000 || s.Overrun != 1_000 || s.DebtClosing != 51_000 || s.Absorbed != 0 || len(s.Lines) != 3 {
+	if s.DebtOpening != 50_000 || s.Overrun != 1_000-50_000 || s.DebtClosing != 1_000 || s.Absorbed != 0 || len(s.Lines) != 4 {
 		t.Errorf("debt %s + %s = %s, absorbed %s, %d lines", s.DebtOpening, s.Overrun, s.DebtClosing, s.Absorbed, len(s.Lines))
 	}
-	if len(s.Leased) != 1 || s.Leased[0].Amount != 8_000_000 || s.Leased[0].Pending == nil || s.Leased[0].Pending.BacklogEntries != 17 || s.Unleased != 0 {
+	if len(s.Leased) != 1 || s.Leased[0].Amount != 7_950_000 || s.Leased[0].Pending == nil || s.Leased[0].Pending.BacklogEntries != 17 || s.Unleased != 0 {
 		t.Errorf("leased %+v, unleased %s", s.Leased, s.Unleased)
 	}
 	whole, err := w.Statement.Of(w.Ctx, "a-u1", 0, 0)

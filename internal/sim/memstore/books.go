@@ -312,7 +312,7 @@ func (r reader) Entries(_ context.Context, region string, fn func(epoch, seq uin
 func (r reader) Buckets(_ context.Context, fn func(verify.CentreBucket) error) error {
 	for _, id := range slices.Sorted(maps.Keys(r.s.buckets)) {
 		state := bucketStore{&tx{s: r.s}}.state(r.s.buckets[id])
-		b := verify.CentreBucket{ID: id, Account: state.Account, Unit: state.Unit, Credited: state.Credited, Debited: state.Debited}
+		b := verify.CentreBucket{ID: id, Account: state.Account, Unit: state.Unit, Credited: state.Credited, Debited: state.Debited, CreditLimit: state.Terms.Total(), Owed: state.Owed}
 		for _, l := range state.Leases {
 			t := l.Totals
 			b.Leases = append(b.Leases, verify.LeaseTotals{Region: l.Region, Epoch: l.Epoch, G: t.G, T: t.T, S: t.S, X: t.X, B: t.B, P: t.P, Released: l.Released})

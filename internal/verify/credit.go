@@ -1,0 +1,22 @@
+package verify
+
+import (
+	"strings"
+
+	"meridian/internal/journal"
+)
+
+// checkCredit holds a cash bucket's credit limit and uncollected overrun against the general ledger. open is the sum
+// of its open claims, with Owed.
+func (a *audit) checkCredit(b *CentreBucket, open wide) {
+	if !strings.HasSuffix(b.ID, "/cash") {
+		return
+	}
+	if line := a.books[BalanceKey{journal.CreditLine + b.Account, b.Unit}]; line != wideOf(b.CreditLimit) {
+		a.v1.fail("bucket %s has a credit limit of %d, but its journals show %s", b.ID, b.CreditLimit, line)
+	}
+	booked := a.books[BalanceKey{journal.Receivable + b.Account, b.Unit}].sum(a.books[BalanceKey{journal.RestoreExcess + b.Account, b.Unit}])
+	if b.Owed != 0 && (b.Owed < 0 || booked.minus(open).negative()) {
+		a.v1.fail("bucket %s collects %s, of which %d is overrun, but the account owes only %s", b.ID, open, b.Owed, booked)
+	}
+}
