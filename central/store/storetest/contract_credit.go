@@ -11,6 +11,7 @@ import (
 	"meridian/central/store"
 	"meridian/internal/journal"
 	"meridian/internal/money"
+	"meridian/internal/verify"
 	"meridian/internal/why"
 )
 
@@ -32,7 +33,13 @@ func (w *World) stands(what string, balance, available money.Amount, granted, re
 			w.T.Errorf("%s: the statement from %d closes at %d less %d, want %d", what, from, s.Closing, s.DebtClosing, balance)
 		}
 	}
-	w.green(what)
+	w.CheckBooks()
+	w.Drain()
+	for _, f := range verify.Check(w.Ctx, w.Reader(), nil, nil, verify.Options{}) {
+		if !f.OK {
+			w.T.Errorf("%s: %s: %s", what, f.ID, f.Detail)
+		}
+	}
 }
 
 func (w *World) limit(amount money.Amount) {
@@ -62,8 +69,8 @@ func (w *World) sender() func(...journal.Entry) {
 	}
 }
 
-func unpaidFee(amount int64) journal.Entry {
-	return journal.Entry{Kind: journal.KindOwed, Account: "a-u1", Subscription: "s-u1", Unit: "EUR", Amount: amount, Ref: "s-u1/monthly/1000"}
+func unpaidFee(start, amount int64) journal.Entry {
+	return journal.Entry{Kind: journal.KindOwed, Account: "a-u1", Subscription: "s-u1", Unit: "EUR", Amount: amount, Ref: fmt.Sprint("s-u1/monthly/", start)}
 }
 
 func testCreditLimit(t *testing.T, open Opener) {
@@ -75,7 +82,7 @@ func testCreditLimit(t *testing.T, open Opener) {
 	if l := newestLease(w, "north", "a-u1/cash"); l.CreditLimit != 100 || !l.Postpaid {
 		t.Errorf("the feed says %+v", l)
 	}
-	send(Moved(journal.KindOneTime, "u1", 60))
+	send(fee("u1", 1000, 60))
 	w.limit(30)
 	w.stands("lowered below what is used", -60, 0, 100, 40)
 	send(Moved(journal.KindReturned, "u1", 40))
@@ -96,14 +103,14 @@ func testOverrunIsCollected(t *testing.T, open Opener) {
 	send := w.sender()
 	collect := w.Regions.Collect
 	w.Regions.Collect = nil
-	send(unpaidFee(30))
+	send(unpaidFee(1000, 30))
 	w.Regions.Collect = collect
 	w.stands("as an earlier release stored it", -30, 0, 0, 0)
 	w.Deposit("u1", "k1", 20)
 	w.stands("a payment clears debt first", -10, 0, 0, 0)
 	w.Deposit("u1", "k2", 50)
 	w.stands("the rest is granted", 40, 40, 40, 0)
-	send(unpaidFee(15))
+	send(unpaidFee(2000, 15))
 	w.stands("a new debt is reclaimed", 25, 25, 40, 15)
 	reversed := Overrun("u1", 5, "owed")
 	reversed.Kind = journal.KindReversed
