@@ -11,7 +11,6 @@ import (
 	"meridian/central/accounts"
 	"meridian/central/fault"
 	"meridian/central/store"
-	"meridian/internal/money"
 )
 
 // maxSearch bounds the text of a search, in bytes.
@@ -103,6 +102,7 @@ type accountItem struct {
 	accountBody
 	CustomerName string `json:"customer_name,omitempty" needs:"personal:read"`
 	Balance      string `json:"balance,omitempty" needs:"money:read"`
+	creditBody
 }
 
 func (a *API) listAccounts(r *http.Request) (any, error) {
@@ -134,27 +134,6 @@ func (a *API) ownerNames(ctx context.Context, tx store.Tx, owned []accounts.Acco
 		byAccount[x.ID] = byCustomer[x.Customer]
 	}
 	return byAccount, err
-}
-
-func (a *API) addBalances(ctx context.Context, items []accountItem) (err error) {
-	for i := range items {
-		if items[i].Balance, err = a.balance(ctx, items[i].ID); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// balance is an account's money less its debt, by the usage that has reached the centre. It comes
-// from a statement that starts after every entry, so the two always agree.
-func (a *API) balance(ctx context.Context, account string) (string, error) {
-	const afterEverything = 1 << 62
-	s, err := a.Statement.Of(ctx, account, afterEverything, 0)
-	if err != nil {
-		return "", err
-	}
-	net, err := money.Sub(s.Closing, s.DebtClosing)
-	return net.String(), err
 }
 
 type subscriptionItem struct {

@@ -13,13 +13,14 @@ import (
 type accountView struct {
 	accountBody
 	Balance string `json:"balance"`
+	creditBody
 	importedBalanceBody
 	Buckets       []bucketBody       `json:"buckets"`
 	Subscriptions []subscriptionBody `json:"subscriptions"`
 }
 
 func (a *API) getAccount(r *http.Request) (any, error) {
-	view, err := store.Read(r.Context(), a.Runner, "GET account", func(ctx context.Context, tx store.Tx) (accountView, error) {
+	return store.Read(r.Context(), a.Runner, "GET account", func(ctx context.Context, tx store.Tx) (accountView, error) {
 		acc, err := a.Accounts.Account(ctx, tx, "id", r.PathValue("id"))
 		if err != nil {
 			return accountView{}, err
@@ -28,6 +29,11 @@ func (a *API) getAccount(r *http.Request) (any, error) {
 		if out.importedBalanceBody, err = a.importedBalanceOf(ctx, tx, acc.ID); err != nil {
 			return out, err
 		}
+		balance, err := a.Payments.BalanceTx(ctx, tx, acc.ID)
+		if err != nil {
+			return out, err
+		}
+		out.Balance, out.creditBody = balance.Balance.String(), creditOf(balance)
 		states, err := a.BucketRows(tx).OfAccount(ctx, acc.ID)
 		if err != nil {
 			return out, err
@@ -41,10 +47,6 @@ func (a *API) getAccount(r *http.Request) (any, error) {
 		}
 		return out, err
 	})
-	if err == nil {
-		view.Balance, err = a.balance(r.Context(), view.ID)
-	}
-	return view, err
 }
 
 func (a *API) getStatement(r *http.Request) (any, error) {

@@ -24,6 +24,7 @@ import (
 	"meridian/central/office/offerings"
 	"meridian/central/office/pauses"
 	"meridian/central/office/platform"
+	"meridian/central/office/postpaid"
 	"meridian/central/office/projection"
 	"meridian/central/office/restored"
 	"meridian/central/office/roles"
@@ -68,6 +69,7 @@ func Register(env *feature.Env) (*Office, error) {
 	offerings.Register(env)
 
 	// Billing.
+	postpaid.Register(env)
 	entities.Register(env)
 	o.Invoices = invoices.Register(env, o.Customers)
 	projector.OnMovements(o.Invoices.ObserveMovements)

@@ -57,6 +57,9 @@ func (k AdjustmentKind) creditedFrom() string {
 // IsDebit reports whether the kind lowers the balance.
 func (k AdjustmentKind) IsDebit() bool { return buckets.ClaimKind(k).Counterpart() != "" }
 
+// Valid reports whether k is a kind of adjustment.
+func (k AdjustmentKind) Valid() bool { return k.IsDebit() || k.creditedFrom() != "" }
+
 // Adjustment asks to debit or credit an account in its currency, once for each Key.
 type Adjustment struct {
 	Key     string
@@ -83,7 +86,7 @@ func (a *Adjustment) check(c *fault.Collector, n, i int) {
 	path := func(name string) string { return accounts.Path(n, i, name) }
 	c.Need(a.Key != "" && len(a.Key) <= maxKey, path("key"), a.Key, "an adjustment needs an idempotency key", fmt.Sprintf("give 1 to %d characters", maxKey))
 	c.Need(a.Account != "", path("account"), "", "the account is missing", "give the id of the account")
-	c.Need(a.Kind.IsDebit() || a.Kind.creditedFrom() != "", path("kind"), string(a.Kind), "unknown kind of adjustment", "use a kind such as manual_charge or manual_credit")
+	c.Need(a.Kind.Valid(), path("kind"), string(a.Kind), "unknown kind of adjustment", "use a kind such as manual_charge or manual_credit")
 	c.Need(a.Amount > 0, path("amount"), a.Amount.String(), "the amount must be more than zero", `write e.g. "25.00"`)
 	c.Need(a.Amount <= tariff.MaxPrice, path("amount"), a.Amount.String(), "the amount is too large", "give at most "+tariff.MaxPrice.String())
 	c.Need(a.Reason != "" && len(a.Reason) <= maxReason, path("reason"), a.Reason, "an adjustment needs a reason", fmt.Sprintf("say why, in 1 to %d bytes", maxReason))

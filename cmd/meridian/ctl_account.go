@@ -48,7 +48,7 @@ func (c *ctl) listAccounts() *cobra.Command {
 	c.list(cmd, "/v1/accounts", func() url.Values {
 		return url.Values{"customer": {*customer}, "balances": {strconv.FormatBool(!*quick)}}
 	})
-	return withColumns(cmd, "id number customer customer_name balance currency overdue_since")
+	return withColumns(cmd, "id number customer customer_name balance credit_limit available currency overdue_since")
 }
 
 func (c *ctl) statement() *cobra.Command {

@@ -26,6 +26,14 @@ func routeLabels() map[string]string {
 		"/v1/bank/transactions/{id}/ignore":  web.Mark("Bank transaction ignored"),
 		"/v1/bank/transactions/{id}/reverse": web.Mark("Payment reversed"),
 		"/v1/bank/transactions/{id}/undo":    web.Mark("Bank transaction undone"),
+
+		"/v1/accounts/{id}/credit-limit":            web.Mark("Credit limit set"),
+		"/v1/accounts/{id}/prepaid":                 web.Mark("Changed to prepaid"),
+		"/v1/accounts/{id}/promised-payment":        web.Mark("Promised payment granted"),
+		"/v1/accounts/{id}/promised-payment/cancel": web.Mark("Promised payment ended"),
+		"/v1/accounts/{id}/adjustments":             web.Mark("Adjustment booked"),
+		"/v1/credit-classes":                        web.Mark("Credit class saved"),
+
 		"/v1/orders":                         web.Mark("Order placed"),
 		"/v1/subscriptions":                  web.Mark("Subscription created"),
 		"/v1/subscriptions/password":         web.Mark("Subscriber's password set"),

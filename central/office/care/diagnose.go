@@ -41,8 +41,11 @@ func (f *overviewFacts) diagnose(now time.Time) status.Overview {
 		if account.Live = live; live {
 			account.AsOf = time.Time{}
 		}
-		if a.balance != nil {
-			account.Balance = (*a.balance + unreported).String()
+		if b := a.balance; b != nil {
+			account.Balance, account.Promised = (b.Balance + unreported).String(), unlessZero(b.Promised)
+			if account.Available = max(b.Balance+unreported+b.Limit+b.Promised, 0).String(); b.Postpaid {
+				account.CreditLimit = b.Limit.String()
+			}
 		}
 		out.Accounts = append(out.Accounts, account)
 	}

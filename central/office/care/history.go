@@ -39,7 +39,7 @@ type HistoryEntry struct {
 	Currency     string `json:"currency,omitempty" needs:"money:read"`
 	Method       string `doc:"Of a payment." json:"method,omitempty"`
 
-	Action string `doc:"Of an order." json:"action,omitempty"`
+	Action string `doc:"Of an order, or the kind of an adjustment." json:"action,omitempty"`
 	Status string `doc:"The order's state now." enum:"open,executed,refused" json:"status,omitempty"`
 	Result string `doc:"Why the region refused the order." json:"result,omitempty" needs:"money:read"`
 
@@ -52,10 +52,10 @@ type HistoryEntry struct {
 
 // history lists a customer's events. An order is one entry, with its outcome.
 func (s *service) history(ctx context.Context, c *api.Call, in historyRequest) (api.List[HistoryEntry], error) {
-	topics := map[string][]string{"notes": {"note"}, "payments": {"payment"}, "invoices": {"invoice"}, "services": {"subscription", "service", "order"}}[in.Topic]
+	topics := map[string][]string{"notes": {"note"}, "payments": {"payment", "adjustment"}, "invoices": {"invoice"}, "services": {"subscription", "service", "order"}}[in.Topic]
 	hidden := []events.Kind{observe.OrderExecuted, observe.OrderRefused}
 	if !c.User.Can(access.MoneyRead) {
-		hidden = append(hidden, observe.PaymentReceived, observe.PaymentReversed)
+		hidden = append(hidden, observe.PaymentReceived, observe.PaymentReversed, observe.AdjustmentPosted, observe.CreditLimitChanged, observe.PromiseChanged)
 	}
 	if !c.User.Can(access.InvoicesRead) || !c.User.Can(access.MoneyRead) {
 		hidden = append(hidden, invoices.EventIssued, invoices.EventPaid, invoices.EventReopened, invoices.EventWrittenOff)

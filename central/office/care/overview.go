@@ -3,7 +3,6 @@ package care
 import (
 	"context"
 	"fmt"
-	"math"
 	"slices"
 	"strconv"
 	"sync"
@@ -17,6 +16,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/projection"
 	"meridian/central/orders"
+	"meridian/central/payments"
 	"meridian/central/store"
 	"meridian/internal/contract"
 	"meridian/internal/feed"
@@ -26,7 +26,7 @@ import (
 
 const (
 	maxAccounts = 100 // in an overview
-	fewAccounts = 4   // that get a balance even without a listed service
+	fewAccounts = 4   // whose debts and region are read even without a listed service
 )
 
 type overviewRequest struct {
@@ -42,7 +42,7 @@ type overviewRequest struct {
 type accountFacts struct {
 	status.Account
 	funds   funds
-	balance *money.Amount // nil if it was not read
+	balance *payments.Balance // nil if it was not read
 }
 
 type serviceFacts struct {
@@ -187,9 +187,16 @@ func listAccounts(ctx context.Context, tx store.Tx, user access.Principal, in ov
 	return out, total, err
 }
 
-func (s *service) readAccounts(ctx context.Context, tx store.Tx, user access.Principal, f *overviewFacts) (err error) {
+func (s *service) readAccounts(ctx context.Context, tx store.Tx, user access.Principal, f *overviewFacts) error {
+	balances, err := s.Core.Payments.BalancesTx(ctx, tx, db.Column(f.accounts, func(a accountFacts) string { return a.ID }))
+	if err != nil {
+		return err
+	}
 	for i := range f.accounts {
 		a := &f.accounts[i]
+		if a.Postpaid = balances[a.ID].Postpaid; user.Can(access.MoneyRead) {
+			a.balance = new(balances[a.ID])
+		}
 		if i >= fewAccounts && !slices.ContainsFunc(f.services, func(x serviceFacts) bool { return x.sub.Account == a.ID }) {
 			continue
 		}
@@ -199,15 +206,6 @@ func (s *service) readAccounts(ctx context.Context, tx store.Tx, user access.Pri
 		if a.AsOf, err = s.lastHeard(ctx, tx, a.Region); err != nil {
 			return err
 		}
-		if !user.Can(access.MoneyRead) {
-			continue
-		}
-		const afterEverything = 1 << 62
-		st, err := s.Core.Statement.OfTx(ctx, tx, a.ID, afterEverything, math.MaxInt64)
-		if err != nil {
-			return err
-		}
-		a.balance = new(st.Closing - st.DebtClosing)
 	}
 	return nil
 }

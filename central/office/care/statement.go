@@ -12,6 +12,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/db"
+	"meridian/central/payments"
 	"meridian/central/statement"
 	"meridian/central/store"
 	"meridian/internal/money"
@@ -235,6 +236,9 @@ func rowOf(l *statement.Line, zone *time.Location, itemized bool) (ActivityRow, 
 	case statement.LineChargeback, statement.LineBonus, statement.LineBonusBack:
 		row.Text = l.Text
 	default:
+		if payments.AdjustmentKind(l.Kind).Valid() {
+			row.Text = l.Text
+		}
 	}
 	return row, rowKey{row.Kind, l.Subscription, when}
 }

@@ -144,7 +144,10 @@ type Account struct {
 	Currency     string     `json:"currency"`
 	OverdueSince *time.Time `json:"overdue_since,omitempty" needs:"money:read"`
 	CustomerName string     `json:"customer_name,omitempty" needs:"personal:read"`
-	Balance      string     `doc:"Money less debt, as on the statement." json:"balance,omitempty" needs:"money:read"`
+	Balance      string     `doc:"Money less debt. It does not include credit." json:"balance,omitempty" needs:"money:read"`
+	Postpaid     bool       `json:"postpaid,omitempty"`
+	CreditLimit  string     `doc:"Of a postpaid account." json:"credit_limit,omitempty" needs:"money:read"`
+	Available    string     `doc:"The balance plus the limit and a promised payment, or zero." json:"available,omitempty" needs:"money:read"`
 	Number       string     `doc:"The number for payment slips. Its last digit is a Luhn check digit." json:"number,omitempty"`
 	Region       string     `doc:"The home region. Empty without a subscription."                      json:"region,omitempty"`
 	Payer        string     `doc:"The customer who pays: the owner, or a unit above it."               json:"payer"`

@@ -208,7 +208,7 @@ func (s *Service) listAccounts(ctx context.Context, c *api.Call, in accountFilte
 	out, err := source[Account]{"accounts", "a.id", accountsFrom, readAccounts, func(a *Account) string { return a.ID }}.list(ctx, s, c, q, o, &in.Listing)
 	if in.Balances == "false" {
 		for i := range out.Items {
-			out.Items[i].Balance = ""
+			out.Items[i].Balance, out.Items[i].Available = "", ""
 		}
 	}
 	return out, err

@@ -18,10 +18,11 @@ import (
 
 // In these expressions c is a customer, a an account and s a subscription.
 const (
-	// balanceSQL reads the general ledger. It equals the statement's closing balance less its debt,
-	// and costs two index lookups however long the account's history is.
-	balanceSQL = `(0 - coalesce((SELECT sum(b.amount) FROM ledger_balances AS b WHERE b.account = '` + journal.CustomerPrepaid + `' || a.id AND b.unit = a.currency), 0)
-		- coalesce((SELECT sum(b.amount) FROM ledger_balances AS b WHERE b.account = '` + journal.Receivable + `' || a.id AND b.unit = a.currency), 0))::INT8`
+	// balanceSQL is the one balance, as in payments.Service.BalancesTx. It reads the general ledger, and
+	// costs five index lookups however long the account's history is.
+	balanceSQL = `(0 - coalesce((SELECT sum(b.amount) FROM ledger_balances AS b WHERE b.unit = a.currency AND b.account IN (
+		'` + journal.CustomerPrepaid + `' || a.id, '` + journal.Receivable + `' || a.id, '` + journal.OfflineAllowance + `' || a.id,
+		'` + journal.CreditLine + `' || a.id, '` + journal.RestoreExcess + `' || a.id)), 0))::INT8`
 	statusSQL = `CASE WHEN s.terminated THEN 'terminated' WHEN s.barred THEN 'barred'
 		WHEN (SELECT u.unpaid FROM subscription_status AS u WHERE u.subscription = s.id) THEN 'unpaid' ELSE 'active' END`
 

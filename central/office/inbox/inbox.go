@@ -27,7 +27,7 @@ const (
 // Approval is a proposal as one user sees it.
 type Approval struct {
 	ID         string    `json:"id"`
-	Kind       string    `doc:"payment, reversal, debit, transfer or other for an amount above a limit; otherwise the proposal's action, such as publish." json:"kind"`
+	Kind       string    `doc:"payment, reversal, debit, transfer, promised_payment, an adjustment's kind or other for an amount above a limit; otherwise the proposal's action, such as publish." json:"kind"`
 	Says       []string  `doc:"What it would do, in English." json:"says" needs:"money:read"`
 	Reason     string    `json:"reason,omitempty"`
 	Request    *Request  `doc:"Present for an amount above a limit." json:"request,omitempty"`
@@ -234,6 +234,10 @@ func (s service) addRequest(ctx context.Context, tx store.Tx, a *Approval, p app
 		Partner: held.Field("partner"), Method: held.Field("method"), Note: cmp.Or(held.Field("reference"), held.Field("reason")),
 	}
 	switch action := held.Field("action"); {
+	case held.Route == "POST /v1/accounts/{id}/promised-payment":
+		a.Kind = "promised_payment"
+	case held.Route == "POST /v1/accounts/{id}/adjustments":
+		a.Kind = held.Field("kind")
 	case held.Permission == access.PaymentsTake:
 		a.Kind = "payment"
 	case held.Permission == access.PaymentsReverse:

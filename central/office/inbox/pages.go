@@ -42,7 +42,15 @@ func (a Approval) title(ctx context.Context) string {
 			return web.T(ctx, "Take a payment of {amount} from {customer}", amount, who)
 		case "reversal":
 			return web.T(ctx, "Reverse {amount} paid by {customer}", amount, who)
-		case "debit":
+		case "promised_payment":
+			return web.T(ctx, "Grant {customer} a promised payment of {amount}", who, amount)
+		case "manual_credit":
+			return web.T(ctx, "Credit {amount} to {customer}", amount, who)
+		case "write_off":
+			return web.T(ctx, "Write off {amount} owed by {customer}", amount, who)
+		case "payout":
+			return web.T(ctx, "Pay out {amount} to {customer}", amount, who)
+		case "debit", "manual_charge":
 			return web.T(ctx, "Debit {amount} from {customer}", amount, who)
 		case "transfer":
 			return web.T(ctx, "Transfer {amount} from {customer} to {receiver}", amount, who, q.To.name())

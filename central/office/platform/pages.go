@@ -69,6 +69,8 @@ func title(ctx context.Context, kind string) string {
 		return web.T(ctx, "Fill in customers' earlier history")
 	case "subscriptions.sweep":
 		return web.T(ctx, "Find subscriptions without a payment status")
+	case "promised_payment.expire":
+		return web.T(ctx, "End of a promised payment")
 	case "projection.rebuild":
 		return web.T(ctx, "Rebuild usage data")
 	}

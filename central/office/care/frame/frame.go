@@ -19,6 +19,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/office/care/status"
 	"meridian/central/office/console"
+	"meridian/internal/money"
 	"meridian/internal/web"
 )
 
@@ -131,6 +132,7 @@ func Tabs(r *console.Request, o *status.Overview) templ.Component {
 	}
 	return web.Tabs(web.T(r, "Customer"),
 		tab(web.T(r, "Overview"), ""), tab(web.T(r, "Statement"), "statement"), tab(web.T(r, "Invoices"), "invoices"), tab(web.T(r, "Sessions"), "sessions"),
+		tab(web.T(r, "Credit"), "credit"),
 		tab(web.T(r, "Billing"), "billing"), tab(web.T(r, "History"), "history"), tab(web.T(r, "Details"), "details"))
 }
 
@@ -174,11 +176,17 @@ func balanceTile(r *console.Request, o *status.Overview, a status.Account) web.T
 	if len(o.Accounts) > 1 {
 		t.Label = web.T(r, "Balance of account {number}", a.Label())
 	}
-	if a.Balance[0] == '-' {
+	if a.Balance[0] == '-' && a.Available == money.Amount(0).String() {
 		t.Tone = web.Bad
 	}
 	if a.Region != "" {
 		t.Note = freshness(r, a.Region, a.Live, a.AsOf)
+	}
+	available := web.Money(r, Rounded(a.Available, a.Currency), a.Currency)
+	if a.Postpaid {
+		t.Note = web.Join(r, web.T(r, "{amount} available, limit {limit}", available, web.Money(r, a.CreditLimit, a.Currency)), t.Note)
+	} else if a.Promised != "" {
+		t.Note = web.Join(r, web.T(r, "{amount} available with a promised payment", available), t.Note)
 	}
 	return t
 }

@@ -132,6 +132,8 @@ func eventText(ctx context.Context, e *care.HistoryEntry) string {
 		return web.Join(ctx, web.T(ctx, "Payment of {amount}", sum), methodName(ctx, e.Method))
 	case observe.PaymentReversed:
 		return web.T(ctx, "Payment of {amount} reversed", sum)
+	case observe.AdjustmentPosted, observe.CreditLimitChanged, observe.PromiseChanged:
+		return creditEventText(ctx, e)
 	case observe.OrderPlaced:
 		switch {
 		case e.Action == string(feed.ActionChange):

@@ -218,7 +218,7 @@ func itemText(ctx context.Context, x *care.ActivityRow) string {
 			statement.LineBonus: web.Mark("Bonus"), statement.LineBonusBack: web.Mark("Bonus withdrawn"),
 			statement.LineGiven: web.Mark("Credit included in the plan"), statement.LineExpired: web.Mark("Unused credit expired"),
 			statement.LineOpeningBalance: web.Mark("Balance brought forward"), statement.LineOpeningDebt: web.Mark("Debt brought forward"),
-		}[kind], web.Mark("Adjustment")))
+		}[kind], adjustmentName(x.Kind)))
 	}
 }
 

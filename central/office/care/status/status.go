@@ -43,6 +43,11 @@ type Account struct {
 	Debt    string    `doc:"What a payment clears first, such as a reversed payment." json:"debt,omitempty" needs:"money:read"`
 	Live    bool      `doc:"The balance includes what the region has charged up to this moment." json:"live"`
 	AsOf    time.Time `doc:"When the region was last heard, if the balance is not live." json:"as_of,omitzero"`
+
+	Postpaid    bool   `json:"postpaid,omitempty"`
+	CreditLimit string `doc:"Of a postpaid account." json:"credit_limit,omitempty" needs:"money:read"`
+	Promised    string `doc:"A running promised payment." json:"promised,omitempty" needs:"money:read"`
+	Available   string `doc:"The balance plus the limit and the promised payment, or zero." json:"available,omitempty" needs:"money:read"`
 }
 
 // States of a service.

@@ -55,6 +55,8 @@ func accountsPage(r *console.Request) error {
 	columns := append(ownerColumns(r, "number", func(a *row) owner { return owner{a.Customer, a.CustomerName, a.ID, a.Number} }), []web.Column[row]{
 		{Title: web.T(r, "Region"), Cell: func(a row) web.Cell { return web.Text(a.Region) }},
 		{Title: web.T(r, "Balance"), Sort: "balance", Numeric: true, Hide: !r.Can(access.MoneyRead), Cell: func(a row) web.Cell { return moneyCell(r, a.Balance, a.Currency) }},
+		{Title: web.T(r, "Credit limit"), Numeric: true, Hide: !r.Can(access.MoneyRead), Cell: func(a row) web.Cell { return moneyCell(r, a.CreditLimit, a.Currency) }},
+		{Title: web.T(r, "Available"), Numeric: true, Hide: !r.Can(access.MoneyRead), Cell: func(a row) web.Cell { return moneyCell(r, a.Available, a.Currency) }},
 		{Title: web.T(r, "Created"), Sort: "created", Cell: func(a row) web.Cell { return dayCell(r, a.CreatedAt) }},
 	}...)
 	return serve(r, console.List[row]{

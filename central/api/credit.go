@@ -1,0 +1,38 @@
+package api
+
+import (
+	"context"
+
+	"meridian/central/payments"
+	"meridian/central/store"
+)
+
+// creditBody is an account's credit, beside its balance.
+type creditBody struct {
+	Postpaid    bool   `json:"postpaid,omitempty"`
+	CreditLimit string `doc:"Of a postpaid account." json:"credit_limit,omitempty" needs:"money:read"`
+	Promised    string `doc:"A running promised payment." json:"promised,omitempty" needs:"money:read"`
+	Available   string `doc:"The balance plus the limit and the promised payment, or zero." json:"available,omitempty" needs:"money:read"`
+}
+
+func creditOf(b payments.Balance) creditBody {
+	out := creditBody{Postpaid: b.Postpaid, Available: b.Available.String()}
+	if b.Postpaid {
+		out.CreditLimit = b.Limit.String()
+	}
+	if b.Promised > 0 {
+		out.Promised = b.Promised.String()
+	}
+	return out
+}
+
+func (a *API) addBalances(ctx context.Context, items []accountItem) error {
+	all, err := store.Read(ctx, a.Runner, "balances", func(ctx context.Context, tx store.Tx) (map[string]payments.Balance, error) {
+		return a.Payments.BalancesTx(ctx, tx, mapped(items, func(x accountItem) string { return x.ID }))
+	})
+	for i := range items {
+		b := all[items[i].ID]
+		items[i].Balance, items[i].creditBody = b.Balance.String(), creditOf(b)
+	}
+	return err
+}

@@ -1,0 +1,39 @@
+package pages
+
+import (
+	"cmp"
+	"context"
+	"strings"
+
+	"meridian/central/observe"
+	"meridian/central/office/care"
+	"meridian/central/payments"
+	"meridian/internal/web"
+)
+
+// adjustmentName is the English name of a kind of adjustment.
+func adjustmentName(kind string) string {
+	return cmp.Or(map[payments.AdjustmentKind]string{
+		payments.ManualCharge: web.Mark("Manual charge"), payments.ManualCredit: web.Mark("Manual credit"),
+		payments.LateFee: web.Mark("Late fee"), payments.InvoiceTax: web.Mark("Tax on an invoice"),
+		payments.DebitNote: web.Mark("Debit note"), payments.CreditNote: web.Mark("Credit note"),
+		payments.WriteOff: web.Mark("Debt written off"), payments.Payout: web.Mark("Payout"),
+		payments.PaidFor: web.Mark("Paid for another account"), payments.PaidBy: web.Mark("Paid by another account"),
+	}[payments.AdjustmentKind(kind)], web.Mark("Adjustment"))
+}
+
+// creditEventText describes an adjustment, or a change of an account's credit.
+func creditEventText(ctx context.Context, e *care.HistoryEntry) string {
+	sum := web.Money(ctx, cmp.Or(strings.TrimPrefix(e.Amount, "-"), "0"), e.Currency)
+	switch kind := observe.Kind(e.Kind); {
+	case kind == observe.AdjustmentPosted:
+		return web.Join(ctx, web.T(ctx, adjustmentName(e.Action)), sum)
+	case kind == observe.PromiseChanged && e.Amount == "":
+		return web.T(ctx, "Promised payment ended")
+	case kind == observe.PromiseChanged:
+		return web.T(ctx, "Promised payment of {amount}", sum)
+	case e.Action == "postpaid":
+		return web.T(ctx, "Credit limit set to {amount}", sum)
+	}
+	return web.T(ctx, "Changed to prepaid")
+}

@@ -1,0 +1,116 @@
+package postpaid
+
+import (
+	"cmp"
+	"context"
+	"strings"
+	"time"
+
+	"meridian/central/api"
+	"meridian/central/fault"
+	"meridian/central/office/care/status"
+	"meridian/central/office/db"
+	"meridian/central/payments"
+	"meridian/central/store"
+	"meridian/internal/money"
+	"meridian/internal/tariff"
+)
+
+// ManualAdjustment is a charge, credit, write-off or payout that staff have booked.
+type ManualAdjustment struct {
+	ID          string    `json:"id"`
+	Account     string    `json:"account"`
+	Kind        string    `enum:"manual_charge,manual_credit,write_off,payout" json:"kind"`
+	Amount      string    `db:"-" doc:"Always positive, and with tax." json:"amount" needs:"money:read"`
+	Currency    string    `json:"currency"`
+	Description string    `json:"description" needs:"personal:read"`
+	Reason      string    `json:"reason" needs:"personal:read"`
+	TaxCode     string    `json:"tax_code,omitempty"`
+	CreatedAt   time.Time `json:"created_at"`
+	CreatedBy   string    `json:"created_by"`
+	Invoice     string    `doc:"The id of the invoice that shows it." json:"invoice,omitempty"`
+}
+
+type adjustmentRequest struct {
+	Account     string `json:"-" path:"id"`
+	Kind        string `enum:"manual_charge,manual_credit,write_off,payout" json:"kind"`
+	Amount      string `doc:"A decimal above zero, with tax." json:"amount"`
+	Reason      string `doc:"Why it is booked. Leave personal data out." json:"reason" maxLength:"250"`
+	Description string `doc:"The text for the customer's statement and invoice. The default is the reason." json:"description,omitempty" maxLength:"250"`
+	TaxCode     string `doc:"Of a charge or a credit." json:"tax_code,omitempty" maxLength:"32"`
+}
+
+// check validates the request against the account's balance, and returns the amount.
+func (in *adjustmentRequest) check(b payments.Balance) (money.Amount, error) {
+	var faults fault.Collector
+	amount, err := parsePositive(in.Amount, b.Currency)
+	faults.Add(err)
+	faults.Need(in.Reason != "", "reason", "", "this field is required", "fill it in")
+	kind := payments.AdjustmentKind(in.Kind)
+	if in.TaxCode != "" {
+		faults.Need(tariff.TaxCode(in.TaxCode), "tax_code", in.TaxCode, "not a valid tax code", "use a code from the list of tax rates")
+		faults.Need(kind == payments.ManualCharge || kind == payments.ManualCredit, "tax_code", in.TaxCode, "only a charge or a credit has a tax code", "leave it empty")
+	}
+	step := status.MinorUnit(b.Currency)
+	if debt := (max(-b.Balance, 0) + step - 1) / step * step; kind == payments.WriteOff && amount > debt {
+		faults.Add(fault.New(fault.Conflict, "amount", in.Amount, "this is more than the account owes", "write off at most "+debt.String()))
+	}
+	return amount, faults.Err()
+}
+
+func (s service) adjust(ctx context.Context, tx store.Tx, c *api.Call, in adjustmentRequest) (ManualAdjustment, error) {
+	b, err := s.Core.Payments.BalanceTx(ctx, tx, in.Account)
+	if err != nil {
+		return ManualAdjustment{}, err
+	}
+	in.Reason = strings.TrimSpace(in.Reason)
+	amount, err := in.check(b)
+	if err != nil {
+		return ManualAdjustment{}, err
+	}
+	out := ManualAdjustment{ID: s.NewID(), Account: in.Account, Kind: in.Kind, Amount: amount.String(), Currency: string(b.Currency), Reason: in.Reason,
+		Description: cmp.Or(strings.TrimSpace(in.Description), in.Reason), TaxCode: in.TaxCode, CreatedAt: s.Now().UTC().Truncate(time.Microsecond), CreatedBy: c.User.Login}
+	a := payments.Adjustment{Key: "adjustment/" + out.ID, Account: in.Account, Kind: payments.AdjustmentKind(in.Kind), Amount: amount, Reason: out.Description}
+	if !a.Kind.IsDebit() {
+		amount = -amount
+	}
+	// The row comes first, so that observers of the movement find it.
+	if _, err := db.Exec(ctx, tx, "store an adjustment", `
+		INSERT INTO adjustments (account, id, kind, amount, currency, description, reason, tax_code, created_at, created_by) VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10)`,
+		out.Account, out.ID, out.Kind, int64(amount), out.Currency, out.Description, out.Reason, out.TaxCode, out.CreatedAt, out.CreatedBy); err != nil {
+		return ManualAdjustment{}, err
+	}
+	c.Object = "account/" + in.Account
+	_, err = s.Core.Payments.AdjustTx(ctx, tx, a)
+	return out, err
+}
+
+type adjustmentsRequest struct {
+	api.Page
+	Account string `json:"-" path:"id"`
+}
+
+func (s service) listAdjustments(ctx context.Context, _ *api.Call, in adjustmentsRequest) (api.List[ManualAdjustment], error) {
+	before, id := s.Now().AddDate(100, 0, 0).UnixMicro(), ""
+	if err := db.ParseCursor(in.After, &before, &id); err != nil {
+		return api.List[ManualAdjustment]{}, err
+	}
+	type row struct {
+		ManualAdjustment
+		Micros money.Amount
+	}
+	rows, err := store.Read(ctx, s.DB, "postpaid.adjustments", func(ctx context.Context, tx store.Tx) ([]row, error) {
+		if _, err := s.Core.Accounts.Account(ctx, tx, "id", in.Account); err != nil {
+			return nil, err
+		}
+		return db.Rows[row](ctx, tx, "list adjustments", `
+			SELECT id, account, kind, amount AS micros, currency, description, reason, tax_code, created_at, created_by, invoice FROM adjustments
+			WHERE account = $1 AND (created_at, id) < ($2::TIMESTAMPTZ, $3::TEXT) ORDER BY created_at DESC, id DESC LIMIT $4`,
+			in.Account, time.UnixMicro(max(before, 0)), id, in.Limit+1)
+	})
+	list := db.Column(rows, func(r row) ManualAdjustment {
+		r.Amount, r.CreatedAt = max(r.Micros, -r.Micros).String(), r.CreatedAt.UTC()
+		return r.ManualAdjustment
+	})
+	return api.ListOf(list, in.Limit, func(a ManualAdjustment) string { return db.Cursor(a.CreatedAt.UnixMicro(), a.ID) }), err
+}
