@@ -40,6 +40,7 @@ func Register(env *feature.Env, documents *invoices.Service) *Service {
 	env.Jobs.Register(jobs.Kind{Name: partJob, Run: s.billPart})
 	env.Jobs.Register(jobs.Kind{Name: finalJob, Run: s.billFinal})
 	env.Core.Changes.Subscribe(s.checkNetSales)
+	env.Core.Changes.Subscribe(s.checkCreditChanges)
 	env.Core.Changes.Subscribe(s.watchTerminations)
 	env.Run(s.keepSchedule)
 	s.runRoutes()

@@ -76,6 +76,7 @@ func TestPostpaid(t *testing.T) {
 	w := start(t)
 	for name, test := range map[string]func(*testing.T, world){
 		"limit": testLimit, "classes": testClasses, "adjustments": testAdjustments, "approval": testApproval, "pages": testPages,
+		"billing": testBilling,
 	} {
 		t.Run(name, func(t *testing.T) { test(t, w) })
 	}
@@ -182,6 +183,22 @@ func testAdjustments(t *testing.T, w world) {
 	if want := "payout 4.00, manual_credit 9.00, write_off 40.00, manual_charge 40.00"; strings.Join(got, ", ") != want {
 		t.Errorf("the list is %v", got)
 	}
+}
+
+func testBilling(t *testing.T, w world) {
+	s := w.Subscriber("Nina Net", "nina", "north", "")
+	charge := map[string]string{"kind": "manual_charge", "amount": "6", "reason": "cable", "tax_code": "STD"}
+	if got := w.Refused(400, post, route(s, "adjustments"), charge); got.Field != "tax_code" {
+		t.Errorf("a code without a rate: %+v", got)
+	}
+	w.Post("/v1/taxes", `{"code":"STD","percent":"20"}`, nil)
+	w.Post(route(s, "adjustments"), charge, nil)
+
+	w.Post(route(s, "credit-limit"), `{"amount":"50"}`, nil)
+	w.Post("/v1/subscriptions", map[string]string{"account": s.Account, "home": "north", "login": "nina-2", "password": "secret", "offering": "metered"}, nil)
+	w.Post("/v1/billing/tax/net-prices", `{"offering":"metered","net":true}`, nil)
+	w.Refused(409, post, route(s, "prepaid"), `{}`)
+	w.expect(t, s, "-6.00, 50.00, 44.00")
 }
 
 func testApproval(t *testing.T, w world) {
