@@ -79,7 +79,8 @@ func TestBrowserCreditsAnInvoice(t *testing.T) {
 	b.Fill("Reason", "Outage of 10 February")
 	b.Click("Continue")
 	b.See("This cannot be undone.")
-	b.Check("invoice-credit")
+	b.Axe()
+	b.Screenshot("invoice-credit")
 	b.Click("Issue credit note")
 	b.See("The credit note was issued.", "CN-2027-000001")
 	for _, page := range [][2]string{{"invoice", "/console/invoices/" + v.ID}, {"invoices", "/console/invoices"}} {
