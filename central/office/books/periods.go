@@ -154,7 +154,8 @@ func (s *service) closePeriod(ctx context.Context, tx store.Tx, c *api.Call, in 
 	if in.Month <= last {
 		return out, fault.New(fault.Conflict, "month", in.Month, "this month is closed already", "")
 	}
-	first, err := firstMonth(ctx, tx, in.Month)
+	// This transaction does not see what mayClose has just booked.
+	first, err := store.Read(ctx, s.Reports, "books.first", func(ctx context.Context, tx store.Tx) (string, error) { return firstMonth(ctx, tx, in.Month) })
 	if err != nil {
 		return out, err
 	}
