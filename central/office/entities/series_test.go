@@ -139,7 +139,7 @@ func TestARestoreStopsTheSeries(t *testing.T) {
 // Loading a dump creates each table again, with the same rows. Nobody records it here, and no region is connected.
 func TestLoadingADumpStopsTheSeries(t *testing.T) {
 	c := officetest.Start(t, func(c *central.Config) { c.StoreURL = testdb.New(t) })
-	for _, statement := range []string{`CREATE TABLE loaded (LIKE number_series INCLUDING ALL)`, `INSERT INTO loaded SELECT * FROM number_series`,
+	for _, statement := range []string{`CREATE TABLE loaded (LIKE number_series INCLUDING ALL)`, `INSERT INTO loaded TABLE number_series`,
 		`DROP TABLE number_series`, `ALTER TABLE loaded RENAME TO number_series`} {
 		if err := c.Env.DB.Do(t.Context(), "load", func(ctx context.Context, tx store.Tx) error {
 			_, err := db.Exec(ctx, tx, "load", statement)
