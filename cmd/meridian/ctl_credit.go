@@ -97,11 +97,10 @@ func (c *ctl) setCreditClass() *cobra.Command {
 
 func (c *ctl) adjust() *cobra.Command {
 	list := c.show("list [ACCOUNT]", "List an account's latest adjustments", "adjust list acc000001 --dir .demo", 1, "/v1/accounts/%s/adjustments")
-	return group("adjust", "Book manual charges, credits, write-offs and payouts",
+	return group("adjust", "Book manual charges, credits and write-offs",
 		c.adjustment("charge", "manual_charge", "Charge an account, even without funds", `acc000001 --amount 15.00 --reason "technician's visit"`),
 		c.adjustment("credit", "manual_credit", "Credit an account", `acc000001 --amount 15.00 --reason "compensation for an outage"`),
 		c.adjustment("write-off", "write_off", "Write off a debt", `ACCOUNT --amount 12.40 --reason "cannot be collected"`),
-		c.adjustment("payout", "payout", "Book money that is returned to the customer", `ACCOUNT --amount 5.00 --reason "contract ended"`),
 		withColumns(c.orLogin(list, ownerAccount), "created_at kind amount currency description created_by"))
 }
 
@@ -119,7 +118,7 @@ func (c *ctl) adjustment(name, kind, short, example string) *cobra.Command {
 	f.StringVar(&b.Amount, "amount", "", "the amount with tax, as a `decimal`")
 	f.StringVar(&b.Reason, "reason", "", "`text` that says why")
 	f.StringVar(&b.Description, "description", "", "`text` for the customer (default: the reason)")
-	if name == "charge" || name == "credit" {
+	if kind != "write_off" {
 		f.StringVar(&b.TaxCode, "tax-code", "", "the tax `code` of the invoice line")
 	}
 	mustMark(cmd, "amount")

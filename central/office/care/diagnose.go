@@ -22,6 +22,7 @@ func (f *overviewFacts) diagnose(now time.Time) status.Overview {
 	out := f.out
 	out.Accounts, out.Services = []status.Account{}, []status.Service{}
 	due, has := map[string]money.Amount{}, map[string]money.Amount{} // of unpaid services, by account
+	overLimit := map[string]bool{}
 	for i := range f.services {
 		x := &f.services[i]
 		account := f.account(x.sub.Account)
@@ -30,12 +31,16 @@ func (f *overviewFacts) diagnose(now time.Time) status.Overview {
 			due[account.ID] += contract.Total(quote.Opening)
 			has[account.ID] = quote.Money
 		}
+		overLimit[account.ID] = overLimit[account.ID] || service.Cause == feed.BlockedOverLimit
 		out.Services = append(out.Services, service)
 	}
 	for i := range f.accounts {
 		a := &f.accounts[i]
 		account := a.Account
 		account.ToPay = unlessZero(a.funds.toPay(due[a.ID] - has[a.ID]))
+		if step := status.MinorUnit(a.funds.currency); overLimit[a.ID] && account.ToPay == "" {
+			account.ToPay = unlessZero((a.funds.debts + step - 1) / step * step)
+		}
 		account.Debt = unlessZero(a.funds.debts)
 		unreported, live := f.unreported(a)
 		if account.Live = live; live {

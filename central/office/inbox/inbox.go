@@ -236,6 +236,8 @@ func (s service) addRequest(ctx context.Context, tx store.Tx, a *Approval, p app
 	switch action := held.Field("action"); {
 	case held.Route == "POST /v1/accounts/{id}/promised-payment":
 		a.Kind = "promised_payment"
+	case held.Route == "POST /v1/payouts":
+		a.Kind = "payout"
 	case held.Route == "POST /v1/accounts/{id}/adjustments":
 		a.Kind = held.Field("kind")
 	case held.Permission == access.PaymentsTake:

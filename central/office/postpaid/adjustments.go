@@ -16,11 +16,11 @@ import (
 	"meridian/internal/tariff"
 )
 
-// ManualAdjustment is a charge, credit, write-off or payout that staff have booked.
+// ManualAdjustment is a charge, credit or write-off that staff have booked.
 type ManualAdjustment struct {
 	ID          string    `json:"id"`
 	Account     string    `json:"account"`
-	Kind        string    `enum:"manual_charge,manual_credit,write_off,payout" json:"kind"`
+	Kind        string    `enum:"manual_charge,manual_credit,write_off" json:"kind"`
 	Amount      string    `db:"-" doc:"Always positive, and with tax." json:"amount" needs:"money:read"`
 	Currency    string    `json:"currency"`
 	Description string    `json:"description" needs:"personal:read"`
@@ -33,7 +33,7 @@ type ManualAdjustment struct {
 
 type adjustmentRequest struct {
 	Account     string `json:"-" path:"id"`
-	Kind        string `enum:"manual_charge,manual_credit,write_off,payout" json:"kind"`
+	Kind        string `enum:"manual_charge,manual_credit,write_off" json:"kind"`
 	Amount      string `doc:"A decimal above zero, with tax." json:"amount"`
 	Reason      string `doc:"Why it is booked. Leave personal data out." json:"reason" maxLength:"250"`
 	Description string `doc:"The text for the customer's statement and invoice. The default is the reason." json:"description,omitempty" maxLength:"250"`

@@ -156,8 +156,7 @@ func adjustPage(v view) error {
 		f.Radios(web.Field{Name: "kind", Label: web.T(v, "Kind"), Required: true, Options: []web.Option{
 			option(payments.ManualCharge, web.T(v, "Such as a technician's visit. It goes on the next invoice.")),
 			option(payments.ManualCredit, web.T(v, "Such as compensation for an outage. It goes on the next invoice.")),
-			option(payments.WriteOff, web.T(v, "A debt that will not be collected.")),
-			option(payments.Payout, web.T(v, "Money that is returned to the customer. Credit and bonuses are not paid out."))}}),
+			option(payments.WriteOff, web.T(v, "A debt that will not be collected."))}}),
 		f.Input(web.Field{Name: "amount", Label: web.T(v, "Amount with tax"), Type: "decimal", Unit: v.credit.Currency, Required: true}),
 		f.Input(web.Field{Name: "reason", Label: web.T(v, "Reason"), Required: true, Hint: web.T(v, "Leave personal data out.")}),
 		f.Input(web.Field{Name: "description", Label: web.T(v, "Text for the customer"), Hint: web.T(v, "If it is empty, the statement and the invoice show the reason.")}),

@@ -86,7 +86,7 @@ func (v view) money(amount string) string {
 	return web.Money(v, frame.Rounded(amount, v.credit.Currency), v.credit.Currency)
 }
 
-// balanceFacts come from the overview if it has them, because it includes the usage of open sessions.
+// balanceFacts prefers the overview's figures, which include the usage of open sessions.
 func (v view) balanceFacts() []web.Fact {
 	c := v.credit
 	promised := web.Text(v.money(c.Promised))
@@ -135,7 +135,7 @@ func promiseRule(ctx context.Context, k CreditClass) string {
 func kindName(ctx context.Context, kind string) string {
 	return web.T(ctx, map[payments.AdjustmentKind]string{
 		payments.ManualCharge: web.Mark("Manual charge"), payments.ManualCredit: web.Mark("Manual credit"),
-		payments.WriteOff: web.Mark("Debt written off"), payments.Payout: web.Mark("Payout"),
+		payments.WriteOff: web.Mark("Debt written off"),
 	}[payments.AdjustmentKind(kind)])
 }
 
@@ -158,7 +158,7 @@ func creditPage(v view) error {
 		web.Fact{Label: web.T(v, "Credit class"), Value: web.Text(className(v, c.Class))},
 		web.Fact{Label: web.T(v, "Promised payments"), Value: rule})...))
 	adjustments := card(web.T(v, "Adjustments"), []web.Action{{Label: web.T(v, "Add adjustment"), Href: v.link("adjust"), Hide: !v.Can(access.BalancesAdjust)}},
-		web.Table(adjustmentColumns(v), list.Items, web.T(v, "No manual charge, credit, write-off or payout has been booked.")), web.Pager(list.Next, false))
+		web.Table(adjustmentColumns(v), list.Items, web.T(v, "No manual charge, credit or write-off has been booked.")), web.Pager(list.Next, false))
 	return v.Render(web.Join(v, frame.Title(v, v.customer), web.T(v, "Credit")), frame.Top(v.Request, v.customer),
 		columns(web.Group(accountsCard(v), adjustments), terms))
 }

@@ -1,5 +1,5 @@
-// Package postpaid is an account's credit: credit classes, the limit, promised payments, and the charges, credits,
-// write-offs and payouts that staff book. The money is the core's (central/payments). See docs/postpaid.md.
+// Package postpaid is an account's credit: credit classes, the limit, promised payments, and the charges, credits
+// and write-offs that staff book. The money is the core's (central/payments). See docs/postpaid.md.
 package postpaid
 
 import (
@@ -39,7 +39,7 @@ func Register(env *feature.Env) {
 	api.Post(env.API, op("promised-payment", "grant-promised-payment", "Grant a promised payment", access.PaymentsTake, "amount"), s.promise)
 	api.Post(env.API, op("promised-payment/cancel", "cancel-promised-payment", "End a promised payment now", access.CreditWrite, ""), s.cancelPromise)
 	api.Get(env.API, op("adjustments", "list-adjustments", "List an account's manual adjustments, newest first", access.MoneyRead, ""), s.listAdjustments)
-	api.Post(env.API, op("adjustments", "add-adjustment", "Charge, credit, write off or pay out an amount", access.BalancesAdjust, "amount"), s.adjust)
+	api.Post(env.API, op("adjustments", "add-adjustment", "Charge, credit or write off an amount", access.BalancesAdjust, "amount"), s.adjust)
 
 	registerPages(env.Console)
 }

@@ -35,6 +35,13 @@ func start(t *testing.T) world {
 	}), ahead}
 }
 
+// in returns the world with a client that reports to a subtest.
+func (w world) in(t *testing.T) world {
+	c := *w.Centre
+	c.Client = officetest.NewClient(t, c.URL, officetest.AdminToken)
+	return world{&c, w.ahead}
+}
+
 func route(s officetest.Subscriber, name string) string {
 	return "/v1/accounts/" + s.Account + "/" + name
 }
@@ -78,9 +85,9 @@ func TestPostpaid(t *testing.T) {
 		"limit": testLimit, "classes": testClasses, "adjustments": testAdjustments, "approval": testApproval, "pages": testPages,
 		"billing": testBilling,
 	} {
-		t.Run(name, func(t *testing.T) { test(t, w) })
+		t.Run(name, func(t *testing.T) { test(t, w.in(t)) })
 	}
-	t.Run("promise", func(t *testing.T) { testPromise(t, w) }) // last, because it moves the clock
+	t.Run("promise", func(t *testing.T) { testPromise(t, w.in(t)) }) // last, because it moves the clock
 }
 
 func testLimit(t *testing.T, w world) {
@@ -166,8 +173,7 @@ func testAdjustments(t *testing.T, w world) {
 	w.Post(path, adjustment("write_off", "40"), nil)
 	w.Post(path, adjustment("manual_credit", "9"), nil)
 	w.Post(route(s, "credit-limit"), `{"amount":"100"}`, nil)
-	w.Refused(409, post, path, adjustment("payout", "9.01"))
-	w.Post(path, adjustment("payout", "4"), nil)
+	w.Post(path, adjustment("manual_charge", "4"), nil)
 	w.expect(t, s, "5.00, 100.00, 105.00")
 	w.Refused(400, post, path, adjustment("late_fee", "1"))
 	w.Refused(400, post, path, adjustment("manual_charge", "0"))
@@ -180,7 +186,7 @@ func testAdjustments(t *testing.T, w world) {
 	for _, a := range slices.Concat(first.Items, rest.Items) {
 		got = append(got, a.Kind+" "+a.Amount)
 	}
-	if want := "payout 4.00, manual_credit 9.00, write_off 40.00, manual_charge 40.00"; strings.Join(got, ", ") != want {
+	if want := "manual_charge 4.00, manual_credit 9.00, write_off 40.00, manual_charge 40.00"; strings.Join(got, ", ") != want {
 		t.Errorf("the list is %v", got)
 	}
 }
@@ -191,7 +197,7 @@ func testBilling(t *testing.T, w world) {
 	if got := w.Refused(400, post, route(s, "adjustments"), charge); got.Field != "tax_code" {
 		t.Errorf("a code without a rate: %+v", got)
 	}
-	w.Post("/v1/taxes", `{"code":"STD","percent":"20"}`, nil)
+	w.Post("/v1/taxes", `{"code":"STD","percent":"20%"}`, nil)
 	w.Post(route(s, "adjustments"), charge, nil)
 
 	w.Post(route(s, "credit-limit"), `{"amount":"50"}`, nil)

@@ -9,6 +9,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/payments"
 	"meridian/central/store"
+	"meridian/internal/feed"
 	"meridian/internal/journal"
 	"meridian/internal/money"
 	"meridian/internal/verify"
@@ -95,6 +96,11 @@ func testCreditLimit(t *testing.T, open Opener) {
 	if w.must(err); len(s.Lines) != 2 || s.Credits != 50 {
 		t.Errorf("the statement shows the limit: %+v", s.Lines)
 	}
+	_, err = w.Orders.Place(w.Ctx, feed.Order{ID: "end", Subscription: "s-u1", Action: feed.ActionTerminate})
+	w.must(err)
+	w.Drain()
+	send(ended("u1", "end"))
+	w.stands("the last termination withdraws the limit", -10, 0, 120, 60)
 }
 
 func testOverrunIsCollected(t *testing.T, open Opener) {
