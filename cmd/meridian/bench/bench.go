@@ -36,6 +36,7 @@ type Config struct {
 	Backlog     int           // entries that wait for the centre when it is back
 	Rows        int           // of one import
 	Customers   []int         // the two sizes of the office benchmark
+	Accounts    []int         // the sizes of the billing benchmark
 	Limit       time.Duration // at which it is given up
 	JSON        bool
 	Benchstat   bool // a line for each run, as go test -bench writes it
@@ -46,7 +47,7 @@ type Config struct {
 
 // DefaultConfig measures three runs of 4 s, on addresses beside a demo's.
 func DefaultConfig() Config {
-	return Config{Network: "127.3", Runs: 3, RunSeconds: 4, Subscribers: 1_000_000, Failovers: 50, Backlog: 5_000_000, Rows: 50_000, Customers: []int{100_000, 1_000_000}, Limit: 30 * time.Minute}
+	return Config{Network: "127.3", Runs: 3, RunSeconds: 4, Subscribers: 1_000_000, Failovers: 50, Backlog: 5_000_000, Rows: 50_000, Customers: []int{100_000, 1_000_000}, Accounts: []int{100_000, 1_000_000}, Limit: 30 * time.Minute}
 }
 
 // Result is one figure: the median of the runs, and how far they lie apart.
@@ -84,7 +85,7 @@ type measurement func(context.Context, Config) ([]Result, error)
 func benches() map[string]measurement {
 	return map[string]measurement{
 		"radius": inPlant(radiusBench), "centre": inPlant(centreBench), "region": regionBench, "seed": inPlant(seedBench), "drain": drainBench,
-		"import": importBench, "office": officeBench, "payments": inPlant(paymentsBench),
+		"import": importBench, "office": officeBench, "billing": billingBench, "payments": inPlant(paymentsBench),
 		"rate": func(_ context.Context, cfg Config) ([]Result, error) { return rateBench(cfg) }}
 }
 
