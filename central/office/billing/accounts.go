@@ -185,7 +185,7 @@ func consolidate(ctx context.Context, tx store.Tx, list []*account) error {
 	c.noteHeads(found)
 	slices.SortStableFunc(found, func(a, b *account) int { return cmp.Compare(a.CreatedAt, b.CreatedAt) })
 	for _, a := range found {
-		if head := heads[c.headOf(a)]; head != nil {
+		if head := heads[c.headOf(a)]; head != nil && a.Held == "" { // a held draft is decided first
 			head.branches = append(head.branches, a)
 		}
 	}

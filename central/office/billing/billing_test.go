@@ -18,7 +18,9 @@ import (
 	"meridian/internal/journal"
 )
 
-func profileOf(s officetest.Subscriber) string { return "/v1/accounts/" + s.Account + "/billing-profile" }
+func profileOf(s officetest.Subscriber) string {
+	return "/v1/accounts/" + s.Account + "/billing-profile"
+}
 
 func TestEachChargeIsOnOneInvoice(t *testing.T) {
 	w := newWorld(t)

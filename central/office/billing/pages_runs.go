@@ -82,7 +82,7 @@ func runsPage(r *console.Request) error {
 			{Title: web.T(r, "Status"), Cell: func(run Run) web.Cell { return runState(r, &run) }},
 			count(web.T(r, "Invoices"), func(run Run) int64 { return run.Invoices }),
 			count(web.T(r, "Held"), func(run Run) int64 { return run.Held }),
-			count(web.T(r, "Not billed"), func(run Run) int64 { return run.Failed }),
+			count(web.T(r, "With errors"), func(run Run) int64 { return run.Failed }),
 			{Title: web.T(r, "Total"), Hide: !r.Can(access.MoneyRead), Cell: func(run Run) web.Cell { return web.Cell{Text: runTotal(r, &run), NoWrap: true} }},
 			{Title: web.T(r, "Started"), Cell: func(run Run) web.Cell { return web.TimeCell(r, run.CreatedAt).WithNote(startedBy(r, &run)) }},
 		},
@@ -90,10 +90,11 @@ func runsPage(r *console.Request) error {
 }
 
 func runTitle(ctx context.Context, run *Run) string {
+	until := web.Date(ctx, run.Until) + " " + web.Clock(ctx, run.Until)
 	if run.Cycles {
-		return web.T(ctx, "Cycles ended by {time}", web.DateTime(ctx, run.Until))
+		return web.T(ctx, "Cycles ended by {time}", until)
 	}
-	return web.T(ctx, "All charges up to {time}", web.DateTime(ctx, run.Until))
+	return web.T(ctx, "All charges up to {time}", until)
 }
 
 func startedBy(ctx context.Context, run *Run) string {
@@ -242,7 +243,7 @@ func runSummary(r *console.Request, run *Run) templ.Component {
 		when(run.State == Running, web.Progress(web.T(r, "Accounts"), run.Done, run.Accounts)),
 		web.Tiles(web.Tile{Label: web.T(r, "Accounts"), Value: web.T(r, "{done} of {total}", web.Number(r, run.Done), web.Number(r, run.Accounts))}, invoices,
 			web.Tile{Label: web.T(r, "Total"), Value: runTotal(r, run), Hide: len(run.Totals) == 0 || !r.Can(access.MoneyRead)},
-			attention(web.T(r, "Held"), run.Held, web.Warn), attention(web.T(r, "Not billed"), run.Failed, web.Bad)))
+			attention(web.T(r, "Held"), run.Held, web.Warn), attention(web.T(r, "With errors"), run.Failed, web.Bad)))
 }
 
 func incompleteNotice(ctx context.Context, regions []string) templ.Component {

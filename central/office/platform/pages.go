@@ -71,6 +71,12 @@ func title(ctx context.Context, kind string) string {
 		return web.T(ctx, "Find subscriptions without a payment status")
 	case "promised_payment.expire":
 		return web.T(ctx, "End of a promised payment")
+	case "billing.run":
+		return web.T(ctx, "Prepare a billing run")
+	case "billing.part":
+		return web.T(ctx, "Bill accounts")
+	case "billing.final":
+		return web.T(ctx, "Issue a final invoice")
 	case "projection.rebuild":
 		return web.T(ctx, "Rebuild usage data")
 	}
