@@ -42,7 +42,8 @@ func verifyCommand() *cobra.Command {
 		Long: "Compares the centre's general ledger with the ledgers and live state of the edge nodes, and optionally with a witness\n" +
 			"file of acknowledged accounting requests. It prints one line for each invariant (V1 to V9). If one is violated, its\n" +
 			"line names the first offending record and the exit status is 1. It also checks that the tables of sessions, traffic\n" +
-			"and charges equal the ledgers (P1), that invoices agree with them (I1 to I5), and with the centre's audit key that no row of the audit log was edited or\n" +
+			"and charges equal the ledgers (P1), that invoices agree with them (I1 to I5),\n" +
+			"and with the centre's audit key that no row of the audit log was edited or\n" +
 			"deleted (A1).",
 		Example: "  meridian verify --dir .demo\n" +
 			"  meridian verify --store-url postgresql://meridian@127.0.0.1:26257/meridian --edge 127.0.1.1:8090,127.0.1.2:8090 --token-file admin.token --ca ca.crt",

@@ -108,16 +108,21 @@ func (s *Service) summaries(ctx context.Context, tx store.Tx, user access.Princi
 	if err != nil {
 		return nil, err
 	}
-	beyond, order := "<", "i.issue_date DESC, i.seq DESC, i.id DESC"
-	if f.Sort == "date" {
-		beyond, order = ">", "i.issue_date, i.seq, i.id"
-	}
 	var last Invoice
-	if err := db.ParseCursor(f.After, &last.Date, &last.Seq, &last.ID); err != nil {
+	if err := db.ParseCursor(f.After, &last.Date, &last.CreatedAt, &last.Seq, &last.ID); err != nil {
 		return nil, err
 	}
+	// The whole list follows an index. One customer's few documents can be sorted by the time of day too.
+	key, marks, values := "i.issue_date, i.seq, i.id", "?::DATE, ?::INT8, ?::TEXT", []any{last.Date, last.Seq, last.ID}
+	if f.Account != "" || f.Customer != "" {
+		key, marks, values = "i.issue_date, i.created_at, i.seq, i.id", "?::DATE, ?::TIMESTAMPTZ, ?::INT8, ?::TEXT", []any{last.Date, last.CreatedAt, last.Seq, last.ID}
+	}
+	beyond, order := "<", strings.ReplaceAll(key, ",", " DESC,")+" DESC"
+	if f.Sort == "date" {
+		beyond, order = ">", key
+	}
 	if f.After != "" {
-		c.and(`(i.issue_date, i.seq, i.id) `+beyond+` (?::DATE, ?::INT8, ?::TEXT)`, last.Date, last.Seq, last.ID)
+		c.and(`(`+key+`) `+beyond+` (`+marks+`)`, values...)
 	}
 	type row struct {
 		Invoice
@@ -128,7 +133,7 @@ func (s *Service) summaries(ctx context.Context, tx store.Tx, user access.Princi
 		FROM invoices AS i WHERE `+strings.Join(c.where, " AND ")+` ORDER BY `+order+` LIMIT `+strconv.Itoa(f.Limit+1), c.args...)
 	return db.Column(rows, func(r row) InvoiceSummary {
 		out := r.summary(today)
-		out.CustomerName, out.AccountNumber, out.cursor = r.CustomerName, r.PayerNumber, db.Cursor(r.Date, r.Seq, r.ID)
+		out.CustomerName, out.AccountNumber, out.cursor = r.CustomerName, r.PayerNumber, db.Cursor(r.Date, r.CreatedAt, r.Seq, r.ID)
 		return out
 	}), err
 }

@@ -1,12 +1,26 @@
 package invoices_test
 
 import (
+	"context"
 	"strings"
 	"testing"
+
+	"meridian/central/cockroach"
+	"meridian/central/cockroach/testdb"
+	"meridian/central/office/db"
+	"meridian/central/office/invoices"
+	"meridian/central/office/officetest"
+	"meridian/central/store"
 )
 
 func TestVerifyFindsEachBrokenInvariant(t *testing.T) {
 	o := start(t)
+	officetest.Eventually(t, "the daily allocation, which would repair a fault, is over", func() bool {
+		done, err := store.Read(t.Context(), o.Env.DB, "test", func(ctx context.Context, tx store.Tx) (bool, error) {
+			return db.Value[bool](ctx, tx, "test", `SELECT EXISTS (SELECT 1 FROM jobs WHERE kind = 'invoices.allocate' AND state = 'done')`)
+		})
+		return err == nil && done
+	})
 	a := o.account("checked")
 	o.bill(a, line(a, "120.00", 200_000))
 	o.pay(a, "50.00", "")
@@ -32,4 +46,21 @@ func TestVerifyFindsEachBrokenInvariant(t *testing.T) {
 		o.exec(change + " + 10000")
 	}
 	o.verify()
+}
+
+func TestVerifyPassesWithoutTheTables(t *testing.T) {
+	database, err := cockroach.Open(t.Context(), testdb.New(t), cockroach.DefaultConfig())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer database.Close()
+	findings, err := invoices.Verify(t.Context(), database)
+	if err != nil || len(findings) != 5 {
+		t.Fatalf("%v: %v", findings, err)
+	}
+	for _, f := range findings {
+		if !f.OK || !strings.Contains(f.Detail, "not upgraded") {
+			t.Errorf("%+v", f)
+		}
+	}
 }

@@ -30,7 +30,11 @@ func invoicePage(r *console.Request, d *detail) error {
 		main = append(main, inside(web.Card(web.T(r, "Settled by")), allocationTable(r, d)))
 	}
 	if len(d.Notes) > 0 {
-		main = append(main, inside(web.Card(web.T(r, "Credit and debit notes")), web.Table(columns(r, false), d.Notes, "")))
+		shown := columns(r, false)
+		for i := range shown {
+			shown[i].Sort = ""
+		}
+		main = append(main, inside(web.Card(web.T(r, "Credit and debit notes")), web.Table(shown, d.Notes, "")))
 	}
 	if d.PreviousBalance != "" {
 		side = append(side, inside(web.Card(web.T(r, "Account at issue")), accountSummary(r, d)))
