@@ -170,6 +170,13 @@ func TestTables(t *testing.T) {
 	}
 }
 
+func TestSkippedRowIsReported(t *testing.T) {
+	f := read(t, []byte(strings.Replace(csv, "25.50", "", 1)), bankfile.Options{})
+	if len(f.Warnings) != 1 || !strings.Contains(f.Warnings[0], "in line 3") {
+		t.Errorf("the warnings are %q", f.Warnings)
+	}
+}
+
 func TestRefusals(t *testing.T) {
 	camt, oneC := string(sample(t, "made-v04-batch-reversal.xml")), string(sample(t, "made-two-days.txt"))
 	for _, c := range [][2]string{

@@ -66,6 +66,8 @@ type table struct {
 	*tabular.Reader
 	column map[string]string // the schema's column by role; empty if the file has none
 	header map[string]string // by the schema's column
+
+	skipped []int // lines without an amount, or with a total or a balance
 }
 
 // openTable opens the file with the headers of the columns, and picks the best one of each role.
@@ -167,6 +169,9 @@ func readTable(ctx context.Context, data []byte, o Options) (_ *File, err error)
 	if f.Statements, err = t.statements(o.Currency); err != nil {
 		return nil, t.explain(err)
 	}
+	if n := len(t.skipped); n > 0 {
+		f.Warnings = append(f.Warnings, fmt.Sprintf("rows that have no amount, or a total or a balance, were skipped: %d, the first in line %d", n, t.skipped[0]))
+	}
 	for _, w := range t.Warnings() {
 		if w.Column = t.header[w.Column]; strings.HasPrefix(w.What, "ignored columns") {
 			w.Remedy = "if one has the payer or the purpose, name it in a column mapping"
@@ -197,6 +202,7 @@ func (t *table) statements(fallback money.Currency) ([]Statement, error) {
 			return nil, err
 		}
 		if e == nil {
+			t.skipped = append(t.skipped, row.Line)
 			continue
 		}
 		at := slices.IndexFunc(out, func(s Statement) bool { return s.Currency == e.Currency })
