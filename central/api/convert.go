@@ -357,6 +357,7 @@ type lineBody struct {
 	Owed         string             `json:"owed,omitempty"`
 	Absorbed     string             `json:"absorbed,omitempty"`
 	Source       string             `json:"source"`
+	Archived     int64              `doc:"The number of archived entries of one day that this line adds up." json:"archived_entries,omitempty"`
 }
 
 func unlessZero(a money.Amount) string {
@@ -382,7 +383,7 @@ func statementOf(s *statement.Statement) statementBody {
 	for _, l := range s.Lines {
 		out.Lines = append(out.Lines, lineBody{At: instant(l.At), Kind: l.Kind, Text: l.Text, Subscription: l.Subscription, Session: l.Session, Cut: l.Cut,
 			InOctets: l.InOctets, OutOctets: l.OutOctets, Seconds: l.Seconds, Amount: unlessZero(l.Amount), Owed: unlessZero(l.Owed),
-			Absorbed: unlessZero(l.Absorbed), Source: l.Source})
+			Absorbed: unlessZero(l.Absorbed), Source: l.Source, Archived: l.ArchivedEntries()})
 	}
 	return out
 }

@@ -54,6 +54,9 @@ type DB struct {
 	severalHosts bool
 
 	trouble atomic.Pointer[trouble] // of the newest write, nil when it succeeded
+
+	archiveDir    string
+	archiveSchema atomic.Bool // the archive's tables are known to exist
 }
 
 // trouble is why a write was refused, and when.

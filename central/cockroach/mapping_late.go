@@ -144,6 +144,9 @@ func (t regionStore) LateService(ctx context.Context, subscriptions []string) ([
 }
 
 func (t regionStore) SessionCharges(ctx context.Context, region string, epoch uint64, account string, sessions []string) ([]regions.Elsewhere, error) {
+	if err := ledgerStore(t).refuseArchivedSessions(ctx, account, sessions); err != nil {
+		return nil, err
+	}
 	return rows(ctx, t.tx, "charges of sessions", func(r pgx.CollectableRow) (e regions.Elsewhere, err error) {
 		return e, r.Scan(&e.Session, &e.By)
 	}, `SELECT session, 'epoch ' || max(epoch)::TEXT || ' of region ' || max(region) FROM ledger_entries

@@ -75,7 +75,7 @@ func (t ledgerStore) EntryHash(ctx context.Context, p ledger.Place) (h journal.H
 	b, err := row(ctx, t.tx, "entry's hash", pgx.RowTo[[]byte], `SELECT hash FROM ledger_entries WHERE region = $1 AND epoch = $2 AND seq = $3`,
 		p.Region, int64(p.Epoch), int64(p.Seq))
 	copy(h[:], b)
-	return h, err
+	return h, t.orArchived(ctx, p, err)
 }
 
 func (t ledgerStore) InsertJournals(ctx context.Context, in []journal.Journal) error {
@@ -138,39 +138,16 @@ func (t ledgerStore) Reviews(ctx context.Context, limit int) ([]ledger.Review, e
 	}, `SELECT region, epoch, seq, at_us, reason FROM reviews ORDER BY region, epoch, seq LIMIT $1`, limit)
 }
 
-func (t ledgerStore) TotalsBefore(ctx context.Context, account string, unit journal.Unit, before int64) (map[journal.Kind]int64, error) {
-	type total struct {
-		kind   int16
-		amount int64
-	}
-	found, err := rows(ctx, t.tx, "totals of entries", func(r pgx.CollectableRow) (v total, err error) {
-		return v, r.Scan(&v.kind, &v.amount)
-	}, `SELECT kind, sum(amount)::INT8 FROM ledger_entries
-		WHERE account = $1 AND account <> '' AND at_us < $2 AND unit = $3 AND NOT suspense GROUP BY kind`, account, before, string(unit))
-	out := make(map[journal.Kind]int64, len(found))
-	for _, v := range found {
-		out[journal.Kind(v.kind)] = v.amount
-	}
-	return out, err
-}
-
 func (t ledgerStore) BucketsBefore(ctx context.Context, account string, before int64) ([]journal.Total, error) {
-	return rows(ctx, t.tx, "totals of buckets", func(r pgx.CollectableRow) (v journal.Total, err error) {
+	totals, err := rows(ctx, t.tx, "totals of buckets", func(r pgx.CollectableRow) (v journal.Total, err error) {
 		return v, r.Scan(&v.Bucket, &v.Subscription, &v.Unit, &v.Kind, &v.Amount, &v.First, &v.Last)
 	}, `SELECT bucket, subscription, unit, kind, sum(amount)::INT8, min(at_us), max(at_us) FROM ledger_entries
 		WHERE account = $1 AND account <> '' AND at_us < $2 AND NOT suspense
 		GROUP BY bucket, subscription, unit, kind ORDER BY bucket, subscription, unit, kind`, account, before)
-}
-
-// OwedBefore asks the postings of the entries: who bears an overrun stands in the
-// entry's detail, which is no column. The source is settlement.Source. It is no join, which a
-// planner may begin with the postings: an entry cannot be found by its source.
-func (t ledgerStore) OwedBefore(ctx context.Context, account string, unit journal.Unit, before int64) (int64, error) {
-	return row(ctx, t.tx, "overrun and fees owed", pgx.RowTo[int64], `SELECT coalesce(sum(owed.amount), 0)::INT8
-		FROM ledger_entries AS e, LATERAL (SELECT sum(p.amount) AS amount FROM postings AS p
-			WHERE p.source = 'entry/' || e.region || '/' || e.epoch::TEXT || '/' || e.seq::TEXT AND p.account = $5) AS owed
-		WHERE e.account = $1 AND e.account <> '' AND e.at_us < $2 AND e.unit = $3 AND e.kind IN ($4, $6, $7) AND NOT e.suspense`,
-		account, before, string(unit), int16(journal.KindOverrun), journal.Receivable+account, int16(journal.KindOwed), int16(journal.KindReversed))
+	if err != nil {
+		return nil, err
+	}
+	return t.withArchived(ctx, account, before, totals)
 }
 
 // scanRecord reads region, epoch, seq, raw, hash.
@@ -189,7 +166,7 @@ func scanRecord(r pgx.CollectableRow) (rec ledger.Record, err error) {
 }
 
 func (t ledgerStore) Entry(ctx context.Context, p ledger.Place) (ledger.Record, error) {
-	return row(ctx, t.tx, "entry", func(r pgx.CollectableRow) (rec ledger.Record, err error) {
+	found, err := row(ctx, t.tx, "entry", func(r pgx.CollectableRow) (rec ledger.Record, err error) {
 		var hash []byte
 		if err := r.Scan(&rec.Raw, &hash, &rec.Suspense); err != nil {
 			return rec, err
@@ -201,9 +178,10 @@ func (t ledgerStore) Entry(ctx context.Context, p ledger.Place) (ledger.Record, 
 		}
 		return rec, nil
 	}, `SELECT raw, hash, suspense FROM ledger_entries WHERE region = $1 AND epoch = $2 AND seq = $3`, p.Region, int64(p.Epoch), int64(p.Seq))
+	return found, t.orArchived(ctx, p, err)
 }
 
-func (t ledgerStore) EntriesOf(ctx context.Context, account string, from, to int64, limit int) ([]ledger.Record, error) {
+func (t ledgerStore) RemainingOf(ctx context.Context, account string, from, to int64, limit int) ([]ledger.Record, error) {
 	return rows(ctx, t.tx, "entries of an account", scanRecord, `SELECT region, epoch, seq, raw, hash FROM ledger_entries
 		WHERE account = $1 AND account <> '' AND at_us >= $2 AND at_us < $3 AND NOT suspense
 		ORDER BY at_us, region, epoch, seq LIMIT $4`, account, from, to, limit)
@@ -371,16 +349,6 @@ func (t feedStore) Overtaken(ctx context.Context, region string, upto uint64, in
 		FROM unnest($3::TEXT[], $4::TEXT[], $5::INT8[]) WITH ORDINALITY AS e (kind, entity, version, n) ORDER BY e.n`, region, int64(upto),
 		column(in, func(r feedrow.Row) string { return string(r.Kind) }), column(in, func(r feedrow.Row) string { return r.ID }),
 		column(in, func(r feedrow.Row) int64 { return int64(r.Version) }))
-}
-
-// Rows names the last number, too, which numbers without gaps allow: before PostgreSQL has
-// looked at a table that grew it reads all that follows, and sorts it, for a LIMIT.
-func (t feedStore) Rows(ctx context.Context, region string, after uint64, limit int) ([]feedrow.Row, error) {
-	size := func(f feedrow.Row) int { return len(f.Body) }
-	return someRows(ctx, t.tx, "feed rows", size, func(r pgx.CollectableRow) (f feedrow.Row, err error) {
-		return f, r.Scan(&f.Number, &f.Kind, &f.ID, &f.Version, &f.Body)
-	}, `SELECT number, kind, entity, version, body FROM feed_rows WHERE region = $1 AND number > $2 AND number <= $3 ORDER BY number`,
-		region, int64(after), int64(after)+int64(limit))
 }
 
 type regionStore struct{ *tx }

@@ -18,6 +18,9 @@ func (t ledgerStore) UsageOf(ctx context.Context, after ledger.Place, from, to i
 	if errors.Is(err, store.ErrNotFound) {
 		return nil, nil
 	}
+	if err == nil {
+		err = t.refuseArchivedUsage(ctx, after.Region, from, to)
+	}
 	for epoch := max(int64(after.Epoch), 1); err == nil && epoch <= newest && len(out) < limit; epoch++ {
 		var first, end int64
 		if epoch == int64(after.Epoch) {

@@ -5,11 +5,14 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
+	"strings"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"meridian/central/archive"
 	"meridian/central/buckets"
 	"meridian/internal/feed"
 	"meridian/internal/journal"
@@ -140,7 +143,12 @@ func (s *storedEntry) matches(region string) error {
 // Entries implements verify.CentreReader.
 func (r *Reader) Entries(ctx context.Context, region string, fn func(epoch, seq uint64, raw []byte, hash journal.Hash) error) error {
 	var odd error
-	err := walk(func(last *storedEntry) ([]storedEntry, error) {
+	files, err := r.archivedFiles(ctx, region)
+	if err != nil {
+		return err
+	}
+	archived := &archivedEntries{dir: r.t.db.archiveDir, files: files, fn: fn}
+	err = walk(func(last *storedEntry) ([]storedEntry, error) {
 		if last == nil {
 			last = &storedEntry{}
 		}
@@ -156,8 +164,14 @@ func (r *Reader) Entries(ctx context.Context, region string, fn func(epoch, seq 
 		if odd == nil {
 			odd = e.matches(region)
 		}
+		if err := archived.before(e.epoch, e.seq); err != nil {
+			return err
+		}
 		return fn(e.epoch, e.seq, e.raw, e.hash)
 	})
+	if err == nil {
+		err = archived.before(math.MaxUint64, 0)
+	}
 	return errors.Join(err, odd)
 }
 
@@ -225,6 +239,10 @@ func (r *Reader) GrantedAt(ctx context.Context, region string, epoch, feedVersio
 
 // FeedRows implements verify.CentreReader.
 func (r *Reader) FeedRows(ctx context.Context, region string, fn func(number uint64, kind, id string, version uint64) error) error {
+	each, err := r.withPruned(ctx, region, fn)
+	if err != nil {
+		return err
+	}
 	return walk(func(last *feed.Row) ([]feed.Row, error) {
 		after := uint64(0)
 		if last != nil {
@@ -233,12 +251,15 @@ func (r *Reader) FeedRows(ctx context.Context, region string, fn func(number uin
 		return rows(ctx, r.t, "feed rows", func(row pgx.CollectableRow) (f feed.Row, err error) {
 			return f, row.Scan(&f.Number, &f.Kind, &f.ID, &f.Version)
 		}, `SELECT number, kind, entity, version FROM feed_rows WHERE region = $1 AND number > $2 ORDER BY number LIMIT $3`, region, int64(after), readerPage)
-	}, func(f feed.Row) error { return fn(f.Number, string(f.Kind), f.ID, f.Version) })
+	}, each)
 }
 
 // Journals implements verify.CentreReader. A journal without postings, which
-// nothing here writes, is handed over as such.
+// nothing here writes, is handed over as such. Archived journals come first, in place of their summaries.
 func (r *Reader) Journals(ctx context.Context, fn func(journal.Journal) error) error {
+	if err := r.archivedJournals(ctx, fn); err != nil {
+		return err
+	}
 	return walk(func(last *journal.Journal) ([]journal.Journal, error) {
 		after := ""
 		if last != nil {
@@ -251,7 +272,12 @@ func (r *Reader) Journals(ctx context.Context, fn func(journal.Journal) error) e
 			return nil, err
 		}
 		return found, r.postings(ctx, found)
-	}, fn)
+	}, func(j journal.Journal) error {
+		if strings.HasPrefix(j.Source, archive.SummaryPrefix) { // CheckArchive compares them with the files
+			return nil
+		}
+		return fn(j)
+	})
 }
 
 // postings fills in the postings of journals that are sorted by source.

@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"meridian/central/accounts"
 	"meridian/central/buckets"
@@ -86,6 +87,10 @@ func (s *Service) Of(ctx context.Context, id string, l why.Language) (why.Answer
 			return s.movement(ctx, tx, id, l)
 		case "correction":
 			return s.correction(ctx, tx, rest, l)
+		case "archive":
+			if day, err := time.Parse(time.DateOnly, rest); err == nil {
+				return why.Answer{}, ledger.Archived(day, day)
+			}
 		case "entry":
 		default:
 			rest = id
@@ -170,9 +175,15 @@ func (s *Service) question(ctx context.Context, tx store.Tx, e *journal.Entry) (
 
 // near lists an account's entries in [from, to), those of the entry's own ledger.
 func (s *Service) near(ctx context.Context, tx store.Tx, e *journal.Entry, from, to int64) (out []*journal.Entry, whole bool, err error) {
-	list, err := s.Ledger(tx).EntriesOf(ctx, e.Account, max(from, 0), to, MaxEntries+1)
+	read := ledger.Outline // a fee needs no more of usage than its offering
+	if e.Cut != 0 {
+		read = func(ctx context.Context, st ledger.Store, account string, from, to int64, limit int) ([]ledger.Record, error) {
+			return st.EntriesOf(ctx, account, from, to, limit)
+		}
+	}
+	list, err := read(ctx, s.Ledger(tx), e.Account, max(from, 0), to, MaxEntries+1)
 	for i := range list {
-		if o := list[i].Entry; o != nil && o.Region == e.Region {
+		if o := list[i].Entry; o != nil && (o.Region == e.Region || o.Seq == 0) {
 			out = append(out, o)
 		}
 	}

@@ -64,7 +64,7 @@ func (s *Sequencer) newestOf(ctx context.Context, region string, after uint64, l
 			return nil, err
 		}
 		for i := range page {
-			if page[i].Number > upto {
+			if page[i].Skipped = 0; page[i].Number > upto { // Newest counts pruned rows with the others
 				page = page[:i]
 				break
 			}
@@ -79,6 +79,9 @@ func (s *Sequencer) newestOf(ctx context.Context, region string, after uint64, l
 	})
 	return page, upto, err
 }
+
+// Supersedable reports whether a row may be left out once a newer row of its entity follows.
+func Supersedable(r *feed.Row) bool { return idle(r) }
 
 // idle tells whether a newer row of an entity makes an older one idle. The other
 // kinds are few, and rows in between may need the version that they were made with. A

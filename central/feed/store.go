@@ -34,7 +34,7 @@ type Number struct {
 // Order names an order in a region's feed.
 type Order struct{ Region, ID string }
 
-// Store keeps changes until they are numbered, and numbered rows for ever.
+// Store keeps changes until they are numbered, and numbered rows until they are pruned.
 type Store interface {
 	// CreateHead starts the feed of a region; store.ErrExists when it has one.
 	CreateHead(ctx context.Context, region string) error
@@ -69,7 +69,7 @@ type Store interface {
 	// number up to upto.
 	Overtaken(ctx context.Context, region string, upto uint64, rows []feed.Row) ([]bool, error)
 	// Rows lists numbered rows after a number, in order: at most limit, and fewer when they
-	// are long.
+	// are long. Skipped counts pruned rows.
 	Rows(ctx context.Context, region string, after uint64, limit int) ([]feed.Row, error)
 }
 

@@ -186,6 +186,8 @@ func (s *Service) compare(ctx context.Context, tx store.Tx, r Region, h *SignedH
 		var err error
 		got, err = s.Ledger(tx).EntryHash(ctx, ledger.Place{Region: h.Region, Epoch: h.Epoch, Seq: h.Seq})
 		switch {
+		case errors.Is(err, ledger.ErrArchived): // verify compares the head with the archive
+			return nil, nil
 		case errors.Is(err, store.ErrNotFound) && h.Epoch < r.Epoch:
 			return nil, nil
 		case errors.Is(err, store.ErrNotFound):

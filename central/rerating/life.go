@@ -127,7 +127,7 @@ func (s *Service) balances(ctx context.Context, tx store.Tx, x *run, account str
 			continue
 		}
 		for _, at := range slices.Compact([]int64{t.First, t.Last}) {
-			list, err := s.Ledger(tx).EntriesOf(ctx, account, at, at+1, MaxEntries)
+			list, err := ledger.Outline(ctx, s.Ledger(tx), account, at, at+1, MaxEntries)
 			if err != nil {
 				return false, fmt.Errorf("read what was given: %w", err)
 			}

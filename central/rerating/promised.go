@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"meridian/central/buckets"
+	"meridian/central/ledger"
 	"meridian/central/store"
 	"meridian/internal/feed"
 	"meridian/internal/journal"
@@ -44,7 +45,7 @@ func (s *Service) begun(ctx context.Context, tx store.Tx, x *run, account string
 		}
 	}
 	const few = 200
-	entries, err := s.Ledger(tx).EntriesOf(ctx, account, 0, math.MaxInt64, few)
+	entries, err := ledger.Outline(ctx, s.Ledger(tx), account, 0, math.MaxInt64, few)
 	if err != nil {
 		return fmt.Errorf("read entries: %w", err)
 	}

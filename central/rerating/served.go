@@ -114,7 +114,7 @@ func (s *Service) firstOf(ctx context.Context, tx store.Tx, x *run, k *contract)
 	if len(k.changes) == 0 || k.first != "" {
 		return nil
 	}
-	entries, err := s.Ledger(tx).EntriesOf(ctx, k.Account, k.CreatedAt, k.changes[0].DoneAt, MaxEntries)
+	entries, err := ledger.Outline(ctx, s.Ledger(tx), k.Account, k.CreatedAt, k.changes[0].DoneAt, MaxEntries)
 	if err != nil {
 		return fmt.Errorf("read entries: %w", err)
 	}

@@ -117,7 +117,7 @@ func (s *Service) lost(ctx context.Context, tx store.Tx, x *run, account string,
 		return fmt.Errorf("read buckets: %w", err)
 	}
 	const year = 366 * 24 * 3600 * 1_000_000
-	entries, err := s.Ledger(tx).EntriesOf(ctx, account, max(x.From-year, 0), math.MaxInt64, MaxEntries+1)
+	entries, err := ledger.Outline(ctx, s.Ledger(tx), account, max(x.From-year, 0), math.MaxInt64, MaxEntries+1)
 	if err != nil {
 		return fmt.Errorf("read entries: %w", err)
 	}

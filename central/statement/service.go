@@ -158,7 +158,7 @@ func (s *Service) lines(ctx context.Context, tx store.Tx, out *Statement) error 
 	if err != nil {
 		return fmt.Errorf("read payments: %w", err)
 	}
-	records, err := s.Ledger(tx).EntriesOf(ctx, out.Account, out.From, out.To, MaxLines+1)
+	records, sums, err := ledger.EntriesAndSums(ctx, s.Ledger(tx), out.Account, out.From, out.To, MaxLines+1)
 	if err != nil {
 		return fmt.Errorf("read entries: %w", err)
 	}
@@ -185,8 +185,11 @@ func (s *Service) lines(ctx context.Context, tx store.Tx, out *Statement) error 
 	for i := range corrected {
 		charged = append(charged, corrected[i].Charged...)
 	}
-	if out.Taxes, err = s.Taxes(ctx, tx, records, charged); err != nil {
+	if out.Taxes, err = s.taxes(ctx, tx, out.Account, records, sums, charged); err != nil {
 		return fmt.Errorf("tell taxes: %w", err)
+	}
+	if err := out.addArchived(sums); err != nil {
+		return err
 	}
 	for _, c := range claims {
 		kind := LineChargeback

@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 
+	"meridian/central/ledger"
 	"meridian/central/revenue"
 	"meridian/internal/journal"
 	"meridian/internal/money"
@@ -66,6 +67,8 @@ type Line struct {
 	Absorbed     money.Amount
 	Source       string // journal source that it was posted from
 	Offering     string // of a fee, if its entry names it
+	// Archived is set if the line stands for a day's archived entries. At is then the time of the last.
+	Archived *ledger.Sum
 }
 
 // Leased is what a region holds of the account's money and has not reported as

@@ -94,7 +94,7 @@ type CentreReader interface {
 	GrantedAt(ctx context.Context, region string, epoch, feedVersion uint64) (map[string]int64, error)
 	// FeedRows walks a region's numbered rows by number.
 	FeedRows(ctx context.Context, region string, fn func(number uint64, kind, id string, version uint64) error) error
-	// Journals walks all journals by source.
+	// Journals walks all journals: the archived ones, then the others by source.
 	Journals(ctx context.Context, fn func(journal.Journal) error) error
 	// Revenue walks what price components have charged, by region, offering, version,
 	// component, unit and day.

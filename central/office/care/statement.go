@@ -87,6 +87,11 @@ func (s *service) activity(ctx context.Context, c *api.Call, in activityRequest)
 		if err != nil {
 			return Activity{}, err
 		}
+		if in.Itemized {
+			if err := st.RequireItems(); err != nil {
+				return Activity{}, err
+			}
+		}
 		out := summarize(st, groupLines(st.Lines, zone, in.Itemized), in.Period == "since_payment")
 		if out.From, out.To = micros(from), in.To; in.Subscription != "" {
 			out.Rows = slices.DeleteFunc(out.Rows, func(r ActivityRow) bool { return r.Subscription != in.Subscription })
@@ -111,6 +116,9 @@ func (s *service) periodOf(ctx context.Context, tx store.Tx, in activityRequest)
 			in.Account, s.Now().AddDate(0, 0, -recentDays).UnixMicro(), recentEntries)
 	default:
 		from = max(in.From.UnixMicro(), 0)
+	}
+	if err == nil && (in.Period == "since_payment" || in.Period == "recent") {
+		from, err = s.Core.Statement.StartTx(ctx, tx, in.Account, from)
 	}
 	if err == nil && to <= from {
 		err = fault.Bad("to", in.To.Format(time.RFC3339), "the period is empty", "set to later than from")
