@@ -82,6 +82,8 @@ type Config struct {
 	DataKeyFile string `yaml:"-"`
 	// Backups says where backups are watched and erasures are listed.
 	Backups feature.Backups `yaml:"-"`
+	// Housekeeping configures the archive and the retention of sessions.
+	Housekeeping feature.Retention `yaml:"-"`
 	// Security holds the settings of sign-in and throttling.
 	Security feature.Security `yaml:"-"`
 

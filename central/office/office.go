@@ -14,6 +14,7 @@ import (
 	customerpages "meridian/central/office/customers/pages"
 	"meridian/central/office/entities"
 	"meridian/central/office/feature"
+	"meridian/central/office/housekeeping"
 	"meridian/central/office/inbox"
 	"meridian/central/office/intake"
 	"meridian/central/office/invoiceforms"
@@ -51,6 +52,9 @@ func Register(env *feature.Env) (*Office, error) {
 	restored.Register(env)
 	auditExports(env)
 	backups.Register(env)
+	if err := housekeeping.Register(env); err != nil {
+		return nil, err
+	}
 
 	// Staff.
 	roles.Register(env)

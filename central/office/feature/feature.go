@@ -73,6 +73,8 @@ type Env struct {
 	DataKey  *datakey.Key
 	Security Security
 	Backups  Backups
+	// Retention says what leaves the database, and when.
+	Retention Retention
 	// Disclose must be called before customers' data is revealed or exported.
 	Disclose DiscloseFunc
 

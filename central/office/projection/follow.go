@@ -150,14 +150,18 @@ func (p *Projector) commit(ctx context.Context, g generation, fn func(context.Co
 // the writing transaction, which then cannot conflict with settlement. Moving the cursor from the
 // value that was read makes the batch count once.
 func (p *Projector) projectEntries(ctx context.Context, g generation, c cursor) error {
-	upTo := min(c.Head, c.Seq+batchSize)
+	var upTo int64
 	b, err := store.Read(ctx, p.env.DB, "projection.read", func(ctx context.Context, tx store.Tx) (*batch, error) {
-		rows, err := readLedger(ctx, tx, c.Region, c.Epoch, c.Seq, upTo)
+		rows, last, err := readBatch(ctx, tx, c.Region, c.Epoch, c.Seq, c.Head)
 		if err != nil {
 			return nil, err
 		}
 		b := newBatch()
-		return b, p.tariffs.foldEntries(ctx, tx, b, rows)
+		if err := p.tariffs.foldEntries(ctx, tx, b, rows); err != nil {
+			return nil, err
+		}
+		upTo = last
+		return b, b.dropExpired(ctx, tx)
 	})
 	if err != nil {
 		return err

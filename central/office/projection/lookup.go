@@ -53,6 +53,7 @@ type Coverage struct {
 	Lost          bool       `doc:"The region was closed or restored after that time, so sessions may have been lost with it." json:"lost,omitempty"`
 	Complete      bool       `doc:"False if the region may know of sessions at that time which the centre has not seen." json:"complete"`
 	CompleteUntil *time.Time `doc:"For an incomplete region: the time before which its data is complete, if there is one." json:"complete_until,omitempty"`
+	KeptSince     *time.Time `doc:"Present if the time is past the retention: sessions that ended before this are deleted." json:"kept_since,omitempty"`
 }
 
 // Lookup is who had an IP address at a time.
@@ -101,6 +102,10 @@ func (p *Projector) lookup(ctx context.Context, ip netip.Addr, at time.Time, vis
 		if err != nil {
 			return out, err
 		}
+		keptSince, err := sessionsKeptSince(ctx, tx)
+		if err != nil {
+			return out, err
+		}
 		lost, err := lostRegions(ctx, tx, at)
 		if err != nil {
 			return out, err
@@ -110,7 +115,10 @@ func (p *Projector) lookup(ctx context.Context, ip netip.Addr, at time.Time, vis
 				continue
 			}
 			c := Coverage{Region: r.Region, Complete: r.covers(at) || pos.has(r.Region, live[r.Region]) || r.Lag == 0 && slices.Contains(closed, r.Region)}
-			if c.Lost = slices.Contains(lost, r.Region); c.Lost {
+			if at.Before(keptSince) {
+				c.KeptSince = &keptSince
+			}
+			if c.Lost = slices.Contains(lost, r.Region); c.Lost || c.KeptSince != nil {
 				c.Complete, out.Complete = false, false
 			} else if !c.Complete {
 				c.CompleteUntil, out.Complete = r.CompleteUntil, false

@@ -110,6 +110,9 @@ func holderColumns(r *console.Request) []web.Column[Holder] {
 }
 
 func incomplete(ctx context.Context, c Coverage) string {
+	if c.KeptSince != nil {
+		return web.T(ctx, "Sessions that ended before {time} have been deleted, because their retention period is over.", web.DateTime(ctx, *c.KeptSince))
+	}
 	if c.Lost {
 		return web.T(ctx, "It was closed or restored after that time, so sessions may have been lost. Check the logs of its NAS.")
 	}

@@ -35,6 +35,9 @@ func Register(env *feature.Env) *Projector {
 	env.Core.Changes.Subscribe(watchCreated)
 	env.Jobs.Register(jobs.Kind{Name: rebuildJob, Run: p.watchRebuild, Irrevocable: true})
 	env.Jobs.Schedule(jobs.Kind{Name: "subscriptions.sweep", Run: jobs.Steps(sweep)}, jobs.Every(24*time.Hour))
+	if env.Retention.Sessions > 0 {
+		env.Jobs.Schedule(jobs.Kind{Name: "sessions.expire", Run: jobs.Steps(p.expireSessions)}, jobs.Every(24*time.Hour))
+	}
 	env.Run(p.follow)
 	env.Run(p.check)
 	env.Sample(p.samples)

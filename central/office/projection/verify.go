@@ -38,6 +38,9 @@ func Verify(ctx context.Context, database *cockroach.DB) (v Verified, err error)
 		}
 		want := newDigest()
 		v.Absent = false
+		if want.keptSince, err = sessionsKeptSince(ctx, tx); err != nil {
+			return err
+		}
 		if err := want.addLedgers(ctx, tx, &tariffs{catalog: database.Catalog}, &pos, &v); err != nil {
 			return err
 		}
@@ -55,6 +58,7 @@ type digest struct {
 	movements        map[string]uint64 // by account
 	sessions         map[uint64]sessionDigest
 	addresses        map[uint64][2]int64 // first and last seen
+	keptSince        time.Time           // older sessions and addresses may be deleted
 }
 
 type sessionDigest struct {
@@ -96,6 +100,7 @@ func (d *digest) address(k *addressKey) uint64 {
 }
 
 func (d *digest) add(b *batch) {
+	b.dropBefore(d.keptSince)
 	for c, amount := range b.charges {
 		d.addCharge(&c, int64(amount))
 	}
@@ -147,9 +152,9 @@ func (d *digest) addLedgers(ctx context.Context, tx store.Tx, t *tariffs, pos *p
 	}
 	for _, c := range pos.cursors {
 		v.Entries, v.Lag = v.Entries+c.Seq, v.Lag+c.Head-c.Seq
-		for after := int64(0); after < c.Seq; after += batchSize {
-			rows, err := readLedger(ctx, tx, c.Region, c.Epoch, after, min(after+batchSize, c.Seq))
-			if err == nil {
+		for after := int64(0); after < c.Seq; {
+			rows, last, err := readBatch(ctx, tx, c.Region, c.Epoch, after, c.Seq)
+			if after = last; err == nil {
 				err = fold(rows)
 			}
 			if err != nil {
@@ -248,6 +253,9 @@ func (d *digest) compareSessions(ctx context.Context, tx store.Tx) error {
 		func(page []Session) error {
 			for i := range page {
 				s := &page[i]
+				if s.LastSeen.Before(d.keptSince) {
+					continue
+				}
 				key, got := d.session(s)
 				want, ok := d.sessions[key]
 				if want.attributes == 0 {
@@ -276,7 +284,10 @@ func (d *digest) compareAddresses(ctx context.Context, tx store.Tx) error {
 		func(page []row) error {
 			for _, r := range page {
 				key := d.address(&addressKey{r.Network, sessionKey{r.Subscription, r.StartedAt, r.Region, r.NAS, r.SessionID}})
-				if seen, ok := d.addresses[key]; !ok || seen != [2]int64{r.FirstSeen.Unix(), r.LastSeen.Unix()} {
+				if r.LastSeen.Before(d.keptSince) {
+					continue
+				}
+				if seen, ok := d.addresses[key]; !ok || !d.sameSpan(seen, r.StartedAt, r.FirstSeen, r.LastSeen) {
 					return fmt.Errorf("%w: an address of session %q of NAS %q in region %s", ErrDiffers, r.SessionID, r.NAS, r.Region)
 				}
 				delete(d.addresses, key)

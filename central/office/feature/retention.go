@@ -1,0 +1,10 @@
+package feature
+
+import "time"
+
+// Retention holds the settings that keep the database small.
+type Retention struct {
+	ArchiveDir   string        // shared by all servers; empty turns the archive off
+	ArchiveAfter time.Duration // the age at which usage is archived; 0 archives only on request
+	Sessions     time.Duration // how long session records are kept after their end; 0 is for ever
+}

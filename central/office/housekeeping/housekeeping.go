@@ -1,0 +1,137 @@
+// Package housekeeping keeps the centre's database small and its statements fast. It runs the archive's jobs and
+// routes, keeps the accounts' checkpoints current, and prunes the feeds. See docs/archive.md.
+package housekeeping
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"log/slog"
+	"path/filepath"
+	"time"
+
+	"meridian/central/archive"
+	"meridian/central/cockroach"
+	"meridian/central/office/db"
+	"meridian/central/office/feature"
+	"meridian/central/office/jobs"
+	"meridian/central/store"
+	"meridian/internal/zones"
+)
+
+// Kinds of jobs.
+const (
+	scheduledJob = "archive.scheduled"
+	runJob       = "archive.run"
+	restoreJob   = "archive.restore"
+	pruneJob     = "feed.prune"
+)
+
+const (
+	day = 24 * time.Hour
+	// keepFeed is how long a superseded feed row stays after it was sent. It outlasts a rolling upgrade, whose older
+	// servers cannot send a feed with gaps.
+	keepFeed = 7 * day
+	// checkpointEvery is how often a server that has caught up adds new entries to the checkpoints.
+	checkpointEvery = 2 * time.Second
+)
+
+type service struct {
+	*feature.Env
+	archive *archive.Service
+}
+
+// Register adds the jobs, the routes and the checkpoints' loop.
+func Register(env *feature.Env) error {
+	zone, err := zones.Load(zones.Latest, cmp.Or(env.Installation.Zone, "UTC"))
+	if err != nil {
+		return fmt.Errorf("load the installation's time zone: %w", err)
+	}
+	s := &service{env, &archive.Service{Runner: env.DB, Stores: env.DB.Archive, Zone: zone, Now: env.Now}}
+	if dir := env.Retention.ArchiveDir; dir != "" {
+		if s.archive.Dir, err = filepath.Abs(dir); err != nil {
+			return fmt.Errorf("archive.dir: %w", err)
+		}
+		env.DB.UseArchive(s.archive.Dir)
+		env.Jobs.Register(jobs.Kind{Name: runJob, Run: s.run})
+		env.Jobs.Register(jobs.Kind{Name: restoreJob, Run: s.restore})
+		if env.Retention.ArchiveAfter > 0 {
+			env.Jobs.Schedule(jobs.Kind{Name: scheduledJob, Run: func(ctx context.Context, r *jobs.Run) error {
+				return s.archive.Archive(ctx, s.due(), commitOf(r))
+			}}, jobs.Every(day))
+		}
+	}
+	env.Jobs.Schedule(jobs.Kind{Name: pruneJob, Run: jobs.Steps(s.pruneFeeds)}, jobs.Every(day))
+	env.Run(s.advanceCheckpoints)
+	s.registerRoutes()
+	return nil
+}
+
+// due returns the end of the last day that has the configured age.
+func (s *service) due() time.Time {
+	y, m, d := s.Now().Add(-s.Retention.ArchiveAfter).In(s.archive.Zone).Date()
+	return time.Date(y, m, d, 0, 0, 0, 0, s.archive.Zone)
+}
+
+// commitOf counts the moved entries as the job's progress.
+func commitOf(r *jobs.Run) archive.Commit {
+	return func(ctx context.Context, step archive.Step) error {
+		return r.Commit(ctx, func(ctx context.Context, tx store.Tx, _ *jobs.Job, p *jobs.Progress) error {
+			n, err := step(ctx, tx)
+			p.Done += n
+			return err
+		})
+	}
+}
+
+func (s *service) run(ctx context.Context, r *jobs.Run) error {
+	var before time.Time
+	if err := r.Decode(&before); err != nil {
+		return err
+	}
+	return s.archive.Archive(ctx, before, commitOf(r))
+}
+
+type restoreArgs struct {
+	Files archive.Filter
+	Until time.Time
+}
+
+func (s *service) restore(ctx context.Context, r *jobs.Run) error {
+	var args restoreArgs
+	if err := r.Decode(&args); err != nil {
+		return err
+	}
+	return s.archive.Restore(ctx, args.Files, args.Until, commitOf(r))
+}
+
+func (s *service) advanceCheckpoints(ctx context.Context) {
+	for failing := false; ctx.Err() == nil; {
+		more, err := s.DB.AdvanceCheckpoints(ctx)
+		if err != nil && !failing && ctx.Err() == nil {
+			s.Log.Warn("the accounts' checkpoints cannot advance, so statements get slower", slog.Any("error", err))
+		}
+		if failing = err != nil; more {
+			continue
+		}
+		select {
+		case <-ctx.Done():
+		case <-time.After(checkpointEvery):
+		}
+	}
+}
+
+// pruneFeeds prunes one page of one region's feed.
+func (s *service) pruneFeeds(ctx context.Context, tx store.Tx, _ *jobs.Job, p *jobs.Progress) (err error) {
+	var regions []string
+	var after, deleted int64
+	if p.Checkpoint == "" {
+		regions, err = cockroach.AgeFeeds(ctx, tx, s.Now(), keepFeed)
+	} else if err = db.ParseCursor(p.Checkpoint, &regions, &after); err == nil {
+		if deleted, after, err = cockroach.PruneFeed(ctx, tx, regions[0], after); after == 0 {
+			regions = regions[1:]
+		}
+	}
+	p.Checkpoint, p.Done, p.Finished = db.Cursor(regions, after), p.Done+deleted, len(regions) == 0
+	return err
+}
