@@ -82,7 +82,7 @@ func (b *backupFlags) create(ctx context.Context) (string, error) {
 	if !encrypted {
 		text += "It is not encrypted, and holds all keys and customers' data. Keep it safe, or use --passphrase-file.\n"
 	}
-	return text, err
+	return text + archiveNote(m), err
 }
 
 func restoreCommand() *cobra.Command {
@@ -143,6 +143,7 @@ func (b *backupFlags) restore(ctx context.Context) (string, error) {
 		fmt.Fprintf(&text, "Restored the centre and its node to their state of %s. Later payments, usage and changes are not in it.\n"+
 			"If the installation has nodes on other machines, read docs/backup.md before you start it.\n", at)
 	}
+	text.WriteString(archiveNote(r.Manifest))
 	if r.Replaced != "" {
 		fmt.Fprintf(&text, "What was replaced is in %s. Delete that when you no longer need it.\n", r.Replaced)
 	}

@@ -31,6 +31,8 @@ type verifyFlags struct {
 	edges                                        []string
 	json                                         bool
 
+	archiveDir string
+
 	auditKey, auditCheckpoint string
 	auditLog                  auditLog // found from the two flags above, or in dir
 }
@@ -44,7 +46,7 @@ func verifyCommand() *cobra.Command {
 			"line names the first offending record and the exit status is 1. It also checks that the tables of sessions, traffic\n" +
 			"and charges equal the ledgers (P1), that invoices agree with them (I1 to I5),\n" +
 			"and with the centre's audit key that no row of the audit log was edited or\n" +
-			"deleted (A1).",
+			"deleted (A1). S1 checks the archive files and the sums that statements start from.",
 		Example: "  meridian verify --dir .demo\n" +
 			"  meridian verify --store-url postgresql://meridian@127.0.0.1:26257/meridian --edge 127.0.1.1:8090,127.0.1.2:8090 --token-file admin.token --ca ca.crt",
 		Args: cobra.NoArgs,
@@ -60,6 +62,7 @@ func verifyCommand() *cobra.Command {
 	f.StringVar(&v.witness, "witness", "", "`file` of acknowledged accounting requests, as meridian load writes it")
 	f.StringVar(&v.auditKey, "audit-key", "", "the centre's audit key `file`, to check the audit log (default: that of --dir)")
 	f.StringVar(&v.auditCheckpoint, "audit-checkpoint", "", "a centre server's audit checkpoint `file` (default: that of --dir)")
+	f.StringVar(&v.archiveDir, "archive-dir", "", "`directory` of the archive files (default: archive.dir of --dir, or where they were written)")
 	f.BoolVar(&v.json, "json", false, "print the findings as a JSON array")
 	cmd.MarkFlagsOneRequired("dir", "store-url")
 	cmd.MarkFlagsMutuallyExclusive("dir", "store-url")
@@ -150,6 +153,13 @@ func (v *verifyFlags) compare(ctx context.Context, storeURL, caFile string, sour
 		return nil, exitcode.Missing("%w: check that the database is running and the URL is right", err)
 	}
 	defer books.Close()
+	sums, readable, err := books.CheckSums(ctx, v.archiveDir)
+	if err != nil {
+		return nil, exitcode.Missing("%w", err)
+	}
+	if !readable {
+		return &audit.Result{Findings: []verify.Finding{sums}}, nil
+	}
 	result, err := books.Run(ctx, source, w, log)
 	if err != nil {
 		return nil, exitcode.Missing("%w", err)
@@ -162,7 +172,7 @@ func (v *verifyFlags) compare(ctx context.Context, storeURL, caFile string, sour
 	if err != nil {
 		return nil, exitcode.Missing("%w", err)
 	}
-	result.Findings = append(append(result.Findings, projections), documents...)
+	result.Findings = append(append(result.Findings, projections, sums), documents...)
 	if v.auditLog.key != nil {
 		finding, err := books.CheckLog(ctx, v.auditLog.key, v.auditLog.checkpoint)
 		if err != nil {

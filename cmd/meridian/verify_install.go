@@ -19,6 +19,9 @@ func (v *verifyFlags) verifyInstallation(ctx context.Context, dir string, d *ins
 	if d.Kind == install.Node {
 		return nil, exitcode.Misuse("%s holds only a node: run verify with the centre's directory", dir)
 	}
+	if v.archiveDir == "" {
+		v.archiveDir = archiveDirOf(d)
+	}
 	locked, err := install.Open(dir)
 	if err == nil {
 		defer locked.Close()

@@ -49,6 +49,9 @@ type Manifest struct {
 	TakenAt    time.Time `json:"taken_at"`
 	Migrations []string  `json:"migrations"`
 	NodeData   bool      `json:"node_data"` // false if the region has other nodes, or the node has no data
+	// The database refers to ArchiveFiles files in ArchiveDir, which are not in the backup.
+	ArchiveFiles int    `json:"archive_files,omitempty"`
+	ArchiveDir   string `json:"archive_dir,omitempty"`
 }
 
 // File is a backup file. Passphrase is empty if it is not encrypted.

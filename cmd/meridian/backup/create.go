@@ -11,6 +11,7 @@ import (
 	"syscall"
 	"time"
 
+	"meridian/central/archive"
 	"meridian/central/cockroach"
 	"meridian/central/embedded"
 	"meridian/central/enrolment"
@@ -180,6 +181,15 @@ func stageDatabase(ctx context.Context, d *install.Dir, running bool, staging st
 	})
 	if err != nil {
 		return m, err
+	}
+	files, err := store.Read(ctx, db, "backup.archive", func(ctx context.Context, tx store.Tx) ([]archive.File, error) {
+		return db.Archive(tx).Files(ctx, archive.Filter{})
+	})
+	if err != nil {
+		return m, err
+	}
+	if m.ArchiveFiles = len(files); len(files) > 0 {
+		m.ArchiveDir = slices.MaxFunc(files, func(a, b archive.File) int { return a.Day.Compare(b.Day) }).Dir
 	}
 	m.Migrations, err = db.AppliedMigrations(ctx)
 	return m, err

@@ -56,6 +56,9 @@ type Central struct {
 	ErasureFile string `yaml:"erasure_file" doc:"file in which this server lists the ids of erased customers, so that it erases them again after a restore; best on another disk than the database"`
 	Backup      Backup `yaml:"backup" doc:"scheduled backups and their alarm"`
 
+	Archive      Archive       `yaml:"archive" doc:"moves old usage records and their charges from the database to files"`
+	KeepSessions time.Duration `yaml:"keep_sessions" doc:"how long after its end a session and its IP addresses can be looked up: at least 24h, or 0s for ever" min:"0s" max:"876000h"`
+
 	Console        Console  `yaml:"console" doc:"the staff's web console"`
 	OIDC           OIDC     `yaml:"oidc" doc:"single sign-on to the console with OpenID Connect"`
 	TrustedProxies []string `yaml:"trusted_proxies" doc:"addresses or networks of reverse proxies whose X-Forwarded-For header names the client, for throttling and the audit log"`
@@ -144,6 +147,7 @@ func LoadCentral(path string, environ []string) (central.Config, logging.Config,
 	cfg.DataKeyFile = l.path(s.DataKeyFile)
 	cfg.Security = l.security(s)
 	cfg.Backups = l.backups(s)
+	cfg.Housekeeping = l.retention(s)
 	cfg.Installation = l.installation(s)
 	cfg.Catalog.LeadTime = s.CatalogLeadTime
 	cfg.Transfers = orders.Limits{Once: money.Amount(s.TransferOnce) * money.Micro, Day: money.Amount(s.TransferDay) * money.Micro}
