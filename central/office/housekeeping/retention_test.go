@@ -77,7 +77,9 @@ func TestSupersededFeedRowsArePruned(t *testing.T) {
 		}
 		numbered()
 	}
-	officetest.Eventually(t, "the scheduled job is done", func() bool { return w.query(`SELECT min(state) FROM jobs WHERE kind = 'feed.prune' HAVING count(*) > 0`) == "done" })
+	officetest.Eventually(t, "the scheduled job is done", func() bool {
+		return w.query(`SELECT min(state) FROM jobs WHERE kind = 'feed.prune' HAVING count(*) > 0`) == "done"
+	})
 	pay(5)
 	w.Post("/v1/orders", map[string]string{"subscription": anna.Subscription, "action": "bar", "reason": "test"}, nil)
 	pay(3)
