@@ -116,7 +116,8 @@ func restoreCommand() *cobra.Command {
 
 const (
 	recordedText = "The restore is in the audit log, and all console sessions have ended. Staff users who were disabled after the\n" +
-		"backup are enabled again, with their old tokens and passwords: disable them again.\n"
+		"backup are enabled again, with their old tokens and passwords: disable them again.\n" +
+		"No invoice is issued until you confirm the last number of each series: run meridian ctl series list.\n"
 	centreBehindText = "A region that has exchanged anything with the centre since the backup is now ahead of it. Start the centre,\n" +
 		"wait for the regions, and run meridian ctl recovery list: see docs/recovery.md.\n"
 )
