@@ -124,7 +124,8 @@ func TestQueueAndKnownPayers(t *testing.T) {
 }
 
 func TestSamePaymentInAnotherFormWaits(t *testing.T) {
-	f := start(t)
+	f := start(t, func(c *central.Config) { c.Installation.Currency = "" })
+	f.Refused(http.StatusBadRequest, http.MethodPost, "/v1/bank/imports", upload(csv("2027-02-01,1.00,,,in no currency")))
 	f.account("100231", "Anna Quill", "EUR")
 	const paid, returned = "2027-02-01,20.00,Anna,XX00TEST0000000001,account 100231", "2027-02-02,-20.00,Anna,XX00TEST0000000001,Return of payment"
 	f.run(csv(paid, paid), "20.00 credited/account, 20.00 credited/account")
@@ -137,7 +138,7 @@ func TestSamePaymentInAnotherFormWaits(t *testing.T) {
 	}
 	f.wantBalances("100231", "40.00")
 
-	f.Post("/v1/deposits", body{"account": "100231", "amount": "7.00", "method": "bank"}, nil)
+	f.Post("/v1/deposits", body{"account": "100231", "amount": "7.00", "currency": "EUR", "method": "bank"}, nil)
 	typed := f.run(csv(time.Now().UTC().Format(time.DateOnly)+",7.00,Anna,,account 100231"), "7.00 unidentified/duplicate")[0]
 	assign["not_duplicate"] = true
 	f.Post("/v1/bank/transactions/"+typed.ID+"/assign", assign, nil)

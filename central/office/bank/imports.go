@@ -1,6 +1,7 @@
 package bank
 
 import (
+	"cmp"
 	"context"
 	"encoding/base64"
 	"encoding/json"
@@ -120,7 +121,29 @@ func (s *service) parse(ctx context.Context, tx store.Tx, in *Upload) (*bankfile
 	} else if err != nil {
 		return nil, fault.Bad("table", "", err.Error(), "correct the mapping")
 	}
-	return f, nil
+	return f, fillCurrency(ctx, tx, f)
+}
+
+// fillCurrency serves a file that names no currency on a centre that has no default one.
+func fillCurrency(ctx context.Context, tx store.Tx, f *bankfile.File) error {
+	if !slices.ContainsFunc(f.Statements, func(s bankfile.Statement) bool { return s.Currency == "" }) {
+		return nil
+	}
+	used, err := db.Values[money.Currency](ctx, tx, "list the accounts' currencies", `SELECT DISTINCT currency FROM accounts LIMIT 2`)
+	if err != nil {
+		return err
+	}
+	if len(used) != 1 {
+		return fault.Bad("content", "", "the file names no currency", "add a currency column, or set default_currency in the centre's configuration")
+	}
+	for i := range f.Statements {
+		s := &f.Statements[i]
+		s.Currency = cmp.Or(s.Currency, used[0])
+		for j := range s.Entries {
+			s.Entries[j].Currency = cmp.Or(s.Entries[j].Currency, used[0])
+		}
+	}
+	return nil
 }
 
 func (s *service) upload(ctx context.Context, tx store.Tx, c *api.Call, in Upload) (Import, error) {
