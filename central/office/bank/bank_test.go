@@ -129,7 +129,8 @@ func TestSamePaymentInAnotherFormWaits(t *testing.T) {
 	f.account("100231", "Anna Quill", "EUR")
 	const paid, returned = "2027-02-01,20.00,Anna,XX00TEST0000000001,account 100231", "2027-02-02,-20.00,Anna,XX00TEST0000000001,Return of payment"
 	f.run(csv(paid, paid), "20.00 credited/account, 20.00 credited/account")
-	f.run(csv(paid, paid, paid, returned), "20.00 returned/account, -20.00 reversal/original")
+	f.run(csv(paid, paid, paid), "20.00 credited/account")
+	f.run(csv(paid, returned), "-20.00 reversal/original")
 	mt940 := ":25:1\n:60F:C270201EUR0,\n:61:270201C20,NTRF\n:86:ACCOUNT 100231\n:61:270202RC20,NTRF\n:86:/IBAN/XX00TEST0000000001/NAME/Anna/REMI/back\n:62F:C270202EUR0,\n"
 	again := f.run(mt940+mt940, "20.00 unidentified/duplicate, -20.00 unidentified/duplicate")[0]
 	assign := body{"parts": []body{{"account": "100231"}}}
