@@ -122,7 +122,8 @@ func (d *demo) familyThrottled(ctx context.Context) (err error) {
 	return d.familyPaid(ctx)
 }
 
-func (d *demo) familyNAS(slowed chan<- vendor.Profile) (*radtest.NAS, error) {
+// storyNAS configures the NAS of the subscribers whom the story follows.
+func (d *demo) storyNAS() radtest.NASConfig {
 	p := d.plant
 	n := p.State.Nodes + 1
 	c := radtest.DefaultNASConfig()
@@ -131,6 +132,11 @@ func (d *demo) familyNAS(slowed chan<- vendor.Profile) (*radtest.NAS, error) {
 		c.Auth, c.Acct = append(c.Auth, p.Auth(k)), append(c.Acct, p.Acct(k))
 	}
 	c.OnSent = func(r radtest.Record) { d.witness.Note(verify.WitnessRecord{Sent: traffic.Line(r)}) }
+	return c
+}
+
+func (d *demo) familyNAS(slowed chan<- vendor.Profile) (*radtest.NAS, error) {
+	c := d.storyNAS()
 	changed := map[string]bool{} // by session: every CoA repeats the speeds, so only the first with other speeds counts
 	c.OnCoA = func(s *radtest.Session, l attr.List) {
 		if got, err := vendor.Decode(vendor.Generic, l); err == nil && got.UpBps > 0 && got.UpBps != s.Profile.UpBps && !changed[s.ID] {
@@ -153,16 +159,7 @@ func (d *demo) familyVisit(ctx context.Context, nas *radtest.NAS, l *familyLine,
 	}
 	start := time.Now().Truncate(time.Second)
 	send := func(status attr.AcctStatus, second int, octets uint64) error {
-		at := start.Add(time.Duration(second) * time.Second)
-		if err := pause(ctx, time.Until(at)); err != nil {
-			return err
-		}
-		ev := radtest.Event{Session: s, Status: status, At: at, Usage: radtest.Usage{SessionS: uint32(second), In: octets / 5, Out: octets - octets/5}}
-		if err := nas.Send(ctx, ev, radtest.Delivery{}); err != nil {
-			return err
-		}
-		r := radtest.Record{NAS: d.plant.NASID(d.plant.State.Nodes + 1), SessionID: s.ID, Status: status, At: at, Usage: ev.Usage}
-		return d.witness.Record(verify.WitnessRecord{Acked: traffic.Line(r)})
+		return d.account(ctx, nas, s, status, start, second, octets)
 	}
 	if err := send(attr.AcctStart, 0, 0); err != nil {
 		return err

@@ -32,7 +32,7 @@ func (d *demo) story(ctx context.Context) error {
 		name, what string
 		during     func(context.Context) error
 	}{
-		{phaseOnline, "subscribers log in and use the service", d.familyJoins},
+		{phaseOnline, "subscribers log in and use the service", d.online},
 		{verify.PhaseLinkCut, "the link is down; the centre keeps taking payments and changes a price", d.linkCut},
 		{verify.PhaseCentreKilled, "the centre is killed too", d.centreKilled},
 		{verify.PhaseLeaderKilled, "the leader is killed during traffic and restarted later", d.leaderKilled},
@@ -44,6 +44,9 @@ func (d *demo) story(ctx context.Context) error {
 	}
 	if err := d.accountsAddUp(ctx); err != nil {
 		return err
+	}
+	if err := d.issueInvoices(ctx); err != nil {
+		return fmt.Errorf("billing run: %w", err)
 	}
 	return d.audit(ctx)
 }
@@ -112,6 +115,13 @@ func (d *demo) leader(ctx context.Context) (int, edge.Status, error) {
 	return n, s, err
 }
 
+func (d *demo) online(ctx context.Context) error {
+	if err := d.familyJoins(ctx); err != nil {
+		return err
+	}
+	return d.postpaidJoins(ctx)
+}
+
 func (d *demo) linkCut(ctx context.Context) error {
 	d.plant.Relay.Cut()
 	if err := d.payments(ctx); err != nil {
@@ -137,7 +147,12 @@ func (d *demo) linkCut(ctx context.Context) error {
 	return d.familyThrottled(ctx)
 }
 
-func (d *demo) centreKilled(context.Context) error { return d.plant.KillCentre() }
+func (d *demo) centreKilled(ctx context.Context) error {
+	if err := d.plant.KillCentre(); err != nil {
+		return err
+	}
+	return d.postpaidCutOff(ctx)
+}
 
 func (d *demo) leaderKilled(ctx context.Context) error {
 	// Let the phase have begun: the leader dies in the midst of traffic.
