@@ -339,6 +339,9 @@ func chargeDetail(c *contract.Charge) string {
 	if c.Part() {
 		parts = append(parts, fmt.Sprintf("%d of %d days", c.Days, c.Of))
 	}
+	if c.Resumed {
+		parts = append(parts, contract.AfterPause)
+	}
 	if len(c.Off) > 0 {
 		parts = append(parts, "price "+c.Price.String())
 	}

@@ -86,6 +86,7 @@ type Charge struct {
 	Amount    money.Amount // after promotions; of a credit, what is given back
 	Off       []rating.Reduction
 	Dry       []string // promotions, as "name (id)", that would have been there: nothing is left of their budget or times
+	Resumed   bool     // for days that a suspension had refunded, at the rate of the refund
 
 	counted []string // promotions of a limited number of periods that were there
 	limited []string // promotions with a budget for each customer

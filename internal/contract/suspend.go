@@ -6,6 +6,9 @@ import (
 	"meridian/internal/tariff"
 )
 
+// AfterPause is what the entry of a Resumed charge says.
+const AfterPause = "after a pause"
+
 // Interruption is what a suspension leaves of a component's period, until the rest of the period is charged.
 type Interruption struct {
 	ByDays   bool         // the rest is prorated, also where the component does not prorate
@@ -67,7 +70,7 @@ func (p *Plan) rest(r *tariff.Recurring, x *Part, from int64) (c Charge, ok bool
 	left := max(min(w.days(r, k.day(from), end), refunded), 0)
 	amount, err := money.MulDiv(int64(x.Interrupted.Refunded), left, refunded, money.HalfEven)
 	c = Charge{Kind: Fee, Component: r.Name, From: from, To: x.Interrupted.Until, Due: from, Days: left, Of: w.days(r, w.begin, w.next),
-		Price: money.Amount(amount), Amount: money.Amount(amount)}
+		Price: money.Amount(amount), Amount: money.Amount(amount), Resumed: true}
 	return c, err == nil, err
 }
 

@@ -25,6 +25,7 @@ type charged struct {
 	off       []rating.Reduction
 	dry       []rating.Reduction // promotions of which nothing was left
 	least     *journal.Least     // it brings a period up to its minimum
+	resumed   bool               // it is for days that a pause had refunded
 }
 
 // readCharge reads an entry's reference ("subscription/component/start") and detail
@@ -53,6 +54,8 @@ func readCharge(e *journal.Entry) (c charged, err error) {
 			if begun += "; " + part; c.promotion(begun) {
 				begun = ""
 			}
+		case part == contract.AfterPause:
+			c.resumed = true
 		case strings.HasSuffix(part, " days"):
 			if n, err := fmt.Sscanf(part, "%d of %d days", &c.days, &c.of); n != 2 || err != nil {
 				return c, fmt.Errorf("its detail %q names no days", part)
@@ -131,15 +134,29 @@ func (x *explain) fee() {
 		s.UsedUp = append(s.UsedUp, r.Name)
 		x.a.Fee.UsedUp = append(x.a.Fee.UsedUp, Off{Promotion: r.Promotion, Name: r.Name})
 	}
-	if c.least != nil {
+	switch {
+	case c.least != nil:
 		x.least(&c, &s)
-	} else {
+	case c.resumed:
+		x.afterPause(&c, &s)
+	default:
 		x.byVersion(&c, &s, price)
 	}
 	if s.To == "" { // where the period ends is not known
 		s.From = ""
 	}
 	x.charge = ChargeSentence(x.l, &s)
+}
+
+// afterPause describes a fee that follows from a refund, and so from no version's price.
+func (x *explain) afterPause(c *charged, s *Charge) {
+	var v *replay.Version
+	if len(x.q.Versions) > 0 {
+		v = x.q.Versions[0]
+	}
+	to := c.from + x.q.Entry.Quantity
+	s.Days, s.Of, s.Resumed = 0, 0, true
+	s.From, s.To, x.a.Fee.To = day(v, c.from), day(v, to), instant(to)
 }
 
 // byVersion finds the version by which a fee has its price.

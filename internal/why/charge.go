@@ -33,6 +33,7 @@ type Charge struct {
 	Amount    money.Amount
 	Off       []rating.Reduction
 	UsedUp    []string // promotions of which nothing was left
+	Resumed   bool     // the days had been refunded by a pause
 }
 
 // ChargeSentence writes a charge in a language; an unknown one is English.
@@ -59,6 +60,9 @@ func ChargeSentence(l Language, c *Charge) string {
 	}
 	said := strings.NewReplacer("{what}", c.Component, "{period}", period, "{part}", part, "{price}", sum(c.Price), "{sum}", total, "{amount}", sum(c.Amount)).
 		Replace(w.charges[c.Kind])
+	if c.Resumed {
+		said += w.resumed
+	}
 	for _, name := range c.UsedUp {
 		said += fmt.Sprintf(w.usedUp, name)
 	}

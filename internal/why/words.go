@@ -30,6 +30,7 @@ type words struct {
 	taken   string // what a promotion takes off usage
 	retaken string // how much less of it, as usage has become cheaper
 	usedUp  string // a promotion of which nothing was left
+	resumed string // a fee for days that a pause had refunded
 }
 
 // noun is a unit's forms by category, and its form after "per" when it is one.
@@ -103,6 +104,7 @@ func english() *words {
 		},
 		period: " from %s to %s", part: ", %s of %d at %s", unused: ", %s of %d unused", off: ", less %s %s", sum: "%s%s: %s",
 		taken: "{by} takes {amount} off {what}.", retaken: "The discount {by} on {what} is reduced by {amount}.", usedUp: " %s was not applied: its limit has been reached.",
+		resumed: " The service has resumed after a pause, so these days cost what was refunded for them.",
 	}
 }
 
@@ -143,6 +145,7 @@ func russian() *words {
 		},
 		period: " с %s по %s", part: ", %s из %d при цене %s", unused: ", не использовано: %s из %d", off: ", скидка «%s» %s", sum: "%s%s — %s",
 		taken: "{what}: скидка «{by}» {amount}.", retaken: "{what}: скидка «{by}» уменьшена на {amount}.", usedUp: " Скидка «%s» не предоставлена: она исчерпана.",
+		resumed: " Услуга возобновлена после паузы, поэтому эти дни стоят столько, сколько за них было возвращено.",
 	}
 }
 
@@ -184,5 +187,6 @@ func arabic() *words {
 		},
 		period: " من %s إلى %s", part: "، %s من %d بسعر %s", unused: "، غير مستخدم: %s من %d", off: "، خصم «%s» %s", sum: "%s%s، المبلغ %s",
 		taken: "{what}: خصم «{by}» بقيمة {amount}.", retaken: "{what}: نقص خصم «{by}» بمقدار {amount}.", usedUp: " لم يُمنح خصم «%s» لأنه استُنفد.",
+		resumed: " استُؤنفت الخدمة بعد إيقاف مؤقت، لذا تكلّف هذه الأيام ما رُدّ عنها.",
 	}
 }

@@ -110,7 +110,7 @@ func (x *serviceFacts) diagnose(account *accountFacts, now time.Time) (status.Se
 	x.addPauses(&out, standing, now)
 	out.PaidUntil = unix(standing.PaidUntil)
 	stopped := []string{feed.BlockedUnpaid, feed.BlockedBarred, feed.BlockedPaused, feed.BlockedSuspended}
-	if next := standing.Resume.Next; len(next) > 0 && !slices.Contains(stopped, standing.Blocked) {
+	if next := standing.Resume.Next; len(next) > 0 && !slices.Contains(stopped, standing.Blocked) && !x.pausedAt(next[0].Due) {
 		out.NextFee, out.NextFeeAt = contract.Total(next).String(), unix(next[0].Due)
 	}
 	if out.Live {

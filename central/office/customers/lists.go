@@ -291,6 +291,7 @@ type orderFilter struct {
 	Region       string `query:"region"`
 	Action       string `doc:"Such as bar, unbar, change_offering, terminate or debit." query:"action"`
 	Status       string `enum:"open,executed,refused" query:"status"`
+	NoScheduled  bool   `doc:"Leave out the orders that start or end a pause on a date." query:"no_scheduled"`
 	Sort         string `default:"-placed" enum:"placed,-placed" query:"sort"`
 }
 
@@ -305,6 +306,9 @@ func (s *Service) listOrders(ctx context.Context, c *api.Call, in orderFilter) (
 	q.equal("o.region", in.Region)
 	q.equal("o.action", in.Action)
 	q.equal("o.status", in.Status)
+	if in.NoScheduled {
+		q.and(`NOT (o.action IN ('pause', 'resume') AND o.body LIKE '%"not_before":%')`)
+	}
 	in.apply(q, "o.placed_at")
 	q.inRegions("o.region")
 	o := orderBy(in.Sort, map[string]order{"placed": {key: "o.placed_at", id: "o.id", numeric: true}})

@@ -99,6 +99,7 @@ func TestPauses(t *testing.T) {
 	c.wantState(s, orders.PauseScheduled)
 	c.wantText(c.Page(admin, page), "Scheduled", "<script>sea</script>", "Cancel the pause")
 	c.wantText(c.Page(admin, "/console/customers/"+s.Customer), "Holiday pause", "service resumes on")
+	c.wantText(c.Page(admin, "/console/"), "No order is waiting.")
 	c.Refused(http.StatusConflict, http.MethodPost, route, pauses.Request{From: c.day(10), Until: c.day(20)})
 	first := c.pauses(s)[0]
 	c.SubmitPage(admin, page+"&end="+first.ID)

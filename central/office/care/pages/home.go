@@ -118,7 +118,7 @@ func newCustomersCard(r *console.Request) templ.Component {
 
 func waitingOrdersCard(r *console.Request) templ.Component {
 	type item = customers.Order
-	return listCard(r, web.T(r, "Orders that wait for a region"), "orders", "status=open", web.T(r, "No order is waiting."), []web.Column[item]{
+	return listCard(r, web.T(r, "Orders that wait for a region"), "orders", "status=open&no_scheduled=true", web.T(r, "No order is waiting."), []web.Column[item]{
 		{Title: web.T(r, "Customer"), Cell: func(o item) web.Cell {
 			return customerLink(r, o.Customer, o.CustomerName, o.AccountNumber).WithNote(web.Join(r, frame.OrderName(r, o.Action), o.Region))
 		}},
