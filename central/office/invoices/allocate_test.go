@@ -14,7 +14,7 @@ func TestAllocation(t *testing.T) {
 	o := start(t)
 	for name, run := range map[string]func(office){
 		"oldest first, and the summary": oldestFirst, "named": namedPayments, "prepaid": prepaid, "bonuses": bonuses,
-		"company": company, "a branch in credit": branchInCredit, "at once": atOnce,
+		"company": company, "a branch in credit": branchInCredit, "at once": atOnce, "a refund paid out": refundPaidOut,
 	} {
 		t.Run(name, func(t *testing.T) {
 			o := o
@@ -23,6 +23,21 @@ func TestAllocation(t *testing.T) {
 			o.verify()
 		})
 	}
+}
+
+func refundPaidOut(o office) {
+	a := o.account("refunded")
+	payment := o.pay(a, "20.00", "")
+	v := o.bill(a, line(a, "20.00", 0))
+	o.Post("/v1/accounts/"+a+"/adjustments", `{"kind":"manual_credit","amount":"15.00","reason":"goodwill"}`, nil)
+	o.do(func(ctx context.Context, tx store.Tx) error {
+		_, err := o.Env.Core.Payments.AdjustTx(ctx, tx, payments.Adjustment{Key: "payout", Account: a, Kind: payments.Payout, Amount: amount("15.00"), Reason: "asked for"})
+		return err
+	})
+	o.expectBalance(a, "0.00")
+	o.expect("paid 0.00", v)
+	o.chargeBack(payment)
+	o.expect("issued 20.00", v)
 }
 
 func oldestFirst(o office) {

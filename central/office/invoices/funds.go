@@ -116,9 +116,26 @@ func (p *plan) solve(ctx context.Context, tx store.Tx) error {
 		if p.frozen, err = projection.Rebuilding(ctx, tx); err != nil {
 			return err
 		}
+		if err := p.readRefunds(ctx, tx, accounts); err != nil {
+			return err
+		}
 	}
 	p.run()
 	return nil
+}
+
+// readRefunds finds the accounts whose unbilled refunds and credits exceed their unbilled charges.
+func (p *plan) readRefunds(ctx context.Context, tx store.Tx, accounts []string) error {
+	rows, err := db.Rows[allocation](ctx, tx, "read unbilled refunds", `SELECT account, (-sum(amount))::INT8 AS amount FROM (
+		SELECT c.account, c.amount FROM daily_charges AS c
+			WHERE c.account = ANY($1::TEXT[]) AND c.invoice = '' AND c.currency = (SELECT a.currency FROM accounts AS a WHERE a.id = c.account)
+		UNION ALL SELECT account, amount FROM adjustments WHERE account = ANY($1::TEXT[]) AND invoice = '' AND kind IN ('manual_charge', 'manual_credit')
+		) AS u GROUP BY account HAVING sum(amount) < 0`, accounts)
+	p.refunds = make(map[string]money.Amount, len(rows))
+	for _, r := range rows {
+		p.refunds[r.Account] = r.Amount
+	}
+	return err
 }
 
 // standing is an account's position for the summary of its next invoice.

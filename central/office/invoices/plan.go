@@ -44,6 +44,7 @@ type plan struct {
 	docs    map[string]*Invoice      // the open ones, and those that held refers to
 	before  map[string]Invoice       // stored documents as they were read
 	held    map[string][]*allocation // by funding account; only for the accounts that mayRelease names
+	refunds map[string]money.Amount  // unbilled credit, by account; like held
 	frozen  bool                     // the regions' movements are incomplete, so a shortfall proves nothing
 	changes []allocation             // negative for a release
 }
@@ -174,8 +175,9 @@ func (p *plan) payNamed(account string, debts []*Invoice) {
 			free += f.Free
 		}
 	}
-	if free < 0 && !p.frozen {
-		p.release(account, -free, func(*allocation) bool { return true })
+	// A refund can be paid out or transferred before its credit note is issued. That takes nothing from paid invoices.
+	if short := -free - p.refunds[account]; short > 0 && !p.frozen {
+		p.release(account, short, func(*allocation) bool { return true })
 	}
 	funds := p.funds[account]
 	slices.SortStableFunc(funds, func(a, b *fund) int { return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Source, b.Source)) })
