@@ -39,9 +39,10 @@ type ReceivableRow struct {
 
 // agedInvoices has each document's open amount at the end of day $1, which is the instant $2. Funds that were allocated
 // on issue count from the document's date. Like the invoice itself, it drops what is less than a minor unit: $5 and $6
-// are the currencies and their units.
+// are the currencies and their units. A branch's negative share is in the total and among the allocations, so it is added back.
 const agedInvoices = `WITH candidates AS (SELECT id FROM invoices WHERE open > 0 UNION SELECT invoice FROM invoice_allocations WHERE at >= $2::TIMESTAMPTZ),
-	owed AS (SELECT v.currency, v.account, v.customer, v.due_date, v.total - coalesce(sum(a.amount), 0) AS amount
+	owed AS (SELECT v.currency, v.account, v.customer, v.due_date, v.total - coalesce(sum(a.amount), 0)
+			- coalesce((SELECT sum(s.total) FROM invoice_shares AS s WHERE s.invoice = v.id AND s.total < 0), 0) AS amount
 		FROM candidates AS c JOIN invoices AS v ON v.id = c.id
 			LEFT JOIN invoice_allocations AS a ON a.invoice = v.id AND (a.at < $2::TIMESTAMPTZ OR a.at <= v.created_at)
 		WHERE v.state <> 'draft' AND v.kind IN ('invoice', 'debit_note') AND v.issue_date <= $1::DATE AND $3::TEXT IN ('', v.entity) AND $4::TEXT IN ('', v.region)
