@@ -2,6 +2,7 @@ package invoices_test
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"testing"
 
@@ -14,7 +15,8 @@ func TestAllocation(t *testing.T) {
 	o := start(t)
 	for name, run := range map[string]func(office){
 		"oldest first, and the summary": oldestFirst, "named": namedPayments, "prepaid": prepaid, "bonuses": bonuses,
-		"company": company, "a branch in credit": branchInCredit, "at once": atOnce, "a refund paid out": refundPaidOut,
+		"company": company, "a branch in credit": branchInCredit, "at once": atOnce,
+		"a refund paid out": refundPaidOut, "a branch's refund paid out": branchRefundPaidOut,
 	} {
 		t.Run(name, func(t *testing.T) {
 			o := o
@@ -25,15 +27,41 @@ func TestAllocation(t *testing.T) {
 	}
 }
 
+func (o office) payOut(account, sum string) {
+	o.t.Helper()
+	o.do(func(ctx context.Context, tx store.Tx) error {
+		_, err := o.Env.Core.Payments.AdjustTx(ctx, tx, payments.Adjustment{Key: o.Env.NewID(), Account: account, Kind: payments.Payout, Amount: amount(sum), Reason: "asked for"})
+		return err
+	})
+}
+
+func branchRefundPaidOut(o office) {
+	head, branch := o.account("owner"), o.account("closed")
+	o.Post("/v1/accounts/"+branch+"/adjustments", `{"kind":"manual_credit","amount":"30.00","reason":"goodwill"}`, nil)
+	o.payOut(branch, "30.00")
+	o.Post("/v1/accounts/"+head+"/adjustments", `{"kind":"manual_charge","amount":"100.00","reason":"installation"}`, nil)
+	v := &invoices.Invoice{ID: o.Env.NewID()}
+	o.exec(`UPDATE adjustments SET invoice = $1 WHERE account IN ($2, $3)`, v.ID, head, branch)
+	o.do(func(ctx context.Context, tx store.Tx) error {
+		v = &invoices.Invoice{ID: v.ID, Kind: invoices.KindInvoice, Account: head, Currency: "EUR", Lines: []invoices.Line{line(head, "100.00", 0), line(branch, "-30.00", 0)}}
+		if err := v.Round(nil); err != nil {
+			return err
+		}
+		return o.s.Issue(ctx, tx, []*invoices.Invoice{v})
+	})
+	o.expect("issued 100.00", v)
+	o.pay(head, "100.00", "")
+	o.expect("paid 0.00", v)
+	o.expectBalance(head, "0")
+	o.expectBalance(branch, "0")
+}
+
 func refundPaidOut(o office) {
-	a := o.account("refunded")
+	a := o.account("paid-out")
 	payment := o.pay(a, "20.00", "")
 	v := o.bill(a, line(a, "20.00", 0))
 	o.Post("/v1/accounts/"+a+"/adjustments", `{"kind":"manual_credit","amount":"15.00","reason":"goodwill"}`, nil)
-	o.do(func(ctx context.Context, tx store.Tx) error {
-		_, err := o.Env.Core.Payments.AdjustTx(ctx, tx, payments.Adjustment{Key: "payout", Account: a, Kind: payments.Payout, Amount: amount("15.00"), Reason: "asked for"})
-		return err
-	})
+	o.payOut(a, "15.00")
 	o.expectBalance(a, "0.00")
 	o.expect("paid 0.00", v)
 	o.chargeBack(payment)
@@ -136,6 +164,12 @@ func branchInCredit(o office) {
 	v := o.bill(head, line(head, "100.00", 0), line(branch, "-30.00", 0))
 	o.expect("issued 70.00", v)
 	o.verify()
+	var receivables struct {
+		Items []struct{ Account, Total string }
+	}
+	if o.Get("/v1/books/receivables", &receivables); !slices.Contains(receivables.Items, struct{ Account, Total string }{head, "70.00"}) {
+		o.t.Errorf("the receivables are %v, want 70.00 of %s", receivables.Items, head)
+	}
 	o.Post("/v1/invoices/"+v.ID+"/credit-notes", `{"reason":"void"}`, nil)
 	o.expect("credited 0.00", v)
 	o.expectBalance(head, "0")

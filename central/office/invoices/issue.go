@@ -94,7 +94,7 @@ func (s *Service) Issue(ctx context.Context, tx store.Tx, docs []*Invoice) error
 	issued := make([]events.Event, len(docs))
 	for i, v := range docs {
 		if v.Kind != KindProForma && v.Total > 0 {
-			v.Prepaid = v.Total - v.Open
+			v.Prepaid = max(v.Total-v.Open, 0)
 		}
 		issued[i] = v.event(EventIssued)
 		issued[i].Amount = v.Total

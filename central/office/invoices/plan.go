@@ -70,21 +70,27 @@ func (p *plan) add(v *Invoice) {
 	}
 }
 
+// free is what an account has not allocated, without its old debt. It is negative after money has left the account.
+func (p *plan) free(account string) (sum money.Amount) {
+	for _, f := range p.funds[account] {
+		if f.Kind != fundOldDebt {
+			sum += f.Free
+		}
+	}
+	return sum
+}
+
 // mayRelease lists the accounts whose existing allocations run needs.
 func (p *plan) mayRelease() (accounts []string) {
 	for account, funds := range p.funds {
-		var free money.Amount
 		need := false
 		for _, f := range funds {
-			if f.Kind != fundOldDebt {
-				free += f.Free
-			}
 			need = need || f.Kind == fundPayment && f.Free < 0 || f.redo
 			if v := p.docs[f.Target]; v != nil && f.Kind == fundCredit && p.docs[f.Source] != nil {
 				need, accounts = true, append(accounts, v.Account)
 			}
 		}
-		if need || free < 0 {
+		if need || p.free(account) < 0 {
 			accounts = append(accounts, account)
 		}
 	}
@@ -147,11 +153,12 @@ func (p *plan) applyCorrections(account string) {
 		if f.Kind != fundCredit && f.Kind != fundWriteOff {
 			continue
 		}
-		f.usable = f.Free
 		own, target := p.docs[f.Source], p.docs[f.Target]
-		if own != nil {
+		if own != nil { // a branch's refund that has left its account cannot pay the other shares too
+			f.usable = min(f.Free, p.free(account))
 			p.pay(f, own, true)
 		}
+		f.usable = f.Free
 		if target == nil {
 			continue
 		}
@@ -169,14 +176,9 @@ func (p *plan) applyCorrections(account string) {
 // payNamed sets what each fund can give, and lets payments pay the invoices that they name. Money that has left the
 // account is not usable. Old debt is older than any invoice, so it takes what no name has claimed.
 func (p *plan) payNamed(account string, debts []*Invoice) {
-	var free, gone, oldDebt money.Amount
-	for _, f := range p.funds[account] {
-		if f.Kind != fundOldDebt {
-			free += f.Free
-		}
-	}
+	var gone, oldDebt money.Amount
 	// A refund can be paid out or transferred before its credit note is issued. That takes nothing from paid invoices.
-	if short := -free - p.refunds[account]; short > 0 && !p.frozen {
+	if short := -p.free(account) - p.refunds[account]; short > 0 && !p.frozen {
 		p.release(account, short, func(*allocation) bool { return true })
 	}
 	funds := p.funds[account]
