@@ -26,6 +26,7 @@ type walk struct {
 	sessions map[journal.SessionKey]*ledgerSession
 	nas      map[string]*nasOctets
 	periods  map[string]period
+	left     []string                    // accounts that moved to another region
 	counted  map[countedKey]countedState // after the newest record of what is counted by period
 	bore     map[string]*borne           // by subscription, of cuts that count by period
 	least    least                       // of the newest minimum of a period
@@ -74,6 +75,7 @@ func (a *audit) walkRegion(region *Region, orders map[string]bool) {
 		w.checkSigned()
 	}
 	w.keepRecords()
+	w.keepMovedFees()
 }
 
 // stored takes an entry of the centre with the hash beside it.
@@ -180,6 +182,8 @@ func (w *walk) account(e *journal.Entry) {
 		w.bonus(e)
 	case journal.KindWatermark:
 		w.watermark(e)
+	case journal.KindReleased:
+		w.left = append(w.left, e.Account)
 	}
 	w.raise(e, source)
 }

@@ -36,6 +36,8 @@ type leaseKey struct {
 // audit is the state of one run. Its memory grows with sessions, buckets,
 // accounts, feed entities and orders, and not with entries or journals.
 type audit struct {
+	movedFees
+
 	ctx     context.Context
 	centre  CentreReader
 	witness *Witness
@@ -128,6 +130,7 @@ func (a *audit) run(edges []EdgeReport) {
 		a.walkRegion(&regions[i], orders)
 	}
 	a.checkBonuses()
+	a.checkRefunds()
 	a.checkReplicas()
 	a.checkBuckets()
 	a.checkBooks()

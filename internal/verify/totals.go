@@ -1,6 +1,7 @@
 package verify
 
 import (
+	"fmt"
 	"strings"
 
 	"meridian/internal/journal"
@@ -159,6 +160,9 @@ type period struct {
 	bucket string
 	back   string // begin of what was given back last
 	net    wide   // charged less given back
+
+	account string
+	gross   wide // charged
 }
 
 // recurring checks that a period is charged once: its parts follow each other,
@@ -174,8 +178,8 @@ func (w *walk) recurring(e *journal.Entry) {
 	last := w.periods[of]
 	if e.Kind == journal.KindCredit {
 		last.net = last.net.plus(-e.Amount)
-		if !later(start, last.back) || last.net.negative() {
-			w.a.v2.fail("%s refunds %d %s of subscription %s from %s: it refunds twice, or more than was charged", w.here(), e.Amount, e.Unit, of, start)
+		if twice := !later(start, last.back); twice || last.net.negative() {
+			w.doubtRefund(of, last.net, twice, fmt.Sprintf("%s refunds %d %s of subscription %s from %s: it refunds twice, or more than was charged", w.here(), e.Amount, e.Unit, of, start))
 		}
 		last.back = start
 		w.periods[of] = last
@@ -188,6 +192,7 @@ func (w *walk) recurring(e *journal.Entry) {
 			w.here(), e.Amount, e.Unit, start, of, last.seq, last.start)
 	}
 	last.start, last.seq, last.bucket, last.net = start, w.seq, e.Bucket, last.net.plus(e.Amount)
+	last.account, last.gross = e.Account, last.gross.plus(e.Amount)
 	w.periods[of] = last
 }
 
