@@ -4,6 +4,8 @@ import (
 	"net/url"
 
 	"github.com/spf13/cobra"
+
+	"meridian/cmd/meridian/exitcode"
 )
 
 // postToAccount makes cmd post a body to a route of the account that its argument or --login names.
@@ -41,6 +43,12 @@ func (c *ctl) creditLimit() *cobra.Command {
 		Example: examples("ctl credit limit acc000003 --dir .demo --amount 100.00", "ctl credit limit --dir .demo --login user000003 --class trusted")}
 	cmd.Flags().StringVar(&b.Amount, "amount", "", "the limit as a `decimal` (default: that of the credit class)")
 	cmd.Flags().StringVar(&b.Class, "class", "", classUsage)
+	cmd.PreRunE = func(cmd *cobra.Command, _ []string) error {
+		if cmd.Flags().Changed("amount") && b.Amount == "" {
+			return exitcode.Misuse("--amount is empty: give a decimal, or leave the flag out for the limit of the credit class")
+		}
+		return nil
+	}
 	return c.postToAccount(cmd, "credit-limit", &b)
 }
 

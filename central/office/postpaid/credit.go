@@ -110,7 +110,7 @@ func (s service) begin(ctx context.Context, tx store.Tx, c *api.Call, id, class 
 
 type limitRequest struct {
 	Account string `json:"-" path:"id"`
-	Amount  string `doc:"The limit as a decimal. The default is that of the credit class." json:"amount,omitempty"`
+	Amount  string `doc:"The limit as a decimal. The default is that of the credit class." json:"amount,omitempty" minLength:"1"`
 	Class   string `doc:"A new credit class for the account." json:"class,omitempty" maxLength:"40"`
 }
 

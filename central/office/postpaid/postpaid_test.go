@@ -109,7 +109,7 @@ func testLimit(t *testing.T, w world) {
 	if w.Get(route(s, "activity"), &activity); len(payments.Items) != 2 || fmt.Sprint(activity.Rows) != "[{payment} {manual_charge} {payment}]" {
 		t.Errorf("a limit shows as money: %+v, %+v", payments.Items, activity.Rows)
 	}
-	for _, amount := range []string{"-1", "ten", "1.001", "99999999999999999999"} {
+	for _, amount := range []string{"", "-1", "ten", "1.001", "99999999999999999999"} {
 		if got := w.Refused(400, post, route(s, "credit-limit"), map[string]string{"amount": amount}); got.Field != "amount" {
 			t.Errorf("%s: %+v", amount, got)
 		}
