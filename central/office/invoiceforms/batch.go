@@ -14,6 +14,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/db"
 	"meridian/central/office/entities"
+	"meridian/central/office/invoices"
 	"meridian/central/store"
 	"meridian/internal/pdf"
 )
@@ -78,10 +79,9 @@ func (f *BatchFilter) dates() (first, last time.Time, err error) {
 }
 
 func (f *BatchFilter) next(ctx context.Context, tx store.Tx, user access.Principal, first, last time.Time, after position) ([]position, error) {
-	const selected = `SELECT id, entity, issue_date, seq FROM invoices AS i WHERE state <> 'draft' AND kind <> 'pro_forma'
+	selected := `SELECT id, entity, issue_date, seq FROM invoices AS i WHERE state <> 'draft' AND kind <> 'pro_forma'
 		AND issue_date >= $1::DATE AND issue_date <= $2::DATE AND ($3::TEXT = '' OR entity = $3::TEXT) AND (NOT $4::BOOL OR open > 0)
-		AND (NOT $5::BOOL OR region = ANY($6::TEXT[])
-			OR EXISTS (SELECT 1 FROM subscriptions AS s WHERE s.account = i.account AND s.home = ANY($6::TEXT[]))) `
+		AND (NOT $5::BOOL OR ` + invoices.InRegions(6) + `) `
 	args := []any{first, last, f.Entity, f.Unpaid, user.Limited(), user.Regions, listPage, after.ID}
 	if f.Run != "" {
 		return db.Rows[position](ctx, tx, "list a run's invoices", selected+`AND run = $9 AND run <> '' AND id > $8 ORDER BY id LIMIT $7`, append(args, f.Run)...)

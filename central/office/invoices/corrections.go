@@ -41,7 +41,7 @@ type DebitNoteRequest struct {
 type InvoiceWriteOff struct {
 	ID     string `json:"-" path:"id"`
 	Reason string `json:"reason"`
-	Amount string `doc:"The default is all that is open." json:"amount,omitempty" minLength:"1"`
+	Amount string `doc:"The default is all that is open, up to the account's debt." json:"amount,omitempty" minLength:"1"`
 }
 
 // PaymentAssignment names a payment of one of the invoice's accounts.

@@ -89,7 +89,8 @@ func (f *invoiceFilter) conditions(user access.Principal, today time.Time) (*con
 		}
 	}
 	if user.Limited() {
-		c.and(`(i.region = ANY(?::TEXT[]) OR EXISTS (SELECT 1 FROM subscriptions AS s WHERE s.account = i.account AND s.home = ANY(?::TEXT[])))`, user.Regions, user.Regions)
+		c.args = append(c.args, user.Regions)
+		c.and(InRegions(len(c.args)))
 	}
 	return c, nil
 }

@@ -197,22 +197,43 @@ func DebitNote(v *Invoice, d Debit) (*Invoice, error) {
 	return note, note.Compute()
 }
 
-// WriteOff books an amount of what is open on a loaded invoice as bad debt, or all of it if amount is 0.
+// owed returns what is open of each share, but no more than its account's debt. A credit or refund that is not yet
+// invoiced lowers the debt and leaves the share open.
+func (s *Service) owed(ctx context.Context, tx store.Tx, v *Invoice) ([]money.Amount, error) {
+	balances, err := s.env.Core.Payments.BalancesTx(ctx, tx, accountsOf([]*Invoice{v}))
+	return db.Column(v.Shares, func(share Share) money.Amount {
+		debt := -floor(min(balances[share.Account].Balance, 0), MinorUnit(v.Currency))
+		return min(share.Open, debt)
+	}), err
+}
+
+// WriteOff books an amount of what is open and still owed on a loaded invoice as bad debt, or all of it if amount is 0.
 // It returns the amount. The invoice's tax stays payable.
 func (s *Service) WriteOff(ctx context.Context, tx store.Tx, v *Invoice, amount money.Amount, reason string) (money.Amount, error) {
 	if v.Open <= 0 {
 		return 0, errNothingOpen(v)
 	}
-	if amount == 0 {
-		amount = v.Open
+	owed, err := s.owed(ctx, tx, v)
+	if err != nil {
+		return 0, err
 	}
-	if err := v.checkAmount("amount", amount, v.Open); err != nil {
+	most := floor(sum(owed), MinorUnit(v.Currency))
+	if most == 0 {
+		return 0, fault.New(fault.Conflict, "id", v.ID, "the account owes nothing", "issue its next invoice, which applies its credits to this one")
+	}
+	if amount == 0 {
+		amount = most
+	}
+	if amount > most && most < v.Open {
+		return 0, fault.New(fault.Conflict, "amount", amount.String(), "this is more than the account owes", "write off at most "+AmountText(most, v.Currency))
+	}
+	if err := v.checkAmount("amount", amount, most); err != nil {
 		return 0, err
 	}
 	var list []payments.Adjustment
 	rest, id := amount, s.env.NewID()
 	for i := range v.Shares {
-		if part := min(rest, v.Shares[i].Open); part > 0 {
+		if part := min(rest, owed[i]); part > 0 {
 			account := v.Shares[i].Account
 			list = append(list, payments.Adjustment{Key: "invoice/write-off/" + id + "/" + account, Account: account, Kind: payments.WriteOff, Amount: part, Reason: v.Number + ": " + reason})
 			rest -= part

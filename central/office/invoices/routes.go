@@ -64,7 +64,7 @@ func (s *Service) visible(ctx context.Context, tx store.Tx, user access.Principa
 	}
 	found, err := s.summaries(ctx, tx, user, invoiceFilter{id: id})
 	if len(found) == 0 {
-		return nil, InvoiceSummary{}, cmp.Or[error](err, fault.New(fault.Forbidden, "id", "", "the invoice is outside your regions", "ask a colleague of that region"))
+		return nil, InvoiceSummary{}, cmp.Or[error](err, fault.New(fault.Forbidden, "id", "", "the invoice or a branch on it is outside your regions", "ask a user who has all of its regions"))
 	}
 	return v, found[0], nil
 }
