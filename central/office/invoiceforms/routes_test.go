@@ -166,6 +166,14 @@ func TestRoutes(t *testing.T) {
 			t.Errorf("the sessions are %q", got)
 		}
 		finance.Refused(http.StatusForbidden, http.MethodGet, path+"/usage?by=session", nil)
+
+		o.write(t, func(ctx context.Context, tx store.Tx) error {
+			_, err := db.Exec(ctx, tx, "expire sessions", `INSERT INTO session_retention (id, kept_since) VALUES (1, $1)`, date(1, 2))
+			return err
+		})
+		if got := o.Refused(http.StatusConflict, http.MethodGet, path+"/usage?by=session", nil); got.Field != "by" {
+			t.Errorf("a period whose sessions have expired: %+v", got)
+		}
 	})
 }
 

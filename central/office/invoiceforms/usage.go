@@ -44,7 +44,19 @@ func (s *Service) usageRoute(ctx context.Context, c *api.Call, in usageRequest) 
 	case v.From.IsZero():
 		return api.File{}, fault.New(fault.Conflict, "by", in.By, "the document has no period", "leave out by")
 	}
+	since, err := store.Read(ctx, s.env.DB, "invoiceforms.retention", projection.SessionsKeptSince)
+	if err != nil {
+		return api.File{}, err
+	}
+	if s.midnight(v.From).Before(since) {
+		return api.File{}, fault.New(fault.Conflict, "by", in.By, "sessions before "+since.In(s.zone).Format(time.RFC3339)+" are no longer kept, so the list would be incomplete",
+			"leave out by to list the charges by day")
+	}
 	return api.File{Name: fileName(v, "-sessions.csv"), Write: func(out io.Writer) error { return s.writeSessions(ctx, out, w, c.User) }}, nil
+}
+
+func (s *Service) midnight(day time.Time) time.Time {
+	return time.Date(day.Year(), day.Month(), day.Day(), 0, 0, 0, 0, s.zone)
 }
 
 func header(titles ...string) []string { return db.Column(titles, web.Plain) }
@@ -112,13 +124,10 @@ func (s *Service) writeSessions(ctx context.Context, out io.Writer, w wording, u
 	if err := table.WriteCSV(out); err != nil {
 		return err
 	}
-	midnight := func(day time.Time) time.Time {
-		return time.Date(day.Year(), day.Month(), day.Day(), 0, 0, 0, 0, s.zone)
-	}
 	subscriptions := nonEmpty(db.Column(w.v.Lines, func(l invoices.Line) string { return l.Subscription })...)
 	slices.Sort(subscriptions)
 	for _, id := range slices.Compact(subscriptions) {
-		filter := projection.SessionFilter{Subscriptions: []string{id}, From: midnight(w.v.From), To: midnight(w.v.To.AddDate(0, 0, 1)), Limit: usagePage}
+		filter := projection.SessionFilter{Subscriptions: []string{id}, From: s.midnight(w.v.From), To: s.midnight(w.v.To.AddDate(0, 0, 1)), Limit: usagePage}
 		for more := true; more; {
 			page, err := store.Read(ctx, s.env.DB, "invoiceforms.sessions", func(ctx context.Context, tx store.Tx) ([]projection.Session, error) {
 				return projection.Sessions(ctx, tx, filter)

@@ -102,7 +102,7 @@ func (p *Projector) lookup(ctx context.Context, ip netip.Addr, at time.Time, vis
 		if err != nil {
 			return out, err
 		}
-		keptSince, err := sessionsKeptSince(ctx, tx)
+		keptSince, err := SessionsKeptSince(ctx, tx)
 		if err != nil {
 			return out, err
 		}

@@ -11,8 +11,8 @@ import (
 	"meridian/central/store"
 )
 
-// sessionsKeptSince returns the time before which session records may be deleted. It is zero if none ever were.
-func sessionsKeptSince(ctx context.Context, tx store.Tx) (time.Time, error) {
+// SessionsKeptSince returns the time before which session records may be deleted. It is zero if none ever were.
+func SessionsKeptSince(ctx context.Context, tx store.Tx) (time.Time, error) {
 	if has, err := cockroach.HasArchive(ctx, tx); err != nil || !has {
 		return time.Time{}, err
 	}
@@ -25,7 +25,7 @@ func sessionsKeptSince(ctx context.Context, tx store.Tx) (time.Time, error) {
 
 // dropExpired keeps a rebuild from bringing deleted sessions back.
 func (b *batch) dropExpired(ctx context.Context, tx store.Tx) error {
-	since, err := sessionsKeptSince(ctx, tx)
+	since, err := SessionsKeptSince(ctx, tx)
 	b.dropBefore(since)
 	return err
 }
@@ -60,7 +60,7 @@ func (p *Projector) expireSessions(ctx context.Context, tx store.Tx, _ *jobs.Job
 	if err := db.ParseCursor(progress.Checkpoint, &table, &from); err != nil {
 		return err
 	}
-	since, err := sessionsKeptSince(ctx, tx)
+	since, err := SessionsKeptSince(ctx, tx)
 	if err != nil {
 		return err
 	}

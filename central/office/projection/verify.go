@@ -38,7 +38,7 @@ func Verify(ctx context.Context, database *cockroach.DB) (v Verified, err error)
 		}
 		want := newDigest()
 		v.Absent = false
-		if want.keptSince, err = sessionsKeptSince(ctx, tx); err != nil {
+		if want.keptSince, err = SessionsKeptSince(ctx, tx); err != nil {
 			return err
 		}
 		if err := want.addLedgers(ctx, tx, &tariffs{catalog: database.Catalog}, &pos, &v); err != nil {
