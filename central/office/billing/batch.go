@@ -226,6 +226,13 @@ func (b *batch) periodStart(x *bill) time.Time {
 // endsCycle reports whether a cycle ends within the bill's period.
 func (b *bill) endsCycle() bool { return b.cycle.lastEnd(b.until).After(b.from) }
 
+// baselineDays is the length of the bill's period, and at least that of the cycle that ends in it. A short first period
+// holds a whole cycle's fees in advance, so scaling its total up would hide the next outlier.
+func (b *bill) baselineDays() int64 {
+	start, end := b.cycle.period(b.cycle.lastEnd(b.until).Add(-time.Microsecond))
+	return max(days(b.from, b.until), days(start, end))
+}
+
 // isOutlier compares an invoice with the account's previous cycle. A longer period may cost more in
 // proportion and a shorter one less, and an invoice within a cycle is never too low.
 func (s Settings) isOutlier(b *bill) bool {
@@ -256,7 +263,7 @@ func (s *Service) apply(ctx context.Context, tx store.Tx, b *batch) error {
 		case issued:
 			issue, cuts = append(issue, x.invoice), append(cuts, x.cutOffs()...)
 			if x.endsCycle() && x.invoice.Total > 0 {
-				x.Baseline, x.BaselineDays = x.invoice.Total, max(days(x.from, x.until), 1)
+				x.Baseline, x.BaselineDays = x.invoice.Total, x.baselineDays()
 			}
 			changed = append(changed, x.advance()...)
 		case empty:

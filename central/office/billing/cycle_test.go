@@ -51,7 +51,7 @@ func TestOutliers(t *testing.T) {
 		{"a small difference", 2, 31, 40, 30, false},
 		{"a third", 300, 30, 100, 30, true},
 		{"a credit note", 100, 30, -5, 30, true},
-		{"after a short first cycle", 10, 2, 160, 30, false},
+		{"after a change from half-monthly", 40, 15, 160, 30, false},
 		{"little in mid-cycle", 300, 30, 1, 10, false},
 		{"much in mid-cycle", 100, 30, 400, 10, true},
 	} {

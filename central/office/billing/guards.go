@@ -40,7 +40,8 @@ func checkNoNetPrices(ctx context.Context, tx store.Tx, account string) error {
 	return err
 }
 
-// checkTaxCode refuses an adjustment whose tax code has no rate, since that would stop the account's invoices.
+// checkTaxCode refuses an adjustment whose tax code has no rate today at the legal entity that will invoice it, since
+// that would stop the account's invoices.
 func (s *Service) checkTaxCode(ctx context.Context, tx store.Tx, c *observe.Change) error {
 	type row struct{ ID, TaxCode string }
 	rows, err := db.Rows[row](ctx, tx, "read the tax codes of adjustments", `
@@ -53,8 +54,23 @@ func (s *Service) checkTaxCode(ctx context.Context, tx store.Tx, c *observe.Chan
 	if err != nil {
 		return err
 	}
-	if code := rows[i].TaxCode; !slices.ContainsFunc(slices.Concat(t.shared, t.Rates), func(r rate) bool { return r.Code == code }) {
-		return fault.Bad("tax_code", code, "this tax code has no rate", "use a code from the list of tax rates")
+	payer, err := loadAccount(ctx, tx, c.Account)
+	if err == nil && payer.billedBy != "" {
+		payer, err = loadAccount(ctx, tx, payer.billedBy)
+	}
+	if err != nil {
+		return err
+	}
+	v, err := s.blank(ctx, tx, payer)
+	if err != nil {
+		return err
+	}
+	zone, err := s.zone(payer.Zone)
+	if err != nil {
+		return err
+	}
+	if _, err := t.rate(v.Entity, rows[i].TaxCode, s.now().In(zone)); err != nil {
+		return fault.Bad("tax_code", rows[i].TaxCode, "this tax code has no rate today for legal entity "+v.Entity, "use a code from the list of tax rates, or set a rate first")
 	}
 	return nil
 }

@@ -179,6 +179,9 @@ func (s *Service) setProfile(ctx context.Context, tx store.Tx, c *api.Call, in b
 	if err != nil {
 		return out, err
 	}
+	if !a.branchesIn(c.User) {
+		return out, errForeignBranches(a.ID)
+	}
 	if c.Before, err = s.readProfile(ctx, tx, in.ID); err != nil {
 		return out, err
 	}
@@ -195,7 +198,22 @@ func (s *Service) setProfile(ctx context.Context, tx store.Tx, c *api.Call, in b
 		a.ID, a.Entity, a.Cycle, a.Anniversary, a.Zone, a.Language, a.TermDays, a.Exemption, a.Consolidated); err != nil {
 		return out, err
 	}
+	if a, err = loadAccount(ctx, tx, in.ID); err != nil { // the change may have given it branches
+		return out, err
+	}
+	if !a.branchesIn(c.User) {
+		return out, errForeignBranches(a.ID)
+	}
 	return s.readProfile(ctx, tx, in.ID)
+}
+
+// branchesIn reports whether the user has the regions of all branches on the account's invoice.
+func (a *account) branchesIn(user access.Principal) bool {
+	return !slices.ContainsFunc(a.branches, func(b *account) bool { return b.Home != "" && !user.InRegion(b.Home) })
+}
+
+func errForeignBranches(id string) error {
+	return fault.New(fault.Conflict, "id", id, "this invoice covers branches outside your regions", "ask a user who has all of them")
 }
 
 func (s *Service) changeProfile(a *account, in *billingProfileChange) error {
@@ -242,8 +260,8 @@ func (s *Service) planOffCycle(ctx context.Context, tx store.Tx, user access.Pri
 	switch {
 	case err != nil:
 		return nil, err
-	case slices.ContainsFunc(a.branches, func(b *account) bool { return b.Home != "" && !user.InRegion(b.Home) }):
-		return nil, fault.New(fault.Conflict, "id", id, "this invoice covers branches outside your regions", "ask a user who has all of them")
+	case !a.branchesIn(user):
+		return nil, errForeignBranches(id)
 	case a.billedBy != "":
 		return nil, fault.New(fault.Conflict, "id", id, "this account is on its company's invoice", "bill the company's account")
 	case a.Held != "":
