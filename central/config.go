@@ -92,6 +92,8 @@ type Config struct {
 
 	// OfficeClock is the clock of the office's features; nil is the machine's. Tests set it.
 	OfficeClock func() time.Time `yaml:"-"`
+	// CoreClock is the clock of the core's services; nil is the machine's. Tests set it.
+	CoreClock func() time.Time `yaml:"-"`
 
 	// Catalog is the policy of publishing.
 	Catalog catalog.Config `yaml:"-"`

@@ -117,7 +117,11 @@ func (s *Server) Start(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	s.services = NewServices(s.db, Deps{Now: time.Now, NewID: newID, Sealer: sealer, NewRegion: s.createRegionKeys, Feed: s.cfg.Feed, Catalog: s.cfg.Catalog, Transfers: s.cfg.Transfers, Log: s.log, VerifyHead: verify})
+	now := time.Now
+	if s.cfg.CoreClock != nil {
+		now = s.cfg.CoreClock
+	}
+	s.services = NewServices(s.db, Deps{Now: now, NewID: newID, Sealer: sealer, NewRegion: s.createRegionKeys, Feed: s.cfg.Feed, Catalog: s.cfg.Catalog, Transfers: s.cfg.Transfers, Log: s.log, VerifyHead: verify})
 	if err := s.checkKeys(ctx, rings); err != nil {
 		return err
 	}
