@@ -25,7 +25,7 @@ func (d *demo) openOffice(ctx context.Context) error {
 				return "", err
 			}
 			p.Showcase = true
-			return "staff, plans, customers, companies and debtors", p.Save()
+			return "staff, plans, customers, companies, debtors and invoices", p.Save()
 		})
 		if err != nil {
 			return err

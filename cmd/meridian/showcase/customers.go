@@ -24,6 +24,7 @@ type line struct {
 	id, login, region, plan string
 	customer                object
 	deposit, method         string
+	creditLimit             string
 	payer                   string
 	story                   story
 }
@@ -34,14 +35,18 @@ func (l line) password() string     { return "pw-" + l.login }
 
 type company struct {
 	id, name, language, taxNumber string
+	address                       object
 	units                         []string
 }
 
 func companies() []company {
 	return []company{
-		{"larkspur", "Larkspur Logistics Ltd", "en", "GB000000001", []string{"Larkspur Harbour Depot", "Larkspur Airport Office", "Larkspur South Warehouse"}},
-		{"severles", "ООО «Северлесснаб»", "ru", "0000000002", []string{"Северлесснаб, склад", "Северлесснаб, южный филиал"}},
-		{"alwaha", "شركة الواحة الخضراء للتجارة", "ar", "300000000000003", []string{"الواحة الخضراء، فرع الميناء", "الواحة الخضراء، الفرع الجنوبي"}},
+		{"larkspur", "Larkspur Logistics Ltd", "en", "GB000000001", object{"street": "4 Larkspur Wharf", "postcode": "LS1 0ZZ", "city": "Leeds", "country": "GB"},
+			[]string{"Larkspur Harbour Depot", "Larkspur Airport Office", "Larkspur South Warehouse"}},
+		{"severles", "ООО «Северлесснаб»", "ru", "0000000002", object{"street": "ул. Лесная, д. 5", "postcode": "163000", "city": "Архангельск", "country": "RU"},
+			[]string{"Северлесснаб, склад", "Северлесснаб, южный филиал"}},
+		{"alwaha", "شركة الواحة الخضراء للتجارة", "ar", "300000000000003", object{"street": "15 شارع الواحة", "postcode": "23435", "city": "جدة", "country": "SA"},
+			[]string{"الواحة الخضراء، فرع الميناء", "الواحة الخضراء، الفرع الجنوبي"}},
 	}
 }
 
@@ -57,7 +62,7 @@ func lines() []line {
 		for i, name := range c.units {
 			id := fmt.Sprintf("%s-%d", c.id, i+1)
 			out = append(out, line{
-				id: id, login: id, region: regionOf(i), plan: "business-1000", deposit: "447.00", method: "bank", payer: c.id,
+				id: id, login: id, region: regionOf(i), plan: "business-1000", creditLimit: "500.00", payer: c.id,
 				customer: object{"id": id, "kind": "company", "name": name, "parent": c.id, "language": c.language},
 			})
 		}

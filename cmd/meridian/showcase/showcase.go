@@ -1,5 +1,5 @@
 // Package showcase fills the demo with what makes its console worth opening: staff, plans,
-// customers, companies, debtors, waiting approvals and live traffic, in two regions.
+// customers, companies, debtors, invoices, a bank statement, waiting approvals and live traffic, in two regions.
 //
 // Everything is created through the API, by the staff user whose job it is. Every request has a
 // fixed idempotency key, so a run that was interrupted can be repeated.
@@ -51,9 +51,14 @@ type builder struct {
 	err   error
 }
 
+func newBuilder(ctx context.Context, p *plant.Plant) *builder {
+	return &builder{ctx: ctx, plant: p, as: map[string]*apiclient.Client{"admin": p.Centre}}
+}
+
 // Create fills the centre. Both regions must be running.
 func Create(ctx context.Context, p *plant.Plant) error {
-	b := &builder{ctx: ctx, plant: p, as: map[string]*apiclient.Client{"admin": p.Centre}}
+	b := newBuilder(ctx, p)
+	b.err = SetUpSeller(ctx, p)
 	b.addStaff()
 	if b.err == nil {
 		_, b.err = p.Centre.SendText(ctx, "/v1/offerings", "showcase-plans", "application/yaml", plans)
@@ -69,6 +74,7 @@ func Create(ctx context.Context, p *plant.Plant) error {
 		payments[l.id] = b.addLine(l)
 	}
 	b.addHistory(payments)
+	b.addBilling()
 	return b.err
 }
 
@@ -130,7 +136,10 @@ func (b *builder) addCompanies() {
 		b.post("agent", "/v1/customers", c.id, object{
 			"id": c.id, "kind": "company", "name": c.name, "language": c.language, "tax_number": c.taxNumber, "credit_class": "A",
 			"tags": []string{"key-account"}, "emails": []string{"accounts@" + c.id + ".example"},
+			"addresses": []object{c.address},
 		})
+		b.post("agent", "/v1/accounts", c.id, object{"id": c.account(), "customer": c.id, "currency": plant.Currency})
+		b.post("finance", "/v1/accounts/"+c.account()+"/billing-profile", c.id, object{"consolidated": true})
 	}
 }
 
@@ -140,6 +149,9 @@ func (b *builder) addLine(l line) string {
 	b.post("agent", "/v1/accounts", l.id, object{"id": l.account(), "customer": l.id, "currency": plant.Currency})
 	if l.payer != "" {
 		b.post("agent", "/v1/accounts/"+l.account()+"/payer", l.id, object{"payer": l.payer})
+	}
+	if l.creditLimit != "" {
+		b.post("finance", "/v1/accounts/"+l.account()+"/credit-limit", l.id, object{"amount": l.creditLimit})
 	}
 	payment := ""
 	if l.deposit != "" {
@@ -187,10 +199,7 @@ func (b *builder) addHistory(payments map[string]string) {
 
 // awaitCharge waits until the line's first fee has reached the centre.
 func (b *builder) awaitCharge(l line) {
-	if b.err != nil {
-		return
-	}
-	b.err = apiclient.Await(b.ctx, func(ctx context.Context) error {
+	b.await(func(ctx context.Context) error {
 		s, err := b.plant.Centre.Statement(ctx, l.account())
 		if err == nil && s.Charges == "0.00" {
 			err = fmt.Errorf("region %s has not charged the first fee of %s", l.region, l.login)
