@@ -7,6 +7,7 @@ import (
 	"net/url"
 
 	"meridian/cmd/meridian/apiclient"
+	"meridian/cmd/meridian/showcase"
 	"meridian/internal/money"
 )
 
@@ -18,6 +19,9 @@ type billingRun struct {
 
 // issueInvoices bills every account up to now, and checks the postpaid customer's invoice.
 func (d *demo) issueInvoices(ctx context.Context) error {
+	if err := showcase.SetUpSeller(ctx, d.plant); err != nil {
+		return err
+	}
 	var run billingRun
 	answer, err := d.plant.Centre.Send(ctx, "/v1/billing/runs", fmt.Sprintf("demo-%d-billing", d.began.UnixNano()), map[string]string{"until": "now"})
 	if err != nil {
