@@ -105,12 +105,12 @@ func LoadLogo(ctx context.Context, tx store.Tx, id string) (Logo, error) {
 	return db.Row[Logo](ctx, tx, "read a logo", `SELECT content_type, data FROM entity_logos WHERE id = $1`, id)
 }
 
-// ensureDefault creates the default entity and its series, unless they exist.
-func ensureDefault(ctx context.Context, tx store.Tx) error {
+// ensureDefault creates the default entity and its series, unless they exist. country may be empty.
+func ensureDefault(ctx context.Context, tx store.Tx, country string) error {
 	if _, err := Default(ctx, tx); !fault.Is(err, fault.NotFound) {
 		return err
 	}
-	return create(ctx, tx, Entity{ID: DefaultID, Name: "Service provider"})
+	return create(ctx, tx, Entity{ID: DefaultID, Name: "Service provider", Address: EntityAddress{Country: country}})
 }
 
 // create stores a new entity with a series of each kind.

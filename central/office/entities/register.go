@@ -10,6 +10,7 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/store"
 	"meridian/internal/invariant"
+	"meridian/internal/numbers"
 	"meridian/internal/zones"
 	"meridian/ops/alarm"
 )
@@ -62,7 +63,9 @@ func (s service) problem(ctx context.Context) error {
 
 // seed creates the default entity at the start, so that every backup has its series.
 func (s service) seed(ctx context.Context) bool {
-	err := s.DB.Do(ctx, "entities.seed", ensureDefault)
+	err := s.DB.Do(ctx, "entities.seed", func(ctx context.Context, tx store.Tx) error {
+		return ensureDefault(ctx, tx, numbers.CountryOf(s.Installation.Zone).ISO)
+	})
 	if err != nil && ctx.Err() == nil {
 		s.Log.Warn("the default legal entity cannot be created yet", "error", err)
 	}

@@ -24,7 +24,7 @@ func history(ctx context.Context, tx store.Tx) (string, error) {
 
 // HoldSeries stops the issue of documents until a person confirms each active series. It is called when a restore is recorded.
 func HoldSeries(ctx context.Context, tx store.Tx) error {
-	if err := ensureDefault(ctx, tx); err != nil {
+	if err := ensureDefault(ctx, tx, ""); err != nil {
 		return err
 	}
 	_, err := db.Exec(ctx, tx, "hold the number series", `UPDATE number_series SET history = '' WHERE active`)
