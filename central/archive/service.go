@@ -139,6 +139,10 @@ func (r *run) next(ctx context.Context, st Store, e Epoch) (File, *Content, erro
 	if err != nil {
 		return File{}, nil, err
 	}
+	if len(records) > MaxEntries && !slices.ContainsFunc(records[1:], dated) {
+		return File{}, nil, fmt.Errorf("region %s has %d entries in a row in suspense, from entry %d of epoch %d: later ones cannot be archived",
+			e.Region, MaxEntries, c.FirstSeq+1, e.Epoch)
+	}
 	records, day := r.due(records)
 	if len(records) == 0 {
 		return File{}, c, nil
@@ -166,13 +170,16 @@ func (r *run) next(ctx context.Context, st Store, e Epoch) (File, *Content, erro
 	return f, c, nil
 }
 
+// dated reports whether a record's time can be trusted.
+func dated(r ledger.Record) bool { return r.Entry != nil && !r.Suspense }
+
 // due returns the first records that make a file, and their day. At least one record is left over, so an epoch
 // keeps its last entry, and a usage record is never parted from its charges.
 func (r *run) due(records []ledger.Record) (_ []ledger.Record, day time.Time) {
 	end, previous := 0, int64(0)
 	for i := range records {
 		e := records[i].Entry
-		if e == nil || records[i].Suspense { // its time cannot be trusted
+		if !dated(records[i]) {
 			continue
 		}
 		if !day.IsZero() && (e.At != previous || e.Cut == 0 || e.Usage != nil) {
@@ -188,9 +195,11 @@ func (r *run) due(records []ledger.Record) (_ []ledger.Record, day time.Time) {
 	return records[:end], day
 }
 
-// movable reports whether entries of a kind leave the database.
-func movable(k journal.Kind) bool {
-	return slices.Contains([]journal.Kind{journal.KindUsage, journal.KindCharge, journal.KindRefund, journal.KindPromoted, journal.KindNASTotals, journal.KindWatermark}, k)
+// movable reports whether an entry leaves the database. The cost of a promotion does only if it is for usage: that of
+// a bonus is part of an order, which a new epoch may have to complete.
+func movable(e *journal.Entry) bool {
+	return e.Kind == journal.KindPromoted && e.Cut != 0 ||
+		slices.Contains([]journal.Kind{journal.KindUsage, journal.KindCharge, journal.KindRefund, journal.KindNASTotals, journal.KindWatermark}, e.Kind)
 }
 
 // fill checks the chain of the records, and adds them to the content with their journals.
@@ -202,7 +211,7 @@ func fill(ctx context.Context, st Store, c *Content, records []ledger.Record) er
 		if hash = journal.Chain(hash, rec.Raw); hash != rec.Hash || rec.Seq != c.FirstSeq+uint64(i) {
 			return fmt.Errorf("the ledger's hash chain is broken at %s: run meridian verify", c.source(i))
 		}
-		it := Item{Raw: rec.Raw, Hash: hash, Moved: rec.Entry != nil && !rec.Suspense && movable(rec.Entry.Kind)}
+		it := Item{Raw: rec.Raw, Hash: hash, Moved: rec.Entry != nil && !rec.Suspense && movable(rec.Entry)}
 		if c.Items = append(c.Items, it); it.Moved {
 			subscriptions = append(subscriptions, rec.Entry.Subscription)
 		}

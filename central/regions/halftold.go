@@ -2,6 +2,7 @@ package regions
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strconv"
 
@@ -36,6 +37,9 @@ func (s *Service) halfTold(ctx context.Context, tx store.Tx, r Region) error {
 	var done []orders.Answer
 	for seq := r.Seq; seq > 0 && r.Seq-seq < mostOfOrder; seq-- {
 		rec, err := s.Ledger(tx).Entry(ctx, ledger.Place{Region: r.Name, Epoch: r.Epoch, Seq: seq})
+		if errors.Is(err, ledger.ErrArchived) { // no part of an order is archived
+			break
+		}
 		if err != nil {
 			return fmt.Errorf("read entry %d of region %s: %w", seq, r.Name, err)
 		}

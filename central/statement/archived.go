@@ -19,7 +19,8 @@ func (l *Line) ArchivedEntries() int64 {
 	return l.Archived.Entries
 }
 
-// addArchived adds a line for each sum of archived entries.
+// addArchived adds a line for each sum of archived entries. These do not count towards MaxLines, so that archiving
+// never makes a statement too long.
 func (s *Statement) addArchived(sums []ledger.Sum) error {
 	if err := ledger.Whole(sums, s.From, s.To); err != nil {
 		return err
@@ -33,9 +34,6 @@ func (s *Statement) addArchived(sums []ledger.Sum) error {
 			l.Archived, l.Source = sum, "archive/"+sum.Day.Format(time.DateOnly)
 			s.Lines = append(s.Lines, l)
 		}
-	}
-	if len(s.Lines) > MaxLines {
-		return tooLong()
 	}
 	return nil
 }
