@@ -1,4 +1,4 @@
-package enrolment_test
+package integration_test
 
 import (
 	"context"

@@ -1,4 +1,4 @@
-package projection_test
+package integration_test
 
 import (
 	"context"

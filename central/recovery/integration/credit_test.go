@@ -1,4 +1,4 @@
-package recovery_test
+package integration_test
 
 import (
 	"context"

@@ -1,4 +1,4 @@
-package entities_test
+package integration_test
 
 import (
 	"context"
