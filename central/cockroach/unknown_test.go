@@ -11,6 +11,7 @@ import (
 	"maps"
 	"net/http"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -270,10 +271,13 @@ func count(t *testing.T, url string) map[string]int64 {
 	// A change is pending or numbered: which of the two is the sequencer's pace.
 	out["feed_rows"], out["feed_pending"] = out["feed_rows"]+out["feed_pending"], 0
 	delete(out, "ledger_balances")      // whose slot a payment adds to hangs on its id
-	delete(out, "account_number_slots") // chosen at random
-	delete(out, "jobs")                 // schedules add some at any time
+	maps.DeleteFunc(out, func(table string, _ int64) bool { return unsteadyTables.MatchString(table) })
 	return out
 }
+
+// unsteadyTables get their rows at random, or from loops and schedules at their own pace.
+var unsteadyTables = regexp.MustCompile(`^(account_number_slots|jobs|legal_entities|number_series|account_checkpoints|feed_marks|feed_pruning|` +
+	`network_sessions|(book|checkpoint|projection|daily|session|audit_chain)(_\w+)?)$`)
 
 // changes are the writes that change what is there; others add something, or go on with what two
 // persons decided.
