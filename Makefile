@@ -22,8 +22,10 @@ MODULE := meridian
 
 # Packages without goroutines, or that only drive other processes. The race
 # detector finds nothing there and makes their long property tests several times
-# slower. All others run under it.
-SEQUENTIAL := internal/(acceptance|archtest|chaos|canon|feed|invariant|journal|money|rating|sim|tariff|testrun|verify)|edge/(balance|command|fsm|session)
+# slower. The office's features that keep their state in SQL are here too: TestWalk and the tests
+# of central run their routes and loops under it. All others run under it.
+SQL_FEATURES := auditlog|bank|billing|books|care|customers|entities|housekeeping|inbox|intake|invoices|network|nocaccess|offerings|pauses|postpaid
+SEQUENTIAL := central/office/($(SQL_FEATURES))|internal/(acceptance|archtest|bankfile|chaos|canon|feed|invariant|journal|money|rating|sim|tariff|testrun|verify)|edge/(balance|command|fsm|session)
 SEQUENTIAL_PATTERN := ^$(MODULE)/($(SEQUENTIAL))(/|$$)
 
 # Packages that build the product by themselves: the test cache does not see what it
