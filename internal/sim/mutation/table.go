@@ -112,7 +112,7 @@ func Table() []Mutation {
 			Edits: []Edit{{"edge/fsm/dump_subscribers.go", "	sub.Contract.Append(w)\n", "	(&contract.State{Activated: sub.Contract.Activated, Bought: sub.Contract.Bought}).Append(w)\n"}},
 		},
 		{
-			Name: "time-by-one-clock", Breaks: "one wrong clock moves no region's time", Seed: 4, Caught: "early",
+			Name: "time-by-one-clock", Breaks: "one wrong clock moves no region's time", Seed: 1, Caught: "early",
 			Edits: []Edit{{"edge/fsm/apply.go", "clocks[(len(clocks)-1)/2])", "clocks[len(clocks)-1])"}},
 		},
 		{
@@ -209,7 +209,7 @@ func Table() []Mutation {
 			Edits: []Edit{{"central/regions/late_run.go", "SettleLate(ctx, w.entries)", "SettleLate(ctx, w.entries[:0])"}},
 		},
 		{
-			Name: "late-loan-asked-twice", Breaks: "what late entries tell was lent is asked back once", World: Disks, Seed: 22, Caught: "auditor",
+			Name: "late-loan-asked-twice", Breaks: "what late entries tell was lent is asked back once", World: Disks, Seed: 13, Caught: "auditor",
 			Edits: []Edit{{"central/regions/late_settle.go", "b.lent = b.pool+due, b.in+due, b.lent+due", "b.lent = b.pool+due, b.in+due, b.lent+2*due"}},
 		},
 		{
@@ -298,7 +298,7 @@ func Table() []Mutation {
 			Edits: []Edit{{"edge/fsm/topup.go", "ask := g.amount - keep - g.asked\n", "ask := g.amount - keep\n"}},
 		},
 		{
-			Name: "bonus-forgotten-on-the-way", Breaks: "an account's next home knows what its payments brought", World: Trade, Seed: 1, Caught: "came back",
+			Name: "bonus-forgotten-on-the-way", Breaks: "an account's next home knows what its payments brought", World: Trade, Seed: 4, Caught: "came back",
 			Edits: []Edit{{"edge/fsm/home.go", "\tappendGifts(w, x.gifts)\n", "\tappendGifts(w, nil)\n"}},
 		},
 		{
@@ -306,7 +306,7 @@ func Table() []Mutation {
 			Edits: []Edit{{"edge/fsm/event.go", "first(eventsNAS, c.ID); have != nil", "first(eventsNAS, c.ID); false"}},
 		},
 		{
-			Name: "pack-sold-at-both-homes", Breaks: "what may have been sold at the home before is not sold again", World: Trade, Seed: 4, Caught: "costs",
+			Name: "pack-sold-at-both-homes", Breaks: "what may have been sold at the home before is not sold again", World: Trade, Seed: 1, Caught: "costs",
 			Edits: []Edit{{"edge/fsm/event.go", "c.Event <= sub.seldom().arrived+clockAhead", "c.Event < 0"}},
 		},
 		{
@@ -318,7 +318,7 @@ func Table() []Mutation {
 			Edits: []Edit{{"edge/fsm/event.go", "\ts.bring(sub, o, i)\n", "\ts.bring(sub, o, i)\n\ts.bring(sub, o, i)\n"}},
 		},
 		{
-			Name: "bonus-back-read-first", Breaks: "one home takes back of a bonus that another one gave, whose ledger is read later", World: Trade, Seed: 1, Caught: "V2",
+			Name: "bonus-back-read-first", Breaks: "one home takes back of a bonus that another one gave, whose ledger is read later", World: Trade, Seed: 4, Caught: "V2",
 			Edits: []Edit{{"internal/verify/bonus.go", "	b.taken, b.back = w.here(), b.back.plus(e.Amount)\n", "	if b.at == \"\" {\n\t\tw.a.v2.fail(\"%s takes back what nobody gave\", w.here())\n\t}\n	b.taken, b.back = w.here(), b.back.plus(e.Amount)\n"}},
 		},
 		{
