@@ -222,6 +222,7 @@ func (a *auditor) service(b *books, e *journal.Entry) error {
 			b.offering[o.Subscription] = o.Offering
 		case feed.ActionTerminate:
 			b.over[o.Subscription] = true
+			b.pausesOf(o.Subscription).terminate(e.At)
 		}
 	case journal.KindClosed:
 		if !b.over[e.Subscription] || b.closed[e.Subscription] {

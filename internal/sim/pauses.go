@@ -88,6 +88,13 @@ func (x *pausing) follow(o *feed.Order, at int64) {
 	}
 }
 
+// terminate takes an executed termination. The flat rate refunds nothing then, so it charges a pause's refund again.
+func (x *pausing) terminate(at int64) {
+	if x.feeAt == at {
+		x.feeAt = 0
+	}
+}
+
 // refusal is why a login must be refused, if it must.
 func (x *pausing) refusal() command.Reason {
 	switch {

@@ -193,10 +193,10 @@ func TestX3ADayAlone(t *testing.T) {
 	if bound := s.Report().OverrunBound; bound <= 0 || int64(s.OverrunWorst) > bound {
 		t.Errorf("one session overran by %s, the bound is %s", s.OverrunWorst, money.Amount(bound))
 	}
-	w.office.deposit(&subscriber{account: "x"}, money.Micro)
+	w.office.deposit(&subscriber{account: "x"}, money.Micro+s.OverrunSum)
 	w.slow = false
 	w.settle()
-	l.wantLeft("1.00 paid in, 0.20 repaid", 80*cent)
+	l.wantLeft("the overrun and 1.00 paid in, 0.20 repaid", 80*cent)
 	l.finish()
 }
 
