@@ -126,7 +126,8 @@ func buyerOf(r *customers.Record) Buyer {
 // sealBuyer returns nil for a buyer who has only a name, so that an installation without a data key can issue.
 func (s *Service) sealBuyer(v *Invoice) ([]byte, error) {
 	b := v.Buyer
-	if b.Name = ""; b == (Buyer{}) || b == (Buyer{Company: true}) && s.env.DataKey.Err() != nil {
+	noKey := s.env.DataKey.Err() != nil
+	if b.Name = ""; b == (Buyer{}) || b == (Buyer{Company: true}) && noKey {
 		return nil, nil
 	}
 	plain, err := json.Marshal(b)

@@ -128,8 +128,8 @@ func (b *batch) addFee(e *journal.Entry, t *terms, amount money.Amount) {
 	due := time.UnixMicro(e.At).Unix()
 	from, to, discount := due, due, feeDiscount(e, amount)
 	start, err := journal.PeriodOf(e.Ref)
-	switch {
-	case e.Kind == journal.KindRecurring || e.Kind == journal.KindOwed:
+	switch e.Kind {
+	case journal.KindRecurring, journal.KindOwed:
 		key.Kind = Fee
 		advance, recurring := t.advance[key.Component]
 		if err == nil {
@@ -140,14 +140,14 @@ func (b *batch) addFee(e *journal.Entry, t *terms, amount money.Amount) {
 		} else if err == nil && recurring {
 			due = start + e.Quantity
 		}
-	case e.Kind == journal.KindOneTime:
+	case journal.KindOneTime:
 		key.Kind = OneTime
-	case e.Kind == journal.KindCredit:
+	case journal.KindCredit:
 		key.Kind, amount, discount = FeeRefund, -amount, 0
 		if err == nil {
 			from, to = start, start
 		}
-	case e.Kind == journal.KindOrderDebit: // a transfer is a movement
+	case journal.KindOrderDebit: // a transfer is a movement
 		key.Kind = Debit
 	default:
 		return

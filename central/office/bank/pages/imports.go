@@ -21,10 +21,10 @@ import (
 )
 
 func importTag(ctx context.Context, i *bank.Import) web.Cell {
-	switch {
-	case i.State == bank.Draft:
+	switch i.State {
+	case bank.Draft:
 		return web.Tag(web.Warn, web.T(ctx, "Not imported yet"))
-	case i.State == bank.Running:
+	case bank.Running:
 		return web.Tag(web.Info, web.T(ctx, "Importing"))
 	}
 	return web.Tag(web.OK, web.T(ctx, "Imported"))
