@@ -196,7 +196,7 @@ func homes(e *journal.Entry) bool {
 	case journal.KindRecurring:
 		_, least := journal.ReadLeast(e.Detail) // of a period's minimum, which V2 follows
 		return !least
-	case journal.KindClosed, journal.KindReleased, journal.KindCredit:
+	case journal.KindClosed, journal.KindReleased, journal.KindCredit, journal.KindOwed:
 		return true
 	}
 	return e.Unit == tariffBytes
@@ -233,6 +233,10 @@ func (a *auditor) service(b *books, e *journal.Entry) error {
 		return a.period(b, e)
 	case journal.KindCredit:
 		return b.refund(e)
+	case journal.KindOwed:
+		if x := b.pausesOf(e.Subscription); x.short > 0 {
+			x.short -= e.Amount
+		}
 	}
 	return nil
 }
@@ -385,6 +389,9 @@ func (a *auditor) orders(b *books) error {
 		}
 		if b.answer[id] == "" && b.debited[id] == int64(o.Amount) && debits && a.w.office.executed(id) {
 			continue // its epoch ended between the two entries
+		}
+		if b.answer[id] == "" && b.closed[o.Subscription] && (o.Action == feed.ActionPause || o.Action == feed.ActionResume) {
+			continue // the centre refused it when it learned that the subscription was closed
 		}
 		if b.answer[id] == "" || b.debited[id] != want {
 			return fmt.Errorf("order %s (%s of %d) was answered %q and took %d", id, o.Action, o.Amount, b.answer[id], b.debited[id])

@@ -64,6 +64,7 @@ type pausing struct {
 	running  map[string]string // causes, by order
 	refunded int64             // of the day that ends at until
 	until    int64
+	short    int64 // of a refund that was charged again, and is not yet booked as owed
 	feeAt    int64 // when a fee was charged during a pause, unless the pause ended at that instant
 }
 
@@ -122,14 +123,16 @@ func (b *books) refund(e *journal.Entry) error {
 	return nil
 }
 
-// resumed takes a fee for the rest of a refunded day, and reports whether it is one. It must equal the refund.
+// resumed takes a fee for the rest of a refunded day, and reports whether it is one. With what is booked as owed
+// beside it, it must equal the refund.
 func (b *books) resumed(e *journal.Entry, start int64) bool {
 	x := b.pausesOf(e.Subscription)
 	if len(x.running) > 0 && x.feeAt == 0 {
 		x.feeAt = e.At
 	}
-	rest := x.refunded == e.Amount && x.until == start+e.Quantity
+	rest := x.refunded >= e.Amount && x.until == start+e.Quantity
 	if rest {
+		x.short += x.refunded - e.Amount
 		b.paidFrom[e.Subscription] = x.until - day
 		b.days[e.Subscription] = append(b.days[e.Subscription], paidDay{e.Region, e.Epoch, start})
 	}
@@ -142,6 +145,9 @@ func (a *auditor) pauses(b *books) error {
 	for _, id := range slices.Sorted(maps.Keys(b.pauses)) {
 		if at := b.pauses[id].feeAt; at != 0 && a.w.cfg.Faults.Restore == 0 {
 			return fmt.Errorf("subscription %s was charged a fee at %d, during a pause", id, at)
+		}
+		if short := b.pauses[id].short; short != 0 && a.w.cfg.Faults.Restore == 0 {
+			return fmt.Errorf("subscription %s was charged %d less after a pause than the pause had refunded", id, short)
 		}
 	}
 	return nil
