@@ -309,12 +309,11 @@ func (s *story) judge() error {
 	var ids []string
 	for _, f := range found {
 		ids = append(ids, f.ID)
-		unused := f.ID == "S1" || f.ID[0] == 'I' // nothing is archived or invoiced here
-		if !f.OK || f.Checked == 0 && !unused && (f.ID != "V8" || s.alone) {
+		if !f.OK || f.Checked == 0 && (f.ID != "V8" || s.alone) {
 			err = errors.Join(err, fmt.Errorf("%s: ok %v, checked %d: %s", f.ID, f.OK, f.Checked, f.Detail))
 		}
 	}
-	if want := "V1 V2 V3 V4 V5 V6 V7 V8 V9 P1 S1 I1 I2 I3 I4 I5"; strings.Join(ids, " ") != want {
+	if want := "V1 V2 V3 V4 V5 V6 V7 V8 V9 P1 I1"; strings.Join(ids, " ") != want {
 		err = errors.Join(err, fmt.Errorf("verify found %v, want %s", ids, want))
 	}
 	if err == nil {
