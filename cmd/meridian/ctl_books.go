@@ -100,7 +100,7 @@ func (c *ctl) series() *cobra.Command {
 	confirm := &cobra.Command{Use: "confirm", Short: "Confirm a series' last number after a restore", Args: cobra.NoArgs,
 		Long: "After a restore of the centre, a series gives no number until a person confirms the last one that was used.\n" +
 			"For INV-2027-000101, give --last 101.",
-		Example: examples("ctl series confirm --dir .demo --entity default --kind invoice --last NUMBER")}
+		Example: examples("ctl series confirm --dir .demo --entity ENTITY --kind invoice --last 101")}
 	f := confirm.Flags()
 	body := map[string]any{
 		"entity": f.String("entity", "default", "the legal entity's `id`"),

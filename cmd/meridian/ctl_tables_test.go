@@ -61,6 +61,6 @@ func TestEdgeCommandsNameAndChooseTheRegion(t *testing.T) {
 	expectCtl(t, edge+" logins --region south", exitcode.Unreachable, `no node of region "south" responds`)
 	centre.Close()
 	expectCtl(t, edge+" status --region main", 0, `"region": "main"`)
-	expectCtl(t, edge+" account --login ann -o table", 0, "BALANCE UNIT AVAILABLE RESERVED SPENT CREDIT USED money RUB 12.50 1.00 2.25 0.00")
+	expectCtl(t, edge+" account --login ann -o table", 0, "BALANCE UNIT AVAILABLE RESERVED SPENT CREDIT USED NET money RUB 12.50 1.00 2.25 0.00 13.50")
 	expectCtl(t, edge+" account --login ann", 0, `"Uncut": 250000`)
 }
