@@ -126,9 +126,8 @@ func buyerOf(r *customers.Record) Buyer {
 // sealBuyer returns nil for a buyer who has only a name, so that an installation without a data key can issue.
 func (s *Service) sealBuyer(v *Invoice) ([]byte, error) {
 	b := v.Buyer
-	noKey := s.env.DataKey.Err() != nil
-	if b.Name = ""; b == (Buyer{}) || b == (Buyer{Company: true}) && noKey {
-		return nil, nil
+	if b.Name = ""; b == (Buyer{}) || b == (Buyer{Company: true}) && s.env.DataKey.Err() != nil {
+		return nil, nil //nolint:nilerr // a missing key is no error while there is nothing personal to seal
 	}
 	plain, err := json.Marshal(b)
 	if err != nil {
