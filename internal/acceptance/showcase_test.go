@@ -86,7 +86,8 @@ func crawl(t *testing.T, b *webtest.Browser, queue ...string) int {
 		}
 		b.Check("demo" + strings.NewReplacer("/", "-", "*", "x").Replace(kind))
 		queue = append(queue, strings.Fields(b.Eval(`[...document.querySelectorAll('a[href^="/console/"], a[href^="/docs/"]')]
-			.filter(a => !a.hasAttribute('download') && !/[?&](export|format|lang)=/.test(a.search)).map(a => a.pathname + a.search).join(' ')`))...)
+			.filter(a => !a.hasAttribute('download') && !/\/(pdf|ubl|usage|html)$/.test(a.pathname) && !/[?&](export|format|lang)=/.test(a.search))
+			.map(a => a.pathname + a.search).join(' ')`))...)
 	}
 	return len(seen)
 }
