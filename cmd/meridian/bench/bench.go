@@ -35,8 +35,7 @@ type Config struct {
 	Failovers   int           // how often the leader is killed
 	Backlog     int           // entries that wait for the centre when it is back
 	Rows        int           // of one import
-	Customers   []int         // the two sizes of the office benchmark
-	Accounts    []int         // the sizes of the billing benchmark
+	*Sizes                    // nil for the defaults; a pointer keeps Config comparable
 	Limit       time.Duration // at which it is given up
 	JSON        bool
 	Benchstat   bool // a line for each run, as go test -bench writes it
@@ -45,9 +44,15 @@ type Config struct {
 	Logger      *slog.Logger
 }
 
+// Sizes are the customer bases that benchmarks create.
+type Sizes struct {
+	Customers []int // the two sizes of the office benchmark
+	Accounts  []int // the sizes of the billing benchmark
+}
+
 // DefaultConfig measures three runs of 4 s, on addresses beside a demo's.
 func DefaultConfig() Config {
-	return Config{Network: "127.3", Runs: 3, RunSeconds: 4, Subscribers: 1_000_000, Failovers: 50, Backlog: 5_000_000, Rows: 50_000, Customers: []int{100_000, 1_000_000}, Accounts: []int{100_000, 1_000_000}, Limit: 30 * time.Minute}
+	return Config{Network: "127.3", Runs: 3, RunSeconds: 4, Subscribers: 1_000_000, Failovers: 50, Backlog: 5_000_000, Rows: 50_000, Sizes: &Sizes{Customers: []int{100_000, 1_000_000}, Accounts: []int{100_000, 1_000_000}}, Limit: 30 * time.Minute}
 }
 
 // Result is one figure: the median of the runs, and how far they lie apart.
@@ -105,6 +110,9 @@ func Run(ctx context.Context, cfg Config) (err error) {
 	leastRuns := 3
 	if cfg.Name == "import" { // one run of a million rows takes minutes and gigabytes
 		leastRuns = 1
+	}
+	if cfg.Sizes == nil {
+		cfg.Sizes = DefaultConfig().Sizes
 	}
 	if err := layout.Validate(); err != nil || cfg.Runs < leastRuns || cfg.Runs > 100 || cfg.RunSeconds < 1 || cfg.RunSeconds > 600 || cfg.Subscribers < 100 || cfg.Subscribers > 10_000_000 || cfg.Failovers < 1 || cfg.Failovers > 1000 || cfg.Backlog < 100 || cfg.Backlog > 15_000_000 || cfg.Limit < time.Second {
 		return exitcode.Misuse("--runs %d, --run-seconds %d, --subscribers %d, --failovers %d, --backlog %d, --limit %s, %v: use 3 to 100 runs of 1 to 600 seconds, 100 to 10000000 subscribers, 1 to 1000 fail-overs, a backlog of 100 to 15000000 entries, and a second at least",
