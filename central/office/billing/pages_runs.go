@@ -153,7 +153,7 @@ func newRunPage(r *console.Request) error {
 		f.Radios(web.Field{Name: "scope", Label: web.T(r, "What to bill"), Required: true, Options: []web.Option{
 			{Value: "cycles", Label: web.T(r, "Cycles that have ended"), Hint: web.T(r, "The usual month end. Each account is billed up to the end of its own last cycle.")},
 			{Value: "all", Label: web.T(r, "All charges"), Hint: web.T(r, "Also in the middle of a cycle.")}}}),
-		f.Input(web.Field{Name: "until", Label: web.T(r, "Up to"), Type: "datetime-local", Hint: web.T(r, "Leave it empty for now.")}),
+		f.Input(web.Field{Name: "until", Label: web.T(r, "Up to"), Type: "datetime-local", Hint: web.T(r, "Leave it empty to bill up to this moment.")}),
 		runButtons()))
 }
 
