@@ -37,6 +37,13 @@ const (
 	InvoicesCorrect  Permission = "invoices:correct"
 	BillingConfigure Permission = "billing:configure"
 
+	CashSupervise     Permission = "cash:supervise"
+	VouchersManage    Permission = "vouchers:manage"
+	CollectionsManage Permission = "collections:manage"
+	ChannelsManage    Permission = "channels:manage"
+	CampaignsSend     Permission = "campaigns:send"
+	WebhooksManage    Permission = "webhooks:manage"
+
 	CatalogRead  Permission = "catalog:read"
 	CatalogWrite Permission = "catalog:write"
 
@@ -46,6 +53,8 @@ const (
 	NetworkRead        Permission = "network:read"
 	NASWrite           Permission = "nas:write"
 	RegionsManage      Permission = "regions:manage"
+	RadiusConfigure    Permission = "radius:configure"
+	UsageImport        Permission = "usage:import"
 
 	ApprovalsRead   Permission = "approvals:read"
 	ApprovalsDecide Permission = "approvals:decide"
@@ -64,7 +73,8 @@ func AllPermissions() []Permission {
 		CustomersRead, CustomersWrite, CustomersReveal, CustomersExport, CustomersErase, CustomersImport, ServicesWrite,
 		PaymentsTake, PaymentsReverse, BalancesAdjust, BooksRead, BooksCorrect, TaxesWrite, CatalogRead, CatalogWrite,
 		BooksClose, BankImport, CreditWrite, InvoicesRead, InvoicesIssue, InvoicesCorrect, BillingConfigure,
-		SessionsRead, SessionsDisconnect, SessionsTrace, NetworkRead, NASWrite, RegionsManage,
+		CashSupervise, VouchersManage, CollectionsManage, ChannelsManage, CampaignsSend, WebhooksManage,
+		SessionsRead, SessionsDisconnect, SessionsTrace, NetworkRead, NASWrite, RegionsManage, RadiusConfigure, UsageImport,
 		ApprovalsRead, ApprovalsDecide, StaffRead, StaffManage, AuditRead, JobsRead, JobsManage, ArchiveManage,
 	}
 }

@@ -35,9 +35,10 @@ func BuiltInRoles() map[Role][]Permission {
 			PersonalRead, MoneyRead, CustomersRead, CustomersExport, PaymentsTake, PaymentsReverse, BalancesAdjust, BooksRead, BooksCorrect, TaxesWrite,
 			CatalogRead, ApprovalsRead, ApprovalsDecide, JobsRead,
 			BooksClose, BankImport, CreditWrite, InvoicesRead, InvoicesIssue, InvoicesCorrect, BillingConfigure,
+			CashSupervise, VouchersManage, CollectionsManage,
 		},
-		Marketer: {MoneyRead, CatalogRead, CatalogWrite, ApprovalsRead},
-		NOC:      {PersonalRead, CustomersRead, SessionsRead, SessionsDisconnect, SessionsTrace, NetworkRead, NASWrite},
+		Marketer: {MoneyRead, CatalogRead, CatalogWrite, ApprovalsRead, CampaignsSend},
+		NOC:      {PersonalRead, CustomersRead, SessionsRead, SessionsDisconnect, SessionsTrace, NetworkRead, NASWrite, RadiusConfigure, UsageImport},
 		Analyst:  {MoneyRead, CustomersRead, CustomersExport, BooksRead, CatalogRead},
 		Security: {
 			PersonalRead, MoneyRead, CustomersRead, CustomersReveal, CustomersExport, CustomersErase, CatalogRead, SessionsRead, SessionsTrace,

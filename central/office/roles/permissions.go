@@ -49,10 +49,14 @@ func permissions() []Permission {
 	add(access.InvoicesIssue, web.Mark("Run billing and issue invoices"))
 	add(access.InvoicesCorrect, web.Mark("Issue credit and debit notes, and write off invoices"))
 	add(access.BillingConfigure, web.Mark("Set up legal entities, credit classes and billing"))
+	add(access.CashSupervise, web.Mark("See all cash shifts and their differences"))
+	add(access.VouchersManage, web.Mark("Create, print and block vouchers"))
+	add(access.CollectionsManage, web.Mark("Set collection policies and holds"))
 
 	group = web.Mark("Products")
 	add(access.CatalogRead, web.Mark("Read the catalog"))
 	add(access.CatalogWrite, web.Mark("Publish offerings"))
+	add(access.CampaignsSend, web.Mark("Send campaigns"))
 
 	group = web.Mark("Network")
 	add(access.SessionsRead, web.Mark("See sessions and the login log"))
@@ -61,6 +65,8 @@ func permissions() []Permission {
 	add(access.NetworkRead, web.Mark("See regions, nodes and NAS"))
 	add(access.NASWrite, web.Mark("Add, change and remove NAS"))
 	add(access.RegionsManage, web.Mark("Create, close and recover regions"))
+	add(access.RadiusConfigure, web.Mark("Set login rules, vendor profiles, address pools and alarms"))
+	add(access.UsageImport, web.Mark("Set up the import of call records"))
 
 	group = web.Mark("Company")
 	add(access.ApprovalsRead, web.Mark("Open the approvals inbox"))
@@ -71,6 +77,8 @@ func permissions() []Permission {
 	add(access.JobsRead, web.Mark("See jobs"))
 	add(access.JobsManage, web.Mark("Start, retry and cancel jobs"))
 	add(access.ArchiveManage, web.Mark("Archive and restore old ledger entries"))
+	add(access.ChannelsManage, web.Mark("Set up payment gateways, agents and message channels"))
+	add(access.WebhooksManage, web.Mark("Manage webhooks"))
 	return out
 }
 
