@@ -43,6 +43,7 @@ func importTable() []importRule {
 		{"internal/bankfile", []string{"internal/money", "internal/tabular"}, "it reads what a bank booked, and knows no customers"},
 		{"internal/web/...", []string{"internal/web/...", "internal/invariant", "internal/zones"}, "the page kit knows no billing"},
 		{"internal/pdf/...", []string{"internal/invariant"}, "it lays out text and knows no billing"},
+		{"internal/webhook", nil, "it signs and posts bytes, and knows no billing"},
 		{"internal/nocwords", []string{"internal/web"}, "both consoles show its words"},
 		{"internal/jsonkeys", nil, "both APIs check request bodies with it; it knows no route"},
 		{"internal/sheet", with(sharedCore, "internal/tabular"), "a sheet is read at the centre and at a shell; what it may say is the vocabulary's"},
@@ -112,7 +113,7 @@ func domains() []string {
 
 // office is what a feature may use. It reaches SQL through central/office/db.
 func office() []string {
-	return with(sharedCore, "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "internal/trial", "internal/bankfile", "internal/nocwords", "internal/pdf", "internal/web/...", "!internal/web/webtest",
+	return with(sharedCore, "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "internal/trial", "internal/bankfile", "internal/nocwords", "internal/webhook", "internal/pdf", "internal/web/...", "!internal/web/webtest",
 		"central/*", "central/office/...", "!central/office/officetest", "!central/embedded", "radius/vendor", "replication/seal", "internal/grant", "ops/...")
 }
 
