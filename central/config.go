@@ -86,6 +86,8 @@ type Config struct {
 	Housekeeping feature.Retention `yaml:"-"`
 	// Security holds the settings of sign-in and throttling.
 	Security feature.Security `yaml:"-"`
+	// Outside holds the settings for payers, gateways and outgoing webhooks.
+	Outside feature.Outside `yaml:"-"`
 
 	// Installation holds the default currency and time zone, and the single-admin waiver.
 	Installation api.Installation `yaml:"-"`

@@ -24,6 +24,7 @@ import (
 	"meridian/central/datakey"
 	"meridian/central/enrolment"
 	"meridian/central/office"
+	"meridian/central/office/feature"
 	"meridian/central/office/reference"
 	"meridian/central/office/throttle"
 	"meridian/internal/journal"
@@ -345,6 +346,7 @@ func (s *Server) handler() (http.Handler, error) {
 		}
 	}
 	mux.Handle("/console/", s.office.Env.Console)
+	mux.Handle(feature.PublicPath, s.office.Env.PublicHandler(s.cfg.RequestTimeout))
 	mux.Handle("GET /{$}", http.RedirectHandler("/console/", http.StatusFound))
 	if err := profile.Register(mux, s.cfg.DebugTokenHash); err != nil {
 		return nil, err

@@ -75,6 +75,8 @@ type Env struct {
 	Backups  Backups
 	// Retention says what leaves the database, and when.
 	Retention Retention
+	// Outside concerns payers, gateways and other systems. See Public.
+	Outside Outside
 	// Disclose must be called before customers' data is revealed or exported.
 	Disclose DiscloseFunc
 
@@ -85,6 +87,7 @@ type Env struct {
 	Events *events.Log
 
 	loops    []func(ctx context.Context)
+	public   []publicRoute
 	alarms   []Watch
 	samplers []func(ctx context.Context) []metrics.Sample
 }

@@ -51,6 +51,7 @@ func (l Layout) centreSettings() settings.Central {
 	s.BootstrapLogin, s.BootstrapTokenFile = "admin", l.rel("admin.token")
 	s.AuditKeyFile, s.AuditCheckpointFile = l.rel("audit.key"), "audit.checkpoint"
 	s.DataKeyFile = l.rel("data.key")
+	s.PublicURL, s.PrivateTargets, s.TestGateway = "http://"+l.CentreHTTP(), []string{"127.0.0.0/8"}, true
 	return s
 }
 

@@ -63,6 +63,10 @@ type Central struct {
 	OIDC           OIDC     `yaml:"oidc" doc:"single sign-on to the console with OpenID Connect"`
 	TrustedProxies []string `yaml:"trusted_proxies" doc:"addresses or networks of reverse proxies whose X-Forwarded-For header names the client, for throttling and the audit log"`
 
+	PublicURL      string   `yaml:"public_url" doc:"address by which payers and payment gateways reach the paths under /public/, such as https://pay.example.com; empty means console.url"`
+	PrivateTargets []string `yaml:"private_targets" doc:"private or loopback addresses and networks that the centre may call, for webhooks and gateways; public addresses need no entry"`
+	TestGateway    bool     `yaml:"test_gateway" doc:"allow the test card gateway, which credits accounts without taking money; never set it in production"`
+
 	DefaultCurrency string `yaml:"default_currency" doc:"currency of accounts and payments that name none, such as EUR; empty: each must name its currency"`
 	DefaultZone     string `yaml:"default_zone" doc:"IANA time zone of offerings that name none, such as Europe/Berlin; empty: UTC"`
 	SingleAdmin     bool   `yaml:"single_admin" doc:"waive dual approval until a second admin has been created; the audit log records each waiver"`
@@ -83,7 +87,7 @@ func DefaultCentral() Central {
 	d := central.DefaultConfig()
 	console, oidc := defaultSecurity()
 	return Central{
-		Console: console, OIDC: oidc, TrustedProxies: []string{}, Backup: defaultBackup(),
+		Console: console, OIDC: oidc, TrustedProxies: []string{}, PrivateTargets: []string{}, Backup: defaultBackup(),
 		Migrate: d.Migrate, HTTP: d.HTTPListen, Link: d.LinkListen, BootstrapLogin: d.BootstrapLogin, Rings: map[string]string{}, RingsKMS: KMS{Timeout: kms.DefaultTimeout},
 		CatalogLeadTime: d.Catalog.LeadTime, TransferOnce: int64(d.Transfers.Once / money.Micro), TransferDay: int64(d.Transfers.Day / money.Micro), KeepAnswers: d.Retention.Answers, KeepAuditLog: d.Retention.AuditLog,
 		RequestTimeout: d.RequestTimeout, ShutdownTimeout: d.ShutdownTimeout, Log: defaultLog(), Enrolment: Enrolment{Validity: DefaultCertificateValidity},
@@ -146,6 +150,7 @@ func LoadCentral(path string, environ []string) (central.Config, logging.Config,
 	read(l, "data_key_file", s.DataKeyFile, datakey.Load)
 	cfg.DataKeyFile = l.path(s.DataKeyFile)
 	cfg.Security = l.security(s)
+	cfg.Outside = l.outside(s)
 	cfg.Backups = l.backups(s)
 	cfg.Housekeeping = l.retention(s)
 	cfg.Installation = l.installation(s)

@@ -2,7 +2,6 @@ package settings
 
 import (
 	"net"
-	"net/netip"
 	"net/url"
 	"strings"
 	"time"
@@ -48,16 +47,7 @@ func (l *loader) security(s Central) feature.Security {
 	if (o.Issuer == "") != (o.ClientID == "") {
 		l.fault("oidc.client_id", "oidc.issuer is %q and oidc.client_id is %q: set both or neither", o.Issuer, o.ClientID)
 	}
-	for i, text := range s.TrustedProxies {
-		prefix, err := netip.ParsePrefix(text)
-		if addr, notAddr := netip.ParseAddr(text); notAddr == nil {
-			prefix, err = addr.Prefix(addr.BitLen())
-		}
-		if err != nil {
-			l.faultOf(indexed("trusted_proxies", i), text, "write an IP address or a network, e.g. 192.0.2.7 or 192.0.2.0/24")
-		}
-		out.TrustedProxies = append(out.TrustedProxies, prefix)
-	}
+	out.TrustedProxies = l.networks("trusted_proxies", s.TrustedProxies)
 	return out
 }
 
