@@ -1,0 +1,179 @@
+// Package mail sends plain-text e-mail with attachments through an SMTP server. Package send explains its errors.
+package mail
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"net"
+	netmail "net/mail"
+	"strconv"
+	"strings"
+	"time"
+	"unicode"
+
+	gomail "github.com/wneessen/go-mail"
+
+	"meridian/internal/send"
+)
+
+// Ways to protect the connection.
+const (
+	StartTLS = "starttls" // the server must offer STARTTLS; usually port 587
+	TLS      = "tls"      // TLS from the first byte; usually port 465
+	None     = "none"     // clear text, for a relay on a trusted network
+)
+
+// Config describes an SMTP server.
+type Config struct {
+	Server   string // host:port
+	Security string // StartTLS (the default), TLS or None
+	Username string // empty if the server needs no login
+	Password string
+	From     string        // "billing@example.net" or "Billing <billing@example.net>"
+	Timeout  time.Duration // of one Send; default: send.DefaultTimeout
+	TLS      *tls.Config   // default: the system's certificate authorities
+}
+
+// Validate reports everything that is wrong with the configuration.
+func (c Config) Validate() error {
+	var errs []error
+	host, port, err := net.SplitHostPort(c.Server)
+	if n, _ := strconv.ParseUint(port, 10, 16); err != nil || host == "" || n == 0 || strconv.FormatUint(n, 10) != port {
+		errs = append(errs, fmt.Errorf("server %q is not host:port: write it like smtp.example.net:587", c.Server))
+	}
+	if s := c.Security; s != "" && s != StartTLS && s != TLS && s != None {
+		errs = append(errs, fmt.Errorf("security %q is unknown: use starttls, tls or none", s))
+	}
+	if _, err := netmail.ParseAddress(c.From); err != nil {
+		errs = append(errs, fmt.Errorf("from %q is not an e-mail address: write it like Billing <billing@example.net>", c.From))
+	}
+	return errors.Join(errs...)
+}
+
+// Attachment is a file in a message.
+type Attachment struct {
+	Name, ContentType string
+	Data              []byte
+}
+
+// Message is one e-mail.
+type Message struct {
+	To          []string
+	Subject     string // control characters become spaces
+	Text        string
+	ID          string // the Message-ID's part before the @; default: random
+	Unsubscribe string // a URL that unsubscribes the recipient on a POST (RFC 8058)
+	Attachments []Attachment
+}
+
+// Send delivers a message over a connection of its own.
+func Send(ctx context.Context, c Config, m Message) error {
+	if err := c.Validate(); err != nil {
+		return err
+	}
+	msg, err := compose(c, m)
+	if err != nil {
+		return fmt.Errorf("%w: %w", send.ErrRejected, err)
+	}
+	ctx, cancel := context.WithTimeout(ctx, cmp.Or(c.Timeout, send.DefaultTimeout))
+	defer cancel() // also closes the connection
+	client, err := c.client(ctx)
+	if err != nil {
+		return fmt.Errorf("set up the SMTP client: %w", err)
+	}
+	err = client.DialAndSendWithContext(ctx, msg)
+	if msg.IsDelivered() {
+		return nil // an error at QUIT changes nothing
+	}
+	failure, ok := errors.AsType[*gomail.SendError](err)
+	switch {
+	case !ok:
+		return fmt.Errorf("connect to %s: %s", c.Server, send.Quote(fmt.Sprint(err)))
+	case failure.Reason == gomail.ErrSMTPDataClose && failure.ErrorCode() == 0:
+		return fmt.Errorf("%w: %s", send.ErrUnconfirmed, send.Quote(failure.Error()))
+	case failure.ErrorCode() >= 500 && failure.ErrorCode() != 530 && failure.Reason != gomail.ErrSMTPMailFrom:
+		// A refused sender or a missing login (530) is the configuration's fault, not the message's.
+		return fmt.Errorf("%w: %s", send.ErrRejected, send.Quote(failure.Error()))
+	}
+	return errors.New(send.Quote(failure.Error()))
+}
+
+// client returns a client whose connection is closed when ctx ends.
+func (c Config) client(ctx context.Context) (*gomail.Client, error) {
+	host, _, _ := net.SplitHostPort(c.Server)
+	secure := &tls.Config{MinVersion: tls.VersionTLS12}
+	if c.TLS != nil {
+		secure = c.TLS.Clone()
+	}
+	secure.ServerName = cmp.Or(secure.ServerName, host)
+	policy := gomail.TLSMandatory
+	if c.Security == TLS || c.Security == None {
+		policy = gomail.NoTLS // no STARTTLS
+	}
+	options := []gomail.Option{
+		gomail.WithTLSPolicy(policy), gomail.WithTLSConfig(secure), gomail.WithTimeout(cmp.Or(c.Timeout, send.DefaultTimeout)),
+		gomail.WithoutNoop(), gomail.WithoutRset(),
+		gomail.WithDialContextFunc(func(dial context.Context, network, _ string) (net.Conn, error) {
+			conn, err := new(net.Dialer).DialContext(dial, network, c.Server)
+			if err != nil {
+				return nil, err
+			}
+			context.AfterFunc(ctx, func() { _ = conn.Close() })
+			if c.Security == TLS {
+				return tls.Client(conn, secure), nil
+			}
+			return conn, nil
+		}),
+	}
+	if c.Username != "" {
+		// PLAIN and LOGIN refuse a clear-text connection to another machine.
+		options = append(options, gomail.WithUsername(c.Username), gomail.WithPassword(c.Password),
+			gomail.WithOpportunisticSMTPAuth(gomail.SMTPAuthPlain, gomail.SMTPAuthLogin, gomail.SMTPAuthSCRAMSHA256, gomail.SMTPAuthCramMD5))
+	}
+	return gomail.NewClient(host, options...)
+}
+
+func compose(c Config, m Message) (*gomail.Msg, error) {
+	msg := gomail.NewMsg(gomail.WithNoDefaultUserAgent())
+	from, err := netmail.ParseAddress(c.From)
+	if err != nil {
+		return nil, err
+	}
+	msg.FromMailAddress(from)
+	if len(m.To) == 0 {
+		return nil, errors.New("the message has no recipient")
+	}
+	if err := msg.To(m.To...); err != nil {
+		return nil, errors.New("the recipient is not an e-mail address")
+	}
+	msg.Subject(oneLine(m.Subject))
+	msg.SetGenHeader("Auto-Submitted", "auto-generated") // RFC 3834: no out-of-office replies
+	if m.ID != "" {
+		msg.SetMessageIDWithValue(oneLine(m.ID) + from.Address[strings.LastIndexByte(from.Address, '@'):])
+	}
+	if m.Unsubscribe != "" {
+		msg.SetGenHeaderPreformatted("List-Unsubscribe", "<"+oneLine(m.Unsubscribe)+">")
+		msg.SetListUnsubscribePost()
+	}
+	msg.SetBodyString(gomail.TypeTextPlain, m.Text)
+	for _, a := range m.Attachments {
+		if err := msg.AttachReader(oneLine(a.Name), bytes.NewReader(a.Data), gomail.WithFileContentType(gomail.ContentType(a.ContentType))); err != nil {
+			return nil, err
+		}
+	}
+	return msg, nil
+}
+
+// oneLine keeps a header's value from starting another header.
+func oneLine(s string) string {
+	return strings.Map(func(r rune) rune {
+		if unicode.IsControl(r) {
+			return ' '
+		}
+		return r
+	}, s)
+}
