@@ -11,7 +11,6 @@ import (
 	"sync"
 	"time"
 
-	"meridian/edge/aaa"
 	"meridian/edge/activity"
 	"meridian/edge/fsm"
 	"meridian/internal/feed"
@@ -36,9 +35,9 @@ type nodeTraffic struct {
 func (n *Node) trafficTotals() activity.Counts {
 	s, ports := n.aaa.Stats(), n.radius.Stats()
 	c := activity.Counts{Accepted: s.Accepts, Reasons: map[string]uint64{}}
-	for why, count := range s.Rejects {
+	for why, count := range s.RejectsByReason() {
 		c.Rejected += count
-		c.Reasons[aaa.Reject(why).String()] = count
+		c.Reasons[why.String()] = count
 	}
 	for _, count := range s.AcctAcked {
 		c.Accounting += count

@@ -55,8 +55,8 @@ func (n *Node) radiusSamples(a *adder) {
 	as := n.aaa.Stats()
 	a.count("auth_accepts_total", as.Accepts)
 	a.count("auth_accepts_stale_total", as.AcceptsStale)
-	for reason, v := range as.Rejects {
-		a.count("auth_rejects_total", v, aaa.Reject(reason).String())
+	for reason, v := range as.RejectsByReason() {
+		a.count("auth_rejects_total", v, reason.String())
 	}
 	for reason := range as.AuthDropped {
 		a.count("auth_dropped_total", as.AuthDropped[reason], aaa.Drop(reason).String())

@@ -12,35 +12,25 @@ import (
 	"meridian/radius/attr"
 )
 
-// access decides about an Access-Request: the form first, then the password, then
-// what the replica knows of the subscriber, and last, where it must be exact, what
-// the log says.
+// access answers an Access-Request in steps: the form of the request, identify, verify and admit.
 func (h *Handler) access(req *radius.Request, w *radius.Responder) {
 	kind := req.Attributes.Credential()
-	name := req.Attributes.Bytes(attr.UserName)
-	switch {
-	case kind == attr.CredentialEAP:
-		h.rejectEAP(req, w)
-		return
-	case kind == attr.CredentialNone:
-		h.reject(req, w, RejectNoCredential)
-		return
-	case kind != attr.CredentialPAP && kind != attr.CredentialCHAP && kind != attr.CredentialMSCHAP2:
+	if kind == attr.CredentialEAP {
 		h.reject(req, w, RejectMethod)
 		return
-	case len(name) == 0:
-		h.reject(req, w, RejectNoUserName)
+	}
+	name := req.Attributes.Bytes(attr.UserName)
+	if why := checkForm(kind, name); why != verified {
+		h.reject(req, w, why)
 		return
 	}
 	if h.cfg.Full != nil && h.cfg.Full() {
 		h.dropAuth(w, DropMemory)
 		return
 	}
-	stale := h.stale(req.Received)
-	v := candidate{user: text(name), called: number(req.Attributes.Bytes(attr.CalledStationID))}
-	h.log.View(func(s *fsm.State) { v.found = s.FindLogin(v.user, req.Client.ID, v.called) })
-	if v.found.Subscription == "" {
-		h.refuse(req, w, rejectOf(v.found.Reason), stale)
+	v, why := h.identify(req, name)
+	if why != verified {
+		h.unidentified(req, w, why)
 		return
 	}
 	why, err := h.verify(req, kind, &v)
@@ -50,31 +40,80 @@ func (h *Handler) access(req *radius.Request, w *radius.Responder) {
 	case why == RejectMalformed:
 		h.reject(req, w, why)
 	case why != verified:
-		h.refuse(req, w, why, stale)
-	case v.found.Reason != command.ReasonNone:
-		h.refuse(req, w, rejectOf(v.found.Reason), stale)
-	case stale && (v.found.MustReserve || v.found.Offering.WhenStale == tariff.StaleRefuse):
-		h.dropAuth(w, DropStale)
-	case v.found.MustReserve:
-		h.reserve(req, w, v)
+		h.refuse(req, w, why, h.stale(req.Received))
 	default:
-		if stale {
-			h.counters.acceptsStale.Add(1)
-		}
-		h.accept(req, w, &v, command.Result{})
+		h.admit(req, w, &v)
 	}
+}
+
+// checkForm returns verified if a request has a user name and a credential that verify can check.
+func checkForm(kind attr.CredentialKind, name []byte) Reject {
+	switch {
+	case kind == attr.CredentialNone:
+		return RejectNoCredential
+	case kind != attr.CredentialPAP && kind != attr.CredentialCHAP && kind != attr.CredentialMSCHAP2:
+		return RejectMethod
+	case len(name) == 0:
+		return RejectNoUserName
+	}
+	return verified
 }
 
 // candidate is a login whose subscription is known.
 type candidate struct {
-	user   string
+	user   string // the subscription's login, which may differ from the name in the request
 	called string // number that is to be called, "" = none
 	found  fsm.Login
-	proof  *proof // of MS-CHAPv2
+	proof  *proof    // of MS-CHAPv2
+	extra  attr.List // added to the Access-Accept, such as EAP-Success and its keys
 }
 
 // verified is no reason to reject.
-const verified Reject = NumRejects
+const verified Reject = 255
+
+// identify finds the subscription that a user name stands for at the request's NAS. For EAP the name is the inner one.
+// It returns verified, or the reason why there is no candidate. It changes nothing.
+func (h *Handler) identify(req *radius.Request, name []byte) (candidate, Reject) {
+	v := candidate{user: text(name), called: number(req.Attributes.Bytes(attr.CalledStationID))}
+	h.log.View(func(s *fsm.State) { v.found = s.FindLogin(v.user, req.Client.ID, v.called) })
+	if v.found.Subscription == "" {
+		return v, rejectOf(v.found.Reason)
+	}
+	return v, verified
+}
+
+// unidentified answers a request for which identify found no subscription.
+func (h *Handler) unidentified(req *radius.Request, w *radius.Responder, why Reject) {
+	h.refuse(req, w, why, h.stale(req.Received))
+}
+
+// admit answers a candidate who has proven who it is: from the replica or, where the answer must be exact, from the log.
+func (h *Handler) admit(req *radius.Request, w *radius.Responder, v *candidate) {
+	stale := h.stale(req.Received)
+	switch {
+	case v.found.Reason != command.ReasonNone:
+		h.deny(req, w, v, rejectOf(v.found.Reason), stale)
+	case stale && (v.found.MustReserve || v.found.Offering.WhenStale == tariff.StaleRefuse):
+		h.dropAuth(w, DropStale)
+	case v.found.MustReserve:
+		h.reserve(req, w, *v)
+	default:
+		if stale {
+			h.counters.acceptsStale.Add(1)
+		}
+		h.grant(req, w, v, command.Result{})
+	}
+}
+
+// grant answers a candidate who may go online. granted is the log's result, or zero if the log was not asked.
+func (h *Handler) grant(req *radius.Request, w *radius.Responder, v *candidate, granted command.Result) {
+	h.accept(req, w, v, granted)
+}
+
+// deny answers a candidate who has proven who it is but may not go online, by the replica or by the log.
+func (h *Handler) deny(req *radius.Request, w *radius.Responder, _ *candidate, why Reject, stale bool) {
+	h.refuse(req, w, why, stale)
+}
 
 // verify compares the credential with the subscription's, in constant time: verified
 // or why it is rejected. A subscription without a password matches nothing. An
@@ -134,9 +173,9 @@ func (h *Handler) reserve(req *radius.Request, w *radius.Responder, v candidate)
 		}
 		switch res.Code {
 		case command.OK, command.Repeated:
-			h.accept(req, w, &v, res)
+			h.grant(req, w, &v, res)
 		case command.Refused:
-			h.reject(req, w, rejectOf(res.Reason))
+			h.deny(req, w, &v, rejectOf(res.Reason), false)
 		case command.Overloaded:
 			h.dropAuth(w, DropOverload)
 		default:

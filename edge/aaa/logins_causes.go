@@ -15,7 +15,7 @@ var (
 
 func rejection(why Reject, message string) cause { return cause{LoginRejected, why.String(), message} }
 
-var rejectCauses = [NumRejects]cause{
+var rejectCauses = [numReasons]cause{
 	RejectUnknown:      rejection(RejectUnknown, "No subscription in this region has this login."),
 	RejectPassword:     rejection(RejectPassword, "Wrong password."),
 	RejectNoUserName:   rejection(RejectNoUserName, "The request has no User-Name."),
@@ -39,6 +39,9 @@ var rejectCauses = [NumRejects]cause{
 	RejectSuspended:    rejection(RejectSuspended, "The subscription is suspended for debt."),
 	RejectOverLimit:    rejection(RejectOverLimit, "A fee has exceeded the credit limit: service resumes after a payment."),
 	RejectOther:        rejection(RejectOther, "The region is not taking logins, as when it waits for a new epoch: see its alarms."),
+
+	RejectBinding:       rejection(RejectBinding, "The service is bound to another MAC address or line: reset the binding if the customer has changed it."),
+	RejectAuthorizeOnly: rejection(RejectAuthorizeOnly, "Authorize-Only needs a Message-Authenticator and a NAS whose login rules allow it."),
 }
 
 var causeOverload = cause{LoginDropped, "overload", "The node is overloaded, or its memory or backlog is full: see its alarms."}

@@ -13,9 +13,23 @@ import (
 	"meridian/radius/vendor"
 )
 
-// accept sends an Access-Accept with the offering's profile and, when the log
-// granted a limit, that limit.
+// accept sends an Access-Accept.
 func (h *Handler) accept(req *radius.Request, w *radius.Responder, v *candidate, granted command.Result) {
+	b := h.builder()
+	defer h.builders.Put(b)
+	list, err := h.acceptAttributes(b, req, v, granted)
+	if err != nil {
+		h.cannotReply(w, err)
+		return
+	}
+	h.counters.accepts.Add(1)
+	h.logins.accepted(req)
+	h.answer(w, radius.CodeAccessAccept, list)
+}
+
+// acceptAttributes builds an Access-Accept with the offering's profile and, when the log granted a limit, that limit.
+// It changes nothing, so the login test uses it too.
+func (h *Handler) acceptAttributes(b *attr.Builder, req *radius.Request, v *candidate, granted command.Result) (attr.List, error) {
 	found, o := &v.found, v.found.Offering
 	p := limitProfile(granted.LimitUnits, granted.Seconds)
 	p.UpBps, p.DownBps, p.Pool = found.Profile.UpBps, found.Profile.DownBps, found.Profile.Pool
@@ -24,11 +38,8 @@ func (h *Handler) accept(req *radius.Request, w *radius.Responder, v *candidate,
 		p.FramedIP, p.Pool = ip, ""
 	}
 	p.InterimS = interimOf(found.Interim, v.user)
-	b := h.builder()
-	defer h.builders.Put(b)
 	if err := vendor.Encode(b, req.Client.Vendor, p); err != nil {
-		h.cannotReply(w, fmt.Errorf("accept %s: %w", found.Subscription, err))
-		return
+		return nil, fmt.Errorf("accept %s: %w", found.Subscription, err)
 	}
 	var space [attr.MaxValue]byte
 	if class := classOf(space[:0], found); class != nil {
@@ -37,14 +48,14 @@ func (h *Handler) accept(req *radius.Request, w *radius.Responder, v *candidate,
 	if v.proof != nil {
 		v.proof.append(b, req)
 	}
+	for t, value := range v.extra.All() {
+		b.Bytes(t, value)
+	}
 	list, err := b.List()
 	if err != nil {
-		h.cannotReply(w, fmt.Errorf("accept %s by offering %s: %w", found.Subscription, feed.OfferingKey(o.ID, o.Version), err))
-		return
+		return nil, fmt.Errorf("accept %s by offering %s: %w", found.Subscription, feed.OfferingKey(o.ID, o.Version), err)
 	}
-	h.counters.accepts.Add(1)
-	h.logins.accepted(req)
-	h.answer(w, radius.CodeAccessAccept, list)
+	return list, nil
 }
 
 // limitProfile says how much a session may use in all since it began, in octets or
@@ -74,10 +85,15 @@ func classOf(dst []byte, found *fsm.Login) []byte {
 func (h *Handler) reject(req *radius.Request, w *radius.Responder, why Reject) {
 	b := h.builder()
 	defer h.builders.Put(b)
-	if req.Attributes.Credential() == attr.CredentialMSCHAP2 {
+	switch req.Attributes.Credential() {
+	case attr.CredentialEAP:
+		appendEAPFailure(b, req)
+	case attr.CredentialMSCHAP2:
 		appendMSCHAPError(b, req, why)
+		vendor.Message(b, why.Message())
+	default:
+		vendor.Message(b, why.Message())
 	}
-	vendor.Message(b, why.Message())
 	h.countersOf(req.Client).rejected.Add(1)
 	h.logins.rejected(req, why)
 	h.sendReject(w, why, b)
@@ -86,19 +102,14 @@ func (h *Handler) reject(req *radius.Request, w *radius.Responder, why Reject) {
 // EAP's Failure (RFC 3748 section 4.2): code, identifier, length 4.
 const eapFailure = 4
 
-// rejectEAP sends what a rejected EAP conversation must end with: an EAP-Failure,
+// appendEAPFailure writes what a rejected EAP conversation must end with: an EAP-Failure,
 // and no Reply-Message beside it (RFC 3579 sections 2.6.3, 2.6.5).
-func (h *Handler) rejectEAP(req *radius.Request, w *radius.Responder) {
-	b := h.builder()
-	defer h.builders.Put(b)
+func appendEAPFailure(b *attr.Builder, req *radius.Request) {
 	var identifier byte
 	if v := req.Attributes.Bytes(attr.EAPMessage); len(v) > 1 {
 		identifier = v[1]
 	}
 	b.Bytes(attr.EAPMessage, []byte{eapFailure, identifier, 0, 4})
-	h.countersOf(req.Client).rejected.Add(1)
-	h.logins.rejected(req, RejectMethod)
-	h.sendReject(w, RejectMethod, b)
 }
 
 func (h *Handler) sendReject(w *radius.Responder, why Reject, b *attr.Builder) {

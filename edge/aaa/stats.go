@@ -1,6 +1,8 @@
 package aaa
 
 import (
+	"iter"
+	"slices"
 	"sync/atomic"
 
 	"meridian/edge/command"
@@ -31,21 +33,31 @@ const (
 	RejectMoving
 	RejectService
 	RejectMaximum
-	RejectOther // a reason of a later version
-	RejectPaused
+	RejectOther        // a reason of a later version
+	NumRejects  = iota // how many Stats.Rejects has; it does not grow
+)
+
+// Reasons added since the first release. Stats.NewerRejects counts them.
+const (
+	RejectPaused Reject = NumRejects + iota
 	RejectSuspended
 	RejectOverLimit
-	NumRejects = iota // how many there are
+	RejectBinding       // the subscription is bound to another MAC address or line
+	RejectAuthorizeOnly // Authorize-Only from a NAS that may not ask for it
+	numReasons          // of both lists
 )
+
+// maxNewerRejects is the length of Stats.NewerRejects. It leaves room, because an exported array cannot grow.
+const maxNewerRejects = 44
 
 // String names the reason as a metric's label spells it.
 func (r Reject) String() string {
-	names := [NumRejects]string{
+	names := [numReasons]string{
 		"unknown", "password", "no_user_name", "no_credential", "method", "no_nt_hash", "malformed", "terminated", "barred", "unpaid",
 		"no_balance", "session_limit", "backlog", "no_offering", "destination", "barred_zone", "moving", "no_service", "maximum_cost", "other",
-		"paused", "suspended", "over_limit",
+		"paused", "suspended", "over_limit", "binding", "authorize_only",
 	}
-	if r >= NumRejects {
+	if r >= numReasons {
 		r = RejectOther
 	}
 	return names[r]
@@ -79,6 +91,8 @@ func (r Reject) Message() string {
 		return "This service is suspended. Please pay your overdue invoices."
 	case RejectOverLimit:
 		return "The credit limit is exceeded. Please make a payment."
+	case RejectBinding:
+		return "This login belongs to another device or line. Please contact your operator."
 	case RejectUnpaid:
 		return "The period is not paid. Please top up your account."
 	case RejectNoBalance:
@@ -203,8 +217,8 @@ func (k AcctKind) String() string {
 // Stats is a snapshot of a Handler's counters. Counters only grow; gauges say so.
 type Stats struct {
 	Accepts      uint64
-	AcceptsStale uint64 // of these, by a stale node
-	Rejects      [NumRejects]uint64
+	AcceptsStale uint64             // of these, by a stale node
+	Rejects      [NumRejects]uint64 // RejectOther includes NewerRejects, so the sum is all rejects
 	AuthDropped  [NumDrops]uint64
 
 	Reserves        uint64 // Accepts that had to wait for the log, and their like that were refused
@@ -227,6 +241,23 @@ type Stats struct {
 	NAS, NASUnusable int    // gauges: usable entries of the registry; those with a fault
 	NASFaults        uint64 // faults of entries found, secrets that do not open among them
 	Refreshes        uint64 // rebuilds of the snapshot
+
+	NewerRejects [maxNewerRejects]uint64 // by reason minus NumRejects
+}
+
+// RejectsByReason yields every reason with its count. Each reject is counted once.
+func (s *Stats) RejectsByReason() iter.Seq2[Reject, uint64] {
+	return func(yield func(Reject, uint64) bool) {
+		counts := slices.Concat(s.Rejects[:], s.NewerRejects[:numReasons-NumRejects])
+		for _, n := range s.NewerRejects {
+			counts[RejectOther] -= n
+		}
+		for why, n := range counts {
+			if !yield(Reject(why), n) {
+				return
+			}
+		}
+	}
 }
 
 // EffectStats is a snapshot of the counters of Effects.
@@ -251,7 +282,7 @@ type counters struct {
 	accepts, acceptsStale, reserves, replyFailed           atomic.Uint64
 	acctRepeated, acctQuarantined                          atomic.Uint64
 	acctClockAhead, acctClockUnset                         atomic.Uint64
-	rejects                                                [NumRejects]atomic.Uint64
+	rejects                                                [numReasons]atomic.Uint64
 	authDropped, acctDropped                               [NumDrops]atomic.Uint64
 	acctAcked                                              [NumAcctKinds]atomic.Uint64
 	reservesWaiting, acctWaiting                           atomic.Int64
@@ -273,8 +304,12 @@ func (h *Handler) Stats() Stats {
 	if snap := h.registry.snapshot(); snap != nil {
 		s.NAS, s.NASUnusable = snap.usable, len(snap.byID)-snap.usable
 	}
-	for i := range c.rejects {
+	for i := range s.Rejects {
 		s.Rejects[i] = c.rejects[i].Load()
+	}
+	for i := range numReasons - NumRejects {
+		s.NewerRejects[i] = c.rejects[NumRejects+i].Load()
+		s.Rejects[RejectOther] += s.NewerRejects[i]
 	}
 	for i := range c.authDropped {
 		s.AuthDropped[i], s.AcctDropped[i] = c.authDropped[i].Load(), c.acctDropped[i].Load()
