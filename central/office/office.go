@@ -27,6 +27,7 @@ import (
 	"meridian/central/office/platform"
 	"meridian/central/office/postpaid"
 	"meridian/central/office/projection"
+	"meridian/central/office/regionsettings"
 	"meridian/central/office/restored"
 	"meridian/central/office/roles"
 	"meridian/central/office/signin"
@@ -88,6 +89,7 @@ func Register(env *feature.Env) (*Office, error) {
 	bankpages.Register(env.Console)
 
 	// Network.
+	regionsettings.Register(env)
 	network.Register(env)
 	nocaccess.Register(env)
 

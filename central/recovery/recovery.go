@@ -59,8 +59,9 @@ type GrantFunc func(ctx context.Context, tx store.Tx, region string, kind grant.
 type Service struct {
 	link.Sink
 	Deps
-	lostGrant GrantFunc
-	restored  func()
+	lostGrant   GrantFunc
+	lostSetting SettingFunc
+	restored    func()
 }
 
 var _ link.InventorySink = (*Service)(nil)

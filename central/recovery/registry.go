@@ -12,6 +12,7 @@ import (
 	"meridian/central/store"
 	"meridian/internal/feed"
 	"meridian/internal/grant"
+	"meridian/internal/setting"
 	"meridian/internal/tariff"
 )
 
@@ -146,6 +147,9 @@ func (p *page) operator(ctx context.Context, it item) error {
 		return err
 	}
 	held := it.entity.(*feed.Operator)
+	if ref, value, ok := setting.Read(held); ok {
+		return p.setting(ctx, ref, value, it.Version)
+	}
 	kind, userID, isGrant := grant.ParseID(it.ID)
 	if !isGrant {
 		kind, userID = grant.Token, it.ID

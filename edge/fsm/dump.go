@@ -74,6 +74,9 @@ func Load(b []byte) (*State, error) {
 	if format >= 5 {
 		s.loadTombstones(r)
 	}
+	if format >= 10 {
+		s.loadRecords(r)
+	}
 	texts.leases, texts.subscriptions = nil, nil
 	if err := r.Close(); err != nil {
 		return nil, fmt.Errorf("load state: %w", err)
@@ -320,7 +323,7 @@ func (s *State) loadCatalog(r *canon.Reader, format byte) {
 	}
 	for n := r.Count(5); n > 0; n-- {
 		o := &feed.Operator{ID: r.String(), Login: r.String(), Role: r.String(), TokenHash: r.Bytes(), Revoked: r.Bool()}
-		s.operators[o.ID] = o
+		s.keepOperator(o)
 	}
 }
 

@@ -91,7 +91,7 @@ func (s *State) applyEntity(entity any, ver uint64) {
 	case *feed.Lease:
 		s.applyLease(e, ver)
 	case *feed.Operator:
-		s.operators[e.ID] = e
+		s.keepOperator(e)
 	case *feed.Order:
 		s.applyOrder(*e)
 	case *feed.Service:

@@ -36,6 +36,7 @@ type Frozen struct {
 	reservations  cow[string]
 	effects       cow[uint64]
 	waiting       cow[string]
+	records       cow[string]
 	answered      []string
 	tombs         frozenTombstones
 
@@ -45,6 +46,7 @@ type Frozen struct {
 		reservations map[string]*Reservation
 		effects      map[uint64]*Effect
 		waiting      map[string]order
+		records      map[string]string
 	}
 }
 
@@ -125,6 +127,9 @@ func (s *State) freeze(p part) *Frozen {
 	}
 	restrict(&f.effects, p, theRest, nil)
 	restrict(&f.waiting, p, theRest, nil)
+	restrict(&f.records, p, theRest, nil)
+	f.records.none = f.records.none || len(s.records) == 0
+	f.of.records = s.records
 	return f
 }
 
@@ -170,6 +175,9 @@ func (f *Frozen) Dump(guard Locker, out func([]byte) error) error {
 	}
 	writeItems(w, &f.waiting, inMap[string, order](f.of.waiting), strings.Compare, s.appendOrder)
 	f.tombs.write(w)
+	if !f.records.none {
+		writeItems(w, &f.records, inMap[string, string](f.of.records), strings.Compare, s.appendRecord)
+	}
 	return w.err
 }
 

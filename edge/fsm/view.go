@@ -66,8 +66,8 @@ func (s *State) NAS(id string) (feed.NAS, bool) {
 
 // Operator returns the operator whose token has this SHA-256, if not revoked.
 func (s *State) Operator(tokenHash []byte) (feed.Operator, bool) {
-	for _, id := range sortedKeys(s.operators) {
-		if o := s.operators[id]; !o.Revoked && len(tokenHash) > 0 && slices.Equal(o.TokenHash, tokenHash) {
+	for _, id := range sortedKeys(s.staff) {
+		if o := s.staff[id]; !o.Revoked && len(tokenHash) > 0 && slices.Equal(o.TokenHash, tokenHash) {
 			return *o, true
 		}
 	}

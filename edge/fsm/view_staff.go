@@ -10,7 +10,7 @@ import (
 // Operator it sorts nothing, which matters with thousands of staff users.
 func (s *State) FirstOperator(tokenHashes ...[]byte) (row feed.Operator, found bool) {
 	best := len(tokenHashes)
-	for _, o := range s.operators {
+	for _, o := range s.staff {
 		for i, hash := range tokenHashes {
 			if !o.Revoked && len(hash) > 0 && bytes.Equal(o.TokenHash, hash) && (i < best || i == best && o.ID < row.ID) {
 				row, found, best = *o, true, i
@@ -21,4 +21,4 @@ func (s *State) FirstOperator(tokenHashes ...[]byte) (row feed.Operator, found b
 }
 
 // HasOperators reports whether the feed has brought any staff user yet.
-func (s *State) HasOperators() bool { return len(s.operators) > 0 }
+func (s *State) HasOperators() bool { return len(s.staff) > 0 }

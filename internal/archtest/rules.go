@@ -16,6 +16,7 @@ type importRule struct {
 var sharedCore = []string{
 	"internal/invariant", "internal/canon", "internal/money", "internal/tariff", "internal/numbers",
 	"internal/zones", "internal/rating", "internal/charging", "internal/contract", "internal/journal", "internal/feed", "internal/verify", "internal/mschap",
+	"internal/setting",
 }
 
 // The pure part of the edge.
@@ -51,6 +52,7 @@ func importTable() []importRule {
 		{"internal/why", with(sharedCore, "internal/replay"), "an answer says what was charged, and holds it against the core's own arithmetic"},
 		{"internal/trial", with(sharedCore, "internal/tabular", "internal/sheet", "internal/why"), "a trial prices and pays by the core alone, so that it comes to what a region comes to"},
 		{"internal/feed", sharedCore, "both sides read the feed's vocabulary"},
+		{"internal/setting", []string{"internal/feed"}, "the centre writes settings and the edges read them"},
 		{"internal/grant", []string{"internal/feed", "internal/money"}, "the centre writes grants and the edges read them"},
 		{"internal/verify", sharedCore, "an auditor that shares the code it audits proves nothing"},
 		{"edge/session", []string{"internal/invariant", "internal/canon"}, "counters know no money"},
@@ -65,10 +67,10 @@ func importTable() []importRule {
 
 		// The edge's shell.
 		{"edge/store", with(core, "proto/...", "replication/..."), "it owns raft; rules are in edge/fsm"},
-		{"edge/aaa", with(core, "radius/...", "edge/store"), "it turns packets into commands"},
+		{"edge/aaa", with(core, "radius/...", "edge/store", "edge/settings"), "it turns packets into commands"},
 		{"edge/uplink", with(core, "proto/...", "replication/link", "edge/store"), "it turns the feed into commands and the outbox into batches"},
 		{"edge/console", []string{"edge/activity", "internal/grant", "internal/nocwords", "internal/web", "ops/alarm"}, "the NOC's pages call the node's API, and never see its state"},
-		{"edge/*", with(core, "edge/store"), "local services speak to the state machine by commands"},
+		{"edge/*", with(core, "edge/store", "edge/settings"), "local services speak to the state machine by commands"},
 		{"edge", with(core, "internal/grant", "internal/jsonkeys", "internal/replay", "internal/why", "edge/...", "radius/...", "replication/...", "proto/...", "ops/..."), "a node's composition root"},
 
 		// The centre.
