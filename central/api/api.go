@@ -199,9 +199,10 @@ func (a *API) once(r *http.Request, req request, record access.Answer, fn writer
 		replayed bool
 	}
 	var out result
-	var err error
+	var err, refusal error
 	for range attempts {
 		out, err = store.Run(r.Context(), a.Runner, r.Method+" "+r.URL.Path, func(ctx context.Context, tx store.Tx) (result, error) {
+			refusal = nil
 			stored, err := a.Access.Replay(ctx, tx, record)
 			if err != nil {
 				return result{}, err
@@ -210,6 +211,9 @@ func (a *API) once(r *http.Request, req request, record access.Answer, fn writer
 				return result{*stored, true}, nil
 			}
 			answer, err := a.perform(ctx, tx, r, req, record, fn)
+			if recorded, ok := errors.AsType[recordedError](err); ok {
+				refusal, err = recorded.error, nil
+			}
 			return result{answer, false}, err
 		})
 		if !errors.Is(err, store.ErrExists) || len(fault.List(err)) > 0 {
@@ -219,7 +223,7 @@ func (a *API) once(r *http.Request, req request, record access.Answer, fn writer
 	if out.replayed {
 		a.stats.Replayed.Add(1)
 	}
-	return out.Answer, err
+	return out.Answer, cmp.Or(err, refusal)
 }
 
 func (a *API) perform(ctx context.Context, tx store.Tx, r *http.Request, req request, answer access.Answer, fn writer) (access.Answer, error) {
