@@ -8,6 +8,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/db"
+	"meridian/central/office/feature"
 	"meridian/central/store"
 	"meridian/internal/bankfile"
 )
@@ -49,6 +50,13 @@ func (s *service) rememberPayers(ctx context.Context, tx store.Tx, lines []*line
 		}
 	}
 	return s.savePayers(ctx, tx, list)
+}
+
+// AddAgent lists the bank account from which a terminal network or a card gateway transfers the sum of payments that it
+// has already reported. Later imports credit no transfer from it. Adding an account again changes nothing.
+func AddAgent(ctx context.Context, tx store.Tx, env *feature.Env, in NewAgent) error {
+	_, err := (&service{Env: env}).addAgent(ctx, tx, &api.Call{}, in)
+	return err
 }
 
 func (s *service) addAgent(ctx context.Context, tx store.Tx, c *api.Call, in NewAgent) (Payer, error) {
