@@ -140,6 +140,9 @@ func (s *service) postJournals(ctx context.Context) (int, error) {
 		if err != nil {
 			return nil, err
 		}
+		if err := findChannels(ctx, tx, postings); err != nil {
+			return nil, err
+		}
 		return postings, findRegions(ctx, tx, postings)
 	})
 	if err != nil || len(sources) == 0 {

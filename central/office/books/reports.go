@@ -103,7 +103,7 @@ type BranchRow struct {
 
 // branchColumns returns charged, tax, partners' shares, late revenue, received and paid out.
 func branchColumns(t total) (c columns) {
-	switch cash := t.Account == journal.Cash || t.Account == rolledUp(journal.RegionCash); {
+	switch cash := t.Account == journal.Cash || t.Account == rolledUp(journal.RegionCash) || isChannelAccount(t.Account); {
 	case cash && (t.Kind == "payout" || t.Kind == payoutKind):
 		return columns{5: t.balance().negated()}
 	case cash:

@@ -1,0 +1,68 @@
+package books
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"meridian/central/office/db"
+	"meridian/central/office/intake"
+	"meridian/central/store"
+	"meridian/internal/journal"
+)
+
+// The core books every payment to journal.Cash. These accounts replace it where the money is not in the bank.
+const (
+	cashDesks     = "asset/cash-desks"
+	dueFromAgents = "asset/payment-agents"
+	vouchersSold  = "liability/vouchers"
+)
+
+// channelAccount is the account of the payments whose keys have a prefix.
+type channelAccount struct{ prefix, account string }
+
+func channelAccounts() []channelAccount {
+	return []channelAccount{
+		{intake.Key("cashdesk", ""), cashDesks},
+		{intake.KeyPrefix + "agent.", dueFromAgents},
+		{intake.Key("voucher", ""), vouchersSold},
+	}
+}
+
+func isChannelAccount(account string) bool {
+	return slices.ContainsFunc(channelAccounts(), func(c channelAccount) bool { return c.account == account })
+}
+
+// findChannels moves the cash side of payments and their reversals to their channel's account.
+func findChannels(ctx context.Context, tx store.Tx, postings []posting) error {
+	var payments, claims []string
+	for _, p := range postings {
+		switch parts := strings.Split(p.Source, "/"); {
+		case p.Account != journal.Cash:
+		case len(parts) == 2 && parts[0] == "payment":
+			payments = append(payments, parts[1])
+		case len(parts) == 3 && parts[0] == "claim":
+			claims = append(claims, parts[1])
+		}
+	}
+	if len(payments)+len(claims) == 0 {
+		return nil
+	}
+	found, err := db.Rows[struct{ Source, Key string }](ctx, tx, "find the payments' channels", `
+		SELECT 'payment/' || id AS source, key FROM payments WHERE id = ANY($1::TEXT[])
+		UNION ALL SELECT 'claim/' || c.id || '/0', p.key FROM claims AS c JOIN payments AS p ON p.id = c.payment WHERE c.id = ANY($2::TEXT[])`, payments, claims)
+	accounts := map[string]string{} // by source
+	for _, c := range channelAccounts() {
+		for _, f := range found {
+			if strings.HasPrefix(f.Key, c.prefix) {
+				accounts[f.Source] = c.account
+			}
+		}
+	}
+	for i, p := range postings {
+		if account := accounts[p.Source]; account != "" && p.Account == journal.Cash {
+			postings[i].Account = account
+		}
+	}
+	return err
+}
