@@ -58,6 +58,7 @@ type Subscription struct {
 	ReferredBy string // account of who brought the customer, "" = nobody
 
 	OverdueSince int64 // the account's
+	SpeedCap     int64 // bits per second, 0 = none: see SetSpeedCapTx
 }
 
 // NAS is a device that a region serves. Its secret is sealed with the region's

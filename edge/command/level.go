@@ -37,6 +37,7 @@ const (
 	LevelNumbers         = 6 // called numbers are normalised before they are priced
 	LevelPostpaid        = 6 // credit cannot be transferred, and a postpaid account's fees are booked beyond its limit
 	LevelPauses          = 6 // orders pause and resume a subscription
+	LevelSpeedCap        = 6 // a subscription's row can cap its speed
 	LevelAligned         = 6 // a new epoch keeps the anniversaries of a contract whose first fee was paid late
 )
 

@@ -224,6 +224,8 @@ func (s *State) look(sess *Session) {
 	if o := s.inForce(sub, s.seconds()); o != nil && len(o.Thresholds)+len(o.Switches) > 0 {
 		s.notice(sub, o)
 		s.switchProfile(sub, sess, o)
+	} else if sub.underCap(sess) {
+		s.switchProfile(sub, sess, o)
 	}
 }
 

@@ -206,7 +206,7 @@ func (s *State) applyEffectsDone(c *command.EffectsDone) command.Result {
 		if e.Kind == EffectProfile {
 			if d.Outcome == command.EffectFailed && sess.profile == e.Profile { // the next report tries again
 				s.beforeSession(sess)
-				sess.profile = unsure
+				sess.profile = unsureAfter(e.Profile)
 			}
 			continue
 		}

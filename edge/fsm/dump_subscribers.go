@@ -56,7 +56,7 @@ func (f *Frozen) appendSubscription(w *canon.Writer, id string) {
 	appendMove(w, &x)
 	w.Varint(x.overdue)
 	w.String(x.address)
-	w.Uvarint(uint64(sub.birthday))
+	w.Uvarint(uint64(sub.birthday) | uint64(x.speedCap)<<16) // few have a cap, so it takes no byte of its own
 	if f.form >= 10 {
 		appendPauses(w, x.pauses)
 		w.Varint(x.excess.amount)
@@ -174,7 +174,8 @@ func (s *State) readSubscription(r *canon.Reader, t *texts, format byte) loaded 
 		if format >= 6 {
 			x.overdue = r.Varint()
 			x.address = r.String()
-			sub.birthday = uint16(r.Uvarint())
+			packed := r.Uvarint()
+			sub.birthday, x.speedCap = uint16(packed), int64(packed>>16)
 		}
 		if format >= 10 {
 			x.pauses, x.excess = readPauses(r), excess{amount: r.Varint(), seq: r.Uvarint()}

@@ -66,7 +66,14 @@ func (s *State) holds(sub *Subscription, o *version, c tariff.Condition) bool {
 // barred takes no new sessions; those that run go on as they are. So does one whose service
 // has no speed.
 func (s *State) switchProfile(sub *Subscription, sess *Session, o *version) {
-	if o = o.of(sess.Service); o == nil || !o.switched || !sess.Open {
+	if o = o.of(sess.Service); o == nil || !sess.Open {
+		return
+	}
+	if o.cappable() && sub.underCap(sess) {
+		s.switchCapped(sub, sess, o)
+		return
+	}
+	if !o.switched {
 		return
 	}
 	if o.zoned { // a call has no speed

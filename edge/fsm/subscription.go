@@ -38,6 +38,8 @@ type seldom struct {
 	overdue int64  // when the oldest unpaid invoice was due, by the row, Unix seconds; 0 = all are paid
 	pauses  []feed.Pause
 	excess  excess
+
+	speedCap int64 // by the row, bits per second; 0 = none
 }
 
 // seldom is what the subscription has of it, to be read.
@@ -57,7 +59,7 @@ func (sub *Subscription) keeps() *seldom {
 }
 
 func (x *seldom) none() bool {
-	return x.quiet == 0 && x.over == 0 && x.turbo == 0 && x.moving == "" && x.address == "" && x.move == nil && x.arrived == 0 && x.overdue == 0 && x.excess.amount == 0 && len(x.pauses)+len(x.fired)+len(x.counted)+len(x.had)+len(x.gifts)+len(x.former) == 0
+	return x.quiet == 0 && x.over == 0 && x.turbo == 0 && x.moving == "" && x.address == "" && x.move == nil && x.arrived == 0 && x.overdue == 0 && x.speedCap == 0 && x.excess.amount == 0 && len(x.pauses)+len(x.fired)+len(x.counted)+len(x.had)+len(x.gifts)+len(x.former) == 0
 }
 
 // setRow takes a row of the feed over.
@@ -82,6 +84,7 @@ func (s *State) setRow(sub *Subscription, f *feed.Subscription, version uint64) 
 	if sub.Contract.Activated == 0 && f.Since != 0 {
 		sub.Contract.Since = f.Since
 	}
+	s.setSpeedCap(sub, f.SpeedCap)
 }
 
 // fixed is the address that a session of a service is given, "" = one of a pool. It is the

@@ -38,6 +38,7 @@ func (s *State) FindLogin(login, nas, called string) Login {
 	if o != nil {
 		l.Offering, l.Interim = o.Offering, o.own.InterimSeconds
 		_, l.Profile = s.profile(sub, o)
+		l.Profile = sub.capped(o, l.Profile)
 		l.Address = sub.fixed(o)
 	}
 	if reason == command.ReasonNone {

@@ -34,6 +34,7 @@ func (s *State) Authorization(key journal.SessionKey) (Authorization, bool) {
 			p = &o.own
 		}
 	}
+	p = sub.capped(o, p)
 	return Authorization{
 		UpBps: p.UpBps, DownBps: p.DownBps, Garden: p.Garden, Interim: o.own.InterimSeconds,
 		Limit: sess.told(), Seconds: o.metersIn(tariff.Seconds),

@@ -97,6 +97,8 @@ func (s *State) standingView(sub *Subscription) *feed.Standing {
 		if out.Resume.Money > 0 && s.allowanceUsedUp(sub, o) {
 			out.Blocked = feed.BlockedAllowance
 		}
+	case sub.capped(o, p).DownBps != p.DownBps:
+		out.Restricted, out.DownBps = feed.BlockedOverdue, sub.capped(o, p).DownBps
 	case slower || p.Garden != o.own.Garden:
 		out.Restricted = s.profileCause(sub, o, name)
 	}

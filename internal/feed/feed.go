@@ -91,6 +91,10 @@ type Subscription struct {
 	Address      string `json:"address,omitempty"`       // IPv4, fixed: of the sessions of its main service
 	Since        int64  `json:"since,omitempty"`         // from when the customer's tenure counts, Unix seconds; 0 = the activation
 	Birthday     string `json:"birthday,omitempty"`      // the customer's, month and day: 12-31; "" = not known
+
+	// SpeedCap limits the main service in both directions, in bits per second; 0 = none. Regions below feature level 6
+	// ignore it.
+	SpeedCap int64 `json:"speed_cap,omitempty"`
 }
 
 // PasswordAAD is the associated data that a subscription's password is sealed with.
@@ -388,6 +392,9 @@ func check(entity any) string {
 	case *Subscription:
 		if e.Account == "" || e.Login == "" {
 			return "account and login must be named"
+		}
+		if e.SpeedCap < 0 || e.SpeedCap > MaxSpeedCap {
+			return fmt.Sprintf("speed_cap is %d: must be from 0 to 2^40", e.SpeedCap)
 		}
 		if outside(e.Since) {
 			return fmt.Sprintf("since is %d: give Unix seconds, or 0", e.Since)

@@ -104,6 +104,8 @@ func (p *plain) subscription(e *Subscription) {
 			e.Address = p.text()
 		case "since":
 			e.Since = p.number()
+		case "speed_cap":
+			e.SpeedCap = p.number()
 		case "birthday":
 			e.Birthday = p.text()
 		default:
