@@ -42,7 +42,7 @@ stage() {
 	"$dir/$program" completion zsh >"$dir/$zsh_completion"
 	"$dir/$program" completion fish >"$dir/$fish_completion"
 	# The checkout's layout is kept, so that links and the paths in alerts resolve.
-	find ./*.md LICENSE docs ops/runbooks ops/alerts deploy/catalog deploy/systemd \
+	find ./*.md LICENSE docs ops/runbooks ops/alerts ops/grafana/meridian.json deploy/catalog deploy/systemd \
 		-type f ! -name '*.go' ! -name '*_test.yml' -exec cp --parents --no-preserve=mode -t "$dir/$manual" {} +
 }
 
