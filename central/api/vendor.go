@@ -6,15 +6,15 @@ import (
 
 	"meridian/central/fault"
 	"meridian/central/store"
-	"meridian/radius/vendor"
+	"meridian/radius/nasprofile"
 )
 
 // checkVendor refuses a vendor for which edges have no attributes.
 func checkVendor(name string) error {
-	if vendor.Check(name) == nil {
+	if nasprofile.Check(name) == nil {
 		return nil
 	}
-	return fault.Bad("vendor", name, "unknown NAS vendor", "use one of "+strings.Join(vendor.Names(), ", "))
+	return fault.Bad("vendor", name, "unknown NAS vendor", "use one of "+strings.Join(nasprofile.Vendors(), ", "))
 }
 
 // checkVendorChange is checkVendor for a registered NAS, which may keep the name it was stored with.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"meridian/radius/vendor"
+	"meridian/radius/nasprofile"
 )
 
 func (c *ctl) createNAS() *cobra.Command {
@@ -49,5 +49,5 @@ const (
 )
 
 func vendorUsage() string {
-	return "`vendor` whose attributes the NAS understands: " + strings.Join(vendor.Names(), ", ")
+	return "`vendor` whose attributes the NAS understands: " + strings.Join(nasprofile.Vendors(), ", ")
 }

@@ -9,7 +9,6 @@ import (
 	"meridian/edge/fsm"
 	"meridian/radius"
 	"meridian/radius/attr"
-	"meridian/radius/vendor"
 )
 
 // Attributes that tell a service session from a session of its own.
@@ -50,7 +49,8 @@ func (h *Handler) details(req *radius.Request) command.Details {
 	}
 	d := command.Details{Present: true, Attributes: attributesOf(req.Attributes)}
 	if nas := h.registry.nas(req.Client.ID); nas != nil && nas.coa.IsValid() {
-		d.RaisesVolume, d.RaisesTime = vendor.RaisesVolume(req.Client.Vendor), true
+		p := profileOf(req.Client.Vendor)
+		d.RaisesVolume, d.RaisesTime = p.RaisesVolume(), p.RaisesTime()
 	}
 	return d
 }

@@ -12,7 +12,8 @@ import (
 // needsRequest reports whether a NAS can act on the effect. A higher volume limit means nothing to a NAS that cannot
 // take one by CoA: its sessions are ended by a Disconnect when the balance is used up.
 func needsRequest(ef *fsm.Effect, vendorName string) bool {
-	return ef.Kind != fsm.EffectLimit || ef.Seconds || vendor.RaisesVolume(vendorName)
+	p := profileOf(vendorName)
+	return ef.Kind != fsm.EffectLimit || ef.Seconds && p.RaisesTime() || !ef.Seconds && p.RaisesVolume()
 }
 
 // current returns all that the session of a CoA is allowed now. It is empty for a session that is not known any more.
@@ -63,14 +64,17 @@ func appendAddress(b *attr.Builder, address string, v4, v6 attr.Type) {
 // Access-Accept.
 func effectAttributes(ef *fsm.Effect, vendorName string, current vendor.Profile) (attr.List, error) {
 	var b attr.Builder
-	identify(&b, ef)
+	profile := profileOf(vendorName)
+	if err := identifyBy(&b, profile, ef); err != nil {
+		return nil, fmt.Errorf("name session %s: %w", ef.Session, err)
+	}
 	var err error
 	switch ef.Kind {
 	case fsm.EffectDisconnect:
 	case fsm.EffectLimit:
-		err = vendor.EncodeCoA(&b, vendorName, limitProfile(ef.Limit, ef.Seconds), current)
+		err = appendCoA(&b, profile, limitProfile(ef.Limit, ef.Seconds), current)
 	case fsm.EffectProfile:
-		err = vendor.EncodeCoA(&b, vendorName, vendor.Profile{UpBps: ef.UpBps, DownBps: ef.DownBps, Garden: ef.Garden}, current)
+		err = appendCoA(&b, profile, vendor.Profile{UpBps: ef.UpBps, DownBps: ef.DownBps, Garden: ef.Garden}, current)
 	default:
 		return nil, fmt.Errorf("effect %d of kind %d: %w", ef.ID, ef.Kind, errKind)
 	}

@@ -13,6 +13,7 @@ import (
 	"meridian/edge/fsm"
 	"meridian/internal/feed"
 	"meridian/radius"
+	"meridian/radius/nasprofile"
 	"meridian/radius/vendor"
 )
 
@@ -142,7 +143,7 @@ func (r *registry) entry(row *feed.NAS, before *nasEntry) *nasEntry {
 	if name == "" {
 		name = vendor.Generic
 	}
-	if err := vendor.Check(name); err != nil {
+	if err := nasprofile.Check(name); err != nil {
 		name = vendor.Generic
 		faults = append(faults, fmt.Errorf("vendor: %w; served as %s", err, name))
 	}

@@ -38,7 +38,10 @@ func (h *Handler) acceptAttributes(b *attr.Builder, req *radius.Request, v *cand
 		p.FramedIP, p.Pool = ip, ""
 	}
 	p.InterimS = interimOf(found.Interim, v.user)
-	if err := vendor.Encode(b, req.Client.Vendor, p); err != nil {
+	values := valuesOf(&p)
+	protocol, _ := req.Attributes.Uint32(attr.FramedProtocol)
+	values.PPP = protocol == attr.ProtocolPPP
+	if err := profileOf(req.Client.Vendor).Accept(b, &values); err != nil {
 		return nil, fmt.Errorf("accept %s: %w", found.Subscription, err)
 	}
 	var space [attr.MaxValue]byte

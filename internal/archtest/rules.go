@@ -84,7 +84,7 @@ func importTable() []importRule {
 		{"central/regions", with(domains(), "replication/...", "proto/..."), "it ends the link"},
 		{"central/recovery", with(domains(), "replication/link", "internal/grant"), "it stands between the link and central/regions"},
 		{"central/enrolment", with(domains(), "replication/identity", "replication/seal", "replication/gossip"), "it issues the certificates and keys that nodes use"},
-		{"central/api", with(domains(), "central/regions", "radius/vendor", "replication/identity", "proto/..."), "it speaks to services, not to SQL"},
+		{"central/api", with(domains(), "central/regions", "radius/vendor", "radius/nasprofile", "replication/identity", "proto/..."), "it speaks to services, not to SQL"},
 		{"central/office/officetest", with(sharedCore, "central/...", "internal/web/...", "replication/...", "ops/..."), "it starts a whole centre for tests"},
 		{"central/office/db", []string{"central/cockroach", "central/store", "central/fault", "internal/invariant"}, "it runs statements and knows no feature"},
 		{"central/office/...", office(), "features stand on the core, which never imports them"},
@@ -117,7 +117,7 @@ func domains() []string {
 // office is what a feature may use. It reaches SQL through central/office/db.
 func office() []string {
 	return with(sharedCore, "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "internal/trial", "internal/bankfile", "internal/nocwords", "internal/webhook", "internal/pdf", "internal/web/...", "!internal/web/webtest",
-		"central/*", "central/office/...", "!central/office/officetest", "!central/embedded", "radius/vendor", "replication/seal", "internal/grant", "ops/...")
+		"central/*", "central/office/...", "!central/office/officetest", "!central/embedded", "radius/vendor", "radius/nasprofile", "replication/seal", "internal/grant", "ops/...")
 }
 
 // walls hold for tests too: no test may make two sides depend on each other.

@@ -1,12 +1,15 @@
 package nasprofile
 
 import (
+	"fmt"
 	"maps"
 	"math"
 	"slices"
+	"strings"
 	"sync"
 
 	"meridian/radius/dictionary"
+	"meridian/radius/vendor"
 )
 
 const (
@@ -86,6 +89,14 @@ var builtin = sync.OnceValue(func() map[string]*Profile {
 
 // Builtin returns the built-in profile of a vendor, or nil.
 func Builtin(vendor string) *Profile { return builtin()[vendor] }
+
+// Check returns an error wrapping vendor.ErrUnknown if a vendor has no built-in profile.
+func Check(name string) error {
+	if Builtin(name) != nil {
+		return nil
+	}
+	return fmt.Errorf("%w %q: use one of %s", vendor.ErrUnknown, name, strings.Join(Vendors(), ", "))
+}
 
 // Vendors lists the built-in profiles in alphabetical order.
 func Vendors() []string { return slices.Sorted(maps.Keys(builtin())) }

@@ -6,7 +6,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/office/console"
 	"meridian/internal/web"
-	"meridian/radius/vendor"
+	"meridian/radius/nasprofile"
 )
 
 func nasColumns(r *console.Request) []web.Column[NAS] {
@@ -31,7 +31,7 @@ func nasColumns(r *console.Request) []web.Column[NAS] {
 
 // vendorOptions also has the vendor of a NAS that was registered before the names were checked.
 func vendorOptions(current string) []web.Option {
-	names := vendor.Names()
+	names := nasprofile.Vendors()
 	if current != "" && !slices.Contains(names, current) {
 		names = append([]string{current}, names...)
 	}
