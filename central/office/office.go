@@ -10,6 +10,7 @@ import (
 	"meridian/central/office/books"
 	"meridian/central/office/care"
 	carepages "meridian/central/office/care/pages"
+	"meridian/central/office/collections"
 	"meridian/central/office/customers"
 	customerpages "meridian/central/office/customers/pages"
 	"meridian/central/office/entities"
@@ -82,6 +83,7 @@ func Register(env *feature.Env) (*Office, error) {
 	o.Billing = billing.Register(env, o.Invoices)
 	books.Register(env)
 	invoiceforms.Register(env, o.Invoices)
+	collections.Register(env, o.Customers, o.Invoices)
 
 	// Payments.
 	o.Intake = intake.Register(env)

@@ -111,7 +111,10 @@ func (s *Service) save(ctx context.Context, tx store.Tx, p *plan, now time.Time,
 	if err := updateOpen(ctx, tx, changed); err != nil {
 		return err
 	}
-	if err := s.adjust(ctx, tx, p.transfers(batch)); err != nil || len(emit) == 0 {
+	if err := s.adjust(ctx, tx, p.transfers(batch)); err != nil {
+		return err
+	}
+	if err := s.notifySettled(ctx, tx, changed); err != nil || len(emit) == 0 {
 		return err
 	}
 	return s.env.Events.Emit(ctx, tx, emit...)

@@ -23,6 +23,7 @@ type Service struct {
 	env       *feature.Env
 	customers *customers.Service
 	zone      *time.Location
+	settled   *SettlementObserver
 }
 
 // Register builds the service, and adds its routes and its observer of payments.

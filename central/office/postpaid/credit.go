@@ -42,7 +42,7 @@ func (s service) account(ctx context.Context, tx store.Tx, id string) (a account
 		Class, Promise            string
 		PromisedAt, PromisedUntil *time.Time
 	}](ctx, tx, "read an account's credit class", `
-		SELECT coalesce(nullif(k.class, ''), CASE WHEN c.kind = 'company' THEN '`+BusinessClass+`' ELSE '`+StandardClass+`' END) AS class,
+		SELECT `+ClassSQL+` AS class,
 			coalesce(k.promise, '') AS promise, k.promised_at, k.promised_until
 		FROM accounts AS a JOIN customers AS c ON c.id = a.customer LEFT JOIN account_credit AS k ON k.account = a.id WHERE a.id = $1`, id)
 	if err != nil {

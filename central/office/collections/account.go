@@ -1,0 +1,126 @@
+package collections
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"meridian/central/access"
+	"meridian/central/api"
+	"meridian/central/fault"
+	"meridian/central/office/db"
+	"meridian/central/office/invoices"
+	"meridian/central/orders"
+	"meridian/central/store"
+)
+
+// AccountCollections is all that collections know of a paying account.
+type AccountCollections struct {
+	Debtor
+	Invoices []OverdueInvoice    `json:"invoices" nullable:"false"`
+	Services []RestrictedService `json:"services" nullable:"false"`
+	Steps    []TakenStep         `doc:"The latest 100, newest first." json:"steps" nullable:"false"`
+	Holds    []CollectionHold    `json:"holds" nullable:"false"`
+}
+
+// OverdueInvoice is an open invoice or debit note that is due.
+type OverdueInvoice struct {
+	ID      string `json:"id"`
+	Number  string `json:"number"`
+	LateFee bool   `doc:"It is a late fee, which takes no steps of its own." json:"late_fee,omitempty"`
+	CollectionProgress
+}
+
+// RestrictedService is a subscription that collections have restricted.
+type RestrictedService struct {
+	Subscription string `json:"subscription"`
+	Login        string `json:"login,omitempty" needs:"personal:read"`
+	SpeedKbps    int64  `json:"speed_kbps,omitempty"`
+	Suspension   string `doc:"The state of its pause, as the region has reported it." enum:"scheduled,active,ended,cancelled,refused" json:"suspension,omitempty"`
+	Terminating  bool   `doc:"Its termination waits for the region." json:"terminating,omitempty"`
+}
+
+// TakenStep is a step that an invoice has taken.
+type TakenStep struct {
+	At      time.Time `json:"at"`
+	Action  Action    `json:"action"`
+	Invoice string    `json:"invoice"`
+	Number  string    `json:"number"`
+	Amount  string    `doc:"The fee, the sum written off, or else what was overdue." json:"amount" needs:"money:read"`
+	Note    string    `doc:"The id of a late fee's debit note." json:"note,omitempty"`
+	Agency  string    `json:"agency,omitempty"`
+}
+
+type collectionsOfAccount struct {
+	ID string `json:"-" path:"id"`
+}
+
+func (s *Service) getAccount(ctx context.Context, c *api.Call, in collectionsOfAccount) (AccountCollections, error) {
+	return store.Read(ctx, s.env.DB, "collections.account", func(ctx context.Context, tx store.Tx) (out AccountCollections, err error) {
+		r, err := s.rules(ctx, tx)
+		if err != nil {
+			return out, err
+		}
+		found, err := s.load(ctx, tx, r, []string{in.ID})
+		if err != nil {
+			return out, err
+		}
+		if len(found) == 0 {
+			return out, fault.Missing("id", in.ID, "the account", "check the account id")
+		}
+		d := found[0]
+		out.Debtor, out.Invoices = d.public(r.moment), db.Column(d.debts, func(v *debt) OverdueInvoice {
+			return OverdueInvoice{ID: v.ID, Number: v.Number, LateFee: v.feeOf != "", CollectionProgress: d.progress(r.moment, v)}
+		})
+		if out.Services, err = s.restricted(ctx, tx, c.User, d); err != nil {
+			return out, err
+		}
+		if out.Steps, err = takenSteps(ctx, tx, d); err != nil {
+			return out, err
+		}
+		out.Holds, err = s.holds(ctx, tx, `h.account = $1`, in.ID)
+		return out, err
+	})
+}
+
+// restricted leaves out the branches in regions that the user lacks.
+func (s *Service) restricted(ctx context.Context, tx store.Tx, user access.Principal, d *debtor) ([]RestrictedService, error) {
+	ids, out := slices.Sorted(maps.Keys(d.restrictions)), []RestrictedService{}
+	if len(ids) == 0 {
+		return out, nil
+	}
+	subs, err := s.env.DB.Accounts(tx).Subscriptions(ctx, ids)
+	if err != nil {
+		return nil, err
+	}
+	pauses, err := orders.Pauses(ctx, s.env.DB.Orders(tx), ids)
+	states := map[string]string{}
+	for i := range pauses {
+		states[pauses[i].ID] = pauses[i].State
+	}
+	for i := range subs {
+		if sub, r := &subs[i], d.restrictions[subs[i].ID]; d.live[sub.ID] && user.InRegion(sub.Home) {
+			out = append(out, RestrictedService{Subscription: sub.ID, Login: sub.Login, SpeedKbps: r.SpeedKbps, Suspension: states[r.Pause], Terminating: r.Terminating})
+		}
+	}
+	return out, err
+}
+
+func takenSteps(ctx context.Context, tx store.Tx, d *debtor) ([]TakenStep, error) {
+	type row struct {
+		takenStep
+		Number string
+	}
+	rows, err := db.Rows[row](ctx, tx, "list collection steps", `SELECT s.invoice, s.action, s.at, s.amount, s.detail, i.number
+		FROM collection_steps AS s JOIN invoices AS i ON i.id = s.invoice WHERE s.account = $1 AND s.action <> '' ORDER BY s.at DESC, i.number, s.step LIMIT 100`, d.Account)
+	return db.Column(rows, func(r row) TakenStep {
+		out := TakenStep{At: r.At.UTC(), Action: r.Action, Invoice: r.Invoice, Number: r.Number, Amount: invoices.AmountText(r.Amount, d.Currency)}
+		if r.Action == LateFee {
+			out.Note = r.Detail
+		} else {
+			out.Agency = r.Detail
+		}
+		return out
+	}), err
+}

@@ -1,0 +1,106 @@
+package collections_test
+
+import (
+	"context"
+	"fmt"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"meridian/central"
+	"meridian/central/office/collections"
+	"meridian/central/office/db"
+	"meridian/central/office/invoices"
+	"meridian/central/office/jobs"
+	"meridian/central/office/officetest"
+	"meridian/central/store"
+	"meridian/internal/money"
+)
+
+func TestMain(m *testing.M) { officetest.Main(m) }
+
+type body = map[string]any
+
+// TestAnInvoiceIsCollected follows an invoice of 1000.00 that is due on Monday, 1 March 2027.
+func TestAnInvoiceIsCollected(t *testing.T) {
+	var day atomic.Int64
+	c := officetest.Start(t, func(cfg *central.Config) {
+		cfg.OfficeClock = func() time.Time { return time.Date(2027, time.March, 1+int(day.Load()), 12, 0, 0, 0, time.UTC) }
+	})
+	s := c.Subscriber("Anna", "anna", "north", "")
+	c.Post("/v1/subscriptions", body{"account": s.Account, "home": "north", "login": "anna-paid", "password": "secret", "offering": "home"}, nil)
+	var invoice string
+	if err := c.Env.DB.Do(t.Context(), "test", func(ctx context.Context, tx store.Tx) error {
+		v := &invoices.Invoice{Kind: invoices.KindDebitNote, Account: s.Account, Currency: "EUR", Due: c.Env.Now(),
+			Lines: []invoices.Line{{Kind: invoices.LineManual, Subscription: s.Subscription, Description: "TV", Amount: 1000 * money.Micro}}}
+		err := c.Server.Office().Invoices.Issue(ctx, tx, []*invoices.Invoice{v})
+		invoice = v.ID
+		return err
+	}); err != nil {
+		t.Fatal(err)
+	}
+	run := func(on int64) {
+		day.Store(on)
+		var runs [2]collections.CollectionRun
+		for i := range runs {
+			c.Post("/v1/collections/runs", body{}, &runs[i])
+		}
+		for _, r := range runs {
+			officetest.Eventually(t, "the run is done", func() bool {
+				var j jobs.Job
+				c.Get("/v1/jobs/"+r.Job, &j)
+				return j.State == jobs.Done
+			})
+		}
+	}
+	want := func(when, want string) {
+		t.Helper()
+		var a collections.AccountCollections
+		c.Get("/v1/accounts/"+s.Account+"/collections", &a)
+		got := fmt.Sprint(a.Overdue, " ", len(a.Steps))
+		for _, x := range a.Services {
+			got += fmt.Sprint(" ", x.Login, "/", x.SpeedKbps, "/", x.Suspension)
+		}
+		if got != want {
+			t.Fatalf("%s: %q, want %q: %+v", when, got, want, a)
+		}
+	}
+	run(1)
+	want("without a policy", "1000.00 0")
+	c.Post("/v1/collections/policies", `{"class":"standard","active":true,"agency":"Acme","steps":[{"days":1,"action":"late_fee","percent":"10"},
+		{"days":2,"action":"slow_down","speed_kbps":512},{"days":5,"action":"suspend"},{"days":5,"action":"agency"}]}`, nil)
+	run(1)
+	run(1)
+	want("one fee", "1100.00 1")
+	run(2)
+	want("slowed", "1100.00 2 anna/512/")
+	run(5)
+	want("on Saturday", "1100.00 2 anna/512/")
+	for _, path := range []string{"debtors", "dry-run?date=2027-03-08"} {
+		var list struct{ Items []collections.CollectionAccount }
+		if c.Get("/v1/collections/"+path, &list); len(list.Items) != 1 {
+			t.Errorf("%s lists %+v", path, list)
+		}
+	}
+	run(7)
+	want("on Monday", "1100.00 4 anna/512/scheduled")
+	for _, path := range []string{"policies", "calendar", "handovers", "handovers/file"} {
+		c.Get("/v1/collections/"+path, nil)
+	}
+
+	var h collections.CollectionHold
+	c.Post("/v1/invoices/"+invoice+"/disputes", body{"reason": "No picture"}, &h)
+	want("disputed", "100.00 4")
+	c.Post("/v1/accounts/"+s.Account+"/collection-holds/"+h.ID+"/release", body{}, nil)
+	run(7)
+	want("released", "1100.00 4 anna/512/scheduled")
+	c.Post("/v1/deposits", body{"account": s.Account, "amount": "1100.00", "method": "bank"}, nil)
+	want("paid", "0.00 4")
+	left, err := store.Read(t.Context(), c.Env.DB, "test", func(ctx context.Context, tx store.Tx) (int, error) {
+		return db.Value[int](ctx, tx, "test", `SELECT (SELECT count(*) FROM subscriptions WHERE speed_cap > 0)
+			+ (SELECT count(*) FROM orders WHERE action = 'pause') - (SELECT count(*) FROM orders WHERE action = 'resume')`)
+	})
+	if err != nil || left != 0 {
+		t.Errorf("%d caps and pauses are left: %v", left, err)
+	}
+}

@@ -1,0 +1,141 @@
+package collections
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"strings"
+	"time"
+
+	"meridian/central/api"
+	"meridian/central/observe"
+	"meridian/central/office/customers"
+	"meridian/central/office/db"
+	"meridian/central/office/entities"
+	"meridian/central/office/feature"
+	"meridian/central/office/invoices"
+	"meridian/central/office/jobs"
+	"meridian/central/store"
+	"meridian/internal/zones"
+)
+
+// RunJob is the kind of the job that takes the steps which are due. It runs every hour.
+const RunJob = "collections.run"
+
+// Service runs collections, and keeps their policies and holds.
+type Service struct {
+	env       *feature.Env
+	invoices  *invoices.Service
+	customers *customers.Service
+	zone      *time.Location
+}
+
+// Register adds the routes, the job, and the observers that restore service in a payment's transaction.
+func Register(env *feature.Env, c *customers.Service, inv *invoices.Service) *Service {
+	s := &Service{env: env, invoices: inv, customers: c, zone: time.UTC}
+	if zone, err := zones.Load(zones.Latest, env.Installation.Zone); err == nil {
+		s.zone = zone
+	}
+	s.routes()
+	inv.OnSettled(s.restore)
+	env.Core.Changes.Subscribe(s.observePromises)
+	c.Hold(customers.Holder{Name: "collection_holds", Export: s.exportHolds, Erase: eraseHolds})
+	env.Jobs.Schedule(jobs.Kind{Name: RunJob, Run: s.run}, jobs.Every(time.Hour))
+	return s
+}
+
+func (s *Service) observePromises(ctx context.Context, tx store.Tx, changes []observe.Change) error {
+	for i := range changes {
+		if c := &changes[i]; c.Kind == observe.PromiseChanged && c.Amount > 0 {
+			if err := s.restore(ctx, tx, []string{c.Account}); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// picked is a batch of accounts.
+type picked struct {
+	work []string // those on which something is due
+	last string   // empty after the last batch
+}
+
+// pick only reads, so the accounts with nothing to do cost a run few statements and hold up no payment.
+func (s *Service) pick(ctx context.Context, after string) (picked, error) {
+	return store.Read(ctx, s.env.DB, "collections.pick", func(ctx context.Context, tx store.Tx) (out picked, err error) {
+		r, err := s.rules(ctx, tx)
+		if err != nil {
+			return out, err
+		}
+		ids, err := candidates(ctx, tx, r, after)
+		if err != nil || len(ids) == 0 {
+			return out, err
+		}
+		if len(ids) == batch {
+			out.last = ids[batch-1]
+		}
+		found, err := s.load(ctx, tx, r, ids)
+		for _, d := range found {
+			if d.problem != "" || len(d.newlyOverdue(r.moment)) > 0 || len(d.plan(r.moment)) > 0 {
+				out.work = append(out.work, d.Account)
+			}
+		}
+		return out, err
+	})
+}
+
+// run commits each account by itself. After a crash it starts over, and finds nothing due on the accounts that are done.
+func (s *Service) run(ctx context.Context, r *jobs.Run) error {
+	for after := ""; ; {
+		next, err := s.pick(ctx, after)
+		if err != nil {
+			return err
+		}
+		for _, account := range next.work {
+			if err := s.runAccount(ctx, r, account); err != nil {
+				return err
+			}
+		}
+		if after = next.last; after == "" {
+			return nil
+		}
+		if err := r.Commit(ctx, func(context.Context, store.Tx, *jobs.Job, *jobs.Progress) error { return nil }); err != nil { // renews the lease
+			return err
+		}
+	}
+}
+
+// runAccount stores an error for staff to see, so that one account does not stop the others.
+func (s *Service) runAccount(ctx context.Context, r *jobs.Run, account string) error {
+	err := r.Commit(ctx, func(ctx context.Context, tx store.Tx, _ *jobs.Job, p *jobs.Progress) error {
+		p.Done++
+		return s.collect(ctx, tx, account)
+	})
+	if err == nil || errors.Is(err, jobs.ErrLost) || ctx.Err() != nil {
+		return err
+	}
+	s.env.Log.Warn("a collection step failed; the next run tries again", slog.String("account", account), slog.Any("error", err))
+	text := strings.ToValidUTF8(err.Error(), "")
+	if errors.Is(err, entities.ErrUnconfirmed) {
+		text = "the late fee cannot be issued: confirm the number series of debit notes"
+	}
+	return r.Commit(ctx, func(ctx context.Context, tx store.Tx, _ *jobs.Job, _ *jobs.Progress) error {
+		_, err := db.Exec(ctx, tx, "store a run's error", `INSERT INTO collection_steps (account, invoice, step, action, at, amount, detail)
+			VALUES ($1, '', '', '', $2, 0, $3) ON CONFLICT (account, invoice, step) DO UPDATE SET at = excluded.at, detail = excluded.detail`, account, s.env.Now(), text)
+		return err
+	})
+}
+
+// CollectionRun is a run that was started.
+type CollectionRun struct {
+	Job string `doc:"GET /v1/jobs/{id} has its state, and in done the number of accounts that it has changed." json:"job"`
+}
+
+func (s *Service) startRun(ctx context.Context, tx store.Tx, _ *api.Call, _ struct{}) (CollectionRun, error) {
+	ids, err := s.env.Jobs.Enqueue(ctx, tx, jobs.Request{Kind: RunJob})
+	if err != nil {
+		return CollectionRun{}, err
+	}
+	return CollectionRun{ids[0]}, nil
+}
