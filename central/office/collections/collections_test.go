@@ -103,4 +103,11 @@ func TestAnInvoiceIsCollected(t *testing.T) {
 	if err != nil || left != 0 {
 		t.Errorf("%d caps and pauses are left: %v", left, err)
 	}
+
+	var reversed struct{ Items []struct{ ID string } }
+	c.Get("/v1/payments?account="+s.Account, &reversed)
+	c.Post("/v1/chargebacks", body{"payment": reversed.Items[0].ID, "reason": "returned"}, nil)
+	c.Post("/v1/collections/policies", `{"class":"standard","active":true,"steps":[{"days":5,"action":"terminate"},{"days":5,"action":"write_off"}]}`, nil)
+	run(8)
+	want("written off after a chargeback", "0.00 6 anna/0/")
 }
