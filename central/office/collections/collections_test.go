@@ -109,5 +109,11 @@ func TestAnInvoiceIsCollected(t *testing.T) {
 	c.Post("/v1/chargebacks", body{"payment": reversed.Items[0].ID, "reason": "returned"}, nil)
 	c.Post("/v1/collections/policies", `{"class":"standard","active":true,"steps":[{"days":5,"action":"terminate"},{"days":5,"action":"write_off"}]}`, nil)
 	run(8)
-	want("written off after a chargeback", "0.00 6 anna/0/")
+	want("written off after a chargeback", "0.00 6")
+	ended, err := store.Read(t.Context(), c.Env.DB, "test", func(ctx context.Context, tx store.Tx) ([]string, error) {
+		return db.Values[string](ctx, tx, "test", `SELECT subscription FROM orders WHERE action = 'terminate'`)
+	})
+	if err != nil || len(ended) != 1 || ended[0] != s.Subscription {
+		t.Errorf("terminated %v, want only %s: %v", ended, s.Subscription, err)
+	}
 }
