@@ -58,7 +58,7 @@ func (s *service) history(ctx context.Context, c *api.Call, in historyRequest) (
 		hidden = append(hidden, observe.PaymentReceived, observe.PaymentReversed, observe.AdjustmentPosted, observe.CreditLimitChanged, observe.PromiseChanged)
 	}
 	if !c.User.Can(access.InvoicesRead) || !c.User.Can(access.MoneyRead) {
-		hidden = append(hidden, invoices.EventIssued, invoices.EventPaid, invoices.EventReopened, invoices.EventWrittenOff)
+		hidden = append(hidden, invoices.EventIssued, invoices.EventPaid, invoices.EventReopened, invoices.EventWrittenOff, invoices.EventOverdue)
 	}
 	if !c.User.Can(access.PersonalRead) {
 		hidden = append(hidden, NoteAdded)

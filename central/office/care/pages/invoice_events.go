@@ -15,6 +15,8 @@ func invoiceText(ctx context.Context, e *care.HistoryEntry) string {
 	switch events.Kind(e.Kind) {
 	case invoices.EventPaid:
 		return web.T(ctx, "Invoice {number} paid", number)
+	case invoices.EventOverdue:
+		return web.T(ctx, "Invoice {number} is overdue: {amount}", number, sum)
 	case invoices.EventReopened:
 		return web.T(ctx, "Invoice {number} is unpaid again: {amount}", number, sum)
 	case invoices.EventWrittenOff:
