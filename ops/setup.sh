@@ -37,7 +37,7 @@ if [[ ${1:-} != --runtime ]]; then
 		found "$tool" || fail "$tool was not found in PATH." \
 			"Install it: Go 1.26 or newer from https://go.dev/dl/, gcc and git by: apt-get install -y gcc libc6-dev git"
 	done
-	needed+=", radclient, ip, nft, openvpn with its RADIUS plugin, chromium with Arabic fonts, qpdf, pdftotext, zbarimg, hb-shape, and promtool"
+	needed+=", radclient, ip, nft, openvpn with its RADIUS plugin, chromium with Arabic fonts, qpdf, pdftotext, zbarimg, hb-shape, Perl's Net::SMPP, and promtool"
 	found radclient || missing+=(freeradius-utils)
 	found ip /usr/sbin/ip /sbin/ip || missing+=(iproute2)
 	found nft /usr/sbin/nft /sbin/nft || missing+=(nftables)
@@ -49,6 +49,8 @@ if [[ ${1:-} != --runtime ]]; then
 	found pdftotext || missing+=(poppler-utils)
 	found zbarimg || missing+=(zbar-tools)
 	found hb-shape || missing+=(libharfbuzz-bin)
+	# The SMPP tests send to an SMSC built on this.
+	perl -MNet::SMPP -e 1 2>/dev/null || missing+=(libnet-smpp-perl)
 	# For the browser tests' screenshots. Other systems keep their fonts elsewhere.
 	if found apt-get; then
 		[[ -e /usr/share/fonts/truetype/noto/NotoSansArabic-Regular.ttf ]] || missing+=(fonts-noto-core)

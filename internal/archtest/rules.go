@@ -116,7 +116,7 @@ func domains() []string {
 
 // office is what a feature may use. It reaches SQL through central/office/db.
 func office() []string {
-	return with(sharedCore, "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "internal/trial", "internal/bankfile", "internal/nocwords", "internal/webhook", "internal/pdf", "internal/web/...", "!internal/web/webtest",
+	return with(sharedCore, "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "internal/trial", "internal/bankfile", "internal/nocwords", "internal/webhook", "internal/pdf", "internal/send/...", "internal/web/...", "!internal/web/webtest",
 		"central/*", "central/office/...", "!central/office/officetest", "!central/embedded", "radius/vendor", "radius/nasprofile", "replication/seal", "internal/grant", "ops/...")
 }
 

@@ -26,6 +26,14 @@ var (
 	ErrUnconfirmed = errors.New("no confirmation")
 )
 
+// FieldError is a mistake in one field of a sender's configuration. Validate methods join them.
+type FieldError struct{ Field, Problem, Remedy string }
+
+// BadField returns a *FieldError. The problem continues a sentence that begins with the field's name.
+func BadField(field, problem, remedy string) error { return &FieldError{field, problem, remedy} }
+
+func (e *FieldError) Error() string { return e.Field + " " + e.Problem + ": " + e.Remedy }
+
 // DefaultTimeout limits one attempt, unless a sender's configuration says otherwise.
 const DefaultTimeout = 30 * time.Second
 

@@ -43,13 +43,13 @@ func (c Config) Validate() error {
 	var errs []error
 	host, port, err := net.SplitHostPort(c.Server)
 	if n, _ := strconv.ParseUint(port, 10, 16); err != nil || host == "" || n == 0 || strconv.FormatUint(n, 10) != port {
-		errs = append(errs, fmt.Errorf("server %q is not host:port: write it like smtp.example.net:587", c.Server))
+		errs = append(errs, send.BadField("server", "is not host:port", "write it like smtp.example.net:587"))
 	}
 	if s := c.Security; s != "" && s != StartTLS && s != TLS && s != None {
-		errs = append(errs, fmt.Errorf("security %q is unknown: use starttls, tls or none", s))
+		errs = append(errs, send.BadField("security", "is unknown", "use starttls, tls or none"))
 	}
 	if _, err := netmail.ParseAddress(c.From); err != nil {
-		errs = append(errs, fmt.Errorf("from %q is not an e-mail address: write it like Billing <billing@example.net>", c.From))
+		errs = append(errs, send.BadField("from", "is not an e-mail address", "write it like Billing <billing@example.net>"))
 	}
 	return errors.Join(errs...)
 }

@@ -93,7 +93,7 @@ func TestTLSAndLogin(t *testing.T) {
 func TestValidateNamesEveryField(t *testing.T) {
 	err := mail.Config{Server: "host:70000", Security: "ssl", From: "nobody"}.Validate()
 	for _, field := range []string{"server", "security", "from"} {
-		if err == nil || !strings.Contains(err.Error(), field+` "`) {
+		if err == nil || !strings.Contains(err.Error(), field+" is ") {
 			t.Errorf("%s is not in %v", field, err)
 		}
 	}

@@ -44,10 +44,10 @@ var tokenForm = regexp.MustCompile(`^[0-9]+:[A-Za-z0-9_-]+$`)
 func (b Bot) Validate() error {
 	var errs []error
 	if !tokenForm.MatchString(b.Token) {
-		errs = append(errs, errors.New("token is not a bot token: copy it from @BotFather, like 123456:ABC-def"))
+		errs = append(errs, send.BadField("token", "is not a bot token", "copy it from @BotFather, like 123456:ABC-def"))
 	}
 	if u, err := url.Parse(cmp.Or(b.URL, DefaultURL)); err != nil || u.Host == "" || u.User != nil || u.RawQuery != "" || u.Scheme != "http" && u.Scheme != "https" {
-		errs = append(errs, errors.New("url is not a Bot API server: write it like "+DefaultURL))
+		errs = append(errs, send.BadField("url", "is not a Bot API server", "write it like "+DefaultURL))
 	}
 	return errors.Join(errs...)
 }

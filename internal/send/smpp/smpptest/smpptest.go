@@ -1,0 +1,96 @@
+// Package smpptest runs an SMSC for tests. It is built on Perl's Net::SMPP (Debian: libnet-smpp-perl).
+//
+// The last digits of a number choose its fate: 404 is invalid, 410 is not delivered, 429 is throttled
+// every other time, 500 drops the connection, and 010 gets a receipt whose only id is a decimal one.
+package smpptest
+
+import (
+	"bufio"
+	_ "embed"
+	"encoding/json"
+	"os/exec"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+)
+
+// The only account that the SMSC knows.
+const (
+	SystemID = "meridian"
+	Password = "pw-smpp"
+)
+
+//go:embed smsc.pl
+var script string
+
+// Event is something that the SMSC received.
+type Event struct {
+	Kind                       string // sms for a whole message, or the name of a PDU
+	To, From, Text             string
+	Parts, Coding, TON, Status int
+}
+
+// Server is a running SMSC.
+type Server struct {
+	Addr string // host:port
+
+	mu     sync.Mutex
+	events []Event
+}
+
+// Start starts an SMSC that ends with the test.
+func Start(t testing.TB) *Server {
+	t.Helper()
+	cmd := exec.CommandContext(t.Context(), "perl", "-e", script)
+	cmd.Stderr = t.Output()
+	_, noInput := cmd.StdinPipe() // the script ends when this closes, also if the test is killed
+	out, err := cmd.StdoutPipe()
+	if noInput != nil || err != nil || cmd.Start() != nil {
+		t.Fatal("perl cannot be started: run ops/setup.sh")
+	}
+	var wg sync.WaitGroup
+	t.Cleanup(func() {
+		wg.Wait()
+		_ = cmd.Wait()
+	})
+	lines := bufio.NewScanner(out)
+	if !lines.Scan() {
+		t.Fatal("the SMSC did not start: run ops/setup.sh to install libnet-smpp-perl")
+	}
+	s := &Server{Addr: "127.0.0.1:" + lines.Text()}
+	wg.Go(func() {
+		for lines.Scan() {
+			var e Event
+			if json.Unmarshal(lines.Bytes(), &e) == nil {
+				s.mu.Lock()
+				s.events = append(s.events, e)
+				s.mu.Unlock()
+			}
+		}
+	})
+	return s
+}
+
+// Events returns what was received so far, oldest first.
+func (s *Server) Events() []Event {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return slices.Clone(s.events)
+}
+
+// Wait returns the first event of a kind whose number or text contains each of the words. It fails
+// the test if none comes within two minutes.
+func (s *Server) Wait(t testing.TB, kind string, words ...string) Event {
+	t.Helper()
+	for end := time.Now().Add(2 * time.Minute); time.Now().Before(end); time.Sleep(10 * time.Millisecond) {
+		for _, e := range s.Events() {
+			if e.Kind == kind && !slices.ContainsFunc(words, func(w string) bool { return !strings.Contains(e.To+"\n"+e.Text, w) }) {
+				return e
+			}
+		}
+	}
+	t.Fatalf("no %s with %q among %+v", kind, words, s.Events())
+	return Event{}
+}
