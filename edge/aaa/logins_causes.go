@@ -39,9 +39,6 @@ var rejectCauses = [numReasons]cause{
 	RejectSuspended:    rejection(RejectSuspended, "The subscription is suspended for debt."),
 	RejectOverLimit:    rejection(RejectOverLimit, "A fee has exceeded the credit limit: service resumes after a payment."),
 	RejectOther:        rejection(RejectOther, "The region is not taking logins, as when it waits for a new epoch: see its alarms."),
-
-	RejectBinding:       rejection(RejectBinding, "The service is bound to another MAC address or line: reset the binding if the customer has changed it."),
-	RejectAuthorizeOnly: rejection(RejectAuthorizeOnly, "Authorize-Only needs a Message-Authenticator and a NAS whose login rules allow it."),
 }
 
 var causeOverload = cause{LoginDropped, "overload", "The node is overloaded, or its memory or backlog is full: see its alarms."}

@@ -42,9 +42,7 @@ const (
 	RejectPaused Reject = NumRejects + iota
 	RejectSuspended
 	RejectOverLimit
-	RejectBinding       // the subscription is bound to another MAC address or line
-	RejectAuthorizeOnly // Authorize-Only from a NAS that may not ask for it
-	numReasons          // of both lists
+	numReasons // of both lists
 )
 
 // maxNewerRejects is the length of Stats.NewerRejects. It leaves room, because an exported array cannot grow.
@@ -55,7 +53,7 @@ func (r Reject) String() string {
 	names := [numReasons]string{
 		"unknown", "password", "no_user_name", "no_credential", "method", "no_nt_hash", "malformed", "terminated", "barred", "unpaid",
 		"no_balance", "session_limit", "backlog", "no_offering", "destination", "barred_zone", "moving", "no_service", "maximum_cost", "other",
-		"paused", "suspended", "over_limit", "binding", "authorize_only",
+		"paused", "suspended", "over_limit",
 	}
 	if r >= numReasons {
 		r = RejectOther
@@ -91,8 +89,6 @@ func (r Reject) Message() string {
 		return "This service is suspended. Please pay your overdue invoices."
 	case RejectOverLimit:
 		return "The credit limit is exceeded. Please make a payment."
-	case RejectBinding:
-		return "This login belongs to another device or line. Please contact your operator."
 	case RejectUnpaid:
 		return "The period is not paid. Please top up your account."
 	case RejectNoBalance:
