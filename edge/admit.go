@@ -10,6 +10,7 @@ import (
 
 	"meridian/internal/feed"
 	"meridian/internal/grant"
+	"meridian/internal/pool"
 	"meridian/replication/identity"
 	"meridian/replication/link"
 	"meridian/replication/raftnode"
@@ -73,6 +74,8 @@ func (n *Node) answerCentre(q link.Query) []byte {
 		return n.answerDisconnect(q.Subject)
 	case feed.QueryStatus:
 		return n.answerStatus()
+	case pool.Query:
+		return n.answerPools()
 	case feed.QuerySessions:
 		return n.answerSessions(q.Subject)
 	case feed.QueryLogins:

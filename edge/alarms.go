@@ -72,6 +72,8 @@ func (n *Node) watched() []watched {
 			Means: "A session limit is reached. New sessions are acknowledged and recorded, but not charged."}, n.sessionsFull},
 		{alarm.Definition{Name: "sessions_high", Severity: alarm.Warning,
 			Means: "A session limit is more than 80% used. At the limit, new sessions are not charged."}, n.sessionsHigh},
+		{alarm.Definition{Name: "pool_high", Severity: alarm.Warning,
+			Means: "An address pool is nearly used up. When it is full, logins that need a new address are refused."}, n.poolHigh},
 		{alarm.Definition{Name: "usage_uncharged", Severity: alarm.Warning,
 			Means: "Usage was acknowledged to a NAS but could not be charged, for example because the login is unknown."}, n.usageUncharged},
 		{alarm.Definition{Name: "memory_full", Severity: alarm.Critical, Hold: 5 * time.Second,

@@ -28,6 +28,8 @@ func describedMetrics() []metrics.Metric {
 		{Name: "tombstones", Help: "Closed sessions kept as counters only, at 36 bytes of memory each.", Kind: metrics.Gauge},
 		{Name: "session_bound_used", Help: "Sessions counted against a limit: open on the busiest NAS (nas), open in the region (region), or closed and remembered (closed).", Kind: metrics.Gauge, Labels: []string{"kind"}},
 		{Name: "session_bound_max", Help: "Limit of session_bound_used; at the limit, new sessions are recorded but not charged.", Kind: metrics.Gauge, Labels: []string{"kind"}},
+		{Name: "pool_used", Help: "Addresses or prefixes of a pool that no other subscriber can get.", Kind: metrics.Gauge, Labels: []string{"name", "kind"}},
+		{Name: "pool_size", Help: "Addresses or prefixes of a pool.", Kind: metrics.Gauge, Labels: []string{"name", "kind"}},
 		{Name: "subscriptions", Help: "Subscriptions that this region serves.", Kind: metrics.Gauge},
 		{Name: "reservations", Help: "Active reservations of money or units.", Kind: metrics.Gauge},
 		{Name: "leases", Help: "Buckets on which this region holds a lease.", Kind: metrics.Gauge},
@@ -94,6 +96,10 @@ func (n *Node) samples() []metrics.Sample {
 	a.add("memory_live_bytes", float64(liveHeap()))
 	a.add("memory_limit_bytes", float64(n.cfg.MemoryLimit))
 	a.add("members", float64(n.gossip.Stats().Members))
+	for _, u := range n.poolUse(poolCountEvery) {
+		a.add("pool_used", float64(u.Used), u.Pool, u.Family)
+		a.add("pool_size", float64(u.Size), u.Pool, u.Family)
+	}
 	es := n.effects.Stats()
 	a.count("effects_sent_total", es.Sent)
 	a.count("effects_retried_total", es.Retried)

@@ -97,6 +97,7 @@ type Node struct {
 
 	alarms   *alarm.Board
 	watching []watched
+	pools    poolCount
 	rise     alarm.Rise // of watch's goroutine
 
 	uncharged unchargedWatch

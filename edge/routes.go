@@ -36,6 +36,7 @@ func (n *Node) routes() []route {
 		{"PUT /v1/policy", grant.RegionsManage, nil, n.putPolicy},
 		{"GET /v1/traffic", grant.NetworkRead, nil, n.getTraffic},
 		{"GET /v1/nas", grant.NetworkRead, nil, n.getNAS},
+		{"GET /v1/pools", grant.NetworkRead, nil, n.getPools},
 
 		{"GET /v1/logins", grant.SessionsRead, personal, n.getLogins},
 		{"GET /v1/sessions", grant.SessionsRead, personal, n.getSessions},

@@ -26,6 +26,7 @@ import (
 	"meridian/central/office/offerings"
 	"meridian/central/office/pauses"
 	"meridian/central/office/platform"
+	"meridian/central/office/pools"
 	"meridian/central/office/postpaid"
 	"meridian/central/office/projection"
 	"meridian/central/office/regionsettings"
@@ -93,6 +94,7 @@ func Register(env *feature.Env) (*Office, error) {
 	// Network.
 	regionsettings.Register(env)
 	network.Register(env)
+	pools.Register(env)
 	nocaccess.Register(env)
 
 	return o, nil

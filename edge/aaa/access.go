@@ -7,6 +7,7 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
+	"meridian/internal/pool"
 	"meridian/internal/tariff"
 	"meridian/radius"
 	"meridian/radius/attr"
@@ -107,6 +108,9 @@ func (h *Handler) admit(req *radius.Request, w *radius.Responder, v *candidate) 
 
 // grant answers a candidate who may go online. granted is the log's result, or zero if the log was not asked.
 func (h *Handler) grant(req *radius.Request, w *radius.Responder, v *candidate, granted command.Result) {
+	if granted.Addresses != "" {
+		v.withPoolAddresses(pool.ParseAddresses(granted.Addresses))
+	}
 	h.accept(req, w, v, granted)
 }
 

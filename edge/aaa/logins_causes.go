@@ -38,6 +38,7 @@ var rejectCauses = [numReasons]cause{
 	RejectPaused:       rejection(RejectPaused, "The subscription is on a holiday pause."),
 	RejectSuspended:    rejection(RejectSuspended, "The subscription is suspended for debt."),
 	RejectOverLimit:    rejection(RejectOverLimit, "A fee has exceeded the credit limit: service resumes after a payment."),
+	RejectPoolFull:     rejection(RejectPoolFull, "The address pool is full: add a range to it."),
 	RejectOther:        rejection(RejectOther, "The region is not taking logins, as when it waits for a new epoch: see its alarms."),
 }
 

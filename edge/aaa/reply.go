@@ -28,7 +28,7 @@ func (h *Handler) accept(req *radius.Request, w *radius.Responder, v *candidate,
 }
 
 // acceptAttributes builds an Access-Accept with the offering's profile and, when the log granted a limit, that limit.
-// It changes nothing, so the login test uses it too.
+// It changes nothing.
 func (h *Handler) acceptAttributes(b *attr.Builder, req *radius.Request, v *candidate, granted command.Result) (attr.List, error) {
 	found, o := &v.found, v.found.Offering
 	p := limitProfile(granted.LimitUnits, granted.Seconds)

@@ -42,6 +42,7 @@ const (
 	RejectPaused Reject = NumRejects + iota
 	RejectSuspended
 	RejectOverLimit
+	RejectPoolFull
 	numReasons // of both lists
 )
 
@@ -53,7 +54,7 @@ func (r Reject) String() string {
 	names := [numReasons]string{
 		"unknown", "password", "no_user_name", "no_credential", "method", "no_nt_hash", "malformed", "terminated", "barred", "unpaid",
 		"no_balance", "session_limit", "backlog", "no_offering", "destination", "barred_zone", "moving", "no_service", "maximum_cost", "other",
-		"paused", "suspended", "over_limit",
+		"paused", "suspended", "over_limit", "pool_full",
 	}
 	if r >= numReasons {
 		r = RejectOther
@@ -95,7 +96,7 @@ func (r Reject) Message() string {
 		return "The balance is used up. Please top up your account."
 	case RejectSessionLimit:
 		return "Too many sessions are open for this login."
-	case RejectBacklog:
+	case RejectBacklog, RejectPoolFull:
 		return "No new sessions can be opened at the moment. Please try again later."
 	case RejectNoOffering:
 		return "No service is available for this login."
@@ -124,6 +125,8 @@ func rejectOf(r command.Reason) Reject {
 		return RejectSuspended
 	case command.ReasonOverLimit:
 		return RejectOverLimit
+	case command.ReasonPoolFull:
+		return RejectPoolFull
 	case command.ReasonUnpaid:
 		return RejectUnpaid
 	case command.ReasonNoBalance:

@@ -38,6 +38,7 @@ const (
 	LevelPostpaid        = 6 // credit cannot be transferred, and a postpaid account's fees are booked beyond its limit
 	LevelPauses          = 6 // orders pause and resume a subscription
 	LevelSpeedCap        = 6 // a subscription's row can cap its speed
+	LevelPools           = 6 // logins get addresses from the region's pools
 	LevelAligned         = 6 // a new epoch keeps the anniversaries of a contract whose first fee was paid late
 )
 

@@ -46,6 +46,7 @@ const (
 	ReasonPaused
 	ReasonSuspended
 	ReasonOverLimit
+	ReasonPoolFull
 )
 
 // String returns the reason in words that may be logged.
@@ -53,7 +54,7 @@ func (r Reason) String() string {
 	names := [...]string{"", "unknown subscriber", "terminated", "barred", "period not paid", "balance used up",
 		"session limit reached", "region's backlog is full", "no valid offering", "region waits for a new epoch", "destination cannot be called", "calls to the destination are barred", "event is too old, in the future, or may have been sold in the epoch before or at the home before", "region remembers as many sales as it may", "events of which some are free, and packs, are sold one by one", "moves to another region", "the component counts another unit: give an amount where it counts money or units of its own, else a quantity", "offering has no such service", "the balance that it gives to would have too much",
 		"only units with a weight_scale are given back, or have a weight: of at most that scale", "fewer units are held in this period than would be given back",
-		"it would cost more than its maximum, at which it ends", "paused", "suspended for debt", "credit limit exceeded"}
+		"it would cost more than its maximum, at which it ends", "paused", "suspended for debt", "credit limit exceeded", "address pool is full"}
 	return names[min(int(r), len(names)-1)]
 }
 
@@ -65,6 +66,7 @@ type Result struct {
 	Reason     Reason
 	LimitUnits int64
 	Seconds    bool
+	Addresses  string // of a login that a pool serves: see pool.ParseAddresses
 }
 
 // Encode returns the result's canonical bytes.
@@ -74,6 +76,9 @@ func (r Result) Encode() []byte {
 	w.Byte(byte(r.Reason))
 	w.Varint(r.LimitUnits)
 	w.Bool(r.Seconds)
+	if r.Addresses != "" {
+		w.String(r.Addresses)
+	}
 	return w.B
 }
 
@@ -81,5 +86,10 @@ func (r Result) Encode() []byte {
 func DecodeResult(b []byte) (Result, error) {
 	r := canon.NewReader(b)
 	res := Result{Code: Code(r.Byte()), Reason: Reason(r.Byte()), LimitUnits: r.Varint(), Seconds: r.Bool()}
+	if r.Len() > 0 {
+		if res.Addresses = r.String(); res.Addresses == "" {
+			r.Fail("the addresses of a result are empty")
+		}
+	}
 	return res, r.Close()
 }

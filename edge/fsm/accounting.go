@@ -145,6 +145,7 @@ func (s *State) report(sess *Session, nas *NAS, c *command.Accounting, r session
 	fill(&sess.CallingStation, c.CallingStation)
 	fill(&sess.NASPort, c.NASPort)
 	s.keepSent(sess, c)
+	s.noteAddresses(sess)
 	sess.outlives(c)
 	if !sess.Open {
 		s.afterwards(sess)
@@ -339,6 +340,7 @@ func (s *State) close(sess *Session, cause uint32, final bool) {
 	s.beforeSession(sess)
 	sess.Open, sess.Final, sess.Cause = false, final, cause
 	s.unindexOpen(sess)
+	s.releaseAddresses(sess)
 	s.cut(sess)
 	s.releaseHold(&sess.Hold, sess.Account)
 	s.wakeSession(sess, s.nextSessionDue(sess))

@@ -92,6 +92,7 @@ func (s *State) applyEntity(entity any, ver uint64) {
 		s.applyLease(e, ver)
 	case *feed.Operator:
 		s.keepOperator(e)
+		s.settingChanged(e)
 	case *feed.Order:
 		s.applyOrder(*e)
 	case *feed.Service:
@@ -123,6 +124,7 @@ func (s *State) applySubscription(e *feed.Subscription, ver uint64) {
 		s.leaveAccount(sub)
 	}
 	s.setRow(sub, e, ver)
+	s.fixedAddressSet(sub)
 	s.serveHere(sub)
 	s.indexAccount(sub)
 	s.logins.put(sub)

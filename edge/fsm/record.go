@@ -31,7 +31,7 @@ func (s *State) appendRecord(w *canon.Writer, key string) {
 	w.String(s.records[key])
 }
 
-// loadRecords reads the last section of a dump, and rebuilds the indexes of the records.
+// loadRecords reads the last section of a dump.
 func (s *State) loadRecords(r *canon.Reader) {
 	if r.Len() == 0 {
 		return

@@ -169,6 +169,7 @@ type State struct {
 	operators     map[string]*feed.Operator
 	staff         map[string]*feed.Operator // the operator rows that are not settings; not part of the dump
 	settings      map[setting.Kind]*settingsOfKind
+	pools         pools
 	records       map[string]string
 	sessions      map[journal.SessionKey]*Session
 	bySessionID   sessionIndex

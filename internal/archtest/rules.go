@@ -16,7 +16,7 @@ type importRule struct {
 var sharedCore = []string{
 	"internal/invariant", "internal/canon", "internal/money", "internal/tariff", "internal/numbers",
 	"internal/zones", "internal/rating", "internal/charging", "internal/contract", "internal/journal", "internal/feed", "internal/verify", "internal/mschap",
-	"internal/setting",
+	"internal/setting", "internal/pool",
 }
 
 // The pure part of the edge.
@@ -53,6 +53,7 @@ func importTable() []importRule {
 		{"internal/trial", with(sharedCore, "internal/tabular", "internal/sheet", "internal/why"), "a trial prices and pays by the core alone, so that it comes to what a region comes to"},
 		{"internal/feed", sharedCore, "both sides read the feed's vocabulary"},
 		{"internal/setting", []string{"internal/feed"}, "the centre writes settings and the edges read them"},
+		{"internal/pool", []string{"internal/setting"}, "the centre validates pools and the edges give them out"},
 		{"internal/grant", []string{"internal/feed", "internal/money"}, "the centre writes grants and the edges read them"},
 		{"internal/verify", sharedCore, "an auditor that shares the code it audits proves nothing"},
 		{"edge/session", []string{"internal/invariant", "internal/canon"}, "counters know no money"},
@@ -69,7 +70,7 @@ func importTable() []importRule {
 		{"edge/store", with(core, "proto/...", "replication/..."), "it owns raft; rules are in edge/fsm"},
 		{"edge/aaa", with(core, "radius/...", "edge/store", "edge/settings"), "it turns packets into commands"},
 		{"edge/uplink", with(core, "proto/...", "replication/link", "edge/store"), "it turns the feed into commands and the outbox into batches"},
-		{"edge/console", []string{"edge/activity", "internal/grant", "internal/nocwords", "internal/web", "ops/alarm"}, "the NOC's pages call the node's API, and never see its state"},
+		{"edge/console", []string{"edge/activity", "internal/grant", "internal/pool", "internal/nocwords", "internal/web", "ops/alarm"}, "the NOC's pages call the node's API, and never see its state"},
 		{"edge/*", with(core, "edge/store", "edge/settings"), "local services speak to the state machine by commands"},
 		{"edge", with(core, "internal/grant", "internal/jsonkeys", "internal/replay", "internal/why", "edge/...", "radius/...", "replication/...", "proto/...", "ops/..."), "a node's composition root"},
 
@@ -170,8 +171,9 @@ func pure() []string { return with(sharedCore, edgeCore...) }
 // world may name what the interface's implementations need, and no more.
 func portImports() map[string][]string {
 	return map[string][]string{
-		"internal/verify": {"context"},   // readers of a live system can be cancelled
-		"internal/zones":  {"embed"},     // what is in the binary is no input
+		"internal/verify": {"context"}, // readers of a live system can be cancelled
+		"internal/zones":  {"embed"},   // what is in the binary is no input
+		"internal/pool":   {"net/netip"},
 		"edge/fsm":        {"net/netip"}, // parses address text; it never touches the network
 	}
 }

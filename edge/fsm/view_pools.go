@@ -1,0 +1,66 @@
+package fsm
+
+import (
+	"cmp"
+	"iter"
+
+	"meridian/internal/pool"
+)
+
+// poolCountStep is how many addresses are counted while the state's lock is held.
+const poolCountStep = 2000
+
+// PoolUse counts the addresses in use. It yields nil after each step, so that a caller who pulls the sequence can give
+// up the state's lock in between, and then the result.
+func (s *State) PoolUse() iter.Seq[[]pool.Use] {
+	return func(yield func([]pool.Use) bool) {
+		type space struct {
+			name   string
+			family pool.Family
+		}
+		used, n := map[space]int{}, 0
+		for prefix, h := range s.pools.holders {
+			if p, f := s.poolOf(prefix); p != nil && s.addressTaken(p, h) {
+				used[space{p.name, f}]++
+			}
+			if n++; n%poolCountStep == 0 && !yield(nil) {
+				return
+			}
+		}
+		out := []pool.Use{}
+		for _, p := range s.pools.list {
+			for f := range pool.Family(pool.Families) {
+				u := pool.Use{Pool: p.name, Family: f.String(), Size: p.spaces[f].Size(), Used: used[space{p.name, f}]}
+				if u.Alarm = u.Used*100 >= u.Size*cmp.Or(p.AlarmPercent, pool.DefaultAlarmPercent); u.Size > 0 {
+					out = append(out, u)
+				}
+			}
+		}
+		yield(out)
+	}
+}
+
+// PoolAddresses says what a login would get from its pool, without giving it: the subscription's own addresses, or else
+// the first of the pool as an example. name is empty if no pool serves the login.
+func (s *State) PoolAddresses(login, nas, called string) (name string, addresses pool.Addresses) {
+	sub, o, _ := s.admit(login, s.nas[nas].gives(called))
+	if o == nil {
+		return "", addresses
+	}
+	p := s.poolFor(sub, o, nas)
+	if p == nil {
+		return "", addresses
+	}
+	for f, space := range p.spaces {
+		if pool.Family(f) == pool.IPv4 && sub.fixed(o) != "" {
+			continue
+		}
+		addresses[f] = space.At(0)
+		for _, h := range s.pools.held[sub.ID] {
+			if space.Has(h.prefix) {
+				addresses[f] = h.prefix
+			}
+		}
+	}
+	return p.name, addresses
+}
