@@ -5,10 +5,12 @@
 package events
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"meridian/central/access"
@@ -56,9 +58,13 @@ type Log struct {
 }
 
 type consumer struct {
-	job   string
-	kinds []Kind
+	job       string // enqueued for each event, unless follow is set
+	kinds     []Kind // of a job's events
+	condition string // SQL; empty for always
+	follow    func(ctx context.Context, tx store.Tx, events []Event) error
 }
+
+func (c *consumer) wants(e Event) bool { return c.follow != nil || slices.Contains(c.kinds, e.Kind) }
 
 // New builds the log. It takes its clock and ids from the queue.
 func New(queue *jobs.Queue) *Log { return &Log{queue: queue} }
@@ -66,6 +72,14 @@ func New(queue *jobs.Queue) *Log { return &Log{queue: queue} }
 // Consume has fn called exactly once for each later event of the given kinds, in no fixed order.
 // Each event enqueues a job of the kind name, and fn runs in the transaction that completes it.
 func (l *Log) Consume(name string, kinds []Kind, fn func(ctx context.Context, tx store.Tx, e Event) error) {
+	l.ConsumeIf(name, kinds, "", fn)
+}
+
+// ConsumeIf is Consume for the events that are written while an SQL condition holds, such as
+// EXISTS (SELECT 1 FROM channels WHERE enabled). The statement that writes the events tests it, so it costs no
+// round trip and misses no event after the commit that makes it true, on any server. It takes no parameters, and
+// must read only small tables that seldom change: a write to them conflicts with transactions that emit events.
+func (l *Log) ConsumeIf(name string, kinds []Kind, condition string, fn func(ctx context.Context, tx store.Tx, e Event) error) {
 	l.queue.Register(jobs.Kind{Name: name, Run: jobs.Steps(func(ctx context.Context, tx store.Tx, job *jobs.Job, p *jobs.Progress) error {
 		var e Event
 		if err := job.Decode(&e); err != nil {
@@ -74,7 +88,13 @@ func (l *Log) Consume(name string, kinds []Kind, fn func(ctx context.Context, tx
 		p.Finished = true
 		return fn(ctx, tx, e)
 	})})
-	l.consumers = append(l.consumers, consumer{name, kinds})
+	l.consumers = append(l.consumers, consumer{job: name, kinds: kinds, condition: condition})
+}
+
+// Follow has fn called with the events of every kind that are written while condition holds (see ConsumeIf).
+// It runs in their transaction, so it should only queue work. An event that is emitted twice reaches it twice.
+func (l *Log) Follow(condition string, fn func(ctx context.Context, tx store.Tx, events []Event) error) {
+	l.consumers = append(l.consumers, consumer{condition: condition, follow: fn})
 }
 
 // Emit writes events in the caller's transaction. Each needs a Kind, and a Customer or an Account.
@@ -93,18 +113,34 @@ func (l *Log) Emit(ctx context.Context, tx store.Tx, events ...Event) error {
 			e.Actor = user.Login
 		}
 	}
-	if err := insert(ctx, tx, events); err != nil {
+	var consumers []consumer
+	var conditions []string
+	for _, c := range l.consumers {
+		if slices.ContainsFunc(events, c.wants) {
+			consumers, conditions = append(consumers, c), append(conditions, "("+cmp.Or(c.condition, "true")+")")
+		}
+	}
+	holds, err := insertAndTest(ctx, tx, events, conditions)
+	if err != nil {
 		return err
 	}
 	var requests []jobs.Request
-	for _, c := range l.consumers {
+	for n, c := range consumers {
+		if !holds[n] {
+			continue
+		}
+		if c.follow != nil {
+			if err := c.follow(ctx, tx, events); err != nil {
+				return err
+			}
+		}
 		for i := range events {
 			if e := &events[i]; slices.Contains(c.kinds, e.Kind) {
 				requests = append(requests, jobs.Request{Kind: c.job, ID: c.job + "@" + e.ID, Args: e})
 			}
 		}
 	}
-	_, err := l.queue.Enqueue(ctx, tx, requests...)
+	_, err = l.queue.Enqueue(ctx, tx, requests...)
 	return err
 }
 
@@ -153,30 +189,42 @@ func complete(ctx context.Context, tx store.Tx, events []Event) error {
 
 // insert completes and stores events, except those that are stored already.
 func insert(ctx context.Context, tx store.Tx, events []Event) error {
+	_, err := insertAndTest(ctx, tx, events, nil)
+	return err
+}
+
+// insertAndTest is insert, and returns the values of SQL conditions from the same statement.
+func insertAndTest(ctx context.Context, tx store.Tx, events []Event, conditions []string) ([]bool, error) {
 	if len(events) == 0 {
-		return nil
+		return nil, nil
 	}
 	if err := complete(ctx, tx, events); err != nil {
-		return err
+		return nil, err
 	}
 	data := make([]string, len(events))
 	for i := range events {
 		text, err := json.Marshal(events[i].Data)
 		if err != nil {
-			return fmt.Errorf("encode an event %s: %w", events[i].Kind, err)
+			return nil, fmt.Errorf("encode an event %s: %w", events[i].Kind, err)
 		}
 		data[i] = string(text)
 	}
 	text := func(get func(Event) string) []string { return db.Column(events, get) }
-	_, err := db.Exec(ctx, tx, "write events", `INSERT INTO events (`+columns+`) SELECT `+columns+`
-		FROM unnest($1::TEXT[], $2::TIMESTAMPTZ[], $3::TEXT[], $4::TEXT[], $5::TEXT[], $6::TEXT[], $7::TEXT[], $8::INT8[], $9::TEXT[], $10::TEXT[]) AS t (`+columns+`)
-		ON CONFLICT (customer, at, id) DO NOTHING`,
+	const write = `INSERT INTO events (` + columns + `) SELECT ` + columns + `
+		FROM unnest($1::TEXT[], $2::TIMESTAMPTZ[], $3::TEXT[], $4::TEXT[], $5::TEXT[], $6::TEXT[], $7::TEXT[], $8::INT8[], $9::TEXT[], $10::TEXT[]) AS t (` + columns + `)
+		ON CONFLICT (customer, at, id) DO NOTHING`
+	args := []any{
 		text(func(e Event) string { return e.Customer }), db.Column(events, func(e Event) time.Time { return e.At }),
 		text(func(e Event) string { return e.ID }), text(func(e Event) string { return string(e.Kind) }),
 		text(func(e Event) string { return e.Account }), text(func(e Event) string { return e.Subscription }),
 		text(func(e Event) string { return e.Actor }), db.Column(events, func(e Event) int64 { return int64(e.Amount) }),
-		text(func(e Event) string { return string(e.Currency) }), data)
-	return err
+		text(func(e Event) string { return string(e.Currency) }), data,
+	}
+	if len(conditions) == 0 {
+		_, err := db.Exec(ctx, tx, "write events", write, args...)
+		return nil, err
+	}
+	return db.Value[[]bool](ctx, tx, "write events", fmt.Sprintf(`WITH written AS (%s RETURNING id) SELECT ARRAY[%s]`, write, strings.Join(conditions, ", ")), args...)
 }
 
 const columns = `customer, at, id, kind, account, subscription, actor, amount, currency, data`
