@@ -10,6 +10,7 @@ import (
 	"meridian/central/office/books"
 	"meridian/central/office/care"
 	carepages "meridian/central/office/care/pages"
+	"meridian/central/office/cashdesk"
 	"meridian/central/office/collections"
 	"meridian/central/office/customers"
 	customerpages "meridian/central/office/customers/pages"
@@ -34,6 +35,7 @@ import (
 	"meridian/central/office/roles"
 	"meridian/central/office/signin"
 	"meridian/central/office/throttle"
+	"meridian/central/office/vouchers"
 )
 
 // Office is the registered features.
@@ -62,7 +64,8 @@ func Register(env *feature.Env) (*Office, error) {
 	// Staff.
 	roles.Register(env)
 	inbox.Register(env)
-	signin.Register(env, throttle.Register(env))
+	guard := throttle.Register(env)
+	signin.Register(env, guard)
 	auditlog.Register(env)
 
 	// Customers.
@@ -88,6 +91,8 @@ func Register(env *feature.Env) (*Office, error) {
 
 	// Payments.
 	o.Intake = intake.Register(env)
+	cashdesk.Register(env, o.Intake)
+	vouchers.Register(env, o.Intake, guard)
 	bank.Register(env, o.Customers, o.Intake)
 	bankpages.Register(env.Console)
 

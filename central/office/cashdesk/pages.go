@@ -33,7 +33,7 @@ const (
 func registerPages(c *console.Console) {
 	p := c.Pages(locales)
 	p.Form(deskPath, access.PaymentsTake, deskPage)
-	p.Form(deskPath+"/customers/{id}", access.PaymentsTake, payPage)
+	p.Form("/console/customers/{id}/cash", access.PaymentsTake, payPage)
 	p.Get(shiftsPath, access.PaymentsTake, shiftsPage)
 	p.Get(shiftsPath+"/{number}", access.PaymentsTake, shiftPage)
 	p.Form(shiftsPath+"/{number}/close", access.PaymentsTake, closePage)
@@ -148,7 +148,7 @@ func findAccounts(r *console.Request, q string) (out []customers.Account, _ erro
 }
 
 func payLink(a customers.Account) string {
-	return web.URL(web.Path(deskPath, "customers", a.Customer), "account", a.ID)
+	return frame.Link(a.Customer, "cash", "account", a.ID)
 }
 
 func matchColumns(ctx context.Context) []web.Column[customers.Account] {
@@ -191,6 +191,9 @@ func payPage(r *console.Request) error {
 	head := web.Header(web.Head{Title: title, Back: web.Action{Label: web.T(r, "Cash desk"), Href: deskPath},
 		Actions: []web.Action{{Label: web.T(r, "Customer page"), Href: frame.Link(o.ID, "")}}})
 	account := o.Account(r.Query("account"))
+	if account.ID == "" && len(o.Accounts) == 1 {
+		return r.Redirect(payLink(customers.Account{ID: o.Accounts[0].ID, Customer: o.ID}), "")
+	}
 	if account.ID == "" {
 		all := make([]customers.Account, len(o.Accounts))
 		for i, a := range o.Accounts {
@@ -203,6 +206,13 @@ func payPage(r *console.Request) error {
 		return err
 	}
 	if !r.Submitted() {
+		var current CurrentShift
+		if err := r.Get("/v1/cash/current-shift", &current); err != nil {
+			return err
+		}
+		if current.Shift == nil {
+			return r.RedirectWith(deskPath, web.Warn, web.T(r, "Open a shift before you take cash."))
+		}
 		f.Set("amount", amountDue(money.Currency(account.Currency), account.ToPay, account.Debt, unpaid.Amount))
 	}
 	return r.Render(title, head, payForm(f, accountFacts(r, o, account, unpaid), account.Currency))

@@ -15,6 +15,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
 	"meridian/central/store"
+	"meridian/internal/money"
 )
 
 // Statuses of an approval, beside the outcomes approved and rejected.
@@ -30,7 +31,7 @@ type Approval struct {
 	Kind       string    `doc:"payment, reversal, debit, transfer, promised_payment, an adjustment's kind or other for an amount above a limit; otherwise the proposal's action, such as publish." json:"kind"`
 	Says       []string  `doc:"What it would do, in English." json:"says" needs:"money:read"`
 	Reason     string    `json:"reason,omitempty"`
-	Request    *Request  `doc:"Present for an amount above a limit." json:"request,omitempty"`
+	Request    *Request  `doc:"Present for an amount above a limit, and for the reversal of a cash receipt." json:"request,omitempty"`
 	Month      string    `doc:"The accounting period that it would reopen." json:"month,omitempty"`
 	ProposedBy string    `json:"proposed_by"`
 	ProposedAt time.Time `json:"proposed_at"`
@@ -220,8 +221,25 @@ func (s service) view(ctx context.Context, tx store.Tx, user access.Principal, p
 		var held api.HeldRequest
 		held, err = api.HeldRequestOf(p)
 		a.Month = held.Path["month"]
+		if held.Route == "POST /v1/cash/receipts/{id}/reverse" {
+			err = addReceipt(ctx, tx, a, held.Path["id"])
+		}
 	}
 	return a, err
+}
+
+// addReceipt shows whose cash a reversal would hand back, and how much.
+func addReceipt(ctx context.Context, tx store.Tx, a *Approval, payment string) error {
+	p, err := db.Row[struct {
+		Amount                       money.Amount
+		Currency, Account, Reference string
+	}](ctx, tx, "read a receipt's payment", `SELECT amount, currency, account, reference FROM payments WHERE id = $1`, payment)
+	if err != nil {
+		return err
+	}
+	a.Kind, a.Request = "reversal", &Request{Amount: p.Amount.String(), Currency: p.Currency, Account: p.Account, Method: "cash", Note: p.Reference}
+	a.Request.Payer, err = owner(ctx, tx, p.Account)
+	return err
 }
 
 func (s service) addRequest(ctx context.Context, tx store.Tx, a *Approval, p approvals.Proposal) error {

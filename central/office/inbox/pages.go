@@ -162,7 +162,7 @@ func (a Approval) facts(r *console.Request) (facts []web.Fact) {
 			{Label: web.T(r, "Customer"), Value: q.Payer.link(r), Hide: q.Partner != ""},
 			{Label: web.T(r, "Receiver"), Value: q.To.link(r), Hide: q.To == nil},
 			{Label: web.T(r, "Amount"), Value: web.MoneyCell(r, q.Amount, q.Currency)},
-			{Label: web.T(r, "Sender's limit"), Value: web.MoneyCell(r, q.Limit, q.Currency)},
+			{Label: web.T(r, "Sender's limit"), Value: web.MoneyCell(r, q.Limit, q.Currency), Hide: q.Limit == ""},
 			{Label: web.T(r, "Payment method"), Value: web.Text(q.Method), Hide: q.Method == ""},
 			{Label: web.T(r, "Reference or reason"), Value: web.Text(q.Note), Hide: q.Note == ""},
 		}

@@ -1,0 +1,54 @@
+package vouchers
+
+import (
+	"context"
+	"io"
+	"time"
+
+	"meridian/internal/pdf"
+	"meridian/internal/tabular"
+	"meridian/internal/web"
+)
+
+// writeCSV writes the file for a print shop. The hyphens keep a spreadsheet from rounding a code as a number.
+func writeCSV(_ context.Context, out io.Writer, issued *IssuedBatch) error {
+	b := &issued.Batch
+	t := tabular.Table{Header: []string{"serial", "code", "amount", "currency", "expires", "name"}, Numeric: []bool{false, false, true}}
+	for _, card := range issued.Cards {
+		t.Rows = append(t.Rows, []string{card.Serial, card.Code, b.Amount, b.Currency, b.Expires, b.Name})
+	}
+	return t.WriteCSV(out)
+}
+
+// writePDF writes A4 sheets of cards with lines to cut along.
+func writePDF(ctx context.Context, out io.Writer, issued *IssuedBatch) error {
+	const (
+		columns, rows             = 3, 7
+		left, top, width, height  = 10.5 * pdf.MM, 12 * pdf.MM, 63 * pdf.MM, 39 * pdf.MM
+		padding, inner, hair, ink = 3 * pdf.MM, width - 6*pdf.MM, 0.3, 0x9AA3AF
+	)
+	b, locale := &issued.Batch, web.LocaleOf(ctx)
+	locale.Now = time.Unix(0, 0) // the formats leave out the current year
+	ctx = web.WithLocale(ctx, locale)
+	value, until := web.LTR(ctx, web.Decimal(ctx, b.Amount)+" "+b.Currency), web.T(ctx, "Valid through {date}", web.Day(ctx, b.Expires))
+	w := pdf.NewWriter(out, pdf.Info{Title: b.Name, Language: locale.Language})
+	d := w.Begin(pdf.Layout{RTL: locale.RTL(), Top: top})
+	for i, card := range issued.Cards {
+		if i > 0 && i%(columns*rows) == 0 {
+			d.NewPage()
+		}
+		x, y := left+float64(i%columns)*width, top+float64(i/columns%rows)*height
+		d.Fill(x, y, width, hair, ink)
+		d.Fill(x, y+height, width, hair, ink)
+		d.Fill(x, y, hair, height, ink)
+		d.Fill(x+width, y, hair, height, ink)
+		x += padding
+		d.Text(x, y+padding, inner, pdf.Style{Size: 8, Figure: true}, b.Name)
+		d.Text(x, y+8*pdf.MM, inner, pdf.Style{Size: 15, Bold: true, Figure: true}, value)
+		d.Text(x, y+17*pdf.MM, inner, pdf.Style{Size: 13, Figure: true}, web.LTR(ctx, card.Code))
+		d.Text(x, y+27*pdf.MM, inner, pdf.Style{Size: 7}, until)
+		d.Text(x, y+31*pdf.MM, inner, pdf.Style{Size: 7}, web.T(ctx, "Serial number {serial}", web.LTR(ctx, card.Serial)))
+	}
+	d.End(nil)
+	return w.Close()
+}
