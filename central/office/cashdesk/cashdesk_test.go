@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+	"time"
 
 	"meridian/central/access"
 	"meridian/central/api"
@@ -61,14 +62,18 @@ func TestCashDesk(t *testing.T) {
 	w.pages(t)
 	w.reverse(t, first)
 
-	var balance api.List[books.TrialBalanceRow]
-	w.finance.Get("/v1/books/trial-balance?from=2000-01-01", &balance)
+	var balance books.Report[books.TrialBalanceRow]
+	officetest.Eventually(t, "the books are up to date", func() bool {
+		w.finance.Get("/v1/books/trial-balance?through="+w.Env.Now().UTC().AddDate(0, 0, 1).Format(time.DateOnly), &balance)
+		return !balance.Behind
+	})
 	assets := map[string]string{}
 	for _, row := range balance.Items {
 		if strings.HasPrefix(row.Account, "asset/") {
 			assets[row.Account] = row.ClosingDebit
 		}
 	}
+	delete(assets, "asset/receivable") // a reversal is a debt until the region, which has no nodes here, collects it
 	if len(assets) != 1 || assets["asset/cash-desks"] != "17.00" {
 		t.Errorf("the books have %v, want only 17.00 at cash desks", assets)
 	}

@@ -13,7 +13,6 @@ import (
 
 	"meridian/central"
 	"meridian/central/access"
-	"meridian/central/api"
 	"meridian/central/office/books"
 	"meridian/central/office/db"
 	"meridian/central/office/officetest"
@@ -84,13 +83,16 @@ func TestVouchers(t *testing.T) {
 	w.singleUse(t, cards)
 	w.pages(t)
 
-	var balance api.List[books.TrialBalanceRow]
-	w.finance.Get("/v1/books/trial-balance?from=2000-01-01", &balance)
+	var balance books.Report[books.TrialBalanceRow]
+	officetest.Eventually(t, "the books are up to date", func() bool {
+		w.finance.Get("/v1/books/trial-balance?through="+w.Env.Now().UTC().AddDate(0, 0, 1).Format(time.DateOnly), &balance)
+		return !balance.Behind
+	})
 	debits := map[string]string{}
 	for _, row := range balance.Items {
 		debits[row.Account] = row.ClosingDebit
 	}
-	if debits["liability/vouchers"] != "25.00" || debits[""] != "25.00" {
+	if debits["liability/vouchers"] != "25.00" || len(debits) != 2 {
 		t.Errorf("the books have the debits %v, want only 25.00 of vouchers", debits)
 	}
 	kept, err := store.Read(t.Context(), w.Env.DB, "read what is stored", func(ctx context.Context, tx store.Tx) ([]string, error) {
