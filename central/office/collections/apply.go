@@ -142,6 +142,9 @@ func (w *work) chargeFee(ctx context.Context, invoice string, fee money.Amount) 
 	}
 	note.Date, note.Due = w.m.today(), w.m.today()
 	err = w.invoices.Issue(ctx, w.tx, []*invoices.Invoice{note})
+	if i := slices.IndexFunc(w.d.debts, func(planned *debt) bool { return planned.feeOf == invoice && planned.Number == "" }); i >= 0 {
+		w.d.debts[i].Number = note.Number // the messages of this run name it
+	}
 	return note.ID, err
 }
 

@@ -77,7 +77,9 @@ func TestAnInvoiceIsCollected(t *testing.T) {
 	run(5)
 	want("on Saturday", "1100.00 2 anna/512/")
 	for _, path := range []string{"debtors", "dry-run?date=2027-03-08"} {
-		var list struct{ Items []collections.CollectionAccount }
+		var list struct {
+			Items []collections.CollectionAccount
+		}
 		if c.Get("/v1/collections/"+path, &list); len(list.Items) != 1 {
 			t.Errorf("%s lists %+v", path, list)
 		}
