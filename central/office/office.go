@@ -12,6 +12,7 @@ import (
 	carepages "meridian/central/office/care/pages"
 	"meridian/central/office/cashdesk"
 	"meridian/central/office/collections"
+	collectionpages "meridian/central/office/collections/pages"
 	"meridian/central/office/customers"
 	customerpages "meridian/central/office/customers/pages"
 	"meridian/central/office/entities"
@@ -95,6 +96,7 @@ func Register(env *feature.Env) (*Office, error) {
 	vouchers.Register(env, o.Intake, guard)
 	bank.Register(env, o.Customers, o.Intake)
 	bankpages.Register(env.Console)
+	collectionpages.Register(env.Console)
 
 	// Network.
 	regionsettings.Register(env)
