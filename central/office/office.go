@@ -37,6 +37,8 @@ import (
 	"meridian/central/office/signin"
 	"meridian/central/office/throttle"
 	"meridian/central/office/vouchers"
+	"meridian/central/office/webhooks"
+	webhookpages "meridian/central/office/webhooks/pages"
 )
 
 // Office is the registered features.
@@ -97,6 +99,10 @@ func Register(env *feature.Env) (*Office, error) {
 	bank.Register(env, o.Customers, o.Intake)
 	bankpages.Register(env.Console)
 	collectionpages.Register(env.Console)
+
+	// Outside systems.
+	webhooks.Register(env)
+	webhookpages.Register(env.Console)
 
 	// Network.
 	regionsettings.Register(env)

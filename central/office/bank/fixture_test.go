@@ -18,13 +18,7 @@ import (
 	"meridian/internal/money"
 )
 
-func TestMain(m *testing.M) {
-	if spec := os.Getenv(victimEnv); spec != "" {
-		fmt.Fprintln(os.Stderr, victim(spec))
-		os.Exit(1)
-	}
-	officetest.Main(m)
-}
+func TestMain(m *testing.M) { officetest.MainWithVictim(m, victim) }
 
 type body = map[string]any
 

@@ -4,13 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
-	"os"
-	"os/exec"
-	"runtime"
-	"strings"
 	"sync/atomic"
-	"syscall"
 	"testing"
 	"time"
 
@@ -19,56 +13,18 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/officetest"
 	"meridian/central/store"
-	"meridian/replication/identity"
 )
 
-const victimEnv = "BANK_TEST_VICTIM" // "<round> <data key file> <database URL>"
-
-// victim is a centre that gets SIGKILL at a job step's commit, once it has credited something: in even rounds just
-// before the commit, and in odd ones while it is under way.
-func victim(spec string) error {
-	var round int
-	cfg := central.DefaultConfig()
-	if _, err := fmt.Sscan(spec, &round, &cfg.DataKeyFile, &cfg.StoreURL); err != nil {
-		return err
-	}
-	ca, err := identity.NewCA("test", time.Now(), time.Hour)
-	if err != nil {
-		return err
-	}
-	bundle, err := ca.Issue(identity.Centre(), time.Now(), time.Hour)
-	if err != nil {
-		return err
-	}
-	if cfg.LinkTLS, err = bundle.TLS(identity.AnyRegion()); err != nil {
-		return err
-	}
-	cfg.Cluster, cfg.HTTPListen, cfg.LinkListen, cfg.Logger = "test", "127.0.0.1:0", "127.0.0.1:0", slog.New(slog.DiscardHandler)
+// victim sets up a centre that gets SIGKILL at a job step's commit, once it has credited something.
+func victim(cfg *central.Config, round int) {
 	cfg.OfficeClock = func() time.Time { return time.Now().Add(time.Duration(round+1) * time.Hour) } // past the last lease
 	var steps atomic.Int64
-	kill := func() { _ = syscall.Kill(os.Getpid(), syscall.SIGKILL) }
 	cfg.Database.BeforeCommit = func(name string, _ int) error {
-		stack := make([]byte, 1<<16)
-		switch {
-		case name != "jobs.step" || !strings.Contains(string(stack[:runtime.Stack(stack, false)]), "runImport") || steps.Add(1) != 2:
-		case round%2 == 0:
-			kill()
-		default:
-			time.AfterFunc(100*time.Microsecond, kill)
+		if name == "jobs.step" && officetest.CalledFrom("runImport") && steps.Add(1) == 2 {
+			officetest.KillAtCommit(round)
 		}
 		return nil
 	}
-	server, err := central.New(cfg)
-	if err != nil {
-		return err
-	}
-	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Minute)
-	defer cancel()
-	if err := server.Start(ctx); err != nil {
-		return err
-	}
-	<-ctx.Done()
-	return errors.New("the import never ran")
 }
 
 func TestDeepKillingTheCentreDuringAnImport(t *testing.T) {
@@ -96,12 +52,7 @@ func TestDeepKillingTheCentreDuringAnImport(t *testing.T) {
 	f.Server.Close()
 
 	for round := range 4 {
-		cmd := exec.CommandContext(t.Context(), os.Args[0])
-		cmd.Env = append(os.Environ(), fmt.Sprintf("%s=%d %s %s", victimEnv, round, f.Config.DataKeyFile, f.Config.StoreURL))
-		out, _ := cmd.CombinedOutput()
-		if status, _ := cmd.ProcessState.Sys().(syscall.WaitStatus); status.Signal() != syscall.SIGKILL {
-			t.Fatalf("round %d: the centre ended with %v: %s", round, cmd.ProcessState, out)
-		}
+		f.RunVictim(round)
 	}
 
 	// A second import of the same file races the rest of the first.

@@ -13,14 +13,18 @@ func Types() []string {
 	return []string{
 		"account.credit_limit_changed", "account.opened", "account.payer_changed", "account.promise_changed",
 		"adjustment.posted",
+		"balance.low", "balance.short",
+		"card.declined", "card.removed", "card.saved",
 		"collection.restored", "collection.step",
 		"customer.changed", "customer.created", "customer.erased",
 		"invoice.issued", "invoice.overdue", "invoice.paid", "invoice.reopened", "invoice.written_off",
 		"note.added",
 		"order.executed", "order.placed", "order.refused",
 		"payment.received", "payment.reversed",
+		"price.changed",
 		"service.pause_ended", "service.paused", "service.resumed", "service.suspended",
 		"subscription.address_changed", "subscription.created", "subscription.password_reset",
+		"usage.threshold",
 	}
 }
 
