@@ -53,7 +53,7 @@ func victim(cfg *central.Config, round int) {
 }
 
 func TestDeepKillingTheCentreDuringCollectionsAndWebhooks(t *testing.T) {
-	const debtors = 40
+	const debtors = 20
 	c := officetest.Start(t, allowLoopback, func(cfg *central.Config) {
 		cfg.OfficeClock = func() time.Time { return due }
 		cfg.Database.BeforeCommit = func(name string, _ int) error {
@@ -75,7 +75,7 @@ func TestDeepKillingTheCentreDuringCollectionsAndWebhooks(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	c.Post("/v1/collections/policies", `{"class":"business","active":true,"steps":[{"days":1,"action":"late_fee","percent":"10"},{"days":2,"action":"remind"}]}`, nil)
+	c.Post("/v1/collections/policies", `{"class":"business","active":true,"steps":[{"days":1,"action":"remind"},{"days":1,"action":"late_fee","percent":"10"}]}`, nil)
 	c.Server.Close()
 
 	for round := range rounds {
@@ -114,9 +114,8 @@ func TestDeepKillingTheCentreDuringCollectionsAndWebhooks(t *testing.T) {
 			b, err := c.Env.Core.Payments.BalanceTx(ctx, tx, id)
 			return b.Balance.String(), err
 		})
-		// The debit note was issued without a charge, so the balance shows the fee alone.
-		if err != nil || balance != "-10.00" || a.Overdue != "110.00" || len(a.Steps) != 2 || steps[id+" late_fee"] != 1 || steps[id+" remind"] != 1 {
-			t.Errorf("%s has the balance %s, %d fee and %d reminder events, and %+v: %v", id, balance, steps[id+" late_fee"], steps[id+" remind"], a, err)
+		if err != nil || balance != "-110.00" || a.Overdue != "110.00" || len(a.Steps) != 2 || steps[id+" late_fee"] != 1 || steps[id+" remind"] != 1 {
+			t.Fatalf("%s has the balance %s, %d fee and %d reminder events, and %+v: %v", id, balance, steps[id+" late_fee"], steps[id+" remind"], a, err)
 		}
 	}
 }

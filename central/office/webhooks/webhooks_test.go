@@ -91,7 +91,7 @@ func checkPages(t *testing.T, c *officetest.Centre, crm *receiver, delivery stri
 		}
 	}
 	made := c.SubmitPage(admin, "/console/webhooks/new", "name", "desk", "url", crm.URL, "events", "invoice.paid")
-	link := regexp.MustCompile(`href="(/console/webhooks/[^"]+)"`).FindStringSubmatch(made.Body)
+	link := regexp.MustCompile(`href="(/console/webhooks/[^"?]+)"`).FindStringSubmatch(made.Body)
 	if link == nil || !strings.Contains(made.Text(), "whsec_") {
 		t.Fatalf("a new endpoint: %s", made.Text())
 	}
@@ -149,6 +149,7 @@ func TestFailuresAreRetriedAndReplayed(t *testing.T) {
 
 	// The same listener, from a centre that does not allow loopback addresses.
 	c.Server.Close()
+	skip(time.Hour) // past any lease
 	c.Config.Outside.PrivateTargets = nil
 	c = officetest.Serve(t, c.Config)
 	if got := c.Refused(http.StatusBadRequest, http.MethodPost, "/v1/webhooks", r.WebhookSettings); got.Field != "url" || !strings.Contains(got.Remedy, "private_targets") {
