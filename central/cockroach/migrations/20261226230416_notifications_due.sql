@@ -1,0 +1,1 @@
+CREATE INDEX IF NOT EXISTS notifications_due ON notifications (channel, priority, due_at) WHERE state = 'queued'

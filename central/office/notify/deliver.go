@@ -1,0 +1,238 @@
+package notify
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"log/slog"
+	"strings"
+	"sync"
+	"time"
+	"unicode"
+
+	"meridian/central/office/db"
+	"meridian/central/office/invoiceforms"
+	"meridian/central/store"
+	"meridian/internal/send"
+	"meridian/internal/send/mail"
+)
+
+// Limits of delivery.
+const (
+	poll        = time.Second
+	atOnce      = 4 // messages of one channel that a server sends at a time
+	sendTimeout = 3 * time.Minute
+	lease       = 5 * time.Minute
+	firstRetry  = 30 * time.Second // it doubles with each attempt
+	lastRetry   = 30 * time.Minute
+	logKept     = 400 * 24 * time.Hour
+)
+
+// serve reads the channels once a second, and hands each to the workers that are idle.
+func (s *Service) serve(ctx context.Context) {
+	var wg sync.WaitGroup
+	defer s.smsc.close()
+	defer wg.Wait()
+	worker := func(work func(context.Context, *channel) error) chan<- *channel {
+		turns := make(chan *channel)
+		wg.Go(func() {
+			for {
+				select {
+				case <-ctx.Done():
+					return
+				case c := <-turns:
+					s.report(ctx, work(ctx, c))
+				}
+			}
+		})
+		return turns
+	}
+	links := linker{Service: s}
+	workers := map[Channel][]chan<- *channel{Email: {worker(s.drain)}, SMS: {worker(s.drain)}, Telegram: {worker(s.drain), worker(links.poll)}}
+	tick := time.NewTicker(poll)
+	defer tick.Stop()
+	for n := 1; ; n++ {
+		select {
+		case <-ctx.Done():
+			return
+		case <-tick.C:
+		}
+		stored, err := store.Read(ctx, s.env.DB, "notify.poll", storedChannels)
+		s.report(ctx, err)
+		for name, c := range stored {
+			for _, turns := range workers[name] {
+				select {
+				case turns <- c:
+				default:
+				}
+			}
+		}
+		if len(stored) > 0 && n%60 == 0 {
+			s.report(ctx, s.env.DB.Do(ctx, "notify.purge", s.purge))
+		}
+	}
+}
+
+func (s *Service) report(ctx context.Context, err error) {
+	if err != nil && ctx.Err() == nil {
+		s.env.Log.Warn("notifications are delayed", slog.Any("error", err))
+	}
+}
+
+func (s *Service) purge(ctx context.Context, tx store.Tx) error {
+	_, err := db.Exec(ctx, tx, "purge old messages", `DELETE FROM notifications WHERE (key, customer, channel) IN (
+		SELECT key, customer, channel FROM notifications WHERE created_at < $1 AND state <> 'queued' ORDER BY created_at LIMIT 2000)`, s.env.Now().Add(-logKept))
+	return err
+}
+
+// outcome is what became of an attempt.
+type outcome struct{ state, reason, problem string }
+
+// drain delivers a channel's due messages until none is left, or none of a batch could be handed over.
+func (s *Service) drain(ctx context.Context, c *channel) error {
+	if c.name == SMS && (!c.Enabled || c.Gateway == "http") {
+		s.smsc.close()
+	}
+	for name := c.name; ctx.Err() == nil; {
+		var batch []row
+		err := s.env.DB.Do(ctx, "notify.claim", func(ctx context.Context, tx store.Tx) error {
+			stored, err := storedChannels(ctx, tx)
+			if batch, c = nil, stored[name]; c != nil {
+				batch, err = s.claim(ctx, tx, c)
+			}
+			return err
+		})
+		if err != nil {
+			return err
+		}
+		outcomes := make([]outcome, len(batch))
+		var wg sync.WaitGroup
+		for i := range batch {
+			wg.Go(func() { outcomes[i] = s.attempt(ctx, c, &batch[i]) })
+		}
+		wg.Wait()
+		if finished, err := s.record(ctx, batch, outcomes); err != nil || finished == 0 {
+			return err
+		}
+	}
+	return nil
+}
+
+// claim leases due messages. It returns them as they were before.
+func (s *Service) claim(ctx context.Context, tx store.Tx, c *channel) ([]row, error) {
+	now, lowest := s.env.Now(), bulk
+	if _, quiet := c.quietUntil(now.In(s.zone)); quiet && c.Enabled {
+		lowest = immediate
+	}
+	batch, err := db.Rows[row](ctx, tx, "due messages", `SELECT `+rowColumns+`, sending, attempts, error FROM notifications
+		WHERE channel = $1 AND state = 'queued' AND priority <= $2 AND due_at <= $3 ORDER BY priority, due_at LIMIT $4 FOR UPDATE SKIP LOCKED`,
+		string(c.name), lowest, now, atOnce)
+	for i := 0; err == nil && i < len(batch); i++ {
+		_, err = db.Exec(ctx, tx, "lease a message", `UPDATE notifications SET sending = true, due_at = $4 WHERE key = $1 AND customer = $2 AND channel = $3`,
+			batch[i].Key, batch[i].Customer, string(c.name), now.Add(lease))
+	}
+	return batch, err
+}
+
+// attempt sends a message, unless there is a reason not to. It counts a try in r.
+func (s *Service) attempt(ctx context.Context, c *channel, r *row) outcome {
+	switch expired := s.env.Now().After(r.ExpiresAt); {
+	case r.Sending: // a server stopped while it had the lease
+		return outcome{state: Failed, reason: Unconfirmed}
+	case !c.Enabled:
+		return outcome{state: Skipped, reason: ChannelOff}
+	case expired && r.Attempts > 0:
+		return outcome{Failed, Expired, r.Error}
+	case expired:
+		return outcome{state: Skipped, reason: Expired}
+	}
+	ctx, cancel := context.WithTimeout(ctx, sendTimeout)
+	defer cancel()
+	l, reason, err := s.prepare(ctx, r)
+	if reason != "" {
+		return outcome{state: Skipped, reason: reason}
+	}
+	if r.Attempts++; err != nil {
+		return outcome{state: Queued, problem: send.Quote(err.Error())}
+	}
+	if err = s.transmit(ctx, c, l); err == nil {
+		return outcome{state: Sent}
+	}
+	// A server's reply often repeats the address, which is stored only sealed.
+	problem := send.Quote(strings.ReplaceAll(err.Error(), strings.TrimPrefix(l.to, "+"), "…"))
+	switch {
+	case errors.Is(err, send.ErrRejected):
+		return outcome{Failed, Rejected, problem}
+	case errors.Is(err, send.ErrUnconfirmed):
+		return outcome{Failed, Unconfirmed, problem}
+	}
+	return outcome{state: Queued, problem: problem}
+}
+
+// prepare addresses a message and attaches its invoice, or gives the reason why the customer must not get it.
+func (s *Service) prepare(ctx context.Context, r *row) (l *letter, reason string, err error) {
+	to, err := store.Read(ctx, s.env.DB, "notify.recipient", func(ctx context.Context, tx store.Tx) (*recipient, error) { return s.recipient(ctx, tx, r.Customer) })
+	if err != nil {
+		return nil, "", err
+	}
+	if to.Locked {
+		return nil, "", s.env.DataKey.Err()
+	}
+	if reason := to.refuses(r.Channel, r.Priority == marketing); reason != "" {
+		return nil, reason, nil
+	}
+	l = &letter{subject: withName(r.Subject, to.Name), text: withName(r.Body, to.Name), unsubscribe: r.Unsubscribe}
+	if l.to, err = s.address(to, r.Channel); err != nil || r.Invoice == "" {
+		return l, "", err
+	}
+	file, err := s.invoicePDF(ctx, r.Invoice)
+	l.files = []mail.Attachment{file}
+	return l, "", err
+}
+
+func withName(text, name string) string { return strings.ReplaceAll(text, "{name}", name) }
+
+func (s *Service) invoicePDF(ctx context.Context, id string) (mail.Attachment, error) {
+	d, err := store.Read(ctx, s.env.DB, "notify.invoice", func(ctx context.Context, tx store.Tx) (d invoiceforms.Document, err error) {
+		v, err := s.invoices.Load(ctx, tx, id)
+		if err != nil {
+			return d, err
+		}
+		return s.forms.Document(ctx, tx, v, "")
+	})
+	if err != nil {
+		return mail.Attachment{}, err
+	}
+	var pdf bytes.Buffer
+	_, err = s.forms.PDF(&pdf, d)
+	words := strings.FieldsFunc(d.Invoice.Number, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+	return mail.Attachment{Name: strings.Join(words, "-") + ".pdf", ContentType: "application/pdf", Data: pdf.Bytes()}, err
+}
+
+// record stores the outcomes, also while the server stops, and returns how many messages left the queue.
+func (s *Service) record(ctx context.Context, batch []row, outcomes []outcome) (finished int, err error) {
+	if len(batch) == 0 {
+		return 0, nil
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 10*time.Second)
+	defer cancel()
+	now := s.env.Now()
+	err = s.env.DB.Do(ctx, "notify.record", func(ctx context.Context, tx store.Tx) error {
+		finished = 0
+		for i, o := range outcomes {
+			r := &batch[i]
+			var end *time.Time
+			if o.state != Queued {
+				end = &now
+				finished++
+			}
+			wait := min(firstRetry<<min(max(r.Attempts-1, 0), 10), lastRetry)
+			if _, err := db.Exec(ctx, tx, "record a delivery", `UPDATE notifications SET sending = false, state = $4, reason = $5, error = $6, attempts = $7, due_at = $8, finished_at = $9
+				WHERE key = $1 AND customer = $2 AND channel = $3`, r.Key, r.Customer, string(r.Channel), o.state, o.reason, o.problem, r.Attempts, now.Add(wait), end); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	return finished, err
+}
