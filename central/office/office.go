@@ -25,6 +25,7 @@ import (
 	invoicepages "meridian/central/office/invoices/pages"
 	"meridian/central/office/network"
 	"meridian/central/office/nocaccess"
+	"meridian/central/office/notify"
 	"meridian/central/office/offerings"
 	"meridian/central/office/pauses"
 	"meridian/central/office/platform"
@@ -48,6 +49,7 @@ type Office struct {
 	Invoices  *invoices.Service
 	Billing   *billing.Service
 	Intake    *intake.Service
+	Notify    *notify.Service
 }
 
 // Register adds every feature's routes, pages, jobs and loops to env.
@@ -89,7 +91,7 @@ func Register(env *feature.Env) (*Office, error) {
 	invoicepages.Register(env.Console)
 	o.Billing = billing.Register(env, o.Invoices)
 	books.Register(env)
-	invoiceforms.Register(env, o.Invoices)
+	forms := invoiceforms.Register(env, o.Invoices)
 	collections.Register(env, o.Customers, o.Invoices)
 
 	// Payments.
@@ -103,6 +105,9 @@ func Register(env *feature.Env) (*Office, error) {
 	// Outside systems.
 	webhooks.Register(env)
 	webhookpages.Register(env.Console)
+
+	// Messages.
+	o.Notify = notify.Register(env, o.Customers, o.Invoices, forms)
 
 	// Network.
 	regionsettings.Register(env)

@@ -1,0 +1,199 @@
+package notify
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"meridian/central/observe"
+	"meridian/central/office/customers"
+	"meridian/central/office/db"
+	"meridian/central/office/events"
+	"meridian/central/office/invoices"
+	"meridian/central/store"
+	"meridian/internal/feed"
+	"meridian/internal/money"
+	"meridian/internal/web"
+)
+
+// followed lists the kinds of events that may give a message.
+func followed() []events.Kind {
+	return []events.Kind{
+		invoices.EventIssued, observe.PaymentReceived, observe.OrderExecuted, events.ServiceSuspended, events.ServiceResumed, events.PauseStarted, events.PauseEnded,
+		"collection.step", "collection.restored", "balance.low", "balance.short", "usage.threshold", "price.changed",
+	}
+}
+
+// topicOf returns nil for an event that customers are not told about.
+func topicOf(e *events.Event) *topic {
+	name := string(e.Kind)
+	forDebt := e.Data["cause"] == "debt" && !strings.HasPrefix(e.Data["pause"], "collection-") // a step has its own message
+	switch {
+	case e.Kind == "collection.step":
+		name = "collection." + e.Data["action"]
+	case e.Kind == invoices.EventIssued && e.Data["kind"] == string(invoices.KindCreditNote):
+		name = "invoice.credit_note"
+	case e.Kind == observe.OrderExecuted && e.Data["action"] == string(feed.ActionChange):
+		name = "plan.changed"
+	case e.Kind == events.PauseStarted && forDebt:
+		name = string(events.ServiceSuspended)
+	case e.Kind == events.PauseEnded && forDebt:
+		name = string(events.ServiceResumed)
+	}
+	return topicNamed(name)
+}
+
+// facts is what a message about an event may mention.
+type facts struct {
+	*events.Event
+	account     customers.Account
+	invoice     *invoices.Invoice
+	login, plan string
+}
+
+func (s *Service) factsOf(ctx context.Context, tx store.Tx, e *events.Event) (f facts, err error) {
+	f.Event = e
+	if f.account, err = customers.AccountByID(ctx, tx, e.Account); err != nil {
+		return f, err
+	}
+	if e.Kind == invoices.EventIssued {
+		f.invoice, err = s.invoices.Load(ctx, tx, e.Data["invoice"])
+	}
+	if err != nil || e.Subscription == "" {
+		return f, err
+	}
+	sub, err := db.Row[struct{ Login, Offering string }](ctx, tx, "read a service", `SELECT login, offering FROM subscriptions WHERE id = $1`, e.Subscription)
+	if err != nil {
+		return f, err
+	}
+	o, err := s.env.Core.Catalog.Latest(ctx, tx, "offering", cmp.Or(e.Data["offering"], sub.Offering))
+	f.login, f.plan = sub.Login, cmp.Or(e.Data["plan"], o.Name, o.ID)
+	return f, err
+}
+
+// onEvent queues an event's messages.
+func (s *Service) onEvent(ctx context.Context, tx store.Tx, e events.Event) error {
+	t := topicOf(&e)
+	if t == nil {
+		return nil
+	}
+	f, err := s.factsOf(ctx, tx, &e)
+	if err != nil {
+		return err
+	}
+	to, err := s.recipient(ctx, tx, cmp.Or(e.Customer, f.account.Customer))
+	if err != nil {
+		return err
+	}
+	about := e.Account
+	if strings.HasPrefix(t.name, "service.") {
+		about = e.Subscription
+	}
+	if old := f.outdates(t); len(old) > 0 {
+		if _, err := db.Exec(ctx, tx, "skip outdated messages", `UPDATE notifications SET state = 'skipped', reason = $5
+			WHERE customer = $1 AND created_at < $2 AND about = $3 AND topic = ANY($4::TEXT[]) AND state = 'queued' AND NOT sending`, to.ID, e.At, about, old, Outdated); err != nil {
+			return err
+		}
+	}
+	stored, err := storedChannels(ctx, tx)
+	if err != nil {
+		return err
+	}
+	o, err := t.load(ctx, tx)
+	if err != nil {
+		return err
+	}
+	var rows []row
+	for _, name := range Channels() {
+		if c := stored[name]; c != nil && c.Enabled && !slices.Contains(o.Off, name) && to.refuses(name, false) == "" {
+			r := s.compose(&f, t, t.template(o, languageOf(to, c)), c)
+			r.Customer, r.About = to.ID, about
+			rows = append(rows, r)
+		}
+	}
+	return insert(ctx, tx, rows)
+}
+
+// outdates lists the topics whose waiting messages the event makes untrue.
+func (f *facts) outdates(t *topic) []string {
+	switch t.name {
+	case "payment.received":
+		if strings.HasPrefix(f.account.Balance, "-") {
+			return []string{"balance.low", "balance.short"}
+		}
+		return []string{"balance.low", "balance.short", "collection.remind"}
+	case "service.resumed":
+		return []string{"service.suspended"}
+	case "service.suspended":
+		return []string{"service.resumed"}
+	case "collection.restored":
+		return []string{"collection.slow_down", "collection.suspend"}
+	}
+	return nil
+}
+
+// afterQuiet is how long a warning that quiet hours have held may still be sent.
+const afterQuiet = 2 * time.Hour
+
+func (s *Service) compose(f *facts, t *topic, template NotificationTemplate, c *channel) row {
+	now, values := s.env.Now(), f.values(template.Language)
+	r := row{Key: f.ID, Channel: c.name, Topic: t.name, Priority: t.priority, Subject: fill(template.Subject, values), Body: fill(template.Text, values),
+		CreatedAt: f.At, DueAt: now, ExpiresAt: f.At.Add(t.life)}
+	if c.name == SMS {
+		r.Body = fill(template.SMS, values)
+	} else if f.invoice != nil {
+		r.Invoice = f.invoice.ID
+	}
+	if end, quiet := c.quietUntil(now.In(s.zone)); quiet && t.priority != immediate && now.Before(r.ExpiresAt) {
+		r.ExpiresAt = later(r.ExpiresAt, end.Add(afterQuiet))
+	}
+	return r
+}
+
+// gsm replaces the typographic characters that would make an SMS cost twice as much.
+var gsm = strings.NewReplacer("\u00a0", " ", "\u202f", " ", "−", "-")
+
+// values formats the placeholders' values in a language.
+func (f *facts) values(language string) map[string]string {
+	ctx := web.WithLocale(context.Background(), web.Locale{Language: language, Now: time.Unix(0, 0)}) // dates get their year
+	amount := func(decimal string) string { return web.Money(ctx, decimal, f.account.Currency) }
+	d := f.Data
+	kbps, _ := strconv.ParseInt(d["speed_kbps"], 10, 64)
+	v := map[string]string{
+		"account": cmp.Or(f.account.Number, f.account.ID), "balance": amount(cmp.Or(d["balance"], f.account.Balance)), "login": f.login, "plan": f.plan,
+		"amount": amount(f.Amount.String()), "fee": amount(d["fee"]), "threshold": amount(d["threshold"]), "old_price": amount(d["old"]),
+		"due": web.Day(ctx, d["due"]), "date": web.Day(ctx, d["from"]), "days": d["days"], "invoices": d["invoices"], "agency": d["agency"],
+		"speed": web.Speed(ctx, kbps*1000), "next_step": strings.ReplaceAll(phrase(language, "next_"+d["next_action"]), "{date}", web.Day(ctx, d["next_date"])),
+		"usage": strings.NewReplacer("{quantity}", f.quantity(ctx), "{on}", d["on"]).Replace(phrase(language, d["metric"])),
+	}
+	if f.Kind == "balance.low" {
+		v["balance"] = v["amount"] // as the region saw it
+	}
+	if n := f.invoice; n != nil {
+		v["number"], v["amount"], v["amount_due"] = n.Number, amount(max(n.Total, -n.Total).String()), amount(n.AmountDue().String())
+		v["due"] = web.Day(ctx, n.Due.Format(time.DateOnly))
+	}
+	for name, text := range v {
+		v[name] = gsm.Replace(web.Plain(text))
+	}
+	return v
+}
+
+// quantity formats what a usage threshold has measured.
+func (f *facts) quantity(ctx context.Context) string {
+	n, _ := strconv.ParseInt(f.Data["quantity"], 10, 64)
+	switch f.Data["unit"] {
+	case "money":
+		return web.Money(ctx, f.Amount.String(), f.account.Currency)
+	case "units": // in millionths, like money
+		return web.Decimal(ctx, money.Amount(n).String())
+	case "bytes":
+		return web.Bytes(ctx, n)
+	case "seconds":
+		return web.Duration(ctx, time.Duration(n)*time.Second)
+	}
+	return web.Number(ctx, n)
+}

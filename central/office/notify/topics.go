@@ -1,0 +1,224 @@
+package notify
+
+import (
+	"cmp"
+	"context"
+	"embed"
+	"encoding/json"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"meridian/central/api"
+	"meridian/central/fault"
+	"meridian/central/office/db"
+	"meridian/central/store"
+	"meridian/internal/invariant"
+	"meridian/internal/web"
+)
+
+// topic is something that customers are told about.
+type topic struct {
+	name         string
+	priority     int64
+	life         time.Duration
+	placeholders string // besides those of every topic
+}
+
+const (
+	everywhere = "name account balance "
+	ofDebts    = "amount invoices due days next_step "
+)
+
+var topics = []topic{
+	{"invoice.issued", ordinary, messageLife, "number amount amount_due due"},
+	{"invoice.credit_note", ordinary, messageLife, "number amount"},
+	{"payment.received", immediate, messageLife, "amount"},
+	{"balance.low", ordinary, warningLife, "threshold"},
+	{"balance.short", ordinary, warningLife, "amount fee due"},
+	{"usage.threshold", ordinary, warningLife, "login plan usage"},
+	{"service.suspended", ordinary, warningLife, "login plan"},
+	{"service.resumed", immediate, warningLife, "login plan"},
+	{"plan.changed", ordinary, messageLife, "login plan"},
+	{"price.changed", ordinary, messageLife, "login plan amount old_price date"},
+	{"collection.remind", ordinary, messageLife, ofDebts},
+	{"collection.late_fee", ordinary, messageLife, ofDebts + "fee"},
+	{"collection.slow_down", ordinary, messageLife, ofDebts + "speed"},
+	{"collection.suspend", ordinary, messageLife, ofDebts},
+	{"collection.terminate", ordinary, messageLife, ofDebts},
+	{"collection.agency", ordinary, messageLife, ofDebts + "agency"},
+	{"collection.restored", immediate, warningLife, ""},
+}
+
+func topicNamed(name string) *topic {
+	if i := slices.IndexFunc(topics, func(t topic) bool { return t.name == name }); i >= 0 {
+		return &topics[i]
+	}
+	return nil
+}
+
+//go:embed defaults
+var defaultFiles embed.FS
+
+// wording is the default texts of one language.
+type wording struct {
+	Phrases map[string]string
+	Topics  map[string]struct{ Subject, Text string }
+}
+
+var defaults = sync.OnceValue(func() map[string]wording {
+	out := map[string]wording{}
+	for _, l := range web.Languages() {
+		var w wording
+		data, err := defaultFiles.ReadFile("defaults/" + l.Code + ".json")
+		invariant.Check(err == nil && json.Unmarshal(data, &w) == nil, "the default templates in %s cannot be read", l.Code)
+		out[l.Code] = w
+	}
+	return out
+})
+
+func phrase(language, name string) string { return defaults()[cmp.Or(language, "en")].Phrases[name] }
+
+// languageOf chooses among the languages of the templates.
+func languageOf(r *recipient, c *channel) string {
+	if base, _, _ := strings.Cut(r.Language, "-"); web.IsLanguage(base) {
+		return base
+	}
+	return cmp.Or(c.Language, "en")
+}
+
+// NotificationTemplate is a topic's texts in one language. An empty one stands for the default.
+type NotificationTemplate struct {
+	Language string `enum:"en,ru,ar" json:"language"`
+	Subject  string `doc:"Of an e-mail." json:"subject,omitempty" maxLength:"200"`
+	Text     string `doc:"For e-mail and Telegram." json:"text,omitempty" maxLength:"3500"`
+	SMS      string `json:"sms,omitempty" maxLength:"450"`
+}
+
+func (t *topic) standard(language string) NotificationTemplate {
+	d := defaults()[language].Topics[t.name]
+	return NotificationTemplate{language, d.Subject, phrase(language, "greeting") + "\n\n" + d.Text, d.Text}
+}
+
+// NotificationTopic is a topic with the templates that are in use.
+type NotificationTopic struct {
+	Topic        string                 `json:"topic"`
+	Channels     []Channel              `doc:"The channels that it is sent on." json:"channels" nullable:"false"`
+	Placeholders []string               `doc:"What its templates may hold in braces." json:"placeholders" nullable:"false"`
+	Templates    []NotificationTemplate `json:"templates" nullable:"false"`
+	Edited       bool                   `doc:"A template differs from the default." json:"edited"`
+}
+
+// TopicChange changes a topic. What it leaves out stays.
+type TopicChange struct {
+	Topic     string                 `json:"-" path:"topic"`
+	Channels  *[]Channel             `doc:"An empty list turns the topic off." json:"channels,omitempty"`
+	Templates []NotificationTemplate `doc:"Each replaces the template of its language." json:"templates,omitempty" maxItems:"3"`
+}
+
+// overrides is what is stored of a topic.
+type overrides struct {
+	Off       []Channel                       `json:"off"`
+	Templates map[string]NotificationTemplate `json:"templates"`
+}
+
+func (t *topic) load(ctx context.Context, tx store.Tx) (o overrides, err error) {
+	o.Templates = map[string]NotificationTemplate{}
+	found, err := db.Values[[]byte](ctx, tx, "read a topic", `SELECT body FROM notification_topics WHERE topic = $1`, t.name)
+	if err == nil && len(found) > 0 {
+		err = json.Unmarshal(found[0], &o)
+	}
+	return o, err
+}
+
+func (t *topic) template(o overrides, language string) NotificationTemplate {
+	own, d := o.Templates[language], t.standard(language)
+	return NotificationTemplate{language, cmp.Or(own.Subject, d.Subject), cmp.Or(own.Text, d.Text), cmp.Or(own.SMS, d.SMS)}
+}
+
+func (t *topic) view(o overrides) NotificationTopic {
+	out := NotificationTopic{Topic: t.name, Placeholders: strings.Fields(everywhere + t.placeholders),
+		Channels: slices.DeleteFunc(Channels(), func(c Channel) bool { return slices.Contains(o.Off, c) })}
+	for _, l := range web.Languages() {
+		used := t.template(o, l.Code)
+		out.Templates, out.Edited = append(out.Templates, used), out.Edited || used != t.standard(l.Code)
+	}
+	return out
+}
+
+var placeholder = regexp.MustCompile(`\{[^{}]*\}`)
+
+// fill replaces the placeholders in one pass, except {name}, which is filled in when the message is sent.
+func fill(text string, values map[string]string) string {
+	return strings.TrimSpace(placeholder.ReplaceAllStringFunc(text, func(p string) string {
+		if p == "{name}" {
+			return p
+		}
+		return values[p[1:len(p)-1]]
+	}))
+}
+
+// checked validates a text. It returns "" for the default, so that a later release can improve it.
+func (t *topic) checked(faults *fault.Collector, field, text, standard string) string {
+	known := strings.Fields(everywhere + t.placeholders)
+	remedy := "use {" + strings.Join(known, "}, {") + "}"
+	for _, p := range placeholder.FindAllString(text, -1) {
+		faults.Need(slices.Contains(known, p[1:len(p)-1]), field, p, "this message has no placeholder "+p, remedy)
+	}
+	faults.Need(!strings.ContainsAny(placeholder.ReplaceAllString(text, ""), "{}"), field, "", "a brace has no partner", remedy)
+	faults.Need(!strings.Contains(text, "\x00"), field, "", "the text has a NUL character", "remove it")
+	if text = strings.TrimSpace(strings.ReplaceAll(text, "\r\n", "\n")); text == standard {
+		return ""
+	}
+	return text
+}
+
+func (s *Service) setTopic(ctx context.Context, tx store.Tx, c *api.Call, in TopicChange) (out NotificationTopic, err error) {
+	t := topicNamed(in.Topic)
+	if t == nil {
+		return out, fault.Missing("topic", in.Topic, "the topic", "choose one from the list of topics")
+	}
+	o, err := t.load(ctx, tx)
+	if err != nil {
+		return out, err
+	}
+	c.Object, c.Before = "notification-topic/"+t.name, t.view(o)
+	var faults fault.Collector
+	if in.Channels != nil {
+		for _, name := range *in.Channels {
+			faults.Need(checkChannel(name) == nil, "channels", string(name), "there is no such channel", "use email, sms or telegram")
+		}
+		o.Off = slices.DeleteFunc(Channels(), func(c Channel) bool { return slices.Contains(*in.Channels, c) })
+	}
+	for i, own := range in.Templates {
+		field, d := fmt.Sprintf("templates[%d].", i), t.standard(own.Language)
+		faults.Need(web.IsLanguage(own.Language), field+"language", own.Language, "there are no templates in this language", "use en, ru or ar")
+		o.Templates[own.Language] = NotificationTemplate{own.Language, t.checked(&faults, field+"subject", own.Subject, d.Subject),
+			t.checked(&faults, field+"text", own.Text, d.Text), t.checked(&faults, field+"sms", own.SMS, d.SMS)}
+	}
+	if err := faults.Err(); err != nil {
+		return out, err
+	}
+	body, err := json.Marshal(o)
+	if err != nil {
+		return out, fmt.Errorf("encode a topic: %w", err)
+	}
+	_, err = db.Exec(ctx, tx, "store a topic", `INSERT INTO notification_topics (topic, body) VALUES ($1, $2) ON CONFLICT (topic) DO UPDATE SET body = excluded.body`, t.name, string(body))
+	return t.view(o), err
+}
+
+func (s *Service) listTopics(ctx context.Context, _ *api.Call, _ struct{}) (api.List[NotificationTopic], error) {
+	return store.Read(ctx, s.env.DB, "notify.topics", func(ctx context.Context, tx store.Tx) (out api.List[NotificationTopic], err error) {
+		for i := range topics {
+			o, err := topics[i].load(ctx, tx)
+			if err != nil {
+				return out, err
+			}
+			out.Items = append(out.Items, topics[i].view(o))
+		}
+		return out, nil
+	})
+}

@@ -1,0 +1,50 @@
+package notify
+
+import (
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"meridian/central/fault"
+	"meridian/central/office/events"
+	"meridian/internal/web"
+)
+
+func TestDefaultsAreComplete(t *testing.T) {
+	values := (&facts{Event: &events.Event{}}).values("en")
+	for _, l := range web.Languages() {
+		if got, want := slices.Sorted(maps.Keys(defaults()[l.Code].Phrases)), slices.Sorted(maps.Keys(defaults()["en"].Phrases)); !slices.Equal(got, want) {
+			t.Errorf("%s has the phrases %v, want %v", l.Code, got, want)
+		}
+		for _, topic := range topics {
+			var faults fault.Collector
+			d := topic.standard(l.Code)
+			if topic.checked(&faults, "text", d.Subject+d.Text, ""); faults.Err() != nil || d.Subject == "" || d.SMS == "" {
+				t.Errorf("%s in %s: %+v: %v", topic.name, l.Code, d, faults.Err())
+			}
+			for name := range strings.FieldsSeq(topic.placeholders) {
+				if _, ok := values[name]; !ok && topic.name[:8] != "invoice." {
+					t.Errorf("%s offers {%s}, which has no value", topic.name, name)
+				}
+			}
+		}
+	}
+}
+
+func TestQuietHours(t *testing.T) {
+	for _, c := range [][4]string{
+		{"21:00", "09:00", "21:00", "2 09:00"}, {"21:00", "09:00", "08:59", "1 09:00"}, {"21:00", "09:00", "09:00", ""}, {"21:00", "09:00", "20:59", ""},
+		{"13:00", "15:00", "14:00", "1 15:00"}, {"13:00", "15:00", "15:00", ""}, {"13:00", "15:00", "12:00", ""}, {"22:00", "00:00", "23:00", "2 00:00"}, {"", "", "00:00", ""},
+	} {
+		now, _ := time.Parse(clock, c[2])
+		got := ""
+		if end, quiet := (&ChannelSettings{QuietFrom: c[0], QuietTo: c[1]}).quietUntil(now); quiet {
+			got = end.Format("2 15:04")
+		}
+		if got != c[3] {
+			t.Errorf("%v: quiet until %q", c, got)
+		}
+	}
+}
