@@ -17,6 +17,7 @@ import (
 	customerpages "meridian/central/office/customers/pages"
 	"meridian/central/office/entities"
 	"meridian/central/office/feature"
+	"meridian/central/office/gateways"
 	"meridian/central/office/housekeeping"
 	"meridian/central/office/inbox"
 	"meridian/central/office/intake"
@@ -101,6 +102,7 @@ func Register(env *feature.Env) (*Office, error) {
 	bank.Register(env, o.Customers, o.Intake)
 	bankpages.Register(env.Console)
 	collectionpages.Register(env.Console)
+	gateways.Register(env, o.Customers, o.Intake)
 
 	// Outside systems.
 	webhooks.Register(env)

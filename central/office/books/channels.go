@@ -25,6 +25,7 @@ func channelAccounts() []channelAccount {
 	return []channelAccount{
 		{intake.Key("cashdesk", ""), cashDesks},
 		{intake.KeyPrefix + "agent.", dueFromAgents},
+		{intake.KeyPrefix + "card.", dueFromAgents},
 		{intake.Key("voucher", ""), vouchersSold},
 	}
 }

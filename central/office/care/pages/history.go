@@ -150,6 +150,8 @@ func eventText(ctx context.Context, e *care.HistoryEntry) string {
 			customers.PayerChanged: web.Mark("Payer changed"),
 			events.PauseStarted:    web.Mark("Pause started"), events.PauseEnded: web.Mark("Pause ended"),
 			events.ServiceSuspended: web.Mark("Service stopped: the fee is not paid"), events.ServiceResumed: web.Mark("Service resumed: the fee is paid"),
+			"card.saved": web.Mark("Card saved for automatic payments"), "card.removed": web.Mark("Saved card removed"),
+			"card.declined":   web.Mark("Automatic card payment declined"),
 			"collection.step": web.Mark("Debt collection step taken"), "collection.restored": web.Mark("Restriction for debt lifted"),
 		}[kind], e.Kind))
 	}

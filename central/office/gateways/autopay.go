@@ -1,0 +1,235 @@
+package gateways
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"meridian/central/api"
+	"meridian/central/office/db"
+	"meridian/central/office/events"
+	"meridian/central/office/gateways/provider"
+	"meridian/central/office/jobs"
+	"meridian/central/store"
+)
+
+const (
+	runJob     = "cards.run"
+	chargeJob  = "cards.charge"
+	sealedCard = "saved card"
+
+	day         = 24 * time.Hour
+	maxTries    = 3                 // for one invoice with one card
+	retryAfter  = 3*day - time.Hour // a daily run may start a little earlier than the last
+	cardsInStep = 20
+)
+
+// SavedCard says that a gateway keeps a card for an account.
+type SavedCard struct {
+	Gateway string    `json:"gateway"`
+	SavedAt time.Time `json:"saved_at"`
+}
+
+type card struct {
+	SavedCard
+	Account string
+	Sealed  []byte
+}
+
+const selectCards = `SELECT account, gateway, sealed, saved_at FROM card_tokens `
+
+// readCard returns the zero card if the account has none.
+func readCard(ctx context.Context, tx store.Tx, account string) (card, error) {
+	c, err := db.Row[card](ctx, tx, "read a saved card", selectCards+`WHERE account = $1`, account)
+	if errors.Is(err, store.ErrNotFound) {
+		return card{}, nil
+	}
+	return c, err
+}
+
+func (s *service) saveCard(ctx context.Context, tx store.Tx, l link, token string) error {
+	sealed, err := s.DataKey.Seal(sealedCard, l.Account, []byte(token))
+	if err != nil {
+		return err
+	}
+	if _, err := db.Exec(ctx, tx, "save a card", `INSERT INTO card_tokens (account, gateway, sealed, saved_at) VALUES ($1, $2, $3, $4)
+		ON CONFLICT (account) DO UPDATE SET gateway = excluded.gateway, sealed = excluded.sealed, saved_at = excluded.saved_at`, l.Account, l.Gateway, sealed, s.Now()); err != nil {
+		return err
+	}
+	// A repeated notice must not bring back a card that was removed.
+	if _, err := db.Exec(ctx, tx, "use up an offer to save a card", `UPDATE card_links SET save_card = false WHERE id = $1`, l.ID); err != nil {
+		return err
+	}
+	return s.Events.Emit(ctx, tx, events.Event{Kind: EventCardSaved, Account: l.Account, Data: map[string]string{"gateway": l.Gateway}})
+}
+
+func (s *service) removeCard(ctx context.Context, tx store.Tx, account string) error {
+	gone, err := db.Values[string](ctx, tx, "remove a saved card", `DELETE FROM card_tokens WHERE account = $1 RETURNING gateway`, account)
+	if err != nil || len(gone) == 0 {
+		return err
+	}
+	return s.Events.Emit(ctx, tx, events.Event{Kind: EventCardRemoved, Account: account, Data: map[string]string{"gateway": gone[0]}})
+}
+
+func (s *service) removeCardRoute(ctx context.Context, tx store.Tx, c *api.Call, in byAccount) (CardPayments, error) {
+	c.Object = "account/" + in.Account
+	if err := s.removeCard(ctx, tx, in.Account); err != nil {
+		return CardPayments{}, err
+	}
+	return s.overview(ctx, tx, in)
+}
+
+const ofCustomer = `account IN (SELECT id FROM accounts WHERE customer = $1)`
+
+func exportCustomer(ctx context.Context, tx store.Tx, customer string) (any, error) {
+	return db.Rows[SavedCard](ctx, tx, "export saved cards", `SELECT gateway, saved_at FROM card_tokens WHERE `+ofCustomer+` ORDER BY account`, customer)
+}
+
+func eraseCustomer(ctx context.Context, tx store.Tx, customer string) error {
+	if _, err := db.Exec(ctx, tx, "erase saved cards", `DELETE FROM card_tokens WHERE `+ofCustomer, customer); err != nil {
+		return err
+	}
+	_, err := db.Exec(ctx, tx, "close payment links", `UPDATE card_links SET save_card = false, checkout_url = '',
+		state = CASE WHEN state = 'open' THEN 'cancelled' ELSE state END WHERE `+ofCustomer, customer)
+	return err
+}
+
+func (s *service) jobs() {
+	s.Jobs.Schedule(jobs.Kind{Name: runJob, Run: jobs.Steps(s.run)}, jobs.Every(day))
+	s.Jobs.Register(jobs.Kind{Name: chargeJob, Run: s.charge})
+}
+
+// CardRun is a search for invoices to charge.
+type CardRun struct {
+	Job string `doc:"It starts one further job for each charge." json:"job"`
+}
+
+func (s *service) startRun(ctx context.Context, tx store.Tx, _ *api.Call, _ struct{}) (CardRun, error) {
+	ids, err := s.Jobs.Enqueue(ctx, tx, jobs.Request{Kind: runJob})
+	if err != nil {
+		return CardRun{}, err
+	}
+	return CardRun{Job: ids[0]}, nil
+}
+
+func (s *service) run(ctx context.Context, tx store.Tx, _ *jobs.Job, p *jobs.Progress) error {
+	cards, err := db.Rows[card](ctx, tx, "list saved cards", selectCards+`WHERE account > $1 ORDER BY account LIMIT $2`, p.Checkpoint, cardsInStep)
+	if err != nil {
+		return err
+	}
+	for _, c := range cards {
+		if err := s.plan(ctx, tx, c); err != nil {
+			return err
+		}
+		p.Checkpoint, p.Done = c.Account, p.Done+1
+	}
+	p.Finished = len(cards) < cardsInStep
+	return nil
+}
+
+// plan stores an automatic payment for each due invoice of a card's account. Its id is the charge's idempotency key.
+func (s *service) plan(ctx context.Context, tx store.Tx, c card) error {
+	open, err := openInvoices(ctx, tx, c.Account)
+	if err != nil || len(open) == 0 {
+		return err
+	}
+	g, err := s.gateway(ctx, tx, c.Gateway)
+	if err != nil || !s.usable(g) {
+		return err
+	}
+	earlier, err := db.Rows[link](ctx, tx, "list automatic payments", selectLinks+`WHERE account = $1 AND automatic`, c.Account)
+	if err != nil {
+		return err
+	}
+	now := s.Now()
+	disputed, err := db.Values[string](ctx, tx, "list disputed invoices", `SELECT invoice FROM collection_holds
+		WHERE account = $1 AND released_at IS NULL AND (last_day IS NULL OR last_day >= $2::DATE)`, c.Account, now.Add(-day).UTC().Format(time.DateOnly))
+	if err != nil {
+		return err
+	}
+	for _, v := range open {
+		if v.Due.After(now) || slices.Contains(disputed, v.ID) || !mayCharge(earlier, v.ID, c, now) {
+			continue
+		}
+		l := link{Gateway: g.ID, Account: c.Account, Invoice: v.ID, InvoiceNumber: v.Number, Currency: v.Currency, Automatic: true,
+			Amount: roundUp(v.Open, s.provider(g).Step(v.Currency))}
+		if err := s.addLink(ctx, tx, &l); err != nil {
+			return err
+		}
+		if err := addCheckout(ctx, tx, l, l.ID); err != nil {
+			return err
+		}
+		if _, err := s.Jobs.Enqueue(ctx, tx, jobs.Request{Kind: chargeJob, Args: l.ID}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// mayCharge refuses an invoice whose charge is under way or unknown, or was paid: a refund must not be taken again.
+func mayCharge(earlier []link, invoice string, c card, now time.Time) bool {
+	tries := 0
+	for _, l := range earlier {
+		switch {
+		case l.Invoice != invoice:
+		case l.State == stateOpen || l.State == statePaid:
+			return false
+		case l.State == stateDeclined && !l.CreatedAt.Before(c.SavedAt):
+			if tries++; now.Sub(l.CreatedAt) < retryAfter {
+				return false
+			}
+		}
+	}
+	return tries < maxTries
+}
+
+// charge sends one automatic payment. After an error or a crash it is repeated with the same idempotency key.
+func (s *service) charge(ctx context.Context, r *jobs.Run) error {
+	var id string
+	if err := r.Decode(&id); err != nil {
+		return err
+	}
+	type plan struct {
+		link    link
+		gateway gateway
+		token   []byte // nil if nothing is to be sent
+	}
+	p, err := store.Run(ctx, s.DB, "cards.charge", func(ctx context.Context, tx store.Tx) (p plan, err error) {
+		if p.link, err = readLink(ctx, tx, id); err != nil || p.link.stateAt(s.Now()) != stateOpen {
+			return p, err
+		}
+		if p.gateway, err = s.gateway(ctx, tx, p.link.Gateway); err == nil {
+			p.token, err = s.tokenFor(ctx, tx, p.link, p.gateway, r.Attempt == 1)
+		}
+		return p, err
+	})
+	charger, ok := s.provider(p.gateway).(provider.Charger)
+	if err != nil || p.token == nil || !ok {
+		return err
+	}
+	n, err := charger.Charge(ctx, s.order(p.link, id), string(p.token))
+	if err != nil {
+		return err
+	}
+	return s.book(ctx, p.gateway.ID, n)
+}
+
+// tokenFor returns nil if the charge is no longer wanted. Only before the first attempt is it then certain that no
+// money was taken. Later the payment stays open for the gateway's webhook, or for a person.
+func (s *service) tokenFor(ctx context.Context, tx store.Tx, l link, g gateway, first bool) ([]byte, error) {
+	c, err := readCard(ctx, tx, l.Account)
+	if err != nil {
+		return nil, err
+	}
+	open, err := openOf(ctx, tx, l)
+	switch {
+	case err != nil:
+		return nil, err
+	case c.Gateway == g.ID && s.usable(g) && roundUp(open, s.provider(g).Step(l.Currency)) >= l.Amount:
+		return s.DataKey.Open(sealedCard, c.Account, c.Sealed)
+	case first:
+		return nil, setState(ctx, tx, l.ID, stateCancelled, "")
+	}
+	return nil, nil
+}

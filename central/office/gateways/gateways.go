@@ -1,0 +1,233 @@
+// Package gateways takes card payments on the hosted pages of gateways. See docs/cards.md.
+//
+// Staff create a link. When the payer follows it, a checkout is opened at the gateway. Only the gateway's verified
+// notice, or its answer to an automatic charge, moves money. Package provider holds the gateways' protocols.
+package gateways
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"net/http"
+	"regexp"
+	"strings"
+	"time"
+
+	"meridian/central/api"
+	"meridian/central/fault"
+	"meridian/central/office/bank"
+	"meridian/central/office/customers"
+	"meridian/central/office/db"
+	"meridian/central/office/events"
+	"meridian/central/office/feature"
+	"meridian/central/office/gateways/provider"
+	"meridian/central/office/intake"
+	"meridian/central/store"
+	"meridian/internal/money"
+	"meridian/internal/webhook"
+)
+
+// Events. The data of each has gateway.
+const (
+	EventDeclined    events.Kind = "card.declined" // an automatic payment; data: reason, number (of the invoice)
+	EventCardSaved   events.Kind = "card.saved"
+	EventCardRemoved events.Kind = "card.removed"
+)
+
+// Kinds of gateways.
+const (
+	kindStripe   = "stripe"
+	kindYooKassa = "yookassa"
+	kindPaymob   = "paymob"
+	kindTest     = "test"
+)
+
+const (
+	channelPrefix = "card." // followed by the gateway's id
+	callTimeout   = 20 * time.Second
+	sealedGateway = "card gateway"
+)
+
+type service struct {
+	*feature.Env
+	intake *intake.Service
+	guard  webhook.Guard
+	client *http.Client
+}
+
+// Register adds the routes, pages and jobs.
+func Register(env *feature.Env, c *customers.Service, payments *intake.Service) {
+	s := &service{Env: env, intake: payments, guard: webhook.Guard{Allowed: env.Outside.PrivateTargets}}
+	s.client = s.guard.Client(callTimeout)
+	s.routes()
+	s.publicRoutes()
+	s.jobs()
+	registerPages(env.Console)
+	c.Hold(customers.Holder{Name: "cards", Export: exportCustomer, Erase: eraseCustomer})
+}
+
+// CardGateway is a merchant account at a gateway, without its secrets.
+type CardGateway struct {
+	ID         string         `doc:"Its payments have the channel card.ID." json:"id"`
+	Kind       string         `enum:"stripe,yookassa,paymob,test" json:"kind"`
+	Name       string         `json:"name,omitempty" maxLength:"100"`
+	Currency   money.Currency `doc:"The only currency that it takes. Default: any." json:"currency,omitempty"`
+	Disabled   bool           `doc:"No new payment starts. Webhooks are still booked." json:"disabled,omitempty"`
+	MerchantID string         `doc:"YooKassa's shop id, or Paymob's integration id." json:"merchant_id,omitempty"`
+	PublicKey  string         `doc:"Paymob's public key." json:"public_key,omitempty" maxLength:"500"`
+	APIURL     string         `doc:"Replaces the address of the gateway's API, as for Paymob outside Egypt." json:"api_url,omitempty"`
+	WebhookURL string         `doc:"The address to enter at the gateway. Ignored in a request." json:"webhook_url,omitempty"`
+}
+
+type saveGatewayRequest struct {
+	CardGateway
+	SecretKey     string `doc:"Leave it out to keep the stored one." json:"secret_key,omitempty" maxLength:"500"`
+	WebhookSecret string `doc:"Stripe's signing secret or Paymob's HMAC secret. Leave it out to keep the stored one." json:"webhook_secret,omitempty" maxLength:"500"`
+	PayoutAccount string `doc:"A bank account from which the gateway pays out. It is added to the payment agents." json:"payout_account,omitempty" maxLength:"200"`
+}
+
+type gateway struct {
+	CardGateway
+	Sealed   []byte
+	settings provider.Settings
+}
+
+const selectGateways = `SELECT id, kind, name, currency, disabled, sealed FROM card_gateways `
+
+func (s *service) unseal(g *gateway) error {
+	plain, err := s.DataKey.Open(sealedGateway, g.ID, g.Sealed)
+	if err == nil {
+		err = json.Unmarshal(plain, &g.settings)
+	}
+	g.MerchantID, g.PublicKey, g.APIURL, g.WebhookURL = g.settings.MerchantID, g.settings.PublicKey, g.settings.APIURL, s.PublicURL(webhookPath+g.ID)
+	return err
+}
+
+var (
+	gatewayID = regexp.MustCompile(`^[a-z0-9][a-z0-9-]{0,29}$`)
+	number    = regexp.MustCompile(`^[1-9][0-9]{0,17}$`)
+)
+
+func (s *service) gateway(ctx context.Context, tx store.Tx, id string) (g gateway, err error) {
+	err = store.ErrNotFound
+	if gatewayID.MatchString(id) {
+		g, err = db.Row[gateway](ctx, tx, "read a card gateway", selectGateways+`WHERE id = $1`, id)
+	}
+	if errors.Is(err, store.ErrNotFound) {
+		return g, fault.Missing("gateway", id, "the card gateway", "choose one from the list of card gateways")
+	} else if err != nil {
+		return g, err
+	}
+	err = s.unseal(&g)
+	return g, err
+}
+
+// usable says whether a new payment may start.
+func (s *service) usable(g gateway) bool {
+	return !g.Disabled && (g.Kind != kindTest || s.Outside.TestGateway)
+}
+
+func (s *service) provider(g gateway) provider.Provider {
+	cfg := provider.Config{Settings: g.settings, Client: s.client, Now: s.Now, AllowTest: s.Outside.TestGateway}
+	switch g.Kind {
+	case kindStripe:
+		return provider.Stripe{Config: cfg}
+	case kindYooKassa:
+		return provider.YooKassa{Config: cfg}
+	case kindPaymob:
+		return provider.Paymob{Config: cfg}
+	}
+	return testGateway{}
+}
+
+func (s *service) savesCards(g gateway) bool {
+	_, ok := s.provider(g).(provider.Charger)
+	return ok
+}
+
+func (s *service) allGateways(ctx context.Context, tx store.Tx) ([]gateway, error) {
+	list, err := db.Rows[gateway](ctx, tx, "list card gateways", selectGateways+`WHERE id > '' ORDER BY id`)
+	for i := range list {
+		err = cmp.Or(err, s.unseal(&list[i]))
+	}
+	return list, err
+}
+
+func (s *service) listGateways(ctx context.Context, tx store.Tx, in api.Page) (api.List[CardGateway], error) {
+	var after string
+	if err := db.ParseCursor(in.After, &after); err != nil {
+		return api.List[CardGateway]{}, err
+	}
+	list, err := s.allGateways(ctx, tx)
+	var out []CardGateway
+	for _, g := range list {
+		if g.ID > after {
+			out = append(out, g.CardGateway)
+		}
+	}
+	return api.ListOf(out, in.Limit, func(g CardGateway) string { return db.Cursor(g.ID) }), err
+}
+
+func (s *service) checkGateway(in saveGatewayRequest) error {
+	var c fault.Collector
+	const copyIt, testRemedy = "copy it from the gateway's dashboard; a new API address needs the secrets again", "use a live gateway, or set test_gateway on a test installation"
+	c.Need(gatewayID.MatchString(in.ID), "id", in.ID, "this is not a gateway's id", "use 1 to 30 small letters, digits and hyphens, such as stripe")
+	c.Need(in.Currency == "" || in.Currency.Validate() == nil, "currency", string(in.Currency), "this is not a currency", "give a code such as EUR, or leave it out")
+	c.Need(in.Kind != kindTest || s.Outside.TestGateway || in.Disabled, "kind", in.Kind, "the test gateway is off", testRemedy)
+	c.Need(in.Kind == kindTest || in.SecretKey != "", "secret_key", "", "the secret key is missing", copyIt)
+	isTestKey := strings.HasPrefix(in.SecretKey, "test_") || strings.Contains(in.SecretKey, "k_test_")
+	c.Need(!isTestKey || s.Outside.TestGateway || in.Disabled, "secret_key", "", "a test key would credit accounts without money", testRemedy)
+	c.Need(in.Kind != kindStripe && in.Kind != kindPaymob || in.WebhookSecret != "", "webhook_secret", "", "the webhook secret is missing", copyIt)
+	c.Need(in.Kind != kindYooKassa && in.Kind != kindPaymob || number.MatchString(in.MerchantID), "merchant_id", in.MerchantID, "the shop or integration id must be a number", "copy it from the gateway's dashboard")
+	c.Need(in.Kind != kindPaymob || in.PublicKey != "", "public_key", "", "the public key is missing", "copy it from the gateway's dashboard")
+	if in.APIURL != "" {
+		if err := s.guard.CheckURL(in.APIURL); err != nil {
+			c.Add(fault.Bad("api_url", "", err.Error(), "leave it out, or give the gateway's own address"))
+		}
+		c.Need(strings.HasPrefix(in.APIURL, "https://") || s.Outside.TestGateway, "api_url", "", "the secret key would travel unencrypted", "give an https:// address")
+	}
+	return c.Err()
+}
+
+func (s *service) saveGateway(ctx context.Context, tx store.Tx, c *api.Call, in saveGatewayRequest) (CardGateway, error) {
+	in.APIURL, in.Name = strings.TrimRight(in.APIURL, "/"), cmp.Or(strings.TrimSpace(in.Name), in.ID)
+	old, err := s.gateway(ctx, tx, in.ID)
+	switch {
+	case fault.Is(err, fault.NotFound):
+	case err != nil:
+		return CardGateway{}, err
+	case old.Kind != in.Kind:
+		return CardGateway{}, fault.New(fault.Conflict, "kind", in.Kind, "a gateway's kind cannot change", "add a gateway with another id")
+	default:
+		c.Before = old.CardGateway
+		if old.APIURL == in.APIURL { // stored secrets never go to a new address
+			in.SecretKey, in.WebhookSecret = cmp.Or(in.SecretKey, old.settings.SecretKey), cmp.Or(in.WebhookSecret, old.settings.WebhookSecret)
+		}
+	}
+	if err := s.checkGateway(in); err != nil {
+		return CardGateway{}, err
+	}
+	plain, err := json.Marshal(provider.Settings{ //nolint:gosec // sealed below
+		APIURL: in.APIURL, SecretKey: in.SecretKey, WebhookSecret: in.WebhookSecret, MerchantID: in.MerchantID, PublicKey: in.PublicKey,
+	})
+	if err != nil {
+		return CardGateway{}, err
+	}
+	sealed, err := s.DataKey.Seal(sealedGateway, in.ID, plain)
+	if err != nil {
+		return CardGateway{}, err
+	}
+	if in.PayoutAccount != "" {
+		if err := bank.AddAgent(ctx, tx, s.Env, bank.NewAgent{Name: in.Name, BankAccount: in.PayoutAccount}); fault.Is(err, fault.Invalid) {
+			return CardGateway{}, fault.Bad("payout_account", "", "this is not a bank account", "copy it from one of the gateway's transfers")
+		} else if err != nil {
+			return CardGateway{}, err
+		}
+	}
+	_, err = db.Exec(ctx, tx, "store a card gateway", `INSERT INTO card_gateways (id, kind, name, currency, disabled, sealed) VALUES ($1, $2, $3, $4, $5, $6)
+		ON CONFLICT (id) DO UPDATE SET name = excluded.name, currency = excluded.currency, disabled = excluded.disabled, sealed = excluded.sealed`,
+		in.ID, in.Kind, in.Name, string(in.Currency), in.Disabled, sealed)
+	c.Object, in.WebhookURL = "card-gateway/"+in.ID, s.PublicURL(webhookPath+in.ID)
+	return in.CardGateway, err
+}

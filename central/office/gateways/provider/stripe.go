@@ -1,0 +1,198 @@
+package provider
+
+import (
+	"cmp"
+	"context"
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"net/http"
+	"net/url"
+	"strconv"
+	"strings"
+
+	"meridian/internal/money"
+)
+
+// Stripe uses Checkout Sessions, and PaymentIntents for saved cards.
+type Stripe struct{ Config }
+
+const (
+	stripeTolerance = 300 // seconds
+	stripeVersion   = "2024-06-20"
+)
+
+// stripeUnit differs from ISO 4217: ISK and UGX have two places, and MGA has none.
+func stripeUnit(c money.Currency) money.Amount {
+	switch c {
+	case "BIF", "CLP", "DJF", "GNF", "JPY", "KMF", "KRW", "MGA", "PYG", "RWF", "VND", "VUV", "XAF", "XOF", "XPF":
+		return unit(0)
+	case "BHD", "JOD", "KWD", "OMR", "TND":
+		return unit(3)
+	}
+	return unit(2)
+}
+
+// Step is never below 0.01: Stripe wants the third decimal place to be zero.
+func (Stripe) Step(c money.Currency) money.Amount {
+	return max(stripeUnit(c), unit(c.Places()), unit(2))
+}
+
+// stripeObject has the fields that matter of a session, payment intent, refund, dispute or error.
+type stripeObject struct {
+	ID             string `json:"id"`
+	URL            string `json:"url"`
+	Status         string `json:"status"`
+	PaymentStatus  string `json:"payment_status"`
+	PaymentIntent  string `json:"payment_intent"`
+	Amount         int64  `json:"amount"`
+	AmountTotal    int64  `json:"amount_total"`
+	AmountReceived int64  `json:"amount_received"`
+	Currency       string `json:"currency"`
+	Customer       string `json:"customer"`
+	PaymentMethod  string `json:"payment_method"`
+	FutureUsage    string `json:"setup_future_usage"`
+	Live           bool   `json:"livemode"`
+	Metadata       struct {
+		Order string `json:"meridian_order"`
+	} `json:"metadata"`
+	Error     stripeError `json:"error"`
+	LastError stripeError `json:"last_payment_error"`
+}
+
+type stripeError struct {
+	Type        string `json:"type"`
+	Code        string `json:"code"`
+	DeclineCode string `json:"decline_code"`
+}
+
+func (e stripeError) reason() string { return cmp.Or(e.DeclineCode, e.Code, e.Type) }
+
+func (s Stripe) send(ctx context.Context, path, key string, form url.Values) (out stripeObject, status int, err error) {
+	status, err = s.call(ctx, cmp.Or(s.APIURL, "https://api.stripe.com")+path, form.Encode(), &out, "Authorization", "Bearer "+s.SecretKey,
+		"Content-Type", "application/x-www-form-urlencoded", "Idempotency-Key", key, "Stripe-Version", stripeVersion)
+	return out, status, err
+}
+
+func stripeAmount(o Order) string {
+	return strconv.FormatInt(int64(o.Amount/stripeUnit(o.Currency)), 10)
+}
+
+// Open creates a Checkout Session.
+func (s Stripe) Open(ctx context.Context, o Order) (Session, error) {
+	form := url.Values{
+		"mode": {"payment"}, "success_url": {o.ReturnURL}, "cancel_url": {o.CancelURL},
+		"metadata[meridian_order]":                      {o.ID},
+		"payment_intent_data[metadata][meridian_order]": {o.ID},
+		"line_items[0][quantity]":                       {"1"},
+		"line_items[0][price_data][currency]":           {strings.ToLower(string(o.Currency))},
+		"line_items[0][price_data][unit_amount]":        {stripeAmount(o)},
+		"line_items[0][price_data][product_data][name]": {o.Description},
+	}
+	if o.SaveCard {
+		form.Set("customer_creation", "always")
+		form.Set("payment_intent_data[setup_future_usage]", "off_session")
+	}
+	out, _, err := s.send(ctx, "/v1/checkout/sessions", o.ID, form)
+	return Session{Ref: o.ID, URL: out.URL}, err
+}
+
+// Charge confirms a PaymentIntent without the payer.
+func (s Stripe) Charge(ctx context.Context, o Order, token string) (Notice, error) {
+	customer, method, _ := strings.Cut(token, " ")
+	out, status, err := s.send(ctx, "/v1/payment_intents", o.ID, url.Values{
+		"amount": {stripeAmount(o)}, "currency": {strings.ToLower(string(o.Currency))}, "customer": {customer}, "payment_method": {method},
+		"off_session": {"true"}, "confirm": {"true"}, "description": {o.Description}, "metadata[meridian_order]": {o.ID},
+	})
+	switch {
+	case status == http.StatusPaymentRequired, status == http.StatusBadRequest && out.Error.Type == "invalid_request_error":
+		return Notice{Kind: Declined, Ref: o.ID, Reason: out.Error.reason()}, nil
+	case err != nil:
+		return Notice{}, err
+	case out.Status == "processing":
+		return Notice{}, nil
+	case out.Status != "succeeded":
+		return Notice{Kind: Declined, Ref: o.ID, Reason: out.Status}, nil
+	case !out.Live && !s.AllowTest:
+		return Notice{Kind: Declined, Ref: o.ID, Reason: "test_mode"}, nil
+	}
+	out.Metadata.Order = o.ID
+	return out.notice(Paid, out.ID, out.ID, out.AmountReceived)
+}
+
+func (o stripeObject) notice(kind Kind, payment, id string, count int64) (Notice, error) {
+	currency := money.Currency(strings.ToUpper(o.Currency))
+	n := Notice{Kind: kind, Ref: o.Metadata.Order, Payment: payment, ID: id, Amount: fromMinor(count, stripeUnit(currency)), Currency: currency}
+	if kind == Paid && n.Ref == "" || payment == "" { // another system's business on the same Stripe account
+		return Notice{}, nil
+	}
+	if o.FutureUsage == "off_session" && o.Customer != "" && o.PaymentMethod != "" {
+		n.Token = o.Customer + " " + o.PaymentMethod
+	}
+	return checked(n)
+}
+
+func (s Stripe) signed(header string, body []byte) bool {
+	var stamp string
+	var signatures []string
+	for part := range strings.SplitSeq(header, ",") {
+		switch name, value, _ := strings.Cut(strings.TrimSpace(part), "="); name {
+		case "t":
+			stamp = value
+		case "v1":
+			signatures = append(signatures, value)
+		}
+	}
+	if at, err := strconv.ParseInt(stamp, 10, 64); err != nil || at < s.Now().Unix()-stripeTolerance {
+		return false
+	}
+	mac := hmac.New(sha256.New, []byte(s.WebhookSecret))
+	_, _ = mac.Write(append([]byte(stamp+"."), body...))
+	want := []byte(hex.EncodeToString(mac.Sum(nil)))
+	for _, got := range signatures {
+		if hmac.Equal([]byte(got), want) {
+			return true
+		}
+	}
+	return false
+}
+
+// Verify checks the header Stripe-Signature.
+func (s Stripe) Verify(_ context.Context, r *http.Request, body []byte) (Notice, error) {
+	if !s.signed(r.Header.Get("Stripe-Signature"), body) {
+		return reject("the signature is wrong or older than five minutes")
+	}
+	var e struct {
+		Type string `json:"type"`
+		Live bool   `json:"livemode"`
+		Data struct {
+			Object stripeObject `json:"object"`
+		} `json:"data"`
+	}
+	if err := json.Unmarshal(body, &e); err != nil {
+		return reject("the body is not a Stripe event")
+	}
+	if !e.Live && !s.AllowTest {
+		return Notice{}, nil
+	}
+	switch o := e.Data.Object; e.Type {
+	case "checkout.session.completed", "checkout.session.async_payment_succeeded":
+		if o.PaymentStatus == "paid" {
+			return o.notice(Paid, o.PaymentIntent, o.PaymentIntent, o.AmountTotal)
+		}
+	case "payment_intent.succeeded":
+		return o.notice(Paid, o.ID, o.ID, o.AmountReceived)
+	case "payment_intent.payment_failed":
+		return Notice{Kind: Declined, Ref: o.Metadata.Order, Reason: o.LastError.reason()}, nil
+	case "refund.created", "refund.updated", "refund.failed", "charge.refund.updated":
+		if kind := map[string]Kind{"succeeded": Refund, "failed": Reinstated}[o.Status]; kind != "" {
+			return o.notice(kind, o.PaymentIntent, o.ID, o.Amount)
+		}
+	case "charge.dispute.funds_withdrawn":
+		return o.notice(Chargeback, o.PaymentIntent, o.ID, o.Amount)
+	case "charge.dispute.funds_reinstated":
+		return o.notice(Reinstated, o.PaymentIntent, o.ID, o.Amount)
+	}
+	return Notice{}, nil
+}

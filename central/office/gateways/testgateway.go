@@ -1,0 +1,63 @@
+package gateways
+
+import (
+	"context"
+	"net/http"
+	"path"
+
+	"meridian/central/office/feature"
+	"meridian/central/office/gateways/provider"
+	"meridian/central/store"
+	"meridian/internal/money"
+	"meridian/internal/web"
+)
+
+const testPath = feature.PublicPath + "test-gateway/"
+
+// testGateway takes no money. Its hosted page is served by the centre, and only with the key test_gateway.
+type testGateway struct{}
+
+func (testGateway) Step(c money.Currency) money.Amount { return provider.Paymob{}.Step(c) }
+
+func (testGateway) Open(_ context.Context, o provider.Order) (provider.Session, error) {
+	url := testPath + path.Base(o.CancelURL) + "/" + o.ID
+	if o.SaveCard {
+		url += "?save=1"
+	}
+	return provider.Session{Ref: o.ID, URL: url}, nil
+}
+
+func (testGateway) Verify(context.Context, *http.Request, []byte) (provider.Notice, error) {
+	return provider.Notice{}, provider.ErrRejected
+}
+
+func (testGateway) Charge(_ context.Context, o provider.Order, _ string) (provider.Notice, error) {
+	return provider.Notice{Kind: provider.Paid, Ref: o.ID, Payment: o.ID, ID: o.ID, Amount: o.Amount, Currency: o.Currency}, nil
+}
+
+func (s *service) testPage(ctx context.Context, v visit) error {
+	ref := v.r.PathValue("ref")
+	if v.gateway.Kind != kindTest || !linkID.MatchString(ref) {
+		return missingLink(ref)
+	}
+	l, err := store.Read(ctx, s.DB, "cards.test", func(ctx context.Context, tx store.Tx) (link, error) { return linkOf(ctx, tx, v.gateway.ID, ref) })
+	switch {
+	case err != nil:
+		return err
+	case l.ID != v.link.ID:
+		return missingLink(ref)
+	case v.r.Method != http.MethodPost || v.state != stateOpen:
+		return v.show(ctx, payerView{title: web.T(ctx, "Test gateway"), text: web.T(ctx, "No card is needed, and no money is taken."), test: true})
+	}
+	n := provider.Notice{Kind: provider.Paid, Ref: ref, Payment: ref, ID: ref, Amount: l.Amount, Currency: l.Currency}
+	if v.r.PostFormValue("decline") != "" {
+		n.Kind, n.Reason = provider.Declined, "card_declined"
+	} else if v.r.URL.Query().Has("save") {
+		n.Token = kindTest
+	}
+	if err := s.book(ctx, v.gateway.ID, n); err != nil {
+		return err
+	}
+	http.Redirect(v.w, v.r, payPath+l.ID+"/return", http.StatusSeeOther)
+	return nil
+}
