@@ -37,6 +37,8 @@ import (
 	"meridian/central/office/restored"
 	"meridian/central/office/roles"
 	"meridian/central/office/signin"
+	"meridian/central/office/terminals"
+	terminalpages "meridian/central/office/terminals/pages"
 	"meridian/central/office/throttle"
 	"meridian/central/office/vouchers"
 	"meridian/central/office/webhooks"
@@ -110,6 +112,8 @@ func Register(env *feature.Env) (*Office, error) {
 
 	// Messages.
 	o.Notify = notify.Register(env, o.Customers, o.Invoices, forms)
+	terminals.Register(env, o.Customers, o.Intake)
+	terminalpages.Register(env.Console)
 
 	// Network.
 	regionsettings.Register(env)

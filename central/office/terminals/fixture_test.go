@@ -1,0 +1,166 @@
+package terminals_test
+
+import (
+	"context"
+	"encoding/base64"
+	"encoding/xml"
+	"fmt"
+	"io"
+	"net/http"
+	"strings"
+	"testing"
+
+	"meridian/central/api"
+	"meridian/central/office/db"
+	"meridian/central/office/officetest"
+	"meridian/central/office/terminals"
+	"meridian/central/office/terminals/osmp"
+	"meridian/central/payments"
+	"meridian/central/store"
+	"meridian/internal/money"
+)
+
+func TestMain(m *testing.M) { officetest.Main(m) }
+
+type body = map[string]any
+
+const (
+	secret = "the-password-of-the-kiosk"
+	agents = "/v1/terminals/agents"
+	kiosk  = agents + "/kiosk"
+)
+
+// fixture has the agent kiosk, and the accounts anna and boris of the customers c-anna and c-boris.
+type fixture struct {
+	*officetest.Centre
+	t *testing.T
+}
+
+func start(t *testing.T) fixture {
+	f := fixture{officetest.Start(t), t}
+	f.account("anna", "EUR", "+7 912 345-67-89")
+	f.account("boris", "EUR", "+7 912 000-11-22")
+	f.Post(agents, body{"id": "kiosk", "name": "<script>Kiosk", "secret": secret, "addresses": []string{"127.0.0.0/8"}, "min": "1.00", "max": "15000",
+		"identify_by": []string{"number", "login", "phone"}, "bank_account": "XX00 KIOSK 0001"}, nil)
+	return f
+}
+
+func (f fixture) account(id, currency, phone string) {
+	f.Post("/v1/customers", body{"id": "c-" + id, "kind": "individual", "name": id, "phones": []string{phone}}, nil)
+	f.Post("/v1/accounts", body{"id": id, "customer": "c-" + id, "currency": currency}, nil)
+}
+
+// sql runs a statement that returns one text.
+func (f fixture) sql(statement string, args ...any) string {
+	f.t.Helper()
+	text, err := store.Run(f.t.Context(), f.Env.DB, "test", func(ctx context.Context, tx store.Tx) (string, error) {
+		return db.Value[string](ctx, tx, "test", statement, args...)
+	})
+	if err != nil {
+		f.t.Fatal(err)
+	}
+	return text
+}
+
+func (f fixture) exec(statement string, args ...any) {
+	f.t.Helper()
+	if _, err := store.Run(f.t.Context(), f.Env.DB, "test", func(ctx context.Context, tx store.Tx) (int64, error) {
+		return db.Exec(ctx, tx, "test", statement, args...)
+	}); err != nil {
+		f.t.Fatal(err)
+	}
+}
+
+// send calls as an agent. It may run in any goroutine.
+func (f fixture) send(method, agent, password, query string) (status int, text string) {
+	target, content := f.URL+"/public/osmp/"+agent, ""
+	if method == http.MethodPost {
+		content = query
+	} else {
+		target += "?" + query
+	}
+	r, _ := http.NewRequest(method, target, strings.NewReader(content))
+	r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
+	r.SetBasicAuth(agent, password)
+	r.Close = true
+	resp, err := http.DefaultClient.Do(r)
+	if err != nil {
+		f.t.Error(err)
+		return 0, ""
+	}
+	defer resp.Body.Close()
+	data, _ := io.ReadAll(resp.Body)
+	return resp.StatusCode, string(data)
+}
+
+func (f fixture) ask(query string) (out osmp.Response) {
+	f.t.Helper()
+	status, text := f.send(http.MethodGet, "kiosk", secret, query)
+	if err := xml.Unmarshal([]byte(text), &out); err != nil || status != http.StatusOK {
+		f.t.Errorf("%s: status %d: %s", query, status, text)
+	}
+	return out
+}
+
+func (f fixture) want(result osmp.Result, query string) osmp.Response {
+	f.t.Helper()
+	out := f.ask(query)
+	if out.Result != result {
+		f.t.Errorf("%s: result %d (%s), want %d", query, out.Result, out.Comment, result)
+	}
+	return out
+}
+
+func pay(txn, account, sum string) string {
+	return "command=pay&txn_date=20200201235950&txn_id=" + txn + "&account=" + account + "&sum=" + sum
+}
+
+func (f fixture) wantBalance(account, want string) {
+	f.t.Helper()
+	b, err := store.Read(f.t.Context(), f.Env.DB, "test", func(ctx context.Context, tx store.Tx) (payments.Balance, error) {
+		return f.Env.Core.Payments.BalanceTx(ctx, tx, account)
+	})
+	if err != nil || b.Balance.String() != want {
+		f.t.Errorf("the balance of %s is %s (%v), want %s", account, b.Balance, err, want)
+	}
+}
+
+func encode(text string) string { return base64.StdEncoding.EncodeToString([]byte(text)) }
+
+// registry takes lines as "txn_id account sum".
+func registry(day string, lines ...string) string {
+	var text strings.Builder
+	var total money.Amount
+	for _, l := range lines {
+		f := strings.Fields(l)
+		sum, _ := money.Parse(f[2])
+		total += sum
+		fmt.Fprintf(&text, "%s\t%s\t23:59:50\t%s\t%s\r\n", f[0], day, f[1], f[2])
+	}
+	return fmt.Sprintf("%sTotal: %d\t%s\r\n", &text, len(lines), total)
+}
+
+// wantOpen returns the open differences by txn_id.
+func (f fixture) wantOpen(want string) map[string]terminals.Difference {
+	f.t.Helper()
+	var list api.List[terminals.Difference]
+	f.Get(kiosk+"/differences?state=open", &list)
+	var got []string
+	found := map[string]terminals.Difference{}
+	for _, d := range list.Items {
+		got, found[d.TxnID] = append(got, d.TxnID+" "+d.Kind), d
+	}
+	if strings.Join(got, ", ") != want {
+		f.t.Fatalf("the open differences are %q, want %q", got, want)
+	}
+	return found
+}
+
+func (f fixture) wantDays(want string) {
+	f.t.Helper()
+	var list api.List[terminals.Day]
+	f.Get(kiosk+"/days", &list)
+	if got := strings.Join(db.Column(list.Items, func(d terminals.Day) string { return d.Day + " " + d.State + " " + d.Total }), ", "); got != want {
+		f.t.Errorf("the days are %q, want %q", got, want)
+	}
+}
