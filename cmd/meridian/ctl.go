@@ -61,6 +61,7 @@ func ctlCommand() *cobra.Command {
 	cmd.AddCommand(c.subscription(), c.subscribe("subscribe", "second-line"), c.live(), c.order(), c.password(), c.address(), c.birthday())
 	cmd.AddCommand(c.pause(), c.ipLookup(), c.jobs(), c.recovery())
 	cmd.AddCommand(c.bank())
+	cmd.AddCommand(c.terminals())
 	cmd.AddCommand(c.rerate(), c.usage(), c.why(), c.partners(), c.taxes())
 	cmd.AddCommand(group("invoice", "Work with invoices and notes", append(c.invoiceCommands(), c.invoiceForms()...)...))
 	cmd.AddCommand(c.books(), c.series())

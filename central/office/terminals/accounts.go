@@ -72,15 +72,14 @@ func (s *service) payable(ctx context.Context, tx store.Tx, a *agent, text strin
 	return id, osmp.Response{}, err
 }
 
-// closed reports whether all of an account's subscriptions have ended, it owes nothing, and it pays for no other.
+// closed reports whether all of an account's subscriptions have ended and it owes nothing.
 func (s *service) closed(ctx context.Context, tx store.Tx, id string) (bool, error) {
 	ended, err := db.Value[bool](ctx, tx, "read an account's subscriptions", `SELECT coalesce(bool_and(terminated), false) FROM subscriptions WHERE account = $1`, id)
 	if err != nil || !ended {
 		return false, err
 	}
-	inUse, err := db.Value[bool](ctx, tx, "find the accounts of a payer", `SELECT EXISTS (SELECT 1 FROM accounts WHERE payer = $1 AND payer <> '')
-		OR EXISTS (SELECT 1 FROM accounts WHERE id = $1 AND overdue_since <> 0)`, id)
-	if err != nil || inUse {
+	overdue, err := db.Value[bool](ctx, tx, "read an account", `SELECT overdue_since <> 0 FROM accounts WHERE id = $1`, id)
+	if err != nil || overdue {
 		return false, err
 	}
 	b, err := s.Core.Payments.BalanceTx(ctx, tx, id)

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"meridian/central"
 	"meridian/central/api"
 	"meridian/central/office/db"
 	"meridian/central/office/officetest"
@@ -18,6 +19,7 @@ import (
 	"meridian/central/payments"
 	"meridian/central/store"
 	"meridian/internal/money"
+	"meridian/ops/metrics"
 )
 
 func TestMain(m *testing.M) { officetest.Main(m) }
@@ -37,7 +39,11 @@ type fixture struct {
 }
 
 func start(t *testing.T) fixture {
-	f := fixture{officetest.Start(t), t}
+	exported, err := metrics.NewRegistry()
+	if err != nil {
+		t.Fatal(err)
+	}
+	f := fixture{officetest.Start(t, func(cfg *central.Config) { cfg.Registry = exported }), t}
 	f.account("anna", "EUR", "+7 912 345-67-89")
 	f.account("boris", "EUR", "+7 912 000-11-22")
 	f.Post(agents, body{"id": "kiosk", "name": "<script>Kiosk", "secret": secret, "addresses": []string{"127.0.0.0/8"}, "min": "1.00", "max": "15000",

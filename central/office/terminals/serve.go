@@ -126,6 +126,7 @@ func (s *service) repeat(ctx context.Context, tx store.Tx, a *agent, in osmp.Req
 	case in.Command != osmp.Pay:
 		return refusal, nil
 	}
+	s.conflicts.Add(1)
 	s.Log.Warn("an agent repeated a txn_id with another account or sum", slog.String("agent", a.ID), slog.String("txn_id", in.TxnID))
 	return refusal, s.addDifferences(ctx, tx, a.ID, before.Day, []difference{
 		{TxnID: in.TxnID, Kind: Conflict, Listed: in.Sum, Booked: before.Net, Account: before.Account, typed: in.Account},

@@ -7,6 +7,9 @@ package terminals
 
 import (
 	"context"
+	"errors"
+	"sync/atomic"
+	"time"
 
 	"meridian/central/access"
 	"meridian/central/api"
@@ -16,6 +19,7 @@ import (
 	"meridian/central/office/intake"
 	"meridian/central/office/terminals/osmp"
 	"meridian/central/store"
+	"meridian/ops/alarm"
 )
 
 const (
@@ -28,15 +32,26 @@ type service struct {
 	*feature.Env
 	customers *customers.Service
 	intake    *intake.Service
+	conflicts atomic.Uint64 // pay requests that reused a txn_id
 }
 
-// Register adds the routes.
+// Register adds the routes and the alarm.
 func Register(env *feature.Env, c *customers.Service, payments *intake.Service) {
 	s := &service{Env: env, customers: c, intake: payments}
 	s.routes()
 	env.Public("GET "+osmpPath+"{agent}", maxOSMPBody, s)
 	env.Public("POST "+osmpPath+"{agent}", maxOSMPBody, s)
 	c.Hold(customers.Holder{Name: "terminals", Export: exportCustomer, Erase: eraseCustomer})
+
+	const name = "agent_txn_conflict"
+	var rise alarm.Rise
+	env.Alarm(alarm.Definition{Name: name, Severity: alarm.Warning, Hold: time.Hour, Means: "A payment agent reused a payment number with another account or sum."},
+		func(context.Context) error {
+			if rise.By(name, s.conflicts.Load()) > 0 {
+				return errors.New("see meridian ctl terminals list")
+			}
+			return nil
+		})
 }
 
 type byID struct {

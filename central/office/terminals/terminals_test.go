@@ -5,6 +5,7 @@ import (
 	"mime/multipart"
 	"net/http"
 	"net/http/httptest"
+	"regexp"
 	"strconv"
 	"strings"
 	"sync"
@@ -65,6 +66,9 @@ func TestProtocol(t *testing.T) {
 	f.wantBalance("boris", "15000.00")
 	f.wantBalance(carl.Account, "1.00")
 	f.wantOpen(big + " conflict")
+	officetest.Eventually(t, "the alarm is raised", func() bool {
+		return regexp.MustCompile(`alarm="agent_txn_conflict".* 1\n`).MatchString(f.Do(http.MethodGet, "/metrics", "", nil).Body)
+	})
 
 	// A former customer may pay a debt, and nothing else.
 	f.exec(`UPDATE subscriptions SET terminated = true WHERE id = $1`, carl.Subscription)
@@ -89,15 +93,15 @@ func TestProtocol(t *testing.T) {
 	f.wantBalance("anna", "507.00") // each agent has its own numbers
 
 	// A transaction that fails books nothing, and the agent is told to repeat it.
-	f.exec(`ALTER TABLE agent_payments ADD CONSTRAINT broken CHECK (txn_id <> '9')`)
+	f.exec(`INSERT INTO agent_payments (payment, agent, day, txn_id) VALUES ('in the way', 'kiosk', '2020-02-01', '9')`)
 	f.want(osmp.TryLater, pay("9", "boris", "5"))
 	f.wantBalance("boris", "15000.00")
-	f.exec(`ALTER TABLE agent_payments DROP CONSTRAINT broken`)
+	f.exec(`DELETE FROM agent_payments WHERE payment = 'in the way'`)
 	f.want(osmp.OK, pay("9", "boris", "5"))
 
 	f.Post(kiosk, body{"name": "Kiosk", "disabled": true}, nil)
 	f.want(osmp.Refused, pay("5", "anna", "5"))
-	f.Post("/v1/payouts", body{"account": "anna", "amount": "507.00", "method": "cash", "reason": "leaves"}, nil)
+	f.Post("/v1/payouts", body{"account": "anna", "amount": "507.00", "reason": "leaves"}, nil)
 	if got := f.Do(http.MethodGet, "/v1/customers/c-anna/export", "", nil); !strings.Contains(got.Body, first.PrvTxn) {
 		t.Errorf("the export lacks the payment: %s", got.Body)
 	}

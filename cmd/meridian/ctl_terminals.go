@@ -1,0 +1,43 @@
+package main
+
+import (
+	"encoding/base64"
+	"net/url"
+
+	"github.com/spf13/cobra"
+
+	"meridian/central/office/terminals"
+)
+
+const terminalAgents = "/v1/terminals/agents"
+
+func (c *ctl) terminals() *cobra.Command {
+	list := &cobra.Command{Use: "list", Short: "List the agents with their open differences", Args: cobra.NoArgs, Example: examples("ctl terminals list --dir .demo")}
+	c.list(list, terminalAgents, func() url.Values { return url.Values{} })
+	return group("terminals", "Reconcile the payments of terminals and agents", withColumns(list, "id name currency open_differences url"), c.reconcileRegistry())
+}
+
+func (c *ctl) reconcileRegistry() *cobra.Command {
+	var in terminals.Upload
+	cmd := &cobra.Command{
+		Use: "reconcile AGENT FILE", Short: "Compare an agent's daily registry with its payments", Args: cobra.ExactArgs(2),
+		Long:    "Prints the day's totals and the number of open differences. It moves no money, and replaces the day's earlier registry.",
+		Example: examples("ctl terminals reconcile --dir .demo AGENT FILE"),
+	}
+	cmd.Flags().StringVar(&in.Day, "day", "", "the `day` of a registry that lists no payment, as 2027-02-01")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		data, err := readStatementFile(cmd, args[1])
+		if err != nil {
+			return err
+		}
+		client, err := c.client()
+		if err != nil {
+			return err
+		}
+		defer client.Close()
+		in.Content = base64.StdEncoding.EncodeToString(data)
+		answer, err := client.Send(cmd.Context(), terminalAgents+"/"+url.PathEscape(args[0])+"/registries", newKey(""), in)
+		return c.print(cmd, answer, err)
+	}
+	return cmd
+}
