@@ -103,6 +103,8 @@ func Register(env *feature.Env) (*Office, error) {
 	vouchers.Register(env, o.Intake, guard)
 	bank.Register(env, o.Customers, o.Intake)
 	bankpages.Register(env.Console)
+	terminals.Register(env, o.Customers, o.Intake)
+	terminalpages.Register(env.Console)
 	collectionpages.Register(env.Console)
 	gateways.Register(env, o.Customers, o.Intake)
 
@@ -112,8 +114,6 @@ func Register(env *feature.Env) (*Office, error) {
 
 	// Messages.
 	o.Notify = notify.Register(env, o.Customers, o.Invoices, forms)
-	terminals.Register(env, o.Customers, o.Intake)
-	terminalpages.Register(env.Console)
 
 	// Network.
 	regionsettings.Register(env)
