@@ -27,6 +27,7 @@ import (
 	"meridian/central/office/network"
 	"meridian/central/office/nocaccess"
 	"meridian/central/office/notify"
+	notifypages "meridian/central/office/notify/pages"
 	"meridian/central/office/offerings"
 	"meridian/central/office/pauses"
 	"meridian/central/office/platform"
@@ -114,6 +115,9 @@ func Register(env *feature.Env) (*Office, error) {
 
 	// Messages.
 	o.Notify = notify.Register(env, o.Customers, o.Invoices, forms)
+	notifypages.Register(env.Console)
+	terminals.Register(env, o.Customers, o.Intake)
+	terminalpages.Register(env.Console)
 
 	// Network.
 	regionsettings.Register(env)

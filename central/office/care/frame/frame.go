@@ -136,7 +136,7 @@ func Tabs(r *console.Request, o *status.Overview) templ.Component {
 	return web.Tabs(web.T(r, "Customer"),
 		tab(web.T(r, "Overview"), ""), tab(web.T(r, "Statement"), "statement"), tab(web.T(r, "Invoices"), "invoices"), tab(web.T(r, "Sessions"), "sessions"),
 		tab(web.T(r, "Credit"), "credit"), tab(web.T(r, "Collections"), "collections"),
-		tab(web.T(r, "Billing"), "billing"), tab(web.T(r, "History"), "history"), tab(web.T(r, "Details"), "details"))
+		tab(web.T(r, "Billing"), "billing"), tab(web.T(r, "Messages"), "messages"), tab(web.T(r, "History"), "history"), tab(web.T(r, "Details"), "details"))
 }
 
 // Summary says what is wrong and what fixes it, and shows the main figures.

@@ -1,0 +1,160 @@
+package pages
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"meridian/central/api"
+	"meridian/central/fault"
+	"meridian/central/office/console"
+	"meridian/central/office/notify"
+	"meridian/internal/web"
+)
+
+const channelsRoute = "/v1/notification-channels"
+
+func channelsPage(r *console.Request) error {
+	type item = notify.NotificationChannel
+	return console.List[item]{
+		Title: web.T(r, "Notifications"), Path: channelsRoute, Header: top(r), NoExport: true,
+		Columns: []web.Column[item]{
+			{Title: web.T(r, "Channel"), Cell: func(c item) web.Cell {
+				return web.Link(channelName(r, c.Channel), web.Path(channelsPath, string(c.Channel)))
+			}},
+			{Title: web.T(r, "Status"), Cell: func(c item) web.Cell { return channelTag(r, &c) }},
+			{Title: web.T(r, "Quiet hours"), Cell: func(c item) web.Cell {
+				if c.QuietFrom == "" {
+					return web.Cell{}
+				}
+				return web.ID(c.QuietFrom + "–" + c.QuietTo)
+			}},
+			{Title: web.T(r, "Waiting"), Numeric: true, Cell: func(c item) web.Cell {
+				return web.Link(web.Number(r, c.Waiting), web.URL(logPath, "channel", string(c.Channel), "state", notify.Queued))
+			}},
+		},
+	}.Serve(r)
+}
+
+func channelTag(ctx context.Context, c *notify.NotificationChannel) web.Cell {
+	switch {
+	case !c.SetUp:
+		return web.Tag(web.Neutral, web.T(ctx, "Not set up"))
+	case !c.Enabled:
+		return web.Tag(web.Neutral, web.T(ctx, "Off"))
+	case c.Error != "":
+		return web.Tag(web.Warn, web.T(ctx, "Retrying")).WithNote(c.Error)
+	}
+	return web.Tag(web.OK, web.T(ctx, "On"))
+}
+
+// settingValues gives the settings by the names of the form's fields.
+func settingValues(s *notify.ChannelSettings) map[string]*string {
+	return map[string]*string{
+		"server": &s.Server, "security": &s.Security, "username": &s.Username, "from": &s.From, "system_type": &s.SystemType, "url": &s.URL,
+		"body": &s.Body, "header": &s.Header, "success": &s.Success, "language": &s.Language, "quiet_from": &s.QuietFrom, "quiet_to": &s.QuietTo,
+	}
+}
+
+// channelPage has one form with two buttons: both save, and the second also sends a test.
+func channelPage(r *console.Request) error {
+	var list api.List[notify.NotificationChannel]
+	if err := r.Get(channelsRoute, &list); err != nil {
+		return err
+	}
+	name, f := r.Param("channel"), r.Form
+	i := slices.IndexFunc(list.Items, func(c notify.NotificationChannel) bool { return string(c.Channel) == name })
+	if i < 0 {
+		return fault.Missing("channel", name, "the channel", "use email, sms or telegram")
+	}
+	c := &list.Items[i]
+	if c.Channel == notify.SMS {
+		c.Gateway = cmp.Or(r.Query("gateway"), c.Gateway, "smpp")
+	}
+	if !r.Submitted() {
+		for field, value := range settingValues(&c.ChannelSettings) {
+			f.Set(field, *value)
+		}
+		if c.Enabled || !c.SetUp {
+			f.Set("enabled", "true")
+		}
+	} else if saveChannel(r, c) {
+		if f.Get("action") != "test" {
+			return r.Redirect(channelsPath, web.T(r, "The channel was saved."))
+		}
+		return testChannel(r, name)
+	}
+	f.Set("secret")
+	return r.Render(channelName(r, c.Channel), subHeader(r, channelName(r, c.Channel), channelsPath), channelForm(f, c))
+}
+
+func saveChannel(r *console.Request, c *notify.NotificationChannel) bool {
+	f := r.Form
+	in := notify.ChannelChange{ChannelSettings: notify.ChannelSettings{Enabled: f.Checked("enabled"), Gateway: c.Gateway}, Secret: f.Values.Get("secret")}
+	for field, value := range settingValues(&in.ChannelSettings) {
+		*value = f.Get(field)
+	}
+	if f.Get("action") == "test" && c.Channel != notify.Telegram {
+		f.Require(r, "to")
+	}
+	return r.Submit(web.Path(channelsRoute, string(c.Channel)), in, nil)
+}
+
+func testChannel(r *console.Request, name string) error {
+	var result notify.ChannelTestResult
+	if err := r.Post(web.Path(channelsRoute, name, "test"), notify.ChannelTest{To: r.Form.Get("to")}, &result); err != nil {
+		return err
+	}
+	if !result.OK {
+		return r.RedirectWith(web.Path(channelsPath, name), web.Bad, web.T(r, "The channel was saved, but the test failed: {error}", result.Error))
+	}
+	return r.Redirect(web.Path(channelsPath, name), web.T(r, "The channel was saved, and the test succeeded."))
+}
+
+func connectionFields(ctx context.Context, c *notify.NotificationChannel) []web.Field {
+	text := func(name, label, example string) web.Field {
+		return web.Field{Name: name, Label: label, Placeholder: example, Code: true}
+	}
+	secret := func(label string) web.Field {
+		f := web.Field{Name: "secret", Label: label, Type: "password", Autocomplete: "new-password"}
+		if c.HasSecret {
+			f.Hint = web.T(ctx, "Leave it empty to keep the stored one.")
+		}
+		return f
+	}
+	security := func(options ...web.Option) web.Field {
+		return web.Field{Name: "security", Label: web.T(ctx, "Encryption"), Options: options}
+	}
+	tls, none := web.Option{Value: "tls", Label: "TLS"}, web.Option{Value: "none", Label: web.T(ctx, "No encryption")}
+	server, sender := web.T(ctx, "Server and port"), web.T(ctx, "Sender")
+	switch {
+	case c.Channel == notify.Email:
+		return []web.Field{text("server", server, "smtp.example.net:587"), security(web.Option{Value: "starttls", Label: "STARTTLS"}, tls, none),
+			text("username", web.T(ctx, "Username"), ""), secret(web.T(ctx, "Password")), text("from", sender, "Billing <billing@example.net>")}
+	case c.Channel == notify.Telegram:
+		return []web.Field{text("username", web.T(ctx, "Username of the bot"), "example_bot"), secret(web.T(ctx, "Token from @BotFather")),
+			text("url", web.T(ctx, "Your own Bot API server, if any"), "")}
+	case c.Gateway == "http":
+		address := text("url", "URL", "https://sms.example.net/send?to={to}&text={text}&key={secret}")
+		address.Hint = web.T(ctx, "Placeholders: {list}", web.LTR(ctx, "{to} {text} {from} {secret}"))
+		return []web.Field{address, text("body", web.T(ctx, "JSON or form to post, if any"), `{"to":"{to}","text":"{text}"}`),
+			text("header", web.T(ctx, "Header, if any"), "Authorization: Bearer {secret}"), secret(web.T(ctx, "API key")), text("from", sender, ""),
+			text("success", web.T(ctx, "Text in a successful response, if any"), "")}
+	}
+	return []web.Field{text("server", server, "smpp.example.net:2775"), security(none, tls), text("username", web.T(ctx, "System ID"), ""),
+		secret(web.T(ctx, "Password")), text("system_type", web.T(ctx, "System type, if any"), ""), text("from", sender, "")}
+}
+
+func testField(ctx context.Context, c notify.Channel) web.Field {
+	return web.Field{Name: "to", Label: web.T(ctx, "Send a test to"), Code: true, Hint: web.T(ctx, map[notify.Channel]string{
+		notify.Email: web.Mark("Your e-mail address."), notify.SMS: web.Mark("Your phone number, with the country code."),
+		notify.Telegram: web.Mark("A chat id. Without one, only the token is checked."),
+	}[c])}
+}
+
+func languageOptions() (out []web.Option) {
+	for _, l := range web.Languages() {
+		out = append(out, web.Option{Value: l.Code, Label: l.Name})
+	}
+	return out
+}
