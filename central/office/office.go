@@ -116,8 +116,6 @@ func Register(env *feature.Env) (*Office, error) {
 	// Messages.
 	o.Notify = notify.Register(env, o.Customers, o.Invoices, forms)
 	notifypages.Register(env.Console)
-	terminals.Register(env, o.Customers, o.Intake)
-	terminalpages.Register(env.Console)
 
 	// Network.
 	regionsettings.Register(env)
