@@ -70,6 +70,10 @@ func (s *Service) getAccount(ctx context.Context, c *api.Call, in collectionsOfA
 			return out, fault.Missing("id", in.ID, "the account", "check the account id")
 		}
 		d := found[0]
+		hidden, err := conceal(ctx, tx, c.User, found)
+		if err != nil {
+			return out, err
+		}
 		out.Debtor, out.Invoices = d.public(r.moment), db.Column(d.debts, func(v *debt) OverdueInvoice {
 			return OverdueInvoice{ID: v.ID, Number: v.Number, LateFee: v.feeOf != "", CollectionProgress: d.progress(r.moment, v)}
 		})
@@ -80,8 +84,31 @@ func (s *Service) getAccount(ctx context.Context, c *api.Call, in collectionsOfA
 			return out, err
 		}
 		out.Holds, err = s.holds(ctx, tx, `h.account = $1`, in.ID)
+		out.Steps = slices.DeleteFunc(out.Steps, func(step TakenStep) bool { return hidden[step.Invoice] })
+		out.Holds = slices.DeleteFunc(out.Holds, func(h CollectionHold) bool { return hidden[h.Invoice] })
 		return out, err
 	})
+}
+
+// conceal removes from the debtors the invoices that lie outside the user's regions, such as a consolidated one with
+// a branch elsewhere, and their late fees. It returns the ids of such invoices. The debtors are then only fit for display.
+func conceal(ctx context.Context, tx store.Tx, user access.Principal, debtors []*debtor) (map[string]bool, error) {
+	hidden := map[string]bool{}
+	if !user.Limited() {
+		return hidden, nil
+	}
+	ids, err := db.Values[string](ctx, tx, "find invoices of other regions", `SELECT i.id FROM invoices AS i
+		WHERE i.account = ANY($1::TEXT[]) AND NOT `+invoices.InRegions(2), db.Column(debtors, func(d *debtor) string { return d.Account }), user.Regions)
+	for _, id := range ids {
+		hidden[id] = true
+	}
+	for _, d := range debtors {
+		all := len(d.debts)
+		if d.debts = slices.DeleteFunc(d.debts, func(v *debt) bool { return hidden[v.ID] || hidden[v.feeOf] }); len(d.debts) < all {
+			d.problem = "" // it may name one of them
+		}
+	}
+	return hidden, err
 }
 
 // restricted leaves out the branches in regions that the user lacks.

@@ -8,9 +8,12 @@ import (
 	"strings"
 	"testing"
 
+	"meridian/central/access"
 	"meridian/central/office/collections"
+	"meridian/central/office/invoices"
 	"meridian/central/office/officetest"
 	"meridian/central/store"
+	"meridian/internal/money"
 )
 
 // Kill Bill's issues 1997 and 687.
@@ -195,4 +198,38 @@ func TestBadPoliciesAreRefused(t *testing.T) {
 	if stored := f.values(`SELECT class FROM collection_policies`); len(stored) != 0 {
 		t.Errorf("stored policies: %v", stored)
 	}
+}
+
+func TestAConsolidatedInvoiceNeedsAllItsRegions(t *testing.T) {
+	t.Parallel()
+	f := start(t, "2027-03-01")
+	payer, branch := f.Subscriber("Head office", "head", "north", ""), f.Subscriber("Branch", "branch", "south", "")
+	own := f.bill(payer.Account, payer.Subscription, "20.00")
+	joint, err := store.Run(t.Context(), f.Env.DB, "test", func(ctx context.Context, tx store.Tx) (*invoices.Invoice, error) {
+		v := &invoices.Invoice{Kind: invoices.KindDebitNote, Account: payer.Account, Currency: "EUR", Due: f.Env.Now(),
+			Lines: []invoices.Line{{Kind: invoices.LineManual, Account: branch.Account, Subscription: branch.Subscription, Description: "Service", Amount: 700 * money.Micro}}}
+		return v, f.Server.Office().Invoices.Issue(ctx, tx, []*invoices.Invoice{v})
+	})
+	f.must(err)
+	f.policy(`{"days":1,"action":"remind"}`)
+	f.run("2027-03-02")
+	var h collections.CollectionHold
+	f.Post("/v1/invoices/"+joint.ID+"/disputes", body{"amount": "100.00", "reason": "No signal"}, &h)
+	f.want(payer.Account, "620.00 remind")
+
+	user := f.User("nora", access.Finance, "north")
+	var a collections.AccountCollections
+	user.Get("/v1/accounts/"+payer.Account+"/collections", &a)
+	if a.Overdue != "20.00" || a.Disputed != "" || len(a.Invoices) != 1 || len(a.Steps) != 1 || a.Steps[0].Invoice != own.ID || len(a.Holds) != 0 {
+		t.Errorf("the user sees %+v", a)
+	}
+	var debtors struct{ Items []collections.Debtor }
+	if user.Get("/v1/collections/debtors", &debtors); len(debtors.Items) != 1 || debtors.Items[0].Overdue != "20.00" {
+		t.Errorf("the user's debtors are %+v", debtors.Items)
+	}
+	release := "/v1/accounts/" + payer.Account + "/collection-holds/" + h.ID + "/release"
+	user.Refused(http.StatusForbidden, http.MethodPost, release, body{})
+	f.want(payer.Account, "620.00 remind")
+	f.User("both", access.Finance, "north", "south").Post(release, body{}, nil)
+	f.want(payer.Account, "720.00 remind")
 }

@@ -176,6 +176,13 @@ type holdReleaseRequest struct {
 }
 
 func (s *Service) releaseRoute(ctx context.Context, tx store.Tx, c *api.Call, in holdReleaseRequest) (CollectionHold, error) {
+	found, err := s.holds(ctx, tx, `h.account = $1 AND h.id = $2 AND h.invoice <> ''`, in.Account, in.Hold)
+	if err == nil && len(found) > 0 { // a dispute needs access to its invoice
+		_, err = s.invoices.LoadFor(ctx, tx, c.User, found[0].Invoice)
+	}
+	if err != nil {
+		return CollectionHold{}, err
+	}
 	h, err := s.Release(ctx, tx, in.Account, in.Hold)
 	return audited(c, h), err
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/db"
@@ -77,7 +78,9 @@ func (d *debtor) public(m moment) Debtor {
 }
 
 // scan pages through accounts by id, and collects at most one item of each.
-func scan[T any](ctx context.Context, s *Service, tx store.Tx, r rules, page api.Page, ids func(after string) ([]string, error), item func(*debtor) (T, bool)) (api.List[T], error) {
+func scan[T any](ctx context.Context, s *Service, tx store.Tx, r rules, user access.Principal, page api.Page,
+	ids func(after string) ([]string, error), item func(*debtor) (T, bool),
+) (api.List[T], error) {
 	out, after := api.List[T]{Items: []T{}}, ""
 	if err := db.ParseCursor(page.After, &after); err != nil {
 		return out, err
@@ -89,6 +92,9 @@ func scan[T any](ctx context.Context, s *Service, tx store.Tx, r rules, page api
 		}
 		found, err := s.load(ctx, tx, r, next)
 		if err != nil {
+			return out, err
+		}
+		if _, err := conceal(ctx, tx, user, found); err != nil {
 			return out, err
 		}
 		for _, d := range found {
@@ -127,7 +133,7 @@ func (s *Service) listDebtors(ctx context.Context, c *api.Call, in debtorFilter)
 			return api.List[Debtor]{}, err
 		}
 		ids := func(after string) ([]string, error) { return dueAccounts(ctx, tx, r.today(), after, c.User.Regions) }
-		return scan(ctx, s, tx, r, in.Page, ids, func(d *debtor) (Debtor, bool) {
+		return scan(ctx, s, tx, r, c.User, in.Page, ids, func(d *debtor) (Debtor, bool) {
 			out := d.public(r.moment)
 			return out, len(d.debts) > 0 && in.matches(&out)
 		})
@@ -174,14 +180,14 @@ type dryRunRequest struct {
 	Class string `doc:"Only this credit class, as if its policy were on." json:"-" query:"class"`
 }
 
-func (s *Service) dryRun(ctx context.Context, _ *api.Call, in dryRunRequest) (api.List[PlannedCollection], error) {
+func (s *Service) dryRun(ctx context.Context, c *api.Call, in dryRunRequest) (api.List[PlannedCollection], error) {
 	return store.Read(ctx, s.env.DB, "collections.dry_run", func(ctx context.Context, tx store.Tx) (api.List[PlannedCollection], error) {
 		r, err := s.assumedRules(ctx, tx, in)
 		if err != nil {
 			return api.List[PlannedCollection]{}, err
 		}
 		ids := func(after string) ([]string, error) { return candidates(ctx, tx, r, after) }
-		return scan(ctx, s, tx, r, in.Page, ids, func(d *debtor) (PlannedCollection, bool) {
+		return scan(ctx, s, tx, r, c.User, in.Page, ids, func(d *debtor) (PlannedCollection, bool) {
 			out, ok := d.planned(r.moment)
 			return out, ok && (in.Class == "" || in.Class == d.Class)
 		})
