@@ -62,6 +62,7 @@ func ctlCommand() *cobra.Command {
 	cmd.AddCommand(c.pause(), c.ipLookup(), c.jobs(), c.recovery())
 	cmd.AddCommand(c.bank())
 	cmd.AddCommand(c.terminals())
+	cmd.AddCommand(c.cards())
 	cmd.AddCommand(c.rerate(), c.usage(), c.why(), c.partners(), c.taxes())
 	cmd.AddCommand(group("invoice", "Work with invoices and notes", append(c.invoiceCommands(), c.invoiceForms()...)...))
 	cmd.AddCommand(c.books(), c.series())

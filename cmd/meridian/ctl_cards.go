@@ -1,0 +1,38 @@
+package main
+
+import (
+	"net/url"
+
+	"github.com/spf13/cobra"
+)
+
+func (c *ctl) cards() *cobra.Command {
+	var account, key string
+	var in struct {
+		Gateway  string `json:"gateway,omitempty"`
+		Invoice  string `json:"invoice,omitempty"`
+		Amount   string `json:"amount,omitempty"`
+		SaveCard bool   `json:"save_card,omitempty"`
+	}
+	link := &cobra.Command{Use: "link", Short: "Create a payment link for an account or one of its invoices", Args: cobra.NoArgs,
+		Example: examples("ctl cards link --dir .demo --account ACCOUNT --invoice NUMBER")}
+	f := link.Flags()
+	f.StringVar(&account, "account", "", "the account's `id`")
+	f.StringVar(&in.Invoice, "invoice", "", "the `number` of an unpaid invoice")
+	f.StringVar(&in.Amount, "amount", "", "the `amount`; default: what is unpaid of the invoice")
+	f.StringVar(&in.Gateway, "gateway", "", "the gateway's `id`; default: the first that takes the account's currency")
+	f.BoolVar(&in.SaveCard, "save-card", false, "offer the payer to save the card for automatic payments")
+	f.StringVar(&key, "key", "", keyUsage)
+	mustMark(link, "account")
+	link.RunE = func(cmd *cobra.Command, _ []string) error {
+		client, err := c.client()
+		if err != nil {
+			return err
+		}
+		answer, err := client.Send(cmd.Context(), "/v1/accounts/"+url.PathEscape(account)+"/payment-links", newKey(key), in)
+		return c.print(cmd, answer, err)
+	}
+	notices := &cobra.Command{Use: "unbooked", Short: "List the gateways' notices that are not booked", Args: cobra.NoArgs, Example: examples("ctl cards unbooked --dir .demo")}
+	c.list(notices, "/v1/card-notices", func() url.Values { return url.Values{} })
+	return group("cards", "Take card payments", link, withColumns(notices, "gateway payment kind amount currency problem account"))
+}
