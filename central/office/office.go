@@ -42,6 +42,7 @@ import (
 	terminalpages "meridian/central/office/terminals/pages"
 	"meridian/central/office/throttle"
 	"meridian/central/office/vouchers"
+	"meridian/central/office/warnings"
 	"meridian/central/office/webhooks"
 	webhookpages "meridian/central/office/webhooks/pages"
 )
@@ -83,6 +84,7 @@ func Register(env *feature.Env) (*Office, error) {
 	care.Register(env, o.Customers)
 	carepages.Register(env.Console)
 	pauses.Register(env)
+	warnings.Register(env)
 
 	// Products.
 	offerings.Register(env)

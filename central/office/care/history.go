@@ -1,6 +1,7 @@
 package care
 
 import (
+	"cmp"
 	"context"
 	"strings"
 	"time"
@@ -47,6 +48,9 @@ type HistoryEntry struct {
 	InvoiceNumber string `json:"invoice_number,omitempty"`
 	InvoiceKind   string `json:"invoice_kind,omitempty"`
 
+	Date      string `doc:"Of a warning: when the fee is due, or the new prices start." json:"date,omitempty"`
+	Threshold string `doc:"The name of the usage threshold that was crossed." json:"threshold,omitempty"`
+
 	cursor string
 }
 
@@ -56,6 +60,7 @@ func (s *service) history(ctx context.Context, c *api.Call, in historyRequest) (
 	hidden := []events.Kind{observe.OrderExecuted, observe.OrderRefused}
 	if !c.User.Can(access.MoneyRead) {
 		hidden = append(hidden, observe.PaymentReceived, observe.PaymentReversed, observe.AdjustmentPosted, observe.CreditLimitChanged, observe.PromiseChanged)
+		hidden = append(hidden, "balance.low", "balance.short")
 	}
 	if !c.User.Can(access.InvoicesRead) || !c.User.Can(access.MoneyRead) {
 		hidden = append(hidden, invoices.EventIssued, invoices.EventPaid, invoices.EventReopened, invoices.EventWrittenOff, invoices.EventOverdue)
@@ -103,7 +108,12 @@ func (s *service) describe(ctx context.Context, tx store.Tx, customer string, li
 		if out.Invoice = e.Data["invoice"]; out.Invoice != "" {
 			out.InvoiceNumber, out.InvoiceKind = e.Data["number"], e.Data["kind"]
 		}
-		if e.Kind == observe.PaymentReceived {
+		switch e.Kind {
+		case "balance.short", "price.changed":
+			out.Date = cmp.Or(e.Data["due"], e.Data["from"])
+		case "usage.threshold":
+			out.Threshold = e.Data["threshold"]
+		case observe.PaymentReceived:
 			out.Text = n.payments[e.Data["payment"]].Reference
 		}
 		if order, ok := n.orders[e.Data["order"]]; ok {

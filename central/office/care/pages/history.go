@@ -134,6 +134,8 @@ func eventText(ctx context.Context, e *care.HistoryEntry) string {
 		return web.T(ctx, "Payment of {amount} reversed", sum)
 	case observe.AdjustmentPosted, observe.CreditLimitChanged, observe.PromiseChanged:
 		return creditEventText(ctx, e)
+	case "balance.low", "balance.short", "usage.threshold", "price.changed":
+		return warningText(ctx, e)
 	case observe.OrderPlaced:
 		switch {
 		case e.Action == string(feed.ActionChange):

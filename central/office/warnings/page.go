@@ -1,0 +1,66 @@
+package warnings
+
+import (
+	"embed"
+	"fmt"
+	"strconv"
+
+	"meridian/central/access"
+	"meridian/central/office/console"
+	"meridian/internal/web"
+)
+
+//go:embed locales
+var locales embed.FS
+
+const pagePath = "/console/warnings"
+
+func registerPage(c *console.Console, currency string) {
+	p := c.Pages(locales)
+	p.Form(pagePath, access.ChannelsManage, func(r *console.Request) error { return settingsPage(r, currency) })
+	p.Nav(console.Entry{Group: console.Company, Label: web.Mark("Customer warnings"), Path: pagePath, Order: 62, National: true})
+}
+
+func lowField(row int, name string) string { return fmt.Sprintf("low_balance[%d].%s", row, name) }
+
+// settingsPage has a row for each threshold, and an empty one.
+func settingsPage(r *console.Request, currency string) error {
+	var set WarningSettings
+	if err := r.Get(settingsRoute, &set); err != nil {
+		return err
+	}
+	f, rows := r.Form, len(set.LowBalance)+1
+	if r.Submitted() {
+		if r.Submit(settingsRoute, readForm(r, rows), nil) {
+			return r.Redirect(pagePath, web.T(r, "The settings were saved."))
+		}
+	} else {
+		f.Set(lowField(0, "currency"), currency)
+		for i, l := range set.LowBalance {
+			f.Set(lowField(i, "currency"), l.Currency)
+			f.Set(lowField(i, "below"), l.Below)
+		}
+		f.Set("days_ahead", strconv.Itoa(set.DaysAhead))
+		f.Set("usage_thresholds", strconv.FormatBool(set.UsageThresholds))
+		f.Set("price_changes", strconv.FormatBool(set.PriceChanges))
+	}
+	title := web.T(r, "Customer warnings")
+	return r.Render(title, web.Header(web.Head{Title: title}), settingsForm(f, rows))
+}
+
+func readForm(r *console.Request, rows int) WarningSettings {
+	f := r.Form
+	set := WarningSettings{UsageThresholds: f.Checked("usage_thresholds"), PriceChanges: f.Checked("price_changes")}
+	if days := f.Decimal("days_ahead"); days != "" {
+		var err error
+		if set.DaysAhead, err = strconv.Atoi(days); err != nil {
+			f.Fail("days_ahead", web.T(r, "Enter a whole number."))
+		}
+	}
+	for i := range rows {
+		if below := f.Decimal(lowField(i, "below")); below != "" {
+			set.LowBalance = append(set.LowBalance, LowBalance{Currency: f.Get(lowField(i, "currency")), Below: below})
+		}
+	}
+	return set
+}

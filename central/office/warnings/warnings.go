@@ -1,0 +1,136 @@
+// Package warnings emits the events that warn customers: a low balance, a balance that will not cover the next fee, a
+// usage threshold, and a change of price. Package notify turns them into messages. See docs/warnings.md.
+//
+// It follows the ledgers with cursors of its own, so a rebuild of the projections does not concern it. Every warning is
+// off until staff turn it on, and the package then reads one row at each poll.
+package warnings
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"slices"
+	"time"
+
+	"meridian/central/office/db"
+	"meridian/central/office/events"
+	"meridian/central/office/feature"
+	"meridian/central/office/jobs"
+	"meridian/central/store"
+)
+
+// Kinds of events. Amounts in their data are decimals, and dates are as 2027-01-31.
+const (
+	BalanceLow     events.Kind = "balance.low"     // Amount is the balance; data: threshold
+	BalanceShort   events.Kind = "balance.short"   // Amount is what to pay; data: due, fee, balance
+	UsageThreshold events.Kind = "usage.threshold" // data: threshold, on, offering, metric, quantity, unit, percent
+	PriceChanged   events.Kind = "price.changed"   // Amount is the new fee; data: offering, plan, old, from
+)
+
+// Kinds of rows in warning_marks.
+const (
+	markSettings = "settings" // body has the settings; mark is when the last version before price changes were turned on was published
+	markCursor   = "cursor"   // by region/epoch: the last entry that was read
+	markLow      = "low"      // by account: the time of its last payment before the warning
+	markShort    = "short"    // by account: when the fee of the last warning is due
+	markVersion  = "version"  // by offering@version: its subscribers have been told
+)
+
+const (
+	pollEvery = 5 * time.Second
+	// staleAfter is the age from which a ledger entry gives no warning.
+	staleAfter = time.Hour
+)
+
+type service struct {
+	*feature.Env
+	wake    chan struct{}
+	scanned time.Time // the last hour whose scan this server has enqueued
+}
+
+// Register adds the routes, the page, the jobs and the loop.
+func Register(env *feature.Env) {
+	s := &service{Env: env, wake: make(chan struct{}, 1)}
+	env.Jobs.Register(jobs.Kind{Name: shortJob, Run: s.scanShort})
+	env.Jobs.Register(jobs.Kind{Name: priceJob, Run: jobs.Steps(s.announcePrice)})
+	env.Run(s.follow)
+	s.routes()
+	registerPage(env.Console, string(env.Installation.Currency))
+}
+
+func (s *service) follow(ctx context.Context) {
+	poll := time.NewTicker(pollEvery)
+	defer poll.Stop()
+	for failing := false; ; {
+		select {
+		case <-ctx.Done():
+			return
+		case <-poll.C:
+		case <-s.wake:
+		}
+		err := s.step(ctx)
+		if err != nil && !failing && ctx.Err() == nil {
+			s.Log.Warn("warnings for customers cannot be found", slog.Any("error", err))
+		}
+		failing = err != nil
+	}
+}
+
+// poke makes the loop take its next step now.
+func (s *service) poke() {
+	select {
+	case s.wake <- struct{}{}:
+	default:
+	}
+}
+
+func (s *service) step(ctx context.Context) error {
+	set, err := store.Read(ctx, s.DB, "warnings.settings", loadSettings)
+	if err != nil {
+		return err
+	}
+	var failures []error
+	if set.followsLedger() {
+		failures = append(failures, s.readLedgers(ctx, &set.WarningSettings))
+	}
+	if set.PriceChanges {
+		failures = append(failures, s.findVersions(ctx, set.publishedAfter))
+	}
+	if hour := s.Now().Truncate(time.Hour); set.DaysAhead > 0 && !hour.Equal(s.scanned) {
+		err := s.DB.Do(ctx, "warnings.schedule", func(ctx context.Context, tx store.Tx) error {
+			_, err := s.Jobs.Enqueue(ctx, tx, jobs.Request{Kind: shortJob, ID: shortJob + "@" + hour.UTC().Format("20060102T15Z")})
+			return err
+		})
+		if failures = append(failures, err); err == nil {
+			s.scanned = hour
+		}
+	}
+	return errors.Join(failures...)
+}
+
+// occurrence is an account's event, and the mark that tells it from the account's other occurrences.
+type occurrence struct {
+	mark  int64
+	event events.Event
+}
+
+// report emits the events of the occurrences that are not marked yet, and marks them.
+func (s *service) report(ctx context.Context, tx store.Tx, kind string, found []occurrence) error {
+	if len(found) == 0 {
+		return nil
+	}
+	fresh, err := db.Values[string](ctx, tx, "mark warnings", `INSERT INTO warning_marks AS m (kind, object, mark)
+		SELECT $1::TEXT, object, mark FROM unnest($2::TEXT[], $3::INT8[]) AS t (object, mark)
+		ON CONFLICT (kind, object) DO UPDATE SET mark = excluded.mark WHERE m.mark <> excluded.mark RETURNING object`,
+		kind, db.Column(found, func(o occurrence) string { return o.event.Account }), db.Column(found, func(o occurrence) int64 { return o.mark }))
+	if err != nil {
+		return err
+	}
+	var list []events.Event
+	for i := range found {
+		if slices.Contains(fresh, found[i].event.Account) {
+			list = append(list, found[i].event)
+		}
+	}
+	return s.Events.Emit(ctx, tx, list...)
+}
