@@ -1,0 +1,78 @@
+package customers
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"meridian/central/access"
+	"meridian/central/fault"
+	"meridian/central/office/db"
+	"meridian/central/store"
+)
+
+// Audience selects the recipients of a mailing by the customer list's filters, except those on personal data.
+// It covers all regions.
+type Audience struct {
+	Region     string    `doc:"The home region." json:"region,omitempty" maxLength:"200"`
+	Offering   string    `doc:"The id of a plan." json:"offering,omitempty" maxLength:"200"`
+	Status     string    `enum:"active,unpaid,barred,terminated" json:"status,omitempty"`
+	Balance    string    `enum:"negative,zero,positive" json:"balance,omitempty"`
+	MinBalance string    `json:"min_balance,omitempty"`
+	MaxBalance string    `json:"max_balance,omitempty"`
+	Kind       string    `enum:"individual,company" json:"kind,omitempty"`
+	Segment    string    `json:"segment,omitempty" maxLength:"200"`
+	Tag        string    `json:"tag,omitempty" maxLength:"200"`
+	Language   string    `doc:"The language in the customer's profile." json:"language,omitempty" maxLength:"20"`
+	From       time.Time `doc:"Only customers created at or after this time." json:"from,omitzero"`
+	To         time.Time `doc:"Only customers created before this time." json:"to,omitzero"`
+}
+
+// Recipient is a customer of an Audience.
+type Recipient struct{ ID, Language string }
+
+const (
+	audienceFrom = ` FROM customers AS c LEFT JOIN customer_profiles AS p ON p.customer = c.id WHERE `
+	languageSQL  = `coalesce(p.details::JSONB ->> 'language', '')`
+)
+
+func (a *Audience) query(user access.Principal) *query {
+	f := customerFilter{
+		Listing: Listing{From: a.From, To: a.To}, ServiceFilter: ServiceFilter{Region: a.Region, Offering: a.Offering, Status: a.Status},
+		BalanceFilter: BalanceFilter{Balance: a.Balance, MinBalance: a.MinBalance, MaxBalance: a.MaxBalance}, Kind: a.Kind, Segment: a.Segment, Tag: a.Tag,
+	}
+	q := f.query(user)
+	q.equal(languageSQL, a.Language)
+	q.and(`p.details::JSONB ->> 'erased_at' IS NULL`)
+	return q
+}
+
+// consents is the condition that a customer has agreed to a purpose.
+func (q *query) consents(purpose string) string {
+	return `p.details::JSONB @> ` + q.arg(fmt.Sprintf(`{"consents":[{"purpose":%q,"given":true}]}`, purpose)) + `::TEXT::JSONB`
+}
+
+// Check reports the filters that are wrong, or that the user may not use. The other methods assume that it has passed.
+func (a *Audience) Check(user access.Principal) error {
+	if user.Limited() {
+		return fault.New(fault.Forbidden, "", "", "a mailing covers all regions", "ask a user without a region limit")
+	}
+	return a.query(user).faults.Err()
+}
+
+// Count returns how many customers match, and how many of them have agreed to a purpose.
+func (a *Audience) Count(ctx context.Context, tx store.Tx, purpose string) (matching, consenting int64, err error) {
+	q := a.query(access.Principal{})
+	text := `SELECT count(*) AS matching, count(*) FILTER (WHERE ` + q.consents(purpose) + `) AS consenting` + audienceFrom + q.conditions()
+	n, err := db.Row[struct{ Matching, Consenting int64 }](ctx, tx, "count an audience", text, q.args...)
+	return n.Matching, n.Consenting, err
+}
+
+// Recipients lists the matching customers who have agreed to a purpose, in the order of their ids.
+func (a *Audience) Recipients(ctx context.Context, tx store.Tx, purpose, after string, limit int) ([]Recipient, error) {
+	q := a.query(access.Principal{})
+	q.and(q.consents(purpose))
+	q.and("c.id > " + q.arg(after))
+	text := `SELECT c.id, ` + languageSQL + ` AS language` + audienceFrom + q.conditions() + ` ORDER BY c.id LIMIT ` + q.arg(limit)
+	return db.Rows[Recipient](ctx, tx, "list an audience", text, q.args...)
+}
