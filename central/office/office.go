@@ -8,6 +8,7 @@ import (
 	bankpages "meridian/central/office/bank/pages"
 	"meridian/central/office/billing"
 	"meridian/central/office/books"
+	"meridian/central/office/campaigns"
 	"meridian/central/office/care"
 	carepages "meridian/central/office/care/pages"
 	"meridian/central/office/cashdesk"
@@ -118,6 +119,7 @@ func Register(env *feature.Env) (*Office, error) {
 	// Messages.
 	o.Notify = notify.Register(env, o.Customers, o.Invoices, forms)
 	notifypages.Register(env.Console)
+	campaigns.Register(env, o.Customers, o.Notify)
 
 	// Network.
 	regionsettings.Register(env)
