@@ -95,8 +95,12 @@ func (f *fixture) drafts(t *testing.T) {
 
 func (f *fixture) sending(t *testing.T) {
 	t.Helper()
-	page := f.SubmitPage(f.marketer, "/console/campaigns/new", "name", "<script>x</script>", "channel", "email", "subject", "Spring", "text", "Dear {name}, <b>save</b>",
-		"per_minute", "2", "region", "north").Header.Get("Location")
+	page := f.SubmitPage(f.marketer, "/console/campaigns/new", "name", "First", "channel", "sms", "text", "Hello", "to", "2001-01-01").Header.Get("Location")
+	if p := f.Page(f.marketer, page); !strings.Contains(p.Text(), "Matching customers 0") || !strings.Contains(p.Text(), "2001-01-01") {
+		t.Errorf("the page lacks the filter by date, or its count: %s", p.Text())
+	}
+	f.SubmitPage(f.marketer, page+"/edit", "name", "<script>x</script>", "channel", "email", "subject", "Spring", "text", "Dear {name}, <b>save</b>",
+		"per_minute", "2", "region", "north")
 	path := strings.Replace(page, "/console/", "/v1/", 1)
 	for target, want := range map[string]string{
 		page: "Matching customers 4 Recipients 3", page + "/start": "Dear Alex Example, <b>save</b>", page + "/edit": "Dear {name}", "/console/campaigns": "<script>x</script>",
