@@ -142,6 +142,9 @@ func (s *Server) Start(ctx context.Context) (err error) {
 	if err := s.openOffice(ctx); err != nil {
 		return err
 	}
+	if err := s.checkKeys(ctx, rings); err != nil { // again, for what the office's features have sealed
+		return err
+	}
 	if err := s.serveLink(ctx, linkTLS); err != nil {
 		return err
 	}

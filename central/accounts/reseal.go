@@ -57,7 +57,12 @@ func (s *Service) ResealTx(ctx context.Context, tx store.Tx, region string) (Res
 	if err := s.resealPasswords(ctx, tx, subs); err != nil || out.More {
 		return out, err
 	}
-	if out.Needed, err = s.Stores(tx).SealingKeys(ctx, region); err != nil {
+	others, err := s.others.reseal(ctx, tx, region, key)
+	if err != nil {
+		return out, err
+	}
+	out.Sealed += others
+	if out.Needed, err = s.sealingKeys(ctx, tx, region); err != nil {
 		return out, fmt.Errorf("see which keys region %s needs: %w", region, err)
 	}
 	return out, nil
@@ -120,7 +125,7 @@ func Sealable(subs []Subscription, region string, reseal Reseal) error {
 // that are there, file is where they were read.
 func (s *Service) CheckKeys(ctx context.Context, region, file string, held []uint32) error {
 	needed, err := store.Read(ctx, s.Runner, "accounts.sealing_keys", func(ctx context.Context, tx store.Tx) ([]uint32, error) {
-		return s.Stores(tx).SealingKeys(ctx, region)
+		return s.sealingKeys(ctx, tx, region)
 	})
 	if err != nil {
 		return fmt.Errorf("see which keys region %s needs: %w", region, err)

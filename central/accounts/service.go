@@ -67,7 +67,8 @@ type Deps struct {
 // Service creates and reads accounts.
 type Service struct {
 	Deps
-	rules rules
+	rules  rules
+	others *otherSealed
 }
 
 // New builds the service.
