@@ -21,6 +21,7 @@ func (o opener) Open(sealed []byte, aad string) ([]byte, error) {
 
 func (n *Node) openRADIUS() error {
 	hc := aaa.DefaultConfig()
+	hc.Addr = n.cfg.RadiusAuth.Addr()
 	hc.Full = func() bool { return n.memoryFull() != nil }
 	hc.Node, hc.StaleAfter, hc.RegionTime = n.cfg.Node, n.cfg.StaleAfter, n.regionTime.at
 	var err error

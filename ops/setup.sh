@@ -30,6 +30,7 @@ found() {
 shopt -s nullglob
 missing=()
 want_promtool=
+want_radsecproxy=
 needed="initdb and postgres"
 found /usr/lib/postgresql/*/bin/initdb initdb || missing+=(postgresql)
 if [[ ${1:-} != --runtime ]]; then
@@ -37,8 +38,10 @@ if [[ ${1:-} != --runtime ]]; then
 		found "$tool" || fail "$tool was not found in PATH." \
 			"Install it: Go 1.26 or newer from https://go.dev/dl/, gcc and git by: apt-get install -y gcc libc6-dev git"
 	done
-	needed+=", radclient, ip, nft, openvpn with its RADIUS plugin, chromium with Arabic fonts, qpdf, pdftotext, zbarimg, hb-shape, Perl's Net::SMPP, and promtool"
+	needed+=", radclient, eapol_test, radsecproxy, ip, nft, openvpn with its RADIUS plugin, chromium with Arabic fonts, qpdf, pdftotext, zbarimg, hb-shape, Perl's Net::SMPP, and promtool"
 	found radclient || missing+=(freeradius-utils)
+	found eapol_test || missing+=(eapoltest)
+	found radsecproxy /usr/sbin/radsecproxy || want_radsecproxy=1
 	found ip /usr/sbin/ip /sbin/ip || missing+=(iproute2)
 	found nft /usr/sbin/nft /sbin/nft || missing+=(nftables)
 	found openvpn /usr/sbin/openvpn || missing+=(openvpn)
@@ -59,9 +62,9 @@ if [[ ${1:-} != --runtime ]]; then
 	# promtool is one program of a package whose server is not wanted here.
 	found promtool || want_promtool=1
 fi
-((${#missing[@]})) || [[ $want_promtool ]] || exit 0
+((${#missing[@]})) || [[ $want_promtool$want_radsecproxy ]] || exit 0
 
-wanted="${missing[*]}${want_promtool:+ promtool}"
+wanted="${missing[*]}${want_promtool:+ promtool}${want_radsecproxy:+ radsecproxy}"
 command_line="ops/setup.sh${1:+ $1}"
 found apt-get || fail "missing: $wanted; this is not a Debian system." \
 	"Install what provides $needed."
@@ -91,10 +94,16 @@ fi
 if ((${#missing[@]})); then
 	install "${missing[@]}" || fail "could not install ${missing[*]}." "Run as root: $command_line"
 fi
+tmp=$(mktemp -d)
+trap 'rm -rf "$tmp"' EXIT
+if [[ $want_radsecproxy ]]; then
+	# The package would start a server: only the program is taken out of it.
+	(cd "$tmp" && apt-get download -qq radsecproxy && dpkg-deb -x radsecproxy_*.deb .) ||
+		fail "could not get radsecproxy out of Debian's package." "Run: $command_line"
+	root install -m 0755 "$tmp/usr/sbin/radsecproxy" /usr/local/bin/radsecproxy
+fi
 if [[ $want_promtool ]]; then
 	# The package would start a server: only its checker is taken out of it.
-	tmp=$(mktemp -d)
-	trap 'rm -rf "$tmp"' EXIT
 	(cd "$tmp" && apt-get download -qq prometheus && dpkg-deb -x prometheus_*.deb .) ||
 		fail "could not get promtool out of Debian's package prometheus." "Run: $command_line"
 	root install -m 0755 "$tmp/usr/bin/promtool" /usr/local/bin/promtool

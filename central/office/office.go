@@ -35,6 +35,7 @@ import (
 	"meridian/central/office/pools"
 	"meridian/central/office/postpaid"
 	"meridian/central/office/projection"
+	"meridian/central/office/realms"
 	"meridian/central/office/regionsettings"
 	"meridian/central/office/restored"
 	"meridian/central/office/roles"
@@ -126,6 +127,7 @@ func Register(env *feature.Env) (*Office, error) {
 	network.Register(env)
 	pools.Register(env)
 	nocaccess.Register(env)
+	realms.Register(env)
 
 	return o, nil
 }

@@ -16,8 +16,11 @@ import (
 // access answers an Access-Request in steps: the form of the request, identify, verify and admit.
 func (h *Handler) access(req *radius.Request, w *radius.Responder) {
 	kind := req.Attributes.Credential()
+	if h.forwardLogin(req, w, kind) {
+		return
+	}
 	if kind == attr.CredentialEAP {
-		h.reject(req, w, RejectMethod)
+		h.accessEAP(req, w)
 		return
 	}
 	name := req.Attributes.Bytes(attr.UserName)
@@ -62,11 +65,12 @@ func checkForm(kind attr.CredentialKind, name []byte) Reject {
 
 // candidate is a login whose subscription is known.
 type candidate struct {
-	user   string // the subscription's login, which may differ from the name in the request
-	called string // number that is to be called, "" = none
-	found  fsm.Login
-	proof  *proof    // of MS-CHAPv2
-	extra  attr.List // added to the Access-Accept, such as EAP-Success and its keys
+	user      string // the subscription's login, which may differ from the name in the request
+	called    string // number that is to be called, "" = none
+	found     fsm.Login
+	tunnelled bool      // the login was inside EAP
+	proof     *proof    // of MS-CHAPv2
+	extra     attr.List // added to the Access-Accept, such as EAP-Success and its keys
 }
 
 // verified is no reason to reject.

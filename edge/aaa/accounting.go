@@ -33,6 +33,8 @@ func (h *Handler) accounting(req *radius.Request, w *radius.Responder) {
 	case !ok:
 		h.dropAcct(w, DropStatus)
 		return
+	case h.forwardAccounting(req, w, &a):
+		return
 	case kind == AcctOther:
 		h.ack(w, kind)
 		return
@@ -118,6 +120,11 @@ func (h *Handler) report(req *radius.Request, a *attr.Accounting, received time.
 	}
 	if a.FramedAddr.IsValid() && !a.FramedAddr.IsUnspecified() {
 		c.FramedIP = a.FramedAddr.String()
+	}
+	if a.Class != nil {
+		if login, ok := h.tunnelledLogin(req.Attributes); ok {
+			c.Login = login
+		}
 	}
 	c.Details = h.accountingDetails(req, a, c.Event)
 	return c

@@ -3,6 +3,7 @@ package aaa
 import (
 	"errors"
 	"fmt"
+	"net/netip"
 	"time"
 
 	"meridian/radius"
@@ -41,6 +42,9 @@ type Config struct {
 
 	// LogEvery bounds repeated warnings: one line of a kind in this time.
 	LogEvery time.Duration
+
+	// Addr is the node's RADIUS address. RadSec listens on it, and proxied requests are sent from it.
+	Addr netip.Addr
 }
 
 // DefaultConfig returns the documented defaults; Node is the caller's.

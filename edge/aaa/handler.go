@@ -28,6 +28,7 @@ type Handler struct {
 	counters    counters
 	detailed    atomic.Bool // see sendsDetails
 	logins      loginLog
+	realms      *realms
 
 	unregistered nasCounters // see countersOf
 
@@ -46,6 +47,10 @@ func New(cfg Config, log Log, opener Opener, logger *slog.Logger) (*Handler, err
 	h := &Handler{cfg: cfg, log: log, logger: logger, sealed: limiter{every: cfg.LogEvery}, broken: limiter{every: cfg.LogEvery}}
 	h.registry = &registry{cfg: cfg, log: log, opener: opener, logger: logger, counters: &h.counters}
 	h.credentials = newCredentials(cfg.PasswordCacheMax, opener, &h.counters)
+	var err error
+	if h.realms, err = newRealms(h, opener); err != nil {
+		return nil, err
+	}
 	h.builders.New = func() any { return attr.NewBuilder(make([]byte, 0, 256)) }
 	return h, nil
 }
@@ -57,7 +62,8 @@ func (h *Handler) Start(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("start RADIUS handler: %w", err)
 	}
-	h.registry.refresh()
+	h.realms.start(ctx)
+	h.Refresh()
 	h.wait.Go(func() { h.watch(ctx) })
 	return nil
 }
@@ -66,12 +72,16 @@ func (h *Handler) Start(ctx context.Context) error {
 // answers.
 func (h *Handler) Close() error {
 	h.end()
+	h.realms.close()
 	return nil
 }
 
 // Refresh takes over changes of the NAS registry; it costs next to nothing when
 // the feed has not moved. Call it after feed commands have been applied.
-func (h *Handler) Refresh() { h.registry.refresh() }
+func (h *Handler) Refresh() {
+	h.registry.refresh()
+	h.realms.refresh()
+}
 
 // Client implements radius.Clients from the newest snapshot.
 func (h *Handler) Client(source netip.Addr) (*radius.Client, bool) { return h.registry.client(source) }
@@ -106,7 +116,8 @@ func (h *Handler) watch(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case now := <-tick.C:
-			h.registry.refresh()
+			h.Refresh()
+			h.realms.eap.Sweep(now)
 			if was := stale; was != h.stale(now) {
 				stale = !was
 				h.logStale(stale)

@@ -20,7 +20,7 @@ var rejectCauses = [numReasons]cause{
 	RejectPassword:     rejection(RejectPassword, "Wrong password."),
 	RejectNoUserName:   rejection(RejectNoUserName, "The request has no User-Name."),
 	RejectNoCredential: rejection(RejectNoCredential, "The request has no password."),
-	RejectMethod:       rejection(RejectMethod, "Unsupported authentication method: use PAP, CHAP or MS-CHAPv2."),
+	RejectMethod:       rejection(RejectMethod, "Unsupported authentication method: use PAP, CHAP or MS-CHAPv2, or set up EAP."),
 	RejectNoHash:       rejection(RejectNoHash, "The stored password cannot be used for MS-CHAPv2: set it again."),
 	RejectMalformed:    rejection(RejectMalformed, "The password attribute has an invalid length."),
 	RejectTerminated:   rejection(RejectTerminated, "The subscription is terminated."),
@@ -39,6 +39,8 @@ var rejectCauses = [numReasons]cause{
 	RejectSuspended:    rejection(RejectSuspended, "The subscription is suspended for debt."),
 	RejectOverLimit:    rejection(RejectOverLimit, "A fee has exceeded the credit limit: service resumes after a payment."),
 	RejectPoolFull:     rejection(RejectPoolFull, "The address pool is full: add a range to it."),
+	RejectEAP:          rejection(RejectEAP, "EAP failed: the device distrusts the certificate, or uses neither PEAP with MS-CHAPv2 nor TTLS with PAP."),
+	RejectByHome:       rejection(RejectByHome, "The request was proxied, and the home server refused it."),
 	RejectOther:        rejection(RejectOther, "The region is not taking logins, as when it waits for a new epoch: see its alarms."),
 }
 
@@ -59,7 +61,7 @@ var dropCauses = [radius.NumDropReasons]cause{
 	radius.DropCode:          {LoginDropped, "wrong_port", "This port does not serve this packet type: check the two ports on the NAS."},
 	radius.DropBadReply:      {LoginDropped, "bad_reply", "The reply could not be built from the offering's profile: see the node's log."},
 	radius.DropPolicy:        {LoginDropped, "stale", "This node has no leader or is catching up, so it leaves the request to another node."},
-	radius.DropUnavailable:   {LoginDropped, "unavailable", "The region has no leader or is not set up yet, or this node lacks a key: see its log."},
+	radius.DropUnavailable:   {LoginDropped, "unavailable", "The region has no leader or is not set up yet, this node lacks a key, or no home server replied: see its log."},
 	radius.DropOverload:      causeOverload,
 	radius.DropShedAuth:      causeOverload,
 	radius.DropShedAcct:      causeOverload,

@@ -46,6 +46,9 @@ func (h *Handler) acceptAttributes(b *attr.Builder, req *radius.Request, v *cand
 	}
 	var space [attr.MaxValue]byte
 	if class := classOf(space[:0], found); class != nil {
+		if v.tunnelled {
+			class = append(class, classEAP...)
+		}
 		b.Bytes(attr.Class, class)
 	}
 	if v.proof != nil {
@@ -71,8 +74,8 @@ func limitProfile(units int64, seconds bool) vendor.Profile {
 }
 
 // classOf names the subscription and the offering version for people who read the
-// NAS's accounting. It comes back in accounting as a hint only and decides
-// nothing. One that no attribute can hold is left out. It is appended to dst.
+// NAS's accounting. It comes back in accounting as a hint only, except after
+// EAP. One that no attribute can hold is left out. It is appended to dst.
 func classOf(dst []byte, found *fsm.Login) []byte {
 	dst = append(dst, found.Subscription...)
 	dst = append(dst, '/')

@@ -43,7 +43,9 @@ const (
 	RejectSuspended
 	RejectOverLimit
 	RejectPoolFull
-	numReasons // of both lists
+	RejectEAP    // the conversation failed before a password was checked
+	RejectByHome // a home server refused a proxied login
+	numReasons   // of both lists
 )
 
 // maxNewerRejects is the length of Stats.NewerRejects. It leaves room, because an exported array cannot grow.
@@ -54,7 +56,7 @@ func (r Reject) String() string {
 	names := [numReasons]string{
 		"unknown", "password", "no_user_name", "no_credential", "method", "no_nt_hash", "malformed", "terminated", "barred", "unpaid",
 		"no_balance", "session_limit", "backlog", "no_offering", "destination", "barred_zone", "moving", "no_service", "maximum_cost", "other",
-		"paused", "suspended", "over_limit", "pool_full",
+		"paused", "suspended", "over_limit", "pool_full", "eap", "home_server",
 	}
 	if r >= numReasons {
 		r = RejectOther

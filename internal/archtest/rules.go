@@ -52,6 +52,7 @@ func importTable() []importRule {
 		{"internal/why", with(sharedCore, "internal/replay"), "an answer says what was charged, and holds it against the core's own arithmetic"},
 		{"internal/trial", with(sharedCore, "internal/tabular", "internal/sheet", "internal/why"), "a trial prices and pays by the core alone, so that it comes to what a region comes to"},
 		{"internal/feed", sharedCore, "both sides read the feed's vocabulary"},
+		{"internal/realm", []string{"internal/setting"}, "the centre writes these settings and the edges read them"},
 		{"internal/setting", []string{"internal/feed"}, "the centre writes settings and the edges read them"},
 		{"internal/pool", []string{"internal/setting"}, "the centre validates pools and the edges give them out"},
 		{"internal/grant", []string{"internal/feed", "internal/money"}, "the centre writes grants and the edges read them"},
@@ -68,7 +69,7 @@ func importTable() []importRule {
 
 		// The edge's shell.
 		{"edge/store", with(core, "proto/...", "replication/..."), "it owns raft; rules are in edge/fsm"},
-		{"edge/aaa", with(core, "radius/...", "edge/store", "edge/settings"), "it turns packets into commands"},
+		{"edge/aaa", with(core, "internal/realm", "radius/...", "edge/store", "edge/settings"), "it turns packets into commands"},
 		{"edge/uplink", with(core, "proto/...", "replication/link", "edge/store"), "it turns the feed into commands and the outbox into batches"},
 		{"edge/console", []string{"edge/activity", "internal/grant", "internal/pool", "internal/nocwords", "internal/web", "ops/alarm"}, "the NOC's pages call the node's API, and never see its state"},
 		{"edge/*", with(core, "edge/store", "edge/settings"), "local services speak to the state machine by commands"},
@@ -117,7 +118,7 @@ func domains() []string {
 
 // office is what a feature may use. It reaches SQL through central/office/db.
 func office() []string {
-	return with(sharedCore, "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "internal/trial", "internal/bankfile", "internal/nocwords", "internal/webhook", "internal/pdf", "internal/send/...", "internal/web/...", "!internal/web/webtest",
+	return with(sharedCore, "internal/realm", "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "internal/trial", "internal/bankfile", "internal/nocwords", "internal/webhook", "internal/pdf", "internal/send/...", "internal/web/...", "!internal/web/webtest",
 		"central/*", "central/office/...", "!central/office/officetest", "!central/embedded", "radius/vendor", "radius/nasprofile", "replication/seal", "internal/grant", "ops/...")
 }
 

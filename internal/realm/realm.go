@@ -1,5 +1,5 @@
-// Package realm defines a region's settings for EAP, RadSec and proxying, and what a node reports about them. The
-// centre writes the settings and the edges read them.
+// Package realm defines a region's settings for EAP, RadSec and proxying. The centre writes them and the edges
+// read them.
 package realm
 
 import (
@@ -13,7 +13,7 @@ import (
 // The kinds of settings. Each is for one region.
 const (
 	KindCertificate setting.Kind = "radius-certificate" // a Certificate under the key Single
-	KindOptions     setting.Kind = "radius-tls-options" // Options under the key Single
+	KindOptions     setting.Kind = "radius-tls-options" // TLSOptions under the key Single
 	KindClient      setting.Kind = "radsec-client"      // a Client under the id of its NAS
 	KindRoute       setting.Kind = "radius-proxy"       // a Route under its name
 
@@ -23,20 +23,16 @@ const (
 
 // Certificate is what the region's nodes show to EAP peers and RadSec clients.
 type Certificate struct {
-	Chain [][]byte `json:"chain"`            // DER, the server's first
-	Key   []byte   `json:"key"`              // PKCS #8, sealed with KeyAAD
-	CA    []byte   `json:"ca,omitempty"`     // DER of the CA that Meridian created
-	CAKey []byte   `json:"ca_key,omitempty"` // PKCS #8, sealed with CAKeyAAD
+	Chain [][]byte `json:"chain"`        // DER, the server's first
+	Key   []byte   `json:"key"`          // PKCS #8, sealed with KeyAAD
+	CA    []byte   `json:"ca,omitempty"` // DER of the CA that Meridian created
 }
 
-// The associated data of sealed keys.
-const (
-	KeyAAD   = "radius-certificate/key"
-	CAKeyAAD = "radius-certificate/ca-key"
-)
+// KeyAAD is the associated data of a sealed key.
+const KeyAAD = "radius-certificate/key"
 
-// Options say what the certificate is used for.
-type Options struct {
+// TLSOptions say what the certificate is used for.
+type TLSOptions struct {
 	PEAP       bool `doc:"Offer PEAP with MS-CHAPv2." json:"peap"`
 	TTLS       bool `doc:"Offer TTLS with PAP." json:"ttls"`
 	TLS12Only  bool `doc:"Do not use TLS 1.3 for EAP." json:"tls12_only,omitempty"`
@@ -44,21 +40,21 @@ type Options struct {
 }
 
 // DefaultOptions apply until a region has its own.
-func DefaultOptions() Options { return Options{PEAP: true, TTLS: true} }
+func DefaultOptions() TLSOptions { return TLSOptions{PEAP: true, TTLS: true} }
 
 // Client lists the certificates by which a NAS is known over RadSec. It has two while one replaces the other.
 type Client struct {
-	Certificates []Pin `json:"certificates"`
+	Certificates []CertificatePin `json:"certificates"`
 }
 
-// Pin identifies a certificate.
-type Pin struct {
+// CertificatePin identifies a certificate.
+type CertificatePin struct {
 	Fingerprint string    `doc:"SHA-256 of the certificate, in hexadecimal." json:"fingerprint"`
 	Subject     string    `json:"subject"`
 	ExpiresAt   time.Time `json:"expires_at"`
 }
 
-// Fingerprint returns the Pin.Fingerprint of a certificate in DER.
+// Fingerprint returns the CertificatePin.Fingerprint of a certificate in DER.
 func Fingerprint(der []byte) string {
 	sum := sha256.Sum256(der)
 	return hex.EncodeToString(sum[:])
@@ -66,6 +62,7 @@ func Fingerprint(der []byte) string {
 
 // Route sends some requests to other RADIUS servers.
 type Route struct {
+	Region        string   `json:"region"`           // names the proxy in Proxy-State
 	Realms        []string `json:"realms,omitempty"` // in lower case
 	Unknown       bool     `json:"unknown,omitempty"`
 	Servers       []Server `json:"servers"`

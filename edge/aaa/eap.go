@@ -1,0 +1,180 @@
+package aaa
+
+import (
+	"bytes"
+	"crypto/subtle"
+	"errors"
+	"log/slog"
+	"slices"
+
+	"meridian/edge/fsm"
+	"meridian/internal/mschap"
+	"meridian/radius"
+	"meridian/radius/attr"
+	"meridian/radius/eap"
+	"meridian/radius/hidden"
+)
+
+// classEAP ends the Class of a login by EAP. The User-Name of its accounting may be the outer identity, which the
+// device chooses freely, so this Class decides who pays.
+const classEAP = ";eap"
+
+var errStale = errors.New("the replica may be out of date")
+
+// accessEAP takes an EAP conversation one request further.
+func (h *Handler) accessEAP(req *radius.Request, w *radius.Responder) {
+	switch s := h.realms.snap.Load(); {
+	case !s.offersEAP:
+		h.reject(req, w, RejectMethod)
+	case s.policy == nil:
+		h.dropAuth(w, DropSealed)
+	case h.cfg.Full != nil && h.cfg.Full():
+		h.dropAuth(w, DropMemory)
+	default:
+		go h.stepEAP(req, w, s.policy) // a TLS handshake would hold up a worker
+	}
+}
+
+func (h *Handler) stepEAP(req *radius.Request, w *radius.Responder, policy *eap.Policy) {
+	mtu, _ := req.Attributes.Uint32(attr.FramedMTU)
+	reply := h.realms.eap.Step(eap.Request{
+		NAS: req.Client.ID, State: req.Attributes.Bytes(attr.State), Message: eap.Message(req.Attributes), MTU: int(mtu),
+		At: req.Received, Policy: policy, Check: func(c eap.Credential) (eap.Verdict, error) { return h.checkInner(req, c) },
+	})
+	switch {
+	case reply.Outcome == eap.Challenge:
+		var b attr.Builder
+		eap.AppendMessage(&b, reply.Message)
+		b.Bytes(attr.State, reply.State)
+		list, err := b.List()
+		if err != nil {
+			h.cannotReply(w, err)
+			return
+		}
+		h.answer(w, radius.CodeAccessChallenge, list)
+	case reply.Outcome == eap.Accept:
+		h.admitInner(renamed(req, reply.User), w, &reply)
+	case reply.Outcome == eap.Reject:
+		h.rejectInner(renamed(req, reply.User), w, &reply)
+	case errors.Is(reply.Err, errStale):
+		h.dropAuth(w, DropStale)
+	case errors.Is(reply.Err, eap.ErrUndecided):
+		h.notOpened(w, reply.Err)
+	case errors.Is(reply.Err, eap.ErrBusy):
+		h.dropAuth(w, DropOverload)
+	default:
+		w.Drop(radius.DropInProgress)
+	}
+}
+
+// checkInner checks the password that came through the tunnel. An accepting verdict names its subscription in a Class.
+func (h *Handler) checkInner(req *radius.Request, c eap.Credential) (verdict eap.Verdict, err error) {
+	v, why := h.identify(req, []byte(c.User))
+	switch {
+	case why != verified:
+	case c.MSCHAP2 == nil:
+		var password []byte
+		password, err = h.credentials.passwords.open(v.found.Subscription, v.found.Password)
+		verdict.Accepted = err == nil && len(password) > 0 && subtle.ConstantTimeCompare(c.Password, password) == 1
+	case len(v.found.NTHash) > 0:
+		var a *mschap.Authenticator
+		a, err = h.credentials.hashes.open(v.found.Subscription, v.found.NTHash)
+		challenge := mschap.NewChallenge(c.MSCHAP2.PeerChallenge, c.MSCHAP2.Challenge, []byte(c.User))
+		if err == nil && a.Verify(challenge, c.MSCHAP2.Response) {
+			success := a.Success(challenge, c.MSCHAP2.Response)
+			verdict.Accepted, verdict.MSCHAP2 = true, success[:]
+		}
+	}
+	switch {
+	case verdict.Accepted:
+		var b attr.Builder
+		b.Bytes(attr.Class, []byte(v.found.Subscription))
+		verdict.Attributes, err = b.List()
+	case err == nil && h.stale(req.Received): // another node may know a new password
+		err = errStale
+	}
+	return verdict, err
+}
+
+// admitInner ends a conversation whose password was right. With PEAP that was some requests ago, so the subscription
+// is read again.
+func (h *Handler) admitInner(req *radius.Request, w *radius.Responder, reply *eap.Reply) {
+	v, why := h.identify(req, []byte(reply.User))
+	if why == verified && v.found.Subscription != string(reply.Attributes.Bytes(attr.Class)) {
+		why = RejectPassword
+	}
+	if why != verified {
+		h.refuse(req, w, why, h.stale(req.Received))
+		return
+	}
+	var b attr.Builder
+	eap.AppendMessage(&b, reply.Message)
+	hidden.AppendMSK(&b, reply.MSK, hidden.Key{Secret: req.Secret(), Authenticator: req.Authenticator})
+	b.Bytes(attr.UserName, []byte(reply.User)) // for the NAS to use in accounting (RFC 2865 section 5.1)
+	extra, err := b.List()
+	if err != nil {
+		h.cannotReply(w, err)
+		return
+	}
+	v.extra, v.tunnelled = extra, true
+	h.admit(req, w, &v)
+}
+
+func (h *Handler) rejectInner(req *radius.Request, w *radius.Responder, reply *eap.Reply) {
+	if !errors.Is(reply.Err, eap.ErrRefused) {
+		if h.realms.eapFaults.allow() {
+			h.logger.Warn("EAP failed", slog.String("nas", req.Client.ID), slog.Any("error", reply.Err))
+		}
+		h.reject(req, w, RejectEAP)
+		return
+	}
+	_, why := h.identify(req, []byte(reply.User))
+	if why == verified {
+		why = RejectPassword
+	}
+	h.reject(req, w, why)
+}
+
+// renamed returns a copy of a request with the inner identity, if there is one, as its User-Name.
+func renamed(req *radius.Request, inner string) *radius.Request {
+	if inner == "" {
+		return req
+	}
+	var b attr.Builder
+	b.Bytes(attr.UserName, []byte(inner))
+	name, err := b.List()
+	if err != nil {
+		return req
+	}
+	c := *req
+	c.Attributes = slices.Concat(name, without(req.Attributes, func(t attr.Type, _ []byte) bool { return t == attr.UserName }))
+	return &c
+}
+
+// without copies a list, except the attributes that match.
+func without(l attr.List, match func(attr.Type, []byte) bool) (out attr.List) {
+	for t, v := range l.All() {
+		if !match(t, v) {
+			out = append(append(out, byte(t), byte(2+len(v))), v...)
+		}
+	}
+	return out
+}
+
+// tunnelledLogin returns the login that an accounting request is charged to, if its Class is of a login by EAP.
+func (h *Handler) tunnelledLogin(l attr.List) (login string, ok bool) {
+	for class := range l.Values(attr.Class) {
+		slash := bytes.LastIndexByte(class, '/')
+		if slash <= 0 || !bytes.HasSuffix(class, []byte(classEAP)) {
+			continue
+		}
+		login = text(class) // nobody's, if the region no longer has the subscription
+		h.log.View(func(s *fsm.State) {
+			if sub, found := s.Subscription(string(class[:slash])); found {
+				login = sub.Login
+			}
+		})
+		return login, true
+	}
+	return "", false
+}
