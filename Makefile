@@ -52,7 +52,7 @@ LONGEST_PATTERN := ^$(MODULE)/(central/cockroach|cmd/meridian|edge|edge/store|in
 
 GO_DIRS := $(wildcard cmd central edge replication radius proto ops internal)
 
-.PHONY: help setup build install uninstall deb demo test test-deep test-cockroach test-upgrade bench sim soak chaos lint fmt generate docs proto clean
+.PHONY: help setup build install uninstall deb demo test test-deep test-cockroach test-upgrade bench bench-peer sim soak chaos lint fmt generate docs proto clean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-16s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -124,6 +124,10 @@ bench: setup build ## run every benchmark, ready for benchstat (COUNT=6 BENCH=re
 	if [[ '$(BENCH)' == . ]]; then \
 		for name in rate radius centre region; do bin/meridian bench $$name --benchstat --runs $$(( $(COUNT) < 3 ? 3 : $(COUNT) )); done; \
 	fi
+
+bench-peer: build ## install Debian's FreeRADIUS and measure it beside a region (root)
+	@ops/setup.sh --peer
+	bin/meridian bench peer
 
 lint: ## check formatting, vet, layering and style
 	@bad=$$(gofmt -l $(GO_DIRS)); if [[ -n "$$bad" ]]; then echo "not formatted, run make fmt:"; echo "$$bad"; exit 1; fi

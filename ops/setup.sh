@@ -7,6 +7,7 @@
 # PostgreSQL is installed for its programs alone: Meridian starts private
 # servers from them. The distribution's own cluster is neither created nor
 # started. With --runtime, nothing else is installed: that is all `meridian up` needs.
+# With --peer, FreeRADIUS is installed too, for `meridian bench peer`. Debian starts it as a service.
 set -euo pipefail
 
 fail() {
@@ -61,6 +62,9 @@ if [[ ${1:-} != --runtime ]]; then
 	fi
 	# promtool is one program of a package whose server is not wanted here.
 	found promtool || want_promtool=1
+fi
+if [[ ${1:-} == --peer ]]; then
+	[[ -e /usr/lib/freeradius/rlm_sql_postgresql.so ]] || missing+=(freeradius freeradius-postgresql)
 fi
 ((${#missing[@]})) || [[ $want_promtool$want_radsecproxy ]] || exit 0
 

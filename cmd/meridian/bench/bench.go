@@ -90,7 +90,7 @@ type measurement func(context.Context, Config) ([]Result, error)
 func benches() map[string]measurement {
 	return map[string]measurement{
 		"radius": inPlant(radiusBench), "centre": withArchive(inPlant(centreBench)), "region": regionBench, "seed": inPlant(seedBench), "drain": drainBench,
-		"import": importBench, "office": officeBench, "billing": billingBench, "payments": inPlant(paymentsBench),
+		"import": importBench, "office": officeBench, "billing": billingBench, "payments": inPlant(paymentsBench), "peer": peerBench,
 		"rate": func(_ context.Context, cfg Config) ([]Result, error) { return rateBench(cfg) }}
 }
 

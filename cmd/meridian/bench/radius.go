@@ -68,7 +68,8 @@ type region struct {
 	plant    *plant.Plant
 	cfg      Config
 	nas      []*radtest.NAS
-	sessions [][]*meter // by NAS and worker
+	sessions [][]*meter                    // by NAS and worker
+	used     func() (time.Duration, error) // CPU of another server that is driven in the region's place
 }
 
 // meter is a session and what its counters read.
@@ -167,6 +168,9 @@ func (r *region) drive(ctx context.Context, workers int, op operation) (int64, e
 
 // cpu is what the edge processes have used so far.
 func (r *region) cpu() (time.Duration, error) {
+	if r.used != nil {
+		return r.used()
+	}
 	var sum time.Duration
 	for n := 1; n <= r.plant.State.Nodes; n++ {
 		pid := r.plant.NodePID(n)
