@@ -152,10 +152,7 @@ func (s *State) withAddresses(c *command.Reserve, res command.Result) command.Re
 	if res.Code != command.OK || !s.hasPools() {
 		return res
 	}
-	sub, o, reason := s.admit(c.Login, s.nas[c.NAS].gives(c.Called))
-	if reason != command.ReasonNone {
-		return res
-	}
+	sub, o, _ := s.admit(c.Login, s.nas[c.NAS].gives(c.Called)) // as applyReserve has just done
 	p := s.poolFor(sub, o, c.NAS)
 	if p == nil {
 		return res

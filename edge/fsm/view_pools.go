@@ -39,28 +39,3 @@ func (s *State) PoolUse() iter.Seq[[]pool.Use] {
 		yield(out)
 	}
 }
-
-// PoolAddresses says what a login would get from its pool, without giving it: the subscription's own addresses, or else
-// the first of the pool as an example. name is empty if no pool serves the login.
-func (s *State) PoolAddresses(login, nas, called string) (name string, addresses pool.Addresses) {
-	sub, o, _ := s.admit(login, s.nas[nas].gives(called))
-	if o == nil {
-		return "", addresses
-	}
-	p := s.poolFor(sub, o, nas)
-	if p == nil {
-		return "", addresses
-	}
-	for f, space := range p.spaces {
-		if pool.Family(f) == pool.IPv4 && sub.fixed(o) != "" {
-			continue
-		}
-		addresses[f] = space.At(0)
-		for _, h := range s.pools.held[sub.ID] {
-			if space.Has(h.prefix) {
-				addresses[f] = h.prefix
-			}
-		}
-	}
-	return p.name, addresses
-}
