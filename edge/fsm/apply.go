@@ -94,6 +94,7 @@ func (s *State) applySetLevel(c *command.SetLevel) command.Result {
 		return command.Result{Code: command.Repeated}
 	}
 	s.Level = c.Level
+	s.noteAllAddresses()
 	return command.Result{}
 }
 

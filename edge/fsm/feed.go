@@ -124,7 +124,6 @@ func (s *State) applySubscription(e *feed.Subscription, ver uint64) {
 		s.leaveAccount(sub)
 	}
 	s.setRow(sub, e, ver)
-	s.fixedAddressSet(sub)
 	s.serveHere(sub)
 	s.indexAccount(sub)
 	s.logins.put(sub)

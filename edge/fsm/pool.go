@@ -116,12 +116,16 @@ func (x *pools) addFixed(sub *Subscription) {
 
 func (s *State) hasPools() bool { return len(s.pools.list) > 0 && s.Level >= command.LevelPools }
 
-// settingChanged notes the addresses of running sessions, so that a new pool does not give them out again.
 func (s *State) settingChanged(row *feed.Operator) {
-	if ref, _, _ := setting.Read(row); ref.Kind != pool.Kind {
-		return
+	if ref, _, _ := setting.Read(row); ref.Kind == pool.Kind {
+		s.indexPools()
+		s.noteAllAddresses()
 	}
-	if s.indexPools(); !s.hasPools() {
+}
+
+// noteAllAddresses keeps a new pool from giving out the addresses of running sessions.
+func (s *State) noteAllAddresses() {
+	if !s.hasPools() {
 		return
 	}
 	for _, key := range s.sessionKeys() {
@@ -243,9 +247,11 @@ func eachReported(sess *Session, fn func(netip.Prefix)) {
 
 // addressTaken reports whether nobody but its holder may be given an address.
 func (s *State) addressTaken(p *addressPool, h *holder) bool {
-	if h.until > s.seconds() {
-		return true
-	}
+	return h.until > s.seconds() || s.holderNeeds(p, h)
+}
+
+// holderNeeds reports whether the holder uses an address now, or keeps it for good.
+func (s *State) holderNeeds(p *addressPool, h *holder) bool {
 	sub := s.subscriptions.get(h.subscription)
 	return sub != nil && (p.Static && !sub.Terminated || s.usedBy(sub, h, "", nil))
 }
@@ -317,11 +323,14 @@ func (s *State) noteAddresses(sess *Session) {
 	eachReported(sess, func(prefix netip.Prefix) {
 		h, key := s.pools.holders[prefix], sess.ReserveKey
 		own := h != nil && h.subscription == sess.Subscription
+		if own && s.isFixed(prefix) && sess.FramedIP != s.fixedAddressOf(sess) { // it became another's after the login
+			s.disconnect(sess)
+		}
 		if own && h.until > s.seconds()+addressInUse/2 {
 			return
 		}
 		p, _ := s.poolOf(prefix)
-		if p == nil || !own && h != nil && s.addressTaken(p, h) {
+		if p == nil || !own && h != nil && s.holderNeeds(p, h) {
 			return
 		}
 		if own {
@@ -329,6 +338,13 @@ func (s *State) noteAddresses(sess *Session) {
 		}
 		s.saveHolder(&holder{prefix, sess.Subscription, key, s.seconds() + addressInUse})
 	})
+}
+
+func (s *State) fixedAddressOf(sess *Session) string {
+	if sub := s.subscriptionOf(sess); sub != nil {
+		return sub.seldom().address
+	}
+	return ""
 }
 
 // releaseAddresses starts the wait after which others may get the addresses of a session that was closed.

@@ -98,6 +98,19 @@ func TestPoolSkipsAddressesThatOthersHave(t *testing.T) {
 	r.poolReport(command.Start, "u2", "a", "10.0.0.4", r.now)
 	r.feed(feed.KindSubscription, "u3", &feed.Subscription{ID: "u3", Account: "a", Login: "u3", Offering: "flat", Address: "10.0.0.4"})
 	r.want("disconnects after its address became a fixed one", r.disconnects(), 1)
+	r.want("the next address", r.poolLogin("u4", "b").Addresses, "10.0.0.5/32,,")
+	r.feed(feed.KindSubscription, "u5", &feed.Subscription{ID: "u5", Account: "a", Login: "u5", Offering: "flat", Address: "10.0.0.5"})
+	r.poolReport(command.Start, "u4", "b", "10.0.0.5", r.now)
+	r.want("disconnects after it became one between login and Start", r.disconnects(), 2)
+}
+
+func TestAnAddressGoesToWhoReportsIt(t *testing.T) {
+	r := poolRegion(t)
+	r.setPool("main", pool.Pool{IPv4: []string{"10.0.0.1-10.0.0.2"}})
+	r.poolReport(command.Start, "u0", "a", "10.0.0.1", r.now)
+	r.poolReport(command.Stop, "u0", "a", "10.0.0.1", r.now)
+	r.poolReport(command.Start, "u1", "b", "10.0.0.1", r.now) // another server gave it out
+	r.want("its former holder", r.poolLogin("u0", "c").Addresses, "10.0.0.2/32,,")
 }
 
 // A NAS keeps a session until it sends its Stop. It may lose Starts and leave the address out of its reports.

@@ -85,6 +85,7 @@ func (s *State) setRow(sub *Subscription, f *feed.Subscription, version uint64) 
 		sub.Contract.Since = f.Since
 	}
 	s.setSpeedCap(sub, f.SpeedCap)
+	s.fixedAddressSet(sub)
 }
 
 // fixed is the address that a session of a service is given, "" = one of a pool. It is the

@@ -105,6 +105,10 @@ func TestPaymentIsBookedOnceHoweverOftenItIsReported(t *testing.T) {
 			t.Errorf("%s: %+v", field, r)
 		}
 	}
+	for _, channel := range []string{"cashdesk", "voucher"} {
+		c.Refused(http.StatusBadRequest, http.MethodPost, "/v1/deposits", body{"account": account, "amount": "1.00", "method": "cash", "channel": channel, "channel_payment_id": "1"})
+		c.Refused(http.StatusBadRequest, http.MethodPost, "/v1/deposits/reverse", body{"channel": channel, "channel_payment_id": "1", "reason": "a test"})
+	}
 }
 
 func TestNamedInvoiceAndReversalByTheChannelsID(t *testing.T) {

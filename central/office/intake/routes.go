@@ -87,6 +87,9 @@ type Deposit struct {
 }
 
 func (s *Service) takePayment(ctx context.Context, tx store.Tx, c *api.Call, in depositRequest) (out Deposit, _ error) {
+	if err := checkOpen(in.Channel); err != nil {
+		return out, err
+	}
 	sum, err := ParseAmount("amount", in.Amount)
 	if err != nil {
 		return out, err
@@ -108,6 +111,14 @@ func (s *Service) takePayment(ctx context.Context, tx store.Tx, c *api.Call, in 
 	c.Object = "payment/" + got.ID
 	return Deposit{ID: got.ID, Account: got.Account, Amount: got.Amount.String(), Currency: got.Currency, Method: got.Method, Reference: got.Reference,
 		At: time.UnixMicro(got.At).UTC().Format(time.RFC3339Nano), Channel: in.Channel, ChannelID: in.ID, Repeated: got.Repeated, DuplicateOf: out.DuplicateOf}, err
+}
+
+// checkOpen refuses the channels whose payments need a shift or a voucher.
+func checkOpen(channel string) error {
+	if channel == "cashdesk" || channel == "voucher" {
+		return fault.Bad("channel", channel, "this channel has routes of its own", "use /v1/cash/receipts or /v1/vouchers/redeem, or name another channel")
+	}
+	return nil
 }
 
 // receiveWithoutID books a payment once for its user's idempotency key.
@@ -156,6 +167,9 @@ type reversalResponse struct {
 }
 
 func (s *Service) reversePayment(ctx context.Context, tx store.Tx, c *api.Call, in reversalRequest) (out reversalResponse, err error) {
+	if err := checkOpen(in.Channel); err != nil {
+		return out, err
+	}
 	r := Reversal{Channel: in.Channel, PaymentID: in.PaymentID, ID: in.ID, Reason: in.Reason}
 	if in.Amount != "" {
 		if r.Amount, err = ParseAmount("amount", in.Amount); err != nil {

@@ -75,6 +75,7 @@ func Create(ctx context.Context, p *plant.Plant) error {
 	}
 	b.addHistory(payments)
 	b.addBilling()
+	b.addPayments()
 	return b.err
 }
 
