@@ -54,7 +54,6 @@ const (
 	NASWrite           Permission = "nas:write"
 	RegionsManage      Permission = "regions:manage"
 	RadiusConfigure    Permission = "radius:configure"
-	UsageImport        Permission = "usage:import"
 
 	ApprovalsRead   Permission = "approvals:read"
 	ApprovalsDecide Permission = "approvals:decide"
@@ -74,7 +73,7 @@ func AllPermissions() []Permission {
 		PaymentsTake, PaymentsReverse, BalancesAdjust, BooksRead, BooksCorrect, TaxesWrite, CatalogRead, CatalogWrite,
 		BooksClose, BankImport, CreditWrite, InvoicesRead, InvoicesIssue, InvoicesCorrect, BillingConfigure,
 		CashSupervise, VouchersManage, CollectionsManage, ChannelsManage, CampaignsSend, WebhooksManage,
-		SessionsRead, SessionsDisconnect, SessionsTrace, NetworkRead, NASWrite, RegionsManage, RadiusConfigure, UsageImport,
+		SessionsRead, SessionsDisconnect, SessionsTrace, NetworkRead, NASWrite, RegionsManage, RadiusConfigure,
 		ApprovalsRead, ApprovalsDecide, StaffRead, StaffManage, AuditRead, JobsRead, JobsManage, ArchiveManage,
 	}
 }

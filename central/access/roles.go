@@ -38,7 +38,7 @@ func BuiltInRoles() map[Role][]Permission {
 			CashSupervise, VouchersManage, CollectionsManage,
 		},
 		Marketer: {MoneyRead, CatalogRead, CatalogWrite, ApprovalsRead, CampaignsSend},
-		NOC:      {PersonalRead, CustomersRead, SessionsRead, SessionsDisconnect, SessionsTrace, NetworkRead, NASWrite, RadiusConfigure, UsageImport},
+		NOC:      {PersonalRead, CustomersRead, SessionsRead, SessionsDisconnect, SessionsTrace, NetworkRead, NASWrite, RadiusConfigure},
 		Analyst:  {MoneyRead, CustomersRead, CustomersExport, BooksRead, CatalogRead},
 		Security: {
 			PersonalRead, MoneyRead, CustomersRead, CustomersReveal, CustomersExport, CustomersErase, CatalogRead, SessionsRead, SessionsTrace,

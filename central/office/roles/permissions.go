@@ -65,8 +65,7 @@ func permissions() []Permission {
 	add(access.NetworkRead, web.Mark("See regions, nodes and NAS"))
 	add(access.NASWrite, web.Mark("Add, change and remove NAS"))
 	add(access.RegionsManage, web.Mark("Create, close and recover regions"))
-	add(access.RadiusConfigure, web.Mark("Set login rules, vendor profiles, address pools and alarms"))
-	add(access.UsageImport, web.Mark("Set up the import of call records"))
+	add(access.RadiusConfigure, web.Mark("Change a region's RADIUS settings, such as address pools"))
 
 	group = web.Mark("Company")
 	add(access.ApprovalsRead, web.Mark("Open the approvals inbox"))
