@@ -24,7 +24,7 @@ MODULE := meridian
 # detector finds nothing there and makes their long property tests several times
 # slower. The office's features that keep their state in SQL are here too: TestWalk and the tests
 # of central run their routes and loops under it. All others run under it.
-SQL_FEATURES := auditlog|bank|billing|books|care|customers|entities|housekeeping|inbox|intake|invoices|network|nocaccess|offerings|pauses|postpaid
+SQL_FEATURES := auditlog|bank|billing|books|campaigns|care|cashdesk|collections|customers|entities|gateways|housekeeping|inbox|intake|invoices|network|nocaccess|offerings|pauses|pools|postpaid|terminals|vouchers|warnings
 SEQUENTIAL := central/office/($(SQL_FEATURES))|internal/(acceptance|archtest|bankfile|chaos|canon|feed|invariant|journal|money|rating|sim|tariff|testrun|verify)|edge/(balance|command|fsm|session)
 SEQUENTIAL_PATTERN := ^$(MODULE)/($(SEQUENTIAL))(/|$$)
 

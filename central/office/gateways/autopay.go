@@ -138,7 +138,7 @@ func (s *service) plan(ctx context.Context, tx store.Tx, c card) error {
 	if err != nil || !s.usable(g) {
 		return err
 	}
-	earlier, err := db.Rows[link](ctx, tx, "list automatic payments", selectLinks+`WHERE account = $1 AND automatic`, c.Account)
+	earlier, err := db.Rows[link](ctx, tx, "list earlier card payments", selectLinks+`WHERE account = $1 AND (automatic OR state = 'paid')`, c.Account)
 	if err != nil {
 		return err
 	}

@@ -118,6 +118,9 @@ type fixture struct {
 
 func start(t *testing.T) fixture {
 	f := fixture{t: t, api: &standIn{objects: map[string]body{}, charges: map[string]body{}}, skew: new(atomic.Int64)}
+	if time.Now().UTC().Hour() >= 22 { // the daily run must not start by itself in the middle of a test
+		f.skew.Add(int64(3 * time.Hour))
+	}
 	server := httptest.NewServer(f.api)
 	t.Cleanup(server.Close)
 	f.Centre = officetest.Start(t, func(c *central.Config) {

@@ -125,7 +125,16 @@ func (s *service) gateway(ctx context.Context, tx store.Tx, id string) (g gatewa
 
 // usable says whether a new payment may start.
 func (s *service) usable(g gateway) bool {
-	return !g.Disabled && (g.Kind != kindTest || s.Outside.TestGateway)
+	return !g.Disabled && s.admitted(g)
+}
+
+// admitted is false for a gateway that takes no real money, unless this is a test installation.
+func (s *service) admitted(g gateway) bool {
+	return s.Outside.TestGateway || g.Kind != kindTest && !isTestKey(g.settings.SecretKey)
+}
+
+func isTestKey(key string) bool {
+	return strings.HasPrefix(key, "test_") || strings.Contains(key, "k_test_")
 }
 
 func (s *service) provider(g gateway) provider.Provider {
@@ -176,8 +185,7 @@ func (s *service) checkGateway(in saveGatewayRequest) error {
 	c.Need(in.Currency == "" || in.Currency.Validate() == nil, "currency", string(in.Currency), "this is not a currency", "give a code such as EUR, or leave it out")
 	c.Need(in.Kind != kindTest || s.Outside.TestGateway || in.Disabled, "kind", in.Kind, "the test gateway is off", testRemedy)
 	c.Need(in.Kind == kindTest || in.SecretKey != "", "secret_key", "", "the secret key is missing", copyIt)
-	isTestKey := strings.HasPrefix(in.SecretKey, "test_") || strings.Contains(in.SecretKey, "k_test_")
-	c.Need(!isTestKey || s.Outside.TestGateway || in.Disabled, "secret_key", "", "a test key would credit accounts without money", testRemedy)
+	c.Need(!isTestKey(in.SecretKey) || s.Outside.TestGateway || in.Disabled, "secret_key", "", "a test key would credit accounts without money", testRemedy)
 	c.Need(in.Kind != kindStripe && in.Kind != kindPaymob || in.WebhookSecret != "", "webhook_secret", "", "the webhook secret is missing", copyIt)
 	c.Need(in.Kind != kindYooKassa && in.Kind != kindPaymob || number.MatchString(in.MerchantID), "merchant_id", in.MerchantID, "the shop or integration id must be a number", "copy it from the gateway's dashboard")
 	c.Need(in.Kind != kindPaymob || in.PublicKey != "", "public_key", "", "the public key is missing", "copy it from the gateway's dashboard")

@@ -62,6 +62,9 @@ func (s *service) receive(r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	if !s.admitted(g) {
+		return fault.Bad("gateway", g.ID, "the gateway has a test key", "give it a live key")
+	}
 	body, err := io.ReadAll(r.Body)
 	if err != nil {
 		return err

@@ -162,6 +162,9 @@ func (c *channel) destination() string {
 	if c.name == Email || c.name == SMS && c.Gateway != "http" {
 		return c.Server + " " + c.Security
 	}
+	if c.name == SMS { // a changed request could put the secret into the message
+		return c.URL + "\n" + c.Body + "\n" + c.Header
+	}
 	scheme, rest, _ := strings.Cut(c.URL, "://")
 	if end := strings.IndexAny(rest, "/?"); end >= 0 {
 		rest = rest[:end]
@@ -185,7 +188,7 @@ func (s *Service) setChannel(ctx context.Context, tx store.Tx, call *api.Call, i
 		call.Before = old.view()
 		if needed := c.name != Email || c.Username != ""; secret == "" && len(old.sealed) > 0 && needed {
 			if old.destination() != c.destination() {
-				return out, fault.Bad("secret", "", "the stored secret is not sent to another server", "enter the password, key or token again")
+				return out, fault.Bad("secret", "", "the stored secret is not sent to another server or in another request", "enter the password, key or token again")
 			}
 			if secret, err = s.secretOf(old); err != nil {
 				return out, err

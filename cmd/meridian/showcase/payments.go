@@ -2,7 +2,7 @@ package showcase
 
 import "meridian/cmd/meridian/plant"
 
-// addPayments opens a cash desk, and sets up vouchers, collections and an address pool.
+// addPayments sets up the payment channels, collections, a campaign and an address pool.
 func (b *builder) addPayments() {
 	b.post("cashier", "/v1/cash/shifts", "first", object{"desk": "Main Street", "float": []object{{"amount": "100.00"}}})
 	b.post("cashier", "/v1/cash/receipts", "first", object{"account": companies()[2].account(), "amount": "20.00", "tendered": "50.00"})
@@ -10,6 +10,11 @@ func (b *builder) addPayments() {
 	b.post("finance", "/v1/collections/policies", "standard", object{"class": "standard", "active": true, "steps": []object{
 		{"days": 1, "action": "remind"}, {"days": 10, "action": "slow_down", "speed_kbps": 1000}, {"days": 20, "action": "suspend"},
 	}})
+	b.post("admin", "/v1/card-gateways", "test", object{"id": "test", "kind": "test", "name": "Test gateway"})
+	b.post("agent", "/v1/accounts/"+companies()[2].account()+"/payment-links", "first", object{"amount": "12.50"})
+	b.post("admin", "/v1/terminals/agents", "kiosk", object{"id": "kiosk", "name": "Kiosk Pay", "currency": plant.Currency, "secret": tokenOf(b.plant, "kiosk")})
+	b.post("marketer", "/v1/campaigns", "first", object{"name": "Spring offer", "channel": "email", "subject": "Twice the speed",
+		"text": "Dear {name}, your line can now be twice as fast.", "audience": object{"status": "active"}})
 	b.post("noc", "/v1/address-pools", "business", object{"region": plant.Region, "name": "business", "serves": "business",
 		"ipv4": []string{"198.51.100.0/24"}, "delegated": "2001:db8:100::/40"})
 }
