@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
+	"fmt"
 	"io"
 	"net/http"
 	"strings"
@@ -63,7 +64,7 @@ func (s *service) receive(r *http.Request) error {
 		return err
 	}
 	if !s.admitted(g) {
-		return fault.Bad("gateway", g.ID, "the gateway has a test key", "give it a live key")
+		return fmt.Errorf("%w: the gateway takes no real money", provider.ErrRejected)
 	}
 	body, err := io.ReadAll(r.Body)
 	if err != nil {
