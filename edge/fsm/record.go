@@ -14,12 +14,6 @@ func (s *State) putRecord(key, value string) {
 	s.records[key] = value
 }
 
-// deleteRecord removes a record, if it exists.
-func (s *State) deleteRecord(key string) {
-	s.beforeRecord(key)
-	delete(s.records, key)
-}
-
 func (s *State) beforeRecord(key string) {
 	if len(s.frozen) > 0 {
 		before(s, func(f *Frozen) *cow[string] { return &f.records }, key, inMap[string, string](s.records), s.appendRecord)

@@ -97,7 +97,7 @@ func pageKind(address string) string {
 	path, _, _ := strings.Cut(address, "?")
 	parts := strings.Split(strings.Replace(path, "/docs/", "/docs/routes/", 1), "/")
 	for i := 3; i < len(parts); i += 2 {
-		if parts[i] != "new" && parts[i] != "" && parts[2] != "profile" {
+		if parts[i] != "new" && parts[i] != "" && parts[2] != "profile" && parts[2] != "collections" && (parts[2] != "notifications" || i > 3) {
 			parts[i] = "*"
 		}
 	}

@@ -190,7 +190,7 @@ func TestBadPoliciesAreRefused(t *testing.T) {
 		{"agency", `"agency":" ","steps":[{"days":1,"action":"agency"}]`},
 	} {
 		got := f.Do(http.MethodPost, "/v1/collections/policies", f.Env.NewID(), `{"class":"standard","active":true,`+c.rest+`}`)
-		if got.Status != http.StatusBadRequest || !strings.Contains(string(got.Body), `"`+c.field+`"`) {
+		if got.Status != http.StatusBadRequest || !strings.Contains(got.Body, `"`+c.field+`"`) {
 			t.Errorf("%s: status %d, want an error in %s: %s", c.rest, got.Status, c.field, got.Body)
 		}
 	}

@@ -157,7 +157,7 @@ func TestWarnings(t *testing.T) {
 	c.want("enough money", rich, warnings.BalanceShort, 0)
 	c.want("ten days before the fee", late, warnings.BalanceShort, 0)
 
-	from := func(days time.Duration) string { return "valid_from: " + now.Add(days*day).UTC().Format(time.RFC3339) }
+	from := func(days int) string { return "valid_from: " + now.UTC().AddDate(0, 0, days).Format(time.RFC3339) }
 	c.Post("/v1/offerings", fmt.Sprintf(plan, "fibre", "20.00", "200Mbit", from(5)), nil)
 	c.Post("/v1/offerings", fmt.Sprintf(plan, "fibre", "25.00", "200Mbit", from(10)), nil)
 	c.Post("/v1/offerings", fmt.Sprintf(plan, "kept", "25.00", "100Mbit", from(10)), nil)

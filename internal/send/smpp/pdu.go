@@ -101,10 +101,10 @@ func (f *fields) number(size int) (n int) {
 	return n
 }
 
-func (f *fields) text() string {
+func (f *fields) skipText() {
 	end := bytes.IndexByte(f.rest, 0)
 	f.short = f.short || end < 0
-	return untilNUL(f.take(end + 1))
+	f.take(end + 1)
 }
 
 func untilNUL(b []byte) string {
@@ -128,16 +128,16 @@ var receiptID, receiptState = regexp.MustCompile(`(?i)(?:^|\s)id:(\S+)`), regexp
 // a report of progress. fromText says that the id came from the text and not from a parameter.
 func parseReceipt(body []byte) (r Receipt, final, fromText bool, err error) {
 	f := fields{rest: body}
-	f.text()      // service_type
+	f.skipText()  // service_type
 	for range 2 { // source and destination: TON, NPI, address
 		f.take(2)
-		f.text()
+		f.skipText()
 	}
 	class := f.number(1)
-	f.take(2) // protocol_id, priority_flag
-	f.text()  // schedule_delivery_time
-	f.text()  // validity_period
-	f.take(4) // registered_delivery, replace_if_present_flag, data_coding, sm_default_msg_id
+	f.take(2)    // protocol_id, priority_flag
+	f.skipText() // schedule_delivery_time
+	f.skipText() // validity_period
+	f.take(4)    // registered_delivery, replace_if_present_flag, data_coding, sm_default_msg_id
 	text := f.take(f.number(1))
 	for len(f.rest) > 0 && !f.short {
 		tag := f.number(2)

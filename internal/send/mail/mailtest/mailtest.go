@@ -6,6 +6,7 @@ import (
 	"context"
 	"crypto/tls"
 	"encoding/base64"
+	"errors"
 	"io"
 	"mime"
 	"mime/multipart"
@@ -207,7 +208,7 @@ func (m *Message) read(header textproto.MIMEHeader, body io.Reader) error {
 	if _, params, _ := mime.ParseMediaType(header.Get("Content-Type")); params["boundary"] != "" {
 		for parts := multipart.NewReader(body, params["boundary"]); ; {
 			part, err := parts.NextRawPart()
-			if err == io.EOF {
+			if errors.Is(err, io.EOF) {
 				return nil
 			}
 			if err == nil {
