@@ -21,6 +21,9 @@ import (
 //go:embed freeradius.conf
 var freeRADIUSConfig string
 
+//go:embed freeradius.sql
+var freeRADIUSSetUp string
+
 // Where Debian's packages put FreeRADIUS. Only root may read the queries.
 const (
 	freeRADIUSProgram = "/usr/sbin/freeradius"
@@ -58,11 +61,9 @@ func (f *freeRADIUS) start(ctx context.Context, dir string, subscribers int) (er
 	if f.store, err = embedded.Start(ctx, cfg); err != nil {
 		return err
 	}
-	addresses := fmt.Sprintf(`INSERT INTO radippool (pool_name, framedipaddress, expiry_time)
-		SELECT 'main', '100.64.0.0'::INET + n, now() - INTERVAL '1 day' FROM generate_series(1, %d) AS n`, peerPoolSize)
 	psql := exec.CommandContext(ctx, "psql", "-q", "-v", "ON_ERROR_STOP=1", "-f", freeRADIUSQueries+"/main/postgresql/schema.sql",
-		"-f", freeRADIUSQueries+"/ippool/postgresql/schema.sql", "-c", addresses, "-c", "ANALYZE radippool",
-		"-c", "ALTER ROLE CURRENT_USER SET default_transaction_isolation = 'read committed'", f.store.URL()) // PostgreSQL's default, not Meridian's
+		"-f", freeRADIUSQueries+"/ippool/postgresql/schema.sql", "-f", "-", f.store.URL())
+	psql.Stdin = strings.NewReader(freeRADIUSSetUp)
 	if out, err := psql.CombinedOutput(); err != nil {
 		return fmt.Errorf("create the tables of FreeRADIUS: %w: %s", err, out)
 	}

@@ -18,7 +18,6 @@ const (
 	stormSubscribers = 20_000
 	stormSockets     = 32  // of each NAS, for 256 requests each
 	provisionStep    = 500 // subscribers in one request; several at once can time out on a busy machine
-	peerPoolSize     = 1<<15 - 2
 )
 
 // peerBench measures a region and FreeRADIUS by turns, with the same generator.
