@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"meridian/central/cockroach/peersql"
 	"meridian/central/embedded"
 	"meridian/cmd/meridian/apiclient"
 	"meridian/cmd/meridian/exitcode"
@@ -20,9 +21,6 @@ import (
 
 //go:embed freeradius.conf
 var freeRADIUSConfig string
-
-//go:embed freeradius.sql
-var freeRADIUSSetUp string
 
 // Where Debian's packages put FreeRADIUS. Only root may read the queries.
 const (
@@ -63,7 +61,7 @@ func (f *freeRADIUS) start(ctx context.Context, dir string, subscribers int) (er
 	}
 	psql := exec.CommandContext(ctx, "psql", "-q", "-v", "ON_ERROR_STOP=1", "-f", freeRADIUSQueries+"/main/postgresql/schema.sql",
 		"-f", freeRADIUSQueries+"/ippool/postgresql/schema.sql", "-f", "-", f.store.URL())
-	psql.Stdin = strings.NewReader(freeRADIUSSetUp)
+	psql.Stdin = strings.NewReader(peersql.SetUp)
 	if out, err := psql.CombinedOutput(); err != nil {
 		return fmt.Errorf("create the tables of FreeRADIUS: %w: %s", err, out)
 	}
