@@ -43,11 +43,10 @@ func Register(env *feature.Env, c *customers.Service, payments *intake.Service) 
 	env.Public("POST "+osmpPath+"{agent}", maxOSMPBody, s)
 	c.Hold(customers.Holder{Name: "terminals", Export: exportCustomer, Erase: eraseCustomer})
 
-	const name = "agent_txn_conflict"
 	var rise alarm.Rise
-	env.Alarm(alarm.Definition{Name: name, Severity: alarm.Warning, Hold: time.Hour, Means: "A payment agent reused a payment number with another account or sum."},
+	env.Alarm(alarm.Definition{Name: "agent_txn_conflict", Severity: alarm.Warning, Hold: time.Hour, Means: "A payment agent reused a payment number with another account or sum."},
 		func(context.Context) error {
-			if rise.By(name, s.conflicts.Load()) > 0 {
+			if rise.By("conflicts", s.conflicts.Load()) > 0 {
 				return errors.New("see meridian ctl terminals list")
 			}
 			return nil
