@@ -27,6 +27,12 @@ func (b *busy) Do(_ context.Context, op string, _ func(context.Context, store.Tx
 	return nil
 }
 
+func (b *busy) begun() []string {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return slices.Clone(b.began)
+}
+
 func (b *busy) View(ctx context.Context, op string, fn func(context.Context, store.Tx) error) error {
 	return b.Do(ctx, op, fn)
 }
@@ -60,14 +66,14 @@ func TestHeadsWaitForTheBatch(t *testing.T) {
 			}
 		}()
 		synctest.Wait()
-		if !slices.Equal(b.began, []string{"regions.ingest", "regions.heads"}) { // those of south
-			t.Errorf("while a batch is taken in: %q", b.began)
+		if !slices.Equal(b.begun(), []string{"regions.ingest", "regions.heads"}) { // those of south
+			t.Errorf("while a batch is taken in: %q", b.begun())
 		}
 		cancel()
 		time.Sleep(time.Second + time.Millisecond)
 		synctest.Wait()
-		if len(b.began) != 3 {
-			t.Errorf("after the batch: %q", b.began)
+		if len(b.begun()) != 3 {
+			t.Errorf("after the batch: %q", b.begun())
 		}
 		time.Sleep(time.Second)
 	})
