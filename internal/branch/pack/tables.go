@@ -1,0 +1,177 @@
+// Package pack is the migration package: a ZIP of CSV files that describes one branch, whatever system it came from.
+// Each type here is one file, and each csv tag is a column. docs/migration-sources.md describes the format for users.
+package pack
+
+import (
+	"time"
+
+	"meridian/internal/money"
+)
+
+// Origin says where a row came from. Every row type embeds it.
+type Origin struct {
+	File   string `csv:"-"` // set by the reader
+	Line   int    `csv:"-"`
+	Source string `csv:"source"` // the old system's table and key, such as bills:17; may be empty
+}
+
+// Branch is the one row of branch.csv.
+type Branch struct {
+	Origin
+	Name        string    `csv:"name,required"`
+	System      string    `csv:"system"`
+	Currency    string    `csv:"currency,required"`
+	Zone        string    `csv:"time_zone,required"`    // for times written without an offset
+	ExtractedAt time.Time `csv:"extracted_at,required"` // balances are as of this time
+	HistoryFrom time.Time `csv:"history_from"`          // zero when the history is complete
+	NoMoney     bool      `csv:"no_money"`              // the source keeps no prices or balances
+	IgnoreCase  bool      `csv:"logins_ignore_case"`
+}
+
+// Customer is a row of customers.csv.
+type Customer struct {
+	Origin
+	ID       string    `csv:"id,required"`
+	Name     string    `csv:"name"`
+	Company  bool      `csv:"company"`
+	Phone    string    `csv:"phone"`
+	Email    string    `csv:"email"`
+	Address  string    `csv:"address"`
+	Document string    `csv:"document"`
+	TaxID    string    `csv:"tax_id"`
+	Note     string    `csv:"note"`
+	Since    time.Time `csv:"since"`
+}
+
+// Account is a row of accounts.csv: one balance.
+type Account struct {
+	Origin
+	ID          string       `csv:"id,required"`
+	Customer    string       `csv:"customer,required"`
+	Number      string       `csv:"number"`          // the contract number that payers quote
+	Balance     money.Amount `csv:"balance"`         // negative is debt, open invoices included
+	Before      money.Amount `csv:"earlier_balance"` // the balance before the first row of history
+	CreditLimit money.Amount `csv:"credit_limit"`
+	Unlimited   bool         `csv:"unlimited_credit"`
+	CreditUntil time.Time    `csv:"credit_until"` // zero is no end
+	Postpaid    bool         `csv:"postpaid"`
+	ClosedAt    time.Time    `csv:"closed_at"`
+	Closed      bool         `csv:"closed"`
+	Group       string       `csv:"group"` // a district or another label, to choose waves by
+}
+
+// Plan is a row of plans.csv.
+type Plan struct {
+	Origin
+	ID         string       `csv:"id,required"`
+	Name       string       `csv:"name"`
+	Price      money.Amount `csv:"price"`  // per period, tax included
+	Period     string       `csv:"period"` // a count and a unit: 1 month, 30 days, 12 hours; empty is 1 month
+	DownKbps   int64        `csv:"down_kbps"`
+	UpKbps     int64        `csv:"up_kbps"`
+	IncludedMB int64        `csv:"included_mb"`  // per period; 1 MB is 1 048 576 bytes
+	PricePerMB money.Amount `csv:"price_per_mb"` // beyond IncludedMB, both directions
+}
+
+// Subscription is a row of subscriptions.csv: one login.
+type Subscription struct {
+	Origin
+	ID           string        `csv:"id,required"`
+	Account      string        `csv:"account,required"`
+	Plan         string        `csv:"plan"`
+	Login        string        `csv:"login,required"`
+	Password     string        `csv:"password"`
+	PasswordType string        `csv:"password_type"` // clear (or empty), nt, md5, sha1, sha2, crypt
+	Status       string        `csv:"status"`        // active (or empty), blocked, paused, closed
+	Price        *money.Amount `csv:"price"`         // what this subscriber pays per period, where it is not the plan's price
+	FreeUntil    time.Time     `csv:"free_until"`
+	PaidUntil    time.Time     `csv:"paid_until"`
+	Since        time.Time     `csv:"since"`
+	DownKbps     int64         `csv:"down_kbps"` // 0 is the plan's
+	UpKbps       int64         `csv:"up_kbps"`
+	Address      string        `csv:"ip_address"` // fixed
+	MAC          string        `csv:"mac"`        // bound
+	Sessions     int64         `csv:"max_sessions"`
+}
+
+// NAS is a row of nas.csv.
+type NAS struct {
+	Origin
+	Name    string `csv:"name"`
+	Address string `csv:"address,required"` // an address or a network
+	Secret  string `csv:"secret"`
+	Vendor  string `csv:"vendor"`
+}
+
+// Invoice is a row of invoices.csv. A negative total is a credit note.
+type Invoice struct {
+	Origin
+	ID      string       `csv:"id,required"`
+	Account string       `csv:"account,required"`
+	Number  string       `csv:"number"`
+	Date    time.Time    `csv:"date,required"`
+	Due     time.Time    `csv:"due"`
+	Total   money.Amount `csv:"total"`
+	Open    money.Amount `csv:"open"` // still to pay
+}
+
+// Payment is a row of payments.csv. Balance = earlier balance + payments - charges.
+type Payment struct {
+	Origin
+	ID        string       `csv:"id,required"`
+	Account   string       `csv:"account"`
+	Time      time.Time    `csv:"time,required"`
+	Amount    money.Amount `csv:"amount"` // negative takes money away
+	Method    string       `csv:"method"` // cash, bank, card, other; or no money received: bonus, adjustment, transfer
+	Reference string       `csv:"reference"`
+	PaidTo    string       `csv:"paid_to"` // the bank account that received it
+	Employee  string       `csv:"employee"`
+	Note      string       `csv:"note"`
+}
+
+// Charge is a row of charges.csv.
+type Charge struct {
+	Origin
+	ID           string       `csv:"id,required"`
+	Account      string       `csv:"account,required"`
+	Subscription string       `csv:"subscription"`
+	Time         time.Time    `csv:"time,required"`
+	Amount       money.Amount `csv:"amount"` // positive takes money from the balance
+	Kind         string       `csv:"kind"`   // fee, usage, other
+	Employee     string       `csv:"employee"`
+	Note         string       `csv:"note"`
+}
+
+// Session is a row of sessions.csv.
+type Session struct {
+	Origin
+	ID        string    `csv:"id"`
+	Login     string    `csv:"login,required"`
+	Start     time.Time `csv:"start,required"`
+	Stop      time.Time `csv:"stop"` // zero while online
+	UpBytes   int64     `csv:"up_bytes"`
+	DownBytes int64     `csv:"down_bytes"`
+	NAS       string    `csv:"nas"`
+	Address   string    `csv:"ip_address"`
+	MAC       string    `csv:"mac"`
+}
+
+// BankAccount is a row of bank_accounts.csv: an account that belongs to the company.
+type BankAccount struct {
+	Origin
+	Number string `csv:"number,required"`
+}
+
+// Problem is a row of problems.csv: a row of the old system that the extract could not carry over, or had to change.
+type Problem struct {
+	Origin
+	What    string       `csv:"problem,required"`
+	Account string       `csv:"account"`
+	Amount  money.Amount `csv:"amount"`
+	Carried bool         `csv:"carried_over"` // the row is in the package all the same
+}
+
+// Row is any of the row types.
+type Row interface {
+	Branch | Customer | Account | Plan | Subscription | NAS | Invoice | Payment | Charge | Session | BankAccount | Problem
+}
