@@ -54,6 +54,13 @@ const (
 	NASWrite           Permission = "nas:write"
 	RegionsManage      Permission = "regions:manage"
 	RadiusConfigure    Permission = "radius:configure"
+	UsageImport        Permission = "usage:import"
+
+	BranchesRead    Permission = "branches:read"
+	BranchesMigrate Permission = "branches:migrate"
+	ReportsRead     Permission = "reports:read"
+	ReportsManage   Permission = "reports:manage"
+	AssuranceManage Permission = "assurance:manage"
 
 	ApprovalsRead   Permission = "approvals:read"
 	ApprovalsDecide Permission = "approvals:decide"
@@ -73,7 +80,8 @@ func AllPermissions() []Permission {
 		PaymentsTake, PaymentsReverse, BalancesAdjust, BooksRead, BooksCorrect, TaxesWrite, CatalogRead, CatalogWrite,
 		BooksClose, BankImport, CreditWrite, InvoicesRead, InvoicesIssue, InvoicesCorrect, BillingConfigure,
 		CashSupervise, VouchersManage, CollectionsManage, ChannelsManage, CampaignsSend, WebhooksManage,
-		SessionsRead, SessionsDisconnect, SessionsTrace, NetworkRead, NASWrite, RegionsManage, RadiusConfigure,
+		SessionsRead, SessionsDisconnect, SessionsTrace, NetworkRead, NASWrite, RegionsManage, RadiusConfigure, UsageImport,
+		BranchesRead, BranchesMigrate, ReportsRead, ReportsManage, AssuranceManage,
 		ApprovalsRead, ApprovalsDecide, StaffRead, StaffManage, AuditRead, JobsRead, JobsManage, ArchiveManage,
 	}
 }

@@ -17,7 +17,7 @@ const (
 func BuiltInRoles() map[Role][]Permission {
 	auditor := []Permission{
 		PersonalRead, MoneyRead, CustomersRead, BooksRead, CatalogRead, SessionsRead, NetworkRead, ApprovalsRead, StaffRead, AuditRead, JobsRead,
-		InvoicesRead,
+		InvoicesRead, ReportsRead,
 	}
 	return map[Role][]Permission{
 		Admin:    AllPermissions(),
@@ -35,14 +35,14 @@ func BuiltInRoles() map[Role][]Permission {
 			PersonalRead, MoneyRead, CustomersRead, CustomersExport, PaymentsTake, PaymentsReverse, BalancesAdjust, BooksRead, BooksCorrect, TaxesWrite,
 			CatalogRead, ApprovalsRead, ApprovalsDecide, JobsRead,
 			BooksClose, BankImport, CreditWrite, InvoicesRead, InvoicesIssue, InvoicesCorrect, BillingConfigure,
-			CashSupervise, VouchersManage, CollectionsManage,
+			CashSupervise, VouchersManage, CollectionsManage, BranchesRead, ReportsRead, AssuranceManage,
 		},
-		Marketer: {MoneyRead, CatalogRead, CatalogWrite, ApprovalsRead, CampaignsSend},
-		NOC:      {PersonalRead, CustomersRead, SessionsRead, SessionsDisconnect, SessionsTrace, NetworkRead, NASWrite, RadiusConfigure},
-		Analyst:  {MoneyRead, CustomersRead, CustomersExport, BooksRead, CatalogRead},
+		Marketer: {MoneyRead, CatalogRead, CatalogWrite, ApprovalsRead, CampaignsSend, ReportsRead},
+		NOC:      {PersonalRead, CustomersRead, SessionsRead, SessionsDisconnect, SessionsTrace, NetworkRead, NASWrite, RadiusConfigure, UsageImport, ReportsRead},
+		Analyst:  {MoneyRead, CustomersRead, CustomersExport, BooksRead, CatalogRead, ReportsRead, ReportsManage},
 		Security: {
 			PersonalRead, MoneyRead, CustomersRead, CustomersReveal, CustomersExport, CustomersErase, CatalogRead, SessionsRead, SessionsTrace,
-			NetworkRead, ApprovalsRead, StaffRead, AuditRead, InvoicesRead,
+			NetworkRead, ApprovalsRead, StaffRead, AuditRead, InvoicesRead, BranchesRead, ReportsRead, AssuranceManage,
 		},
 	}
 }

@@ -66,6 +66,14 @@ func permissions() []Permission {
 	add(access.NASWrite, web.Mark("Add, change and remove NAS"))
 	add(access.RegionsManage, web.Mark("Create, close and recover regions"))
 	add(access.RadiusConfigure, web.Mark("Change a region's RADIUS settings, such as address pools"))
+	add(access.UsageImport, web.Mark("Import CDR files and fix their rows"))
+
+	group = web.Mark("Analysis")
+	add(access.ReportsRead, web.Mark("Run reports"))
+	add(access.ReportsManage, web.Mark("Schedule reports and exports, and train the churn model"))
+	add(access.AssuranceManage, web.Mark("Work on revenue assurance cases"))
+	add(access.BranchesRead, web.Mark("See the migration of branches and its findings"))
+	add(access.BranchesMigrate, web.Mark("Migrate branches and roll them back"))
 
 	group = web.Mark("Company")
 	add(access.ApprovalsRead, web.Mark("Open the approvals inbox"))
