@@ -16,7 +16,7 @@ type importRule struct {
 var sharedCore = []string{
 	"internal/invariant", "internal/canon", "internal/money", "internal/tariff", "internal/numbers",
 	"internal/zones", "internal/rating", "internal/charging", "internal/contract", "internal/journal", "internal/feed", "internal/verify", "internal/mschap",
-	"internal/setting", "internal/pool",
+	"internal/setting", "internal/pool", "internal/loginrule",
 }
 
 // The pure part of the edge.
@@ -56,6 +56,7 @@ func importTable() []importRule {
 		{"internal/realm", []string{"internal/setting"}, "the centre writes these settings and the edges read them"},
 		{"internal/setting", []string{"internal/feed"}, "the centre writes settings and the edges read them"},
 		{"internal/pool", []string{"internal/setting"}, "the centre validates pools and the edges give them out"},
+		{"internal/loginrule", []string{"internal/setting"}, "the centre writes these settings and the edges read them"},
 		{"internal/grant", []string{"internal/feed", "internal/money"}, "the centre writes grants and the edges read them"},
 		{"internal/verify", sharedCore, "an auditor that shares the code it audits proves nothing"},
 		{"edge/session", []string{"internal/invariant", "internal/canon"}, "counters know no money"},
