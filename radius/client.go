@@ -41,6 +41,18 @@ type Client struct {
 
 	MA              MAPolicy
 	LimitProxyState bool // drop Access-Requests that carry Proxy-State but no Message-Authenticator
+
+	Shared  bool    // each source address is a device of its own, for which MAAuto learns separately
+	Overlap Overlap // may be nil; not used without OldSecret
+}
+
+// Overlap follows which of a client's two secrets each of its devices uses. Its methods are called from several
+// goroutines and must not block.
+type Overlap interface {
+	// UsesOld says which secret to try first, and to answer with if the request proves neither.
+	UsesOld(source netip.Addr) bool
+	// Proved is called when a packet has proved a secret.
+	Proved(source netip.Addr, old bool)
 }
 
 // Clients finds the client that a packet's source address belongs to; ok is false for an unknown one, whose packet is dropped silently.

@@ -80,6 +80,9 @@ func (r *Request) CheckCHAP(password []byte) (bool, error) {
 func (r *Request) prove(secret []byte) {
 	r.secret, r.proven = secret, true
 	r.state.usesOld.Store(len(r.Client.OldSecret) != 0 && same(secret, r.Client.OldSecret))
+	if r.Client.overlaps() {
+		r.Client.Overlap.Proved(r.Source.Addr(), same(secret, r.Client.OldSecret))
+	}
 }
 
 // same reports whether both are one slice, not only equal.

@@ -141,6 +141,9 @@ func (s *Server) process(ex *exchange, now time.Time) {
 		return
 	}
 	ex.state = s.states.of(ex.Client.ID)
+	if ex.Client.Shared {
+		ex.state = ex.state.device(ex.Source.Addr())
+	}
 	if reason, err := ex.verify(); err != nil {
 		s.discard(ex, reason, err)
 		return
@@ -160,6 +163,9 @@ func (s *Server) process(ex *exchange, now time.Time) {
 	}
 	d := s.datagrams.Get().(*datagram)
 	seen, serial, reply := s.dup.begin(ex.key(), ex.Authenticator, now, d.buf[:0])
+	if seen == isAnswered && ex.doubts(reply) {
+		seen, serial = s.dup.again(ex.key(), ex.Authenticator)
+	}
 	d.buf = reply
 	switch seen {
 	case isInProgress:
@@ -196,7 +202,7 @@ var (
 // verify checks that the packet was made with the client's secret, as far as it shows, and the client's policy.
 func (ex *exchange) verify() (DropReason, error) {
 	ex.secret = ex.Client.Secret
-	if ex.state.usesOld.Load() && len(ex.Client.OldSecret) > 0 {
+	if ex.usesOld() {
 		ex.secret = ex.Client.OldSecret
 	}
 	if ex.Code.keyed() {

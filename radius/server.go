@@ -252,6 +252,9 @@ type clientStates struct {
 type clientState struct {
 	sentMA  atomic.Bool // it has sent a valid Message-Authenticator
 	usesOld atomic.Bool // its last packet that proved a secret proved OldSecret
+
+	devices     sync.Map // of a Shared client: netip.Addr → *clientState
+	deviceCount atomic.Int64
 }
 
 func (c *clientStates) of(id string) *clientState {

@@ -97,7 +97,10 @@ func (s *Service) ChangeNASTx(ctx context.Context, tx store.Tx, in NASChange) (b
 			return before, after, fmt.Errorf("seal the secret of NAS %s: %w", after.ID, err)
 		}
 	}
-	return before, after, s.saveNAS(ctx, tx, &after)
+	if err := s.saveNAS(ctx, tx, &after); err != nil {
+		return before, after, err
+	}
+	return before, after, s.onNAS.notify(ctx, tx, before, after)
 }
 
 // RemoveNAS is RemoveNASTx in a transaction of its own.
@@ -130,6 +133,9 @@ func (s *Service) RemoveNASTx(ctx context.Context, tx store.Tx, id string) (befo
 	after = NAS{ID: before.ID, Region: before.Region, Version: before.Version + 1, Removed: true}
 	if err := s.Stores(tx).RemoveNAS(ctx, after); err != nil {
 		return before, after, fmt.Errorf("remove NAS %s: %w", id, err)
+	}
+	if err := s.onNAS.notify(ctx, tx, before, after); err != nil {
+		return before, after, err
 	}
 	row, err := after.row()
 	if err != nil {

@@ -129,12 +129,13 @@ func checkPassword(c *fault.Collector, field, password string) {
 
 func (r rules) nas(c *fault.Collector, in NewNAS) {
 	r.checkID(c, "id", in.ID)
-	_, err := netip.ParseAddr(in.Address)
-	c.Need(err == nil, "address", in.Address, "not an IP address", "give the source address of the NAS's RADIUS packets, e.g. 192.0.2.1")
+	shared := checkNASAddress(c, in.Address)
 	checkText(c, "vendor", in.Vendor, 64)
 	checkServices(c, in.Service, in.Calls)
 	c.Need(len(in.Secret) >= 8 && len(in.Secret) <= 256, "secret", "", "the shared secret is too short or too long", "use 8 to 256 bytes, preferably 16 or more (RFC 2865 section 3)")
-	if in.CoA != "" {
+	if in.CoA != "" && shared {
+		checkSharedCoA(c, in.CoA)
+	} else if in.CoA != "" {
 		coa, err := netip.ParseAddrPort(in.CoA)
 		c.Need(err == nil && coa.Port() != 0, "coa", in.CoA, "not an IP address with a port", "write e.g. 192.0.2.1:3799")
 	}
@@ -143,6 +144,11 @@ func (r rules) nas(c *fault.Collector, in NewNAS) {
 // sameAddress writes an address that the rules have read as its region compares it, so that no two
 // NAS have one.
 func sameAddress(s string) string {
+	if p, err := netip.ParsePrefix(s); err == nil && p.IsSingleIP() {
+		s = p.Addr().String()
+	} else if err == nil {
+		return p.String()
+	}
 	ip, err := netip.ParseAddr(s)
 	if err != nil {
 		return s

@@ -69,6 +69,7 @@ type Service struct {
 	Deps
 	rules  rules
 	others *otherSealed
+	onNAS  *nasWatcher
 }
 
 // New builds the service.

@@ -1,6 +1,8 @@
 package command
 
 import (
+	"strings"
+
 	"meridian/internal/canon"
 	"meridian/internal/journal"
 )
@@ -16,6 +18,32 @@ type Attributes struct {
 	FramedIPv6      string // Framed-IPv6-Address
 	FramedPrefix    string // Framed-IPv6-Prefix; several are separated by commas
 	DelegatedPrefix string // Delegated-IPv6-Prefix; several are separated by commas
+
+	Source string // the packet's source address, if the NAS is registered as a prefix
+}
+
+// sourceMark joins Source to NASIP where they are stored, so that attributes without a Source take no room for one.
+const sourceMark = "@"
+
+// Append writes the attributes.
+func (a *Attributes) Append(w *canon.Writer) {
+	for _, f := range a.Fields() {
+		if f == &a.NASIP && a.Source != "" {
+			w.String(a.NASIP + sourceMark + a.Source)
+		} else {
+			w.String(*f)
+		}
+	}
+}
+
+// Read reads what Append wrote.
+func (a *Attributes) Read(r *canon.Reader) {
+	for _, f := range a.Fields() {
+		*f = r.String()
+	}
+	if ip, source, _ := strings.Cut(a.NASIP, sourceMark); source != "" {
+		a.NASIP, a.Source = ip, source
+	}
 }
 
 // Fields lists the attributes in the order in which they are stored.
@@ -50,9 +78,7 @@ func (d *Details) appendTail(w *canon.Writer, called string) {
 		return
 	}
 	w.String(called)
-	for _, f := range d.Fields() {
-		w.String(*f)
-	}
+	d.Append(w)
 	w.String(d.Subscription)
 	w.String(d.Parent)
 	w.Uvarint(uint64(d.Delay))
@@ -68,9 +94,7 @@ func (d *Details) appendTail(w *canon.Writer, called string) {
 // readTail reads what appendTail wrote for a command with details, and returns the called number.
 func (d *Details) readTail(r *canon.Reader) (called string) {
 	called, d.Present = r.String(), true
-	for _, f := range d.Fields() {
-		*f = r.String()
-	}
+	d.Read(r)
 	d.Subscription, d.Parent, d.Delay = r.String(), r.String(), r.Uint32()
 	bits, flags := r.Byte(), d.flags()
 	for i, f := range flags {

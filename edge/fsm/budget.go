@@ -67,6 +67,9 @@ func (s *State) drawFrom(bucket string, sub *Subscription, ref string, r *rating
 
 // dried asks for more of what an offering's promotions could not give.
 func (s *State) dried(o *tariff.Offering) {
+	if s.till.preview {
+		return
+	}
 	for i := range o.Promotions {
 		p := &o.Promotions[i]
 		for _, id := range [...]string{feed.BudgetBucket(o.ID, p.ID), feed.CountBucket(o.ID, p.ID)} {

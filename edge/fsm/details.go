@@ -63,6 +63,7 @@ func (s *State) keepSent(sess *Session, c *command.Accounting) {
 	s.fillShared(&d.NASIdentifier, from.NASIdentifier)
 	s.fillShared(&d.NASIP, from.NASIP)
 	s.fillShared(&d.NASIPv6, from.NASIPv6)
+	s.fillShared(&d.Source, from.Source)
 	fill(&d.NASPort, from.NASPort)
 	fill(&d.NASPortID, from.NASPortID)
 	fill(&d.FramedIPv6, from.FramedIPv6)
@@ -94,19 +95,16 @@ func (s *State) queueFor(sess *Session, e *Effect) bool {
 }
 
 func (x *Sent) append(w *canon.Writer) {
-	for _, f := range x.Fields() {
-		w.String(*f)
-	}
+	x.Append(w)
 	w.String(x.UserName)
 	w.Bool(x.Known)
 }
 
 func (x *Sent) read(r *canon.Reader, t *texts) {
-	for _, f := range x.Fields() {
-		*f = r.String()
-	}
+	x.Read(r)
 	x.UserName, x.Known = r.String(), r.Bool()
 	x.NASIdentifier, x.NASIP, x.NASIPv6 = t.one(x.NASIdentifier), t.one(x.NASIP), t.one(x.NASIPv6)
+	x.Source = t.one(x.Source)
 }
 
 func (d *details) append(w *canon.Writer) {
@@ -137,18 +135,14 @@ type loginDetails struct {
 }
 
 func (d *loginDetails) append(w *canon.Writer) {
-	for _, f := range d.Fields() {
-		w.String(*f)
-	}
+	d.Append(w)
 	w.Varint(d.made)
 	w.Varint(d.granted)
 }
 
 func readLoginDetails(r *canon.Reader) *loginDetails {
 	d := &loginDetails{}
-	for _, f := range d.Fields() {
-		*f = r.String()
-	}
+	d.Read(r)
 	d.made, d.granted = r.Varint(), r.Varint()
 	return d
 }

@@ -10,12 +10,12 @@ import (
 // differ reports whether two values are both present and not the same.
 func differ(a, b string) bool { return a != "" && b != "" && a != b }
 
-// otherNAS reports whether two requests from one source address come from different devices.
+// otherNAS reports whether two requests of one registered NAS come from different devices.
 func otherNAS(a, b *command.Attributes) bool {
 	if a == nil || b == nil {
 		return false
 	}
-	return differ(a.NASIdentifier, b.NASIdentifier) || differ(a.NASIP, b.NASIP) || differ(a.NASIPv6, b.NASIPv6)
+	return differ(a.NASIdentifier, b.NASIdentifier) || differ(a.NASIP, b.NASIP) || differ(a.NASIPv6, b.NASIPv6) || differ(a.Source, b.Source)
 }
 
 // sameStation reports whether two Calling-Station-Ids are present and name the same subscriber device.

@@ -276,6 +276,16 @@ func (s *State) freeAddress(p *addressPool, f pool.Family) (found netip.Prefix) 
 		return found
 	}
 	at, _ := strconv.Atoi(position) // 0 at first
+	found, at = s.searchPool(p, f, at)
+	if position = strconv.Itoa(at); !found.IsValid() {
+		position += " " + now
+	}
+	s.putRecord(p.cursors[f], position)
+	return found
+}
+
+// searchPool returns the first free address from a position on, and the position after it.
+func (s *State) searchPool(p *addressPool, f pool.Family, at int) (found netip.Prefix, next int) {
 	size := p.spaces[f].Size()
 	for n := min(size, poolSearch); n > 0 && !found.IsValid(); n-- {
 		prefix := p.spaces[f].At(at % size)
@@ -284,11 +294,7 @@ func (s *State) freeAddress(p *addressPool, f pool.Family) (found netip.Prefix) 
 			found = prefix
 		}
 	}
-	if position = strconv.Itoa(at); !found.IsValid() {
-		position += " " + now
-	}
-	s.putRecord(p.cursors[f], position)
-	return found
+	return found, at
 }
 
 func (s *State) saveHolder(h *holder) {

@@ -112,6 +112,19 @@ func (s *State) makeRoom(sub *Subscription, o *version, c *command.Reserve) {
 		return
 	}
 	login := loginPlace(c)
+	for _, x := range s.roomFor(sub, o, login) {
+		if x.reserved != nil {
+			s.dropReservation(x.reserved)
+			continue
+		}
+		// Without another session id or port, the login may be a re-authentication of the running session.
+		old := x.sess.loginPlace()
+		s.replace(x.sess, differ(c.SessionID, x.sess.Key.ID) || c.SessionID == "" && (!login.agrees(old) || x.why == leftShadowed))
+	}
+}
+
+// roomFor chooses what makeRoom replaces.
+func (s *State) roomFor(sub *Subscription, o *version, login place) []leftover {
 	need, doubtful := s.taken(sub, o)-o.own.SessionLimit+1, false
 	var chosen []leftover
 	for _, x := range s.leftovers(sub, o, login) {
@@ -122,17 +135,9 @@ func (s *State) makeRoom(sub *Subscription, o *version, c *command.Reserve) {
 		chosen, doubtful, need = append(chosen, x), doubtful || alive, need-1
 	}
 	if need > 0 {
-		return
+		return nil
 	}
-	for _, x := range chosen {
-		if x.reserved != nil {
-			s.dropReservation(x.reserved)
-			continue
-		}
-		// Without another session id or port, the login may be a re-authentication of the running session.
-		old := x.sess.loginPlace()
-		s.replace(x.sess, differ(c.SessionID, x.sess.Key.ID) || c.SessionID == "" && (!login.agrees(old) || x.why == leftShadowed))
-	}
+	return chosen
 }
 
 func loginPlace(c *command.Reserve) place {

@@ -67,6 +67,9 @@ func (s *State) Wanted(from uint64, limit int) (out []Wanted, next uint64) {
 // want asks the centre for the part of a quota that the region lacks, less what promotions pay of
 // it: at is where the session stands, which may have had what they give once.
 func (s *State) want(sub *Subscription, called string, o *version, at *charging.Session) {
+	if s.till.preview {
+		return
+	}
 	if s.till.result.Ended { // what was just tried ends at its maximum cost: more money does not help
 		return
 	}

@@ -1,0 +1,121 @@
+package fsm
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"meridian/edge/command"
+	"meridian/internal/charging"
+	"meridian/internal/pool"
+	"meridian/internal/tariff"
+	"meridian/internal/verify"
+)
+
+// PreviewReserve returns the result that a new login's Reserve would have now. It changes nothing, so a read lock is
+// enough. It makes the checks of applyReserve and withAddresses, in their order.
+func (s *State) PreviewReserve(c *command.Reserve) command.Result {
+	if !s.Configured || !s.serving() {
+		return command.Result{Code: command.NotConfigured}
+	}
+	view := *s
+	view.till = till{preview: true} // trial debits write to it
+	res := view.previewReserve(c)
+	if res.Reason != command.ReasonNone {
+		return command.Result{Code: command.Refused, Reason: res.Reason}
+	}
+	return res
+}
+
+func (s *State) previewReserve(c *command.Reserve) (res command.Result) {
+	sub, o, reason := s.admit(c.Login, s.nas[c.NAS].gives(c.Called))
+	if reason != command.ReasonNone {
+		return command.Result{Reason: reason}
+	}
+	called := s.number(o, c.Called)
+	var replaced []leftover
+	if s.Level >= command.LevelRedial {
+		replaced = s.roomFor(sub, o, loginPlace(c))
+	}
+	switch {
+	case !o.reaches(called):
+		res.Reason = command.ReasonDestination
+	case s.bars(sub, o, called):
+		res.Reason = command.ReasonBarredZone
+	case s.taken(sub, o)-len(replaced) >= o.own.SessionLimit:
+		res.Reason = command.ReasonSessionLimit
+	case o.Metered():
+		res.LimitUnits, res.Reason = s.previewLimit(sub, o, c, called, replaced)
+	}
+	if res.Reason == command.ReasonNone {
+		res.Seconds = o.metersIn(tariff.Seconds)
+		res.Addresses, res.Reason = s.previewAddresses(sub, o, c, replaced)
+	}
+	return res
+}
+
+// previewLimit returns the limit that the NAS would be told. The money that the login would release counts as free.
+func (s *State) previewLimit(sub *Subscription, o *version, c *command.Reserve, called string, replaced []leftover) (int64, command.Reason) {
+	at := charging.Session{Context: o.context(called, s.seconds())}
+	s.foresee(&at, sub, o, nil, false)
+	limit := s.affordable(sub, o, &at, holdsOf(replaced), o.quota)
+	if limit < o.quota && c.Details.Present && !o.zoned { // as freeMoney does
+		replaced = s.leftovers(sub, o, loginPlace(c))
+		for _, sess := range sub.open() {
+			if s.forgotten(sess) {
+				replaced = append(replaced, leftover{sess: sess})
+			}
+		}
+		limit = s.affordable(sub, o, &at, holdsOf(replaced), o.quota)
+	}
+	switch {
+	case limit == 0 && s.till.result.Ended:
+		return 0, command.ReasonMaximum
+	case limit == 0, len(replaced) == 0 && !s.affordsOthers(sub, o, called):
+		return 0, command.ReasonNoBalance
+	}
+	if size, _ := o.grantSize(c.Details.RaisesVolume, c.Details.RaisesTime); size > 0 && c.Details.Present {
+		limit = max(limit, s.affordable(sub, o, &at, holdsOf(replaced), size))
+	}
+	return limit, command.ReasonNone
+}
+
+func holdsOf(list []leftover) (hold []verify.Part) {
+	for _, x := range list {
+		if x.reserved != nil {
+			hold = append(hold, x.reserved.Hold...)
+		} else {
+			hold = append(hold, x.sess.Hold...)
+		}
+	}
+	return hold
+}
+
+// previewAddresses returns the addresses that the login would get from its pool.
+func (s *State) previewAddresses(sub *Subscription, o *version, c *command.Reserve, replaced []leftover) (string, command.Reason) {
+	p := s.poolFor(sub, o, c.NAS)
+	if p == nil {
+		return "", command.ReasonNone
+	}
+	key, running := c.Key, (*Session)(nil) // the addresses of what it replaces are the login's own
+	if i := slices.IndexFunc(replaced, func(x leftover) bool { return x.reserved != nil }); i >= 0 {
+		key = replaced[i].reserved.Key
+	} else if len(replaced) > 0 {
+		running = replaced[0].sess
+	}
+	var given pool.Addresses
+	for f, space := range p.spaces {
+		if len(space) == 0 || pool.Family(f) == pool.IPv4 && sub.fixed(o) != "" {
+			continue
+		}
+		if given[f] = s.ownAddress(sub, space, key, running); given[f].IsValid() {
+			continue
+		}
+		position, _, _ := strings.Cut(s.records[p.cursors[f]], " ")
+		at, _ := strconv.Atoi(position) // 0 at first
+		if given[f], _ = s.searchPool(p, pool.Family(f), at); !given[f].IsValid() {
+			return "", command.ReasonPoolFull
+		}
+	}
+	return given.String(), command.ReasonNone
+}
