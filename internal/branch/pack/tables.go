@@ -26,6 +26,10 @@ type Branch struct {
 	HistoryFrom time.Time `csv:"history_from"`          // zero when the history is complete
 	NoMoney     bool      `csv:"no_money"`              // the source keeps no prices or balances
 	IgnoreCase  bool      `csv:"logins_ignore_case"`
+	// These settle how files from a spreadsheet are read, where their content does not.
+	Encoding  string `csv:"encoding"`
+	Decimal   string `csv:"decimal"`    // point or comma
+	DateOrder string `csv:"date_order"` // dmy, mdy or ymd
 }
 
 // Customer is a row of customers.csv.
@@ -80,7 +84,7 @@ type Subscription struct {
 	Account      string        `csv:"account,required"`
 	Plan         string        `csv:"plan"`
 	Login        string        `csv:"login,required"`
-	Password     string        `csv:"password"`
+	Password     string        `csv:"password,secret"`
 	PasswordType string        `csv:"password_type"` // clear (or empty), nt, md5, sha1, sha2, crypt
 	Status       string        `csv:"status"`        // active (or empty), blocked, paused, closed
 	Price        *money.Amount `csv:"price"`         // what this subscriber pays per period, where it is not the plan's price
@@ -99,7 +103,7 @@ type NAS struct {
 	Origin
 	Name    string `csv:"name"`
 	Address string `csv:"address,required"` // an address or a network
-	Secret  string `csv:"secret"`
+	Secret  string `csv:"secret,secret"`
 	Vendor  string `csv:"vendor"`
 }
 

@@ -1,0 +1,220 @@
+package pack
+
+import (
+	"archive/zip"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/klauspost/compress/flate"
+
+	"meridian/internal/money"
+	"meridian/internal/tabular"
+	"meridian/internal/zones"
+)
+
+// Limits of a package. One that is past them is refused.
+const (
+	MaxFiles       = 1000        // in the ZIP or the folder
+	MaxBytes       = 64 << 30    // of one file, unpacked
+	MaxRatio       = 200         // of a file's unpacked to its packed size, once it is larger than 16 MiB
+	MaxRows        = 5_000_000   // of customers, accounts, plans, subscriptions or NAS
+	MaxHistoryRows = 500_000_000 // of invoices, payments, charges or sessions
+)
+
+// Package is an open package. Several goroutines may read its rows at once.
+type Package struct {
+	Branch Branch
+
+	zone   *time.Location
+	files  map[*table]entry
+	closer io.Closer
+
+	mu       sync.Mutex
+	warnings []string
+}
+
+// entry is a file in the ZIP or the folder.
+type entry struct {
+	name   string
+	open   func() (io.ReadCloser, error)
+	sealed bool // as Writer wrote it
+}
+
+// Open opens a ZIP, or a folder of the same files. The caller closes the package.
+func Open(name string) (*Package, error) {
+	file, err := os.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	var p *Package
+	info, err := file.Stat()
+	switch {
+	case err != nil:
+	case info.IsDir():
+		p, err = readFolder(file)
+	default:
+		p, err = Read(file, info.Size())
+	}
+	if err != nil {
+		return nil, errors.Join(err, file.Close())
+	}
+	p.closer = file
+	return p, nil
+}
+
+var errTooManyFiles = fmt.Errorf("the package has more than %d files: keep only its tables in it", MaxFiles)
+
+func readFolder(dir *os.File) (*Package, error) {
+	list, err := dir.ReadDir(MaxFiles + 1)
+	if err != nil && !errors.Is(err, io.EOF) {
+		return nil, err
+	}
+	if len(list) > MaxFiles {
+		return nil, errTooManyFiles
+	}
+	var entries []entry
+	for _, f := range list {
+		if f.Type()&^fs.ModeSymlink == 0 {
+			entries = append(entries, entry{name: f.Name(), open: func() (io.ReadCloser, error) { return os.Open(filepath.Join(dir.Name(), f.Name())) }})
+		}
+	}
+	return assemble(entries)
+}
+
+// directoryLimit bounds what archive/zip reads, and keeps in memory, of the list of files.
+type directoryLimit struct {
+	io.ReaderAt
+	left int // negative once the list has been read
+}
+
+func (d *directoryLimit) ReadAt(b []byte, at int64) (int, error) {
+	if d.left >= 0 {
+		if len(b) > d.left {
+			return 0, errTooManyFiles
+		}
+		d.left -= len(b)
+	}
+	return d.ReaderAt.ReadAt(b, at)
+}
+
+// Read opens a ZIP. The package reads from r for as long as it is used.
+func Read(r io.ReaderAt, size int64) (*Package, error) {
+	limited := &directoryLimit{r, 4 << 20}
+	archive, err := zip.NewReader(limited, size)
+	limited.left = -1
+	if errors.Is(err, errTooManyFiles) || err == nil && len(archive.File) > MaxFiles {
+		return nil, errTooManyFiles
+	}
+	if err != nil && !errors.Is(err, zip.ErrInsecurePath) { // no file is unpacked to disk
+		return nil, fmt.Errorf("the package is not a complete ZIP file (%w): copy it again, or start from `meridian branch template`", err)
+	}
+	archive.RegisterDecompressor(zip.Deflate, flate.NewReader)
+	var entries []entry
+	for _, f := range archive.File {
+		// archive/zip fails when a file is longer than it declares.
+		if n := f.UncompressedSize64; n > MaxBytes || n > 16<<20 && n/MaxRatio > min(f.CompressedSize64, uint64(size)) {
+			return nil, fmt.Errorf("%q unpacks to %d bytes: the limits are %d GiB, and %d times its packed size", f.Name, n, MaxBytes>>30, MaxRatio)
+		}
+		if f.Flags&1 != 0 {
+			return nil, errors.New("the ZIP file has a password: pack the files again without one")
+		}
+		entries = append(entries, entry{name: f.Name, open: f.Open, sealed: f.Comment == seal(f.CRC32)})
+	}
+	return assemble(entries)
+}
+
+// assemble finds the tables among the files, in whatever folder they are, and reads branch.csv.
+func assemble(entries []entry) (*Package, error) {
+	p := &Package{files: map[*table]entry{}, zone: time.UTC}
+	slices.SortFunc(entries, func(a, b entry) int { return strings.Compare(a.name, b.name) })
+	for _, e := range entries {
+		full := strings.ReplaceAll(e.name, `\`, "/")
+		e.name = path.Base(full)
+		stem, extension, _ := strings.Cut(strings.ToLower(e.name), ".")
+		if strings.HasSuffix(full, "/") || strings.Contains(full, "__MACOSX/") || stem == "" || strings.HasPrefix(stem, "~$") {
+			continue
+		}
+		at := slices.IndexFunc(tables, func(t *table) bool { return t.name == stem })
+		if at < 0 || !slices.Contains([]string{"csv", "tsv", "xlsx"}, extension) {
+			p.warn(fmt.Sprintf("%q is not a file of a package, and was ignored", full))
+			continue
+		}
+		if other, twice := p.files[tables[at]]; twice {
+			return nil, fmt.Errorf("the package has both %q and %q: remove one", other.name, full)
+		}
+		p.files[tables[at]] = e
+	}
+	return p, p.readBranch()
+}
+
+// readBranch reads the file twice: its own time may be local to the zone that it names.
+func (p *Package) readBranch() error {
+	if _, has := p.files[tableOf[Branch]()]; !has {
+		return errors.New("the package has no branch.csv: start from `meridian branch template`")
+	}
+	for range 2 {
+		var b Branch
+		for row, err := range Rows[Branch](context.Background(), p) {
+			if err != nil {
+				return errors.New(err.Error()) // not a RowError: nothing can be read without this row
+			}
+			b = row
+		}
+		if b.Line == 0 {
+			return errors.New("branch.csv has no row: fill in name, currency, time_zone and extracted_at")
+		}
+		b.Currency = strings.ToUpper(b.Currency)
+		if money.Currency(b.Currency).Validate() != nil {
+			return fmt.Errorf("branch.csv: currency is %q: write a code such as EUR", b.Currency)
+		}
+		zone, err := zones.Load(zones.Latest, b.Zone)
+		if err != nil {
+			return fmt.Errorf("branch.csv: time_zone is %q: write a name such as Europe/Berlin or UTC", b.Zone)
+		}
+		p.Branch, p.zone = b, zone
+		if err := p.options().Validate(); err != nil {
+			return errors.New(strings.NewReplacer("--date-order", "branch.csv: date_order", "--", "branch.csv: ").Replace(err.Error()))
+		}
+	}
+	return nil
+}
+
+func (p *Package) options() tabular.Options {
+	return tabular.Options{Encoding: p.Branch.Encoding, Decimal: p.Branch.Decimal, DateOrder: p.Branch.DateOrder}
+}
+
+// Location is the branch's time zone. Rows have their times in UTC.
+func (p *Package) Location() *time.Location { return p.zone }
+
+// Warnings lists what has been ignored or assumed in the files read so far. Show them to the user.
+func (p *Package) Warnings() []string {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return slices.Clone(p.warnings)
+}
+
+func (p *Package) warn(text string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if !slices.Contains(p.warnings, text) {
+		p.warnings = append(p.warnings, text)
+	}
+}
+
+// Close closes the file that Open opened.
+func (p *Package) Close() error {
+	if p.closer == nil {
+		return nil
+	}
+	return p.closer.Close()
+}
