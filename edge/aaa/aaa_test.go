@@ -183,6 +183,8 @@ func (r *region) feed(entities ...any) {
 			row.Kind, row.ID = feed.KindLease, e.Bucket
 		case *feed.Order:
 			row.Kind, row.ID = feed.KindOrder, e.ID
+		case *feed.Operator:
+			row.Kind, row.ID = feed.KindOperator, e.ID
 		default:
 			r.tb.Fatalf("no row for %T", e)
 		}

@@ -7,6 +7,7 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
+	"meridian/internal/loginrule"
 	"meridian/internal/pool"
 	"meridian/internal/tariff"
 	"meridian/radius"
@@ -24,7 +25,7 @@ func (h *Handler) access(req *radius.Request, w *radius.Responder) {
 		return
 	}
 	name := req.Attributes.Bytes(attr.UserName)
-	if why := checkForm(kind, name); why != verified {
+	if why := checkForm(kind, name); why != verified && !h.mayOmit(req, why) {
 		h.reject(req, w, why)
 		return
 	}
@@ -68,9 +69,11 @@ type candidate struct {
 	user      string // the subscription's login, which may differ from the name in the request
 	called    string // number that is to be called, "" = none
 	found     fsm.Login
-	tunnelled bool      // the login was inside EAP
-	proof     *proof    // of MS-CHAPv2
-	extra     attr.List // added to the Access-Accept, such as EAP-Success and its keys
+	trusted   bool              // the NAS vouches for the subscriber, so no password is needed
+	learn     loginrule.Learned // the binding that a granted login teaches
+	tunnelled bool              // the login was inside EAP
+	proof     *proof            // of MS-CHAPv2
+	extra     attr.List         // added to the Access-Accept, such as EAP-Success and its keys
 }
 
 // verified is no reason to reject.
@@ -80,6 +83,9 @@ const verified Reject = 255
 // It returns verified, or the reason why there is no candidate. It changes nothing.
 func (h *Handler) identify(req *radius.Request, name []byte) (candidate, Reject) {
 	v := candidate{user: text(name), called: number(req.Attributes.Bytes(attr.CalledStationID))}
+	if rules := h.rules.of(req.Client.ID); rules != nil {
+		return h.identifyByRules(req, rules, v)
+	}
 	h.log.View(func(s *fsm.State) { v.found = s.FindLogin(v.user, req.Client.ID, v.called) })
 	if v.found.Subscription == "" {
 		return v, rejectOf(v.found.Reason)
@@ -130,6 +136,12 @@ func (h *Handler) verify(req *radius.Request, kind attr.CredentialKind, v *candi
 	if kind == attr.CredentialMSCHAP2 {
 		return h.verifyMSCHAP2(req, v)
 	}
+	if v.trusted {
+		return verified, nil
+	}
+	if kind == attr.CredentialNone {
+		return RejectNoCredential, nil
+	}
 	clear, err := h.credentials.passwords.open(v.found.Subscription, v.found.Password)
 	if err != nil {
 		return 0, err
@@ -171,6 +183,7 @@ func (h *Handler) reserve(req *radius.Request, w *radius.Responder, v candidate)
 		SessionID: session, Login: v.user, CallingStation: station, NASPort: port, Called: v.called,
 		Details: h.details(req),
 	}
+	c.Details.Learn = v.learn
 	h.counters.reserves.Add(1)
 	h.counters.reservesWaiting.Add(1)
 	h.log.Propose(c, func(res command.Result, err error) {

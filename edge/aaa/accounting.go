@@ -121,12 +121,14 @@ func (h *Handler) report(req *radius.Request, a *attr.Accounting, received time.
 	if a.FramedAddr.IsValid() && !a.FramedAddr.IsUnspecified() {
 		c.FramedIP = a.FramedAddr.String()
 	}
+	c.Details = h.accountingDetails(req, a, c.Event)
 	if a.Class != nil {
 		if login, ok := h.tunnelledLogin(req.Attributes); ok {
 			c.Login = login
+			return c
 		}
 	}
-	c.Details = h.accountingDetails(req, a, c.Event)
+	h.resolveAccounting(req, c)
 	return c
 }
 

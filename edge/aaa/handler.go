@@ -10,6 +10,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"meridian/edge/settings"
+	"meridian/internal/loginrule"
 	"meridian/radius"
 	"meridian/radius/attr"
 )
@@ -29,6 +31,7 @@ type Handler struct {
 	detailed    atomic.Bool // see sendsDetails
 	logins      loginLog
 	realms      *realms
+	rules       loginRules
 
 	unregistered nasCounters // see countersOf
 
@@ -47,6 +50,7 @@ func New(cfg Config, log Log, opener Opener, logger *slog.Logger) (*Handler, err
 	h := &Handler{cfg: cfg, log: log, logger: logger, sealed: limiter{every: cfg.LogEvery}, broken: limiter{every: cfg.LogEvery}}
 	h.registry = &registry{cfg: cfg, log: log, opener: opener, logger: logger, counters: &h.counters}
 	h.credentials = newCredentials(cfg.PasswordCacheMax, opener, &h.counters)
+	h.rules.stored = settings.NewCache[loginrule.Rules](loginrule.KindRules)
 	var err error
 	if h.realms, err = newRealms(h, opener); err != nil {
 		return nil, err
@@ -79,6 +83,7 @@ func (h *Handler) Close() error {
 // Refresh takes over changes of the NAS registry; it costs next to nothing when
 // the feed has not moved. Call it after feed commands have been applied.
 func (h *Handler) Refresh() {
+	h.log.View(h.rules.refresh)
 	h.registry.refresh()
 	h.realms.refresh()
 }

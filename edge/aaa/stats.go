@@ -45,6 +45,7 @@ const (
 	RejectPoolFull
 	RejectEAP    // the conversation failed before a password was checked
 	RejectByHome // a home server refused a proxied login
+	RejectBound  // the subscription is bound to another MAC address or line
 	numReasons   // of both lists
 )
 
@@ -56,7 +57,7 @@ func (r Reject) String() string {
 	names := [numReasons]string{
 		"unknown", "password", "no_user_name", "no_credential", "method", "no_nt_hash", "malformed", "terminated", "barred", "unpaid",
 		"no_balance", "session_limit", "backlog", "no_offering", "destination", "barred_zone", "moving", "no_service", "maximum_cost", "other",
-		"paused", "suspended", "over_limit", "pool_full", "eap", "home_server",
+		"paused", "suspended", "over_limit", "pool_full", "eap", "home_server", "bound",
 	}
 	if r >= numReasons {
 		r = RejectOther
@@ -92,6 +93,8 @@ func (r Reject) Message() string {
 		return "This service is suspended. Please pay your overdue invoices."
 	case RejectOverLimit:
 		return "The credit limit is exceeded. Please make a payment."
+	case RejectBound:
+		return "This login is bound to another device or line. Please contact your operator."
 	case RejectUnpaid:
 		return "The period is not paid. Please top up your account."
 	case RejectNoBalance:
@@ -129,6 +132,8 @@ func rejectOf(r command.Reason) Reject {
 		return RejectOverLimit
 	case command.ReasonPoolFull:
 		return RejectPoolFull
+	case command.ReasonBound:
+		return RejectBound
 	case command.ReasonUnpaid:
 		return RejectUnpaid
 	case command.ReasonNoBalance:

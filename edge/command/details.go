@@ -5,6 +5,7 @@ import (
 
 	"meridian/internal/canon"
 	"meridian/internal/journal"
+	"meridian/internal/loginrule"
 )
 
 // Attributes are the attributes by which a NAS names itself and a session, as it sent them.
@@ -65,10 +66,16 @@ type Details struct {
 	HasDelay     bool // Acct-Delay-Time was present
 	RaisesVolume bool // the NAS accepts a new volume limit by CoA
 	RaisesTime   bool // the NAS accepts a new Session-Timeout by CoA
+	Resolved     bool // login rules have found Subscription, so User-Name does not decide
+
+	Learn loginrule.Learned // of a Reserve: the place to which a granted login binds the subscription
 }
 
-func (d *Details) flags() [5]*bool {
-	return [...]*bool{&d.IsService, &d.Dated, &d.HasDelay, &d.RaisesVolume, &d.RaisesTime}
+// learnFollows is set among the flags of details whose Learn is stored.
+const learnFollows = 0x40
+
+func (d *Details) flags() [6]*bool {
+	return [...]*bool{&d.IsService, &d.Dated, &d.HasDelay, &d.RaisesVolume, &d.RaisesTime, &d.Resolved}
 }
 
 // appendTail writes the end of an Accounting or a Reserve: the called number, then the details.
@@ -88,7 +95,16 @@ func (d *Details) appendTail(w *canon.Writer, called string) {
 			bits |= 1 << i
 		}
 	}
+	learns := d.Learn != loginrule.Learned{}
+	if learns {
+		bits |= learnFollows
+	}
 	w.Byte(bits)
+	if learns {
+		w.String(d.Learn.MAC)
+		w.String(d.Learn.Line)
+		w.Varint(d.Learn.Reset)
+	}
 }
 
 // readTail reads what appendTail wrote for a command with details, and returns the called number.
@@ -99,6 +115,11 @@ func (d *Details) readTail(r *canon.Reader) (called string) {
 	bits, flags := r.Byte(), d.flags()
 	for i, f := range flags {
 		*f = bits&(1<<i) != 0
+	}
+	if bits&learnFollows != 0 {
+		if d.Learn.MAC, d.Learn.Line, d.Learn.Reset = r.String(), r.String(), r.Varint(); d.Learn != (loginrule.Learned{}) {
+			bits &^= learnFollows
+		}
 	}
 	if bits>>len(flags) != 0 {
 		r.Fail("flags %#x of a request's details are not known", bits)

@@ -39,6 +39,7 @@ const (
 	LevelPauses          = 6 // orders pause and resume a subscription
 	LevelSpeedCap        = 6 // a subscription's row can cap its speed
 	LevelPools           = 6 // logins get addresses from the region's pools
+	LevelLoginRules      = 6 // logins are found by rules and identifiers, and bindings are learned
 	LevelAligned         = 6 // a new epoch keeps the anniversaries of a contract whose first fee was paid late
 )
 

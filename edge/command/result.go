@@ -47,6 +47,7 @@ const (
 	ReasonSuspended
 	ReasonOverLimit
 	ReasonPoolFull
+	ReasonBound
 )
 
 // String returns the reason in words that may be logged.
@@ -54,7 +55,7 @@ func (r Reason) String() string {
 	names := [...]string{"", "unknown subscriber", "terminated", "barred", "period not paid", "balance used up",
 		"session limit reached", "region's backlog is full", "no valid offering", "region waits for a new epoch", "destination cannot be called", "calls to the destination are barred", "event is too old, in the future, or may have been sold in the epoch before or at the home before", "region remembers as many sales as it may", "events of which some are free, and packs, are sold one by one", "moves to another region", "the component counts another unit: give an amount where it counts money or units of its own, else a quantity", "offering has no such service", "the balance that it gives to would have too much",
 		"only units with a weight_scale are given back, or have a weight: of at most that scale", "fewer units are held in this period than would be given back",
-		"it would cost more than its maximum, at which it ends", "paused", "suspended for debt", "credit limit exceeded", "address pool is full"}
+		"it would cost more than its maximum, at which it ends", "paused", "suspended for debt", "credit limit exceeded", "address pool is full", "bound to another device or line"}
 	return names[min(int(r), len(names)-1)]
 }
 

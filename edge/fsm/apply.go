@@ -40,7 +40,7 @@ func (s *State) execute(c command.Command) command.Result {
 		if !s.serving() {
 			return command.Result{Code: command.NotConfigured}
 		}
-		return s.withAddresses(c, s.applyReserve(c))
+		return s.applyLogin(c)
 	case *command.Event:
 		if !s.serving() {
 			return command.Result{Code: command.NotConfigured}

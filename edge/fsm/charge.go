@@ -289,7 +289,7 @@ func (s *State) usageRecord(sess *Session) *journal.UsageRecord {
 // acknowledged and kept, and charges nothing.
 func (s *State) quarantine(c *command.Accounting, why string) {
 	r := session.Report{Event: c.Event, Seconds: c.Seconds}
-	sub := s.logins.get(c.Login)
+	sub := s.logins.get(s.loginOf(c))
 	e := journal.Entry{
 		Kind: journal.KindQuarantine, Detail: why,
 		Session: journal.SessionKey{NAS: c.NAS, ID: c.SessionID, Start: r.Start()},

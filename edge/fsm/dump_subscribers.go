@@ -125,6 +125,7 @@ func (s *State) loadSubscriptions(r *canon.Reader, t *texts, format byte) {
 		}
 		if sub.ownsLogin {
 			s.logins.put(sub.Subscription)
+			s.spellings.addLogin(sub.Subscription)
 		}
 		s.indexAccount(sub.Subscription)
 	})

@@ -127,6 +127,7 @@ func (s *State) applySubscription(e *feed.Subscription, ver uint64) {
 	s.serveHere(sub)
 	s.indexAccount(sub)
 	s.logins.put(sub)
+	s.spellings.addLogin(sub)
 	if e.Terminated {
 		s.terminate(sub)
 	} else if way != nil { // it was sold before the centre heard of the move

@@ -324,6 +324,7 @@ func (s *State) applyHome(e *feed.Home, ver uint64) {
 		s.serveHere(sub)
 		s.indexAccount(sub)
 		s.logins.put(sub)
+		s.spellings.addLogin(sub)
 	}
 	for _, b := range s.allOf(e.Subscription.Account) {
 		s.disown(b)

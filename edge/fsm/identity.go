@@ -128,7 +128,7 @@ func (s *State) mayOwn(sess *Session, c *command.Accounting, named, elsewhere, s
 		owner = s.logins.get(c.Login)
 	}
 	switch {
-	case owner != nil && owner.ID == sess.Subscription:
+	case owner != nil && owner.ID == sess.Subscription, !elsewhere && keepsOwner(sess, c):
 		return true
 	case owner != nil && sess.Subscription != "":
 		// A captive portal may rename a running session. Its counters go on, so it stays one session.

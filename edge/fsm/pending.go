@@ -135,6 +135,9 @@ func expects(r *Reservation, c *command.Accounting) bool {
 // ownerOf finds the subscription that a new session is charged to, or nil. User-Name decides, unless it is
 // nobody's login, or that subscriber has not just logged in and the request points to one who has.
 func (s *State) ownerOf(c *command.Accounting) *Subscription {
+	if sub := s.resolvedOwner(c); sub != nil {
+		return sub
+	}
 	named := s.logins.get(c.Login)
 	if named != nil && (c.Details.Subscription == named.ID || s.reservationFor(named, c) != nil) {
 		return named

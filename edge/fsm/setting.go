@@ -35,6 +35,7 @@ func (s *State) keepOperator(row *feed.Operator) {
 	if values[ref.Key] = value; value == "" {
 		delete(values, ref.Key)
 	}
+	s.indexSpellings(ref)
 }
 
 // Setting returns the JSON of a setting. The region's own wins over the one for all regions.

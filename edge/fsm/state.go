@@ -170,6 +170,7 @@ type State struct {
 	staff         map[string]*feed.Operator // the operator rows that are not settings; not part of the dump
 	settings      map[setting.Kind]*settingsOfKind
 	pools         pools
+	spellings     spellings
 	records       map[string]string
 	sessions      map[journal.SessionKey]*Session
 	bySessionID   sessionIndex

@@ -39,11 +39,11 @@ func (s *State) applyServiceSession(nas *NAS, c *command.Accounting, r session.R
 // standsAlone reports whether a request follows a login of its own, or is of a session that is already charged.
 func (s *State) standsAlone(c *command.Accounting) bool {
 	for sess := s.bySessionID.first(c.NAS, c.SessionID); sess != nil; sess = sess.later {
-		if sess.Open && sess.Login == c.Login {
+		if sess.Open && sess.Login == s.loginOf(c) {
 			return true
 		}
 	}
-	r := s.reservationFor(s.logins.get(c.Login), c)
+	r := s.reservationFor(s.logins.get(s.loginOf(c)), c)
 	return expects(r, c) && !differ(r.NASPort, c.NASPort)
 }
 

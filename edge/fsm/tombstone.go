@@ -192,7 +192,7 @@ func (s *State) findTombstone(c *command.Accounting, r session.Report, whole *Se
 func (s *State) late(t tombstone, c *command.Accounting, r session.Report) command.Result {
 	m, start := t.meter(), int64(t.start)
 	before := m
-	d := m.Advance(start, r, s.lineOf(s.logins.get(c.Login), s.nas[c.NAS].gives(c.Called)))
+	d := m.Advance(start, r, s.lineOf(s.logins.get(s.loginOf(c)), s.nas[c.NAS].gives(c.Called)))
 	if d.Outcome == session.Implausible {
 		s.Anomalies++
 	}
@@ -216,7 +216,7 @@ func (s *State) late(t tombstone, c *command.Accounting, r session.Report) comma
 			CumulativeIn: m.In, CumulativeOut: m.Out, CumulativeSeconds: m.Seconds, FramedIP: c.FramedIP, CallingStation: c.CallingStation, NASPort: c.NASPort,
 		},
 	}
-	if sub := s.logins.get(c.Login); sub != nil {
+	if sub := s.logins.get(s.loginOf(c)); sub != nil {
 		e.Account, e.Subscription = sub.Account, sub.ID
 	}
 	s.emit(e)
