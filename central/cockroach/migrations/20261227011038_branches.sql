@@ -1,0 +1,8 @@
+CREATE TABLE IF NOT EXISTS branches (
+	id TEXT NOT NULL PRIMARY KEY,
+	name TEXT NOT NULL,
+	region TEXT NOT NULL,
+	settings TEXT NOT NULL,
+	revision INT8 NOT NULL,
+	created_at TIMESTAMPTZ NOT NULL
+)

@@ -1,0 +1,8 @@
+CREATE TABLE IF NOT EXISTS branch_lines (
+	run TEXT NOT NULL,
+	n INT8 NOT NULL,
+	class TEXT NOT NULL,
+	topic TEXT NOT NULL,
+	sealed BYTEA NOT NULL,
+	PRIMARY KEY (run, n)
+)

@@ -1,0 +1,1 @@
+CREATE INDEX IF NOT EXISTS branch_accounts_wave ON branch_accounts (branch, wave, account)
