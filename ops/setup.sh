@@ -31,7 +31,7 @@ found() {
 shopt -s nullglob
 missing=()
 want_promtool=
-want_radsecproxy=
+servers=() # packages that would start a service: only the program of the same name is taken out of each
 needed="initdb and postgres"
 found /usr/lib/postgresql/*/bin/initdb initdb || missing+=(postgresql)
 if [[ ${1:-} != --runtime ]]; then
@@ -39,10 +39,14 @@ if [[ ${1:-} != --runtime ]]; then
 		found "$tool" || fail "$tool was not found in PATH." \
 			"Install it: Go 1.26 or newer from https://go.dev/dl/, gcc and git by: apt-get install -y gcc libc6-dev git"
 	done
-	needed+=", radclient, eapol_test, radsecproxy, ip, nft, openvpn with its RADIUS plugin, chromium with Arabic fonts, qpdf, pdftotext, zbarimg, hb-shape, Perl's Net::SMPP, and promtool"
+	needed+=", radclient, eapol_test, radsecproxy, hostapd, MariaDB, ip, nft, openvpn with its RADIUS plugin, chromium with Arabic fonts, qpdf, pdftotext, zbarimg, hb-shape, Perl's Net::SMPP, and promtool"
 	found radclient || missing+=(freeradius-utils)
 	found eapol_test || missing+=(eapoltest)
-	found radsecproxy /usr/sbin/radsecproxy || want_radsecproxy=1
+	found radsecproxy /usr/sbin/radsecproxy || servers+=(radsecproxy)
+	found hostapd /usr/sbin/hostapd || { servers+=(hostapd); missing+=(libnl-genl-3-200 libnl-route-3-200 libsqlite3-0); }
+	# These hold the programs and no service.
+	found mariadbd /usr/sbin/mariadbd || missing+=(mariadb-server-core)
+	found mariadb || missing+=(mariadb-client-core)
 	found ip /usr/sbin/ip /sbin/ip || missing+=(iproute2)
 	found nft /usr/sbin/nft /sbin/nft || missing+=(nftables)
 	found openvpn /usr/sbin/openvpn || missing+=(openvpn)
@@ -66,9 +70,9 @@ fi
 if [[ ${1:-} == --peer ]]; then
 	[[ -e /usr/lib/freeradius/rlm_sql_postgresql.so ]] || missing+=(freeradius freeradius-postgresql)
 fi
-((${#missing[@]})) || [[ $want_promtool$want_radsecproxy ]] || exit 0
+((${#missing[@]} + ${#servers[@]})) || [[ $want_promtool ]] || exit 0
 
-wanted="${missing[*]}${want_promtool:+ promtool}${want_radsecproxy:+ radsecproxy}"
+wanted="${missing[*]}${want_promtool:+ promtool}${servers[*]:+ ${servers[*]}}"
 command_line="ops/setup.sh${1:+ $1}"
 found apt-get || fail "missing: $wanted; this is not a Debian system." \
 	"Install what provides $needed."
@@ -100,12 +104,11 @@ if ((${#missing[@]})); then
 fi
 tmp=$(mktemp -d)
 trap 'rm -rf "$tmp"' EXIT
-if [[ $want_radsecproxy ]]; then
-	# The package would start a server: only the program is taken out of it.
-	(cd "$tmp" && apt-get download -qq radsecproxy && dpkg-deb -x radsecproxy_*.deb .) ||
-		fail "could not get radsecproxy out of Debian's package." "Run: $command_line"
-	root install -m 0755 "$tmp/usr/sbin/radsecproxy" /usr/local/bin/radsecproxy
-fi
+for server in "${servers[@]}"; do
+	(cd "$tmp" && apt-get download -qq "$server" && dpkg-deb -x "$server"_*.deb .) ||
+		fail "could not get $server out of Debian's package." "Run: $command_line"
+	root install -m 0755 "$tmp/usr/sbin/$server" "/usr/local/bin/$server"
+done
 if [[ $want_promtool ]]; then
 	# The package would start a server: only its checker is taken out of it.
 	(cd "$tmp" && apt-get download -qq prometheus && dpkg-deb -x prometheus_*.deb .) ||
