@@ -45,6 +45,7 @@ func importTable() []importRule {
 		{"internal/branch/...", with(sharedCore, "internal/branch/...", "internal/tabular"), "a branch's data is read and checked at a shell as well as at the centre"},
 		{"internal/web/...", []string{"internal/web/...", "internal/invariant", "internal/zones"}, "the page kit knows no billing"},
 		{"internal/pdf/...", []string{"internal/invariant"}, "it lays out text and knows no billing"},
+		{"internal/parquetfile", nil, "it writes typed columns and does not know what they mean"},
 		{"internal/webhook", nil, "it signs and posts bytes, and knows no billing"},
 		{"internal/send/...", []string{"internal/send/..."}, "senders deliver text and know no billing"},
 		{"internal/nocwords", []string{"internal/web"}, "both consoles show its words"},
@@ -120,7 +121,7 @@ func domains() []string {
 
 // office is what a feature may use. It reaches SQL through central/office/db.
 func office() []string {
-	return with(sharedCore, "internal/realm", "internal/branch/...", "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "internal/trial", "internal/bankfile", "internal/nocwords", "internal/webhook", "internal/pdf", "internal/send/...", "internal/web/...", "!internal/web/webtest",
+	return with(sharedCore, "internal/realm", "internal/branch/...", "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "internal/trial", "internal/bankfile", "internal/nocwords", "internal/webhook", "internal/parquetfile", "internal/pdf", "internal/send/...", "internal/web/...", "!internal/web/webtest",
 		"central/*", "central/office/...", "!central/office/officetest", "!central/embedded", "radius/vendor", "radius/nasprofile", "replication/seal", "internal/grant", "ops/...")
 }
 
