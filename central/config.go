@@ -84,6 +84,8 @@ type Config struct {
 	Backups feature.Backups `yaml:"-"`
 	// Housekeeping configures the archive and the retention of sessions.
 	Housekeeping feature.Retention `yaml:"-"`
+	// Analytics configures the replica for reports and the export to a data warehouse.
+	Analytics feature.Analytics `yaml:"-"`
 	// Security holds the settings of sign-in and throttling.
 	Security feature.Security `yaml:"-"`
 	// Outside holds the settings for payers, gateways and outgoing webhooks.

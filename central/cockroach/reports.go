@@ -25,7 +25,21 @@ type Reports struct{ db *DB }
 
 // OpenReports returns a reporting pool for the same database. It connects on first use.
 func (db *DB) OpenReports(ctx context.Context) (*Reports, error) {
-	pc := db.pool.Config()
+	return db.openReports(ctx, db.pool.Config())
+}
+
+// OpenReplica returns a reporting pool for a read replica. It connects on first use.
+func (db *DB) OpenReplica(ctx context.Context, url string) (*Reports, error) {
+	pc, err := pgxpool.ParseConfig(url)
+	if err != nil {
+		return nil, fmt.Errorf("the replica's URL: %w: write postgresql://user@host:port/database", err)
+	}
+	pc.ConnConfig.ConnectTimeout = db.cfg.ConnectTimeout
+	pc.ConnConfig.RuntimeParams["timezone"] = "UTC"
+	return db.openReports(ctx, pc)
+}
+
+func (db *DB) openReports(ctx context.Context, pc *pgxpool.Config) (*Reports, error) {
 	pc.MaxConns, pc.MinConns, pc.MinIdleConns, pc.MaxConnIdleTime = reportConns, 0, 0, time.Minute
 	pc.ConnConfig.RuntimeParams["application_name"] = db.cfg.ApplicationName + "-reports"
 	pc.ConnConfig.RuntimeParams["statement_timeout"] = strconv.FormatInt(reportTimeout.Milliseconds(), 10)

@@ -37,6 +37,18 @@ func Value[T any](ctx context.Context, tx store.Tx, what, sql string, args ...an
 	return first(what, rows, err)
 }
 
+// Each calls do with each row of a statement with one column, and keeps none of them.
+func Each[T any](ctx context.Context, tx store.Tx, what string, do func(T) error, sql string, args ...any) error {
+	_, err := cockroach.Query(ctx, tx, what, func(row pgx.CollectableRow) (struct{}, error) {
+		value, err := pgx.RowTo[T](row)
+		if err == nil {
+			err = do(value)
+		}
+		return struct{}{}, err
+	}, sql, args...)
+	return err
+}
+
 // Exec runs a statement and returns how many rows it changed.
 func Exec(ctx context.Context, tx store.Tx, what, sql string, args ...any) (int64, error) {
 	return cockroach.Exec(ctx, tx, what, sql, args...)

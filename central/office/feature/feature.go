@@ -60,7 +60,10 @@ type Env struct {
 	// DB runs transactions (store.Runner), and gives the core's stores for reading.
 	DB *cockroach.DB
 	// Reports is a read-only pool for queries that read many rows. It may scan tables, which DB avoids.
-	Reports      store.Runner
+	Reports store.Runner
+	// Replica is Reports, or a replica if one is configured. It may lag, so it is only for analysts' figures.
+	Replica      store.Runner
+	Analytics    Analytics
 	Core         Core
 	Installation api.Installation
 	Now          func() time.Time

@@ -59,6 +59,8 @@ type Central struct {
 	Archive      Archive       `yaml:"archive" doc:"moves old usage records and their charges from the database to files"`
 	KeepSessions time.Duration `yaml:"keep_sessions" doc:"how long after its end a session and its IP addresses can be looked up: at least 24h, or 0s for ever" min:"0s" max:"876000h"`
 
+	Analytics Analytics `yaml:"analytics" doc:"the replica for reports, and the export to a data warehouse"`
+
 	Console        Console  `yaml:"console" doc:"the staff's web console"`
 	OIDC           OIDC     `yaml:"oidc" doc:"single sign-on to the console with OpenID Connect"`
 	TrustedProxies []string `yaml:"trusted_proxies" doc:"addresses or networks of reverse proxies whose X-Forwarded-For header names the client, for throttling and the audit log"`
@@ -87,7 +89,7 @@ func DefaultCentral() Central {
 	d := central.DefaultConfig()
 	console, oidc := defaultSecurity()
 	return Central{
-		Console: console, OIDC: oidc, TrustedProxies: []string{}, PrivateTargets: []string{}, Backup: defaultBackup(),
+		Console: console, OIDC: oidc, TrustedProxies: []string{}, PrivateTargets: []string{}, Backup: defaultBackup(), Analytics: Analytics{ExportDays: 7},
 		Migrate: d.Migrate, HTTP: d.HTTPListen, Link: d.LinkListen, BootstrapLogin: d.BootstrapLogin, Rings: map[string]string{}, RingsKMS: KMS{Timeout: kms.DefaultTimeout},
 		CatalogLeadTime: d.Catalog.LeadTime, TransferOnce: int64(d.Transfers.Once / money.Micro), TransferDay: int64(d.Transfers.Day / money.Micro), KeepAnswers: d.Retention.Answers, KeepAuditLog: d.Retention.AuditLog,
 		RequestTimeout: d.RequestTimeout, ShutdownTimeout: d.ShutdownTimeout, Log: defaultLog(), Enrolment: Enrolment{Validity: DefaultCertificateValidity},
@@ -153,6 +155,7 @@ func LoadCentral(path string, environ []string) (central.Config, logging.Config,
 	cfg.Outside = l.outside(s)
 	cfg.Backups = l.backups(s)
 	cfg.Housekeeping = l.retention(s)
+	cfg.Analytics = l.analytics(s.Analytics)
 	cfg.Installation = l.installation(s)
 	cfg.Catalog.LeadTime = s.CatalogLeadTime
 	cfg.Transfers = orders.Limits{Once: money.Amount(s.TransferOnce) * money.Micro, Day: money.Amount(s.TransferDay) * money.Micro}
