@@ -2,6 +2,7 @@
 package office
 
 import (
+	"meridian/central/office/analytics"
 	"meridian/central/office/auditlog"
 	"meridian/central/office/backups"
 	"meridian/central/office/bank"
@@ -116,6 +117,7 @@ func Register(env *feature.Env) (*Office, error) {
 	// Outside systems.
 	webhooks.Register(env)
 	webhookpages.Register(env.Console)
+	analytics.Register(env)
 
 	// Messages.
 	o.Notify = notify.Register(env, o.Customers, o.Invoices, forms)

@@ -169,11 +169,14 @@ func (d *Dir) publicKey(keyFile string) ([]byte, error) {
 	return identity.PublicKey(key)
 }
 
-// StartStore starts the embedded database and records its URL. Port 0 picks a free port.
+// StartStore starts the embedded database and records its URL. Port 0 picks its last port, or a free one.
 func (d *Dir) StartStore(ctx context.Context, port int, log *slog.Logger) (*embedded.Store, error) {
 	// The node enrols only after the database has been created.
 	if d.Node != nil && !exists(d.path(storeDir)) {
 		return nil, fmt.Errorf("the database directory %s is missing: restore it from a backup", d.path(storeDir))
+	}
+	if port == 0 {
+		port = d.lastStorePort(ctx)
 	}
 	cfg := embedded.DefaultConfig()
 	cfg.Dir, cfg.Port, cfg.Log = d.path(storeDir), port, log

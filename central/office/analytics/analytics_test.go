@@ -1,0 +1,206 @@
+package analytics_test
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"net/url"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/parquet-go/parquet-go"
+
+	"meridian/central"
+	"meridian/central/office/analytics"
+	"meridian/central/office/db"
+	"meridian/central/office/feature"
+	"meridian/central/office/jobs"
+	"meridian/central/office/officetest"
+	"meridian/central/store"
+	"meridian/central/store/storetest"
+	"meridian/internal/journal"
+	"meridian/internal/rating"
+)
+
+func TestMain(m *testing.M) { officetest.Main(m) }
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// query returns rows as the server prints them, with | between cells and a semicolon after each row.
+func query(t *testing.T, conn *pgx.Conn, sql string) (out string) {
+	t.Helper()
+	results, err := conn.PgConn().Exec(t.Context(), sql).ReadAll()
+	if err != nil {
+		t.Fatalf("%s: %v", sql, err)
+	}
+	for _, row := range results[0].Rows {
+		out += strings.Join(db.Column(row, func(cell []byte) string { return string(cell) }), "|") + ";"
+	}
+	return out
+}
+
+// furnish gives the north a customer who paid 10, got 4 reversed and used 2.50, and the south one who owes an invoice of 7.
+func furnish(t *testing.T, c *officetest.Centre, start time.Time) {
+	north, south := c.Subscriber("Ann Northway", "ann-login", "north", ""), c.Subscriber("Bob Southway", "bob-login", "south", "")
+	var paid struct{ ID string }
+	c.Post("/v1/deposits", map[string]string{"account": north.Account, "amount": "10", "method": "bank", "channel": "kiosk", "channel_payment_id": "1"}, &paid)
+	end := start.Add(time.Hour)
+	record := journal.Entry{Kind: journal.KindUsage, At: end.UnixMicro(), Account: north.Account, Subscription: north.Subscription, Cut: 1,
+		Session: journal.SessionKey{NAS: "bng-1", ID: "s1", Start: start.Unix()}}
+	charge, first := record, storetest.Epoch()
+	charge.Kind, charge.Bucket, charge.Unit, charge.Amount, charge.Ref = journal.KindCharge, north.Account+"/cash", "EUR", 2_500_000, "metered@1/usage"
+	record.Usage = &journal.UsageRecord{Number: 1, From: start.Unix(), To: end.Unix(), Seconds: 3600, CumulativeSeconds: 3600, OutOctets: 2.5e9, CumulativeOut: 2.5e9,
+		Service: "internet", FramedIP: "10.0.0.7", TerminateCause: 2, Offering: "metered", OfferingVersion: 1,
+		Slices: []rating.Slice{{Rule: charge.Ref, Quantity: 2.5e9, Amount: 2_500_000}}}
+	first.At = start.UnixMicro()
+	edge := storetest.NewEdge("north")
+	edge.Add(first, record, charge)
+	if _, refused, err := c.Env.Core.Regions.Ingest(t.Context(), "north", edge.Batch(1, 3)); err != nil || refused != nil {
+		t.Fatalf("ingest: %v, %v", err, refused)
+	}
+	c.Post("/v1/chargebacks", map[string]string{"payment": paid.ID, "amount": "4", "reason": "returned"}, nil)
+	c.Post("/v1/accounts/"+south.Account+"/adjustments", `{"kind":"manual_charge","amount":"7","reason":"cable"}`, nil)
+	officetest.Eventually(t, "the charge is invoiced", func() bool {
+		return c.Do(http.MethodPost, "/v1/accounts/"+south.Account+"/invoices", "", `{}`).Status < 300
+	})
+}
+
+func TestAnalytics(t *testing.T) {
+	dir := t.TempDir()
+	c := officetest.Start(t, func(cfg *central.Config) {
+		cfg.Analytics = feature.Analytics{ReplicaURL: cfg.StoreURL + "&lock_timeout=4321", ExportDir: dir, ExportDays: 7}
+	})
+	start := time.Now().UTC().Truncate(24 * time.Hour).Add(-38 * time.Hour)
+	furnish(t, c, start)
+	connect := func(l analytics.Login) (*pgx.Conn, error) {
+		u, err := url.Parse(c.Config.StoreURL)
+		must(t, err)
+		u.User = url.UserPassword(l.User, l.Password)
+		return pgx.Connect(t.Context(), u.String())
+	}
+	login, err := analytics.CreateLogin(t.Context(), c.Env.DB, "tool", 90*time.Second)
+	must(t, err)
+	conn, err := connect(login)
+	must(t, err)
+	defer conn.Close(context.Background())
+	officetest.Eventually(t, "the session is projected", func() bool { return query(t, conn, `SELECT count(*) FROM sessions`) == "1;" })
+
+	t.Run("views", func(t *testing.T) {
+		for sql, want := range map[string]string{
+			`SELECT region, kind, created_at BETWEEN now() - INTERVAL '1 hour' AND now() FROM customers ORDER BY 1`: "north|individual|t;south|individual|t;",
+			`SELECT region, offering, closed_at FROM subscriptions ORDER BY 1`:                                      "north|home|;south|home|;",
+			`SELECT region, balance FROM balances ORDER BY 1`:                                                       "north|3.500000;south|-7.000000;",
+			`SELECT day, nas, seconds, bytes_up, bytes_down, end_cause FROM sessions`:                               start.Format(time.DateOnly) + "|bng-1|3600|0|2500000000|lost_carrier;",
+			`SELECT region, kind, amount, invoice IS NULL FROM charges ORDER BY 1`:                                  "north|usage|2.500000|t;south|manual_charge|7.000000|f;",
+			`SELECT region, state, total, unpaid FROM invoices`:                                                     "south|issued|7.000000|7.000000;",
+			`SELECT kind, region, channel, amount FROM payments ORDER BY 1`:                                         "payment|north|kiosk|10.000000;reversal|north|kiosk|-4.000000;",
+		} {
+			if got := query(t, conn, sql); got != want {
+				t.Errorf("%s gives %q, want %q", sql, got, want)
+			}
+		}
+	})
+	t.Run("manual", func(t *testing.T) { checkManual(t, conn) })
+	t.Run("export", func(t *testing.T) { checkExport(t, c, dir, start) })
+	t.Run("replica", func(t *testing.T) {
+		got, err := store.Read(t.Context(), c.Env.Replica, "test", func(ctx context.Context, tx store.Tx) (string, error) {
+			return db.Value[string](ctx, tx, "test", `SHOW lock_timeout`)
+		})
+		if !strings.HasPrefix(got, "4321") {
+			t.Errorf("the pool does not use the replica's URL: %q, %v", got, err)
+		}
+	})
+	t.Run("login", func(t *testing.T) {
+		if got := query(t, conn, `SHOW statement_timeout`); !strings.HasPrefix(got, "90") {
+			t.Errorf("the timeout is %s", got)
+		}
+		query(t, conn, `SET default_transaction_read_only = off`)
+		for _, sql := range []string{`SELECT name FROM public.customers`, `DELETE FROM invoices`, `CREATE TABLE analytics.mine (n INT8)`} {
+			if _, err := conn.Exec(t.Context(), sql); err == nil {
+				t.Errorf("the login may run %s", sql)
+			}
+		}
+		if _, err := analytics.CreateLogin(t.Context(), c.Env.DB, "x SUPERUSER", time.Minute); err == nil {
+			t.Error("a name with a space was accepted")
+		}
+		renewed, err := analytics.CreateLogin(t.Context(), c.Env.DB, "tool", time.Minute)
+		must(t, err)
+		if _, err := connect(login); err == nil {
+			t.Error("the old password still works")
+		}
+		must(t, analytics.RemoveLogin(t.Context(), c.Env.DB, "tool"))
+		if _, err := connect(renewed); err == nil {
+			t.Error("a removed login still works")
+		}
+	})
+}
+
+// checkManual runs the example queries, and checks that the manual names every column and that none shows a person.
+func checkManual(t *testing.T, conn *pgx.Conn) {
+	manual, err := os.ReadFile("../../../docs/sql.md")
+	must(t, err)
+	examples := regexp.MustCompile("(?s)```sql\n(.*?)```").FindAllSubmatch(manual, -1)
+	if len(examples) != 10 {
+		t.Errorf("%d examples", len(examples))
+	}
+	for _, e := range examples {
+		if query(t, conn, string(e[1])) == "" {
+			t.Errorf("no rows from %s", e[1])
+		}
+	}
+	columns := query(t, conn, `SELECT table_name, column_name FROM information_schema.columns WHERE table_schema = 'analytics'`)
+	personal := regexp.MustCompile(`thway|-login|10\.0\.0\.7`)
+	for line := range strings.SplitSeq(strings.TrimSuffix(columns, ";"), ";") {
+		view, column, _ := strings.Cut(line, "|")
+		if !regexp.MustCompile("\n\\| `" + view + "` .*`" + column + "`").Match(manual) {
+			t.Errorf("the manual lacks %s.%s", view, column)
+		}
+		if got := query(t, conn, "SELECT "+column+" FROM "+view); personal.MatchString(got) {
+			t.Errorf("%s.%s shows %s", view, column, got)
+		}
+	}
+}
+
+func checkExport(t *testing.T, c *officetest.Centre, dir string, start time.Time) {
+	await := func(kind string, count int) {
+		officetest.Eventually(t, kind+" is done", func() bool {
+			var list struct{ Items []jobs.Job }
+			c.Get("/v1/jobs?state=done&kind="+kind, &list)
+			return len(list.Items) >= count
+		})
+	}
+	await("analytics.daily", 1)
+	day := start.Format(time.DateOnly)
+	if got := c.Refused(http.StatusBadRequest, http.MethodPost, "/v1/analytics/exports", map[string]string{"from": day, "to": day}); got.Field != "to" {
+		t.Errorf("an empty period: %+v", got)
+	}
+	moved := filepath.Join(dir, "sessions", "day="+day, "region=south")
+	must(t, os.MkdirAll(moved, 0o750))
+	c.Post("/v1/analytics/exports", map[string]string{"from": day, "to": start.AddDate(0, 0, 5).Format(time.DateOnly)}, nil)
+	await("analytics.export", 1)
+	if _, err := os.Stat(moved); err == nil {
+		t.Error("a day kept a region that has no rows")
+	}
+	sessions, err := parquet.ReadFile[struct {
+		Bytes   int64 `parquet:"bytes_down,optional"`
+		Started int64 `parquet:"started_at,optional,timestamp(microsecond)"`
+	}](filepath.Join(dir, "sessions", "day="+day, "region=north", "data.parquet"))
+	if got, want := fmt.Sprint(sessions), fmt.Sprintf("[{2500000000 %d}]", start.UnixMicro()); got != want {
+		t.Errorf("sessions are %s, want %s: %v", got, want, err)
+	}
+	for view, region := range map[string]string{"customers": "south", "subscriptions": "north", "balances": "south", "charges": "south", "invoices": "south", "payments": "north"} {
+		if files, _ := filepath.Glob(filepath.Join(dir, view, "day=*", "region="+region, "data.parquet")); len(files) == 0 {
+			t.Errorf("%s has no file for %s", view, region)
+		}
+	}
+}
