@@ -19,7 +19,7 @@ func CheckSubscriber(c *fault.Collector, customer NewCustomer, sub NewSubscripti
 		checkText(c, "segment", customer.Segment, 64)
 	}
 	checkText(c, "login", sub.Login, MaxLogin)
-	checkPassword(c, "password", sub.Password)
+	checkCredential(c, "password", sub.PasswordType, sub.Password)
 	checkAddress(c, "ip_address", sub.Address)
 	checkBirthday(c, "birthday", sub.Birthday)
 	_, err := sinceOf(sub.Since)
@@ -29,7 +29,7 @@ func CheckSubscriber(c *fault.Collector, customer NewCustomer, sub NewSubscripti
 // BuildSubscription turns a checked request into the first version of a subscription, with its
 // password sealed for the home region. It stores nothing.
 func (s *Service) BuildSubscription(in NewSubscription, createdAt int64) (Subscription, error) {
-	password, hash, err := s.sealPassword(in.Home, in.ID, in.Password)
+	password, hash, err := s.sealCredential(in.Home, in.ID, in.PasswordType, in.Password)
 	if err != nil {
 		return Subscription{}, err
 	}

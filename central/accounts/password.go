@@ -13,7 +13,10 @@ import (
 
 // NewPassword asks for another password of a subscription. It is in clear text here
 // and nowhere else.
-type NewPassword struct{ Subscription, Password string }
+type NewPassword struct {
+	Subscription, Password string
+	PasswordType           string // as in NewSubscription
+}
 
 // SetPassword is SetPasswordTx in a transaction of its own; it returns what is in
 // force now.
@@ -29,7 +32,7 @@ func (s *Service) SetPassword(ctx context.Context, in NewPassword) (Subscription
 func (s *Service) SetPasswordTx(ctx context.Context, tx store.Tx, in NewPassword) (before, after Subscription, err error) {
 	var c fault.Collector
 	s.rules.checkID(&c, "subscription", in.Subscription)
-	checkPassword(&c, "password", in.Password)
+	checkCredential(&c, "password", in.PasswordType, in.Password)
 	if err := c.Err(); err != nil {
 		return before, after, err
 	}
@@ -38,7 +41,7 @@ func (s *Service) SetPasswordTx(ctx context.Context, tx store.Tx, in NewPassword
 	}
 	after = before
 	after.Version++
-	if after.Password, after.NTHash, err = s.sealPassword(after.Home, after.ID, in.Password); err != nil {
+	if after.Password, after.NTHash, err = s.sealCredential(after.Home, after.ID, in.PasswordType, in.Password); err != nil {
 		return before, after, err
 	}
 	if err := s.Stores(tx).SavePassword(ctx, after); err != nil {

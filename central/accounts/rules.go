@@ -56,6 +56,8 @@ type NewSubscription struct {
 	Birthday  string // of the customer, month and day: 12-31; "" = not known
 
 	ReferredBy string // account of who brought the customer, who is new then; "" = nobody
+
+	PasswordType string // if Password is another system's hash, its type in package passhash
 }
 
 // NewNAS asks for a NAS registry entry. Secret is in clear text here and
@@ -113,7 +115,7 @@ func (r rules) account(c *fault.Collector, n, i int, in NewAccount) {
 func (r rules) subscription(c *fault.Collector, n, i int, in NewSubscription) {
 	r.checkID(c, Path(n, i, "id"), in.ID)
 	checkText(c, Path(n, i, "login"), in.Login, MaxLogin)
-	checkPassword(c, Path(n, i, "password"), in.Password)
+	checkCredential(c, Path(n, i, "password"), in.PasswordType, in.Password)
 	checkAddress(c, Path(n, i, "address"), in.Address)
 	checkBirthday(c, Path(n, i, "birthday"), in.Birthday)
 	_, err := sinceOf(in.Since)

@@ -57,7 +57,7 @@ func (s *Service) SubscribeTx(ctx context.Context, tx store.Tx, in []NewSubscrip
 		if err := known.admit(&c, len(in), i, n); err != nil {
 			return nil, err
 		}
-		password, hash, err := s.sealPassword(n.Home, n.ID, n.Password)
+		password, hash, err := s.sealCredential(n.Home, n.ID, n.PasswordType, n.Password)
 		if err != nil {
 			return nil, err
 		}

@@ -17,12 +17,14 @@ const cacheShards = 16
 type credentials struct {
 	passwords *cache[[]byte]
 	hashes    *cache[*mschap.Authenticator]
+	slow      slowHashes
 }
 
 func newCredentials(maxEntries int, opener Opener, c *counters) *credentials {
 	return &credentials{
 		passwords: newCache(maxEntries, opener, c, "password", feed.PasswordAAD, func(clear []byte) ([]byte, error) { return clear, nil }),
 		hashes:    newCache(maxEntries, opener, c, "NT hash", feed.NTHashAAD, authenticator),
+		slow:      newSlowHashes(),
 	}
 }
 
