@@ -1,10 +1,6 @@
 package radius
 
-import (
-	"net/netip"
-
-	"meridian/radius/attr"
-)
+import "net/netip"
 
 // MaxDevices is how many devices of one Shared client are remembered separately. Further ones share one memory.
 const MaxDevices = 1 << 14
@@ -35,9 +31,10 @@ func (ex *exchange) usesOld() bool {
 }
 
 // doubts reports whether a retransmission may mean that the reply was signed with the wrong one of two secrets, and
-// then chooses the other. CHAP and MS-CHAPv2 without Message-Authenticator prove neither, so the first reply is a guess.
+// then chooses the other. Without Message-Authenticator only a PAP password that is checked proves a secret, so the
+// first reply to any other login is a guess.
 func (ex *exchange) doubts(reply []byte) bool {
-	if ex.proven || !ex.Client.overlaps() || ex.Attributes.Has(attr.UserPassword) {
+	if ex.proven || !ex.Client.overlaps() {
 		return false
 	}
 	ex.secret = ex.Client.Secret

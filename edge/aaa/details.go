@@ -48,6 +48,9 @@ func (h *Handler) details(req *radius.Request) command.Details {
 		return command.Details{}
 	}
 	d := command.Details{Present: true, Attributes: attributesOf(req.Attributes)}
+	if req.Client.Shared {
+		d.Source = req.Source.Addr().Unmap().WithZone("").String()
+	}
 	if nas := h.registry.nas(req.Client.ID); nas != nil && nas.coa.IsValid() {
 		p := profileOf(req.Client.Vendor)
 		d.RaisesVolume, d.RaisesTime = p.RaisesVolume(), p.RaisesTime()

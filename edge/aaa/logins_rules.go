@@ -150,7 +150,7 @@ func identifiedBy(s *fsm.State, rules *loginrule.Rules, req *radius.Request, nam
 		{Type: loginrule.MSISDN, Value: loginrule.ParseNumber(l.Text(attr.CallingStationID))},
 		{Type: loginrule.MAC, Value: macOf(l, name)},
 	} {
-		if id.Value == "" || !rules.Uses(id.Type) {
+		if id.Value == "" || !rules.Uses(id.Type) || id.Type == loginrule.Port && req.Client.Shared { // devices have the same ports
 			continue
 		}
 		found := s.Identified(id)
@@ -199,6 +199,9 @@ func lineOf(req *radius.Request) string {
 		return cmp.Or(remote, "-") + " / " + cmp.Or(circuit, "-")
 	}
 	if port := req.Attributes.Bytes(attr.NASPortID); len(port) > 0 {
+		if req.Client.Shared {
+			return req.Source.Addr().Unmap().String() + " / " + text(port)
+		}
 		return req.Client.ID + " / " + text(port)
 	}
 	return ""

@@ -5,13 +5,17 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"math"
 	"net/netip"
 	"strings"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"meridian/edge/fsm"
+	"meridian/edge/settings"
 	"meridian/internal/feed"
+	"meridian/internal/loginrule"
 	"meridian/radius"
 	"meridian/radius/nasprofile"
 	"meridian/radius/vendor"
@@ -25,6 +29,7 @@ type registry struct {
 	opener   Opener
 	logger   *slog.Logger
 	counters *counters
+	security *settings.Cache[loginrule.Security]
 
 	mu   sync.Mutex // one refresh at a time
 	snap atomic.Pointer[registrySnapshot]
@@ -36,6 +41,7 @@ type registrySnapshot struct {
 	table   *radius.ClientTable
 	byID    map[string]*nasEntry
 	usable  int
+	until   int64 // when the first overlap of secrets ends, in Unix seconds
 }
 
 // nasEntry is one NAS. client is nil when its packets cannot be served; coa is
@@ -46,6 +52,9 @@ type nasEntry struct {
 	prefix netip.Prefix
 	coa    netip.AddrPort
 	fault  string // what is wrong with the row, "" for nothing
+
+	security *loginrule.Security // nil without a setting
+	overlaps bool                // the old secret is accepted
 
 	counters *nasCounters
 }
@@ -70,7 +79,7 @@ func (r *registry) nas(id string) *nasEntry {
 	return s.byID[id]
 }
 
-// refresh makes a new snapshot when the feed has moved. What has not changed is
+// refresh makes a new snapshot when the feed has moved or an overlap has ended. What has not changed is
 // taken over: a secret is opened once, and a fault is logged once.
 func (r *registry) refresh() {
 	r.mu.Lock()
@@ -78,24 +87,28 @@ func (r *registry) refresh() {
 	old := r.snap.Load()
 	var rows []feed.NAS
 	var version uint64
-	same := false
+	same, now := false, time.Now().Unix()
 	r.log.View(func(s *fsm.State) {
 		version = s.FeedVersion
-		if same = old != nil && old.version == version; !same {
+		if same = old != nil && old.version == version && now < old.until; !same {
+			r.security.Refresh(s)
 			s.EachNAS(func(n feed.NAS) { rows = append(rows, n) })
 		}
 	})
 	if same {
 		return
 	}
-	next := &registrySnapshot{version: version, byID: make(map[string]*nasEntry, len(rows))}
+	next := &registrySnapshot{version: version, until: math.MaxInt64, byID: make(map[string]*nasEntry, len(rows))}
 	clients := make(map[netip.Prefix]*radius.Client, len(rows))
 	for i := range rows {
 		var before *nasEntry
 		if old != nil {
 			before = old.byID[rows[i].ID]
 		}
-		e := r.entry(&rows[i], before)
+		e := r.entry(&rows[i], before, now)
+		if e.overlaps {
+			next.until = min(next.until, e.security.OldUntil)
+		}
 		e.claim(clients)
 		next.byID[e.row.ID] = e
 		if e.client != nil {
@@ -118,12 +131,14 @@ func (r *registry) refresh() {
 }
 
 // entry reads a row, or takes over what was made of it before.
-func (r *registry) entry(row *feed.NAS, before *nasEntry) *nasEntry {
-	if before != nil && before.fault == "" && sameNAS(&before.row, row) {
+func (r *registry) entry(row *feed.NAS, before *nasEntry, now int64) *nasEntry {
+	security := r.security.Get(row.ID)
+	overlaps := security.Overlaps(now)
+	if before != nil && before.fault == "" && sameNAS(&before.row, row) && before.security == security && before.overlaps == overlaps {
 		taken := *before
 		return &taken
 	}
-	e := &nasEntry{row: *row, counters: new(nasCounters)}
+	e := &nasEntry{row: *row, security: security, overlaps: overlaps, counters: new(nasCounters)}
 	if before != nil {
 		e.counters = before.counters
 	}
@@ -133,8 +148,11 @@ func (r *registry) entry(row *feed.NAS, before *nasEntry) *nasEntry {
 		faults = append(faults, err)
 	}
 	e.prefix = prefix
-	if row.CoA != "" {
-		if e.coa, err = netip.ParseAddrPort(row.CoA); err != nil || e.coa.Port() == 0 {
+	if to := row.CoA; to != "" {
+		if to[0] == ':' && !prefix.IsSingleIP() {
+			to = "0.0.0.0" + to // see Effects.send
+		}
+		if e.coa, err = netip.ParseAddrPort(to); err != nil || e.coa.Port() == 0 {
 			e.coa = netip.AddrPort{}
 			faults = append(faults, fmt.Errorf("coa %q: write it as 192.0.2.1:3799", row.CoA))
 		}
@@ -156,7 +174,9 @@ func (r *registry) entry(row *feed.NAS, before *nasEntry) *nasEntry {
 	case prefix.IsValid():
 		e.client = &radius.Client{
 			ID: row.ID, Vendor: name, Secret: secret, MA: r.cfg.MessageAuthenticator, LimitProxyState: r.cfg.LimitProxyState,
+			Shared: !prefix.IsSingleIP(),
 		}
+		faults = append(faults, r.secure(e))
 	}
 	if err := errors.Join(faults...); err != nil {
 		e.fault = err.Error()
