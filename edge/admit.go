@@ -10,6 +10,7 @@ import (
 
 	"meridian/internal/feed"
 	"meridian/internal/grant"
+	"meridian/internal/loginrule"
 	"meridian/internal/pool"
 	"meridian/replication/identity"
 	"meridian/replication/link"
@@ -76,6 +77,8 @@ func (n *Node) answerCentre(q link.Query) []byte {
 		return n.answerStatus()
 	case pool.Query:
 		return n.answerPools()
+	case loginrule.Query:
+		return n.answerBinding(q.Subject)
 	case feed.QuerySessions:
 		return n.answerSessions(q.Subject)
 	case feed.QueryLogins:

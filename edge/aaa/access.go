@@ -1,7 +1,7 @@
 package aaa
 
 import (
-	"crypto/subtle"
+	"errors"
 	"log/slog"
 	"time"
 
@@ -40,6 +40,8 @@ func (h *Handler) access(req *radius.Request, w *radius.Responder) {
 	}
 	why, err := h.verify(req, kind, &v)
 	switch {
+	case errors.Is(err, errSlowHash):
+		h.verifySlowly(req, w, v)
 	case err != nil:
 		h.notOpened(w, err)
 	case why == RejectMalformed:
@@ -142,26 +144,7 @@ func (h *Handler) verify(req *radius.Request, kind attr.CredentialKind, v *candi
 	if kind == attr.CredentialNone {
 		return RejectNoCredential, nil
 	}
-	clear, err := h.credentials.passwords.open(v.found.Subscription, v.found.Password)
-	if err != nil {
-		return 0, err
-	}
-	if len(clear) == 0 {
-		return RejectPassword, nil
-	}
-	var match bool
-	if kind == attr.CredentialCHAP {
-		match, err = req.CheckCHAP(clear)
-	} else {
-		match, err = req.CheckPAP(func(given []byte) bool { return subtle.ConstantTimeCompare(given, clear) == 1 })
-	}
-	switch {
-	case err != nil:
-		return RejectMalformed, nil
-	case !match:
-		return RejectPassword, nil
-	}
-	return verified, nil
+	return h.verifyPassword(req, kind, v)
 }
 
 // notOpened gives no answer: another node may be able to open the credential.

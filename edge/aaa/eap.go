@@ -2,7 +2,6 @@ package aaa
 
 import (
 	"bytes"
-	"crypto/subtle"
 	"errors"
 	"log/slog"
 	"slices"
@@ -73,9 +72,7 @@ func (h *Handler) checkInner(req *radius.Request, c eap.Credential) (verdict eap
 	switch {
 	case why != verified:
 	case c.MSCHAP2 == nil:
-		var password []byte
-		password, err = h.credentials.passwords.open(v.found.Subscription, v.found.Password)
-		verdict.Accepted = err == nil && len(password) > 0 && subtle.ConstantTimeCompare(c.Password, password) == 1
+		verdict.Accepted, err = h.checkPassword(&v, c.Password)
 	case len(v.found.NTHash) > 0:
 		var a *mschap.Authenticator
 		a, err = h.credentials.hashes.open(v.found.Subscription, v.found.NTHash)

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"meridian/edge/command"
-	"meridian/edge/fsm"
 	"meridian/radius/coa"
 )
 
@@ -56,14 +55,10 @@ func (e *Effects) dispatch(ctx context.Context, now time.Time) {
 		e.busyNAS[key.NAS]++
 		e.busy[key] = true
 		e.stats.sent.Add(1)
-		to := coa.Target{Addr: nas.coa, Secret: nas.client.Secret, MA: e.cfg.MessageAuthenticator}
+		effect := it.effect
 		e.wait.Go(func() {
 			a := attempt{item: it}
-			if it.effect.Kind == fsm.EffectDisconnect {
-				a.result, a.err = e.sender.Disconnect(ctx, to, attrs)
-			} else {
-				a.result, a.err = e.sender.CoA(ctx, to, attrs)
-			}
+			a.result, a.err = e.send(ctx, nas, &effect, attrs)
 			e.results <- a // has room for all that are in flight
 		})
 	}

@@ -49,6 +49,7 @@ func New(cfg Config, log Log, opener Opener, logger *slog.Logger) (*Handler, err
 	}
 	h := &Handler{cfg: cfg, log: log, logger: logger, sealed: limiter{every: cfg.LogEvery}, broken: limiter{every: cfg.LogEvery}}
 	h.registry = &registry{cfg: cfg, log: log, opener: opener, logger: logger, counters: &h.counters}
+	h.registry.security = settings.NewCache[loginrule.Security](loginrule.KindSecurity)
 	h.credentials = newCredentials(cfg.PasswordCacheMax, opener, &h.counters)
 	h.rules.stored = settings.NewCache[loginrule.Rules](loginrule.KindRules)
 	var err error

@@ -33,6 +33,7 @@ func importTable() []importRule {
 		{"internal/money", []string{"internal/invariant", "internal/canon"}, "amounts know nothing of tariffs or books"},
 		{"internal/tariff", []string{"internal/money", "internal/invariant", "internal/canon"}, "the catalog's vocabulary is rated by others"},
 		{"internal/mschap", []string{"internal/invariant"}, "it is a protocol's arithmetic; the centre makes its hashes, the edge checks with them"},
+		{"internal/passhash", []string{"internal/mschap"}, "the centre reads other systems' password hashes, and the edge checks with them"},
 		{"internal/zones", nil, "the zones' data stands for itself"},
 		{"internal/numbers", nil, "replicas must read a called number alike in every build"},
 		{"internal/rating", []string{"internal/numbers", "internal/zones", "internal/tariff", "internal/money", "internal/invariant", "internal/canon"}, "a price depends on tariff and usage alone"},
@@ -71,7 +72,7 @@ func importTable() []importRule {
 
 		// The edge's shell.
 		{"edge/store", with(core, "proto/...", "replication/..."), "it owns raft; rules are in edge/fsm"},
-		{"edge/aaa", with(core, "internal/realm", "radius/...", "edge/store", "edge/settings"), "it turns packets into commands"},
+		{"edge/aaa", with(core, "internal/passhash", "internal/realm", "radius/...", "edge/store", "edge/settings"), "it turns packets into commands"},
 		{"edge/uplink", with(core, "proto/...", "replication/link", "edge/store"), "it turns the feed into commands and the outbox into batches"},
 		{"edge/console", []string{"edge/activity", "internal/grant", "internal/pool", "internal/nocwords", "internal/web", "ops/alarm"}, "the NOC's pages call the node's API, and never see its state"},
 		{"edge/*", with(core, "edge/store", "edge/settings"), "local services speak to the state machine by commands"},
@@ -115,13 +116,13 @@ func importTable() []importRule {
 // domains is what a domain package of the centre may use: its peers, but no
 // SQL, no server and no composition root.
 func domains() []string {
-	return with(sharedCore, "internal/jsonkeys", "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "central/*", "!central/cockroach", "!central/embedded", "!central/api", "!central/office")
+	return with(sharedCore, "internal/passhash", "internal/jsonkeys", "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "central/*", "!central/cockroach", "!central/embedded", "!central/api", "!central/office")
 }
 
 // office is what a feature may use. It reaches SQL through central/office/db.
 func office() []string {
 	return with(sharedCore, "internal/realm", "internal/branch/...", "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "internal/trial", "internal/bankfile", "internal/nocwords", "internal/webhook", "internal/pdf", "internal/send/...", "internal/web/...", "!internal/web/webtest",
-		"central/*", "central/office/...", "!central/office/officetest", "!central/embedded", "radius/vendor", "radius/nasprofile", "replication/seal", "internal/grant", "ops/...")
+		"central/*", "central/office/...", "!central/office/officetest", "!central/embedded", "radius/vendor", "radius/nasprofile", "replication/seal", "internal/grant", "internal/passhash", "ops/...")
 }
 
 // walls hold for tests too: no test may make two sides depend on each other.
