@@ -78,7 +78,7 @@ func (e *Effects) send(ctx context.Context, nas *nasEntry, ef *fsm.Effect, attrs
 		to.Secret, other = other, to.Secret
 	}
 	result, err := request(ctx, to, attrs)
-	if err != nil || len(other) == 0 || result.Outcome == coa.ACK || result.Outcome == coa.NAK {
+	if err != nil || len(other) == 0 || result.Outcome != coa.Timeout {
 		return result, err
 	}
 	to.Secret = other

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"unicode"
 
+	"meridian/central/access"
 	"meridian/central/fault"
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
@@ -57,6 +58,9 @@ func give(ctx context.Context, env *feature.Env, tx store.Tx, ref regionsettings
 			return err
 		}
 		if err == nil && !other.Terminated {
+			if user, ok := access.PrincipalFrom(ctx); ok && !user.InRegion(other.Home) {
+				return fault.New(fault.Conflict, "value", value, "it belongs to a subscription of another region", "have it removed there first")
+			}
 			return fault.New(fault.Conflict, "value", value, "it belongs to subscription "+*holder, "remove it there first")
 		}
 	}
@@ -70,6 +74,15 @@ type subscription struct {
 
 func subscriptionOf(ctx context.Context, tx store.Tx, id string) (subscription, error) {
 	return db.Row[subscription](ctx, tx, "subscription", `SELECT id, account, home, login, terminated FROM subscriptions WHERE id = $1`, id)
+}
+
+// namedSubscription is subscriptionOf for the id in a request's path.
+func namedSubscription(ctx context.Context, tx store.Tx, id string) (subscription, error) {
+	sub, err := subscriptionOf(ctx, tx, id)
+	if errors.Is(err, store.ErrNotFound) {
+		return sub, fault.Missing("id", id, "the subscription", "check the subscription id")
+	}
+	return sub, err
 }
 
 // BindMAC lets a subscription log in only from one MAC address, in any notation, whatever the rules of the NAS. An

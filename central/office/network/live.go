@@ -14,6 +14,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/fault"
+	"meridian/central/office/feature"
 	"meridian/central/regions"
 	"meridian/internal/feed"
 )
@@ -59,6 +60,16 @@ func ask[T any](ctx context.Context, link asker, region RegionState, kind, subje
 		return out, nil, fmt.Errorf("read the response of region %s: %w", region.Name, err)
 	}
 	return out, nil, nil
+}
+
+// Ask puts a query to one of the user's regions. It returns nil if the region is offline or gives no response.
+func Ask[T any](ctx context.Context, env *feature.Env, user access.Principal, region, kind, subject string) (*T, error) {
+	states, err := service{env}.states(ctx, user, region)
+	if err != nil || len(states) == 0 {
+		return nil, err
+	}
+	response, _, err := ask[*T](ctx, env.Core.Regions, states[0], kind, subject)
+	return response, err
 }
 
 // askAll asks the regions at the same time, and passes each response to use, in the regions' order.

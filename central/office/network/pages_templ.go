@@ -386,7 +386,7 @@ func nasForm(title string, f *web.Form, n NAS) templ.Component {
 						}()
 					}
 					ctx = templ.InitializeContext(ctx)
-					templ_7745c5c3_Err = f.Input(web.Field{Name: "address", Label: web.T(ctx, "Address"), Hint: web.T(ctx, "The source address of its RADIUS packets."), Placeholder: "192.0.2.1", Code: true, Required: true}).Render(ctx, templ_7745c5c3_Buffer)
+					templ_7745c5c3_Err = f.Input(web.Field{Name: "address", Label: web.T(ctx, "Address"), Hint: web.T(ctx, "The source address of its RADIUS packets.") + " " + web.T(ctx, "For many devices, enter a prefix."), Placeholder: "192.0.2.1", Code: true, Required: true}).Render(ctx, templ_7745c5c3_Buffer)
 					if templ_7745c5c3_Err != nil {
 						return templ_7745c5c3_Err
 					}
@@ -418,7 +418,7 @@ func nasForm(title string, f *web.Form, n NAS) templ.Component {
 							return templ_7745c5c3_Err
 						}
 					} else {
-						templ_7745c5c3_Err = f.Input(web.Field{Name: "secret", Label: web.T(ctx, "New shared secret"), Hint: web.T(ctx, "Leave it empty to keep the secret. Logins fail until the NAS has the same one."), Type: "password", Autocomplete: "new-password"}).Render(ctx, templ_7745c5c3_Buffer)
+						templ_7745c5c3_Err = f.Input(web.Field{Name: "secret", Label: web.T(ctx, "New shared secret"), Hint: web.T(ctx, "Leave it empty to keep the secret. Logins fail until the NAS has the same one.") + " " + web.T(ctx, "The page Security changes it without an outage."), Type: "password", Autocomplete: "new-password"}).Render(ctx, templ_7745c5c3_Buffer)
 						if templ_7745c5c3_Err != nil {
 							return templ_7745c5c3_Err
 						}
@@ -427,7 +427,7 @@ func nasForm(title string, f *web.Form, n NAS) templ.Component {
 					if templ_7745c5c3_Err != nil {
 						return templ_7745c5c3_Err
 					}
-					templ_7745c5c3_Err = f.Input(web.Field{Name: "coa", Label: web.T(ctx, "CoA address"), Hint: web.T(ctx, "Needed to disconnect sessions and change their speed."), Placeholder: "192.0.2.1:3799", Code: true}).Render(ctx, templ_7745c5c3_Buffer)
+					templ_7745c5c3_Err = f.Input(web.Field{Name: "coa", Label: web.T(ctx, "CoA address"), Hint: web.T(ctx, "Needed to disconnect sessions and change their speed.") + " " + web.T(ctx, "For a prefix, only the port, as in {example}.", ":3799"), Placeholder: "192.0.2.1:3799", Code: true}).Render(ctx, templ_7745c5c3_Buffer)
 					if templ_7745c5c3_Err != nil {
 						return templ_7745c5c3_Err
 					}

@@ -1,0 +1,76 @@
+package loginrules
+
+import (
+	"cmp"
+	"strconv"
+
+	"meridian/central/api"
+	"meridian/central/fault"
+	"meridian/central/office/care/frame"
+	"meridian/central/office/care/status"
+	"meridian/central/office/console"
+	"meridian/internal/loginrule"
+	"meridian/internal/web"
+)
+
+// devicesPage shows and changes a service's binding and identifiers.
+func devicesPage(r *console.Request) error {
+	o, err := frame.Load(r, "service", r.Query("service"), "after", r.Query("after"))
+	if err != nil {
+		return err
+	}
+	title := web.T(r, "Device and line")
+	head := web.Head{Title: title, Back: web.Action{Label: frame.Title(r, o), Href: frame.Link(o.ID, "")}}
+	if r.Query("service") == "" && o.Total != 1 {
+		return r.Render(title, web.Header(head), chooseService(o, []web.Column[status.Service]{{Title: web.T(r, "Login"), Cell: func(s status.Service) web.Cell {
+			return web.Link(cmp.Or(s.Login, s.ID), frame.Link(o.ID, "devices", "service", s.ID)).WithNote(s.Plan.Name)
+		}}}))
+	}
+	if len(o.Services) == 0 {
+		return fault.New(fault.NotFound, "", "", web.T(r, "This customer has no such service."), "")
+	}
+	s := &o.Services[0]
+	head.Details = []string{s.Plan.Name, s.Login}
+	route, self := web.Path("/v1/subscriptions", s.ID), frame.Link(o.ID, "devices", "service", s.ID)
+	if changeDevices(r, route) {
+		return r.Redirect(self, web.T(r, "Saved. It applies as soon as the change reaches the region."))
+	}
+	if r.Form.Get("do") == "remove" {
+		return r.Render(title, web.Header(head), removeIdentifierView(r.Form, self))
+	}
+	var b BindingState
+	var list api.List[loginrule.Identifier]
+	if err := cmp.Or(r.Get(route+"/binding", &b), r.Get(route+"/identifiers", &list)); err != nil {
+		return err
+	}
+	table := web.Table([]web.Column[loginrule.Identifier]{
+		{Title: web.T(r, "Type"), Cell: func(id loginrule.Identifier) web.Cell { return web.Text(typeName(r, id.Type)) }},
+		{Title: web.T(r, "Identifier"), Cell: func(id loginrule.Identifier) web.Cell { return web.ID(id.Value).WithNote(id.Within) }},
+		{Cell: func(id loginrule.Identifier) web.Cell {
+			return web.Custom(removeButton(web.NewForm("do", "remove", "type", id.Type, "value", id.Value, "within", id.Within)))
+		}},
+	}, list.Items, web.T(r, "The service is known only by its login."))
+	return r.Render(title, web.Header(head), devicesView(b, table, formFor(r, "reset"),
+		formFor(r, "bind", "mac", b.MAC, "exempt", strconv.FormatBool(b.Exempt)), formFor(r, "add", "type", loginrule.MAC)))
+}
+
+// changeDevices carries out the form that was submitted, if any, and reports success.
+func changeDevices(r *console.Request, route string) bool {
+	f := r.Form
+	switch f.Get("do") {
+	case "reset", "bind":
+		return r.Submit(route+"/binding", BindingChange{MAC: f.Get("mac"), Exempt: f.Checked("exempt")}, nil)
+	case "add":
+		return f.Require(r, "value") && r.Submit(route+"/identifiers", loginrule.Identifier{Type: f.Get("type"), Value: f.Get("value"), Within: f.Get("within")}, nil)
+	case "remove":
+		return f.Confirmed() && r.Submit(route+"/identifiers/remove", loginrule.Identifier{Type: f.Get("type"), Value: f.Values.Get("value"), Within: f.Get("within")}, nil)
+	}
+	return false
+}
+
+// place is where the service is known to be bound.
+func (b BindingState) place() loginrule.Place {
+	place := *cmp.Or(b.Learned, &loginrule.Place{})
+	place.MAC = cmp.Or(b.MAC, place.MAC)
+	return place
+}
