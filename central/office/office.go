@@ -25,6 +25,7 @@ import (
 	"meridian/central/office/invoiceforms"
 	"meridian/central/office/invoices"
 	invoicepages "meridian/central/office/invoices/pages"
+	"meridian/central/office/loginrules"
 	"meridian/central/office/network"
 	"meridian/central/office/nocaccess"
 	"meridian/central/office/notify"
@@ -125,6 +126,7 @@ func Register(env *feature.Env) (*Office, error) {
 	// Network.
 	regionsettings.Register(env)
 	network.Register(env)
+	loginrules.Register(env)
 	pools.Register(env)
 	nocaccess.Register(env)
 	realms.Register(env)

@@ -60,6 +60,7 @@ func ctlCommand() *cobra.Command {
 	cmd.AddCommand(c.credit(), c.adjust())
 	cmd.AddCommand(c.subscription(), c.subscribe("subscribe", "second-line"), c.live(), c.order(), c.password(), c.address(), c.birthday())
 	cmd.AddCommand(c.pause(), c.ipLookup(), c.jobs(), c.recovery())
+	cmd.AddCommand(c.loginRules(), c.identifier(), c.binding())
 	cmd.AddCommand(c.bank())
 	cmd.AddCommand(c.terminals())
 	cmd.AddCommand(c.cards())

@@ -28,6 +28,7 @@ func (c *ctl) nas() *cobra.Command {
 	c.write(cmd, "/v1/nas/services", func() any { return n })
 	mustMark(cmd, "nas")
 	cmd.AddCommand(c.createNAS(), c.listNAS(), c.changeNAS(), c.removeNAS())
+	cmd.AddCommand(c.nasSecurity()...)
 	return cmd
 }
 
@@ -78,13 +79,13 @@ func (c *ctl) changeNAS() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "change", Short: "Change a NAS's address, vendor, CoA address or shared secret", Args: cobra.NoArgs,
 		Long: "Changes only what the flags name. The change applies as soon as the region receives it. A new secret replaces the\n" +
-			"old one at once.",
+			"old one at once; rotate-secret keeps both for a time.",
 		Example: "  meridian ctl nas change --dir .demo --nas nas-2 --coa 127.0.2.2:3799\n" +
 			"  echo 'another-shared-secret' | meridian ctl nas change --dir .demo --nas nas-2 --new-secret",
 	}
 	f := cmd.Flags()
 	f.StringVar(&n.NAS, "nas", "", "the NAS's `id`")
-	f.StringVar(&n.Address, "address", "", "source IP `address` of its RADIUS packets")
+	f.StringVar(&n.Address, "address", "", "source IP `address` of its RADIUS packets, or a prefix for many devices")
 	f.StringVar(&n.Vendor, "vendor", "", vendorUsage())
 	f.StringVar(&n.CoA, "coa", "", coaUsage)
 	secret := f.Bool("new-secret", false, "read a new shared secret from standard input")

@@ -28,7 +28,7 @@ func (c *ctl) createNAS() *cobra.Command {
 	}
 	f := cmd.Flags()
 	f.StringVar(&n.ID, "id", "", "an `id` of your choice for the NAS")
-	f.StringVar(&n.Address, "address", "", "source IP `address` of its RADIUS packets")
+	f.StringVar(&n.Address, "address", "", "source IP `address` of its RADIUS packets, or a prefix for many devices")
 	f.StringVar(&n.Vendor, "vendor", "", vendorUsage())
 	f.StringVar(&n.CoA, "coa", "", coaUsage)
 	f.StringVar(&n.Service, "service", "", serviceUsage)
@@ -43,7 +43,7 @@ func (c *ctl) createNAS() *cobra.Command {
 
 // Descriptions of the flags that several nas commands have.
 const (
-	coaUsage     = "`address:port` where the NAS accepts CoA and Disconnect requests"
+	coaUsage     = "`address:port` where the NAS accepts CoA and Disconnect requests; for a prefix, only :port"
 	serviceUsage = "the `service` of its sessions, as offerings name it (default: each subscription's main service)"
 	callsUsage   = "the `service` of sessions whose Called-Station-Id is a telephone number"
 )

@@ -59,7 +59,7 @@ var reasons = map[string]string{
 	"no_user_name":             web.Mark("No User-Name in the request"),
 	"no_credential":            web.Mark("No password in the request"),
 	"method":                   web.Mark("Unsupported authentication method"),
-	"no_nt_hash":               web.Mark("Set the password again for MS-CHAPv2"),
+	"no_nt_hash":               web.Mark("Set the password again for CHAP or MS-CHAPv2"),
 	"malformed":                web.Mark("Malformed password attribute"),
 	"terminated":               web.Mark("The subscription is terminated"),
 	"barred":                   web.Mark("The subscription is barred"),

@@ -104,6 +104,7 @@ func ServiceActions(r *console.Request, o *status.Overview, s *status.Service) [
 	return []web.Action{
 		action(web.T(r, "Change plan"), "change-plan", write),
 		action(web.T(r, "Reset password"), "password", write),
+		action(web.T(r, "Device and line"), "devices", write),
 		action(web.T(r, "Disconnect"), "disconnect", r.Can(access.SessionsDisconnect)),
 		action(web.T(r, "Holiday pause"), "pause", write),
 		action(web.T(r, "Bar"), "bar", write && (s == nil || !s.Barred)),

@@ -140,6 +140,9 @@ func diagnosis(r *console.Request, o *status.Overview, s *status.Service) (text 
 	case "password", "no_nt_hash":
 		return web.T(r, "the router or device sends a wrong password. Have the customer enter it again, or reset it."),
 			on(web.T(r, "Reset password"), "password", access.ServicesWrite)
+	case "bound":
+		return web.T(r, "the login comes from another device or line. Reset the binding if the customer has a new router or has moved."),
+			on(web.T(r, "Device and line"), "devices", access.ServicesWrite)
 	case "session_limit":
 		return web.T(r, "another session is still open. Disconnect it if the customer does not use it."),
 			on(web.T(r, "Disconnect"), "disconnect", access.SessionsDisconnect)

@@ -86,7 +86,7 @@ func RefusalText(ctx context.Context, r status.Refusal) string {
 		"session_limit": web.Mark("another session is still open"), "barred": web.Mark("the service is barred"),
 		"unpaid": web.Mark("the fee is not paid"), "no_balance": web.Mark("no money for usage"),
 		"paused": web.Mark("the service is paused"), "suspended": web.Mark("the service is suspended for debt"),
-		"over_limit": web.Mark("the credit limit is exceeded"),
+		"over_limit": web.Mark("the credit limit is exceeded"), "bound": web.Mark("another device or line"),
 		"terminated": web.Mark("the service is terminated"), "unknown": web.Mark("the login was typed differently"),
 	}[r.Reason]
 	if text == "" {
