@@ -249,3 +249,17 @@ func (h *Handler) resolveAccounting(req *radius.Request, c *command.Accounting) 
 		}
 	})
 }
+
+// chargeTo makes an accounting request that of a login. Where it can, it keeps User-Name as it was sent, because a NAS
+// refuses a Disconnect with any other.
+func (h *Handler) chargeTo(c *command.Accounting, login string) {
+	if c.Login != login && c.Details.Present {
+		h.log.View(func(s *fsm.State) {
+			sub, found := s.Subscription(c.Details.Subscription)
+			c.Details.Resolved = found && sub.Login == login
+		})
+	}
+	if !c.Details.Resolved {
+		c.Login = login
+	}
+}

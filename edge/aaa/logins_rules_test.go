@@ -188,3 +188,15 @@ func TestRulesTrustNeitherEAPNorUnsignedAuthorizeOnly(t *testing.T) {
 	s.want(v.user, "ann")
 	s.want(v.trusted, false)
 }
+
+func TestAnEAPSessionIsChargedByClassAndDisconnectedByItsOuterName(t *testing.T) {
+	s := newStage(t, "generic", true)
+	const session = " user=bob id=a class=sub-ann/two@1" + classEAP
+	for _, step := range []string{"subscriber ann two 20", "subscriber bob two 20", "login user=bob", "start" + session, "sleep 60",
+		"interim time=60 in=1MB" + session, "charged ann 0.002", "charged bob 0"} {
+		words := strings.Fields(step)
+		s.play(words[0], words[1:])
+	}
+	s.bar("ann")
+	s.View(func(st *fsm.State) { s.want(st.Effects(1)[0].Sent.UserName, "bob") })
+}
