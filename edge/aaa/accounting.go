@@ -124,7 +124,7 @@ func (h *Handler) report(req *radius.Request, a *attr.Accounting, received time.
 	c.Details = h.accountingDetails(req, a, c.Event)
 	if a.Class != nil {
 		if login, ok := h.tunnelledLogin(req.Attributes); ok {
-			c.Login = login
+			h.chargeTo(c, login)
 			return c
 		}
 	}
