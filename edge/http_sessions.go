@@ -41,6 +41,7 @@ type SessionView struct {
 	Port           string    `json:"port,omitempty"`
 	NASIdentifier  string    `json:"nas_identifier,omitempty"` // as the NAS calls itself
 	Disconnecting  bool      `json:"disconnecting,omitempty"`  // a Disconnect is queued or was sent
+	Garden         bool      `json:"garden,omitempty"`         // it is in the walled garden
 }
 
 func viewSession(o *fsm.OnlineSession) SessionView {
@@ -48,7 +49,7 @@ func viewSession(o *fsm.OnlineSession) SessionView {
 		Login: o.Login, NAS: o.Key.NAS, ID: o.Key.ID, Address: o.FramedIP, IPv6Address: o.Sent.FramedIPv6, IPv6Prefixes: o.Sent.Prefixes(),
 		CallingStation: o.CallingStation, Since: unixTime(o.Key.Start), Seen: unixTime(o.Seen), In: o.In, Out: o.Out, Seconds: o.Seconds,
 		Subscription: o.Subscription, Account: o.Account, Service: o.Service, Called: o.Called, Port: o.NASPort,
-		NASIdentifier: o.Sent.NASIdentifier, Disconnecting: o.Disconnect,
+		NASIdentifier: o.Sent.NASIdentifier, Disconnecting: o.Disconnect, Garden: o.Garden,
 	}
 }
 

@@ -68,14 +68,15 @@ type Details struct {
 	RaisesTime   bool // the NAS accepts a new Session-Timeout by CoA
 	Resolved     bool // login rules have found Subscription, so User-Name does not decide
 
+	InGarden    bool // an echoed Class is of a login to the walled garden
+	NotInGarden bool // it is of a normal login, in a region that has had a garden
+
 	Learn loginrule.Learned // of a Reserve: the place to which a granted login binds the subscription
 }
 
-// learnFollows is set among the flags of details whose Learn is stored.
-const learnFollows = 0x40
-
-func (d *Details) flags() [6]*bool {
-	return [...]*bool{&d.IsService, &d.Dated, &d.HasDelay, &d.RaisesVolume, &d.RaisesTime, &d.Resolved}
+// flags lists the stored bits, the lowest first. learns says that Learn is stored.
+func (d *Details) flags(learns *bool) [9]*bool {
+	return [...]*bool{&d.IsService, &d.Dated, &d.HasDelay, &d.RaisesVolume, &d.RaisesTime, &d.Resolved, learns, &d.InGarden, &d.NotInGarden}
 }
 
 // appendTail writes the end of an Accounting or a Reserve: the called number, then the details.
@@ -89,17 +90,14 @@ func (d *Details) appendTail(w *canon.Writer, called string) {
 	w.String(d.Subscription)
 	w.String(d.Parent)
 	w.Uvarint(uint64(d.Delay))
-	var bits byte
-	for i, f := range d.flags() {
+	var bits uint64
+	learns := d.Learn != loginrule.Learned{}
+	for i, f := range d.flags(&learns) {
 		if *f {
 			bits |= 1 << i
 		}
 	}
-	learns := d.Learn != loginrule.Learned{}
-	if learns {
-		bits |= learnFollows
-	}
-	w.Byte(bits)
+	w.Uvarint(bits)
 	if learns {
 		w.String(d.Learn.MAC)
 		w.String(d.Learn.Line)
@@ -112,16 +110,15 @@ func (d *Details) readTail(r *canon.Reader) (called string) {
 	called, d.Present = r.String(), true
 	d.Read(r)
 	d.Subscription, d.Parent, d.Delay = r.String(), r.String(), r.Uint32()
-	bits, flags := r.Byte(), d.flags()
+	var learns bool
+	bits, flags := r.Uvarint(), d.flags(&learns)
 	for i, f := range flags {
 		*f = bits&(1<<i) != 0
 	}
-	if bits&learnFollows != 0 {
-		if d.Learn.MAC, d.Learn.Line, d.Learn.Reset = r.String(), r.String(), r.Varint(); d.Learn != (loginrule.Learned{}) {
-			bits &^= learnFollows
-		}
+	if learns {
+		d.Learn.MAC, d.Learn.Line, d.Learn.Reset = r.String(), r.String(), r.Varint()
 	}
-	if bits>>len(flags) != 0 {
+	if bits>>len(flags) != 0 || learns && d.Learn == (loginrule.Learned{}) {
 		r.Fail("flags %#x of a request's details are not known", bits)
 	}
 	return called

@@ -38,6 +38,7 @@ const (
 	LevelPostpaid        = 6 // credit cannot be transferred, and a postpaid account's fees are booked beyond its limit
 	LevelPauses          = 6 // orders pause and resume a subscription
 	LevelSpeedCap        = 6 // a subscription's row can cap its speed
+	LevelGarden          = 6 // a blocked subscriber can have a free session in the walled garden
 	LevelPools           = 6 // logins get addresses from the region's pools
 	LevelLoginRules      = 6 // logins are found by rules and identifiers, and bindings are learned
 	LevelAligned         = 6 // a new epoch keeps the anniversaries of a contract whose first fee was paid late

@@ -123,7 +123,7 @@ func (s *State) enforceStanding(sess *Session) {
 		}
 		return
 	}
-	if sub.Terminated || sub.stopped() || sub.Lapsed || sub.seldom().move != nil || s.lacks(sub, sess) {
+	if sub.Terminated || (sub.stopped() || sub.Lapsed) && !sess.walled() || sub.seldom().move != nil || s.lacks(sub, sess) {
 		s.disconnect(sess)
 	}
 }
@@ -176,6 +176,9 @@ func (s *State) report(sess *Session, nas *NAS, c *command.Accounting, r session
 		sess.Final = true
 		s.cut(sess)
 	case sess.Open:
+		if sess.Meter.Event > before.Event {
+			s.followClass(sess, c)
+		}
 		if s.cutsNow(sess) {
 			s.cut(sess)
 		}

@@ -30,7 +30,7 @@ func (s *State) use(sess *Session, from int64, d session.Delta) (left unpaid) {
 		s.noteReport(sess, from, d)
 		return left
 	}
-	if o = o.of(sess.Service); o == nil || !o.reaches(sess.Called) || !rating.Timely(from, sess.Meter.Event, d.Seconds) {
+	if o = o.of(sess.Service); o == nil || sess.walled() || !o.reaches(sess.Called) || !rating.Timely(from, sess.Meter.Event, d.Seconds) {
 		o = nowhere()
 	} else if !s.payable(sess, sub, o, d) {
 		o = nowhere()
@@ -288,6 +288,9 @@ func (s *State) usageRecord(sess *Session) *journal.UsageRecord {
 // quarantine records a report that no session can take: it is
 // acknowledged and kept, and charges nothing.
 func (s *State) quarantine(c *command.Accounting, why string) {
+	if c.Details.InGarden {
+		why = journal.DetailGarden
+	}
 	r := session.Report{Event: c.Event, Seconds: c.Seconds}
 	sub := s.logins.get(s.loginOf(c))
 	e := journal.Entry{

@@ -174,6 +174,8 @@ func (s *State) orphan(sess *Session) {
 // unrated says why what a session used has no price.
 func (s *State) unrated(sess *Session) string {
 	switch {
+	case sess.walled():
+		return journal.DetailGarden
 	case s.gone(sess):
 		return "subscription " + sess.Subscription + " is not served here any more"
 	case sess.Subscription != "" && !rating.Timely(sess.CutMeter.Event, sess.Meter.Event, sess.Meter.Seconds-sess.CutMeter.Seconds):

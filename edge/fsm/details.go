@@ -87,6 +87,9 @@ func (s *State) sentOf(c *command.Accounting) Sent {
 
 // queueFor queues an effect for a session, with all that identifies the session to its NAS.
 func (s *State) queueFor(sess *Session, e *Effect) bool {
+	if sess.walled() && e.Kind != EffectDisconnect { // a CoA would give it the offering's speed or filter
+		return false
+	}
 	e.Session, e.Login, e.FramedIP = sess.Key, sess.Login, sess.FramedIP
 	if e.Sent = sess.Sent(); e.Sent.Known {
 		e.CallingStation = sess.CallingStation

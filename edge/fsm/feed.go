@@ -180,6 +180,7 @@ func (s *State) applyLease(l *feed.Lease, ver uint64) {
 		if sub.Lapsed || sub.PaidUntil == 0 {
 			s.renewSoon(sub)
 		}
+		s.wakeGarden(sub)
 	}
 }
 
@@ -250,6 +251,7 @@ func (s *State) tryOrder(o *feed.Order) (refused, rest string) {
 		return "subscription is terminated", ""
 	}
 	s.beforeSubscription(sub)
+	s.wakeGarden(sub)
 	switch o.Action {
 	case feed.ActionBar:
 		sub.Barred = true

@@ -162,7 +162,7 @@ func (s *State) grantedAll(sess *Session, sub *Subscription, o *version) bool {
 // renewGrant raises the NAS's limit by CoA when half of the grant is used.
 func (s *State) renewGrant(sess *Session) {
 	sub := s.subscriptionOf(sess)
-	if sub == nil || sess.details == nil || sess.Disconnect {
+	if sub == nil || sess.details == nil || sess.Disconnect || sess.walled() {
 		return
 	}
 	o := s.inForce(sub, s.seconds()).of(sess.Service)

@@ -211,6 +211,7 @@ func (s *State) begin(nas *NAS, c *command.Accounting, r session.Report, via str
 		d.parent = strings.Clone(c.Details.Parent)
 	}
 	s.absorbServices(sess)
+	s.followClass(sess, c)
 	if c.Status != command.Stop {
 		s.closeSameID(sess, func(other *Session) bool { return other.Key.Start < sess.Key.Start })
 		s.admitSession(sess)

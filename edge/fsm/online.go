@@ -27,13 +27,14 @@ type OnlineSession struct {
 	In, Out        uint64
 	Seconds        int64
 	Disconnect     bool // a Disconnect is queued or was sent
+	Garden         bool // it is in the walled garden
 }
 
 func (sess *Session) online() OnlineSession {
 	return OnlineSession{
 		Key: sess.Key, Login: sess.Login, Subscription: sess.Subscription, Account: sess.Account, Service: sess.Service, Called: sess.Called,
 		FramedIP: sess.FramedIP, CallingStation: sess.CallingStation, NASPort: sess.NASPort, Sent: sess.Sent(),
-		Seen: sess.Seen, In: sess.Meter.In, Out: sess.Meter.Out, Seconds: sess.Meter.Seconds, Disconnect: sess.Disconnect,
+		Seen: sess.Seen, In: sess.Meter.In, Out: sess.Meter.Out, Seconds: sess.Meter.Seconds, Disconnect: sess.Disconnect, Garden: sess.walled(),
 	}
 }
 

@@ -101,7 +101,7 @@ func (s *State) reservationFor(sub *Subscription, c *command.Accounting) (best *
 	for _, r := range s.pending.of(sub) {
 		p := r.place()
 		switch {
-		case o == nil || o.aside() != r.Service, !s.follows(c, r):
+		case o == nil || o.aside() != r.Service, !s.follows(c, r), contradicts(c, r.Key):
 			continue
 		case o.zoned && differ(r.Called, s.number(o, c.Called)):
 			continue

@@ -156,7 +156,7 @@ func (s *State) withAddresses(c *command.Reserve, res command.Result) command.Re
 	if res.Code != command.OK || !s.hasPools() {
 		return res
 	}
-	sub, o, _ := s.admit(c.Login, s.nas[c.NAS].gives(c.Called)) // as applyReserve has just done
+	sub, o, _ := s.admitKey(c) // as applyReserve has just done
 	p := s.poolFor(sub, o, c.NAS)
 	if p == nil {
 		return res

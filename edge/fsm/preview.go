@@ -18,17 +18,22 @@ func (s *State) PreviewReserve(c *command.Reserve) command.Result {
 	if !s.Configured || !s.serving() {
 		return command.Result{Code: command.NotConfigured}
 	}
-	view := *s
-	view.till = till{preview: true} // trial debits write to it
-	res := view.previewReserve(c)
+	res := s.previewing().previewReserve(c)
 	if res.Reason != command.ReasonNone {
 		return command.Result{Code: command.Refused, Reason: res.Reason}
 	}
 	return res
 }
 
+// previewing returns the state with scratch memory of its own, to which trial debits write.
+func (s *State) previewing() *State {
+	view := *s
+	view.till = till{preview: true}
+	return &view
+}
+
 func (s *State) previewReserve(c *command.Reserve) (res command.Result) {
-	sub, o, reason := s.admit(c.Login, s.nas[c.NAS].gives(c.Called))
+	sub, o, reason := s.admitKey(c)
 	if reason != command.ReasonNone {
 		return command.Result{Reason: reason}
 	}
@@ -37,14 +42,17 @@ func (s *State) previewReserve(c *command.Reserve) (res command.Result) {
 	if s.Level >= command.LevelRedial {
 		replaced = s.roomFor(sub, o, loginPlace(c))
 	}
+	repeated := s.reservations[c.Key]
 	switch {
 	case !o.reaches(called):
 		res.Reason = command.ReasonDestination
 	case s.bars(sub, o, called):
 		res.Reason = command.ReasonBarredZone
+	case repeated != nil && repeated.Subscription == sub.ID && repeated.Called == called && repeated.Service == o.aside():
+		res.LimitUnits, replaced = repeated.told(), nil
 	case s.taken(sub, o)-len(replaced) >= o.own.SessionLimit:
 		res.Reason = command.ReasonSessionLimit
-	case o.Metered():
+	case o.Metered() && !isGardenKey(c.Key):
 		res.LimitUnits, res.Reason = s.previewLimit(sub, o, c, called, replaced)
 	}
 	if res.Reason == command.ReasonNone {
@@ -58,16 +66,15 @@ func (s *State) previewReserve(c *command.Reserve) (res command.Result) {
 func (s *State) previewLimit(sub *Subscription, o *version, c *command.Reserve, called string, replaced []leftover) (int64, command.Reason) {
 	at := charging.Session{Context: o.context(called, s.seconds())}
 	s.foresee(&at, sub, o, nil, false)
-	limit := s.affordable(sub, o, &at, holdsOf(replaced), o.quota)
-	if limit < o.quota && c.Details.Present && !o.zoned { // as freeMoney does
+	if c.Details.Present && !o.zoned && s.affordable(sub, o, &at, holdsOf(replaced), o.quota) < o.quota { // as freeMoney does
 		replaced = s.leftovers(sub, o, loginPlace(c))
 		for _, sess := range sub.open() {
 			if s.forgotten(sess) {
 				replaced = append(replaced, leftover{sess: sess})
 			}
 		}
-		limit = s.affordable(sub, o, &at, holdsOf(replaced), o.quota)
 	}
+	limit := s.previewHold(sub, o, &at, holdsOf(replaced))
 	switch {
 	case limit == 0 && s.till.result.Ended:
 		return 0, command.ReasonMaximum
@@ -78,6 +85,18 @@ func (s *State) previewLimit(sub *Subscription, o *version, c *command.Reserve, 
 		limit = max(limit, s.affordable(sub, o, &at, holdsOf(replaced), size))
 	}
 	return limit, command.ReasonNone
+}
+
+// previewHold returns the units that hold would grant. A few units whose price rounds to nothing are not granted.
+func (s *State) previewHold(sub *Subscription, o *version, at *charging.Session, freed []verify.Part) int64 {
+	quantity, owes, r := o.quota, s.owes(sub, o, nil), &s.till.result
+	if owes {
+		quantity += at.State.Ahead()
+	}
+	if s.affordable(sub, o, at, freed, quantity) == 0 {
+		return 0
+	}
+	return heldUnits(at, r, owes, slices.ContainsFunc(r.Payments, func(p charging.Payment) bool { return p.Peak > 0 }))
 }
 
 func holdsOf(list []leftover) (hold []verify.Part) {
@@ -102,6 +121,8 @@ func (s *State) previewAddresses(sub *Subscription, o *version, c *command.Reser
 		key = replaced[i].reserved.Key
 	} else if len(replaced) > 0 {
 		running = replaced[0].sess
+	} else if unused := s.gardenLogins(sub); len(unused) > 0 && !isGardenKey(key) {
+		key = unused[0].Key
 	}
 	var given pool.Addresses
 	for f, space := range p.spaces {

@@ -184,7 +184,7 @@ func (s *State) freeMoney(sub *Subscription, o *version, c *command.Reserve, cal
 func (s *State) reauthenticated(sub *Subscription, o *version, c *command.Reserve) *Session {
 	for _, sess := range sub.open() {
 		if sess.Key.ID == c.SessionID && o.same(sess.Service) && !s.forgotten(sess) && loginPlace(c).beside(sess.loginPlace()) &&
-			(sess.Limit > 0 || sess.ReserveKey == c.Key || !o.Metered()) {
+			(sess.Limit > 0 && !sess.walled() || sess.ReserveKey == c.Key || !o.Metered()) {
 			return sess
 		}
 	}
@@ -287,7 +287,7 @@ func (s *State) yieldTo(sess *Session, d session.Delta) {
 		return
 	}
 	o := s.inForce(sub, s.seconds()).of(sess.Service)
-	if o == nil || !o.Metered() || o.zoned {
+	if o == nil || !o.Metered() || o.zoned || sess.walled() {
 		return
 	}
 	units := d.Seconds

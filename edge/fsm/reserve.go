@@ -15,8 +15,7 @@ func (s *State) applyReserve(c *command.Reserve) command.Result {
 	refuse := func(r command.Reason) command.Result {
 		return command.Result{Code: command.Refused, Reason: r}
 	}
-	service := s.nas[c.NAS].gives(c.Called)
-	sub, o, reason := s.admit(c.Login, service)
+	sub, o, reason := s.admitKey(c)
 	if reason != command.ReasonNone {
 		return refuse(reason)
 	}
@@ -52,7 +51,7 @@ func (s *State) applyReserve(c *command.Reserve) command.Result {
 	if s.Level >= command.LevelRedial {
 		r.details = &loginDetails{Attributes: c.Details.Attributes, made: s.seconds()}
 	}
-	if o.Metered() {
+	if o.Metered() && !isGardenKey(c.Key) {
 		if c.Details.Present {
 			s.freeMoney(sub, o, c, called)
 		}
@@ -71,6 +70,11 @@ func (s *State) applyReserve(c *command.Reserve) command.Result {
 		}
 		s.wantNext(sub, called, o, &at, r.Hold, r.Limit)
 		s.grantLogin(sub, o, c, &at, r)
+	}
+	if !isGardenKey(c.Key) {
+		for _, unused := range s.gardenLogins(sub) { // or this login's session might adopt one, and be free
+			s.dropReservation(unused)
+		}
 	}
 	sub.reserveFor(r)
 	s.beforeReservation(r)
@@ -232,7 +236,7 @@ func (s *State) renewHold(sess *Session, left unpaid) {
 		return
 	}
 	o := s.inForce(sub, s.seconds()).of(sess.Service)
-	if o == nil || !o.Metered() {
+	if o == nil || !o.Metered() || sess.walled() {
 		return
 	}
 	s.beforeSession(sess)

@@ -280,9 +280,14 @@ func (s *State) hold(sub *Subscription, o *version, c *charging.Session, owes bo
 		}
 		addPart(hold, b.ID, b.Hold(more))
 	}
+	return heldUnits(c, r, owes, len(*hold) > 0 || ahead)
+}
+
+// heldUnits returns the units that a trial debit grants. held says that a balance stands behind them.
+func heldUnits(c *charging.Session, r *charging.Result, owes, held bool) int64 {
 	// What a minimum or a started block has paid for costs nothing more.
 	paid := !owes && c.State.Prepaid() || r.Unpaid == 0 && c.State.Charged > 0
-	if !paid && len(*hold) == 0 && r.Cost >= 0 && !ahead && r.Gave() <= money.Amount(len(r.Off)) { // which may be for rounding
+	if !paid && !held && r.Cost >= 0 && r.Gave() <= money.Amount(len(r.Off)) { // which may be for rounding
 		return unpriced(r.Slices)
 	}
 	return r.Paid

@@ -137,6 +137,9 @@ func (s *State) nextSessionDue(sess *Session) int64 {
 	if len(sess.Hold) > 0 {
 		next = min(next, sess.HoldUntil)
 	}
+	if sess.walled() {
+		next = min(next, s.seconds()+gardenCheck)
+	}
 	return next
 }
 
@@ -184,6 +187,7 @@ func (s *State) sessionDue(sess *Session) {
 	case sess.Open && now >= sess.Seen+s.Policy.StaleAfter:
 		s.close(sess, causeLostService, false)
 	default:
+		s.checkGarden(sess)
 		if sess.Uncut != 0 && now >= sess.Uncut+s.cutAge() {
 			s.cut(sess)
 		}

@@ -219,6 +219,9 @@ func (s *State) late(t tombstone, c *command.Accounting, r session.Report) comma
 	if sub := s.logins.get(s.loginOf(c)); sub != nil {
 		e.Account, e.Subscription = sub.Account, sub.ID
 	}
+	if c.Details.InGarden {
+		e.Detail = journal.DetailGarden
+	}
 	s.emit(e)
 	if c.Status == command.Interim && r.Event > before.Event {
 		s.disconnectStranger(c, start)

@@ -42,7 +42,7 @@ func (s *State) FindLogin(login, nas, called string) Login {
 		l.Address = sub.fixed(o)
 	}
 	if reason == command.ReasonNone {
-		l.MustReserve = o.Metered() || o.zoned || s.taken(sub, o)+1 >= o.own.SessionLimit || s.poolFor(sub, o, nas) != nil
+		l.MustReserve = o.Metered() || o.zoned || s.taken(sub, o)+1 >= o.own.SessionLimit || s.poolFor(sub, o, nas) != nil || len(s.gardenLogins(sub)) > 0
 	}
 	return l
 }

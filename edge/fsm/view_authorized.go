@@ -12,6 +12,8 @@ type Authorization struct {
 	Interim        int   // seconds between accounting requests
 	Limit          int64 // total since the session's start, 0 = none
 	Seconds        bool  // Limit counts seconds, not octets
+
+	Subscription, Offering string
 }
 
 // Authorization returns what a session is allowed, or false if it or its offering is unknown. It changes nothing.
@@ -37,6 +39,6 @@ func (s *State) Authorization(key journal.SessionKey) (Authorization, bool) {
 	p = sub.capped(o, p)
 	return Authorization{
 		UpBps: p.UpBps, DownBps: p.DownBps, Garden: p.Garden, Interim: o.own.InterimSeconds,
-		Limit: sess.told(), Seconds: o.metersIn(tariff.Seconds),
+		Limit: sess.told(), Seconds: o.metersIn(tariff.Seconds), Subscription: sub.ID, Offering: o.ID,
 	}, true
 }
