@@ -8,7 +8,6 @@ import (
 	"meridian/edge/command"
 	"meridian/edge/fsm"
 	"meridian/internal/loginrule"
-	"meridian/internal/pool"
 	"meridian/internal/tariff"
 	"meridian/radius"
 	"meridian/radius/attr"
@@ -74,6 +73,13 @@ type candidate struct {
 	tunnelled bool              // the login was inside EAP
 	proof     *proof            // of MS-CHAPv2
 	extra     attr.List         // added to the Access-Accept, such as EAP-Success and its keys
+	walled    *replySnapshot    // of a login to the walled garden: the settings that let it in
+	blocked   Reject            // and the refusal that the garden replaces
+}
+
+// needsCurrent reports whether a stale replica must leave the candidate to another node.
+func (v *candidate) needsCurrent() bool {
+	return v.found.MustReserve || v.found.Offering.WhenStale == tariff.StaleRefuse
 }
 
 // verified is no reason to reject.
@@ -104,28 +110,26 @@ func (h *Handler) admit(req *radius.Request, w *radius.Responder, v *candidate) 
 	switch {
 	case v.found.Reason != command.ReasonNone:
 		h.deny(req, w, v, rejectOf(v.found.Reason), stale)
-	case stale && (v.found.MustReserve || v.found.Offering.WhenStale == tariff.StaleRefuse):
+	case stale && v.needsCurrent():
 		h.dropAuth(w, DropStale)
 	case v.found.MustReserve:
-		h.reserve(req, w, *v)
+		h.propose(req, w, *v, h.reserveCommand(req, v))
 	default:
 		if stale {
 			h.counters.acceptsStale.Add(1)
 		}
-		h.grant(req, w, v, command.Result{})
+		h.accept(req, w, v, command.Result{})
 	}
-}
-
-// grant answers a candidate who may go online. granted is the log's result, or zero if the log was not asked.
-func (h *Handler) grant(req *radius.Request, w *radius.Responder, v *candidate, granted command.Result) {
-	if granted.Addresses != "" {
-		v.withPoolAddresses(pool.ParseAddresses(granted.Addresses))
-	}
-	h.accept(req, w, v, granted)
 }
 
 // deny answers a candidate who has proven who it is but may not go online, by the replica or by the log.
-func (h *Handler) deny(req *radius.Request, w *radius.Responder, _ *candidate, why Reject, stale bool) {
+func (h *Handler) deny(req *radius.Request, w *radius.Responder, v *candidate, why Reject, stale bool) {
+	if v.walled != nil {
+		why = v.blocked
+	} else if s := h.gardenFor(req, why); s != nil && !stale {
+		go h.enterGarden(req, w, *v, why, s) // the log's callback must not read the replica
+		return
+	}
 	h.refuse(req, w, why, stale)
 }
 
@@ -172,9 +176,9 @@ func (h *Handler) notOpened(w *radius.Responder, err error) {
 	h.dropAuth(w, DropSealed)
 }
 
-// reserve asks the log for a session slot and, for a metered subscription, a hold;
-// the reply waits for it. The key makes a repeated request get the first answer.
-func (h *Handler) reserve(req *radius.Request, w *radius.Responder, v candidate) {
+// reserveCommand asks for a session slot and, for a metered subscription, a hold.
+// The key makes a repeated request get the first answer.
+func (h *Handler) reserveCommand(req *radius.Request, v *candidate) *command.Reserve {
 	l := req.Attributes
 	session, station, port := text(l.Bytes(attr.AcctSessionID)), text(l.Bytes(attr.CallingStationID)), portOf(l)
 	c := &command.Reserve{
@@ -184,6 +188,11 @@ func (h *Handler) reserve(req *radius.Request, w *radius.Responder, v candidate)
 		Details: h.details(req),
 	}
 	c.Details.Learn = v.learn
+	return c
+}
+
+// propose answers a candidate when the log has decided.
+func (h *Handler) propose(req *radius.Request, w *radius.Responder, v candidate, c *command.Reserve) {
 	h.counters.reserves.Add(1)
 	h.counters.reservesWaiting.Add(1)
 	h.log.Propose(c, func(res command.Result, err error) {
@@ -194,7 +203,7 @@ func (h *Handler) reserve(req *radius.Request, w *radius.Responder, v candidate)
 		}
 		switch res.Code {
 		case command.OK, command.Repeated:
-			h.grant(req, w, &v, res)
+			h.accept(req, w, &v, res)
 		case command.Refused:
 			h.deny(req, w, &v, rejectOf(res.Reason), false)
 		case command.Overloaded:

@@ -49,7 +49,7 @@ func (h *Handler) details(req *radius.Request) command.Details {
 	}
 	d := command.Details{Present: true, Attributes: attributesOf(req.Attributes)}
 	if nas := h.registry.nas(req.Client.ID); nas != nil && nas.coa.IsValid() {
-		p := profileOf(req.Client.Vendor)
+		p := h.replies.snap.Load().profile(req.Client)
 		d.RaisesVolume, d.RaisesTime = p.RaisesVolume(), p.RaisesTime()
 	}
 	return d
@@ -66,6 +66,8 @@ func (h *Handler) accountingDetails(req *radius.Request, a *attr.Accounting, eve
 	d.Delay, d.HasDelay = a.DelayS, l.Has(attr.AcctDelayTime)
 	if a.Class != nil {
 		d.Subscription = subscriptionOfClass(l)
+		d.InGarden = inGarden(l)
+		d.NotInGarden = !d.InGarden && d.Subscription != "" && h.replies.snap.Load().hadGarden
 	}
 	d.Parent, d.IsService = parentOf(l, a)
 	return d

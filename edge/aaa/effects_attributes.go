@@ -3,31 +3,37 @@ package aaa
 import (
 	"fmt"
 	"net/netip"
+	"strconv"
 
 	"meridian/edge/fsm"
 	"meridian/radius/attr"
+	"meridian/radius/nasprofile"
 	"meridian/radius/vendor"
 )
 
 // needsRequest reports whether a NAS can act on the effect. A higher volume limit means nothing to a NAS that cannot
 // take one by CoA: its sessions are ended by a Disconnect when the balance is used up.
-func needsRequest(ef *fsm.Effect, vendorName string) bool {
-	p := profileOf(vendorName)
+func needsRequest(ef *fsm.Effect, p *nasprofile.Profile) bool {
+	if ef.Kind == fsm.EffectProfile {
+		return p.ChangesService()
+	}
 	return ef.Kind != fsm.EffectLimit || ef.Seconds && p.RaisesTime() || !ef.Seconds && p.RaisesVolume()
 }
 
 // current returns all that the session of a CoA is allowed now. It is empty for a session that is not known any more.
-func (e *Effects) current(ef *fsm.Effect) (p vendor.Profile) {
+func (e *Effects) current(ef *fsm.Effect) (now authorized) {
 	if ef.Kind == fsm.EffectDisconnect {
-		return p
+		return now
 	}
 	e.log.View(func(s *fsm.State) {
 		if a, ok := s.Authorization(ef.Session); ok {
-			p = limitProfile(a.Limit, a.Seconds)
+			p := limitProfile(a.Limit, a.Seconds)
 			p.UpBps, p.DownBps, p.Garden, p.InterimS = a.UpBps, a.DownBps, a.Garden, interimOf(a.Interim, ef.Login)
+			now = authorized{valuesOf(&p), e.handler.replies.snap.Load().extras(ef.Session.NAS, a.Offering, a.Subscription)}
+			now.values.Login, now.values.Subscription = ef.Login, a.Subscription
 		}
 	})
-	return p
+	return now
 }
 
 // identify appends the attributes that name the session (RFC 5176 section 3). Each is a value that the NAS itself sent:
@@ -47,6 +53,15 @@ func identify(b *attr.Builder, ef *fsm.Effect) {
 	}
 	appendAddress(b, ef.Sent.NASIP, attr.NASIPAddress, attr.NASIPv6Address)
 	appendAddress(b, ef.Sent.NASIPv6, attr.NASIPAddress, attr.NASIPv6Address)
+	if ef.CallingStation != "" {
+		b.Bytes(attr.CallingStationID, octets(ef.CallingStation))
+	}
+	if port, err := strconv.ParseUint(ef.Sent.NASPort, 10, 32); err == nil {
+		b.Uint32(attr.NASPort, uint32(port))
+	}
+	if ef.Sent.NASPortID != "" {
+		b.Bytes(attr.NASPortID, octets(ef.Sent.NASPortID))
+	}
 }
 
 // appendAddress appends an address, if there is one, as the attribute of its family.
@@ -62,9 +77,8 @@ func appendAddress(b *attr.Builder, address string, v4, v6 attr.Type) {
 
 // effectAttributes builds the request for an effect. A limit is the total since the session's start, as in the
 // Access-Accept.
-func effectAttributes(ef *fsm.Effect, vendorName string, current vendor.Profile) (attr.List, error) {
+func effectAttributes(ef *fsm.Effect, profile *nasprofile.Profile, current authorized) (attr.List, error) {
 	var b attr.Builder
-	profile := profileOf(vendorName)
 	if err := identifyBy(&b, profile, ef); err != nil {
 		return nil, fmt.Errorf("name session %s: %w", ef.Session, err)
 	}

@@ -27,6 +27,7 @@ func (e *Effects) dispatch(ctx context.Context, now time.Time) {
 	if !e.leading {
 		return
 	}
+	replies := e.handler.replies.snap.Load()
 	for _, it := range e.order {
 		if e.sending == e.cfg.Concurrency {
 			return
@@ -36,7 +37,7 @@ func (e *Effects) dispatch(ctx context.Context, now time.Time) {
 			continue
 		}
 		nas := e.handler.registry.nas(key.NAS)
-		if nas != nil && nas.client != nil && !needsRequest(&it.effect, nas.client.Vendor) {
+		if nas != nil && nas.client != nil && !needsRequest(&it.effect, replies.profile(nas.client)) {
 			it.finish(command.EffectDone)
 			continue
 		}
@@ -45,7 +46,7 @@ func (e *Effects) dispatch(ctx context.Context, now time.Time) {
 			e.stats.noTarget.Add(1)
 			continue
 		}
-		attrs, err := effectAttributes(&it.effect, nas.client.Vendor, e.current(&it.effect))
+		attrs, err := effectAttributes(&it.effect, replies.profile(nas.client), e.current(&it.effect))
 		if err != nil {
 			e.fail(it, err)
 			continue

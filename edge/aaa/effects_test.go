@@ -223,19 +223,19 @@ func TestEffectAttributes(t *testing.T) {
 		t.Errorf("a Disconnect with %+v: %v", p, err)
 	}
 	for _, name := range []string{vendor.Mikrotik, vendor.Generic, vendor.AccelPPP} {
-		l, err := effectAttributes(&fsm.Effect{Kind: fsm.EffectProfile, Session: journal.SessionKey{NAS: nasID, ID: "s"}, Profile: "slow", UpBps: 1_000_000, DownBps: 2_000_000}, name, vendor.Profile{})
+		l, err := effectAttributes(&fsm.Effect{Kind: fsm.EffectProfile, Session: journal.SessionKey{NAS: nasID, ID: "s"}, Profile: "slow", UpBps: 1_000_000, DownBps: 2_000_000}, profileOf(name), authorized{})
 		if err != nil {
 			t.Fatal(name, err)
 		}
 		if p, err := vendor.Decode(name, l); name != vendor.Generic && (err != nil || p.UpBps != 1_000_000 || p.DownBps != 2_000_000 || p.VolumeLimitBytes != 0) {
 			t.Errorf("%s: profile %+v: %v", name, p, err)
 		}
-		l, err = effectAttributes(&fsm.Effect{Kind: fsm.EffectProfile, UpBps: fsm.NoLimit, DownBps: fsm.NoLimit}, name, vendor.Profile{})
+		l, err = effectAttributes(&fsm.Effect{Kind: fsm.EffectProfile, UpBps: fsm.NoLimit, DownBps: fsm.NoLimit}, profileOf(name), authorized{})
 		if p, bad := vendor.Decode(name, l); err != nil || bad != nil || min(p.UpBps, p.DownBps) < 2_000_000_000 {
 			t.Errorf("%s: a limit is taken off by %+v: %v", name, p, err)
 		}
 	}
-	if _, err := effectAttributes(&fsm.Effect{Kind: 99}, vendor.Generic, vendor.Profile{}); !errors.Is(err, errKind) {
+	if _, err := effectAttributes(&fsm.Effect{Kind: 99}, profileOf(vendor.Generic), authorized{}); !errors.Is(err, errKind) {
 		t.Errorf("unknown kind: %v", err)
 	}
 }

@@ -30,6 +30,7 @@ type Handler struct {
 	counters    counters
 	detailed    atomic.Bool // see sendsDetails
 	logins      loginLog
+	replies     *replies
 	realms      *realms
 	rules       loginRules
 
@@ -51,6 +52,7 @@ func New(cfg Config, log Log, opener Opener, logger *slog.Logger) (*Handler, err
 	h.registry = &registry{cfg: cfg, log: log, opener: opener, logger: logger, counters: &h.counters}
 	h.credentials = newCredentials(cfg.PasswordCacheMax, opener, &h.counters)
 	h.rules.stored = settings.NewCache[loginrule.Rules](loginrule.KindRules)
+	h.replies = newReplies()
 	var err error
 	if h.realms, err = newRealms(h, opener); err != nil {
 		return nil, err
@@ -83,6 +85,7 @@ func (h *Handler) Close() error {
 // Refresh takes over changes of the NAS registry; it costs next to nothing when
 // the feed has not moved. Call it after feed commands have been applied.
 func (h *Handler) Refresh() {
+	h.replies.refresh(h.log, h.logger)
 	h.log.View(h.rules.refresh)
 	h.registry.refresh()
 	h.realms.refresh()

@@ -22,9 +22,15 @@ func valuesOf(p *vendor.Profile) nasprofile.Values {
 	}
 }
 
-func appendCoA(b *attr.Builder, p *nasprofile.Profile, change, current vendor.Profile) error {
-	changed, all := valuesOf(&change), valuesOf(&current)
-	return p.CoA(b, &changed, &all)
+// authorized is all that a session is allowed now.
+type authorized struct {
+	values nasprofile.Values
+	extras [3]nasprofile.Extras
+}
+
+func appendCoA(b *attr.Builder, p *nasprofile.Profile, change vendor.Profile, current authorized) error {
+	changed := valuesOf(&change)
+	return p.CoA(b, &changed, &current.values, current.extras[:]...)
 }
 
 // identifyBy appends those attributes of identify by which the profile names a session.
@@ -33,7 +39,8 @@ func identifyBy(b *attr.Builder, p *nasprofile.Profile, ef *fsm.Effect) error {
 	identify(&all, ef)
 	list, err := all.List()
 	for t, value := range list.All() {
-		if p.Identifies(t) || t == attr.FramedIPv6Address && p.Identifies(attr.FramedIPAddress) {
+		nameless := t == attr.AcctSessionID && !list.Has(attr.UserName) // nothing else would single the session out
+		if p.Identifies(t) || nameless || t == attr.FramedIPv6Address && p.Identifies(attr.FramedIPAddress) {
 			b.Bytes(t, value)
 		}
 	}

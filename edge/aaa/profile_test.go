@@ -7,12 +7,11 @@ import (
 	"meridian/edge/fsm"
 	"meridian/internal/journal"
 	"meridian/radius/dictionary"
-	"meridian/radius/vendor"
 )
 
 func TestCoAFollowsTheVendorsProfile(t *testing.T) {
 	ef := &fsm.Effect{Kind: fsm.EffectProfile, Session: journal.SessionKey{ID: "s"}, Login: "u", UpBps: 1000, DownBps: 2000}
-	list, err := effectAttributes(ef, "cisco", vendor.Profile{})
+	list, err := effectAttributes(ef, profileOf("cisco"), authorized{})
 	if got := fmt.Sprint(dictionary.Builtin().Describe(list)); err != nil || got != "[{Acct-Session-Id s} {Cisco-Account-Info QU;1000;D;2000}]" {
 		t.Errorf("%s: %v", got, err)
 	}

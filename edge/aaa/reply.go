@@ -1,6 +1,9 @@
 package aaa
 
 import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
 	"fmt"
 	"log/slog"
 	"net/netip"
@@ -8,8 +11,10 @@ import (
 	"meridian/edge/command"
 	"meridian/edge/fsm"
 	"meridian/internal/feed"
+	"meridian/internal/pool"
 	"meridian/radius"
 	"meridian/radius/attr"
+	"meridian/radius/nasprofile"
 	"meridian/radius/vendor"
 )
 
@@ -23,7 +28,11 @@ func (h *Handler) accept(req *radius.Request, w *radius.Responder, v *candidate,
 		return
 	}
 	h.counters.accepts.Add(1)
-	h.logins.accepted(req)
+	if v.walled != nil {
+		h.logins.accepts.add(keyOf(req.Attributes, req.Client, req.Source, &causeGarden), req.Received)
+	} else {
+		h.logins.accepted(req)
+	}
 	h.answer(w, radius.CodeAccessAccept, list)
 }
 
@@ -31,25 +40,27 @@ func (h *Handler) accept(req *radius.Request, w *radius.Responder, v *candidate,
 // It changes nothing.
 func (h *Handler) acceptAttributes(b *attr.Builder, req *radius.Request, v *candidate, granted command.Result) (attr.List, error) {
 	found, o := &v.found, v.found.Offering
-	p := limitProfile(granted.LimitUnits, granted.Seconds)
-	p.UpBps, p.DownBps, p.Pool = found.Profile.UpBps, found.Profile.DownBps, found.Profile.Pool
-	p.Garden = found.Profile.Garden
-	if ip, err := netip.ParseAddr(found.Address); err == nil {
-		p.FramedIP, p.Pool = ip, ""
+	values, s := acceptValues(req, v, granted), cmp.Or(v.walled, h.replies.snap.Load())
+	extras := s.extras(req.Client.ID, o.ID, found.Subscription)
+	if v.walled != nil { // the attributes of the offering and the subscription could switch the service on
+		extras[1], extras[2] = s.gardenLines, nil
 	}
-	p.InterimS = interimOf(found.Interim, v.user)
-	values := valuesOf(&p)
-	protocol, _ := req.Attributes.Uint32(attr.FramedProtocol)
-	values.PPP = protocol == attr.ProtocolPPP
-	if err := profileOf(req.Client.Vendor).Accept(b, &values); err != nil {
+	if err := s.profile(req.Client).Accept(b, &values, extras[:]...); err != nil {
 		return nil, fmt.Errorf("accept %s: %w", found.Subscription, err)
 	}
 	var space [attr.MaxValue]byte
 	if class := classOf(space[:0], found); class != nil {
+		if v.walled != nil {
+			class = append(class, classGarden...)
+		}
 		if v.tunnelled {
 			class = append(class, classEAP...)
 		}
 		b.Bytes(attr.Class, class)
+	}
+	if req.Attributes.Has(attr.ChargeableUser) { // only a NAS that asks gets one (RFC 4372 section 2.1)
+		sum := sha256.Sum256([]byte("cui/" + found.Subscription))
+		b.String(attr.ChargeableUser, hex.EncodeToString(sum[:16]))
 	}
 	if v.proof != nil {
 		v.proof.append(b, req)
@@ -62,6 +73,33 @@ func (h *Handler) acceptAttributes(b *attr.Builder, req *radius.Request, v *cand
 		return nil, fmt.Errorf("accept %s by offering %s: %w", found.Subscription, feed.OfferingKey(o.ID, o.Version), err)
 	}
 	return list, nil
+}
+
+// acceptValues returns what a candidate is given. granted is the log's result, or zero if the log was not asked.
+func acceptValues(req *radius.Request, v *candidate, granted command.Result) nasprofile.Values {
+	found, limit := &v.found, limitProfile(granted.LimitUnits, granted.Seconds)
+	protocol, _ := req.Attributes.Uint32(attr.FramedProtocol)
+	x := nasprofile.Values{
+		UpBps: found.Profile.UpBps, DownBps: found.Profile.DownBps, Pool: found.Profile.Pool, Garden: found.Profile.Garden,
+		VolumeBytes: limit.VolumeLimitBytes, TimeSeconds: limit.SessionTimeoutS, InterimSeconds: interimOf(found.Interim, v.user),
+		Login: v.user, Subscription: found.Subscription, PPP: protocol == attr.ProtocolPPP,
+	}
+	if found.Address != "" {
+		x.FramedIP, _ = netip.ParseAddr(found.Address) // the centre has validated it
+	}
+	if granted.Addresses != "" {
+		given := pool.ParseAddresses(granted.Addresses)
+		x.FramedIP, x.IPv6Prefix, x.DelegatedPrefix = cmp.Or(given[pool.IPv4].Addr(), x.FramedIP), given[pool.IPv6], given[pool.Delegated]
+	}
+	if x.FramedIP.IsValid() {
+		x.Pool = ""
+	}
+	if v.walled != nil {
+		g := v.walled.garden
+		x.Walled, x.Garden, x.UpBps, x.DownBps = true, g.Filter, g.SpeedKbps*1000, g.SpeedKbps*1000
+		x.VolumeBytes, x.TimeSeconds = 0, g.Minutes*60
+	}
+	return x
 }
 
 // limitProfile says how much a session may use in all since it began, in octets or
