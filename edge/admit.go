@@ -11,6 +11,7 @@ import (
 	"meridian/internal/feed"
 	"meridian/internal/grant"
 	"meridian/internal/pool"
+	"meridian/internal/reply"
 	"meridian/replication/identity"
 	"meridian/replication/link"
 	"meridian/replication/raftnode"
@@ -66,6 +67,8 @@ func (n *Node) answerCentre(q link.Query) []byte {
 		return n.answerFees(q.Subject)
 	case feed.QueryAddress:
 		return n.answerAddress(q.Subject)
+	case reply.TestQuery:
+		return n.answerTestLogin(q.Subject)
 	case feed.QueryCut:
 		return n.answerCut(q.Subject)
 	case feed.QueryQuote:

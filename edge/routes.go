@@ -38,6 +38,8 @@ func (n *Node) routes() []route {
 		{"GET /v1/nas", grant.NetworkRead, nil, n.getNAS},
 		{"GET /v1/pools", grant.NetworkRead, nil, n.getPools},
 
+		{"GET /v1/radius/settings", grant.NetworkRead, nil, n.getRADIUSSettings},
+		{"GET /v1/radius/test-login", grant.SessionsRead, personal, n.getTestLogin},
 		{"GET /v1/logins", grant.SessionsRead, personal, n.getLogins},
 		{"GET /v1/sessions", grant.SessionsRead, personal, n.getSessions},
 		{"GET /v1/uncharged", grant.SessionsRead, personal, n.getUncharged},

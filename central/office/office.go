@@ -37,6 +37,7 @@ import (
 	"meridian/central/office/projection"
 	"meridian/central/office/realms"
 	"meridian/central/office/regionsettings"
+	"meridian/central/office/replies"
 	"meridian/central/office/restored"
 	"meridian/central/office/roles"
 	"meridian/central/office/signin"
@@ -126,6 +127,7 @@ func Register(env *feature.Env) (*Office, error) {
 	regionsettings.Register(env)
 	network.Register(env)
 	pools.Register(env)
+	replies.Register(env)
 	nocaccess.Register(env)
 	realms.Register(env)
 

@@ -53,6 +53,7 @@ func ctlCommand() *cobra.Command {
 		c.show("status", "Show the status of a node and its region", "edge status --dir .demo", 0, "/status"),
 		c.edgeAccount())
 	c.edgeFlags(node)
+	node.AddCommand(c.testLogin("ctl edge"))
 	node.AddCommand(c.memberCommands()...)
 	node.AddCommand(c.nocCommands()...)
 	cmd.AddCommand(region, node, c.nas(), c.operator(), c.catalog(), c.proposals(), c.audit())
@@ -60,6 +61,7 @@ func ctlCommand() *cobra.Command {
 	cmd.AddCommand(c.credit(), c.adjust())
 	cmd.AddCommand(c.subscription(), c.subscribe("subscribe", "second-line"), c.live(), c.order(), c.password(), c.address(), c.birthday())
 	cmd.AddCommand(c.pause(), c.ipLookup(), c.jobs(), c.recovery())
+	cmd.AddCommand(c.reply(), c.testLogin("ctl"))
 	cmd.AddCommand(c.bank())
 	cmd.AddCommand(c.terminals())
 	cmd.AddCommand(c.cards())

@@ -69,6 +69,8 @@ func Pages() []Page {
 		{"GET " + home + "{$}", grant.NetworkRead, web.Mark("Overview"), overviewPage},
 		{"GET " + home + "requests", grant.NetworkRead, web.Mark("Requests"), requestsPage},
 		{"GET " + home + "nas", grant.NetworkRead, web.Mark("NAS"), nasPage},
+		{"GET " + home + "radius", grant.NetworkRead, web.Mark("RADIUS settings"), radiusPage},
+		{"GET " + home + "test-login", grant.SessionsRead, web.Mark("Test a login"), testLoginPage},
 		{"GET " + home + "pools", grant.NetworkRead, web.Mark("Address pools"), poolsPage},
 		{"GET " + home + "sessions", grant.SessionsRead, web.Mark("Sessions"), sessionsPage},
 		{"GET " + home + "logins", grant.SessionsRead, web.Mark("Login log"), loginsPage},

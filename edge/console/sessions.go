@@ -23,6 +23,7 @@ type sessionList struct {
 }
 
 type openSession struct {
+	Garden                  bool
 	Login, NAS, ID, Address string
 	IPv6Address             string   `json:"ipv6_address"`
 	IPv6Prefixes            []string `json:"ipv6_prefixes"`
@@ -92,7 +93,12 @@ func (r *request) sessionColumns() []web.Column[openSession] {
 			return web.Link(s.Login, web.URL(home+"logins", "q", s.Login)).WithNote(s.Station)
 		}},
 		{Title: web.T(ctx, "Address"), Cell: openSession.addresses},
-		{Title: web.T(ctx, "NAS"), Cell: func(s openSession) web.Cell { return web.ID(s.NAS) }},
+		{Title: web.T(ctx, "NAS"), Cell: func(s openSession) web.Cell {
+			if s.Garden {
+				return web.ID(s.NAS).WithNote(nocwords.Reason(ctx, "garden"))
+			}
+			return web.ID(s.NAS)
+		}},
 		{Title: web.T(ctx, "Started"), Cell: func(s openSession) web.Cell { return web.TimeCell(ctx, s.Since) }},
 		{Title: web.T(ctx, "Last update"), Cell: func(s openSession) web.Cell { return web.Text(web.Ago(ctx, s.Seen)) }},
 		{Title: web.T(ctx, "Download"), Numeric: true, Cell: func(s openSession) web.Cell { return web.Text(web.Bytes(ctx, s.Out)) }},

@@ -54,6 +54,8 @@ func importTable() []importRule {
 		{"internal/trial", with(sharedCore, "internal/tabular", "internal/sheet", "internal/why"), "a trial prices and pays by the core alone, so that it comes to what a region comes to"},
 		{"internal/feed", sharedCore, "both sides read the feed's vocabulary"},
 		{"internal/realm", []string{"internal/setting"}, "the centre writes these settings and the edges read them"},
+		{"internal/reply", []string{"internal/setting", "internal/loginrule", "radius/dictionary", "radius/nasprofile"}, "the centre writes these settings and the edges read them"},
+		{"internal/radiusview", []string{"internal/reply", "internal/loginrule", "internal/nocwords", "internal/web", "radius/nasprofile"}, "both consoles show these pages"},
 		{"internal/setting", []string{"internal/feed"}, "the centre writes settings and the edges read them"},
 		{"internal/pool", []string{"internal/setting"}, "the centre validates pools and the edges give them out"},
 		{"internal/loginrule", []string{"internal/setting"}, "the centre writes these settings and the edges read them"},
@@ -71,11 +73,11 @@ func importTable() []importRule {
 
 		// The edge's shell.
 		{"edge/store", with(core, "proto/...", "replication/..."), "it owns raft; rules are in edge/fsm"},
-		{"edge/aaa", with(core, "internal/realm", "radius/...", "edge/store", "edge/settings"), "it turns packets into commands"},
+		{"edge/aaa", with(core, "internal/realm", "internal/reply", "radius/...", "edge/store", "edge/settings"), "it turns packets into commands"},
 		{"edge/uplink", with(core, "proto/...", "replication/link", "edge/store"), "it turns the feed into commands and the outbox into batches"},
-		{"edge/console", []string{"edge/activity", "internal/grant", "internal/pool", "internal/nocwords", "internal/web", "ops/alarm"}, "the NOC's pages call the node's API, and never see its state"},
+		{"edge/console", []string{"edge/activity", "internal/grant", "internal/pool", "internal/reply", "internal/radiusview", "internal/nocwords", "internal/web", "ops/alarm"}, "the NOC's pages call the node's API, and never see its state"},
 		{"edge/*", with(core, "edge/store", "edge/settings"), "local services speak to the state machine by commands"},
-		{"edge", with(core, "internal/grant", "internal/jsonkeys", "internal/replay", "internal/why", "edge/...", "radius/...", "replication/...", "proto/...", "ops/..."), "a node's composition root"},
+		{"edge", with(core, "internal/grant", "internal/reply", "internal/jsonkeys", "internal/replay", "internal/why", "edge/...", "radius/...", "replication/...", "proto/...", "ops/..."), "a node's composition root"},
 
 		// The centre.
 		{"central/cockroach/testdb", []string{"central/embedded"}, "tests of every part of the centre use it"},
@@ -121,7 +123,7 @@ func domains() []string {
 // office is what a feature may use. It reaches SQL through central/office/db.
 func office() []string {
 	return with(sharedCore, "internal/realm", "internal/branch/...", "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "internal/trial", "internal/bankfile", "internal/nocwords", "internal/webhook", "internal/pdf", "internal/send/...", "internal/web/...", "!internal/web/webtest",
-		"central/*", "central/office/...", "!central/office/officetest", "!central/embedded", "radius/vendor", "radius/nasprofile", "replication/seal", "internal/grant", "ops/...")
+		"central/*", "central/office/...", "!central/office/officetest", "!central/embedded", "radius/vendor", "radius/nasprofile", "radius/dictionary", "internal/reply", "internal/radiusview", "replication/seal", "internal/grant", "ops/...")
 }
 
 // walls hold for tests too: no test may make two sides depend on each other.

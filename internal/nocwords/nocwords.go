@@ -65,6 +65,7 @@ var reasons = map[string]string{
 	"barred":                   web.Mark("The subscription is barred"),
 	"paused":                   web.Mark("The subscription is paused"),
 	"suspended":                web.Mark("Suspended for debt"),
+	"garden":                   web.Mark("In the walled garden"),
 	"over_limit":               web.Mark("The credit limit is exceeded"),
 	"unpaid":                   web.Mark("The fee is not paid"),
 	"no_balance":               web.Mark("The balance is used up"),

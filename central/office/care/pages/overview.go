@@ -177,6 +177,7 @@ func servicePage(r *console.Request, o *status.Overview, s *status.Service) erro
 	links := []web.Action{
 		{Label: web.T(r, "Statement"), Href: frame.Link(o.ID, "statement", "account", s.Account, "service", s.ID), Hide: !r.Can(access.MoneyRead)},
 		{Label: web.T(r, "Sessions"), Href: frame.Link(o.ID, "sessions", "service", s.ID), Hide: !r.Can(access.SessionsRead)},
+		{Label: "RADIUS", Href: web.URL("/console/replies/edit", "subscription", s.ID), Hide: !r.CanOpen("/console/replies/edit")},
 	}
 	return r.Render(head.Title, web.Header(head), frame.Summary(r, o), inside(web.Columns(),
 		inside(web.Stack(), inside(web.Card(web.T(r, "Traffic per day, GB")), orProblem(r, err, trafficChart(r, traffic))), liveCards(r, o)),
