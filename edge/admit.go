@@ -10,6 +10,7 @@ import (
 
 	"meridian/internal/feed"
 	"meridian/internal/grant"
+	"meridian/internal/loginrule"
 	"meridian/internal/pool"
 	"meridian/internal/reply"
 	"meridian/replication/identity"
@@ -79,6 +80,8 @@ func (n *Node) answerCentre(q link.Query) []byte {
 		return n.answerStatus()
 	case pool.Query:
 		return n.answerPools()
+	case loginrule.Query:
+		return n.answerBinding(q.Subject)
 	case feed.QuerySessions:
 		return n.answerSessions(q.Subject)
 	case feed.QueryLogins:

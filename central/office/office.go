@@ -25,6 +25,7 @@ import (
 	"meridian/central/office/invoiceforms"
 	"meridian/central/office/invoices"
 	invoicepages "meridian/central/office/invoices/pages"
+	"meridian/central/office/loginrules"
 	"meridian/central/office/network"
 	"meridian/central/office/nocaccess"
 	"meridian/central/office/notify"
@@ -126,6 +127,7 @@ func Register(env *feature.Env) (*Office, error) {
 	// Network.
 	regionsettings.Register(env)
 	network.Register(env)
+	loginrules.Register(env)
 	pools.Register(env)
 	replies.Register(env)
 	nocaccess.Register(env)
