@@ -7,6 +7,8 @@ import (
 
 	"meridian/edge/fsm"
 	"meridian/internal/journal"
+	"meridian/internal/loginrule"
+	"meridian/internal/realm"
 	"meridian/internal/reply"
 	"meridian/internal/setting"
 	"meridian/internal/tariff"
@@ -85,4 +87,29 @@ func TestRepliesFollowTheSettings(t *testing.T) {
 	}
 	n.putSetting(reply.KindNAS, nasID, `{"profile": "cisco"}`)
 	expect("ann", "Cisco-Account-Info")
+}
+
+func TestTestLoginAndSettingsShowRulesAndRoutes(t *testing.T) {
+	n := newNode(t, "generic", prepaid("p", tariff.Bytes, micros, 1<<30, 1<<30))
+	n.feed(n.subscriber("02005e005301", "p"), cash("02005e005301", micros))
+	sealed := n.seal("home-secret", realm.SecretAAD("old"))
+	n.putSetting(loginrule.KindRules, loginrule.RulesKey(nasID), `{"identify_by": ["mac"], "no_password": true}`)
+	n.putSetting(realm.KindRoute, "old", show(realm.Route{Region: "north", Realms: []string{"old"}, TimeoutMS: 1000,
+		Servers: []realm.Server{{Auth: n.server.AuthAddr().String(), Acct: n.server.AcctAddr().String(), Secret: sealed}}}))
+	for want, login := range map[string]reply.TestLogin{
+		"accepted:":              {NAS: nasID, Type: reply.TypeIPoE, MAC: "0200.5E00.5301"},
+		"rejected:no_credential": {NAS: nasID, Type: reply.TypeIPoE, MAC: "0200.5E00.5302", Login: "02005e005301"},
+		"proxied:":               {NAS: nasID, Login: "eve@old"},
+		"dropped:unknown_nas":    {NAS: "other"},
+	} {
+		if out, err := n.handler.TestLogin(login); err != nil || out.Result+":"+out.Reason != want {
+			t.Errorf("want %s, got %+v, %v", want, out, err)
+		}
+	}
+	s := n.handler.InForce()
+	text := show(s)
+	if len(s.Routes) != 1 || s.Rules.NoPassword || !s.NAS[0].Rules.NoPassword ||
+		strings.Contains(text, show(sealed)) || strings.Contains(text, "home-secret") || strings.Contains(text, secret) {
+		t.Error(text)
+	}
 }

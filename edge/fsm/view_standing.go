@@ -92,7 +92,7 @@ func (s *State) standingView(sub *Subscription) *feed.Standing {
 	switch {
 	case p.BarService:
 		out.Blocked = s.profileCause(sub, o, name)
-	case len(sub.open()) == 0 && sub.reserved == 0 && !s.affordsLogin(sub, o):
+	case !s.inService(sub) && !s.affordsLogin(sub, o):
 		out.Blocked = feed.BlockedNoMoney
 		if out.Resume.Money > 0 && s.allowanceUsedUp(sub, o) {
 			out.Blocked = feed.BlockedAllowance

@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"slices"
 	"strings"
 
 	"meridian/edge/command"
@@ -63,6 +64,11 @@ func (s *State) gardenLogins(sub *Subscription) (list []*Reservation) {
 		}
 	}
 	return list
+}
+
+// inService reports whether a subscription has a session or a login outside the garden.
+func (s *State) inService(sub *Subscription) bool {
+	return int(sub.reserved) > len(s.gardenLogins(sub)) || slices.ContainsFunc(sub.open(), func(sess *Session) bool { return !sess.walled() })
 }
 
 // contradicts reports whether the Class of an accounting request rules out a reservation key.

@@ -54,6 +54,8 @@ func TestWalledSessionIsFreeAndEndsAfterAPayment(t *testing.T) {
 			r.tick(2 * gardenCheck)
 			r.classed(command.Interim, "g", c.class, start, 1e6)
 			r.reloaded()
+			live, _ := r.s.Live("sub")
+			r.want("staff see it as blocked", live.Standing.Blocked != "", true)
 			r.want("effects while blocked", r.s.EffectsQueued(), 0)
 			r.grant(20*eur, 0, 0)
 			r.tick(1)

@@ -45,3 +45,20 @@ func TestExtrasReplaceAllButLimits(t *testing.T) {
 		}
 	}
 }
+
+func FuzzCompileExtras(f *testing.F) {
+	f.Add(`if ppp: Cisco-AVPair += "a={{{up_rate 150%} {login}",`)
+	f.Add("Tunnel-Type:1 := {down_kbit}")
+	f.Fuzz(func(t *testing.T, line string) {
+		extras, err := CompileExtras(dictionary.Builtin(), []string{line})
+		if err != nil {
+			return
+		}
+		var b attr.Builder
+		err = Builtin("cisco").Accept(&b, new(Example()), extras)
+		list, tooLong := b.List()
+		if limit, _ := list.Uint32(attr.SessionTimeout); errors.Join(err, tooLong, list.Check()) != nil || limit != 3600 {
+			t.Errorf("%q gives %x: %v, %v", line, list, err, tooLong)
+		}
+	})
+}

@@ -53,10 +53,11 @@ func testPage(r *console.Request) error {
 			problem = r.Explain(err)
 		}
 	}
-	var list api.List[struct{ ID string }]
+	const most = 500
+	var list struct{ NAS []struct{ ID string } }
 	var ids []string
-	if r.Can(access.NetworkRead) && r.Get("/v1/nas?limit=500", &list) == nil && list.Next == "" { // otherwise the id is typed
-		for _, nas := range list.Items {
+	if r.Can(access.NetworkRead) && r.Get("/v1/nas?limit="+strconv.Itoa(most), &list) == nil && len(list.NAS) < most { // otherwise the id is typed
+		for _, nas := range list.NAS {
 			ids = append(ids, nas.ID)
 		}
 	}
