@@ -12,6 +12,7 @@ import (
 	"meridian/internal/grant"
 	"meridian/internal/loginrule"
 	"meridian/internal/pool"
+	"meridian/internal/reply"
 	"meridian/replication/identity"
 	"meridian/replication/link"
 	"meridian/replication/raftnode"
@@ -67,6 +68,8 @@ func (n *Node) answerCentre(q link.Query) []byte {
 		return n.answerFees(q.Subject)
 	case feed.QueryAddress:
 		return n.answerAddress(q.Subject)
+	case reply.TestQuery:
+		return n.answerTestLogin(q.Subject)
 	case feed.QueryCut:
 		return n.answerCut(q.Subject)
 	case feed.QueryQuote:

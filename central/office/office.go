@@ -39,6 +39,7 @@ import (
 	"meridian/central/office/projection"
 	"meridian/central/office/realms"
 	"meridian/central/office/regionsettings"
+	"meridian/central/office/replies"
 	"meridian/central/office/restored"
 	"meridian/central/office/roles"
 	"meridian/central/office/signin"
@@ -130,6 +131,7 @@ func Register(env *feature.Env) (*Office, error) {
 	network.Register(env)
 	loginrules.Register(env)
 	pools.Register(env)
+	replies.Register(env)
 	nocaccess.Register(env)
 	realms.Register(env)
 
