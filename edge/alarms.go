@@ -94,6 +94,22 @@ func (n *Node) watched() []watched {
 			Means: "Obsolete files cannot be deleted, so their disk space is not freed."}, n.diskStuck},
 		{alarm.Definition{Name: "ledger_healed", Severity: alarm.Warning, Hold: eventHold,
 			Means: "Damaged ledger entries or checkpoints on this node's disk were repaired from its log or from other nodes. The disk may be failing."}, n.ledgerHealed},
+		{alarm.Definition{Name: "nas_silent", Severity: alarm.Critical,
+			Means: "A NAS with open sessions has stopped sending requests. It is down or cut off, or its usage is not being charged."}, n.early.of("nas_silent")},
+		{alarm.Definition{Name: "refusals_surging", Severity: alarm.Critical, Hold: time.Minute,
+			Means: "Far more logins are rejected than in the hour before."}, n.early.of("refusals_surging")},
+		{alarm.Definition{Name: "node_down", Severity: alarm.Warning,
+			Means: "Another node of the region does not respond."}, n.early.of("node_down")},
+		{alarm.Definition{Name: "disk_filling", Severity: alarm.Warning, Hold: eventHold,
+			Means: "The data disk is filling steadily, and will soon be low on space."}, n.early.of("disk_filling")},
+		{alarm.Definition{Name: "memory_growing", Severity: alarm.Warning, Hold: eventHold,
+			Means: "Memory use is growing steadily towards the limit at which this node answers no new logins."}, n.early.of("memory_growing")},
+		{alarm.Definition{Name: "latency_rising", Severity: alarm.Warning, Hold: eventHold,
+			Means: "RADIUS replies are slow, or are getting steadily slower."}, n.early.of("latency_rising")},
+		{alarm.Definition{Name: "alarms_undelivered", Severity: alarm.Warning,
+			Means: "This node cannot deliver its alarms to a receiver. It keeps trying."}, n.notifier.Problem},
+		{alarm.Definition{Name: "cdr_errors", Severity: alarm.Warning,
+			Means: "Records of CDR files are not charged until someone corrects them or their file."}, n.importer.Problem},
 	}
 }
 

@@ -106,6 +106,8 @@ type Config struct {
 	MemoryLimit uint64
 	// Disk are the limits of the data disk; its Dir is Dir.
 	Disk disk.Config
+	// CDRDir has a watched folder for each CDR source; empty: cdr in Dir.
+	CDRDir string
 
 	// ClockOffset is how far this node's clock is wrong by, for what it says of the
 	// time; nil: it is the machine's. Tests put clocks wrong by it.

@@ -13,6 +13,7 @@ import (
 
 	"meridian/edge/activity"
 	"meridian/edge/fsm"
+	"meridian/internal/alerting"
 	"meridian/internal/feed"
 	"meridian/radius"
 )
@@ -23,12 +24,14 @@ const trafficTimeout = time.Second
 // trafficQuery asks a node for its history in a window or, without one, for its counters by NAS.
 type trafficQuery struct {
 	Window *activity.Window `json:"window,omitempty"`
+	Report bool             `json:"report,omitempty"` // asks for its alarms and CDR sources instead
 }
 
 // nodeTraffic is one node's response to a trafficQuery.
 type nodeTraffic struct {
 	Points []activity.Counts             `json:"points,omitempty"`
 	NAS    map[string]activity.NASCounts `json:"nas,omitempty"`
+	Report *alerting.NodeReport          `json:"report,omitempty"`
 }
 
 // trafficTotals reads the counters that the RADIUS path keeps anyway.
@@ -56,6 +59,9 @@ func (n *Node) recordTraffic(ctx context.Context) {
 }
 
 func (n *Node) ownTraffic(q trafficQuery) nodeTraffic {
+	if q.Report {
+		return nodeTraffic{Report: n.ownReport()}
+	}
 	if q.Window != nil {
 		n.history.Record(time.Now(), n.trafficTotals)
 		return nodeTraffic{Points: n.history.Read(*q.Window)}

@@ -26,6 +26,7 @@ import (
 	"meridian/edge/activity"
 	"meridian/edge/command"
 	"meridian/edge/fsm"
+	"meridian/edge/mediation"
 	"meridian/edge/store"
 	"meridian/edge/uplink"
 	"meridian/ops/alarm"
@@ -103,6 +104,8 @@ type Node struct {
 	uncharged unchargedWatch
 	history   activity.History
 	throttle  throttle
+	importer  *mediation.Importer
+	monitors
 }
 
 // New opens the node's data and ports; nothing is served before Start.
@@ -130,6 +133,7 @@ func New(cfg Config) (_ *Node, err error) {
 	if err := n.openRADIUS(); err != nil {
 		return nil, err
 	}
+	n.importer, n.notifier = n.newImporter(), n.newNotifier()
 	if err := n.openAlarms(); err != nil {
 		return nil, err
 	}
@@ -310,7 +314,8 @@ func (n *Node) Start(ctx context.Context) error {
 		}
 	}
 	n.wg.Go(func() { n.refresh(ctx) })
-	n.wg.Go(func() { n.watch(ctx) })
+	n.startMonitors(ctx)
+	n.wg.Go(func() { n.scanFolders(serving) })
 	n.wg.Go(func() { n.recordTraffic(ctx) })
 	n.wg.Go(func() { n.lead(serving) })
 	n.wg.Go(func() { n.compareHeads(ctx) })

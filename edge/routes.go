@@ -44,6 +44,13 @@ func (n *Node) routes() []route {
 		{"POST /v1/sessions/disconnect", grant.SessionsDisconnect, personal, n.postDisconnect},
 		{"POST /v1/sessions/clear", grant.SessionsDisconnect, personal, n.postClear},
 
+		{"GET /v1/alarms", grant.NetworkRead, nil, n.getAlarms},
+		{"GET /v1/cdr", grant.SessionsRead, personal, n.getCDR},
+		{"GET /v1/cdr/errors", grant.SessionsRead, personal, n.getCDRErrors},
+		{"POST /v1/cdr/files", grant.UsageImport, nil, n.postCDRFile},
+		{"POST /v1/cdr/errors/replay", grant.UsageImport, personal, n.postCDRReplay},
+		{"POST /v1/cdr/errors/discard", grant.UsageImport, nil, n.postCDRDiscard},
+
 		{"GET /v1/accounts/{id}", grant.CustomersRead, money, n.getAccount},
 		{"GET /v1/subscriptions", grant.CustomersRead, personal, n.findSubscription},
 		{"GET /v1/subscriptions/{id}", grant.CustomersRead, nil, n.getSubscription},

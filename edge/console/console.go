@@ -67,6 +67,7 @@ type Page struct {
 func Pages() []Page {
 	return []Page{
 		{"GET " + home + "{$}", grant.NetworkRead, web.Mark("Overview"), overviewPage},
+		{"GET " + home + "alarms", grant.NetworkRead, web.Mark("Alarms"), alarmsPage},
 		{"GET " + home + "requests", grant.NetworkRead, web.Mark("Requests"), requestsPage},
 		{"GET " + home + "nas", grant.NetworkRead, web.Mark("NAS"), nasPage},
 		{"GET " + home + "pools", grant.NetworkRead, web.Mark("Address pools"), poolsPage},
@@ -74,6 +75,15 @@ func Pages() []Page {
 		{"GET " + home + "logins", grant.SessionsRead, web.Mark("Login log"), loginsPage},
 		{"GET " + home + "sessions/end", grant.SessionsDisconnect, "", endPage},
 		{"POST " + home + "sessions/end", grant.SessionsDisconnect, "", endPage},
+		{"GET " + cdrPath, grant.SessionsRead, web.Mark("CDR files"), cdrPage},
+		{"POST " + cdrPath, grant.UsageImport, "", cdrPage},
+		{"GET " + queuePath, grant.SessionsRead, "", queuePage},
+		{"GET " + queuePath + "/fix", grant.UsageImport, "", withRows(fixPage)},
+		{"POST " + queuePath + "/fix", grant.UsageImport, "", withRows(fixPage)},
+		{"GET " + queuePath + "/replay", grant.UsageImport, "", withRows(replayPage)},
+		{"POST " + queuePath + "/replay", grant.UsageImport, "", withRows(replayPage)},
+		{"GET " + queuePath + "/discard", grant.UsageImport, "", withRows(discardPage)},
+		{"POST " + queuePath + "/discard", grant.UsageImport, "", withRows(discardPage)},
 	}
 }
 

@@ -57,6 +57,8 @@ type Edge struct {
 
 	KeepAcknowledged    time.Duration `yaml:"keep_acknowledged" doc:"how long the node keeps ledger entries that the centre has acknowledged, to resend them if the centre is restored from a backup; 0 keeps none" min:"0s" max:"8760h"`
 	KeepAcknowledgedMiB int64         `yaml:"keep_acknowledged_mib" doc:"disk space in MiB for those entries; the oldest go first, and all go when the disk is low" min:"0" max:"10_000_000"`
+
+	CDRDir string `yaml:"cdr_dir" doc:"directory with a watched folder for each source of CDR files; empty means cdr in the data directory"`
 }
 
 // KMS names the one provider that wraps the keys of a file.
@@ -137,6 +139,7 @@ func LoadEdge(path string, environ []string) (edge.Config, logging.Config, error
 	cfg.HTTP, cfg.Raft, cfg.Forward, cfg.Gossip, cfg.Centre = s.HTTP, s.Raft, s.Forward, s.Gossip, s.Centre
 	l.api(s.HTTP, s.HTTPCertFile, s.HTTPKeyFile)
 	cfg.HTTPCertFile, cfg.HTTPKeyFile = l.path(s.HTTPCertFile), l.path(s.HTTPKeyFile)
+	cfg.CDRDir = l.path(s.CDRDir)
 	for _, p := range s.Peers {
 		cfg.Peers = append(cfg.Peers, edge.Peer(p))
 	}

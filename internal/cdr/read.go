@@ -1,0 +1,161 @@
+package cdr
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"encoding/csv"
+	"errors"
+	"fmt"
+	"io"
+	"strconv"
+	"strings"
+	"time"
+
+	"meridian/internal/tabular"
+)
+
+// Limits in bytes. A longer line ends the reading, a longer value is a bad row, and the text of a row is cut.
+const (
+	MaxLine  = 64 << 10
+	MaxValue = 512
+	maxText  = 1024
+)
+
+// Row is a record as its file has it.
+type Row struct {
+	Line       int               `json:"line"`
+	Values     map[string]string `json:"values"`         // by field
+	Text       string            `json:"text,omitempty"` // the line, if it is malformed
+	Malformed  string            `json:"malformed,omitempty"`
+	Unanswered bool              `json:"-"`
+}
+
+// Read calls each for every row, and returns the number of the last line. before is how many lines of the file precede
+// src. An error means that the rest of the file was not read.
+func (l *Layout) Read(ctx context.Context, name string, src io.Reader, before int, each func(Row) error) (line int, err error) {
+	if l.HasHeader() {
+		return l.readTable(ctx, name, src, each)
+	}
+	// Each line is parsed alone: FreeSWITCH does not escape quotes, and a stray one must not swallow the next calls.
+	lines, buffer := bufio.NewScanner(src), bufio.NewReader(nil)
+	lines.Buffer(nil, MaxLine)
+	for line = before; lines.Scan(); {
+		line++
+		text := strings.TrimPrefix(lines.Text(), "\ufeff")
+		if line == 1 && strings.ContainsAny(strings.TrimRight(text, "\r"), "\x00\r\x1f\x03") {
+			return line, errors.New("the file is not plain text: unpack it, or save it as CSV in UTF-8 with LF or CRLF line ends")
+		}
+		if strings.Trim(text, " \t\r,;|\x1a") == "" {
+			continue
+		}
+		buffer.Reset(strings.NewReader(text))
+		row := l.split(buffer)
+		if row.Line = line; row.Malformed != "" {
+			row.Text = clip(text, maxText)
+		}
+		if err := cmp.Or(ctx.Err(), each(row)); err != nil {
+			return line, err
+		}
+	}
+	if errors.Is(lines.Err(), bufio.ErrTooLong) {
+		return line, fmt.Errorf("line %d is longer than %d KiB: remove it", line+1, MaxLine>>10)
+	}
+	return line, lines.Err()
+}
+
+func clip(text string, most int) string {
+	return strings.Clone(strings.ToValidUTF8(text[:min(len(text), most)], "\ufffd"))
+}
+
+// set keeps enough of a value that is too long for Parse to refuse it.
+func (r *Row) set(field, value string) { r.Values[field] = clip(value, MaxValue+4) }
+
+func (l *Layout) split(line io.Reader) Row {
+	r := csv.NewReader(line)
+	r.Comma = cmp.Or(map[string]rune{"semicolon": ';', "tab": '\t', "pipe": '|'}[l.Separator], ',')
+	r.LazyQuotes, r.TrimLeadingSpace = true, r.Comma != '\t'
+	cells, _ := r.Read() // with lazy quotes only an empty line fails, and it has too few cells
+	least, most := 0, tabular.MaxColumns
+	cell := func(n int) string {
+		if least = max(least, n); n > len(cells) {
+			return ""
+		}
+		return tabular.Clean(cells[n-1])
+	}
+	row := Row{Values: map[string]string{}}
+	switch l.Format {
+	case Asterisk:
+		least, most = 16, 21
+		// uniqueid is optional, and the rows of a transferred call share it.
+		row.set(ID, cell(6)+" "+cell(7)+" "+cell(10))
+		row.set(Subscriber, cmp.Or(cell(1), cell(2)))
+		row.Unanswered = !strings.EqualFold(cell(15), "ANSWERED")
+		if _, err := time.Parse(time.DateTime, cell(10)); err != nil {
+			row.Malformed = "column 10 is not a time as Asterisk writes it"
+		}
+	case FreeSWITCH:
+		least, most = 15, 15
+		row.set(Subscriber, cmp.Or(cell(13), cell(2)))
+		row.Unanswered = cell(l.positions[Start]) == ""
+	}
+	for field, n := range l.positions {
+		row.set(field, cell(n))
+	}
+	if len(cells) < least || len(cells) > most {
+		row.Malformed = fmt.Sprintf("the row has %d columns instead of %d", len(cells), min(max(len(cells), least), max(least, most)))
+	}
+	return row
+}
+
+func (l *Layout) readTable(ctx context.Context, name string, src io.Reader, each func(Row) error) (line int, err error) {
+	var schema tabular.Schema
+	for _, field := range Fields() {
+		if header := l.Columns[field]; header != "" {
+			schema.Columns = append(schema.Columns, tabular.Column{Name: header, Required: true})
+		}
+	}
+	table, err := tabular.Open(ctx, name, src, schema, tabular.Options{Separator: l.Separator, DateOrder: l.DateOrder})
+	if err != nil {
+		return 0, err
+	}
+	defer func() { err = errors.Join(err, table.Close()) }()
+	for cells, err := range table.Rows() {
+		if err != nil {
+			return line, err
+		}
+		line = cells.Line
+		if err := each(l.tableRow(cells, strings.HasPrefix(table.Format(), "XLSX"))); err != nil {
+			return line, err
+		}
+	}
+	return line, nil
+}
+
+// tableRow also spells out the values that only the whole file explains, so that the row can be replayed alone.
+func (l *Layout) tableRow(cells *tabular.Row, workbook bool) Row {
+	row := Row{Line: cells.Line, Values: map[string]string{}}
+	if cells.Err != nil {
+		row.Malformed = cells.Err.Error()
+	}
+	for field, header := range l.Columns {
+		if row.set(field, cells.Text(header)); row.Values[field] == "" {
+			continue
+		}
+		switch field {
+		case Start:
+			if t, err := cells.Time(header, l.zone); workbook && err == nil {
+				row.set(field, t.Format(time.RFC3339))
+			}
+		case Seconds:
+			if d, err := cells.Duration(header); err == nil {
+				row.set(field, strconv.FormatInt(int64(d/time.Second), 10))
+			}
+		case BytesUp, BytesDown:
+			if n, err := cells.Int(header); err == nil {
+				row.set(field, strconv.FormatInt(n, 10))
+			}
+		}
+	}
+	return row
+}
