@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"meridian/internal/alerting"
 	"meridian/internal/feed"
 	"meridian/internal/grant"
 	"meridian/internal/pool"
@@ -72,6 +73,8 @@ func (n *Node) answerCentre(q link.Query) []byte {
 		return n.answerQuote(q.Subject)
 	case feed.QueryDisconnect:
 		return n.answerDisconnect(q.Subject)
+	case alerting.Query:
+		return n.answerReport()
 	case feed.QueryStatus:
 		return n.answerStatus()
 	case pool.Query:

@@ -2,6 +2,7 @@
 package office
 
 import (
+	"meridian/central/office/alerts"
 	"meridian/central/office/auditlog"
 	"meridian/central/office/backups"
 	"meridian/central/office/bank"
@@ -12,6 +13,7 @@ import (
 	"meridian/central/office/care"
 	carepages "meridian/central/office/care/pages"
 	"meridian/central/office/cashdesk"
+	"meridian/central/office/cdrsources"
 	"meridian/central/office/collections"
 	collectionpages "meridian/central/office/collections/pages"
 	"meridian/central/office/customers"
@@ -125,6 +127,8 @@ func Register(env *feature.Env) (*Office, error) {
 	// Network.
 	regionsettings.Register(env)
 	network.Register(env)
+	alerts.Register(env)
+	cdrsources.Register(env)
 	pools.Register(env)
 	nocaccess.Register(env)
 	realms.Register(env)

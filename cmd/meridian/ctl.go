@@ -53,6 +53,7 @@ func ctlCommand() *cobra.Command {
 		c.show("status", "Show the status of a node and its region", "edge status --dir .demo", 0, "/status"),
 		c.edgeAccount())
 	c.edgeFlags(node)
+	node.AddCommand(c.edgeCDR(), c.edgeAlarms())
 	node.AddCommand(c.memberCommands()...)
 	node.AddCommand(c.nocCommands()...)
 	cmd.AddCommand(region, node, c.nas(), c.operator(), c.catalog(), c.proposals(), c.audit())
@@ -63,6 +64,7 @@ func ctlCommand() *cobra.Command {
 	cmd.AddCommand(c.bank())
 	cmd.AddCommand(c.terminals())
 	cmd.AddCommand(c.cards())
+	cmd.AddCommand(c.cdrSources(), c.alarms())
 	cmd.AddCommand(c.rerate(), c.usage(), c.why(), c.partners(), c.taxes())
 	cmd.AddCommand(group("invoice", "Work with invoices and notes", append(c.invoiceCommands(), c.invoiceForms()...)...))
 	cmd.AddCommand(c.books(), c.series())

@@ -47,7 +47,7 @@ func importTable() []importRule {
 		{"internal/pdf/...", []string{"internal/invariant"}, "it lays out text and knows no billing"},
 		{"internal/webhook", nil, "it signs and posts bytes, and knows no billing"},
 		{"internal/send/...", []string{"internal/send/..."}, "senders deliver text and know no billing"},
-		{"internal/nocwords", []string{"internal/web"}, "both consoles show its words"},
+		{"internal/nocwords", []string{"internal/alerting", "internal/cdr", "internal/web"}, "both consoles show its words"},
 		{"internal/jsonkeys", nil, "both APIs check request bodies with it; it knows no route"},
 		{"internal/sheet", with(sharedCore, "internal/tabular"), "a sheet is read at the centre and at a shell; what it may say is the vocabulary's"},
 		{"internal/why", with(sharedCore, "internal/replay"), "an answer says what was charged, and holds it against the core's own arithmetic"},
@@ -57,6 +57,8 @@ func importTable() []importRule {
 		{"internal/setting", []string{"internal/feed"}, "the centre writes settings and the edges read them"},
 		{"internal/pool", []string{"internal/setting"}, "the centre validates pools and the edges give them out"},
 		{"internal/loginrule", []string{"internal/setting"}, "the centre writes these settings and the edges read them"},
+		{"internal/cdr", []string{"internal/setting", "internal/tabular", "internal/numbers", "internal/zones"}, "the centre validates sources and the edges read their files"},
+		{"internal/alerting", []string{"internal/setting", "internal/cdr"}, "the centre writes these settings and the edges read them"},
 		{"internal/grant", []string{"internal/feed", "internal/money"}, "the centre writes grants and the edges read them"},
 		{"internal/verify", sharedCore, "an auditor that shares the code it audits proves nothing"},
 		{"edge/session", []string{"internal/invariant", "internal/canon"}, "counters know no money"},
@@ -73,9 +75,11 @@ func importTable() []importRule {
 		{"edge/store", with(core, "proto/...", "replication/..."), "it owns raft; rules are in edge/fsm"},
 		{"edge/aaa", with(core, "internal/realm", "radius/...", "edge/store", "edge/settings"), "it turns packets into commands"},
 		{"edge/uplink", with(core, "proto/...", "replication/link", "edge/store"), "it turns the feed into commands and the outbox into batches"},
-		{"edge/console", []string{"edge/activity", "internal/grant", "internal/pool", "internal/nocwords", "internal/web", "ops/alarm"}, "the NOC's pages call the node's API, and never see its state"},
+		{"edge/console", []string{"internal/alerting", "internal/cdr", "edge/activity", "internal/grant", "internal/pool", "internal/nocwords", "internal/web", "ops/alarm"}, "the NOC's pages call the node's API, and never see its state"},
+		{"edge/mediation", with(core, "internal/cdr", "edge/settings", "replication/seal"), "it turns CDR files into commands"},
+		{"edge/watch", []string{"edge/activity", "internal/alerting", "internal/send/...", "internal/webhook", "ops/alarm", "replication/seal"}, "it is given figures and alarms, and never sees the state"},
 		{"edge/*", with(core, "edge/store", "edge/settings"), "local services speak to the state machine by commands"},
-		{"edge", with(core, "internal/grant", "internal/jsonkeys", "internal/replay", "internal/why", "edge/...", "radius/...", "replication/...", "proto/...", "ops/..."), "a node's composition root"},
+		{"edge", with(core, "internal/alerting", "internal/cdr", "internal/grant", "internal/jsonkeys", "internal/replay", "internal/why", "edge/...", "radius/...", "replication/...", "proto/...", "ops/..."), "a node's composition root"},
 
 		// The centre.
 		{"central/cockroach/testdb", []string{"central/embedded"}, "tests of every part of the centre use it"},
@@ -120,7 +124,7 @@ func domains() []string {
 
 // office is what a feature may use. It reaches SQL through central/office/db.
 func office() []string {
-	return with(sharedCore, "internal/realm", "internal/branch/...", "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "internal/trial", "internal/bankfile", "internal/nocwords", "internal/webhook", "internal/pdf", "internal/send/...", "internal/web/...", "!internal/web/webtest",
+	return with(sharedCore, "internal/realm", "internal/alerting", "internal/cdr", "internal/branch/...", "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "internal/trial", "internal/bankfile", "internal/nocwords", "internal/webhook", "internal/pdf", "internal/send/...", "internal/web/...", "!internal/web/webtest",
 		"central/*", "central/office/...", "!central/office/officetest", "!central/embedded", "radius/vendor", "radius/nasprofile", "replication/seal", "internal/grant", "ops/...")
 }
 

@@ -31,6 +31,7 @@ const (
 	SessionsDisconnect Permission = "sessions:disconnect"
 	NetworkRead        Permission = "network:read"
 	RegionsManage      Permission = "regions:manage"
+	UsageImport        Permission = "usage:import"
 )
 
 // Kind is the kind of secret that a grant belongs to.
@@ -48,7 +49,7 @@ const CredentialPrefix = "mrc_"
 // Permissions lists the most that a secret of this kind can allow. A regional credential never shows money or changes
 // the cluster, whoever holds it.
 func (k Kind) Permissions() []Permission {
-	console := []Permission{PersonalRead, SessionsRead, SessionsDisconnect, NetworkRead}
+	console := []Permission{PersonalRead, SessionsRead, SessionsDisconnect, NetworkRead, UsageImport}
 	if k == Credential {
 		return console
 	}
