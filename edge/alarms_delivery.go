@@ -43,7 +43,8 @@ func (n *Node) ownAlarms() []alarm.Alarm {
 }
 
 func (n *Node) newNotifier() *watch.Notifier {
-	return &watch.Notifier{Region: n.cfg.Region, Node: n.cfg.Node, Ring: n.cfg.Ring, Started: n.started, Gap: messageTicks * n.cfg.TickEach}
+	return &watch.Notifier{Region: n.cfg.Region, Node: n.cfg.Node, Ring: n.cfg.Ring, Started: n.started, Gap: messageTicks * n.cfg.TickEach,
+		Lists: []string{"nas_silent", "node_down"}}
 }
 
 func (n *Node) deliverAlarms(ctx context.Context) {

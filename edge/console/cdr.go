@@ -29,6 +29,9 @@ func cdrPage(r *request) error {
 		return err
 	}
 	var sources []web.Option
+	if len(all.Sources) > 1 { // no default: under the wrong NAS, a file would be charged again
+		sources = []web.Option{{Label: "—"}}
+	}
 	for _, s := range all.Sources {
 		sources = append(sources, web.Options(s.NAS)...)
 	}

@@ -176,6 +176,17 @@ func TestBadRowsAreCorrectedAndReplayed(t *testing.T) {
 	}
 }
 
+func TestAMalformedRowIsEnteredByHand(t *testing.T) {
+	r := newRegion(t)
+	r.set(cdr.Kind, "pbx", `{"format":"asterisk","zone":"UTC"}`)
+	m := r.node()
+	r.upload(m, `"","ann","+4930123"`, cdr.Counts{Errors: 1})
+	_, err := m.Replay(t.Context(), cdr.Replay{Selection: cdr.Selection{ID: m.Queue(cdr.Selection{})[0].ID},
+		Values: map[string]string{cdr.Start: "2027-02-01 10:00", cdr.Seconds: "9"}})
+	r.must(err)
+	r.spent(9)
+}
+
 func TestAFullQueueStopsTheFile(t *testing.T) {
 	r := newRegion(t)
 	m := r.node()

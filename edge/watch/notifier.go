@@ -28,6 +28,7 @@ type Notifier struct {
 	Ring         *seal.Ring    // opens the receivers' secrets
 	Started      time.Time     // a receiver that was saved before gets no test
 	Gap          time.Duration // the least time between two messages to one receiver
+	Lists        []string      // alarms whose detail lists what has failed, so that a change of it is news
 
 	wg       sync.WaitGroup
 	mu       sync.Mutex
@@ -58,7 +59,7 @@ func (n *Notifier) Look(ctx context.Context, receivers map[string]*alerting.Rece
 			o = &outbox{AlarmDelivery: alerting.AlarmDelivery{Receiver: name}}
 		}
 		n.outboxes[name] = o
-		o.note(to, alarms, now, n.Started)
+		n.note(o, to, alarms, now)
 		if o.sending || now.Before(o.next) || o.message == nil && len(o.changes) == 0 {
 			continue
 		}
@@ -73,9 +74,9 @@ func (n *Notifier) Look(ctx context.Context, receivers map[string]*alerting.Rece
 	}
 }
 
-func (o *outbox) note(to *alerting.Receiver, alarms []alarm.Alarm, now, started time.Time) {
+func (n *Notifier) note(o *outbox, to *alerting.Receiver, alarms []alarm.Alarm, now time.Time) {
 	if !to.SavedAt.Equal(o.savedAt) {
-		if o.savedAt, o.next, o.failures = to.SavedAt, now, 0; to.SavedAt.After(started) {
+		if o.savedAt, o.next, o.failures = to.SavedAt, now, 0; to.SavedAt.After(n.Started) {
 			o.changes = append(o.changes, Change{State: Test, At: now.UTC(), Means: "This node's alarms will arrive here."})
 		}
 	}
@@ -87,8 +88,8 @@ func (o *outbox) note(to *alerting.Receiver, alarms []alarm.Alarm, now, started 
 		if a.Active {
 			told[a.Name] = a
 		}
-		switch _, was := o.told[a.Name]; {
-		case a.Active && !was:
+		switch before, was := o.told[a.Name]; {
+		case a.Active && (!was || before.Detail != a.Detail && slices.Contains(n.Lists, a.Name)):
 			o.changes = append(o.changes, Change{State: Raised, Alarm: a.Name, Severity: a.Severity, At: *a.Since, Means: a.Means, Detail: send.Quote(a.Detail)})
 		case !a.Active && was:
 			o.changes = append(o.changes, Change{State: Cleared, Alarm: a.Name, Severity: a.Severity, At: now.UTC()})

@@ -121,6 +121,10 @@ func TestChangesWaitForTheReceiver(t *testing.T) {
 	look(board.All(), "CRITICAL fire, CLEARED fire", "")
 	board.Set("fire", errors.New("again"))
 	look(board.All(), "CRITICAL fire", "")
+	board.Set("fire", errors.New("hotter"))
 	look(board.All(), "", "")
+	n.Lists = []string{"fire"}
+	board.Set("fire", errors.New("in two rooms"))
+	look(board.All(), "CRITICAL fire", "")
 	look(nil, "", "") // another node speaks for it now
 }

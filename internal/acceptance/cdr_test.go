@@ -54,7 +54,7 @@ func TestDeepAnIsolatedRegionChargesCDRsAndDeliversAlarms(t *testing.T) {
 	for n := 1; n <= nodes; n++ {
 		dialCentre(t, dir, n)
 	}
-	runStore(t, dir)
+	store := runStore(t, dir)
 	s := &stopped{t: t, net: net, dir: dir, token: readFile(t, dir, "keys", "admin.token")}
 	s.startCentre()
 	copy(s.region[:], startRegion(t, net, dir))
@@ -148,6 +148,9 @@ func TestDeepAnIsolatedRegionChargesCDRsAndDeliversAlarms(t *testing.T) {
 		node.stop(t, time.Minute)
 	}
 	s.centre.stop(t, time.Minute)
+	if err := store.Close(); err != nil {
+		t.Fatal(err)
+	}
 	findings(t, 0, "--dir", dir)
 }
 

@@ -52,7 +52,7 @@ func (l *Layout) Read(ctx context.Context, name string, src io.Reader, before in
 		buffer.Reset(strings.NewReader(text))
 		row := l.split(buffer)
 		if row.Line = line; row.Malformed != "" {
-			row.Text = clip(text, maxText)
+			row.Text, row.Unanswered = clip(text, maxText), false
 		}
 		if err := cmp.Or(ctx.Err(), each(row)); err != nil {
 			return line, err
@@ -88,7 +88,7 @@ func (l *Layout) split(line io.Reader) Row {
 	case Asterisk:
 		least, most = 16, 21
 		// uniqueid is optional, and the rows of a transferred call share it.
-		row.set(ID, cell(6)+" "+cell(7)+" "+cell(10))
+		row.set(ID, strings.TrimSpace(cell(6)+" "+cell(7)+" "+cell(10)))
 		row.set(Subscriber, cmp.Or(cell(1), cell(2)))
 		row.Unanswered = !strings.EqualFold(cell(15), "ANSWERED")
 		if _, err := time.Parse(time.DateTime, cell(10)); err != nil {
@@ -103,7 +103,7 @@ func (l *Layout) split(line io.Reader) Row {
 		row.set(field, cell(n))
 	}
 	if len(cells) < least || len(cells) > most {
-		row.Malformed = fmt.Sprintf("the row has %d columns instead of %d", len(cells), min(max(len(cells), least), max(least, most)))
+		row.Malformed = fmt.Sprintf("the number of columns is %d instead of %d", len(cells), min(max(len(cells), least), max(least, most)))
 	}
 	return row
 }

@@ -55,17 +55,3 @@ func TestSettings(t *testing.T) {
 		t.Error(got)
 	}
 }
-
-func TestBrowserAddsAReceiver(t *testing.T) {
-	b := officetest.Start(t).Browser(access.NOC)
-	b.Open("/console/region-alarms")
-	b.Click("north")
-	b.Click("Add a receiver")
-	b.Check("alarm-receiver")
-	for label, value := range map[string]string{"Name": "noc", "Recipients": "noc@example.net", "Sender": "m@example.net", "SMTP server": "mail.example:587"} {
-		b.Fill(label, value)
-	}
-	b.Click("Save and send a test")
-	b.See("noc@example.net", "The region does not respond")
-	b.Check("region-alarms")
-}

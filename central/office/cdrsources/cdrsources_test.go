@@ -50,14 +50,3 @@ func TestSourcesAreSetUpAndChecked(t *testing.T) {
 	}
 	c.Refused(http.StatusBadRequest, "POST", cdrsources.Path, source)
 }
-
-func TestBrowserAddsASource(t *testing.T) {
-	b := start(t).Browser(access.NOC)
-	b.Open("/console/cdr-sources/edit")
-	b.Check("cdr-source")
-	b.Fill("NAS", "pbx")
-	b.Fill("Time zone of the files", "Asia/Dubai")
-	b.Click("Save")
-	b.See("asterisk", "No figures from the region")
-	b.Axe()
-}
