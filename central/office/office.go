@@ -2,6 +2,7 @@
 package office
 
 import (
+	"meridian/central/office/alerts"
 	"meridian/central/office/analytics"
 	"meridian/central/office/auditlog"
 	"meridian/central/office/backups"
@@ -13,6 +14,7 @@ import (
 	"meridian/central/office/care"
 	carepages "meridian/central/office/care/pages"
 	"meridian/central/office/cashdesk"
+	"meridian/central/office/cdrsources"
 	"meridian/central/office/collections"
 	collectionpages "meridian/central/office/collections/pages"
 	"meridian/central/office/customers"
@@ -130,6 +132,8 @@ func Register(env *feature.Env) (*Office, error) {
 	regionsettings.Register(env)
 	network.Register(env)
 	loginrules.Register(env)
+	alerts.Register(env)
+	cdrsources.Register(env)
 	pools.Register(env)
 	replies.Register(env)
 	nocaccess.Register(env)
