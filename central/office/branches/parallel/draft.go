@@ -1,0 +1,64 @@
+package parallel
+
+import (
+	"cmp"
+	"fmt"
+	"strconv"
+	"strings"
+
+	"meridian/internal/branch/pack"
+	"meridian/internal/money"
+	"meridian/internal/tariff"
+)
+
+const megabyte = 1 << 20
+
+// Draft returns a grandfathered offering that charges what an old plan charged. Each subscriber keeps their own
+// billing day.
+func Draft(id string, plan pack.Plan, currency money.Currency, zone string) (tariff.Offering, error) {
+	o := tariff.Offering{ID: id, Name: cmp.Or(plan.Name, plan.ID, id), Currency: currency, Zone: zone, Grandfathered: true,
+		Service: "internet", Overrun: tariff.Absorbed,
+		Profile: tariff.Profile{DownBps: plan.DownKbps * 1000, UpBps: plan.UpKbps * 1000, SessionLimit: 1, InterimSeconds: 300}}
+	if min(plan.DownKbps, plan.UpKbps, plan.IncludedMB) < 0 || max(plan.DownKbps, plan.UpKbps, plan.IncludedMB) > 1<<40 {
+		return o, fmt.Errorf("plan %q has a speed or a volume that is out of range: correct it in the old system", o.Name)
+	}
+	every, ok := period(plan.Period)
+	if !ok {
+		return o, fmt.Errorf("plan %q has the period %q, but a fee needs whole days, weeks, months or years: map the plan to an offering", o.Name, plan.Period)
+	}
+	if plan.Price != 0 {
+		o.Recurring = []tariff.Recurring{{Name: "fee", Price: plan.Price, Every: every}}
+	}
+	if plan.PricePerMB != 0 {
+		o.Usage = tariff.PerUnit(tariff.Bytes, plan.PricePerMB, megabyte)
+		o.Reservation, o.Overrun = tariff.Reservation{Quota: 100 * megabyte, TTLSeconds: 900}, tariff.Owed
+		if plan.IncludedMB > 0 {
+			o.Allowances = []tariff.Allowance{{Name: "included", Unit: tariff.Bytes, Amount: plan.IncludedMB * megabyte, Every: &every}}
+		}
+	}
+	numbered := o
+	numbered.Version = 1
+	if err := numbered.Validate(); err != nil {
+		return o, fmt.Errorf("plan %q cannot be drafted (%w): map it to an offering", o.Name, err)
+	}
+	return o, nil
+}
+
+// period reads a plan's period, such as "30 days".
+func period(text string) (tariff.Period, bool) {
+	words := strings.Fields(strings.ToLower(cmp.Or(text, "month")))
+	if len(words) == 1 {
+		words = []string{"1", words[0]}
+	}
+	if len(words) != 2 {
+		return tariff.Period{}, false
+	}
+	count, err := strconv.Atoi(words[0])
+	unit := strings.TrimSuffix(words[1], "s")
+	if unit == "hour" && count%24 == 0 {
+		unit, count = "day", count/24
+	}
+	p, known := map[string]tariff.Period{"day": {Unit: tariff.Day}, "week": {Unit: tariff.Week}, "month": {Unit: tariff.Month}, "year": {Unit: tariff.Year}}[unit]
+	p.Count = count
+	return p, known && err == nil && count > 0
+}

@@ -1,0 +1,165 @@
+package parallel
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"time"
+
+	"meridian/internal/money"
+	"meridian/internal/rating"
+	"meridian/internal/tariff"
+	"meridian/internal/trial"
+)
+
+// batch bounds the subscriptions whose state a rater keeps.
+const batch = 500
+
+// rater rates subscriptions by one offering.
+type rater struct {
+	run      *run
+	offering tariff.Offering
+	metered  []tariff.Usage
+	shared   bool // it has a pool, which must not pass from one subscription to the next
+
+	trial *trial.Trial
+	rated int
+	fees  map[int64][]charge // of subscriptions without usage, by activation
+}
+
+type charge struct {
+	at     int64
+	amount money.Amount
+	fee    bool
+}
+
+// cost is what a subscription is charged in the period.
+type cost struct {
+	total  money.Amount
+	fees   money.Amount // part of total
+	first  money.Amount // the first of the fees
+	free   money.Amount // the fees that fell due in a free period
+	lapsed money.Amount // fees that are not in total, because service had stopped
+}
+
+func (r *run) newRater(o tariff.Offering) *rater {
+	o = trial.Standing([]tariff.Offering{o})[0]
+	o.ValidFrom, o.ValidUntil = 0, 0
+	x := &rater{run: r, offering: o, shared: slices.ContainsFunc(o.Allowances, func(a tariff.Allowance) bool { return a.Shared != nil })}
+	for _, u := range o.Usage {
+		if o.MetersFor(&u, o.Service) {
+			x.metered = append(x.metered, u)
+		}
+	}
+	return x
+}
+
+// meters reports whether usage at a time matters. Usage before the period may have used up an allowance.
+func (x *rater) meters(s *subscription, at int64) bool {
+	return x != nil && len(x.metered) > 0 && (at >= x.run.from || at >= x.activation(s))
+}
+
+// activation returns a start of a billing period before the run's period, on the day that paid_until implies. For a
+// subscription that began later, it returns its start.
+func (x *rater) activation(s *subscription) int64 {
+	r := x.run
+	if s.since >= r.from {
+		return s.since
+	}
+	every := tariff.Period{Unit: tariff.Month, Count: 1}
+	if len(x.offering.Recurring) > 0 {
+		every = x.offering.Recurring[0].Every
+	}
+	zone := r.p.Location()
+	day := func(t time.Time) int64 { _, offset := t.Zone(); return (t.Unix() + int64(offset)) / 86400 }
+	anchor := time.Unix(cmp.Or(s.paidUntil, s.since, r.from), 0).In(zone)
+	for begin := day(time.Unix(r.from, 0).In(zone)); ; {
+		begin, _ = rating.Period(every, false, day(anchor), begin-1)
+		at := anchor.AddDate(0, 0, int(begin-day(anchor)))
+		// A month that lacks the billing day would move it.
+		if at.Day() == anchor.Day() || every.Unit == tariff.Day || every.Unit == tariff.Week || begin <= 0 {
+			return at.Unix()
+		}
+	}
+}
+
+func (x *rater) rate(s *subscription) (c cost, err error) {
+	r := x.run
+	if s.since >= r.until {
+		return c, nil
+	}
+	charges, err := x.charges(s)
+	// Service has stopped at paid_until, unless the subscriber has logged in since.
+	stopped := (!s.active || s.paidUntil != 0) && s.lastLogin < max(s.paidUntil, r.from)
+	for _, one := range charges {
+		if one.fee && stopped && one.at >= s.paidUntil {
+			r.add(&c.lapsed, one.amount)
+			continue
+		}
+		r.add(&c.total, one.amount)
+		if one.fee {
+			r.add(&c.fees, one.amount)
+			c.first = cmp.Or(c.first, one.amount)
+		}
+		if one.fee && one.at < s.freeUntil {
+			r.add(&c.free, one.amount)
+		}
+	}
+	return c, err
+}
+
+// charges returns what falls due in the period.
+func (x *rater) charges(s *subscription) (list []charge, err error) {
+	start, flat := x.activation(s), len(s.sessions) == 0 || len(x.metered) == 0
+	if known, ok := x.fees[start]; ok && flat {
+		return known, nil
+	}
+	if x.trial == nil || x.rated == batch || x.shared {
+		if x.trial, err = trial.New([]tariff.Offering{x.offering}, nil); err != nil {
+			return nil, err
+		}
+		x.rated, x.fees = 0, map[int64][]charge{}
+	}
+	x.rated++
+	rated, err := x.trial.Rate(x.offering.ID, x.events(s, start), "")
+	if err != nil {
+		return nil, err
+	}
+	for i := range rated {
+		at, err := time.Parse(time.RFC3339, rated[i].Start)
+		if err != nil {
+			return nil, err
+		}
+		if at.Unix() >= x.run.from {
+			list = append(list, charge{at.Unix(), rated[i].Cost, rated[i].Event != ""})
+		}
+	}
+	if flat {
+		x.fees[start] = list
+	}
+	return list, nil
+}
+
+func (x *rater) events(s *subscription, start int64) []trial.Event {
+	id := strconv.Itoa(x.rated)
+	stamp := func(at int64) string { return time.Unix(at, 0).UTC().Format(time.RFC3339) }
+	events := []trial.Event{{Subscription: id, Event: "activate", Start: stamp(start)}}
+	slices.SortFunc(s.sessions, func(a, b session) int { return cmp.Compare(a.at, b.at) })
+	for _, one := range s.sessions {
+		if one.at < start {
+			continue
+		}
+		for i := range x.metered {
+			u := &x.metered[i]
+			e := trial.Event{Subscription: id, Usage: u.Name, Start: stamp(one.at), Quantity: strconv.FormatInt(one.up+one.down, 10) + "B"}
+			if u.Unit == tariff.Seconds { // its time of day may set its price
+				e.Quantity = strconv.FormatInt(one.seconds, 10) + "s"
+				if one.at >= x.run.from {
+					e.Start = stamp(max(one.at-one.seconds, x.run.from, start))
+				}
+			}
+			events = append(events, e)
+		}
+	}
+	return append(events, trial.Event{Subscription: id, Event: "renew", Start: stamp(x.run.until - 1)})
+}
