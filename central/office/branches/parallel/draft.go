@@ -26,7 +26,7 @@ func Draft(id string, plan pack.Plan, currency money.Currency, zone string) (tar
 	if !ok {
 		return o, fmt.Errorf("plan %q has the period %q, but a fee needs whole days, weeks, months or years: map the plan to an offering", o.Name, plan.Period)
 	}
-	if plan.Price != 0 {
+	if plan.Price != 0 || plan.PricePerMB == 0 {
 		o.Recurring = []tariff.Recurring{{Name: "fee", Price: plan.Price, Every: every}}
 	}
 	if plan.PricePerMB != 0 {
