@@ -166,12 +166,14 @@ func earlier(t, other time.Time) time.Time {
 func listAccounts(ctx context.Context, tx store.Tx, user access.Principal, in overviewRequest, first []string) (out []accountFacts, total int, err error) {
 	type row struct {
 		ID, Currency, Region string
+		ImportedFrom         string
 		Number               *int64
 		Total                int
 	}
 	rows, err := db.Rows[row](ctx, tx, "list a customer's accounts", `
-		SELECT id, number, currency, region, count(*) OVER () AS total FROM (
+		SELECT id, number, currency, region, imported_from, count(*) OVER () AS total FROM (
 			SELECT a.id, a.number, a.currency, a.created_at,
+				coalesce((SELECT b.name FROM branch_accounts m JOIN branches b ON b.id = m.branch WHERE m.account = a.id), '') AS imported_from,
 				coalesce((SELECT s.home FROM subscriptions s WHERE s.account = a.id ORDER BY s.terminated LIMIT 1), '') AS region
 			FROM accounts a WHERE a.customer = $1 AND ($2::TEXT = '' OR a.id = $2::TEXT)) AS owned
 		WHERE $3::BOOL OR region = '' OR region = ANY($4::TEXT[])
@@ -179,7 +181,7 @@ func listAccounts(ctx context.Context, tx store.Tx, user access.Principal, in ov
 		in.Customer, in.Account, !user.Limited(), user.Regions, first, maxAccounts)
 	out = make([]accountFacts, len(rows))
 	for i, r := range rows {
-		out[i].Account, total = status.Account{ID: r.ID, Currency: r.Currency, Region: r.Region}, r.Total
+		out[i].Account, total = status.Account{ID: r.ID, Currency: r.Currency, Region: r.Region, ImportedFrom: r.ImportedFrom}, r.Total
 		if r.Number != nil {
 			out[i].Number = strconv.FormatInt(*r.Number, 10)
 		}

@@ -121,6 +121,9 @@ func details(ctx context.Context, o *status.Overview) (out []string) {
 	} else if len(o.Accounts) > 1 {
 		out = append(out, web.N(ctx, o.AccountCount, "{n} account", "{n} accounts"))
 	}
+	if branch := importedFrom(o); branch != "" {
+		out = append(out, web.T(ctx, "imported from {branch}", branch))
+	}
 	if o.Phone != "" {
 		out = append(out, web.LTR(ctx, o.Phone))
 	}
@@ -133,10 +136,23 @@ func Tabs(r *console.Request, o *status.Overview) templ.Component {
 		href := Link(o.ID, page)
 		return web.NavLink{Label: label, Href: href, Current: href == r.HTTP.URL.EscapedPath(), Hide: page != "" && !r.CanOpen("/console/customers/{id}/"+page)}
 	}
+	imported, sessions := tab(web.T(r, "Old system"), "imported"), tab(web.T(r, "Old system"), "imported-sessions")
+	if imported.Hide || sessions.Current {
+		imported = sessions
+	}
+	imported.Hide = imported.Hide || importedFrom(o) == ""
 	return web.Tabs(web.T(r, "Customer"),
 		tab(web.T(r, "Overview"), ""), tab(web.T(r, "Statement"), "statement"), tab(web.T(r, "Invoices"), "invoices"), tab(web.T(r, "Sessions"), "sessions"),
 		tab(web.T(r, "Credit"), "credit"), tab(web.T(r, "Collections"), "collections"),
-		tab(web.T(r, "Billing"), "billing"), tab(web.T(r, "Messages"), "messages"), tab(web.T(r, "History"), "history"), tab(web.T(r, "Details"), "details"))
+		tab(web.T(r, "Billing"), "billing"), tab(web.T(r, "Messages"), "messages"), tab(web.T(r, "History"), "history"), imported, tab(web.T(r, "Details"), "details"))
+}
+
+// importedFrom returns the name of the acquired branch that the customer came from, if any.
+func importedFrom(o *status.Overview) (name string) {
+	for _, a := range o.Accounts {
+		name = cmp.Or(name, a.ImportedFrom)
+	}
+	return name
 }
 
 // Summary says what is wrong and what fixes it, and shows the main figures.

@@ -38,6 +38,8 @@ type Account struct {
 	Currency string `json:"currency"`
 	Region   string `json:"region,omitempty"`
 
+	ImportedFrom string `doc:"The acquired branch that the account came from." json:"imported_from,omitempty"`
+
 	Balance string    `json:"balance,omitempty" needs:"money:read"`
 	ToPay   string    `doc:"The payment that starts the listed unpaid services." json:"to_pay,omitempty" needs:"money:read"`
 	Debt    string    `doc:"What a payment clears first, such as a reversed payment." json:"debt,omitempty" needs:"money:read"`

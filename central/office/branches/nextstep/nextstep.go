@@ -1,0 +1,126 @@
+// Package nextstep finds what to do next in a branch's migration. The console and the commands give the same advice.
+package nextstep
+
+import (
+	"net/url"
+	"slices"
+
+	"meridian/central/api"
+	"meridian/central/office/branches"
+)
+
+// Step is a thing to do.
+type Step int
+
+// Steps. From Upload on, they are in the order of the work.
+const (
+	Wait   Step = iota // a run is under way
+	Resume             // a wave has failed
+	Upload
+	Map
+	Plans
+	Duplicates
+	Check
+	Findings
+	DryRun
+	Problems
+	Parallel
+	Differences
+	Pilot
+	Wave
+	Finished
+)
+
+// Getter decodes the response of a GET. The path is below the branch's route.
+type Getter func(path string, out any) error
+
+// Latest returns the branch's latest run of a kind. Its Number is 0 if there is none.
+func Latest(b *branches.Branch, kind string) (latest branches.Run) {
+	for _, run := range slices.Concat(b.Runs, b.Waves) {
+		if run.Kind == kind {
+			latest = run
+		}
+	}
+	return latest
+}
+
+// Running returns the run that is under way.
+func Running(b *branches.Branch) (branches.Run, bool) {
+	for _, run := range slices.Concat(b.Runs, b.Waves) {
+		if run.State == branches.Running {
+			return run, true
+		}
+	}
+	return branches.Run{}, false
+}
+
+// Of returns the next step.
+func Of(b *branches.Branch, get Getter) (Step, error) {
+	wave := Latest(b, branches.KindWave)
+	switch _, running := Running(b); {
+	case running:
+		return Wait, nil
+	case wave.State == branches.Failed:
+		return Resume, nil
+	case b.Moved > 0 && b.Moved >= Latest(b, branches.KindMap).Result.Counts["accounts"] && (b.Package == nil || b.Package.Number == wave.Package):
+		return Finished, nil
+	case b.Package == nil || b.Package.State != branches.Ready:
+		return Upload, nil
+	}
+	if step, err := prepare(b, get); err != nil || step != DryRun {
+		return step, err
+	}
+	switch dry, parallel := Latest(b, branches.KindDryRun), Latest(b, branches.KindParallel); {
+	case dry.State != branches.Done || dry.Stale:
+		return DryRun, nil
+	case b.Moved > 0:
+		return Wave, nil
+	case !dry.Result.Passed:
+		return Problems, nil
+	case parallel.State != branches.Done || parallel.Stale:
+		return Parallel, nil
+	case !parallel.Result.Passed:
+		return Differences, nil
+	}
+	return Pilot, nil
+}
+
+// prepare returns the first step before the dry run that is still open, or DryRun.
+func prepare(b *branches.Branch, get Getter) (Step, error) {
+	done := func(kind string) bool {
+		run := Latest(b, kind)
+		return run.State == branches.Done && run.Package == b.Package.Number
+	}
+	if !done(branches.KindMap) {
+		return Map, nil
+	}
+	if open, err := contains(get, "/plans?", func(p branches.Plan) bool { return p.Offering == "" && p.Subscriptions > 0 }); open || err != nil {
+		return Plans, err
+	}
+	if open, err := contains(get, "/duplicates?", func(d branches.Duplicate) bool { return d.Decision == "" }); open || err != nil {
+		return Duplicates, err
+	}
+	if !done(branches.KindCheck) {
+		return Check, nil
+	}
+	if open, err := Unwaived(get); open || err != nil {
+		return Findings, err
+	}
+	return DryRun, nil
+}
+
+// Unwaived reports whether a critical finding has no waiver.
+func Unwaived(get Getter) (bool, error) {
+	return contains(get, "/findings?severity=critical&", func(f branches.Finding) bool { return f.Waiver == nil })
+}
+
+func contains[T any](get Getter, list string, open func(T) bool) (bool, error) {
+	for after := ""; ; {
+		var page api.List[T]
+		err := get(list+"limit=1000&after="+url.QueryEscape(after), &page)
+		if found := slices.ContainsFunc(page.Items, open); found || err != nil || page.Next == "" {
+			return found, err
+		}
+		after = page.Next
+	}
+}

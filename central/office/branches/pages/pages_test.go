@@ -1,0 +1,129 @@
+package pages_test
+
+import (
+	"bytes"
+	"encoding/base64"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"meridian/central/access"
+	"meridian/central/office/officetest"
+	"meridian/internal/branch/sample"
+	"meridian/internal/web/webtest"
+)
+
+func TestMain(m *testing.M) { officetest.Main(m) }
+
+const page = "/console/branches/lake"
+
+func upload(b *webtest.Browser, data []byte) {
+	b.Eval(fmt.Sprintf(`(() => {
+		const chosen = new DataTransfer();
+		chosen.items.add(new File([Uint8Array.from(atob(%q), c => c.charCodeAt(0))], "lake.zip"));
+		document.querySelector("input[type=file]").files = chosen.files;
+		return "";
+	})()`, base64.StdEncoding.EncodeToString(data)))
+	b.Click("Upload the package")
+}
+
+// The admin only follows the advice at the top of each page.
+func TestBrowserAdviceLeadsThroughAllSteps(t *testing.T) {
+	c := officetest.Start(t)
+	o := sample.Options{Subscribers: 30, At: time.Now(), NAS: "127.0.0.1"}
+	var file bytes.Buffer
+	if _, err := sample.Write(&file, "package", o); err != nil {
+		t.Fatal(err)
+	}
+	c.Subscriber("Namesake", o.Login(3), "south", "")
+	c.Post("/v1/customers", `{"name":"Known <b>Before</b>","emails":["u000005@branch0.example"]}`, nil)
+	b := c.Browser(access.Admin)
+	b.Open("/console/branches")
+	b.Click("Add branch")
+	b.Fill("Name", "Lakeside Net")
+	b.Fill("Short id", "lake")
+	b.Click("Add branch")
+	upload(b, []byte("not a package"))
+	b.See("not a complete ZIP file")
+	upload(b, file.Bytes())
+
+	b.See("Choose an offering for each old plan", "With a personal price or speed", "Not mapped")
+	b.Check("branch-map")
+	b.Click("Choose offering")
+	b.Fill("Offering", "home")
+	b.Click("Save")
+	b.Click("Keep the old prices")
+	b.Click("Publish offerings")
+	b.Click("Go there")
+	b.See("Known <b>Before</b>", "Already in Meridian")
+	b.Axe()
+	b.Click("Same customer")
+	b.Click("Logins already taken")
+	b.See("u000003.lake", "keeps working")
+
+	b.Click("Run the check")
+	b.See("Critical findings hold their accounts back", "Payment booked twice", "500.00")
+	if !strings.HasPrefix(b.Download("Download as XLSX"), "PK") {
+		t.Error("the findings are not a workbook")
+	}
+	if text := c.Page(c.User("guard", access.Security), page+"/check").Text(); !strings.Contains(text, "Payment booked twice") || strings.Contains(text, "Run the check") {
+		t.Errorf("the security department sees: %s", text)
+	}
+	b.Click("Go there")
+	waive := func() {
+		b.Click("Waive")
+		b.Fill("Reason", "Deducted from the purchase price")
+		b.Click("Waive")
+	}
+	waive()
+	b.Click("Deducted from the purchase price")
+	b.Click("Withdraw the waiver")
+	for range 5 {
+		waive()
+	}
+
+	b.Click("Start a dry run")
+	b.See("Reconciled", "Compare Meridian's charges")
+	b.Click("New parallel run")
+	b.Click("Compare charges")
+	b.See("No-go", "1 of 30 accounts", "the offering's price differs")
+	b.Check("branch-parallel")
+	b.Click("Settings")
+	b.Fill("Accounts with an unexplained difference, at most", "5")
+	b.Fill("Unexplained share of the old charges, at most", "10")
+	b.Click("Save")
+	b.See("No-go") // thresholds do not apply backwards
+	b.Open(page + "/new-parallel-run")
+	b.Click("Compare charges")
+	b.See("The branch is ready")
+
+	b.Click("New wave")
+	b.Click("Continue")
+	b.See("Choose which accounts move")
+	b.Tick("pilot", true)
+	b.Click("Continue")
+	b.Axe()
+	b.Click("Move the accounts")
+	b.See("Accounts moved: 3", "Reconciled")
+	b.Click("11")
+	b.Click("Old system")
+	b.See("Imported from Lakeside Net", "Contract 100000011", "charges.csv")
+	b.Check("branch-imported")
+	b.Click("Old sessions")
+	b.See(o.Login(11), "sessions.csv")
+
+	b.Open(page + "/roll-back")
+	b.Click("Roll back this wave")
+	b.Fill("Reason", "Wrong speeds")
+	b.Click("Roll back this wave")
+	b.See("Accounts moved: 0", "Book the payments and charges")
+	b.Axe()
+	if text := b.Download("Download as CSV"); !strings.Contains(text, "amount") {
+		t.Errorf("the export is %q", text)
+	}
+	b.Open(page + "/extract")
+	b.Click("Delete packages")
+	b.Click("Delete packages")
+	b.See("Extract the branch's data")
+}
