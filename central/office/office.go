@@ -8,6 +8,7 @@ import (
 	bankpages "meridian/central/office/bank/pages"
 	"meridian/central/office/billing"
 	"meridian/central/office/books"
+	branchpages "meridian/central/office/branches/pages"
 	"meridian/central/office/campaigns"
 	"meridian/central/office/care"
 	carepages "meridian/central/office/care/pages"
@@ -85,6 +86,7 @@ func Register(env *feature.Env) (*Office, error) {
 	customerpages.Register(env.Console)
 	care.Register(env, o.Customers)
 	carepages.Register(env.Console)
+	branchpages.Register(env.Console)
 	pauses.Register(env)
 	warnings.Register(env)
 

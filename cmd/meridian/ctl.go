@@ -60,7 +60,7 @@ func ctlCommand() *cobra.Command {
 	cmd.AddCommand(c.credit(), c.adjust())
 	cmd.AddCommand(c.subscription(), c.subscribe("subscribe", "second-line"), c.live(), c.order(), c.password(), c.address(), c.birthday())
 	cmd.AddCommand(c.pause(), c.ipLookup(), c.jobs(), c.recovery())
-	cmd.AddCommand(c.bank())
+	cmd.AddCommand(c.bank(), c.branch())
 	cmd.AddCommand(c.terminals())
 	cmd.AddCommand(c.cards())
 	cmd.AddCommand(c.rerate(), c.usage(), c.why(), c.partners(), c.taxes())
