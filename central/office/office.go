@@ -9,6 +9,7 @@ import (
 	bankpages "meridian/central/office/bank/pages"
 	"meridian/central/office/billing"
 	"meridian/central/office/books"
+	"meridian/central/office/branches"
 	"meridian/central/office/campaigns"
 	"meridian/central/office/care"
 	carepages "meridian/central/office/care/pages"
@@ -123,6 +124,9 @@ func Register(env *feature.Env) (*Office, error) {
 	o.Notify = notify.Register(env, o.Customers, o.Invoices, forms)
 	notifypages.Register(env.Console)
 	campaigns.Register(env, o.Customers, o.Notify)
+
+	// Acquired branches.
+	branches.Register(env, o.Customers)
 
 	// Network.
 	regionsettings.Register(env)

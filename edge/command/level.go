@@ -37,6 +37,7 @@ const (
 	LevelNumbers         = 6 // called numbers are normalised before they are priced
 	LevelPostpaid        = 6 // credit cannot be transferred, and a postpaid account's fees are booked beyond its limit
 	LevelPauses          = 6 // orders pause and resume a subscription
+	LevelCutOver         = 6 // a migrated subscription is not charged for what its old billing system has charged
 	LevelSpeedCap        = 6 // a subscription's row can cap its speed
 	LevelPools           = 6 // logins get addresses from the region's pools
 	LevelLoginRules      = 6 // logins are found by rules and identifiers, and bindings are learned

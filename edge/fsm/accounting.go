@@ -157,7 +157,9 @@ func (s *State) report(sess *Session, nas *NAS, c *command.Accounting, r session
 			s.yieldTo(sess, d)
 		}
 		s.countNAS(nas, d)
-		left = s.use(sess, before.Event, d)
+		if !s.takeBaseline(sess, c) {
+			left = s.use(sess, before.Event, d)
+		}
 	} else if sess.Meter.Event > before.Event && len(sess.timeline) < mostTimeline { // the next usage is from here on
 		s.noteReport(sess, before.Event, d)
 	}

@@ -40,6 +40,7 @@ type Subscription struct {
 	Lapsed     bool   // what fell due could not be paid
 	forgotten  bool   // it is in no index any more
 	birthday   uint16 // of the customer, by the row: month * 100 + day; 0 = not known
+	cutOver    uint32 // by the row, Unix seconds; 0 = it was not migrated: see cutover.go
 	Contract   contract.State
 	session    [1]*Session // the open one, if there never were two: see open
 	rare       *seldom
