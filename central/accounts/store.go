@@ -59,6 +59,9 @@ type Subscription struct {
 
 	OverdueSince int64 // the account's
 	SpeedCap     int64 // bits per second, 0 = none: see SetSpeedCapTx
+
+	CutOver   int64 // when it was migrated from another billing system, Unix seconds; 0 = it was not
+	PaidUntil int64 // the end of what that system had charged, Unix seconds
 }
 
 // NAS is a device that a region serves. Its secret is sealed with the region's

@@ -86,11 +86,11 @@ func (t accountStore) InsertAccounts(ctx context.Context, in []accounts.Account)
 	return err
 }
 
-const subscriptionColumns = `id, account, home, login, password, nt_hash, offering, barred, terminated, version, created_at, closed_at, moving_to, overdue_since, address, since, birthday, referred_by, speed_cap`
+const subscriptionColumns = `id, account, home, login, password, nt_hash, offering, barred, terminated, version, created_at, closed_at, moving_to, overdue_since, address, since, birthday, referred_by, speed_cap, cut_over, paid_until`
 
 func (t accountStore) InsertSubscriptions(ctx context.Context, in []accounts.Subscription) error {
 	_, err := t.exec(ctx, "insert subscriptions", `INSERT INTO subscriptions (`+subscriptionColumns+`)
-		SELECT `+subscriptionColumns+` FROM unnest($1::TEXT[], $2::TEXT[], $3::TEXT[], $4::TEXT[], $5::BYTEA[], $6::BYTEA[], $7::TEXT[], $8::BOOL[], $9::BOOL[], $10::INT8[], $11::INT8[], $12::INT8[], $13::TEXT[], $14::INT8[], $15::TEXT[], $16::INT8[], $17::TEXT[], $18::TEXT[], $19::INT8[])
+		SELECT `+subscriptionColumns+` FROM unnest($1::TEXT[], $2::TEXT[], $3::TEXT[], $4::TEXT[], $5::BYTEA[], $6::BYTEA[], $7::TEXT[], $8::BOOL[], $9::BOOL[], $10::INT8[], $11::INT8[], $12::INT8[], $13::TEXT[], $14::INT8[], $15::TEXT[], $16::INT8[], $17::TEXT[], $18::TEXT[], $19::INT8[], $20::INT8[], $21::INT8[])
 			AS t (`+subscriptionColumns+`)`,
 		column(in, func(s accounts.Subscription) string { return s.ID }), column(in, func(s accounts.Subscription) string { return s.Account }),
 		column(in, func(s accounts.Subscription) string { return s.Home }), column(in, func(s accounts.Subscription) string { return s.Login }),
@@ -103,7 +103,8 @@ func (t accountStore) InsertSubscriptions(ctx context.Context, in []accounts.Sub
 		column(in, func(s accounts.Subscription) string { return s.Address }), column(in, func(s accounts.Subscription) int64 { return s.Since }),
 		column(in, func(s accounts.Subscription) string { return s.Birthday }),
 		column(in, func(s accounts.Subscription) string { return s.ReferredBy }),
-		column(in, func(s accounts.Subscription) int64 { return s.SpeedCap }))
+		column(in, func(s accounts.Subscription) int64 { return s.SpeedCap }),
+		column(in, func(s accounts.Subscription) int64 { return s.CutOver }), column(in, func(s accounts.Subscription) int64 { return s.PaidUntil }))
 	return err
 }
 
@@ -225,7 +226,7 @@ func scanAccount(r pgx.CollectableRow) (a accounts.Account, err error) {
 }
 
 func scanSubscription(r pgx.CollectableRow) (s accounts.Subscription, err error) {
-	return s, r.Scan(&s.ID, &s.Account, &s.Home, &s.Login, &s.Password, &s.NTHash, &s.Offering, &s.Barred, &s.Terminated, &s.Version, &s.CreatedAt, &s.ClosedAt, &s.MovingTo, &s.OverdueSince, &s.Address, &s.Since, &s.Birthday, &s.ReferredBy, &s.SpeedCap)
+	return s, r.Scan(&s.ID, &s.Account, &s.Home, &s.Login, &s.Password, &s.NTHash, &s.Offering, &s.Barred, &s.Terminated, &s.Version, &s.CreatedAt, &s.ClosedAt, &s.MovingTo, &s.OverdueSince, &s.Address, &s.Since, &s.Birthday, &s.ReferredBy, &s.SpeedCap, &s.CutOver, &s.PaidUntil)
 }
 
 func (t accountStore) Subscriptions(ctx context.Context, ids []string) ([]accounts.Subscription, error) {

@@ -185,7 +185,7 @@ func Collect(entries []ledger.Record) []Record {
 	at := map[cut]int{}
 	for i := range entries {
 		e := entries[i].Entry
-		if e == nil {
+		if e == nil || e.Kind == journal.KindQuarantine && e.Detail == journal.BeforeCutOver { // it is not late usage
 			continue
 		}
 		place := entries[i].Place()

@@ -56,7 +56,13 @@ func (f *Frozen) appendSubscription(w *canon.Writer, id string) {
 	appendMove(w, &x)
 	w.Varint(x.overdue)
 	w.String(x.address)
-	w.Uvarint(uint64(sub.birthday) | uint64(x.speedCap)<<16) // few have a cap, so it takes no byte of its own
+	packed := uint64(sub.birthday) | uint64(x.speedCap)<<16 // few have a cap, so it takes no byte of its own
+	if sub.cutOver == 0 {
+		w.Uvarint(packed)
+	} else {
+		w.Uvarint(packed | hasCutOver)
+		w.Uvarint(uint64(sub.cutOver))
+	}
 	if f.form >= 10 {
 		appendPauses(w, x.pauses)
 		w.Varint(x.excess.amount)
@@ -176,7 +182,10 @@ func (s *State) readSubscription(r *canon.Reader, t *texts, format byte) loaded 
 			x.overdue = r.Varint()
 			x.address = r.String()
 			packed := r.Uvarint()
-			sub.birthday, x.speedCap = uint16(packed), int64(packed>>16)
+			sub.birthday, x.speedCap = uint16(packed), int64((packed&^hasCutOver)>>16)
+			if packed&hasCutOver != 0 {
+				sub.cutOver = r.Uint32()
+			}
 		}
 		if format >= 10 {
 			x.pauses, x.excess = readPauses(r), excess{amount: r.Varint(), seq: r.Uvarint()}

@@ -89,7 +89,9 @@ func (s *State) activate(sub *Subscription, p *contract.Plan, now int64) {
 	k := &sub.Contract
 	if k.Activated == 0 {
 		p.Activate(k, now)
-		if until := sub.PaidUntil; until != 0 && len(k.Parts) > 0 {
+		if sub.cutOver != 0 {
+			p.TakeOver(k, sub.PaidUntil)
+		} else if until := sub.PaidUntil; until != 0 && len(k.Parts) > 0 {
 			k.Parts[0].Anchor, k.Parts[0].Next, k.Parts[0].To = until, until, until
 			k.Once = len(p.OneTime)
 		}

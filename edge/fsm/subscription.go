@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"meridian/edge/command"
 	"meridian/internal/canon"
 	"meridian/internal/feed"
 	"meridian/internal/tariff"
@@ -83,6 +84,9 @@ func (s *State) setRow(sub *Subscription, f *feed.Subscription, version uint64) 
 	sub.birthday = uint16(month*100 + day)
 	if sub.Contract.Activated == 0 && f.Since != 0 {
 		sub.Contract.Since = f.Since
+	}
+	if s.Level >= command.LevelCutOver {
+		sub.cutOver = uint32(f.CutOver)
 	}
 	s.setSpeedCap(sub, f.SpeedCap)
 	s.fixedAddressSet(sub)

@@ -95,6 +95,12 @@ type Subscription struct {
 	// SpeedCap limits the main service in both directions, in bits per second; 0 = none. Regions below feature level 6
 	// ignore it.
 	SpeedCap int64 `json:"speed_cap,omitempty"`
+
+	// CutOver is when the subscription was migrated from another billing system, in Unix seconds; 0 = it was not. A
+	// region that does not know it yet starts it as PaidUntil and Barred say. Regions below feature level 6 ignore all three.
+	CutOver   int64 `json:"cut_over,omitempty"`
+	PaidUntil int64 `json:"paid_until,omitempty"`
+	Barred    bool  `json:"barred,omitempty"`
 }
 
 // PasswordAAD is the associated data that a subscription's password is sealed with.
@@ -395,6 +401,9 @@ func check(entity any) string {
 		}
 		if e.SpeedCap < 0 || e.SpeedCap > MaxSpeedCap {
 			return fmt.Sprintf("speed_cap is %d: must be from 0 to 2^40", e.SpeedCap)
+		}
+		if e.CutOver < 0 || e.CutOver >= 1<<32 || outside(e.PaidUntil) {
+			return fmt.Sprintf("cut_over is %d and paid_until is %d: give Unix seconds, or 0", e.CutOver, e.PaidUntil)
 		}
 		if outside(e.Since) {
 			return fmt.Sprintf("since is %d: give Unix seconds, or 0", e.Since)

@@ -104,6 +104,12 @@ func (p *plain) subscription(e *Subscription) {
 			e.Address = p.text()
 		case "since":
 			e.Since = p.number()
+		case "cut_over":
+			e.CutOver = p.number()
+		case "paid_until":
+			e.PaidUntil = p.number()
+		case "barred":
+			e.Barred = p.truth()
 		case "speed_cap":
 			e.SpeedCap = p.number()
 		case "birthday":
