@@ -10,6 +10,8 @@ const (
 	DebitNote    ClaimKind = "debit_note"
 	Payout       ClaimKind = "payout"
 	PaidFor      ClaimKind = "paid_for_account"
+
+	MigrationDebit ClaimKind = "migration_debit"
 )
 
 // Counterpart is the account of the general ledger that an adjustment of this kind credits. It is empty for other
@@ -26,6 +28,8 @@ func (k ClaimKind) Counterpart() string {
 		return journal.DebitNotes
 	case Payout:
 		return journal.Cash
+	case MigrationDebit:
+		return journal.OpeningBalances
 	case PaidFor:
 		return journal.Transfers
 	}

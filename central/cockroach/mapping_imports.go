@@ -43,3 +43,9 @@ func (t importStore) InsertClaims(ctx context.Context, in []buckets.Claim) error
 func (t importStore) OfferingIDs(ctx context.Context, limit int) ([]string, error) {
 	return rows(ctx, t.tx, "offering ids", pgx.RowTo[string], `SELECT DISTINCT id FROM offerings ORDER BY id LIMIT $1`, limit)
 }
+
+func (t importStore) ReleaseLogins(ctx context.Context, owners []string) error {
+	_, err := t.exec(ctx, "release logins", `UPDATE subscriptions SET login = 'rolled-back.' || id, address = ''
+		WHERE account = ANY($1::TEXT[]) AND terminated AND login <> 'rolled-back.' || id`, owners)
+	return err
+}

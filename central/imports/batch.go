@@ -52,7 +52,8 @@ type account struct {
 	cash          buckets.State           // of a stored account: set by loadJoined
 	subscriptions []accounts.Subscription // likewise
 	opening       money.Amount
-	stored        bool // it existed before this batch
+	source        string // the row that a migrated opening balance comes from
+	stored        bool   // it existed before this batch
 	changed       bool
 	book          bool // opening is new and must be booked
 }

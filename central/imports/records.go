@@ -49,6 +49,22 @@ func (b *batch) accept(i int, r *Row, balance money.Amount) error {
 		return err
 	}
 	sub.OverdueSince = a.OverdueSince
+	if err := b.subscribe(a, sub); err != nil {
+		return err
+	}
+	if balance != 0 && a.opening == 0 {
+		a.opening, a.book = balance, true
+	}
+	if !a.changed {
+		a.changed, b.changed = true, append(b.changed, a)
+	}
+	b.noteContact(r, a.Customer, false)
+	b.result.Imported = append(b.result.Imported, Imported{Row: i, Customer: a.Customer, Account: a.ID, Subscription: sub.ID})
+	return nil
+}
+
+// subscribe adds a new subscription to the records and to its account.
+func (b *batch) subscribe(a *account, sub accounts.Subscription) error {
 	change, err := accounts.Row(sub)
 	if err != nil {
 		return err
@@ -61,15 +77,7 @@ func (b *batch) accept(i int, r *Row, balance money.Amount) error {
 		b.addresses[regionAddress{sub.Home, sub.Address}] = true
 	}
 	a.subscriptions = append(a.subscriptions, sub)
-	a.cash.Home, a.cash.Allowance = sub.Home, max(a.cash.Allowance, int64(offering.OfflineAllowance))
-	if balance != 0 && a.opening == 0 {
-		a.opening, a.book = balance, true
-	}
-	if !a.changed {
-		a.changed, b.changed = true, append(b.changed, a)
-	}
-	b.noteContact(r, a.Customer, false)
-	b.result.Imported = append(b.result.Imported, Imported{Row: i, Customer: a.Customer, Account: a.ID, Subscription: sub.ID})
+	a.cash.Home, a.cash.Allowance = sub.Home, max(a.cash.Allowance, int64(b.offerings[sub.Offering].OfflineAllowance))
 	return nil
 }
 
@@ -116,11 +124,15 @@ func (b *batch) finish() error {
 func (b *batch) bookOpening(a *account) error {
 	if a.opening < 0 {
 		debt := buckets.NewOpeningDebt(a.ID, a.cash.Unit, int64(-a.opening), b.now)
+		if a.source != "" {
+			debt.Reason += ": " + a.source
+		}
 		a.cash.Claims = append(a.cash.Claims, debt)
 		b.records.Debts, b.records.Journals = append(b.records.Debts, debt), append(b.records.Journals, debt.Owed())
 		return nil
 	}
 	credit, booked := payments.NewOpeningBalance(a.ID, a.opening, a.Currency, b.now)
+	credit.Reference = a.source
 	b.records.Credits, b.records.Journals = append(b.records.Credits, credit), append(b.records.Journals, booked)
 	return a.cash.Credit(int64(a.opening))
 }
@@ -132,7 +144,7 @@ func (b *batch) lease(a *account) error {
 		return err
 	}
 	// The region needs the lease and its offline allowance even when nothing was granted.
-	if !slices.ContainsFunc(out.Leases, func(l buckets.Lease) bool { return l.Region == a.cash.Home && l.Epoch == epoch }) {
+	if a.cash.Home != "" && !slices.ContainsFunc(out.Leases, func(l buckets.Lease) bool { return l.Region == a.cash.Home && l.Epoch == epoch }) {
 		home, _ := a.cash.Open(a.cash.Home, epoch)
 		change, err := a.cash.Announce(home)
 		if err != nil {
@@ -143,9 +155,10 @@ func (b *batch) lease(a *account) error {
 	r := &b.records
 	r.Leases, r.Feed = append(r.Leases, out.Leases...), append(r.Feed, out.Rows...)
 	r.Journals, r.changedClaims = append(r.Journals, out.Journals...), append(r.changedClaims, out.Claims...)
-	if a.stored {
+	if a.stored || a.cash.Terms != (buckets.Credit{}) { // an insert leaves the credit terms out
 		r.changedBuckets = append(r.changedBuckets, a.cash.Bucket)
-	} else {
+	}
+	if !a.stored {
 		r.Buckets = append(r.Buckets, a.cash.Bucket)
 	}
 	return nil
@@ -162,7 +175,13 @@ func (r *Records) changes() []observe.Change {
 
 // write stores the records with one statement for each table.
 func (s *Service) write(ctx context.Context, tx store.Tx, r *Records) error {
-	if len(r.Subscriptions) == 0 {
+	var writer string
+	switch {
+	case len(r.Subscriptions) > 0:
+		writer = r.Subscriptions[0].ID
+	case len(r.Accounts) > 0:
+		writer = r.Accounts[0].ID
+	default:
 		return nil
 	}
 	people, cash := s.Accounts.Stores(tx), s.Accounts.Buckets(tx)
@@ -175,7 +194,7 @@ func (s *Service) write(ctx context.Context, tx store.Tx, r *Records) error {
 		func() error { return s.Payments(tx).Insert(ctx, r.Credits) },
 		func() error { return s.Stores(tx).InsertClaims(ctx, r.Debts) },
 		func() error { return cash.SaveClaims(ctx, r.changedClaims) },
-		func() error { return s.Books.Post(ctx, tx, "import/"+r.Subscriptions[0].ID, r.Journals) },
+		func() error { return s.Books.Post(ctx, tx, "import/"+writer, r.Journals) },
 		func() error { return s.Accounts.Feed.Append(ctx, tx, r.Feed...) },
 		func() error { return s.Accounts.Changes.Notify(ctx, tx, r.changes) },
 	} {

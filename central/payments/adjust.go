@@ -39,6 +39,12 @@ const (
 	PaidBy       AdjustmentKind = "paid_by_account" // another account's payment covers this account's part of an invoice
 )
 
+// Kinds that move a balance between Meridian and another billing system. They are neither revenue nor cash.
+const (
+	MigrationDebit                 = AdjustmentKind(buckets.MigrationDebit)
+	MigrationCredit AdjustmentKind = "migration_credit"
+)
+
 // creditedFrom is the account of the general ledger that a kind debits, or "" if the kind is no credit.
 func (k AdjustmentKind) creditedFrom() string {
 	switch k {
@@ -48,6 +54,8 @@ func (k AdjustmentKind) creditedFrom() string {
 		return journal.CreditNotes
 	case WriteOff:
 		return journal.BadDebt
+	case MigrationCredit:
+		return journal.OpeningBalances
 	case PaidBy:
 		return journal.Transfers
 	}

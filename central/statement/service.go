@@ -202,6 +202,9 @@ func (s *Service) lines(ctx context.Context, tx store.Tx, out *Statement) error 
 		l := Line{At: p.At, Kind: LinePayment, Text: p.Method + " " + p.Reference, Amount: p.Amount, Source: "payment/" + p.ID}
 		if p.IsOpeningBalance() {
 			l.Kind, l.Text = LineOpeningBalance, "balance brought forward by import"
+			if p.Reference != "" {
+				l.Text += ": " + p.Reference
+			}
 		}
 		out.Lines = append(out.Lines, l)
 	}

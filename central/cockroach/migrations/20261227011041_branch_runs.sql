@@ -9,6 +9,8 @@ CREATE TABLE IF NOT EXISTS branch_runs (
 	request TEXT NOT NULL,
 	result TEXT NOT NULL,
 	job TEXT NOT NULL,
+	next_account INT8 NOT NULL DEFAULT 0,
+	next_line INT8 NOT NULL DEFAULT 0,
 	created_at TIMESTAMPTZ NOT NULL,
 	created_by TEXT NOT NULL,
 	finished_at TIMESTAMPTZ,

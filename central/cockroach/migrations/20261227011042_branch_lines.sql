@@ -3,6 +3,8 @@ CREATE TABLE IF NOT EXISTS branch_lines (
 	n INT8 NOT NULL,
 	class TEXT NOT NULL,
 	topic TEXT NOT NULL,
+	key TEXT NOT NULL,
+	subjects TEXT NOT NULL,
 	sealed BYTEA NOT NULL,
 	PRIMARY KEY (run, n)
 )

@@ -51,7 +51,9 @@ type Branch struct {
 	Package *Package `db:"-" doc:"The newest package." json:"package,omitempty"`
 	Runs    []Run    `db:"-" doc:"The latest run of each of map, check, dry-run and parallel." json:"runs" nullable:"false"`
 	Waves   []Run    `db:"-" doc:"All waves, the first first." json:"waves" nullable:"false"`
-	Moved   int64    `db:"-" doc:"Accounts that finished waves have moved." json:"moved_accounts"`
+	Moved   int64    `db:"-" doc:"Accounts that waves have moved." json:"moved_accounts"`
+
+	all []Run // by kind and number
 }
 
 // Settings are the roll-back window and the go/no-go thresholds.
@@ -125,6 +127,8 @@ type Run struct {
 
 	Revision int64  `json:"-"`
 	JobID    string `json:"-"`
+
+	nextAccount, nextLine int64 // where it continues
 }
 
 // Request is what a run was started with.
@@ -238,6 +242,14 @@ type DecideRequest struct {
 	Decision string   `enum:"same,different" json:"decision"`
 }
 
+// Collision is a login of the branch that exists in Meridian.
+type Collision struct {
+	Subscription string `doc:"The old subscription id." json:"subscription"`
+	Login        string `json:"login" needs:"personal:read"`
+	NewLogin     string `doc:"The login in Meridian. The old one becomes its alias in the region." json:"new_login,omitempty" needs:"personal:read"`
+	Blocked      bool   `doc:"The login is in use in the same region, where no alias can help." json:"blocked"`
+}
+
 // Finding is a result of the check.
 type Finding struct {
 	Key      string   `json:"key"`
@@ -267,7 +279,8 @@ type WaiveRequest struct {
 
 // Decided is the response to decisions and waivers.
 type Decided struct {
-	Count int `json:"count"`
+	Count     int      `json:"count"`
+	Proposals []string `doc:"Of grandfathered offerings that wait for a second person: those at price zero, or within the lead time." json:"proposals,omitempty"`
 }
 
 // Classes of the accounts in a dry run or a wave. A parallel run has equal, rounding, explained and unexplained.
@@ -292,7 +305,7 @@ type AccountLine struct {
 
 // Severities of a problem.
 const (
-	Error   = "error"   // its account cannot be loaded; without an account, no wave can start
+	Error   = "error"   // its account cannot be loaded; without an account, a wave needs hold_back
 	Warning = "warning" // the row is left out or changed
 )
 
@@ -315,11 +328,12 @@ type Origin struct {
 	Number     string    `doc:"The old contract number." json:"number"`
 	LoadedAt   time.Time `json:"loaded_at"`
 	RolledBack bool      `json:"rolled_back"`
+	Note       string    `doc:"The old system's note on the customer." json:"note,omitempty" needs:"personal:read"`
 }
 
-// Entry is a payment or a charge of the old system.
+// Entry is a payment, a charge, an invoice or a credit note of the old system.
 type Entry struct {
-	Side      string         `enum:"payment,charge" json:"side"`
+	Side      string         `enum:"payment,charge,invoice,credit_note" json:"side"`
 	ID        string         `doc:"In the old system." json:"id"`
 	Source    string         `doc:"The row that it came from." json:"source"`
 	At        time.Time      `json:"at"`
@@ -329,6 +343,9 @@ type Entry struct {
 	Reference string         `json:"reference,omitempty" needs:"personal:read"`
 	Employee  string         `json:"employee,omitempty"`
 	Note      string         `json:"note,omitempty" needs:"personal:read"`
+	Number    string         `doc:"Of an invoice or credit note." json:"number,omitempty"`
+	Open      string         `doc:"What was unpaid of an invoice. It is part of the opening debt." json:"open,omitempty"`
+	Due       *time.Time     `json:"due,omitempty"`
 }
 
 // Session is a network session of the old system.

@@ -91,7 +91,7 @@ func (b importBase) AddContacts(ctx context.Context, tx store.Tx, contacts []imp
 	return b.s.save(ctx, tx, edits...)
 }
 
-func merge(have, more []string) []string {
+func merge[T comparable](have, more []T) []T {
 	have = slices.Clone(have)
 	for _, value := range more {
 		if len(have) < maxContacts && !slices.Contains(have, value) {

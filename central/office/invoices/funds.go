@@ -19,7 +19,7 @@ const fundRows = `
 		WHERE account = ANY($1::TEXT[]) AND kind IN ('chargeback', 'opening_debt')
 	UNION ALL SELECT account, CASE WHEN kind = 'write_off' THEN kind WHEN kind = 'payout' OR amount > 0 THEN 'other' ELSE 'old_debt' END,
 			CASE kind WHEN 'write_off' THEN id ELSE '' END, amount, at_us, key, '' FROM centre_movements
-		WHERE account = ANY($1::TEXT[]) AND (kind IN ('write_off', 'payout', 'late_fee')
+		WHERE account = ANY($1::TEXT[]) AND (kind IN ('write_off', 'payout', 'late_fee', 'migration_credit', 'migration_debit')
 			OR kind IN ('invoice_tax', 'debit_note', 'credit_note') AND key NOT LIKE 'invoice/%')
 	UNION ALL SELECT m.account, 'other', '', m.amount, 9223372036854775807, '', '' FROM daily_movements AS m
 		WHERE m.account = ANY($1::TEXT[]) AND m.currency = (SELECT a.currency FROM accounts AS a WHERE a.id = m.account)

@@ -1,0 +1,1 @@
+CREATE INDEX IF NOT EXISTS branch_lines_class ON branch_lines (run, class, n)

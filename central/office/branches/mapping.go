@@ -1,0 +1,185 @@
+package branches
+
+import (
+	"context"
+	"hash/maphash"
+	"slices"
+	"strings"
+
+	"meridian/central/api"
+	"meridian/central/office/customers"
+	"meridian/central/office/db"
+	"meridian/central/store"
+	"meridian/internal/branch/pack"
+	"meridian/internal/loginrule"
+)
+
+// maxGroups is how many groups a map's result lists.
+const maxGroups = 200
+
+// inBatches calls fn for the readable rows of a table, linesAtOnce at a time.
+func inBatches[T pack.Row](ctx context.Context, p *pack.Package, fn func([]T) error) error {
+	var rows []T
+	err := each(ctx, p, func(row T, bad *pack.RowError) (err error) {
+		if bad == nil {
+			rows = append(rows, row)
+		}
+		if len(rows) == linesAtOnce {
+			err, rows = fn(rows), rows[:0]
+		}
+		return err
+	})
+	if err != nil || len(rows) == 0 {
+		return err
+	}
+	return fn(rows)
+}
+
+// mapPackage lists what people have to decide: plans, duplicates and login collisions.
+func (w *worker) mapPackage(ctx context.Context) error {
+	plans, err := readPlans(ctx, w.pack)
+	if err != nil {
+		return err
+	}
+	past, err := w.readPast(ctx)
+	if err != nil {
+		return err
+	}
+	result, groups, closed := &w.run.Result, map[string]int64{}, map[string]bool{}
+	if err := each(ctx, w.pack, func(a pack.Account, _ *pack.RowError) error {
+		if result.count("accounts", 1); a.Group != "" && (len(groups) < maxGroups || groups[a.Group] > 0) {
+			groups[a.Group]++
+		}
+		if isClosed(&a, w.pack) {
+			closed[strings.Clone(a.ID)] = true
+		}
+		return nil
+	}); err != nil {
+		return err
+	}
+	if err := inBatches(ctx, w.pack, func(rows []pack.Subscription) error {
+		rows = slices.DeleteFunc(rows, func(sub pack.Subscription) bool { return statusOf(&sub) == statusClosed || closed[sub.Account] })
+		result.count("subscriptions", len(rows))
+		for i := range rows {
+			if p := plans.of(&rows[i]); p != nil {
+				p.Subscriptions++
+			}
+		}
+		return w.findCollisions(ctx, slices.DeleteFunc(rows, func(sub pack.Subscription) bool { return past.moved[sub.Account] != "" }))
+	}); err != nil {
+		return err
+	}
+	for _, p := range plans.list {
+		if err := w.emit(ctx, line{list: planList, key: p.Key, value: p}); err != nil {
+			return err
+		}
+	}
+	result.count(planList, len(plans.list))
+	err = w.findDuplicates(ctx, past)
+	result.Groups, result.Passed, result.Notes = groups, true, w.pack.Warnings()
+	return err
+}
+
+// takenLogins returns those of the logins that exist. The value is true for one that is in use in the region.
+func takenLogins(ctx context.Context, tx store.Tx, region string, logins []string) (map[string]bool, error) {
+	rows, err := db.Rows[struct {
+		Login string
+		Here  bool
+	}](ctx, tx, "find taken logins", `SELECT login, home = $2 AND NOT terminated AS here FROM subscriptions WHERE login = ANY($1::TEXT[])
+		UNION ALL SELECT r.key, true FROM region_settings AS r WHERE r.kind = $3 AND r.key = ANY($1::TEXT[]) AND r.region = $2
+			AND NOT (SELECT s.terminated FROM subscriptions AS s WHERE s.id = btrim(r.value, '"'))`, logins, region, string(loginrule.KindAlias))
+	out := make(map[string]bool, len(rows))
+	for _, r := range rows {
+		out[r.Login] = out[r.Login] || r.Here
+	}
+	return out, err
+}
+
+// uniqueLogin is the login of a subscriber whose own is taken. It has no @, which would name a realm.
+func (b *Branch) uniqueLogin(login string) string { return login + "." + b.ID }
+
+func (w *worker) findCollisions(ctx context.Context, rows []pack.Subscription) error {
+	taken, err := store.Read(ctx, w.DB, "branches.logins", func(ctx context.Context, tx store.Tx) (map[string]bool, error) {
+		return takenLogins(ctx, tx, w.branch.Region, db.Column(rows, func(s pack.Subscription) string { return s.Login }))
+	})
+	if err != nil {
+		return err
+	}
+	var lines []line
+	for _, sub := range rows {
+		if here, is := taken[sub.Login]; is {
+			c := Collision{Subscription: sub.ID, Login: sub.Login, Blocked: here}
+			if !here {
+				c.NewLogin = w.branch.uniqueLogin(sub.Login)
+			}
+			lines = append(lines, line{list: collisionList, subjects: subject("account", sub.Account), value: c})
+		}
+	}
+	w.run.Result.count(collisionList, len(lines))
+	return w.emit(ctx, lines...)
+}
+
+// findDuplicates pairs each customer with at most one other: a stored one, or else an earlier one of the package.
+func (w *worker) findDuplicates(ctx context.Context, past *past) error {
+	type known struct{ id, name string }
+	seed, first, ours := maphash.MakeSeed(), map[uint64]*known{}, map[string]bool{}
+	for _, id := range past.owners {
+		ours[id] = true
+	}
+	return inBatches(ctx, w.pack, func(rows []pack.Customer) error {
+		people := db.Column(rows, func(c pack.Customer) customers.Person {
+			personal, _ := customers.ReadPersonal(c.Phone, c.Email, "", c.Document, c.TaxID) // a dry run lists the faults
+			return customers.Person{ID: c.ID, Name: c.Name, Personal: personal}
+		})
+		stored, err := store.Read(ctx, w.DB, "branches.duplicates", func(ctx context.Context, tx store.Tx) (map[string][]customers.Match, error) {
+			return w.customers.Matches(ctx, tx, slices.DeleteFunc(slices.Clone(people), func(p customers.Person) bool { return past.owners[p.ID] != "" }))
+		})
+		if err != nil {
+			return err
+		}
+		var lines []line
+		for _, p := range people {
+			d, self, kind := Duplicate{Customer: p.ID, Name: p.Name}, &known{strings.Clone(p.ID), strings.Clone(p.Name)}, "customer"
+			if found := slices.DeleteFunc(slices.Clone(stored[p.ID]), func(m customers.Match) bool { return ours[m.ID] }); len(found) > 0 {
+				d.Other, d.OtherName, d.MatchedBy, d.Existing, kind = found[0].ID, found[0].Name, found[0].By, true, "stored"
+			}
+			for _, mark := range p.Marks() {
+				hash := maphash.Comparable(seed, mark)
+				if other := first[hash]; other == nil {
+					first[hash] = self
+				} else if d.Other == "" && other.id != p.ID && mark.Joins(p.Name, other.name) {
+					d.Other, d.OtherName, d.MatchedBy = other.id, other.name, mark.Kind
+				}
+			}
+			if d.Other != "" {
+				d.Key = digest(d.Customer, d.Other, d.Existing)
+				lines = append(lines, line{list: duplicateList, key: d.Key, subjects: subject("customer", p.ID) + subject(kind, d.Other), value: d})
+			}
+		}
+		w.run.Result.count(duplicateList, len(lines))
+		return w.emit(ctx, lines...)
+	})
+}
+
+func (s *service) listDuplicates(ctx context.Context, c *call, in pageRequest) (api.List[Duplicate], error) {
+	out, err := readLines[Duplicate](ctx, s, c.tx, c.branch.latest(KindMap).list(duplicateList), "", "", in.Page)
+	if err != nil {
+		return out, err
+	}
+	decided, err := readDecisions(ctx, c.tx, in.Branch, duplicateList)
+	for i := range out.Items {
+		d := &out.Items[i]
+		if d.Decision = decided[d.Key].Value; d.Existing && c.User.Limited() { // they may be of another region
+			d.Other, d.OtherName = "", ""
+		}
+	}
+	return out, err
+}
+
+func (s *service) decideDuplicates(ctx context.Context, c *call, in DecideRequest) (Decided, error) {
+	return s.decide(ctx, c, KindMap, duplicateList, "keys", in.Keys, in.Decision)
+}
+
+func (s *service) listCollisions(ctx context.Context, c *call, in pageRequest) (api.List[Collision], error) {
+	return readLines[Collision](ctx, s, c.tx, c.branch.latest(KindMap).list(collisionList), "", "", in.Page)
+}

@@ -1,0 +1,83 @@
+package branches
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"meridian/central/accounts"
+	"meridian/central/fault"
+	"meridian/central/office/db"
+	"meridian/central/office/loginrules"
+	"meridian/central/store"
+	"meridian/internal/branch/pack"
+	"meridian/radius/nasprofile"
+	"meridian/radius/vendor"
+)
+
+const coaPort = 3799
+
+// errDiscard rolls back the transaction of a dry run.
+var errDiscard = errors.New("a dry run stores nothing")
+
+func (l *loader) newNAS(row *pack.NAS) accounts.NewNAS {
+	in := accounts.NewNAS{Region: l.branch.Region, Address: row.Address, Secret: row.Secret, Vendor: strings.ToLower(row.Vendor)}
+	if nasprofile.Check(in.Vendor) != nil {
+		in.Vendor = vendor.Generic
+	}
+	if p, err := netip.ParsePrefix(in.Address); err == nil && p.IsSingleIP() {
+		in.Address = p.Addr().String()
+	} else if err == nil {
+		in.Address, in.CoA = p.Masked().String(), fmt.Sprintf(":%d", coaPort)
+	}
+	if ip, err := netip.ParseAddr(in.Address); err == nil {
+		in.Address, in.CoA = ip.Unmap().String(), netip.AddrPortFrom(ip.Unmap(), coaPort).String()
+	}
+	in.ID = l.branch.ID + "-" + slug(row.Name) + digest(in.Address)[:6]
+	return in
+}
+
+// loadNAS registers the package's NAS that the region does not have, and the branch's way of comparing logins.
+func (l *loader) loadNAS(ctx context.Context, m mode) error {
+	if l.run.nextAccount > 0 {
+		return nil
+	}
+	total := Total{Name: "nas"}
+	err := each(ctx, l.pack, func(row pack.NAS, bad *pack.RowError) error {
+		if total.Old++; bad != nil {
+			return l.report(ctx, "", badRow(Warning, row.Origin, bad))
+		}
+		var known []string
+		in := l.newNAS(&row)
+		err := l.DB.Do(ctx, "branches.nas", func(ctx context.Context, tx store.Tx) (err error) {
+			if known, err = db.Values[string](ctx, tx, "find a NAS", `SELECT id FROM nas WHERE region = $1 AND address = $2`, in.Region, in.Address); err != nil || len(known) > 0 {
+				return err
+			}
+			if _, err = l.Core.Accounts.RegisterNASTx(ctx, tx, in); err == nil && m == dryRun {
+				return errDiscard
+			}
+			return err
+		})
+		switch {
+		case fault.Is(err, fault.Invalid), fault.Is(err, fault.Exists):
+			f := fault.List(err)[0]
+			return l.report(ctx, "", problem(Warning, row.Origin, "the NAS is left out: "+f.Message, "register it by hand: "+f.Remedy))
+		case err != nil && !errors.Is(err, errDiscard):
+			return err
+		}
+		if total.New++; len(known) > 0 && !slices.Contains(known, in.ID) {
+			return l.report(ctx, "", problem(Warning, row.Origin, "NAS "+known[0]+" has this address, and keeps its secret", "check that it is the same device"))
+		}
+		return nil
+	})
+	l.run.Result.Totals = append(l.run.Result.Totals, total)
+	if err != nil || m == dryRun || !l.pack.Branch.IgnoreCase {
+		return err
+	}
+	return l.fenced(ctx, func(ctx context.Context, tx store.Tx) error {
+		return loginrules.IgnoreCase(ctx, l.Env, tx, l.branch.Region)
+	})
+}

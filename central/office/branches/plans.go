@@ -1,0 +1,196 @@
+package branches
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"meridian/central/api"
+	"meridian/central/fault"
+	"meridian/central/office/branches/parallel"
+	"meridian/central/office/db"
+	"meridian/central/store"
+	"meridian/internal/branch/pack"
+	"meridian/internal/money"
+	"meridian/internal/sheet"
+	"meridian/internal/tariff"
+)
+
+// maxGrandfathered is how many plans one request publishes.
+const maxGrandfathered = 500
+
+// digest makes a stable key.
+func digest(parts ...any) string {
+	sum := sha256.Sum256([]byte(jsonText(parts)))
+	return hex.EncodeToString(sum[:8])
+}
+
+// oldPlans are a package's plans and their variants.
+type oldPlans struct {
+	byID     map[string]pack.Plan
+	variants map[pack.Plan]*Plan
+	list     []*Plan
+	problems []Problem
+}
+
+func readPlans(ctx context.Context, p *pack.Package) (*oldPlans, error) {
+	o := &oldPlans{byID: map[string]pack.Plan{"": {ID: "none", Name: "No plan"}}, variants: map[pack.Plan]*Plan{}}
+	return o, each(ctx, p, func(row pack.Plan, bad *pack.RowError) error {
+		if _, repeated := o.byID[row.ID]; bad != nil {
+			o.problems = append(o.problems, badRow(Warning, row.Origin, bad))
+		} else if repeated {
+			o.problems = append(o.problems, problem(Error, row.Origin, "an earlier plan has the same id", "give each plan its own id"))
+		} else {
+			o.byID[row.ID] = row
+			o.of(&pack.Subscription{Plan: row.ID})
+		}
+		return nil
+	})
+}
+
+// of returns the terms that a subscription has, or nil if its plan is unknown. The key depends on the terms, so a plan
+// whose price changes in a later package must be mapped again.
+func (o *oldPlans) of(sub *pack.Subscription) *Plan {
+	base, known := o.byID[sub.Plan]
+	if !known {
+		return nil
+	}
+	p := base
+	p.Price, p.DownKbps, p.UpKbps = *cmp.Or(sub.Price, &base.Price), cmp.Or(sub.DownKbps, p.DownKbps), cmp.Or(sub.UpKbps, p.UpKbps)
+	if o.variants[p] == nil {
+		v := &Plan{ID: p.ID, Name: cmp.Or(p.Name, p.ID), Price: p.Price.String(), Period: cmp.Or(p.Period, "1 month"), DownKbps: p.DownKbps, UpKbps: p.UpKbps,
+			IncludedMB: p.IncludedMB, PricePerMB: p.PricePerMB.String(), Variant: p != base}
+		v.Key = slug(p.ID) + digest(sub.Plan, v.Price, v.Period, v.DownKbps, v.UpKbps, v.IncludedMB, v.PricePerMB)[:10]
+		o.variants[p], o.list = v, append(o.list, v)
+	}
+	return o.variants[p]
+}
+
+// slug keeps of an id what suits the id of an offering, with a final hyphen.
+func slug(id string) string {
+	text := strings.Join(strings.FieldsFunc(strings.ToLower(id), func(c rune) bool { return (c < 'a' || c > 'z') && (c < '0' || c > '9') }), "")
+	return strings.TrimPrefix(text[:min(len(text), 20)]+"-", "-")
+}
+
+// offerings returns the offerings of the mapped plans by key. One that is not published is nil.
+func (s *service) offerings(ctx context.Context, tx store.Tx, branch string) (map[string]*tariff.Offering, error) {
+	mapped, err := readDecisions(ctx, tx, branch, planList)
+	out := make(map[string]*tariff.Offering, len(mapped))
+	for key, d := range mapped {
+		switch o, err := s.Core.Catalog.Latest(ctx, tx, "offering", d.Value); {
+		case fault.Is(err, fault.NotFound):
+			out[key] = nil
+		case err != nil:
+			return nil, err
+		default:
+			out[key] = &o
+		}
+	}
+	return out, err
+}
+
+func (s *service) listPlans(ctx context.Context, c *call, in pageRequest) (api.List[Plan], error) {
+	out, err := readLines[Plan](ctx, s, c.tx, c.branch.latest(KindMap).list(planList), "", "", in.Page)
+	if err != nil {
+		return out, err
+	}
+	mapped, err := readDecisions(ctx, c.tx, in.Branch, planList)
+	for i := range out.Items {
+		out.Items[i].Offering = mapped[out.Items[i].Key].Value
+	}
+	return out, err
+}
+
+func (s *service) mapPlan(ctx context.Context, c *call, in MapRequest) (Decided, error) {
+	o, err := s.Core.Catalog.Latest(ctx, c.tx, "offering", in.Offering)
+	if err != nil {
+		return Decided{}, err
+	}
+	if p := c.branch.Package; p != nil && p.Currency != o.Currency {
+		return Decided{}, fault.Bad("offering", o.ID, "the offering is priced in "+string(o.Currency), "choose one in "+string(p.Currency))
+	}
+	return s.decide(ctx, c, KindMap, planList, "plan", []string{in.Plan}, o.ID)
+}
+
+// chosenPlans returns the plans with these keys, or without keys those that need an offering.
+func (s *service) chosenPlans(ctx context.Context, c *call, keys []string) ([]Plan, error) {
+	plans, err := allLines[Plan](ctx, s, c.tx, c.branch.latest(KindMap).list(planList), "")
+	if err != nil {
+		return nil, err
+	}
+	mapped, err := readDecisions(ctx, c.tx, c.branch.ID, planList)
+	plans = slices.DeleteFunc(plans, func(p Plan) bool {
+		return !slices.Contains(keys, p.Key) && (len(keys) > 0 || p.Subscriptions == 0 || mapped[p.Key].Value != "")
+	})
+	for _, key := range keys {
+		if !slices.ContainsFunc(plans, func(p Plan) bool { return p.Key == key }) {
+			return nil, fault.Bad("plans", key, "the key is not among the branch's plans", "take it from the list of plans")
+		}
+	}
+	if len(plans) > maxGrandfathered {
+		return nil, fault.New(fault.TooLarge, "plans", fmt.Sprint(len(plans)), "there are too many plans", fmt.Sprintf("name at most %d at a time", maxGrandfathered))
+	}
+	return plans, err
+}
+
+func (p *Plan) draft(branch string, b *pack.Branch) (tariff.Offering, error) {
+	price, err := money.Parse(p.Price)
+	perMB, errMB := money.Parse(p.PricePerMB)
+	if err = errors.Join(err, errMB); err != nil {
+		return tariff.Offering{}, err
+	}
+	return parallel.Draft(branch+"-"+p.Key, pack.Plan{ID: p.ID, Name: p.Name, Price: price, Period: p.Period, DownKbps: p.DownKbps, UpKbps: p.UpKbps,
+		IncludedMB: p.IncludedMB, PricePerMB: perMB}, money.Currency(b.Currency), b.Zone)
+}
+
+// grandfather publishes old plans by the catalog's own rules. Free ones go apart, so that their approval delays no other.
+func (s *service) grandfather(ctx context.Context, c *call, in GrandfatherRequest) (out Decided, err error) {
+	if err := c.branch.ready(KindDryRun); err != nil {
+		return out, err
+	}
+	opened, err := s.open(ctx, c.tx, in.Branch, c.branch.Package)
+	if err != nil {
+		return out, err
+	}
+	plans, err := s.chosenPlans(ctx, c, in.Plans)
+	if err != nil {
+		return out, err
+	}
+	var files [2][][]byte // priced, free
+	for _, p := range plans {
+		o, err := p.draft(in.Branch, &opened.Branch)
+		if err != nil {
+			return out, fault.Bad("plans", p.Key, fmt.Sprintf("no offering can be drafted from plan %q: %v", p.Name, err), "map this plan to an offering first")
+		}
+		if _, err := s.Core.Catalog.Latest(ctx, c.tx, "offering", o.ID); fault.Is(err, fault.NotFound) {
+			free := min(len(o.Costless()), 1)
+			files[free] = append(files[free], sheet.Write(&o))
+		} else if err != nil {
+			return out, err
+		}
+		if _, err := s.decide(ctx, c, KindMap, planList, "plans", []string{p.Key}, o.ID); err != nil {
+			return out, err
+		}
+	}
+	for _, documents := range files {
+		if len(documents) == 0 {
+			continue
+		}
+		_, proposal, err := s.API.PublishFile(ctx, c.tx, new(*c.Call), bytes.Join(documents, []byte("\n---\n")), "migration of branch "+in.Branch)
+		if err != nil {
+			return out, err
+		}
+		if proposal != "" {
+			out.Proposals = append(out.Proposals, proposal)
+		}
+	}
+	out.Count = len(plans)
+	c.After = map[string]any{"offerings": db.Column(plans, func(p Plan) string { return in.Branch + "-" + p.Key }), "proposals": out.Proposals}
+	return out, nil
+}

@@ -1,0 +1,120 @@
+package branches
+
+import (
+	"context"
+	"time"
+
+	"meridian/central/access"
+	"meridian/central/api"
+	"meridian/central/office/customers"
+	"meridian/central/office/feature"
+	"meridian/central/office/jobs"
+	"meridian/central/store"
+)
+
+// Path is where the API has the branches.
+const Path = "/v1/branches"
+
+const tag = "Branches"
+
+type service struct {
+	*feature.Env
+	customers *customers.Service
+}
+
+func readOp(path, id, summary string, and ...access.Permission) api.Op {
+	return api.Op{Path: Path + path, ID: id, Summary: summary, Tag: tag, Permission: access.BranchesRead, And: append(and, access.MoneyRead), Scope: api.Filtered}
+}
+
+func writeOp(path, id, summary string, and ...access.Permission) api.Op {
+	return api.Op{Path: Path + path, ID: id, Summary: summary, Tag: tag, Permission: access.BranchesMigrate, And: and, Scope: api.National}
+}
+
+// Register adds the routes and jobs.
+func Register(env *feature.Env, base *customers.Service) {
+	s, a := &service{env, base}, env.API
+	env.Jobs.Register(jobs.Kind{Name: runJob, Run: s.work})
+	env.Jobs.Register(jobs.Kind{Name: handBackJob, Run: jobs.Steps(s.handBackLate)})
+	env.Jobs.Schedule(jobs.Kind{Name: purgeJob, Run: jobs.Steps(s.purge)}, jobs.Every(24*time.Hour))
+	base.Hold(customers.Holder{Name: "imported_history", Export: exportCustomer, Erase: eraseCustomer})
+
+	api.Get(a, readOp("", "list-branches", "List acquired branches"), s.list)
+	api.Post(a, writeOp("", "create-branch", "Add an acquired branch"), s.create)
+	api.Get(a, readOp("/{id}", "get-branch", "Get a branch and the state of its migration"), reading(s, s.get))
+	api.Post(a, writeOp("/{id}/settings", "set-branch-settings", "Set the roll-back window and the go/no-go thresholds"), writing(s, s.setSettings))
+	upload := writeOp("/{id}/packages", "upload-branch-package", "Upload a migration package, or a part of it")
+	upload.MaxBody = MaxPart/3*4 + 4096
+	api.Post(a, upload, writing(s, s.upload))
+	api.Post(a, writeOp("/{id}/packages/delete", "delete-branch-packages", "Delete a branch's packages, findings and duplicates"), writing(s, s.deletePackages))
+
+	api.Post(a, writeOp("/{id}/maps", "map-branch", "Find a package's plans, duplicates and login collisions"), s.starter(KindMap))
+	api.Get(a, readOp("/{id}/plans", "list-branch-plans", "List the old plans and their offerings"), reading(s, s.listPlans))
+	api.Post(a, writeOp("/{id}/plans", "map-branch-plan", "Map an old plan to an offering"), writing(s, s.mapPlan))
+	api.Post(a, writeOp("/{id}/plans/grandfather", "grandfather-branch-plans", "Publish old plans as grandfathered offerings", access.CatalogWrite), writing(s, s.grandfather))
+	api.Get(a, readOp("/{id}/duplicates", "list-branch-duplicates", "List customers who may be duplicates"), reading(s, s.listDuplicates))
+	api.Post(a, writeOp("/{id}/duplicates", "decide-branch-duplicates", "Decide on duplicates"), writing(s, s.decideDuplicates))
+	api.Get(a, readOp("/{id}/collisions", "list-branch-collisions", "List logins that exist in Meridian"), reading(s, s.listCollisions))
+
+	api.Post(a, writeOp("/{id}/checks", "check-branch", "Check a package for fraud and dirty data"), s.starter(KindCheck))
+	api.Get(a, readOp("/{id}/findings", "list-branch-findings", "List the findings of the latest check"), reading(s, s.listFindings))
+	api.GetFile(a, readOp("/{id}/findings.xlsx", "export-branch-findings", "Download the findings as a workbook", access.PersonalRead),
+		"application/vnd.openxmlformats-officedocument.spreadsheetml.sheet", s.exportFindings)
+	api.Post(a, writeOp("/{id}/waivers", "waive-branch-findings", "Waive findings, or withdraw waivers"), writing(s, s.waive))
+
+	api.Post(a, writeOp("/{id}/dry-runs", "dry-run-branch", "Reconcile a load without storing it"), s.starter(KindDryRun))
+	api.Post(a, writeOp("/{id}/parallel-runs", "parallel-run-branch", "Compare Meridian's charges for a period with the old system's"), writing(s, s.startParallel))
+	api.Post(a, writeOp("/{id}/waves", "start-branch-wave", "Cut over a wave of accounts"), writing(s, s.startWave))
+	api.Post(a, writeOp("/{id}/waves/{number}/resume", "resume-branch-wave", "Continue a wave that has failed"), writing(s, s.resumeWave))
+	api.Post(a, writeOp("/{id}/waves/{number}/roll-back", "roll-back-branch-wave", "Roll a wave back"), writing(s, s.startRollBack))
+	api.GetFile(a, readOp("/{id}/waves/{number}/export", "export-branch-wave", "Download the payments and charges of a wave that was rolled back", access.PersonalRead),
+		"text/csv; charset=utf-8", s.exportWave)
+
+	const run = "/{id}/runs/{kind}/{number}"
+	api.Get(a, readOp(run, "get-branch-run", "Get a run"), reading(s, s.getRun))
+	api.Get(a, readOp(run+"/accounts", "list-branch-run-accounts", "List a run's reconciliation by account"), reading(s, s.listAccounts))
+	api.Get(a, readOp(run+"/problems", "list-branch-run-problems", "List the rows that a run could not carry over as they are"), reading(s, s.listProblems))
+
+	account := api.Refs{"id": api.AccountRef}
+	api.Get(a, api.Op{Path: "/v1/accounts/{id}/imported-history", ID: "list-imported-history", Summary: "List an account's payments, charges and invoices in its old system",
+		Tag: tag, Permission: access.MoneyRead, Scope: api.ByRef, Refs: account}, imported(s, readEntries))
+	api.Get(a, api.Op{Path: "/v1/accounts/{id}/imported-sessions", ID: "list-imported-sessions", Summary: "List an account's sessions in its old system",
+		Tag: tag, Permission: access.SessionsRead, Scope: api.ByRef, Refs: account}, imported(s, readSessions))
+}
+
+// call is a request about one branch, in its transaction.
+type call struct {
+	*api.Call
+	tx     store.Tx
+	branch Branch
+}
+
+type branchRequest interface{ branchID() string }
+
+func (r Ref) branchID() string { return r.Branch }
+
+// reading makes a route of a handler that reads about a branch in the user's regions.
+func reading[In branchRequest, Out any](s *service, fn func(context.Context, *call, In) (Out, error)) api.Reader[In, Out] {
+	return func(ctx context.Context, c *api.Call, in In) (Out, error) {
+		return store.Read(ctx, s.DB, "branches.read", func(ctx context.Context, tx store.Tx) (Out, error) { return writing(s, fn)(ctx, tx, c, in) })
+	}
+}
+
+// writing makes a route of a handler that changes a branch.
+func writing[In branchRequest, Out any](s *service, fn func(context.Context, *call, In) (Out, error)) api.Writer[In, Out] {
+	return func(ctx context.Context, tx store.Tx, c *api.Call, in In) (out Out, err error) {
+		b, err := s.branch(ctx, tx, in.branchID())
+		if err != nil {
+			return out, err
+		}
+		if !c.User.InRegion(b.Region) {
+			return out, missingBranch(b.ID)
+		}
+		c.Object = "branch/" + b.ID
+		return fn(ctx, &call{c, tx, b}, in)
+	}
+}
+
+// starter starts a step that takes no arguments.
+func (s *service) starter(kind string) api.Writer[Ref, Run] {
+	return writing(s, func(ctx context.Context, c *call, _ Ref) (Run, error) { return s.start(ctx, c, kind, Request{}) })
+}
