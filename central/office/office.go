@@ -2,12 +2,14 @@
 package office
 
 import (
+	"meridian/central/office/analytics"
 	"meridian/central/office/auditlog"
 	"meridian/central/office/backups"
 	"meridian/central/office/bank"
 	bankpages "meridian/central/office/bank/pages"
 	"meridian/central/office/billing"
 	"meridian/central/office/books"
+	"meridian/central/office/branches"
 	branchpages "meridian/central/office/branches/pages"
 	"meridian/central/office/campaigns"
 	"meridian/central/office/care"
@@ -118,11 +120,15 @@ func Register(env *feature.Env) (*Office, error) {
 	// Outside systems.
 	webhooks.Register(env)
 	webhookpages.Register(env.Console)
+	analytics.Register(env)
 
 	// Messages.
 	o.Notify = notify.Register(env, o.Customers, o.Invoices, forms)
 	notifypages.Register(env.Console)
 	campaigns.Register(env, o.Customers, o.Notify)
+
+	// Acquired branches.
+	branches.Register(env, o.Customers)
 
 	// Network.
 	regionsettings.Register(env)
