@@ -72,10 +72,7 @@ func (c *ctl) branchList(name, short, columns string, filters ...string) *cobra.
 	cmd := c.onBranch(name+" BRANCH", short, "", func(cmd *cobra.Command, b branchclient.Client, _ []string) error {
 		path := "/" + name
 		if wave != 0 {
-			if kind != branches.KindRollBack {
-				kind = branches.KindWave
-			}
-			path = fmt.Sprintf("/runs/%s/%d/%s", kind, wave, name)
+			path = fmt.Sprintf("/runs/wave/%d/%s", wave, name)
 		} else if kind != "" {
 			var branch branches.Branch
 			if err := b.Get(cmd.Context(), "", &branch); err != nil {
@@ -91,8 +88,9 @@ func (c *ctl) branchList(name, short, columns string, filters ...string) *cobra.
 	})
 	f := cmd.Flags()
 	if name == "accounts" || name == "problems" {
-		f.StringVar(&kind, "step", branches.KindDryRun, "the latest run of this `step`: dry-run, parallel or wave; or roll-back, with --wave")
+		f.StringVar(&kind, "step", branches.KindDryRun, "the latest run of this `step`: dry-run, parallel or wave")
 		f.Int64Var(&wave, "wave", 0, "the wave with this `number`")
+		cmd.MarkFlagsMutuallyExclusive("step", "wave")
 	}
 	for _, filter := range filters {
 		f.String(filter, "", "only rows with this `"+filter+"`")

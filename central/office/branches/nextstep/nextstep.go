@@ -14,8 +14,9 @@ type Step int
 
 // Steps. From Upload on, they are in the order of the work.
 const (
-	Wait   Step = iota // a run is under way
-	Resume             // a wave has failed
+	Wait     Step = iota // a run is under way
+	Resume               // a wave has failed
+	RollBack             // a roll-back has failed
 	Upload
 	Map
 	Plans
@@ -60,9 +61,11 @@ func Of(b *branches.Branch, get Getter) (Step, error) {
 	switch _, running := Running(b); {
 	case running:
 		return Wait, nil
-	case wave.State == branches.Failed:
+	case Latest(b, branches.KindRollBack).State == branches.Failed:
+		return RollBack, nil
+	case wave.State == branches.Failed && wave.Package == b.Package.Number && b.Package.State == branches.Ready:
 		return Resume, nil
-	case b.Moved > 0 && b.Moved >= Latest(b, branches.KindMap).Result.Counts["accounts"] && (b.Package == nil || b.Package.Number == wave.Package):
+	case b.Moved > 0 && b.Moved >= Latest(b, branches.KindMap).Result.Counts["accounts"] && b.Package.Number == wave.Package:
 		return Finished, nil
 	case b.Package == nil || b.Package.State != branches.Ready:
 		return Upload, nil

@@ -75,7 +75,9 @@ func (v *view) advice() templ.Component {
 		run, _ := nextstep.Running(&v.branch)
 		return say(web.Info, web.T(v, "Wait for the step that is running."), show(progressPage(run)))
 	case nextstep.Resume:
-		return say(web.Warn, web.T(v, "The last wave has stopped. Remove the cause, and continue it."), show(runPage(v.latest(branches.KindWave))))
+		return say(web.Warn, web.T(v, "The last wave has stopped. Remove the cause and continue it, or start a new one."), show(runPage(v.latest(branches.KindWave))))
+	case nextstep.RollBack:
+		return say(web.Warn, web.T(v, "The roll-back has stopped. Start it again."), show(runPage(v.latest(branches.KindRollBack))))
 	case nextstep.Upload:
 		return say(web.Info, web.T(v, "Extract the branch's data, and upload the package."), show("/extract"))
 	case nextstep.Map:

@@ -736,7 +736,7 @@ func waveForm(v *view, groups []web.Option) templ.Component {
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
-			if !parallel.Result.Passed || parallel.Stale {
+			if !parallel.Result.Passed || f.Failed() || f.Get("override") != "" {
 				templ_7745c5c3_Err = f.Input(web.Field{Name: "override", Label: web.T(ctx, "Reason to move without a go from the parallel run")}).Render(ctx, templ_7745c5c3_Buffer)
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err

@@ -18,6 +18,12 @@ func TestMain(m *testing.M) { officetest.Main(m) }
 
 const page = "/console/branches/lake"
 
+// run starts a step, and waits until its result has opened by itself.
+func run(b *webtest.Browser, button string) {
+	b.Click(button)
+	b.Wait(`!location.pathname.endsWith("/progress") && document.readyState === "complete"`)
+}
+
 func upload(b *webtest.Browser, data []byte) {
 	b.Eval(fmt.Sprintf(`(() => {
 		const chosen = new DataTransfer();
@@ -25,7 +31,7 @@ func upload(b *webtest.Browser, data []byte) {
 		document.querySelector("input[type=file]").files = chosen.files;
 		return "";
 	})()`, base64.StdEncoding.EncodeToString(data)))
-	b.Click("Upload the package")
+	run(b, "Upload the package")
 }
 
 // The admin only follows the advice at the top of each page.
@@ -62,7 +68,7 @@ func TestBrowserAdviceLeadsThroughAllSteps(t *testing.T) {
 	b.Click("Logins already taken")
 	b.See("u000003.lake", "keeps working")
 
-	b.Click("Run the check")
+	run(b, "Run the check")
 	b.See("Critical findings hold their accounts back", "Payment booked twice", "500.00")
 	if !strings.HasPrefix(b.Download("Download as XLSX"), "PK") {
 		t.Error("the findings are not a workbook")
@@ -83,10 +89,10 @@ func TestBrowserAdviceLeadsThroughAllSteps(t *testing.T) {
 		waive()
 	}
 
-	b.Click("Start a dry run")
+	run(b, "Start a dry run")
 	b.See("Reconciled", "Compare Meridian's charges")
 	b.Click("New parallel run")
-	b.Click("Compare charges")
+	run(b, "Compare charges")
 	b.See("No-go", "1 of 30 accounts", "the offering's price differs")
 	b.Check("branch-parallel")
 	b.Click("Settings")
@@ -95,7 +101,7 @@ func TestBrowserAdviceLeadsThroughAllSteps(t *testing.T) {
 	b.Click("Save")
 	b.See("No-go") // thresholds do not apply backwards
 	b.Open(page + "/new-parallel-run")
-	b.Click("Compare charges")
+	run(b, "Compare charges")
 	b.See("The branch is ready")
 
 	b.Click("New wave")
@@ -104,7 +110,7 @@ func TestBrowserAdviceLeadsThroughAllSteps(t *testing.T) {
 	b.Tick("pilot", true)
 	b.Click("Continue")
 	b.Axe()
-	b.Click("Move the accounts")
+	run(b, "Move the accounts")
 	b.See("Accounts moved: 3", "Reconciled")
 	b.Click("11")
 	b.Click("Old system")
@@ -116,7 +122,7 @@ func TestBrowserAdviceLeadsThroughAllSteps(t *testing.T) {
 	b.Open(page + "/roll-back")
 	b.Click("Roll back this wave")
 	b.Fill("Reason", "Wrong speeds")
-	b.Click("Roll back this wave")
+	run(b, "Roll back this wave")
 	b.See("Accounts moved: 0", "Book the payments and charges")
 	b.Axe()
 	if text := b.Download("Download as CSV"); !strings.Contains(text, "amount") {

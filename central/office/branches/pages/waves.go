@@ -53,7 +53,8 @@ func (v *view) wave() error {
 	}
 	resume := post(v.change(web.T(v, "Continue the wave"), runPage(run)+"/resume"))
 	resume.Hide = resume.Hide || run.State != branches.Failed
-	top := v.top(branches.KindWave, resume)
+	another := web.Action{Label: web.T(v, "New wave"), Href: v.page + "/new-wave", Hide: resume.Hide}
+	top := v.top(branches.KindWave, resume, another)
 	if run.State == branches.Done && run.RollBackUntil != nil {
 		top = web.Group(top, web.Notice(web.Neutral, "", web.T(v, "Send these subscribers' RADIUS requests to region {region}, and stop billing them in the old system.", v.branch.Region)))
 	}
@@ -132,5 +133,5 @@ func (v *view) rolledBack() error {
 	}
 	file := web.Notice(web.Info, v.waveName(run), web.T(v, "Book the payments and charges since the cut-over in the old system."),
 		web.Action{Label: web.T(v, "Download as CSV"), Href: v.page + runPage(run) + "?format=csv", Primary: true})
-	return v.problemList(run, v.top(run.Kind), web.Group(file, result(v, run, v.totals(run))))
+	return v.Render(v.branch.Name, v.top(run.Kind), file, result(v, run, v.totals(run)))
 }

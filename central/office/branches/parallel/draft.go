@@ -11,13 +11,16 @@ import (
 	"meridian/internal/tariff"
 )
 
-const megabyte = 1 << 20
+const (
+	megabyte  = 1 << 20
+	endOfSale = 946_684_800 // 2000-01-01; any past date closes an offering to new customers
+)
 
 // Draft returns a grandfathered offering that charges what an old plan charged. Each subscriber keeps their own
-// billing day.
+// billing day. It is not on sale.
 func Draft(id string, plan pack.Plan, currency money.Currency, zone string) (tariff.Offering, error) {
 	o := tariff.Offering{ID: id, Name: cmp.Or(plan.Name, plan.ID, id), Currency: currency, Zone: zone, Grandfathered: true,
-		Service: "internet", Overrun: tariff.Absorbed,
+		Service: "internet", Overrun: tariff.Absorbed, Eligibility: tariff.Eligibility{Until: endOfSale},
 		Profile: tariff.Profile{DownBps: plan.DownKbps * 1000, UpBps: plan.UpKbps * 1000, SessionLimit: 1, InterimSeconds: 300}}
 	if min(plan.DownKbps, plan.UpKbps, plan.IncludedMB) < 0 || max(plan.DownKbps, plan.UpKbps, plan.IncludedMB) > 1<<40 {
 		return o, fmt.Errorf("plan %q has a speed or a volume that is out of range: correct it in the old system", o.Name)
