@@ -43,7 +43,7 @@ func TestBrowserAdviceLeadsThroughAllSteps(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.Subscriber("Namesake", o.Login(3), "south", "")
-	c.Post("/v1/customers", `{"name":"Known <b>Before</b>","emails":["u000005@branch0.example"]}`, nil)
+	c.Post("/v1/customers", `{"kind":"individual","name":"Known <b>Before</b>","emails":["u000005@branch0.example"]}`, nil)
 	b := c.Browser(access.Admin)
 	b.Open("/console/branches")
 	b.Click("Add branch")
