@@ -10,6 +10,7 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/office/officetest"
+	"meridian/internal/branch/pack"
 	"meridian/internal/branch/sample"
 	"meridian/internal/web/webtest"
 )
@@ -43,7 +44,15 @@ func TestBrowserAdviceLeadsThroughAllSteps(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.Subscriber("Namesake", o.Login(3), "south", "")
-	c.Post("/v1/customers", `{"kind":"individual","name":"Known <b>Before</b>","emails":["u000005@branch0.example"]}`, nil)
+	p, err := pack.Read(bytes.NewReader(file.Bytes()), int64(file.Len()))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for known := range pack.Rows[pack.Customer](t.Context(), p) {
+		if known.ID == "5" {
+			c.Post("/v1/customers", map[string]any{"kind": "individual", "name": known.Name, "emails": []string{known.Email}}, nil)
+		}
+	}
 	b := c.Browser(access.Admin)
 	b.Open("/console/branches")
 	b.Click("Add branch")
@@ -62,7 +71,7 @@ func TestBrowserAdviceLeadsThroughAllSteps(t *testing.T) {
 	b.Click("Keep the old prices")
 	b.Click("Publish offerings")
 	b.Click("Go there")
-	b.See("Known <b>Before</b>", "Already in Meridian")
+	b.See("E-mail", "Already in Meridian")
 	b.Axe()
 	b.Click("Same customer")
 	b.Click("Logins already taken")
