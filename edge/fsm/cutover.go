@@ -11,8 +11,8 @@ import (
 // hasCutOver marks, above the speed cap in a dump, that the time of the cut-over follows.
 const hasCutOver = 1 << 57
 
-// takeOver starts a new subscription in the state that its old system left it in. activate reads PaidUntil.
-func (s *State) takeOver(sub *Subscription, row *feed.Subscription) {
+// startMigrated starts a new subscription in the state that its old system left it in. activate reads PaidUntil.
+func (s *State) startMigrated(sub *Subscription, row *feed.Subscription) {
 	if s.Level >= command.LevelCutOver && row.CutOver != 0 {
 		sub.PaidUntil, sub.Barred = row.PaidUntil, row.Barred
 	}

@@ -117,7 +117,7 @@ func (s *State) applySubscription(e *feed.Subscription, ver uint64) {
 	sub, way := s.subscriptions.get(e.ID), (*move)(nil)
 	if sub == nil {
 		sub, way = &Subscription{Offering: s.words.one(e.Offering), Version: 1}, s.way(e.Account)
-		s.takeOver(sub, e)
+		s.startMigrated(sub, e)
 	} else {
 		if s.logins.get(sub.Login) == sub {
 			s.logins.remove(sub.Login)
