@@ -1,0 +1,216 @@
+package branches_test
+
+import (
+	"bytes"
+	"context"
+	"encoding/base64"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"meridian/central/api"
+	"meridian/central/office/branches"
+	"meridian/central/office/db"
+	"meridian/central/office/invoices"
+	"meridian/central/office/officetest"
+	"meridian/central/store"
+	"meridian/internal/branch/pack"
+	"meridian/internal/money"
+	"meridian/internal/verify"
+)
+
+const eur = money.Micro
+
+func TestMain(m *testing.M) { officetest.MainWithVictim(m, victim) }
+
+// fixture is one branch in the region north.
+type fixture struct {
+	*officetest.Client
+	t        *testing.T
+	centre   *officetest.Centre
+	id, path string
+}
+
+func newBranch(t *testing.T, c *officetest.Centre, id string) *fixture {
+	f := &fixture{officetest.NewClient(t, c.URL, officetest.AdminToken), t, c, id, branches.Path + "/" + id}
+	f.Post(branches.Path, branches.NewBranch{ID: id, Name: id, Region: "north"}, nil)
+	return f
+}
+
+func (f *fixture) must(err error) {
+	f.t.Helper()
+	if err != nil {
+		f.t.Fatal(err)
+	}
+}
+
+func (f *fixture) want(what string, got, want any) {
+	f.t.Helper()
+	if fmt.Sprint(got) != fmt.Sprint(want) {
+		f.t.Errorf("%s: got %v, want %v", what, got, want)
+	}
+}
+
+func (f *fixture) contains(got any, parts ...string) {
+	f.t.Helper()
+	for _, part := range parts {
+		if !strings.Contains(fmt.Sprint(got), part) {
+			f.t.Errorf("%q is not in %v", part, got)
+		}
+	}
+}
+
+// upload sends a package in parts, and maps and checks it.
+func (f *fixture) upload(zip []byte) {
+	f.t.Helper()
+	var p branches.Package
+	for part := range slices.Chunk(zip, min(len(zip)/2+1, branches.MaxPart)) {
+		f.Post(f.path+"/packages", branches.Upload{Content: base64.StdEncoding.EncodeToString(part), Package: p.Number, Offset: p.Size, More: int(p.Size)+len(part) < len(zip)}, &p)
+	}
+	f.run("/maps", "{}")
+	f.run("/checks", "{}")
+}
+
+func (f *fixture) runPath(r branches.Run) string {
+	return fmt.Sprintf("%s/runs/%s/%d", f.path, r.Kind, r.Number)
+}
+
+func (f *fixture) await(r branches.Run) branches.Run {
+	f.t.Helper()
+	for path, deadline := f.runPath(r), time.Now().Add(5*time.Minute); r.State == branches.Running; time.Sleep(20 * time.Millisecond) {
+		if time.Now().After(deadline) || r.Job.Error != "" && r.Job.Failures > 1 {
+			f.t.Fatalf("%s does not end: %+v", path, r.Job)
+		}
+		r = branches.Run{}
+		f.Get(path, &r)
+	}
+	return r
+}
+
+func (f *fixture) try(path string, body any) (r branches.Run) {
+	f.t.Helper()
+	f.Post(f.path+path, body, &r)
+	return f.await(r)
+}
+
+func (f *fixture) run(path string, body any) branches.Run {
+	f.t.Helper()
+	r := f.try(path, body)
+	if r.State != branches.Done {
+		f.t.Fatalf("%s: %s: %v", path, r.Error, f.problems(r))
+	}
+	return r
+}
+
+func list[T any](f *fixture, path string) (all []T) {
+	f.t.Helper()
+	for after := ""; ; {
+		var page api.List[T]
+		f.Get(path+"?limit=25&after="+after, &page)
+		if all, after = append(all, page.Items...), page.Next; after == "" {
+			return all
+		}
+	}
+}
+
+func (f *fixture) problems(r branches.Run) []branches.Problem {
+	return list[branches.Problem](f, f.runPath(r)+"/problems")
+}
+
+// accounts returns a run's lines by old account id.
+func (f *fixture) accounts(r branches.Run) map[string]branches.AccountLine {
+	out := map[string]branches.AccountLine{}
+	for _, a := range list[branches.AccountLine](f, f.runPath(r)+"/accounts") {
+		out[a.Source] = a
+	}
+	return out
+}
+
+func (f *fixture) waiveAll() {
+	if found := list[branches.Finding](f, f.path+"/findings"); len(found) > 0 {
+		f.Post(f.path+"/waivers", branches.WaiveRequest{Keys: db.Column(found, func(x branches.Finding) string { return x.Key }), Reason: "known"}, nil)
+	}
+}
+
+func (f *fixture) query(sql string, args ...any) string {
+	f.t.Helper()
+	rows, err := store.Read(f.t.Context(), f.centre.Env.Reports, "test", func(ctx context.Context, tx store.Tx) ([]any, error) {
+		return db.Values[any](ctx, tx, "test", sql, args...)
+	})
+	f.must(err)
+	return strings.TrimSpace(fmt.Sprintln(rows...))
+}
+
+func (f *fixture) balance(account string) string {
+	var out struct{ Balance string }
+	f.Get("/v1/accounts/"+account+"/credit", &out)
+	return out.Balance
+}
+
+func (f *fixture) verify() {
+	f.t.Helper()
+	ctx := f.t.Context()
+	findings, err := invoices.Verify(ctx, f.centre.Env.DB)
+	f.must(err)
+	reader, err := f.centre.Env.DB.Reader(ctx)
+	f.must(err)
+	defer reader.Close(ctx)
+	for _, x := range append(findings, verify.Check(ctx, reader, nil, nil, verify.Options{})...) {
+		if !x.OK {
+			f.t.Errorf("verify %s: %s", x.ID, x.Detail)
+		}
+	}
+}
+
+func total(r branches.Run, name string) string {
+	for _, t := range r.Result.Totals {
+		if t.Name == name {
+			return fmt.Sprint(t.Old, "/", t.New, " ", t.OldAmount, "/", t.NewAmount)
+		}
+	}
+	return "none"
+}
+
+// subscriber is a customer, an account and a subscription, all with one id, which is the login too.
+func subscriber(id string, balance money.Amount) []any {
+	return []any{pack.Customer{ID: id, Name: "Customer " + id}, pack.Account{ID: id, Customer: id, Balance: balance}, service(id)}
+}
+
+func service(id string) pack.Subscription {
+	return pack.Subscription{ID: id, Account: id, Plan: "p", Login: id, Password: "secret", PaidUntil: time.Now().AddDate(0, 0, 10)}
+}
+
+// take uploads a package with the plan p, maps that to the offering home, and waives the findings.
+func (f *fixture) take(at time.Time, rows ...[]any) {
+	f.t.Helper()
+	var zip bytes.Buffer
+	w := pack.NewWriter(&zip, pack.Branch{Name: f.id, Currency: "EUR", Zone: "UTC", ExtractedAt: at})
+	f.must(pack.Add(w, pack.Plan{ID: "p", Price: 20 * eur}))
+	for _, row := range slices.Concat(rows...) {
+		switch row := row.(type) {
+		case pack.Customer:
+			f.must(pack.Add(w, row))
+		case pack.Account:
+			f.must(pack.Add(w, row))
+		case pack.Subscription:
+			f.must(pack.Add(w, row))
+		case pack.Invoice:
+			f.must(pack.Add(w, row))
+		case pack.Payment:
+			f.must(pack.Add(w, row))
+		case pack.Charge:
+			f.must(pack.Add(w, row))
+		default:
+			f.must(pack.Add(w, row.(pack.Session)))
+		}
+	}
+	f.must(w.Close())
+	f.upload(zip.Bytes())
+	f.Post(f.path+"/plans", branches.MapRequest{Plan: list[branches.Plan](f, f.path+"/plans")[0].Key, Offering: "home"}, nil)
+	f.waiveAll()
+}
+
+// everyone is a wave of all accounts that needs no parallel run.
+var everyone = branches.WaveRequest{Count: 10_000_000, Override: "test"}
