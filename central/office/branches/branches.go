@@ -49,7 +49,7 @@ type Branch struct {
 	Revision  int64     `json:"-"` // counts changes of the mapping
 
 	Package *Package `db:"-" doc:"The newest package." json:"package,omitempty"`
-	Runs    []Run    `db:"-" doc:"The latest run of each of map, check, dry-run and parallel." json:"runs" nullable:"false"`
+	Runs    []Run    `db:"-" doc:"The latest run of each of map, check, dry-run and parallel, and any roll-back that has not finished." json:"runs" nullable:"false"`
 	Waves   []Run    `db:"-" doc:"All waves, the first first." json:"waves" nullable:"false"`
 	Moved   int64    `db:"-" doc:"Accounts that waves have moved." json:"moved_accounts"`
 
@@ -169,7 +169,7 @@ type RollBackRequest struct {
 // Result holds the totals of a run.
 type Result struct {
 	Currency money.Currency `json:"currency,omitempty"`
-	// Counts has, for a map: accounts, subscriptions, plans, duplicates. For a check: findings by severity. For a dry run
+	// Counts has, for a map: accounts, subscriptions, plans, duplicates, collisions. For a check: findings by severity. For a dry run
 	// or a wave: accounts by class, errors and warnings. For a parallel run: accounts by class. For a roll-back:
 	// accounts, subscriptions, unconfirmed.
 	Counts map[string]int64 `doc:"The run's lines by class, and other counts." json:"counts,omitempty"`

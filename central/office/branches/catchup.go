@@ -94,7 +94,7 @@ func (u *unit) keepChanges(a *movedAccount, known map[entryKey]bool, links []lin
 		return false
 	case len(u.entries) > 0 && (blocked || a.Erased):
 		u.problems = append(u.problems, problem(Warning, u.Origin, "a moved account has an error, a critical finding or an erased customer, so its new rows are not booked",
-			"resolve that before the next wave, or adjust account "+a.Account+" by hand").worth(change))
+			"resolve the error or finding, and the next wave books them; adjust an erased customer's account by hand").worth(change))
 		return false
 	}
 	for i := range u.entries {

@@ -32,7 +32,7 @@ type line struct {
 
 // subject names a customer or an account in line.subjects. kind is account or customer for ids of the old system, and
 // stored for a customer in Meridian.
-func subject(kind string, ids ...string) (out string) {
+func subject(kind string, ids ...string) string {
 	var text []byte
 	for _, id := range ids {
 		text = fmt.Appendf(text, "%s%q", kind, id)

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
-	"slices"
 	"strings"
 
 	"meridian/central/accounts"
@@ -68,7 +67,7 @@ func (l *loader) loadNAS(ctx context.Context, m mode) error {
 		case err != nil && !errors.Is(err, errDiscard):
 			return err
 		}
-		if total.New++; len(known) > 0 && !slices.Contains(known, in.ID) {
+		if total.New++; len(known) > 0 && known[0] != in.ID {
 			return l.report(ctx, "", problem(Warning, row.Origin, "NAS "+known[0]+" has this address, and keeps its secret", "check that it is the same device"))
 		}
 		return nil

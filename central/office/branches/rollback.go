@@ -103,11 +103,12 @@ func (w *worker) rollBack(ctx context.Context) error {
 	if err = cmp.Or(err, w.restart(ctx)); err != nil {
 		return err
 	}
+	_, online := w.regionLevel(ctx) // before the orders keep it busy
 	w.total.Store(2 * wave.Result.loaded())
 	if err := w.overWave(ctx, w.terminate); err != nil {
 		return err
 	}
-	if err := w.awaitRegion(ctx); err != nil {
+	if err := w.awaitRegion(ctx, online); err != nil {
 		return err
 	}
 	if err := w.overWave(ctx, w.reverse); err != nil {
@@ -142,8 +143,7 @@ func rollBackName(branch string, wave int64) string {
 }
 
 // awaitRegion waits for the terminations, as long as the region keeps confirming them.
-func (w *worker) awaitRegion(ctx context.Context) error {
-	_, online := w.regionLevel(ctx)
+func (w *worker) awaitRegion(ctx context.Context, online bool) error {
 	tick := time.NewTicker(100 * time.Millisecond)
 	defer tick.Stop()
 	for after, since := "", time.Now(); online && time.Since(since) < confirmWait; {

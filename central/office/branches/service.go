@@ -64,6 +64,9 @@ func (s *service) branch(ctx context.Context, tx store.Tx, id string) (Branch, e
 		}
 	}
 	for _, r := range b.all {
+		if r.Kind == KindRollBack && r.State != Done {
+			b.Runs = append(b.Runs, r)
+		}
 		if r.Kind == KindWave {
 			if b.Waves = append(b.Waves, r); r.State != RolledBack {
 				b.Moved += r.Result.loaded()
