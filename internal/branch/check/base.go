@@ -186,7 +186,9 @@ func (c *checker) readOthers(ctx context.Context) error {
 			}
 		}),
 		each(ctx, c, func(row pack.Problem) {
-			if !row.Carried {
+			if row.Carried {
+				c.changed++
+			} else {
 				c.bad(one(row.Account, row.Origin, row.Amount), "The extract left out %s: %s.", cmp.Or(row.Source, "a row"), row.What)
 			}
 		}))

@@ -25,7 +25,7 @@ func defectOf(n int) string {
 
 func (b *branch) plant(s *subscriber) {
 	rule := defectOf(s.n)
-	if b.Clean || rule == "" || slices.Contains(b.lacks, rule) {
+	if b.Clean || rule == "" || b.holds != nil && !slices.Contains(b.holds, rule) {
 		return
 	}
 	at := b.month(b.Months-1).AddDate(0, 0, 2).Add(12 * time.Hour)

@@ -8,9 +8,11 @@ import (
 	"fmt"
 	"io"
 	"net/netip"
+	"slices"
 	"strings"
 	"time"
 
+	"meridian/internal/branch/check"
 	"meridian/internal/branch/pack"
 	"meridian/internal/money"
 	"meridian/internal/zones"
@@ -57,14 +59,31 @@ func Systems() []string {
 // form is how one system stores a branch.
 type form struct {
 	write       func(io.Writer, *branch) error
-	lacks       []string // the defects that it cannot hold
+	holds       []string // the defects that it can hold; nil is all
 	metered     bool     // it charges for traffic
 	byLogin     bool     // its accounts are known by their logins
 	freePeriods bool     // otherwise service is given away by moving the paid-until date
 }
 
 func formOf(system string) form {
+	// No source system records the bank account that received a payment.
+	network := []string{check.SharedMAC, check.SharedAddress}
+	radius := slices.Concat(network, []string{check.OnlineNotBilled, check.SpeedAbovePlan, check.EndlessFreePeriod})
+	billing := slices.Concat(network, []string{check.OnlineNotBilled, check.BilledNeverOnline, check.DuplicatePayment, check.PaymentToUnknown, check.TestAccount})
+	ledger := slices.Concat(billing, []string{check.BelowListPrice, check.EndlessCredit, check.BalanceMismatch, check.PaymentToClosed, check.AdjustmentCluster})
 	switch system {
+	case "freeradius", "freeradius-postgresql":
+		return form{write: asSQL(system != "freeradius", writeFreeRADIUS), holds: radius, byLogin: true}
+	case "daloradius":
+		return form{write: asSQL(false, writeDalo), holds: slices.Concat(radius, billing), byLogin: true}
+	case "abills":
+		return form{write: asSQL(false, writeABillS), holds: slices.Concat(radius, ledger), metered: true, freePeriods: true}
+	case "utm5":
+		return form{write: asSQL(false, writeUTM5), holds: ledger}
+	case "phpnuxbill":
+		return form{write: asSQL(false, writeNuxBill), holds: append(billing, check.EndlessFreePeriod, check.BalanceMismatch)}
+	case "mikrotik":
+		return form{write: writeMikroTik, holds: append(network, check.TestAccount), byLogin: true}
 	case "package":
 		return form{write: writePackage, metered: true, freePeriods: true}
 	}
@@ -81,6 +100,21 @@ type branch struct {
 
 // Write writes the branch in a system's form, and returns the defects that it has planted.
 func Write(w io.Writer, system string, o Options) ([]Defect, error) {
+	b, err := newBranch(system, o)
+	if err != nil {
+		return nil, err
+	}
+	err = b.write(w, b)
+	return b.defects, err
+}
+
+// Validate checks what Write would be given.
+func (o Options) Validate(system string) error {
+	_, err := newBranch(system, o)
+	return err
+}
+
+func newBranch(system string, o Options) (*branch, error) {
 	o.Name, o.Months, o.Currency, o.Zone = cmp.Or(o.Name, "North"), cmp.Or(o.Months, 3), cmp.Or(o.Currency, "EUR"), cmp.Or(o.Zone, "UTC")
 	o.NAS, o.Secret = cmp.Or(o.NAS, "192.0.2.1"), cmp.Or(o.Secret, "sample-branch-nas-secret")
 	b := &branch{Options: o, form: formOf(system), defects: []Defect{}}
@@ -98,13 +132,12 @@ func Write(w io.Writer, system string, o Options) ([]Defect, error) {
 	case money.Currency(o.Currency).Validate() != nil:
 		return nil, fmt.Errorf("currency is %q: use a code such as EUR", o.Currency)
 	case !nas.Is4():
-		return nil, fmt.Errorf("the NAS is %q: use an IPv4 address", o.NAS)
+		return nil, fmt.Errorf("nas is %q: use an IPv4 address", o.NAS)
 	case o.At.IsZero():
 		return nil, errors.New("the time of the extract is missing")
 	}
 	b.At, b.plans = o.At.In(b.zone).Truncate(time.Second), plans(b.metered)
-	err = b.write(w, b)
-	return b.defects, err
+	return b, nil
 }
 
 func writePackage(out io.Writer, b *branch) error {

@@ -62,7 +62,7 @@ func (b *branch) subscriber(n int) *subscriber {
 		case luck < 2*(b.Months-1):
 			first = 1 + random.IntN(b.Months-1)
 			since = b.month(first)
-		case luck < 3*(b.Months-1):
+		case luck < 4*(b.Months-1):
 			end = 1 + random.IntN(b.Months-1)
 		}
 		if b.metered && n%8 == 0 {
