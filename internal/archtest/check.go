@@ -243,7 +243,8 @@ func (c *checker) functions(f *file) {
 }
 
 func inSQLHome(dir string) bool {
-	return matches("central/cockroach/...", dir) || dir == "central/embedded" || matches("central/office/...", dir)
+	return matches("central/cockroach/...", dir) || dir == "central/embedded" || matches("central/office/...", dir) ||
+		dir == "internal/branch/extract" || dir == "internal/branch/sample" // other systems' databases
 }
 
 func (c *checker) sqlFile(f *file) {
