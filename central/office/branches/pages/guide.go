@@ -3,6 +3,7 @@ package pages
 import (
 	"cmp"
 	"fmt"
+	"strings"
 
 	"github.com/a-h/templ"
 
@@ -228,6 +229,18 @@ func (v *view) pending(run branches.Run, top templ.Component) error {
 
 // word translates a name that the API uses.
 func (v *view) word(name string) string { return cmp.Or(web.T(v, words()[name]), name) }
+
+// message translates a message of the API part by part. Parts with names or figures stay as they are.
+func (v *view) message(text string) string {
+	parts := strings.Split(text, ": ")
+	for i := range parts {
+		parts[i] = web.T(v, parts[i])
+	}
+	if last := len(parts) - 1; last > 0 {
+		parts[last] = web.Isolate(v, parts[last])
+	}
+	return strings.Join(parts, ": ")
+}
 
 func (v *view) options(names ...string) (list []web.Option) {
 	for _, name := range names {

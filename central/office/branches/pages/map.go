@@ -126,7 +126,7 @@ func (v *view) duplicates() error {
 	return mapList(v, console.List[row]{Path: v.route + "/duplicates", Personal: true, Empty: web.T(v, "No duplicates were found."), Columns: []web.Column[row]{
 		{Title: web.T(v, "Customer"), Cell: func(d row) web.Cell { return web.Text(d.Name).WithNote(d.Customer) }},
 		{Title: web.T(v, "May be the same as"), Cell: func(d row) web.Cell {
-			if d.Existing { // Other is empty for a user who is limited to regions
+			if d.Existing {
 				return web.Link(cmp.Or(d.OtherName, d.Other), frame.Link(d.Other, "")).WithNote(web.T(v, "Already in Meridian"))
 			}
 			return web.Text(d.OtherName).WithNote(d.Other)

@@ -454,13 +454,13 @@ func result(v *view, run branches.Run, totals templ.Component) templ.Component {
 					return templ_7745c5c3_Err
 				}
 				if run.Error != "" {
-					templ_7745c5c3_Err = web.Notice(web.Bad, "", web.T(ctx, run.Error)).Render(ctx, templ_7745c5c3_Buffer)
+					templ_7745c5c3_Err = web.Notice(web.Bad, "", v.message(run.Error)).Render(ctx, templ_7745c5c3_Buffer)
 					if templ_7745c5c3_Err != nil {
 						return templ_7745c5c3_Err
 					}
 				}
 				for _, note := range run.Result.Notes {
-					templ_7745c5c3_Err = web.Notice(web.Warn, "", web.T(ctx, note)).Render(ctx, templ_7745c5c3_Buffer)
+					templ_7745c5c3_Err = web.Notice(web.Warn, "", v.message(note)).Render(ctx, templ_7745c5c3_Buffer)
 					if templ_7745c5c3_Err != nil {
 						return templ_7745c5c3_Err
 					}

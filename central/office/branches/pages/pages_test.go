@@ -35,7 +35,7 @@ func upload(b *webtest.Browser, data []byte) {
 	run(b, "Upload the package")
 }
 
-// The admin only follows the advice at the top of each page.
+// An admin follows the advice at the top of each page. The crawl of the demo checks most pages with axe.
 func TestBrowserAdviceLeadsThroughAllSteps(t *testing.T) {
 	c := officetest.Start(t)
 	o := sample.Options{Subscribers: 30, At: time.Now(), NAS: "127.0.0.1"}
@@ -64,7 +64,6 @@ func TestBrowserAdviceLeadsThroughAllSteps(t *testing.T) {
 	upload(b, file.Bytes())
 
 	b.See("Choose an offering for each old plan", "With a personal price or speed", "Not mapped")
-	b.Check("branch-map")
 	b.Click("Choose offering")
 	b.Fill("Offering", "home")
 	b.Click("Save")
@@ -102,7 +101,7 @@ func TestBrowserAdviceLeadsThroughAllSteps(t *testing.T) {
 	b.See("Reconciled", "Compare Meridian's charges")
 	b.Click("New parallel run")
 	run(b, "Compare charges")
-	b.See("No-go", "1 of 30 accounts", "the offering's price differs")
+	b.See("No-go", "1 / 30 > 1%", "the offering's price differs")
 	b.Check("branch-parallel")
 	b.Click("Settings")
 	b.Fill("Accounts with an unexplained difference, at most", "5")
@@ -124,7 +123,6 @@ func TestBrowserAdviceLeadsThroughAllSteps(t *testing.T) {
 	b.Click("11")
 	b.Click("Old system")
 	b.See("Imported from Lakeside Net", "Contract 100000011", "charges.csv")
-	b.Check("branch-imported")
 	b.Click("Old sessions")
 	b.See(o.Login(11), "sessions.csv")
 

@@ -78,8 +78,8 @@ func (v *view) problemList(run branches.Run, top, above templ.Component) error {
 			{Title: web.T(v, "Severity"), Cell: func(p row) web.Cell { return v.tag(p.Severity) }},
 			{Title: web.T(v, "Source row"), Cell: func(p row) web.Cell { return web.ID(p.Row) }},
 			{Title: web.T(v, "Old account"), Cell: func(p row) web.Cell { return web.ID(p.Account) }},
-			{Title: web.T(v, "Problem"), Cell: func(p row) web.Cell { return web.Text(web.T(v, p.Message)) }},
-			{Title: web.T(v, "What to do"), Cell: func(p row) web.Cell { return web.Text(web.T(v, p.Remedy)) }},
+			{Title: web.T(v, "Problem"), Cell: func(p row) web.Cell { return web.Text(v.message(p.Message)) }},
+			{Title: web.T(v, "What to do"), Cell: func(p row) web.Cell { return web.Text(v.message(p.Remedy)) }},
 			{Title: web.T(v, "Amount"), Numeric: true, Cell: func(p row) web.Cell { return v.money(p.Amount) }},
 		}}.Serve(v.Request)
 }

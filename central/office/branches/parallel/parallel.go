@@ -131,10 +131,10 @@ func (s Summary) NoGo(maxAccounts, maxMoney string) (reasons []string, err error
 		return []string{"the old system charged nothing in this period, so there is nothing to compare"}, nil
 	}
 	if exceeds(unexplained, accounts, accountLimit) {
-		reasons = append(reasons, fmt.Sprintf("%d of %d accounts have an unexplained difference, which is more than %s%%", unexplained, accounts, maxAccounts))
+		reasons = append(reasons, "too many accounts have an unexplained difference"+fmt.Sprintf(": %d / %d > %s%%", unexplained, accounts, maxAccounts))
 	}
 	if exceeds(int64(s.Gap), int64(old), moneyLimit) {
-		reasons = append(reasons, fmt.Sprintf("unexplained differences add up to %s, which is more than %s%% of %s", s.Gap, maxMoney, old))
+		reasons = append(reasons, "too much money is unexplained"+fmt.Sprintf(": %s / %s > %s%%", s.Gap, old, maxMoney))
 	}
 	return reasons, nil
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"meridian/internal/branch/pack"
+	"meridian/internal/branch/sample"
 	"meridian/internal/money"
 	"meridian/internal/tariff"
 )
@@ -96,6 +97,28 @@ func TestAccountsAreClassed(t *testing.T) {
 	}
 	if sum.Gap != (2+2000+1500+300+2000)*cent || sum.Classes[3].Accounts != 6 {
 		t.Errorf("summary %+v", sum)
+	}
+}
+
+func TestCleanSampleIsEqualInEveryMonth(t *testing.T) {
+	for month := time.January; month <= time.December; month++ {
+		var file bytes.Buffer
+		_, err := sample.Write(&file, "package", sample.Options{Subscribers: 100, Months: 6, Clean: true, Zone: "Europe/Berlin", At: day(month, 2), Seed: uint64(month)})
+		must(t, err)
+		p, err := pack.Read(bytes.NewReader(file.Bytes()), int64(file.Len()))
+		must(t, err)
+		offerings := map[string]*tariff.Offering{}
+		for plan, bad := range pack.Rows[pack.Plan](t.Context(), p) {
+			o, err := Draft(plan.ID, plan, "EUR", p.Branch.Zone)
+			must(t, bad, err)
+			offerings[plan.ID] = &o
+		}
+		from, until, err := Period(p.Branch, p.Location(), "", "")
+		must(t, err)
+		sum, err := Run(t.Context(), p, from, until, func(s pack.Subscription) *tariff.Offering { return offerings[s.Plan] }, func(Line) error { return nil })
+		if err != nil || sum.Classes[0].Accounts != 100 || sum.Classes[0].New == 0 {
+			t.Errorf("%s: %+v, %v", month, sum, err)
+		}
 	}
 }
 
