@@ -54,7 +54,7 @@ func (s *State) giveAllowance(sub *Subscription, o *version, i int, now int64) {
 		return
 	}
 	b := s.allowanceBucket(sub, a)
-	first := now
+	first := sub.allowanceAnchor(a, now)
 	if b != nil && b.Made.From != 0 { // more than bonuses for payments
 		first = b.Made.First
 	}

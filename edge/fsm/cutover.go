@@ -3,6 +3,7 @@ package fsm
 import (
 	"meridian/edge/command"
 	"meridian/internal/feed"
+	"meridian/internal/tariff"
 )
 
 // A migrated subscription comes from another billing system, which has charged its fees up to a date and its usage up
@@ -37,4 +38,13 @@ func (s *State) takeBaseline(sess *Session, c *command.Accounting) bool {
 		s.cut(sess)
 	}
 	return true
+}
+
+// allowanceAnchor is from when the periods of a new allowance count. While the old system's period runs, that is the
+// contract's anniversary, so that the allowance renews with the fee.
+func (sub *Subscription) allowanceAnchor(a *tariff.Allowance, now int64) int64 {
+	if sub.cutOver != 0 && now < sub.Contract.Rest && a.Every != nil && a.ValidFor == nil {
+		return sub.Contract.Activated
+	}
+	return now
 }
