@@ -27,6 +27,12 @@ func routeLabels() map[string]string {
 		"/v1/bank/transactions/{id}/reverse": web.Mark("Payment reversed"),
 		"/v1/bank/transactions/{id}/undo":    web.Mark("Bank transaction undone"),
 
+		"/v1/branches":                               web.Mark("Branch added"),
+		"/v1/branches/{id}/packages":                 web.Mark("Migration package uploaded"),
+		"/v1/branches/{id}/waivers":                  web.Mark("Migration waivers changed"),
+		"/v1/branches/{id}/waves":                    web.Mark("Migration wave started"),
+		"/v1/branches/{id}/waves/{number}/roll-back": web.Mark("Migration wave rolled back"),
+
 		"/v1/accounts/{id}/credit-limit":            web.Mark("Credit limit set"),
 		"/v1/accounts/{id}/prepaid":                 web.Mark("Changed to prepaid"),
 		"/v1/accounts/{id}/promised-payment":        web.Mark("Promised payment granted"),
