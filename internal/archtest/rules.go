@@ -153,7 +153,7 @@ func foreignTable() []foreignRule {
 		{"github.com/danielgtaylor/huma", []string{"central/api"}, "routes are described in one pipeline"},
 		{"github.com/cockroachdb", []string{"central/cockroach/..."}, "SQL is spoken in central/cockroach"},
 		{"github.com/lib/pq", nil, "pgx is the one driver"},
-		{"database/sql", []string{"central/cockroach/...", "internal/branch/extract", "internal/branch/mariadbtest"}, "SQL is spoken in central/cockroach, and to other systems' databases"},
+		{"database/sql", []string{"central/cockroach/...", "internal/branch/extract", "internal/branch/mariadbtest"}, "SQL is spoken in central/cockroach"},
 		{"github.com/anishathalye/porcupine", []string{"internal/sim/history"}, "one package judges histories"},
 		{"github.com/goccy/go-yaml", []string{"internal/sheet", "cmd/..."}, "tariff sheets are read in one place; settings are cmd's"},
 		{"github.com/santhosh-tekuri/jsonschema", nil, "the schema is checked in tests; the reader judges"},
