@@ -31,8 +31,13 @@ type plan struct {
 	length int64 // of a period, in seconds
 }
 
+// monthly converts a price per period. The result is an estimate, so it has two decimals.
 func (p *plan) monthly(price money.Amount) money.Amount {
-	return scale(price, seconds(month), p.length)
+	if p.length == seconds(month) {
+		return price
+	}
+	const cent = 10_000
+	return scale(scale(price, seconds(month), p.length*cent), cent, 1)
 }
 
 // lastCharge is the latest charge for service.

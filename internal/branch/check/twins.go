@@ -22,7 +22,7 @@ type twins struct {
 }
 
 type fingerprint struct {
-	hash     uint64 // odd if the payment has a reference
+	hash     uint64 // odd if the payment has a reference of its own
 	at, line uint32
 }
 
@@ -48,7 +48,7 @@ func newTwins() *twins { return &twins{seed: maphash.MakeSeed(), reversals: map[
 func (t *twins) add(p pack.Payment) {
 	id := identify(p)
 	hash := maphash.Comparable(t.seed, id) &^ 1
-	if id.reference != "" {
+	if id.reference != "" && !strings.Contains(id.reference, " ") { // "invoice 7" may be paid in equal parts
 		hash |= 1
 	}
 	t.shards[hash>>56] = append(t.shards[hash>>56], fingerprint{hash, uint32(unix(p.Time)), uint32(p.Line)})

@@ -38,7 +38,7 @@ func (a *abills) readMoney() {
 			a.payment(p)
 		}
 	}
-	oneOff := map[string]string{"0": "other", "2": "other", "3": "other", "4": "other"} // a single charge, a fine, an activation, a transfer
+	oneOff := map[string]string{"0": "other", "2": "other", "3": "other", "4": "other", "5": "other"} // single, fine, activation, transfer, credit
 	for r := range a.rows("fees", "id uid bill_id date sum | last_deposit method dsc aid") {
 		c := pack.Charge{Origin: r.origin(), ID: r.key(), Account: r.raw("bill_id"), Time: r.time("date"), Amount: r.amount("sum"),
 			Kind: cmp.Or(oneOff[r.raw("method")], "fee"), Employee: employee(r, "aid", admins), Note: r.remark("dsc")}

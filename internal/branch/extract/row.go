@@ -10,7 +10,6 @@ import (
 	"strconv"
 	"strings"
 	"time"
-	"unicode/utf8"
 
 	"meridian/internal/branch/pack"
 	"meridian/internal/money"
@@ -64,10 +63,11 @@ func (r *row) remark(column string) string { return withoutCards(r.text(column))
 
 // login reads a login that is carried over.
 func (r *row) login(column string) string {
-	if !utf8.ValidString(r.raw(column)) {
+	login := r.text(column)
+	if login != strings.TrimSpace(r.raw(column)) {
 		r.x.changed(r.origin(), "", loginConverted)
 	}
-	return r.text(column)
+	return login
 }
 
 const loginConverted = "the login was converted to UTF-8: its router may have to be reconfigured"

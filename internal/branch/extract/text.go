@@ -31,6 +31,7 @@ func (x *extraction) decode(text string, at func() pack.Origin) string {
 		return whole // UTF-8 that the column's width has cut in the middle of a letter
 	}
 	if x.charset == nil {
+		text = strings.TrimLeftFunc(text, func(r rune) bool { return r < utf8.RuneSelf })
 		read := func(c *charmap.Charmap) string {
 			word, _ := c.NewDecoder().String(text) // single-byte decoders do not fail
 			return word
