@@ -1,0 +1,42 @@
+package main
+
+import (
+	"bytes"
+	"os"
+	"strings"
+	"testing"
+
+	"meridian/cmd/meridian/exitcode"
+	"meridian/internal/loopback"
+)
+
+func TestBranchOfflineCommands(t *testing.T) {
+	dir := t.TempDir()
+	const extract = "extract --name North --currency eur --zone UTC --out DIR/north.zip --system "
+	for _, c := range []struct {
+		args string
+		code int
+		want string
+	}{
+		{"sample --subscribers 30 --out DIR/dirty.zip --json", exitcode.Done, `"rule": "foreign-bank-account"`},
+		{"sample --subscribers 30 --out DIR/dirty.zip", exitcode.Usage, "exists"},
+		{"sample --subscribers 5 --out DIR/small.zip", exitcode.Usage, "--subscribers is 5"},
+		{"check DIR/dirty.zip --json --xlsx DIR/findings.xlsx", exitcode.Failed, `"amount": "250.00"`},
+		{"sample --system mikrotik --subscribers 5 --clean --out DIR/ppp.rsc", exitcode.Done, "0 planted"},
+		{"check DIR/ppp.rsc", exitcode.Usage, "not a complete ZIP"},
+		{extract + "abills --from DIR/ppp.rsc", exitcode.Usage, "--key-file"},
+		{extract + "utm5 --from mysql://reader@" + loopback.Free(t) + "/utm", exitcode.Unreachable, "cannot open the source"},
+		{extract + "mikrotik --from DIR/ppp.rsc", exitcode.Failed, "pass --encoding"},
+		{extract + "mikrotik --from DIR/ppp.rsc --encoding windows-1251", exitcode.Done, "subscriptions.csv  5"},
+		{"check DIR/north.zip", exitcode.Done, "not checked: the source keeps no money"},
+		{"check DIR/north.zip --json", exitcode.Done, `"findings": []`},
+	} {
+		var out bytes.Buffer
+		if code := run(strings.Fields("branch "+strings.ReplaceAll(c.args, "DIR", dir)), &out, &out); code != c.code || !strings.Contains(out.String(), c.want) {
+			t.Errorf("%s: status %d, want %d and %q in:\n%s", c.args, code, c.code, c.want, &out)
+		}
+	}
+	if files, _ := os.ReadDir(dir); len(files) != 4 {
+		t.Errorf("the commands left %v", files)
+	}
+}
