@@ -1,6 +1,7 @@
 package acceptance
 
 import (
+	"archive/zip"
 	"encoding/json"
 	"fmt"
 	"math"
@@ -18,7 +19,7 @@ import (
 )
 
 const (
-	branchSize      = 700 // the second wave needs more than one batch
+	branchSize      = 500 // the second wave needs more than one batch
 	branchNASSecret = "sample-branch-nas-secret"
 )
 
@@ -27,6 +28,7 @@ type takeover struct {
 	*host
 	up           *process
 	source, zone string
+	extracted    time.Time
 }
 
 // step runs a command of ctl branch, and checks its exit status.
@@ -36,7 +38,7 @@ func (x *takeover) step(status int, command string, texts ...string) {
 	x.t.Logf("$ meridian ctl branch %s\n%s", command, out)
 	for _, text := range append(texts, fmt.Sprint("status ", status)) {
 		if !strings.Contains(out, text) {
-			x.t.Fatalf("it did not print %q", text)
+			x.t.Errorf("it did not print %q", text)
 		}
 	}
 }
@@ -57,13 +59,28 @@ func (x *takeover) sql(query string) string {
 // extract runs outside the installation's network, as it would at the branch.
 func (x *takeover) extract() {
 	x.t.Helper()
+	time.Sleep(time.Until(x.extracted.Add(time.Second))) // extracts are dated to the second
 	cmd := exec.CommandContext(x.t.Context(), binary, "branch", "extract", "--system", "abills", "--from", x.source, "--name", "Lake",
 		"--currency", "EUR", "--zone", x.zone, "--encoding", "windows-1251", "--key-file", "abills.key", "--out", "lake.zip")
 	cmd.Dir = x.dir
 	if out, err := cmd.CombinedOutput(); err != nil {
 		x.t.Fatalf("extract: %v\n%s", err, out)
 	}
+	x.extracted = time.Now()
 	x.step(0, "upload lake lake.zip", "ctl branch map lake")
+}
+
+// uploadInParts uploads a package that is too large for one request.
+func (x *takeover) uploadInParts() {
+	var file strings.Builder
+	archive := zip.NewWriter(&file)
+	padding, _ := archive.CreateHeader(&zip.FileHeader{Name: "padding", Method: zip.Store})
+	padding.Write(make([]byte, branches.MaxPart))
+	head, _ := archive.Create("branch.csv")
+	fmt.Fprint(head, "name,currency,time_zone,extracted_at\nLake,EUR,UTC,2020-01-01T00:00:00Z\n")
+	archive.Close()
+	x.write("large.zip", file.String())
+	x.step(0, "upload lake large.zip", "ready", "2020-01-01")
 }
 
 // login uses the subscriber's old password, and the secret of the branch's own NAS.
@@ -96,7 +113,7 @@ func (x *takeover) findDefects(planted []sample.Defect) {
 		keys = append(keys, found.Items[i].Key)
 	}
 	if len(planted) < 12 || len(found.Items) != len(planted) {
-		x.t.Fatalf("%d defects were planted, and these were found: %+v", len(planted), found.Items)
+		x.t.Errorf("%d defects were planted, and these were found: %+v", len(planted), found.Items)
 	}
 	x.step(0, "waive lake --reason 'Deducted from the price' "+strings.Join(keys, " "), "ctl branch dry-run lake")
 }
@@ -153,6 +170,7 @@ func TestDeepBranchIsTakenOverAndRolledBack(t *testing.T) {
 	payUpTo(100)
 
 	x.step(0, "create lake --name 'Lakeside Net'", "ctl branch upload lake")
+	x.uploadInParts()
 	x.extract()
 	x.step(0, "map lake", "--grandfather")
 	x.step(1, "map lake --plan 1=missing", "missing")

@@ -83,7 +83,7 @@ func (v *view) extract() error {
 			{Label: web.T(v, "Uploaded"), Value: web.TimeCell(v, p.CreatedAt).WithNote(p.CreatedBy)},
 		}
 	}
-	command := fmt.Sprintf("meridian branch extract --system SYSTEM --from SOURCE \\\n  --name %s --currency CURRENCY --zone ZONE --out %[1]s.zip", v.branch.ID)
+	command := fmt.Sprintf("meridian branch extract --system SYSTEM --from SOURCE \\\n  --name %s --currency CURRENCY --zone ZONE \\\n  --out %[1]s.zip", v.branch.ID)
 	return v.Render(v.branch.Name, v.top(extractStep, v.change(web.T(v, "Delete packages"), "/delete-packages")), extractView(v, command, facts))
 }
 

@@ -98,7 +98,7 @@ func (v *view) advice() templ.Component {
 	case nextstep.Parallel:
 		return say(web.Info, web.T(v, "Compare Meridian's charges with the old system's."), v.change(web.T(v, "New parallel run"), "/new-parallel-run"))
 	case nextstep.Differences:
-		return say(web.Warn, web.T(v, "The parallel run is a no-go. Find the causes of the differences, and repeat it."), show("/parallel?class=unexplained"))
+		return say(web.Warn, web.T(v, "The parallel run is a no-go. Correct the causes and repeat it, or give a reason to start a wave anyway."), show("/parallel?class=unexplained"))
 	case nextstep.Pilot:
 		return say(web.OK, web.T(v, "The branch is ready. Move a small pilot group first."), v.change(web.T(v, "New wave"), "/new-wave"))
 	case nextstep.Wave:
@@ -107,7 +107,7 @@ func (v *view) advice() templ.Component {
 	if !v.hasPackage() {
 		return web.Notice(web.OK, web.T(v, "All accounts have moved."), "")
 	}
-	return web.Notice(web.OK, web.T(v, "All accounts have moved."), web.T(v, "When the old system is switched off, delete the packages."), v.change(web.T(v, "Delete packages"), "/delete-packages"))
+	return web.Notice(web.OK, web.T(v, "All accounts have moved."), web.T(v, "When the old system is switched off, extract once more and run a last wave to book its late payments. Then delete the packages."), v.change(web.T(v, "Delete packages"), "/delete-packages"))
 }
 
 // runPage and progressPage are below the branch's page.
