@@ -68,6 +68,7 @@ func (x *takeover) extract() {
 	}
 	x.extracted = time.Now()
 	x.step(0, "upload lake lake.zip", "ctl branch map lake")
+	x.run("rm lake.zip")
 }
 
 // uploadInParts uploads a package that is too large for one request.
