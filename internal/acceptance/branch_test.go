@@ -198,7 +198,7 @@ func TestDeepBranchIsTakenOverAndRolledBack(t *testing.T) {
 	x.run("meridian verify --dir billing")
 	x.statementIs("u000001", "0.00", "112.77")
 
-	x.step(0, "roll-back lake 1 --reason 'Wrong speeds'", "Wrote lake-wave-1.csv")
+	x.step(0, "roll-back lake 1 --reason 'Wrong speeds'", "Wrote lake-wave-1.csv", "then upload a fresh extract")
 	if export := readFile(t, x.dir, "lake-wave-1.csv"); strings.Count(export, ",7.77") != 1 || strings.Contains(export, ",5.00") {
 		t.Errorf("the export should hold only the payment that the old system lacks:\n%s", export)
 	}

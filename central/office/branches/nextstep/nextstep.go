@@ -2,6 +2,7 @@
 package nextstep
 
 import (
+	"fmt"
 	"net/url"
 	"slices"
 
@@ -17,6 +18,7 @@ const (
 	Wait     Step = iota // a run is under way
 	Resume               // a wave has failed
 	RollBack             // a roll-back has failed
+	HandBack             // the package is older than a roll-back
 	Upload
 	Map
 	Plans
@@ -57,7 +59,7 @@ func Running(b *branches.Branch) (branches.Run, bool) {
 
 // Of returns the next step.
 func Of(b *branches.Branch, get Getter) (Step, error) {
-	wave := Latest(b, branches.KindWave)
+	wave, mapped := Latest(b, branches.KindWave), Latest(b, branches.KindMap)
 	switch _, running := Running(b); {
 	case running:
 		return Wait, nil
@@ -65,10 +67,19 @@ func Of(b *branches.Branch, get Getter) (Step, error) {
 		return RollBack, nil
 	case wave.State == branches.Failed && wave.Package == b.Package.Number && b.Package.State == branches.Ready:
 		return Resume, nil
-	case b.Moved > 0 && b.Moved >= Latest(b, branches.KindMap).Result.Counts["accounts"] && b.Package.Number == wave.Package:
+	case b.Moved > 0 && mapped.State == branches.Done && b.Moved >= mapped.Result.Counts["accounts"] && b.Package.Number == wave.Package:
 		return Finished, nil
 	case b.Package == nil || b.Package.State != branches.Ready:
 		return Upload, nil
+	}
+	for _, w := range b.Waves {
+		if w.State != branches.RolledBack {
+			continue
+		}
+		var back branches.Run
+		if err := get(fmt.Sprint("/runs/roll-back/", w.Number), &back); err != nil || back.CreatedAt.After(b.Package.CreatedAt) && back.CreatedAt.After(wave.CreatedAt) {
+			return HandBack, err
+		}
 	}
 	if step, err := prepare(b, get); err != nil || step != DryRun {
 		return step, err

@@ -3,6 +3,7 @@ package pages
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/a-h/templ"
@@ -79,6 +80,8 @@ func (v *view) advice() templ.Component {
 		return say(web.Warn, web.T(v, "The last wave has stopped. Remove the cause and continue it, or start a new one."), show(runPage(v.latest(branches.KindWave))))
 	case nextstep.RollBack:
 		return say(web.Warn, web.T(v, "The roll-back has stopped. Start it again."), show(runPage(v.latest(branches.KindRollBack))))
+	case nextstep.HandBack:
+		return say(web.Info, web.T(v, "Book the roll-back's file in the old system. Then upload a fresh extract."), show("/roll-back"))
 	case nextstep.Upload:
 		return say(web.Info, web.T(v, "Extract the branch's data, and upload the package."), show("/extract"))
 	case nextstep.Map:
@@ -177,7 +180,7 @@ func (v *view) verdict(run branches.Run) web.Cell {
 	case run.Stale:
 		return web.Tag(web.Warn, web.T(v, "Out of date"))
 	case run.Kind == branches.KindMap && (v.next == nextstep.Plans || v.next == nextstep.Duplicates),
-		run.Kind == branches.KindCheck && !run.Result.Passed && v.next <= nextstep.Findings:
+		run.Kind == branches.KindCheck && v.next == nextstep.Findings:
 		return web.Tag(web.Warn, web.T(v, "Needs decisions"))
 	case run.Kind == branches.KindMap || run.Kind == branches.KindCheck:
 		return web.Tag(web.OK, web.T(v, "Done"))
@@ -197,6 +200,11 @@ func (v *view) stepState(s step) web.Cell {
 	case s.kind == extractStep && p != nil && p.ExtractedAt != nil:
 		return web.Tag(web.OK, web.T(v, "Done")).WithNote(web.DateTime(v, *p.ExtractedAt))
 	case s.kind == branches.KindRollBack && run.Number == 0:
+		for _, w := range slices.Backward(v.branch.Waves) {
+			if w.State == branches.RolledBack {
+				return v.verdict(w).WithNote(v.waveName(w))
+			}
+		}
 		return web.Tag(web.Neutral, web.T(v, "Only if needed"))
 	}
 	return v.verdict(run).WithNote(web.TimeCell(v, run.CreatedAt).Text)
