@@ -187,9 +187,8 @@ func (x *extraction) changed(at pack.Origin, account, format string, args ...any
 	write(x, pack.Problem{Origin: at, Account: account, Carried: true, What: fmt.Sprintf(format, args...)})
 }
 
-func (x *extraction) addAccount(a pack.Account) *pack.Account {
+func (x *extraction) addAccount(a pack.Account) {
 	x.accounts[a.ID], x.order = &a, append(x.order, &a)
-	return &a
 }
 
 // inHistory reports whether a movement of the balance gets a row. An older one goes into the earlier balance.

@@ -20,7 +20,7 @@ func defectOf(n int) string {
 	if n >= len(rules) {
 		return ""
 	}
-	return rules[n]
+	return rules[n] //nolint:gosec // checked above
 }
 
 func (b *branch) plant(s *subscriber) {
