@@ -10,6 +10,8 @@ import (
 	bankpages "meridian/central/office/bank/pages"
 	"meridian/central/office/billing"
 	"meridian/central/office/books"
+	"meridian/central/office/branches"
+	branchpages "meridian/central/office/branches/pages"
 	"meridian/central/office/campaigns"
 	"meridian/central/office/care"
 	carepages "meridian/central/office/care/pages"
@@ -90,6 +92,7 @@ func Register(env *feature.Env) (*Office, error) {
 	customerpages.Register(env.Console)
 	care.Register(env, o.Customers)
 	carepages.Register(env.Console)
+	branchpages.Register(env.Console)
 	pauses.Register(env)
 	warnings.Register(env)
 
@@ -127,6 +130,9 @@ func Register(env *feature.Env) (*Office, error) {
 	o.Notify = notify.Register(env, o.Customers, o.Invoices, forms)
 	notifypages.Register(env.Console)
 	campaigns.Register(env, o.Customers, o.Notify)
+
+	// Acquired branches.
+	branches.Register(env, o.Customers)
 
 	// Network.
 	regionsettings.Register(env)

@@ -43,6 +43,7 @@ func importTable() []importRule {
 		{"internal/replay", sharedCore, "a record is priced again by the rules that priced it, from what stands in it"},
 		{"internal/tabular", []string{"internal/money", "internal/zones"}, "it reads users' tables and does not know what the columns mean"},
 		{"internal/bankfile", []string{"internal/money", "internal/tabular"}, "it reads what a bank booked, and knows no customers"},
+		{"internal/branch/mariadbtest", []string{"internal/loopback"}, "it starts a server for tests"},
 		{"internal/branch/...", with(sharedCore, "internal/branch/...", "internal/tabular"), "a branch's data is read and checked at a shell as well as at the centre"},
 		{"internal/web/...", []string{"internal/web/...", "internal/invariant", "internal/zones"}, "the page kit knows no billing"},
 		{"internal/pdf/...", []string{"internal/invariant"}, "it lays out text and knows no billing"},
@@ -128,7 +129,7 @@ func domains() []string {
 
 // office is what a feature may use. It reaches SQL through central/office/db.
 func office() []string {
-	return with(sharedCore, "internal/realm", "internal/alerting", "internal/cdr", "internal/branch/...", "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "internal/trial", "internal/bankfile", "internal/nocwords", "internal/webhook", "internal/parquetfile", "internal/pdf", "internal/send/...", "internal/web/...", "!internal/web/webtest",
+	return with(sharedCore, "internal/passhash", "internal/realm", "internal/alerting", "internal/cdr", "internal/branch/...", "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "internal/trial", "internal/bankfile", "internal/nocwords", "internal/webhook", "internal/parquetfile", "internal/pdf", "internal/send/...", "internal/web/...", "!internal/web/webtest",
 		"central/*", "central/office/...", "!central/office/officetest", "!central/embedded", "radius/vendor", "radius/nasprofile", "radius/dictionary", "internal/passhash", "internal/reply", "internal/radiusview", "replication/seal", "internal/grant", "ops/...")
 }
 
@@ -156,11 +157,11 @@ func foreignTable() []foreignRule {
 	return []foreignRule{
 		{"github.com/prometheus", []string{"ops/...", "cmd/..."}, "packages count in plain fields; ops exports them"},
 		{"github.com/spf13", []string{"cmd/..."}, "flags are read in cmd only"},
-		{"github.com/jackc", []string{"central/cockroach/...", "central/embedded", "central/office/db"}, "SQL is spoken in central/cockroach, and by features through central/office/db"},
+		{"github.com/jackc", []string{"central/cockroach/...", "central/embedded", "central/office/db", "internal/branch/extract"}, "SQL is spoken in central/cockroach, and by features through central/office/db"},
 		{"github.com/danielgtaylor/huma", []string{"central/api"}, "routes are described in one pipeline"},
 		{"github.com/cockroachdb", []string{"central/cockroach/..."}, "SQL is spoken in central/cockroach"},
 		{"github.com/lib/pq", nil, "pgx is the one driver"},
-		{"database/sql", []string{"central/cockroach/..."}, "SQL is spoken in central/cockroach"},
+		{"database/sql", []string{"central/cockroach/...", "internal/branch/extract", "internal/branch/mariadbtest"}, "SQL is spoken in central/cockroach"},
 		{"github.com/anishathalye/porcupine", []string{"internal/sim/history"}, "one package judges histories"},
 		{"github.com/goccy/go-yaml", []string{"internal/sheet", "cmd/..."}, "tariff sheets are read in one place; settings are cmd's"},
 		{"github.com/santhosh-tekuri/jsonschema", nil, "the schema is checked in tests; the reader judges"},
