@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"io"
 	"log/slog"
@@ -28,6 +29,8 @@ const filePolicy = "default-src 'none'; style-src 'unsafe-inline'; img-src data:
 type File struct {
 	Name   string // under which a browser saves it
 	Inline bool   // a browser shows it instead of saving it
+	// MediaType replaces the route's, where the request chooses the format.
+	MediaType string
 	// Write produces the content, which is sent as it comes. An error before the first byte becomes an
 	// error response. A later one breaks the connection, so that no client keeps half a file.
 	Write func(w io.Writer) error
@@ -102,7 +105,7 @@ func (f *fileWriter) Write(p []byte) (int, error) {
 			disposition = "inline"
 		}
 		h := f.w.Header()
-		h.Set("Content-Type", f.mediaType)
+		h.Set("Content-Type", cmp.Or(f.file.MediaType, f.mediaType))
 		h.Set("Content-Disposition", mime.FormatMediaType(disposition, map[string]string{"filename": f.file.Name}))
 		h.Set("Content-Security-Policy", filePolicy)
 		h.Set("X-Content-Type-Options", "nosniff")

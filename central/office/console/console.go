@@ -80,6 +80,7 @@ type Console struct {
 	entries  []Entry
 	status   []statusSource
 	userMenu []web.Action
+	home     []homeSection
 }
 
 // New returns a console without pages, in which nobody is signed in.

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/a-h/templ"
+
 	"meridian/central/access"
 	"meridian/internal/web"
 )
@@ -60,6 +62,27 @@ type statusSource struct {
 // Status adds tags to the top bar of users who hold a permission. tags runs for every page, so it must be cheap.
 func (p Pages) Status(need access.Permission, tags func(r *Request) []web.Cell) {
 	p.console.status = append(p.console.status, statusSource{need, tags})
+}
+
+type homeSection struct {
+	need    access.Permission
+	content func(r *Request) templ.Component
+}
+
+// Home adds a section to the home page of users who hold a permission.
+func (p Pages) Home(need access.Permission, content func(r *Request) templ.Component) {
+	p.console.home = append(p.console.home, homeSection{need, content})
+}
+
+// HomeSections returns what features have added to the user's home page.
+func (r *Request) HomeSections() templ.Component {
+	var parts []templ.Component
+	for _, s := range r.console.home {
+		if r.Can(s.need) {
+			parts = append(parts, s.content(r))
+		}
+	}
+	return web.Group(parts...)
 }
 
 // UserMenu adds entries to the menu under the user's name. Their labels are in English, through web.Mark.

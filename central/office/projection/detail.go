@@ -67,6 +67,9 @@ func (b *batch) addQuantities(e *journal.Entry, t *terms) {
 		var p piece
 		off, priced := part.Off()
 		p.discount = -bounded(journal.SumOf(off))
+		for i := range off {
+			b.addPromotion(key, off[i].Rule, promotionCost{discount: -bounded(off[i].Amount)})
+		}
 		for _, use := range part.Uses {
 			p.quantity += bounded(use.Quantity)
 		}

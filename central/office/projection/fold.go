@@ -38,19 +38,20 @@ type traffic struct{ BytesIn, BytesOut, Seconds int64 }
 
 // batch is what some entries change in the projections, with one value for each row.
 type batch struct {
-	sessions  map[sessionKey]Session
-	addresses map[addressKey]span
-	traffic   map[trafficKey]traffic
-	charges   map[Charge]money.Amount // the keys have no Amount
-	details   map[Charge]*detail
-	movements map[Movement]money.Amount
-	contracts []contractNote // in ledger order
-	watermark int64
+	sessions   map[sessionKey]Session
+	addresses  map[addressKey]span
+	traffic    map[trafficKey]traffic
+	charges    map[Charge]money.Amount // the keys have no Amount
+	details    map[Charge]*detail
+	movements  map[Movement]money.Amount
+	promotions map[promotionKey]promotionCost
+	contracts  []contractNote // in ledger order
+	watermark  int64
 }
 
 func newBatch() *batch {
 	return &batch{sessions: map[sessionKey]Session{}, addresses: map[addressKey]span{}, traffic: map[trafficKey]traffic{}, charges: map[Charge]money.Amount{},
-		details: map[Charge]*detail{}, movements: map[Movement]money.Amount{}}
+		details: map[Charge]*detail{}, movements: map[Movement]money.Amount{}, promotions: map[promotionKey]promotionCost{}}
 }
 
 // add folds in one entry. For a usage charge, record is its usage record, and t are that record's terms.
@@ -75,6 +76,7 @@ func (b *batch) add(r *ledgerRow, e, record *journal.Entry, t *terms) {
 	case e.Unit.IsMoney() && !b.addMovement(e, amount):
 		b.addFee(e, t, amount)
 	}
+	b.addBonus(e, t, amount)
 	if e.Kind == journal.KindUsage && !r.Late {
 		b.splitByComponent(e, t)
 	}
@@ -153,6 +155,7 @@ func (b *batch) addFee(e *journal.Entry, t *terms, amount money.Amount) {
 		return
 	}
 	key.Day = t.day(due)
+	b.addFeeDiscounts(key, e, discount)
 	b.charge(key, t, piece{at: due, amount: amount, discount: discount}, from, to)
 }
 

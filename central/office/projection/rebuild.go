@@ -47,6 +47,7 @@ func clearBatch(ctx context.Context, tx store.Tx) error {
 		{"session_addresses", addressColumns},
 		{"daily_traffic", "subscription, day"},
 		{"daily_movements", movementKey},
+		{"daily_promotions", promotionColumns},
 	} {
 		n, err := db.Exec(ctx, tx, "clear "+t.table, `DELETE FROM `+t.table+` WHERE (`+t.key+`) IN (
 			SELECT `+t.key+` FROM `+t.table+` ORDER BY `+t.key+` LIMIT `+strconv.Itoa(batchSize)+`)`)

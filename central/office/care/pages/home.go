@@ -36,7 +36,8 @@ func homePage(r *console.Request) error {
 	head := web.Head{Title: title, Actions: []web.Action{
 		{Label: web.T(r, "New customer"), Href: "/console/customers/new", Primary: true, Hide: !r.CanOpen("/console/customers/new")},
 	}}
-	return r.Render(title, web.Header(head), firstSteps(r), approvalsNotice(r), inside(web.Columns(), inside(web.Stack(), main...), inside(web.Stack(), side...)))
+	return r.Render(title, web.Header(head), firstSteps(r), approvalsNotice(r), r.HomeSections(),
+		inside(web.Columns(), inside(web.Stack(), main...), inside(web.Stack(), side...)))
 }
 
 // firstSteps names what a new installation lacks before anyone can log in, to those who can add it.

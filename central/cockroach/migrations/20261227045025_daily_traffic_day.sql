@@ -1,0 +1,1 @@
+CREATE INDEX IF NOT EXISTS daily_traffic_day ON daily_traffic (day)
