@@ -1,0 +1,134 @@
+package reports
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/a-h/templ"
+
+	"meridian/central/api"
+	"meridian/central/office/console"
+	"meridian/internal/web"
+)
+
+// Bars of a chart.
+const (
+	maxCategories = 5 // as many as get a label
+	maxTimeBars   = 400
+)
+
+// axis lists the bars' rows: every day or month of the period, or the first rows of another dimension.
+func (v *view) axis(key, currency string) (bars []row) {
+	if key == "day" || key == "month" {
+		day, _ := time.Parse(time.DateOnly, v.From) // the API wrote it
+		layout := map[string]string{"day": time.DateOnly, "month": "2006-01"}[key]
+		for ; day.Format(time.DateOnly) <= v.Through; day = day.AddDate(0, 0, 1) {
+			bars = append(bars, row{key: day.Format(layout)})
+		}
+		return slices.CompactFunc(bars, func(a, b row) bool { return a[key] == b[key] })
+	}
+	for _, r := range v.Items {
+		if r["currency"] == currency && (isTime(key) || len(bars) < maxCategories) && !slices.ContainsFunc(bars, func(b row) bool { return b[key] == r[key] }) {
+			bars = append(bars, r)
+		}
+	}
+	return bars
+}
+
+// charts draws a measure of a report with one dimension: a chart for each currency, with a series for each source.
+func (v *view) charts(ctx context.Context, title string, c ReportColumn) (charts []web.Chart) {
+	groups := v.groups()
+	if v.later || len(groups) != 1 || groups[0] == "customer" || isTime(groups[0]) && v.Next != "" {
+		return nil
+	}
+	key, keys, items := groups[0], []string{groups[0], "currency", "source"}, map[string]row{}
+	for _, r := range v.Items {
+		items[keyOf(r, keys)] = r
+	}
+	scale := cmp.Or(map[kind]float64{bytesKind: 1e9, speedKind: 1e6, secondsKind: 3600}[c.Type], 1)
+	unit := map[kind]string{bytesKind: web.T(ctx, "GB"), speedKind: web.T(ctx, "Mbit/s"), secondsKind: web.T(ctx, "hours"), percentKind: "%"}[c.Type]
+	for _, t := range v.Totals {
+		chart := web.Chart{Title: web.Join(ctx, title, t["currency"], unit), Axis: web.T(ctx, v.column(key).Title)}
+		series := web.Series{Name: title}
+		if isImported(t) {
+			series.Name = label(ctx, "source", t)
+		}
+		for _, bar := range v.axis(key, t["currency"]) {
+			r := items[keyOf(row{key: bar[key], "currency": t["currency"], "source": t["source"]}, keys)]
+			height, _ := strconv.ParseFloat(r[c.Name], 64) // it only places the bar, and is 0 without a row
+			chart.Labels = append(chart.Labels, label(ctx, key, bar))
+			series.Values, series.Texts = append(series.Values, height/scale), append(series.Texts, figure(ctx, c, r, ""))
+		}
+		if len(chart.Labels) < 2 || len(chart.Labels) > maxTimeBars || slices.Max(series.Values) <= 0 {
+			continue
+		}
+		if len(charts) == 0 || charts[len(charts)-1].Title != chart.Title {
+			charts = append(charts, chart)
+		}
+		last := &charts[len(charts)-1]
+		last.Series = append(last.Series, series)
+	}
+	return charts
+}
+
+// mainCharts draws the measure that the rows are sorted by, or else the first.
+func (v *view) mainCharts(ctx context.Context) []web.Chart {
+	d, _ := find(v.Name)
+	c := v.column(strings.TrimPrefix(cmp.Or(v.query.Sort, d.sort), "-"))
+	if c.Name == "" || c.Type == textKind {
+		c = v.column(d.measures[0].name)
+	}
+	return v.charts(ctx, web.T(ctx, c.Title), c)
+}
+
+// board is the dashboard as the home page shows it.
+type board struct {
+	tiles    []web.Tile
+	charts   []web.Chart
+	gaps     []ReportGap
+	oldest   time.Time
+	renewing bool
+}
+
+func dashboardSection(r *console.Request) templ.Component {
+	var list api.List[DashboardPanel]
+	if err := r.Get("/v1/dashboard", &list); err != nil {
+		return web.Notice(web.Bad, "", r.Explain(err))
+	}
+	b := &board{}
+	for i := range list.Items {
+		b.add(r, &list.Items[i])
+	}
+	return dashboardView(b)
+}
+
+func (b *board) add(ctx context.Context, p *DashboardPanel) {
+	tile := web.Tile{Label: web.T(ctx, p.Title), Value: web.None}
+	if b.renewing = b.renewing || p.Renewing; p.Result == nil {
+		if tile.Note = web.T(ctx, "Being computed…"); p.Failed {
+			tile.Note = web.T(ctx, "Not available")
+		}
+		b.tiles = append(b.tiles, tile)
+		return
+	}
+	v := &view{ReportResult: p.Result, query: &p.Query}
+	c := v.column(p.Measure)
+	if b.oldest.IsZero() || v.ComputedAt.Before(b.oldest) {
+		b.oldest, b.gaps = v.ComputedAt, v.Incomplete
+	}
+	b.charts = append(b.charts, v.charts(ctx, tile.Label, c)...)
+	tile.Href, tile.Value = v.link(nil, "by", strings.TrimSuffix(p.Query.By, "none")), "0"
+	if len(v.Totals) == 0 {
+		b.tiles = append(b.tiles, tile)
+	}
+	for _, t := range v.Totals {
+		if tile.Value, tile.Note = figure(ctx, c, t, ""), change(ctx, c, t); isImported(t) {
+			tile.Note = label(ctx, "source", t)
+		}
+		b.tiles = append(b.tiles, tile)
+	}
+}

@@ -1,0 +1,151 @@
+package reports
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"meridian/central/access"
+	"meridian/central/api"
+	"meridian/internal/web"
+)
+
+// Limits of the dashboard.
+const (
+	maxPanels  = 1000                   // kept and queued on a server; beyond it, the kept ones are dropped
+	panelWait  = 600 * time.Millisecond // how long a request waits for figures that are being renewed
+	keepFactor = 200                    // figures are kept this many times as long as they took, up to keepMost
+	keepMost   = time.Hour
+)
+
+// panel is one measure of a report over the last 30 days.
+type panel struct {
+	title, report, measure, by string
+	audience                   access.Permission // whose work it concerns
+}
+
+func panels() []panel {
+	return []panel{
+		{web.Mark("Revenue"), "revenue", "revenue", "day", access.MoneyRead},
+		{web.Mark("Payments"), "payments", "collected", "day", access.BooksRead},
+		{web.Mark("Receivables"), "receivables", "owed", "none", access.BooksRead},
+		{web.Mark("Customers"), "customer-base", "closing", "none", access.ReportsRead},
+		{web.Mark("Promotion cost"), "promotions", "cost", "day", access.CampaignsSend},
+		{web.Mark("Traffic"), "top-users", "traffic", "day", access.NetworkRead},
+		{web.Mark("Drops"), "connection-quality", "drops", "nas", access.RadiusConfigure},
+		{web.Mark("Manual credits"), "adjustments", "credited", "none", access.AuditRead},
+	}
+}
+
+// panelsOf picks the first six panels that concern a user.
+func panelsOf(user access.Principal) []panel {
+	all := slices.DeleteFunc(panels(), func(p panel) bool {
+		d, _ := find(p.report)
+		return !user.Can(p.audience) || d.lacks(user, false) != ""
+	})
+	return all[:min(len(all), 6)]
+}
+
+// DashboardPanel is one figure of the dashboard.
+type DashboardPanel struct {
+	Title    string        `json:"title"`
+	Measure  string        `json:"measure"`
+	Query    ReportQuery   `json:"query"`
+	Result   *ReportResult `doc:"Absent until it is first computed." json:"result,omitempty"`
+	Renewing bool          `doc:"Newer figures are being computed." json:"renewing"`
+	Failed   bool          `doc:"The last attempt failed. The server's log says why." json:"failed,omitempty"`
+}
+
+// panelCache keeps each panel for each set of regions. One loop renews them, so that any number of
+// home pages takes one connection.
+type panelCache struct {
+	mu      sync.Mutex
+	entries map[string]*cachedPanel
+	queue   chan *cachedPanel
+}
+
+type cachedPanel struct {
+	DashboardPanel
+	plan    *plan
+	took    time.Duration
+	expires time.Time
+	renewed chan struct{}
+}
+
+// get queues a panel if it has expired. renewed is nil unless it is worth waiting for.
+func (c *panelCache) get(shown DashboardPanel, p *plan) (e *cachedPanel, renewed <-chan struct{}) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	key := p.name + " " + strings.Join(p.user.Regions, " ")
+	if e = c.entries[key]; e == nil {
+		if len(c.entries) >= maxPanels {
+			clear(c.entries)
+		}
+		e = &cachedPanel{DashboardPanel: shown}
+		c.entries[key] = e
+	}
+	if !e.Renewing && time.Now().After(e.expires) && len(c.queue) < maxPanels {
+		e.plan, e.Renewing, e.renewed = p, true, make(chan struct{})
+		c.queue <- e
+	}
+	if e.Renewing && e.took < panelWait {
+		return e, e.renewed
+	}
+	return e, nil
+}
+
+func (s *Service) renewPanels(ctx context.Context) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case e := <-s.panels.queue:
+			began := time.Now()
+			result, err := s.run(ctx, e.plan)
+			if err != nil && ctx.Err() == nil {
+				s.env.Log.Warn("a figure of the dashboard was not computed", "report", e.plan.name, "error", err)
+			}
+			s.panels.mu.Lock()
+			if e.took, e.Renewing, e.Failed = time.Since(began), false, err != nil; err == nil {
+				e.Result = result
+			}
+			e.expires = time.Now().Add(min(e.took*keepFactor, keepMost))
+			close(e.renewed)
+			s.panels.mu.Unlock()
+		}
+	}
+}
+
+func (s *Service) dashboard(ctx context.Context, c *api.Call, _ struct{}) (out api.List[DashboardPanel], _ error) {
+	var entries []*cachedPanel
+	var pending []<-chan struct{}
+	for _, x := range panelsOf(c.User) {
+		query := ReportQuery{Period: "last_30_days", By: x.by, Compare: "previous"}
+		p, err := newPlan(x.report, &query, c.User, s.today())
+		if err != nil {
+			return out, err
+		}
+		p.user, p.limit = access.Principal{Regions: c.User.Regions}, maxPage // the result is shared, so it depends on nothing else
+		e, renewed := s.panels.get(DashboardPanel{Title: x.title, Measure: x.measure, Query: query}, p)
+		if entries = append(entries, e); renewed != nil {
+			pending = append(pending, renewed)
+		}
+	}
+	ctx, cancel := context.WithTimeout(ctx, panelWait)
+	defer cancel()
+	for _, renewed := range pending {
+		select {
+		case <-renewed:
+		case <-ctx.Done():
+		}
+	}
+	s.panels.mu.Lock()
+	defer s.panels.mu.Unlock()
+	out.Items = make([]DashboardPanel, len(entries))
+	for i, e := range entries {
+		out.Items[i] = e.DashboardPanel
+	}
+	return out, nil
+}

@@ -1,0 +1,183 @@
+package reports
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"meridian/central/access"
+	"meridian/central/api"
+	"meridian/internal/web"
+)
+
+// definition is one report. Lists of names are separated by spaces. Its SQL may use Service.parameters, as @name.
+type definition struct {
+	name, title, text string
+	needs             []access.Permission // besides money:read, which a measure of money implies
+	dimensions        string              // besides customer, currency and source
+	by, sort          string              // defaults
+	top               int                 // the default limit of a ranking
+	facts             []fact
+	measures          []measure
+
+	// per is a column by which facts are summed before the measures see them: customer, or instant. With instant,
+	// the measures also have the running sum of the column delta, as level.
+	per string
+}
+
+// fact is rows to be summed, under the alias x. columns are its dimensions and numbers; those that it lacks are empty or 0.
+// Customer, branch, currency and region follow from x.account unless they are given, and month follows from day.
+type fact struct {
+	from, where string
+	columns     columns
+	books       bool // the rows are sums of the general ledger, and have no account
+}
+
+type columns map[string]string
+
+// measure is an aggregate over the facts' numbers. Money is in micro-units, and a percentage in millionths of a per cent.
+type measure struct {
+	name, title string
+	kind        kind
+	sql         string
+	ratio       bool // it is rounded, and has no customers of its own
+	books       bool // it cannot be split by customer
+}
+
+type kind string
+
+const (
+	textKind    kind = "text"
+	countKind   kind = "count"
+	moneyKind   kind = "money"
+	percentKind kind = "percent"
+	bytesKind   kind = "bytes"
+	secondsKind kind = "seconds"
+	speedKind   kind = "speed"
+)
+
+// total sums the facts' column of the same name.
+func total(name, title string, k kind) measure { return sumOf(name, title, k, name) }
+
+func sumOf(name, title string, k kind, value string) measure {
+	return measure{name: name, title: title, kind: k, sql: `sum(` + value + `)`}
+}
+
+// customers counts, in a report per customer, those who meet a condition.
+func customers(name, title, condition string) measure {
+	return sumOf(name, title, countKind, oneIf(condition))
+}
+
+// ratio divides two sums. div truncates alike on both databases.
+func ratio(name, title string, k kind, above, below string) measure {
+	scale := "1"
+	if k == percentKind {
+		scale = "100000000"
+	}
+	return measure{name: name, title: title, kind: k, ratio: true, sql: `div(sum(` + above + `)::DECIMAL * ` + scale + `, nullif(sum(` + below + `)::DECIMAL, 0))`}
+}
+
+func (m measure) ofBooks() measure {
+	m.books = true
+	return m
+}
+
+func only(condition, value string) string {
+	return `CASE WHEN ` + condition + ` THEN ` + value + ` ELSE 0 END`
+}
+
+func oneIf(condition string) string { return only(condition, "1") }
+
+func definitions() []definition {
+	return []definition{
+		revenueReport(), ledgerReport(), arpuReport(), recurringReport(), billedReport(), paymentsReport(), receivablesReport(), debtorsReport(),
+		adjustmentsReport(), baseReport(), activityReport(), cohortsReport(), planChangesReport(), promotionsReport(), referralsReport(),
+		partnersReport(), trafficReport(), topUsersReport(), qualityReport(),
+	}
+}
+
+func find(name string) (definition, bool) {
+	for _, d := range definitions() {
+		if d.name == name {
+			return d, true
+		}
+	}
+	return definition{}, false
+}
+
+// dimensionTitles has every dimension. A fact's other columns are numbers.
+func dimensionTitles() map[string]string {
+	return map[string]string{
+		"region": web.Mark("Region"), "branch": web.Mark("Branch"), "offering": web.Mark("Plan"), "old_offering": web.Mark("Previous plan"),
+		"service": web.Mark("Service"), "kind": web.Mark("Kind"), "channel": web.Mark("Channel"), "method": web.Mark("Method"), "nas": web.Mark("NAS"),
+		"promotion": web.Mark("Promotion"), "partner": web.Mark("Partner"), "employee": web.Mark("Employee"), "cohort": web.Mark("Cohort"),
+		"day": web.Mark("Day"), "month": web.Mark("Month"), "customer": web.Mark("Customer"), "currency": web.Mark("Currency"), "source": web.Mark("Source"),
+	}
+}
+
+func isTime(dimension string) bool {
+	return dimension == "day" || dimension == "month" || dimension == "cohort"
+}
+
+func (d *definition) hasMoney() bool {
+	return slices.ContainsFunc(d.measures, func(m measure) bool { return m.kind == moneyKind })
+}
+
+// apart lists the dimensions across which nothing is ever added.
+func (d *definition) apart() (names []string) {
+	if d.hasMoney() {
+		names = append(names, "currency")
+	}
+	if slices.ContainsFunc(d.facts, func(f fact) bool { return f.columns["source"] != "" }) {
+		names = append(names, "source")
+	}
+	return names
+}
+
+func (d *definition) allDimensions() []string {
+	return slices.Concat(strings.Fields(d.dimensions), []string{"customer"}, d.apart())
+}
+
+// lacks returns a permission that the user needs and does not hold, or "".
+func (d *definition) lacks(user access.Principal, byCustomer bool) access.Permission {
+	needs := append([]access.Permission{access.ReportsRead}, d.needs...)
+	if d.hasMoney() {
+		needs = append(needs, access.MoneyRead)
+	}
+	if byCustomer {
+		needs = append(needs, access.CustomersRead)
+	}
+	for _, p := range needs {
+		if !user.Can(p) {
+			return p
+		}
+	}
+	return ""
+}
+
+// ReportInfo describes a report.
+type ReportInfo struct {
+	Name       string   `json:"name"`
+	Title      string   `json:"title"`
+	Definition string   `json:"definition"`
+	Dimensions []string `doc:"What it can be grouped and filtered by." json:"dimensions"`
+	By         []string `doc:"The default grouping." json:"by"`
+	Measures   []string `json:"measures"`
+}
+
+func listReports(_ context.Context, c *api.Call, _ struct{}) (api.List[ReportInfo], error) {
+	out := api.List[ReportInfo]{Items: []ReportInfo{}}
+	for _, d := range definitions() {
+		if d.lacks(c.User, d.by == "customer") == "" {
+			out.Items = append(out.Items, ReportInfo{d.name, d.title, d.text, d.allDimensions(), strings.Fields(d.by), measureNames(d.measures)})
+		}
+	}
+	return out, nil
+}
+
+func measureNames(measures []measure) (names []string) {
+	for _, m := range measures {
+		names = append(names, m.name)
+	}
+	return names
+}

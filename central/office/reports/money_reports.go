@@ -1,0 +1,206 @@
+package reports
+
+import (
+	"meridian/central/access"
+	"meridian/internal/journal"
+	"meridian/internal/web"
+)
+
+func revenueReport() definition {
+	return definition{name: "revenue", title: web.Mark("Revenue"),
+		text:       web.Mark("Fees, usage, manual charges and expired balances, less discounts, refunds and credits. Tax that prices include and partners' shares are not deducted. A fee counts on the day it fell due, and usage on the day it began."),
+		dimensions: "region branch offering service kind day month", by: "region",
+		facts:    append(revenueFacts(), importedCharges()),
+		measures: []measure{total("revenue", web.Mark("Revenue"), moneyKind)},
+	}
+}
+
+func ledgerReport() definition {
+	const credit, debit = `x.credit - x.debit`, `x.debit - x.credit`
+	return definition{name: "revenue-ledger", title: web.Mark("Revenue against the general ledger"),
+		text:  web.Mark("Revenue plus usage not charged plus the difference, less tax and partners' shares, is the ledger's income. The difference is what the ledger booked on another day or in another region. Over all time and regions it is zero."),
+		needs: []access.Permission{access.BooksRead}, dimensions: "region day month", by: "region",
+		facts: append(revenueFacts(),
+			bookFacts(`x.account = '`+journal.OverrunAbsorbed+`'`, columns{"absorbed": debit}),
+			bookFacts(`x.account LIKE 'income/%'`, columns{"income": credit, "tax": only(`x.account = 'income/tax-included'`, debit), "shares": only(`x.kind = 'share'`, debit)})),
+		measures: []measure{
+			total("revenue", web.Mark("Revenue"), moneyKind),
+			total("absorbed", web.Mark("Usage not charged"), moneyKind).ofBooks(),
+			sumOf("difference", web.Mark("Difference"), moneyKind, `income + tax + shares - absorbed - revenue`).ofBooks(),
+			total("tax", web.Mark("Tax"), moneyKind).ofBooks(),
+			total("shares", web.Mark("Partners' shares"), moneyKind).ofBooks(),
+			total("income", web.Mark("Income in the ledger"), moneyKind).ofBooks(),
+		},
+	}
+}
+
+func arpuReport() definition {
+	return definition{name: "arpu", title: web.Mark("Average revenue per user"),
+		text:       web.Mark("The period's revenue divided by the customers who had a subscription at any time in it."),
+		dimensions: "region branch offering", by: "region", per: "customer",
+		facts: append(revenueFacts(), serviceFacts(), importedCharges().with(columns{"source": "", "imported": `x.amount`})),
+		measures: []measure{
+			ratio("arpu", web.Mark("ARPU"), moneyKind, `revenue`, oneIf(`served > 0`)),
+			customers("customers", web.Mark("Customers"), `served > 0`),
+			total("revenue", web.Mark("Revenue"), moneyKind),
+			total("imported", web.Mark("Of which imported"), moneyKind),
+		},
+	}
+}
+
+func recurringReport() definition {
+	fees := serviceFacts().with(columns{"opening": only(atOpening, `p.opening`), "closing": only(atClosing, `p.closing`)})
+	fees.from += ` JOIN unnest(@fee_offerings, @fee_since, @fee_until, @fee_opening, @fee_closing) AS p (offering, since, upto, opening, closing)
+		ON p.offering = x.offering AND x.taken >= p.since AND x.taken < p.upto`
+	moved := func(name, title, condition string) measure {
+		return sumOf(name, title, moneyKind, only(condition, `closing - opening`))
+	}
+	return definition{name: "recurring-revenue", title: web.Mark("Monthly recurring revenue"),
+		text:       web.Mark("The recurring fees of all subscriptions for one month, at list prices, at the start and the end of the period. Unpaid and paused subscriptions count. Each customer's change is new, an expansion, a contraction or churn."),
+		dimensions: "region branch offering", by: "region", sort: "-closing", per: "customer", facts: []fact{fees},
+		measures: []measure{
+			total("opening", web.Mark("At the start"), moneyKind),
+			moved("new", web.Mark("New"), `opening = 0`),
+			moved("expansion", web.Mark("Expansion"), `opening > 0 AND closing > opening`),
+			moved("contraction", web.Mark("Contraction"), `closing > 0 AND closing < opening`),
+			moved("churn", web.Mark("Churn"), `closing = 0`),
+			total("closing", web.Mark("At the end"), moneyKind),
+		},
+	}
+}
+
+func billedReport() definition {
+	invoices := fact{from: `invoices AS x`, where: `x.issue_date BETWEEN @from AND @through AND x.state <> 'draft' AND x.kind <> 'pro_forma'`,
+		columns: columns{"day": `x.issue_date`, "region": `x.region`, "currency": `x.currency`, "invoiced": `x.total`}}
+	return definition{name: "charged-invoiced-collected", title: web.Mark("Charged, invoiced and collected"),
+		text:       web.Mark("Charges with the tax that invoices add; invoices and notes by their date; and payments less reversals. Each counts in its own period, so a month's usage is usually invoiced in the next."),
+		dimensions: "region branch day month", by: "region",
+		facts: append(paymentFacts(), chargeFacts(), movementFacts(incomeKinds+`, 'invoice_tax'`), importedCharges(), invoices),
+		measures: []measure{
+			sumOf("charged", web.Mark("Charged"), moneyKind, `revenue`),
+			total("invoiced", web.Mark("Invoiced"), moneyKind),
+			sumOf("collected", web.Mark("Collected"), moneyKind, `received - reversed`),
+			ratio("collection_rate", web.Mark("Collected of charged"), percentKind, `received - reversed`, `revenue`),
+		},
+	}
+}
+
+func paymentsReport() definition {
+	return definition{name: "payments", title: web.Mark("Payments by channel"),
+		text:       web.Mark("Money received, and reversals on the day they were made. Opening balances, bonuses and transfers are not payments."),
+		dimensions: "channel method region branch day month", by: "channel", sort: "-collected", facts: paymentFacts(),
+		measures: []measure{
+			total("payments", web.Mark("Payments"), countKind),
+			total("received", web.Mark("Received"), moneyKind),
+			total("reversed", web.Mark("Reversed"), moneyKind),
+			sumOf("collected", web.Mark("Collected"), moneyKind, `received - reversed`),
+		},
+	}
+}
+
+// openInvoices has what each document lacked at the period's end, by the rules of the books' receivables.
+const openInvoices = `(SELECT v.account, v.region, v.currency, @as_of - v.due_date AS days, (@minor_units ->> v.currency)::DECIMAL AS unit,
+		v.total::DECIMAL - coalesce(sum(l.amount), 0) - coalesce(min(n.total), 0) AS amount
+	FROM (SELECT id FROM invoices WHERE open > 0 UNION SELECT invoice FROM invoice_allocations WHERE at >= @end) AS c JOIN invoices AS v ON v.id = c.id
+		LEFT JOIN invoice_allocations AS l ON l.invoice = v.id AND (l.at < @end OR l.at <= v.created_at)
+		LEFT JOIN LATERAL (SELECT sum(total) AS total FROM invoice_shares WHERE invoice = v.id AND total < 0) AS n ON TRUE
+	WHERE v.state <> 'draft' AND v.kind IN ('invoice', 'debit_note') AND v.issue_date <= @through
+	GROUP BY v.id, v.account, v.region, v.currency, v.due_date, v.total) AS x`
+
+func receivablesReport() definition {
+	const owed = `x.amount - x.amount % x.unit`
+	return definition{name: "receivables", title: web.Mark("Receivables by age"),
+		text:       web.Mark("What was unpaid on invoices and debit notes at the end of the period, by days past the due date. Debts that were never invoiced do not count."),
+		dimensions: "region branch", by: "region",
+		facts: []fact{{from: openInvoices, where: `x.amount >= x.unit`, columns: columns{"region": `x.region`, "currency": `x.currency`, "owed": owed,
+			"not_due": only(`x.days <= 0`, owed), "days_1_30": only(`x.days BETWEEN 1 AND 30`, owed), "days_31_60": only(`x.days BETWEEN 31 AND 60`, owed),
+			"days_61_90": only(`x.days BETWEEN 61 AND 90`, owed), "days_over_90": only(`x.days > 90`, owed)}}},
+		measures: []measure{
+			total("owed", web.Mark("Owed"), moneyKind), total("not_due", web.Mark("Not yet due"), moneyKind),
+			total("days_1_30", web.Mark("1–30 days"), moneyKind), total("days_31_60", web.Mark("31–60 days"), moneyKind),
+			total("days_61_90", web.Mark("61–90 days"), moneyKind), total("days_over_90", web.Mark("Over 90 days"), moneyKind),
+		},
+	}
+}
+
+func debtorsReport() definition {
+	d := receivablesReport()
+	d.name, d.title, d.by, d.top = "top-debtors", web.Mark("Top debtors"), "customer", 100
+	d.text = web.Mark("The customers who owed most on invoices and debit notes at the end of the period.")
+	return d
+}
+
+func adjustmentsReport() definition {
+	signed := func(f fact, credit string) fact {
+		return f.with(columns{"adjustments": `1`, "credited": `greatest(` + credit + `, 0)`, "debited": `0 - least(` + credit + `, 0)`})
+	}
+	debits := fact{from: `orders AS x`,
+		where:   inMicros(`x.done_at`) + ` AND x.action = 'debit' AND x.status = 'executed' AND coalesce(x.body::JSONB ->> 'bucket', '') IN ('', x.account || '/cash')`,
+		columns: columns{"day": dayOfMicros(`x.done_at`), "region": `x.region`, "kind": `x.action`, "employee": fromEvent(`e.actor`, `x.account`, `'order.placed:' || x.id`)}}
+	return definition{name: "adjustments", title: web.Mark("Adjustments by employee"),
+		text:  web.Mark("Manual charges and credits, notes that moved money, write-offs, payouts and debits, by the employee who made them."),
+		needs: []access.Permission{access.CustomersRead}, dimensions: "employee kind region branch day month", by: "employee", sort: "-credited",
+		facts: []fact{
+			signed(movementFacts(`'manual_charge', 'manual_credit', 'debit_note', 'credit_note', 'write_off', 'payout'`), `x.amount`).
+				with(columns{"employee": fromEvent(`e.actor`, `x.account`, `'adjustment.posted:' || x.id`)}),
+			signed(debits, `0 - (x.body::JSONB ->> 'amount_micro')::INT8`),
+			signed(historyFacts("payment").and(`x.kind = 'adjustment'`), `x.amount`),
+			signed(historyFacts("charge").and(`x.kind = 'other' AND x.employee <> ''`), `0 - x.amount`),
+		},
+		measures: []measure{
+			total("adjustments", web.Mark("Adjustments"), countKind),
+			total("credited", web.Mark("Added to balances"), moneyKind),
+			total("debited", web.Mark("Taken from balances"), moneyKind),
+		},
+	}
+}
+
+func promotionFacts() fact {
+	return fact{from: `daily_promotions AS x` + withSubscription, where: inDays, columns: columns{"day": `x.day`, "region": homeRegion,
+		"promotion": `x.promotion`, "offering": `coalesce(nullif(x.offering, ''), s.offering, '')`, "discounts": `x.discount`, "bonuses": `x.bonus`}}
+}
+
+func promotionsReport() definition {
+	return definition{name: "promotions", title: web.Mark("Promotion cost and uptake"),
+		text:       web.Mark("Discounts, and bonuses less clawbacks, with the customers who got them. A bonus in traffic or minutes has no cost here. A plain percentage off usage is part of the price and does not appear."),
+		dimensions: "promotion offering region branch day month", by: "promotion", per: "customer", facts: []fact{promotionFacts()},
+		measures: []measure{
+			sumOf("cost", web.Mark("Cost"), moneyKind, `discounts + bonuses`),
+			total("discounts", web.Mark("Discounts"), moneyKind), total("bonuses", web.Mark("Bonuses"), moneyKind),
+			customers("customers", web.Mark("Customers"), `TRUE`),
+			ratio("cost_per_customer", web.Mark("Cost per customer"), moneyKind, `discounts + bonuses`, `1`),
+		},
+	}
+}
+
+func referralsReport() definition {
+	joined := func(account, column string) fact {
+		return fact{from: `(SELECT ` + account + ` AS account, began FROM ` + lifetimes + ` AS l WHERE referred_by <> '') AS x`, where: inMicros(`x.began`),
+			columns: columns{"day": dayOfMicros(`x.began`), column: `1`}}
+	}
+	return definition{name: "referrals", title: web.Mark("Referrals"),
+		text:       web.Mark("Customers who joined by referral, those who referred them, and the bonuses of both. Revenue is the period's charges of all subscriptions that ever came by referral."),
+		dimensions: "region branch day month", by: "region", per: "customer",
+		facts: []fact{joined(`account`, "joined"), joined(`referred_by`, "referrals"), chargeFacts().and(`s.referred_by <> ''`),
+			promotionFacts().and(`x.promotion = ANY(@referral_promotions)`)},
+		measures: []measure{
+			customers("joined", web.Mark("Joined"), `joined > 0`), total("referrals", web.Mark("Referrals made"), countKind),
+			total("bonuses", web.Mark("Bonuses"), moneyKind), total("revenue", web.Mark("Revenue"), moneyKind),
+		},
+	}
+}
+
+func partnersReport() definition {
+	charges := chargeFacts().with(columns{"partner": `p.partner`})
+	charges.from += ` JOIN unnest(@shared_components, @partners) AS p (component, partner) ON p.component = x.offering || ' ' || x.component`
+	return definition{name: "partner-shares", title: web.Mark("Partners' shares"),
+		text:  web.Mark("What each partner earned and was paid, from the general ledger, and the charges for the components that it shares in. A charge counts once for each of its partners."),
+		needs: []access.Permission{access.BooksRead}, dimensions: "partner region day month", by: "partner",
+		facts: []fact{charges, bookFacts(`x.account LIKE '`+journal.Partner+`%'`, columns{"partner": `substr(x.account, strpos(x.account, ':') + 1)`,
+			"earned": only(`x.kind <> 'partner_payout'`, `x.credit - x.debit`), "paid": only(`x.kind = 'partner_payout'`, `x.debit - x.credit`)})},
+		measures: []measure{
+			sumOf("charged", web.Mark("Charged"), moneyKind, `revenue`),
+			total("earned", web.Mark("Earned"), moneyKind).ofBooks(), total("paid", web.Mark("Paid out"), moneyKind).ofBooks(),
+		},
+	}
+}

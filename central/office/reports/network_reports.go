@@ -1,0 +1,88 @@
+package reports
+
+import "meridian/internal/web"
+
+func trafficFacts() fact {
+	return fact{from: `(SELECT t.day, t.bytes_in, t.bytes_out, t.seconds, s.account, s.home, s.offering
+			FROM daily_traffic AS t JOIN subscriptions AS s ON s.id = t.subscription) AS x`, where: inDays,
+		columns: columns{"day": `x.day`, "region": `x.home`, "offering": `x.offering`, "download": `x.bytes_out`, "upload": `x.bytes_in`, "online": `x.seconds`}}
+}
+
+func unixOf(instant string) string { return `date_part('epoch', ` + instant + `)::INT8` }
+
+// A session's part of the period.
+const (
+	sessionFirst = `greatest(x.started_at, @start)`
+	sessionLast  = `least(x.last_seen, @end)`
+)
+
+// sessionsIn has the sessions that touch the period. The counters of one that crosses its edge are divided by time.
+func sessionsIn(from string) fact {
+	inside := `(` + unixOf(sessionLast) + ` - ` + unixOf(sessionFirst) + `)`
+	share := func(counter string) string {
+		return `CASE WHEN x.started_at >= @start AND x.last_seen <= @end THEN ` + counter + ` ELSE div(` + counter + `::DECIMAL * ` + inside +
+			`::DECIMAL, greatest(` + unixOf(`x.last_seen`) + ` - ` + unixOf(`x.started_at`) + `, 1)::DECIMAL)::INT8 END`
+	}
+	return fact{from: from, where: `x.started_at < @end AND x.last_seen >= @start`, columns: columns{"nas": `x.nas`, "day": dayOf(sessionFirst),
+		"sessions": `1`, "download": share(`x.bytes_out`), "upload": share(`x.bytes_in`), "online": `greatest(` + inside + `, 0)`}}
+}
+
+func sessionFacts() fact {
+	return sessionsIn(`network_sessions AS x`).with(columns{"region": `x.region`})
+}
+
+func importedSessions() fact {
+	return sessionsIn(`(SELECT account, branch, nas, started_at, coalesce(stopped_at, started_at) AS last_seen, up_bytes AS bytes_in, down_bytes AS bytes_out
+		FROM branch_sessions) AS x`).with(columns{"source": importedSource, "branch": `x.branch`})
+}
+
+func trafficMeasures() []measure {
+	return []measure{sumOf("traffic", web.Mark("Traffic"), bytesKind, `download + upload`),
+		total("download", web.Mark("Downloaded"), bytesKind), total("upload", web.Mark("Uploaded"), bytesKind)}
+}
+
+func trafficReport() definition {
+	var facts []fact
+	for _, f := range []fact{sessionFacts(), importedSessions()} {
+		facts = append(facts, f.with(columns{"instant": sessionFirst, "delta": `1`}),
+			f.with(columns{"instant": `greatest(x.started_at, ` + sessionLast + `)`, "delta": `-1`, "sessions": "", "download": "", "upload": ""}))
+	}
+	return definition{name: "traffic", title: web.Mark("Traffic and peak sessions"),
+		text:       web.Mark("The sessions of the period, their traffic, and the most that were open at once. A session that crosses the period's edge is divided by time. An open session counts up to its last usage record."),
+		dimensions: "region nas branch", by: "region nas", per: "instant", facts: facts,
+		measures: append(trafficMeasures(), total("sessions", web.Mark("Sessions"), countKind),
+			measure{name: "peak_sessions", title: web.Mark("Peak sessions"), kind: countKind, sql: `max(level)`}),
+	}
+}
+
+func topUsersReport() definition {
+	return definition{name: "top-users", title: web.Mark("Top users"),
+		text:       web.Mark("Traffic and time online, on the day they were used. The plan is the subscription's present one."),
+		dimensions: "region branch offering day month", by: "customer", top: 100, facts: []fact{trafficFacts(), importedSessions()},
+		measures: append(trafficMeasures(), total("online", web.Mark("Time online"), secondsKind)),
+	}
+}
+
+// dropCauses are the values of Acct-Terminate-Cause (RFC 2866, 5.10) that nobody intended: Lost Carrier, Lost Service,
+// Port Error, NAS Error, NAS Reboot and Service Unavailable.
+const dropCauses = `2, 3, 8, 9, 11, 15`
+
+func qualityReport() definition {
+	const speed, offering = `coalesce((@speeds ->> s.offering)::DECIMAL, 0)`, `coalesce(s.offering, '')`
+	f := sessionFacts()
+	f.from += withSubscription
+	f = f.with(columns{"offering": offering, "drops": oneIf(`x.last_seen < @end AND x.cause IN (` + dropCauses + `)`),
+		"plan_bits": speed + ` * ` + f.columns["online"] + `::DECIMAL`, "plan_download": only(`(@speeds ->> s.offering) IS NOT NULL`, f.columns["download"])})
+	refusals := fact{from: `(SELECT x.day, x.region, x.nas, x.refusals, s.account, ` + offering + ` AS offering FROM login_refusals AS x` + withSubscription + `) AS x`,
+		where: inDays, columns: columns{"region": `x.region`, "nas": `x.nas`, "offering": `x.offering`, "refusals": `x.refusals`}}
+	return definition{name: "connection-quality", title: web.Mark("Connection quality"),
+		text:       web.Mark("A drop is a session that ended by a lost carrier or service, or by a fault of the port or NAS. Refusals are sampled from the login logs, and may be too few. Throughput is the average download rate while online, idle time included."),
+		dimensions: "region nas branch offering", by: "region nas", sort: "-drops", facts: []fact{f, refusals},
+		measures: []measure{
+			total("sessions", web.Mark("Sessions"), countKind), total("drops", web.Mark("Drops"), countKind),
+			ratio("drop_rate", web.Mark("Drop rate"), percentKind, `drops`, `sessions`), total("refusals", web.Mark("Refusals"), countKind),
+			ratio("throughput", web.Mark("Throughput"), speedKind, `download * 8`, `online`),
+			ratio("of_plan", web.Mark("Of the plan's speed"), percentKind, `plan_download * 8`, `plan_bits`),
+		},
+	}
+}

@@ -1,0 +1,228 @@
+package reports
+
+import (
+	"cmp"
+	"context"
+	"embed"
+	"encoding/json"
+	"net/http"
+	"slices"
+	"strings"
+
+	"meridian/central/access"
+	"meridian/central/api"
+	"meridian/central/fault"
+	"meridian/central/office/console"
+	"meridian/central/office/db"
+	"meridian/internal/web"
+)
+
+//go:embed locales
+var locales embed.FS
+
+const (
+	indexPath = "/console/reports"
+	pageRows  = "100"
+)
+
+func registerPages(c *console.Console) {
+	p := c.Pages(locales)
+	p.Get(indexPath, access.ReportsRead, indexPage)
+	p.Get(indexPath+"/{name}", access.ReportsRead, reportPage)
+	p.Form(indexPath+"/{name}/save", access.ReportsRead, savePage)
+	p.Post("/console/saved-reports/{id}/delete", access.ReportsRead, deletePage)
+	p.Nav(console.Entry{Group: console.Top, Label: web.Mark("Reports"), Path: indexPath})
+	p.Home(access.ReportsRead, dashboardSection)
+}
+
+// url puts the query behind a path. Further parameters come as name, value, and replace the query's.
+func (q *ReportQuery) url(path string, more ...string) string {
+	var pairs []string
+	for name, value := range q.values() {
+		pairs = append(pairs, name, value)
+	}
+	return web.URL(path, append(pairs, more...)...)
+}
+
+// requested returns the report that a page's address names, and its query.
+func requested(r *console.Request) (info ReportInfo, q *ReportQuery, err error) {
+	var list api.List[ReportInfo]
+	if err := r.Get("/v1/reports", &list); err != nil {
+		return info, nil, err
+	}
+	i := slices.IndexFunc(list.Items, func(x ReportInfo) bool { return x.Name == r.Param("name") })
+	if i < 0 {
+		return info, nil, fault.New(fault.NotFound, "", "", web.T(r, "Your role has no such report."), "")
+	}
+	values := map[string]string{}
+	for name := range r.HTTP.URL.Query() {
+		values[name] = r.Query(name)
+	}
+	err = json.Unmarshal([]byte(jsonOf(values)), &q)
+	return list.Items[i], q, err
+}
+
+func indexPage(r *console.Request) error {
+	var list api.List[ReportInfo]
+	var saved api.List[SavedReport]
+	if err := cmp.Or(r.Get("/v1/reports", &list), r.Get("/v1/saved-reports", &saved)); err != nil {
+		return err
+	}
+	return r.Render(web.T(r, "Reports"), indexView(list.Items, saved.Items))
+}
+
+func reportColumns(ctx context.Context) []web.Column[ReportInfo] {
+	return []web.Column[ReportInfo]{
+		{Title: web.T(ctx, "Report"), Cell: func(x ReportInfo) web.Cell {
+			return web.Cell{Text: web.T(ctx, x.Title), Href: web.Path(indexPath, x.Name), NoWrap: true}
+		}},
+		{Title: web.T(ctx, "Definition"), Cell: func(x ReportInfo) web.Cell { return web.Text(web.T(ctx, x.Definition)) }},
+	}
+}
+
+func savedColumns(ctx context.Context) []web.Column[SavedReport] {
+	return []web.Column[SavedReport]{
+		{Title: web.T(ctx, "Report"), Cell: func(x SavedReport) web.Cell { return web.Link(x.Title, x.Query.url(web.Path(indexPath, x.Report))) }},
+		{Title: web.T(ctx, "Users"), Cell: func(x SavedReport) web.Cell { return web.Text(web.Join(ctx, append([]string{x.Owner}, x.With...)...)) }},
+		{Title: web.T(ctx, "Next e-mail"), Cell: func(x SavedReport) web.Cell {
+			if x.NextAt == nil {
+				return web.Cell{}
+			}
+			return web.TimeCell(ctx, *x.NextAt).WithNote(labelOf(scheduleOptions(ctx), x.Schedule))
+		}},
+		{Title: web.T(ctx, "Last e-mail"), Cell: func(x SavedReport) web.Cell {
+			if x.Problem != "" {
+				return web.Tag(web.Bad, web.T(ctx, "Not sent")).WithNote(x.Problem)
+			} else if x.SentAt == nil {
+				return web.Cell{}
+			}
+			return web.TimeCell(ctx, *x.SentAt)
+		}},
+		{Cell: func(x SavedReport) web.Cell {
+			return web.Custom(web.TextButton(web.Action{Label: web.T(ctx, "Remove"), Href: web.Path("/console/saved-reports", x.ID, "delete"), Post: true}))
+		}},
+	}
+}
+
+func labelOf(options []web.Option, value string) string {
+	if i := slices.IndexFunc(options, func(o web.Option) bool { return o.Value == value }); i >= 0 {
+		return options[i].Label
+	}
+	return ""
+}
+
+func scheduleOptions(ctx context.Context) []web.Option {
+	return []web.Option{{Label: web.T(ctx, "Never")}, {Value: "daily", Label: web.T(ctx, "Every day")},
+		{Value: "weekly", Label: web.T(ctx, "Every Monday")}, {Value: "monthly", Label: web.T(ctx, "On the first of each month")}}
+}
+
+func reportPage(r *console.Request) error {
+	info, q, err := requested(r)
+	if err != nil {
+		return err
+	}
+	// The filter form keeps the order, though its column may have gone with a change of grouping.
+	if column := strings.TrimPrefix(q.Sort, "-"); slices.Contains(info.Dimensions, column) && !slices.Contains(info.grouping(q), column) {
+		q.Sort = ""
+	}
+	route := web.Path("/v1/reports", info.Name)
+	// A link on another site must not use up the user's export limit.
+	if format := r.Query("export"); format != "" && r.HTTP.Header.Get("Sec-Fetch-Site") != "cross-site" {
+		return r.Relay(q.url(route, "format", format))
+	}
+	v := &view{ReportResult: &ReportResult{}, query: q, later: r.Query("after") != ""}
+	problem := ""
+	switch err := r.Get(q.url(route, "limit", pageRows, "after", r.Query("after")), v.ReportResult); {
+	case fault.Is(err, fault.Invalid):
+		r.Status, problem = http.StatusBadRequest, r.Explain(err)
+	case err != nil:
+		return err
+	}
+	head := web.Head{Title: web.T(r, info.Title), Back: web.Action{Label: web.T(r, "Reports"), Href: indexPath}}
+	if problem == "" {
+		head.Details = v.dates(r)
+		for _, format := range formatOptions() {
+			head.Actions = append(head.Actions, web.Action{Label: format.Label, Href: web.Here(r, "after", "", "export", format.Value),
+				Hide: (v.has("customer") || q.Customer != "") && !r.Can(access.CustomersExport)})
+		}
+		head.Actions = append(head.Actions, web.Action{Label: web.T(r, "Save"), Href: q.url(web.Path(indexPath, info.Name, "save")), Primary: true})
+	}
+	return r.Render(head.Title, web.Header(head), reportView(v, web.T(r, info.Definition), filterFields(r, &info, q), problem))
+}
+
+func formatOptions() []web.Option {
+	return []web.Option{{Value: "xlsx", Label: "XLSX"}, {Value: "csv", Label: "CSV"}, {Value: "parquet", Label: "Parquet"}}
+}
+
+func (info *ReportInfo) grouping(q *ReportQuery) []string {
+	if q.By == "" {
+		return info.By
+	}
+	return strings.Split(q.By, ",")
+}
+
+func groupingOptions(r *console.Request, info *ReportInfo, q *ReportQuery) []web.Option {
+	label := func(keys []string) string {
+		return web.Join(r, db.Column(keys, func(key string) string { return web.T(r, cmp.Or(dimensionTitles()[key], web.Mark("Total"))) })...)
+	}
+	options := []web.Option{{Label: label(info.By)}}
+	for _, key := range info.Dimensions {
+		if key != "currency" && key != "source" && !slices.Equal(info.By, []string{key}) && (key != "customer" || r.Can(access.CustomersRead)) {
+			options = append(options, web.Option{Value: key, Label: label([]string{key})})
+		}
+	}
+	if labelOf(options, q.By) == "" {
+		options = append(options, web.Option{Value: q.By, Label: label(info.grouping(q))})
+	}
+	return options
+}
+
+// filterFields has the region and every filter that is set. Others are set by a click on a row.
+func filterFields(r *console.Request, info *ReportInfo, q *ReportQuery) []web.Field {
+	values, unnamed := q.values(), web.T(r, "This month")
+	if q.From+q.Through != "" {
+		unnamed = web.T(r, "These dates")
+	}
+	fields := []web.Field{
+		{Name: "period", Label: web.T(r, "Period"), Options: []web.Option{{Label: unnamed}, {Value: "last_month", Label: web.T(r, "Last month")},
+			{Value: "yesterday", Label: web.T(r, "Yesterday")}, {Value: "last_week", Label: web.T(r, "Last week")}, {Value: "last_30_days", Label: web.T(r, "Last 30 days")},
+			{Value: "this_year", Label: web.T(r, "This year")}, {Value: "last_12_months", Label: web.T(r, "Last 12 months")}}},
+		{Name: "from", Label: web.T(r, "Or from"), Type: "date"}, {Name: "through", Label: web.T(r, "Through"), Type: "date"},
+		{Name: "by", Label: web.T(r, "Group by"), Options: groupingOptions(r, info, q)},
+		{Name: "compare", Label: web.T(r, "Compare with"), Options: []web.Option{{Label: web.T(r, "Nothing")}, {Value: "previous", Label: web.T(r, "Previous period")}}},
+	}
+	var known struct{ Regions []struct{ Name string } }
+	for _, key := range info.Dimensions {
+		field := web.Field{Name: key, Label: web.T(r, dimensionTitles()[key])}
+		if key == "region" && q.Region != emptyValue && r.Get("/v1/regions", &known) == nil {
+			field.Options = web.Options(db.Column(known.Regions, func(x struct{ Name string }) string { return x.Name })...)
+		}
+		if key == "region" || values[key] != "" {
+			fields = append(fields, field)
+		}
+	}
+	return fields
+}
+
+func savePage(r *console.Request) error {
+	info, q, err := requested(r)
+	if err != nil {
+		return err
+	}
+	f := r.Form
+	if !r.Submitted() {
+		f.Set("title", web.T(r, info.Title))
+	} else if r.Submit("/v1/saved-reports", SavedReportDraft{Title: f.Get("title"), Report: info.Name, Query: *q, Schedule: f.Get("schedule"),
+		Format: f.Get("format"), With: strings.Fields(strings.ReplaceAll(f.Get("with"), ",", " "))}, nil) {
+		return r.Redirect(indexPath, web.T(r, "The report was saved."))
+	}
+	back := web.Action{Label: web.T(r, info.Title), Href: q.url(web.Path(indexPath, info.Name))}
+	return r.Render(web.T(r, "Save the report"), saveView(f, back, r.Can(access.ReportsManage)))
+}
+
+func deletePage(r *console.Request) error {
+	if err := r.Post(web.Path("/v1/saved-reports", r.Param("id"), "delete"), nil, nil); err != nil {
+		return err
+	}
+	return r.Redirect(indexPath, web.T(r, "The saved report was removed."))
+}

@@ -1,0 +1,68 @@
+// Package reports runs the analysts' reports and the dashboard. See docs/reports.md.
+//
+// A report is a definition: facts, the dimensions that they can be grouped and filtered by, and measures over their
+// sums. One statement is built from it, so the region limit, totals, comparison and drill-down work alike in all.
+package reports
+
+import (
+	"time"
+
+	"meridian/central/access"
+	"meridian/central/api"
+	"meridian/central/office/feature"
+	"meridian/central/office/jobs"
+	"meridian/central/office/notify"
+	"meridian/internal/invariant"
+	"meridian/internal/web"
+	"meridian/internal/zones"
+)
+
+// Limits.
+const (
+	maxRows     = 100_000 // of one result
+	maxDays     = 3660    // of a period
+	maxGroups   = 4       // dimensions in by
+	maxSaved    = 100     // for each user
+	runningMost = 2       // reports at once on a server; the rest of the pool stays free for the books
+)
+
+// Service runs reports.
+type Service struct {
+	env     *feature.Env
+	zone    *time.Location
+	notify  *notify.Service
+	texts   *web.Catalog
+	running chan struct{}
+	panels  panelCache
+}
+
+// Register adds the routes, pages, jobs and loops.
+func Register(env *feature.Env, n *notify.Service) *Service {
+	zone, err := zones.Load("", env.Installation.Zone)
+	invariant.Check(err == nil, "the installation's zone was validated: %v", err)
+	s := &Service{env: env, zone: zone, notify: n, texts: web.MustCatalog(locales), running: make(chan struct{}, runningMost),
+		panels: panelCache{entries: map[string]*cachedPanel{}, queue: make(chan *cachedPanel, maxPanels)}}
+
+	op := func(path, id, summary, description string) api.Op {
+		return api.Op{Path: path, ID: id, Summary: summary, Description: description, Tag: "Reports", Permission: access.ReportsRead, Scope: api.Filtered}
+	}
+	run := op("/v1/reports/{name}", "run-report", "Run a report",
+		"The parameter format chooses JSON or a file. JSON has columns, items, totals, incomplete and next; every value is a string. "+
+			"A filter with the value - selects the rows where it is empty.")
+	run.Refs = api.Refs{"region": api.RegionRef}
+	api.Get(env.API, op("/v1/reports", "list-reports", "List the reports", "Only those that the user may run."), listReports)
+	api.GetFile(env.API, run, "application/json", s.serve)
+	api.Get(env.API, op("/v1/dashboard", "get-dashboard", "Get the user's dashboard", "Figures that are slow to compute are kept, and renewed in the background."), s.dashboard)
+	api.Get(env.API, op("/v1/saved-reports", "list-saved-reports", "List saved reports", "The user's own, and those shared with them."), s.listSaved)
+	api.Post(env.API, op("/v1/saved-reports", "save-report", "Save a report",
+		"It replaces the user's report of the same title. A schedule or other users need reports:manage."), s.save)
+	api.Post(env.API, op("/v1/saved-reports/{id}/delete", "delete-saved-report", "Delete a saved report",
+		"A user with whom it is shared only leaves it."), s.deleteSaved)
+
+	env.Jobs.Register(jobs.Kind{Name: deliverJob, Run: s.deliver})
+	env.Jobs.Schedule(jobs.Kind{Name: "reports.schedule", Run: jobs.Steps(s.enqueueDue)}, jobs.Every(time.Hour))
+	env.Run(s.renewPanels)
+	env.Run(s.followRefusals)
+	registerPages(env.Console)
+	return s
+}

@@ -1,0 +1,309 @@
+package reports_test
+
+import (
+	"encoding/json"
+	"slices"
+	"strings"
+	"testing"
+
+	"meridian/central/access"
+	"meridian/central/api"
+	"meridian/central/office/network"
+	"meridian/central/office/officetest"
+	"meridian/central/office/reports"
+	"meridian/internal/journal"
+	"meridian/internal/send/mail/mailtest"
+)
+
+// figures were worked out from the events in world_test.go.
+var figures = map[string]string{
+	// North: 24 + 4.995 + 0.50 − 2. South: 19 + 3 + 7.
+	"revenue": `south EUR 29.00; north EUR 27.495; south EUR imported:acme 11.00; north JPY 3000
+		= EUR imported:acme 11.00; = EUR 56.495; = JPY 3000`,
+	"revenue?by=branch&currency=eur&source=meridian":                        `EUR 49.495; acme EUR 7.00; = EUR 56.495`,
+	"revenue?by=service&currency=EUR&source=meridian":                       `tv EUR 24.00; internet EUR 23.995; EUR 8.50; = EUR 56.495`,
+	"revenue?by=offering&region=south&source=meridian&compare=previous":     `home EUR 19.00/0.00; EUR 10.00/0.00; tv EUR 0.00/30.00; = EUR 29.00/30.00`,
+	"revenue?by=customer&offering=-":                                        `cat EUR 7.00; dan EUR 3.00; bob EUR 0.50; ann EUR -2.00; = EUR 8.50`,
+	"revenue?by=month&period=this_year&customer=ann":                        `2025-01 EUR 20.00; 2025-02 EUR 22.00; = EUR 42.00`,
+	"revenue?currency=EUR&source=meridian&limit=1&after=1&compare=previous": `north EUR 27.495/20.00; = EUR 56.495/50.00`,
+	// The two adjustments are backdated, and the ledger has them on their real day.
+	"revenue-ledger?currency=EUR": `south EUR 29.00 0.00 -7.00 0.00 0.00 22.00; north EUR 27.495 1.50 2.00 0.00 3.00 27.995
+		= EUR 56.495 1.50 -5.00 0.00 3.00 49.995`,
+	"revenue-ledger?from=2025-01-01&by=none": `EUR 50.00 0.00 0.00 0.00 3.75 46.25; = EUR 50.00 0.00 0.00 0.00 3.75 46.25`,
+	"arpu": `south EUR 20.00 2 40.00 11.00; north EUR 9.17 3 27.495 0.00; north JPY 3000 1 3000 0
+		= EUR 13.50 5 67.495 11.00; = JPY 3000 1 3000 0`,
+	"recurring-revenue": `south EUR 30.00 20.00 0.00 -10.00 0.00 40.00; north EUR 40.00 0.00 10.00 0.00 -20.00 30.00; north JPY 1000 0 1000 0 0 2000
+		= EUR 70.00 20.00 10.00 -10.00 -20.00 70.00; = JPY 1000 0 1000 0 0 2000`,
+	"charged-invoiced-collected?currency=EUR": `south EUR 29.00 0.00 40.00 137.93; north EUR 26.995 131.00 -5.00 -18.52; south EUR imported:acme 11.00 0.00 12.00 109.09
+		= EUR imported:acme 11.00 0.00 12.00 109.09; = EUR 55.995 131.00 35.00 62.51`,
+	"payments": `manual EUR 1 40.00 15.00 25.00; EUR imported:acme 1 12.00 0.00 12.00; kiosk EUR 1 10.00 0.00 10.00; manual JPY 1 5000 0 5000
+		= EUR imported:acme 1 12.00 0.00 12.00; = EUR 2 50.00 15.00 35.00; = JPY 1 5000 0 5000`,
+	"payments?by=day&channel=kiosk": `2025-02-01 EUR 1 10.00 0.00 10.00; = EUR 1 10.00 0.00 10.00`,
+	"receivables?from=2025-01-01":   `north EUR 28.00 0.00 20.00 0.00 8.00 0.00; = EUR 28.00 0.00 20.00 0.00 8.00 0.00`,
+	"top-debtors":                   `bob EUR 100.50 100.50 0.00 0.00 0.00 0.00; eve EUR 49.00 0.00 21.00 20.00 0.00 8.00; = EUR 149.50 100.50 21.00 20.00 0.00 8.00`,
+	"adjustments": `oleg EUR imported:acme 1 4.00 0.00; fin EUR 2 2.00 7.00; admin EUR 1 0.00 3.00
+		= EUR imported:acme 1 4.00 0.00; = EUR 3 2.00 10.00`,
+	"customer-base": `north 4 0 2 -2 2 50.00; south 1 1 0 1 2 0.00; = 5 1 2 -1 4 40.00`,
+	"customer-base?by=customer&nonzero=churn": `bob 1 0 1 -1 0 100.00; eve 1 0 1 -1 0 100.00; = 5 1 2 -1 4 40.00`,
+	"customer-base?by=offering&region=south":  `home 0 2 0 2 2; tv 1 0 1 -1 0 100.00; = 1 1 0 1 2 0.00`,
+	"activity":                                `north 4 2 2 50.00; south 2 1 1 50.00; = 6 3 3 50.00`,
+	"cohorts":                                 `2024-10 3 1 100.00 100.00; 2025-01 2 2 100.00; 2025-02 1 1; = 6 4 100.00 100.00`,
+	"plan-changes":                            `home tv 1 1; tv home 1 1; = 2 2`,
+	"promotions":                              `spring EUR 5.00 5.00 0.00 2 2.50; friend EUR 3.00 0.00 3.00 1 3.00; loyal EUR 2.25 2.25 0.00 2 1.13; = EUR 10.25 7.25 3.00 4 2.56`,
+	"referrals?by=customer":                   `dan EUR 1 0 0.00 22.00; cat EUR 0 1 3.00 0.00; = EUR 1 1 3.00 22.00`,
+	"partner-shares":                          `Hall: Co EUR 24.00 3.00 0.00; = EUR 24.00 3.00 0.00`,
+	// Half of cat's session is in January. On nas-1 one session begins as the other ends.
+	"traffic": `south nas-3 30000000000 27000000000 3000000000 1 1; north nas-1 15000000000 13500000000 1500000000 2 1
+		north nas-2 1000000000 900000000 100000000 1 1; south old imported:acme 100 70 30 1 1
+		= imported:acme 100 70 30 1 1; = 46000000000 41400000000 4600000000 4 2`,
+	"top-users?region=north": `bob 10000000000 9000000000 1000000000 7200; eve 6000000000 5400000000 600000000 5400; = 16000000000 14400000000 1600000000 12600`,
+	// nas-1: 108 Gbit in 3 hours, of 2 hours at 50 Mbit/s and one at 100.
+	"connection-quality?region=north":             `north nas-1 2 1 50.00 7 10000000 15.00; north nas-2 1 0 0.00 0 4000000 4.00; = 3 1 33.33 7 9142857 12.80`,
+	"connection-quality?by=customer&customer=bob": `bob 1 1 100.00 5 10000000 20.00; = 1 1 100.00 5 10000000 20.00`,
+}
+
+func TestReports(t *testing.T) {
+	w := newWorld(t)
+	w.refuse("02-03", 3)
+	w.refuse("02-04", 5)
+	w.refuse("02-04", 5)
+	t.Run("figures", w.testFigures)
+	t.Run("ledger", w.testLedger)
+	t.Run("periods", w.testPeriods)
+	t.Run("access", w.testAccess)
+	t.Run("files", w.testFiles)
+	t.Run("dashboard", w.testDashboard)
+	t.Run("schedule", w.testSchedule) // it moves the clock
+}
+
+// refuse answers the centre's query as north would, with a growing line for bob and a fixed one for an unknown login.
+func (w *world) refuse(when string, count uint64) {
+	log := must(json.Marshal(body{"logins": []network.LoginAttempt{
+		{Node: "n1", NAS: "nas-1", Login: "bob", Reason: "password", First: at("02-03"), At: at(when), Count: count},
+		{Node: "n1", NAS: "nas-1", Login: "no\x00body", Reason: "unknown", First: at("02-03"), At: at("02-03"), Count: 2}}}))
+	w.exec(`INSERT INTO region_contacts (region, heard_at, node, backlog) VALUES ('north', '2200-01-01', 'n1', 0) ON CONFLICT (region) DO NOTHING`)
+	officetest.Eventually(w.t, "the refusals are stored", func() bool {
+		done := make(chan error, 1)
+		go func() { done <- w.Server.Office().Reports.SampleRefusals(w.t.Context()) }()
+		officetest.Eventually(w.t, "the sample ends", func() bool {
+			w.exec(`UPDATE region_queries SET answer = $1 WHERE answer IS NULL`, log)
+			return len(done) > 0
+		})
+		if err := <-done; err != nil {
+			w.t.Fatal(err)
+		}
+		return w.number(`SELECT coalesce(sum(refusals), 0)::INT8 FROM login_refusals`) >= int64(count)+2
+	})
+}
+
+func (w *world) testFigures(t *testing.T) {
+	tested := map[string]bool{}
+	for query, want := range figures {
+		tested[expect(t, w.Client, query, want).Name] = true
+	}
+	var list api.List[reports.ReportInfo]
+	w.Get("/v1/reports", &list)
+	admin, north := w.User("root", access.Admin), w.User("root-north", access.Admin, "north")
+	for _, info := range list.Items {
+		if !tested[info.Name] {
+			t.Errorf("%s has no figures in this test", info.Name)
+		}
+		// A user of one region gets, under every grouping, the totals of that region.
+		var want reports.ReportResult
+		w.Get(february(info.Name+"?by=none&region=north"), &want)
+		for by := range slices.Chunk(info.Dimensions, 3) {
+			var got reports.ReportResult
+			north.Get(february(info.Name+"?compare=previous&by="+strings.Join(by, ",")), &got)
+			for i, total := range want.Totals {
+				if first := info.Measures[0]; i >= len(got.Totals) || got.Totals[i][first] != total[first] {
+					t.Errorf("%s by %v: totals %v, want %v", info.Name, by, got.Totals, want.Totals)
+				}
+			}
+			lacks(t, string(must(json.Marshal(got))), "south", `"cat"`, `"dan"`, "acme", "nas-3")
+		}
+		if file := w.Do("GET", february(info.Name+"?format=parquet&compare=previous"), "", nil).Body; !strings.HasSuffix(file, "PAR1") {
+			t.Errorf("%s as Parquet: %.200q", info.Name, file)
+		}
+		has(t, w.Page(admin, "/console/reports/"+info.Name+"?period=last_month").Text(), "Total", "region south is complete only until")
+	}
+}
+
+func (w *world) testLedger(t *testing.T) {
+	var r reports.ReportResult
+	if w.Get("/v1/reports/revenue?period=this_year&source=meridian", &r); len(r.Totals) != 2 {
+		t.Fatal(r.Totals)
+	}
+	for _, total := range r.Totals {
+		booked := -w.number(`SELECT sum(amount)::INT8 FROM ledger_balances WHERE unit = '` + total["currency"] + `'
+			AND (account LIKE 'income/%' OR account LIKE 'liability/partner:%' OR account = '` + journal.OverrunAbsorbed + `')`)
+		if micro(total["revenue"]) != booked {
+			t.Errorf("revenue is %v, and the general ledger has %d", total, booked)
+		}
+	}
+	has(t, w.Do("GET", "/v1/books/receivables?through=2025-02-28", "", nil).Body, `"149.50"`)
+}
+
+func (w *world) testPeriods(t *testing.T) {
+	for query, want := range map[string]string{
+		"":                                   "2025-03-01 2025-03-31 2025-02-01 2025-02-15 south",
+		"period=last_week&region=north":      "2025-03-03 2025-03-09 2025-02-24 2025-03-02",
+		"period=last_12_months":              "2024-03-01 2025-02-28 2023-03-01 2024-02-29 south",
+		"from=2024-12-01&through=2025-01-31": "2024-12-01 2025-01-31 2024-10-01 2024-11-30",
+		"through=2025-02-26":                 "2025-02-01 2025-02-26 2025-01-06 2025-01-31",
+	} {
+		var r reports.ReportResult
+		w.Get("/v1/reports/revenue?compare=previous&"+query, &r)
+		got := strings.Join([]string{r.From, r.Through, r.PreviousFrom, r.PreviousThrough}, " ")
+		for _, gap := range r.Incomplete {
+			got += " " + gap.Region
+		}
+		if got != want {
+			t.Errorf("%s: %s, want %s", query, got, want)
+		}
+	}
+	for query := range strings.FieldsSeq(`from=2025-02-30 through=2025-01-01&from=2025-02-01 through=2100-01-01&from=2000-01-01 by=nas by=region)
+		nas=1 sort=1 nonzero=region format=pdf period=soon limit=0 after=-1 offering=%00 offering=%ff`) {
+		field, _, _ := strings.Cut(query, "=")
+		if got := w.Do("GET", "/v1/reports/revenue?"+query, "", nil); got.Status != 400 || field != "offering" && !strings.Contains(got.Body, `"`+field+`"`) {
+			t.Errorf("%s: %d %s", query, got.Status, got.Body)
+		}
+	}
+	expect(t, w.Client, "revenue?offering=it's@from", "")
+	w.Refused(404, "GET", "/v1/reports/profit", nil)
+}
+
+func has(t *testing.T, text string, words ...string) {
+	t.Helper()
+	for _, word := range words {
+		if !strings.Contains(text, word) {
+			t.Errorf("%q is not in %s", word, text)
+		}
+	}
+}
+
+func lacks(t *testing.T, text string, words ...string) {
+	t.Helper()
+	for _, word := range words {
+		if strings.Contains(text, word) {
+			t.Errorf("%q is in %s", word, text)
+		}
+	}
+}
+
+func (w *world) testAccess(t *testing.T) {
+	noc, marketer, analyst := w.User("noc", access.NOC), w.User("marketer", access.Marketer), w.User("analyst", access.Analyst, "north")
+	lacks(t, noc.Do("GET", "/v1/reports", "", nil).Body, "currency")
+	has(t, noc.Do("GET", february("top-users"), "", nil).Body, "=BOB")
+	lacks(t, analyst.Do("GET", february("top-users?format=csv"), "", nil).Body, "BOB")
+	noc.Refused(403, "GET", february("revenue"), nil)
+	noc.Refused(403, "GET", february("top-users?format=csv"), nil)
+	noc.Refused(403, "POST", "/v1/saved-reports", body{"title": "x", "report": "traffic", "schedule": "daily"})
+	marketer.Refused(403, "GET", february("revenue?by=customer"), nil)
+	marketer.Refused(403, "GET", february("revenue?customer=ann"), nil)
+	analyst.Refused(403, "GET", february("revenue?region=south"), nil)
+	analyst.Refused(403, "POST", "/v1/saved-reports", body{"title": "x", "report": "revenue", "query": body{"region": "-"}})
+	expect(t, analyst.Client, "revenue?customer=cat", "")
+}
+
+func (w *world) testFiles(t *testing.T) {
+	const query = "revenue?by=customer&customer=ann&compare=previous&format="
+	file := w.Do("GET", february(query+"csv"), "", nil)
+	has(t, file.Body, "customer,customer_name,currency,source,revenue,previous_revenue,incomplete_regions\r\nann,'=ANN,EUR,meridian,22.00,20.00,south\r\n")
+	has(t, w.Do("GET", february(query+"xlsx"), "", nil).Body, "xl/worksheets/sheet1.xml")
+	page := w.Page(w.User("exporter", access.Analyst), "/console/reports/payments?period=last_month&export=csv")
+	has(t, page.Header.Get("Content-Type")+page.Body, "text/csv", "kiosk,EUR,meridian,1,10.00")
+	if n := w.number(`SELECT count(*) FROM audit_log WHERE operator = 'exporter' AND object = 'report/payments'`); n != 1 {
+		t.Errorf("the export has %d audit rows", n)
+	}
+}
+
+func (w *world) home(user officetest.User) (page officetest.Page) {
+	officetest.Eventually(w.t, "the dashboard is computed", func() bool {
+		page = w.Page(user, "/console/")
+		return !strings.Contains(page.Body, "Being computed")
+	})
+	return page
+}
+
+// The last 30 days begin on 14 February.
+func (w *world) testDashboard(t *testing.T) {
+	all := w.home(w.User("cfo", access.Finance))
+	has(t, all.Text(), "Revenue 8.00 EUR", "Receivables 149.50 EUR", "Customers 4 ", "region south")
+	has(t, all.Body, "<rect")
+	north := w.home(w.User("cfo-north", access.Finance, "north")).Text()
+	has(t, north, "Customers 2 ")
+	lacks(t, north, "south", "Revenue 8.00")
+	noc := w.home(w.User("engineer", access.NOC)).Text()
+	has(t, noc, "Traffic", "Drops")
+	lacks(t, noc, "EUR", "Not available")
+}
+
+func (w *world) testSchedule(t *testing.T) {
+	owner, guest, moved := w.User("olga", access.Analyst), w.User("nils", access.Finance, "north"), w.User("mia", access.Finance)
+	draft := body{"title": "Year", "report": "revenue", "query": body{"period": "this_year"}, "schedule": "monthly", "format": "csv", "with": []string{"nils", "mia"}}
+	owner.Refused(400, "POST", "/v1/saved-reports", draft)
+	for _, login := range []string{"olga", "nils", "mia"} {
+		w.Post("/v1/users/"+login, body{"email": login + "@example.net", "language": map[string]string{"nils": "ru"}[login]}, nil)
+	}
+	owner.Refused(409, "POST", "/v1/saved-reports", draft)
+	smtp := mailtest.Start(t)
+	w.Post("/v1/notification-channels/email", body{"enabled": true, "server": smtp.Addr, "security": "none", "from": "billing@example.net"}, nil)
+	owner.Refused(400, "POST", "/v1/saved-reports", body{"title": "x", "report": "revenue", "with": []string{"nobody"}})
+	owner.Refused(400, "POST", "/v1/saved-reports", body{"title": "x", "report": "revenue", "schedule": "daily", "query": body{"from": "2025-01-01"}})
+	var first, saved reports.SavedReport
+	owner.Post("/v1/saved-reports", draft, &first)
+	if owner.Post("/v1/saved-reports", draft, &saved); saved.ID != first.ID || !saved.NextAt.Equal(at("04-01 06:00")) {
+		t.Errorf("saved %+v, and then %+v", first, saved)
+	}
+	moved.Post("/v1/saved-reports", body{"title": "Mine", "report": "traffic"}, nil)
+	owner.Post("/v1/saved-reports", body{"title": "Week", "report": "payments", "schedule": "weekly"}, nil)
+	w.Post("/v1/users/mia", body{"role": "noc"}, nil)
+
+	w.now.Store(at("05-01").Unix())
+	officetest.Eventually(t, "the deliveries end", func() bool {
+		return w.number(`SELECT count(*) FROM jobs WHERE kind = 'reports.deliver' AND state = 'done'`) == 4
+	})
+	const name = "revenue_2025-01-01_2025-12-31.csv"
+	has(t, string(smtp.Wait(t, "Fees, usage", "region south").Files[name]), "south,EUR,meridian,59.00", "north,EUR,meridian,47.495")
+	limited := smtp.Wait(t, "Выручка")
+	has(t, limited.To[0]+string(limited.Files[name]), "nils@example.net", "47.495")
+	lacks(t, limited.Text+string(limited.Files[name]), "south")
+	if files := smtp.Wait(t, "Payments by channel").Files; len(files["payments_2025-04-21_2025-04-27.xlsx"]) == 0 || len(smtp.Messages()) != 3 {
+		t.Errorf("%d e-mails; the weekly one has %d files", len(smtp.Messages()), len(files))
+	}
+	expect(t, w.Client, "cohorts?period=last_month&cohort=2024-10", "2024-10 3 1 100.00 100.00 33.33; = 3 1 100.00 100.00 33.33")
+
+	list := func(u officetest.User) string { return u.Do("GET", "/v1/saved-reports", "", nil).Body }
+	remove := "/v1/saved-reports/" + saved.ID + "/delete"
+	w.Refused(404, "POST", remove, body{})
+	guest.Post(remove, body{}, nil)
+	lacks(t, list(guest), "Year")
+	has(t, list(owner), "mia: this needs the permission money:read", "2025-06-01")
+	owner.Post(remove, body{}, nil)
+	lacks(t, list(owner), "Year", "Mine")
+}
+
+func TestBrowserReports(t *testing.T) {
+	w := newWorld(t)
+	w.now.Store(at("03-01").Unix())
+	w.home(w.User("root", access.Admin))
+	b := w.Browser(access.Admin)
+	b.Open("/console/")
+	b.See("56.50 EUR", "Imported from acme")
+	b.Check("dashboard")
+	b.Click("All reports")
+	b.Click("Revenue")
+	b.Fill("Period", "Last month")
+	b.Fill("Compare with", "Previous period")
+	b.Click("Apply")
+	b.See("was 20.00 EUR")
+	b.Check("report")
+	b.Click("27.50 EUR")
+	b.See("=ANN", "22.00 EUR", "=BOB")
+	b.Click("Save")
+	b.Fill("Title", "Northern customers")
+	b.Click("Save")
+	b.Check("reports")
+	b.Click("Northern customers")
+	b.See("=ANN", "22.00 EUR")
+}

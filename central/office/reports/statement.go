@@ -1,0 +1,177 @@
+package reports
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"meridian/internal/invariant"
+)
+
+var (
+	parameterName = regexp.MustCompile(`@\w+`)
+	identifier    = regexp.MustCompile(`\w+`)
+)
+
+// parameter is a value and its SQL type. Whatever a user typed reaches the database only as one.
+type parameter struct {
+	sqlType string
+	value   any
+}
+
+type parameters map[string]parameter
+
+// bind numbers the parameters that a statement names as @name.
+func (known parameters) bind(sql string) (bound string, args []any) {
+	numbers := map[string]int{}
+	bound = parameterName.ReplaceAllStringFunc(sql, func(name string) string {
+		p, ok := known[name[1:]]
+		invariant.Check(ok, "a report names the unknown parameter %s", name)
+		if numbers[name] == 0 {
+			args = append(args, p.value)
+			numbers[name] = len(args)
+		}
+		return fmt.Sprintf("$%d::%s", numbers[name], p.sqlType)
+	})
+	return bound, args
+}
+
+// statement selects the plan's rows, one more than its limit, and then its totals. It reads the facts once.
+// With onlyListed, it keeps to the rows whose keys are in @listed.
+func (p *plan) statement(onlyListed bool) string {
+	numbers := p.numbers()
+	var facts []string
+	for _, f := range p.facts {
+		facts = append(facts, p.selectFact(f, numbers))
+	}
+	name, descending := strings.CutPrefix(p.sort, "-")
+	order := []string{name}
+	if !slices.Contains(p.keys, name) {
+		order = []string{"m_" + name + " IS NULL", "m_" + name}
+	}
+	if descending {
+		order[len(order)-1] += " DESC"
+	}
+	if p.hasMoney() && name != "currency" {
+		order = append([]string{"currency"}, order...)
+	}
+	order = append(order, p.keys...)
+	where := "TRUE"
+	if onlyListed {
+		where = `array_to_string(` + textArray(p.keys) + `, chr(31)) = ANY(@listed)`
+	} else if p.nonzero != "" {
+		where = "m_" + p.nonzero + " <> 0"
+	}
+	values := textArray(each(measureNames(p.measures), `coalesce(m_%s::TEXT, '')`))
+	return `WITH facts AS (` + strings.Join(facts, ` UNION ALL `) + `)
+		SELECT FALSE AS total, row_number() OVER (ORDER BY ` + list(order) + `) AS n, ` + textArray(p.keys) + ` AS keys, ` + values + ` AS measures
+		FROM (SELECT * FROM (` + p.aggregate(p.keys, numbers) + `) AS r WHERE ` + where + ` ORDER BY ` + list(order) +
+		fmt.Sprintf(` LIMIT %d OFFSET %d`, p.limit+1, p.offset) + `) AS page
+		UNION ALL SELECT TRUE, 0::INT8, ` + textArray(p.apart()) + `, ` + values + ` FROM (` + p.aggregate(p.apart(), numbers) + `) AS t ORDER BY 1, 2`
+}
+
+// numbers lists the facts' columns that the measures use.
+func (p *plan) numbers() []string {
+	words, used := []string{"delta"}, map[string]bool{}
+	for _, m := range p.measures {
+		words = append(words, identifier.FindAllString(m.sql, -1)...)
+	}
+	for _, f := range p.facts {
+		for _, word := range words {
+			if f.columns[word] != "" {
+				used[word] = true
+			}
+		}
+	}
+	return slices.Sorted(maps.Keys(used))
+}
+
+// grain adds the definition's per to keys.
+func (p *plan) grain(keys []string) []string {
+	if p.per == "" || slices.Contains(keys, p.per) {
+		return keys
+	}
+	return append(slices.Clone(keys), p.per)
+}
+
+// selectFact filters one fact and sums it. It joins only what the dimensions in use need.
+func (p *plan) selectFact(f fact, numbers []string) string {
+	var selected, groups []string
+	joins, where := map[string]bool{}, f.where
+	for i, key := range p.grain(p.keys) {
+		sql, join := f.dimension(key)
+		selected, groups, joins[join] = append(selected, sql+` AS `+key), append(groups, strconv.Itoa(i+1)), true
+	}
+	for _, name := range numbers {
+		value := `0`
+		if sql := f.columns[name]; sql != "" {
+			value = `sum(` + sql + `)`
+		}
+		selected = append(selected, value+`::DECIMAL AS `+name)
+	}
+	for _, key := range slices.Sorted(maps.Keys(p.filters)) {
+		sql, join := f.dimension(key)
+		where, joins[join] = where+` AND `+sql+` = ANY(@filter_`+key+`)`, true
+	}
+	return `SELECT ` + list(selected) + ` FROM ` + f.from + strings.Join(slices.Sorted(maps.Keys(joins)), "") + ` WHERE ` + where + groupBy(groups)
+}
+
+// dimension returns a dimension's expression, and the join that it needs.
+func (f fact) dimension(name string) (sql, join string) {
+	switch own := f.columns[name]; {
+	case name == "instant":
+		return own, ""
+	case own != "":
+		return `(` + own + `)::TEXT`, ""
+	case name == "month":
+		return `substr((` + f.columns["day"] + `)::TEXT, 1, 7)`, ""
+	case name == "source":
+		return `'` + ownSource + `'::TEXT`, ""
+	case name == "customer" || name == "currency":
+		return `coalesce(a.` + name + `, '')`, ` LEFT JOIN accounts AS a ON a.id = x.account`
+	case name == "branch":
+		return `coalesce(b.branch, '')`, ` LEFT JOIN branch_accounts AS b ON b.account = x.account`
+	case name == "region":
+		return `coalesce(k.home, '')`, ` LEFT JOIN buckets AS k ON k.id = x.account || '/cash'`
+	}
+	return `''::TEXT`, ""
+}
+
+// aggregate computes the measures for each value of keys.
+func (p *plan) aggregate(keys, numbers []string) string {
+	from := `facts`
+	if p.per != "" {
+		selected := slices.Concat(p.grain(keys), each(numbers, `sum(%[1]s) AS %[1]s`))
+		if p.per == "instant" {
+			selected = append(selected, `sum(sum(delta)) OVER (PARTITION BY `+cmp.Or(list(keys), `TRUE`)+` ORDER BY instant) AS level`)
+		}
+		from = `(SELECT ` + list(selected) + ` FROM facts` + groupBy(p.grain(keys)) + `) AS g`
+	}
+	selected := slices.Clone(keys)
+	for _, m := range p.measures {
+		selected = append(selected, m.sql+` AS m_`+m.name)
+	}
+	return `SELECT ` + list(selected) + ` FROM ` + from + groupBy(keys)
+}
+
+// groupBy gives no row for no input, also without keys.
+func groupBy(keys []string) string {
+	if len(keys) == 0 {
+		return ` HAVING count(*) > 0`
+	}
+	return ` GROUP BY ` + list(keys)
+}
+
+func list(parts []string) string      { return strings.Join(parts, ", ") }
+func textArray(parts []string) string { return `ARRAY[` + list(parts) + `]::TEXT[]` }
+
+func each(names []string, format string) (out []string) {
+	for _, name := range names {
+		out = append(out, fmt.Sprintf(format, name))
+	}
+	return out
+}

@@ -1,0 +1,300 @@
+package reports_test
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"meridian/central"
+	"meridian/central/access"
+	"meridian/central/office/db"
+	"meridian/central/office/invoices"
+	"meridian/central/office/officetest"
+	"meridian/central/office/reports"
+	"meridian/central/store"
+	"meridian/central/store/storetest"
+	"meridian/internal/journal"
+	"meridian/internal/money"
+	"meridian/internal/rating"
+)
+
+func TestMain(m *testing.M) { officetest.Main(m) }
+
+var dubai = time.FixedZone("+04", 4*3600)
+
+const plans = `{id: tv, name: TV, currency: EUR, service: tv, profile: {session_limit: 1, interim: 60s}, overrun: owed,
+recurring: [{name: monthly fee, price: "30.00", every: 30 days, shares: [{partner: "Hall: Co", percent: 12.5%}]}],
+promotions: [{id: friend, name: Friend, kind: referral, bonus: [{from: "10.00", amount: "5.00"}]}]}
+---
+{id: yen, name: Yen, currency: JPY, service: internet, profile: {session_limit: 1, interim: 60s}, overrun: owed,
+recurring: [{name: monthly fee, price: "3000", every: 3 months}]}`
+
+type body = map[string]any
+
+// world is a small operator in Dubai on 15 March 2025. The core stamps its rows with the real time, so they are backdated.
+type world struct {
+	*officetest.Centre
+	t     *testing.T
+	now   atomic.Int64
+	edges map[string]*storetest.Edge
+	homes map[string]string
+}
+
+func must[T any](v T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return v
+}
+
+// at reads a time in Dubai. The year defaults to 2025, and the hour to noon.
+func at(text string) time.Time {
+	if text[2] == '-' {
+		text = "2025-" + text
+	}
+	return must(time.ParseInLocation("2006-01-02 15:04", (text + " 12:00")[:16], dubai))
+}
+
+func micro(text string) int64 { return int64(must(money.Parse(text))) }
+
+func (w *world) do(fn func(ctx context.Context, tx store.Tx) error) {
+	w.t.Helper()
+	if err := w.Env.DB.Do(w.t.Context(), "test", fn); err != nil {
+		w.t.Fatal(err)
+	}
+}
+
+func (w *world) exec(sql string, args ...any) {
+	w.t.Helper()
+	w.do(func(ctx context.Context, tx store.Tx) error {
+		_, err := db.Exec(ctx, tx, "test", sql, args...)
+		return err
+	})
+}
+
+func (w *world) number(sql string) int64 {
+	return must(store.Read(w.t.Context(), w.Env.Reports, "test", func(ctx context.Context, tx store.Tx) (int64, error) {
+		return db.Value[int64](ctx, tx, "test", sql)
+	}))
+}
+
+func newWorld(t *testing.T) *world {
+	w := &world{t: t, edges: map[string]*storetest.Edge{}, homes: map[string]string{}}
+	w.now.Store(at("03-15").Unix())
+	w.Centre = officetest.Start(t, func(c *central.Config) {
+		c.Installation.Zone, c.OfficeClock = "Asia/Dubai", func() time.Time { return time.Unix(w.now.Load(), 0) }
+	})
+	w.Post("/v1/offerings", plans, nil)
+	for _, region := range []string{"north", "south"} {
+		w.edges[region] = storetest.NewEdge(region)
+		w.ingest(region, "01-01", storetest.Epoch())
+	}
+	w.join("ann", "north", "home", "EUR", "2024-10-05", "")
+	w.join("bob", "north", "metered", "EUR", "2024-10-20", "")
+	w.join("eve", "north", "home", "EUR", "2024-10-25", "")
+	w.join("cat", "south", "tv", "EUR", "01-10", "")
+	w.join("fay", "north", "yen", "JPY", "01-20", "")
+	w.join("dan", "south", "home", "EUR", "02-05", "a-cat")
+	w.raiseYenPlan()
+	w.pay()
+	w.trade()
+	w.migrate()
+	w.ingest("north", "03-15", journal.Entry{Kind: journal.KindWatermark, Quantity: at("03-15 11:00").Unix()})
+	w.ingest("south", "02-27", journal.Entry{Kind: journal.KindWatermark, Quantity: at("02-27").Unix()})
+	officetest.Eventually(t, "the projections and the books are current", func() bool {
+		var books struct{ Behind bool }
+		w.Get("/v1/books/trial-balance", &books)
+		return !books.Behind && w.number(`SELECT count(*) FROM projection_cursors WHERE watermark > 0`) == 2
+	})
+	if n := w.number(`SELECT count(*) FROM ledger_entries WHERE suspense`); n > 0 {
+		t.Fatalf("%d entries are in suspense: %s", n, w.Do("GET", "/v1/reviews", "", nil).Body)
+	}
+	return w
+}
+
+func (w *world) join(name, region, plan, currency, when, referrer string) {
+	w.homes[name] = region
+	w.Post("/v1/customers", body{"id": name, "kind": "individual", "name": "=" + strings.ToUpper(name)}, nil)
+	w.Post("/v1/accounts", body{"id": "a-" + name, "customer": name, "currency": currency}, nil)
+	w.Post("/v1/subscriptions", body{"id": "s-" + name, "account": "a-" + name, "home": region, "login": name, "password": "secret", "offering": plan, "referred_by": referrer}, nil)
+	w.exec(`UPDATE subscriptions SET created_at = $2 WHERE login = $1`, name, at(when).UnixMicro())
+}
+
+// raiseYenPlan doubles the price in a version that its holders keep, and then doubles it again.
+func (w *world) raiseYenPlan() {
+	w.do(func(ctx context.Context, tx store.Tx) error {
+		v := must(w.Env.DB.Catalog(tx).Versions(ctx, "yen", 0, 1))
+		for _, day := range []string{"02-12", "02-20"} {
+			o := &v[0].Offering
+			o.Version, o.ValidFrom, o.Grandfathered, o.Recurring[0].Price = o.Version+1, at(day).Unix(), true, 2*o.Recurring[0].Price
+			v[0].Hash = o.Hash()
+			if err := w.Env.DB.Catalog(tx).Insert(ctx, v); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+func (w *world) pay() {
+	deposit := func(name, amount, when, channel string) string {
+		var paid struct{ ID string }
+		in := body{"account": "a-" + name, "amount": amount, "method": "bank"}
+		if name == "fay" {
+			in["currency"] = "JPY"
+		}
+		if channel != "" {
+			in["channel"], in["channel_payment_id"] = channel, name
+		}
+		w.Post("/v1/deposits", in, &paid)
+		w.exec(`UPDATE payments SET at_us = $2 WHERE id = $1`, paid.ID, at(when).UnixMicro())
+		return paid.ID
+	}
+	reversed := deposit("ann", "100", "01-31 23:59", "")
+	deposit("bob", "10", "02-01 00:00", "kiosk") // still January in UTC
+	deposit("cat", "60", "01-10", "")
+	deposit("dan", "40", "02-05", "")
+	deposit("fay", "5000", "02-06", "")
+	w.Post("/v1/chargebacks", body{"payment": reversed, "amount": "15", "reason": "disputed"}, nil)
+	fin := w.User("fin", access.Finance)
+	fin.Post("/v1/accounts/a-ann/adjustments", body{"kind": "manual_credit", "amount": "2", "reason": "outage"}, nil)
+	fin.Post("/v1/accounts/a-cat/adjustments", body{"kind": "manual_charge", "amount": "7", "reason": "cable"}, nil)
+	w.exec(`UPDATE claims SET at_us = $1`, at("02-18").UnixMicro())
+	w.exec(`UPDATE centre_movements SET at_us = $1`, at("02-18").UnixMicro())
+}
+
+func (w *world) trade() {
+	w.fee("ann", "home", "01-01", "20", "")
+	w.fee("cat", "tv", "01-10", "30", "")
+	w.fee("dan", "home", "02-05", "19", "price 20.00; Spring (spring) -1.00")
+	w.order("ann", "02-10", body{"action": "change_offering", "offering": "tv"})
+	w.fee("ann", "tv", "02-10", "24", "price 30.00; Spring (spring) -4.00; Loyal (loyal) -2.00")
+	w.fee("fay", "yen", "02-06", "3000", "")
+	w.order("cat", "02-15", body{"action": "change_offering", "offering": "home"})
+
+	record, charge := session("bob", "nas-1", "02-03 10:00", "02-03 12:00", 9e9, 2), storetest.Charge("bob", micro("4.995"))
+	record.Usage.Parts = []journal.UsagePart{{Component: "usage", Slices: []journal.PaidSlice{
+		{Rule: "loyal", Kind: rating.KindOff, Amount: -250_000}, {Rule: "metered@1/usage", Quantity: 1, Amount: 5_245_000}}}}
+	charge.Session = record.Session
+	w.ingest("north", "02-03", record, charge)
+	w.ingest("north", "02-04", storetest.Overrun("bob", micro("1.50"), "absorbed"), storetest.Moved(journal.KindExpired, "bob", micro("0.50")),
+		session("eve", "nas-1", "02-03 12:00", "02-03 13:00", 45e8, 1), session("eve", "nas-2", "02-03 11:00", "02-03 11:30", 9e8, 1))
+	w.ingest("south", "02-01", session("cat", "nas-3", "01-31 18:00", "02-01 06:00", 54e9, 9))
+
+	bonus, back := storetest.Moved(journal.KindBonus, "cat", micro("5")), storetest.Moved(journal.KindBonusBack, "cat", micro("2"))
+	bonus.Detail, back.Detail, bonus.Ref, back.Ref = "Friend (friend)", "Friend (friend)", "p", "p"
+	w.ingest("south", "02-08", bonus, back)
+	w.order("dan", "02-19", body{"action": "debit", "amount": "3", "reason": "router"}, storetest.Moved(journal.KindOrderDebit, "dan", micro("3")))
+	w.order("bob", "02-20", body{"action": "terminate"})
+	w.order("eve", "02-25", body{"action": "terminate"})
+
+	w.invoice("eve", "2024-11-01", "2024-11-15", "8")
+	w.invoice("eve", "01-01", "01-15", "20")
+	w.invoice("eve", "02-01", "02-15", "21")
+	w.invoice("bob", "02-21", "03-07", "110") // his funds of 9.50 settle a part
+}
+
+// migrate gives cat a history in the branch acme.
+func (w *world) migrate() {
+	w.exec(`INSERT INTO branch_accounts (account, branch, wave, source_id, source_customer, number, label, opening, subscriptions, loaded_at)
+		VALUES ('a-cat', 'acme', 1, '1', '1', '1', '', 0, '[]', $1)`, at("02-03"))
+	for _, r := range [][3]string{{"charge", "fee", "11"}, {"payment", "cash", "12"}, {"payment", "adjustment", "4"}} {
+		w.exec(`INSERT INTO branch_history (account, side, source_id, branch, source, at, amount, currency, kind, offering, reference, employee, note, booked_wave)
+			VALUES ('a-cat', $1, $2, 'acme', '', $3, $4, 'EUR', $2, 'tv', '', 'oleg', '', 0)`, r[0], r[1], at("02-02"), micro(r[2]))
+	}
+	w.exec(`INSERT INTO branch_sessions (account, started_at, line, branch, source, login, stopped_at, up_bytes, down_bytes, nas, address, mac)
+		VALUES ('a-cat', $1, 1, 'acme', '', 'cat', $2, 30, 70, 'old', '', '')`, at("02-02 10:00"), at("02-02 10:01"))
+}
+
+func (w *world) ingest(region, when string, entries ...journal.Entry) {
+	w.t.Helper()
+	edge := w.edges[region]
+	first := uint64(len(edge.Raw) + 1)
+	for _, e := range entries {
+		e.At = at(when).UnixMicro()
+		edge.Add(e)
+	}
+	if _, refused, err := w.Env.Core.Regions.Ingest(w.t.Context(), region, edge.Batch(first, uint64(len(edge.Raw)))); err != nil || refused != nil {
+		w.t.Fatalf("ingest: %v %v", refused, err)
+	}
+}
+
+func (w *world) fee(name, plan, when, amount, detail string) {
+	e := storetest.Moved(journal.KindRecurring, name, micro(amount))
+	e.Offering, e.Version, e.Detail, e.Ref = plan, 1, detail, fmt.Sprintf("s-%s/monthly fee/%d", name, at(when).Unix())
+	if plan == "yen" {
+		e.Unit = "JPY"
+	}
+	w.ingest(w.homes[name], when, e)
+}
+
+func (w *world) order(name, when string, in body, entries ...journal.Entry) {
+	var placed struct{ ID string }
+	in["subscription"] = "s-" + name
+	w.Post("/v1/orders", in, &placed)
+	entries = append(entries, journal.Entry{Kind: journal.KindOrder, Account: "a-" + name, Subscription: "s-" + name, Detail: "executed"})
+	for i := range entries {
+		entries[i].Ref = placed.ID
+	}
+	w.ingest(w.homes[name], when, entries...)
+}
+
+// session uploads a ninth of what it downloads.
+func session(name, nas, from, to string, download uint64, cause uint32) journal.Entry {
+	e, seconds := storetest.Usage(name, download/9), at(to).Unix()-at(from).Unix()
+	e.Session = journal.SessionKey{NAS: nas, ID: name, Start: at(from).Unix()}
+	u := e.Usage
+	u.From, u.To, u.Seconds, u.OutOctets, u.Offering, u.OfferingVersion = at(from).Unix(), at(to).Unix(), seconds, download, "metered", 1
+	u.CumulativeSeconds, u.CumulativeIn, u.CumulativeOut, u.TerminateCause = seconds, download/9, download, cause
+	return e
+}
+
+func (w *world) invoice(name, date, due, amount string) {
+	w.do(func(ctx context.Context, tx store.Tx) error {
+		sum := money.Amount(micro(amount))
+		return w.Server.Office().Invoices.Issue(ctx, tx, []*invoices.Invoice{{Kind: invoices.KindInvoice, Account: "a-" + name, Currency: "EUR",
+			Date: invoices.Day(at(date)), Due: invoices.Day(at(due)), Lines: []invoices.Line{{Kind: invoices.LineManual, Description: "Service", Exact: sum, Amount: sum}}}})
+	})
+}
+
+// february makes a report's address, with February unless it has a period.
+func february(query string) string {
+	name, rest, _ := strings.Cut(query, "?")
+	if !strings.Contains(rest, "from=") && !strings.Contains(rest, "period=") {
+		rest += "&from=2025-02-01"
+	}
+	return "/v1/reports/" + name + "?" + rest
+}
+
+// expect compares a report's rows, and its totals after "=", with want. Rows end at a line's end or a semicolon.
+// A previous value follows a slash. Names, empty values and the source meridian are left out.
+func expect(t *testing.T, c *officetest.Client, query, want string) (r reports.ReportResult) {
+	t.Helper()
+	response := c.Do("GET", february(query), "", nil)
+	if err := json.Unmarshal([]byte(response.Body), &r); err != nil || response.Status != 200 {
+		t.Errorf("%s: %d %s", query, response.Status, response.Body)
+		return r
+	}
+	var got []string
+	for i, row := range slices.Concat(r.Items, r.Totals) {
+		line := map[bool]string{true: "="}[i >= len(r.Items)]
+		for _, column := range r.Columns {
+			if value := row[column.Name]; value != "meridian" && !strings.HasSuffix(column.Name, "_name") {
+				line += " " + strings.TrimSuffix(value+"/"+row["previous_"+column.Name], "/")
+			}
+		}
+		got = append(got, strings.TrimSpace(line))
+	}
+	tidy := func(text string) string {
+		return strings.Join(strings.Fields(strings.ReplaceAll(text, "\n", "; ")), " ")
+	}
+	if got, want := tidy(strings.Join(got, "\n")), tidy(want); got != want {
+		t.Errorf("%s:\n got %s\nwant %s", query, got, want)
+	}
+	return r
+}
