@@ -38,6 +38,7 @@ import (
 	"meridian/central/office/projection"
 	"meridian/central/office/realms"
 	"meridian/central/office/regionsettings"
+	"meridian/central/office/reports"
 	"meridian/central/office/restored"
 	"meridian/central/office/roles"
 	"meridian/central/office/signin"
@@ -58,6 +59,7 @@ type Office struct {
 	Billing   *billing.Service
 	Intake    *intake.Service
 	Notify    *notify.Service
+	Reports   *reports.Service
 }
 
 // Register adds every feature's routes, pages, jobs and loops to env.
@@ -123,6 +125,8 @@ func Register(env *feature.Env) (*Office, error) {
 	o.Notify = notify.Register(env, o.Customers, o.Invoices, forms)
 	notifypages.Register(env.Console)
 	campaigns.Register(env, o.Customers, o.Notify)
+
+	o.Reports = reports.Register(env, o.Notify)
 
 	// Network.
 	regionsettings.Register(env)

@@ -65,7 +65,7 @@ func ctlCommand() *cobra.Command {
 	cmd.AddCommand(c.cards())
 	cmd.AddCommand(c.rerate(), c.usage(), c.why(), c.partners(), c.taxes())
 	cmd.AddCommand(group("invoice", "Work with invoices and notes", append(c.invoiceCommands(), c.invoiceForms()...)...))
-	cmd.AddCommand(c.books(), c.series())
+	cmd.AddCommand(c.books(), c.series(), c.reports())
 	cmd.AddCommand(c.regionalCredential())
 	cmd.AddCommand(c.billing())
 	return cmd
