@@ -3,6 +3,7 @@ package reports
 import (
 	"cmp"
 	"context"
+	"math/big"
 	"slices"
 	"strconv"
 	"strings"
@@ -128,6 +129,9 @@ func (b *board) add(ctx context.Context, p *DashboardPanel) {
 	for _, t := range v.Totals {
 		if tile.Value, tile.Note = figure(ctx, c, t, ""), change(ctx, c, t); isImported(t) {
 			tile.Note = label(ctx, "source", t)
+		}
+		if amount, ok := new(big.Rat).SetString(t[c.Name]); ok && c.Type == moneyKind && len(amount.FloatString(0)) > 5 {
+			tile.Value = web.Money(ctx, amount.FloatString(0), t["currency"]) // a tile has no room for the decimals
 		}
 		b.tiles = append(b.tiles, tile)
 	}

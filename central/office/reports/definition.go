@@ -20,8 +20,8 @@ type definition struct {
 	facts             []fact
 	measures          []measure
 
-	// per is a column by which facts are summed before the measures see them: customer, or instant. With instant,
-	// the measures also have the running sum of the column delta, as level.
+	// per is "customer" if the measures see one row of sums for each customer. With "instant" they see the facts with
+	// level, the running sum of their column delta in the order of their column instant.
 	per string
 }
 

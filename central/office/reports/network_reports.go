@@ -44,8 +44,13 @@ func trafficMeasures() []measure {
 func trafficReport() definition {
 	var facts []fact
 	for _, f := range []fact{sessionFacts(), importedSessions()} {
-		facts = append(facts, f.with(columns{"instant": sessionFirst, "delta": `1`}),
-			f.with(columns{"instant": `greatest(x.started_at, ` + sessionLast + `)`, "delta": `-1`, "sessions": "", "download": "", "upload": ""}))
+		// A session has a row for its start, with its counters, and one for its end.
+		f.from += ` CROSS JOIN (VALUES (1), (-1)) AS e (delta)`
+		for _, name := range []string{"sessions", "download", "upload"} {
+			f.columns[name] = only(`e.delta = 1`, f.columns[name])
+		}
+		facts = append(facts, f.with(columns{"delta": `e.delta`,
+			"instant": `CASE WHEN e.delta = 1 THEN ` + sessionFirst + ` ELSE greatest(x.started_at, ` + sessionLast + `) END`}))
 	}
 	return definition{name: "traffic", title: web.Mark("Traffic and peak sessions"),
 		text:       web.Mark("The sessions of the period, their traffic, and the most that were open at once. A session that crosses the period's edge is divided by time. An open session counts up to its last usage record."),

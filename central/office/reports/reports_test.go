@@ -19,7 +19,7 @@ import (
 var figures = map[string]string{
 	// North: 24 + 4.995 + 0.50 − 2. South: 19 + 3 + 7.
 	"revenue": `south EUR 29.00; north EUR 27.495; south EUR imported:acme 11.00; north JPY 3000
-		= EUR imported:acme 11.00; = EUR 56.495; = JPY 3000`,
+		= EUR 56.495; = EUR imported:acme 11.00; = JPY 3000`,
 	"revenue?by=branch&currency=eur&source=meridian":                        `EUR 49.495; acme EUR 7.00; = EUR 56.495`,
 	"revenue?by=service&currency=EUR&source=meridian":                       `tv EUR 24.00; internet EUR 23.995; EUR 8.50; = EUR 56.495`,
 	"revenue?by=offering&region=south&source=meridian&compare=previous":     `home EUR 19.00/0.00; EUR 10.00/0.00; tv EUR 0.00/30.00; = EUR 29.00/30.00`,
@@ -35,14 +35,14 @@ var figures = map[string]string{
 	"recurring-revenue": `south EUR 30.00 20.00 0.00 -10.00 0.00 40.00; north EUR 40.00 0.00 10.00 0.00 -20.00 30.00; north JPY 1000 0 1000 0 0 2000
 		= EUR 70.00 20.00 10.00 -10.00 -20.00 70.00; = JPY 1000 0 1000 0 0 2000`,
 	"charged-invoiced-collected?currency=EUR": `south EUR 29.00 0.00 40.00 137.93; north EUR 26.995 131.00 -5.00 -18.52; south EUR imported:acme 11.00 0.00 12.00 109.09
-		= EUR imported:acme 11.00 0.00 12.00 109.09; = EUR 55.995 131.00 35.00 62.51`,
+		= EUR 55.995 131.00 35.00 62.51; = EUR imported:acme 11.00 0.00 12.00 109.09`,
 	"payments": `manual EUR 1 40.00 15.00 25.00; EUR imported:acme 1 12.00 0.00 12.00; kiosk EUR 1 10.00 0.00 10.00; manual JPY 1 5000 0 5000
-		= EUR imported:acme 1 12.00 0.00 12.00; = EUR 2 50.00 15.00 35.00; = JPY 1 5000 0 5000`,
+		= EUR 2 50.00 15.00 35.00; = EUR imported:acme 1 12.00 0.00 12.00; = JPY 1 5000 0 5000`,
 	"payments?by=day&channel=kiosk": `2025-02-01 EUR 1 10.00 0.00 10.00; = EUR 1 10.00 0.00 10.00`,
 	"receivables?from=2025-01-01":   `north EUR 28.00 0.00 20.00 0.00 8.00 0.00; = EUR 28.00 0.00 20.00 0.00 8.00 0.00`,
 	"top-debtors":                   `bob EUR 100.50 100.50 0.00 0.00 0.00 0.00; eve EUR 49.00 0.00 21.00 20.00 0.00 8.00; = EUR 149.50 100.50 21.00 20.00 0.00 8.00`,
 	"adjustments": `oleg EUR imported:acme 1 4.00 0.00; fin EUR 2 2.00 7.00; admin EUR 1 0.00 3.00
-		= EUR imported:acme 1 4.00 0.00; = EUR 3 2.00 10.00`,
+		= EUR 3 2.00 10.00; = EUR imported:acme 1 4.00 0.00`,
 	"customer-base": `north 4 0 2 -2 2 50.00; south 1 1 0 1 2 0.00; = 5 1 2 -1 4 40.00`,
 	"customer-base?by=customer&nonzero=churn": `bob 1 0 1 -1 0 100.00; eve 1 0 1 -1 0 100.00; = 5 1 2 -1 4 40.00`,
 	"customer-base?by=offering&region=south":  `home 0 2 0 2 2; tv 1 0 1 -1 0 100.00; = 1 1 0 1 2 0.00`,
@@ -55,7 +55,7 @@ var figures = map[string]string{
 	// Half of cat's session is in January. On nas-1 one session begins as the other ends.
 	"traffic": `south nas-3 30000000000 27000000000 3000000000 1 1; north nas-1 15000000000 13500000000 1500000000 2 1
 		north nas-2 1000000000 900000000 100000000 1 1; south old imported:acme 100 70 30 1 1
-		= imported:acme 100 70 30 1 1; = 46000000000 41400000000 4600000000 4 2`,
+		= 46000000000 41400000000 4600000000 4 2; = imported:acme 100 70 30 1 1`,
 	"top-users?region=north": `bob 10000000000 9000000000 1000000000 7200; eve 6000000000 5400000000 600000000 5400; = 16000000000 14400000000 1600000000 12600`,
 	// nas-1: 108 Gbit in 3 hours, of 2 hours at 50 Mbit/s and one at 100.
 	"connection-quality?region=north":             `north nas-1 2 1 50.00 7 10000000 15.00; north nas-2 1 0 0.00 0 4000000 4.00; = 3 1 33.33 7 9142857 12.80`,

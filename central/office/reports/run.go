@@ -142,7 +142,8 @@ func (s *Service) read(ctx context.Context, tx store.Tx, p *plan, c catalog, lis
 		}
 		*to = append(*to, r)
 	}
-	slices.SortFunc(totals, func(a, b row) int { return strings.Compare(keyOf(a, p.apart()), keyOf(b, p.apart())) })
+	order := func(r row) string { return r["currency"] + strings.TrimPrefix(r["source"], ownSource) } // imported ones last
+	slices.SortFunc(totals, func(a, b row) int { return strings.Compare(order(a), order(b)) })
 	return items, totals, err
 }
 

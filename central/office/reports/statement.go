@@ -1,7 +1,6 @@
 package reports
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"regexp"
@@ -106,18 +105,25 @@ func (p *plan) selectFact(f fact, numbers []string) string {
 		sql, join := f.dimension(key)
 		selected, groups, joins[join] = append(selected, sql+` AS `+key), append(groups, strconv.Itoa(i+1)), true
 	}
+	// Rows per customer or instant are many and small. 64 bits are faster for them, and only daily rows shrink by summing.
+	sum, sqlType, grouping := `sum`, `DECIMAL`, groupBy(groups)
+	if p.per != "" {
+		if sqlType = `INT8`; !strings.HasPrefix(f.where, inDays) {
+			sum, grouping = ``, ``
+		}
+	}
 	for _, name := range numbers {
 		value := `0`
 		if sql := f.columns[name]; sql != "" {
-			value = `sum(` + sql + `)`
+			value = sum + `(` + sql + `)`
 		}
-		selected = append(selected, value+`::DECIMAL AS `+name)
+		selected = append(selected, value+`::`+sqlType+` AS `+name)
 	}
 	for _, key := range slices.Sorted(maps.Keys(p.filters)) {
 		sql, join := f.dimension(key)
 		where, joins[join] = where+` AND `+sql+` = ANY(@filter_`+key+`)`, true
 	}
-	return `SELECT ` + list(selected) + ` FROM ` + f.from + strings.Join(slices.Sorted(maps.Keys(joins)), "") + ` WHERE ` + where + groupBy(groups)
+	return `SELECT ` + list(selected) + ` FROM ` + f.from + strings.Join(slices.Sorted(maps.Keys(joins)), "") + ` WHERE ` + where + grouping
 }
 
 // dimension returns a dimension's expression, and the join that it needs.
@@ -144,12 +150,11 @@ func (f fact) dimension(name string) (sql, join string) {
 // aggregate computes the measures for each value of keys.
 func (p *plan) aggregate(keys, numbers []string) string {
 	from := `facts`
-	if p.per != "" {
-		selected := slices.Concat(p.grain(keys), each(numbers, `sum(%[1]s) AS %[1]s`))
-		if p.per == "instant" {
-			selected = append(selected, `sum(sum(delta)) OVER (PARTITION BY `+cmp.Or(list(keys), `TRUE`)+` ORDER BY instant) AS level`)
-		}
-		from = `(SELECT ` + list(selected) + ` FROM facts` + groupBy(p.grain(keys)) + `) AS g`
+	switch p.per {
+	case "customer":
+		from = `(SELECT ` + list(slices.Concat(p.grain(keys), each(numbers, `sum(%[1]s)::INT8 AS %[1]s`))) + ` FROM facts` + groupBy(p.grain(keys)) + `) AS g`
+	case "instant": // the window's frame includes all rows of the same instant
+		from = `(SELECT *, sum(delta::INT4) OVER (PARTITION BY ` + list(keys) + ` ORDER BY instant) AS level FROM facts) AS g`
 	}
 	selected := slices.Clone(keys)
 	for _, m := range p.measures {
