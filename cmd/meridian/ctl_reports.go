@@ -15,7 +15,7 @@ import (
 )
 
 func (c *ctl) reports() *cobra.Command {
-	remove := &cobra.Command{Use: "delete ID", Short: "Delete a saved report", Args: cobra.ExactArgs(1), Example: examples("ctl report delete ID --dir .demo")}
+	remove := &cobra.Command{Use: "delete ID", Short: "Delete a saved report", Args: cobra.ExactArgs(1), Example: examples("ctl report delete REPORT_ID --dir .demo")}
 	c.postByArgument(remove, "/v1/saved-reports/%s/delete", struct{}{})
 	return group("report", "Run, export, save and schedule reports",
 		withColumns(c.show("list", "List the reports", "report list --dir .demo", 0, "/v1/reports"), "name title dimensions"),

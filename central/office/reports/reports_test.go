@@ -11,6 +11,7 @@ import (
 	"meridian/central/office/network"
 	"meridian/central/office/officetest"
 	"meridian/central/office/reports"
+	"meridian/central/store/storetest"
 	"meridian/internal/journal"
 	"meridian/internal/send/mail/mailtest"
 )
@@ -144,6 +145,7 @@ func (w *world) testLedger(t *testing.T) {
 }
 
 func (w *world) testPeriods(t *testing.T) {
+	w.Post("/v1/regions", body{"name": "east"}, nil)
 	for query, want := range map[string]string{
 		"":                                   "2025-03-01 2025-03-31 2025-02-01 2025-02-15 south",
 		"period=last_week&region=north":      "2025-03-03 2025-03-09 2025-02-24 2025-03-02",
@@ -170,6 +172,14 @@ func (w *world) testPeriods(t *testing.T) {
 	}
 	expect(t, w.Client, "revenue?offering=it's@from", "")
 	w.Refused(404, "GET", "/v1/reports/profit", nil)
+
+	// A new region is incomplete only once its first watermark is overdue.
+	w.edges["east"] = storetest.NewEdge("east")
+	w.ingest("east", "03-15", storetest.Epoch())
+	lacks(t, w.Do("GET", "/v1/reports/revenue", "", nil).Body, `"east"`)
+	w.exec(`UPDATE epochs SET started_at = $1 WHERE region = 'east'`, at("03-14").UnixMicro())
+	has(t, w.Do("GET", "/v1/reports/revenue", "", nil).Body, `"east"`)
+	w.exec(`UPDATE regions SET revoked = TRUE WHERE name = 'east'`)
 }
 
 func has(t *testing.T, text string, words ...string) {

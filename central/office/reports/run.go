@@ -268,12 +268,14 @@ const (
 func (s *Service) gaps(ctx context.Context, tx store.Tx, p *plan) ([]ReportGap, error) {
 	now, end := s.env.Now(), s.midnight(p.period.end)
 	regions, err := db.Rows[struct {
-		Name      string
-		Watermark int64
-		Silent    bool
+		Name          string
+		Watermark     int64
+		Silent, Young bool
 	}](ctx, tx, "read the regions' watermarks", `SELECT r.name, coalesce((SELECT max(watermark) FROM projection_cursors WHERE region = r.name), 0) AS watermark,
-			EXISTS (SELECT 1 FROM region_contacts WHERE region = r.name AND heard_at < $1) AS silent
-		FROM regions AS r WHERE NOT r.revoked AND EXISTS (SELECT 1 FROM epochs WHERE region = r.name AND seq > 0) ORDER BY r.name`, now.Add(-silentFor))
+			EXISTS (SELECT 1 FROM region_contacts WHERE region = r.name AND heard_at < $1) AS silent,
+			NOT EXISTS (SELECT 1 FROM epochs WHERE region = r.name AND started_at < $2) AS young
+		FROM regions AS r WHERE NOT r.revoked AND EXISTS (SELECT 1 FROM epochs WHERE region = r.name AND seq > 0) ORDER BY r.name`,
+		now.Add(-silentFor), now.Add(-usualLag).UnixMicro())
 	out := []ReportGap{}
 	for _, r := range regions {
 		gap, wanted := ReportGap{Region: r.Name}, end
@@ -281,6 +283,9 @@ func (s *Service) gaps(ctx context.Context, tx store.Tx, p *plan) ([]ReportGap, 
 			gap.CompleteUntil = time.Unix(r.Watermark, 0).UTC()
 		}
 		if end.After(now) && !r.Silent {
+			if r.Young && r.Watermark == 0 { // its first watermark is not due yet
+				continue
+			}
 			wanted = now.Add(-usualLag)
 		}
 		if asked := p.filters["region"]; gap.CompleteUntil.Before(wanted) && (asked == nil || slices.Contains(asked, r.Name)) {

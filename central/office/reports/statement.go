@@ -68,7 +68,8 @@ func (p *plan) statement(onlyListed bool) string {
 	values := textArray(each(measureNames(p.measures), `coalesce(m_%s::TEXT, '')`))
 	return `WITH facts AS (` + strings.Join(facts, ` UNION ALL `) + `)
 		SELECT FALSE AS total, row_number() OVER (ORDER BY ` + list(order) + `) AS n, ` + textArray(p.keys) + ` AS keys, ` + values + ` AS measures
-		FROM (SELECT * FROM (` + p.aggregate(p.keys, numbers) + `) AS r WHERE ` + where + ` ORDER BY ` + list(order) +
+		FROM (SELECT ` + list(slices.Concat(p.keys, each(measureNames(p.measures), `m_%s`))) + `
+			FROM (` + p.aggregate(p.keys, numbers) + `) AS r WHERE ` + where + ` ORDER BY ` + list(order) +
 		fmt.Sprintf(` LIMIT %d OFFSET %d`, p.limit+1, p.offset) + `) AS page
 		UNION ALL SELECT TRUE, 0::INT8, ` + textArray(p.apart()) + `, ` + values + ` FROM (` + p.aggregate(p.apart(), numbers) + `) AS t ORDER BY 1, 2`
 }
@@ -154,7 +155,8 @@ func (p *plan) aggregate(keys, numbers []string) string {
 	case "customer":
 		from = `(SELECT ` + list(slices.Concat(p.grain(keys), each(numbers, `sum(%[1]s)::INT8 AS %[1]s`))) + ` FROM facts` + groupBy(p.grain(keys)) + `) AS g`
 	case "instant": // the window's frame includes all rows of the same instant
-		from = `(SELECT *, sum(delta::INT4) OVER (PARTITION BY ` + list(keys) + ` ORDER BY instant) AS level FROM facts) AS g`
+		from = `(SELECT ` + list(slices.Concat(keys, numbers)) + `,
+			sum(delta::INT4) OVER (PARTITION BY ` + list(keys) + ` ORDER BY instant) AS level FROM facts) AS g`
 	}
 	selected := slices.Clone(keys)
 	for _, m := range p.measures {

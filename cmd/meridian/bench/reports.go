@@ -2,6 +2,7 @@ package bench
 
 import (
 	"context"
+	"crypto/rand"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -10,7 +11,9 @@ import (
 	"strings"
 	"time"
 
+	"meridian/central/cockroach"
 	"meridian/central/office/reports"
+	"meridian/central/office/reports/workload"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/plant"
 )
@@ -43,13 +46,33 @@ func measureReports(ctx context.Context, p *plant.Plant, cfg Config) ([]Result, 
 		return nil, err
 	}
 	note := fmt.Sprintf("%d customers, for a year each with a monthly fee, payment and session, and one in %d with daily usage and invoices; %s, %s",
-		size, meteredOneIn, p.StoreKind(), machine())
+		size, workload.MeteredOneIn, p.StoreKind(), machine())
 	return []Result{
 		newResult("reports/dashboard_ms", "ms", "the admin's home page, from the figures that the server keeps; "+note, pages),
 		newResult("reports/dashboard_first_ms", "ms", "until a server that has kept nothing has all figures; "+note, []float64{first}),
 		newResult("reports/slowest_ms", "ms", slowest+", the slowest of all reports for last month, without comparison; "+note, times),
 		newResult("reports/ingest_ratio", "ratio", "entries a second while that report runs again and again, to the rate alone; "+note, ratios),
 	}, nil
+}
+
+func seedYear(ctx context.Context, p *plant.Plant, cfg *Config, size int) error {
+	for n := range 3 {
+		if _, err := p.Centre.Publish(ctx, rand.Text(), fmt.Sprintf(`{id: plan-%d, name: Plan %[1]d, currency: %s, service: internet, overrun: owed,
+recurring: [{name: fee, price: "2%[1]d.00", every: 30 days, shares: [{partner: carrier, percent: 10%%}]}],
+profile: {session_limit: 1, interim: 60s, up: 20Mbit, down: 100Mbit}}`, n, plant.Currency)); err != nil {
+			return err
+		}
+	}
+	url, err := plant.ReadStoreURL(p.State)
+	if err != nil {
+		return err
+	}
+	database, err := cockroach.Open(ctx, url, cockroach.DefaultConfig())
+	if err != nil {
+		return err
+	}
+	defer database.Close()
+	return workload.Seed(ctx, database, size, cfg.say)
 }
 
 // runReport fails on an empty report, which would measure nothing.

@@ -19,7 +19,8 @@ import (
 func homePage(r *console.Request) error {
 	var main, side []templ.Component
 	if r.Can(access.CustomersRead) {
-		main = append(main, when(r.CanOpen(console.SearchPath), inside(web.Card(web.T(r, "Find a customer")), homeSearch())), unpaidCard(r))
+		focus := !r.Can(access.ReportsRead) // it would scroll the dashboard out of view
+		main = append(main, when(r.CanOpen(console.SearchPath), inside(web.Card(web.T(r, "Find a customer")), homeSearch(focus))), unpaidCard(r))
 		if r.Can(access.PaymentsTake) && r.Can(access.MoneyRead) {
 			main = append(main, paymentsCard(r))
 		}

@@ -1,28 +1,29 @@
-package bench
+// Package workload fills the tables that reports read, straight by SQL, for benchmarks. It writes no ledger.
+package workload
 
 import (
 	"context"
-	"crypto/rand"
 	"errors"
 	"fmt"
 	"strings"
 	"sync"
 	"time"
 
-	"meridian/central/cockroach"
 	"meridian/central/office/db"
 	"meridian/central/store"
-	"meridian/cmd/meridian/plant"
 )
 
+// MeteredOneIn says how few customers have daily usage and invoices. All are on plan-0, plan-1 or plan-2, in EUR.
+const MeteredOneIn = 50
+
 const (
-	meteredOneIn = 50
-	yearBatch    = 10_000 // customers in one statement
+	seedWriters = 2
+	yearBatch   = 10_000 // customers in one statement
 )
 
 // seededMonth has one row for each customer from $1 to $2, with the month that begins on $3 ($5 in Unix seconds) and has had $4 days.
 // at is the customer's moment of that month. Customers joined over the three years that end 330 days after it.
-const seededMonth = `WITH c AS (SELECT n, id, home, plan, month, days, '` + plant.Currency + `' AS currency, month + (n % days)::INT4 AS day,
+const seededMonth = `WITH c AS (SELECT n, id, home, plan, month, days, 'EUR' AS currency, month + (n % days)::INT4 AS day,
 		us + n % days * 86400000000 + n % 80000 * 1000000 AS at_us, to_timestamp((unix + n % days * 86400 + n % 80000)::FLOAT8) AS at,
 		us + (330 - n % 1097) * 86400000000 AS joined
 	FROM (SELECT n, 'r' || lpad(n::TEXT, 8, '0') AS id, 'region-' || (n % 11)::TEXT AS home, 'plan-' || (n % 3)::TEXT AS plan, $3::DATE AS month, $4::INT8 AS days,
@@ -45,7 +46,7 @@ func baseRows() []string {
 func monthRows() []string {
 	const charges = `daily_charges (account, day, subscription, kind, offering, component, currency, invoice, amount, first_at, last_at, period_start, period_end) `
 	const id, turn = `id || '-' || month::TEXT`, `(n + (month - '2000-01-01'::DATE)) % 200`
-	metered := fmt.Sprintf(` WHERE n %% %d = 0`, meteredOneIn)
+	metered := fmt.Sprintf(` WHERE n %% %d = 0`, MeteredOneIn)
 	daily := ` FROM c, generate_series(0, 30) AS d (i)` + metered + ` AND i < days`
 	return []string{
 		charges + `SELECT id, day, id, 'fee', plan, 'fee', currency, 'billed', 20000000, at, at, at, at FROM c`,
@@ -70,24 +71,8 @@ func monthRows() []string {
 	}
 }
 
-// seedYear writes the tables that reports read, for the last twelve months, straight by SQL. It writes no ledger.
-func seedYear(ctx context.Context, p *plant.Plant, cfg *Config, size int) error {
-	for n := range 3 {
-		if _, err := p.Centre.Publish(ctx, rand.Text(), fmt.Sprintf(`{id: plan-%d, name: Plan %[1]d, currency: %s, service: internet, overrun: owed,
-recurring: [{name: fee, price: "2%[1]d.00", every: 30 days, shares: [{partner: carrier, percent: 10%%}]}],
-profile: {session_limit: 1, interim: 60s, up: 20Mbit, down: 100Mbit}}`, n, plant.Currency)); err != nil {
-			return err
-		}
-	}
-	url, err := plant.ReadStoreURL(p.State)
-	if err != nil {
-		return err
-	}
-	database, err := cockroach.Open(ctx, url, cockroach.DefaultConfig())
-	if err != nil {
-		return err
-	}
-	defer database.Close()
+// Seed writes customers with the last twelve months of summaries. say reports progress.
+func Seed(ctx context.Context, database store.Runner, size int, say func(format string, args ...any)) (err error) {
 	exec := func(sql string, args ...any) error {
 		return database.Do(ctx, "bench.reports", func(ctx context.Context, tx store.Tx) error {
 			_, err := db.Exec(ctx, tx, "seed reports", sql, args...)
@@ -114,9 +99,9 @@ profile: {session_limit: 1, interim: 60s, up: 20Mbit, down: 100Mbit}}`, n, plant
 	}
 	now := time.Now().UTC()
 	month := time.Date(now.Year(), now.Month()-11, 1, 0, 0, 0, 0, time.UTC)
-	cfg.say("writing %d customers", size)
+	say("writing %d customers", size)
 	for err = write(baseRows(), month); err == nil && !month.After(now); month = month.AddDate(0, 1, 0) {
-		cfg.say("writing the summaries of %s", month.Format("2006-01"))
+		say("writing the summaries of %s", month.Format("2006-01"))
 		err = write(monthRows(), month)
 	}
 	for _, sql := range append(baseRows(), monthRows()...) {
