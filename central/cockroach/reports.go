@@ -43,7 +43,12 @@ func (db *DB) openReports(ctx context.Context, pc *pgxpool.Config) (*Reports, er
 	pc.MaxConns, pc.MinConns, pc.MinIdleConns, pc.MaxConnIdleTime = reportConns, 0, 0, time.Minute
 	pc.ConnConfig.RuntimeParams["application_name"] = db.cfg.ApplicationName + "-reports"
 	pc.ConnConfig.RuntimeParams["statement_timeout"] = strconv.FormatInt(reportTimeout.Milliseconds(), 10)
-	pc.AfterConnect = nil
+	pc.AfterConnect = func(ctx context.Context, c *pgx.Conn) (err error) {
+		if c.PgConn().ParameterStatus("crdb_version") == "" { // no plan is reused, so none is compiled; large groups stay in memory
+			_, err = c.Exec(ctx, "SET jit = off; SET work_mem = '32MB'", pgx.QueryExecModeSimpleProtocol)
+		}
+		return err
+	}
 	// A report's best plan depends on its filters, so no plan is kept.
 	pc.ConnConfig.DefaultQueryExecMode = pgx.QueryExecModeDescribeExec
 	pool, err := pgxpool.NewWithConfig(ctx, pc)
