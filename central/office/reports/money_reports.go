@@ -16,7 +16,7 @@ func revenueReport() definition {
 }
 
 func ledgerReport() definition {
-	const credit, debit = `x.credit - x.debit`, `x.debit - x.credit`
+	const credit, debit = `x.credit - x.debit`, `x.debit - x.credit` //nolint:gosec // credit is no credential
 	return definition{name: "revenue-ledger", title: web.Mark("Revenue against the general ledger"),
 		text:  web.Mark("Revenue plus usage not charged plus the difference, less tax and partners' shares, is the ledger's income. The difference is what the ledger booked on another day or in another region. Over all time and regions it is zero."),
 		needs: []access.Permission{access.BooksRead}, dimensions: "region day month", by: "region",
