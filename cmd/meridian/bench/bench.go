@@ -92,7 +92,7 @@ func benches() map[string]measurement {
 		"radius": inPlant(radiusBench), "centre": withArchive(inPlant(centreBench)), "region": regionBench, "seed": inPlant(seedBench), "drain": drainBench,
 		"import": importBench, "office": officeBench, "billing": billingBench, "payments": inPlant(paymentsBench), "peer": peerBench,
 		"reports": reportsBench,
-		"rate": func(_ context.Context, cfg Config) ([]Result, error) { return rateBench(cfg) }}
+		"rate":    func(_ context.Context, cfg Config) ([]Result, error) { return rateBench(cfg) }}
 }
 
 // Names lists what can be measured.
