@@ -44,6 +44,7 @@ import (
 	"meridian/central/office/realms"
 	"meridian/central/office/regionsettings"
 	"meridian/central/office/replies"
+	"meridian/central/office/reports"
 	"meridian/central/office/restored"
 	"meridian/central/office/roles"
 	"meridian/central/office/signin"
@@ -64,6 +65,7 @@ type Office struct {
 	Billing   *billing.Service
 	Intake    *intake.Service
 	Notify    *notify.Service
+	Reports   *reports.Service
 }
 
 // Register adds every feature's routes, pages, jobs and loops to env.
@@ -133,6 +135,8 @@ func Register(env *feature.Env) (*Office, error) {
 
 	// Acquired branches.
 	branches.Register(env, o.Customers)
+
+	o.Reports = reports.Register(env, o.Notify)
 
 	// Network.
 	regionsettings.Register(env)

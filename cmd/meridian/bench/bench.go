@@ -91,7 +91,8 @@ func benches() map[string]measurement {
 	return map[string]measurement{
 		"radius": inPlant(radiusBench), "centre": withArchive(inPlant(centreBench)), "region": regionBench, "seed": inPlant(seedBench), "drain": drainBench, "branch": branchBench,
 		"import": importBench, "office": officeBench, "billing": billingBench, "payments": inPlant(paymentsBench), "peer": peerBench,
-		"rate": func(_ context.Context, cfg Config) ([]Result, error) { return rateBench(cfg) }}
+		"reports": reportsBench,
+		"rate":    func(_ context.Context, cfg Config) ([]Result, error) { return rateBench(cfg) }}
 }
 
 // Names lists what can be measured.

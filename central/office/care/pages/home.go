@@ -19,7 +19,8 @@ import (
 func homePage(r *console.Request) error {
 	var main, side []templ.Component
 	if r.Can(access.CustomersRead) {
-		main = append(main, when(r.CanOpen(console.SearchPath), inside(web.Card(web.T(r, "Find a customer")), homeSearch())), unpaidCard(r))
+		focus := !r.Can(access.ReportsRead) // it would scroll the dashboard out of view
+		main = append(main, when(r.CanOpen(console.SearchPath), inside(web.Card(web.T(r, "Find a customer")), homeSearch(focus))), unpaidCard(r))
 		if r.Can(access.PaymentsTake) && r.Can(access.MoneyRead) {
 			main = append(main, paymentsCard(r))
 		}
@@ -36,7 +37,8 @@ func homePage(r *console.Request) error {
 	head := web.Head{Title: title, Actions: []web.Action{
 		{Label: web.T(r, "New customer"), Href: "/console/customers/new", Primary: true, Hide: !r.CanOpen("/console/customers/new")},
 	}}
-	return r.Render(title, web.Header(head), firstSteps(r), approvalsNotice(r), inside(web.Columns(), inside(web.Stack(), main...), inside(web.Stack(), side...)))
+	return r.Render(title, web.Header(head), firstSteps(r), approvalsNotice(r), r.HomeSections(),
+		inside(web.Columns(), inside(web.Stack(), main...), inside(web.Stack(), side...)))
 }
 
 // firstSteps names what a new installation lacks before anyone can log in, to those who can add it.
