@@ -9,6 +9,8 @@ import (
 	bankpages "meridian/central/office/bank/pages"
 	"meridian/central/office/billing"
 	"meridian/central/office/books"
+	"meridian/central/office/branches"
+	branchpages "meridian/central/office/branches/pages"
 	"meridian/central/office/campaigns"
 	"meridian/central/office/care"
 	carepages "meridian/central/office/care/pages"
@@ -26,6 +28,7 @@ import (
 	"meridian/central/office/invoiceforms"
 	"meridian/central/office/invoices"
 	invoicepages "meridian/central/office/invoices/pages"
+	"meridian/central/office/loginrules"
 	"meridian/central/office/network"
 	"meridian/central/office/nocaccess"
 	"meridian/central/office/notify"
@@ -86,6 +89,7 @@ func Register(env *feature.Env) (*Office, error) {
 	customerpages.Register(env.Console)
 	care.Register(env, o.Customers)
 	carepages.Register(env.Console)
+	branchpages.Register(env.Console)
 	pauses.Register(env)
 	warnings.Register(env)
 
@@ -124,9 +128,13 @@ func Register(env *feature.Env) (*Office, error) {
 	notifypages.Register(env.Console)
 	campaigns.Register(env, o.Customers, o.Notify)
 
+	// Acquired branches.
+	branches.Register(env, o.Customers)
+
 	// Network.
 	regionsettings.Register(env)
 	network.Register(env)
+	loginrules.Register(env)
 	pools.Register(env)
 	nocaccess.Register(env)
 	realms.Register(env)
