@@ -41,6 +41,7 @@ import (
 	"meridian/central/office/projection"
 	"meridian/central/office/realms"
 	"meridian/central/office/regionsettings"
+	"meridian/central/office/reports"
 	"meridian/central/office/restored"
 	"meridian/central/office/roles"
 	"meridian/central/office/signin"
@@ -61,6 +62,7 @@ type Office struct {
 	Billing   *billing.Service
 	Intake    *intake.Service
 	Notify    *notify.Service
+	Reports   *reports.Service
 }
 
 // Register adds every feature's routes, pages, jobs and loops to env.
@@ -130,6 +132,8 @@ func Register(env *feature.Env) (*Office, error) {
 
 	// Acquired branches.
 	branches.Register(env, o.Customers)
+
+	o.Reports = reports.Register(env, o.Notify)
 
 	// Network.
 	regionsettings.Register(env)
