@@ -33,6 +33,7 @@ const (
 const (
 	defaultPerMinute = 60
 	maxPerMinute     = 2000
+	suggestedControl = 20 // percent, for a campaign to a risk group
 )
 
 // CampaignDraft is what a marketer writes.
@@ -43,6 +44,8 @@ type CampaignDraft struct {
 	Text      string             `doc:"Plain text. {name} is the customer's name. {unsubscribe} is their link, which otherwise is added at the end." json:"text"`
 	PerMinute int                `doc:"The most messages in a minute. The default is 60." json:"per_minute,omitempty" maximum:"2000" minimum:"0"`
 	Audience  customers.Audience `json:"audience,omitzero"`
+
+	ControlPercent int `doc:"This share of the recipients, drawn at random, gets no message. The effect on churn is measured against them." json:"control_percent,omitempty" maximum:"50" minimum:"0"`
 }
 
 // Campaign is a stored campaign.
@@ -54,6 +57,7 @@ type Campaign struct {
 	CreatedAt time.Time        `json:"created_at"`
 	StartedAt *time.Time       `json:"started_at,omitempty"`
 	Messages  map[string]int64 `doc:"By state: queued, sent, failed, skipped. Absent in lists." json:"messages,omitempty"`
+	Effect    *CampaignEffect  `doc:"Of a started campaign with a control group. Absent in lists." json:"effect,omitempty"`
 
 	reached string
 }
@@ -99,6 +103,7 @@ type service struct {
 func Register(env *feature.Env, base *customers.Service, sender *notify.Service) {
 	s := &service{Env: env, customers: base, notify: sender, catalog: web.MustCatalog(locales)}
 	env.Jobs.Register(jobs.Kind{Name: sendJob, Run: s.sendBatch, Irrevocable: true})
+	env.Jobs.Register(jobs.Kind{Name: measureJob, Run: jobs.Steps(s.measure)})
 	s.routes()
 	s.unsubscribeRoutes()
 	registerPages(env.Console)

@@ -8,6 +8,7 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/office/churn"
 	"meridian/central/office/console"
 	"meridian/internal/web"
 )
@@ -18,7 +19,7 @@ func texts(d *CampaignDraft) map[string]*string {
 	return map[string]*string{
 		"name": &d.Name, "channel": &d.Channel, "subject": &d.Subject, "text": &d.Text,
 		"region": &a.Region, "offering": &a.Offering, "status": &a.Status, "balance": &a.Balance, "min_balance": &a.MinBalance, "max_balance": &a.MaxBalance,
-		"kind": &a.Kind, "segment": &a.Segment, "tag": &a.Tag, "language": &a.Language,
+		"kind": &a.Kind, "segment": &a.Segment, "tag": &a.Tag, "language": &a.Language, "risk": &a.Risk,
 	}
 }
 
@@ -27,6 +28,7 @@ func fillForm(ctx context.Context, f *web.Form, d *CampaignDraft) {
 		f.Set(name, *value)
 	}
 	f.Set("per_minute", strconv.Itoa(d.PerMinute))
+	f.Set("control_percent", strconv.Itoa(d.ControlPercent))
 	zone := web.LocaleOf(ctx).Zone
 	if from := d.Audience.From; !from.IsZero() {
 		f.Set("from", from.In(zone).Format(time.DateOnly))
@@ -41,10 +43,14 @@ func readForm(ctx context.Context, f *web.Form) (d CampaignDraft) {
 		*value = f.Get(name)
 	}
 	d.Audience.MinBalance, d.Audience.MaxBalance = f.Decimal("min_balance"), f.Decimal("max_balance")
-	var err error
-	if d.PerMinute, err = strconv.Atoi(cmp.Or(f.Decimal("per_minute"), "0")); err != nil {
-		f.Fail("per_minute", web.T(ctx, "Enter a whole number."))
+	number := func(name string) int {
+		n, err := strconv.Atoi(cmp.Or(f.Decimal(name), "0"))
+		if err != nil {
+			f.Fail(name, web.T(ctx, "Enter a whole number."))
+		}
+		return n
 	}
+	d.PerMinute, d.ControlPercent = number("per_minute"), number("control_percent")
 	day := func(name string, daysLater int) time.Time {
 		t, err := time.ParseInLocation(time.DateOnly, f.Get(name), web.LocaleOf(ctx).Zone)
 		if err == nil {
@@ -75,6 +81,9 @@ func draftPage(r *console.Request) error {
 			if err := r.Get(web.Path(route, id), &c); err != nil {
 				return err
 			}
+		}
+		if risk := r.Query("risk"); risk != "" {
+			c.Audience.Risk, c.ControlPercent = risk, suggestedControl
 		}
 		fillForm(r, r.Form, &c.CampaignDraft)
 	}
@@ -135,6 +144,7 @@ func audienceFields(r *console.Request) ([]web.Field, error) {
 		{Name: "max_balance", Label: web.T(r, "Highest balance"), Type: "decimal"},
 		{Name: "kind", Label: web.T(r, "Customer type"), Options: choice(options(r, "individual", "company"))},
 		{Name: "language", Label: web.T(r, "Language"), Options: choice(languages)},
+		{Name: "risk", Label: web.T(r, "Churn risk"), Options: choice(churn.GroupOptions(r))},
 		{Name: "segment", Label: web.T(r, "Segment")},
 		{Name: "tag", Label: web.T(r, "Tag")},
 		{Name: "from", Label: web.T(r, "Created from"), Type: "date"},

@@ -95,13 +95,14 @@ func campaignPage(r *console.Request) error {
 		tiles = []web.Tile{count(web.T(r, "Sent"), notify.Sent, ""), count(web.T(r, "Waiting"), notify.Queued, ""), count(web.T(r, "Failed"), notify.Failed, ""),
 			count(web.T(r, "Skipped"), notify.Skipped, web.T(r, "No address, no consent, or cancelled"))}
 	}
-	return r.Render(c.Name, web.Header(head), campaignView(tiles, &preview, audienceFacts(r, &c, fields)))
+	return r.Render(c.Name, web.Header(head), campaignView(tiles, &preview, audienceFacts(r, &c, fields), c.Effect))
 }
 
 func previewTiles(ctx context.Context, p *CampaignPreview) []web.Tile {
 	return []web.Tile{
 		{Label: web.T(ctx, "Matching customers"), Value: web.Number(ctx, p.Matching)},
 		{Label: web.T(ctx, "Recipients"), Value: web.Number(ctx, p.Recipients), Note: web.T(ctx, "They have agreed to marketing")},
+		{Label: web.T(ctx, "Control group"), Value: web.Number(ctx, p.Control), Note: web.T(ctx, "About so many of them get no message"), Hide: p.Control == 0},
 		{Label: web.T(ctx, "Minutes to send"), Value: web.Number(ctx, p.Minutes)},
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/fault"
+	"meridian/central/office/churn"
 	"meridian/central/office/customers"
 	"meridian/central/office/db"
 	"meridian/central/office/jobs"
@@ -31,6 +32,7 @@ type campaignChange struct {
 type CampaignPreview struct {
 	Matching   int64  `doc:"Customers who match the filters." json:"matching"`
 	Recipients int64  `doc:"Those of them who have agreed to marketing on the channel. One without an address is skipped later." json:"recipients"`
+	Control    int64  `doc:"About so many of the recipients are held back as the control group." json:"control,omitempty"`
 	Minutes    int64  `doc:"The least time that sending takes." json:"minutes"`
 	Subject    string `json:"subject,omitempty"`
 	Text       string `doc:"With a sample name and link." json:"text"`
@@ -75,6 +77,9 @@ func (s *service) get(ctx context.Context, _ *api.Call, in campaignRef) (Campaig
 		if err == nil && c.StartedAt != nil {
 			c.Messages, err = notify.Counts(ctx, tx, c.key())
 		}
+		if err == nil && c.StartedAt != nil && c.ControlPercent > 0 {
+			c.Effect, err = readEffect(ctx, tx, &c)
+		}
 		return c, err
 	})
 }
@@ -107,6 +112,7 @@ func (s *service) preview(ctx context.Context, _ *api.Call, in campaignRef) (Cam
 			return out, err
 		}
 		out.Matching, out.Recipients, err = c.Audience.Count(ctx, tx, c.purpose())
+		out.Control = out.Recipients * int64(c.ControlPercent) / 100
 		out.Minutes = (out.Recipients + int64(c.PerMinute) - 1) / int64(c.PerMinute)
 		sample := s.message(ctx, &c, customers.Recipient{Language: c.Audience.Language}, s.PublicURL(unsubscribePath+"…"))
 		name := strings.NewReplacer("{name}", "Alex Example")
@@ -130,8 +136,19 @@ func (s *service) start(ctx context.Context, tx store.Tx, call *api.Call, in cam
 	if !slices.Contains(enabled, notify.Channel(c.Channel)) {
 		return c, fault.New(fault.Conflict, "channel", c.Channel, "this channel is not set up", "ask an admin to set it up, or choose another")
 	}
+	if c.Audience.Risk != "" {
+		if model, err := churn.Current(ctx, tx); err != nil {
+			return c, err
+		} else if model.State != churn.Ready {
+			return c, fault.New(fault.Conflict, "risk", c.Audience.Risk, "there are no churn scores", "choose another audience")
+		}
+	}
 	c.State, c.StartedAt = Sending, new(s.Now().UTC())
-	if _, err := s.Jobs.Enqueue(ctx, tx, jobs.Request{Kind: sendJob, Args: c.ID}); err != nil {
+	work := []jobs.Request{{Kind: sendJob, Args: c.ID}}
+	if c.ControlPercent > 0 {
+		work = append(work, jobs.Request{Kind: measureJob, Args: c.ID, RunAt: c.measureAt()})
+	}
+	if _, err := s.Jobs.Enqueue(ctx, tx, work...); err != nil {
 		return c, err
 	}
 	return c, save(ctx, tx, &c)

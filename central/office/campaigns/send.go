@@ -61,13 +61,18 @@ func (s *service) queue(ctx context.Context, tx store.Tx, c *Campaign, batch []c
 	if len(batch) == 0 {
 		return nil
 	}
+	c.reached = batch[len(batch)-1].ID
+	batch, err := holdBack(ctx, tx, c, batch)
+	if err != nil || len(batch) == 0 {
+		return err
+	}
 	messages := make([]notify.Message, len(batch))
 	for i, to := range batch {
 		link, err := s.unsubscribeURL(to.ID)
 		if err != nil {
 			return err
 		}
-		messages[i], c.reached = s.message(ctx, c, to, link), to.ID
+		messages[i] = s.message(ctx, c, to, link)
 	}
 	return s.notify.Queue(ctx, tx, messages...)
 }

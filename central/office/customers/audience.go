@@ -24,6 +24,7 @@ type Audience struct {
 	Segment    string    `json:"segment,omitempty" maxLength:"200"`
 	Tag        string    `json:"tag,omitempty" maxLength:"200"`
 	Language   string    `doc:"The language in the customer's profile." json:"language,omitempty" maxLength:"20"`
+	Risk       string    `doc:"A risk group of the churn model." enum:"high,medium,low" json:"risk,omitempty"`
 	From       time.Time `doc:"Only customers created at or after this time." json:"from,omitzero"`
 	To         time.Time `doc:"Only customers created before this time." json:"to,omitzero"`
 }
@@ -34,6 +35,7 @@ type Recipient struct{ ID, Language string }
 const (
 	audienceFrom = ` FROM customers AS c LEFT JOIN customer_profiles AS p ON p.customer = c.id WHERE `
 	languageSQL  = `coalesce(p.details::JSONB ->> 'language', '')`
+	riskSQL      = `(SELECT r.risk_group FROM churn_scores AS r WHERE r.customer = c.id AND r.model = (SELECT max(number) FROM churn_models WHERE report IS NOT NULL))`
 )
 
 func (a *Audience) query(user access.Principal) *query {
@@ -43,6 +45,7 @@ func (a *Audience) query(user access.Principal) *query {
 	}
 	q := f.query(user)
 	q.equal(languageSQL, a.Language)
+	q.equal(riskSQL, a.Risk)
 	q.and(`p.details::JSONB ->> 'erased_at' IS NULL`)
 	return q
 }

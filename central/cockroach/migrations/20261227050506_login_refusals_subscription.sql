@@ -1,0 +1,1 @@
+CREATE INDEX IF NOT EXISTS login_refusals_subscription ON login_refusals (subscription, day)

@@ -1,0 +1,185 @@
+package churn_test
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"meridian/central"
+	"meridian/central/access"
+	"meridian/central/api"
+	"meridian/central/office/campaigns"
+	"meridian/central/office/churn"
+	"meridian/central/office/db"
+	"meridian/central/office/officetest"
+	"meridian/central/store"
+	"meridian/internal/send/mail/mailtest"
+)
+
+func TestMain(m *testing.M) { officetest.Main(m) }
+
+type body = map[string]any
+
+// world begins on 20 January 2026.
+type world struct {
+	*officetest.Centre
+	t       *testing.T
+	analyst officetest.User
+	days    atomic.Int64
+}
+
+func newWorld(t *testing.T) *world {
+	w := &world{t: t}
+	w.Centre = officetest.Start(t, func(cfg *central.Config) {
+		cfg.Outside.PublicURL = "https://pay.example.net"
+		cfg.OfficeClock = func() time.Time { return time.Date(2026, time.January, 20+int(w.days.Load()), 12, 0, 0, 0, time.UTC) }
+	})
+	w.analyst = w.User("ann", access.Analyst)
+	return w
+}
+
+func (w *world) exec(sql string, args ...any) {
+	w.t.Helper()
+	if _, err := store.Run(w.t.Context(), w.Env.DB, "test", func(ctx context.Context, tx store.Tx) (int64, error) { return db.Exec(ctx, tx, "test", sql, args...) }); err != nil {
+		w.t.Fatal(err)
+	}
+}
+
+// fill gives 480 customers a payment and traffic on the 10th of each month from January 2025, which is month 0. The first
+// six months are imported. The last month of customer n is n mod 24, and a name such as c13-37 begins with it. In their
+// last two months customers use a fifth of their traffic, and have drops and refusals.
+func (w *world) fill() {
+	const (
+		people = ` FROM (SELECT n, n % 24 AS last, 'c' || (n % 24)::TEXT || '-' || n::TEXT AS id FROM generate_series(0, 479) AS g (n)) AS p`
+		months = people + `, LATERAL (SELECT m, '2025-01-10 12:00Z'::TIMESTAMPTZ + m * INTERVAL '1 month' AS at,
+			(20 + (n * 7 + m * 5) % 11)::INT8 * CASE WHEN m > last - 2 THEN 1000000000 ELSE 5000000000 END AS bytes FROM generate_series(0, least(last, 12)) AS g (m)) AS h`
+	)
+	for _, sql := range []string{
+		`customers (id, kind, name, indexed_name, created_at) SELECT id, 'individual', 'Mx ' || id, 'Mx ' || id, 0` + people,
+		`accounts (id, customer, currency, created_at, number) SELECT id, id, 'EUR', 0, 1000 + n` + people,
+		`subscriptions (id, account, home, login, password, offering, barred, terminated, version, created_at) SELECT id, id, 'north', id, '', 'home', false, false, 1, 0` + people,
+		`branch_history (account, side, source_id, branch, source, at, amount, currency, kind, offering, reference, employee, note, booked_wave)
+			SELECT id, 'payment', m::TEXT, 'b', '', at, 20000000, 'EUR', 'cash', '', '', '', '', 0` + months + ` WHERE m < 6`,
+		`branch_sessions (account, started_at, line, branch, source, login, up_bytes, down_bytes, nas, address, mac) SELECT id, at, m, 'b', '', id, 0, bytes, '', '', ''` + months + ` WHERE m < 6`,
+		`payments (id, key, request_hash, account, bucket, amount, currency, method, reference, at_us)
+			SELECT id || '.' || m::TEXT, id || '.' || m::TEXT, '', id, '', 20000000, 'EUR', 'cash', '', extract(epoch FROM at)::INT8 * 1000000` + months + ` WHERE m >= 6`,
+		`daily_traffic (subscription, day, bytes_in, bytes_out, seconds) SELECT id, at::DATE, 0, bytes, 60` + months + ` WHERE m >= 6`,
+		`login_refusals (region, first_at, node, nas, subscription, reason, day, refusals) SELECT 'north', at, '', '', id, '', at::DATE, 4` + months + ` WHERE m > last - 2`,
+		`network_sessions (subscription, started_at, region, nas, session_id, account, service, last_seen, seconds, bytes_in, bytes_out, cause, ipv4, ipv6, ipv6_prefixes,
+			mac, calling_station, called_station, nas_port) SELECT id, at, 'north', '', '', id, '', at, 0, 0, 0, 2, '', '', '', '', '', '', ''` + months + ` WHERE m > last - 2`,
+	} {
+		w.exec(`INSERT INTO ` + sql)
+	}
+}
+
+func (w *world) train(in body) (m churn.ChurnModel, high []churn.ChurnScore) {
+	w.t.Helper()
+	var job struct{ Job, State, Error string }
+	w.analyst.Post("/v1/churn/runs", in, &job)
+	officetest.Eventually(w.t, "the model is trained", func() bool {
+		if w.Get("/v1/jobs/"+job.Job, &job); job.Error != "" {
+			w.t.Fatal(job.Error)
+		}
+		return job.State == "done"
+	})
+	w.analyst.Get("/v1/churn", &m)
+	for after := ""; ; {
+		var page api.List[churn.ChurnScore]
+		w.analyst.Get("/v1/churn/scores?group=high&region=north&limit=15&after="+after, &page)
+		if high, after = append(high, page.Items...), page.Next; after == "" {
+			return m, high
+		}
+	}
+}
+
+func TestChurn(t *testing.T) {
+	w := newWorld(t)
+	if m, high := w.train(body{}); m.State != churn.TooLittle || m.Invented || len(high) > 0 || !strings.Contains(w.Page(w.analyst, "/console/churn").Text(), "too little history") {
+		t.Errorf("without history: %+v", m)
+	}
+	w.fill()
+	m, high := w.train(body{"invented_data": true})
+	// Training sees months 0 to 7, with 480, 460, … 340 customers. Months 9 and 10 are held out.
+	if got := fmt.Sprint(m.State, m.Training, m.HeldOut); got != "ready{2025-01-20 2025-10-20 3280 180} {2025-10-20 2026-01-20 580 60}" {
+		t.Fatal(got)
+	}
+	if m.Quality.AUC < 0.99 || len(high) != 40 || m.Groups[0].Customers != 40 || m.Groups[2].Customers != 200 {
+		t.Fatalf("%d at high risk: %+v, %+v", len(high), m, m.Quality)
+	}
+	for _, s := range high {
+		reasons := fmt.Sprint(s.Reasons)
+		if last := s.Customer[:4]; last != "c12-" && last != "c13-" || s.Name != "" || len(s.Reasons) != 3 ||
+			!strings.Contains(reasons, "Refused logins in 30 days: 4 (typically 0)") || !strings.Contains(reasons, "Dropped connections in 30 days: 1") {
+			t.Fatalf("%+v", s)
+		}
+	}
+	w.User("nick", access.NOC).Refused(http.StatusForbidden, http.MethodGet, "/v1/churn/scores", nil)
+	w.whoHasLeft()
+	w.campaign(high)
+
+	// In the months that are now held out, all who seemed safe have left.
+	w.exec(`INSERT INTO daily_traffic (subscription, day, bytes_in, bytes_out, seconds) SELECT customer, '2026-03-11', 0, 1, 1 FROM campaign_members`)
+	if m, high := w.train(body{}); m.State != churn.Weak || !m.Invented || len(high) > 0 {
+		t.Errorf("a model that fails on the held-out months gives scores, or has lost its label: %+v", m)
+	}
+}
+
+func (w *world) whoHasLeft() {
+	w.exec(`INSERT INTO daily_charges (account, day, subscription, kind, offering, component, currency, invoice, amount, first_at, last_at, period_start, period_end)
+		VALUES ('c1-1', '2025-02-10', 'c1-1', 'fee', 'home', '', 'EUR', '', 1, '2025-02-10', '2025-02-10', '2025-02-10', '2026-02-10')`)
+	w.exec(`INSERT INTO events (customer, at, id, kind, account, subscription, actor, amount, currency, data) VALUES
+		('c2-2', '2025-11-01', 'a', 'service.paused', 'c2-2', 'c2-2', '', 0, '', '{"cause":"holiday"}'), ('c3-3', '2025-11-01', 'b', 'service.paused', 'c3-3', 'c3-3', '', 0, '', '{"cause":"debt"}')`)
+	w.exec(`UPDATE subscriptions SET terminated = true, closed_at = $1 WHERE id = 'c20-20'`, w.Env.Now().AddDate(0, 0, -2).UnixMicro())
+	gone, err := store.Read(w.t.Context(), w.Env.Reports, "test", func(ctx context.Context, tx store.Tx) ([]bool, error) {
+		return churn.Gone(ctx, tx, []string{"c1-1", "c2-2", "c21-21", "c3-3", "c11-11", "c20-20"}, w.Env.Now())
+	})
+	if fmt.Sprint(gone) != "[false false false true true true]" {
+		w.t.Errorf("paid for a year, on holiday, active, suspended, silent, terminated: %v, %v", gone, err)
+	}
+}
+
+// campaign writes to the high-risk group. Those who get the message stay, and the control group leaves.
+func (w *world) campaign(high []churn.ChurnScore) {
+	smtp, marketer := mailtest.Start(w.t), w.User("mia", access.Marketer)
+	w.Post("/v1/notification-channels/email", body{"enabled": true, "server": smtp.Addr, "security": "none", "from": "news@example.net"}, nil)
+	for _, s := range append(high, churn.ChurnScore{Customer: "c22-22"}) {
+		w.Post("/v1/customers/change", body{"customer": s.Customer, "emails": []string{s.Customer + "@example.net"}, "consents": body{"marketing_email": true}}, nil)
+	}
+	page := w.SubmitPage(marketer, "/console/campaigns/new", "name", "Stay", "channel", "email", "subject", "Stay", "text", "Please", "risk", "high", "control_percent", "50").Header.Get("Location")
+	w.SubmitPage(marketer, page+"/start")
+	var c campaigns.Campaign
+	await := func(what string, done func() bool) {
+		officetest.Eventually(w.t, what, func() bool { w.Get(strings.Replace(page, "/console/", "/v1/", 1), &c); return done() })
+	}
+	await("the campaign is sent", func() bool { return c.State == campaigns.Done && c.Messages["sent"] == c.Effect.Contacted.Customers })
+	if e := c.Effect; e.Contacted.Customers+e.Control.Customers != 40 || e.Reduction != nil {
+		w.t.Fatalf("%+v", e)
+	}
+	w.exec(`INSERT INTO daily_traffic (subscription, day, bytes_in, bytes_out, seconds) SELECT customer, '2026-03-10', 0, 1, 1 FROM notifications WHERE key = $1`, "campaign:"+c.ID)
+	w.days.Add(60)
+	await("the effect is measured", func() bool { return c.Effect.Reduction != nil })
+	if r := c.Effect.Reduction; r.Estimate != 1 || !strings.Contains(w.Page(marketer, page).Text(), "Fewer customers left") {
+		w.t.Errorf("%+v, %+v", c.Effect, r)
+	}
+}
+
+func TestBrowserChurn(t *testing.T) {
+	w := newWorld(t)
+	w.fill()
+	w.train(body{"invented_data": true})
+	b := w.Browser(access.Admin)
+	b.Open("/console/churn")
+	b.See("Invented data.", "AUC", "High risk")
+	b.Check("churn")
+	b.Open("/console/churn/customers?group=high")
+	b.See("Invented data.", "Mx c12-12", "Refused logins in 30 days: 4 (typically 0)")
+	b.Check("churn-customers")
+	b.Open("/console/campaigns/new?risk=high")
+	if got := b.Value("Control group"); got != "20" {
+		t.Errorf("the control group is %q", got)
+	}
+}

@@ -1,0 +1,66 @@
+package churn
+
+import (
+	"math"
+
+	"meridian/internal/web"
+)
+
+// lookBack is the most days before a prediction that an input reads.
+const lookBack = 90
+
+// input is one thing that the model knows of a customer.
+type input struct {
+	name, title string
+	// source selects an account, a TIMESTAMPTZ and an INT8. They are summed by customer and day.
+	source string
+	// value gets the days before the prediction, so it cannot see the future. It may return NaN for "unknown".
+	value func(past series, today day) float64
+}
+
+// inputs is all that the model reads. A new input needs an entry here, and its title's translations.
+func inputs() []input {
+	return []input{
+		{"days_since_payment", web.Mark("Days since the last payment"), payments, daysSince},
+		{"payments", web.Mark("Payments in 90 days"), payments, sumOf(lookBack)},
+		{"payment_problems", web.Mark("Stops and reminders for non-payment in 90 days"), `SELECT a.id, e.at, 1 FROM accounts AS a
+			JOIN events AS e ON e.customer = a.customer AND e.account = a.id WHERE e.kind IN ('service.suspended', 'collection.step')`, sumOf(lookBack)},
+		{"traffic_trend", web.Mark("Last month's traffic, in % of the two months before"), traffic, trend},
+		{"traffic", web.Mark("Gigabytes in 30 days"), traffic, func(past series, today day) float64 { return past.sum(today-30) / 1e9 }},
+		{"days_since_online", web.Mark("Days since last online"), traffic, daysSince},
+		{"refusals", web.Mark("Refused logins in 30 days"), `SELECT s.account, r.day::TIMESTAMPTZ, r.refusals FROM subscriptions AS s
+			JOIN login_refusals AS r ON r.subscription = s.id`, sumOf(30)},
+		// Acct-Terminate-Cause (RFC 2866): Lost-Carrier, Lost-Service, Port-Error, NAS-Error, NAS-Reboot, Service-Unavailable.
+		{"drops", web.Mark("Dropped connections in 30 days"), `SELECT s.account, n.last_seen, 1 FROM subscriptions AS s
+			JOIN network_sessions AS n ON n.subscription = s.id WHERE n.cause IN (2, 3, 8, 9, 11, 15)`, sumOf(30)},
+	}
+}
+
+// The sources that make a customer active. Each includes the history of migrated branches.
+const (
+	payments = `SELECT account, to_timestamp(at_us::FLOAT8 * 0.000001), 1 FROM payments WHERE key NOT LIKE 'opening/%'
+		UNION ALL SELECT account, at, 1 FROM branch_history WHERE side = 'payment' AND amount > 0 AND kind NOT IN ('bonus', 'adjustment', 'transfer')`
+	charges = `SELECT account, first_at, 1 FROM daily_charges WHERE kind IN ('fee', 'usage') AND amount > 0
+		UNION ALL SELECT account, at, 1 FROM branch_history WHERE side = 'charge' AND amount > 0`
+	traffic = `SELECT s.account, d.day::TIMESTAMPTZ, d.bytes_in + d.bytes_out FROM subscriptions AS s JOIN daily_traffic AS d ON d.subscription = s.id
+		UNION ALL SELECT account, coalesce(stopped_at, started_at), up_bytes + down_bytes FROM branch_sessions`
+)
+
+func sumOf(days day) func(series, day) float64 {
+	return func(past series, today day) float64 { return past.sum(today - days) }
+}
+
+func daysSince(past series, today day) float64 {
+	if len(past) == 0 {
+		return lookBack
+	}
+	return float64(today - past[len(past)-1].day)
+}
+
+func trend(past series, today day) float64 {
+	before := past.between(today-lookBack, today-30).sum(0)
+	if before <= 0 {
+		return math.NaN()
+	}
+	return min(100*past.sum(today-30)/(before/2), 1000)
+}
