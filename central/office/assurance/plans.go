@@ -1,0 +1,123 @@
+package assurance
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"slices"
+
+	"meridian/central/office/db"
+	"meridian/internal/money"
+	"meridian/internal/tariff"
+)
+
+// plan is an offering's newest version. Subscribers may be on an older one, so the limits are the most generous of all.
+type plan struct {
+	tariff.Offering
+	fee      money.Amount // for a month
+	prepaid  bool         // a fee is due in advance
+	sessions int64
+	down     int64 // bits a second; MaxInt64 for no limit
+}
+
+func (s *scan) readPlans(ctx context.Context) error {
+	for p := new(plan); ; {
+		page, err := s.Core.Catalog.List(ctx, p.ID, p.Version, 100)
+		if err != nil || len(page) == 0 {
+			return err
+		}
+		for i := range page {
+			if page[i].Offering.ID != p.ID {
+				p = &plan{prepaid: true}
+				s.plans = append(s.plans, p)
+			}
+			p.add(&page[i].Offering)
+		}
+	}
+}
+
+func (p *plan) add(o *tariff.Offering) {
+	p.Offering, p.fee = *o, 0
+	days := map[tariff.PeriodUnit]int64{tariff.Day: 1, tariff.Week: 7, tariff.HalfMonth: 15, tariff.Month: 30, tariff.Year: 360}
+	for _, r := range o.Recurring {
+		p.fee += rounded(scale(r.Price, 30, days[r.Every.Unit]*int64(r.Every.Count)), o.Currency)
+	}
+	p.prepaid = p.prepaid && slices.ContainsFunc(o.Recurring, func(r tariff.Recurring) bool { return r.Price > 0 && r.Due != tariff.Arrears })
+	for _, profile := range append([]tariff.NamedProfile{{Profile: o.Profile}}, o.Profiles...) {
+		p.sessions, p.down = max(p.sessions, int64(profile.SessionLimit)), max(p.down, profile.DownBps)
+	}
+	if o.Profile.DownBps == 0 {
+		p.down = math.MaxInt64
+	}
+}
+
+// cheapest is the lowest monthly fee of a public plan like p that has a speed, or 0 if there is none.
+func (s *scan) cheapest(p *plan, down int64) (fee money.Amount) {
+	for _, o := range s.plans {
+		if o.Currency == p.Currency && o.Service == p.Service && o.PriceOf == "" && len(o.Requires) == 0 && o.down >= down && o.fee > 0 && (fee == 0 || o.fee < fee) {
+			fee = o.fee
+		}
+	}
+	return fee
+}
+
+// plan returns an empty plan for an unknown id.
+func (s *scan) plan(id string) *plan {
+	if i := slices.IndexFunc(s.plans, func(p *plan) bool { return p.ID == id }); i >= 0 {
+		return s.plans[i]
+	}
+	return &plan{}
+}
+
+// scale is an estimate of a × n / d, or 0 if there is none.
+func scale(a money.Amount, n, d int64) money.Amount {
+	if d <= 0 {
+		return 0
+	}
+	out, err := money.MulDiv(int64(a), n, d, money.Floor)
+	if err != nil {
+		return 0
+	}
+	return money.Amount(out)
+}
+
+// rounded rounds an estimate, which is not negative, to the currency's minor unit.
+func rounded(a money.Amount, c money.Currency) money.Amount {
+	unit := money.Amount(money.Micro)
+	for range c.Places() {
+		unit /= 10
+	}
+	return (a + unit/2) / unit * unit
+}
+
+// lineFinding is a finding about a subscription. Its amount starts as the monthly fee.
+type lineFinding struct {
+	finding
+	Offering, Login, Name string
+	Seconds               int64
+}
+
+// lineColumns fill a lineFinding from lines AS l.
+const lineColumns = `l.id AS subject, l.home AS region, l.customer, l.currency, l.offering, l.fee AS amount`
+
+// ofLines runs a statement that can read lines: the subscriptions with their customers and plans. keep may change or
+// drop each result, and may be nil.
+func (s *scan) ofLines(ctx context.Context, keep func(*lineFinding) bool, sql string, args ...any) (out []finding, _ error) {
+	n := len(args)
+	lines := fmt.Sprintf(`WITH lines AS (SELECT s.id, s.account, s.home, s.login, s.offering, s.terminated, s.barred, s.created_at, a.customer, a.currency,
+			p.service, p.fee, p.sessions, p.down, p.prepaid, p.switched, p.add_on
+		FROM subscriptions AS s JOIN accounts AS a ON a.id = s.account
+		JOIN unnest($%d::TEXT[], $%d::TEXT[], $%d::INT8[], $%d::INT8[], $%d::INT8[], $%d::BOOL[], $%d::BOOL[], $%d::BOOL[])
+			AS p (id, service, fee, sessions, down, prepaid, switched, add_on) ON p.id = s.offering) `, n+1, n+2, n+3, n+4, n+5, n+6, n+7, n+8)
+	rows, err := query[lineFinding](ctx, s, lines+sql, append(args,
+		db.Column(s.plans, func(p *plan) string { return p.ID }), db.Column(s.plans, func(p *plan) string { return p.Service }),
+		db.Column(s.plans, func(p *plan) int64 { return int64(p.fee) }), db.Column(s.plans, func(p *plan) int64 { return p.sessions }),
+		db.Column(s.plans, func(p *plan) int64 { return p.down }), db.Column(s.plans, func(p *plan) bool { return p.prepaid }),
+		db.Column(s.plans, (*plan).Switched), db.Column(s.plans, func(p *plan) bool { return len(p.Requires) > 0 }))...)
+	for i := range rows {
+		if keep == nil || keep(&rows[i]) {
+			out = append(out, rows[i].finding)
+		}
+	}
+	return out, err
+}

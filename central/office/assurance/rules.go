@@ -1,0 +1,90 @@
+package assurance
+
+import (
+	"context"
+	"time"
+
+	"meridian/internal/branch/check"
+	"meridian/internal/web"
+)
+
+// Rules beside those of package check.
+const (
+	NASTotals      = "nas-totals"
+	UnchargedUsage = "uncharged-usage"
+	NeverInvoiced  = "never-invoiced"
+	CashDifference = "cash-difference"
+	TwoPlaces      = "login-in-two-places"
+)
+
+const (
+	day   = 24 * time.Hour
+	week  = 7 * day
+	month = 30 * day
+	grace = check.UnbilledAfter - month
+)
+
+// rule is one check. Its texts are in English.
+type rule struct {
+	name    string
+	find    func(*scan, context.Context) ([]finding, error)
+	subject string // what CaseEvidence.Subject names
+	title   string
+	effect  string // what the amount means
+	advice  string
+}
+
+func rules() []rule {
+	line, account, payment := web.Mark("Subscription"), web.Mark("Account"), web.Mark("Payment")
+	fee, paid, estimate := web.Mark("One month's fee"), web.Mark("The amount paid"), web.Mark("Estimated at the region's average price of traffic")
+	compare := web.Mark("Compare the sessions. If the login is shared or stolen, change its password.")
+	return []rule{
+		{check.OnlineNotBilled, (*scan).onlineNotBilled, line, web.Mark("Online but not billed"), web.Mark("Fees for the days online"),
+			web.Mark("Check that the NAS ends sessions when told to, and has no local user with this login.")},
+		{UnchargedUsage, (*scan).unchargedUsage, web.Mark("Subscription or NAS"), web.Mark("Usage acknowledged but not charged"), estimate,
+			web.Mark("The region's console gives the cause. Add the missing login or rate, or charge late usage by re-rating.")},
+		{NASTotals, (*scan).nasTotals, "NAS", web.Mark("NAS totals differ from the records"), estimate,
+			web.Mark("Ask an admin to verify the ledger. If only the centre lacks traffic, rebuild its usage data.")},
+		{NeverInvoiced, (*scan).neverInvoiced, account, web.Mark("Charges never invoiced"), web.Mark("The charges"),
+			web.Mark("Look for a held or failed invoice in the billing runs, or invoice the account now.")},
+		{check.BalanceMismatch, (*scan).balanceMismatch, account, web.Mark("Balance differs from its history"), web.Mark("The balance less what its history gives"),
+			web.Mark("Ask an admin to verify the ledger, and to check who can write to the database.")},
+		{CashDifference, (*scan).cashDifference, web.Mark("Shift"), web.Mark("Cash desk difference"), web.Mark("Expected less counted cash"),
+			web.Mark("Go through the shift's receipts with the cashier.")},
+		{check.DuplicatePayment, (*scan).duplicatePayment, payment, web.Mark("Payment booked twice"), paid,
+			web.Mark("Check whether the money arrived twice. If not, reverse this payment.")},
+		{check.PaymentToClosed, (*scan).paymentToClosed, account, web.Mark("Payment to a closed account"), web.Mark("The part that settled no debt"),
+			web.Mark("Find out whom the money was meant for, or return it.")},
+		{check.PaymentToUnknown, (*scan).paymentToUnknown, web.Mark("Bank transaction"), web.Mark("Payment to an unknown account"), paid,
+			web.Mark("Find out whom the money was meant for, or return it.")},
+		{check.ForeignBankAccount, (*scan).foreignBankAccount, web.Mark("Bank account"), web.Mark("Payment to another bank account"), paid,
+			web.Mark("No legal entity has the account of this statement. Confirm with the bank that it is the company's.")},
+		{check.AdjustmentCluster, (*scan).adjustmentCluster, web.Mark("Employee"), web.Mark("Adjustments clustered on one employee"), web.Mark("Credited or written off"),
+			web.Mark("Read the reasons in the audit log, and check who gained.")},
+		{check.BilledNeverOnline, (*scan).billedNeverOnline, line, web.Mark("Billed but never online"), fee,
+			web.Mark("Ask the customer whether the line works, and check that the NAS sends accounting.")},
+		{check.BelowListPrice, (*scan).belowListPrice, web.Mark("Plan"), web.Mark("Zero or below-list price"), web.Mark("Lost each month against the list price"),
+			web.Mark("Check who approved these terms, and whether they still apply.")},
+		{check.SpeedAbovePlan, (*scan).speedAbovePlan, line, web.Mark("Speed above the plan"), web.Mark("The extra monthly fee of a plan that is fast enough"),
+			web.Mark("Check that the NAS applies the plan's speed limit.")},
+		{check.EndlessCredit, (*scan).endlessCredit, account, web.Mark("Endless credit"), web.Mark("Overdue invoices"),
+			web.Mark("The service works despite an old debt. Check the credit limit and any hold on collection.")},
+		{check.EndlessFreePeriod, (*scan).endlessFreePeriod, line, web.Mark("Endless free period"), fee,
+			web.Mark("Check who approved these terms, and whether they still apply.")},
+		{TwoPlaces, (*scan).twoPlaces, line, web.Mark("One login in two places"), fee, compare},
+		{check.SharedMAC, (*scan).sharedMAC, line, web.Mark("Shared MAC address"), fee, compare},
+		{check.SharedAddress, (*scan).sharedAddress, line, web.Mark("Shared IP address"), fee, compare},
+		{check.TestAccount, (*scan).testAccount, line, web.Mark("Test account in service"), fee,
+			web.Mark("Find out who uses it. Terminate it if the test is over.")},
+	}
+}
+
+// ruleNamed gives a rule of another version its name as the title, and no find.
+func ruleNamed(name string) rule {
+	for _, r := range rules() {
+		if r.name == name {
+			return r
+		}
+	}
+	return rule{name: name, title: name}
+}
