@@ -3,6 +3,7 @@ package office
 
 import (
 	"meridian/central/office/analytics"
+	"meridian/central/office/assurance"
 	"meridian/central/office/auditlog"
 	"meridian/central/office/backups"
 	"meridian/central/office/bank"
@@ -15,6 +16,7 @@ import (
 	"meridian/central/office/care"
 	carepages "meridian/central/office/care/pages"
 	"meridian/central/office/cashdesk"
+	"meridian/central/office/churn"
 	"meridian/central/office/collections"
 	collectionpages "meridian/central/office/collections/pages"
 	"meridian/central/office/customers"
@@ -119,6 +121,10 @@ func Register(env *feature.Env) (*Office, error) {
 	terminalpages.Register(env.Console)
 	collectionpages.Register(env.Console)
 	gateways.Register(env, o.Customers, o.Intake)
+
+	// Risks.
+	assurance.Register(env)
+	churn.Register(env)
 
 	// Outside systems.
 	webhooks.Register(env)

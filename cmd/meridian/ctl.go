@@ -61,6 +61,7 @@ func ctlCommand() *cobra.Command {
 	cmd.AddCommand(c.subscription(), c.subscribe("subscribe", "second-line"), c.live(), c.order(), c.password(), c.address(), c.birthday())
 	cmd.AddCommand(c.pause(), c.ipLookup(), c.jobs(), c.recovery())
 	cmd.AddCommand(c.bank(), c.branch())
+	cmd.AddCommand(c.assurance(), c.churn())
 	cmd.AddCommand(c.loginRules(), c.identifier(), c.binding())
 	cmd.AddCommand(c.terminals())
 	cmd.AddCommand(c.cards())

@@ -47,6 +47,8 @@ func importTable() []importRule {
 		{"internal/web/...", []string{"internal/web/...", "internal/invariant", "internal/zones"}, "the page kit knows no billing"},
 		{"internal/pdf/...", []string{"internal/invariant"}, "it lays out text and knows no billing"},
 		{"internal/parquetfile", nil, "it writes typed columns and does not know what they mean"},
+		{"internal/logit", nil, "it fits numbers to outcomes, and knows no customers"},
+		{"internal/logit/dataset", []string{"internal/logit", "internal/tabular"}, "it turns any table into training data"},
 		{"internal/webhook", nil, "it signs and posts bytes, and knows no billing"},
 		{"internal/send/...", []string{"internal/send/..."}, "senders deliver text and know no billing"},
 		{"internal/nocwords", []string{"internal/web"}, "both consoles show its words"},
@@ -123,7 +125,7 @@ func domains() []string {
 // office is what a feature may use. It reaches SQL through central/office/db.
 func office() []string {
 	return with(sharedCore, "internal/passhash", "internal/realm", "internal/branch/...", "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "internal/trial", "internal/bankfile", "internal/nocwords", "internal/webhook", "internal/parquetfile", "internal/pdf", "internal/send/...", "internal/web/...", "!internal/web/webtest",
-		"central/*", "central/office/...", "!central/office/officetest", "!central/embedded", "radius/vendor", "radius/nasprofile", "replication/seal", "internal/grant", "ops/...")
+		"central/*", "central/office/...", "!central/office/officetest", "internal/logit", "!central/embedded", "radius/vendor", "radius/nasprofile", "replication/seal", "internal/grant", "ops/...")
 }
 
 // walls hold for tests too: no test may make two sides depend on each other.

@@ -77,6 +77,7 @@ func Create(ctx context.Context, p *plant.Plant) error {
 	b.addBilling()
 	b.addPayments()
 	b.addBranches()
+	b.addAnalysis()
 	return b.err
 }
 
