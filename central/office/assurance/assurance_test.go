@@ -41,8 +41,8 @@ func (w *world) healthy() {
 	w.quarantine(w.session("testa", "n1", 0, 1, 44*gb), 44*gb) // at full speed, and its Stop came again
 	w.session("testa", "n2", 55, 1, gb)                        // redialled on another NAS
 	w.line("family", "fast", 32)                               // two sessions are allowed, and the fee is two days late
-	w.session("family", "n1", 60, 1, gb)                       // the next holder of the address
-	w.session("family", "n2", 70, 2, gb)
+	w.session("family", "n1", 115, 1, gb)                      // the next holder of the address
+	w.session("family", "n2", 120, 2, gb)
 	w.line("former", "metered")
 	w.adjust("former", "manual_charge", "9")
 	w.exec(`UPDATE subscriptions SET terminated = true, closed_at = $1 WHERE id = 'former'`, w.day.UnixMicro())
@@ -149,7 +149,7 @@ func TestBrowserAssurance(t *testing.T) {
 	b := w.Browser(access.Security)
 	b.Open("/console/assurance")
 	b.Check("assurance")
-	b.Click("Cash desk difference")
+	b.Open("/console/assurance-cases?state=open")
 	b.Check("assurance-cases")
 	b.Click("Cash desk difference")
 	b.Check("assurance-case")

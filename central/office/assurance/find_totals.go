@@ -95,24 +95,26 @@ func (s *scan) sumPage(ctx context.Context, l ledger, after int64, from time.Tim
 			records = append(records, &e)
 		}
 	}
-	return complete, s.sumRecords(ctx, l.Region, records, sums)
+	return complete, s.sumRecords(ctx, l.Region, from.Add(day), records, sums)
 }
 
 // sumRecords counts a record as at the centre if its session there has reached the record's counters, or has expired.
-func (s *scan) sumRecords(ctx context.Context, region string, records []*journal.Entry, sums map[string]NASBytes) error {
+// A record that was written after the day's end is checked with the next day.
+func (s *scan) sumRecords(ctx context.Context, region string, end time.Time, records []*journal.Entry, sums map[string]NASBytes) error {
 	rows, err := query[struct {
 		NAS                string
 		Recorded, AtCentre int64
 	}](ctx, s, `SELECT t.nas, sum(t.bytes)::INT8 AS recorded,
-			sum(CASE WHEN n.bytes_in + n.bytes_out >= t.total OR t.started_at < (SELECT max(kept_since) FROM session_retention) THEN t.bytes ELSE 0 END)::INT8 AS at_centre
-		FROM unnest($2::TEXT[], $3::TIMESTAMPTZ[], $4::TEXT[], $5::TEXT[], $6::INT8[], $7::INT8[]) AS t (subscription, started_at, nas, session_id, bytes, total)
+			sum(CASE WHEN t.later OR n.bytes_in + n.bytes_out >= t.total OR t.started_at < (SELECT max(kept_since) FROM session_retention) THEN t.bytes ELSE 0 END)::INT8 AS at_centre
+		FROM unnest($2::TEXT[], $3::TIMESTAMPTZ[], $4::TEXT[], $5::TEXT[], $6::INT8[], $7::INT8[], $8::BOOL[]) AS t (subscription, started_at, nas, session_id, bytes, total, later)
 		LEFT JOIN network_sessions AS n ON n.subscription = t.subscription AND n.started_at = t.started_at AND n.region = $1 AND n.nas = t.nas AND n.session_id = t.session_id
 		GROUP BY t.nas`, region,
 		db.Column(records, func(e *journal.Entry) string { return e.Subscription }),
 		db.Column(records, func(e *journal.Entry) time.Time { return time.Unix(max(e.Session.Start, 0), 0) }),
 		db.Column(records, func(e *journal.Entry) string { return e.Session.NAS }), db.Column(records, func(e *journal.Entry) string { return e.Session.ID }),
 		db.Column(records, func(e *journal.Entry) int64 { return volume(e.Usage.InOctets, e.Usage.OutOctets) }),
-		db.Column(records, func(e *journal.Entry) int64 { return volume(e.Usage.CumulativeIn, e.Usage.CumulativeOut) }))
+		db.Column(records, func(e *journal.Entry) int64 { return volume(e.Usage.CumulativeIn, e.Usage.CumulativeOut) }),
+		db.Column(records, func(e *journal.Entry) bool { return e.At >= end.UnixMicro() }))
 	for _, r := range rows {
 		b := sums[r.NAS]
 		sums[r.NAS] = NASBytes{b.Reported, b.Recorded + r.Recorded, b.AtCentre + r.AtCentre}

@@ -50,7 +50,9 @@ type world struct {
 
 func newWorld(t *testing.T) *world {
 	c := officetest.Start(t)
-	c.Post("/v1/offerings", plans, nil)
+	var published struct{ Proposal struct{ ID string } } // a free plan needs a second person
+	c.Post("/v1/offerings", plans, &published)
+	c.User("second", access.Admin).Post("/v1/proposals/decide", body{"id": published.Proposal.ID, "outcome": "approved"}, nil)
 	c.Post("/v1/entities/default", body{"name": "Telecom", "bank": body{"iban": ownIBAN}}, nil)
 	return &world{Centre: c, t: t, finance: c.User("fay", access.Finance), cashier: c.User("carl", access.Cashier), day: time.Now().Add(-3 * day).Truncate(day), region: "north"}
 }

@@ -60,7 +60,11 @@ func (s *service) routes() {
 			And: []access.Permission{access.MoneyRead}, Scope: api.National}
 	}
 	api.Get(s.API, op("", "get-assurance", "List the rules with their last run and their open cases"), func(ctx context.Context, _ *api.Call, _ struct{}) (AssuranceOverview, error) {
-		return store.Read(ctx, s.Reports, "assurance.overview", s.overview)
+		out, err := store.Read(ctx, s.Reports, "assurance.overview", overview)
+		if err == nil {
+			out.Owners, err = store.Read(ctx, s.DB, "assurance.owners", s.owners)
+		}
+		return out, err
 	})
 	api.Post(s.API, op("/runs", "run-assurance", "Run the rules now"), func(ctx context.Context, tx store.Tx, _ *api.Call, _ struct{}) (long.StartedJob, error) {
 		return long.Start(ctx, tx, s.Jobs, runJob)
@@ -75,7 +79,7 @@ func (s *service) routes() {
 	api.Post(s.API, op("/cases/{id}/reopen", "reopen-assurance-case", "Withdraw a case's outcome"), reopen)
 }
 
-func (s *service) overview(ctx context.Context, tx store.Tx) (out AssuranceOverview, _ error) {
+func overview(ctx context.Context, tx store.Tx) (out AssuranceOverview, _ error) {
 	stored, err := db.Rows[AssuranceRule](ctx, tx, "read the rules", `SELECT rule, owner, disabled, checked_at, problem FROM assurance_rules`)
 	if err != nil {
 		return out, err
@@ -101,9 +105,6 @@ func (s *service) overview(ctx context.Context, tx store.Tx) (out AssuranceOverv
 			}
 		}
 		out.Open, out.Rules = out.Open+state.Open, append(out.Rules, state)
-	}
-	if out.Owners, err = s.owners(ctx, tx); err != nil {
-		return out, err
 	}
 	job, err := long.Pending(ctx, tx, runJob)
 	out.Running = job != ""

@@ -109,11 +109,12 @@ func (t *trained) group(risk float64) *RiskGroup {
 	return &t.Groups[slices.IndexFunc(t.Groups, func(g RiskGroup) bool { return risk >= g.MinRisk })]
 }
 
-// score rates the customers who are active today, and counts them in their groups.
+// score rates the customers who are active and have a service today, and counts them in their groups.
 func (t *trained) score(histories []*history, today day) (out []ChurnScore) {
 	s := newSample()
 	for _, h := range histories {
-		if row := len(s.rows); s.observe(h, today) {
+		served := slices.ContainsFunc(h.spans, func(x span) bool { return x.Service && x.Till == nil })
+		if row := len(s.rows); served && s.observe(h, today) {
 			risk := t.model.Predict(&s.Data, row)
 			g := t.group(risk)
 			g.Customers++

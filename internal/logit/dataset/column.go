@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 
+	"golang.org/x/text/unicode/norm"
+
 	"meridian/internal/logit"
 	"meridian/internal/tabular"
 )
@@ -35,7 +37,7 @@ type value struct {
 
 func (c *column) read(row *tabular.Row) {
 	v := value{number: math.NaN()}
-	if text := strings.ToLower(row.Text(c.Name)); !blank(text) {
+	if text := strings.TrimSuffix(strings.ToLower(norm.NFKC.String(row.Text(c.Name))), "."); !blank(text) {
 		var known bool
 		if v, known = c.seen[text]; !known {
 			v = value{strings.Clone(text), c.parse(row)}
