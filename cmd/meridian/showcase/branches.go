@@ -14,7 +14,7 @@ import (
 
 // addBranches migrates one branch with a year of history, and leaves another waiting with findings.
 func (b *builder) addBranches() {
-	b.addBranch("lakeside", nextstep.Finished, sample.Options{Name: "Lakeside Net", Subscribers: 300, Months: 12, Seed: 1, Clean: true, LoginPrefix: "lake", NAS: "127.0.9.1"})
+	b.addBranch("lakeside", nextstep.Finished, sample.Options{Name: "Lakeside Net", Subscribers: 600, Months: 12, Seed: 1, Clean: true, LoginPrefix: "lake", NAS: "127.0.9.1"})
 	b.addBranch("hilltop", nextstep.Findings, sample.Options{Name: "Hilltop Online", Subscribers: 200, Seed: 2, LoginPrefix: "hill", NAS: "127.0.9.2"})
 }
 
