@@ -25,7 +25,7 @@ func inputs() []input {
 		{"payments", web.Mark("Payments in 90 days"), payments, sumOf(lookBack)},
 		{"payment_problems", web.Mark("Stops and reminders for non-payment in 90 days"), `SELECT a.id, e.at, 1 FROM accounts AS a
 			JOIN events AS e ON e.customer = a.customer AND e.account = a.id WHERE e.kind IN ('service.suspended', 'collection.step')`, sumOf(lookBack)},
-		{"traffic_trend", web.Mark("Last month's traffic, in % of the two months before"), traffic, trend},
+		{"traffic_trend", web.Mark("Traffic in % of earlier months"), traffic, trend},
 		{"traffic", web.Mark("Gigabytes in 30 days"), traffic, func(past series, today day) float64 { return past.sum(today-30) / 1e9 }},
 		{"days_since_online", web.Mark("Days since last online"), traffic, daysSince},
 		{"refusals", web.Mark("Refused logins in 30 days"), `SELECT s.account, r.day::TIMESTAMPTZ, r.refusals FROM subscriptions AS s

@@ -90,7 +90,7 @@ func fit(ctx context.Context, training, heldOut *sample) (t trained, err error) 
 		return t, err
 	}
 	rate := t.model.Rate
-	t.Groups = []RiskGroup{{Group: High, MinRisk: min(2*rate, (1+rate)/2)}, {Group: Medium, MinRisk: rate}, {Group: Low}}
+	t.Groups = []RiskGroup{{Group: High, MinRisk: round(min(2*rate, (1+rate)/2))}, {Group: Medium, MinRisk: round(rate)}, {Group: Low}}
 	scores := make([]float64, len(heldOut.rows))
 	for row, left := range heldOut.Labels {
 		scores[row] = t.model.Predict(&heldOut.Data, row)
@@ -99,11 +99,18 @@ func fit(ctx context.Context, training, heldOut *sample) (t trained, err error) 
 			g.HeldOutLeft++
 		}
 	}
-	if t.State, t.Quality = Ready, new(logit.Measure(scores, heldOut.Labels)); t.Quality.AUC < minAUC {
+	q := logit.Measure(scores, heldOut.Labels)
+	q.AUC, q.Lift = round(q.AUC), round(q.Lift)
+	for i, b := range q.Calibration {
+		q.Calibration[i].Predicted, q.Calibration[i].Observed = round(b.Predicted), round(b.Observed)
+	}
+	if t.State, t.Quality = Ready, &q; q.AUC < minAUC {
 		t.State, t.Groups, t.Problem = Weak, nil, web.Mark("On the held-out months the model was hardly better than guessing, so there are no scores.")
 	}
 	return t, nil
 }
+
+func round(x float64) float64 { return math.Round(x*1e4) / 1e4 }
 
 func (t *trained) group(risk float64) *RiskGroup {
 	return &t.Groups[slices.IndexFunc(t.Groups, func(g RiskGroup) bool { return risk >= g.MinRisk })]
