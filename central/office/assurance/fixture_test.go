@@ -72,7 +72,7 @@ func (w *world) pay(name, amount string) string {
 }
 
 // line adds a subscriber of 100 days' standing, with fees of 20.00 for 30 days from so many days before w.day.
-func (w *world) line(name, plan string, fees ...time.Duration) {
+func (w *world) line(name, plan string, fees ...int) {
 	w.Post("/v1/customers", body{"id": name, "kind": "individual", "name": "Mx " + name}, nil)
 	w.Post("/v1/accounts", body{"id": name, "customer": name, "currency": "EUR"}, nil)
 	w.Post("/v1/subscriptions", body{"id": name, "account": name, "home": w.region, "login": name, "password": "secret", "offering": plan}, nil)
@@ -81,15 +81,15 @@ func (w *world) line(name, plan string, fees ...time.Duration) {
 		w.pay(name, "100")
 	}
 	for _, ago := range fees {
-		from := w.day.Add(-ago * day)
+		from := w.day.Add(-time.Duration(ago) * day)
 		w.entries = append(w.entries, journal.Entry{Kind: journal.KindRecurring, At: from.UnixMicro(), Account: name, Subscription: name, Bucket: name + "/cash", Unit: "EUR",
 			Amount: 20 * money.Micro, Quantity: 30 * 86400, Ref: fmt.Sprintf("%s/monthly fee/%d", name, from.Unix()), Offering: "home", Version: 1})
 	}
 }
 
 // session records an hour online from a minute of w.day, with the MAC and IP address of a device, and the NAS's total.
-func (w *world) session(name, nas string, minute time.Duration, device int, bytes uint64) journal.Entry {
-	from := w.day.Add(minute * time.Minute).Unix()
+func (w *world) session(name, nas string, minute, device int, bytes uint64) journal.Entry {
+	from := w.day.Add(time.Duration(minute) * time.Minute).Unix()
 	e := journal.Entry{Kind: journal.KindUsage, At: (from + 3600) * 1e6, Account: name, Subscription: name, Session: journal.SessionKey{NAS: nas, ID: name, Start: from}, Cut: 1,
 		Usage: &journal.UsageRecord{Number: 1, From: from, To: from + 3600, Seconds: 3600, CumulativeSeconds: 3600, OutOctets: bytes, CumulativeOut: bytes, Service: "internet",
 			FramedIP: fmt.Sprint("10.0.0.", device), CallingStation: fmt.Sprintf("02-00-00-00-00-%02x", device), TerminateCause: 1, Offering: "home", OfferingVersion: 1}}
