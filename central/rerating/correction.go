@@ -185,7 +185,7 @@ func Collect(entries []ledger.Record) []Record {
 	at := map[cut]int{}
 	for i := range entries {
 		e := entries[i].Entry
-		if e == nil || e.Kind == journal.KindQuarantine && e.Detail == journal.DetailGarden || e.Kind == journal.KindQuarantine && e.Detail == journal.BeforeCutOver { // free, and not late // it is not late usage
+		if e == nil || e.Kind == journal.KindQuarantine && e.IsFreeUsage() {
 			continue
 		}
 		place := entries[i].Place()

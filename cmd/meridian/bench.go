@@ -26,7 +26,8 @@ func benchCommand() *cobra.Command {
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
 			cfg.Name, cfg.Out, cfg.Progress = args[0], cmd.OutOrStdout(), cmd.ErrOrStderr()
-|| cfg.Name == "branch" "reports") 				cfg.Limit *= 4 // a million accounts are written, billed and copied
+			if (cfg.Name == "billing" || cfg.Name == "branch" || cfg.Name == "reports") && !cmd.Flags().Changed("limit") {
+				cfg.Limit *= 4 // a million accounts are written, billed and copied
 			}
 			var err error
 			if cfg.Logger, err = logging.New(os.Stderr, logging.Config{Level: "warn", Format: logging.Text}); err != nil {
@@ -44,8 +45,9 @@ func benchCommand() *cobra.Command {
 	f.IntVar(&cfg.Subscribers, "subscribers", cfg.Subscribers, "region and seed: subscribers in the measured region")
 	f.IntVar(&cfg.Backlog, "backlog", cfg.Backlog, "drain: ledger entries queued when the centre returns, divided among the runs")
 	f.IntVar(&cfg.Rows, "rows", cfg.Rows, "import: rows in the file of each run; --runs may be as low as 1")
+	f.IntSliceVar(&cfg.Customers, "customers", cfg.Customers, "office: the two `sizes` of the customer base; reports: the last is its size")
 	f.IntSliceVar(&cfg.Accounts, "accounts", cfg.Accounts, "billing and branch: the `sizes` of the customer base; one above 100000 is billed once, and each is migrated once")
-	f.IntSliceVar(&cfg.Customers,"customers", cfg.Customers,"office: the two `sizes` of the customer base; reports: the last is its size")	f.IntVar(&cfg.Failovers, "failovers", cfg.Failovers, "region: how many times the leader is killed, at least 1")
+	f.IntVar(&cfg.Failovers, "failovers", cfg.Failovers, "region: how many times the leader is killed, at least 1")
 	f.DurationVar(&cfg.Limit, "limit", cfg.Limit, "give up after this long")
 	f.StringVar(&cfg.Network, "network", cfg.Network, "first two `octets` of the loopback addresses to use")
 	cmd.MarkFlagsMutuallyExclusive("json", "benchstat")

@@ -35,7 +35,7 @@ func (u *uncharged) note(entries ...verify.RawEntry) {
 			continue
 		}
 		e, err := journal.DecodeEntry(raw.Raw)
-		if err == nil && e.Usage != nil && e.Detail != journal.DetailGarden && (e.Usage.InOctets > 0 || e.Usage.OutOctets > 0 || e.Usage.Seconds > 0) {
+		if err == nil && e.Usage != nil && !e.IsFreeUsage() && (e.Usage.InOctets > 0 || e.Usage.OutOctets > 0 || e.Usage.Seconds > 0) {
 			u.add(&e)
 		}
 	}

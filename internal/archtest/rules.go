@@ -131,7 +131,7 @@ func domains() []string {
 
 // office is what a feature may use. It reaches SQL through central/office/db.
 func office() []string {
-	return with(sharedCore, "internal/passhash", "internal/realm", "internal/alerting", "internal/cdr", "internal/branch/...", "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "internal/trial", "internal/bankfile", "internal/nocwords", "internal/webhook", "internal/parquetfile", "internal/pdf", "internal/send/...", "internal/web/...", "!internal/web/webtest",
+	return with(sharedCore, "internal/realm", "internal/alerting", "internal/cdr", "internal/branch/...", "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "internal/trial", "internal/bankfile", "internal/nocwords", "internal/webhook", "internal/parquetfile", "internal/pdf", "internal/send/...", "internal/web/...", "!internal/web/webtest",
 		"central/*", "central/office/...", "!central/office/officetest", "internal/logit", "!central/embedded", "radius/vendor", "radius/nasprofile", "radius/dictionary", "internal/passhash", "internal/reply", "internal/radiusview", "replication/seal", "internal/grant", "ops/...")
 }
 

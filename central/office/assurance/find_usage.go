@@ -100,7 +100,7 @@ func (s *scan) readQuarantine(ctx context.Context, l ledger, after int64, sessio
 			bytes = volume(e.Usage.CumulativeIn, e.Usage.CumulativeOut) - volume(record.Usage.CumulativeIn, record.Usage.CumulativeOut)
 			seconds = e.Usage.CumulativeSeconds - record.Usage.CumulativeSeconds
 		}
-		if bytes <= 0 && seconds <= 0 || e.Detail == journal.BeforeCutOver {
+		if bytes <= 0 && seconds <= 0 || e.IsFreeUsage() {
 			continue
 		}
 		q, known := sessions[e.Session]

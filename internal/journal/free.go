@@ -1,0 +1,11 @@
+package journal
+
+// DetailGarden is the Detail of a KindQuarantine entry for usage in the walled garden. Such usage is free, and is
+// recorded only to show who had an address.
+const DetailGarden = "walled garden"
+
+// BeforeCutOver is the Detail of the unpriced record of what a session had used when its subscription was migrated.
+const BeforeCutOver = "used before the cut-over from another billing system"
+
+// IsFreeUsage reports whether a KindQuarantine entry is unpriced on purpose, and so is no lost revenue.
+func (e *Entry) IsFreeUsage() bool { return e.Detail == DetailGarden || e.Detail == BeforeCutOver }
