@@ -23,14 +23,16 @@ const accountColumns = `a.id AS subject, a.customer, a.currency, coalesce((SELEC
 // neverInvoiced waits for two cycles and some days, because a late charge goes on the next invoice. An account may follow
 // the cycle of its payer or its head office. An installation that issues no invoices has no findings.
 func (s *scan) neverInvoiced(ctx context.Context) ([]finding, error) {
-	return query[finding](ctx, s, `SELECT `+accountColumns+`, c.since, c.count, c.amount FROM accounts AS a JOIN (
+	return query[finding](ctx, s, `WITH RECURSIVE company (customer, cycle) AS (
+			SELECT o.customer, b.cycle FROM billing_profiles AS b JOIN accounts AS o ON o.id = b.account WHERE b.consolidated
+			UNION SELECT p.customer, company.cycle FROM customer_profiles AS p JOIN company ON p.parent = company.customer AND p.parent <> '')
+		SELECT `+accountColumns+`, c.since, c.count, c.amount FROM accounts AS a JOIN (
 			SELECT account, currency, min(first_at) AS since, count(*) AS count, sum(amount)::INT8 AS amount FROM daily_charges
 			WHERE invoice = '' AND amount <> 0 AND first_at < $1 GROUP BY account, currency) AS c ON c.account = a.id AND c.currency = a.currency
 		WHERE c.amount >= $2 AND EXISTS (SELECT 1 FROM invoices WHERE number <> '')
 			AND (SELECT sum(o.amount) FROM daily_charges AS o WHERE o.account = a.id AND o.invoice = '') > 0
-			AND NOT EXISTS (SELECT 1 FROM billing_profiles AS b JOIN accounts AS o ON o.id = b.account
-				WHERE o.customer IN (a.customer, a.payer, (SELECT p.parent FROM customer_profiles AS p WHERE p.customer = a.customer)) AND (o.id = a.id OR b.consolidated)
-					AND (b.cycle = 'quarterly' AND c.since > $3 OR b.cycle = 'yearly' AND c.since > $4))`,
+			AND NOT EXISTS (SELECT 1 FROM (SELECT cycle FROM billing_profiles WHERE account = a.id UNION ALL SELECT cycle FROM company WHERE customer IN (a.customer, a.payer)) AS b
+				WHERE b.cycle = 'quarterly' AND c.since > $3 OR b.cycle = 'yearly' AND c.since > $4)`,
 		s.ago(70*day), int64(money.Micro), s.ago(190*day), s.ago(740*day))
 }
 
