@@ -28,13 +28,3 @@ func Exec(ctx context.Context, t store.Tx, what, sql string, args ...any) (int64
 
 // AnyCase returns a regular expression that finds text in any letter case, in any script.
 func AnyCase(text string) string { return anyCase(text) }
-
-// ReusePlans keeps PostgreSQL from planning the transaction's statements again. It is for work on one account: the core's
-// statements take arrays, and planning one for a single element costs more than running it.
-func ReusePlans(ctx context.Context, t store.Tx) error {
-	if running(t).Conn().PgConn().ParameterStatus("crdb_version") != "" {
-		return nil
-	}
-	_, err := Exec(ctx, t, "reuse plans", `SET LOCAL plan_cache_mode = 'force_generic_plan'`)
-	return err
-}

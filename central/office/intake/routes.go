@@ -7,7 +7,6 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/cockroach"
 	"meridian/central/fault"
 	"meridian/central/office/db"
 	"meridian/central/office/invoices"
@@ -93,9 +92,6 @@ func (s *Service) takePayment(ctx context.Context, tx store.Tx, c *api.Call, in 
 	}
 	sum, err := ParseAmount("amount", in.Amount)
 	if err != nil {
-		return out, err
-	}
-	if err := cockroach.ReusePlans(ctx, tx); err != nil {
 		return out, err
 	}
 	invoice, err := InvoiceOf(ctx, tx, "invoice", in.Account, in.Invoice)
