@@ -42,6 +42,8 @@ func (s *service) findAccounts(ctx context.Context, tx store.Tx, ways []string, 
 	}
 	return db.Rows[account](ctx, tx, "find a payer's account", `SELECT id, currency FROM accounts WHERE id = ANY($1::TEXT[])
 		UNION SELECT id, currency FROM accounts WHERE number = ANY($2::INT8[])
+		UNION SELECT a.id, a.currency FROM branch_accounts AS b JOIN accounts AS a ON a.id = b.account
+			WHERE b.number = ANY($1::TEXT[]) AND b.number <> '' AND NOT b.rolled_back
 		UNION SELECT a.id, a.currency FROM subscriptions AS s JOIN accounts AS a ON a.id = s.account WHERE s.login = ANY($3::TEXT[])
 		UNION SELECT id, currency FROM accounts WHERE customer = ANY($4::TEXT[])`, ids, numbers, logins, owners)
 }

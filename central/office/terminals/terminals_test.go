@@ -70,6 +70,15 @@ func TestProtocol(t *testing.T) {
 		return regexp.MustCompile(`alarm="agent_txn_conflict".* 1\n`).MatchString(f.Do(http.MethodGet, "/metrics", "", nil).Body)
 	})
 
+	// A migrated account's old contract number counts, unless it is another account's number too.
+	f.exec(`INSERT INTO branch_accounts (account, branch, wave, source_id, source_customer, number, label, opening, subscriptions, loaded_at)
+		VALUES ('twin-1', 'lake', 1, '1', '1', '770001', '', 0, '', now()), ('twin-2', 'lake', 1, '2', '2', $1, '', 0, '', now())`, number)
+	f.want(osmp.OK, pay("71", "770001", "3"))
+	f.wantBalance("twin-1", "3.00")
+	f.want(osmp.NoAccount, pay("72", number, "3"))
+	f.exec(`UPDATE branch_accounts SET rolled_back = true WHERE branch = 'lake'`)
+	f.want(osmp.NoAccount, pay("73", "770001", "3"))
+
 	// A former customer may pay a debt, and nothing else.
 	f.exec(`UPDATE subscriptions SET terminated = true WHERE id = $1`, carl.Subscription)
 	f.want(osmp.NotActive, pay("4", "carl", "5"))
