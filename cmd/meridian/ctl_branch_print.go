@@ -156,7 +156,7 @@ func (c *ctl) adviseBranch(cmd *cobra.Command, b branchclient.Client) error {
 		nextstep.Differences: {"correct the causes of the no-go and repeat the parallel run, or override it", "accounts BRANCH --step parallel --class unexplained", "wave BRANCH --count 50 --override REASON"},
 		nextstep.Pilot:       {"move a pilot group", "wave BRANCH --name Pilot --count 50"},
 		nextstep.Wave:        {"upload a new extract if this one is old, and move more accounts", "wave BRANCH --group GROUP", "wave BRANCH --rest"},
-		nextstep.Finished:    {"all accounts have moved; when the old system is switched off, upload a last extract to book its late payments", "upload BRANCH FILE", "delete-packages BRANCH"},
+		nextstep.Finished:    {"all accounts have moved; when the old system is switched off, upload a last extract to book its late payments", "upload BRANCH FILE", "map BRANCH", "check BRANCH", "wave BRANCH --rest", "delete-packages BRANCH"},
 	}[step]
 	if step != nextstep.Finished || branch.Package != nil && branch.Package.State == branches.Ready {
 		cmd.PrintErrln("\nNext: " + strings.ReplaceAll(strings.Join(advice, "\n  meridian ctl branch "), "BRANCH", branch.ID))

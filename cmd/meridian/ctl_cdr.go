@@ -71,7 +71,8 @@ func (c *ctl) edgeCDR() *cobra.Command {
 		cmd.Flags().StringVar(&rows.Code, "code", "", "only rows whose problem has this `code`, such as unknown")
 	}
 	return group("cdr", "Charge CDR files at a node, and correct their bad rows",
-		c.show("files", "List a node's watched folders and latest files", "edge cdr files --dir .demo", 0, "/v1/cdr"), c.uploadCDR(), list, replay, discard)
+		c.show("files", "List a node's watched folders and latest files", "edge cdr files --dir .demo", 0, "/v1/cdr"), c.uploadCDR(),
+		withColumns(list, "id nas file line problem.code problem.field problem.message"), replay, discard)
 }
 
 func (c *ctl) uploadCDR() *cobra.Command {
