@@ -77,7 +77,7 @@ demo: setup build ## run the whole system on this machine (DEMO_ARGS="--once --r
 	bin/meridian demo $(DEMO_ARGS)
 
 # The compiler takes a fifth less time when it collects less garbage.
-test test-deep: export GOFLAGS += '-toolexec=env GOGC=400'
+lint test test-deep: export GOFLAGS += '-toolexec=env GOGC=400'
 # Property tests try the same cases each time, as the simulator does; make soak tries others.
 test test-deep: export RAPID_SEED ?= 1
 

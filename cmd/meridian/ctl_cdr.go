@@ -72,7 +72,7 @@ func (c *ctl) edgeCDR() *cobra.Command {
 	}
 	return group("cdr", "Charge CDR files at a node, and correct their bad rows",
 		c.show("files", "List a node's watched folders and latest files", "edge cdr files --dir .demo", 0, "/v1/cdr"), c.uploadCDR(),
-		withColumns(list, "id nas file line problem.code problem.field problem.message"), replay, discard)
+		withColumns(list, "id nas file line problem_code problem_field problem_message"), replay, discard)
 }
 
 func (c *ctl) uploadCDR() *cobra.Command {

@@ -42,7 +42,7 @@ type Column struct {
 // Writer writes one file.
 type Writer struct {
 	columns []Column
-	file    *parquet.Writer
+	file    *parquet.GenericWriter[any]
 	row     parquet.Row
 }
 
@@ -67,7 +67,7 @@ func NewWriter(out io.Writer, columns []Column) *Writer {
 	}
 	fields := group.Fields()
 	slices.SortFunc(fields, func(a, b parquet.Field) int { return position[a.Name()] - position[b.Name()] })
-	file := parquet.NewWriter(out, parquet.NewSchema("row", ordered{group, fields}), parquet.Compression(&parquet.Snappy), parquet.MaxRowsPerRowGroup(groupRows))
+	file := parquet.NewGenericWriter[any](out, parquet.NewSchema("row", ordered{group, fields}), parquet.Compression(&parquet.Snappy), parquet.MaxRowsPerRowGroup(groupRows))
 	return &Writer{columns: columns, file: file, row: make(parquet.Row, len(columns))}
 }
 
@@ -76,12 +76,13 @@ func (w *Writer) Write(cells []string) error {
 	if len(cells) != len(w.columns) {
 		return fmt.Errorf("a row has %d cells for %d columns", len(cells), len(w.columns))
 	}
-	for i, c := range w.columns {
-		if cells[i] == "" && c.Type != Text {
+	for i, cell := range cells {
+		c := w.columns[i]
+		if cell == "" && c.Type != Text {
 			w.row[i] = parquet.NullValue().Level(0, 0, i)
 			continue
 		}
-		v, err := c.Type.value(cells[i])
+		v, err := c.Type.value(cell)
 		if err != nil {
 			return fmt.Errorf("column %s: %w", c.Name, err)
 		}

@@ -16,7 +16,7 @@ type Permission struct {
 }
 
 // permissions lists what a role can hold, by group. A new permission needs a line here.
-func permissions() []Permission {
+func permissions() []Permission { //nolint:funlen // a table
 	var out []Permission
 	group := ""
 	add := func(name access.Permission, description string) {
