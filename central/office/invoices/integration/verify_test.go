@@ -1,4 +1,4 @@
-package invoices_test
+package integration_test
 
 import (
 	"context"
