@@ -208,7 +208,7 @@ func (c *ctl) branchWave() *cobra.Command {
 	f.IntVar(&in.Count, "count", 0, "at most this `number` of accounts")
 	f.BoolVar(&in.Rest, "rest", false, "all accounts that have not moved; not for the first wave")
 	f.BoolVar(&in.HoldBack, "hold-back", false, "leave out accounts that have an error or a critical finding, instead of failing")
-	f.StringVar(&in.Override, "override", "", "the `reason` to cut over without a go from a parallel run")
+	f.StringVar(&in.Override, "override", "", "the `reason` to cut over without a go from a parallel run, or into an offline region")
 	cmd.MarkFlagsOneRequired("group", "plan", "accounts", "count", "rest")
 	return cmd
 }

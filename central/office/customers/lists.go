@@ -61,7 +61,7 @@ type Summary struct {
 	AccountCount int       `json:"account_count"`
 	Regions      []string  `json:"regions"  nullable:"false"`
 	Statuses     []string  `doc:"The statuses that the customer's subscriptions have." json:"statuses" nullable:"false"`
-	MatchedBy    string    `doc:"What q has found." enum:"name,phone,email,document,login,account,id,ip,mac" json:"matched_by,omitempty"`
+	MatchedBy    string    `doc:"What q has found." enum:"name,phone,email,document,login,account,id,ip,mac,contract" json:"matched_by,omitempty"`
 }
 
 // Page is a page of the list of customers.

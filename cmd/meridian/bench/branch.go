@@ -50,7 +50,7 @@ func migrateBranch(ctx context.Context, p *plant.Plant, cfg Config, size int) ([
 	for _, step := range []struct {
 		route string
 		body  any
-	}{{"/checks", nil}, {"/parallel-runs", nil}, {"/waves", branches.WaveRequest{Count: size}}} {
+	}{{"/checks", nil}, {"/parallel-runs", nil}, {"/waves", branches.WaveRequest{Count: size, Override: "the benchmark runs no region"}}} {
 		began := time.Now()
 		run, err := c.Pass(ctx, step.route, step.body)
 		if err != nil {

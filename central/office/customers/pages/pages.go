@@ -88,7 +88,7 @@ func label(ctx context.Context, code string) string {
 		"marketing_email": web.Mark("Offers by e-mail"), "marketing_sms": web.Mark("Offers by SMS"), "marketing_calls": web.Mark("Offers by phone"),
 		"data_sharing": web.Mark("Sharing data with partners"),
 		"phone":        web.Mark("Phone"), "email": web.Mark("E-mail"), "document": web.Mark("Document or tax number"), "login": web.Mark("Login"),
-		"ip": web.Mark("IP address"), "mac": web.Mark("MAC address"),
+		"ip": web.Mark("IP address"), "mac": web.Mark("MAC address"), "contract": web.Mark("Old contract number"),
 		"cash": web.Mark("Cash"), "card": web.Mark("Card"), "bank": web.Mark("Bank transfer"), "opening balance": web.Mark("Opening balance"),
 	}[code], code))
 }
