@@ -56,7 +56,7 @@ type Booking struct {
 // Suggestion is an account that a credit may be for, or a payment that a debit may take back.
 type Suggestion struct {
 	Holder
-	Why     string `enum:"invoice,account,login,payer,name,original" json:"why"`
+	Why     string `enum:"invoice,account,login,payer,name,original,contract" json:"why"`
 	Invoice string `doc:"Its number." json:"invoice,omitempty"`
 	Payment string `json:"payment,omitempty"`
 	Date    string `doc:"Of the payment." json:"date,omitempty"`

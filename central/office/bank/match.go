@@ -26,6 +26,9 @@ type directory struct {
 	accounts map[string][]string            // ids, by id and by number
 	currency map[string]money.Currency      // by account
 	payers   map[string][]string            // accounts by the payer's hash; "" for an agent
+
+	contracts  map[string][]string // migrated accounts, by their old contract number in capitals
+	rolledBack []string            // accounts that a roll-back has taken out of use
 }
 
 func lookUp(ctx context.Context, tx store.Tx, all []mentions, payerHashes []string) (*directory, error) {
@@ -62,13 +65,16 @@ func lookUp(ctx context.Context, tx store.Tx, all []mentions, payerHashes []stri
 	}
 	found, err := db.Rows[account](ctx, tx, "find accounts", `SELECT id, coalesce(number, 0) AS number, currency FROM accounts WHERE id = ANY($1::TEXT[])
 		UNION SELECT id, number, currency FROM accounts WHERE number = ANY($2::INT8[])`, ids, accountNumbers)
+	if err != nil {
+		return nil, err
+	}
 	for _, a := range found {
 		d.currency[a.ID], d.accounts[a.ID] = a.Currency, append(d.accounts[a.ID], a.ID)
 		if number := strconv.FormatInt(a.Number, 10); a.Number != 0 {
 			d.accounts[number] = append(d.accounts[number], a.ID)
 		}
 	}
-	return d, err
+	return d, d.addMigrated(ctx, tx, all)
 }
 
 func distinct(list []string) []string { return slices.Compact(slices.Sorted(slices.Values(list))) }
@@ -130,6 +136,7 @@ func (d *directory) match(l *line, m *mentions, payers []string) {
 	case len(payers) == 0:
 		l.set(Unidentified, NoMatch)
 	}
+	d.matchMigrated(l, m, payers)
 	if slices.ContainsFunc(l.Bookings, func(b booking) bool { return d.currency[b.Account] != l.Currency }) {
 		l.set(Unidentified, OtherCurrency)
 	} else if l.Amount > tariff.MaxPrice {

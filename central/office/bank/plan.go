@@ -113,7 +113,8 @@ func (p *planner) classify(d *directory, l *line, m *mentions) {
 }
 
 // holdDuplicates leaves for a person the lines that seem to be booked already: by a file of another format, by a
-// download that words them differently, or by a clerk. A line of the same file is another transaction.
+// download that words them differently, by a clerk, or by a branch's old system.
+// A line of the same file is another transaction.
 func (s *service) holdDuplicates(ctx context.Context, tx store.Tx, lines []*line, sameFile func(*line) bool) error {
 	var terms, days, accounts []string
 	for _, l := range lines {
@@ -136,9 +137,15 @@ func (s *service) holdDuplicates(ctx context.Context, tx store.Tx, lines []*line
 	twins = slices.DeleteFunc(twins, sameFile)
 	// A clerk books a transfer around its day, from the payer's receipt or from the online bank.
 	const before, after = 3 * 24 * time.Hour, 7 * 24 * time.Hour
+	earliest := midnight(slices.Min(days)).Add(-before)
+	imported, err := importedPayments(ctx, tx, accounts, earliest)
+	if err != nil {
+		return err
+	}
 	typed, err := db.Rows[typedPayment](ctx, tx, "find typed payments", `SELECT p.account, p.amount, p.at_us AS at FROM payments AS p
 		WHERE p.account = ANY($1::TEXT[]) AND p.at_us >= $2 AND p.method = $3 AND p.key NOT LIKE $4 AND `+intake.Unreversed,
-		accounts, midnight(slices.Min(days)).Add(-before).UnixMicro(), Channel, intake.Key(Channel, linePrefix+"%"))
+		accounts, earliest.UnixMicro(), Channel, intake.Key(Channel, linePrefix+"%"))
+	typed = append(typed, imported...)
 	for _, l := range lines {
 		for account, sum := range l.accounts() {
 			if slices.ContainsFunc(twins, func(t *line) bool { return t.Day == l.Day && t.accounts()[account] == sum && !differ(l, t) }) ||

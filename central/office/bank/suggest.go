@@ -69,8 +69,10 @@ func (p *planner) suggestAccounts(ctx context.Context, l *line) (out []Suggestio
 	}
 	similar, err := byName(ctx, p.tx, l.Details.Party)
 	m := named[0]
-	return slices.Concat(out, d.suggestInvoices(slices.Concat(m.invoices, m.numbered, m.bare)), because("account", d.accountsOf(m.accounts...)),
-		because("payer", d.payers[p.payerHash(&l.Details)]), because("account", d.accountsOf(slices.Concat(m.bare, m.numbered, m.other)...)), because("name", similar)), err
+	out = slices.Concat(out, d.suggestInvoices(slices.Concat(m.invoices, m.numbered, m.bare)), because("account", d.accountsOf(m.accounts...)),
+		because("contract", d.contractsOf(m.contractWords()...)), because("payer", d.payers[p.payerHash(&l.Details)]),
+		because("account", d.accountsOf(slices.Concat(m.bare, m.numbered, m.other)...)), because("contract", d.contractsOf(slices.Concat(m.numbered, m.other)...)), because("name", similar))
+	return slices.DeleteFunc(out, func(x Suggestion) bool { return l.Amount > 0 && slices.Contains(d.rolledBack, x.Account) }), err
 }
 
 // suggestPayments lists the accounts' bank payments that could cover a debit.
@@ -124,7 +126,7 @@ func complete(ctx context.Context, tx store.Tx, all []Suggestion) ([]Suggestion,
 }
 
 type findRequest struct {
-	Q string `doc:"An account's number or id, an invoice number, a login, or a customer's whole name." maxLength:"200" query:"q"`
+	Q string `doc:"An account's number, id or old contract number, an invoice number, a login, or a customer's whole name." maxLength:"200" query:"q"`
 }
 
 // findAccounts tries the name only if nothing else matches.
@@ -135,7 +137,7 @@ func findAccounts(ctx context.Context, tx store.Tx, in findRequest) (out api.Lis
 	if err != nil {
 		return out, err
 	}
-	found := slices.Concat(because("account", d.accountsOf(q)), d.suggestInvoices(numbers))
+	found := slices.Concat(because("account", d.accountsOf(q)), d.suggestInvoices(numbers), because("contract", d.contractsOf(q)))
 	if user, _ := access.PrincipalFrom(ctx); len(found) == 0 && user.Can(access.PersonalRead) {
 		why := "login"
 		ids, err := db.Values[string](ctx, tx, "find a login", `SELECT account FROM subscriptions WHERE login = $1`, q)

@@ -70,7 +70,7 @@ func (x *search) page(ctx context.Context) (api.List[string], error) {
 func (x *search) run(ctx context.Context, want int) error {
 	x.want, x.matchedBy = want, map[string]string{}
 	text := strings.TrimSpace(x.filter.Q)
-	sources := []func(context.Context, string) error{x.byAccount}
+	sources := []func(context.Context, string) error{x.byAccount, x.byOldContract}
 	if x.user.Can(access.PersonalRead) {
 		sources = append(sources, x.byLogin, x.byNetworkAddress, x.bySealed, x.byUnindexedName, x.byName, x.byLoginPrefix)
 	}

@@ -47,6 +47,18 @@ func (x *search) byAccount(ctx context.Context, text string) error {
 	return x.subscribers(ctx, "id", among(x.user, "s.id", []string{text}), "")
 }
 
+// byOldContract finds the number that a migrated account had in its old billing system.
+func (x *search) byOldContract(ctx context.Context, text string) error {
+	if text == "" {
+		return nil
+	}
+	q := among(x.user, "m.number", []string{text, strings.ToLower(text), strings.ToUpper(text)})
+	q.and("NOT m.rolled_back")
+	q.visibleAccount()
+	return x.lookup(ctx, "contract", q, `SELECT a.customer FROM `+accountsFrom+` JOIN branch_accounts AS m ON m.account = a.id`,
+		" ORDER BY a.customer LIMIT "+strconv.Itoa(maxFound))
+}
+
 func (x *search) subscribers(ctx context.Context, by string, q *query, rest string) error {
 	q.inRegions("s.home")
 	return x.lookup(ctx, by, q, subscribersSQL, rest)
