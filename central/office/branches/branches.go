@@ -149,7 +149,7 @@ type WaveRequest struct {
 	Count    int      `doc:"At most this many accounts." json:"count,omitempty" minimum:"0"`
 	Rest     bool     `doc:"All accounts that have not moved. The first wave is a pilot, and needs a filter instead." json:"rest,omitempty"`
 	HoldBack bool     `doc:"Leave out and list the accounts that have an error or an unwaived critical finding, instead of failing." json:"hold_back,omitempty"`
-	Override string   `doc:"The reason to cut over although no parallel run gave a go." json:"override,omitempty" maxLength:"500"`
+	Override string   `doc:"The reason to cut over although no parallel run gave a go, or the region is offline." json:"override,omitempty" maxLength:"500"`
 }
 
 // ParallelRequest is the request of POST /v1/branches/{id}/parallel-runs.

@@ -30,6 +30,7 @@ func TestMigration(t *testing.T) {
 	}{
 		{"sample", allSteps}, {"case9", negativeInvoices}, {"dirty", dirtyRows}, {"twins", duplicatesAndCollisions}, {"changes", changesSinceTheExtract},
 		{"erasure", erasure}, {"refusals", refusals}, {"back", rollBack},
+		{"contracts", oldContractNumbers}, {"statement", oneStatementInBothSystems}, {"again", afterARollBack},
 		{"expiry", func(f *fixture) {
 			ahead.Store(int64(branches.KeepPackages + time.Hour))
 			f.contains(f.Refused(http.StatusConflict, "POST", branches.Path+"/case9/waves/1/roll-back", `{"reason":"late"}`), "window has ended")
@@ -69,12 +70,15 @@ func allSteps(f *fixture) {
 	f.want("without a go", f.Refused(http.StatusConflict, "POST", f.path+"/waves", all).Field, "override")
 	f.Post(f.path+"/settings", branches.Settings{RollBackHours: 1, MaxUnexplainedAccounts: "50", MaxUnexplainedMoney: "50"}, nil)
 	f.want("accounts compared", len(f.accounts(f.run("/parallel-runs", "{}"))), 40)
+	f.contains(f.try("/waves", all).Error, "north is offline")
+	all.Override = "the region is installed later"
 	f.contains(f.problems(f.try("/waves", all)), "critical finding")
 	f.want("a failed wave stores nothing", f.query(`SELECT count(*) FROM accounts`), 0)
 	f.waiveAll()
 	f.want("the workbook", f.Do("GET", f.path+"/findings.xlsx", "", nil).Body[:2], "PK")
 
-	wave := f.run("/waves/1/resume", "{}")
+	wave := f.run("/waves/2/resume", "{}")
+	f.contains(wave.Result.Notes, "region was offline")
 	f.want("the wave against the dry run", wave.Result.Totals, dry.Result.Totals)
 	f.want("reconciled", wave.Result.Counts[branches.Equal], 40)
 	f.want("NAS", f.query(`SELECT count(*) FROM nas`), 1)
@@ -82,7 +86,7 @@ func allSteps(f *fixture) {
 	f.want("the balance", f.balance(first.Account), first.Old)
 	f.want("paid ahead", f.query(`SELECT paid_until > cut_over - 3600 AND cut_over > 0 FROM subscriptions WHERE account = $1`, first.Account), true)
 	f.contains(list[branches.Session](f, "/v1/accounts/"+first.Account+"/imported-sessions"), "sample/1/sessions.csv:")
-	f.want("nobody moves twice", len(f.accounts(f.run("/waves", branches.WaveRequest{Rest: true}))), 0)
+	f.want("nobody moves twice", len(f.accounts(f.run("/waves", branches.WaveRequest{Rest: true, Override: "test"}))), 0)
 }
 
 // negativeInvoices: the old system cancelled an invoice with a negative one. Another customer's debt of the same amount

@@ -10,6 +10,7 @@ import (
 
 	"meridian/central/office/customers"
 	"meridian/central/office/db"
+	"meridian/central/office/intake"
 	"meridian/central/payments"
 	"meridian/central/store"
 	"meridian/internal/branch/pack"
@@ -108,6 +109,31 @@ func (u *unit) keepChanges(a *movedAccount, known map[entryKey]bool, links []lin
 	return !a.Erased
 }
 
+// transfer is a bank payment that Meridian has booked itself.
+type transfer struct {
+	Account string
+	Amount  money.Amount
+	At      int64 // Unix microseconds
+}
+
+// leaveOutTransfers keeps a payment from counting twice when both systems have read the same bank statement.
+func (u *unit) leaveOutTransfers(booked []transfer) {
+	const window = 7 * 24 * time.Hour
+	for _, t := range booked {
+		if t.Account != u.target.ID {
+			continue
+		}
+		if i := slices.IndexFunc(u.entries, func(e oldEntry) bool {
+			return e.Side == payment && (e.Kind == "bank" || e.Kind == "other") && e.Amount == t.Amount && e.At.Sub(time.UnixMicro(t.At)).Abs() <= window
+		}); i >= 0 {
+			e := &u.entries[i]
+			u.problems = append(u.problems, problem(Warning, e.Origin, "Meridian has a bank payment of the same amount within seven days, so this one is not booked",
+				"if the customer has paid twice, book it on account "+t.Account).worth(e.Amount))
+			e.Side, e.Reference = unbooked+e.Side, ""
+		}
+	}
+}
+
 // catchUp books what the old system has recorded for moved accounts since their last extract.
 func (l *loader) catchUp(ctx context.Context, tx store.Tx, r *Run, m mode, units []unit) (lines []line, err error) {
 	if len(units) == 0 {
@@ -129,6 +155,11 @@ func (l *loader) catchUp(ctx context.Context, tx store.Tx, r *Run, m mode, units
 	for _, k := range keys {
 		known[entryKey{k.Account, strings.TrimPrefix(k.Side, unbooked), k.SourceID}] = true
 	}
+	transfers, err := db.Rows[transfer](ctx, tx, "read bank payments", `SELECT p.account, p.amount, p.at_us AS at FROM payments AS p
+		WHERE p.account = ANY($1::TEXT[]) AND p.method = 'bank' AND `+intake.Unreversed+` ORDER BY p.at_us`, ids)
+	if err != nil {
+		return nil, err
+	}
 	var changed []unit
 	var book []payments.Adjustment
 	for i := range behind {
@@ -139,6 +170,7 @@ func (l *loader) catchUp(ctx context.Context, tx store.Tx, r *Run, m mode, units
 		}
 		u, booked := &units[slices.Index(ids, a.Account)], measure{}
 		if u.keepChanges(a, known, links) {
+			u.leaveOutTransfers(transfers)
 			changed, booked = append(changed, *u), measure{1, effect(u.entries...)}
 			for _, e := range u.entries {
 				book = append(book, adjustments(digest(e.Side, e.ID), a.Account, effect(e), e.Side+" in the old system: "+l.rowOf(e.Origin))...)

@@ -85,8 +85,11 @@ func (l *loader) convert(u *unit) {
 		u.note(Error, u.Origin, "the account is beyond the limits", fmt.Sprintf("keep its id and number to %d bytes, and to %d subscriptions", maxText, maxSubscriptions))
 		return
 	}
-	if at, was := l.past.handedBack[u.ID]; was && !l.pack.Branch.ExtractedAt.After(at) {
-		u.note(Error, u.Origin, "a roll-back has handed money back to the old system since this extract", "enter the roll-back's export there, and extract again")
+	if back, was := l.past.handedBack[u.ID]; was && !l.pack.Branch.ExtractedAt.After(back.at) {
+		u.note(Error, u.Origin, "a roll-back has handed the account back to the old system since this extract", "enter the roll-back's export there, and extract again")
+	} else if back.amount != 0 && u.Balance == back.oldBalance {
+		u.problems = append(u.problems, problem(Warning, u.Origin, "the balance is as it was before the roll-back, so what that handed back may be missing",
+			"check that the old system has booked the roll-back's export").worth(back.amount))
 	}
 	l.convertCustomer(u)
 	for i := range u.subscriptions {

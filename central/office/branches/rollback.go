@@ -178,8 +178,12 @@ func (w *worker) reverse(ctx context.Context, tx store.Tx, r *Run, b *waveBatch)
 	if _, err := w.Core.Payments.AdjustAllTx(ctx, tx, book); err != nil {
 		return err
 	}
-	if err := execAll(ctx, tx, b.ids, `UPDATE branch_accounts SET rolled_back = true, note = '' WHERE account = ANY($1::TEXT[])`,
-		`DELETE FROM branch_history WHERE account = ANY($1::TEXT[])`, `DELETE FROM branch_records WHERE account = ANY($1::TEXT[])`,
+	// as_of outdates the extract even if nothing is handed back: a payment and a fee may have cancelled out.
+	if _, err := db.Exec(ctx, tx, "mark accounts as rolled back", `UPDATE branch_accounts SET rolled_back = true, note = '', as_of = $2
+		WHERE account = ANY($1::TEXT[])`, b.ids, w.Now()); err != nil {
+		return err
+	}
+	if err := execAll(ctx, tx, b.ids, `DELETE FROM branch_history WHERE account = ANY($1::TEXT[])`, `DELETE FROM branch_records WHERE account = ANY($1::TEXT[])`,
 		`DELETE FROM branch_sessions WHERE account = ANY($1::TEXT[])`); err != nil {
 		return err
 	}

@@ -3,7 +3,6 @@ package branches
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -14,17 +13,12 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/store"
 	"meridian/internal/branch/check"
-	"meridian/internal/feed"
+	"meridian/internal/money"
 	"meridian/internal/tariff"
 )
 
-const (
-	// batchRows is about how many database rows one transaction writes. An account is never divided.
-	batchRows = 5000
-	// cutOverLevel is the feature level from which a region knows what the old system has charged.
-	cutOverLevel = 6
-	askTimeout   = 5 * time.Second
-)
+// batchRows is about how many database rows one transaction writes. An account is never divided.
+const batchRows = 5000
 
 func (s *service) startWave(ctx context.Context, c *call, in WaveRequest) (Run, error) {
 	b, filtered := &c.branch, len(in.Groups)+len(in.Plans)+len(in.Accounts)+in.Count > 0
@@ -85,24 +79,31 @@ func (s *service) resumeWave(ctx context.Context, c *call, in waveRef) (Run, err
 
 // past is what earlier waves have done, by the ids of the old system.
 type past struct {
-	moved      map[string]string    // accounts in Meridian
-	owners     map[string]string    // customers in Meridian, also of waves that were rolled back
-	handedBack map[string]time.Time // when a roll-back last changed what the old system must know of an account
+	moved      map[string]string     // accounts in Meridian
+	owners     map[string]string     // customers in Meridian, also of waves that were rolled back
+	handedBack map[string]handedBack // by their latest roll-back
+}
+
+// handedBack is what a roll-back has left for the old system to book.
+type handedBack struct {
+	at                 time.Time // of the roll-back, or of its latest addition
+	amount, oldBalance money.Amount
 }
 
 func (w *worker) readPast(ctx context.Context) (*past, error) {
 	type row struct {
 		Account, SourceID, SourceCustomer, Customer string
-		RolledBack, HandedBack, Erased              bool
+		RolledBack, Erased                          bool
+		HandedBack, OldBalance                      money.Amount
 		AsOf                                        time.Time
 	}
-	p := &past{moved: map[string]string{}, owners: map[string]string{}, handedBack: map[string]time.Time{}}
+	p := &past{moved: map[string]string{}, owners: map[string]string{}, handedBack: map[string]handedBack{}}
 	for _, wave := range w.branch.Waves {
 		for after, more := "", w.run.Kind != KindWave || w.run.Number != wave.Number; more; {
 			rows, err := store.Read(ctx, w.DB, "branches.past", func(ctx context.Context, tx store.Tx) ([]row, error) {
 				return db.Rows[row](ctx, tx, "read moved accounts", `SELECT b.account, b.source_id, b.source_customer, b.rolled_back, b.as_of,
-						b.handed_back <> 0 AS handed_back, c.id AS customer, c.name = $5 AS erased
-					FROM (SELECT account, source_id, source_customer, rolled_back, as_of, handed_back FROM branch_accounts
+						b.handed_back, b.old_balance, c.id AS customer, c.name = $5 AS erased
+					FROM (SELECT account, source_id, source_customer, rolled_back, as_of, handed_back, old_balance FROM branch_accounts
 						WHERE branch = $1 AND wave = $2 AND account > $3 ORDER BY account LIMIT $4) AS b,
 					LATERAL (SELECT id, name FROM customers WHERE id = (SELECT customer FROM accounts WHERE id = b.account) LIMIT 1) AS c
 					ORDER BY b.account`, w.branch.ID, wave.Number, after, batchRows, customers.ErasedName)
@@ -116,8 +117,8 @@ func (w *worker) readPast(ctx context.Context) (*past, error) {
 				}
 				if !r.RolledBack {
 					p.moved[r.SourceID] = r.Account
-				} else if r.HandedBack {
-					p.handedBack[r.SourceID] = r.AsOf
+				} else {
+					p.handedBack[r.SourceID] = handedBack{r.AsOf, r.HandedBack, r.OldBalance}
 				}
 			}
 			more = len(rows) == batchRows
@@ -167,10 +168,14 @@ func (w *worker) load(ctx context.Context) (err error) {
 	}
 	result := &w.run.Result
 	result.Passed = result.Counts[Differs] == 0 && (w.run.Kind == KindWave || result.Counts[counter(Error)] == 0)
-	if err == nil {
-		result.Notes = append(result.Notes, w.pack.Warnings()...)
+	if err != nil {
+		return err
 	}
-	return err
+	if slices.ContainsFunc(result.Totals, func(t Total) bool { return t.Name == "changes" && (t.Old != t.New || t.OldAmount != t.NewAmount) }) {
+		result.Notes = append(result.Notes, "Some changes in the old system to accounts that have moved are not booked. The warnings list them.")
+	}
+	result.Notes = append(result.Notes, w.pack.Warnings()...)
+	return nil
 }
 
 func (l *loader) root(customer string) string {
@@ -215,29 +220,9 @@ func (l *loader) readMapping(ctx context.Context, tx store.Tx) (err error) {
 	return err
 }
 
-// regionLevel asks the branch's region for its feature level. A release that does not know the question gives 0.
-func (w *worker) regionLevel(ctx context.Context) (level int, online bool) {
-	ctx, cancel := context.WithTimeout(ctx, askTimeout)
-	defer cancel()
-	never, _ := store.Read(ctx, w.DB, "branches.contact", func(ctx context.Context, tx store.Tx) (bool, error) { // after an error, ask
-		return db.Value[bool](ctx, tx, "find a region's contact", `SELECT NOT EXISTS (SELECT 1 FROM region_contacts WHERE region = $1)
-			AND NOT EXISTS (SELECT 1 FROM epochs WHERE region = $1 AND seq > 0)`, w.branch.Region)
-	})
-	if never {
-		return 0, false
-	}
-	var status struct {
-		Level int `json:"feature_level"`
-	}
-	body, err := w.Core.Regions.Ask(ctx, w.branch.Region, feed.QueryStatus, "")
-	_ = json.Unmarshal(body, &status) // an empty body leaves 0
-	return status.Level, err == nil
-}
-
 func (l *loader) wave(ctx context.Context) error {
-	level, online := l.regionLevel(ctx)
-	if online && level < cutOverLevel {
-		return conflict("region "+l.branch.Region+" runs an older release, which would charge paid periods again", "upgrade all its nodes first")
+	if err := l.checkRegion(ctx); err != nil {
+		return err
 	}
 	if err := l.blockFindings(ctx); err != nil {
 		return err
@@ -252,9 +237,6 @@ func (l *loader) wave(ctx context.Context) error {
 		if n := l.run.Result.Counts[counter(Error)]; n > 0 {
 			return conflict(fmt.Sprintf("nothing was loaded, because of errors or unwaived critical findings (%d)", n), "resolve the wave's problems, or hold their accounts back")
 		}
-	}
-	if !online {
-		l.run.Result.Notes = append(l.run.Result.Notes, "The region was offline. It must run this release before it connects, or it charges paid periods again.")
 	}
 	if err := l.loadNAS(ctx, cutOver); err != nil {
 		return err

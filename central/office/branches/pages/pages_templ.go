@@ -736,8 +736,8 @@ func waveForm(v *view, groups []web.Option) templ.Component {
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
-			if !parallel.Result.Passed || f.Failed() || f.Get("override") != "" {
-				templ_7745c5c3_Err = f.Input(web.Field{Name: "override", Label: web.T(ctx, "Reason to move without a go from the parallel run")}).Render(ctx, templ_7745c5c3_Buffer)
+			if !parallel.Result.Passed || v.latest(branches.KindWave).State == branches.Failed || f.Failed() || f.Get("override") != "" {
+				templ_7745c5c3_Err = f.Input(web.Field{Name: "override", Label: web.T(ctx, "Reason to move without a go from the parallel run, or into an offline region")}).Render(ctx, templ_7745c5c3_Buffer)
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}
