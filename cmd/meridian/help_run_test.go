@@ -26,8 +26,8 @@ func notRun() []string {
 	return []string{
 		// They start servers or take minutes. The acceptance tests run them.
 		"up", "init", "join", "demo", "central", "edge", "bench", "load", "verify", "backup", "restore",
-		// They need a failure, a second node, an archive or an enrolment listener that the demo does not have.
-		"archive", "ctl region release", "ctl region release-suspense", "ctl region new-epoch", "ctl region take-release",
+		// They need a failure, a second node, an archive, an export directory or an enrolment listener that the demo does not have.
+		"archive", "analytics export", "ctl region release", "ctl region release-suspense", "ctl region new-epoch", "ctl region take-release",
 		"ctl region late", "ctl region invite", "ctl region nodes", "ctl rerate",
 		"ctl edge replace", "ctl edge transfer", "ctl edge clear", "ctl recovery write-off",
 	}
