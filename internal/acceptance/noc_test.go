@@ -13,6 +13,7 @@ import (
 	"net/url"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -201,6 +202,7 @@ func (s *stopped) walkPages(role access.Role, u staffUser) {
 		return res.StatusCode, string(body)
 	}
 	open("POST", "/console/sign-in", url.Values{"login": {u.login}, "credential": {u.credential}})
+	currency := regexp.MustCompile(`\bEUR\b`) // not inside a form's random key
 	for _, p := range console.Pages() {
 		method, path, _ := strings.Cut(strings.TrimSuffix(p.Pattern, "{$}"), " ")
 		want := http.StatusOK
@@ -212,7 +214,7 @@ func (s *stopped) walkPages(role access.Role, u staffUser) {
 		} else if p.Pattern == "POST /console/cdr" { // without a file
 			want = http.StatusBadRequest
 		}
-		if status, body := open(method, path, nil); p.Permission == "" || status != want || !strings.Contains(body, u.login) || strings.Contains(body, "EUR") {
+		if status, body := open(method, path, nil); p.Permission == "" || status != want || !strings.Contains(body, u.login) || currency.MatchString(body) {
 			t.Errorf("%s as %s: %d %s", p.Pattern, u.login, status, body)
 		}
 	}
