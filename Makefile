@@ -48,7 +48,7 @@ DEEP_TESTS    := $(subst $() ,|,$(DEEP_NAMES))
 DEEP_REQUIRED := ^$(DEEP_PACKAGES) | ($(DEEP_TESTS))(/|$$)
 
 # Packages whose tests take longest begin first, so that none is left alone at the end.
-LONGEST_PATTERN := ^$(MODULE)/(central/cockroach|cmd/meridian|edge|edge/store|internal/sim|replication/(link|raftnode))$$
+LONGEST_PATTERN := ^$(MODULE)/(central/cockroach|central/office/roles|cmd/meridian|edge|edge/store|internal/sim|replication/(link|raftnode))$$
 
 GO_DIRS := $(wildcard cmd central edge replication radius proto ops internal)
 
@@ -76,8 +76,8 @@ deb: ## build a Debian package with systemd units (DEB_DIR=bin, VERSION)
 demo: setup build ## run the whole system on this machine (DEMO_ARGS="--once --report FILE")
 	bin/meridian demo $(DEMO_ARGS)
 
-# The compiler takes a fifth less time when it collects less garbage.
-lint test test-deep: export GOFLAGS += '-toolexec=env GOGC=400'
+# The compiler takes a fifth less time when it collects less garbage. No test needs debugging information.
+lint test test-deep: export GOFLAGS += '-toolexec=env GOGC=400' -gcflags=all=-dwarf=false -ldflags=-w
 # Property tests try the same cases each time, as the simulator does; make soak tries others.
 test test-deep: export RAPID_SEED ?= 1
 
@@ -96,6 +96,7 @@ test-deep: setup bin/testrun ## run the long tests: simulations, mutations, chao
 	@grep -E '$(DEEP_REQUIRED)' internal/testrun/required.txt >bin/required-deep.txt; \
 	whole=$$($(GO) list ./... | grep -xE '$(DEEP_PACKAGES)'); \
 	some=$$(grep -rlE --include='*_test.go' '^func ($(DEEP_TESTS))\(' $(GO_DIRS) | xargs -n1 dirname | sort -u | sed 's|^|$(MODULE)/|' | grep -vxE '$(DEEP_PACKAGES)'); \
+	some=$$(grep -E '$(LONGEST_PATTERN)' <<<"$$some"; grep -vE '$(LONGEST_PATTERN)' <<<"$$some"); \
 	flags='-vet=off -timeout 30m'; named='-run=^($(DEEP_TESTS))$$'; \
 	exec bin/testrun -required bin/required-deep.txt -beside \
 		-- $$flags -p 1 -count=1 $$(grep -E '$(BUILDERS_PATTERN)' <<<"$$whole") \

@@ -89,10 +89,10 @@ func mustRun(t *testing.T, within time.Duration, name string, args ...string) st
 	return string(out)
 }
 
-// runMake runs make as a user would, without the flags of the make that runs the tests.
+// runMake runs make as a user would, without the flags of the make that runs the tests. GOGC speeds up the compiler.
 func runMake(t *testing.T, dir string, args ...string) {
 	t.Helper()
-	mustRun(t, buildPatience, "env", append([]string{"-u", "MAKEFLAGS", "-u", "GOFLAGS", "make", "-C", dir}, args...)...)
+	mustRun(t, buildPatience, "env", append([]string{"-u", "MAKEFLAGS", "-u", "GOFLAGS", "GOGC=400", "make", "-C", dir}, args...)...)
 }
 
 // loginFirstSubscriber publishes the starter tariff, imports a subscriber and logs them in,
