@@ -272,7 +272,7 @@ func (w *worker) fenced(ctx context.Context, fn func(context.Context, store.Tx) 
 	})
 }
 
-// errCommitted ends an attempt whose step is repeated although it was committed. The next attempt reads the run anew.
+// errCommitted ends an attempt whose step is repeated although it was committed. The next attempt reads the run again.
 var errCommitted = errors.New("the outcome of a step was unknown")
 
 // commit stores the pending lines, and whatever fn does to the database and to a copy of the run, in one transaction.
