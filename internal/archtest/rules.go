@@ -112,6 +112,7 @@ func importTable() []importRule {
 		// Around them.
 		{"ops/...", []string{"ops/..."}, "metrics, logs and health are given values; they know no domain"},
 		{"internal/archtest", nil, "it reads source text"},
+		{"internal/compat", nil, "it reads source text, and is copied into a release to record it"},
 		{"internal/doctest", nil, "it reads the documents"},
 		{"internal/testrun", nil, "it runs go test"},
 		{"internal/loopback", nil, "tests of every part use it"},
