@@ -1,0 +1,98 @@
+// Package loop runs a feature's periodic work, and logs its failures in one way.
+//
+// Every server runs every loop, so a step must be safe beside the same step on another server.
+// Work that must survive a restart is a job: see the package jobs.
+package loop
+
+import (
+	"context"
+	"log/slog"
+	"time"
+
+	"meridian/central/office/feature"
+)
+
+// remindEvery is how often a loop that keeps failing logs its error again.
+const remindEvery = 10 * time.Minute
+
+// Step does one round of work. After an error it is called again at the next tick.
+type Step func(ctx context.Context) error
+
+// Loop is periodic work.
+type Loop struct {
+	Name   string // says in the log what is delayed, such as "check the clocks of tickets"
+	Every  time.Duration
+	AtOnce bool   // take the first step at the start, instead of after Every
+	Wake   Signal // optional: takes a step before its time
+	Step   Step
+}
+
+// Start runs l for as long as the server runs. Call it while the feature registers.
+func Start(env *feature.Env, l Loop) {
+	env.Run(func(ctx context.Context) { l.Run(ctx, env.Log) })
+}
+
+// Run takes steps until ctx ends. It logs the first failure, a reminder while the steps keep failing, and the recovery.
+func (l Loop) Run(ctx context.Context, log *slog.Logger) {
+	tick := time.NewTicker(l.Every)
+	defer tick.Stop()
+	var logged time.Time // zero while the steps succeed
+	for wait := !l.AtOnce; ; wait = true {
+		if wait {
+			select {
+			case <-ctx.Done():
+				return
+			case <-tick.C:
+			case <-l.Wake:
+			}
+		}
+		switch err := l.Step(ctx); {
+		case ctx.Err() != nil:
+			return
+		case err == nil && !logged.IsZero():
+			logged = time.Time{}
+			log.Info("background work has resumed", "work", l.Name)
+		case err != nil && (logged.IsZero() || time.Since(logged) >= remindEvery):
+			logged = time.Now()
+			log.Warn("background work failed and will be tried again", "work", l.Name, "error", err)
+		}
+	}
+}
+
+// Drain returns a step that takes batches for as long as more are waiting.
+func Drain(batch func(ctx context.Context) (more bool, err error)) Step {
+	return func(ctx context.Context) error {
+		for ctx.Err() == nil {
+			if more, err := batch(ctx); err != nil || !more {
+				return err
+			}
+		}
+		return ctx.Err()
+	}
+}
+
+// Signal wakes a loop.
+type Signal chan struct{}
+
+// NewSignal returns a signal for one loop.
+func NewSignal() Signal { return make(Signal, 1) }
+
+// Poke asks for one more step. It never blocks, so it suits store.Tx.AfterCommit.
+func (s Signal) Poke() {
+	select {
+	case s <- struct{}{}:
+	default:
+	}
+}
+
+// Sleep waits for d, and reports false if ctx ended first.
+func Sleep(ctx context.Context, d time.Duration) bool {
+	timer := time.NewTimer(d)
+	defer timer.Stop()
+	select {
+	case <-ctx.Done():
+		return false
+	case <-timer.C:
+		return true
+	}
+}
