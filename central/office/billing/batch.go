@@ -12,6 +12,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/entities"
 	"meridian/central/office/invoices"
+	"meridian/central/office/postpaid"
 	"meridian/central/office/projection"
 	"meridian/central/store"
 	"meridian/internal/money"
@@ -78,7 +79,7 @@ type batch struct {
 	sellers     entities.Directory
 	offerings   map[string]*offering
 	charges     map[string][]projection.Unbilled
-	adjustments map[string][]adjustment
+	adjustments map[string][]postpaid.Unbilled
 	carries     map[string]money.Amount
 }
 
@@ -151,10 +152,10 @@ func (s *Service) load(ctx context.Context, tx store.Tx, b *batch, cuts []projec
 	if b.charges, err = projection.UnbilledCharges(ctx, tx, cuts); err != nil {
 		return err
 	}
-	if b.adjustments, err = unbilledAdjustments(ctx, tx, cuts); err != nil {
+	if b.adjustments, err = postpaid.ListUnbilled(ctx, tx, cuts); err != nil {
 		return err
 	}
-	accounts, _ := cutOffColumns(cuts)
+	accounts := db.Column(cuts, func(c projection.CutOff) string { return c.Account })
 	if b.carries, err = invoices.Carries(ctx, tx, accounts); err != nil {
 		return err
 	}
@@ -279,7 +280,7 @@ func (s *Service) apply(ctx context.Context, tx store.Tx, b *batch) error {
 	if err := projection.CloseCharges(ctx, tx, cuts, b.charges); err != nil {
 		return err
 	}
-	if err := closeAdjustments(ctx, tx, manual); err != nil {
+	if err := postpaid.CloseUnbilled(ctx, tx, manual); err != nil {
 		return err
 	}
 	if err := saveProgress(ctx, tx, changed); err != nil {

@@ -73,43 +73,6 @@ func newOffering(o *tariff.Offering) (*offering, error) {
 	return out, nil
 }
 
-// adjustment is a manual charge, or with a negative amount a manual credit.
-type adjustment struct {
-	Account, ID          string
-	Amount               money.Amount
-	Description, TaxCode string
-	CreatedAt            time.Time
-}
-
-// billableAdjustments joins the adjustments j to the cut-offs t.
-const billableAdjustments = `j.account = t.account AND j.invoice = '' AND j.kind IN ('manual_charge', 'manual_credit') AND j.created_at <= t.until`
-
-func cutOffColumns(cuts []projection.CutOff) (accounts []string, until []time.Time) {
-	return db.Column(cuts, func(c projection.CutOff) string { return c.Account }), db.Column(cuts, func(c projection.CutOff) time.Time { return c.Until })
-}
-
-func unbilledAdjustments(ctx context.Context, tx store.Tx, cuts []projection.CutOff) (map[string][]adjustment, error) {
-	accounts, until := cutOffColumns(cuts)
-	rows, err := db.Rows[adjustment](ctx, tx, "unbilled adjustments", `SELECT j.account, j.id, j.amount, j.description, j.tax_code, j.created_at
-		FROM unnest($1::TEXT[], $2::TIMESTAMPTZ[]) AS t (account, until) JOIN adjustments AS j ON `+billableAdjustments+` ORDER BY j.created_at, j.id`, accounts, until)
-	out := map[string][]adjustment{}
-	for _, r := range rows {
-		out[r.Account] = append(out[r.Account], r)
-	}
-	return out, err
-}
-
-func closeAdjustments(ctx context.Context, tx store.Tx, cuts []projection.CutOff) error {
-	if len(cuts) == 0 {
-		return nil
-	}
-	accounts, until := cutOffColumns(cuts)
-	_, err := db.Exec(ctx, tx, "close adjustments", `UPDATE adjustments AS j SET invoice = t.invoice
-		FROM unnest($1::TEXT[], $2::TIMESTAMPTZ[], $3::TEXT[]) AS t (account, until, invoice) WHERE `+billableAdjustments,
-		accounts, until, db.Column(cuts, func(c projection.CutOff) string { return c.Invoice }))
-	return err
-}
-
 // inLanguage returns a context in which web.T translates the texts of invoices.
 func (s *Service) inLanguage(ctx context.Context, language string) context.Context {
 	return web.WithLocale(ctx, web.Locale{Language: language, Zone: time.UTC, Now: s.env.Now(), Catalogs: []*web.Catalog{s.texts}})

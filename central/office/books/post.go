@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"meridian/central/fault"
+	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
 	"meridian/central/store"
 	"meridian/internal/journal"
@@ -120,8 +121,10 @@ func (s *service) postEntries(ctx context.Context, c cursor, last int64) error {
 	for i := range postings {
 		postings[i].Region, postings[i].Summed = c.Region, true
 	}
-	return s.book(ctx, postings, 1, `INSERT INTO book_cursors (region, epoch, seq) VALUES ($1, $2, $3)
-		ON CONFLICT (region, epoch) DO UPDATE SET seq = excluded.seq WHERE book_cursors.seq = $4`, c.Region, c.Epoch, last, c.Done)
+	return s.book(ctx, postings, 1, func(ctx context.Context, tx store.Tx) (int64, error) {
+		return db.Exec(ctx, tx, "move the books' cursor", `INSERT INTO book_cursors (region, epoch, seq) VALUES ($1, $2, $3)
+			ON CONFLICT (region, epoch) DO UPDATE SET seq = excluded.seq WHERE book_cursors.seq = $4`, c.Region, c.Epoch, last, c.Done)
+	})
 }
 
 // postJournals books journals that the centre made, and returns how many.
@@ -148,7 +151,9 @@ func (s *service) postJournals(ctx context.Context) (int, error) {
 	if err != nil || len(sources) == 0 {
 		return 0, err
 	}
-	return len(sources), s.book(ctx, postings, len(sources), `UPDATE journals SET booked = true WHERE source = ANY($1::TEXT[]) AND booked IS NULL`, sources)
+	return len(sources), s.book(ctx, postings, len(sources), func(ctx context.Context, tx store.Tx) (int64, error) {
+		return corerows.MarkBooked(ctx, tx, sources)
+	})
 }
 
 // findRegions gives all postings of a journal one region, so that each region's books balance: the one in the journal's
@@ -180,14 +185,14 @@ func findRegions(ctx context.Context, tx store.Tx, postings []posting) error {
 	return err
 }
 
-// book adds postings to the books in the transaction of the statement claim. That statement must change n rows:
+// book adds postings to the books in the transaction of claim, which must change n rows:
 // otherwise another server was faster, and the error is store.ErrConflict.
-func (s *service) book(ctx context.Context, postings []posting, n int, claim string, args ...any) error {
+func (s *service) book(ctx context.Context, postings []posting, n int, claim func(context.Context, store.Tx) (int64, error)) error {
 	return s.DB.Do(ctx, "books.post", func(ctx context.Context, tx store.Tx) error {
 		if err := lockForPosting(ctx, tx); err != nil {
 			return err
 		}
-		changed, err := db.Exec(ctx, tx, "claim journals", claim, args...)
+		changed, err := claim(ctx, tx)
 		if err != nil || changed != int64(n) {
 			return cmp.Or(err, store.ErrConflict)
 		}

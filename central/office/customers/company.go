@@ -9,6 +9,7 @@ import (
 	"meridian/central/accounts"
 	"meridian/central/api"
 	"meridian/central/fault"
+	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
 	"meridian/central/office/events"
 	"meridian/central/store"
@@ -209,7 +210,7 @@ func (s *Service) setPayer(ctx context.Context, tx store.Tx, c *api.Call, in Pay
 	if in.Payer == a.Payer {
 		return in, nil
 	}
-	if _, err := db.Exec(ctx, tx, "set the payer", `UPDATE accounts SET payer = $2 WHERE id = $1`, a.ID, in.Payer); err != nil {
+	if err := corerows.SetPayer(ctx, tx, a.ID, in.Payer); err != nil {
 		return in, err
 	}
 	return in, s.env.Events.Emit(ctx, tx, events.Event{Kind: PayerChanged, Customer: a.Customer, Account: a.ID, Data: map[string]string{"payer": in.Payer}})

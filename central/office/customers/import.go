@@ -8,6 +8,7 @@ import (
 	"meridian/central/accounts"
 	"meridian/central/fault"
 	"meridian/central/imports"
+	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
 	"meridian/central/store"
@@ -36,14 +37,7 @@ func (b importBase) Insert(ctx context.Context, tx store.Tx, customers []account
 	if len(opened) == 0 {
 		return nil
 	}
-	_, err := db.Exec(ctx, tx, "insert indexed customers", `
-		INSERT INTO customers (id, kind, name, indexed_name, created_at, segment)
-		SELECT id, kind, name, name, created_at, segment
-		FROM unnest($1::TEXT[], $2::TEXT[], $3::TEXT[], $4::INT8[], $5::TEXT[]) AS t (id, kind, name, created_at, segment)`,
-		db.Column(customers, func(c accounts.Customer) string { return c.ID }), db.Column(customers, func(c accounts.Customer) string { return string(c.Kind) }),
-		db.Column(customers, func(c accounts.Customer) string { return c.Name }), db.Column(customers, func(c accounts.Customer) int64 { return c.CreatedAt }),
-		db.Column(customers, func(c accounts.Customer) string { return c.Segment }))
-	if err != nil {
+	if err := corerows.InsertIndexedCustomers(ctx, tx, customers); err != nil {
 		return err
 	}
 	var terms []term
@@ -57,13 +51,7 @@ func (b importBase) Insert(ctx context.Context, tx store.Tx, customers []account
 	if err != nil {
 		return err
 	}
-	_, err = db.Exec(ctx, tx, "insert numbered accounts", `
-		INSERT INTO accounts (id, customer, currency, created_at, number)
-		SELECT id, customer, currency, created_at, number
-		FROM unnest($1::TEXT[], $2::TEXT[], $3::TEXT[], $4::INT8[], $5::INT8[]) AS t (id, customer, currency, created_at, number)`,
-		db.Column(opened, func(a accounts.Account) string { return a.ID }), db.Column(opened, func(a accounts.Account) string { return a.Customer }),
-		db.Column(opened, func(a accounts.Account) string { return string(a.Currency) }), db.Column(opened, func(a accounts.Account) int64 { return a.CreatedAt }), numbers)
-	return err
+	return corerows.InsertNumberedAccounts(ctx, tx, opened, numbers)
 }
 
 // AddContacts implements imports.Base. A customer keeps the first maxContacts of each kind.

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"meridian/central/internal/corerows"
 	"meridian/central/observe"
 	"meridian/central/office/customers/normal"
 	"meridian/central/office/db"
@@ -160,8 +161,7 @@ func indexNames(ctx context.Context, tx store.Tx, ids []string) error {
 	if err := replaceTerms(ctx, tx, old, fresh); err != nil {
 		return err
 	}
-	_, err = db.Exec(ctx, tx, "mark names as indexed", `UPDATE customers SET indexed_name = name WHERE id = ANY($1::TEXT[])`, ids)
-	return err
+	return corerows.MarkIndexed(ctx, tx, ids)
 }
 
 // newNumbers takes n unused account numbers.
@@ -186,9 +186,7 @@ func numberAccounts(ctx context.Context, tx store.Tx, ids []string) error {
 	if err != nil {
 		return err
 	}
-	_, err = db.Exec(ctx, tx, "number accounts", `
-		UPDATE accounts SET number = coalesce(accounts.number, t.number) FROM unnest($1::TEXT[], $2::INT8[]) AS t (id, number) WHERE accounts.id = t.id`, ids, numbers)
-	return err
+	return corerows.NumberAccounts(ctx, tx, ids, numbers)
 }
 
 // catchUp indexes the customers and numbers the accounts that earlier releases have written,

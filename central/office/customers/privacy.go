@@ -10,6 +10,7 @@ import (
 	"meridian/central/accounts"
 	"meridian/central/api"
 	"meridian/central/fault"
+	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
 	"meridian/central/office/events"
 	"meridian/central/office/feature"
@@ -248,8 +249,7 @@ func scrubResponses(ctx context.Context, tx store.Tx, erased *Record) error {
 		if err != nil {
 			return err
 		}
-		_, err = db.Exec(ctx, tx, "scrub a stored response", `UPDATE idempotency SET body = $3 WHERE operator = $1 AND key = $2`, r.Operator, r.Key, append(body, '\n'))
-		if err != nil {
+		if err := corerows.ReplaceResponse(ctx, tx, r.Operator, r.Key, append(body, '\n')); err != nil {
 			return err
 		}
 	}

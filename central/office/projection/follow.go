@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"time"
 
+	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
 	"meridian/central/store"
 )
@@ -202,18 +203,16 @@ func (p *Projector) projectExtras(ctx context.Context, tx store.Tx, generation i
 	if err := p.tariffs.foldEntries(ctx, tx, b, late); err != nil {
 		return err
 	}
-	if _, err := db.Exec(ctx, tx, "mark corrections", `UPDATE corrections AS c SET projected = $1
-		FROM unnest($2::TEXT[], $3::TEXT[], $4::INT8[], $5::INT8[], $6::INT8[]) AS t (account, region, epoch, seq, version)
-		WHERE c.account = t.account AND c.region = t.region AND c.epoch = t.epoch AND c.seq = t.seq AND c.version = t.version`, generation,
-		db.Column(corrections, func(r correctionRow) string { return r.Account }), db.Column(corrections, func(r correctionRow) string { return r.Region }),
-		db.Column(corrections, func(r correctionRow) int64 { return r.Epoch }), db.Column(corrections, func(r correctionRow) int64 { return r.Seq }),
-		db.Column(corrections, func(r correctionRow) int64 { return r.Version })); err != nil {
+	var keys corerows.CorrectionKeys
+	for _, r := range corrections {
+		keys.Accounts, keys.Regions = append(keys.Accounts, r.Account), append(keys.Regions, r.Region)
+		keys.Epochs, keys.Seqs, keys.Versions = append(keys.Epochs, r.Epoch), append(keys.Seqs, r.Seq), append(keys.Versions, r.Version)
+	}
+	if err := corerows.MarkCorrections(ctx, tx, generation, keys); err != nil {
 		return err
 	}
-	if _, err := db.Exec(ctx, tx, "mark late entries", `UPDATE late_entries AS l SET projected = $1
-		FROM unnest($2::TEXT[], $3::INT8[], $4::INT8[]) AS t (region, epoch, seq) WHERE l.region = t.region AND l.epoch = t.epoch AND l.seq = t.seq`, generation,
-		db.Column(late, func(r ledgerRow) string { return r.Region }), db.Column(late, func(r ledgerRow) int64 { return r.Epoch }),
-		db.Column(late, func(r ledgerRow) int64 { return r.Seq })); err != nil {
+	if err := corerows.MarkLateEntries(ctx, tx, generation, db.Column(late, func(r ledgerRow) string { return r.Region }),
+		db.Column(late, func(r ledgerRow) int64 { return r.Epoch }), db.Column(late, func(r ledgerRow) int64 { return r.Seq })); err != nil {
 		return err
 	}
 	return p.write(ctx, tx, b)

@@ -8,6 +8,7 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
 	"meridian/central/recovery"
@@ -80,10 +81,6 @@ func (s service) problem(ctx context.Context) error {
 	return errors.New("region " + found[0] + " has open findings: see meridian ctl recovery list")
 }
 
-// remainingExcess is the open excess of the account that finding f is about.
-const remainingExcess = `(SELECT coalesce(sum(c.amount - c.served), 0)::INT8 FROM claims AS c
-	WHERE f.kind = 'excess' AND c.bucket = f.subject || '/cash' AND c.kind = 'restore_excess')`
-
 type findingRow struct {
 	Region, Kind, Subject, Detail, Currency string
 	AtUs, Remaining                         int64
@@ -97,7 +94,7 @@ func (s service) list(ctx context.Context, _ *api.Call, in findingFilter) (out a
 		}
 	}
 	rows, err := store.Read(ctx, s.DB, "restored.list", func(ctx context.Context, tx store.Tx) ([]findingRow, error) {
-		return db.Rows[findingRow](ctx, tx, "findings", `SELECT f.region, f.kind, f.subject, f.detail, coalesce(a.currency, '') AS currency, f.at_us, `+remainingExcess+` AS remaining
+		return db.Rows[findingRow](ctx, tx, "findings", `SELECT f.region, f.kind, f.subject, f.detail, coalesce(a.currency, '') AS currency, f.at_us, `+corerows.RemainingExcess+` AS remaining
 			FROM restore_findings AS f LEFT JOIN accounts AS a ON f.kind = 'excess' AND a.id = f.subject
 			WHERE NOT f.reviewed AND (f.region, f.kind, f.subject) > ($1, $2, $3) AND $4::TEXT IN ('', f.kind)
 			ORDER BY f.region, f.kind, f.subject LIMIT $5`, after.Region, after.Kind, after.Subject, in.Kind, in.Limit+1)
@@ -115,8 +112,7 @@ func (s service) list(ctx context.Context, _ *api.Call, in findingFilter) (out a
 // review leaves an unexplained excess open, because it would absorb the account's next payments unnoticed.
 func (s service) review(ctx context.Context, tx store.Tx, c *api.Call, in reviewRequest) (out RestoreReview, err error) {
 	c.Object = "recovery/findings"
-	out.Reviewed, err = db.Exec(ctx, tx, "review findings", `UPDATE restore_findings AS f SET reviewed = true
-		WHERE NOT f.reviewed AND $1::TEXT IN ('', f.kind) AND `+remainingExcess+` = 0`, in.Kind)
+	out.Reviewed, err = corerows.ReviewFindings(ctx, tx, in.Kind)
 	if err != nil {
 		return out, err
 	}

@@ -28,7 +28,7 @@ func (s *Service) profilePage(r *console.Request) error {
 		return r.Redirect(profilePath, web.T(web.WithLocale(r, l), "Your settings are saved."))
 	}
 	_, secret, _ := strings.Cut(cookie(r.HTTP, SessionCookie), ".")
-	current := ticket{Hash: hashOf(secret)}.id()
+	current := ticket{Hash: hashOf(secret)}.ID()
 	columns := append(sessionColumns(r), web.Column[Session]{Cell: func(t Session) web.Cell {
 		if t.ID == current {
 			return web.Tag(web.OK, web.T(r, "This browser"))

@@ -8,6 +8,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/fault"
+	"meridian/central/internal/corerows"
 	"meridian/central/store"
 	"meridian/internal/web"
 )
@@ -101,7 +102,7 @@ func (s *Service) status(ctx context.Context, tx store.Tx, user access.Principal
 		return Status{}, err
 	}
 	out := Status{Login: user.Login, Disabled: user.Revoked, Password: c.Password != "", TOTP: c.twoStep(), OIDC: c.OIDCSubject != "", Sessions: []Session{}}
-	links, err := listTickets(ctx, tx, user.ID, kindLink, s.env.Now())
+	links, err := corerows.ListTickets(ctx, tx, user.ID, kindLink, s.env.Now())
 	if err != nil {
 		return out, err
 	}
@@ -110,7 +111,7 @@ func (s *Service) status(ctx context.Context, tx store.Tx, user access.Principal
 	}
 	sessions, err := s.sessions(ctx, tx, user.ID)
 	for _, t := range sessions {
-		out.Sessions = append(out.Sessions, Session{ID: t.id(), From: t.Origin, UserAgent: t.Agent, StartedAt: t.CreatedAt.UTC(), SeenAt: t.SeenAt.UTC()})
+		out.Sessions = append(out.Sessions, Session{ID: t.ID(), From: t.Origin, UserAgent: t.Agent, StartedAt: t.CreatedAt.UTC(), SeenAt: t.SeenAt.UTC()})
 	}
 	return out, err
 }
@@ -180,7 +181,7 @@ func (s *Service) issueLink(ctx context.Context, tx store.Tx, c *api.Call, in of
 	if a.Revoked {
 		return Link{}, fault.New(fault.Conflict, "login", in.Login, "the user is disabled", "enable the user first")
 	}
-	if err := deleteTickets(ctx, tx, a.ID, kindLink); err != nil {
+	if err := corerows.DeleteTickets(ctx, tx, a.ID, kindLink); err != nil {
 		return Link{}, err
 	}
 	token, err := s.issue(ctx, tx, a.ID, kindLink, linkLife, browser{from: c.From})

@@ -63,7 +63,7 @@ func (s *Service) account(ctx context.Context, tx store.Tx, login string, b brow
 	if errors.Is(err, store.ErrNotFound) {
 		return a, nil
 	} else if err == nil {
-		a.device = a.ID + "/" + known.id()
+		a.device = a.ID + "/" + known.ID()
 	}
 	return a, err
 }

@@ -11,6 +11,7 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/fault"
+	"meridian/central/internal/corerows"
 	"meridian/central/store"
 )
 
@@ -43,7 +44,7 @@ var errNoTicket = errors.New("no such ticket")
 // issue stores a ticket with a new secret. The token is the user's id, a dot and the secret.
 func (s *Service) issue(ctx context.Context, tx store.Tx, user, kind string, life time.Duration, b browser) (token string, err error) {
 	secret := rand.Text()
-	return user + "." + secret, saveTicket(ctx, tx, s.newTicket(user, kind, secret, life, b))
+	return user + "." + secret, corerows.SaveTicket(ctx, tx, s.newTicket(user, kind, secret, life, b))
 }
 
 func (s *Service) newTicket(user, kind, secret string, life time.Duration, b browser) ticket {
@@ -98,14 +99,14 @@ func (s *Service) resume(ctx context.Context, token string, active bool) (access
 	t, user, err := s.peek(ctx, kindSession, token)
 	if now := s.env.Now(); err == nil && active && now.Sub(t.SeenAt) >= touchEach {
 		// Pages stay readable while the database refuses writes, which has its own alarm.
-		_ = s.env.DB.Do(ctx, "signin.touch", func(ctx context.Context, tx store.Tx) error { return touchTicket(ctx, tx, t, now) })
+		_ = s.env.DB.Do(ctx, "signin.touch", func(ctx context.Context, tx store.Tx) error { return corerows.TouchTicket(ctx, tx, t, now) })
 	}
 	return user, err
 }
 
 // startSession signs a user in, and remembers the browser as theirs.
 func (s *Service) startSession(ctx context.Context, tx store.Tx, user access.Principal, b browser) (grant, error) {
-	if err := saveTicket(ctx, tx, s.newTicket(user.ID, kindDevice, b.device, deviceLife, b)); err != nil {
+	if err := corerows.SaveTicket(ctx, tx, s.newTicket(user.ID, kindDevice, b.device, deviceLife, b)); err != nil {
 		return grant{}, err
 	}
 	token, err := s.issue(ctx, tx, user.ID, kindSession, s.env.Security.SessionMax, b)
@@ -118,7 +119,7 @@ func (s *Service) signOut(ctx context.Context, token string, b browser) error {
 		if err != nil {
 			return err
 		}
-		if err := deleteTicket(ctx, tx, t); err != nil {
+		if err := corerows.DeleteTicket(ctx, tx, t); err != nil {
 			return err
 		}
 		return s.audit(ctx, tx, user, b, "sign-out", nil)
@@ -131,7 +132,7 @@ func (s *Service) signOut(ctx context.Context, token string, b browser) error {
 
 // sessions lists a user's live sessions.
 func (s *Service) sessions(ctx context.Context, tx store.Tx, user string) ([]ticket, error) {
-	all, err := listTickets(ctx, tx, user, kindSession, s.env.Now())
+	all, err := corerows.ListTickets(ctx, tx, user, kindSession, s.env.Now())
 	return slices.DeleteFunc(all, s.idle), err
 }
 
@@ -140,8 +141,8 @@ func (s *Service) endSession(ctx context.Context, tx store.Tx, user, id string) 
 	if err != nil {
 		return err
 	}
-	if i := slices.IndexFunc(all, func(t ticket) bool { return t.id() == id }); i >= 0 {
-		return deleteTicket(ctx, tx, all[i])
+	if i := slices.IndexFunc(all, func(t ticket) bool { return t.ID() == id }); i >= 0 {
+		return corerows.DeleteTicket(ctx, tx, all[i])
 	}
 	return fault.Missing("id", id, "the session", "it may have ended already")
 }

@@ -23,6 +23,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/datakey"
 	"meridian/central/fault"
+	"meridian/central/internal/corerows"
 	"meridian/central/office/throttle"
 	"meridian/central/store"
 )
@@ -99,7 +100,7 @@ func (s *Service) enterCode(ctx context.Context, token, code string, b browser) 
 		if err := saveCredentials(ctx, tx, a.ID, a.credentials); err != nil {
 			return grant{}, err
 		}
-		if err := deleteTicket(ctx, tx, t); err != nil {
+		if err := corerows.DeleteTicket(ctx, tx, t); err != nil {
 			return grant{}, err
 		}
 		if err := s.guard.Succeeded(ctx, tx, attempt); err != nil {
@@ -186,7 +187,7 @@ func (s *Service) setSeed(ctx context.Context, user access.Principal, password s
 		if err := saveCredentials(ctx, tx, a.ID, a.credentials); err != nil {
 			return err
 		}
-		if err := deleteTickets(ctx, tx, a.ID, kindSession, kindCode); err != nil {
+		if err := corerows.DeleteTickets(ctx, tx, a.ID, kindSession, kindCode); err != nil {
 			return err
 		}
 		if err := s.audit(ctx, tx, a.Principal, b, action, nil); err != nil {

@@ -1,0 +1,54 @@
+package postpaid
+
+import (
+	"context"
+	"time"
+
+	"meridian/central/office/db"
+	"meridian/central/office/projection"
+	"meridian/central/store"
+	"meridian/internal/money"
+)
+
+// Unbilled is a manual charge, or with a negative amount a manual credit, that is on no invoice yet.
+type Unbilled struct {
+	Account, ID          string
+	Amount               money.Amount
+	Description, TaxCode string
+	CreatedAt            time.Time
+}
+
+// billable joins the adjustments j to the cut-offs t.
+const billable = `j.account = t.account AND j.invoice = '' AND j.kind IN ('manual_charge', 'manual_credit')
+	AND j.created_at <= t.until`
+
+func cutOffColumns(cuts []projection.CutOff) (accounts []string, until []time.Time) {
+	return db.Column(cuts, func(c projection.CutOff) string { return c.Account }),
+		db.Column(cuts, func(c projection.CutOff) time.Time { return c.Until })
+}
+
+// ListUnbilled returns the adjustments up to the cut-offs by account, oldest first.
+func ListUnbilled(ctx context.Context, tx store.Tx, cuts []projection.CutOff) (map[string][]Unbilled, error) {
+	accounts, until := cutOffColumns(cuts)
+	rows, err := db.Rows[Unbilled](ctx, tx, "unbilled adjustments", `
+		SELECT j.account, j.id, j.amount, j.description, j.tax_code, j.created_at
+		FROM unnest($1::TEXT[], $2::TIMESTAMPTZ[]) AS t (account, until) JOIN adjustments AS j ON `+billable+`
+		ORDER BY j.created_at, j.id`, accounts, until)
+	out := map[string][]Unbilled{}
+	for _, r := range rows {
+		out[r.Account] = append(out[r.Account], r)
+	}
+	return out, err
+}
+
+// CloseUnbilled puts the adjustments that ListUnbilled returns on the cut-offs' invoices.
+func CloseUnbilled(ctx context.Context, tx store.Tx, cuts []projection.CutOff) error {
+	if len(cuts) == 0 {
+		return nil
+	}
+	accounts, until := cutOffColumns(cuts)
+	_, err := db.Exec(ctx, tx, "close adjustments", `UPDATE adjustments AS j SET invoice = t.invoice
+		FROM unnest($1::TEXT[], $2::TIMESTAMPTZ[], $3::TEXT[]) AS t (account, until, invoice) WHERE `+billable,
+		accounts, until, db.Column(cuts, func(c projection.CutOff) string { return c.Invoice }))
+	return err
+}
