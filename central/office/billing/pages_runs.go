@@ -9,6 +9,7 @@ import (
 	"github.com/a-h/templ"
 
 	"meridian/central/access"
+	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
 	"meridian/central/office/db"
 	"meridian/internal/web"
@@ -40,6 +41,7 @@ func registerPages(c *console.Console) {
 	p.Form(taxPath+"/net-prices", access.BillingConfigure, netPricesPage)
 
 	p.Get("/console/customers/{id}/billing", access.InvoicesRead, customerPage)
+	console.Extend(p, frame.Tab{Label: web.Mark("Billing"), Page: "billing", Order: 120})
 	p.Form("/console/accounts/{id}/billing-profile", access.InvoicesIssue, onAccount(profilePage))
 	p.Form("/console/accounts/{id}/invoice-now", access.InvoicesIssue, onAccount(offCyclePage))
 	p.Form("/console/accounts/{id}/pro-forma", access.InvoicesIssue, onAccount(proFormaPage))

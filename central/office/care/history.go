@@ -11,7 +11,6 @@ import (
 	"meridian/central/observe"
 	"meridian/central/office/db"
 	"meridian/central/office/events"
-	"meridian/central/office/invoices"
 	"meridian/central/orders"
 	"meridian/central/store"
 	"meridian/internal/journal"
@@ -57,6 +56,9 @@ type HistoryEntry struct {
 	cursor string
 }
 
+// EventText is an extension of the customer page (console.Extend). It words a feature's events, and returns "" for others.
+type EventText func(ctx context.Context, e *HistoryEntry) string
+
 // history lists a customer's events. An order is one entry, with its outcome.
 func (s *service) history(ctx context.Context, c *api.Call, in historyRequest) (api.List[HistoryEntry], error) {
 	sales := []string{"lead", "sales_order", "credit_check", "contract", "equipment", "termination"}
@@ -69,13 +71,13 @@ func (s *service) history(ctx context.Context, c *api.Call, in historyRequest) (
 		hidden = append(hidden, observe.PaymentReceived, observe.PaymentReversed, observe.AdjustmentPosted, observe.CreditLimitChanged, observe.PromiseChanged)
 		hidden = append(hidden, "balance.low", "balance.short")
 	}
-	if !c.User.Can(access.InvoicesRead) || !c.User.Can(access.MoneyRead) {
-		hidden = append(hidden, invoices.EventIssued, invoices.EventPaid, invoices.EventReopened, invoices.EventWrittenOff, invoices.EventOverdue)
-	}
 	if !c.User.Can(access.PersonalRead) {
 		hidden = append(hidden, NoteAdded)
 	}
 	var closed []string
+	if !c.User.Can(access.InvoicesRead) || !c.User.Can(access.MoneyRead) {
+		closed = append(closed, "invoice")
+	}
 	if !c.User.Can(access.SalesRead) {
 		closed = append(closed, sales...)
 	}

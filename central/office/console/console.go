@@ -81,6 +81,8 @@ type Console struct {
 	status   []statusSource
 	userMenu []web.Action
 	home     []homeSection
+
+	extensions []any // of Extension types
 }
 
 // New returns a console without pages, in which nobody is signed in.

@@ -28,6 +28,7 @@ func registerPages(c *console.Console) {
 	p.Get(listPath, access.SalesRead, listPage)
 	p.Get(listPath+"/{id}/pdf", access.CustomersReveal, pdfPage)
 	p.Get("/console/customers/{id}/contracts", access.SalesRead, customerPage)
+	console.Extend(p, frame.Tab{Label: web.Mark("Contracts"), Page: "contracts", Order: 80})
 	p.Form(templatesPath+"/{language}", access.SalesConfigure, templatePage)
 	p.Get(templatesPath+"/{language}/pdf", access.SalesConfigure, func(r *console.Request) error {
 		return r.Relay(web.Path(templatesRoute, r.Param("language"), "sample"))

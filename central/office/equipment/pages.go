@@ -31,6 +31,7 @@ func registerPages(c *console.Console) {
 	p.Form(listPath+"/items/{serial}/edit", access.SalesConfigure, editPage)
 	p.Form(rentalsPath+"/{id}/return", access.SalesWrite, returnPage)
 	p.Get("/console/customers/{id}/equipment", access.SalesRead, customerPage)
+	console.Extend(p, frame.Tab{Label: web.Mark("Equipment"), Page: "equipment", Order: 70})
 	p.Form("/console/customers/{id}/rent-equipment", access.SalesWrite, rentPage)
 	p.Nav(console.Entry{Group: console.Products, Label: web.Mark("Equipment"), Path: listPath, Order: 60})
 }

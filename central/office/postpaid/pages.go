@@ -27,6 +27,7 @@ func registerPages(c *console.Console) {
 	p := c.Pages(locales)
 	const customer = "/console/customers/{id}"
 	p.Get(customer+"/credit", access.MoneyRead, onAccount(creditPage))
+	console.Extend(p, frame.Tab{Label: web.Mark("Credit"), Page: "credit", Order: 100})
 	p.Form(customer+"/credit-limit", access.CreditWrite, onAccount(limitPage))
 	p.Form(customer+"/promised-payment", access.PaymentsTake, onAccount(promisePage))
 	p.Form(customer+"/end-promise", access.CreditWrite, onAccount(endPromisePage))

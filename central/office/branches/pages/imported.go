@@ -13,9 +13,14 @@ import (
 	"meridian/central/api"
 	"meridian/central/office/branches"
 	"meridian/central/office/care/frame"
+	"meridian/central/office/care/status"
 	"meridian/central/office/console"
 	"meridian/internal/web"
 )
+
+func isImported(o *status.Overview) bool {
+	return slices.ContainsFunc(o.Accounts, func(a status.Account) bool { return a.ImportedFrom != "" })
+}
 
 // imported serves a list of a customer's history from before the migration, one account at a time.
 func imported[T any](r *console.Request, route string, columns []web.Column[T]) error {

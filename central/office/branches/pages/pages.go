@@ -10,6 +10,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/office/branches"
 	"meridian/central/office/branches/nextstep"
+	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
 	"meridian/internal/web"
 )
@@ -56,6 +57,7 @@ func Register(c *console.Console) {
 
 	p.Get("/console/customers/{id}/imported", access.MoneyRead, importedMoney)
 	p.Get("/console/customers/{id}/imported-sessions", access.SessionsRead, importedSessions)
+	console.Extend(p, frame.Tab{Label: web.Mark("Old system"), Page: "imported", Order: 150, Or: "imported-sessions", Show: isImported})
 	p.Nav(console.Entry{Group: console.Company, Label: web.Mark("Acquired branches"), Path: listPath})
 }
 

@@ -139,24 +139,6 @@ func details(ctx context.Context, o *status.Overview) (out []string) {
 	return append(out, web.T(ctx, "customer since {month}", web.Month(ctx, o.Since)))
 }
 
-// Tabs links the views of the customer that the user may open.
-func Tabs(r *console.Request, o *status.Overview) templ.Component {
-	tab := func(label, page string) web.NavLink {
-		href := Link(o.ID, page)
-		return web.NavLink{Label: label, Href: href, Current: href == r.HTTP.URL.EscapedPath(), Hide: page != "" && !r.CanOpen("/console/customers/{id}/"+page)}
-	}
-	imported, sessions := tab(web.T(r, "Old system"), "imported"), tab(web.T(r, "Old system"), "imported-sessions")
-	if imported.Hide || sessions.Current {
-		imported = sessions
-	}
-	imported.Hide = imported.Hide || importedFrom(o) == ""
-	return web.Tabs(web.T(r, "Customer"),
-		tab(web.T(r, "Overview"), ""), tab(web.T(r, "Statement"), "statement"), tab(web.T(r, "Invoices"), "invoices"), tab(web.T(r, "Sessions"), "sessions"),
-		tab(web.T(r, "Orders"), "orders"), tab(web.T(r, "Tickets"), "tickets"), tab(web.T(r, "Equipment"), "equipment"), tab(web.T(r, "Contracts"), "contracts"),
-		tab(web.T(r, "Self-care"), "self-care"), tab(web.T(r, "Credit"), "credit"), tab(web.T(r, "Collections"), "collections"),
-		tab(web.T(r, "Billing"), "billing"), tab(web.T(r, "Messages"), "messages"), tab(web.T(r, "History"), "history"), imported, tab(web.T(r, "Details"), "details"))
-}
-
 // importedFrom returns the name of the acquired branch that the customer came from, if any.
 func importedFrom(o *status.Overview) (name string) {
 	for _, a := range o.Accounts {

@@ -105,23 +105,26 @@ func loginIfSeveral(o *status.Overview, login string) string {
 	return login
 }
 
-func eventOf(ctx context.Context, o *status.Overview, e *care.HistoryEntry) web.Event {
-	out := web.Event{At: e.At, Text: eventText(ctx, e), Note: web.Join(ctx, loginIfSeveral(o, e.Login), e.Text, e.Result, actor(ctx, e))}
+func eventOf(r *console.Request, o *status.Overview, e *care.HistoryEntry) web.Event {
+	out := web.Event{At: e.At, Text: eventText(r, e), Note: web.Join(r, loginIfSeveral(o, e.Login), e.Text, e.Result, actor(r, e))}
+	for _, words := range console.Extensions[care.EventText](r) {
+		out.Text = cmp.Or(words.Part(words.Words(r), e), out.Text)
+	}
 	switch {
 	case e.Object != "":
-		out.Text, out.Href = web.Join(ctx, out.Text, e.Number), objectPage(e)
+		out.Text, out.Href = web.Join(r, out.Text, e.Number), objectPage(e)
 	case e.InvoiceNumber != "":
-		out.Text, out.Href = cmp.Or(invoiceText(ctx, e), out.Text), web.Path("/console/invoices", e.Invoice)
+		out.Href = web.Path("/console/invoices", e.Invoice)
 	case e.Kind == string(care.NoteAdded):
-		out.Tag, out.Note = web.Tag(web.Info, web.T(ctx, "Note")), e.Actor
+		out.Tag, out.Note = web.Tag(web.Info, web.T(r, "Note")), e.Actor
 	case e.Action == string(feed.ActionPause) && e.Status == orders.Open:
-		out.Tag = web.Tag(web.Info, web.T(ctx, "Scheduled"))
+		out.Tag = web.Tag(web.Info, web.T(r, "Scheduled"))
 	case e.Result == feed.Cancelled:
-		out.Tag, out.Note = web.Tag(web.Neutral, web.T(ctx, "Cancelled")), web.Join(ctx, loginIfSeveral(o, e.Login), e.Text, actor(ctx, e))
+		out.Tag, out.Note = web.Tag(web.Neutral, web.T(r, "Cancelled")), web.Join(r, loginIfSeveral(o, e.Login), e.Text, actor(r, e))
 	case e.Status == orders.Open:
-		out.Tag = web.Tag(web.Warn, web.T(ctx, "Waits for the region"))
+		out.Tag = web.Tag(web.Warn, web.T(r, "Waits for the region"))
 	case e.Status == orders.Refused:
-		out.Tag = web.Tag(web.Bad, web.T(ctx, "Refused"))
+		out.Tag = web.Tag(web.Bad, web.T(r, "Refused"))
 	}
 	return out
 }

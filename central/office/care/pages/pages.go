@@ -7,6 +7,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
+	"meridian/internal/web"
 )
 
 //go:embed locales
@@ -25,6 +26,10 @@ func Register(c *console.Console) {
 	p.Get(customer+"/why", access.MoneyRead, whyPage)
 	p.Get(customer+"/sessions", access.SessionsRead, sessionsPage)
 	p.Get(customer+"/history", access.CustomersRead, historyPage)
+	console.Extend(p, frame.Tab{Label: web.Mark("Overview"), Page: "", Order: 10})
+	console.Extend(p, frame.Tab{Label: web.Mark("Statement"), Page: "statement", Order: 20})
+	console.Extend(p, frame.Tab{Label: web.Mark("Sessions"), Page: "sessions", Order: 40})
+	console.Extend(p, frame.Tab{Label: web.Mark("History"), Page: "history", Order: 140})
 
 	p.Form(customer+"/note", access.CustomersWrite, notePage)
 	p.Form(customer+"/pay", access.PaymentsTake, payPage)

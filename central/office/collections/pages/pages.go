@@ -43,6 +43,7 @@ func Register(c *console.Console) {
 	p.Form(policyPath, manage, policyPage)
 	p.Form(calendarPath, manage, calendarPage)
 	p.Get(customer+"collections", read, onAccount(accountPage))
+	console.Extend(p, frame.Tab{Label: web.Mark("Collections"), Page: "collections", Order: 110})
 	p.Form(customer+"collection-hold", manage, onAccount(holdPage))
 	p.Form(customer+"dispute", manage, onAccount(disputePage))
 	p.Post(customer+"release-hold", manage, onAccount(releaseHold))

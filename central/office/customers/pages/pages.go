@@ -35,6 +35,7 @@ func Register(c *console.Console) {
 
 	p.Form(newPath, access.CustomersWrite, newPage)
 	p.Get(listPath+"/{id}/details", access.CustomersRead, detailsPage)
+	console.Extend(p, frame.Tab{Label: web.Mark("Details"), Page: "details", Order: 160})
 	p.Post(listPath+"/{id}/details", access.CustomersReveal, detailsPage)
 	p.Form(listPath+"/{id}/edit", access.CustomersWrite, editPage)
 	p.Form(listPath+"/{id}/payers", access.CustomersWrite, payersPage)

@@ -30,7 +30,13 @@ func searchPage(r *console.Request) error {
 			return err
 		}
 	}
-	documents := findInvoices(r)
+	var documents []web.Cell
+	var list string // of the first kind that has matches
+	for _, finder := range console.Extensions[console.Finder](r) {
+		if cells := finder.Part.Find(r, r.Query("q")); len(cells) > 0 {
+			documents, list = append(documents, cells...), cmp.Or(list, finder.Part.List(r.Query("q")))
+		}
+	}
 	if r.Suggesting() {
 		cells := make([]web.Cell, len(found.Items))
 		for i := range found.Items {
@@ -42,7 +48,7 @@ func searchPage(r *console.Request) error {
 	if len(found.Items) == 0 && len(documents) == 1 {
 		return r.Redirect(documents[0].Href, "")
 	} else if len(found.Items) == 0 && len(documents) > 1 {
-		return r.Redirect(web.URL("/console/invoices", "number", r.Query("q")), "")
+		return r.Redirect(list, "")
 	}
 	if len(found.Items) == 1 && !found.Incomplete {
 		return r.Redirect(frame.Link(found.Items[0].ID, ""), "")

@@ -10,6 +10,8 @@ import (
 	"github.com/a-h/templ"
 
 	"meridian/central/access"
+	"meridian/central/office/care"
+	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
 	"meridian/central/office/invoices"
 	"meridian/internal/money"
@@ -29,12 +31,15 @@ func Register(c *console.Console) {
 	p := c.Pages(locales)
 	p.Get(listPath, access.InvoicesRead, listPage)
 	p.Get("/console/customers/{id}/invoices", access.InvoicesRead, customerTab)
+	console.Extend(p, frame.Tab{Label: web.Mark("Invoices"), Page: "invoices", Order: 30})
 	p.Get(listPath+"/{id}", access.InvoicesRead, onInvoice(invoicePage))
 	p.Get(listPath+"/{id}/lines/{line}", access.InvoicesRead, onInvoice(chargesPage))
 	p.Form(listPath+"/{id}/credit", access.InvoicesCorrect, onInvoice(creditPage))
 	p.Form(listPath+"/{id}/debit", access.InvoicesCorrect, onInvoice(debitPage))
 	p.Form(listPath+"/{id}/write-off", access.InvoicesCorrect, onInvoice(writeOffPage))
 	p.Form(listPath+"/{id}/assign", access.InvoicesCorrect, onInvoice(assignPage))
+	console.Extend(p, care.EventText(invoiceText))
+	console.Extend(p, console.Finder{Find: findInvoices, List: func(q string) string { return web.URL(listPath, "number", q) }})
 	p.Nav(console.Entry{Group: console.Money, Label: web.Mark("Invoices"), Path: listPath, Order: -1})
 }
 

@@ -11,8 +11,7 @@ import (
 )
 
 // findInvoices links the documents whose number begins with the search text. Text without a digit is a name.
-func findInvoices(r *console.Request) (cells []web.Cell) {
-	q := r.Query("q")
+func findInvoices(r *console.Request, q string) (cells []web.Cell) {
 	if !r.Can(access.InvoicesRead) || !strings.ContainsAny(q, "0123456789") {
 		return nil
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/a-h/templ"
 
 	"meridian/central/access"
+	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
 	"meridian/central/office/notify"
 	"meridian/internal/web"
@@ -33,6 +34,7 @@ func Register(c *console.Console) {
 	p.Form(topicsPath+"/{topic}", access.ChannelsManage, topicPage)
 	p.Get(logPath, access.ChannelsManage, logPage)
 	p.Get(customerPath, access.CustomersRead, customerPage)
+	console.Extend(p, frame.Tab{Label: web.Mark("Messages"), Page: "messages", Order: 130})
 	p.Post(customerPath+"/mute", access.CustomersWrite, mute)
 	p.Post(customerPath+"/retry", access.CustomersWrite, retry)
 	p.Post(customerPath+"/link", access.CustomersWrite, link)

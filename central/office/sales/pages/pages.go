@@ -10,6 +10,7 @@ import (
 	"github.com/a-h/templ"
 
 	"meridian/central/access"
+	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
 	"meridian/internal/web"
 )
@@ -35,6 +36,7 @@ func Register(c *console.Console) {
 	p.Form(ordersPath+"/{id}/send-back", access.SalesWrite, onOrder(sendBackPage))
 	p.Form(ordersPath+"/{id}/cancel", access.SalesWrite, onOrder(cancelPage))
 	p.Get("/console/customers/{id}/orders", access.SalesRead, customerOrdersPage)
+	console.Extend(p, frame.Tab{Label: web.Mark("Orders"), Page: "orders", Order: 50})
 	p.Get("/console/customers/{id}/new-order", access.SalesWrite, chooseProcessPage)
 	p.Form(processesPath, access.SalesConfigure, settingsPage)
 	p.Nav(console.Entry{Group: console.Customers, Label: web.Mark("Orders"), Path: ordersPath})

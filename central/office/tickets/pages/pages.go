@@ -11,6 +11,7 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
 	"meridian/central/office/tickets"
 	"meridian/central/office/tickets/sla"
@@ -49,6 +50,7 @@ func Register(c *console.Console) *Pages {
 	p.Get(listPath, read, listPage)
 	p.Get(listPath+"/new", write, chooseCustomerPage)
 	p.Get(customer+"tickets", read, customerPage)
+	console.Extend(p, frame.Tab{Label: web.Mark("Tickets"), Page: "tickets", Order: 60})
 	p.Form(customer+"new-ticket", write, newPage)
 	p.Form(customer+"sla", configure, accountPolicyPage)
 	p.Form("/console/invoices/{id}/dispute", write, disputePage)

@@ -1,0 +1,42 @@
+package console
+
+import (
+	"context"
+
+	"meridian/internal/web"
+)
+
+// Extension is a part that one feature adds to the page of another, such as a tab of the customer page.
+// The page's package declares the type T, so it never imports the features that extend it.
+type Extension[T any] struct {
+	Part    T
+	catalog *web.Catalog
+}
+
+// Extend adds a part to the page that asks for the Extensions of its type.
+func Extend[T any](p Pages, part T) {
+	p.console.extensions = append(p.console.extensions, Extension[T]{part, p.catalog})
+}
+
+// Extensions returns the parts of a type, in the order in which they were added.
+func Extensions[T any](r *Request) (out []Extension[T]) {
+	for _, e := range r.console.extensions {
+		if e, ok := e.(Extension[T]); ok {
+			out = append(out, e)
+		}
+	}
+	return out
+}
+
+// Words returns a context for web.T that prefers the translations of the feature that added the part.
+func (e Extension[T]) Words(ctx context.Context) context.Context {
+	l := web.LocaleOf(ctx)
+	l.Catalogs = append([]*web.Catalog{e.catalog}, l.Catalogs...)
+	return web.WithLocale(ctx, l)
+}
+
+// Finder is the extension of the search box. It finds objects other than customers.
+type Finder struct {
+	Find func(r *Request, text string) []web.Cell // a few links
+	List func(text string) string                 // the address of all matches
+}
