@@ -51,6 +51,8 @@ func flip(b []byte, from, n int) []byte {
 // A node one of whose files rots while it is stopped is refused at its start, with the
 // file and what to do, while the two others serve; nothing is skipped over. Emptied,
 // removed and added again it has everything that was acknowledged.
+//
+//meridian:deep
 func TestNodeWithARottenFileIsRefusedAndReplaced(t *testing.T) {
 	const i = 2
 	r := bareRegion(t, 3)

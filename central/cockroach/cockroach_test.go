@@ -82,6 +82,8 @@ func failing() cockroach.Config {
 }
 
 // Every closure of the suite must be repeatable: each one's first commit fails.
+//
+//meridian:deep
 func TestContractWithFailingCommits(t *testing.T) {
 	storetest.Run(t, opener(failing()))
 }

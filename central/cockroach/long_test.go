@@ -18,6 +18,8 @@ import (
 
 // TestLongTables: a table of twenty megabytes, and what its feed rows of a megabyte come
 // to, go in messages that CockroachDB takes (the proxy cuts off who sends more).
+//
+//meridian:deep
 func TestLongTables(t *testing.T) {
 	proxy := testdb.NewProxy(t, testdb.Used(t))
 	cfg := cockroach.DefaultConfig()

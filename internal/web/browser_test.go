@@ -105,6 +105,7 @@ func sampleSite(t *testing.T) *httptest.Server {
 	return server
 }
 
+//meridian:deep
 func TestKitInBrowser(t *testing.T) {
 	b := webtest.New(t, sampleSite(t).URL)
 	b.Open("/s/")

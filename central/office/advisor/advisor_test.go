@@ -138,6 +138,7 @@ func TestAdvice(t *testing.T) {
 	w.User("sam", access.Agent, "south").Refused(http.StatusForbidden, http.MethodPost, advisor.Route, advisor.Needs{Subscription: w.promo.Subscription})
 }
 
+//meridian:deep
 func TestBrowserAdvisor(t *testing.T) {
 	w := start(t)
 	b := w.Browser(access.Agent)

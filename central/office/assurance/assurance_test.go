@@ -142,6 +142,7 @@ func (w *world) work(paths map[string]string, total int) {
 	}
 }
 
+//meridian:deep
 func TestBrowserAssurance(t *testing.T) {
 	w := newWorld(t)
 	w.shift("87.50")

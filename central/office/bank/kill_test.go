@@ -27,6 +27,7 @@ func victim(cfg *central.Config, round int) {
 	}
 }
 
+//meridian:deep
 func TestDeepKillingTheCentreDuringAnImport(t *testing.T) {
 	const transactions = 1500
 	var stopped atomic.Bool

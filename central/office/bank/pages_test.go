@@ -51,6 +51,7 @@ func TestPagesSplitIgnoreAndSettings(t *testing.T) {
 	done(f.SubmitPage(user, "/console/bank/mapping/delete?name=City"))
 }
 
+//meridian:deep
 func TestBrowserImportsAStatement(t *testing.T) {
 	f := start(t)
 	f.account("100231", "Anna Quill", "EUR")

@@ -122,6 +122,7 @@ func (w *world) billedOnce() {
 	w.consistent()
 }
 
+//meridian:deep
 func TestDeepKilledRun(t *testing.T) {
 	w := newWorld(t)
 	w.populate()
@@ -155,6 +156,8 @@ func TestDeepKilledRun(t *testing.T) {
 }
 
 // Each server starts a run of its own, so the two compete for the same accounts, jobs and numbers.
+//
+//meridian:deep
 func TestDeepTwoServers(t *testing.T) {
 	w := newWorld(t)
 	w.populate()

@@ -78,6 +78,7 @@ func TestPages(t *testing.T) {
 	}
 }
 
+//meridian:deep
 func TestBrowserMonthEnd(t *testing.T) {
 	w := newWorld(t)
 	anna, boris := w.Subscriber("Anna Weber", "anna", "north", "100.00"), w.Subscriber("Boris Petrov", "boris", "north", "1000.00")

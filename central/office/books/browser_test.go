@@ -7,6 +7,7 @@ import (
 	"meridian/central/office/invoices"
 )
 
+//meridian:deep
 func TestBrowserMonthEnd(t *testing.T) {
 	w := newWorld(t)
 	w.trade()

@@ -29,6 +29,7 @@ func victim(cfg *central.Config, round int) {
 	}
 }
 
+//meridian:deep
 func TestDeepAKilledWaveContinuesWithoutDuplicates(t *testing.T) {
 	const subscribers = 1300 // two partitions, seven batches
 	var leaveJobs atomic.Bool

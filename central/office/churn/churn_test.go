@@ -204,6 +204,7 @@ func (w *world) campaign(high []churn.ChurnScore) {
 	}
 }
 
+//meridian:deep
 func TestBrowserChurn(t *testing.T) {
 	w := newWorld(t)
 	w.fill()

@@ -68,6 +68,8 @@ func victim(spec string) error {
 }
 
 // Like a gateway, the test sends a webhook again only until it gets 200.
+//
+//meridian:deep
 func TestDeepKillingTheCentreDuringWebhooks(t *testing.T) {
 	const paid, senders = 40, 3
 	f := start(t)

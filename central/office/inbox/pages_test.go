@@ -9,6 +9,7 @@ import (
 	"meridian/central/office/officetest"
 )
 
+//meridian:deep
 func TestFinanceApprovesInTheBrowser(t *testing.T) {
 	c := officetest.Start(t)
 	anna, omar := c.Subscriber("Anna <script>Petrova", "anna", "north", ""), c.Subscriber("عمر الحسن", "omar", "south", "90000")

@@ -177,6 +177,7 @@ func TestRoutes(t *testing.T) {
 	})
 }
 
+//meridian:deep
 func TestDeepBatchOfMoreThanAPageOfIDs(t *testing.T) {
 	const count = 1100
 	o := startOffice(t)
@@ -196,6 +197,7 @@ func TestDeepBatchOfMoreThanAPageOfIDs(t *testing.T) {
 	}
 }
 
+//meridian:deep
 func TestBrowserPrintBatchAndInvoice(t *testing.T) {
 	o := startOffice(t)
 	b := o.Browser(access.Finance)

@@ -8,6 +8,7 @@ import (
 	"meridian/internal/web/webtest"
 )
 
+//meridian:deep
 func TestBrowserLeadsAndDealers(t *testing.T) {
 	w := start(t)
 	w.account("annabel", "EUR")

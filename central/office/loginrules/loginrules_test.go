@@ -93,6 +93,7 @@ func TestRoutes(t *testing.T) {
 	})
 }
 
+//meridian:deep
 func TestBrowserLoginRulesAndDevices(t *testing.T) {
 	c, ada := furnish(t)
 	b := c.Browser(access.NOC, "north")

@@ -28,6 +28,7 @@ func TestEveryServerKnowsAHeartbeat(t *testing.T) {
 	})
 }
 
+//meridian:deep
 func TestNetworkPages(t *testing.T) {
 	c := officetest.Start(t)
 	if err := c.Env.DB.Do(t.Context(), "south was heard", func(ctx context.Context, tx store.Tx) error {

@@ -184,6 +184,7 @@ func TestRegionalCredential(t *testing.T) {
 	}
 }
 
+//meridian:deep
 func TestRegionalAccessPage(t *testing.T) {
 	c := officetest.Start(t)
 	b := c.Browser(access.NOC, "north")

@@ -52,6 +52,7 @@ func publishExample(t *testing.T, c *officetest.Centre, file string) {
 	c.Post("/v1/offerings", string(text)+"valid_from: 2099-01-01T00:00:00Z\n", nil)
 }
 
+//meridian:deep
 func TestAMarketerCreatesPreviewsAndPublishesAnOffering(t *testing.T) {
 	c := startWithLeadTime(t)
 	metered(t, c, 4, 11, 12, 14, 30)

@@ -147,6 +147,7 @@ func TestPauses(t *testing.T) {
 	}
 }
 
+//meridian:deep
 func TestBrowserPausesAService(t *testing.T) {
 	c := centre{officetest.Start(t), t}
 	s := c.Subscriber("Ada Lovelace", "ada", "north", "50.00")

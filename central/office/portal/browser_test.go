@@ -6,6 +6,7 @@ import (
 	"meridian/central/access"
 )
 
+//meridian:deep
 func TestBrowserFirstVisit(t *testing.T) {
 	const phone = "+4915112345678"
 	w := start(t)

@@ -254,6 +254,7 @@ func testPages(t *testing.T, w world) {
 	shows(w.Page(u, "/console/credit-classes"), "VIP", "900.00", "for 7 days")
 }
 
+//meridian:deep
 func TestBrowserCredit(t *testing.T) {
 	w := start(t)
 	s, b := w.Subscriber("Anna Petrova", "anna", "north", "12.00"), w.Browser(access.Finance)

@@ -304,6 +304,7 @@ func (w *world) testSchedule(t *testing.T) {
 	lacks(t, list(owner), "Year", "Mine")
 }
 
+//meridian:deep
 func TestBrowserReports(t *testing.T) {
 	w := newWorld(t)
 	w.now.Store(at("03-01").Unix())

@@ -7,6 +7,7 @@ import (
 	"meridian/central/office/officetest"
 )
 
+//meridian:deep
 func TestAdminManagesUsersAndRolesInTheBrowser(t *testing.T) {
 	c := officetest.Start(t)
 	c.Post("/v1/users", `{"login":"olga","role":"cashier","name":"Ольга Смирнова","email":"olga@example.com","regions":["north"]}`, nil)

@@ -32,6 +32,8 @@ type walk struct {
 
 // TestWalk calls every registered route and page as every built-in role, with and without a region
 // limit. A feature is included as soon as it registers.
+//
+//meridian:deep
 func TestWalk(t *testing.T) {
 	c := officetest.Start(t)
 	w := walk{T: t, centre: c, north: furnish(t, c, "north"), south: furnish(t, c, "south"), seen: &sync.Map{}}

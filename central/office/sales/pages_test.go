@@ -41,6 +41,7 @@ func forms(s shop) {
 	s.contains(s.page(page), "Cancelled at: Identity check", "gave up")
 }
 
+//meridian:deep
 func TestBrowserWizard(t *testing.T) {
 	s := open(t)
 	b := s.centre.Browser(access.Admin)

@@ -10,6 +10,8 @@ import (
 )
 
 // An admin gives a new agent a link. The agent sets a password, adds a code, and loses the phone.
+//
+//meridian:deep
 func TestBrowser(t *testing.T) {
 	w := start(t)
 	w.Post("/v1/users/admin/sign-in/password", map[string]string{"password": password}, nil)

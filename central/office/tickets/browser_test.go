@@ -10,6 +10,7 @@ import (
 	"meridian/central/office/tickets"
 )
 
+//meridian:deep
 func TestBrowserTickets(t *testing.T) {
 	f := start(t)
 	s := f.Subscriber("Nadia Karim", "nadia", "north", "")

@@ -52,6 +52,7 @@ func victim(cfg *central.Config, round int) {
 	}
 }
 
+//meridian:deep
 func TestDeepKillingTheCentreDuringCollectionsAndWebhooks(t *testing.T) {
 	const debtors = 20
 	c := officetest.Start(t, allowLoopback, func(cfg *central.Config) {

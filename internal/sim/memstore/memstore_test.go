@@ -16,6 +16,7 @@ func TestContract(t *testing.T) {
 	})
 }
 
+//meridian:deep
 func TestContractWithFailingCommits(t *testing.T) {
 	storetest.Run(t, func(*testing.T) (central.Backend, func() verify.CentreReader) {
 		s := memstore.NewFailingFirstCommits()

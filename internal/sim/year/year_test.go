@@ -29,6 +29,7 @@ var (
 
 func TestMain(m *testing.M) { officetest.Main(m) }
 
+//meridian:deep
 func TestDeepBillingYear(t *testing.T) {
 	const morning = 9 * time.Hour
 	w := newWorld(t, firstDay.Add(morning))

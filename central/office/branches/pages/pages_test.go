@@ -36,6 +36,8 @@ func upload(b *webtest.Browser, data []byte) {
 }
 
 // An admin follows the advice at the top of each page. The crawl of the demo checks most pages with axe.
+//
+//meridian:deep
 func TestBrowserAdviceLeadsThroughAllSteps(t *testing.T) {
 	c := officetest.Start(t)
 	o := sample.Options{Subscribers: 30, At: time.Now(), NAS: "127.0.0.1"}

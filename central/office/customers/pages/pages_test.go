@@ -33,6 +33,7 @@ func populated(t *testing.T) *officetest.Centre {
 	return c
 }
 
+//meridian:deep
 func TestAgentFindsCreatesAndEditsCustomers(t *testing.T) {
 	t.Parallel()
 	c := populated(t)

@@ -68,6 +68,7 @@ func TestPages(t *testing.T) {
 	shows(o.Page(user, customer+"/history?topic=invoices"), "Invoice "+v.Number+" issued: 60.00 EUR", "Credit note CN-2027-000001", "written off: 38.00 EUR")
 }
 
+//meridian:deep
 func TestBrowserCreditsAnInvoice(t *testing.T) {
 	o := start(t)
 	_, v := o.furnish("Anna Petrova")

@@ -91,6 +91,7 @@ func TestWhoHadThisAddress(t *testing.T) {
 	}
 }
 
+//meridian:deep
 func TestLookupPage(t *testing.T) {
 	c := addressHistory(t)
 	b := c.Browser(access.Security)

@@ -16,6 +16,7 @@ func look(b *webtest.Browser, name string) {
 	}
 }
 
+//meridian:deep
 func TestBrowserHelp(t *testing.T) {
 	w := start(t)
 	me := w.customer("anna", "north", "en")

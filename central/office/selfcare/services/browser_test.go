@@ -6,6 +6,7 @@ import (
 	"meridian/internal/feed"
 )
 
+//meridian:deep
 func TestBrowserServicesAndProfile(t *testing.T) {
 	w := newWorld(t)
 	w.telegram()

@@ -9,6 +9,7 @@ import (
 	"meridian/internal/web"
 )
 
+//meridian:deep
 func TestBrowserWallet(t *testing.T) {
 	w := start(t)
 	me, friend := w.customer(t, "anna", ""), w.customer(t, "boris", "30.00")

@@ -263,6 +263,7 @@ func (w *world) endsAutomaticPayment(southerner officetest.User) {
 	w.want("the end", "closed 10.00 emigrates 0", d.State, d.Refund, d.Note, change(`DELETE FROM card_tokens WHERE account = $1`))
 }
 
+//meridian:deep
 func TestBrowserSteps(t *testing.T) {
 	w := start(t)
 	s := w.Subscriber("Rae Lund", "rae", "north", "100.00")
