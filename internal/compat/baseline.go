@@ -19,8 +19,14 @@ type Surface struct {
 // Baselines is a folder that holds a folder for each release, and allowed.txt, which lists the accepted differences.
 type Baselines string
 
-// Record writes the baseline of a surface for a release.
-func (b Baselines) Record(release string, s Surface, facts Facts) error {
+// CheckOrRecord records the facts as the baseline of a release. If release is empty, it checks them instead.
+func (b Baselines) CheckOrRecord(s Surface, facts Facts, release string) error {
+	if len(facts) == 0 {
+		return fmt.Errorf("nothing was found of the surface %q: adapt its reader in internal/compat", s.Name)
+	}
+	if release == "" {
+		return b.check(s, facts)
+	}
 	dir := filepath.Join(string(b), release)
 	if err := os.MkdirAll(dir, 0o750); err != nil {
 		return err
@@ -29,9 +35,9 @@ func (b Baselines) Record(release string, s Surface, facts Facts) error {
 	return os.WriteFile(filepath.Join(dir, s.Name+".txt"), []byte(head+facts.String()), 0o600)
 }
 
-// Check compares the tree with every release that has the surface. The error lists each break that allowed.txt does
+// check compares the tree with every release that has the surface. The error lists each break that allowed.txt does
 // not accept, and each entry of allowed.txt that has no reason or is not needed.
-func (b Baselines) Check(s Surface, tree Facts) error {
+func (b Baselines) check(s Surface, tree Facts) error {
 	allowed, err := readFacts(filepath.Join(string(b), "allowed.txt"))
 	if err != nil {
 		return err

@@ -1,0 +1,32 @@
+#!/bin/bash
+# Records the public surfaces of a commit in internal/compat/testdata/COMMIT (see docs/compatibility.md).
+# It unpacks the commit, copies today's compatibility tests into it, and runs them there with -record.
+set -euo pipefail
+
+cd "$(dirname "$0")/.."
+if [ $# -ne 1 ] || [[ ! $1 =~ ^[A-Za-z0-9][A-Za-z0-9._-]*$ ]] || ! git cat-file -e "$1^{commit}"; then
+	echo "usage: ops/record-release.sh COMMIT (a hash or a tag)" >&2
+	exit 2
+fi
+release=$1
+tree=$(mktemp -d)
+trap 'rm -rf "$tree"' EXIT
+
+git archive "$release" | tar -x -C "$tree"
+rm -rf "$tree/internal/compat" "$tree"/cmd/meridian/*_test.go
+mkdir -p "$tree/internal/compat" "$tree/docs/reference"
+cp internal/compat/*.go "$tree/internal/compat"
+cp cmd/meridian/compat_test.go "$tree/cmd/meridian"
+
+# The first release has no OpenAPI description, and lists its metrics in another file.
+if [ -f "$tree/ops/METRICS.md" ]; then
+	cp "$tree/ops/METRICS.md" "$tree/docs/reference/metrics.md"
+else
+	cp cmd/meridian/compat_api_test.go "$tree/cmd/meridian"
+fi
+
+"${GO:-go}" test -C "$tree" -count=1 -vet=off -run '^TestCompatibilityOf' ./internal/compat ./cmd/meridian \
+	-record "$release"
+rm -rf "internal/compat/testdata/$release"
+cp -r "$tree/internal/compat/testdata/$release" internal/compat/testdata/
+chmod -R a+rX "internal/compat/testdata/$release"
