@@ -18,10 +18,10 @@ import (
 
 // How long parts may take to come up and to end.
 const (
-	readyTimeout = 60 * time.Second
+	readyTimeout = 3 * time.Minute
 	// A new store gets all migrations first: CockroachDB takes up to a second for each.
 	migratedTimeout = 10 * time.Minute
-	patience        = 10 * time.Second
+	patience        = time.Minute
 )
 
 // Config says what plant to run.

@@ -39,9 +39,9 @@ func OfferingYAML(id string) (string, error) {
 }
 
 // Found makes region, offerings and NAS at the centre. What was made by an
-// earlier start is left as it is: every request has its own key for ever.
+// earlier start, also of an earlier version, is left as it is.
 func (p *Plant) Found(ctx context.Context) error {
-	if err := p.Centre.CreateRegion(ctx, "demo-region", Region); err != nil {
+	if err := p.createRegion(ctx, "demo-region", Region); err != nil {
 		return err
 	}
 	files, err := fs.Glob(catalog.Demo, "demo/*.yaml")
@@ -54,7 +54,7 @@ func (p *Plant) Found(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if _, err := p.Centre.Publish(ctx, "demo-offering-"+id, text); err != nil {
+		if err := p.EnsureOffering(ctx, id, text); err != nil {
 			return err
 		}
 	}
@@ -65,11 +65,17 @@ func (p *Plant) Found(ctx context.Context) error {
 	}
 	for _, n := range nas {
 		n.Region, n.Vendor, n.Secret = Region, "generic", Secret
-		if err := p.Centre.RegisterNAS(ctx, "demo-nas-"+n.ID, n); err != nil {
+		register := func(ctx context.Context) error { return p.Centre.RegisterNAS(ctx, "demo-nas-"+n.ID, n) }
+		if err := p.Ensure(ctx, "/v1/nas/"+n.ID, register); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// createRegion leaves a region that exists as it is.
+func (p *Plant) createRegion(ctx context.Context, key, name string) error {
+	return Resend(ctx, func(ctx context.Context) error { return p.Centre.CreateRegion(ctx, key, name) })
 }
 
 // Provision makes subscribers up to the given number, in batches, some of them
@@ -112,7 +118,10 @@ func (p *Plant) batch(ctx context.Context, first, last int) error {
 			Home: Region, Login: n.Login(), Password: n.Password(), Offering: n.Offering(), Deposit: n.Deposit(),
 		})
 	}
-	return p.Centre.Subscribe(ctx, fmt.Sprintf("demo-subscribers-%d-%d", first, last), list)
+	// A batch is stored whole or not at all, so its last account stands for it.
+	return p.Ensure(ctx, "/v1/accounts/"+Person(last).Account(), func(ctx context.Context) error {
+		return p.Centre.Subscribe(ctx, fmt.Sprintf("demo-subscribers-%d-%d", first, last), list)
+	})
 }
 
 // steady is how many looks in a row must find the feed applied: rows that were

@@ -73,7 +73,7 @@ func (p *Plant) StartSouth(ctx context.Context) error {
 	args := []string{"edge", "--config", config}
 	if !p.SouthFounded {
 		args = append(args, "--found")
-		if err := p.Centre.CreateRegion(ctx, "demo-region-south", South); err != nil {
+		if err := p.createRegion(ctx, "demo-region-south", South); err != nil {
 			return err
 		}
 	}
@@ -99,6 +99,9 @@ func (p *Plant) StartSouth(ctx context.Context) error {
 	defer cancel()
 	if err := apiclient.Await(ctx, func(ctx context.Context) error { _, err := node.Members(ctx); return err }); err != nil {
 		return fmt.Errorf("%s does not follow the centre: %w: see %s", SouthNode, err, proc.log)
+	}
+	if err := catchUp(ctx, node); err != nil {
+		return err
 	}
 	p.SouthFounded = true
 	return p.Save()

@@ -3,7 +3,6 @@ package showcase
 import (
 	"context"
 	"encoding/base64"
-	"encoding/json"
 	"fmt"
 	"strings"
 
@@ -11,16 +10,22 @@ import (
 	"meridian/cmd/meridian/plant"
 )
 
-// SetUpSeller gives the default legal entity an address, a bank account and a tax rate.
+// SetUpSeller gives the default legal entity an address, a bank account and a tax rate, unless it has a tax number.
 func SetUpSeller(ctx context.Context, p *plant.Plant) error {
+	var seller struct {
+		TaxID string `json:"tax_id"`
+	}
+	if err := p.Read(ctx, "/v1/entities/default", &seller); err != nil || seller.TaxID != "" {
+		return err
+	}
 	b := newBuilder(ctx, p)
+	b.post("admin", "/v1/billing/tax/rates", "standard", object{"entity": "default", "percent": "19"})
 	b.post("admin", "/v1/entities/default", "details", object{
 		"name": "Meridian Demo Telecom GmbH", "tax_id": "DE000000000", "email": "billing@telecom.example",
 		"address": object{"street": "Beispielweg 1", "postcode": "24103", "city": "Kiel", "country": "DE"},
 		"bank":    object{"name": "Example Bank", "iban": "DE36000000000000000000"},
 		"footer":  "This invoice is invented. Do not pay it.",
 	})
-	b.post("admin", "/v1/billing/tax/rates", "standard", object{"entity": "default", "percent": "19"})
 	return b.err
 }
 
@@ -33,20 +38,21 @@ func (b *builder) addBilling() {
 			b.awaitCharge(l)
 		}
 	}
-	run := b.post("finance", "/v1/billing/runs", "first", object{"until": "now"})
+	b.await(b.plant.Projected)
+	run := b.create("finance", "/v1/billing/runs", "first", object{"until": "now"})
 	var invoices [2]struct {
 		Items []struct{ Number, Total, Date string }
 	}
 	b.await(func(ctx context.Context) error {
 		var r struct{ State, Problem string }
-		if err := b.get(ctx, "/v1/billing/runs/"+run, &r); err != nil {
+		if err := b.plant.Read(ctx, "/v1/billing/runs/"+run, &r); err != nil {
 			return err
 		}
 		if r.State != "done" {
 			return fmt.Errorf("the billing run is %s. %s", r.State, r.Problem)
 		}
 		for i, c := range companies()[1:] {
-			if err := b.get(ctx, "/v1/invoices?account="+c.account(), &invoices[i]); err != nil {
+			if err := b.plant.Read(ctx, "/v1/invoices?account="+c.account(), &invoices[i]); err != nil {
 				return err
 			}
 			if len(invoices[i].Items) == 0 {
@@ -64,14 +70,6 @@ func (b *builder) addBilling() {
 		"DAY,100.00,"+companies()[2].name+",First part of "+partly.Number+"\n"+
 		"DAY,24.90,J Bramley,internet\n", "DAY", paid.Date)
 	b.post("finance", "/v1/bank/imports", "first", object{"name": "statement.csv", "content": base64.StdEncoding.EncodeToString([]byte(statement)), "start": true})
-}
-
-func (b *builder) get(ctx context.Context, path string, out any) error {
-	text, err := b.plant.Centre.Raw(ctx, path)
-	if err != nil {
-		return err
-	}
-	return json.Unmarshal([]byte(text), out)
 }
 
 // await repeats check until it succeeds.

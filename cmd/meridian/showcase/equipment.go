@@ -17,6 +17,7 @@ func (b *builder) addEquipment() {
 	leaver := line{id: "mira.holt", login: "mira.holt", region: plant.Region, plan: "fibre-100", deposit: "80.00", method: "bank",
 		customer: object{"id": "mira.holt", "kind": "individual", "name": "Mira Holt"}}
 	b.addLine(leaver)
+	b.awaitCharge(leaver)
 	b.post("agent", "/v1/credit-checks", leaver.id, object{"customer": leaver.id})
 	b.post("agent", "/v1/equipment-rentals", leaver.id, object{"subscription": leaver.subscription(), "serial": serials[0]})
 	b.post("agent", "/v1/terminations", leaver.id, object{"subscriptions": []string{leaver.subscription()}, "reason": "moving"})

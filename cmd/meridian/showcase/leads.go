@@ -9,10 +9,10 @@ func (b *builder) addLeads() {
 	b.post("finance", "/v1/dealers", "blog", object{"code": "TOWNBLOG", "name": "Town blog", "kind": "affiliate", "currency": plant.Currency, "rules": []object{{"fixed": "8.00"}}})
 	b.post("finance", "/v1/dealers/SHOP/corrections", "display", object{"amount": "50.00", "reason": "Window display"})
 
-	called := b.post("agent", "/v1/leads", "called", object{"name": "Imogen Thackeray", "phone": "+447700900311", "address": "14 Heron Lane", "region": plant.Region,
+	called := b.create("agent", "/v1/leads", "called", object{"name": "Imogen Thackeray", "phone": "+447700900311", "address": "14 Heron Lane", "region": plant.Region,
 		"source": "call", "code": "SHOP", "consent": true})
 	b.post("agent", "/v1/leads/"+called+"/notes", "note", object{"text": "Works from home. Her present contract ends next month."})
 	b.post("admin", "/v1/leads", "new", object{"name": "ليلى الخطيب", "phone": "+447700900312", "language": "ar", "code": "TOWNBLOG", "consent": true})
-	lost := b.post("agent", "/v1/leads", "lost", object{"name": "Пётр Ветров", "phone": "+447700900313", "language": "ru", "source": "call"})
+	lost := b.create("agent", "/v1/leads", "lost", object{"name": "Пётр Ветров", "phone": "+447700900313", "language": "ru", "source": "call"})
 	b.post("agent", "/v1/leads/"+lost+"/lose", "lost", object{"reason": "no_coverage"})
 }

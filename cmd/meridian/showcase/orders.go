@@ -13,7 +13,7 @@ func (b *builder) addOrders() {
 		{"Нина Соколова", "447700900322", "27 Mill Road", 2},
 		{"كريم الحداد", "447700900323", "8 Harbour View", 5},
 	} {
-		id := b.post("agent", orders, o.phone, object{
+		id := b.create("agent", orders, o.phone, object{
 			"process": "new_connection", "name": o.name, "phone": "+" + o.phone, "region": plant.Region, "address": object{"street": o.street, "city": "Kiel"},
 		})
 		steps := []struct {

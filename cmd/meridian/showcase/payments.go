@@ -1,12 +1,17 @@
 package showcase
 
-import "meridian/cmd/meridian/plant"
+import (
+	"time"
+
+	"meridian/cmd/meridian/plant"
+)
 
 // addPayments sets up the payment channels, collections, a campaign and an address pool.
 func (b *builder) addPayments() {
 	b.post("cashier", "/v1/cash/shifts", "first", object{"desk": "Main Street", "float": []object{{"amount": "100.00", "currency": plant.Currency}}})
 	b.post("cashier", "/v1/cash/receipts", "first", object{"account": companies()[2].account(), "amount": "20.00", "tendered": "50.00"})
-	b.post("finance", "/v1/voucher-batches", "first", object{"name": "Internet 10", "amount": "10.00", "currency": plant.Currency, "size": 42, "expires": "2035-12-31"})
+	b.post("finance", "/v1/voucher-batches", "first", object{"name": "Internet 10", "amount": "10.00", "currency": plant.Currency, "size": 42,
+		"expires": time.Now().AddDate(5, 0, 0).Format(time.DateOnly)})
 	b.post("finance", "/v1/collections/policies", "standard", object{"class": "standard", "active": true, "steps": []object{
 		{"days": 1, "action": "remind"}, {"days": 10, "action": "slow_down", "speed_kbps": 1000}, {"days": 20, "action": "suspend"},
 	}})

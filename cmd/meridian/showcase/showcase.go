@@ -12,7 +12,9 @@ import (
 	_ "embed"
 	"encoding/hex"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"net/http"
 
 	"meridian/cmd/meridian/apiclient"
 	"meridian/cmd/meridian/plant"
@@ -22,7 +24,7 @@ import (
 const Password = "meridian-demo-console" //nolint:gosec // printed by the demo, which listens on loopback only
 
 //go:embed plans.yaml
-var plans []byte
+var plans string
 
 // Member is a staff user of the demo.
 type Member struct{ Login, Name, Role, Region string }
@@ -61,7 +63,7 @@ func Create(ctx context.Context, p *plant.Plant) error {
 	b.err = SetUpSeller(ctx, p)
 	b.addStaff()
 	if b.err == nil {
-		_, b.err = p.Centre.SendText(ctx, "/v1/offerings", "showcase-plans", "application/yaml", plans)
+		b.err = p.EnsureOffering(ctx, "fibre-100", plans)
 	}
 	for _, g := range gateways(p.Layout) {
 		b.post("noc", "/v1/nas", g.nas.ID, object{
@@ -122,12 +124,30 @@ func RegionalCredential(ctx context.Context, p *plant.Plant) (string, error) {
 	return out.Credential, err
 }
 
-// post sends a write as a user, and returns the id in the response. name tells it from other writes to the path.
-func (b *builder) post(user, path, name string, body object) string {
+// post sends a write as a user. name tells it from other writes to the path. A write that an interrupted run has made
+// with another body, on another day or by another version, counts as done.
+func (b *builder) post(user, path, name string, body object) {
+	if b.err != nil {
+		return
+	}
+	b.create(user, path, name, body)
+	refusal, refused := errors.AsType[*apiclient.APIError](b.err)
+	if refused && refusal.Status == http.StatusConflict && refusal.Field == "Idempotency-Key" {
+		b.err = nil
+	}
+}
+
+// create sends a write as a user, and returns the id in the response. To get the id again, a later run must send the
+// same body.
+func (b *builder) create(user, path, name string, body object) string {
 	if b.err != nil {
 		return ""
 	}
-	text, err := b.as[user].Send(b.ctx, path, "showcase"+path+"/"+name, body)
+	var text string
+	err := plant.Resend(b.ctx, func(ctx context.Context) (err error) {
+		text, err = b.as[user].Send(ctx, path, "showcase"+path+"/"+name, body)
+		return err
+	})
 	var out struct {
 		ID string `json:"id"`
 	}
@@ -168,7 +188,7 @@ func (b *builder) addLine(l line) string {
 		if l.method == "cash" {
 			clerk = "cashier"
 		}
-		payment = b.post(clerk, "/v1/deposits", l.id, object{"account": l.account(), "amount": l.deposit, "currency": plant.Currency, "method": l.method})
+		payment = b.create(clerk, "/v1/deposits", l.id, object{"account": l.account(), "amount": l.deposit, "currency": plant.Currency, "method": l.method})
 	}
 	b.post("agent", "/v1/subscriptions", l.id, object{
 		"id": l.subscription(), "account": l.account(), "home": l.region, "login": l.login, "password": l.password(), "offering": l.plan,

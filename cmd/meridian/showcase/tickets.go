@@ -15,12 +15,12 @@ func (b *builder) addTickets() {
 		targets = append(targets, object{"priority": priority, "response_minutes": 15 << i, "resolution_minutes": 240 << i, "around_the_clock": i < 2,
 			"response_penalty": "10.00", "resolution_penalty": "50.00"})
 	}
-	policy := b.post("admin", "/v1/sla-policies", "business", object{"name": "Business", "currency": plant.Currency, "escalate_to": "noc", "targets": targets,
+	policy := b.create("admin", "/v1/sla-policies", "business", object{"name": "Business", "currency": plant.Currency, "escalate_to": "noc", "targets": targets,
 		"calendar": object{"weekend": []string{"sunday"}, "holidays": []string{"01-01"}, "from_hour": 8, "until_hour": 20}})
 	b.post("admin", "/v1/accounts/"+firm.account()+"/sla-policy", "business", object{"policy": policy})
 
 	open := func(customer, category, subject, text string) string {
-		return "/v1/tickets/" + b.post("agent", "/v1/tickets", customer, object{"customer": customer, "channel": "agent", "category": category, "subject": subject, "text": text})
+		return "/v1/tickets/" + b.create("agent", "/v1/tickets", customer, object{"customer": customer, "channel": "agent", "category": category, "subject": subject, "text": text})
 	}
 	drops := open(firm.id, "connection", "The office line drops", "Video calls break off several times an hour.")
 	b.post("noc", drops+"/messages", "note", object{"internal": true, "text": "The optical signal is weak. A technician should check the splice."})
@@ -32,7 +32,7 @@ func (b *builder) addTickets() {
 
 	var invoices struct{ Items []struct{ ID string } }
 	b.await(func(ctx context.Context) error {
-		err := b.get(ctx, "/v1/invoices?sort=date&account="+companies()[2].account(), &invoices)
+		err := b.plant.Read(ctx, "/v1/invoices?sort=date&account="+companies()[2].account(), &invoices)
 		if err == nil && len(invoices.Items) == 0 {
 			return errors.New("there is no invoice to dispute")
 		}

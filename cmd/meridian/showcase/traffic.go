@@ -10,6 +10,7 @@ import (
 
 	"meridian/cmd/meridian/plant"
 	"meridian/cmd/meridian/traffic"
+	"meridian/radius/radtest"
 )
 
 // gateway is the simulated NAS of one region.
@@ -40,16 +41,27 @@ func StartTraffic(ctx context.Context, s plant.State, log *slog.Logger) (stop fu
 		c := plant.State{Layout: s.Layout}.Traffic()
 		c.NAS, c.Subscribers, c.Logger = []traffic.NAS{g.nas}, subscribersOf(g.region, byte(i+1)), log
 		c.Sessions, c.Interval, c.MinReports, c.MaxReports, c.Disobey, c.GiveUp = len(c.Subscribers), 4*time.Second, 3, 150, 0, 3*time.Second
-		t, err := traffic.New(c)
-		if err == nil {
-			err = t.Start(context.WithoutCancel(ctx)) // stop still has to send the Stops
-		}
+		t, err := boot(ctx, c)
 		if err != nil {
 			return nil, errors.Join(fmt.Errorf("traffic in region %s: %w", g.region, err), stop())
 		}
 		running = append(running, t)
 	}
 	return stop, nil
+}
+
+// boot starts a NAS, and again while its Accounting-On gets no response: the region may not have learnt of it yet.
+func boot(ctx context.Context, c traffic.Config) (*traffic.Traffic, error) {
+	for {
+		t, err := traffic.New(c)
+		if err != nil {
+			return nil, err
+		}
+		err = t.Start(context.WithoutCancel(ctx)) // stop still has to send the Stops
+		if !errors.Is(err, radtest.ErrTimeout) || ctx.Err() != nil {
+			return t, err
+		}
+	}
 }
 
 func subscribersOf(region string, subnet byte) (out []traffic.Subscriber) {
