@@ -9,7 +9,7 @@ import (
 	"meridian/cmd/meridian/showcase"
 )
 
-const showcaseTimeout = 5 * time.Minute
+const showcaseTimeout = 20 * time.Minute
 
 // openOffice adds the second region, the console's sample data and its traffic.
 func (d *demo) openOffice(ctx context.Context) error {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"strconv"
+	"sync"
 	"time"
 
 	"meridian/cmd/meridian/apiclient"
@@ -57,21 +58,19 @@ func (d *demo) familyJoins(ctx context.Context) error {
 			CustomerID: f.account, Name: "Family", AccountID: f.account, Currency: plant.Currency, SubscriptionID: l.subscription,
 			Home: plant.Region, Login: l.subscription, Password: "pw-" + l.subscription, Offering: plant.OfferingFamily,
 		}
-		var err error
-		if i == 0 {
+		err := plant.Resend(ctx, func(ctx context.Context) error {
+			if i > 0 {
+				return d.plant.Centre.AddSubscription(ctx, "demo-"+l.subscription, s)
+			}
 			s.Deposit = familyDeposit
-			err = d.plant.Centre.Subscribe(ctx, "demo-"+f.account, []apiclient.Subscriber{s})
-		} else {
-			err = d.plant.Centre.AddSubscription(ctx, "demo-"+l.subscription, s)
-		}
+			return d.plant.Centre.Subscribe(ctx, "demo-"+f.account, []apiclient.Subscriber{s})
+		})
 		if err != nil {
 			return err
 		}
 	}
-	wait, cancel := context.WithTimeout(ctx, failoverTimeout)
-	defer cancel()
-	return apiclient.Await(wait, func(ctx context.Context) error {
-		views, err := d.familyAtEdge(ctx)
+	return await(ctx, func(ctx context.Context) error {
+		views, err := d.edgeAccount(ctx, d.family.account)
 		if err != nil {
 			return err
 		}
@@ -94,15 +93,6 @@ func (d *demo) familyJoins(ctx context.Context) error {
 	})
 }
 
-// familyAtEdge is what a node that answers knows of the family's buckets.
-func (d *demo) familyAtEdge(ctx context.Context) ([]fsm.AccountView, error) {
-	n, err := d.plant.Leader(ctx)
-	if err != nil {
-		return nil, err
-	}
-	return d.plant.Nodes[n-1].EdgeAccount(ctx, d.family.account)
-}
-
 // familyThrottled lets both lines use up their bundles while the region is cut off.
 func (d *demo) familyThrottled(ctx context.Context) (err error) {
 	slowed := make(chan vendor.Profile, 4)
@@ -119,7 +109,7 @@ func (d *demo) familyThrottled(ctx context.Context) (err error) {
 			return fmt.Errorf("line %s: %w", l.subscription, err)
 		}
 	}
-	return d.familyPaid(ctx)
+	return await(ctx, d.familyPaid)
 }
 
 // storyNAS configures the NAS of the subscribers whom the story follows.
@@ -131,16 +121,19 @@ func (d *demo) storyNAS() radtest.NASConfig {
 	for k := 1; k <= p.State.Nodes; k++ {
 		c.Auth, c.Acct = append(c.Auth, p.Auth(k)), append(c.Acct, p.Acct(k))
 	}
+	c.Rounds = int(stepTimeout / (c.Timeout * time.Duration(c.Tries*p.State.Nodes)))
 	c.OnSent = func(r radtest.Record) { d.witness.Note(verify.WitnessRecord{Sent: traffic.Line(r)}) }
 	return c
 }
 
 func (d *demo) familyNAS(slowed chan<- vendor.Profile) (*radtest.NAS, error) {
 	c := d.storyNAS()
-	changed := map[string]bool{} // by session: every CoA repeats the speeds, so only the first with other speeds counts
+	var changed sync.Map // by session: every CoA repeats the speeds, so only the first with other speeds counts
 	c.OnCoA = func(s *radtest.Session, l attr.List) {
-		if got, err := vendor.Decode(vendor.Generic, l); err == nil && got.UpBps > 0 && got.UpBps != s.Profile.UpBps && !changed[s.ID] {
-			changed[s.ID] = true
+		if got, err := vendor.Decode(vendor.Generic, l); err == nil && got.UpBps > 0 && got.UpBps != s.Profile.UpBps {
+			if _, repeated := changed.LoadOrStore(s.ID, true); repeated {
+				return
+			}
 			select {
 			case slowed <- got:
 			default: // more than were asked for: the story looks at the first
@@ -169,7 +162,7 @@ func (d *demo) familyVisit(ctx context.Context, nas *radtest.NAS, l *familyLine,
 			return err
 		}
 	}
-	wait, cancel := context.WithTimeout(ctx, failoverTimeout)
+	wait, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
 	select {
 	case got := <-slowed:
@@ -191,7 +184,7 @@ func megabits(bps int64) string { return strconv.FormatInt(bps/1_000_000, 10) }
 // familyPaid tells what paid for the family's usage: bundles first, then the pool,
 // for each line up to its share.
 func (d *demo) familyPaid(ctx context.Context) error {
-	views, err := d.familyAtEdge(ctx)
+	views, err := d.edgeAccount(ctx, d.family.account)
 	if err != nil {
 		return err
 	}
@@ -200,30 +193,34 @@ func (d *demo) familyPaid(ctx context.Context) error {
 		want[l.subscription] = min(int64(l.counted)-familyBundle, familyShare)
 		total += want[l.subscription]
 	}
+	var pool fsm.AccountView
 	for _, v := range views {
 		switch {
 		case v.Allowance == "":
-		case v.Subscription != "" && v.Available != 0:
-			return fmt.Errorf("%d bytes of the bundle of %s are left, but the pool may be used only after the bundle", v.Available, v.Subscription)
 		case v.Subscription == "":
-			if v.Available != familyPool-total || len(v.Children) != len(want) {
-				return fmt.Errorf("%d bytes of the pool are left after %v, expected %d", v.Available, v.Children, familyPool-total)
-			}
-			for _, c := range v.Children {
-				if c.Used != want[c.Subscription] {
-					return fmt.Errorf("the pool covered %d bytes for %s, expected %d", c.Used, c.Subscription, want[c.Subscription])
-				}
-				d.out.line("  the family's pool covered %d bytes for %s", c.Used, c.Subscription)
-			}
-			d.out.line("  and has %d bytes left", v.Available)
+			pool = v
+		case v.Available != 0:
+			return fmt.Errorf("%d bytes of the bundle of %s are left, but the pool may be used only after the bundle", v.Available, v.Subscription)
 		}
 	}
+	if pool.Available != familyPool-total || len(pool.Children) != len(want) {
+		return fmt.Errorf("%d bytes of the pool are left after %v, expected %d", pool.Available, pool.Children, familyPool-total)
+	}
+	for _, c := range pool.Children {
+		if c.Used != want[c.Subscription] {
+			return fmt.Errorf("the pool covered %d bytes for %s, expected %d", c.Used, c.Subscription, want[c.Subscription])
+		}
+	}
+	for _, c := range pool.Children {
+		d.out.line("  the family's pool covered %d bytes for %s", c.Used, c.Subscription)
+	}
+	d.out.line("  and has %d bytes left", pool.Available)
 	return nil
 }
 
 // familyStatement prints the family's statement, with what the thresholds raised.
 func (d *demo) familyStatement(ctx context.Context) error {
-	s, err := d.plant.Centre.Statement(ctx, d.family.account)
+	s, err := d.statement(ctx, d.family.account)
 	if err != nil {
 		return err
 	}

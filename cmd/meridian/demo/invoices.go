@@ -7,6 +7,7 @@ import (
 	"net/url"
 
 	"meridian/cmd/meridian/apiclient"
+	"meridian/cmd/meridian/plant"
 	"meridian/cmd/meridian/showcase"
 	"meridian/internal/money"
 )
@@ -22,18 +23,25 @@ func (d *demo) issueInvoices(ctx context.Context) error {
 	if err := showcase.SetUpSeller(ctx, d.plant); err != nil {
 		return err
 	}
-	var run billingRun
-	answer, err := d.plant.Centre.Send(ctx, "/v1/billing/runs", fmt.Sprintf("demo-%d-billing", d.began.UnixNano()), map[string]string{"until": "now"})
-	if err != nil {
+	if err := d.plant.Projected(ctx); err != nil {
 		return err
 	}
-	if err := json.Unmarshal([]byte(answer), &run); err != nil {
+	var run billingRun
+	err := plant.Resend(ctx, func(ctx context.Context) error {
+		key := fmt.Sprintf("demo-%d-billing", d.began.UnixNano())
+		answer, err := d.plant.Centre.Send(ctx, "/v1/billing/runs", key, map[string]string{"until": "now"})
+		if err != nil {
+			return err
+		}
+		return json.Unmarshal([]byte(answer), &run)
+	})
+	if err != nil {
 		return err
 	}
 	wait, cancel := context.WithTimeout(ctx, drainTimeout)
 	defer cancel()
 	err = apiclient.Await(wait, func(ctx context.Context) error {
-		err := d.read(ctx, "/v1/billing/runs/"+url.PathEscape(run.ID), &run)
+		err := d.plant.Read(ctx, "/v1/billing/runs/"+url.PathEscape(run.ID), &run)
 		if err == nil && run.State != "done" && run.State != "stopped" {
 			err = fmt.Errorf("run %s is %s. %s", run.ID, run.State, run.Problem)
 		}
@@ -48,7 +56,7 @@ func (d *demo) issueInvoices(ctx context.Context) error {
 	var list struct {
 		Items []struct{ Number, Total, Open string }
 	}
-	if err := d.read(ctx, "/v1/invoices?account="+url.QueryEscape(d.postpaidID()), &list); err != nil {
+	if err := d.plant.Read(ctx, "/v1/invoices?account="+url.QueryEscape(d.postpaidID()), &list); err != nil {
 		return err
 	}
 	if len(list.Items) != 1 {
@@ -61,13 +69,4 @@ func (d *demo) issueInvoices(ctx context.Context) error {
 	d.out.line("  a billing run issued %d invoices and held %d for review; the postpaid customer's is %s for %s, of which %s is open",
 		run.Invoices, run.Held, invoice.Number, invoice.Total, invoice.Open)
 	return nil
-}
-
-// read gets a JSON document from the centre.
-func (d *demo) read(ctx context.Context, path string, out any) error {
-	answer, err := d.plant.Centre.Raw(ctx, path)
-	if err != nil {
-		return err
-	}
-	return json.Unmarshal([]byte(answer), out)
 }

@@ -3,10 +3,13 @@ package demo
 import (
 	"context"
 	"fmt"
+	"net/url"
 	"strings"
 
 	"meridian/cmd/meridian/apiclient"
 	"meridian/cmd/meridian/plant"
+	"meridian/edge/fsm"
+	"meridian/internal/journal"
 	"meridian/internal/money"
 )
 
@@ -25,7 +28,7 @@ const (
 // payment is a deposit that the centre took while the region was cut off.
 type payment struct {
 	who    plant.Person
-	before int64 // granted to the region until then, micro-units
+	before money.Amount // the account's payments until then
 	amount money.Amount
 }
 
@@ -37,7 +40,11 @@ func (d *demo) payments(ctx context.Context) error {
 	}
 	run, spent := d.began.UnixNano(), 0
 	for i, who := range d.personsToPay(maxPayments) {
-		granted, left, err := d.atEdge(ctx, who)
+		left, err := d.atEdge(ctx, who)
+		if err != nil {
+			return err
+		}
+		before, err := d.atCentre(ctx, who)
 		if err != nil {
 			return err
 		}
@@ -46,45 +53,68 @@ func (d *demo) payments(ctx context.Context) error {
 		}
 		p := apiclient.Deposit{Account: who.Account(), Amount: paymentAmount, Currency: plant.Currency, Method: "bank", Reference: "paid while the region is offline"}
 		key := fmt.Sprintf("demo-%d-pay-%s", run, who.Account())
-		if err := d.plant.Centre.Deposit(ctx, key, p); err != nil {
+		pay := func(ctx context.Context) error { return d.plant.Centre.Deposit(ctx, key, p) }
+		if err := plant.Resend(ctx, pay); err != nil {
 			return err
 		}
 		if i == 0 { // the payer's bank repeats itself
-			if err := d.plant.Centre.Deposit(ctx, key, p); err != nil {
+			if err := plant.Resend(ctx, pay); err != nil {
 				return err
 			}
 		}
-		d.paid = append(d.paid, payment{who: who, before: granted, amount: amount})
+		d.paid = append(d.paid, payment{who: who, before: before.paid, amount: amount})
 	}
 	d.out.line("  of %d accounts with a tiny balance, %d reached exactly zero and none went below", len(d.paid), spent)
 	return nil
 }
 
-// atEdge is what the region has been granted of an account's money, and what is
-// left of it to be held or charged, micro-units.
-func (d *demo) atEdge(ctx context.Context, who plant.Person) (granted, left int64, err error) {
-	var last error
-	for _, n := range d.plant.Nodes {
-		views, err := n.EdgeAccount(ctx, who.Account())
-		if err != nil {
-			last = err
-			continue
+// atEdge is what the region has left of an account's money to be held or charged.
+func (d *demo) atEdge(ctx context.Context, who plant.Person) (left money.Amount, err error) {
+	var views []fsm.AccountView
+	err = await(ctx, func(ctx context.Context) (err error) {
+		views, err = d.edgeAccount(ctx, who.Account())
+		return err
+	})
+	for _, v := range views {
+		if v.Available < 0 {
+			return 0, fmt.Errorf("account %s is at %s in the region: nothing may go below zero", who.Account(), money.Amount(v.Available))
 		}
-		for _, v := range views {
-			granted += v.Granted
-			left += v.Available + v.Held
-			if v.Available < 0 {
-				return 0, 0, fmt.Errorf("account %s is at %s in the region: nothing may go below zero", who.Account(), money.Amount(v.Available))
-			}
+		if v.Unit.IsMoney() {
+			left += money.Amount(v.Available + v.Held)
 		}
-		return granted, left, nil
 	}
-	return 0, 0, fmt.Errorf("account %s at the edge: %w", who.Account(), last)
+	return left, err
+}
+
+// edgeAccount is what the leader knows of an account's buckets.
+func (d *demo) edgeAccount(ctx context.Context, account string) ([]fsm.AccountView, error) {
+	n, err := d.plant.Leader(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return d.plant.Nodes[n-1].EdgeAccount(ctx, account)
+}
+
+func (d *demo) statement(ctx context.Context, account string) (s apiclient.Statement, err error) {
+	err = d.plant.Read(ctx, "/v1/accounts/"+url.PathEscape(account)+"/statement", &s)
+	return s, err
+}
+
+func (d *demo) atCentre(ctx context.Context, who plant.Person) (booked, error) {
+	s, err := d.statement(ctx, who.Account())
+	if err != nil {
+		return booked{}, err
+	}
+	return bookedIn(&s)
 }
 
 // changePrice publishes the next version of the prepaid offering, valid from now.
 func (d *demo) changePrice(ctx context.Context) (string, error) {
-	now, err := d.plant.Centre.Offering(ctx, plant.OfferingPrepaid)
+	var now apiclient.OfferingVersion
+	err := plant.Resend(ctx, func(ctx context.Context) (err error) {
+		now, err = d.plant.Centre.Offering(ctx, plant.OfferingPrepaid)
+		return err
+	})
 	if err != nil {
 		return "", err
 	}
@@ -100,7 +130,11 @@ func (d *demo) changePrice(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	published, err := d.plant.Centre.Publish(ctx, fmt.Sprintf("demo-%d-price", d.began.UnixNano()), changed)
+	var published uint32
+	err = plant.Resend(ctx, func(ctx context.Context) (err error) {
+		published, err = d.plant.Centre.Publish(ctx, fmt.Sprintf("demo-%d-price", d.began.UnixNano()), changed)
+		return err
+	})
 	if err != nil {
 		return "", err
 	}
@@ -120,15 +154,17 @@ func repriced(sheet, price string) (string, error) {
 // accountsAddUp looks whether the payments reached the edge and prints a
 // statement.
 func (d *demo) accountsAddUp(ctx context.Context) error {
-	wait, cancel := context.WithTimeout(ctx, failoverTimeout)
-	defer cancel()
 	for _, p := range d.paid {
-		err := apiclient.Await(wait, func(ctx context.Context) error {
-			after, _, err := d.atEdge(ctx, p.who)
-			if err == nil && after != p.before+int64(p.amount) {
-				err = fmt.Errorf("account %s: the region had been granted %s before the payment of %s and has %s now", p.who.Account(), money.Amount(p.before), p.amount, money.Amount(after))
+		err := await(ctx, func(ctx context.Context) error {
+			b, err := d.atCentre(ctx, p.who)
+			if err != nil {
+				return err
 			}
-			return err
+			left, err := d.atEdge(ctx, p.who)
+			if err != nil {
+				return err
+			}
+			return p.arrived(b, left)
 		})
 		if err != nil {
 			return err
@@ -154,7 +190,7 @@ func (d *demo) tellingStatement(ctx context.Context) (apiclient.Statement, error
 	}
 	var best apiclient.Statement
 	for _, who := range people {
-		s, err := d.plant.Centre.Statement(ctx, who.Account())
+		s, err := d.statement(ctx, who.Account())
 		if err != nil {
 			return s, err
 		}
@@ -176,7 +212,11 @@ func (d *demo) printStatement(s *apiclient.Statement) error {
 			d.out.line("    … %d more lines", len(s.Lines)-i)
 			break
 		}
-		d.out.line("    %s  %-34s %14s", l.At.UTC().Format("15:04:05"), l.Words(), l.Amount)
+		words := l.Words()
+		if l.Kind == journal.DebtPaid {
+			words = "overrun paid"
+		}
+		d.out.line("    %s  %-34s %14s", l.At.UTC().Format("15:04:05"), words, l.Amount)
 	}
 	d.out.line("    %-44s %14s", "credits", s.Credits)
 	d.out.line("    %-44s %14s", "charges", s.Charges)

@@ -8,15 +8,23 @@ import (
 
 	"meridian/cmd/meridian/apiclient"
 	"meridian/cmd/meridian/plant"
+	"meridian/cmd/meridian/traffic"
 	"meridian/edge"
 	"meridian/internal/verify"
 )
 
-// How long the story waits for what must happen.
+// How long the story waits for what must happen. The limits only end a run that is stuck, so they suit a busy machine.
 const (
-	failoverTimeout = 30 * time.Second
-	drainTimeout    = 5 * time.Minute
+	stepTimeout  = 3 * time.Minute
+	drainTimeout = 10 * time.Minute
 )
+
+// await repeats check until it succeeds, or returns its last error after stepTimeout.
+func await(ctx context.Context, check func(context.Context) error) error {
+	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
+	defer cancel()
+	return apiclient.Await(ctx, check)
+}
 
 // Phases besides those that internal/verify knows by name.
 const (
@@ -48,6 +56,9 @@ func (d *demo) story(ctx context.Context) error {
 	if err := d.issueInvoices(ctx); err != nil {
 		return fmt.Errorf("billing run: %w", err)
 	}
+	if err := d.quiet(ctx); err != nil {
+		return err
+	}
 	return d.audit(ctx)
 }
 
@@ -70,6 +81,9 @@ func (d *demo) phase(ctx context.Context, name, what string, during func(context
 	if err == nil {
 		err = pause(ctx, time.Until(began.Add(time.Duration(d.cfg.PhaseSeconds)*time.Second)))
 	}
+	if err == nil {
+		err = await(ctx, func(context.Context) error { return served(d.traffic.Counters().Minus(before)) })
+	}
 	if err == nil && name == phaseDrained {
 		err = d.endTraffic(ctx)
 	}
@@ -80,6 +94,14 @@ func (d *demo) phase(ctx context.Context, name, what string, during func(context
 	d.out.line("  %.1f s: %d logins (%.0f/s, %d rejected), %d accounting requests acknowledged (%.0f/s, %d timed out), %d at their limit, %d disconnected, %d fail-overs",
 		p.Seconds, p.AuthOK, p.AuthPerS, p.AuthReject, p.AcctAcked, p.AcctPerS, p.AcctTimeouts, c.LimitStops, c.Disconnected, c.Failovers)
 	return errors.Join(err, d.traffic.Err())
+}
+
+// served returns an error until a phase has had the traffic by which it is judged.
+func served(c traffic.Counters) error {
+	if c.AuthOK == 0 || c.AcctAcked == 0 {
+		return fmt.Errorf("%d logins were accepted and %d accounting requests acknowledged", c.AuthOK, c.AcctAcked)
+	}
+	return nil
 }
 
 // regionLine is the region's part of the live line.
@@ -106,13 +128,16 @@ func pause(ctx context.Context, d time.Duration) error {
 }
 
 // leader is the leading node and what it says.
-func (d *demo) leader(ctx context.Context) (int, edge.Status, error) {
-	n, err := d.plant.Leader(ctx)
-	if err != nil {
-		return 0, edge.Status{}, err
+func (d *demo) leader(ctx context.Context) (n int, s edge.Status, err error) {
+	for s.Role != "leader" { // a busy machine can cause an election at any time
+		if n, err = d.plant.Leader(ctx); err != nil {
+			return 0, s, err
+		}
+		if s, err = d.plant.Nodes[n-1].Status(ctx); err != nil {
+			return 0, s, err
+		}
 	}
-	s, err := d.plant.Nodes[n-1].Status(ctx)
-	return n, s, err
+	return n, s, nil
 }
 
 func (d *demo) online(ctx context.Context) error {
@@ -132,9 +157,7 @@ func (d *demo) linkCut(ctx context.Context) error {
 		return err
 	}
 	d.out.line("  the centre took %d payments and published %s", len(d.paid), price)
-	wait, cancel := context.WithTimeout(ctx, failoverTimeout)
-	defer cancel()
-	err = apiclient.Await(wait, func(ctx context.Context) error {
+	err = await(ctx, func(ctx context.Context) error {
 		_, s, err := d.leader(ctx)
 		if err == nil && s.LinkConnected {
 			err = errors.New("the region has not noticed that the link is gone")
@@ -172,9 +195,7 @@ func (d *demo) leaderKilled(ctx context.Context) error {
 			return err
 		}
 	}
-	wait, cancel := context.WithTimeout(ctx, failoverTimeout)
-	defer cancel()
-	err = apiclient.Await(wait, func(context.Context) error {
+	err = await(ctx, func(context.Context) error {
 		if _, ok := d.traffic.FirstAck(); !ok {
 			return fmt.Errorf("nothing was acknowledged since the leader %s was killed", d.plant.NodeID(n))
 		}
@@ -205,9 +226,7 @@ func (d *demo) bringBack(ctx context.Context, n int) error {
 		return err
 	}
 	began := time.Now()
-	ctx, cancel := context.WithTimeout(ctx, failoverTimeout)
-	defer cancel()
-	err = apiclient.Await(ctx, func(ctx context.Context) error {
+	err = await(ctx, func(ctx context.Context) error {
 		s, err := d.plant.Nodes[n-1].Status(ctx)
 		if err == nil && s.Applied < leader.Applied {
 			err = fmt.Errorf("%s has applied %d of %d", s.Node, s.Applied, leader.Applied)
@@ -257,24 +276,25 @@ func (d *demo) endTraffic(ctx context.Context) error {
 	return d.quiet(ctx)
 }
 
-// quiet waits until nothing is uncut and nothing on the way.
+// quiet waits until nothing is uncut and nothing on the way. One exchange is not enough: overrun that reaches the
+// centre makes it reclaim money, which the region returns in further entries.
 func (d *demo) quiet(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, drainTimeout)
 	defer cancel()
-	if err := d.plant.FeedApplied(ctx); err != nil {
-		return err
-	}
 	return apiclient.Await(ctx, func(ctx context.Context) error {
-		n, _, err := d.leader(ctx)
+		n, before, err := d.leader(ctx)
 		if err != nil {
 			return err
 		}
 		if err := d.plant.Nodes[n-1].Cut(ctx); err != nil {
 			return err
 		}
-		s, err := d.plant.Nodes[n-1].Status(ctx)
-		if err == nil && s.Backlog > 0 {
-			err = fmt.Errorf("%d entries wait for the centre", s.Backlog)
+		if err := d.plant.FeedApplied(ctx); err != nil {
+			return err
+		}
+		_, after, err := d.leader(ctx)
+		if err == nil && before.Acked < after.Seq {
+			err = fmt.Errorf("the centre had %d of %d entries", before.Acked, after.Seq)
 		}
 		return err
 	})

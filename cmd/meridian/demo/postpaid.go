@@ -12,7 +12,6 @@ import (
 	"meridian/cmd/meridian/plant"
 	"meridian/cmd/meridian/traffic"
 	"meridian/edge/command"
-	"meridian/edge/fsm"
 	"meridian/internal/money"
 	"meridian/internal/verify"
 	"meridian/radius/attr"
@@ -47,17 +46,22 @@ func (d *demo) postpaidID() string { return "postpaid-" + strconv.FormatInt(d.be
 // postpaidJoins opens a postpaid account while the centre is there, and waits until its first fee is booked.
 func (d *demo) postpaidJoins(ctx context.Context) error {
 	id, centre := d.postpaidID(), d.plant.Centre
-	if _, err := centre.Publish(ctx, "demo-offering-satellite", satellite); err != nil {
+	if err := d.plant.EnsureOffering(ctx, "satellite", satellite); err != nil {
 		return err
 	}
-	err := centre.Subscribe(ctx, "demo-"+id, []apiclient.Subscriber{{
-		CustomerID: id, Name: "Mountain Weather Station", AccountID: id, Currency: plant.Currency, SubscriptionID: id,
-		Home: plant.Region, Login: id, Password: "pw-" + id, Offering: "satellite",
-	}})
+	err := plant.Resend(ctx, func(ctx context.Context) error {
+		err := centre.Subscribe(ctx, "demo-"+id, []apiclient.Subscriber{{
+			CustomerID: id, Name: "Mountain Weather Station", AccountID: id, Currency: plant.Currency, SubscriptionID: id,
+			Home: plant.Region, Login: id, Password: "pw-" + id, Offering: "satellite",
+		}})
+		if err != nil {
+			return err
+		}
+		limit := map[string]string{"amount": creditLimit.String()}
+		_, err = centre.Send(ctx, "/v1/accounts/"+url.PathEscape(id)+"/credit-limit", "demo-limit-"+id, limit)
+		return err
+	})
 	if err != nil {
-		return err
-	}
-	if _, err := centre.Send(ctx, "/v1/accounts/"+url.PathEscape(id)+"/credit-limit", "demo-limit-"+id, map[string]string{"amount": creditLimit.String()}); err != nil {
 		return err
 	}
 	if err := d.postpaidBalance(ctx, -satelliteFee); err != nil {
@@ -69,15 +73,9 @@ func (d *demo) postpaidJoins(ctx context.Context) error {
 
 // postpaidBalance waits until the region has the account's limit, and shows a balance.
 func (d *demo) postpaidBalance(ctx context.Context, want money.Amount) error {
-	ctx, cancel := context.WithTimeout(ctx, failoverTimeout)
-	defer cancel()
-	return apiclient.Await(ctx, func(ctx context.Context) error {
-		n, err := d.plant.Leader(ctx)
+	return await(ctx, func(ctx context.Context) error {
+		views, err := d.edgeAccount(ctx, d.postpaidID())
 		if err != nil {
-			return err
-		}
-		var views []fsm.AccountView
-		if views, err = d.plant.Nodes[n-1].EdgeAccount(ctx, d.postpaidID()); err != nil {
 			return err
 		}
 		if len(views) != 1 || views[0].CreditLimit != int64(creditLimit) || views[0].Net() != int64(want) {
@@ -89,9 +87,7 @@ func (d *demo) postpaidBalance(ctx context.Context, want money.Amount) error {
 
 // postpaidCutOff has the subscriber use the credit limit and the offline allowance while the region is on its own.
 func (d *demo) postpaidCutOff(ctx context.Context) (err error) {
-	wait, cancel := context.WithTimeout(ctx, failoverTimeout)
-	defer cancel()
-	err = apiclient.Await(wait, func(ctx context.Context) error {
+	err = await(ctx, func(ctx context.Context) error {
 		_, s, err := d.leader(ctx)
 		if err == nil && s.Mode != command.Isolated.String() {
 			err = fmt.Errorf("the region is %s, and grants the offline allowance only when it is isolated", s.Mode)
@@ -146,7 +142,7 @@ func (d *demo) postpaidSession(ctx context.Context, nas *radtest.NAS, disconnect
 	if err := d.account(ctx, nas, s, attr.AcctInterim, start, 1, satelliteBytes); err != nil {
 		return err
 	}
-	wait, cancel := context.WithTimeout(ctx, failoverTimeout)
+	wait, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
 	select {
 	case <-disconnected:

@@ -47,7 +47,12 @@ func (d *demo) setUp(ctx context.Context) error {
 			}
 			return "every node has every subscriber; leases are granted", p.Founded()
 		}),
-		d.step("periods", func() (string, error) { return "the region has charged the flat-rate fees", p.PeriodsPaid(ctx) }),
+		d.step("periods", func() (string, error) {
+			if err := p.CatchUp(ctx); err != nil {
+				return "", err
+			}
+			return "the region has charged the flat-rate fees", p.PeriodsPaid(ctx)
+		}),
 	)
 }
 
@@ -96,6 +101,7 @@ func (d *demo) startTraffic(ctx context.Context) error {
 	}
 	c := d.plant.Traffic()
 	c.Sessions, c.Witness, c.Logger = d.cfg.Sessions, d.witness, d.cfg.Logger
+	c.GiveUp = stepTimeout // a request that is given up fails check V8
 	if d.traffic, err = traffic.New(c); err != nil {
 		return err
 	}

@@ -2,6 +2,8 @@ package demo
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"time"
 
 	"meridian/cmd/meridian/audit"
@@ -27,7 +29,7 @@ func (d *demo) audit(ctx context.Context) error {
 	defer books.Close()
 	d.out.line("verify: comparing the general ledger, the region's ledger, the replicas and the clients' records")
 	stop := d.out.watch(func() string { return "  reading …" })
-	result, err := books.Run(ctx, audit.Live(d.plant.Nodes), w, d.cfg.Logger)
+	result, err := books.Run(ctx, d.reports, w, d.cfg.Logger)
 	stop()
 	if err != nil {
 		return err
@@ -44,6 +46,22 @@ func (d *demo) audit(ctx context.Context) error {
 	r.Version, r.Subscribers, r.Nodes = d.cfg.Version, d.plant.Subscribers, d.plant.State.Nodes
 	r.Seconds = round(time.Since(d.began).Seconds())
 	return nil
+}
+
+// reports audits the nodes until all of them have responded to the same audit. One that is merely slow is no finding.
+func (d *demo) reports(ctx context.Context) (reports []verify.EdgeReport, missing []error, err error) {
+	err = await(ctx, func(ctx context.Context) (err error) {
+		if reports, missing, err = audit.Reports(ctx, d.plant.Nodes); err != nil {
+			return err
+		}
+		for i := range reports {
+			if a, b := &reports[0], &reports[i]; a.Index != b.Index {
+				return fmt.Errorf("%s was audited at log index %d, and %s at %d", a.Node, a.Index, b.Node, b.Index)
+			}
+		}
+		return errors.Join(missing...)
+	})
+	return reports, missing, err
 }
 
 // tellOverrun says how far NAS that ignore limits went beyond what could be paid.
