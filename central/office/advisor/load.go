@@ -12,12 +12,12 @@ import (
 	"meridian/central/office/billing"
 	"meridian/central/office/care"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/tz"
 	"meridian/central/office/offerings"
 	"meridian/central/store"
 	"meridian/internal/journal"
 	"meridian/internal/money"
 	"meridian/internal/rating"
-	"meridian/internal/zones"
 )
 
 const day = 24 * time.Hour
@@ -52,10 +52,7 @@ func (q *comparison) offering(id string) *offerings.Versioned {
 func (s *service) load(ctx context.Context, tx store.Tx, user access.Principal, in Needs) (q *comparison, err error) {
 	q = &comparison{Needs: in, user: user, now: s.env.Now(), tables: map[string]*rating.Prefixes{}}
 	q.Users, q.Months, q.Hours, q.Channel = cmp.Or(q.Users, 1), cmp.Or(q.Months, 12), cmp.Or(q.Hours, 24), cmp.Or(q.Channel, care.Channel)
-	zone, err := zones.Load("", s.env.Installation.Zone)
-	if err != nil {
-		return nil, err
-	}
+	zone := tz.Of(s.env.Installation)
 	q.start, err = time.ParseInLocation(time.DateOnly, cmp.Or(in.Start, q.now.In(zone).AddDate(0, 0, 1).Format(time.DateOnly)), zone)
 	if err != nil || in.Start != "" && (q.start.Before(q.now) || q.start.After(q.now.AddDate(1, 0, 0))) {
 		return nil, fault.Bad("start", in.Start, "the first day is not valid", "give a day from tomorrow to a year ahead, as YYYY-MM-DD")

@@ -60,8 +60,8 @@ type Branch struct {
 type Settings struct {
 	RollBackHours int `doc:"How long after its end a wave can be rolled back." json:"roll_back_hours" maximum:"2160" minimum:"1"`
 	// The thresholds are decimals.
-	MaxUnexplainedAccounts string `doc:"The percentage of accounts that may have an unexplained difference." json:"max_unexplained_accounts_percent"`
-	MaxUnexplainedMoney    string `doc:"The most that unexplained differences may add up to, as a percentage of the old system's charges." json:"max_unexplained_money_percent"`
+	MaxUnexplainedAccounts string `doc:"The percentage of accounts that may have an unexplained difference." form:"decimal" json:"max_unexplained_accounts_percent"`
+	MaxUnexplainedMoney    string `doc:"The most that unexplained differences may add up to, as a percentage of the old system's charges." form:"decimal" json:"max_unexplained_money_percent"`
 }
 
 // NewBranch is the request of POST /v1/branches.

@@ -9,6 +9,7 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/office/internal/readtx"
 	"meridian/central/payments"
 	"meridian/central/statement"
 	"meridian/central/store"
@@ -24,7 +25,7 @@ func (s *service) auditDownload(ctx context.Context, c *api.Call, branch, path s
 
 // exportWave lists what the old system must book after a roll-back. The id of a row is the same in every download.
 func (s *service) exportWave(ctx context.Context, c *api.Call, in waveRef) (api.File, error) {
-	wave, err := reading(s, s.getRun)(ctx, c, RunRef{in.Ref, KindWave, in.Number})
+	wave, err := readtx.Wrap(s.DB, "branches.read", onBranch(s, s.getRun))(ctx, c, RunRef{in.Ref, KindWave, in.Number})
 	if err != nil {
 		return api.File{}, err
 	}

@@ -9,6 +9,7 @@ import (
 
 	"meridian/central/api"
 	"meridian/central/fault"
+	"meridian/central/office/internal/readtx"
 	"meridian/central/store"
 	"meridian/internal/branch/check"
 	"meridian/internal/money"
@@ -105,7 +106,7 @@ func (s *service) report(ctx context.Context, c *call, _ Ref) (*check.Report, er
 }
 
 func (s *service) exportFindings(ctx context.Context, c *api.Call, in Ref) (api.File, error) {
-	report, err := reading(s, s.report)(ctx, c, in)
+	report, err := readtx.Wrap(s.DB, "branches.read", onBranch(s, s.report))(ctx, c, in)
 	if err == nil {
 		err = s.auditDownload(ctx, c, in.Branch, "/findings.xlsx")
 	}

@@ -104,14 +104,12 @@ type historyRequest struct {
 
 type historyReader[T any] func(context.Context, store.Tx, historyRequest) (api.List[T], error)
 
-func imported[T any](s *service, read historyReader[T]) api.Reader[historyRequest, Imported[T]] {
-	return func(ctx context.Context, _ *api.Call, in historyRequest) (Imported[T], error) {
-		return store.Read(ctx, s.DB, "branches.history", func(ctx context.Context, tx store.Tx) (Imported[T], error) {
-			if _, err := s.Core.Accounts.Account(ctx, tx, "id", in.Account); err != nil {
-				return Imported[T]{}, err
-			}
-			return withOrigin(ctx, tx, in, read)
-		})
+func imported[T any](s *service, read historyReader[T]) api.Writer[historyRequest, Imported[T]] {
+	return func(ctx context.Context, tx store.Tx, _ *api.Call, in historyRequest) (Imported[T], error) {
+		if _, err := s.Core.Accounts.Account(ctx, tx, "id", in.Account); err != nil {
+			return Imported[T]{}, err
+		}
+		return withOrigin(ctx, tx, in, read)
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"meridian/central/api"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/clause"
 	"meridian/central/store"
 )
 
@@ -94,15 +95,17 @@ func readLines[T any](ctx context.Context, s *service, tx store.Tx, list, class,
 		N      int64
 		Sealed []byte
 	}
+	where := clause.Where{Args: []any{page.Limit + 1}}
+	where.And(`run = ?`, list)
+	where.Filter(`class = ?`, class)
+	where.Filter(`topic = ?`, topic)
 	var after int64
 	if err := db.ParseCursor(page.After, &after); err != nil {
 		return out, err
 	}
-	where, args := "", []any{list, after, page.Limit + 1, topic}
-	if class != "" {
-		where, args = " AND class = $5", append(args, class)
-	}
-	rows, err := db.Rows[row](ctx, tx, "read lines", `SELECT n, sealed FROM branch_lines WHERE run = $1 AND n > $2 AND $4::TEXT IN ('', topic) `+where+` ORDER BY n LIMIT $3`, args...)
+	where.And(`n > ?`, after)
+	rows, err := db.Rows[row](ctx, tx, "read lines",
+		`SELECT n, sealed FROM branch_lines WHERE `+where.SQL()+` ORDER BY n LIMIT $1`, where.Args...)
 	if err != nil {
 		return out, err
 	}

@@ -12,6 +12,7 @@ import (
 	"meridian/central/accounts"
 	"meridian/central/fault"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/loop"
 	"meridian/central/office/jobs"
 	"meridian/central/office/loginrules"
 	"meridian/central/orders"
@@ -144,8 +145,6 @@ func rollBackName(branch string, wave int64) string {
 
 // awaitRegion waits for the terminations, as long as the region keeps confirming them.
 func (w *worker) awaitRegion(ctx context.Context, online bool) error {
-	tick := time.NewTicker(100 * time.Millisecond)
-	defer tick.Stop()
 	for after, since := "", time.Now(); online && time.Since(since) < confirmWait; {
 		b, err := store.Read(ctx, w.DB, "branches.confirmed", func(ctx context.Context, tx store.Tx) (waveBatch, error) {
 			return w.readWave(ctx, tx, w.run.Branch, w.run.Number, after)
@@ -154,7 +153,7 @@ func (w *worker) awaitRegion(ctx context.Context, online bool) error {
 		case err != nil:
 			return err
 		case len(b.running()) > 0:
-			<-tick.C
+			loop.Sleep(ctx, 100*time.Millisecond) // if ctx ends, the next read fails
 		case b.next == "":
 			return nil
 		default:

@@ -8,6 +8,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/office/customers"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/readtx"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
 )
@@ -38,46 +39,46 @@ func Register(env *feature.Env, base *customers.Service) {
 	env.Jobs.Schedule(jobs.Kind{Name: purgeJob, Run: jobs.Steps(s.purge)}, jobs.Every(24*time.Hour))
 	base.Hold(customers.Holder{Name: "imported_history", Export: exportCustomer, Erase: eraseCustomer})
 
-	api.Get(a, readOp("", "list-branches", "List acquired branches"), s.list)
+	readtx.Get(env, readOp("", "list-branches", "List acquired branches"), s.list)
 	api.Post(a, writeOp("", "create-branch", "Add an acquired branch"), s.create)
-	api.Get(a, readOp("/{id}", "get-branch", "Get a branch and the state of its migration"), reading(s, s.get))
-	api.Post(a, writeOp("/{id}/settings", "set-branch-settings", "Set the roll-back window and the go/no-go thresholds"), writing(s, s.setSettings))
+	readtx.Get(env, readOp("/{id}", "get-branch", "Get a branch and the state of its migration"), onBranch(s, s.get))
+	api.Post(a, writeOp("/{id}/settings", "set-branch-settings", "Set the roll-back window and the go/no-go thresholds"), onBranch(s, s.setSettings))
 	upload := writeOp("/{id}/packages", "upload-branch-package", "Upload a migration package, or a part of it")
 	upload.MaxBody = MaxPart/3*4 + 4096
-	api.Post(a, upload, writing(s, s.upload))
-	api.Post(a, writeOp("/{id}/packages/delete", "delete-branch-packages", "Delete a branch's packages, findings and duplicates"), writing(s, s.deletePackages))
+	api.Post(a, upload, onBranch(s, s.upload))
+	api.Post(a, writeOp("/{id}/packages/delete", "delete-branch-packages", "Delete a branch's packages, findings and duplicates"), onBranch(s, s.deletePackages))
 
 	api.Post(a, writeOp("/{id}/maps", "map-branch", "Find a package's plans, duplicates and login collisions"), s.starter(KindMap))
-	api.Get(a, readOp("/{id}/plans", "list-branch-plans", "List the old plans and their offerings"), reading(s, s.listPlans))
-	api.Post(a, writeOp("/{id}/plans", "map-branch-plan", "Map an old plan to an offering"), writing(s, s.mapPlan))
-	api.Post(a, writeOp("/{id}/plans/grandfather", "grandfather-branch-plans", "Publish old plans as grandfathered offerings", access.CatalogWrite), writing(s, s.grandfather))
-	api.Get(a, readOp("/{id}/duplicates", "list-branch-duplicates", "List customers who may be duplicates"), reading(s, s.listDuplicates))
-	api.Post(a, writeOp("/{id}/duplicates", "decide-branch-duplicates", "Decide on duplicates"), writing(s, s.decideDuplicates))
-	api.Get(a, readOp("/{id}/collisions", "list-branch-collisions", "List logins that exist in Meridian"), reading(s, s.listCollisions))
+	readtx.Get(env, readOp("/{id}/plans", "list-branch-plans", "List the old plans and their offerings"), onBranch(s, s.listPlans))
+	api.Post(a, writeOp("/{id}/plans", "map-branch-plan", "Map an old plan to an offering"), onBranch(s, s.mapPlan))
+	api.Post(a, writeOp("/{id}/plans/grandfather", "grandfather-branch-plans", "Publish old plans as grandfathered offerings", access.CatalogWrite), onBranch(s, s.grandfather))
+	readtx.Get(env, readOp("/{id}/duplicates", "list-branch-duplicates", "List customers who may be duplicates"), onBranch(s, s.listDuplicates))
+	api.Post(a, writeOp("/{id}/duplicates", "decide-branch-duplicates", "Decide on duplicates"), onBranch(s, s.decideDuplicates))
+	readtx.Get(env, readOp("/{id}/collisions", "list-branch-collisions", "List logins that exist in Meridian"), onBranch(s, s.listCollisions))
 
 	api.Post(a, writeOp("/{id}/checks", "check-branch", "Check a package for fraud and dirty data"), s.starter(KindCheck))
-	api.Get(a, readOp("/{id}/findings", "list-branch-findings", "List the findings of the latest check"), reading(s, s.listFindings))
+	readtx.Get(env, readOp("/{id}/findings", "list-branch-findings", "List the findings of the latest check"), onBranch(s, s.listFindings))
 	api.GetFile(a, readOp("/{id}/findings.xlsx", "export-branch-findings", "Download the findings as a workbook", access.PersonalRead),
 		"application/vnd.openxmlformats-officedocument.spreadsheetml.sheet", s.exportFindings)
-	api.Post(a, writeOp("/{id}/waivers", "waive-branch-findings", "Waive findings, or withdraw waivers"), writing(s, s.waive))
+	api.Post(a, writeOp("/{id}/waivers", "waive-branch-findings", "Waive findings, or withdraw waivers"), onBranch(s, s.waive))
 
 	api.Post(a, writeOp("/{id}/dry-runs", "dry-run-branch", "Reconcile a load without storing it"), s.starter(KindDryRun))
-	api.Post(a, writeOp("/{id}/parallel-runs", "parallel-run-branch", "Compare Meridian's charges for a period with the old system's"), writing(s, s.startParallel))
-	api.Post(a, writeOp("/{id}/waves", "start-branch-wave", "Cut over a wave of accounts"), writing(s, s.startWave))
-	api.Post(a, writeOp("/{id}/waves/{number}/resume", "resume-branch-wave", "Continue a wave that has failed"), writing(s, s.resumeWave))
-	api.Post(a, writeOp("/{id}/waves/{number}/roll-back", "roll-back-branch-wave", "Roll a wave back"), writing(s, s.startRollBack))
+	api.Post(a, writeOp("/{id}/parallel-runs", "parallel-run-branch", "Compare Meridian's charges for a period with the old system's"), onBranch(s, s.startParallel))
+	api.Post(a, writeOp("/{id}/waves", "start-branch-wave", "Cut over a wave of accounts"), onBranch(s, s.startWave))
+	api.Post(a, writeOp("/{id}/waves/{number}/resume", "resume-branch-wave", "Continue a wave that has failed"), onBranch(s, s.resumeWave))
+	api.Post(a, writeOp("/{id}/waves/{number}/roll-back", "roll-back-branch-wave", "Roll a wave back"), onBranch(s, s.startRollBack))
 	api.GetFile(a, readOp("/{id}/waves/{number}/export", "export-branch-wave", "Download the payments and charges of a wave that was rolled back", access.PersonalRead),
 		"text/csv; charset=utf-8", s.exportWave)
 
 	const run = "/{id}/runs/{kind}/{number}"
-	api.Get(a, readOp(run, "get-branch-run", "Get a run"), reading(s, s.getRun))
-	api.Get(a, readOp(run+"/accounts", "list-branch-run-accounts", "List a run's reconciliation by account"), reading(s, s.listAccounts))
-	api.Get(a, readOp(run+"/problems", "list-branch-run-problems", "List the rows that a run could not carry over as they are"), reading(s, s.listProblems))
+	readtx.Get(env, readOp(run, "get-branch-run", "Get a run"), onBranch(s, s.getRun))
+	readtx.Get(env, readOp(run+"/accounts", "list-branch-run-accounts", "List a run's reconciliation by account"), onBranch(s, s.listAccounts))
+	readtx.Get(env, readOp(run+"/problems", "list-branch-run-problems", "List the rows that a run could not carry over as they are"), onBranch(s, s.listProblems))
 
 	account := api.Refs{"id": api.AccountRef}
-	api.Get(a, api.Op{Path: "/v1/accounts/{id}/imported-history", ID: "list-imported-history", Summary: "List an account's payments, charges and invoices in its old system",
+	readtx.Get(env, api.Op{Path: "/v1/accounts/{id}/imported-history", ID: "list-imported-history", Summary: "List an account's payments, charges and invoices in its old system",
 		Tag: tag, Permission: access.MoneyRead, Scope: api.ByRef, Refs: account}, imported(s, readEntries))
-	api.Get(a, api.Op{Path: "/v1/accounts/{id}/imported-sessions", ID: "list-imported-sessions", Summary: "List an account's sessions in its old system",
+	readtx.Get(env, api.Op{Path: "/v1/accounts/{id}/imported-sessions", ID: "list-imported-sessions", Summary: "List an account's sessions in its old system",
 		Tag: tag, Permission: access.SessionsRead, Scope: api.ByRef, Refs: account}, imported(s, readSessions))
 }
 
@@ -92,15 +93,8 @@ type branchRequest interface{ branchID() string }
 
 func (r Ref) branchID() string { return r.Branch }
 
-// reading makes a route of a handler that reads about a branch in the user's regions.
-func reading[In branchRequest, Out any](s *service, fn func(context.Context, *call, In) (Out, error)) api.Reader[In, Out] {
-	return func(ctx context.Context, c *api.Call, in In) (Out, error) {
-		return store.Read(ctx, s.DB, "branches.read", func(ctx context.Context, tx store.Tx) (Out, error) { return writing(s, fn)(ctx, tx, c, in) })
-	}
-}
-
-// writing makes a route of a handler that changes a branch.
-func writing[In branchRequest, Out any](s *service, fn func(context.Context, *call, In) (Out, error)) api.Writer[In, Out] {
+// onBranch makes a route of a handler that reads or changes a branch in the user's regions.
+func onBranch[In branchRequest, Out any](s *service, fn func(context.Context, *call, In) (Out, error)) api.Writer[In, Out] {
 	return func(ctx context.Context, tx store.Tx, c *api.Call, in In) (out Out, err error) {
 		b, err := s.branch(ctx, tx, in.branchID())
 		if err != nil {
@@ -116,5 +110,5 @@ func writing[In branchRequest, Out any](s *service, fn func(context.Context, *ca
 
 // starter starts a step that takes no arguments.
 func (s *service) starter(kind string) api.Writer[Ref, Run] {
-	return writing(s, func(ctx context.Context, c *call, _ Ref) (Run, error) { return s.start(ctx, c, kind, Request{}) })
+	return onBranch(s, func(ctx context.Context, c *call, _ Ref) (Run, error) { return s.start(ctx, c, kind, Request{}) })
 }

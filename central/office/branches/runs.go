@@ -14,6 +14,7 @@ import (
 
 	"meridian/central/fault"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/loop"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
 	"meridian/internal/branch/pack"
@@ -249,18 +250,12 @@ func (w *worker) restart(ctx context.Context) (err error) {
 
 // keepLease returns when ctx ends or the job is lost.
 func (w *worker) keepLease(ctx context.Context) error {
-	tick := time.NewTicker(heartbeat)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-tick.C:
-		}
+	for loop.Sleep(ctx, heartbeat) {
 		if err := w.fenced(ctx, func(context.Context, store.Tx) error { return nil }); errors.Is(err, jobs.ErrLost) {
 			return err
 		}
 	}
+	return nil
 }
 
 func (w *worker) fenced(ctx context.Context, fn func(context.Context, store.Tx) error) error {

@@ -109,15 +109,13 @@ func (s *service) get(_ context.Context, c *call, _ Ref) (Branch, error) { retur
 
 type listRequest struct{ api.Page }
 
-func (s *service) list(ctx context.Context, c *api.Call, in listRequest) (api.List[Branch], error) {
-	return store.Read(ctx, s.DB, "branches.list", func(ctx context.Context, tx store.Tx) (out api.List[Branch], err error) {
-		all, err := db.Rows[Branch](ctx, tx, "list branches", `SELECT id, region FROM branches WHERE id > $1 ORDER BY id`, in.After)
-		out = api.ListOf(slices.DeleteFunc(all, func(b Branch) bool { return !c.User.InRegion(b.Region) }), in.Limit, func(b Branch) string { return b.ID })
-		for i := 0; err == nil && i < len(out.Items); i++ {
-			out.Items[i], err = s.branch(ctx, tx, out.Items[i].ID)
-		}
-		return out, err
-	})
+func (s *service) list(ctx context.Context, tx store.Tx, c *api.Call, in listRequest) (out api.List[Branch], _ error) {
+	all, err := db.Rows[Branch](ctx, tx, "list branches", `SELECT id, region FROM branches WHERE id > $1 ORDER BY id`, in.After)
+	out = api.ListOf(slices.DeleteFunc(all, func(b Branch) bool { return !c.User.InRegion(b.Region) }), in.Limit, func(b Branch) string { return b.ID })
+	for i := 0; err == nil && i < len(out.Items); i++ {
+		out.Items[i], err = s.branch(ctx, tx, out.Items[i].ID)
+	}
+	return out, err
 }
 
 func (v Settings) check() error {

@@ -11,9 +11,9 @@ import (
 	"meridian/central/office/customers"
 	"meridian/central/office/events"
 	"meridian/central/office/feature"
-	"meridian/internal/invariant"
+	"meridian/central/office/internal/readtx"
+	"meridian/central/office/internal/tz"
 	"meridian/internal/web"
-	"meridian/internal/zones"
 )
 
 // Issued is the event of a new contract. Its data: contract, number.
@@ -47,9 +47,7 @@ type Service struct {
 
 // Register adds the routes and pages.
 func Register(env *feature.Env, people *customers.Service) *Service {
-	zone, err := zones.Load("", env.Installation.Zone)
-	invariant.Check(err == nil, "the installation's zone was validated: %v", err)
-	s := &Service{env: env, people: people, texts: web.MustCatalog(locales), zone: zone}
+	s := &Service{env: env, people: people, texts: web.MustCatalog(locales), zone: tz.Of(env.Installation)}
 	people.Hold(customers.Holder{Name: "contracts", Export: s.export, Own: s.export, Erase: erase})
 
 	op := func(path, id, summary string, need access.Permission, scope api.Scope) api.Op {
@@ -57,13 +55,13 @@ func Register(env *feature.Env, people *customers.Service) *Service {
 	}
 	list := op(route, "list-contracts", "List contracts, newest first", access.SalesRead, api.Filtered)
 	list.Refs = api.Refs{"customer": api.CustomerRef}
-	api.Get(env.API, list, s.list)
+	readtx.Report(env, list, listContracts)
 	file := op(route+"/{id}/pdf", "get-contract-pdf", "Get a contract as PDF", access.SalesRead, api.Filtered)
 	file.And, file.Description = []access.Permission{access.CustomersReveal, access.PersonalRead}, "Each call is audited and counts as revealing a customer."
 	api.GetFile(env.API, file, "application/pdf", s.print)
 
 	const template, configure = templatesRoute + "/{language}", access.SalesConfigure
-	api.Get(env.API, op(template, "get-contract-template", "Get the contract text of a language", configure, api.Shared), s.getTemplate)
+	readtx.Get(env, op(template, "get-contract-template", "Get the contract text of a language", configure, api.Shared), getTemplate)
 	api.Post(env.API, op(template, "set-contract-template", "Set the text of future contracts", configure, api.National), setTemplate)
 	api.GetFile(env.API, op(template+"/sample", "get-contract-sample", "Get the contract text as PDF, with its placeholders", configure, api.Shared), "application/pdf", s.sample)
 	registerPages(env.Console)

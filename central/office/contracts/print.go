@@ -10,6 +10,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/readtx"
 	"meridian/central/store"
 	"meridian/internal/pdf"
 	"meridian/internal/web"
@@ -58,7 +59,7 @@ func (s *Service) print(ctx context.Context, c *api.Call, in byID) (api.File, er
 }
 
 func (s *Service) sample(ctx context.Context, c *api.Call, in byLanguage) (api.File, error) {
-	template, err := s.getTemplate(ctx, c, in)
+	template, err := readtx.Wrap(s.env.DB, "contracts.template", getTemplate)(ctx, c, in)
 	if err != nil {
 		return api.File{}, err
 	}

@@ -8,6 +8,7 @@ import (
 
 	"meridian/central/api"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/clause"
 	"meridian/central/store"
 )
 
@@ -47,18 +48,17 @@ type filter struct {
 	Number   string `doc:"A part of the number." maxLength:"40" query:"number"`
 }
 
-func (s *Service) list(ctx context.Context, c *api.Call, in filter) (api.List[Listed], error) {
-	var before string
-	if err := db.ParseCursor(in.After, &before); err != nil {
+func listContracts(ctx context.Context, tx store.Tx, c *api.Call, in filter) (api.List[Listed], error) {
+	where := clause.Where{Args: []any{in.Limit + 1}}
+	if err := where.After(in.After, `number < ?`, new(string)); err != nil {
 		return api.List[Listed]{}, err
 	}
-	found, err := store.Read(ctx, s.env.Reports, "contracts.list", func(ctx context.Context, tx store.Tx) ([]Listed, error) {
-		return db.Rows[Listed](ctx, tx, "list contracts", `SELECT `+columns+`, content IS NULL AS erased,
-				(SELECT c.name FROM customers AS c WHERE c.id = k.customer) AS customer_name
-			FROM contracts AS k WHERE ($1::TEXT = '' OR number < $1::TEXT) AND ($2::TEXT = '' OR customer = $2::TEXT) AND strpos(number, $3::TEXT) > 0
-				AND ($4::BOOL OR region = ANY($5::TEXT[])) ORDER BY number DESC LIMIT $6`,
-			before, in.Customer, strings.ToUpper(in.Number), !c.User.Limited(), c.User.Regions, in.Limit+1)
-	})
+	where.Filter(`customer = ?`, in.Customer)
+	where.Filter(`strpos(number, ?::TEXT) > 0`, strings.ToUpper(in.Number))
+	where.Filter(`region = ANY(?::TEXT[])`, c.User.Regions)
+	found, err := db.Rows[Listed](ctx, tx, "list contracts", `SELECT `+columns+`, content IS NULL AS erased,
+			(SELECT c.name FROM customers AS c WHERE c.id = k.customer) AS customer_name
+		FROM contracts AS k WHERE `+where.SQL()+` ORDER BY number DESC LIMIT $1`, where.Args...)
 	return api.ListOf(found, in.Limit, func(k Listed) string { return db.Cursor(k.Number) }), err
 }
 

@@ -90,8 +90,8 @@ type byLanguage struct {
 	Language string `doc:"en, ru or ar." json:"-" path:"language"`
 }
 
-func (s *Service) getTemplate(ctx context.Context, _ *api.Call, in byLanguage) (Template, error) {
-	return store.Read(ctx, s.env.DB, "contracts.template", func(ctx context.Context, tx store.Tx) (Template, error) { return loadTemplate(ctx, tx, in.Language) })
+func getTemplate(ctx context.Context, tx store.Tx, _ *api.Call, in byLanguage) (Template, error) {
+	return loadTemplate(ctx, tx, in.Language)
 }
 
 type templateChange struct {

@@ -62,7 +62,7 @@ type commissionFilter struct {
 	Month string `doc:"A statement's month, such as 2027-01. Leave it out for the lines that are on no statement." query:"month"`
 }
 
-func listCommissions(ctx context.Context, tx store.Tx, in commissionFilter) (api.List[Commission], error) {
+func listCommissions(ctx context.Context, tx store.Tx, _ *api.Call, in commissionFilter) (api.List[Commission], error) {
 	at, id := time.Unix(0, 0), ""
 	d, err := loadDealer(ctx, tx, in.Code)
 	if err = cmp.Or(err, db.ParseCursor(in.After, &at, &id)); err != nil {
@@ -103,5 +103,5 @@ func (s *Service) correct(ctx context.Context, tx store.Tx, c *api.Call, in corr
 		return d, err
 	}
 	c.Object, c.After = "dealer/"+d.Code, in
-	return s.getDealer(ctx, tx, byCode{d.Code})
+	return s.getDealer(ctx, tx, c, byCode{d.Code})
 }

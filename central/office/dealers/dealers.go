@@ -112,7 +112,7 @@ type byCode struct {
 	Code string `json:"-" path:"code"`
 }
 
-func (s *Service) getDealer(ctx context.Context, tx store.Tx, in byCode) (Dealer, error) {
+func (s *Service) getDealer(ctx context.Context, tx store.Tx, _ *api.Call, in byCode) (Dealer, error) {
 	found, err := s.readDealers(ctx, tx, `code = $1`, in.Code)
 	if len(found) == 0 {
 		return Dealer{}, cmp.Or(err, errNoDealer(in.Code))
@@ -122,7 +122,7 @@ func (s *Service) getDealer(ctx context.Context, tx store.Tx, in byCode) (Dealer
 
 type dealerFilter struct{ api.Page }
 
-func (s *Service) listDealers(ctx context.Context, tx store.Tx, in dealerFilter) (api.List[Dealer], error) {
+func (s *Service) listDealers(ctx context.Context, tx store.Tx, _ *api.Call, in dealerFilter) (api.List[Dealer], error) {
 	after := ""
 	if err := db.ParseCursor(in.After, &after); err != nil {
 		return api.List[Dealer]{}, err
@@ -197,5 +197,5 @@ func (s *Service) saveDealer(ctx context.Context, tx store.Tx, c *api.Call, d *D
 		return Dealer{}, err
 	}
 	c.Object, c.After = "dealer/"+d.Code, d.Terms
-	return s.getDealer(ctx, tx, byCode{d.Code})
+	return s.getDealer(ctx, tx, c, byCode{d.Code})
 }

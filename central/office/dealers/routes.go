@@ -1,16 +1,14 @@
 package dealers
 
 import (
-	"context"
 	"time"
 
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/readtx"
+	"meridian/central/office/internal/tz"
 	"meridian/central/office/jobs"
-	"meridian/central/store"
-	"meridian/internal/invariant"
-	"meridian/internal/zones"
 )
 
 // Service keeps dealers and their commission.
@@ -21,9 +19,7 @@ type Service struct {
 
 // Register adds the routes and pages, the accrual on payments, and the job that closes months.
 func Register(env *feature.Env) *Service {
-	zone, err := zones.Load("", env.Installation.Zone)
-	invariant.Check(err == nil, "the installation's zone was validated: %v", err)
-	s := &Service{env: env, zone: zone}
+	s := &Service{env: env, zone: tz.Of(env.Installation)}
 	s.routes()
 	registerPages(env.Console)
 	env.Events.Follow(`EXISTS (SELECT 1 FROM dealers WHERE code > '')`, s.followPayments)
@@ -40,23 +36,17 @@ func op(path, id, summary string) api.Op {
 	return api.Op{Path: path, ID: id, Summary: summary, Tag: "Dealers", Permission: access.DealersManage, And: []access.Permission{access.MoneyRead}, Scope: api.National}
 }
 
-func get[In, Out any](s *Service, o api.Op, fn func(context.Context, store.Tx, In) (Out, error)) {
-	api.Get(s.env.API, o, func(ctx context.Context, _ *api.Call, in In) (Out, error) {
-		return store.Read(ctx, s.env.Reports, o.ID, func(ctx context.Context, tx store.Tx) (Out, error) { return fn(ctx, tx, in) })
-	})
-}
-
 func (s *Service) routes() {
 	const one = dealersRoute + "/{code}"
 	a := s.env.API
 	api.Post(a, op(dealersRoute, "create-dealer", "Add a dealer or an affiliate"), s.createDealer)
-	get(s, op(dealersRoute, "list-dealers", "List dealers and affiliates"), s.listDealers)
-	get(s, op(one, "get-dealer", "Get a dealer"), s.getDealer)
+	readtx.Report(s.env, op(dealersRoute, "list-dealers", "List dealers and affiliates"), s.listDealers)
+	readtx.Report(s.env, op(one, "get-dealer", "Get a dealer"), s.getDealer)
 	api.Post(a, op(one, "change-dealer", "Replace a dealer's name, state and commission rules"), s.changeDealer)
-	get(s, op(one+"/commissions", "list-commissions", "List the lines of a statement, or those that are on none yet"), listCommissions)
+	readtx.Report(s.env, op(one+"/commissions", "list-commissions", "List the lines of a statement, or those that are on none yet"), listCommissions)
 	api.Post(a, op(one+"/corrections", "correct-commission", "Add a correction to the dealer's next statement"), s.correct)
-	get(s, op(statementsRoute, "list-dealer-statements", "List dealers' statements, the newest first"), listStatements)
-	get(s, op(one+"/statements/{month}", "get-dealer-statement", "Get a dealer's statement"), getStatement)
+	readtx.Report(s.env, op(statementsRoute, "list-dealer-statements", "List dealers' statements, the newest first"), listStatements)
+	readtx.Report(s.env, op(one+"/statements/{month}", "get-dealer-statement", "Get a dealer's statement"), getStatement)
 	api.Post(a, op(one+"/statements/{month}/paid", "pay-dealer-statement", "Record that a statement was paid"), s.markPaid)
 	api.Get(a, api.Op{Path: "/v1/accounts/{id}/referral", ID: "get-referral", Summary: "Get an account's referral code and link", Tag: "Dealers",
 		Description: "The code is assigned at the first request, and never changes.",

@@ -8,6 +8,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/clause"
 	"meridian/central/office/invoices"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
@@ -100,13 +101,16 @@ type statementFilter struct {
 	State  string `enum:"due,paid,carried" query:"state"`
 }
 
-func listStatements(ctx context.Context, tx store.Tx, in statementFilter) (api.List[Statement], error) {
+func listStatements(ctx context.Context, tx store.Tx, _ *api.Call, in statementFilter) (api.List[Statement], error) {
 	month, dealer := "9999", ""
 	if err := db.ParseCursor(in.After, &month, &dealer); err != nil {
 		return api.List[Statement]{}, err
 	}
-	found, err := readStatements(ctx, tx, `(month < $1 OR month = $1 AND dealer > $2) AND $3::TEXT IN ('', dealer) AND $4::TEXT IN ('', state)
-		ORDER BY month DESC, dealer LIMIT $5`, month, dealer, Normalize(in.Dealer), in.State, in.Limit+1)
+	where := clause.Where{Args: []any{in.Limit + 1}}
+	where.And(`month < ? OR month = ? AND dealer > ?`, month, month, dealer)
+	where.Filter(`dealer = ?`, Normalize(in.Dealer))
+	where.Filter(`state = ?`, in.State)
+	found, err := readStatements(ctx, tx, where.SQL()+` ORDER BY month DESC, dealer LIMIT $1`, where.Args...)
 	return api.ListOf(found, in.Limit, func(x Statement) string { return db.Cursor(x.Month, x.Dealer) }), err
 }
 
@@ -115,7 +119,7 @@ type byMonth struct {
 	Month string `path:"month"`
 }
 
-func getStatement(ctx context.Context, tx store.Tx, in byMonth) (Statement, error) {
+func getStatement(ctx context.Context, tx store.Tx, _ *api.Call, in byMonth) (Statement, error) {
 	found, err := readStatements(ctx, tx, `dealer = $1 AND month = $2`, in.Code, in.Month)
 	if len(found) == 0 {
 		return Statement{}, cmp.Or(err, fault.Missing("month", in.Month, "the statement", "choose one from the list of statements"))
@@ -135,7 +139,7 @@ func (s *Service) markPaid(ctx context.Context, tx store.Tx, c *api.Call, in sta
 	if err != nil {
 		return Statement{}, err
 	}
-	out, err := getStatement(ctx, tx, byMonth{in.Code, in.Month})
+	out, err := getStatement(ctx, tx, c, byMonth{in.Code, in.Month})
 	if c.Object = "dealer/" + in.Code; err == nil && n == 0 {
 		err = fault.New(fault.Conflict, "month", in.Month, "the statement is paid already, or has nothing to pay", "choose a statement that waits for payment")
 	}

@@ -13,6 +13,7 @@ import (
 	"meridian/central/office/customers"
 	"meridian/central/office/events"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/readtx"
 	"meridian/central/store"
 	"meridian/internal/web"
 )
@@ -58,11 +59,11 @@ func Register(env *feature.Env, people *customers.Service) *Service {
 		return api.Op{Path: path, ID: id, Summary: summary, Tag: "Equipment", Permission: need, Scope: api.Filtered, Refs: refs}
 	}
 	a, read, write := env.API, access.SalesRead, access.SalesWrite
-	api.Get(a, op(itemsRoute, "list-equipment", "List equipment by serial number", read, nil), s.listItems)
+	readtx.Report(env, op(itemsRoute, "list-equipment", "List equipment by serial number", read, nil), listItems)
 	api.Post(a, op(itemsRoute, "add-equipment", "Add items of one model to the stock", access.SalesConfigure, nil), s.addItems)
 	api.Post(a, op(itemsRoute+"/change", "change-equipment", "Change an item that no customer has", access.SalesConfigure, nil), changeItem)
-	api.Get(a, op(rentalsRoute, "list-rentals", "List rentals, newest first", read, api.Refs{"customer": api.CustomerRef}), s.listRentals)
-	api.Get(a, op(rentalsRoute+"/{id}", "get-rental", "Get a rental", read, nil), s.getRental)
+	readtx.Report(env, op(rentalsRoute, "list-rentals", "List rentals, newest first", read, api.Refs{"customer": api.CustomerRef}), listRentals)
+	readtx.Get(env, op(rentalsRoute+"/{id}", "get-rental", "Get a rental", read, nil), getRental)
 	api.Post(a, op(rentalsRoute, "rent-equipment", "Hand over an item for a running service, and take its deposit", write,
 		api.Refs{"subscription": api.SubscriptionRef}), s.rent)
 	api.Post(a, op(rentalsRoute+"/{id}/return", "end-rental", "End a rental, and return its deposit to the balance", write, nil), s.takeBack)

@@ -87,7 +87,7 @@ func listPage(r *console.Request) error {
 func addPage(r *console.Request) error {
 	f, title := r.Form, web.T(r, "Add equipment")
 	if r.Submitted() && f.Require(r, "model", "serials") {
-		err := r.Post(itemsRoute, Delivery{Serials: f.List("serials"), Model: f.Get("model"), Deposit: f.Decimal("deposit")}, nil)
+		err := r.Post(itemsRoute, web.Bind(r, f, Delivery{}), nil)
 		if err == nil {
 			return r.Redirect(listPath, web.T(r, "Saved."))
 		}
@@ -129,8 +129,8 @@ func editPage(r *console.Request) error {
 		return err
 	}
 	if f := r.Form; !r.Submitted() {
-		r.Form = web.NewForm("model", item.Model, "deposit", item.Deposit, "state", item.State)
-	} else if r.Submit(itemsRoute+"/change", ItemChange{item.Serial, f.Get("model"), f.Decimal("deposit"), f.Get("state")}, nil) {
+		f.Fill(item)
+	} else if r.Submit(itemsRoute+"/change", web.Bind(r, f, ItemChange{Serial: item.Serial}), nil) {
 		return r.Redirect(itemPath(item.Serial), web.T(r, "Saved."))
 	}
 	return r.Render(item.Serial, web.Header(web.Head{Title: item.Serial, Back: toList(r)}), editForm(r.Form, item))

@@ -65,7 +65,7 @@ func rentPage(r *console.Request) error {
 	}
 	f, title, back := r.Form, web.T(r, "Hand over equipment"), frame.Link(o.ID, "equipment")
 	head := web.Header(web.Head{Title: title, Back: web.Action{Label: frame.Title(r, o), Href: back}})
-	in := NewRental{f.Get("subscription"), Wanted{f.Get("serial"), f.Get("model"), f.Decimal("deposit")}}
+	in := web.Bind(r, f, NewRental{})
 	var services []web.Option
 	var currency string
 	for _, s := range o.Active() {
@@ -102,7 +102,7 @@ func returnPage(r *console.Request) error {
 		back = frame.Link(x.Customer, "equipment")
 	}
 	head := web.Header(web.Head{Title: title, Details: []string{x.Model, x.Serial}, Back: web.Action{Label: web.T(r, "Back"), Href: back}})
-	in := Return{Condition: f.Get("condition"), Charge: f.Decimal("charge"), TaxCode: f.Get("tax_code")}
+	in := web.Bind(r, f, Return{})
 	switch {
 	case f.Confirmed():
 		if r.Submit(route+"/return", in, nil) {

@@ -23,7 +23,7 @@ const maxPerOrder = 20
 type Wanted struct {
 	Serial  string `json:"serial" maxLength:"100"`
 	Model   string `doc:"Adds an item that is not in the stock list yet." json:"model,omitempty" maxLength:"100"`
-	Deposit string `doc:"The default is the item's." json:"deposit,omitempty" maxLength:"30"`
+	Deposit string `doc:"The default is the item's." form:"decimal" json:"deposit,omitempty" maxLength:"30"`
 }
 
 // Reservation is the equipment of an order.

@@ -9,6 +9,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/clause"
 	"meridian/central/store"
 	"meridian/internal/money"
 )
@@ -82,8 +83,8 @@ type byID struct {
 	ID string `json:"-" path:"id"`
 }
 
-func (s *Service) getRental(ctx context.Context, c *api.Call, in byID) (Rental, error) {
-	return store.Read(ctx, s.env.DB, "equipment.rental", func(ctx context.Context, tx store.Tx) (Rental, error) { return readRental(ctx, tx, c.User, in.ID) })
+func getRental(ctx context.Context, tx store.Tx, c *api.Call, in byID) (Rental, error) {
+	return readRental(ctx, tx, c.User, in.ID)
 }
 
 type rentalFilter struct {
@@ -93,15 +94,15 @@ type rentalFilter struct {
 	State    string `enum:"reserved,rented,returned,damaged,lost" query:"state"`
 }
 
-func (s *Service) listRentals(ctx context.Context, c *api.Call, in rentalFilter) (api.List[Rental], error) {
-	before, id := s.env.Now().AddDate(100, 0, 0), ""
-	if err := db.ParseCursor(in.After, &before, &id); err != nil {
+func listRentals(ctx context.Context, tx store.Tx, c *api.Call, in rentalFilter) (api.List[Rental], error) {
+	where := clause.Where{Args: []any{in.Limit + 1}}
+	if err := where.After(in.After, `(r.started_at, r.id) < (?, ?)`, new(time.Time), new(string)); err != nil {
 		return api.List[Rental]{}, err
 	}
-	found, err := store.Read(ctx, s.env.Reports, "equipment.rentals", func(ctx context.Context, tx store.Tx) ([]Rental, error) {
-		return readRentals(ctx, tx, `(r.started_at, r.id) < ($1::TIMESTAMPTZ, $2::TEXT) AND ($3::TEXT = '' OR r.customer = $3::TEXT)
-			AND ($4::TEXT = '' OR r.serial_number = $4::TEXT) AND $5::TEXT IN ('', r.state) AND ($6::BOOL OR `+regionSQL+` = ANY($7::TEXT[]))
-			ORDER BY r.started_at DESC, r.id DESC LIMIT $8`, before, id, in.Customer, foldSerial(in.Serial), in.State, !c.User.Limited(), c.User.Regions, in.Limit+1)
-	})
+	where.Filter(`r.customer = ?`, in.Customer)
+	where.Filter(`r.serial_number = ?`, foldSerial(in.Serial))
+	where.Filter(`r.state = ?`, in.State)
+	where.Filter(regionSQL+` = ANY(?::TEXT[])`, c.User.Regions)
+	found, err := readRentals(ctx, tx, where.SQL()+` ORDER BY r.started_at DESC, r.id DESC LIMIT $1`, where.Args...)
 	return api.ListOf(found, in.Limit, func(r Rental) string { return db.Cursor(r.StartedAt, r.ID) }), err
 }

@@ -21,7 +21,7 @@ import (
 type Return struct {
 	Rental    string `json:"-" path:"id"`
 	Condition string `enum:"returned,damaged,lost" json:"condition"`
-	Charge    string `doc:"For damage or loss, with tax, and at most the deposit. The default is the deposit for a lost item, otherwise none." json:"charge,omitempty" maxLength:"30"`
+	Charge    string `doc:"For damage or loss, with tax, and at most the deposit. The default is the deposit for a lost item, otherwise none." form:"decimal" json:"charge,omitempty" maxLength:"30"`
 	TaxCode   string `doc:"Of the charge. The default is no tax." json:"tax_code,omitempty" maxLength:"32"`
 }
 

@@ -13,6 +13,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/customers/normal"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/clause"
 	"meridian/central/office/postpaid"
 	"meridian/central/store"
 	"meridian/internal/money"
@@ -75,17 +76,16 @@ type itemFilter struct {
 	State  string `enum:"in_stock,reserved,rented,damaged,lost,retired" query:"state"`
 }
 
-func (s *Service) listItems(ctx context.Context, c *api.Call, in itemFilter) (api.List[Item], error) {
-	var after string
-	if err := db.ParseCursor(in.After, &after); err != nil {
+func listItems(ctx context.Context, tx store.Tx, c *api.Call, in itemFilter) (api.List[Item], error) {
+	where := clause.Where{Args: []any{in.Limit + 1}}
+	if err := where.After(in.After, `i.serial_number > ?`, new(string)); err != nil {
 		return api.List[Item]{}, err
 	}
-	found, err := store.Read(ctx, s.env.Reports, "equipment.items", func(ctx context.Context, tx store.Tx) ([]Item, error) {
-		return readItems(ctx, tx, `i.serial_number > $1 AND $2::TEXT IN ('', i.state) AND ($3::TEXT = '' OR i.serial_number = $3::TEXT)
-			AND (strpos(i.serial_number, $4::TEXT) > 0 OR strpos(lower(i.model), lower($5::TEXT)) > 0)
-			AND ($6::BOOL OR r.id IS NULL OR `+regionSQL+` = ANY($7::TEXT[])) ORDER BY i.serial_number LIMIT $8`,
-			after, in.State, foldSerial(in.Serial), foldSerial(in.Q), in.Q, !c.User.Limited(), c.User.Regions, in.Limit+1)
-	})
+	where.Filter(`i.state = ?`, in.State)
+	where.Filter(`i.serial_number = ?`, foldSerial(in.Serial))
+	where.And(`strpos(i.serial_number, ?::TEXT) > 0 OR strpos(lower(i.model), lower(?::TEXT)) > 0`, foldSerial(in.Q), in.Q)
+	where.Filter(`r.id IS NULL OR `+regionSQL+` = ANY(?::TEXT[])`, c.User.Regions)
+	found, err := readItems(ctx, tx, where.SQL()+` ORDER BY i.serial_number LIMIT $1`, where.Args...)
 	return api.ListOf(found, in.Limit, func(i Item) string { return db.Cursor(i.Serial) }), err
 }
 
@@ -93,7 +93,7 @@ func (s *Service) listItems(ctx context.Context, c *api.Call, in itemFilter) (ap
 type Delivery struct {
 	Serials []string `json:"serials" maxItems:"1000" minItems:"1" nullable:"false"`
 	Model   string   `json:"model"`
-	Deposit string   `doc:"In the installation's currency. The default is none." json:"deposit,omitempty"`
+	Deposit string   `doc:"In the installation's currency. The default is none." form:"decimal" json:"deposit,omitempty"`
 }
 
 // Added is the response of POST /v1/equipment.
@@ -139,7 +139,7 @@ func insertItems(ctx context.Context, tx store.Tx, serials []string, model strin
 type ItemChange struct {
 	Serial  string `json:"serial" maxLength:"100"`
 	Model   string `json:"model,omitempty"`
-	Deposit string `json:"deposit,omitempty"`
+	Deposit string `form:"decimal" json:"deposit,omitempty"`
 	State   string `enum:"in_stock,damaged,lost,retired" json:"state,omitempty"`
 }
 

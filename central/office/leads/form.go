@@ -53,7 +53,8 @@ func (s *Service) formPage(r *portal.Request) error {
 
 // submit derives the lead's id from the form, so that sending it twice makes one lead.
 func (s *Service) submit(ctx context.Context, f *web.Form, from string) error {
-	in := NewLead{Applicant: Applicant{Contact: contactOf(f), Language: web.LocaleOf(ctx).Language}, Source: sourceForm, Comment: f.Get("comment"), Consent: f.Checked("consent")}
+	applicant := Applicant{Contact: web.Bind(ctx, f, Contact{}), Language: web.LocaleOf(ctx).Language}
+	in := NewLead{Applicant: applicant, Source: sourceForm, Comment: f.Get("comment"), Consent: f.Checked("consent")}
 	var problems fault.Collector
 	in.check(&problems)
 	checkText(&problems, "comment", in.Comment, maxText)

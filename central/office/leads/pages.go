@@ -143,11 +143,7 @@ func leadPage(r *console.Request) error {
 		}
 		return r.Redirect(d.link(), "")
 	default:
-		note := noteRequest{Text: f.Get("text")}
-		if at := f.Time(r, "next_call"); !at.IsZero() {
-			note.NextCall = &at
-		}
-		if r.Submit(route+"/notes", note, nil) {
+		if r.Submit(route+"/notes", web.Bind(r, f, noteRequest{}), nil) {
 			return r.Redirect(d.link(), web.T(r, "Saved."))
 		}
 	}

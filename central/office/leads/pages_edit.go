@@ -10,10 +10,6 @@ import (
 	"meridian/internal/web"
 )
 
-func contactOf(f *web.Form) Contact {
-	return Contact{Name: f.Get("name"), Phone: f.Get("phone"), Email: f.Get("email"), Address: f.Get("address")}
-}
-
 // renderForm shows fields in a form that leads back to a lead, or to the list if l is nil.
 func renderForm(r *console.Request, l *Lead, title, button string, fields templ.Component) error {
 	back := web.Action{Label: web.T(r, "Leads"), Href: listPath}
@@ -36,10 +32,8 @@ func renderLeadForm(r *console.Request, l *Lead, title string) error {
 }
 
 func newPage(r *console.Request) error {
-	f := r.Form
 	var l Lead
-	if r.Submitted() && r.Submit(leadsRoute, NewLead{Source: "call", Comment: f.Get("comment"), Consent: f.Checked("consent"),
-		Applicant: Applicant{Contact: contactOf(f), Kind: f.Get("kind"), Region: f.Get("region"), Code: f.Get("code")}}, &l) {
+	if r.Submitted() && r.Submit(leadsRoute, web.Bind(r, r.Form, NewLead{Source: "call"}), &l) {
 		return r.Redirect(l.link(), web.T(r, "Saved."))
 	}
 	return renderLeadForm(r, nil, web.T(r, "New lead"))
@@ -72,7 +66,7 @@ func losePage(r *console.Request) error {
 		return err
 	}
 	f, title := r.Form, web.T(r, "Close as lost")
-	if r.Submitted() && f.Require(r, "reason") && r.Submit(route+"/lose", lossRequest{Reason: f.Get("reason"), Text: f.Get("text")}, nil) {
+	if r.Submitted() && f.Require(r, "reason") && r.Submit(route+"/lose", web.Bind(r, f, lossRequest{}), nil) {
 		return r.Redirect(listPath, web.T(r, "Saved."))
 	}
 	return renderForm(r, &d.Lead, title, title, web.Group(
@@ -121,7 +115,7 @@ func settingsPage(r *console.Request) error {
 	f := r.Form
 	days, _ := strconv.Atoi(f.Decimal("keep_days")) // the API refuses zero
 	if !r.Submitted() {
-		f.Values = web.NewForm("form_enabled", strconv.FormatBool(now.FormEnabled), "keep_days", strconv.Itoa(now.KeepDays), "privacy_url", now.PrivacyURL).Values
+		f.Fill(now)
 	} else if r.Submit(settingsRoute, Settings{FormEnabled: f.Checked("form_enabled"), KeepDays: days, PrivacyURL: f.Get("privacy_url")}, nil) {
 		return r.Redirect(settingsPath, web.T(r, "Saved."))
 	}

@@ -3,7 +3,6 @@ package leads
 import (
 	"context"
 	"fmt"
-	"strings"
 	"time"
 
 	"meridian/central/access"
@@ -13,6 +12,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/dealers"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/clause"
 	"meridian/central/store"
 )
 
@@ -24,44 +24,30 @@ type filter struct {
 	Code  string `doc:"A dealer's or a referral code." query:"code"`
 }
 
-// conditions builds a WHERE clause. Each ? stands for the next argument.
-type conditions struct {
-	sql  string
-	args []any
-}
-
-func (c *conditions) and(sql string, args ...any) {
-	for _, arg := range args {
-		c.args = append(c.args, arg)
-		sql = strings.Replace(sql, "?", fmt.Sprint("$", len(c.args)), 1)
-	}
-	c.sql += " AND " + sql
-}
-
-func visibleTo(user access.Principal) *conditions {
-	c := &conditions{sql: "true"}
+func visibleTo(user access.Principal) *clause.Where {
+	var where clause.Where
 	if user.Limited() {
-		c.and(`region = ANY(?::TEXT[])`, append([]string{""}, user.Regions...))
+		where.And(`region = ANY(?::TEXT[])`, append([]string{""}, user.Regions...))
 	}
-	return c
+	return &where
 }
 
-func (s *Service) search(where *conditions, user access.Principal, text string) error {
+func (s *Service) search(where *clause.Where, user access.Principal, text string) error {
 	if text != "" && !user.Can(access.PersonalRead) {
 		return fault.New(fault.Forbidden, "q", "", "your role cannot search by personal data", "ask an admin for a role with the permission "+string(access.PersonalRead))
 	}
 	if phone, ok := normal.Phone(text); ok {
 		sum, err := s.phoneSum(phone)
-		where.and(`phone_sum = ?`, sum)
+		where.And(`phone_sum = ?`, sum)
 		return err
 	}
 	for _, word := range normal.Words(text) {
-		where.and(`strpos(words, ?::TEXT) > 0`, " "+word)
+		where.And(`strpos(words, ?::TEXT) > 0`, " "+word)
 	}
 	return nil
 }
 
-func (s *Service) list(ctx context.Context, c *api.Call, in filter) (out api.List[Lead], _ error) {
+func (s *Service) list(ctx context.Context, tx store.Tx, c *api.Call, in filter) (out api.List[Lead], _ error) {
 	where, beyond, order := visibleTo(c.User), `(created_at, id) < (?, ?)`, `created_at DESC, id DESC`
 	if err := s.search(where, c.User, in.Query); err != nil {
 		return out, err
@@ -69,30 +55,25 @@ func (s *Service) list(ctx context.Context, c *api.Call, in filter) (out api.Lis
 	switch in.State {
 	case "", "all":
 	case "open":
-		where.and(`state IN ('new', 'contacted')`)
+		where.And(`state IN ('new', 'contacted')`)
 	case "due":
-		where.and(`state IN ('new', 'contacted') AND next_call <= ?`, s.env.Now())
+		where.And(`state IN ('new', 'contacted') AND next_call <= ?`, s.env.Now())
 		beyond, order = `(next_call, id) > (?, ?)`, `next_call, id`
 	default:
-		where.and(`state = ?`, in.State)
+		where.And(`state = ?`, in.State)
 	}
 	if in.Owner == "-" {
-		where.and(`owner = ''`)
-	} else if in.Owner != "" {
-		where.and(`owner = ?`, in.Owner)
+		where.And(`owner = ''`)
+	} else {
+		where.Filter(`owner = ?`, in.Owner)
 	}
 	if in.Code != "" {
-		where.and(`code = ?`, dealers.Normalize(in.Code))
+		where.And(`code = ?`, dealers.Normalize(in.Code))
 	}
-	if at, id := (time.Time{}), ""; in.After != "" {
-		if err := db.ParseCursor(in.After, &at, &id); err != nil {
-			return out, err
-		}
-		where.and(beyond, at, id)
+	if err := where.After(in.After, beyond, new(time.Time), new(string)); err != nil {
+		return out, err
 	}
-	found, err := store.Read(ctx, s.env.Reports, "leads.list", func(ctx context.Context, tx store.Tx) ([]Lead, error) {
-		return s.read(ctx, tx, fmt.Sprintf("%s ORDER BY %s LIMIT %d", where.sql, order, in.Limit+1), where.args...)
-	})
+	found, err := s.read(ctx, tx, fmt.Sprintf("%s ORDER BY %s LIMIT %d", where.SQL(), order, in.Limit+1), where.Args...)
 	for i := range found {
 		found[i].mask()
 	}
@@ -108,22 +89,21 @@ type byID struct {
 	ID string `json:"-" path:"id"`
 }
 
-func (s *Service) get(ctx context.Context, c *api.Call, in byID) (Details, error) {
-	return store.Read(ctx, s.env.DB, "leads.get", func(ctx context.Context, tx store.Tx) (out Details, _ error) {
-		l, err := s.load(ctx, tx, c.User, in.ID)
-		if err != nil {
-			return out, err
-		}
-		l.mask()
-		out.Lead = *l
-		if out.History, err = s.history(ctx, tx, l.ID); err != nil || l.Phone == "" {
-			return out, err
-		}
-		where := visibleTo(c.User)
-		where.and(`id <> ? AND phone_sum = (SELECT phone_sum FROM leads WHERE id = ?)`, l.ID, l.ID)
-		out.SamePhone, err = db.Values[string](ctx, tx, "find leads with one phone", `SELECT id FROM leads WHERE `+where.sql+` ORDER BY created_at DESC LIMIT 5`, where.args...)
+func (s *Service) get(ctx context.Context, tx store.Tx, c *api.Call, in byID) (out Details, _ error) {
+	l, err := s.load(ctx, tx, c.User, in.ID)
+	if err != nil {
 		return out, err
-	})
+	}
+	l.mask()
+	out.Lead = *l
+	if out.History, err = s.history(ctx, tx, l.ID); err != nil || l.Phone == "" {
+		return out, err
+	}
+	where := visibleTo(c.User)
+	where.And(`id <> ? AND phone_sum = (SELECT phone_sum FROM leads WHERE id = ?)`, l.ID, l.ID)
+	out.SamePhone, err = db.Values[string](ctx, tx, "find leads with one phone",
+		`SELECT id FROM leads WHERE `+where.SQL()+` ORDER BY created_at DESC LIMIT 5`, where.Args...)
+	return out, err
 }
 
 // reveal is a GET route, because the response of a write is stored.

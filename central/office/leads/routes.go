@@ -7,6 +7,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/office/customers"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/readtx"
 	"meridian/central/office/jobs"
 	"meridian/central/office/throttle"
 )
@@ -39,8 +40,8 @@ func (s *Service) routes() {
 	}
 	const one, read, write = leadsRoute + "/{id}", access.SalesRead, access.SalesWrite
 	a, region := s.env.API, api.Refs{"region": api.RegionRef}
-	api.Get(a, op(read, leadsRoute, "list-leads", "List leads", nil), s.list)
-	api.Get(a, op(read, one, "get-lead", "Get a lead with its history", nil), s.get)
+	readtx.Report(s.env, op(read, leadsRoute, "list-leads", "List leads", nil), s.list)
+	readtx.Get(s.env, op(read, one, "get-lead", "Get a lead with its history", nil), s.get)
 	reveal := op(write, one+"/contact", "reveal-lead", "Reveal a lead's contacts", nil)
 	reveal.And, reveal.Description = []access.Permission{access.PersonalRead}, "Each call is audited and counts against the user's hourly limit."
 	api.Get(a, reveal, s.reveal)
@@ -55,7 +56,8 @@ func (s *Service) routes() {
 	api.Post(a, win, s.winWithoutOrder)
 	api.Post(a, op(access.CustomersErase, one+"/delete", "delete-lead", "Delete a lead with its history", nil), s.delete)
 
-	api.Get(a, op(access.SalesConfigure, settingsRoute, "get-lead-settings", "Get the settings of the public form and of retention", nil), s.getSettings)
+	readtx.Get(s.env, op(access.SalesConfigure, settingsRoute, "get-lead-settings", "Get the settings of the public form and of retention", nil),
+		readtx.Plain(s.getSettings))
 	set := op(access.SalesConfigure, settingsRoute, "set-lead-settings", "Replace the settings of the public form and of retention", nil)
 	set.Scope = api.National
 	api.Post(a, set, s.setSettings)

@@ -30,8 +30,8 @@ func (s *Service) formURL() string {
 	return cmp.Or(s.env.PublicURL(dealers.FormPath), dealers.FormPath)
 }
 
-func (s *Service) getSettings(ctx context.Context, _ *api.Call, _ struct{}) (Settings, error) {
-	out, err := store.Read(ctx, s.env.DB, "leads.settings", loadSettings)
+func (s *Service) getSettings(ctx context.Context, tx store.Tx) (Settings, error) {
+	out, err := loadSettings(ctx, tx)
 	out.FormURL = s.formURL()
 	return out, err
 }

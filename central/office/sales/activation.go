@@ -40,7 +40,7 @@ func (s *service) activate(ctx context.Context, tx store.Tx, c *api.Call, o *rec
 	}
 	o.State, o.Assignee = Waiting, c.User.Login
 	s.note(ctx, o, LogSent, "")
-	tx.AfterCommit(s.poke)
+	tx.AfterCommit(s.wake.Poke)
 	return err
 }
 

@@ -29,35 +29,33 @@ type getRequest struct {
 	ID string `json:"-" path:"id"`
 }
 
-func (s *service) get(ctx context.Context, c *api.Call, in getRequest) (Detail, error) {
-	return store.Read(ctx, s.DB, "sales.get", func(ctx context.Context, tx store.Tx) (out Detail, err error) {
-		o, err := s.load(ctx, tx, c.User, in.ID)
-		if err != nil {
-			return out, err
-		}
-		customer, err := s.Customers.Masked(ctx, tx, o.Customer)
-		if err != nil {
-			return out, err
-		}
-		out = Detail{Item: Item{o.Order, customer.Name}, Data: o.Data, Rule: o.rule(), CanWork: o.State == Open && o.workableBy(c.User), PortalURL: s.portalURL()}
-		if o.ClosedAt != nil || !c.User.Can(access.SalesWrite) {
-			out.Address = Address{Street: normal.MaskText(o.Address.Street), City: o.Address.City}
-		} else if out.Staff, err = s.staff(ctx, tx, &o.Order); err != nil {
-			return out, err
-		}
-		if out.Plan, err = s.planName(ctx, tx, o); err != nil {
-			return out, err
-		}
-		check, err := s.Screening.CreditCheckOf(ctx, tx, o.ID)
-		if err != nil {
-			return out, err
-		}
-		if check.ID != "" {
-			out.Credit = &check
-		}
-		out.Equipment, err = equipment.OfOrder(ctx, tx, o.ID)
+func (s *service) get(ctx context.Context, tx store.Tx, c *api.Call, in getRequest) (out Detail, _ error) {
+	o, err := s.load(ctx, tx, c.User, in.ID)
+	if err != nil {
 		return out, err
-	})
+	}
+	customer, err := s.Customers.Masked(ctx, tx, o.Customer)
+	if err != nil {
+		return out, err
+	}
+	out = Detail{Item: Item{o.Order, customer.Name}, Data: o.Data, Rule: o.rule(), CanWork: o.State == Open && o.workableBy(c.User), PortalURL: s.portalURL()}
+	if o.ClosedAt != nil || !c.User.Can(access.SalesWrite) {
+		out.Address = Address{Street: normal.MaskText(o.Address.Street), City: o.Address.City}
+	} else if out.Staff, err = s.staff(ctx, tx, &o.Order); err != nil {
+		return out, err
+	}
+	if out.Plan, err = s.planName(ctx, tx, o); err != nil {
+		return out, err
+	}
+	check, err := s.Screening.CreditCheckOf(ctx, tx, o.ID)
+	if err != nil {
+		return out, err
+	}
+	if check.ID != "" {
+		out.Credit = &check
+	}
+	out.Equipment, err = equipment.OfOrder(ctx, tx, o.ID)
+	return out, err
 }
 
 func (s *service) planName(ctx context.Context, tx store.Tx, o *record) (string, error) {

@@ -22,14 +22,8 @@ const (
 	regionsAtOnce = 8
 )
 
-func (s *service) poke() {
-	select {
-	case s.wake <- struct{}{}:
-	default:
-	}
-}
-
 // follow moves waiting orders on when their regions have acted. Several servers may do so at once.
+// It is no loop.Loop, because its pause varies.
 func (s *service) follow(ctx context.Context) {
 	for pause := longestPause; ; {
 		select {

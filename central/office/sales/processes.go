@@ -2,7 +2,6 @@ package sales
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"slices"
 
@@ -10,6 +9,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/settings"
 	"meridian/central/store"
 )
 
@@ -114,25 +114,22 @@ func defaults(p Process) Settings {
 	}[p]}
 }
 
+func stepsRow(p Process) settings.Row {
+	return settings.Row{Table: "sales_processes", Column: "steps", Key: settings.Key{"process": string(p)}}
+}
+
 func readSettings(ctx context.Context, tx store.Tx, p Process) (Settings, error) {
 	out := defaults(p)
 	if len(out.Steps) == 0 {
 		return out, fault.Missing("process", string(p), "the process", "use new_connection, plan_change, relocation or termination")
 	}
-	stored, err := db.Values[[]byte](ctx, tx, "read a process", `SELECT steps FROM sales_processes WHERE process = $1`, p)
-	if err != nil || len(stored) == 0 {
-		return out, err
-	}
-	var steps []StepSetting
-	if err := json.Unmarshal(stored[0], &steps); err != nil {
-		return out, fmt.Errorf("read the settings of %s: %w", p, err)
-	}
+	steps, err := settings.Load[[]StepSetting](ctx, tx, stepsRow(p), nil)
 	for _, step := range steps {
 		if i := out.index(step.Step); i >= 0 {
 			out.Steps[i].StepSetting = step
 		}
 	}
-	return out, nil
+	return out, err
 }
 
 // ProcessList is the response of GET /v1/sales-processes.
@@ -141,18 +138,16 @@ type ProcessList struct {
 	Owners map[Step][]string `doc:"By step, the roles that have its permissions." json:"owners" needs:"sales:configure"`
 }
 
-func (s *service) listProcesses(ctx context.Context, _ *api.Call, _ struct{}) (ProcessList, error) {
-	return store.Read(ctx, s.DB, "sales.processes", func(ctx context.Context, tx store.Tx) (out ProcessList, err error) {
-		for _, p := range Processes() {
-			settings, err := readSettings(ctx, tx, p)
-			if err != nil {
-				return out, err
-			}
-			out.Items = append(out.Items, settings)
+func (s *service) listProcesses(ctx context.Context, tx store.Tx) (out ProcessList, err error) {
+	for _, p := range Processes() {
+		process, err := readSettings(ctx, tx, p)
+		if err != nil {
+			return out, err
 		}
-		out.Owners, err = s.owners(ctx, tx)
-		return out, err
-	})
+		out.Items = append(out.Items, process)
+	}
+	out.Owners, err = s.owners(ctx, tx)
+	return out, err
 }
 
 // owners lists the roles that can own each step.
@@ -203,11 +198,6 @@ func (s *service) setProcess(ctx context.Context, tx store.Tx, c *api.Call, in P
 	if err := faults.Err(); err != nil {
 		return out, err
 	}
-	text, err := json.Marshal(db.Column(out.Steps, func(r StepRule) StepSetting { return r.StepSetting }))
-	if err != nil {
-		return out, err
-	}
-	_, err = db.Exec(ctx, tx, "save a process", `INSERT INTO sales_processes (process, steps) VALUES ($1, $2)
-		ON CONFLICT (process) DO UPDATE SET steps = excluded.steps`, in.Process, string(text))
-	return out, err
+	steps := db.Column(out.Steps, func(r StepRule) StepSetting { return r.StepSetting })
+	return out, settings.Save(ctx, tx, stepsRow(in.Process), steps)
 }

@@ -16,7 +16,7 @@ import (
 type ProvisioningRequest struct {
 	Ref
 	Login     string `json:"login" minLength:"1"`
-	Password  string `doc:"Leave it out to keep the order's, or to have one generated." json:"password,omitempty"`
+	Password  string `doc:"Leave it out to keep the order's, or to have one generated." form:"raw" json:"password,omitempty"`
 	IPAddress string `doc:"A fixed IPv4 address. Without one, a pool gives the address." json:"ip_address,omitempty"`
 }
 

@@ -3,7 +3,6 @@ package sales
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -12,6 +11,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/clause"
 	"meridian/central/store"
 )
 
@@ -33,30 +33,31 @@ type Item struct {
 	CustomerName string `json:"customer_name" needs:"personal:read"`
 }
 
-func (s *service) list(ctx context.Context, c *api.Call, in listRequest) (api.List[Item], error) {
-	where, args := []string{"TRUE"}, []any{in.Limit + 1}
-	filter := func(applies bool, condition string, values ...any) {
-		if !applies {
-			return
-		}
-		for _, v := range values {
-			args = append(args, v)
-			condition = strings.Replace(condition, "?", fmt.Sprintf("$%d", len(args)), 1)
-		}
-		where = append(where, condition)
+// conditions selects the orders that a request asks for and the user may see.
+func (in *listRequest) conditions(user access.Principal, now time.Time) *clause.Where {
+	var where clause.Where
+	where.Filter("region = ANY(?::TEXT[])", user.Regions)
+	if in.Queue != "" {
+		where.And("state IN ('open', 'waiting')")
 	}
-	filter(c.User.Limited(), "region = ANY(?::TEXT[])", c.User.Regions)
-	filter(in.Queue != "", "state IN ('open', 'waiting')")
-	filter(in.Queue == "mine", "assignee = ?", c.User.Login)
-	filter(in.Queue == "role", "state = 'open' AND owner IN ('', ?) AND step = ANY(?::TEXT[])", c.User.Role, stepsFor(c.User))
-	filter(in.Queue == "overdue", "due_at < ?", s.Now())
-	filter(in.State != "", "state = ?", in.State)
-	filter(in.Process != "", "process = ?", in.Process)
-	filter(in.Step != "", "step = ?", in.Step)
-	filter(in.Customer != "", "customer = ?", in.Customer)
-	filter(in.Region != "", "region = ?", in.Region)
-	filter(in.Number != 0, "number = ?", in.Number)
+	switch in.Queue {
+	case "mine":
+		where.And("assignee = ?", user.Login)
+	case "role":
+		where.And("state = 'open' AND owner IN ('', ?) AND step = ANY(?::TEXT[])", user.Role, stepsFor(user))
+	case "overdue":
+		where.And("due_at < ?", now)
+	}
+	where.Filter("state = ?", in.State)
+	where.Filter("process = ?", in.Process)
+	where.Filter("step = ?", in.Step)
+	where.Filter("customer = ?", in.Customer)
+	where.Filter("region = ?", in.Region)
+	where.Filter("number = ?", in.Number)
+	return &where
+}
 
+func (s *service) list(ctx context.Context, tx store.Tx, c *api.Call, in listRequest) (api.List[Item], error) {
 	var due time.Time
 	var number int64
 	if err := db.ParseCursor(in.After, &due, &number); err != nil {
@@ -70,17 +71,19 @@ func (s *service) list(ctx context.Context, c *api.Call, in listRequest) (api.Li
 	if descending {
 		beyond, direction = "<", " DESC"
 	}
-	order := "number" + direction
+	where, order := in.conditions(c.User, s.Now()), "number"+direction
+	after, position := "number "+beyond+" ?", []any{number}
 	if key == "due" {
 		order = "due_at" + direction + ", " + order
-		filter(in.After != "", "(due_at, number) "+beyond+" (?, ?)", due, number)
-	} else {
-		filter(in.After != "", "number "+beyond+" ?", number)
+		after, position = "(due_at, number) "+beyond+" (?, ?)", []any{due, number}
 	}
-	rows, err := store.Read(ctx, s.DB, "sales.list", func(ctx context.Context, tx store.Tx) ([]Item, error) {
-		return db.Rows[Item](ctx, tx, "list orders", `SELECT `+columns+`, (SELECT c.name FROM customers AS c WHERE c.id = o.customer) AS customer_name
-			FROM sales_orders AS o WHERE `+strings.Join(where, " AND ")+` ORDER BY `+order+` LIMIT $1`, args...)
-	})
+	if in.After != "" {
+		where.And(after, position...)
+	}
+	limit := where.Arg(in.Limit + 1)
+	rows, err := db.Rows[Item](ctx, tx, "list orders", `SELECT `+columns+`,
+			(SELECT c.name FROM customers AS c WHERE c.id = o.customer) AS customer_name
+		FROM sales_orders AS o WHERE `+where.SQL()+` ORDER BY `+order+` LIMIT `+limit, where.Args...)
 	return api.ListOf(rows, in.Limit, func(o Item) string { return db.Cursor(o.DueAt, o.Number) }), err
 }
 

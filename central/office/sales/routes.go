@@ -5,6 +5,7 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/office/internal/readtx"
 	"meridian/central/store"
 )
 
@@ -17,8 +18,8 @@ const orderPath = "/v1/sales-orders/{id}"
 func (s *service) routes() {
 	list := op("/v1/sales-orders", "list-sales-orders", "List orders, or a queue of them", access.SalesRead)
 	list.Refs = api.Refs{"customer": api.CustomerRef, "region": api.RegionRef}
-	api.Get(s.API, list, s.list)
-	api.Get(s.API, op(orderPath, "get-sales-order", "Get an order with its data and log", access.SalesRead), s.get)
+	readtx.Get(s.Env, list, s.list)
+	readtx.Get(s.Env, op(orderPath, "get-sales-order", "Get an order with its data and log", access.SalesRead), s.get)
 
 	start := op("/v1/sales-orders", "start-sales-order", "Start an order with its application", access.SalesWrite)
 	start.And, start.Refs = Application.needs()[1:], api.Refs{"customer": api.CustomerRef, "subscription": api.SubscriptionRef, "region": api.RegionRef}
@@ -41,7 +42,7 @@ func (s *service) routes() {
 	read := op("/v1/sales-processes", "list-sales-processes", "List the order processes with their steps", access.SalesRead)
 	set := op("/v1/sales-processes/{process}", "set-sales-process", "Set a process's steps, required fields, owners and due times", access.SalesConfigure)
 	read.Scope, read.Or, set.Scope = api.Shared, []access.Permission{access.SalesConfigure}, api.National
-	api.Get(s.API, read, s.listProcesses)
+	readtx.Get(s.Env, read, readtx.Plain(s.listProcesses))
 	api.Post(s.API, set, s.setProcess)
 }
 

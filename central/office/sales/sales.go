@@ -16,6 +16,7 @@ import (
 	"meridian/central/office/equipment"
 	"meridian/central/office/events"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/loop"
 	"meridian/central/office/leads"
 	"meridian/central/office/notify"
 	"meridian/central/office/screening"
@@ -142,12 +143,12 @@ type Deps struct {
 type service struct {
 	*feature.Env
 	Deps
-	wake chan struct{}
+	wake loop.Signal
 }
 
 // Register adds the routes, and the loop that follows activations.
 func Register(env *feature.Env, deps Deps) {
-	s := &service{Env: env, Deps: deps, wake: make(chan struct{}, 1)}
+	s := &service{Env: env, Deps: deps, wake: loop.NewSignal()}
 	s.routes()
 	s.Customers.Hold(customers.Holder{Name: "sales_orders", Export: s.export, Own: s.exportOwn, Erase: s.erase})
 	env.Core.Changes.Subscribe(guardHolds)

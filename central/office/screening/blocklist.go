@@ -12,6 +12,7 @@ import (
 	"meridian/central/office/customers"
 	"meridian/central/office/customers/normal"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/clause"
 	"meridian/central/store"
 )
 
@@ -119,14 +120,14 @@ type blockFilter struct {
 	Reason string `enum:"fraud,debt,abuse,legal,other" query:"reason"`
 }
 
-func (s *Service) listBlocks(ctx context.Context, _ *api.Call, in blockFilter) (api.List[Block], error) {
-	before, id := s.env.Now().AddDate(100, 0, 0), ""
-	if err := db.ParseCursor(in.After, &before, &id); err != nil {
+func listBlocks(ctx context.Context, tx store.Tx, _ *api.Call, in blockFilter) (api.List[Block], error) {
+	where := clause.Where{Args: []any{in.Limit + 1}}
+	if err := where.After(in.After, `(added_at, id) < (?, ?)`, new(time.Time), new(string)); err != nil {
 		return api.List[Block]{}, err
 	}
-	found, err := store.Read(ctx, s.env.Reports, "screening.blocklist", func(ctx context.Context, tx store.Tx) ([]Block, error) {
-		return db.Rows[Block](ctx, tx, "list the blocklist", `SELECT `+blockColumns+` FROM blocklist WHERE (added_at, id) < ($1::TIMESTAMPTZ, $2::TEXT)
-			AND $3::TEXT IN ('', kind) AND $4::TEXT IN ('', reason) ORDER BY added_at DESC, id DESC LIMIT $5`, before, id, in.Kind, in.Reason, in.Limit+1)
-	})
+	where.Filter(`kind = ?`, in.Kind)
+	where.Filter(`reason = ?`, in.Reason)
+	found, err := db.Rows[Block](ctx, tx, "list the blocklist", `SELECT `+blockColumns+` FROM blocklist
+		WHERE `+where.SQL()+` ORDER BY added_at DESC, id DESC LIMIT $1`, where.Args...)
 	return api.ListOf(found, in.Limit, func(b Block) string { return db.Cursor(b.AddedAt, b.ID) }), err
 }

@@ -3,11 +3,13 @@ package screening
 import (
 	"cmp"
 	"context"
+	"time"
 
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/clause"
 	"meridian/central/store"
 )
 
@@ -17,15 +19,23 @@ type Listed struct {
 	CustomerName string `json:"customer_name" needs:"personal:read"`
 }
 
-// readChecks reads the checks that a user may see. The arguments of where begin at $3.
-func readChecks(ctx context.Context, tx store.Tx, user access.Principal, where string, args ...any) ([]Listed, error) {
+// checksOf selects the checks that a user may see.
+func checksOf(user access.Principal) *clause.Where {
+	where := &clause.Where{Args: []any{!user.Limited(), user.Regions}}
+	where.And(visibleSQL)
+	return where
+}
+
+func readChecks(ctx context.Context, tx store.Tx, where string, args ...any) ([]Listed, error) {
 	return db.Rows[Listed](ctx, tx, "read credit checks", `SELECT k.id, k.sales_order, k.customer, k.state, k.class, k.source, k.rule, k.problem, k.account,
 			k.created_at, k.decided_by, c.name AS customer_name
-		FROM credit_checks AS k JOIN customers AS c ON c.id = k.customer WHERE `+visibleSQL+` AND `+where, append([]any{!user.Limited(), user.Regions}, args...)...)
+		FROM credit_checks AS k JOIN customers AS c ON c.id = k.customer WHERE `+where, args...)
 }
 
 func loadCheck(ctx context.Context, tx store.Tx, user access.Principal, id string) (Listed, error) {
-	found, err := readChecks(ctx, tx, user, `k.id = $3`, id)
+	where := checksOf(user)
+	where.And(`k.id = ?`, id)
+	found, err := readChecks(ctx, tx, where.SQL(), where.Args...)
 	if len(found) == 0 {
 		return Listed{}, cmp.Or(err, fault.Missing("id", id, "the credit check", "choose one from the list"))
 	}
@@ -37,7 +47,7 @@ func (s *Service) CreditCheckOf(ctx context.Context, tx store.Tx, order string) 
 	if order == "" {
 		return CreditCheck{}, nil
 	}
-	found, err := readChecks(ctx, tx, access.Principal{}, `k.sales_order = $3 ORDER BY k.created_at DESC, k.seq DESC LIMIT 1`, order)
+	found, err := readChecks(ctx, tx, `k.sales_order = $1 ORDER BY k.created_at DESC, k.seq DESC LIMIT 1`, order)
 	return cmp.Or(found...).CreditCheck, err
 }
 
@@ -47,8 +57,8 @@ func saveCheck(ctx context.Context, tx store.Tx, k *CreditCheck) error {
 	return err
 }
 
-func (s *Service) getCheck(ctx context.Context, c *api.Call, in byID) (Listed, error) {
-	return store.Read(ctx, s.env.DB, "screening.check", func(ctx context.Context, tx store.Tx) (Listed, error) { return loadCheck(ctx, tx, c.User, in.ID) })
+func getCheck(ctx context.Context, tx store.Tx, c *api.Call, in byID) (Listed, error) {
+	return loadCheck(ctx, tx, c.User, in.ID)
 }
 
 type checkFilter struct {
@@ -57,20 +67,20 @@ type checkFilter struct {
 	State    string `enum:"pending,manual,decided,declined" query:"state"`
 }
 
-func (s *Service) listChecks(ctx context.Context, c *api.Call, in checkFilter) (api.List[Listed], error) {
-	before, id := s.env.Now().AddDate(100, 0, 0), ""
-	if err := db.ParseCursor(in.After, &before, &id); err != nil {
+func listChecks(ctx context.Context, tx store.Tx, c *api.Call, in checkFilter) (api.List[Listed], error) {
+	where := checksOf(c.User)
+	if err := where.After(in.After, `(k.created_at, k.id) < (?, ?)`, new(time.Time), new(string)); err != nil {
 		return api.List[Listed]{}, err
 	}
-	found, err := store.Read(ctx, s.env.Reports, "screening.checks", func(ctx context.Context, tx store.Tx) ([]Listed, error) {
-		return readChecks(ctx, tx, c.User, `(k.created_at, k.id) < ($3::TIMESTAMPTZ, $4::TEXT) AND ($5::TEXT = '' OR k.customer = $5::TEXT)
-			AND $6::TEXT IN ('', k.state) ORDER BY k.created_at DESC, k.id DESC LIMIT $7`, before, id, in.Customer, in.State, in.Limit+1)
-	})
+	where.Filter(`k.customer = ?`, in.Customer)
+	where.Filter(`k.state = ?`, in.State)
+	order := ` ORDER BY k.created_at DESC, k.id DESC LIMIT ` + where.Arg(in.Limit+1)
+	found, err := readChecks(ctx, tx, where.SQL()+order, where.Args...)
 	return api.ListOf(found, in.Limit, func(k Listed) string { return db.Cursor(k.CreatedAt, k.ID) }), err
 }
 
 func exportChecks(ctx context.Context, tx store.Tx, customer string) (any, error) {
-	return readChecks(ctx, tx, access.Principal{}, `k.customer = $3 ORDER BY k.seq`, customer)
+	return readChecks(ctx, tx, `k.customer = $1 ORDER BY k.seq`, customer)
 }
 
 func eraseChecks(ctx context.Context, tx store.Tx, customer string) error {

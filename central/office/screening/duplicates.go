@@ -43,8 +43,8 @@ type Duplicate struct {
 	Debts     []Debt   `json:"debts,omitempty" needs:"money:read"`
 }
 
-func (s *Service) screenRoute(ctx context.Context, c *api.Call, in Applicant) (Findings, error) {
-	return store.Read(ctx, s.env.DB, "screening.screen", func(ctx context.Context, tx store.Tx) (Findings, error) { return s.Screen(ctx, tx, c.User, in) })
+func (s *Service) screenRoute(ctx context.Context, tx store.Tx, c *api.Call, in Applicant) (Findings, error) {
+	return s.Screen(ctx, tx, c.User, in)
 }
 
 // Screen looks an applicant up among the customers and in the blocklist. It changes nothing.

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/office/customers"
 	"meridian/central/office/db"
 	"meridian/central/office/jobs"
@@ -41,7 +40,7 @@ type question struct {
 }
 
 func pendingCheck(ctx context.Context, tx store.Tx, id string) (CreditCheck, error) {
-	found, err := readChecks(ctx, tx, access.Principal{}, `k.id = $3 AND k.state = 'pending'`, id)
+	found, err := readChecks(ctx, tx, `k.id = $1 AND k.state = 'pending'`, id)
 	return cmp.Or(found...).CreditCheck, err
 }
 

@@ -50,7 +50,7 @@ func top(r *console.Request, actions ...web.Action) templ.Component {
 func searchPage(r *console.Request) error {
 	var found Findings
 	f, result := r.Form, web.Empty(web.T(r, "Find an applicant's earlier records, debts and blocklist entries."))
-	if r.Submitted() && r.Submit(searchRoute, Applicant{Name: f.Get("name"), Document: f.Get("document"), Phones: f.List("phones"), Emails: f.List("emails")}, &found) {
+	if r.Submitted() && r.Submit(searchRoute, web.Bind(r, f, Applicant{}), &found) {
 		result = findingsView(r, &found, r.Can(access.AssuranceManage) && !r.User.Limited())
 	}
 	return r.Render(web.T(r, "Applicant checks"), top(r), searchForm(f, result))
@@ -86,7 +86,7 @@ func underBlocklist(r *console.Request, title string, content templ.Component) e
 
 func blockPage(r *console.Request) error {
 	f := r.Form
-	if r.Submitted() && f.Require(r, "kind", "value", "reason") && r.Submit(blocklistRoute, NewBlock{f.Get("kind"), f.Get("value"), f.Get("reason"), f.Get("reference")}, nil) {
+	if r.Submitted() && f.Require(r, "kind", "value", "reason") && r.Submit(blocklistRoute, web.Bind(r, f, NewBlock{}), nil) {
 		return r.Redirect(blocklistPath, web.T(r, "Saved."))
 	}
 	return underBlocklist(r, web.T(r, "Add to the blocklist"), blockForm(f))

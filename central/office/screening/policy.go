@@ -156,10 +156,6 @@ func loadPolicy(ctx context.Context, tx store.Tx) (Policy, error) {
 	return p, err
 }
 
-func (s *Service) getPolicy(ctx context.Context, _ *api.Call, _ struct{}) (Policy, error) {
-	return store.Read(ctx, s.env.DB, "screening.policy", loadPolicy)
-}
-
 func (s *Service) setPolicy(ctx context.Context, tx store.Tx, c *api.Call, in Policy) (Policy, error) {
 	before, err := loadPolicy(ctx, tx)
 	if err != nil {

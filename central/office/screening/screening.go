@@ -10,6 +10,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/office/customers"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/readtx"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
 	"meridian/internal/webhook"
@@ -47,17 +48,18 @@ func Register(env *feature.Env, people *customers.Service) *Service {
 	}
 	a, read := env.API, access.SalesRead
 	api.Query(a, ofCustomer(op(searchRoute, "screen-applicant", "Search for an applicant's duplicates, debts and blocklist entries",
-		api.Filtered, read, access.PersonalRead, access.CustomersRead)), s.screenRoute)
+		api.Filtered, read, access.PersonalRead, access.CustomersRead)), readtx.Wrap(env.DB, "screening.screen", s.screenRoute))
 
-	api.Get(a, op(blocklistRoute, "list-blocklist", "List the blocklist, newest first", api.National, read), s.listBlocks)
+	readtx.Report(env, op(blocklistRoute, "list-blocklist", "List the blocklist, newest first", api.National, read), listBlocks)
 	api.Post(a, op(blocklistRoute, "add-to-blocklist", "Block a document, phone or e-mail address", api.National, access.AssuranceManage), s.addBlock)
 	api.Post(a, op(blocklistRoute+"/{id}/remove", "remove-from-blocklist", "Remove a blocklist entry", api.National, access.AssuranceManage), removeBlock)
 
-	api.Get(a, ofCustomer(op(checksRoute, "list-credit-checks", "List credit checks, newest first", api.Filtered, read)), s.listChecks)
-	api.Get(a, op(checksRoute+"/{id}", "get-credit-check", "Get a credit check", api.Filtered, read), s.getCheck)
+	readtx.Report(env, ofCustomer(op(checksRoute, "list-credit-checks", "List credit checks, newest first", api.Filtered, read)), listChecks)
+	readtx.Get(env, op(checksRoute+"/{id}", "get-credit-check", "Get a credit check", api.Filtered, read), getCheck)
 	api.Post(a, ofCustomer(op(checksRoute, "start-credit-check", "Check a customer's credit outside an order", api.ByRef, access.SalesWrite)), s.checkRoute)
 	api.Post(a, op(checksRoute+"/{id}/decide", "decide-credit-check", "Decide or overrule a credit check", api.Filtered, access.CreditWrite), s.decideRoute)
-	api.Get(a, op(policyRoute, "get-credit-policy", "Get the rules of credit checks", api.Shared, access.SalesConfigure), s.getPolicy)
+	readtx.Get(env, op(policyRoute, "get-credit-policy", "Get the rules of credit checks", api.Shared, access.SalesConfigure),
+		readtx.Plain(loadPolicy))
 	api.Post(a, op(policyRoute, "set-credit-policy", "Replace the rules of credit checks", api.National, access.SalesConfigure), s.setPolicy)
 	registerPages(env.Console)
 	return s

@@ -10,6 +10,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/db"
 	"meridian/central/office/equipment"
+	"meridian/central/office/internal/clause"
 	"meridian/central/store"
 	"meridian/internal/money"
 )
@@ -101,14 +102,12 @@ type byID struct {
 	ID string `json:"-" path:"id"`
 }
 
-func (s *Service) get(ctx context.Context, c *api.Call, in byID) (Details, error) {
-	return store.Read(ctx, s.env.DB, "termination.get", func(ctx context.Context, tx store.Tx) (Details, error) {
-		t, err := load(ctx, tx, c.User, in.ID)
-		if err != nil {
-			return Details{}, err
-		}
-		return s.details(ctx, tx, &t)
-	})
+func (s *Service) get(ctx context.Context, tx store.Tx, c *api.Call, in byID) (Details, error) {
+	t, err := load(ctx, tx, c.User, in.ID)
+	if err != nil {
+		return Details{}, err
+	}
+	return s.details(ctx, tx, &t)
 }
 
 func (s *Service) details(ctx context.Context, tx store.Tx, t *Termination) (out Details, _ error) {
@@ -150,17 +149,17 @@ type filter struct {
 	Reason   string `enum:"moving,price,quality,support,competitor,not_needed,non_payment,other" query:"reason"`
 }
 
-func (s *Service) list(ctx context.Context, c *api.Call, in filter) (api.List[Listed], error) {
-	before, id := s.env.Now().AddDate(100, 0, 0), ""
-	if err := db.ParseCursor(in.After, &before, &id); err != nil {
+func list(ctx context.Context, tx store.Tx, c *api.Call, in filter) (api.List[Listed], error) {
+	where := clause.Where{Args: []any{in.Limit + 1}}
+	if err := where.After(in.After, `(requested_at, id) < (?, ?)`, new(time.Time), new(string)); err != nil {
 		return api.List[Listed]{}, err
 	}
-	found, err := store.Read(ctx, s.env.Reports, "termination.list", func(ctx context.Context, tx store.Tx) ([]Listed, error) {
-		return db.Rows[Listed](ctx, tx, "list terminations", `SELECT `+columns+`, `+nameSQL+` FROM terminations AS t
-			WHERE (requested_at, id) < ($1::TIMESTAMPTZ, $2::TEXT) AND ($3::TEXT = '' OR customer = $3::TEXT) AND $4::TEXT IN ('', state)
-				AND $5::TEXT IN ('', reason) AND ($6::BOOL OR region = ANY($7::TEXT[])) ORDER BY requested_at DESC, id DESC LIMIT $8`,
-			before, id, in.Customer, in.State, in.Reason, !c.User.Limited(), c.User.Regions, in.Limit+1)
-	})
+	where.Filter(`customer = ?`, in.Customer)
+	where.Filter(`state = ?`, in.State)
+	where.Filter(`reason = ?`, in.Reason)
+	where.Filter(`region = ANY(?::TEXT[])`, c.User.Regions)
+	found, err := db.Rows[Listed](ctx, tx, "list terminations", `SELECT `+columns+`, `+nameSQL+` FROM terminations AS t
+		WHERE `+where.SQL()+` ORDER BY requested_at DESC, id DESC LIMIT $1`, where.Args...)
 	return api.ListOf(found, in.Limit, func(t Listed) string { return db.Cursor(t.RequestedAt, t.ID) }), err
 }
 

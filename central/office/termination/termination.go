@@ -14,6 +14,8 @@ import (
 	"meridian/central/office/equipment"
 	"meridian/central/office/events"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/loop"
+	"meridian/central/office/internal/readtx"
 	"meridian/central/store"
 )
 
@@ -89,7 +91,7 @@ func Register(env *feature.Env, people *customers.Service, bills *billing.Servic
 	env.Events.Consume("termination.equipment", []events.Kind{equipment.TakenBack}, func(ctx context.Context, tx store.Tx, e events.Event) error {
 		return s.wake(ctx, tx, []string{e.Account})
 	})
-	env.Run(s.follow)
+	loop.Start(env, loop.Loop{Name: "advance terminations", Every: pollEvery, Step: s.follow})
 
 	op := func(path, id, summary string, refs api.Refs, need access.Permission, and ...access.Permission) api.Op {
 		return api.Op{Path: route + path, ID: id, Summary: summary, Tag: "Terminations", Permission: need, And: and, Scope: api.Filtered, Refs: refs}
@@ -97,8 +99,8 @@ func Register(env *feature.Env, people *customers.Service, bills *billing.Servic
 	a, services := env.API, api.Refs{"subscriptions": api.SubscriptionRef}
 	api.Query(a, op("/preview", "preview-termination", "Preview what ending services does to their account", services, access.SalesRead, access.CustomersRead), s.preview)
 	api.Post(a, op("", "start-termination", "End services now, and settle their account", services, access.SalesWrite, access.ServicesWrite), s.startRoute)
-	api.Get(a, op("", "list-terminations", "List terminations, newest first", api.Refs{"customer": api.CustomerRef}, access.SalesRead), s.list)
-	api.Get(a, op("/{id}", "get-termination", "Get a termination with what is left to settle", nil, access.SalesRead), s.get)
+	readtx.Report(env, op("", "list-terminations", "List terminations, newest first", api.Refs{"customer": api.CustomerRef}, access.SalesRead), list)
+	readtx.Get(env, op("/{id}", "get-termination", "Get a termination with what is left to settle", nil, access.SalesRead), s.get)
 	api.Post(a, op("/{id}/close", "close-termination", "Close a termination, and leave the remainder on the account", nil, access.SalesWrite), s.closeRoute)
 	registerPages(env.Console)
 	return s

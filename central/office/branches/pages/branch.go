@@ -4,7 +4,6 @@ import (
 	"encoding/base64"
 	"fmt"
 	"io"
-	"strconv"
 
 	"meridian/central/office/branches"
 	"meridian/central/office/console"
@@ -29,7 +28,7 @@ func listPage(r *console.Request) error {
 }
 
 func newPage(r *console.Request) error {
-	in := branches.NewBranch{ID: r.Form.Get("id"), Name: r.Form.Get("name"), Region: r.Form.Get("region")}
+	in := web.Bind(r, r.Form, branches.NewBranch{})
 	if r.Submitted() && r.Submit("/v1/branches", in, nil) {
 		return r.Redirect(web.Path(listPath, in.ID, extractStep), "")
 	}
@@ -48,20 +47,11 @@ func newPage(r *console.Request) error {
 		web.Field{Name: "region", Label: web.T(r, "Region"), Required: true, Options: regions})))
 }
 
-// whole reads a whole number. An empty field is 0.
-func (v *view) whole(name string) int {
-	n, err := strconv.Atoi(v.Form.Decimal(name))
-	if err != nil && v.Form.Get(name) != "" {
-		v.Form.Fail(name, web.T(v, "Enter a whole number."))
-	}
-	return n
-}
-
 func (v *view) settings() error {
 	const hours, accounts, amount = "roll_back_hours", "max_unexplained_accounts_percent", "max_unexplained_money_percent"
-	if s := v.branch.Settings; !v.Submitted() {
-		v.Form = web.NewForm(hours, strconv.Itoa(s.RollBackHours), accounts, s.MaxUnexplainedAccounts, amount, s.MaxUnexplainedMoney)
-	} else if v.Submit(v.route+"/settings", branches.Settings{RollBackHours: v.whole(hours), MaxUnexplainedAccounts: v.Form.Decimal(accounts), MaxUnexplainedMoney: v.Form.Decimal(amount)}, nil) {
+	if !v.Submitted() {
+		v.Form.Fill(v.branch.Settings)
+	} else if v.Submit(v.route+"/settings", web.Bind(v, v.Form, branches.Settings{}), nil) {
 		return v.Redirect(v.page, web.T(v, "The settings were saved."))
 	}
 	return v.form(web.T(v, "Settings"), "", fields(v.Form, web.Text(web.T(v, "A parallel run is judged by the thresholds that were set when it started.")), web.T(v, "Save"), v.page,

@@ -131,7 +131,7 @@ func (v *view) parallel() error {
 
 func (v *view) newParallel() error {
 	var run branches.Run
-	if v.Submitted() && v.Submit(v.route+"/parallel-runs", branches.ParallelRequest{From: v.Form.Get("from"), To: v.Form.Get("to")}, &run) {
+	if v.Submitted() && v.Submit(v.route+"/parallel-runs", web.Bind(v, v.Form, branches.ParallelRequest{}), &run) {
 		return v.follow(run)
 	}
 	limits := web.Notice(web.Info, "", v.thresholds(v.branch.Settings), web.Action{Label: web.T(v, "Settings"), Href: v.page + "/settings"})

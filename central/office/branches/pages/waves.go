@@ -65,8 +65,7 @@ func (v *view) resume() error { return v.launch(web.Path("/waves", v.Param("numb
 
 func (v *view) newWave() error {
 	f, title := v.Form, web.T(v, "New wave")
-	in := branches.WaveRequest{Name: f.Get("name"), Groups: f.List("groups"), Accounts: f.List("accounts"), Count: v.whole("count"),
-		Rest: f.Checked("rest"), HoldBack: f.Checked("hold_back"), Override: f.Get("override")}
+	in := web.Bind(v, f, branches.WaveRequest{Plans: []string{}}) // the confirmation would not show plans
 	if v.Submitted() && !in.Rest && len(in.Groups)+len(in.Accounts)+in.Count == 0 {
 		f.Fail("", web.T(v, "Choose which accounts move."))
 	}

@@ -48,10 +48,7 @@ func (r *run) compare(a *account, closed bool) Line {
 		}
 		r.add(&line.New, amount)
 	}
-	tolerance := money.Amount(max(a.charges, 1)) * money.Micro
-	for range money.Currency(r.p.Branch.Currency).Places() {
-		tolerance /= 10
-	}
+	tolerance := money.Amount(max(a.charges, 1)) * money.Currency(r.p.Branch.Currency).MinorUnit()
 	switch {
 	case line.Note != "":
 	case line.Old == line.New:

@@ -31,7 +31,7 @@ func onOrder(page func(r *console.Request, o *sales.Detail) error) console.Handl
 
 // seen is the version of the order that the submitted form showed.
 func seen(r *console.Request) sales.Ref {
-	return sales.Ref{Version: int64(wholeNumber(r, "version"))}
+	return web.Bind(r, r.Form, sales.Ref{})
 }
 
 // wholeNumber reads a field, which is 0 if it is empty.

@@ -61,7 +61,7 @@ func startPage(r *console.Request) error {
 	f, process := r.Form, settings.Process
 	in := sales.StartRequest{
 		Process: process, Customer: cmp.Or(r.Query("customer"), f.Get("customer")), Subscription: r.Query("service"), Lead: r.Query("lead"),
-		Kind: f.Get("kind"), NotDuplicate: f.Checked("not_duplicate"), ApplicationData: applicationOf(f),
+		Kind: f.Get("kind"), NotDuplicate: f.Checked("not_duplicate"), ApplicationData: web.Bind(r, f, sales.ApplicationData{}),
 	}
 	if f.Get("customer") != "" { // the applicant turned out to be this customer, whose profile stays as it is
 		in.Name, in.Phone, in.Email, in.Language = "", "", "", ""
@@ -129,17 +129,6 @@ func duplicates(r *console.Request, who screening.Applicant) templ.Component {
 
 func notDuplicateBox(r *console.Request) templ.Component {
 	return r.Form.Checkbox(web.Field{Name: "not_duplicate", Label: web.T(r, "This is a different customer")})
-}
-
-func applicationOf(f *web.Form) sales.ApplicationData {
-	return sales.ApplicationData{
-		Name: f.Get("name"), Phone: f.Get("phone"), Email: f.Get("email"), Language: f.Get("language"), Region: f.Get("region"),
-		Address: addressOf(f), Code: f.Get("code"), Reason: f.Get("reason"), Note: f.Get("note"),
-	}
-}
-
-func addressOf(f *web.Form) sales.Address {
-	return sales.Address{Street: f.Get("address.street"), City: f.Get("address.city"), Postcode: f.Get("address.postcode")}
 }
 
 func addressFields(r *console.Request, required bool) templ.Component {

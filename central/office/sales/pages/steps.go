@@ -18,29 +18,21 @@ import (
 
 // stepRequest turns a step's form into the request of its route.
 func stepRequest(r *console.Request, step sales.Step) any {
-	f, ref := r.Form, seen(r)
-	switch step {
+	switch f := r.Form; step {
 	case sales.Application:
-		return sales.ApplicationRequest{Ref: ref, ApplicationData: applicationOf(f)}
+		return web.Bind(r, f, sales.ApplicationRequest{})
 	case sales.Identity:
-		return sales.IdentityRequest{
-			Ref: ref, TaxNumber: f.Get("tax_number"), Verified: f.Checked("verified"), NotDuplicate: f.Checked("not_duplicate"),
-			Document: customers.Document{Kind: f.Get("document.kind"), Number: f.Get("document.number"), ExpiresOn: f.Get("document.expires_on")},
-		}
+		return web.Bind(r, f, sales.IdentityRequest{})
 	case sales.Offer:
-		return sales.OfferRequest{Ref: ref, Offering: f.Get("offering"), Account: f.Get("account")}
+		return web.Bind(r, f, sales.OfferRequest{})
 	case sales.Contract:
-		return sales.ContractRequest{Ref: ref, Language: f.Get("language"), TermMonths: wholeNumber(r, "term_months"), Signed: f.Checked("signed")}
+		return web.Bind(r, f, sales.ContractRequest{})
 	case sales.Installation:
-		in := sales.InstallationRequest{Ref: ref, Address: addressOf(f), Installer: f.Get("installer"), Equipment: new(f.List("equipment")), Completed: f.Checked("completed")}
-		if at := f.Time(r, "appointment"); !at.IsZero() {
-			in.Appointment = &at
-		}
-		return in
+		return web.Bind(r, f, sales.InstallationRequest{Equipment: new(f.List("equipment"))})
 	case sales.Provisioning:
-		return sales.ProvisioningRequest{Ref: ref, Login: f.Get("login"), Password: f.Values.Get("password"), IPAddress: f.Get("ip_address")}
+		return web.Bind(r, f, sales.ProvisioningRequest{})
 	default:
-		return ref
+		return seen(r)
 	}
 }
 
