@@ -15,17 +15,14 @@ import (
 	"meridian/central/api"
 	"meridian/central/office/customers"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/fixture"
 	"meridian/central/office/officetest"
 	"meridian/central/office/sales"
 	"meridian/central/orders"
 	"meridian/central/store"
 )
 
-func TestMain(m *testing.M) { officetest.Main(m) }
-
-type body = map[string]any
-
-const root = "/v1/sales-orders"
+const ordersRoute = "/v1/sales-orders"
 
 // The price of this plan does not depend on the day of the month.
 const northern = `
@@ -41,58 +38,41 @@ overrun: owed
 
 // shop is a centre whose regions have no nodes, and a client of one of its users.
 type shop struct {
-	*officetest.Client
-	t      *testing.T
-	centre *officetest.Centre
+	*fixture.World
+	centre *officetest.Centre // calls the API as admin
 	agent  officetest.User
 	people *atomic.Int64
 }
 
-func open(t *testing.T) shop {
-	c := officetest.Start(t, func(cfg *central.Config) {
+func openShop(t *testing.T) shop {
+	c := fixture.Start(t, func(cfg *central.Config) {
 		cfg.Outside.PrivateTargets, cfg.Outside.PublicURL = []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}, "https://isp.example"
 	})
 	c.Post("/v1/offerings", northern, nil)
 	c.Post("/v1/entities/default", body{"name": "Test Telecom"}, nil)
 	c.Post("/v1/equipment", body{"model": "Router", "deposit": "30.00", "serials": []string{"SN1", "SN2", "SN3"}}, nil)
-	s := shop{t: t, centre: c, agent: c.User("ann", access.Agent), people: &atomic.Int64{}}
+	s := shop{World: c, centre: c.Centre, agent: c.User("ann", access.Agent), people: &atomic.Int64{}}
 	return s.as(s.agent.Token)
 }
 
 func (s shop) as(token string) shop {
-	s.Client = officetest.NewClient(s.t, s.centre.URL, token)
+	s.World = visit(s.T, s.centre, token)
 	return s
 }
 
 func (s shop) admin() shop { return s.as(officetest.AdminToken) }
 
-func (s shop) run(name string, test func(shop)) {
-	s.t.Run(name, func(t *testing.T) {
-		s.t = t
-		test(s.as(s.agent.Token))
+func (s shop) run(t *testing.T, name string, test func(shop)) {
+	t.Run(name, func(t *testing.T) {
+		s.World = visit(t, s.centre, s.agent.Token)
+		test(s)
 	})
 }
 
-func (s shop) equal(what string, got, want any) {
-	s.t.Helper()
-	if fmt.Sprint(got) != fmt.Sprint(want) {
-		s.t.Errorf("%s: got %v, want %v", what, got, want)
-	}
-}
-
-func (s shop) contains(text string, wanted ...string) {
-	s.t.Helper()
-	for _, want := range wanted {
-		if !strings.Contains(text, want) {
-			s.t.Errorf("%q is missing in:\n%s", want, text)
-		}
-	}
-}
-
 func (s shop) refuses(status int, field, path string, in any) {
-	s.t.Helper()
+	s.T.Helper()
 	got := s.Refused(status, http.MethodPost, path, in)
-	s.equal(got.Message, got.Field, field)
+	s.Equal(got.Message, got.Field, field)
 }
 
 func address() body { return body{"street": "14 Heron Lane", "city": "Kiel"} }
@@ -105,14 +85,14 @@ func (s shop) application() body {
 
 // start returns the new order's path.
 func (s shop) start(in body) string {
-	s.t.Helper()
+	s.T.Helper()
 	var o sales.Order
-	s.Post(root, in, &o)
-	return root + "/" + o.ID
+	s.Post(ordersRoute, in, &o)
+	return ordersRoute + "/" + o.ID
 }
 
 func (s shop) order(path string) (o sales.Detail) {
-	s.t.Helper()
+	s.T.Helper()
 	s.Get(path, &o)
 	return o
 }
@@ -123,7 +103,7 @@ func (s shop) page(path string) string {
 
 // reach passes steps with valid data until the order is at a step.
 func (s shop) reach(path string, step sales.Step) {
-	s.t.Helper()
+	s.T.Helper()
 	for o := s.order(path); o.Step != step; o = s.order(path) {
 		in := map[sales.Step]any{
 			sales.Identity:     body{"document": body{"number": fmt.Sprint("DOC-0000", o.Number)}, "verified": true},
@@ -143,26 +123,19 @@ func (s shop) customer(id string) (c customers.Customer) {
 
 func (s shop) queued(query, path string) bool {
 	var list api.List[sales.Item]
-	s.Get(root+"?"+query, &list)
+	s.Get(ordersRoute+"?"+query, &list)
 	for _, o := range list.Items {
-		if root+"/"+o.ID == path {
+		if ordersRoute+"/"+o.ID == path {
 			return true
 		}
 	}
 	return false
 }
 
-func (s shop) do(fn func(ctx context.Context, tx store.Tx) error) {
-	s.t.Helper()
-	if err := s.centre.Env.DB.Do(s.t.Context(), "test", fn); err != nil {
-		s.t.Fatal(err)
-	}
-}
-
 // answer gives north's result for a subscription's open commands.
 func (s shop) answer(subscription, status, detail string) {
 	env := s.centre.Env
-	s.do(func(ctx context.Context, tx store.Tx) error {
+	s.Tx(func(ctx context.Context, tx store.Tx) error {
 		list, err := env.DB.Orders(tx).OpenOf(ctx, []string{subscription})
 		if err == nil {
 			_, err = env.Core.Orders.Answered(ctx, tx, "north", 1, db.Column(list, func(o orders.Order) orders.Answer {
@@ -175,13 +148,10 @@ func (s shop) answer(subscription, status, detail string) {
 
 // await has the regions say that they serve the order's subscription, until the order stops waiting.
 func (s shop) await(path string) (o sales.Detail) {
-	s.t.Helper()
-	officetest.Eventually(s.t, "the order stops waiting", func() bool {
+	s.T.Helper()
+	s.Await("the order stops waiting", func() bool {
 		o = s.order(path)
-		s.do(func(ctx context.Context, tx store.Tx) error {
-			_, err := db.Exec(ctx, tx, "answer", `UPDATE region_queries SET answer = $2 WHERE subject = $1 AND answer IS NULL`, o.Subscription, []byte("{}"))
-			return err
-		})
+		s.Exec(`UPDATE region_queries SET answer = $2 WHERE subject = $1 AND answer IS NULL`, o.Subscription, []byte("{}"))
 		return o.State != sales.Waiting
 	})
 	return o

@@ -1,8 +1,7 @@
-package branches_test
+package sales_test
 
 import (
 	"bytes"
-	"context"
 	"encoding/base64"
 	"fmt"
 	"slices"
@@ -13,9 +12,9 @@ import (
 	"meridian/central/api"
 	"meridian/central/office/branches"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/fixture"
 	"meridian/central/office/invoices"
 	"meridian/central/office/officetest"
-	"meridian/central/store"
 	"meridian/internal/branch/pack"
 	"meridian/internal/money"
 	"meridian/internal/verify"
@@ -23,48 +22,21 @@ import (
 
 const eur = money.Micro
 
-func TestMain(m *testing.M) { officetest.MainWithVictim(m, victim) }
-
-// fixture is one branch in the region north.
-type fixture struct {
-	*officetest.Client
-	t        *testing.T
-	centre   *officetest.Centre
+// branch is one branch in the region north.
+type branch struct {
+	*fixture.World
 	id, path string
 }
 
-func newBranch(t *testing.T, c *officetest.Centre, id string) *fixture {
-	f := &fixture{officetest.NewClient(t, c.URL, officetest.AdminToken), t, c, id, branches.Path + "/" + id}
+func newBranch(t *testing.T, c *officetest.Centre, id string) *branch {
+	f := &branch{visit(t, c, officetest.AdminToken), id, branches.Path + "/" + id}
 	f.Post(branches.Path, branches.NewBranch{ID: id, Name: id, Region: "north"}, nil)
 	return f
 }
 
-func (f *fixture) must(err error) {
-	f.t.Helper()
-	if err != nil {
-		f.t.Fatal(err)
-	}
-}
-
-func (f *fixture) want(what string, got, want any) {
-	f.t.Helper()
-	if fmt.Sprint(got) != fmt.Sprint(want) {
-		f.t.Errorf("%s: got %v, want %v", what, got, want)
-	}
-}
-
-func (f *fixture) contains(got any, parts ...string) {
-	f.t.Helper()
-	for _, part := range parts {
-		if !strings.Contains(fmt.Sprint(got), part) {
-			f.t.Errorf("%q is not in %v", part, got)
-		}
-	}
-}
-
 // upload sends a package in parts, and maps and checks it.
-func (f *fixture) upload(zip []byte) {
-	f.t.Helper()
+func (f *branch) upload(zip []byte) {
+	f.T.Helper()
 	var p branches.Package
 	for part := range slices.Chunk(zip, min(len(zip)/2+1, branches.MaxPart)) {
 		f.Post(f.path+"/packages", branches.Upload{Content: base64.StdEncoding.EncodeToString(part), Package: p.Number, Offset: p.Size, More: int(p.Size)+len(part) < len(zip)}, &p)
@@ -73,15 +45,15 @@ func (f *fixture) upload(zip []byte) {
 	f.run("/checks", "{}")
 }
 
-func (f *fixture) runPath(r branches.Run) string {
+func (f *branch) runPath(r branches.Run) string {
 	return fmt.Sprintf("%s/runs/%s/%d", f.path, r.Kind, r.Number)
 }
 
-func (f *fixture) await(r branches.Run) branches.Run {
-	f.t.Helper()
+func (f *branch) await(r branches.Run) branches.Run {
+	f.T.Helper()
 	for path, deadline := f.runPath(r), time.Now().Add(5*time.Minute); r.State == branches.Running; time.Sleep(20 * time.Millisecond) {
 		if time.Now().After(deadline) || r.Job.Error != "" && r.Job.Failures > 1 {
-			f.t.Fatalf("%s does not end: %+v", path, r.Job)
+			f.T.Fatalf("%s does not end: %+v", path, r.Job)
 		}
 		r = branches.Run{}
 		f.Get(path, &r)
@@ -89,23 +61,23 @@ func (f *fixture) await(r branches.Run) branches.Run {
 	return r
 }
 
-func (f *fixture) try(path string, body any) (r branches.Run) {
-	f.t.Helper()
+func (f *branch) try(path string, body any) (r branches.Run) {
+	f.T.Helper()
 	f.Post(f.path+path, body, &r)
 	return f.await(r)
 }
 
-func (f *fixture) run(path string, body any) branches.Run {
-	f.t.Helper()
+func (f *branch) run(path string, body any) branches.Run {
+	f.T.Helper()
 	r := f.try(path, body)
 	if r.State != branches.Done {
-		f.t.Fatalf("%s: %s: %v", path, r.Error, f.problems(r))
+		f.T.Fatalf("%s: %s: %v", path, r.Error, f.problems(r))
 	}
 	return r
 }
 
-func list[T any](f *fixture, path string) (all []T) {
-	f.t.Helper()
+func list[T any](f *branch, path string) (all []T) {
+	f.T.Helper()
 	for after := ""; ; {
 		var page api.List[T]
 		f.Get(path+"?limit=25&after="+after, &page)
@@ -115,12 +87,12 @@ func list[T any](f *fixture, path string) (all []T) {
 	}
 }
 
-func (f *fixture) problems(r branches.Run) []branches.Problem {
+func (f *branch) problems(r branches.Run) []branches.Problem {
 	return list[branches.Problem](f, f.runPath(r)+"/problems")
 }
 
 // accounts returns a run's lines by old account id.
-func (f *fixture) accounts(r branches.Run) map[string]branches.AccountLine {
+func (f *branch) accounts(r branches.Run) map[string]branches.AccountLine {
 	out := map[string]branches.AccountLine{}
 	for _, a := range list[branches.AccountLine](f, f.runPath(r)+"/accounts") {
 		out[a.Source] = a
@@ -128,38 +100,34 @@ func (f *fixture) accounts(r branches.Run) map[string]branches.AccountLine {
 	return out
 }
 
-func (f *fixture) waiveAll() {
+func (f *branch) waiveAll() {
 	if found := list[branches.Finding](f, f.path+"/findings"); len(found) > 0 {
 		f.Post(f.path+"/waivers", branches.WaiveRequest{Keys: db.Column(found, func(x branches.Finding) string { return x.Key }), Reason: "known"}, nil)
 	}
 }
 
-func (f *fixture) query(sql string, args ...any) string {
-	f.t.Helper()
-	rows, err := store.Read(f.t.Context(), f.centre.Env.Reports, "test", func(ctx context.Context, tx store.Tx) ([]any, error) {
-		return db.Values[any](ctx, tx, "test", sql, args...)
-	})
-	f.must(err)
-	return strings.TrimSpace(fmt.Sprintln(rows...))
+func (f *branch) query(sql string, args ...any) string {
+	f.T.Helper()
+	return strings.TrimSpace(fmt.Sprintln(fixture.Values[any](f.T, f.Env.Reports, sql, args...)...))
 }
 
-func (f *fixture) balance(account string) string {
+func (f *branch) balance(account string) string {
 	var out struct{ Balance string }
 	f.Get("/v1/accounts/"+account+"/credit", &out)
 	return out.Balance
 }
 
-func (f *fixture) verify() {
-	f.t.Helper()
-	ctx := f.t.Context()
-	findings, err := invoices.Verify(ctx, f.centre.Env.DB)
-	f.must(err)
-	reader, err := f.centre.Env.DB.Reader(ctx)
-	f.must(err)
+func (f *branch) verify() {
+	f.T.Helper()
+	ctx := f.T.Context()
+	findings, err := invoices.Verify(ctx, f.Env.DB)
+	fixture.Must(f.T, err)
+	reader, err := f.Env.DB.Reader(ctx)
+	fixture.Must(f.T, err)
 	defer reader.Close(ctx)
 	for _, x := range append(findings, verify.Check(ctx, reader, nil, nil, verify.Options{})...) {
 		if !x.OK {
-			f.t.Errorf("verify %s: %s", x.ID, x.Detail)
+			f.T.Errorf("verify %s: %s", x.ID, x.Detail)
 		}
 	}
 }
@@ -183,30 +151,30 @@ func service(id string) pack.Subscription {
 }
 
 // take uploads a package with the plan p, maps that to the offering home, and waives the findings.
-func (f *fixture) take(at time.Time, rows ...[]any) {
-	f.t.Helper()
+func (f *branch) take(at time.Time, rows ...[]any) {
+	f.T.Helper()
 	var zip bytes.Buffer
 	w := pack.NewWriter(&zip, pack.Branch{Name: f.id, Currency: "EUR", Zone: "UTC", ExtractedAt: at})
-	f.must(pack.Add(w, pack.Plan{ID: "p", Price: 20 * eur}))
+	fixture.Must(f.T, pack.Add(w, pack.Plan{ID: "p", Price: 20 * eur}))
 	for _, row := range slices.Concat(rows...) {
 		switch row := row.(type) {
 		case pack.Customer:
-			f.must(pack.Add(w, row))
+			fixture.Must(f.T, pack.Add(w, row))
 		case pack.Account:
-			f.must(pack.Add(w, row))
+			fixture.Must(f.T, pack.Add(w, row))
 		case pack.Subscription:
-			f.must(pack.Add(w, row))
+			fixture.Must(f.T, pack.Add(w, row))
 		case pack.Invoice:
-			f.must(pack.Add(w, row))
+			fixture.Must(f.T, pack.Add(w, row))
 		case pack.Payment:
-			f.must(pack.Add(w, row))
+			fixture.Must(f.T, pack.Add(w, row))
 		case pack.Charge:
-			f.must(pack.Add(w, row))
+			fixture.Must(f.T, pack.Add(w, row))
 		default:
-			f.must(pack.Add(w, row.(pack.Session)))
+			fixture.Must(f.T, pack.Add(w, row.(pack.Session)))
 		}
 	}
-	f.must(w.Close())
+	fixture.Must(f.T, w.Close())
 	f.upload(zip.Bytes())
 	f.Post(f.path+"/plans", branches.MapRequest{Plan: list[branches.Plan](f, f.path+"/plans")[0].Key, Offering: "home"}, nil)
 	f.waiveAll()

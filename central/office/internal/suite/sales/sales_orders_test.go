@@ -1,7 +1,6 @@
 package sales_test
 
 import (
-	"context"
 	"io"
 	"net/http"
 	"net/http/httptest"
@@ -15,27 +14,26 @@ import (
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/office/customers"
-	"meridian/central/office/db"
-	"meridian/central/office/officetest"
+	"meridian/central/office/internal/fixture"
 	"meridian/central/office/sales"
 	"meridian/central/orders"
-	"meridian/central/store"
 	"meridian/internal/send/mail/mailtest"
 )
 
 func TestOrders(t *testing.T) {
-	s := open(t)
-	s.run("a lead becomes a service", leadToService)
-	s.run("invalid data passes no step", invalidData)
-	s.run("duplicates, blocklist and credit", checks)
-	s.run("send back and cancel", sendBackAndCancel)
-	s.run("plan change", planChange)
-	s.run("a minimum term binds self-care", minimumTerm)
-	s.run("relocation", relocation)
-	s.run("termination", terminate)
-	s.run("personal data", personalData)
-	s.run("forms", forms)
-	s.run("settings, owners and queues", settings) // last, because it changes the process
+	t.Parallel()
+	s := openShop(t)
+	s.run(t, "a lead becomes a service", leadToService)
+	s.run(t, "invalid data passes no step", invalidData)
+	s.run(t, "duplicates, blocklist and credit", checks)
+	s.run(t, "send back and cancel", sendBackAndCancel)
+	s.run(t, "plan change", planChange)
+	s.run(t, "a minimum term binds self-care", minimumTerm)
+	s.run(t, "relocation", relocation)
+	s.run(t, "termination", terminate)
+	s.run(t, "personal data", personalData)
+	s.run(t, "forms", forms)
+	s.run(t, "settings, owners and queues", settings) // last, because it changes the process
 }
 
 func leadToService(s shop) {
@@ -45,7 +43,7 @@ func leadToService(s shop) {
 		hook.Store(string(text))
 	}))
 	defer tv.Close()
-	smtp := mailtest.Start(s.t)
+	smtp := mailtest.Start(s.T)
 	var lead, endpoint struct{ ID string }
 	s.admin().Post("/v1/webhooks", body{"name": "TV", "url": tv.URL, "events": []string{"sales_order.provisioned"}}, &endpoint)
 	defer s.admin().Post("/v1/webhooks/"+endpoint.ID+"/delete", nil, nil)
@@ -55,18 +53,18 @@ func leadToService(s shop) {
 
 	in := body{"process": "new_connection", "lead": lead.ID, "address": address()}
 	path := s.start(in)
-	s.refuses(409, "lead", root, in)
+	s.refuses(409, "lead", ordersRoute, in)
 	s.reach(path, sales.Installation)
 	s.Post(path+"/installation", body{"equipment": []string{"sn-1"}}, nil)
 	s.reach(path, sales.Activation)
 	o := s.order(path)
-	officetest.Eventually(s.t, "the outside system is told", func() bool { return hook.Load() != nil })
-	s.contains(hook.Load().(string), "sales_order.provisioned", o.ID)
-	s.contains(s.page(path), "until 40.00 EUR is paid") // the fee and the deposit
+	s.Await("the outside system is told", func() bool { return hook.Load() != nil })
+	s.Contains(hook.Load().(string), "sales_order.provisioned", o.ID)
+	s.Contains(s.page(path), "until 40.00 EUR is paid") // the fee and the deposit
 
 	s.Post("/v1/deposits", body{"account": o.Account, "amount": "50.00", "method": "cash"}, nil)
 	before := s.customer(o.Customer)
-	s.equal("before activation", []any{before.Name, before.Accounts[0].Balance, len(before.Subscriptions)}, "[Lena Lead 50.00 0]")
+	s.Equal("before activation", []any{before.Name, before.Accounts[0].Balance, len(before.Subscriptions)}, "[Lena Lead 50.00 0]")
 
 	statuses := make([]int, 2)
 	var wg sync.WaitGroup
@@ -75,31 +73,31 @@ func leadToService(s shop) {
 	}
 	wg.Wait()
 	slices.Sort(statuses)
-	s.equal("two clerks", statuses, "[201 409]")
+	s.Equal("two clerks", statuses, "[201 409]")
 	after := s.customer(o.Customer)
-	s.equal("after activation", []any{after.Accounts[0].Balance, len(after.Subscriptions), len(after.Addresses)}, "[20.00 1 1]")
-	s.contains(s.page(path), "Region north does not respond")
+	s.Equal("after activation", []any{after.Accounts[0].Balance, len(after.Subscriptions), len(after.Addresses)}, "[20.00 1 1]")
+	s.Contains(s.page(path), "Region north does not respond")
 	s.refuses(409, "", path+"/cancel", body{"reason": "too late"})
 	s.refuses(409, "step", path+"/welcome", nil)
 
-	s.equal("step", s.await(path).Step, sales.Welcome)
+	s.Equal("step", s.await(path).Step, sales.Welcome)
 	s.refuses(409, "", path+"/send-back", body{"step": "offer", "reason": "too late"})
 	s.Post(path+"/welcome", nil, nil)
-	smtp.Wait(s.t, o.Login, "Northern", "https://isp.example/my/")
+	smtp.Wait(s.T, o.Login, "Northern", "https://isp.example/my/")
 	done := s.order(path)
-	s.equal("closed", []any{done.State, len(o.Password), len(done.Password)}, "[done 12 0]")
-	s.contains(s.page("/console/customers/"+o.Customer+"/history"), "First contact", "Order started", "Order carried out", "Equipment handed over")
-	s.contains(s.admin().Do(http.MethodGet, "/v1/dealers", "", nil).Body, `"accrued":"15.00"`)
+	s.Equal("closed", []any{done.State, len(o.Password), len(done.Password)}, "[done 12 0]")
+	s.Contains(s.page("/console/customers/"+o.Customer+"/history"), "First contact", "Order started", "Order carried out", "Equipment handed over")
+	s.Contains(s.admin().Do(http.MethodGet, "/v1/dealers", "", nil).Body, `"accrued":"15.00"`)
 }
 
 func invalidData(s shop) {
 	for field, value := range (body{"name": " ", "phone": "call me", "email": "nobody", "region": "", "code": "NOPE", "reason": "price"}) {
 		in := s.application()
 		in[field] = value
-		s.refuses(400, field, root, in)
+		s.refuses(400, field, ordersRoute, in)
 	}
-	s.refuses(400, "address.street", root, body{"process": "new_connection", "name": "A", "phone": "5550100", "region": "north"})
-	s.refuses(400, "subscription", root, body{"process": "relocation"})
+	s.refuses(400, "address.street", ordersRoute, body{"process": "new_connection", "name": "A", "phone": "5550100", "region": "north"})
+	s.refuses(400, "subscription", ordersRoute, body{"process": "relocation"})
 	other := s.centre.Subscriber("Other", "taken", "south", "")
 	in := s.application()
 	in["region"] = "south"
@@ -131,18 +129,18 @@ func checks(s shop) {
 	s.admin().Post("/v1/credit-checks/"+s.order(first).Credit.ID+"/decide", body{"decline": true}, nil)
 	s.refuses(409, "", first+"/credit", nil)
 
-	s.refuses(409, "not_duplicate", root, in)
+	s.refuses(409, "not_duplicate", ordersRoute, in)
 	in["not_duplicate"] = true
 	second := s.start(in)
 	s.admin().Post("/v1/blocklist", body{"kind": "document", "value": "STOLEN-1", "reason": "fraud"}, nil)
-	s.contains(s.Refused(409, http.MethodPost, second+"/identity", body{"verified": true, "not_duplicate": true, "document": body{"number": "stolen 1"}}).Message, "blocklist")
+	s.Contains(s.Refused(409, http.MethodPost, second+"/identity", body{"verified": true, "not_duplicate": true, "document": body{"number": "stolen 1"}}).Message, "blocklist")
 	identity := body{"verified": true, "document": body{"number": "HONEST-1"}}
 	s.refuses(409, "not_duplicate", second+"/identity", identity)
 	identity["not_duplicate"] = true
 	s.Post(second+"/identity", identity, nil)
 	s.reach(second, sales.Activation)
 	s.admin().Post("/v1/blocklist", body{"kind": "document", "value": "HONEST-1", "reason": "fraud"}, nil)
-	s.contains(s.Refused(409, http.MethodPost, second+"/activation", nil).Message, "blocklist")
+	s.Contains(s.Refused(409, http.MethodPost, second+"/activation", nil).Message, "blocklist")
 }
 
 func sendBackAndCancel(s shop) {
@@ -163,17 +161,17 @@ func sendBackAndCancel(s shop) {
 
 	s.refuses(400, "step", first+"/send-back", body{"step": "welcome", "reason": "to skip a step"})
 	s.admin().Post(first+"/send-back", body{"step": "application", "reason": "wrong house"}, nil)
-	s.contains(s.page(first), "Sent back by admin: wrong house")
-	s.equal("returned to", s.order(first).Assignee, "ann")
+	s.Contains(s.page(first), "Sent back by admin: wrong house")
+	s.Equal("returned to", s.order(first).Assignee, "ann")
 	s.Post(first+"/application", body{"region": "north", "address": body{"street": "41 Heron Lane", "city": "Kiel"}}, nil)
 	s.reach(first, sales.Provisioning)
 	after := s.order(first)
-	s.equal("same account, new contract", []any{after.Account == before.Account, after.Contract != before.Contract, after.Login, len(after.Equipment)}, "[true true wanted 1]")
+	s.Equal("same account, new contract", []any{after.Account == before.Account, after.Contract != before.Contract, after.Login, len(after.Equipment)}, "[true true wanted 1]")
 
 	s.refuses(400, "reason", first+"/cancel", body{"reason": " "})
 	s.Post(first+"/cancel", body{"reason": "no cable in the street"}, nil)
 	s.refuses(409, "", first+"/provisioning", line)
-	s.equal("balance", s.customer(before.Customer).Accounts[0].Balance, "0.00")
+	s.Equal("balance", s.customer(before.Customer).Accounts[0].Balance, "0.00")
 	s.Post(second+"/provisioning", line, nil)
 	s.Post(second+"/send-back", body{"step": "installation", "reason": "a router is free now"}, nil)
 	s.Post(second+"/installation", router, nil)
@@ -183,20 +181,20 @@ func planChange(s shop) {
 	sub := s.centre.Subscriber("Paula", "paula", "north", "50.00")
 	in := body{"process": "plan_change", "subscription": sub.Subscription}
 	path := s.start(in)
-	s.refuses(409, "subscription", root, in)
+	s.refuses(409, "subscription", ordersRoute, in)
 	s.refuses(400, "offering", path+"/offer", body{"offering": "home"})
-	s.contains(s.page(path), "cheapest first", "Northern")
+	s.Contains(s.page(path), "cheapest first", "Northern")
 	s.reach(path, sales.Activation)
-	s.contains(s.page(path), "Change to Northern")
+	s.Contains(s.page(path), "Change to Northern")
 	s.Post(path+"/activation", nil, nil)
 	s.answer(sub.Subscription, orders.Refused, "refused: the offering is unknown")
-	s.equal("after a refusal", s.await(path).State, sales.Open)
-	s.contains(s.page(path), "The region refused", "the offering is unknown")
+	s.Equal("after a refusal", s.await(path).State, sales.Open)
+	s.Contains(s.page(path), "The region refused", "the offering is unknown")
 	s.Post(path+"/activation", nil, nil)
 	s.answer(sub.Subscription, orders.Executed, "executed")
-	s.equal("state", s.await(path).State, sales.Done)
-	s.equal("plan", s.customer(sub.Customer).Subscriptions[0].Offering, "northern")
-	s.refuses(400, "region", root, body{"process": "relocation", "subscription": sub.Subscription, "region": "south", "address": address()})
+	s.Equal("state", s.await(path).State, sales.Done)
+	s.Equal("plan", s.customer(sub.Customer).Subscriptions[0].Offering, "northern")
+	s.refuses(400, "region", ordersRoute, body{"process": "relocation", "subscription": sub.Subscription, "region": "south", "address": address()})
 }
 
 func relocation(s shop) {
@@ -204,43 +202,43 @@ func relocation(s shop) {
 	path := s.start(body{"process": "relocation", "subscription": sub.Subscription, "address": address()})
 	s.reach(path, sales.Activation)
 	s.Post(path+"/activation", nil, nil)
-	s.equal("within the region", s.order(path).State, sales.Done)
+	s.Equal("within the region", s.order(path).State, sales.Done)
 
 	north, south := s.as(s.centre.User("nina", access.Agent, "north").Token), s.as(s.centre.User("sam", access.Agent, "south").Token)
 	in := body{"process": "relocation", "subscription": sub.Subscription, "region": "south", "address": body{"street": "2 Palm Road", "city": "Ulm"}}
-	north.refuses(403, "region", root, in)
-	south.refuses(403, "subscription", root, in)
+	north.refuses(403, "region", ordersRoute, in)
+	south.refuses(403, "subscription", ordersRoute, in)
 	path = s.start(in)
 	north.Refused(403, http.MethodGet, path, nil)
 	north.refuses(403, "id", path+"/cancel", body{"reason": "not mine"})
-	s.equal("listed", []bool{north.queued("", path), south.queued("", path)}, "[false true]")
+	s.Equal("listed", []bool{north.queued("", path), south.queued("", path)}, "[false true]")
 	south.Post(path+"/installation", body{"equipment": []string{"SN3"}}, nil)
 	south.reach(path, sales.Activation)
 	south.refuses(403, "customer", path+"/activation", nil)
-	s.contains(s.page(path), "moves from north to south")
+	s.Contains(s.page(path), "moves from north to south")
 	s.Post(path+"/activation", nil, nil)
-	s.equal("no deposit before the move", s.customer(sub.Customer).Accounts[0].Balance, "50.00")
+	s.Equal("no deposit before the move", s.customer(sub.Customer).Accounts[0].Balance, "50.00")
 	s.answer(sub.Subscription, orders.Executed, "executed")
-	s.equal("state", s.await(path).State, sales.Done)
+	s.Equal("state", s.await(path).State, sales.Done)
 	var personal customers.Personal
 	s.Get("/v1/customers/"+sub.Customer+"/personal", &personal)
-	s.equal("addresses", personal.Addresses, []customers.Address{{Kind: "service", Street: "2 Palm Road", City: "Ulm"}})
-	s.equal("balance", s.customer(sub.Customer).Accounts[0].Balance, "20.00")
+	s.Equal("addresses", personal.Addresses, []customers.Address{{Kind: "service", Street: "2 Palm Road", City: "Ulm"}})
+	s.Equal("balance", s.customer(sub.Customer).Accounts[0].Balance, "20.00")
 }
 
 // The account keeps a service, so there is no final invoice, which would need a real region.
 func terminate(s shop) {
 	sub := s.centre.Subscriber("Tom", "tom", "north", "")
 	s.Post("/v1/customers/"+sub.Customer+"/services", body{"account": sub.Account, "region": "north", "offering": "home", "login": "tom2", "password": "secret"}, nil)
-	s.refuses(400, "reason", root, body{"process": "termination", "subscription": sub.Subscription})
+	s.refuses(400, "reason", ordersRoute, body{"process": "termination", "subscription": sub.Subscription})
 	path := s.start(body{"process": "termination", "subscription": sub.Subscription, "reason": "price"})
-	s.contains(s.page(path), "Terminate the service")
+	s.Contains(s.page(path), "Terminate the service")
 	s.Post(path+"/activation", nil, nil)
 	s.answer(sub.Subscription, orders.Executed, "executed")
 	o := s.await(path)
-	s.equal("state", o.State, sales.Done)
-	s.contains(s.Do(http.MethodGet, "/v1/terminations/"+o.Termination, "", nil).Body, `"reason":"price"`)
-	s.refuses(409, "subscription", root, body{"process": "plan_change", "subscription": sub.Subscription})
+	s.Equal("state", o.State, sales.Done)
+	s.Contains(s.Do(http.MethodGet, "/v1/terminations/"+o.Termination, "", nil).Body, `"reason":"price"`)
+	s.refuses(409, "subscription", ordersRoute, body{"process": "plan_change", "subscription": sub.Subscription})
 }
 
 func personalData(s shop) {
@@ -248,26 +246,22 @@ func personalData(s shop) {
 	s.reach(path, sales.Activation)
 	o := s.order(path)
 	export := s.Do(http.MethodGet, "/v1/customers/"+o.Customer+"/export", "", nil).Body
-	s.contains(export, "14 Heron Lane")
-	s.equal("the password is exported", strings.Contains(export, o.Password), false)
+	s.Contains(export, "14 Heron Lane")
+	s.Equal("the password is exported", strings.Contains(export, o.Password), false)
 
-	var stored [][]byte
-	s.do(func(ctx context.Context, tx store.Tx) (err error) {
-		stored, err = db.Values[[]byte](ctx, tx, "read", `SELECT body FROM idempotency UNION ALL SELECT sealed FROM sales_orders
-			UNION ALL SELECT convert_to(object || before || after, 'UTF8') FROM audit_log`)
-		return err
-	})
+	stored := fixture.Values[[]byte](s.T, s.Env.DB, `SELECT body FROM idempotency UNION ALL SELECT sealed FROM sales_orders
+		UNION ALL SELECT convert_to(object || before || after, 'UTF8') FROM audit_log`)
 	auditor := s.as(s.centre.User("audrey", access.ReadOnly).Token)
 	seen := string(slices.Concat(stored...)) + auditor.Do(http.MethodGet, path, "", nil).Body
-	s.equal("audited", strings.Contains(seen, "sales-order/"+o.ID), true)
-	s.equal("in clear", []bool{strings.Contains(seen, "Heron Lane"), strings.Contains(seen, o.Password)}, "[false false]")
+	s.Equal("audited", strings.Contains(seen, "sales-order/"+o.ID), true)
+	s.Equal("in clear", []bool{strings.Contains(seen, "Heron Lane"), strings.Contains(seen, o.Password)}, "[false false]")
 	cashier := s.as(s.centre.User("carl", access.Cashier).Token)
-	s.equal("in a cashier's history", strings.Contains(cashier.Do(http.MethodGet, "/v1/customers/"+o.Customer+"/history", "", nil).Body, "sales_order"), false)
+	s.Equal("in a cashier's history", strings.Contains(cashier.Do(http.MethodGet, "/v1/customers/"+o.Customer+"/history", "", nil).Body, "sales_order"), false)
 
 	s.admin().Post("/v1/customers/"+o.Customer+"/erase", nil, nil)
 	erased := s.order(path)
-	s.equal("state", erased.State, sales.Cancelled)
-	s.equal("data", erased.Data, sales.Data{})
+	s.Equal("state", erased.State, sales.Cancelled)
+	s.Equal("data", erased.Data, sales.Data{})
 	s.centre.Subscriber("Next", o.Login, "north", "")
 }
 
@@ -288,30 +282,30 @@ func settings(s shop) {
 		admin.Post(process, change, nil)
 	}
 	s.reach(earlier, sales.Credit)
-	s.refuses(400, "email", root, s.application())
+	s.refuses(400, "email", ordersRoute, s.application())
 	path := s.start(body{"process": "new_connection", "name": "Quick", "email": "quick@example.net", "region": "north"})
-	s.equal("step", s.order(path).Step, sales.Offer)
+	s.Equal("step", s.order(path).Step, sales.Offer)
 	queues := func(who shop) []bool {
 		return []bool{who.queued("queue=mine", path), who.queued("queue=role", path), who.queued("queue=overdue", path)}
 	}
-	s.equal("at the offer", [][]bool{queues(s), queues(fitter)}, "[[true true false] [false false false]]")
+	s.Equal("at the offer", [][]bool{queues(s), queues(fitter)}, "[[true true false] [false false false]]")
 	s.reach(path, sales.Installation)
-	s.equal("at the installation", [][]bool{queues(s), queues(fitter)}, "[[false false false] [false true false]]")
+	s.Equal("at the installation", [][]bool{queues(s), queues(fitter)}, "[[false false false] [false true false]]")
 	s.refuses(403, "owner", path+"/installation", body{"completed": true})
 	s.refuses(400, "assignee", path+"/assign", body{"assignee": "ann"})
 	s.Post(path+"/assign", body{"assignee": "fred"}, nil)
-	s.contains(s.centre.Page(user, "/console/sales-orders/"+s.order(path).ID).Text(), "Street, house and flat", "The installation is done")
+	s.Contains(s.centre.Page(user, "/console/sales-orders/"+s.order(path).ID).Text(), "Street, house and flat", "The installation is done")
 	fitter.refuses(400, "address.street", path+"/installation", body{"completed": true})
 	fitter.Post(path+"/installation", body{"address": address(), "appointment": time.Now().Add(-3 * time.Hour)}, nil)
-	s.equal("after a missed appointment", queues(fitter), "[true true true]")
+	s.Equal("after a missed appointment", queues(fitter), "[true true true]")
 	fitter.Post(path+"/installation", body{"completed": true}, nil)
 	fitter.Refused(403, http.MethodPost, path+"/provisioning", body{"login": "free"})
 
 	for _, sort := range []string{"due", "-due", "number", "-number"} {
 		var both, first, second api.List[sales.Item]
-		s.Get(root+"?limit=2&sort="+sort, &both)
-		s.Get(root+"?limit=1&sort="+sort, &first)
-		s.Get(root+"?limit=1&sort="+sort+"&after="+first.Next, &second)
-		s.equal("the second page by "+sort, second.Items[0].ID, both.Items[1].ID)
+		s.Get(ordersRoute+"?limit=2&sort="+sort, &both)
+		s.Get(ordersRoute+"?limit=1&sort="+sort, &first)
+		s.Get(ordersRoute+"?limit=1&sort="+sort+"&after="+first.Next, &second)
+		s.Equal("the second page by "+sort, second.Items[0].ID, both.Items[1].ID)
 	}
 }

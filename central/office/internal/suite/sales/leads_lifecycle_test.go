@@ -1,4 +1,4 @@
-package leads_test
+package sales_test
 
 import (
 	"context"
@@ -17,8 +17,8 @@ import (
 	"meridian/central/store"
 )
 
-// names lists leads one to a page.
-func names(c *officetest.Client, query string) string {
+// leadNames lists leads one to a page.
+func leadNames(c *officetest.Client, query string) string {
 	var found []string
 	for after := ""; ; {
 		var page api.List[leads.Lead]
@@ -33,44 +33,44 @@ func names(c *officetest.Client, query string) string {
 }
 
 func TestFromTheFormToTheCustomer(t *testing.T) {
-	w := start(t)
+	w := startLeads(t)
 	good := []string{"name", "Zoë Quill", "phone", "+44 7700 900123", "email", "quill@example.org", "address", "1 Heron Lane", "comment", "after six please", "ref", "shop", "consent", "true", "_key", "k"}
 	w.apply(http.StatusNotFound, good...)
 	w.openForm()
 	for field, value := range map[string]string{"name": "a\x00", "phone": "12", "email": "x", "address": "\xff", "comment": strings.Repeat("я", 2001), "ref": "no\x00ne", "consent": ""} {
-		w.has(w.apply(http.StatusUnprocessableEntity, append([]string{field, value}, good...)...), `id="field-`+field+`-help"><p class="error"`)
+		w.Contains(w.apply(http.StatusUnprocessableEntity, append([]string{field, value}, good...)...), `id="field-`+field+`-help"><p class="error"`)
 	}
 	for range 2 {
-		w.has(w.apply(http.StatusOK, good...), "Thank you")
+		w.Contains(w.apply(http.StatusOK, good...), "Thank you")
 	}
 	for _, query := range []string{"", "q=qui+zoe", "q=07700900123", "state=due&owner=-&code=shop"} {
-		w.equal(query, names(w.Client, query), "Zoë Quill")
+		w.Equal(query, leadNames(w.Client, query), "Zoë Quill")
 	}
 	id, agent, service := w.query(`SELECT id FROM leads`), w.User("omar", access.Agent), w.Server.Office().Leads
 	route := "/v1/leads/" + id
 	agent.Post(route+"/notes", body{"text": "wants fast fibre", "next_call": "2041-01-12T10:00:00Z"}, nil)
-	w.equal("due or unlike", names(w.Client, "state=due")+names(w.Client, "q=uill"), "")
+	w.Equal("due or unlike", leadNames(w.Client, "state=due")+leadNames(w.Client, "q=uill"), "")
 	var d leads.Details
 	agent.Get(route, &d)
-	w.equal("the lead", fmt.Sprint(d.Contact, d.State, d.Owner, d.Dealer, d.ConsentAt != nil), "{Zoë Quill +447•••••••23 q•••@example.org •••}contactedomarCorner Shoptrue")
-	w.has(agent.Do(http.MethodGet, route+"/contact", "", nil).Body, "+447700900123")
+	w.Equal("the lead", fmt.Sprint(d.Contact, d.State, d.Owner, d.Dealer, d.ConsentAt != nil), "{Zoë Quill +447•••••••23 q•••@example.org •••}contactedomarCorner Shoptrue")
+	w.Contains(agent.Do(http.MethodGet, route+"/contact", "", nil).Body, "+447700900123")
 	agent.Post(route, body{"address": "2 Heron Lane"}, nil)
 
 	w.account("zoe", "EUR")
-	w.tx(func(ctx context.Context, tx store.Tx) error {
+	w.Tx(func(ctx context.Context, tx store.Tx) error {
 		a, err := service.StartOrder(ctx, tx, agent.Principal, id, "first")
 		if err != nil {
 			return err
 		}
-		w.equal("the applicant", a.Address+" "+a.Code, "2 Heron Lane SHOP")
+		w.Equal("the applicant", a.Address+" "+a.Code, "2 Heron Lane SHOP")
 		if _, err := service.StartOrder(ctx, tx, agent.Principal, id, "second"); !fault.Is(err, fault.Conflict) {
 			return fmt.Errorf("a second order: %w", err)
 		}
 		return service.OrderCancelled(ctx, tx, id)
 	})
-	w.equal("after a cancelled order", names(w.Client, "state=due"), "Zoë Quill")
+	w.Equal("after a cancelled order", leadNames(w.Client, "state=due"), "Zoë Quill")
 	for range 2 {
-		w.tx(func(ctx context.Context, tx store.Tx) error { return service.Win(ctx, tx, id, "zoe") })
+		w.Tx(func(ctx context.Context, tx store.Tx) error { return service.Win(ctx, tx, id, "zoe") })
 	}
 	var notes api.List[care.HistoryEntry]
 	w.Get("/v1/customers/zoe/history?topic=notes", &notes)
@@ -79,13 +79,13 @@ func TestFromTheFormToTheCustomer(t *testing.T) {
 	}
 	stored := w.Do(http.MethodGet, "/v1/audit", "", nil).Body + w.query(`SELECT data FROM events`) +
 		w.query(`SELECT body FROM idempotency UNION ALL SELECT sealed FROM leads UNION ALL SELECT sealed FROM lead_history`)
-	w.has(stored, route+"/contact")
+	w.Contains(stored, route+"/contact")
 	for _, secret := range []string{"Zoë Quill", "447700900123", "quill@example", "Heron Lane", "after six", "fast fibre"} {
-		w.equal(secret+" is stored in clear", strings.Contains(stored, secret), false)
+		w.Equal(secret+" is stored in clear", strings.Contains(stored, secret), false)
 	}
-	w.has(w.Do(http.MethodGet, "/v1/customers/zoe/export", "", nil).Body, "2 Heron Lane")
+	w.Contains(w.Do(http.MethodGet, "/v1/customers/zoe/export", "", nil).Body, "2 Heron Lane")
 	w.Post("/v1/customers/zoe/erase", `{}`, nil)
-	w.equal("after erasure", w.query(`SELECT id FROM leads UNION ALL SELECT lead_id FROM lead_history`), "")
+	w.Equal("after erasure", w.query(`SELECT id FROM leads UNION ALL SELECT lead_id FROM lead_history`), "")
 
 	erasureAfterCancelledOrders(w)
 
@@ -93,12 +93,12 @@ func TestFromTheFormToTheCustomer(t *testing.T) {
 	for range 9 {
 		w.apply(http.StatusOK, good...)
 	}
-	w.has(w.apply(http.StatusTooManyRequests, good...), "too many requests", "1 Heron Lane")
-	w.goTo(time.January, 11)
+	w.Contains(w.apply(http.StatusTooManyRequests, good...), "too many requests", "1 Heron Lane")
+	w.SetClock(morningOf(time.January, 11))
 	w.apply(http.StatusOK, good...)
 }
 
-func erasureAfterCancelledOrders(w *world) {
+func erasureAfterCancelledOrders(w *leadsWorld) {
 	w.account("max", "EUR")
 	w.account("eve", "EUR")
 	var lead, order struct{ ID string }
@@ -109,13 +109,13 @@ func erasureAfterCancelledOrders(w *world) {
 		w.Post("/v1/sales-orders/"+order.ID+"/cancel", body{"reason": "too slow"}, nil)
 	}
 	w.Post("/v1/leads/"+lead.ID+"/win", body{"customer": "eve"}, nil)
-	w.has(w.Do(http.MethodGet, "/v1/customers/max/export", "", nil).Body, "Gave Up")
+	w.Contains(w.Do(http.MethodGet, "/v1/customers/max/export", "", nil).Body, "Gave Up")
 	w.Post("/v1/customers/max/erase", `{}`, nil)
-	w.equal("leads of cancelled orders after erasure", names(w.Client, ""), "Taken Over")
+	w.Equal("leads of cancelled orders after erasure", leadNames(w.Client, ""), "Taken Over")
 }
 
 func TestRegionsAndRetention(t *testing.T) {
-	w := start(t)
+	w := startLeads(t)
 	w.openForm()
 	north, south := w.User("nina", access.Agent, "north"), w.User("sam", access.Agent, "south")
 	routes := map[string]string{}
@@ -124,8 +124,8 @@ func TestRegionsAndRetention(t *testing.T) {
 		north.Post("/v1/leads", body{"name": name, "phone": "5550100", "source": "call"}, &l)
 		routes[name] = "/v1/leads/" + l.ID
 	}
-	w.equal("the longest waiting first", names(north.Client, "state=due&owner=nina"), "idle, lost, planned, won, deleted")
-	w.equal("another region's leads", names(south.Client, ""), "")
+	w.Equal("the longest waiting first", leadNames(north.Client, "state=due&owner=nina"), "idle, lost, planned, won, deleted")
+	w.Equal("another region's leads", leadNames(south.Client, ""), "")
 	south.Refused(http.StatusForbidden, http.MethodGet, routes["idle"], nil)
 	south.Refused(http.StatusForbidden, http.MethodGet, routes["idle"]+"/contact", nil)
 	south.Refused(http.StatusForbidden, http.MethodPost, routes["idle"]+"/notes", `{"text":"x"}`)
@@ -134,7 +134,7 @@ func TestRegionsAndRetention(t *testing.T) {
 	var moved, stayed leads.Details
 	south.Get(routes["idle"], &moved)
 	north.Get(routes["lost"], &stayed)
-	w.equal("leads with the same phone", fmt.Sprint(len(moved.SamePhone), len(stayed.SamePhone)), "0 3")
+	w.Equal("leads with the same phone", fmt.Sprint(len(moved.SamePhone), len(stayed.SamePhone)), "0 3")
 
 	w.Post(routes["lost"]+"/lose", `{"reason":"price"}`, nil)
 	w.refuses(http.StatusConflict, "lead", routes["lost"]+"/notes", `{"text":"x"}`)
@@ -144,9 +144,9 @@ func TestRegionsAndRetention(t *testing.T) {
 	w.account("ann", "EUR")
 	w.Post(routes["won"]+"/win", `{"customer":"ann"}`, nil)
 	w.Post(routes["deleted"]+"/delete", `{}`, nil)
-	w.goTo(time.January, 20)
+	w.SetClock(morningOf(time.January, 20))
 	w.Post("/v1/leads", body{"name": "recent", "email": "r@example.org"}, nil)
-	w.equal("before", names(w.Client, ""), "recent, won, planned, lost, idle")
-	w.goTo(time.February, 10)
-	officetest.Eventually(t, "old leads are deleted", func() bool { return names(w.Client, "") == "recent, won, planned" })
+	w.Equal("before", leadNames(w.Client, ""), "recent, won, planned, lost, idle")
+	w.SetClock(morningOf(time.February, 10))
+	w.Await("old leads are deleted", func() bool { return leadNames(w.Client, "") == "recent, won, planned" })
 }

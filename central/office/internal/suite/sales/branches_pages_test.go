@@ -1,4 +1,4 @@
-package pages_test
+package sales_test
 
 import (
 	"bytes"
@@ -9,47 +9,42 @@ import (
 	"time"
 
 	"meridian/central/access"
-	"meridian/central/office/officetest"
+	"meridian/central/office/internal/fixture"
 	"meridian/internal/branch/pack"
 	"meridian/internal/branch/sample"
 	"meridian/internal/web/webtest"
 )
 
-func TestMain(m *testing.M) { officetest.Main(m) }
+const lakePage = "/console/branches/lake"
 
-const page = "/console/branches/lake"
-
-// run starts a step, and waits until its result has opened by itself.
-func run(b *webtest.Browser, button string) {
+// runStep starts a step, and waits until its result has opened by itself.
+func runStep(b *webtest.Browser, button string) {
 	b.Click(button)
 	b.Wait(`!location.pathname.endsWith("/progress") && document.readyState === "complete"`)
 }
 
-func upload(b *webtest.Browser, data []byte) {
+func uploadPackage(b *webtest.Browser, data []byte) {
 	b.Eval(fmt.Sprintf(`(() => {
 		const chosen = new DataTransfer();
 		chosen.items.add(new File([Uint8Array.from(atob(%q), c => c.charCodeAt(0))], "lake.zip"));
 		document.querySelector("input[type=file]").files = chosen.files;
 		return "";
 	})()`, base64.StdEncoding.EncodeToString(data)))
-	run(b, "Upload the package")
+	runStep(b, "Upload the package")
 }
 
 // An admin follows the advice at the top of each page. The crawl of the demo checks most pages with axe.
 //
 //meridian:deep
 func TestBrowserAdviceLeadsThroughAllSteps(t *testing.T) {
-	c := officetest.Start(t)
+	c := fixture.Start(t)
 	o := sample.Options{Subscribers: 30, At: time.Now(), NAS: "127.0.0.1"}
 	var file bytes.Buffer
-	if _, err := sample.Write(&file, "package", o); err != nil {
-		t.Fatal(err)
-	}
+	_, err := sample.Write(&file, "package", o)
+	fixture.Must(t, err)
 	c.Subscriber("Namesake", o.Login(3), "south", "")
 	p, err := pack.Read(bytes.NewReader(file.Bytes()), int64(file.Len()))
-	if err != nil {
-		t.Fatal(err)
-	}
+	fixture.Must(t, err)
 	for known := range pack.Rows[pack.Customer](t.Context(), p) {
 		if known.ID == "5" {
 			c.Post("/v1/customers", map[string]any{"kind": "individual", "name": known.Name, "emails": []string{known.Email}}, nil)
@@ -61,9 +56,9 @@ func TestBrowserAdviceLeadsThroughAllSteps(t *testing.T) {
 	b.Fill("Name", "Lakeside Net")
 	b.Fill("Short id", "lake")
 	b.Click("Add branch")
-	upload(b, []byte("not a package"))
+	uploadPackage(b, []byte("not a package"))
 	b.See("not a complete ZIP file")
-	upload(b, file.Bytes())
+	uploadPackage(b, file.Bytes())
 
 	b.See("Choose an offering for each old plan", "With a personal price or speed", "Not mapped")
 	b.Click("Choose offering")
@@ -78,12 +73,12 @@ func TestBrowserAdviceLeadsThroughAllSteps(t *testing.T) {
 	b.Click("Logins already taken")
 	b.See("u000003.lake", "keeps working")
 
-	run(b, "Run the check")
+	runStep(b, "Run the check")
 	b.See("Critical findings hold their accounts back", "Payment booked twice", "500.00")
 	if !strings.HasPrefix(b.Download("Download as XLSX"), "PK") {
 		t.Error("the findings are not a workbook")
 	}
-	if text := c.Page(c.User("guard", access.Security), page+"/check").Text(); !strings.Contains(text, "Payment booked twice") || strings.Contains(text, "Run the check") {
+	if text := c.Page(c.User("guard", access.Security), lakePage+"/check").Text(); !strings.Contains(text, "Payment booked twice") || strings.Contains(text, "Run the check") {
 		t.Errorf("the security department sees: %s", text)
 	}
 	b.Click("Go there")
@@ -99,10 +94,10 @@ func TestBrowserAdviceLeadsThroughAllSteps(t *testing.T) {
 		waive()
 	}
 
-	run(b, "Start a dry run")
+	runStep(b, "Start a dry run")
 	b.See("Reconciled", "Compare Meridian's charges")
 	b.Click("New parallel run")
-	run(b, "Compare charges")
+	runStep(b, "Compare charges")
 	b.See("No-go", "1 / 30 > 1%", "the offering's price differs")
 	b.Check("branch-parallel")
 	b.Click("Settings")
@@ -110,8 +105,8 @@ func TestBrowserAdviceLeadsThroughAllSteps(t *testing.T) {
 	b.Fill("Unexplained share of the old charges, at most", "10")
 	b.Click("Save")
 	b.See("No-go") // thresholds do not apply backwards
-	b.Open(page + "/new-parallel-run")
-	run(b, "Compare charges")
+	b.Open(lakePage + "/new-parallel-run")
+	runStep(b, "Compare charges")
 	b.See("The branch is ready")
 
 	b.Click("New wave")
@@ -120,13 +115,13 @@ func TestBrowserAdviceLeadsThroughAllSteps(t *testing.T) {
 	b.Tick("pilot", true)
 	b.Click("Continue")
 	b.Axe()
-	run(b, "Move the accounts")
+	runStep(b, "Move the accounts")
 	b.See("is offline")
-	b.Open(page + "/new-wave")
+	b.Open(lakePage + "/new-wave")
 	b.Tick("pilot", true)
 	b.Fill("Reason to move without a go from the parallel run, or into an offline region", "It is installed tomorrow")
 	b.Click("Continue")
-	run(b, "Move the accounts")
+	runStep(b, "Move the accounts")
 	b.See("Accounts moved: 3", "Reconciled")
 	b.Click("11")
 	b.Click("Old system")
@@ -134,16 +129,16 @@ func TestBrowserAdviceLeadsThroughAllSteps(t *testing.T) {
 	b.Click("Old sessions")
 	b.See(o.Login(11), "sessions.csv")
 
-	b.Open(page + "/roll-back")
+	b.Open(lakePage + "/roll-back")
 	b.Click("Roll back this wave")
 	b.Fill("Reason", "Wrong speeds")
-	run(b, "Roll back this wave")
+	runStep(b, "Roll back this wave")
 	b.See("Accounts moved: 0", "Book the payments and charges")
 	b.Axe()
 	if text := b.Download("Download as CSV"); !strings.Contains(text, "amount") {
 		t.Errorf("the export is %q", text)
 	}
-	b.Open(page + "/extract")
+	b.Open(lakePage + "/extract")
 	b.Click("Delete packages")
 	b.Click("Delete packages")
 	b.See("Extract the branch's data")

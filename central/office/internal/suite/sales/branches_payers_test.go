@@ -1,4 +1,4 @@
-package branches_test
+package sales_test
 
 import (
 	"encoding/base64"
@@ -14,17 +14,17 @@ import (
 )
 
 // transfer imports a bank statement with one credit of today, and checks what becomes of it.
-func (f *fixture) transfer(amount, payer, text, want string) (l bank.Line) {
-	f.t.Helper()
+func (f *branch) transfer(amount, payer, text, want string) (l bank.Line) {
+	f.T.Helper()
 	file := fmt.Sprintf("Date,Amount,Currency,Payer,Payer account,Purpose\n%s,%s,EUR,%s,XX00TEST0000000001,%s\n", time.Now().UTC().Format(time.DateOnly), amount, payer, text)
 	var i bank.Import
 	f.Post("/v1/bank/imports", bank.Upload{Name: "statement", Content: base64.StdEncoding.EncodeToString([]byte(file)), Start: true}, &i)
-	officetest.Eventually(f.t, "the statement is imported", func() bool {
+	f.Await("the statement is imported", func() bool {
 		f.Get("/v1/bank/imports/"+i.ID, &i)
 		return i.State == bank.Done
 	})
 	f.Get("/v1/bank/transactions/"+list[bank.Line](f, "/v1/bank/imports/"+i.ID+"/transactions")[0].ID, &l)
-	f.want(text, fmt.Sprint(l.State, "/", l.Reason), want)
+	f.Equal(text, fmt.Sprint(l.State, "/", l.Reason), want)
 	return l
 }
 
@@ -43,29 +43,29 @@ func found(c *officetest.Client, text string) (out []string) {
 	return out
 }
 
-func oldContractNumbers(f *fixture) {
-	f.centre.Subscriber("Native", "native", "north", "")
+func oldContractNumbers(f *branch) {
+	f.Subscriber("Native", "native", "north", "")
 	number := f.query(`SELECT a.number FROM accounts AS a JOIN subscriptions AS s ON s.account = a.id WHERE s.login = 'native'`)
 	f.take(time.Now(), withContract("letters", "LK-77/19"), withContract("short", "417"), withContract("clash", number))
 	made := f.accounts(f.run("/waves", everyone))
-	f.want("search", found(f.Client, "lk-77/19"), "[Customer letters by contract]")
-	f.want("a number with two meanings", found(f.Client, number), "[Native by account Customer clash by contract]")
-	f.want("from another region", found(f.centre.User("outsider", access.Agent, "south").Client, "417"), "[]")
-	f.contains(f.Do("GET", "/v1/bank/accounts?q=417", "", nil), made["short"].Account)
+	f.Equal("search", found(f.Client, "lk-77/19"), "[Customer letters by contract]")
+	f.Equal("a number with two meanings", found(f.Client, number), "[Native by account Customer clash by contract]")
+	f.Equal("from another region", found(f.User("outsider", access.Agent, "south").Client, "417"), "[]")
+	f.Contains(f.Do("GET", "/v1/bank/accounts?q=417", "", nil).Body, made["short"].Account)
 
-	f.contains(f.transfer("1.00", "Xa", "account "+number, "unidentified/ambiguous").Suggestions, "Native", made["clash"].Account)
+	f.Contains(fmt.Sprint(f.transfer("1.00", "Xa", "account "+number, "unidentified/ambiguous").Suggestions), "Native", made["clash"].Account)
 	l := f.transfer("2.00", "Xb", "по договору № 417", "unidentified/no_match")
-	f.contains(l.Suggestions, made["short"].Account, "contract")
+	f.Contains(fmt.Sprint(l.Suggestions), made["short"].Account, "contract")
 	f.Post("/v1/bank/transactions/"+l.ID+"/assign", `{"remember":true,"parts":[{"account":"`+made["short"].Account+`"}]}`, nil)
 	f.transfer("3.00", "Xb", "contract 417", "credited/payer")
-	f.contains(f.transfer("4.00", "Xb", "internet lk-77/19", "unidentified/ambiguous").Suggestions, made["letters"].Account)
+	f.Contains(fmt.Sprint(f.transfer("4.00", "Xb", "internet lk-77/19", "unidentified/ambiguous").Suggestions), made["letters"].Account)
 
 	f.run("/waves/1/roll-back", `{"reason":"test"}`)
-	f.want("search after a roll-back", found(f.Client, "LK-77/19"), "[]")
-	f.want("suggestions after a roll-back", f.transfer("5.00", "Xb", "internet", "unidentified/no_match").Suggestions, "[]")
+	f.Equal("search after a roll-back", found(f.Client, "LK-77/19"), "[]")
+	f.Equal("suggestions after a roll-back", f.transfer("5.00", "Xb", "internet", "unidentified/no_match").Suggestions, "[]")
 }
 
-func oneStatementInBothSystems(f *fixture) {
+func oneStatementInBothSystems(f *branch) {
 	now := time.Now()
 	first := pack.Payment{ID: "1", Account: "both", Time: now.Add(-time.Hour), Amount: 10 * eur, Method: "bank"}
 	f.take(now, subscriber("both", 10*eur), []any{first})
@@ -76,12 +76,12 @@ func oneStatementInBothSystems(f *fixture) {
 		pack.Payment{ID: "2", Account: "both", Time: now, Amount: 25 * eur, Method: "cash"},
 		pack.Payment{ID: "3", Account: "both", Time: now, Amount: 25 * eur, Method: "bank"}})
 	wave := f.run("/waves", branches.WaveRequest{Rest: true, Override: "test"})
-	f.want("each payment once", f.balance(account), "60.00")
-	f.contains(f.problems(wave), "payments.csv:4", "same amount")
-	f.contains(wave.Result.Notes, "not booked")
+	f.Equal("each payment once", f.balance(account), "60.00")
+	f.Contains(fmt.Sprint(f.problems(wave)), "payments.csv:4", "same amount")
+	f.Contains(fmt.Sprint(wave.Result.Notes), "not booked")
 }
 
-func afterARollBack(f *fixture) {
+func afterARollBack(f *branch) {
 	f.take(time.Now().Add(-time.Hour), subscriber("spent", 0), subscriber("saved", 0))
 	made := f.accounts(f.run("/waves", everyone))
 	for _, a := range made {
@@ -89,7 +89,7 @@ func afterARollBack(f *fixture) {
 	}
 	f.Post("/v1/accounts/"+made["spent"].Account+"/adjustments", `{"kind":"manual_charge","amount":"20.00","reason":"fee"}`, nil)
 	f.run("/waves/1/roll-back", `{"reason":"test"}`)
-	f.contains(f.accounts(f.run("/dry-runs", "{}"))["spent"].Note, "since this extract")
+	f.Contains(f.accounts(f.run("/dry-runs", "{}"))["spent"].Note, "since this extract")
 	f.take(time.Now().Add(time.Minute), subscriber("saved", 0))
-	f.contains(f.problems(f.run("/dry-runs", "{}")), "may be missing", "20.00")
+	f.Contains(fmt.Sprint(f.problems(f.run("/dry-runs", "{}"))), "may be missing", "20.00")
 }

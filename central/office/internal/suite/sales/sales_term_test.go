@@ -1,20 +1,17 @@
 package sales_test
 
 import (
-	"context"
 	"net/http"
 
 	"meridian/central/office/calendar"
-	"meridian/central/office/db"
 	"meridian/central/office/portal/portaltest"
 	"meridian/central/office/sales"
 	"meridian/central/office/selfcare/services"
 	"meridian/central/orders"
-	"meridian/central/store"
 )
 
 func minimumTerm(s shop) {
-	site, change := portaltest.New(s.t, s.centre), body{"offering": "home"}
+	site, change := portaltest.New(s.T, s.centre), body{"offering": "home"}
 	for login, months := range map[string]int{"bound": 12, "unbound": 0} {
 		sub := s.centre.Subscriber(login, login, "north", "50.00")
 		path := s.start(body{"process": "plan_change", "subscription": sub.Subscription})
@@ -27,17 +24,14 @@ func minimumTerm(s shop) {
 
 		customer, route := site.SignIn(sub.Customer), "/my/api/services/"+sub.Subscription
 		if months > 0 {
-			s.contains(customer.Refused(http.StatusConflict, http.MethodPost, route+"/plan", change).Message, "minimum term")
+			s.Contains(customer.Refused(http.StatusConflict, http.MethodPost, route+"/plan", change).Message, "minimum term")
 			var service services.ServiceDetails
 			customer.Get(route, &service)
-			s.equal("the term's end", service.NextChangeAt.Unix(), calendar.AddMonths(o.ActivatedAt.UTC(), months).Unix())
-			s.do(func(ctx context.Context, tx store.Tx) error {
-				_, err := db.Exec(ctx, tx, "end the term", `UPDATE sales_orders SET term_ends_at = created_at WHERE id = $1`, o.ID)
-				return err
-			})
+			s.Equal("the term's end", service.NextChangeAt.Unix(), calendar.AddMonths(o.ActivatedAt.UTC(), months).Unix())
+			s.Exec(`UPDATE sales_orders SET term_ends_at = created_at WHERE id = $1`, o.ID)
 		}
 		var placed services.ServiceOrder
 		customer.Post(route+"/plan", change, &placed)
-		s.equal(login, placed.State, services.Waiting)
+		s.Equal(login, placed.State, services.Waiting)
 	}
 }

@@ -1,4 +1,4 @@
-package branches_test
+package sales_test
 
 import (
 	"errors"
@@ -10,14 +10,15 @@ import (
 
 	"meridian/central"
 	"meridian/central/office/branches"
+	"meridian/central/office/internal/fixture"
 	"meridian/central/office/officetest"
 	"meridian/internal/branch/pack"
 )
 
 const keysEnv = "BRANCHES_TEST_KEYS"
 
-// victim sets up a centre that gets SIGKILL at the commit of its second batch.
-func victim(cfg *central.Config, round int) {
+// killWave sets up a centre that gets SIGKILL at the commit of its second batch.
+func killWave(cfg *central.Config, round int) {
 	cfg.OfficeClock = func() time.Time { return time.Now().Add(time.Duration(round+1) * time.Hour) } // past the last lease
 	cfg.RegionKeys = map[string]string{"north": os.Getenv(keysEnv)}
 	var batches atomic.Int64
@@ -33,7 +34,7 @@ func victim(cfg *central.Config, round int) {
 func TestDeepAKilledWaveContinuesWithoutDuplicates(t *testing.T) {
 	const subscribers = 1300 // two partitions, seven batches
 	var leaveJobs atomic.Bool
-	c := officetest.Start(t, func(cfg *central.Config) {
+	c := fixture.Start(t, func(cfg *central.Config) {
 		cfg.Database.BeforeCommit = func(name string, _ int) error {
 			if name == "jobs.claim" && leaveJobs.Load() {
 				return errors.New("the job is for the victims")
@@ -42,7 +43,7 @@ func TestDeepAKilledWaveContinuesWithoutDuplicates(t *testing.T) {
 		}
 	})
 	t.Setenv(keysEnv, c.Config.RegionKeys["north"])
-	f := newBranch(t, c, "killed")
+	f := newBranch(t, c.Centre, "killed")
 	rows := [][]any{{pack.Payment{ID: "stray", Account: "nobody", Time: time.Now(), Amount: eur}}}
 	for i := range subscribers { // the payments run backwards
 		rows = append(rows, append(subscriber(fmt.Sprint("k", i), eur), pack.Payment{ID: fmt.Sprint(i), Account: fmt.Sprint("k", subscribers-1-i), Time: time.Now(), Amount: eur}))
@@ -53,19 +54,18 @@ func TestDeepAKilledWaveContinuesWithoutDuplicates(t *testing.T) {
 	f.Post(f.path+"/waves", branches.WaveRequest{Count: subscribers, HoldBack: true, Override: "test"}, &wave)
 	c.Server.Close()
 	for round := range 3 {
-		c.RunVictim(round)
+		c.RunVictim("wave", round)
 	}
 
 	leaveJobs.Store(false)
-	c.Config.OfficeClock = func() time.Time { return time.Now().Add(5 * time.Hour) }
-	f.centre = officetest.Serve(t, c.Config)
-	f.Client = f.centre.Client
+	c.Pass(5 * time.Hour)
+	f.Centre = officetest.Serve(t, c.Config)
 	wave = f.await(wave)
-	f.want("counts", wave.Result.Counts, "map[equal:1300 warnings:1]")
-	f.want("balances", total(wave, "balances"), "1300/1300 1300.00/1300.00")
+	f.Equal("counts", wave.Result.Counts, "map[equal:1300 warnings:1]")
+	f.Equal("balances", total(wave, "balances"), "1300/1300 1300.00/1300.00")
 	for _, table := range []string{"customers", "accounts", "subscriptions", "payments", "branch_history", "branch_lines WHERE class = 'equal'"} {
-		f.want(table, f.query(`SELECT count(*) FROM `+table), subscribers)
+		f.Equal(table, f.query(`SELECT count(*) FROM `+table), subscribers)
 	}
-	f.want("rolled back", total(f.run("/waves/1/roll-back", `{"reason":"test"}`), "reversed"), "1300/1300 1300.00/1300.00")
+	f.Equal("rolled back", total(f.run("/waves/1/roll-back", `{"reason":"test"}`), "reversed"), "1300/1300 1300.00/1300.00")
 	f.verify()
 }

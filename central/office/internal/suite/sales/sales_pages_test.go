@@ -19,31 +19,31 @@ func forms(s shop) {
 	order := func(page string) sales.Detail { return s.order(strings.Replace(page, "/console/", "/v1/", 1)) }
 	page, _ := submit("one")
 	again, _ := submit("one")
-	s.equal("a double click", again, page)
+	s.Equal("a double click", again, page)
 	o := order(page)
 
 	_, text := submit("two")
-	s.contains(text, "Another customer has the same details", "Order for the existing customer Olga <b>")
+	s.Contains(text, "Another customer has the same details", "Order for the existing customer Olga <b>")
 	second, _ := submit("two", "customer", o.Customer)
-	s.equal("customer", order(second).Customer, o.Customer)
+	s.Equal("customer", order(second).Customer, o.Customer)
 
 	for _, key := range []string{"a tab", "a stale tab"} {
 		got := s.centre.SubmitPage(s.agent, page, "_key", key, "at", "identity", "version", "1", "document.number", "FORM-1", "verified", "true")
-		s.equal(key, []any{got.Status, order(page).Step}, "[303 credit]")
+		s.Equal(key, []any{got.Status, order(page).Step}, "[303 credit]")
 	}
-	s.contains(s.page("/console/customers/"+o.Customer), "is in progress")
-	s.contains(s.page("/console/customers/"+o.Customer+"/orders"), "Credit check", "Identity check")
-	s.contains(s.page("/console/"), "My orders")
+	s.Contains(s.page("/console/customers/"+o.Customer), "is in progress")
+	s.Contains(s.page("/console/customers/"+o.Customer+"/orders"), "Credit check", "Identity check")
+	s.Contains(s.page("/console/"), "My orders")
 	s.centre.SubmitPage(s.agent, page+"/assign", "assignee", "admin")
-	s.equal("assignee", order(page).Assignee, "admin")
+	s.Equal("assignee", order(page).Assignee, "admin")
 	s.centre.SubmitPage(s.agent, page+"/send-back", "step", "identity", "reason", "unreadable")
 	s.centre.SubmitPage(s.agent, page+"/cancel", "reason", "gave up")
-	s.contains(s.page(page), "Cancelled at: Identity check", "gave up")
+	s.Contains(s.page(page), "Cancelled at: Identity check", "gave up")
 }
 
 //meridian:deep
 func TestBrowserWizard(t *testing.T) {
-	s := open(t)
+	s := openShop(t)
 	b := s.centre.Browser(access.Admin)
 	b.Open("/console/sales-processes")
 	b.Tick("E-mail", true)
@@ -75,13 +75,13 @@ func TestBrowserWizard(t *testing.T) {
 	for traffic, cheapest := range map[string]string{"": "northern", "1": "metered", "500": "northern"} {
 		b.Fill("Traffic a month, GB", traffic)
 		b.Click("Apply")
-		s.equal("the first plan", b.Eval(`document.querySelector('[name=offering]').value`), cheapest)
+		s.Equal("the first plan", b.Eval(`document.querySelector('[name=offering]').value`), cheapest)
 	}
 	b.Check("orders-offer")
 	b.Tick("Northern", true)
 	b.Click("Continue")
 	b.Click("Prepare the contract")
-	s.equal("the contract", b.Download("Open the contract")[:4], "%PDF")
+	s.Equal("the contract", b.Download("Open the contract")[:4], "%PDF")
 	b.Tick("The customer has signed", true)
 	b.Click("Continue")
 	b.Fill("Appointment", time.Now().UTC().Format("2006-01-02T15:04"))

@@ -1,4 +1,4 @@
-package integration_test
+package sales_test
 
 import (
 	"bytes"
@@ -21,6 +21,7 @@ import (
 	"meridian/central/office/customers"
 	"meridian/central/office/db"
 	"meridian/central/office/equipment"
+	"meridian/central/office/internal/fixture"
 	"meridian/central/office/officetest"
 	"meridian/central/office/postpaid"
 	"meridian/central/office/screening"
@@ -31,44 +32,28 @@ import (
 	"meridian/internal/webhook"
 )
 
-func TestMain(m *testing.M) { officetest.Main(m) }
-
 const post = http.MethodPost
 
-type world struct {
-	*officetest.Centre
+type stepsWorld struct {
+	*fixture.World
 	o *office.Office
-	t *testing.T
 }
 
-func start(t *testing.T) *world {
-	c := officetest.Start(t, func(cfg *central.Config) {
+func startSteps(t *testing.T) *stepsWorld {
+	c := fixture.Start(t, func(cfg *central.Config) {
 		cfg.Outside.PrivateTargets = []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}
 	})
-	return &world{c, c.Server.Office(), t}
+	return &stepsWorld{c, c.Server.Office()}
 }
 
-func (w *world) do(fn func(context.Context, store.Tx) error) {
-	w.t.Helper()
-	if err := w.Env.DB.Do(w.t.Context(), "test", fn); err != nil {
-		w.t.Fatal(err)
-	}
-}
-
-func (w *world) want(what, want string, got ...any) {
-	w.t.Helper()
-	if text := strings.TrimSpace(fmt.Sprintln(got...)); text != want {
-		w.t.Errorf("%s: got %q, want %q", what, text, want)
-	}
-}
-
-func (w *world) credit(account string) (c postpaid.AccountCredit) {
+func (w *stepsWorld) credit(account string) (c postpaid.AccountCredit) {
 	w.Get("/v1/accounts/"+account+"/credit", &c)
 	return c
 }
 
 func TestSteps(t *testing.T) {
-	w := start(t)
+	t.Parallel()
+	w := startSteps(t)
 	southerner := w.User("southerner", access.Agent, "south")
 	w.screensApplicants(southerner)
 	w.asksTheOutsideService()
@@ -79,19 +64,19 @@ func TestSteps(t *testing.T) {
 }
 
 // check runs a credit check to its end.
-func (w *world) check(order, customer string) (k screening.CreditCheck) {
-	w.do(func(ctx context.Context, tx store.Tx) (err error) {
+func (w *stepsWorld) check(order, customer string) (k screening.CreditCheck) {
+	w.Tx(func(ctx context.Context, tx store.Tx) (err error) {
 		k, err = w.o.Screening.CheckCredit(ctx, tx, order, customer)
 		return err
 	})
-	officetest.Eventually(w.t, "the check ends", func() bool {
+	w.Await("the check ends", func() bool {
 		w.Get("/v1/credit-checks/"+k.ID, &k)
 		return k.State != screening.Pending
 	})
 	return k
 }
 
-func (w *world) screensApplicants(southerner officetest.User) {
+func (w *stepsWorld) screensApplicants(southerner officetest.User) {
 	old := w.Subscriber("Ivan Orlov", "ivan", "north", "")
 	w.Post("/v1/customers/change", `{"customer":"`+old.Customer+`","phones":["+7 916 123-45-67"],"document":{"number":"45 01 123456"}}`, nil)
 	for _, kind := range []string{"manual_charge", "write_off"} {
@@ -101,26 +86,26 @@ func (w *world) screensApplicants(southerner officetest.User) {
 	w.Post("/v1/customers", `{"kind":"individual","name":"orlov ivan","phones":["89161234567"],"document":{"number":"4501123456"},"open_account":true}`, &again)
 	var all, limited screening.Findings
 	w.Post("/v1/screenings", screening.Applicant{Customer: again.ID}, &all)
-	w.want("the duplicate", "1 [document phone name] 12.00", len(all.Duplicates), all.Duplicates[0].MatchedBy, all.Duplicates[0].Debts[0].Amount)
+	w.Want("1 [document phone name] 12.00", len(all.Duplicates), all.Duplicates[0].MatchedBy, all.Duplicates[0].Debts[0].Amount)
 	southerner.Post("/v1/screenings", screening.Applicant{Customer: again.ID}, &limited)
-	w.want("from another region", "0 1", len(limited.Duplicates), limited.Elsewhere)
+	w.Want("0 1", len(limited.Duplicates), limited.Elsewhere)
 
 	var b screening.Block
 	w.Post("/v1/blocklist", `{"kind":"phone","value":"+7 (916) 1234567","reason":"fraud"}`, &b)
-	w.want("blocked", "declined", w.check("o1", again.ID).State)
+	w.Equal("blocked", w.check("o1", again.ID).State, "declined")
 	w.Post("/v1/blocklist/"+b.ID+"/remove", nil, nil)
-	w.want("unblocked", "written_off", w.check("o1", again.ID).Rule)
+	w.Equal("unblocked", w.check("o1", again.ID).Rule, "written_off")
 	apply := func(ctx context.Context, tx store.Tx) error {
 		return w.o.Screening.ApplyClass(ctx, tx, "o1", again.Account)
 	}
-	w.do(apply)
-	w.want("the account's class", "restricted", w.credit(again.Account).Class.ID)
+	w.Tx(apply)
+	w.Equal("the account's class", w.credit(again.Account).Class.ID, "restricted")
 	w.Post("/v1/accounts/"+again.Account+"/prepaid", `{"class":"trusted"}`, nil)
-	w.do(apply)
-	w.want("a class set by staff", "trusted", w.credit(again.Account).Class.ID)
+	w.Tx(apply)
+	w.Equal("a class set by staff", w.credit(again.Account).Class.ID, "trusted")
 }
 
-func (w *world) asksTheOutsideService() {
+func (w *stepsWorld) asksTheOutsideService() {
 	secret, replies := webhook.NewSecret(), atomic.Value{}
 	bureau := httptest.NewServer(http.HandlerFunc(func(out http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body)
@@ -134,69 +119,62 @@ func (w *world) asksTheOutsideService() {
 	policy := screening.Policy{Rules: []screening.Rule{}, Otherwise: "standard", URL: bureau.URL, Secret: secret.Text()}
 	var saved screening.Policy
 	w.Post("/v1/credit-policy", policy, &saved)
-	w.want("the returned key", "", saved.Secret)
+	w.Equal("the returned key", saved.Secret, "")
 	for reply, want := range map[string]string{`{"class":"trusted"}`: "decided outside trusted", `{"decline":true}`: "declined outside", `{"class":"gold"}`: "decided rules standard", "": "decided rules standard"} {
 		replies.Store(reply)
 		k := w.check("", nora)
-		w.want(reply, want, k.State, k.Source, k.Class)
+		w.Equal(reply, strings.TrimSpace(fmt.Sprintln(k.State, k.Source, k.Class)), want)
 	}
 	replies.Store("")
 	saved.Wait = true
 	w.Post("/v1/credit-policy", saved, nil)
 	k := w.check("o2", nora)
-	w.want("down", "manual", k.State)
+	w.Equal("down", k.State, "manual")
 	w.Post("/v1/credit-checks/"+k.ID+"/decide", `{"decline":true}`, nil)
-	w.want("checked again", "declined", w.check("o2", nora).State)
+	w.Equal("checked again", w.check("o2", nora).State, "declined")
 }
 
-func (w *world) issue(customer, language string) (k contracts.Contract) {
-	w.do(func(ctx context.Context, tx store.Tx) (err error) {
+func (w *stepsWorld) issue(customer, language string) (k contracts.Contract) {
+	w.Tx(func(ctx context.Context, tx store.Tx) (err error) {
 		k, err = w.o.Contracts.Issue(ctx, tx, contracts.Request{Order: language, Customer: customer, Region: "north", Offering: "home", Language: language, TermMonths: 12})
 		return err
 	})
 	return k
 }
 
-func (w *world) freezesContracts(southerner officetest.User) {
+func (w *stepsWorld) freezesContracts(southerner officetest.User) {
 	w.Post("/v1/customers", `{"id":"lea","kind":"individual","name":"Lea {plan}","phones":["+966501234567"],"document":{"number":"P7654321"},"addresses":[{"street":"15 شارع الواحة"}]}`, nil)
 	prints := func(name string, k contracts.Contract, parts ...string) {
-		text := strings.Join(pdftest.Open(w.t, name, []byte(w.Do(http.MethodGet, "/v1/contracts/"+k.ID+"/pdf", "", nil).Body)).Pages(), " ")
-		for _, part := range parts {
-			if !strings.Contains(text, part) {
-				w.t.Errorf("%s lacks %q: %s", name, part, text)
-			}
-		}
+		w.T.Helper()
+		text := strings.Join(pdftest.Open(w.T, name, []byte(w.Do(http.MethodGet, "/v1/contracts/"+k.ID+"/pdf", "", nil).Body)).Pages(), " ")
+		w.Contains(text, parts...)
 	}
 	first := w.issue("lea", "en")
 	prints("en", first, first.Number, "Lea {plan}", "20.00", "12 months")
 	prints("ru", w.issue("lea", "ru"), "12 месяцев")
 	prints("ar", w.issue("lea", "ar"), "P7654321")
-	w.want("a repeat", first.Number, w.issue("lea", "en").Number)
+	w.Equal("a repeat", w.issue("lea", "en").Number, first.Number)
 	w.Refused(400, post, "/v1/contract-templates/en", `{"text":"{costumer}"}`)
 	w.Post("/v1/contract-templates/en", `{"text":"New terms for {plan}"}`, nil)
 	prints("new", w.issue("lea", "en"), "New terms for Home 100")
 	prints("void", first, "Void since", "12 months")
 	southerner.Refused(404, http.MethodGet, "/v1/contracts/"+first.ID+"/pdf", nil)
-	w.want("exported", "true", strings.Contains(w.Do(http.MethodGet, "/v1/customers/lea/export", "", nil).Body, "New terms"))
+	w.Equal("exported", strings.Contains(w.Do(http.MethodGet, "/v1/customers/lea/export", "", nil).Body, "New terms"), "true")
 	w.Post("/v1/customers/lea/erase", nil, nil)
 	w.Refused(409, http.MethodGet, "/v1/contracts/"+first.ID+"/pdf", nil)
 }
 
-func (w *world) holdsDeposits(southerner officetest.User) {
+func (w *stepsWorld) holdsDeposits(southerner officetest.User) {
 	s, other := w.Subscriber("Rae Lund", "rae", "north", "100.00"), w.Subscriber("Sam Low", "sam", "south", "")
 	books := func(what, want string) {
-		var held money.Amount
-		w.do(func(ctx context.Context, tx store.Tx) (err error) {
-			held, err = db.Value[money.Amount](ctx, tx, "sum", `SELECT coalesce(sum(amount), 0)::INT8 FROM ledger_balances WHERE account = $1`, buckets.SecurityDeposits)
-			return err
-		})
-		w.want(what, want, w.credit(s.Account).Available, -held)
+		held := money.Amount(w.Number(`SELECT coalesce(sum(amount), 0)::INT8 FROM ledger_balances WHERE account = $1`, buckets.SecurityDeposits))
+		w.Equal(what, fmt.Sprint(w.credit(s.Account).Available, " ", -held), want)
 	}
 	w.Refused(400, "POST", "/v1/equipment", `{"serials":["ab-100, ab-101"],"model":"ONT","deposit":"30.00"}`)
 	w.Post("/v1/equipment", `{"serials":["ab-100"],"model":"ONT","deposit":"30.00"}`, nil)
 	var rentals []equipment.Rental
 	for range 2 {
-		w.do(func(ctx context.Context, tx store.Tx) (err error) {
+		w.Tx(func(ctx context.Context, tx store.Tx) (err error) {
 			rentals, err = w.o.Equipment.Reserve(ctx, tx, equipment.Reservation{Order: "o3", Customer: s.Customer, Region: "north", Items: []equipment.Wanted{{Serial: "AB 100"}}})
 			return err
 		})
@@ -205,7 +183,7 @@ func (w *world) holdsDeposits(southerner officetest.User) {
 	southerner.Refused(409, post, "/v1/equipment-rentals", `{"subscription":"`+other.Subscription+`","serial":"AB100"}`)
 	southerner.Refused(403, post, "/v1/equipment-rentals", `{"subscription":"`+other.Subscription+`","serial":"AB200","model":"ONT","deposit":"900"}`)
 	for range 2 {
-		w.do(func(ctx context.Context, tx store.Tx) error {
+		w.Tx(func(ctx context.Context, tx store.Tx) error {
 			return w.o.Equipment.Activate(ctx, tx, "o3", s.Subscription)
 		})
 	}
@@ -218,7 +196,7 @@ func (w *world) holdsDeposits(southerner officetest.User) {
 	books("lost", "70.00 0.00")
 }
 
-func (w *world) keepsUnpaidDeposits() {
+func (w *stepsWorld) keepsUnpaidDeposits() {
 	s := w.Subscriber("Uma Roy", "uma", "north", "")
 	var r equipment.Rental
 	w.Post("/v1/equipment-rentals", `{"subscription":"`+s.Subscription+`","serial":"AB300","model":"ONT","deposit":"30.00"}`, &r)
@@ -230,10 +208,10 @@ func (w *world) keepsUnpaidDeposits() {
 	w.Refused(409, post, adjust, writeOff("30.00"))
 	w.Post("/v1/equipment-rentals/"+r.ID+"/return", `{"condition":"lost"}`, nil)
 	w.Post(adjust, writeOff("30.00"), nil)
-	w.want("after the write-off", "0.00", w.credit(s.Account).Available)
+	w.Equal("after the write-off", w.credit(s.Account).Available, "0.00")
 }
 
-func (w *world) endsAutomaticPayment(southerner officetest.User) {
+func (w *stepsWorld) endsAutomaticPayment(southerner officetest.User) {
 	s := w.Subscriber("Tia Moss", "tia", "north", "10.00")
 	in := termination.Request{Subscriptions: []string{s.Subscription}, Reason: "other"}
 	w.Refused(400, post, "/v1/terminations", in)
@@ -244,7 +222,7 @@ func (w *world) endsAutomaticPayment(southerner officetest.User) {
 	w.Refused(409, post, "/v1/terminations", in)
 	southerner.Refused(404, http.MethodGet, "/v1/terminations/"+d.ID, nil)
 	change := func(sql string) (n int64) {
-		w.do(func(ctx context.Context, tx store.Tx) (err error) {
+		w.Tx(func(ctx context.Context, tx store.Tx) (err error) {
 			n, err = db.Exec(ctx, tx, "change", sql, s.Account)
 			return err
 		})
@@ -254,25 +232,25 @@ func (w *world) endsAutomaticPayment(southerner officetest.User) {
 	change(`INSERT INTO card_links (id, gateway, account, invoice, invoice_number, amount, currency, save_card, automatic, state, created_at, opened_at)
 		VALUES ('unpaid', 'test', $1, '', '', 1000000, 'EUR', true, false, 'open', now(), now())`)
 	change(`UPDATE subscriptions SET terminated = true, closed_at = 1 WHERE account = $1`) // this region has no nodes
-	officetest.Eventually(w.t, "the refund is due", func() bool {
+	w.Await("the refund is due", func() bool {
 		w.Get("/v1/terminations/"+d.ID, &d)
 		return d.State == termination.Refund
 	})
 	w.Post("/v1/terminations/"+d.ID+"/close", nil, &d)
-	w.want("links that would save a card", "0", change(`DELETE FROM card_links WHERE account = $1 AND save_card`))
-	w.want("the end", "closed 10.00 emigrates 0", d.State, d.Refund, d.Note, change(`DELETE FROM card_tokens WHERE account = $1`))
+	w.Equal("links that would save a card", change(`DELETE FROM card_links WHERE account = $1 AND save_card`), "0")
+	w.Want("closed 10.00 emigrates 0", d.State, d.Refund, d.Note, change(`DELETE FROM card_tokens WHERE account = $1`))
 }
 
 //meridian:deep
 func TestBrowserSteps(t *testing.T) {
-	w := start(t)
+	w := startSteps(t)
 	s := w.Subscriber("Rae Lund", "rae", "north", "100.00")
 	w.issue(s.Customer, "en")
 	w.Post("/v1/equipment", `{"serials":["ONT1"],"model":"ONT","deposit":"30.00"}`, nil)
 	admin, customer := w.User("boss", access.Admin), "customers/"+s.Customer
 	for _, page := range []string{"screening", "screening/blocklist", "screening/blocklist/new", "credit-checks/" + w.check("", s.Customer).ID, "credit-checks", "contracts",
 		"contract-templates/ar", "contract-templates/ar/pdf", "equipment", "equipment/new", "equipment/items/ONT1", "equipment/items/ONT1/edit", "terminations", customer + "/contracts"} {
-		w.want(page, "200", w.Page(admin, "/console/"+page).Status)
+		w.Equal(page, w.Page(admin, "/console/"+page).Status, "200")
 	}
 	b := w.Browser(access.Admin)
 	b.Open("/console/screening/rules")

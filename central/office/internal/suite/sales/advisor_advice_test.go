@@ -1,4 +1,4 @@
-package advisor_test
+package sales_test
 
 import (
 	"context"
@@ -14,28 +14,25 @@ import (
 	"meridian/central/access"
 	"meridian/central/ledger"
 	"meridian/central/office/advisor"
+	"meridian/central/office/internal/fixture"
 	"meridian/central/office/officetest"
 	"meridian/central/store"
 	"meridian/internal/journal"
 )
 
-func TestMain(m *testing.M) { officetest.Main(m) }
-
-type world struct {
-	*officetest.Centre
+type advisorWorld struct {
+	*fixture.World
 	metered, promo officetest.Subscriber
 }
 
-// start has two subscribers join on 22 December and use 2 GB each evening. It is then 31 January, so a year's term
-// has 365 days.
-func start(t *testing.T) *world {
+// startAdvisor has two subscribers join on 22 December and use 2 GB each evening. It is then 31 January, so a
+// year's term has 365 days.
+func startAdvisor(t *testing.T) *advisorWorld {
 	var days atomic.Int64
 	now := func() time.Time { return time.Date(2040, time.December, 22+int(days.Load()), 6, 0, 0, 0, time.UTC) }
-	w := &world{Centre: officetest.Start(t, func(cfg *central.Config) { cfg.OfficeClock, cfg.CoreClock = now, now })}
-	plans, err := os.ReadFile("testdata/plans.yaml")
-	if err != nil {
-		t.Fatal(err)
-	}
+	w := &advisorWorld{World: fixture.Start(t, func(cfg *central.Config) { cfg.OfficeClock, cfg.CoreClock = now, now })}
+	plans, err := os.ReadFile("testdata/advisor_plans.yaml")
+	fixture.Must(t, err)
 	var free struct{ Proposal struct{ ID string } } // a price of zero needs approval
 	w.User("mona", access.Marketer).Post("/v1/offerings", string(plans), &free)
 	w.Post("/v1/proposals/decide", map[string]string{"id": free.Proposal.ID, "outcome": "approved"}, nil)
@@ -53,9 +50,7 @@ func start(t *testing.T) *world {
 			records = append(records, ledger.Record{Region: e.Region, Epoch: e.Epoch, Seq: e.Seq, Raw: e.Encode(), Entry: e})
 		}
 	}
-	if err := w.Env.DB.Do(t.Context(), "book usage", func(ctx context.Context, tx store.Tx) error { return w.Env.DB.Ledger(tx).AppendEntries(ctx, records) }); err != nil {
-		t.Fatal(err)
-	}
+	w.Tx(func(ctx context.Context, tx store.Tx) error { return w.Env.DB.Ledger(tx).AppendEntries(ctx, records) })
 	days.Store(40)
 	return w
 }
@@ -85,9 +80,9 @@ func describe(a *advisor.Advice) map[string]string {
 	return out
 }
 
-// The expected figures are worked out from testdata/plans.yaml, without the rating code.
+// The expected figures are worked out from testdata/advisor_plans.yaml, without the rating code.
 func TestAdvice(t *testing.T) {
-	w := start(t)
+	w := startAdvisor(t)
 	for needs, want := range map[string]map[string]string{
 		`"traffic_gb":100`: {
 			"order":   "annual thirty home net promo bundle hourly night credit metered ",
@@ -140,7 +135,7 @@ func TestAdvice(t *testing.T) {
 
 //meridian:deep
 func TestBrowserAdvisor(t *testing.T) {
-	w := start(t)
+	w := startAdvisor(t)
 	b := w.Browser(access.Agent)
 	b.Open("/console/advisor")
 	b.Fill("Term in months", "many")

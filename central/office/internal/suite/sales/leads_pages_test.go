@@ -1,4 +1,4 @@
-package leads_test
+package sales_test
 
 import (
 	"testing"
@@ -10,7 +10,7 @@ import (
 
 //meridian:deep
 func TestBrowserLeadsAndDealers(t *testing.T) {
-	w := start(t)
+	w := startLeads(t)
 	w.account("annabel", "EUR")
 	w.activate("annabel", "annabel", "home", "SHOP")
 	w.pay("annabel", "40.00")
@@ -46,7 +46,7 @@ func TestBrowserLeadsAndDealers(t *testing.T) {
 	b.See("12.5% of payments for 6 months", "https://isp.example/public/apply?ref=BLOG")
 	b.Open("/console/dealers/SHOP")
 	b.Check("dealer")
-	w.goTo(time.February, 1)
+	w.SetClock(morningOf(time.February, 1))
 	w.statement("2041-01")
 	b.Click("Commission statements")
 	b.Click("2041-01")
