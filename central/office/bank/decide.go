@@ -9,7 +9,6 @@ import (
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/fault"
-	"meridian/central/office/care/status"
 	"meridian/central/office/db"
 	"meridian/central/office/intake"
 	"meridian/central/payments"
@@ -113,7 +112,7 @@ func (s *service) bookingsOf(ctx context.Context, tx store.Tx, l *line, parts []
 		if b.Amount, err = intake.ParseAmount(field+"amount", part.Amount); err != nil {
 			return nil, err
 		}
-		if b.Amount%status.MinorUnit(l.Currency) != 0 {
+		if b.Amount%l.Currency.MinorUnit() != 0 {
 			return nil, fault.Bad(field+"amount", part.Amount, "the amount has too many decimals for its currency", "round it down")
 		}
 		left = max(left, -1) - min(b.Amount, l.Amount+1)

@@ -236,7 +236,11 @@ func (s *service) readImport(ctx context.Context, tx store.Tx, id string) (Impor
 	return found, err
 }
 
-func (s *service) listImports(ctx context.Context, tx store.Tx, in api.Page) (api.List[Import], error) {
+func (s *service) getImport(ctx context.Context, tx store.Tx, _ *api.Call, in byID) (Import, error) {
+	return s.readImport(ctx, tx, in.ID)
+}
+
+func (s *service) listImports(ctx context.Context, tx store.Tx, _ *api.Call, in api.Page) (api.List[Import], error) {
 	before, id := time.Date(9999, time.January, 1, 0, 0, 0, 0, time.UTC), ""
 	if err := db.ParseCursor(in.After, &before, &id); err != nil {
 		return api.List[Import]{}, err
@@ -281,7 +285,7 @@ type previewRequest struct {
 	api.Page
 }
 
-func (s *service) preview(ctx context.Context, tx store.Tx, in previewRequest) (out Preview, _ error) {
+func (s *service) preview(ctx context.Context, tx store.Tx, _ *api.Call, in previewRequest) (out Preview, _ error) {
 	var from int
 	found, err := s.readImport(ctx, tx, in.ID)
 	if err := errors.Join(err, db.ParseCursor(in.After, &from)); err != nil {

@@ -119,7 +119,7 @@ type importLinesRequest struct {
 	api.Page
 }
 
-func (s *service) listImportLines(ctx context.Context, tx store.Tx, in importLinesRequest) (api.List[Line], error) {
+func (s *service) listImportLines(ctx context.Context, tx store.Tx, _ *api.Call, in importLinesRequest) (api.List[Line], error) {
 	after := -1
 	if err := db.ParseCursor(in.After, &after); err != nil {
 		return api.List[Line]{}, err
@@ -137,7 +137,7 @@ type queueRequest struct {
 	api.Page
 }
 
-func (s *service) listQueue(ctx context.Context, tx store.Tx, in queueRequest) (out api.List[Line], err error) {
+func (s *service) listQueue(ctx context.Context, tx store.Tx, _ *api.Call, in queueRequest) (out api.List[Line], err error) {
 	var day, id string
 	var amount money.Amount
 	if err := db.ParseCursor(in.After, &day, &id); err != nil {
@@ -166,7 +166,7 @@ type lineRequest struct {
 	Q  string `doc:"Suggest the accounts that this finds: see find-payment-account." maxLength:"200" query:"q"`
 }
 
-func (s *service) getLine(ctx context.Context, tx store.Tx, in lineRequest) (Line, error) {
+func (s *service) getLine(ctx context.Context, tx store.Tx, _ *api.Call, in lineRequest) (Line, error) {
 	l, err := s.readLine(ctx, tx, in.ID)
 	if err != nil {
 		return Line{}, err

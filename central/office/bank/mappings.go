@@ -39,7 +39,7 @@ func readMapping(ctx context.Context, tx store.Tx, field, name string) (Mapping,
 	return found[0], nil
 }
 
-func listMappings(ctx context.Context, tx store.Tx, in api.Page) (api.List[Mapping], error) {
+func listMappings(ctx context.Context, tx store.Tx, _ *api.Call, in api.Page) (api.List[Mapping], error) {
 	var after string
 	if err := db.ParseCursor(in.After, &after); err != nil {
 		return api.List[Mapping]{}, err

@@ -89,7 +89,7 @@ type payersRequest struct {
 	api.Page
 }
 
-func (s *service) listPayers(ctx context.Context, tx store.Tx, in payersRequest) (api.List[Payer], error) {
+func (s *service) listPayers(ctx context.Context, tx store.Tx, _ *api.Call, in payersRequest) (api.List[Payer], error) {
 	var after string
 	if err := db.ParseCursor(in.After, &after); err != nil {
 		return api.List[Payer]{}, err

@@ -1,11 +1,9 @@
 package bank
 
 import (
-	"context"
-
 	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/store"
+	"meridian/central/office/internal/readtx"
 	"meridian/internal/bankfile"
 )
 
@@ -19,39 +17,31 @@ func op(path, id, summary string) api.Op {
 		Permission: access.BankImport, And: []access.Permission{access.MoneyRead}, Scope: api.National}
 }
 
-func get[In, Out any](s *service, o api.Op, fn func(context.Context, store.Tx, In) (Out, error)) {
-	api.Get(s.API, o, func(ctx context.Context, _ *api.Call, in In) (Out, error) {
-		return store.Read(ctx, s.DB, o.ID, func(ctx context.Context, tx store.Tx) (Out, error) { return fn(ctx, tx, in) })
-	})
-}
-
 func (s *service) routes() {
 	upload := op("/imports", "upload-bank-statement", "Upload a statement file")
 	upload.Description = "camt.053, MT940, 1C ClientBankExchange, CSV or XLSX, of at most 32 MiB. It stays a draft until it is started."
 	upload.MaxBody = bankfile.MaxBytes/3*4 + api.MaxBody
 	api.Post(s.API, upload, s.upload)
-	get(s, op("/imports", "list-bank-imports", "List imports, the newest first"), s.listImports)
-	get(s, op("/imports/{id}", "get-bank-import", "Get an import with its statements and totals"), func(ctx context.Context, tx store.Tx, in byID) (Import, error) {
-		return s.readImport(ctx, tx, in.ID)
-	})
-	get(s, op("/imports/{id}/preview", "preview-bank-import", "Show what a draft would book"), s.preview)
+	readtx.Get(s.Env, op("/imports", "list-bank-imports", "List imports, the newest first"), s.listImports)
+	readtx.Get(s.Env, op("/imports/{id}", "get-bank-import", "Get an import with its statements and totals"), s.getImport)
+	readtx.Get(s.Env, op("/imports/{id}/preview", "preview-bank-import", "Show what a draft would book"), s.preview)
 	api.Post(s.API, op("/imports/{id}/start", "start-bank-import", "Import a draft in the background"), s.start)
 	api.Post(s.API, op("/imports/{id}/discard", "discard-bank-import", "Delete a draft"), s.discard)
-	get(s, op("/imports/{id}/transactions", "list-bank-transactions", "List the transactions that an import added"), s.listImportLines)
+	readtx.Get(s.Env, op("/imports/{id}/transactions", "list-bank-transactions", "List the transactions that an import added"), s.listImportLines)
 
-	get(s, op("/unidentified", "list-unidentified-payments", "List the transactions that wait for a person, the oldest first"), s.listQueue)
-	get(s, op("/transactions/{id}", "get-bank-transaction", "Get a transaction with suggestions"), s.getLine)
-	get(s, op("/accounts", "find-payment-account", "Find the account that a payment is for"), findAccounts)
+	readtx.Get(s.Env, op("/unidentified", "list-unidentified-payments", "List the transactions that wait for a person, the oldest first"), s.listQueue)
+	readtx.Get(s.Env, op("/transactions/{id}", "get-bank-transaction", "Get a transaction with suggestions"), s.getLine)
+	readtx.Get(s.Env, op("/accounts", "find-payment-account", "Find the account that a payment is for"), findAccounts)
 	api.Post(s.API, op("/transactions/{id}/assign", "assign-bank-transaction", "Credit a transaction to one or several accounts"), s.assign)
 	api.Post(s.API, op("/transactions/{id}/ignore", "ignore-bank-transaction", "Mark a transaction as not a customer's payment"), s.ignore)
 	api.Post(s.API, op("/transactions/{id}/reverse", "reverse-by-bank-transaction", "Book a debit as the reversal of a payment"), s.reverse)
 	api.Post(s.API, op("/transactions/{id}/undo", "undo-bank-transaction", "Reverse a transaction's payments and put it back into the queue"), s.undo)
 
-	get(s, op("/payers", "list-bank-payers", "List the agents, or an account's known payers"), s.listPayers)
+	readtx.Get(s.Env, op("/payers", "list-bank-payers", "List the agents, or an account's known payers"), s.listPayers)
 	api.Post(s.API, op("/agents", "add-bank-agent", "Add a bank account whose transfers are never credited"), s.addAgent)
 	api.Post(s.API, op("/payers/{id}/forget", "forget-bank-payer", "Remove an agent or a known payer"), forgetPayer)
 
-	get(s, op("/mappings", "list-bank-mappings", "List the saved column mappings"), listMappings)
+	readtx.Get(s.Env, op("/mappings", "list-bank-mappings", "List the saved column mappings"), listMappings)
 	api.Post(s.API, op("/mappings", "save-bank-mapping", "Save a column mapping"), saveMapping)
 	api.Post(s.API, op("/mappings/delete", "delete-bank-mapping", "Delete a column mapping"), deleteMapping)
 }

@@ -41,7 +41,7 @@ func (s *service) suggest(ctx context.Context, tx store.Tx, l *line, q string) (
 		out, err = p.suggestAccounts(ctx, l)
 	} else {
 		var found api.List[Suggestion]
-		found, err = findAccounts(ctx, tx, findRequest{q})
+		found, err = findAccounts(ctx, tx, nil, findRequest{q})
 		out = found.Items
 	}
 	if err == nil && l.Amount < 0 {
@@ -130,7 +130,7 @@ type findRequest struct {
 }
 
 // findAccounts tries the name only if nothing else matches.
-func findAccounts(ctx context.Context, tx store.Tx, in findRequest) (out api.List[Suggestion], _ error) {
+func findAccounts(ctx context.Context, tx store.Tx, _ *api.Call, in findRequest) (out api.List[Suggestion], _ error) {
 	q := tabular.Clean(in.Q)
 	numbers := []string{q, strings.ToUpper(q)}
 	d, err := lookUp(ctx, tx, []mentions{{invoices: numbers, accounts: []string{q}}}, nil)

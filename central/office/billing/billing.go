@@ -5,13 +5,15 @@ package billing
 import (
 	"embed"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/loop"
+	"meridian/central/office/internal/tz"
 	"meridian/central/office/invoices"
 	"meridian/central/office/jobs"
 	"meridian/internal/web"
-	"meridian/internal/zones"
 )
 
 //go:embed locales
@@ -29,20 +31,20 @@ type Service struct {
 	// issuing admits one batch at a time. Batches take their numbers from one counter, so of two that overlap one
 	// would be rolled back.
 	issuing chan struct{}
-	// settingsChanged wakes the scheduler.
-	settingsChanged chan struct{}
+	// settingsChanged makes the scheduler act at its next tick.
+	settingsChanged atomic.Bool
 }
 
 // Register adds the routes, pages, jobs and scheduler of billing.
 func Register(env *feature.Env, documents *invoices.Service) *Service {
-	s := &Service{env: env, invoices: documents, texts: web.MustCatalog(locales), issuing: make(chan struct{}, 1), settingsChanged: make(chan struct{}, 1)}
+	s := &Service{env: env, invoices: documents, texts: web.MustCatalog(locales), issuing: make(chan struct{}, 1)}
 	env.Jobs.Register(jobs.Kind{Name: prepareJob, Run: s.prepareRun})
 	env.Jobs.Register(jobs.Kind{Name: partJob, Run: s.billPart})
 	env.Jobs.Register(jobs.Kind{Name: finalJob, Run: s.billFinal})
 	env.Core.Changes.Subscribe(s.checkNetSales)
 	env.Core.Changes.Subscribe(s.checkCreditChanges)
 	env.Core.Changes.Subscribe(s.watchTerminations)
-	env.Run(s.keepSchedule)
+	loop.Start(env, loop.Loop{Name: "start scheduled billing runs", Every: time.Second, Step: s.scheduleEachMinute()})
 	s.runRoutes()
 	s.accountRoutes()
 	s.settingsRoutes()
@@ -55,13 +57,10 @@ func (s *Service) now() time.Time { return s.env.Now().UTC().Truncate(time.Micro
 
 // zone loads a time zone. The empty name is the installation's.
 func (s *Service) zone(name string) (*time.Location, error) {
-	if name == "" {
-		name = s.env.Installation.Zone
-	}
 	if known, ok := s.zones.Load(name); ok {
 		return known.(*time.Location), nil
 	}
-	zone, err := zones.Load("", name)
+	zone, err := tz.Named(s.env.Installation, name)
 	if err == nil {
 		s.zones.Store(name, zone)
 	}

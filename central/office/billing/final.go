@@ -49,7 +49,6 @@ func (s *Service) InvoiceNow(ctx context.Context, tx store.Tx, id string) error 
 
 // HasNetPrices reports whether invoices add tax to an offering's prices.
 func HasNetPrices(ctx context.Context, tx store.Tx, offering string) (bool, error) {
-	var rules taxRules
-	err := loadSetting(ctx, tx, taxSettings, &rules)
+	rules, err := loadTaxRules(ctx, tx)
 	return slices.Contains(rules.Net, offering), err
 }

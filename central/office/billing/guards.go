@@ -28,8 +28,8 @@ func (s *Service) checkCreditChanges(ctx context.Context, tx store.Tx, changes [
 }
 
 func checkNoNetPrices(ctx context.Context, tx store.Tx, account string) error {
-	var rules taxRules
-	if err := loadSetting(ctx, tx, taxSettings, &rules); err != nil || len(rules.Net) == 0 {
+	rules, err := loadTaxRules(ctx, tx)
+	if err != nil || len(rules.Net) == 0 {
 		return err
 	}
 	net, err := db.Values[string](ctx, tx, "find services with net prices", `

@@ -8,7 +8,6 @@ import (
 
 // NetOfferings lists the offerings to whose prices the invoice adds tax. Only postpaid accounts can have them.
 func NetOfferings(ctx context.Context, tx store.Tx) ([]string, error) {
-	var rules taxRules
-	err := loadSetting(ctx, tx, taxSettings, &rules)
+	rules, err := loadTaxRules(ctx, tx)
 	return rules.Net, err
 }

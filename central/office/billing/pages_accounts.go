@@ -3,8 +3,6 @@ package billing
 import (
 	"cmp"
 	"context"
-	"slices"
-	"strconv"
 	"time"
 
 	"github.com/a-h/templ"
@@ -115,11 +113,9 @@ func profilePage(r *console.Request, p *AccountBilling) error {
 			return r.Redirect(tabPath(p), web.T(r, "The settings are saved."))
 		}
 	} else {
-		for name, value := range map[string]string{"entity": p.Entity, "cycle": p.Cycle, "anchor": p.Anchor, "anniversary": p.Anniversary, "zone": p.Zone,
-			"language": p.Language, "term_days": strconv.Itoa(p.TermDays), "tax_exemption": p.Exemption, "consolidated": strconv.FormatBool(p.Consolidated)} {
-			if !slices.Contains(p.Defaults, name) {
-				f.Set(name, value)
-			}
+		f.Fill(p)
+		for _, name := range p.Defaults {
+			f.Values.Del(name)
 		}
 	}
 	sellers, err := entityOptions(r)

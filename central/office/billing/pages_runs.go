@@ -301,11 +301,7 @@ func settingsPage(r *console.Request) error {
 		if err := r.Get("/v1/billing/settings", &now); err != nil {
 			return err
 		}
-		f.Set("scheduled", strconv.FormatBool(now.Scheduled))
-		f.Set("wait_days", strconv.Itoa(now.WaitDays))
-		f.Set("term_days", strconv.Itoa(now.TermDays))
-		f.Set("outlier_factor", strconv.Itoa(now.OutlierFactor))
-		f.Set("outlier_minimum", now.OutlierMinimum)
+		f.Fill(now)
 	}
 	return r.Render(title, runsHeader(r, title), formCard(f.Post(""),
 		f.Checkbox(web.Field{Name: "scheduled", Label: web.T(r, "Bill on schedule"),

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"meridian/central/office/db"
+	"meridian/central/office/internal/loop"
 	"meridian/central/regions"
 	"meridian/central/store"
 	"meridian/internal/feed"
@@ -97,14 +98,14 @@ func (s *Service) closeRecords(ctx context.Context, l *ledgerState, accounts []s
 		if result.Left == 0 {
 			return true
 		}
-		sleep(ctx, waitPoll)
+		loop.Sleep(ctx, waitPoll)
 	}
 	return false
 }
 
 // awaitProjection waits until a ledger is projected up to its head, and the corrections by re-rating too.
 func (s *Service) awaitProjection(ctx context.Context, l *ledgerState) (done bool) {
-	for ; ctx.Err() == nil; sleep(ctx, waitPoll) {
+	for ; ctx.Err() == nil; loop.Sleep(ctx, waitPoll) {
 		done, err := store.Read(ctx, s.env.DB, "billing.projected", func(ctx context.Context, tx store.Tx) (bool, error) {
 			return db.Value[bool](ctx, tx, "read a projection's cursor", `SELECT
 				coalesce((SELECT seq FROM projection_cursors WHERE region = $1 AND epoch = $2), 0) >= $3
@@ -115,13 +116,4 @@ func (s *Service) awaitProjection(ctx context.Context, l *ledgerState) (done boo
 		}
 	}
 	return false
-}
-
-func sleep(ctx context.Context, d time.Duration) {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-ctx.Done():
-	case <-t.C:
-	}
 }

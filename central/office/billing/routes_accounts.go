@@ -13,6 +13,8 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/db"
 	"meridian/central/office/entities"
+	"meridian/central/office/internal/readtx"
+	"meridian/central/office/internal/settings"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
 	"meridian/internal/money"
@@ -121,7 +123,7 @@ func (s *Service) accountRoutes() {
 		return api.Op{Path: "/v1/accounts/{id}" + path, ID: id, Summary: summary, Tag: tag, Permission: need, Scope: api.ByRef, Refs: api.Refs{"id": api.AccountRef}}
 	}
 	a := s.env.API
-	api.Get(a, op("/billing-profile", "get-billing-profile", "Get how an account is billed", access.InvoicesRead), s.getProfile)
+	readtx.Get(s.env, op("/billing-profile", "get-billing-profile", "Get how an account is billed", access.InvoicesRead), s.getProfile)
 	api.Post(a, op("/billing-profile", "set-billing-profile", "Change how an account is billed", access.InvoicesIssue), s.setProfile)
 	api.Query(a, op("/invoice-preview", "preview-invoice", "Collect an account's open usage, and show its invoice up to an instant", access.InvoicesIssue), s.preview)
 	api.Post(a, op("/invoices", "issue-off-cycle-invoice", "Invoice an account's charges that have reached the centre, outside its cycle", access.InvoicesIssue), s.offCycle)
@@ -170,8 +172,8 @@ func (s *Service) readProfile(ctx context.Context, tx store.Tx, id string) (out 
 	return out, nil
 }
 
-func (s *Service) getProfile(ctx context.Context, _ *api.Call, in idRef) (AccountBilling, error) {
-	return store.Read(ctx, s.env.DB, "billing.profile", func(ctx context.Context, tx store.Tx) (AccountBilling, error) { return s.readProfile(ctx, tx, in.ID) })
+func (s *Service) getProfile(ctx context.Context, tx store.Tx, _ *api.Call, in idRef) (AccountBilling, error) {
+	return s.readProfile(ctx, tx, in.ID)
 }
 
 func (s *Service) setProfile(ctx context.Context, tx store.Tx, c *api.Call, in billingProfileChange) (out AccountBilling, err error) {
@@ -217,14 +219,14 @@ func errForeignBranches(id string) error {
 }
 
 func (s *Service) changeProfile(a *account, in *billingProfileChange) error {
-	update(&a.Entity, in.Entity)
-	update(&a.Cycle, in.Cycle)
-	update(&a.Anniversary, in.Anniversary)
-	update(&a.Zone, in.Zone)
-	update(&a.Language, in.Language)
-	update(&a.TermDays, in.TermDays)
-	update(&a.Exemption, in.Exemption)
-	update(&a.Consolidated, in.Consolidated)
+	settings.Change(&a.Entity, in.Entity)
+	settings.Change(&a.Cycle, in.Cycle)
+	settings.Change(&a.Anniversary, in.Anniversary)
+	settings.Change(&a.Zone, in.Zone)
+	settings.Change(&a.Language, in.Language)
+	settings.Change(&a.TermDays, in.TermDays)
+	settings.Change(&a.Exemption, in.Exemption)
+	settings.Change(&a.Consolidated, in.Consolidated)
 	a.Exemption = strings.TrimSpace(a.Exemption)
 	zone, err := s.zone(a.Zone)
 	switch {
@@ -323,7 +325,7 @@ func (s *Service) proForma(ctx context.Context, tx store.Tx, c *api.Call, in pro
 	}
 	amount, err := money.Parse(in.Amount)
 	var faults fault.Collector
-	faults.Need(err == nil && amount > 0 && amount <= invoices.MaxAmount && amount%invoices.MinorUnit(a.Currency) == 0, "amount", in.Amount,
+	faults.Need(err == nil && amount > 0 && amount <= invoices.MaxAmount && amount%a.Currency.MinorUnit() == 0, "amount", in.Amount,
 		"not a valid amount", "write an amount above zero with at most "+strconv.Itoa(a.Currency.Places())+" decimals")
 	faults.Need(in.TaxCode == "" || tariff.TaxCode(in.TaxCode), "tax_code", in.TaxCode, "not a valid tax code", "use a code from the list of tax rates")
 	if err := faults.Err(); err != nil {

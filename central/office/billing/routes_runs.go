@@ -11,6 +11,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/readtx"
 	"meridian/central/office/invoices"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
@@ -99,9 +100,9 @@ func (s *Service) runRoutes() {
 	const runs, drafts = "/v1/billing/runs", "/v1/billing/drafts/{id}"
 	a := s.env.API
 	api.Post(a, nationalOp(runs, "start-billing-run", "Start a billing run, or a preview of one", access.InvoicesIssue), s.startRun)
-	api.Get(a, nationalOp(runs, "list-billing-runs", "List billing runs, newest first", access.InvoicesRead), s.listRuns)
-	api.Get(a, nationalOp(runs+"/{id}", "get-billing-run", "Get a billing run and its progress", access.InvoicesRead), s.getRun)
-	api.Get(a, nationalOp(runs+"/{id}/exceptions", "list-billing-exceptions", "List the accounts that a run has held or could not bill", access.InvoicesRead), s.listExceptions)
+	readtx.Get(s.env, nationalOp(runs, "list-billing-runs", "List billing runs, newest first", access.InvoicesRead), s.listRuns)
+	readtx.Get(s.env, nationalOp(runs+"/{id}", "get-billing-run", "Get a billing run and its progress", access.InvoicesRead), s.getRun)
+	readtx.Get(s.env, nationalOp(runs+"/{id}/exceptions", "list-billing-exceptions", "List the accounts that a run has held or could not bill", access.InvoicesRead), s.listExceptions)
 	api.Post(a, nationalOp(runs+"/{id}/stop", "stop-billing-run", "Stop a billing run; its issued invoices stay", access.InvoicesIssue), s.stopRun)
 	api.Post(a, nationalOp(drafts+"/release", "release-held-invoice", "Issue a held invoice", access.InvoicesIssue), s.release)
 	api.Post(a, nationalOp(drafts+"/discard", "discard-held-invoice", "Delete a held invoice; its charges go on the next one", access.InvoicesIssue), s.discard)
@@ -144,18 +145,16 @@ func (s *Service) stopRun(ctx context.Context, tx store.Tx, c *api.Call, in idRe
 	return run, stop(ctx, tx, in.ID, "stopped by "+c.User.Login)
 }
 
-func (s *Service) getRun(ctx context.Context, _ *api.Call, in idRef) (Run, error) {
-	return store.Read(ctx, s.env.DB, "billing.run", func(ctx context.Context, tx store.Tx) (Run, error) { return readRun(ctx, tx, in.ID) })
+func (s *Service) getRun(ctx context.Context, tx store.Tx, _ *api.Call, in idRef) (Run, error) {
+	return readRun(ctx, tx, in.ID)
 }
 
-func (s *Service) listRuns(ctx context.Context, _ *api.Call, in struct{ api.Page }) (api.List[Run], error) {
+func (s *Service) listRuns(ctx context.Context, tx store.Tx, _ *api.Call, in struct{ api.Page }) (api.List[Run], error) {
 	before, id := time.Date(9999, time.January, 1, 0, 0, 0, 0, time.UTC), ""
 	if err := db.ParseCursor(in.After, &before, &id); err != nil {
 		return api.List[Run]{}, err
 	}
-	list, err := store.Read(ctx, s.env.DB, "billing.runs", func(ctx context.Context, tx store.Tx) ([]Run, error) {
-		return readRuns(ctx, tx, `id > '' AND (created_at, id) < ($1, $2) ORDER BY created_at DESC, id DESC LIMIT $3`, before, id, in.Limit+1)
-	})
+	list, err := readRuns(ctx, tx, `id > '' AND (created_at, id) < ($1, $2) ORDER BY created_at DESC, id DESC LIMIT $3`, before, id, in.Limit+1)
 	return api.ListOf(list, in.Limit, func(r Run) string { return db.Cursor(r.CreatedAt, r.ID) }), err
 }
 
@@ -234,7 +233,7 @@ func (r *Run) sum(parts []work) {
 	}
 }
 
-func (s *Service) listExceptions(ctx context.Context, _ *api.Call, in runPage) (out api.List[RunException], err error) {
+func (s *Service) listExceptions(ctx context.Context, tx store.Tx, _ *api.Call, in runPage) (out api.List[RunException], err error) {
 	type row struct {
 		item
 		Number, Customer, Name, InvoiceState string
@@ -244,15 +243,13 @@ func (s *Service) listExceptions(ctx context.Context, _ *api.Call, in runPage) (
 	if err := db.ParseCursor(in.After, &after); err != nil {
 		return out, err
 	}
-	rows, err := store.Read(ctx, s.env.DB, "billing.exceptions", func(ctx context.Context, tx store.Tx) ([]row, error) {
-		if _, err := readRun(ctx, tx, in.ID); err != nil {
-			return nil, err
-		}
-		return db.Rows[row](ctx, tx, "list a run's exceptions", `SELECT x.account, x.invoice, coalesce(i.total, x.total) AS total, x.previous, x.problem,
-				coalesce(a.number::TEXT, '') AS number, a.customer, a.currency, c.name, coalesce(i.state, '') AS invoice_state
-			FROM billing_run_items AS x JOIN accounts AS a ON a.id = x.account JOIN customers AS c ON c.id = a.customer LEFT JOIN invoices AS i ON i.id = x.invoice
-			WHERE x.run = $1 AND x.account > $2 ORDER BY x.account LIMIT $3`, in.ID, after, in.Limit+1)
-	})
+	if _, err := readRun(ctx, tx, in.ID); err != nil {
+		return out, err
+	}
+	rows, err := db.Rows[row](ctx, tx, "list a run's exceptions", `SELECT x.account, x.invoice, coalesce(i.total, x.total) AS total, x.previous, x.problem,
+			coalesce(a.number::TEXT, '') AS number, a.customer, a.currency, c.name, coalesce(i.state, '') AS invoice_state
+		FROM billing_run_items AS x JOIN accounts AS a ON a.id = x.account JOIN customers AS c ON c.id = a.customer LEFT JOIN invoices AS i ON i.id = x.invoice
+		WHERE x.run = $1 AND x.account > $2 ORDER BY x.account LIMIT $3`, in.ID, after, in.Limit+1)
 	return api.ListOf(db.Column(rows, func(r row) RunException {
 		e := RunException{Account: r.Account, AccountNumber: r.Number, Customer: r.Customer, CustomerName: r.Name, State: Released, Invoice: r.Invoice,
 			Currency: string(r.Currency), Total: invoices.AmountText(r.Total, r.Currency), Previous: invoices.AmountText(r.Previous, r.Currency), Problem: r.Problem}

@@ -2,12 +2,13 @@ package billing
 
 import (
 	"context"
-	"log/slog"
 	"slices"
 	"time"
 
 	"meridian/central/observe"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/loop"
+	"meridian/central/office/internal/settings"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
 	"meridian/internal/feed"
@@ -17,24 +18,17 @@ import (
 // finalDelay lets the last sessions of a terminated service end before its final invoice.
 const finalDelay = 15 * time.Minute
 
-// keepSchedule calls Schedule in each minute of the office's clock.
-func (s *Service) keepSchedule(ctx context.Context) {
-	tick := time.NewTicker(time.Second)
-	defer tick.Stop()
-	for last := s.now().Truncate(time.Minute); ; {
-		select {
-		case <-ctx.Done():
-			return
-		case <-s.settingsChanged:
-		case <-tick.C:
-			if last.Equal(s.now().Truncate(time.Minute)) {
-				continue
-			}
+// scheduleEachMinute returns a step that calls Schedule in each minute of the office's clock, and after a change of the
+// settings. In between it repeats the last result.
+func (s *Service) scheduleEachMinute() loop.Step {
+	last := s.now().Truncate(time.Minute)
+	var err error
+	return func(ctx context.Context) error {
+		if minute := s.now().Truncate(time.Minute); s.settingsChanged.Swap(false) || !minute.Equal(last) {
+			last = minute
+			_, err = s.Schedule(ctx)
 		}
-		last = s.now().Truncate(time.Minute)
-		if _, err := s.Schedule(ctx); err != nil && ctx.Err() == nil {
-			s.env.Log.Warn("a scheduled billing run cannot start", slog.Any("error", err))
-		}
+		return err
 	}
 }
 
@@ -46,11 +40,11 @@ func (s *Service) Schedule(ctx context.Context) (run string, err error) {
 		return "", err
 	}
 	return store.Run(ctx, s.env.DB, "billing.schedule", func(ctx context.Context, tx store.Tx) (string, error) {
-		var last time.Time
-		if err := loadSetting(ctx, tx, scheduledUntil, &last); err != nil || !due.After(last) {
+		last, err := settings.Load(ctx, tx, settingRow(scheduledUntil), time.Time{})
+		if err != nil || !due.After(last) {
 			return "", err
 		}
-		if err := saveSetting(ctx, tx, scheduledUntil, due); err != nil {
+		if err := settings.Save(ctx, tx, settingRow(scheduledUntil), due); err != nil {
 			return "", err
 		}
 		return s.start(ctx, tx, runRow{Until: due, Cycles: true, Scheduled: true})
@@ -60,8 +54,8 @@ func (s *Service) Schedule(ctx context.Context) (run string, err error) {
 // due returns the newest end of any cycle that a scheduled run should bill now, or the zero time. A
 // cycle is ready when every region's watermark has passed its end, or the wait for them is over.
 func (s *Service) due(ctx context.Context, tx store.Tx) (due time.Time, err error) {
-	settings, err := loadSettings(ctx, tx)
-	if err != nil || !settings.Scheduled {
+	set, err := loadSettings(ctx, tx)
+	if err != nil || !set.Scheduled {
 		return due, err
 	}
 	ledgers, err := readLedgers(ctx, tx)
@@ -73,7 +67,7 @@ func (s *Service) due(ctx context.Context, tx store.Tx) (due time.Time, err erro
 	for i := range ledgers {
 		ready = earlier(ready, ledgers[i].completeUntil())
 	}
-	ready = later(ready, now.AddDate(0, 0, -settings.WaitDays))
+	ready = later(ready, now.AddDate(0, 0, -set.WaitDays))
 	profiles, err := db.Rows[profile](ctx, tx, "list billing cycles", `SELECT DISTINCT cycle, anniversary, zone FROM billing_profiles WHERE account > ''`)
 	if err != nil {
 		return due, err
@@ -83,8 +77,8 @@ func (s *Service) due(ctx context.Context, tx store.Tx) (due time.Time, err erro
 			due = later(due, c.lastEnd(ready).UTC())
 		}
 	}
-	var last time.Time
-	if err := loadSetting(ctx, tx, scheduledUntil, &last); err != nil || !due.After(last) {
+	last, err := settings.Load(ctx, tx, settingRow(scheduledUntil), time.Time{})
+	if err != nil || !due.After(last) {
 		return time.Time{}, err
 	}
 	return due, nil

@@ -2,13 +2,12 @@ package billing
 
 import (
 	"context"
-	"encoding/json"
-	"fmt"
 
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/office/internal/readtx"
+	"meridian/central/office/internal/settings"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
 	"meridian/internal/money"
@@ -40,32 +39,17 @@ type billingSettingsChange struct {
 	OutlierMinimum *string `json:"outlier_minimum,omitempty" maxLength:"30"`
 }
 
-// loadSetting decodes a stored setting into v. Without one, v stays as it is.
-func loadSetting(ctx context.Context, tx store.Tx, name string, v any) error {
-	found, err := db.Values[string](ctx, tx, "read billing settings", `SELECT value FROM billing_settings WHERE name = $1`, name)
-	if err != nil || len(found) == 0 {
-		return err
-	}
-	if err := json.Unmarshal([]byte(found[0]), v); err != nil {
-		return fmt.Errorf("read the billing setting %s: %w", name, err)
-	}
-	return nil
-}
-
-func saveSetting(ctx context.Context, tx store.Tx, name string, v any) error {
-	text, err := json.Marshal(v)
-	if err != nil {
-		return err
-	}
-	_, err = db.Exec(ctx, tx, "store billing settings", `INSERT INTO billing_settings (name, value) VALUES ($1, $2)
-		ON CONFLICT (name) DO UPDATE SET value = excluded.value`, name, string(text))
-	return err
+func settingRow(name string) settings.Row {
+	return settings.Row{Table: "billing_settings", Column: "value", Key: settings.Key{"name": name}}
 }
 
 func loadSettings(ctx context.Context, tx store.Tx) (Settings, error) {
-	out := Settings{WaitDays: 3, TermDays: invoices.DefaultTermDays, OutlierFactor: 3, OutlierMinimum: "50.00"}
-	err := loadSetting(ctx, tx, runSettings, &out)
-	return out, err
+	defaults := Settings{WaitDays: 3, TermDays: invoices.DefaultTermDays, OutlierFactor: 3, OutlierMinimum: "50.00"}
+	return settings.Load(ctx, tx, settingRow(runSettings), defaults)
+}
+
+func loadTaxRules(ctx context.Context, tx store.Tx) (taxRules, error) {
+	return settings.Load(ctx, tx, settingRow(taxSettings), taxRules{})
 }
 
 func (s *Service) settingsRoutes() {
@@ -73,9 +57,9 @@ func (s *Service) settingsRoutes() {
 		return api.Op{Path: path, ID: id, Summary: summary, Tag: tag, Permission: access.InvoicesRead, Or: []access.Permission{access.BillingConfigure}, Scope: api.Shared}
 	}
 	write := func(path, id, summary string) api.Op { return nationalOp(path, id, summary, access.BillingConfigure) }
-	api.Get(s.env.API, read("/v1/billing/settings", "get-billing-settings", "Get the settings of billing runs"), s.getSettings)
+	readtx.Get(s.env, read("/v1/billing/settings", "get-billing-settings", "Get the settings of billing runs"), readtx.Plain(loadSettings))
 	api.Post(s.env.API, write("/v1/billing/settings", "set-billing-settings", "Change settings of billing runs"), s.setSettings)
-	api.Get(s.env.API, read("/v1/billing/tax", "get-billing-tax", "List the tax rates of invoices, and the offerings with net prices"), s.getTax)
+	readtx.Get(s.env, read("/v1/billing/tax", "get-billing-tax", "List the tax rates of invoices, and the offerings with net prices"), readtx.Plain(s.taxes))
 	api.Post(s.env.API, write("/v1/billing/tax/rates", "set-entity-tax-rate", "Set or remove a legal entity's own tax rate"), s.setEntityRate)
 	api.Post(s.env.API, write("/v1/billing/tax/net-prices", "set-net-prices", "Say whether an offering's prices exclude tax"), s.setNetPrices)
 }
@@ -84,28 +68,17 @@ func nationalOp(path, id, summary string, need access.Permission) api.Op {
 	return api.Op{Path: path, ID: id, Summary: summary, Tag: tag, Permission: need, Scope: api.National}
 }
 
-func (s *Service) getSettings(ctx context.Context, _ *api.Call, _ struct{}) (Settings, error) {
-	return store.Read(ctx, s.env.DB, "billing.settings", loadSettings)
-}
-
-// update sets a field if the request has it.
-func update[T any](field, value *T) {
-	if value != nil {
-		*field = *value
-	}
-}
-
 func (s *Service) setSettings(ctx context.Context, tx store.Tx, c *api.Call, in billingSettingsChange) (Settings, error) {
 	out, err := loadSettings(ctx, tx)
 	if err != nil {
 		return out, err
 	}
 	c.Object, c.Before = "billing/settings", out
-	update(&out.Scheduled, in.Scheduled)
-	update(&out.WaitDays, in.WaitDays)
-	update(&out.TermDays, in.TermDays)
-	update(&out.OutlierFactor, in.OutlierFactor)
-	update(&out.OutlierMinimum, in.OutlierMinimum)
+	settings.Change(&out.Scheduled, in.Scheduled)
+	settings.Change(&out.WaitDays, in.WaitDays)
+	settings.Change(&out.TermDays, in.TermDays)
+	settings.Change(&out.OutlierFactor, in.OutlierFactor)
+	settings.Change(&out.OutlierMinimum, in.OutlierMinimum)
 	var faults fault.Collector
 	minimum, err := money.Parse(out.OutlierMinimum)
 	faults.Need(err == nil && minimum >= 0, "outlier_minimum", out.OutlierMinimum, "not a valid amount", "write an amount such as 50.00")
@@ -113,11 +86,6 @@ func (s *Service) setSettings(ctx context.Context, tx store.Tx, c *api.Call, in 
 	if err := faults.Err(); err != nil {
 		return out, err
 	}
-	tx.AfterCommit(func() {
-		select {
-		case s.settingsChanged <- struct{}{}:
-		default:
-		}
-	})
-	return out, saveSetting(ctx, tx, runSettings, out)
+	tx.AfterCommit(func() { s.settingsChanged.Store(true) })
+	return out, settings.Save(ctx, tx, settingRow(runSettings), out)
 }

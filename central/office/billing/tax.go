@@ -13,6 +13,7 @@ import (
 	"meridian/central/observe"
 	"meridian/central/office/db"
 	"meridian/central/office/entities"
+	"meridian/central/office/internal/settings"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
 	"meridian/internal/feed"
@@ -45,10 +46,11 @@ type taxTable struct {
 }
 
 func (s *Service) loadTax(ctx context.Context, tx store.Tx) (*taxTable, error) {
-	t := &taxTable{byCode: map[[2]string][]rate{}}
-	if err := loadSetting(ctx, tx, taxSettings, &t.taxRules); err != nil {
+	rules, err := loadTaxRules(ctx, tx)
+	if err != nil {
 		return nil, err
 	}
+	t := &taxTable{taxRules: rules, byCode: map[[2]string][]rate{}}
 	core, err := s.env.DB.Revenue(tx).TaxRates(ctx)
 	for i := range core {
 		r := rate{Code: core[i].Code, From: core[i].Day(), Percent: core[i].Percent}
@@ -113,10 +115,6 @@ func (s *Service) taxes(ctx context.Context, tx store.Tx) (InvoiceTaxes, error) 
 	})}, nil
 }
 
-func (s *Service) getTax(ctx context.Context, _ *api.Call, _ struct{}) (InvoiceTaxes, error) {
-	return store.Read(ctx, s.env.DB, "billing.tax", s.taxes)
-}
-
 type entityRateRequest struct {
 	Entity  string `json:"entity" maxLength:"100"`
 	Code    string `doc:"Leave it out for charges that name no tax code." json:"code,omitempty" maxLength:"100"`
@@ -126,8 +124,8 @@ type entityRateRequest struct {
 }
 
 func (s *Service) setEntityRate(ctx context.Context, tx store.Tx, c *api.Call, in entityRateRequest) (out InvoiceTaxes, err error) {
-	var rules taxRules
-	if err := loadSetting(ctx, tx, taxSettings, &rules); err != nil {
+	rules, err := loadTaxRules(ctx, tx)
+	if err != nil {
 		return out, err
 	}
 	if _, err := entities.Get(ctx, tx, in.Entity); err != nil {
@@ -154,7 +152,7 @@ func (s *Service) setEntityRate(ctx context.Context, tx store.Tx, c *api.Call, i
 	if !in.Remove {
 		rules.Rates = slices.Insert(rules.Rates, i, r)
 	}
-	if err := saveSetting(ctx, tx, taxSettings, rules); err != nil {
+	if err := settings.Save(ctx, tx, settingRow(taxSettings), rules); err != nil {
 		return out, err
 	}
 	return s.taxes(ctx, tx)
@@ -171,8 +169,8 @@ type netPricesRequest struct {
 }
 
 func (s *Service) setNetPrices(ctx context.Context, tx store.Tx, c *api.Call, in netPricesRequest) (out InvoiceTaxes, err error) {
-	var rules taxRules
-	if err := loadSetting(ctx, tx, taxSettings, &rules); err != nil {
+	rules, err := loadTaxRules(ctx, tx)
+	if err != nil {
 		return out, err
 	}
 	known, err := s.loadOfferings(ctx, tx, []string{in.Offering})
@@ -198,7 +196,7 @@ func (s *Service) setNetPrices(ctx context.Context, tx store.Tx, c *api.Call, in
 		slices.Sort(rules.Net)
 	}
 	c.Object, c.After = "offering/"+in.Offering, in
-	if err := saveSetting(ctx, tx, taxSettings, rules); err != nil {
+	if err := settings.Save(ctx, tx, settingRow(taxSettings), rules); err != nil {
 		return out, err
 	}
 	return s.taxes(ctx, tx)
@@ -215,8 +213,8 @@ func (s *Service) checkNetSales(ctx context.Context, tx store.Tx, changes []obse
 	if len(sales) == 0 {
 		return nil
 	}
-	var rules taxRules
-	if err := loadSetting(ctx, tx, taxSettings, &rules); err != nil {
+	rules, err := loadTaxRules(ctx, tx)
+	if err != nil {
 		return err
 	}
 	if sales = slices.DeleteFunc(sales, func(c *observe.Change) bool { return !slices.Contains(rules.Net, c.Offering) }); len(sales) == 0 {

@@ -15,8 +15,10 @@ import (
 	"meridian/central/fault"
 	"meridian/central/ledger"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/loop"
+	"meridian/central/office/internal/readtx"
+	"meridian/central/office/internal/tz"
 	"meridian/internal/invariant"
-	"meridian/internal/zones"
 )
 
 // monthLayout is the form of a month. Days and months are strings in this package, which sort as the dates do.
@@ -31,10 +33,11 @@ type service struct {
 
 // Register adds the routes, the pages and the loop that keeps the books current.
 func Register(env *feature.Env) {
-	zone, err := zones.Load("", env.Installation.Zone)
-	invariant.Check(err == nil, "the installation's zone was validated: %v", err)
-	s := &service{Env: env, zone: zone, ledger: ledger.NewBooks(env.DB.Ledger), posting: make(chan struct{}, 1)}
-	env.Run(s.follow)
+	s := &service{Env: env, zone: tz.Of(env.Installation), ledger: ledger.NewBooks(env.DB.Ledger), posting: make(chan struct{}, 1)}
+	loop.Start(env, loop.Loop{Name: "book journals", Every: postEvery, Step: func(ctx context.Context) error {
+		s.catchUp(ctx, time.Minute) // it logs its own failures, because reports call it too
+		return nil
+	}})
 
 	op := func(path, id, summary string, need access.Permission) api.Op {
 		return api.Op{Path: "/v1/books/" + path, ID: id, Summary: summary, Tag: "Books", Permission: need, And: []access.Permission{access.MoneyRead}, Scope: api.National}
@@ -45,7 +48,7 @@ func Register(env *feature.Env) {
 	api.Get(env.API, op("tax", "get-invoiced-tax", "Get the invoiced tax by legal entity and rate", access.BooksRead), s.tax)
 	api.Get(env.API, op("branches", "get-branch-results", "Get revenue and cash by legal entity and region", access.BooksRead), s.branches)
 	api.Get(env.API, op("summary", "get-summary-journal", "Get a period's summary journal for an accounting program", access.BooksRead), s.summary)
-	api.Get(env.API, op("accounts", "list-book-accounts", "List the accounts with their mapping", access.BooksRead), s.accounts)
+	readtx.Get(env, op("accounts", "list-book-accounts", "List the accounts with their mapping", access.BooksRead), s.accounts)
 	api.Post(env.API, op("accounts", "map-book-accounts", "Map accounts to those of an accounting program", access.BillingConfigure), s.mapAccounts)
 
 	api.Get(env.API, op("periods", "list-periods", "List the accounting periods", access.BooksRead), s.periods)

@@ -41,19 +41,6 @@ type cursor struct {
 	Epoch, Done, Head int64
 }
 
-func (s *service) follow(ctx context.Context) {
-	tick := time.NewTicker(postEvery)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-			s.catchUp(ctx, time.Minute)
-		}
-	}
-}
-
 // catchUp books what the core has posted so far, and reports whether it got to the end in time.
 func (s *service) catchUp(ctx context.Context, wait time.Duration) bool {
 	ctx, cancel := context.WithTimeout(ctx, wait)

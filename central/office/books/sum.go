@@ -46,13 +46,7 @@ func (a sum) sides() (debit, credit sum) {
 	return a, sum{}
 }
 
-func minorUnit(currency string) int64 {
-	unit := int64(money.Micro)
-	for range money.Currency(currency).Places() {
-		unit /= 10
-	}
-	return unit
-}
+func minorUnit(currency string) int64 { return int64(money.Currency(currency).MinorUnit()) }
 
 // truncated drops what is less than the currency's minor unit.
 func (a sum) truncated(currency string) sum {

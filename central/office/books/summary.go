@@ -45,8 +45,8 @@ func readAccounts(ctx context.Context, tx store.Tx) ([]BookAccount, error) {
 	}), err
 }
 
-func (s *service) accounts(ctx context.Context, _ *api.Call, _ struct{}) (api.List[BookAccount], error) {
-	items, err := store.Read(ctx, s.DB, "books.accounts", readAccounts)
+func (s *service) accounts(ctx context.Context, tx store.Tx, _ *api.Call, _ struct{}) (api.List[BookAccount], error) {
+	items, err := readAccounts(ctx, tx)
 	return api.List[BookAccount]{Items: items}, err
 }
 

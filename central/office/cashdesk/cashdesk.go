@@ -6,17 +6,15 @@
 package cashdesk
 
 import (
-	"context"
 	"time"
 
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/office/feature"
 	"meridian/central/office/intake"
-	"meridian/central/store"
-	"meridian/internal/invariant"
+	"meridian/central/office/internal/readtx"
+	"meridian/central/office/internal/tz"
 	"meridian/internal/web"
-	"meridian/internal/zones"
 )
 
 // Channel is the channel of the payments that cash desks take.
@@ -31,9 +29,7 @@ type service struct {
 
 // Register adds the routes and pages.
 func Register(env *feature.Env, payments *intake.Service) {
-	zone, err := zones.Load("", env.Installation.Zone)
-	invariant.Check(err == nil, "the installation's zone was validated: %v", err)
-	s := &service{Env: env, intake: payments, zone: zone, catalog: web.MustCatalog(locales)}
+	s := &service{Env: env, intake: payments, zone: tz.Of(env.Installation), catalog: web.MustCatalog(locales)}
 	env.Core.Changes.Subscribe(guardReversals)
 	s.routes()
 	registerPages(env.Console)
@@ -53,28 +49,22 @@ func supervised(o api.Op) api.Op {
 	return o
 }
 
-func get[In, Out any](s *service, o api.Op, fn func(context.Context, store.Tx, access.Principal, In) (Out, error)) {
-	api.Get(s.API, o, func(ctx context.Context, c *api.Call, in In) (Out, error) {
-		return store.Read(ctx, s.DB, o.ID, func(ctx context.Context, tx store.Tx) (Out, error) { return fn(ctx, tx, c.User, in) })
-	})
-}
-
 func (s *service) routes() {
 	api.Post(s.API, op("/shifts", "open-cash-shift", "Open your shift", nil), s.openShift)
 	list := supervised(op("/shifts", "list-cash-shifts", "List shifts, the newest first", nil))
 	list.Description = "Without cash:supervise, only your own."
-	get(s, list, listShifts)
-	get(s, op("/current-shift", "get-current-cash-shift", "Get your open shift, if you have one", nil), currentShift)
-	get(s, supervised(op("/shifts/{number}", "get-cash-shift", "Get a shift with its totals", nil)), getShift)
-	get(s, supervised(op("/shifts/{number}/entries", "list-cash-entries", "List a shift's receipts and reversals", nil)), listEntries)
+	readtx.Get(s.Env, list, listShifts)
+	readtx.Get(s.Env, op("/current-shift", "get-current-cash-shift", "Get your open shift, if you have one", nil), currentShift)
+	readtx.Get(s.Env, supervised(op("/shifts/{number}", "get-cash-shift", "Get a shift with its totals", nil)), getShift)
+	readtx.Get(s.Env, supervised(op("/shifts/{number}/entries", "list-cash-entries", "List a shift's receipts and reversals", nil)), listEntries)
 	api.Post(s.API, supervised(op("/shifts/{number}/close", "close-cash-shift", "Close a shift with the counted cash", nil)), s.closeShift)
 
 	account, receipt := api.Refs{"account": api.AccountRef}, api.Refs{"id": api.PaymentRef}
-	get(s, op("/accounts/{account}/unpaid", "get-unpaid-invoices", "Sum an account's unpaid invoices", account), unpaidInvoices)
+	readtx.Get(s.Env, op("/accounts/{account}/unpaid", "get-unpaid-invoices", "Sum an account's unpaid invoices", account), unpaidInvoices)
 	take := op("/receipts", "take-cash", "Take cash in your open shift", account)
 	take.Amount = "amount"
 	api.Post(s.API, take, s.take)
-	get(s, supervised(op("/receipts/{id}", "get-cash-receipt", "Get a receipt by its payment's id", receipt)), getReceipt)
+	readtx.Get(s.Env, supervised(op("/receipts/{id}", "get-cash-receipt", "Get a receipt by its payment's id", receipt)), getReceipt)
 	api.GetFile(s.API, supervised(op("/receipts/{id}/pdf", "get-cash-receipt-pdf", "Get a receipt as PDF", receipt)), "application/pdf", s.printer("pdf", writePDF))
 	api.GetFile(s.API, supervised(op("/receipts/{id}/html", "get-cash-receipt-html", "Get a receipt as a page for a receipt printer", receipt)),
 		"text/html; charset=utf-8", s.printer("html", writeHTML))

@@ -172,7 +172,7 @@ func amountDue(currency money.Currency, amounts ...string) string {
 	if most == 0 {
 		return ""
 	}
-	unit := invoices.MinorUnit(currency)
+	unit := currency.MinorUnit()
 	return invoices.AmountText((most+unit-1)/unit*unit, currency)
 }
 

@@ -69,7 +69,7 @@ func slipOf(ctx context.Context, r *Receipt) *slip {
 func (s *service) printer(extension string, write func(context.Context, io.Writer, *slip) error) api.Reader[printRequest, api.File] {
 	return func(ctx context.Context, c *api.Call, in printRequest) (api.File, error) {
 		r, err := store.Read(ctx, s.DB, "cashdesk.print", func(ctx context.Context, tx store.Tx) (Receipt, error) {
-			return getReceipt(ctx, tx, c.User, byID{in.ID})
+			return getReceipt(ctx, tx, c, byID{in.ID})
 		})
 		if !c.User.Can(access.PersonalRead) {
 			r.Name = ""

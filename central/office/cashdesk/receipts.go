@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/observe"
@@ -82,7 +81,7 @@ type byID struct {
 	ID string `json:"-" path:"id"`
 }
 
-func getReceipt(ctx context.Context, tx store.Tx, _ access.Principal, in byID) (Receipt, error) {
+func getReceipt(ctx context.Context, tx store.Tx, _ *api.Call, in byID) (Receipt, error) {
 	found, err := readEntries(ctx, tx, `e.payment = $1 AND NOT e.reversal`, in.ID)
 	if len(found) == 0 {
 		return Receipt{}, cmp.Or(err, fault.Missing("id", in.ID, "the receipt", "open it from its shift"))
@@ -96,8 +95,8 @@ type entryFilter struct {
 	Sort   string `default:"number" enum:"number,-number" query:"sort"`
 }
 
-func listEntries(ctx context.Context, tx store.Tx, user access.Principal, in entryFilter) (api.List[Receipt], error) {
-	h, err := visibleShift(ctx, tx, user, in.Number)
+func listEntries(ctx context.Context, tx store.Tx, c *api.Call, in entryFilter) (api.List[Receipt], error) {
+	h, err := visibleShift(ctx, tx, c.User, in.Number)
 	if err != nil {
 		return api.List[Receipt]{}, err
 	}
@@ -179,7 +178,7 @@ func (s *service) addEntry(ctx context.Context, tx store.Tx, h *shift, payment s
 
 // respond returns a receipt without the customer's name, because the response of a write is stored.
 func respond(ctx context.Context, tx store.Tx, c *api.Call, payment string) (Receipt, error) {
-	out, err := getReceipt(ctx, tx, c.User, byID{payment})
+	out, err := getReceipt(ctx, tx, c, byID{payment})
 	out.Name, c.Object = "", "payment/"+payment
 	return out, err
 }
@@ -207,7 +206,7 @@ type reversalRequest struct {
 }
 
 func (s *service) reverse(ctx context.Context, tx store.Tx, c *api.Call, in reversalRequest) (Receipt, error) {
-	r, err := getReceipt(ctx, tx, c.User, byID{in.ID})
+	r, err := getReceipt(ctx, tx, c, byID{in.ID})
 	if err != nil {
 		return r, err
 	}
@@ -264,7 +263,7 @@ type UnpaidInvoices struct {
 	Amount string `doc:"What is open of them, in the account's currency." json:"amount"`
 }
 
-func unpaidInvoices(ctx context.Context, tx store.Tx, _ access.Principal, in accountRequest) (UnpaidInvoices, error) {
+func unpaidInvoices(ctx context.Context, tx store.Tx, _ *api.Call, in accountRequest) (UnpaidInvoices, error) {
 	sum, err := db.Row[struct {
 		Count int
 		Total money.Amount

@@ -154,7 +154,7 @@ func parseCash(field, text string, currency money.Currency) (money.Amount, error
 	switch {
 	case err != nil || sum < 0 || sum > tariff.MaxPrice:
 		return 0, fault.Bad(field, text, "this is not a valid amount of cash", "write a number such as 25.00")
-	case sum%invoices.MinorUnit(currency) != 0:
+	case sum%currency.MinorUnit() != 0:
 		return 0, fault.Bad(field, text, "the amount has too many decimals for its currency", "write a number such as 25.00")
 	}
 	return sum, nil
@@ -233,12 +233,12 @@ func (s *service) closeShift(ctx context.Context, tx store.Tx, c *api.Call, in C
 	return h.view(c.User), h.save(ctx, tx)
 }
 
-func getShift(ctx context.Context, tx store.Tx, user access.Principal, in byNumber) (Shift, error) {
-	h, err := visibleShift(ctx, tx, user, in.Number)
+func getShift(ctx context.Context, tx store.Tx, c *api.Call, in byNumber) (Shift, error) {
+	h, err := visibleShift(ctx, tx, c.User, in.Number)
 	if err != nil {
 		return Shift{}, err
 	}
-	return h.view(user), nil
+	return h.view(c.User), nil
 }
 
 // CurrentShift is the response of GET /v1/cash/current-shift.
@@ -247,12 +247,12 @@ type CurrentShift struct {
 	LastDesk string `doc:"The desk of your latest shift." json:"last_desk,omitempty"`
 }
 
-func currentShift(ctx context.Context, tx store.Tx, user access.Principal, _ struct{}) (out CurrentShift, _ error) {
-	found, err := readShifts(ctx, tx, `open_for = $1`, user.ID)
+func currentShift(ctx context.Context, tx store.Tx, c *api.Call, _ struct{}) (out CurrentShift, _ error) {
+	found, err := readShifts(ctx, tx, `open_for = $1`, c.User.ID)
 	if len(found) > 0 {
-		out.Shift = new(found[0].view(user))
+		out.Shift = new(found[0].view(c.User))
 	} else if err == nil { // the bound keeps it cheap for those who never open a shift
-		found, err = readShifts(ctx, tx, `cashier = $1 AND number > (SELECT max(number) - 1000 FROM cash_shifts) ORDER BY number DESC LIMIT 1`, user.ID)
+		found, err = readShifts(ctx, tx, `cashier = $1 AND number > (SELECT max(number) - 1000 FROM cash_shifts) ORDER BY number DESC LIMIT 1`, c.User.ID)
 	}
 	if len(found) > 0 {
 		out.LastDesk = found[0].Desk
@@ -266,13 +266,13 @@ type shiftFilter struct {
 	Cashier string `doc:"A part of the cashier's or the desk's name." maxLength:"100" query:"cashier"`
 }
 
-func listShifts(ctx context.Context, tx store.Tx, user access.Principal, in shiftFilter) (api.List[Shift], error) {
+func listShifts(ctx context.Context, tx store.Tx, c *api.Call, in shiftFilter) (api.List[Shift], error) {
 	before := int64(math.MaxInt64)
 	if err := db.ParseCursor(in.After, &before); err != nil {
 		return api.List[Shift]{}, err
 	}
 	state := map[string]string{"open": ` AND open_for IS NOT NULL`, "closed": ` AND open_for IS NULL`, "differs": ` AND differs`}[in.State]
 	found, err := readShifts(ctx, tx, visible+state+` AND number < $5 AND strpos(lower(cashier_name || ' ' || desk), lower($6::TEXT)) > 0
-		ORDER BY number DESC LIMIT $7`, viewer(user, before, in.Cashier, in.Limit+1)...)
-	return api.ListOf(db.Column(found, func(h shift) Shift { return h.view(user) }), in.Limit, func(h Shift) string { return db.Cursor(h.Number) }), err
+		ORDER BY number DESC LIMIT $7`, viewer(c.User, before, in.Cashier, in.Limit+1)...)
+	return api.ListOf(db.Column(found, func(h shift) Shift { return h.view(c.User) }), in.Limit, func(h Shift) string { return db.Cursor(h.Number) }), err
 }

@@ -56,38 +56,36 @@ type collectionsOfAccount struct {
 	ID string `json:"-" path:"id"`
 }
 
-func (s *Service) getAccount(ctx context.Context, c *api.Call, in collectionsOfAccount) (AccountCollections, error) {
-	return store.Read(ctx, s.env.DB, "collections.account", func(ctx context.Context, tx store.Tx) (out AccountCollections, err error) {
-		r, err := s.rules(ctx, tx)
-		if err != nil {
-			return out, err
-		}
-		found, err := s.load(ctx, tx, r, []string{in.ID})
-		if err != nil {
-			return out, err
-		}
-		if len(found) == 0 {
-			return out, fault.Missing("id", in.ID, "the account", "check the account id")
-		}
-		d := found[0]
-		hidden, err := conceal(ctx, tx, c.User, found)
-		if err != nil {
-			return out, err
-		}
-		out.Debtor, out.Invoices = d.public(r.moment), db.Column(d.debts, func(v *debt) OverdueInvoice {
-			return OverdueInvoice{ID: v.ID, Number: v.Number, LateFee: v.feeOf != "", CollectionProgress: d.progress(r.moment, v)}
-		})
-		if out.Services, err = s.restricted(ctx, tx, c.User, d); err != nil {
-			return out, err
-		}
-		if out.Steps, err = takenSteps(ctx, tx, d); err != nil {
-			return out, err
-		}
-		out.Holds, err = s.holds(ctx, tx, `h.account = $1`, in.ID)
-		out.Steps = slices.DeleteFunc(out.Steps, func(step TakenStep) bool { return hidden[step.Invoice] })
-		out.Holds = slices.DeleteFunc(out.Holds, func(h CollectionHold) bool { return hidden[h.Invoice] })
+func (s *Service) getAccount(ctx context.Context, tx store.Tx, c *api.Call, in collectionsOfAccount) (out AccountCollections, err error) {
+	r, err := s.rules(ctx, tx)
+	if err != nil {
 		return out, err
+	}
+	found, err := s.load(ctx, tx, r, []string{in.ID})
+	if err != nil {
+		return out, err
+	}
+	if len(found) == 0 {
+		return out, fault.Missing("id", in.ID, "the account", "check the account id")
+	}
+	d := found[0]
+	hidden, err := conceal(ctx, tx, c.User, found)
+	if err != nil {
+		return out, err
+	}
+	out.Debtor, out.Invoices = d.public(r.moment), db.Column(d.debts, func(v *debt) OverdueInvoice {
+		return OverdueInvoice{ID: v.ID, Number: v.Number, LateFee: v.feeOf != "", CollectionProgress: d.progress(r.moment, v)}
 	})
+	if out.Services, err = s.restricted(ctx, tx, c.User, d); err != nil {
+		return out, err
+	}
+	if out.Steps, err = takenSteps(ctx, tx, d); err != nil {
+		return out, err
+	}
+	out.Holds, err = s.holds(ctx, tx, `h.account = $1`, in.ID)
+	out.Steps = slices.DeleteFunc(out.Steps, func(step TakenStep) bool { return hidden[step.Invoice] })
+	out.Holds = slices.DeleteFunc(out.Holds, func(h CollectionHold) bool { return hidden[h.Invoice] })
+	return out, err
 }
 
 // conceal removes from the debtors the invoices that lie outside the user's regions, such as a consolidated one with

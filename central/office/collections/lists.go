@@ -126,17 +126,15 @@ func (f *debtorFilter) matches(d *Debtor) bool {
 		(f.State != "held" || d.Held != "") && (f.State != "failed" || d.Problem != "")
 }
 
-func (s *Service) listDebtors(ctx context.Context, c *api.Call, in debtorFilter) (api.List[Debtor], error) {
-	return store.Read(ctx, s.env.DB, "collections.debtors", func(ctx context.Context, tx store.Tx) (api.List[Debtor], error) {
-		r, err := s.rules(ctx, tx)
-		if err != nil {
-			return api.List[Debtor]{}, err
-		}
-		ids := func(after string) ([]string, error) { return dueAccounts(ctx, tx, r.today(), after, c.User.Regions) }
-		return scan(ctx, s, tx, r, c.User, in.Page, ids, func(d *debtor) (Debtor, bool) {
-			out := d.public(r.moment)
-			return out, len(d.debts) > 0 && in.matches(&out)
-		})
+func (s *Service) listDebtors(ctx context.Context, tx store.Tx, c *api.Call, in debtorFilter) (api.List[Debtor], error) {
+	r, err := s.rules(ctx, tx)
+	if err != nil {
+		return api.List[Debtor]{}, err
+	}
+	ids := func(after string) ([]string, error) { return dueAccounts(ctx, tx, r.today(), after, c.User.Regions) }
+	return scan(ctx, s, tx, r, c.User, in.Page, ids, func(d *debtor) (Debtor, bool) {
+		out := d.public(r.moment)
+		return out, len(d.debts) > 0 && in.matches(&out)
 	})
 }
 
@@ -180,17 +178,15 @@ type dryRunRequest struct {
 	Class string `doc:"Only this credit class, as if its policy were on." json:"-" query:"class"`
 }
 
-func (s *Service) dryRun(ctx context.Context, c *api.Call, in dryRunRequest) (api.List[PlannedCollection], error) {
-	return store.Read(ctx, s.env.DB, "collections.dry_run", func(ctx context.Context, tx store.Tx) (api.List[PlannedCollection], error) {
-		r, err := s.assumedRules(ctx, tx, in)
-		if err != nil {
-			return api.List[PlannedCollection]{}, err
-		}
-		ids := func(after string) ([]string, error) { return candidates(ctx, tx, r, after) }
-		return scan(ctx, s, tx, r, c.User, in.Page, ids, func(d *debtor) (PlannedCollection, bool) {
-			out, ok := d.planned(r.moment)
-			return out, ok && (in.Class == "" || in.Class == d.Class)
-		})
+func (s *Service) dryRun(ctx context.Context, tx store.Tx, c *api.Call, in dryRunRequest) (api.List[PlannedCollection], error) {
+	r, err := s.assumedRules(ctx, tx, in)
+	if err != nil {
+		return api.List[PlannedCollection]{}, err
+	}
+	ids := func(after string) ([]string, error) { return candidates(ctx, tx, r, after) }
+	return scan(ctx, s, tx, r, c.User, in.Page, ids, func(d *debtor) (PlannedCollection, bool) {
+		out, ok := d.planned(r.moment)
+		return out, ok && (in.Class == "" || in.Class == d.Class)
 	})
 }
 

@@ -15,7 +15,6 @@ import (
 
 	"meridian/central/fault"
 	"meridian/central/office/events"
-	"meridian/central/office/invoices"
 	"meridian/internal/money"
 	"meridian/internal/tariff"
 )
@@ -106,7 +105,7 @@ func checkAmount(c *fault.Collector, field, text string, currency money.Currency
 	switch {
 	case err != nil || a < 0 || a > tariff.MaxPrice:
 		c.Add(fault.Bad(field, text, "not a valid amount", "write a decimal such as 25.00"))
-	case a%invoices.MinorUnit(currency) != 0:
+	case a%currency.MinorUnit() != 0:
 		c.Add(fault.Bad(field, text, "the amount has too many decimals", fmt.Sprintf("%s has %d", currency, currency.Places())))
 	}
 	return a
@@ -165,7 +164,7 @@ func (p *CollectionPolicy) fixed(text string, currency money.Currency) money.Amo
 
 // fee is a step's late fee on an overdue amount. Halves round up.
 func (p *CollectionPolicy) fee(s CollectionStep, overdue money.Amount, currency money.Currency) money.Amount {
-	unit := invoices.MinorUnit(currency)
+	unit := currency.MinorUnit()
 	units, _ := money.MulDiv(int64(overdue/unit), int64(amountOf(s.Percent)), 100*money.Micro, money.HalfUp) // cannot overflow: it is at most overdue
 	return money.Amount(units)*unit + p.fixed(s.Fee, currency)
 }

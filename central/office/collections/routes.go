@@ -11,6 +11,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/calendar"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/readtx"
 	"meridian/central/office/postpaid"
 	"meridian/central/store"
 )
@@ -26,15 +27,15 @@ func (s *Service) routes() {
 	}
 	const read, manage = access.InvoicesRead, access.CollectionsManage
 
-	api.Get(a, op("collections/policies", "list-collection-policies", "List the collection policy of each credit class",
+	readtx.Get(s.env, op("collections/policies", "list-collection-policies", "List the collection policy of each credit class",
 		"A class without a policy has a template, which is off.", read, api.Shared), s.listPolicies)
 	api.Post(a, op("collections/policies", "set-collection-policy", "Create or replace a collection policy",
 		"Steps that were taken are not repeated. Turning a policy off lifts its restrictions.", manage, api.National), s.setPolicy)
-	api.Get(a, op("collections/calendar", "get-collection-calendar", "Get the days and hours in which services may be cut off", "", read, api.Shared), s.getCalendar)
+	readtx.Get(s.env, op("collections/calendar", "get-collection-calendar", "Get the days and hours in which services may be cut off", "", read, api.Shared), s.getCalendar)
 	api.Post(a, op("collections/calendar", "set-collection-calendar", "Set the days and hours in which services may be cut off", "", manage, api.National), s.setCalendar)
 
-	api.Get(a, op("collections/debtors", "list-debtors", "List the accounts with overdue invoices, and their next steps", sparse, read, api.Filtered), s.listDebtors)
-	api.Get(a, op("collections/dry-run", "dry-run-collections", "List what a collections run would do", sparse, manage, api.National), s.dryRun)
+	readtx.Get(s.env, op("collections/debtors", "list-debtors", "List the accounts with overdue invoices, and their next steps", sparse, read, api.Filtered), s.listDebtors)
+	readtx.Get(s.env, op("collections/dry-run", "dry-run-collections", "List what a collections run would do", sparse, manage, api.National), s.dryRun)
 	api.Post(a, op("collections/runs", "start-collection-run", "Take the collection steps that are due now", "A run also starts every hour.", manage, api.National), s.startRun)
 
 	api.Get(a, op("collections/handovers", "list-handovers", "List the invoices that were handed over to agencies", "", manage, api.National), s.listHandovers)
@@ -43,7 +44,7 @@ func (s *Service) routes() {
 	file.And = []access.Permission{access.CustomersExport, access.PersonalRead, access.MoneyRead}
 	api.GetFile(a, file, "text/csv", s.handoverFile)
 
-	api.Get(a, op("accounts/{id}/collections", "get-account-collections", "Get an account's overdue invoices, collection steps and holds", "", read, api.ByRef), s.getAccount)
+	readtx.Get(s.env, op("accounts/{id}/collections", "get-account-collections", "Get an account's overdue invoices, collection steps and holds", "", read, api.ByRef), s.getAccount)
 	api.Post(a, op("accounts/{id}/collection-holds", "hold-collections", "Keep an account out of collection", "Its restrictions are lifted at once.", manage, api.ByRef), s.holdRoute)
 	api.Post(a, op("accounts/{id}/collection-holds/{hold}/release", "release-collection-hold", "End a hold or a dispute", "", manage, api.ByRef), s.releaseRoute)
 	api.Post(a, op("invoices/{id}/disputes", "dispute-invoice", "Keep a disputed amount of an invoice out of collection",
@@ -73,8 +74,8 @@ func errNoClass(class string) error {
 	return fault.Bad("class", class, "there is no such credit class", "choose one from the list of credit classes")
 }
 
-func (s *Service) listPolicies(ctx context.Context, _ *api.Call, _ struct{}) (api.List[CollectionPolicy], error) {
-	list, err := store.Read(ctx, s.env.DB, "collections.policies", s.policies)
+func (s *Service) listPolicies(ctx context.Context, tx store.Tx, _ *api.Call, _ struct{}) (api.List[CollectionPolicy], error) {
+	list, err := s.policies(ctx, tx)
 	return api.List[CollectionPolicy]{Items: list}, err
 }
 
@@ -112,10 +113,8 @@ func (s *Service) setPolicy(ctx context.Context, tx store.Tx, c *api.Call, in Co
 	return in, err
 }
 
-func (s *Service) getCalendar(ctx context.Context, _ *api.Call, _ struct{}) (calendar.Calendar, error) {
-	return store.Read(ctx, s.env.DB, "collections.calendar", func(ctx context.Context, tx store.Tx) (calendar.Calendar, error) {
-		return calendar.Load(ctx, tx, calendarName)
-	})
+func (s *Service) getCalendar(ctx context.Context, tx store.Tx, _ *api.Call, _ struct{}) (calendar.Calendar, error) {
+	return calendar.Load(ctx, tx, calendarName)
 }
 
 func (s *Service) setCalendar(ctx context.Context, tx store.Tx, c *api.Call, in calendar.Calendar) (out calendar.Calendar, err error) {

@@ -13,10 +13,10 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/entities"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/tz"
 	"meridian/central/office/invoices"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
-	"meridian/internal/zones"
 )
 
 // RunJob is the kind of the job that takes the steps which are due. It runs every hour.
@@ -32,10 +32,7 @@ type Service struct {
 
 // Register adds the routes, the job, and the observers that restore service in a payment's transaction.
 func Register(env *feature.Env, c *customers.Service, inv *invoices.Service) *Service {
-	s := &Service{env: env, invoices: inv, customers: c, zone: time.UTC}
-	if zone, err := zones.Load(zones.Latest, env.Installation.Zone); err == nil {
-		s.zone = zone
-	}
+	s := &Service{env: env, invoices: inv, customers: c, zone: tz.Of(env.Installation)}
 	s.routes()
 	inv.OnSettled(s.restore)
 	env.Core.Changes.Subscribe(s.observePromises)

@@ -86,16 +86,14 @@ func (s service) setLogo(ctx context.Context, tx store.Tx, c *api.Call, in logoR
 	return e, save(ctx, tx, e)
 }
 
-func (s service) logo(ctx context.Context, _ *api.Call, in byID) (EntityLogo, error) {
-	return store.Read(ctx, s.DB, "entities.logo", func(ctx context.Context, tx store.Tx) (EntityLogo, error) {
-		e, err := Get(ctx, tx, in.ID)
-		if err != nil {
-			return EntityLogo{}, err
-		}
-		if e.Logo == "" {
-			return EntityLogo{}, fault.Missing("id", in.ID, "this legal entity's logo", "upload one first")
-		}
-		logo, err := LoadLogo(ctx, tx, e.Logo)
-		return EntityLogo{logo.ContentType, logo.Data}, err
-	})
+func (s service) logo(ctx context.Context, tx store.Tx, _ *api.Call, in byID) (EntityLogo, error) {
+	e, err := Get(ctx, tx, in.ID)
+	if err != nil {
+		return EntityLogo{}, err
+	}
+	if e.Logo == "" {
+		return EntityLogo{}, fault.Missing("id", in.ID, "this legal entity's logo", "upload one first")
+	}
+	logo, err := LoadLogo(ctx, tx, e.Logo)
+	return EntityLogo{logo.ContentType, logo.Data}, err
 }

@@ -9,6 +9,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/clause"
 	"meridian/central/store"
 )
 
@@ -31,20 +32,19 @@ type seriesFilter struct {
 	Entity string `doc:"Only this legal entity's." json:"-" maxLength:"64" query:"entity"`
 }
 
-func (s service) listSeries(ctx context.Context, _ *api.Call, in seriesFilter) (api.List[SeriesState], error) {
-	var after NumberSeries
-	if err := db.ParseCursor(in.After, &after.Entity, &after.ID); err != nil {
+func (s service) listSeries(ctx context.Context, tx store.Tx, _ *api.Call, in seriesFilter) (api.List[SeriesState], error) {
+	var where clause.Where
+	if err := where.After(in.After, `(entity, id) > (?, ?)`, new(string), new(string)); err != nil {
 		return api.List[SeriesState]{}, err
 	}
-	found, err := store.Read(ctx, s.DB, "entities.series", func(ctx context.Context, tx store.Tx) ([]SeriesState, error) {
-		current, err := history(ctx, tx)
-		if err != nil {
-			return nil, err
-		}
-		rows, err := db.Rows[NumberSeries](ctx, tx, "list number series", `SELECT `+seriesColumns+` FROM number_series
-			WHERE (entity, id) > ($1, $2) AND $3::TEXT IN ('', entity) ORDER BY entity, id LIMIT $4`, after.Entity, after.ID, in.Entity, in.Limit+1)
-		return db.Column(rows, func(n NumberSeries) SeriesState { return s.state(n, current) }), err
-	})
+	where.Filter(`entity = ?`, in.Entity)
+	current, err := history(ctx, tx)
+	if err != nil {
+		return api.List[SeriesState]{}, err
+	}
+	sql := `SELECT ` + seriesColumns + ` FROM number_series WHERE ` + where.SQL() + ` ORDER BY entity, id LIMIT ` + where.Arg(in.Limit+1)
+	rows, err := db.Rows[NumberSeries](ctx, tx, "list number series", sql, where.Args...)
+	found := db.Column(rows, func(n NumberSeries) SeriesState { return s.state(n, current) })
 	return api.ListOf(found, in.Limit, func(n SeriesState) string { return db.Cursor(n.Entity, n.ID) }), err
 }
 

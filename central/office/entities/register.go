@@ -8,10 +8,11 @@ import (
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/loop"
+	"meridian/central/office/internal/readtx"
+	"meridian/central/office/internal/tz"
 	"meridian/central/store"
-	"meridian/internal/invariant"
 	"meridian/internal/numbers"
-	"meridian/internal/zones"
 	"meridian/ops/alarm"
 )
 
@@ -22,9 +23,7 @@ type service struct {
 
 // Register creates the default entity, and adds the routes, the pages and the alarm.
 func Register(env *feature.Env) {
-	zone, err := zones.Load("", env.Installation.Zone)
-	invariant.Check(err == nil, "the installation's zone was validated: %v", err)
-	s := service{env, zone}
+	s := service{env, tz.Of(env.Installation)}
 	if !s.seed(context.Background()) {
 		env.Run(s.keepSeeding)
 	}
@@ -36,15 +35,15 @@ func Register(env *feature.Env) {
 	write := func(path, id, summary string) api.Op {
 		return api.Op{Path: path, ID: id, Summary: summary, Tag: "Legal entities", Scope: api.National, Permission: access.BillingConfigure}
 	}
-	api.Get(env.API, read("/v1/entities", "list-entities", "List the legal entities"), s.list)
-	api.Get(env.API, read("/v1/entities/{id}", "get-entity", "Get a legal entity"), s.get)
-	api.Get(env.API, read("/v1/entities/{id}/logo", "get-entity-logo", "Get a legal entity's logo"), s.logo)
+	readtx.Get(env, read("/v1/entities", "list-entities", "List the legal entities"), s.list)
+	readtx.Get(env, read("/v1/entities/{id}", "get-entity", "Get a legal entity"), s.get)
+	readtx.Get(env, read("/v1/entities/{id}/logo", "get-entity-logo", "Get a legal entity's logo"), s.logo)
 	api.Post(env.API, write("/v1/entities", "create-entity", "Create a legal entity"), s.create)
 	api.Post(env.API, write("/v1/entities/{id}", "change-entity", "Replace a legal entity's details"), s.change)
 	logo := write("/v1/entities/{id}/logo", "set-entity-logo", "Set or remove a legal entity's logo")
 	logo.MaxBody = 2 * maxLogoBytes
 	api.Post(env.API, logo, s.setLogo)
-	api.Get(env.API, read("/v1/number-series", "list-number-series", "List the number series"), s.listSeries)
+	readtx.Get(env, read("/v1/number-series", "list-number-series", "List the number series"), s.listSeries)
 	api.Post(env.API, write("/v1/number-series", "set-number-series", "Set how a legal entity numbers a kind of document"), s.setSeries)
 	api.Post(env.API, write("/v1/number-series/confirm", "confirm-number-series", "Confirm a series' last number after a restore"), s.confirm)
 
@@ -74,14 +73,9 @@ func (s service) seed(ctx context.Context) bool {
 
 // keepSeeding serves a server that started on a database that takes no writes.
 func (s service) keepSeeding(ctx context.Context) {
-	for {
-		select {
-		case <-ctx.Done():
+	for loop.Sleep(ctx, 10*time.Second) {
+		if s.seed(ctx) {
 			return
-		case <-time.After(10 * time.Second):
-			if s.seed(ctx) {
-				return
-			}
 		}
 	}
 }

@@ -74,15 +74,13 @@ func save(ctx context.Context, tx store.Tx, e Entity) error {
 	return err
 }
 
-func (s service) list(ctx context.Context, _ *api.Call, in api.Page) (api.List[Entity], error) {
-	all, err := store.Read(ctx, s.DB, "entities.list", func(ctx context.Context, tx store.Tx) ([]Entity, error) {
-		return db.Values[Entity](ctx, tx, "list legal entities", `SELECT details FROM legal_entities WHERE id > $1 ORDER BY id LIMIT $2`, in.After, in.Limit+1)
-	})
+func (s service) list(ctx context.Context, tx store.Tx, _ *api.Call, in api.Page) (api.List[Entity], error) {
+	all, err := db.Values[Entity](ctx, tx, "list legal entities", `SELECT details FROM legal_entities WHERE id > $1 ORDER BY id LIMIT $2`, in.After, in.Limit+1)
 	return api.ListOf(all, in.Limit, func(e Entity) string { return e.ID }), err
 }
 
-func (s service) get(ctx context.Context, _ *api.Call, in byID) (Entity, error) {
-	return store.Read(ctx, s.DB, "entities.get", func(ctx context.Context, tx store.Tx) (Entity, error) { return Get(ctx, tx, in.ID) })
+func (s service) get(ctx context.Context, tx store.Tx, _ *api.Call, in byID) (Entity, error) {
+	return Get(ctx, tx, in.ID)
 }
 
 func (s service) create(ctx context.Context, tx store.Tx, c *api.Call, in newEntity) (Entity, error) {

@@ -92,7 +92,7 @@ func (s *service) removeCardRoute(ctx context.Context, tx store.Tx, c *api.Call,
 	if err := s.removeCard(ctx, tx, in.Account); err != nil {
 		return CardPayments{}, err
 	}
-	return s.overview(ctx, tx, in)
+	return s.overview(ctx, tx, nil, in)
 }
 
 const ofCustomer = `account IN (SELECT id FROM accounts WHERE customer = $1)`

@@ -163,7 +163,7 @@ func (s *service) allGateways(ctx context.Context, tx store.Tx) ([]gateway, erro
 	return list, err
 }
 
-func (s *service) listGateways(ctx context.Context, tx store.Tx, in api.Page) (api.List[CardGateway], error) {
+func (s *service) listGateways(ctx context.Context, tx store.Tx, _ *api.Call, in api.Page) (api.List[CardGateway], error) {
 	var after string
 	if err := db.ParseCursor(in.After, &after); err != nil {
 		return api.List[CardGateway]{}, err

@@ -241,7 +241,7 @@ type CardPayments struct {
 	Invoices  []CardChoice  `json:"invoices,omitempty"`
 }
 
-func (s *service) overview(ctx context.Context, tx store.Tx, in byAccount) (out CardPayments, _ error) {
+func (s *service) overview(ctx context.Context, tx store.Tx, _ *api.Call, in byAccount) (out CardPayments, _ error) {
 	account, err := s.Core.Accounts.Account(ctx, tx, "id", in.Account)
 	if err != nil {
 		return out, err

@@ -229,7 +229,7 @@ type CardNotice struct {
 	ReceivedAt time.Time      `json:"received_at"`
 }
 
-func listProblems(ctx context.Context, tx store.Tx, in api.Page) (api.List[CardNotice], error) {
+func listProblems(ctx context.Context, tx store.Tx, _ *api.Call, in api.Page) (api.List[CardNotice], error) {
 	var after CardNoticeKey
 	if err := db.ParseCursor(in.After, &after.Payment, &after.Gateway, &after.Kind, &after.ID); err != nil {
 		return api.List[CardNotice]{}, err

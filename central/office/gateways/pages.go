@@ -92,15 +92,11 @@ func gatewaysPage(r *console.Request) error {
 }
 
 func gatewayPage(r *console.Request) error {
-	var in saveGatewayRequest
 	f, editing := r.Form, r.Query("edit") != ""
-	fields := map[string]*string{"id": &in.ID, "kind": &in.Kind, "name": &in.Name, "currency": (*string)(&in.Currency), "merchant_id": &in.MerchantID,
-		"public_key": &in.PublicKey, "api_url": &in.APIURL, "secret_key": &in.SecretKey, "webhook_secret": &in.WebhookSecret, "payout_account": &in.PayoutAccount}
 	if r.Submitted() {
-		for name, value := range fields {
-			*value = f.Get(name)
-		}
-		if in.Disabled = f.Checked("disabled"); f.Require(r, "id", "kind") && r.Submit(gatewaysRoute, in, nil) {
+		in := web.Bind(r, f, saveGatewayRequest{})
+		in.WebhookURL = "" // the centre sets it
+		if f.Require(r, "id", "kind") && r.Submit(gatewaysRoute, in, nil) {
 			return r.Redirect(gatewaysPath, web.T(r, "The gateway is saved. Enter its webhook address in the gateway's dashboard."))
 		}
 		f.Set("secret_key")
@@ -111,13 +107,7 @@ func gatewayPage(r *console.Request) error {
 			return err
 		}
 		if at := slices.IndexFunc(list.Items, func(g CardGateway) bool { return g.ID == r.Query("edit") }); at >= 0 {
-			in.CardGateway = list.Items[at]
-		}
-		for name, value := range fields {
-			f.Set(name, *value)
-		}
-		if in.Disabled {
-			f.Set("disabled", "true")
+			f.Fill(list.Items[at])
 		}
 	}
 	title := web.T(r, "Card gateway")

@@ -1,11 +1,9 @@
 package gateways
 
 import (
-	"context"
-
 	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/store"
+	"meridian/central/office/internal/readtx"
 )
 
 const (
@@ -18,19 +16,13 @@ type byAccount struct {
 	Account string `json:"-" path:"id"`
 }
 
-func get[In, Out any](s *service, o api.Op, fn func(context.Context, store.Tx, In) (Out, error)) {
-	api.Get(s.API, o, func(ctx context.Context, _ *api.Call, in In) (Out, error) {
-		return store.Read(ctx, s.DB, o.ID, func(ctx context.Context, tx store.Tx) (Out, error) { return fn(ctx, tx, in) })
-	})
-}
-
 func (s *service) routes() {
 	national := func(path, id, summary string, need access.Permission, and ...access.Permission) api.Op {
 		return api.Op{Path: path, ID: id, Summary: summary, Tag: tag, Permission: need, And: and, Scope: api.National}
 	}
-	get(s, national(gatewaysRoute, "list-card-gateways", "List the card gateways", access.ChannelsManage), s.listGateways)
+	readtx.Get(s.Env, national(gatewaysRoute, "list-card-gateways", "List the card gateways", access.ChannelsManage), s.listGateways)
 	api.Post(s.API, national(gatewaysRoute, "save-card-gateway", "Add or change a card gateway", access.ChannelsManage), s.saveGateway)
-	get(s, national(noticesRoute, "list-card-notices", "List the gateways' notices that are not booked", access.PaymentsReverse, access.MoneyRead), listProblems)
+	readtx.Get(s.Env, national(noticesRoute, "list-card-notices", "List the gateways' notices that are not booked", access.PaymentsReverse, access.MoneyRead), listProblems)
 	api.Post(s.API, national(noticesRoute+"/dismiss", "dismiss-card-notice", "Mark a notice as dealt with", access.PaymentsReverse), dismissProblem)
 	api.Post(s.API, national("/v1/card-payment-runs", "run-card-payments", "Charge saved cards for due invoices now", access.ChannelsManage), s.startRun)
 
@@ -38,7 +30,7 @@ func (s *service) routes() {
 		return api.Op{Path: "/v1/accounts/{id}" + path, ID: id, Summary: summary, Tag: tag, Permission: access.PaymentsTake, And: []access.Permission{access.MoneyRead},
 			Scope: api.ByRef, Refs: api.Refs{"id": api.AccountRef}}
 	}
-	get(s, account("/card-payments", "get-card-payments", "Get an account's saved card, payment links and automatic payments"), s.overview)
+	readtx.Get(s.Env, account("/card-payments", "get-card-payments", "Get an account's saved card, payment links and automatic payments"), s.overview)
 	api.Post(s.API, account("/payment-links", "create-payment-link", "Create a payment link for an account or one of its invoices"), s.createLink)
 	api.Post(s.API, account("/payment-links/{link}/cancel", "cancel-payment-link", "Cancel a payment link, or an automatic payment whose outcome is unknown"), s.cancelLink)
 	api.Post(s.API, account("/saved-card/remove", "remove-saved-card", "Forget the saved card and stop automatic payments"), s.removeCardRoute)

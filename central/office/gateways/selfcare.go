@@ -27,7 +27,7 @@ func NewSelfCare(env *feature.Env) SelfCare {
 
 // Overview returns an account's gateways, unpaid invoices, saved card and recent payments.
 func (c SelfCare) Overview(ctx context.Context, tx store.Tx, account string) (CardPayments, error) {
-	out, err := c.s.overview(ctx, tx, byAccount{account})
+	out, err := c.s.overview(ctx, tx, nil, byAccount{account})
 	if c.s.PublicURL(payPath) == "" {
 		out.Gateways = nil
 	}

@@ -54,7 +54,7 @@ type Duplicate struct {
 	EarlierAt time.Time `json:"earlier_at"`
 }
 
-func (s *Service) listDuplicates(ctx context.Context, _ *api.Call, in api.Page) (api.List[Duplicate], error) {
+func (s *Service) listDuplicates(ctx context.Context, tx store.Tx, _ *api.Call, in api.Page) (api.List[Duplicate], error) {
 	var after string
 	if err := db.ParseCursor(in.After, &after); err != nil {
 		return api.List[Duplicate]{}, err
@@ -64,14 +64,12 @@ func (s *Service) listDuplicates(ctx context.Context, _ *api.Call, in api.Page) 
 		Sum          money.Amount
 		Paid, Before int64
 	}
-	rows, err := store.Read(ctx, s.env.DB, "intake.duplicates", func(ctx context.Context, tx store.Tx) ([]row, error) {
-		return db.Rows[row](ctx, tx, "list duplicate payments", `SELECT d.payment, d.earlier, a.customer, c.name, p.amount AS sum, p.currency, p.reference,
-				p.at_us AS paid, e.at_us AS before
-			FROM payment_duplicates AS d JOIN payments AS p ON p.id = d.payment JOIN payments AS e ON e.id = d.earlier
-				JOIN accounts AS a ON a.id = p.account JOIN customers AS c ON c.id = a.customer
-			WHERE d.payment > $1 AND `+Unreversed+` AND NOT EXISTS (SELECT 1 FROM claims AS cl WHERE cl.payment = e.id)
-			ORDER BY d.payment LIMIT $2`, after, in.Limit+1)
-	})
+	rows, err := db.Rows[row](ctx, tx, "list duplicate payments", `SELECT d.payment, d.earlier, a.customer, c.name, p.amount AS sum, p.currency, p.reference,
+			p.at_us AS paid, e.at_us AS before
+		FROM payment_duplicates AS d JOIN payments AS p ON p.id = d.payment JOIN payments AS e ON e.id = d.earlier
+			JOIN accounts AS a ON a.id = p.account JOIN customers AS c ON c.id = a.customer
+		WHERE d.payment > $1 AND `+Unreversed+` AND NOT EXISTS (SELECT 1 FROM claims AS cl WHERE cl.payment = e.id)
+		ORDER BY d.payment LIMIT $2`, after, in.Limit+1)
 	return api.ListOf(db.Column(rows, func(r row) Duplicate {
 		r.Amount, r.At, r.EarlierAt = r.Sum.String(), time.UnixMicro(r.Paid).UTC(), time.UnixMicro(r.Before).UTC()
 		return r.Duplicate

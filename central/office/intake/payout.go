@@ -6,7 +6,6 @@ import (
 
 	"meridian/central/api"
 	"meridian/central/fault"
-	"meridian/central/office/care/status"
 	"meridian/central/payments"
 	"meridian/central/store"
 	"meridian/internal/money"
@@ -22,15 +21,13 @@ type Payable struct {
 	Currency money.Currency `json:"currency"`
 }
 
-func (s *Service) getPayable(ctx context.Context, _ *api.Call, in accountRef) (Payable, error) {
-	return store.Read(ctx, s.env.DB, "intake.payable", func(ctx context.Context, tx store.Tx) (Payable, error) {
-		account, err := s.env.Core.Accounts.Account(ctx, tx, "id", in.ID)
-		if err != nil {
-			return Payable{}, err
-		}
-		sum, err := s.env.Core.Payments.PayableTx(ctx, tx, in.ID)
-		return Payable{Amount: (sum - sum%status.MinorUnit(account.Currency)).String(), Currency: account.Currency}, err
-	})
+func (s *Service) getPayable(ctx context.Context, tx store.Tx, _ *api.Call, in accountRef) (Payable, error) {
+	account, err := s.env.Core.Accounts.Account(ctx, tx, "id", in.ID)
+	if err != nil {
+		return Payable{}, err
+	}
+	sum, err := s.env.Core.Payments.PayableTx(ctx, tx, in.ID)
+	return Payable{Amount: (sum - sum%account.Currency.MinorUnit()).String(), Currency: account.Currency}, err
 }
 
 type payoutRequest struct {
@@ -56,7 +53,7 @@ func (s *Service) payOut(ctx context.Context, tx store.Tx, c *api.Call, in payou
 	if err != nil {
 		return out, err
 	}
-	if sum%status.MinorUnit(account.Currency) != 0 {
+	if sum%account.Currency.MinorUnit() != 0 {
 		return out, fault.Bad("amount", in.Amount, "the amount has too many decimals for its currency", "round it down")
 	}
 	m, err := s.env.Core.Payments.AdjustTx(ctx, tx, payments.Adjustment{

@@ -9,6 +9,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/readtx"
 	"meridian/central/office/invoices"
 	"meridian/central/payments"
 	"meridian/central/store"
@@ -28,7 +29,7 @@ func (s *Service) routes() {
 		Path: "/v1/deposits/reverse", ID: "reverse-channel-payment", Summary: "Reverse a payment by its channel's id", Tag: tag,
 		Permission: access.PaymentsReverse, Scope: api.National, Amount: "amount",
 	}, s.reversePayment)
-	api.Get(a, api.Op{
+	readtx.Get(s.env, api.Op{
 		Path: "/v1/deposits/duplicates", ID: "list-duplicate-payments", Summary: "List probable duplicate payments", Tag: tag,
 		Description: "A payment leaves the list when it or the earlier one is reversed, or when it is dismissed.",
 		Permission:  access.PaymentsReverse, Scope: api.National,
@@ -37,7 +38,7 @@ func (s *Service) routes() {
 		Path: "/v1/deposits/duplicates/dismiss", ID: "dismiss-duplicate-payment", Summary: "Mark a payment as no duplicate", Tag: tag,
 		Permission: access.PaymentsReverse, Scope: api.National,
 	}, dismissDuplicate)
-	api.Get(a, api.Op{
+	readtx.Get(s.env, api.Op{
 		Path: "/v1/accounts/{id}/payable", ID: "get-payable", Summary: "Get the amount that can be paid out", Tag: tag,
 		Permission: access.MoneyRead, Scope: api.ByRef, Refs: api.Refs{"id": api.AccountRef},
 	}, s.getPayable)

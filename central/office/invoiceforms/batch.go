@@ -14,6 +14,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/db"
 	"meridian/central/office/entities"
+	"meridian/central/office/internal/clause"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
 	"meridian/internal/pdf"
@@ -79,15 +80,25 @@ func (f *BatchFilter) dates() (first, last time.Time, err error) {
 }
 
 func (f *BatchFilter) next(ctx context.Context, tx store.Tx, user access.Principal, first, last time.Time, after position) ([]position, error) {
-	selected := `SELECT id, entity, issue_date, seq FROM invoices AS i WHERE state <> 'draft' AND kind <> 'pro_forma'
-		AND issue_date >= $1::DATE AND issue_date <= $2::DATE AND ($3::TEXT = '' OR entity = $3::TEXT) AND (NOT $4::BOOL OR open > 0)
-		AND (NOT $5::BOOL OR ` + invoices.InRegions(6) + `) `
-	args := []any{first, last, f.Entity, f.Unpaid, user.Limited(), user.Regions, listPage, after.ID}
-	if f.Run != "" {
-		return db.Rows[position](ctx, tx, "list a run's invoices", selected+`AND run = $9 AND run <> '' AND id > $8 ORDER BY id LIMIT $7`, append(args, f.Run)...)
+	var where clause.Where
+	where.And(`state <> 'draft' AND kind <> 'pro_forma' AND issue_date >= ?::DATE AND issue_date <= ?::DATE`, first, last)
+	where.Filter(`entity = ?`, f.Entity)
+	if f.Unpaid {
+		where.And(`open > 0`)
 	}
-	return db.Rows[position](ctx, tx, "list invoices by date", selected+`AND (issue_date, seq, id) > ($9::DATE, $10, $8) ORDER BY issue_date, seq, id LIMIT $7`,
-		append(args, after.Date, after.Seq)...)
+	if user.Limited() {
+		where.Args = append(where.Args, user.Regions)
+		where.And(invoices.InRegions(len(where.Args)))
+	}
+	order := `id`
+	if f.Run != "" {
+		where.And(`run = ? AND run <> '' AND id > ?`, f.Run, after.ID)
+	} else {
+		order = `issue_date, seq, id`
+		where.And(`(issue_date, seq, id) > (?::DATE, ?, ?)`, after.Date, after.Seq, after.ID)
+	}
+	sql := `SELECT id, entity, issue_date, seq FROM invoices AS i WHERE ` + where.SQL() + ` ORDER BY ` + order + ` LIMIT ` + where.Arg(listPage)
+	return db.Rows[position](ctx, tx, "list invoices to print", sql, where.Args...)
 }
 
 // letters lists a batch in postal order.

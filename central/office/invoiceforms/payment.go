@@ -96,7 +96,7 @@ func russianCode(v *invoices.Invoice) string {
 	}
 	account := "|PersonalAcc=" + bank.Account + field("BankName", bank.Name, 45, 90) + "|BIC=" + bank.BIK + "|CorrespAcc=" + cmp.Or(bank.CorrespondentAccount, "0")
 	return "ST00012" + field("Name", v.Seller.Name, 160, maxRequiredBytes-len(account)-len("|Name=")) + account +
-		"|Sum=" + strconv.FormatInt(int64(v.AmountDue()/invoices.MinorUnit(v.Currency)), 10) +
+		"|Sum=" + strconv.FormatInt(int64(v.AmountDue()/v.Currency.MinorUnit()), 10) +
 		field("Purpose", "Оплата по счёту "+reference(v), 210, 210) +
 		field("PayeeINN", v.Seller.TaxID, 12, 12) + field("KPP", v.Seller.TaxBranchCode, 9, 9) + field("PersAcc", v.AccountNumber(), 30, 30)
 }

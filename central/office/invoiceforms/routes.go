@@ -15,9 +15,9 @@ import (
 	"meridian/central/office/customers/normal"
 	"meridian/central/office/entities"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/tz"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
-	"meridian/internal/zones"
 )
 
 // Service serves the forms of stored documents.
@@ -36,10 +36,7 @@ const maxLogos = 64
 
 // Register adds the routes and pages.
 func Register(env *feature.Env, documents *invoices.Service) *Service {
-	s := &Service{Renderer: NewRenderer(), env: env, invoices: documents, zone: time.UTC, logos: map[string]*Logo{}}
-	if zone, err := zones.Load("", env.Installation.Zone); err == nil {
-		s.zone = zone
-	}
+	s := &Service{Renderer: NewRenderer(), env: env, invoices: documents, zone: tz.Of(env.Installation), logos: map[string]*Logo{}}
 	op := func(path, id, summary, description string, more ...access.Permission) api.Op {
 		return api.Op{Path: path, ID: id, Summary: summary, Description: description, Tag: "Invoices", Scope: api.Filtered,
 			Permission: access.InvoicesRead, And: append([]access.Permission{access.PersonalRead, access.MoneyRead}, more...)}

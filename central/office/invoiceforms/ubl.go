@@ -274,7 +274,7 @@ func (u *ublMapping) line(l *invoices.Line) ublLine {
 
 // netDiscount is a line's discount without tax, or 0 on a line that takes a discount back.
 func (u *ublMapping) netDiscount(l *invoices.Line) money.Amount {
-	discount, unit := max(u.sign*l.Discount, 0), invoices.MinorUnit(u.v.Currency)
+	discount, unit := max(u.sign*l.Discount, 0), u.v.Currency.MinorUnit()
 	if l.NetPrice {
 		return discount
 	}

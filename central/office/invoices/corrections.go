@@ -81,15 +81,13 @@ func (s *Service) buildCredit(ctx context.Context, tx store.Tx, user access.Prin
 	return CreditNote(ctx, tx, v, credit)
 }
 
-func (s *Service) previewCredit(ctx context.Context, c *api.Call, in CreditNoteRequest) (InvoiceDetail, error) {
-	return store.Read(ctx, s.env.DB, "invoices.preview", func(ctx context.Context, tx store.Tx) (InvoiceDetail, error) {
-		note, err := s.buildCredit(ctx, tx, c.User, in)
-		if err != nil {
-			return InvoiceDetail{}, err
-		}
-		note.State, note.Date, note.Due = Draft, s.Today(), s.Today()
-		return note.detail(note.Date, nil), nil
-	})
+func (s *Service) previewCredit(ctx context.Context, tx store.Tx, c *api.Call, in CreditNoteRequest) (InvoiceDetail, error) {
+	note, err := s.buildCredit(ctx, tx, c.User, in)
+	if err != nil {
+		return InvoiceDetail{}, err
+	}
+	note.State, note.Date, note.Due = Draft, s.Today(), s.Today()
+	return note.detail(note.Date, nil), nil
 }
 
 func (s *Service) credit(ctx context.Context, tx store.Tx, c *api.Call, in CreditNoteRequest) (InvoiceSummary, error) {

@@ -43,7 +43,7 @@ func Debts(ctx context.Context, tx store.Tx, accounts []string) ([]Debt, error) 
 	}
 	var out []Debt
 	for _, v := range slices.SortedFunc(maps.Values(p.docs), oldestFirst) {
-		unit := MinorUnit(v.Currency)
+		unit := v.Currency.MinorUnit()
 		for _, share := range v.Shares {
 			sums := byShare[[2]string{v.ID, share.Account}]
 			for i, open := range spread(floor(share.Open, unit), db.Column(sums, func(r sumOfLines) money.Amount { return r.Total }), unit) {

@@ -201,7 +201,7 @@ func (v *Invoice) summarise(of map[string]standing) {
 		sum.Previous, sum.Payments, sum.debt = sum.Previous+s.Previous, sum.Payments+s.Payments, sum.debt+s.debt
 		of[share.Account] = standing{Previous: s.debt, debt: s.debt}
 	}
-	unit := MinorUnit(v.Currency)
+	unit := v.Currency.MinorUnit()
 	v.PreviousBalance, v.Payments = floor(sum.Previous, unit), floor(sum.Payments, unit)
 	v.Adjustments = floor(sum.debt, unit) - v.PreviousBalance + v.Payments - v.Total
 }

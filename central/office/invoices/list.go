@@ -10,6 +10,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/clause"
 	"meridian/central/store"
 )
 
@@ -31,74 +32,52 @@ type invoiceFilter struct {
 }
 
 // conditions builds a WHERE clause on invoices AS i.
-type conditions struct {
-	where []string
-	args  []any
-}
-
-// and adds a condition in which each ? stands for the next value.
-func (c *conditions) and(condition string, values ...any) {
-	for _, v := range values {
-		c.args = append(c.args, v)
-		condition = strings.Replace(condition, "?", "$"+strconv.Itoa(len(c.args)), 1)
-	}
-	c.where = append(c.where, condition)
-}
-
-func (c *conditions) given(condition, value string) {
-	if value != "" {
-		c.and(condition, value)
-	}
-}
-
-func (f *invoiceFilter) conditions(user access.Principal, today time.Time) (*conditions, error) {
-	c := &conditions{where: []string{"TRUE"}}
-	c.given(`i.id = ?`, f.id)
-	c.given(`i.corrects = ?`, f.corrects)
-	c.given(`i.id IN (SELECT invoice FROM invoice_shares WHERE account = ?)`, f.Account)
-	c.given(`i.customer = ?`, f.buyer)
-	c.given(`i.kind = ?`, f.Kind)
-	c.given(`i.entity = ?`, f.Entity)
-	c.given(`i.region = ?`, f.Region)
-	c.given(`i.run <> '' AND i.run = ?`, f.Run)
+func (f *invoiceFilter) conditions(user access.Principal, today time.Time) (*clause.Where, error) {
+	c := &clause.Where{}
+	c.Filter(`i.id = ?`, f.id)
+	c.Filter(`i.corrects = ?`, f.corrects)
+	c.Filter(`i.id IN (SELECT invoice FROM invoice_shares WHERE account = ?)`, f.Account)
+	c.Filter(`i.customer = ?`, f.buyer)
+	c.Filter(`i.kind = ?`, f.Kind)
+	c.Filter(`i.entity = ?`, f.Entity)
+	c.Filter(`i.region = ?`, f.Region)
+	c.Filter(`i.run <> '' AND i.run = ?`, f.Run)
 	if f.Customer != "" {
 		// A company may pay for accounts of the units below it without having an account of its own.
-		c.and(`i.id IN (WITH RECURSIVE units (id) AS (SELECT ?::TEXT UNION SELECT p.customer FROM customer_profiles AS p JOIN units ON p.parent = units.id WHERE p.parent <> '')
+		c.And(`i.id IN (WITH RECURSIVE units (id) AS (SELECT ?::TEXT UNION SELECT p.customer FROM customer_profiles AS p JOIN units ON p.parent = units.id WHERE p.parent <> '')
 			SELECT s.invoice FROM units JOIN accounts AS a ON a.customer = units.id JOIN invoice_shares AS s ON s.account = a.id
 			JOIN invoices AS d ON d.id = s.invoice WHERE ?::TEXT IN (a.customer, d.customer))`, f.Customer, f.Customer)
 	}
 	if n := strings.TrimSpace(f.Number); n != "" {
 		const last = "\U0010FFFF"
-		c.and(`i.number <> '' AND (i.number = ? OR i.number >= ? AND i.number < ?)`, n, strings.ToUpper(n), strings.ToUpper(n)+last)
+		c.And(`i.number <> '' AND (i.number = ? OR i.number >= ? AND i.number < ?)`, n, strings.ToUpper(n), strings.ToUpper(n)+last)
 	}
 	switch State(f.State) {
 	case "open":
-		c.and(`i.open > 0`)
+		c.And(`i.open > 0`)
 	case Overdue:
-		c.and(`i.open > 0 AND i.due_date < ?::DATE`, today)
+		c.And(`i.open > 0 AND i.due_date < ?::DATE`, today)
 	case Issued, PartlyPaid:
-		c.and(`i.state = ? AND (i.open = 0 OR i.due_date >= ?::DATE)`, f.State, today)
+		c.And(`i.state = ? AND (i.open = 0 OR i.due_date >= ?::DATE)`, f.State, today)
 	default:
-		c.given(`i.state = ?`, f.State)
+		c.Filter(`i.state = ?`, f.State)
 	}
 	for _, bound := range [][3]string{{"from", f.From, `i.issue_date >= ?::DATE`}, {"to", f.To, `i.issue_date <= ?::DATE`}} {
 		if day, err := time.Parse(time.DateOnly, bound[1]); err == nil {
-			c.and(bound[2], day)
+			c.And(bound[2], day)
 		} else if bound[1] != "" {
 			return nil, fault.Bad(bound[0], bound[1], "this is not a date", "write a date such as 2027-01-31")
 		}
 	}
 	if user.Limited() {
-		c.args = append(c.args, user.Regions)
-		c.and(InRegions(len(c.args)))
+		c.Args = append(c.Args, user.Regions)
+		c.And(InRegions(len(c.Args)))
 	}
 	return c, nil
 }
 
-func (s *Service) list(ctx context.Context, c *api.Call, in invoiceFilter) (api.List[InvoiceSummary], error) {
-	rows, err := store.Read(ctx, s.env.DB, "invoices.list", func(ctx context.Context, tx store.Tx) ([]InvoiceSummary, error) {
-		return s.summaries(ctx, tx, c.User, in)
-	})
+func (s *Service) list(ctx context.Context, tx store.Tx, c *api.Call, in invoiceFilter) (api.List[InvoiceSummary], error) {
+	rows, err := s.summaries(ctx, tx, c.User, in)
 	return api.ListOf(rows, in.Limit, func(v InvoiceSummary) string { return v.cursor }), err
 }
 
@@ -123,7 +102,7 @@ func (s *Service) summaries(ctx context.Context, tx store.Tx, user access.Princi
 		beyond, order = ">", key
 	}
 	if f.After != "" {
-		c.and(`(`+key+`) `+beyond+` (`+marks+`)`, values...)
+		c.And(`(`+key+`) `+beyond+` (`+marks+`)`, values...)
 	}
 	type row struct {
 		Invoice
@@ -131,7 +110,7 @@ func (s *Service) summaries(ctx context.Context, tx store.Tx, user access.Princi
 	}
 	rows, err := db.Rows[row](ctx, tx, "list invoices", `SELECT `+headerColumns+`, (SELECT name FROM customers WHERE id = i.customer) AS customer_name,
 		(SELECT coalesce(number::TEXT, '') FROM accounts WHERE id = i.account) AS payer_number
-		FROM invoices AS i WHERE `+strings.Join(c.where, " AND ")+` ORDER BY `+order+` LIMIT `+strconv.Itoa(f.Limit+1), c.args...)
+		FROM invoices AS i WHERE `+c.SQL()+` ORDER BY `+order+` LIMIT `+strconv.Itoa(f.Limit+1), c.Args...)
 	return db.Column(rows, func(r row) InvoiceSummary {
 		out := r.summary(today)
 		out.CustomerName, out.AccountNumber, out.cursor = r.CustomerName, r.PayerNumber, db.Cursor(r.Date, r.CreatedAt, r.Seq, r.ID)

@@ -110,12 +110,12 @@ func (v *Invoice) creditAmounts(left []money.Amount, c Credit) ([]money.Amount, 
 	case len(c.Lines) == 0 && (c.Amount == 0 || c.Amount == most) && sum(left) == most:
 		return left, nil
 	case len(c.Lines) == 0 && c.Amount == 0:
-		return spread(most, left, MinorUnit(v.Currency)), nil
+		return spread(most, left, v.Currency.MinorUnit()), nil
 	case len(c.Lines) == 0:
 		if err := v.checkAmount("amount", c.Amount, most); err != nil {
 			return nil, err
 		}
-		return spread(c.Amount, left, MinorUnit(v.Currency)), nil
+		return spread(c.Amount, left, v.Currency.MinorUnit()), nil
 	}
 	amounts := make([]money.Amount, len(left))
 	for i, l := range c.Lines {
@@ -137,7 +137,7 @@ func (v *Invoice) checkAmount(field string, a, most money.Amount) error {
 	switch {
 	case a <= 0:
 		return fault.Bad(field, a.String(), "the amount must be more than zero", "leave out the sign")
-	case a%MinorUnit(v.Currency) != 0:
+	case a%v.Currency.MinorUnit() != 0:
 		return fault.Bad(field, a.String(), "the amount has too many decimals", fmt.Sprintf("use at most %d for %s", v.Currency.Places(), v.Currency))
 	case a > most:
 		return fault.Bad(field, a.String(), "the amount is too large", "give at most "+AmountText(most, v.Currency))
@@ -202,7 +202,7 @@ func DebitNote(v *Invoice, d Debit) (*Invoice, error) {
 func (s *Service) owed(ctx context.Context, tx store.Tx, v *Invoice) ([]money.Amount, error) {
 	balances, err := s.env.Core.Payments.BalancesTx(ctx, tx, accountsOf([]*Invoice{v}))
 	return db.Column(v.Shares, func(share Share) money.Amount {
-		debt := -floor(min(balances[share.Account].Balance, 0), MinorUnit(v.Currency))
+		debt := -floor(min(balances[share.Account].Balance, 0), v.Currency.MinorUnit())
 		return min(share.Open, debt)
 	}), err
 }
@@ -217,7 +217,7 @@ func (s *Service) WriteOff(ctx context.Context, tx store.Tx, v *Invoice, amount 
 	if err != nil {
 		return 0, err
 	}
-	most := floor(sum(owed), MinorUnit(v.Currency))
+	most := floor(sum(owed), v.Currency.MinorUnit())
 	if most == 0 {
 		return 0, fault.New(fault.Conflict, "id", v.ID, "the account owes nothing", "issue its next invoice, which applies its credits to this one")
 	}

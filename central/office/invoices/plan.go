@@ -266,7 +266,7 @@ func (v *Invoice) restate() {
 	for i := range v.Shares {
 		v.Open += v.Shares[i].Open
 	}
-	v.Open = floor(v.Open, MinorUnit(v.Currency))
+	v.Open = floor(v.Open, v.Currency.MinorUnit())
 	switch {
 	case v.Kind == KindCreditNote || v.Kind == KindProForma:
 		v.State = Issued

@@ -3,7 +3,6 @@ package invoices
 import (
 	"cmp"
 	"context"
-
 	"slices"
 	"strconv"
 	"time"
@@ -12,6 +11,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/readtx"
 	"meridian/central/store"
 	"meridian/internal/money"
 	"meridian/internal/web"
@@ -25,11 +25,11 @@ func (s *Service) routes() {
 	}
 	list := op("", "list-invoices", "List invoices and notes", "Newest first. Drafts, credit notes, debit notes and pro-formas are included.")
 	list.Refs = api.Refs{"account": api.AccountRef, "customer": api.CustomerRef, "region": api.RegionRef}
-	api.Get(s.env.API, list, s.list)
-	api.Get(s.env.API, op("/{id}", "get-invoice", "Get an invoice or note", "With its lines, taxes, subtotals, allocations and notes."), s.get)
+	readtx.Get(s.env, list, s.list)
+	readtx.Get(s.env, op("/{id}", "get-invoice", "Get an invoice or note", "With its lines, taxes, subtotals, allocations and notes."), s.get)
 	charges := op("/{id}/lines/{line}/charges", "list-line-charges", "List the charges of an invoice's line", "One row for each day, with the address of its ledger entries.")
 	charges.And = []access.Permission{access.MoneyRead}
-	api.Get(s.env.API, charges, s.charges)
+	readtx.Get(s.env, charges, s.charges)
 
 	correct := func(path, id, summary, description, amount string) api.Op {
 		o := op("/{id}/"+path, id, summary, description)
@@ -38,7 +38,8 @@ func (s *Service) routes() {
 	}
 	api.Post(s.env.API, correct("credit-notes", "issue-credit-note", "Issue a credit note",
 		"Without amount and lines it credits all that is left of the invoice. The account is credited with the note's total.", "amount"), s.credit)
-	api.Query(s.env.API, correct("credit-notes/preview", "preview-credit-note", "Preview a credit note", "Returns the note without issuing it.", ""), s.previewCredit)
+	api.Query(s.env.API, correct("credit-notes/preview", "preview-credit-note", "Preview a credit note", "Returns the note without issuing it.", ""),
+		readtx.Wrap(s.env.DB, "invoices.preview", s.previewCredit))
 	api.Post(s.env.API, correct("debit-notes", "issue-debit-note", "Issue a debit note", "The account is debited, also without funds.", "amount"), s.debit)
 	api.Post(s.env.API, correct("write-off", "write-off-invoice", "Write off an invoice", "Books what is open, or a part of it, as bad debt.", "amount"), s.writeOff)
 	api.Post(s.env.API, correct("payments", "assign-payment", "Assign a payment to an invoice",
@@ -69,24 +70,22 @@ func (s *Service) visible(ctx context.Context, tx store.Tx, user access.Principa
 	return v, found[0], nil
 }
 
-func (s *Service) get(ctx context.Context, c *api.Call, in invoiceRef) (InvoiceDetail, error) {
-	return store.Read(ctx, s.env.DB, "invoices.get", func(ctx context.Context, tx store.Tx) (d InvoiceDetail, err error) {
-		v, summary, err := s.visible(ctx, tx, c.User, in.ID)
-		if err != nil {
-			return d, err
-		}
-		left, err := linesLeft(ctx, tx, v)
-		if err != nil {
-			return d, err
-		}
-		d = v.detail(s.Today(), left)
-		d.InvoiceSummary = summary
-		if d.Notes, err = s.summaries(ctx, tx, c.User, invoiceFilter{Page: api.Page{Limit: 1000}, Account: v.Account, Sort: "date", corrects: v.ID}); err != nil {
-			return d, err
-		}
-		d.Allocations, err = allocationsOf(ctx, tx, v)
+func (s *Service) get(ctx context.Context, tx store.Tx, c *api.Call, in invoiceRef) (d InvoiceDetail, err error) {
+	v, summary, err := s.visible(ctx, tx, c.User, in.ID)
+	if err != nil {
 		return d, err
-	})
+	}
+	left, err := linesLeft(ctx, tx, v)
+	if err != nil {
+		return d, err
+	}
+	d = v.detail(s.Today(), left)
+	d.InvoiceSummary = summary
+	if d.Notes, err = s.summaries(ctx, tx, c.User, invoiceFilter{Page: api.Page{Limit: 1000}, Account: v.Account, Sort: "date", corrects: v.ID}); err != nil {
+		return d, err
+	}
+	d.Allocations, err = allocationsOf(ctx, tx, v)
+	return d, err
 }
 
 func allocationsOf(ctx context.Context, tx store.Tx, v *Invoice) ([]InvoiceAllocation, error) {
@@ -125,29 +124,27 @@ type LineCharge struct {
 	Entries  string `doc:"The route that lists the day's ledger entries. The source of each is the id for GET /v1/entries/{id}/why." json:"entries"`
 }
 
-func (s *Service) charges(ctx context.Context, c *api.Call, in lineRef) (LineCharges, error) {
-	return store.Read(ctx, s.env.DB, "invoices.charges", func(ctx context.Context, tx store.Tx) (out LineCharges, err error) {
-		v, _, err := s.visible(ctx, tx, c.User, in.ID)
-		if err != nil {
-			return out, err
-		}
-		n, err := strconv.Atoi(in.Line)
-		if err != nil || n < 1 || n > len(v.Lines) {
-			return out, fault.Missing("line", in.Line, "a line with this number", "count the invoice's lines from 1")
-		}
-		l := &v.Lines[n-1]
-		owners, err := readAccounts(ctx, tx, []string{l.Account})
-		if err != nil {
-			return out, err
-		}
-		rows, err := lineCharges(ctx, tx, v, l)
-		return LineCharges{Customer: owners[l.Account].Customer, Items: db.Column(rows, func(r chargeRow) LineCharge {
-			from := time.Date(r.Day.Year(), r.Day.Month(), r.Day.Day(), 0, 0, 0, 0, s.zone)
-			return LineCharge{dateText(r.Day), r.Quantity, r.Unit, v.unlessZero(r.Discount), v.text(r.Amount),
-				web.URL(web.Path("/v1/accounts", l.Account, "activity"), "subscription", l.Subscription, "itemized", "true",
-					"from", from.Format(time.RFC3339), "to", from.AddDate(0, 0, 1).Format(time.RFC3339))}
-		})}, err
-	})
+func (s *Service) charges(ctx context.Context, tx store.Tx, c *api.Call, in lineRef) (out LineCharges, err error) {
+	v, _, err := s.visible(ctx, tx, c.User, in.ID)
+	if err != nil {
+		return out, err
+	}
+	n, err := strconv.Atoi(in.Line)
+	if err != nil || n < 1 || n > len(v.Lines) {
+		return out, fault.Missing("line", in.Line, "a line with this number", "count the invoice's lines from 1")
+	}
+	l := &v.Lines[n-1]
+	owners, err := readAccounts(ctx, tx, []string{l.Account})
+	if err != nil {
+		return out, err
+	}
+	rows, err := lineCharges(ctx, tx, v, l)
+	return LineCharges{Customer: owners[l.Account].Customer, Items: db.Column(rows, func(r chargeRow) LineCharge {
+		from := time.Date(r.Day.Year(), r.Day.Month(), r.Day.Day(), 0, 0, 0, 0, s.zone)
+		return LineCharge{dateText(r.Day), r.Quantity, r.Unit, v.unlessZero(r.Discount), v.text(r.Amount),
+			web.URL(web.Path("/v1/accounts", l.Account, "activity"), "subscription", l.Subscription, "itemized", "true",
+				"from", from.Format(time.RFC3339), "to", from.AddDate(0, 0, 1).Format(time.RFC3339))}
+	})}, err
 }
 
 type chargeRow struct {

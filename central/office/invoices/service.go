@@ -6,8 +6,8 @@ import (
 	"meridian/central/office/customers"
 	"meridian/central/office/events"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/tz"
 	"meridian/central/office/jobs"
-	"meridian/internal/zones"
 )
 
 // Kinds of events. Their data has invoice (the id), number and kind.
@@ -28,10 +28,7 @@ type Service struct {
 
 // Register builds the service, and adds its routes and its observer of payments.
 func Register(env *feature.Env, c *customers.Service) *Service {
-	s := &Service{env: env, customers: c, zone: time.UTC}
-	if zone, err := zones.Load(zones.Latest, env.Installation.Zone); err == nil {
-		s.zone = zone
-	}
+	s := &Service{env: env, customers: c, zone: tz.Of(env.Installation)}
 	s.routes()
 	c.Hold(customers.Holder{Name: "invoices", Export: s.export})
 	env.Core.Changes.Subscribe(s.observe)

@@ -15,13 +15,7 @@ import (
 const MaxAmount money.Amount = 2_000_000_000_000 * money.Micro
 
 // MinorUnit is the smallest amount that can be paid in a currency.
-func MinorUnit(c money.Currency) money.Amount {
-	unit := money.Amount(money.Micro)
-	for range c.Places() {
-		unit /= 10
-	}
-	return unit
-}
+func MinorUnit(c money.Currency) money.Amount { return c.MinorUnit() }
 
 func abs(a money.Amount) money.Amount { return max(a, -a) }
 
@@ -62,7 +56,7 @@ func (v *Invoice) Round(carries map[string]money.Amount) error {
 		exact, printed money.Amount
 		largest, last  int
 	}
-	unit, sums := MinorUnit(v.Currency), map[string]sum{}
+	unit, sums := v.Currency.MinorUnit(), map[string]sum{}
 	for i := range v.Lines {
 		l := &v.Lines[i]
 		l.Account = cmp.Or(l.Account, v.Account)
@@ -98,7 +92,7 @@ func (v *Invoice) Compute() error {
 	}
 	type base struct{ gross, net money.Amount }
 	var bases []base
-	unit, shareOf := MinorUnit(v.Currency), map[string]int{}
+	unit, shareOf := v.Currency.MinorUnit(), map[string]int{}
 	v.Taxes, v.Shares, v.Net, v.Tax = nil, nil, 0, 0
 	for i := range v.Lines {
 		l := &v.Lines[i]
@@ -144,7 +138,7 @@ func (v *Invoice) fromLedger() bool { return v.Kind == KindInvoice || v.Booked }
 
 // checkLines fills in the lines' defaults and validates them.
 func (v *Invoice) checkLines() error {
-	unit := MinorUnit(v.Currency)
+	unit := v.Currency.MinorUnit()
 	for i := range v.Lines {
 		l := &v.Lines[i]
 		l.Account, l.TaxCategory = cmp.Or(l.Account, v.Account), cmp.Or(l.TaxCategory, l.category())

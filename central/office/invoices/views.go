@@ -150,7 +150,7 @@ func (v *Invoice) detail(today time.Time, left []money.Amount) InvoiceDetail {
 		d.Taxes = append(d.Taxes, InvoiceTax{t.Code, t.Category, RateText(t.Rate), t.Exemption, v.text(t.Net), v.text(t.Tax)})
 	}
 	for _, s := range v.Shares {
-		d.Accounts = append(d.Accounts, InvoiceShare{s.Account, s.Number, s.Name, v.text(s.Total), v.text(floor(s.Open, MinorUnit(v.Currency)))})
+		d.Accounts = append(d.Accounts, InvoiceShare{s.Account, s.Number, s.Name, v.text(s.Total), v.text(floor(s.Open, v.Currency.MinorUnit()))})
 	}
 	return d
 }

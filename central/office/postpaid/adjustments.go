@@ -8,7 +8,6 @@ import (
 
 	"meridian/central/api"
 	"meridian/central/fault"
-	"meridian/central/office/care/status"
 	"meridian/central/office/db"
 	"meridian/central/payments"
 	"meridian/central/store"
@@ -51,7 +50,7 @@ func (in *adjustmentRequest) check(b payments.Balance) (money.Amount, error) {
 		faults.Need(tariff.TaxCode(in.TaxCode), "tax_code", in.TaxCode, "not a valid tax code", "use a code from the list of tax rates")
 		faults.Need(kind == payments.ManualCharge || kind == payments.ManualCredit, "tax_code", in.TaxCode, "only a charge or a credit has a tax code", "leave it empty")
 	}
-	step := status.MinorUnit(b.Currency)
+	step := b.Currency.MinorUnit()
 	if debt := (max(-b.Balance, 0) + step - 1) / step * step; kind == payments.WriteOff && amount > debt {
 		faults.Add(fault.New(fault.Conflict, "amount", in.Amount, "this is more than the account owes", "write off at most "+debt.String()))
 	}
@@ -63,7 +62,7 @@ func (in *adjustmentRequest) check(b payments.Balance) (money.Amount, error) {
 func (in *adjustmentRequest) checkDeposits(ctx context.Context, tx store.Tx, b payments.Balance, amount money.Amount) error {
 	held, err := db.Value[money.Amount](ctx, tx, "sum held deposits", `SELECT coalesce(sum(-amount), 0)::INT8 FROM centre_movements
 		WHERE account = $1 AND kind IN ('deposit_held', 'deposit_released')`, in.Account)
-	if err == nil && b.Balance+amount+held >= status.MinorUnit(b.Currency) {
+	if err == nil && b.Balance+amount+held >= b.Currency.MinorUnit() {
 		return fault.New(fault.Conflict, "amount", in.Amount, "debt that an equipment deposit covers cannot be written off", "first end the rental as returned or lost")
 	}
 	return err
@@ -104,7 +103,7 @@ type adjustmentsRequest struct {
 	Account string `json:"-" path:"id"`
 }
 
-func (s service) listAdjustments(ctx context.Context, _ *api.Call, in adjustmentsRequest) (api.List[ManualAdjustment], error) {
+func (s service) listAdjustments(ctx context.Context, tx store.Tx, _ *api.Call, in adjustmentsRequest) (api.List[ManualAdjustment], error) {
 	before, id := s.Now().AddDate(100, 0, 0).UnixMicro(), ""
 	if err := db.ParseCursor(in.After, &before, &id); err != nil {
 		return api.List[ManualAdjustment]{}, err
@@ -113,15 +112,13 @@ func (s service) listAdjustments(ctx context.Context, _ *api.Call, in adjustment
 		ManualAdjustment
 		Micros money.Amount
 	}
-	rows, err := store.Read(ctx, s.DB, "postpaid.adjustments", func(ctx context.Context, tx store.Tx) ([]row, error) {
-		if _, err := s.Core.Accounts.Account(ctx, tx, "id", in.Account); err != nil {
-			return nil, err
-		}
-		return db.Rows[row](ctx, tx, "list adjustments", `
-			SELECT id, account, kind, amount AS micros, currency, description, reason, tax_code, created_at, created_by, invoice FROM adjustments
-			WHERE account = $1 AND (created_at, id) < ($2::TIMESTAMPTZ, $3::TEXT) ORDER BY created_at DESC, id DESC LIMIT $4`,
-			in.Account, time.UnixMicro(max(before, 0)), id, in.Limit+1)
-	})
+	if _, err := s.Core.Accounts.Account(ctx, tx, "id", in.Account); err != nil {
+		return api.List[ManualAdjustment]{}, err
+	}
+	rows, err := db.Rows[row](ctx, tx, "list adjustments", `
+		SELECT id, account, kind, amount AS micros, currency, description, reason, tax_code, created_at, created_by, invoice FROM adjustments
+		WHERE account = $1 AND (created_at, id) < ($2::TIMESTAMPTZ, $3::TEXT) ORDER BY created_at DESC, id DESC LIMIT $4`,
+		in.Account, time.UnixMicro(max(before, 0)), id, in.Limit+1)
 	list := db.Column(rows, func(r row) ManualAdjustment {
 		r.Amount, r.CreatedAt = max(r.Micros, -r.Micros).String(), r.CreatedAt.UTC()
 		return r.ManualAdjustment

@@ -89,8 +89,8 @@ func (s service) class(ctx context.Context, tx store.Tx, id string) (class, erro
 	return list[i], nil
 }
 
-func (s service) listClasses(ctx context.Context, _ *api.Call, _ struct{}) (api.List[CreditClass], error) {
-	list, err := store.Read(ctx, s.DB, "postpaid.classes", s.classes)
+func (s service) listClasses(ctx context.Context, tx store.Tx, _ *api.Call, _ struct{}) (api.List[CreditClass], error) {
+	list, err := s.classes(ctx, tx)
 	return api.List[CreditClass]{Items: db.Column(list, class.public)}, err
 }
 

@@ -84,10 +84,8 @@ type accountRequest struct {
 	Account string `json:"-" path:"id"`
 }
 
-func (s service) getCredit(ctx context.Context, _ *api.Call, in accountRequest) (AccountCredit, error) {
-	return store.Read(ctx, s.DB, "postpaid.credit", func(ctx context.Context, tx store.Tx) (AccountCredit, error) {
-		return s.credit(ctx, tx, in.Account)
-	})
+func (s service) getCredit(ctx context.Context, tx store.Tx, _ *api.Call, in accountRequest) (AccountCredit, error) {
+	return s.credit(ctx, tx, in.Account)
 }
 
 // begin loads an account for a change, and gives it a class unless that is empty.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"embed"
-	"strconv"
 
 	"github.com/a-h/templ"
 
@@ -237,8 +236,7 @@ func classPage(r *console.Request) error {
 		switch {
 		case k.ID == id:
 			if title = className(r, k); !r.Submitted() {
-				f.Values = web.NewForm("id", k.ID, "name", k.Name, "currency", k.Currency, "limit", k.Limit, "promise_amount", k.PromiseAmount,
-					"promise_days", strconv.FormatInt(k.PromiseDays, 10), "promise_interval_days", strconv.FormatInt(k.PromiseIntervalDays, 10)).Values
+				f.Fill(k)
 			}
 		case r.Submitted() && k.ID == f.Get("id"):
 			f.Fail("id", web.T(r, "Another class has this code."))

@@ -9,8 +9,8 @@ import (
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/fault"
-	"meridian/central/office/care/status"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/readtx"
 	"meridian/central/office/jobs"
 	"meridian/internal/money"
 	"meridian/internal/tariff"
@@ -24,7 +24,7 @@ func Register(env *feature.Env) {
 	env.Jobs.Register(jobs.Kind{Name: expiryJob, Run: jobs.Steps(s.expire), Irrevocable: true})
 
 	const tag = "Credit and adjustments"
-	api.Get(env.API, api.Op{Path: "/v1/credit-classes", ID: "list-credit-classes", Summary: "List the credit classes", Tag: tag,
+	readtx.Get(env, api.Op{Path: "/v1/credit-classes", ID: "list-credit-classes", Summary: "List the credit classes", Tag: tag,
 		Permission: access.MoneyRead, Or: []access.Permission{access.BillingConfigure}, Scope: api.Shared}, s.listClasses)
 	api.Post(env.API, api.Op{Path: "/v1/credit-classes", ID: "set-credit-class", Summary: "Create or replace a credit class", Tag: tag,
 		Description: "Accounts keep the limits that they have.", Permission: access.BillingConfigure, Scope: api.National}, s.setClass)
@@ -33,12 +33,12 @@ func Register(env *feature.Env) {
 		return api.Op{Path: "/v1/accounts/{id}/" + path, ID: id, Summary: summary, Tag: tag, Permission: need, Amount: amount,
 			Scope: api.ByRef, Refs: api.Refs{"id": api.AccountRef}}
 	}
-	api.Get(env.API, op("credit", "get-account-credit", "Get an account's balance, credit limit and promised payment", access.MoneyRead, ""), s.getCredit)
+	readtx.Get(env, op("credit", "get-account-credit", "Get an account's balance, credit limit and promised payment", access.MoneyRead, ""), s.getCredit)
 	api.Post(env.API, op("credit-limit", "set-credit-limit", "Set an account's credit limit, and make it postpaid", access.CreditWrite, ""), s.setLimit)
 	api.Post(env.API, op("prepaid", "set-prepaid", "Make an account prepaid, and withdraw its credit limit", access.CreditWrite, ""), s.setPrepaid)
 	api.Post(env.API, op("promised-payment", "grant-promised-payment", "Grant a promised payment", access.PaymentsTake, "amount"), s.promise)
 	api.Post(env.API, op("promised-payment/cancel", "cancel-promised-payment", "End a promised payment now", access.CreditWrite, ""), s.cancelPromise)
-	api.Get(env.API, op("adjustments", "list-adjustments", "List an account's manual adjustments, newest first", access.MoneyRead, ""), s.listAdjustments)
+	readtx.Get(env, op("adjustments", "list-adjustments", "List an account's manual adjustments, newest first", access.MoneyRead, ""), s.listAdjustments)
 	api.Post(env.API, op("adjustments", "add-adjustment", "Charge, credit or write off an amount", access.BalancesAdjust, "amount"), s.adjust)
 
 	registerPages(env.Console)
@@ -52,7 +52,7 @@ func parseAmount(field, text string, currency money.Currency) (money.Amount, err
 		return 0, fault.Bad(field, text, "not a valid amount", "write a decimal such as 25.00")
 	case amount > tariff.MaxPrice:
 		return 0, fault.Bad(field, text, "the amount is too large", "give at most "+tariff.MaxPrice.String())
-	case amount%status.MinorUnit(currency) != 0:
+	case amount%currency.MinorUnit() != 0:
 		return 0, fault.Bad(field, text, "the amount has too many decimals", fmt.Sprintf("%s has %d", currency, currency.Places()))
 	}
 	return amount, nil

@@ -97,7 +97,7 @@ func (s *service) view(a agent) Agent {
 	return Agent{ID: a.ID, Settings: a.Settings, URL: cmp.Or(s.PublicURL(osmpPath+a.ID), osmpPath+a.ID), HasSecret: a.Secret != nil, Open: a.Open}
 }
 
-func (s *service) getAgent(ctx context.Context, tx store.Tx, in byID) (Agent, error) {
+func (s *service) getAgent(ctx context.Context, tx store.Tx, _ *api.Call, in byID) (Agent, error) {
 	a, err := loadAgent(ctx, tx, in.ID)
 	if err != nil {
 		return Agent{}, err
@@ -108,7 +108,7 @@ func (s *service) getAgent(ctx context.Context, tx store.Tx, in byID) (Agent, er
 
 type agentsRequest struct{ api.Page }
 
-func (s *service) listAgents(ctx context.Context, tx store.Tx, in agentsRequest) (api.List[Agent], error) {
+func (s *service) listAgents(ctx context.Context, tx store.Tx, _ *api.Call, in agentsRequest) (api.List[Agent], error) {
 	var after string
 	if err := db.ParseCursor(in.After, &after); err != nil {
 		return api.List[Agent]{}, err

@@ -125,5 +125,5 @@ func (s *service) settle(ctx context.Context, tx store.Tx, c *api.Call, d differ
 	if err != nil {
 		return Difference{}, err
 	}
-	return s.getDifference(ctx, tx, byID{ID: d.ID})
+	return s.getDifference(ctx, tx, nil, byID{ID: d.ID})
 }

@@ -146,7 +146,7 @@ func (s *service) loadDifference(ctx context.Context, tx store.Tx, id string) (d
 	return rows[0], nil
 }
 
-func (s *service) getDifference(ctx context.Context, tx store.Tx, in byID) (Difference, error) {
+func (s *service) getDifference(ctx context.Context, tx store.Tx, _ *api.Call, in byID) (Difference, error) {
 	d, err := s.loadDifference(ctx, tx, in.ID)
 	return d.view(), err
 }
@@ -158,7 +158,7 @@ type differencesRequest struct {
 	api.Page
 }
 
-func (s *service) listDifferences(ctx context.Context, tx store.Tx, in differencesRequest) (out api.List[Difference], _ error) {
+func (s *service) listDifferences(ctx context.Context, tx store.Tx, _ *api.Call, in differencesRequest) (out api.List[Difference], _ error) {
 	var day, txn, id string
 	if err := cmp.Or(db.ParseCursor(in.After, &day, &txn, &id), checkDay(in.Day)); err != nil {
 		return out, err

@@ -103,7 +103,7 @@ type paymentsRequest struct {
 	api.Page
 }
 
-func listPayments(ctx context.Context, tx store.Tx, in paymentsRequest) (out api.List[Payment], err error) {
+func listPayments(ctx context.Context, tx store.Tx, _ *api.Call, in paymentsRequest) (out api.List[Payment], err error) {
 	day, txn := "~", ""
 	if err := db.ParseCursor(in.After, &day, &txn); err != nil {
 		return out, err

@@ -173,7 +173,7 @@ type daysRequest struct {
 	api.Page
 }
 
-func (s *service) listDays(ctx context.Context, tx store.Tx, in daysRequest) (out api.List[Day], _ error) {
+func (s *service) listDays(ctx context.Context, tx store.Tx, _ *api.Call, in daysRequest) (out api.List[Day], _ error) {
 	before, limit := "~", min(in.Limit, maxDays)
 	if err := db.ParseCursor(in.After, &before); err != nil {
 		return out, err

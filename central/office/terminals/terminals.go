@@ -17,6 +17,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/intake"
+	"meridian/central/office/internal/readtx"
 	"meridian/central/office/terminals/osmp"
 	"meridian/central/store"
 	"meridian/ops/alarm"
@@ -63,31 +64,25 @@ func op(path, id, summary string) api.Op {
 		Permission: access.BankImport, And: []access.Permission{access.MoneyRead}, Scope: api.National}
 }
 
-func get[In, Out any](s *service, o api.Op, fn func(context.Context, store.Tx, In) (Out, error)) {
-	api.Get(s.API, o, func(ctx context.Context, _ *api.Call, in In) (Out, error) {
-		return store.Read(ctx, s.DB, o.ID, func(ctx context.Context, tx store.Tx) (Out, error) { return fn(ctx, tx, in) })
-	})
-}
-
 func (s *service) routes() {
 	manage := func(o api.Op, or ...access.Permission) api.Op {
 		o.Permission, o.Or, o.And = access.ChannelsManage, or, nil
 		return o
 	}
-	get(s, manage(op("/agents", "list-terminal-agents", "List the agents"), access.BankImport), s.listAgents)
-	get(s, manage(op("/agents/{id}", "get-terminal-agent", "Get an agent"), access.BankImport), s.getAgent)
+	readtx.Get(s.Env, manage(op("/agents", "list-terminal-agents", "List the agents"), access.BankImport), s.listAgents)
+	readtx.Get(s.Env, manage(op("/agents/{id}", "get-terminal-agent", "Get an agent"), access.BankImport), s.getAgent)
 	api.Post(s.API, manage(op("/agents", "add-terminal-agent", "Add an agent")), s.addAgent)
 	api.Post(s.API, manage(op("/agents/{id}", "change-terminal-agent", "Replace an agent's settings")), s.changeAgent)
 
-	get(s, op("/agents/{id}/days", "list-agent-days", "List an agent's days with their totals, the newest first"), s.listDays)
-	get(s, op("/agents/{id}/payments", "list-agent-payments", "List an agent's payments"), listPayments)
+	readtx.Get(s.Env, op("/agents/{id}/days", "list-agent-days", "List an agent's days with their totals, the newest first"), s.listDays)
+	readtx.Get(s.Env, op("/agents/{id}/payments", "list-agent-payments", "List an agent's payments"), listPayments)
 	upload := op("/agents/{id}/registries", "upload-agent-registry", "Compare a daily registry with the payments")
 	upload.Description = "At most 3 MiB and 50,000 payments. It replaces the day's earlier registry, and moves no money."
 	upload.MaxBody = osmp.MaxRegistryBytes/3*4 + api.MaxBody
 	api.Post(s.API, upload, s.upload)
 
-	get(s, op("/agents/{id}/differences", "list-agent-differences", "List an agent's differences, the oldest first"), s.listDifferences)
-	get(s, op("/differences/{id}", "get-agent-difference", "Get a difference"), s.getDifference)
+	readtx.Get(s.Env, op("/agents/{id}/differences", "list-agent-differences", "List an agent's differences, the oldest first"), s.listDifferences)
+	readtx.Get(s.Env, op("/differences/{id}", "get-agent-difference", "Get a difference"), s.getDifference)
 	moving := func(o api.Op, need access.Permission) api.Op {
 		o.Permission, o.And, o.Amount = need, append(o.And, access.BankImport), "amount"
 		return o

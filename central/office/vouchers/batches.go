@@ -70,7 +70,7 @@ type byNumber struct {
 	Number int64 `json:"-" path:"number"`
 }
 
-func (s *service) getBatch(ctx context.Context, tx store.Tx, in byNumber) (Batch, error) {
+func (s *service) getBatch(ctx context.Context, tx store.Tx, _ *api.Call, in byNumber) (Batch, error) {
 	found, err := s.readBatches(ctx, tx, `number = $1`, in.Number)
 	if len(found) == 0 {
 		return Batch{}, cmp.Or(err, fault.Missing("number", strconv.FormatInt(in.Number, 10), "the batch", "choose one from the list of batches"))
@@ -80,7 +80,7 @@ func (s *service) getBatch(ctx context.Context, tx store.Tx, in byNumber) (Batch
 
 type batchFilter struct{ api.Page }
 
-func (s *service) listBatches(ctx context.Context, tx store.Tx, in batchFilter) (api.List[Batch], error) {
+func (s *service) listBatches(ctx context.Context, tx store.Tx, _ *api.Call, in batchFilter) (api.List[Batch], error) {
 	before := int64(math.MaxInt64)
 	if err := db.ParseCursor(in.After, &before); err != nil {
 		return api.List[Batch]{}, err
@@ -104,7 +104,7 @@ func (s *service) createBatch(ctx context.Context, tx store.Tx, c *api.Call, in 
 	problems.Need(name != "", "name", "", "the batch has no name", "give the text to print on each voucher")
 	problems.Need(currency.Validate() == nil, "currency", string(currency), "the currency is not valid", "give a code such as EUR")
 	value, err := money.Parse(in.Amount)
-	problems.Need(err == nil && value > 0 && value <= tariff.MaxPrice && value%invoices.MinorUnit(currency) == 0,
+	problems.Need(err == nil && value > 0 && value <= tariff.MaxPrice && value%currency.MinorUnit() == 0,
 		"amount", in.Amount, "this is not a valid value of a voucher", "write a number such as 25.00")
 	_, err = time.Parse(time.DateOnly, in.Expires)
 	problems.Need(err == nil && in.Expires >= s.today(), "expires", in.Expires, "the last day is not valid, or has passed", "give today or a later day, as YYYY-MM-DD")
@@ -123,7 +123,7 @@ func (s *service) createBatch(ctx context.Context, tx store.Tx, c *api.Call, in 
 
 func (s *service) changedBatch(ctx context.Context, tx store.Tx, c *api.Call, number int64) (Batch, error) {
 	c.Object = fmt.Sprint("voucher-batch/", number)
-	return s.getBatch(ctx, tx, byNumber{number})
+	return s.getBatch(ctx, tx, nil, byNumber{number})
 }
 
 // IssuedBatch is the response of POST /v1/voucher-batches/{number}/issue.
@@ -143,7 +143,7 @@ func errIssued() error {
 }
 
 func (s *service) issue(ctx context.Context, tx store.Tx, c *api.Call, in byNumber) (out IssuedBatch, _ error) {
-	b, err := s.getBatch(ctx, tx, in)
+	b, err := s.getBatch(ctx, tx, nil, in)
 	switch {
 	case err != nil:
 		return out, err

@@ -56,7 +56,7 @@ type bySerial struct {
 	Serial string `json:"-" path:"serial"`
 }
 
-func (s *service) getVoucher(ctx context.Context, tx store.Tx, in bySerial) (Voucher, error) {
+func (s *service) getVoucher(ctx context.Context, tx store.Tx, _ *api.Call, in bySerial) (Voucher, error) {
 	batch, seq := parseSerial(in.Serial)
 	found, err := s.readVouchers(ctx, tx, `v.batch = $1 AND v.seq = $2`, batch, seq)
 	if len(found) == 0 {
@@ -70,9 +70,9 @@ type voucherFilter struct {
 	Number int64 `json:"-" path:"number"`
 }
 
-func (s *service) listVouchers(ctx context.Context, tx store.Tx, in voucherFilter) (api.List[Voucher], error) {
+func (s *service) listVouchers(ctx context.Context, tx store.Tx, _ *api.Call, in voucherFilter) (api.List[Voucher], error) {
 	var after int64
-	_, err := s.getBatch(ctx, tx, byNumber{in.Number})
+	_, err := s.getBatch(ctx, tx, nil, byNumber{in.Number})
 	if err := cmp.Or(err, db.ParseCursor(in.After, &after)); err != nil {
 		return api.List[Voucher]{}, err
 	}
@@ -90,7 +90,7 @@ func errRedeemed(field string) error {
 }
 
 func (s *service) blockVoucher(ctx context.Context, tx store.Tx, c *api.Call, in voucherBlock) (Voucher, error) {
-	v, err := s.getVoucher(ctx, tx, bySerial{in.Serial})
+	v, err := s.getVoucher(ctx, tx, nil, bySerial{in.Serial})
 	if err != nil {
 		return v, err
 	}

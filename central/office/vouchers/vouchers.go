@@ -4,17 +4,15 @@
 package vouchers
 
 import (
-	"context"
 	"time"
 
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/office/feature"
 	"meridian/central/office/intake"
+	"meridian/central/office/internal/readtx"
+	"meridian/central/office/internal/tz"
 	"meridian/central/office/throttle"
-	"meridian/central/store"
-	"meridian/internal/invariant"
-	"meridian/internal/zones"
 )
 
 // Channel is the channel of the payments that vouchers make. A payment's id in it is the voucher's serial number.
@@ -38,9 +36,7 @@ type service struct {
 
 // Register adds the routes and pages.
 func Register(env *feature.Env, payments *intake.Service, guard *throttle.Guard) {
-	zone, err := zones.Load("", env.Installation.Zone)
-	invariant.Check(err == nil, "the installation's zone was validated: %v", err)
-	s := &service{Env: env, intake: payments, guard: guard, zone: zone}
+	s := &service{Env: env, intake: payments, guard: guard, zone: tz.Of(env.Installation)}
 	s.routes()
 	registerPages(env.Console)
 }
@@ -52,12 +48,6 @@ func op(path, id, summary string) api.Op {
 		And: []access.Permission{access.MoneyRead}, Scope: api.National}
 }
 
-func get[In, Out any](s *service, o api.Op, fn func(context.Context, store.Tx, In) (Out, error)) {
-	api.Get(s.API, o, func(ctx context.Context, _ *api.Call, in In) (Out, error) {
-		return store.Read(ctx, s.DB, o.ID, func(ctx context.Context, tx store.Tx) (Out, error) { return fn(ctx, tx, in) })
-	})
-}
-
 const (
 	batchesRoute  = "/v1/voucher-batches"
 	vouchersRoute = "/v1/vouchers"
@@ -65,14 +55,14 @@ const (
 
 func (s *service) routes() {
 	api.Post(s.API, op(batchesRoute, "create-voucher-batch", "Create a batch of vouchers, without codes"), s.createBatch)
-	get(s, op(batchesRoute, "list-voucher-batches", "List batches of vouchers, the newest first"), s.listBatches)
-	get(s, op(batchesRoute+"/{number}", "get-voucher-batch", "Get a batch of vouchers"), s.getBatch)
+	readtx.Get(s.Env, op(batchesRoute, "list-voucher-batches", "List batches of vouchers, the newest first"), s.listBatches)
+	readtx.Get(s.Env, op(batchesRoute+"/{number}", "get-voucher-batch", "Get a batch of vouchers"), s.getBatch)
 	issue := op(batchesRoute+"/{number}/issue", "issue-voucher-batch", "Generate a batch's codes")
 	issue.Description = "Only the first response has the codes. A repeat with the same idempotency key has none."
 	api.Post(s.API, issue, s.issue)
 	api.Post(s.API, op(batchesRoute+"/{number}/block", "block-voucher-batch", "Block a batch's unused vouchers permanently"), s.blockBatch)
-	get(s, op(batchesRoute+"/{number}/vouchers", "list-vouchers", "List a batch's vouchers, without their codes"), s.listVouchers)
-	get(s, op(vouchersRoute+"/{serial}", "get-voucher", "Get a voucher by its serial number"), s.getVoucher)
+	readtx.Get(s.Env, op(batchesRoute+"/{number}/vouchers", "list-vouchers", "List a batch's vouchers, without their codes"), s.listVouchers)
+	readtx.Get(s.Env, op(vouchersRoute+"/{serial}", "get-voucher", "Get a voucher by its serial number"), s.getVoucher)
 	api.Post(s.API, op(vouchersRoute+"/{serial}/block", "block-voucher", "Block a voucher permanently"), s.blockVoucher)
 
 	redeem := op(vouchersRoute+"/redeem", "redeem-voucher", "Pay a voucher's value into an account")

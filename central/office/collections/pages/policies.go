@@ -183,10 +183,8 @@ func calendarPage(r *console.Request) error {
 		if err := r.Get(route, &c); err != nil {
 			return err
 		}
-		f.Set("weekend", c.Weekend...)
+		f.Fill(c)
 		f.Set("holidays", strings.Join(c.Holidays, "\n"))
-		f.Set("from_hour", strconv.Itoa(c.FromHour))
-		f.Set("until_hour", strconv.Itoa(c.UntilHour))
 	}
 	return r.Render(web.T(r, "Calendar"), top(r), calendarForm(f))
 }

@@ -24,7 +24,7 @@ func typedAmount(r *console.Request, d *detail, most string) string {
 	switch {
 	case strings.Contains(text, ",") || err != nil || sum <= 0:
 		r.Form.Fail("amount", web.T(r, "Enter an amount above zero, such as 25.00."))
-	case sum%invoices.MinorUnit(money.Currency(d.Currency)) != 0:
+	case sum%money.Currency(d.Currency).MinorUnit() != 0:
 		r.Form.Fail("amount", web.T(r, "This amount has too many decimals for {currency}.", d.Currency))
 	case noLimit == nil && sum > limit && !r.Form.Confirmed(): // a repeated confirmation must reach the API, which knows its key
 		r.Form.Fail("amount", web.T(r, "Enter at most {amount}.", web.Money(r, most, d.Currency)))

@@ -10,17 +10,17 @@ import (
 	"meridian/internal/web"
 )
 
-func readSettings(f *web.Form) terminals.Settings {
-	return terminals.Settings{Name: f.Get("name"), Addresses: f.List("addresses"), Currency: money.Currency(strings.ToUpper(f.Get("currency"))),
-		Min: f.Decimal("min"), Max: f.Decimal("max"), IdentifyBy: f.List("identify_by"), Pattern: f.Get("account_pattern"), Zone: f.Get("zone"),
-		BankAccount: f.Get("bank_account"), Disabled: f.Checked("disabled")}
+func readSettings(r *console.Request) terminals.Settings {
+	f := r.Form
+	currency := money.Currency(strings.ToUpper(f.Get("currency")))
+	return web.Bind(r, f, terminals.Settings{Currency: currency, Min: f.Decimal("min"), Max: f.Decimal("max")})
 }
 
 func newPage(r *console.Request) error {
 	f := r.Form
 	if !r.Submitted() {
 		f.Set("identify_by", terminals.ByNumber)
-	} else if f.Require(r, "id", "name") && r.Submit(agentsAPI, terminals.NewAgent{ID: f.Get("id"), Settings: readSettings(f), Secret: f.Values.Get("secret")}, nil) {
+	} else if f.Require(r, "id", "name") && r.Submit(agentsAPI, terminals.NewAgent{ID: f.Get("id"), Settings: readSettings(r), Secret: f.Values.Get("secret")}, nil) {
 		return r.Redirect(web.Path(agentsPath, f.Get("id"), "settings"), web.T(r, "The agent was saved."))
 	}
 	title := web.T(r, "New agent")
@@ -30,12 +30,9 @@ func newPage(r *console.Request) error {
 func settingsPage(r *console.Request, a *terminals.Agent) error {
 	f := r.Form
 	if !r.Submitted() {
-		f.Values = web.NewForm("name", a.Name, "addresses", strings.Join(a.Addresses, "\n"), "currency", string(a.Currency), "min", a.Min, "max", a.Max,
-			"account_pattern", a.Pattern, "zone", a.Zone, "bank_account", a.BankAccount).Values
-		if f.Set("identify_by", a.IdentifyBy...); a.Disabled {
-			f.Set("disabled", "true")
-		}
-	} else if r.Submit(web.Path(agentsAPI, a.ID), terminals.AgentChange{Settings: readSettings(f), Secret: f.Values.Get("secret"), RemoveSecret: f.Checked("remove_secret")}, nil) {
+		f.Fill(a.Settings)
+		f.Set("addresses", strings.Join(a.Addresses, "\n"))
+	} else if r.Submit(web.Path(agentsAPI, a.ID), terminals.AgentChange{Settings: readSettings(r), Secret: f.Values.Get("secret"), RemoveSecret: f.Checked("remove_secret")}, nil) {
 		return r.Redirect(web.Path(agentsPath, a.ID, "settings"), web.T(r, "The agent was saved."))
 	}
 	return r.Render(a.Name, top(r, a), agentForm(f, a))
