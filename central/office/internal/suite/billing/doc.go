@@ -1,0 +1,3 @@
+// Package billing tests the billing area on a running centre: entities, invoices, invoiceforms, billing, postpaid and
+// collections.
+package billing

@@ -1,0 +1,3 @@
+// Package payments tests the payments area on a running centre: intake, cashdesk, vouchers, bank, terminals, gateways and
+// books.
+package payments
