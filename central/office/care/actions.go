@@ -69,15 +69,15 @@ type servicePreviewRequest struct {
 	Deposit  string `default:"0" doc:"A deposit for equipment that is taken from the balance first." json:"-" query:"deposit"`
 }
 
-func (s *service) previewService(ctx context.Context, _ *api.Call, in servicePreviewRequest) (Preview, error) {
+func (s *service) previewService(
+	ctx context.Context, tx store.Tx, _ *api.Call, in servicePreviewRequest,
+) (Preview, error) {
 	deposit, err := money.Parse(in.Deposit)
 	if err != nil || deposit < 0 || deposit > tariff.MaxPrice {
 		return Preview{}, fault.Bad("deposit", in.Deposit, "not a valid deposit", "write an amount such as 50.00")
 	}
-	return store.Read(ctx, s.DB, "care.preview_service", func(ctx context.Context, tx store.Tx) (Preview, error) {
-		sale, err := s.sale(ctx, tx, offersRequest{Customer: in.Customer, Region: in.Region, Account: in.Account}, in.Offering, deposit)
-		return sale.preview, err
-	})
+	sale, err := s.sale(ctx, tx, offersRequest{Customer: in.Customer, Region: in.Region, Account: in.Account}, in.Offering, deposit)
+	return sale.preview, err
 }
 
 type addServiceRequest struct {

@@ -10,6 +10,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/office/customers"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/readtx"
 )
 
 // Channel is the sales channel of the console, for offerings that are limited to channels.
@@ -44,11 +45,11 @@ func Register(env *feature.Env, base *customers.Service) {
 	api.Get(env.API, filtered(op("/v1/customers/{id}/history", "list-customer-history",
 		"List a customer's history with notes, newest first", access.CustomersRead, customer)), s.history)
 	api.Post(env.API, op("/v1/customers/{id}/notes", "add-note", "Add a note to a customer's history", access.CustomersWrite, customer), s.addNote)
-	api.Get(env.API, op("/v1/accounts/{id}/activity", "get-account-activity",
+	readtx.Get(env, op("/v1/accounts/{id}/activity", "get-account-activity",
 		"Get an account's charges and payments, with usage summed by day", access.MoneyRead, api.Refs{"id": api.AccountRef}), s.activity)
 
-	api.Get(env.API, op("/v1/customers/{id}/offers", "list-customer-offers", "List the plans that a customer may buy", access.CustomersRead, offers), s.offers)
-	api.Get(env.API, op("/v1/customers/{id}/service-preview", "preview-service", "Preview the first charges of a new service", access.CustomersRead, sale), s.previewService)
+	readtx.Get(env, op("/v1/customers/{id}/offers", "list-customer-offers", "List the plans that a customer may buy", access.CustomersRead, offers), s.offers)
+	readtx.Get(env, op("/v1/customers/{id}/service-preview", "preview-service", "Preview the first charges of a new service", access.CustomersRead, sale), s.previewService)
 	api.Post(env.API, op("/v1/customers/{id}/services", "add-service", "Add a service, and open an account if none is named", access.ServicesWrite, sale), s.addService)
 	api.Get(env.API, op("/v1/subscriptions/{id}/order-preview", "preview-order",
 		"Preview what a plan change, an unbar or a termination will charge", access.CustomersRead, subscription), s.previewOrder)

@@ -38,7 +38,7 @@ func (f *overviewFacts) diagnose(now time.Time) status.Overview {
 		a := &f.accounts[i]
 		account := a.Account
 		account.ToPay = unlessZero(a.funds.toPay(due[a.ID] - has[a.ID]))
-		if step := status.MinorUnit(a.funds.currency); overLimit[a.ID] && account.ToPay == "" {
+		if step := a.funds.currency.MinorUnit(); overLimit[a.ID] && account.ToPay == "" {
 			account.ToPay = unlessZero((a.funds.debts + step - 1) / step * step)
 		}
 		account.Debt = unlessZero(a.funds.debts)

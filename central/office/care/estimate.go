@@ -6,7 +6,6 @@ import (
 
 	"meridian/central/accounts"
 	"meridian/central/buckets"
-	"meridian/central/office/care/status"
 	"meridian/central/store"
 	"meridian/internal/contract"
 	"meridian/internal/journal"
@@ -57,7 +56,7 @@ func (f funds) toPay(short money.Amount) money.Amount {
 	if short <= 0 {
 		return 0
 	}
-	step := status.MinorUnit(f.currency)
+	step := f.currency.MinorUnit()
 	return (short + f.debts + step - 1) / step * step
 }
 

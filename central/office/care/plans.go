@@ -80,36 +80,36 @@ type offersRequest struct {
 }
 
 // offers lists the plans that the customer may buy now.
-func (s *service) offers(ctx context.Context, _ *api.Call, in offersRequest) (api.List[status.Plan], error) {
-	return store.Read(ctx, s.DB, "care.offers", func(ctx context.Context, tx store.Tx) (api.List[status.Plan], error) {
-		out := api.List[status.Plan]{Items: []status.Plan{}}
-		buyer, currency, err := s.buyer(ctx, tx, in)
-		if err != nil {
-			return out, err
-		}
-		ids, err := db.Values[string](ctx, tx, "list the offerings on sale", `
+func (s *service) offers(
+	ctx context.Context, tx store.Tx, _ *api.Call, in offersRequest,
+) (api.List[status.Plan], error) {
+	out := api.List[status.Plan]{Items: []status.Plan{}}
+	buyer, currency, err := s.buyer(ctx, tx, in)
+	if err != nil {
+		return out, err
+	}
+	ids, err := db.Values[string](ctx, tx, "list the offerings on sale", `
 			SELECT DISTINCT id FROM offerings WHERE valid_from <= $1 ORDER BY id LIMIT $2`, s.Now().Unix(), maxOffers)
-		if err != nil {
-			return out, err
+	if err != nil {
+		return out, err
+	}
+	latest, err := s.DB.Catalog(tx).Latest(ctx, ids)
+	if err != nil {
+		return out, fmt.Errorf("read offerings: %w", err)
+	}
+	for i := range latest {
+		o := &latest[i].Offering
+		if s.eligible(o, buyer) != nil || currency != "" && o.Currency != currency {
+			continue
 		}
-		latest, err := s.DB.Catalog(tx).Latest(ctx, ids)
-		if err != nil {
-			return out, fmt.Errorf("read offerings: %w", err)
-		}
-		for i := range latest {
-			o := &latest[i].Offering
-			if s.eligible(o, buyer) != nil || currency != "" && o.Currency != currency {
-				continue
+		if o.ValidFrom > s.Now().Unix() {
+			if o, err = s.offeringAt(ctx, tx, o.ID); err != nil {
+				return out, err
 			}
-			if o.ValidFrom > s.Now().Unix() {
-				if o, err = s.offeringAt(ctx, tx, o.ID); err != nil {
-					return out, err
-				}
-			}
-			out.Items = append(out.Items, planOf(o))
 		}
-		return out, nil
-	})
+		out.Items = append(out.Items, planOf(o))
+	}
+	return out, nil
 }
 
 // eligible applies the core's rules of sale. An empty region or channel accepts an offering for any.

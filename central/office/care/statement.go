@@ -12,11 +12,11 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/tz"
 	"meridian/central/payments"
 	"meridian/central/statement"
 	"meridian/central/store"
 	"meridian/internal/money"
-	"meridian/internal/zones"
 )
 
 const (
@@ -73,31 +73,29 @@ type ActivityRow struct {
 	amount money.Amount
 }
 
-func (s *service) activity(ctx context.Context, c *api.Call, in activityRequest) (Activity, error) {
-	zone, err := zones.Load(zones.Latest, cmp.Or(c.User.Zone, s.Installation.Zone, "UTC"))
+func (s *service) activity(ctx context.Context, tx store.Tx, c *api.Call, in activityRequest) (Activity, error) {
+	zone, err := tz.Named(s.Installation, c.User.Zone)
 	if err != nil {
 		return Activity{}, fmt.Errorf("load the user's time zone: %w", err)
 	}
-	return store.Read(ctx, s.DB, "care.activity", func(ctx context.Context, tx store.Tx) (Activity, error) {
-		from, to, err := s.periodOf(ctx, tx, in)
-		if err != nil {
+	from, to, err := s.periodOf(ctx, tx, in)
+	if err != nil {
+		return Activity{}, err
+	}
+	st, err := s.longStatement(ctx, tx, in.Account, from, to)
+	if err != nil {
+		return Activity{}, err
+	}
+	if in.Itemized {
+		if err := st.RequireItems(); err != nil {
 			return Activity{}, err
 		}
-		st, err := s.longStatement(ctx, tx, in.Account, from, to)
-		if err != nil {
-			return Activity{}, err
-		}
-		if in.Itemized {
-			if err := st.RequireItems(); err != nil {
-				return Activity{}, err
-			}
-		}
-		out := summarize(st, groupLines(st.Lines, zone, in.Itemized), in.Period == "since_payment")
-		if out.From, out.To = micros(from), in.To; in.Subscription != "" {
-			out.Rows = slices.DeleteFunc(out.Rows, func(r ActivityRow) bool { return r.Subscription != in.Subscription })
-		}
-		return out, s.nameRows(ctx, tx, out.Rows)
-	})
+	}
+	out := summarize(st, groupLines(st.Lines, zone, in.Itemized), in.Period == "since_payment")
+	if out.From, out.To = micros(from), in.To; in.Subscription != "" {
+		out.Rows = slices.DeleteFunc(out.Rows, func(r ActivityRow) bool { return r.Subscription != in.Subscription })
+	}
+	return out, s.nameRows(ctx, tx, out.Rows)
 }
 
 // periodOf returns the bounds in Unix microseconds. An open end is far ahead, as a region's clock may be fast.

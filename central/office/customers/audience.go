@@ -44,15 +44,15 @@ func (a *Audience) query(user access.Principal) *query {
 		BalanceFilter: BalanceFilter{Balance: a.Balance, MinBalance: a.MinBalance, MaxBalance: a.MaxBalance}, Kind: a.Kind, Segment: a.Segment, Tag: a.Tag,
 	}
 	q := f.query(user)
-	q.equal(languageSQL, a.Language)
-	q.equal(riskSQL, a.Risk)
-	q.and(`p.details::JSONB ->> 'erased_at' IS NULL`)
+	q.Filter(languageSQL+" = ?", a.Language)
+	q.Filter(riskSQL+" = ?", a.Risk)
+	q.And(`p.details::JSONB ->> 'erased_at' IS NULL`)
 	return q
 }
 
 // consents is the condition that a customer has agreed to a purpose.
 func (q *query) consents(purpose string) string {
-	return `p.details::JSONB @> ` + q.arg(fmt.Sprintf(`{"consents":[{"purpose":%q,"given":true}]}`, purpose)) + `::TEXT::JSONB`
+	return `p.details::JSONB @> ` + q.Arg(fmt.Sprintf(`{"consents":[{"purpose":%q,"given":true}]}`, purpose)) + `::TEXT::JSONB`
 }
 
 // Check reports the filters that are wrong, or that the user may not use. The other methods assume that it has passed.
@@ -66,16 +66,16 @@ func (a *Audience) Check(user access.Principal) error {
 // Count returns how many customers match, and how many of them have agreed to a purpose.
 func (a *Audience) Count(ctx context.Context, tx store.Tx, purpose string) (matching, consenting int64, err error) {
 	q := a.query(access.Principal{})
-	text := `SELECT count(*) AS matching, count(*) FILTER (WHERE ` + q.consents(purpose) + `) AS consenting` + audienceFrom + q.conditions()
-	n, err := db.Row[struct{ Matching, Consenting int64 }](ctx, tx, "count an audience", text, q.args...)
+	text := `SELECT count(*) AS matching, count(*) FILTER (WHERE ` + q.consents(purpose) + `) AS consenting` + audienceFrom + q.SQL()
+	n, err := db.Row[struct{ Matching, Consenting int64 }](ctx, tx, "count an audience", text, q.Args...)
 	return n.Matching, n.Consenting, err
 }
 
 // Recipients lists the matching customers who have agreed to a purpose, in the order of their ids.
 func (a *Audience) Recipients(ctx context.Context, tx store.Tx, purpose, after string, limit int) ([]Recipient, error) {
 	q := a.query(access.Principal{})
-	q.and(q.consents(purpose))
-	q.and("c.id > " + q.arg(after))
-	text := `SELECT c.id, ` + languageSQL + ` AS language` + audienceFrom + q.conditions() + ` ORDER BY c.id LIMIT ` + q.arg(limit)
-	return db.Rows[Recipient](ctx, tx, "list an audience", text, q.args...)
+	q.And(q.consents(purpose))
+	q.And("c.id > ?", after)
+	text := `SELECT c.id, ` + languageSQL + ` AS language` + audienceFrom + q.SQL() + ` ORDER BY c.id LIMIT ` + q.Arg(limit)
+	return db.Rows[Recipient](ctx, tx, "list an audience", text, q.Args...)
 }

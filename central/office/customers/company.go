@@ -12,6 +12,7 @@ import (
 	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
 	"meridian/central/office/events"
+	"meridian/central/office/internal/readtx"
 	"meridian/central/store"
 )
 
@@ -22,7 +23,7 @@ const (
 )
 
 func (s *Service) companyRoutes() {
-	api.Get(s.env.API, customerOp("/structure", "get-company-structure", "Get the company that a customer is part of", access.CustomersRead), s.structure)
+	readtx.Get(s.env, customerOp("/structure", "get-company-structure", "Get the company that a customer is part of", access.CustomersRead), s.structure)
 	api.Post(s.env.API, api.Op{
 		Path: "/v1/accounts/{id}/payer", ID: "set-payer", Summary: "Choose who pays for an account", Tag: tag,
 		Permission: access.CustomersWrite, Scope: api.ByRef, Refs: api.Refs{"id": api.AccountRef, "payer": api.CustomerRef},
@@ -131,22 +132,20 @@ func (s *Service) checkParent(ctx context.Context, tx store.Tx, p *profile, pare
 	return above, faults.Err()
 }
 
-func (s *Service) structure(ctx context.Context, c *api.Call, in customerRef) (Structure, error) {
-	return store.Read(ctx, s.env.DB, "customers.structure", func(ctx context.Context, tx store.Tx) (out Structure, err error) {
-		if _, err := s.profile(ctx, tx, "id", in.ID); err != nil {
-			return out, err
-		}
-		above, err := lineage(ctx, tx, in.ID)
-		if err != nil {
-			return out, err
-		}
-		ids, _, err := subtree(ctx, tx, above[len(above)-1])
-		if err != nil {
-			return out, err
-		}
-		out.Units, err = s.units(ctx, tx, c.User, ids)
+func (s *Service) structure(ctx context.Context, tx store.Tx, c *api.Call, in customerRef) (out Structure, err error) {
+	if _, err := s.profile(ctx, tx, "id", in.ID); err != nil {
 		return out, err
-	})
+	}
+	above, err := lineage(ctx, tx, in.ID)
+	if err != nil {
+		return out, err
+	}
+	ids, _, err := subtree(ctx, tx, above[len(above)-1])
+	if err != nil {
+		return out, err
+	}
+	out.Units, err = s.units(ctx, tx, c.User, ids)
+	return out, err
 }
 
 // units arranges a tree, whose root is the first id. Units outside the user's regions are left out.
@@ -157,7 +156,7 @@ func (s *Service) units(ctx context.Context, tx store.Tx, user access.Principal,
 	}
 	q := among(user, "c.id", ids)
 	q.visibleCustomer()
-	visible, err := db.Values[string](ctx, tx, "filter units", `SELECT c.id FROM customers AS c WHERE `+q.conditions(), q.args...)
+	visible, err := db.Values[string](ctx, tx, "filter units", `SELECT c.id FROM customers AS c WHERE `+q.SQL(), q.Args...)
 	if err != nil {
 		return nil, err
 	}

@@ -12,6 +12,7 @@ import (
 	"meridian/central/office/customers/normal"
 	"meridian/central/office/events"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/loop"
 )
 
 // ErasedName replaces the name of a customer whose personal data was erased.
@@ -196,7 +197,7 @@ func Register(env *feature.Env) *Service {
 	if env.Core.Imports != nil {
 		env.Core.Imports.Base = importBase{s}
 	}
-	env.Run(s.catchUp)
+	loop.Start(env, loop.Loop{Name: "index customers", Every: catchUpEvery, AtOnce: true, Step: s.catchUp})
 	env.Run(s.keepErasures)
 	return s
 }

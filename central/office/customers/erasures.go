@@ -12,6 +12,7 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/loop"
 	"meridian/central/store"
 )
 
@@ -35,30 +36,25 @@ func (s *Service) keepErasures(ctx context.Context) {
 	if s.env.Backups.ErasureFile == "" {
 		return
 	}
-	compare := func(ctx context.Context) bool {
-		err := s.compareErasures(ctx)
-		if err != nil && ctx.Err() == nil {
-			s.env.Log.Error("cannot compare erasure_file with the database; trying again", "error", err)
-		}
-		return err == nil
-	}
-	tick := time.NewTicker(time.Second)
-	defer tick.Stop()
-	for due := time.Now(); ; {
+	var due time.Time
+	var failure error // of the last comparison
+	step := func(ctx context.Context) error {
 		erasing := time.Since(time.UnixMicro(s.lastErasure.Load())) < compareErasuresEach
 		if erasing || !time.Now().Before(due) {
-			if due = time.Now().Add(compareErasuresEach); !compare(ctx) {
+			due = time.Now().Add(compareErasuresEach)
+			if failure = s.compareErasures(ctx); failure != nil {
 				due = time.Now().Add(compareErasuresEach / 6)
 			}
 		}
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			last, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
-			compare(last)
-			cancel()
-			return
-		}
+		return failure
+	}
+	compare := loop.Loop{Name: "compare erasure_file with the database", Every: time.Second, AtOnce: true, Step: step}
+	compare.Run(ctx, s.env.Log)
+
+	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
+	defer cancel()
+	if err := s.compareErasures(last); err != nil && last.Err() == nil {
+		s.env.Log.Error("cannot compare erasure_file with the database before stopping", "error", err)
 	}
 }
 

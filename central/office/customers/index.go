@@ -3,7 +3,6 @@ package customers
 import (
 	"context"
 	"encoding/base64"
-	"log/slog"
 	"math/rand/v2"
 	"strings"
 	"time"
@@ -191,24 +190,11 @@ func numberAccounts(ctx context.Context, tx store.Tx, ids []string) error {
 
 // catchUp indexes the customers and numbers the accounts that earlier releases have written,
 // before the upgrade or beside this server.
-func (s *Service) catchUp(ctx context.Context) {
-	tick := time.NewTicker(catchUpEvery)
-	defer tick.Stop()
-	for failing := false; ; {
-		err := s.drain(ctx, `SELECT id FROM accounts WHERE number IS NULL LIMIT $1`, numberAccounts)
-		if err == nil {
-			err = s.drain(ctx, unindexedSQL, indexNames)
-		}
-		if err != nil && !failing && ctx.Err() == nil {
-			s.env.Log.Warn("cannot index customers; retrying every second", slog.Any("error", err))
-		}
-		failing = err != nil
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-		}
+func (s *Service) catchUp(ctx context.Context) error {
+	if err := s.drain(ctx, `SELECT id FROM accounts WHERE number IS NULL LIMIT $1`, numberAccounts); err != nil {
+		return err
 	}
+	return s.drain(ctx, unindexedSQL, indexNames)
 }
 
 // drain looks for work in a read-only transaction, which conflicts with no writer.

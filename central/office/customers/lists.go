@@ -10,6 +10,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/cockroach"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/readtx"
 	"meridian/central/store"
 )
 
@@ -25,33 +26,34 @@ func (s *Service) listRoutes() {
 	op := func(path, id, summary string) api.Op {
 		return api.Op{Path: path, ID: id, Summary: summary, Tag: tag, Permission: access.CustomersRead, Scope: api.Filtered}
 	}
-	api.ReplaceGet(s.env.API, op("/v1/customers", "list-customers", "List or search customers"), s.listCustomers)
-	api.ReplaceGet(s.env.API, op("/v1/accounts", "list-accounts", "List accounts"), s.listAccounts)
-	api.ReplaceGet(s.env.API, op("/v1/subscriptions", "list-subscriptions", "List subscriptions"), s.listSubscriptions)
-	api.Get(s.env.API, op("/v1/orders", "list-orders", "List orders"), s.listOrders)
+	api.ReplaceGet(s.env.API, op("/v1/customers", "list-customers", "List or search customers"),
+		readtx.Wrap(s.env.DB, "customers.list_customers", s.listCustomers))
+	api.ReplaceGet(s.env.API, op("/v1/accounts", "list-accounts", "List accounts"),
+		readtx.Wrap(s.env.DB, "customers.list_accounts", s.listAccounts))
+	api.ReplaceGet(s.env.API, op("/v1/subscriptions", "list-subscriptions", "List subscriptions"),
+		readtx.Wrap(s.env.DB, "customers.list_subscriptions", s.listSubscriptions))
+	readtx.Get(s.env, op("/v1/orders", "list-orders", "List orders"), s.listOrders)
 	payments := op("/v1/payments", "list-payments", "List payments")
 	payments.And = []access.Permission{access.MoneyRead}
-	api.Get(s.env.API, payments, s.listPayments)
+	readtx.Get(s.env, payments, s.listPayments)
 }
 
 // source is where a list's rows come from.
 type source[T any] struct {
-	name, id, from string
-	read           func(context.Context, store.Tx, *query) ([]T, error)
-	idOf           func(*T) string
+	id, from string
+	read     func(context.Context, store.Tx, *query) ([]T, error)
+	idOf     func(*T) string
 }
 
 // list selects a page's ids and then reads only those rows, so that columns such as the balance are
 // not computed for rows that are sorted out.
-func (src source[T]) list(ctx context.Context, s *Service, c *api.Call, q *query, o order, l *Listing) (api.List[T], error) {
-	return store.Read(ctx, s.env.DB, "customers.list_"+src.name, func(ctx context.Context, tx store.Tx) (api.List[T], error) {
-		ids, err := q.page(ctx, tx, src.id, src.from, o, l)
-		if err != nil {
-			return api.List[T]{}, err
-		}
-		rows, err := src.read(ctx, tx, among(c.User, src.id, ids.Items))
-		return api.List[T]{Items: inOrder(ids.Items, rows, src.idOf), Next: ids.Next}, err
-	})
+func (src source[T]) list(ctx context.Context, tx store.Tx, q *query, o order, l *Listing) (api.List[T], error) {
+	ids, err := q.page(ctx, tx, src.id, src.from, o, l)
+	if err != nil {
+		return api.List[T]{}, err
+	}
+	rows, err := src.read(ctx, tx, among(q.user, src.id, ids.Items))
+	return api.List[T]{Items: inOrder(ids.Items, rows, src.idOf), Next: ids.Next}, err
 }
 
 // Summary is a customer in a list.
@@ -89,18 +91,18 @@ func (f *customerFilter) query(user access.Principal) *query {
 	}
 	if f.Search != "" {
 		q.needs(access.PersonalRead, "search")
-		q.and("c.name ~ " + q.arg(cockroach.AnyCase(f.Search)) + "::TEXT")
+		q.And("c.name ~ ?::TEXT", cockroach.AnyCase(f.Search))
 	}
 	if strings.HasSuffix(f.Sort, "name") {
 		q.needs(access.PersonalRead, "sort")
 	}
-	q.equal("c.kind", f.Kind)
-	q.equal("c.segment", f.Segment)
+	q.Filter("c.kind = ?", f.Kind)
+	q.Filter("c.segment = ?", f.Segment)
 	q.tagged(f.Tag)
 	f.Listing.apply(q, "c.created_at")
 	q.exists(ofCustomer, func() { f.ServiceFilter.apply(q) })
 	q.exists(` FROM accounts AS a WHERE a.customer = c.id`, func() {
-		if f.BalanceFilter.apply(q); len(q.where) > 0 {
+		if f.BalanceFilter.apply(q); q.narrows() {
 			q.visibleAccount()
 		}
 	})
@@ -114,22 +116,22 @@ func (f *customerFilter) order() order {
 	})
 }
 
-func (s *Service) listCustomers(ctx context.Context, c *api.Call, in customerFilter) (Page, error) {
-	return store.Read(ctx, s.env.DB, "customers.list", func(ctx context.Context, tx store.Tx) (out Page, err error) {
-		var ids api.List[string]
-		found := &search{s: s, tx: tx, user: c.User, filter: &in}
-		if strings.TrimSpace(in.Q) == "" {
-			ids, err = in.query(c.User).page(ctx, tx, "c.id", "customers AS c", in.order(), &in.Listing)
-		} else {
-			ids, err = found.page(ctx)
-		}
-		if err != nil {
-			return out, err
-		}
-		out.Next, out.Incomplete = ids.Next, found.incomplete
-		out.Items, err = s.summaries(ctx, tx, c.User, ids.Items, found.matchedBy)
+func (s *Service) listCustomers(
+	ctx context.Context, tx store.Tx, c *api.Call, in customerFilter,
+) (out Page, err error) {
+	var ids api.List[string]
+	found := &search{s: s, tx: tx, user: c.User, filter: &in}
+	if strings.TrimSpace(in.Q) == "" {
+		ids, err = in.query(c.User).page(ctx, tx, "c.id", "customers AS c", in.order(), &in.Listing)
+	} else {
+		ids, err = found.page(ctx)
+	}
+	if err != nil {
 		return out, err
-	})
+	}
+	out.Next, out.Incomplete = ids.Next, found.incomplete
+	out.Items, err = s.summaries(ctx, tx, c.User, ids.Items, found.matchedBy)
+	return out, err
 }
 
 func (s *Service) summaries(ctx context.Context, tx store.Tx, user access.Principal, ids []string, matchedBy map[string]string) ([]Summary, error) {
@@ -160,7 +162,7 @@ func (s *Service) summaries(ctx context.Context, tx store.Tx, user access.Princi
 	q.inRegions("s.home")
 	services, err := db.Rows[struct{ Customer, Home, Status string }](ctx, tx, "read statuses", `
 		SELECT DISTINCT a.customer, s.home, `+statusSQL+` AS status
-		FROM accounts AS a JOIN subscriptions AS s ON s.account = a.id WHERE `+q.conditions(), q.args...)
+		FROM accounts AS a JOIN subscriptions AS s ON s.account = a.id WHERE `+q.SQL(), q.Args...)
 	for _, row := range services {
 		owner := byID[row.Customer]
 		owner.Regions, owner.Statuses = addSorted(owner.Regions, row.Home), addSorted(owner.Statuses, row.Status)
@@ -186,10 +188,12 @@ type accountFilter struct {
 	Sort     string `default:"id" enum:"id,-id,number,-number,balance,-balance,created,-created" query:"sort"`
 }
 
-func (s *Service) listAccounts(ctx context.Context, c *api.Call, in accountFilter) (api.List[Account], error) {
+func (s *Service) listAccounts(
+	ctx context.Context, tx store.Tx, c *api.Call, in accountFilter,
+) (api.List[Account], error) {
 	q := &query{user: c.User}
-	q.equal("a.customer", in.Customer)
-	q.equal("a.currency", in.Currency)
+	q.Filter("a.customer = ?", in.Customer)
+	q.Filter("a.currency = ?", in.Currency)
 	q.tagged(in.Tag)
 	in.Listing.apply(q, "a.created_at")
 	q.exists(ofAccount, func() { in.ServiceFilter.apply(q) })
@@ -199,13 +203,13 @@ func (s *Service) listAccounts(ctx context.Context, c *api.Call, in accountFilte
 	case "balance":
 		q.needs(access.MoneyRead, "sort")
 	case "number":
-		q.and("a.number IS NOT NULL")
+		q.And("a.number IS NOT NULL")
 	}
 	o := orderBy(in.Sort, map[string]order{
 		"id": {key: "a.id"}, "number": {key: "a.number", numeric: true},
 		"balance": {key: balanceSQL, id: "a.id", numeric: true}, "created": {key: "a.created_at", id: "a.id", numeric: true},
 	})
-	out, err := source[Account]{"accounts", "a.id", accountsFrom, readAccounts, func(a *Account) string { return a.ID }}.list(ctx, s, c, q, o, &in.Listing)
+	out, err := source[Account]{"a.id", accountsFrom, readAccounts, func(a *Account) string { return a.ID }}.list(ctx, tx, q, o, &in.Listing)
 	if in.Balances == "false" {
 		for i := range out.Items {
 			out.Items[i].Balance, out.Items[i].Available = "", ""
@@ -225,7 +229,9 @@ type subscriptionFilter struct {
 	Sort     string `doc:"The default is login, and id for a user without personal:read." enum:"login,-login,id,-id,created,-created" query:"sort"`
 }
 
-func (s *Service) listSubscriptions(ctx context.Context, c *api.Call, in subscriptionFilter) (api.List[Subscription], error) {
+func (s *Service) listSubscriptions(
+	ctx context.Context, tx store.Tx, c *api.Call, in subscriptionFilter,
+) (api.List[Subscription], error) {
 	q := &query{user: c.User}
 	if in.Login != "" || strings.HasSuffix(in.Sort, "login") {
 		q.needs(access.PersonalRead, "login")
@@ -233,16 +239,16 @@ func (s *Service) listSubscriptions(ctx context.Context, c *api.Call, in subscri
 	if in.Sort == "" && c.User.Can(access.PersonalRead) {
 		in.Sort = "login"
 	}
-	q.equal("s.login", in.Login)
-	q.equal("s.account", in.Account)
-	q.equal("a.customer", in.Customer)
+	q.Filter("s.login = ?", in.Login)
+	q.Filter("s.account = ?", in.Account)
+	q.Filter("a.customer = ?", in.Customer)
 	q.tagged(in.Tag)
 	in.Listing.apply(q, "s.created_at")
 	in.ServiceFilter.apply(q)
 	in.BalanceFilter.apply(q)
 	q.inRegions("s.home")
 	o := orderBy(cmp.Or(in.Sort, "id"), map[string]order{"id": {key: "s.id"}, "login": {key: "s.login"}, "created": {key: "s.created_at", id: "s.id", numeric: true}})
-	return source[Subscription]{"subscriptions", "s.id", subscriptionsFrom, readSubscriptions, func(s *Subscription) string { return s.ID }}.list(ctx, s, c, q, o, &in.Listing)
+	return source[Subscription]{"s.id", subscriptionsFrom, readSubscriptions, func(s *Subscription) string { return s.ID }}.list(ctx, tx, q, o, &in.Listing)
 }
 
 type paymentFilter struct {
@@ -262,17 +268,19 @@ type paymentFilter struct {
 // customerPayments leaves out the internal payment that repays an offline loan when an account moves.
 const customerPayments = "p.lent = 0"
 
-func (s *Service) listPayments(ctx context.Context, c *api.Call, in paymentFilter) (api.List[Payment], error) {
+func (s *Service) listPayments(
+	ctx context.Context, tx store.Tx, c *api.Call, in paymentFilter,
+) (api.List[Payment], error) {
 	q := &query{user: c.User}
 	if in.Reference != "" {
 		q.needs(access.PersonalRead, "reference")
 	}
-	q.and(customerPayments)
-	q.equal("p.id", in.ID)
-	q.equal("p.account", in.Account)
-	q.equal("a.customer", in.Customer)
-	q.equal("p.method", in.Method)
-	q.equal("p.reference", in.Reference)
+	q.And(customerPayments)
+	q.Filter("p.id = ?", in.ID)
+	q.Filter("p.account = ?", in.Account)
+	q.Filter("a.customer = ?", in.Customer)
+	q.Filter("p.method = ?", in.Method)
+	q.Filter("p.reference = ?", in.Reference)
 	q.tagged(in.Tag)
 	q.amount("p.amount >= ", "min_amount", in.MinAmount)
 	q.amount("p.amount <= ", "max_amount", in.MaxAmount)
@@ -280,7 +288,7 @@ func (s *Service) listPayments(ctx context.Context, c *api.Call, in paymentFilte
 	q.exists(ofAccount, func() { (&ServiceFilter{Region: in.Region}).apply(q) })
 	q.visibleAccount()
 	o := orderBy(in.Sort, map[string]order{"at": {key: "p.at_us", id: "p.id", numeric: true}, "amount": {key: "p.amount", id: "p.id", numeric: true}})
-	return source[Payment]{"payments", "p.id", paymentsFrom, readPayments, func(p *Payment) string { return p.ID }}.list(ctx, s, c, q, o, &in.Listing)
+	return source[Payment]{"p.id", paymentsFrom, readPayments, func(p *Payment) string { return p.ID }}.list(ctx, tx, q, o, &in.Listing)
 }
 
 type orderFilter struct {
@@ -295,22 +303,24 @@ type orderFilter struct {
 	Sort         string `default:"-placed" enum:"placed,-placed" query:"sort"`
 }
 
-func (s *Service) listOrders(ctx context.Context, c *api.Call, in orderFilter) (api.List[Order], error) {
+func (s *Service) listOrders(
+	ctx context.Context, tx store.Tx, c *api.Call, in orderFilter,
+) (api.List[Order], error) {
 	q := &query{user: c.User}
 	if in.Subscription != "" { // orders are indexed by account
-		id := q.arg(in.Subscription)
-		q.and("o.subscription = " + id + " AND o.account = (SELECT s.account FROM subscriptions AS s WHERE s.id = " + id + ")")
+		id := q.Arg(in.Subscription)
+		q.And("o.subscription = " + id + " AND o.account = (SELECT s.account FROM subscriptions AS s WHERE s.id = " + id + ")")
 	}
-	q.equal("o.account", in.Account)
-	q.equal("a.customer", in.Customer)
-	q.equal("o.region", in.Region)
-	q.equal("o.action", in.Action)
-	q.equal("o.status", in.Status)
+	q.Filter("o.account = ?", in.Account)
+	q.Filter("a.customer = ?", in.Customer)
+	q.Filter("o.region = ?", in.Region)
+	q.Filter("o.action = ?", in.Action)
+	q.Filter("o.status = ?", in.Status)
 	if in.NoScheduled {
-		q.and(`NOT (o.action IN ('pause', 'resume') AND o.body LIKE '%"not_before":%')`)
+		q.And(`NOT (o.action IN ('pause', 'resume') AND o.body LIKE '%"not_before":%')`)
 	}
 	in.apply(q, "o.placed_at")
 	q.inRegions("o.region")
 	o := orderBy(in.Sort, map[string]order{"placed": {key: "o.placed_at", id: "o.id", numeric: true}})
-	return source[Order]{"orders", "o.id", ordersFrom, readOrders, func(o *Order) string { return o.ID }}.list(ctx, s, c, q, o, &in.Listing)
+	return source[Order]{"o.id", ordersFrom, readOrders, func(o *Order) string { return o.ID }}.list(ctx, tx, q, o, &in.Listing)
 }

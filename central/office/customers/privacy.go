@@ -112,7 +112,7 @@ func (s *Service) gather(ctx context.Context, tx store.Tx, user access.Principal
 		return out, err
 	}
 	paid := among(everywhere, "a.customer", []string{id})
-	paid.and(customerPayments)
+	paid.And(customerPayments)
 	if out.Payments, err = readPayments(ctx, tx, paid); err != nil {
 		return out, err
 	}

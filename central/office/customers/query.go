@@ -11,6 +11,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/clause"
 	"meridian/central/store"
 	"meridian/internal/journal"
 	"meridian/internal/money"
@@ -33,39 +34,23 @@ const (
 // query collects the conditions and arguments of a statement, and the faults of its filters.
 // Unused filters stay out of the text, so that a cached plan uses the index of those that are given.
 type query struct {
+	clause.Where
 	user   access.Principal
-	where  []string
-	args   []any
 	faults fault.Collector
 }
 
-// arg returns the placeholder of a new argument.
-func (q *query) arg(value any) string {
-	q.args = append(q.args, value)
-	return "$" + strconv.Itoa(len(q.args))
-}
-
-func (q *query) and(condition string) { q.where = append(q.where, condition) }
-
-func (q *query) conditions() string {
-	return strings.Join(append([]string{"true"}, q.where...), " AND ")
-}
-
-// equal adds a condition unless the value is empty.
-func (q *query) equal(expression, value string) {
-	if value != "" {
-		q.and(expression + " = " + q.arg(value))
-	}
-}
+// narrows reports whether the query has a condition.
+func (q *query) narrows() bool { return q.SQL() != "true" }
 
 // exists adds the conditions that build makes as a subquery, unless it makes none.
 func (q *query) exists(from string, build func()) {
-	outer := q.where
-	q.where = nil
-	if build(); len(q.where) > 0 {
-		outer = append(outer, "EXISTS (SELECT 1"+from+" AND "+q.conditions()+")")
+	outer := q.Where
+	q.Where = clause.Where{Args: outer.Args}
+	if build(); q.narrows() {
+		outer.Args = q.Args
+		outer.And("EXISTS (SELECT 1" + from + " AND " + q.SQL() + ")")
 	}
-	q.where = outer
+	q.Where = outer
 }
 
 // needs refuses a filter or sort order that would show what the user may not see.
@@ -78,18 +63,18 @@ func (q *query) needs(permission access.Permission, field string) {
 // inRegions keeps the rows whose region is one of the user's.
 func (q *query) inRegions(column string) {
 	if q.user.Limited() {
-		q.and(q.anyRegion(column))
+		q.And(q.anyRegion(column))
 	}
 }
 
 func (q *query) anyRegion(column string) string {
-	return column + " = ANY(" + q.arg(q.user.Regions) + "::TEXT[])"
+	return column + " = ANY(" + q.Arg(q.user.Regions) + "::TEXT[])"
 }
 
 // visibleCustomer keeps customers with a subscription in the user's regions, or with none at all.
 func (q *query) visibleCustomer() {
 	if q.user.Limited() {
-		q.and("coalesce((SELECT bool_or(" + q.anyRegion("s.home") + ")" + ofCustomer + "), true)")
+		q.And("coalesce((SELECT bool_or(" + q.anyRegion("s.home") + ")" + ofCustomer + "), true)")
 	}
 }
 
@@ -97,7 +82,7 @@ func (q *query) visibleCustomer() {
 func (q *query) visibleAccount() {
 	if q.user.Limited() {
 		inside := "(SELECT bool_or(" + q.anyRegion("s.home") + ")"
-		q.and("coalesce(" + inside + ofAccount + "), " + inside + ofCustomer + "), true)")
+		q.And("coalesce(" + inside + ofAccount + "), " + inside + ofCustomer + "), true)")
 	}
 }
 
@@ -109,11 +94,11 @@ type ServiceFilter struct {
 }
 
 func (f *ServiceFilter) apply(q *query) {
-	q.equal("s.home", f.Region)
-	q.equal("s.offering", f.Offering)
-	q.equal(statusSQL, f.Status)
+	q.Filter("s.home = ?", f.Region)
+	q.Filter("s.offering = ?", f.Offering)
+	q.Filter(statusSQL+" = ?", f.Status)
 	if f.Status == Unpaid { // lets the planner start from the index of unpaid subscriptions
-		q.and("s.id IN (SELECT u.subscription FROM subscription_status AS u WHERE u.unpaid)")
+		q.And("s.id IN (SELECT u.subscription FROM subscription_status AS u WHERE u.unpaid)")
 	}
 	if *f != (ServiceFilter{}) {
 		q.inRegions("s.home")
@@ -133,7 +118,7 @@ func (f *BalanceFilter) apply(q *query) {
 	}
 	q.needs(access.MoneyRead, "balance")
 	if sign := map[string]string{"negative": " < 0", "zero": " = 0", "positive": " > 0"}[f.Balance]; sign != "" {
-		q.and(balanceSQL + sign)
+		q.And(balanceSQL + sign)
 	}
 	q.amount(balanceSQL+" >= ", "min_balance", f.MinBalance)
 	q.amount(balanceSQL+" <= ", "max_balance", f.MaxBalance)
@@ -143,13 +128,14 @@ func (q *query) amount(comparison, field, text string) {
 	if text != "" {
 		amount, err := money.Parse(text)
 		q.faults.Need(err == nil, field, text, "not a valid amount", "write a decimal such as 25.00 or -3.20")
-		q.and(comparison + q.arg(int64(amount)))
+		q.And(comparison+"?", int64(amount))
 	}
 }
 
 func (q *query) tagged(tag string) {
 	if tag != "" {
-		q.and("EXISTS (SELECT 1 FROM customer_terms AS t WHERE t.word = " + q.arg(tagMark+foldTag(tag)) + " AND t.other = '' AND t.customer = c.id)")
+		q.And("EXISTS (SELECT 1 FROM customer_terms AS t WHERE t.word = ? AND t.other = '' AND t.customer = c.id)",
+			tagMark+foldTag(tag))
 	}
 }
 
@@ -163,10 +149,10 @@ type Listing struct {
 
 func (l *Listing) apply(q *query, created string) {
 	if !l.From.IsZero() {
-		q.and(created + " >= " + q.arg(l.From.UnixMicro()))
+		q.And(created+" >= ?", l.From.UnixMicro())
 	}
 	if !l.To.IsZero() {
-		q.and(created + " < " + q.arg(l.To.UnixMicro()))
+		q.And(created+" < ?", l.To.UnixMicro())
 	}
 }
 
@@ -202,8 +188,8 @@ func (q *query) page(ctx context.Context, tx store.Tx, id, from string, o order,
 		return api.List[string]{}, err
 	}
 	type row struct{ ID, Position string }
-	text := fmt.Sprintf("SELECT %s AS id, (%s)::TEXT AS position FROM %s WHERE %s ORDER BY %s LIMIT %d", id, o.key, from, q.conditions(), sorted, l.Limit+1)
-	rows, err := db.Rows[row](ctx, tx, "list a page", text, q.args...)
+	text := fmt.Sprintf("SELECT %s AS id, (%s)::TEXT AS position FROM %s WHERE %s ORDER BY %s LIMIT %d", id, o.key, from, q.SQL(), sorted, l.Limit+1)
+	rows, err := db.Rows[row](ctx, tx, "list a page", text, q.Args...)
 	list := api.ListOf(rows, l.Limit, func(r row) string {
 		if o.id == "" {
 			return r.Position
@@ -225,14 +211,14 @@ func (q *query) after(o order, beyond, cursor string) {
 	if o.numeric {
 		n, err := strconv.ParseInt(position, 10, 64)
 		q.faults.Need(err == nil, "after", cursor, "this is not a position in the list", "use the value of next from the previous page, with the same filters and sorting")
-		key = q.arg(n) + "::INT8"
+		key = q.Arg(n) + "::INT8"
 	} else {
-		key = q.arg(position) + "::TEXT"
+		key = q.Arg(position) + "::TEXT"
 	}
 	if o.id == "" {
-		q.and(o.key + beyond + key)
+		q.And(o.key + beyond + key)
 	} else {
-		q.and("(" + o.key + ", " + o.id + ")" + beyond + "(" + key + ", " + q.arg(id) + "::TEXT)")
+		q.And("(" + o.key + ", " + o.id + ")" + beyond + "(" + key + ", " + q.Arg(id) + "::TEXT)")
 	}
 }
 

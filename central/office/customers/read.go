@@ -30,7 +30,7 @@ const (
 // among starts a query for the rows whose column has one of the values.
 func among(user access.Principal, column string, values []string) *query {
 	q := &query{user: user}
-	q.and(column + " = ANY(" + q.arg(values) + "::TEXT[])")
+	q.And(column+" = ANY(?::TEXT[])", values)
 	return q
 }
 
@@ -44,7 +44,7 @@ func readAccounts(ctx context.Context, tx store.Tx, q *query) ([]Account, error)
 		SELECT a.id, a.customer, a.currency, a.payer, a.overdue_since AS overdue, a.created_at AS created, c.name AS customer_name,
 			`+numberSQL+` AS number, `+balanceSQL+` AS micros, k.postpaid, k.credit_limit AS limit_micros, k.promised AS promised_micros,
 			coalesce((SELECT s.home`+ofAccount+` ORDER BY s.closed_at <> 0, s.created_at DESC LIMIT 1), '') AS region
-		FROM `+accountsFrom+` JOIN buckets AS k ON k.id = a.id || '/cash' WHERE `+q.conditions()+` ORDER BY a.id`, q.args...)
+		FROM `+accountsFrom+` JOIN buckets AS k ON k.id = a.id || '/cash' WHERE `+q.SQL()+` ORDER BY a.id`, q.Args...)
 	return db.Column(rows, func(r row) Account {
 		a := r.Account
 		a.OverdueSince, a.CreatedAt = instant(r.Overdue*1e6), time.UnixMicro(r.Created).UTC()
@@ -65,7 +65,7 @@ func readSubscriptions(ctx context.Context, tx store.Tx, q *query) ([]Subscripti
 	rows, err := db.Rows[row](ctx, tx, "read subscriptions", `
 		SELECT s.id, s.account, s.home, s.login, s.offering, s.barred, s.terminated, s.moving_to, s.address, s.birthday, s.referred_by,
 			s.closed_at AS closed, s.since AS tenure, s.created_at AS created, `+statusSQL+` AS status, `+ownerSQL+`
-		FROM `+subscriptionsFrom+` WHERE `+q.conditions()+` ORDER BY s.id`, q.args...)
+		FROM `+subscriptionsFrom+` WHERE `+q.SQL()+` ORDER BY s.id`, q.Args...)
 	return db.Column(rows, func(r row) Subscription {
 		s := r.Subscription
 		s.ClosedAt, s.Since, s.CreatedAt = instant(r.Closed), instant(r.Tenure*1e6), time.UnixMicro(r.Created).UTC()
@@ -96,7 +96,7 @@ func readPayments(ctx context.Context, tx store.Tx, q *query) ([]Payment, error)
 	rows, err := db.Rows[row](ctx, tx, "read payments", `
 		SELECT p.id, p.account, p.currency, p.method, p.reference, p.amount AS micros, p.at_us, `+ownerSQL+`,
 			coalesce((SELECT sum(k.amount) FROM claims AS k WHERE k.payment = p.id), 0)::INT8 AS claimed
-		FROM `+paymentsFrom+` WHERE `+q.conditions()+` ORDER BY p.at_us, p.id`, q.args...)
+		FROM `+paymentsFrom+` WHERE `+q.SQL()+` ORDER BY p.at_us, p.id`, q.Args...)
 	return db.Column(rows, func(r row) Payment {
 		p := r.Payment
 		p.Amount, p.Reversed, p.At = money.Amount(r.Micros).String(), unlessZero(money.Amount(r.Claimed)), time.UnixMicro(r.AtUS).UTC()
@@ -141,7 +141,7 @@ func readOrders(ctx context.Context, tx store.Tx, q *query) ([]Order, error) {
 	}](ctx, tx, "read orders", `
 		SELECT o.id, o.subscription, o.account, o.region, o.action, o.status, o.body, o.detail, o.placed_at AS placed, o.done_at AS done, a.currency,
 			coalesce((SELECT s.login FROM subscriptions AS s WHERE s.id = o.subscription), '') AS login, `+ownerSQL+`
-		FROM `+ordersFrom+` WHERE `+q.conditions()+` ORDER BY o.placed_at, o.id`, q.args...)
+		FROM `+ordersFrom+` WHERE `+q.SQL()+` ORDER BY o.placed_at, o.id`, q.Args...)
 	out := make([]Order, len(rows))
 	for i := range rows {
 		r := &rows[i]
@@ -176,5 +176,5 @@ func ParentName(ctx context.Context, tx store.Tx, user access.Principal, r *Reco
 	}
 	parent := among(user, "c.id", []string{r.Parent})
 	parent.visibleCustomer()
-	return db.Value[string](ctx, tx, "read the parent's name", `SELECT coalesce(max(c.name), '') FROM customers AS c WHERE `+parent.conditions(), parent.args...)
+	return db.Value[string](ctx, tx, "read the parent's name", `SELECT coalesce(max(c.name), '') FROM customers AS c WHERE `+parent.SQL(), parent.Args...)
 }

@@ -13,6 +13,7 @@ import (
 	"meridian/central/observe"
 	"meridian/central/office/db"
 	"meridian/central/office/events"
+	"meridian/central/office/internal/readtx"
 	"meridian/central/store"
 	"meridian/internal/money"
 )
@@ -31,7 +32,8 @@ func customerOp(path, id, summary string, permission access.Permission) api.Op {
 }
 
 func (s *Service) recordRoutes() {
-	api.ReplaceGet(s.env.API, customerOp("", "get-customer", "Get a customer with their accounts and subscriptions", access.CustomersRead), s.get)
+	api.ReplaceGet(s.env.API, customerOp("", "get-customer", "Get a customer with their accounts and subscriptions", access.CustomersRead),
+		readtx.Wrap(s.env.DB, "customers.get", s.get))
 	api.ReplacePost(s.env.API, api.Op{
 		Path: "/v1/customers", ID: "create-customer", Summary: "Create a customer", Tag: tag,
 		Permission: access.CustomersWrite, Scope: api.Filtered, Refs: api.Refs{"parent": api.CustomerRef},
@@ -43,14 +45,12 @@ func (s *Service) recordRoutes() {
 	}, s.change)
 }
 
-func (s *Service) get(ctx context.Context, c *api.Call, in customerRef) (Customer, error) {
-	return store.Read(ctx, s.env.DB, "customers.get", func(ctx context.Context, tx store.Tx) (Customer, error) {
-		p, err := s.profile(ctx, tx, "id", in.ID)
-		if err != nil {
-			return Customer{}, err
-		}
-		return withServices(ctx, tx, c.User, new(p.view()))
-	})
+func (s *Service) get(ctx context.Context, tx store.Tx, c *api.Call, in customerRef) (Customer, error) {
+	p, err := s.profile(ctx, tx, "id", in.ID)
+	if err != nil {
+		return Customer{}, err
+	}
+	return withServices(ctx, tx, c.User, new(p.view()))
 }
 
 // NewCustomer is the request of POST /v1/customers.

@@ -95,10 +95,10 @@ func (x *search) add(ctx context.Context, by string, ids []string) error {
 		return nil
 	}
 	passed := ids
-	if q := x.filter.query(x.user); len(q.where) > 0 {
+	if q := x.filter.query(x.user); q.narrows() {
 		var err error
-		q.and("c.id = ANY(" + q.arg(ids) + "::TEXT[])")
-		if passed, err = db.Values[string](ctx, x.tx, "filter matches", `SELECT c.id FROM customers AS c WHERE `+q.conditions(), q.args...); err != nil {
+		q.And("c.id = ANY(?::TEXT[])", ids)
+		if passed, err = db.Values[string](ctx, x.tx, "filter matches", `SELECT c.id FROM customers AS c WHERE `+q.SQL(), q.Args...); err != nil {
 			return err
 		}
 	}
@@ -112,7 +112,7 @@ func (x *search) add(ctx context.Context, by string, ids []string) error {
 
 // lookup adds the customers that a statement selects. rest follows its WHERE clause.
 func (x *search) lookup(ctx context.Context, by string, q *query, selection, rest string) error {
-	ids, err := db.Values[string](ctx, x.tx, "search by "+by, selection+" WHERE "+q.conditions()+rest, q.args...)
+	ids, err := db.Values[string](ctx, x.tx, "search by "+by, selection+" WHERE "+q.SQL()+rest, q.Args...)
 	if err != nil {
 		return err
 	}

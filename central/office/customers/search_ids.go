@@ -27,7 +27,7 @@ func (x *search) byAccount(ctx context.Context, text string) error {
 	const selection = `SELECT a.customer FROM ` + accountsFrom
 	if number, ok := normal.AccountNumber(text); ok {
 		q := &query{user: x.user}
-		q.and("a.number = " + q.arg(number))
+		q.And("a.number = ?", number)
 		q.visibleAccount()
 		if err := x.lookup(ctx, "account", q, selection, ""); err != nil {
 			return err
@@ -53,7 +53,7 @@ func (x *search) byOldContract(ctx context.Context, text string) error {
 		return nil
 	}
 	q := among(x.user, "m.number", []string{text, strings.ToLower(text), strings.ToUpper(text)})
-	q.and("NOT m.rolled_back")
+	q.And("NOT m.rolled_back")
 	q.visibleAccount()
 	return x.lookup(ctx, "contract", q, `SELECT a.customer FROM `+accountsFrom+` JOIN branch_accounts AS m ON m.account = a.id`,
 		" ORDER BY a.customer LIMIT "+strconv.Itoa(maxFound))
@@ -76,9 +76,9 @@ func (x *search) byLoginPrefix(ctx context.Context, text string) error {
 	}
 	for _, prefix := range slices.Compact([]string{text, strings.ToLower(text)}) {
 		q := &query{user: x.user}
-		q.and("s.login >= " + q.arg(prefix) + " AND s.login < " + q.arg(prefix+afterAll))
+		q.And("s.login >= ? AND s.login < ?", prefix, prefix+afterAll)
 		limit := x.want
-		if len(x.filter.query(x.user).where) > 0 {
+		if x.filter.query(x.user).narrows() {
 			limit = maxFound
 		}
 		if err := x.subscribers(ctx, "login", q, " ORDER BY s.login LIMIT "+strconv.Itoa(limit)); err != nil {
@@ -94,8 +94,8 @@ func (x *search) byNetworkAddress(ctx context.Context, text string) error {
 	if address, err := netip.ParseAddr(text); err == nil {
 		by = "ip"
 		q := &query{user: x.user}
-		q.and("s.home IN (SELECT name FROM regions) AND s.address <> '' AND s.closed_at = 0")
-		q.equal("s.address", address.Unmap().String())
+		q.And("s.home IN (SELECT name FROM regions) AND s.address <> '' AND s.closed_at = 0")
+		q.Filter("s.address = ?", address.Unmap().String())
 		if err := x.subscribers(ctx, by, q, " ORDER BY s.id"); err != nil {
 			return err
 		}

@@ -11,6 +11,7 @@ import (
 
 	"meridian/central/api"
 	"meridian/central/fault"
+	"meridian/central/office/internal/tz"
 	"meridian/central/store"
 	"meridian/internal/sheet"
 	"meridian/internal/tariff"
@@ -73,8 +74,8 @@ func (c *Content) file(defaultZone string) string {
 	return f.YAML()
 }
 
-func (s *service) check(ctx context.Context, _ *api.Call, in Content) (Checked, error) {
-	return store.Read(ctx, s.env.DB, "offerings.check", func(ctx context.Context, tx store.Tx) (Checked, error) { return s.checkTx(ctx, tx, &in) })
+func (s *service) check(ctx context.Context, tx store.Tx, _ *api.Call, in Content) (Checked, error) {
+	return s.checkTx(ctx, tx, &in)
 }
 
 func (s *service) checkTx(ctx context.Context, tx store.Tx, in *Content) (Checked, error) {
@@ -197,35 +198,33 @@ type templateRequest struct {
 }
 
 // template returns the first content of a draft. It starts on the first day that needs no approval.
-func (s *service) template(ctx context.Context, _ *api.Call, in templateRequest) (Content, error) {
-	return store.Read(ctx, s.env.DB, "offerings.template", func(ctx context.Context, tx store.Tx) (Content, error) {
-		earliest, err := s.env.API.EarliestStart(ctx, tx)
-		if err != nil {
-			return Content{}, err
-		}
-		if in.From == "" {
-			zone := cmp.Or(s.env.Installation.Zone, "UTC")
-			return Content{Form: &Form{
-				Currency: string(s.env.Installation.Currency), Zone: zone, ValidFrom: dateText(startAfter(earliest, zone), zone),
-				Anchor: string(tariff.Calendar), Proration: string(tariff.ActualDays), Cancel: string(tariff.PartCredit), PromotionOn: "fee",
-			}}, nil
-		}
-		o, _, err := readBack(ctx, tx, "from", in.From, in.Version)
-		if err != nil {
-			return Content{}, err
-		}
-		if in.Copy {
-			o.ID, o.Zone = strings.ToValidUTF8(o.ID[:min(len(o.ID), 59)], "")+"-copy", cmp.Or(o.Zone, "UTC")
-		}
-		if start := startAfter(earliest, o.Zone); o.ValidFrom < max(start, s.env.Now().Unix()) { // a later start is kept
-			o.ValidFrom = start
-		}
-		out := Content{Form: FormOf(&o), BasedOn: in.From, NewVersion: !in.Copy}
-		if out.Form == nil {
-			out.YAML = string(sheet.Write(&o))
-		}
-		return out, nil
-	})
+func (s *service) template(ctx context.Context, tx store.Tx, _ *api.Call, in templateRequest) (Content, error) {
+	earliest, err := s.env.API.EarliestStart(ctx, tx)
+	if err != nil {
+		return Content{}, err
+	}
+	if in.From == "" {
+		zone := tz.Of(s.env.Installation).String()
+		return Content{Form: &Form{
+			Currency: string(s.env.Installation.Currency), Zone: zone, ValidFrom: dateText(startAfter(earliest, zone), zone),
+			Anchor: string(tariff.Calendar), Proration: string(tariff.ActualDays), Cancel: string(tariff.PartCredit), PromotionOn: "fee",
+		}}, nil
+	}
+	o, _, err := readBack(ctx, tx, "from", in.From, in.Version)
+	if err != nil {
+		return Content{}, err
+	}
+	if in.Copy {
+		o.ID, o.Zone = strings.ToValidUTF8(o.ID[:min(len(o.ID), 59)], "")+"-copy", cmp.Or(o.Zone, "UTC")
+	}
+	if start := startAfter(earliest, o.Zone); o.ValidFrom < max(start, s.env.Now().Unix()) { // a later start is kept
+		o.ValidFrom = start
+	}
+	out := Content{Form: FormOf(&o), BasedOn: in.From, NewVersion: !in.Copy}
+	if out.Form == nil {
+		out.YAML = string(sheet.Write(&o))
+	}
+	return out, nil
 }
 
 // startAfter returns the first midnight in a zone that is at least an hour after t, which leaves time to write the

@@ -50,10 +50,8 @@ const selectDrafts = `SELECT d.id, d.revision, d.offering, d.name, d.proposal, d
 
 func (s *service) expiredBefore() int64 { return s.env.Now().Add(-approvals.Life).UnixMicro() }
 
-func (s *service) listDrafts(ctx context.Context, _ *api.Call, _ struct{}) (api.List[Draft], error) {
-	drafts, err := store.Read(ctx, s.env.DB, "offerings.drafts", func(ctx context.Context, tx store.Tx) ([]Draft, error) {
-		return db.Rows[Draft](ctx, tx, "drafts", selectDrafts+` AND d.id > '' ORDER BY d.id`, s.expiredBefore())
-	})
+func (s *service) listDrafts(ctx context.Context, tx store.Tx) (api.List[Draft], error) {
+	drafts, err := db.Rows[Draft](ctx, tx, "drafts", selectDrafts+` AND d.id > '' ORDER BY d.id`, s.expiredBefore())
 	slices.SortStableFunc(drafts, func(a, b Draft) int { return b.UpdatedAt.Compare(a.UpdatedAt) })
 	return api.List[Draft]{Items: append([]Draft{}, drafts...)}, err
 }
@@ -62,8 +60,8 @@ type draftRequest struct {
 	ID string `json:"-" path:"id"`
 }
 
-func (s *service) getDraft(ctx context.Context, _ *api.Call, in draftRequest) (Draft, error) {
-	return store.Read(ctx, s.env.DB, "offerings.draft", func(ctx context.Context, tx store.Tx) (Draft, error) { return s.draft(ctx, tx, in.ID) })
+func (s *service) getDraft(ctx context.Context, tx store.Tx, _ *api.Call, in draftRequest) (Draft, error) {
+	return s.draft(ctx, tx, in.ID)
 }
 
 func (s *service) draft(ctx context.Context, tx store.Tx, id string) (Draft, error) {

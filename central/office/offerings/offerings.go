@@ -73,22 +73,19 @@ func (in *listRequest) matches(o *Offering) bool {
 	return (in.State == "" || in.State == o.State) && strings.Contains(strings.ToLower(o.Name+"\n"+o.ID), strings.ToLower(in.Query))
 }
 
-func (s *service) list(ctx context.Context, c *api.Call, in listRequest) (api.List[Offering], error) {
+func (s *service) list(ctx context.Context, tx store.Tx, c *api.Call, in listRequest) (api.List[Offering], error) {
 	after := ""
 	if err := db.ParseCursor(in.After, &after); err != nil {
 		return api.List[Offering]{}, err
 	}
-	items, err := store.Read(ctx, s.env.DB, "offerings.list", func(ctx context.Context, tx store.Tx) ([]Offering, error) {
-		items, err := s.matching(ctx, tx, &in, after)
-		if err != nil || !in.Subscribers {
-			return items, err
-		}
-		counts, err := subscriberCounts(ctx, tx, db.Column(items, func(o Offering) string { return o.ID }), c.User)
+	items, err := s.matching(ctx, tx, &in, after)
+	if err == nil && in.Subscribers {
+		var counts map[string]map[string]int64
+		counts, err = subscriberCounts(ctx, tx, db.Column(items, func(o Offering) string { return o.ID }), c.User)
 		for i := range items {
 			items[i].Subscribers = new(total(counts[items[i].ID]))
 		}
-		return items, err
-	})
+	}
 	return api.ListOf(items, in.Limit, func(o Offering) string { return db.Cursor(o.ID) }), err
 }
 
@@ -137,24 +134,22 @@ type getRequest struct {
 	Version int    `doc:"Default: the newest." minimum:"1" query:"version"`
 }
 
-func (s *service) get(ctx context.Context, c *api.Call, in getRequest) (Published, error) {
-	return store.Read(ctx, s.env.DB, "offerings.get", func(ctx context.Context, tx store.Tx) (Published, error) {
-		o, versions, err := readBack(ctx, tx, "id", in.ID, in.Version)
-		if err != nil {
-			return Published{}, err
-		}
-		out := Published{Summary: Summarize(&o, s.env.Now()), YAML: string(sheet.Write(&o)), Latest: versions[len(versions)-1].Version}
-		_, out.State = current(versions, s.env.Now().Unix())
-		if o.Version > 1 {
-			out.Changes = changes(&versions[o.Version-2], &versions[o.Version-1])
-		}
-		counts, err := subscriberCounts(ctx, tx, []string{o.ID}, c.User)
-		if out.Subscribers = counts[o.ID]; err != nil || !c.User.Can(access.ApprovalsRead) {
-			return out, err
-		}
-		out.Proposals, err = s.proposals(ctx, tx, o.ID)
+func (s *service) get(ctx context.Context, tx store.Tx, c *api.Call, in getRequest) (Published, error) {
+	o, versions, err := readBack(ctx, tx, "id", in.ID, in.Version)
+	if err != nil {
+		return Published{}, err
+	}
+	out := Published{Summary: Summarize(&o, s.env.Now()), YAML: string(sheet.Write(&o)), Latest: versions[len(versions)-1].Version}
+	_, out.State = current(versions, s.env.Now().Unix())
+	if o.Version > 1 {
+		out.Changes = changes(&versions[o.Version-2], &versions[o.Version-1])
+	}
+	counts, err := subscriberCounts(ctx, tx, []string{o.ID}, c.User)
+	if out.Subscribers = counts[o.ID]; err != nil || !c.User.Can(access.ApprovalsRead) {
 		return out, err
-	})
+	}
+	out.Proposals, err = s.proposals(ctx, tx, o.ID)
+	return out, err
 }
 
 // changes says in words how a version differs from another, apart from its start.

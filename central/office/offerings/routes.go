@@ -3,30 +3,33 @@ package offerings
 import (
 	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/office/internal/readtx"
 )
 
 const tag = "Catalog"
 
 func (s *service) routes() {
 	a := s.env.API
-	api.Get(a, api.Op{
+	readtx.Get(s.env, api.Op{
 		Path: "/v1/catalog/offerings", ID: "list-catalog-offerings", Tag: tag, Permission: access.CatalogRead, Scope: api.Filtered,
 		Summary: "List offerings with their prices, speeds and allowances",
 	}, s.list)
-	api.Get(a, api.Op{
+	readtx.Get(s.env, api.Op{
 		Path: "/v1/offerings/{id}", ID: "get-offering", Tag: tag, Permission: access.CatalogRead, Scope: api.Filtered,
 		Summary: "Read a published version back as YAML",
 	}, s.get)
 
-	api.Get(a, drafting("/v1/catalog/template", "get-draft-template", "Get the first content of a new offering, a copy or a new version"), s.template)
-	api.Query(a, drafting("/v1/catalog/check", "check-draft", "Check a draft, and say what publishing it takes"), s.check)
+	readtx.Get(s.env, drafting("/v1/catalog/template", "get-draft-template", "Get the first content of a new offering, a copy or a new version"), s.template)
+	api.Query(a, drafting("/v1/catalog/check", "check-draft", "Check a draft, and say what publishing it takes"),
+		readtx.Wrap(s.env.DB, "offerings.check", s.check))
 	preview := drafting("/v1/catalog/preview", "preview-draft", "Price a month of real usage by a draft")
 	preview.Scope = api.Filtered
 	api.Query(a, preview, s.preview)
 
-	api.Get(a, drafting("/v1/catalog/drafts", "list-drafts", "List the saved drafts, the newest first"), s.listDrafts)
+	readtx.Get(s.env, drafting("/v1/catalog/drafts", "list-drafts", "List the saved drafts, the newest first"),
+		readtx.Plain(s.listDrafts))
 	api.Post(a, drafting("/v1/catalog/drafts", "create-draft", "Save a new draft"), s.createDraft)
-	api.Get(a, drafting("/v1/catalog/drafts/{id}", "get-draft", "Get a draft"), s.getDraft)
+	readtx.Get(s.env, drafting("/v1/catalog/drafts/{id}", "get-draft", "Get a draft"), s.getDraft)
 	api.Post(a, drafting("/v1/catalog/drafts/{id}", "update-draft", "Change a draft"), s.updateDraft)
 	api.Post(a, drafting("/v1/catalog/drafts/{id}/delete", "delete-draft", "Delete a draft"), s.deleteDraft)
 	publish := drafting("/v1/catalog/drafts/{id}/publish", "publish-draft", "Publish a draft, or propose it if it needs approval")

@@ -209,10 +209,7 @@ func roundedMoney(ctx context.Context, amount, currency string) string {
 	if err != nil {
 		return web.None
 	}
-	step := int64(money.Micro)
-	for range money.Currency(currency).Places() {
-		step /= 10
-	}
+	step := int64(money.Currency(currency).MinorUnit())
 	rounded := (max(int64(a), -int64(a)) + step/2) / step * step
 	if a < 0 {
 		rounded = -rounded

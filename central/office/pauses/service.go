@@ -13,6 +13,7 @@ import (
 	"meridian/central/observe"
 	"meridian/central/office/events"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/readtx"
 	"meridian/central/orders"
 	"meridian/central/store"
 	"meridian/internal/feed"
@@ -29,7 +30,7 @@ func Register(env *feature.Env) *Service {
 	op := func(path, id, summary string, need access.Permission, ref api.Kind) api.Op {
 		return api.Op{Path: path, ID: id, Summary: summary, Tag: "Pauses", Permission: need, Scope: api.ByRef, Refs: api.Refs{"id": ref}}
 	}
-	api.Get(env.API, op("/v1/subscriptions/{id}/pauses", "list-pauses", "List a subscription's pauses, newest first", access.CustomersRead, api.SubscriptionRef), s.list)
+	readtx.Get(env, op("/v1/subscriptions/{id}/pauses", "list-pauses", "List a subscription's pauses, newest first", access.CustomersRead, api.SubscriptionRef), s.list)
 	api.Post(env.API, op("/v1/subscriptions/{id}/pauses", "add-pause", "Pause a subscription's service and fees", access.ServicesWrite, api.SubscriptionRef), s.add)
 	api.Post(env.API, op("/v1/subscriptions/{id}/resume", "resume-subscription", "End all running pauses of a subscription", access.ServicesWrite, api.SubscriptionRef), s.resume)
 	api.Post(env.API, op("/v1/pauses/{id}/end", "end-pause", "End a pause now, or cancel it before it starts", access.ServicesWrite, api.OrderRef), s.end)
@@ -101,8 +102,8 @@ type List struct {
 	Today string  `doc:"In the time zone of the subscription's plan." format:"date" json:"today"`
 }
 
-func (s *Service) list(ctx context.Context, _ *api.Call, in byID) (List, error) {
-	return store.Read(ctx, s.env.DB, "pauses.list", func(ctx context.Context, tx store.Tx) (List, error) { return s.Of(ctx, tx, in.ID) })
+func (s *Service) list(ctx context.Context, tx store.Tx, _ *api.Call, in byID) (List, error) {
+	return s.Of(ctx, tx, in.ID)
 }
 
 // Of lists a subscription's pauses, newest first.

@@ -24,11 +24,11 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/customers"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/tz"
 	"meridian/central/office/notify"
 	"meridian/central/office/signin"
 	"meridian/central/office/throttle"
 	"meridian/internal/web"
-	"meridian/internal/zones"
 )
 
 //go:embed locales
@@ -81,12 +81,10 @@ type Portal struct {
 // Register adds sign-in, the frame's pages and the staff's routes.
 func Register(env *feature.Env, people *customers.Service, messages *notify.Service, guard *throttle.Guard) *Portal {
 	p := &Portal{
-		env: env, people: people, notify: messages, guard: guard, passwords: signin.NewPasswords(), zone: time.UTC,
+		env: env, people: people, notify: messages, guard: guard, passwords: signin.NewPasswords(),
+		zone:   tz.Of(env.Installation),
 		routes: map[string]*Route{}, kinds: map[string]OwnerFunc{}, mux: http.NewServeMux(),
 		turns: make(chan struct{}, atOnce), publicTurns: make(chan struct{}, atOnce), wanted: make(chan wantedCode, maxWanted),
-	}
-	if zone, err := zones.Load("", env.Installation.Zone); err == nil {
-		p.zone = zone
 	}
 	p.api = env.API.Separate(p.admit)
 	p.builtInKinds()

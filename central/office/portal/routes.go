@@ -11,6 +11,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/fault"
+	"meridian/central/office/internal/readtx"
 	"meridian/central/store"
 	"meridian/internal/invariant"
 )
@@ -54,6 +55,11 @@ type Func[In, Out any] func(ctx context.Context, c *Call, in In) (Out, error)
 // Get adds a GET route.
 func Get[In, Out any](p *Portal, op Op, fn Func[In, Out]) {
 	api.Get(p.api, declare[In](p, op, http.MethodGet, false), checked(p, op, fn))
+}
+
+// Read adds a GET route that runs in one read transaction.
+func Read[In, Out any](p *Portal, op Op, fn func(context.Context, store.Tx, *Call, In) (Out, error)) {
+	Get(p, op, readtx.Wrap(p.env.DB, op.ID, fn))
 }
 
 // GetFile adds a GET route that responds with a file.

@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
-	"encoding/json"
-	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -14,8 +12,8 @@ import (
 
 	"meridian/central/api"
 	"meridian/central/fault"
-	"meridian/central/office/db"
 	"meridian/central/office/entities"
+	"meridian/central/office/internal/settings"
 	"meridian/central/office/notify"
 	"meridian/central/store"
 	"meridian/internal/web"
@@ -62,27 +60,13 @@ type Setup struct {
 	CodesSent int64  `doc:"The codes that count against codes_per_hour now." json:"codes_sent"`
 }
 
-func loadContent(ctx context.Context, tx store.Tx, name string) ([]byte, error) {
-	content, err := db.Value[[]byte](ctx, tx, "read self-care's "+name, `SELECT content FROM portal_settings WHERE name = $1`, name)
-	if errors.Is(err, store.ErrNotFound) {
-		return nil, nil
-	}
-	return content, err
-}
-
-func saveContent(ctx context.Context, tx store.Tx, name string, content []byte) error {
-	_, err := db.Exec(ctx, tx, "save self-care's "+name, `INSERT INTO portal_settings (name, content) VALUES ($1, $2)
-		ON CONFLICT (name) DO UPDATE SET content = excluded.content`, name, content)
-	return err
+// stored is the row of the settings or of the logo.
+func stored(name string) settings.Row {
+	return settings.Row{Table: "portal_settings", Column: "content", Key: settings.Key{"name": name}}
 }
 
 func loadSettings(ctx context.Context, tx store.Tx) (Settings, error) {
-	s := defaultSettings()
-	text, err := loadContent(ctx, tx, "settings")
-	if text != nil {
-		err = json.Unmarshal(text, &s)
-	}
-	return s, err
+	return settings.Load(ctx, tx, stored("settings"), defaultSettings())
 }
 
 func (p *Portal) canSend(ctx context.Context, tx store.Tx) (bool, error) {
@@ -90,18 +74,16 @@ func (p *Portal) canSend(ctx context.Context, tx store.Tx) (bool, error) {
 	return slices.Contains(enabled, notify.SMS) || slices.Contains(enabled, notify.Email), err
 }
 
-func (p *Portal) getSetup(ctx context.Context, _ *api.Call, _ struct{}) (Setup, error) {
-	return store.Read(ctx, p.env.DB, "portal.setup", func(ctx context.Context, tx store.Tx) (out Setup, err error) {
-		out.URL = cmp.Or(p.URL(HomePath), HomePath)
-		if out.Settings, err = loadSettings(ctx, tx); err != nil {
-			return out, err
-		}
-		if out.CanSend, err = p.canSend(ctx, tx); err != nil {
-			return out, err
-		}
-		out.CodesSent, err = p.guard.Used(ctx, tx, out.installationQuota())
+func (p *Portal) getSetup(ctx context.Context, tx store.Tx, _ *api.Call, _ struct{}) (out Setup, err error) {
+	out.URL = cmp.Or(p.URL(HomePath), HomePath)
+	if out.Settings, err = loadSettings(ctx, tx); err != nil {
 		return out, err
-	})
+	}
+	if out.CanSend, err = p.canSend(ctx, tx); err != nil {
+		return out, err
+	}
+	out.CodesSent, err = p.guard.Used(ctx, tx, out.installationQuota())
+	return out, err
 }
 
 func changeSettings(ctx context.Context, tx store.Tx, c *api.Call, in SettingsChange) (Settings, error) {
@@ -121,11 +103,7 @@ func changeSettings(ctx context.Context, tx store.Tx, c *api.Call, in SettingsCh
 			return s, err
 		}
 	}
-	text, err := json.Marshal(s)
-	if err != nil {
-		return s, fmt.Errorf("encode the settings: %w", err)
-	}
-	return s, saveContent(ctx, tx, "settings", text)
+	return s, settings.Save(ctx, tx, stored("settings"), s)
 }
 
 func (s *Settings) check() error {
@@ -142,13 +120,13 @@ func (s *Settings) check() error {
 // saveLogo returns the logo's path, which changes with the image.
 func saveLogo(ctx context.Context, tx store.Tx, image []byte) (string, error) {
 	if len(image) == 0 {
-		return "", saveContent(ctx, tx, "logo", []byte{})
+		return "", stored("logo").Write(ctx, tx, []byte{})
 	}
 	logo, err := entities.CleanLogo(image)
 	if err != nil {
 		return "", err
 	}
-	return fmt.Sprintf("%s?v=%.6x", logoPath, sha256.Sum256(logo.Data)), saveContent(ctx, tx, "logo", logo.Data)
+	return fmt.Sprintf("%s?v=%.6x", logoPath, sha256.Sum256(logo.Data)), stored("logo").Write(ctx, tx, logo.Data)
 }
 
 func getBranding(_ context.Context, c *Call, _ struct{}) (Branding, error) {
@@ -156,7 +134,7 @@ func getBranding(_ context.Context, c *Call, _ struct{}) (Branding, error) {
 }
 
 func (p *Portal) serveLogo(w http.ResponseWriter, r *http.Request) {
-	image, err := store.Read(r.Context(), p.env.DB, "portal.logo", func(ctx context.Context, tx store.Tx) ([]byte, error) { return loadContent(ctx, tx, "logo") })
+	image, err := store.Read(r.Context(), p.env.DB, "portal.logo", stored("logo").Read)
 	if err != nil || len(image) == 0 {
 		p.api.Refuse(w, r, cmp.Or(err, fault.Missing("", "", "the logo", "show the name alone")))
 		return

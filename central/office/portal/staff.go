@@ -11,6 +11,7 @@ import (
 	"meridian/central/office/customers"
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/readtx"
 	"meridian/central/store"
 )
 
@@ -27,9 +28,9 @@ func (p *Portal) staffRoutes() {
 			Permission: access.PortalView, And: and, Scope: api.ByRef, Refs: api.Refs{"id": api.CustomerRef}}
 	}
 	a := p.env.API
-	api.Get(a, setup("get-portal", "Get self-care's branding, switches and caps"), p.getSetup)
+	readtx.Get(p.env, setup("get-portal", "Get self-care's branding, switches and caps"), p.getSetup)
 	api.Post(a, setup("change-portal", "Change self-care's branding, switches or caps"), changeSettings)
-	api.Get(a, customer("", "get-portal-access", "Get a customer's access to self-care, and their activity", "", access.CustomersRead), p.getAccess)
+	readtx.Get(p.env, customer("", "get-portal-access", "Get a customer's access to self-care, and their activity", "", access.CustomersRead), p.getAccess)
 	api.Post(a, customer("/view", "view-portal", "Open self-care read-only as a customer",
 		"The token works for 15 minutes, on the API's listener only.", viewPermissions()...), p.startView)
 	api.Post(a, customer("/access-code", "issue-portal-access-code", "Issue a code with which a customer signs in once",
@@ -50,30 +51,28 @@ type Access struct {
 	Activity    []Day  `doc:"The latest 30 days with activity." json:"activity" nullable:"false"`
 }
 
-func (p *Portal) getAccess(ctx context.Context, _ *api.Call, in customerRef) (Access, error) {
-	return store.Read(ctx, p.env.DB, "portal.access", func(ctx context.Context, tx store.Tx) (out Access, err error) {
-		if _, err := p.people.Masked(ctx, tx, in.ID); err != nil {
-			return out, err
-		}
-		hash, err := passwordOf(ctx, tx, in.ID)
-		if err != nil {
-			return out, err
-		}
-		known, _, err := p.reachable(ctx, tx, in.ID)
-		if err != nil {
-			return out, err
-		}
-		if out.URL, out.HasPassword = cmp.Or(p.URL(HomePath), HomePath), hash != ""; len(known) > 0 {
-			out.CodesTo = known[0].masked()
-		}
-		if out.Activity, err = latestActivity(ctx, tx, in.ID, shownDays); err != nil {
-			return out, err
-		}
-		now := p.env.Now()
-		out.Sessions, err = db.Value[int64](ctx, tx, "count sessions", `SELECT count(*) FROM portal_sessions WHERE customer = $1 AND viewer = '' AND `+liveSQL,
-			in.ID, now, now.Add(-sessionIdle))
+func (p *Portal) getAccess(ctx context.Context, tx store.Tx, _ *api.Call, in customerRef) (out Access, err error) {
+	if _, err := p.people.Masked(ctx, tx, in.ID); err != nil {
 		return out, err
-	})
+	}
+	hash, err := passwordOf(ctx, tx, in.ID)
+	if err != nil {
+		return out, err
+	}
+	known, _, err := p.reachable(ctx, tx, in.ID)
+	if err != nil {
+		return out, err
+	}
+	if out.URL, out.HasPassword = cmp.Or(p.URL(HomePath), HomePath), hash != ""; len(known) > 0 {
+		out.CodesTo = known[0].masked()
+	}
+	if out.Activity, err = latestActivity(ctx, tx, in.ID, shownDays); err != nil {
+		return out, err
+	}
+	now := p.env.Now()
+	out.Sessions, err = db.Value[int64](ctx, tx, "count sessions", `SELECT count(*) FROM portal_sessions WHERE customer = $1 AND viewer = '' AND `+liveSQL,
+		in.ID, now, now.Add(-sessionIdle))
+	return out, err
 }
 
 // needAllRegions refuses a staff user who may see only a part of what the customer sees.

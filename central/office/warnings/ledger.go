@@ -51,7 +51,7 @@ func (s *service) readLedgers(ctx context.Context, set *WarningSettings) error {
 		upTo := min(c.Head, c.Seq+entriesPerBatch)
 		err := s.readBatch(ctx, set, c, upTo)
 		if failures = append(failures, err); err == nil && upTo < c.Head {
-			s.poke()
+			s.wake.Poke()
 		}
 	}
 	return errors.Join(failures...)

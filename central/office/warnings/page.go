@@ -3,7 +3,6 @@ package warnings
 import (
 	"embed"
 	"fmt"
-	"strconv"
 
 	"meridian/central/access"
 	"meridian/central/office/console"
@@ -40,9 +39,7 @@ func settingsPage(r *console.Request, currency string) error {
 			f.Set(lowField(i, "currency"), l.Currency)
 			f.Set(lowField(i, "below"), l.Below)
 		}
-		f.Set("days_ahead", strconv.Itoa(set.DaysAhead))
-		f.Set("usage_thresholds", strconv.FormatBool(set.UsageThresholds))
-		f.Set("price_changes", strconv.FormatBool(set.PriceChanges))
+		f.Fill(set)
 	}
 	title := web.T(r, "Customer warnings")
 	return r.Render(title, web.Header(web.Head{Title: title}), settingsForm(f, rows))
@@ -50,13 +47,7 @@ func settingsPage(r *console.Request, currency string) error {
 
 func readForm(r *console.Request, rows int) WarningSettings {
 	f := r.Form
-	set := WarningSettings{UsageThresholds: f.Checked("usage_thresholds"), PriceChanges: f.Checked("price_changes")}
-	if days := f.Decimal("days_ahead"); days != "" {
-		var err error
-		if set.DaysAhead, err = strconv.Atoi(days); err != nil {
-			f.Fail("days_ahead", web.T(r, "Enter a whole number."))
-		}
-	}
+	set := web.Bind(r, f, WarningSettings{})
 	for i := range rows {
 		if below := f.Decimal(lowField(i, "below")); below != "" {
 			set.LowBalance = append(set.LowBalance, LowBalance{Currency: f.Get(lowField(i, "currency")), Below: below})

@@ -10,6 +10,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/readtx"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
 	"meridian/internal/money"
@@ -84,13 +85,13 @@ func (s *service) routes() {
 	op := func(id, summary, description string) api.Op {
 		return api.Op{Path: settingsRoute, ID: id, Summary: summary, Description: description, Tag: "Notifications", Permission: access.ChannelsManage, Scope: api.National}
 	}
-	api.Get(s.API, op("get-warning-settings", "Get which warnings customers are given", ""), s.getSettings)
+	readtx.Get(s.Env, op("get-warning-settings", "Get which warnings customers are given", ""), readtx.Plain(getSettings))
 	api.Post(s.API, op("set-warning-settings", "Set which warnings customers are given",
 		"It replaces all settings. What happened while a warning was off is not reported."), s.setSettings)
 }
 
-func (s *service) getSettings(ctx context.Context, _ *api.Call, _ struct{}) (WarningSettings, error) {
-	set, err := store.Read(ctx, s.DB, "warnings.settings", loadSettings)
+func getSettings(ctx context.Context, tx store.Tx) (WarningSettings, error) {
+	set, err := loadSettings(ctx, tx)
 	return set.WarningSettings, err
 }
 
@@ -123,7 +124,7 @@ func (s *service) setSettings(ctx context.Context, tx store.Tx, c *api.Call, in 
 	if err != nil {
 		return in, fmt.Errorf("encode the warnings' settings: %w", err)
 	}
-	tx.AfterCommit(s.poke)
+	tx.AfterCommit(s.wake.Poke)
 	_, err = db.Exec(ctx, tx, "store the warnings' settings", `INSERT INTO warning_marks (kind, object, mark, body) VALUES ($1, '', $2, $3)
 		ON CONFLICT (kind, object) DO UPDATE SET mark = excluded.mark, body = excluded.body`, markSettings, published, string(body))
 	return in, err

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"meridian/central/office/care"
-	"meridian/central/office/care/status"
 	"meridian/central/office/db"
 	"meridian/central/office/events"
 	"meridian/central/office/jobs"
@@ -148,7 +147,7 @@ func shortfall(b *payments.Balance, list []*renewal, until int64) (occurrence, b
 	if first == nil {
 		return occurrence{}, false
 	}
-	step := status.MinorUnit(b.Currency)
+	step := b.Currency.MinorUnit()
 	return occurrence{first.due, events.Event{Kind: BalanceShort, Account: first.Account, Subscription: first.ID, Currency: b.Currency,
 		Amount: (fees - b.Balance - b.Promised + step - 1) / step * step,
 		Data:   map[string]string{"due": dateIn(first.plan, first.due), "fee": fees.String(), "balance": b.Balance.String()}}}, true

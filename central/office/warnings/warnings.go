@@ -8,13 +8,13 @@ package warnings
 import (
 	"context"
 	"errors"
-	"log/slog"
 	"slices"
 	"time"
 
 	"meridian/central/office/db"
 	"meridian/central/office/events"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/loop"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
 )
@@ -44,44 +44,18 @@ const (
 
 type service struct {
 	*feature.Env
-	wake    chan struct{}
+	wake    loop.Signal
 	scanned time.Time // the last hour whose scan this server has enqueued
 }
 
 // Register adds the routes, the page, the jobs and the loop.
 func Register(env *feature.Env) {
-	s := &service{Env: env, wake: make(chan struct{}, 1)}
+	s := &service{Env: env, wake: loop.NewSignal()}
 	env.Jobs.Register(jobs.Kind{Name: shortJob, Run: s.scanShort})
 	env.Jobs.Register(jobs.Kind{Name: priceJob, Run: jobs.Steps(s.announcePrice)})
-	env.Run(s.follow)
+	loop.Start(env, loop.Loop{Name: "find warnings for customers", Every: pollEvery, Wake: s.wake, Step: s.step})
 	s.routes()
 	registerPage(env.Console, string(env.Installation.Currency))
-}
-
-func (s *service) follow(ctx context.Context) {
-	poll := time.NewTicker(pollEvery)
-	defer poll.Stop()
-	for failing := false; ; {
-		select {
-		case <-ctx.Done():
-			return
-		case <-poll.C:
-		case <-s.wake:
-		}
-		err := s.step(ctx)
-		if err != nil && !failing && ctx.Err() == nil {
-			s.Log.Warn("warnings for customers cannot be found", slog.Any("error", err))
-		}
-		failing = err != nil
-	}
-}
-
-// poke makes the loop take its next step now.
-func (s *service) poke() {
-	select {
-	case s.wake <- struct{}{}:
-	default:
-	}
 }
 
 func (s *service) step(ctx context.Context) error {

@@ -130,7 +130,7 @@ func Rounded(amount, currency string) string {
 	if err != nil {
 		return amount
 	}
-	step := int64(status.MinorUnit(money.Currency(currency)))
+	step := int64(money.Currency(currency).MinorUnit())
 	units, err := money.MulDiv(int64(max(exact, -exact)), 1, step, money.HalfUp)
 	if err != nil || units == 0 {
 		return amount

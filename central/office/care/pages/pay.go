@@ -73,7 +73,7 @@ func typedAmount(r *console.Request, currency string) money.Amount {
 		r.Form.Fail("amount", web.T(r, "It is not clear what the comma means. Write an amount such as 1250 or 1.25."))
 	case err != nil || sum <= 0:
 		r.Form.Fail("amount", web.T(r, "Enter an amount above zero, such as 25.00."))
-	case sum%status.MinorUnit(money.Currency(currency)) != 0:
+	case sum%money.Currency(currency).MinorUnit() != 0:
 		r.Form.Fail("amount", web.T(r, "This amount has too many decimals for {currency}.", currency))
 	}
 	return sum

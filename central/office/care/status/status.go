@@ -186,10 +186,4 @@ func (s Service) Troubled() bool {
 }
 
 // MinorUnit is the smallest amount that can be paid in a currency.
-func MinorUnit(c money.Currency) money.Amount {
-	step := money.Amount(money.Micro)
-	for range c.Places() {
-		step /= 10
-	}
-	return step
-}
+func MinorUnit(c money.Currency) money.Amount { return c.MinorUnit() }

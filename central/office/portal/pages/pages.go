@@ -59,8 +59,7 @@ func settingsPage(r *console.Request) error {
 		return err
 	}
 	if !r.Submitted() {
-		r.Form = web.NewForm("name", s.Name, "colour", s.Colour, "support", s.Support,
-			"codes_per_number", strconv.FormatInt(s.CodesPerNumber, 10), "codes_per_hour", strconv.FormatInt(s.CodesPerHour, 10))
+		r.Form.Fill(s.Settings)
 		for _, c := range portal.Capabilities() {
 			if !slices.Contains(s.Off, c) {
 				r.Form.Values.Add("on", string(c))

@@ -12,6 +12,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/readtx"
 	"meridian/central/office/invoices"
 	"meridian/central/office/outages"
 	"meridian/central/office/portal"
@@ -46,27 +47,22 @@ func Register(env *feature.Env, p *portal.Portal, desk *tickets.Service, documen
 		o.MaxBody = tickets.MaxFileBytes/3*4 + 2*api.MaxBody
 		return o
 	}
-	portal.Get(p, op("ticket-categories", "list-ticket-categories", "List what a ticket can be about"), reading(s, categories))
-	portal.Get(p, op("tickets", "list-tickets", "List your tickets"), reading(s, s.list))
+	portal.Read(p, op("ticket-categories", "list-ticket-categories", "List what a ticket can be about"), categories)
+	portal.Read(p, op("tickets", "list-tickets", "List your tickets"), s.list)
 	portal.Write(p, upload(op("tickets", "open-ticket", "Open a ticket")), s.open)
-	portal.Get(p, op("tickets/{ticket}", "get-ticket", "Get a ticket with its conversation"), reading(s, s.get))
-	portal.GetFile(p, op("tickets/{ticket}/files/{file}", "get-ticket-file", "Download an attachment"), tickets.FileType, reading(s, s.file))
+	portal.Read(p, op("tickets/{ticket}", "get-ticket", "Get a ticket with its conversation"), s.get)
+	portal.GetFile(p, op("tickets/{ticket}/files/{file}", "get-ticket-file", "Download an attachment"),
+		tickets.FileType, readtx.Wrap(s.env.DB, "help.read", s.file))
 	portal.Write(p, upload(op("tickets/{ticket}/messages", "reply-to-ticket", "Reply, which reopens a closed ticket")), s.reply)
 	portal.Write(p, op("tickets/{ticket}/close", "close-ticket", "Close a ticket, and withdraw its dispute"), s.close)
 	portal.Write(p, op("tickets/{ticket}/rating", "rate-ticket", "Rate a closed ticket"), s.rate)
-	portal.Get(p, op("invoices/{invoice}/lines/{line}/dispute", "get-disputed-line", "Get an invoice's line and the ticket that disputes it"), reading(s, s.charge))
+	portal.Read(p, op("invoices/{invoice}/lines/{line}/dispute", "get-disputed-line", "Get an invoice's line and the ticket that disputes it"), s.charge)
 	portal.Write(p, upload(op("invoices/{invoice}/lines/{line}/dispute", "dispute-line", "Dispute an invoice's line")), s.dispute)
 	banner := op("outages", "list-outages", "List the outages that affect you")
 	banner.Capability = portal.Always
-	portal.Get(p, banner, reading(s, s.outages))
+	portal.Read(p, banner, s.outages)
 	s.pages()
 	return s
-}
-
-func reading[In, Out any](s *Service, fn func(context.Context, store.Tx, *portal.Call, In) (Out, error)) func(context.Context, *portal.Call, In) (Out, error) {
-	return func(ctx context.Context, c *portal.Call, in In) (Out, error) {
-		return store.Read(ctx, s.env.DB, "help.read", func(ctx context.Context, tx store.Tx) (Out, error) { return fn(ctx, tx, c, in) })
-	}
 }
 
 func actor(c *portal.Call) tickets.Actor { return tickets.Customer(c.Units...) }

@@ -101,7 +101,7 @@ func messageOf(r *portal.Request) Message {
 
 func newPage(r *portal.Request) error {
 	var t tickets.Ticket
-	if f := r.Form; r.Submitted() && r.Submit(ticketsAPI, newTicket{f.Get("account"), f.Get("category"), f.Get("subject"), messageOf(r)}, &t) {
+	if r.Submitted() && r.Submit(ticketsAPI, web.Bind(r, r.Form, newTicket{Message: messageOf(r)}), &t) {
 		return r.Redirect(web.Path(ticketsPath, t.ID), web.T(r, "We have received your request."))
 	}
 	var kinds api.List[Category]

@@ -7,7 +7,6 @@ import (
 
 	"meridian/central/api"
 	"meridian/central/fault"
-	"meridian/central/office/care/status"
 	"meridian/central/office/portal"
 	"meridian/central/orders"
 	"meridian/central/store"
@@ -42,7 +41,7 @@ func extras(o *tariff.Offering, kind string) (out []Extra) {
 	if err != nil {
 		return nil // publishing has compiled it
 	}
-	cent := status.MinorUnit(o.Currency)
+	cent := o.Currency.MinorUnit()
 	for i := range o.Usage {
 		u := &o.Usage[i]
 		x := Extra{Name: u.Name, Currency: string(o.Currency), Includes: included(o, u.Name)}

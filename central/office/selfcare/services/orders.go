@@ -99,12 +99,10 @@ type orderRef struct {
 	Order string `json:"-" own:"order" path:"order"`
 }
 
-func (s *service) getOrder(ctx context.Context, _ *portal.Call, in orderRef) (ServiceOrder, error) {
-	return store.Read(ctx, s.DB, "services.order", func(ctx context.Context, tx store.Tx) (ServiceOrder, error) {
-		found, err := s.readOrders(ctx, tx, []string{in.Order})
-		if err != nil || len(found) == 0 {
-			return ServiceOrder{}, cmp.Or(err, fault.Missing("order", in.Order, "the order", "choose one of the service's orders"))
-		}
-		return found[0], nil
-	})
+func (s *service) getOrder(ctx context.Context, tx store.Tx, _ *portal.Call, in orderRef) (ServiceOrder, error) {
+	found, err := s.readOrders(ctx, tx, []string{in.Order})
+	if err != nil || len(found) == 0 {
+		return ServiceOrder{}, cmp.Or(err, fault.Missing("order", in.Order, "the order", "choose one of the service's orders"))
+	}
+	return found[0], nil
 }

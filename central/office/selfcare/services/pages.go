@@ -183,7 +183,7 @@ func extrasPage(p *page, kind, title string) error {
 
 func pausePage(p *page) error {
 	f := p.Form
-	if p.Submitted() && f.Require(p, "from", "until") && p.Submit(p.route("pauses"), NewHolidayPause{From: f.Get("from"), Until: f.Get("until")}, nil) {
+	if p.Submitted() && f.Require(p, "from", "until") && p.Submit(p.route("pauses"), web.Bind(p, f, NewHolidayPause{}), nil) {
 		return p.Redirect(p.link("pause"), web.T(p, "The pause is scheduled."))
 	}
 	var list HolidayPauses

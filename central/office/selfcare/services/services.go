@@ -45,9 +45,9 @@ func Register(env *feature.Env, p *portal.Portal, holidays *pauses.Service) {
 		return portal.Op{Path: path, ID: id, Summary: summary, Tag: "Services", Capability: need}
 	}
 	const one = route + "/{subscription}"
-	portal.Get(p, op(route, "list-services", "List the services", portal.Always), s.list)
+	portal.Read(p, op(route, "list-services", "List the services", portal.Always), s.list)
 	portal.Get(p, op(one, "get-service", "Get a service with its newest orders", portal.Always), s.get)
-	portal.Get(p, op(orderRoute+"/{order}", "get-order", "Get the result of a plan change or a purchase", portal.Always), s.getOrder)
+	portal.Read(p, op(orderRoute+"/{order}", "get-order", "Get the result of a plan change or a purchase", portal.Always), s.getOrder)
 
 	portal.Get(p, op(one+"/plans", "list-plans", "List the plans that a service can change to", portal.PlanChange), s.listPlans)
 	portal.Get(p, op(one+"/plan-preview", "preview-plan", "Preview what a plan change will charge", portal.PlanChange), s.previewPlan)
@@ -76,26 +76,25 @@ type ServiceSummary struct {
 
 type listRequest struct{ api.Page }
 
-func (s *service) list(ctx context.Context, c *portal.Call, in listRequest) (api.List[ServiceSummary], error) {
+func (s *service) list(
+	ctx context.Context, tx store.Tx, c *portal.Call, in listRequest,
+) (api.List[ServiceSummary], error) {
 	var login, id string
 	if err := db.ParseCursor(in.After, &login, &id); err != nil {
 		return api.List[ServiceSummary]{}, err
 	}
-	rows, err := store.Read(ctx, s.DB, "services.list", func(ctx context.Context, tx store.Tx) ([]ServiceSummary, error) {
-		rows, err := db.Rows[ServiceSummary](ctx, tx, "list services", `
-			SELECT s.id, s.login, s.offering AS plan, CASE WHEN c.id = $2 THEN '' ELSE c.name END AS branch
-			FROM customers AS c JOIN accounts AS a ON a.customer = c.id JOIN subscriptions AS s ON s.account = a.id
-			WHERE c.id = ANY($1::TEXT[]) AND NOT s.terminated AND (s.login, s.id) > ($3, $4) ORDER BY s.login, s.id LIMIT $5`,
-			c.Units, c.Customer, login, id, in.Limit+1)
-		if err != nil {
-			return nil, err
-		}
-		plans, err := s.latest(ctx, tx, db.Column(rows, func(r ServiceSummary) string { return r.Plan }))
-		for i := range rows {
-			rows[i].Plan = plans[rows[i].Plan].Name
-		}
-		return rows, err
-	})
+	rows, err := db.Rows[ServiceSummary](ctx, tx, "list services", `
+		SELECT s.id, s.login, s.offering AS plan, CASE WHEN c.id = $2 THEN '' ELSE c.name END AS branch
+		FROM customers AS c JOIN accounts AS a ON a.customer = c.id JOIN subscriptions AS s ON s.account = a.id
+		WHERE c.id = ANY($1::TEXT[]) AND NOT s.terminated AND (s.login, s.id) > ($3, $4) ORDER BY s.login, s.id LIMIT $5`,
+		c.Units, c.Customer, login, id, in.Limit+1)
+	if err != nil {
+		return api.List[ServiceSummary]{}, err
+	}
+	plans, err := s.latest(ctx, tx, db.Column(rows, func(r ServiceSummary) string { return r.Plan }))
+	for i := range rows {
+		rows[i].Plan = plans[rows[i].Plan].Name
+	}
 	return api.ListOf(rows, in.Limit, func(r ServiceSummary) string { return db.Cursor(r.Login, r.ID) }), err
 }
 

@@ -9,7 +9,6 @@ import (
 
 	"github.com/a-h/templ"
 
-	"meridian/central/office/care/status"
 	"meridian/central/office/db"
 	"meridian/central/office/portal"
 	"meridian/internal/money"
@@ -44,7 +43,7 @@ func (a *Standing) nextFees() string {
 	for i := range a.Services {
 		fees += amountOf(a.Services[i].NextFee)
 	}
-	step := status.MinorUnit(a.Currency)
+	step := a.Currency.MinorUnit()
 	return unlessZero((fees + step - 1) / step * step)
 }
 

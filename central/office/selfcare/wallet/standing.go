@@ -7,6 +7,7 @@ import (
 
 	"meridian/central/office/care/status"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/readtx"
 	"meridian/central/office/portal"
 	"meridian/central/store"
 	"meridian/internal/feed"
@@ -68,7 +69,7 @@ type standingRequest struct {
 }
 
 func (s *service) standing(ctx context.Context, c *portal.Call, in standingRequest) (Standing, error) {
-	out, err := read(s, s.recordedStanding)(ctx, c, in.Account)
+	out, err := readtx.Wrap(s.DB, "wallet.read", s.recordedStanding)(ctx, c, in.Account)
 	if err != nil {
 		return out, err
 	}
@@ -88,7 +89,7 @@ func (s *service) standing(ctx context.Context, c *portal.Call, in standingReque
 	if a.Postpaid {
 		return out, nil
 	}
-	balance, step := amountOf(a.Balance), status.MinorUnit(out.Currency)
+	balance, step := amountOf(a.Balance), out.Currency.MinorUnit()
 	if balance <= -step {
 		out.ToPay = max(amountOf(out.ToPay), (step-1-balance)/step*step).String()
 	}

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"meridian/central/fault"
-	"meridian/central/office/care/status"
 	"meridian/central/office/customers/normal"
 	"meridian/central/office/db"
 	"meridian/central/office/portal"
@@ -84,7 +83,7 @@ func (s *service) transfers(ctx context.Context, tx store.Tx, c *portal.Call, in
 	if out.NoService = from.Subscription == ""; !out.NoService {
 		most = min(from.own, from.limit)
 	}
-	out.Most = (most - most%status.MinorUnit(from.Currency)).String()
+	out.Most = (most - most%from.Currency.MinorUnit()).String()
 	slices.SortFunc(from.sent, func(a, b orders.Order) int { return cmp.Compare(b.PlacedAt, a.PlacedAt) })
 	sent := from.sent[:min(len(from.sent), transfersListed)]
 	recipients, err := readAccounts(ctx, tx, c, `a.id = ANY($2::TEXT[])`, db.Column(sent, func(o orders.Order) string { return o.To }))

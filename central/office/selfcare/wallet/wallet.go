@@ -13,18 +13,16 @@ import (
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/fault"
-	"meridian/central/office/care/status"
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/gateways"
+	"meridian/central/office/internal/readtx"
+	"meridian/central/office/internal/tz"
 	"meridian/central/office/invoiceforms"
 	"meridian/central/office/invoices"
 	"meridian/central/office/portal"
-	"meridian/central/store"
-	"meridian/internal/invariant"
 	"meridian/internal/money"
 	"meridian/internal/web"
-	"meridian/internal/zones"
 )
 
 //go:embed locales
@@ -51,9 +49,8 @@ type service struct {
 
 // Register adds the routes and pages.
 func Register(env *feature.Env, p *portal.Portal, documents *invoices.Service, forms *invoiceforms.Service) {
-	zone, err := zones.Load("", env.Installation.Zone)
-	invariant.Check(err == nil, "the installation's zone was validated: %v", err)
-	s := &service{Env: env, invoices: documents, forms: forms, cards: gateways.NewSelfCare(env), zone: zone, catalog: web.MustCatalog(locales)}
+	s := &service{Env: env, invoices: documents, forms: forms, cards: gateways.NewSelfCare(env),
+		zone: tz.Of(env.Installation), catalog: web.MustCatalog(locales)}
 	p.KindSQL("card_payment", `SELECT a.customer FROM card_links AS l JOIN accounts AS a ON a.id = l.account WHERE l.id = $1`)
 	s.routes(p)
 	registerPages(p)
@@ -64,33 +61,36 @@ func (s *service) routes(p *portal.Portal) {
 	op := func(path, id, summary string, need portal.Capability) portal.Op {
 		return portal.Op{Path: path, ID: id, Summary: summary, Tag: "Money", Capability: need}
 	}
-	portal.Get(p, op(accountsRoute, "list-accounts", "List your accounts and those of your branches", portal.Always), read(s, listAccounts))
-	portal.Get(p, op(balancesRoute, "list-balances", "List the accounts with their recorded balances", portal.Always), read(s, s.listBalances))
+	portal.Read(p, op(accountsRoute, "list-accounts", "List your accounts and those of your branches", portal.Always), listAccounts)
+	portal.Read(p, op(balancesRoute, "list-balances", "List the accounts with their recorded balances", portal.Always), s.listBalances)
 	portal.Get(p, op(account, "get-account", "Get an account's balance, and whether its services work", portal.Always), s.standing)
 	portal.Get(p, op(account+"/expenses", "get-expenses", "Get the charges and payments of a period", portal.Expenses), s.expenses)
 	portal.Get(p, op(whyRoute, "explain-charge", "Explain a charge", portal.Expenses), s.explain)
-	portal.Get(p, op(account+"/sessions", "list-connections", "List an account's network sessions, newest first", portal.Sessions), read(s, listConnections))
+	portal.Read(p, op(account+"/sessions", "list-connections", "List an account's network sessions, newest first", portal.Sessions), listConnections)
 
-	portal.Get(p, op(invoicesRoute, "list-invoices", "List invoices and notes, newest first", portal.Invoices), read(s, s.listBills))
-	portal.Get(p, op(invoicesRoute+"/{invoice}", "get-invoice", "Get an invoice with its lines", portal.Invoices), read(s, s.getBill))
-	portal.GetFile(p, op(invoicesRoute+"/{invoice}/pdf", "get-invoice-pdf", "Get an invoice as PDF", portal.Invoices), "application/pdf", read(s, s.billPDF))
-	portal.Get(p, op(account+"/payments", "list-payments", "List an account's payments, newest first", portal.Invoices), read(s, listPayments))
-	portal.Get(p, op(paymentsRoute+"/{payment}", "get-receipt", "Get a payment's receipt", portal.Invoices), read(s, getReceipt))
-	portal.GetFile(p, op(paymentsRoute+"/{payment}/pdf", "get-receipt-pdf", "Get a receipt as PDF", portal.Invoices), "application/pdf", read(s, s.receiptPDF))
+	portal.Read(p, op(invoicesRoute, "list-invoices", "List invoices and notes, newest first", portal.Invoices), s.listBills)
+	portal.Read(p, op(invoicesRoute+"/{invoice}", "get-invoice", "Get an invoice with its lines", portal.Invoices), s.getBill)
+	portal.GetFile(p, op(invoicesRoute+"/{invoice}/pdf", "get-invoice-pdf", "Get an invoice as PDF", portal.Invoices),
+		"application/pdf", readtx.Wrap(s.DB, "wallet.read", s.billPDF))
+	portal.Read(p, op(account+"/payments", "list-payments", "List an account's payments, newest first", portal.Invoices), listPayments)
+	portal.Read(p, op(paymentsRoute+"/{payment}", "get-receipt", "Get a payment's receipt", portal.Invoices), getReceipt)
+	portal.GetFile(p, op(paymentsRoute+"/{payment}/pdf", "get-receipt-pdf", "Get a receipt as PDF", portal.Invoices),
+		"application/pdf", readtx.Wrap(s.DB, "wallet.read", s.receiptPDF))
 
 	const cardPayment = account + "/card-payments/{card_payment}"
-	portal.Get(p, op(account+"/ways-to-pay", "get-ways-to-pay", "Get the ways to pay, and the state of automatic payment", portal.Always), read(s, s.waysToPay))
+	portal.Read(p, op(account+"/ways-to-pay", "get-ways-to-pay", "Get the ways to pay, and the state of automatic payment", portal.Always), s.waysToPay)
 	portal.Write(p, op(account+"/card-payments", "start-card-payment", "Start a card payment, which may set up automatic payment", portal.CardPayments), s.startCardPayment)
 	portal.Post(p, op(cardPayment+"/checkout", "open-checkout", "Get the gateway's page for a card payment", portal.CardPayments), s.checkout)
 	portal.Get(p, op(cardPayment, "get-card-payment", "Get the outcome of a card payment", portal.CardPayments), s.cardPayment)
 	// A saved card is charged whatever the switches say, so the customer can always remove it.
 	portal.Write(p, op(account+"/autopay/stop", "stop-autopay", "Stop automatic payment and forget the card", portal.Always), s.stopAutopay)
 	portal.Post(p, op(account+"/vouchers", "redeem-voucher", "Pay with a voucher", portal.Vouchers), redeem)
-	portal.Get(p, op(account+"/promised-payment", "get-promised-payment", "Get the terms of a promised payment", portal.PromisedPayments), read(s, s.promiseTerms))
+	portal.Read(p, op(account+"/promised-payment", "get-promised-payment", "Get the terms of a promised payment", portal.PromisedPayments), s.promiseTerms)
 	portal.Write(p, op(account+"/promised-payment", "take-promised-payment", "Take a promised payment", portal.PromisedPayments), s.promise)
 
-	portal.Get(p, op(account+"/transfers", "get-transfers", "Get what can be transferred, and recent transfers", portal.Transfers), read(s, s.transfers))
-	portal.Query(p, op(account+"/transfers/preview", "preview-transfer", "Check a transfer without sending it", portal.Transfers), read(s, s.previewTransfer))
+	portal.Read(p, op(account+"/transfers", "get-transfers", "Get what can be transferred, and recent transfers", portal.Transfers), s.transfers)
+	portal.Query(p, op(account+"/transfers/preview", "preview-transfer", "Check a transfer without sending it", portal.Transfers),
+		readtx.Wrap(s.DB, "wallet.read", s.previewTransfer))
 	send := op(account+"/transfers", "send-transfer", "Transfer money to another account", portal.Transfers)
 	send.Code = portal.ForTransfer
 	portal.Write(p, send, s.sendTransfer)
@@ -103,13 +103,6 @@ type byAccount struct {
 type accountPage struct {
 	api.Page
 	Account string `json:"-" own:"account" path:"account"`
-}
-
-// read runs a handler in a read-only transaction.
-func read[In, Out any](s *service, fn func(context.Context, store.Tx, *portal.Call, In) (Out, error)) func(context.Context, *portal.Call, In) (Out, error) {
-	return func(ctx context.Context, c *portal.Call, in In) (Out, error) {
-		return store.Read(ctx, s.DB, "wallet.read", func(ctx context.Context, tx store.Tx) (Out, error) { return fn(ctx, tx, c, in) })
-	}
 }
 
 // agentNeeds keeps from a viewing agent what the console would not show them.
@@ -131,7 +124,7 @@ func parseAmount(field, text string, currency money.Currency) (money.Amount, err
 	switch {
 	case err != nil || sum <= 0:
 		return 0, fault.Bad(field, text, "this is not an amount", "enter a number above zero, such as 25")
-	case sum%status.MinorUnit(currency) != 0:
+	case sum%currency.MinorUnit() != 0:
 		return 0, fault.Bad(field, text, "the amount has too many decimals", "round it")
 	}
 	return sum, nil
