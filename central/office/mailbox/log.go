@@ -7,6 +7,7 @@ import (
 
 	"meridian/central/api"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/clause"
 	"meridian/central/office/jobs"
 	"meridian/central/office/tickets"
 	"meridian/central/store"
@@ -84,12 +85,15 @@ func (s *service) entries(ctx context.Context, tx store.Tx, condition string, ar
 	return out, err
 }
 
-func (s *service) page(ctx context.Context, tx store.Tx, p api.Page, condition, value string) (api.List[Received], error) {
-	before, id := time.Date(9999, time.January, 1, 0, 0, 0, 0, time.UTC), ""
-	if err := db.ParseCursor(p.After, &before, &id); err != nil {
+func (s *service) page(ctx context.Context, tx store.Tx, p api.Page, ticket, outcome string) (api.List[Received], error) {
+	var where clause.Where
+	where.Filter(`ticket = ?`, ticket)
+	where.Filter(`outcome = ?`, outcome)
+	if err := where.After(p.After, `(received_at, id) < (?, ?)`, new(time.Time), new(string)); err != nil {
 		return api.List[Received]{}, err
 	}
-	rows, err := s.entries(ctx, tx, condition+` AND (received_at, id) < ($2, $3) ORDER BY received_at DESC, id DESC LIMIT $4`, value, before, id, p.Limit+1)
+	limit := where.Arg(p.Limit + 1)
+	rows, err := s.entries(ctx, tx, where.SQL()+` ORDER BY received_at DESC, id DESC LIMIT `+limit, where.Args...)
 	return api.ListOf(rows, p.Limit, func(r Received) string { return db.Cursor(r.ReceivedAt, r.ID) }), err
 }
 
@@ -98,10 +102,8 @@ type logFilter struct {
 	Outcome string `enum:"opened,replied,ignored,bounced,failed" json:"-" query:"outcome"`
 }
 
-func (s *service) list(ctx context.Context, _ *api.Call, in logFilter) (api.List[Received], error) {
-	return store.Read(ctx, s.Reports, "mailbox.list", func(ctx context.Context, tx store.Tx) (api.List[Received], error) {
-		return s.page(ctx, tx, in.Page, `$1::TEXT IN ('', outcome)`, in.Outcome)
-	})
+func (s *service) list(ctx context.Context, tx store.Tx, _ *api.Call, in logFilter) (api.List[Received], error) {
+	return s.page(ctx, tx, in.Page, "", in.Outcome)
 }
 
 type ticketFilter struct {
@@ -109,13 +111,13 @@ type ticketFilter struct {
 	Ticket string `json:"-" path:"ticket"`
 }
 
-func (s *service) listOfTicket(ctx context.Context, c *api.Call, in ticketFilter) (api.List[Received], error) {
-	return store.Read(ctx, s.DB, "mailbox.ticket", func(ctx context.Context, tx store.Tx) (api.List[Received], error) {
-		if _, err := s.tickets.Get(ctx, tx, tickets.Staff(c.User), in.Ticket); err != nil {
-			return api.List[Received]{}, err
-		}
-		return s.page(ctx, tx, in.Page, `ticket = $1`, in.Ticket)
-	})
+func (s *service) listOfTicket(
+	ctx context.Context, tx store.Tx, c *api.Call, in ticketFilter,
+) (api.List[Received], error) {
+	if _, err := s.tickets.Get(ctx, tx, tickets.Staff(c.User), in.Ticket); err != nil {
+		return api.List[Received]{}, err
+	}
+	return s.page(ctx, tx, in.Page, in.Ticket, "")
 }
 
 func (s *service) purge(ctx context.Context, tx store.Tx, _ *jobs.Job, p *jobs.Progress) error {

@@ -13,6 +13,8 @@ import (
 	"meridian/central/api"
 	"meridian/central/office/customers"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/loop"
+	"meridian/central/office/internal/readtx"
 	"meridian/central/office/jobs"
 	"meridian/central/office/notify"
 	"meridian/central/office/tickets"
@@ -43,7 +45,7 @@ func Register(env *feature.Env, people *customers.Service, desk *tickets.Service
 	registerPages(env.Console)
 	deskPages.AddCard(ticketCard)
 	desk.OnChange(s.onChange)
-	env.Run(s.serve)
+	loop.Start(env, loop.Loop{Name: "poll the support mailbox", Every: time.Second, Step: s.pollIfDue})
 	env.Jobs.Register(jobs.Kind{Name: sendJob, Run: s.sendToStranger})
 	env.Jobs.Schedule(jobs.Kind{Name: "mailbox.purge", Run: jobs.Steps(s.purge)}, jobs.Every(24*time.Hour))
 	people.Hold(customers.Holder{Name: "incoming_mail", Export: s.export, Erase: erase})
@@ -53,11 +55,13 @@ func (s *service) routes() {
 	op := func(path, id, summary, description string, need access.Permission) api.Op {
 		return api.Op{Path: apiPath + path, ID: id, Summary: summary, Description: description, Tag: "Support mailbox", Permission: need, Scope: api.National}
 	}
-	api.Get(s.API, op("", "get-mailbox", "Get the mailbox's settings and state", "", access.TicketsRead), s.get)
+	readtx.Get(s.Env, op("", "get-mailbox", "Get the mailbox's settings and state", "", access.TicketsRead),
+		readtx.Plain(s.status))
 	api.Post(s.API, op("", "set-mailbox", "Set up the mailbox", "It replaces all settings.", access.TicketsConfigure), s.set)
 	api.Query(s.API, op("/test", "test-mailbox", "Test the stored settings", "It signs in and counts the waiting messages, and takes none.", access.TicketsConfigure), s.test)
 	api.Post(s.API, op("/poll", "poll-mailbox", "Fetch new e-mail now", "", access.TicketsWrite), s.pollNow)
-	api.Get(s.API, op("/messages", "list-mailbox-messages", "List incoming e-mail", "The newest comes first.", access.TicketsRead), s.list)
+	readtx.Report(s.Env, op("/messages", "list-mailbox-messages", "List incoming e-mail", "The newest comes first.", access.TicketsRead),
+		s.list)
 
 	deliver := op("/messages", "deliver-mailbox-message", "Deliver a raw e-mail",
 		"A message that was taken before changes nothing. Keep the original if the response has a problem.", access.TicketsWrite)
@@ -66,5 +70,5 @@ func (s *service) routes() {
 
 	ofTicket := op("/tickets/{ticket}", "list-ticket-mail", "List the e-mail that a ticket has received", "The newest comes first.", access.TicketsRead)
 	ofTicket.Scope = api.Filtered
-	api.Get(s.API, ofTicket, s.listOfTicket)
+	readtx.Get(s.Env, ofTicket, s.listOfTicket)
 }

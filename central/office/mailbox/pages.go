@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"embed"
-	"strconv"
 	"time"
 
 	"github.com/a-h/templ"
@@ -95,11 +94,10 @@ func settingsPage(r *console.Request) error {
 		return err
 	}
 	f := r.Form
-	in := Change{Settings{Address: f.Get("address"), Enabled: f.Checked("enabled"), Server: f.Get("server"), Security: f.Get("security"),
-		Username: f.Get("username"), Folder: f.Get("folder"), CA: f.Get("ca"), Charset: f.Get("charset")}, f.Values.Get("password")}
-	if c := status.Settings; !r.Submitted() {
-		r.Form = web.NewForm("address", c.Address, "enabled", strconv.FormatBool(c.Enabled), "server", c.Server, "security", c.Security,
-			"username", c.Username, "folder", cmp.Or(c.Folder, "INBOX"), "ca", c.CA, "charset", c.Charset)
+	in := Change{web.Bind(r, f, Settings{}), f.Values.Get("password")}
+	if !r.Submitted() {
+		f.Fill(status.Settings)
+		f.Set("folder", cmp.Or(status.Settings.Folder, "INBOX"))
 	} else if r.Submit(apiPath, in, nil) {
 		if !f.Checked("test") {
 			return r.Redirect(home, web.T(r, "The settings were saved."))

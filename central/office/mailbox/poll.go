@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"time"
 
 	"meridian/central/api"
@@ -24,22 +23,8 @@ const (
 	testTimeout = 8 * time.Second // below the time limit of a request
 )
 
-// serve polls the mailbox when it is due. The lease only saves work: it is receive that takes a message once.
-func (s *service) serve(ctx context.Context) {
-	tick := time.NewTicker(time.Second)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-		}
-		if err := s.pollIfDue(ctx); err != nil && ctx.Err() == nil {
-			s.Log.Warn("the support mailbox was not read", slog.Any("error", err))
-		}
-	}
-}
-
+// pollIfDue polls the mailbox when it is due. The lease only saves work: it is receive that takes a message once.
+// It logs a failed poll itself, because the loop would take the idle step that follows for a recovery.
 func (s *service) pollIfDue(ctx context.Context) error {
 	b, err := store.Read(ctx, s.DB, "mailbox.due", load)
 	if err != nil || !b.Settings.Enabled || b.DueAt.After(s.Now()) {
@@ -58,15 +43,16 @@ func (s *service) pollIfDue(ctx context.Context) error {
 		b.PolledAt, b.Error = new(s.Now()), ""
 	} else if ctx.Err() == nil {
 		b.Error, wait = send.Quote(failure.Error()), retryAfter
+		s.Log.Warn("the support mailbox was not read", "error", failure)
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second)
 	defer cancel()
-	return errors.Join(failure, s.DB.Do(ctx, "mailbox.polled", func(ctx context.Context, tx store.Tx) error {
+	return s.DB.Do(ctx, "mailbox.polled", func(ctx context.Context, tx store.Tx) error {
 		_, err := db.Exec(ctx, tx, "record a poll", `UPDATE mailbox SET uid_validity = $2, uid_next = $3, polled_at = $4, error = $5,
 			due_at = CASE WHEN due_at = $6 THEN $7::TIMESTAMPTZ ELSE due_at END WHERE id = 'support' AND version = $1`,
 			b.Version, b.UIDValidity, b.UIDNext, b.PolledAt, b.Error, lease, s.Now().Add(wait))
 		return err
-	}))
+	})
 }
 
 // open returns the folder and the messages that wait in it.

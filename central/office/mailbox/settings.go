@@ -77,10 +77,6 @@ func (s *service) status(ctx context.Context, tx store.Tx) (Status, error) {
 	return Status{b.Settings, b.Settings.Enabled, len(b.Secret) > 0, b.PolledAt, b.Error, failed}, err
 }
 
-func (s *service) get(ctx context.Context, _ *api.Call, _ struct{}) (Status, error) {
-	return store.Read(ctx, s.DB, "mailbox.status", s.status)
-}
-
 func (s *service) check(in *Change, old *box) error {
 	var faults fault.Collector
 	if in.Address != "" || in.Enabled {

@@ -214,29 +214,27 @@ func (s *Service) setChannel(ctx context.Context, tx store.Tx, call *api.Call, i
 	return c.view(), err
 }
 
-func (s *Service) listChannels(ctx context.Context, _ *api.Call, _ struct{}) (api.List[NotificationChannel], error) {
-	return store.Read(ctx, s.env.DB, "notify.channels", func(ctx context.Context, tx store.Tx) (out api.List[NotificationChannel], err error) {
-		stored, err := storedChannels(ctx, tx)
+func listChannels(ctx context.Context, tx store.Tx) (out api.List[NotificationChannel], err error) {
+	stored, err := storedChannels(ctx, tx)
+	if err != nil {
+		return out, err
+	}
+	for _, name := range Channels() {
+		item := NotificationChannel{Channel: name}
+		if c := stored[name]; c != nil {
+			item = c.view()
+		}
+		queue, err := db.Row[struct {
+			Waiting int64
+			Error   string
+		}](ctx, tx, "read a queue", `SELECT count(*) AS waiting, coalesce(max(error), '') AS error FROM notifications WHERE channel = $1 AND state = 'queued'`, string(name))
 		if err != nil {
 			return out, err
 		}
-		for _, name := range Channels() {
-			item := NotificationChannel{Channel: name}
-			if c := stored[name]; c != nil {
-				item = c.view()
-			}
-			queue, err := db.Row[struct {
-				Waiting int64
-				Error   string
-			}](ctx, tx, "read a queue", `SELECT count(*) AS waiting, coalesce(max(error), '') AS error FROM notifications WHERE channel = $1 AND state = 'queued'`, string(name))
-			if err != nil {
-				return out, err
-			}
-			item.Waiting, item.Error = queue.Waiting, queue.Error
-			out.Items = append(out.Items, item)
-		}
-		return out, nil
-	})
+		item.Waiting, item.Error = queue.Waiting, queue.Error
+		out.Items = append(out.Items, item)
+	}
+	return out, nil
 }
 
 // ChannelTest asks for a test message.

@@ -11,6 +11,7 @@ import (
 	"unicode"
 
 	"meridian/central/office/db"
+	"meridian/central/office/internal/loop"
 	"meridian/central/office/invoiceforms"
 	"meridian/central/store"
 	"meridian/internal/send"
@@ -49,16 +50,9 @@ func (s *Service) serve(ctx context.Context) {
 	}
 	links := linker{Service: s}
 	workers := map[Channel][]chan<- *channel{Email: {worker(s.drain)}, SMS: {worker(s.drain)}, Telegram: {worker(s.drain), worker(links.poll)}}
-	tick := time.NewTicker(poll)
-	defer tick.Stop()
-	for n := 1; ; n++ {
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-		}
+	polls := 0
+	step := func(ctx context.Context) error {
 		stored, err := store.Read(ctx, s.env.DB, "notify.poll", storedChannels)
-		s.report(ctx, err)
 		for name, c := range stored {
 			for _, turns := range workers[name] {
 				select {
@@ -67,10 +61,12 @@ func (s *Service) serve(ctx context.Context) {
 				}
 			}
 		}
-		if len(stored) > 0 && n%60 == 0 {
+		if polls++; len(stored) > 0 && polls%60 == 0 {
 			s.report(ctx, s.env.DB.Do(ctx, "notify.purge", s.purge))
 		}
+		return err
 	}
+	loop.Loop{Name: "deliver notifications", Every: poll, Step: step}.Run(ctx, s.env.Log)
 }
 
 func (s *Service) report(ctx context.Context, err error) {

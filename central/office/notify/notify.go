@@ -12,10 +12,10 @@ import (
 	"meridian/central/office/customers"
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/tz"
 	"meridian/central/office/invoiceforms"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
-	"meridian/internal/zones"
 )
 
 // Channel is a way of reaching a customer.
@@ -78,10 +78,7 @@ type Service struct {
 
 // Register adds the routes, the consumer of events and the delivery loop.
 func Register(env *feature.Env, people *customers.Service, documents *invoices.Service, forms *invoiceforms.Service) *Service {
-	s := &Service{env: env, customers: people, invoices: documents, forms: forms, zone: time.UTC}
-	if zone, err := zones.Load("", env.Installation.Zone); err == nil {
-		s.zone = zone
-	}
+	s := &Service{env: env, customers: people, invoices: documents, forms: forms, zone: tz.Of(env.Installation)}
 	s.routes()
 	env.Events.ConsumeIf("notify.event", followed(), `EXISTS (SELECT 1 FROM notification_channels WHERE enabled)`, s.onEvent)
 	env.Run(s.serve)

@@ -112,10 +112,10 @@ func (s *Service) preferences(ctx context.Context, tx store.Tx, customer string)
 	return out, err
 }
 
-func (s *Service) getPreferences(ctx context.Context, _ *api.Call, in customerRef) (NotificationPreferences, error) {
-	return store.Read(ctx, s.env.DB, "notify.preferences", func(ctx context.Context, tx store.Tx) (NotificationPreferences, error) {
-		return s.preferences(ctx, tx, in.ID)
-	})
+func (s *Service) getPreferences(
+	ctx context.Context, tx store.Tx, _ *api.Call, in customerRef,
+) (NotificationPreferences, error) {
+	return s.preferences(ctx, tx, in.ID)
 }
 
 func (s *Service) setPreferences(ctx context.Context, tx store.Tx, c *api.Call, in PreferencesChange) (out NotificationPreferences, err error) {

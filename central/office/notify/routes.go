@@ -8,6 +8,8 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/clause"
+	"meridian/central/office/internal/readtx"
 	"meridian/central/store"
 )
 
@@ -21,18 +23,23 @@ func (s *Service) routes() {
 		o.Permission, o.Scope, o.Refs = need, api.ByRef, api.Refs{"id": api.CustomerRef}
 		return o
 	}
-	api.Get(a, setup("notification-channels", "list-notification-channels", "List the channels and their queues", ""), s.listChannels)
+	readtx.Get(s.env, setup("notification-channels", "list-notification-channels", "List the channels and their queues", ""),
+		readtx.Plain(listChannels))
 	api.Post(a, setup("notification-channels/{channel}", "set-notification-channel", "Set up a channel", "Only later events are sent."), s.setChannel)
 	api.Query(a, setup("notification-channels/{channel}/test", "test-notification-channel", "Send a test message",
 		"It uses the stored settings, also if the channel is off."), s.testChannel)
-	api.Get(a, setup("notification-topics", "list-notification-topics", "List the topics with their templates", ""), s.listTopics)
+	readtx.Get(s.env, setup("notification-topics", "list-notification-topics", "List the topics with their templates", ""),
+		readtx.Plain(listTopics))
 	api.Post(a, setup("notification-topics/{topic}", "set-notification-topic", "Change a topic's channels or templates", ""), s.setTopic)
-	api.Get(a, setup("messages", "list-messages", "List the messages to all customers", "The newest come first."), s.listMessages)
+	readtx.Report(s.env, setup("messages", "list-messages", "List the messages to all customers", "The newest come first."),
+		listMessages)
 
 	const read, write = access.CustomersRead, access.CustomersWrite
-	api.Get(a, customer("messages", "list-customer-messages", "List the messages to a customer", "The newest come first.", read), s.listCustomerMessages)
+	readtx.Report(s.env, customer("messages", "list-customer-messages", "List the messages to a customer", "The newest come first.", read),
+		listCustomerMessages)
 	api.Post(a, customer("messages/retry", "retry-customer-message", "Send a failed or waiting message now", "It goes to the customer's present address.", write), s.retry)
-	api.Get(a, customer("notification-preferences", "get-notification-preferences", "Get the channels that reach a customer", "", read), s.getPreferences)
+	readtx.Get(s.env, customer("notification-preferences", "get-notification-preferences", "Get the channels that reach a customer", "", read),
+		s.getPreferences)
 	api.Post(a, customer("notification-preferences", "set-notification-preferences", "Set the channels that a customer does not want", "", write), s.setPreferences)
 	api.Post(a, customer("telegram/link", "create-telegram-link", "Make a link that connects a customer's Telegram",
 		"It works once, for 24 hours, and replaces an earlier link.", write), s.makeLink)
@@ -68,37 +75,39 @@ type customerLogFilter struct {
 	LogFilter
 }
 
+func listMessages(ctx context.Context, tx store.Tx, c *api.Call, in LogFilter) (api.List[CustomerMessage], error) {
+	return listCustomerMessages(ctx, tx, c, customerLogFilter{LogFilter: in})
+}
+
+func listCustomerMessages(
+	ctx context.Context, tx store.Tx, _ *api.Call, in customerLogFilter,
+) (api.List[CustomerMessage], error) {
+	lines, err := readLog(ctx, tx, in.ID, in.LogFilter)
+	return api.ListOf(lines, in.Limit, func(m CustomerMessage) string { return db.Cursor(m.CreatedAt, m.Key, m.Customer, string(m.Channel)) }), err
+}
+
 // readLog returns one line more than the limit, if there is one. An empty customer stands for all.
-func readLog(ctx context.Context, tx store.Tx, customer string, f LogFilter) ([]CustomerMessage, error) {
-	before, key, whose, via := time.Date(9999, time.January, 1, 0, 0, 0, 0, time.UTC), "", "", ""
-	if err := db.ParseCursor(f.After, &before, &key, &whose, &via); err != nil {
+func readLog(ctx context.Context, tx store.Tx, customer string, in LogFilter) ([]CustomerMessage, error) {
+	var where clause.Where
+	where.Filter(`n.customer = ?`, customer)
+	where.Filter(`n.state = ?`, in.State)
+	where.Filter(`n.channel = ?`, in.Channel)
+	var before time.Time
+	if err := where.After(in.After, `(n.created_at, n.key, n.customer, n.channel) < (?, ?, ?, ?)`,
+		&before, new(string), new(string), new(string)); err != nil {
 		return nil, err
 	}
-	args, only := []any{before, key, whose, via, f.State, f.Channel, f.Limit + 1}, ""
-	if customer != "" {
-		args, only = append(args, customer), ` AND n.customer = $8`
-	}
+	where.Filter(`n.created_at <= ?`, before) // for the index, which has only this column of the cursor
+	limit := where.Arg(in.Limit + 1)
 	lines, err := db.Rows[CustomerMessage](ctx, tx, "read messages", `
 		SELECT n.key, n.customer, c.name AS customer_name, n.channel, n.topic, n.subject, n.body AS text, n.state, n.reason, n.error, n.attempts, n.created_at, n.finished_at
-		FROM notifications AS n JOIN customers AS c ON c.id = n.customer
-		WHERE n.created_at <= $1 AND (n.created_at, n.key, n.customer, n.channel) < ($1, $2, $3, $4) AND $5::TEXT IN ('', n.state) AND $6::TEXT IN ('', n.channel)`+only+`
-		ORDER BY n.created_at DESC, n.key DESC, n.customer DESC, n.channel DESC LIMIT $7`, args...)
+		FROM notifications AS n JOIN customers AS c ON c.id = n.customer WHERE `+where.SQL()+`
+		ORDER BY n.created_at DESC, n.key DESC, n.customer DESC, n.channel DESC LIMIT `+limit, where.Args...)
 	for i := range lines {
 		m := &lines[i]
 		m.Subject, m.Text = withName(m.Subject, m.CustomerName), withName(m.Text, m.CustomerName)
 	}
 	return lines, err
-}
-
-func (s *Service) listMessages(ctx context.Context, c *api.Call, in LogFilter) (api.List[CustomerMessage], error) {
-	return s.listCustomerMessages(ctx, c, customerLogFilter{LogFilter: in})
-}
-
-func (s *Service) listCustomerMessages(ctx context.Context, _ *api.Call, in customerLogFilter) (api.List[CustomerMessage], error) {
-	lines, err := store.Read(ctx, s.env.Reports, "notify.log", func(ctx context.Context, tx store.Tx) ([]CustomerMessage, error) {
-		return readLog(ctx, tx, in.ID, in.LogFilter)
-	})
-	return api.ListOf(lines, in.Limit, func(m CustomerMessage) string { return db.Cursor(m.CreatedAt, m.Key, m.Customer, string(m.Channel)) }), err
 }
 
 // MessageRetry names a message of the delivery log.

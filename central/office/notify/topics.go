@@ -14,7 +14,7 @@ import (
 
 	"meridian/central/api"
 	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/office/internal/settings"
 	"meridian/central/store"
 	"meridian/internal/invariant"
 	"meridian/internal/web"
@@ -145,13 +145,12 @@ type overrides struct {
 	Templates map[string]NotificationTemplate `json:"templates"`
 }
 
-func (t *topic) load(ctx context.Context, tx store.Tx) (o overrides, err error) {
-	o.Templates = map[string]NotificationTemplate{}
-	found, err := db.Values[[]byte](ctx, tx, "read a topic", `SELECT body FROM notification_topics WHERE topic = $1`, t.name)
-	if err == nil && len(found) > 0 {
-		err = json.Unmarshal(found[0], &o)
-	}
-	return o, err
+func (t *topic) row() settings.Row {
+	return settings.Row{Table: "notification_topics", Column: "body", Key: settings.Key{"topic": t.name}}
+}
+
+func (t *topic) load(ctx context.Context, tx store.Tx) (overrides, error) {
+	return settings.Load(ctx, tx, t.row(), overrides{Templates: map[string]NotificationTemplate{}})
 }
 
 func (t *topic) template(o overrides, language string) NotificationTemplate {
@@ -222,23 +221,16 @@ func (s *Service) setTopic(ctx context.Context, tx store.Tx, c *api.Call, in Top
 	if err := faults.Err(); err != nil {
 		return out, err
 	}
-	body, err := json.Marshal(o)
-	if err != nil {
-		return out, fmt.Errorf("encode a topic: %w", err)
-	}
-	_, err = db.Exec(ctx, tx, "store a topic", `INSERT INTO notification_topics (topic, body) VALUES ($1, $2) ON CONFLICT (topic) DO UPDATE SET body = excluded.body`, t.name, string(body))
-	return t.view(o), err
+	return t.view(o), settings.Save(ctx, tx, t.row(), o)
 }
 
-func (s *Service) listTopics(ctx context.Context, _ *api.Call, _ struct{}) (api.List[NotificationTopic], error) {
-	return store.Read(ctx, s.env.DB, "notify.topics", func(ctx context.Context, tx store.Tx) (out api.List[NotificationTopic], err error) {
-		for i := range topics {
-			o, err := topics[i].load(ctx, tx)
-			if err != nil {
-				return out, err
-			}
-			out.Items = append(out.Items, topics[i].view(o))
+func listTopics(ctx context.Context, tx store.Tx) (out api.List[NotificationTopic], err error) {
+	for i := range topics {
+		o, err := topics[i].load(ctx, tx)
+		if err != nil {
+			return out, err
 		}
-		return out, nil
-	})
+		out.Items = append(out.Items, topics[i].view(o))
+	}
+	return out, nil
 }

@@ -12,6 +12,7 @@ import (
 	"meridian/central/office/customers"
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/readtx"
 	"meridian/central/office/jobs"
 	"meridian/central/office/tickets"
 	ticketpages "meridian/central/office/tickets/pages"
@@ -86,13 +87,15 @@ func Register(env *feature.Env, people *customers.Service, desk *tickets.Service
 		return api.Op{Path: apiPath + path, ID: id, Summary: summary, Description: description, Tag: "Outages", Permission: need, Scope: api.Filtered}
 	}
 	const read, write = access.TicketsRead, access.TicketsWrite
-	api.Get(s.API, op("", "list-outages", "List outages", "The newest comes first.", read), s.list)
-	api.Get(s.API, op("/regions", "list-outage-regions", "List the regions for which you can announce an outage", "", write), s.regions)
+	readtx.Get(env, op("", "list-outages", "List outages", "The newest comes first.", read), s.list)
+	readtx.Get(env, op("/regions", "list-outage-regions", "List the regions for which you can announce an outage", "", write),
+		s.regions)
 	api.Post(s.API, op("", "announce-outage", "Announce an outage", "Customers with a service in its regions see it in self-care at once.", write), s.announce)
-	api.Get(s.API, op("/{id}", "get-outage", "Get an outage with its history", "", read), s.get)
+	readtx.Get(env, op("/{id}", "get-outage", "Get an outage with its history", "", read), s.get)
 	api.Post(s.API, op("/{id}", "update-outage", "Update an outage", "It replaces the title, the regions, the texts and the expected end.", write), s.update)
 	api.Post(s.API, op("/{id}/resolve", "resolve-outage", "Resolve an outage", "", write), s.resolve)
-	api.Get(s.API, op("/{id}/tickets", "list-outage-tickets", "List an outage's tickets, or those that may belong to it", "The newest comes first.", read), s.listTickets)
+	readtx.Report(env, op("/{id}/tickets", "list-outage-tickets", "List an outage's tickets, or those that may belong to it", "The newest comes first.", read),
+		s.listTickets)
 	api.Post(s.API, op("/{id}/link", "link-outage-tickets", "Link tickets to an outage", "A ticket leaves any other outage.", write), s.link)
 	api.Post(s.API, op("/{id}/unlink", "unlink-outage-tickets", "Take tickets out of an outage", "", write), s.unlink)
 	api.Post(s.API, op("/{id}/answer", "answer-outage-tickets", "Reply to all linked tickets that are not closed", "A job sends the replies. The history shows its progress.", write), s.answer)

@@ -94,27 +94,19 @@ func outagePage(r *console.Request, o Outage) error {
 	}))
 }
 
-func noticeOf(f *web.Form) Notice {
-	return Notice{f.Get("text"), f.Get("text_en"), f.Get("text_ru"), f.Get("text_ar")}
-}
-
 func editPage(r *console.Request, o Outage) error {
 	title, target := web.T(r, "Announce an outage"), apiPath
 	if o.ID != "" {
 		title, target = web.T(r, "Post an update"), web.Path(apiPath, o.ID)
 	}
-	if f, n := r.Form, o.Notice; r.Submitted() {
-		in := Announcement{Title: f.Get("title"), Regions: f.List("regions"), AllRegions: f.Checked("all_regions"), Notice: noticeOf(f)}
-		if at := f.Time(r, "expected_at"); !at.IsZero() {
-			in.ExpectedAt = &at
-		}
-		if r.Submit(target, in, &o) {
+	if f := r.Form; r.Submitted() {
+		if r.Submit(target, web.Bind(r, f, Announcement{}), &o) {
 			return r.Redirect(web.Path(home, o.ID), web.T(r, "The affected customers now see it in self-care."))
 		}
 	} else if o.ID != "" {
-		r.Form = web.NewForm("title", o.Title, "all_regions", strconv.FormatBool(len(o.Regions) == 0), "text", n.Text, "text_en", n.TextEN, "text_ru", n.TextRU, "text_ar", n.TextAR)
-		if r.Form.Set("regions", o.Regions...); o.ExpectedAt != nil {
-			r.Form.Set("expected_at", o.ExpectedAt.In(web.LocaleOf(r).Zone).Format("2006-01-02T15:04"))
+		f.Fill(Announcement{Title: o.Title, Regions: o.Regions, AllRegions: len(o.Regions) == 0, Notice: o.Notice})
+		if o.ExpectedAt != nil {
+			f.Set("expected_at", o.ExpectedAt.In(web.LocaleOf(r).Zone).Format("2006-01-02T15:04"))
 		}
 	}
 	var names RegionNames
@@ -126,7 +118,7 @@ func editPage(r *console.Request, o Outage) error {
 
 func answerPage(action, title string) console.Handler {
 	return with(func(r *console.Request, o Outage) error {
-		if r.Submitted() && r.Submit(web.Path(apiPath, o.ID, action), Answer{Notice: noticeOf(r.Form), CloseTickets: r.Form.Checked("close_tickets")}, nil) {
+		if r.Submitted() && r.Submit(web.Path(apiPath, o.ID, action), web.Bind(r, r.Form, Answer{}), nil) {
 			return r.Redirect(web.Path(home, o.ID), "")
 		}
 		return r.Render(web.T(r, title), answerView(web.T(r, title), r.Form, o))

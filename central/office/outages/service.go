@@ -13,6 +13,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/clause"
 	"meridian/central/office/tickets"
 	"meridian/central/store"
 )
@@ -73,14 +74,12 @@ type ref struct {
 	ID string `json:"-" path:"id"`
 }
 
-func (s *service) get(ctx context.Context, c *api.Call, in ref) (Outage, error) {
-	return store.Read(ctx, s.DB, "outages.get", func(ctx context.Context, tx store.Tx) (Outage, error) {
-		o, err := load(ctx, tx, c.User, in.ID)
-		if err != nil {
-			return o, err
-		}
-		return view(ctx, tx, c.User, o)
-	})
+func (s *service) get(ctx context.Context, tx store.Tx, c *api.Call, in ref) (Outage, error) {
+	o, err := load(ctx, tx, c.User, in.ID)
+	if err != nil {
+		return o, err
+	}
+	return view(ctx, tx, c.User, o)
 }
 
 type filter struct {
@@ -89,27 +88,27 @@ type filter struct {
 	Ticket string `doc:"Only the outage that this ticket is linked to." json:"-" query:"ticket"`
 }
 
-var endOfTime = time.Date(9999, time.January, 1, 0, 0, 0, 0, time.UTC)
-
-func (s *service) list(ctx context.Context, c *api.Call, in filter) (out api.List[Outage], err error) {
-	before, id := endOfTime, ""
-	if err := db.ParseCursor(in.After, &before, &id); err != nil {
-		return out, err
+func (s *service) list(ctx context.Context, tx store.Tx, c *api.Call, in filter) (none api.List[Outage], _ error) {
+	where := clause.Where{Args: []any{regionsOf(c.User)}}
+	where.And(visible)
+	switch in.State {
+	case "active":
+		where.And(`resolved_at IS NULL`)
+	case "resolved":
+		where.And(`resolved_at IS NOT NULL`)
 	}
-	only := map[string]string{"active": ` AND resolved_at IS NULL`, "resolved": ` AND resolved_at IS NOT NULL`}[in.State]
-	args := []any{regionsOf(c.User), before, id, in.Limit + 1}
-	if in.Ticket != "" {
-		only += ` AND id = (SELECT l.outage FROM outage_tickets AS l JOIN tickets AS t ON t.id = l.ticket WHERE l.ticket = $5 AND ` + inRegions(1) + `)`
-		args = append(args, in.Ticket)
+	where.Filter(`id = (SELECT l.outage FROM outage_tickets AS l JOIN tickets AS t ON t.id = l.ticket
+		WHERE l.ticket = ? AND `+inRegions(1)+`)`, in.Ticket)
+	if err := where.After(in.After, `(started_at, id) < (?, ?)`, new(time.Time), new(string)); err != nil {
+		return none, err
 	}
-	return store.Read(ctx, s.DB, "outages.list", func(ctx context.Context, tx store.Tx) (api.List[Outage], error) {
-		rows, err := db.Rows[Outage](ctx, tx, "list outages", `SELECT `+columns+` FROM outages WHERE `+visible+only+`
-			AND (started_at, id) < ($2, $3) ORDER BY started_at DESC, id DESC LIMIT $4`, args...)
-		for i := 0; err == nil && i < len(rows); i++ {
-			rows[i], err = view(ctx, tx, c.User, rows[i])
-		}
-		return api.ListOf(rows, in.Limit, func(o Outage) string { return db.Cursor(o.StartedAt, o.ID) }), err
-	})
+	limit := where.Arg(in.Limit + 1)
+	rows, err := db.Rows[Outage](ctx, tx, "list outages", `SELECT `+columns+` FROM outages WHERE `+where.SQL()+`
+		ORDER BY started_at DESC, id DESC LIMIT `+limit, where.Args...)
+	for i := 0; err == nil && i < len(rows); i++ {
+		rows[i], err = view(ctx, tx, c.User, rows[i])
+	}
+	return api.ListOf(rows, in.Limit, func(o Outage) string { return db.Cursor(o.StartedAt, o.ID) }), err
 }
 
 // RegionNames lists regions.
@@ -117,11 +116,9 @@ type RegionNames struct {
 	Regions []string `json:"regions" nullable:"false"`
 }
 
-func (s *service) regions(ctx context.Context, c *api.Call, _ struct{}) (RegionNames, error) {
-	return store.Read(ctx, s.DB, "outages.regions", func(ctx context.Context, tx store.Tx) (RegionNames, error) {
-		names, err := db.Values[string](ctx, tx, "list regions", `SELECT name FROM regions ORDER BY name`)
-		return RegionNames{slices.DeleteFunc(names, func(r string) bool { return !c.User.InRegion(r) })}, err
-	})
+func (s *service) regions(ctx context.Context, tx store.Tx, c *api.Call, _ struct{}) (RegionNames, error) {
+	names, err := db.Values[string](ctx, tx, "list regions", `SELECT name FROM regions ORDER BY name`)
+	return RegionNames{slices.DeleteFunc(names, func(r string) bool { return !c.User.InRegion(r) })}, err
 }
 
 // Announcement describes an outage.

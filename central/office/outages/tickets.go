@@ -11,6 +11,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/clause"
 	"meridian/central/office/jobs"
 	"meridian/central/office/tickets"
 	"meridian/central/store"
@@ -29,31 +30,36 @@ type ticketFilter struct {
 	Category   string `json:"-" query:"category"`
 }
 
-func (s *service) listTickets(ctx context.Context, c *api.Call, in ticketFilter) (api.List[tickets.Ticket], error) {
-	return store.Read(ctx, s.Reports, "outages.tickets", func(ctx context.Context, tx store.Tx) (out api.List[tickets.Ticket], err error) {
-		before, last := endOfTime, ""
-		if err := db.ParseCursor(in.After, &before, &last); err != nil {
-			return out, err
-		}
-		o, err := load(ctx, tx, c.User, in.ID)
-		if err != nil {
-			return out, err
-		}
-		which, more := `t.id IN (SELECT ticket FROM outage_tickets WHERE outage = $6)`, []any{o.ID}
-		if in.Candidates {
-			which = `t.state IN ('open', 'waiting') AND t.created_at > $6 AND NOT EXISTS (SELECT 1 FROM outage_tickets WHERE ticket = t.id) AND ` + inRegions(7)
-			more = []any{o.StartedAt.Add(-noticedLate), o.Regions}
-		}
-		ids, err := db.Values[string](ctx, tx, "list an outage's tickets", `SELECT t.id FROM tickets AS t WHERE `+inRegions(1)+` AND `+which+`
-			AND $2::TEXT IN ('', t.category) AND (t.created_at, t.id) < ($3, $4) ORDER BY t.created_at DESC, t.id DESC LIMIT $5`,
-			append([]any{regionsOf(c.User), in.Category, before, last, in.Limit + 1}, more...)...)
-		var rows []tickets.Ticket
-		for i := 0; err == nil && i < len(ids); i++ {
-			out, err = s.tickets.List(ctx, tx, tickets.Staff(c.User), tickets.Filter{ID: ids[i]})
-			rows = append(rows, out.Items...)
-		}
-		return api.ListOf(rows, in.Limit, func(t tickets.Ticket) string { return db.Cursor(t.CreatedAt, t.ID) }), err
-	})
+func (s *service) listTickets(
+	ctx context.Context, tx store.Tx, c *api.Call, in ticketFilter,
+) (out api.List[tickets.Ticket], err error) {
+	where := clause.Where{Args: []any{regionsOf(c.User)}}
+	if err := where.After(in.After, `(t.created_at, t.id) < (?, ?)`, new(time.Time), new(string)); err != nil {
+		return out, err
+	}
+	o, err := load(ctx, tx, c.User, in.ID)
+	if err != nil {
+		return out, err
+	}
+	where.And(inRegions(1))
+	where.Filter(`t.category = ?`, in.Category)
+	if in.Candidates {
+		where.And(`t.state IN ('open', 'waiting') AND t.created_at > ?
+			AND NOT EXISTS (SELECT 1 FROM outage_tickets WHERE ticket = t.id)`, o.StartedAt.Add(-noticedLate))
+		where.Arg(o.Regions)
+		where.And(inRegions(len(where.Args)))
+	} else {
+		where.And(`t.id IN (SELECT ticket FROM outage_tickets WHERE outage = ?)`, o.ID)
+	}
+	limit := where.Arg(in.Limit + 1)
+	ids, err := db.Values[string](ctx, tx, "list an outage's tickets", `SELECT t.id FROM tickets AS t WHERE `+where.SQL()+`
+		ORDER BY t.created_at DESC, t.id DESC LIMIT `+limit, where.Args...)
+	var rows []tickets.Ticket
+	for i := 0; err == nil && i < len(ids); i++ {
+		out, err = s.tickets.List(ctx, tx, tickets.Staff(c.User), tickets.Filter{ID: ids[i]})
+		rows = append(rows, out.Items...)
+	}
+	return api.ListOf(rows, in.Limit, func(t tickets.Ticket) string { return db.Cursor(t.CreatedAt, t.ID) }), err
 }
 
 // Selection names tickets.

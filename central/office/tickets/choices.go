@@ -3,13 +3,12 @@ package tickets
 import (
 	"cmp"
 	"context"
-	"encoding/json"
-	"fmt"
 	"slices"
 
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/settings"
 	"meridian/central/store"
 	"meridian/internal/web"
 )
@@ -58,13 +57,8 @@ func loadSettings[T any](ctx context.Context, tx store.Tx, kind string) ([]T, er
 }
 
 func saveSetting(ctx context.Context, tx store.Tx, kind, id string, value any) error {
-	body, err := json.Marshal(value)
-	if err != nil {
-		return fmt.Errorf("encode a ticket setting: %w", err)
-	}
-	_, err = db.Exec(ctx, tx, "store a ticket setting",
-		`INSERT INTO ticket_settings (kind, id, body) VALUES ($1, $2, $3) ON CONFLICT (kind, id) DO UPDATE SET body = excluded.body`, kind, id, string(body))
-	return err
+	row := settings.Row{Table: "ticket_settings", Column: "body", Key: settings.Key{"kind": kind, "id": id}}
+	return settings.Save(ctx, tx, row, value)
 }
 
 // Choices lists the choices of a kind, retired ones too. The built-in ones come first.

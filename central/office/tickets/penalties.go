@@ -117,7 +117,7 @@ func amountUpTo(text string, most money.Amount, currency money.Currency) (money.
 	}
 	amount, err := money.Parse(text)
 	switch {
-	case err != nil || amount <= 0 || amount%invoices.MinorUnit(currency) != 0:
+	case err != nil || amount <= 0 || amount%currency.MinorUnit() != 0:
 		return 0, fault.Bad("amount", text, "this is not an amount above zero in the currency", "write it as 25.00")
 	case amount > most:
 		return 0, fault.Bad("amount", text, "the amount is too large", "give at most "+invoices.AmountText(most, currency))

@@ -10,7 +10,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/db"
-	"meridian/central/office/invoices"
+	"meridian/central/office/internal/tz"
 	"meridian/central/office/tickets/sla"
 	"meridian/central/store"
 	"meridian/internal/money"
@@ -24,7 +24,7 @@ const (
 
 // policies lists the SLA policies, the default first.
 func (s *Service) policies(ctx context.Context, tx store.Tx) ([]sla.Policy, error) {
-	out := []sla.Policy{sla.Default(cmp.Or(s.env.Installation.Zone, "UTC"), string(s.env.Installation.Currency))}
+	out := []sla.Policy{sla.Default(tz.Of(s.env.Installation).String(), string(s.env.Installation.Currency))}
 	stored, err := loadSettings[sla.Policy](ctx, tx, policyKind)
 	for _, p := range stored {
 		if p.ID == sla.DefaultID {
@@ -74,8 +74,9 @@ func (s *Service) setPolicy(ctx context.Context, tx store.Tx, c *api.Call, in sl
 	}
 	currency := cmp.Or(money.Currency(in.Currency), s.env.Installation.Currency)
 	faults.Need(currency.Validate() == nil, "currency", in.Currency, "this is not a currency", "write it as EUR")
-	in.ID, in.Name, in.Zone, in.Currency = cmp.Or(in.ID, s.env.NewID()), strings.TrimSpace(in.Name), cmp.Or(in.Zone, s.env.Installation.Zone, "UTC"), string(currency)
-	in, err = in.Checked(invoices.MinorUnit(currency))
+	in.ID, in.Name, in.Currency = cmp.Or(in.ID, s.env.NewID()), strings.TrimSpace(in.Name), string(currency)
+	in.Zone = cmp.Or(in.Zone, tz.Of(s.env.Installation).String())
+	in, err = in.Checked(currency.MinorUnit())
 	if err := errors.Join(faults.Err(), err, s.checkAssignee(ctx, tx, "escalate_to", in.EscalateTo, &record{})); err != nil {
 		return in, err
 	}

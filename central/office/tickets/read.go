@@ -8,6 +8,7 @@ import (
 
 	"meridian/central/api"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/clause"
 	"meridian/central/office/tickets/sla"
 	"meridian/central/store"
 )
@@ -84,42 +85,40 @@ func messages(ctx context.Context, tx store.Tx, by Actor, ticket string, key *ti
 }
 
 // scope starts a condition on tickets AS t with the tickets that an actor reaches.
-func scope(by Actor) (string, []any) {
+func scope(by Actor) (where clause.Where) {
 	switch {
 	case by.staff && by.user.Limited():
-		return InRegions(1), []any{by.user.Regions}
-	case by.staff, by.sender:
-		return "true", nil
+		where.Args = []any{by.user.Regions}
+		where.And(InRegions(1))
+	case !by.staff && !by.sender:
+		where.And(`t.customer = ANY(?::TEXT[]) AND t.customer <> ''`, by.customers)
 	}
-	return `t.customer = ANY($1::TEXT[]) AND t.customer <> ''`, []any{by.customers}
+	return where
 }
 
 // List returns a page of tickets: with the state open in the order in which they are due, and otherwise the last
 // changed first.
 func (s *Service) List(ctx context.Context, tx store.Tx, by Actor, f Filter) (out api.List[Ticket], err error) {
-	where, args := scope(by)
-	for _, c := range [][2]string{{"id", f.ID}, {"customer", f.Customer}, {"state", f.State}, {"queue", f.Queue}, {"category", f.Category}, {"priority", f.Priority}, {"assignee", f.Assignee}} {
-		if c[1] != "" {
-			args = append(args, c[1])
-			where += fmt.Sprintf(" AND t.%s = $%d", c[0], len(args))
-		}
-	}
-	where += " AND " + cmp.Or(map[string]string{"unassigned": `t.assignee = ''`, "unknown": `t.customer = ''`, "dispute": hasDispute, "penalty": hasPenalty,
-		sla.Warning: `t.alert = 'warning'`, sla.Breach: `t.alert = 'breach'`}[f.Only], "true")
+	where := scope(by)
+	where.Filter(`t.id = ?`, f.ID)
+	where.Filter(`t.customer = ?`, f.Customer)
+	where.Filter(`t.state = ?`, f.State)
+	where.Filter(`t.queue = ?`, f.Queue)
+	where.Filter(`t.category = ?`, f.Category)
+	where.Filter(`t.priority = ?`, f.Priority)
+	where.Filter(`t.assignee = ?`, f.Assignee)
+	where.And(cmp.Or(map[string]string{"unassigned": `t.assignee = ''`, "unknown": `t.customer = ''`, "dispute": hasDispute,
+		"penalty": hasPenalty, sla.Warning: `t.alert = 'warning'`, sla.Breach: `t.alert = 'breach'`}[f.Only], "true"))
 	after, order, key := "(t.updated_at, t.id) <", "t.updated_at DESC, t.id DESC", func(t record) time.Time { return t.UpdatedAt }
 	if f.State == Open {
 		after, order, key = "(t.due_at, t.id) >", "t.due_at, t.id", func(t record) time.Time { return t.Timer.Due() }
 	}
-	if f.After != "" {
-		at, id := time.Time{}, ""
-		if err := db.ParseCursor(f.After, &at, &id); err != nil {
-			return out, err
-		}
-		args = append(args, at, id)
-		where += fmt.Sprintf(" AND %s ($%d::TIMESTAMPTZ, $%d::TEXT)", after, len(args)-1, len(args))
+	if err := where.After(f.After, after+` (?::TIMESTAMPTZ, ?::TEXT)`, new(time.Time), new(string)); err != nil {
+		return out, err
 	}
 	limit := cmp.Or(f.Limit, 100)
-	rows, err := db.Rows[record](ctx, tx, "list tickets", selectRecords+where+fmt.Sprintf(" ORDER BY %s LIMIT $%d", order, len(args)+1), append(args, limit+1)...)
+	sql := selectRecords + where.SQL() + ` ORDER BY ` + order + ` LIMIT ` + where.Arg(limit+1)
+	rows, err := db.Rows[record](ctx, tx, "list tickets", sql, where.Args...)
 	page := api.ListOf(rows, limit, func(t record) string { return db.Cursor(key(t), t.ID) })
 	out = api.List[Ticket]{Items: make([]Ticket, len(page.Items)), Next: page.Next}
 	for i := 0; i < len(page.Items) && err == nil; i++ {
@@ -141,10 +140,11 @@ type Counts struct {
 }
 
 func counts(ctx context.Context, tx store.Tx, by Actor, _ struct{}) (Counts, error) {
-	where, args := scope(by)
-	return db.Row[Counts](ctx, tx, "count tickets", fmt.Sprintf(`SELECT count(*) AS open, count(*) FILTER (WHERE t.assignee = $%[2]d) AS mine,
+	where := scope(by)
+	me := where.Arg(by.user.Login)
+	return db.Row[Counts](ctx, tx, "count tickets", fmt.Sprintf(`SELECT count(*) AS open, count(*) FILTER (WHERE t.assignee = %[2]s) AS mine,
 			count(*) FILTER (WHERE t.assignee = '') AS unassigned, count(*) FILTER (WHERE t.alert = 'warning') AS warning, count(*) FILTER (WHERE t.alert = 'breach') AS breach,
 			(SELECT count(*) FROM tickets AS t WHERE t.state IN ('open', 'waiting') AND `+hasDispute+` AND %[1]s) AS disputes,
 			(SELECT count(*) FROM tickets AS t WHERE `+hasPenalty+` AND %[1]s) AS penalties
-		FROM tickets AS t WHERE t.state = 'open' AND %[1]s`, where, len(args)+1), append(args, by.user.Login)...)
+		FROM tickets AS t WHERE t.state = 'open' AND %[1]s`, where.SQL(), me), where.Args...)
 }

@@ -26,7 +26,7 @@ func unrefunded(ctx context.Context, tx store.Tx, v *invoices.Invoice, line int)
 	if err != nil || refunded <= 0 {
 		return gross, err
 	}
-	unit := invoices.MinorUnit(v.Currency)
+	unit := v.Currency.MinorUnit()
 	units, err := money.MulDiv(int64(gross/unit), int64(max(l.Exact-refunded, 0)), int64(l.Exact), money.HalfUp)
 	return money.Amount(units) * unit, err
 }

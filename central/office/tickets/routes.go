@@ -6,6 +6,7 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/office/internal/readtx"
 	"meridian/central/store"
 )
 
@@ -42,8 +43,8 @@ func op(path, id, summary, description string, need access.Permission, and ...ac
 }
 
 func get[In, Out any](s *Service, o api.Op, fn func(context.Context, store.Tx, Actor, In) (Out, error)) {
-	api.Get(s.env.API, o, func(ctx context.Context, c *api.Call, in In) (Out, error) {
-		return store.Read(ctx, s.env.DB, "tickets.read", func(ctx context.Context, tx store.Tx) (Out, error) { return fn(ctx, tx, Staff(c.User), in) })
+	readtx.Get(s.env, o, func(ctx context.Context, tx store.Tx, c *api.Call, in In) (Out, error) {
+		return fn(ctx, tx, Staff(c.User), in)
 	})
 }
 

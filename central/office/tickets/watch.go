@@ -17,21 +17,6 @@ const (
 	checkBatch = 500 // tickets in one check; the rest wait for the next
 )
 
-func (s *Service) watch(ctx context.Context) {
-	tick := time.NewTicker(checkEvery)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-			if err := s.Check(ctx); err != nil && ctx.Err() == nil {
-				s.env.Log.Error("cannot check the clocks of tickets; trying again", "error", err)
-			}
-		}
-	}
-}
-
 // Check records the warnings, breaches and ends of waiting that are due. Every server runs it by itself. Each ticket
 // has its own serializable transaction, so nothing is recorded twice, and one failure holds up no other ticket.
 func (s *Service) Check(ctx context.Context) error {

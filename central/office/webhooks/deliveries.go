@@ -9,6 +9,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/db"
 	"meridian/central/office/events"
+	"meridian/central/office/internal/clause"
 	"meridian/central/store"
 )
 
@@ -52,21 +53,24 @@ type byDelivery struct {
 	Delivery string `json:"-" path:"delivery"`
 }
 
-func listDeliveries(ctx context.Context, tx store.Tx, in deliveryFilter) (none api.List[WebhookDelivery], _ error) {
-	before, id := time.Date(9999, time.January, 1, 0, 0, 0, 0, time.UTC), ""
-	if err := db.ParseCursor(in.After, &before, &id); err != nil {
+func listDeliveries(
+	ctx context.Context, tx store.Tx, _ *api.Call, in deliveryFilter,
+) (none api.List[WebhookDelivery], _ error) {
+	where := clause.Where{Args: []any{in.ID, in.Limit + 1}}
+	where.Filter(`state = ?`, in.State)
+	where.Filter(`kind = ?`, in.Type)
+	if err := where.After(in.After, `(created_at, id) < (?, ?)`, new(time.Time), new(string)); err != nil {
 		return none, err
 	}
 	if err := mustExist(ctx, tx, in.ID); err != nil {
 		return none, err
 	}
-	list, err := db.Rows[WebhookDelivery](ctx, tx, "list webhook deliveries", selectDeliveries+`AND (created_at, id) < ($2, $3)
-		AND ($4::TEXT = '' OR state = $4) AND ($5::TEXT = '' OR kind = $5) ORDER BY created_at DESC, id DESC LIMIT $6`,
-		in.ID, before, id, in.State, in.Type, in.Limit+1)
+	list, err := db.Rows[WebhookDelivery](ctx, tx, "list webhook deliveries", selectDeliveries+`AND `+where.SQL()+`
+		ORDER BY created_at DESC, id DESC LIMIT $2`, where.Args...)
 	return api.ListOf(list, in.Limit, func(d WebhookDelivery) string { return db.Cursor(d.CreatedAt, d.ID) }), err
 }
 
-func readDelivery(ctx context.Context, tx store.Tx, in byDelivery) (WebhookDelivery, error) {
+func readDelivery(ctx context.Context, tx store.Tx, _ *api.Call, in byDelivery) (WebhookDelivery, error) {
 	if err := mustExist(ctx, tx, in.ID); err != nil {
 		return WebhookDelivery{}, err
 	}
@@ -83,7 +87,7 @@ func (s *service) test(ctx context.Context, tx store.Tx, c *api.Call, in byID) (
 		return WebhookDelivery{}, err
 	}
 	c.Object = object(in.ID)
-	return readDelivery(ctx, tx, byDelivery{in.ID, messageID(e.ID)})
+	return readDelivery(ctx, tx, c, byDelivery{in.ID, messageID(e.ID)})
 }
 
 const requeue = `UPDATE webhook_deliveries SET state = 'pending', attempts = 0, next_at = $2, status = 0, error = '', response = '' WHERE endpoint = $1 `
@@ -93,8 +97,8 @@ func (s *service) replay(ctx context.Context, tx store.Tx, c *api.Call, in byDel
 		return WebhookDelivery{}, err
 	}
 	c.Object, c.After = object(in.ID), map[string]string{"delivery": in.Delivery}
-	tx.AfterCommit(s.poke)
-	return readDelivery(ctx, tx, in)
+	tx.AfterCommit(s.wake.Poke)
+	return readDelivery(ctx, tx, c, in)
 }
 
 // WebhookReplay is the result of replaying an endpoint's failures.
@@ -108,7 +112,7 @@ func (s *service) replayFailed(ctx context.Context, tx store.Tx, c *api.Call, in
 		return out, err
 	}
 	c.Object = object(in.ID)
-	tx.AfterCommit(s.poke)
+	tx.AfterCommit(s.wake.Poke)
 	out.Queued, err = db.Exec(ctx, tx, "replay failed webhooks", requeue+`AND id IN (SELECT id FROM webhook_deliveries
 		WHERE endpoint = $1 AND state <> 'delivered' AND attempts > 0 ORDER BY state, next_at LIMIT $3)`, in.ID, s.Now(), most)
 	return out, err

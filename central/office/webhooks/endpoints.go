@@ -57,7 +57,7 @@ const selectEndpoints = `SELECT id, name, url, events, paused, created_at,
 		ORDER BY d.next_at DESC LIMIT 1), '') AS error
 	FROM webhook_endpoints AS e `
 
-func listEndpoints(ctx context.Context, tx store.Tx, in api.Page) (api.List[WebhookEndpoint], error) {
+func listEndpoints(ctx context.Context, tx store.Tx, _ *api.Call, in api.Page) (api.List[WebhookEndpoint], error) {
 	var name, id string
 	if err := db.ParseCursor(in.After, &name, &id); err != nil {
 		return api.List[WebhookEndpoint]{}, err
@@ -66,7 +66,7 @@ func listEndpoints(ctx context.Context, tx store.Tx, in api.Page) (api.List[Webh
 	return api.ListOf(list, in.Limit, func(e WebhookEndpoint) string { return db.Cursor(e.Name, e.ID) }), err
 }
 
-func readEndpoint(ctx context.Context, tx store.Tx, in byID) (WebhookEndpoint, error) {
+func readEndpoint(ctx context.Context, tx store.Tx, _ *api.Call, in byID) (WebhookEndpoint, error) {
 	e, err := db.Row[WebhookEndpoint](ctx, tx, "read a webhook endpoint", selectEndpoints+`WHERE id = $1`, in.ID)
 	return e, noEndpoint(err, in.ID)
 }
@@ -147,7 +147,7 @@ func (s *service) newSecret(c *api.Call, e *WebhookEndpoint) ([]byte, error) {
 }
 
 func (s *service) rotate(ctx context.Context, tx store.Tx, c *api.Call, in byID) (WebhookEndpoint, error) {
-	e, err := readEndpoint(ctx, tx, in)
+	e, err := readEndpoint(ctx, tx, c, in)
 	if err != nil {
 		return e, err
 	}
@@ -161,7 +161,7 @@ func (s *service) rotate(ctx context.Context, tx store.Tx, c *api.Call, in byID)
 }
 
 func (s *service) change(ctx context.Context, tx store.Tx, c *api.Call, in webhookChange) (WebhookEndpoint, error) {
-	e, err := readEndpoint(ctx, tx, byID{in.ID})
+	e, err := readEndpoint(ctx, tx, c, byID{in.ID})
 	if err != nil {
 		return e, err
 	}
@@ -170,7 +170,7 @@ func (s *service) change(ctx context.Context, tx store.Tx, c *api.Call, in webho
 		return e, err
 	}
 	c.After = e.audited()
-	tx.AfterCommit(s.poke)
+	tx.AfterCommit(s.wake.Poke)
 	_, err = db.Exec(ctx, tx, "change a webhook endpoint", `UPDATE webhook_endpoints SET name = $2, url = $3, events = $4, paused = $5 WHERE id = $1`,
 		e.ID, e.Name, e.URL, e.Events, e.Paused)
 	return e, err
@@ -178,7 +178,7 @@ func (s *service) change(ctx context.Context, tx store.Tx, c *api.Call, in webho
 
 // deleteEndpoint leaves the deliveries, which may be many, to the purge.
 func deleteEndpoint(ctx context.Context, tx store.Tx, c *api.Call, in byID) (WebhookEndpoint, error) {
-	e, err := readEndpoint(ctx, tx, in)
+	e, err := readEndpoint(ctx, tx, c, in)
 	if err != nil {
 		return e, err
 	}

@@ -5,6 +5,7 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/office/internal/readtx"
 	"meridian/central/store"
 )
 
@@ -14,27 +15,19 @@ func op(path, id, summary, description string) api.Op {
 		Permission: access.WebhooksManage, And: []access.Permission{access.MoneyRead}, Scope: api.National}
 }
 
-func get[In, Out any](s *service, o api.Op, fn func(context.Context, store.Tx, In) (Out, error)) {
-	api.Get(s.API, o, func(ctx context.Context, _ *api.Call, in In) (Out, error) {
-		return store.Read(ctx, s.DB, o.ID, func(ctx context.Context, tx store.Tx) (Out, error) { return fn(ctx, tx, in) })
-	})
-}
-
 func (s *service) routes() {
-	get(s, op("", "list-webhooks", "List the webhook endpoints", ""), listEndpoints)
+	readtx.Get(s.Env, op("", "list-webhooks", "List the webhook endpoints", ""), listEndpoints)
 	api.Post(s.API, op("", "create-webhook", "Add a webhook endpoint", "It gets the events from now on. Only this response has its secret."), s.create)
-	get(s, op("/event-types", "list-webhook-event-types", "List the event types that a filter may name", ""),
-		func(context.Context, store.Tx, struct{}) (api.List[WebhookEventType], error) {
-			return eventTypes(), nil
-		})
-	get(s, op("/{id}", "get-webhook", "Get a webhook endpoint", ""), readEndpoint)
+	readtx.Get(s.Env, op("/event-types", "list-webhook-event-types", "List the event types that a filter may name", ""),
+		readtx.Plain(eventTypes))
+	readtx.Get(s.Env, op("/{id}", "get-webhook", "Get a webhook endpoint", ""), readEndpoint)
 	api.Post(s.API, op("/{id}", "change-webhook", "Replace an endpoint's settings", "Pending deliveries go to the new address."), s.change)
 	api.Post(s.API, op("/{id}/delete", "delete-webhook", "Delete an endpoint", "Its pending deliveries are never sent."), deleteEndpoint)
 	api.Post(s.API, op("/{id}/secret", "replace-webhook-secret", "Give an endpoint a new secret", "For 24 hours, deliveries are signed with the previous secret too."), s.rotate)
 	api.Post(s.API, op("/{id}/test", "test-webhook", "Queue a test event for an endpoint", ""), s.test)
 	api.Post(s.API, op("/{id}/replay", "replay-failed-webhooks", "Send the failed deliveries again, and those that wait for a retry", "One call takes at most 10,000."), s.replayFailed)
-	get(s, op("/{id}/deliveries", "list-webhook-deliveries", "List an endpoint's deliveries, the newest first", ""), listDeliveries)
-	get(s, op("/{id}/deliveries/{delivery}", "get-webhook-delivery", "Get a delivery", ""), readDelivery)
+	readtx.Get(s.Env, op("/{id}/deliveries", "list-webhook-deliveries", "List an endpoint's deliveries, the newest first", ""), listDeliveries)
+	readtx.Get(s.Env, op("/{id}/deliveries/{delivery}", "get-webhook-delivery", "Get a delivery", ""), readDelivery)
 	api.Post(s.API, op("/{id}/deliveries/{delivery}/replay", "replay-webhook-delivery", "Send a delivery again", "It keeps its webhook-id and body."), s.replay)
 }
 
@@ -43,9 +36,9 @@ type WebhookEventType struct {
 	Type string `json:"type"`
 }
 
-func eventTypes() (list api.List[WebhookEventType]) {
+func eventTypes(context.Context, store.Tx) (list api.List[WebhookEventType], _ error) {
 	for _, name := range Types() {
 		list.Items = append(list.Items, WebhookEventType{name})
 	}
-	return list
+	return list, nil
 }

@@ -29,14 +29,6 @@ const (
 var backoff = [...]time.Duration{5 * time.Second, 5 * time.Minute, 30 * time.Minute, 2 * time.Hour, 5 * time.Hour,
 	10 * time.Hour, 14 * time.Hour, 20 * time.Hour, 24 * time.Hour}
 
-// poke makes serve look for due deliveries now.
-func (s *service) poke() {
-	select {
-	case s.wake <- struct{}{}:
-	default:
-	}
-}
-
 // serve starts a goroutine for each endpoint that has a due delivery.
 func (s *service) serve(ctx context.Context) {
 	var wg sync.WaitGroup

@@ -16,6 +16,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/events"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/loop"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
 	"meridian/internal/webhook"
@@ -28,12 +29,12 @@ type service struct {
 	*feature.Env
 	guard  webhook.Guard
 	client *http.Client
-	wake   chan struct{}
+	wake   loop.Signal // makes serve look for due deliveries now
 }
 
 // Register adds the routes, the follower of the event log, the sending loop and the daily purge.
 func Register(env *feature.Env) {
-	s := &service{Env: env, guard: webhook.Guard{Allowed: env.Outside.PrivateTargets}, wake: make(chan struct{}, 1)}
+	s := &service{Env: env, guard: webhook.Guard{Allowed: env.Outside.PrivateTargets}, wake: loop.NewSignal()}
 	s.client = s.guard.Client(timeout)
 	s.routes()
 	env.Events.Follow(`EXISTS (SELECT 1 FROM webhook_endpoints)`, s.follow)
@@ -108,7 +109,7 @@ func (s *service) enqueue(ctx context.Context, tx store.Tx, to []subscriber, lis
 	if len(ids) == 0 {
 		return nil
 	}
-	tx.AfterCommit(s.poke)
+	tx.AfterCommit(s.wake.Poke)
 	_, err := db.Exec(ctx, tx, "queue webhooks", `INSERT INTO webhook_deliveries (endpoint, id, kind, body, created_at, next_at)
 		SELECT endpoint, id, kind, body, $5::TIMESTAMPTZ, $5::TIMESTAMPTZ
 		FROM unnest($1::TEXT[], $2::TEXT[], $3::TEXT[], $4::TEXT[]) AS t (endpoint, id, kind, body)

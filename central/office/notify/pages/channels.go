@@ -48,14 +48,6 @@ func channelTag(ctx context.Context, c *notify.NotificationChannel) web.Cell {
 	return web.Tag(web.OK, web.T(ctx, "On"))
 }
 
-// settingValues gives the settings by the names of the form's fields.
-func settingValues(s *notify.ChannelSettings) map[string]*string {
-	return map[string]*string{
-		"server": &s.Server, "security": &s.Security, "username": &s.Username, "from": &s.From, "system_type": &s.SystemType, "url": &s.URL,
-		"body": &s.Body, "header": &s.Header, "success": &s.Success, "language": &s.Language, "quiet_from": &s.QuietFrom, "quiet_to": &s.QuietTo,
-	}
-}
-
 // channelPage has one form with two buttons: both save, and the second also sends a test.
 func channelPage(r *console.Request) error {
 	var list api.List[notify.NotificationChannel]
@@ -72,10 +64,8 @@ func channelPage(r *console.Request) error {
 		c.Gateway = cmp.Or(r.Query("gateway"), c.Gateway, "smpp")
 	}
 	if !r.Submitted() {
-		for field, value := range settingValues(&c.ChannelSettings) {
-			f.Set(field, *value)
-		}
-		if c.Enabled || !c.SetUp {
+		f.Fill(c.ChannelSettings)
+		if !c.SetUp {
 			f.Set("enabled", "true")
 		}
 	} else if saveChannel(r, c) {
@@ -90,10 +80,8 @@ func channelPage(r *console.Request) error {
 
 func saveChannel(r *console.Request, c *notify.NotificationChannel) bool {
 	f := r.Form
-	in := notify.ChannelChange{ChannelSettings: notify.ChannelSettings{Enabled: f.Checked("enabled"), Gateway: c.Gateway}, Secret: f.Values.Get("secret")}
-	for field, value := range settingValues(&in.ChannelSettings) {
-		*value = f.Get(field)
-	}
+	in := web.Bind(r, f, notify.ChannelChange{})
+	in.Gateway, in.Secret = c.Gateway, f.Values.Get("secret")
 	if f.Get("action") == "test" && c.Channel != notify.Telegram {
 		f.Require(r, "to")
 	}

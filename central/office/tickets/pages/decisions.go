@@ -33,7 +33,7 @@ func changePage(v *view) error {
 		return err
 	}
 	return v.decide(web.T(v, "Change ticket"), web.T(v, "Another priority moves the deadlines. The time used so far still counts."), "change",
-		tickets.Routing{Queue: f.Get("queue"), Category: f.Get("category"), Priority: f.Get("priority"), Assignee: new(f.Get("assignee"))},
+		web.Bind(v, f, tickets.Routing{Assignee: new(f.Get("assignee"))}),
 		f.Select(v.choices.field(v, tickets.Queue, t.Queue)), f.Select(v.choices.field(v, tickets.Category, t.Category)), f.Select(priorityField(v)), f.Select(assignee))
 }
 

@@ -64,9 +64,9 @@ func hourOf(r *console.Request, field string) int {
 func targetPrefix(i int) string { return fmt.Sprintf("targets[%d].", i) }
 
 func fillPolicy(f *web.Form, p sla.Policy) {
-	f.Values = web.NewForm("name", p.Name, "zone", p.Zone, "currency", p.Currency, "tax_code", p.TaxCode, "escalate_to", p.EscalateTo,
-		"holidays", strings.Join(p.Calendar.Holidays, "\n"), "from_hour", strconv.Itoa(p.Calendar.FromHour), "until_hour", strconv.Itoa(p.Calendar.UntilHour)).Values
-	f.Set("weekend", p.Calendar.Weekend...)
+	f.Fill(p)
+	f.Fill(p.Calendar)
+	f.Set("holidays", strings.Join(p.Calendar.Holidays, "\n"))
 	for i, priority := range sla.Priorities() {
 		at, t := targetPrefix(i), p.Target(priority)
 		f.Set(at+"response_minutes", hoursText(t.ResponseMinutes))
@@ -79,8 +79,9 @@ func fillPolicy(f *web.Form, p sla.Policy) {
 
 func readPolicy(r *console.Request, id string) sla.Policy {
 	f := r.Form
-	p := sla.Policy{ID: id, Name: f.Get("name"), Zone: f.Get("zone"), Currency: f.Get("currency"), TaxCode: f.Get("tax_code"), EscalateTo: f.Get("escalate_to"),
-		Calendar: calendar.Calendar{Weekend: f.List("weekend"), Holidays: f.List("holidays"), FromHour: hourOf(r, "from_hour"), UntilHour: hourOf(r, "until_hour")}}
+	p := web.Bind(r, f, sla.Policy{})
+	p.ID, p.Calendar = id, calendar.Calendar{Weekend: f.List("weekend"), Holidays: f.List("holidays"),
+		FromHour: hourOf(r, "from_hour"), UntilHour: hourOf(r, "until_hour")}
 	for i, priority := range sla.Priorities() {
 		at := targetPrefix(i)
 		p.Targets = append(p.Targets, sla.Target{Priority: priority, AroundTheClock: f.Checked(at + "around_the_clock"),

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strconv"
 
 	"github.com/a-h/templ"
 
@@ -54,13 +53,15 @@ func choicePage(r *console.Request) error {
 		return err
 	}
 	f, c := r.Form, list.find(r.Query("kind"), r.Query("id"))
+	in := web.Bind(r, f, tickets.Choice{})
+	in.Kind, in.ID = c.Kind, c.ID
 	switch {
 	case kindName(r, c.Kind) == "":
 		return r.Redirect(settingsPath, "")
 	case !r.Submitted():
-		f.Values = web.NewForm("name", c.Name, "queue", c.Queue, "priority", cmp.Or(c.Priority, "normal"), "text", c.Text, "retired", strconv.FormatBool(c.Retired)).Values
-	case r.Submit("/v1/ticket-settings", tickets.Choice{Kind: c.Kind, ID: c.ID, Name: f.Get("name"), Queue: f.Get("queue"), Priority: f.Get("priority"),
-		Text: f.Get("text"), Retired: f.Checked("retired")}, nil):
+		c.Priority = cmp.Or(c.Priority, "normal")
+		f.Fill(c)
+	case r.Submit("/v1/ticket-settings", in, nil):
 		return r.Redirect(settingsPath, web.T(r, "The setting was saved."))
 	}
 	own := map[string]templ.Component{

@@ -75,8 +75,8 @@ func listPage(r *console.Request) error {
 	}.Serve(r)
 }
 
-func settingsOf(f *web.Form) webhooks.WebhookSettings {
-	return webhooks.WebhookSettings{Name: f.Get("name"), URL: f.Get("url"), Events: f.Values["events"], Paused: f.Checked("paused")}
+func settingsOf(r *console.Request) webhooks.WebhookSettings {
+	return web.Bind(r, r.Form, webhooks.WebhookSettings{})
 }
 
 // typeOptions keeps the groups that were set through the API.
@@ -86,7 +86,7 @@ func typeOptions(chosen []string) []web.Option {
 
 func newPage(r *console.Request) error {
 	var e endpoint
-	if r.Submitted() && r.Form.Require(r, "name", "url") && r.Submit(route, settingsOf(r.Form), &e) {
+	if r.Submitted() && r.Form.Require(r, "name", "url") && r.Submit(route, settingsOf(r), &e) {
 		return showSecret(r, &e)
 	}
 	title := web.T(r, "Add endpoint")
@@ -112,13 +112,8 @@ func editPage(r *console.Request) error {
 	}
 	f, back := r.Form, web.Path(home, e.ID)
 	if !r.Submitted() {
-		f.Set("name", e.Name)
-		f.Set("url", e.URL)
-		f.Set("events", e.Events...)
-		if e.Paused {
-			f.Set("paused", "true")
-		}
-	} else if f.Require(r, "name", "url") && r.Submit(web.Path(route, e.ID), settingsOf(f), nil) {
+		f.Fill(e.WebhookSettings)
+	} else if f.Require(r, "name", "url") && r.Submit(web.Path(route, e.ID), settingsOf(r), nil) {
 		return r.Redirect(back, web.T(r, "The endpoint was saved."))
 	}
 	title := web.T(r, "Edit endpoint")
