@@ -3,12 +3,12 @@ package assurance
 import (
 	"cmp"
 	"context"
-	"math"
 	"strings"
 
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/clause"
 	"meridian/central/store"
 	"meridian/internal/money"
 )
@@ -66,20 +66,25 @@ func load(ctx context.Context, tx store.Tx, id string) (AssuranceCase, error) {
 	return rows[0].view(), nil
 }
 
-func (s *service) list(ctx context.Context, _ *api.Call, in caseFilter) (out api.List[AssuranceCase], _ error) {
-	below, id := int64(math.MaxInt64), ""
-	if err := db.ParseCursor(in.After, &below, &id); err != nil {
+func get(ctx context.Context, tx store.Tx, _ *api.Call, in caseRef) (AssuranceCase, error) {
+	return load(ctx, tx, in.ID)
+}
+
+func list(ctx context.Context, tx store.Tx, _ *api.Call, in caseFilter) (out api.List[AssuranceCase], _ error) {
+	where := clause.Where{Args: []any{in.Limit + 1}}
+	if err := where.After(in.After, `(abs(amount), id) < (?::INT8, ?::TEXT)`, new(int64), new(string)); err != nil {
 		return out, err
 	}
 	if in.Rule != "" && ruleNamed(in.Rule).find == nil {
 		return out, fault.Bad("rule", in.Rule, "there is no such rule", "choose one from the list of rules")
 	}
-	rows, err := store.Read(ctx, s.Reports, "assurance.cases", func(ctx context.Context, tx store.Tx) ([]caseRow, error) {
-		return db.Rows[caseRow](ctx, tx, "list cases", selectCases+`WHERE (abs(amount), id) < ($1::INT8, $2::TEXT)
-			AND $3::TEXT IN ('', outcome, CASE outcome WHEN '' THEN 'open' ELSE 'closed' END) AND $4::TEXT IN ('', rule) AND $5::TEXT IN ('', owner)
-			AND $6::TEXT IN ('', evidence ->> 'region') AND $7::TEXT IN ('', evidence ->> 'customer', evidence ->> 'other_customer')
-			ORDER BY abs(amount) DESC, id DESC LIMIT $8`, below, id, in.State, in.Rule, in.Owner, in.Region, in.Customer, in.Limit+1)
-	})
+	where.Filter(`?::TEXT IN (outcome, CASE outcome WHEN '' THEN 'open' ELSE 'closed' END)`, in.State)
+	where.Filter(`rule = ?`, in.Rule)
+	where.Filter(`owner = ?`, in.Owner)
+	where.Filter(`evidence ->> 'region' = ?::TEXT`, in.Region)
+	where.Filter(`?::TEXT IN (evidence ->> 'customer', evidence ->> 'other_customer')`, in.Customer)
+	rows, err := db.Rows[caseRow](ctx, tx, "list cases",
+		selectCases+`WHERE `+where.SQL()+` ORDER BY abs(amount) DESC, id DESC LIMIT $1`, where.Args...)
 	page := api.ListOf(rows, in.Limit, func(r caseRow) string { return db.Cursor(int64(max(r.Effect, -r.Effect)), r.ID) })
 	return api.List[AssuranceCase]{Items: db.Column(page.Items, caseRow.view), Next: page.Next}, err
 }

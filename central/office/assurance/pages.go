@@ -185,7 +185,8 @@ func act(r *console.Request, action string, in any) error {
 
 func casePage(r *console.Request) error {
 	target, f := web.Path(casesRoute, r.Param("id")), r.Form
-	if r.Submitted() && f.Require(r, "outcome", "note") && r.Submit(target+"/close", CaseOutcome{Outcome: f.Get("outcome"), Note: f.Get("note"), Recovered: f.Decimal("recovered")}, nil) {
+	outcome := web.Bind(r, f, CaseOutcome{Recovered: f.Decimal("recovered")})
+	if r.Submitted() && f.Require(r, "outcome", "note") && r.Submit(target+"/close", outcome, nil) {
 		return r.Redirect(web.URL(casesPath, "state", "open"), web.T(r, "The case was closed."))
 	}
 	var c AssuranceCase

@@ -83,10 +83,7 @@ func scale(a money.Amount, n, d int64) money.Amount {
 
 // rounded rounds an estimate, which is not negative, to the currency's minor unit.
 func rounded(a money.Amount, c money.Currency) money.Amount {
-	unit := money.Amount(money.Micro)
-	for range c.Places() {
-		unit /= 10
-	}
+	unit := c.MinorUnit()
 	return (a + unit/2) / unit * unit
 }
 

@@ -9,6 +9,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/readtx"
 	"meridian/central/office/jobs/long"
 	"meridian/central/store"
 	"meridian/internal/money"
@@ -70,10 +71,8 @@ func (s *service) routes() {
 		return long.Start(ctx, tx, s.Jobs, runJob)
 	})
 	api.Post(s.API, op("/rules/{rule}", "change-assurance-rule", "Give a rule an owner, or turn it off"), s.changeRule)
-	api.Get(s.API, op("/cases", "list-assurance-cases", "List cases, the largest first"), s.list)
-	api.Get(s.API, op("/cases/{id}", "get-assurance-case", "Get a case"), func(ctx context.Context, _ *api.Call, in caseRef) (AssuranceCase, error) {
-		return store.Read(ctx, s.DB, "assurance.case", func(ctx context.Context, tx store.Tx) (AssuranceCase, error) { return load(ctx, tx, in.ID) })
-	})
+	readtx.Report(s.Env, op("/cases", "list-assurance-cases", "List cases, the largest first"), list)
+	readtx.Get(s.Env, op("/cases/{id}", "get-assurance-case", "Get a case"), get)
 	api.Post(s.API, op("/cases/{id}/assign", "assign-assurance-case", "Give a case an owner"), s.assign)
 	api.Post(s.API, op("/cases/{id}/close", "close-assurance-case", "Record a case's outcome"), s.close)
 	api.Post(s.API, op("/cases/{id}/reopen", "reopen-assurance-case", "Withdraw a case's outcome"), reopen)

@@ -3,32 +3,19 @@ package campaigns
 import (
 	"cmp"
 	"context"
-	"strconv"
 	"time"
 
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/office/churn"
 	"meridian/central/office/console"
+	"meridian/central/office/customers"
 	"meridian/internal/web"
 )
 
-// texts gives a draft's text values by the names of the form's fields.
-func texts(d *CampaignDraft) map[string]*string {
-	a := &d.Audience
-	return map[string]*string{
-		"name": &d.Name, "channel": &d.Channel, "subject": &d.Subject, "text": &d.Text,
-		"region": &a.Region, "offering": &a.Offering, "status": &a.Status, "balance": &a.Balance, "min_balance": &a.MinBalance, "max_balance": &a.MaxBalance,
-		"kind": &a.Kind, "segment": &a.Segment, "tag": &a.Tag, "language": &a.Language, "risk": &a.Risk,
-	}
-}
-
 func fillForm(ctx context.Context, f *web.Form, d *CampaignDraft) {
-	for name, value := range texts(d) {
-		f.Set(name, *value)
-	}
-	f.Set("per_minute", strconv.Itoa(d.PerMinute))
-	f.Set("control_percent", strconv.Itoa(d.ControlPercent))
+	f.Fill(d)
+	f.Fill(d.Audience) // the form names its fields without a prefix
 	zone := web.LocaleOf(ctx).Zone
 	if from := d.Audience.From; !from.IsZero() {
 		f.Set("from", from.In(zone).Format(time.DateOnly))
@@ -38,30 +25,12 @@ func fillForm(ctx context.Context, f *web.Form, d *CampaignDraft) {
 	}
 }
 
-func readForm(ctx context.Context, f *web.Form) (d CampaignDraft) {
-	for name, value := range texts(&d) {
-		*value = f.Get(name)
+func readForm(ctx context.Context, f *web.Form) CampaignDraft {
+	d := web.Bind(ctx, f, CampaignDraft{})
+	d.Audience = web.Bind(ctx, f, customers.Audience{MinBalance: f.Decimal("min_balance"), MaxBalance: f.Decimal("max_balance")})
+	if !d.Audience.To.IsZero() {
+		d.Audience.To = d.Audience.To.AddDate(0, 0, 1)
 	}
-	d.Audience.MinBalance, d.Audience.MaxBalance = f.Decimal("min_balance"), f.Decimal("max_balance")
-	number := func(name string) int {
-		n, err := strconv.Atoi(cmp.Or(f.Decimal(name), "0"))
-		if err != nil {
-			f.Fail(name, web.T(ctx, "Enter a whole number."))
-		}
-		return n
-	}
-	d.PerMinute, d.ControlPercent = number("per_minute"), number("control_percent")
-	day := func(name string, daysLater int) time.Time {
-		t, err := time.ParseInLocation(time.DateOnly, f.Get(name), web.LocaleOf(ctx).Zone)
-		if err == nil {
-			return t.AddDate(0, 0, daysLater)
-		}
-		if f.Get(name) != "" {
-			f.Fail(name, web.T(ctx, "Enter a valid date."))
-		}
-		return time.Time{}
-	}
-	d.Audience.From, d.Audience.To = day("from", 0), day("to", 1)
 	return d
 }
 

@@ -12,6 +12,8 @@ import (
 	"meridian/central/office/churn"
 	"meridian/central/office/customers"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/clause"
+	"meridian/central/office/internal/readtx"
 	"meridian/central/office/jobs"
 	"meridian/central/office/notify"
 	"meridian/central/store"
@@ -42,23 +44,22 @@ func (s *service) routes() {
 	op := func(path, id, summary, description string) api.Op {
 		return api.Op{Path: route + path, ID: id, Summary: summary, Description: description, Tag: "Campaigns", Permission: access.CampaignsSend, Scope: api.National}
 	}
-	api.Get(s.API, op("", "list-campaigns", "List campaigns, newest first", ""), s.list)
+	readtx.Report(s.Env, op("", "list-campaigns", "List campaigns, newest first", ""), s.list)
 	api.Post(s.API, op("", "create-campaign", "Create a draft of a campaign", "Nothing is sent until it is started."), s.create)
-	api.Get(s.API, op("/{id}", "get-campaign", "Get a campaign with the counts of its messages", ""), s.get)
+	readtx.Get(s.Env, op("/{id}", "get-campaign", "Get a campaign with the counts of its messages", ""), s.get)
 	api.Post(s.API, op("/{id}", "change-campaign", "Replace a draft of a campaign", ""), s.change)
-	api.Get(s.API, op("/{id}/preview", "preview-campaign", "Count a campaign's recipients and show its message", ""), s.preview)
+	readtx.Report(s.Env, op("/{id}/preview", "preview-campaign", "Count a campaign's recipients and show its message", ""),
+		s.preview)
 	api.Post(s.API, op("/{id}/start", "start-campaign", "Start sending a campaign", ""), s.start)
 	api.Post(s.API, op("/{id}/cancel", "cancel-campaign", "Cancel a campaign", "Messages that have not left yet are skipped."), s.cancel)
 }
 
-func (s *service) list(ctx context.Context, _ *api.Call, in api.Page) (api.List[Campaign], error) {
-	before, id := time.Date(9999, time.January, 1, 0, 0, 0, 0, time.UTC), ""
-	if err := db.ParseCursor(in.After, &before, &id); err != nil {
+func (s *service) list(ctx context.Context, tx store.Tx, _ *api.Call, in api.Page) (api.List[Campaign], error) {
+	where := clause.Where{Args: []any{in.Limit + 1}}
+	if err := where.After(in.After, `(created_at, id) < (?, ?)`, new(time.Time), new(string)); err != nil {
 		return api.List[Campaign]{}, err
 	}
-	found, err := store.Read(ctx, s.Reports, "campaigns.list", func(ctx context.Context, tx store.Tx) ([]Campaign, error) {
-		return read(ctx, tx, `(created_at, id) < ($1, $2) ORDER BY created_at DESC, id DESC LIMIT $3`, before, id, in.Limit+1)
-	})
+	found, err := read(ctx, tx, where.SQL()+` ORDER BY created_at DESC, id DESC LIMIT $1`, where.Args...)
 	return api.ListOf(found, in.Limit, func(c Campaign) string { return db.Cursor(c.CreatedAt, c.ID) }), err
 }
 
@@ -71,17 +72,15 @@ func (s *service) create(ctx context.Context, tx store.Tx, call *api.Call, in Ca
 	return c, save(ctx, tx, &c)
 }
 
-func (s *service) get(ctx context.Context, _ *api.Call, in campaignRef) (Campaign, error) {
-	return store.Read(ctx, s.DB, "campaigns.get", func(ctx context.Context, tx store.Tx) (Campaign, error) {
-		c, err := load(ctx, tx, in.ID)
-		if err == nil && c.StartedAt != nil {
-			c.Messages, err = notify.Counts(ctx, tx, c.key())
-		}
-		if err == nil && c.StartedAt != nil && c.ControlPercent > 0 {
-			c.Effect, err = readEffect(ctx, tx, &c)
-		}
-		return c, err
-	})
+func (s *service) get(ctx context.Context, tx store.Tx, _ *api.Call, in campaignRef) (Campaign, error) {
+	c, err := load(ctx, tx, in.ID)
+	if err == nil && c.StartedAt != nil {
+		c.Messages, err = notify.Counts(ctx, tx, c.key())
+	}
+	if err == nil && c.StartedAt != nil && c.ControlPercent > 0 {
+		c.Effect, err = readEffect(ctx, tx, &c)
+	}
+	return c, err
 }
 
 func loadDraft(ctx context.Context, tx store.Tx, call *api.Call, id string) (Campaign, error) {
@@ -105,20 +104,20 @@ func (s *service) change(ctx context.Context, tx store.Tx, call *api.Call, in ca
 	return c, save(ctx, tx, &c)
 }
 
-func (s *service) preview(ctx context.Context, _ *api.Call, in campaignRef) (CampaignPreview, error) {
-	return store.Read(ctx, s.Reports, "campaigns.preview", func(ctx context.Context, tx store.Tx) (out CampaignPreview, err error) {
-		c, err := load(ctx, tx, in.ID)
-		if err != nil {
-			return out, err
-		}
-		out.Matching, out.Recipients, err = c.Audience.Count(ctx, tx, c.purpose())
-		out.Control = out.Recipients * int64(c.ControlPercent) / 100
-		out.Minutes = (out.Recipients + int64(c.PerMinute) - 1) / int64(c.PerMinute)
-		sample := s.message(ctx, &c, customers.Recipient{Language: c.Audience.Language}, s.PublicURL(unsubscribePath+"…"))
-		name := strings.NewReplacer("{name}", "Alex Example")
-		out.Subject, out.Text = name.Replace(sample.Subject), name.Replace(sample.Text)
+func (s *service) preview(
+	ctx context.Context, tx store.Tx, _ *api.Call, in campaignRef,
+) (out CampaignPreview, err error) {
+	c, err := load(ctx, tx, in.ID)
+	if err != nil {
 		return out, err
-	})
+	}
+	out.Matching, out.Recipients, err = c.Audience.Count(ctx, tx, c.purpose())
+	out.Control = out.Recipients * int64(c.ControlPercent) / 100
+	out.Minutes = (out.Recipients + int64(c.PerMinute) - 1) / int64(c.PerMinute)
+	sample := s.message(ctx, &c, customers.Recipient{Language: c.Audience.Language}, s.PublicURL(unsubscribePath+"…"))
+	name := strings.NewReplacer("{name}", "Alex Example")
+	out.Subject, out.Text = name.Replace(sample.Subject), name.Replace(sample.Text)
+	return out, err
 }
 
 func (s *service) start(ctx context.Context, tx store.Tx, call *api.Call, in campaignRef) (Campaign, error) {

@@ -8,6 +8,8 @@ import (
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/clause"
+	"meridian/central/office/internal/readtx"
 	"meridian/central/office/jobs/long"
 	"meridian/central/store"
 )
@@ -30,11 +32,11 @@ func (s *service) routes() {
 	op := func(path, id, summary string, needs ...access.Permission) api.Op {
 		return api.Op{Path: route + path, ID: id, Summary: summary, Tag: "Churn risk", Permission: needs[0], And: needs[1:], Scope: api.National}
 	}
-	api.Get(s.API, op("", "get-churn-model", "Get the churn model's quality and risk groups", access.ReportsRead), func(ctx context.Context, _ *api.Call, _ struct{}) (ChurnModel, error) {
-		return store.Read(ctx, s.DB, "churn.model", Current)
-	})
+	readtx.Get(s.Env, op("", "get-churn-model", "Get the churn model's quality and risk groups", access.ReportsRead),
+		readtx.Plain(Current))
 	api.Post(s.API, op("/runs", "train-churn-model", "Train the model and score the customers now", access.ReportsManage), s.start)
-	api.Get(s.API, op("/scores", "list-churn-scores", "List customers, the highest risk first", access.ReportsRead, access.CustomersRead, access.MoneyRead), s.list)
+	readtx.Report(s.Env, op("/scores", "list-churn-scores", "List customers, the highest risk first", access.ReportsRead, access.CustomersRead, access.MoneyRead),
+		listScores)
 }
 
 // Current describes the model in use.
@@ -65,18 +67,18 @@ func (s *service) start(ctx context.Context, tx store.Tx, _ *api.Call, in ChurnR
 	return long.Start(ctx, tx, s.Jobs, trainJob)
 }
 
-func (s *service) list(ctx context.Context, _ *api.Call, in scoreFilter) (api.List[ChurnScore], error) {
-	below, id := int64(million+1), ""
-	if err := db.ParseCursor(in.After, &below, &id); err != nil {
+func listScores(ctx context.Context, tx store.Tx, _ *api.Call, in scoreFilter) (api.List[ChurnScore], error) {
+	where := clause.Where{Args: []any{in.Limit + 1}}
+	where.Filter(`s.risk_group = ?`, in.Group)
+	where.Filter(`s.customer = ?`, in.Customer)
+	where.Filter(`EXISTS (SELECT 1 FROM accounts AS a JOIN subscriptions AS l ON l.account = a.id
+		WHERE a.customer = c.id AND l.home = ?)`, in.Region)
+	if err := where.After(in.After, `(s.risk, s.customer) < (?, ?)`, new(int64), new(string)); err != nil {
 		return api.List[ChurnScore]{}, err
 	}
-	scores, err := store.Read(ctx, s.Reports, "churn.scores", func(ctx context.Context, tx store.Tx) ([]ChurnScore, error) {
-		return db.Rows[ChurnScore](ctx, tx, "list churn scores", `SELECT s.customer, c.name, s.risk::FLOAT8 AS risk, s.risk_group AS "group", s.reasons::JSONB AS reasons
-			FROM churn_scores AS s JOIN customers AS c ON c.id = s.customer
-			WHERE s.model = `+currentModel+` AND (s.risk, s.customer) < ($1, $2) AND $3::TEXT IN ('', s.risk_group) AND $4::TEXT IN ('', s.customer)
-				AND ($5::TEXT = '' OR EXISTS (SELECT 1 FROM accounts AS a JOIN subscriptions AS l ON l.account = a.id WHERE a.customer = c.id AND l.home = $5::TEXT))
-			ORDER BY s.risk DESC, s.customer DESC LIMIT $6`, below, id, in.Group, in.Customer, in.Region, in.Limit+1)
-	})
+	scores, err := db.Rows[ChurnScore](ctx, tx, "list churn scores", `SELECT s.customer, c.name, s.risk::FLOAT8 AS risk,
+			s.risk_group AS "group", s.reasons::JSONB AS reasons FROM churn_scores AS s JOIN customers AS c ON c.id = s.customer
+		WHERE s.model = `+currentModel+` AND `+where.SQL()+` ORDER BY s.risk DESC, s.customer DESC LIMIT $1`, where.Args...)
 	for i := range scores {
 		scores[i].Risk /= million
 		for j, r := range scores[i].Reasons {

@@ -12,6 +12,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/fault"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/loop"
 	"meridian/central/office/jobs"
 	"meridian/central/office/notify"
 	"meridian/central/store"
@@ -108,14 +109,9 @@ func keepLease(ctx context.Context, run *jobs.Run, work func(context.Context) er
 	working, stop := context.WithTimeout(ctx, maxRunTime)
 	defer stop()
 	renewing.Go(func() {
-		for {
-			select {
-			case <-working.Done():
-				return
-			case <-time.After(renewLease):
-				if run.Commit(ctx, func(context.Context, store.Tx, *jobs.Job, *jobs.Progress) error { return nil }) != nil {
-					stop()
-				}
+		for loop.Sleep(working, renewLease) {
+			if run.Commit(ctx, func(context.Context, store.Tx, *jobs.Job, *jobs.Progress) error { return nil }) != nil {
+				stop()
 			}
 		}
 	})

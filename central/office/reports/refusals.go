@@ -21,21 +21,6 @@ const (
 	keepRefusals = 400 * 24 * time.Hour
 )
 
-func (s *Service) followRefusals(ctx context.Context) {
-	tick := time.NewTicker(sampleEvery)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-			if err := s.SampleRefusals(ctx); err != nil && ctx.Err() == nil {
-				s.env.Log.Warn("refused logins were not sampled", "error", err)
-			}
-		}
-	}
-}
-
 // SampleRefusals stores the newest refusals of each reachable region. Repeating it, on any server, counts none twice.
 func (s *Service) SampleRefusals(ctx context.Context) error {
 	regions, failed := store.Read(ctx, s.env.DB, "reports.regions", func(ctx context.Context, tx store.Tx) ([]string, error) {

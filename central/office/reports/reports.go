@@ -10,11 +10,12 @@ import (
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/loop"
+	"meridian/central/office/internal/readtx"
+	"meridian/central/office/internal/tz"
 	"meridian/central/office/jobs"
 	"meridian/central/office/notify"
-	"meridian/internal/invariant"
 	"meridian/internal/web"
-	"meridian/internal/zones"
 )
 
 // Limits.
@@ -38,10 +39,9 @@ type Service struct {
 
 // Register adds the routes, pages, jobs and loops.
 func Register(env *feature.Env, n *notify.Service) *Service {
-	zone, err := zones.Load("", env.Installation.Zone)
-	invariant.Check(err == nil, "the installation's zone was validated: %v", err)
-	s := &Service{env: env, zone: zone, notify: n, texts: web.MustCatalog(locales), running: make(chan struct{}, runningMost),
-		panels: panelCache{entries: map[string]*cachedPanel{}, queue: make(chan *cachedPanel, maxPanels)}}
+	s := &Service{env: env, zone: tz.Of(env.Installation), notify: n, texts: web.MustCatalog(locales),
+		running: make(chan struct{}, runningMost),
+		panels:  panelCache{entries: map[string]*cachedPanel{}, queue: make(chan *cachedPanel, maxPanels)}}
 
 	op := func(path, id, summary, description string) api.Op {
 		return api.Op{Path: path, ID: id, Summary: summary, Description: description, Tag: "Reports", Permission: access.ReportsRead, Scope: api.Filtered}
@@ -53,7 +53,8 @@ func Register(env *feature.Env, n *notify.Service) *Service {
 	api.Get(env.API, op("/v1/reports", "list-reports", "List the reports", "Only those that the user may run."), listReports)
 	api.GetFile(env.API, run, "application/json", s.serve)
 	api.Get(env.API, op("/v1/dashboard", "get-dashboard", "Get the user's dashboard", "Figures that are slow to compute are kept, and renewed in the background."), s.dashboard)
-	api.Get(env.API, op("/v1/saved-reports", "list-saved-reports", "List saved reports", "The user's own, and those shared with them."), s.listSaved)
+	readtx.Get(env, op("/v1/saved-reports", "list-saved-reports", "List saved reports", "The user's own, and those shared with them."),
+		listSaved)
 	api.Post(env.API, op("/v1/saved-reports", "save-report", "Save a report",
 		"It replaces the user's report of the same title. A schedule or other users need reports:manage."), s.save)
 	api.Post(env.API, op("/v1/saved-reports/{id}/delete", "delete-saved-report", "Delete a saved report",
@@ -62,7 +63,7 @@ func Register(env *feature.Env, n *notify.Service) *Service {
 	env.Jobs.Register(jobs.Kind{Name: deliverJob, Run: s.deliver})
 	env.Jobs.Schedule(jobs.Kind{Name: "reports.schedule", Run: jobs.Steps(s.enqueueDue)}, jobs.Every(time.Hour))
 	env.Run(s.renewPanels)
-	env.Run(s.followRefusals)
+	loop.Start(env, loop.Loop{Name: "sample refused logins", Every: sampleEvery, Step: s.SampleRefusals})
 	registerPages(env.Console)
 	return s
 }

@@ -109,7 +109,7 @@ func minorUnits(ctx context.Context, tx store.Tx) (parameter, error) {
 	currencies, err := db.Values[money.Currency](ctx, tx, "list currencies", `SELECT DISTINCT currency FROM accounts`)
 	units := map[money.Currency]string{}
 	for _, c := range currencies {
-		units[c] = "1000000"[:7-c.Places()]
+		units[c] = strconv.FormatInt(int64(c.MinorUnit()), 10)
 	}
 	return parameter{"JSONB", jsonOf(units)}, err
 }

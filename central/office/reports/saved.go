@@ -57,10 +57,8 @@ func (r savedRow) shownTo(user access.Principal) SavedReport {
 	return r.SavedReport
 }
 
-func (s *Service) listSaved(ctx context.Context, c *api.Call, _ struct{}) (api.List[SavedReport], error) {
-	rows, err := store.Read(ctx, s.env.DB, "reports.saved", func(ctx context.Context, tx store.Tx) ([]savedRow, error) {
-		return readSaved(ctx, tx, visibleTo, c.User.ID)
-	})
+func listSaved(ctx context.Context, tx store.Tx, c *api.Call, _ struct{}) (api.List[SavedReport], error) {
+	rows, err := readSaved(ctx, tx, visibleTo, c.User.ID)
 	return api.List[SavedReport]{Items: db.Column(rows, func(r savedRow) SavedReport { return r.shownTo(c.User) })}, err
 }
 
