@@ -1,4 +1,4 @@
-package webhooks_test
+package support_test
 
 import (
 	"fmt"
@@ -7,28 +7,18 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
 
-	"meridian/central"
 	"meridian/central/access"
 	"meridian/central/office/officetest"
 	"meridian/central/office/webhooks"
 )
 
-// start returns a centre whose clock moves only by skip.
-func start(t *testing.T) (c *officetest.Centre, skip func(time.Duration)) {
-	var passed atomic.Int64
-	began := time.Now().Truncate(time.Second)
-	c = officetest.Start(t, allowLoopback, func(cfg *central.Config) {
-		cfg.OfficeClock = func() time.Time { return began.Add(time.Duration(passed.Load())) }
-	})
-	return c, func(d time.Duration) { passed.Add(int64(d)) }
-}
-
 func TestEventsAreDelivered(t *testing.T) {
-	c, skip := start(t)
+	t.Parallel()
+	w := startStill(t, time.Now(), allowLoopback)
+	c := w.Centre
 	s := c.Subscriber("Anna", "anna", "north", "")
 	dead := listen(t, c, "dead", hang)
 	crm := listen(t, c, "<script>crm", http.StatusOK, "payment.*")
@@ -54,7 +44,7 @@ func TestEventsAreDelivered(t *testing.T) {
 		t.Errorf("the replay is %s with %v", again.body, again.header)
 	}
 	officetest.Eventually(t, "the replay is logged", func() bool { return len(deliveries(c, crm, "state=delivered")) == 1 })
-	skip(25 * time.Hour)
+	w.Pass(25 * time.Hour)
 	c.Post(crm.path+"/test", body{}, nil)
 	if test := crm.await(t, 3)[2]; test.Type != webhooks.TestType || test.signedWith(crm.Secret) || !test.signedWith(rotated.Secret) {
 		t.Errorf("a day after the new secret: %s with %v", test.body, test.header)
@@ -74,13 +64,13 @@ func TestEventsAreDelivered(t *testing.T) {
 		}
 	}
 	c.Refused(http.StatusNotFound, http.MethodPost, "/v1/webhooks/unknown/test", body{})
-	checkPages(t, c, crm, m.id())
+	checkWebhookPages(t, c, crm, m.id())
 
-	skip(32 * 24 * time.Hour)
+	w.Pass(32 * 24 * time.Hour)
 	officetest.Eventually(t, "old deliveries are purged", func() bool { return len(deliveries(c, crm, "type=payment.received")) == 0 })
 }
 
-func checkPages(t *testing.T, c *officetest.Centre, crm *receiver, delivery string) {
+func checkWebhookPages(t *testing.T, c *officetest.Centre, crm *receiver, delivery string) {
 	admin, page := c.User("ada", access.Admin), "/console/webhooks/"+crm.ID
 	for path, want := range map[string]string{
 		"/console/webhooks": "<script>crm", "/console/webhooks/new": "invoice.paid", page: "HTTP 200", page + "/edit": "payment.*",
@@ -109,7 +99,9 @@ func checkPages(t *testing.T, c *officetest.Centre, crm *receiver, delivery stri
 }
 
 func TestFailuresAreRetriedAndReplayed(t *testing.T) {
-	c, skip := start(t)
+	t.Parallel()
+	w := startStill(t, time.Now(), allowLoopback)
+	c := w.Centre
 	r := listen(t, c, "crm", http.StatusServiceUnavailable)
 	c.Post(r.path+"/test", body{}, nil)
 	var d webhooks.WebhookDelivery
@@ -119,7 +111,7 @@ func TestFailuresAreRetriedAndReplayed(t *testing.T) {
 		if d.NextAt != nil {
 			wait := d.NextAt.Sub(c.Env.Now())
 			waits = append(waits, wait.String())
-			skip(wait)
+			w.Pass(wait)
 			c.Post(r.path, r.WebhookSettings, nil) // wakes the sender
 		}
 	}
@@ -128,7 +120,7 @@ func TestFailuresAreRetriedAndReplayed(t *testing.T) {
 	}
 
 	r.status.Store(http.StatusGone)
-	skip(time.Minute)
+	w.Pass(time.Minute)
 	var replay webhooks.WebhookReplay
 	if c.Post(r.path+"/replay", body{}, &replay); replay.Queued != 1 {
 		t.Errorf("replayed %+v", replay)
@@ -140,7 +132,7 @@ func TestFailuresAreRetriedAndReplayed(t *testing.T) {
 	})
 	c.Post("/v1/customers", body{"kind": "company", "name": "While paused"}, nil)
 	r.status.Store(http.StatusOK)
-	skip(time.Minute)
+	w.Pass(time.Minute)
 	c.Post(r.path, r.WebhookSettings, nil)
 	officetest.Eventually(t, "both are delivered", func() bool { return len(deliveries(c, r, "state=delivered")) == 2 })
 	if tests := slices.DeleteFunc(r.messages(), func(m message) bool { return m.id() != d.ID }); len(tests) != 12 {
@@ -149,7 +141,7 @@ func TestFailuresAreRetriedAndReplayed(t *testing.T) {
 
 	// The same listener, from a centre that does not allow loopback addresses.
 	c.Server.Close()
-	skip(time.Hour) // past any lease
+	w.Pass(time.Hour) // past any lease
 	c.Config.Outside.PrivateTargets = nil
 	c = officetest.Serve(t, c.Config)
 	if got := c.Refused(http.StatusBadRequest, http.MethodPost, "/v1/webhooks", r.WebhookSettings); got.Field != "url" || !strings.Contains(got.Remedy, "private_targets") {
@@ -165,7 +157,7 @@ func TestFailuresAreRetriedAndReplayed(t *testing.T) {
 }
 
 func TestTheManualListsEachType(t *testing.T) {
-	manual, err := os.ReadFile("../../../docs/webhooks.md")
+	manual, err := os.ReadFile("../../../../../docs/webhooks.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,11 +1,10 @@
-package churn_test
+package insight_test
 
 import (
 	"context"
 	"fmt"
 	"net/http"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -14,45 +13,28 @@ import (
 	"meridian/central/api"
 	"meridian/central/office/campaigns"
 	"meridian/central/office/churn"
-	"meridian/central/office/db"
+	"meridian/central/office/internal/fixture"
 	"meridian/central/office/officetest"
 	"meridian/central/store"
 	"meridian/internal/send/mail/mailtest"
 )
 
-func TestMain(m *testing.M) { officetest.Main(m) }
-
-type body = map[string]any
-
-// world begins on 20 January 2026.
-type world struct {
-	*officetest.Centre
-	t       *testing.T
+// churnWorld begins on 20 January 2026.
+type churnWorld struct {
+	*fixture.World
 	analyst officetest.User
-	days    atomic.Int64
 }
 
-func newWorld(t *testing.T) *world {
-	w := &world{t: t}
-	w.Centre = officetest.Start(t, func(cfg *central.Config) {
-		cfg.Outside.PublicURL = "https://pay.example.net"
-		cfg.OfficeClock = func() time.Time { return time.Date(2026, time.January, 20+int(w.days.Load()), 12, 0, 0, 0, time.UTC) }
-	})
-	w.analyst = w.User("ann", access.Analyst)
-	return w
-}
-
-func (w *world) exec(sql string, args ...any) {
-	w.t.Helper()
-	if _, err := store.Run(w.t.Context(), w.Env.DB, "test", func(ctx context.Context, tx store.Tx) (int64, error) { return db.Exec(ctx, tx, "test", sql, args...) }); err != nil {
-		w.t.Fatal(err)
-	}
+func newChurnWorld(t *testing.T) *churnWorld {
+	w := fixture.StartAt(t, time.Date(2026, time.January, 20, 12, 0, 0, 0, time.UTC),
+		func(cfg *central.Config) { cfg.Outside.PublicURL = publicURL })
+	return &churnWorld{World: w, analyst: w.User("ann", access.Analyst)}
 }
 
 // fill gives 480 customers a payment and traffic on the 10th of each month from January 2025, which is month 0. The first
 // six months are imported. The last month of customer n is n mod 24, and a name such as c13-37 begins with it. In their
 // last two months customers use a fifth of their traffic, and have drops and refusals.
-func (w *world) fill() {
+func (w *churnWorld) fill() {
 	const (
 		people = ` FROM (SELECT n, n % 24 AS last, 'c' || (n % 24)::TEXT || '-' || n::TEXT AS id FROM generate_series(0, 479) AS g (n)) AS p`
 		months = people + `, LATERAL (SELECT m, '2025-01-10 12:00Z'::TIMESTAMPTZ + m * INTERVAL '1 month' AS at,
@@ -72,17 +54,17 @@ func (w *world) fill() {
 		`network_sessions (subscription, started_at, region, nas, session_id, account, service, last_seen, seconds, bytes_in, bytes_out, cause, ipv4, ipv6, ipv6_prefixes,
 			mac, calling_station, called_station, nas_port) SELECT id, at, 'north', '', '', id, '', at, 0, 0, 0, 2, '', '', '', '', '', '', ''` + months + ` WHERE m > last - 2`,
 	} {
-		w.exec(`INSERT INTO ` + sql)
+		w.Exec(`INSERT INTO ` + sql)
 	}
 }
 
-func (w *world) train(in body) (m churn.ChurnModel, high []churn.ChurnScore) {
-	w.t.Helper()
+func (w *churnWorld) train(in body) (m churn.ChurnModel, high []churn.ChurnScore) {
+	w.T.Helper()
 	var job struct{ Job, State, Error string }
 	w.analyst.Post("/v1/churn/runs", in, &job)
-	officetest.Eventually(w.t, "the model is trained", func() bool {
+	w.Await("the model is trained", func() bool {
 		if w.Get("/v1/jobs/"+job.Job, &job); job.Error != "" {
-			w.t.Fatal(job.Error)
+			w.T.Fatal(job.Error)
 		}
 		return job.State == "done"
 	})
@@ -97,7 +79,8 @@ func (w *world) train(in body) (m churn.ChurnModel, high []churn.ChurnScore) {
 }
 
 func TestChurn(t *testing.T) {
-	w := newWorld(t)
+	t.Parallel()
+	w := newChurnWorld(t)
 	if m, high := w.train(body{}); m.State != churn.TooLittle || m.Invented || len(high) > 0 || !strings.Contains(w.Page(w.analyst, "/console/churn").Text(), "too little history") {
 		t.Errorf("without history: %+v", m)
 	}
@@ -124,30 +107,30 @@ func TestChurn(t *testing.T) {
 	w.campaign(high)
 
 	// In the months that are now held out, all who seemed safe have left.
-	w.exec(`INSERT INTO daily_traffic (subscription, day, bytes_in, bytes_out, seconds) SELECT customer, '2026-03-11', 0, 1, 1 FROM campaign_members`)
+	w.Exec(`INSERT INTO daily_traffic (subscription, day, bytes_in, bytes_out, seconds) SELECT customer, '2026-03-11', 0, 1, 1 FROM campaign_members`)
 	if m, high := w.train(body{}); m.State != churn.Weak || !m.Invented || len(high) > 0 {
 		t.Errorf("a model that fails on the held-out months gives scores, or has lost its label: %+v", m)
 	}
 }
 
-func (w *world) olderModel() {
-	w.exec(`UPDATE churn_models SET report = report - 'inputs'`)
+func (w *churnWorld) olderModel() {
+	w.Exec(`UPDATE churn_models SET report = report - 'inputs'`)
 	if page := w.Page(w.analyst, "/console/churn").Text(); !strings.Contains(page, "High risk") || !strings.Contains(page, "older than some of these inputs") {
-		w.t.Errorf("a model without the list of its inputs: %s", page)
+		w.T.Errorf("a model without the list of its inputs: %s", page)
 	}
 }
 
 // supportInputs makes each of them in turn the sign of leaving, in place of refusals and drops.
-func (w *world) supportInputs() {
+func (w *churnWorld) supportInputs() {
 	const (
 		signs   = ` FROM network_sessions`
 		today   = ` FROM (SELECT id AS account, '2026-01-20 00:00Z'::TIMESTAMPTZ AS started_at FROM customers) AS x`
 		tickets = `INSERT INTO tickets (id, customer, account, channel, queue, category, priority, assignee, state, policy, updated_at, response_due, resolution_due,
 			response_breached, resolution_breached, created_at, rating, rated_at) SELECT account || started_at::TEXT, account, '', '', '', '', '', '', 'closed', '', now(), now(), now(), true, true, `
 	)
-	w.exec(`DELETE FROM login_refusals`)
-	w.exec(`UPDATE network_sessions SET cause = 1`)
-	w.exec(`INSERT INTO accounts (id, customer, currency, created_at, number) VALUES ('second', 'c12-12', 'EUR', 0, 999)`)
+	w.Exec(`DELETE FROM login_refusals`)
+	w.Exec(`UPDATE network_sessions SET cause = 1`)
+	w.Exec(`INSERT INTO accounts (id, customer, currency, created_at, number) VALUES ('second', 'c12-12', 'EUR', 0, 999)`)
 	for _, c := range []struct{ table, insert, reason string }{
 		{"tickets", tickets + `started_at, 0, NULL`, "Tickets in 90 days: 2 "},
 		{"tickets", tickets + `'2020-01-01', 2, started_at`, "Support rated 1 or 2 in 90 days: 2 "},
@@ -155,33 +138,33 @@ func (w *world) supportInputs() {
 			SELECT account, started_at, account || started_at::TEXT, 'ticket.sla_breached', '', '', '', 0, '', '{}'`, "Missed SLA targets in 90 days: 2 "},
 		{"portal_activity", `INSERT INTO portal_activity (customer, day, sign_ins, visits, changes) SELECT account, started_at::DATE, 1, 5, 0`, "self-care visit in 30 days: 1 "},
 	} {
-		w.exec(c.insert + signs)
-		w.exec(c.insert + today) // not known when the day began, so it must not be counted
+		w.Exec(c.insert + signs)
+		w.Exec(c.insert + today) // not known when the day began, so it must not be counted
 		w.train(body{})
 		if got := w.Do("GET", "/v1/churn/scores?customer=c12-12", "", nil).Body; !strings.Contains(got, c.reason) {
-			w.t.Errorf("%q is missing in %s", c.reason, got)
+			w.T.Errorf("%q is missing in %s", c.reason, got)
 		}
-		w.exec(`DELETE FROM ` + c.table)
+		w.Exec(`DELETE FROM ` + c.table)
 	}
 }
 
-func (w *world) whoHasLeft() {
-	w.exec(`INSERT INTO daily_charges (account, day, subscription, kind, offering, component, currency, invoice, amount, first_at, last_at, period_start, period_end)
+func (w *churnWorld) whoHasLeft() {
+	w.Exec(`INSERT INTO daily_charges (account, day, subscription, kind, offering, component, currency, invoice, amount, first_at, last_at, period_start, period_end)
 		VALUES ('c1-1', '2025-02-10', 'c1-1', 'fee', 'home', '', 'EUR', '', 1, '2025-02-10', '2025-02-10', '2025-02-10', '2026-02-10')`)
-	w.exec(`INSERT INTO events (customer, at, id, kind, account, subscription, actor, amount, currency, data) VALUES
+	w.Exec(`INSERT INTO events (customer, at, id, kind, account, subscription, actor, amount, currency, data) VALUES
 		('c2-2', '2025-11-01', 'a', 'service.paused', 'c2-2', 'c2-2', '', 0, '', '{"cause":"holiday"}'), ('c3-3', '2025-11-01', 'b', 'service.paused', 'c3-3', 'c3-3', '', 0, '', '{"cause":"debt"}')`)
-	w.exec(`UPDATE subscriptions SET terminated = true, closed_at = $1 WHERE id = 'c20-20'`, w.Env.Now().AddDate(0, 0, -2).UnixMicro())
-	gone, err := store.Read(w.t.Context(), w.Env.Reports, "test", func(ctx context.Context, tx store.Tx) ([]bool, error) {
+	w.Exec(`UPDATE subscriptions SET terminated = true, closed_at = $1 WHERE id = 'c20-20'`, w.Env.Now().AddDate(0, 0, -2).UnixMicro())
+	gone, err := store.Read(w.T.Context(), w.Env.Reports, "test", func(ctx context.Context, tx store.Tx) ([]bool, error) {
 		return churn.Gone(ctx, tx, []string{"c1-1", "c2-2", "c21-21", "c3-3", "c11-11", "c20-20"}, w.Env.Now())
 	})
 	if fmt.Sprint(gone) != "[false false false true true true]" {
-		w.t.Errorf("paid for a year, on holiday, active, suspended, silent, terminated: %v, %v", gone, err)
+		w.T.Errorf("paid for a year, on holiday, active, suspended, silent, terminated: %v, %v", gone, err)
 	}
 }
 
 // campaign writes to the high-risk group. Those who get the message stay, and the control group leaves.
-func (w *world) campaign(high []churn.ChurnScore) {
-	smtp, marketer := mailtest.Start(w.t), w.User("mia", access.Marketer)
+func (w *churnWorld) campaign(high []churn.ChurnScore) {
+	smtp, marketer := mailtest.Start(w.T), w.User("mia", access.Marketer)
 	w.Post("/v1/notification-channels/email", body{"enabled": true, "server": smtp.Addr, "security": "none", "from": "news@example.net"}, nil)
 	for _, s := range append(high, churn.ChurnScore{Customer: "c22-22"}) {
 		w.Post("/v1/customers/change", body{"customer": s.Customer, "emails": []string{s.Customer + "@example.net"}, "consents": body{"marketing_email": true}}, nil)
@@ -190,23 +173,23 @@ func (w *world) campaign(high []churn.ChurnScore) {
 	w.SubmitPage(marketer, page+"/start")
 	var c campaigns.Campaign
 	await := func(what string, done func() bool) {
-		officetest.Eventually(w.t, what, func() bool { w.Get(strings.Replace(page, "/console/", "/v1/", 1), &c); return done() })
+		w.Await(what, func() bool { w.Get(strings.Replace(page, "/console/", "/v1/", 1), &c); return done() })
 	}
 	await("the campaign is sent", func() bool { return c.State == campaigns.Done && c.Messages["sent"] == c.Effect.Contacted.Customers })
 	if e := c.Effect; e.Contacted.Customers+e.Control.Customers != 40 || e.Reduction != nil {
-		w.t.Fatalf("%+v", e)
+		w.T.Fatalf("%+v", e)
 	}
-	w.exec(`INSERT INTO daily_traffic (subscription, day, bytes_in, bytes_out, seconds) SELECT customer, '2026-03-10', 0, 1, 1 FROM notifications WHERE key = $1`, "campaign:"+c.ID)
-	w.days.Add(60)
+	w.Exec(`INSERT INTO daily_traffic (subscription, day, bytes_in, bytes_out, seconds) SELECT customer, '2026-03-10', 0, 1, 1 FROM notifications WHERE key = $1`, "campaign:"+c.ID)
+	w.Pass(60 * day)
 	await("the effect is measured", func() bool { return c.Effect.Reduction != nil })
 	if r := c.Effect.Reduction; r.Estimate != 1 || !strings.Contains(w.Page(marketer, page).Text(), "Fewer customers left") {
-		w.t.Errorf("%+v, %+v", c.Effect, r)
+		w.T.Errorf("%+v, %+v", c.Effect, r)
 	}
 }
 
 //meridian:deep
 func TestBrowserChurn(t *testing.T) {
-	w := newWorld(t)
+	w := newChurnWorld(t)
 	w.fill()
 	w.train(body{"invented_data": true})
 	b := w.Browser(access.Admin)

@@ -1,4 +1,4 @@
-package assurance_test
+package insight_test
 
 import (
 	"net/http"
@@ -12,7 +12,8 @@ import (
 )
 
 func TestAssurance(t *testing.T) {
-	w := newWorld(t)
+	t.Parallel()
+	w := newAssuranceWorld(t)
 	w.healthy()
 	if open := w.run(); len(open) > 0 {
 		t.Errorf("a healthy installation has cases: %+v", open)
@@ -36,7 +37,7 @@ func TestAssurance(t *testing.T) {
 }
 
 // healthy is ordinary life that comes close to the rules.
-func (w *world) healthy() {
+func (w *assuranceWorld) healthy() {
 	w.line("testa", "home", 40, 10)
 	w.quarantine(w.session("testa", "n1", 0, 1, 44*gb), 44*gb) // at full speed, and its Stop came again
 	w.session("testa", "n2", 55, 1, gb)                        // redialled on another NAS
@@ -45,7 +46,7 @@ func (w *world) healthy() {
 	w.session("family", "n2", 120, 2, gb)
 	w.line("former", "metered")
 	w.adjust("former", "manual_charge", "9")
-	w.exec(`UPDATE subscriptions SET terminated = true, closed_at = $1 WHERE id = 'former'`, w.day.UnixMicro())
+	w.alter(`UPDATE subscriptions SET terminated = true, closed_at = $1 WHERE id = 'former'`, w.day.UnixMicro())
 	w.pay("former", "9") // the final debt
 	w.settle()
 	w.Post("/v1/accounts/testa/invoices", body{}, nil)
@@ -55,7 +56,7 @@ func (w *world) healthy() {
 }
 
 // defects plants one for each rule. The south has 200 GB of traffic and 50.00 of usage charges, so 4 GB are worth 1.00.
-func (w *world) defects() []string {
+func (w *assuranceWorld) defects() []string {
 	w.region = "south"
 	w.line("rider", "home", 80)
 	w.session("rider", "s1", 0, 10, gb)
@@ -80,14 +81,14 @@ func (w *world) defects() []string {
 	w.line("forever", "home")
 	w.settle()
 
-	w.exec(`DELETE FROM network_sessions WHERE nas = 's3'`)
-	w.exec(`UPDATE subscription_status SET paid_until = $1 WHERE subscription = 'forever'`, w.day.AddDate(9, 0, 0))
-	w.exec(`UPDATE payments SET amount = amount - 6000000 WHERE account = 'testa'`)
+	w.alter(`DELETE FROM network_sessions WHERE nas = 's3'`)
+	w.alter(`UPDATE subscription_status SET paid_until = $1 WHERE subscription = 'forever'`, w.day.AddDate(9, 0, 0))
+	w.alter(`UPDATE payments SET amount = amount - 6000000 WHERE account = 'testa'`)
 	w.adjust("debtor", "manual_charge", "45")
 	w.Post("/v1/accounts/debtor/invoices", body{}, nil)
 	w.Post("/v1/accounts/debtor/collection-holds", body{"reason": "a friend", "until": w.day.AddDate(0, 0, 20).Format("2006-01-02")}, nil)
-	w.exec(`UPDATE invoices SET due_date = $1 WHERE account = 'debtor'`, w.day.Add(-95*day))
-	w.exec(`UPDATE bank_imports SET created_at = $2 WHERE id = $1`, w.statement("DE89370400440532013000", "33"), w.day.Add(-8*day))
+	w.alter(`UPDATE invoices SET due_date = $1 WHERE account = 'debtor'`, w.day.Add(-95*day))
+	w.alter(`UPDATE bank_imports SET created_at = $2 WHERE id = $1`, w.statement("DE89370400440532013000", "33"), w.day.Add(-8*day))
 	for range 9 {
 		w.adjust("idle", "manual_credit", "3")
 	}
@@ -103,7 +104,7 @@ func (w *world) defects() []string {
 	}
 }
 
-func (w *world) work(paths map[string]string, total int) {
+func (w *assuranceWorld) work(paths map[string]string, total int) {
 	const post = http.MethodPost
 	cash, fixed := paths["cash-difference"], body{"outcome": "fixed", "note": "done"}
 	w.Refused(http.StatusBadRequest, post, cash+"/assign", body{"owner": "carl"})
@@ -119,32 +120,32 @@ func (w *world) work(paths map[string]string, total int) {
 	// One is accepted, one was only said to be fixed, and one goes away.
 	w.Post(paths["below-list-price"]+"/close", body{"outcome": "accepted", "note": "staff"}, nil)
 	w.Post(paths["test-account"]+"/close", fixed, nil)
-	w.exec(`UPDATE assurance_cases SET closed_at = $1 WHERE rule IN ('test-account', 'below-list-price')`, w.day.Add(-40*day))
+	w.alter(`UPDATE assurance_cases SET closed_at = $1 WHERE rule IN ('test-account', 'below-list-price')`, w.day.Add(-40*day))
 	w.SubmitPage(w.finance, "/console/assurance/test-account", "owner", "fay")
 	w.Post("/v1/accounts/rider/invoices", body{}, nil)
 	w.Post("/v1/assurance/rules/duplicate-payment", body{"disabled": true}, nil)
 	w.pay("idle", "17")
 	open := w.run()
 	if len(open) != total-2 {
-		w.t.Errorf("%d cases are open, want %d", len(open), total-2)
+		w.T.Errorf("%d cases are open, want %d", len(open), total-2)
 	}
 	for _, c := range open {
 		if c.Found == (c.Rule == "never-invoiced") || (c.Owner == "fay") != (c.Rule == "test-account") {
-			w.t.Errorf("after the second run: %+v", c)
+			w.T.Errorf("after the second run: %+v", c)
 		}
 	}
 	var c assurance.AssuranceCase
 	if w.Get(cash, &c); c.Owner != "fay" || c.ClosedBy != "admin" || c.Recovered != "12.50" || c.Employee != "carl" {
-		w.t.Errorf("the closed case: %+v", c)
+		w.T.Errorf("the closed case: %+v", c)
 	}
 	if p := w.Page(w.finance, "/console/assurance-cases?state=fixed&export=csv"); !strings.Contains(p.Body, "12.50,EUR,paid in") {
-		w.t.Errorf("the export: %s", p.Body)
+		w.T.Errorf("the export: %s", p.Body)
 	}
 }
 
 //meridian:deep
 func TestBrowserAssurance(t *testing.T) {
-	w := newWorld(t)
+	w := newAssuranceWorld(t)
 	w.shift("87.50")
 	w.run()
 	b := w.Browser(access.Security)

@@ -1,4 +1,4 @@
-package notify_test
+package support_test
 
 import (
 	"bytes"
@@ -8,13 +8,11 @@ import (
 	"net/http/httptest"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
 
 	"meridian/central"
 	"meridian/central/api"
-	"meridian/central/office/db"
 	"meridian/central/office/events"
 	"meridian/central/office/invoices"
 	"meridian/central/office/notify"
@@ -26,68 +24,53 @@ import (
 	"meridian/internal/send/telegram/telegramtest"
 )
 
-func TestMain(m *testing.M) { officetest.Main(m) }
-
-type body = map[string]any
-
-// fixture is a centre whose clock starts at noon, and its customer Anna.
-type fixture struct {
-	*officetest.Centre
-	t     *testing.T
-	anna  officetest.Subscriber
-	smtp  *mailtest.Server
-	ahead atomic.Int64
+// notifyWorld is a centre whose clock starts at noon, and its customer Anna.
+type notifyWorld struct {
+	stillWorld
+	anna officetest.Subscriber
+	smtp *mailtest.Server
 }
 
-func start(t *testing.T) *fixture {
+func startNotify(t *testing.T, changes ...func(*central.Config)) *notifyWorld {
 	t.Parallel()
-	f := &fixture{t: t, smtp: mailtest.Start(t)}
-	f.Centre = officetest.Start(t, func(cfg *central.Config) {
-		cfg.OfficeClock = func() time.Time {
-			return time.Date(2027, time.March, 1, 12, 0, 0, 0, time.UTC).Add(time.Duration(f.ahead.Load()))
-		}
-	})
+	f := &notifyWorld{smtp: mailtest.Start(t)}
+	f.stillWorld = startStill(t, time.Date(2027, time.March, 1, 12, 0, 0, 0, time.UTC), changes...)
 	f.anna = f.Subscriber("Anna <script>", "anna", "north", "")
 	f.change(body{"emails": []string{"anna@example.net"}, "phones": []string{"+447700900123"}})
 	return f
 }
 
-func (f *fixture) change(fields body) {
+func (f *notifyWorld) change(fields body) {
 	fields["customer"] = f.anna.Customer
 	f.Post("/v1/customers/change", fields, nil)
 }
 
-func (f *fixture) email(more body) {
+func (f *notifyWorld) email(more body) {
 	more["enabled"], more["server"], more["security"], more["from"] = true, f.smtp.Addr, "none", "billing@example.net"
 	f.Post("/v1/notification-channels/email", more, nil)
 }
 
-func (f *fixture) do(fn func(ctx context.Context, tx store.Tx) error) {
-	f.t.Helper()
-	if err := f.Env.DB.Do(f.t.Context(), "test", fn); err != nil {
-		f.t.Fatal(err)
-	}
-}
-
 // emit writes an event about 7.00 EUR that happened some time ago.
-func (f *fixture) emit(id string, kind events.Kind, ago time.Duration, data map[string]string) {
-	f.do(func(ctx context.Context, tx store.Tx) error {
+func (f *notifyWorld) emit(id string, kind events.Kind, ago time.Duration, data map[string]string) {
+	f.Tx(func(ctx context.Context, tx store.Tx) error {
 		return f.Env.Events.Emit(ctx, tx, events.Event{ID: id, Kind: kind, At: f.Env.Now().Add(-ago), Account: f.anna.Account, Subscription: f.anna.Subscription, Amount: 7 * money.Micro, Data: data})
 	})
 }
 
-func (f *fixture) path(rest string) string { return "/v1/customers/" + f.anna.Customer + "/" + rest }
+func (f *notifyWorld) path(rest string) string {
+	return "/v1/customers/" + f.anna.Customer + "/" + rest
+}
 
-func (f *fixture) log() []notify.CustomerMessage {
+func (f *notifyWorld) log() []notify.CustomerMessage {
 	var list api.List[notify.CustomerMessage]
 	f.Get(f.path("messages"), &list)
 	return list.Items
 }
 
 // await waits for a line of the log: its key, channel, state, attempts and reason.
-func (f *fixture) await(want string) {
-	f.t.Helper()
-	officetest.Eventually(f.t, want, func() bool {
+func (f *notifyWorld) await(want string) {
+	f.T.Helper()
+	f.Await(want, func() bool {
 		return slices.ContainsFunc(f.log(), func(m notify.CustomerMessage) bool {
 			return strings.TrimSpace(fmt.Sprintln(m.Key, m.Channel, m.State, m.Attempts, m.Reason)) == want
 		})
@@ -95,10 +78,10 @@ func (f *fixture) await(want string) {
 }
 
 func TestEventsBecomeEmail(t *testing.T) {
-	f := start(t)
+	f := startNotify(t)
 	f.emit("before", "payment.received", 0, nil)
 	f.email(body{})
-	f.do(func(ctx context.Context, tx store.Tx) error {
+	f.Tx(func(ctx context.Context, tx store.Tx) error {
 		return f.Server.Office().Invoices.Issue(ctx, tx, []*invoices.Invoice{{Kind: invoices.KindDebitNote, Account: f.anna.Account, Currency: "EUR",
 			Lines: []invoices.Line{{Kind: invoices.LineManual, Description: "TV", Amount: 1000 * money.Micro}}}})
 	})
@@ -150,7 +133,7 @@ func TestEventsBecomeEmail(t *testing.T) {
 }
 
 func TestRetriesQuietHoursAndConsent(t *testing.T) {
-	f := start(t)
+	f := startNotify(t)
 	f.email(body{"quiet_from": "11:00", "quiet_to": "23:00"})
 	f.emit("held", "usage.threshold", 0, nil)
 	f.emit("low", "balance.low", time.Minute, nil)
@@ -165,13 +148,13 @@ func TestRetriesQuietHoursAndConsent(t *testing.T) {
 		t.Errorf("the log should have the reply without the address: %s", log)
 	}
 	f.smtp.Reply("RCPT", "")
-	f.ahead.Store(int64(11 * time.Hour))
+	f.Pass(11 * time.Hour)
 	f.await("paid email sent 2")
 	f.await("held email sent 1")
 
 	service := f.Server.Office().Notify
 	queue := func(key string) {
-		f.do(func(ctx context.Context, tx store.Tx) error {
+		f.Tx(func(ctx context.Context, tx store.Tx) error {
 			return service.Queue(ctx, tx, notify.Message{Key: key, Customer: f.anna.Customer, Channel: notify.Email, Subject: "Offer", Text: "For {name}", Marketing: true})
 		})
 	}
@@ -182,22 +165,20 @@ func TestRetriesQuietHoursAndConsent(t *testing.T) {
 	f.smtp.Reply(".", "")
 	f.Post(f.path("messages/retry"), body{"key": "offer", "channel": "email"}, nil)
 	f.await("offer email sent 2")
-	f.do(func(ctx context.Context, tx store.Tx) error { return service.WithdrawConsent(ctx, tx, f.anna.Customer) })
+	f.Tx(func(ctx context.Context, tx store.Tx) error { return service.WithdrawConsent(ctx, tx, f.anna.Customer) })
 	queue("refused")
 	f.await("refused email skipped 0 no_consent")
 
 	f.Post(f.path("notification-preferences"), body{"muted": []string{"email"}}, nil)
 	queue("muted")
-	f.do(func(ctx context.Context, tx store.Tx) error { // as a killed server leaves it
-		_, err := db.Exec(ctx, tx, "test", `UPDATE notifications SET state = 'queued', sending = true, due_at = created_at WHERE key = 'paid'`)
-		return err
-	})
+	// As a killed server leaves it.
+	f.Exec(`UPDATE notifications SET state = 'queued', sending = true, due_at = created_at WHERE key = 'paid'`)
 	f.await("muted email skipped 0 muted")
 	f.await("paid email failed 2 unconfirmed")
 }
 
 func TestChannelsAreIndependent(t *testing.T) {
-	f := start(t)
+	f := startNotify(t)
 	bot, smsc, release := telegramtest.Start(t), smpptest.Start(t), make(chan struct{})
 	stuck := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { <-release }))
 	t.Cleanup(stuck.Close)

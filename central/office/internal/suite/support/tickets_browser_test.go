@@ -1,4 +1,4 @@
-package tickets_test
+package support_test
 
 import (
 	"strings"
@@ -12,7 +12,7 @@ import (
 
 //meridian:deep
 func TestBrowserTickets(t *testing.T) {
-	f := start(t)
+	f := startTickets(t)
 	s := f.Subscriber("Nadia Karim", "nadia", "north", "")
 	b := f.Browser(access.Admin)
 	b.Open("/console/ticket-settings")
@@ -69,5 +69,5 @@ func TestBrowserTickets(t *testing.T) {
 	b.Click("Issue credit note")
 	b.Click("Issue credit note")
 	b.See("Dispute accepted")
-	f.want("-37.50", f.balance(s.Account))
+	f.Want("-37.50", f.balance(s.Account))
 }

@@ -1,4 +1,4 @@
-package reports_test
+package insight_test
 
 import (
 	"encoding/json"
@@ -8,15 +8,15 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/office/internal/fixture"
 	"meridian/central/office/network"
 	"meridian/central/office/officetest"
 	"meridian/central/office/reports"
-	"meridian/central/store/storetest"
 	"meridian/internal/journal"
 	"meridian/internal/send/mail/mailtest"
 )
 
-// figures were worked out from the events in world_test.go.
+// figures were worked out from the events in reports_world_test.go.
 var figures = map[string]string{
 	// North: 24 + 4.995 + 0.50 − 2. South: 19 + 3 + 7.
 	"revenue": `south EUR 29.00; north EUR 27.495; south EUR imported:acme 11.00; north JPY 3000
@@ -71,7 +71,7 @@ var figures = map[string]string{
 }
 
 func TestReports(t *testing.T) {
-	w := newWorld(t)
+	w := newReportsWorld(t)
 	w.refuse("02-03", 3)
 	w.refuse("02-04", 5)
 	w.refuse("02-04", 5)
@@ -85,26 +85,26 @@ func TestReports(t *testing.T) {
 }
 
 // refuse answers the centre's query as north would, with a growing line for bob and a fixed one for an unknown login.
-func (w *world) refuse(when string, count uint64) {
+func (w *reportsWorld) refuse(when string, count uint64) {
 	log := must(json.Marshal(body{"logins": []network.LoginAttempt{
 		{Node: "n1", NAS: "nas-1", Login: "bob", Reason: "password", First: at("02-03"), At: at(when), Count: count},
 		{Node: "n1", NAS: "nas-1", Login: "no\x00body", Reason: "unknown", First: at("02-03"), At: at("02-03"), Count: 2}}}))
-	w.exec(`INSERT INTO region_contacts (region, heard_at, node, backlog) VALUES ('north', '2200-01-01', 'n1', 0) ON CONFLICT (region) DO NOTHING`)
-	officetest.Eventually(w.t, "the refusals are stored", func() bool {
+	w.Exec(`INSERT INTO region_contacts (region, heard_at, node, backlog) VALUES ('north', '2200-01-01', 'n1', 0) ON CONFLICT (region) DO NOTHING`)
+	w.Await("the refusals are stored", func() bool {
 		done := make(chan error, 1)
-		go func() { done <- w.Server.Office().Reports.SampleRefusals(w.t.Context()) }()
-		officetest.Eventually(w.t, "the sample ends", func() bool {
-			w.exec(`UPDATE region_queries SET answer = $1 WHERE answer IS NULL`, log)
+		go func() { done <- w.Server.Office().Reports.SampleRefusals(w.T.Context()) }()
+		w.Await("the sample ends", func() bool {
+			w.Exec(`UPDATE region_queries SET answer = $1 WHERE answer IS NULL`, log)
 			return len(done) > 0
 		})
 		if err := <-done; err != nil {
-			w.t.Fatal(err)
+			w.T.Fatal(err)
 		}
-		return w.number(`SELECT coalesce(sum(refusals), 0)::INT8 FROM login_refusals`) >= int64(count)+2
+		return w.Number(`SELECT coalesce(sum(refusals), 0)::INT8 FROM login_refusals`) >= int64(count)+2
 	})
 }
 
-func (w *world) testFigures(t *testing.T) {
+func (w *reportsWorld) testFigures(t *testing.T) {
 	tested := map[string]bool{}
 	for query, want := range figures {
 		tested[expect(t, w.Client, query, want).Name] = true
@@ -127,35 +127,35 @@ func (w *world) testFigures(t *testing.T) {
 					t.Errorf("%s by %v: totals %v, want %v", info.Name, by, got.Totals, want.Totals)
 				}
 			}
-			lacks(t, string(must(json.Marshal(got))), "south", `"cat"`, `"dan"`, "acme", "nas-3")
+			fixture.Lacks(t, string(must(json.Marshal(got))), "south", `"cat"`, `"dan"`, "acme", "nas-3")
 		}
 		if file := w.Do("GET", february(info.Name+"?format=parquet&compare=previous"), "", nil).Body; !strings.HasSuffix(file, "PAR1") {
 			t.Errorf("%s as Parquet: %.200q", info.Name, file)
 		}
 		page := w.Page(admin, "/console/reports/"+info.Name+"?period=last_month").Text()
-		if has(t, page, "Total"); !slices.Contains(info.Dimensions, "queue") {
-			has(t, page, "region south is complete only until")
+		if fixture.Contains(t, page, "Total"); !slices.Contains(info.Dimensions, "queue") {
+			fixture.Contains(t, page, "region south is complete only until")
 		}
 	}
-	has(t, w.Page(w.User("anna", access.Analyst), "/console/reports/tickets?period=last_month&by=category,priority").Text(), "Connection problem High")
+	fixture.Contains(t, w.Page(w.User("anna", access.Analyst), "/console/reports/tickets?period=last_month&by=category,priority").Text(), "Connection problem High")
 }
 
-func (w *world) testLedger(t *testing.T) {
+func (w *reportsWorld) testLedger(t *testing.T) {
 	var r reports.ReportResult
 	if w.Get("/v1/reports/revenue?period=this_year&source=meridian", &r); len(r.Totals) != 2 {
 		t.Fatal(r.Totals)
 	}
 	for _, total := range r.Totals {
-		booked := -w.number(`SELECT sum(amount)::INT8 FROM ledger_balances WHERE unit = '` + total["currency"] + `'
+		booked := -w.Number(`SELECT sum(amount)::INT8 FROM ledger_balances WHERE unit = '` + total["currency"] + `'
 			AND (account LIKE 'income/%' OR account LIKE 'liability/partner:%' OR account = '` + journal.OverrunAbsorbed + `')`)
-		if micro(total["revenue"]) != booked {
+		if fixture.Micro(total["revenue"]) != booked {
 			t.Errorf("revenue is %v, and the general ledger has %d", total, booked)
 		}
 	}
-	has(t, w.Do("GET", "/v1/books/receivables?through=2025-02-28", "", nil).Body, `"149.50"`)
+	fixture.Contains(t, w.Do("GET", "/v1/books/receivables?through=2025-02-28", "", nil).Body, `"149.50"`)
 }
 
-func (w *world) testPeriods(t *testing.T) {
+func (w *reportsWorld) testPeriods(t *testing.T) {
 	w.Post("/v1/regions", body{"name": "east"}, nil)
 	for query, want := range map[string]string{
 		"":                                   "2025-03-01 2025-03-31 2025-02-01 2025-02-15 south",
@@ -185,37 +185,18 @@ func (w *world) testPeriods(t *testing.T) {
 	w.Refused(404, "GET", "/v1/reports/profit", nil)
 
 	// A new region is incomplete only once its first watermark is overdue.
-	w.edges["east"] = storetest.NewEdge("east")
-	w.ingest("east", "03-15", storetest.Epoch())
-	lacks(t, w.Do("GET", "/v1/reports/revenue", "", nil).Body, `"east"`)
-	w.exec(`UPDATE epochs SET started_at = $1 WHERE region = 'east'`, at("03-14").UnixMicro())
-	has(t, w.Do("GET", "/v1/reports/revenue", "", nil).Body, `"east"`)
-	w.exec(`UPDATE regions SET revoked = TRUE WHERE name = 'east'`)
+	beginLedger(w.World, "east", at("03-15")).Ingest()
+	fixture.Lacks(t, w.Do("GET", "/v1/reports/revenue", "", nil).Body, `"east"`)
+	w.Exec(`UPDATE epochs SET started_at = $1 WHERE region = 'east'`, at("03-14").UnixMicro())
+	fixture.Contains(t, w.Do("GET", "/v1/reports/revenue", "", nil).Body, `"east"`)
+	w.Exec(`UPDATE regions SET revoked = TRUE WHERE name = 'east'`)
 }
 
-func has(t *testing.T, text string, words ...string) {
-	t.Helper()
-	for _, word := range words {
-		if !strings.Contains(text, word) {
-			t.Errorf("%q is not in %s", word, text)
-		}
-	}
-}
-
-func lacks(t *testing.T, text string, words ...string) {
-	t.Helper()
-	for _, word := range words {
-		if strings.Contains(text, word) {
-			t.Errorf("%q is in %s", word, text)
-		}
-	}
-}
-
-func (w *world) testAccess(t *testing.T) {
+func (w *reportsWorld) testAccess(t *testing.T) {
 	noc, marketer, analyst := w.User("noc", access.NOC), w.User("marketer", access.Marketer), w.User("analyst", access.Analyst, "north")
-	lacks(t, noc.Do("GET", "/v1/reports", "", nil).Body, "currency")
-	has(t, noc.Do("GET", february("top-users"), "", nil).Body, "=BOB")
-	lacks(t, analyst.Do("GET", february("top-users?format=csv"), "", nil).Body, "BOB")
+	fixture.Lacks(t, noc.Do("GET", "/v1/reports", "", nil).Body, "currency")
+	fixture.Contains(t, noc.Do("GET", february("top-users"), "", nil).Body, "=BOB")
+	fixture.Lacks(t, analyst.Do("GET", february("top-users?format=csv"), "", nil).Body, "BOB")
 	noc.Refused(403, "GET", february("revenue"), nil)
 	noc.Refused(403, "GET", february("top-users?format=csv"), nil)
 	noc.Refused(403, "POST", "/v1/saved-reports", body{"title": "x", "report": "traffic", "schedule": "daily"})
@@ -226,20 +207,20 @@ func (w *world) testAccess(t *testing.T) {
 	expect(t, analyst.Client, "revenue?customer=cat", "")
 }
 
-func (w *world) testFiles(t *testing.T) {
+func (w *reportsWorld) testFiles(t *testing.T) {
 	const query = "revenue?by=customer&customer=ann&compare=previous&format="
 	file := w.Do("GET", february(query+"csv"), "", nil)
-	has(t, file.Body, "customer,customer_name,currency,source,revenue,previous_revenue,incomplete_regions\r\nann,'=ANN,EUR,meridian,22.00,20.00,south\r\n")
-	has(t, w.Do("GET", february(query+"xlsx"), "", nil).Body, "xl/worksheets/sheet1.xml")
+	fixture.Contains(t, file.Body, "customer,customer_name,currency,source,revenue,previous_revenue,incomplete_regions\r\nann,'=ANN,EUR,meridian,22.00,20.00,south\r\n")
+	fixture.Contains(t, w.Do("GET", february(query+"xlsx"), "", nil).Body, "xl/worksheets/sheet1.xml")
 	page := w.Page(w.User("exporter", access.Analyst), "/console/reports/payments?period=last_month&export=csv")
-	has(t, page.Header.Get("Content-Type")+page.Body, "text/csv", "kiosk,EUR,meridian,1,10.00")
-	if n := w.number(`SELECT count(*) FROM audit_log WHERE operator = 'exporter' AND object = 'report/payments'`); n != 1 {
+	fixture.Contains(t, page.Header.Get("Content-Type")+page.Body, "text/csv", "kiosk,EUR,meridian,1,10.00")
+	if n := w.Number(`SELECT count(*) FROM audit_log WHERE operator = 'exporter' AND object = 'report/payments'`); n != 1 {
 		t.Errorf("the export has %d audit rows", n)
 	}
 }
 
-func (w *world) home(user officetest.User) (page officetest.Page) {
-	officetest.Eventually(w.t, "the dashboard is computed", func() bool {
+func (w *reportsWorld) home(user officetest.User) (page officetest.Page) {
+	w.Await("the dashboard is computed", func() bool {
 		page = w.Page(user, "/console/")
 		return !strings.Contains(page.Body, "Being computed")
 	})
@@ -247,19 +228,19 @@ func (w *world) home(user officetest.User) (page officetest.Page) {
 }
 
 // The last 30 days begin on 14 February.
-func (w *world) testDashboard(t *testing.T) {
+func (w *reportsWorld) testDashboard(t *testing.T) {
 	all := w.home(w.User("cfo", access.Finance))
-	has(t, all.Text(), "Revenue 8.00 EUR", "Receivables 149.50 EUR", "Customers 4 ", "region south")
-	has(t, all.Body, "<rect")
+	fixture.Contains(t, all.Text(), "Revenue 8.00 EUR", "Receivables 149.50 EUR", "Customers 4 ", "region south")
+	fixture.Contains(t, all.Body, "<rect")
 	north := w.home(w.User("cfo-north", access.Finance, "north")).Text()
-	has(t, north, "Customers 2 ")
-	lacks(t, north, "south", "Revenue 8.00")
+	fixture.Contains(t, north, "Customers 2 ")
+	fixture.Lacks(t, north, "south", "Revenue 8.00")
 	noc := w.home(w.User("engineer", access.NOC)).Text()
-	has(t, noc, "Traffic", "Drops")
-	lacks(t, noc, "EUR", "Not available")
+	fixture.Contains(t, noc, "Traffic", "Drops")
+	fixture.Lacks(t, noc, "EUR", "Not available")
 }
 
-func (w *world) testSchedule(t *testing.T) {
+func (w *reportsWorld) testSchedule(t *testing.T) {
 	owner, guest, moved := w.User("olga", access.Analyst), w.User("nils", access.Finance, "north"), w.User("mia", access.Finance)
 	draft := body{"title": "Year", "report": "revenue", "query": body{"period": "this_year"}, "schedule": "monthly", "format": "csv", "with": []string{"nils", "mia"}}
 	owner.Refused(400, "POST", "/v1/saved-reports", draft)
@@ -282,13 +263,13 @@ func (w *world) testSchedule(t *testing.T) {
 
 	w.now.Store(at("05-01").Unix())
 	officetest.Eventually(t, "the deliveries end", func() bool {
-		return w.number(`SELECT count(*) FROM jobs WHERE kind = 'reports.deliver' AND state = 'done'`) == 4
+		return w.Number(`SELECT count(*) FROM jobs WHERE kind = 'reports.deliver' AND state = 'done'`) == 4
 	})
 	const name = "revenue_2025-01-01_2025-12-31.csv"
-	has(t, string(smtp.Wait(t, "Fees, usage", "region south").Files[name]), "south,EUR,meridian,59.00", "north,EUR,meridian,47.495")
+	fixture.Contains(t, string(smtp.Wait(t, "Fees, usage", "region south").Files[name]), "south,EUR,meridian,59.00", "north,EUR,meridian,47.495")
 	limited := smtp.Wait(t, "Выручка")
-	has(t, limited.To[0]+string(limited.Files[name]), "nils@example.net", "47.495")
-	lacks(t, limited.Text+string(limited.Files[name]), "south")
+	fixture.Contains(t, limited.To[0]+string(limited.Files[name]), "nils@example.net", "47.495")
+	fixture.Lacks(t, limited.Text+string(limited.Files[name]), "south")
 	if files := smtp.Wait(t, "Payments by channel").Files; len(files["payments_2025-04-21_2025-04-27.xlsx"]) == 0 || len(smtp.Messages()) != 3 {
 		t.Errorf("%d e-mails; the weekly one has %d files", len(smtp.Messages()), len(files))
 	}
@@ -298,15 +279,15 @@ func (w *world) testSchedule(t *testing.T) {
 	remove := "/v1/saved-reports/" + saved.ID + "/delete"
 	w.Refused(404, "POST", remove, body{})
 	guest.Post(remove, body{}, nil)
-	lacks(t, list(guest), "Year")
-	has(t, list(owner), "mia: this needs the permission money:read", "2025-06-01")
+	fixture.Lacks(t, list(guest), "Year")
+	fixture.Contains(t, list(owner), "mia: this needs the permission money:read", "2025-06-01")
 	owner.Post(remove, body{}, nil)
-	lacks(t, list(owner), "Year", "Mine")
+	fixture.Lacks(t, list(owner), "Year", "Mine")
 }
 
 //meridian:deep
 func TestBrowserReports(t *testing.T) {
-	w := newWorld(t)
+	w := newReportsWorld(t)
 	w.now.Store(at("03-01").Unix())
 	w.home(w.User("root", access.Admin))
 	b := w.Browser(access.Admin)

@@ -1,4 +1,4 @@
-package webhooks_test
+package support_test
 
 import (
 	"context"
@@ -13,6 +13,7 @@ import (
 
 	"meridian/central"
 	"meridian/central/office/collections"
+	"meridian/central/office/internal/fixture"
 	"meridian/central/office/invoices"
 	"meridian/central/office/officetest"
 	"meridian/central/store"
@@ -35,8 +36,8 @@ func clockOf(round int) func() time.Time {
 	return func() time.Time { return due.Add(time.Duration(48+round)*time.Hour + time.Since(began)) }
 }
 
-// victim sets up a centre that does one kind of work, and gets SIGKILL at its second commit.
-func victim(cfg *central.Config, round int) {
+// webhookVictim sets up a centre that does one kind of work, and gets SIGKILL at its second commit.
+func webhookVictim(cfg *central.Config, round int) {
 	allowLoopback(cfg)
 	cfg.OfficeClock = clockOf(round)
 	var commits atomic.Int64
@@ -55,7 +56,7 @@ func victim(cfg *central.Config, round int) {
 //meridian:deep
 func TestDeepKillingTheCentreDuringCollectionsAndWebhooks(t *testing.T) {
 	const debtors = 20
-	c := officetest.Start(t, allowLoopback, func(cfg *central.Config) {
+	w := fixture.Start(t, allowLoopback, func(cfg *central.Config) {
 		cfg.OfficeClock = func() time.Time { return due }
 		cfg.Database.BeforeCommit = func(name string, _ int) error {
 			if name == "jobs.claim" || name == "webhooks.claim" {
@@ -64,30 +65,29 @@ func TestDeepKillingTheCentreDuringCollectionsAndWebhooks(t *testing.T) {
 			return nil
 		}
 	})
+	c := w.Centre
 	crm := listen(t, c, "crm", http.StatusOK)
 	for i := range debtors {
 		id := fmt.Sprint("debtor-", i)
 		c.Post("/v1/customers", body{"id": id, "kind": "company", "name": id}, nil)
 		c.Post("/v1/accounts", body{"id": id, "customer": id, "currency": "EUR"}, nil)
-		if err := c.Env.DB.Do(t.Context(), "test", func(ctx context.Context, tx store.Tx) error {
+		w.Tx(func(ctx context.Context, tx store.Tx) error {
 			return c.Server.Office().Invoices.Issue(ctx, tx, []*invoices.Invoice{{Kind: invoices.KindDebitNote, Account: id, Currency: "EUR", Due: due,
 				Lines: []invoices.Line{{Kind: invoices.LineManual, Description: "TV", Amount: 100 * money.Micro}}}})
-		}); err != nil {
-			t.Fatal(err)
-		}
+		})
 	}
 	c.Post("/v1/collections/policies", `{"class":"business","active":true,"steps":[{"days":1,"action":"remind"},{"days":1,"action":"late_fee","percent":"10"}]}`, nil)
 	c.Server.Close()
 
 	for round := range rounds {
-		c.RunVictim(round)
+		w.RunVictim("webhooks", round)
 	}
 
 	// The runs that were killed now race each other.
 	c.Config.OfficeClock, c.Config.Database.BeforeCommit = clockOf(rounds), nil
 	c = officetest.Serve(t, c.Config)
 	officetest.Eventually(t, "the runs are done and the webhooks delivered", func() bool {
-		return len(values[string](t, c, `SELECT id FROM jobs WHERE kind = 'collections.run' AND state <> 'done'
+		return len(fixture.Values[string](t, c.Env.DB, `SELECT id FROM jobs WHERE kind = 'collections.run' AND state <> 'done'
 			UNION ALL SELECT id FROM webhook_deliveries WHERE state <> 'delivered'`)) == 0
 	})
 
@@ -104,7 +104,7 @@ func TestDeepKillingTheCentreDuringCollectionsAndWebhooks(t *testing.T) {
 	if len(first) == len(crm.messages()) {
 		t.Error("no webhook was repeated, so no kill came between sending and recording")
 	}
-	if got, want := slices.Sorted(maps.Keys(first)), values[string](t, c, `SELECT id FROM events ORDER BY id`); !slices.Equal(got, want) {
+	if got, want := slices.Sorted(maps.Keys(first)), fixture.Values[string](t, c.Env.DB, `SELECT id FROM events ORDER BY id`); !slices.Equal(got, want) {
 		t.Errorf("%d events arrived, and %d happened", len(got), len(want))
 	}
 	for i := range debtors {

@@ -1,4 +1,4 @@
-package reports_test
+package insight_test
 
 import (
 	"context"
@@ -12,7 +12,7 @@ import (
 
 	"meridian/central"
 	"meridian/central/access"
-	"meridian/central/office/db"
+	"meridian/central/office/internal/fixture"
 	"meridian/central/office/invoices"
 	"meridian/central/office/officetest"
 	"meridian/central/office/reports"
@@ -23,25 +23,21 @@ import (
 	"meridian/internal/rating"
 )
 
-func TestMain(m *testing.M) { officetest.Main(m) }
-
 var dubai = time.FixedZone("+04", 4*3600)
 
-const plans = `{id: tv, name: TV, currency: EUR, service: tv, profile: {session_limit: 1, interim: 60s}, overrun: owed,
+const reportsPlans = `{id: tv, name: TV, currency: EUR, service: tv, profile: {session_limit: 1, interim: 60s}, overrun: owed,
 recurring: [{name: monthly fee, price: "30.00", every: 30 days, shares: [{partner: "Hall: Co", percent: 12.5%}]}],
 promotions: [{id: friend, name: Friend, kind: referral, bonus: [{from: "10.00", amount: "5.00"}]}]}
 ---
 {id: yen, name: Yen, currency: JPY, service: internet, profile: {session_limit: 1, interim: 60s}, overrun: owed,
 recurring: [{name: monthly fee, price: "3000", every: 3 months}]}`
 
-type body = map[string]any
-
-// world is a small operator in Dubai on 15 March 2025. The core stamps its rows with the real time, so they are backdated.
-type world struct {
-	*officetest.Centre
-	t     *testing.T
+// reportsWorld is a small operator in Dubai on 15 March 2025. The core stamps its rows with the real time, so they are backdated.
+type reportsWorld struct {
+	*fixture.World
+	// now is the office's clock, which stands still. The allocation to bob's invoice may be corrected after its issue,
+	// and February's figures count the correction only if it has the invoice's time.
 	now   atomic.Int64
-	edges map[string]*storetest.Edge
 	homes map[string]string
 }
 
@@ -60,39 +56,15 @@ func at(text string) time.Time {
 	return must(time.ParseInLocation("2006-01-02 15:04", (text + " 12:00")[:16], dubai))
 }
 
-func micro(text string) int64 { return int64(must(money.Parse(text))) }
-
-func (w *world) do(fn func(ctx context.Context, tx store.Tx) error) {
-	w.t.Helper()
-	if err := w.Env.DB.Do(w.t.Context(), "test", fn); err != nil {
-		w.t.Fatal(err)
-	}
-}
-
-func (w *world) exec(sql string, args ...any) {
-	w.t.Helper()
-	w.do(func(ctx context.Context, tx store.Tx) error {
-		_, err := db.Exec(ctx, tx, "test", sql, args...)
-		return err
-	})
-}
-
-func (w *world) number(sql string) int64 {
-	return must(store.Read(w.t.Context(), w.Env.Reports, "test", func(ctx context.Context, tx store.Tx) (int64, error) {
-		return db.Value[int64](ctx, tx, "test", sql)
-	}))
-}
-
-func newWorld(t *testing.T) *world {
-	w := &world{t: t, edges: map[string]*storetest.Edge{}, homes: map[string]string{}}
+func newReportsWorld(t *testing.T) *reportsWorld {
+	w := &reportsWorld{homes: map[string]string{}}
 	w.now.Store(at("03-15").Unix())
-	w.Centre = officetest.Start(t, func(c *central.Config) {
+	w.World = fixture.Start(t, func(c *central.Config) {
 		c.Installation.Zone, c.OfficeClock = "Asia/Dubai", func() time.Time { return time.Unix(w.now.Load(), 0) }
 	})
-	w.Post("/v1/offerings", plans, nil)
+	w.Post("/v1/offerings", reportsPlans, nil)
 	for _, region := range []string{"north", "south"} {
-		w.edges[region] = storetest.NewEdge(region)
-		w.ingest(region, "01-01", storetest.Epoch())
+		beginLedger(w.World, region, at("01-01")).Ingest()
 	}
 	w.join("ann", "north", "home", "EUR", "2024-10-05", "")
 	w.join("bob", "north", "metered", "EUR", "2024-10-20", "")
@@ -110,25 +82,25 @@ func newWorld(t *testing.T) *world {
 	officetest.Eventually(t, "the projections and the books are current", func() bool {
 		var books struct{ Behind bool }
 		w.Get("/v1/books/trial-balance", &books)
-		return !books.Behind && w.number(`SELECT count(*) FROM projection_cursors WHERE watermark > 0`) == 2
+		return !books.Behind && w.Number(`SELECT count(*) FROM projection_cursors WHERE watermark > 0`) == 2
 	})
-	if n := w.number(`SELECT count(*) FROM ledger_entries WHERE suspense`); n > 0 {
+	if n := w.Number(`SELECT count(*) FROM ledger_entries WHERE suspense`); n > 0 {
 		t.Fatalf("%d entries are in suspense: %s", n, w.Do("GET", "/v1/reviews", "", nil).Body)
 	}
 	return w
 }
 
-func (w *world) join(name, region, plan, currency, when, referrer string) {
+func (w *reportsWorld) join(name, region, plan, currency, when, referrer string) {
 	w.homes[name] = region
 	w.Post("/v1/customers", body{"id": name, "kind": "individual", "name": "=" + strings.ToUpper(name)}, nil)
 	w.Post("/v1/accounts", body{"id": "a-" + name, "customer": name, "currency": currency}, nil)
 	w.Post("/v1/subscriptions", body{"id": "s-" + name, "account": "a-" + name, "home": region, "login": name, "password": "secret", "offering": plan, "referred_by": referrer}, nil)
-	w.exec(`UPDATE subscriptions SET created_at = $2 WHERE login = $1`, name, at(when).UnixMicro())
+	w.Exec(`UPDATE subscriptions SET created_at = $2 WHERE login = $1`, name, at(when).UnixMicro())
 }
 
 // raiseYenPlan doubles the price in a version that its holders keep, and then doubles it again.
-func (w *world) raiseYenPlan() {
-	w.do(func(ctx context.Context, tx store.Tx) error {
+func (w *reportsWorld) raiseYenPlan() {
+	w.Tx(func(ctx context.Context, tx store.Tx) error {
 		v := must(w.Env.DB.Catalog(tx).Versions(ctx, "yen", 0, 1))
 		for _, day := range []string{"02-12", "02-20"} {
 			o := &v[0].Offering
@@ -142,7 +114,7 @@ func (w *world) raiseYenPlan() {
 	})
 }
 
-func (w *world) pay() {
+func (w *reportsWorld) pay() {
 	deposit := func(name, amount, when, channel string) string {
 		var paid struct{ ID string }
 		in := body{"account": "a-" + name, "amount": amount, "method": "bank"}
@@ -153,7 +125,7 @@ func (w *world) pay() {
 			in["channel"], in["channel_payment_id"] = channel, name
 		}
 		w.Post("/v1/deposits", in, &paid)
-		w.exec(`UPDATE payments SET at_us = $2 WHERE id = $1`, paid.ID, at(when).UnixMicro())
+		w.Exec(`UPDATE payments SET at_us = $2 WHERE id = $1`, paid.ID, at(when).UnixMicro())
 		return paid.ID
 	}
 	reversed := deposit("ann", "100", "01-31 23:59", "")
@@ -165,11 +137,11 @@ func (w *world) pay() {
 	fin := w.User("fin", access.Finance)
 	fin.Post("/v1/accounts/a-ann/adjustments", body{"kind": "manual_credit", "amount": "2", "reason": "outage"}, nil)
 	fin.Post("/v1/accounts/a-cat/adjustments", body{"kind": "manual_charge", "amount": "7", "reason": "cable"}, nil)
-	w.exec(`UPDATE claims SET at_us = $1`, at("02-18").UnixMicro())
-	w.exec(`UPDATE centre_movements SET at_us = $1`, at("02-18").UnixMicro())
+	w.Exec(`UPDATE claims SET at_us = $1`, at("02-18").UnixMicro())
+	w.Exec(`UPDATE centre_movements SET at_us = $1`, at("02-18").UnixMicro())
 }
 
-func (w *world) trade() {
+func (w *reportsWorld) trade() {
 	w.fee("ann", "home", "01-01", "20", "")
 	w.fee("cat", "tv", "01-10", "30", "")
 	w.fee("dan", "home", "02-05", "19", "price 20.00; Spring (spring) -1.00")
@@ -178,19 +150,19 @@ func (w *world) trade() {
 	w.fee("fay", "yen", "02-06", "3000", "")
 	w.order("cat", "02-15", body{"action": "change_offering", "offering": "home"})
 
-	record, charge := session("bob", "nas-1", "02-03 10:00", "02-03 12:00", 9e9, 2), storetest.Charge("bob", micro("4.995"))
+	record, charge := session("bob", "nas-1", "02-03 10:00", "02-03 12:00", 9e9, 2), storetest.Charge("bob", fixture.Micro("4.995"))
 	record.Usage.Parts = []journal.UsagePart{{Component: "usage", Slices: []journal.PaidSlice{
 		{Rule: "loyal", Kind: rating.KindOff, Amount: -250_000}, {Rule: "metered@1/usage", Quantity: 1, Amount: 5_245_000}}}}
 	charge.Session = record.Session
 	w.ingest("north", "02-03", record, charge)
-	w.ingest("north", "02-04", storetest.Overrun("bob", micro("1.50"), "absorbed"), storetest.Moved(journal.KindExpired, "bob", micro("0.50")),
+	w.ingest("north", "02-04", storetest.Overrun("bob", fixture.Micro("1.50"), "absorbed"), storetest.Moved(journal.KindExpired, "bob", fixture.Micro("0.50")),
 		session("eve", "nas-1", "02-03 12:00", "02-03 13:00", 45e8, 1), session("eve", "nas-2", "02-03 11:00", "02-03 11:30", 9e8, 1))
 	w.ingest("south", "02-01", session("cat", "nas-3", "01-31 18:00", "02-01 06:00", 54e9, 9))
 
-	bonus, back := storetest.Moved(journal.KindBonus, "cat", micro("5")), storetest.Moved(journal.KindBonusBack, "cat", micro("2"))
+	bonus, back := storetest.Moved(journal.KindBonus, "cat", fixture.Micro("5")), storetest.Moved(journal.KindBonusBack, "cat", fixture.Micro("2"))
 	bonus.Detail, back.Detail, bonus.Ref, back.Ref = "Friend (friend)", "Friend (friend)", "p", "p"
 	w.ingest("south", "02-08", bonus, back)
-	w.order("dan", "02-19", body{"action": "debit", "amount": "3", "reason": "router"}, storetest.Moved(journal.KindOrderDebit, "dan", micro("3")))
+	w.order("dan", "02-19", body{"action": "debit", "amount": "3", "reason": "router"}, storetest.Moved(journal.KindOrderDebit, "dan", fixture.Micro("3")))
 	w.order("bob", "02-20", body{"action": "terminate"})
 	w.order("eve", "02-25", body{"action": "terminate"})
 
@@ -201,32 +173,27 @@ func (w *world) trade() {
 }
 
 // migrate gives cat a history in the branch acme.
-func (w *world) migrate() {
-	w.exec(`INSERT INTO branch_accounts (account, branch, wave, source_id, source_customer, number, label, opening, subscriptions, loaded_at)
+func (w *reportsWorld) migrate() {
+	w.Exec(`INSERT INTO branch_accounts (account, branch, wave, source_id, source_customer, number, label, opening, subscriptions, loaded_at)
 		VALUES ('a-cat', 'acme', 1, '1', '1', '1', '', 0, '[]', $1)`, at("02-03"))
 	for _, r := range [][3]string{{"charge", "fee", "11"}, {"payment", "cash", "12"}, {"payment", "adjustment", "4"}} {
-		w.exec(`INSERT INTO branch_history (account, side, source_id, branch, source, at, amount, currency, kind, offering, reference, employee, note, booked_wave)
-			VALUES ('a-cat', $1, $2, 'acme', '', $3, $4, 'EUR', $2, 'tv', '', 'oleg', '', 0)`, r[0], r[1], at("02-02"), micro(r[2]))
+		w.Exec(`INSERT INTO branch_history (account, side, source_id, branch, source, at, amount, currency, kind, offering, reference, employee, note, booked_wave)
+			VALUES ('a-cat', $1, $2, 'acme', '', $3, $4, 'EUR', $2, 'tv', '', 'oleg', '', 0)`, r[0], r[1], at("02-02"), fixture.Micro(r[2]))
 	}
-	w.exec(`INSERT INTO branch_sessions (account, started_at, line, branch, source, login, stopped_at, up_bytes, down_bytes, nas, address, mac)
+	w.Exec(`INSERT INTO branch_sessions (account, started_at, line, branch, source, login, stopped_at, up_bytes, down_bytes, nas, address, mac)
 		VALUES ('a-cat', $1, 1, 'acme', '', 'cat', $2, 30, 70, 'old', '', '')`, at("02-02 10:00"), at("02-02 10:01"))
 }
 
-func (w *world) ingest(region, when string, entries ...journal.Entry) {
-	w.t.Helper()
-	edge := w.edges[region]
-	first := uint64(len(edge.Raw) + 1)
-	for _, e := range entries {
-		e.At = at(when).UnixMicro()
-		edge.Add(e)
+func (w *reportsWorld) ingest(region, when string, entries ...journal.Entry) {
+	w.T.Helper()
+	for i := range entries {
+		entries[i].At = at(when).UnixMicro()
 	}
-	if _, refused, err := w.Env.Core.Regions.Ingest(w.t.Context(), region, edge.Batch(first, uint64(len(edge.Raw)))); err != nil || refused != nil {
-		w.t.Fatalf("ingest: %v %v", refused, err)
-	}
+	w.Ledger(region).Ingest(entries...)
 }
 
-func (w *world) fee(name, plan, when, amount, detail string) {
-	e := storetest.Moved(journal.KindRecurring, name, micro(amount))
+func (w *reportsWorld) fee(name, plan, when, amount, detail string) {
+	e := storetest.Moved(journal.KindRecurring, name, fixture.Micro(amount))
 	e.Offering, e.Version, e.Detail, e.Ref = plan, 1, detail, fmt.Sprintf("s-%s/monthly fee/%d", name, at(when).Unix())
 	if plan == "yen" {
 		e.Unit = "JPY"
@@ -234,7 +201,7 @@ func (w *world) fee(name, plan, when, amount, detail string) {
 	w.ingest(w.homes[name], when, e)
 }
 
-func (w *world) order(name, when string, in body, entries ...journal.Entry) {
+func (w *reportsWorld) order(name, when string, in body, entries ...journal.Entry) {
 	var placed struct{ ID string }
 	in["subscription"] = "s-" + name
 	w.Post("/v1/orders", in, &placed)
@@ -255,9 +222,9 @@ func session(name, nas, from, to string, download uint64, cause uint32) journal.
 	return e
 }
 
-func (w *world) invoice(name, date, due, amount string) {
-	w.do(func(ctx context.Context, tx store.Tx) error {
-		sum := money.Amount(micro(amount))
+func (w *reportsWorld) invoice(name, date, due, amount string) {
+	w.Tx(func(ctx context.Context, tx store.Tx) error {
+		sum := money.Amount(fixture.Micro(amount))
 		return w.Server.Office().Invoices.Issue(ctx, tx, []*invoices.Invoice{{Kind: invoices.KindInvoice, Account: "a-" + name, Currency: "EUR",
 			Date: invoices.Day(at(date)), Due: invoices.Day(at(due)), Lines: []invoices.Line{{Kind: invoices.LineManual, Description: "Service", Exact: sum, Amount: sum}}}})
 	})
@@ -301,8 +268,8 @@ func expect(t *testing.T, c *officetest.Client, query, want string) (r reports.R
 }
 
 // complain adds tickets, and bob's reason for leaving. Ticket 0 is of January, and ticket 2 was rated and reopened.
-func (w *world) complain() {
-	w.exec(`INSERT INTO tickets (id, customer, account, channel, queue, category, priority, assignee, state, policy, created_at, updated_at,
+func (w *reportsWorld) complain() {
+	w.Exec(`INSERT INTO tickets (id, customer, account, channel, queue, category, priority, assignee, state, policy, created_at, updated_at,
 			response_due, resolution_due, responded_at, closed_at, response_breached, resolution_breached, reopened, rating, rated_at)
 		SELECT id, customer, account, 'portal', queue, category, priority, assignee, CASE WHEN closed IS NULL THEN 'open' ELSE 'closed' END, '', at, at, at, at,
 			at + answered::INTERVAL, at + closed::INTERVAL, late_answer, late_close, reopened, rating, CASE WHEN rating > 0 THEN at + INTERVAL '5 days' END
@@ -314,6 +281,6 @@ func (w *world) complain() {
 			('4', 'dan', '', 'network', 'connection', 'high', '', '2025-02-10', NULL, NULL, true, false, 0, 0),
 			('5', '', '', 'billing', 'billing', 'normal', '', '2025-02-28', NULL, NULL, false, false, 0, 0)
 		) AS v (id, customer, account, queue, category, priority, assignee, at, answered, closed, late_answer, late_close, reopened, rating)`)
-	w.exec(`INSERT INTO terminated_services (subscription, termination, customer, account, region, offering, reason, command, requested_at, ended_at)
+	w.Exec(`INSERT INTO terminated_services (subscription, termination, customer, account, region, offering, reason, command, requested_at, ended_at)
 		VALUES ('s-bob', 't', 'bob', 'a-bob', 'north', 'metered', 'price', '', $1, $1)`, at("02-20"))
 }

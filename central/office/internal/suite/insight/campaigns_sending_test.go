@@ -1,4 +1,4 @@
-package campaigns_test
+package insight_test
 
 import (
 	"fmt"
@@ -11,30 +11,29 @@ import (
 
 	"meridian/central"
 	"meridian/central/access"
+	"meridian/central/api"
 	"meridian/central/office/campaigns"
 	"meridian/central/office/customers"
+	"meridian/central/office/internal/fixture"
 	"meridian/central/office/officetest"
 	"meridian/internal/send/mail/mailtest"
 )
 
-func TestMain(m *testing.M) { officetest.Main(m) }
-
-type body = map[string]any
-
 const publicURL = "https://pay.example.net"
 
-// fixture has five customers. Four are in the north, and all but Dora have agreed to marketing.
-type fixture struct {
-	*officetest.Centre
+// campaignWorld has five customers. Four are in the north, and all but Dora have agreed to marketing.
+type campaignWorld struct {
+	*fixture.World
 	smtp     *mailtest.Server
 	marketer officetest.User
 	ids      map[string]string
-	minutes  atomic.Int64 // since noon
+	minutes  atomic.Int64 // since noon. The clock stands still between them, because a campaign sends by the minute.
 }
 
 func TestCampaigns(t *testing.T) {
-	f := &fixture{smtp: mailtest.Start(t), ids: map[string]string{}}
-	f.Centre = officetest.Start(t, func(cfg *central.Config) {
+	t.Parallel()
+	f := &campaignWorld{smtp: mailtest.Start(t), ids: map[string]string{}}
+	f.World = fixture.Start(t, func(cfg *central.Config) {
 		cfg.Outside.PublicURL = publicURL
 		cfg.OfficeClock = func() time.Time { return time.Date(2027, time.March, 1, 12, int(f.minutes.Load()), 0, 0, time.UTC) }
 	})
@@ -51,18 +50,18 @@ func TestCampaigns(t *testing.T) {
 	f.withdrawalAndCancel(t)
 }
 
-func (f *fixture) email(quietFrom, quietTo string) {
+func (f *campaignWorld) email(quietFrom, quietTo string) {
 	f.Post("/v1/notification-channels/email", body{"enabled": true, "server": f.smtp.Addr, "security": "none", "from": "news@example.net", "quiet_from": quietFrom, "quiet_to": quietTo}, nil)
 }
 
-func (f *fixture) draft(perMinute int, audience body) string {
+func (f *campaignWorld) draft(perMinute int, audience body) string {
 	var c campaigns.Campaign
 	f.marketer.Post("/v1/campaigns", body{"name": "Offer", "channel": "email", "subject": "Offer", "text": "Hello", "per_minute": perMinute, "audience": audience}, &c)
 	return "/v1/campaigns/" + c.ID
 }
 
 // await waits for a campaign's state and counts.
-func (f *fixture) await(t *testing.T, path, want string) {
+func (f *campaignWorld) await(t *testing.T, path, want string) {
 	t.Helper()
 	officetest.Eventually(t, want, func() bool {
 		var c campaigns.Campaign
@@ -71,7 +70,7 @@ func (f *fixture) await(t *testing.T, path, want string) {
 	})
 }
 
-func (f *fixture) drafts(t *testing.T) {
+func (f *campaignWorld) drafts(t *testing.T) {
 	t.Helper()
 	for _, c := range []struct {
 		audience             body
@@ -91,9 +90,14 @@ func (f *fixture) drafts(t *testing.T) {
 		f.marketer.Refused(http.StatusBadRequest, http.MethodPost, "/v1/campaigns", in)
 	}
 	f.marketer.Refused(http.StatusConflict, http.MethodPost, f.draft(0, body{})+"/start", body{}) // no channel is set up
+
+	var first, rest api.List[campaigns.Campaign]
+	f.marketer.Get("/v1/campaigns?limit=4", &first)
+	f.marketer.Get("/v1/campaigns?after="+first.Next, &rest)
+	f.Want("4 2", len(first.Items), len(rest.Items))
 }
 
-func (f *fixture) sending(t *testing.T) {
+func (f *campaignWorld) sending(t *testing.T) {
 	t.Helper()
 	page := f.SubmitPage(f.marketer, "/console/campaigns/new", "name", "First", "channel", "sms", "text", "Hello", "to", "2001-01-01").Header.Get("Location")
 	if p := f.Page(f.marketer, page); !strings.Contains(p.Text(), "Matching customers 0") || !strings.Contains(p.Text(), "2001-01-01") {
@@ -120,7 +124,7 @@ func (f *fixture) sending(t *testing.T) {
 	f.smtp.Wait(t, "anna@example.net", "Dear anna", "Отписаться: "+publicURL)
 }
 
-func (f *fixture) unsubscribing(t *testing.T) {
+func (f *campaignWorld) unsubscribing(t *testing.T) {
 	t.Helper()
 	m := f.smtp.Wait(t, "boris@example.net")
 	link := strings.Trim(m.Header.Get("List-Unsubscribe"), "<>")
@@ -138,13 +142,9 @@ func (f *fixture) unsubscribing(t *testing.T) {
 		{http.MethodPost, link, "You are unsubscribed", "boris", false},
 	} {
 		req, err := http.NewRequestWithContext(t.Context(), c.method, c.link, strings.NewReader("List-Unsubscribe=One-Click"))
-		if err != nil {
-			t.Fatal(err)
-		}
+		fixture.Must(t, err)
 		resp, err := http.DefaultClient.Do(req)
-		if err != nil {
-			t.Fatal(err)
-		}
+		fixture.Must(t, err)
 		page, err := io.ReadAll(resp.Body)
 		_ = resp.Body.Close()
 		var record customers.Record
@@ -156,7 +156,7 @@ func (f *fixture) unsubscribing(t *testing.T) {
 }
 
 // withdrawalAndCancel lets two campaigns wait in quiet hours. One is cancelled, and a recipient of the other withdraws.
-func (f *fixture) withdrawalAndCancel(t *testing.T) {
+func (f *campaignWorld) withdrawalAndCancel(t *testing.T) {
 	t.Helper()
 	f.email("11:00", "13:00")
 	kept, cancelled := f.draft(0, body{}), f.draft(1, body{})

@@ -1,4 +1,4 @@
-package notify_test
+package support_test
 
 import (
 	"net/http"
@@ -11,7 +11,7 @@ import (
 )
 
 func TestPages(t *testing.T) {
-	f := start(t)
+	f := startNotify(t)
 	admin := f.User("boss", access.Admin)
 	const base = "/console/notifications/"
 	messages := "/console/customers/" + f.anna.Customer + "/messages"

@@ -1,4 +1,4 @@
-package tickets_test
+package support_test
 
 import (
 	"bytes"
@@ -18,38 +18,39 @@ import (
 	"meridian/central/office/tickets/sla"
 )
 
-func conversation(f fixture) {
+func conversation(f ticketWorld) {
 	s, me := f.customer("talk")
 	t, _ := call(f, f.s.Open, me, tickets.NewTicket{Customer: s.Customer, Category: "connection", Priority: "urgent", Subject: "No\r\ninternet", Text: "Help"})
 	f.agent.Post(route(t.ID, "messages"), tickets.Reply{Text: "A note", Internal: true}, nil)
 	f.agent.Post(route(t.ID, "change"), body{"assignee": "agent"}, nil)
 	d := f.get(t.ID)
-	f.want("No internet network high running true", d.Subject, d.Queue, d.Priority, d.Response.State, d.Account == s.Account)
+	f.Want("No internet network high running true", d.Subject, d.Queue, d.Priority, d.Response.State, d.Account == s.Account)
 	rate := func(score int) fault.Code {
 		return callOn(f, f.s.Rate, me, t.ID, tickets.Rating{Score: score, Comment: "Quick"})
 	}
-	f.want("conflict", rate(5))
+	f.Want("conflict", rate(5))
 	f.agent.Post(route(t.ID, "messages"), tickets.Reply{Text: "Fixed", State: tickets.Closed}, nil)
-	f.want("invalid ok conflict", rate(6), rate(4), rate(1))
+	f.Want("invalid ok conflict", rate(6), rate(4), rate(1))
 
-	f.want("ok", callOn(f, f.s.Reply, me, t.ID, tickets.Reply{Text: "Again", Internal: true, State: tickets.Closed}))
+	f.Want("ok", callOn(f, f.s.Reply, me, t.ID, tickets.Reply{Text: "Again", Internal: true, State: tickets.Closed}))
 	d, _ = call(f, f.s.Get, me, t.ID)
-	f.want("open 4 met [reply reply closed rated reopened reply]", d.State, d.Rating, d.Response.State, kinds(d), d.Assignee, d.Queue, d.Messages[1].Author)
-	f.want("ok conflict", code(call(f, f.s.Close, me, t.ID)), rate(1))
+	f.Want("open 4 met [reply reply closed rated reopened reply]", d.State, d.Rating, d.Response.State, kinds(d))
+	f.Want("", d.Assignee+d.Queue+d.Messages[1].Author)
+	f.Want("ok conflict", code(call(f, f.s.Close, me, t.ID)), rate(1))
 	f.pass(tickets.ReopenPeriod + time.Second)
-	f.want("conflict", callOn(f, f.s.Reply, me, t.ID, tickets.Reply{Text: "Late"}))
-	f.want("[closed closed customer_replied opened rated reopened replied]", f.events(s.Customer))
+	f.Want("conflict", callOn(f, f.s.Reply, me, t.ID, tickets.Reply{Text: "Late"}))
+	f.Want("[closed closed customer_replied opened rated reopened replied]", f.events(s.Customer))
 
 	another := func() fault.Code {
 		return code(call(f, f.s.Open, me, tickets.NewTicket{Customer: s.Customer, Subject: "More", Text: "Help"}))
 	}
 	for range tickets.MaxPerDay {
-		f.want("ok", another())
+		f.Want("ok", another())
 	}
-	f.want("throttled", another())
+	f.Want("throttled", another())
 }
 
-func reach(f fixture) {
+func reach(f ticketWorld) {
 	s, _ := f.customer("owner")
 	o, other := f.customer("other")
 	id, invoice := f.open(s.Customer, ""), f.bill(s)
@@ -61,10 +62,10 @@ func reach(f fixture) {
 			code(call(f, f.s.Open, by, tickets.NewTicket{Customer: o.Customer, Account: s.Account, Subject: "x", Text: "x"})),
 			code(call(f, f.s.Dispute, by, tickets.NewDispute{Invoice: invoice, Line: 1, Text: "x"})),
 		} {
-			f.want("not_found", got)
+			f.Want("not_found", got)
 		}
 		list, _ := call(f, f.s.List, by, tickets.Filter{Customer: s.Customer})
-		f.want("[]", list.Items)
+		f.Want("[]", list.Items)
 	}
 	south, north := f.User("south", access.Agent, "south"), f.User("north", access.Agent, "north")
 	south.Refused(403, "GET", "/v1/tickets/"+id, nil)
@@ -75,13 +76,13 @@ func reach(f fixture) {
 	south.Get("/v1/tickets", &hidden)
 	south.Get("/v1/tickets/counts", &n)
 	north.Get("/v1/tickets?number="+id, &shown)
-	f.want("0 0 1", len(hidden.Items), n.Open, len(shown.Items))
+	f.Want("0 0 1", len(hidden.Items), n.Open, len(shown.Items))
 	for _, login := range []string{"south", "nobody"} {
-		f.want("assignee", f.Refused(400, "POST", route(id, "change"), body{"assignee": login}).Field)
+		f.Want("assignee", f.Refused(400, "POST", route(id, "change"), body{"assignee": login}).Field)
 	}
 }
 
-func attachments(f fixture) {
+func attachments(f ticketWorld) {
 	s, me := f.customer("files")
 	id, page := f.open(s.Customer, ""), bytes.Repeat([]byte("<script>alert(1)</script>"), 25_000) // two parts
 	var form bytes.Buffer
@@ -93,46 +94,48 @@ func attachments(f fixture) {
 	r, sent := httptest.NewRequest("POST", "/console/tickets/"+id, &form), httptest.NewRecorder()
 	r.Header.Set("Content-Type", w.FormDataContentType())
 	f.Env.Console.As(f.agent.Principal).ServeHTTP(sent, r)
-	f.want("303", sent.Code)
+	f.Want("303", sent.Code)
 
 	file := f.get(id).Messages[1].Files[0].ID
 	got := f.Page(f.agent, "/console/tickets/"+id+"/files/"+file)
-	f.want("true application/octet-stream attachment; filename=a.html nosniff", got.Body == string(page),
+	f.Want("true application/octet-stream attachment; filename=a.html nosniff", got.Body == string(page),
 		got.Header.Get("Content-Type"), got.Header.Get("Content-Disposition"), got.Header.Get("X-Content-Type-Options"))
-	f.want("not_found", callOn(f, f.s.File, me, id, file))
+	f.Want("not_found", callOn(f, f.s.File, me, id, file))
 
 	send := func(id string, count, size int) fault.Code {
 		return callOn(f, f.s.Reply, me, id, tickets.Reply{Files: slices.Repeat([]tickets.File{{Name: "a", Data: make([]byte, size)}}, count)})
 	}
-	f.want("invalid invalid invalid", send(id, 6, 1), send(id, 2, tickets.MaxFileBytes/2+1), send(id, 1, 0))
+	f.Want("invalid invalid invalid", send(id, 6, 1), send(id, 2, tickets.MaxFileBytes/2+1), send(id, 1, 0))
 	many := f.open(s.Customer, "")
 	for range 6 {
-		f.want("ok ok", send(id, 1, tickets.MaxFileBytes), send(many, 5, 1))
+		f.Want("ok ok", send(id, 1, tickets.MaxFileBytes), send(many, 5, 1))
 	}
-	f.want("invalid invalid", send(id, 1, tickets.MaxFileBytes), send(many, 1, 1))
+	f.Want("invalid invalid", send(id, 1, tickets.MaxFileBytes), send(many, 1, 1))
 	own := f.get(many).Messages[1].Files[0].ID
-	f.want("ok not_found", callOn(f, f.s.File, me, many, own), callOn(f, f.s.File, me, id, own))
+	f.Want("ok not_found", callOn(f, f.s.File, me, many, own), callOn(f, f.s.File, me, id, own))
 }
 
-func unknownSender(f fixture) {
+func unknownSender(f ticketWorld) {
 	s, me := f.customer("sender")
 	f.gold(s.Account)
 	in := tickets.NewTicket{Sender: "Ann <ann@example.com>", Channel: tickets.ByEmail, Subject: "Hello", Text: "Who am I?"}
 	t, _ := call(f, f.s.Open, tickets.Sender(), in)
-	f.want("ann@example.com not_found", f.get(t.ID).Sender, code(call(f, f.s.Get, tickets.Customer(""), t.ID)))
-	f.want("303", f.SubmitPage(f.agent, "/console/tickets/"+t.ID+"/attach?customer="+s.Customer).Status)
+	f.Want("ann@example.com not_found", f.get(t.ID).Sender, code(call(f, f.s.Get, tickets.Customer(""), t.ID)))
+	f.Want("303", f.SubmitPage(f.agent, "/console/tickets/"+t.ID+"/attach?customer="+s.Customer).Status)
 	d, _ := call(f, f.s.Get, me, t.ID)
-	f.want("Who am I? Gold [attached]", d.Messages[0].Text, d.Policy, f.events(s.Customer), d.Sender)
+	f.Want("Who am I? Gold [attached]", d.Messages[0].Text, d.Policy, f.events(s.Customer))
+	f.Want("", d.Sender)
 	f.Refused(409, "POST", route(t.ID, "attach"), body{"customer": s.Customer})
 	f.Refused(409, "POST", route(t.ID, "erase"), body{})
 
 	t, _ = call(f, f.s.Open, tickets.Sender(), in)
 	f.Post(route(t.ID, "erase"), body{}, nil)
 	d = f.get(t.ID)
-	f.want("closed", d.State, d.Sender, d.Subject, d.Messages[0].Text)
+	f.Want("closed", d.State)
+	f.Want("", d.Sender+d.Subject+d.Messages[0].Text)
 }
 
-func privacy(f fixture) {
+func privacy(f ticketWorld) {
 	const secret = "Flat 9 in Quince Street"
 	f.Post("/v1/customers", body{"id": "private", "kind": "individual", "name": "Pat"}, nil)
 	f.Post("/v1/accounts", body{"id": "private", "customer": "private", "currency": "EUR"}, nil)
@@ -144,8 +147,8 @@ func privacy(f fixture) {
 		if table == "ticket_files" {
 			query += ` WHERE size < 100`
 		}
-		if rows := strings.Join(f.values(query), ""); rows == "" || strings.Contains(rows, secret) || strings.Contains(rows, fmt.Sprintf("%x", secret)) {
-			f.t.Errorf("%s is empty, or holds the text in clear", table)
+		if rows := strings.Join(f.Texts(query), ""); rows == "" || strings.Contains(rows, secret) || strings.Contains(rows, fmt.Sprintf("%x", secret)) {
+			f.T.Errorf("%s is empty, or holds the text in clear", table)
 		}
 	}
 	var export struct {
@@ -153,16 +156,17 @@ func privacy(f fixture) {
 	}
 	f.Get("/v1/customers/private/export", &export)
 	i := slices.IndexFunc(export.Other.Tickets, func(d tickets.Detail) bool { return d.Subject == secret })
-	f.want(secret, string(export.Other.Tickets[i].Messages[0].Files[0].Data))
+	f.Want(secret, string(export.Other.Tickets[i].Messages[0].Files[0].Data))
 
 	f.Post("/v1/customers/private/erase", body{}, nil)
 	d := f.get(t.ID)
-	f.want("closed [] withdrawn []", d.State, d.Subject, d.Messages[0].Text, d.Messages[0].Files, f.get(disputed).Dispute.State, f.holds("private"))
+	f.Want("closed [] withdrawn []", d.State, d.Messages[0].Files, f.get(disputed).Dispute.State, f.holds("private"))
+	f.Want("", d.Subject+d.Messages[0].Text)
 	f.Refused(409, "POST", route(t.ID, "messages"), body{"text": secret})
 	f.Refused(409, "POST", "/v1/tickets", body{"customer": "private", "subject": "x", "text": "x"})
 }
 
-func settings(f fixture) {
+func settings(f ticketWorld) {
 	const path = "/v1/ticket-settings"
 	s, _ := f.customer("tv")
 	var queue, category, canned tickets.Choice
@@ -172,21 +176,21 @@ func settings(f fixture) {
 	t, in := tickets.Ticket{}, tickets.NewTicket{Customer: s.Customer, Category: category.ID, Subject: "x", Text: "x"}
 	f.Post("/v1/tickets", in, &t)
 	page := f.SubmitPage(f.agent, "/console/tickets/"+t.ID, "text", "Draft.", "canned", canned.ID).Text()
-	f.want("true low true [reply]", t.Queue == queue.ID, t.Priority, strings.Contains(page, "Draft. Dear Customer tv, about "+t.ID+" {other}"), kinds(f.get(t.ID)))
+	f.Want("true low true [reply]", t.Queue == queue.ID, t.Priority, strings.Contains(page, "Draft. Dear Customer tv, about "+t.ID+" {other}"), kinds(f.get(t.ID)))
 	queue.Retired, category.Retired = true, true
-	f.want("retired", f.Refused(400, "POST", path, queue).Field)
+	f.Want("retired", f.Refused(400, "POST", path, queue).Field)
 	f.Post(path, category, nil)
 	f.Post(path, queue, nil)
-	f.want("category", f.Refused(400, "POST", "/v1/tickets", in).Field)
+	f.Want("category", f.Refused(400, "POST", "/v1/tickets", in).Field)
 
 	admin := f.User("configurer", access.Admin)
 	for path, fields := range map[string][]string{
 		"/console/ticket-settings/edit?kind=queue&id=support": {"name", "Front desk"},
 		"/console/tickets/" + t.ID + "/change":                {"queue", "support", "category", category.ID, "priority", "high", "assignee", "agent"},
 	} {
-		f.want("200 303", f.Page(admin, path).Status, f.SubmitPage(admin, path, fields...).Status)
+		f.Want("200 303", f.Page(admin, path).Status, f.SubmitPage(admin, path, fields...).Status)
 	}
-	f.want("true", strings.Contains(f.Page(admin, "/console/tickets/"+t.ID).Text(), "Queue Front desk Category No picture Priority High Assignee agent"))
+	f.Want("true", strings.Contains(f.Page(admin, "/console/tickets/"+t.ID).Text(), "Queue Front desk Category No picture Priority High Assignee agent"))
 
 	for field, spoil := range map[string]func(*sla.Policy){
 		"zone":                          func(p *sla.Policy) { p.Zone = "Mars" },
@@ -198,6 +202,6 @@ func settings(f fixture) {
 	} {
 		p := sla.Default("UTC", "EUR")
 		spoil(&p)
-		f.want(field, f.Refused(400, "POST", "/v1/sla-policies", p).Field)
+		f.Want(field, f.Refused(400, "POST", "/v1/sla-policies", p).Field)
 	}
 }

@@ -1,7 +1,6 @@
-package webhooks_test
+package support_test
 
 import (
-	"context"
 	"encoding/json"
 	"io"
 	"net/http"
@@ -15,16 +14,10 @@ import (
 
 	"meridian/central"
 	"meridian/central/api"
-	"meridian/central/office/db"
 	"meridian/central/office/officetest"
 	"meridian/central/office/webhooks"
-	"meridian/central/store"
 	"meridian/internal/webhook"
 )
-
-func TestMain(m *testing.M) { officetest.MainWithVictim(m, victim) }
-
-type body = map[string]any
 
 func allowLoopback(cfg *central.Config) {
 	cfg.Outside.PrivateTargets = []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}
@@ -96,13 +89,4 @@ func deliveries(c *officetest.Centre, r *receiver, query string) []webhooks.Webh
 	var list api.List[webhooks.WebhookDelivery]
 	c.Get(r.path+"/deliveries?"+query, &list)
 	return list.Items
-}
-
-func values[T any](t *testing.T, c *officetest.Centre, sql string) []T {
-	t.Helper()
-	found, err := store.Read(t.Context(), c.Env.DB, "test", func(ctx context.Context, tx store.Tx) ([]T, error) { return db.Values[T](ctx, tx, "test", sql) })
-	if err != nil {
-		t.Fatal(err)
-	}
-	return found
 }

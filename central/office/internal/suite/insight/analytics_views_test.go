@@ -1,4 +1,4 @@
-package analytics_test
+package insight_test
 
 import (
 	"context"
@@ -19,22 +19,12 @@ import (
 	"meridian/central/office/analytics"
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/fixture"
 	"meridian/central/office/jobs"
 	"meridian/central/office/officetest"
-	"meridian/central/store"
-	"meridian/central/store/storetest"
 	"meridian/internal/journal"
 	"meridian/internal/rating"
 )
-
-func TestMain(m *testing.M) { officetest.Main(m) }
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
 
 // query returns rows as the server prints them, with | between cells and a semicolon after each row.
 func query(t *testing.T, conn *pgx.Conn, sql string) (out string) {
@@ -50,48 +40,43 @@ func query(t *testing.T, conn *pgx.Conn, sql string) (out string) {
 }
 
 // furnish gives the north a customer who paid 10, got 4 reversed and used 2.50, and the south one who owes an invoice of 7.
-func furnish(t *testing.T, c *officetest.Centre, start time.Time) {
+func furnish(c *fixture.World, start time.Time) {
 	north, south := c.Subscriber("Ann Northway", "ann-login", "north", ""), c.Subscriber("Bob Southway", "bob-login", "south", "")
 	var paid struct{ ID string }
 	c.Post("/v1/deposits", map[string]string{"account": north.Account, "amount": "10", "method": "bank", "channel": "kiosk", "channel_payment_id": "1"}, &paid)
 	end := start.Add(time.Hour)
 	record := journal.Entry{Kind: journal.KindUsage, At: end.UnixMicro(), Account: north.Account, Subscription: north.Subscription, Cut: 1,
 		Session: journal.SessionKey{NAS: "bng-1", ID: "s1", Start: start.Unix()}}
-	charge, first := record, storetest.Epoch()
+	charge := record
 	charge.Kind, charge.Bucket, charge.Unit, charge.Amount, charge.Ref = journal.KindCharge, north.Account+"/cash", "EUR", 2_500_000, "metered@1/usage"
 	record.Usage = &journal.UsageRecord{Number: 1, From: start.Unix(), To: end.Unix(), Seconds: 3600, CumulativeSeconds: 3600, OutOctets: 2.5e9, CumulativeOut: 2.5e9,
 		Service: "internet", FramedIP: "10.0.0.7", TerminateCause: 2, Offering: "metered", OfferingVersion: 1,
 		Slices: []rating.Slice{{Rule: charge.Ref, Quantity: 2.5e9, Amount: 2_500_000}}}
-	first.At = start.UnixMicro()
-	edge := storetest.NewEdge("north")
-	edge.Add(first, record, charge)
-	if _, refused, err := c.Env.Core.Regions.Ingest(t.Context(), "north", edge.Batch(1, 3)); err != nil || refused != nil {
-		t.Fatalf("ingest: %v, %v", err, refused)
-	}
+	beginLedger(c, "north", start).Ingest(record, charge)
 	c.Post("/v1/chargebacks", map[string]string{"payment": paid.ID, "amount": "4", "reason": "returned"}, nil)
 	c.Post("/v1/accounts/"+south.Account+"/adjustments", `{"kind":"manual_charge","amount":"7","reason":"cable"}`, nil)
-	officetest.Eventually(t, "the charge is invoiced", func() bool {
+	c.Await("the charge is invoiced", func() bool {
 		return c.Do(http.MethodPost, "/v1/accounts/"+south.Account+"/invoices", "", `{}`).Status < 300
 	})
 }
 
 func TestAnalytics(t *testing.T) {
 	dir := t.TempDir()
-	c := officetest.Start(t, func(cfg *central.Config) {
+	c := fixture.Start(t, func(cfg *central.Config) {
 		cfg.Analytics = feature.Analytics{ReplicaURL: cfg.StoreURL + "&lock_timeout=4321", ExportDir: dir, ExportDays: 7}
 	})
 	start := time.Now().UTC().Truncate(24 * time.Hour).Add(-38 * time.Hour)
-	furnish(t, c, start)
+	furnish(c, start)
 	connect := func(l analytics.Login) (*pgx.Conn, error) {
 		u, err := url.Parse(c.Config.StoreURL)
-		must(t, err)
+		fixture.Must(t, err)
 		u.User = url.UserPassword(l.User, l.Password)
 		return pgx.Connect(t.Context(), u.String())
 	}
 	login, err := analytics.CreateLogin(t.Context(), c.Env.DB, "tool", 90*time.Second)
-	must(t, err)
+	fixture.Must(t, err)
 	conn, err := connect(login)
-	must(t, err)
+	fixture.Must(t, err)
 	defer conn.Close(context.Background())
 	officetest.Eventually(t, "the session is projected", func() bool { return query(t, conn, `SELECT count(*) FROM sessions`) == "1;" })
 
@@ -113,11 +98,8 @@ func TestAnalytics(t *testing.T) {
 	t.Run("manual", func(t *testing.T) { checkManual(t, conn) })
 	t.Run("export", func(t *testing.T) { checkExport(t, c, dir, start) })
 	t.Run("replica", func(t *testing.T) {
-		got, err := store.Read(t.Context(), c.Env.Replica, "test", func(ctx context.Context, tx store.Tx) (string, error) {
-			return db.Value[string](ctx, tx, "test", `SHOW lock_timeout`)
-		})
-		if !strings.HasPrefix(got, "4321") {
-			t.Errorf("the pool does not use the replica's URL: %q, %v", got, err)
+		if got := fixture.Value[string](t, c.Env.Replica, `SHOW lock_timeout`); !strings.HasPrefix(got, "4321") {
+			t.Errorf("the pool does not use the replica's URL: %q", got)
 		}
 	})
 	t.Run("login", func(t *testing.T) {
@@ -134,11 +116,11 @@ func TestAnalytics(t *testing.T) {
 			t.Error("a name with a space was accepted")
 		}
 		renewed, err := analytics.CreateLogin(t.Context(), c.Env.DB, "tool", time.Minute)
-		must(t, err)
+		fixture.Must(t, err)
 		if _, err := connect(login); err == nil {
 			t.Error("the old password still works")
 		}
-		must(t, analytics.RemoveLogin(t.Context(), c.Env.DB, "tool"))
+		fixture.Must(t, analytics.RemoveLogin(t.Context(), c.Env.DB, "tool"))
 		if _, err := connect(renewed); err == nil {
 			t.Error("a removed login still works")
 		}
@@ -147,8 +129,8 @@ func TestAnalytics(t *testing.T) {
 
 // checkManual runs the example queries, and checks that the manual names every column and that none shows a person.
 func checkManual(t *testing.T, conn *pgx.Conn) {
-	manual, err := os.ReadFile("../../../docs/sql.md")
-	must(t, err)
+	manual, err := os.ReadFile("../../../../../docs/sql.md")
+	fixture.Must(t, err)
 	examples := regexp.MustCompile("(?s)```sql\n(.*?)```").FindAllSubmatch(manual, -1)
 	if len(examples) != 10 {
 		t.Errorf("%d examples", len(examples))
@@ -171,7 +153,7 @@ func checkManual(t *testing.T, conn *pgx.Conn) {
 	}
 }
 
-func checkExport(t *testing.T, c *officetest.Centre, dir string, start time.Time) {
+func checkExport(t *testing.T, c *fixture.World, dir string, start time.Time) {
 	await := func(kind string, count int) {
 		officetest.Eventually(t, kind+" is done", func() bool {
 			var list struct{ Items []jobs.Job }
@@ -185,7 +167,7 @@ func checkExport(t *testing.T, c *officetest.Centre, dir string, start time.Time
 		t.Errorf("an empty period: %+v", got)
 	}
 	moved := filepath.Join(dir, "sessions", "day="+day, "region=south")
-	must(t, os.MkdirAll(moved, 0o750))
+	fixture.Must(t, os.MkdirAll(moved, 0o750))
 	c.Post("/v1/analytics/exports", map[string]string{"from": day, "to": start.AddDate(0, 0, 5).Format(time.DateOnly)}, nil)
 	await("analytics.export", 1)
 	if _, err := os.Stat(moved); err == nil {

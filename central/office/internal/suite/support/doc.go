@@ -1,0 +1,3 @@
+// Package support tests the support area on a running centre:
+// notifications, tickets and webhooks.
+package support
