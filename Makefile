@@ -111,12 +111,8 @@ bin/testrun:
 test-cockroach: ## run the central suite and the demo on the CockroachDB that COCKROACH_BINARY names
 	@GO="$(GO)" ops/test-cockroach.sh
 
-FROM ?= HEAD
-test-upgrade: setup ## upgrade a centre and a region under traffic from the build of a commit to this tree (FROM=commit)
-	@old=$$(mktemp -d); trap 'rm -rf "$$old"' EXIT; \
-	git archive '$(FROM)' | tar -x -C "$$old"; \
-	$(GO) build -C "$$old" -buildvcs=false -o meridian ./cmd/meridian; \
-	$(GO) test ./internal/acceptance -count=1 -v -run '^TestRollingUpgrade$$' -from "$$old/meridian"
+test-upgrade: setup ## upgrade running systems and stored data of both releases to this tree (FROM=commit checks one)
+	@GO="$(GO)" ops/test-upgrade.sh $(FROM)
 
 bench: setup build ## run every benchmark, ready for benchstat (COUNT=6 BENCH=regexp; with BENCH=. also whole processes)
 	@packages=$$(grep -rl --include='*_test.go' -E '^func Benchmark' $(GO_DIRS) | xargs -r -n1 dirname | sort -u | sed 's|^|./|'); \

@@ -1,0 +1,184 @@
+//go:build upgrade
+
+package acceptance
+
+import (
+	"fmt"
+	"maps"
+	"net/http"
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"meridian/central/office/officetest"
+)
+
+// firstRoutes stand in for the OpenAPI description, which the first release lacks.
+var firstRoutes = strings.Fields(`/v1/accounts/{id} /v1/accounts/{id}/statement /v1/subscriptions/{id} /v1/audit
+	/v1/offerings /v1/offerings/{id}/budgets /v1/nas /v1/operators /v1/partners /v1/proposals /v1/regions /v1/reviews
+	/v1/tables /v1/taxes /v1/catalog/status`)
+
+// notCompared matches the routes that a snapshot leaves out.
+var notCompared = regexp.MustCompile(strings.Join([]string{
+	// Rendered on request.
+	`/(pdf|html|sample|logo|file)$|\.xlsx$`,
+	// Lists of what the program can do, which may grow.
+	`^/v1/(permissions|reports|webhooks/event-types|catalog/template|radius/attribute-names)\b`,
+	// The state of running nodes.
+	`^/v1/network/|/live$`,
+	// They reveal personal data, which one user may do only 60 times an hour.
+	`/(personal|export|contact)$`,
+	// The newest audit records. /v1/audit has the same ones, oldest first.
+	`^/v1/audit/search$`,
+}, "|"))
+
+// volatile matches the changed values that follow the clock, or change at every start. A lost field never matches.
+var volatile = regexp.MustCompile(`^(` + strings.Join([]string{
+	`\S+ \S+\.(heard_at|computed_at)`,
+	`\S+/statement \.to`,
+	// A region's leader, and how far its ledger and feed have come.
+	`/v1/(regions|catalog/status) \.regions\[\d+\]\.(node|link\.\w+|signed\S*|seq|hash|feed_\w+)`,
+	`/v1/regions/\w+/nodes \S+\.(certificate_ends|renewed_at)`,
+	// Migrated customers, whose region is not running.
+	`/v1/customers/c-\w+/overview \S+\.next_fee_at`,
+}, "|") + `) (was|had) `)
+
+// itemsRead is how many items of a list are also read one by one.
+const itemsRead = 8
+
+// snapshot holds decoded responses by path.
+type snapshot map[string]any
+
+// takeSnapshot reads every GET route that needs no query and at most one id. The ids come from the list above the
+// route, such as /v1/invoices, and from ids, which is keyed by that list's path.
+func takeSnapshot(t *testing.T, api *officetest.Client, ids map[string][]string) snapshot {
+	t.Helper()
+	s := snapshot{}
+	for _, route := range routesOf(api) { // sorted, so a list comes before its items
+		list, rest, hasID := strings.Cut(route, "/{")
+		field, rest, _ := strings.Cut(rest, "}")
+		switch {
+		case notCompared.MatchString(route), strings.Contains(rest, "{"):
+		case !hasID:
+			s.read(t, api, route)
+		default:
+			for _, id := range slices.Concat(ids[list], idsIn(s[list], field)) {
+				s.read(t, api, list+"/"+url.PathEscape(id)+rest)
+			}
+		}
+	}
+	return s
+}
+
+func routesOf(api *officetest.Client) (routes []string) {
+	if api.Do(http.MethodGet, "/openapi.json", "", nil).Status == http.StatusNotFound {
+		return firstRoutes
+	}
+	var description struct{ Paths map[string]map[string]any }
+	api.Get("/openapi.json", &description)
+	for _, path := range slices.Sorted(maps.Keys(description.Paths)) {
+		if description.Paths[path]["get"] != nil && strings.HasPrefix(path, "/v1/") {
+			routes = append(routes, path)
+		}
+	}
+	return routes
+}
+
+// read stores every page of a path, unless the request does not suit the route.
+func (s snapshot) read(t *testing.T, api *officetest.Client, path string) {
+	t.Helper()
+	for page := path; s[page] == nil; {
+		got := api.Do(http.MethodGet, page, "", nil)
+		if got.Status >= http.StatusInternalServerError {
+			t.Fatalf("GET %s: status %d: %s", page, got.Status, got.Body)
+		}
+		if got.Status != http.StatusOK {
+			return
+		}
+		s[page] = decodeExactly(got.Body)
+		object, _ := s[page].(map[string]any)
+		next, _ := object["next"].(string)
+		if next == "" {
+			return
+		}
+		page = path + "?after=" + url.QueryEscape(next)
+	}
+}
+
+// idsIn returns a field of some items, spread over a list's first page.
+func idsIn(list any, field string) (ids []string) {
+	object, _ := list.(map[string]any)
+	for _, name := range slices.Sorted(maps.Keys(object)) {
+		items, _ := object[name].([]any)
+		for i := 0; i < len(items); i += 1 + len(items)/itemsRead {
+			if item, _ := items[i].(map[string]any); item[field] != nil {
+				ids = append(ids, fmt.Sprint(item[field]))
+			}
+		}
+	}
+	return ids
+}
+
+// differences reads the snapshot's paths again, and lists what is lost or changed.
+func (s snapshot) differences(api *officetest.Client) (found []string) {
+	for _, path := range slices.Sorted(maps.Keys(s)) {
+		got := api.Do(http.MethodGet, path, "", nil)
+		if got.Status != http.StatusOK {
+			found = append(found, fmt.Sprintf("%s has status %d: %s", path, got.Status, got.Body))
+			continue
+		}
+		now := decodeExactly(got.Body)
+		if route, _, _ := strings.Cut(path, "?"); route == "/v1/audit" {
+			dropLaterRecords(s[path], now)
+		}
+		changes := lostOrChanged(path+" ", s[path], now)
+		found = append(found, slices.DeleteFunc(changes, volatile.MatchString)...)
+	}
+	return found
+}
+
+// dropLaterRecords cuts the audit log's last page to its earlier length, because every start may add records.
+func dropLaterRecords(before, after any) {
+	was, _ := before.(map[string]any)
+	is, _ := after.(map[string]any)
+	old, _ := was["audit"].([]any)
+	if records, _ := is["audit"].([]any); len(records) > len(old) {
+		is["audit"], is["next"] = records[:len(old)], was["next"]
+	}
+}
+
+// settledSnapshot returns a snapshot that the centre's background work no longer changes.
+func settledSnapshot(t *testing.T, api *officetest.Client, ids map[string][]string) (s snapshot) {
+	t.Helper()
+	eventually(t, patience, func() error {
+		s = takeSnapshot(t, api, ids)
+		return listed(s.differences(api))
+	})
+	return s
+}
+
+// requireKept requires the same responses from another build.
+func (s snapshot) requireKept(t *testing.T, api *officetest.Client) {
+	t.Helper()
+	eventually(t, patience, func() error { return listed(s.differences(api)) }) // regions reconnect first
+	t.Logf("%d responses are the same", len(s))
+}
+
+// requireCovers requires a response that matches each pattern, so that an empty snapshot cannot pass.
+func (s snapshot) requireCovers(t *testing.T, patterns ...string) {
+	t.Helper()
+	for _, pattern := range patterns {
+		if !slices.ContainsFunc(slices.Collect(maps.Keys(s)), regexp.MustCompile("^/v1/"+pattern+"$").MatchString) {
+			t.Errorf("no response of /v1/%s was recorded", pattern)
+		}
+	}
+}
+
+func listed(differences []string) error {
+	if len(differences) == 0 {
+		return nil
+	}
+	return fmt.Errorf("%d differences:\n%s", len(differences), strings.Join(differences[:min(len(differences), 2000)], "\n"))
+}

@@ -1,0 +1,44 @@
+#!/usr/bin/env bash
+# Builds earlier commits, and checks that this tree takes over their running systems and opens their directories.
+# Usage: ops/test-upgrade.sh [COMMIT...]. The default is every release.
+#
+# Exit statuses: 0 done, 1 a check failed, 3 a commit is missing or does not build.
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/.."
+
+releases=(b42dbaf c652989c)
+first_with_office=c652989c
+GO="${GO:-go}"
+
+(($#)) || set -- "${releases[@]}"
+for commit in "$@" "$first_with_office"; do
+	if ! git cat-file -e "$commit^{commit}" 2>/dev/null; then
+		echo "test-upgrade: commit $commit is not in this checkout: correct FROM, or run git fetch --unshallow" >&2
+		exit 3
+	fi
+done
+
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+
+failed=()
+for commit in "$@"; do
+	echo "test-upgrade: from $commit"
+	old=$(mktemp -d -p "$work")
+	git archive "$commit" | tar -x -C "$old"
+	"$GO" build -C "$old" -trimpath -buildvcs=false -o meridian ./cmd/meridian || exit 3
+
+	tests='TestRollingUpgrade|TestReopenDemo'
+	if git merge-base --is-ancestor "$first_with_office" "$commit"; then
+		tests+='|TestReopenInstallation'
+	fi
+	# One test at a time, because each runs a whole system.
+	"$GO" test ./internal/acceptance -tags upgrade -vet=off -count=1 -parallel 1 -timeout 60m -v -run "^($tests)\$" \
+		-from "$old/meridian" || failed+=("$commit")
+done
+
+if ((${#failed[@]})); then
+	echo "test-upgrade: FAILED from ${failed[*]}" >&2
+	exit 1
+fi
+echo "test-upgrade: passed from $*"
