@@ -152,14 +152,12 @@ func receiverPage(r *console.Request, a RegionAlarms) error {
 		}
 		in := AlarmReceiverChange{Secret: f.Values.Get("secret"), URL: f.Get("url")}
 		in.Region, in.Name = a.Region, cmp.Or(to.Name, f.Get("name"))
-		in.Target = alerting.Target{Channel: to.Channel, CriticalOnly: f.Checked("critical_only"), To: f.List("to"),
-			Server: f.Get("server"), Security: f.Get("security"), Username: f.Get("username"), From: f.Get("from")}
+		in.Target = web.Bind(r, f, alerting.Target{Channel: to.Channel})
 		if r.Submit(Path+"/receivers", in, nil) {
 			return r.Redirect(a.page(), web.T(r, "Receiver {name} was saved. Each node will send it a test message.", in.Name))
 		}
 	} else {
-		r.Form = web.NewForm("to", strings.Join(to.To, "\n"), "server", to.Server, "security", to.Security, "username", to.Username, "from", to.From,
-			"critical_only", strconv.FormatBool(to.CriticalOnly))
+		f.Fill(to.Target)
 	}
 	var tabs []web.NavLink
 	for _, channel := range []string{alerting.Email, alerting.Telegram, alerting.Webhook} {

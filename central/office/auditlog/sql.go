@@ -3,7 +3,6 @@ package auditlog
 import (
 	"context"
 	"encoding/json"
-	"fmt"
 	"math"
 	"slices"
 	"strings"
@@ -14,6 +13,7 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/clause"
 	"meridian/central/store"
 )
 
@@ -42,52 +42,60 @@ func getRow(ctx context.Context, tx store.Tx, id string) (row, error) {
 	return db.Row[row](ctx, tx, "an audit entry", `SELECT id, at_us, operator, origin, action, object, before, after FROM audit_log WHERE id = $1`, id)
 }
 
-// condition is SQL with ? for its argument.
-type condition struct {
-	sql string
-	arg any
+// filter separates the conditions that narrow an index scan from those that test each row.
+type filter struct {
+	indexed, all clause.Where
+	scans        bool
 }
 
-// filter separates the conditions that narrow an index scan from those that test each row.
-type filter struct{ indexed, scanned []condition }
+func (f *filter) index(condition string, arg any) {
+	f.indexed.And(condition, arg)
+	f.all.And(condition, arg)
+}
 
-func (s *service) filterOf(in Search, users []access.Operator, reader access.Principal) (f filter) {
+func (f *filter) scan(condition string, arg any) {
+	f.all.And(condition, arg)
+	f.scans = true
+}
+
+func (s *service) filterOf(in Search, users []access.Operator, reader access.Principal) *filter {
+	f := &filter{}
 	since := int64(math.MinInt64)
 	if !in.Since.IsZero() {
 		since = in.Since.UnixMicro()
 	}
-	f.indexed = []condition{{`at_us >= ?`, since}}
+	f.index(`at_us >= ?`, since)
 	if in.User != "" {
-		f.indexed = append(f.indexed, condition{`operator = ?`, in.User})
+		f.index(`operator = ?`, in.User)
 	}
 	// Changes of a user's rights name the user by id, and sign-ins by login.
 	user := slices.IndexFunc(users, func(u access.Operator) bool { return in.Object == "user/"+u.Login || in.Object == "operator/"+u.ID })
 	switch {
 	case user >= 0:
-		f.indexed = append(f.indexed, condition{`object_start = ANY(?::TEXT[])`, []string{"user/" + users[user].Login, "operator/" + users[user].ID}})
+		f.index(`object_start = ANY(?::TEXT[])`, []string{"user/" + users[user].Login, "operator/" + users[user].ID})
 	case strings.Contains(strings.Trim(in.Object, "/"), "/"):
-		f.indexed = append(f.indexed, condition{`object_start = ?`, in.Object})
+		f.index(`object_start = ?`, in.Object)
 	case in.Object != "":
-		f.scanned = append(f.scanned, contains(`object`, in.Object))
+		f.scan(contains(`object`, in.Object))
 	}
 	if i := slices.IndexFunc(s.actions(), func(a action) bool { return a.name == in.Action }); i >= 0 {
-		f.scanned = append(f.scanned, condition{`action ~ ?::TEXT`, s.actions()[i].pattern.String()})
+		f.scan(`action ~ ?::TEXT`, s.actions()[i].pattern.String())
 	} else if in.Action != "" {
-		f.scanned = append(f.scanned, contains(`action`, in.Action))
+		f.scan(contains(`action`, in.Action))
 	}
 	if in.Text != "" {
 		columns := `operator || ' ' || origin || ' ' || action || ' ' || object`
 		if reader.Can(access.PersonalRead) && reader.Can(access.MoneyRead) { // a match would reveal hidden values
 			columns += ` || ' ' || before || ' ' || after`
 		}
-		f.scanned = append(f.scanned, contains(columns, in.Text))
+		f.scan(contains(columns, in.Text))
 	}
 	return f
 }
 
 // contains looks for text, also as JSON writes it. PostgreSQL in the C locale folds the case of
 // ASCII only, so other scripts are tried as typed, in lower case, in upper case and capitalised.
-func contains(column, text string) condition {
+func contains(column, text string) (condition string, arg any) {
 	escape := strings.NewReplacer(`\`, `\\`, `%`, `\%`, `_`, `\_`)
 	var patterns []string
 	for _, variant := range []string{text, strings.ToLower(text), strings.ToUpper(text), cases.Title(language.Und).String(text)} {
@@ -101,38 +109,29 @@ func contains(column, text string) condition {
 		patterns = append(patterns, "%"+escape.Replace(variant)+"%", "%"+escape.Replace(string(quoted[1:len(quoted)-1]))+"%")
 	}
 	slices.Sort(patterns)
-	return condition{`lower(` + column + `) LIKE ANY(?::TEXT[])`, slices.Compact(patterns)}
-}
-
-// where joins conditions, and numbers their arguments after args.
-func where(args []any, conditions []condition) (string, []any) {
-	var sql strings.Builder
-	for _, c := range conditions {
-		args = append(args, c.arg)
-		sql.WriteString(" AND " + strings.Replace(c.sql, "?", fmt.Sprintf("$%d", len(args)), 1))
-	}
-	return sql.String(), args
+	return `lower(` + column + `) LIKE ANY(?::TEXT[])`, slices.Compact(patterns)
 }
 
 // find returns up to limit rows before from, newest first. If it read scanRows without reaching
 // the start of the log, paused is the last of them.
-func (f filter) find(ctx context.Context, tx store.Tx, from position, limit int) (rows []row, paused *position, err error) {
-	to := position{AtUS: math.MinInt64}
-	if len(f.scanned) > 0 {
-		conditions, args := where([]any{from.AtUS, from.ID, scanRows - 1}, f.indexed)
+func (f *filter) find(ctx context.Context, tx store.Tx, from position, limit int) (rows []row, paused *position, err error) {
+	f.indexed.And(`(at_us, id) < (?, ?)`, from.AtUS, from.ID)
+	f.all.And(`(at_us, id) < (?, ?)`, from.AtUS, from.ID)
+	if f.scans {
+		offset := f.indexed.Arg(scanRows - 1)
 		last, err := db.Rows[position](ctx, tx, "bound an audit search", `SELECT at_us, id FROM audit_log
-			WHERE (at_us, id) < ($1, $2)`+conditions+` ORDER BY at_us DESC, id DESC LIMIT 1 OFFSET $3`, args...)
+			WHERE `+f.indexed.SQL()+` ORDER BY at_us DESC, id DESC LIMIT 1 OFFSET `+offset, f.indexed.Args...)
 		if err != nil {
 			return nil, nil, err
 		}
 		if len(last) > 0 {
-			to, paused = last[0], &last[0]
+			paused = &last[0]
+			f.all.And(`(at_us, id) >= (?, ?)`, paused.AtUS, paused.ID)
 		}
 	}
-	const large = `octet_length(before) + octet_length(after) > $6::INT8`
-	conditions, args := where([]any{from.AtUS, from.ID, to.AtUS, to.ID, limit, maxListedValues}, slices.Concat(f.indexed, f.scanned))
+	large, most := `octet_length(before) + octet_length(after) > `+f.all.Arg(maxListedValues)+`::INT8`, f.all.Arg(limit)
 	rows, err = db.Rows[row](ctx, tx, "search the audit log", `SELECT id, at_us, operator, origin, action, object, `+large+` AS truncated,
 			CASE WHEN `+large+` THEN 'null' ELSE before END AS before, CASE WHEN `+large+` THEN 'null' ELSE after END AS after
-		FROM audit_log WHERE (at_us, id) < ($1, $2) AND (at_us, id) >= ($3, $4)`+conditions+` ORDER BY at_us DESC, id DESC LIMIT $5`, args...)
+		FROM audit_log WHERE `+f.all.SQL()+` ORDER BY at_us DESC, id DESC LIMIT `+most, f.all.Args...)
 	return rows, paused, err
 }

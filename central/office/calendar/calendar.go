@@ -4,14 +4,13 @@ package calendar
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"meridian/central/fault"
-	"meridian/central/office/db"
+	"meridian/central/office/internal/settings"
 	"meridian/central/store"
 )
 
@@ -85,16 +84,13 @@ func (c Calendar) Next(t time.Time) time.Time {
 	return t
 }
 
+func row(name string) settings.Row {
+	return settings.Row{Table: "calendars", Column: "body", Key: settings.Key{"name": name}}
+}
+
 // Load reads a stored calendar, or returns Default.
-func Load(ctx context.Context, tx store.Tx, name string) (c Calendar, err error) {
-	found, err := db.Values[string](ctx, tx, "read a calendar", `SELECT body FROM calendars WHERE name = $1`, name)
-	if err != nil || len(found) == 0 {
-		return Default(), err
-	}
-	if err := json.Unmarshal([]byte(found[0]), &c); err != nil {
-		return c, fmt.Errorf("decode the calendar %s: %w", name, err)
-	}
-	return c, nil
+func Load(ctx context.Context, tx store.Tx, name string) (Calendar, error) {
+	return settings.Load(ctx, tx, row(name), Default())
 }
 
 // Save checks and stores a calendar, and returns it as stored.
@@ -103,10 +99,5 @@ func Save(ctx context.Context, tx store.Tx, name string, c Calendar) (Calendar, 
 	if err != nil {
 		return c, err
 	}
-	body, err := json.Marshal(c)
-	if err != nil {
-		return c, fmt.Errorf("encode the calendar %s: %w", name, err)
-	}
-	_, err = db.Exec(ctx, tx, "store a calendar", `INSERT INTO calendars (name, body) VALUES ($1, $2) ON CONFLICT (name) DO UPDATE SET body = excluded.body`, name, string(body))
-	return c, err
+	return c, settings.Save(ctx, tx, row(name), c)
 }

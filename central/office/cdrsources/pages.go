@@ -5,7 +5,6 @@ import (
 	"embed"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"meridian/central/access"
@@ -85,8 +84,8 @@ func editPage(r *console.Request) error {
 			return r.Redirect(home, web.T(r, "The source was saved."))
 		}
 	} else {
-		r.Form = web.NewForm("format", s.Format, "zone", s.Zone, "only", strings.Join(s.Only, "\n"), "separator", s.Separator, "date_order", s.DateOrder,
-			"from", s.From, "max_age_days", strconv.Itoa(cmp.Or(s.MaxAgeDays, cdr.DefaultMaxAgeDays)))
+		s.MaxAgeDays = cmp.Or(s.MaxAgeDays, cdr.DefaultMaxAgeDays)
+		r.Form.Fill(s.Source)
 		for field, column := range s.Columns {
 			r.Form.Set("columns."+field, column)
 		}
@@ -96,18 +95,13 @@ func editPage(r *console.Request) error {
 
 func readForm(r *console.Request, nas string) CDRSource {
 	f := r.Form
-	in := cdr.Source{Format: f.Get("format"), Zone: f.Get("zone"), Only: f.List("only"), Separator: f.Get("separator"),
-		DateOrder: f.Get("date_order"), From: f.Get("from"), Columns: map[string]string{}}
+	in := web.Bind(r, f, CDRSource{CDRSourceName{nas}, cdr.Source{Columns: map[string]string{}}})
 	for _, field := range cdr.Fields() {
 		if column := f.Get("columns." + field); column != "" {
 			in.Columns[field] = column
 		}
 	}
-	var err error
-	if in.MaxAgeDays, err = strconv.Atoi(cmp.Or(f.Decimal("max_age_days"), "0")); err != nil {
-		f.Fail("max_age_days", web.T(r, "Enter a whole number."))
-	}
-	return CDRSource{CDRSourceName{cmp.Or(nas, f.Get("nas"))}, in}
+	return in
 }
 
 func removePage(r *console.Request) error {

@@ -3,10 +3,8 @@
 package housekeeping
 
 import (
-	"cmp"
 	"context"
 	"fmt"
-	"log/slog"
 	"path/filepath"
 	"time"
 
@@ -14,9 +12,10 @@ import (
 	"meridian/central/cockroach"
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/loop"
+	"meridian/central/office/internal/tz"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
-	"meridian/internal/zones"
 )
 
 // Kinds of jobs.
@@ -43,12 +42,9 @@ type service struct {
 
 // Register adds the jobs, the routes and the checkpoints' loop.
 func Register(env *feature.Env) error {
-	zone, err := zones.Load(zones.Latest, cmp.Or(env.Installation.Zone, "UTC"))
-	if err != nil {
-		return fmt.Errorf("load the installation's time zone: %w", err)
-	}
-	s := &service{env, &archive.Service{Runner: env.DB, Stores: env.DB.Archive, Zone: zone, Now: env.Now}}
+	s := &service{env, &archive.Service{Runner: env.DB, Stores: env.DB.Archive, Zone: tz.Of(env.Installation), Now: env.Now}}
 	if dir := env.Retention.ArchiveDir; dir != "" {
+		var err error
 		if s.archive.Dir, err = filepath.Abs(dir); err != nil {
 			return fmt.Errorf("archive.dir: %w", err)
 		}
@@ -62,7 +58,8 @@ func Register(env *feature.Env) error {
 		}
 	}
 	env.Jobs.Schedule(jobs.Kind{Name: pruneJob, Run: jobs.Steps(s.pruneFeeds)}, jobs.Every(day))
-	env.Run(s.advanceCheckpoints)
+	loop.Start(env, loop.Loop{Name: "advance the accounts' checkpoints", Every: checkpointEvery, AtOnce: true,
+		Step: s.advanceCheckpoints})
 	s.registerRoutes()
 	return nil
 }
@@ -105,18 +102,11 @@ func (s *service) restore(ctx context.Context, r *jobs.Run) error {
 	return s.archive.Restore(ctx, args.Files, args.Until, commitOf(r))
 }
 
-func (s *service) advanceCheckpoints(ctx context.Context) {
-	for failing := false; ctx.Err() == nil; {
-		more, err := s.DB.AdvanceCheckpoints(ctx)
-		if err != nil && !failing && ctx.Err() == nil {
-			s.Log.Warn("the accounts' checkpoints cannot advance, so statements get slower", slog.Any("error", err))
-		}
-		if failing = err != nil; more {
-			continue
-		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(checkpointEvery):
+// advanceCheckpoints catches up with the ledgers. A region that fails does not hold up the others.
+func (s *service) advanceCheckpoints(ctx context.Context) error {
+	for {
+		if more, err := s.DB.AdvanceCheckpoints(ctx); !more {
+			return err
 		}
 	}
 }

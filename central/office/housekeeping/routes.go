@@ -11,6 +11,7 @@ import (
 	"meridian/central/archive"
 	"meridian/central/fault"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/readtx"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
 )
@@ -50,7 +51,7 @@ func (s *service) registerRoutes() {
 	op := func(path, id, summary string) api.Op {
 		return api.Op{Path: path, ID: id, Summary: summary, Tag: "Jobs", Permission: access.ArchiveManage, Scope: api.National}
 	}
-	api.Get(s.API, op("/v1/archive", "list-archive", "List the archived days, oldest first"), s.list)
+	readtx.Get(s.Env, op("/v1/archive", "list-archive", "List the archived days, oldest first"), s.list)
 	api.Post(s.API, op("/v1/archive/run", "run-archive", "Start a job that moves old usage to the archive"), s.startRun)
 	api.Post(s.API, op("/v1/archive/restore", "restore-archive", "Start a job that brings archived days back into the database"), s.startRestore)
 }
@@ -70,7 +71,7 @@ func filterOf(from, to, region string, required bool) (archive.Filter, error) {
 	return f, c.Err()
 }
 
-func (s *service) list(ctx context.Context, _ *api.Call, in listRequest) (out api.List[ArchivedDay], err error) {
+func (s *service) list(ctx context.Context, tx store.Tx, _ *api.Call, in listRequest) (out api.List[ArchivedDay], err error) {
 	which, err := filterOf(in.From, in.To, in.Region, false)
 	if err != nil {
 		return out, err
@@ -79,9 +80,7 @@ func (s *service) list(ctx context.Context, _ *api.Call, in listRequest) (out ap
 	if err := db.ParseCursor(in.After, &after.Day, &after.Region); err != nil {
 		return out, err
 	}
-	files, err := store.Read(ctx, s.DB, "archive.list", func(ctx context.Context, tx store.Tx) ([]archive.File, error) {
-		return s.DB.Archive(tx).Files(ctx, which)
-	})
+	files, err := s.DB.Archive(tx).Files(ctx, which)
 	days := slices.DeleteFunc(byDay(files), func(d ArchivedDay) bool {
 		return cmp.Or(cmp.Compare(d.Day, after.Day), cmp.Compare(d.Region, after.Region)) <= 0
 	})

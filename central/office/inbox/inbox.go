@@ -14,6 +14,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/readtx"
 	"meridian/central/store"
 	"meridian/internal/money"
 )
@@ -87,14 +88,14 @@ func Register(env *feature.Env) {
 	op := func(path, id, summary string) api.Op {
 		return api.Op{Path: path, ID: id, Summary: summary, Tag: "Approvals", Permission: access.ApprovalsRead, Scope: api.Filtered}
 	}
-	api.Get(env.API, op("/v1/approvals", "list-approvals", "List the proposals that concern you"), s.list)
-	api.Get(env.API, op("/v1/approvals/count", "count-approvals", "Count the proposals that you can approve"), s.count)
-	api.Get(env.API, op("/v1/approvals/{id}", "get-approval", "Get a proposal and its outcome"), s.get)
+	readtx.Get(env, op("/v1/approvals", "list-approvals", "List the proposals that concern you"), s.list)
+	readtx.Get(env, op("/v1/approvals/count", "count-approvals", "Count the proposals that you can approve"), s.count)
+	readtx.Get(env, op("/v1/approvals/{id}", "get-approval", "Get a proposal and its outcome"), s.get)
 	api.Post(env.API, op("/v1/approvals/{id}/withdraw", "withdraw-approval", "Withdraw your own proposal"), s.withdraw)
 	registerPages(env)
 }
 
-func (s service) list(ctx context.Context, c *api.Call, in query) (out api.List[Approval], err error) {
+func (s service) list(ctx context.Context, tx store.Tx, c *api.Call, in query) (out api.List[Approval], err error) {
 	var at int64
 	var id string
 	if in.View == "mine" {
@@ -103,16 +104,14 @@ func (s service) list(ctx context.Context, c *api.Call, in query) (out api.List[
 	if err := db.ParseCursor(in.After, &at, &id); err != nil {
 		return out, err
 	}
-	found, err := store.Read(ctx, s.env.DB, "list approvals", func(ctx context.Context, tx store.Tx) (found []Approval, err error) {
-		candidates, err := s.candidates(ctx, tx, c.User, in, at, id)
-		for i := 0; err == nil && i < len(candidates) && len(found) <= in.Limit; i++ {
-			var a *Approval
-			if a, err = s.view(ctx, tx, c.User, candidates[i]); a != nil {
-				found = append(found, *a)
-			}
+	var found []Approval
+	candidates, err := s.candidates(ctx, tx, c.User, in, at, id)
+	for i := 0; err == nil && i < len(candidates) && len(found) <= in.Limit; i++ {
+		var a *Approval
+		if a, err = s.view(ctx, tx, c.User, candidates[i]); a != nil {
+			found = append(found, *a)
 		}
-		return found, err
-	})
+	}
 	return api.ListOf(found, in.Limit, func(a Approval) string { return db.Cursor(a.ProposedAt.UnixMicro(), a.ID) }), err
 }
 
@@ -137,26 +136,22 @@ func (s service) candidates(ctx context.Context, tx store.Tx, user access.Princi
 	return out, err
 }
 
-func (s service) count(ctx context.Context, c *api.Call, _ struct{}) (Count, error) {
+func (s service) count(ctx context.Context, tx store.Tx, c *api.Call, _ struct{}) (n Count, err error) {
 	if !c.User.Can(access.ApprovalsDecide) {
 		return Count{}, nil
 	}
-	return store.Read(ctx, s.env.DB, "count approvals", func(ctx context.Context, tx store.Tx) (n Count, err error) {
-		open, err := s.env.Core.Approvals.OpenTx(ctx, tx)
-		for i := 0; err == nil && i < len(open); i++ {
-			var standing api.Standing
-			if standing, err = s.env.API.StandingOf(ctx, tx, c.User, open[i]); standing.Approve == nil {
-				n.Waiting++
-			}
+	open, err := s.env.Core.Approvals.OpenTx(ctx, tx)
+	for i := 0; err == nil && i < len(open); i++ {
+		var standing api.Standing
+		if standing, err = s.env.API.StandingOf(ctx, tx, c.User, open[i]); standing.Approve == nil {
+			n.Waiting++
 		}
-		return n, err
-	})
+	}
+	return n, err
 }
 
-func (s service) get(ctx context.Context, c *api.Call, in byID) (Approval, error) {
-	return store.Read(ctx, s.env.DB, "get an approval", func(ctx context.Context, tx store.Tx) (Approval, error) {
-		return s.find(ctx, tx, c.User, in.ID)
-	})
+func (s service) get(ctx context.Context, tx store.Tx, c *api.Call, in byID) (Approval, error) {
+	return s.find(ctx, tx, c.User, in.ID)
 }
 
 func (s service) find(ctx context.Context, tx store.Tx, user access.Principal, id string) (Approval, error) {

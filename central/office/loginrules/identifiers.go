@@ -85,11 +85,9 @@ func normalise(in loginrule.Identifier, home string) (loginrule.Identifier, erro
 	return id, c.Err()
 }
 
-func (s service) listIdentifiers(ctx context.Context, _ *api.Call, in InPath) (api.List[loginrule.Identifier], error) {
-	return store.Read(ctx, s.DB, "loginrules.identifiers", func(ctx context.Context, tx store.Tx) (out api.List[loginrule.Identifier], err error) {
-		_, out.Items, err = identifiersOf(ctx, tx, in.ID)
-		return out, err
-	})
+func (s service) listIdentifiers(ctx context.Context, tx store.Tx, _ *api.Call, in InPath) (out api.List[loginrule.Identifier], err error) {
+	_, out.Items, err = identifiersOf(ctx, tx, in.ID)
+	return out, err
 }
 
 func (s service) addIdentifier(ctx context.Context, tx store.Tx, c *api.Call, in IdentifierChange) (IdentifierChanged, error) {

@@ -134,19 +134,12 @@ func editPage(r *console.Request) error {
 	case current == nil:
 		return fault.Missing("region", in.Region, "the region", "choose one from the list")
 	case r.Submitted():
-		in.Realms, in.IdentifyBy = f.List("realms"), f.List("identify_by")
-		for _, t := range toggles(r, &in.Rules) {
-			*t.on = f.Checked(t.Name)
-		}
+		in.Rules = web.Bind(r, f, loginrule.Rules{})
 		if r.Submit(Path, in, nil) {
 			return r.Redirect(home, web.T(r, "Saved. It applies as soon as the change reaches the region."))
 		}
 	default:
-		f.Set("realms", strings.Join(current.Realms, "\n"))
-		f.Set("identify_by", current.IdentifyBy...)
-		for _, t := range toggles(r, &current.Rules) {
-			f.Set(t.Name, strconv.FormatBool(*t.on))
-		}
+		f.Fill(current.Rules)
 	}
 	title := web.T(r, "Login rules of {name}", cmp.Or(in.NAS, in.Region))
 	return r.Render(title, rulesForm(title, f, in, own != nil))

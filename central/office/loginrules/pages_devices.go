@@ -59,9 +59,9 @@ func changeDevices(r *console.Request, route string) bool {
 	f := r.Form
 	switch f.Get("do") {
 	case "reset", "bind":
-		return r.Submit(route+"/binding", BindingChange{MAC: f.Get("mac"), Exempt: f.Checked("exempt")}, nil)
+		return r.Submit(route+"/binding", web.Bind(r, f, BindingChange{}), nil)
 	case "add":
-		return f.Require(r, "value") && r.Submit(route+"/identifiers", loginrule.Identifier{Type: f.Get("type"), Value: f.Get("value"), Within: f.Get("within")}, nil)
+		return f.Require(r, "value") && r.Submit(route+"/identifiers", web.Bind(r, f, loginrule.Identifier{}), nil)
 	case "remove":
 		return f.Confirmed() && r.Submit(route+"/identifiers/remove", loginrule.Identifier{Type: f.Get("type"), Value: f.Values.Get("value"), Within: f.Get("within")}, nil)
 	}

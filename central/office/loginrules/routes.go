@@ -4,6 +4,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/readtx"
 	"meridian/central/office/regionsettings"
 	"meridian/internal/loginrule"
 )
@@ -29,7 +30,7 @@ func Register(env *feature.Env) {
 	env.Core.Accounts.WatchNAS(s.secretReplaced)
 
 	region := api.Refs{"region": api.RegionRef}
-	api.Get(s.API, api.Op{Path: Path, ID: "list-login-rules", Summary: "List login rules", Tag: "Network",
+	readtx.Get(s.Env, api.Op{Path: Path, ID: "list-login-rules", Summary: "List login rules", Tag: "Network",
 		Permission: access.NetworkRead, Scope: api.Filtered, Refs: region}, s.listRules)
 	api.Post(s.API, api.Op{Path: Path, ID: "set-login-rules", Summary: "Set the login rules of a region or NAS", Tag: "Network",
 		Description: "A rule that is left out is switched off.", Permission: access.RadiusConfigure, Scope: api.ByRef, Refs: region}, s.setRules)
@@ -39,7 +40,7 @@ func Register(env *feature.Env) {
 	nas := func(path, id, summary string, need access.Permission) api.Op {
 		return api.Op{Path: "/v1/nas/{id}/" + path, ID: id, Summary: summary, Tag: "Network", Permission: need, Scope: api.ByRef, Refs: api.Refs{"id": api.NASRef}}
 	}
-	api.Get(s.API, nas("security", "get-nas-security", "Get a NAS's Message-Authenticator policy and overlap", access.NetworkRead), s.getSecurity)
+	readtx.Get(s.Env, nas("security", "get-nas-security", "Get a NAS's Message-Authenticator policy and overlap", access.NetworkRead), s.getSecurity)
 	api.Post(s.API, nas("security", "set-nas-security", "Set a NAS's Message-Authenticator policy", access.NASWrite), s.setPolicy)
 	api.Post(s.API, nas("rotate-secret", "rotate-nas-secret", "Change a NAS's secret with an overlap", access.NASWrite), s.rotate)
 	api.Post(s.API, nas("end-overlap", "end-nas-overlap", "Stop accepting a NAS's old secret", access.NASWrite), s.endOverlap)
@@ -48,7 +49,7 @@ func Register(env *feature.Env) {
 		return api.Op{Path: "/v1/subscriptions/{id}/" + path, ID: id, Summary: summary, Tag: "Network", Permission: need,
 			Scope: api.ByRef, Refs: api.Refs{"id": api.SubscriptionRef}}
 	}
-	api.Get(s.API, sub("identifiers", "list-identifiers", "List a subscription's identifiers and aliases", access.PersonalRead), s.listIdentifiers)
+	readtx.Get(s.Env, sub("identifiers", "list-identifiers", "List a subscription's identifiers and aliases", access.PersonalRead), s.listIdentifiers)
 	api.Post(s.API, sub("identifiers", "add-identifier", "Give a subscription an identifier or alias", access.ServicesWrite), s.addIdentifier)
 	api.Post(s.API, sub("identifiers/remove", "remove-identifier", "Remove an identifier or alias", access.ServicesWrite), s.removeIdentifier)
 	api.Get(s.API, sub("binding", "get-binding", "Get a subscription's binding to a device or line", access.PersonalRead), s.getBinding)

@@ -35,18 +35,16 @@ type listRulesRequest struct {
 	Region string `json:"-" query:"region"`
 }
 
-func (s service) listRules(ctx context.Context, c *api.Call, in listRulesRequest) (api.List[LoginRules], error) {
-	return store.Read(ctx, s.DB, "loginrules.list", func(ctx context.Context, tx store.Tx) (api.List[LoginRules], error) {
-		out := api.List[LoginRules]{Items: []LoginRules{}}
-		all, err := regionsettings.List[loginrule.Rules](ctx, tx, loginrule.KindRules)
-		for _, r := range all {
-			if c.User.InRegion(r.Region) && (in.Region == "" || in.Region == r.Region) {
-				out.Items = append(out.Items, LoginRules{RulesScope{r.Region, loginrule.NASOfKey(r.Key)}, r.Value})
-			}
+func (s service) listRules(ctx context.Context, tx store.Tx, c *api.Call, in listRulesRequest) (api.List[LoginRules], error) {
+	out := api.List[LoginRules]{Items: []LoginRules{}}
+	all, err := regionsettings.List[loginrule.Rules](ctx, tx, loginrule.KindRules)
+	for _, r := range all {
+		if c.User.InRegion(r.Region) && (in.Region == "" || in.Region == r.Region) {
+			out.Items = append(out.Items, LoginRules{RulesScope{r.Region, loginrule.NASOfKey(r.Key)}, r.Value})
 		}
-		slices.SortStableFunc(out.Items, func(a, b LoginRules) int { return cmp.Compare(a.Region, b.Region) })
-		return out, err
-	})
+	}
+	slices.SortStableFunc(out.Items, func(a, b LoginRules) int { return cmp.Compare(a.Region, b.Region) })
+	return out, err
 }
 
 func (s service) setRules(ctx context.Context, tx store.Tx, c *api.Call, in LoginRules) (LoginRules, error) {

@@ -68,11 +68,9 @@ func (s service) loadSecurity(ctx context.Context, tx store.Tx, id string) (secu
 	return secured{found[0], *cmp.Or(stored, &loginrule.Security{})}, err
 }
 
-func (s service) getSecurity(ctx context.Context, _ *api.Call, in InPath) (NASSecurity, error) {
-	return store.Read(ctx, s.DB, "loginrules.security", func(ctx context.Context, tx store.Tx) (NASSecurity, error) {
-		n, err := s.loadSecurity(ctx, tx, in.ID)
-		return n.view(s.Now()), err
-	})
+func (s service) getSecurity(ctx context.Context, tx store.Tx, _ *api.Call, in InPath) (NASSecurity, error) {
+	n, err := s.loadSecurity(ctx, tx, in.ID)
+	return n.view(s.Now()), err
 }
 
 func (s service) changeSecurity(ctx context.Context, tx store.Tx, c *api.Call, id string, change func(*secured) error) (NASSecurity, error) {

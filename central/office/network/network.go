@@ -4,11 +4,14 @@ package network
 
 import (
 	"embed"
+	"time"
 
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/office/console"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/loop"
+	"meridian/central/office/internal/readtx"
 	"meridian/internal/web"
 )
 
@@ -20,7 +23,7 @@ type service struct{ *feature.Env }
 // Register adds the routes and pages, and the loop that shares heartbeats among the centre's servers.
 func Register(env *feature.Env) {
 	s := service{env}
-	env.Run(s.shareContacts)
+	loop.Start(env, loop.Loop{Name: "store the regions' heartbeats", Every: time.Second, Step: s.shareContacts()})
 	s.routes()
 
 	pages := env.Console.Pages(locales)
@@ -53,6 +56,6 @@ func (s service) routes() {
 	api.Get(s.API, api.Op{Path: "/v1/network/logins", ID: "list-logins", Summary: "Search the login log", Tag: tag,
 		Description: "The regions are asked now. Their nodes keep recent logins in memory only.",
 		Permission:  access.SessionsRead, Scope: api.Filtered, Refs: api.Refs{"region": api.RegionRef}}, s.listLogins)
-	api.Get(s.API, api.Op{Path: "/v1/nas/{id}", ID: "get-nas", Summary: "Get a NAS", Tag: tag,
+	readtx.Get(s.Env, api.Op{Path: "/v1/nas/{id}", ID: "get-nas", Summary: "Get a NAS", Tag: tag,
 		Permission: access.NetworkRead, Scope: api.ByRef, Refs: api.Refs{"id": api.NASRef}}, s.getNAS)
 }

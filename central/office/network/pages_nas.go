@@ -61,7 +61,7 @@ func editNASPage(r *console.Request) error {
 		return err
 	}
 	if !r.Submitted() {
-		r.Form = web.NewForm("address", n.Address, "vendor", n.Vendor, "coa", n.CoA, "service", n.Service, "calls", n.Calls)
+		r.Form.Fill(n)
 	} else if changeNAS(r, n) {
 		return r.Redirect(regionPath(n.Region), web.T(r, "NAS {name} was changed.", n.ID))
 	}

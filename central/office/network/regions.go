@@ -2,7 +2,6 @@ package network
 
 import (
 	"context"
-	"log/slog"
 	"slices"
 	"time"
 
@@ -10,6 +9,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/loop"
 	"meridian/central/regions"
 	"meridian/central/store"
 	"meridian/internal/feed"
@@ -80,27 +80,21 @@ func stateOf(r regions.Region, last contact, now time.Time) RegionState {
 	return out
 }
 
-// shareContacts stores new heartbeats, so that other servers know them, and this one after a restart.
-func (s service) shareContacts(ctx context.Context) {
-	tick := time.NewTicker(time.Second)
-	defer tick.Stop()
+// shareContacts returns the step that stores new heartbeats, so that other servers know them, and this one after a
+// restart.
+func (s service) shareContacts() loop.Step {
 	stored := map[string]time.Time{}
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-		}
+	return func(ctx context.Context) error {
 		for _, heard := range s.Core.Regions.Reports() {
 			if heard.At.Sub(stored[heard.Region]) < shareEvery {
 				continue
 			}
 			if err := s.saveContact(ctx, contactOf(heard.Region, heard.Report)); err != nil {
-				s.Log.Debug("a heartbeat was not stored", slog.String("region", heard.Region), slog.Any("error", err))
-				break // the database has its own alarms
+				return err
 			}
 			stored[heard.Region] = heard.At
 		}
+		return nil
 	}
 }
 
@@ -226,16 +220,14 @@ type nasRequest struct {
 	ID string `json:"-" path:"id"`
 }
 
-func (s service) getNAS(ctx context.Context, _ *api.Call, in nasRequest) (NAS, error) {
-	return store.Read(ctx, s.DB, "network.nas", func(ctx context.Context, tx store.Tx) (NAS, error) {
-		found, err := s.DB.Accounts(tx).RegisteredNAS(ctx, in.ID)
-		if err != nil {
-			return NAS{}, err
-		}
-		if len(found) == 0 {
-			return NAS{}, fault.Missing("id", in.ID, "the NAS", "check the NAS id")
-		}
-		n := found[0]
-		return NAS{ID: n.ID, Region: n.Region, Address: n.Address, Vendor: n.Vendor, CoA: n.CoA, Service: n.Service, Calls: n.Calls}, nil
-	})
+func (s service) getNAS(ctx context.Context, tx store.Tx, _ *api.Call, in nasRequest) (NAS, error) {
+	found, err := s.DB.Accounts(tx).RegisteredNAS(ctx, in.ID)
+	if err != nil {
+		return NAS{}, err
+	}
+	if len(found) == 0 {
+		return NAS{}, fault.Missing("id", in.ID, "the NAS", "check the NAS id")
+	}
+	n := found[0]
+	return NAS{ID: n.ID, Region: n.Region, Address: n.Address, Vendor: n.Vendor, CoA: n.CoA, Service: n.Service, Calls: n.Calls}, nil
 }

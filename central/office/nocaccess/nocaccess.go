@@ -11,6 +11,7 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/loop"
 	"meridian/internal/feed"
 	"meridian/internal/grant"
 )
@@ -33,7 +34,8 @@ func Register(env *feature.Env) {
 	s := &service{env}
 	env.Core.Access.Watch(s.usersChanged)
 	env.Core.Recovery.OnLostGrant(s.replaceLost)
-	env.Run(s.reconcileOften)
+	loop.Start(env, loop.Loop{Name: "check the regions' staff grants", Every: reconcileEvery, AtOnce: true,
+		Step: s.reconcile})
 	s.routes()
 	s.pages()
 }

@@ -91,23 +91,8 @@ func (s *sent) advance(user access.Principal) (change feed.Change, changed bool,
 	return change, true, nil
 }
 
-// reconcileOften covers the changes that call no Watcher: those that a server of an earlier release makes during an
+// reconcile covers the changes that call no Watcher: those that a server of an earlier release makes during an
 // upgrade, and the permissions that a new release adds to a built-in role.
-func (s *service) reconcileOften(ctx context.Context) {
-	tick := time.NewTicker(reconcileEvery)
-	defer tick.Stop()
-	for {
-		if err := s.reconcile(ctx); err != nil && ctx.Err() == nil {
-			s.env.Log.Warn("the regions' staff grants were not checked", "error", err)
-		}
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			return
-		}
-	}
-}
-
 func (s *service) reconcile(ctx context.Context) error {
 	all, err := s.env.Core.Access.Operators(ctx)
 	if err != nil {

@@ -10,6 +10,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/events"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/readtx"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
 )
@@ -50,23 +51,21 @@ func registerRoutes(env *feature.Env) {
 	op := func(path, id, summary string, need access.Permission) api.Op {
 		return api.Op{Path: path, ID: id, Summary: summary, Tag: "Jobs", Permission: need, Scope: api.National}
 	}
-	api.Get(env.API, op("/v1/jobs", "list-jobs", "List jobs, newest first", access.JobsRead), r.listJobs)
-	api.Get(env.API, op("/v1/jobs/{id}", "get-job", "Get a job and its progress", access.JobsRead), r.getJob)
+	readtx.Get(env, op("/v1/jobs", "list-jobs", "List jobs, newest first", access.JobsRead), r.listJobs)
+	readtx.Get(env, op("/v1/jobs/{id}", "get-job", "Get a job and its progress", access.JobsRead), r.getJob)
 	api.Post(env.API, op("/v1/jobs/{id}/cancel", "cancel-job", "Stop a job, or dismiss a failed one", access.JobsManage), changeJob(env.Jobs.Cancel))
 	api.Post(env.API, op("/v1/jobs/{id}/retry", "retry-job", "Resume a failed or cancelled job", access.JobsManage), changeJob(env.Jobs.Retry))
-	api.Get(env.API, api.Op{Path: "/v1/customers/{id}/events", ID: "list-customer-events", Summary: "List a customer's events, newest first",
+	readtx.Get(env, api.Op{Path: "/v1/customers/{id}/events", ID: "list-customer-events", Summary: "List a customer's events, newest first",
 		Tag: "Customers", Permission: access.CustomersRead, Scope: api.Filtered, Refs: api.Refs{"id": api.CustomerRef}}, r.listEvents)
 }
 
-func (r routes) listJobs(ctx context.Context, _ *api.Call, in jobFilter) (api.List[jobs.Job], error) {
-	list, err := store.Read(ctx, r.DB, "jobs.list", func(ctx context.Context, tx store.Tx) ([]jobs.Job, error) {
-		return r.Jobs.List(ctx, tx, jobs.Filter{State: jobs.State(in.State), Kind: in.Kind, After: in.After, Limit: in.Limit + 1})
-	})
+func (r routes) listJobs(ctx context.Context, tx store.Tx, _ *api.Call, in jobFilter) (api.List[jobs.Job], error) {
+	list, err := r.Jobs.List(ctx, tx, jobs.Filter{State: jobs.State(in.State), Kind: in.Kind, After: in.After, Limit: in.Limit + 1})
 	return api.ListOf(list, in.Limit, jobs.Job.Cursor), err
 }
 
-func (r routes) getJob(ctx context.Context, _ *api.Call, in jobRef) (jobs.Job, error) {
-	return store.Read(ctx, r.DB, "jobs.get", func(ctx context.Context, tx store.Tx) (jobs.Job, error) { return r.Jobs.Get(ctx, tx, in.ID) })
+func (r routes) getJob(ctx context.Context, tx store.Tx, _ *api.Call, in jobRef) (jobs.Job, error) {
+	return r.Jobs.Get(ctx, tx, in.ID)
 }
 
 func changeJob(change func(context.Context, store.Tx, string) (jobs.Job, error)) api.Writer[jobRef, jobs.Job] {
@@ -76,21 +75,19 @@ func changeJob(change func(context.Context, store.Tx, string) (jobs.Job, error))
 	}
 }
 
-func (r routes) listEvents(ctx context.Context, c *api.Call, in eventFilter) (api.List[CustomerEvent], error) {
+func (r routes) listEvents(ctx context.Context, tx store.Tx, c *api.Call, in eventFilter) (api.List[CustomerEvent], error) {
 	filter := events.Filter{Customer: in.Customer, Regions: c.User.Regions, After: in.After, Limit: in.Limit + 1}
 	if in.Kind != "" {
 		filter.Kinds = []events.Kind{events.Kind(in.Kind)}
 	}
-	list, err := store.Read(ctx, r.DB, "events.list", func(ctx context.Context, tx store.Tx) ([]events.Event, error) {
-		found, err := r.DB.Accounts(tx).Customers(ctx, []string{in.Customer})
-		if err != nil {
-			return nil, err
-		}
-		if len(found) == 0 {
-			return nil, fault.Missing("id", in.Customer, "the customer", "check the customer id")
-		}
-		return events.List(ctx, tx, filter)
-	})
+	found, err := r.DB.Accounts(tx).Customers(ctx, []string{in.Customer})
+	if err != nil {
+		return api.List[CustomerEvent]{}, err
+	}
+	if len(found) == 0 {
+		return api.List[CustomerEvent]{}, fault.Missing("id", in.Customer, "the customer", "check the customer id")
+	}
+	list, err := events.List(ctx, tx, filter)
 	page := api.ListOf(list, in.Limit, events.Event.Cursor)
 	return api.List[CustomerEvent]{Next: page.Next, Items: db.Column(page.Items, func(e events.Event) CustomerEvent {
 		out := CustomerEvent{ID: e.ID, Kind: string(e.Kind), At: e.At, Account: e.Account, Subscription: e.Subscription, Actor: e.Actor, Data: e.Data}

@@ -3,7 +3,6 @@ package pools
 import (
 	"cmp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"meridian/central/access"
@@ -95,9 +94,9 @@ func editPage(r *console.Request) error {
 		return err
 	}
 	if !r.Submitted() {
-		r.Form = web.NewForm("region", p.Region, "name", p.Name, "serves", p.Serves, "nas", strings.Join(p.NAS, "\n"), "ipv4", strings.Join(p.IPv4, "\n"),
-			"ipv6", p.IPv6, "delegated", p.Delegated, "delegated_length", strconv.Itoa(cmp.Or(p.DelegatedLength, pool.DefaultDelegatedLength)),
-			"static", strconv.FormatBool(p.Static), "alarm_percent", strconv.Itoa(cmp.Or(p.AlarmPercent, pool.DefaultAlarmPercent)))
+		p.DelegatedLength = cmp.Or(p.DelegatedLength, pool.DefaultDelegatedLength)
+		p.AlarmPercent = cmp.Or(p.AlarmPercent, pool.DefaultAlarmPercent)
+		r.Form.Fill(p)
 	} else if in, ok := readForm(r, p.PoolName); ok && r.Submit(Path, in, nil) {
 		return r.Redirect(home, web.T(r, "Pool {name} was saved.", in.Name))
 	}
@@ -126,15 +125,7 @@ func readForm(r *console.Request, name PoolName) (AddressPool, bool) {
 			f.Fail("name", web.T(r, "The region already has a pool of this name."))
 		}
 	}
-	number := func(field string) int {
-		n, err := strconv.Atoi(cmp.Or(f.Decimal(field), "0"))
-		if err != nil {
-			f.Fail(field, web.T(r, "Enter a whole number."))
-		}
-		return n
-	}
-	in := AddressPool{name, pool.Pool{Serves: f.Get("serves"), NAS: f.List("nas"), IPv4: f.List("ipv4"), IPv6: f.Get("ipv6"), Delegated: f.Get("delegated"),
-		DelegatedLength: number("delegated_length"), Static: f.Checked("static"), AlarmPercent: number("alarm_percent")}}
+	in := AddressPool{name, web.Bind(r, f, pool.Pool{})}
 	return in, !f.Failed()
 }
 

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"meridian/central/office/db"
+	"meridian/central/office/internal/loop"
 	"meridian/central/regions"
 	"meridian/central/store"
 	"meridian/internal/feed"
@@ -29,12 +30,12 @@ const (
 // errSilent means that a region is too old to know the query, or is still starting its epoch.
 var errSilent = errors.New("the region does not report fees")
 
-// check keeps the statuses current until ctx ends. Each region is asked by the server that has its link.
-func (p *Projector) check(ctx context.Context) {
+// checker returns the step that keeps the statuses current. Each region is asked by the server that has its link.
+// The step logs failures itself, by region.
+func (p *Projector) checker() loop.Step {
 	paused := map[string]time.Time{}  // until when, by region
 	derived := map[string]time.Time{} // up to which watermark, by region
-	for ctx.Err() == nil {
-		more := false
+	return loop.Drain(func(ctx context.Context) (more bool, _ error) {
 		for _, r := range p.env.Core.Regions.Reports() {
 			if time.Since(r.At) > linkHeardLast || time.Now().Before(paused[r.Region]) {
 				continue
@@ -54,10 +55,8 @@ func (p *Projector) check(ctx context.Context) {
 				derived[r.Region] = *r.CompleteUntil
 			}
 		}
-		if !more {
-			sleep(ctx, checkEvery)
-		}
-	}
+		return more, nil
+	})
 }
 
 func (p *Projector) logCheck(ctx context.Context, region string, err error) {

@@ -3,7 +3,6 @@ package projection
 import (
 	"context"
 	"errors"
-	"log/slog"
 	"time"
 
 	"meridian/central/internal/corerows"
@@ -80,29 +79,11 @@ func (p *position) next() (out []cursor) {
 	return out
 }
 
-// follow projects until ctx ends.
-func (p *Projector) follow(ctx context.Context) {
-	for ctx.Err() == nil {
-		more, err := p.step(ctx)
-		if ctx.Err() != nil {
-			return
-		}
-		if p.noteStep(err) {
-			p.env.Log.Warn("the projections cannot advance", slog.Any("error", err))
-		}
-		if err != nil || !more {
-			sleep(ctx, pollEvery)
-		}
-	}
-}
-
-func sleep(ctx context.Context, d time.Duration) {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-ctx.Done():
-	case <-t.C:
-	}
+// follow takes a step, and keeps its outcome for the alarm.
+func (p *Projector) follow(ctx context.Context) (more bool, err error) {
+	more, err = p.step(ctx)
+	p.noteStep(err)
+	return more, err
 }
 
 // step projects one batch of each region, and reports whether more is waiting. A region that fails

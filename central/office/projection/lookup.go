@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"meridian/central/office/db"
+	"meridian/central/office/internal/loop"
 	"meridian/central/store"
 	"meridian/internal/feed"
 )
@@ -177,7 +178,7 @@ func (p *Projector) awaitEntries(ctx context.Context, live map[string]*feed.Addr
 			if pos.has(region, reply) {
 				break
 			}
-			sleep(ctx, catchUp/20)
+			loop.Sleep(ctx, catchUp/20)
 		}
 	}
 	return nil

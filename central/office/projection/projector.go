@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/loop"
 	"meridian/central/office/jobs"
 	"meridian/ops/alarm"
 	"meridian/ops/metrics"
@@ -38,8 +39,8 @@ func Register(env *feature.Env) *Projector {
 	if env.Retention.Sessions > 0 {
 		env.Jobs.Schedule(jobs.Kind{Name: "sessions.expire", Run: jobs.Steps(p.expireSessions)}, jobs.Every(24*time.Hour))
 	}
-	env.Run(p.follow)
-	env.Run(p.check)
+	loop.Start(env, loop.Loop{Name: "advance the projections", Every: pollEvery, AtOnce: true, Step: loop.Drain(p.follow)})
+	loop.Start(env, loop.Loop{Name: "check unpaid subscriptions", Every: checkEvery, AtOnce: true, Step: p.checker()})
 	env.Sample(p.samples)
 	env.Alarm(alarm.Definition{Name: "projection_stalled", Severity: alarm.Warning,
 		Means: "The projections are failing, so sessions, traffic and charges in the console are out of date. Charging is not affected."}, p.stalled)
@@ -73,15 +74,14 @@ func (p *Projector) progress() []RegionProgress {
 	return nil
 }
 
-// noteStep records the outcome of a step, and reports whether it is the first failure in a row.
-func (p *Projector) noteStep(err error) (first bool) {
+// noteStep records the outcome of a step.
+func (p *Projector) noteStep(err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if first = err != nil && p.failure == nil; first {
+	if err != nil && p.failure == nil {
 		p.failingSince = time.Now()
 	}
 	p.failure = err
-	return first
 }
 
 func (p *Projector) stalled(context.Context) error {

@@ -7,6 +7,7 @@ import (
 
 	"meridian/central/fault"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/loop"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
 )
@@ -65,7 +66,7 @@ func clearBatch(ctx context.Context, tx store.Tx) error {
 // watchRebuild reports progress in ledger entries, until those of the rebuild's start are projected.
 func (p *Projector) watchRebuild(ctx context.Context, r *jobs.Run) error {
 	var target []cursor
-	for finished := false; !finished; sleep(ctx, pollEvery) {
+	for finished := false; !finished; loop.Sleep(ctx, pollEvery) {
 		pos, err := p.position(ctx)
 		if err != nil {
 			return err

@@ -12,9 +12,10 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/readtx"
+	"meridian/central/office/internal/tz"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
-	"meridian/internal/zones"
 )
 
 // maxDays bounds the range of a request for traffic or charges.
@@ -92,18 +93,18 @@ func (p *Projector) registerRoutes() {
 			return api.Op{Path: fmt.Sprintf("/v1/%ss/{id}/%s", s.kind, name), ID: fmt.Sprintf("list-%s-%s", s.kind, name), Summary: fmt.Sprintf(summary, s.kind),
 				Tag: "Usage", Permission: need, Scope: api.Filtered, Refs: api.Refs{"id": s.kind}}
 		}
-		api.Get(p.env.API, op("sessions", "List a %s's network sessions, newest first", access.SessionsRead), s.sessions)
-		api.Get(p.env.API, op("traffic", "Get a %s's traffic by day", access.CustomersRead), s.traffic)
-		api.Get(p.env.API, op("charges", "List a %s's charges by day and price component", access.MoneyRead), s.charges)
+		readtx.Get(p.env, op("sessions", "List a %s's network sessions, newest first", access.SessionsRead), s.sessions)
+		readtx.Get(p.env, op("traffic", "Get a %s's traffic by day", access.CustomersRead), s.traffic)
+		readtx.Get(p.env, op("charges", "List a %s's charges by day and price component", access.MoneyRead), s.charges)
 	}
 	api.Get(p.env.API, api.Op{Path: "/v1/ip-lookup", ID: "look-up-ip", Summary: "Find who had an IP address at a time", Tag: "Usage",
 		Description: "Searches recorded sessions, open sessions and fixed addresses. An IPv6 address also matches the prefixes around it. Every lookup is audited.",
 		Permission:  access.SessionsTrace, Scope: api.Filtered}, p.lookupRoute)
-	api.Get(p.env.API, api.Op{Path: "/v1/projections", ID: "get-projections", Summary: "Show how far sessions, traffic and charges have followed the ledgers",
-		Tag: "Jobs", Permission: access.JobsRead, Scope: api.National}, func(ctx context.Context, _ *api.Call, _ struct{}) (Projections, error) {
-		pos, err := p.position(ctx)
+	readtx.Get(p.env, api.Op{Path: "/v1/projections", ID: "get-projections", Summary: "Show how far sessions, traffic and charges have followed the ledgers",
+		Tag: "Jobs", Permission: access.JobsRead, Scope: api.National}, readtx.Plain(func(ctx context.Context, tx store.Tx) (Projections, error) {
+		pos, err := readPosition(ctx, tx)
 		return Projections{Regions: append([]RegionProgress{}, pos.regions()...)}, err
-	})
+	}))
 	api.Post(p.env.API, api.Op{Path: "/v1/projections/rebuild", ID: "rebuild-projections", Summary: "Rebuild sessions, traffic and charges from the ledgers",
 		Description: "They are incomplete until the job is done. Charging and settlement continue.",
 		Tag:         "Jobs", Permission: access.JobsManage, Scope: api.National}, func(ctx context.Context, tx store.Tx, _ *api.Call, _ struct{}) (jobs.Job, error) {
@@ -135,43 +136,38 @@ func (s subject) resolve(ctx context.Context, tx store.Tx, user access.Principal
 	return o, err
 }
 
-// readOwned runs a query about what a request's object has.
-func readOwned[T any](ctx context.Context, s subject, c *api.Call, id string, query func(context.Context, store.Tx, owned) (T, error)) (T, error) {
-	return store.Read(ctx, s.env.DB, "projection.query", func(ctx context.Context, tx store.Tx) (out T, _ error) {
-		o, err := s.resolve(ctx, tx, c.User, id)
-		if err != nil {
-			return out, err
-		}
-		return query(ctx, tx, o)
-	})
-}
-
-func (s subject) sessions(ctx context.Context, c *api.Call, in sessionsRequest) (api.List[Session], error) {
-	list, err := readOwned(ctx, s, c, in.ID, func(ctx context.Context, tx store.Tx, o owned) ([]Session, error) {
-		return Sessions(ctx, tx, SessionFilter{Subscriptions: o.subscriptions, From: in.From, To: in.To, After: in.After, Limit: in.Limit + 1})
-	})
+func (s subject) sessions(ctx context.Context, tx store.Tx, c *api.Call, in sessionsRequest) (api.List[Session], error) {
+	o, err := s.resolve(ctx, tx, c.User, in.ID)
+	if err != nil {
+		return api.List[Session]{}, err
+	}
+	list, err := Sessions(ctx, tx, SessionFilter{Subscriptions: o.subscriptions, From: in.From, To: in.To, After: in.After, Limit: in.Limit + 1})
 	return api.ListOf(list, in.Limit, Session.Cursor), err
 }
 
-func (s subject) traffic(ctx context.Context, c *api.Call, in trafficRequest) (DailyTraffic, error) {
+func (s subject) traffic(ctx context.Context, tx store.Tx, c *api.Call, in trafficRequest) (DailyTraffic, error) {
 	first, last, err := s.days(in.Days)
 	if err != nil {
 		return DailyTraffic{}, err
 	}
-	days, err := readOwned(ctx, s, c, in.ID, func(ctx context.Context, tx store.Tx, o owned) ([]DayTraffic, error) {
-		return Traffic(ctx, tx, o.subscriptions, first, last)
-	})
+	o, err := s.resolve(ctx, tx, c.User, in.ID)
+	if err != nil {
+		return DailyTraffic{}, err
+	}
+	days, err := Traffic(ctx, tx, o.subscriptions, first, last)
 	return DailyTraffic{From: first.Format(time.DateOnly), To: last.Format(time.DateOnly), Days: append([]DayTraffic{}, days...)}, err
 }
 
-func (s subject) charges(ctx context.Context, c *api.Call, in chargesRequest) (out api.List[DailyCharge], err error) {
+func (s subject) charges(ctx context.Context, tx store.Tx, c *api.Call, in chargesRequest) (out api.List[DailyCharge], err error) {
 	first, last, err := s.days(in.Days)
 	if err != nil {
 		return out, err
 	}
-	list, err := readOwned(ctx, s, c, in.ID, func(ctx context.Context, tx store.Tx, o owned) ([]Charge, error) {
-		return Charges(ctx, tx, ChargeFilter{Accounts: o.accounts, Subscription: o.only, First: first, Last: last, After: in.After, Limit: in.Limit + 1})
-	})
+	o, err := s.resolve(ctx, tx, c.User, in.ID)
+	if err != nil {
+		return out, err
+	}
+	list, err := Charges(ctx, tx, ChargeFilter{Accounts: o.accounts, Subscription: o.only, First: first, Last: last, After: in.After, Limit: in.Limit + 1})
 	page := api.ListOf(list, in.Limit, Charge.Cursor)
 	return api.List[DailyCharge]{Next: page.Next, Items: db.Column(page.Items, func(c Charge) DailyCharge {
 		return DailyCharge{Day: c.Day.Format(time.DateOnly), Account: c.Account, Subscription: c.Subscription, Kind: string(c.Kind),
@@ -189,10 +185,7 @@ func (p *Projector) days(in Days) (first, last time.Time, err error) {
 		}
 		return day
 	}
-	local := terms{zone: time.UTC}
-	if zone, err := zones.Load("", p.env.Installation.Zone); err == nil {
-		local.zone = zone
-	}
+	local := terms{zone: tz.Of(p.env.Installation)}
 	last = parse("to", in.To, local.day(p.env.Now().Unix()))
 	first = parse("from", in.From, last.AddDate(0, 0, -30))
 	c.Need(!first.After(last), "from", in.From, "the first day is after the last", "swap from and to")

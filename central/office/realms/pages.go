@@ -72,15 +72,6 @@ func form(r *console.Request, a RadiusAccess, route string, in any, title string
 	return r.Render(title, formView(title, a.Region, r.Form, fields))
 }
 
-// number reads a whole number. An empty field is 0.
-func number(r *console.Request, name string) int {
-	n, err := strconv.Atoi(r.Form.Get(name))
-	if err != nil && r.Form.Get(name) != "" {
-		r.Form.Fail(name, web.T(r, "Enter a whole number."))
-	}
-	return n
-}
-
 func generatePage(r *console.Request, a RadiusAccess) error {
 	return form(r, a, "/certificate/generate", CertificateOrder{ServerName: r.Form.Get("server_name")}, web.T(r, "Create a certificate"), replaces(a),
 		r.Form.Input(web.Field{Name: "server_name", Label: web.T(r, "Server name"), Placeholder: "radius.example.net", Code: true, Required: true,
@@ -98,13 +89,9 @@ func uploadPage(r *console.Request, a RadiusAccess) error {
 func optionsPage(r *console.Request, a RadiusAccess) error {
 	f := r.Form
 	if !r.Submitted() {
-		f.Set("peap", strconv.FormatBool(a.Options.PEAP))
-		f.Set("ttls", strconv.FormatBool(a.Options.TTLS))
-		f.Set("tls12_only", strconv.FormatBool(a.Options.TLS12Only))
-		f.Set("radsec_port", strconv.Itoa(a.Options.RadSecPort))
+		f.Fill(a.Options)
 	}
-	in := realm.TLSOptions{PEAP: f.Checked("peap"), TTLS: f.Checked("ttls"), TLS12Only: f.Checked("tls12_only"), RadSecPort: number(r, "radsec_port")}
-	return form(r, a, "/options", in, web.T(r, "Methods and port"),
+	return form(r, a, "/options", web.Bind(r, f, realm.TLSOptions{}), web.T(r, "Methods and port"),
 		f.Checkbox(web.Field{Name: "peap", Label: "PEAP / MS-CHAPv2"}),
 		f.Checkbox(web.Field{Name: "ttls", Label: "TTLS / PAP"}),
 		f.Checkbox(web.Field{Name: "tls12_only", Label: web.T(r, "Do not use TLS 1.3 for EAP")}),
@@ -115,7 +102,7 @@ func clientPage(r *console.Request, a RadiusAccess) error {
 	if !r.Submitted() {
 		r.Form.Set("nas", r.Query("nas"))
 	}
-	return form(r, a, "/radsec-clients", RadSecClientChange{NAS: r.Form.Get("nas"), Certificates: r.Form.Get("certificates")}, web.T(r, "RadSec client"),
+	return form(r, a, "/radsec-clients", web.Bind(r, r.Form, RadSecClientChange{}), web.T(r, "RadSec client"),
 		r.Form.Input(web.Field{Name: "nas", Label: "NAS", Code: true, Required: true}),
 		r.Form.TextArea(web.Field{Name: "certificates", Label: web.T(r, "Client certificate (PEM)"), Rows: 8, Code: true,
 			Hint: web.T(r, "Give two while one replaces the other. Leave it empty to end this NAS's RadSec access.")}))
@@ -125,16 +112,11 @@ func routePage(r *console.Request, a RadiusAccess) error {
 	f := r.Form
 	for _, route := range a.Routes {
 		if !r.Submitted() && route.Name == r.Query("name") {
-			f.Set("name", route.Name)
-			f.Set("realms", strings.Join(route.Realms, "\n"))
-			f.Set("unknown", strconv.FormatBool(route.Unknown))
+			f.Fill(route)
 			f.Set("servers", serverLines(route, "\n"))
-			f.Set("timeout_ms", strconv.Itoa(route.TimeoutMS))
-			f.Set("allow_unsigned", strconv.FormatBool(route.AllowUnsigned))
 		}
 	}
-	in := ProxyRoute{Name: f.Get("name"), Realms: f.List("realms"), Unknown: f.Checked("unknown"), Servers: []HomeServer{},
-		TimeoutMS: number(r, "timeout_ms"), AllowUnsigned: f.Checked("allow_unsigned")}
+	in := web.Bind(r, f, ProxyRoute{Servers: []HomeServer{}})
 	for _, line := range f.List("servers") {
 		auth, acct, _ := strings.Cut(line, " ")
 		in.Servers = append(in.Servers, HomeServer{Auth: auth, Acct: strings.TrimSpace(acct), Secret: f.Values.Get("secret")})

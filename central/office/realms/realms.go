@@ -12,6 +12,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/readtx"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
 	"meridian/internal/realm"
@@ -65,11 +66,11 @@ func Register(env *feature.Env) {
 		return api.Op{Path: Path + "/{region}" + path, ID: id, Summary: summary, Tag: "Network",
 			Permission: access.RadiusConfigure, Scope: api.ByRef, Refs: api.Refs{"region": api.RegionRef}}
 	}
-	api.Get(env.API, api.Op{Path: Path, ID: "list-radius-access", Summary: "List the regions' settings for EAP, RadSec and proxying",
+	readtx.Get(env, api.Op{Path: Path, ID: "list-radius-access", Summary: "List the regions' settings for EAP, RadSec and proxying",
 		Tag: "Network", Permission: access.NetworkRead, Scope: api.Filtered}, s.list)
 	get := op("", "get-radius-access", "Get a region's settings for EAP, RadSec and proxying")
 	get.Permission = access.NetworkRead
-	api.Get(env.API, get, s.get)
+	readtx.Get(env, get, s.get)
 	api.Post(env.API, op("/certificate", "upload-radius-certificate", "Set the server certificate for EAP and RadSec"), write(s, s.upload))
 	api.Post(env.API, op("/certificate/generate", "generate-radius-certificate", "Create a CA and a server certificate"), write(s, s.generate))
 	api.Post(env.API, op("/options", "set-radius-tls-options", "Choose the EAP methods and the RadSec port"), write(s, s.setOptions))
@@ -100,28 +101,24 @@ func write[In interface{ region() string }](s *service, change func(context.Cont
 	}
 }
 
-func (s *service) get(ctx context.Context, _ *api.Call, in InRegion) (RadiusAccess, error) {
-	return store.Read(ctx, s.env.DB, "realms.get", func(ctx context.Context, tx store.Tx) (RadiusAccess, error) {
-		return s.read(ctx, tx, in.Region)
-	})
+func (s *service) get(ctx context.Context, tx store.Tx, _ *api.Call, in InRegion) (RadiusAccess, error) {
+	return s.read(ctx, tx, in.Region)
 }
 
-func (s *service) list(ctx context.Context, c *api.Call, _ struct{}) (api.List[RadiusAccess], error) {
-	return store.Read(ctx, s.env.DB, "realms.list", func(ctx context.Context, tx store.Tx) (api.List[RadiusAccess], error) {
-		out := api.List[RadiusAccess]{Items: []RadiusAccess{}}
-		regions, err := s.env.Core.Registry.ListTx(ctx, tx)
-		for _, r := range regions {
-			if !c.User.InRegion(r.Name) {
-				continue
-			}
-			item, err := s.read(ctx, tx, r.Name)
-			if err != nil {
-				return out, err
-			}
-			out.Items = append(out.Items, item)
+func (s *service) list(ctx context.Context, tx store.Tx, c *api.Call, _ struct{}) (api.List[RadiusAccess], error) {
+	out := api.List[RadiusAccess]{Items: []RadiusAccess{}}
+	regions, err := s.env.Core.Registry.ListTx(ctx, tx)
+	for _, r := range regions {
+		if !c.User.InRegion(r.Name) {
+			continue
 		}
-		return out, err
-	})
+		item, err := s.read(ctx, tx, r.Name)
+		if err != nil {
+			return out, err
+		}
+		out.Items = append(out.Items, item)
+	}
+	return out, err
 }
 
 func (s *service) read(ctx context.Context, tx store.Tx, region string) (RadiusAccess, error) {

@@ -10,6 +10,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/clause"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
 	"meridian/internal/reply"
@@ -61,20 +62,25 @@ func listAttributes(ctx context.Context, tx store.Tx, c *api.Call, in attributes
 	}
 	after := append(strings.SplitN(in.After, "/", 3), "", "") // kind, region, key
 	kinds := []string{string(reply.KindNAS), string(reply.KindOffering), string(reply.KindSubscription)}
-	args, only := []any{kinds, string(reply.KindSubscription), len(regions) == 0, append(regions, ""), after[0], after[2], after[1], in.Limit + 1}, ""
+	var where clause.Where
 	if in.NAS+in.Offering+in.Subscription != "" {
 		ref, err := ownerOf(in.NAS, in.Offering, in.Subscription)
 		if err != nil {
 			return out, err
 		}
-		args[0] = []string{string(ref.Kind)}
-		args, only = append(args, ref.Key), " AND r.key = $9"
+		kinds = []string{string(ref.Kind)}
+		where.And(`r.key = ?`, ref.Key)
 	}
+	where.And(`r.kind = ANY(?::TEXT[]) AND r.value <> ''`, kinds)
+	where.And(`(r.kind, r.key, r.region) > (?, ?, ?)`, after[0], after[2], after[1])
+	if len(regions) > 0 {
+		where.And(`coalesce(s.home, r.region) = ANY(?::TEXT[])`, append(regions, ""))
+	}
+	subscription, limit := where.Arg(string(reply.KindSubscription)), where.Arg(in.Limit+1)
 	type row struct{ Kind, Key, Region, Value, Home, Login string }
 	rows, err := db.Rows[row](ctx, tx, "reply attributes", `SELECT r.kind, r.key, r.region, r.value, coalesce(s.home, r.region) AS home, coalesce(s.login, '') AS login
-		FROM region_settings r LEFT JOIN subscriptions s ON r.kind = $2 AND s.id = r.key
-		WHERE r.kind = ANY($1::TEXT[]) AND r.value <> '' AND ($3::BOOL OR coalesce(s.home, r.region) = ANY($4::TEXT[]))
-		AND (r.kind, r.key, r.region) > ($5, $6, $7)`+only+` ORDER BY r.kind, r.key, r.region LIMIT $8`, args...)
+		FROM region_settings r LEFT JOIN subscriptions s ON r.kind = `+subscription+` AND s.id = r.key
+		WHERE `+where.SQL()+` ORDER BY r.kind, r.key, r.region LIMIT `+limit, where.Args...)
 	page := api.ListOf(rows, in.Limit, func(r row) string { return r.Kind + "/" + r.Region + "/" + r.Key })
 	out.Items, out.Next = make([]ListedAttributes, len(page.Items)), page.Next
 	for i, r := range page.Items {

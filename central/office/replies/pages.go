@@ -118,11 +118,3 @@ func splitLines(text string) (lines []string) {
 	}
 	return lines
 }
-
-func number(r *console.Request, field string) int64 {
-	n, err := strconv.ParseInt(cmp.Or(r.Form.Decimal(field), "0"), 10, 64)
-	if err != nil {
-		r.Form.Fail(field, web.T(r, "Enter a whole number."))
-	}
-	return n
-}

@@ -3,7 +3,6 @@ package replies
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"meridian/central/api"
 	"meridian/central/office/console"
@@ -92,7 +91,7 @@ func editAttributesPage(r *console.Request) error {
 		}
 	}
 	if !r.Submitted() {
-		r.Form = web.NewForm("profile", a.Profile, "attributes", strings.Join(a.Attributes, "\n"))
+		r.Form.Fill(a.Extra)
 	} else if a.Profile, a.Attributes = r.Form.Get("profile"), splitLines(r.Form.Values.Get("attributes")); r.Submit(AttributesPath, a.ReplyAttributes, nil) {
 		return saved(r, attributesHome)
 	}

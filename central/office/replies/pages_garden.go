@@ -2,8 +2,6 @@ package replies
 
 import (
 	"slices"
-	"strconv"
-	"strings"
 
 	"meridian/central/api"
 	"meridian/central/office/console"
@@ -47,12 +45,10 @@ func editGardenPage(r *console.Request) error {
 		g = *gardens[region]
 	}
 	if f := r.Form; !r.Submitted() {
-		r.Form = web.NewForm("filter", g.Filter, "nas", strings.Join(g.NAS, "\n"), "attributes", strings.Join(g.Attributes, "\n"),
-			"speed_kbps", strconv.FormatInt(g.SpeedKbps, 10), "minutes", strconv.FormatInt(g.Minutes, 10))
-		r.Form.Set("reasons", g.Reasons...)
+		f.Fill(g)
 	} else if f.Require(r, "filter", "reasons") {
-		g = reply.Garden{Filter: f.Get("filter"), Reasons: f.Values["reasons"], NAS: f.List("nas"), Attributes: splitLines(f.Values.Get("attributes")),
-			SpeedKbps: number(r, "speed_kbps"), Minutes: number(r, "minutes")}
+		g = web.Bind(r, f, reply.Garden{})
+		g.Attributes = splitLines(f.Values.Get("attributes"))
 		if r.Submit(GardensPath, WalledGarden{GardenRegion{region}, g}, nil) {
 			return saved(r, gardensHome)
 		}

@@ -3,7 +3,6 @@ package replies
 import (
 	"io"
 	"slices"
-	"strconv"
 	"strings"
 
 	"meridian/central/api"
@@ -39,16 +38,13 @@ func editProfilePage(r *console.Request) error {
 	}
 	p := list.Items[at]
 	if f := r.Form; !r.Submitted() {
-		r.Form = web.NewForm("name", p.Name, "region", p.Region, "description", p.Description, "accept", strings.Join(p.Accept, "\n"), "coa", strings.Join(p.CoA, "\n"),
-			"coa_repeats", strconv.FormatBool(p.CoARepeats), "no_zero_speed", strconv.FormatBool(p.NoZeroSpeed), "max_speed", strconv.FormatInt(p.MaxSpeed, 10))
-		r.Form.Set("identify", slices.DeleteFunc(nasprofile.Identifiers(), func(name string) bool {
+		f.Fill(p)
+		f.Set("identify", slices.DeleteFunc(nasprofile.Identifiers(), func(name string) bool {
 			return !slices.ContainsFunc(p.Identify, func(chosen string) bool { return strings.EqualFold(chosen, name) })
 		})...)
 	} else if f.Require(r, "name", "accept", "identify") {
-		in := VendorProfile{VendorProfileName: VendorProfileName{f.Get("name"), f.Get("region")}, Spec: nasprofile.Spec{
-			Description: f.Get("description"), Accept: splitLines(f.Values.Get("accept")), CoA: splitLines(f.Values.Get("coa")), Identify: f.Values["identify"],
-			CoARepeats: f.Checked("coa_repeats"), NoZeroSpeed: f.Checked("no_zero_speed"), MaxSpeed: number(r, "max_speed"),
-		}}
+		in := VendorProfile{VendorProfileName: web.Bind(r, f, VendorProfileName{}), Spec: web.Bind(r, f, nasprofile.Spec{})}
+		in.Accept, in.CoA = splitLines(f.Values.Get("accept")), splitLines(f.Values.Get("coa"))
 		if other := find(in.VendorProfileName); other >= 0 && other != at {
 			f.Fail("name", web.T(r, "Another profile has this name and region. Edit that one."))
 		}

@@ -12,6 +12,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/readtx"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
 	"meridian/internal/reply"
@@ -38,21 +39,21 @@ func Register(env *feature.Env) {
 		return api.Op{Path: path, ID: id, Summary: summary, Tag: "Network", Permission: need, Scope: scope, Refs: refs}
 	}
 	const read, write = access.NetworkRead, access.RadiusConfigure
-	api.Get(env.API, op(ProfilesPath, "list-vendor-profiles", "List the vendor profiles", read, api.Filtered, nil), reading(s, listProfiles))
+	readtx.Get(env, op(ProfilesPath, "list-vendor-profiles", "List the vendor profiles", read, api.Filtered, nil), listProfiles)
 	api.Post(env.API, op(ProfilesPath, "set-vendor-profile", "Create or replace a vendor profile", write, api.Filtered, region), s.setProfile)
 	api.Post(env.API, op(ProfilesPath+"/remove", "remove-vendor-profile", "Remove a vendor profile, or restore a built-in one", write, api.Filtered, region), s.removeProfile)
 
 	upload := op(DictionariesPath, "upload-dictionary", "Add or replace a RADIUS dictionary", write, api.National, nil)
 	upload.MaxBody = 4 * dictionary.MaxText
-	api.Get(env.API, op(DictionariesPath, "list-dictionaries", "List the uploaded RADIUS dictionaries", read, api.Shared, nil), reading(s, listDictionaries))
+	readtx.Get(env, op(DictionariesPath, "list-dictionaries", "List the uploaded RADIUS dictionaries", read, api.Shared, nil), listDictionaries)
 	api.Post(env.API, upload, s.uploadDictionary)
 	api.Post(env.API, op(DictionariesPath+"/remove", "remove-dictionary", "Remove a RADIUS dictionary", write, api.National, nil), s.removeDictionary)
-	api.Get(env.API, op(NamesPath, "list-attribute-names", "Search the attributes that a reply can have", read, api.Shared, nil), reading(s, listNames))
+	readtx.Get(env, op(NamesPath, "list-attribute-names", "Search the attributes that a reply can have", read, api.Shared, nil), listNames)
 
-	api.Get(env.API, op(AttributesPath, "list-reply-attributes", "List extra reply attributes", read, api.Filtered, owners), reading(s, listAttributes))
+	readtx.Get(env, op(AttributesPath, "list-reply-attributes", "List extra reply attributes", read, api.Filtered, owners), listAttributes)
 	api.Post(env.API, op(AttributesPath, "set-reply-attributes", "Replace or clear the extra attributes of a NAS, offering or subscription", write, api.Filtered, owners), s.setAttributes)
 
-	api.Get(env.API, op(GardensPath, "list-walled-gardens", "List the regions' walled gardens", read, api.Filtered, nil), reading(s, listGardens))
+	readtx.Get(env, op(GardensPath, "list-walled-gardens", "List the regions' walled gardens", read, api.Filtered, nil), listGardens)
 	api.Post(env.API, op(GardensPath, "set-walled-garden", "Set up a region's walled garden", write, api.ByRef, region), s.setGarden)
 	api.Post(env.API, op(GardensPath+"/remove", "remove-walled-garden", "Turn a region's walled garden off", write, api.ByRef, region), s.removeGarden)
 
@@ -62,13 +63,6 @@ func Register(env *feature.Env) {
 
 	regionsettings.OfNAS(env, reply.KindNAS, nil)
 	registerPages(env.Console)
-}
-
-// reading runs a read in a transaction.
-func reading[In, Out any](s service, fn func(context.Context, store.Tx, *api.Call, In) (Out, error)) api.Reader[In, Out] {
-	return func(ctx context.Context, c *api.Call, in In) (Out, error) {
-		return store.Read(ctx, s.DB, "replies.read", func(ctx context.Context, tx store.Tx) (Out, error) { return fn(ctx, tx, c, in) })
-	}
 }
 
 // mayChange keeps a user who is limited to regions from the settings of all regions.

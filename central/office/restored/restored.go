@@ -11,6 +11,8 @@ import (
 	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/clause"
+	"meridian/central/office/internal/readtx"
 	"meridian/central/recovery"
 	"meridian/central/store"
 	"meridian/internal/money"
@@ -64,7 +66,7 @@ func Register(env *feature.Env) {
 	op := func(path, id, summary string, need access.Permission) api.Op {
 		return api.Op{Path: "/v1/recovery/" + path, ID: id, Summary: summary, Tag: "Regions", Permission: need, Scope: api.National}
 	}
-	api.Get(env.API, op("findings", "list-restore-findings", "List what needs attention after a restore of the centre", access.BooksRead), s.list)
+	readtx.Get(env, op("findings", "list-restore-findings", "List what needs attention after a restore of the centre", access.BooksRead), s.list)
 	api.Post(env.API, op("review", "review-restore-findings", "Mark the findings of a restore as reviewed", access.RegionsManage), s.review)
 	api.Post(env.API, op("write-off", "write-off-restore-excess", "Book an account's unexplained excess as a loss", access.BooksCorrect), s.writeOff)
 	env.Alarm(alarm.Definition{Name: "centre_restored", Severity: alarm.Critical,
@@ -86,19 +88,19 @@ type findingRow struct {
 	AtUs, Remaining                         int64
 }
 
-func (s service) list(ctx context.Context, _ *api.Call, in findingFilter) (out api.List[RestoreFinding], err error) {
+func (s service) list(ctx context.Context, tx store.Tx, _ *api.Call, in findingFilter) (out api.List[RestoreFinding], err error) {
 	var after findingRow
-	if in.After != "" {
-		if err := db.ParseCursor(in.After, &after.Region, &after.Kind, &after.Subject); err != nil {
-			return out, err
-		}
+	if err := db.ParseCursor(in.After, &after.Region, &after.Kind, &after.Subject); err != nil {
+		return out, err
 	}
-	rows, err := store.Read(ctx, s.DB, "restored.list", func(ctx context.Context, tx store.Tx) ([]findingRow, error) {
-		return db.Rows[findingRow](ctx, tx, "findings", `SELECT f.region, f.kind, f.subject, f.detail, coalesce(a.currency, '') AS currency, f.at_us, `+corerows.RemainingExcess+` AS remaining
-			FROM restore_findings AS f LEFT JOIN accounts AS a ON f.kind = 'excess' AND a.id = f.subject
-			WHERE NOT f.reviewed AND (f.region, f.kind, f.subject) > ($1, $2, $3) AND $4::TEXT IN ('', f.kind)
-			ORDER BY f.region, f.kind, f.subject LIMIT $5`, after.Region, after.Kind, after.Subject, in.Kind, in.Limit+1)
-	})
+	var where clause.Where
+	where.And(`(f.region, f.kind, f.subject) > (?, ?, ?)`, after.Region, after.Kind, after.Subject)
+	where.Filter(`f.kind = ?`, in.Kind)
+	limit := where.Arg(in.Limit + 1)
+	rows, err := db.Rows[findingRow](ctx, tx, "findings", `SELECT f.region, f.kind, f.subject, f.detail,
+			coalesce(a.currency, '') AS currency, f.at_us, `+corerows.RemainingExcess+` AS remaining
+		FROM restore_findings AS f LEFT JOIN accounts AS a ON f.kind = 'excess' AND a.id = f.subject
+		WHERE NOT f.reviewed AND `+where.SQL()+` ORDER BY f.region, f.kind, f.subject LIMIT `+limit, where.Args...)
 	found := db.Column(rows, func(r findingRow) RestoreFinding {
 		f := RestoreFinding{Region: r.Region, Kind: r.Kind, Subject: r.Subject, Detail: r.Detail, FoundAt: time.UnixMicro(r.AtUs).UTC(), Currency: r.Currency}
 		if r.Kind == recovery.KindExcess {

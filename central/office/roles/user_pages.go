@@ -174,9 +174,8 @@ func newUserPage(r *console.Request) error {
 		f.Set("role", string(access.Agent))
 		f.Set("regions", r.User.Regions...)
 	}
-	in := newUser{Login: f.Get("login"), Role: access.Role(f.Get("role")), Regions: f.List("regions"), Name: f.Get("name"), Email: f.Get("email"), Language: f.Get("language")}
 	var created User
-	if r.Submitted() && r.Submit("/v1/users", in, &created) {
+	if r.Submitted() && r.Submit("/v1/users", web.Bind(r, f, newUser{}), &created) {
 		if r.CanOpen(usersPath + "/{login}/sign-in") {
 			return r.Redirect(created.page("sign-in"), web.T(r, "The user was created. Now give them a way to sign in."))
 		}
@@ -197,13 +196,9 @@ func editUserPage(r *console.Request) error {
 	}
 	f := r.Form
 	if !r.Submitted() {
-		f = web.NewForm("name", u.Name, "email", u.Email, "language", u.Language, "role", string(u.Role))
-		f.Set("regions", u.Regions...)
+		f.Fill(u)
 	}
-	in := userChange{
-		Role: new(access.Role(f.Get("role"))), Regions: new(append([]string{}, f.List("regions")...)),
-		Name: new(f.Get("name")), Email: new(f.Get("email")), Language: new(f.Get("language")),
-	}
+	in := web.Bind(r, f, userChange{Regions: new(f.List("regions"))}) // with none ticked, the form lacks the field
 	if r.Submitted() && r.Submit(web.Path("/v1/users", u.Login), in, nil) {
 		return r.Redirect(u.page("details"), web.T(r, "The changes were saved."))
 	}

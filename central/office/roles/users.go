@@ -11,6 +11,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/fault"
+	"meridian/central/office/internal/readtx"
 	"meridian/central/store"
 )
 
@@ -69,8 +70,8 @@ type newUser struct {
 	Name     string      `json:"name,omitempty"`
 	Email    string      `json:"email,omitempty"`
 	Language string      `json:"language,omitempty"`
-	Zone     string      `json:"zone,omitempty"`
-	NewToken bool        `doc:"Make an API token. A user of the console needs none." json:"new_token,omitempty"`
+	Zone     string      `form:"-" json:"zone,omitempty"`
+	NewToken bool        `doc:"Make an API token. A user of the console needs none." form:"-" json:"new_token,omitempty"`
 }
 
 type userChange struct {
@@ -80,7 +81,7 @@ type userChange struct {
 	Name     *string      `json:"name,omitempty"`
 	Email    *string      `json:"email,omitempty"`
 	Language *string      `json:"language,omitempty"`
-	Zone     *string      `json:"zone,omitempty"`
+	Zone     *string      `form:"-" json:"zone,omitempty"`
 }
 
 func (s *service) userRoutes() {
@@ -89,7 +90,7 @@ func (s *service) userRoutes() {
 	list := op(read, api.Filtered, "/v1/users", "list-users", "List staff users", "A user with a region limit sees the users who are limited to those regions.")
 	list.Refs = api.Refs{"region": api.RegionRef}
 	api.Get(a, list, s.listUsers)
-	api.Get(a, op(read, api.Filtered, "/v1/users/{login}", "get-user", "Get a staff user", ""), s.getUser)
+	readtx.Get(s.env, op(read, api.Filtered, "/v1/users/{login}", "get-user", "Get a staff user", ""), s.getUser)
 	api.Post(a, op(manage, api.Filtered, "/v1/users", "create-user", "Create a staff user", "Nobody can grant more than they hold."), s.createUser)
 	api.Post(a, op(manage, api.Filtered, "/v1/users/{login}", "change-user", "Change a staff user", "Fields that are left out stay."), s.changeUser)
 	api.Post(a, op(manage, api.Filtered, "/v1/users/{login}/disable", "disable-user", "Disable a staff user", "It ends their token and their sessions."),
@@ -138,11 +139,9 @@ func (s *service) find(ctx context.Context, tx store.Tx, c *api.Call, login stri
 	return p, err
 }
 
-func (s *service) getUser(ctx context.Context, c *api.Call, in userPath) (User, error) {
-	return store.Read(ctx, s.env.DB, "get a user", func(ctx context.Context, tx store.Tx) (User, error) {
-		p, err := s.find(ctx, tx, c, in.Login)
-		return userOf(p.Operator), err
-	})
+func (s *service) getUser(ctx context.Context, tx store.Tx, c *api.Call, in userPath) (User, error) {
+	p, err := s.find(ctx, tx, c, in.Login)
+	return userOf(p.Operator), err
 }
 
 func newToken() string { return rand.Text() + rand.Text() }

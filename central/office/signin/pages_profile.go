@@ -10,6 +10,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/fault"
 	"meridian/central/office/console"
+	"meridian/central/office/internal/tz"
 	"meridian/internal/web"
 )
 
@@ -19,9 +20,8 @@ func (s *Service) profilePage(r *console.Request) error {
 		return err
 	}
 	if !r.Submitted() {
-		r.Form.Set("language", p.Language)
-		r.Form.Set("zone", p.Zone)
-	} else if in := (Preferences{Language: r.Form.Get("language"), Zone: r.Form.Get("zone")}); r.Submit("/v1/profile", in, nil) {
+		r.Form.Fill(p.Preferences)
+	} else if in := web.Bind(r, r.Form, Preferences{}); r.Submit("/v1/profile", in, nil) {
 		web.SetLanguage(r.W, r.HTTP, in.Language)
 		l := web.LocaleOf(r)
 		l.Language = cmp.Or(in.Language, l.Language)
@@ -35,7 +35,7 @@ func (s *Service) profilePage(r *console.Request) error {
 		}
 		return web.Custom(web.TextButton(web.Action{Label: web.T(r, "Sign out"), Href: web.Path(profilePath+"/sessions", t.ID, "end"), Post: true}))
 	}})
-	return r.Render(web.T(r, "Profile"), profileView(r, p, cmp.Or(s.env.Installation.Zone, "UTC"), columns))
+	return r.Render(web.T(r, "Profile"), profileView(r, p, tz.Of(s.env.Installation).String(), columns))
 }
 
 func languages(ctx context.Context) []web.Option {
@@ -151,7 +151,7 @@ func (s *Service) userPage(r *console.Request) error {
 		if r.Submit(route+"/link", nil, &link) && link.Path == "" {
 			return r.RedirectWith(web.Here(r), web.Warn, web.T(r, "A link is shown only once. Create a new one if you did not copy it."))
 		}
-	case r.Submit(route+"/reset", reset{Password: f.Checked("password"), TOTP: f.Checked("totp"), OIDC: f.Checked("oidc")}, nil):
+	case r.Submit(route+"/reset", web.Bind(r, f, reset{}), nil):
 		return r.Redirect(web.Here(r), web.T(r, "Done. The user is signed out everywhere."))
 	}
 	var st Status

@@ -9,6 +9,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/internal/corerows"
+	"meridian/central/office/internal/readtx"
 	"meridian/central/store"
 	"meridian/internal/web"
 )
@@ -80,14 +81,14 @@ func (s *Service) routes() {
 	own := func(path, id, summary string) api.Op {
 		return api.Op{Path: "/v1/profile" + path, ID: id, Summary: summary, Tag: "Sign-in", Permission: access.SignedIn, Scope: api.Shared}
 	}
-	api.Get(s.env.API, own("", "get-profile", "Get your own profile and sessions"), s.getProfile)
+	readtx.Get(s.env, own("", "get-profile", "Get your own profile and sessions"), s.getProfile)
 	api.Post(s.env.API, own("", "set-preferences", "Set your language and time zone"), s.setPreferences)
 	api.Post(s.env.API, own("/sessions/{id}/end", "end-own-session", "End one of your console sessions"), s.endOwnSession)
 
 	other := func(path, id, summary, description string, need access.Permission) api.Op {
 		return api.Op{Path: "/v1/users/{login}/sign-in" + path, ID: id, Summary: summary, Description: description, Tag: "Sign-in", Permission: need, Scope: api.National}
 	}
-	api.Get(s.env.API, other("", "get-sign-in", "Get how a user signs in", "", access.StaffRead), s.getStatus)
+	readtx.Get(s.env, other("", "get-sign-in", "Get how a user signs in", "", access.StaffRead), s.getStatus)
 	api.Post(s.env.API, other("/link", "issue-sign-in-link", "Issue a set-password link",
 		"The link works once, for 24 hours, and replaces an earlier one. The present password works until the link is used.", access.StaffManage), s.issueLink)
 	api.Post(s.env.API, other("/password", "set-user-password", "Set a user's password",
@@ -116,16 +117,14 @@ func (s *Service) status(ctx context.Context, tx store.Tx, user access.Principal
 	return out, err
 }
 
-func (s *Service) getProfile(ctx context.Context, c *api.Call, _ struct{}) (Profile, error) {
-	return store.Read(ctx, s.env.DB, "signin.profile", func(ctx context.Context, tx store.Tx) (Profile, error) {
-		user, err := s.env.Core.Access.PrincipalByIDTx(ctx, tx, c.User.ID)
-		if err != nil {
-			return Profile{}, err
-		}
-		status, err := s.status(ctx, tx, user)
-		return Profile{Status: status, Preferences: Preferences{user.Language, user.Zone}, Name: user.Name, Role: string(user.Role),
-			Regions: append([]string{}, user.Regions...)}, err
-	})
+func (s *Service) getProfile(ctx context.Context, tx store.Tx, c *api.Call, _ struct{}) (Profile, error) {
+	user, err := s.env.Core.Access.PrincipalByIDTx(ctx, tx, c.User.ID)
+	if err != nil {
+		return Profile{}, err
+	}
+	status, err := s.status(ctx, tx, user)
+	return Profile{Status: status, Preferences: Preferences{user.Language, user.Zone}, Name: user.Name, Role: string(user.Role),
+		Regions: append([]string{}, user.Regions...)}, err
 }
 
 func (s *Service) setPreferences(ctx context.Context, tx store.Tx, c *api.Call, in Preferences) (Preferences, error) {
@@ -150,14 +149,12 @@ func (s *Service) user(ctx context.Context, tx store.Tx, login string) (access.P
 	return user, err
 }
 
-func (s *Service) getStatus(ctx context.Context, _ *api.Call, in ofUser) (Status, error) {
-	return store.Read(ctx, s.env.DB, "signin.status", func(ctx context.Context, tx store.Tx) (Status, error) {
-		user, err := s.user(ctx, tx, in.Login)
-		if err != nil {
-			return Status{}, err
-		}
-		return s.status(ctx, tx, user)
-	})
+func (s *Service) getStatus(ctx context.Context, tx store.Tx, _ *api.Call, in ofUser) (Status, error) {
+	user, err := s.user(ctx, tx, in.Login)
+	if err != nil {
+		return Status{}, err
+	}
+	return s.status(ctx, tx, user)
 }
 
 // managed returns a user whose credentials the caller may replace, and so could sign in as.

@@ -8,7 +8,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"log/slog"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -16,6 +15,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/fault"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/loop"
 	"meridian/central/store"
 	"meridian/ops/alarm"
 )
@@ -48,7 +48,8 @@ func Register(env *feature.Env) *Guard {
 	g.alarm("sign_ins_throttled", "Sign-ins to the console failed repeatedly, and are throttled.", &g.refusedSignIns, "sign-in")
 	g.alarm("tokens_throttled", "A client sent many unknown API tokens, and is throttled.", &g.refusedTokens, "token")
 	g.alarm("disclosure_throttled", "A staff user tried to reveal or export more customers than the limit allows.", &g.refusedDisclosures, "disclosure")
-	env.Run(g.run)
+	env.Run(g.auditDisclosures)
+	loop.Start(env, loop.Loop{Name: "delete expired throttles", Every: purgeEach, AtOnce: true, Step: g.purge})
 	return g
 }
 
@@ -62,9 +63,8 @@ func (g *Guard) alarm(name, means string, count *atomic.Uint64, action string) {
 	})
 }
 
-func (g *Guard) run(ctx context.Context) {
-	tick := time.NewTicker(purgeEach)
-	defer tick.Stop()
+// auditDisclosures writes the audit rows of refused disclosures until ctx ends.
+func (g *Guard) auditDisclosures(ctx context.Context) {
 	for {
 		select {
 		case <-ctx.Done():
@@ -72,10 +72,6 @@ func (g *Guard) run(ctx context.Context) {
 			return
 		case d := <-g.disclosures:
 			g.auditDisclosure(ctx, d)
-		case <-tick.C:
-			if err := g.purge(ctx); err != nil && ctx.Err() == nil {
-				g.env.Log.Warn("expired throttles were not deleted; trying again later", slog.Any("error", err))
-			}
 		}
 	}
 }
