@@ -1,0 +1,106 @@
+package staff_test
+
+import (
+	"log/slog"
+	"net/http"
+	"net/url"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/oauth2-proxy/mockoidc"
+
+	"meridian/central"
+	"meridian/central/office/feature"
+	"meridian/central/office/internal/fixture"
+)
+
+const (
+	providerPath = "/console/sign-in/oidc?next=/console/profile"
+	callbackPath = "/console/sign-in/oidc/callback"
+)
+
+func startWithProvider(t *testing.T, claim string) (*signInWorld, *mockoidc.MockOIDC) {
+	m, err := mockoidc.Run()
+	fixture.Must(t, err)
+	t.Cleanup(func() { m.Shutdown() })
+	w := startSignIn(t, func(cfg *central.Config) {
+		cfg.Security.OIDC = feature.OIDC{Issuer: m.Issuer(), ClientID: m.ClientID, ClientSecret: m.ClientSecret, Claim: claim}
+		cfg.Logger = slog.New(slog.DiscardHandler)
+	})
+	w.Post("/v1/users", `{"login":"kate","role":"agent","email":"Kate@example.com"}`, nil)
+	return w, m
+}
+
+// atProvider starts a flow, and returns the provider's address without going there.
+func (v *visitor) atProvider() *url.URL {
+	v.client.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
+	defer func() { v.client.CheckRedirect = nil }()
+	u, err := url.Parse(v.get(providerPath).Header.Get("Location"))
+	fixture.Must(v.t, err)
+	return u
+}
+
+func TestSingleSignOnFindsOneExistingUser(t *testing.T) {
+	w, m := startWithProvider(t, "")
+	as := func(subject, email string, verified bool) page {
+		m.QueueUser(&mockoidc.MockUser{Subject: subject, Email: email, EmailVerified: verified})
+		return w.visitor(home).get(providerPath)
+	}
+	refused := func(p page, reason string) {
+		t.Helper()
+		if p.is(403, callbackPath, "no access to Meridian"); !strings.Contains(w.auditLog(), reason) {
+			t.Errorf("the audit log lacks %q", reason)
+		}
+	}
+	w.visitor(home).get(signInPath).is(200, signInPath, "Sign in with your company account")
+	refused(as("1", "kate@example.com", false), "has not verified")
+	refused(as("1", "", true), "has no claim email")
+	refused(as("1", "\u212aate@example.com", true), "no enabled user matches")
+	as("1", "kate@example.com", true).isProfile("kate", "Company account Linked")
+
+	refused(as("2", "kate@example.com", true), "linked to another account")
+	w.Post("/v1/users/kate/sign-in/reset", `{"oidc":true}`, nil)
+	as("2", "kate@example.com", true).isProfile()
+
+	w.Post("/v1/users", `{"login":"twin","role":"agent","email":"kate@example.com"}`, nil)
+	refused(as("2", "kate@example.com", true), "several users")
+	w.Post("/v1/operators/revoke", `{"login":"twin"}`, nil)
+	w.Post("/v1/operators/revoke", `{"login":"kate"}`, nil)
+	as("2", "kate@example.com", true).is(403, callbackPath)
+}
+
+func TestSingleSignOnChecksTheFlow(t *testing.T) {
+	w, m := startWithProvider(t, "preferred_username")
+	kate := &mockoidc.MockUser{Subject: "1", PreferredUsername: "kate"}
+	v := w.visitor(home)
+	m.QueueError(&mockoidc.ServerError{Code: http.StatusServiceUnavailable, Error: "down"})
+	v.get(providerPath).is(503, "/console/sign-in/oidc", "Single sign-on failed")
+
+	for _, c := range []struct {
+		parameter, path string
+		status          int
+	}{{"state", signInPath, 200}, {"nonce", callbackPath, 503}, {"code_challenge", callbackPath, 503}} {
+		m.QueueUser(kate)
+		u := v.atProvider()
+		query := u.Query()
+		if query.Get("code_challenge_method") != "S256" || query.Get(c.parameter) == "" {
+			t.Fatalf("the request is %s", u)
+		}
+		query.Set(c.parameter, "of-another-sign-in")
+		u.RawQuery = query.Encode()
+		if v.get(u.String()).is(c.status, c.path); v.signedIn() {
+			t.Fatalf("signed in with another %s", c.parameter)
+		}
+	}
+	m.QueueUser(kate)
+	w.visitor(home).get(v.atProvider().String()).is(200, signInPath) // another browser
+	v.get(callbackPath+"?error=access_denied&state="+v.atProvider().Query().Get("state")).is(200, signInPath, "cancelled or refused")
+
+	m.QueueUser(kate)
+	v.get(providerPath).isProfile("kate")
+
+	w.wait(time.Hour) // the provider's tokens have expired when they arrive
+	m.QueueUser(kate)
+	w.visitor(home).get(providerPath).is(503, callbackPath)
+}
