@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"log/slog"
 	"strconv"
+	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -58,7 +60,13 @@ func killJob(cfg *central.Config, round int) {
 	if err != nil {
 		panic(err)
 	}
-	go tally(database, cfg.OfficeClock).Serve(context.Background())
+	serve := sync.OnceFunc(func() { go tally(database, cfg.OfficeClock).Serve(context.Background()) })
+	cfg.Database.BeforeCommit = func(name string, _ int) error {
+		if strings.HasPrefix(name, "jobs.") { // the centre's own queue runs, so its start is complete
+			serve()
+		}
+		return nil
+	}
 }
 
 // stoppedCentre returns a centre that has stopped, with its subscribers, and the core alone on its database.
