@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"meridian/central/cockroach"
+	"meridian/central/cockroach/internal/seam"
 	"meridian/central/cockroach/testdb"
 	"meridian/central/feed"
 	"meridian/central/store"
@@ -118,7 +119,7 @@ func TestWaitingFeedsAreFoundByAnIndex(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer conn.Close(context.WithoutCancel(t.Context()))
-	rows, err := conn.Query(t.Context(), "EXPLAIN "+cockroach.WaitingFeeds(2), "north", "south")
+	rows, err := conn.Query(t.Context(), "EXPLAIN "+seam.WaitingFeeds(2), "north", "south")
 	if err != nil {
 		t.Fatal(err)
 	}

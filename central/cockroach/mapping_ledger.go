@@ -4,10 +4,10 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/jackc/pgx/v5"
 
+	"meridian/central/cockroach/internal/seam"
 	"meridian/central/feed"
 	"meridian/central/ledger"
 	"meridian/central/regions"
@@ -252,7 +252,7 @@ func (t feedStore) Waiting(ctx context.Context) ([]string, error) {
 	}
 	var out []string
 	for some := range slices.Chunk(heads, 100) { // the servers parse some thousands at most
-		waiting, err := rows(ctx, t.tx, "waiting feeds", pgx.RowTo[string], waitingFeeds(len(some)), column(some, func(h feed.Head) any { return h.Region })...)
+		waiting, err := rows(ctx, t.tx, "waiting feeds", pgx.RowTo[string], seam.WaitingFeeds(len(some)), column(some, func(h feed.Head) any { return h.Region })...)
 		if err != nil {
 			return nil, err
 		}
@@ -260,16 +260,6 @@ func (t feedStore) Waiting(ctx context.Context) ([]string, error) {
 	}
 	slices.Sort(out)
 	return out, nil
-}
-
-// waitingFeeds looks for the last change of each region, in the order of an index: the first ones
-// may have been taken, and with no order PostgreSQL reads all that waits for other regions.
-func waitingFeeds(regions int) string {
-	asked := make([]string, regions)
-	for i := range asked {
-		asked[i] = fmt.Sprintf(`(SELECT region FROM feed_pending WHERE region = $%d ORDER BY class DESC, rank DESC, kind DESC, version DESC, entity DESC LIMIT 1)`, i+1)
-	}
-	return strings.Join(asked, ` UNION ALL `)
 }
 
 func (t feedStore) Pending(ctx context.Context, region string, class feed.Class, limit int) (changes []feed.Change, more bool, err error) {

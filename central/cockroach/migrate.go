@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+
+	"meridian/central/cockroach/internal/seam"
 )
 
 //go:embed migrations/*.sql
@@ -53,7 +55,12 @@ type migrator struct {
 // it died. It fails with ErrMigration when a file that was applied has changed
 // since. Files that another version of the program has applied are left alone.
 func (db *DB) Migrate(ctx context.Context) error {
-	m := migrator{db: db, files: migrationFiles, lease: migrationLease, before: func(string) {}}
+	return db.MigrateWith(ctx, seam.Migration{Files: migrationFiles, Lease: migrationLease, Before: func(string) {}})
+}
+
+// MigrateWith is Migrate with other files or another lease, for this package's tests.
+func (db *DB) MigrateWith(ctx context.Context, with seam.Migration) error {
+	m := migrator{db: db, files: with.Files, lease: with.Lease, before: with.Before}
 	return m.run(ctx)
 }
 

@@ -21,6 +21,7 @@ import (
 
 	"meridian/central"
 	"meridian/central/cockroach"
+	"meridian/central/cockroach/internal/seam"
 	"meridian/central/cockroach/testdb"
 	"meridian/central/feed"
 	"meridian/central/payments"
@@ -40,12 +41,12 @@ func next(t testing.TB) fs.FS {
 		"migrations/9004_ledger_balances_at.sql": {Data: []byte("ALTER TABLE ledger_balances ADD COLUMN IF NOT EXISTS at_us INT8")},
 		"migrations/9005_journals_at.sql":        {Data: []byte("CREATE INDEX IF NOT EXISTS journals_at ON journals (kind, at_us)")},
 	}
-	files, err := fs.Glob(cockroach.MigrationFiles(), "migrations/*.sql")
+	files, err := fs.Glob(os.DirFS("."), "migrations/*.sql")
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, f := range files {
-		body, err := fs.ReadFile(cockroach.MigrationFiles(), f)
+		body, err := fs.ReadFile(os.DirFS("."), f)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -99,7 +100,7 @@ func TestMigrationsRunWhileServersServe(t *testing.T) {
 	flow("before", 10)
 	newer := open(t, url, failing())
 	steps := 0
-	err := newer.MigrateWith(t.Context(), next(t), time.Minute, func(string) { steps++; flow("between the steps", 5) })
+	err := newer.MigrateWith(t.Context(), seam.Migration{Files: next(t), Lease: time.Minute, Before: func(string) { steps++; flow("between the steps", 5) }})
 	if err != nil || steps != 5 {
 		t.Errorf("%d steps: %v", steps, err)
 	}
@@ -142,13 +143,13 @@ func TestMigrationsWaitForALongReader(t *testing.T) {
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 	defer cancel()
-	if err := db.MigrateWith(ctx, next(t), time.Minute, func(string) {}); !errors.Is(err, context.DeadlineExceeded) {
+	if err := db.MigrateWith(ctx, seam.Migration{Files: next(t), Lease: time.Minute, Before: func(string) {}}); !errors.Is(err, context.DeadlineExceeded) {
 		t.Errorf("while the table is read: %v", err)
 	}
 	if _, err := reader.Exec(t.Context(), `COMMIT`); err != nil {
 		t.Fatal(err)
 	}
-	if err := db.MigrateWith(t.Context(), next(t), time.Minute, func(string) {}); err != nil {
+	if err := db.MigrateWith(t.Context(), seam.Migration{Files: next(t), Lease: time.Minute, Before: func(string) {}}); err != nil {
 		t.Errorf("afterwards: %v", err)
 	}
 }
@@ -192,13 +193,13 @@ func TestMigratorsAreKeptApart(t *testing.T) {
 	for range 2 {
 		db := open(t, url, cockroach.DefaultConfig())
 		both.Go(func() {
-			if err := db.MigrateWith(t.Context(), cockroach.MigrationFiles(), shortLease, before); err != nil {
+			if err := db.MigrateWith(t.Context(), seam.Migration{Files: os.DirFS("."), Lease: shortLease, Before: before}); err != nil {
 				t.Error(err)
 			}
 		})
 	}
 	both.Wait()
-	files, err := fs.Glob(cockroach.MigrationFiles(), "migrations/*.sql")
+	files, err := fs.Glob(os.DirFS("."), "migrations/*.sql")
 	if err != nil || steps.Load() != int64(len(files)) {
 		t.Errorf("%d steps for %d files, %v", steps.Load(), len(files), err)
 	}
@@ -213,7 +214,7 @@ func TestMigrationsHaveTheirTime(t *testing.T) {
 	cfg := cockroach.DefaultConfig()
 	cfg.StatementTimeout = time.Second
 	slow := fstest.MapFS{"migrations/0001_slow.sql": {Data: []byte("SELECT pg_sleep(1.2)")}}
-	if err := open(t, testdb.New(t), cfg).MigrateWith(t.Context(), slow, time.Minute, func(string) {}); err != nil {
+	if err := open(t, testdb.New(t), cfg).MigrateWith(t.Context(), seam.Migration{Files: slow, Lease: time.Minute, Before: func(string) {}}); err != nil {
 		t.Error(err)
 	}
 }
@@ -232,12 +233,12 @@ func migrateUntilKilled(url string) {
 		fmt.Println(err)
 		os.Exit(1)
 	}
-	err = db.MigrateWith(context.Background(), cockroach.MigrationFiles(), shortLease, func(file string) {
+	err = db.MigrateWith(context.Background(), seam.Migration{Files: os.DirFS("."), Lease: shortLease, Before: func(file string) {
 		if path.Base(file) == os.Getenv(migratorStop) {
 			fmt.Println("midway")
 			select {} // the lease is kept meanwhile
 		}
-	})
+	}})
 	fmt.Println("ended", err)
 	os.Exit(1)
 }
@@ -263,7 +264,7 @@ func TestKilledMigratorIsTakenOver(t *testing.T) {
 	db := open(t, url, cockroach.DefaultConfig())
 	waiting, giveUp := context.WithTimeout(t.Context(), shortLease*3/2)
 	defer giveUp()
-	if err := db.MigrateWith(waiting, cockroach.MigrationFiles(), shortLease, func(f string) { t.Errorf("%s beside a living migrator", f) }); err == nil {
+	if err := db.MigrateWith(waiting, seam.Migration{Files: os.DirFS("."), Lease: shortLease, Before: func(f string) { t.Errorf("%s beside a living migrator", f) }}); err == nil {
 		t.Error("a second migrator was let in while the first lives")
 	}
 	if err := cmd.Process.Kill(); err != nil {
@@ -271,11 +272,11 @@ func TestKilledMigratorIsTakenOver(t *testing.T) {
 	}
 	_ = cmd.Wait() // it says that it was killed
 	var first string
-	if err := db.MigrateWith(t.Context(), cockroach.MigrationFiles(), shortLease, func(f string) {
+	if err := db.MigrateWith(t.Context(), seam.Migration{Files: os.DirFS("."), Lease: shortLease, Before: func(f string) {
 		if first == "" {
 			first = path.Base(f)
 		}
-	}); err != nil {
+	}}); err != nil {
 		t.Fatal(err)
 	}
 	if first != "0012_regions.sql" {

@@ -1,8 +1,8 @@
 // Package testdb gives tests a real, empty SQL database.
 //
 // It owns the choice of the server, one server per test process, one database per
-// call of New, and those that Used hands from one test to the next. It owns no schema:
-// a test applies the migrations that it needs. In order:
+// call of New, and those that Used hands from one test to the next. Those of New have
+// no schema; those of Used start as copies of a migrated template. The server is, in order:
 //
 //  1. COCKROACH_BINARY names a binary: a single-node CockroachDB in memory;
 //  2. TEST_POSTGRES_URL names a server: databases are created there, by a role

@@ -40,6 +40,10 @@ type pool struct {
 
 	mu   sync.Mutex
 	free []used // by Used
+
+	templateOnce sync.Once
+	template     used
+	templateErr  error
 }
 
 // backend is a running server.
@@ -107,6 +111,9 @@ func (p *pool) close() error {
 	for _, u := range p.free {
 		err = errors.Join(err, u.drop())
 	}
+	if p.template.drop != nil {
+		err = errors.Join(err, p.template.drop())
+	}
 	if p.srv.stop == nil {
 		return err
 	}
@@ -115,6 +122,11 @@ func (p *pool) close() error {
 
 // database creates a database and returns its URL and what drops it.
 func (p *pool) database(ctx context.Context) (dbURL string, drop func() error, err error) {
+	return p.copyOf(ctx, "template0")
+}
+
+// copyOf is database from a template, which only PostgreSQL uses.
+func (p *pool) copyOf(ctx context.Context, template string) (dbURL string, drop func() error, err error) {
 	srv, err := p.server()
 	if err != nil {
 		return "", nil, err
@@ -123,7 +135,7 @@ func (p *pool) database(ctx context.Context) (dbURL string, drop func() error, e
 	// The name is ours, of letters and digits: identifiers take no placeholders.
 	create := "CREATE DATABASE " + name
 	if !srv.cockroach {
-		create += " TEMPLATE template0 ENCODING 'UTF8' LC_COLLATE 'C' LC_CTYPE 'C'"
+		create += " TEMPLATE " + template + " ENCODING 'UTF8' LC_COLLATE 'C' LC_CTYPE 'C'"
 	}
 	if err := srv.exec(ctx, create); err != nil {
 		return "", nil, err

@@ -16,8 +16,8 @@ type used struct {
 	drop func() error
 }
 
-// Used returns the URL of a database without rows whose tables may be there already: an
-// earlier test of this process made them. A test migrates it as it would a new one, and
+// Used returns the URL of a database without rows whose tables may be there already: from
+// a template, or from an earlier test of this process. A test migrates it as it would a new one, and
 // changes neither its schema nor its settings; New is for tests that do. CockroachDB takes
 // longer for one schema change than most tests run, and each new database needs them all.
 func Used(t testing.TB) string {
@@ -51,8 +51,7 @@ func (p *pool) take(ctx context.Context) (u used, err error) {
 	}
 	p.mu.Unlock()
 	if u.url == "" {
-		u.url, u.drop, err = p.database(ctx)
-		return u, err
+		return p.migrated(ctx)
 	}
 	if err := empty(ctx, u.url); err != nil {
 		return u, fmt.Errorf("empty a used database: %w", errors.Join(err, u.drop()))

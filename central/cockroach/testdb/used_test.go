@@ -16,7 +16,8 @@ func TestUsedIsEmptyAgain(t *testing.T) {
 		conn := connect(t, first)
 		for _, sql := range []string{
 			`CREATE TABLE a_parent (n INT8 PRIMARY KEY)`, `CREATE TABLE b_child (n INT8 PRIMARY KEY REFERENCES a_parent (n))`,
-			`CREATE TABLE c_grandchild (n INT8 PRIMARY KEY REFERENCES b_child (n))`, `CREATE TABLE schema_migrations (n INT8 PRIMARY KEY)`,
+			`CREATE TABLE c_grandchild (n INT8 PRIMARY KEY REFERENCES b_child (n))`,
+			`DROP TABLE IF EXISTS schema_migrations`, `CREATE TABLE schema_migrations (n INT8 PRIMARY KEY)`,
 			`INSERT INTO a_parent VALUES (1)`, `INSERT INTO b_child VALUES (1)`, `INSERT INTO c_grandchild VALUES (1)`, `INSERT INTO schema_migrations VALUES (1)`,
 		} {
 			if _, err := conn.Exec(t.Context(), sql); err != nil {
