@@ -39,6 +39,7 @@ func Check(root string) ([]Violation, error) {
 	for _, p := range t.pkgs {
 		c.name(p)
 		c.doc(p)
+		c.placed(p)
 		for _, f := range p.files {
 			c.length(f)
 			c.imports(p, f)
@@ -57,6 +58,9 @@ func Check(root string) ([]Violation, error) {
 	}
 	for _, f := range t.sql {
 		c.sqlFile(f)
+	}
+	if err := c.tables(root); err != nil {
+		return nil, err
 	}
 	slices.SortStableFunc(c.found, byPlace)
 	return c.found, nil
@@ -129,6 +133,9 @@ func (c *checker) imports(p *pkg, f *file) {
 		c.wall(p, where, dir)
 		if !f.test {
 			c.layer(p, where, dir)
+			c.area(p, f, where, dir)
+		} else {
+			c.suite(p, where, dir)
 		}
 	}
 }
@@ -244,6 +251,7 @@ func (c *checker) functions(f *file) {
 
 func inSQLHome(dir string) bool {
 	return matches("central/cockroach/...", dir) || dir == "central/embedded" || matches("central/office/...", dir) ||
+		dir == "central/internal/corerows" ||
 		dir == "internal/branch/extract" || dir == "internal/branch/sample" // other systems' databases
 }
 

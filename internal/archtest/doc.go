@@ -6,6 +6,9 @@
 // clock, randomness, input, output or floating point; SQL in one place; packages
 // that say what they are; files that fit a sitting.
 //
+// In the office it also checks the order of the areas (areas.go) and the owner of
+// each table (tables.go).
+//
 // It reads source text only (go/parser). It neither builds nor runs anything,
 // so it tells about a package that does not compile, too. What needs types, such
 // as ranging over a map, is for review and for other tests.

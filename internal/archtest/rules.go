@@ -90,7 +90,7 @@ func importTable() []importRule {
 		{"edge", with(core, "internal/alerting", "internal/cdr", "internal/grant", "internal/reply", "internal/jsonkeys", "internal/replay", "internal/why", "edge/...", "radius/...", "replication/...", "proto/...", "ops/..."), "a node's composition root"},
 
 		// The centre.
-		{"central/cockroach/testdb", []string{"central/embedded"}, "tests of every part of the centre use it"},
+		{"central/cockroach/testdb", []string{"central/embedded", "central/cockroach"}, "tests of every part of the centre use it"},
 		{"central/cockroach/...", with(sharedCore, "central/...", "proto/..."), "all SQL of every domain"},
 		{"central/embedded", nil, "a supervisor knows no billing"},
 		{"central/fault", nil, "errors of every domain's making"},
@@ -102,6 +102,8 @@ func importTable() []importRule {
 		{"central/enrolment", with(domains(), "replication/identity", "replication/seal", "replication/gossip"), "it issues the certificates and keys that nodes use"},
 		{"central/api", with(domains(), "central/regions", "radius/vendor", "radius/nasprofile", "replication/identity", "proto/..."), "it speaks to services, not to SQL"},
 		{"central/office/officetest", with(sharedCore, "central/...", "internal/web/...", "replication/...", "ops/..."), "it starts a whole centre for tests"},
+		{"central/office/internal/fixture", with(sharedCore, "central/...", "internal/web/..."), "it starts a whole centre for tests"},
+		{"central/internal/corerows", []string{"central/*", "central/office/db"}, "it writes the core's tables for the office, and knows no feature"},
 		{"central/office/portal/portaltest", []string{"central/...", "internal/web/..."}, "it signs customers in for tests"},
 		{"central/office/db", []string{"central/cockroach", "central/store", "central/fault", "internal/invariant"}, "it runs statements and knows no feature"},
 		{"central/office/...", office(), "features stand on the core, which never imports them"},
@@ -114,7 +116,7 @@ func importTable() []importRule {
 		{"internal/archtest", nil, "it reads source text"},
 		{"internal/compat", nil, "it reads source text, and is copied into a release to record it"},
 		{"internal/doctest", nil, "it reads the documents"},
-		{"internal/testrun", nil, "it runs go test"},
+		{"internal/testrun", []string{"internal/archtest"}, "it runs go test, also for one area of the office"},
 		{"internal/loopback", nil, "tests of every part use it"},
 		{"internal/sim", with(core, "internal/sim/...", "edge/...", "central/...", "replication/...", "proto/..."), "it tests both sides together"},
 		{"internal/sim/...", with(core, "internal/sim/...", "edge/...", "central/...", "replication/...", "proto/..."), "it tests both sides together"},
@@ -135,7 +137,7 @@ func domains() []string {
 // office is what a feature may use. It reaches SQL through central/office/db.
 func office() []string {
 	return with(sharedCore, "internal/realm", "internal/alerting", "internal/cdr", "internal/branch/...", "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "internal/trial", "internal/bankfile", "internal/nocwords", "internal/webhook", "internal/parquetfile", "internal/pdf", "internal/mailin", "internal/send/...", "internal/web/...", "!internal/web/webtest",
-		"central/*", "central/office/...", "!central/office/officetest", "internal/logit", "!central/embedded", "radius/vendor", "radius/nasprofile", "radius/dictionary", "internal/passhash", "internal/reply", "internal/radiusview", "replication/seal", "internal/grant", "ops/...")
+		"central/*", "central/office/...", "!central/office/officetest", "!central/office/internal/fixture", "central/internal/corerows", "internal/logit", "!central/embedded", "radius/vendor", "radius/nasprofile", "radius/dictionary", "internal/passhash", "internal/reply", "internal/radiusview", "replication/seal", "internal/grant", "ops/...")
 }
 
 // walls hold for tests too: no test may make two sides depend on each other.
