@@ -9,50 +9,24 @@ GO    ?= go
 COUNT ?= 6
 BENCH ?= .
 DEMO_ARGS ?=
+RACE ?=
 
-# A checkout that belongs to another user has no version to stamp; that must not
-# stop a build.
-export GOFLAGS := $(GOFLAGS) -buildvcs=$(shell git rev-parse HEAD >/dev/null 2>&1 && echo true || echo false)
+# One set of flags for building, linting, testing and packaging, so that each package is compiled once:
+# - a static program, without cgo, runs on any Linux;
+# - with -trimpath, clones share the build cache;
+# - leaving out debugging information, and collecting less garbage, speed up the compiler and the linker;
+# - a checkout that belongs to another user has no version to stamp, which must not stop a build.
+export CGO_ENABLED := 0
+export GOFLAGS := $(GOFLAGS) -trimpath -gcflags=all=-dwarf=false -ldflags=-w '-toolexec=env GOGC=400' \
+	-buildvcs=$(shell git rev-parse HEAD >/dev/null 2>&1 && echo true || echo false)
 
 # The race detector has every program wait for a second before it ends, for reports of
 # goroutines that are still at work. There are more than 70; a tenth of that is enough.
 export GORACE := atexit_sleep_ms=100
 
-MODULE := meridian
-
-# Packages without goroutines, or that only drive other processes. The race
-# detector finds nothing there and makes their long property tests several times
-# slower. The office's features that keep their state in SQL are here too: TestWalk and the tests
-# of central run their routes and loops under it. All others run under it.
-SQL_FEATURES := advisor|assurance|auditlog|bank|billing|books|campaigns|care|cashdesk|cdrsources|churn|collections|contracts|customers|dealers|entities|equipment|gateways|housekeeping|inbox|intake|invoices|leads|loginrules|network|nocaccess|offerings|pauses|pools|postpaid|replies|sales|screening|selfcare|terminals|termination|tickets|vouchers|warnings
-SEQUENTIAL := central/office/($(SQL_FEATURES))|internal/(acceptance|archtest|bankfile|branch|cdr|chaos|canon|feed|invariant|journal|logit|money|passhash|rating|sim|tariff|testrun|verify)|edge/(balance|command|fsm|session)
-SEQUENTIAL_PATTERN := ^$(MODULE)/($(SEQUENTIAL))(/|$$)
-
-# Packages that build the product by themselves: the test cache does not see what it
-# was built from, so they always run. They wait for processes more than they compute, so they
-# run one by one beside all others.
-BUILDERS_PATTERN := ^$(MODULE)/internal/(acceptance|chaos|sim/mutation)$$
-
-# What `make test-deep` runs and `make test` leaves out: whole packages, and long
-# tests of other packages by name.
-DEEP_PACKAGES := $(MODULE)/internal/(chaos|sim|sim/mutation)
-DEEP_NAMES    := TestKillAllNodes20 TestLostRegionIsReconciled TestRollingUpgrade TestDebianPackage TestInstallFromClone \
-	TestContractWithFailingCommits TestLongTables TestNodeWithARottenFileIsRefusedAndReplaced TestMembersChangeByCtl \
-	TestScheduledBackups TestRestoreOfTheCentreIsRecordedAndASilentOneDetected TestRestoreRefusesTheNodeOfARegionThatHasGrown \
-	TestDatabaseFailover TestDemoConsole TestNOCAndRolesAtTheEdge TestNetworkPagesShowARealRegion \
-	TestRestoredCentreBeyondRetention TestANewRegionTakesPaymentsWhileItsSubscribersFlow \
-	TestWalk TestAgentFindsCreatesAndEditsCustomers TestFinanceApprovesInTheBrowser TestAdminManagesUsersAndRolesInTheBrowser \
-	TestAMarketerCreatesPreviewsAndPublishesAnOffering TestRegionalAccessPage TestNetworkPages TestLookupPage TestKitInBrowser \
-	TestDeep[A-Z][A-Za-z0-9]* TestBrowser[A-Za-z0-9]*
-DEEP_TESTS    := $(subst $() ,|,$(DEEP_NAMES))
-DEEP_REQUIRED := ^$(DEEP_PACKAGES) | ($(DEEP_TESTS))(/|$$)
-
-# Packages whose tests take longest begin first, so that none is left alone at the end.
-LONGEST_PATTERN := ^$(MODULE)/(central/cockroach|central/office/roles|cmd/meridian|edge|edge/store|internal/sim|replication/(link|raftnode))$$
-
 GO_DIRS := $(wildcard cmd central edge replication radius proto ops internal)
 
-.PHONY: help setup build install uninstall deb demo test test-deep test-cockroach test-upgrade bench bench-peer sim soak chaos lint fmt generate docs proto clean
+.PHONY: help setup build install uninstall deb demo test test-area test-deep test-cockroach test-upgrade bench bench-peer sim soak chaos lint fmt generate docs proto clean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-16s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -76,33 +50,20 @@ deb: ## build a Debian package with systemd units (DEB_DIR=bin, VERSION)
 demo: setup build ## run the whole system on this machine (DEMO_ARGS="--once --report FILE")
 	bin/meridian demo $(DEMO_ARGS)
 
-# The compiler takes a fifth less time when it collects less garbage. No test needs debugging information.
-lint test test-deep: export GOFLAGS += '-toolexec=env GOGC=400' -gcflags=all=-dwarf=false -ldflags=-w
 # Property tests try the same cases each time, as the simulator does; make soak tries others.
-test test-deep: export RAPID_SEED ?= 1
+test test-area test-deep: export RAPID_SEED ?= 1
 
-test: setup bin/testrun ## run the everyday suite; CI=true makes a skipped test a failure
-	$(GO) vet ./...
-	@grep -vE '$(DEEP_REQUIRED)' internal/testrun/required.txt >bin/required.txt; \
-	all=$$($(GO) list ./... | grep -vxE '$(DEEP_PACKAGES)'); \
-	all=$$(grep -E '$(LONGEST_PATTERN)' <<<"$$all"; grep -vE '$(LONGEST_PATTERN)' <<<"$$all"); \
-	flags='-vet=off -timeout 20m -skip=^($(DEEP_TESTS))$$'; \
-	exec bin/testrun -required bin/required.txt -beside \
-		-- $$flags -p 1 -count=1 $$(grep -E '$(BUILDERS_PATTERN)' <<<"$$all") \
-		-- $$flags $$(grep -E '$(SEQUENTIAL_PATTERN)' <<<"$$all" | grep -vE '$(BUILDERS_PATTERN)') \
-		-- $$flags -race $$(grep -vE '$(SEQUENTIAL_PATTERN)' <<<"$$all")
+# Each test declares its suite: see go doc ./internal/testrun.
+TESTRUN = bin/testrun $(if $(RACE),-race)
 
-test-deep: setup bin/testrun ## run the long tests: simulations, mutations, chaos (root)
-	@grep -E '$(DEEP_REQUIRED)' internal/testrun/required.txt >bin/required-deep.txt; \
-	whole=$$($(GO) list ./... | grep -xE '$(DEEP_PACKAGES)'); \
-	some=$$(grep -rlE --include='*_test.go' '^func ($(DEEP_TESTS))\(' $(GO_DIRS) | xargs -n1 dirname | sort -u | sed 's|^|$(MODULE)/|' | grep -vxE '$(DEEP_PACKAGES)'); \
-	some=$$(grep -E '$(LONGEST_PATTERN)' <<<"$$some"; grep -vE '$(LONGEST_PATTERN)' <<<"$$some"); \
-	flags='-vet=off -timeout 40m'; named='-run=^($(DEEP_TESTS))$$'; \
-	exec bin/testrun -required bin/required-deep.txt -beside \
-		-- $$flags -p 1 -count=1 $$(grep -E '$(BUILDERS_PATTERN)' <<<"$$whole") \
-		-- $$flags $$(grep -vE '$(BUILDERS_PATTERN)' <<<"$$whole") \
-		-- $$flags $$named -race $$(grep -vE '$(SEQUENTIAL_PATTERN)' <<<"$$some") \
-		-- $$flags $$named -count=1 $$(grep -E '$(SEQUENTIAL_PATTERN)' <<<"$$some")
+test: setup bin/testrun ## run the everyday suite (RACE=1 for the race detector); CI=true makes a skipped test a failure
+	@exec $(TESTRUN) -suite everyday -required internal/testrun/required.txt
+
+test-area: setup bin/testrun ## run the everyday tests of one area of the office (AREA=billing; DEEP=1 for its deep tests)
+	@exec $(TESTRUN) -suite $(if $(DEEP),deep,everyday) -area '$(or $(AREA),?)'
+
+test-deep: setup bin/testrun ## run the long tests: acceptance, browser, simulations, mutations, chaos (root)
+	@exec $(TESTRUN) -suite deep -required internal/testrun/required.txt
 
 .PHONY: bin/testrun
 bin/testrun:
@@ -129,7 +90,7 @@ bench-peer: build ## install Debian's FreeRADIUS and measure it beside a region 
 lint: ## check formatting, vet, layering and style
 	@bad=$$(gofmt -l $(GO_DIRS)); if [[ -n "$$bad" ]]; then echo "not formatted, run make fmt:"; echo "$$bad"; exit 1; fi
 	$(GO) vet ./...
-	$(GO) test ./internal/archtest
+	$(GO) test -vet=off ./internal/archtest
 	ops/templ.sh --check
 	ops/lint.sh
 

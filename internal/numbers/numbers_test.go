@@ -1,3 +1,5 @@
+//meridian:norace
+
 package numbers_test
 
 import (

@@ -1,3 +1,5 @@
+//meridian:deep
+
 package sim
 
 import (

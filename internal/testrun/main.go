@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"os/signal"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -36,14 +37,22 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer, strict bo
 	slowest := flags.Int("slowest", 20, "how many of the slowest tests to list")
 	beside := flags.Bool("beside", false, "run the first group beside the others")
 	requiredFile := flags.String("required", "", "file with a 'package Test' a line: tests that must have passed")
+	suite := flags.String("suite", "", "everyday or deep: choose the tests by what they declare")
+	race := flags.Bool("race", false, "with -suite: use the race detector")
+	area := flags.String("area", "", "with -suite: only this area of the office")
 	if err := flags.Parse(own); err != nil {
 		return exitUsage
 	}
-	if len(groups) == 0 || flags.NArg() > 0 {
-		fmt.Fprintln(stderr, "testrun: name the packages after --, as in: testrun -- -race ./...")
+	planned := *suite == "everyday" || *suite == "deep"
+	if planned == (len(groups) > 0) || flags.NArg() > 0 {
+		fmt.Fprintln(stderr, "testrun: give -suite everyday or deep, or name the packages after --, as in: testrun -- -race ./...")
 		return exitUsage
 	}
 	required, err := readRequired(*requiredFile)
+	if err == nil && planned {
+		*beside = *suite == "deep"
+		groups, required, err = plan{deep: *beside, race: *race}.choose(ctx, *area, required, stderr)
+	}
 	if err != nil {
 		fmt.Fprintln(stderr, "testrun:", err)
 		return exitUsage
@@ -82,7 +91,7 @@ func runAll(ctx context.Context, groups [][]string, beside bool, rep *report, st
 	}
 	var first sync.WaitGroup
 	rest := groups
-	if beside {
+	if beside && len(groups) > 0 {
 		rest = groups[1:]
 		first.Go(func() { inOrder(groups[:1]) })
 	}
@@ -132,6 +141,9 @@ func namesPackage(group []string) bool {
 // tests are in the report too.
 func goTest(ctx context.Context, args []string, rep *report, stderr io.Writer) error {
 	cmd := exec.CommandContext(ctx, "go", append([]string{"test", "-json"}, args...)...)
+	if slices.Contains(args, "-race") {
+		cmd.Env = append(os.Environ(), "CGO_ENABLED=1") // the race detector needs it
+	}
 	// go test passes an interrupt on to the tests and reports what ran.
 	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }
 	cmd.WaitDelay = 10 * time.Second

@@ -1,0 +1,62 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"slices"
+)
+
+// parallelPackages is how many packages the everyday suite builds and tests at once.
+func parallelPackages() int { return runtime.NumCPU() + 2 }
+
+// listPackages reads the packages with tests below the current directory.
+func listPackages(ctx context.Context, stderr io.Writer) ([]*testPackage, error) {
+	cmd := exec.CommandContext(ctx, "go", "list", "-json=ImportPath,Dir,TestGoFiles,XTestGoFiles", "./...")
+	cmd.Stderr = stderr
+	out, err := cmd.Output()
+	if err != nil {
+		return nil, fmt.Errorf("go list: %w", err)
+	}
+	var packages []*testPackage
+	for in := json.NewDecoder(bytes.NewReader(out)); in.More(); {
+		var listed struct {
+			ImportPath, Dir           string
+			TestGoFiles, XTestGoFiles []string
+		}
+		if err := in.Decode(&listed); err != nil {
+			return nil, fmt.Errorf("read the output of go list: %w", err)
+		}
+		files := slices.Concat(listed.TestGoFiles, listed.XTestGoFiles)
+		if len(files) == 0 {
+			continue
+		}
+		for i := range files {
+			files[i] = filepath.Join(listed.Dir, files[i])
+		}
+		p, err := readPackage(listed.ImportPath, files)
+		if err != nil {
+			return nil, err
+		}
+		packages = append(packages, p)
+	}
+	return packages, nil
+}
+
+// choose returns the runs of go test for a suite or an area, and the tests that must pass.
+func (pl plan) choose(ctx context.Context, area string, listed []testID, stderr io.Writer) ([][]string, []testID, error) {
+	packages, err := listPackages(ctx, stderr)
+	if err == nil && area != "" {
+		packages, err = inArea(packages, area)
+	}
+	if err != nil {
+		return nil, nil, err
+	}
+	groups, err := pl.groups(packages)
+	return groups, pl.required(packages, listed), err
+}

@@ -1,0 +1,100 @@
+//meridian:norace
+
+package main
+
+import (
+	"bytes"
+	"os"
+	"path/filepath"
+	"reflect"
+	"strings"
+	"testing"
+)
+
+func declared(t *testing.T, path, source string) (*testPackage, error) {
+	t.Helper()
+	name := filepath.Join(t.TempDir(), "a_test.go")
+	if err := os.WriteFile(name, []byte(source), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return readPackage(path, []string{name})
+}
+
+func examples(t *testing.T) (packages []*testPackage) {
+	for _, c := range [][2]string{
+		{"m/mixed", "package a\n\nfunc TestMain() {}\n\nfunc TestQuick() {}\n\n// It is slow.\n//\n//meridian:deep\nfunc TestSlow() {}\n"},
+		{"m/pure", "//meridian:norace\n\npackage a\n\nfunc FuzzSum() {}\n"},
+		{"m/long", "//meridian:deep\n\npackage a\n\nfunc TestQuick() {}\n"},
+	} {
+		p, err := declared(t, c[0], c[1])
+		if err != nil {
+			t.Fatal(err)
+		}
+		packages = append(packages, p)
+	}
+	return packages
+}
+
+func TestPlanPutsEachTestInOneSuite(t *testing.T) {
+	listed := []testID{{"m/mixed", "TestSlow/part"}, {"m/gone", "TestGone"}}
+	for _, c := range []struct {
+		plan             plan
+		groups, required string
+	}{
+		{plan{}, "-skip=^(TestSlow)$ m/mixed m/pure", "m/gone TestGone, m/mixed TestQuick, m/pure FuzzSum"},
+		{plan{race: true}, "-skip=^()$ m/pure; -skip=^(TestSlow)$ -race m/mixed", "m/gone TestGone, m/mixed TestQuick, m/pure FuzzSum"},
+		{plan{deep: true, race: true}, "m/long; -run=^(TestSlow)$ -race m/mixed",
+			"m/gone TestGone, m/long TestQuick, m/mixed TestSlow, m/mixed TestSlow/part"},
+	} {
+		groups, err := c.plan.groups(examples(t))
+		if err != nil {
+			t.Fatal(err)
+		}
+		var runs, required []string
+		for _, group := range groups {
+			_, rest, _ := strings.Cut(strings.Join(group, " "), " -p=")
+			_, rest, _ = strings.Cut(rest, " ")
+			runs = append(runs, rest)
+		}
+		for _, id := range c.plan.required(examples(t), append([]testID{}, listed...)) {
+			required = append(required, id.String())
+		}
+		if got := strings.Join(runs, "; "); got != c.groups {
+			t.Errorf("%+v runs %s, want %s", c.plan, got, c.groups)
+		}
+		if got := strings.Join(required, ", "); got != c.required {
+			t.Errorf("%+v requires %s, want %s", c.plan, got, c.required)
+		}
+	}
+}
+
+func TestPlanRefusesWhatWouldLoseATest(t *testing.T) {
+	for _, source := range []string{
+		"package a\n\n//meridian:deep\n\nfunc TestA() {}\n",
+		"package a\n\n//meridian:norace\nfunc TestA() {}\n",
+		"package a\n\n//meridian:depe\nfunc TestA() {}\n",
+	} {
+		if _, err := declared(t, "m/a", source); err == nil {
+			t.Errorf("accepted %q", source)
+		}
+	}
+	twin, _ := declared(t, "m/twin", "package a\n\nfunc TestSlow() {}\n")
+	if _, err := (plan{}).groups(append(examples(t), twin)); err == nil || !strings.Contains(err.Error(), "rename") {
+		t.Errorf("a name that is deep in one package only: %v", err)
+	}
+}
+
+func TestArea(t *testing.T) {
+	var packages []*testPackage
+	for _, dir := range strings.Fields("portal/pages internal/suite/selfcare internal/suite/billing bank internal/loop") {
+		packages = append(packages, &testPackage{path: "m/central/office/" + dir})
+	}
+	got, err := inArea(packages, "self-care")
+	if want := []string{"m/central/office/portal/pages", "m/central/office/internal/suite/selfcare"}; err != nil || !reflect.DeepEqual(paths(got), want) {
+		t.Errorf("got %v, %v; want %v", paths(got), err, want)
+	}
+	var errs bytes.Buffer
+	if code := run(t.Context(), strings.Fields("-suite everyday -area money"), &errs, &errs, false); code != exitUsage || !strings.Contains(errs.String(), "billing, payments") {
+		t.Errorf("an unknown area: exit %d, %s", code, &errs)
+	}
+}
