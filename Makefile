@@ -90,6 +90,7 @@ bench-peer: build ## install Debian's FreeRADIUS and measure it beside a region 
 lint: ## check formatting, vet, layering and style
 	@bad=$$(gofmt -l $(GO_DIRS)); if [[ -n "$$bad" ]]; then echo "not formatted, run make fmt:"; echo "$$bad"; exit 1; fi
 	$(GO) vet ./...
+	$(GO) vet -tags upgrade ./internal/acceptance
 	$(GO) test -vet=off ./internal/archtest
 	ops/templ.sh --check
 	ops/lint.sh
@@ -103,7 +104,7 @@ generate: ## regenerate *_templ.go from the pages' templates
 docs: ## regenerate the pages in docs/reference from the code
 	$(GO) test ./cmd/meridian -run TestReference -update
 	$(GO) test -p 1 ./edge ./central -run MetricsAreDocumented -update
-	$(GO) test ./central/office -run RoutesAreDocumented -update
+	$(GO) test ./central/office/internal/suite/platform -run RoutesAreDocumented -update
 	$(GO) test ./internal/sheet -run Reference -rewrite
 
 proto: ## generate Go code from the .proto files

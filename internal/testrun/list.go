@@ -13,7 +13,7 @@ import (
 )
 
 // parallelPackages is how many packages the everyday suite builds and tests at once.
-func parallelPackages() int { return runtime.NumCPU() + 2 }
+func parallelPackages() int { return runtime.NumCPU() + 1 }
 
 // listPackages reads the packages with tests below the current directory.
 func listPackages(ctx context.Context, stderr io.Writer) ([]*testPackage, error) {

@@ -112,7 +112,8 @@ func (pl plan) groups(packages []*testPackage) ([][]string, error) {
 	}
 	var groups [][]string
 	if len(whole) > 0 {
-		groups = append(groups, slices.Concat(flags, paths(whole)))
+		// One at a time, beside the other groups: these start whole clusters.
+		groups = append(groups, slices.Concat(flags[:len(flags)-1], []string{"-p=1"}, paths(whole)))
 	}
 	for i, some := range [][]*testPackage{plain, raced} {
 		if len(some) == 0 {

@@ -38,7 +38,7 @@ func program(how string) {
 			os.Exit(2)
 		}
 	case "hangs":
-		select {}
+		time.Sleep(time.Hour) // without cgo, the runtime would end an empty select as a deadlock
 	case "fails":
 		fmt.Fprintln(os.Stderr, base64.StdEncoding.EncodeToString(q.Plaintext))
 		os.Exit(1)

@@ -1,3 +1,5 @@
+//meridian:norace
+
 package sales_test
 
 import (
