@@ -12,7 +12,6 @@ import (
 
 	"meridian/central/office/care/status"
 	"meridian/central/office/officetest"
-	"meridian/cmd/meridian/plant"
 	"meridian/internal/web/webtest"
 )
 
@@ -59,9 +58,9 @@ func TestReopenDemo(t *testing.T) {
 	}
 
 	ids := map[string][]string{}
-	for n := plant.Person(1); n <= subscribers; n += 2 {
-		ids["/v1/accounts"] = append(ids["/v1/accounts"], n.Account())
-		ids["/v1/subscriptions"] = append(ids["/v1/subscriptions"], n.Subscription())
+	for n := 1; n <= subscribers; n += 2 {
+		ids["/v1/accounts"] = append(ids["/v1/accounts"], fmt.Sprintf("acc%06d", n))
+		ids["/v1/subscriptions"] = append(ids["/v1/subscriptions"], fmt.Sprintf("sub%06d", n))
 	}
 	if run := regexp.MustCompile(`parent-(\w+)`).FindStringSubmatch(first.output()); run != nil {
 		ids["/v1/accounts"] = append(ids["/v1/accounts"], "family-"+run[1])
@@ -87,8 +86,8 @@ func TestReopenDemo(t *testing.T) {
 	b.Click("Sign in")
 	b.Open("/console/search?q=bramley+james")
 	b.See("James Bramley")
-	b.Open("/console/customers/" + plant.Person(1).Customer())
-	b.See(plant.Person(1).Login())
+	b.Open("/console/customers/cus000001")
+	b.See("user000001")
 	b.Close()
 	p.stop(t, demoPatience) // its status is 0 only if every check of the scenario passed
 	findings(t, 0, "--dir", dir)
