@@ -27,7 +27,7 @@ func (f cardsWorld) topUps() {
 	f.stripe(succeeded, intent("pi_top", hosted, 1000, "eur"))
 
 	for _, step := range []struct {
-		days          time.Duration
+		days          int
 		fate, balance string
 	}{
 		{0, "", "10.00"}, {1, "", "20.00"}, {0, "", "20.00"},
@@ -35,7 +35,7 @@ func (f cardsWorld) topUps() {
 		{1, "decline", "30.00"}, {3, "decline", "30.00"}, {3, "decline", "30.00"}, {9, "", "30.00"},
 	} {
 		f.api.with(func() { f.api.next = step.fate })
-		f.Pass(step.days * 24 * time.Hour)
+		f.Pass(time.Duration(step.days) * 24 * time.Hour)
 		f.Post("/v1/card-payment-runs", body{}, nil)
 		f.Await("the run is done", func() bool {
 			return f.Number(`SELECT count(*) FROM jobs WHERE kind LIKE 'cards.%' AND state <> 'done'`) == 0
