@@ -121,7 +121,7 @@ func TestLongSearchPausesAndContinues(t *testing.T) {
 }
 
 //meridian:deep
-func TestPages(t *testing.T) {
+func TestAuditLogPages(t *testing.T) {
 	c := fixture.Start(t)
 	anna := c.Subscriber("Анна Петрова", "anna", "north", "30.00")
 	c.Post("/v1/deposits", map[string]string{"account": anna.Account, "amount": "29.90", "currency": "EUR", "method": "desk"}, nil)
