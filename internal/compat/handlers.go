@@ -14,8 +14,8 @@ var routePattern = regexp.MustCompile(`^(GET|POST|PUT|PATCH|DELETE) /`)
 // registrars are the functions of central/api that register a path, with the method that each implies.
 var registrars = map[string]string{"get": "GET ", "post": "POST ", "manage": "POST "}
 
-// Handlers describes the routes that a package registers by hand, for CompareAPI. It reads source, because neither a
-// node's API nor the first release has an OpenAPI description. Load must have checked the package's bodies.
+// Handlers describes the routes that a package registers on a ServeMux, for CompareAPI. It reads source, because
+// neither a node's API nor the first release has an OpenAPI description. Load must have checked the package's bodies.
 //
 // A route is a call or a table row that holds a pattern such as "GET /v1/keys", or a call of one of the registrars.
 // Its handler is followed through the package's functions. Query parameters are the constant keys that are read from
