@@ -73,6 +73,8 @@ func (n *Node) answerCentre(q link.Query) []byte {
 		return n.answerTestLogin(q.Subject)
 	case feed.QueryCut:
 		return n.answerCut(q.Subject)
+	case feed.QuerySettle:
+		return n.answerSettle(q.Subject)
 	case feed.QueryQuote:
 		return n.answerQuote(q.Subject)
 	case feed.QueryDisconnect:

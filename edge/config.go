@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"meridian/edge/command"
+	"meridian/internal/clockfile"
 	"meridian/ops/metrics"
 	"meridian/replication/disk"
 	"meridian/replication/identity"
@@ -109,6 +110,8 @@ type Config struct {
 	// CDRDir has a watched folder for each CDR source; empty: cdr in Dir.
 	CDRDir string
 
+	// Sandbox is the clock of a sandbox, which region time follows. It is nil in production.
+	Sandbox *clockfile.Clock
 	// ClockOffset is how far this node's clock is wrong by, for what it says of the
 	// time; nil: it is the machine's. Tests put clocks wrong by it.
 	ClockOffset func() time.Duration

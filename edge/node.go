@@ -118,6 +118,7 @@ func New(cfg Config) (_ *Node, err error) {
 		return nil, err
 	}
 	n := &Node{tickNow: make(chan struct{}, 1), expires: expires, started: time.Now(), cfg: cfg, logger: cfg.Logger.With("region", cfg.Region, "node", cfg.Node)}
+	n.regionTime.sandbox = cfg.Sandbox
 	n.warnOfReserve()
 	defer func() {
 		if err != nil {
@@ -157,6 +158,9 @@ func (n *Node) mayStart() error {
 
 func (n *Node) openReplication() error {
 	if err := n.mayStart(); err != nil {
+		return err
+	}
+	if err := n.checkSandbox(); err != nil {
 		return err
 	}
 	var err error

@@ -24,6 +24,7 @@ func (n *Node) openRADIUS() error {
 	hc.Addr = n.cfg.RadiusAuth.Addr()
 	hc.Full = func() bool { return n.memoryFull() != nil }
 	hc.Node, hc.StaleAfter, hc.RegionTime = n.cfg.Node, n.cfg.StaleAfter, n.regionTime.at
+	hc.Sandbox = n.cfg.Sandbox != nil
 	var err error
 	if n.aaa, err = aaa.New(hc, n.store, opener{n.cfg.Ring}, n.logger); err != nil {
 		return err

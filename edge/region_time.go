@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"meridian/edge/fsm"
+	"meridian/internal/clockfile"
 )
 
 // regionTime is the time by which a node dates what a NAS does not date: region time as the
@@ -15,6 +16,8 @@ type regionTime struct {
 	mu    sync.Mutex
 	time  time.Time
 	heard time.Time // when, by the machine's clock; zero: never in this process
+
+	sandbox *clockfile.Clock // if set, it is region time
 }
 
 // slewing is how slowly it follows: a second in a thousand. A session's start, which follows from
@@ -23,6 +26,9 @@ const slewing = 1000
 
 // at is region time at an instant of the machine's clock; false as long as nobody told it.
 func (r *regionTime) at(instant time.Time) (time.Time, bool) {
+	if r.sandbox != nil {
+		return r.sandbox.At(instant), true
+	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.heard.IsZero() {
@@ -94,6 +100,9 @@ func (n *Node) now() time.Time { return n.shifted(time.Now()) }
 
 // shifted is an instant of the machine's clock by this node's.
 func (n *Node) shifted(at time.Time) time.Time {
+	if n.cfg.Sandbox != nil {
+		return n.cfg.Sandbox.At(at)
+	}
 	if n.cfg.ClockOffset == nil {
 		return at
 	}

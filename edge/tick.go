@@ -37,7 +37,9 @@ func (n *Node) tick(ctx context.Context) {
 					n.see(ctx, members, atLast)
 				})
 			}
-			if clocks, voters := n.clocks(members); n.plausible(clocks, voters, now) {
+			if n.cfg.Sandbox != nil {
+				n.tickSandbox(ctx)
+			} else if clocks, voters := n.clocks(members); n.plausible(clocks, voters, now) {
 				n.move(ctx, clocks, now)
 			}
 			if caughtUp > 0 {

@@ -214,6 +214,9 @@ func (h *Handler) dropAuth(w *radius.Responder, why Drop) {
 
 // meta says who proposes, and when by the machine's clock.
 func (h *Handler) meta(at time.Time) command.Meta {
+	if h.cfg.Sandbox {
+		at, _ = h.regionTime(at)
+	}
 	return command.Meta{At: at.UnixMicro(), Node: h.cfg.Node}
 }
 

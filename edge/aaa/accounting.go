@@ -47,6 +47,9 @@ func (h *Handler) accounting(req *radius.Request, w *radius.Responder) {
 		h.dropAcct(w, DropStale)
 		return
 	}
+	if at := a.EventTime; h.cfg.Sandbox && at.Unix() >= clockUnset && at.Sub(req.Received).Abs() < at.Sub(received).Abs() {
+		a.EventTime = at.Add(received.Sub(req.Received)).Round(time.Second) // the NAS has the real date
+	}
 	c := h.report(req, &a, received)
 	h.counters.acctWaiting.Add(1)
 	h.log.Propose(c, func(res command.Result, err error) {

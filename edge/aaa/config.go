@@ -28,6 +28,8 @@ type Config struct {
 	// RegionTime is what time it was in the region at an instant of the machine's clock;
 	// false: this node does not know yet. Nil: they are the same.
 	RegionTime func(time.Time) (time.Time, bool)
+	// Sandbox says that region time may be far from the machine's clock, which a NAS still follows.
+	Sandbox bool
 
 	// RefreshEvery is how often the NAS registry is looked at without being told.
 	RefreshEvery time.Duration

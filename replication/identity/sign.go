@@ -57,7 +57,14 @@ func (s *Signer) Sign(message []byte) ([]byte, error) {
 
 // Verifier checks signatures by the certificates of one authority. Safe for
 // concurrent use.
-type Verifier struct{ roots *x509.CertPool }
+type Verifier struct {
+	roots   *x509.CertPool
+	anyTime bool
+}
+
+// AnyTime returns a verifier that ignores when a message was signed. A sandbox needs it, because its dates are not
+// those of its certificates.
+func (v *Verifier) AnyTime() *Verifier { return &Verifier{roots: v.roots, anyTime: true} }
 
 // NewVerifier takes the authority's certificate in PEM.
 func NewVerifier(caPEM []byte) (*Verifier, error) {
@@ -75,6 +82,9 @@ func (v *Verifier) Verify(certificate, message, signature []byte, who ID, at tim
 	cert, err := x509.ParseCertificate(certificate)
 	if err != nil {
 		return fmt.Errorf("%w: %w", ErrUntrusted, err)
+	}
+	if v.anyTime {
+		at = cert.NotBefore.Add(cert.NotAfter.Sub(cert.NotBefore) / 2)
 	}
 	if _, err := cert.Verify(x509.VerifyOptions{
 		Roots: v.roots, CurrentTime: at,
