@@ -20,6 +20,7 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/orders"
 	"meridian/central/regions"
+	"meridian/internal/clockfile"
 	"meridian/internal/money"
 	"meridian/ops/metrics"
 	"meridian/replication/identity"
@@ -96,6 +97,8 @@ type Config struct {
 	// Installation holds the default currency and time zone, and the single-admin waiver.
 	Installation api.Installation `yaml:"-"`
 
+	// Sandbox is the clock of a sandbox, for the core and the office. It is nil in production.
+	Sandbox *clockfile.Clock `yaml:"-"`
 	// OfficeClock is the clock of the office's features; nil is the machine's. Tests set it.
 	OfficeClock func() time.Time `yaml:"-"`
 	// CoreClock is the clock of the core's services; nil is the machine's. Tests set it.

@@ -32,11 +32,15 @@ func (s *Server) openOffice(ctx context.Context) (err error) {
 		Core: feature.Core{
 			Access: sv.Access, Accounts: sv.Accounts, Approvals: sv.Approvals, Catalog: sv.Catalog, Explain: sv.Explain, Imports: sv.Imports, Orders: sv.Orders,
 			Payments: sv.Payments, Recovery: sv.Recovery, Regions: sv.Regions, Registry: sv.Registry, Statement: sv.Statement, Usage: sv.Usage, Changes: sv.Changes,
-			Feed: feed.NewAppender(s.db.Feed, sv.Sequencer.Wake), Revenue: sv.Revenue,
+			Feed: feed.NewAppender(s.db.Feed, sv.Sequencer.Wake), Revenue: sv.Revenue, Now: s.coreClock(),
 		},
 	}
 	if env.Now == nil {
 		env.Now = time.Now
+	}
+	env.Wall = env.Now
+	if s.cfg.Sandbox != nil {
+		env.MakeSandbox(feature.Sandbox{Clock: s.cfg.Sandbox, Since: s.sandboxSince})
 	}
 	env.Console = console.New(console.Config{API: s.api, Zone: s.cfg.Installation.Zone, Timeout: s.cfg.RequestTimeout, Now: env.Now, Log: s.log})
 	if s.office, err = office.Register(env); err != nil {

@@ -67,6 +67,8 @@ type Server struct {
 	auditSealer *auditchain.Sealer // nil without auditKey
 	dataKey     *datakey.Key       // nil when none is configured
 
+	sandboxSince time.Time // zero in production
+
 	portalAddr string               // empty without a listener for self-care
 	portalCert *apicert.Certificate // nil without TLS there
 
@@ -80,6 +82,9 @@ type Server struct {
 func New(cfg Config) (*Server, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, fmt.Errorf("centre configuration: %w", err)
+	}
+	if cfg.Sandbox != nil {
+		cfg.OfficeClock, cfg.CoreClock = cfg.Sandbox.Now, cfg.Sandbox.Now
 	}
 	cfg.Link.Logger, cfg.Link.Cluster = cfg.Logger, cfg.Cluster
 	return &Server{cfg: cfg, log: cfg.Logger, failed: make(chan error, 4)}, nil
@@ -106,7 +111,7 @@ func (s *Server) Start(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	verify, err := headVerifier(authority)
+	verify, err := headVerifier(authority, s.cfg.Sandbox != nil)
 	if err != nil {
 		return err
 	}
@@ -122,11 +127,10 @@ func (s *Server) Start(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	now := time.Now
-	if s.cfg.CoreClock != nil {
-		now = s.cfg.CoreClock
+	if err := s.checkSandbox(ctx); err != nil {
+		return err
 	}
-	s.services = NewServices(s.db, Deps{Now: now, NewID: newID, Sealer: sealer, NewRegion: s.createRegionKeys, Feed: s.cfg.Feed, Catalog: s.cfg.Catalog, Transfers: s.cfg.Transfers, Log: s.log, VerifyHead: verify})
+	s.services = NewServices(s.db, Deps{Now: s.coreClock(), Wall: s.wallClock(), NewID: newID, Sealer: sealer, NewRegion: s.createRegionKeys, Feed: s.cfg.Feed, Catalog: s.cfg.Catalog, Transfers: s.cfg.Transfers, Log: s.log, VerifyHead: verify})
 	if err := s.checkKeys(ctx, rings); err != nil {
 		return err
 	}
@@ -215,13 +219,16 @@ func (s *Server) linkTLS() (_ *tls.Config, authority []byte, err error) {
 
 // headVerifier checks that a head was signed by the node that it names; nil
 // without an authority.
-func headVerifier(authority []byte) (func(journal.SignedHead) error, error) {
+func headVerifier(authority []byte, sandbox bool) (func(journal.SignedHead) error, error) {
 	if len(authority) == 0 {
 		return nil, nil
 	}
 	v, err := identity.NewVerifier(authority)
 	if err != nil {
 		return nil, err
+	}
+	if sandbox {
+		v = v.AnyTime()
 	}
 	return func(h journal.SignedHead) error {
 		return v.Verify(h.Certificate, h.Message(), h.Signature, identity.Node(h.Region, h.Node), time.UnixMicro(h.At))

@@ -135,6 +135,9 @@ type Deps struct {
 
 	Transfers orders.Limits
 
+	// Wall dates what happens on the network, such as heartbeats. It differs from Now in a sandbox. Nil means Now.
+	Wall func() time.Time
+
 	// NewRegion, if set, is called in the transaction that creates a region.
 	NewRegion func(region string) error
 
@@ -195,7 +198,7 @@ func NewServices(b Backend, d Deps) *Services {
 		Counted: func(ctx context.Context, tx store.Tx, subscriptions []string) (map[string][]feedrow.Counted, error) {
 			return s.Rerating.CountedTx(ctx, tx, subscriptions)
 		},
-		Slices: s.Budgets.Seed, Verify: d.VerifyHead, Reseal: d.Sealer.Reseal, Now: d.Now, NewID: d.NewID, Log: d.Log})
+		Slices: s.Budgets.Seed, Verify: d.VerifyHead, Reseal: d.Sealer.Reseal, Now: d.Now, Wall: d.Wall, NewID: d.NewID, Log: d.Log})
 	s.Imports = newImports(b, d, s, books)
 	s.Recovery = newRecovery(b, d, s, books, appender)
 	s.Usage = usage.New(b, b.Ledger, b.Catalog)

@@ -33,6 +33,7 @@ import (
 	"meridian/central/office/housekeeping"
 	"meridian/central/office/inbox"
 	"meridian/central/office/intake"
+	"meridian/central/office/internal/sandbox"
 	"meridian/central/office/invoiceforms"
 	"meridian/central/office/invoices"
 	invoicepages "meridian/central/office/invoices/pages"
@@ -106,6 +107,7 @@ func Register(env *feature.Env) (*Office, error) { //nolint:funlen // a list
 	// Platform.
 	platform.Register(env)
 	projector := projection.Register(env)
+	sandbox.Register(env)
 	restored.Register(env)
 	auditExports(env)
 	backups.Register(env)

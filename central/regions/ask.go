@@ -45,7 +45,10 @@ type QueryStore interface {
 // subject. Any server may be asked: the query goes by the database to the one that has the
 // region's stream. ErrNoAnswer when none comes.
 func (s *Service) Ask(ctx context.Context, region, kind, subject string) ([]byte, error) {
-	q, at := Query{ID: s.NewID(), Kind: kind, Subject: subject}, s.Now()
+	q, at := Query{ID: s.NewID(), Kind: kind, Subject: subject}, s.Wall()
+	answered := make(chan struct{}, 1) // spares the poll when this server has the stream
+	s.awaited.Store(q.ID, answered)
+	defer s.awaited.Delete(q.ID)
 	if err := s.Runner.Do(ctx, "regions.ask", func(ctx context.Context, tx store.Tx) error {
 		return s.Stores(tx).PutQuery(ctx, region, q, at.UnixMicro(), at.Add(-time.Minute).UnixMicro())
 	}); err != nil {
@@ -61,6 +64,7 @@ func (s *Service) Ask(ctx context.Context, region, kind, subject string) ([]byte
 	defer look.Stop()
 	for wait := answerPoll / 8; ; wait = min(2*wait, answerPoll) { // a nearby region answers within milliseconds
 		select {
+		case <-answered:
 		case <-look.C:
 			look.Reset(wait)
 		case <-over.C:
@@ -143,7 +147,11 @@ func (s *Service) fresh(region string, waiting []Query) (out []link.Query) {
 
 // Answer implements link.Queries.
 func (s *Service) Answer(ctx context.Context, region string, a link.Answer) error {
-	return s.Runner.Do(ctx, "regions.answered", func(ctx context.Context, tx store.Tx) error {
+	err := s.Runner.Do(ctx, "regions.answered", func(ctx context.Context, tx store.Tx) error {
 		return s.Stores(tx).AnswerQuery(ctx, region, a.ID, a.Body)
 	})
+	if answered, ok := s.awaited.LoadAndDelete(a.ID); ok {
+		answered.(chan struct{}) <- struct{}{}
+	}
+	return err
 }

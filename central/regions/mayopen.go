@@ -42,7 +42,7 @@ func (s *Service) mayOpen(ctx context.Context, tx store.Tx, region string, heir 
 	const closeIt = "if the entries that the centre lacks are lost for good, close the region first (meridian ctl region close)"
 	report, heard := s.Report(region)
 	switch {
-	case heard && s.Now().Sub(report.At) < heardLately:
+	case heard && s.Wall().Sub(report.At) < heardLately:
 		return r, fault.New(fault.Conflict, "region", region, fmt.Sprintf("the region is still connected: node %s reported at %s", report.Node, report.At.UTC().Format(time.RFC3339)), closeIt)
 	case heir == Heir{}:
 		return r, fault.New(fault.Conflict, "heir", NewHeir, fmt.Sprintf("epoch %d of the region was not closed, and its nodes may still resume it", r.Epoch), closeIt)

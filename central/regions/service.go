@@ -85,6 +85,8 @@ type Deps struct {
 	Now    func() time.Time
 	NewID  func() string
 	Log    *slog.Logger
+	// Wall dates heartbeats and queries. Nil means Now.
+	Wall func() time.Time
 	// Collect claims what accounts owe after their receivable has changed. It may be nil.
 	Collect func(ctx context.Context, tx store.Tx, accounts []string) error
 }
@@ -118,6 +120,8 @@ type Service struct {
 	Deps
 	stats Stats
 
+	awaited sync.Map // by a query's id, the channel on which Ask waits for its answer
+
 	mu      sync.Mutex
 	reports map[string]Report
 	nodes   map[string]string
@@ -135,6 +139,9 @@ var (
 
 // New builds the service.
 func New(d Deps) *Service {
+	if d.Wall == nil {
+		d.Wall = d.Now
+	}
 	return &Service{Deps: d, reports: make(map[string]Report), nodes: make(map[string]string), signed: make(map[string]map[string]Signed), turns: make(map[string]chan struct{}),
 		asking: make(map[string]chan struct{}), given: make(map[string]map[string]bool), keyless: make(map[string]keyless)}
 }
@@ -294,7 +301,7 @@ func greet(r Region, h link.Hello, o Opening) *link.Refused {
 func (s *Service) Health(_ context.Context, region string, h link.Health) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.reports[region] = Report{Health: h, Node: s.nodes[region], At: s.Now()}
+	s.reports[region] = Report{Health: h, Node: s.nodes[region], At: s.Wall()}
 }
 
 // Report returns a region's health as last heard by this server.

@@ -60,7 +60,7 @@ type service struct{ *feature.Env }
 // Register adds the daily job, the routes and the pages.
 func Register(env *feature.Env) {
 	s := &service{env}
-	env.Jobs.Schedule(jobs.Kind{Name: runJob, Run: s.run}, long.Every(day))
+	long.Schedule(env.Jobs, jobs.Kind{Name: runJob, Run: s.run}, day)
 	s.routes()
 	registerPages(env.Console)
 }

@@ -323,7 +323,7 @@ func (s *service) preview(ctx context.Context, tx store.Tx, _ *api.Call, in prev
 
 func (s *service) jobs() {
 	s.Jobs.Register(jobs.Kind{Name: importJob, Run: s.runImport, Irrevocable: true})
-	s.Jobs.Schedule(jobs.Kind{Name: "bank.purge", Run: jobs.Steps(s.purgeDrafts)}, jobs.Every(24*time.Hour))
+	s.Jobs.ScheduleChore(jobs.Kind{Name: "bank.purge", Run: jobs.Steps(s.purgeDrafts)}, jobs.Every(24*time.Hour))
 }
 
 func (s *service) purgeDrafts(ctx context.Context, tx store.Tx, _ *jobs.Job, p *jobs.Progress) error {

@@ -44,7 +44,8 @@ func Register(env *feature.Env, documents *invoices.Service) *Service {
 	env.Core.Changes.Subscribe(s.checkNetSales)
 	env.Core.Changes.Subscribe(s.checkCreditChanges)
 	env.Core.Changes.Subscribe(s.watchTerminations)
-	loop.Start(env, loop.Loop{Name: "start scheduled billing runs", Every: time.Second, Step: s.scheduleEachMinute()})
+	loop.Start(env, loop.Loop{Name: "start scheduled billing runs", Every: time.Second, Step: s.scheduleEachMinute(),
+		Next: s.nextSchedule})
 	s.runRoutes()
 	s.accountRoutes()
 	s.settingsRoutes()

@@ -67,7 +67,23 @@ func (s *Service) due(ctx context.Context, tx store.Tx) (due time.Time, err erro
 	for i := range ledgers {
 		ready = earlier(ready, ledgers[i].completeUntil())
 	}
-	ready = later(ready, now.AddDate(0, 0, -set.WaitDays))
+	return s.unbilledEnd(ctx, tx, later(ready, now.AddDate(0, 0, -set.WaitDays)))
+}
+
+// nextSchedule has a sandbox's clock stop each hour while an ended cycle waits for the regions' watermarks.
+func (s *Service) nextSchedule(ctx context.Context, tx store.Tx) (time.Time, error) {
+	if set, err := loadSettings(ctx, tx); err != nil || !set.Scheduled {
+		return time.Time{}, err
+	}
+	now := s.now()
+	if end, err := s.unbilledEnd(ctx, tx, now); err != nil || end.IsZero() {
+		return time.Time{}, err
+	}
+	return now.Truncate(time.Hour).Add(time.Hour), nil
+}
+
+// unbilledEnd returns the newest end of any cycle up to ready, or the zero time if a scheduled run has billed that.
+func (s *Service) unbilledEnd(ctx context.Context, tx store.Tx, ready time.Time) (due time.Time, err error) {
 	profiles, err := db.Rows[profile](ctx, tx, "list billing cycles", `SELECT DISTINCT cycle, anniversary, zone FROM billing_profiles WHERE account > ''`)
 	if err != nil {
 		return due, err

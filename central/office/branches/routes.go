@@ -36,7 +36,7 @@ func Register(env *feature.Env, base *customers.Service) {
 	s, a := &service{env, base}, env.API
 	env.Jobs.Register(jobs.Kind{Name: runJob, Run: s.work})
 	env.Jobs.Register(jobs.Kind{Name: handBackJob, Run: jobs.Steps(s.handBackLate)})
-	env.Jobs.Schedule(jobs.Kind{Name: purgeJob, Run: jobs.Steps(s.purge)}, jobs.Every(24*time.Hour))
+	env.Jobs.ScheduleChore(jobs.Kind{Name: purgeJob, Run: jobs.Steps(s.purge)}, jobs.Every(24*time.Hour))
 	base.Hold(customers.Holder{Name: "imported_history", Export: exportCustomer, Erase: eraseCustomer})
 
 	readtx.Get(env, readOp("", "list-branches", "List acquired branches"), s.list)

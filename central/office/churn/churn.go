@@ -82,7 +82,7 @@ type service struct{ *feature.Env }
 // Register adds the weekly job, the routes and the pages.
 func Register(env *feature.Env) {
 	s := &service{env}
-	env.Jobs.Schedule(jobs.Kind{Name: trainJob, Run: s.run}, long.Every(7*24*time.Hour))
+	long.Schedule(env.Jobs, jobs.Kind{Name: trainJob, Run: s.run}, 7*24*time.Hour)
 	s.routes()
 	registerPages(env.Console)
 }

@@ -197,7 +197,7 @@ func Register(env *feature.Env) *Service {
 	if env.Core.Imports != nil {
 		env.Core.Imports.Base = importBase{s}
 	}
-	loop.Start(env, loop.Loop{Name: "index customers", Every: catchUpEvery, AtOnce: true, Step: s.catchUp})
+	loop.Start(env, loop.Loop{Name: "index customers", RealTime: true, Every: catchUpEvery, AtOnce: true, Step: s.catchUp})
 	env.Run(s.keepErasures)
 	return s
 }

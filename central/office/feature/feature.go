@@ -21,6 +21,7 @@ import (
 	"meridian/central/observe"
 	"meridian/central/office/console"
 	"meridian/central/office/events"
+	"meridian/central/office/internal/agenda"
 	"meridian/central/office/jobs"
 	"meridian/central/orders"
 	"meridian/central/payments"
@@ -30,6 +31,7 @@ import (
 	"meridian/central/statement"
 	"meridian/central/store"
 	"meridian/central/usage"
+	"meridian/internal/clockfile"
 	"meridian/ops/alarm"
 	"meridian/ops/metrics"
 )
@@ -52,6 +54,9 @@ type Core struct {
 	Revenue   *revenue.Service
 	Statement *statement.Service
 	Usage     *usage.Service
+
+	// Now is the clock of the core and the regions. It is Env.Now, except in tests that move the office's clock alone.
+	Now func() time.Time
 }
 
 // Env is a feature's surroundings. Features register with it while the server starts, before any
@@ -66,10 +71,18 @@ type Env struct {
 	Analytics    Analytics
 	Core         Core
 	Installation api.Installation
-	Now          func() time.Time
+	Now          func() time.Time // business time
 	NewID        func() string
 	Log          *slog.Logger
 	Metrics      *metrics.Registry // nil when the server exports none
+
+	// Wall is the clock for sign-in, throttling, and whatever is compared with another system's time. It is Now,
+	// except in a sandbox.
+	Wall func() time.Time
+	// Sandbox is nil in production.
+	Sandbox *Sandbox
+	// Agenda takes the timed work that is no job and no loop. It is nil in production, and its methods allow that.
+	Agenda *agenda.Agenda
 
 	// DataKey seals secrets at rest and keys search hashes. Its methods work on nil: without a
 	// usable key they return a fault with the remedy.
@@ -95,6 +108,17 @@ type Env struct {
 	public   []publicRoute
 	alarms   []Watch
 	samplers []func(ctx context.Context) []metrics.Sample
+}
+
+// Sandbox describes an installation whose clock can be moved, and which sends nothing out.
+type Sandbox struct {
+	Clock *clockfile.Clock
+	Since time.Time // by its own clock; older data comes from production
+}
+
+// MakeSandbox puts the features on a sandbox's clock. Call it before they register.
+func (e *Env) MakeSandbox(s Sandbox) {
+	e.Sandbox, e.Agenda, e.Wall, e.Outside.TestGateway = &s, &agenda.Agenda{}, time.Now, true
 }
 
 // Watch is an alarm and the check behind it. Find is called every second, so it must be cheap. It

@@ -52,13 +52,13 @@ func Register(env *feature.Env) error {
 		env.Jobs.Register(jobs.Kind{Name: runJob, Run: s.run})
 		env.Jobs.Register(jobs.Kind{Name: restoreJob, Run: s.restore})
 		if env.Retention.ArchiveAfter > 0 {
-			env.Jobs.Schedule(jobs.Kind{Name: scheduledJob, Run: func(ctx context.Context, r *jobs.Run) error {
+			env.Jobs.ScheduleChore(jobs.Kind{Name: scheduledJob, Run: func(ctx context.Context, r *jobs.Run) error {
 				return s.archive.Archive(ctx, s.due(), commitOf(r))
 			}}, jobs.Every(day))
 		}
 	}
-	env.Jobs.Schedule(jobs.Kind{Name: pruneJob, Run: jobs.Steps(s.pruneFeeds)}, jobs.Every(day))
-	loop.Start(env, loop.Loop{Name: "advance the accounts' checkpoints", Every: checkpointEvery, AtOnce: true,
+	env.Jobs.ScheduleChore(jobs.Kind{Name: pruneJob, Run: jobs.Steps(s.pruneFeeds)}, jobs.Every(day))
+	loop.Start(env, loop.Loop{Name: "advance the accounts' checkpoints", RealTime: true, Every: checkpointEvery, AtOnce: true,
 		Step: s.advanceCheckpoints})
 	s.registerRoutes()
 	return nil

@@ -17,6 +17,7 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/agenda"
 	"meridian/central/store"
 	"meridian/internal/invariant"
 )
@@ -97,6 +98,8 @@ type Deps struct {
 	Now   func() time.Time
 	NewID func() string
 	Log   *slog.Logger
+	// Agenda pauses Serve while a sandbox's clock advances. It is nil in production.
+	Agenda *agenda.Agenda
 }
 
 // Queue enqueues and runs jobs. Register and Schedule must be called before Serve.
@@ -113,7 +116,7 @@ type Queue struct {
 // New builds a queue that purges its own old jobs daily.
 func New(cfg Config, d Deps) *Queue {
 	q := &Queue{Deps: d, cfg: cfg, kinds: map[string]Kind{}, wake: make(chan struct{}, 1)}
-	q.Schedule(Kind{Name: "jobs.purge", Run: Steps(q.purge)}, Every(24*time.Hour))
+	q.ScheduleChore(Kind{Name: "jobs.purge", Run: Steps(q.purge)}, Every(24*time.Hour))
 	return q
 }
 

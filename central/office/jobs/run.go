@@ -83,15 +83,21 @@ func (q *Queue) Serve(ctx context.Context) {
 	poll := time.NewTicker(q.cfg.Poll)
 	defer poll.Stop()
 	for failing := false; ; {
-		err := q.fire(ctx)
-		for err == nil && len(slots) < cap(slots) {
+		var err error
+		if q.Agenda.Begin() {
+			err = q.Fire(ctx, true)
+			q.Agenda.End()
+		}
+		for err == nil && len(slots) < cap(slots) && q.Agenda.Begin() {
 			var r *Run
-			if r, err = q.claim(ctx); r == nil {
+			if r, err = q.claim(ctx, q.Kinds()); r == nil {
+				q.Agenda.End()
 				break
 			}
 			slots <- struct{}{}
 			wg.Go(func() {
 				q.work(ctx, r)
+				q.Agenda.End()
 				<-slots
 				q.poke()
 			})
@@ -109,13 +115,13 @@ func (q *Queue) Serve(ctx context.Context) {
 	}
 }
 
-// claim takes the job that has been due longest, or returns nil. An idle server only reads.
-func (q *Queue) claim(ctx context.Context) (*Run, error) {
+// claim takes the job of these kinds that has been due longest, or returns nil. An idle server only reads.
+func (q *Queue) claim(ctx context.Context, kinds []string) (*Run, error) {
 	now := q.Now()
 	due, err := store.Read(ctx, q.DB, "jobs.due", func(ctx context.Context, tx store.Tx) ([]Job, error) {
 		return db.Rows[Job](ctx, tx, "due jobs", `SELECT j.id, j.attempt FROM unnest($1::TEXT[]) AS k (kind), LATERAL (
 				SELECT id, attempt, run_at FROM jobs WHERE kind = k.kind AND finished_at IS NULL AND run_at <= $2 ORDER BY run_at LIMIT 8) AS j
-			ORDER BY j.run_at LIMIT 8`, q.Kinds(), now)
+			ORDER BY j.run_at, j.id LIMIT 8`, kinds, now)
 	})
 	if err != nil {
 		return nil, err

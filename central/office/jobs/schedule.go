@@ -27,6 +27,7 @@ func Once(time.Time) (start, end time.Time) {
 type schedule struct {
 	kind   string
 	period Period
+	chore  bool
 	fired  time.Time // the start of the last period that this server has enqueued
 }
 
@@ -37,13 +38,21 @@ func (q *Queue) Schedule(k Kind, period Period) {
 	q.schedules = append(q.schedules, &schedule{kind: k.Name, period: period})
 }
 
-// fire enqueues the jobs of new periods. The id names the period, so only one server's insert counts.
-func (q *Queue) fire(ctx context.Context) error {
+// ScheduleChore is Schedule for work that changes no money and no service, such as deleting old rows. A sandbox does it
+// once at the end of an advance, instead of in each period on the way.
+func (q *Queue) ScheduleChore(k Kind, period Period) {
+	q.Register(k)
+	q.schedules = append(q.schedules, &schedule{kind: k.Name, period: period, chore: true})
+}
+
+// Fire enqueues the jobs of new periods, with or without chores. The id names the period, so only one server's insert
+// counts. Serve calls it; others may do so only while Serve is paused.
+func (q *Queue) Fire(ctx context.Context, chores bool) error {
 	now := q.Now()
 	var requests []Request
 	starts := map[*schedule]time.Time{}
 	for _, s := range q.schedules {
-		if start, end := s.period(now); start.After(s.fired) {
+		if start, end := s.period(now); start.After(s.fired) && (chores || !s.chore) {
 			starts[s] = start
 			requests = append(requests, Request{Kind: s.kind, ID: s.kind + "@" + start.UTC().Format("20060102T150405Z"), Args: start.UTC(), periodEnd: &end})
 		}

@@ -25,7 +25,7 @@ func Register(env *feature.Env, people *customers.Service, guard *throttle.Guard
 	s.routes()
 	registerPages(env.Console)
 	people.Hold(customers.Holder{Name: "leads", Export: s.export, Own: s.exportOwn, Erase: erase})
-	env.Jobs.Schedule(jobs.Kind{Name: "leads.purge", Run: jobs.Steps(s.purge)}, jobs.Every(24*time.Hour))
+	env.Jobs.ScheduleChore(jobs.Kind{Name: "leads.purge", Run: jobs.Steps(s.purge)}, jobs.Every(24*time.Hour))
 	return s
 }
 

@@ -45,9 +45,9 @@ func Register(env *feature.Env, people *customers.Service, desk *tickets.Service
 	registerPages(env.Console)
 	deskPages.AddCard(ticketCard)
 	desk.OnChange(s.onChange)
-	loop.Start(env, loop.Loop{Name: "poll the support mailbox", Every: time.Second, Step: s.pollIfDue})
+	loop.Start(env, loop.Loop{Name: "poll the support mailbox", RealTime: true, Every: time.Second, Step: s.pollIfDue})
 	env.Jobs.Register(jobs.Kind{Name: sendJob, Run: s.sendToStranger})
-	env.Jobs.Schedule(jobs.Kind{Name: "mailbox.purge", Run: jobs.Steps(s.purge)}, jobs.Every(24*time.Hour))
+	env.Jobs.ScheduleChore(jobs.Kind{Name: "mailbox.purge", Run: jobs.Steps(s.purge)}, jobs.Every(24*time.Hour))
 	people.Hold(customers.Holder{Name: "incoming_mail", Export: s.export, Erase: erase})
 }
 

@@ -23,7 +23,7 @@ type service struct{ *feature.Env }
 // Register adds the routes and pages, and the loop that shares heartbeats among the centre's servers.
 func Register(env *feature.Env) {
 	s := service{env}
-	loop.Start(env, loop.Loop{Name: "store the regions' heartbeats", Every: time.Second, Step: s.shareContacts()})
+	loop.Start(env, loop.Loop{Name: "store the regions' heartbeats", RealTime: true, Every: time.Second, Step: s.shareContacts()})
 	s.routes()
 
 	pages := env.Console.Pages(locales)

@@ -34,7 +34,7 @@ func Register(env *feature.Env) {
 	s := &service{env}
 	env.Core.Access.Watch(s.usersChanged)
 	env.Core.Recovery.OnLostGrant(s.replaceLost)
-	loop.Start(env, loop.Loop{Name: "check the regions' staff grants", Every: reconcileEvery, AtOnce: true,
+	loop.Start(env, loop.Loop{Name: "check the regions' staff grants", RealTime: true, Every: reconcileEvery, AtOnce: true,
 		Step: s.reconcile})
 	s.routes()
 	s.pages()

@@ -10,7 +10,7 @@ import (
 
 // Register sets env.Jobs and env.Events. It must run before the features that use them.
 func Register(env *feature.Env) {
-	env.Jobs = jobs.New(jobs.DefaultConfig(), jobs.Deps{DB: env.DB, Now: env.Now, NewID: env.NewID, Log: env.Log})
+	env.Jobs = jobs.New(jobs.DefaultConfig(), jobs.Deps{DB: env.DB, Now: env.Now, NewID: env.NewID, Log: env.Log, Agenda: env.Agenda})
 	env.Events = events.New(env.Jobs)
 	env.Core.Changes.Subscribe(env.Events.Observe)
 	env.Run(env.Jobs.Serve)

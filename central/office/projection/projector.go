@@ -33,13 +33,14 @@ type Projector struct {
 // Register starts the projections with env, and adds their routes, jobs, metric and alarm.
 func Register(env *feature.Env) *Projector {
 	p := &Projector{env: env, tariffs: &tariffs{catalog: env.DB.Catalog}}
-	env.Core.Changes.Subscribe(watchCreated)
+	env.Core.Changes.Subscribe(p.watchCreated)
 	env.Jobs.Register(jobs.Kind{Name: rebuildJob, Run: p.watchRebuild, Irrevocable: true})
-	env.Jobs.Schedule(jobs.Kind{Name: "subscriptions.sweep", Run: jobs.Steps(sweep)}, jobs.Every(24*time.Hour))
+	env.Jobs.ScheduleChore(jobs.Kind{Name: "subscriptions.sweep", Run: jobs.Steps(p.sweep)}, jobs.Every(24*time.Hour))
 	if env.Retention.Sessions > 0 {
-		env.Jobs.Schedule(jobs.Kind{Name: "sessions.expire", Run: jobs.Steps(p.expireSessions)}, jobs.Every(24*time.Hour))
+		env.Jobs.ScheduleChore(jobs.Kind{Name: "sessions.expire", Run: jobs.Steps(p.expireSessions)}, jobs.Every(24*time.Hour))
 	}
-	loop.Start(env, loop.Loop{Name: "advance the projections", Every: pollEvery, AtOnce: true, Step: loop.Drain(p.follow)})
+	loop.Start(env, loop.Loop{Name: "advance the projections", Every: pollEvery, AtOnce: true, Awaited: true,
+		Step: loop.Drain(p.follow)})
 	loop.Start(env, loop.Loop{Name: "check unpaid subscriptions", Every: checkEvery, AtOnce: true, Step: p.checker()})
 	env.Sample(p.samples)
 	env.Alarm(alarm.Definition{Name: "projection_stalled", Severity: alarm.Warning,

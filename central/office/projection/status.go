@@ -156,7 +156,7 @@ func (p *Projector) applyContracts(ctx context.Context, tx store.Tx, notes []con
 			continue
 		}
 		c.touch(r)
-		r.AsOf, r.CheckAt = &n.at, new(time.Now())
+		r.AsOf, r.CheckAt = &n.at, new(p.env.Core.Now())
 		switch {
 		case n.kind == journal.KindClosed:
 			c.end(r)
@@ -175,7 +175,7 @@ func (p *Projector) applyContracts(ctx context.Context, tx store.Tx, notes []con
 
 // watchCreated gives new subscriptions a row, because one that cannot pay its first fee leaves no
 // entry. It is an observe.Observer.
-func watchCreated(ctx context.Context, tx store.Tx, changes []observe.Change) error {
+func (p *Projector) watchCreated(ctx context.Context, tx store.Tx, changes []observe.Change) error {
 	var ids, regions []string
 	wait := 2 * time.Second // for the subscription and its money to reach the region
 	for i := range changes {
@@ -186,7 +186,7 @@ func watchCreated(ctx context.Context, tx store.Tx, changes []observe.Change) er
 			}
 		}
 	}
-	return insertStatuses(ctx, tx, ids, regions, time.Now().Add(wait))
+	return insertStatuses(ctx, tx, ids, regions, p.env.Core.Now().Add(wait))
 }
 
 func insertStatuses(ctx context.Context, tx store.Tx, ids, regions []string, checkAt time.Time) error {
@@ -199,23 +199,23 @@ func insertStatuses(ctx context.Context, tx store.Tx, ids, regions []string, che
 }
 
 // sweep is the step of a daily job that gives a row to subscriptions which an older version created.
-func sweep(ctx context.Context, tx store.Tx, _ *jobs.Job, p *jobs.Progress) error {
+func (p *Projector) sweep(ctx context.Context, tx store.Tx, _ *jobs.Job, at *jobs.Progress) error {
 	type subscription struct {
 		ID, Home string
 		Missing  bool
 	}
 	page, err := db.Rows[subscription](ctx, tx, "subscriptions", `SELECT s.id, s.home, t.subscription IS NULL AND NOT s.terminated AS missing
 		FROM (SELECT id, home, terminated FROM subscriptions WHERE id > $1 ORDER BY id LIMIT $2) AS s
-		LEFT JOIN subscription_status AS t ON t.subscription = s.id ORDER BY s.id`, p.Checkpoint, batchSize)
+		LEFT JOIN subscription_status AS t ON t.subscription = s.id ORDER BY s.id`, at.Checkpoint, batchSize)
 	if err != nil {
 		return err
 	}
 	var ids, regions []string
 	for _, s := range page {
-		if p.Checkpoint = s.ID; s.Missing {
+		if at.Checkpoint = s.ID; s.Missing {
 			ids, regions = append(ids, s.ID), append(regions, s.Home)
 		}
 	}
-	p.Done, p.Finished = p.Done+int64(len(page)), len(page) < batchSize
-	return insertStatuses(ctx, tx, ids, regions, time.Now())
+	at.Done, at.Finished = at.Done+int64(len(page)), len(page) < batchSize
+	return insertStatuses(ctx, tx, ids, regions, p.env.Core.Now())
 }

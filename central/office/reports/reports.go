@@ -10,6 +10,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/agenda"
 	"meridian/central/office/internal/loop"
 	"meridian/central/office/internal/readtx"
 	"meridian/central/office/internal/tz"
@@ -62,8 +63,9 @@ func Register(env *feature.Env, n *notify.Service) *Service {
 
 	env.Jobs.Register(jobs.Kind{Name: deliverJob, Run: s.deliver})
 	env.Jobs.Schedule(jobs.Kind{Name: "reports.schedule", Run: jobs.Steps(s.enqueueDue)}, jobs.Every(time.Hour))
+	env.Agenda.Add(agenda.Task{Name: "send reports", Next: agenda.Earliest(`SELECT min(next_at) FROM saved_reports`)})
 	env.Run(s.renewPanels)
-	loop.Start(env, loop.Loop{Name: "sample refused logins", Every: sampleEvery, Step: s.SampleRefusals})
+	loop.Start(env, loop.Loop{Name: "sample refused logins", RealTime: true, Every: sampleEvery, Step: s.SampleRefusals})
 	registerPages(env.Console)
 	return s
 }

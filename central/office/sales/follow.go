@@ -34,13 +34,14 @@ func (s *service) follow(ctx context.Context) {
 		case <-time.After(pause):
 			pause = min(pause+pause/4, longestPause)
 		}
-		if s.DataKey.Err() == nil {
-			s.followAll(ctx)
-		}
+		s.followAll(ctx)
 	}
 }
 
 func (s *service) followAll(ctx context.Context) {
+	if s.DataKey.Err() != nil {
+		return
+	}
 	waiting, err := store.Read(ctx, s.DB, "sales.waiting", func(ctx context.Context, tx store.Tx) ([]Order, error) {
 		return db.Rows[Order](ctx, tx, "list waiting orders", `SELECT id, process, region, subscription FROM sales_orders WHERE state = 'waiting'`)
 	})

@@ -6,6 +6,7 @@
 package sales
 
 import (
+	"context"
 	"slices"
 	"strings"
 	"time"
@@ -16,6 +17,7 @@ import (
 	"meridian/central/office/equipment"
 	"meridian/central/office/events"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/agenda"
 	"meridian/central/office/internal/loop"
 	"meridian/central/office/leads"
 	"meridian/central/office/notify"
@@ -153,4 +155,8 @@ func Register(env *feature.Env, deps Deps) {
 	s.Customers.Hold(customers.Holder{Name: "sales_orders", Export: s.export, Own: s.exportOwn, Erase: s.erase})
 	env.Core.Changes.Subscribe(guardHolds)
 	env.Run(s.follow)
+	env.Agenda.Add(agenda.Task{Name: "follow orders", Step: func(ctx context.Context) error {
+		s.followAll(ctx) // it logs its own failures
+		return nil
+	}})
 }

@@ -14,6 +14,7 @@ import (
 	"meridian/central/office/equipment"
 	"meridian/central/office/events"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/agenda"
 	"meridian/central/office/internal/loop"
 	"meridian/central/office/internal/readtx"
 	"meridian/central/store"
@@ -91,7 +92,9 @@ func Register(env *feature.Env, people *customers.Service, bills *billing.Servic
 	env.Events.Consume("termination.equipment", []events.Kind{equipment.TakenBack}, func(ctx context.Context, tx store.Tx, e events.Event) error {
 		return s.wake(ctx, tx, []string{e.Account})
 	})
-	loop.Start(env, loop.Loop{Name: "advance terminations", Every: pollEvery, Step: s.follow})
+	loop.Start(env, loop.Loop{Name: "advance terminations", Every: pollEvery, Step: s.follow,
+		// After its first hours, a termination waits for people, and the clock's daily stop is enough.
+		Next: agenda.Earliest(`SELECT min(next_at) FROM terminations WHERE next_at < requested_at + INTERVAL '3 hours'`)})
 
 	op := func(path, id, summary string, refs api.Refs, need access.Permission, and ...access.Permission) api.Op {
 		return api.Op{Path: route + path, ID: id, Summary: summary, Tag: "Terminations", Permission: need, And: and, Scope: api.Filtered, Refs: refs}

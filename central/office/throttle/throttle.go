@@ -49,7 +49,7 @@ func Register(env *feature.Env) *Guard {
 	g.alarm("tokens_throttled", "A client sent many unknown API tokens, and is throttled.", &g.refusedTokens, "token")
 	g.alarm("disclosure_throttled", "A staff user tried to reveal or export more customers than the limit allows.", &g.refusedDisclosures, "disclosure")
 	env.Run(g.auditDisclosures)
-	loop.Start(env, loop.Loop{Name: "delete expired throttles", Every: purgeEach, AtOnce: true, Step: g.purge})
+	loop.Start(env, loop.Loop{Name: "delete expired throttles", RealTime: true, Every: purgeEach, AtOnce: true, Step: g.purge})
 	return g
 }
 

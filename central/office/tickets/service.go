@@ -14,6 +14,7 @@ import (
 	"meridian/central/office/collections"
 	"meridian/central/office/customers"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/agenda"
 	"meridian/central/office/internal/loop"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
@@ -38,7 +39,8 @@ func Register(env *feature.Env, c *customers.Service, inv *invoices.Service, col
 	s.settingRoutes()
 	c.Hold(customers.Holder{Name: "tickets", Export: s.exporter(System()), Own: s.exporter(Sender()), Erase: s.eraseCustomer})
 	env.Events.Follow("", s.noticeCreditNotes)
-	loop.Start(env, loop.Loop{Name: "check the clocks of tickets", Every: checkEvery, Step: s.Check})
+	loop.Start(env, loop.Loop{Name: "check the clocks of tickets", Every: checkEvery, Step: s.Check,
+		Next: agenda.Earliest(`SELECT min(check_at) FROM tickets WHERE state IN ('open', 'waiting')`)})
 	return s
 }
 

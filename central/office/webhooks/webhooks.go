@@ -38,7 +38,7 @@ func Register(env *feature.Env) {
 	s.client = s.guard.Client(timeout)
 	s.routes()
 	env.Events.Follow(`EXISTS (SELECT 1 FROM webhook_endpoints)`, s.follow)
-	env.Jobs.Schedule(jobs.Kind{Name: "webhooks.purge", Run: jobs.Steps(s.purge)}, jobs.Every(24*time.Hour))
+	env.Jobs.ScheduleChore(jobs.Kind{Name: "webhooks.purge", Run: jobs.Steps(s.purge)}, jobs.Every(24*time.Hour))
 	env.Run(s.serve)
 }
 

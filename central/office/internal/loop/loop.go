@@ -7,9 +7,11 @@ package loop
 import (
 	"context"
 	"log/slog"
+	"sync"
 	"time"
 
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/agenda"
 )
 
 // remindEvery is how often a loop that keeps failing logs its error again.
@@ -25,11 +27,40 @@ type Loop struct {
 	AtOnce bool   // take the first step at the start, instead of after Every
 	Wake   Signal // optional: takes a step before its time
 	Step   Step
+
+	// While a sandbox's clock advances, a loop is paused, and its Step is called at each stop of the clock instead.
+	Next     agenda.Next // optional: makes the clock stop
+	Awaited  bool        // jobs wait for this loop, so it is not paused
+	RealTime bool        // the work has nothing to do with business time, so an advance leaves the loop alone
 }
 
 // Start runs l for as long as the server runs. Call it while the feature registers.
 func Start(env *feature.Env, l Loop) {
+	if env.Agenda != nil && !l.RealTime {
+		l.Step = l.onAgenda(env.Agenda)
+	}
 	env.Run(func(ctx context.Context) { l.Run(ctx, env.Log) })
+}
+
+// onAgenda adds the loop to the agenda, and returns the step for the loop's own ticks. The two never overlap.
+func (l Loop) onAgenda(a *agenda.Agenda) Step {
+	var mu sync.Mutex
+	step := func(ctx context.Context) error {
+		mu.Lock()
+		defer mu.Unlock()
+		return l.Step(ctx)
+	}
+	a.Add(agenda.Task{Name: l.Name, Step: step, Next: l.Next})
+	if l.Awaited {
+		return step
+	}
+	return func(ctx context.Context) error {
+		if !a.Begin() {
+			return nil
+		}
+		defer a.End()
+		return step(ctx)
+	}
 }
 
 // Run takes steps until ctx ends. It logs the first failure, a reminder while the steps keep failing, and the recovery.

@@ -29,6 +29,15 @@ func Every(length time.Duration) jobs.Period {
 	}
 }
 
+// Schedule runs a chore once in each period. A sandbox has no regions to catch up with, so it does not wait.
+func Schedule(q *jobs.Queue, k jobs.Kind, length time.Duration) {
+	if q.Agenda != nil {
+		q.ScheduleChore(k, jobs.Every(length))
+	} else {
+		q.ScheduleChore(k, Every(length))
+	}
+}
+
 // Do renews the job's lease while work runs, and cancels work if the job is lost. work must not call r.Commit.
 // A renewal counts as progress, so Do itself ends a job that keeps failing.
 func Do(ctx context.Context, r *jobs.Run, work func(context.Context) error) error {

@@ -1,0 +1,68 @@
+// Package agenda lists the office's work that depends on time, so that a sandbox can do it in order while its clock
+// advances. Production has no agenda.
+package agenda
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"meridian/central/office/db"
+	"meridian/central/store"
+)
+
+// Next returns when there will be work again, or the zero time if none is planned.
+type Next func(ctx context.Context, tx store.Tx) (time.Time, error)
+
+// Earliest is the Next of a query that returns one timestamp, or NULL.
+func Earliest(sql string) Next {
+	return func(ctx context.Context, tx store.Tx) (time.Time, error) {
+		at, err := db.Value[*time.Time](ctx, tx, "find the next due time", sql)
+		if err != nil || at == nil {
+			return time.Time{}, err
+		}
+		return *at, nil
+	}
+}
+
+// Task is one kind of timed work.
+type Task struct {
+	Name string
+	// Step does all that is due, and returns when that is done. It is called at least once at every stop of the clock,
+	// so it must be cheap when nothing is due. It may be nil.
+	Step func(ctx context.Context) error
+	// Next makes the clock stop. It may be nil: the clock stops at every midnight anyway.
+	Next Next
+}
+
+// Agenda holds the tasks in the order in which they were added. A nil Agenda keeps none and pauses nothing.
+type Agenda struct {
+	tasks []Task
+	gate  sync.RWMutex
+}
+
+// Add adds a task. Call it while the features register.
+func (a *Agenda) Add(t Task) {
+	if a != nil {
+		a.tasks = append(a.tasks, t)
+	}
+}
+
+// Tasks lists the tasks.
+func (a *Agenda) Tasks() []Task { return a.tasks }
+
+// Begin asks to do background work. Unless it returns false, End must follow.
+func (a *Agenda) Begin() bool { return a == nil || a.gate.TryRLock() }
+
+// End ends what Begin allowed.
+func (a *Agenda) End() {
+	if a != nil {
+		a.gate.RUnlock()
+	}
+}
+
+// Pause waits for the background work that has begun, and allows no more until Resume.
+func (a *Agenda) Pause() { a.gate.Lock() }
+
+// Resume ends Pause.
+func (a *Agenda) Resume() { a.gate.Unlock() }

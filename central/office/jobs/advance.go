@@ -1,0 +1,46 @@
+package jobs
+
+import (
+	"context"
+	"time"
+
+	"meridian/central/office/db"
+	"meridian/central/store"
+)
+
+// The methods of this file serve a sandbox while its clock advances. Serve is paused then.
+
+// RunKind runs the job that has been due longest and then the other due jobs of its kind, one at a time. It reports
+// whether there was any.
+func (q *Queue) RunKind(ctx context.Context) (ran bool, err error) {
+	for kinds := q.Kinds(); ; ran = true {
+		r, err := q.claim(ctx, kinds)
+		if r == nil {
+			return ran, err
+		}
+		q.work(ctx, r)
+		kinds = []string{r.Kind}
+	}
+}
+
+// Next returns when the next job is due. Schedules of an hour or less do not count: they fire whenever the clock stops.
+func (q *Queue) Next(ctx context.Context, tx store.Tx) (next time.Time, err error) {
+	at, err := db.Value[*time.Time](ctx, tx, "find the next job", `SELECT min(j.run_at) FROM unnest($1::TEXT[]) AS k (kind),
+		LATERAL (SELECT run_at FROM jobs WHERE kind = k.kind AND finished_at IS NULL ORDER BY run_at LIMIT 1) AS j`, q.Kinds())
+	if at != nil {
+		next = *at
+	}
+	now := q.Now()
+	for _, s := range q.schedules {
+		if start, end := s.period(now); !s.chore && end.Sub(start) > time.Hour && (next.IsZero() || end.Before(next)) {
+			next = end
+		}
+	}
+	return next, err
+}
+
+// Reclaim makes the running jobs due. Only the sole server of a database may call it, before it runs any.
+func (q *Queue) Reclaim(ctx context.Context, tx store.Tx) error {
+	_, err := db.Exec(ctx, tx, "reclaim jobs", `UPDATE jobs SET state = 'queued', run_at = created_at WHERE state = 'running'`)
+	return err
+}
