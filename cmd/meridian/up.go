@@ -59,6 +59,8 @@ func (i *installFlags) within(do func(*install.Dir) error) (err error) {
 
 func upCommand() *cobra.Command {
 	var i installFlags
+	var sandbox bool
+	var start string
 	cmd := &cobra.Command{
 		Use: "up --dir DIR", Short: "Run an installation, and create it on the first run", Args: cobra.NoArgs,
 		Long: "In an empty directory, up creates a complete installation on this machine: an embedded database, the centre, and a\n" +
@@ -66,10 +68,20 @@ func upCommand() *cobra.Command {
 			"DIR/keys/admin.token. Later runs continue with the same data and remember the flags.\n\n" +
 			"In a directory from meridian init or meridian join, up runs that centre or node.\n\n" +
 			"It restarts a part that dies, renews certificates, and stops cleanly on Ctrl-C or SIGTERM. Everything listens on\n" +
-			"loopback unless you give --radius (for a NAS), --api (for remote ctl) or --host (for more nodes and regions).",
-		Example: "  meridian up --dir billing --currency EUR --zone Europe/Berlin\n  meridian up --dir billing --radius 0.0.0.0",
+			"loopback unless you give --radius (for a NAS), --api (for remote ctl) or --host (for more nodes and regions).\n\n" +
+			"With --sandbox, the new installation has a clock that meridian ctl clock advance moves forward, and it sends\n" +
+			"nothing out. A directory is a sandbox for life, and no other directory can become one.",
+		Example: "  meridian up --dir billing --currency EUR --zone Europe/Berlin\n  meridian up --dir billing --radius 0.0.0.0\n" +
+			"  meridian up --dir rehearsal --sandbox --start 2027-01-15",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return i.within(func(d *install.Dir) error {
+				if sandbox {
+					if err := d.AsSandbox(start, i.options.Zone); err != nil {
+						return err
+					}
+				} else if start != "" {
+					return exitcode.Misuse("--start sets the clock of a sandbox: add --sandbox")
+				}
 				if err := d.Configure(cmd.Context(), i.options); err != nil {
 					return err
 				}
@@ -80,6 +92,8 @@ func upCommand() *cobra.Command {
 	f := i.common(cmd, " (default 127.0.0.1)")
 	i.centre(f)
 	i.node(f)
+	f.BoolVar(&sandbox, "sandbox", false, "create a sandbox, whose clock can be moved forward and which sends nothing out")
+	f.StringVar(&start, "start", "", "`time` at which a new sandbox begins, such as 2027-01-15 or '2027-01-15 09:30' (default: now)")
 	return cmd
 }
 
@@ -119,6 +133,9 @@ func readyText(s install.Serving) string {
 	}
 	fmt.Fprintf(&b, "  Logs    %s/logs\n", s.Dir)
 	self, dir := program(), " --dir "+shellWord(s.Dir)
+	if s.Sandbox {
+		fmt.Fprintf(&b, "  Sandbox it sends nothing out; move its clock with %s ctl clock advance --by 1month%s\n", self, dir)
+	}
 	b.WriteString(signInText(s))
 	switch s.Kind {
 	case install.Single:

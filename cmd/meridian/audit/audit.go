@@ -148,7 +148,7 @@ type Books struct {
 	verifyHead func(journal.SignedHead) error
 }
 
-func headVerifier(caFile string) (func(journal.SignedHead) error, error) {
+func headVerifier(caFile string, sandbox bool) (func(journal.SignedHead) error, error) {
 	if caFile == "" {
 		return nil, nil
 	}
@@ -160,6 +160,9 @@ func headVerifier(caFile string) (func(journal.SignedHead) error, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", caFile, err)
 	}
+	if sandbox {
+		v = v.AnyTime()
+	}
 	return func(h journal.SignedHead) error {
 		return v.Verify(h.Certificate, h.Message(), h.Signature, identity.Node(h.Region, h.Node), time.UnixMicro(h.At))
 	}, nil
@@ -169,10 +172,6 @@ func headVerifier(caFile string) (func(journal.SignedHead) error, error) {
 // authority of the nodes' certificates, in PEM; without it signatures of heads are
 // not checked.
 func OpenBooks(ctx context.Context, storeURL, caFile string) (*Books, error) {
-	verifyHead, err := headVerifier(caFile)
-	if err != nil {
-		return nil, err
-	}
 	cfg := cockroach.DefaultConfig()
 	cfg.ApplicationName, cfg.MaxConns = "meridian-verify", 4
 	// A walk over a large ledger is one statement.
@@ -181,8 +180,15 @@ func OpenBooks(ctx context.Context, storeURL, caFile string) (*Books, error) {
 	if err != nil {
 		return nil, err
 	}
-	b := &Books{db: db, verifyHead: verifyHead}
-	if err := b.readOfferings(ctx); err != nil {
+	b := &Books{db: db}
+	since, err := db.SandboxSince(ctx)
+	if err == nil {
+		b.verifyHead, err = headVerifier(caFile, !since.IsZero())
+	}
+	if err == nil {
+		err = b.readOfferings(ctx)
+	}
+	if err != nil {
 		db.Close()
 		return nil, err
 	}

@@ -19,6 +19,7 @@ import (
 	"meridian/central/store"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/settings"
+	"meridian/internal/clockfile"
 	"meridian/replication/identity"
 )
 
@@ -68,7 +69,7 @@ func migrateEmpty(ctx context.Context, storeURL string) error {
 // prepareCentre writes a new centre's keys and configuration. If it is interrupted,
 // the next call starts over, since nothing has used the keys yet.
 func (d *Dir) prepareCentre(kind Kind, o Options, storeURL string) error {
-	d.state = state{Kind: kind, Options: o}
+	d.state = state{Kind: kind, Options: o, Sandbox: !d.start.IsZero()}
 	if err := d.save(); err != nil {
 		return err
 	}
@@ -87,6 +88,12 @@ func (d *Dir) prepareCentre(kind Kind, o Options, storeURL string) error {
 	s.AuditKeyFile, s.AuditCheckpointFile = auditKeyFile, checkpointFile
 	s.DataKeyFile, s.ErasureFile = dataKeyFile, erasureFile
 	applyToCentre(&s, Options{}, o)
+	if d.Sandbox {
+		s.SandboxClock = clockFile
+		if err := clockfile.Create(d.path(clockFile), d.start); err != nil {
+			return err
+		}
+	}
 	err = errors.Join(
 		os.RemoveAll(d.path(caDir)), ca.Save(d.path(caDir)), d.write(caFile, ca.Certificate()), d.write(centreKeyFile, key),
 		d.write(auditKeyFile, access.NewKeyFile()), d.write(dataKeyFile, datakey.NewFile()),

@@ -18,6 +18,7 @@ import (
 	"strconv"
 	"strings"
 	"syscall"
+	"time"
 
 	"meridian/cmd/meridian/exitcode"
 )
@@ -29,6 +30,7 @@ const (
 	clientFile     = "client.json"
 	checkpointFile = "audit.checkpoint"
 	erasureFile    = "erasures.jsonl"
+	clockFile      = "sandbox.clock"
 	centreConfig   = "centre.yaml"
 	nodeConfig     = "node.yaml"
 	storeDir       = "store"
@@ -73,6 +75,7 @@ type state struct {
 	// key is an error, never a reason to generate another.
 	Prepared bool       `json:"prepared"`
 	Node     *nodeState `json:"node,omitempty"`
+	Sandbox  bool       `json:"sandbox,omitempty"`
 }
 
 // nodeState is what the supervisor knows of an enrolled node.
@@ -90,6 +93,8 @@ type Dir struct {
 	root string
 	state
 	lock *os.File
+
+	start time.Time // of a sandbox that is about to be prepared
 }
 
 // ErrRunning means that another process runs the directory.

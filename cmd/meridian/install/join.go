@@ -116,6 +116,9 @@ func (d *Dir) enrol(ctx context.Context, token enrolment.Token) error {
 	if d.Kind == Single {
 		s.Centre = []string{d.Options.at(portLink)}
 	}
+	if d.Sandbox {
+		s.SandboxClock = clockFile
+	}
 	s.Identity = settings.Identity{Cert: nodeCertFile, Key: nodeKeyFile, CA: caFile}
 	s.RingFile, s.DataRingFile, s.GossipKeyFile = nodeRingFile, nodeDataRing, nodeGossipFile
 	for _, p := range joined.Peers {

@@ -40,6 +40,7 @@ type Serving struct {
 	Region, Node, NodeAPI string
 	Auth, Acct            string
 	Currency              string // the default one, if it was chosen
+	Sandbox               bool
 
 	Site       string // the scheme and host of the console
 	Portal     string // and of self-care
@@ -64,7 +65,7 @@ func (d *Dir) Run(ctx context.Context, log *slog.Logger, ready func(Serving)) er
 	if err != nil {
 		return exitcode.Missing("find this program: %w", err)
 	}
-	s := &supervisor{Dir: d, log: log, binary: binary, serving: Serving{Kind: d.Kind, Dir: d.root, Currency: d.Options.Currency}}
+	s := &supervisor{Dir: d, log: log, binary: binary, serving: Serving{Kind: d.Kind, Dir: d.root, Currency: d.Options.Currency, Sandbox: d.Sandbox}}
 	ctx, cancel := context.WithCancel(ctx)
 	if err = s.start(ctx); err == nil {
 		ready(s.serving)

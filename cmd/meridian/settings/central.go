@@ -17,6 +17,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/datakey"
 	"meridian/central/orders"
+	"meridian/internal/clockfile"
 	"meridian/internal/money"
 	"meridian/ops/logging"
 	"meridian/replication/identity"
@@ -68,6 +69,8 @@ type Central struct {
 	PublicURL      string   `yaml:"public_url" doc:"address by which payers and payment gateways reach the paths under /public/, such as https://pay.example.com; empty means console.url"`
 	PrivateTargets []string `yaml:"private_targets" doc:"private or loopback addresses and networks that the centre may call, for webhooks and gateways; public addresses need no entry"`
 	TestGateway    bool     `yaml:"test_gateway" doc:"allow the test card gateway, which credits accounts without taking money; never set it in production"`
+
+	SandboxClock string `yaml:"sandbox_clock" doc:"clock file of a sandbox, which meridian up --sandbox creates; empty in production" is:"file"`
 
 	Portal Portal `yaml:"portal" doc:"the customers' self-care"`
 
@@ -153,6 +156,7 @@ func LoadCentral(path string, environ []string) (central.Config, logging.Config,
 	}
 	read(l, "data_key_file", s.DataKeyFile, datakey.Load)
 	cfg.DataKeyFile = l.path(s.DataKeyFile)
+	cfg.Sandbox = read(l, "sandbox_clock", s.SandboxClock, clockfile.Open)
 	cfg.Security = l.security(s)
 	cfg.Outside = l.outside(s)
 	cfg.Portal = l.portal(s)

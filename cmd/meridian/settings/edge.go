@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"meridian/edge"
+	"meridian/internal/clockfile"
 	"meridian/ops/logging"
 	"meridian/replication/gossip"
 	"meridian/replication/identity"
@@ -59,6 +60,8 @@ type Edge struct {
 	KeepAcknowledgedMiB int64         `yaml:"keep_acknowledged_mib" doc:"disk space in MiB for those entries; the oldest go first, and all go when the disk is low" min:"0" max:"10_000_000"`
 
 	CDRDir string `yaml:"cdr_dir" doc:"directory with a watched folder for each source of CDR files; empty means cdr in the data directory"`
+
+	SandboxClock string `yaml:"sandbox_clock" doc:"clock file of a sandbox, the same as its centre's; empty in production" is:"file"`
 }
 
 // KMS names the one provider that wraps the keys of a file.
@@ -140,6 +143,7 @@ func LoadEdge(path string, environ []string) (edge.Config, logging.Config, error
 	l.api(s.HTTP, s.HTTPCertFile, s.HTTPKeyFile)
 	cfg.HTTPCertFile, cfg.HTTPKeyFile = l.path(s.HTTPCertFile), l.path(s.HTTPKeyFile)
 	cfg.CDRDir = l.path(s.CDRDir)
+	cfg.Sandbox = read(l, "sandbox_clock", s.SandboxClock, clockfile.Open)
 	for _, p := range s.Peers {
 		cfg.Peers = append(cfg.Peers, edge.Peer(p))
 	}
