@@ -48,3 +48,9 @@ func NumberAccounts(ctx context.Context, tx store.Tx, ids []string, numbers []in
 func SetPayer(ctx context.Context, tx store.Tx, account, payer string) error {
 	return exec(ctx, tx, "set the payer", `UPDATE accounts SET payer = $2 WHERE id = $1`, account, payer)
 }
+
+// RenameCustomers sets customers' names, without events. The caller indexes them.
+func RenameCustomers(ctx context.Context, tx store.Tx, ids, names []string) error {
+	return exec(ctx, tx, "rename customers", `UPDATE customers SET name = t.name
+		FROM unnest($1::TEXT[], $2::TEXT[]) AS t (id, name) WHERE customers.id = t.id`, ids, names)
+}

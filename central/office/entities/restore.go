@@ -40,3 +40,13 @@ func Unconfirmed(ctx context.Context, tx store.Tx) ([]NumberSeries, error) {
 	return db.Rows[NumberSeries](ctx, tx, "list unconfirmed series", `SELECT `+seriesColumns+` FROM number_series
 		WHERE active AND history <> $1 ORDER BY entity, id`, current)
 }
+
+// ResumeSeries confirms every active series at its last number. It is for a sandbox, whose documents are samples.
+func ResumeSeries(ctx context.Context, tx store.Tx) error {
+	current, err := history(ctx, tx)
+	if err != nil {
+		return err
+	}
+	_, err = db.Exec(ctx, tx, "resume the number series", `UPDATE number_series SET history = $1 WHERE active`, current)
+	return err
+}
