@@ -3,10 +3,13 @@ package central
 import (
 	"context"
 	"errors"
+	"net/http"
 	"time"
 
 	"meridian/central/access"
 	"meridian/central/store"
+	"meridian/internal/web"
+	"meridian/internal/zones"
 )
 
 // coreClock is the business time of the core's services.
@@ -23,6 +26,15 @@ func (s *Server) wallClock() func() time.Time {
 		return time.Now
 	}
 	return s.coreClock()
+}
+
+// withBanner gives every page of a sandbox its banner and its date.
+func (s *Server) withBanner(next http.Handler) http.Handler {
+	if s.cfg.Sandbox == nil {
+		return next
+	}
+	zone, _ := zones.Load("", s.cfg.Installation.Zone) // Validate has checked it
+	return web.Sandbox{Now: s.cfg.Sandbox.Now, Zone: zone}.Handler(next)
 }
 
 // checkSandbox keeps a sandbox's clock away from a production database, and a sandbox's database from serving as

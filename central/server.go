@@ -317,7 +317,7 @@ func (s *Server) serveHTTP(ctx context.Context) error {
 // serveOn serves HTTP until Close, with TLS unless cert is nil.
 func (s *Server) serveOn(listener net.Listener, name string, handler http.Handler, cert *apicert.Certificate) *http.Server {
 	server := &http.Server{
-		Handler:           throttle.BehindProxies(s.cfg.Security.TrustedProxies, handler),
+		Handler:           throttle.BehindProxies(s.cfg.Security.TrustedProxies, s.withBanner(handler)),
 		ReadHeaderTimeout: 5 * time.Second, ReadTimeout: s.cfg.RequestTimeout, WriteTimeout: s.cfg.RequestTimeout + 5*time.Second,
 		IdleTimeout: 2 * time.Minute, TLSConfig: cert.TLS(), MaxHeaderBytes: 16 << 10, ErrorLog: slog.NewLogLogger(s.log.Handler(), slog.LevelWarn),
 	}

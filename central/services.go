@@ -161,6 +161,9 @@ func NewServices(b Backend, d Deps) *Services {
 	s.Catalog = catalog.New(d.Catalog, b, b.Catalog, appender, s.Budgets, s.Revenue, d.Now)
 	s.Approvals = approvals.New(b, b.Approvals, d.Now, d.NewID)
 	s.Access = access.New(b, b.Access, appender, d.Now, d.NewID)
+	if d.Wall != nil {
+		s.Access.UseWallClock(d.Wall)
+	}
 	s.Registry = regions.NewRegistry(b, b.Regions, appender, d.Now, s.Catalog.Seed, s.Budgets.Seed, s.Access.Seed,
 		func(_ context.Context, _ store.Tx, region string) ([]feed.Change, error) {
 			if d.NewRegion == nil {

@@ -87,7 +87,7 @@ func (p *Purger) Step(ctx context.Context) (more bool, err error) {
 		if t.keep == 0 {
 			continue
 		}
-		before, gone := s.now().Add(-t.keep).UnixMicro(), 0
+		before, gone := s.wall().Add(-t.keep).UnixMicro(), 0
 		fault := s.runner.Do(ctx, "access.purge", func(ctx context.Context, tx store.Tx) (err error) {
 			gone, err = t.delete(s.stores(tx), ctx, before, purgeBatch)
 			return err

@@ -58,6 +58,7 @@ type Service struct {
 	stores func(store.Tx) Store
 	feed   Feed
 	now    func() time.Time
+	wall   func() time.Time
 	newID  func() string
 
 	watchers   []Watcher
@@ -66,8 +67,12 @@ type Service struct {
 
 // New builds the service.
 func New(runner store.Runner, stores func(store.Tx) Store, feed Feed, now func() time.Time, newID func() string) *Service {
-	return &Service{runner: runner, stores: stores, feed: feed, now: now, newID: newID}
+	return &Service{runner: runner, stores: stores, feed: feed, now: now, wall: now, newID: newID}
 }
+
+// UseWallClock makes retention follow another clock than the audit log's dates. In a sandbox it is real time, so that
+// an advance does not delete the idempotency record of a request that may still be repeated.
+func (s *Service) UseWallClock(wall func() time.Time) { s.wall = wall }
 
 // MinToken is the least length of a bearer token, in octets.
 const MinToken = 20
@@ -189,7 +194,7 @@ func (s *Service) Answered(ctx context.Context, tx store.Tx, operator, key strin
 
 // Keep stores the answer of a request, in the transaction of its effect.
 func (s *Service) Keep(ctx context.Context, tx store.Tx, a Answer) error {
-	a.At = s.now().UnixMicro()
+	a.At = s.wall().UnixMicro()
 	if err := s.stores(tx).InsertAnswer(ctx, a); err != nil {
 		return fmt.Errorf("store the answer of key %s: %w", a.Key, err)
 	}

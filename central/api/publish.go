@@ -261,7 +261,7 @@ func (a *API) getCatalogStatus(r *http.Request) (any, error) {
 		links = a.Links()
 	}
 	feeds := []feedBody{}
-	now := time.Now().Unix()
+	now := a.Regions.Now().Unix()
 	out := []statusBody{}
 	for _, s := range list {
 		if only != "" && s.Offering.ID != only {

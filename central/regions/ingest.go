@@ -17,8 +17,8 @@ import (
 // that are new, settles them and moves the cursor. A batch that was accepted
 // before, or in part, is compared with what was accepted and acknowledged again.
 func (s *Service) Ingest(ctx context.Context, region string, b link.Batch) (link.Ack, *link.Refused, error) {
-	began := s.Now()
-	defer func() { s.stats.Busy.Add(uint64(max(s.Now().Sub(began).Microseconds(), 0))) }()
+	began := s.Wall()
+	defer func() { s.stats.Busy.Add(uint64(max(s.Wall().Sub(began).Microseconds(), 0))) }()
 	a, refused := prepare(region, b, MaxBatch)
 	if refused != nil {
 		s.finish(region, "batch", refused)

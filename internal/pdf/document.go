@@ -40,6 +40,7 @@ func (s Style) LineHeight() float64 { return s.Size * 1.38 }
 type Layout struct {
 	RTL         bool    // x runs from the right edge
 	Top, Bottom float64 // margins of the content that flows from page to page
+	Watermark   string  // a few words across every page, such as "Sample"
 }
 
 // Document is a series of pages that are numbered together.
@@ -86,6 +87,9 @@ func (d *Document) End(decorate func(page, pages int)) {
 	for d.page = range d.pages {
 		if decorate != nil {
 			decorate(d.page+1, len(d.pages))
+		}
+		if d.layout.Watermark != "" {
+			d.drawWatermark()
 		}
 		d.w.addPage(d.pages[d.page])
 	}

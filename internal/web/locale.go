@@ -51,7 +51,7 @@ func LocaleOf(ctx context.Context) Locale {
 		l.Zone = time.UTC
 	}
 	if l.Now.IsZero() {
-		l.Now = time.Now()
+		l.Now = businessNow(ctx)
 	}
 	return l
 }

@@ -51,7 +51,7 @@ type Site struct {
 	Base     string           // such as "/console"; the assets are under Base/assets/
 	Catalogs []*Catalog       // the pages' translations
 	Zone     *time.Location   // UTC if nil
-	Now      func() time.Time // time.Now if nil
+	Now      func() time.Time // if nil, a Sandbox's time or else time.Now
 }
 
 // visit is what the components know about the request.
@@ -116,7 +116,7 @@ func assetURL(ctx context.Context, name string) string {
 }
 
 func (s Site) prepare(w http.ResponseWriter, r *http.Request) *http.Request {
-	l := Locale{Language: ChosenLanguage(r), Zone: s.Zone, Catalogs: s.Catalogs, Now: time.Now()}
+	l := Locale{Language: ChosenLanguage(r), Zone: s.Zone, Catalogs: s.Catalogs, Now: businessNow(r.Context())}
 	if s.Now != nil {
 		l.Now = s.Now()
 	}

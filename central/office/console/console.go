@@ -80,6 +80,7 @@ type Console struct {
 	entries  []Entry
 	status   []statusSource
 	userMenu []web.Action
+	advance  func(r *Request) []web.Action
 	home     []homeSection
 
 	extensions []any // of Extension types

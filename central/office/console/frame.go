@@ -90,6 +90,9 @@ func (p Pages) UserMenu(actions ...web.Action) {
 	p.console.userMenu = append(p.console.userMenu, actions...)
 }
 
+// Advance sets the ways to move the clock that a sandbox's banner offers to a user.
+func (p Pages) Advance(actions func(r *Request) []web.Action) { p.console.advance = actions }
+
 // CanOpen reports whether a page is registered under path, with its wildcards, and the user may open it.
 func (r *Request) CanOpen(path string) bool {
 	return slices.ContainsFunc(r.console.pages, func(p Page) bool {
@@ -124,6 +127,9 @@ func (r *Request) frame(title string) web.Frame {
 		if r.Can(s.need) {
 			f.Status = append(f.Status, s.tags(&brief)...)
 		}
+	}
+	if r.console.advance != nil {
+		f.Advance = r.console.advance(r)
 	}
 	for _, a := range r.console.userMenu {
 		a.Label = web.T(r, a.Label)
