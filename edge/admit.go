@@ -14,6 +14,7 @@ import (
 	"meridian/internal/loginrule"
 	"meridian/internal/pool"
 	"meridian/internal/reply"
+	"meridian/internal/simtraffic"
 	"meridian/replication/identity"
 	"meridian/replication/link"
 	"meridian/replication/raftnode"
@@ -75,6 +76,8 @@ func (n *Node) answerCentre(q link.Query) []byte {
 		return n.answerCut(q.Subject)
 	case feed.QuerySettle:
 		return n.answerSettle(q.Subject)
+	case simtraffic.Query:
+		return n.answerSimulated(q.Subject)
 	case feed.QueryQuote:
 		return n.answerQuote(q.Subject)
 	case feed.QueryDisconnect:

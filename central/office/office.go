@@ -34,6 +34,7 @@ import (
 	"meridian/central/office/inbox"
 	"meridian/central/office/intake"
 	"meridian/central/office/internal/sandbox"
+	"meridian/central/office/internal/simulation"
 	"meridian/central/office/invoiceforms"
 	"meridian/central/office/invoices"
 	invoicepages "meridian/central/office/invoices/pages"
@@ -103,6 +104,8 @@ type Office struct {
 // Register adds every feature's routes, pages, jobs and loops to env.
 func Register(env *feature.Env) (*Office, error) { //nolint:funlen // a list
 	o := &Office{Env: env}
+
+	simulated := simulation.Register(env) // first on a sandbox's agenda
 
 	// Platform.
 	platform.Register(env)
@@ -218,6 +221,8 @@ func Register(env *feature.Env) (*Office, error) { //nolint:funlen // a list
 	replies.Register(env)
 	nocaccess.Register(env)
 	realms.Register(env)
+
+	simulated.PayThrough(o.Intake)
 
 	return o, nil
 }

@@ -44,12 +44,17 @@ func (c *ctl) withClient(run func(*cobra.Command, *apiclient.Client) error) func
 func (c *ctl) advanceClock() *cobra.Command {
 	var to, by, key string
 	var without []string
+	var simulation simulationFlags
 	cmd := &cobra.Command{Use: "advance", Short: "Move a sandbox's clock forward, and do all that falls due", Args: cobra.NoArgs,
 		Long: "Goes from one due time to the next: renewals, billing runs, collections, card payments, messages and all other timed\n" +
 			"work happen in order. It returns when the clock is there, and prints what happened. The clock never goes back.\n\n" +
-			"Ctrl-C stops the advance. Without --to and --by, the command resumes the last one.",
-		Example: examples("ctl clock advance --dir .demo --by 3days", "ctl clock advance --dir .demo --to DATE"),
+			"Ctrl-C stops the advance. Without --to and --by, the command resumes the last one.\n\n" + simulationHelp,
+		Example: examples("ctl clock advance --dir .demo --by 3days", "ctl clock advance --dir .demo --to DATE",
+			"ctl clock advance --dir .demo --by 2days --simulate --seed 7 --habit acc000003=never"),
 		RunE: c.withClient(func(cmd *cobra.Command, client *apiclient.Client) error {
+			if err := simulation.send(cmd, client); err != nil {
+				return c.explain(err)
+			}
 			body := map[string]any{"to": to, "by": by, "without": append([]string{}, without...)}
 			if _, err := client.Send(cmd.Context(), "/v1/clock/advance", newKey(key), body); err != nil {
 				return c.explain(err)
@@ -61,6 +66,7 @@ func (c *ctl) advanceClock() *cobra.Command {
 	f.StringVar(&by, "by", "", "how far to go: a `number` with minutes, hours, days, weeks, months or years, such as 3months")
 	f.StringSliceVar(&without, "without", nil, "`regions` not to wait for, as if they were cut off")
 	f.StringVar(&key, "key", "", keyUsage)
+	simulation.add(cmd)
 	cmd.MarkFlagsMutuallyExclusive("to", "by")
 	return cmd
 }

@@ -48,6 +48,7 @@ func importTable() []importRule {
 		{"internal/web/...", []string{"internal/web/...", "internal/invariant", "internal/zones"}, "the page kit knows no billing"},
 		{"internal/pdf/...", []string{"internal/invariant"}, "it lays out text and knows no billing"},
 		{"internal/clockfile", nil, "it tells the time of a sandbox to the centre and the nodes"},
+		{"internal/simtraffic", nil, "the centre of a sandbox invents sessions, and its nodes run them"},
 		{"internal/parquetfile", nil, "it writes typed columns and does not know what they mean"},
 		{"internal/logit", nil, "it fits numbers to outcomes, and knows no customers"},
 		{"internal/logit/dataset", []string{"internal/logit", "internal/tabular"}, "it turns any table into training data"},
@@ -88,7 +89,7 @@ func importTable() []importRule {
 		{"edge/mediation", with(core, "internal/cdr", "edge/settings", "replication/seal"), "it turns CDR files into commands"},
 		{"edge/watch", []string{"edge/activity", "internal/alerting", "internal/send/...", "internal/webhook", "ops/alarm", "replication/seal"}, "it is given figures and alarms, and never sees the state"},
 		{"edge/*", with(core, "edge/store", "edge/settings"), "local services speak to the state machine by commands"},
-		{"edge", with(core, "internal/clockfile", "internal/alerting", "internal/cdr", "internal/grant", "internal/reply", "internal/jsonkeys", "internal/replay", "internal/why", "edge/...", "radius/...", "replication/...", "proto/...", "ops/..."), "a node's composition root"},
+		{"edge", with(core, "internal/clockfile", "internal/simtraffic", "internal/alerting", "internal/cdr", "internal/grant", "internal/reply", "internal/jsonkeys", "internal/replay", "internal/why", "edge/...", "radius/...", "replication/...", "proto/...", "ops/..."), "a node's composition root"},
 
 		// The centre.
 		{"central/cockroach/testdb", []string{"central/embedded", "central/cockroach"}, "tests of every part of the centre use it"},
@@ -137,7 +138,7 @@ func domains() []string {
 
 // office is what a feature may use. It reaches SQL through central/office/db.
 func office() []string {
-	return with(sharedCore, "internal/clockfile", "internal/realm", "internal/alerting", "internal/cdr", "internal/branch/...", "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "internal/trial", "internal/bankfile", "internal/nocwords", "internal/webhook", "internal/parquetfile", "internal/pdf", "internal/mailin", "internal/send/...", "internal/web/...", "!internal/web/webtest",
+	return with(sharedCore, "internal/clockfile", "internal/simtraffic", "internal/realm", "internal/alerting", "internal/cdr", "internal/branch/...", "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "internal/trial", "internal/bankfile", "internal/nocwords", "internal/webhook", "internal/parquetfile", "internal/pdf", "internal/mailin", "internal/send/...", "internal/web/...", "!internal/web/webtest",
 		"central/*", "central/office/...", "!central/office/officetest", "!central/office/internal/fixture", "central/internal/corerows", "internal/logit", "!central/embedded", "radius/vendor", "radius/nasprofile", "radius/dictionary", "internal/passhash", "internal/reply", "internal/radiusview", "replication/seal", "internal/grant", "ops/...")
 }
 
