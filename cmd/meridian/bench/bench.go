@@ -35,6 +35,7 @@ type Config struct {
 	Failovers   int           // how often the leader is killed
 	Backlog     int           // entries that wait for the centre when it is back
 	Rows        int           // of one import
+	Months      int           // by which a sandbox is advanced; 0: twelve
 	*Sizes                    // nil for the defaults; a pointer keeps Config comparable
 	Limit       time.Duration // at which it is given up
 	JSON        bool
@@ -91,8 +92,8 @@ func benches() map[string]measurement {
 	return map[string]measurement{
 		"radius": inPlant(radiusBench), "centre": withArchive(inPlant(centreBench)), "region": regionBench, "seed": inPlant(seedBench), "drain": drainBench, "branch": branchBench,
 		"import": importBench, "office": officeBench, "billing": billingBench, "payments": inPlant(paymentsBench), "peer": peerBench,
-		"reports": reportsBench,
-		"rate":    func(_ context.Context, cfg Config) ([]Result, error) { return rateBench(cfg) }}
+		"reports": reportsBench, "sandbox": sandboxBench,
+		"rate": func(_ context.Context, cfg Config) ([]Result, error) { return rateBench(cfg) }}
 }
 
 // Names lists what can be measured.
@@ -109,7 +110,7 @@ func Run(ctx context.Context, cfg Config) (err error) {
 	}
 	layout := plant.Layout{Network: cfg.Network, Nodes: plant.DefaultNodes, Dir: "any"}
 	leastRuns := 3
-	if cfg.Name == "import" { // one run of a million rows takes minutes and gigabytes
+	if cfg.Name == "import" || cfg.Name == "sandbox" { // one run takes minutes
 		leastRuns = 1
 	}
 	if cfg.Sizes == nil {
@@ -142,12 +143,17 @@ func Run(ctx context.Context, cfg Config) (err error) {
 
 // inPlant measures with a centre and its store.
 func inPlant(measure func(context.Context, *plant.Plant, Config) ([]Result, error)) measurement {
+	return inPlantOf(plant.DefaultNodes, time.Time{}, measure)
+}
+
+// inPlantOf is inPlant for a number of nodes. With a start, the system is a sandbox.
+func inPlantOf(nodes int, start time.Time, measure func(context.Context, *plant.Plant, Config) ([]Result, error)) measurement {
 	return func(ctx context.Context, cfg Config) (_ []Result, err error) {
-		layout := plant.Layout{Network: cfg.Network, Nodes: plant.DefaultNodes}
+		layout := plant.Layout{Network: cfg.Network, Nodes: nodes}
 		if layout.Dir, err = os.MkdirTemp("", "meridian-bench-"); err != nil {
 			return nil, exitcode.Missing("%w", err)
 		}
-		p, err := plant.Open(ctx, plant.Config{Layout: layout, Logger: cfg.Logger})
+		p, err := plant.Open(ctx, plant.Config{Layout: layout, Logger: cfg.Logger, SandboxStart: start})
 		if err != nil {
 			return nil, exitcode.Missing("%w", err)
 		}

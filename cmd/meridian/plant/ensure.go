@@ -97,7 +97,10 @@ const longOutage = 30 * 24 * time.Hour
 
 // catchUp waits until a region's time follows the clock, which it confirms for a directory that lay unused for long.
 // No fee falls due before that.
-func catchUp(ctx context.Context, node *apiclient.Client) error {
+func (p *Plant) catchUp(ctx context.Context, node *apiclient.Client) error {
+	if p.Sandbox { // its regions follow any jump
+		return nil
+	}
 	ctx, cancel := context.WithTimeout(ctx, readyTimeout)
 	defer cancel()
 	return apiclient.Await(ctx, func(ctx context.Context) error {
@@ -111,4 +114,4 @@ func catchUp(ctx context.Context, node *apiclient.Client) error {
 }
 
 // CatchUp waits until the first region's time follows the clock, however long the directory lay unused.
-func (p *Plant) CatchUp(ctx context.Context) error { return catchUp(ctx, p.Nodes[0]) }
+func (p *Plant) CatchUp(ctx context.Context) error { return p.catchUp(ctx, p.Nodes[0]) }

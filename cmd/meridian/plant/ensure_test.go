@@ -66,7 +66,7 @@ func TestCatchUpConfirmsTheTimeOnlyAfterALongOutage(t *testing.T) {
 			_ = json.NewEncoder(w).Encode(s)
 		}))
 		t.Cleanup(node.Close)
-		if err := catchUp(t.Context(), apiclient.New(node.URL, "")); err != nil || confirmed.Load() != want {
+		if err := new(Plant).catchUp(t.Context(), apiclient.New(node.URL, "")); err != nil || confirmed.Load() != want {
 			t.Errorf("unused for %s: confirmed %d times, want %d: %v", unused, confirmed.Load(), want, err)
 		}
 	}

@@ -11,21 +11,21 @@ import (
 // demoCutAge is how old uncut usage may get: young, so that charges are seen soon.
 const demoCutAge = 5 * time.Second
 
-// writeConfigs writes the configuration files of centre and nodes.
-func (l Layout) writeConfigs() error {
+// writeConfigs writes the configuration files of centre and nodes. clock is empty except in a sandbox.
+func (l Layout) writeConfigs(clock string) error {
 	for _, dir := range []string{l.path("logs"), l.path("data")} {
 		if err := os.MkdirAll(dir, 0o700); err != nil {
 			return fmt.Errorf("make %s: %w", dir, err)
 		}
 	}
-	if err := settings.Write(l.CentreConfig(), l.centreSettings()); err != nil {
+	if err := settings.Write(l.CentreConfig(), l.centreSettings(clock)); err != nil {
 		return err
 	}
 	for n := 1; n <= l.Nodes; n++ {
 		if err := os.MkdirAll(l.NodeDir(n), 0o700); err != nil {
 			return fmt.Errorf("make node directory: %w", err)
 		}
-		if err := settings.Write(l.NodeConfig(n), l.nodeSettings(n)); err != nil {
+		if err := settings.Write(l.NodeConfig(n), l.nodeSettings(n, clock)); err != nil {
 			return err
 		}
 	}
@@ -40,9 +40,9 @@ func (l Layout) identityFiles(name string) settings.Identity {
 // directory can be moved.
 func (l Layout) rel(name string) string { return "keys/" + name }
 
-func (l Layout) centreSettings() settings.Central {
+func (l Layout) centreSettings(clock string) settings.Central {
 	s := settings.DefaultCentral()
-	s.Cluster = Cluster
+	s.Cluster, s.SandboxClock = Cluster, clock
 	s.StoreURLFile = l.rel("store.url")
 	s.HTTP, s.Link = l.CentreHTTP(), l.CentreLink()
 	s.Identity = l.identityFiles("centre")
@@ -55,7 +55,7 @@ func (l Layout) centreSettings() settings.Central {
 	return s
 }
 
-func (l Layout) nodeSettings(n int) settings.Edge {
+func (l Layout) nodeSettings(n int, clock string) settings.Edge {
 	s := settings.DefaultEdge()
 	s.Cluster, s.Region, s.Node, s.Dir = Cluster, Region, l.NodeID(n), "data/"+l.NodeID(n)
 	s.RadiusAuth, s.RadiusAcct, s.HTTP = l.Auth(n).String(), l.Acct(n).String(), l.NodeHTTP(n)
@@ -66,6 +66,6 @@ func (l Layout) nodeSettings(n int) settings.Edge {
 	}
 	s.Identity = l.identityFiles(l.NodeID(n))
 	s.DataRingFile, s.RingFile, s.GossipKeyFile = l.rel(Region+".data.ring"), l.rel(Region+".ring"), l.rel(Region+".gossip")
-	s.Policy.CutAge = demoCutAge
+	s.Policy.CutAge, s.SandboxClock = demoCutAge, clock
 	return s
 }

@@ -177,6 +177,9 @@ type State struct {
 
 	SouthFounded bool `json:"south_founded,omitempty"` // the second region exists
 	Showcase     bool `json:"showcase,omitempty"`      // the console's sample data was created
+
+	Sandbox bool    `json:"sandbox,omitempty"` // its clock can be moved, and it sends nothing out
+	History History `json:"history,omitzero"`
 }
 
 // ErrNoPlant: the directory holds no plant.

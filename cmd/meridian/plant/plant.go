@@ -29,6 +29,11 @@ type Config struct {
 	Layout
 	StoreURL string // a store of somebody else's; empty: an embedded one
 	Logger   *slog.Logger
+
+	// SandboxStart makes a new directory a sandbox whose clock begins there. A directory that exists stays what it is.
+	SandboxStart time.Time
+	// HistoryEnd says that the new sandbox is to be advanced to the present, which is then.
+	HistoryEnd time.Time
 }
 
 // Plant is a running system. Open → StartStore → StartCentre → StartNodes →
@@ -85,7 +90,7 @@ func Open(ctx context.Context, cfg Config) (_ *Plant, err error) {
 	if err := p.makeKeys(time.Now()); err != nil {
 		return nil, err
 	}
-	if err := p.writeConfigs(); err != nil {
+	if err := p.writeConfigs(p.sandboxClock()); err != nil {
 		return nil, err
 	}
 	token, err := os.ReadFile(p.TokenFile())
@@ -115,6 +120,9 @@ func (p *Plant) recall() error {
 			p.State.Nodes = DefaultNodes
 		}
 		if err := p.Validate(); err != nil {
+			return err
+		}
+		if err := p.makeSandbox(); err != nil {
 			return err
 		}
 		return p.Save()

@@ -108,7 +108,7 @@ func TestConfigsLoad(t *testing.T) {
 	if err := replaceFile(l.StoreURLFile(), []byte("postgresql://meridian@127.0.0.1:1/meridian\n")); err != nil {
 		t.Fatal(err)
 	}
-	if err := l.writeConfigs(); err != nil {
+	if err := l.writeConfigs(""); err != nil {
 		t.Fatal(err)
 	}
 	c, _, err := settings.LoadCentral(l.CentreConfig(), nil)

@@ -53,7 +53,7 @@ func (l Layout) makeSouthKeys() error {
 	return nil
 }
 
-func (l Layout) southSettings() settings.Edge {
+func (l Layout) southSettings(clock string) settings.Edge {
 	s := settings.DefaultEdge()
 	s.Cluster, s.Region, s.Node, s.Dir = Cluster, South, SouthNode, "data/"+SouthNode
 	s.RadiusAuth, s.RadiusAcct, s.HTTP = l.SouthAuth().String(), l.SouthAcct().String(), l.SouthHTTP()
@@ -62,7 +62,7 @@ func (l Layout) southSettings() settings.Edge {
 	s.Peers = []settings.Peer{{ID: SouthNode, Raft: s.Raft, Forward: s.Forward, Gossip: s.Gossip}}
 	s.Identity = l.identityFiles(SouthNode)
 	s.DataRingFile, s.RingFile, s.GossipKeyFile = l.rel(South+".data.ring"), l.rel(South+".ring"), l.rel(South+".gossip")
-	s.Policy.CutAge = demoCutAge
+	s.Policy.CutAge, s.SandboxClock = demoCutAge, clock
 	return s
 }
 
@@ -80,7 +80,7 @@ func (p *Plant) StartSouth(ctx context.Context) error {
 	if err := os.MkdirAll(p.SouthDir(), 0o700); err != nil {
 		return fmt.Errorf("make node directory: %w", err)
 	}
-	if err := settings.Write(config, p.southSettings()); err != nil {
+	if err := settings.Write(config, p.southSettings(p.sandboxClock())); err != nil {
 		return err
 	}
 	proc, err := launch(p.binary, SouthNode, p.logFile(SouthNode), args...)
@@ -100,7 +100,7 @@ func (p *Plant) StartSouth(ctx context.Context) error {
 	if err := apiclient.Await(ctx, func(ctx context.Context) error { _, err := node.Members(ctx); return err }); err != nil {
 		return fmt.Errorf("%s does not follow the centre: %w: see %s", SouthNode, err, proc.log)
 	}
-	if err := catchUp(ctx, node); err != nil {
+	if err := p.catchUp(ctx, node); err != nil {
 		return err
 	}
 	p.SouthFounded = true
