@@ -26,7 +26,9 @@ type monitors struct {
 func (n *Node) startMonitors(ctx context.Context) {
 	n.wg.Go(func() { n.watch(ctx) })
 	n.wg.Go(func() { n.watchAhead(ctx) })
-	n.wg.Go(func() { n.deliverAlarms(ctx) })
+	if n.cfg.Sandbox == nil { // a sandbox's receivers may be production's
+		n.wg.Go(func() { n.deliverAlarms(ctx) })
+	}
 }
 
 // ofRegion reports whether every node raises the alarm alike, so that the leader speaks for all.

@@ -29,6 +29,7 @@ type Config struct {
 	// false: this node does not know yet. Nil: they are the same.
 	RegionTime func(time.Time) (time.Time, bool)
 	// Sandbox says that region time may be far from the machine's clock, which a NAS still follows.
+	// Nothing is proxied.
 	Sandbox bool
 
 	// RefreshEvery is how often the NAS registry is looked at without being told.

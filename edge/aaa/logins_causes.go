@@ -42,6 +42,7 @@ var rejectCauses = [numReasons]cause{
 	RejectEAP:          rejection(RejectEAP, "EAP failed: the device distrusts the certificate, or uses neither PEAP with MS-CHAPv2 nor TTLS with PAP."),
 	RejectByHome:       rejection(RejectByHome, "The request was proxied, and the home server refused it."),
 	RejectBound:        rejection(RejectBound, "The subscription is bound to another MAC address or line: reset the binding on the customer's page."),
+	RejectSandbox:      rejection(RejectSandbox, "The login belongs to a proxy route, and a sandbox asks no home server."),
 	RejectOther:        rejection(RejectOther, "The region is not taking logins, as when it waits for a new epoch: see its alarms."),
 }
 

@@ -53,6 +53,8 @@ func (h *Handler) forwardLogin(req *radius.Request, w *radius.Responder, kind at
 		return false
 	case h.stale(req.Received) && !to.inRealm(req): // the login may be new here
 		h.dropAuth(w, DropStale)
+	case h.cfg.Sandbox:
+		h.reject(req, w, RejectSandbox)
 	default:
 		go h.relayLogin(s, to, req, w)
 	}
@@ -110,6 +112,10 @@ func (h *Handler) forwardAccounting(req *radius.Request, w *radius.Responder, a 
 			return true
 		}
 	}
+	if h.cfg.Sandbox {
+		h.answer(w, radius.CodeAccountingResponse, nil)
+		return true
+	}
 	out := proxy.RequestOf(req)
 	out.Attributes = without(out.Attributes, func(t attr.Type, v []byte) bool { return t == attr.Class && bytes.Equal(v, mark) })
 	go func() {
@@ -134,7 +140,7 @@ func proxyMark(l attr.List) []byte {
 
 // relay waits for a home server's reply, and logs why there is none.
 func (h *Handler) relay(s *realmSnapshot, to *route, req proxy.Request) (proxy.Reply, bool) {
-	if to.pool == nil { // refresh has logged why
+	if to.pool == nil { // a sandbox, or refresh has logged why
 		return proxy.Reply{}, false
 	}
 	reply, err := to.pool.Forward(s.life, req)

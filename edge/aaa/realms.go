@@ -57,7 +57,7 @@ type realmSnapshot struct {
 type route struct {
 	name    string
 	setting *realm.Route
-	pool    *proxy.Pool // nil if a secret does not open
+	pool    *proxy.Pool // nil in a sandbox, or if a secret does not open
 }
 
 func newRealms(h *Handler, opener Opener) (*realms, error) {
@@ -163,7 +163,9 @@ func (r *realms) openRoutes(next *realmSnapshot) error {
 	next.routes, next.byRealm = map[string]*route{}, map[string]*route{}
 	for name, stored := range r.routes.All() {
 		to := r.snap.Load().routes[name]
-		if to == nil || to.setting != stored || to.pool == nil {
+		if r.h.cfg.Sandbox {
+			to = &route{name: name, setting: stored}
+		} else if to == nil || to.setting != stored || to.pool == nil {
 			pool, err := r.openPool(name, stored)
 			if err != nil {
 				faults = append(faults, fmt.Errorf("proxy route %s: %w", name, err))

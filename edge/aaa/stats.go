@@ -43,10 +43,11 @@ const (
 	RejectSuspended
 	RejectOverLimit
 	RejectPoolFull
-	RejectEAP    // the conversation failed before a password was checked
-	RejectByHome // a home server refused a proxied login
-	RejectBound  // the subscription is bound to another MAC address or line
-	numReasons   // of both lists
+	RejectEAP     // the conversation failed before a password was checked
+	RejectByHome  // a home server refused a proxied login
+	RejectBound   // the subscription is bound to another MAC address or line
+	RejectSandbox // the login would have been proxied
+	numReasons    // of both lists
 )
 
 // maxNewerRejects is the length of Stats.NewerRejects. It leaves room, because an exported array cannot grow.
@@ -57,7 +58,7 @@ func (r Reject) String() string {
 	names := [numReasons]string{
 		"unknown", "password", "no_user_name", "no_credential", "method", "no_nt_hash", "malformed", "terminated", "barred", "unpaid",
 		"no_balance", "session_limit", "backlog", "no_offering", "destination", "barred_zone", "moving", "no_service", "maximum_cost", "other",
-		"paused", "suspended", "over_limit", "pool_full", "eap", "home_server", "bound",
+		"paused", "suspended", "over_limit", "pool_full", "eap", "home_server", "bound", "sandbox",
 	}
 	if r >= numReasons {
 		r = RejectOther
@@ -93,6 +94,8 @@ func (r Reject) Message() string {
 		return "This service is suspended. Please pay your overdue invoices."
 	case RejectOverLimit:
 		return "The credit limit is exceeded. Please make a payment."
+	case RejectSandbox:
+		return "This is a sandbox, which asks no home server."
 	case RejectBound:
 		return "This login is bound to another device or line. Please contact your operator."
 	case RejectUnpaid:

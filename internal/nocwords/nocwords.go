@@ -71,6 +71,7 @@ var reasons = map[string]string{
 	"no_balance":               web.Mark("The balance is used up"),
 	"session_limit":            web.Mark("Session limit reached"),
 	"backlog":                  web.Mark("The backlog for the centre is full"),
+	"sandbox":                  web.Mark("A sandbox proxies no login"),
 	"bound":                    web.Mark("Bound to another device or line"),
 	"pool_full":                web.Mark("The address pool is full"),
 	"no_offering":              web.Mark("No plan is in force"),
