@@ -33,6 +33,7 @@ import (
 	"meridian/central/office/housekeeping"
 	"meridian/central/office/inbox"
 	"meridian/central/office/intake"
+	"meridian/central/office/internal/outbox"
 	"meridian/central/office/internal/sandbox"
 	"meridian/central/office/internal/simulation"
 	"meridian/central/office/invoiceforms"
@@ -111,6 +112,7 @@ func Register(env *feature.Env) (*Office, error) { //nolint:funlen // a list
 	platform.Register(env)
 	projector := projection.Register(env)
 	sandbox.Register(env)
+	outbox.Register(env)
 	restored.Register(env)
 	auditExports(env)
 	backups.Register(env)

@@ -73,7 +73,7 @@ func ctlCommand() *cobra.Command {
 	cmd.AddCommand(group("invoice", "Work with invoices and notes", append(c.invoiceCommands(), c.invoiceForms()...)...))
 	cmd.AddCommand(c.books(), c.series(), c.reports())
 	cmd.AddCommand(c.regionalCredential())
-	cmd.AddCommand(c.billing(), c.clock())
+	cmd.AddCommand(c.billing(), c.clock(), c.outbox())
 	return cmd
 }
 

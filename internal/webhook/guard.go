@@ -1,6 +1,7 @@
 package webhook
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"net"
@@ -19,9 +20,14 @@ const MaxURL = 2000
 // ErrPrivate is wrapped by each refusal of an address that is not public.
 var ErrPrivate = errors.New("not a public address, and the configuration does not allow it")
 
+// ErrSandbox is the refusal of every connection in a sandbox.
+var ErrSandbox = errors.New("a sandbox connects to no outside service: its outbox has what would have been sent")
+
 // Guard decides which addresses may be called: the public ones, and those in Allowed.
 type Guard struct {
 	Allowed []netip.Prefix
+	// Sandbox makes Client and Dialer refuse every address. Check and CheckURL judge as in production.
+	Sandbox bool
 }
 
 // Blocks of IANA's special-purpose registries that package netip counts as global unicast.
@@ -88,6 +94,14 @@ func (g Guard) Client(timeout time.Duration) *http.Client {
 
 // Dialer returns a dialer that checks each address just before it connects.
 func (g Guard) Dialer(timeout time.Duration) *net.Dialer {
+	if g.Sandbox { // not even a name is looked up
+		return &net.Dialer{
+			Control: func(string, string, syscall.RawConn) error { return ErrSandbox },
+			Resolver: &net.Resolver{PreferGo: true, Dial: func(context.Context, string, string) (net.Conn, error) {
+				return nil, ErrSandbox
+			}},
+		}
+	}
 	return &net.Dialer{Timeout: timeout, Control: func(_, address string, _ syscall.RawConn) error {
 		target, err := netip.ParseAddrPort(address)
 		if err != nil {

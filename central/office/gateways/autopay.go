@@ -241,6 +241,9 @@ func (s *service) charge(ctx context.Context, r *jobs.Run) error {
 	if err != nil {
 		return err
 	}
+	if s.simulated(p.gateway) {
+		return s.bookTest(ctx, p.link, n, string(p.token) == testToken+dispute)
+	}
 	return s.book(ctx, p.gateway.ID, n)
 }
 

@@ -23,6 +23,7 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/office/gateways/provider"
 	"meridian/central/office/intake"
+	"meridian/central/office/internal/outbox"
 	"meridian/central/store"
 	"meridian/internal/money"
 	"meridian/internal/webhook"
@@ -58,7 +59,7 @@ type service struct {
 
 // Register adds the routes, pages and jobs.
 func Register(env *feature.Env, c *customers.Service, payments *intake.Service) {
-	s := &service{Env: env, intake: payments, guard: webhook.Guard{Allowed: env.Outside.PrivateTargets}}
+	s := &service{Env: env, intake: payments, guard: outbox.Guard(env)}
 	s.client = s.guard.Client(callTimeout)
 	s.routes()
 	s.publicRoutes()
@@ -137,8 +138,16 @@ func isTestKey(key string) bool {
 	return strings.HasPrefix(key, "test_") || strings.Contains(key, "k_test_")
 }
 
+// provider returns the test gateway for every gateway of a sandbox.
 func (s *service) provider(g gateway) provider.Provider {
-	cfg := provider.Config{Settings: g.settings, Client: s.client, Now: s.Now, AllowTest: s.Outside.TestGateway}
+	if s.Sandbox != nil && g.Kind != kindTest {
+		return testGateway{step: s.ownProvider(g).Step}
+	}
+	return s.ownProvider(g)
+}
+
+func (s *service) ownProvider(g gateway) provider.Provider {
+	cfg := provider.Config{Settings: g.settings, Client: s.client, Now: s.Wall, AllowTest: s.Outside.TestGateway}
 	switch g.Kind {
 	case kindStripe:
 		return provider.Stripe{Config: cfg}
@@ -147,7 +156,7 @@ func (s *service) provider(g gateway) provider.Provider {
 	case kindPaymob:
 		return provider.Paymob{Config: cfg}
 	}
-	return testGateway{}
+	return testGateway{step: provider.Paymob{}.Step}
 }
 
 func (s *service) savesCards(g gateway) bool {

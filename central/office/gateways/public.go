@@ -92,6 +92,7 @@ type payerView struct {
 	amount, invoice string
 	pay, offerSave  bool
 	test, waiting   bool
+	testCard        bool // the test gateway saves the card
 	back            string
 }
 
@@ -201,6 +202,9 @@ func (s *service) checkout(ctx context.Context, v visit, consent bool, back stri
 	l := v.link
 	l.SaveCard = l.SaveCard && consent
 	target, saves := strings.CutPrefix(l.CheckoutURL, saveMark)
+	if s.Sandbox != nil && !strings.HasPrefix(target, testPath) { // a real checkout, which came with a backup
+		target = ""
+	}
 	if target != "" && saves == l.SaveCard && l.Reason == "" && s.Now().Sub(l.OpenedAt) <= checkoutReuse {
 		return target, nil
 	}

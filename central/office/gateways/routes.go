@@ -34,4 +34,10 @@ func (s *service) routes() {
 	api.Post(s.API, account("/payment-links", "create-payment-link", "Create a payment link for an account or one of its invoices"), s.createLink)
 	api.Post(s.API, account("/payment-links/{link}/cancel", "cancel-payment-link", "Cancel a payment link, or an automatic payment whose outcome is unknown"), s.cancelLink)
 	api.Post(s.API, account("/saved-card/remove", "remove-saved-card", "Forget the saved card and stop automatic payments"), s.removeCardRoute)
+	api.Post(s.API, account("/test-card", "save-test-card",
+		"In a sandbox, save a card whose charges are approved, declined or disputed"), s.saveTestCard)
+	reversal := account("/payment-links/{link}/test-reversal", "reverse-test-payment",
+		"In a sandbox, dispute or refund a card payment")
+	reversal.Permission = access.PaymentsReverse
+	api.Post(s.API, reversal, s.reverseTest)
 }

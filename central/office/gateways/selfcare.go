@@ -8,9 +8,9 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/outbox"
 	"meridian/central/store"
 	"meridian/internal/money"
-	"meridian/internal/webhook"
 )
 
 // maxUnpaidPerDay bounds the payments that a customer starts and leaves unpaid, as someone does who tests stolen cards.
@@ -21,7 +21,7 @@ type SelfCare struct{ s *service }
 
 // NewSelfCare registers nothing: the routes of Register book the payments.
 func NewSelfCare(env *feature.Env) SelfCare {
-	guard := webhook.Guard{Allowed: env.Outside.PrivateTargets}
+	guard := outbox.Guard(env)
 	return SelfCare{&service{Env: env, guard: guard, client: guard.Client(callTimeout)}}
 }
 

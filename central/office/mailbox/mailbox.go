@@ -14,6 +14,7 @@ import (
 	"meridian/central/office/customers"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/loop"
+	"meridian/central/office/internal/outbox"
 	"meridian/central/office/internal/readtx"
 	"meridian/central/office/jobs"
 	"meridian/central/office/notify"
@@ -40,12 +41,14 @@ type service struct {
 
 // Register adds the routes, the pages, the polling loop and the messages about tickets.
 func Register(env *feature.Env, people *customers.Service, desk *tickets.Service, deskPages *ticketpages.Pages, messages *notify.Service, links Links) {
-	s := &service{env, people, desk, messages, links, webhook.Guard{Allowed: env.Outside.PrivateTargets}}
+	s := &service{env, people, desk, messages, links, outbox.Guard(env)}
 	s.routes()
 	registerPages(env.Console)
 	deskPages.AddCard(ticketCard)
 	desk.OnChange(s.onChange)
-	loop.Start(env, loop.Loop{Name: "poll the support mailbox", RealTime: true, Every: time.Second, Step: s.pollIfDue})
+	if env.Sandbox == nil {
+		loop.Start(env, loop.Loop{Name: "poll the support mailbox", RealTime: true, Every: time.Second, Step: s.pollIfDue})
+	}
 	env.Jobs.Register(jobs.Kind{Name: sendJob, Run: s.sendToStranger})
 	env.Jobs.ScheduleChore(jobs.Kind{Name: "mailbox.purge", Run: jobs.Steps(s.purge)}, jobs.Every(24*time.Hour))
 	people.Hold(customers.Holder{Name: "incoming_mail", Export: s.export, Erase: erase})

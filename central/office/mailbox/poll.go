@@ -13,6 +13,7 @@ import (
 	"meridian/central/store"
 	"meridian/internal/mailin"
 	"meridian/internal/send"
+	"meridian/internal/webhook"
 )
 
 const (
@@ -57,6 +58,9 @@ func (s *service) pollIfDue(ctx context.Context) error {
 
 // open returns the folder and the messages that wait in it.
 func (s *service) open(ctx context.Context, b *box) (*mailin.Folder, []uint32, error) {
+	if s.Sandbox != nil {
+		return nil, nil, webhook.ErrSandbox
+	}
 	password, err := s.DataKey.Open(secretPurpose, "", b.Secret)
 	if err != nil {
 		return nil, nil, err
@@ -86,9 +90,9 @@ func (s *service) poll(ctx context.Context, b *box) (failure error) {
 	if b.UIDValidity != int64(folder.End.Validity) {
 		b.UIDValidity, b.UIDNext = int64(folder.End.Validity), int64(folder.End.Next)
 	}
-	next, began := folder.End.Next, time.Now()
+	next, began := folder.End.Next, time.Now() //meridian:wallclock
 	for _, uid := range uids {
-		if time.Since(began) > pollBudget || ctx.Err() != nil {
+		if time.Since(began) > pollBudget || ctx.Err() != nil { //meridian:wallclock
 			next = min(next, uid)
 			break
 		}
@@ -120,6 +124,10 @@ func (s *service) take(ctx context.Context, folder *mailin.Folder, uid uint32, c
 }
 
 func (s *service) pollNow(ctx context.Context, tx store.Tx, c *api.Call, _ struct{}) (struct{}, error) {
+	if s.Sandbox != nil {
+		return struct{}{}, fault.New(fault.Conflict, "", "", "a sandbox reads no mailbox",
+			"deliver a raw e-mail with POST /v1/mailbox/messages")
+	}
 	b, err := load(ctx, tx)
 	if err != nil {
 		return struct{}{}, err

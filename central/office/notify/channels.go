@@ -16,6 +16,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/store"
 	"meridian/internal/send"
+	"meridian/internal/webhook"
 )
 
 const secretPurpose = "notification channel"
@@ -69,12 +70,15 @@ func checkChannel(c Channel) error {
 	return nil
 }
 
-func storedChannels(ctx context.Context, tx store.Tx) (map[Channel]*channel, error) {
+func (s *Service) storedChannels(ctx context.Context, tx store.Tx) (map[Channel]*channel, error) {
 	rows, err := db.Rows[struct {
 		Channel  Channel
 		Settings string
 		Secret   []byte
 	}](ctx, tx, "read channels", `SELECT channel, settings, secret FROM notification_channels`)
+	if err == nil && len(rows) == 0 && s.env.Sandbox != nil {
+		return sandboxChannels(), nil
+	}
 	out := map[Channel]*channel{}
 	for _, r := range rows {
 		c := &channel{name: r.Channel, sealed: r.Secret}
@@ -176,7 +180,7 @@ func (s *Service) setChannel(ctx context.Context, tx store.Tx, call *api.Call, i
 	if err := checkChannel(in.Channel); err != nil {
 		return out, err
 	}
-	stored, err := storedChannels(ctx, tx)
+	stored, err := s.storedChannels(ctx, tx)
 	if err != nil {
 		return out, err
 	}
@@ -214,8 +218,8 @@ func (s *Service) setChannel(ctx context.Context, tx store.Tx, call *api.Call, i
 	return c.view(), err
 }
 
-func listChannels(ctx context.Context, tx store.Tx) (out api.List[NotificationChannel], err error) {
-	stored, err := storedChannels(ctx, tx)
+func (s *Service) listChannels(ctx context.Context, tx store.Tx) (out api.List[NotificationChannel], err error) {
+	stored, err := s.storedChannels(ctx, tx)
 	if err != nil {
 		return out, err
 	}
@@ -256,13 +260,16 @@ func (s *Service) testChannel(ctx context.Context, _ *api.Call, in ChannelTest) 
 	if err := checkChannel(in.Channel); err != nil {
 		return out, err
 	}
-	stored, err := store.Read(ctx, s.env.DB, "notify.test", storedChannels)
+	stored, err := store.Read(ctx, s.env.DB, "notify.test", s.storedChannels)
 	if err != nil {
 		return out, err
 	}
 	c := stored[in.Channel]
 	if c == nil {
 		return out, fault.New(fault.Conflict, "channel", string(in.Channel), "the channel is not set up", "save its settings first")
+	}
+	if s.env.Sandbox != nil {
+		return ChannelTestResult{Error: webhook.ErrSandbox.Error()}, nil
 	}
 	if in.To == "" && c.name != Telegram {
 		return out, fault.Bad("to", "", "the test has no recipient", "enter your own address or number")

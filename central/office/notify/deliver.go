@@ -52,7 +52,7 @@ func (s *Service) serve(ctx context.Context) {
 	workers := map[Channel][]chan<- *channel{Email: {worker(s.drain)}, SMS: {worker(s.drain)}, Telegram: {worker(s.drain), worker(links.poll)}}
 	polls := 0
 	step := func(ctx context.Context) error {
-		stored, err := store.Read(ctx, s.env.DB, "notify.poll", storedChannels)
+		stored, err := store.Read(ctx, s.env.DB, "notify.poll", s.storedChannels)
 		for name, c := range stored {
 			for _, turns := range workers[name] {
 				select {
@@ -92,7 +92,7 @@ func (s *Service) drain(ctx context.Context, c *channel) error {
 	for name := c.name; ctx.Err() == nil; {
 		var batch []row
 		err := s.env.DB.Do(ctx, "notify.claim", func(ctx context.Context, tx store.Tx) error {
-			stored, err := storedChannels(ctx, tx)
+			stored, err := s.storedChannels(ctx, tx)
 			if batch, c = nil, stored[name]; c != nil {
 				batch, err = s.claim(ctx, tx, c)
 			}
@@ -114,15 +114,21 @@ func (s *Service) drain(ctx context.Context, c *channel) error {
 	return nil
 }
 
-// claim leases due messages. It returns them as they were before.
-func (s *Service) claim(ctx context.Context, tx store.Tx, c *channel) ([]row, error) {
+// due locks the messages that are due, and that quiet hours do not hold.
+func (s *Service) due(ctx context.Context, tx store.Tx, c *channel, limit int) ([]row, error) {
 	now, lowest := s.env.Now(), bulk
 	if _, quiet := c.quietUntil(now.In(s.zone)); quiet && c.Enabled {
 		lowest = immediate
 	}
-	batch, err := db.Rows[row](ctx, tx, "due messages", `SELECT `+rowColumns+`, sending, attempts, error FROM notifications
+	return db.Rows[row](ctx, tx, "due messages", `SELECT `+rowColumns+`, sending, attempts, error FROM notifications
 		WHERE channel = $1 AND state = 'queued' AND priority <= $2 AND due_at <= $3 ORDER BY priority, due_at LIMIT $4 FOR UPDATE SKIP LOCKED`,
-		string(c.name), lowest, now, atOnce)
+		string(c.name), lowest, now, limit)
+}
+
+// claim leases due messages. It returns them as they were before.
+func (s *Service) claim(ctx context.Context, tx store.Tx, c *channel) ([]row, error) {
+	now := s.env.Now()
+	batch, err := s.due(ctx, tx, c, atOnce)
 	for i := 0; err == nil && i < len(batch); i++ {
 		_, err = db.Exec(ctx, tx, "lease a message", `UPDATE notifications SET sending = true, due_at = $4 WHERE key = $1 AND customer = $2 AND channel = $3`,
 			batch[i].Key, batch[i].Customer, string(c.name), now.Add(lease))
@@ -130,8 +136,8 @@ func (s *Service) claim(ctx context.Context, tx store.Tx, c *channel) ([]row, er
 	return batch, err
 }
 
-// attempt sends a message, unless there is a reason not to. It counts a try in r.
-func (s *Service) attempt(ctx context.Context, c *channel, r *row) outcome {
+// withheld returns the outcome of a message that is not to be sent any more, or else the zero outcome.
+func (s *Service) withheld(c *channel, r *row) outcome {
 	switch expired := s.env.Now().After(r.ExpiresAt); {
 	case r.Sending: // a server stopped while it had the lease
 		return outcome{state: Failed, reason: Unconfirmed}
@@ -141,6 +147,14 @@ func (s *Service) attempt(ctx context.Context, c *channel, r *row) outcome {
 		return outcome{Failed, Expired, r.Error}
 	case expired:
 		return outcome{state: Skipped, reason: Expired}
+	}
+	return outcome{}
+}
+
+// attempt sends a message, unless there is a reason not to. It counts a try in r.
+func (s *Service) attempt(ctx context.Context, c *channel, r *row) outcome {
+	if o := s.withheld(c, r); o.state != "" {
+		return o
 	}
 	ctx, cancel := context.WithTimeout(ctx, sendTimeout)
 	defer cancel()
@@ -177,7 +191,7 @@ func (s *Service) prepare(ctx context.Context, r *row) (l *letter, reason string
 	if reason := to.refuses(r.Channel, r.Priority == marketing); reason != "" {
 		return nil, reason, nil
 	}
-	l = &letter{subject: withName(r.Subject, to.Name), text: withName(r.Body, to.Name), unsubscribe: r.Unsubscribe}
+	l = letterOf(r, to)
 	if err := s.unseal(ctx, r, l); err != nil {
 		return nil, "", err
 	}
@@ -187,6 +201,10 @@ func (s *Service) prepare(ctx context.Context, r *row) (l *letter, reason string
 	file, err := s.invoicePDF(ctx, r.Invoice)
 	l.files = []mail.Attachment{file}
 	return l, "", err
+}
+
+func letterOf(r *row, to *recipient) *letter {
+	return &letter{subject: withName(r.Subject, to.Name), text: withName(r.Body, to.Name), unsubscribe: r.Unsubscribe}
 }
 
 func withName(text, name string) string { return strings.ReplaceAll(text, "{name}", name) }

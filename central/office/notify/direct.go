@@ -13,7 +13,7 @@ import (
 // SendSecret makes one attempt to send a text with a secret, such as a one-time code. It passes by the queue, the log,
 // quiet hours and the customer's preferences. Its error holds neither the address nor the secret.
 func (s *Service) SendSecret(ctx context.Context, by Channel, to, subject, text, secret string) error {
-	stored, err := store.Read(ctx, s.env.DB, "notify.secret", storedChannels)
+	stored, err := store.Read(ctx, s.env.DB, "notify.secret", s.storedChannels)
 	if err != nil {
 		return err
 	}

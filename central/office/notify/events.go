@@ -98,7 +98,7 @@ func (s *Service) onEvent(ctx context.Context, tx store.Tx, e events.Event) erro
 			return err
 		}
 	}
-	stored, err := storedChannels(ctx, tx)
+	stored, err := s.storedChannels(ctx, tx)
 	if err != nil {
 		return err
 	}

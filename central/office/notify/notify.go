@@ -7,6 +7,7 @@ package notify
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"meridian/central/office/customers"
@@ -80,8 +81,14 @@ type Service struct {
 func Register(env *feature.Env, people *customers.Service, documents *invoices.Service, forms *invoiceforms.Service) *Service {
 	s := &Service{env: env, customers: people, invoices: documents, forms: forms, zone: tz.Of(env.Installation)}
 	s.routes()
-	env.Events.ConsumeIf("notify.event", followed(), `EXISTS (SELECT 1 FROM notification_channels WHERE enabled)`, s.onEvent)
-	env.Run(s.serve)
+	wanted := `EXISTS (SELECT 1 FROM notification_channels WHERE enabled)`
+	if env.Sandbox != nil {
+		wanted = `(` + wanted + ` OR NOT EXISTS (SELECT 1 FROM notification_channels))` // see sandboxChannels
+		s.serveSandbox()
+	} else {
+		env.Run(s.serve)
+	}
+	env.Events.ConsumeIf("notify.event", followed(), wanted, s.onEvent)
 	people.Hold(customers.Holder{Name: "notifications", Export: s.export, Erase: erase})
 	return s
 }
@@ -173,7 +180,8 @@ func (s *Service) WithdrawConsent(ctx context.Context, tx store.Tx, customer str
 
 // Enabled lists the channels that are set up and on.
 func (s *Service) Enabled(ctx context.Context, tx store.Tx) ([]Channel, error) {
-	return db.Values[Channel](ctx, tx, "enabled channels", `SELECT channel FROM notification_channels WHERE enabled ORDER BY channel`)
+	stored, err := s.storedChannels(ctx, tx)
+	return slices.DeleteFunc(Channels(), func(c Channel) bool { return stored[c] == nil || !stored[c].Enabled }), err
 }
 
 // Counts returns how many messages with a key are in each state.

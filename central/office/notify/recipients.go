@@ -5,7 +5,6 @@ import (
 	"crypto/rand"
 	"crypto/sha256"
 	"encoding/hex"
-	"errors"
 	"slices"
 	"strings"
 	"time"
@@ -30,21 +29,35 @@ type recipient struct {
 }
 
 func (s *Service) recipient(ctx context.Context, tx store.Tx, customer string) (*recipient, error) {
-	found, err := s.customers.Unmasked(ctx, tx, []string{customer})
+	found, err := s.recipients(ctx, tx, []string{customer})
+	if err == nil && found[customer] == nil {
+		return nil, fault.Missing("id", customer, "the customer", "find the id in the list of customers")
+	}
+	return found[customer], err
+}
+
+// recipients leaves out the customers that do not exist.
+func (s *Service) recipients(ctx context.Context, tx store.Tx, ids []string) (map[string]*recipient, error) {
+	found, err := s.customers.Unmasked(ctx, tx, ids)
 	if err != nil {
 		return nil, err
 	}
-	if found[customer] == nil {
-		return nil, fault.Missing("id", customer, "the customer", "find the id in the list of customers")
+	out := make(map[string]*recipient, len(found))
+	for id, record := range found {
+		out[id] = &recipient{Record: record}
 	}
-	stored, err := db.Row[struct {
-		Muted []Channel
-		Chat  []byte
-	}](ctx, tx, "read preferences", `SELECT muted, chat FROM notification_recipients WHERE customer = $1`, customer)
-	if err != nil && !errors.Is(err, store.ErrNotFound) {
-		return nil, err
+	stored, err := db.Rows[struct {
+		Customer string
+		Muted    []Channel
+		Chat     []byte
+	}](ctx, tx, "read preferences",
+		`SELECT customer, muted, chat FROM notification_recipients WHERE customer = ANY($1::TEXT[])`, ids)
+	for _, p := range stored {
+		if r := out[p.Customer]; r != nil {
+			r.muted, r.chat = p.Muted, p.Chat
+		}
 	}
-	return &recipient{found[customer], stored.Muted, stored.Chat}, nil
+	return out, err
 }
 
 func (r *recipient) hasAddress(c Channel) bool {
@@ -156,7 +169,7 @@ func (s *Service) makeLink(ctx context.Context, tx store.Tx, c *api.Call, in cus
 	if r.ErasedAt != nil {
 		return out, fault.New(fault.Conflict, "id", in.ID, "the customer's personal data has been erased", "create a new customer")
 	}
-	stored, err := storedChannels(ctx, tx)
+	stored, err := s.storedChannels(ctx, tx)
 	if err != nil {
 		return out, err
 	}
@@ -193,12 +206,12 @@ type linker struct {
 
 // poll connects the chats that have opened a link. It calls Telegram only while a link is open.
 func (l *linker) poll(ctx context.Context, c *channel) (err error) {
-	if !c.Enabled || time.Now().Before(l.paused) {
+	if !c.Enabled || time.Now().Before(l.paused) { //meridian:wallclock
 		return nil
 	}
 	defer func() {
 		if err != nil {
-			l.paused = time.Now().Add(10 * time.Second)
+			l.paused = time.Now().Add(10 * time.Second) //meridian:wallclock
 		}
 	}()
 	open, err := store.Read(ctx, l.env.DB, "notify.links", func(ctx context.Context, tx store.Tx) (bool, error) {
@@ -207,7 +220,7 @@ func (l *linker) poll(ctx context.Context, c *channel) (err error) {
 	if err != nil {
 		return err
 	}
-	token, err := l.secretOf(c)
+	token, err := l.secretToConnect(c)
 	if token != l.token || !open { // Telegram may renumber its updates after a quiet week
 		l.token, l.offset = token, 0
 	}

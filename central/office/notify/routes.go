@@ -24,7 +24,7 @@ func (s *Service) routes() {
 		return o
 	}
 	readtx.Get(s.env, setup("notification-channels", "list-notification-channels", "List the channels and their queues", ""),
-		readtx.Plain(listChannels))
+		readtx.Plain(s.listChannels))
 	api.Post(a, setup("notification-channels/{channel}", "set-notification-channel", "Set up a channel", "Only later events are sent."), s.setChannel)
 	api.Query(a, setup("notification-channels/{channel}/test", "test-notification-channel", "Send a test message",
 		"It uses the stored settings, also if the channel is off."), s.testChannel)

@@ -6,10 +6,12 @@ import (
 	"strings"
 	"sync"
 
+	"meridian/central/office/internal/outbox"
 	"meridian/internal/send/httpsms"
 	"meridian/internal/send/mail"
 	"meridian/internal/send/smpp"
 	"meridian/internal/send/telegram"
+	"meridian/internal/webhook"
 )
 
 // letter is a message that is ready to go.
@@ -33,9 +35,20 @@ func (c *channel) httpGateway(secret string) httpsms.Config {
 
 func (c *channel) bot(secret string) telegram.Bot { return telegram.Bot{Token: secret, URL: c.URL} }
 
+// secretToConnect returns a channel's secret to those who connect with it, and refuses them in a sandbox.
+func (s *Service) secretToConnect(c *channel) (string, error) {
+	if s.env.Sandbox != nil {
+		return "", webhook.ErrSandbox
+	}
+	return s.secretOf(c)
+}
+
 // transmit makes one attempt. Package send explains its errors.
 func (s *Service) transmit(ctx context.Context, c *channel, l *letter) error {
-	secret, err := s.secretOf(c)
+	if s.env.Sandbox != nil {
+		return outbox.Send(ctx, s.env, l.item(c.name))
+	}
+	secret, err := s.secretToConnect(c)
 	switch {
 	case err != nil:
 		return err
@@ -58,7 +71,7 @@ func (s *Service) transmit(ctx context.Context, c *channel, l *letter) error {
 
 // checkBot proves that the token works and belongs to the bot that links name.
 func (s *Service) checkBot(ctx context.Context, c *channel) error {
-	secret, err := s.secretOf(c)
+	secret, err := s.secretToConnect(c)
 	if err != nil {
 		return err
 	}

@@ -13,7 +13,7 @@ type StaffMailer func(ctx context.Context, to, subject, text string, file mail.A
 
 // StaffMailer returns a sender on the e-mail channel, or a fault if that channel is off.
 func (s *Service) StaffMailer(ctx context.Context, tx store.Tx) (StaffMailer, error) {
-	stored, err := storedChannels(ctx, tx)
+	stored, err := s.storedChannels(ctx, tx)
 	if err != nil {
 		return nil, err
 	}

@@ -49,7 +49,7 @@ type sealedLetter struct {
 
 // Tell queues a notice on every channel that reaches the customer, in the customer's language.
 func (s *Service) Tell(ctx context.Context, tx store.Tx, n Notice) error {
-	t, o, channels, err := topicChannels(ctx, tx, &n)
+	t, o, channels, err := s.topicChannels(ctx, tx, &n)
 	if err != nil || len(channels) == 0 {
 		return err
 	}
@@ -93,7 +93,7 @@ func (s *Service) Tell(ctx context.Context, tx store.Tx, n Notice) error {
 // the log and quiet hours. It is nil if e-mail or the topic is off. An empty language stands for the channel's.
 func (s *Service) MailTo(ctx context.Context, tx store.Tx, address, language string, n Notice, files ...mail.Attachment) (func(context.Context) error, error) {
 	n.Only = Email
-	t, o, channels, err := topicChannels(ctx, tx, &n)
+	t, o, channels, err := s.topicChannels(ctx, tx, &n)
 	if err != nil || len(channels) == 0 {
 		return nil, err
 	}
@@ -105,10 +105,10 @@ func (s *Service) MailTo(ctx context.Context, tx store.Tx, address, language str
 }
 
 // topicChannels returns a notice's topic, and the channels that are on for it.
-func topicChannels(ctx context.Context, tx store.Tx, n *Notice) (t *topic, o overrides, on []*channel, err error) {
+func (s *Service) topicChannels(ctx context.Context, tx store.Tx, n *Notice) (t *topic, o overrides, on []*channel, err error) {
 	t = topicNamed(n.Topic)
 	invariant.Check(t != nil, "there is no topic %s", n.Topic)
-	stored, err := storedChannels(ctx, tx)
+	stored, err := s.storedChannels(ctx, tx)
 	if err != nil || len(stored) == 0 {
 		return t, o, nil, err
 	}
@@ -157,9 +157,14 @@ func (s *Service) unseal(ctx context.Context, r *row, l *letter) error {
 	if len(r.Sealed) == 0 {
 		return nil
 	}
-	texts, err := store.Read(ctx, s.env.DB, "notify.unseal", func(ctx context.Context, tx store.Tx) (map[string]string, error) {
-		return s.customers.OpenTexts(ctx, tx, r.Customer, map[string][]byte{letterPurpose: r.Sealed})
+	_, err := store.Read(ctx, s.env.DB, "notify.unseal", func(ctx context.Context, tx store.Tx) (struct{}, error) {
+		return struct{}{}, s.unsealTx(ctx, tx, r, l)
 	})
+	return err
+}
+
+func (s *Service) unsealTx(ctx context.Context, tx store.Tx, r *row, l *letter) error {
+	texts, err := s.customers.OpenTexts(ctx, tx, r.Customer, map[string][]byte{letterPurpose: r.Sealed})
 	if err != nil {
 		return err
 	}

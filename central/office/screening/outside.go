@@ -9,6 +9,7 @@ import (
 
 	"meridian/central/office/customers"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/outbox"
 	"meridian/central/office/jobs"
 	"meridian/central/office/postpaid"
 	"meridian/central/store"
@@ -98,7 +99,12 @@ func (s *Service) call(ctx context.Context, id string, q *question, suggested st
 	if err != nil {
 		return d, err
 	}
-	reply, err := webhook.Post(ctx, s.client, q.policy.URL, webhook.Message{ID: id, At: s.env.Now(), Body: body}, secret)
+	if s.env.Sandbox != nil { // the check continues as when the service does not respond
+		return d, cmp.Or(outbox.Send(ctx, s.env, outbox.Item{Key: id, Kind: outbox.Partner, Customer: f.ID,
+			Topic:   "credit_check.requested",
+			Content: outbox.Content{To: outbox.Host(q.policy.URL), Text: string(body), Private: true}}), webhook.ErrSandbox)
+	}
+	reply, err := webhook.Post(ctx, s.client, q.policy.URL, webhook.Message{ID: id, At: s.env.Wall(), Body: body}, secret)
 	if err == nil && (json.Unmarshal([]byte(reply.Body), &d) != nil || d.check("class", q.classes) != nil) {
 		err = errors.New("the response is not JSON of at most 512 bytes with a known class or decline")
 	}

@@ -10,6 +10,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/office/customers"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/outbox"
 	"meridian/central/office/internal/readtx"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
@@ -34,7 +35,7 @@ type Service struct {
 
 // Register adds the routes, the pages and the job that asks the outside service.
 func Register(env *feature.Env, people *customers.Service) *Service {
-	guard := webhook.Guard{Allowed: env.Outside.PrivateTargets}
+	guard := outbox.Guard(env)
 	s := &Service{env: env, people: people, guard: guard, client: guard.Client(outsideTimeout)}
 	env.Jobs.Register(jobs.Kind{Name: askJob, Run: s.ask})
 	people.Hold(customers.Holder{Name: "credit_checks", Export: exportChecks, Erase: eraseChecks})

@@ -35,11 +35,11 @@ type provider struct {
 }
 
 func newProvider(env *feature.Env) *provider {
-	if env.Security.OIDC.Issuer == "" {
+	if env.Security.OIDC.Issuer == "" || env.Sandbox != nil {
 		return nil
 	}
 	transport := &http.Transport{Proxy: http.ProxyFromEnvironment, DisableKeepAlives: true}
-	return &provider{OIDC: env.Security.OIDC, now: env.Now, client: &http.Client{Timeout: providerTimeout, Transport: transport}}
+	return &provider{OIDC: env.Security.OIDC, now: env.Wall, client: &http.Client{Timeout: providerTimeout, Transport: transport}}
 }
 
 // flow is what a browser keeps in a cookie while it visits the provider.

@@ -120,7 +120,7 @@ func (s *service) sendRound(ctx context.Context, r *round) (more bool, _ error) 
 			a := &r.attempts[i]
 			if a.err = r.keyErr; a.err == nil {
 				// The receiver compares the time with its own clock, so it is never a simulated one.
-				a.reply, a.err = webhook.Post(ctx, s.client, r.url, webhook.Message{ID: a.ID, At: time.Now(), Body: []byte(a.Body)}, r.secrets...)
+				a.reply, a.err = webhook.Post(ctx, s.client, r.url, webhook.Message{ID: a.ID, At: time.Now(), Body: []byte(a.Body)}, r.secrets...) //meridian:wallclock
 			}
 		})
 	}

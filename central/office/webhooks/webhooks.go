@@ -17,6 +17,7 @@ import (
 	"meridian/central/office/events"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/loop"
+	"meridian/central/office/internal/outbox"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
 	"meridian/internal/webhook"
@@ -34,12 +35,16 @@ type service struct {
 
 // Register adds the routes, the follower of the event log, the sending loop and the daily purge.
 func Register(env *feature.Env) {
-	s := &service{Env: env, guard: webhook.Guard{Allowed: env.Outside.PrivateTargets}, wake: loop.NewSignal()}
+	s := &service{Env: env, guard: outbox.Guard(env), wake: loop.NewSignal()}
 	s.client = s.guard.Client(timeout)
 	s.routes()
 	env.Events.Follow(`EXISTS (SELECT 1 FROM webhook_endpoints)`, s.follow)
 	env.Jobs.ScheduleChore(jobs.Kind{Name: "webhooks.purge", Run: jobs.Steps(s.purge)}, jobs.Every(24*time.Hour))
-	env.Run(s.serve)
+	if env.Sandbox != nil {
+		s.serveSandbox()
+	} else {
+		env.Run(s.serve)
+	}
 }
 
 // Payload is the body of a webhook.
