@@ -26,6 +26,8 @@ type backupFlags struct {
 	dir, config, passphraseFile string
 	file                        backup.File
 	centreOnly, trial, record   bool
+	sandbox, anonymise          bool
+	options                     install.Options
 	log                         *slog.Logger
 }
 
@@ -91,9 +93,12 @@ func restoreCommand() *cobra.Command {
 		Use: "restore (--dir DIR --from FILE | --trial --from FILE | --record --dir DIR)", Short: "Restore an installation from a backup, or try a backup out", Args: cobra.NoArgs,
 		Long: "Restores a backup into an empty directory or over a stopped installation. It checks the whole file first, and moves\n" +
 			"what it replaces to DIR/replaced-TIME. The restore is recorded in the audit log, and all console sessions end.\n\n" +
-			"After you have restored the database with its own tools, run restore --record on each centre server.",
+			"After you have restored the database with its own tools, run restore --record on each centre server.\n\n" +
+			"With --sandbox, the backup becomes a sandbox in an empty directory: its clock starts at the backup's time, it has\n" +
+			"a local node for each region, and it reaches nothing of production. Beside production, give it --host and --api.",
 		Example: "  meridian restore --dir billing --from billing.backup --passphrase-file passphrase\n" +
 			"  meridian restore --trial --from billing.backup --passphrase-file passphrase\n" +
+			"  meridian restore --sandbox --dir rehearsal --from billing.backup --host 127.0.0.2 --api 127.0.0.2\n" +
 			"  meridian restore --record --dir billing",
 		RunE: b.runE(b.restore),
 	}
@@ -105,6 +110,12 @@ func restoreCommand() *cobra.Command {
 	f.BoolVar(&b.trial, "trial", false, "restore into a scratch directory under TMPDIR, verify the result and delete it")
 	f.BoolVar(&b.record, "record", false, "only record a restore that was made with the database's own tools")
 	f.StringVar(&b.config, "config", "", "with --record: configuration `file` of a manually configured centre server")
+	f.BoolVar(&b.sandbox, "sandbox", false, "make a sandbox of the backup, to rehearse on its data")
+	f.BoolVar(&b.anonymise, "anonymise", false, "with --sandbox: replace customers' personal data with invented data")
+	f.StringVar(&b.options.Host, "host", "", "with --sandbox: `IP` address of the sandbox's centre and nodes (default 127.0.0.1)")
+	f.StringVar(&b.options.API, "api", "", "with --sandbox: `IP[:port]` of its API and console (default 127.0.0.1:8080)")
+	f.StringVar(&b.options.RADIUS, "radius", "", "with --sandbox: `IP[:port]` for RADIUS authentication (default: --host, port 1812)")
+	cmd.MarkFlagsMutuallyExclusive("sandbox", "centre-only", "trial", "record")
 	cmd.MarkFlagsOneRequired("from", "record")
 	cmd.MarkFlagsOneRequired("dir", "trial", "config")
 	cmd.MarkFlagsMutuallyExclusive("dir", "trial", "config")
@@ -124,6 +135,10 @@ const (
 
 func (b *backupFlags) restore(ctx context.Context) (string, error) {
 	switch {
+	case b.sandbox:
+		return b.restoreSandbox(ctx)
+	case b.anonymise || b.options != install.Options{}:
+		return "", exitcode.Misuse("--anonymise, --host, --api and --radius describe a sandbox: add --sandbox")
 	case b.record && b.config != "":
 		return recordedText, backup.RecordByConfig(ctx, b.config, b.log)
 	case b.record:
@@ -148,8 +163,40 @@ func (b *backupFlags) restore(ctx context.Context) (string, error) {
 	if r.Replaced != "" {
 		fmt.Fprintf(&text, "What was replaced is in %s. Delete that when you no longer need it.\n", r.Replaced)
 	}
-	fmt.Fprintf(&text, "%sStart the installation with:\n  %s up --dir %s\n", recordedText, program(), shellWord(b.dir))
+	if r.SandboxTime.IsZero() {
+		text.WriteString(recordedText)
+	} else if !r.CentreOnly {
+		fmt.Fprintf(&text, "It is a sandbox, and its clock continues at %s.\n", r.SandboxTime.Format(time.RFC3339))
+	}
+	fmt.Fprintf(&text, "Start the installation with:\n  %s up --dir %s\n", program(), shellWord(b.dir))
 	return text.String(), err
+}
+
+func (b *backupFlags) restoreSandbox(ctx context.Context) (string, error) {
+	options, err := b.options.Normalise()
+	if err != nil {
+		return "", err
+	}
+	s, err := backup.RestoreSandbox(ctx, b.dir, b.file, backup.SandboxOptions{Options: options, Anonymise: b.anonymise}, b.log)
+	if err != nil {
+		return "", err
+	}
+	var text strings.Builder
+	fmt.Fprintf(&text, "Made a sandbox whose clock starts at %s. It sends nothing out, and its NAS get no CoA.\n"+
+		"These regions get a local node and a new epoch, so sessions and allowances start again: %s.\n"+
+		"Staff sign in with their passwords. %s has a new API token, in keys/admin.token.\n",
+		s.Start.Format(time.RFC3339), strings.Join(s.Regions, ", "), s.Admin)
+	if b.anonymise {
+		text.WriteString("Customers' personal data is replaced or removed. Logins, passwords, IP addresses and usage records are real:\n" +
+			"docs/backup.md lists what stays.\n")
+	} else {
+		text.WriteString("It holds customers' real personal data. To replace that with invented data, restore with --anonymise.\n")
+	}
+	if s.ArchiveFiles > 0 {
+		fmt.Fprintf(&text, "Archived usage is not in the sandbox. meridian verify reads it from %s, or from --archive-dir.\n", s.ArchiveDir)
+	}
+	fmt.Fprintf(&text, "Start the sandbox with:\n  %s up --dir %s\n", program(), shellWord(b.dir))
+	return text.String(), nil
 }
 
 // verifyRestored runs the checks of meridian verify on the copy that a trial restore has made.
@@ -173,7 +220,7 @@ func verifyRestored(log *slog.Logger) backup.Verifier {
 				return err
 			}
 		}
-		result, err := v.compare(ctx, storeURL, d.CAFile(), audit.Fixed(reports), nil, log)
+		result, err := v.compare(ctx, storeURL, d.CheckpointCAFile(), audit.Fixed(reports), nil, log)
 		if err != nil {
 			return err
 		}

@@ -131,14 +131,19 @@ func readyText(s install.Serving) string {
 		fmt.Fprintf(&b, "  RADIUS  %s, accounting %s\n  Node    %s of region %s, status at %s/status\n", s.Auth, s.Acct, s.Node, s.Region, s.NodeAPI)
 		fmt.Fprintf(&b, "  NOC     %s/console/ (credential from the centre: ctl regional-credential create --region %s)\n", s.NodeAPI, s.Region)
 	}
+	for i := range s.Others {
+		o := &s.Others[i]
+		fmt.Fprintf(&b, "  Region  %s: RADIUS %s, accounting %s, node at %s\n", o.Region, o.Auth, o.Acct, o.NodeAPI)
+	}
 	fmt.Fprintf(&b, "  Logs    %s/logs\n", s.Dir)
 	self, dir := program(), " --dir "+shellWord(s.Dir)
 	if s.Sandbox {
 		fmt.Fprintf(&b, "  Sandbox it sends nothing out; move its clock with %s ctl clock advance --by 1month%s\n", self, dir)
 	}
 	b.WriteString(signInText(s))
-	switch s.Kind {
-	case install.Single:
+	switch {
+	case s.Restored: // it has its tariffs and subscribers
+	case s.Kind == install.Single:
 		currency := ""
 		if s.Currency != "" {
 			currency = " --currency " + shellWord(s.Currency)
@@ -147,7 +152,7 @@ func readyText(s install.Serving) string {
 			"  %[1]s catalog example starter%[3]s > starter.yaml && %[1]s ctl catalog publish starter.yaml%[2]s\n"+
 			"  %[1]s ctl import subscribers subscribers.csv%[2]s\n"+
 			"  echo YOUR-RADIUS-SECRET | %[1]s ctl nas create --id nas1 --address 127.0.0.1 --vendor generic%[2]s\n", self, dir, currency)
-	case install.Centre:
+	case s.Kind == install.Centre:
 		fmt.Fprintf(&b, "\nNext: invite a node, give the invitation to join on the node's machine, and list the region's nodes.\n"+
 			"  %[1]s ctl region invite north%[2]s\n  meridian join --dir /var/lib/meridian\n  %[1]s ctl region nodes north%[2]s\n", self, dir)
 	}

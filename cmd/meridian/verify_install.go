@@ -14,7 +14,7 @@ import (
 )
 
 // verifyInstallation checks a directory of `meridian up` or `meridian init`. While it
-// runs, every region is asked. When it is stopped, only its own node can be read.
+// runs, every region is asked. When it is stopped, only its own nodes can be read.
 func (v *verifyFlags) verifyInstallation(ctx context.Context, dir string, d *install.Dir, w *verify.Witness, log *slog.Logger) (*audit.Result, error) {
 	if d.Kind == install.Node {
 		return nil, exitcode.Misuse("%s holds only a node: run verify with the centre's directory", dir)
@@ -38,7 +38,7 @@ func (v *verifyFlags) verifyInstallation(ctx context.Context, dir string, d *ins
 	if err != nil {
 		return nil, err
 	}
-	return v.compare(ctx, storeURL, d.CAFile(), source, w, log)
+	return v.compare(ctx, storeURL, d.CheckpointCAFile(), source, w, log)
 }
 
 // allRegions returns a source that audits each region. A region that cannot be
@@ -104,7 +104,7 @@ func (v *verifyFlags) verifyStopped(ctx context.Context, d *install.Dir, w *veri
 		if d.Node == nil {
 			return nil, exitcode.Misuse("the installation has never run: start it with meridian up")
 		}
-		if reports, err = readStoppedNode(d); err != nil {
+		if reports, err = readStoppedNodes(d); err != nil {
 			return nil, err
 		}
 		db, startErr := d.StartStore(ctx, 0, log)
@@ -117,13 +117,24 @@ func (v *verifyFlags) verifyStopped(ctx context.Context, d *install.Dir, w *veri
 	if err != nil {
 		return nil, exitcode.Missing("%w", err)
 	}
-	return v.compare(ctx, storeURL, d.CAFile(), audit.Fixed(reports), w, log)
+	return v.compare(ctx, storeURL, d.CheckpointCAFile(), audit.Fixed(reports), w, log)
 }
 
-func readStoppedNode(d *install.Dir) ([]verify.EdgeReport, error) {
-	cfg, err := d.NodeSettings()
+func readStoppedNodes(d *install.Dir) (reports []verify.EdgeReport, _ error) {
+	nodes, err := d.LocalNodes()
 	if err != nil {
 		return nil, err
 	}
-	return readStoppedRegion([]string{d.Resolve(cfg.Dir)}, d.Resolve(cfg.DataRingFile))
+	for _, node := range nodes {
+		cfg, err := node.NodeSettings()
+		if err != nil {
+			return nil, err
+		}
+		some, err := readStoppedRegion([]string{node.Resolve(cfg.Dir)}, node.Resolve(cfg.DataRingFile))
+		if err != nil {
+			return nil, err
+		}
+		reports = append(reports, some...)
+	}
+	return reports, nil
 }

@@ -52,6 +52,8 @@ type Manifest struct {
 	// The database refers to ArchiveFiles files in ArchiveDir, which are not in the backup.
 	ArchiveFiles int    `json:"archive_files,omitempty"`
 	ArchiveDir   string `json:"archive_dir,omitempty"`
+	// SandboxTime is what the clock of a sandbox showed. It is zero for production.
+	SandboxTime time.Time `json:"sandbox_time,omitzero"`
 }
 
 // File is a backup file. Passphrase is empty if it is not encrypted.
@@ -107,8 +109,9 @@ func (c cancellable) Open(name string) (fs.File, error) {
 	return c.files.Open(name)
 }
 
-// unpack reads the whole file and extracts it into dir. With an empty dir it only checks the file.
-func (f File) unpack(ctx context.Context, dir string) (Manifest, error) {
+// unpack reads the whole file and extracts it into dir, except the entries named in omit and those below them. With an
+// empty dir it only checks the file.
+func (f File) unpack(ctx context.Context, dir string, omit ...string) (Manifest, error) {
 	file, err := os.Open(f.Path)
 	if err != nil {
 		return Manifest{}, exitcode.Misuse("--from: %w", err)
@@ -118,7 +121,7 @@ func (f File) unpack(ctx context.Context, dir string) (Manifest, error) {
 	if err != nil {
 		return Manifest{}, err
 	}
-	m, err := extract(ctx, in, dir)
+	m, err := extract(ctx, in, dir, omit...)
 	var known *exitcode.Error
 	var disk *fs.PathError
 	if err != nil && !errors.As(err, &known) && !errors.As(err, &disk) && ctx.Err() == nil {
@@ -152,7 +155,7 @@ func (f File) decrypt(in *bufio.Reader) (io.Reader, error) {
 	return plain, nil
 }
 
-func extract(ctx context.Context, in io.Reader, dir string) (Manifest, error) {
+func extract(ctx context.Context, in io.Reader, dir string, omit ...string) (Manifest, error) {
 	unzipped, err := gzip.NewReader(in)
 	if err != nil {
 		return Manifest{}, err
@@ -176,13 +179,14 @@ func extract(ctx context.Context, in io.Reader, dir string) (Manifest, error) {
 		}
 		name := strings.TrimSuffix(h.Name, "/")
 		top, _, _ := strings.Cut(name, "/")
-		known := slices.Contains(setup(), top) || top == install.DataDir || name == dumpName || name == erasuresName
+		known := slices.Contains(setup(), top) || top == install.DataDir || name == dumpName || name == erasuresName ||
+			top == install.RegionsDir && !m.SandboxTime.IsZero()
 		if !known || !fs.ValidPath(name) || seen[name] || (h.Typeflag != tar.TypeReg && h.Typeflag != tar.TypeDir) {
 			return m, fmt.Errorf("it has the unexpected entry %.200q", h.Name)
 		}
 		seen[name] = true
 		switch {
-		case dir == "":
+		case dir == "" || slices.Contains(omit, name) || slices.Contains(omit, top):
 		case h.Typeflag == tar.TypeDir:
 			err = os.MkdirAll(filepath.Join(dir, name), 0o700)
 		default:

@@ -19,6 +19,7 @@ import (
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/install"
 	"meridian/cmd/meridian/settings"
+	"meridian/internal/clockfile"
 	"meridian/replication/raftnode"
 )
 
@@ -174,6 +175,9 @@ func stageDatabase(ctx context.Context, d *install.Dir, running bool, staging st
 	m = Manifest{Format: format, NodeData: data != ""}
 	err = tools.Dump(ctx, url, filepath.Join(staging, dumpName), func(fix func() error) error {
 		defer func() { m.TakenAt = time.Now().UTC().Truncate(time.Second) }()
+		if d.Sandbox {
+			fix = withOtherRegions(ctx, d, running, staging, withClock(d, &m, fix))
+		}
 		if !m.NodeData {
 			return fix()
 		}
@@ -193,6 +197,40 @@ func stageDatabase(ctx context.Context, d *install.Dir, running bool, staging st
 	}
 	m.Migrations, err = db.AppliedMigrations(ctx)
 	return m, err
+}
+
+// withClock has fix also note the time of a sandbox. It is read last, so that nothing in the backup is later.
+func withClock(d *install.Dir, m *Manifest, fix func() error) func() error {
+	return func() error {
+		clock, err := clockfile.Open(d.Resolve(install.ClockFile))
+		if err != nil {
+			return err
+		}
+		err = fix()
+		m.SandboxTime = clock.Now().UTC()
+		return errors.Join(err, clock.Close())
+	}
+}
+
+// withOtherRegions has fix also copy the nodes of a sandbox's further regions, as they are at that instant.
+func withOtherRegions(ctx context.Context, d *install.Dir, running bool, staging string, fix func() error) func() error {
+	nodes, err := d.LocalNodes()
+	if err != nil {
+		return func() error { return err }
+	}
+	for _, node := range nodes[1:] {
+		next, to := fix, filepath.Join(staging, install.RegionsDir, node.Node.Region)
+		fix = func() error {
+			// The node of a closed region does not run.
+			paused := running && findNode(node) != 0
+			err := copyNode(ctx, node, paused, node.Resolve(install.DataDir), filepath.Join(to, install.DataDir), next)
+			for _, name := range setup() {
+				err = errors.Join(err, newMirror().update(node.Resolve(name), filepath.Join(to, name)))
+			}
+			return err
+		}
+	}
+	return fix
 }
 
 // soleNodeData returns the node's directory, or "" if a backup must not hold it. A node that came

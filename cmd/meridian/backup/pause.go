@@ -80,14 +80,21 @@ func whilePaused(ctx context.Context, d *install.Dir, pid int, do func() error) 
 
 // guardPause resumes a node that a killed or stalled backup has left paused, until ctx ends.
 func guardPause(ctx context.Context, d *install.Dir) {
-	marker := d.Resolve(pauseFile)
 	for sleep(ctx, time.Second) {
-		if info, err := os.Stat(marker); err != nil || time.Since(info.ModTime()).Abs() < maxPause {
-			continue
+		nodes, _ := d.LocalNodes() // else the next round tries again
+		for _, node := range nodes {
+			resumeIfStalled(node)
 		}
-		if pid := findNode(d); pid == 0 || syscall.Kill(pid, syscall.SIGCONT) == nil {
-			_ = os.Remove(marker) // else the next round tries again
-		}
+	}
+}
+
+func resumeIfStalled(d *install.Dir) {
+	marker := d.Resolve(pauseFile)
+	if info, err := os.Stat(marker); err != nil || time.Since(info.ModTime()).Abs() < maxPause {
+		return
+	}
+	if pid := findNode(d); pid == 0 || syscall.Kill(pid, syscall.SIGCONT) == nil {
+		_ = os.Remove(marker) // else the next round tries again
 	}
 }
 

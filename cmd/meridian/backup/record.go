@@ -21,6 +21,7 @@ import (
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/install"
 	"meridian/cmd/meridian/settings"
+	"meridian/internal/clockfile"
 )
 
 // RecordInDir records that the database of a running or stopped installation was restored with
@@ -64,18 +65,32 @@ func recordIn(ctx context.Context, dir string, running bool, r *Restored, log *s
 	return record(ctx, d.Resolve(install.CentreConfig), r, log)
 }
 
-// record writes the restore to the audit log, ends all console sessions and holds the number series. It then starts
-// the audit checkpoint again, whose old value is kept in that row. r is nil for a restore by other tools.
+// record writes the restore to the audit log, ends all console sessions and holds the number series of production.
+// It then starts the audit checkpoint again, whose old value is kept in that row. r is nil for a restore by
+// other tools.
 func record(ctx context.Context, config string, r *Restored, log *slog.Logger) error {
 	cfg, err := readRecordSettings(config)
 	if err != nil {
 		return exitcode.Misuse("%w", err)
 	}
+	return recordWith(ctx, &cfg, r, log)
+}
+
+func recordWith(ctx context.Context, cfg *settings.Central, r *Restored, log *slog.Logger) error {
+	now, series := time.Now, entities.HoldSeries
+	if cfg.SandboxClock != "" {
+		clock, err := clockfile.Open(cfg.SandboxClock)
+		if err != nil {
+			return err
+		}
+		defer func() { _ = clock.Close() }() // it was only read
+		now, series = clock.Now, entities.ResumeSeries
+	}
 	key, err := access.LoadKey(cfg.AuditKeyFile)
 	if err != nil {
 		return err
 	}
-	row, err := auditRow(cfg.AuditCheckpointFile, r)
+	row, err := auditRow(cfg.AuditCheckpointFile, r, now())
 	if err != nil {
 		return err
 	}
@@ -96,7 +111,7 @@ func record(ctx context.Context, config string, r *Restored, log *slog.Logger) e
 		if err := portal.EndSessions(ctx, tx); err != nil {
 			return err
 		}
-		if err := entities.HoldSeries(ctx, tx); err != nil {
+		if err := series(ctx, tx); err != nil {
 			return err
 		}
 		return db.Access(tx).AppendAudit(ctx, []access.Audit{row})
@@ -118,14 +133,9 @@ func record(ctx context.Context, config string, r *Restored, log *slog.Logger) e
 // readRecordSettings resolves the paths and the URL that record needs. It loads no certificate,
 // because those of an old backup may have expired.
 func readRecordSettings(config string) (settings.Central, error) {
-	cfg, err := settings.PeekCentral(config, os.Environ())
+	cfg, err := peekResolved(config, os.Environ())
 	if err != nil {
 		return cfg, err
-	}
-	for _, path := range []*string{&cfg.StoreURLFile, &cfg.AuditKeyFile, &cfg.AuditCheckpointFile} {
-		if *path != "" && !filepath.IsAbs(*path) {
-			*path = filepath.Join(filepath.Dir(config), *path)
-		}
 	}
 	if cfg.StoreURLFile != "" {
 		cfg.StoreURL, err = settings.ReadSecret(cfg.StoreURLFile)
@@ -136,7 +146,20 @@ func readRecordSettings(config string) (settings.Central, error) {
 	return cfg, err
 }
 
-func auditRow(checkpointFile string, r *Restored) (access.Audit, error) {
+// peekResolved reads a centre's configuration, with the paths that a restore uses taken from the file's folder.
+func peekResolved(config string, environ []string) (settings.Central, error) {
+	cfg, err := settings.PeekCentral(config, environ)
+	for _, path := range []*string{
+		&cfg.StoreURLFile, &cfg.AuditKeyFile, &cfg.AuditCheckpointFile, &cfg.SandboxClock, &cfg.DataKeyFile, &cfg.BootstrapTokenFile,
+	} {
+		if *path != "" && !filepath.IsAbs(*path) {
+			*path = filepath.Join(filepath.Dir(config), *path)
+		}
+	}
+	return cfg, err
+}
+
+func auditRow(checkpointFile string, r *Restored, at time.Time) (access.Audit, error) {
 	before, after := map[string]any{}, map[string]any{}
 	checkpoint, err := os.ReadFile(checkpointFile) //nolint:gosec // named in the configuration
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -151,7 +174,7 @@ func auditRow(checkpointFile string, r *Restored) (access.Audit, error) {
 	if r != nil {
 		after["backup_taken_at"], after["centre_only"] = r.TakenAt, r.CentreOnly
 	}
-	row := access.Audit{ID: rand.Text(), At: time.Now().UnixMicro(), Operator: "system", Action: "restore", Object: "database"}
+	row := access.Audit{ID: rand.Text(), At: at.UnixMicro(), Operator: "system", Action: "restore", Object: "database"}
 	if row.Before, err = json.Marshal(before); err != nil {
 		return row, err
 	}

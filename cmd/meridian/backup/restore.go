@@ -61,6 +61,11 @@ func Restore(ctx context.Context, dir string, from File, centreOnly bool, log *s
 	if err != nil {
 		return r, err
 	}
+	if !r.SandboxTime.IsZero() {
+		if names, err = withSandboxFiles(d, staging, &r, names); err != nil {
+			return r, err
+		}
+	}
 	if r.Replaced, err = swap(d.Resolve(""), staging, names); err != nil {
 		return r, err
 	}
@@ -89,7 +94,7 @@ func regionHasGrown(ctx context.Context, d *install.Dir, log *slog.Logger) bool 
 }
 
 // stage extracts a backup into dir, loads its database there, and calls then while that runs.
-func stage(ctx context.Context, from File, dir string, log *slog.Logger, then func(m Manifest, storeURL string) error) (err error) {
+func stage(ctx context.Context, from File, dir string, log *slog.Logger, then func(m Manifest, storeURL string) error) error {
 	if err := errors.Join(os.RemoveAll(dir), os.Mkdir(dir, 0o700)); err != nil {
 		return err
 	}
@@ -97,8 +102,13 @@ func stage(ctx context.Context, from File, dir string, log *slog.Logger, then fu
 	if err != nil {
 		return err
 	}
+	return load(ctx, filepath.Join(dir, dumpName), filepath.Join(dir, install.StoreDir), log, func(url string) error { return then(m, url) })
+}
+
+// load creates a database in storeDir from a dump, migrates it, and calls then while it runs.
+func load(ctx context.Context, dump, storeDir string, log *slog.Logger, then func(storeURL string) error) (err error) {
 	cfg := embedded.DefaultConfig()
-	cfg.Dir, cfg.Prefer, cfg.Log = filepath.Join(dir, install.StoreDir), embedded.Postgres, log
+	cfg.Dir, cfg.Prefer, cfg.Log = storeDir, embedded.Postgres, log
 	server, err := embedded.Start(ctx, cfg)
 	if err != nil {
 		return err
@@ -108,7 +118,7 @@ func stage(ctx context.Context, from File, dir string, log *slog.Logger, then fu
 	if err != nil {
 		return err
 	}
-	if err := tools.Load(ctx, server.URL(), filepath.Join(dir, dumpName)); err != nil {
+	if err := tools.Load(ctx, server.URL(), dump); err != nil {
 		return err
 	}
 	db, err := cockroach.Open(ctx, server.URL(), cockroach.DefaultConfig())
@@ -119,7 +129,7 @@ func stage(ctx context.Context, from File, dir string, log *slog.Logger, then fu
 	if err := db.Migrate(ctx); err != nil {
 		return err
 	}
-	return then(m, server.URL())
+	return then(server.URL())
 }
 
 // sameInstallation refuses to replace one installation with the backup of another.
@@ -156,6 +166,20 @@ func prepare(d *install.Dir, staging string, centreOnly bool) ([]string, error) 
 		}
 	}
 	return names, mergeErasures(d, config, filepath.Join(staging, erasuresName))
+}
+
+// withSandboxFiles adds the clock of a sandbox, and the nodes of its further regions, to the names that are replaced.
+// Nodes that stay keep their clock, because their time cannot go back.
+func withSandboxFiles(d *install.Dir, staging string, r *Restored, names []string) ([]string, error) {
+	if r.CentreOnly && d.Kind != "" {
+		return names, nil
+	}
+	regions := filepath.Join(staging, install.RegionsDir)
+	if r.CentreOnly {
+		return nil, exitcode.Misuse("a sandbox cannot run without its nodes: add --sandbox, which gives it new ones")
+	}
+	err := errors.Join(install.SetClock(filepath.Join(staging, install.ClockFile), r.SandboxTime), os.MkdirAll(regions, 0o700))
+	return append([]string{install.ClockFile, install.RegionsDir}, names...), errors.Join(err, syncTree(regions))
 }
 
 // useOwnDataDir points the node at the restored data. A directory elsewhere stays as it is.

@@ -73,6 +73,15 @@ func (d *Dir) prepareCentre(kind Kind, o Options, storeURL string) error {
 	if err := d.save(); err != nil {
 		return err
 	}
+	if err := d.createCentre(storeURL, func(*settings.Central) {}); err != nil {
+		return err
+	}
+	d.Prepared = true
+	return d.save()
+}
+
+// createCentre writes new keys, and a configuration from the defaults, the options and adjust.
+func (d *Dir) createCentre(storeURL string, adjust func(*settings.Central)) error {
 	ca, err := identity.NewCA("Meridian CA", time.Now(), caValidity)
 	if err != nil {
 		return err
@@ -82,12 +91,13 @@ func (d *Dir) prepareCentre(kind Kind, o Options, storeURL string) error {
 		return err
 	}
 	s := settings.DefaultCentral()
-	s.Cluster, s.StoreURLFile, s.BootstrapTokenFile, s.SingleAdmin = clusterName, storeURLFile, tokenFile, kind == Single
+	s.Cluster, s.StoreURLFile, s.BootstrapTokenFile, s.SingleAdmin = clusterName, storeURLFile, tokenFile, d.Kind == Single
 	s.Identity = settings.Identity{Cert: centreCertFile, Key: centreKeyFile, CA: caFile}
 	s.Enrolment.CADir, s.Enrolment.RegionKeyDir = caDir, regionKeysDir
 	s.AuditKeyFile, s.AuditCheckpointFile = auditKeyFile, checkpointFile
 	s.DataKeyFile, s.ErasureFile = dataKeyFile, erasureFile
-	applyToCentre(&s, Options{}, o)
+	applyToCentre(&s, Options{}, d.Options)
+	adjust(&s)
 	if d.Sandbox {
 		s.SandboxClock = clockFile
 		if err := clockfile.Create(d.path(clockFile), d.start); err != nil {
@@ -105,11 +115,7 @@ func (d *Dir) prepareCentre(kind Kind, o Options, storeURL string) error {
 	if _, err := d.certifyCentre(s); err != nil {
 		return err
 	}
-	if err := d.writeClient(); err != nil {
-		return err
-	}
-	d.Prepared = true
-	return d.save()
+	return d.writeClient()
 }
 
 // applyToCentre sets the keys whose option has changed. Other keys keep the user's edits.

@@ -24,6 +24,8 @@ func (d *Dir) Configure(ctx context.Context, o Options) error {
 			return err
 		}
 		return d.change(ctx, o.over(d.Options))
+	case d.Restoring:
+		return exitcode.Misuse("the restore into %s was interrupted: run meridian restore --sandbox again", d.root)
 	case d.Kind == Node:
 		return exitcode.Misuse("%s has not finished joining: run meridian join --dir %s again", d.root, d.root)
 	case d.Kind == Centre:

@@ -21,6 +21,7 @@ import (
 	"time"
 
 	"meridian/cmd/meridian/exitcode"
+	"meridian/cmd/meridian/settings"
 )
 
 // The files of a directory.
@@ -36,10 +37,12 @@ const (
 	storeDir       = "store"
 	dataDir        = "data"
 	logsDir        = "logs"
+	regionsDir     = "regions"
 	keysDir        = "keys"
 	caDir          = "keys/ca"
 	regionKeysDir  = "keys/regions"
 	caFile         = "keys/ca.crt"
+	earlierCAFile  = "keys/checkpoint-cas.crt"
 	tokenFile      = "keys/admin.token" //nolint:gosec // a file's name, not a credential
 	auditKeyFile   = "keys/audit.key"
 	dataKeyFile    = "keys/data.key"
@@ -76,6 +79,10 @@ type state struct {
 	Prepared bool       `json:"prepared"`
 	Node     *nodeState `json:"node,omitempty"`
 	Sandbox  bool       `json:"sandbox,omitempty"`
+	// Restoring is set while a backup is being turned into this sandbox.
+	Restoring bool `json:"restoring,omitempty"`
+	// Policy is what a restored sandbox founds its regions with.
+	Policy *settings.Policy `json:"policy,omitempty"`
 }
 
 // nodeState is what the supervisor knows of an enrolled node.
@@ -95,6 +102,7 @@ type Dir struct {
 	lock *os.File
 
 	start time.Time // of a sandbox that is about to be prepared
+	clock string    // the path of the sandbox's clock, for a node below regionsDir that is about to be enrolled
 }
 
 // ErrRunning means that another process runs the directory.

@@ -1,6 +1,7 @@
 package install
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/json"
@@ -117,7 +118,10 @@ func (d *Dir) enrol(ctx context.Context, token enrolment.Token) error {
 		s.Centre = []string{d.Options.at(portLink)}
 	}
 	if d.Sandbox {
-		s.SandboxClock = clockFile
+		s.SandboxClock = cmp.Or(d.clock, clockFile)
+	}
+	if d.Policy != nil {
+		s.Policy = *d.Policy
 	}
 	s.Identity = settings.Identity{Cert: nodeCertFile, Key: nodeKeyFile, CA: caFile}
 	s.RingFile, s.DataRingFile, s.GossipKeyFile = nodeRingFile, nodeDataRing, nodeGossipFile

@@ -9,4 +9,7 @@ const (
 	KeysDir      = keysDir
 	StoreDir     = storeDir
 	DataDir      = dataDir
+	RegionsDir   = regionsDir
+	ClockFile    = clockFile
+	StoreURLFile = storeURLFile
 )

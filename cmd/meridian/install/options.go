@@ -40,6 +40,9 @@ type Options struct {
 	Advertise string `json:"advertise,omitempty"` // the centre's name or address as nodes see it
 	API       string `json:"api,omitempty"`       // IP:port
 	RADIUS    string `json:"radius,omitempty"`    // IP:port of authentication; accounting is the next port
+
+	// PortShift is added to the ports on Host. It lets a sandbox run the nodes of several regions on one address.
+	PortShift int `json:"port_shift,omitempty"`
 }
 
 // Normalise checks the given fields and completes addresses with their default ports.
@@ -84,6 +87,7 @@ func (o Options) over(base Options) Options {
 	return Options{
 		Currency: cmp.Or(o.Currency, base.Currency), Zone: cmp.Or(o.Zone, base.Zone), Host: cmp.Or(o.Host, base.Host),
 		Advertise: cmp.Or(o.Advertise, base.Advertise), API: cmp.Or(o.API, base.API), RADIUS: cmp.Or(o.RADIUS, base.RADIUS),
+		PortShift: cmp.Or(o.PortShift, base.PortShift),
 	}
 }
 
@@ -101,7 +105,7 @@ func (o Options) withDefaults(kind Kind) Options {
 
 func hostPort(host string, port int) string { return net.JoinHostPort(host, fmt.Sprint(port)) }
 
-func (o Options) at(port int) string { return hostPort(o.Host, port) }
+func (o Options) at(port int) string { return hostPort(o.Host, port+o.PortShift) }
 
 func (o Options) accounting() string {
 	auth := netip.MustParseAddrPort(o.RADIUS)

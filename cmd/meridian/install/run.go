@@ -41,6 +41,8 @@ type Serving struct {
 	Auth, Acct            string
 	Currency              string // the default one, if it was chosen
 	Sandbox               bool
+	Restored              bool      // the sandbox was made from a backup
+	Others                []Serving // the nodes of a sandbox's other regions
 
 	Site       string // the scheme and host of the console
 	Portal     string // and of self-care
@@ -66,6 +68,7 @@ func (d *Dir) Run(ctx context.Context, log *slog.Logger, ready func(Serving)) er
 		return exitcode.Missing("find this program: %w", err)
 	}
 	s := &supervisor{Dir: d, log: log, binary: binary, serving: Serving{Kind: d.Kind, Dir: d.root, Currency: d.Options.Currency, Sandbox: d.Sandbox}}
+	s.serving.Restored = d.Policy != nil
 	ctx, cancel := context.WithCancel(ctx)
 	if err = s.start(ctx); err == nil {
 		ready(s.serving)
@@ -73,16 +76,22 @@ func (d *Dir) Run(ctx context.Context, log *slog.Logger, ready func(Serving)) er
 	}
 	interrupted := err != nil && ctx.Err() != nil
 	cancel()
-	s.renewal.Wait()
-	for _, stop := range slices.Backward(s.stops) {
-		err = errors.Join(err, stop())
-	}
+	err = errors.Join(err, s.stop())
 	if interrupted { // a part that is told to stop while it starts may exit in any way
 		return nil
 	}
 	var known *exitcode.Error
 	if err != nil && !errors.As(err, &known) {
 		return exitcode.Missing("%w", err)
+	}
+	return err
+}
+
+// stop stops the parts in reverse order. The context of start must have ended.
+func (s *supervisor) stop() (err error) {
+	s.renewal.Wait()
+	for _, stop := range slices.Backward(s.stops) {
+		err = errors.Join(err, stop())
 	}
 	return err
 }
@@ -107,7 +116,10 @@ func (s *supervisor) start(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return s.startNode(ctx)
+	if err := s.startNode(ctx); err != nil || !s.Sandbox || s.Kind != Single {
+		return err
+	}
+	return s.startOtherRegions(ctx)
 }
 
 func (s *supervisor) startCentre(ctx context.Context) error {
@@ -149,10 +161,13 @@ func (s *supervisor) startCentre(ctx context.Context) error {
 		return err
 	}
 	s.keepRenewed(ctx, "centre", renewIn(ends), func() (time.Time, error) { return s.certifyCentre(cfg) })
-	if s.Kind == Single && s.Node == nil {
-		return s.enrolLocalNode(ctx, cfg)
+	switch {
+	case s.Kind != Single || s.Node != nil:
+		return nil
+	case s.Sandbox:
+		return s.enrolSandboxNode(ctx, cfg)
 	}
-	return nil
+	return s.enrolLocalNode(ctx, cfg)
 }
 
 // checkNodeData refuses to start a member without its data. It would vote, or found
@@ -220,7 +235,7 @@ func (s *supervisor) startNode(ctx context.Context) error {
 	}
 	first := time.Second
 	// A renewal also reports the node's addresses, which the next invitation needs.
-	if s.Kind == Single {
+	if s.Kind == Single || s.Sandbox {
 		if ends, err := s.renewNode(ctx, cfg); err == nil {
 			first = renewIn(ends)
 		}
@@ -266,8 +281,11 @@ func (s *supervisor) nodeServes(ctx context.Context, url string, founding bool) 
 	if err := probe(ctx, url+"/status", &status); err != nil {
 		return err
 	}
-	if status.FeedVersion == 0 || (s.Kind == Single && status.Role == "leader" && !status.LinkConnected) {
+	if status.FeedVersion == 0 || ((s.Kind == Single || s.Sandbox) && status.Role == "leader" && !status.LinkConnected) {
 		return fmt.Errorf("the region is not connected to the centre yet: %s", status.LinkError)
+	}
+	if founding && s.Sandbox && status.Fenced {
+		return errors.New("the region is still reading its subscribers from the centre")
 	}
 	// A region begins at the lowest level, whose rules would apply to the first sessions.
 	if founding && status.Members == 1 && status.Level < command.Level {

@@ -1,4 +1,4 @@
-// Package invented makes up people for the demo. The same number always gives the same person.
+// Package invented makes up people for the demo and for sandboxes. The same number always gives the same person.
 //
 // Phone numbers come from the range that the UK reserves for fiction, and e-mail addresses from
 // the domains that RFC 2606 reserves.
