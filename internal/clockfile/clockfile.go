@@ -49,7 +49,7 @@ func Create(path string, start time.Time) error {
 
 // Open maps a clock file.
 func Open(path string) (*Clock, error) {
-	file, err := os.OpenFile(path, os.O_RDWR, 0) //nolint:gosec // the configuration names it
+	file, err := os.OpenFile(path, os.O_RDWR, 0)
 	if err != nil {
 		return nil, err
 	}
@@ -57,7 +57,7 @@ func Open(path string) (*Clock, error) {
 	if n, _ := file.ReadAt(content, 0); n != size || string(content[:len(magic)]) != magic {
 		return nil, errors.Join(fmt.Errorf("%s is not the clock of a sandbox: restore it from a backup", path), file.Close())
 	}
-	memory, err := syscall.Mmap(int(file.Fd()), 0, size, syscall.PROT_READ|syscall.PROT_WRITE, syscall.MAP_SHARED) //nolint:gosec // a descriptor fits
+	memory, err := syscall.Mmap(int(file.Fd()), 0, size, syscall.PROT_READ|syscall.PROT_WRITE, syscall.MAP_SHARED)
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("map %s: %w", path, err), file.Close())
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"meridian/central/office/internal/agenda"
 	"meridian/central/api"
 	"meridian/central/observe"
 	"meridian/central/office/customers"
@@ -38,7 +39,17 @@ func Register(env *feature.Env, c *customers.Service, inv *invoices.Service) *Se
 	env.Core.Changes.Subscribe(s.observePromises)
 	c.Hold(customers.Holder{Name: "collection_holds", Export: s.exportHolds, Erase: eraseHolds})
 	env.Jobs.Schedule(jobs.Kind{Name: RunJob, Run: s.run}, jobs.Every(time.Hour))
+	env.Agenda.Add(agenda.Task{Name: "collect debts", Next: s.nextOpening})
 	return s
+}
+
+// nextOpening has a sandbox's clock stop when today's working hours begin. All other steps are due at midnight.
+func (s *Service) nextOpening(ctx context.Context, tx store.Tx) (time.Time, error) {
+	r, err := s.rules(ctx, tx)
+	if err != nil || len(r.policies) == 0 || r.clock.Hour() >= r.calendar.FromHour {
+		return time.Time{}, err
+	}
+	return time.Date(r.clock.Year(), r.clock.Month(), r.clock.Day(), r.calendar.FromHour, 0, 0, 0, s.zone), nil
 }
 
 func (s *Service) observePromises(ctx context.Context, tx store.Tx, changes []observe.Change) error {

@@ -52,7 +52,7 @@ func (p *pass) feeds(ctx context.Context) (ends map[string]uint64, moved bool, e
 			switch {
 			case err != nil, slices.Contains(p.without, l.Region):
 			case slices.Contains(waiting, l.Region):
-				return nil, nil //nolint:nilnil // see above
+				return nil, nil
 			default:
 				ends[l.Region], err = p.DB.Feed(tx).Last(ctx, l.Region)
 			}

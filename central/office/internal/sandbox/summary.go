@@ -49,7 +49,7 @@ func (s *service) summarise(ctx context.Context, r *record) []ClockSummary {
 func charges(ctx context.Context, tx store.Tx, after []cursor) ([]events.Total, error) {
 	kinds := []journal.Kind{journal.KindRecurring, journal.KindOneTime, journal.KindOwed, journal.KindCredit, journal.KindCharge}
 	names := []string{"fee.charged", "fee.charged", "fee.charged", "fee.refunded", "usage.charged"}
-	number := func(n uint64) int64 { return int64(n) } //nolint:gosec // counters
+	number := func(n uint64) int64 { return int64(n) }
 	return db.Rows[events.Total](ctx, tx, "add up charges", `SELECT k.name AS kind, a.currency, count(*) AS count, sum(e.amount)::INT8 AS amount
 		FROM unnest($1::TEXT[], $2::INT8[], $3::INT8[]) AS c (region, epoch, seq)
 		JOIN ledger_entries AS e ON e.region = c.region AND (e.epoch, e.seq) > (c.epoch, c.seq)
