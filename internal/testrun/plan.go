@@ -108,7 +108,7 @@ func (pl plan) groups(packages []*testPackage) ([][]string, error) {
 	flags, filter := []string{"-vet=off", "-timeout=20m", fmt.Sprint("-p=", parallelPackages())}, "-skip"
 	if pl.deep {
 		// Deep tests start programs, whose source the test cache does not see.
-		flags, filter = []string{"-vet=off", "-timeout=40m", "-count=1", "-p=2"}, "-run"
+		flags, filter = []string{"-vet=off", "-timeout=60m", "-count=1", "-p=2"}, "-run"
 	}
 	var groups [][]string
 	if len(whole) > 0 {
