@@ -121,6 +121,7 @@ func (p *pass) run(ctx context.Context, to time.Time) error {
 // settle does all that is due now: first in the regions, then the loops' steps, then the jobs by kind. Whatever the
 // centre tells a region is carried out and booked before the next kind of job runs.
 func (p *pass) settle(ctx context.Context, chores bool) error {
+	p.fed = nil // time has passed, so every region is asked
 	for again := true; again; {
 		if err := p.settleRegions(ctx); err != nil {
 			return err

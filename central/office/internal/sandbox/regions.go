@@ -65,7 +65,7 @@ func (p *pass) feeds(ctx context.Context) (ends map[string]uint64, moved bool, e
 // settleRegions returns when the regions have done what is due and applied their feeds, and the centre has booked the
 // result. Booking can add to a feed, so it may take several rounds.
 func (p *pass) settleRegions(ctx context.Context) error {
-	for p.fed = nil; ; {
+	for {
 		var ends map[string]uint64
 		var moved bool
 		err := await(ctx, "the regions' feeds", func() (_ bool, err error) {
