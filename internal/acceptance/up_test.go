@@ -31,18 +31,38 @@ func children(t *testing.T, p *process) map[string]int {
 	return found
 }
 
-// TestGettingStarted types every command of the page, then kills each part, restarts
+// TestGettingStartedReachesAnInvoice types every command of the page.
+func TestGettingStartedReachesAnInvoice(t *testing.T) {
+	t.Parallel()
+	h := newHost(t)
+	blocks := shellBlocks(t, "docs/getting-started.md")
+	h.serve(blocks[0])
+	h.env = "export MERIDIAN_DIR=billing"
+	for _, block := range blocks[1:] {
+		h.run(block)
+	}
+	var list struct {
+		Items []struct{ Date, Total, Open string }
+	}
+	if err := h.decode("meridian ctl invoice list", &list); err != nil || !strings.Contains(fmt.Sprint(list.Items), "{2027-02-01 0.50 0.00}") {
+		t.Errorf("the invoices are %v: %v", list.Items, err)
+	}
+}
+
+// TestGettingStarted types the page's commands for production, then kills each part, restarts
 // the installation and grows it onto a second machine.
 func TestGettingStarted(t *testing.T) {
 	plug := newLAN(t)
 	h := plug(newHost(t), "192.0.2.1")
 	blocks := shellBlocks(t, "docs/getting-started.md")
-	up := h.serve(blocks[0])
+	production, _, _ := strings.Cut(blocks[0], " --sandbox")
+	up := h.serve(production)
 	h.env = "export MERIDIAN_DIR=billing"
 	var printed string
-	for _, block := range blocks[1:] {
+	for _, block := range blocks[1 : len(blocks)-1] {
 		printed += h.run(block)
 	}
+	h.refuses("meridian ctl clock advance --by 1day", "production installation")
 	for _, want := range []string{"Received Access-Accept", "Received Access-Reject"} {
 		if !strings.Contains(printed, want) {
 			t.Errorf("the commands never printed %q:\n%s", want, printed)
@@ -79,6 +99,7 @@ func TestGettingStarted(t *testing.T) {
 		}
 	}
 	h.run("meridian verify --dir billing")
+	h.refuses("meridian up --dir billing --sandbox", "cannot become a sandbox")
 
 	h.serve("meridian up --dir billing --host 192.0.2.1 --api 0.0.0.0")
 	second := plug(newHost(t), "192.0.2.2")
