@@ -14,13 +14,15 @@ import (
 
 func demoCommand() *cobra.Command {
 	cfg := demo.DefaultConfig()
-	level := "warn"
+	level, sandbox := "warn", false
 	cmd := &cobra.Command{
 		Use: "demo", Short: "Run a demo with simulated subscribers and failures on this machine",
 		Long: "Starts a database, a centre and a region of edge nodes as separate processes, and runs a scenario (the story): normal\n" +
 			"traffic, a broken link, a killed centre, a killed leader, catching up, and verification. With --once it stops\n" +
 			"there, with exit status 0 only if every check passed. Otherwise it adds a second region, staff and invented customers\n" +
 			"with live traffic, says how to sign in to the console, and keeps running until Ctrl-C.\n\n" +
+			"A new directory that gets these customers is a sandbox: it begins six months ago and is advanced to the present, so\n" +
+			"they have a real history. Its clock can be moved further, and it sends nothing out.\n\n" +
 			"Addresses, after the two octets of --network:\n" +
 			"  .0.1   centre: API 8080, link 7000, and at 7100 the relay through which the demo breaks the link\n" +
 			"  .1.N   node N: RADIUS 1812 and 1813, API 8090\n" +
@@ -34,6 +36,9 @@ func demoCommand() *cobra.Command {
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			cfg.Version, cfg.Out = version(), cmd.OutOrStdout()
+			if cmd.Flags().Changed("sandbox") {
+				cfg.Sandbox = &sandbox
+			}
 			var err error
 			if cfg.Logger, err = logging.New(os.Stderr, logging.Config{Level: level, Format: logging.Text}); err != nil {
 				return exitcode.Misuse("%w", err)
@@ -49,6 +54,7 @@ func demoCommand() *cobra.Command {
 	f.BoolVar(&cfg.Once, "once", false, "stop after the scenario")
 	f.BoolVar(&cfg.NoStory, "no-story", false, "start the system without running the scenario")
 	f.BoolVar(&cfg.NoShowcase, "no-showcase", false, "leave out the second region, the staff, the invented customers and their traffic")
+	f.BoolVar(&sandbox, "sandbox", false, "make a new directory a sandbox (default: true, except with --once or --no-showcase)")
 	f.IntVar(&cfg.PhaseSeconds, "phase-seconds", cfg.PhaseSeconds, "minimum length of each phase of the scenario in seconds")
 	f.IntVar(&cfg.Sessions, "sessions", cfg.Sessions, "subscribers online at a time")
 	f.StringVar(&cfg.Report, "report", "", "write the measurements to this JSON `file`")

@@ -50,7 +50,8 @@ func TestExamplesRunAsTyped(t *testing.T) {
 	ran := map[string]bool{}
 	commands := visibleCommands(newRoot())[1:]
 	// Key files are made before they are used, and a second region comes after the examples that rely on one.
-	turn := map[string]int{"meridian keys new": -2, "meridian keys add": -1, "meridian ctl region create": 1}
+	// The clock moves last.
+	turn := map[string]int{"meridian keys new": -2, "meridian keys add": -1, "meridian ctl region create": 1, "meridian ctl clock advance": 2}
 	slices.SortStableFunc(commands, func(a, b *cobra.Command) int { return turn[a.CommandPath()] - turn[b.CommandPath()] })
 	for _, cmd := range commands {
 		path := strings.TrimPrefix(cmd.CommandPath(), "meridian ")
@@ -117,7 +118,7 @@ func startDemo(t *testing.T, program, dir string) {
 		}
 	}
 	network := fmt.Sprint("127.", 232+rand.N(16)) // tests of another checkout may run at the same time
-	demo := exec.CommandContext(t.Context(), program, "demo", "--no-story", "--no-showcase", "--dir", ".demo", "--nodes", "1", "--subscribers", "20", "--network", network)
+	demo := exec.CommandContext(t.Context(), program, "demo", "--no-story", "--no-showcase", "--sandbox", "--dir", ".demo", "--nodes", "1", "--subscribers", "20", "--network", network)
 	demo.Dir, demo.Env = dir, withoutMeridianVariables()
 	demo.Cancel = func() error { return demo.Process.Signal(syscall.SIGTERM) }
 	output, err := demo.StdoutPipe()

@@ -26,6 +26,7 @@ func TestDemoConsole(t *testing.T) {
 	}
 	_, password, _ := strings.Cut(demo.output(), "  password ")
 	awaitShowcase(t, base, readFile(t, dir, "keys", "admin.token"))
+	requireHistory(t, base, readFile(t, dir, "keys", "admin.token"))
 
 	b := webtest.New(t, base)
 	b.Open("/console/")
@@ -62,6 +63,25 @@ func TestDemoConsole(t *testing.T) {
 	again.prints(t, "  password ", 5*time.Minute)
 	again.stop(t, time.Minute)
 	findings(t, 0, "--dir", dir)
+}
+
+// requireHistory expects a sandbox at the present, with monthly invoices that reach back about half a year.
+func requireHistory(t *testing.T, base, token string) {
+	t.Helper()
+	var clock struct {
+		Now     time.Time
+		Sandbox bool
+	}
+	before := time.Now()
+	_, err := ask(t, http.MethodGet, base+"/v1/clock", token, "", &clock)
+	if err != nil || !clock.Sandbox || clock.Now.Before(before.Add(-time.Second)) || clock.Now.After(time.Now().Add(time.Second)) {
+		t.Errorf("at %s the clock is %+v: %v", before, clock, err)
+	}
+	var invoices struct{ Items []struct{ Date, Open string } }
+	_, err = ask(t, http.MethodGet, base+"/v1/invoices?sort=date&account=acc-larkspur", token, "", &invoices)
+	if list := invoices.Items; err != nil || len(list) < 5 || list[0].Open != "0.00" || list[0].Date > before.AddDate(0, -4, 0).Format(time.DateOnly) {
+		t.Errorf("a company's invoices are %+v: %v", list, err)
+	}
 }
 
 // awaitShowcase waits until the centre knows of unpaid services and of traffic in both regions.

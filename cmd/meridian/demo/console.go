@@ -5,7 +5,6 @@ import (
 	"strings"
 	"time"
 
-	"meridian/cmd/meridian/plant"
 	"meridian/cmd/meridian/showcase"
 )
 
@@ -16,7 +15,7 @@ func (d *demo) openOffice(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, showcaseTimeout)
 	defer cancel()
 	p := d.plant
-	if err := d.step("region south", func() (string, error) { return plant.SouthNode + " serves a second region", p.StartSouth(ctx) }); err != nil {
+	if err := d.startSouth(ctx); err != nil {
 		return err
 	}
 	if !p.Showcase {

@@ -31,7 +31,8 @@ type Config struct {
 	StoreURL     string
 	Once         bool
 	NoStory      bool
-	NoShowcase   bool // leave out the second region and the console's sample data
+	NoShowcase   bool  // leave out the second region and the console's sample data
+	Sandbox      *bool // whether a new directory is a sandbox; nil: if it gets the showcase
 	PhaseSeconds int
 	Sessions     int
 	Report       string
@@ -80,6 +81,7 @@ type demo struct {
 	paid    []payment // while the link was cut
 	family  *family
 
+	southRuns    bool
 	stopShowcase func() error
 }
 
@@ -115,8 +117,19 @@ func (d *demo) run(ctx context.Context) error {
 	if err := d.setUp(ctx); err != nil {
 		return classify(err, exitcode.Unreachable)
 	}
+	realTime, err := d.plant.HasRealTime()
+	if err != nil {
+		return exitcode.Missing("%w", err)
+	}
+	const advanced = "this sandbox's clock has been advanced, and the scenario checks its records by the real time"
+	if !realTime && !d.cfg.NoStory && (d.cfg.Once || d.cfg.Report != "") {
+		return exitcode.Misuse("%s: use a new --dir", advanced)
+	}
 	if d.cfg.NoStory {
 		d.out.line("the scenario is skipped (--no-story)")
+	} else if !realTime {
+		d.cfg.NoStory = true
+		d.out.line("the scenario is skipped: %s", advanced)
 	} else if err := d.story(ctx); err != nil {
 		return classify(err, exitcode.Failed)
 	}
@@ -189,4 +202,7 @@ func (d *demo) tellWhere() {
 	d.out.line("  curl -s -H \"Authorization: Bearer $(cat %s)\" http://%s/v1/accounts/acc000001/statement", p.TokenFile(), p.CentreHTTP())
 	d.out.line("  meridian load --dir %s --seconds 30", p.Dir)
 	d.out.line("  meridian verify --dir %s --witness %s", p.Dir, d.cfg.Witness)
+	if p.Sandbox {
+		d.out.line("  meridian ctl clock advance --dir %s --by 1month --simulate", p.Dir)
+	}
 }

@@ -16,8 +16,7 @@ import (
 
 // setUp starts everything and waits until the region serves its subscribers.
 func (d *demo) setUp(ctx context.Context) error {
-	layout := plant.Layout{Dir: d.cfg.Dir, Network: d.cfg.Network, Nodes: d.cfg.Nodes}
-	p, err := plant.Open(ctx, plant.Config{Layout: layout, StoreURL: d.cfg.StoreURL, Logger: d.cfg.Logger})
+	p, err := plant.Open(ctx, d.cfg.plantAt(d.began))
 	if errors.Is(err, plant.ErrPortTaken) || errors.Is(err, plant.ErrRunning) {
 		return exitcode.Missing("%w", err)
 	}
@@ -25,6 +24,9 @@ func (d *demo) setUp(ctx context.Context) error {
 		return exitcode.Misuse("%w", err)
 	}
 	d.plant = p
+	if asked := d.cfg.Sandbox; asked != nil && *asked != p.Sandbox {
+		return exitcode.Misuse("%s was made with --sandbox=%t, which cannot be changed: omit the flag, or use a new --dir", p.Dir, p.Sandbox)
+	}
 	d.out.line("Meridian %s in %s: database, centre and %d edge nodes, each in its own process", d.cfg.Version, p.Dir, p.State.Nodes)
 	err = d.step("database", func() (string, error) {
 		err := p.StartStore(ctx)
@@ -40,6 +42,7 @@ func (d *demo) setUp(ctx context.Context) error {
 		d.step("centre", func() (string, error) { return "http://" + p.CentreHTTP(), p.StartCentre(ctx) }),
 		d.step("catalog", func() (string, error) { return "offerings from YAML, a region, its NAS", p.Found(ctx) }),
 		d.step("edge nodes", func() (string, error) { return d.startNodes(ctx) }),
+		d.makeHistory(ctx),
 		d.provision(ctx),
 		d.step("feed", func() (string, error) {
 			if err := p.FeedApplied(ctx); err != nil {

@@ -5,6 +5,7 @@ import (
 	"encoding/base64"
 	"fmt"
 	"strings"
+	"time"
 
 	"meridian/cmd/meridian/apiclient"
 	"meridian/cmd/meridian/plant"
@@ -31,8 +32,8 @@ func SetUpSeller(ctx context.Context, p *plant.Plant) error {
 
 func (c company) account() string { return "acc-" + c.id }
 
-// addBilling issues the first invoices, and imports a bank statement that pays two of the companies'.
-func (b *builder) addBilling() {
+// billNow issues the first invoices.
+func (b *builder) billNow() {
 	for _, l := range lines() {
 		if l.creditLimit != "" {
 			b.awaitCharge(l)
@@ -40,9 +41,6 @@ func (b *builder) addBilling() {
 	}
 	b.await(b.plant.Projected)
 	run := b.create("finance", "/v1/billing/runs", "first", object{"until": "now"})
-	var invoices [2]struct {
-		Items []struct{ Number, Total, Date string }
-	}
 	b.await(func(ctx context.Context) error {
 		var r struct{ State, Problem string }
 		if err := b.plant.Read(ctx, "/v1/billing/runs/"+run, &r); err != nil {
@@ -51,24 +49,36 @@ func (b *builder) addBilling() {
 		if r.State != "done" {
 			return fmt.Errorf("the billing run is %s. %s", r.State, r.Problem)
 		}
-		for i, c := range companies()[1:] {
-			if err := b.plant.Read(ctx, "/v1/invoices?account="+c.account(), &invoices[i]); err != nil {
-				return err
-			}
-			if len(invoices[i].Items) == 0 {
-				return fmt.Errorf("%s has no invoice", c.name)
-			}
-		}
 		return nil
 	})
-	if b.err != nil {
-		return
+}
+
+type invoice struct{ ID, Number, Open string }
+
+// oldestOpen returns a company's oldest invoice that is not paid. If an interrupted run has paid all, it is the last.
+func (b *builder) oldestOpen(c company) (found invoice) {
+	var list struct{ Items []invoice }
+	if b.err == nil {
+		b.err = b.plant.Read(b.ctx, "/v1/invoices?sort=date&account="+c.account(), &list)
 	}
-	paid, partly := invoices[0].Items[0], invoices[1].Items[0]
+	if b.err == nil && len(list.Items) == 0 {
+		b.err = fmt.Errorf("%s has no invoice", c.name)
+	}
+	for _, found = range list.Items {
+		if found.Open != "0.00" {
+			break
+		}
+	}
+	return found
+}
+
+// addBankStatement imports a statement that pays one company's invoice, and a part of another's.
+func (b *builder) addBankStatement() {
+	paid, partly := b.oldestOpen(companies()[1]), b.oldestOpen(companies()[2])
 	statement := strings.ReplaceAll("date,amount,name,text\n"+
-		"DAY,"+paid.Total+","+companies()[1].name+",Invoice "+paid.Number+"\n"+
+		"DAY,"+paid.Open+","+companies()[1].name+",Invoice "+paid.Number+"\n"+
 		"DAY,100.00,"+companies()[2].name+",First part of "+partly.Number+"\n"+
-		"DAY,24.90,J Bramley,internet\n", "DAY", paid.Date)
+		"DAY,24.90,J Bramley,internet\n", "DAY", time.Now().UTC().Format(time.DateOnly))
 	b.post("finance", "/v1/bank/imports", "first", object{"name": "statement.csv", "content": base64.StdEncoding.EncodeToString([]byte(statement)), "start": true})
 }
 

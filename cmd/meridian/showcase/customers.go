@@ -13,10 +13,11 @@ type story int
 const (
 	ordinary story = iota
 	unpaid         // has never paid, so logins are refused
-	debtor         // paid, and the bank reversed the payment
+	debtor         // never pays an invoice; without a history, the bank has reversed their payment
 	barred
 	wrongPassword // the router has an old password
 	upgraded
+	leaver // only in a history
 )
 
 // line is a customer with one account and one service.
@@ -27,6 +28,9 @@ type line struct {
 	creditLimit             string
 	payer                   string
 	story                   story
+
+	joins int    // at this step of the history
+	habit string // of paying in the history; empty for on time
 }
 
 func (l line) account() string      { return "acc-" + l.login }
@@ -89,7 +93,7 @@ func individual(n int) line {
 		l.plan, l.deposit, l.method = "fibre-100", "24.90", "bank"
 	case barred, upgraded:
 		l.plan = "fibre-100"
-	case ordinary, wrongPassword:
+	case ordinary, wrongPassword, leaver:
 	}
 	return l
 }

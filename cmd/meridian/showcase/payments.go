@@ -6,15 +6,12 @@ import (
 	"meridian/cmd/meridian/plant"
 )
 
-// addPayments sets up the payment channels, collections, a campaign and an address pool.
+// addPayments sets up the payment channels, a campaign and an address pool.
 func (b *builder) addPayments() {
 	b.post("cashier", "/v1/cash/shifts", "first", object{"desk": "Main Street", "float": []object{{"amount": "100.00", "currency": plant.Currency}}})
 	b.post("cashier", "/v1/cash/receipts", "first", object{"account": companies()[2].account(), "amount": "20.00", "tendered": "50.00"})
 	b.post("finance", "/v1/voucher-batches", "first", object{"name": "Internet 10", "amount": "10.00", "currency": plant.Currency, "size": 42,
 		"expires": time.Now().AddDate(5, 0, 0).Format(time.DateOnly)})
-	b.post("finance", "/v1/collections/policies", "standard", object{"class": "standard", "active": true, "steps": []object{
-		{"days": 1, "action": "remind"}, {"days": 10, "action": "slow_down", "speed_kbps": 1000}, {"days": 20, "action": "suspend"},
-	}})
 	b.post("admin", "/v1/card-gateways", "test", object{"id": "test", "kind": "test", "name": "Test gateway"})
 	b.post("agent", "/v1/accounts/"+companies()[2].account()+"/payment-links", "first", object{"amount": "12.50"})
 	b.post("admin", "/v1/terminals/agents", "kiosk", object{"id": "kiosk", "name": "Kiosk Pay", "currency": plant.Currency, "secret": tokenOf(b.plant, "kiosk")})

@@ -1,6 +1,8 @@
 // Package showcase fills the demo with what makes its console worth opening: staff, plans,
 // customers, companies, debtors, invoices, a bank statement, waiting approvals and live traffic, in two regions.
 //
+// In a new demo, MakeHistory first takes these customers through six months on the clock of a sandbox.
+//
 // Everything is created through the API, by the staff user whose job it is. Every request has a
 // fixed idempotency key, so a run that was interrupted can be repeated.
 package showcase
@@ -54,30 +56,20 @@ type builder struct {
 }
 
 func newBuilder(ctx context.Context, p *plant.Plant) *builder {
-	return &builder{ctx: ctx, plant: p, as: map[string]*apiclient.Client{"admin": p.Centre}}
+	return &builder{ctx: ctx, plant: p, as: clients(p)}
 }
 
-// Create fills the centre. Both regions must be running.
+// Create fills the centre, or adds the present to what MakeHistory has made. Both regions must be running.
 func Create(ctx context.Context, p *plant.Plant) error {
 	b := newBuilder(ctx, p)
-	b.err = SetUpSeller(ctx, p)
-	b.addStaff()
-	if b.err == nil {
-		b.err = p.EnsureOffering(ctx, "fibre-100", plans)
-	}
-	for _, g := range gateways(p.Layout) {
-		b.post("noc", "/v1/nas", g.nas.ID, object{
-			"id": g.nas.ID, "region": g.region, "address": g.nas.CoA.Addr().String(), "coa": g.nas.CoA.String(), "vendor": "generic", "secret": plant.Secret,
-		})
-	}
-	b.addCompanies()
-	payments := map[string]string{}
-	for _, l := range lines() {
-		payments[l.id] = b.addLine(l)
+	if p.History.Done {
+		b.addNewcomers()
+	} else {
+		b.addAtOnce()
 	}
 	b.addPortal()
-	b.addHistory(payments)
-	b.addBilling()
+	b.addLargeDeposit()
+	b.addBankStatement()
 	b.addPayments()
 	b.addTickets()
 	b.addSupport()
@@ -87,6 +79,51 @@ func Create(ctx context.Context, p *plant.Plant) error {
 	b.addAnalysis()
 	b.addEquipment()
 	return b.err
+}
+
+// addFoundations adds what must exist before the first customer, and the companies.
+func (b *builder) addFoundations() {
+	if b.err == nil {
+		b.err = SetUpSeller(b.ctx, b.plant)
+	}
+	b.addStaff()
+	if b.err == nil {
+		b.err = b.plant.EnsureOffering(b.ctx, "fibre-100", plans)
+	}
+	for _, g := range gateways(b.plant.Layout) {
+		b.post("noc", "/v1/nas", g.nas.ID, object{
+			"id": g.nas.ID, "region": g.region, "address": g.nas.CoA.Addr().String(), "coa": g.nas.CoA.String(), "vendor": "generic", "secret": plant.Secret,
+		})
+	}
+	b.post("finance", "/v1/collections/policies", "standard", object{"class": "standard", "active": true, "steps": []object{
+		{"days": 1, "action": "remind"}, {"days": 10, "action": "slow_down", "speed_kbps": 1000}, {"days": 20, "action": "suspend"},
+	}})
+	b.addCompanies()
+}
+
+// addAtOnce stands in for the history in a directory that has none: everybody joins today, and is billed at once.
+func (b *builder) addAtOnce() {
+	b.addFoundations()
+	payments := map[string]string{}
+	for _, l := range lines() {
+		payments[l.id] = b.addLine(l)
+	}
+	for _, l := range lines() {
+		b.addStory(l, payments[l.id])
+	}
+	b.billNow()
+}
+
+// addNewcomers adds the customers and the stories of today to a history.
+func (b *builder) addNewcomers() {
+	for _, l := range historicLines() {
+		if l.joins == historySteps {
+			b.addLine(l)
+		}
+		if l.story == unpaid || l.story == wrongPassword {
+			b.addStory(l, "")
+		}
+	}
 }
 
 func (b *builder) addStaff() {
@@ -100,7 +137,6 @@ func (b *builder) addStaff() {
 		b.post("admin", "/v1/operators", m.Login, user)
 		b.post("admin", "/v1/users/"+m.Login, m.Login, object{"name": m.Name})
 		b.post("admin", "/v1/users/"+m.Login+"/sign-in/password", m.Login, object{"password": Password})
-		b.as[m.Login] = apiclient.New(b.plant.CentreHTTP(), token)
 	}
 }
 
@@ -196,30 +232,31 @@ func (b *builder) addLine(l line) string {
 	return payment
 }
 
-// addHistory adds what happens after the sale.
-func (b *builder) addHistory(payments map[string]string) {
-	for _, l := range lines() {
-		note := func(text string) { b.post("agent", "/v1/customers/"+l.id+"/notes", l.id, object{"text": text}) }
-		switch l.story {
-		case debtor:
-			b.awaitCharge(l)
-			b.post("finance", "/v1/chargebacks", l.id, object{"payment": payments[l.id], "reason": "The bank returned the direct debit"})
-			note("Called about the returned payment. Will pay at the desk this week.")
-		case barred:
-			b.awaitCharge(l)
-			b.post("agent", "/v1/orders", l.id, object{"subscription": l.subscription(), "action": "bar", "reason": "Router reported stolen"})
-		case unpaid:
-			note("Connected today. Will pay the first month at the desk.")
-		case wrongPassword:
-			note("Has a new router and is setting it up.")
-		case upgraded:
-			b.awaitCharge(l)
-			b.post("agent", "/v1/orders", l.id, object{"subscription": l.subscription(), "action": "change_offering", "offering": "fibre-500"})
-			note("Works from home now and wants a faster line.")
-		case ordinary:
-		}
+// addStory adds what happens to a line after the sale. payment is the first one of a debtor.
+func (b *builder) addStory(l line, payment string) {
+	note := func(text string) { b.post("agent", "/v1/customers/"+l.id+"/notes", l.id, object{"text": text}) }
+	switch l.story {
+	case debtor:
+		b.awaitCharge(l)
+		b.post("finance", "/v1/chargebacks", l.id, object{"payment": payment, "reason": "The bank returned the direct debit"})
+		note("Called about the returned payment. Will pay at the desk this week.")
+	case barred:
+		b.awaitCharge(l)
+		b.post("agent", "/v1/orders", l.id, object{"subscription": l.subscription(), "action": "bar", "reason": "Router reported stolen"})
+	case unpaid:
+		note("Connected today. Will pay the first month at the desk.")
+	case wrongPassword:
+		note("Has a new router and is setting it up.")
+	case upgraded:
+		b.awaitCharge(l)
+		b.post("agent", "/v1/orders", l.id, object{"subscription": l.subscription(), "action": "change_offering", "offering": "fibre-500"})
+		note("Works from home now and wants a faster line.")
+	case ordinary, leaver:
 	}
-	// Above the cashier's limit, so it waits in the approvals inbox.
+}
+
+// addLargeDeposit is above the cashier's limit, so it waits in the approvals inbox.
+func (b *builder) addLargeDeposit() {
 	all := lines()
 	b.post("cashier", "/v1/deposits", "large", object{
 		"account": all[len(all)-1].account(), "amount": "5400.00", "currency": plant.Currency, "method": "cash", "reference": "Three years in advance",

@@ -1,11 +1,6 @@
 package showcase
 
-import (
-	"context"
-	"errors"
-
-	"meridian/cmd/meridian/plant"
-)
+import "meridian/cmd/meridian/plant"
 
 // addTickets adds an SLA policy, tickets in each state, and a dispute.
 func (b *builder) addTickets() {
@@ -30,15 +25,7 @@ func (b *builder) addTickets() {
 	b.post("agent", pause+"/messages", "reply", object{"text": "Yes. Tell us the dates, and we will schedule it.", "state": "closed"})
 	b.post("admin", pause+"/rating", "rating", object{"score": 5})
 
-	var invoices struct{ Items []struct{ ID string } }
-	b.await(func(ctx context.Context) error {
-		err := b.plant.Read(ctx, "/v1/invoices?sort=date&account="+companies()[2].account(), &invoices)
-		if err == nil && len(invoices.Items) == 0 {
-			return errors.New("there is no invoice to dispute")
-		}
-		return err
+	b.post("agent", "/v1/tickets/disputes", "first", object{
+		"invoice": b.oldestOpen(companies()[2]).ID, "line": 1, "channel": "agent", "text": "We were promised a free month.",
 	})
-	if b.err == nil {
-		b.post("agent", "/v1/tickets/disputes", "first", object{"invoice": invoices.Items[0].ID, "line": 1, "channel": "agent", "text": "We were promised a free first month."})
-	}
 }

@@ -39,7 +39,7 @@ func StartTraffic(ctx context.Context, s plant.State, log *slog.Logger) (stop fu
 	}
 	for i, g := range gateways(s.Layout) {
 		c := plant.State{Layout: s.Layout}.Traffic()
-		c.NAS, c.Subscribers, c.Logger = []traffic.NAS{g.nas}, subscribersOf(g.region, byte(i+1)), log
+		c.NAS, c.Subscribers, c.Logger = []traffic.NAS{g.nas}, subscribersOf(s, g.region, byte(i+1)), log
 		c.Sessions, c.Interval, c.MinReports, c.MaxReports, c.Disobey, c.GiveUp = len(c.Subscribers), 4*time.Second, 3, 150, 0, 3*time.Second
 		t, err := boot(ctx, c)
 		if err != nil {
@@ -64,9 +64,9 @@ func boot(ctx context.Context, c traffic.Config) (*traffic.Traffic, error) {
 	}
 }
 
-func subscribersOf(region string, subnet byte) (out []traffic.Subscriber) {
-	for n, l := range lines() {
-		if l.region != region {
+func subscribersOf(state plant.State, region string, subnet byte) (out []traffic.Subscriber) {
+	for n, l := range historicLines() {
+		if l.region != region || l.story == leaver && state.History.Done {
 			continue
 		}
 		s := traffic.Subscriber{

@@ -1,0 +1,53 @@
+package demo
+
+import (
+	"context"
+	"fmt"
+	"sync/atomic"
+	"time"
+
+	"meridian/cmd/meridian/plant"
+	"meridian/cmd/meridian/showcase"
+)
+
+// plantAt says what a directory becomes that is new now. With the showcase it is a sandbox that begins in the past.
+// Without it, it behaves as production unless a sandbox is asked for: such demos serve to try mail and webhooks.
+func (c *Config) plantAt(now time.Time) plant.Config {
+	out := plant.Config{Layout: plant.Layout{Dir: c.Dir, Network: c.Network, Nodes: c.Nodes}, StoreURL: c.StoreURL, Logger: c.Logger}
+	switch {
+	case c.Sandbox != nil && !*c.Sandbox:
+	case !c.Once && !c.NoShowcase:
+		out.SandboxStart, out.HistoryEnd = showcase.HistoryStart(now), now
+	case c.Sandbox != nil:
+		out.SandboxStart = now
+	}
+	return out
+}
+
+// makeHistory brings a sandbox to the present. It precedes the scenario's subscribers, who would slow it down.
+func (d *demo) makeHistory(ctx context.Context) error {
+	if !d.plant.History.Pending() {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, showcaseTimeout)
+	defer cancel()
+	if err := d.startSouth(ctx); err != nil {
+		return err
+	}
+	return d.step("history", func() (string, error) {
+		var at atomic.Value
+		at.Store("")
+		stop := d.out.watch(func() string { return fmt.Sprint("  history      ", at.Load()) })
+		defer stop()
+		err := showcase.MakeHistory(ctx, d.plant, func(t time.Time) { at.Store(t.Format(time.DateOnly)) })
+		return "six months of customers, traffic, invoices and payments", err
+	})
+}
+
+func (d *demo) startSouth(ctx context.Context) error {
+	if d.southRuns {
+		return nil
+	}
+	d.southRuns = true
+	return d.step("region south", func() (string, error) { return plant.SouthNode + " serves a second region", d.plant.StartSouth(ctx) })
+}
