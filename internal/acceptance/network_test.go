@@ -15,7 +15,7 @@ import (
 func TestNetworkPagesShowARealRegion(t *testing.T) {
 	t.Parallel()
 	net, dir := network(131), t.TempDir()
-	demo := start(t, "demo", "--no-story", "--dir", dir, "--network", net, "--subscribers", "20")
+	demo := start(t, "demo", "--no-story", "--sandbox=false", "--dir", dir, "--network", net, "--subscribers", "20")
 	demo.prints(t, "goes on running", 3*time.Minute)
 	centre := (&stopped{net: net}).url("")
 	admin := officetest.NewClient(t, centre, readFile(t, dir, "keys", "admin.token"))

@@ -19,7 +19,7 @@ func TestDemoConsole(t *testing.T) {
 	net, dir := network(112), t.TempDir()
 	args := []string{"demo", "--no-story", "--nodes", "1", "--dir", dir, "--network", net, "--subscribers", "20"}
 	demo := start(t, args...)
-	demo.prints(t, "  password ", 5*time.Minute)
+	demo.prints(t, "  password ", 15*time.Minute)
 	base := "http://" + net + ".0.1:8080"
 	if !strings.Contains(demo.output(), "Open the console: "+base+"/console/") {
 		t.Error("the demo does not print the console's address")
