@@ -120,7 +120,11 @@ func (s *Server) samples() []metrics.Sample {
 		}
 		add("region_feed_held_back", held, r.Region)
 		add("region_heard_seconds", time.Since(r.At).Seconds(), r.Region)
-		add("region_clock_skew_seconds", time.UnixMicro(r.ClockUnixMicros).Sub(r.At).Seconds(), r.Region)
+		skew := time.UnixMicro(r.ClockUnixMicros).Sub(r.At)
+		if s.cfg.Sandbox != nil {
+			skew = 0 // the nodes read this server's clock file
+		}
+		add("region_clock_skew_seconds", skew.Seconds(), r.Region)
 	}
 	tx := s.db.Stats()
 	count("transactions_total", &tx.Transactions)

@@ -144,7 +144,7 @@ func (n *Node) nasHeard(nodes []nodeTraffic, recent time.Time) (all []activity.N
 				nas.Add(node.NAS[row.ID])
 			}
 			if !nas.LastHeard.After(recent) {
-				nas.Add(activity.NASCounts{LastHeard: time.Unix(s.LastReportAt(row.ID), 0)})
+				nas.Add(activity.NASCounts{LastHeard: n.toWall(time.Unix(s.LastReportAt(row.ID), 0))})
 			}
 			all = append(all, nas)
 		})

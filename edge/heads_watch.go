@@ -61,7 +61,8 @@ func (n *Node) headsMissing() error {
 	}
 	var silent []string
 	for _, p := range members {
-		if k, ok := c.book.Newest(p.ID); !ok || now-k.At > headsSilent.Microseconds() {
+		// In a sandbox, an advance ages the newest checkpoint without any failure.
+		if k, ok := c.book.Newest(p.ID); !ok || n.cfg.Sandbox == nil && now-k.At > headsSilent.Microseconds() {
 			silent = append(silent, p.ID)
 		}
 	}

@@ -47,7 +47,7 @@ func (n *Node) openHTTP() error {
 		mux.HandleFunc(rt.pattern, n.guard(rt))
 	}
 	n.addConsole(mux)
-	n.http = &http.Server{Handler: mux, ReadHeaderTimeout: 5 * time.Second, ReadTimeout: 30 * time.Second, IdleTimeout: time.Minute, MaxHeaderBytes: 1 << 16,
+	n.http = &http.Server{Handler: n.withBanner(mux), ReadHeaderTimeout: 5 * time.Second, ReadTimeout: 30 * time.Second, IdleTimeout: time.Minute, MaxHeaderBytes: 1 << 16,
 		ErrorLog: slog.NewLogLogger(n.logger.Handler(), slog.LevelWarn)}
 	if n.apiCert, err = apicert.Open(n.cfg.HTTPCertFile, n.cfg.HTTPKeyFile); err != nil {
 		return fmt.Errorf("edge: %w", err)

@@ -43,7 +43,7 @@ func (n *Node) grantOf(secret [sha256.Size]byte) (grant.Grant, error) {
 		return grant.Grant{}, errUnknownSecret
 	}
 	g, err := grant.Read(row)
-	if err == nil && g.Expired(n.now().Unix()) {
+	if err == nil && g.Expired(n.wall().Unix()) {
 		return grant.Grant{}, console.ErrExpired
 	}
 	return g, err

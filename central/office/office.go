@@ -35,6 +35,7 @@ import (
 	"meridian/central/office/intake"
 	"meridian/central/office/internal/outbox"
 	"meridian/central/office/internal/sandbox"
+	sandboxpages "meridian/central/office/internal/sandbox/pages"
 	"meridian/central/office/internal/simulation"
 	"meridian/central/office/invoiceforms"
 	"meridian/central/office/invoices"
@@ -113,6 +114,7 @@ func Register(env *feature.Env) (*Office, error) { //nolint:funlen // a list
 	projector := projection.Register(env)
 	sandbox.Register(env)
 	outbox.Register(env)
+	sandboxpages.Register(env)
 	restored.Register(env)
 	auditExports(env)
 	backups.Register(env)

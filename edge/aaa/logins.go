@@ -113,7 +113,7 @@ func keyOf(l attr.List, client *radius.Client, source netip.AddrPort, c *cause) 
 }
 
 func (l *loginLog) accepted(req *radius.Request) {
-	l.accepts.add(keyOf(req.Attributes, req.Client, req.Source, &causeAccepted), req.Received)
+	l.accepts.add(keyOf(req.Attributes, req.Client, req.Source, &causeAccepted), l.date(req.Received))
 }
 
 func (l *loginLog) rejected(req *radius.Request, why Reject) {
@@ -124,7 +124,7 @@ func (l *loginLog) rejected(req *radius.Request, why Reject) {
 	case why == RejectPassword && garbledPassword(req):
 		c = &causeGarbled
 	}
-	part.add(keyOf(req.Attributes, req.Client, req.Source, c), req.Received)
+	part.add(keyOf(req.Attributes, req.Client, req.Source, c), l.date(req.Received))
 }
 
 // garbledPassword reports whether User-Password decrypts to noise. An Access-Request without Message-Authenticator has
@@ -148,7 +148,7 @@ func (h *Handler) NoteDrop(d radius.Dropped) {
 	h.countersOf(d.Client).dropped.Add(1)
 	key := keyOf(d.Attributes, d.Client, d.Source, c)
 	key.accounting = d.Accounting
-	h.logins.drops.add(key, time.Now())
+	h.logins.drops.add(key, h.logins.date(time.Now()))
 }
 
 // Logins returns up to limit records of this node's login log for which match is true, newest first.

@@ -29,7 +29,7 @@ func (h *Handler) accept(req *radius.Request, w *radius.Responder, v *candidate,
 	}
 	h.counters.accepts.Add(1)
 	if v.walled != nil {
-		h.logins.accepts.add(keyOf(req.Attributes, req.Client, req.Source, &causeGarden), req.Received)
+		h.logins.accepts.add(keyOf(req.Attributes, req.Client, req.Source, &causeGarden), h.logins.date(req.Received))
 	} else {
 		h.logins.accepted(req)
 	}

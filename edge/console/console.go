@@ -172,7 +172,7 @@ func (r *request) render(code int, title string, content templ.Component) error 
 	}
 	frame.Nav = []web.NavGroup{nav}
 	if ends := time.Unix(r.user.Expires, 0); r.user.Expires != 0 && time.Until(ends) < expiryWarning {
-		frame.Status = append(frame.Status, web.Tag(web.Warn, web.T(ctx, "Your credential expires {when}", web.Ago(ctx, ends))))
+		frame.Status = append(frame.Status, web.Tag(web.Warn, web.T(ctx, "Your credential expires {when}", web.Ago(web.RealTime(ctx), ends))))
 	}
 	return web.Render(r.w, r.http, code, web.Layout(frame, content))
 }

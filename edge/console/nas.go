@@ -71,7 +71,7 @@ func (r *request) nasColumns() []web.Column[activity.NAS] {
 			if n.LastHeard.IsZero() {
 				return web.Cell{}
 			}
-			return web.Cell{Text: web.Ago(ctx, n.LastHeard), Title: n.LastHeard.Format(time.RFC3339), NoWrap: true}
+			return web.Cell{Text: web.Ago(web.RealTime(ctx), n.LastHeard), Title: n.LastHeard.Format(time.RFC3339), NoWrap: true}
 		}},
 		count(web.T(ctx, "Sessions"), func(n activity.NAS) uint64 { return uint64(n.Sessions) }, "sessions"),
 		count(web.T(ctx, "Logins"), func(n activity.NAS) uint64 { return n.Logins }, "logins"),

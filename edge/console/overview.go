@@ -64,7 +64,7 @@ func (s status) centre(ctx context.Context) web.Tile {
 		t.Value, t.Tone = web.T(ctx, "Interrupted"), web.Warn
 	}
 	if !s.ModeSince.IsZero() {
-		t.Note = web.T(ctx, "for {duration}", web.Duration(ctx, time.Since(s.ModeSince)))
+		t.Note = web.T(ctx, "for {duration}", web.Duration(ctx, web.LocaleOf(ctx).Now.Sub(s.ModeSince)))
 	}
 	return t
 }
@@ -183,9 +183,9 @@ func (s status) facts(ctx context.Context) []web.Fact {
 		disk.Tone = web.Bad
 	}
 	return []web.Fact{
-		{Label: web.T(ctx, "Started"), Value: web.Text(web.Ago(ctx, s.Started))},
+		{Label: web.T(ctx, "Started"), Value: web.Text(web.Ago(web.RealTime(ctx), s.Started))},
 		{Label: web.T(ctx, "Disk"), Value: disk},
-		{Label: web.T(ctx, "Certificate expires"), Value: web.Text(web.Date(ctx, s.Certificate))},
+		{Label: web.T(ctx, "Certificate expires"), Value: web.Text(web.Date(web.RealTime(ctx), s.Certificate))},
 		{Label: web.T(ctx, "Version"), Value: web.Text(s.Version)},
 	}
 }

@@ -39,7 +39,7 @@ func RegionAlarms(ctx context.Context, report alerting.RegionReport) templ.Compo
 			return web.Tag(web.Warn, Alarm(ctx, r.Name)).WithNote(r.Detail)
 		}},
 		{Title: web.T(words, "Nodes"), Cell: func(r row) web.Cell { return web.Text(strings.Join(r.nodes, ", ")) }},
-		{Title: web.T(words, "Raised"), Cell: func(r row) web.Cell { return web.Text(web.Ago(ctx, r.Since)) }},
+		{Title: web.T(words, "Raised"), Cell: func(r row) web.Cell { return web.Text(web.Ago(web.RealTime(ctx), r.Since)) }},
 	}, rows, web.T(words, "No alarms."))
 	if len(report.MissingNodes) == 0 {
 		return table
@@ -70,7 +70,7 @@ func Deliveries(ctx context.Context, report alerting.RegionReport) templ.Compone
 			case r.LastSent.IsZero():
 				return web.Tag(web.Neutral, web.T(words, "None since the node started"))
 			}
-			return web.Tag(web.OK, web.T(words, "Delivered")).WithNote(web.Ago(ctx, r.LastSent))
+			return web.Tag(web.OK, web.T(words, "Delivered")).WithNote(web.Ago(web.RealTime(ctx), r.LastSent))
 		}},
 		{Title: web.T(words, "Waiting"), Numeric: true, Cell: func(r row) web.Cell { return web.Text(web.Number(ctx, r.Waiting)) }},
 	}, rows, web.T(words, "The region has no receiver, so its alarms are sent to nobody. Receivers are added at the centre."))

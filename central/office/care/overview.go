@@ -215,15 +215,16 @@ func (s *service) readAccounts(ctx context.Context, tx store.Tx, user access.Pri
 // lastHeard returns the time of a region's last heartbeat at this server, or of its newest entry at any.
 func (s *service) lastHeard(ctx context.Context, tx store.Tx, region string) (time.Time, error) {
 	report, heard := s.Core.Regions.Report(region)
+	at := s.BusinessTime(report.At).UTC()
 	if region == "" || heard && time.Since(report.At) < heartbeatGap {
-		return report.At.UTC(), nil
+		return at, nil
 	}
 	newest, err := db.Values[int64](ctx, tx, "read a region's newest entry", `
 		SELECT at_us FROM ledger_entries WHERE region = $1 ORDER BY epoch DESC, seq DESC LIMIT 1`, region)
-	if len(newest) == 1 && micros(newest[0]).After(report.At) {
+	if len(newest) == 1 && micros(newest[0]).After(at) {
 		return micros(newest[0]), nil
 	}
-	return report.At.UTC(), err
+	return at, err
 }
 
 func (s *service) readServices(ctx context.Context, tx store.Tx, f *overviewFacts) error {

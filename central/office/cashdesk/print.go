@@ -24,6 +24,7 @@ type slip struct {
 	language, direction string
 	seller              []string
 	title, notice       string
+	sample              string // empty, except in a sandbox
 	lines               []slipLine
 }
 
@@ -76,8 +77,10 @@ func (s *service) printer(extension string, write func(context.Context, io.Write
 		}
 		longAgo := time.Unix(0, 0) // the formats leave out the current year
 		ctx = web.WithLocale(ctx, web.Locale{Language: cmp.Or(in.Language, c.User.Language), Zone: s.zone, Now: longAgo, Catalogs: []*web.Catalog{s.catalog}})
+		text := slipOf(ctx, &r)
+		text.sample = s.SampleMark(ctx)
 		return api.File{Name: "receipt-" + r.Number + "." + extension, Inline: extension == "html",
-			Write: func(w io.Writer) error { return write(ctx, w, slipOf(ctx, &r)) }}, err
+			Write: func(w io.Writer) error { return write(ctx, w, text) }}, err
 	}
 }
 
@@ -88,7 +91,7 @@ func writeHTML(ctx context.Context, out io.Writer, s *slip) error {
 func writePDF(_ context.Context, out io.Writer, s *slip) error {
 	const margin, width, rule = 25 * pdf.MM, 120 * pdf.MM, 0xD5DBE3
 	w := pdf.NewWriter(out, pdf.Info{Title: web.Plain(s.title), Language: s.language})
-	d := w.Begin(pdf.Layout{RTL: s.direction == "rtl", Top: 20 * pdf.MM, Bottom: 20 * pdf.MM})
+	d := w.Begin(pdf.Layout{RTL: s.direction == "rtl", Top: 20 * pdf.MM, Bottom: 20 * pdf.MM, Watermark: s.sample})
 	for i, line := range s.seller {
 		d.Paragraph(margin, width, pdf.Style{Size: 10, Bold: i == 0}, line)
 	}

@@ -29,6 +29,9 @@ func WriteSlip(ctx context.Context, out io.Writer, title, notice string, facts [
 	if l.RTL() {
 		s.direction = "rtl"
 	}
+	if web.InSandbox(ctx) {
+		s.sample = web.T(ctx, "Sample, not valid")
+	}
 	for i, f := range facts {
 		if !f.Hide {
 			s.lines = append(s.lines, slipLine{label: f.Label, value: f.Value.Text, strong: i == 0})

@@ -53,7 +53,7 @@ func (s *Service) print(ctx context.Context, c *api.Call, in byID) (api.File, er
 		if err := s.env.Disclose(ctx, tx, c.User, c.From, feature.Reveal, 1); err != nil {
 			return api.File{}, err
 		}
-		return fileOf(s.in(ctx, k.Language), k, text), s.env.Core.Access.Record(ctx, tx, access.Audit{Operator: c.User.Login, From: c.From,
+		return s.fileOf(s.in(ctx, k.Language), k, text), s.env.Core.Access.Record(ctx, tx, access.Audit{Operator: c.User.Login, From: c.From,
 			Action: "GET " + web.Path(route, k.ID, "pdf"), Object: "customer/" + k.Customer, Before: []byte("null"), After: []byte(`{"revealed":["contract"]}`)})
 	})
 }
@@ -68,11 +68,11 @@ func (s *Service) sample(ctx context.Context, c *api.Call, in byLanguage) (api.F
 	for _, name := range Placeholders() {
 		d.values[name] = web.LTR(ctx, "{"+name+"}")
 	}
-	return fileOf(ctx, k, d.compose(ctx, k)), nil
+	return s.fileOf(ctx, k, d.compose(ctx, k)), nil
 }
 
-func fileOf(ctx context.Context, k *Contract, c *content) api.File {
-	return api.File{Name: k.Number + ".pdf", Write: func(w io.Writer) error { return writePDF(ctx, w, k, c) }}
+func (s *Service) fileOf(ctx context.Context, k *Contract, c *content) api.File {
+	return api.File{Name: k.Number + ".pdf", Write: func(w io.Writer) error { return writePDF(ctx, w, k, c, s.env.SampleMark(ctx)) }}
 }
 
 // The layout of a page.
@@ -83,10 +83,10 @@ const (
 	red    = 0xB3261E
 )
 
-func writePDF(ctx context.Context, out io.Writer, k *Contract, c *content) error {
+func writePDF(ctx context.Context, out io.Writer, k *Contract, c *content, sample string) error {
 	locale := web.LocaleOf(ctx)
 	w := pdf.NewWriter(out, pdf.Info{Title: web.Plain(c.Title), Language: locale.Language})
-	d := w.Begin(pdf.Layout{RTL: locale.RTL(), Top: margin, Bottom: margin})
+	d := w.Begin(pdf.Layout{RTL: locale.RTL(), Top: margin, Bottom: margin, Watermark: sample})
 	d.Paragraph(margin, width, pdf.Style{Size: 17, Bold: true}, c.Title)
 	d.Paragraph(margin, width, pdf.Style{Size: 10, Color: grey}, c.Date)
 	for _, p := range c.Paragraphs {

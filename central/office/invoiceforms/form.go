@@ -26,6 +26,7 @@ type form struct {
 	recipient   []string // for the envelope's window
 	facts       []fact
 	notices     []string
+	sample      string // empty, except in a sandbox
 
 	summary  []fact // how the amount due comes about
 	due      fact
@@ -64,6 +65,7 @@ func (r *Renderer) form(d Document) (*form, error) {
 	f := &form{language: l.Language, rtl: l.RTL(), logo: d.Logo, title: w.title(), facts: w.facts(), notices: w.notices()}
 	f.name = strings.TrimSpace(f.title + " " + web.LTR(w, v.Number))
 	f.pageNumber = func(page, pages int) string { return web.T(w, "Page {page} of {pages}", page, pages) }
+	f.sample = r.sample(w)
 	w.parties(f)
 	w.summary(f)
 	w.lines(f)

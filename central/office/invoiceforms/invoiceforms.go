@@ -41,10 +41,15 @@ func NewLogo(file entities.Logo) (*Logo, error) {
 }
 
 // Renderer makes the forms. It needs no database, and is safe for concurrent use.
-type Renderer struct{ catalogs []*web.Catalog }
+type Renderer struct {
+	catalogs []*web.Catalog
+	sample   func(context.Context) string // marks the documents of a sandbox
+}
 
 // NewRenderer returns a Renderer.
-func NewRenderer() *Renderer { return &Renderer{[]*web.Catalog{web.MustCatalog(locales)}} }
+func NewRenderer() *Renderer {
+	return &Renderer{[]*web.Catalog{web.MustCatalog(locales)}, func(context.Context) string { return "" }}
+}
 
 // locale returns the context for a document's texts. It does not depend on the reader or the clock.
 func (r *Renderer) locale(d Document) context.Context {

@@ -65,7 +65,7 @@ type sheet struct {
 }
 
 func drawForm(w *pdf.Writer, f *form) {
-	s := sheet{w.Begin(pdf.Layout{RTL: f.rtl, Top: 18 * pdf.MM, Bottom: 21 * pdf.MM}), f}
+	s := sheet{w.Begin(pdf.Layout{RTL: f.rtl, Top: 18 * pdf.MM, Bottom: 21 * pdf.MM, Watermark: f.sample}), f}
 	small := style(7, muted)
 	footer := s.TextHeight(width, small, f.footer)
 	s.Reserve(footer)

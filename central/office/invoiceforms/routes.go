@@ -37,6 +37,7 @@ const maxLogos = 64
 // Register adds the routes and pages.
 func Register(env *feature.Env, documents *invoices.Service) *Service {
 	s := &Service{Renderer: NewRenderer(), env: env, invoices: documents, zone: tz.Of(env.Installation), logos: map[string]*Logo{}}
+	s.sample = env.SampleMark
 	op := func(path, id, summary, description string, more ...access.Permission) api.Op {
 		return api.Op{Path: path, ID: id, Summary: summary, Description: description, Tag: "Invoices", Scope: api.Filtered,
 			Permission: access.InvoicesRead, And: append([]access.Permission{access.PersonalRead, access.MoneyRead}, more...)}

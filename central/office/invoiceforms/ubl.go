@@ -39,7 +39,11 @@ func (r *Renderer) UBL(out io.Writer, d Document) error {
 		u.sign = -1
 	}
 	u.untaxed = !slices.ContainsFunc(u.v.Taxes, func(t invoices.Tax) bool { return t.Category != invoices.TaxOutside })
-	text, err := xml.MarshalIndent(u.document(), "", "  ")
+	doc := u.document()
+	if mark := r.sample(u); mark != "" {
+		doc.Note = strings.TrimSpace(mark + ". " + doc.Note)
+	}
+	text, err := xml.MarshalIndent(doc, "", "  ")
 	if err != nil {
 		return fmt.Errorf("encode invoice %s as UBL: %w", d.Invoice.ID, err)
 	}

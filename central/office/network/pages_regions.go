@@ -63,7 +63,7 @@ func stateTag(ctx context.Context, s RegionState) web.Cell {
 }
 
 func lastContact(ctx context.Context, s RegionState) web.Cell {
-	c := web.TimeCell(ctx, s.HeardAt)
+	c := web.TimeCell(web.RealTime(ctx), s.HeardAt)
 	if c.Text != "" {
 		c.Text = web.Ago(ctx, web.LocaleOf(ctx).Now.Add(-s.silence()))
 	}

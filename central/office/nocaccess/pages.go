@@ -50,8 +50,9 @@ func columns(r *console.Request) []web.Column[RegionalAccess] {
 			if a.ExpiresAt == nil {
 				return web.Cell{}
 			}
-			c := web.TimeCell(r, *a.ExpiresAt).WithNote(web.Ago(r, *a.ExpiresAt))
-			if a.ExpiresAt.Sub(web.LocaleOf(r).Now) < RenewBefore {
+			wall := web.RealTime(r)
+			c := web.TimeCell(wall, *a.ExpiresAt).WithNote(web.Ago(wall, *a.ExpiresAt))
+			if a.ExpiresAt.Sub(web.LocaleOf(wall).Now) < RenewBefore {
 				c.Tone = web.Warn
 			}
 			return c

@@ -342,7 +342,7 @@ func issuedView(title string, c IssuedCredential, consoles []string) templ.Compo
 			}
 			templ_7745c5c3_Err = web.Facts(
 				web.Fact{Label: web.T(ctx, "Login"), Value: web.ID(c.Login)},
-				web.Fact{Label: web.T(ctx, "Expires"), Value: web.TimeCell(ctx, c.ExpiresAt)},
+				web.Fact{Label: web.T(ctx, "Expires"), Value: web.TimeCell(web.RealTime(ctx), c.ExpiresAt)},
 				web.Fact{Label: web.T(ctx, "Consoles"), Value: web.Custom(consoleLinks(consoles)), Hide: len(consoles) == 0},
 			).Render(ctx, templ_7745c5c3_Buffer)
 			if templ_7745c5c3_Err != nil {

@@ -88,7 +88,7 @@ func (s *service) issue(ctx context.Context, tx store.Tx, c *api.Call, in Creden
 	if user.Revoked || !user.Can(Permission) || !user.InRegion(in.Region) {
 		return out, fault.New(fault.Forbidden, "region", in.Region, "you may not use this region's consoles", "ask an admin for access to the region")
 	}
-	now := s.env.Now().UTC().Truncate(time.Second)
+	now := s.env.Wall().UTC().Truncate(time.Second)
 	out = IssuedCredential{Region: in.Region, Login: user.Login, ExpiresAt: now.AddDate(0, 0, cmp.Or(in.Days, DefaultDays))}
 	c.Object, c.Stored = "regional-credential/"+in.Region+"/"+user.Login, out
 	out.Credential = grant.CredentialPrefix + rand.Text()
@@ -191,7 +191,7 @@ func consolesOf(nodes []enrolment.Node) []string {
 // describe adds a credential's state. The region also knows the nodes that were set up without enrolment.
 func (s *service) describe(ctx context.Context, a *RegionalAccess, row sent) {
 	a.State, a.IssuedAt, a.ExpiresAt = Expired, new(row.IssuedAt.UTC()), new(row.ExpiresAt.UTC())
-	if !s.env.Now().Before(*row.ExpiresAt) {
+	if !s.env.Wall().Before(*row.ExpiresAt) {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)

@@ -104,7 +104,7 @@ func (p *Portal) issueCode(ctx context.Context, tx store.Tx, customer string, x 
 	}
 	_, err = db.Exec(ctx, tx, "store a code", `INSERT INTO portal_codes (customer, purpose, hash, tries, claim, ends_at) VALUES ($1, $2, $3, 0, '', $4)
 		ON CONFLICT (customer, purpose) DO UPDATE SET hash = excluded.hash, tries = 0, claim = '', ends_at = excluded.ends_at`,
-		customer, string(x.purpose), hash, p.env.Now().Add(life))
+		customer, string(x.purpose), hash, p.env.Wall().Add(life))
 	return x.code, err
 }
 
@@ -117,7 +117,7 @@ func (p *Portal) claimCode(ctx context.Context, tx store.Tx, customer string, x 
 	}
 	const which = ` WHERE customer = $1 AND purpose = $2`
 	stored, err := db.Value[[]byte](ctx, tx, "read a code", `SELECT hash FROM portal_codes`+which+` AND claim IN ('', $3) AND tries < $4 AND ends_at > $5 FOR UPDATE`,
-		customer, string(x.purpose), claim, maxTries, p.env.Now())
+		customer, string(x.purpose), claim, maxTries, p.env.Wall())
 	switch {
 	case errors.Is(err, store.ErrNotFound):
 		return false, nil

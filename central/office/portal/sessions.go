@@ -123,7 +123,7 @@ func (p *Portal) open(r *http.Request) (visit, error) {
 		}
 		return err
 	})
-	s, now := v.session, p.env.Now()
+	s, now := v.session, p.env.Wall()
 	if err != nil || s == nil || v.viewing() || web.Background(r) || now.Sub(s.SeenAt) < time.Minute {
 		return v, err
 	}
@@ -140,7 +140,7 @@ func (p *Portal) open(r *http.Request) (visit, error) {
 const liveSQL = `ends_at > $2 AND (remember OR seen_at > $3)`
 
 func (p *Portal) loadSession(ctx context.Context, tx store.Tx, v visit, token string) (*session, error) {
-	hash, now := access.HashToken(token), p.env.Now()
+	hash, now := access.HashToken(token), p.env.Wall()
 	row, err := db.Row[sessionRow](ctx, tx, "read a session", `SELECT token_hash, customer, viewer, by_code, remember, created_at, seen_at
 		FROM portal_sessions WHERE token_hash = $1 AND `+liveSQL, hash[:], now, now.Add(-sessionIdle))
 	if err != nil {
@@ -175,7 +175,7 @@ func (p *Portal) loadSession(ctx context.Context, tx store.Tx, v visit, token st
 
 // startSession also deletes the customer's sessions that have ended or are too many.
 func (p *Portal) startSession(ctx context.Context, tx store.Tx, s sessionRow) (Session, error) {
-	now, life := p.env.Now(), sessionLife
+	now, life := p.env.Wall(), sessionLife
 	if s.Viewer != "" {
 		life = viewLife
 	} else if s.Remember {

@@ -149,7 +149,7 @@ type Me struct {
 }
 
 func (p *Portal) mayReset(s *session) bool {
-	return s.ByCode && p.env.Now().Sub(s.CreatedAt) < resetWindow
+	return s.ByCode && p.env.Wall().Sub(s.CreatedAt) < resetWindow
 }
 
 func (p *Portal) getMe(ctx context.Context, c *Call, _ struct{}) (Me, error) {

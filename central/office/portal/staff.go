@@ -69,7 +69,7 @@ func (p *Portal) getAccess(ctx context.Context, tx store.Tx, _ *api.Call, in cus
 	if out.Activity, err = latestActivity(ctx, tx, in.ID, shownDays); err != nil {
 		return out, err
 	}
-	now := p.env.Now()
+	now := p.env.Wall()
 	out.Sessions, err = db.Value[int64](ctx, tx, "count sessions", `SELECT count(*) FROM portal_sessions WHERE customer = $1 AND viewer = '' AND `+liveSQL,
 		in.ID, now, now.Add(-sessionIdle))
 	return out, err
@@ -135,7 +135,7 @@ func (p *Portal) issueAccessCode(ctx context.Context, tx store.Tx, c *api.Call, 
 	if len(accounts) > 0 {
 		out.Login = accounts[0].Number
 	}
-	out.ExpiresAt = p.env.Now().Add(accessLife).UTC()
+	out.ExpiresAt = p.env.Wall().Add(accessLife).UTC()
 	c.Stored = out
 	code, err := p.issueCode(ctx, tx, in.ID, proof{purpose: forAccess})
 	if err != nil {

@@ -64,6 +64,7 @@ type panelCache struct {
 	mu      sync.Mutex
 	entries map[string]*cachedPanel
 	queue   chan *cachedPanel
+	offset  time.Duration // of a sandbox's clock, when the entries were made
 }
 
 type cachedPanel struct {
@@ -96,6 +97,16 @@ func (c *panelCache) get(shown DashboardPanel, p *plan) (e *cachedPanel, renewed
 	return e, nil
 }
 
+// follow drops all figures when a sandbox's clock has moved.
+func (c *panelCache) follow(offset time.Duration) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if (offset - c.offset).Abs() > time.Minute {
+		c.offset = offset
+		clear(c.entries)
+	}
+}
+
 func (s *Service) renewPanels(ctx context.Context) {
 	for {
 		select {
@@ -111,7 +122,9 @@ func (s *Service) renewPanels(ctx context.Context) {
 			if e.took, e.Renewing, e.Failed = time.Since(began), false, err != nil; err == nil {
 				e.Result = result
 			}
-			e.expires = time.Now().Add(min(e.took*keepFactor, keepMost))
+			if s.env.Sandbox == nil { // there, a day's work can happen in any second
+				e.expires = time.Now().Add(min(e.took*keepFactor, keepMost))
+			}
 			close(e.renewed)
 			s.panels.mu.Unlock()
 		}
@@ -119,6 +132,7 @@ func (s *Service) renewPanels(ctx context.Context) {
 }
 
 func (s *Service) dashboard(ctx context.Context, c *api.Call, _ struct{}) (out api.List[DashboardPanel], _ error) {
+	s.panels.follow(s.env.Now().Sub(s.env.Wall()))
 	var entries []*cachedPanel
 	var pending []<-chan struct{}
 	for _, x := range panelsOf(c.User) {

@@ -87,7 +87,11 @@ func (s *Service) export(ctx context.Context, p *plan, format string, limit int,
 		return s.env.Core.Access.Record(ctx, tx, access.Audit{Operator: p.user.Login, From: from, Action: "export", Object: "report/" + p.name,
 			Before: []byte("null"), After: []byte(after)})
 	})
-	return r.file(format), r, err
+	file := r.file(format)
+	if s.env.Sandbox != nil {
+		file.Name = "sample_" + file.Name
+	}
+	return file, r, err
 }
 
 // file has the rows without totals, so that a sum over it is right. The last column repeats the incomplete regions.

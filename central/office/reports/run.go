@@ -278,7 +278,7 @@ func (s *Service) gaps(ctx context.Context, tx store.Tx, p *plan) ([]ReportGap, 
 			EXISTS (SELECT 1 FROM region_contacts WHERE region = r.name AND heard_at < $1) AS silent,
 			NOT EXISTS (SELECT 1 FROM epochs WHERE region = r.name AND started_at < $2) AS young
 		FROM regions AS r WHERE NOT r.revoked AND EXISTS (SELECT 1 FROM epochs WHERE region = r.name AND seq > 0) ORDER BY r.name`,
-		now.Add(-silentFor), now.Add(-usualLag).UnixMicro())
+		s.env.Wall().Add(-silentFor), now.Add(-usualLag).UnixMicro())
 	out := []ReportGap{}
 	for _, r := range regions {
 		gap, wanted := ReportGap{Region: r.Name}, end

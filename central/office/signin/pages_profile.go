@@ -50,8 +50,8 @@ func sessionColumns(ctx context.Context) []web.Column[Session] {
 	return []web.Column[Session]{
 		{Title: web.T(ctx, "Browser"), Cell: func(t Session) web.Cell { return web.Cell{Text: browserName(t.UserAgent), Title: t.UserAgent} }},
 		{Title: web.T(ctx, "Address"), Cell: func(t Session) web.Cell { return web.ID(t.From) }},
-		{Title: web.T(ctx, "Signed in"), Cell: func(t Session) web.Cell { return web.TimeCell(ctx, t.StartedAt) }},
-		{Title: web.T(ctx, "Last active"), Cell: func(t Session) web.Cell { return web.TimeCell(ctx, t.SeenAt) }},
+		{Title: web.T(ctx, "Signed in"), Cell: func(t Session) web.Cell { return web.TimeCell(web.RealTime(ctx), t.StartedAt) }},
+		{Title: web.T(ctx, "Last active"), Cell: func(t Session) web.Cell { return web.TimeCell(web.RealTime(ctx), t.SeenAt) }},
 	}
 }
 
@@ -87,7 +87,7 @@ func statusFacts(ctx context.Context, st Status) []web.Fact {
 		{Label: web.T(ctx, "Company account"), Value: web.Tag(web.OK, web.T(ctx, "Linked")), Hide: !st.OIDC},
 	}
 	if st.LinkExpires != nil {
-		facts = append(facts, web.Fact{Label: web.T(ctx, "Unused link expires"), Value: web.TimeCell(ctx, *st.LinkExpires)})
+		facts = append(facts, web.Fact{Label: web.T(ctx, "Unused link expires"), Value: web.TimeCell(web.RealTime(ctx), *st.LinkExpires)})
 	}
 	return facts
 }

@@ -103,7 +103,7 @@ func (s *Service) status(ctx context.Context, tx store.Tx, user access.Principal
 		return Status{}, err
 	}
 	out := Status{Login: user.Login, Disabled: user.Revoked, Password: c.Password != "", TOTP: c.twoStep(), OIDC: c.OIDCSubject != "", Sessions: []Session{}}
-	links, err := corerows.ListTickets(ctx, tx, user.ID, kindLink, s.env.Now())
+	links, err := corerows.ListTickets(ctx, tx, user.ID, kindLink, s.env.Wall())
 	if err != nil {
 		return out, err
 	}
@@ -182,7 +182,7 @@ func (s *Service) issueLink(ctx context.Context, tx store.Tx, c *api.Call, in of
 		return Link{}, err
 	}
 	token, err := s.issue(ctx, tx, a.ID, kindLink, linkLife, browser{from: c.From})
-	link := Link{Login: a.Login, ExpiresAt: s.env.Now().Add(linkLife).UTC().Truncate(time.Second)}
+	link := Link{Login: a.Login, ExpiresAt: s.env.Wall().Add(linkLife).UTC().Truncate(time.Second)}
 	c.Stored = link
 	link.Path = web.URL(setPasswordPath, "token", token)
 	if base := s.env.Security.ConsoleURL; base != "" {

@@ -59,7 +59,7 @@ func (s *Service) account(ctx context.Context, tx store.Tx, login string, b brow
 	if a.credentials, err = loadCredentials(ctx, tx, a.ID); err != nil {
 		return a, err
 	}
-	known, err := findTicket(ctx, tx, a.ID, kindDevice, b.device, s.env.Now())
+	known, err := findTicket(ctx, tx, a.ID, kindDevice, b.device, s.env.Wall())
 	if errors.Is(err, store.ErrNotFound) {
 		return a, nil
 	} else if err == nil {

@@ -48,7 +48,7 @@ func (s *Service) issue(ctx context.Context, tx store.Tx, user, kind string, lif
 }
 
 func (s *Service) newTicket(user, kind, secret string, life time.Duration, b browser) ticket {
-	now := s.env.Now()
+	now := s.env.Wall()
 	agent := strings.Map(func(r rune) rune {
 		if r > unicode.MaxASCII || unicode.IsControl(r) {
 			return -1
@@ -64,7 +64,7 @@ func (s *Service) redeem(ctx context.Context, tx store.Tx, kind, token string) (
 	if !plausibleName(id) {
 		return t, user, errNoTicket
 	}
-	if t, err = findTicket(ctx, tx, id, kind, secret, s.env.Now()); err == nil {
+	if t, err = findTicket(ctx, tx, id, kind, secret, s.env.Wall()); err == nil {
 		user, err = s.env.Core.Access.PrincipalByIDTx(ctx, tx, id)
 	}
 	if errors.Is(err, store.ErrNotFound) || (err == nil && (user.Revoked || s.idle(t))) {
@@ -79,7 +79,7 @@ func plausibleName(text string) bool {
 }
 
 func (s *Service) idle(t ticket) bool {
-	return t.Kind == kindSession && s.env.Now().Sub(t.SeenAt) >= s.env.Security.SessionIdle
+	return t.Kind == kindSession && s.env.Wall().Sub(t.SeenAt) >= s.env.Security.SessionIdle
 }
 
 // peek is redeem in a transaction of its own.
@@ -97,7 +97,7 @@ func (s *Service) peek(ctx context.Context, kind, token string) (t ticket, user 
 // resume returns the user of a session. An active request keeps the session alive.
 func (s *Service) resume(ctx context.Context, token string, active bool) (access.Principal, error) {
 	t, user, err := s.peek(ctx, kindSession, token)
-	if now := s.env.Now(); err == nil && active && now.Sub(t.SeenAt) >= touchEach {
+	if now := s.env.Wall(); err == nil && active && now.Sub(t.SeenAt) >= touchEach {
 		// Pages stay readable while the database refuses writes, which has its own alarm.
 		_ = s.env.DB.Do(ctx, "signin.touch", func(ctx context.Context, tx store.Tx) error { return corerows.TouchTicket(ctx, tx, t, now) })
 	}
@@ -132,7 +132,7 @@ func (s *Service) signOut(ctx context.Context, token string, b browser) error {
 
 // sessions lists a user's live sessions.
 func (s *Service) sessions(ctx context.Context, tx store.Tx, user string) ([]ticket, error) {
-	all, err := corerows.ListTickets(ctx, tx, user, kindSession, s.env.Now())
+	all, err := corerows.ListTickets(ctx, tx, user, kindSession, s.env.Wall())
 	return slices.DeleteFunc(all, s.idle), err
 }
 

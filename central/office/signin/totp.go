@@ -94,7 +94,7 @@ func (s *Service) enterCode(ctx context.Context, token, code string, b browser) 
 			return grant{}, err
 		}
 		var right bool
-		if a.TOTPStep, right = matchStep(seed, code, s.env.Now(), a.TOTPStep); !right {
+		if a.TOTPStep, right = matchStep(seed, code, s.env.Wall(), a.TOTPStep); !right {
 			return grant{}, wrongCode()
 		}
 		if err := saveCredentials(ctx, tx, a.ID, a.credentials); err != nil {
@@ -166,7 +166,7 @@ func (s *Service) enableCodes(ctx context.Context, user access.Principal, passwo
 	if err != nil {
 		return g, err
 	}
-	step, right := matchStep(seed, code, s.env.Now(), 0)
+	step, right := matchStep(seed, code, s.env.Wall(), 0)
 	if !right {
 		return g, wrongCode()
 	}

@@ -34,7 +34,7 @@ func newCounter(limit int64, window time.Duration, name ...string) *counter {
 func (c *counter) full() bool { return c.Used >= c.limit }
 
 func (g *Guard) load(ctx context.Context, tx store.Tx, counters ...*counter) error {
-	now := g.env.Now()
+	now := g.env.Wall()
 	for _, c := range counters {
 		rows, err := db.Rows[usage](ctx, tx, "read a throttle", `SELECT used, ends_at FROM throttles WHERE id = $1 AND ends_at > $2`, c.id, now)
 		if err != nil {
@@ -67,7 +67,7 @@ func (g *Guard) add(ctx context.Context, tx store.Tx, n int64, counters ...*coun
 
 // purge walks the table and deletes the counters whose window is over.
 func (g *Guard) purge(ctx context.Context) error {
-	now := g.env.Now()
+	now := g.env.Wall()
 	for after := []byte{}; ; {
 		ids, err := store.Read(ctx, g.env.DB, "throttle.expired", func(ctx context.Context, tx store.Tx) ([][]byte, error) {
 			return db.Values[[]byte](ctx, tx, "expired throttles", `SELECT id FROM throttles WHERE id > $1 AND ends_at <= $2 ORDER BY id LIMIT $3`, after, now, purgeBatch)

@@ -95,7 +95,7 @@ func (e *Error) Minutes() int { return int((e.wait + time.Minute - 1) / time.Min
 
 // refusal takes a remedy with %d for the minutes to wait.
 func (g *Guard) refusal(until time.Time, message, remedy string) error {
-	e := &Error{wait: max(until.Sub(g.env.Now()), time.Second)}
+	e := &Error{wait: max(until.Sub(g.env.Wall()), time.Second)}
 	e.fault = fault.New(fault.Throttled, "", "", message, fmt.Sprintf(remedy, e.Minutes()))
 	return e
 }

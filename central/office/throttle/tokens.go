@@ -24,7 +24,7 @@ func (g *Guard) badToken(ctx context.Context, from string) error {
 	g.mu.Lock()
 	until := g.blocked[source]
 	g.mu.Unlock()
-	if !until.After(g.env.Now()) {
+	if !until.After(g.env.Wall()) {
 		var err error
 		if until, err = g.countToken(ctx, from); err != nil && ctx.Err() == nil {
 			g.env.Log.Debug("a bad token was not counted", slog.Any("error", err))

@@ -32,7 +32,11 @@ func writePDF(ctx context.Context, out io.Writer, issued *IssuedBatch) error {
 	ctx = web.WithLocale(ctx, locale)
 	value, until := web.LTR(ctx, web.Decimal(ctx, b.Amount)+" "+b.Currency), web.T(ctx, "Valid through {date}", web.Day(ctx, b.Expires))
 	w := pdf.NewWriter(out, pdf.Info{Title: b.Name, Language: locale.Language})
-	d := w.Begin(pdf.Layout{RTL: locale.RTL(), Top: top})
+	sample := ""
+	if web.InSandbox(ctx) {
+		sample = web.T(ctx, "Sample, not valid")
+	}
+	d := w.Begin(pdf.Layout{RTL: locale.RTL(), Top: top, Watermark: sample})
 	for i, card := range issued.Cards {
 		if i > 0 && i%(columns*rows) == 0 {
 			d.NewPage()
@@ -46,6 +50,9 @@ func writePDF(ctx context.Context, out io.Writer, issued *IssuedBatch) error {
 		d.Text(x, y+padding, inner, pdf.Style{Size: 8, Figure: true}, b.Name)
 		d.Text(x, y+8*pdf.MM, inner, pdf.Style{Size: 15, Bold: true, Figure: true}, value)
 		d.Text(x, y+17*pdf.MM, inner, pdf.Style{Size: 13, Figure: true}, web.LTR(ctx, card.Code))
+		if sample != "" { // the cards are cut apart
+			d.Text(x, y+23.5*pdf.MM, inner, pdf.Style{Size: 7, Bold: true}, sample)
+		}
 		d.Text(x, y+27*pdf.MM, inner, pdf.Style{Size: 7}, until)
 		d.Text(x, y+31*pdf.MM, inner, pdf.Style{Size: 7}, web.T(ctx, "Serial number {serial}", web.LTR(ctx, card.Serial)))
 	}

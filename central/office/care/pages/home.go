@@ -160,7 +160,7 @@ func regionsCard(r *console.Request) templ.Component {
 			case g.HeardAt.IsZero():
 				return web.Tag(web.Warn, web.T(r, "Not connected"))
 			}
-			return web.Tag(web.Bad, web.T(r, "Offline")).WithNote(web.T(r, "Last heard {ago}", web.Ago(r, g.HeardAt)))
+			return web.Tag(web.Bad, web.T(r, "Offline")).WithNote(web.T(r, "Last heard {ago}", web.Ago(web.RealTime(r), g.HeardAt)))
 		}},
 	}, regions, web.T(r, "There are no regions yet."))))
 }

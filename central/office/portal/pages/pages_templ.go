@@ -290,7 +290,7 @@ func accessView(r *console.Request, a *portal.Access, code portal.AccessCode) te
 				}
 				templ_7745c5c3_Err = web.Facts(
 					web.Fact{Label: web.T(ctx, "Account number"), Value: web.ID(code.Login), Hide: code.Login == ""},
-					web.Fact{Label: web.T(ctx, "Works once, until"), Value: web.TimeCell(ctx, code.ExpiresAt)}).Render(ctx, templ_7745c5c3_Buffer)
+					web.Fact{Label: web.T(ctx, "Works once, until"), Value: web.TimeCell(web.RealTime(ctx), code.ExpiresAt)}).Render(ctx, templ_7745c5c3_Buffer)
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}

@@ -75,7 +75,7 @@ func (s *service) line(ctx context.Context, tx store.Tx, id string) (_ *line, er
 		(SELECT count(*) FROM orders WHERE subscription = $1 AND action IN ('change_offering', 'buy', 'pause') AND placed_at > $2) AS ordered,
 		(SELECT max(term_ends_at) FROM sales_orders WHERE customer = (SELECT a.customer FROM accounts AS a WHERE a.id = $6) AND subscription = $1) AS term_end,
 		EXISTS (SELECT 1 FROM region_contacts WHERE region = $3 AND heard_at > $4) AS online`,
-		id, now.Add(-24*time.Hour).UnixMicro(), l.Home, now.Add(-offlineAfter), orderReason, l.Account)
+		id, now.Add(-24*time.Hour).UnixMicro(), l.Home, s.Wall().Add(-offlineAfter), orderReason, l.Account)
 	if err != nil {
 		return nil, err
 	}

@@ -1,0 +1,83 @@
+// Package pages is the console's page for a sandbox's clock, and the control in the banner that leads to it.
+package pages
+
+import (
+	"embed"
+	"time"
+
+	"meridian/central/access"
+	"meridian/central/office/console"
+	"meridian/central/office/feature"
+	"meridian/central/office/internal/sandbox"
+	"meridian/internal/web"
+)
+
+//go:embed locales
+var locales embed.FS
+
+const (
+	clockPath  = "/console/sandbox"
+	stopPath   = clockPath + "/stop"
+	outboxPath = clockPath + "/outbox"
+)
+
+// Register adds the pages. Production has none.
+func Register(env *feature.Env) {
+	if env.Sandbox == nil {
+		return
+	}
+	pages := env.Console.Pages(locales)
+	pages.Get(clockPath, access.SignedIn, clockPage)
+	pages.Post(clockPath, access.JobsManage, clockPage)
+	pages.Post(stopPath, access.JobsManage, stop)
+	pages.Advance(func(r *console.Request) []web.Action {
+		if !mayAdvance(r) {
+			return nil
+		}
+		return append(steps(r), web.Action{Label: web.T(r, "To a date…"), Href: clockPath})
+	})
+}
+
+func mayAdvance(r *console.Request) bool { return r.Can(access.JobsManage) && !r.User.Limited() }
+
+func steps(r *console.Request) []web.Action {
+	return []web.Action{
+		{Label: web.T(r, "By a day"), Href: web.URL(clockPath, "by", "1day"), Post: true},
+		{Label: web.T(r, "By a month"), Href: web.URL(clockPath, "by", "1month"), Post: true},
+	}
+}
+
+func clockPage(r *console.Request) error {
+	if r.Submitted() && advance(r) {
+		return r.Redirect(clockPath, "")
+	}
+	var clock sandbox.Clock
+	if err := r.Get("/v1/clock", &clock); err != nil {
+		return err
+	}
+	return r.Render(web.T(r, "Sandbox"), clockView(r, clock))
+}
+
+// advance starts the advance that the address or the form names, and reports success.
+func advance(r *console.Request) bool {
+	in := map[string]string{"by": r.Query("by")}
+	if in["by"] == "" {
+		r.Form.Require(r, "to")
+		in = map[string]string{"to": r.Form.Get("to")}
+	}
+	return r.Submit("/v1/clock/advance", in, nil)
+}
+
+func stop(r *console.Request) error {
+	if err := r.Post("/v1/clock/stop", nil, nil); err != nil {
+		return err
+	}
+	return r.Redirect(clockPath, "")
+}
+
+func running(a *sandbox.ClockAdvance) bool {
+	return a != nil && (a.State == sandbox.Advancing || a.State == sandbox.Stopping)
+}
+
+// minutes is the progress bar's unit.
+func minutes(from, to time.Time) int64 { return int64(to.Sub(from) / time.Minute) }

@@ -1,0 +1,51 @@
+package platform_test
+
+import (
+	"net/http"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"meridian/central"
+	"meridian/central/access"
+	"meridian/central/office/internal/fixture"
+	"meridian/internal/clockfile"
+)
+
+//meridian:deep
+func TestSandboxIsAdvancedFromItsBanner(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "clock")
+	fixture.Must(t, clockfile.Create(path, time.Date(2041, 1, 15, 12, 0, 0, 0, time.UTC)))
+	clock, err := clockfile.Open(path)
+	fixture.Must(t, err)
+	t.Cleanup(func() { fixture.Must(t, clock.Close()) })
+	w := fixture.Start(t, func(c *central.Config) { c.Sandbox = clock })
+
+	b := w.Browser(access.Admin)
+	b.Open("/console/")
+	b.See("Sandbox", "15 Jan 2041")
+	b.Click("Advance the clock")
+	b.Click("By a day")
+	b.See("The advance is done", "16 Jan 2041") // and the session has outlived its day
+	b.Open("/console/sandbox")
+	b.Fill("To the start of the day", "2041-01-10")
+	b.Click("Advance")
+	b.See("The clock only moves forward")
+	b.Fill("To the start of the day", "2044-01-10")
+	b.Click("Advance")
+	b.See("The clock is advancing")
+	b.Screenshot("sandbox-advancing")
+	b.Click("Stop")
+	b.See("The advance was stopped before its end")
+	b.Open("/console/sandbox")
+	b.Check("sandbox")
+
+	for _, page := range []string{"/my/sign-in", "/console/sign-in", "/public/pay/unknown"} {
+		b.Open(page)
+		b.See("Nothing is really charged or sent.")
+	}
+
+	agent := w.User("agent", access.Agent)
+	w.Lacks(w.Page(agent, "/console/sandbox").Text(), "By a day")
+	w.Equal("an agent's advance", w.SubmitPage(agent, "/console/sandbox?by=1day").Status, http.StatusForbidden)
+}
