@@ -36,7 +36,7 @@ func (s *Server) openOffice(ctx context.Context) (err error) {
 		},
 	}
 	if env.Now == nil {
-		env.Now = time.Now
+		env.Now = time.Now //meridian:wallclock
 	}
 	env.Wall = env.Now
 	if s.cfg.Sandbox != nil {

@@ -17,13 +17,13 @@ func (s *Server) coreClock() func() time.Time {
 	if s.cfg.CoreClock != nil {
 		return s.cfg.CoreClock
 	}
-	return time.Now
+	return time.Now //meridian:wallclock
 }
 
 // wallClock is coreClock, except in a sandbox.
 func (s *Server) wallClock() func() time.Time {
 	if s.cfg.Sandbox != nil {
-		return time.Now
+		return time.Now //meridian:wallclock
 	}
 	return s.coreClock()
 }

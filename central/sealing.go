@@ -14,7 +14,7 @@ func (s *Server) startSealing(ctx context.Context) {
 		return
 	}
 	chain := auditchain.Chain{Runner: s.db, Stores: s.db.AuditChain, Key: s.auditKey, CheckpointFile: s.cfg.AuditCheckpointFile}
-	s.auditSealer = auditchain.NewSealer(chain, s.cfg.Retention.AuditLog, time.Now, s.log)
+	s.auditSealer = auditchain.NewSealer(chain, s.cfg.Retention.AuditLog, time.Now, s.log) //meridian:wallclock
 	s.services.Recovery.OnRestore(s.auditSealer.Restored)
 	s.auditSealer.Start(ctx)
 	s.undo = append(s.undo, s.auditSealer.Close)

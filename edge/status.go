@@ -28,6 +28,8 @@ type Status struct {
 	Version     string    `json:"version"`
 	TZData      []string  `json:"tzdata"` // versions of the zone data in the binary
 	At          time.Time `json:"at"`     // by this node's clock
+	Wall        time.Time `json:"-"`      // At, or real time in a sandbox
+	Sandbox     bool      `json:"sandbox,omitempty"`
 	Started     time.Time `json:"started"`
 	Role        string    `json:"role"`
 	Leader      string    `json:"leader"`
@@ -93,6 +95,7 @@ func (n *Node) Status() Status {
 	leader, _ := n.store.Raft().Leader()
 	s := Status{
 		Cluster: n.cfg.Cluster, Region: n.cfg.Region, Node: n.cfg.Node, Version: n.cfg.Version, TZData: zones.Versions(), At: n.now().UTC(), Started: n.started.UTC(),
+		Wall: n.wall().UTC(), Sandbox: n.cfg.Sandbox != nil,
 		Role: strings.ToLower(r.State), Leader: leader, Term: r.Term, Applied: r.AppliedIndex,
 		Members: n.gossip.Stats().Members, Nodes: n.peerings(),
 		CertificateEnds: n.certificateEnds().UTC(), Disk: n.diskStatus(), Alarms: n.alarms.Active(),

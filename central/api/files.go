@@ -111,7 +111,7 @@ func (f *fileWriter) Write(p []byte) (int, error) {
 		h.Set("X-Content-Type-Options", "nosniff")
 		h.Set("Cache-Control", "no-store")
 	}
-	f.deadline(time.Now().Add(maxStall))
+	f.deadline(time.Now().Add(maxStall)) //meridian:wallclock
 	defer f.deadline(time.Time{})
 	return f.w.Write(p)
 }

@@ -49,6 +49,9 @@ func New(cfg Config, log Log, opener Opener, logger *slog.Logger) (*Handler, err
 		return nil, errors.New("aaa: New needs a log, an opener and a logger: one of them is nil")
 	}
 	h := &Handler{cfg: cfg, log: log, logger: logger, sealed: limiter{every: cfg.LogEvery}, broken: limiter{every: cfg.LogEvery}}
+	if cfg.Sandbox {
+		h.logins.regionTime = h.regionTime
+	}
 	h.registry = &registry{cfg: cfg, log: log, opener: opener, logger: logger, counters: &h.counters}
 	h.registry.security = settings.NewCache[loginrule.Security](loginrule.KindSecurity)
 	h.credentials = newCredentials(cfg.PasswordCacheMax, opener, &h.counters)

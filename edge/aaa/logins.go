@@ -40,7 +40,11 @@ type LoginRecord struct {
 
 // loginLog keeps recent outcomes in memory. It has separate parts so that neither successful logins, nor guessed names,
 // nor a flood of packets push out the refusals of real subscribers. It holds no credentials.
-type loginLog struct{ accepts, rejects, unknown, drops loginPart }
+type loginLog struct {
+	accepts, rejects, unknown, drops loginPart
+
+	regionTime func(time.Time) (time.Time, bool) // set in a sandbox, whose log has its own dates
+}
 
 // loginKey is what makes two requests repetitions of each other.
 type loginKey struct {
@@ -112,6 +116,14 @@ func keyOf(l attr.List, client *radius.Client, source netip.AddrPort, c *cause) 
 	return key
 }
 
+// date returns the log's date for an instant of the machine's clock.
+func (l *loginLog) date(at time.Time) time.Time {
+	if l.regionTime != nil {
+		at, _ = l.regionTime(at)
+	}
+	return at
+}
+
 func (l *loginLog) accepted(req *radius.Request) {
 	l.accepts.add(keyOf(req.Attributes, req.Client, req.Source, &causeAccepted), l.date(req.Received))
 }
@@ -148,7 +160,7 @@ func (h *Handler) NoteDrop(d radius.Dropped) {
 	h.countersOf(d.Client).dropped.Add(1)
 	key := keyOf(d.Attributes, d.Client, d.Source, c)
 	key.accounting = d.Accounting
-	h.logins.drops.add(key, h.logins.date(time.Now()))
+	h.logins.drops.add(key, h.logins.date(time.Now())) //meridian:wallclock
 }
 
 // Logins returns up to limit records of this node's login log for which match is true, newest first.

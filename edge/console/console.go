@@ -171,7 +171,7 @@ func (r *request) render(code int, title string, content templ.Component) error 
 		nav.Links = append(nav.Links, web.NavLink{Label: web.T(ctx, p.title), Href: path, Current: current, Hide: p.title == "" || !r.user.Can(p.Permission)})
 	}
 	frame.Nav = []web.NavGroup{nav}
-	if ends := time.Unix(r.user.Expires, 0); r.user.Expires != 0 && time.Until(ends) < expiryWarning {
+	if ends := time.Unix(r.user.Expires, 0); r.user.Expires != 0 && time.Until(ends) < expiryWarning { //meridian:wallclock
 		frame.Status = append(frame.Status, web.Tag(web.Warn, web.T(ctx, "Your credential expires {when}", web.Ago(web.RealTime(ctx), ends))))
 	}
 	return web.Render(r.w, r.http, code, web.Layout(frame, content))

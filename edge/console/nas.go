@@ -18,7 +18,7 @@ const silentAfter = 15 * time.Minute
 
 // nasState says how a NAS is doing. A lower rank needs attention sooner.
 func nasState(ctx context.Context, n activity.NAS) (tag web.Cell, rank int) {
-	silent := time.Since(n.LastHeard) > silentAfter
+	silent := time.Since(n.LastHeard) > silentAfter //meridian:wallclock
 	switch {
 	case n.Problem != "":
 		return web.Tag(web.Bad, web.T(ctx, "Registered wrongly")).WithNote(n.Problem), 0

@@ -87,7 +87,7 @@ func (c *console) signedIn(r *http.Request) (grant.Grant, bool) {
 	if err != nil {
 		return grant.Grant{}, false
 	}
-	s, ok := c.sessions.find(cookie.Value, time.Now())
+	s, ok := c.sessions.find(cookie.Value, time.Now()) //meridian:wallclock
 	if !ok {
 		return grant.Grant{}, false
 	}
@@ -109,7 +109,7 @@ func (c *console) signIn(w http.ResponseWriter, r *http.Request) {
 		secret := sha256.Sum256([]byte(f.Get("credential")))
 		user, err := c.SignIn(r, f.Get("login"), secret)
 		if err == nil {
-			c.setCookie(w, r, c.sessions.open(user.User, secret, time.Now()), 0)
+			c.setCookie(w, r, c.sessions.open(user.User, secret, time.Now()), 0) //meridian:wallclock
 			next := r.URL.Query().Get("next")
 			if !strings.HasPrefix(next, home) {
 				next = home

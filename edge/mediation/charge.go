@@ -204,7 +204,7 @@ func (r *run) settle(row cdr.BadRow, count *int) {
 	*count++
 	if r.dequeue(row.ID) && rowID(row.NAS, row.Row) != row.ID {
 		r.change(func(s *state) {
-			s.Closed[row.ID] = closed{Until: time.Now().Unix() + r.layout.MaxAge() + 86400, Fixed: true}
+			s.Closed[row.ID] = closed{Until: time.Now().Unix() + r.layout.MaxAge() + 86400, Fixed: true} //meridian:wallclock
 		})
 	}
 }

@@ -98,7 +98,7 @@ func (m *Importer) follow(ctx context.Context, l *cdr.Layout, dir string, e fs.D
 	switch {
 	case !info.Mode().IsRegular():
 		return false, errors.New("it is not a regular file: copy the file here, or link the whole folder")
-	case size == 0, w.Problem != "" && time.Since(w.At) < retryAfter, w.Problem == "" && w.Size == size && w.Modified.Equal(info.ModTime()):
+	case size == 0, w.Problem != "" && time.Since(w.At) < retryAfter, w.Problem == "" && w.Size == size && w.Modified.Equal(info.ModTime()): //meridian:wallclock
 		return false, nil
 	}
 	f, err := os.OpenInRoot(dir, e.Name())
@@ -107,7 +107,7 @@ func (m *Importer) follow(ctx context.Context, l *cdr.Layout, dir string, e fs.D
 	}
 	defer func() { _ = f.Close() }()
 	mark, ended := markOf(f, size)
-	if !ended && time.Since(info.ModTime()).Abs() < quietAfter {
+	if !ended && time.Since(info.ModTime()).Abs() < quietAfter { //meridian:wallclock
 		return false, nil
 	}
 	if old, whole := markOf(f, w.Offset); old != w.Mark || !whole || size == w.Offset {
@@ -117,9 +117,9 @@ func (m *Importer) follow(ctx context.Context, l *cdr.Layout, dir string, e fs.D
 	if l.HasHeader() {
 		from = 0
 	}
-	part := cdr.File{NAS: w.NAS, Name: w.Name, At: time.Now().UTC()}
+	part := cdr.File{NAS: w.NAS, Name: w.Name, At: time.Now().UTC()} //meridian:wallclock
 	line, err := m.read(ctx, l, &part, io.NewSectionReader(f, from, size-from), w.Line)
-	if w.At, w.Problem = time.Now().UTC(), part.Problem; err != nil {
+	if w.At, w.Problem = time.Now().UTC(), part.Problem; err != nil { //meridian:wallclock
 		w.Charged += part.Charged
 		return true, err
 	}

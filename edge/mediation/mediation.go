@@ -107,7 +107,7 @@ func (m *Importer) exclusively(work func() error) error {
 
 // Upload charges a file. After an error, the result counts the rows before it, and the file can be sent again.
 func (m *Importer) Upload(ctx context.Context, in cdr.Upload, by string) (cdr.File, error) {
-	file := cdr.File{NAS: in.NAS, Name: in.Name, By: by, At: time.Now().UTC()}
+	file := cdr.File{NAS: in.NAS, Name: in.Name, By: by, At: time.Now().UTC()} //meridian:wallclock
 	switch {
 	case in.Name == "" || len(in.Name) > maxName:
 		return file, fmt.Errorf("name must have 1 to %d bytes", maxName)
@@ -167,7 +167,7 @@ func (m *Importer) Problem() error {
 	if m.broken != nil || m.trouble != nil {
 		found = append(found, "a file or folder cannot be read to its end")
 	}
-	if time.Since(m.state.LastTooOld) < time.Hour {
+	if time.Since(m.state.LastTooOld) < time.Hour { //meridian:wallclock
 		found = append(found, "a watched file had records that are too old to charge")
 	}
 	if len(found) == 0 {

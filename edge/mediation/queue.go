@@ -125,7 +125,7 @@ func (m *Importer) Discard(in cdr.Discard) (n int, err error) {
 		m.change(func(s *state) {
 			for _, row := range rows {
 				delete(s.Queue, row.ID)
-				s.Closed[row.ID] = closed{Until: time.Now().Add(discardedFor).Unix()}
+				s.Closed[row.ID] = closed{Until: time.Now().Add(discardedFor).Unix()} //meridian:wallclock
 			}
 		})
 		return nil

@@ -66,7 +66,7 @@ func (m *Importer) save() error {
 	if !m.dirty && (m.sealedBy == 0 || m.sealedBy == key) {
 		return nil
 	}
-	now := time.Now().Unix()
+	now := time.Now().Unix() //meridian:wallclock
 	m.change(func(s *state) { maps.DeleteFunc(s.Closed, func(_ string, c closed) bool { return c.Until < now }) })
 	plain, err := json.Marshal(m.state)
 	if err == nil {

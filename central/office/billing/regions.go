@@ -79,7 +79,7 @@ func (s *Service) collect(ctx context.Context, until time.Time, wait time.Durati
 
 // closeRecords has a region close its open usage records, and moves l to the end of its ledger.
 func (s *Service) closeRecords(ctx context.Context, l *ledgerState, accounts []string) (closed bool) {
-	if l.HeardAt == nil || time.Since(*l.HeardAt) > silentAfter {
+	if l.HeardAt == nil || time.Since(*l.HeardAt) > silentAfter { //meridian:wallclock
 		return false
 	}
 	request := feed.CutRequest{Accounts: accounts}

@@ -145,7 +145,7 @@ func rollBackName(branch string, wave int64) string {
 
 // awaitRegion waits for the terminations, as long as the region keeps confirming them.
 func (w *worker) awaitRegion(ctx context.Context, online bool) error {
-	for after, since := "", time.Now(); online && time.Since(since) < confirmWait; {
+	for after, since := "", time.Now(); online && time.Since(since) < confirmWait; { //meridian:wallclock
 		b, err := store.Read(ctx, w.DB, "branches.confirmed", func(ctx context.Context, tx store.Tx) (waveBatch, error) {
 			return w.readWave(ctx, tx, w.run.Branch, w.run.Number, after)
 		})
@@ -157,7 +157,7 @@ func (w *worker) awaitRegion(ctx context.Context, online bool) error {
 		case b.next == "":
 			return nil
 		default:
-			after, since = b.next, time.Now()
+			after, since = b.next, time.Now() //meridian:wallclock
 		}
 	}
 	return nil

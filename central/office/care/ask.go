@@ -75,14 +75,14 @@ func (a *asker) patience(region string) time.Duration {
 	defer a.mu.Unlock()
 	failed, silent := a.silent[region]
 	switch {
-	case heard && report.At.After(failed) && time.Since(report.At) < heartbeatGap:
+	case heard && report.At.After(failed) && time.Since(report.At) < heartbeatGap: //meridian:wallclock
 		return connectedWait
 	case !silent:
 		return unknownWait
-	case time.Since(failed) > probeGap:
+	case time.Since(failed) > probeGap: //meridian:wallclock
 		select {
 		case a.probes <- region:
-			a.silent[region] = time.Now()
+			a.silent[region] = time.Now() //meridian:wallclock
 		default:
 		}
 	}
@@ -95,7 +95,7 @@ func (a *asker) note(region string, responded bool) {
 	if responded {
 		delete(a.silent, region)
 	} else {
-		a.silent[region] = time.Now()
+		a.silent[region] = time.Now() //meridian:wallclock
 	}
 }
 

@@ -216,7 +216,7 @@ func (s *service) readAccounts(ctx context.Context, tx store.Tx, user access.Pri
 func (s *service) lastHeard(ctx context.Context, tx store.Tx, region string) (time.Time, error) {
 	report, heard := s.Core.Regions.Report(region)
 	at := s.BusinessTime(report.At).UTC()
-	if region == "" || heard && time.Since(report.At) < heartbeatGap {
+	if region == "" || heard && time.Since(report.At) < heartbeatGap { //meridian:wallclock
 		return at, nil
 	}
 	newest, err := db.Values[int64](ctx, tx, "read a region's newest entry", `

@@ -39,11 +39,11 @@ func (s *Service) keepErasures(ctx context.Context) {
 	var due time.Time
 	var failure error // of the last comparison
 	step := func(ctx context.Context) error {
-		erasing := time.Since(time.UnixMicro(s.lastErasure.Load())) < compareErasuresEach
-		if erasing || !time.Now().Before(due) {
-			due = time.Now().Add(compareErasuresEach)
+		erasing := time.Since(time.UnixMicro(s.lastErasure.Load())) < compareErasuresEach //meridian:wallclock
+		if erasing || !time.Now().Before(due) {                                           //meridian:wallclock
+			due = time.Now().Add(compareErasuresEach) //meridian:wallclock
 			if failure = s.compareErasures(ctx); failure != nil {
-				due = time.Now().Add(compareErasuresEach / 6)
+				due = time.Now().Add(compareErasuresEach / 6) //meridian:wallclock
 			}
 		}
 		return failure

@@ -155,7 +155,7 @@ func (s *Service) erase(ctx context.Context, tx store.Tx, c *api.Call, in custom
 	if err := mayErase(ctx, tx, c.User, p.ID); err != nil {
 		return Record{}, err
 	}
-	s.lastErasure.Store(time.Now().UnixMicro())
+	s.lastErasure.Store(time.Now().UnixMicro()) //meridian:wallclock
 	err = s.wipe(ctx, tx, p)
 	return p.Record, err
 }

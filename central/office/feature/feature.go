@@ -118,7 +118,7 @@ type Sandbox struct {
 
 // MakeSandbox puts the features on a sandbox's clock. Call it before they register.
 func (e *Env) MakeSandbox(s Sandbox) {
-	e.Sandbox, e.Agenda, e.Wall, e.Outside.TestGateway = &s, &agenda.Agenda{}, time.Now, true
+	e.Sandbox, e.Agenda, e.Wall, e.Outside.TestGateway = &s, &agenda.Agenda{}, time.Now, true //meridian:wallclock
 }
 
 // Watch is an alarm and the check behind it. Find is called every second, so it must be cheap. It

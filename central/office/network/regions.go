@@ -133,7 +133,7 @@ func (s service) states(ctx context.Context, user access.Principal, only string)
 			if own, ok := s.Core.Regions.Report(r.Name); ok && own.At.After(last[r.Name].HeardAt) {
 				last[r.Name] = contactOf(r.Name, own)
 			}
-			out[i] = stateOf(r, last[r.Name], time.Now()) // heartbeats follow the real clock, not the office's
+			out[i] = stateOf(r, last[r.Name], time.Now()) // heartbeats follow the real clock, not the office's //meridian:wallclock
 		}
 		return out, nil
 	})

@@ -184,8 +184,8 @@ func (s *service) compare(ctx context.Context, user access.Principal, r *replaye
 // server then gives a smaller sample instead of a timeout.
 func halfTime(ctx context.Context) func() bool {
 	deadline, limited := ctx.Deadline()
-	half := time.Until(deadline) / 2
-	return func() bool { return !limited || time.Until(deadline) > half }
+	half := time.Until(deadline) / 2                                      //meridian:wallclock
+	return func() bool { return !limited || time.Until(deadline) > half } //meridian:wallclock
 }
 
 func (p *Preview) sum(members []*member) error {

@@ -80,14 +80,14 @@ func finish(r *console.Request, o *status.Overview, s *status.Service, p Pause) 
 	waits := func() bool {
 		return p.Ending || p.State == orders.PauseScheduled && (list.Today == "" || p.From <= list.Today)
 	}
-	for deadline := time.Now().Add(regionWait); waits(); time.Sleep(100 * time.Millisecond) {
+	for deadline := time.Now().Add(regionWait); waits(); time.Sleep(100 * time.Millisecond) { //meridian:wallclock
 		if err := r.Get(web.Path("/v1/subscriptions", s.ID, "pauses"), &list); err != nil {
 			return err
 		}
 		if i := slices.IndexFunc(list.Items, func(x Pause) bool { return x.ID == p.ID }); i >= 0 {
 			p = list.Items[i]
 		}
-		if !s.Live || time.Now().After(deadline) {
+		if !s.Live || time.Now().After(deadline) { //meridian:wallclock
 			break
 		}
 	}

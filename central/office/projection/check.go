@@ -37,12 +37,12 @@ func (p *Projector) checker() loop.Step {
 	derived := map[string]time.Time{} // up to which watermark, by region
 	return loop.Drain(func(ctx context.Context) (more bool, _ error) {
 		for _, r := range p.env.Core.Regions.Reports() {
-			if time.Since(r.At) > linkHeardLast || time.Now().Before(paused[r.Region]) {
+			if time.Since(r.At) > linkHeardLast || time.Now().Before(paused[r.Region]) { //meridian:wallclock
 				continue
 			}
 			full, err := p.askRegion(ctx, r.Region)
 			if more = more || full; err != nil {
-				paused[r.Region] = time.Now().Add(silentPause)
+				paused[r.Region] = time.Now().Add(silentPause) //meridian:wallclock
 				p.logCheck(ctx, r.Region, err)
 			}
 		}

@@ -168,9 +168,9 @@ func (p *Projector) askHolders(ctx context.Context, regions []string, ip netip.A
 
 // awaitEntries waits briefly until the projections have what the regions had written when they responded.
 func (p *Projector) awaitEntries(ctx context.Context, live map[string]*feed.AddressHolders) error {
-	deadline := time.Now().Add(catchUp)
+	deadline := time.Now().Add(catchUp) //meridian:wallclock
 	for region, reply := range live {
-		for time.Now().Before(deadline) {
+		for time.Now().Before(deadline) { //meridian:wallclock
 			pos, err := p.position(ctx)
 			if err != nil {
 				return err

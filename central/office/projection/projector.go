@@ -80,7 +80,7 @@ func (p *Projector) noteStep(err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if err != nil && p.failure == nil {
-		p.failingSince = time.Now()
+		p.failingSince = time.Now() //meridian:wallclock
 	}
 	p.failure = err
 }
@@ -88,7 +88,7 @@ func (p *Projector) noteStep(err error) {
 func (p *Projector) stalled(context.Context) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.failure == nil || time.Since(p.failingSince) < stalledAfter {
+	if p.failure == nil || time.Since(p.failingSince) < stalledAfter { //meridian:wallclock
 		return nil
 	}
 	return fmt.Errorf("failing since %s: %w", p.failingSince.UTC().Format(time.RFC3339), p.failure)

@@ -87,7 +87,7 @@ func (c *panelCache) get(shown DashboardPanel, p *plan) (e *cachedPanel, renewed
 		e = &cachedPanel{DashboardPanel: shown}
 		c.entries[key] = e
 	}
-	if !e.Renewing && time.Now().After(e.expires) && len(c.queue) < maxPanels {
+	if !e.Renewing && time.Now().After(e.expires) && len(c.queue) < maxPanels { //meridian:wallclock
 		e.plan, e.Renewing, e.renewed = p, true, make(chan struct{})
 		c.queue <- e
 	}
@@ -113,17 +113,17 @@ func (s *Service) renewPanels(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case e := <-s.panels.queue:
-			began := time.Now()
+			began := time.Now() //meridian:wallclock
 			result, err := s.run(ctx, e.plan)
 			if err != nil && ctx.Err() == nil {
 				s.env.Log.Warn("a figure of the dashboard was not computed", "report", e.plan.name, "error", err)
 			}
 			s.panels.mu.Lock()
-			if e.took, e.Renewing, e.Failed = time.Since(began), false, err != nil; err == nil {
+			if e.took, e.Renewing, e.Failed = time.Since(began), false, err != nil; err == nil { //meridian:wallclock
 				e.Result = result
 			}
 			if s.env.Sandbox == nil { // there, a day's work can happen in any second
-				e.expires = time.Now().Add(min(e.took*keepFactor, keepMost))
+				e.expires = time.Now().Add(min(e.took*keepFactor, keepMost)) //meridian:wallclock
 			}
 			close(e.renewed)
 			s.panels.mu.Unlock()

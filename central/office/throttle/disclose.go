@@ -79,7 +79,7 @@ func (g *Guard) auditDisclosure(ctx context.Context, d refusedDisclosure) {
 
 // drainDisclosures audits what is queued when the server stops, for as long as stopping may take.
 func (g *Guard) drainDisclosures(ctx context.Context) {
-	for start := time.Now(); len(g.disclosures) > 0 && time.Since(start) < time.Second; {
+	for start := time.Now(); len(g.disclosures) > 0 && time.Since(start) < time.Second; { //meridian:wallclock
 		g.auditDisclosure(ctx, <-g.disclosures)
 	}
 }

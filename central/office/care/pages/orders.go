@@ -45,8 +45,8 @@ func onService(page func(r *console.Request, o *status.Overview, s *status.Servi
 
 // await calls done until it reports true or regionWait has passed.
 func await(ctx context.Context, done func() bool) {
-	deadline := time.Now().Add(regionWait)
-	for !done() && ctx.Err() == nil && time.Now().Before(deadline) {
+	deadline := time.Now().Add(regionWait)                           //meridian:wallclock
+	for !done() && ctx.Err() == nil && time.Now().Before(deadline) { //meridian:wallclock
 		time.Sleep(100 * time.Millisecond)
 	}
 }
