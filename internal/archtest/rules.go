@@ -89,7 +89,7 @@ func importTable() []importRule {
 		{"edge/mediation", with(core, "internal/cdr", "edge/settings", "replication/seal"), "it turns CDR files into commands"},
 		{"edge/watch", []string{"edge/activity", "internal/alerting", "internal/send/...", "internal/webhook", "ops/alarm", "replication/seal"}, "it is given figures and alarms, and never sees the state"},
 		{"edge/*", with(core, "edge/store", "edge/settings"), "local services speak to the state machine by commands"},
-		{"edge", with(core, "internal/clockfile", "internal/simtraffic", "internal/alerting", "internal/cdr", "internal/grant", "internal/reply", "internal/jsonkeys", "internal/replay", "internal/why", "edge/...", "radius/...", "replication/...", "proto/...", "ops/..."), "a node's composition root"},
+		{"edge", with(core, "internal/clockfile", "internal/web", "internal/simtraffic", "internal/alerting", "internal/cdr", "internal/grant", "internal/reply", "internal/jsonkeys", "internal/replay", "internal/why", "edge/...", "radius/...", "replication/...", "proto/...", "ops/..."), "a node's composition root"},
 
 		// The centre.
 		{"central/cockroach/testdb", []string{"central/embedded", "central/cockroach"}, "tests of every part of the centre use it"},
@@ -111,7 +111,7 @@ func importTable() []importRule {
 		{"central/office/...", office(), "features stand on the core, which never imports them"},
 		{"central/*", domains(), "a domain declares the Store it needs and never sees SQL"},
 		{"central/*/...", domains(), "a domain declares the Store it needs and never sees SQL"},
-		{"central", with(sharedCore, "internal/clockfile", "central/...", "replication/...", "proto/...", "ops/..."), "the centre's composition root"},
+		{"central", with(sharedCore, "internal/clockfile", "internal/web", "central/...", "replication/...", "proto/...", "ops/..."), "the centre's composition root"},
 
 		// Around them.
 		{"ops/...", []string{"ops/..."}, "metrics, logs and health are given values; they know no domain"},
