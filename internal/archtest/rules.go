@@ -104,7 +104,7 @@ func importTable() []importRule {
 		{"central/enrolment", with(domains(), "replication/identity", "replication/seal", "replication/gossip"), "it issues the certificates and keys that nodes use"},
 		{"central/api", with(domains(), "central/regions", "radius/vendor", "radius/nasprofile", "replication/identity", "proto/..."), "it speaks to services, not to SQL"},
 		{"central/office/officetest", with(sharedCore, "central/...", "internal/web/...", "replication/...", "ops/..."), "it starts a whole centre for tests"},
-		{"central/office/internal/fixture", with(sharedCore, "central/...", "internal/web/..."), "it starts a whole centre for tests"},
+		{"central/office/internal/fixture", with(sharedCore, "central/...", "internal/clockfile", "internal/web/..."), "it starts a whole centre for tests"},
 		{"central/internal/corerows", []string{"central/*", "central/office/db"}, "it writes the core's tables for the office, and knows no feature"},
 		{"central/office/portal/portaltest", []string{"central/...", "internal/web/..."}, "it signs customers in for tests"},
 		{"central/office/db", []string{"central/cockroach", "central/store", "central/fault", "internal/invariant"}, "it runs statements and knows no feature"},
