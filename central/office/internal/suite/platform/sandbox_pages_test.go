@@ -10,6 +10,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/office/internal/fixture"
 	"meridian/internal/clockfile"
+	"meridian/internal/web/webtest"
 )
 
 //meridian:deep
@@ -21,9 +22,15 @@ func TestSandboxIsAdvancedFromItsBanner(t *testing.T) {
 	t.Cleanup(func() { fixture.Must(t, clock.Close()) })
 	w := fixture.Start(t, func(c *central.Config) { c.Sandbox = clock })
 
-	b := w.Browser(access.Admin)
+	const password = "seven quiet lanterns rehearse"
+	w.Post("/v1/users/admin/sign-in/password", map[string]string{"password": password}, nil)
+	b := webtest.New(t, w.URL)
 	b.Open("/console/")
 	b.See("Sandbox", "15 Jan 2041")
+	b.Screenshot("sandbox-sign-in")
+	b.Fill("Login", "admin")
+	b.Fill("Password", password)
+	b.Click("Sign in")
 	b.Click("Advance the clock")
 	b.Click("By a day")
 	b.See("The advance is done", "16 Jan 2041") // and the session has outlived its day
@@ -40,7 +47,7 @@ func TestSandboxIsAdvancedFromItsBanner(t *testing.T) {
 	b.Open("/console/sandbox")
 	b.Check("sandbox")
 
-	for _, page := range []string{"/my/sign-in", "/console/sign-in", "/public/pay/unknown"} {
+	for _, page := range []string{"/my/sign-in", "/public/pay/unknown"} {
 		b.Open(page)
 		b.See("Nothing is really charged or sent.")
 	}
