@@ -20,6 +20,14 @@ service: internet
 recurring: [{name: monthly fee, price: 20.00, every: 30 days, proration: actual-days, cancel: unused}]
 profile: {session_limit: 2, interim: 60s, up: 20Mbit, down: 100Mbit}
 overrun: owed
+---
+id: daily
+name: Daily
+currency: EUR
+service: internet
+recurring: [{name: daily fee, price: 1.00, every: 1 day, proration: actual-days, cancel: unused}]
+profile: {session_limit: 2, interim: 60s, up: 20Mbit, down: 100Mbit}
+overrun: owed
 `
 	// restoreBeside restores billing.backup with addresses that production does not use.
 	restoreBeside = "meridian restore --sandbox --from billing.backup --host 127.0.0.2 --api 127.0.0.1:8081 --dir "
@@ -37,26 +45,27 @@ func (h *host) accepts(login, radius string) {
 		login, radius), "Access-Accept")
 }
 
-// addPostpaid adds a customer with every kind of personal data, and issues their first invoice.
+// addPostpaid adds a customer with every kind of personal data, and issues their first invoice. Their fee is daily,
+// so the next billing cycle has charges whatever today's date is.
 func addPostpaid(t *testing.T, api *officetest.Client) {
+	api.Post("/v1/billing/settings", `{"scheduled":true,"outlier_factor":0,"term_days":90}`, nil)
 	api.Post("/v1/customers", `{"id":"c1","kind":"individual","name":"Zelda Quimby","phones":["+15550107733"],
 		"emails":["zquimby@example.org"],"addresses":[{"street":"9 Wombat Walk","city":"Gorseham","country":"DE"}],
 		"document":{"number":"PX4471902"},"tax_number":"TN8830155"}`, nil)
 	api.Post("/v1/accounts", `{"id":"a1","customer":"c1","currency":"EUR"}`, nil)
-	api.Post("/v1/subscriptions", `{"account":"a1","home":"main","login":"u1","password":"u1-password","offering":"home"}`, nil)
+	api.Post("/v1/subscriptions", `{"account":"a1","home":"main","login":"u1","password":"u1-password","offering":"daily"}`, nil)
 	api.Post("/v1/accounts/a1/credit-limit", `{"amount":"500.00"}`, nil)
 	var preview struct {
 		Total string
 		Until time.Time
 	}
 	eventually(t, patience, func() error {
-		if api.Post("/v1/accounts/a1/invoice-preview", nil, &preview); preview.Total != "20.00" {
+		if api.Post("/v1/accounts/a1/invoice-preview", nil, &preview); preview.Total != "1.00" {
 			return fmt.Errorf("the preview is %+v", preview)
 		}
 		return nil
 	})
 	api.Post("/v1/accounts/a1/invoices", map[string]any{"until": preview.Until}, nil)
-	api.Post("/v1/billing/settings", `{"scheduled":true,"outlier_factor":0}`, nil)
 }
 
 // invoiceCount counts the issued invoices of the postpaid customer.

@@ -96,14 +96,14 @@ func (d *Dir) createCentre(storeURL string, adjust func(*settings.Central)) erro
 	s.Enrolment.CADir, s.Enrolment.RegionKeyDir = caDir, regionKeysDir
 	s.AuditKeyFile, s.AuditCheckpointFile = auditKeyFile, checkpointFile
 	s.DataKeyFile, s.ErasureFile = dataKeyFile, erasureFile
-	applyToCentre(&s, Options{}, d.Options)
-	adjust(&s)
 	if d.Sandbox {
 		s.SandboxClock = clockFile
 		if err := clockfile.Create(d.path(clockFile), d.start); err != nil {
 			return err
 		}
 	}
+	applyToCentre(&s, Options{}, d.Options)
+	adjust(&s)
 	err = errors.Join(
 		os.RemoveAll(d.path(caDir)), ca.Save(d.path(caDir)), d.write(caFile, ca.Certificate()), d.write(centreKeyFile, key),
 		d.write(auditKeyFile, access.NewKeyFile()), d.write(dataKeyFile, datakey.NewFile()),
@@ -135,12 +135,17 @@ func applyToCentre(s *settings.Central, old, o Options) {
 	if o.API == old.API {
 		return
 	}
+	// A sandbox is its own public address, so that payment links work.
+	own := s.SandboxClock != "" && (s.PublicURL == "" || s.PublicURL == centreURL(*s))
 	s.HTTP = o.API
 	switch {
 	case s.HTTPCertFile == "" && !central.Loopback(s.HTTP):
 		s.HTTPCertFile, s.HTTPKeyFile = centreCertFile, centreKeyFile
 	case s.HTTPCertFile == centreCertFile && central.Loopback(s.HTTP):
 		s.HTTPCertFile, s.HTTPKeyFile = "", ""
+	}
+	if own {
+		s.PublicURL = centreURL(*s)
 	}
 }
 
