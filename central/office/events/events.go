@@ -80,7 +80,7 @@ func (l *Log) Consume(name string, kinds []Kind, fn func(ctx context.Context, tx
 // round trip and misses no event after the commit that makes it true, on any server. It takes no parameters, and
 // must read only small tables that seldom change: a write to them conflicts with transactions that emit events.
 func (l *Log) ConsumeIf(name string, kinds []Kind, condition string, fn func(ctx context.Context, tx store.Tx, e Event) error) {
-	l.queue.Register(jobs.Kind{Name: name, Run: jobs.Steps(func(ctx context.Context, tx store.Tx, job *jobs.Job, p *jobs.Progress) error {
+	l.queue.Register(jobs.Kind{Name: name, AnyOrder: true, Run: jobs.Steps(func(ctx context.Context, tx store.Tx, job *jobs.Job, p *jobs.Progress) error {
 		var e Event
 		if err := job.Decode(&e); err != nil {
 			return err

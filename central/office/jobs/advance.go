@@ -2,6 +2,7 @@ package jobs
 
 import (
 	"context"
+	"sync"
 	"time"
 
 	"meridian/central/office/db"
@@ -10,16 +11,26 @@ import (
 
 // The methods of this file serve a sandbox while its clock advances. Serve is paused then.
 
-// RunKind runs the job that has been due longest and then the other due jobs of its kind, one at a time. It reports
-// whether there was any.
+// RunKind runs the job that has been due longest and then the other due jobs of its kind. They run one at a time, unless
+// the kind is AnyOrder. It reports whether there was any.
 func (q *Queue) RunKind(ctx context.Context) (ran bool, err error) {
+	var wg sync.WaitGroup
+	defer wg.Wait()
+	slots := make(chan struct{}, q.cfg.Workers)
 	for kinds := q.Kinds(); ; ran = true {
 		r, err := q.claim(ctx, kinds)
 		if r == nil {
 			return ran, err
 		}
-		q.work(ctx, r)
-		kinds = []string{r.Kind}
+		if kinds = []string{r.Kind}; !q.kinds[r.Kind].AnyOrder {
+			q.work(ctx, r)
+			continue
+		}
+		slots <- struct{}{}
+		wg.Go(func() {
+			q.work(ctx, r)
+			<-slots
+		})
 	}
 }
 

@@ -75,6 +75,8 @@ type Kind struct {
 	Run func(ctx context.Context, r *Run) error
 	// Irrevocable says that the work continues whatever happens to the job, so it cannot be cancelled.
 	Irrevocable bool
+	// AnyOrder says that the order of these jobs changes no amount and no number, so a sandbox may run several at once.
+	AnyOrder bool
 }
 
 // Config holds the limits of a queue.
