@@ -38,7 +38,6 @@ func (s *Server) openOffice(ctx context.Context) (err error) {
 	if env.Now == nil {
 		env.Now = time.Now //meridian:wallclock
 	}
-	env.Wall = env.Now
 	if s.cfg.Sandbox != nil {
 		env.MakeSandbox(feature.Sandbox{Clock: s.cfg.Sandbox, Since: s.sandboxSince})
 	}

@@ -8,8 +8,14 @@ import (
 	"meridian/central/office/jobs"
 )
 
-// Register sets env.Jobs and env.Events. It must run before the features that use them.
+// Register sets env.Jobs and env.Events, and the clocks that env lacks. It must run before the features that use them.
 func Register(env *feature.Env) {
+	if env.Wall == nil {
+		env.Wall = env.Now
+	}
+	if env.Core.Now == nil {
+		env.Core.Now = env.Now
+	}
 	env.Jobs = jobs.New(jobs.DefaultConfig(), jobs.Deps{DB: env.DB, Now: env.Now, NewID: env.NewID, Log: env.Log, Agenda: env.Agenda})
 	env.Events = events.New(env.Jobs)
 	env.Core.Changes.Subscribe(env.Events.Observe)

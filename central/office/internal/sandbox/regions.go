@@ -1,12 +1,14 @@
 package sandbox
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
 	"slices"
+	"sync"
 	"time"
 
 	"meridian/central/office/internal/loop"
@@ -75,17 +77,28 @@ func (p *pass) settleRegions(ctx context.Context) error {
 		if err != nil || !moved {
 			return err
 		}
-		p.renewal = nil
-		for _, region := range slices.Sorted(maps.Keys(ends)) {
-			if err := p.settleRegion(ctx, region, ends[region]); err != nil {
-				return fmt.Errorf("region %s: %w: start its nodes, or advance without it", region, err)
-			}
+		regions := slices.Sorted(maps.Keys(ends))
+		p.renewal = make([]time.Time, len(regions))
+		failures := make([]error, len(regions))
+		var wg sync.WaitGroup
+		for i, region := range regions {
+			wg.Go(func() {
+				var err error
+				if p.renewal[i], err = p.settleRegion(ctx, region, ends[region]); err != nil {
+					failures[i] = fmt.Errorf("region %s: %w: start its nodes, or advance without it", region, err)
+				}
+			})
+		}
+		wg.Wait()
+		if err := cmp.Or(failures...); err != nil {
+			return err
 		}
 		p.fed = ends
 	}
 }
 
-func (p *pass) settleRegion(ctx context.Context, region string, feedEnd uint64) error {
+// settleRegion returns when the region will next have a renewal or an order to attend to.
+func (p *pass) settleRegion(ctx context.Context, region string, feedEnd uint64) (next time.Time, _ error) {
 	subject, _ := json.Marshal(feed.SettleRequest{Feed: feedEnd}) // a number always encodes
 	var settled feed.Settled
 	err := await(ctx, "its due work", func() (bool, error) {
@@ -96,17 +109,12 @@ func (p *pass) settleRegion(ctx context.Context, region string, feedEnd uint64) 
 		return settled.Done, err
 	})
 	if err != nil {
-		return err
+		return next, err
 	}
 	if settled.Next != 0 {
-		p.renewal = append(p.renewal, time.Unix(settled.Next, 0))
+		next = time.Unix(settled.Next, 0)
 	}
-	return await(ctx, "its ledger", func() (bool, error) {
-		ledgers, err := store.Read(ctx, p.DB, "sandbox.ledgers", p.ledgers)
-		return slices.ContainsFunc(ledgers, func(l cursor) bool {
-			return l.Region == region && l.Epoch == settled.Epoch && l.Seq >= settled.Seq
-		}), err
-	})
+	return next, AwaitLedger(ctx, p.Env, region, settled.Epoch, settled.Seq)
 }
 
 var errOwnClock = errors.New("its leader does not follow the sandbox's clock")

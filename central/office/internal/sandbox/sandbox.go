@@ -52,9 +52,7 @@ type record struct {
 
 func (r *record) running() bool { return r.State == Advancing || r.State == Stopping }
 
-func recordRow() settings.Row {
-	return settings.Row{Table: "sandbox_state", Column: "body", Key: settings.Key{"name": "advance"}}
-}
+func recordRow() settings.Row { return StateRow("advance") }
 
 func loadRecord(ctx context.Context, tx store.Tx) (record, error) {
 	return settings.Load(ctx, tx, recordRow(), record{})

@@ -1,14 +1,17 @@
 package sandbox
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
+	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
 	"meridian/central/office/events"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
 	"meridian/internal/journal"
+	"meridian/internal/money"
 )
 
 // ClockSummary is one kind of thing that happened during an advance.
@@ -45,16 +48,31 @@ func (s *service) summarise(ctx context.Context, r *record) []ClockSummary {
 	})
 }
 
-// charges adds up the ledgers' entries in money that follow the cursors.
-func charges(ctx context.Context, tx store.Tx, after []cursor) ([]events.Total, error) {
-	kinds := []journal.Kind{journal.KindRecurring, journal.KindOneTime, journal.KindOwed, journal.KindCredit, journal.KindCharge}
-	names := []string{"fee.charged", "fee.charged", "fee.charged", "fee.refunded", "usage.charged"}
-	number := func(n uint64) int64 { return int64(n) }
-	return db.Rows[events.Total](ctx, tx, "add up charges", `SELECT k.name AS kind, a.currency, count(*) AS count, sum(e.amount)::INT8 AS amount
-		FROM unnest($1::TEXT[], $2::INT8[], $3::INT8[]) AS c (region, epoch, seq)
-		JOIN ledger_entries AS e ON e.region = c.region AND (e.epoch, e.seq) > (c.epoch, c.seq)
-		JOIN unnest($4::INT8[], $5::TEXT[]) AS k (kind, name) ON k.kind = e.kind
-		JOIN accounts AS a ON a.id = e.account AND a.currency = e.unit GROUP BY k.name, a.currency ORDER BY k.name, a.currency`,
-		db.Column(after, func(c cursor) string { return c.Region }), db.Column(after, func(c cursor) int64 { return number(c.Epoch) }),
-		db.Column(after, func(c cursor) int64 { return number(c.Seq) }), db.Column(kinds, func(k journal.Kind) int64 { return int64(k) }), names)
+// charges adds up the fees and usage that follow the cursors.
+func charges(ctx context.Context, tx store.Tx, after []cursor) (out []events.Total, _ error) {
+	names := map[journal.Kind]events.Kind{
+		journal.KindRecurring: "fee.charged", journal.KindOneTime: "fee.charged", journal.KindOwed: "fee.charged",
+		journal.KindCredit: "fee.refunded", journal.KindCharge: "usage.charged",
+	}
+	for _, c := range after {
+		totals, err := corerows.LedgerTotals(ctx, tx, c.Region, c.Epoch, c.Seq)
+		if err != nil {
+			return nil, err
+		}
+		for _, t := range totals {
+			kind, currency := names[journal.Kind(t.Kind)], money.Currency(t.Currency)
+			if kind == "" {
+				continue
+			}
+			i := slices.IndexFunc(out, func(o events.Total) bool { return o.Kind == kind && o.Currency == currency })
+			if i < 0 {
+				i, out = len(out), append(out, events.Total{Kind: kind, Currency: currency})
+			}
+			out[i].Count, out[i].Amount = out[i].Count+t.Count, out[i].Amount+money.Amount(t.Amount)
+		}
+	}
+	slices.SortFunc(out, func(a, b events.Total) int {
+		return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Currency, b.Currency))
+	})
+	return out, nil
 }

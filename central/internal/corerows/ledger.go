@@ -1,0 +1,22 @@
+package corerows
+
+import (
+	"context"
+
+	"meridian/central/office/db"
+	"meridian/central/store"
+)
+
+// LedgerTotal is the number and the sum of the ledger entries of one kind and currency.
+type LedgerTotal struct {
+	Kind, Count, Amount int64
+	Currency            string
+}
+
+// LedgerTotals adds up a region's entries in money that follow a place in its ledger.
+func LedgerTotals(ctx context.Context, tx store.Tx, region string, epoch, seq uint64) ([]LedgerTotal, error) {
+	return db.Rows[LedgerTotal](ctx, tx, "add up ledger entries", `SELECT e.kind::INT8 AS kind, a.currency, count(*) AS count,
+			sum(e.amount)::INT8 AS amount
+		FROM ledger_entries AS e JOIN accounts AS a ON a.id = e.account AND a.currency = e.unit
+		WHERE e.region = $1 AND (e.epoch, e.seq) > ($2, $3) GROUP BY e.kind, a.currency`, region, int64(epoch), int64(seq))
+}
