@@ -24,5 +24,5 @@ func (c *ctl) outbox() *cobra.Command {
 		return q
 	})
 	return group("outbox", "Read what a sandbox would have sent", list,
-		c.show("show ID", "Show an item with its whole address and text", "outbox show ID --dir .demo", 1, path+"/%s"))
+		c.show("show ID", "Show an item with its whole address and text", "outbox show ITEM_ID --dir .demo", 1, path+"/%s"))
 }

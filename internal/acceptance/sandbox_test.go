@@ -70,12 +70,11 @@ func openSandbox(h *host, flags string) *sandboxSite {
 	return s
 }
 
-// newRehearsal creates a sandbox with sandboxPlans, scheduled billing, and collections from Monday to Friday at nine.
+// newRehearsal creates a sandbox with sandboxPlans, scheduled billing and a collections policy.
 func newRehearsal(t *testing.T, start string) *sandboxSite {
 	s := openSandbox(newHost(t), "--sandbox --zone Europe/Berlin --start '"+start+"'")
 	s.write("plans.yaml", sandboxPlans)
 	s.run("meridian ctl catalog publish plans.yaml && meridian ctl billing settings --scheduled")
-	s.api.Post("/v1/collections/calendar", `{"weekend":["saturday","sunday"],"holidays":[],"from_hour":9,"until_hour":17}`, nil)
 	s.api.Post("/v1/collections/policies", `{"class":"standard","active":true,"steps":[{"days":1,"action":"remind"},
 		{"days":7,"action":"late_fee","fee":"5.00"},{"days":10,"action":"slow_down","speed_kbps":512},{"days":18,"action":"suspend"}]}`, nil)
 	return s
@@ -148,6 +147,7 @@ func TestDeepADebtorIsCollectedOnThePolicysDates(t *testing.T) {
 	t.Parallel()
 	s := newRehearsal(t, "2028-01-10 10:00")
 	s.run("echo '" + secret + "' | meridian ctl nas create --id bng-1 --address 127.0.0.1 --vendor mikrotik")
+	s.api.Post("/v1/collections/calendar", `{"weekend":["saturday","sunday"],"holidays":[],"from_hour":9,"until_hour":17}`, nil)
 	s.subscribe("anna", "home", "")
 
 	summary := s.advance("--to '2028-02-25 08:30'")
