@@ -171,7 +171,7 @@ func readAll(t *testing.T, api *officetest.Client, paths []string) (text string)
 		if r.Status != http.StatusOK {
 			t.Fatalf("GET %s: %d %s", path, r.Status, r.Body)
 		}
-		text += strings.ToLower(string(r.Body))
+		text += strings.ToLower(r.Body)
 	}
 	return text
 }

@@ -238,6 +238,7 @@ func TestDeepAYearIsTheSameHoweverItIsAdvanced(t *testing.T) {
 					}
 					all = append(all, s.invoices(a[0])...)
 				}
+				slices.Sort(all) // payments of one instant are listed by their random ids
 				books <- [2]string{name, strings.Join(all, "\n")}
 			})
 		}
