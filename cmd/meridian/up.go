@@ -131,8 +131,7 @@ func readyText(s install.Serving) string {
 		fmt.Fprintf(&b, "  RADIUS  %s, accounting %s\n  Node    %s of region %s, status at %s/status\n", s.Auth, s.Acct, s.Node, s.Region, s.NodeAPI)
 		fmt.Fprintf(&b, "  NOC     %s/console/ (credential from the centre: ctl regional-credential create --region %s)\n", s.NodeAPI, s.Region)
 	}
-	for i := range s.Others {
-		o := &s.Others[i]
+	for o := s.Next; o != nil; o = o.Next {
 		fmt.Fprintf(&b, "  Region  %s: RADIUS %s, accounting %s, node at %s\n", o.Region, o.Auth, o.Acct, o.NodeAPI)
 	}
 	fmt.Fprintf(&b, "  Logs    %s/logs\n", s.Dir)

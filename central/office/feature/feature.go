@@ -54,9 +54,6 @@ type Core struct {
 	Revenue   *revenue.Service
 	Statement *statement.Service
 	Usage     *usage.Service
-
-	// Now is the clock of the core and the regions. It is Env.Now, except in tests that move the office's clock alone.
-	Now func() time.Time
 }
 
 // Env is a feature's surroundings. Features register with it while the server starts, before any
@@ -76,6 +73,8 @@ type Env struct {
 	Log          *slog.Logger
 	Metrics      *metrics.Registry // nil when the server exports none
 
+	// CoreNow is the clock of the core and the regions. It is Now, except in tests that move the office's clock alone.
+	CoreNow func() time.Time
 	// Wall is the clock for sign-in, throttling, and whatever is compared with another system's time. It is Now,
 	// except in a sandbox.
 	Wall func() time.Time

@@ -13,8 +13,8 @@ func Register(env *feature.Env) {
 	if env.Wall == nil {
 		env.Wall = env.Now
 	}
-	if env.Core.Now == nil {
-		env.Core.Now = env.Now
+	if env.CoreNow == nil {
+		env.CoreNow = env.Now
 	}
 	env.Jobs = jobs.New(jobs.DefaultConfig(), jobs.Deps{DB: env.DB, Now: env.Now, NewID: env.NewID, Log: env.Log, Agenda: env.Agenda})
 	env.Events = events.New(env.Jobs)

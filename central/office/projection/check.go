@@ -70,7 +70,7 @@ func (p *Projector) logCheck(ctx context.Context, region string, err error) {
 func (p *Projector) askRegion(ctx context.Context, region string) (more bool, err error) {
 	due, err := store.Read(ctx, p.env.DB, "projection.due", func(ctx context.Context, tx store.Tx) ([]statusRow, error) {
 		return db.Rows[statusRow](ctx, tx, "statuses to check", `SELECT subscription, version FROM subscription_status
-			WHERE region = $1 AND check_at <= $2 ORDER BY check_at LIMIT $3`, region, p.env.Core.Now(), checkBatch)
+			WHERE region = $1 AND check_at <= $2 ORDER BY check_at LIMIT $3`, region, p.env.CoreNow(), checkBatch)
 	})
 	if err != nil || len(due) == 0 {
 		return false, err
@@ -100,7 +100,7 @@ func (p *Projector) askRegion(ctx context.Context, region string) (more bool, er
 		for i := range due {
 			// A row that the ledger has changed meanwhile stays due.
 			if r := rows[ids[i]]; r != nil && r.Version == due[i].Version {
-				c.applyReply(r, reply.Subscriptions[i], time.UnixMicro(reply.At), p.env.Core.Now())
+				c.applyReply(r, reply.Subscriptions[i], time.UnixMicro(reply.At), p.env.CoreNow())
 			}
 		}
 		return p.saveStatuses(ctx, tx, &c)
@@ -147,7 +147,7 @@ func (p *Projector) deriveUnpaid(ctx context.Context, region string, watermark t
 			AND s.home = $2 AND s.moving_to = '' AND NOT s.barred AND NOT s.terminated AND `
 	for {
 		ids, err := store.Read(ctx, p.env.DB, "projection.lapsed", func(ctx context.Context, tx store.Tx) ([]string, error) {
-			return db.Values[string](ctx, tx, "lapsed subscriptions", lapsed+`t.region = $2 AND t.check_at <= $3 LIMIT $4`, watermark, region, p.env.Core.Now(), checkBatch)
+			return db.Values[string](ctx, tx, "lapsed subscriptions", lapsed+`t.region = $2 AND t.check_at <= $3 LIMIT $4`, watermark, region, p.env.CoreNow(), checkBatch)
 		})
 		if err != nil || len(ids) == 0 {
 			return err

@@ -195,7 +195,7 @@ func (p *Projector) days(in Days) (first, last time.Time, err error) {
 
 func (p *Projector) lookupRoute(ctx context.Context, c *api.Call, in lookupRequest) (Lookup, error) {
 	const skew = time.Minute // between the caller's clock and the server's
-	now := p.env.Core.Now()
+	now := p.env.CoreNow()
 	if in.At.IsZero() {
 		in.At = now
 	}

@@ -156,7 +156,7 @@ func (p *Projector) applyContracts(ctx context.Context, tx store.Tx, notes []con
 			continue
 		}
 		c.touch(r)
-		r.AsOf, r.CheckAt = &n.at, new(p.env.Core.Now())
+		r.AsOf, r.CheckAt = &n.at, new(p.env.CoreNow())
 		switch {
 		case n.kind == journal.KindClosed:
 			c.end(r)
@@ -186,7 +186,7 @@ func (p *Projector) watchCreated(ctx context.Context, tx store.Tx, changes []obs
 			}
 		}
 	}
-	return insertStatuses(ctx, tx, ids, regions, p.env.Core.Now().Add(wait))
+	return insertStatuses(ctx, tx, ids, regions, p.env.CoreNow().Add(wait))
 }
 
 func insertStatuses(ctx context.Context, tx store.Tx, ids, regions []string, checkAt time.Time) error {
@@ -217,5 +217,5 @@ func (p *Projector) sweep(ctx context.Context, tx store.Tx, _ *jobs.Job, at *job
 		}
 	}
 	at.Done, at.Finished = at.Done+int64(len(page)), len(page) < batchSize
-	return insertStatuses(ctx, tx, ids, regions, p.env.Core.Now())
+	return insertStatuses(ctx, tx, ids, regions, p.env.CoreNow())
 }

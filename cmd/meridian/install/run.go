@@ -41,8 +41,8 @@ type Serving struct {
 	Auth, Acct            string
 	Currency              string // the default one, if it was chosen
 	Sandbox               bool
-	Restored              bool      // the sandbox was made from a backup
-	Others                []Serving // the nodes of a sandbox's other regions
+	Restored              bool     // the sandbox was made from a backup
+	Next                  *Serving // the node of a sandbox's next region, if any
 
 	Site       string // the scheme and host of the console
 	Portal     string // and of self-care

@@ -155,7 +155,11 @@ func (s *supervisor) startOtherRegions(ctx context.Context) error {
 		if err := other.start(ctx); err != nil {
 			return fmt.Errorf("start the node of region %s: %w", region, err)
 		}
-		s.serving.Others = append(s.serving.Others, other.serving)
+		last := &s.serving
+		for last.Next != nil {
+			last = last.Next
+		}
+		last.Next = new(other.serving)
 	}
 	return nil
 }
