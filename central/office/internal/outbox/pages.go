@@ -18,7 +18,7 @@ const home = "/console/sandbox/outbox"
 func registerPages(c *console.Console) {
 	p := c.Pages(locales)
 	p.Get(home, access.ChannelsManage, listPage)
-	p.Get(home+"/{id}", access.CustomersReveal, itemPage)
+	p.Get(home+"/{id}", access.ChannelsManage, itemPage)
 }
 
 func kinds(ctx context.Context) []web.Option {
