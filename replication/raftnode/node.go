@@ -165,6 +165,7 @@ func open(cfg Config, fsm raft.FSM, listen func(*Node) (networkTransport, error)
 	n.store.owner = n
 	n.store.running.Store(true)
 	calls.applied, calls.waits, calls.heard, calls.former = n.raft.AppliedIndex, n.waits, n.raft.LastContact, n.former
+	calls.member.Store(n.raft)
 	go calls.pass()
 	n.wg.Go(n.watchLeadership)
 	n.wg.Go(n.watchCurrency)

@@ -32,6 +32,8 @@ type receiving struct {
 	committed func(index uint64) // is told a leader's commit index
 	installed atomic.Uint64      // snapshots
 
+	member atomic.Pointer[raft.Raft] // nil while it starts
+
 	calls  chan raft.RPC
 	closed chan struct{}
 	once   sync.Once
