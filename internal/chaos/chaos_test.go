@@ -377,7 +377,7 @@ func (s *story) drained(within time.Duration) error {
 			}
 			if v.Backlog > 0 {
 				still = 0
-				return fmt.Errorf("%s: %d entries wait for the centre", name(n), v.Backlog)
+				return fmt.Errorf("%s: %d entries wait for the centre: %+v", name(n), v.Backlog, v)
 			}
 			now[n] = v.FeedVersion
 		}

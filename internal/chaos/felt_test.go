@@ -79,7 +79,12 @@ func (w *world) total(command, number string) (sum int64, err error) {
 func (s *story) inflict(f fault) (heal func() error, err error) {
 	var before int64
 	if f.felt != nil {
-		if before, err = f.felt(s.world); err != nil {
+		// A node that the last episode restarted may not listen yet.
+		err = s.eventually(20*time.Second, func(context.Context) (err error) {
+			before, err = f.felt(s.world)
+			return err
+		})
+		if err != nil {
 			return nil, err
 		}
 	}
