@@ -84,16 +84,19 @@ func requireHistory(t *testing.T, base, token string) {
 	}
 }
 
-// awaitShowcase waits until the centre knows of unpaid services and of traffic in both regions.
+// awaitShowcase waits until the centre knows of unpaid services and of live traffic in both regions. The history has
+// sessions too, but those come from no gateway.
 func awaitShowcase(t *testing.T, base, token string) {
 	t.Helper()
-	for _, path := range []string{
-		"/v1/subscriptions?status=unpaid", "/v1/subscriptions?status=barred", "/v1/customers/oashford/sessions", "/v1/customers/ymansour/sessions",
+	for path, gateway := range map[string]string{
+		"/v1/subscriptions?status=unpaid": "", "/v1/subscriptions?status=barred": "",
+		"/v1/customers/oashford/sessions": "bng-", "/v1/customers/ymansour/sessions": "bng-",
 	} {
 		eventually(t, 3*time.Minute, func() error {
-			var list struct{ Items []any }
-			if status, err := ask(t, http.MethodGet, base+path, token, "", &list); err != nil || len(list.Items) == 0 {
-				return fmt.Errorf("%s is empty, status %d: %w", path, status, err)
+			var list struct{ Items []struct{ NAS string } }
+			status, err := ask(t, http.MethodGet, base+path, token, "", &list)
+			if err != nil || len(list.Items) == 0 || !strings.HasPrefix(list.Items[0].NAS, gateway) {
+				return fmt.Errorf("%s has %v, status %d: %w", path, list.Items, status, err)
 			}
 			return nil
 		})
