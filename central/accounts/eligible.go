@@ -24,6 +24,8 @@ type Buyer struct {
 	Holds   []tariff.Offering
 
 	TakenOver bool // the contract was sold before: the dates of the sale are not asked
+
+	Replaces *tariff.Offering // in a plan change, the subscription's present offering
 }
 
 // Eligible reports, under a field, why an offering may not be sold to a buyer at an
@@ -41,6 +43,8 @@ func Eligible(c *fault.Collector, field string, o *tariff.Offering, b *Buyer, no
 	c.Need(b.TakenOver || now >= e.From, field, o.ID, "the sale of the offering begins at "+date(e.From), "wait until then, or choose another offering")
 	c.Need(b.TakenOver || e.Until == 0 || now < e.Until, field, o.ID, "the sale of the offering ended at "+date(e.Until), "choose another offering")
 	c.Need(o.Company == "" || o.Company == b.Account, field, o.ID, "the offering is a special price for account "+o.Company+" only", "choose offering "+o.PriceOf)
+	c.Need(b.Replaces == nil || !b.Replaces.Access() || o.Access(), field, o.ID, "the offering is not network access, so it cannot replace a plan that is",
+		"choose a plan with network access, or add this offering as another service")
 	kind := tariff.Person
 	if b.Kind == Company {
 		kind = tariff.Company
@@ -61,7 +65,7 @@ func Eligible(c *fault.Collector, field string, o *tariff.Offering, b *Buyer, no
 }
 
 // BuyerTx reads who an account's customer is and what it holds, but for one
-// subscription ("" = none), for a sale in a region and channel.
+// subscription ("" = none) whose offering is to be replaced, for a sale in a region and channel.
 func BuyerTx(ctx context.Context, tx store.Tx, st Store, catalog Catalog, account, home, channel, but string) (*Buyer, error) {
 	b := &Buyer{Account: account, Home: home, Channel: channel}
 	found, err := st.Accounts(ctx, []string{account})
@@ -82,14 +86,18 @@ func BuyerTx(ctx context.Context, tx store.Tx, st Store, catalog Catalog, accoun
 		return nil, fmt.Errorf("read the subscriptions of account %s: %w", account, err)
 	}
 	for i := range subs {
-		if subs[i].Terminated || subs[i].ID == but {
+		if subs[i].Terminated {
 			continue
 		}
 		o, err := catalog.Latest(ctx, tx, "offering", subs[i].Offering)
 		if err != nil {
 			return nil, err
 		}
-		b.Holds = append(b.Holds, o)
+		if subs[i].ID == but {
+			b.Replaces = &o
+		} else {
+			b.Holds = append(b.Holds, o)
+		}
 	}
 	return b, nil
 }

@@ -43,25 +43,25 @@ func library() map[string][]string {
 // lives holds what each offering charges apart from usage over the life in its life
 // file, where the sums are worked out.
 func lives() map[string][]string {
-	student := []string{"fee monthly fee 0.00; First month free 5.419355", " data 0.30; Campus data 0.30", " data 0.50; Campus data 0.50"}
+	student := []string{"fee monthly fee 0.00; First month free 5.42", " data 0.30; Campus data 0.30", " data 0.50; Campus data 0.50"}
 	for range 11 {
 		student = append(student, "fee monthly fee 4.00; Student discount 4.00")
 	}
 	return map[string][]string{
-		"home-fair-use":      {"fee monthly fee 5.98", "fee monthly fee 29.90", "credit monthly fee -20.254839"},
+		"home-fair-use":      {"fee monthly fee 5.98", "fee monthly fee 29.90", "credit monthly fee -20.25"},
 		"prepaid-hour":       nil,
 		"night-free":         {"fee monthly fee 9.90", "fee monthly fee 9.90", "fee monthly fee 9.90"},
-		"triple-play":        {"one-time installation 49.00", "fee internet 100 23.709677", "fee television 6.774194", "fee fixed address 3.00", "credit internet 100 -11.290322", "credit television -3.225807"},
-		"converged-mobile":   {"fee monthly fee 17.409677", "fee monthly fee 17.99"},
+		"triple-play":        {"one-time installation 49.00", "fee internet 100 23.71", "fee television 6.77", "fee fixed address 3.00", "credit internet 100 -11.29", "credit television -3.22"},
+		"converged-mobile":   {"fee monthly fee 17.41", "fee monthly fee 17.99"},
 		"voice-destinations": nil,
-		"company-pool":       {"fee pool fee 16.258065", "fee pool fee 12.00"},
+		"company-pool":       {"fee pool fee 16.26", "fee pool fee 12.00"},
 		"student":            append(student, "fee monthly fee 8.00"),
 		"top-up-bonus":       {"top-up  0.00", "top-up  0.00; Top-up bonus 2.00 to bonus", "top-up  0.00; Top-up bonus 15.00 to bonus"},
 		"cinema-ticket":      nil,
 		"turbo":              {"fee monthly fee 6.00"},
 		"tourist-sim":        {"one-time card 19.90"},
 		"roaming-day-pass":   nil,
-		"loyalty":            {"fee monthly fee 13.50; Loyalty discount 1.50", " calls 9.72; Loyal callers 10%", "fee monthly fee 12.00; Loyalty discount 3.00", " calls 1.92; Loyal callers 20%", "credit monthly fee -10.285714"},
+		"loyalty":            {"fee monthly fee 13.50; Loyalty discount 1.50", " calls 9.72; Loyal callers 10%", "fee monthly fee 12.00; Loyalty discount 3.00", " calls 1.92; Loyal callers 20%", "credit monthly fee -10.29"},
 		"legacy-branch":      nil,
 	}
 }

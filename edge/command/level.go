@@ -1,5 +1,7 @@
 package command
 
+import "meridian/internal/tariff"
+
 // A feature level says what the commands of a region's log do, and what may stand in its log
 // and snapshots. Nodes of two versions apply one log while a region is upgraded, and each
 // applies again what it had applied before: a command that did something else then would
@@ -15,7 +17,7 @@ package command
 // Level 1 was that of builds before 2026-12-23, whose commands did one thing and then another.
 const (
 	FirstLevel = 2 // the lowest that this version does: regions are founded with it
-	Level      = 6 // the highest
+	Level      = 7 // the highest
 )
 
 // The levels from which rules hold.
@@ -44,6 +46,9 @@ const (
 	LevelLoginRules      = 6 // logins are found by rules and identifiers, and bindings are learned
 	LevelAligned         = 6 // a new epoch keeps the anniversaries of a contract whose first fee was paid late
 	LevelPurchases       = 6 // an order buys a pack or turbo time
+	LevelWholeFees       = 7 // fees, one-time charges, and their discounts and refunds are rounded to the minor unit
+	LevelAccess          = 7 // an offering that is not network access authorises no login
+	LevelPartPeriod      = 7 // a promotion says whether a first part-period counts
 )
 
 // LevelOf is the level that a region must have before the command is proposed.
@@ -59,6 +64,16 @@ func LevelOf(c Command) uint64 {
 		}
 	case *EndSession:
 		return LevelEndSession
+	}
+	return FirstLevel
+}
+
+// LevelOfOffering is the level that a region must have before the offering enters its log.
+func LevelOfOffering(o *tariff.Offering) uint64 {
+	for i := range o.Promotions {
+		if o.Promotions[i].PartPeriod != "" {
+			return LevelPartPeriod
+		}
 	}
 	return FirstLevel
 }

@@ -143,10 +143,10 @@ func TestPolicyIsReplacedAndABadOneIsNot(t *testing.T) {
 func TestLevelOnlyRises(t *testing.T) {
 	r := newRegion(t, 10*eur, perGigabyte())
 	r.want("founded with", r.s.Level, command.Level)
-	r.ok(&command.SetLevel{Level: 7})
+	r.ok(&command.SetLevel{Level: command.Level + 1})
 	r.want("lower", r.apply(&command.SetLevel{Level: 3}).Code, command.Repeated)
 	loaded, err := Load(r.s.Dump())
-	if err != nil || loaded.Level != 7 {
+	if err != nil || loaded.Level != command.Level+1 {
 		t.Fatalf("after a dump: %d, %v", loaded.Level, err)
 	}
 }

@@ -122,14 +122,14 @@ func TestContractLapsesAndRecovers(t *testing.T) {
 	r.until("2027-02-20T08:00:00Z")
 	r.want("still", r.fees(), "")
 	r.grant(60*eur, 0, 0)
-	r.want("what begins now", r.fees(), "recurring access 02-20T09:00 9.964286 (9 of 28 days), recurring television 02-20T09:00 1.992857 (9 of 28 days)")
+	r.want("what begins now", r.fees(), "recurring access 02-20T09:00 9.96 (9 of 28 days), recurring television 02-20T09:00 1.99 (9 of 28 days)")
 	r.want("paid", r.login("s").Reason, command.ReasonNone)
 	r.tick(3600)
 	r.want("bar", r.answer(feed.Order{Action: feed.ActionBar}), "executed")
 	r.until("2027-03-30T08:00:00Z")
 	r.want("nothing while barred", r.fees(), "")
 	r.want("unbar", r.answer(feed.Order{Action: feed.ActionUnbar}), "executed")
-	r.want("what passed is not owed", r.fees(), "recurring line 02-20T09:00 0.110715 (1 of 28 days), recurring access 03-30T10:00 2.00 (2 of 31 days), recurring television 03-30T10:00 0.40 (2 of 31 days)")
+	r.want("what passed is not owed", r.fees(), "recurring line 02-20T09:00 0.11 (1 of 28 days), recurring access 03-30T10:00 2.00 (2 of 31 days), recurring television 03-30T10:00 0.40 (2 of 31 days)")
 }
 
 func TestContractOwesWhatWasUsed(t *testing.T) {

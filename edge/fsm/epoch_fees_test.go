@@ -177,8 +177,8 @@ func TestNewEpochOwesNoTimeWithoutOne(t *testing.T) {
 		{"in advance", tariff.Advance, "", nil, "100: 10.00, 130: 10.00, 160: 10.00, "},
 		{"in arrears", tariff.Arrears, "", nil, "100: 10.00, 130: 10.00, 160: 10.00, "},
 		{"in arrears beside a year that is paid", tariff.Arrears, "", []tariff.Recurring{year}, "100: 10.00, 130: 10.00, 160: 10.00, "},
-		{"parts in advance", tariff.Advance, tariff.ActualDays, nil, "100: 6.666667, 120: 10.00, 150: 10.00, "},
-		{"parts in arrears", tariff.Arrears, tariff.ActualDays, nil, "100: 10.00, 120: 6.666667, 150: 10.00, "},
+		{"parts in advance", tariff.Advance, tariff.ActualDays, nil, "100: 6.67, 120: 10.00, 150: 10.00, "},
+		{"parts in arrears", tariff.Arrears, tariff.ActualDays, nil, "100: 10.00, 120: 6.67, 150: 10.00, "},
 	} {
 		o := flat()
 		o.Recurring[0].Due, o.Recurring[0].Proration = c.due, c.proration

@@ -282,6 +282,8 @@ func (s *State) tryOrder(o *feed.Order) (refused, rest string) {
 		switch {
 		case to == nil:
 			return "offering " + o.Offering + " is not valid here now", ""
+		case s.losesAccess(sub, to):
+			return "offering " + o.Offering + " is not network access, so it cannot replace one that is: add it as another subscription", ""
 		case sub.Contract.Bought == s.seconds() && len(sub.seldom().former) > 0:
 			return "the offering was changed this very second", ""
 		case len(sub.seldom().former) >= mostFormer:

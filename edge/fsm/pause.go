@@ -76,7 +76,7 @@ func (s *State) suspendContract(sub *Subscription, now int64) {
 		return
 	}
 	s.minimums(sub, o, now)
-	p := o.contract()
+	p := s.fees(o)
 	charges, err := p.Suspend(&sub.Contract, s.facts(sub, p), now)
 	if err != nil {
 		s.Anomalies++

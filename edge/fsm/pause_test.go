@@ -98,7 +98,7 @@ func TestSuspensionForDebtCreditsTheBlockedDays(t *testing.T) {
 	r.passTo(instant(t, "UTC", "2012-07-20 11:00"))
 	r.order("paid", feed.Order{Action: feed.ActionResume, To: "debt"})
 	r.want("service", r.blocked(), "")
-	r.want("credit", 2*fee.Price-r.net(), 80_629_032)
+	r.want("credit", 2*fee.Price-r.net(), 80_630_000)
 	r.entries = nil
 	r.passTo(instant(t, "UTC", "2012-07-31 01:00"))
 	r.want("the next fee", r.net(), fee.Price)

@@ -22,6 +22,11 @@ func (v *version) contract() *contract.Plan {
 	return &contract.Plan{Offering: v.Offering, Rating: v.plan}
 }
 
+// fees is the version's contract with the rounding of the region's feature level. Use it wherever an amount is worked out.
+func (s *State) fees(v *version) *contract.Plan {
+	return &contract.Plan{Offering: v.Offering, Rating: v.plan, Unrounded: s.Level < command.LevelWholeFees}
+}
+
 // renew charges what has fallen due, keyed (subscription, component, start): of one
 // instant all or nothing, but what was used in arrears. What cannot be paid lapses: sessions
 // are cut off, and new credit tries again.
@@ -40,7 +45,7 @@ func (s *State) renew(sub *Subscription) {
 		}
 		return
 	}
-	p := o.contract()
+	p := s.fees(o)
 	s.activate(sub, p, now)
 	s.minimums(sub, o, now-s.Policy.StaleAfter)
 	if sub.feesStopped() {
@@ -363,10 +368,10 @@ func (s *State) changeContract(sub *Subscription, to *version) {
 	if from == nil || from.ID == to.ID {
 		return
 	}
-	p := from.contract()
+	p := s.fees(from)
 	s.activate(sub, p, now)
 	s.minimums(sub, from, now)
-	list, err := contract.Change(p, to.contract(), &sub.Contract, s.facts(sub, p), now)
+	list, err := contract.Change(p, s.fees(to), &sub.Contract, s.facts(sub, p), now)
 	if err != nil {
 		s.Anomalies++
 		return
@@ -383,7 +388,7 @@ func (s *State) endContract(sub *Subscription) {
 		return
 	}
 	s.minimums(sub, o, now)
-	p := o.contract()
+	p := s.fees(o)
 	list, err := p.Cancel(&sub.Contract, s.facts(sub, p), now)
 	if err != nil {
 		s.Anomalies++

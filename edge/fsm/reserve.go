@@ -91,7 +91,7 @@ func (s *State) admit(login, service string) (*Subscription, *version, command.R
 	if reason != command.ReasonNone {
 		return sub, o, reason
 	}
-	if o = o.of(service); o == nil {
+	if o = o.of(service); o == nil || s.noAccess(o, service) {
 		return sub, nil, command.ReasonService
 	}
 	return sub, o, s.open(sub, o)

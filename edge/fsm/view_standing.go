@@ -35,7 +35,7 @@ func (s *State) Quote(req feed.QuoteRequest) (q contract.Quote, ok bool) {
 		if to == nil {
 			return q, false
 		}
-		q, err = x.Change(to.contract())
+		q, err = x.Change(s.fees(to))
 	default:
 		return q, false
 	}
@@ -43,7 +43,7 @@ func (s *State) Quote(req feed.QuoteRequest) (q contract.Quote, ok bool) {
 }
 
 func (s *State) position(sub *Subscription, o *version) contract.Position {
-	x := contract.Position{Plan: o.contract(), State: &sub.Contract, Unpaid: sub.feesStopped(), Barred: sub.stopped(), Now: s.seconds()}
+	x := contract.Position{Plan: s.fees(o), State: &sub.Contract, Unpaid: sub.feesStopped(), Barred: sub.stopped(), Now: s.seconds()}
 	for _, b := range s.usable(sub.Account, journal.Unit(o.Currency)) {
 		x.Money += money.Amount(b.Available())
 	}

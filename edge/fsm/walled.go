@@ -38,7 +38,7 @@ func (s *State) admitKey(c *command.Reserve) (*Subscription, *version, command.R
 		return sub, o, reason
 	}
 	switch o = s.inForce(sub, s.seconds()).of(service); {
-	case s.Level < command.LevelGarden || o == nil || o.zoned || c.Called != "" && s.nas[c.NAS] != nil && s.nas[c.NAS].Calls != "":
+	case s.Level < command.LevelGarden || o == nil || s.noAccess(o, service) || o.zoned || c.Called != "" && s.nas[c.NAS] != nil && s.nas[c.NAS].Calls != "":
 		return sub, nil, command.ReasonService // no filter confines a call
 	case s.BacklogUse() >= backlogFull:
 		return sub, nil, command.ReasonBacklog

@@ -290,6 +290,9 @@ func (u *Uplink) lacks(row *feed.Row, entity any, before []feed.Row) error {
 	if !ok {
 		return nil
 	}
+	if err := u.checkLevel(row, o); err != nil {
+		return err
+	}
 	var lacks []string
 	u.log.View(func(s *fsm.State) { lacks = s.Lacks(o) })
 	lacks = slices.DeleteFunc(lacks, func(key string) bool {
@@ -446,6 +449,9 @@ const maxWanted = 1000
 func (u *Uplink) Wanted(ctx context.Context) (link.Wanted, error) {
 	for {
 		changed := u.log.Changed()
+		if u.levelRose() {
+			return link.Wanted{}, errLevelRose
+		}
 		if w := u.untold(); len(w.Items) > 0 {
 			return w, nil
 		}

@@ -23,6 +23,8 @@ type Plan struct {
 	// AnchorByDay has Restore do as regions below feature level 4: it takes an anniversary on the right day
 	// whatever its time of day, so that the next period may be short.
 	AnchorByDay bool
+	// Unrounded keeps charges in micro-units, as regions below feature level 7 do.
+	Unrounded bool
 }
 
 // State is what a contract has come to. Times are Unix seconds. The zero value is
@@ -90,6 +92,8 @@ type Charge struct {
 
 	counted []string // promotions of a limited number of periods that were there
 	limited []string // promotions with a budget for each customer
+
+	midPeriod bool // a fee that begins after the first day of its period
 }
 
 // NotGiven follows a promotion of Dry in what the charge's entry says.
@@ -130,13 +134,13 @@ func (f *Facts) left(id string) (budget money.Amount, times int64) {
 	return budget, times
 }
 
-// dry tells whether nothing is left of a promotion that has a budget or a count.
-func (f *Facts) dry(x *tariff.Promotion) bool {
+// dry tells whether nothing is left of a promotion that has a budget or a count. Less than unit is nothing.
+func (f *Facts) dry(x *tariff.Promotion, unit money.Amount) bool {
 	if f == nil || f.Left == nil || x.Budget == 0 && x.Count == 0 {
 		return false
 	}
 	budget, times := f.left(x.ID)
-	return x.Budget > 0 && budget <= 0 || x.Count > 0 && times <= 0
+	return x.Budget > 0 && budget < unit || x.Count > 0 && times <= 0
 }
 
 // Clone copies the state: what is tried on the copy leaves the original as it is.
@@ -202,17 +206,21 @@ func (p *Plan) recurring(name string) *tariff.Recurring {
 // clock counts a component's days: they begin at midnight in the offering's zone,
 // or, by anniversary, at the time of day of the anchor.
 type clock struct {
-	p      *rating.Plan
+	p      zone
 	second int64
 	start  int64 // day number of the anchor
 }
 
 func (p *Plan) clock(r *tariff.Recurring, anchor int64) clock {
-	day, second := p.Rating.Local(anchor)
-	if r.Anchor == tariff.Calendar {
+	return newClock(p.Rating, r.Anchor, anchor)
+}
+
+func newClock(z zone, kind tariff.Anchor, anchor int64) clock {
+	day, second := z.Local(anchor)
+	if kind == tariff.Calendar {
 		second = 0
 	}
-	return clock{p.Rating, second, day}
+	return clock{z, second, day}
 }
 
 // day is the number of the day that an instant lies in.
@@ -253,7 +261,7 @@ func (p *Plan) span(r *tariff.Recurring, x *Part) span {
 	return span{from, next, begin, next, c.instant(next)}
 }
 
-// price is a span's part of a price. Parts of a period sum to the whole price.
+// price is a span's part of a price, in micro-units. Parts of a period sum to the whole price.
 func (w *span) price(r *tariff.Recurring) (amount money.Amount, part, of int64, err error) {
 	of = w.days(r, w.begin, w.next)
 	if !prorates(r) {

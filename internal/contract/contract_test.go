@@ -179,7 +179,7 @@ func TestContract(t *testing.T) {
 			[]string{"2026-03-28T02:30+01:00 activate", "2026-03-30T01:00+02:00 run"},
 			"fee 31.00 2026-03-28T02:30..2026-03-29T03:30; fee 31.00 2026-03-29T03:30..2026-03-30T02:30"},
 		{"in arrears, at the end of the month and of the contract", []tariff.Offering{berlin(arrears)}, []string{day + " activate", "2026-04-10T09:00+02:00 cancel"},
-			"fee 21.00 2026-03-11T10:00..2026-04-01 21/31; fee 10.333333 2026-04-01..2026-04-10T09:00 10/30"},
+			"fee 21.00 2026-03-11T10:00..2026-04-01 21/31; fee 10.33 2026-04-01..2026-04-10T09:00 10/30"},
 		{"the unused days are given back, a begun day is used", []tariff.Offering{berlin(fee("31.00"))}, []string{day + " activate", "2026-03-20T09:00+01:00 cancel"},
 			"fee 21.00 2026-03-11T10:00..2026-04-01 21/31; fee back 11.00 2026-03-20T09:00..2026-04-01 11/21"},
 		{"ended at midnight", []tariff.Offering{berlin(fee("31.00"))}, []string{day + " activate", "2026-03-20T00:00+01:00 cancel"},
@@ -220,7 +220,7 @@ func TestContract(t *testing.T) {
 			with(fee("16.00"), func(r *tariff.Recurring) { r.Name, r.Every.Unit = "half", tariff.HalfMonth }),
 			with(fee("7.00"), func(r *tariff.Recurring) { r.Name, r.Every.Unit = "week", tariff.Week }))},
 			[]string{"2026-12-22T00:00+01:00 activate", "2026-12-28T00:00+01:00 run"},
-			"quarter 9.782609 2026-12-22..2027-01-01 10/92; year 10.00 2026-12-22..2027-01-01 10/365; half 10.00 2026-12-22..2027-01-01 10/16; week 6.00 2026-12-22..2026-12-28 6/7; week 7.00 2026-12-28..2027-01-04"},
+			"quarter 9.78 2026-12-22..2027-01-01 10/92; year 10.00 2026-12-22..2027-01-01 10/365; half 10.00 2026-12-22..2027-01-01 10/16; week 6.00 2026-12-22..2026-12-28 6/7; week 7.00 2026-12-28..2027-01-04"},
 		{"two fees, one of them later", []tariff.Offering{berlin(arrears, second), berlin(second)}, []string{"2026-03-01T00:00+01:00 activate", "2026-04-01T00:00+02:00 change 1", "2026-04-16T00:00+02:00 cancel"},
 			"fee 31.00 2026-03-01..2026-04-01; second 62.00 2026-03-01..2026-04-01; second 31.00 2026-04-01..2026-04-16 15/30"},
 	} {

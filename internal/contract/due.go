@@ -82,15 +82,18 @@ func (p *Plan) Next(s *State, f *Facts, now int64) (c Charge, due bool, err erro
 	}
 	if i < len(p.OneTime) {
 		o := &p.OneTime[i]
-		c = Charge{Kind: OneTime, Component: o.Name, From: at, To: at, Due: at, Days: 1, Of: 1, Price: o.Price}
+		c = Charge{Kind: OneTime, Component: o.Name, From: at, To: at, Due: at, Days: 1, Of: 1}
+		if c.Price, err = p.Prorate(o.Price, 1, 1); err != nil {
+			return c, false, fmt.Errorf("price of %s: %w", o.Name, err)
+		}
 	} else {
 		r := &p.Recurring[i-len(p.OneTime)]
 		x := s.part(r.Name)
 		if c, due, err = p.rest(r, x, x.Next); due || err != nil {
 			return c, due, err
 		}
-		c = Charge{Kind: Fee, Component: r.Name, From: x.Next, To: w.until, Due: at}
-		if c.Price, c.Days, c.Of, err = w.price(x.rule(r)); err != nil {
+		c = Charge{Kind: Fee, Component: r.Name, From: x.Next, To: w.until, Due: at, midPeriod: w.from != w.begin}
+		if c.Price, c.Days, c.Of, err = p.price(x.rule(r), &w); err != nil {
 			return c, false, fmt.Errorf("price of %s: %w", r.Name, err)
 		}
 	}

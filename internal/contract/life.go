@@ -3,7 +3,6 @@ package contract
 import (
 	"fmt"
 
-	"meridian/internal/money"
 	"meridian/internal/rating"
 	"meridian/internal/tariff"
 )
@@ -209,8 +208,8 @@ func (p *Plan) arrears(s *State, f *Facts, r *tariff.Recurring, x *Part, at int6
 	if w.to == w.from && prorates(r) {
 		return c, nil
 	}
-	c = Charge{Kind: Fee, Component: r.Name, From: x.Next, To: w.until, Due: min(at, w.until)}
-	if c.Price, c.Days, c.Of, err = w.price(r); err != nil {
+	c = Charge{Kind: Fee, Component: r.Name, From: x.Next, To: w.until, Due: min(at, w.until), midPeriod: w.from != w.begin}
+	if c.Price, c.Days, c.Of, err = p.price(r, &w); err != nil {
 		return c, err
 	}
 	x.Next = w.until
@@ -238,15 +237,11 @@ func (p *Plan) credit(r *tariff.Recurring, x *Part, at int64, cancel bool) (c Ch
 	case cancel && r.Cancel != tariff.PartCredit:
 		return c, nil
 	}
-	used, err := money.MulDiv(int64(x.Paid), whole-unused, whole, money.HalfEven)
-	if err != nil {
+	back, err := p.Refund(x.Paid, unused, whole)
+	if err != nil || back == 0 {
 		return c, err
 	}
-	back := x.Paid - money.Amount(used)
-	if back == 0 {
-		return c, nil
-	}
 	c = Charge{Kind: Credit, Component: r.Name, From: at, To: x.To, Due: at, Days: unused, Of: whole, Price: x.Paid, Amount: back}
-	x.Paid, x.To = money.Amount(used), at
+	x.Paid, x.To = x.Paid-back, at
 	return c, nil
 }

@@ -21,16 +21,11 @@ func (p *Plan) promote(s *State, f *Facts, c *Charge) error {
 		if !p.eligible(s, f, x, c.Component, c.Due) {
 			continue
 		}
-		if f.dry(x) {
+		if f.dry(x, p.unit()) {
 			c.Dry = append(c.Dry, x.Name+" ("+x.ID+")")
 			continue
 		}
-		if x.Periods > 0 {
-			c.counted = append(c.counted, x.ID)
-		}
-		if x.Most > 0 {
-			c.limited = append(c.limited, x.ID)
-		}
+		s.limit(x, c)
 		off, err := plain(x, p.tenure(s, c.Due), c.Days, c.Of)
 		off.Most = f.Most(s, x)
 		if err != nil {
@@ -43,7 +38,7 @@ func (p *Plan) promote(s *State, f *Facts, c *Charge) error {
 		left = f.left
 	}
 	var err error
-	c.Off, c.Amount, err = rating.Reduce(list, &rating.Facts{At: c.Due, Component: c.Component, Left: left}, c.Price)
+	c.Off, c.Amount, err = rating.Reduce(list, &rating.Facts{At: c.Due, Component: c.Component, Left: left, Unit: p.unit(), Rounding: p.rounding()}, c.Price)
 	return err
 }
 
@@ -231,6 +226,18 @@ func (p *Plan) months(from, to int64) int {
 		n--
 	}
 	return int(max(n, 0))
+}
+
+// limit notes on a charge which of a promotion's limits it counts towards.
+func (s *State) limit(x *tariff.Promotion, c *Charge) {
+	used := func(u Use) bool { return u.Promotion == x.ID && u.Component == c.Component }
+	extra := x.PartPeriod == tariff.PartExtra && c.midPeriod && !slices.ContainsFunc(s.Uses, used)
+	if x.Periods > 0 && !extra {
+		c.counted = append(c.counted, x.ID)
+	}
+	if x.Most > 0 {
+		c.limited = append(c.limited, x.ID)
+	}
 }
 
 // use notes what a charge used of promotions.

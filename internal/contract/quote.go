@@ -22,6 +22,10 @@ type Quote struct {
 	Opening []QuoteLine `json:"opening,omitempty"` // due at once; service needs all of them paid
 	Next    []QuoteLine `json:"next,omitempty"`    // the first charges after those
 
+	// Later are the renewals after Next, for at least a year. A plan without promotions has none: it costs its list price.
+	Later      []FeeRun  `json:"later,omitempty"`
+	Promotions []Running `json:"promotions,omitempty"` // that reduce the fees of Opening or Next
+
 	Money money.Amount `json:"money"`           // available before the order
 	Left  money.Amount `json:"left"`            // available after it
 	Short money.Amount `json:"short,omitempty"` // missing for Opening, which a prepaid account then is not charged
@@ -92,9 +96,10 @@ func (x Position) begun() *State {
 }
 
 // open adds the charges that are due now, and those that follow them.
-func (x Position) open(q *Quote, p *Plan, s *State, paused bool) (err error) {
+func (x Position) open(q *Quote, p *Plan, s *State, paused bool) error {
 	f := x.facts(p)
-	if q.Opening, err = p.takeDue(s, f, x.Now); err != nil {
+	opening, err := p.takeDue(s, f, x.Now)
+	if err != nil {
 		return err
 	}
 	if paused {
@@ -103,30 +108,35 @@ func (x Position) open(q *Quote, p *Plan, s *State, paused bool) (err error) {
 		if err != nil {
 			return err
 		}
-		q.Opening = append(q.Opening, more...)
+		opening = append(opening, more...)
 	}
+	q.Opening = linesOf(opening)
 	if price := Total(q.Opening); price > q.Left {
 		q.Short = price - q.Left
 	} else {
 		q.Left -= price
 	}
-	if at, ok := p.Due(s); ok {
-		q.Next, err = p.takeDue(s, f, at)
-	}
-	return err
+	return p.forecast(q, s, f, opening, x.Now)
 }
 
-func (p *Plan) takeDue(s *State, f *Facts, now int64) (lines []QuoteLine, err error) {
+func (p *Plan) takeDue(s *State, f *Facts, now int64) (charges []Charge, err error) {
 	for range maxQuoteLines {
 		c, due, err := p.Next(s, f, now)
 		if err != nil || !due {
-			return lines, err
+			return charges, err
 		}
 		p.Take(s, &c)
 		f.Take(&c)
-		lines = append(lines, lineOf(&c))
+		charges = append(charges, c)
 	}
-	return lines, nil
+	return charges, nil
+}
+
+func linesOf(charges []Charge) (lines []QuoteLine) {
+	for i := range charges {
+		lines = append(lines, lineOf(&charges[i]))
+	}
+	return lines
 }
 
 func (q *Quote) close(charges []Charge) {
@@ -170,7 +180,7 @@ func (x Position) Renewed() (Position, error) {
 	}
 	paid := x.State.Clone()
 	due, err := x.Plan.takeDue(paid, x.facts(x.Plan), x.Now)
-	if price := Total(due); price <= x.Money {
+	if price := Total(linesOf(due)); price <= x.Money {
 		x.State, x.Money = paid, x.Money-price
 	} else {
 		x.State.Pause(due[0].Due)

@@ -68,9 +68,9 @@ func (p *Plan) rest(r *tariff.Recurring, x *Part, from int64) (c Charge, ok bool
 	end := k.begun(x.Interrupted.Until)
 	refunded := max(w.days(r, k.day(x.To), end), 1)
 	left := max(min(w.days(r, k.day(from), end), refunded), 0)
-	amount, err := money.MulDiv(int64(x.Interrupted.Refunded), left, refunded, money.HalfEven)
+	amount, err := p.share(x.Interrupted.Refunded, left, refunded)
 	c = Charge{Kind: Fee, Component: r.Name, From: from, To: x.Interrupted.Until, Due: from, Days: left, Of: w.days(r, w.begin, w.next),
-		Price: money.Amount(amount), Amount: money.Amount(amount), Resumed: true}
+		Price: amount, Amount: amount, Resumed: true}
 	return c, err == nil, err
 }
 

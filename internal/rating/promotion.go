@@ -20,6 +20,9 @@ type Facts struct {
 	// Left tells how much of a promotion's budget, and how many of its times, are
 	// left; nil = all.
 	Left func(id string) (budget money.Amount, times int64)
+	// Unit is the amount to which each discount is rounded, by Rounding; 0 = a micro-unit.
+	Unit     money.Amount
+	Rounding money.Rounding
 }
 
 // Reduction is what a promotion took off a charge.
@@ -119,7 +122,11 @@ func reduction(p *tariff.Promotion, f *Facts, charge money.Amount) (money.Amount
 	if err != nil {
 		return 0, err
 	}
-	off := min(money.Amount(n)+p.Amount, charge)
+	unit := max(f.Unit, 1)
+	if n, err = money.MulDiv(n+int64(p.Amount), 1, int64(unit), f.Rounding); err != nil {
+		return 0, err
+	}
+	off := min(money.Amount(n)*unit, charge)
 	if p.Most > 0 {
 		off = min(off, p.Most)
 	}
@@ -132,7 +139,7 @@ func reduction(p *tariff.Promotion, f *Facts, charge money.Amount) (money.Amount
 			off = min(off, budget)
 		}
 	}
-	return max(off, 0), nil
+	return max(off-off%unit, 0), nil
 }
 
 // Bonus is what a payment of an amount brings by a promotion's tiers.

@@ -70,7 +70,7 @@ func offeringTable() table {
 		{name: "service", required: true, doc: "The main service: internet, voice, tv, mobile, sms, partner, …", noun: "main service"},
 		{name: "services", many: true, doc: "The other services of the package.", noun: "other services"},
 		{name: "zone", doc: "IANA time zone for days, windows and months, e.g. Europe/Berlin. Its country is the home country of called numbers. Default: the centre's default_zone when published, otherwise UTC.", noun: "time zone"},
-		{name: "rounding", form: record, of: "rounding", doc: "How the payable amount is rounded. Default: half-even, to the currency's decimal places.", noun: "rounding"},
+		{name: "rounding", form: record, of: "rounding", doc: "How the payable amount is rounded. Its mode also rounds fees to the minor unit. Default: half-even, to the currency's decimal places.", noun: "rounding"},
 		{name: "windows", form: record, of: "window", many: true, doc: "Named time windows that rates and conditions refer to.", noun: "window"},
 		{name: "holidays", form: date, many: true, doc: "Dates on which windows with holidays: true apply.", noun: "holidays"},
 		{name: "one_time", form: record, of: "one_time", many: true, doc: "Charges at activation or sale.", noun: "one-time charge"},

@@ -52,6 +52,8 @@ func marketingTables() []table {
 			{name: "amount", form: amount, doc: "Amount off each charge. It is prorated with a prorated fee.", noun: "amount off"},
 			{name: "percent", form: percent, doc: "Percentage off each charge.", noun: "percentage off"},
 			{name: "periods", form: count, doc: "Number of periods it lasts. Default: no limit.", noun: "number of periods"},
+			{name: "part_period", form: choice, choices: []string{"counts", "extra"}, noun: "first part-period", absent: "counts",
+				doc: "Whether a first part-period counts as one of the periods, or is discounted on top of them. It needs feature level 7. Default: counts."},
 			{name: "days", form: count, doc: "For birthday: its length. For referral and welcome: the wait after the new customer's first payment.", noun: "number of days"},
 			{name: "window", doc: "For happy-hours: the window.", noun: "window"},
 			{name: "with", many: true, doc: "For cross-sell: ids of offerings that the account must also have.", noun: "other offerings"},

@@ -88,6 +88,9 @@ func offered(p *tariff.Promotion, c money.Currency) string {
 	case p.Periods > 1:
 		text += fmt.Sprintf(" for %d periods", p.Periods)
 	}
+	if p.PartPeriod == tariff.PartExtra {
+		text += " and a first part-period"
+	}
 	return text
 }
 

@@ -52,7 +52,18 @@ type Promotion struct {
 	Order     int    `json:"order,omitempty"`
 	Group     string `json:"group,omitempty"`
 	Exclusive bool   `json:"exclusive,omitempty"`
+
+	PartPeriod PartPeriod `json:"part_period,omitempty"` // "" = PartCounts; any other value needs feature level 7
 }
+
+// PartPeriod says what a promotion for some periods does if its first fee begins within a period.
+type PartPeriod string
+
+// The first part-period is discounted either way. It counts as one of the periods, or comes on top of them.
+const (
+	PartCounts PartPeriod = "counts"
+	PartExtra  PartPeriod = "extra"
+)
 
 // Runs tells whether an instant lies within a promotion's time.
 func (p *Promotion) Runs(at int64) bool { return at >= p.From && (p.Until == 0 || at < p.Until) }

@@ -16,7 +16,7 @@ import (
 func sample() *Offering {
 	return &Offering{
 		ID: "prepaid", Version: 2, Name: "Prepaid", Currency: "EUR", ValidFrom: 1_700_000_000, Service: "internet",
-		Usage: PerUnit(Bytes, 5_000_000, 1_000_000_000), Recurring: EachDays(1, 30),
+		Usage: PerUnit(Bytes, 5_000_000, 1_000_000_000), Recurring: EachDays(10_000, 30),
 		Profile: Profile{UpBps: 1, DownBps: 2, Pool: "p", SessionLimit: 1, InterimSeconds: 60}, Reservation: Reservation{Quota: 1, TTLSeconds: 200},
 		Overrun: Owed, OfflineAllowance: 3,
 	}

@@ -148,6 +148,8 @@ func (p *Promotion) validate(c check, k known) {
 	c.need(amount(p.Amount), "amount", p.Amount, amountRemedy)
 	c.need(p.Percent >= 0 && p.Percent <= Hundred, "percent", p.Percent, "use 0 to 100 %%")
 	c.need(p.Periods >= 0 && p.Periods <= 120, "periods", p.Periods, "use 0 to 120")
+	c.need(oneOf(p.PartPeriod, "", PartCounts, PartExtra), "part_period", p.PartPeriod, "use counts or extra")
+	c.need(p.PartPeriod == "" || p.Periods > 0, "part_period", p.PartPeriod, "it applies only to a number of periods: set periods, or remove part_period")
 	c.need(p.Kind != Trial || p.Periods > 0, "periods", p.Periods, "say how many periods are free")
 	c.need(p.Kind != Birthday || p.Days >= 1 && p.Days <= 31, "days", p.Days, "use 1 to 31 days")
 	c.need(!oneOf(p.Kind, Referral, Welcome) || p.Days >= 0 && p.Days <= 366, "days", p.Days, "use 0 to 366 days")

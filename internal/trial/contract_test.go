@@ -101,17 +101,17 @@ func TestLife(t *testing.T) {
 		{"change by the day", "activate,basic,2026-03-11T10:00:00Z\nchange,large,2026-03-22T08:00:00Z\n,,2026-03-23T00:00:00Z,1GB\ncancel,,2026-03-31T12:00:00Z\n", "",
 			"one-time set-up 5.00; fee fee 21.00, 21 of 31 days; credit fee -10.00, 10 of 21 days; fee access 20.00, 10 of 31 days; data 0.00"},
 		{"born on 12 March; a customer of television", "activate,basic,2026-03-12T10:00:00Z,,1990-03-12,tv\n", "",
-			"one-time set-up 5.00; fee fee 9.354839 (born 10.00) (both 0.645161), 20 of 31 days"},
+			"one-time set-up 5.00; fee fee 9.35 (born 10.00) (both 0.65), 20 of 31 days"},
 		{"half price at night, and what was used of the minimum", "activate,basic,2026-03-01T00:00:00Z\n,,2026-03-02T12:00:00Z,1GB\n,,2026-03-02T23:00:00Z,1GB\nrenew,,2026-04-01T00:00:00Z\n", "",
 			"one-time set-up 5.00; fee fee 31.00; data 1.00; data 0.50 (nights 50%); minimum data 0.50; fee fee 40.00"},
 		{"what cannot be paid lapses, a top-up goes on", "activate,basic,2026-03-01T00:00:00Z\nrenew,,2026-04-01T00:00:00Z\n,,2026-04-02T00:00:00Z,1GB\ntop-up,,2026-04-21T00:00:00Z,20.00\nreferral,,2026-04-22T00:00:00Z\nreferral,,2026-04-23T00:00:00Z\n",
 			"subscription,balance,value\n,money,40.00\n",
 			"one-time set-up 5.00; fee fee 31.00; minimum data 2.00; lapsed 0.00, what fell due is not paid; data 0.00, what fell due is not paid; top-up 0.00; " +
-				"fee fee 13.333333, 10 of 30 days; referral 0.00; referral 0.00"},
+				"fee fee 13.33, 10 of 30 days; referral 0.00; referral 0.00"},
 		{"a newcomer brings something once, and was brought himself", "activate,basic,2026-03-31T00:00:00Z\nreferral,,2026-03-31T00:00:00Z,5.00\nreferral,,2026-03-31T00:00:00Z,5.00\nwelcome,,2026-03-31T00:00:00Z,9.99\nwelcome,,2026-03-31T00:00:00Z,20.00\n", "",
 			"one-time set-up 5.00; fee fee 1.00, 1 of 31 days; referral 0.00 (friend 3.00); referral 0.00; welcome 0.00; welcome 0.00 (hello 2.00)"},
 		{"a pause is not owed", "activate,large,2026-03-30T00:00:00Z\npause,,2026-03-31T00:00:00Z\nrenew,,2026-04-05T00:00:00Z\n,,2026-04-05T00:00:00Z,1GB\nresume,,2026-04-30T00:00:00Z\n", "",
-			"fee access 4.00, 2 of 31 days; data 0.00, the subscription is paused; fee access 2.066667, 1 of 30 days"},
+			"fee access 4.00, 2 of 31 days; data 0.00, the subscription is paused; fee access 2.07, 1 of 30 days"},
 	} {
 		got, err := live(t, head+c.events, c.balances)
 		if got != c.want || err != nil {

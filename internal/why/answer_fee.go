@@ -167,14 +167,22 @@ func (x *explain) byVersion(c *charged, s *Charge, price money.Amount) {
 	}
 	said := ""
 	for _, v := range x.q.Versions {
-		amount, whole, to, kind, ok := priceOf(v, c)
+		p := planOf(v, false)
+		amount, whole, to, kind, ok := priceOf(p, c)
 		if !ok {
 			continue
+		}
+		if old := planOf(v, true); amount != price || offBy(p, c, price) != "" { // it may be from below feature level 7
+			if exact, _, _, _, _ := priceOf(old, c); exact == price {
+				p, amount = old, exact
+			}
 		}
 		if said = fmt.Sprintf("%s version %d has the price %s", v.ID, v.Version, amount); amount != price {
 			continue
 		}
-		x.priced(v)
+		if x.priced(v); !p.Unrounded {
+			x.a.Rounding.Charge = "minor units"
+		}
 		s.Kind, s.Whole, s.From = kind, whole, day(v, c.from)
 		if x.a.Fee.Whole, x.a.Recomputed = whole.String(), amount.String(); to != 0 {
 			s.To, x.a.Fee.To = day(v, to), instant(to)
@@ -182,7 +190,7 @@ func (x *explain) byVersion(c *charged, s *Charge, price money.Amount) {
 		if kind == OneTime {
 			s.From, s.To = "", ""
 		}
-		if bad := offBy(v, c, price); bad != "" {
+		if bad := offBy(p, c, price); bad != "" {
 			x.unexplained("%s", bad)
 		}
 		return
@@ -193,11 +201,16 @@ func (x *explain) byVersion(c *charged, s *Charge, price money.Amount) {
 	x.unexplained("no version of the subscription's offerings has %s at %s: %s", c.component, price, said)
 }
 
+func planOf(v *replay.Version, unrounded bool) *contract.Plan {
+	return &contract.Plan{Offering: v.Offering, Rating: v.Plan, Unrounded: unrounded}
+}
+
 // priceOf is what a component costs by a version for what a charge is for.
-func priceOf(v *replay.Version, c *charged) (amount, whole money.Amount, to int64, kind ChargeKind, ok bool) {
+func priceOf(v *contract.Plan, c *charged) (amount, whole money.Amount, to int64, kind ChargeKind, ok bool) {
 	for i := range v.OneTime {
 		if v.OneTime[i].Name == c.component {
-			return v.OneTime[i].Price, v.OneTime[i].Price, 0, OneTime, true
+			amount, err := v.Prorate(v.OneTime[i].Price, 1, 1)
+			return amount, v.OneTime[i].Price, 0, OneTime, err == nil
 		}
 	}
 	for i := range v.Recurring {
@@ -207,27 +220,28 @@ func priceOf(v *replay.Version, c *charged) (amount, whole money.Amount, to int6
 		}
 		alone := *v.Offering
 		alone.OneTime, alone.Promotions, alone.Recurring = nil, nil, []tariff.Recurring{r}
-		p := contract.Plan{Offering: &alone, Rating: v.Plan}
+		p := contract.Plan{Offering: &alone, Rating: v.Rating, Unrounded: v.Unrounded}
 		s := contract.State{Activated: c.from, Bought: c.from, Parts: []contract.Part{{Component: r.Name, Anchor: c.from, Next: c.from}}}
 		x, due, err := p.Next(&s, nil, math.MaxInt64/4)
 		if err == nil && due && (c.of == 0 && x.Days == x.Of || x.Days == c.days && x.Of == c.of) {
 			return x.Price, r.Price, x.To, Fee, true
 		}
-		if c.of == 0 {
-			return r.Price, r.Price, 0, Fee, true
-		}
 		if c.of < c.days { // no part
 			return 0, 0, 0, Fee, false
 		}
-		n, err := money.MulDiv(int64(r.Price), c.days, c.of, money.HalfEven) // of a period that ended early
-		return money.Amount(n), r.Price, 0, Fee, err == nil
+		days, of := c.days, c.of // of a period that ended early
+		if of == 0 {
+			days, of = 1, 1
+		}
+		amount, err = v.Prorate(r.Price, days, of)
+		return amount, r.Price, 0, Fee, err == nil
 	}
 	return 0, 0, 0, Fee, false
 }
 
 // offBy tells what is wrong with the discounts of a charge: each is what its
 // promotion takes of what the ones before left.
-func offBy(v *replay.Version, c *charged, price money.Amount) string {
+func offBy(v *contract.Plan, c *charged, price money.Amount) string {
 	left := price
 	for _, r := range c.off {
 		var x *tariff.Promotion
@@ -253,8 +267,9 @@ func offBy(v *replay.Version, c *charged, price money.Amount) string {
 		for _, p := range percents {
 			n, err := money.MulDiv(int64(left), int64(p), int64(tariff.Hundred), money.Floor)
 			part, err2 := money.MulDiv(int64(x.Amount), max(c.days, 1), max(c.of, 1), money.Floor)
-			off := min(money.Amount(n+part), left)
-			fits = fits || err == nil && err2 == nil && (off == r.Amount || (x.Budget > 0 || x.Most > 0) && r.Amount < off)
+			off, err3 := v.Prorate(money.Amount(n+part), 1, 1)
+			off = min(off, left)
+			fits = fits || err == nil && err2 == nil && err3 == nil && (off == r.Amount || (x.Budget > 0 || x.Most > 0) && r.Amount < off)
 		}
 		if !fits {
 			return fmt.Sprintf("promotion %s does not take %s off %s", r.Promotion, r.Amount, left)
@@ -285,18 +300,29 @@ func (x *explain) credit() {
 	x.a.Fee.Price = paid.String()
 	back := paid
 	if c.of != 0 {
-		used, err := money.MulDiv(int64(paid), c.of-c.days, c.of, money.HalfEven)
-		if err != nil {
+		if back, err = x.refund(paid, &c); err != nil {
 			x.unexplained("%s", err)
 			return
 		}
-		back = paid - money.Amount(used)
 	}
 	x.a.Recomputed = back.String()
 	if back != money.Amount(e.Amount) {
 		x.unexplained("of %s paid from %s on, the unused part is %s", paid, instant(start), back)
 	}
 	x.charge = ChargeSentence(x.l, &s)
+}
+
+// refund recomputes a refund of unused days. An entry does not say at which feature level it was made, so it may fit
+// either the rule without rounding or that of a version.
+func (x *explain) refund(paid money.Amount, c *charged) (money.Amount, error) {
+	e := x.q.Entry
+	back, err := (&contract.Plan{Unrounded: true}).Refund(paid, c.days, c.of)
+	for _, v := range x.q.Versions {
+		if err == nil && back != money.Amount(e.Amount) && v.ID == e.Offering && v.Version == e.Version {
+			return planOf(v, false).Refund(paid, c.days, c.of)
+		}
+	}
+	return back, err
 }
 
 // paidAhead is what was paid for the period that a credit is of: the last fee of the

@@ -1,0 +1,127 @@
+package contract
+
+import (
+	"slices"
+
+	"meridian/internal/money"
+	"meridian/internal/rating"
+)
+
+const (
+	forecastSeconds = 366 * secondsPerDay
+	// maxForecast bounds the renewals that a forecast looks at. It is more than a year of daily fees.
+	maxForecast = 400
+)
+
+// FeeRun is a number of renewals in a row that cost the same.
+type FeeRun struct {
+	From   int64        `json:"from"` // when the first is due
+	Count  int          `json:"count"`
+	Amount money.Amount `json:"amount"`
+}
+
+// Running is a promotion that reduces a contract's present or next fee.
+type Running struct {
+	ID    string `json:"id"`
+	Name  string `json:"name"`
+	Until int64  `json:"until,omitempty"` // the end of the last period that it reduces; 0 = no end is in sight
+}
+
+// forecast sets the quote's Next, Later and Promotions by running the contract forward, as if every fee were paid on
+// time. opening are the charges that have just been taken from the state.
+func (p *Plan) forecast(q *Quote, s *State, f *Facts, opening []Charge, now int64) error {
+	var seen sightings
+	seen.note(p, opening, true)
+	for n := range maxForecast {
+		at, ok := p.Due(s)
+		if !ok || n > 0 && (len(p.Promotions) == 0 || at > now+forecastSeconds && !seen.ending()) {
+			break
+		}
+		charges, err := p.takeDue(s, f.ahead(), at)
+		if err != nil {
+			return err
+		}
+		seen.note(p, charges, n == 0)
+		lines := linesOf(charges)
+		switch last := len(q.Later) - 1; {
+		case n == 0:
+			q.Next = lines
+		case last >= 0 && q.Later[last].Amount == Total(lines):
+			q.Later[last].Count++
+		default:
+			q.Later = append(q.Later, FeeRun{From: at, Count: 1, Amount: Total(lines)})
+		}
+	}
+	for _, x := range seen {
+		if !x.ended {
+			x.Until = 0
+		}
+		q.Promotions = append(q.Promotions, x.Running)
+	}
+	return nil
+}
+
+// ahead returns the facts for a future renewal. It does not draw on the region's slice of a promotion's budget, which
+// the centre refills.
+func (f *Facts) ahead() *Facts {
+	if f == nil {
+		return nil
+	}
+	out := *f
+	out.took = slices.Clone(f.took)
+	return &out
+}
+
+// sighting follows a running promotion through a forecast.
+type sighting struct {
+	Running
+	component string // of the fee that it reduces longest
+	limited   bool   // by periods or by a date
+	ended     bool
+}
+
+type sightings []sighting
+
+// note follows the promotions through some charges. With add, it also begins to follow new ones.
+func (list *sightings) note(p *Plan, charges []Charge, add bool) {
+	for i := range charges {
+		c := &charges[i]
+		for _, r := range c.Off {
+			if add && c.Kind == Fee && !slices.ContainsFunc(*list, func(x sighting) bool { return x.ID == r.Promotion }) {
+				rule := p.Promotion(r.Promotion)
+				*list = append(*list, sighting{Running: Running{ID: rule.ID, Name: rule.Name}, limited: rule.Periods > 0 || rule.Until != 0})
+			}
+		}
+		for j := range *list {
+			x := &(*list)[j]
+			reduced := slices.ContainsFunc(c.Off, func(r rating.Reduction) bool { return r.Promotion == x.ID })
+			switch {
+			case reduced && c.To > x.Until && (x.limited || !x.ended):
+				x.Until, x.component, x.ended = c.To, c.Component, false
+			case !reduced && c.Component == x.component:
+				x.ended = true
+			}
+		}
+	}
+}
+
+// ending reports whether the end of a limited promotion is still ahead.
+func (list *sightings) ending() bool {
+	return slices.ContainsFunc(*list, func(x sighting) bool { return x.limited && !x.ended })
+}
+
+// Recall notes in a restored state what promotions took off a past charge that began at from. Call it for each charge,
+// oldest first, so that a forecast knows how much of each promotion is left.
+func (p *Plan) Recall(s *State, component string, from int64, off []rating.Reduction) {
+	c := Charge{Component: component, Off: off}
+	if r, x := p.recurring(component), s.part(component); r != nil && x != nil {
+		w := p.span(r, &Part{Anchor: x.Anchor, Next: from})
+		c.midPeriod = w.from != w.begin
+	}
+	for _, r := range off {
+		if x := p.Promotion(r.Promotion); x != nil {
+			s.limit(x, &c)
+		}
+	}
+	s.use(&c)
+}
