@@ -8,3 +8,9 @@ func (c Currency) MinorUnit() Amount {
 	}
 	return unit
 }
+
+// WithoutCents lists the currencies that do not have two decimal places, for rules that are written in SQL.
+func WithoutCents() []Currency {
+	return []Currency{"BHD", "BIF", "CLF", "CLP", "DJF", "GNF", "IQD", "ISK", "JOD", "JPY", "KMF", "KRW", "KWD", "LYD", "OMR", "PYG", "RWF", "TND", "UGX", "UYI", "UYW",
+		"VND", "VUV", "XAF", "XOF", "XPF"}
+}

@@ -1,6 +1,7 @@
 package money_test
 
 import (
+	"slices"
 	"testing"
 
 	"meridian/internal/money"
@@ -11,5 +12,17 @@ func TestMinorUnit(t *testing.T) {
 		if got := currency.MinorUnit(); got != want {
 			t.Errorf("%s: %d micro-units, want %d", currency, got, want)
 		}
+	}
+}
+
+func TestWithoutCentsAgreesWithPlaces(t *testing.T) {
+	var want []money.Currency
+	for n := range 26 * 26 * 26 {
+		if c := money.Currency([]byte{'A' + byte(n/26/26), 'A' + byte(n/26%26), 'A' + byte(n%26)}); c.Places() != 2 {
+			want = append(want, c)
+		}
+	}
+	if got := money.WithoutCents(); !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
 	}
 }

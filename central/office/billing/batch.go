@@ -15,7 +15,9 @@ import (
 	"meridian/central/office/postpaid"
 	"meridian/central/office/projection"
 	"meridian/central/store"
+	"meridian/internal/contract"
 	"meridian/internal/money"
+	"meridian/internal/tariff"
 )
 
 // errRebuilding is wrapped by the refusal to bill while the projections are rebuilt.
@@ -227,11 +229,14 @@ func (b *batch) periodStart(x *bill) time.Time {
 // endsCycle reports whether a cycle ends within the bill's period.
 func (b *bill) endsCycle() bool { return b.cycle.lastEnd(b.until).After(b.from) }
 
+// days is the length of the bill's period.
+func (b *bill) days() int64 { return contract.Days(b.from.In(b.cycle.zone), b.until, tariff.Calendar) }
+
 // baselineDays is the length of the bill's period, and at least that of the cycle that ends in it. A short first period
 // holds a whole cycle's fees in advance, so scaling its total up would hide the next outlier.
 func (b *bill) baselineDays() int64 {
 	start, end := b.cycle.period(b.cycle.lastEnd(b.until).Add(-time.Microsecond))
-	return max(days(b.from, b.until), days(start, end))
+	return max(b.days(), contract.Days(start, end, tariff.Calendar))
 }
 
 // isOutlier compares an invoice with the account's previous cycle. A longer period may cost more in
@@ -240,7 +245,7 @@ func (s Settings) isOutlier(b *bill) bool {
 	if s.OutlierFactor == 0 || b.BaselineDays == 0 {
 		return false
 	}
-	scaled, err := money.MulDiv(int64(b.Baseline), max(days(b.from, b.until), 1), b.BaselineDays, money.Floor)
+	scaled, err := money.MulDiv(int64(b.Baseline), max(b.days(), 1), b.BaselineDays, money.Floor)
 	if err != nil {
 		return false
 	}

@@ -74,12 +74,6 @@ func (c cycle) lastEnd(t time.Time) time.Time {
 	return start
 }
 
-// days is the length from start to end, rounded to days.
-func days(start, end time.Time) int64 {
-	const day = 24 * 60 * 60
-	return (end.Unix() - start.Unix() + day/2) / day
-}
-
 func earlier(a, b time.Time) time.Time {
 	if b.Before(a) {
 		return b

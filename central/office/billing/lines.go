@@ -12,6 +12,7 @@ import (
 	"meridian/central/office/invoices"
 	"meridian/central/office/projection"
 	"meridian/central/store"
+	"meridian/internal/contract"
 	"meridian/internal/money"
 	"meridian/internal/tariff"
 	"meridian/internal/web"
@@ -27,6 +28,7 @@ type offering struct {
 	name    string
 	zone    *time.Location
 	taxCode string // of its first fee, or else of its first usage component
+	fees    []tariff.Recurring
 }
 
 // loadOfferings returns those of the offerings that exist, by id.
@@ -64,13 +66,23 @@ func newOffering(o *tariff.Offering) (*offering, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the time zone of offering %s: %w", o.ID, err)
 	}
-	out := &offering{version: o.Version, name: cmp.Or(o.Name, o.ID), zone: zone}
+	out := &offering{version: o.Version, name: cmp.Or(o.Name, o.ID), zone: zone, fees: o.Recurring}
 	if len(o.Recurring) > 0 {
 		out.taxCode = o.Recurring[0].Tax
 	} else if len(o.Usage) > 0 {
 		out.taxCode = o.Usage[0].Tax
 	}
 	return out, nil
+}
+
+// anchor says where the days of a fee begin. o may be nil.
+func (o *offering) anchor(component string) tariff.Anchor {
+	for i := 0; o != nil && i < len(o.fees); i++ {
+		if o.fees[i].Name == component {
+			return o.fees[i].Anchor
+		}
+	}
+	return tariff.Anniversary
 }
 
 // inLanguage returns a context in which web.T translates the texts of invoices.
@@ -156,7 +168,7 @@ func (m *lineMaker) chargeLine(a *account, c *projection.Unbilled) (invoices.Lin
 	case projection.Fee:
 		l.From = invoices.Day(c.PeriodStart.In(zone))
 		l.To = later(l.From, invoices.Day(c.PeriodEnd.Add(-time.Second).In(zone)))
-		if length := days(c.PeriodStart, c.PeriodEnd); length <= shortFeeDays {
+		if length := contract.Days(c.PeriodStart.In(zone), c.PeriodEnd, m.offerings[c.Offering].anchor(c.Component)); length <= shortFeeDays {
 			l.Quantity, l.Unit = length, invoices.UnitDays
 		} else {
 			l.Quantity, key.at = 1, c.PeriodStart.Unix()

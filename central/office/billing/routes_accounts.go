@@ -17,6 +17,7 @@ import (
 	"meridian/central/office/internal/settings"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
+	"meridian/internal/contract"
 	"meridian/internal/money"
 	"meridian/internal/tariff"
 	"meridian/internal/web"
@@ -154,7 +155,7 @@ func (s *Service) readProfile(ctx context.Context, tx store.Tx, id string) (out 
 		return out, err
 	}
 	out = AccountBilling{Account: a.ID, Customer: a.Customer, Currency: string(a.Currency), Entity: v.Entity, Cycle: c.length, Anchor: Calendar,
-		Anniversary: a.Anniversary, Zone: c.zone.String(), Language: v.Language, TermDays: int(days(v.Date, v.Due)), Exemption: a.Exemption,
+		Anniversary: a.Anniversary, Zone: c.zone.String(), Language: v.Language, TermDays: int(contract.Days(v.Date, v.Due, tariff.Calendar)), Exemption: a.Exemption,
 		Consolidated: a.Consolidated, Defaults: []string{}, Branches: len(a.branches), BilledBy: a.billedBy, Held: a.Held}
 	_, out.NextInvoice = c.period(s.now())
 	if a.Anniversary != "" {

@@ -41,7 +41,9 @@ func (f *overviewFacts) diagnose(now time.Time) status.Overview {
 		if step := a.funds.currency.MinorUnit(); overLimit[a.ID] && account.ToPay == "" {
 			account.ToPay = unlessZero((a.funds.debts + step - 1) / step * step)
 		}
-		account.Debt = unlessZero(a.funds.debts)
+		if a.funds.debts >= a.funds.currency.MinorUnit() { // less is never a debt
+			account.Debt = a.funds.debts.String()
+		}
 		unreported, live := f.unreported(a)
 		if account.Live = live; live {
 			account.AsOf = time.Time{}
@@ -112,6 +114,7 @@ func (x *serviceFacts) diagnose(account *accountFacts, now time.Time) (status.Se
 	stopped := []string{feed.BlockedUnpaid, feed.BlockedBarred, feed.BlockedPaused, feed.BlockedSuspended}
 	if next := standing.Resume.Next; len(next) > 0 && !slices.Contains(stopped, standing.Blocked) && !x.pausedAt(next[0].Due) {
 		out.NextFee, out.NextFeeAt = contract.Total(next).String(), unix(next[0].Due)
+		out.LaterFees, out.Promotions = laterFees(&standing.Resume), promotionsOf(slices.Concat(standing.Resume.Promotions, x.discounts)...)
 	}
 	if out.Live {
 		x.addLive(&out, now)

@@ -60,16 +60,22 @@ func (f funds) toPay(short money.Amount) money.Amount {
 	return (short + f.debts + step - 1) / step * step
 }
 
+// estimate is a contract as the centre knows it.
+type estimate struct {
+	contract.Position
+	discounts []contract.Running // of the fees that are paid for now
+}
+
 // position rebuilds a subscription's contract from the fees that the centre has received, as a region does after
-// a recovery. It lacks recent usage, and how often promotions were used.
-func (s *service) position(ctx context.Context, tx store.Tx, sub *accounts.Subscription, o *tariff.Offering, available money.Amount) (contract.Position, error) {
+// a recovery. It lacks recent usage, and what is left of promotions' budgets.
+func (s *service) position(ctx context.Context, tx store.Tx, sub *accounts.Subscription, o *tariff.Offering, available money.Amount) (out estimate, err error) {
 	plan, err := contractOf(o)
 	if err != nil {
-		return contract.Position{}, err
+		return out, err
 	}
 	fees, err := s.Core.Regions.FeesTx(ctx, tx, sub.ID)
 	if err != nil {
-		return contract.Position{}, err
+		return out, err
 	}
 	now := s.Now().Unix()
 	charged, paidBefore := make([]contract.Charged, len(fees)), int64(0)
@@ -85,8 +91,19 @@ func (s *service) position(ctx context.Context, tx store.Tx, sub *accounts.Subsc
 		state.Pause(min(over, now))
 	}
 	month, day, _ := tariff.MonthDay(sub.Birthday)
-	facts := func(*contract.Plan) *contract.Facts { return &contract.Facts{BirthMonth: month, BirthDay: day} }
-	return contract.Position{Plan: plan, State: &state, Facts: facts, Barred: sub.Barred, Money: available, Now: now}.Renewed()
+	holds, err := s.held(ctx, tx, sub, o)
+	if err != nil {
+		return out, err
+	}
+	facts := func(*contract.Plan) *contract.Facts {
+		return &contract.Facts{BirthMonth: month, BirthDay: day, Holds: holds}
+	}
+	x := contract.Position{Plan: plan, State: &state, Facts: facts, Barred: sub.Barred, Money: available, Now: now}
+	if out.discounts, err = s.recall(ctx, tx, sub.ID, &x); err != nil {
+		return out, err
+	}
+	out.Position, err = x.Renewed()
+	return out, err
 }
 
 func hasFee(o *tariff.Offering, name string) bool {

@@ -51,6 +51,7 @@ type serviceFacts struct {
 	offering  *tariff.Offering
 	known     projection.Status
 	estimate  contract.Quote // of starting the service, by the centre's records
+	discounts []contract.Running
 	waiting   []status.Order
 	barReason string
 	fixedAt   time.Time // of the last session start or password reset: earlier refusals are history
@@ -273,7 +274,7 @@ func (s *service) readService(ctx context.Context, tx store.Tx, customer string,
 	if x.estimate, err = position.Resume(); err != nil {
 		return err
 	}
-	x.heardAt = account.AsOf
+	x.heardAt, x.discounts = account.AsOf, position.discounts
 	if x.sub.Barred {
 		bars, err := s.DB.Orders(tx).BarsOf(ctx, []string{x.sub.ID})
 		if err != nil {

@@ -33,6 +33,8 @@ type Preview struct {
 	NextFee   string        `json:"next_fee,omitempty" needs:"money:read"`
 	NextFeeAt time.Time     `json:"next_fee_at,omitzero"`
 
+	Promotions []status.Promotion `doc:"The promotions that reduce the first or the next fee." json:"promotions,omitempty"`
+
 	Short        bool     `doc:"The balance does not cover the charges." json:"short"`
 	NoUsageMoney bool     `doc:"The plan charges for usage, and no money is left for it." json:"no_usage_money"`
 	Warnings     []string `doc:"The same in sentences." json:"warnings,omitempty" needs:"money:read"`
@@ -53,7 +55,7 @@ type PreviewLine struct {
 func previewOf(q contract.Quote, from, to *tariff.Offering, f funds) Preview {
 	out := Preview{
 		Plan: planOf(to), Currency: string(f.currency), Available: q.Money.String(), Short: q.Short > 0,
-		Total: (contract.Total(q.Closing) + contract.Total(q.Opening)).String(),
+		Total: (contract.Total(q.Closing) + contract.Total(q.Opening)).String(), Promotions: promotionsOf(q.Promotions...),
 	}
 	for _, l := range q.Closing {
 		out.Lines = append(out.Lines, previewLine(l, from))

@@ -117,11 +117,25 @@ func (f *BalanceFilter) apply(q *query) {
 		return
 	}
 	q.needs(access.MoneyRead, "balance")
-	if sign := map[string]string{"negative": " < 0", "zero": " = 0", "positive": " > 0"}[f.Balance]; sign != "" {
-		q.And(balanceSQL + sign)
+	switch f.Balance { // less than a minor unit is never a debt
+	case "negative":
+		q.And(balanceSQL + " <= 0 - " + minorUnitSQL())
+	case "zero":
+		q.And(balanceSQL + " BETWEEN 1 - " + minorUnitSQL() + " AND 0")
+	case "positive":
+		q.And(balanceSQL + " > 0")
 	}
 	q.amount(balanceSQL+" >= ", "min_balance", f.MinBalance)
 	q.amount(balanceSQL+" <= ", "max_balance", f.MaxBalance)
+}
+
+// minorUnitSQL is the minor unit of the currency of account a, in micro-units.
+func minorUnitSQL() string {
+	var sql strings.Builder
+	for _, c := range money.WithoutCents() {
+		fmt.Fprintf(&sql, " WHEN '%s' THEN %d", c, int64(c.MinorUnit()))
+	}
+	return fmt.Sprintf("(CASE a.currency%s ELSE %d END)", sql.String(), money.Micro/100)
 }
 
 func (q *query) amount(comparison, field, text string) {

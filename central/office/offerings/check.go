@@ -208,6 +208,7 @@ func (s *service) template(ctx context.Context, tx store.Tx, _ *api.Call, in tem
 		return Content{Form: &Form{
 			Currency: string(s.env.Installation.Currency), Zone: zone, ValidFrom: dateText(startAfter(earliest, zone), zone),
 			Anchor: string(tariff.Calendar), Proration: string(tariff.ActualDays), Cancel: string(tariff.PartCredit), PromotionOn: "fee",
+			PromotionPartPeriod: string(tariff.PartExtra),
 		}}, nil
 	}
 	o, _, err := readBack(ctx, tx, "from", in.From, in.Version)

@@ -41,6 +41,8 @@ type Form struct {
 	PromotionUntil   string `json:"promotion_until,omitempty"`
 	PromotionBudget  string `json:"promotion_budget,omitempty"`
 
+	PromotionPartPeriod string `doc:"extra if a first part-period comes on top of promotion_periods. Empty means that it counts as one." json:"promotion_part_period,omitempty"`
+
 	Sessions      string `doc:"Default: 1."                       json:"sessions,omitempty"`
 	Interim       string `doc:"Default: 5m."                      json:"interim,omitempty"`
 	Pool          string `json:"pool,omitempty"`

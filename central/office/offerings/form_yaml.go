@@ -163,6 +163,9 @@ func (f *Form) writePromotion(d *document) {
 	d.number("    amount", f.PromotionAmount, "")
 	d.number("    percent", f.PromotionPercent, "%")
 	d.number("    periods", f.PromotionPeriods, "")
+	if strings.Trim(f.PromotionPeriods, "0") != "" && f.PromotionOn != "usage" {
+		d.text("    part_period", f.PromotionPartPeriod)
+	}
 	d.number("    budget", f.PromotionBudget, "")
 }
 
@@ -176,7 +179,8 @@ func fieldAt(path string) string {
 		profile.pool pool  profile.session_limit sessions  profile.interim interim  profiles slow_to  switches slow_to
 		reservation.ttl ttl  reservation quota  promotions[0].id promotion_id  promotions[0].until promotion_until
 		promotions[0].applies promotion_on  promotions[0].amount promotion_amount  promotions[0].percent promotion_percent
-		promotions[0].periods promotion_periods  promotions[0].budget promotion_budget  promotions promotion_name`
+		promotions[0].periods promotion_periods  promotions[0].part_period promotion_part_period
+		promotions[0].budget promotion_budget  promotions promotion_name`
 	for list := strings.Fields(pairs); len(list) > 0; list = list[2:] {
 		if rest, ok := strings.CutPrefix(path, list[0]); ok && (rest == "" || rest[0] == '.' || rest[0] == '[') {
 			return list[1]
@@ -199,6 +203,7 @@ func FormOf(o *tariff.Offering) *Form {
 		Quota: quantityText(o.Reservation.Quota, tariff.Bytes), TTL: quantityText(o.Reservation.TTLSeconds, tariff.Seconds),
 	}
 	f.readCharges(o)
+	f.PromotionPartPeriod = string(tariff.PartExtra) // for a promotion that is added
 	for _, p := range o.Profiles {
 		f.SlowTo = scaled(p.DownBps, 6)
 	}
@@ -206,6 +211,9 @@ func FormOf(o *tariff.Offering) *Form {
 		f.PromotionID, f.PromotionName, f.PromotionUntil = p.ID, p.Name, dateText(p.Until, o.Zone)
 		f.PromotionPercent, f.PromotionAmount = scaled(int64(p.Percent), 4), amountText(p.Amount)
 		f.PromotionPeriods, f.PromotionBudget = scaled(int64(p.Periods), 0), amountText(p.Budget)
+		if p.Periods > 0 {
+			f.PromotionPartPeriod = string(p.PartPeriod)
+		}
 		for _, component := range p.Applies {
 			f.PromotionOn = map[string]string{f.FeeName: "fee", f.UsageName: "usage"}[component]
 		}

@@ -66,6 +66,8 @@ type Promotion struct {
 	Amount  string    `doc:"The amount off each charge."                  json:"amount,omitempty"`
 	Periods int       `doc:"How many periods it lasts. Absent means all." json:"periods,omitempty"`
 	Until   time.Time `json:"until,omitzero"`
+
+	PartExtra bool `doc:"A first part-period is discounted on top of the periods." json:"part_extra,omitempty"`
 }
 
 // Summarize describes a version as of now.
@@ -94,7 +96,7 @@ func Summarize(o *tariff.Offering, now time.Time) Summary {
 		if p.Until != 0 && p.Until <= now.Unix() {
 			continue
 		}
-		x := Promotion{Name: p.Name, Kind: string(p.Kind), Periods: p.Periods, Until: instant(p.Until)}
+		x := Promotion{Name: p.Name, Kind: string(p.Kind), Periods: p.Periods, Until: instant(p.Until), PartExtra: p.PartPeriod == tariff.PartExtra}
 		if p.Percent > 0 {
 			x.Percent = p.Percent.Text()
 		}

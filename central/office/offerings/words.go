@@ -98,7 +98,9 @@ func promotionParts(ctx context.Context, s *Summary) (out []part) {
 		if p.Amount != "" {
 			terms = append(terms, web.T(ctx, "{discount} off", web.Money(ctx, p.Amount, s.Currency)))
 		}
-		if p.Periods > 0 {
+		if p.PartExtra {
+			terms = append(terms, web.N(ctx, p.Periods, "for {n} full period", "for {n} full periods"))
+		} else if p.Periods > 0 {
 			terms = append(terms, web.N(ctx, p.Periods, "for {n} period", "for {n} periods"))
 		}
 		if !p.Until.IsZero() {

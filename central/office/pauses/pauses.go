@@ -10,7 +10,9 @@ import (
 
 	"meridian/central/fault"
 	"meridian/central/orders"
+	"meridian/internal/contract"
 	"meridian/internal/feed"
+	"meridian/internal/tariff"
 )
 
 // Limits of a pause.
@@ -72,14 +74,14 @@ func plan(in Request, others []orders.Pause, now time.Time) (orders.Pause, error
 	if err := c.Err(); err != nil {
 		return p, err
 	}
-	ahead := daysBetween(now, from)
+	ahead := contract.Days(now, from, tariff.Calendar)
 	c.Need(ahead >= 0, "from", in.From, "the day is in the past", "give "+today+" or a later day")
 	c.Need(ahead <= MaxDaysAhead, "from", in.From, "the day is too far ahead", fmt.Sprintf("give a day within the next %d days", MaxDaysAhead))
 	if ahead > 0 {
 		p.From = from.Unix()
 	}
 	if in.Until != "" {
-		days := daysBetween(from, until)
+		days := contract.Days(from, until, tariff.Calendar)
 		c.Need(days > 0, "until", in.Until, "the pause would end before it starts", "give a day after the first day")
 		c.Need(days <= MaxDays || p.Cause != feed.PauseHoliday, "until", in.Until, fmt.Sprintf("the pause would last %d days", days), fmt.Sprintf("pause for at most %d days", MaxDays))
 		p.Until = until.Unix()
@@ -108,21 +110,13 @@ func conflict(p orders.Pause, others []orders.Pause, now time.Time) error {
 	return nil
 }
 
-// daysBetween counts calendar days, whatever the clocks did between them.
-func daysBetween(from, until time.Time) int {
-	number := func(t time.Time) int64 {
-		return time.Date(t.Year(), t.Month(), t.Day(), 0, 0, 0, 0, time.UTC).Unix() / 86400
-	}
-	return int(number(until) - number(from))
-}
-
 func view(p orders.Pause, zone *time.Location) Pause {
 	from := time.Unix(cmp.Or(p.From, p.PlacedAt/1_000_000), 0).In(zone)
 	out := Pause{ID: p.ID, Subscription: p.Subscription, Cause: p.Cause, Reason: p.Reason, From: from.Format(time.DateOnly),
 		State: p.State, Ending: p.Ending, Result: refusal(p.Detail), StartedAt: instant(p.StartedAt), EndedAt: instant(p.EndedAt)}
 	if p.Until != 0 {
 		until := time.Unix(p.Until, 0).In(zone)
-		out.Until, out.Days = until.Format(time.DateOnly), daysBetween(from, until)
+		out.Until, out.Days = until.Format(time.DateOnly), int(contract.Days(from, until, tariff.Calendar))
 	}
 	return out
 }

@@ -140,3 +140,14 @@ func Rounded(amount, currency string) string {
 	}
 	return money.Amount(units * step).String()
 }
+
+// Promotions names running promotions, each with its end.
+func Promotions(ctx context.Context, list []status.Promotion) string {
+	parts := make([]string, len(list))
+	for i, p := range list {
+		if parts[i] = p.Name; !p.Until.IsZero() {
+			parts[i] = web.T(ctx, "{promotion} until {date}", p.Name, web.Date(ctx, p.Until))
+		}
+	}
+	return web.Join(ctx, parts...)
+}

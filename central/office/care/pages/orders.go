@@ -147,7 +147,7 @@ func Costs(r *console.Request, customer, account string, p *care.Preview) templ.
 			{Title: web.T(r, "Amount"), Numeric: true, Cell: func(l care.PreviewLine) web.Cell { return amountCell(r, l.Amount, p.Currency) }},
 		}, p.Lines, "")),
 		web.Facts(total, fact(web.T(r, "Deposit for equipment"), p.Deposit), fact(web.T(r, "Available now"), p.Available), fact(web.T(r, "Available afterwards"), p.Left),
-			fact(web.T(r, "Next fee, on {date}", web.Date(r, p.NextFeeAt)), p.NextFee)),
+			fact(web.T(r, "Next fee, on {date}", web.Date(r, p.NextFeeAt)), p.NextFee), promotionFact(r, p.Promotions)),
 		when(p.Short, web.Notice(web.Bad, web.T(r, "The balance does not cover this."),
 			web.T(r, "Logins will be refused until {amount} is paid.", web.Money(r, p.ToPay, p.Currency)), pay)),
 		when(p.NoUsageMoney, web.Notice(web.Warn, "", web.T(r, "This plan charges for usage, and no money is left for it. Logins will be refused until the balance is topped up."))),

@@ -106,9 +106,15 @@ func serviceList(r *console.Request, o *status.Overview, page string) templ.Comp
 				return web.ID(o.Account(s.Account).Label()).WithNote(s.Region)
 			}},
 			{Title: web.T(r, "Status"), Cell: func(s status.Service) web.Cell { return frame.StateTag(r, &s).WithNote(paidUntil(r, &s)) }},
-			{Title: web.T(r, "Price"), Numeric: true, Hide: !r.Can(access.MoneyRead), Cell: func(s status.Service) web.Cell { return web.Text(priceOf(r, s.Plan)) }},
+			{Title: web.T(r, "Price"), Numeric: true, Hide: !r.Can(access.MoneyRead), Cell: func(s status.Service) web.Cell {
+				return web.Text(priceOf(r, s.Plan)).WithNote(frame.Promotions(r, s.Promotions))
+			}},
 		}, o.Services, empty),
 		web.Pager(o.Next, false))
+}
+
+func promotionFact(ctx context.Context, list []status.Promotion) web.Fact {
+	return web.Fact{Label: web.T(ctx, "Promotion"), Value: web.Text(frame.Promotions(ctx, list)), Hide: len(list) == 0}
 }
 
 func paidUntil(ctx context.Context, s *status.Service) string {
@@ -163,6 +169,7 @@ func servicePage(r *console.Request, o *status.Overview, s *status.Service) erro
 	facts := []web.Fact{
 		{Label: web.T(r, "Plan"), Value: web.Text(s.Plan.Name)},
 		{Label: web.T(r, "Price"), Value: web.Text(priceOf(r, s.Plan)), Hide: !r.Can(access.MoneyRead)},
+		promotionFact(r, s.Promotions),
 		{Label: web.T(r, "Speed"), Value: web.Text(web.Speed(r, s.Plan.DownBps)), Hide: s.Plan.DownBps == 0},
 		{Label: web.T(r, "Login"), Value: web.ID(s.Login), Hide: s.Login == ""},
 		{Label: web.T(r, "Account"), Value: web.ID(o.Account(s.Account).Label())},

@@ -86,6 +86,9 @@ type Service struct {
 	NextFee   string    `json:"next_fee,omitempty" needs:"money:read"`
 	DownBps   int64     `doc:"The download speed while the service is limited." json:"down_bps,omitempty"`
 
+	LaterFees  []FeeRun    `doc:"The fees after the next one, with their discounts, for about a year. Absent if the plan has no promotions." json:"later_fees,omitempty" needs:"money:read"`
+	Promotions []Promotion `doc:"The promotions that reduce the present or the next fee." json:"promotions,omitempty"`
+
 	Live        bool        `doc:"The region has responded just now. Otherwise the centre's records are shown." json:"live"`
 	AsOf        time.Time   `doc:"When the region was last heard, if it did not respond." json:"as_of,omitzero"`
 	OnlineSince time.Time   `doc:"The start of the oldest open session." json:"online_since,omitzero"`
@@ -94,6 +97,19 @@ type Service struct {
 	Refusals    []Refusal   `doc:"The last refused logins, newest first." json:"refusals,omitempty"`
 	Orders      []Order     `doc:"Orders that wait for the region." json:"orders,omitempty"`
 	Pauses      []Pause     `doc:"Pauses that are running or scheduled." json:"pauses,omitempty"`
+}
+
+// FeeRun is a number of renewals in a row that cost the same.
+type FeeRun struct {
+	From   time.Time `doc:"When the first is due." json:"from"`
+	Count  int       `json:"count"`
+	Amount string    `json:"amount"`
+}
+
+// Promotion is a running discount on fees.
+type Promotion struct {
+	Name  string    `json:"name"`
+	Until time.Time `doc:"The end of the last discounted period, if fees are paid on time. Absent if it has no end." json:"until,omitzero"`
 }
 
 // Pause is a pause of a service in brief.

@@ -11,6 +11,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/advisor"
 	"meridian/central/office/care"
+	"meridian/central/office/care/status"
 	"meridian/central/office/db"
 	"meridian/central/office/portal"
 	"meridian/central/store"
@@ -123,7 +124,7 @@ func (s *service) offers(ctx context.Context, tx store.Tx, l *line, ids ...strin
 		return nil, err
 	}
 	now := s.Now()
-	buyer := accounts.Buyer{Account: l.Account, Home: l.Home, Channel: Channel, Kind: accounts.CustomerKind(owner.Kind), Segment: owner.Segment,
+	buyer := accounts.Buyer{Account: l.Account, Home: l.Home, Channel: Channel, Kind: accounts.CustomerKind(owner.Kind), Segment: owner.Segment, Replaces: l.plan,
 		Holds: db.Column(owner.Holds, func(id string) tariff.Offering { return latest[id] })}
 	fits := func(o *tariff.Offering) bool {
 		var faults fault.Collector
@@ -234,6 +235,8 @@ type PlanPreview struct {
 	NoWayBack    bool              `doc:"The present plan is not on sale to this customer at its present terms." json:"no_way_back"`
 	NextFee      string            `json:"next_fee,omitempty"`
 	NextFeeAt    time.Time         `json:"next_fee_at,omitzero"`
+
+	Promotions []status.Promotion `doc:"The promotions that reduce the first or the next fee." json:"promotions,omitempty"`
 }
 
 // PlanPreviewLine is a charge or a refund.
@@ -263,7 +266,7 @@ func (s *service) previewPlan(ctx context.Context, c *portal.Call, in previewReq
 	var p care.Preview
 	err = c.Get(ctx, web.URL(web.Path("/v1/subscriptions", in.Subscription, "order-preview"), "offering", in.Offering, "channel", Channel), &p)
 	out.Exact, out.Total, out.Left, out.ToPay, out.Owed = p.Exact, p.Total, p.Left, p.ToPay, p.Owed
-	out.NoUsageMoney, out.NextFee, out.NextFeeAt = p.NoUsageMoney && out.Plan.Metered, p.NextFee, p.NextFeeAt
+	out.NoUsageMoney, out.NextFee, out.NextFeeAt, out.Promotions = p.NoUsageMoney && out.Plan.Metered, p.NextFee, p.NextFeeAt, p.Promotions
 	out.Lines = db.Column(p.Lines, func(l care.PreviewLine) PlanPreviewLine { return PlanPreviewLine{l.Kind, l.Plan, l.To, l.Amount} })
 	return out, err
 }

@@ -169,6 +169,9 @@ func totalItems(ctx context.Context, p *PlanPreview) (items []portal.Item) {
 	}
 	add(web.T(ctx, "Available afterwards"), "", p.Left)
 	add(web.T(ctx, "Next fee"), web.Date(ctx, p.NextFeeAt), p.NextFee)
+	if len(p.Promotions) > 0 {
+		items = append(items, portal.Item{Title: web.T(ctx, "Promotion"), Note: frame.Promotions(ctx, p.Promotions)})
+	}
 	return items
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/a-h/templ"
 
 	"meridian/central/api"
+	"meridian/central/office/care/frame"
 	"meridian/central/office/db"
 	"meridian/central/office/portal"
 	"meridian/internal/money"
@@ -215,6 +216,7 @@ func (x *ServiceStanding) facts(ctx context.Context, currency money.Currency) []
 		{Label: web.T(ctx, "Pause starts on"), Value: web.Link(web.Day(ctx, x.PausesOn), web.Path(servicesPath, x.ID)), Hide: x.PausesOn == ""},
 		{Label: web.T(ctx, "Paid until"), Value: web.Text(web.Date(ctx, x.PaidUntil)), Hide: !x.PaidUntil.After(web.LocaleOf(ctx).Now)},
 		{Label: web.T(ctx, "Next fee"), Value: web.Text(web.Join(ctx, sum(ctx, x.NextFee, currency), web.Date(ctx, x.NextFeeAt))), Hide: x.NextFee == ""},
+		{Label: web.T(ctx, "Promotion"), Value: web.Text(frame.Promotions(ctx, x.Promotions)), Hide: len(x.Promotions) == 0},
 	}
 }
 

@@ -52,6 +52,8 @@ type ServiceStanding struct {
 	NextFeeAt    time.Time       `json:"next_fee_at,omitzero"`
 	PaysForUsage bool            `doc:"It needs money beside the fee." json:"pays_for_usage,omitempty"`
 	Allowances   []AllowanceLeft `json:"allowances,omitempty"`
+
+	Promotions []status.Promotion `doc:"The promotions that reduce the present or the next fee." json:"promotions,omitempty"`
 }
 
 // AllowanceLeft is the rest of an included volume, time or count.
@@ -93,8 +95,8 @@ func (s *service) standing(ctx context.Context, c *portal.Call, in standingReque
 	if balance <= -step {
 		out.ToPay = max(amountOf(out.ToPay), (step-1-balance)/step*step).String()
 	}
-	if len(active) == o.InService && balance >= 0 && a.ToPay == "" {
-		out.DaysLeft = DaysLeft(balance, active, s.Now().In(s.zone))
+	if len(active) == o.InService && balance > -step && a.ToPay == "" {
+		out.DaysLeft = DaysLeft(max(balance, 0), active, s.Now().In(s.zone))
 	}
 	return out, nil
 }
@@ -121,7 +123,7 @@ func (s *service) recordedStanding(ctx context.Context, tx store.Tx, c *portal.C
 
 func serviceStanding(x status.Service) ServiceStanding {
 	out := ServiceStanding{ID: x.ID, Plan: x.Plan.Name, Login: x.Login, OnlineSince: x.OnlineSince, PaidUntil: x.PaidUntil, NextFee: x.NextFee, NextFeeAt: x.NextFeeAt,
-		PaysForUsage: x.Plan.NeedsUsageMoney}
+		PaysForUsage: x.Plan.NeedsUsageMoney, Promotions: x.Promotions}
 	out.State, out.Reason = StateOf(x)
 	for _, p := range x.Pauses {
 		if p.Running && out.State == "paused" {
@@ -157,8 +159,8 @@ func StateOf(x status.Service) (state, reason string) {
 	}[x.Cause], "network")
 }
 
-// DaysLeft counts the whole days until a fee falls due that the balance does not cover. The next fee is as quoted, and
-// later ones are at the list price. It is nil without a fee, and for a plan with fees of several periods.
+// DaysLeft counts the whole days until a fee falls due that the balance does not cover. The fees are those of the services'
+// forecasts. It is nil without a fee, and for a plan with fees of several periods.
 func DaysLeft(balance money.Amount, services []status.Service, now time.Time) *int {
 	due := map[int]money.Amount{} // by days from now
 	counted := false
@@ -170,19 +172,20 @@ func DaysLeft(balance money.Amount, services []status.Service, now time.Time) *i
 		if counted = true; len(x.Plan.Fees) != 1 {
 			return nil
 		}
-		fee, price := x.Plan.Fees[0], amountOf(x.NextFee)
+		fee := x.Plan.Fees[0]
 		step, known := map[tariff.PeriodUnit]struct{ months, days int }{
 			tariff.Day: {0, 1}, tariff.Week: {0, 7}, tariff.HalfMonth: {0, 15}, tariff.Month: {1, 0}, tariff.Year: {12, 0},
 		}[tariff.PeriodUnit(fee.Unit)]
 		if !known {
 			return nil
 		}
-		for n := 0; ; n += max(fee.Count, 1) {
+		for renewal := 0; ; renewal++ {
+			n := renewal * max(fee.Count, 1)
 			days := int(max(x.NextFeeAt.In(now.Location()).AddDate(0, n*step.months, n*step.days).Sub(now)/day, 0))
 			if days >= maxDaysLeft {
 				break
 			}
-			due[days], price = due[days]+price, amountOf(fee.Amount)
+			due[days] += feeOf(x, renewal)
 		}
 	}
 	if !counted {
@@ -194,4 +197,17 @@ func DaysLeft(balance money.Amount, services []status.Service, now time.Time) *i
 		}
 	}
 	return new(maxDaysLeft)
+}
+
+// feeOf returns what a service's renewal costs; the next one is 0. Beyond the forecast it is the list price.
+func feeOf(x *status.Service, renewal int) money.Amount {
+	if renewal == 0 {
+		return amountOf(x.NextFee)
+	}
+	for _, run := range x.LaterFees {
+		if renewal -= run.Count; renewal <= 0 {
+			return amountOf(run.Amount)
+		}
+	}
+	return amountOf(x.Plan.Fees[0].Amount)
 }

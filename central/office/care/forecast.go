@@ -1,0 +1,86 @@
+package care
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"meridian/central/accounts"
+	"meridian/central/office/care/status"
+	"meridian/central/store"
+	"meridian/internal/contract"
+	"meridian/internal/journal"
+	"meridian/internal/rating"
+	"meridian/internal/tariff"
+)
+
+// recall notes in a restored contract what promotions have taken off its charges. It returns those that reduced a fee
+// whose period is running.
+func (s *service) recall(ctx context.Context, tx store.Tx, subscription string, x *contract.Position) (running []contract.Running, err error) {
+	if len(x.Plan.Promotions) == 0 {
+		return nil, nil
+	}
+	entries, err := s.DB.Ledger(tx).ServiceOf(ctx, []string{subscription})
+	if err != nil {
+		return nil, fmt.Errorf("read the discounts of subscription %s: %w", subscription, err)
+	}
+	seen := map[string]bool{} // several balances may have paid one charge
+	for i := range entries {
+		e := &entries[i]
+		from, err := journal.PeriodOf(e.Ref)
+		if err != nil || !e.Kind.Fee() || e.Kind == journal.KindCredit || seen[e.Ref] {
+			continue
+		}
+		seen[e.Ref] = true
+		off := discountsOf(e)
+		x.Plan.Recall(x.State, e.Component(), from, off)
+		if until := from + e.Quantity; until > x.Now && e.Offering == x.Plan.ID {
+			for _, r := range off {
+				running = append(running, contract.Running{ID: r.Promotion, Name: r.Name, Until: until})
+			}
+		}
+	}
+	return running, nil
+}
+
+func discountsOf(e *journal.Entry) (off []rating.Reduction) {
+	for part := range strings.SplitSeq(e.Detail, "; ") {
+		if r, ok := journal.Off(part); ok {
+			off = append(off, r)
+		}
+	}
+	return off
+}
+
+// held returns the ids of the account's offerings, if a promotion of the plan asks for them.
+func (s *service) held(ctx context.Context, tx store.Tx, sub *accounts.Subscription, o *tariff.Offering) (ids []string, err error) {
+	if !slices.ContainsFunc(o.Promotions, func(p tariff.Promotion) bool { return p.Kind == tariff.CrossSell }) {
+		return nil, nil
+	}
+	buyer, err := accounts.BuyerTx(ctx, tx, s.DB.Accounts(tx), &offeringCache{Catalog: s.Core.Catalog}, sub.Account, sub.Home, "", "")
+	if err != nil {
+		return nil, err
+	}
+	for i := range buyer.Holds {
+		ids = append(ids, buyer.Holds[i].ID, buyer.Holds[i].PriceOf)
+	}
+	return ids, nil
+}
+
+// promotionsOf lists each promotion once. A forecast comes first, because it knows the later end.
+func promotionsOf(list ...contract.Running) (out []status.Promotion) {
+	for i, x := range list {
+		if !slices.ContainsFunc(list[:i], func(o contract.Running) bool { return o.ID == x.ID }) {
+			out = append(out, status.Promotion{Name: x.Name, Until: unix(x.Until)})
+		}
+	}
+	return out
+}
+
+func laterFees(q *contract.Quote) (out []status.FeeRun) {
+	for _, run := range q.Later {
+		out = append(out, status.FeeRun{From: unix(run.From), Count: run.Count, Amount: run.Amount.String()})
+	}
+	return out
+}
