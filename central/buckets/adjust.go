@@ -13,6 +13,9 @@ const (
 
 	MigrationDebit ClaimKind = "migration_debit"
 	DepositHeld    ClaimKind = "deposit_held"
+
+	RefundReduced    ClaimKind = "refund_reduced"
+	WriteOffReversed ClaimKind = "write_off_reversed"
 )
 
 // SecurityDeposits is the account of the general ledger for the deposits that customers will get back.
@@ -36,6 +39,10 @@ func (k ClaimKind) Counterpart() string {
 		return journal.OpeningBalances
 	case DepositHeld:
 		return SecurityDeposits
+	case RefundReduced:
+		return journal.CreditNotes
+	case WriteOffReversed:
+		return journal.BadDebt
 	case PaidFor:
 		return journal.Transfers
 	}

@@ -148,6 +148,7 @@ func Register(env *feature.Env) (*Office, error) { //nolint:funlen // a list
 	projector.OnMovements(o.Invoices.ObserveMovements)
 	invoicepages.Register(env.Console)
 	o.Billing = billing.Register(env, o.Invoices)
+	projector.OnRefunds(o.Billing.ObserveRefunds)
 	books.Register(env)
 	forms := invoiceforms.Register(env, o.Invoices)
 	debts := collections.Register(env, o.Customers, o.Invoices)

@@ -51,6 +51,12 @@ const (
 	DepositReleased AdjustmentKind = "deposit_released"
 )
 
+// Kinds that debit an account so that no charge is given back twice.
+const (
+	RefundReduced    = AdjustmentKind(buckets.RefundReduced)    // the part of a refund that a credit note had given back
+	WriteOffReversed = AdjustmentKind(buckets.WriteOffReversed) // the debt was paid or refunded after all
+)
+
 // creditedFrom is the account of the general ledger that a kind debits, or "" if the kind is no credit.
 func (k AdjustmentKind) creditedFrom() string {
 	switch k {
@@ -230,7 +236,7 @@ func (s *Service) adjust(ctx context.Context, tx store.Tx, st ledger.MovementSto
 func (s *Service) checkPayout(ctx context.Context, tx store.Tx, a *Adjustment, taken money.Amount) error {
 	payable, err := s.PayableTx(ctx, tx, a.Account)
 	if payable = max(payable-taken, 0); err == nil && a.Amount > payable {
-		return fault.New(fault.Conflict, "amount", a.Amount.String(), "only "+payable.String()+" can be paid out: credit and bonuses are not the customer's money", "give at most that amount")
+		return fault.New(fault.Conflict, "amount", a.Amount.String(), "only "+payable.String()+" can be paid out: credit, bonuses, vouchers and goodwill are not the customer's money", "give at most that amount")
 	}
 	return err
 }

@@ -99,8 +99,13 @@ func (s *Service) PostpaidTx(ctx context.Context, tx store.Tx, owners []string) 
 	return out, nil
 }
 
-// PayableTx is the most that can be paid out of an account: its balance without bonuses.
+// PayableTx is the most that can be paid out of an account: its balance without bonuses, as far as LimitPayout allows.
 func (s *Service) PayableTx(ctx context.Context, tx store.Tx, account string) (money.Amount, error) {
+	return s.PayableAfterTx(ctx, tx, account, 0)
+}
+
+// PayableAfterTx is PayableTx after a change of the balance that is still to come, such as a refund.
+func (s *Service) PayableAfterTx(ctx context.Context, tx store.Tx, account string, change money.Amount) (money.Amount, error) {
 	b, err := s.BalanceTx(ctx, tx, account)
 	if err != nil {
 		return 0, err
@@ -109,7 +114,11 @@ func (s *Service) PayableTx(ctx context.Context, tx store.Tx, account string) (m
 	if err != nil {
 		return 0, err
 	}
-	return max(b.Balance-bonuses, 0), nil
+	free := b.Balance + change - bonuses
+	if free > 0 && s.LimitPayout != nil {
+		free, err = s.LimitPayout(ctx, tx, account, free)
+	}
+	return max(free, 0), err
 }
 
 // BonusesTx is the part of an account's balance that is never paid out. A bonus with a bucket of its own counts as far

@@ -49,6 +49,8 @@ type Deps struct {
 	Changes  *observe.Hub // may be nil
 	// Ledger may be nil: the service then has no credit limits or adjustments, and collects no overrun.
 	Ledger func(store.Tx) ledger.Store
+	// LimitPayout may be nil. It returns how much of a free balance can be paid out.
+	LimitPayout func(ctx context.Context, tx store.Tx, account string, free money.Amount) (money.Amount, error)
 }
 
 // Service takes payments.

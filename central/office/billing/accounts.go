@@ -91,6 +91,15 @@ func loadAccount(ctx context.Context, tx store.Tx, id string) (*account, error) 
 	return list[0], nil
 }
 
+// loadPayer returns the account that takes an account's invoice.
+func loadPayer(ctx context.Context, tx store.Tx, id string) (*account, error) {
+	a, err := loadAccount(ctx, tx, id)
+	if err != nil || a.billedBy == "" {
+		return a, err
+	}
+	return loadAccount(ctx, tx, a.billedBy)
+}
+
 // companies is a part of the tree of companies and their units.
 type companies struct {
 	parent map[string]string

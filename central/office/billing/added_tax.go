@@ -19,10 +19,7 @@ type AddedTax struct {
 // AddedTax reads the rules for an account or, if that is empty, for a new account in a region.
 func (s *Service) AddedTax(ctx context.Context, tx store.Tx, id, region string) (t AddedTax, err error) {
 	if t.payer = new(account); id != "" {
-		if t.payer, err = loadAccount(ctx, tx, id); err == nil && t.payer.billedBy != "" {
-			t.payer, err = loadAccount(ctx, tx, t.payer.billedBy)
-		}
-		if err != nil {
+		if t.payer, err = loadPayer(ctx, tx, id); err != nil {
 			return t, err
 		}
 	}

@@ -75,6 +75,7 @@ func (b *bill) cutOffs() []projection.CutOff {
 // batch is the plan for some accounts, with what it was made from.
 type batch struct {
 	bills []*bill
+	notes []*invoices.Invoice // the credit notes for refunds that apply has issued
 
 	settings    Settings
 	tax         *taxTable
@@ -83,6 +84,8 @@ type batch struct {
 	charges     map[string][]projection.Unbilled
 	adjustments map[string][]postpaid.Unbilled
 	carries     map[string]money.Amount
+	refunds     map[projection.Charge]*invoices.Refund // by rowOf: those that go on the invoice
+	noted       []projection.Charge                    // the refunds that get a credit note instead
 }
 
 // plan works out the invoices of accounts in a few queries, and writes nothing. A problem of one
@@ -152,6 +155,9 @@ func (s *Service) load(ctx context.Context, tx store.Tx, b *batch, cuts []projec
 		return err
 	}
 	if b.charges, err = projection.UnbilledCharges(ctx, tx, cuts); err != nil {
+		return err
+	}
+	if err = b.linkRefunds(ctx, tx); err != nil {
 		return err
 	}
 	if b.adjustments, err = postpaid.ListUnbilled(ctx, tx, cuts); err != nil {
@@ -282,6 +288,12 @@ func (s *Service) apply(ctx context.Context, tx store.Tx, b *batch) error {
 			manual = append(manual, cut)
 		}
 	}
+	if len(b.noted) > 0 { // before the rest of their rows is closed
+		notes, err := s.refund(ctx, tx, db.Column(b.noted, func(c projection.Charge) string { return c.Account }))
+		if b.notes = notes; err != nil {
+			return err
+		}
+	}
 	if err := projection.CloseCharges(ctx, tx, cuts, b.charges); err != nil {
 		return err
 	}
@@ -294,7 +306,12 @@ func (s *Service) apply(ctx context.Context, tx store.Tx, b *batch) error {
 	if err := s.invoices.SaveDrafts(ctx, tx, drafts); err != nil {
 		return err
 	}
-	return s.invoices.Issue(ctx, tx, issue)
+	if err := s.invoices.Issue(ctx, tx, issue); err != nil || len(cuts) == 0 {
+		return err
+	}
+	// A refund after the cut-off now belongs to an invoiced charge.
+	_, err := s.refund(ctx, tx, db.Column(cuts, func(c projection.CutOff) string { return c.Account }))
+	return err
 }
 
 // advance marks the accounts of a bill as billed, and returns them.

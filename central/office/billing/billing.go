@@ -41,6 +41,9 @@ func Register(env *feature.Env, documents *invoices.Service) *Service {
 	env.Jobs.Register(jobs.Kind{Name: prepareJob, Run: s.prepareRun})
 	env.Jobs.Register(jobs.Kind{Name: partJob, Run: s.billPart})
 	env.Jobs.Register(jobs.Kind{Name: finalJob, Run: s.billFinal})
+	env.Jobs.Register(jobs.Kind{Name: creditsJob, Run: s.issueCredits})
+	documents.OnOpen(s.issueGoodwill)
+	env.Core.Payments.LimitPayout = s.limitPayout
 	env.Core.Changes.Subscribe(s.checkNetSales)
 	env.Core.Changes.Subscribe(s.checkCreditChanges)
 	env.Core.Changes.Subscribe(s.watchTerminations)

@@ -54,10 +54,7 @@ func (s *Service) checkTaxCode(ctx context.Context, tx store.Tx, c *observe.Chan
 	if err != nil {
 		return err
 	}
-	payer, err := loadAccount(ctx, tx, c.Account)
-	if err == nil && payer.billedBy != "" {
-		payer, err = loadAccount(ctx, tx, payer.billedBy)
-	}
+	payer, err := loadPayer(ctx, tx, c.Account)
 	if err != nil {
 		return err
 	}

@@ -113,31 +113,43 @@ func (m *lineMaker) lines(ctx context.Context, a *account) (lines []invoices.Lin
 	index := map[lineKey]int{}
 	charges := m.charges[a.ID]
 	for i := range charges {
-		c := &charges[i]
+		c := charges[i]
+		for _, r := range m.noted {
+			if rowOf(r) == rowOf(c.Charge) {
+				c.Amount = min(c.Amount-r.Amount, 0)
+			}
+		}
 		if c.Amount == 0 && c.Discount == 0 && c.Quantity == 0 {
 			continue
 		}
-		l, key, err := m.chargeLine(a, c)
+		whole, key, err := m.chargeLine(a, &c)
 		if err != nil {
 			return nil, err
 		}
-		n, seen := index[key]
-		if !seen {
-			index[key], l.Description = len(lines), describe(ctx, key)
-			lines = append(lines, l)
-			continue
-		}
-		sum := &lines[n]
-		sum.From, sum.To, sum.Quantity, sum.Discount = earlier(sum.From, l.From), later(sum.To, l.To), sum.Quantity+l.Quantity, sum.Discount+l.Discount
-		if sum.Exact, err = money.Add(sum.Exact, l.Exact); err != nil {
+		parts, err := m.taxed(whole, &c)
+		if err != nil {
 			return nil, err
+		}
+		for k := range parts {
+			l := &parts[k]
+			key.rate = l.TaxRate
+			n, seen := index[key]
+			if !seen {
+				index[key], l.Description = len(lines), describe(ctx, key)
+				lines = append(lines, *l)
+				continue
+			}
+			sum := &lines[n]
+			sum.From, sum.To, sum.Quantity, sum.Discount = earlier(sum.From, l.From), later(sum.To, l.To), sum.Quantity+l.Quantity, sum.Discount+l.Discount
+			if sum.Exact, err = money.Add(sum.Exact, l.Exact); err != nil {
+				return nil, err
+			}
 		}
 	}
 	slices.SortFunc(lines, compareLines)
 	for _, j := range m.adjustments[a.ID] {
-		day := invoices.Day(j.CreatedAt.In(m.zone))
-		l := invoices.Line{Account: a.ID, Kind: invoices.LineManual, Ref: j.ID, Description: j.Description, From: day, To: day, Exact: j.Amount, TaxCode: j.TaxCode}
-		if err := m.tax.apply(&l, m.payer, day); err != nil {
+		l, err := m.tax.manualLine(j, m.payer, m.zone)
+		if err != nil {
 			return nil, err
 		}
 		lines = append(lines, l)
@@ -145,7 +157,7 @@ func (m *lineMaker) lines(ctx context.Context, a *account) (lines []invoices.Lin
 	return lines, nil
 }
 
-// chargeLine returns the line of one row of charges, without its description.
+// chargeLine returns the line of one row of charges, without its description and tax.
 func (m *lineMaker) chargeLine(a *account, c *projection.Unbilled) (invoices.Line, lineKey, error) {
 	l := invoices.Line{Account: a.ID, Subscription: c.Subscription, Service: c.Offering, Kind: string(c.Kind), Offering: c.Offering, Component: c.Component,
 		From: c.Day, To: c.Day, Exact: c.Amount, Discount: c.Discount, TaxCode: c.TaxCode}
@@ -157,8 +169,7 @@ func (m *lineMaker) chargeLine(a *account, c *projection.Unbilled) (invoices.Lin
 	if o := m.offerings[c.Offering]; o != nil {
 		l.Service, zone = o.name, o.zone
 	}
-	err := m.tax.apply(&l, m.payer, c.Day)
-	key := lineKey{subscription: c.Subscription, offering: c.Offering, component: c.Component, taxCode: c.TaxCode, kind: c.Kind, rate: l.TaxRate,
+	key := lineKey{subscription: c.Subscription, offering: c.Offering, component: c.Component, taxCode: c.TaxCode, kind: c.Kind,
 		late: c.Day.Before(m.from) && c.Kind.Billable(c.LastAt, a.BilledUntil)}
 	switch c.Kind {
 	case projection.Usage:
@@ -177,8 +188,47 @@ func (m *lineMaker) chargeLine(a *account, c *projection.Unbilled) (invoices.Lin
 		l.Quantity, key.at = 1, c.Day.Unix()
 	default:
 		key.at = c.Day.Unix()
+		if r := m.refunds[rowOf(c.Charge)]; r != nil && c.Kind == projection.FeeRefund {
+			l.To = later(l.From, invoices.Day(r.Until.Add(-time.Second).In(zone)))
+		}
 	}
-	return l, key, err
+	return l, key, nil
+}
+
+// taxed gives a line the tax of its supply. A refund takes the rate of its charge. A fee in arrears takes that of the
+// days which it covers, so a change of the rate divides it by days.
+func (m *lineMaker) taxed(l invoices.Line, c *projection.Unbilled) (parts []invoices.Line, _ error) {
+	if c.Kind != projection.Fee || c.FirstAt.Before(c.PeriodEnd) {
+		day := c.Day
+		if r := m.refunds[rowOf(c.Charge)]; r != nil {
+			day = r.OfDay
+		}
+		err := m.tax.apply(&l, m.payer, day)
+		return []invoices.Line{l}, err
+	}
+	var weights []money.Amount
+	for day := l.From; !day.After(l.To); day = day.AddDate(0, 0, 1) {
+		part := l
+		if err := m.tax.apply(&part, m.payer, day); err != nil {
+			return nil, err
+		}
+		if len(parts) == 0 || parts[len(parts)-1].TaxRate != part.TaxRate {
+			part.From = day
+			parts, weights = append(parts, part), append(weights, 0)
+		}
+		parts[len(parts)-1].To = day
+		weights[len(parts)-1]++
+	}
+	unit := c.Currency.MinorUnit()
+	amounts, discounts := invoices.Spread(l.Exact, weights, unit), invoices.Spread(l.Discount, weights, unit)
+	for i := 1; i < len(parts); i++ {
+		parts[i].Exact, parts[i].Discount = amounts[i], discounts[i]
+		parts[0].Exact, parts[0].Discount = parts[0].Exact-amounts[i], parts[0].Discount-discounts[i]
+		if l.Unit == invoices.UnitDays {
+			parts[i].Quantity, parts[0].Quantity = int64(weights[i]), parts[0].Quantity-int64(weights[i])
+		}
+	}
+	return parts, nil
 }
 
 func describe(ctx context.Context, key lineKey) string {

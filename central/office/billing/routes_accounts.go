@@ -316,7 +316,7 @@ func (s *Service) offCycle(ctx context.Context, tx store.Tx, c *api.Call, in off
 	}
 	c.Object = "account/" + in.ID
 	err = s.apply(ctx, tx, b)
-	return billedOf(b.bills[0].account, b.bills[0].invoice), err
+	return billedOf(b.bills[0].account, cmp.Or(b.bills[0].invoice, cmp.Or(b.notes...))), err
 }
 
 func (s *Service) proForma(ctx context.Context, tx store.Tx, c *api.Call, in proFormaRequest) (Billed, error) {

@@ -67,12 +67,28 @@ func (s *Service) collect(ctx context.Context, tx store.Tx, account string) erro
 
 // restore lifts the restrictions that the accounts' debts no longer call for. Without any, it takes one statement.
 func (s *Service) restore(ctx context.Context, tx store.Tx, accounts []string) error {
+	return s.review(ctx, tx, accounts, false)
+}
+
+// restoreSettled is restore after money or a credit has arrived. A refund lifts no suspension: the service would be
+// charged again at once, and be in debt again.
+func (s *Service) restoreSettled(ctx context.Context, tx store.Tx, accounts []string) error {
+	return s.review(ctx, tx, accounts, true)
+}
+
+func (s *Service) review(ctx context.Context, tx store.Tx, accounts []string, settled bool) error {
 	if ctx.Value(collecting{}) != nil {
 		return nil
 	}
 	ids, err := db.Values[string](ctx, tx, "find restricted accounts", `SELECT DISTINCT account FROM collection_restrictions WHERE account = ANY($1::TEXT[])`, accounts)
 	if err != nil || len(ids) == 0 {
 		return err
+	}
+	if settled {
+		if _, err := db.Exec(ctx, tx, "note what settled a debt", `UPDATE collection_restrictions SET awaits_payment = $2
+			WHERE account = ANY($1::TEXT[]) AND pause <> ''`, ids, invoices.ByRefund(ctx)); err != nil {
+			return err
+		}
 	}
 	r, err := s.rules(ctx, tx)
 	if err != nil {
@@ -218,9 +234,10 @@ func (w *work) saveRestrictions(ctx context.Context) (err error) {
 		case r.none():
 			_, err = db.Exec(ctx, w.tx, "remove a restriction", `DELETE FROM collection_restrictions WHERE account = $1 AND subscription = $2`, r.Account, id)
 		default:
-			_, err = db.Exec(ctx, w.tx, "store a restriction", `INSERT INTO collection_restrictions (account, subscription, speed_kbps, pause, terminating)
-				VALUES ($1, $2, $3, $4, $5) ON CONFLICT (account, subscription) DO UPDATE
-				SET speed_kbps = excluded.speed_kbps, pause = excluded.pause, terminating = excluded.terminating`, r.Account, id, r.SpeedKbps, r.Pause, r.Terminating)
+			_, err = db.Exec(ctx, w.tx, "store a restriction", `INSERT INTO collection_restrictions (account, subscription, speed_kbps, pause, terminating, awaits_payment)
+				VALUES ($1, $2, $3, $4, $5, $6) ON CONFLICT (account, subscription) DO UPDATE
+				SET speed_kbps = excluded.speed_kbps, pause = excluded.pause, terminating = excluded.terminating, awaits_payment = excluded.awaits_payment`,
+				r.Account, id, r.SpeedKbps, r.Pause, r.Terminating, r.AwaitsPayment)
 		}
 		if err != nil {
 			return err

@@ -132,7 +132,7 @@ func (s *Service) load(ctx context.Context, tx store.Tx, r rules, ids []string) 
 }
 
 func (l *loader) readDebts(ctx context.Context, tx store.Tx) error {
-	rows, err := db.Rows[debt](ctx, tx, "read overdue invoices", `SELECT id, account, number, due_date AS due, open FROM invoices
+	rows, err := db.Rows[debt](ctx, tx, "read overdue invoices", `SELECT id, account, number, kind, due_date AS due, open FROM invoices
 		WHERE account = ANY($1::TEXT[]) AND open > 0 AND state <> 'draft' AND due_date <= $2::DATE ORDER BY due_date, created_at, id`, l.ids, l.today())
 	if err != nil || len(rows) == 0 {
 		return err
@@ -141,10 +141,36 @@ func (l *loader) readDebts(ctx context.Context, tx store.Tx) error {
 		v, d := &rows[i], l.debtors[rows[i].Account]
 		v.done, l.debts[v.ID], d.debts = map[string]time.Time{}, v, append(d.debts, v)
 	}
+	if err := l.readOwnServices(ctx, tx); err != nil {
+		return err
+	}
 	parts, err := invoices.Debts(ctx, tx, l.ids)
 	for _, part := range parts {
 		if v := l.debts[part.Invoice]; v != nil && part.Subscription != "" {
 			v.services = append(v.services, part.Subscription)
+		}
+	}
+	return err
+}
+
+// readOwnServices gives the items without lines, such as a chargeback, all services of their accounts.
+func (l *loader) readOwnServices(ctx context.Context, tx store.Tx) error {
+	var accounts []string
+	for _, v := range l.debts {
+		if !v.Kind.IsDocument() {
+			accounts = append(accounts, v.Account)
+		}
+	}
+	if len(accounts) == 0 {
+		return nil
+	}
+	rows, err := db.Rows[restriction](ctx, tx, "read debtors' services", `SELECT account, id AS subscription FROM subscriptions
+		WHERE account = ANY($1::TEXT[]) AND NOT terminated ORDER BY id`, accounts)
+	for _, r := range rows {
+		for _, v := range l.debtors[r.Account].debts {
+			if !v.Kind.IsDocument() {
+				v.services = append(v.services, r.Subscription)
+			}
 		}
 	}
 	return err
@@ -206,7 +232,7 @@ func (l *loader) readHolds(ctx context.Context, tx store.Tx) error {
 
 func (l *loader) readServices(ctx context.Context, tx store.Tx) error {
 	rows, err := db.Rows[restriction](ctx, tx, "read restrictions",
-		`SELECT account, subscription, speed_kbps, pause, terminating FROM collection_restrictions WHERE account = ANY($1::TEXT[])`, l.ids)
+		`SELECT account, subscription, speed_kbps, pause, terminating, awaits_payment FROM collection_restrictions WHERE account = ANY($1::TEXT[])`, l.ids)
 	if err != nil {
 		return err
 	}

@@ -33,9 +33,10 @@ type moment struct {
 
 func (m moment) today() time.Time { return invoices.Day(m.clock) }
 
-// debt is an open invoice or debit note that is due.
+// debt is an open item that is due.
 type debt struct {
 	ID, Account, Number string
+	Kind                invoices.Kind
 	Due                 time.Time
 	Open                money.Amount
 
@@ -54,6 +55,7 @@ type restriction struct {
 	SpeedKbps             int64
 	Pause                 string
 	Terminating           bool
+	AwaitsPayment         bool // the suspension's own refund has settled debt, which must not lift it
 }
 
 func (r restriction) none() bool { return r.SpeedKbps == 0 && r.Pause == "" && !r.Terminating }
@@ -124,6 +126,9 @@ func (d *debtor) next(v *debt, m moment) (upcoming, bool) {
 		if ran, ok := v.done[p.key(k)]; ok {
 			i, start = k+1, later(v.Due, ran.AddDate(0, 0, -p.Steps[k].Days))
 		}
+	}
+	for v.Kind == invoices.KindDeposit && i < len(p.Steps) && p.Steps[i].Action != Remind { // it is a security, and no charge
+		i++
 	}
 	if i == len(p.Steps) || p.Steps[i].Action.final() && v.disputed > 0 {
 		return upcoming{}, false
@@ -288,8 +293,8 @@ func (d *debtor) lift() []act {
 		if want.SpeedKbps == 0 {
 			kept.SpeedKbps, lifted.SpeedKbps = 0, r.SpeedKbps
 		}
-		if want.Pause == "" {
-			kept.Pause, lifted.Pause = "", r.Pause
+		if held := d.held(); want.Pause == "" && (!r.AwaitsPayment || !d.live[id] || held != "" && held != HeldByMinimum) {
+			kept.Pause, kept.AwaitsPayment, lifted.Pause = "", false, r.Pause
 		}
 		if !want.Terminating {
 			kept.Terminating = false

@@ -17,6 +17,7 @@ import (
 	"meridian/central/office/internal/tz"
 	"meridian/central/office/invoices"
 	"meridian/central/office/jobs"
+	"meridian/central/payments"
 	"meridian/central/store"
 )
 
@@ -35,8 +36,8 @@ type Service struct {
 func Register(env *feature.Env, c *customers.Service, inv *invoices.Service) *Service {
 	s := &Service{env: env, invoices: inv, customers: c, zone: tz.Of(env.Installation)}
 	s.routes()
-	inv.OnSettled(s.restore)
-	env.Core.Changes.Subscribe(s.observePromises)
+	inv.OnSettled(s.restoreSettled)
+	env.Core.Changes.Subscribe(s.observe)
 	c.Hold(customers.Holder{Name: "collection_holds", Export: s.exportHolds, Erase: eraseHolds})
 	env.Jobs.Schedule(jobs.Kind{Name: RunJob, Run: s.run}, jobs.Every(time.Hour))
 	env.Agenda.Add(agenda.Task{Name: "collect debts", Next: s.nextOpening})
@@ -52,15 +53,23 @@ func (s *Service) nextOpening(ctx context.Context, tx store.Tx) (time.Time, erro
 	return time.Date(r.clock.Year(), r.clock.Month(), r.clock.Day(), r.calendar.FromHour, 0, 0, 0, s.zone), nil
 }
 
-func (s *Service) observePromises(ctx context.Context, tx store.Tx, changes []observe.Change) error {
+// observe restores service after a promised payment, and after money that a suspension may be waiting for.
+func (s *Service) observe(ctx context.Context, tx store.Tx, changes []observe.Change) error {
+	var paid []string
 	for i := range changes {
-		if c := &changes[i]; c.Kind == observe.PromiseChanged && c.Amount > 0 {
+		switch c := &changes[i]; {
+		case c.Kind == observe.PromiseChanged && c.Amount > 0:
 			if err := s.restore(ctx, tx, []string{c.Account}); err != nil {
 				return err
 			}
+		case c.Kind == observe.PaymentReceived || c.Kind == observe.AdjustmentPosted && c.Action == string(payments.ManualCredit):
+			paid = append(paid, c.Account)
 		}
 	}
-	return nil
+	if len(paid) == 0 {
+		return nil
+	}
+	return s.restoreSettled(ctx, tx, paid)
 }
 
 // picked is a batch of accounts.

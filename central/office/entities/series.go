@@ -98,6 +98,16 @@ func AllSeries(ctx context.Context, tx store.Tx) ([]NumberSeries, error) {
 	return db.Rows[NumberSeries](ctx, tx, "list number series", `SELECT `+seriesColumns+` FROM number_series ORDER BY entity, id`)
 }
 
+// Confirmed reports whether every entity can take numbers of a kind, which after a restore needs a confirmation.
+func Confirmed(ctx context.Context, tx store.Tx, kind string) (bool, error) {
+	current, err := history(ctx, tx)
+	if err != nil {
+		return false, err
+	}
+	return db.Value[bool](ctx, tx, "find unconfirmed series", `SELECT NOT EXISTS (SELECT 1 FROM number_series
+		WHERE kind = $1 AND active AND history <> $2)`, kind, current)
+}
+
 func saveSeries(ctx context.Context, tx store.Tx, s NumberSeries) error {
 	_, err := db.Exec(ctx, tx, "save a number series", `INSERT INTO number_series (`+seriesColumns+`) VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10)
 		ON CONFLICT (entity, id) DO UPDATE SET active = excluded.active, prefix = excluded.prefix, digits = excluded.digits,

@@ -17,7 +17,7 @@ type accountRef struct {
 
 // Payable is what an account could be paid back.
 type Payable struct {
-	Amount   string         `doc:"The balance without credit and bonuses, rounded down." json:"amount"`
+	Amount   string         `doc:"The free credit, as far as it is money that came in. Rounded down." json:"amount"`
 	Currency money.Currency `json:"currency"`
 }
 

@@ -17,25 +17,38 @@ import (
 	"meridian/internal/money"
 )
 
-// Allocate compares the accounts' funds with what is allocated to their invoices, and allocates or releases the
+// Allocate compares the accounts' funds with what is allocated to their open items, and allocates or releases the
 // difference. It runs by itself with every payment, chargeback and adjustment.
 func (s *Service) Allocate(ctx context.Context, tx store.Tx, accounts []string) error {
-	return s.allocate(ctx, tx, accounts, true)
+	return s.allocate(ctx, tx, accounts, nil, true)
 }
 
-// allocate stops after one statement if nothing is open and the funds cannot have shrunk.
-func (s *Service) allocate(ctx context.Context, tx store.Tx, accounts []string, mayShrink bool) error {
-	p, err := readOpen(ctx, tx, accounts)
+// allocate stops after one statement if nothing is open or written off, and the funds cannot have shrunk. arrived has
+// the ids of new payments and returned deposits.
+func (s *Service) allocate(ctx context.Context, tx store.Tx, accounts []string, arrived map[string]bool, mayShrink bool) error {
+	var recovering []string
+	if len(arrived) > 0 {
+		recovering = accounts
+	}
+	p, err := readOpen(ctx, tx, accounts, recovering...)
 	if err != nil || len(p.docs) == 0 && !mayShrink {
 		return err
 	}
 	if err := p.readFunds(ctx, tx, accounts); err != nil {
 		return err
 	}
-	if err := p.solve(ctx, tx); err != nil {
+	for _, funds := range p.funds {
+		for _, f := range funds {
+			f.fresh = arrived[f.Source]
+		}
+	}
+	if err := s.solve(ctx, tx, p); err != nil {
 		return err
 	}
-	return s.save(ctx, tx, p, s.env.Now(), nil)
+	if err := s.save(ctx, tx, p, s.env.Now(), nil); err != nil || !mayShrink {
+		return err
+	}
+	return s.notifyOpen(ctx, tx, p)
 }
 
 // observe allocates in the transaction that changes an account's funds.
@@ -43,18 +56,32 @@ func (s *Service) observe(ctx context.Context, tx store.Tx, changes []observe.Ch
 	if ctx.Value(ownAdjustment{}) != nil {
 		return nil
 	}
-	var accounts []string
-	mayShrink := false
+	var accounts, imported []string
+	arrived, mayShrink := map[string]bool{}, false
 	for i := range changes {
-		c := &changes[i]
-		if !c.Imported && (c.Kind == observe.PaymentReceived || c.Kind == observe.PaymentReversed || c.Kind == observe.AdjustmentPosted) {
-			accounts, mayShrink = append(accounts, c.Account), mayShrink || c.Kind != observe.PaymentReceived
+		switch c := &changes[i]; {
+		case c.Imported && c.Kind == observe.SubscriptionCreated:
+			imported = append(imported, c.Account)
+		case c.Kind == observe.PaymentReceived:
+			accounts, arrived[c.Payment] = append(accounts, c.Account), true
+		case c.Kind == observe.PaymentReversed || c.Kind == observe.AdjustmentPosted:
+			if accounts, mayShrink = append(accounts, c.Account), true; c.Action == string(payments.DepositReleased) {
+				arrived[c.Movement] = true
+			}
 		}
+	}
+	if len(imported) > 0 {
+		debtors, err := db.Values[string](ctx, tx, "find imported debts", `SELECT DISTINCT account FROM claims
+			WHERE account = ANY($1::TEXT[]) AND kind = 'opening_debt'`, imported)
+		if err != nil {
+			return err
+		}
+		accounts, mayShrink = append(accounts, debtors...), true
 	}
 	if len(accounts) == 0 {
 		return nil
 	}
-	return s.allocate(ctx, tx, accounts, mayShrink)
+	return s.allocate(ctx, tx, accounts, arrived, mayShrink)
 }
 
 // ObserveMovements allocates after a region's bonuses, transfers, expiries and cash. It is a projection.MovementObserver.
@@ -65,11 +92,16 @@ func (s *Service) ObserveMovements(ctx context.Context, tx store.Tx, accounts []
 	return s.Allocate(ctx, tx, accounts)
 }
 
-// sweep is a step of the daily job that allocates what no observer saw: payments taken by a server of an earlier
+// sweep is a step of the daily job that allocates what no observer saw: debts and payments from a server of an earlier
 // version, and movements that arrived while the projections were rebuilt.
 func (s *Service) sweep(ctx context.Context, tx store.Tx, _ *jobs.Job, p *jobs.Progress) error {
 	const batch = 200
-	accounts, err := db.Values[string](ctx, tx, "list debtors", `SELECT DISTINCT account FROM invoices WHERE open > 0 AND account > $1 ORDER BY account LIMIT $2`, p.Checkpoint, batch)
+	accounts, err := db.Values[string](ctx, tx, "list debtors", `SELECT DISTINCT account FROM (
+		(SELECT DISTINCT account FROM invoices WHERE open > 0 AND account > $1 ORDER BY account LIMIT $2)
+		UNION ALL (SELECT DISTINCT account FROM claims AS c WHERE account > $1 AND kind IN ('opening_debt', 'migration_debit', 'deposit_held', 'chargeback')
+			AND (kind = 'chargeback' AND at_us <= `+sinceSQL+` OR kind <> 'chargeback' AND NOT EXISTS (SELECT 1 FROM invoice_shares AS s
+				WHERE s.account = c.account AND s.kind IN ('opening_debt', 'deposit'))) ORDER BY account LIMIT $2)
+		) AS u ORDER BY account LIMIT $2`, p.Checkpoint, batch)
 	if p.Finished = len(accounts) < batch; err != nil || len(accounts) == 0 {
 		return err
 	}
@@ -79,6 +111,9 @@ func (s *Service) sweep(ctx context.Context, tx store.Tx, _ *jobs.Job, p *jobs.P
 
 // save stores what a plan has changed, and emits its events after the given ones.
 func (s *Service) save(ctx context.Context, tx store.Tx, p *plan, now time.Time, emit []events.Event) error {
+	if err := insertItems(ctx, tx, p.items); err != nil {
+		return err
+	}
 	batch, n := s.env.NewID(), 0
 	c := columns[allocation]{rows: p.changes}
 	c.text("account", func(a allocation) string { return a.Account })
@@ -102,7 +137,7 @@ func (s *Service) save(ctx context.Context, tx store.Tx, p *plan, now time.Time,
 		if touched[id] || v.Credited != was.Credited {
 			changed = append(changed, v)
 		}
-		if kind := transition(&was, v); kind != "" {
+		if kind := transition(&was, v); kind != "" && v.Kind.IsDocument() {
 			e := v.event(kind)
 			e.Amount = v.Open
 			emit = append(emit, e)
@@ -111,7 +146,7 @@ func (s *Service) save(ctx context.Context, tx store.Tx, p *plan, now time.Time,
 	if err := updateOpen(ctx, tx, changed); err != nil {
 		return err
 	}
-	if err := s.adjust(ctx, tx, p.transfers(batch)); err != nil {
+	if err := s.adjust(ctx, tx, append(p.transfers(batch), p.reversals(batch)...)); err != nil {
 		return err
 	}
 	if err := s.notifySettled(ctx, tx, changed); err != nil || len(emit) == 0 {

@@ -11,7 +11,7 @@ import (
 	"meridian/internal/money"
 )
 
-// Debt is what is open of one invoice or debit note for one subscription. Subscription is empty for lines without one.
+// Debt is what is open of one item for one subscription. Subscription is empty for lines without one.
 type Debt struct {
 	Invoice, Number       string
 	Due                   time.Time
@@ -20,7 +20,7 @@ type Debt struct {
 	Open                  money.Amount
 }
 
-// Debts lists what is open on the documents that the accounts have a share in or pay, oldest first. What is open of a
+// Debts lists what is open on the items that the accounts have a share in or pay, oldest first. What is open of a
 // share is divided among its subscriptions in proportion to their lines.
 func Debts(ctx context.Context, tx store.Tx, accounts []string) ([]Debt, error) {
 	p, err := readOpen(ctx, tx, accounts)
@@ -46,7 +46,10 @@ func Debts(ctx context.Context, tx store.Tx, accounts []string) ([]Debt, error) 
 		unit := v.Currency.MinorUnit()
 		for _, share := range v.Shares {
 			sums := byShare[[2]string{v.ID, share.Account}]
-			for i, open := range spread(floor(share.Open, unit), db.Column(sums, func(r sumOfLines) money.Amount { return r.Total }), unit) {
+			if !v.Kind.IsDocument() {
+				sums = []sumOfLines{{Total: v.Total}}
+			}
+			for i, open := range Spread(floor(share.Open, unit), db.Column(sums, func(r sumOfLines) money.Amount { return r.Total }), unit) {
 				if open > 0 {
 					out = append(out, Debt{v.ID, v.Number, v.Due, share.Account, sums[i].Subscription, v.Currency, open})
 				}

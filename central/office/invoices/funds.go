@@ -12,15 +12,23 @@ import (
 )
 
 // fundRows lists the funds of the accounts $1. It leaves out the movements that this package makes for documents, whose
-// shares count in their place, and manual charges and credits, which become invoice lines.
+// shares count in their place, and manual charges and credits, which become invoice lines. An open item that is no
+// document gives its total back to the fund whose debt it stands for.
 const fundRows = `
 	SELECT account, 'payment' AS kind, id AS source, amount, at_us AS at, key, reference FROM payments WHERE account = ANY($1::TEXT[])
-	UNION ALL SELECT account, CASE kind WHEN 'chargeback' THEN 'payment' ELSE 'old_debt' END, payment, -amount, 0, '', '' FROM claims
-		WHERE account = ANY($1::TEXT[]) AND kind IN ('chargeback', 'opening_debt')
-	UNION ALL SELECT account, CASE WHEN kind = 'write_off' THEN kind WHEN kind = 'payout' OR amount > 0 AND kind <> 'deposit_released' THEN 'other' ELSE 'old_debt' END,
-			CASE kind WHEN 'write_off' THEN id ELSE '' END, amount, at_us, key, '' FROM centre_movements
-		WHERE account = ANY($1::TEXT[]) AND (kind IN ('write_off', 'payout', 'late_fee', 'migration_credit', 'migration_debit', 'deposit_held', 'deposit_released')
-			OR kind IN ('invoice_tax', 'debit_note', 'credit_note') AND key NOT LIKE 'invoice/%')
+	UNION ALL SELECT account, 'payment', payment, -amount, 0, '', '' FROM claims WHERE account = ANY($1::TEXT[]) AND kind = 'chargeback'
+	UNION ALL SELECT account, 'owed', kind, -amount, at_us, '', '' FROM claims WHERE account = ANY($1::TEXT[]) AND kind = 'opening_debt'
+	UNION ALL SELECT account,
+			CASE kind WHEN 'write_off' THEN kind WHEN 'write_off_reversed' THEN 'write_off' WHEN 'deposit_released' THEN 'deposit'
+				WHEN 'deposit_held' THEN 'owed' WHEN 'migration_debit' THEN 'owed' ELSE 'other' END,
+			CASE kind WHEN 'write_off' THEN id WHEN 'write_off_reversed' THEN split_part(key, '/', 3) WHEN 'deposit_released' THEN id
+				WHEN 'deposit_held' THEN 'deposit' WHEN 'migration_debit' THEN 'opening_debt' ELSE '' END,
+			amount, CASE kind WHEN 'write_off_reversed' THEN 0 ELSE at_us END, CASE kind WHEN 'write_off' THEN key ELSE '' END, ''
+		FROM centre_movements WHERE account = ANY($1::TEXT[])
+			AND (kind IN ('write_off', 'write_off_reversed', 'payout', 'late_fee', 'migration_credit', 'migration_debit', 'deposit_held', 'deposit_released')
+				OR kind IN ('invoice_tax', 'debit_note', 'credit_note') AND key NOT LIKE 'invoice/%')
+	UNION ALL SELECT account, 'owed', kind, total, 0, '', '' FROM invoice_shares WHERE account = ANY($1::TEXT[]) AND kind IN ('opening_debt', 'deposit')
+	UNION ALL SELECT account, 'other', '', total, 0, '', '' FROM invoice_shares WHERE account = ANY($1::TEXT[]) AND kind IN ('chargeback', 'other_debt')
 	UNION ALL SELECT m.account, 'other', '', m.amount, 9223372036854775807, '', '' FROM daily_movements AS m
 		WHERE m.account = ANY($1::TEXT[]) AND m.currency = (SELECT a.currency FROM accounts AS a WHERE a.id = m.account)
 	UNION ALL SELECT l.account, 'other', '', -l.amount, 0, '', '' FROM lapses AS l
@@ -42,13 +50,15 @@ func (p *plan) readFunds(ctx context.Context, tx store.Tx, accounts []string) er
 	return err
 }
 
-// openIDs selects the documents in which the accounts $1 owe something, or which they pay.
+// openIDs selects the items in which the accounts $1 owe something, or which they pay.
 const openIDs = `SELECT invoice FROM invoice_shares WHERE account = ANY($1::TEXT[]) AND open > 0
 	UNION SELECT id FROM invoices WHERE account = ANY($1::TEXT[]) AND open > 0`
 
-// readOpen starts a plan with the accounts' open documents. Without any, it takes one statement.
-func readOpen(ctx context.Context, tx store.Tx, accounts []string) (*plan, error) {
-	ids, err := db.Values[string](ctx, tx, "find open invoices", openIDs, accounts)
+// readOpen starts a plan with the accounts' open items, and the written-off ones of the accounts in recovering. Without
+// any, it takes one statement.
+func readOpen(ctx context.Context, tx store.Tx, accounts []string, recovering ...string) (*plan, error) {
+	ids, err := db.Values[string](ctx, tx, "find open invoices", openIDs+`
+		UNION SELECT id FROM invoices WHERE account = ANY($2::TEXT[]) AND written_off > 0`, accounts, append([]string{}, recovering...))
 	if err != nil {
 		return nil, err
 	}
@@ -93,16 +103,16 @@ func (p *plan) readCorrected(ctx context.Context, tx store.Tx, docs []*Invoice) 
 	return nil
 }
 
-// isDebt reports whether the document is one that the customer must pay.
+// isDebt reports whether the customer must pay it.
 func (v *Invoice) isDebt() bool {
-	return v.State != Draft && (v.Kind == KindInvoice || v.Kind == KindDebitNote)
+	return v.State != Draft && v.Kind != KindCreditNote && v.Kind != KindProForma
 }
 
-// solve reads the allocations that may have to be released, and runs the plan.
-func (p *plan) solve(ctx context.Context, tx store.Tx) error {
-	if accounts := p.mayRelease(); len(accounts) > 0 {
+// solve reads what the plan needs to release allocations and to open items, if it may have to, and runs it.
+func (s *Service) solve(ctx context.Context, tx store.Tx, p *plan) error {
+	if accounts := p.unsettled(); len(accounts) > 0 {
 		held, err := db.Rows[allocation](ctx, tx, "read allocations", `SELECT account, kind, source, invoice, debtor, sum(amount)::INT8 AS amount
-			FROM invoice_allocations WHERE account = ANY($1::TEXT[]) AND kind IN ('payment', 'other')
+			FROM invoice_allocations WHERE account = ANY($1::TEXT[]) AND kind <> 'credit'
 			GROUP BY account, kind, source, invoice, debtor HAVING sum(amount) > 0 ORDER BY account, kind, source, invoice, debtor`, accounts)
 		if err != nil {
 			return err
@@ -116,24 +126,39 @@ func (p *plan) solve(ctx context.Context, tx store.Tx) error {
 		if p.frozen, err = projection.Rebuilding(ctx, tx); err != nil {
 			return err
 		}
-		if err := p.readRefunds(ctx, tx, accounts); err != nil {
+		if err := s.readPositions(ctx, tx, p, accounts); err != nil {
 			return err
 		}
 	}
+	p.newItem = s.newItem
 	p.run()
 	return nil
 }
 
-// readRefunds finds the accounts whose unbilled refunds and credits exceed their unbilled charges.
-func (p *plan) readRefunds(ctx context.Context, tx store.Tx, accounts []string) error {
-	rows, err := db.Rows[allocation](ctx, tx, "read unbilled refunds", `SELECT account, (-sum(amount))::INT8 AS amount FROM (
-		SELECT c.account, c.amount FROM daily_charges AS c
-			WHERE c.account = ANY($1::TEXT[]) AND c.invoice = '' AND c.currency = (SELECT a.currency FROM accounts AS a WHERE a.id = c.account)
-		UNION ALL SELECT account, amount FROM adjustments WHERE account = ANY($1::TEXT[]) AND invoice = '' AND kind IN ('manual_charge', 'manual_credit')
-		) AS u GROUP BY account HAVING sum(amount) < 0`, accounts)
-	p.refunds = make(map[string]money.Amount, len(rows))
+// position is what a plan knows of an account besides its funds and items.
+type position struct {
+	Account           string
+	Currency          money.Currency
+	Unbilled          money.Amount // charges less refunds and credits
+	Served, Reversals bool         // it has a service that is not terminated; it has had a chargeback
+	Since             int64        // see money_rules
+	balance           money.Amount
+}
+
+func (s *Service) readPositions(ctx context.Context, tx store.Tx, p *plan, accounts []string) error {
+	rows, err := db.Rows[position](ctx, tx, "read accounts' positions", `SELECT a.id AS account, a.currency,
+			(coalesce((SELECT sum(amount) FROM daily_charges WHERE account = a.id AND invoice = '' AND currency = a.currency), 0)
+				+ coalesce((SELECT sum(amount) FROM adjustments WHERE account = a.id AND invoice = '' AND kind <> 'write_off'), 0))::INT8 AS unbilled,
+			EXISTS (SELECT 1 FROM subscriptions WHERE account = a.id AND NOT terminated) AS served,
+			EXISTS (SELECT 1 FROM claims WHERE account = a.id AND kind = 'chargeback') AS reversals, `+sinceSQL+` AS since
+		FROM accounts AS a WHERE a.id = ANY($1::TEXT[])`, accounts)
+	if err != nil {
+		return err
+	}
+	balances, err := s.env.Core.Payments.BalancesTx(ctx, tx, accounts)
 	for _, r := range rows {
-		p.refunds[r.Account] = r.Amount
+		r.balance = balances[r.Account].Balance
+		p.positions[r.Account] = r
 	}
 	return err
 }

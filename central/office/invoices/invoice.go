@@ -26,6 +26,21 @@ const (
 	KindProForma   Kind = entities.ProForma // asks for a prepayment; it is no debt and posts no tax
 )
 
+// Kinds of open items that are no documents. They have a total, a due date and a number to pay with, but no lines and no
+// tax, and are never printed or listed among the documents.
+const (
+	KindChargeback  Kind = "chargeback"   // money that had left the account when its payment was reversed
+	KindOpeningDebt Kind = "opening_debt" // brought from another billing system
+	KindDeposit     Kind = "deposit"
+	KindOtherDebt   Kind = "other_debt" // such as credit that was transferred to another account
+)
+
+// DocumentSQL is the condition on a column kind, of invoices or invoice_shares, that leaves out those open items.
+const DocumentSQL = `kind IN ('invoice', 'credit_note', 'debit_note', 'pro_forma')`
+
+// IsDocument reports whether the kind is one of the four that are issued and printed.
+func (k Kind) IsDocument() bool { return itemPrefixes[k] == "" }
+
 // State says how far a document is settled. A credit note or pro-forma stays Issued.
 type State string
 
@@ -178,6 +193,8 @@ type Line struct {
 
 	// Compute sets these. They add up to the invoice's Net and Tax.
 	Net, Tax money.Amount
+
+	most *remainder // on a credit note: what is left of the invoice's line, which bounds Net and Tax
 }
 
 // Tax is the sum of one rate.

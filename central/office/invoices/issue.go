@@ -88,7 +88,7 @@ func (s *Service) Issue(ctx context.Context, tx store.Tx, docs []*Invoice) error
 	for _, v := range docs {
 		p.add(v)
 	}
-	if err := p.solve(ctx, tx); err != nil {
+	if err := s.solve(ctx, tx, p); err != nil {
 		return err
 	}
 	issued := make([]events.Event, len(docs))
@@ -105,7 +105,10 @@ func (s *Service) Issue(ctx context.Context, tx store.Tx, docs []*Invoice) error
 	if err := s.book(ctx, tx, docs); err != nil {
 		return err
 	}
-	return s.save(ctx, tx, p, docs[0].CreatedAt, issued)
+	if err := s.save(ctx, tx, p, docs[0].CreatedAt, issued); err != nil {
+		return err
+	}
+	return s.notifyOpen(ctx, tx, p)
 }
 
 func (v *Invoice) event(kind events.Kind) events.Event {

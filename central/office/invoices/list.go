@@ -34,7 +34,9 @@ type invoiceFilter struct {
 // conditions builds a WHERE clause on invoices AS i.
 func (f *invoiceFilter) conditions(user access.Principal, today time.Time) (*clause.Where, error) {
 	c := &clause.Where{}
-	c.Filter(`i.id = ?`, f.id)
+	if c.Filter(`i.id = ?`, f.id); f.id == "" {
+		c.And(`i.` + DocumentSQL)
+	}
 	c.Filter(`i.corrects = ?`, f.corrects)
 	c.Filter(`i.id IN (SELECT invoice FROM invoice_shares WHERE account = ?)`, f.Account)
 	c.Filter(`i.customer = ?`, f.buyer)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"meridian/central/fault"
 	"meridian/central/office/db"
@@ -28,7 +29,7 @@ type LineCredit struct {
 
 // Creditable is how much of a document can still be credited.
 func (v *Invoice) Creditable() money.Amount {
-	if !v.isDebt() {
+	if !v.isDebt() || !v.Kind.IsDocument() {
 		return 0
 	}
 	return max(v.Total-v.Credited-v.WrittenOff, 0)
@@ -57,32 +58,16 @@ func CreditNote(ctx context.Context, tx store.Tx, v *Invoice, c Credit) (*Invoic
 	return v.creditNote(left, c)
 }
 
-// linesLeft returns what earlier credit notes have left of each line, with tax.
-func linesLeft(ctx context.Context, tx store.Tx, v *Invoice) ([]money.Amount, error) {
-	left := db.Column(v.Lines, func(l Line) money.Amount { return l.Net + l.Tax })
-	if v.Credited == 0 {
-		return left, nil
-	}
-	credited, err := db.Rows[Line](ctx, tx, "read credited lines", `SELECT l.corrects, l.net, l.tax FROM invoice_shares AS s
-		JOIN invoices AS i ON i.id = s.invoice JOIN invoice_lines AS l ON l.invoice = i.id
-		WHERE s.account = $1 AND i.corrects = $2 AND i.kind = 'credit_note' AND i.state <> 'draft'`, v.Account, v.ID)
-	for i := range credited {
-		if l := &credited[i]; l.Corrects >= 1 && l.Corrects <= len(left) {
-			left[l.Corrects-1] += l.Net + l.Tax
-		}
-	}
-	return left, err
-}
-
-func (v *Invoice) creditNote(left []money.Amount, c Credit) (*Invoice, error) {
-	if !v.isDebt() {
+func (v *Invoice) creditNote(rest remainders, c Credit) (*Invoice, error) {
+	if !v.isDebt() || !v.Kind.IsDocument() {
 		return nil, errNoDebt(v)
 	}
-	amounts, err := v.creditAmounts(left, c)
+	left := db.Column(rest, remainder.gross)
+	amounts, err := v.creditAmounts(left, rest.creditable(v), c)
 	if err != nil {
 		return nil, err
 	}
-	mirror := v.Credited == 0 && slices.Equal(amounts, left)
+	mirror := v.Credited == 0 && sum(left) == v.Total && slices.Equal(amounts, left)
 	note := v.note(KindCreditNote, c.Reason)
 	for i, l := range v.Lines {
 		switch {
@@ -90,6 +75,7 @@ func (v *Invoice) creditNote(left []money.Amount, c Credit) (*Invoice, error) {
 			l.Amount, l.Discount = -l.Amount, -l.Discount
 		case amounts[i] != 0: // priced with tax, so that the note's total is exactly what was asked for
 			l.Amount, l.NetPrice, l.Quantity, l.Unit, l.Discount = -amounts[i], false, 0, UnitPiece, 0
+			l.most = &rest[i]
 		default:
 			continue
 		}
@@ -99,23 +85,57 @@ func (v *Invoice) creditNote(left []money.Amount, c Credit) (*Invoice, error) {
 	return note, note.Compute()
 }
 
+// CreditFees credits up to an amount of an account's invoiced fees for the day of an instant, and returns the rest.
+func (s *Service) CreditFees(ctx context.Context, tx store.Tx, account string, at time.Time, amount money.Amount, reason string) (money.Amount, error) {
+	fees, err := db.Rows[struct {
+		Invoice string
+		N       int
+	}](ctx, tx, "find invoiced fees", `SELECT l.invoice, l.n FROM invoice_shares AS s JOIN invoice_lines AS l ON l.invoice = s.invoice AND l.account = s.account
+		WHERE s.account = $1 AND s.kind = 'invoice' AND s.issued_at IS NOT NULL AND l.kind = 'fee' AND $2::DATE BETWEEN l.period_from AND l.period_to
+		ORDER BY s.issued_at DESC, l.amount DESC, l.n`, account, Day(at.In(s.zone)))
+	if err != nil {
+		return 0, err
+	}
+	for _, fee := range fees {
+		v, err := s.Load(ctx, tx, fee.Invoice)
+		if err != nil {
+			return 0, err
+		}
+		left, err := LineLeft(ctx, tx, v, fee.N)
+		if err != nil {
+			return 0, err
+		}
+		if left = min(left, amount); left == 0 {
+			continue
+		}
+		note, err := CreditNote(ctx, tx, v, Credit{Reason: reason, Lines: []LineCredit{{fee.N, left}}})
+		if err != nil {
+			return 0, err
+		}
+		if err := s.Issue(ctx, tx, []*Invoice{note}); err != nil {
+			return 0, err
+		}
+		amount -= left
+	}
+	return amount, nil
+}
+
 // creditAmounts returns what to credit of each line.
-func (v *Invoice) creditAmounts(left []money.Amount, c Credit) ([]money.Amount, error) {
-	most := v.Creditable()
+func (v *Invoice) creditAmounts(left []money.Amount, most money.Amount, c Credit) ([]money.Amount, error) {
 	switch {
 	case most == 0:
-		return nil, fault.New(fault.Conflict, "id", v.ID, "nothing is left to credit on this document", "see its credit notes and write-offs")
+		return nil, fault.New(fault.Conflict, "id", v.ID, "nothing is left to credit on this document", "see its credit notes, refunds and write-offs")
 	case c.Amount != 0 && len(c.Lines) > 0:
 		return nil, fault.Bad("amount", c.Amount.String(), "amount and lines exclude each other", "give one of them")
 	case len(c.Lines) == 0 && (c.Amount == 0 || c.Amount == most) && sum(left) == most:
 		return left, nil
 	case len(c.Lines) == 0 && c.Amount == 0:
-		return spread(most, left, v.Currency.MinorUnit()), nil
+		return Spread(most, left, v.Currency.MinorUnit()), nil
 	case len(c.Lines) == 0:
 		if err := v.checkAmount("amount", c.Amount, most); err != nil {
 			return nil, err
 		}
-		return spread(c.Amount, left, v.Currency.MinorUnit()), nil
+		return Spread(c.Amount, left, v.Currency.MinorUnit()), nil
 	}
 	amounts := make([]money.Amount, len(left))
 	for i, l := range c.Lines {
@@ -152,8 +172,8 @@ func sum(amounts []money.Amount) (total money.Amount) {
 	return total
 }
 
-// spread divides an amount among the positive weights, in whole units that add up to it.
-func spread(amount money.Amount, weights []money.Amount, unit money.Amount) []money.Amount {
+// Spread divides an amount among the positive weights, in whole units that add up to it.
+func Spread(amount money.Amount, weights []money.Amount, unit money.Amount) []money.Amount {
 	out := make([]money.Amount, len(weights))
 	var all, running, given money.Amount
 	for _, w := range weights {
@@ -212,6 +232,9 @@ func (s *Service) owed(ctx context.Context, tx store.Tx, v *Invoice) ([]money.Am
 func (s *Service) WriteOff(ctx context.Context, tx store.Tx, v *Invoice, amount money.Amount, reason string) (money.Amount, error) {
 	if v.Open <= 0 {
 		return 0, errNothingOpen(v)
+	}
+	if v.Kind == KindDeposit {
+		return 0, fault.New(fault.Conflict, "id", v.ID, "a deposit cannot be written off", "end the rental as returned or lost")
 	}
 	owed, err := s.owed(ctx, tx, v)
 	if err != nil {

@@ -46,6 +46,11 @@ func accountsOf(docs []*Invoice) []string {
 	return slices.Compact(ids)
 }
 
+// CheckParties returns the error that issuing a computed document would meet on reading its seller and buyer.
+func (s *Service) CheckParties(ctx context.Context, tx store.Tx, v *Invoice) error {
+	return s.setParties(ctx, tx, []*Invoice{v})
+}
+
 // setParties copies the present seller, buyer and account numbers into the documents.
 func (s *Service) setParties(ctx context.Context, tx store.Tx, docs []*Invoice) error {
 	accounts, err := readAccounts(ctx, tx, accountsOf(docs))

@@ -14,9 +14,10 @@ import (
 const (
 	fundPayment  = "payment"   // a payment, opening balance or transfer, less its chargebacks
 	fundCredit   = "credit"    // a negative share of a document
-	fundWriteOff = "write_off" // of one invoice or of the account
+	fundWriteOff = "write_off" // of one invoice or of the account, less what was reversed
+	fundDeposit  = "deposit"   // a deposit that was returned
 	fundOther    = "other"     // the sum of bonuses, cash taken in a region, payouts, transfers out and expiries
-	fundOldDebt  = "old_debt"  // negative: debt that is on no document, such as an imported one or a deposit
+	fundOwed     = "owed"      // negative: debt that is no open item yet; its source is the item's Kind
 )
 
 // fund is a source of money on an account.
@@ -29,6 +30,7 @@ type fund struct {
 
 	usable money.Amount // Free, less the account's negative funds
 	redo   bool         // a payment whose allocations are all released first
+	fresh  bool         // it has just arrived or been assigned, so it may pay a debt that was written off
 }
 
 // allocation is money of a fund that settles the debtor's share of an invoice.
@@ -40,17 +42,22 @@ type allocation struct {
 
 // plan allocates the funds of some accounts in memory. It does no I/O.
 type plan struct {
-	funds   map[string][]*fund       // by account; may lack those that are exactly allocated
-	docs    map[string]*Invoice      // the open ones, and those that held refers to
-	before  map[string]Invoice       // stored documents as they were read
-	held    map[string][]*allocation // by funding account; only for the accounts that mayRelease names
-	refunds map[string]money.Amount  // unbilled credit, by account; like held
-	frozen  bool                     // the regions' movements are incomplete, so a shortfall proves nothing
-	changes []allocation             // negative for a release
+	funds     map[string][]*fund       // by account; may lack those that are exactly allocated
+	docs      map[string]*Invoice      // the open ones, and those that held refers to
+	before    map[string]Invoice       // stored documents as they were read
+	held      map[string][]*allocation // by funding account; only for the accounts that unsettled names
+	positions map[string]position      // like held
+	frozen    bool                     // the regions' movements are incomplete, so a shortfall proves nothing
+	newItem   func(a position, kind Kind, amount money.Amount, at int64) *Invoice
+
+	changes  []allocation // negative for a release
+	items    []*Invoice   // the open items that it has added
+	reversed []allocation // of write-offs
 }
 
 func newPlan() *plan {
-	return &plan{funds: map[string][]*fund{}, docs: map[string]*Invoice{}, before: map[string]Invoice{}, held: map[string][]*allocation{}}
+	return &plan{funds: map[string][]*fund{}, docs: map[string]*Invoice{}, before: map[string]Invoice{},
+		held: map[string][]*allocation{}, positions: map[string]position{}}
 }
 
 // add enters a document that is being issued: its positive shares are debts, and its negative ones funds.
@@ -70,22 +77,33 @@ func (p *plan) add(v *Invoice) {
 	}
 }
 
-// free is what an account has not allocated, without its old debt. It is negative after money has left the account.
+// fund returns one of an account's funds, and adds it if it was exactly allocated.
+func (p *plan) fund(account, kind, source string) *fund {
+	i := slices.IndexFunc(p.funds[account], func(f *fund) bool { return f.Kind == kind && f.Source == source })
+	if i < 0 {
+		i, p.funds[account] = len(p.funds[account]), append(p.funds[account], &fund{Account: account, Kind: kind, Source: source})
+	}
+	return p.funds[account][i]
+}
+
+// free is what an account has not allocated. It is negative after money has left the account.
 func (p *plan) free(account string) (sum money.Amount) {
 	for _, f := range p.funds[account] {
-		if f.Kind != fundOldDebt {
-			sum += f.Free
-		}
+		sum += f.Free
 	}
 	return sum
 }
 
-// mayRelease lists the accounts whose existing allocations run needs.
-func (p *plan) mayRelease() (accounts []string) {
+// unsettled lists the accounts for which run needs more than the funds and the open items.
+func (p *plan) unsettled() (accounts []string) {
+	writtenOff := map[string]bool{}
+	for _, v := range p.docs {
+		writtenOff[v.Account] = writtenOff[v.Account] || v.WrittenOff > 0
+	}
 	for account, funds := range p.funds {
 		need := false
 		for _, f := range funds {
-			need = need || f.Kind == fundPayment && f.Free < 0 || f.redo
+			need = need || f.Free < 0 && f.Kind != fundOther || f.redo || f.Kind == fundWriteOff || f.fresh && writtenOff[account]
 			if v := p.docs[f.Target]; v != nil && f.Kind == fundCredit && p.docs[f.Source] != nil {
 				need, accounts = true, append(accounts, v.Account)
 			}
@@ -98,41 +116,61 @@ func (p *plan) mayRelease() (accounts []string) {
 	return slices.Compact(accounts)
 }
 
+// oldestFirst is the order in which items are settled: by due date, and deposits last.
 func oldestFirst(a, b *Invoice) int {
-	return cmp.Or(a.Date.Compare(b.Date), a.CreatedAt.Compare(b.CreatedAt), cmp.Compare(a.Seq, b.Seq), cmp.Compare(a.ID, b.ID))
+	last := func(v *Invoice) int {
+		if v.Kind == KindDeposit {
+			return 1
+		}
+		return 0
+	}
+	return cmp.Or(last(a)-last(b), a.Due.Compare(b.Due), a.CreatedAt.Compare(b.CreatedAt), cmp.Compare(a.Seq, b.Seq), cmp.Compare(a.ID, b.ID))
 }
 
-// run releases what the funds no longer cover, and allocates what is free: first to the invoices that the funds name,
-// then to the oldest. A branch's own funds go before those of the account that pays for it.
+// run releases what the funds no longer cover, makes an open item of each debt, and allocates what is free: first to the
+// items that the funds name, then to the oldest. A branch's own funds go before those of the account that pays for it.
 func (p *plan) run() {
-	accounts := slices.Sorted(maps.Keys(p.funds))
+	for _, held := range p.held {
+		slices.SortStableFunc(held, func(a, b *allocation) int { return oldestFirst(p.docs[b.Invoice], p.docs[a.Invoice]) })
+	}
+	for _, account := range slices.Sorted(maps.Keys(p.funds)) {
+		for _, f := range p.funds[account] {
+			if f.Kind == fundOwed {
+				p.itemise(f, Kind(f.Source), -f.Free, f.At)
+			}
+		}
+		p.applyCorrections(account)
+	}
+	accounts := slices.Sorted(maps.Keys(p.funds)) // a release may have freed another account's funds
+	for _, account := range accounts {
+		p.coverShortfall(account)
+	}
 	debts := map[string][]*Invoice{} // what an account may pay, oldest first
 	for _, v := range slices.SortedFunc(maps.Values(p.docs), oldestFirst) {
 		for i := range v.Shares {
 			debts[v.Shares[i].Account] = append(debts[v.Shares[i].Account], v)
 		}
 	}
-	for _, held := range p.held {
-		slices.SortStableFunc(held, func(a, b *allocation) int { return oldestFirst(p.docs[b.Invoice], p.docs[a.Invoice]) })
-	}
-	for _, account := range accounts {
-		p.applyCorrections(account)
-	}
-	accounts = slices.Sorted(maps.Keys(p.funds)) // a release may have freed another account's funds
 	for _, account := range accounts {
 		p.payNamed(account, debts[account])
 	}
-	for _, forOthers := range []bool{false, true} {
-		for _, account := range accounts {
-			for _, v := range debts[account] {
-				if forOthers != (v.Account == account && len(v.Shares) > 1) {
-					continue
-				}
-				for _, f := range p.funds[account] {
-					p.pay(f, v, forOthers)
+	for _, deposits := range []bool{false, true} {
+		for _, forOthers := range []bool{false, true} {
+			for _, account := range accounts {
+				for _, v := range debts[account] {
+					if deposits != (v.Kind == KindDeposit) || forOthers != (v.Account == account && len(v.Shares) > 1) {
+						continue
+					}
+					for _, f := range p.funds[account] {
+						p.pay(f, v, forOthers)
+					}
 				}
 			}
 		}
+	}
+	for _, account := range accounts {
+		p.recoverUnnamed(account, debts[account])
+		p.reverseSurplus(account)
 	}
 	for _, v := range p.docs {
 		v.restate()
@@ -163,49 +201,45 @@ func (p *plan) applyCorrections(account string) {
 			continue
 		}
 		p.pay(f, target, false)
-		if own != nil { // a new credit note takes the place of payments, which become free
-			for _, payer := range []string{account, target.Account} {
-				p.release(payer, f.usable, func(a *allocation) bool { return a.Invoice == target.ID && a.Debtor == account })
-				p.pay(f, target, false)
+		if own != nil { // a new credit note takes the place of write-offs, and then of payments, which become free
+			for _, writeOffs := range []bool{true, false} {
+				for _, payer := range []string{account, target.Account} {
+					p.release(payer, f.usable, func(a *allocation) bool {
+						return a.Invoice == target.ID && a.Debtor == account && writeOffs == (a.Kind == fundWriteOff)
+					})
+					p.pay(f, target, false)
+				}
 			}
 		}
 		p.pay(f, target, true)
 	}
 }
 
-// payNamed sets what each fund can give, and lets payments pay the invoices that they name. Money that has left the
-// account is not usable. Old debt is older than any invoice, so it takes what no name has claimed.
+// payNamed sets what each fund can give, and lets funds pay the items that they name. A returned deposit names the
+// deposits. Money that has left the account is not usable.
 func (p *plan) payNamed(account string, debts []*Invoice) {
-	var gone, oldDebt money.Amount
-	// A refund can be paid out or transferred before its credit note is issued. That takes nothing from paid invoices.
-	if short := -p.free(account) - p.refunds[account]; short > 0 && !p.frozen {
-		p.release(account, short, func(*allocation) bool { return true })
-	}
+	var gone money.Amount
 	funds := p.funds[account]
 	slices.SortStableFunc(funds, func(a, b *fund) int { return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Source, b.Source)) })
 	for _, f := range funds {
-		if f.usable = max(f.Free, 0); f.Kind == fundOldDebt {
-			oldDebt -= f.Free
-		} else {
-			gone -= min(f.Free, 0)
+		gone -= min(f.Free, 0)
+	}
+	for _, f := range funds {
+		if f.usable = max(f.Free, 0); f.Kind != fundWriteOff {
+			part := min(f.usable, gone)
+			f.usable, gone = f.usable-part, gone-part
 		}
 	}
-	withhold(funds, gone)
 	for _, f := range funds {
 		for _, v := range debts {
-			if f.Kind == fundPayment && (f.Target == v.ID || f.Target == "" && mentions(f.Reference, v.Number)) {
+			switch {
+			case f.Kind == fundDeposit && v.Kind == KindDeposit:
+				p.pay(f, v, false)
+			case f.Kind == fundPayment && (f.Target == v.ID || f.Target == "" && mentions(f.Reference, v.Number)):
 				p.pay(f, v, true)
+				p.recover(f, v, f.usable)
 			}
 		}
-	}
-	withhold(funds, oldDebt)
-}
-
-// withhold makes an amount of the oldest funds unusable.
-func withhold(funds []*fund, amount money.Amount) {
-	for _, f := range funds {
-		part := min(f.usable, amount)
-		f.usable, amount = f.usable-part, amount-part
 	}
 }
 
@@ -225,7 +259,7 @@ func mentions(reference, number string) bool {
 // pay settles the fund's own account's share of a document, and then the other shares if forOthers is set.
 func (p *plan) pay(f *fund, v *Invoice, forOthers bool) {
 	for _, own := range []bool{true, false} {
-		if f.usable <= 0 || !own && !forOthers {
+		if f.usable <= 0 || !own && !forOthers || f.Kind == fundWriteOff && v.Kind == KindDeposit {
 			return
 		}
 		for i := range v.Shares {
@@ -241,7 +275,8 @@ func (p *plan) pay(f *fund, v *Invoice, forOthers bool) {
 	}
 }
 
-// release takes back up to an amount of an account's matching allocations, from the newest invoice on.
+// release takes back up to an amount of an account's matching allocations, from the newest item on. Money becomes free,
+// and a write-off is reversed.
 func (p *plan) release(account string, amount money.Amount, matches func(*allocation) bool) {
 	for _, a := range p.held[account] {
 		part := min(amount, a.Amount)
@@ -251,11 +286,12 @@ func (p *plan) release(account string, amount money.Amount, matches func(*alloca
 		a.Amount, amount = a.Amount-part, amount-part
 		shares := p.docs[a.Invoice].Shares
 		shares[slices.IndexFunc(shares, func(s Share) bool { return s.Account == a.Debtor })].Open += part
-		i := slices.IndexFunc(p.funds[account], func(f *fund) bool { return f.Kind == a.Kind && f.Source == a.Source })
-		if i < 0 {
-			i, p.funds[account] = len(p.funds[account]), append(p.funds[account], &fund{Account: account, Kind: a.Kind, Source: a.Source})
+		if a.Kind == fundWriteOff {
+			p.docs[a.Invoice].WrittenOff -= part
+			p.reversed = append(p.reversed, allocation{account, a.Kind, a.Source, a.Invoice, a.Debtor, part})
+		} else {
+			p.fund(account, a.Kind, a.Source).Free += part
 		}
-		p.funds[account][i].Free += part
 		p.changes = append(p.changes, allocation{account, a.Kind, a.Source, a.Invoice, a.Debtor, -part})
 	}
 }

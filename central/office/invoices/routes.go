@@ -31,6 +31,10 @@ func (s *Service) routes() {
 	charges.And = []access.Permission{access.MoneyRead}
 	readtx.Get(s.env, charges, s.charges)
 
+	readtx.Get(s.env, api.Op{Path: "/v1/accounts/{id}/open-items", ID: "list-open-items", Summary: "List what an account owes",
+		Description: "Invoices, debit notes, chargebacks, imported debts and deposits that are not settled.", Tag: tag,
+		Permission: access.MoneyRead, Scope: api.ByRef, Refs: api.Refs{"id": api.AccountRef}}, s.openItems)
+
 	correct := func(path, id, summary, description, amount string) api.Op {
 		o := op("/{id}/"+path, id, summary, description)
 		o.Permission, o.Amount = access.InvoicesCorrect, amount
@@ -99,6 +103,9 @@ func allocationsOf(ctx context.Context, tx store.Tx, v *Invoice) ([]InvoiceAlloc
 		FROM (SELECT kind, source, min(at) AS at, sum(amount)::INT8 AS amount FROM invoice_allocations WHERE account = ANY($1::TEXT[]) AND invoice = $2 AND source <> $2
 			GROUP BY kind, source HAVING sum(amount) <> 0) AS a ORDER BY a.at, a.source`, accountsOf([]*Invoice{v}), v.ID)
 	return db.Column(rows, func(r row) InvoiceAllocation {
+		if r.Kind == fundDeposit {
+			r.Kind = fundOther
+		}
 		return InvoiceAllocation{r.Kind, r.Source, r.Reference, r.At.UTC(), v.text(r.Amount)}
 	}), err
 }

@@ -24,6 +24,7 @@ type Service struct {
 	customers *customers.Service
 	zone      *time.Location
 	settled   *SettlementObserver
+	open      *SettlementObserver
 }
 
 // Register builds the service, and adds its routes and its observer of payments.
@@ -32,6 +33,7 @@ func Register(env *feature.Env, c *customers.Service) *Service {
 	s.routes()
 	c.Hold(customers.Holder{Name: "invoices", Export: s.export})
 	env.Core.Changes.Subscribe(s.observe)
+	env.Core.Changes.Subscribe(s.noteTransfers)
 	env.Jobs.Schedule(jobs.Kind{Name: "invoices.allocate", Run: jobs.Steps(s.sweep)}, jobs.Every(24*time.Hour))
 	return s
 }

@@ -35,9 +35,9 @@ func ByNumbers(ctx context.Context, tx store.Tx, numbers []string) ([]Invoice, e
 		WHERE i.number = ANY($1::TEXT[]) AND i.number <> '' ORDER BY i.number, i.entity`, numbers)
 }
 
-// Assign moves a payment that was taken earlier to an open invoice. The invoices that it paid before are open again.
+// Assign moves a payment that was taken earlier to an open or written-off item. The invoices that it paid before are open again.
 func (s *Service) Assign(ctx context.Context, tx store.Tx, v *Invoice, payment string) error {
-	if v.Open <= 0 {
+	if v.Open <= 0 && v.WrittenOff == 0 {
 		return errNothingOpen(v)
 	}
 	named, err := db.Row[struct{ Key, Account string }](ctx, tx, "read a payment", `SELECT key, account FROM payments WHERE id = $1`, payment)
@@ -51,20 +51,16 @@ func (s *Service) Assign(ctx context.Context, tx store.Tx, v *Invoice, payment s
 		return err
 	}
 	accounts := []string{named.Account}
-	p, err := readOpen(ctx, tx, accounts)
+	p, err := readOpen(ctx, tx, accounts, v.Account)
 	if err != nil {
 		return err
 	}
 	if err := p.readFunds(ctx, tx, accounts); err != nil {
 		return err
 	}
-	funds := p.funds[named.Account]
-	i := slices.IndexFunc(funds, func(f *fund) bool { return f.Source == payment })
-	if i < 0 {
-		i, funds = len(funds), append(funds, &fund{Account: named.Account, Kind: fundPayment, Source: payment, Target: v.ID})
-	}
-	funds[i].redo, p.funds[named.Account] = true, funds
-	if err := p.solve(ctx, tx); err != nil {
+	f := p.fund(named.Account, fundPayment, payment)
+	f.Target, f.redo, f.fresh = v.ID, true, true
+	if err := s.solve(ctx, tx, p); err != nil {
 		return err
 	}
 	return s.save(ctx, tx, p, s.env.Now(), nil)

@@ -109,8 +109,12 @@ func (v *Invoice) Compute() error {
 		} else {
 			b.gross += l.Amount
 		}
-		added := taxOf(0, b.net, t.Rate, unit) - t.Added
+		var added money.Amount
+		if l.NetPrice {
+			added = taxOf(0, b.net, t.Rate, unit) - t.Added
+		}
 		l.Tax = taxOf(b.gross, b.net, t.Rate, unit) - t.Tax
+		added += l.boundTax()
 		l.Net = l.Amount + added - l.Tax
 		t.Net, t.Tax, t.Added = t.Net+l.Net, t.Tax+l.Tax, t.Added+added
 		v.Net, v.Tax = v.Net+l.Net, v.Tax+l.Tax
@@ -131,6 +135,20 @@ func (v *Invoice) Compute() error {
 	}
 	v.Total = v.Net + v.Tax
 	return nil
+}
+
+// boundTax keeps the roundings of several credit notes from giving back more tax, or more without tax, than a line had.
+// It returns the change of the tax that comes on top of a net price.
+func (l *Line) boundTax() money.Amount {
+	if l.most == nil || l.Amount >= 0 {
+		return 0
+	}
+	was := l.Tax
+	if l.Tax = max(l.Tax, -l.most.tax); l.NetPrice {
+		return l.Tax - was
+	}
+	l.Tax = min(l.Tax, l.Amount+l.most.net)
+	return 0
 }
 
 // fromLedger reports whether the lines are charges that the core has booked.

@@ -21,6 +21,10 @@ const (
 	CheckTotals      = "I3"
 	CheckAllocations = "I4"
 	CheckBalances    = "I5"
+	CheckReductions  = "I6"
+	CheckOpenItems   = "I7"
+	CheckPayouts     = "I8"
+	CheckRefundTax   = "I9"
 )
 
 // verifyBatch is how many documents or accounts Verify holds at a time.
@@ -31,7 +35,8 @@ const verifyBatch = 500
 func Verify(ctx context.Context, database *cockroach.DB) ([]verify.Finding, error) {
 	return store.Read(ctx, database, "invoices.verify", func(ctx context.Context, tx store.Tx) (out []verify.Finding, _ error) {
 		tables, err := db.Value[int64](ctx, tx, "find the invoices' tables", `SELECT count(*) FROM information_schema.tables
-			WHERE table_schema = current_schema() AND table_name IN ('invoice_targets', 'centre_movements', 'adjustments', 'daily_movements')`)
+			WHERE table_schema = current_schema() AND table_name IN ('invoice_targets', 'centre_movements', 'adjustments', 'daily_movements',
+				'money_rules', 'transfer_gifts')`)
 		if err != nil {
 			return nil, err
 		}
@@ -44,9 +49,13 @@ func Verify(ctx context.Context, database *cockroach.DB) ([]verify.Finding, erro
 			{CheckTotals, "totals and tax follow from the lines, and the tax is posted", verifyTotals},
 			{CheckAllocations, "open amounts follow from the allocations, and no funds are used twice", verifyAllocations},
 			{CheckBalances, "each invoiced account's balance follows from its funds, documents and unbilled charges", balanceCheck(database)},
+			{CheckReductions, "no charge is reduced by more than its amount or its tax", verifyReductions},
+			{CheckOpenItems, "each debt is an open item, and no account has both free credit and an open item", verifyOpenItems},
+			{CheckPayouts, "no payout exceeds the money that had come in", verifyPayouts},
+			{CheckRefundTax, "each credited line has the tax of the line that it corrects", verifyRefundTax},
 		} {
 			f := verify.Finding{ID: c.id, OK: true, Detail: c.holds}
-			if tables < 4 {
+			if tables < 4 || tables < 6 && c.id >= CheckReductions {
 				f.Detail = "there are no invoices to check: the centre is not upgraded yet"
 			} else if err := c.run(ctx, tx, &f); err != nil {
 				return nil, err
@@ -82,13 +91,14 @@ func inBatches(ctx context.Context, tx store.Tx, f *verify.Finding, list string,
 // verifyCharges compares each document's lines with the charges that name it. A charge names one document, so a charge
 // that is printed twice leaves one of them with more than its rows.
 func verifyCharges(ctx context.Context, tx store.Tx, f *verify.Finding) error {
-	return inBatches(ctx, tx, f, `SELECT id FROM accounts WHERE id > $1 ORDER BY id LIMIT $2`, func(accounts []string) error {
+	return inBatches(ctx, tx, f, allAccounts, func(accounts []string) error {
 		wrong, err := db.Rows[struct {
 			Account, Invoice string
 			Charges, Billed  money.Amount
 		}](ctx, tx, "compare charges with documents", `SELECT account, invoice, sum(charges)::INT8 AS charges, sum(billed)::INT8 AS billed FROM (
 			SELECT account, invoice, amount AS charges, 0 AS billed FROM daily_charges WHERE account = ANY($1::TEXT[]) AND invoice <> ''
 			UNION ALL SELECT account, invoice, amount, 0 FROM adjustments WHERE account = ANY($1::TEXT[]) AND invoice <> ''
+			UNION ALL SELECT account, '`+takenBack+`', 0, amount FROM centre_movements WHERE account = ANY($1::TEXT[]) AND kind = 'refund_reduced'
 			UNION ALL SELECT s.account, s.invoice, 0, s.total - s.added_tax + s.carry FROM invoice_shares AS s WHERE s.account = ANY($1::TEXT[])
 				AND s.issued_at IS NOT NULL AND (s.kind = 'invoice' OR (SELECT i.booked FROM invoices AS i WHERE i.id = s.invoice))
 			) AS u GROUP BY account, invoice HAVING sum(charges) <> sum(billed) ORDER BY account, invoice LIMIT 1`, accounts)
@@ -139,7 +149,7 @@ func verifyTotals(ctx context.Context, tx store.Tx, f *verify.Finding) error {
 		posted, err := postedTax(ctx, tx, docs)
 		for i := range docs {
 			v := &docs[i]
-			if !v.addsUp() {
+			if v.Kind.IsDocument() && !v.addsUp() {
 				fail(f, "the totals, taxes or subtotals of %s do not follow from its lines", v.Number)
 			} else if v.Kind != KindProForma && posted[v.ID] != v.Tax {
 				fail(f, "%s has %s of tax, and %s is posted to tax payable", v.Number, v.Tax, posted[v.ID])
@@ -151,6 +161,11 @@ func verifyTotals(ctx context.Context, tx store.Tx, f *verify.Finding) error {
 
 // addsUp reports whether Compute gives what is stored.
 func (v *Invoice) addsUp() bool {
+	for i := range v.Lines { // a credit note's tax may have been bounded by what was left; I6 checks that
+		if l := &v.Lines[i]; l.Corrects > 0 {
+			l.most = &remainder{net: -l.Net, tax: -l.Tax}
+		}
+	}
 	again := *v
 	again.Lines = slices.Clone(v.Lines)
 	return again.Compute() == nil && again.Net == v.Net && again.Tax == v.Tax && again.Total == v.Total &&
@@ -212,7 +227,7 @@ func verifyFunds(ctx context.Context, tx store.Tx, f *verify.Finding) error {
 		err := p.readFunds(ctx, tx, accounts)
 		for _, account := range accounts {
 			for _, x := range p.funds[account] {
-				if x.Free < 0 && x.Kind != fundOther && x.Kind != fundOldDebt {
+				if x.Free < 0 && x.Kind != fundOther && x.Kind != fundOwed {
 					fail(f, "%s more than it has is allocated of %s %s of account %s", -x.Free, x.Kind, x.Source, account)
 				}
 			}

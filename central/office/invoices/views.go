@@ -10,7 +10,7 @@ import (
 type InvoiceSummary struct {
 	ID            string `json:"id"`
 	Number        string `doc:"Empty on a draft." json:"number"`
-	Kind          Kind   `enum:"invoice,credit_note,debit_note,pro_forma" json:"kind"`
+	Kind          Kind   `doc:"The last four are open items that are no documents. Lists leave them out." enum:"invoice,credit_note,debit_note,pro_forma,chargeback,opening_debt,deposit,other_debt" json:"kind"`
 	State         State  `enum:"draft,issued,partly_paid,paid,overdue,credited,written_off" json:"state"`
 	Entity        string `json:"entity"`
 	Customer      string `json:"customer"`
@@ -102,7 +102,7 @@ type InvoiceShare struct {
 
 // InvoiceAllocation is money that settles a document.
 type InvoiceAllocation struct {
-	Kind      string    `doc:"other is bonuses and cash taken in a region." enum:"payment,credit,write_off,other" json:"kind"`
+	Kind      string    `doc:"other is bonuses, returned deposits and cash taken in a region." enum:"payment,credit,write_off,other" json:"kind"`
 	Source    string    `doc:"The id of the payment, credit note or write-off." json:"source,omitempty"`
 	Reference string    `doc:"The payment's reference, the note's number or the write-off's reason." json:"reference,omitempty" needs:"personal:read"`
 	At        time.Time `json:"at"`
@@ -124,11 +124,11 @@ func (v *Invoice) summary(today time.Time) InvoiceSummary {
 		Run: v.Run, Corrects: v.Corrects, Currency: string(v.Currency), Net: v.text(v.Net), Tax: v.text(v.Tax), Total: v.text(v.Total), Open: v.text(v.Open)}
 }
 
-// detail has no allocations and notes. left comes from linesLeft, or is nil.
-func (v *Invoice) detail(today time.Time, left []money.Amount) InvoiceDetail {
+// detail has no allocations and notes. left is nil for a preview.
+func (v *Invoice) detail(today time.Time, left remainders) InvoiceDetail {
 	d := InvoiceDetail{InvoiceSummary: v.summary(today), Language: v.Language, SellerName: v.Seller.Name, BuyerName: v.Buyer.Name, Reason: v.Reason,
 		CorrectsNumber: v.CorrectsNumber, AmountDue: v.text(v.AmountDue()), Credited: v.unlessZero(v.Credited), WrittenOff: v.unlessZero(v.WrittenOff),
-		Creditable: v.unlessZero(v.Creditable())}
+		Creditable: v.unlessZero(left.creditable(v))}
 	if v.isDebt() {
 		d.Paid = v.text(v.Paid())
 	}
@@ -141,8 +141,8 @@ func (v *Invoice) detail(today time.Time, left []money.Amount) InvoiceDetail {
 			PeriodFrom: dateText(l.From), PeriodTo: dateText(l.To), Quantity: l.Quantity, Unit: l.Unit, Discount: v.unlessZero(l.Discount), Amount: v.text(l.Amount),
 			NetPrice: l.NetPrice, TaxCategory: l.TaxCategory, TaxPercent: RateText(l.TaxRate), Net: v.text(l.Net), Tax: v.text(l.Tax),
 			HasCharges: v.State != Draft && v.fromLedger() && l.Kind != LineRounding && l.Kind != LineManual && l.Ref == ""}
-		if left != nil && v.Creditable() > 0 {
-			line.Creditable = v.unlessZero(max(left[i], 0))
+		if left.creditable(v) > 0 {
+			line.Creditable = v.unlessZero(max(left[i].gross(), 0))
 		}
 		d.Lines = append(d.Lines, line)
 	}

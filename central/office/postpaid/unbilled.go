@@ -52,3 +52,15 @@ func CloseUnbilled(ctx context.Context, tx store.Tx, cuts []projection.CutOff) e
 		accounts, until, db.Column(cuts, func(c projection.CutOff) string { return c.Invoice }))
 	return err
 }
+
+// UnbilledCredits returns the accounts' manual credits that are on no document, oldest first.
+func UnbilledCredits(ctx context.Context, tx store.Tx, accounts []string) ([]Unbilled, error) {
+	return db.Rows[Unbilled](ctx, tx, "unbilled credits", `SELECT account, id, amount, description, tax_code, created_at FROM adjustments
+		WHERE account = ANY($1::TEXT[]) AND invoice = '' AND kind = 'manual_credit' ORDER BY created_at, id`, accounts)
+}
+
+// CloseCredit puts a manual credit on a credit note.
+func CloseCredit(ctx context.Context, tx store.Tx, credit Unbilled, note string) error {
+	_, err := db.Exec(ctx, tx, "close a credit", `UPDATE adjustments SET invoice = $3 WHERE account = $1 AND id = $2`, credit.Account, credit.ID, note)
+	return err
+}

@@ -96,14 +96,36 @@ type MovementObserver func(ctx context.Context, tx store.Tx, accounts []string) 
 // OnMovements adds an observer. Call it while the server starts.
 func (p *Projector) OnMovements(o MovementObserver) { p.observers = append(p.observers, o) }
 
+// OnRefunds adds an observer of the accounts that got a refund of a fee or by re-rating. Call it while the server starts.
+func (p *Projector) OnRefunds(o MovementObserver) { p.refundObservers = append(p.refundObservers, o) }
+
 // write stores a batch and notifies the observers.
 func (p *Projector) write(ctx context.Context, tx store.Tx, b *batch) error {
-	if err := b.write(ctx, tx); err != nil || len(b.movements) == 0 {
+	if err := b.write(ctx, tx); err != nil {
 		return err
 	}
-	keys := sortedKeys(b.movements, func(k *Movement) string { return k.Account })
-	accounts := slices.Compact(db.Column(keys, func(m Movement) string { return m.Account }))
-	for _, o := range p.observers {
+	var moved, refunded []string
+	for m := range b.movements {
+		moved = append(moved, m.Account)
+	}
+	for c, amount := range b.charges {
+		if amount < 0 && (c.Kind == FeeRefund || c.Kind == Correction) {
+			refunded = append(refunded, c.Account)
+		}
+	}
+	if err := notify(ctx, tx, p.observers, moved); err != nil {
+		return err
+	}
+	return notify(ctx, tx, p.refundObservers, refunded)
+}
+
+func notify(ctx context.Context, tx store.Tx, observers []MovementObserver, accounts []string) error {
+	if len(accounts) == 0 {
+		return nil
+	}
+	slices.Sort(accounts)
+	accounts = slices.Compact(accounts)
+	for _, o := range observers {
 		if err := o(ctx, tx, accounts); err != nil {
 			return err
 		}

@@ -25,6 +25,8 @@ type Projector struct {
 
 	observers []MovementObserver
 
+	refundObservers []MovementObserver
+
 	mu           sync.Mutex
 	failure      error
 	failingSince time.Time

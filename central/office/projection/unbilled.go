@@ -83,6 +83,42 @@ func CloseCharges(ctx context.Context, tx store.Tx, cuts []CutOff, unbilled map[
 	return addToCharges(ctx, tx, append(closed, open...))
 }
 
+// CloseParts moves amounts out of open rows. Each part has the key of its row, with the document that it goes on as
+// Invoice. The rows lose their timelines, and one that is left empty is removed.
+func CloseParts(ctx context.Context, tx store.Tx, parts []Charge) error {
+	if len(parts) == 0 {
+		return nil
+	}
+	const (
+		key  = `account, day, subscription, kind, offering, component, currency`
+		same = `c.invoice = '' AND (c.account, c.day, c.subscription, c.kind, c.offering, c.component, c.currency) =
+			(t.account, t.day, t.subscription, t.kind, t.offering, t.component, t.currency)`
+		given = `unnest($1::TEXT[], $2::DATE[], $3::TEXT[], $4::TEXT[], $5::TEXT[], $6::TEXT[], $7::TEXT[], $8::TEXT[], $9::INT8[])
+			AS p (` + chargeKey + `, amount)`
+		sums = `(SELECT ` + key + `, sum(amount)::INT8 AS amount FROM ` + given + ` GROUP BY ` + key + `) AS t`
+	)
+	text := func(get func(Charge) string) []string { return db.Column(parts, get) }
+	args := []any{text(func(c Charge) string { return c.Account }), db.Column(parts, func(c Charge) time.Time { return c.Day }),
+		text(func(c Charge) string { return c.Subscription }), text(func(c Charge) string { return string(c.Kind) }),
+		text(func(c Charge) string { return c.Offering }), text(func(c Charge) string { return c.Component }),
+		text(func(c Charge) string { return string(c.Currency) }), text(func(c Charge) string { return c.Invoice }),
+		db.Column(parts, func(c Charge) int64 { return int64(c.Amount) })}
+	for _, statement := range []string{
+		`INSERT INTO daily_charges AS d (` + chargeKey + `, amount, tax_code, first_at, last_at, period_start, period_end)
+			SELECT c.account, c.day, c.subscription, c.kind, c.offering, c.component, c.currency, t.invoice, t.amount, c.tax_code,
+				c.first_at, c.last_at, c.period_start, c.period_end
+			FROM (SELECT ` + chargeKey + `, sum(amount)::INT8 AS amount FROM ` + given + ` GROUP BY ` + chargeKey + `) AS t
+			JOIN daily_charges AS c ON ` + same + ` ON CONFLICT (` + chargeKey + `) DO UPDATE SET amount = d.amount + excluded.amount`,
+		`DELETE FROM daily_charges AS c USING ` + sums + ` WHERE ` + same + ` AND c.amount = t.amount`,
+		`UPDATE daily_charges AS c SET amount = c.amount - t.amount, timeline = '' FROM ` + sums + ` WHERE ` + same,
+	} {
+		if _, err := db.Exec(ctx, tx, "close parts of charges", statement, args...); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // Rebuilding reports whether a rebuild is under way. The open charges are then incomplete, and must not be billed.
 func Rebuilding(ctx context.Context, tx store.Tx) (bool, error) {
 	return db.Value[bool](ctx, tx, "the projections' state", `SELECT EXISTS (SELECT 1 FROM projection_state WHERE id = 1 AND rebuilding)`)

@@ -150,11 +150,11 @@ func (s *Service) settle(ctx context.Context, tx store.Tx, t *Termination, servi
 		if err := s.invoice(ctx, tx, t); err != nil {
 			return err
 		}
-		f, err := s.fundsOf(ctx, tx, t.Account)
+		f, err := s.fundsOf(ctx, tx, t.Account, 0)
 		if err != nil {
 			return err
 		}
-		refund, _ = f.outcome(0)
+		refund, _ = f.outcome()
 	}
 	rented, err := equipment.Rented(ctx, tx, subscriptionsOf(services))
 	switch {

@@ -18,23 +18,24 @@ import (
 	"meridian/internal/web"
 )
 
-// funds is an account's money.
+// funds is an account's money, with a change of the balance that is still to come.
 type funds struct {
 	payments.Balance
-	bonuses money.Amount
+	change, payable money.Amount
 }
 
-func (s *Service) fundsOf(ctx context.Context, tx store.Tx, account string) (f funds, err error) {
+func (s *Service) fundsOf(ctx context.Context, tx store.Tx, account string, change money.Amount) (f funds, err error) {
 	if f.Balance, err = s.env.Core.Payments.BalanceTx(ctx, tx, account); err == nil {
-		f.bonuses, err = s.env.Core.Payments.BonusesTx(ctx, tx, account, f.Currency)
+		f.change = change
+		f.payable, err = s.env.Core.Payments.PayableAfterTx(ctx, tx, account, change)
 	}
 	return f, err
 }
 
-// outcome returns what can be paid out and what is owed, in whole minor units, after a change of the balance.
-func (f *funds) outcome(change money.Amount) (refund, debt money.Amount) {
-	balance, unit := f.Balance.Balance+change, invoices.MinorUnit(f.Currency)
-	return max(balance-f.bonuses, 0) / unit * unit, max(-balance, 0) / unit * unit
+// outcome returns what can be paid out and what is owed, in whole minor units.
+func (f *funds) outcome() (refund, debt money.Amount) {
+	unit := invoices.MinorUnit(f.Currency)
+	return f.payable / unit * unit, max(-f.Balance.Balance-f.change, 0) / unit * unit
 }
 
 // Settlement is how an account ends. Amounts of zero are absent, except the balance.
@@ -48,11 +49,11 @@ type Settlement struct {
 	Equipment []equipment.Rental `doc:"The items to take back." json:"equipment,omitempty"`
 }
 
-func (f *funds) settlement(rented []equipment.Rental, final bool, change money.Amount) Settlement {
+func (f *funds) settlement(rented []equipment.Rental, final bool) Settlement {
 	out := Settlement{Currency: string(f.Currency), Balance: f.Balance.Balance.String(), Deposits: unlessZero(equipment.Deposits(rented)), Equipment: rented}
 	if final {
-		refund, debt := f.outcome(change)
-		out.Refund, out.Debt, out.Bonuses = unlessZero(refund), unlessZero(debt), unlessZero(min(f.bonuses, max(f.Balance.Balance+change, 0)))
+		refund, debt := f.outcome()
+		out.Refund, out.Debt, out.Bonuses = unlessZero(refund), unlessZero(debt), unlessZero(max(f.Balance.Balance+f.change-f.payable, 0))
 	}
 	return out
 }
@@ -119,11 +120,11 @@ func (s *Service) withAccount(ctx context.Context, tx store.Tx, p Preview, accou
 	if err != nil {
 		return p, err
 	}
-	f, err := s.fundsOf(ctx, tx, account)
+	rented, err := equipment.Rented(ctx, tx, ids)
 	if err != nil {
 		return p, err
 	}
-	rented, err := equipment.Rented(ctx, tx, ids)
+	f, err := s.fundsOf(ctx, tx, account, change+equipment.Deposits(rented))
 	if err != nil {
 		return p, err
 	}
@@ -137,6 +138,6 @@ func (s *Service) withAccount(ctx context.Context, tx store.Tx, p Preview, accou
 		p.Credit = unlessZero(f.Limit + f.Promised)
 	}
 	p.Customer, p.Final, p.Card = row.Customer, standing.Final(), row.Card && standing.Ended
-	p.Settlement = f.settlement(rented, p.Final, change+equipment.Deposits(rented))
+	p.Settlement = f.settlement(rented, p.Final)
 	return p, err
 }

@@ -78,7 +78,7 @@ func documentsOf(ctx context.Context, tx store.Tx, t *Termination) ([]Document, 
 		Total      money.Amount
 	}
 	rows, err := db.Rows[row](ctx, tx, "read a termination's invoices", `SELECT i.id, i.number, s.total FROM invoice_shares AS s JOIN invoices AS i ON i.id = s.invoice
-		WHERE s.account = $1 AND i.account = $1 AND s.kind <> 'pro_forma' AND s.issued_at >= $2 AND s.issued_at <= coalesce($3::TIMESTAMPTZ, s.issued_at)
+		WHERE s.account = $1 AND i.account = $1 AND s.kind IN ('invoice', 'credit_note', 'debit_note') AND s.issued_at >= $2 AND s.issued_at <= coalesce($3::TIMESTAMPTZ, s.issued_at)
 		ORDER BY s.issued_at, i.seq`, t.Account, t.RequestedAt, t.ClosedAt)
 	return db.Column(rows, func(r row) Document { return Document{r.ID, r.Number, r.Total.String()} }), err
 }
@@ -137,8 +137,8 @@ func (s *Service) details(ctx context.Context, tx store.Tx, t *Termination) (out
 	if err != nil {
 		return out, err
 	}
-	f, err := s.fundsOf(ctx, tx, t.Account)
-	out.Settlement = f.settlement(rented, t.Final && t.Invoiced() && !row.Served, 0)
+	f, err := s.fundsOf(ctx, tx, t.Account, 0)
+	out.Settlement = f.settlement(rented, t.Final && t.Invoiced() && !row.Served)
 	return out, err
 }
 

@@ -47,7 +47,7 @@ func loadDispute(ctx context.Context, tx store.Tx, ticket string) (dispute, erro
 func creditedOfLine(ctx context.Context, tx store.Tx, account, invoice string, line int) (money.Amount, error) {
 	sum, err := db.Value[money.Amount](ctx, tx, "sum a line's credits", `SELECT coalesce(sum(l.net + l.tax), 0)::INT8 FROM invoice_shares AS s
 		JOIN invoices AS i ON i.id = s.invoice JOIN invoice_lines AS l ON l.invoice = i.id
-		WHERE s.account = $1 AND i.corrects = $2 AND i.kind = 'credit_note' AND i.state <> 'draft' AND l.corrects = $3`, account, invoice, line)
+		WHERE s.account = $1 AND i.corrects = $2 AND i.kind = 'credit_note' AND NOT i.booked AND i.state <> 'draft' AND l.corrects = $3`, account, invoice, line)
 	return -sum, err
 }
 
@@ -123,11 +123,10 @@ func (s *Service) Dispute(ctx context.Context, tx store.Tx, by Actor, in NewDisp
 	if err != nil {
 		return Ticket{}, err
 	}
-	charged, err := unrefunded(ctx, tx, v, in.Line)
+	left, err := invoices.LineLeft(ctx, tx, v, in.Line)
 	if err != nil {
 		return Ticket{}, err
 	}
-	left := min(charged-before, v.Creditable())
 	if left <= 0 {
 		return Ticket{}, fault.New(fault.Conflict, "line", strconv.Itoa(in.Line), "this line has no charge left to dispute", "choose another line")
 	}
@@ -196,11 +195,11 @@ func (s *Service) creditDispute(ctx context.Context, tx store.Tx, c *api.Call, i
 		if err != nil {
 			return err
 		}
-		left, err := d.creditable(ctx, tx, v)
+		left, err := invoices.LineLeft(ctx, tx, v, d.Line)
 		if err != nil {
 			return err
 		}
-		if left <= 0 {
+		if left = min(left, d.Amount-d.Credited); left <= 0 {
 			return fault.New(fault.Conflict, "amount", in.Amount, "this charge has been refunded already", "refuse or withdraw the dispute")
 		}
 		amount, err := amountUpTo(in.Amount, left, d.Currency)

@@ -79,7 +79,10 @@ func (s *Service) grantPenalty(ctx context.Context, tx store.Tx, c *api.Call, in
 		}
 		t.add(entry{by: Staff(c.User), kind: stepGranted})
 		text := web.Plain(web.T(s.speaking(ctx, customer.Language), "SLA credit for ticket {number}", t.ID))
-		err = postpaid.Compensate(ctx, tx, s.env, c, t.Account, amount, text, policy.TaxCode)
+		rest, err := s.invoices.CreditFees(ctx, tx, t.Account, t.CreatedAt, amount, text)
+		if err == nil && rest > 0 {
+			err = postpaid.Compensate(ctx, tx, s.env, c, t.Account, rest, text, policy.TaxCode)
+		}
 		moved(c, t, amount, p.Currency)
 		return err
 	})

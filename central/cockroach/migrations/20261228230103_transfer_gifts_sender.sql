@@ -1,0 +1,1 @@
+CREATE INDEX IF NOT EXISTS transfer_gifts_sender ON transfer_gifts (sender)

@@ -1,0 +1,206 @@
+package billing
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"meridian/central/fault"
+	"meridian/central/office/entities"
+	"meridian/central/office/invoices"
+	"meridian/central/office/jobs"
+	"meridian/central/office/postpaid"
+	"meridian/central/office/projection"
+	"meridian/central/store"
+	"meridian/internal/money"
+)
+
+// creditsJob issues the credit notes for refunds.
+const creditsJob = "billing.credits"
+
+// ObserveRefunds enqueues the credit notes for refunds that have arrived. It is a projection.MovementObserver.
+func (s *Service) ObserveRefunds(ctx context.Context, tx store.Tx, accounts []string) error {
+	if rebuilding, err := projection.Rebuilding(ctx, tx); err != nil || rebuilding {
+		return err
+	}
+	// An account that has had no document and no write-off has nothing to correct.
+	accounts, err := invoices.Correctable(ctx, tx, accounts)
+	if err != nil {
+		return err
+	}
+	var requests []jobs.Request
+	for batch := range slices.Chunk(accounts, batchSize) {
+		requests = append(requests, jobs.Request{Kind: creditsJob, Args: batch})
+	}
+	_, err = s.env.Jobs.Enqueue(ctx, tx, requests...)
+	return err
+}
+
+// issueCredits leaves the refunds to the accounts' next invoices while no note can be issued.
+func (s *Service) issueCredits(ctx context.Context, job *jobs.Run) error {
+	var accounts []string
+	if err := job.Decode(&accounts); err != nil {
+		return err
+	}
+	err := s.commit(ctx, job, func(ctx context.Context, tx store.Tx, _ *jobs.Job, progress *jobs.Progress) error {
+		progress.Finished = true
+		if _, err := s.refund(ctx, tx, accounts); err != nil {
+			return err
+		}
+		return s.invoices.Allocate(ctx, tx, accounts)
+	})
+	if errors.Is(err, errRebuilding) || errors.Is(err, entities.ErrUnconfirmed) {
+		return nil
+	}
+	return err
+}
+
+// refund issues the credit notes for the accounts' refunds of invoiced charges.
+func (s *Service) refund(ctx context.Context, tx store.Tx, accounts []string) ([]*invoices.Invoice, error) {
+	if err := checkProjections(ctx, tx); err != nil {
+		return nil, err
+	}
+	return s.invoices.IssueRefunds(ctx, tx, accounts, func(language string, r *invoices.Refund, l *invoices.Line) {
+		l.Description = describe(s.inLanguage(ctx, language), lineKey{kind: r.Kind, component: r.Component})
+		if r.Kind == projection.FeeRefund {
+			l.From = earlier(later(l.From, r.Day), l.To)
+		}
+	})
+}
+
+// linkRefunds leaves the refunds that get a credit note of their own out of a batch, and finds the charges of the others.
+func (b *batch) linkRefunds(ctx context.Context, tx store.Tx) error {
+	var accounts []string
+	for account, list := range b.charges {
+		if slices.ContainsFunc(list, func(c projection.Unbilled) bool { return c.Amount < 0 }) {
+			accounts = append(accounts, account)
+		}
+	}
+	if len(accounts) == 0 {
+		return nil
+	}
+	refunds, err := invoices.Refunds(ctx, tx, accounts)
+	b.refunds = map[projection.Charge]*invoices.Refund{}
+	for i := range refunds {
+		r := &refunds[i]
+		if key := rowOf(r.Charge); !r.IsDue() && b.refunds[key] == nil {
+			b.refunds[key] = r
+		} else if r.IsDue() {
+			b.noted = append(b.noted, r.Charge)
+		}
+	}
+	return err
+}
+
+func rowOf(c projection.Charge) projection.Charge {
+	c.Amount = 0
+	return c
+}
+
+// goodwilling marks the context of the credit notes for manual credits.
+type goodwilling struct{}
+
+// issueGoodwill gives the manual credits of accounts with an open item a credit note, which settles the item. A credit
+// that can have no note now waits for the next invoice.
+func (s *Service) issueGoodwill(ctx context.Context, tx store.Tx, ids []string) error {
+	if ctx.Value(goodwilling{}) != nil {
+		return nil
+	}
+	credits, err := postpaid.UnbilledCredits(ctx, tx, ids)
+	if err != nil || len(credits) == 0 {
+		return err
+	}
+	if confirmed, err := entities.Confirmed(ctx, tx, entities.CreditNote); err != nil || !confirmed {
+		return err
+	}
+	tax, err := s.loadTax(ctx, tx)
+	if err != nil {
+		return err
+	}
+	for _, c := range credits {
+		note, err := s.goodwillNote(ctx, tx, tax, c)
+		if err == nil && s.env.DataKey.Err() != nil { // the buyer may be unreadable, which fails before anything is written
+			err = s.invoices.CheckParties(ctx, tx, note)
+		}
+		if fault.Is(err, fault.Conflict) {
+			continue
+		} else if err != nil {
+			return err
+		}
+		if err := postpaid.CloseCredit(ctx, tx, c, note.ID); err != nil {
+			return err
+		}
+		if err := s.invoices.Issue(context.WithValue(ctx, goodwilling{}, true), tx, []*invoices.Invoice{note}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (s *Service) goodwillNote(ctx context.Context, tx store.Tx, tax *taxTable, c postpaid.Unbilled) (*invoices.Invoice, error) {
+	payer, err := loadPayer(ctx, tx, c.Account)
+	if err != nil {
+		return nil, err
+	}
+	v, err := s.blank(ctx, tx, payer)
+	if err != nil {
+		return nil, err
+	}
+	zone, err := s.zone(payer.Zone)
+	if err != nil {
+		return nil, err
+	}
+	l, err := tax.manualLine(c, payer, zone)
+	if err != nil {
+		return nil, err
+	}
+	v.ID, v.Kind, v.Booked, v.From, v.To, v.Lines = s.env.NewID(), invoices.KindCreditNote, true, l.From, l.To, []invoices.Line{l}
+	return v, v.Round(nil)
+}
+
+// manualLine returns the line of a manual charge or credit.
+func (t *taxTable) manualLine(j postpaid.Unbilled, payer *account, zone *time.Location) (invoices.Line, error) {
+	day := invoices.Day(j.CreatedAt.In(zone))
+	l := invoices.Line{Account: j.Account, Kind: invoices.LineManual, Ref: j.ID, Description: j.Description, From: day, To: day, Exact: j.Amount, TaxCode: j.TaxCode}
+	return l, t.apply(&l, payer, day)
+}
+
+// limitPayout keeps back the tax that the next invoice will add to net prices, and then applies the invoices' limits.
+func (s *Service) limitPayout(ctx context.Context, tx store.Tx, id string, free money.Amount) (money.Amount, error) {
+	tax, err := s.unbilledTax(ctx, tx, id)
+	if err != nil {
+		return 0, err
+	}
+	return s.invoices.Payable(ctx, tx, id, free-tax)
+}
+
+// unbilledTax is the tax that is still to be added to an account's charges.
+func (s *Service) unbilledTax(ctx context.Context, tx store.Tx, id string) (money.Amount, error) {
+	rules, err := loadTaxRules(ctx, tx)
+	if err != nil || len(rules.Net) == 0 {
+		return 0, err
+	}
+	a, err := loadAccount(ctx, tx, id)
+	if err != nil {
+		return 0, err
+	}
+	payer, err := loadPayer(ctx, tx, id)
+	if err != nil {
+		return 0, err
+	}
+	var b batch
+	if err := s.load(ctx, tx, &b, []projection.CutOff{{Account: id, Until: s.now().AddDate(1, 0, 0)}}); err != nil {
+		return 0, err
+	}
+	v := s.document(payer, b.settings, b.sellers)
+	maker := lineMaker{batch: &b, payer: payer, zone: time.UTC}
+	if v.Lines, err = maker.lines(s.inLanguage(ctx, v.Language), a); err == nil {
+		err = v.Round(b.carries)
+	}
+	var added money.Amount
+	for i := range v.Shares {
+		added += v.Shares[i].AddedTax
+	}
+	return max(added, 0), err
+}

@@ -1,0 +1,103 @@
+package invoices
+
+import (
+	"context"
+
+	"meridian/central/observe"
+	"meridian/central/office/db"
+	"meridian/central/orders"
+	"meridian/central/store"
+	"meridian/internal/feed"
+	"meridian/internal/money"
+)
+
+// flow is one change of an account's balance.
+type flow struct {
+	Account, Kind string
+	At            int64        // Unix microseconds
+	Amount        money.Amount // negative for a debit
+	Gift          money.Amount // the part that is goodwill or a voucher, also from another account
+	Cash          money.Amount // the part that is money coming in or going out
+}
+
+// cashFlows lists the flows of the accounts $1, apart from their charges.
+const cashFlows = `SELECT account, 'payment' AS kind, at, amount, gift, amount - gift AS cash FROM (
+		SELECT p.account, p.at_us AS at, p.amount, CASE p.method WHEN 'voucher' THEN p.amount ELSE coalesce(g.amount, 0) END AS gift
+		FROM payments AS p LEFT JOIN transfer_gifts AS g ON g.key = p.key WHERE p.account = ANY($1::TEXT[])) AS p
+	UNION ALL SELECT g.sender, 'gift_out', p.at_us, 0, -g.amount, g.amount FROM transfer_gifts AS g JOIN payments AS p ON p.key = g.key
+		WHERE g.sender = ANY($1::TEXT[])
+	UNION ALL SELECT c.account, c.kind, c.at_us, -c.amount, CASE p.method WHEN 'voucher' THEN -c.amount ELSE 0 END,
+			CASE WHEN p.method <> 'voucher' THEN -c.amount ELSE 0 END
+		FROM claims AS c LEFT JOIN payments AS p ON p.id = c.payment WHERE c.account = ANY($1::TEXT[]) AND c.kind IN ('chargeback', 'opening_debt')
+	UNION ALL SELECT account, kind, at_us, amount, CASE kind WHEN 'manual_credit' THEN amount ELSE 0 END,
+			CASE WHEN kind IN ('payout', 'migration_credit', 'paid_for_account', 'paid_by_account') THEN amount ELSE 0 END
+		FROM centre_movements WHERE account = ANY($1::TEXT[]) AND kind NOT IN ('credit_limit', 'debt_paid')
+	UNION ALL SELECT m.account, m.kind, (extract(epoch FROM m.day::TIMESTAMP) * 1000000)::INT8, m.amount, 0,
+			CASE WHEN m.kind IN ('region_cash', 'transfer_out') THEN m.amount ELSE 0 END
+		FROM daily_movements AS m WHERE m.account = ANY($1::TEXT[]) AND m.currency = (SELECT a.currency FROM accounts AS a WHERE a.id = m.account)`
+
+// Payable returns how much of an account's free balance can be paid out. That is at most the money that came in and has
+// not gone out, and leaves out unspent goodwill and vouchers, and the part of refunds that is about to be debited again.
+func (s *Service) Payable(ctx context.Context, tx store.Tx, account string, free money.Amount) (money.Amount, error) {
+	accounts := []string{account}
+	flows, err := db.Rows[flow](ctx, tx, "read an account's money", `SELECT kind, at, amount, gift, cash FROM (`+cashFlows+`
+		UNION ALL SELECT c.account, 'charge', (extract(epoch FROM c.last_at) * 1000000)::INT8, -c.amount, 0, 0 FROM daily_charges AS c
+			WHERE c.account = ANY($1::TEXT[]) AND c.currency = (SELECT a.currency FROM accounts AS a WHERE a.id = c.account)
+		) AS u ORDER BY at, gift, amount`, accounts)
+	if err != nil {
+		return 0, err
+	}
+	gifts, cash := unspent(flows)
+	refunds, err := s.planRefunds(ctx, tx, accounts, func(string, *Refund, *Line) {})
+	for _, a := range refunds.excess {
+		free -= a.Amount
+	}
+	return max(min(free-gifts, cash), 0), err
+}
+
+// unspent returns what is left of an account's gifts, and the money that came in less what went out. Gifts pay a debt and
+// later charges before money does.
+func unspent(flows []flow) (gifts, cash money.Amount) {
+	var balance money.Amount
+	for _, f := range flows {
+		balance, cash, gifts = balance+f.Amount, cash+f.Cash, gifts+f.Gift
+		if f.Amount < 0 && f.Cash == 0 && f.Gift == 0 && f.Kind != "deposit_held" {
+			gifts += f.Amount
+		}
+		if f.Kind == "deposit_held" || f.Kind == "deposit_released" { // it is still the customer's, and so are gifts in it
+			balance -= f.Amount
+		}
+		gifts = max(min(gifts, balance), 0)
+	}
+	return gifts, cash
+}
+
+// noteTransfers records the part of each new transfer that could not have been paid out, so that it stays a gift.
+func (s *Service) noteTransfers(ctx context.Context, tx store.Tx, changes []observe.Change) error {
+	for i := range changes {
+		c := &changes[i]
+		if c.Kind != observe.OrderPlaced || c.Action != string(feed.ActionTransfer) {
+			continue
+		}
+		own, err := s.env.Core.Payments.PayableTx(ctx, tx, c.Account)
+		if err != nil {
+			return err
+		}
+		sent, err := s.env.DB.Orders(tx).TransfersOf(ctx, c.Account, c.At)
+		if err != nil {
+			return err
+		}
+		for k := range sent {
+			if o := &sent[k]; o.Status == orders.Open && o.ID != c.Order {
+				own -= o.Amount
+			}
+		}
+		if gift := c.Amount - max(own, 0); gift > 0 {
+			if _, err := db.Exec(ctx, tx, "note a transferred gift", `INSERT INTO transfer_gifts (key, sender, amount) VALUES ($1, $2, $3)`,
+				"order/"+c.Order, c.Account, int64(gift)); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,128 @@
+package invoices
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"meridian/central/office/db"
+	"meridian/central/office/projection"
+	"meridian/central/store"
+	"meridian/internal/money"
+)
+
+// sinceSQL is the Unix microsecond up to which an earlier release made the documents, refunds and payouts.
+const sinceSQL = `coalesce((SELECT since_us FROM money_rules WHERE id = 1), 0)`
+
+// remainder is what can still be given back of a line.
+type remainder struct {
+	net, tax money.Amount
+	recent   bool // a credit note of this release names the line
+}
+
+func (r remainder) gross() money.Amount { return r.net + r.tax }
+
+// remainders has one remainder for each line of a document.
+type remainders []remainder
+
+// creditable is the most that a further credit note can credit.
+func (left remainders) creditable(v *Invoice) money.Amount {
+	return min(v.Creditable(), max(sum(db.Column(left, remainder.gross)), 0))
+}
+
+// LineLeft returns what can still be given back of a line, counted from 1, with tax.
+func LineLeft(ctx context.Context, tx store.Tx, v *Invoice, line int) (money.Amount, error) {
+	left, err := linesLeft(ctx, tx, v)
+	if err != nil {
+		return 0, err
+	}
+	return max(min(left[line-1].gross(), left.creditable(v)), 0), nil
+}
+
+func linesLeft(ctx context.Context, tx store.Tx, v *Invoice) (remainders, error) {
+	docs := []*Invoice{v}
+	refunds, err := readRefunds(ctx, tx, accountsOf(docs), true)
+	if err != nil {
+		return nil, err
+	}
+	left, err := readRemainders(ctx, tx, docs, refunds)
+	return left[v.ID], err
+}
+
+// readRemainders is the one account of what has been given back on each charge, by document. It counts the lines of credit
+// notes that name the charge, and the given refunds, which no such note has.
+func readRemainders(ctx context.Context, tx store.Tx, docs []*Invoice, refunds []Refund) (map[string]remainders, error) {
+	out, byID := make(map[string]remainders, len(docs)), make(map[string]*Invoice, len(docs))
+	for _, v := range docs {
+		byID[v.ID], out[v.ID] = v, db.Column(v.Lines, func(l Line) remainder { return remainder{net: l.Net, tax: l.Tax} })
+	}
+	credited, err := db.Rows[struct {
+		Invoice  string
+		Line     int
+		Net, Tax money.Amount
+		At       time.Time
+		Since    int64
+	}](ctx, tx, "read credited lines", `SELECT i.corrects AS invoice, l.corrects AS line, l.net, l.tax, i.created_at AS at, `+sinceSQL+` AS since
+		FROM invoice_shares AS s JOIN invoices AS i ON i.id = s.invoice AND i.account = s.account JOIN invoice_lines AS l ON l.invoice = i.id
+		WHERE s.account = ANY($1::TEXT[]) AND s.kind = 'credit_note' AND i.corrects = ANY($2::TEXT[]) AND i.state <> 'draft' AND l.corrects > 0`,
+		db.Column(docs, func(v *Invoice) string { return v.Account }), db.Column(docs, func(v *Invoice) string { return v.ID }))
+	for _, c := range credited {
+		if left := out[c.Invoice]; c.Line <= len(left) {
+			r := &left[c.Line-1]
+			r.net, r.tax, r.recent = r.net+c.Net, r.tax+c.Tax, r.recent || c.At.UnixMicro() > c.Since
+		}
+	}
+	for _, v := range docs {
+		v.netOwnRefunds(out[v.ID])
+	}
+	for i := range refunds {
+		if r, v := &refunds[i], byID[refunds[i].Of]; v != nil && r.Invoice != v.ID {
+			if lines := v.linesOf(&r.Charge, r.OfDay); len(lines) > 0 && v.Lines[lines[0]].Exact > 0 {
+				l, left, unit := &v.Lines[lines[0]], &out[v.ID][lines[0]], v.Currency.MinorUnit()
+				part := int64(min(-r.Amount, l.Exact))
+				gross, tax := scale(l.Net+l.Tax, part, int64(l.Exact), unit), scale(l.Tax, part, int64(l.Exact), unit)
+				left.net, left.tax = left.net-gross+tax, left.tax-tax
+			}
+		}
+	}
+	return out, err
+}
+
+// netOwnRefunds takes the refunds of unused days off the fees that are on the same document.
+func (v *Invoice) netOwnRefunds(left remainders) {
+	for i := range v.Lines {
+		l := &v.Lines[i]
+		if l.Kind != string(projection.FeeRefund) || left[i].gross() >= 0 {
+			continue
+		}
+		charge := projection.Charge{Account: l.Account, Subscription: l.Subscription, Kind: projection.FeeRefund, Offering: l.Offering, Component: l.Component}
+		for _, n := range v.linesOf(&charge, l.From) {
+			if fee := &left[n]; fee.gross() >= -left[i].gross() && !v.Lines[n].From.After(l.From) && !v.Lines[n].To.Before(l.From) {
+				fee.net, fee.tax, left[i] = fee.net+left[i].net, fee.tax+left[i].tax, remainder{}
+			}
+		}
+	}
+}
+
+// linesOf returns the indexes of the lines that a refund of a charge of this day may reduce, the likeliest first. A fee
+// has one line. Re-rating may change any usage of its subscription.
+func (v *Invoice) linesOf(refund *projection.Charge, day time.Time) (found []int) {
+	var others []int
+	for i := range slices.Backward(v.Lines) {
+		l := &v.Lines[i]
+		if l.Account != refund.Account || l.Subscription != refund.Subscription || l.Offering != refund.Offering || l.Amount <= 0 {
+			continue
+		}
+		exact := l.Component == refund.Component && !l.From.After(day)
+		switch {
+		case refund.Kind == projection.FeeRefund && l.Kind == string(projection.Fee) && exact:
+			return []int{i}
+		case refund.Kind != projection.Correction || l.Kind != string(projection.Usage):
+		case exact:
+			found = append(found, i)
+		default:
+			others = append(others, i)
+		}
+	}
+	return append(found, others...)
+}
