@@ -23,7 +23,8 @@ type Plan struct {
 	// AnchorByDay has Restore do as regions below feature level 4: it takes an anniversary on the right day
 	// whatever its time of day, so that the next period may be short.
 	AnchorByDay bool
-	// Unrounded keeps charges in micro-units, as regions below feature level 7 do.
+	// Unrounded keeps charges in micro-units, as regions below feature level 7 do. Their fees in arrears also end at
+	// the instant of a change, not with the last day that is charged.
 	Unrounded bool
 }
 

@@ -203,7 +203,7 @@ func TestContract(t *testing.T) {
 				"fee back 42.00 2026-03-11T11:00..2026-04-01; fee 21.00 2026-03-11T11:00..2026-04-01 21/31"},
 		{"change in arrears", []tariff.Offering{berlin(arrears), berlin(second)},
 			[]string{"2026-03-01T00:00+01:00 activate", "2026-03-11T10:00+01:00 change 1", "2026-04-01T00:00+02:00 run"},
-			"fee 10.00 2026-03-01..2026-03-11T10:00 10/31; second 42.00 2026-03-11T10:00..2026-04-01 21/31"},
+			"fee 10.00 2026-03-01..2026-03-11 10/31; second 42.00 2026-03-11T10:00..2026-04-01 21/31"},
 		{"what is paid without proration goes on", []tariff.Offering{flat, flat}, []string{"2026-03-01T10:00Z activate", "2026-03-11T10:00Z change 1", "2026-03-31T10:00Z run"},
 			"recurring 10.00 2026-03-01T10:00..2026-03-31T10:00; recurring 10.00 2026-03-31T10:00..2026-04-30T10:00"},
 		{"and another fee begins after it", []tariff.Offering{flat, flat20}, []string{"2026-03-01T10:00Z activate", "2026-03-11T10:00Z change 1", "2026-03-31T10:00Z run"},

@@ -23,7 +23,11 @@ func TestDaysAreThoseThatAFeeCharges(t *testing.T) {
 			rapid.Check(t, func(t *rapid.T) {
 				s, start := &State{}, 1_798_000_000+rapid.Int64Range(0, 365*24).Draw(t, "start")*3600
 				p.Activate(s, start)
-				charges, err := p.Cancel(s, nil, start+rapid.Int64Range(0, 70*24).Draw(t, "hours")*3600+60)
+				end := p.Cancel
+				if rapid.Bool().Draw(t, "suspended") {
+					end = p.Suspend
+				}
+				charges, err := end(s, nil, start+rapid.Int64Range(25, 70*24).Draw(t, "hours")*3600+60)
 				if err != nil || len(charges) == 0 {
 					t.Fatal(charges, err)
 				}

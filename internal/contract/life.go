@@ -212,6 +212,9 @@ func (p *Plan) arrears(s *State, f *Facts, r *tariff.Recurring, x *Part, at int6
 	if c.Price, c.Days, c.Of, err = p.price(r, &w); err != nil {
 		return c, err
 	}
+	if !cancel && prorates(r) && !p.Unrounded { // the day of a change is not charged here, so no invoice may print it
+		c.To = p.clock(r, x.Anchor).instant(w.to)
+	}
 	x.Next = w.until
 	return c, p.promote(s, f, &c)
 }

@@ -131,3 +131,21 @@ func keys(yaml []byte) (out []string) {
 func isSubset(some, all []string) bool {
 	return !slices.ContainsFunc(some, func(key string) bool { return !slices.Contains(all, key) })
 }
+
+func TestTheFormKeepsWhetherAPartPeriodCounts(t *testing.T) {
+	for _, c := range []struct{ periods, choice, published, reopened string }{
+		{"3", "extra", "extra", "extra"},
+		{"3", "", "", ""},
+		{"", "extra", "", "extra"}, // a promotion without an end needs no feature level 7
+	} {
+		form := fullForm()
+		form.PromotionPeriods, form.PromotionPartPeriod = c.periods, c.choice
+		o, problems := parse(form.YAML())
+		if len(problems) > 0 || string(o.Promotions[0].PartPeriod) != c.published {
+			t.Fatalf("%+v: %+v, %v", c, o.Promotions, problems)
+		}
+		if back := FormOf(&o); back == nil || back.PromotionPartPeriod != c.reopened {
+			t.Errorf("%+v: read back as %+v", c, back)
+		}
+	}
+}
