@@ -48,7 +48,7 @@ func (s *Service) issueCredits(ctx context.Context, job *jobs.Run) error {
 		if _, err := s.refund(ctx, tx, accounts); err != nil {
 			return err
 		}
-		return s.invoices.Allocate(ctx, tx, accounts)
+		return s.invoices.AllocateRefunded(ctx, tx, accounts)
 	})
 	if errors.Is(err, errRebuilding) || errors.Is(err, entities.ErrUnconfirmed) {
 		return nil

@@ -23,6 +23,11 @@ func (s *Service) Allocate(ctx context.Context, tx store.Tx, accounts []string) 
 	return s.allocate(ctx, tx, accounts, nil, true)
 }
 
+// AllocateRefunded is Allocate after refunds, which may also make a write-off of unbilled charges needless.
+func (s *Service) AllocateRefunded(ctx context.Context, tx store.Tx, accounts []string) error {
+	return s.Allocate(context.WithValue(ctx, refunding{}, true), tx, accounts)
+}
+
 // allocate stops after one statement if nothing is open or written off, and the funds cannot have shrunk. arrived has
 // the ids of new payments and returned deposits.
 func (s *Service) allocate(ctx context.Context, tx store.Tx, accounts []string, arrived map[string]bool, mayShrink bool) error {
@@ -37,6 +42,7 @@ func (s *Service) allocate(ctx context.Context, tx store.Tx, accounts []string, 
 	if err := p.readFunds(ctx, tx, accounts); err != nil {
 		return err
 	}
+	p.refunded = ByRefund(ctx)
 	for _, funds := range p.funds {
 		for _, f := range funds {
 			f.fresh = arrived[f.Source]

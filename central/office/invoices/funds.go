@@ -140,6 +140,7 @@ type position struct {
 	Account           string
 	Currency          money.Currency
 	Unbilled          money.Amount // charges less refunds and credits
+	Goodwill          money.Amount // the manual credits among those
 	Served, Reversals bool         // it has a service that is not terminated; it has had a chargeback
 	Since             int64        // see money_rules
 	balance           money.Amount
@@ -149,6 +150,7 @@ func (s *Service) readPositions(ctx context.Context, tx store.Tx, p *plan, accou
 	rows, err := db.Rows[position](ctx, tx, "read accounts' positions", `SELECT a.id AS account, a.currency,
 			(coalesce((SELECT sum(amount) FROM daily_charges WHERE account = a.id AND invoice = '' AND currency = a.currency), 0)
 				+ coalesce((SELECT sum(amount) FROM adjustments WHERE account = a.id AND invoice = '' AND kind <> 'write_off'), 0))::INT8 AS unbilled,
+			coalesce((SELECT -sum(amount) FROM adjustments WHERE account = a.id AND invoice = '' AND kind = 'manual_credit'), 0)::INT8 AS goodwill,
 			EXISTS (SELECT 1 FROM subscriptions WHERE account = a.id AND NOT terminated) AS served,
 			EXISTS (SELECT 1 FROM claims WHERE account = a.id AND kind = 'chargeback') AS reversals, `+sinceSQL+` AS since
 		FROM accounts AS a WHERE a.id = ANY($1::TEXT[])`, accounts)

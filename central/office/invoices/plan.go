@@ -48,6 +48,7 @@ type plan struct {
 	held      map[string][]*allocation // by funding account; only for the accounts that unsettled names
 	positions map[string]position      // like held
 	frozen    bool                     // the regions' movements are incomplete, so a shortfall proves nothing
+	refunded  bool                     // the accounts have just had refunds
 	newItem   func(a position, kind Kind, amount money.Amount, at int64) *Invoice
 
 	changes  []allocation // negative for a release
@@ -103,7 +104,7 @@ func (p *plan) unsettled() (accounts []string) {
 	for account, funds := range p.funds {
 		need := false
 		for _, f := range funds {
-			need = need || f.Free < 0 && f.Kind != fundOther || f.redo || f.Kind == fundWriteOff || f.fresh && writtenOff[account]
+			need = need || f.Free < 0 && f.Kind != fundOther || f.redo || p.refunded && f.Kind == fundWriteOff || f.fresh && writtenOff[account]
 			if v := p.docs[f.Target]; v != nil && f.Kind == fundCredit && p.docs[f.Source] != nil {
 				need, accounts = true, append(accounts, v.Account)
 			}

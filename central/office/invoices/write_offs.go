@@ -40,10 +40,10 @@ func (p *plan) recoverUnnamed(account string, debts []*Invoice) {
 // they were invoiced.
 func (p *plan) reverseSurplus(account string) {
 	at, known := p.positions[account]
-	if !known || p.frozen {
+	if !known || p.frozen || !p.refunded {
 		return
 	}
-	unbilled, credit := max(at.Unbilled, 0), at.balance
+	unbilled, credit := max(at.Unbilled+at.Goodwill, 0), at.balance
 	for _, f := range p.funds[account] {
 		if f.Kind != fundWriteOff || f.Free <= 0 {
 			continue

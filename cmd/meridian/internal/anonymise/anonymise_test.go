@@ -23,7 +23,7 @@ const kept = `
 	daily_traffic data_key dealer_sales dealer_statements dealers destination_table_texts destination_tables
 	entity_logos epoch_closings epoch_openings epochs equipment_items equipment_rentals events feed_heads feed_marks
 	feed_pending feed_pruning feed_rows heads_checked heads_late heads_pending invitations invoice_allocations
-	invoice_lines invoice_targets invoice_taxes journals lapses late_entries late_forks late_ledgers lead_settings
+	money_rules transfer_gifts invoice_lines invoice_targets invoice_taxes journals lapses late_entries late_forks late_ledgers lead_settings
 	leases ledger_balances ledger_entries legal_entities login_refusals mailbox nas nas_removed network_sessions
 	notification_channels notification_topics number_series offering_drafts offerings operators orders outage_tickets
 	outages partner_payouts payment_agents payment_duplicates portal_activity portal_settings postings

@@ -81,7 +81,7 @@ invoice 1.51, tax 0.25`)
 	w.settle(fee(anna, "05-03", "6.00", kind(journal.KindCredit)))
 	w.setClock("05-04")
 	w.run("")
-	if v := w.wantLast(anna.Account, "\nRefund for unused days: line 05-03..05-03 0 20% -6.00\ncredit_note -6.00, tax -1.00"); !v.Booked {
+	if v := w.wantLast(anna.Account, "\nRefund for unused days: line 05-03..05-31 0 20% -6.00\ncredit_note -6.00, tax -1.00"); !v.Booked {
 		t.Error("the credit note would refund the money again")
 	}
 	w.consistent()

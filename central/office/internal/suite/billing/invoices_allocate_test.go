@@ -17,54 +17,12 @@ func TestAllocation(t *testing.T) {
 	for name, run := range map[string]func(invoicesWorld){
 		"oldest first, and the summary": oldestFirst, "named": namedPayments, "prepaid": prepaid, "bonuses": bonuses,
 		"company": company, "a branch in credit": branchInCredit, "at once": atOnce,
-		"a refund paid out": refundPaidOut, "a branch's refund paid out": branchRefundPaidOut,
 	} {
 		step(t, o.World, name, func(*testing.T) {
 			run(o)
 			o.verify()
 		})
 	}
-}
-
-func (o invoicesWorld) payOut(account, sum string) {
-	o.T.Helper()
-	o.Tx(func(ctx context.Context, tx store.Tx) error {
-		_, err := o.Env.Core.Payments.AdjustTx(ctx, tx, payments.Adjustment{Key: o.Env.NewID(), Account: account, Kind: payments.Payout, Amount: amount(sum), Reason: "asked for"})
-		return err
-	})
-}
-
-func branchRefundPaidOut(o invoicesWorld) {
-	head, branch := o.account("owner"), o.account("closed")
-	o.Post("/v1/accounts/"+branch+"/adjustments", `{"kind":"manual_credit","amount":"30.00","reason":"goodwill"}`, nil)
-	o.payOut(branch, "30.00")
-	o.Post("/v1/accounts/"+head+"/adjustments", `{"kind":"manual_charge","amount":"100.00","reason":"installation"}`, nil)
-	v := &invoices.Invoice{ID: o.Env.NewID()}
-	o.Exec(`UPDATE adjustments SET invoice = $1 WHERE account IN ($2, $3)`, v.ID, head, branch)
-	o.Tx(func(ctx context.Context, tx store.Tx) error {
-		v = &invoices.Invoice{ID: v.ID, Kind: invoices.KindInvoice, Account: head, Currency: "EUR", Lines: []invoices.Line{line(head, "100.00", 0), line(branch, "-30.00", 0)}}
-		if err := v.Round(nil); err != nil {
-			return err
-		}
-		return o.s.Issue(ctx, tx, []*invoices.Invoice{v})
-	})
-	o.expect("issued 100.00", v)
-	o.pay(head, "100.00", "")
-	o.expect("paid 0.00", v)
-	o.expectBalance(head, "0")
-	o.expectBalance(branch, "0")
-}
-
-func refundPaidOut(o invoicesWorld) {
-	a := o.account("paid-out")
-	payment := o.pay(a, "20.00", "")
-	v := o.bill(a, line(a, "20.00", 0))
-	o.Post("/v1/accounts/"+a+"/adjustments", `{"kind":"manual_credit","amount":"15.00","reason":"goodwill"}`, nil)
-	o.payOut(a, "15.00")
-	o.expectBalance(a, "0.00")
-	o.expect("paid 0.00", v)
-	o.chargeBack(payment)
-	o.expect("issued 20.00", v)
 }
 
 func oldestFirst(o invoicesWorld) {

@@ -200,10 +200,11 @@ func TestWriteOffIsAtMostTheDebt(t *testing.T) {
 	v := o.bill(a, line(a, "100.00", 0))
 	path := "/v1/invoices/" + v.ID + "/write-off"
 	o.Post("/v1/accounts/"+a+"/adjustments", `{"kind":"manual_credit","amount":"70","reason":"goodwill"}`, nil)
-	o.Refused(http.StatusConflict, http.MethodPost, path, `{"reason":"insolvent","amount":"30.01"}`)
+	o.expect("partly_paid 30.00", v)
+	o.Refused(http.StatusBadRequest, http.MethodPost, path, `{"reason":"insolvent","amount":"30.01"}`)
 	o.note(v, "write-off", `{"reason":"insolvent"}`)
 	o.Refused(http.StatusConflict, http.MethodPost, path, `{"reason":"again"}`)
-	o.expect("issued 70.00", v)
+	o.expect("written_off 0.00", v)
 	o.expectBalance(a, "0")
 	o.verify()
 }

@@ -51,7 +51,7 @@ func TestVerifyPassesWithoutTheTables(t *testing.T) {
 	}
 	defer database.Close()
 	findings, err := invoices.Verify(t.Context(), database)
-	if err != nil || len(findings) != 5 {
+	if err != nil || len(findings) != 9 {
 		t.Fatalf("%v: %v", findings, err)
 	}
 	for _, f := range findings {
