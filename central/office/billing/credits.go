@@ -204,3 +204,8 @@ func (s *Service) unbilledTax(ctx context.Context, tx store.Tx, id string) (mone
 	}
 	return max(added, 0), err
 }
+
+// RefundEffect is invoices.Service.RefundEffect.
+func (s *Service) RefundEffect(ctx context.Context, tx store.Tx, account, subscription, component string, amount money.Amount) (money.Amount, error) {
+	return s.invoices.RefundEffect(ctx, tx, account, subscription, component, amount)
+}

@@ -32,7 +32,7 @@ const (
 	KindChargeback  Kind = "chargeback"   // money that had left the account when its payment was reversed
 	KindOpeningDebt Kind = "opening_debt" // brought from another billing system
 	KindDeposit     Kind = "deposit"
-	KindOtherDebt   Kind = "other_debt" // such as credit that was transferred to another account
+	KindOtherDebt   Kind = "other_debt" // such as a bonus that was withdrawn after it had been transferred
 )
 
 // DocumentSQL is the condition on a column kind, of invoices or invoice_shares, that leaves out those open items.

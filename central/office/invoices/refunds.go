@@ -205,3 +205,28 @@ func Correctable(ctx context.Context, tx store.Tx, accounts []string) ([]string,
 	return db.Values[string](ctx, tx, "find accounts with documents", `SELECT account FROM invoice_shares WHERE account = ANY($1::TEXT[])
 		UNION SELECT account FROM adjustments WHERE account = ANY($1::TEXT[]) AND kind = 'write_off' ORDER BY account`, accounts)
 }
+
+// RefundEffect returns what a refund of a subscription's current fee would add to the balance, after the tax on a net
+// price, and less what was credited or written off before.
+func (s *Service) RefundEffect(ctx context.Context, tx store.Tx, account, subscription, component string, amount money.Amount) (money.Amount, error) {
+	found, err := db.Rows[Refund](ctx, tx, "find the current fee", `SELECT account, subscription, offering, component, currency, invoice AS of, day AS of_day
+		FROM daily_charges WHERE account = $1 AND subscription = $2 AND component = $3 AND kind = 'fee' AND amount > 0 AND period_end > $4
+		ORDER BY first_at DESC, invoice LIMIT 1`, account, subscription, component, s.env.Now())
+	if err != nil || len(found) == 0 || found[0].Of == "" {
+		return amount, err
+	}
+	r := &found[0]
+	r.Kind, r.Amount = projection.FeeRefund, -amount
+	v, err := s.Load(ctx, tx, r.Of)
+	if err != nil {
+		return 0, err
+	}
+	left, err := linesLeft(ctx, tx, v)
+	if err != nil {
+		return 0, err
+	}
+	note := v.note(KindCreditNote, "")
+	new(refundPlan).add(note, v, left, r, func(string, *Refund, *Line) {})
+	err = note.Compute()
+	return -note.Total - min(v.WrittenOff, max(-note.Total-v.Open, 0)), err
+}

@@ -81,6 +81,8 @@ func title(ctx context.Context, kind string) string {
 		return web.T(ctx, "Bill accounts")
 	case "billing.final":
 		return web.T(ctx, "Issue a final invoice")
+	case "billing.credits":
+		return web.T(ctx, "Issue credit notes for refunds")
 	case "projection.rebuild":
 		return web.T(ctx, "Rebuild usage data")
 	}

@@ -66,7 +66,7 @@ func unlessZero(a money.Amount) string {
 }
 
 // Preview is what a termination would do. Its refund and debt assume that all equipment comes back intact, and leave
-// out usage that has not reached the centre and tax on net prices.
+// out usage that has not reached the centre and tax on net prices that are not invoiced yet.
 type Preview struct {
 	Customer string           `json:"customer"`
 	Services []PreviewService `json:"services" nullable:"false"`
@@ -104,12 +104,32 @@ func (s *Service) preview(ctx context.Context, c *api.Call, in previewRequest) (
 		if _, err := s.env.API.Do(ctx, c.User, api.Local{Method: http.MethodGet, Target: target, From: c.From}, &quote); err != nil {
 			return Preview{}, err
 		}
-		total, _ := money.Parse(quote.Total) // absent for a user who gets no amounts of this preview either
+		total, err := s.totalOf(ctx, &subs[i], &quote)
+		if err != nil {
+			return Preview{}, err
+		}
 		change, quoted.Exact = change-total, quoted.Exact && quote.Exact
 		quoted.Services = append(quoted.Services, PreviewService{subs[i].ID, subs[i].Login, quote.Plan.Name, (-total).String()})
 	}
 	return store.Read(ctx, s.env.DB, "termination.preview", func(ctx context.Context, tx store.Tx) (Preview, error) {
 		return s.withAccount(ctx, tx, quoted, subs[0].Account, change)
+	})
+}
+
+// totalOf is a quote's charges less its refunds, as far as these will reach the balance.
+func (s *Service) totalOf(ctx context.Context, sub *accounts.Subscription, quote *care.Preview) (money.Amount, error) {
+	return store.Read(ctx, s.env.DB, "termination.refunds", func(ctx context.Context, tx store.Tx) (money.Amount, error) {
+		total, _ := money.Parse(quote.Total) // absent for a user who gets no amounts of this preview either
+		for i := range quote.Lines {
+			if amount, _ := money.Parse(quote.Lines[i].Amount); amount < 0 {
+				effect, err := s.billing.RefundEffect(ctx, tx, sub.Account, sub.ID, quote.Lines[i].Component, -amount)
+				if err != nil {
+					return 0, err
+				}
+				total -= amount + effect
+			}
+		}
+		return total, nil
 	})
 }
 

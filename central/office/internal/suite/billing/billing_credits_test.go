@@ -1,6 +1,7 @@
 package billing_test
 
 import (
+	"context"
 	"fmt"
 	"net/http"
 	"strings"
@@ -9,6 +10,7 @@ import (
 	"meridian/central/office/intake"
 	"meridian/central/office/invoices"
 	"meridian/central/office/officetest"
+	"meridian/central/store"
 	"meridian/internal/journal"
 )
 
@@ -56,6 +58,13 @@ func TestAChargeIsGivenBackOnce(t *testing.T) {
 		"credited": func(s officetest.Subscriber, v *invoices.Invoice) {
 			o.pay(s.Account, "12.00", "")
 			o.note(v, "credit-notes", `{"reason":"outage","amount":"5.00"}`)
+			o.Tx(func(ctx context.Context, tx store.Tx) error {
+				effect, err := o.s.RefundEffect(ctx, tx, s.Account, s.Subscription, "line", amount("9.00"))
+				if effect != amount("7.00") {
+					t.Errorf("a preview would show %s", effect)
+				}
+				return err
+			})
 			w.refund(s, "03-07", "9.00")
 			if note := w.wantLast(s.Account, "\nRefund for unused days: line 03-07..03-31 0 20% -7.00\ncredit_note -7.00, tax -1.17"); note.Corrects != v.ID {
 				t.Errorf("the note corrects %q", note.Corrects)
