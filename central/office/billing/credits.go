@@ -64,9 +64,23 @@ func (s *Service) refund(ctx context.Context, tx store.Tx, accounts []string) ([
 	return s.invoices.IssueRefunds(ctx, tx, accounts, func(language string, r *invoices.Refund, l *invoices.Line) {
 		l.Description = describe(s.inLanguage(ctx, language), lineKey{kind: r.Kind, component: r.Component})
 		if r.Kind == projection.FeeRefund {
-			l.From = earlier(later(l.From, r.Day), l.To)
+			l.From = firstRefundedDay(r, l.To)
 		}
 	})
+}
+
+// firstRefundedDay finds where the refund of a fee that ends on a day begins. The ledger has only its amount, which shows
+// whether the day that had begun is refunded, as on a plan change, or not, as on a termination.
+func firstRefundedDay(r *invoices.Refund, last time.Time) time.Time {
+	if -r.Amount >= r.Most {
+		return r.OfDay
+	}
+	const day = 24 * time.Hour
+	refunded, err := money.MulDiv(int64(last.Sub(r.OfDay)/day)+1, int64(-r.Amount), int64(r.Most), money.HalfUp)
+	if err == nil && refunded == int64(last.Sub(r.Day)/day) {
+		return earlier(r.Day.Add(day), last)
+	}
+	return earlier(r.Day, last)
 }
 
 // linkRefunds leaves the refunds that get a credit note of their own out of a batch, and finds the charges of the others.

@@ -190,6 +190,7 @@ func (m *lineMaker) chargeLine(a *account, c *projection.Unbilled) (invoices.Lin
 		key.at = c.Day.Unix()
 		if r := m.refunds[rowOf(c.Charge)]; r != nil && c.Kind == projection.FeeRefund {
 			l.To = later(l.From, invoices.Day(r.Until.Add(-time.Second).In(zone)))
+			l.From = firstRefundedDay(r, l.To)
 		}
 	}
 	return l, key, nil
