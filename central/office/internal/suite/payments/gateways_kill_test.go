@@ -83,14 +83,14 @@ func TestDeepKillingTheCentreDuringWebhooks(t *testing.T) {
 		waiting <- pair[1-i%2]
 	}
 	f.Server.Close()
-	deliver := func(centre string) {
+	deliver := func(centre string, now time.Time) {
 		var wg sync.WaitGroup
 		for range senders {
 			wg.Go(func() {
 				for {
 					select {
 					case e := <-waiting:
-						if status := stripeEvent(centre, time.Now(), e.kind, e.object); status != http.StatusOK {
+						if status := stripeEvent(centre, now, e.kind, e.object); status != http.StatusOK {
 							if waiting <- e; status != http.StatusServiceUnavailable {
 								return
 							}
@@ -112,14 +112,14 @@ func TestDeepKillingTheCentreDuringWebhooks(t *testing.T) {
 		var address string
 		_, err = fmt.Fscan(out, &address)
 		fixture.Must(t, err)
-		deliver("http://" + address)
+		deliver("http://"+address, time.Now())
 		cmd.Wait()
 		if status, _ := cmd.ProcessState.Sys().(syscall.WaitStatus); status.Signal() != syscall.SIGKILL {
 			t.Fatalf("round %d: the centre ended with %v", round, cmd.ProcessState)
 		}
 	}
 	f.Centre = officetest.Serve(t, f.Config)
-	deliver(f.URL)
+	deliver(f.URL, f.Now()) // late in the day, this centre's clock is ahead
 	f.want("kill", "360.00")
 	f.wantProblems("")
 	if payments, refunds := f.Number(`SELECT count(*) FROM payments`), f.Number(`SELECT count(*) FROM channel_reversals`); payments != paid || refunds != paid {
