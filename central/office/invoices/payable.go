@@ -2,10 +2,12 @@ package invoices
 
 import (
 	"context"
+	"slices"
 
 	"meridian/central/observe"
 	"meridian/central/office/db"
 	"meridian/central/orders"
+	"meridian/central/payments"
 	"meridian/central/store"
 	"meridian/internal/feed"
 	"meridian/internal/money"
@@ -20,11 +22,12 @@ type flow struct {
 	Cash          money.Amount // the part that is money coming in or going out
 }
 
-// cashFlows lists the flows of the accounts $1, apart from their charges.
+// cashFlows lists the flows of the accounts $1, apart from their charges. A transfer leaves the balance at its exact time,
+// as gift_out. One of an earlier release has no such row, and leaves at the start of its day.
 const cashFlows = `SELECT account, 'payment' AS kind, at, amount, gift, amount - gift AS cash FROM (
 		SELECT p.account, p.at_us AS at, p.amount, CASE p.method WHEN 'voucher' THEN p.amount ELSE coalesce(g.amount, 0) END AS gift
 		FROM payments AS p LEFT JOIN transfer_gifts AS g ON g.key = p.key WHERE p.account = ANY($1::TEXT[])) AS p
-	UNION ALL SELECT g.sender, 'gift_out', p.at_us, 0, -g.amount, g.amount FROM transfer_gifts AS g JOIN payments AS p ON p.key = g.key
+	UNION ALL SELECT g.sender, 'gift_out', p.at_us, -p.amount, -g.amount, g.amount FROM transfer_gifts AS g JOIN payments AS p ON p.key = g.key
 		WHERE g.sender = ANY($1::TEXT[])
 	UNION ALL SELECT c.account, c.kind, c.at_us, -c.amount, CASE p.method WHEN 'voucher' THEN -c.amount ELSE 0 END,
 			CASE WHEN p.method <> 'voucher' THEN -c.amount ELSE 0 END
@@ -32,9 +35,10 @@ const cashFlows = `SELECT account, 'payment' AS kind, at, amount, gift, amount -
 	UNION ALL SELECT account, kind, at_us, amount, CASE kind WHEN 'manual_credit' THEN amount ELSE 0 END,
 			CASE WHEN kind IN ('payout', 'migration_credit', 'paid_for_account', 'paid_by_account') THEN amount ELSE 0 END
 		FROM centre_movements WHERE account = ANY($1::TEXT[]) AND kind NOT IN ('credit_limit', 'debt_paid')
-	UNION ALL SELECT m.account, m.kind, (extract(epoch FROM m.day::TIMESTAMP) * 1000000)::INT8, m.amount, 0,
-			CASE WHEN m.kind IN ('region_cash', 'transfer_out') THEN m.amount ELSE 0 END
-		FROM daily_movements AS m WHERE m.account = ANY($1::TEXT[]) AND m.currency = (SELECT a.currency FROM accounts AS a WHERE a.id = m.account)`
+	UNION ALL SELECT account, kind, at, CASE WHEN kind = 'transfer_out' AND at > ` + sinceSQL + ` THEN 0 ELSE amount END, 0,
+			CASE WHEN kind IN ('region_cash', 'transfer_out') THEN amount ELSE 0 END
+		FROM (SELECT m.account, m.kind, (extract(epoch FROM m.day::TIMESTAMP) * 1000000)::INT8 AS at, m.amount FROM daily_movements AS m
+			WHERE m.account = ANY($1::TEXT[]) AND m.currency = (SELECT a.currency FROM accounts AS a WHERE a.id = m.account)) AS m`
 
 // Payable returns how much of an account's free balance can be paid out. That is at most the money that came in and has
 // not gone out, and leaves out unspent goodwill and vouchers, and the part of refunds that is about to be debited again.
@@ -55,13 +59,16 @@ func (s *Service) Payable(ctx context.Context, tx store.Tx, account string, free
 	return max(min(free-gifts, cash), 0), err
 }
 
+// noCharges are the kinds of debits that buy nothing, so they spend no gift.
+var noCharges = []string{"deposit_held", "gift_out", string(payments.RefundReduced), string(payments.WriteOffReversed)}
+
 // unspent returns what is left of an account's gifts, and the money that came in less what went out. Gifts pay a debt and
 // later charges before money does.
 func unspent(flows []flow) (gifts, cash money.Amount) {
 	var balance money.Amount
 	for _, f := range flows {
 		balance, cash, gifts = balance+f.Amount, cash+f.Cash, gifts+f.Gift
-		if f.Amount < 0 && f.Cash == 0 && f.Gift == 0 && f.Kind != "deposit_held" {
+		if f.Amount < 0 && f.Cash == 0 && f.Gift == 0 && !slices.Contains(noCharges, f.Kind) {
 			gifts += f.Amount
 		}
 		if f.Kind == "deposit_held" || f.Kind == "deposit_released" { // it is still the customer's, and so are gifts in it
@@ -92,11 +99,9 @@ func (s *Service) noteTransfers(ctx context.Context, tx store.Tx, changes []obse
 				own -= o.Amount
 			}
 		}
-		if gift := c.Amount - max(own, 0); gift > 0 {
-			if _, err := db.Exec(ctx, tx, "note a transferred gift", `INSERT INTO transfer_gifts (key, sender, amount) VALUES ($1, $2, $3)`,
-				"order/"+c.Order, c.Account, int64(gift)); err != nil {
-				return err
-			}
+		if _, err := db.Exec(ctx, tx, "note a transferred gift", `INSERT INTO transfer_gifts (key, sender, amount) VALUES ($1, $2, $3)`,
+			"order/"+c.Order, c.Account, int64(max(c.Amount-max(own, 0), 0))); err != nil {
+			return err
 		}
 	}
 	return nil
