@@ -151,7 +151,7 @@ func printStatementsJSON(w io.Writer, f *bankfile.File) error {
 		s := statement{f.Statements[i].Summary(), []entryJSON{}}
 		for _, e := range f.Statements[i].Entries {
 			convert := func(t bankfile.Transaction) transactionJSON {
-				return transactionJSON{bankfile.Format(t.Amount, e.Currency), t.BankReference, t.Reference, t.Party, t.PartyAccount, t.Text}
+				return transactionJSON{e.Currency.Exact(t.Amount), t.BankReference, t.Reference, t.Party, t.PartyAccount, t.Text}
 			}
 			entry := entryJSON{Date: e.Date, Direction: "credit", Currency: string(e.Currency), transactionJSON: convert(e.Transaction), Reversal: e.Reversal, Batch: e.Batch}
 			if e.Debit {
@@ -182,7 +182,7 @@ func printStatements(out io.Writer, f *bankfile.File) error {
 				if e.Debit {
 					t.Amount = -t.Amount
 				}
-				fmt.Fprintf(&b, "%s\t%14s %s\t%s\t%s\t%s\n", date, bankfile.Format(t.Amount, e.Currency), e.Currency, note, render.Lines(t.Party), render.Lines(t.Text))
+				fmt.Fprintf(&b, "%s\t%14s %s\t%s\t%s\t%s\n", date, e.Currency.Exact(t.Amount), e.Currency, note, render.Lines(t.Party), render.Lines(t.Text))
 			}
 			switch {
 			case e.Reversal:

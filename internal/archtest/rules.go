@@ -45,7 +45,7 @@ func importTable() []importRule {
 		{"internal/bankfile", []string{"internal/money", "internal/tabular"}, "it reads what a bank booked, and knows no customers"},
 		{"internal/branch/mariadbtest", []string{"internal/loopback"}, "it starts a server for tests"},
 		{"internal/branch/...", with(sharedCore, "internal/branch/...", "internal/tabular"), "a branch's data is read and checked at a shell as well as at the centre"},
-		{"internal/web/...", []string{"internal/web/...", "internal/invariant", "internal/zones"}, "the page kit knows no billing"},
+		{"internal/web/...", []string{"internal/web/...", "internal/invariant", "internal/money", "internal/zones"}, "the page kit shows amounts, and knows no billing"},
 		{"internal/pdf/...", []string{"internal/invariant"}, "it lays out text and knows no billing"},
 		{"internal/clockfile", nil, "it tells the time of a sandbox to the centre and the nodes"},
 		{"internal/simtraffic", nil, "the centre of a sandbox invents sessions, and its nodes run them"},

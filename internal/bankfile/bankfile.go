@@ -254,13 +254,3 @@ func parseAmount(text string) (money.Amount, bool) {
 	}
 	return amount, true
 }
-
-// Format writes an amount with its currency's number of decimals, or more if it has more.
-func Format(amount money.Amount, currency money.Currency) string {
-	whole, fraction, _ := strings.Cut(amount.String(), ".")
-	fraction = strings.TrimRight(fraction, "0")
-	if fraction += strings.Repeat("0", max(0, currency.Places()-len(fraction))); fraction == "" {
-		return whole
-	}
-	return whole + "." + fraction
-}

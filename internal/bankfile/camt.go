@@ -284,7 +284,7 @@ func (s *Statement) addCamtEntry(in *camtEntry, line int) error {
 	e.Amount, e.BankReference, e.Text = max(amount, -amount), cmp.Or(identifier(in.Reference), e.BankReference), cmp.Or(e.Text, in.Info)
 	if len(in.Details) > 1 {
 		if e.Parts = camtParts(in.Details, &e, s.Account); e.Parts == nil {
-			s.Problems = append(s.Problems, "the parts of a batch of "+Format(e.Amount, e.Currency)+" do not add up to it")
+			s.Problems = append(s.Problems, "the parts of a batch of "+e.Currency.Exact(e.Amount)+" do not add up to it")
 			for i := 0; i < len(in.Details) && len(e.Text) < maxText; i++ {
 				t := in.Details[i].transaction(&e, s.Account)
 				e.Text += " | " + cmp.Or(in.Details[i].Amount.Value, in.Details[i].Booked.Value) + " " + t.Party + " " + t.Text

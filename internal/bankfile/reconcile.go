@@ -42,7 +42,7 @@ func (s *Statement) finish(fallback money.Currency) error {
 	if computable {
 		s.Gap = new(s.Closing.Amount - (s.Opening.Amount + s.Credits - s.Debits))
 		if *s.Gap != 0 {
-			s.Problems = append(s.Problems, fmt.Sprintf("the statement does not balance: the closing balance differs from the entries by %s %s", Format(*s.Gap, s.Currency), s.Currency))
+			s.Problems = append(s.Problems, fmt.Sprintf("the statement does not balance: the closing balance differs from the entries by %s %s", s.Currency.Exact(*s.Gap), s.Currency))
 		}
 	}
 	return nil
@@ -80,7 +80,7 @@ func (f *File) checkSequence() {
 		account := s.Account + " " + string(s.Currency)
 		if before := last[account]; before != nil && before.Closing != nil && s.Opening != nil && before.From <= s.From && *before.Closing != *s.Opening {
 			s.Problems = append(s.Problems, fmt.Sprintf("the statement opens with %s, but the one before it closed with %s",
-				Format(s.Opening.Amount, s.Currency), Format(before.Closing.Amount, s.Currency)))
+				s.Currency.Exact(s.Opening.Amount), s.Currency.Exact(before.Closing.Amount)))
 		}
 		last[account] = s
 	}
@@ -105,15 +105,15 @@ type Summary struct {
 // Summary formats the statement's figures.
 func (s *Statement) Summary() Summary {
 	out := Summary{ID: s.ID, Account: s.Account, From: s.From, To: s.To, Currency: string(s.Currency), Pending: s.Pending,
-		Credits: Format(s.Credits, s.Currency), Debits: Format(s.Debits, s.Currency), Problems: s.Problems}
+		Credits: s.Currency.Exact(s.Credits), Debits: s.Currency.Exact(s.Debits), Problems: s.Problems}
 	if s.Opening != nil {
-		out.Opening = new(Format(s.Opening.Amount, s.Opening.Currency))
+		out.Opening = new(s.Opening.Currency.Exact(s.Opening.Amount))
 	}
 	if s.Closing != nil {
-		out.Closing = new(Format(s.Closing.Amount, s.Closing.Currency))
+		out.Closing = new(s.Closing.Currency.Exact(s.Closing.Amount))
 	}
 	if s.Gap != nil {
-		out.Gap = new(Format(*s.Gap, s.Currency))
+		out.Gap = new(s.Currency.Exact(*s.Gap))
 	}
 	return out
 }

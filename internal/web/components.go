@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/a-h/templ"
@@ -122,12 +123,23 @@ func ID(text string) Cell { return Cell{Text: text, Code: true} }
 // Custom is a cell with any content.
 func Custom(content templ.Component) Cell { return Cell{Content: content} }
 
-// MoneyCell shows an amount and exports it as a plain decimal.
+// MoneyCell shows an amount as Money does. It exports every digit, and shows them on hover if it has rounded.
 func MoneyCell(ctx context.Context, amount, currency string) Cell {
 	if amount == "" {
 		return Cell{}
 	}
-	return Cell{Text: Money(ctx, amount, currency), Export: amount, NoWrap: true}
+	c := Cell{Text: Money(ctx, amount, currency), Export: amount, NoWrap: true}
+	if exact := Price(ctx, amount, currency); exact != c.Text {
+		c.Title = exact
+	}
+	return c
+}
+
+// AmountCell is MoneyCell without the currency's code, for a table that names the currency once.
+func AmountCell(ctx context.Context, amount, currency string) Cell {
+	c := MoneyCell(ctx, amount, currency)
+	c.Text = strings.Replace(c.Text, " "+currency, "", 1)
+	return c
 }
 
 // TimeCell shows a time in the reader's zone, and exports it in RFC 3339.

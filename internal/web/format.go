@@ -3,10 +3,13 @@ package web
 import (
 	"context"
 	"fmt"
+	"math/big"
 	"regexp"
 	"strconv"
 	"strings"
 	"time"
+
+	"meridian/internal/money"
 )
 
 // None stands for a value that is absent.
@@ -46,16 +49,34 @@ func localDecimal(ctx context.Context, value string) string {
 	return b.String()
 }
 
-// Money formats a decimal string as "−1,259.80 EUR". It drops zeros after the second decimal and never rounds.
-// The currency may be empty. An empty amount, as in a field that the user may not see, gives None.
+// Money formats an amount as "−1,259.80 EUR", rounded by [money.Currency.Show]. Without a currency, it keeps the
+// decimals that it is given. An empty amount, as in a field that the user may not see, gives None.
 func Money(ctx context.Context, amount, currency string) string {
+	if _, err := money.Parse(strings.TrimPrefix(amount, "+")); err != nil && currency != "" && decimalPattern.MatchString(amount) {
+		sum, _ := new(big.Rat).SetString(amount) // a report's sum beyond 64 bits; FloatString rounds as Show does
+		amount = sum.FloatString(money.Currency(currency).Places())
+	}
+	return withCurrency(ctx, written(amount, currency, money.Currency.Show), currency)
+}
+
+// Price is Money for a unit price or a step of a calculation. It never rounds.
+func Price(ctx context.Context, amount, currency string) string {
+	return withCurrency(ctx, written(amount, currency, money.Currency.Exact), currency)
+}
+
+// written writes a decimal in its currency's way, and keeps a plus sign. Other text is returned as it is.
+func written(amount, currency string, write func(money.Currency, money.Amount) string) string {
+	digits := strings.TrimPrefix(amount, "+")
+	a, err := money.Parse(digits)
+	if err != nil || currency == "" {
+		return amount
+	}
+	return strings.TrimSuffix(amount, digits) + write(money.Currency(currency), a)
+}
+
+func withCurrency(ctx context.Context, amount, currency string) string {
 	if amount == "" {
 		return None
-	}
-	if point := strings.IndexByte(amount, '.'); point >= 0 {
-		for len(amount) > point+3 && strings.HasSuffix(amount, "0") {
-			amount = amount[:len(amount)-1]
-		}
 	}
 	return LTR(ctx, strings.TrimSpace(localDecimal(ctx, amount)+" "+currency))
 }

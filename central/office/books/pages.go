@@ -3,7 +3,6 @@ package books
 import (
 	"cmp"
 	"embed"
-	"math/big"
 	"net/url"
 	"slices"
 	"time"
@@ -14,7 +13,6 @@ import (
 	"meridian/central/api"
 	"meridian/central/office/console"
 	"meridian/central/office/entities"
-	"meridian/internal/money"
 	"meridian/internal/web"
 )
 
@@ -110,25 +108,12 @@ func entityFilter(r *console.Request) web.Field {
 	return f
 }
 
-// roundedText rounds an amount of the API to its currency's minor unit.
-func roundedText(amount, currency string) string {
-	exact, ok := new(big.Rat).SetString(amount)
-	if !ok {
-		return amount
-	}
-	return sum{exact.Mul(exact, big.NewRat(money.Micro, 1)).Num()}.rounded(currency).text(currency)
-}
-
-// amountCell shows an amount rounded, and a dash for zero. The exact one is exported, and shown on hover.
+// amountCell leaves a zero out, except in exports.
 func amountCell(r *console.Request, amount, currency string) web.Cell {
-	c := web.Cell{Export: amount, NoWrap: true}
-	if amount == "" || amount == (sum{}).text(currency) {
-		return c
+	if amount == (sum{}).text(currency) {
+		return web.Cell{Export: amount, NoWrap: true}
 	}
-	if c.Text = web.Decimal(r, roundedText(amount, currency)); roundedText(amount, currency) != amount {
-		c.Title = amount
-	}
-	return c
+	return web.AmountCell(r, amount, currency)
 }
 
 // table builds a report's columns. Its total rows are bold.

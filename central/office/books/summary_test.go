@@ -12,8 +12,8 @@ func TestAmountsAreWrittenAndRounded(t *testing.T) {
 		{"123456789012345678901234567", "EUR", "123456789012345678901.234567", "123456789012345678901.23"},
 	} {
 		var a sum
-		if err := a.Scan(c.micro); err != nil || a.text(c.currency) != c.text || roundedText(c.text, c.currency) != c.rounded {
-			t.Errorf("%+v: %s, %s, %v", c, a.text(c.currency), roundedText(c.text, c.currency), err)
+		if err := a.Scan(c.micro); err != nil || a.text(c.currency) != c.text || a.rounded(c.currency).text(c.currency) != c.rounded {
+			t.Errorf("%+v: %s, %s, %v", c, a.text(c.currency), a.rounded(c.currency).text(c.currency), err)
 		}
 	}
 }

@@ -52,7 +52,14 @@ type Activity struct {
 	Credits  string        `json:"credits"`
 	Charges  string        `json:"charges"`
 	Closing  string        `json:"closing"`
+	Shown    ShownTotals   `json:"shown"`
 	Rows     []ActivityRow `doc:"Oldest first." json:"rows" nullable:"false"`
+}
+
+// ShownTotals are the sums of the rows' shown amounts. They lead from the rounded opening balance to the rounded closing one.
+type ShownTotals struct {
+	Credits string `json:"credits"`
+	Charges string `json:"charges"`
 }
 
 // ActivityRow is one charge or payment, or a day's sum of small ones.
@@ -67,6 +74,7 @@ type ActivityRow struct {
 	Text         string    `doc:"A payment's reference, a reason, or a promotion's name." json:"text,omitempty" needs:"personal:read"`
 	Bytes        uint64    `json:"bytes,omitempty"`
 	Amount       string    `doc:"Negative for a charge." json:"amount"`
+	Shown        string    `doc:"The amount in whole minor units, as pages show it: the change of the rounded balance." json:"shown"`
 	Balance      string    `json:"balance"`
 	Source       string    `doc:"The id for GET /v1/entries/{id}/why. Absent for a sum: ask for its day with itemized." json:"source,omitempty"`
 
@@ -207,12 +215,18 @@ func summarize(st *statement.Statement, rows []ActivityRow, fromLastPayment bool
 	}
 	rows = rows[first:]
 	out := Activity{Account: st.Account, Currency: string(st.Currency), Opening: balance.String(), Rows: append([]ActivityRow{}, rows...)}
-	var credits, charges money.Amount
+	var credits, charges, shownCredits, shownCharges money.Amount
 	for i := range out.Rows {
 		r := &out.Rows[i]
+		shown := r.amount
+		if c := st.Currency; c.Round(shown) != shown { // fractions add up from row to row, so none is lost
+			shown = c.Round(balance+shown) - c.Round(balance)
+		}
+		r.Shown, shownCredits, shownCharges = st.Currency.Show(shown), shownCredits+max(shown, 0), shownCharges-min(shown, 0)
 		balance, credits, charges = balance+r.amount, credits+max(r.amount, 0), charges-min(r.amount, 0)
 		r.Amount, r.Balance = r.amount.String(), balance.String()
 	}
+	out.Shown = ShownTotals{Credits: st.Currency.Show(shownCredits), Charges: st.Currency.Show(shownCharges)}
 	out.Credits, out.Charges, out.Closing = credits.String(), charges.String(), balance.String()
 	return out
 }

@@ -157,7 +157,7 @@ func matchColumns(ctx context.Context) []web.Column[customers.Account] {
 		{Title: web.T(ctx, "Customer"), Cell: func(a match) web.Cell { return web.Link(cmp.Or(a.CustomerName, a.Customer), payLink(a)) }},
 		{Title: web.T(ctx, "Account"), Cell: func(a match) web.Cell { return web.ID(cmp.Or(a.Number, a.ID, web.T(ctx, "Other accounts"))) }},
 		{Title: web.T(ctx, "Region"), Cell: func(a match) web.Cell { return web.Text(a.Region) }},
-		{Title: web.T(ctx, "Balance"), Numeric: true, Cell: func(a match) web.Cell { return web.MoneyCell(ctx, frame.Rounded(a.Balance, a.Currency), a.Currency) }},
+		{Title: web.T(ctx, "Balance"), Numeric: true, Cell: func(a match) web.Cell { return web.MoneyCell(ctx, a.Balance, a.Currency) }},
 	}
 }
 
@@ -219,7 +219,7 @@ func payPage(r *console.Request) error {
 }
 
 func accountFacts(ctx context.Context, o *status.Overview, a status.Account, unpaid UnpaidInvoices) []web.Fact {
-	cell := func(amount string) web.Cell { return web.MoneyCell(ctx, frame.Rounded(amount, a.Currency), a.Currency) }
+	cell := func(amount string) web.Cell { return web.MoneyCell(ctx, amount, a.Currency) }
 	facts := []web.Fact{
 		{Label: web.T(ctx, "Account"), Value: web.ID(a.Label())},
 		{Label: web.T(ctx, "Balance"), Value: cell(a.Balance), Hide: a.Balance == ""},

@@ -40,7 +40,7 @@ func slipOf(ctx context.Context, r *Receipt) *slip {
 		if text == "" {
 			return ""
 		}
-		return web.LTR(ctx, web.Decimal(ctx, text)+" "+r.Currency)
+		return web.Money(ctx, text, r.Currency)
 	}
 	s := &slip{language: l.Language, direction: "ltr", title: web.T(ctx, "Receipt {number}", web.LTR(ctx, r.Number)), seller: []string{r.Seller.Name, r.Seller.Address}}
 	if l.RTL() {

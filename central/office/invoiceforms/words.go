@@ -20,7 +20,7 @@ import (
 const noBreak = "\u00a0"
 
 func (w wording) amount(a money.Amount) string {
-	return web.Decimal(w, invoices.AmountText(a, w.v.Currency))
+	return web.Decimal(w, w.v.Currency.Show(a))
 }
 
 func (w wording) money(a money.Amount) string {

@@ -864,9 +864,9 @@ func previewResult(p *Preview) templ.Component {
 		}
 		if p.Compared > 0 {
 			templ_7745c5c3_Err = web.Tiles(
-				web.Tile{Label: web.T(ctx, "Really charged"), Value: roundedMoney(ctx, p.Charged, p.Currency)},
-				web.Tile{Label: web.T(ctx, "By this draft"), Value: roundedMoney(ctx, p.Draft, p.Currency)},
-				web.Tile{Label: web.T(ctx, "Difference"), Value: roundedMoney(ctx, p.Change, p.Currency), Note: web.T(ctx, "{amount} per subscriber", roundedMoney(ctx, p.Average, p.Currency))},
+				web.Tile{Label: web.T(ctx, "Really charged"), Value: web.Money(ctx, p.Charged, p.Currency)},
+				web.Tile{Label: web.T(ctx, "By this draft"), Value: web.Money(ctx, p.Draft, p.Currency)},
+				web.Tile{Label: web.T(ctx, "Difference"), Value: web.Money(ctx, p.Change, p.Currency), Note: web.T(ctx, "{amount} per subscriber", web.Money(ctx, p.Average, p.Currency))},
 			).Render(ctx, templ_7745c5c3_Buffer)
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err

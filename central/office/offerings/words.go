@@ -77,9 +77,9 @@ func allowanceParts(ctx context.Context, s *Summary) (out []part) {
 
 func usageParts(ctx context.Context, s *Summary) (out []part) {
 	for _, p := range s.Usage {
-		text := web.T(ctx, "{price} each", web.Money(ctx, p.Price, s.Currency))
+		text := web.T(ctx, "{price} each", web.Price(ctx, p.Price, s.Currency))
 		if n, err := sheet.ParseQuantity(p.Per, tariff.Unit(p.Unit)); err == nil && p.Per != "1" {
-			text = web.T(ctx, "{price} per {quantity}", web.Money(ctx, p.Price, s.Currency), countText(ctx, n, p.Unit, s.Currency))
+			text = web.T(ctx, "{price} per {quantity}", web.Price(ctx, p.Price, s.Currency), countText(ctx, n, p.Unit, s.Currency))
 		}
 		if p.Varies {
 			text = web.T(ctx, "{price}, with other rates or limits", text)
@@ -202,24 +202,6 @@ func bandText(ctx context.Context, label string) string {
 		return web.T(ctx, "The same")
 	}
 	return web.T(ctx, "Paid nothing before")
-}
-
-// roundedMoney shows a preview's sum in the currency's usual places, with its plus sign if it has one.
-func roundedMoney(ctx context.Context, amount, currency string) string {
-	digits, plus := strings.CutPrefix(amount, "+")
-	a, err := money.Parse(digits)
-	if err != nil {
-		return web.None
-	}
-	step := int64(money.Currency(currency).MinorUnit())
-	rounded := (max(int64(a), -int64(a)) + step/2) / step * step
-	if a < 0 {
-		rounded = -rounded
-	}
-	if digits = money.Amount(rounded).String(); plus {
-		digits = "+" + digits
-	}
-	return web.Money(ctx, digits, currency)
 }
 
 func monthText(ctx context.Context, p *Preview) string {

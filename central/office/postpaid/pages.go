@@ -83,7 +83,7 @@ func (v view) link(page string) string {
 }
 
 func (v view) money(amount string) string {
-	return web.Money(v, frame.Rounded(amount, v.credit.Currency), v.credit.Currency)
+	return web.Money(v, amount, v.credit.Currency)
 }
 
 // balanceFacts prefers the overview's figures, which include the usage of open sessions.
@@ -189,7 +189,7 @@ func accountsCard(v view) templ.Component {
 	}
 	type row = status.Account
 	amount := func(title string, value func(row) string) web.Column[row] {
-		return web.Column[row]{Title: title, Numeric: true, Cell: func(a row) web.Cell { return web.MoneyCell(v, frame.Rounded(value(a), a.Currency), a.Currency) }}
+		return web.Column[row]{Title: title, Numeric: true, Cell: func(a row) web.Cell { return web.MoneyCell(v, value(a), a.Currency) }}
 	}
 	return card(web.T(v, "Accounts"), nil, web.Table([]web.Column[row]{
 		{Title: web.T(v, "Account"), Cell: func(a row) web.Cell { return web.Link(a.Label(), frame.Link(v.customer.ID, "credit", "account", a.ID)) }},

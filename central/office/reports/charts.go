@@ -131,7 +131,7 @@ func (b *board) add(ctx context.Context, p *DashboardPanel) {
 			tile.Note = label(ctx, "source", t)
 		}
 		if amount, ok := new(big.Rat).SetString(t[c.Name]); ok && c.Type == moneyKind && len(amount.FloatString(0)) > 5 {
-			tile.Value = web.Money(ctx, amount.FloatString(0), t["currency"]) // a tile has no room for the decimals
+			tile.Value = web.LTR(ctx, web.Plain(web.Decimal(ctx, amount.FloatString(0)))+" "+t["currency"]) // a tile has no room for the decimals
 		}
 		b.tiles = append(b.tiles, tile)
 	}

@@ -9,7 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"meridian/internal/money"
 	"meridian/internal/web"
 )
 
@@ -152,7 +151,7 @@ func codeNames() map[string]string {
 	}
 }
 
-// figure formats a row's measure. Money is rounded to the minor unit.
+// figure formats a row's measure.
 func figure(ctx context.Context, c ReportColumn, r row, prefix string) string {
 	text := r[prefix+c.Name]
 	value, ok := new(big.Rat).SetString(text)
@@ -162,7 +161,7 @@ func figure(ctx context.Context, c ReportColumn, r row, prefix string) string {
 	whole, _ := strconv.ParseInt(text, 10, 64) // used only by the kinds that are whole
 	switch c.Type {
 	case moneyKind:
-		return web.Money(ctx, value.FloatString(money.Currency(r["currency"]).Places()), r["currency"])
+		return web.Money(ctx, text, r["currency"])
 	case percentKind:
 		return web.LTR(ctx, web.Plain(web.Decimal(ctx, text))+"%")
 	case bytesKind:

@@ -30,7 +30,7 @@ func writePDF(ctx context.Context, out io.Writer, issued *IssuedBatch) error {
 	b, locale := &issued.Batch, web.LocaleOf(ctx)
 	locale.Now = time.Unix(0, 0) // the formats leave out the current year
 	ctx = web.WithLocale(ctx, locale)
-	value, until := web.LTR(ctx, web.Decimal(ctx, b.Amount)+" "+b.Currency), web.T(ctx, "Valid through {date}", web.Day(ctx, b.Expires))
+	value, until := web.Money(ctx, b.Amount, b.Currency), web.T(ctx, "Valid through {date}", web.Day(ctx, b.Expires))
 	w := pdf.NewWriter(out, pdf.Info{Title: b.Name, Language: locale.Language})
 	sample := ""
 	if web.InSandbox(ctx) {

@@ -183,7 +183,7 @@ func tiles(r *console.Request, o *status.Overview) (out []web.Tile) {
 }
 
 func balanceTile(r *console.Request, o *status.Overview, a status.Account) web.Tile {
-	t := web.Tile{Label: web.T(r, "Balance"), Value: web.Money(r, Rounded(a.Balance, a.Currency), a.Currency)}
+	t := web.Tile{Label: web.T(r, "Balance"), Value: web.Money(r, a.Balance, a.Currency)}
 	if len(o.Accounts) > 1 {
 		t.Label = web.T(r, "Balance of account {number}", a.Label())
 	}
@@ -193,7 +193,7 @@ func balanceTile(r *console.Request, o *status.Overview, a status.Account) web.T
 	if a.Region != "" {
 		t.Note = freshness(r, a.Region, a.Live, a.AsOf)
 	}
-	available := web.Money(r, Rounded(a.Available, a.Currency), a.Currency)
+	available := web.Money(r, a.Available, a.Currency)
 	if a.Postpaid {
 		t.Note = web.Join(r, web.T(r, "{amount} available, limit {limit}", available, web.Money(r, a.CreditLimit, a.Currency)), t.Note)
 	} else if a.Promised != "" {
@@ -239,7 +239,7 @@ func feeTile(ctx context.Context, o *status.Overview, active []status.Service) (
 		return web.Tile{}, false
 	}
 	return web.Tile{
-		Label: web.T(ctx, "Next fee"), Value: web.Money(ctx, Rounded(next.NextFee, next.Plan.Currency), next.Plan.Currency),
+		Label: web.T(ctx, "Next fee"), Value: web.Money(ctx, next.NextFee, next.Plan.Currency),
 		Note: web.Join(ctx, web.Date(ctx, next.NextFeeAt), next.Plan.Name),
 	}, true
 }

@@ -123,22 +123,13 @@ func AllowanceLeft(ctx context.Context, a status.Allowance) string {
 	return web.T(ctx, "{left} of {size}", format(a.Left), format(a.Size))
 }
 
-// Rounded rounds an amount to the currency's minor unit for display. Exports and the API keep every digit, and so
-// does an amount that would round to zero.
+// Rounded writes a decimal as [money.Currency.Show] does. Pages need no call of it, because web.Money rounds.
 func Rounded(amount, currency string) string {
 	exact, err := money.Parse(amount)
 	if err != nil {
 		return amount
 	}
-	step := int64(money.Currency(currency).MinorUnit())
-	units, err := money.MulDiv(int64(max(exact, -exact)), 1, step, money.HalfUp)
-	if err != nil || units == 0 {
-		return amount
-	}
-	if exact < 0 {
-		units = -units
-	}
-	return money.Amount(units * step).String()
+	return money.Currency(currency).Show(exact)
 }
 
 // Promotions names running promotions, each with its end.

@@ -132,7 +132,7 @@ func planFact(ctx context.Context, label string, p status.Plan) web.Fact {
 // Costs shows what an order will charge, and warns if the balance does not cover it.
 func Costs(r *console.Request, customer, account string, p *care.Preview) templ.Component {
 	fact := func(label, value string) web.Fact {
-		return web.Fact{Label: label, Value: web.Text(amount(r, value, p.Currency)), Hide: value == ""}
+		return web.Fact{Label: label, Value: web.Text(web.Money(r, value, p.Currency)), Hide: value == ""}
 	}
 	total := fact(web.T(r, "Charged now"), p.Total)
 	if refund, negative := strings.CutPrefix(p.Total, "-"); negative {
@@ -144,14 +144,14 @@ func Costs(r *console.Request, customer, account string, p *care.Preview) templ.
 	return web.Group(
 		when(len(p.Lines) > 0, web.Table([]web.Column[care.PreviewLine]{
 			{Title: web.T(r, "Item"), Cell: func(l care.PreviewLine) web.Cell { return previewItem(r, l, p.Currency) }},
-			{Title: web.T(r, "Amount"), Numeric: true, Cell: func(l care.PreviewLine) web.Cell { return amountCell(r, l.Amount, p.Currency) }},
+			{Title: web.T(r, "Amount"), Numeric: true, Cell: func(l care.PreviewLine) web.Cell { return web.AmountCell(r, l.Amount, p.Currency) }},
 		}, p.Lines, "")),
 		web.Facts(total, fact(web.T(r, "Deposit for equipment"), p.Deposit), fact(web.T(r, "Available now"), p.Available), fact(web.T(r, "Available afterwards"), p.Left),
 			fact(web.T(r, "Next fee, on {date}", web.Date(r, p.NextFeeAt)), p.NextFee), promotionFact(r, p.Promotions)),
 		when(p.Short, web.Notice(web.Bad, web.T(r, "The balance does not cover this."),
 			web.T(r, "Logins will be refused until {amount} is paid.", web.Money(r, p.ToPay, p.Currency)), pay)),
 		when(p.NoUsageMoney, web.Notice(web.Warn, "", web.T(r, "This plan charges for usage, and no money is left for it. Logins will be refused until the balance is topped up."))),
-		when(p.Owed != "", web.Notice(web.Warn, "", web.T(r, "{amount} for past service cannot be paid, and becomes a debt.", amount(r, p.Owed, p.Currency)))),
+		when(p.Owed != "", web.Notice(web.Warn, "", web.T(r, "{amount} for past service cannot be paid, and becomes a debt.", web.Money(r, p.Owed, p.Currency)))),
 		when(!p.Exact, smallPrint(web.T(r, "This is an estimate from the centre's records. The region computes the final amounts."))))
 }
 
@@ -164,7 +164,7 @@ func previewItem(ctx context.Context, l care.PreviewLine, currency string) web.C
 		period = web.T(ctx, "{from} to {to}", web.Date(ctx, l.From), web.Date(ctx, l.To))
 	}
 	if l.Discount != "" {
-		discount = web.T(ctx, "after a discount of {amount}", amount(ctx, l.Discount, currency))
+		discount = web.T(ctx, "after a discount of {amount}", web.Money(ctx, l.Discount, currency))
 	}
 	return web.Text(text).WithNote(web.Join(ctx, period, discount))
 }

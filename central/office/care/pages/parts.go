@@ -31,20 +31,6 @@ func subHeader(ctx context.Context, o *status.Overview, title string, details ..
 	return web.Header(web.Head{Title: title, Details: details, Back: web.Action{Label: frame.Title(ctx, o), Href: frame.Link(o.ID, "")}})
 }
 
-// amount shows money in the currency's minor units.
-func amount(ctx context.Context, value, currency string) string {
-	return web.Money(ctx, frame.Rounded(value, currency), currency)
-}
-
-// amountCell is a rounded amount without its currency, which shows every digit on hover and in exports.
-func amountCell(ctx context.Context, value, currency string) web.Cell {
-	c := web.MoneyCell(ctx, frame.Rounded(value, currency), "")
-	if c.Export = value; frame.Rounded(value, currency) != value {
-		c.Title = web.Money(ctx, value, currency)
-	}
-	return c
-}
-
 // priceOf is a plan's list price, as "20.00 EUR a month + usage".
 func priceOf(ctx context.Context, p status.Plan) (text string) {
 	for _, fee := range p.Fees {
@@ -98,7 +84,7 @@ func accountOptions(ctx context.Context, o *status.Overview) (out []web.Option) 
 	for _, a := range o.Accounts {
 		money := a.Currency
 		if a.Balance != "" {
-			money = amount(ctx, a.Balance, a.Currency)
+			money = web.Money(ctx, a.Balance, a.Currency)
 		}
 		out = append(out, web.Option{Value: a.ID, Label: web.Join(ctx, a.Label(), a.Region, money)})
 	}

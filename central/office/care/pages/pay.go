@@ -59,7 +59,7 @@ func payPage(r *console.Request) error {
 func accountFacts(r *console.Request, a status.Account) []web.Fact {
 	return []web.Fact{
 		{Label: web.T(r, "Account"), Value: web.ID(a.Label())},
-		{Label: web.T(r, "Balance"), Value: web.Text(amount(r, a.Balance, a.Currency)), Hide: a.Balance == ""},
+		{Label: web.T(r, "Balance"), Value: web.Text(web.Money(r, a.Balance, a.Currency)), Hide: a.Balance == ""},
 		{Label: web.T(r, "To pay now"), Value: web.Text(web.Money(r, a.ToPay, a.Currency)), Hide: a.ToPay == ""},
 	}
 }
@@ -138,7 +138,7 @@ func paymentEffect(r *console.Request, o *status.Overview, account status.Accoun
 	case unpaid:
 		effect = web.Notice(web.OK, "", web.T(r, "The unpaid fee is charged from this payment, and service is restored."))
 	case balanceErr == nil:
-		facts = append(facts, web.Fact{Label: web.T(r, "Balance afterwards"), Value: web.Text(amount(r, (balance + sum).String(), account.Currency))})
+		facts = append(facts, web.Fact{Label: web.T(r, "Balance afterwards"), Value: web.Text(web.Money(r, (balance + sum).String(), account.Currency))})
 	}
 	barred := slices.ContainsFunc(o.Services, func(s status.Service) bool { return s.Cause == feed.BlockedBarred })
 	return web.Group(web.Facts(facts...), effect,

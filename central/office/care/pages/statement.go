@@ -146,10 +146,10 @@ func statementFilters(r *console.Request, o *status.Overview, account, period st
 
 func totals(ctx context.Context, a *care.Activity) templ.Component {
 	fact := func(label, value string) web.Fact {
-		return web.Fact{Label: label, Value: web.Text(amount(ctx, value, a.Currency))}
+		return web.Fact{Label: label, Value: web.Text(web.Money(ctx, value, a.Currency))}
 	}
-	return web.Facts(fact(web.T(ctx, "Opening balance"), a.Opening), fact(web.T(ctx, "Payments and credits"), a.Credits),
-		fact(web.T(ctx, "Charges"), a.Charges), fact(web.T(ctx, "Closing balance"), a.Closing))
+	return web.Facts(fact(web.T(ctx, "Opening balance"), a.Opening), fact(web.T(ctx, "Payments and credits"), a.Shown.Credits),
+		fact(web.T(ctx, "Charges"), a.Shown.Charges), fact(web.T(ctx, "Closing balance"), a.Closing))
 }
 
 func statementColumns(r *console.Request, o *status.Overview, withAccount bool) []web.Column[statementRow] {
@@ -160,13 +160,13 @@ func statementColumns(r *console.Request, o *status.Overview, withAccount bool) 
 			return web.Custom(itemWithLink(itemText(r, &x.ActivityRow), web.T(r, "Why?"), whyLink(r, o, &x))).WithNote(web.Join(r, loginIfSeveral(o, x.Login), x.Text))
 		}},
 		{Title: web.T(r, "Amount"), Numeric: true, Cell: func(x statementRow) web.Cell {
-			c := amountCell(r, x.Amount, x.account.Currency)
-			if x.Amount[0] != '-' {
+			c := web.AmountCell(r, x.Amount, x.account.Currency)
+			if c.Text = web.AmountCell(r, x.Shown, x.account.Currency).Text; x.Amount[0] != '-' {
 				c.Text = web.LTR(r, "+"+web.Plain(c.Text))
 			}
 			return c
 		}},
-		{Title: web.T(r, "Balance"), Numeric: true, Cell: func(x statementRow) web.Cell { return amountCell(r, x.Balance, x.account.Currency) }},
+		{Title: web.T(r, "Balance"), Numeric: true, Cell: func(x statementRow) web.Cell { return web.AmountCell(r, x.Balance, x.account.Currency) }},
 	}
 }
 
@@ -244,7 +244,7 @@ func whyPage(r *console.Request) error {
 		facts = append(facts, web.Fact{Label: web.T(r, "Login"), Value: web.ID(o.Services[0].Login)})
 	}
 	for _, tax := range a.Taxes {
-		facts = append(facts, web.Fact{Label: web.T(r, "Tax included, {percent}", tax.Percent), Value: web.Text(amount(r, tax.Amount, o.Accounts[0].Currency))})
+		facts = append(facts, web.Fact{Label: web.T(r, "Tax included, {percent}", tax.Percent), Value: web.Text(web.Money(r, tax.Amount, o.Accounts[0].Currency))})
 	}
 	check := web.Notice(web.OK, "", web.T(r, "The amount was computed again just now, and is correct."))
 	if !a.Explained {

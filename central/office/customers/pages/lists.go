@@ -54,9 +54,9 @@ func accountsPage(r *console.Request) error {
 	}
 	columns := append(ownerColumns(r, "number", func(a *row) owner { return owner{a.Customer, a.CustomerName, a.ID, a.Number} }), []web.Column[row]{
 		{Title: web.T(r, "Region"), Cell: func(a row) web.Cell { return web.Text(a.Region) }},
-		{Title: web.T(r, "Balance"), Sort: "balance", Numeric: true, Hide: !r.Can(access.MoneyRead), Cell: func(a row) web.Cell { return moneyCell(r, a.Balance, a.Currency) }},
-		{Title: web.T(r, "Credit limit"), Numeric: true, Hide: !r.Can(access.MoneyRead), Cell: func(a row) web.Cell { return moneyCell(r, a.CreditLimit, a.Currency) }},
-		{Title: web.T(r, "Available"), Numeric: true, Hide: !r.Can(access.MoneyRead), Cell: func(a row) web.Cell { return moneyCell(r, a.Available, a.Currency) }},
+		{Title: web.T(r, "Balance"), Sort: "balance", Numeric: true, Hide: !r.Can(access.MoneyRead), Cell: func(a row) web.Cell { return web.MoneyCell(r, a.Balance, a.Currency) }},
+		{Title: web.T(r, "Credit limit"), Numeric: true, Hide: !r.Can(access.MoneyRead), Cell: func(a row) web.Cell { return web.MoneyCell(r, a.CreditLimit, a.Currency) }},
+		{Title: web.T(r, "Available"), Numeric: true, Hide: !r.Can(access.MoneyRead), Cell: func(a row) web.Cell { return web.MoneyCell(r, a.Available, a.Currency) }},
 		{Title: web.T(r, "Created"), Sort: "created", Cell: func(a row) web.Cell { return dayCell(r, a.CreatedAt) }},
 	}...)
 	return serve(r, console.List[row]{
@@ -112,8 +112,8 @@ func paymentsPage(r *console.Request) error {
 		[]web.Column[row]{
 			{Title: web.T(r, "Method"), Cell: func(p row) web.Cell { return web.Text(label(r, p.Method)) }},
 			{Title: web.T(r, "Reference"), Hide: !personal, Cell: func(p row) web.Cell { return web.Text(p.Reference) }},
-			{Title: web.T(r, "Amount"), Sort: "amount", Numeric: true, Cell: func(p row) web.Cell { return moneyCell(r, p.Amount, p.Currency) }},
-			{Title: web.T(r, "Charged back"), Numeric: true, Cell: func(p row) web.Cell { return moneyCell(r, p.Reversed, p.Currency) }},
+			{Title: web.T(r, "Amount"), Sort: "amount", Numeric: true, Cell: func(p row) web.Cell { return web.MoneyCell(r, p.Amount, p.Currency) }},
+			{Title: web.T(r, "Charged back"), Numeric: true, Cell: func(p row) web.Cell { return web.MoneyCell(r, p.Reversed, p.Currency) }},
 		})
 	return serve(r, console.List[row]{
 		Title: web.T(r, "Payments"), Path: "/v1/payments", Filters: ofCustomer(filters...), Columns: columns,
@@ -147,7 +147,7 @@ func ordersPage(r *console.Request) error {
 				}
 				return statusTag(r, o.Status)
 			}},
-			{Title: web.T(r, "Amount"), Numeric: true, Hide: !r.Can(access.MoneyRead), Cell: func(o row) web.Cell { return moneyCell(r, o.Amount, o.Currency) }},
+			{Title: web.T(r, "Amount"), Numeric: true, Hide: !r.Can(access.MoneyRead), Cell: func(o row) web.Cell { return web.MoneyCell(r, o.Amount, o.Currency) }},
 		})
 	return serve(r, console.List[row]{
 		Title: web.T(r, "Service changes"), Path: "/v1/orders", Columns: columns, ExportColumns: withCurrency(r, columns, func(o *row) string { return o.Currency }),

@@ -69,13 +69,6 @@ func numberCell(r *console.Request, customer, account, number string) web.Cell {
 	return web.Cell{Text: cmp.Or(number, account), Href: customerCell(r, customer, "").Href, Code: true}
 }
 
-// moneyCell shows whole minor units, and exports every digit.
-func moneyCell(ctx context.Context, amount, currency string) web.Cell {
-	cell := web.MoneyCell(ctx, frame.Rounded(amount, currency), currency)
-	cell.Export = amount
-	return cell
-}
-
 // label translates a code of the API.
 func label(ctx context.Context, code string) string {
 	return web.T(ctx, cmp.Or(map[string]string{

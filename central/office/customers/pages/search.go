@@ -173,7 +173,7 @@ func balanceOf(ctx context.Context, c *customers.Summary) web.Cell {
 	case 0:
 		return web.Cell{}
 	case 1:
-		return moneyCell(ctx, c.Accounts[0].Balance, c.Accounts[0].Currency)
+		return web.MoneyCell(ctx, c.Accounts[0].Balance, c.Accounts[0].Currency)
 	}
 	return web.Link(web.N(ctx, c.AccountCount, "{n} account", "{n} accounts"), web.URL("/console/accounts", "customer", c.ID))
 }

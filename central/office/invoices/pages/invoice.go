@@ -13,6 +13,7 @@ import (
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
 	"meridian/central/office/invoices"
+	"meridian/internal/money"
 	"meridian/internal/web"
 )
 
@@ -136,13 +137,13 @@ func lineTable(r *console.Request, d *detail, lines []line) templ.Component {
 		{Title: web.T(r, "Quantity"), Numeric: true, Hide: !slices.ContainsFunc(lines, func(l line) bool { return l.Quantity != 0 }),
 			Cell: func(l line) web.Cell { return quantity(r, l.Quantity, l.Unit) }},
 		{Title: web.T(r, "Discount"), Numeric: true, Hide: !slices.ContainsFunc(lines, func(l line) bool { return l.Discount != "" }),
-			Cell: func(l line) web.Cell { return web.MoneyCell(r, l.Discount, "") }},
+			Cell: func(l line) web.Cell { return web.AmountCell(r, l.Discount, d.Currency) }},
 		{Title: web.T(r, "Tax"), Numeric: true, Cell: func(l line) web.Cell { return web.Text(rate(r, l.TaxCategory, l.TaxPercent)) }},
 		{Title: web.T(r, "Amount"), Numeric: true, Cell: func(l line) web.Cell {
 			if l.NetPrice {
-				return web.MoneyCell(r, l.Amount, "").WithNote(web.T(r, "plus tax"))
+				return web.AmountCell(r, l.Amount, d.Currency).WithNote(web.T(r, "plus tax"))
 			}
-			return web.MoneyCell(r, l.Amount, "")
+			return web.AmountCell(r, l.Amount, d.Currency)
 		}},
 		{Hide: d.ID == "", Cell: func(l line) web.Cell {
 			n := strconv.Itoa(l.Line)
@@ -209,6 +210,21 @@ func subHeader(ctx context.Context, d *detail, heading string, details ...string
 	return web.Header(web.Head{Title: heading, Details: details, Back: web.Action{Label: title(ctx, &d.InvoiceSummary), Href: web.Path(listPath, d.ID)}})
 }
 
+// roundCharges rounds the days' amounts so that they add up to their line's.
+func roundCharges(days []invoices.LineCharge, total string, c money.Currency) {
+	parts := make([]money.Amount, len(days))
+	sum, err := money.Parse(total)
+	for i := 0; i < len(days) && err == nil; i++ {
+		parts[i], err = money.Parse(days[i].Amount)
+	}
+	if err != nil { // the user may not see amounts
+		return
+	}
+	for i, part := range c.RoundParts(sum, parts) {
+		days[i].Amount = c.Show(part)
+	}
+}
+
 // chargesPage lists a line's charges by day. Each day leads to the statement, where every charge has its explanation.
 func chargesPage(r *console.Request, d *detail) error {
 	var charges invoices.LineCharges
@@ -217,6 +233,7 @@ func chargesPage(r *console.Request, d *detail) error {
 	}
 	n, _ := strconv.Atoi(r.Param("line")) // the route has checked it
 	l, heading := &d.Lines[n-1], web.T(r, "Charges")
+	roundCharges(charges.Items, l.Amount, money.Currency(d.Currency))
 	type row = invoices.LineCharge
 	return r.Render(heading, subHeader(r, d, heading, describe(r, l), l.Service, web.Money(r, l.Amount, d.Currency)), inside(web.Card(""), web.Table([]web.Column[row]{
 		{Title: web.T(r, "Date"), Cell: func(c row) web.Cell { return dayCell(r, c.Day) }},

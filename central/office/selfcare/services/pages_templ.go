@@ -186,9 +186,9 @@ func planCard(plan *ServicePlan, tag string) templ.Component {
 					return templ_7745c5c3_Err
 				}
 				var templ_7745c5c3_Var9 string
-				templ_7745c5c3_Var9, templ_7745c5c3_Err = templ.JoinStringErrs(web.T(ctx, "With your usage: about {amount} a month.", amount(ctx, plan.Monthly, plan.Currency)))
+				templ_7745c5c3_Var9, templ_7745c5c3_Err = templ.JoinStringErrs(web.T(ctx, "With your usage: about {amount} a month.", web.Money(ctx, plan.Monthly, plan.Currency)))
 				if templ_7745c5c3_Err != nil {
-					return templ.Error{Err: templ_7745c5c3_Err, FileName: `pages.templ`, Line: 41, Col: 102}
+					return templ.Error{Err: templ_7745c5c3_Err, FileName: `pages.templ`, Line: 41, Col: 105}
 				}
 				_, templ_7745c5c3_Err = templ_7745c5c3_Buffer.WriteString(templ.EscapeString(templ_7745c5c3_Var9))
 				if templ_7745c5c3_Err != nil {
@@ -469,7 +469,7 @@ func previewView(p *page, v *PlanPreview) templ.Component {
 					return templ_7745c5c3_Err
 				}
 				if v.ToPay != "" {
-					templ_7745c5c3_Err = web.Notice(web.Bad, "", web.T(ctx, "Your balance does not cover this. The service will stop until you pay {amount}.", amount(ctx, v.ToPay, v.Plan.Currency)), p.topUp(v.ToPay)).Render(ctx, templ_7745c5c3_Buffer)
+					templ_7745c5c3_Err = web.Notice(web.Bad, "", web.T(ctx, "Your balance does not cover this. The service will stop until you pay {amount}.", web.Money(ctx, v.ToPay, v.Plan.Currency)), p.topUp(v.ToPay)).Render(ctx, templ_7745c5c3_Buffer)
 					if templ_7745c5c3_Err != nil {
 						return templ_7745c5c3_Err
 					}
@@ -484,7 +484,7 @@ func previewView(p *page, v *PlanPreview) templ.Component {
 					return templ_7745c5c3_Err
 				}
 				if v.Owed != "" {
-					templ_7745c5c3_Err = web.Notice(web.Warn, "", web.T(ctx, "You will owe {amount} for past service.", amount(ctx, v.Owed, v.Plan.Currency))).Render(ctx, templ_7745c5c3_Buffer)
+					templ_7745c5c3_Err = web.Notice(web.Warn, "", web.T(ctx, "You will owe {amount} for past service.", web.Money(ctx, v.Owed, v.Plan.Currency))).Render(ctx, templ_7745c5c3_Buffer)
 					if templ_7745c5c3_Err != nil {
 						return templ_7745c5c3_Err
 					}

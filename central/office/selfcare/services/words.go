@@ -5,17 +5,12 @@ import (
 	"strings"
 	"time"
 
-	"meridian/central/office/care/frame"
 	"meridian/central/office/db"
 	"meridian/central/office/portal"
 	"meridian/central/orders"
 	"meridian/internal/tariff"
 	"meridian/internal/web"
 )
-
-func amount(ctx context.Context, value, currency string) string {
-	return web.Money(ctx, frame.Rounded(value, currency), currency)
-}
 
 func periodText(ctx context.Context, p PlanPeriod) string {
 	switch tariff.PeriodUnit(p.Unit) {
@@ -76,11 +71,11 @@ func feeText(ctx context.Context, p *ServicePlan) string {
 	if len(p.Fees) == 0 {
 		return web.T(ctx, "No fixed fee")
 	}
-	return web.Join(ctx, db.Column(p.Fees, func(f PlanFee) string { return per(ctx, amount(ctx, f.Amount, p.Currency), f.Every) })...)
+	return web.Join(ctx, db.Column(p.Fees, func(f PlanFee) string { return per(ctx, web.Money(ctx, f.Amount, p.Currency), f.Every) })...)
 }
 
 func usageText(ctx context.Context, p *ServicePlan) string {
-	price, quantity := web.Money(ctx, p.Usage.Amount, p.Currency), web.Bytes(ctx, p.Usage.Quantity)
+	price, quantity := web.Price(ctx, p.Usage.Amount, p.Currency), web.Bytes(ctx, p.Usage.Quantity)
 	if p.Usage.Unit == string(tariff.Seconds) {
 		quantity = web.Duration(ctx, time.Duration(p.Usage.Quantity)*time.Second)
 	}
@@ -99,9 +94,9 @@ func termsText(ctx context.Context, p *ServicePlan) string {
 
 func extraItem(ctx context.Context, x *Extra) portal.Item {
 	if len(x.Includes) > 0 {
-		return portal.Item{Title: includedText(ctx, x.Includes), Note: x.Name, Value: amount(ctx, x.Price, x.Currency)}
+		return portal.Item{Title: includedText(ctx, x.Includes), Note: x.Name, Value: web.Money(ctx, x.Price, x.Currency)}
 	}
-	return portal.Item{Title: web.Duration(ctx, time.Duration(x.Quantity)*time.Second), Note: speedText(ctx, x.DownBps), Value: amount(ctx, x.Price, x.Currency)}
+	return portal.Item{Title: web.Duration(ctx, time.Duration(x.Quantity)*time.Second), Note: speedText(ctx, x.DownBps), Value: web.Money(ctx, x.Price, x.Currency)}
 }
 
 func orderItem(ctx context.Context, o *ServiceOrder) portal.Item {
@@ -151,7 +146,7 @@ func pauseItem(ctx context.Context, p *HolidayPause) portal.Item {
 func previewItems(ctx context.Context, p *PlanPreview) []portal.Item {
 	return db.Column(p.Lines, func(l PlanPreviewLine) portal.Item {
 		title := map[string]string{"fee": web.Mark("Plan fee"), "one_time": web.Mark("One-time fee"), "refund": web.Mark("Refund for unused days")}[l.Kind]
-		return portal.Item{Title: web.T(ctx, title), Value: amount(ctx, l.Amount, p.Plan.Currency),
+		return portal.Item{Title: web.T(ctx, title), Value: web.Money(ctx, l.Amount, p.Plan.Currency),
 			Note: web.Join(ctx, l.Plan, only(l.Kind == "fee", web.T(ctx, "until {date}", web.Date(ctx, l.Until))))}
 	})
 }
@@ -159,7 +154,7 @@ func previewItems(ctx context.Context, p *PlanPreview) []portal.Item {
 func totalItems(ctx context.Context, p *PlanPreview) (items []portal.Item) {
 	add := func(title, note, value string) {
 		if value != "" {
-			items = append(items, portal.Item{Title: title, Note: note, Value: amount(ctx, value, p.Plan.Currency)})
+			items = append(items, portal.Item{Title: title, Note: note, Value: web.Money(ctx, value, p.Plan.Currency)})
 		}
 	}
 	if refund, negative := strings.CutPrefix(p.Total, "-"); negative {

@@ -46,15 +46,24 @@ type Expenses struct {
 	Charges  string         `doc:"Net of refunds and credits, so it can be negative." json:"charges"`
 	Other    string         `doc:"The rest, such as equipment deposits, bonuses, transfers sent and reversed payments." json:"other,omitempty"`
 	Closing  string         `json:"closing"`
+	Shown    ShownExpenses  `json:"shown"`
 	Months   []MonthCharges `doc:"The charges by month, newest first." json:"months,omitempty"`
 	Items    []Expense      `doc:"One page, newest first. Usage is summed by day, unless the period is a day." json:"items" nullable:"false"`
 	Next     string         `json:"next"`
+}
+
+// ShownExpenses are the sums of the items' shown amounts. They lead from the rounded opening balance to the rounded closing one.
+type ShownExpenses struct {
+	Credits string `json:"credits"`
+	Charges string `json:"charges"`
+	Other   string `json:"other,omitempty"`
 }
 
 // MonthCharges is the sum of a month's charges, net of refunds and credits.
 type MonthCharges struct {
 	Month   string `json:"month"`
 	Charges string `json:"charges"`
+	Shown   string `doc:"The sum of the month's shown amounts." json:"shown"`
 }
 
 // Expense is a charge, payment or credit.
@@ -66,6 +75,7 @@ type Expense struct {
 	Login   string    `json:"login,omitempty"`
 	Bytes   uint64    `json:"bytes,omitempty"`
 	Amount  string    `doc:"Negative for a charge." json:"amount"`
+	Shown   string    `doc:"The amount in whole minor units, as pages show it: the change of the rounded balance." json:"shown"`
 	Entry   string    `doc:"For GET /my/api/why. A sum has none: ask for its day." json:"entry,omitempty"`
 	Payment string    `doc:"The id of a payment that has a receipt." json:"payment,omitempty"`
 }
@@ -97,27 +107,37 @@ func (s *service) expenses(ctx context.Context, c *portal.Call, in expensesReque
 	page, err := pageOf(a.Rows, in.Page)
 	out := Expenses{Currency: money.Currency(a.Currency), Opening: a.Opening, Closing: a.Closing,
 		Items: db.Column(page.Items, expenseOf), Next: page.Next}
-	byMonth := map[string]money.Amount{}
-	var credits, charges, other money.Amount
-	for i := range a.Rows {
-		e := expenseOf(a.Rows[i])
+	exact, shown := s.sumExpenses(a.Rows, func(e Expense) string { return e.Amount }), s.sumExpenses(a.Rows, func(e Expense) string { return e.Shown })
+	out.Credits, out.Charges, out.Other = exact.credits.String(), exact.charges.String(), unlessZero(exact.other)
+	out.Shown = ShownExpenses{Credits: shown.credits.String(), Charges: shown.charges.String(), Other: unlessZero(shown.other)}
+	for _, month := range slices.Backward(slices.Sorted(maps.Keys(exact.byMonth))) {
+		out.Months = append(out.Months, MonthCharges{month, exact.byMonth[month].String(), shown.byMonth[month].String()})
+	}
+	return out, err
+}
+
+type expenseSums struct {
+	credits, charges, other money.Amount
+	byMonth                 map[string]money.Amount // of charges
+}
+
+func (s *service) sumExpenses(rows []care.ActivityRow, figure func(Expense) string) expenseSums {
+	sums := expenseSums{byMonth: map[string]money.Amount{}}
+	for i := range rows {
+		e := expenseOf(rows[i])
 		var spent money.Amount
-		switch amount := amountOf(e.Amount); e.Kind {
+		switch amount := amountOf(figure(e)); e.Kind {
 		case "fee", "usage", "one_off", "late_fee", "tax", "refund", "correction", "credit":
 			spent = -amount
 		case "payment", "transfer_in":
-			credits += amount
+			sums.credits += amount
 		default:
-			other += amount
+			sums.other += amount
 		}
-		charges += spent
-		byMonth[e.At.In(s.zone).Format(monthLayout)] += spent
+		sums.charges += spent
+		sums.byMonth[e.At.In(s.zone).Format(monthLayout)] += spent
 	}
-	out.Credits, out.Charges, out.Other = credits.String(), charges.String(), unlessZero(other)
-	for _, month := range slices.Backward(slices.Sorted(maps.Keys(byMonth))) {
-		out.Months = append(out.Months, MonthCharges{month, byMonth[month].String()})
-	}
-	return out, err
+	return sums
 }
 
 // withoutDetails replaces the refusals about archived and unreadable entries, whose remedies are for staff.
@@ -129,7 +149,7 @@ func withoutDetails(err error) error {
 }
 
 func expenseOf(r care.ActivityRow) Expense {
-	out := Expense{At: r.At, Kind: kindOf(r.Kind), Plan: r.Plan, Fee: r.Component, Login: r.Login, Bytes: r.Bytes, Amount: r.Amount}
+	out := Expense{At: r.At, Kind: kindOf(r.Kind), Plan: r.Plan, Fee: r.Component, Login: r.Login, Bytes: r.Bytes, Amount: r.Amount, Shown: r.Shown}
 	payment, isPayment := strings.CutPrefix(r.Source, "payment/")
 	switch {
 	case strings.HasPrefix(r.Source, "archive/"):

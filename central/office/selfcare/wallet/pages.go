@@ -9,7 +9,6 @@ import (
 
 	"github.com/a-h/templ"
 
-	"meridian/central/office/care/frame"
 	"meridian/central/office/db"
 	"meridian/central/office/portal"
 	"meridian/internal/money"
@@ -144,7 +143,7 @@ func paged(r *portal.Request, route string, query ...string) string {
 
 // sum shows an amount in the currency's minor units.
 func sum(ctx context.Context, amount string, currency money.Currency) string {
-	return web.Money(ctx, frame.Rounded(amount, string(currency)), string(currency))
+	return web.Money(ctx, amount, string(currency))
 }
 
 // fact is left out if it has no text.

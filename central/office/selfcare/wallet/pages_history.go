@@ -27,14 +27,14 @@ func expensesPage(v visit) error {
 	if len(period) == len(yearLayout) {
 		e.Next, items = "", db.Column(e.Months, func(m MonthCharges) portal.Item {
 			name, _ := v.periodNavigation(m.Month)
-			return portal.Item{Title: name, Value: v.sum(m.Charges), Href: v.account.link(expensesPath, "period", m.Month)}
+			return portal.Item{Title: name, Value: v.sum(m.Shown), Href: v.account.link(expensesPath, "period", m.Month)}
 		})
 	}
 	name, neighbours := v.periodNavigation(period)
 	return v.show(
 		web.Tabs(web.T(v, "Period"), tab(web.T(v, "Month"), now.Format(monthLayout)), tab(web.T(v, "Year"), now.Format(yearLayout)), tab(web.T(v, "Since last payment"), sincePayment)),
-		inside(web.Card(name, neighbours...), figure(web.T(v, "Spent"), v.sum(e.Charges)), web.Facts(fact(web.T(v, "Balance before"), v.sum(e.Opening)),
-			fact(web.T(v, "Paid in"), v.sum(e.Credits)), web.Fact{Label: web.T(v, "Other changes"), Value: web.Text(v.sum(e.Other)), Hide: e.Other == ""},
+		inside(web.Card(name, neighbours...), figure(web.T(v, "Spent"), v.sum(e.Shown.Charges)), web.Facts(fact(web.T(v, "Balance before"), v.sum(e.Opening)),
+			fact(web.T(v, "Paid in"), v.sum(e.Shown.Credits)), web.Fact{Label: web.T(v, "Other changes"), Value: web.Text(v.sum(e.Shown.Other)), Hide: e.Shown.Other == ""},
 			fact(web.T(v, "Balance after"), v.sum(e.Closing)))),
 		list("", web.T(v, "No charges or payments in this period."), items), web.Pager(e.Next, false))
 }
@@ -58,7 +58,7 @@ func (v visit) periodNavigation(period string) (string, []web.Action) {
 }
 
 func (v visit) expenseItem(e Expense) portal.Item {
-	item := portal.Item{Note: web.Join(v, web.DateTime(v, e.At), e.Plan, e.Fee), Value: v.sum(e.Amount)}
+	item := portal.Item{Note: web.Join(v, web.DateTime(v, e.At), e.Plan, e.Fee), Value: v.sum(e.Shown)}
 	if item.Title, _ = kindWords(v, e.Kind); e.Bytes > 0 {
 		item.Title = web.Join(v, item.Title, web.Bytes(v, e.Bytes))
 	}
