@@ -20,6 +20,8 @@ func routeLabels() map[string]string {
 		"/v1/chargebacks":                    web.Mark("Payment reversed"),
 		"/v1/deposits/reverse":               web.Mark("Payment reversed"),
 		"/v1/payouts":                        web.Mark("Balance paid out"),
+		"/v1/cash/receipts":                  web.Mark("Payment taken"),
+		"/v1/cash/payouts":                   web.Mark("Balance paid out"),
 		"/v1/bank/imports":                   web.Mark("Bank statement uploaded"),
 		"/v1/bank/imports/{id}/start":        web.Mark("Bank statement imported"),
 		"/v1/bank/transactions/{id}/assign":  web.Mark("Bank transaction credited"),

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"meridian/central/office/cashdesk"
 	"meridian/central/office/db"
 	"meridian/central/office/intake"
 	"meridian/central/store"
@@ -34,7 +35,7 @@ func isChannelAccount(account string) bool {
 	return slices.ContainsFunc(channelAccounts(), func(c channelAccount) bool { return c.account == account })
 }
 
-// findChannels moves the cash side of payments and their reversals to their channel's account.
+// findChannels moves the cash side of payments, their reversals and cash payouts to their channel's account.
 func findChannels(ctx context.Context, tx store.Tx, postings []posting) error {
 	var payments, claims []string
 	for _, p := range postings {
@@ -52,7 +53,14 @@ func findChannels(ctx context.Context, tx store.Tx, postings []posting) error {
 	found, err := db.Rows[struct{ Source, Key string }](ctx, tx, "find the payments' channels", `
 		SELECT 'payment/' || id AS source, key FROM payments WHERE id = ANY($1::TEXT[])
 		UNION ALL SELECT 'claim/' || c.id || '/0', p.key FROM claims AS c JOIN payments AS p ON p.id = c.payment WHERE c.id = ANY($2::TEXT[])`, payments, claims)
+	if err != nil {
+		return err
+	}
+	payouts, err := cashdesk.Payouts(ctx, tx, claims)
 	accounts := map[string]string{} // by source
+	for _, id := range payouts {
+		accounts["claim/"+id+"/0"] = cashDesks
+	}
 	for _, c := range channelAccounts() {
 		for _, f := range found {
 			if strings.HasPrefix(f.Key, c.prefix) {

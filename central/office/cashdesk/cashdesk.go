@@ -59,11 +59,18 @@ func (s *service) routes() {
 	readtx.Get(s.Env, supervised(op("/shifts/{number}/entries", "list-cash-entries", "List a shift's receipts and reversals", nil)), listEntries)
 	api.Post(s.API, supervised(op("/shifts/{number}/close", "close-cash-shift", "Close a shift with the counted cash", nil)), s.closeShift)
 
+	day := supervised(op("/day", "get-cash-day", "Sum a day's cash by shift, and the cash outside a shift", nil))
+	day.Description = "Without cash:supervise, only your own shifts. Users who are limited to regions do not see the cash outside a shift."
+	readtx.Get(s.Env, day, s.dayReport)
+
 	account, receipt := api.Refs{"account": api.AccountRef}, api.Refs{"id": api.PaymentRef}
 	readtx.Get(s.Env, op("/accounts/{account}/unpaid", "get-unpaid-invoices", "Sum an account's unpaid invoices", account), unpaidInvoices)
 	take := op("/receipts", "take-cash", "Take cash in your open shift", account)
 	take.Amount = "amount"
 	api.Post(s.API, take, s.take)
+	payOut := op("/payouts", "pay-out-cash", "Pay out a credit balance from your open shift's drawer", account)
+	payOut.Permission, payOut.And, payOut.Amount = access.BalancesAdjust, append(payOut.And, access.PaymentsTake), "amount"
+	api.Post(s.API, payOut, s.payOut)
 	readtx.Get(s.Env, supervised(op("/receipts/{id}", "get-cash-receipt", "Get a receipt by its payment's id", receipt)), getReceipt)
 	api.GetFile(s.API, supervised(op("/receipts/{id}/pdf", "get-cash-receipt-pdf", "Get a receipt as PDF", receipt)), "application/pdf", s.printer("pdf", writePDF))
 	api.GetFile(s.API, supervised(op("/receipts/{id}/html", "get-cash-receipt-html", "Get a receipt as a page for a receipt printer", receipt)),

@@ -26,6 +26,7 @@ var locales embed.FS
 
 const (
 	deskPath     = "/console/cash"
+	dayPath      = deskPath + "/day"
 	shiftsPath   = deskPath + "/shifts"
 	receiptsPath = deskPath + "/receipts"
 )
@@ -34,6 +35,7 @@ func registerPages(c *console.Console) {
 	p := c.Pages(locales)
 	p.Form(deskPath, access.PaymentsTake, deskPage)
 	p.Form("/console/customers/{id}/cash", access.PaymentsTake, payPage)
+	p.Get(dayPath, access.PaymentsTake, dayPage)
 	p.Get(shiftsPath, access.PaymentsTake, shiftsPage)
 	p.Get(shiftsPath+"/{number}", access.PaymentsTake, shiftPage)
 	p.Form(shiftsPath+"/{number}/close", access.PaymentsTake, closePage)
@@ -57,7 +59,8 @@ func printLink(ctx context.Context, v *Receipt, format, language string) string 
 
 func top(r *console.Request, head web.Head) templ.Component {
 	head.Title = web.T(r, "Cash desk")
-	return web.Group(web.Header(head), web.Tabs(head.Title, web.NavLink{Label: web.T(r, "Take cash"), Href: deskPath}, web.NavLink{Label: web.T(r, "Shifts"), Href: shiftsPath}))
+	return web.Group(web.Header(head), web.Tabs(head.Title, web.NavLink{Label: web.T(r, "Take cash"), Href: deskPath}, web.NavLink{Label: web.T(r, "Shifts"), Href: shiftsPath},
+		web.NavLink{Label: web.T(r, "Day's report"), Href: dayPath}))
 }
 
 // desk is the cashier's main page.

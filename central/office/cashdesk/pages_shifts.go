@@ -68,6 +68,7 @@ func drawerColumns(ctx context.Context, counted bool) []web.Column[Drawer] {
 		figure(web.T(ctx, "Opening float"), false, func(d Drawer) string { return d.Float }),
 		figure(web.T(ctx, "Received"), false, func(d Drawer) string { return d.Received }),
 		figure(web.T(ctx, "Handed back"), false, func(d Drawer) string { return d.Reversed }),
+		figure(web.T(ctx, "Paid out"), false, func(d Drawer) string { return d.PaidOut }),
 		figure(web.T(ctx, "Expected"), false, func(d Drawer) string { return d.Expected }),
 		figure(web.T(ctx, "Counted"), !counted, func(d Drawer) string { return d.Counted }),
 		figure(web.T(ctx, "Difference"), !counted, func(d Drawer) string { return d.Difference }),
@@ -77,13 +78,16 @@ func drawerColumns(ctx context.Context, counted bool) []web.Column[Drawer] {
 func entryColumns(ctx context.Context) []web.Column[Receipt] {
 	return []web.Column[Receipt]{
 		{Title: web.T(ctx, "Number"), Cell: func(e Receipt) web.Cell {
+			if e.Payout {
+				return web.ID(e.Number)
+			}
 			return web.Cell{Text: e.Number, Href: web.Path(receiptsPath, e.ID), Code: true}
 		}},
 		{Title: web.T(ctx, "Time"), Cell: func(e Receipt) web.Cell { return web.TimeCell(ctx, e.At) }},
 		{Title: web.T(ctx, "Customer"), Cell: func(e Receipt) web.Cell { return customerLink(&e) }},
 		{Title: web.T(ctx, "Account"), Cell: func(e Receipt) web.Cell { return web.ID(e.AccountNumber) }},
 		{Title: web.T(ctx, "Amount"), Numeric: true, Cell: func(e Receipt) web.Cell {
-			if e.Reversal {
+			if e.Reversal || e.Payout {
 				e.Amount = "-" + e.Amount
 			}
 			return web.MoneyCell(ctx, e.Amount, "")
@@ -91,6 +95,8 @@ func entryColumns(ctx context.Context) []web.Column[Receipt] {
 		{Title: web.T(ctx, "Currency"), Cell: func(e Receipt) web.Cell { return web.ID(e.Currency) }},
 		{Title: web.T(ctx, "Status"), Cell: func(e Receipt) web.Cell {
 			switch {
+			case e.Payout:
+				return web.Tag(web.Warn, web.T(ctx, "Paid out"))
 			case e.Reversal:
 				return web.Tag(web.Warn, web.T(ctx, "Reversal"))
 			case !e.ReversedAt.IsZero():

@@ -19,11 +19,12 @@ import (
 	"meridian/internal/money"
 )
 
-// Receipt is cash that was taken or, in a shift's list, the reversal of that.
+// Receipt is cash that was taken or, in a shift's list, the reversal of that or a payout.
 type Receipt struct {
 	ID            string    `doc:"The payment's id." json:"id"`
 	Number        string    `doc:"The shift's number and the position in the shift." json:"number"`
 	Reversal      bool      `doc:"This entry gave the cash back." json:"reversal,omitempty"`
+	Payout        bool      `doc:"This entry paid out a credit balance. Its id is the payout's." json:"payout,omitempty"`
 	Shift         int64     `json:"shift"`
 	At            time.Time `json:"at"`
 	Cashier       string    `json:"cashier"`
@@ -51,6 +52,9 @@ type Payee struct {
 
 func receiptNumber(shift, seq int64) string { return fmt.Sprintf("%d-%04d", shift, seq) }
 
+// withAccount joins to the entries e their accounts a, and the payments p that all but payouts have.
+const withAccount = `LEFT JOIN payments AS p ON p.id = e.payment JOIN accounts AS a ON a.id = coalesce(p.account, e.payout_account)`
+
 func readEntries(ctx context.Context, tx store.Tx, where string, args ...any) ([]Receipt, error) {
 	type row struct {
 		Receipt
@@ -59,9 +63,10 @@ func readEntries(ctx context.Context, tx store.Tx, where string, args ...any) ([
 		Undone     *time.Time
 	}
 	rows, err := db.Rows[row](ctx, tx, "read cash receipts", `SELECT e.payment AS id, e.reversal, e.shift, e.seq AS position, e.at, e.tendered AS given, e.seller,
-			h.cashier_name AS cashier, h.desk, a.customer, c.name, p.account, coalesce(a.number::TEXT, a.id) AS account_number, p.amount AS sum, p.currency, r.at AS undone
-		FROM cash_entries AS e JOIN cash_shifts AS h ON h.number = e.shift JOIN payments AS p ON p.id = e.payment
-			JOIN accounts AS a ON a.id = p.account JOIN customers AS c ON c.id = a.customer
+			h.cashier_name AS cashier, h.desk, a.customer, c.name, a.id AS account, coalesce(a.number::TEXT, a.id) AS account_number,
+			p.id IS NULL AS payout, coalesce(p.amount, e.payout_amount) AS sum, a.currency, r.at AS undone
+		FROM cash_entries AS e JOIN cash_shifts AS h ON h.number = e.shift `+withAccount+`
+			JOIN customers AS c ON c.id = a.customer
 			LEFT JOIN cash_entries AS r ON r.payment = e.payment AND r.reversal
 		WHERE `+where, args...)
 	return db.Column(rows, func(r row) Receipt {
@@ -82,7 +87,7 @@ type byID struct {
 }
 
 func getReceipt(ctx context.Context, tx store.Tx, _ *api.Call, in byID) (Receipt, error) {
-	found, err := readEntries(ctx, tx, `e.payment = $1 AND NOT e.reversal`, in.ID)
+	found, err := readEntries(ctx, tx, `e.payment = $1 AND NOT e.reversal AND e.payout_account IS NULL`, in.ID)
 	if len(found) == 0 {
 		return Receipt{}, cmp.Or(err, fault.Missing("id", in.ID, "the receipt", "open it from its shift"))
 	}
@@ -113,10 +118,12 @@ func listEntries(ctx context.Context, tx store.Tx, c *api.Call, in entryFilter) 
 
 // Payment is the request of POST /v1/cash/receipts.
 type Payment struct {
-	Account  string `doc:"Its id. The cash is in its currency." json:"account"`
-	Amount   string `json:"amount"`
-	Tendered string `doc:"The cash that was handed over, to work out the change." json:"tendered,omitempty"`
-	Invoice  string `doc:"The number or id of the invoice to settle first." json:"invoice,omitempty"`
+	Account   string `doc:"Its id. The cash is in its currency." json:"account"`
+	Amount    string `json:"amount"`
+	Tendered  string `doc:"The cash that was handed over, to work out the change." json:"tendered,omitempty"`
+	Invoice   string `doc:"The number or id of the invoice to settle first." json:"invoice,omitempty"`
+	Reference string `doc:"Kept with the payment, after the receipt's number. An invoice that it names is settled first." json:"reference,omitempty" maxLength:"150"`
+	OpenShift bool   `doc:"If you have no open shift, open one with an empty drawer." json:"open_shift,omitempty"`
 }
 
 func (in Payment) amounts(currency money.Currency) (sum, tendered money.Amount, err error) {
@@ -147,6 +154,11 @@ func (s *service) take(ctx context.Context, tx store.Tx, c *api.Call, in Payment
 		return Receipt{}, err
 	}
 	h, err := lockOpenShift(ctx, tx, c.User)
+	if in.OpenShift && fault.Is(err, fault.Conflict) {
+		if _, err = s.openShift(ctx, tx, c, Opening{Float: []Cash{{Currency: account.Currency, Amount: "0"}}}); err == nil {
+			h, err = lockOpenShift(ctx, tx, c.User)
+		}
+	}
 	if err != nil {
 		return Receipt{}, err
 	}
@@ -156,7 +168,7 @@ func (s *service) take(ctx context.Context, tx store.Tx, c *api.Call, in Payment
 	}
 	d.Receipts, d.Received = d.Receipts+1, d.Received+sum
 	got, err := s.intake.ReceiveTx(ctx, tx, intake.Payment{Channel: Channel, ID: s.NewID(), Account: account.ID, Amount: sum, Currency: account.Currency,
-		Method: "cash", Reference: receiptNumber(h.Number, h.Entries+1), Invoice: invoice})
+		Method: "cash", Reference: strings.TrimSpace(receiptNumber(h.Number, h.Entries+1) + " " + in.Reference), Invoice: invoice})
 	if err != nil {
 		return Receipt{}, err
 	}

@@ -14,7 +14,6 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/db"
-	"meridian/central/office/invoices"
 	"meridian/central/store"
 	"meridian/internal/money"
 	"meridian/internal/tariff"
@@ -41,7 +40,8 @@ type Drawer struct {
 	Receipts   int    `json:"receipts"`
 	Received   string `json:"received"`
 	Reversed   string `json:"reversed"`
-	Expected   string `doc:"Float plus received less reversed." json:"expected"`
+	PaidOut    string `doc:"Absent if nothing was paid out." json:"paid_out,omitempty"`
+	Expected   string `doc:"Float plus received, less reversed and paid out." json:"expected"`
 	Counted    string `doc:"Absent while the shift is open." json:"counted,omitempty"`
 	Difference string `doc:"Counted less expected. A shortage is negative." json:"difference,omitempty"`
 }
@@ -69,10 +69,11 @@ type drawer struct {
 	Receipts int            `json:"receipts"`
 	Received money.Amount   `json:"received"`
 	Reversed money.Amount   `json:"reversed"`
+	PaidOut  money.Amount   `json:"paid_out,omitempty"`
 	Counted  money.Amount   `json:"counted"`
 }
 
-func (d drawer) expected() money.Amount { return d.Float + d.Received - d.Reversed }
+func (d drawer) expected() money.Amount { return d.Float + d.Received - d.Reversed - d.PaidOut }
 
 // drawer returns the drawer of a currency, which it adds if needed.
 func (h *shift) drawer(c money.Currency) *drawer {
@@ -94,8 +95,11 @@ func (h *shift) view(user access.Principal) Shift {
 		out.ClosedAt = h.ClosedAt.UTC()
 	}
 	out.Drawers = db.Column(h.Drawers, func(d drawer) Drawer {
-		text := func(a money.Amount) string { return invoices.AmountText(a, d.Currency) }
+		text := d.Currency.Exact
 		v := Drawer{Currency: string(d.Currency), Float: text(d.Float), Receipts: d.Receipts, Received: text(d.Received), Reversed: text(d.Reversed), Expected: text(d.expected())}
+		if d.PaidOut != 0 {
+			v.PaidOut = text(d.PaidOut)
+		}
 		if h.ClosedAt != nil {
 			v.Counted, v.Difference = text(d.Counted), text(d.Counted-d.expected())
 		}

@@ -249,7 +249,7 @@ func (s service) addRequest(ctx context.Context, tx store.Tx, a *Approval, p app
 	switch action := held.Field("action"); {
 	case held.Route == "POST /v1/accounts/{id}/promised-payment":
 		a.Kind = "promised_payment"
-	case held.Route == "POST /v1/payouts":
+	case held.Route == "POST /v1/payouts" || held.Route == "POST /v1/cash/payouts":
 		a.Kind = "payout"
 	case held.Route == "POST /v1/accounts/{id}/adjustments":
 		a.Kind = held.Field("kind")

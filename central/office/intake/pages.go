@@ -75,23 +75,38 @@ func payoutPage(r *console.Request) error {
 	}
 	if !r.Submitted() {
 		f.Set("amount", v.payable.Amount)
+		f.Set("method", "bank")
 	} else if !f.WentBack() && f.Require(r, "amount", "reason") {
 		sum, err := ParseAmount("amount", f.Decimal("amount"))
 		most, _ := money.Parse(v.payable.Amount)
 		switch {
 		case !r.Check(err):
 		case f.Confirmed():
-			if r.Submit("/v1/payouts", payoutRequest{Account: v.account.ID, Amount: sum.String(), Reason: f.Get("reason")}, nil) {
+			if r.Submit(payoutRoute(f.Get("method")), payoutRequest{Account: v.account.ID, Amount: sum.String(), Reason: f.Get("reason")}, nil) {
 				return r.Redirect(frame.Link(o.ID, ""), web.T(r, "The payout of {amount} is booked. Hand over or transfer the money now.", v.money(r, sum)))
 			}
 		case sum > most:
 			f.Fail("amount", web.T(r, "At most {amount} can be paid out.", v.money(r, most)))
+		case f.Get("method") == "cash" && !frame.HasOpenShift(r):
+			f.Fail("method", web.T(r, "Cash leaves the drawer of your shift. Open a shift under Cash desk first."))
 		default:
 			v.sum = sum
 			return r.Render(title, head, payoutConfirmation(r, v))
 		}
 	}
 	return r.Render(title, head, payoutForm(r, v))
+}
+
+// payoutRoute sends cash through the user's shift.
+func payoutRoute(method string) string {
+	if method == "cash" {
+		return "/v1/cash/payouts"
+	}
+	return "/v1/payouts"
+}
+
+func payoutMethods(r *console.Request) []web.Option {
+	return []web.Option{{Value: "bank", Label: web.T(r, "Bank transfer or card")}, {Value: "cash", Label: web.T(r, "Cash from your drawer")}}
 }
 
 func (v payoutView) money(r *console.Request, sum money.Amount) string {
@@ -103,6 +118,7 @@ func (v payoutView) facts(r *console.Request) []web.Fact {
 		{Label: web.T(r, "Account"), Value: web.ID(v.account.Label())},
 		{Label: web.T(r, "Can be paid out"), Value: web.MoneyCell(r, v.payable.Amount, v.account.Currency).WithNote(web.T(r, "Credit and bonuses are never paid out."))},
 		{Label: web.T(r, "Payout"), Value: web.Text(v.money(r, v.sum)).WithNote(r.Form.Get("reason")), Hide: v.sum == 0},
+		{Label: web.T(r, "Method"), Value: web.Text(web.T(r, "Cash from your drawer")), Hide: v.sum == 0 || r.Form.Get("method") != "cash"},
 	}
 }
 

@@ -75,6 +75,10 @@ func payoutForm(r *console.Request, v payoutView) templ.Component {
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}
+				templ_7745c5c3_Err = r.Form.Radios(web.Field{Name: "method", Label: web.T(ctx, "Method"), Options: payoutMethods(r), Required: true}).Render(ctx, templ_7745c5c3_Buffer)
+				if templ_7745c5c3_Err != nil {
+					return templ_7745c5c3_Err
+				}
 				templ_7745c5c3_Err = r.Form.Input(web.Field{Name: "reason", Label: web.T(ctx, "Reason"), Required: true, Autofocus: true,
 					Hint: web.T(ctx, "Why and how the money is returned. Leave personal data out.")}).Render(ctx, templ_7745c5c3_Buffer)
 				if templ_7745c5c3_Err != nil {

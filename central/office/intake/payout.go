@@ -44,21 +44,35 @@ type payoutResponse struct {
 	At       time.Time      `json:"at"`
 }
 
-func (s *Service) payOut(ctx context.Context, tx store.Tx, c *api.Call, in payoutRequest) (out payoutResponse, _ error) {
-	sum, err := ParseAmount("amount", in.Amount)
+func (s *Service) payOut(ctx context.Context, tx store.Tx, c *api.Call, in payoutRequest) (payoutResponse, error) {
+	p, err := s.PayOutTx(ctx, tx, c, in.Account, in.Amount, in.Reason)
+	return payoutResponse{ID: p.ID, Account: in.Account, Amount: p.Amount.String(), Currency: p.Currency, At: p.At}, err
+}
+
+// Payout is a booked payout.
+type Payout struct {
+	ID       string // of its centre movement
+	Amount   money.Amount
+	Currency money.Currency
+	At       time.Time
+}
+
+// PayOutTx books the payout that a request asks for, once for the request's idempotency key.
+func (s *Service) PayOutTx(ctx context.Context, tx store.Tx, c *api.Call, id, amount, reason string) (out Payout, _ error) {
+	sum, err := ParseAmount("amount", amount)
 	if err != nil {
 		return out, err
 	}
-	account, err := s.env.Core.Accounts.Account(ctx, tx, "account", in.Account)
+	account, err := s.env.Core.Accounts.Account(ctx, tx, "account", id)
 	if err != nil {
 		return out, err
 	}
 	if sum%account.Currency.MinorUnit() != 0 {
-		return out, fault.Bad("amount", in.Amount, "the amount has too many decimals for its currency", "round it down")
+		return out, fault.Bad("amount", amount, "the amount has too many decimals for its currency", "round it down")
 	}
 	m, err := s.env.Core.Payments.AdjustTx(ctx, tx, payments.Adjustment{
-		Key: "payout/" + c.User.ID + "/" + c.Key, Account: in.Account, Kind: payments.Payout, Amount: sum, Reason: in.Reason,
+		Key: "payout/" + c.User.ID + "/" + c.Key, Account: id, Kind: payments.Payout, Amount: sum, Reason: reason,
 	})
-	c.Object = "account/" + in.Account
-	return payoutResponse{ID: m.ID, Account: in.Account, Amount: sum.String(), Currency: account.Currency, At: time.UnixMicro(m.At).UTC()}, err
+	c.Object = "account/" + id
+	return Payout{ID: m.ID, Amount: sum, Currency: account.Currency, At: time.UnixMicro(m.At).UTC()}, err
 }

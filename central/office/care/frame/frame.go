@@ -55,6 +55,12 @@ func Link(customer, page string, pairs ...string) string {
 	return web.URL(web.Path("/console/customers", customer, page), pairs...)
 }
 
+// HasOpenShift reports whether the user has an open shift at the cash desk.
+func HasOpenShift(r *console.Request) bool {
+	var current struct{ Shift *struct{} }
+	return r.Get("/v1/cash/current-shift", &current) == nil && current.Shift != nil
+}
+
 // Top is everything above a tab's own content.
 func Top(r *console.Request, o *status.Overview) templ.Component {
 	return web.Group(Header(r, o), Summary(r, o), Tabs(r, o))

@@ -104,11 +104,16 @@ func confirmPayment(r *console.Request) (bool, error) {
 		}
 		return true, r.Render(title, subHeader(r, o, title), panel(inside(f.Confirm(confirm), paymentEffect(r, o, account, sum))))
 	}
-	in := map[string]string{"account": account.ID, "amount": sum.String(), "currency": account.Currency, "method": f.Get("method"), "reference": f.Get("reference")}
+	route, in := "/v1/cash/receipts", map[string]any{"account": account.ID, "amount": sum.String(), "reference": f.Get("reference")}
+	if isCash(f) {
+		in["open_shift"] = true
+	} else {
+		route, in["currency"], in["method"] = "/v1/deposits", account.Currency, f.Get("method")
+	}
 	var taken struct {
 		DuplicateOf string `json:"probable_duplicate_of"`
 	}
-	if !r.Submit("/v1/deposits", in, &taken) {
+	if !r.Submit(route, in, &taken) {
 		return false, nil
 	}
 	if taken.DuplicateOf != "" {
@@ -122,6 +127,8 @@ func confirmPayment(r *console.Request) (bool, error) {
 	}
 	return true, r.Redirect(frame.Link(o.ID, ""), web.T(r, "The payment of {amount} was taken.", paid))
 }
+
+func isCash(f *web.Form) bool { return strings.EqualFold(f.Get("method"), "cash") }
 
 func paymentEffect(r *console.Request, o *status.Overview, account status.Account, sum money.Amount) templ.Component {
 	facts := append(accountFacts(r, account),
@@ -142,6 +149,8 @@ func paymentEffect(r *console.Request, o *status.Overview, account status.Accoun
 	}
 	barred := slices.ContainsFunc(o.Services, func(s status.Service) bool { return s.Cause == feed.BlockedBarred })
 	return web.Group(web.Facts(facts...), effect,
+		when(isCash(r.Form) && !frame.HasOpenShift(r), web.Notice(web.Info, "", web.T(r, "You have no open shift. This payment opens one with an empty drawer."),
+			web.Action{Label: web.T(r, "Open a shift with a float"), Href: "/console/cash"})),
 		when(barred, web.Notice(web.Warn, "", web.T(r, "A payment does not lift a bar."))),
 		when(account.Region != "" && !account.Live && len(o.Active()) > 0,
 			web.Notice(web.Warn, "", web.T(r, "Region {region} does not respond. The payment is booked now, and reaches the service when the region is back.", account.Region))))

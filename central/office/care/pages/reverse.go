@@ -31,8 +31,11 @@ func reversePage(r *console.Request) error {
 		return fault.New(fault.NotFound, "", "", web.T(r, "This customer has no such payment."), "")
 	}
 	f, p, overview := r.Form, &list.Items[0], frame.Link(o.ID, "")
+	if p.Method == "cash" && r.Get(web.Path("/v1/cash/receipts", p.ID), new(struct{})) == nil { // its cash must leave a drawer
+		return r.Redirect(web.Path("/console/cash/receipts", p.ID), "")
+	}
 	if !r.Submitted() {
-		f.Set("amount", frame.Rounded(unreversed(p).String(), p.Currency))
+		f.Set("amount", money.Currency(p.Currency).Show(unreversed(p)))
 	} else if f.Require(r, "amount", "reason") {
 		sum := typedAmount(r, p.Currency).String()
 		if r.Submit("/v1/chargebacks", map[string]string{"payment": p.ID, "amount": sum, "reason": f.Get("reason")}, nil) {

@@ -66,7 +66,7 @@ func testPaymentPage(t *testing.T, c careWorld) {
 	c.Get("/v1/customers/cash/overview", &o)
 	fixture.Equal(t, "balance after a repeated payment and one above the limit", o.Accounts[0].Balance, "4.50")
 	fixture.Contains(t, cashier.Do(http.MethodGet, "/v1/approvals?view=mine", "", nil).Body, `"900000.00"`)
-	fixture.Contains(t, c.Page(cashier, page+"/statement?export=csv").Body, "Payment · Cash", "'=1+1", "4.50")
+	fixture.Contains(t, c.Page(cashier, page+"/statement?export=csv").Body, "Payment · Cash", "-0001 =1+1", "4.50")
 	fixture.Lacks(t, c.Page(cashier, page).Text(), "Change plan", "Terminate", "Add note", "Reverse payment")
 }
 

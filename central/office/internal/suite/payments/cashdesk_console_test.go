@@ -1,0 +1,72 @@
+package payments_test
+
+import (
+	"net/http"
+	"testing"
+	"time"
+
+	"meridian/central/access"
+	"meridian/central/api"
+	"meridian/central/office/books"
+	"meridian/central/office/cashdesk"
+	"meridian/central/office/internal/fixture"
+	"meridian/central/office/officetest"
+)
+
+func TestCashInTheConsoleBelongsToAShift(t *testing.T) {
+	t.Parallel()
+	c := fixture.Start(t)
+	w := deskWorld{c, c.User("carla", access.Cashier, "north"), c.User("farid", access.Finance), c.Subscriber("Anna", "anna", "north", "")}
+	customer := "/console/customers/" + w.anna.Customer
+	pay := func(user officetest.User, key, method, amount, step string) officetest.Page {
+		return w.SubmitPage(user, customer+"/pay", "_key", key, "account", w.anna.Account, "method", method, "amount", amount, "reference", "INV-7", "_step", step)
+	}
+	payOut := func(key, amount, step string) officetest.Page {
+		return w.SubmitPage(w.finance, customer+"/payout", "_key", key, "method", "cash", "amount", amount, "reason", "overpaid", "_step", step)
+	}
+
+	w.Contains(pay(w.cashier, "a", "cash", "30", "").Text(), "You have no open shift")
+	for range 2 {
+		redirect(t, pay(w.cashier, "a", "cash", "30", "confirm"))
+	}
+	w.Lacks(pay(w.cashier, "b", "cash", "5", "").Text(), "You have no open shift")
+	redirect(t, pay(w.cashier, "b", "cash", "5", "confirm"))
+	redirect(t, pay(w.cashier, "c", "card", "100", "confirm"))
+	w.drawer(t, "1", cashdesk.Drawer{Currency: "EUR", Float: "0.00", Receipts: 2, Received: "35.00", Reversed: "0.00", Expected: "35.00"})
+	receipt := w.Text(`SELECT id FROM payments WHERE reference = '1-0001 INV-7'`)
+	w.Equal("where a receipt is reversed", redirect(t, w.Page(w.finance, customer+"/reverse-payment?payment="+receipt)), "/console/cash/receipts/"+receipt)
+
+	w.Contains(payOut("d", "20", "").Text(), "Open a shift under Cash desk first")
+	w.Contains(payOut("d", "20", "confirm").Text(), "no open shift")
+	w.finance.Post("/v1/cash/shifts", `{"float":[{"amount":"50"}]}`, nil)
+	w.Contains(payOut("e", "50.01", "confirm").Text(), "holds only 50.00 EUR")
+	for range 2 {
+		redirect(t, payOut("f", "20", "confirm"))
+	}
+	w.drawer(t, "2", cashdesk.Drawer{Currency: "EUR", Float: "50.00", Received: "0.00", Reversed: "0.00", PaidOut: "20.00", Expected: "30.00"})
+	w.Contains(w.Page(w.finance, "/console/cash/shifts/2").Text(), "2-0001", "Anna", "−20.00")
+	w.cashier.Refused(http.StatusForbidden, post, "/v1/cash/payouts", body{"account": w.anna.Account, "amount": "1", "reason": "asked"})
+
+	w.Post("/v1/deposits", body{"account": w.anna.Account, "amount": "7.00", "method": "cash"}, nil)
+	var day api.List[cashdesk.DayCash]
+	w.finance.Get("/v1/cash/day", &day)
+	w.Equal("the day's report", day.Items, []cashdesk.DayCash{
+		{Shift: 1, Cashier: "carla", Currency: "EUR", Receipts: 2, Received: "35.00", Reversed: "0.00", PaidOut: "0.00"},
+		{Shift: 2, Cashier: "farid", Currency: "EUR", Received: "0.00", Reversed: "0.00", PaidOut: "20.00"},
+		{Currency: "EUR", Receipts: 1, Received: "7.00", Reversed: "0.00", PaidOut: "0.00"}})
+	w.Contains(w.Page(w.finance, "/console/cash/day").Text(), "Outside a shift", "7.00")
+	w.Lacks(w.Page(w.cashier, "/console/cash/day").Text(), "Outside a shift", "farid")
+	w.Lacks(w.Page(w.finance, "/console/cash/day?day=2020-01-01").Text(), "carla")
+	w.finance.Refused(http.StatusBadRequest, get, "/v1/cash/day?day=soon", nil)
+
+	var balance books.Report[books.TrialBalanceRow]
+	officetest.Eventually(t, "the books are up to date", func() bool {
+		w.finance.Get("/v1/books/trial-balance?through="+w.Env.Now().UTC().AddDate(0, 0, 1).Format(time.DateOnly), &balance)
+		return !balance.Behind
+	})
+	closing := map[string]string{}
+	for _, row := range balance.Items {
+		closing[row.Account] = row.ClosingDebit
+	}
+	w.Equal("cash at cash desks", closing["asset/cash-desks"], "15.00")
+}
