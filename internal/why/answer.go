@@ -214,16 +214,12 @@ func amountText(n int64, u journal.Unit) string {
 	return strconv.FormatInt(n, 10)
 }
 
-// sum writes an amount with its unit. Usage keeps every digit, because its sentence is a calculation.
+// sum writes an amount with its unit. It keeps every digit, because a sentence is a calculation.
 func (x *explain) sum(n int64, u journal.Unit) string {
-	if !u.IsMoney() && u != "" {
-		return x.w.quantity(x.l, n, tariff.Unit(u))
+	if u.IsMoney() || u == "" {
+		return strings.TrimSpace(money.Currency(u).Exact(money.Amount(n)) + " " + string(u))
 	}
-	write := money.Currency(u).Exact
-	if e := x.q.Entry; e != nil && e.Kind.Fee() {
-		write = money.Currency(u).Show
-	}
-	return strings.TrimSpace(write(money.Amount(n)) + " " + string(u))
+	return x.w.quantity(x.l, n, tariff.Unit(u))
 }
 
 func (x *explain) unexplained(format string, args ...any) {

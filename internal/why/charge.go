@@ -39,7 +39,7 @@ type Charge struct {
 // ChargeSentence writes a charge in a language; an unknown one is English.
 func ChargeSentence(l Language, c *Charge) string {
 	w := wordsOf(l)
-	sum := func(a money.Amount) string { return fmt.Sprintf("%s %s", a, c.Currency) }
+	sum := func(a money.Amount) string { return c.Currency.Exact(a) + " " + string(c.Currency) }
 	part, off := "", ""
 	if c.Days != c.Of && c.Kind == Fee {
 		part = fmt.Sprintf(w.part, w.days(l, c.Days), c.Of, sum(c.Whole))

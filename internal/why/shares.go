@@ -21,6 +21,9 @@ func (x *explain) shares() (text string) {
 		if percent, ok := x.q.Taxes[tax]; ok && tax != "" {
 			part := money.Amount(percent.Included(int64(sum)))
 			x.a.Taxes = append(x.a.Taxes, Tax{Code: tax, Component: component, Percent: percent.Text(), Charged: sum.String(), Amount: part.String()})
+			if e.Kind.Fee() { // as its invoice shows it
+				part = v.Currency.Round(part)
+			}
 			text += fmt.Sprintf(x.w.tax, tax, percent.Text(), x.sum(int64(part), journal.Unit(v.Currency)))
 		}
 		for _, s := range shares {

@@ -121,7 +121,7 @@ func Sentence(l Language, f *Facts) string {
 	}
 	text := strings.NewReplacer(
 		"{what}", what, "{quantity}", w.priced(l, size(f.Quantity), f), "{price}", w.price(l, f),
-		"{steps}", w.stepsOf(l, f), "{amount}", fmt.Sprintf("%s %s", size(f.Amount), f.Currency), "{by}", f.Rule,
+		"{steps}", w.stepsOf(l, f), "{amount}", fmt.Sprintf("%s %s", f.Currency.Exact(size(f.Amount)), f.Currency), "{by}", f.Rule,
 	).Replace(pick)
 	if f.Capped {
 		text += " " + w.capped
@@ -147,7 +147,7 @@ func (w *words) price(l Language, f *Facts) string {
 			return tariff.Percent(ppm).Text()
 		}
 	}
-	amount := fmt.Sprintf("%s %s", p.Amount, f.Currency)
+	amount := fmt.Sprintf("%s %s", f.Currency.Exact(p.Amount), f.Currency)
 	n, noun := largest(p.Per, f.Unit)
 	if n == "1" && noun != "" {
 		return fmt.Sprintf(w.perOne, amount, w.nouns[noun].per)

@@ -12,6 +12,16 @@ import (
 	"meridian/internal/web"
 )
 
+func TestMessagesShowAmountsAsPagesDo(t *testing.T) {
+	for currency, want := range map[string]string{"JPY": "1,235 JPY", "EUR": "1,234.50 EUR", "KWD": "1,234.500 KWD"} {
+		f := &facts{Event: &events.Event{}}
+		f.account.Currency, f.account.Balance = currency, "1234.5004"
+		if got := f.values("en")["balance"]; got != want {
+			t.Errorf("the balance is %q, want %q", got, want)
+		}
+	}
+}
+
 func TestDefaultsAreComplete(t *testing.T) {
 	values := (&facts{Event: &events.Event{}}).values("en")
 	for _, l := range web.Languages() {

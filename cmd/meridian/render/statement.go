@@ -22,7 +22,7 @@ func (d *decimal) UnmarshalText(text []byte) error {
 	return err
 }
 
-func (d decimal) String() string { return money.Amount(d).String() }
+func (d decimal) in(currency string) string { return money.Currency(currency).Show(money.Amount(d)) }
 
 // statement is the response of GET /v1/accounts/{id}/statement.
 type statement struct {
@@ -31,8 +31,11 @@ type statement struct {
 	DebtOpening                 decimal `json:"debt_opening"`
 	DebtClosing                 decimal `json:"debt_closing"`
 	Suspense                    decimal `json:"in_suspense"`
-	Taxes                       []struct{ Code, Percent, Tax string }
-	Lines                       []statementLine
+	Taxes                       []struct {
+		Code, Percent string
+		Tax           decimal
+	}
+	Lines []statementLine
 }
 
 type statementLine struct {
@@ -60,8 +63,13 @@ func Statement(w io.Writer, response string, zone *time.Location, sources bool) 
 	}
 	rows := s.rows(zone)
 	var credits, charges decimal
-	for _, r := range rows {
-		credits, charges = credits+max(r.amount, 0), charges+min(r.amount, 0)
+	c, balance := money.Currency(s.Currency), money.Amount(s.Opening-s.DebtOpening)
+	for i := range rows {
+		r, exact := &rows[i], money.Amount(rows[i].amount)
+		if c.Round(exact) != exact { // fractions add up from row to row, as on the console's statement
+			r.amount = decimal(c.Round(balance+exact) - c.Round(balance))
+		}
+		balance, credits, charges = balance+exact, credits+max(r.amount, 0), charges+min(r.amount, 0)
 	}
 	totals := []statementRow{
 		{text: "Opening balance", amount: s.Opening - s.DebtOpening}, {text: "Payments and credits", amount: credits},
@@ -82,18 +90,13 @@ func Statement(w io.Writer, response string, zone *time.Location, sources bool) 
 	return err
 }
 
-// statementTable prints rows with their decimal points aligned. The totals begin at firstTotal.
+// statementTable prints rows in whole minor units. The totals begin at firstTotal.
 func (p *printer) statementTable(rows []statementRow, firstTotal int, currency string, sources bool) {
 	heads := map[string]string{"date": "DATE", "text": "DESCRIPTION", "amount": "AMOUNT, " + currency, "source": "SOURCE"}
 	columns := []column{{key: "date", width: len(dateLayout)}, {key: "text"}, {key: "amount", width: width(heads["amount"]), numeric: true}}
-	places := func(d decimal) int { return len(d.String()) - strings.IndexByte(d.String(), '.') }
-	most := 0
-	for _, r := range rows {
-		most = max(most, places(r.amount))
-	}
 	cells := make([]map[string]string, len(rows))
 	for i, r := range rows {
-		amount := r.amount.String() + strings.Repeat(" ", most-places(r.amount))
+		amount := r.amount.in(currency)
 		cells[i] = map[string]string{"date": cmp.Or(r.date, " "), "text": Text(r.text), "amount": amount, "source": cmp.Or(Text(r.source), " ")}
 		columns[1].width, columns[2].width = max(columns[1].width, width(cells[i]["text"])), max(columns[2].width, len(amount))
 	}
@@ -112,15 +115,15 @@ func (p *printer) statementTable(rows []statementRow, firstTotal int, currency s
 func (s *statement) notes() (out []string) {
 	for _, t := range s.Taxes {
 		if t.Percent != "" {
-			out = append(out, fmt.Sprintf("The charges include %s %s of tax (%s, %s).", t.Tax, s.Currency, t.Code, t.Percent))
+			out = append(out, fmt.Sprintf("The charges include %s %s of tax (%s, %s).", t.Tax.in(s.Currency), s.Currency, t.Code, t.Percent))
 		}
 	}
 	if s.DebtClosing != 0 {
-		out = append(out, fmt.Sprintf("The closing balance is %s %s on the account, less %s %[2]s of unpaid charges.", s.Closing, s.Currency, s.DebtClosing))
+		out = append(out, fmt.Sprintf("The closing balance is %s %s on the account, less %s %[2]s of unpaid charges.", s.Closing.in(s.Currency), s.Currency, s.DebtClosing.in(s.Currency)))
 	}
 	if s.Suspense > 0 {
 		out = append(out, fmt.Sprintf("%s %s of the balance is now frozen (in suspense) after the loss or recovery of a region. "+
-			"It cannot be spent until the provider releases it.", s.Suspense, s.Currency))
+			"It cannot be spent until the provider releases it.", s.Suspense.in(s.Currency), s.Currency))
 	}
 	return out
 }

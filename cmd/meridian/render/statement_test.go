@@ -18,16 +18,16 @@ func TestStatementIsFitForACustomer(t *testing.T) {
 	const want = `Statement of account a1 until 2026-12-27 03:00:00 MSK
 
 DATE              DESCRIPTION                                    AMOUNT, RUB
-2026-12-26 15:00  Payment: desk \x1b17                               140.00
-2026-12-26 15:01  Fee: абонплата, 6 of 31 days, less Зима 10.00     -100.00
-2026-12-26 15:10  Usage: internet, 3.07 GB, 0:01:05                  -42.505
+2026-12-26 15:00  Payment: desk \x1b17                                140.00
+2026-12-26 15:01  Fee: абонплата, 6 of 31 days, less Зима 10.00      -100.00
+2026-12-26 15:10  Usage: internet, 3.07 GB, 0:01:05                   -42.51
 
-                  Opening balance                                      0.00
-                  Payments and credits                               140.00
-                  Charges                                           -142.505
-                  Closing balance                                     -2.505
+                  Opening balance                                       0.00
+                  Payments and credits                                140.00
+                  Charges                                            -142.51
+                  Closing balance                                      -2.51
 
-The closing balance is 0.00 RUB on the account, less 2.505 RUB of unpaid charges.
+The closing balance is 0.00 RUB on the account, less 2.51 RUB of unpaid charges.
 
 7.00 RUB of the balance is now frozen (in suspense) after the loss or recovery of a region. It cannot be spent until the provider releases it.
 `

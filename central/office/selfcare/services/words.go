@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"meridian/central/office/care/frame"
 	"meridian/central/office/db"
 	"meridian/central/office/portal"
 	"meridian/central/orders"

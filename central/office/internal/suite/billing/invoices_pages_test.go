@@ -45,7 +45,7 @@ func TestInvoicesPages(t *testing.T) {
 	shows(o.Page(user, page), "Traffic", "12.3 GB", "20%", "receipt 17", "Issue credit note")
 	shows(o.Page(user, page+"/assign"), "receipt 17")
 	charges := o.Page(user, page+"/lines/1")
-	if shows(charges, "12.344 EUR"); !strings.Contains(charges.Body, "period=2027-02-10") {
+	if shows(charges, "12.34 EUR"); !strings.Contains(charges.Body, "period=2027-02-10") {
 		t.Errorf("the day does not lead to the statement: %s", charges.Body)
 	}
 	var listed invoices.LineCharges
