@@ -139,7 +139,7 @@ func Register(env *feature.Env) (*Office, error) { //nolint:funlen // a list
 	warnings.Register(env)
 
 	// Products.
-	offerings.Register(env)
+	offerings.RegisterWithTax(env, billing.DefaultTaxCode)
 
 	// Billing.
 	postpaid.Register(env)

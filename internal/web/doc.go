@@ -47,7 +47,7 @@
 //
 // # Formats
 //
-// [Money], [Number], [Bytes], [Speed], [Date], [DateTime], [Ago] and [Duration] follow the reader's language and time
+// [Money], [Price], [Number], [Bytes], [Speed], [Date], [DateTime], [Ago] and [Duration] follow the reader's language and time
 // zone. Their results, and the arguments of [T], keep their order inside text of the other direction.
 //
 // In a [Sandbox], "today" and "ago" follow its clock. Format an instant of real time with the context of [RealTime].

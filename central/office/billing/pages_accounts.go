@@ -171,7 +171,7 @@ func offCyclePage(r *console.Request, p *AccountBilling) error {
 		{Title: web.T(r, "Tax rate"), Numeric: true, Cell: func(l PreviewLine) web.Cell { return percentCell(r, l.TaxRate) }},
 		{Title: web.T(r, "Amount"), Numeric: true, Hide: !amounts, Cell: func(l PreviewLine) web.Cell { return web.MoneyCell(r, l.Amount, v.Currency) }},
 	}, v.Lines, "")
-	return r.Render(title, accountHeader(r, p, title), incompleteNotice(r, v.Incomplete),
+	return r.Render(title, accountHeader(r, p, title), incompleteNotice(r, v.Incomplete), missingTaxNotice(r),
 		when(v.Final, web.Notice(web.Info, "", web.T(r, "All services are terminated, so this is the final invoice."))), card("", nil, lines),
 		wideForm(f.Post(""), f.Hidden("until"),
 			web.Facts(web.Fact{Label: web.T(r, "Up to"), Value: web.TimeCell(r, v.Until)},

@@ -36,6 +36,8 @@ func registerPages(c *console.Console) {
 	p.Form(settingsPath, access.BillingConfigure, settingsPage)
 
 	p.Get(taxPath, access.InvoicesRead, taxPage)
+	p.Form(defaultTaxPath, access.BillingConfigure, defaultTaxPage)
+	p.Home(access.BillingConfigure, missingTaxNotice)
 	p.Form(taxPath+"/rate", access.BillingConfigure, ratePage)
 	p.Post(taxPath+"/remove-rate", access.BillingConfigure, removeRateAction)
 	p.Form(taxPath+"/net-prices", access.BillingConfigure, netPricesPage)
@@ -142,7 +144,7 @@ func newRunPage(r *console.Request) error {
 			if err != nil {
 				until = web.LocaleOf(r).Now
 			}
-			return r.Render(title, runsHeader(r, title), formCard(f.Confirm(web.Confirmation{Label: web.T(r, "Issue invoices"), Cancel: runsPath}),
+			return r.Render(title, runsHeader(r, title), missingTaxNotice(r), formCard(f.Confirm(web.Confirmation{Label: web.T(r, "Issue invoices"), Cancel: runsPath}),
 				web.Facts(web.Fact{Label: web.T(r, "What to bill"), Value: web.Text(runTitle(r, &Run{Until: until, Cycles: in.Cycles}))}),
 				web.Notice(web.Warn, "", web.T(r, "Every account with something to bill gets an invoice. An issued invoice can be corrected only with a credit note."))))
 		}
@@ -151,7 +153,7 @@ func newRunPage(r *console.Request) error {
 			return r.Redirect(web.Path(runsPath, run.ID), "")
 		}
 	}
-	return r.Render(title, runsHeader(r, title), formCard(f.Post(newRunPath),
+	return r.Render(title, runsHeader(r, title), missingTaxNotice(r), formCard(f.Post(newRunPath),
 		f.Radios(web.Field{Name: "scope", Label: web.T(r, "What to bill"), Required: true, Options: []web.Option{
 			{Value: "cycles", Label: web.T(r, "Cycles that have ended"), Hint: web.T(r, "The usual month end. Each account is billed up to the end of its own last cycle.")},
 			{Value: "all", Label: web.T(r, "All charges"), Hint: web.T(r, "Also in the middle of a cycle.")}}}),
@@ -303,7 +305,7 @@ func settingsPage(r *console.Request) error {
 		}
 		f.Fill(now)
 	}
-	return r.Render(title, runsHeader(r, title), formCard(f.Post(""),
+	return r.Render(title, runsHeader(r, title), missingTaxNotice(r), formCard(f.Post(""),
 		f.Checkbox(web.Field{Name: "scheduled", Label: web.T(r, "Bill on schedule"),
 			Hint: web.T(r, "Each account is billed when its cycle ends. Cycles that have already ended are billed at once, so run a preview first.")}),
 		f.Input(web.Field{Name: "wait_days", Label: web.T(r, "Days to wait for an offline region"), Type: "numeric", Required: true}),

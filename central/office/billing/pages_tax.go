@@ -39,6 +39,10 @@ func taxPage(r *console.Request) error {
 	if err := r.Get("/v1/billing/tax", &taxes); err != nil {
 		return err
 	}
+	var fallback DefaultTax
+	if err := r.Get(defaultTaxRoute, &fallback); err != nil {
+		return err
+	}
 	sellers, err := entityOptions(r)
 	if err != nil {
 		return err
@@ -69,6 +73,7 @@ func taxPage(r *console.Request) error {
 	}, taxes.NetOfferings, web.T(r, "All prices include tax."))
 	return r.Render(web.T(r, "Tax"),
 		web.Header(web.Head{Title: web.T(r, "Tax"), Details: []string{web.T(r, "A charge is taxed at the rate of its day. A legal entity's own rate comes first.")}}),
+		defaultTaxCard(r, fallback),
 		card(web.T(r, "Tax rates"), []web.Action{{Label: web.T(r, "Set a rate"), Href: taxPath + "/rate", Hide: !configure}}, rates),
 		card(web.T(r, "Offerings with net prices"), []web.Action{{Label: web.T(r, "Add an offering"), Href: taxPath + "/net-prices", Hide: !configure}}, net))
 }

@@ -17,9 +17,10 @@ const tag = "Billing"
 
 // Names in billing_settings.
 const (
-	runSettings    = "runs"
-	taxSettings    = "tax"
-	scheduledUntil = "scheduled_until"
+	runSettings       = "runs"
+	taxSettings       = "tax"
+	defaultTaxSetting = "default_tax"
+	scheduledUntil    = "scheduled_until"
 )
 
 // Settings govern all billing runs.
@@ -60,6 +61,10 @@ func (s *Service) settingsRoutes() {
 	readtx.Get(s.env, read("/v1/billing/settings", "get-billing-settings", "Get the settings of billing runs"), readtx.Plain(loadSettings))
 	api.Post(s.env.API, write("/v1/billing/settings", "set-billing-settings", "Change settings of billing runs"), s.setSettings)
 	readtx.Get(s.env, read("/v1/billing/tax", "get-billing-tax", "List the tax rates of invoices, and the offerings with net prices"), readtx.Plain(s.taxes))
+	readtx.Get(s.env, read(defaultTaxRoute, "get-default-tax", "Get the tax of offerings that name no tax code"), readtx.Plain(s.defaultTax))
+	setUp := write(defaultTaxRoute, "set-default-tax", "Set the country and the tax rate of new offerings")
+	setUp.And = []access.Permission{access.TaxesWrite}
+	api.Post(s.env.API, setUp, s.setDefaultTax)
 	api.Post(s.env.API, write("/v1/billing/tax/rates", "set-entity-tax-rate", "Set or remove a legal entity's own tax rate"), s.setEntityRate)
 	api.Post(s.env.API, write("/v1/billing/tax/net-prices", "set-net-prices", "Say whether an offering's prices exclude tax"), s.setNetPrices)
 }

@@ -13,6 +13,7 @@ import (
 	"meridian/central/observe"
 	"meridian/central/office/db"
 	"meridian/central/office/entities"
+	"meridian/central/office/feature"
 	"meridian/central/office/internal/settings"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
@@ -41,17 +42,25 @@ type taxRules struct {
 // taxTable finds the rate of a charge.
 type taxTable struct {
 	taxRules
-	shared []rate
-	byCode map[[2]string][]rate // by entity and code
+	fallback *defaultTax // nil until it is set
+	shared   []rate
+	byCode   map[[2]string][]rate // by entity and code
 }
 
 func (s *Service) loadTax(ctx context.Context, tx store.Tx) (*taxTable, error) {
+	return loadTaxTable(ctx, tx, s.env)
+}
+
+func loadTaxTable(ctx context.Context, tx store.Tx, env *feature.Env) (*taxTable, error) {
 	rules, err := loadTaxRules(ctx, tx)
 	if err != nil {
 		return nil, err
 	}
 	t := &taxTable{taxRules: rules, byCode: map[[2]string][]rate{}}
-	core, err := s.env.DB.Revenue(tx).TaxRates(ctx)
+	if t.fallback, err = loadDefaultTax(ctx, tx); err != nil {
+		return nil, err
+	}
+	core, err := env.DB.Revenue(tx).TaxRates(ctx)
 	for i := range core {
 		r := rate{Code: core[i].Code, From: core[i].Day(), Percent: core[i].Percent}
 		if n := len(t.shared); n > 0 && t.shared[n-1].Code == r.Code && t.shared[n-1].From == r.From {
@@ -84,6 +93,7 @@ func (t *taxTable) rate(entity, code string, day time.Time) (tariff.Percent, err
 
 // apply sets a line's tax by its code and day.
 func (t *taxTable) apply(l *invoices.Line, a *account, day time.Time) (err error) {
+	l.TaxCode = t.fallback.codeOf(l.Offering, l.TaxCode)
 	l.NetPrice, l.Exemption = slices.Contains(t.Net, l.Offering), a.Exemption
 	if l.Exemption == "" {
 		l.TaxRate, err = t.rate(a.seller, l.TaxCode, day)

@@ -15,7 +15,7 @@ import (
 func branchesPage(r *console.Request) error {
 	type row = BranchRow
 	t := table[row]{r, func(b row) string { return b.Currency }, func(b row) bool { return b.Entity == "" }}
-	return reportPage[row]{currency: t.currency, note: web.T(r, "Tax leaves revenue when it is invoiced."), List: console.List[row]{
+	return reportPage[row]{currency: t.currency, note: web.T(r, "The ledger's income is after partners' shares, and loses its tax only when that is invoiced. The report Revenue is always without tax."), List: console.List[row]{
 		Title: web.T(r, "Revenue and cash"), Path: "/v1/books/branches", Filters: append(dateFilters(r), entityFilter(r)),
 		Columns: []web.Column[row]{
 			t.label(web.T(r, "Legal entity"), func(b row) web.Cell { return web.Text(b.EntityName) }),
@@ -24,7 +24,7 @@ func branchesPage(r *console.Request) error {
 			t.amount(web.T(r, "Charged"), func(b row) string { return b.Charged }),
 			t.amount(web.T(r, "Tax"), func(b row) string { return b.Tax }),
 			t.amount(web.T(r, "Partners' shares"), func(b row) string { return b.Partners }),
-			t.amount(web.T(r, "Revenue"), func(b row) string { return b.Revenue }),
+			t.amount(web.T(r, "Income in the ledger"), func(b row) string { return b.Revenue }),
 			t.amount(web.T(r, "Of closed periods"), func(b row) string { return b.Late }),
 			t.amount(web.T(r, "Cash received"), func(b row) string { return b.Received }),
 			t.amount(web.T(r, "Paid out"), func(b row) string { return b.PaidOut }),

@@ -95,7 +95,7 @@ type BranchRow struct {
 	Charged    string `doc:"Charges less credits, with the tax that prices include." json:"charged"`
 	Tax        string `doc:"The included tax, booked when it is invoiced." json:"tax"`
 	Partners   string `doc:"The partners' shares." json:"partner_shares"`
-	Revenue    string `doc:"Charged less tax and partners' shares." json:"revenue"`
+	Revenue    string `doc:"The ledger's income: charged less invoiced tax and partners' shares." json:"revenue"`
 	Late       string `doc:"The part of revenue that is dated in an earlier, closed period." json:"late"`
 	Received   string `doc:"Payments less chargebacks." json:"received"`
 	PaidOut    string `doc:"Payouts to customers and partners." json:"paid_out"`

@@ -90,6 +90,18 @@ func Get(ctx context.Context, tx store.Tx, id string) (Entity, error) {
 // Default returns the default entity.
 func Default(ctx context.Context, tx store.Tx) (Entity, error) { return Get(ctx, tx, DefaultID) }
 
+// SetCountry sets the default entity's country. A fault is about the field "country".
+func SetCountry(ctx context.Context, tx store.Tx, country string) error {
+	e, err := Default(ctx, tx)
+	if err != nil {
+		return err
+	}
+	if e.Address.Country = compact(country); !isCountry(e.Address.Country) {
+		return fault.Bad("country", country, "not a country code", "use two letters of ISO 3166, such as DE")
+	}
+	return save(ctx, tx, e)
+}
+
 // Logo is a checked image. A PNG has 8 bits a channel and is not interlaced; a JPEG is baseline.
 type Logo struct {
 	ContentType string // image/png or image/jpeg

@@ -205,11 +205,12 @@ func (s *service) template(ctx context.Context, tx store.Tx, _ *api.Call, in tem
 	}
 	if in.From == "" {
 		zone := tz.Of(s.env.Installation).String()
+		tax, err := s.taxCode(ctx, tx)
 		return Content{Form: &Form{
-			Currency: string(s.env.Installation.Currency), Zone: zone, ValidFrom: dateText(startAfter(earliest, zone), zone),
+			Currency: string(s.env.Installation.Currency), Tax: tax, Zone: zone, ValidFrom: dateText(startAfter(earliest, zone), zone),
 			Anchor: string(tariff.Calendar), Proration: string(tariff.ActualDays), Cancel: string(tariff.PartCredit), PromotionOn: "fee",
 			PromotionPartPeriod: string(tariff.PartExtra),
-		}}, nil
+		}}, err
 	}
 	o, _, err := readBack(ctx, tx, "from", in.From, in.Version)
 	if err != nil {

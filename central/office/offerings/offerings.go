@@ -22,12 +22,18 @@ import (
 
 type service struct {
 	env      *feature.Env
+	taxCode  func(context.Context, store.Tx) (string, error)
 	previews chan struct{} // one element for each preview that is running
 }
 
-// Register adds the catalog's routes and pages.
+// Register is RegisterWithTax for a centre whose new offerings name no tax code.
 func Register(env *feature.Env) {
-	s := &service{env: env, previews: make(chan struct{}, maxPreviews)}
+	RegisterWithTax(env, func(context.Context, store.Tx) (string, error) { return "", nil })
+}
+
+// RegisterWithTax adds the catalog's routes and pages. taxCode returns the tax code that a new offering starts with.
+func RegisterWithTax(env *feature.Env, taxCode func(context.Context, store.Tx) (string, error)) {
+	s := &service{env: env, taxCode: taxCode, previews: make(chan struct{}, maxPreviews)}
 	s.routes()
 	registerPages(env.Console.Pages(locales))
 }

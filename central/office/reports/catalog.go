@@ -6,21 +6,29 @@ import (
 	"slices"
 	"time"
 
+	"meridian/central/office/billing"
 	"meridian/central/store"
 	"meridian/internal/money"
 	"meridian/internal/tariff"
 )
 
-// catalog has the versions of each offering, oldest first.
-type catalog map[string][]*tariff.Offering
+// catalog has the versions of each offering, oldest first, and how they are taxed.
+type catalog struct {
+	offerings map[string][]*tariff.Offering
+	tax       *billing.TaxSchedule
+}
 
 func (s *Service) readCatalog(ctx context.Context, tx store.Tx) (catalog, error) {
 	versions, err := s.env.DB.Catalog(tx).Versions(ctx, "", 0, math.MaxInt32)
-	out := catalog{}
+	if err != nil {
+		return catalog{}, err
+	}
+	out := catalog{offerings: map[string][]*tariff.Offering{}}
 	for i := range versions {
 		o := &versions[i].Offering
-		out[o.ID] = append(out[o.ID], o)
+		out.offerings[o.ID] = append(out.offerings[o.ID], o)
 	}
+	out.tax, err = billing.LoadTaxSchedule(ctx, tx, s.env)
 	return out, err
 }
 
@@ -28,7 +36,7 @@ func (s *Service) readCatalog(ctx context.Context, tx store.Tx) (catalog, error)
 func (c catalog) addLookups(to parameters, at time.Time) {
 	services, speeds, shared := map[string]string{}, map[string]int64{}, map[[2]string]bool{}
 	var referrals, components, partners []string
-	for id, versions := range c {
+	for id, versions := range c.offerings {
 		share := func(component string, shares []tariff.Share) {
 			for _, s := range shares {
 				shared[[2]string{id + " " + component, s.Partner}] = true
@@ -69,7 +77,7 @@ func texts(values []string) parameter { return parameter{"TEXT[]", append([]stri
 func (c catalog) addFees(to parameters, opening, closing time.Time) {
 	var offerings []string
 	var columns [4][]int64
-	for id, versions := range c {
+	for id, versions := range c.offerings {
 		until := int64(math.MaxInt64)
 		for i, o := range slices.Backward(versions) {
 			since := min(time.Unix(o.ValidFrom, 0).UnixMicro(), until)
@@ -77,7 +85,7 @@ func (c catalog) addFees(to parameters, opening, closing time.Time) {
 				since = 0
 			}
 			offerings = append(offerings, id)
-			for n, value := range [...]int64{since, until, monthlyFee(heldAt(versions[i:], opening)), monthlyFee(heldAt(versions[i:], closing))} {
+			for n, value := range [...]int64{since, until, monthlyFee(heldAt(versions[i:], opening), c.tax, opening), monthlyFee(heldAt(versions[i:], closing), c.tax, closing)} {
 				columns[n] = append(columns[n], value)
 			}
 			until = since
@@ -100,11 +108,12 @@ func heldAt(versions []*tariff.Offering, at time.Time) *tariff.Offering {
 	return held
 }
 
-// monthlyFee is an offering's recurring fees for a month, which counts as 30 days.
-func monthlyFee(o *tariff.Offering) (sum int64) {
+// monthlyFee is an offering's recurring fees without tax for a month, which counts as 30 days.
+func monthlyFee(o *tariff.Offering, tax *billing.TaxSchedule, day time.Time) (sum int64) {
 	days := map[tariff.PeriodUnit]int64{tariff.Day: 1, tariff.Week: 7, tariff.HalfMonth: 15, tariff.Month: 30, tariff.Year: 360}
 	for _, r := range o.Recurring {
-		fee, _ := money.MulDiv(int64(r.Price), 30, max(days[r.Every.Unit]*int64(r.Every.Count), 1), money.HalfUp) // a published price is far from overflow
+		net := r.Price - o.Currency.Round(money.Amount(tax.Included(o.ID, r.Tax, day).Included(int64(r.Price))))
+		fee, _ := money.MulDiv(int64(net), 30, max(days[r.Every.Unit]*int64(r.Every.Count), 1), money.HalfUp) // a published price is far from overflow
 		sum += fee
 	}
 	return sum

@@ -37,27 +37,28 @@ func (f fact) and(condition string) fact {
 }
 
 func chargeFacts() fact {
-	return fact{from: `daily_charges AS x` + withSubscription, where: inDays + ` AND x.amount <> 0`, columns: columns{
-		"day": `x.day`, "region": homeRegion, "currency": `x.currency`, "offering": `x.offering`, "kind": `x.kind`, "revenue": `x.amount`,
+	return fact{from: `daily_charges AS x` + withSubscription + withTaxRate(chargeTaxBasis()), where: inDays + ` AND x.amount <> 0`, columns: columns{
+		"day": `x.day`, "region": homeRegion, "currency": `x.currency`, "offering": `x.offering`, "kind": `x.kind`,
+		"booked": `x.amount`, "revenue": `x.amount - ` + taxOf(`t.rate > 0`), "charged": `x.amount + ` + taxOf(`t.rate < 0`),
 		"service": `coalesce(@services ->> (x.offering || ' ' || x.component), @services ->> x.offering, '')`}}
 }
 
 // movementFacts are the centre's own bookings of some kinds.
 func movementFacts(kinds string) fact {
 	return fact{from: `centre_movements AS x`, where: inMicros(`x.at_us`) + ` AND x.kind IN (` + kinds + `)`,
-		columns: columns{"day": dayOfMicros(`x.at_us`), "currency": `x.unit`, "kind": `x.kind`, "revenue": `0 - x.amount`}}
+		columns: columns{"day": dayOfMicros(`x.at_us`), "currency": `x.unit`, "kind": `x.kind`}}.with(untaxed(`0 - x.amount`))
 }
 
 const incomeKinds = `'manual_charge', 'manual_credit', 'late_fee', 'debit_note', 'credit_note'`
 
 // revenueFacts is all that the general ledger books as income from a customer.
 func revenueFacts() []fact {
-	return []fact{chargeFacts(), movementFacts(incomeKinds),
-		{from: `daily_movements AS x`, where: inDays + ` AND x.kind = 'expiry'`,
-			columns: columns{"day": `x.day`, "currency": `x.currency`, "kind": `x.kind`, "revenue": `0 - x.amount`}},
-		{from: `lapses AS x JOIN accounts AS o ON o.id = x.account AND o.currency = x.unit`, where: inMicros(`x.at_us`),
-			columns: columns{"day": dayOfMicros(`x.at_us`), "currency": `x.unit`, "kind": `'expiry'`, "revenue": `x.amount`}},
-	}
+	return append(includedTaxFacts(), chargeFacts(), movementFacts(incomeKinds), returnedTaxFacts(),
+		fact{from: `daily_movements AS x`, where: inDays + ` AND x.kind = 'expiry'`,
+			columns: columns{"day": `x.day`, "currency": `x.currency`, "kind": `x.kind`, "booked": `0 - x.amount`, "revenue": `0 - x.amount`}},
+		fact{from: `lapses AS x JOIN accounts AS o ON o.id = x.account AND o.currency = x.unit`, where: inMicros(`x.at_us`),
+			columns: columns{"day": dayOfMicros(`x.at_us`), "currency": `x.unit`, "kind": `'expiry'`, "booked": `x.amount`, "revenue": `x.amount`}},
+	)
 }
 
 // historyFacts are a branch's payments or charges from before its migration.
@@ -67,7 +68,7 @@ func historyFacts(side string) fact {
 		"service": `coalesce(@services ->> x.offering, '')`, "employee": `x.employee`}}
 }
 
-func importedCharges() fact { return historyFacts("charge").with(columns{"revenue": `x.amount`}) }
+func importedCharges() fact { return historyFacts("charge").with(untaxed(`x.amount`)) }
 
 // paymentFacts leave out opening balances, transfers and write-offs, which are stored as payments but bring no money.
 func paymentFacts() []fact {

@@ -8,26 +8,27 @@ import (
 
 func revenueReport() definition {
 	return definition{name: "revenue", title: web.Mark("Revenue"),
-		text:       web.Mark("Fees, usage, manual charges and expired balances, less discounts, refunds and credits. Tax that prices include and partners' shares are not deducted. A fee counts on the day it fell due, and usage on the day it began."),
+		text:       web.Mark("Fees, usage, manual charges and expired balances, less discounts, refunds and credits. Revenue is without tax. Charged is with tax, and without expired balances. Partners' shares are not deducted. A fee counts on the day it fell due, and usage on the day it began."),
 		dimensions: "region branch offering service kind day month", by: "region",
 		facts:    append(revenueFacts(), importedCharges()),
-		measures: []measure{total("revenue", web.Mark("Revenue"), moneyKind)},
+		measures: []measure{total("revenue", web.Mark("Revenue"), moneyKind), total("charged", web.Mark("Charged"), moneyKind)},
 	}
 }
 
 func ledgerReport() definition {
 	const credit, debit = `x.credit - x.debit`, `x.debit - x.credit` //nolint:gosec // credit is no credential
 	return definition{name: "revenue-ledger", title: web.Mark("Revenue against the general ledger"),
-		text:  web.Mark("Revenue plus usage not charged plus the difference, less tax and partners' shares, is the ledger's income. The difference is what the ledger booked on another day or in another region. Over all time and regions it is zero."),
+		text:  web.Mark("Revenue plus the tax in prices, usage not charged and the difference, less invoiced tax and partners' shares, is the ledger's income. The difference is what the ledger booked on another day or in another region. Over all time and regions it is zero."),
 		needs: []access.Permission{access.BooksRead}, dimensions: "region day month", by: "region",
 		facts: append(revenueFacts(),
 			bookFacts(`x.account = '`+journal.OverrunAbsorbed+`'`, columns{"absorbed": debit}),
 			bookFacts(`x.account LIKE 'income/%'`, columns{"income": credit, "tax": only(`x.account = 'income/tax-included'`, debit), "shares": only(`x.kind = 'share'`, debit)})),
 		measures: []measure{
 			total("revenue", web.Mark("Revenue"), moneyKind),
+			sumOf("included_tax", web.Mark("Tax in prices"), moneyKind, `booked - revenue`),
 			total("absorbed", web.Mark("Usage not charged"), moneyKind).ofBooks(),
-			sumOf("difference", web.Mark("Difference"), moneyKind, `income + tax + shares - absorbed - revenue`).ofBooks(),
-			total("tax", web.Mark("Tax"), moneyKind).ofBooks(),
+			sumOf("difference", web.Mark("Difference"), moneyKind, `income + tax + shares - absorbed - booked`).ofBooks(),
+			total("tax", web.Mark("Invoiced tax"), moneyKind).ofBooks(),
 			total("shares", web.Mark("Partners' shares"), moneyKind).ofBooks(),
 			total("income", web.Mark("Income in the ledger"), moneyKind).ofBooks(),
 		},
@@ -56,7 +57,7 @@ func recurringReport() definition {
 		return sumOf(name, title, moneyKind, only(condition, `closing - opening`))
 	}
 	return definition{name: "recurring-revenue", title: web.Mark("Monthly recurring revenue"),
-		text:       web.Mark("The recurring fees of all subscriptions for one month, at list prices, at the start and the end of the period. Unpaid and paused subscriptions count. Each customer's change is new, an expansion, a contraction or churn."),
+		text:       web.Mark("The recurring fees of all subscriptions for one month, at list prices without tax, at the start and the end of the period. Unpaid and paused subscriptions count. Each customer's change is new, an expansion, a contraction or churn."),
 		dimensions: "region branch offering", by: "region", sort: "-closing", per: "customer", facts: []fact{fees},
 		measures: []measure{
 			total("opening", web.Mark("At the start"), moneyKind),
@@ -73,14 +74,14 @@ func billedReport() definition {
 	invoices := fact{from: `invoices AS x`, where: `x.issue_date BETWEEN @from AND @through AND x.state <> 'draft' AND x.kind <> 'pro_forma'`,
 		columns: columns{"day": `x.issue_date`, "region": `x.region`, "currency": `x.currency`, "invoiced": `x.total`}}
 	return definition{name: "charged-invoiced-collected", title: web.Mark("Charged, invoiced and collected"),
-		text:       web.Mark("Charges with the tax that invoices add; invoices and notes by their date; and payments less reversals. Each counts in its own period, so a month's usage is usually invoiced in the next."),
+		text:       web.Mark("Charges with tax; invoices and notes by their date; and payments less reversals. Each counts in its own period, so a month's usage is usually invoiced in the next."),
 		dimensions: "region branch day month", by: "region",
-		facts: append(paymentFacts(), chargeFacts(), movementFacts(incomeKinds+`, 'invoice_tax'`), importedCharges(), invoices),
+		facts: append(paymentFacts(), chargeFacts(), movementFacts(incomeKinds), returnedTaxFacts(), importedCharges(), invoices),
 		measures: []measure{
-			sumOf("charged", web.Mark("Charged"), moneyKind, `revenue`),
+			total("charged", web.Mark("Charged"), moneyKind),
 			total("invoiced", web.Mark("Invoiced"), moneyKind),
 			sumOf("collected", web.Mark("Collected"), moneyKind, `received - reversed`),
-			ratio("collection_rate", web.Mark("Collected of charged"), percentKind, `received - reversed`, `revenue`),
+			ratio("collection_rate", web.Mark("Collected of charged"), percentKind, `received - reversed`, `charged`),
 		},
 	}
 }
@@ -179,7 +180,7 @@ func referralsReport() definition {
 			columns: columns{"day": dayOfMicros(`x.began`), column: `1`}}
 	}
 	return definition{name: "referrals", title: web.Mark("Referrals"),
-		text:       web.Mark("Customers who joined by referral, those who referred them, and the bonuses of both. Revenue is the period's charges of all subscriptions that ever came by referral."),
+		text:       web.Mark("Customers who joined by referral, those who referred them, and the bonuses of both. Revenue is the period's charges, without tax, of all subscriptions that ever came by referral."),
 		dimensions: "region branch day month", by: "region", per: "customer",
 		facts: []fact{joined(`account`, "joined"), joined(`referred_by`, "referrals"), chargeFacts().and(`s.referred_by <> ''`),
 			promotionFacts().and(`x.promotion = ANY(@referral_promotions)`)},
@@ -199,7 +200,7 @@ func partnersReport() definition {
 		facts: []fact{charges, bookFacts(`x.account LIKE '`+journal.Partner+`%'`, columns{"partner": `substr(x.account, strpos(x.account, ':') + 1)`,
 			"earned": only(`x.kind <> 'partner_payout'`, `x.credit - x.debit`), "paid": only(`x.kind = 'partner_payout'`, `x.debit - x.credit`)})},
 		measures: []measure{
-			sumOf("charged", web.Mark("Charged"), moneyKind, `revenue`),
+			total("charged", web.Mark("Charged"), moneyKind),
 			total("earned", web.Mark("Earned"), moneyKind).ofBooks(), total("paid", web.Mark("Paid out"), moneyKind).ofBooks(),
 		},
 	}

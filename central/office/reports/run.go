@@ -100,6 +100,7 @@ func (s *Service) parameters(p *plan, c catalog) parameters {
 		out["filter_"+key] = texts(values)
 	}
 	c.addLookups(out, asOf)
+	out.addTax(c.tax)
 	c.addFees(out, earlier(start, asOf), asOf)
 	return out
 }
@@ -238,7 +239,7 @@ func (p *plan) columns() (out []ReportColumn) {
 func (p *plan) addNames(ctx context.Context, tx store.Tx, c catalog, rows []row) error {
 	for _, r := range rows {
 		for _, key := range []string{"offering", "old_offering"} {
-			if versions := c[r[key]]; versions != nil {
+			if versions := c.offerings[r[key]]; versions != nil {
 				r[key+nameSuffix] = versions[len(versions)-1].Name
 			}
 		}

@@ -154,8 +154,7 @@ func codeNames() map[string]string {
 // figure formats a row's measure.
 func figure(ctx context.Context, c ReportColumn, r row, prefix string) string {
 	text := r[prefix+c.Name]
-	value, ok := new(big.Rat).SetString(text)
-	if !ok {
+	if _, ok := new(big.Rat).SetString(text); !ok {
 		return web.None
 	}
 	whole, _ := strconv.ParseInt(text, 10, 64) // used only by the kinds that are whole

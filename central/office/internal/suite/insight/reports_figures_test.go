@@ -19,18 +19,19 @@ import (
 // figures were worked out from the events in reports_world_test.go.
 var figures = map[string]string{
 	// North: 24 + 4.995 + 0.50 − 2. South: 19 + 3 + 7.
-	"revenue": `south EUR 29.00; north EUR 27.495; south EUR imported:acme 11.00; north JPY 3000
-		= EUR 56.495; = EUR imported:acme 11.00; = JPY 3000`,
-	"revenue?by=branch&currency=eur&source=meridian":                        `EUR 49.495; acme EUR 7.00; = EUR 56.495`,
-	"revenue?by=service&currency=EUR&source=meridian":                       `tv EUR 24.00; internet EUR 23.995; EUR 8.50; = EUR 56.495`,
-	"revenue?by=offering&region=south&source=meridian&compare=previous":     `home EUR 19.00/0.00; EUR 10.00/0.00; tv EUR 0.00/30.00; = EUR 29.00/30.00`,
-	"revenue?by=customer&offering=-":                                        `cat EUR 7.00; dan EUR 3.00; bob EUR 0.50; ann EUR -2.00; = EUR 8.50`,
-	"revenue?by=month&period=this_year&customer=ann":                        `2025-01 EUR 20.00; 2025-02 EUR 22.00; = EUR 42.00`,
-	"revenue?currency=EUR&source=meridian&limit=1&after=1&compare=previous": `north EUR 27.495/20.00; = EUR 56.495/50.00`,
+	"revenue": `south EUR 29.00 29.00; north EUR 27.495 26.995; south EUR imported:acme 11.00 11.00; north JPY 3000 3000
+		= EUR 56.495 55.995; = EUR imported:acme 11.00 11.00; = JPY 3000 3000`,
+	"revenue?by=branch&currency=eur&source=meridian":  `EUR 49.495 48.995; acme EUR 7.00 7.00; = EUR 56.495 55.995`,
+	"revenue?by=service&currency=EUR&source=meridian": `tv EUR 24.00 24.00; internet EUR 23.995 23.995; EUR 8.50 8.00; = EUR 56.495 55.995`,
+	"revenue?by=offering&region=south&source=meridian&compare=previous": `home EUR 19.00/0.00 19.00/0.00; EUR 10.00/0.00 10.00/0.00
+		tv EUR 0.00/30.00 0.00/30.00; = EUR 29.00/30.00 29.00/30.00`,
+	"revenue?by=customer&offering=-":                                        `cat EUR 7.00 7.00; dan EUR 3.00 3.00; bob EUR 0.50 0.00; ann EUR -2.00 -2.00; = EUR 8.50 8.00`,
+	"revenue?by=month&period=this_year&customer=ann":                        `2025-01 EUR 20.00 20.00; 2025-02 EUR 22.00 22.00; = EUR 42.00 42.00`,
+	"revenue?currency=EUR&source=meridian&limit=1&after=1&compare=previous": `north EUR 27.495/20.00 26.995/20.00; = EUR 56.495/50.00 55.995/50.00`,
 	// The two adjustments are backdated, and the ledger has them on their real day.
-	"revenue-ledger?currency=EUR": `south EUR 29.00 0.00 -7.00 0.00 0.00 22.00; north EUR 27.495 1.50 2.00 0.00 3.00 27.995
-		= EUR 56.495 1.50 -5.00 0.00 3.00 49.995`,
-	"revenue-ledger?from=2025-01-01&by=none": `EUR 50.00 0.00 0.00 0.00 3.75 46.25; = EUR 50.00 0.00 0.00 0.00 3.75 46.25`,
+	"revenue-ledger?currency=EUR": `south EUR 29.00 0.00 0.00 -7.00 0.00 0.00 22.00; north EUR 27.495 0.00 1.50 2.00 0.00 3.00 27.995
+		= EUR 56.495 0.00 1.50 -5.00 0.00 3.00 49.995`,
+	"revenue-ledger?from=2025-01-01&by=none": `EUR 50.00 0.00 0.00 0.00 0.00 3.75 46.25; = EUR 50.00 0.00 0.00 0.00 0.00 3.75 46.25`,
 	"arpu": `south EUR 20.00 2 40.00 11.00; north EUR 9.17 3 27.495 0.00; north JPY 3000 1 3000 0
 		= EUR 13.50 5 67.495 11.00; = JPY 3000 1 3000 0`,
 	"recurring-revenue": `south EUR 30.00 20.00 0.00 -10.00 0.00 40.00; north EUR 40.00 0.00 10.00 0.00 -20.00 30.00; north JPY 1000 0 1000 0 0 2000
@@ -210,7 +211,7 @@ func (w *reportsWorld) testAccess(t *testing.T) {
 func (w *reportsWorld) testFiles(t *testing.T) {
 	const query = "revenue?by=customer&customer=ann&compare=previous&format="
 	file := w.Do("GET", february(query+"csv"), "", nil)
-	fixture.Contains(t, file.Body, "customer,customer_name,currency,source,revenue,previous_revenue,incomplete_regions\r\nann,'=ANN,EUR,meridian,22.00,20.00,south\r\n")
+	fixture.Contains(t, file.Body, "customer,customer_name,currency,source,revenue,previous_revenue,charged,previous_charged,incomplete_regions\r\nann,'=ANN,EUR,meridian,22.00,20.00,22.00,20.00,south\r\n")
 	fixture.Contains(t, w.Do("GET", february(query+"xlsx"), "", nil).Body, "xl/worksheets/sheet1.xml")
 	page := w.Page(w.User("exporter", access.Analyst), "/console/reports/payments?period=last_month&export=csv")
 	fixture.Contains(t, page.Header.Get("Content-Type")+page.Body, "text/csv", "kiosk,EUR,meridian,1,10.00")

@@ -1,0 +1,6 @@
+package invoices
+
+// LineRates is a subquery for reports: each line with its tax rate in millionths. The rate is negative if the invoice
+// added the tax to a net price.
+const LineRates = `(SELECT invoice, account, subscription, kind, offering, component, ref, period_from,
+	CASE WHEN net_price THEN 0 - tax_rate ELSE tax_rate END AS rate FROM invoice_lines)`

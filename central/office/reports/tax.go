@@ -1,0 +1,89 @@
+package reports
+
+import (
+	"strings"
+	"time"
+
+	"meridian/central/office/billing"
+	"meridian/central/office/db"
+	"meridian/central/office/entities"
+	"meridian/central/office/invoices"
+	"meridian/central/office/postpaid"
+)
+
+// Facts about income have three amounts. booked is what changed the balance, revenue is without tax, and charged is
+// with tax.
+
+// untaxed gives the three amounts of a fact that has no tax.
+func untaxed(amount string) columns {
+	return columns{"booked": amount, "revenue": amount, "charged": amount}
+}
+
+// addTax adds the parameters of withTaxRate.
+func (known parameters) addTax(t *billing.TaxSchedule) {
+	type span = billing.TaxSpan
+	known["tax_entities"] = texts(db.Column(t.Spans, func(s span) string { return s.Entity }))
+	known["tax_codes"] = texts(db.Column(t.Spans, func(s span) string { return s.Code }))
+	known["tax_since"] = parameter{"DATE[]", db.Column(t.Spans, func(s span) time.Time { return s.From })}
+	known["tax_until"] = parameter{"DATE[]", db.Column(t.Spans, func(s span) time.Time { return s.Until })}
+	known["tax_rates"] = parameter{"INT8[]", db.Column(t.Spans, func(s span) int64 { return int64(s.Percent) })}
+	known["tax_any"], known["tax_sellers"] = parameter{"BOOL", len(t.Spans) > 0}, parameter{"JSONB", jsonOf(t.Sellers)}
+	known["tax_default"], known["tax_except"], known["tax_net"] = parameter{"TEXT", t.DefaultCode}, texts(t.Except), texts(t.Net)
+}
+
+// taxBasis is how withTaxRate finds the rate of a row x. Each field is SQL.
+type taxBasis struct {
+	home, code, day, net string
+	invoiced             string // whether to look for the row's invoice line
+	line                 string // conditions and order that find it as l
+}
+
+// withTaxRate joins t.rate, in millionths, which is negative if the tax comes on top of x.amount. It is the rate of the
+// row's invoice line, or else the one that an invoice would use. OFFSET 0 makes the database compute it once for a row.
+func withTaxRate(b taxBasis) string {
+	return ` LEFT JOIN ` + billing.AccountTaxes + ` AS tp ON tp.account = x.account
+		LEFT JOIN unnest(@tax_entities, @tax_codes, @tax_since, @tax_until, @tax_rates) AS tr (entity, code, since, upto, rate)
+			ON tr.entity = coalesce(nullif(tp.entity, ''), @tax_sellers ->> ` + b.home + `, '` + entities.DefaultID + `')
+			AND tr.code = ` + b.code + ` AND ` + b.day + ` >= tr.since AND ` + b.day + ` < tr.upto
+		CROSS JOIN LATERAL (SELECT coalesce(
+			CASE WHEN @tax_any AND ` + b.invoiced + ` THEN (SELECT l.rate FROM ` + invoices.LineRates + ` AS l
+				WHERE l.invoice = x.invoice AND l.account = x.account AND ` + b.line + ` LIMIT 1) END,
+			CASE WHEN tp.exempt THEN 0 WHEN ` + b.net + ` THEN 0 - tr.rate ELSE tr.rate END, 0) AS rate OFFSET 0) AS t`
+}
+
+// chargeTaxBasis looks for the invoice line of usage only if the account is exempt, because usage has a row for each day.
+func chargeTaxBasis() taxBasis {
+	return taxBasis{home: homeRegion, day: `x.day`, net: `x.offering = ANY(@tax_net)`,
+		code:     `CASE WHEN x.tax_code <> '' OR x.offering = '' OR x.offering = ANY(@tax_except) THEN x.tax_code ELSE @tax_default END`,
+		invoiced: `x.invoice <> '' AND (x.kind <> 'usage' OR tp.exempt)`,
+		line: `l.subscription = x.subscription AND l.kind = x.kind AND l.offering = x.offering AND l.component = x.component
+			ORDER BY l.period_from > x.day, abs(l.period_from - x.day)`}
+}
+
+// taxOf is the tax of x.amount at t.rate if a condition holds, with halves away from zero. Only usage and its
+// corrections keep fractions of a minor unit, so the tax of a fee is the one on its invoice.
+func taxOf(condition string) string {
+	const divisor = `(1000000 + greatest(t.rate, 0))::DECIMAL * UNIT`
+	return only(condition, strings.ReplaceAll(`(div(x.amount::DECIMAL * abs(t.rate)::DECIMAL * 2 + sign(x.amount::DECIMAL) * `+divisor+`, 2 * `+divisor+`) * UNIT)::INT8`,
+		"UNIT", `(CASE WHEN x.kind IN ('usage', 'correction') THEN '1' ELSE coalesce(@minor_units ->> x.currency, '1') END)::DECIMAL`))
+}
+
+// includedTaxFacts take the tax out of the revenue of manual charges and credits, and of notes that moved money.
+func includedTaxFacts() []fact {
+	day := dayOf(`x.created_at`)
+	of := columns{"day": day, "currency": `x.currency`, "kind": `x.kind`}
+	manual := fact{from: postpaid.ManualAmounts + ` AS x LEFT JOIN buckets AS h ON h.id = x.account || '/cash'` +
+		withTaxRate(taxBasis{home: `h.home`, code: `x.tax_code`, day: day, net: `FALSE`, invoiced: `x.invoice <> ''`, line: `l.ref = x.id`}),
+		where: inTimes(`x.created_at`) + ` AND t.rate > 0`, columns: of}
+	notes := fact{from: `invoices AS x`, columns: of,
+		where: inTimes(`x.created_at`) + ` AND x.kind IN ('credit_note', 'debit_note') AND x.state <> 'draft' AND NOT x.booked AND x.tax <> 0`}
+	return []fact{manual.with(columns{"revenue": `0 - ` + taxOf(`TRUE`)}), notes.with(columns{"revenue": `0 - x.tax`})}
+}
+
+// returnedTaxFacts cancel the credit by which a document returns the tax on a refunded net price. The refund's own
+// fact already has that tax.
+func returnedTaxFacts() fact {
+	return fact{from: `invoice_shares AS x JOIN invoices AS v ON v.id = x.invoice`,
+		where:   inTimes(`v.created_at`) + ` AND x.added_tax < 0 AND v.state <> 'draft' AND (v.kind = 'invoice' OR v.booked)`,
+		columns: columns{"day": dayOf(`v.created_at`), "currency": `v.currency`, "kind": `'credit_note'`, "revenue": `0 - x.added_tax`, "charged": `0 - x.added_tax`}}
+}
