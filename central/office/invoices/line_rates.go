@@ -4,3 +4,6 @@ package invoices
 // added the tax to a net price.
 const LineRates = `(SELECT invoice, account, subscription, kind, offering, component, ref, period_from,
 	CASE WHEN net_price THEN 0 - tax_rate ELSE tax_rate END AS rate FROM invoice_lines)`
+
+// TakenBack is the invoice of a row of daily_charges that a movement of the kind refund_reduced cancels.
+const TakenBack = takenBack

@@ -39,13 +39,14 @@ type taxBasis struct {
 }
 
 // withTaxRate joins t.rate, in millionths, which is negative if the tax comes on top of x.amount. It is the rate of the
-// row's invoice line, or else the one that an invoice would use. OFFSET 0 makes the database compute it once for a row.
+// row's invoice line, or else the one that an invoice would use. The part of a refund that was debited again has none, as
+// the debit has none. OFFSET 0 makes the database compute it once for a row.
 func withTaxRate(b taxBasis) string {
 	return ` LEFT JOIN ` + billing.AccountTaxes + ` AS tp ON tp.account = x.account
 		LEFT JOIN unnest(@tax_entities, @tax_codes, @tax_since, @tax_until, @tax_rates) AS tr (entity, code, since, upto, rate)
 			ON tr.entity = coalesce(nullif(tp.entity, ''), @tax_sellers ->> ` + b.home + `, '` + entities.DefaultID + `')
 			AND tr.code = ` + b.code + ` AND ` + b.day + ` >= tr.since AND ` + b.day + ` < tr.upto
-		CROSS JOIN LATERAL (SELECT coalesce(
+		CROSS JOIN LATERAL (SELECT coalesce(CASE WHEN x.invoice = '` + invoices.TakenBack + `' THEN 0 END,
 			CASE WHEN @tax_any AND ` + b.invoiced + ` THEN (SELECT l.rate FROM ` + invoices.LineRates + ` AS l
 				WHERE l.invoice = x.invoice AND l.account = x.account AND ` + b.line + ` LIMIT 1) END,
 			CASE WHEN tp.exempt THEN 0 WHEN ` + b.net + ` THEN 0 - tr.rate ELSE tr.rate END, 0) AS rate OFFSET 0) AS t`

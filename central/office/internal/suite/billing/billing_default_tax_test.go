@@ -122,3 +122,29 @@ func TestRevenueIsWithoutTax(t *testing.T) {
 	})
 	w.Equal("the ledger's income", ledger.Totals[0].Revenue, "92.92")
 }
+
+func TestACreditedAndRefundedFeeIsNoRevenue(t *testing.T) {
+	t.Parallel()
+	w := startBilling(t)
+	w.setClock("03-01 12:00")
+	ann, v := w.invoiced("ann")
+	w.Post("/v1/invoices/"+v.ID+"/credit-notes", `{"amount":"6.00","reason":"outage"}`, nil)
+	w.wantRevenue("5.00", "6.00")
+	w.refund(ann, "03-01", "9.00")
+	w.wantRevenue("0.00", "0.00")
+}
+
+//meridian:deep
+func TestBrowserSetsUpTax(t *testing.T) {
+	b := fixture.Start(t).Browser(access.Finance)
+	b.Open("/console/billing/new-run")
+	b.See(noTaxWarning)
+	b.Check("tax-missing")
+	b.Click("Set up tax")
+	b.Check("tax-set-up")
+	b.Fill("Country", "DE")
+	b.Fill("Tax rate", "19")
+	b.Click("Save")
+	b.See("New offerings get the tax code")
+	b.Check("tax-default")
+}

@@ -22,7 +22,7 @@ var figures = map[string]string{
 	"revenue": `south EUR 29.00 29.00; north EUR 27.495 26.995; south EUR imported:acme 11.00 11.00; north JPY 3000 3000
 		= EUR 56.495 55.995; = EUR imported:acme 11.00 11.00; = JPY 3000 3000`,
 	"revenue?by=branch&currency=eur&source=meridian":  `EUR 49.495 48.995; acme EUR 7.00 7.00; = EUR 56.495 55.995`,
-	"revenue?by=service&currency=EUR&source=meridian": `tv EUR 24.00 24.00; internet EUR 23.995 23.995; EUR 8.50 8.00; = EUR 56.495 55.995`,
+	"revenue?by=service&currency=EUR&source=meridian": `iptv EUR 24.00 24.00; internet EUR 23.995 23.995; EUR 8.50 8.00; = EUR 56.495 55.995`,
 	"revenue?by=offering&region=south&source=meridian&compare=previous": `home EUR 19.00/0.00 19.00/0.00; EUR 10.00/0.00 10.00/0.00
 		tv EUR 0.00/30.00 0.00/30.00; = EUR 29.00/30.00 29.00/30.00`,
 	"revenue?by=customer&offering=-":                                        `cat EUR 7.00 7.00; dan EUR 3.00 3.00; bob EUR 0.50 0.00; ann EUR -2.00 -2.00; = EUR 8.50 8.00`,

@@ -25,7 +25,7 @@ import (
 
 var dubai = time.FixedZone("+04", 4*3600)
 
-const reportsPlans = `{id: tv, name: TV, currency: EUR, service: tv, profile: {session_limit: 1, interim: 60s}, overrun: owed,
+const reportsPlans = `{id: tv, name: TV, currency: EUR, service: iptv, profile: {session_limit: 1, interim: 60s}, overrun: owed,
 recurring: [{name: monthly fee, price: "30.00", every: 30 days, shares: [{partner: "Hall: Co", percent: 12.5%}]}],
 promotions: [{id: friend, name: Friend, kind: referral, bonus: [{from: "10.00", amount: "5.00"}]}]}
 ---

@@ -70,3 +70,27 @@ func TestCashInTheConsoleBelongsToAShift(t *testing.T) {
 	}
 	w.Equal("cash at cash desks", closing["asset/cash-desks"], "15.00")
 }
+
+//meridian:deep
+func TestBrowserTakesAndPaysOutCash(t *testing.T) {
+	w := fixture.Start(t)
+	anna := w.Subscriber("Anna", "anna", "north", "")
+	w.Post("/v1/deposits", body{"account": anna.Account, "amount": "7.00", "method": "cash"}, nil)
+	b := w.Browser(access.Finance)
+	b.Open("/console/customers/" + anna.Customer + "/pay")
+	b.Fill("Amount", "30")
+	b.Click("Continue")
+	b.Axe()
+	b.Screenshot("cash-no-shift")
+	b.Click("Take 30.00 EUR")
+	b.Open("/console/customers/" + anna.Customer + "/payout")
+	b.Check("cash-payout")
+	b.Fill("Amount", "10")
+	b.Tick("Cash from your drawer", true)
+	b.Fill("Reason", "Overpaid")
+	b.Click("Continue")
+	b.Click("Pay out 10.00 EUR")
+	b.Open("/console/cash/day")
+	b.See("Shift 1", "30.00", "10.00", "Outside a shift", "7.00")
+	b.Check("cash-day")
+}
