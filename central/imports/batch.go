@@ -52,8 +52,9 @@ type account struct {
 	cash          buckets.State           // of a stored account: set by loadJoined
 	subscriptions []accounts.Subscription // likewise
 	opening       money.Amount
-	source        string // the row that a migrated opening balance comes from
-	stored        bool   // it existed before this batch
+	source        string     // the row that a migrated opening balance comes from
+	due           []DebtPart // of a new opening debt
+	stored        bool       // it existed before this batch
 	changed       bool
 	book          bool // opening is new and must be booked
 }
@@ -67,7 +68,8 @@ func (s *Service) newBatch(tx store.Tx) *batch {
 		customers: map[string]accounts.Customer{}, accounts: map[string]*account{}, logins: map[string]accounts.Subscription{},
 		subscriptionIDs: map[string]bool{}, addresses: map[regionAddress]bool{},
 		offerings: map[string]*tariff.Offering{}, regions: map[string]region{},
-		result: Result{Imported: []Imported{}, Errors: []RowError{}, Totals: []Total{}},
+		records: Records{due: map[string][]DebtPart{}},
+		result:  Result{Imported: []Imported{}, Errors: []RowError{}, Totals: []Total{}},
 	}
 }
 

@@ -82,6 +82,9 @@ func (b *batch) checkFormats(c *fault.Collector, r *Row) money.Amount {
 	if r.Currency != "" && money.Currency(r.Currency).Validate() != nil {
 		c.Add(refusal("currency", "not a currency code", "write an ISO 4217 code such as EUR"))
 	}
+	if _, err := time.Parse(time.DateOnly, r.DueDate); err != nil && r.DueDate != "" {
+		c.Add(refusal("due_date", "not a date", "write a date such as 2027-01-31, or leave it empty"))
+	}
 	if r.Balance == "" {
 		return 0
 	}

@@ -35,6 +35,7 @@ type Row struct {
 	Region   string `json:"region"`
 
 	Balance        string `json:"balance,omitempty"`  // decimal; negative is a debt
+	DueDate        string `json:"due_date,omitempty"` // of a debt: 2027-01-31; default: the day of the import
 	Currency       string `json:"currency,omitempty"` // default: the offering's
 	CustomerID     string `json:"customer_id,omitempty"`
 	AccountID      string `json:"account_id,omitempty"`
@@ -47,6 +48,13 @@ type Row struct {
 	Birthday       string `json:"birthday,omitempty"` // month and day: 12-31
 	Phone          string `json:"phone,omitempty"`    // commas or semicolons separate several
 	Email          string `json:"email,omitempty"`
+}
+
+// DebtPart is a part of an opening debt that has a due date in the old system.
+type DebtPart struct {
+	Amount  money.Amount
+	Due     time.Time // its calendar day counts
+	Invoice string    // the number of the old invoice; may be empty
 }
 
 // Result says what became of a batch. Row numbers count from 0.
@@ -109,6 +117,8 @@ type Deps struct {
 	Now      func() time.Time
 	NewID    func() string
 	Base     Base // may be nil
+	// OpenDebts may be nil. It takes the accounts whose opening debts have just been stored, each with its dated parts.
+	OpenDebts func(ctx context.Context, tx store.Tx, parts map[string][]DebtPart) error
 }
 
 // Service imports subscribers.

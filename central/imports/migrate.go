@@ -26,7 +26,8 @@ type MigratedAccount struct {
 	ID            string
 	Customer      accounts.NewCustomer // created unless its id exists
 	Balance       money.Amount
-	Source        string // the row that the balance comes from
+	Source        string     // the row that the balance comes from
+	Due           []DebtPart // of a negative balance, oldest first; the rest is due at once
 	Credit        buckets.Credit
 	Subscriptions []MigratedSubscription
 }
@@ -119,7 +120,7 @@ func (b *batch) checkMigrated(ctx context.Context, m *Migration, i int) (out []R
 
 func (b *batch) acceptMigrated(m *Migration, in *MigratedAccount) error {
 	a := b.openAccount(0, &Row{AccountID: in.ID, CustomerID: in.Customer.ID, Name: in.Customer.Name, Kind: string(in.Customer.Kind)}, m.Currency)
-	a.opening, a.source, a.book = in.Balance, in.Source, in.Balance != 0
+	a.opening, a.source, a.due, a.book = in.Balance, in.Source, in.Due, in.Balance != 0
 	b.changed = append(b.changed, a)
 	for _, request := range in.Subscriptions {
 		request.Account, request.Home = a.ID, m.Region

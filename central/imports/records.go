@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	"meridian/central/accounts"
 	"meridian/central/buckets"
@@ -33,6 +34,8 @@ type Records struct {
 	// Stored accounts that get another subscription need updates too.
 	changedBuckets []buckets.Bucket
 	changedClaims  []buckets.Claim
+
+	due map[string][]DebtPart // for each account in Debts
 }
 
 // accept builds the records of a row that passed all checks.
@@ -54,6 +57,9 @@ func (b *batch) accept(i int, r *Row, balance money.Amount) error {
 	}
 	if balance != 0 && a.opening == 0 {
 		a.opening, a.book = balance, true
+	}
+	if due, err := time.Parse(time.DateOnly, r.DueDate); err == nil && balance < 0 && a.due == nil {
+		a.due = []DebtPart{{Amount: -balance, Due: due}}
 	}
 	if !a.changed {
 		a.changed, b.changed = true, append(b.changed, a)
@@ -127,7 +133,7 @@ func (b *batch) bookOpening(a *account) error {
 		if a.source != "" {
 			debt.Reason += ": " + a.source
 		}
-		a.cash.Claims = append(a.cash.Claims, debt)
+		a.cash.Claims, b.records.due[a.ID] = append(a.cash.Claims, debt), a.due
 		b.records.Debts, b.records.Journals = append(b.records.Debts, debt), append(b.records.Journals, debt.Owed())
 		return nil
 	}
@@ -173,6 +179,13 @@ func (r *Records) changes() []observe.Change {
 	return out
 }
 
+func (s *Service) openDebts(ctx context.Context, tx store.Tx, r *Records) error {
+	if s.OpenDebts == nil || len(r.due) == 0 {
+		return nil
+	}
+	return s.OpenDebts(ctx, tx, r.due)
+}
+
 // write stores the records with one statement for each table.
 func (s *Service) write(ctx context.Context, tx store.Tx, r *Records) error {
 	var writer string
@@ -196,6 +209,7 @@ func (s *Service) write(ctx context.Context, tx store.Tx, r *Records) error {
 		func() error { return cash.SaveClaims(ctx, r.changedClaims) },
 		func() error { return s.Books.Post(ctx, tx, "import/"+writer, r.Journals) },
 		func() error { return s.Accounts.Feed.Append(ctx, tx, r.Feed...) },
+		func() error { return s.openDebts(ctx, tx, r) },
 		func() error { return s.Accounts.Changes.Notify(ctx, tx, r.changes) },
 	} {
 		if err := step(); err != nil {

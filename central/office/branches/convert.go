@@ -97,6 +97,7 @@ func (l *loader) convert(u *unit) {
 	}
 	u.target.Credit = l.credit(u)
 	u.limitOpenInvoices()
+	u.target.Due = dueDates(-u.Balance, u.entries, l.Now(), l.pack.Location())
 }
 
 func (l *loader) convertCustomer(u *unit) {

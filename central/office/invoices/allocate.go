@@ -62,12 +62,10 @@ func (s *Service) observe(ctx context.Context, tx store.Tx, changes []observe.Ch
 	if ctx.Value(ownAdjustment{}) != nil {
 		return nil
 	}
-	var accounts, imported []string
+	var accounts []string
 	arrived, mayShrink := map[string]bool{}, false
 	for i := range changes {
 		switch c := &changes[i]; {
-		case c.Imported && c.Kind == observe.SubscriptionCreated:
-			imported = append(imported, c.Account)
 		case c.Kind == observe.PaymentReceived:
 			accounts, arrived[c.Payment] = append(accounts, c.Account), true
 		case c.Kind == observe.PaymentReversed || c.Kind == observe.AdjustmentPosted:
@@ -75,14 +73,6 @@ func (s *Service) observe(ctx context.Context, tx store.Tx, changes []observe.Ch
 				arrived[c.Movement] = true
 			}
 		}
-	}
-	if len(imported) > 0 {
-		debtors, err := db.Values[string](ctx, tx, "find imported debts", `SELECT DISTINCT account FROM claims
-			WHERE account = ANY($1::TEXT[]) AND kind = 'opening_debt'`, imported)
-		if err != nil {
-			return err
-		}
-		accounts, mayShrink = append(accounts, debtors...), true
 	}
 	if len(accounts) == 0 {
 		return nil

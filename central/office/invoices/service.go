@@ -34,6 +34,9 @@ func Register(env *feature.Env, c *customers.Service) *Service {
 	c.Hold(customers.Holder{Name: "invoices", Export: s.export})
 	env.Core.Changes.Subscribe(s.observe)
 	env.Core.Changes.Subscribe(s.noteTransfers)
+	if env.Core.Imports != nil {
+		env.Core.Imports.OpenDebts = s.openImported
+	}
 	env.Jobs.Schedule(jobs.Kind{Name: "invoices.allocate", Run: jobs.Steps(s.sweep)}, jobs.Every(24*time.Hour))
 	return s
 }

@@ -30,6 +30,7 @@ func Schema() tabular.Schema {
 		{Name: "password", Required: true, Secret: true, Aliases: []string{"passwd", "пароль", "كلمة المرور"}},
 		{Name: "offering", Required: true, Aliases: []string{"tariff", "plan", "тариф", "الباقة"}},
 		{Name: "balance", Required: true, Money: true, Aliases: []string{"opening balance", "баланс", "الرصيد"}},
+		{Name: "due_date"},
 		{Name: "region"},
 		{Name: "currency", Aliases: []string{"валюта", "العملة"}},
 		{Name: "account_id", Aliases: []string{"account"}},
@@ -52,7 +53,7 @@ func textFields(r *imports.Row) map[string]string {
 		"name": r.Name, "login": r.Login, "offering": r.Offering, "balance": r.Balance, "region": r.Region, "currency": r.Currency,
 		"account_id": r.AccountID, "customer_id": r.CustomerID, "subscription_id": r.SubscriptionID, "kind": r.Kind,
 		"segment": r.Segment, "channel": r.Channel, "ip_address": r.IPAddress, "since": r.Since, "birthday": r.Birthday,
-		"phone": r.Phone, "email": r.Email,
+		"due_date": r.DueDate, "phone": r.Phone, "email": r.Email,
 	}
 }
 
@@ -185,6 +186,10 @@ func (p *parser) readDates(e *entry, row *tabular.Row) {
 	since, err := row.Time("since", cmp.Or(p.Zone, time.UTC))
 	if e.refuse(err); !since.IsZero() {
 		e.row.Since = since.UTC().Format(time.RFC3339)
+	}
+	due, err := row.Date("due_date")
+	if e.refuse(err); !due.IsZero() {
+		e.row.DueDate = due.Format(time.DateOnly)
 	}
 	if _, _, ok := tariff.MonthDay(row.Text("birthday")); ok {
 		e.row.Birthday = row.Text("birthday")
