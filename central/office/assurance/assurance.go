@@ -20,15 +20,16 @@ const (
 
 // CaseEvidence is what a rule saw.
 type CaseEvidence struct {
-	Subject  string     `doc:"The id of the subscription, account, payment, plan, NAS, shift or employee." json:"subject"`
-	Region   string     `json:"region,omitempty"`
-	Customer string     `json:"customer,omitempty"`
-	Other    string     `doc:"A second customer who is involved." json:"other_customer,omitempty"`
-	Employee string     `doc:"The staff user whose work it concerns, and who cannot close the case." json:"employee,omitempty"`
-	Since    *time.Time `json:"since,omitempty"`
-	Count    int64      `doc:"Of the days, sessions, payments or other items behind the finding." json:"count,omitempty"`
-	Bytes    int64      `json:"bytes,omitempty"`
-	Traffic  *NASBytes  `db:"-" json:"traffic,omitempty"`
+	Subject   string     `doc:"The id of the subscription, account, payment, plan, NAS, shift or employee." json:"subject"`
+	Region    string     `json:"region,omitempty"`
+	Customer  string     `json:"customer,omitempty"`
+	Other     string     `doc:"A second customer who is involved." json:"other_customer,omitempty"`
+	Employee  string     `doc:"The staff user whose work it concerns, and who cannot close the case." json:"employee,omitempty"`
+	Since     *time.Time `json:"since,omitempty"`
+	Count     int64      `doc:"Of the days, sessions, payments or other items behind the finding." json:"count,omitempty"`
+	Bytes     int64      `json:"bytes,omitempty"`
+	Documents string     `db:"-" doc:"The numbers of the invoices, or the ids of the payouts, separated by commas." json:"documents,omitempty"`
+	Traffic   *NASBytes  `db:"-" json:"traffic,omitempty"`
 }
 
 // NASBytes is one day's traffic of a NAS at each stage.

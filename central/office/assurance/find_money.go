@@ -29,7 +29,7 @@ func (s *scan) neverInvoiced(ctx context.Context) ([]finding, error) {
 		SELECT `+accountColumns+`, c.since, c.count, c.amount FROM accounts AS a JOIN (
 			SELECT account, currency, min(first_at) AS since, count(*) AS count, sum(amount)::INT8 AS amount FROM daily_charges
 			WHERE invoice = '' AND amount <> 0 AND first_at < $1 GROUP BY account, currency) AS c ON c.account = a.id AND c.currency = a.currency
-		WHERE c.amount >= $2 AND EXISTS (SELECT 1 FROM invoices WHERE number <> '')
+		WHERE c.amount >= $2 AND EXISTS (SELECT 1 FROM invoices WHERE number <> '' AND `+invoices.DocumentSQL+`)
 			AND (SELECT sum(o.amount) FROM daily_charges AS o WHERE o.account = a.id AND o.invoice = '') > 0
 			AND NOT EXISTS (SELECT 1 FROM (SELECT cycle FROM billing_profiles WHERE account = a.id UNION ALL SELECT cycle FROM company WHERE customer IN (a.customer, a.payer)) AS b
 				WHERE b.cycle = 'quarterly' AND c.since > $3 OR b.cycle = 'yearly' AND c.since > $4)`,

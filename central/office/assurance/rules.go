@@ -15,6 +15,9 @@ const (
 	NeverInvoiced  = "never-invoiced"
 	CashDifference = "cash-difference"
 	TwoPlaces      = "login-in-two-places"
+
+	RefundedTooMuch = "refunded-too-much"
+	PaidOutTooMuch  = "paid-out-too-much"
 )
 
 const (
@@ -49,6 +52,10 @@ func rules() []rule {
 			web.Mark("Look for a held or failed invoice in the billing runs, or invoice the account now.")},
 		{check.BalanceMismatch, (*scan).balanceMismatch, account, web.Mark("Balance differs from its history"), web.Mark("The balance less what its history gives"),
 			web.Mark("Ask an admin to verify the ledger, and to check who can write to the database.")},
+		{RefundedTooMuch, (*scan).refundedTooMuch, account, web.Mark("Refunded too much"), web.Mark("Given back beyond the charges"),
+			web.Mark("Credit notes, refunds and write-offs exceed what these invoices charged. Issue a debit note, or accept the loss.")},
+		{PaidOutTooMuch, (*scan).paidOutTooMuch, account, web.Mark("Paid out too much"), web.Mark("Paid out beyond the money that had come in"),
+			web.Mark("Find out what credit was paid out. Charge it to the account, or accept the loss.")},
 		{CashDifference, (*scan).cashDifference, web.Mark("Shift"), web.Mark("Cash desk difference"), web.Mark("Expected less counted cash"),
 			web.Mark("Go through the shift's receipts with the cashier.")},
 		{check.DuplicatePayment, (*scan).duplicatePayment, payment, web.Mark("Payment booked twice"), paid,
@@ -67,7 +74,7 @@ func rules() []rule {
 			web.Mark("Check who approved these terms, and whether they still apply.")},
 		{check.SpeedAbovePlan, (*scan).speedAbovePlan, line, web.Mark("Speed above the plan"), web.Mark("The extra monthly fee of a plan that is fast enough"),
 			web.Mark("Check that the NAS applies the plan's speed limit.")},
-		{check.EndlessCredit, (*scan).endlessCredit, account, web.Mark("Endless credit"), web.Mark("Overdue invoices"),
+		{check.EndlessCredit, (*scan).endlessCredit, account, web.Mark("Endless credit"), web.Mark("The overdue debt"),
 			web.Mark("The service works despite an old debt. Check the credit limit and any hold on collection.")},
 		{check.EndlessFreePeriod, (*scan).endlessFreePeriod, line, web.Mark("Endless free period"), fee,
 			web.Mark("Check who approved these terms, and whether they still apply.")},

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"meridian/central/office/db"
+	"meridian/central/office/invoices"
 	"meridian/central/office/jobs"
 	"meridian/central/office/jobs/long"
 	"meridian/central/office/projection"
@@ -41,6 +42,8 @@ type scan struct {
 	*service
 	now   time.Time
 	plans []*plan
+
+	excesses []invoices.Excess // nil until a rule has read them
 }
 
 func (s *scan) ago(d time.Duration) time.Time { return s.now.Add(-d) }
