@@ -78,7 +78,10 @@ func englishEntries() entryWords {
 			"deposit_released": "A deposit of {amount} was returned: {reason}.",
 			"credit_limit":     "The credit limit was lowered by {amount}.",
 			"debt_paid":        "{amount} of the account's money paid earlier unpaid charges. The balance did not change.",
-			"debt_refunded":    "{amount} was returned for unpaid charges that were paid and then reversed. The balance did not change.",
+
+			"refund_reduced":     "{amount} of a refund was debited again, because a credit note had already given it back: {reason}.",
+			"write_off_reversed": "A write-off of {amount} was reversed, because the debt was paid or refunded: {reason}.",
+			"debt_refunded":      "{amount} was returned for unpaid charges that were paid and then reversed. The balance did not change.",
 
 			"payment":    "{amount} was paid by {detail}, reference {ref}, and credited to {bucket}.",
 			"chargeback": "{amount} of payment {ref} was reversed, reason: {reason}.",
@@ -153,7 +156,10 @@ func russianEntries() entryWords {
 			"deposit_released": "Возвращён залог {amount}: {reason}.",
 			"credit_limit":     "Кредитный лимит снижен на {amount}.",
 			"debt_paid":        "Суммой {amount} со счёта погашены прежние неоплаченные начисления. Баланс не изменился.",
-			"debt_refunded":    "Возвращено {amount} за начисления, которые были погашены, а затем отменены. Баланс не изменился.",
+
+			"refund_reduced":     "Из возврата удержано {amount}, так как эта сумма уже возвращена по кредит-ноте: {reason}.",
+			"write_off_reversed": "Списание долга на {amount} отменено, так как долг оплачен или начисление возвращено: {reason}.",
+			"debt_refunded":      "Возвращено {amount} за начисления, которые были погашены, а затем отменены. Баланс не изменился.",
 
 			"payment":    "Платёж {amount} ({detail}), документ {ref}, зачислен на: {bucket}.",
 			"chargeback": "{amount} платежа {ref} отозвано, причина: {reason}.",
@@ -228,7 +234,10 @@ func arabicEntries() entryWords {
 			"deposit_released": "أُعيد تأمين قدره {amount}: {reason}.",
 			"credit_limit":     "خُفّض حد الائتمان بمقدار {amount}.",
 			"debt_paid":        "سُدّدت رسوم سابقة غير مدفوعة بمبلغ {amount} من أموال الحساب. لم يتغير الرصيد.",
-			"debt_refunded":    "أُعيد {amount} عن رسوم سُدّدت ثم أُلغيت. لم يتغير الرصيد.",
+
+			"refund_reduced":     "خُصم {amount} من المبلغ المسترد لأنه أُعيد سابقاً بإشعار دائن: {reason}.",
+			"write_off_reversed": "أُلغي شطب دين قدره {amount} لأن الدين سُدّد أو رُدّت رسومه: {reason}.",
+			"debt_refunded":      "أُعيد {amount} عن رسوم سُدّدت ثم أُلغيت. لم يتغير الرصيد.",
 
 			"payment":    "دُفع {amount} ({detail})، المرجع {ref}، وأُضيف إلى {bucket}.",
 			"chargeback": "استُرد {amount} من الدفعة {ref}، السبب: {reason}.",

@@ -12,6 +12,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/db"
 	"meridian/central/office/entities"
+	"meridian/central/office/invoices"
 	"meridian/central/store"
 	"meridian/internal/tariff"
 )
@@ -19,11 +20,11 @@ import (
 type receivablesQuery struct {
 	api.Page
 	Through string `doc:"As at the end of this day, YYYY-MM-DD. Default: today." json:"-" query:"through"`
-	Entity  string `doc:"Only invoices of this legal entity." json:"-" maxLength:"64" query:"entity"`
+	Entity  string `doc:"Only open items of this legal entity." json:"-" maxLength:"64" query:"entity"`
 	Region  string `json:"-" maxLength:"100" query:"region"`
 }
 
-// ReceivableRow is what one account owed on invoices and debit notes, by days past the due date.
+// ReceivableRow is what one account owed on its open items, by days past the due date.
 type ReceivableRow struct {
 	Currency     string `json:"currency"`
 	Account      string `json:"account,omitempty"`
@@ -37,18 +38,13 @@ type ReceivableRow struct {
 	Total        string `json:"total"`
 }
 
-// agedInvoices has each document's open amount at the end of day $1, which is the instant $2. Funds that were allocated
-// on issue count from the document's date. Like the invoice itself, it drops what is less than a minor unit: $5 and $6
-// are the currencies and their units. A branch's negative share is in the total and among the allocations, so it is added back.
-const agedInvoices = `WITH candidates AS (SELECT id FROM invoices WHERE open > 0 UNION SELECT invoice FROM invoice_allocations WHERE at >= $2::TIMESTAMPTZ),
-	owed AS (SELECT v.currency, v.account, v.customer, v.due_date, v.total - coalesce(sum(a.amount), 0)
-			- coalesce((SELECT sum(s.total) FROM invoice_shares AS s WHERE s.invoice = v.id AND s.total < 0), 0) AS amount
-		FROM candidates AS c JOIN invoices AS v ON v.id = c.id
-			LEFT JOIN invoice_allocations AS a ON a.invoice = v.id AND (a.at < $2::TIMESTAMPTZ OR a.at <= v.created_at)
-		WHERE v.state <> 'draft' AND v.kind IN ('invoice', 'debit_note') AND v.issue_date <= $1::DATE AND $3::TEXT IN ('', v.entity) AND $4::TEXT IN ('', v.region)
-		GROUP BY v.id, v.currency, v.account, v.customer, v.due_date, v.total),
-	aged AS (SELECT o.currency, o.account, o.customer, o.amount - o.amount % u.unit AS amount, $1::DATE - o.due_date AS days
-		FROM owed AS o JOIN unnest($5::TEXT[], $6::INT8[]) AS u (currency, unit) ON u.currency = o.currency WHERE o.amount >= u.unit) `
+// agedItems has each item's open amount at the end of day $1, which is the instant $2. $5 and $6 are the currencies and
+// their minor units.
+func agedItems() string {
+	return `WITH aged AS (SELECT currency, account, customer, amount, $1::DATE - due_date AS days FROM ` +
+		invoices.ReceivablesSQL(`$1::DATE`, `$2::TIMESTAMPTZ`, `($6::INT8[])[array_position($5::TEXT[], v.currency)]`) + ` AS o
+		WHERE $3::TEXT IN ('', entity) AND $4::TEXT IN ('', region)) `
+}
 
 const ageColumns = `sum(CASE WHEN days <= 0 THEN amount ELSE 0 END)::TEXT AS a, sum(CASE WHEN days BETWEEN 1 AND 30 THEN amount ELSE 0 END)::TEXT AS b,
 	sum(CASE WHEN days BETWEEN 31 AND 60 THEN amount ELSE 0 END)::TEXT AS c, sum(CASE WHEN days BETWEEN 61 AND 90 THEN amount ELSE 0 END)::TEXT AS d,
@@ -86,11 +82,11 @@ func (s *service) receivables(ctx context.Context, _ *api.Call, in receivablesQu
 			return err
 		}
 		args := []any{day, end, in.Entity, in.Region, currencies, db.Column(currencies, minorUnit)}
-		totals, err := db.Rows[agedRow](ctx, tx, "sum receivables", agedInvoices+`SELECT currency, `+ageColumns+` FROM aged GROUP BY currency ORDER BY currency`, args...)
+		totals, err := db.Rows[agedRow](ctx, tx, "sum receivables", agedItems()+`SELECT currency, `+ageColumns+` FROM aged GROUP BY currency ORDER BY currency`, args...)
 		if err != nil {
 			return err
 		}
-		rows, err := db.Rows[agedRow](ctx, tx, "list receivables", agedInvoices+`SELECT currency, account, customer,
+		rows, err := db.Rows[agedRow](ctx, tx, "list receivables", agedItems()+`SELECT currency, account, customer,
 				(SELECT name FROM customers WHERE id = aged.customer) AS name, `+ageColumns+`
 			FROM aged WHERE (currency, account, customer) > ($7, $8, $9) GROUP BY currency, account, customer ORDER BY currency, account, customer LIMIT $10`,
 			append(args, after.Currency, after.Account, after.Customer, in.Limit+1)...)

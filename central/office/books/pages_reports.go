@@ -67,6 +67,7 @@ func kindNames() map[string]string {
 		"credit_note": web.Mark("Credit note"), "debit_note": web.Mark("Debit note"), "invoice_tax": web.Mark("Invoiced tax"),
 		"opening_balance": web.Mark("Opening balance"), "opening_debt": web.Mark("Opening debt"), "restore_excess": web.Mark("Excess after a restore"),
 		"deposit_held": web.Mark("Equipment deposit"), "deposit_released": web.Mark("Deposit returned"),
+		"refund_reduced": web.Mark("Refund already credited"), "write_off_reversed": web.Mark("Write-off reversed"),
 		"paid_for_account": web.Mark("Paid for another account"), "paid_by_account": web.Mark("Paid by another account"),
 		"migration_credit": web.Mark("Migration of a balance"), "migration_debit": web.Mark("Migration of a balance"),
 		shareKind: web.Mark("Partner's share"), payoutKind: web.Mark("Payout to a partner"),
@@ -125,8 +126,8 @@ func receivablesPage(r *console.Request) error {
 	t := table[row]{r, func(a row) string { return a.Currency }, func(a row) bool { return a.Account == "" }}
 	account := t.text(web.T(r, "Customer account"), func(a row) string { return a.Account })
 	account.Hide = r.Query("export") == ""
-	return reportPage[row]{currency: t.currency, note: web.T(r, "Open invoices and debit notes, by days past the due date."), List: console.List[row]{
-		Title: web.T(r, "Receivables"), Path: "/v1/books/receivables", Empty: web.T(r, "No invoice was open on this day."), Personal: r.Can(access.PersonalRead),
+	return reportPage[row]{currency: t.currency, note: web.T(r, "Unpaid invoices, debit notes, chargebacks, imported debts and deposits, by days past the due date."), List: console.List[row]{
+		Title: web.T(r, "Receivables"), Path: "/v1/books/receivables", Empty: web.T(r, "Nothing was owed on this day."), Personal: r.Can(access.PersonalRead),
 		Filters: []web.Field{{Name: "through", Label: web.T(r, "As at"), Type: "date"}, entityFilter(r), {Name: "region", Label: web.T(r, "Region"), Code: true}},
 		Columns: []web.Column[row]{
 			t.label(web.T(r, "Customer"), func(a row) web.Cell {

@@ -227,7 +227,7 @@ func accountFacts(ctx context.Context, o *status.Overview, a status.Account, unp
 		{Label: web.T(ctx, "Account"), Value: web.ID(a.Label())},
 		{Label: web.T(ctx, "Balance"), Value: cell(a.Balance), Hide: a.Balance == ""},
 		{Label: web.T(ctx, "To restore service"), Value: cell(a.ToPay), Hide: a.ToPay == ""},
-		{Label: web.T(ctx, "Unpaid invoices"), Value: cell(unpaid.Amount), Hide: unpaid.Count == 0},
+		{Label: web.T(ctx, "Owed"), Value: cell(unpaid.Amount), Hide: unpaid.Count == 0},
 	}
 	if active := o.Active(); len(active) == 1 && active[0].NextFee != "" {
 		s := &active[0]

@@ -269,7 +269,7 @@ type accountRequest struct {
 	Account string `json:"-" path:"account"`
 }
 
-// UnpaidInvoices is the response of GET /v1/cash/accounts/{account}/unpaid.
+// UnpaidInvoices is the response of GET /v1/cash/accounts/{account}/unpaid. It counts all open items.
 type UnpaidInvoices struct {
 	Count  int    `json:"count"`
 	Amount string `doc:"What is open of them, in the account's currency." json:"amount"`

@@ -24,11 +24,12 @@ type AccountCollections struct {
 	Holds    []CollectionHold    `json:"holds" nullable:"false"`
 }
 
-// OverdueInvoice is an open invoice or debit note that is due.
+// OverdueInvoice is an open item that is due.
 type OverdueInvoice struct {
-	ID      string `json:"id"`
-	Number  string `json:"number"`
-	LateFee bool   `doc:"It is a late fee, which takes no steps of its own." json:"late_fee,omitempty"`
+	ID      string        `json:"id"`
+	Number  string        `json:"number"`
+	Kind    invoices.Kind `enum:"invoice,debit_note,chargeback,opening_debt,deposit,other_debt" json:"kind"`
+	LateFee bool          `doc:"It is a late fee, which takes no steps of its own." json:"late_fee,omitempty"`
 	CollectionProgress
 }
 
@@ -74,7 +75,7 @@ func (s *Service) getAccount(ctx context.Context, tx store.Tx, c *api.Call, in c
 		return out, err
 	}
 	out.Debtor, out.Invoices = d.public(r.moment), db.Column(d.debts, func(v *debt) OverdueInvoice {
-		return OverdueInvoice{ID: v.ID, Number: v.Number, LateFee: v.feeOf != "", CollectionProgress: d.progress(r.moment, v)}
+		return OverdueInvoice{ID: v.ID, Number: v.Number, Kind: v.Kind, LateFee: v.feeOf != "", CollectionProgress: d.progress(r.moment, v)}
 	})
 	if out.Services, err = s.restricted(ctx, tx, c.User, d); err != nil {
 		return out, err

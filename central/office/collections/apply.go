@@ -55,7 +55,7 @@ func (s *Service) collect(ctx context.Context, tx store.Tx, account string) erro
 	w := s.begin(tx, r.moment, found[0])
 	for _, v := range w.d.newlyOverdue(w.m) {
 		w.steps = append(w.steps, takenStep{Invoice: v.ID, Step: overdueKey, Amount: v.Open})
-		w.emit(invoices.EventOverdue, v.Open, map[string]string{"invoice": v.ID, "number": v.Number, "due": date(v.Due)})
+		w.emit(invoices.EventOverdue, v.Open, map[string]string{"invoice": v.ID, "number": v.Number, "kind": string(v.Kind), "due": date(v.Due)})
 	}
 	if w.d.problem != "" {
 		if _, err := db.Exec(ctx, tx, "clear a run's error", `DELETE FROM collection_steps WHERE account = $1 AND invoice = ''`, account); err != nil {
@@ -152,6 +152,9 @@ func (w *work) chargeFee(ctx context.Context, invoice string, fee money.Amount) 
 		return "", err
 	}
 	text := cmp.Or(map[string]string{"ru": "Пени за просрочку оплаты счёта ", "ar": "غرامة تأخير سداد الفاتورة "}[v.Language], "Late fee for invoice ")
+	if !v.Kind.IsDocument() {
+		text = "Late fee for "
+	}
 	note, err := invoices.DebitNote(v, invoices.Debit{Reason: text + v.Number, Amount: fee})
 	if err != nil {
 		return "", err

@@ -167,7 +167,8 @@ func (s *service) plan(ctx context.Context, tx store.Tx, c card) error {
 		return err
 	}
 	for _, v := range open {
-		if v.Due.After(now) || slices.Contains(disputed, v.ID) || !mayCharge(earlier, v.ID, c, now) {
+		// The card holder has agreed to pay invoices. A chargeback above all must not be taken again.
+		if !v.Kind.IsDocument() || v.Due.After(now) || slices.Contains(disputed, v.ID) || !mayCharge(earlier, v.ID, c, now) {
 			continue
 		}
 		l := link{Gateway: g.ID, Account: c.Account, Invoice: v.ID, InvoiceNumber: v.Number, Currency: v.Currency, Automatic: true,

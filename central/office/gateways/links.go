@@ -104,7 +104,7 @@ func addCheckout(ctx context.Context, tx store.Tx, l link, ref string) error {
 	return err
 }
 
-// openInvoices lists the unpaid documents that an account pays, the oldest first.
+// openInvoices lists the open items that an account pays, the oldest first.
 func openInvoices(ctx context.Context, tx store.Tx, account string) ([]invoices.Invoice, error) {
 	debts, err := invoices.Debts(ctx, tx, []string{account})
 	if err != nil || len(debts) == 0 {

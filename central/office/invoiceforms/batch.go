@@ -81,7 +81,7 @@ func (f *BatchFilter) dates() (first, last time.Time, err error) {
 
 func (f *BatchFilter) next(ctx context.Context, tx store.Tx, user access.Principal, first, last time.Time, after position) ([]position, error) {
 	var where clause.Where
-	where.And(`state <> 'draft' AND kind <> 'pro_forma' AND issue_date >= ?::DATE AND issue_date <= ?::DATE`, first, last)
+	where.And(invoices.DocumentSQL+` AND state <> 'draft' AND kind <> 'pro_forma' AND issue_date >= ?::DATE AND issue_date <= ?::DATE`, first, last)
 	where.Filter(`entity = ?`, f.Entity)
 	if f.Unpaid {
 		where.And(`open > 0`)

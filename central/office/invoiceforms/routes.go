@@ -12,6 +12,7 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/fault"
 	"meridian/central/office/customers/normal"
 	"meridian/central/office/entities"
 	"meridian/central/office/feature"
@@ -71,8 +72,12 @@ func (s *Service) load(ctx context.Context, c *api.Call, in FormRequest) (Docume
 	})
 }
 
-// Document adds the seller's logo to an invoice. A logo that cannot be decoded is logged and left out.
+// Document adds the seller's logo to an invoice. A logo that cannot be decoded is logged and left out. An open item
+// that is no document is a fault.NotFound.
 func (s *Service) Document(ctx context.Context, tx store.Tx, v *invoices.Invoice, language string) (Document, error) {
+	if !v.Kind.IsDocument() {
+		return Document{}, fault.New(fault.NotFound, "id", v.Number, "this open item is no invoice or note, so it has no printed form", "name an invoice or a note")
+	}
 	d, id := Document{Invoice: v, Language: language}, v.Seller.Logo
 	s.mu.Lock()
 	logo, known := s.logos[id]

@@ -109,6 +109,9 @@ type OpenItem struct {
 	Total   string `json:"total"`
 	Open    string `json:"open"`
 	Overdue bool   `json:"overdue"`
+
+	Account  string `doc:"The account that pays. It is another one for a branch's part of its company's invoice." json:"account"`
+	Customer string `doc:"The buyer." json:"customer"`
 }
 
 // OpenItems lists what an account has to pay. Of an invoice to its company, a branch has its own subtotal.
@@ -130,7 +133,8 @@ func (s *Service) OpenItems(ctx context.Context, tx store.Tx, account string) (o
 			total, open = share.Total, floor(share.Open, v.Currency.MinorUnit())
 		}
 		if owed += open; open > 0 {
-			out.Items = append(out.Items, OpenItem{v.ID, v.Number, v.Kind, dateText(v.Date), dateText(v.Due), v.text(total), v.text(open), s.Today().After(v.Due)})
+			out.Items = append(out.Items, OpenItem{v.ID, v.Number, v.Kind, dateText(v.Date), dateText(v.Due), v.text(total), v.text(open),
+				s.Today().After(v.Due), v.Account, v.Customer})
 		}
 	}
 	out.Currency, out.Owed = string(a.Currency), AmountText(owed, a.Currency)

@@ -155,7 +155,7 @@ func adjustPage(v view) error {
 	return v.show(title, f.Post(""),
 		f.Radios(web.Field{Name: "kind", Label: web.T(v, "Kind"), Required: true, Options: []web.Option{
 			option(payments.ManualCharge, web.T(v, "Such as a technician's visit. It goes on the next invoice.")),
-			option(payments.ManualCredit, web.T(v, "Such as compensation for an outage. It goes on the next invoice.")),
+			option(payments.ManualCredit, web.T(v, "Goodwill. It settles open items at once, and is never paid out. To give back a charge, issue a credit note on its invoice.")),
 			option(payments.WriteOff, web.T(v, "A debt that will not be collected."))}}),
 		f.Input(web.Field{Name: "amount", Label: web.T(v, "Amount with tax"), Type: "decimal", Unit: v.credit.Currency, Required: true}),
 		f.Input(web.Field{Name: "reason", Label: web.T(v, "Reason"), Required: true, Hint: web.T(v, "Leave personal data out.")}),

@@ -2,6 +2,7 @@ package reports
 
 import (
 	"meridian/central/access"
+	"meridian/central/office/invoices"
 	"meridian/internal/journal"
 	"meridian/internal/web"
 )
@@ -71,12 +72,12 @@ func recurringReport() definition {
 }
 
 func billedReport() definition {
-	invoices := fact{from: `invoices AS x`, where: `x.issue_date BETWEEN @from AND @through AND x.state <> 'draft' AND x.kind <> 'pro_forma'`,
+	documents := fact{from: `invoices AS x`, where: `x.issue_date BETWEEN @from AND @through AND x.state <> 'draft' AND x.kind <> 'pro_forma' AND x.` + invoices.DocumentSQL,
 		columns: columns{"day": `x.issue_date`, "region": `x.region`, "currency": `x.currency`, "invoiced": `x.total`}}
 	return definition{name: "charged-invoiced-collected", title: web.Mark("Charged, invoiced and collected"),
 		text:       web.Mark("Charges with tax; invoices and notes by their date; and payments less reversals. Each counts in its own period, so a month's usage is usually invoiced in the next."),
 		dimensions: "region branch day month", by: "region",
-		facts: append(paymentFacts(), chargeFacts(), movementFacts(incomeKinds), returnedTaxFacts(), importedCharges(), invoices),
+		facts: append(paymentFacts(), chargeFacts(), movementFacts(incomeKinds), returnedTaxFacts(), importedCharges(), documents),
 		measures: []measure{
 			total("charged", web.Mark("Charged"), moneyKind),
 			total("invoiced", web.Mark("Invoiced"), moneyKind),
@@ -99,23 +100,15 @@ func paymentsReport() definition {
 	}
 }
 
-// openInvoices has what each document lacked at the period's end, by the rules of the books' receivables.
-const openInvoices = `(SELECT v.account, v.region, v.currency, @as_of - v.due_date AS days, (@minor_units ->> v.currency)::DECIMAL AS unit,
-		v.total::DECIMAL - coalesce(sum(l.amount), 0) - coalesce(min(n.total), 0) AS amount
-	FROM (SELECT id FROM invoices WHERE open > 0 UNION SELECT invoice FROM invoice_allocations WHERE at >= @end) AS c JOIN invoices AS v ON v.id = c.id
-		LEFT JOIN invoice_allocations AS l ON l.invoice = v.id AND (l.at < @end OR l.at <= v.created_at)
-		LEFT JOIN LATERAL (SELECT sum(total) AS total FROM invoice_shares WHERE invoice = v.id AND total < 0) AS n ON TRUE
-	WHERE v.state <> 'draft' AND v.kind IN ('invoice', 'debit_note') AND v.issue_date <= @through
-	GROUP BY v.id, v.account, v.region, v.currency, v.due_date, v.total) AS x`
-
 func receivablesReport() definition {
-	const owed = `x.amount - x.amount % x.unit`
+	const owed, days = `x.amount`, `@as_of - x.due_date`
 	return definition{name: "receivables", title: web.Mark("Receivables by age"),
-		text:       web.Mark("What was unpaid on invoices and debit notes at the end of the period, by days past the due date. Debts that were never invoiced do not count."),
+		text:       web.Mark("Invoices, debit notes, chargebacks, imported debts and deposits that were unpaid at the end of the period, by days past the due date. Charges that are not invoiced yet do not count."),
 		dimensions: "region branch", by: "region",
-		facts: []fact{{from: openInvoices, where: `x.amount >= x.unit`, columns: columns{"region": `x.region`, "currency": `x.currency`, "owed": owed,
-			"not_due": only(`x.days <= 0`, owed), "days_1_30": only(`x.days BETWEEN 1 AND 30`, owed), "days_31_60": only(`x.days BETWEEN 31 AND 60`, owed),
-			"days_61_90": only(`x.days BETWEEN 61 AND 90`, owed), "days_over_90": only(`x.days > 90`, owed)}}},
+		facts: []fact{{from: invoices.ReceivablesSQL(`@through`, `@end`, `@minor_units ->> v.currency`) + ` AS x`, where: `TRUE`,
+			columns: columns{"region": `x.region`, "currency": `x.currency`, "owed": owed,
+				"not_due": only(days+` <= 0`, owed), "days_1_30": only(days+` BETWEEN 1 AND 30`, owed), "days_31_60": only(days+` BETWEEN 31 AND 60`, owed),
+				"days_61_90": only(days+` BETWEEN 61 AND 90`, owed), "days_over_90": only(days+` > 90`, owed)}}},
 		measures: []measure{
 			total("owed", web.Mark("Owed"), moneyKind), total("not_due", web.Mark("Not yet due"), moneyKind),
 			total("days_1_30", web.Mark("1–30 days"), moneyKind), total("days_31_60", web.Mark("31–60 days"), moneyKind),
@@ -127,7 +120,7 @@ func receivablesReport() definition {
 func debtorsReport() definition {
 	d := receivablesReport()
 	d.name, d.title, d.by, d.top = "top-debtors", web.Mark("Top debtors"), "customer", 100
-	d.text = web.Mark("The customers who owed most on invoices and debit notes at the end of the period.")
+	d.text = web.Mark("The customers who owed most on open items at the end of the period.")
 	return d
 }
 
@@ -144,6 +137,7 @@ func adjustmentsReport() definition {
 		facts: []fact{
 			signed(movementFacts(`'manual_charge', 'manual_credit', 'debit_note', 'credit_note', 'write_off', 'payout'`), `x.amount`).
 				with(columns{"employee": fromEvent(`e.actor`, `x.account`, `'adjustment.posted:' || x.id`)}),
+			signed(movementFacts(`'write_off_reversed'`), `x.amount`),
 			signed(debits, `0 - (x.body::JSONB ->> 'amount_micro')::INT8`),
 			signed(historyFacts("payment").and(`x.kind = 'adjustment'`), `x.amount`),
 			signed(historyFacts("charge").and(`x.kind = 'other' AND x.employee <> ''`), `0 - x.amount`),

@@ -142,6 +142,7 @@ func codeNames() map[string]string {
 		"debit": web.Mark("Ordered debit"), "correction": web.Mark("Correction"), "expiry": web.Mark("Expired balance"), "late_fee": web.Mark("Late fee"),
 		"manual_charge": web.Mark("Manual charge"), "manual_credit": web.Mark("Manual credit"), "debit_note": web.Mark("Debit note"),
 		"credit_note": web.Mark("Credit note"), "write_off": web.Mark("Write-off"), "payout": web.Mark("Payout"), "adjustment": web.Mark("Adjustment"),
+		"write_off_reversed": web.Mark("Write-off reversed"), "refund_reduced": web.Mark("Refund already credited"),
 		"other": web.Mark("Other"), "cash": web.Mark("Cash"), "bank": web.Mark("Bank"), "card": web.Mark("Card"), "voucher": web.Mark("Voucher"),
 		"cashdesk": web.Mark("Cash desk"), "manual": web.Mark("Entered by staff"),
 		"agent": web.Mark("Agent"), "portal": web.Mark("Self-care"), "email": web.Mark("E-mail"),

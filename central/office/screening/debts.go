@@ -20,8 +20,8 @@ type Debt struct {
 	amount money.Amount
 }
 
-// debtsOf returns, by customer, the overdue invoices of accounts in service, the negative balances of the others, and
-// write-offs. A postpaid account's running charges are no debt.
+// debtsOf returns, by customer, the overdue open items, and the write-offs that stand. Charges that are not invoiced are
+// a debt only on an account without a service.
 func (s *Service) debtsOf(ctx context.Context, tx store.Tx, user access.Principal, ids []string) (map[string][]Debt, error) {
 	type row struct {
 		ID, Customer        string
@@ -32,7 +32,7 @@ func (s *Service) debtsOf(ctx context.Context, tx store.Tx, user access.Principa
 			EXISTS (SELECT 1 FROM subscriptions AS s WHERE s.account = a.id AND NOT s.terminated) AS in_service,
 			coalesce((SELECT sum(h.open) FROM invoice_shares AS h JOIN invoices AS i ON i.id = h.invoice
 				WHERE h.account = a.id AND i.open > 0 AND i.due_date < $4::DATE), 0)::INT8 AS overdue,
-			coalesce((SELECT sum(m.amount) FROM centre_movements AS m WHERE m.account = a.id AND m.kind = 'write_off'), 0)::INT8 AS written_off
+			coalesce((SELECT sum(m.amount) FROM centre_movements AS m WHERE m.account = a.id AND m.kind IN ('write_off', 'write_off_reversed')), 0)::INT8 AS written_off
 		FROM accounts AS a WHERE a.customer = ANY($3::TEXT[])
 			AND ($1::BOOL OR coalesce((SELECT bool_or(s.home = ANY($2::TEXT[])) FROM subscriptions AS s WHERE s.account = a.id), true))
 		ORDER BY a.id`, !user.Limited(), user.Regions, ids, s.env.Now().UTC().Format(time.DateOnly))

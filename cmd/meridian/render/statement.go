@@ -183,6 +183,10 @@ func (l *statementLine) describe() string {
 	case "manual_charge", "manual_credit", "late_fee", "invoice_tax", "debit_note", "credit_note", "write_off", "payout", "paid_for_account", "paid_by_account", "migration_credit", "migration_debit",
 		"deposit_held", "deposit_released":
 		return with(strings.ToUpper(l.Kind[:1])+label(l.Kind)[1:], l.Text)
+	case "refund_reduced":
+		return with("Refund already credited", l.Text)
+	case "write_off_reversed":
+		return with("Write-off reversed", l.Text)
 	case "bonus_back":
 		return with("Bonus withdrawn", l.Text)
 	case "given":

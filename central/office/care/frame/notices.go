@@ -117,7 +117,7 @@ func diagnosis(r *console.Request, o *status.Overview, s *status.Service) (text 
 		}
 		return web.T(r, "there is no money left for usage. Any payment restores service."), pay
 	case feed.BlockedOverdue:
-		return web.T(r, "an invoice is overdue."), pay
+		return web.T(r, "a payment is overdue."), pay
 	case feed.BlockedBarred:
 		if text = web.T(r, "the service is barred."); s.BarReason != "" {
 			text = web.T(r, "the service is barred ({reason}).", s.BarReason)

@@ -41,7 +41,7 @@ func overviewPage(r *console.Request) error {
 	if err != nil {
 		return err
 	}
-	main := []templ.Component{frame.RunningOrders(r, o.ID), servicesCard(r, o)}
+	main := []templ.Component{frame.RunningOrders(r, o.ID), frame.Cards(r, o), servicesCard(r, o)}
 	if o.Kind == "company" {
 		main = append(main, unitsCard(r, o))
 	}

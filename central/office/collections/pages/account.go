@@ -11,6 +11,7 @@ import (
 	"meridian/central/office/care/status"
 	"meridian/central/office/collections"
 	"meridian/central/office/console"
+	"meridian/central/office/invoices"
 	"meridian/internal/web"
 )
 
@@ -29,7 +30,7 @@ func onAccount(page func(*view) error) func(*console.Request) error {
 			return err
 		}
 		if len(o.Accounts) == 0 {
-			return r.Render(frame.Title(r, o), frame.Top(r, o), web.Empty(web.T(r, "No invoice is overdue.")))
+			return r.Render(frame.Title(r, o), frame.Top(r, o), web.Empty(web.T(r, "Nothing is overdue.")))
 		}
 		v := &view{Request: r, customer: o}
 		if err := r.Get(web.Path("/v1/accounts", cmp.Or(r.Query("account"), o.Accounts[0].ID), "collections"), &v.account); err != nil {
@@ -64,7 +65,7 @@ func accountPage(v *view) error {
 		{Label: web.T(v, "Disputed"), Value: v.money(a.Disputed), Hide: a.Disputed == ""},
 		{Label: web.T(v, "Stage"), Value: stageCell(v, a.Stage), Hide: a.Stage == ""},
 		{Label: web.T(v, "Next step"), Value: outlook(v, &a.Debtor), Hide: a.NextAction == "" && a.Held == "" && a.Problem == ""},
-	}), tableCard(web.T(v, "Overdue invoices"), v.invoiceColumns(), a.Invoices, web.T(v, "No invoice is overdue.")))
+	}), tableCard(web.T(v, "Overdue items"), v.invoiceColumns(), a.Invoices, web.T(v, "Nothing is overdue.")))
 	if len(a.Services) > 0 {
 		parts = append(parts, tableCard(web.T(v, "Restricted services"), v.serviceColumns(), a.Services, ""))
 	}
@@ -80,9 +81,15 @@ func accountPage(v *view) error {
 func (v *view) invoiceColumns() []web.Column[collections.OverdueInvoice] {
 	type row = collections.OverdueInvoice
 	return []web.Column[row]{
-		{Title: web.T(v, "Invoice"), Cell: func(i row) web.Cell {
+		{Title: web.T(v, "Item"), Cell: func(i row) web.Cell {
 			if i.LateFee {
 				return invoiceCell(i.ID, i.Number).WithNote(web.T(v, "Late fee"))
+			}
+			if !i.Kind.IsDocument() {
+				return invoiceCell(i.ID, i.Number).WithNote(web.T(v, map[invoices.Kind]string{
+					invoices.KindChargeback: web.Mark("Reversed payment"), invoices.KindOpeningDebt: web.Mark("Debt brought forward"),
+					invoices.KindDeposit: web.Mark("Equipment deposit"), invoices.KindOtherDebt: web.Mark("Other debt"),
+				}[i.Kind]))
 			}
 			return invoiceCell(i.ID, i.Number)
 		}},
@@ -122,7 +129,7 @@ func (v *view) holdColumns() []web.Column[collections.CollectionHold] {
 	type row = collections.CollectionHold
 	return []web.Column[row]{
 		{Title: web.T(v, "Date"), Cell: func(h row) web.Cell { return web.TimeCell(v, h.CreatedAt).WithNote(h.CreatedBy) }},
-		{Title: web.T(v, "Invoice"), Cell: func(h row) web.Cell {
+		{Title: web.T(v, "Item"), Cell: func(h row) web.Cell {
 			if h.Invoice == "" {
 				return web.Text(web.T(v, "The whole account"))
 			}
@@ -150,7 +157,7 @@ func (v *view) stepColumns() []web.Column[collections.TakenStep] {
 	return []web.Column[row]{
 		{Title: web.T(v, "Date"), Cell: func(s row) web.Cell { return web.TimeCell(v, s.At) }},
 		{Title: web.T(v, "Step"), Cell: func(s row) web.Cell { return web.Text(actionName(v, s.Action)).WithNote(s.Agency) }},
-		{Title: web.T(v, "Invoice"), Cell: func(s row) web.Cell { return invoiceCell(s.Invoice, s.Number) }},
+		{Title: web.T(v, "Item"), Cell: func(s row) web.Cell { return invoiceCell(s.Invoice, s.Number) }},
 		{Title: web.T(v, "Amount"), Numeric: true, Cell: func(s row) web.Cell { return v.money(s.Amount) }},
 	}
 }
@@ -178,7 +185,7 @@ func disputePage(v *view) error {
 			v.Submit(web.Path("/v1/invoices", i.ID, "disputes"), collections.DisputeRequest{Amount: f.Decimal("amount"), Reason: f.Get("reason"), Until: f.Get("until")}, nil) {
 			return v.Redirect(back, web.T(v, "The dispute was recorded."))
 		}
-		title := web.T(v, "Dispute of invoice {number}", i.Number)
+		title := web.T(v, "Dispute of {number}", i.Number)
 		return v.Render(title, subHeader(title, frame.Title(v, v.customer), back), holdForm(f,
 			web.T(v, "The disputed amount is not collected. Steps continue for the rest, except termination, hand-over and write-off."),
 			v.account.Currency, web.T(v, "Record a dispute"), back))

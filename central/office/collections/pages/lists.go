@@ -27,7 +27,7 @@ func debtorsPage(r *console.Request) error {
 		return err
 	}
 	list := console.List[row]{
-		Title: web.T(r, "Debtors"), Path: "/v1/collections/debtors", Header: top(r), Personal: true, Empty: web.T(r, "No invoice is overdue."),
+		Title: web.T(r, "Debtors"), Path: "/v1/collections/debtors", Header: top(r), Personal: true, Empty: web.T(r, "Nothing is overdue."),
 		Filters: []web.Field{
 			class, {Name: "stage", Label: web.T(r, "Stage"), Options: actionOptions(r, web.T(r, "All"))},
 			{Name: "state", Label: web.T(r, "State"), Options: []web.Option{
@@ -96,7 +96,7 @@ func handoversPage(r *console.Request) error {
 		},
 		Columns: []web.Column[row]{
 			{Title: web.T(r, "Customer"), Cell: func(h row) web.Cell { return customerCell(h.CollectionAccount) }},
-			{Title: web.T(r, "Invoice"), Cell: func(h row) web.Cell { return invoiceCell(h.Invoice, h.InvoiceNumber) }},
+			{Title: web.T(r, "Item"), Cell: func(h row) web.Cell { return invoiceCell(h.Invoice, h.InvoiceNumber) }},
 			{Title: web.T(r, "Due date"), Cell: func(h row) web.Cell { return dayCell(r, h.Due) }},
 			{Title: web.T(r, "Agency"), Cell: func(h row) web.Cell { return web.Text(h.Agency).WithNote(web.Date(r, h.At)) }},
 			{Title: web.T(r, "Handed over"), Numeric: true, Cell: func(h row) web.Cell { return moneyCell(r, h.Amount, h.Currency) }},

@@ -125,12 +125,17 @@ func debitPage(r *console.Request, d *detail) error {
 }
 
 func writeOffPage(r *console.Request, d *detail) error {
+	hint, text := web.T(r, "For debt that will not be paid. If the invoice is wrong, issue a credit note."),
+		web.Mark("The customer no longer owes {amount}. It is booked as bad debt, and its tax stays payable.")
+	if !d.Kind.IsDocument() {
+		hint, text = "", web.Mark("The customer no longer owes {amount}. It is booked as bad debt.")
+	}
 	return correction{
 		heading: web.T(r, "Write off"), route: "write-off", initial: d.Open, most: d.Open, done: web.T(r, "The amount was written off."),
-		amountHint: web.T(r, "For debt that will not be paid. If the invoice is wrong, issue a credit note."),
+		amountHint: hint,
 		body:       func(amount string) any { return invoices.InvoiceWriteOff{Reason: r.Form.Get("reason"), Amount: amount} },
 		effect: func(amount string, _ any) (templ.Component, bool) {
-			return irreversible(r, web.T(r, "The customer no longer owes {amount}. It is booked as bad debt, and its tax stays payable.", web.Money(r, amount, d.Currency))), true
+			return irreversible(r, web.T(r, text, web.Money(r, amount, d.Currency))), true
 		},
 	}.serve(r, d)
 }

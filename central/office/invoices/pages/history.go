@@ -12,6 +12,13 @@ import (
 // invoiceText describes an event of an invoice or note, or returns "" for a kind that it does not know.
 func invoiceText(ctx context.Context, e *care.HistoryEntry) string {
 	number, sum := web.LTR(ctx, e.InvoiceNumber), web.Money(ctx, e.Amount, e.Currency)
+	if kind := invoices.Kind(e.InvoiceKind); !kind.IsDocument() {
+		state := invoices.Overdue
+		if events.Kind(e.Kind) == invoices.EventWrittenOff { // an item has no other event
+			state = invoices.WrittenOff
+		}
+		return web.Join(ctx, kindName(ctx, kind)+" "+number, stateTag(ctx, state).Text, sum)
+	}
 	switch events.Kind(e.Kind) {
 	case invoices.EventPaid:
 		return web.T(ctx, "Invoice {number} paid", number)

@@ -24,6 +24,9 @@ func invoicePage(r *console.Request, d *detail) error {
 			web.Action{Label: web.T(r, "Billing run"), Href: web.Path("/console/billing/runs", d.Run), Hide: d.Run == "" || !r.CanOpen("/console/billing/runs/{id}")})
 	}
 	main, side := lineCards(r, d), []templ.Component{inside(web.Card(web.T(r, "Details")), facts(r, d))}
+	if !d.Kind.IsDocument() {
+		main, side, notice = side, nil, itemNotice(r, d)
+	}
 	if len(d.Taxes) > 0 {
 		main = append(main, inside(web.Card(web.T(r, "Tax")), taxTable(r, d)))
 	}
@@ -48,11 +51,15 @@ func header(r *console.Request, d *detail) templ.Component {
 	form := func(label, name string, has bool) web.Action {
 		return web.Action{Label: label, Href: web.Path(listPath, d.ID, name), Hide: !has || d.Total == "" || !r.CanOpen(listPath+"/{id}/"+name)}
 	}
-	open, personal := nonZero(d.Open), r.Can(access.PersonalRead)
-	writeOff := form(web.T(r, "Write off"), "write-off", open)
+	open, personal := nonZero(d.Open), r.Can(access.PersonalRead) && d.Kind.IsDocument()
+	back := web.Action{Label: web.T(r, "Invoices"), Href: listPath}
+	if !d.Kind.IsDocument() && r.Can(access.CustomersRead) { // the list of invoices does not have it
+		back = web.Action{Label: web.T(r, "Customer"), Href: frame.Link(d.Customer, "")}
+	}
+	writeOff := form(web.T(r, "Write off"), "write-off", open && d.Kind != invoices.KindDeposit)
 	writeOff.Danger = true
 	return web.Header(web.Head{
-		Title: title(r, &d.InvoiceSummary), Tags: []web.Cell{stateTag(r, d.State)}, Back: web.Action{Label: web.T(r, "Invoices"), Href: listPath},
+		Title: title(r, &d.InvoiceSummary), Tags: []web.Cell{stateTag(r, d.State)}, Back: back,
 		Details: []string{d.CustomerName, period(r, d.PeriodFrom, d.PeriodTo)},
 		Actions: []web.Action{
 			{Label: web.T(r, "Take payment"), Href: frame.Link(d.Customer, "pay", "account", d.Account, "amount", d.Open, "reference", d.Number), Primary: true,
@@ -64,7 +71,8 @@ func header(r *console.Request, d *detail) templ.Component {
 			form(web.T(r, "Printable page"), "html", personal),
 			form(web.T(r, "E-invoice (UBL)"), "ubl", personal && d.State != invoices.Draft && d.Kind != invoices.KindProForma),
 			form(web.T(r, "Itemised usage (CSV)"), "usage", personal && d.Kind == invoices.KindInvoice),
-			form(web.T(r, "Issue debit note"), "debit", payable(&d.InvoiceSummary)), form(web.T(r, "Assign a payment"), "assign", open), writeOff,
+			form(web.T(r, "Issue debit note"), "debit", payable(&d.InvoiceSummary) && d.Kind.IsDocument()),
+			form(web.T(r, "Assign a payment"), "assign", open || d.WrittenOff != ""), writeOff,
 		},
 	})
 }
@@ -77,7 +85,9 @@ func tiles(r *console.Request, d *detail) templ.Component {
 		return web.Tile{Label: label, Value: web.Money(r, amount, d.Currency), Hide: amount == ""}
 	}
 	total, open := tile(web.T(r, "Total"), d.Total), tile(web.T(r, "To pay"), d.Open)
-	total.Note, open.Hide = web.T(r, "including tax of {amount}", web.Money(r, d.Tax, d.Currency)), !payable(&d.InvoiceSummary)
+	if open.Hide = !payable(&d.InvoiceSummary); d.Kind.IsDocument() {
+		total.Note = web.T(r, "including tax of {amount}", web.Money(r, d.Tax, d.Currency))
+	}
 	if nonZero(d.Open) {
 		open.Note = web.T(r, "due {date}", web.Day(r, d.DueDate))
 	}
@@ -90,13 +100,14 @@ func tiles(r *console.Request, d *detail) templ.Component {
 func facts(r *console.Request, d *detail) templ.Component {
 	return web.Facts(
 		web.Fact{Label: web.T(r, "Customer"), Value: customerCell(r, &d.InvoiceSummary)},
-		web.Fact{Label: web.T(r, "Issued to"), Value: web.Text(d.BuyerName), Hide: d.BuyerName == d.CustomerName},
+		web.Fact{Label: web.T(r, "Issued to"), Value: web.Text(d.BuyerName), Hide: d.BuyerName == d.CustomerName || !d.Kind.IsDocument()},
 		web.Fact{Label: web.T(r, "Account"), Value: web.ID(cmp.Or(d.AccountNumber, d.Account))},
 		web.Fact{Label: web.T(r, "Date"), Value: dayCell(r, d.Date)},
 		web.Fact{Label: web.T(r, "Due date"), Value: dayCell(r, d.DueDate), Hide: d.Kind == invoices.KindCreditNote},
-		web.Fact{Label: web.T(r, "Legal entity"), Value: web.Text(d.SellerName)},
+		web.Fact{Label: web.T(r, "Legal entity"), Value: web.Text(d.SellerName), Hide: !d.Kind.IsDocument()},
 		web.Fact{Label: web.T(r, "Refers to"), Value: web.Cell{Text: d.CorrectsNumber, Href: web.Path(listPath, d.Corrects), Code: true}, Hide: d.Corrects == ""},
-		web.Fact{Label: web.T(r, "Reason"), Value: web.Text(d.Reason), Hide: d.Reason == ""})
+		web.Fact{Label: web.T(r, "Reason"), Value: web.Text(d.Reason), Hide: d.Reason == "" || !d.Kind.IsDocument()},
+		web.Fact{Label: web.T(r, "Old invoice"), Value: web.ID(d.Reason), Hide: d.Reason == "" || d.Kind != invoices.KindOpeningDebt})
 }
 
 func accountSummary(ctx context.Context, d *detail) templ.Component {
@@ -191,7 +202,7 @@ func taxTable(ctx context.Context, d *detail) templ.Component {
 func allocationTable(ctx context.Context, d *detail) templ.Component {
 	type row = invoices.InvoiceAllocation
 	names := map[string]string{"payment": web.Mark("Payment"), "credit": web.Mark("Credit note"), "write_off": web.Mark("Write-off"),
-		"other": web.Mark("Bonuses or cash taken in a region")}
+		"other": web.Mark("Bonuses, cash taken in a region, or a returned deposit")}
 	return web.Table([]web.Column[row]{
 		{Title: web.T(ctx, "Date"), Cell: func(a row) web.Cell { return web.TimeCell(ctx, a.At) }},
 		{Title: web.T(ctx, "Kind"), Cell: func(a row) web.Cell {

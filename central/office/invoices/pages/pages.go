@@ -32,6 +32,7 @@ func Register(c *console.Console) {
 	p.Get(listPath, access.InvoicesRead, listPage)
 	p.Get("/console/customers/{id}/invoices", access.InvoicesRead, customerTab)
 	console.Extend(p, frame.Tab{Label: web.Mark("Invoices"), Page: "invoices", Order: 30})
+	console.Extend(p, frame.Card(owedCard))
 	p.Get(listPath+"/{id}", access.InvoicesRead, onInvoice(invoicePage))
 	p.Get(listPath+"/{id}/lines/{line}", access.InvoicesRead, onInvoice(chargesPage))
 	p.Form(listPath+"/{id}/credit", access.InvoicesCorrect, onInvoice(creditPage))
@@ -71,6 +72,8 @@ func kindName(ctx context.Context, kind invoices.Kind) string {
 	return web.T(ctx, map[invoices.Kind]string{
 		invoices.KindInvoice: web.Mark("Invoice"), invoices.KindCreditNote: web.Mark("Credit note"),
 		invoices.KindDebitNote: web.Mark("Debit note"), invoices.KindProForma: web.Mark("Pro-forma"),
+		invoices.KindChargeback: web.Mark("Reversed payment"), invoices.KindOpeningDebt: web.Mark("Debt brought forward"),
+		invoices.KindDeposit: web.Mark("Equipment deposit"), invoices.KindOtherDebt: web.Mark("Other debt"),
 	}[kind])
 }
 
@@ -115,7 +118,7 @@ func period(ctx context.Context, from, to string) string {
 
 // payable reports whether a document is one that the customer must pay.
 func payable(s *summary) bool {
-	return s.State != invoices.Draft && (s.Kind == invoices.KindInvoice || s.Kind == invoices.KindDebitNote)
+	return s.State != invoices.Draft && s.Kind != invoices.KindCreditNote && s.Kind != invoices.KindProForma
 }
 
 // nonZero reports whether an amount is present and is not zero.

@@ -69,13 +69,14 @@ type MonthCharges struct {
 // Expense is a charge, payment or credit.
 type Expense struct {
 	At      time.Time `json:"at"`
-	Kind    string    `enum:"payment,payment_reversed,fee,usage,refund,one_off,transfer_in,transfer_out,bonus,bonus_ended,correction,late_fee,tax,credit,payout,deposit,deposit_returned,company,brought_forward,adjustment" json:"kind"`
+	Kind    string    `enum:"payment,payment_reversed,fee,usage,refund,one_off,transfer_in,transfer_out,bonus,bonus_ended,correction,late_fee,tax,credit,payout,deposit,deposit_returned,company,brought_forward,adjustment,refund_reduced,write_off_reversed" json:"kind"`
 	Plan    string    `json:"plan,omitempty"`
 	Fee     string    `doc:"The name of a fee." json:"fee,omitempty"`
 	Login   string    `json:"login,omitempty"`
 	Bytes   uint64    `json:"bytes,omitempty"`
 	Amount  string    `doc:"Negative for a charge." json:"amount"`
 	Shown   string    `doc:"The amount in whole minor units, as pages show it: the change of the rounded balance." json:"shown"`
+	Reduced string    `doc:"The part of a refund that a credit note had already given back. It is not in the amount." json:"reduced,omitempty"`
 	Entry   string    `doc:"For GET /my/api/why. A sum has none: ask for its day." json:"entry,omitempty"`
 	Payment string    `doc:"The id of a payment that has a receipt." json:"payment,omitempty"`
 }
@@ -103,11 +104,12 @@ func (s *service) expenses(ctx context.Context, c *portal.Call, in expensesReque
 	if err := c.Get(ctx, web.URL(web.Path("/v1/accounts", in.Account, "activity"), query...), &a); err != nil {
 		return Expenses{}, withoutDetails(err)
 	}
-	slices.Reverse(a.Rows)
-	page, err := pageOf(a.Rows, in.Page)
+	items := netRefunds(db.Column(a.Rows, expenseOf), money.Currency(a.Currency))
+	slices.Reverse(items)
+	page, err := pageOf(items, in.Page)
 	out := Expenses{Currency: money.Currency(a.Currency), Opening: a.Opening, Closing: a.Closing,
-		Items: db.Column(page.Items, expenseOf), Next: page.Next}
-	exact, shown := s.sumExpenses(a.Rows, func(e Expense) string { return e.Amount }), s.sumExpenses(a.Rows, func(e Expense) string { return e.Shown })
+		Items: page.Items, Next: page.Next}
+	exact, shown := s.sumExpenses(items, func(e Expense) string { return e.Amount }), s.sumExpenses(items, func(e Expense) string { return e.Shown })
 	out.Credits, out.Charges, out.Other = exact.credits.String(), exact.charges.String(), unlessZero(exact.other)
 	out.Shown = ShownExpenses{Credits: shown.credits.String(), Charges: shown.charges.String(), Other: unlessZero(shown.other)}
 	for _, month := range slices.Backward(slices.Sorted(maps.Keys(exact.byMonth))) {
@@ -116,18 +118,40 @@ func (s *service) expenses(ctx context.Context, c *portal.Call, in expensesReque
 	return out, err
 }
 
+// netRefunds takes what was debited again off the refunds before it, newest first. The items are oldest first. A debit
+// whose refund is in an earlier period stays an item.
+func netRefunds(items []Expense, currency money.Currency) []Expense {
+	for i := range items {
+		debit := &items[i]
+		for k := i - 1; k >= 0 && debit.Kind == "refund_reduced" && amountOf(debit.Amount) < 0; k-- {
+			refund := &items[k]
+			part, shown := min(amountOf(refund.Amount), -amountOf(debit.Amount)), amountOf(refund.Shown)
+			if part <= 0 || refund.Kind != "refund" && refund.Kind != "correction" {
+				continue
+			}
+			if part == -amountOf(debit.Amount) { // the shown amounts must still add up
+				shown = -amountOf(debit.Shown)
+			}
+			refund.Amount, refund.Shown = (amountOf(refund.Amount) - part).String(), currency.Show(amountOf(refund.Shown)-shown)
+			debit.Amount, debit.Shown = (amountOf(debit.Amount) + part).String(), currency.Show(amountOf(debit.Shown)+shown)
+			refund.Reduced = (amountOf(refund.Reduced) + part).String()
+		}
+	}
+	return slices.DeleteFunc(items, func(e Expense) bool { return e.Kind == "refund_reduced" && amountOf(e.Amount) == 0 })
+}
+
 type expenseSums struct {
 	credits, charges, other money.Amount
 	byMonth                 map[string]money.Amount // of charges
 }
 
-func (s *service) sumExpenses(rows []care.ActivityRow, figure func(Expense) string) expenseSums {
+func (s *service) sumExpenses(items []Expense, figure func(Expense) string) expenseSums {
 	sums := expenseSums{byMonth: map[string]money.Amount{}}
-	for i := range rows {
-		e := expenseOf(rows[i])
+	for i := range items {
+		e := items[i]
 		var spent money.Amount
 		switch amount := amountOf(figure(e)); e.Kind {
-		case "fee", "usage", "one_off", "late_fee", "tax", "refund", "correction", "credit":
+		case "fee", "usage", "one_off", "late_fee", "tax", "refund", "correction", "credit", "refund_reduced", "write_off_reversed":
 			spent = -amount
 		case "payment", "transfer_in":
 			sums.credits += amount
@@ -173,6 +197,7 @@ func kindOf(kind string) string {
 		"order_debit": "one_off", "manual_charge": "one_off", "debit_note": "one_off", "transfer": "transfer_out", "deposit_held": "deposit", "deposit_released": "deposit_returned",
 		"bonus": "bonus", "given": "bonus", "bonus_back": "bonus_ended", "expired": "bonus_ended", "late_fee": "late_fee", "invoice_tax": "tax",
 		"manual_credit": "credit", "credit_note": "credit", "write_off": "credit", "payout": "payout", "paid_for_account": "company", "paid_by_account": "company",
+		"refund_reduced": "refund_reduced", "write_off_reversed": "write_off_reversed",
 		"opening_balance": "brought_forward", "opening_debt": "brought_forward", "migration_credit": "brought_forward", "migration_debit": "brought_forward",
 	}[kind], "adjustment")
 }

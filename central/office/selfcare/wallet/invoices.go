@@ -9,6 +9,7 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/fault"
 	"meridian/central/office/customers/normal"
 	"meridian/central/office/db"
 	"meridian/central/office/invoices"
@@ -79,7 +80,7 @@ func (s *service) listBills(ctx context.Context, tx store.Tx, c *portal.Call, in
 		FROM invoices AS i WHERE i.id IN (
 			WITH RECURSIVE units (id) AS (SELECT $1::TEXT UNION SELECT p.customer FROM customer_profiles AS p JOIN units ON p.parent = units.id WHERE p.parent <> '')
 			SELECT s.invoice FROM units JOIN accounts AS a ON a.customer = units.id JOIN invoice_shares AS s ON s.account = a.id)
-			AND i.customer = ANY($2::TEXT[]) AND i.number <> '' AND (i.created_at, i.id) < ($3::TIMESTAMPTZ, $4::TEXT)
+			AND i.customer = ANY($2::TEXT[]) AND i.number <> '' AND i.`+invoices.DocumentSQL+` AND (i.created_at, i.id) < ($3::TIMESTAMPTZ, $4::TEXT)
 		ORDER BY i.created_at DESC, i.id DESC LIMIT $5`, c.Customer, c.Units, before, id, in.Limit+1)
 	page := api.ListOf(rows, in.Limit, func(r row) string { return db.Cursor(r.CreatedAt, r.ID) })
 	return api.List[Bill]{Next: page.Next, Items: db.Column(page.Items, func(r row) Bill { return s.billOf(c, &r.Invoice, r.Name) })}, err
@@ -93,7 +94,11 @@ func (s *service) loadInvoice(ctx context.Context, tx store.Tx, c *portal.Call, 
 	if err := agentNeeds(c, access.InvoicesRead); err != nil {
 		return nil, err
 	}
-	return s.invoices.LoadFor(ctx, tx, c.User, id)
+	v, err := s.invoices.LoadFor(ctx, tx, c.User, id)
+	if err == nil && !v.Kind.IsDocument() {
+		return nil, fault.New(fault.NotFound, "invoice", "", portal.NotYours, "")
+	}
+	return v, err
 }
 
 func (s *service) getBill(ctx context.Context, tx store.Tx, c *portal.Call, in byInvoice) (Bill, error) {

@@ -62,6 +62,9 @@ func (v visit) expenseItem(e Expense) portal.Item {
 	if item.Title, _ = kindWords(v, e.Kind); e.Bytes > 0 {
 		item.Title = web.Join(v, item.Title, web.Bytes(v, e.Bytes))
 	}
+	if e.Reduced != "" {
+		item.Note = web.Join(v, item.Note, web.T(v, "{amount} was credited earlier", v.sum(e.Reduced)))
+	}
 	if amountOf(e.Amount) > 0 {
 		item.Value = web.LTR(v, "+"+web.Plain(item.Value))
 	}
@@ -100,9 +103,11 @@ func sessionsPage(v visit) error {
 	})), web.Pager(page.Next, false), smallPrint(web.T(v, "A session that is still open may be missing or incomplete.")))
 }
 
-func (b *Bill) kindName(ctx context.Context) string {
+func kindName(ctx context.Context, kind invoices.Kind) string {
 	return web.T(ctx, map[invoices.Kind]string{invoices.KindInvoice: web.Mark("Invoice"), invoices.KindCreditNote: web.Mark("Credit note"),
-		invoices.KindDebitNote: web.Mark("Debit note"), invoices.KindProForma: web.Mark("Pro-forma invoice")}[b.Kind])
+		invoices.KindDebitNote: web.Mark("Debit note"), invoices.KindProForma: web.Mark("Pro-forma invoice"),
+		invoices.KindChargeback: web.Mark("Reversed payment"), invoices.KindOpeningDebt: web.Mark("Debt brought forward"),
+		invoices.KindDeposit: web.Mark("Equipment deposit"), invoices.KindOtherDebt: web.Mark("Other debt")}[kind])
 }
 
 func (b *Bill) tag(ctx context.Context) web.Cell {
@@ -117,7 +122,7 @@ func billsPage(r *portal.Request) error {
 	}
 	title := web.T(r, "Invoices")
 	return r.Render(title, web.Header(web.Head{Title: title}), list("", web.T(r, "You have no invoices yet."), db.Column(page.Items, func(b Bill) portal.Item {
-		return portal.Item{Title: b.Number, Note: web.Join(r, b.kindName(r), web.Day(r, b.Date), b.Branch), Value: sum(r, b.Total, b.Currency), Tag: b.tag(r), Href: web.Path(invoicesPath, b.ID)}
+		return portal.Item{Title: b.Number, Note: web.Join(r, kindName(r, b.Kind), web.Day(r, b.Date), b.Branch), Value: sum(r, b.Total, b.Currency), Tag: b.tag(r), Href: web.Path(invoicesPath, b.ID)}
 	})), web.Pager(page.Next, false))
 }
 
@@ -126,7 +131,7 @@ func billPage(r *portal.Request) error {
 	if err := r.Get(web.Path(invoicesRoute, r.Param("invoice")), &b); err != nil {
 		return err
 	}
-	head := web.Head{Title: b.Number, Details: []string{b.kindName(r), web.Day(r, b.Date), b.Branch}, Tags: []web.Cell{b.tag(r)}, Back: web.Action{Label: web.T(r, "Invoices"), Href: invoicesPath}}
+	head := web.Head{Title: b.Number, Details: []string{kindName(r, b.Kind), web.Day(r, b.Date), b.Branch}, Tags: []web.Cell{b.tag(r)}, Back: web.Action{Label: web.T(r, "Invoices"), Href: invoicesPath}}
 	return r.Render(b.Number, web.Header(head), card("", figure(web.T(r, "Total"), sum(r, b.Total, b.Currency)),
 		when(b.Tax != "" || b.Open != "", web.Facts(
 			web.Fact{Label: web.T(r, "Tax included"), Value: web.Text(sum(r, b.Tax, b.Currency)), Hide: b.Tax == ""},

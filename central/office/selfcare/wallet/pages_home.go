@@ -11,6 +11,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/office/care/frame"
 	"meridian/central/office/db"
+	"meridian/central/office/invoices"
 	"meridian/central/office/portal"
 	"meridian/internal/money"
 	"meridian/internal/tariff"
@@ -83,7 +84,7 @@ func standingCards(r *portal.Request, accounts ...Standing) templ.Component {
 		parts = append(parts, top, buttons(
 			web.Action{Label: web.T(r, "Top up"), Href: a.link(payPath), Primary: true},
 			web.Action{Label: web.T(r, "Expenses"), Href: a.link(expensesPath), Hide: !r.On(portal.Expenses)},
-			web.Action{Label: web.T(r, "Invoices"), Href: invoicesPath, Hide: !r.On(portal.Invoices)}), moneyNotices(r, a))
+			web.Action{Label: web.T(r, "Invoices"), Href: invoicesPath, Hide: !r.On(portal.Invoices)}), moneyNotices(r, a), owedList(r, a))
 		for k := range a.Services {
 			if parts = append(parts, serviceCard(&a.Services[k], a.Currency)); a.Services[k].State == "starting" {
 				container = web.Live("standing", 10*time.Second)
@@ -111,8 +112,22 @@ func (a *Standing) outlook(ctx context.Context) string {
 func moneyNotices(ctx context.Context, a *Standing) templ.Component {
 	return web.Group(
 		when(!a.AsOf.IsZero(), web.Notice(web.Neutral, "", web.T(ctx, "Usage was last updated {ago}. Newer charges will appear later.", web.Ago(ctx, a.AsOf)))),
-		when(a.Invoiced != "", web.Notice(web.Warn, "", web.T(ctx, "Unpaid invoices: {amount}. The first due date is {date}.", sum(ctx, a.Invoiced, a.Currency), web.Day(ctx, a.DueDate)))),
 		when(a.Promised != "", promiseNotice(ctx, sum(ctx, a.Promised, a.Currency), a.PromisedUntil)))
+}
+
+// owedList links a document to its page, and any other open item to its payment.
+func owedList(r *portal.Request, a *Standing) templ.Component {
+	return when(len(a.OpenItems) > 0, list(web.T(r, "You owe {amount}", sum(r, a.Invoiced, a.Currency)), "", db.Column(a.OpenItems, func(x invoices.OpenItem) portal.Item {
+		item := portal.Item{Title: kindName(r, x.Kind), Note: web.Join(r, x.Number, web.T(r, "due {date}", web.Day(r, x.DueDate))),
+			Value: sum(r, x.Open, a.Currency), Href: a.link(payPath, "invoice", x.ID)}
+		if x.Kind.IsDocument() && r.On(portal.Invoices) {
+			item.Href = web.Path(invoicesPath, x.ID)
+		}
+		if x.Overdue {
+			item.Tag = web.Tag(web.Bad, web.T(r, "Overdue"))
+		}
+		return item
+	})))
 }
 
 func promiseNotice(ctx context.Context, amount string, until time.Time) templ.Component {
@@ -177,7 +192,7 @@ func remedy(r *portal.Request, a *Standing, x *ServiceStanding) (string, []web.A
 	case "over_limit":
 		return web.T(r, "You have reached your credit limit."), pay
 	case "debt":
-		return web.T(r, "An invoice is overdue."), pay[:1] // a promise pays no invoice
+		return web.T(r, "A payment is overdue."), pay[:1] // a promise pays no invoice
 	case "payment_on_its_way":
 		return web.T(r, "We have your payment. The service starts as soon as it reaches our network."), nil
 	case "barred":

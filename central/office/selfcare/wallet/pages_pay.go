@@ -4,12 +4,14 @@ import (
 	"cmp"
 	"context"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/a-h/templ"
 
 	"meridian/central/office/db"
+	"meridian/central/office/invoices"
 	"meridian/central/office/portal"
 	"meridian/internal/money"
 	"meridian/internal/web"
@@ -56,14 +58,12 @@ func payPage(v visit) error {
 	if err := cmp.Or(v.Get(v.route(), &a), v.Get(v.route("ways-to-pay"), &ways)); err != nil {
 		return err
 	}
-	var bill Bill
-	if id := v.Query("invoice"); id != "" {
-		if err := v.Get(web.Path(invoicesRoute, id), &bill); err != nil {
-			return err
-		}
+	item := invoices.OpenItem{Kind: invoices.KindInvoice}
+	if i := slices.IndexFunc(a.OpenItems, func(x invoices.OpenItem) bool { return x.ID == v.Query("invoice") }); i >= 0 {
+		item = a.OpenItems[i]
 	}
 	if !v.Submitted() {
-		v.Form.Set("amount", cmp.Or(bill.Open, v.Query("amount"), a.ToPay, a.nextFees()))
+		v.Form.Set("amount", cmp.Or(item.Open, v.Query("amount"), a.ToPay, a.nextFees()))
 	}
 	var others []portal.Item
 	offer := func(on bool, path, title, note string) {
@@ -75,9 +75,9 @@ func payPage(v visit) error {
 	offer(ways.Autopay == nil && ways.MayAutopay, autopayPath, web.T(v, "Automatic payment"), web.T(v, "Save a card, and let it pay for you."))
 	offer(ways.Autopay != nil, autopayPath, web.T(v, "Automatic payment"), web.T(v, "Automatic payment is on."))
 	offer(a.MayPromise != "", promisePath, web.T(v, "Promised payment"), web.T(v, "Use the service now, and pay in a few days."))
-	due := cmp.Or(bill.Open, a.ToPay)
+	due := cmp.Or(item.Open, a.ToPay)
 	return v.show(ways.declined(v),
-		card("", web.Facts(fact(web.T(v, "Balance"), v.sum(a.Balance)), fact(web.T(v, "Invoice"), bill.Number),
+		card("", web.Facts(fact(web.T(v, "Balance"), v.sum(a.Balance)), fact(kindName(v, item.Kind), item.Number),
 			web.Fact{Label: web.T(v, "To pay"), Value: web.Text(v.sum(due)), Hide: due == ""}),
 			when(ways.Card || v.Form.Failed(), v.cardForm(v.amountField("amount", web.T(v, "Amount"), "")))),
 		list("", "", others),

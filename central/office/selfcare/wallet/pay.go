@@ -50,7 +50,7 @@ func (s *service) waysToPay(ctx context.Context, tx store.Tx, c *portal.Call, in
 type cardPaymentRequest struct {
 	Account    string `json:"-" own:"account" path:"account"`
 	Amount     string `example:"5.00" json:"amount" maxLength:"30"`
-	Invoice    string `doc:"The unpaid invoice to settle first." json:"invoice,omitempty" own:"invoice,optional"`
+	Invoice    string `doc:"The id of the open item to settle first." json:"invoice,omitempty" own:"invoice,optional"`
 	Autopay    bool   `doc:"Save the card, and pay invoices with it when they are due." json:"autopay,omitempty"`
 	TopUpBelow string `doc:"With autopay: pay the amount again whenever a prepaid balance is less than this." json:"top_up_below,omitempty" maxLength:"30"`
 }

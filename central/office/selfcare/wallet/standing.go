@@ -3,11 +3,14 @@ package wallet
 import (
 	"cmp"
 	"context"
+	"slices"
 	"time"
 
+	"meridian/central/access"
 	"meridian/central/office/care/status"
 	"meridian/central/office/db"
 	"meridian/central/office/internal/readtx"
+	"meridian/central/office/invoices"
 	"meridian/central/office/portal"
 	"meridian/central/store"
 	"meridian/internal/feed"
@@ -24,17 +27,19 @@ type Standing struct {
 	OwnAccount
 	Balance       string            `doc:"Negative for a debt. It includes no credit." json:"balance"`
 	AsOf          time.Time         `doc:"The time of the figures, if the network could not be asked just now." json:"as_of,omitzero"`
-	ToPay         string            `doc:"The payment that starts the listed unpaid services, or else clears the unpaid invoices or a prepaid debt." json:"to_pay,omitempty"`
+	ToPay         string            `doc:"The payment that starts the listed unpaid services, or else clears the open items or a prepaid debt." json:"to_pay,omitempty"`
 	DaysLeft      *int              `doc:"Until the first fee that a prepaid balance does not cover, at most 365. Usage is not counted." json:"days_left,omitempty"`
 	CreditLimit   string            `json:"credit_limit,omitempty"`
 	Available     string            `doc:"What can still be spent, with credit." json:"available"`
 	Promised      string            `doc:"A running promised payment." json:"promised,omitempty"`
 	PromisedUntil time.Time         `json:"promised_until,omitzero"`
 	MayPromise    string            `doc:"The largest promised payment that can be taken now." json:"may_promise,omitempty"`
-	Invoiced      string            `doc:"What is unpaid of issued invoices." json:"invoiced,omitempty"`
+	Invoiced      string            `doc:"The sum of the open items." json:"invoiced,omitempty"`
 	DueDate       string            `doc:"Of the oldest of those." format:"date" json:"due_date,omitempty"`
 	Services      []ServiceStanding `doc:"Up to ten, the stopped ones first." json:"services" nullable:"false"`
 	Next          string            `doc:"The value of after for more services." json:"next,omitempty"`
+
+	OpenItems []invoices.OpenItem `doc:"What is owed, in the order in which a payment settles it." json:"open_items,omitempty"`
 }
 
 // ServiceStanding says whether a service works, and why not.
@@ -112,12 +117,18 @@ func (s *service) recordedStanding(ctx context.Context, tx store.Tx, c *portal.C
 	if out.Promised, out.PromisedUntil = terms.Running, terms.RunningUntil; c.On(portal.PromisedPayments) {
 		out.MayPromise = terms.Most
 	}
-	unpaid, err := db.Row[struct {
-		Total money.Amount
-		Due   string
-	}](ctx, tx, "sum unpaid invoices", `SELECT coalesce(sum(open), 0)::INT8 AS total, coalesce(min(due_date)::TEXT, '') AS due
-		FROM invoices WHERE account = $1 AND open > 0 AND number <> '' AND customer = ANY($2::TEXT[])`, account, c.Units)
-	out.Invoiced, out.DueDate = unlessZero(unpaid.Total), unpaid.Due
+	open, err := s.invoices.OpenItems(ctx, tx, account)
+	var owed money.Amount
+	for i := range open.Items {
+		// A branch does not see the invoice that its company gets for all branches.
+		if item := &open.Items[i]; item.Account == account && slices.Contains(c.Units, item.Customer) {
+			owed, out.DueDate = owed+amountOf(item.Open), min(cmp.Or(out.DueDate, item.DueDate), item.DueDate)
+			out.OpenItems = append(out.OpenItems, *item)
+		}
+	}
+	if out.Invoiced = unlessZero(owed); agentNeeds(c, access.InvoicesRead) != nil {
+		out.OpenItems = nil
+	}
 	return out, err
 }
 

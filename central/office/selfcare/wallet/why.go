@@ -160,6 +160,9 @@ func kindWords(ctx context.Context, kind string) (name, meaning string) {
 		"company":          {web.Mark("Shared invoice"), web.Mark("One of your company's accounts paid another's part of an invoice.")},
 		"brought_forward":  {web.Mark("Balance brought forward"), web.Mark("This comes from your account in our previous billing system.")},
 		"adjustment":       {web.Mark("Adjustment"), web.Mark("We adjusted your balance. Support can tell you more.")},
+
+		"refund_reduced":     {web.Mark("Refund already credited"), web.Mark("A credit note had already given you this part of a refund.")},
+		"write_off_reversed": {web.Mark("Write-off reversed"), web.Mark("We had written off this debt, and it was then paid or refunded.")},
 	}[kind]
 	return web.T(ctx, words[0]), web.T(ctx, words[1])
 }

@@ -1,6 +1,7 @@
 package payments_test
 
 import (
+	"context"
 	"crypto/hmac"
 	"crypto/sha512"
 	"fmt"
@@ -15,6 +16,9 @@ import (
 	"meridian/central/api"
 	"meridian/central/office/gateways"
 	"meridian/central/office/officetest"
+	"meridian/central/payments"
+	"meridian/central/store"
+	"meridian/internal/money"
 )
 
 const succeeded = "payment_intent.succeeded"
@@ -247,8 +251,12 @@ func (f cardsWorld) automatic() {
 	f.stripe(succeeded, intent("pi_auto0", f.cards("auto").Links[0].ID, 3000, "eur"))
 	f.want("auto", "0.00")
 	f.stripe("refund.created", reversal("re_auto", "pi_auto0", 3000))
+	f.Tx(func(ctx context.Context, tx store.Tx) error { // the card pays no open item but an invoice
+		_, err := f.Env.Core.Payments.AdjustTx(ctx, tx, payments.Adjustment{Key: "router", Account: "auto", Kind: payments.DepositHeld, Amount: 5 * money.Micro, Reason: "router"})
+		return err
+	})
 	run(96 * time.Hour)
-	f.want("auto", "-30.00 30.00")
+	f.want("auto", "-35.00 5.00 30.00")
 	f.api.with(func() {
 		if len(f.api.charges) != 1 {
 			f.T.Errorf("the card was charged %d times", len(f.api.charges))

@@ -1,0 +1,24 @@
+package frame
+
+import (
+	"context"
+
+	"github.com/a-h/templ"
+
+	"meridian/central/office/care/status"
+	"meridian/central/office/console"
+	"meridian/internal/web"
+)
+
+// Card is a part of the customer's overview, above the services. A feature adds its own with console.Extend, and
+// translates with ctx. It returns nil if it has nothing to show.
+type Card func(ctx context.Context, r *console.Request, o *status.Overview) templ.Component
+
+// Cards renders the cards of other features.
+func Cards(r *console.Request, o *status.Overview) templ.Component {
+	var out []templ.Component
+	for _, e := range console.Extensions[Card](r) {
+		out = append(out, e.Part(e.Words(r), r, o))
+	}
+	return web.Group(out...)
+}

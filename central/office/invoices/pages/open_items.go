@@ -1,0 +1,103 @@
+package pages
+
+import (
+	"context"
+	"slices"
+
+	"github.com/a-h/templ"
+
+	"meridian/central/access"
+	"meridian/central/office/care/frame"
+	"meridian/central/office/care/status"
+	"meridian/central/office/console"
+	"meridian/central/office/invoices"
+	"meridian/internal/money"
+	"meridian/internal/web"
+)
+
+// owedRow is an open item of one of the customer's accounts.
+type owedRow struct {
+	invoices.OpenItem
+	of *status.Account
+}
+
+// owedCard lists the open items of the accounts whose balances the overview has, in the order in which payments settle them.
+func owedCard(ctx context.Context, r *console.Request, o *status.Overview) templ.Component {
+	if !r.Can(access.MoneyRead) {
+		return nil
+	}
+	accounts := slices.DeleteFunc(slices.Clone(o.Accounts), func(a status.Account) bool { return a.Balance == "" })
+	var rows []owedRow
+	for i := range accounts {
+		var open invoices.OpenItems
+		if err := r.Get(web.Path("/v1/accounts", accounts[i].ID, "open-items"), &open); err != nil {
+			return inside(web.Card(web.T(ctx, "Open items")), web.Notice(web.Warn, "", r.Explain(err)))
+		}
+		for k := range open.Items {
+			payer := open.Items[k].Account // its own list has the whole of a shared invoice
+			if payer == accounts[i].ID || !slices.ContainsFunc(accounts, func(a status.Account) bool { return a.ID == payer }) {
+				rows = append(rows, owedRow{open.Items[k], &accounts[i]})
+			}
+		}
+	}
+	if len(rows) == 0 {
+		return nil
+	}
+	var partial templ.Component
+	if len(accounts) < o.AccountCount {
+		partial = web.Notice(web.Neutral, "", web.T(ctx, "This list covers {some} of {all} accounts.", web.Number(ctx, len(accounts)), web.Number(ctx, o.AccountCount)))
+	}
+	return inside(web.Card(web.Join(ctx, web.T(ctx, "Open items"), owedSums(ctx, rows))), web.Table(owedColumns(ctx, r, o), rows, ""), partial)
+}
+
+// owedSums has one sum for each currency.
+func owedSums(ctx context.Context, rows []owedRow) string {
+	var currencies []string
+	sums := map[string]money.Amount{}
+	for i := range rows {
+		currency := rows[i].of.Currency
+		if _, seen := sums[currency]; !seen {
+			currencies = append(currencies, currency)
+		}
+		open, _ := money.Parse(rows[i].Open) // written by the route
+		sums[currency] += open
+	}
+	texts := make([]string, len(currencies))
+	for i, currency := range currencies {
+		texts[i] = web.Money(ctx, sums[currency].String(), currency)
+	}
+	return web.Join(ctx, texts...)
+}
+
+func owedColumns(ctx context.Context, r *console.Request, o *status.Overview) []web.Column[owedRow] {
+	return []web.Column[owedRow]{
+		{Title: web.T(ctx, "Number"), Cell: func(x owedRow) web.Cell {
+			c := web.ID(x.Number).WithNote(kindName(ctx, x.Kind))
+			if r.Can(access.InvoicesRead) {
+				c.Href = web.Path(listPath, x.ID)
+			}
+			return c
+		}},
+		{Title: web.T(ctx, "Account"), Hide: o.AccountCount < 2, Cell: func(x owedRow) web.Cell { return web.ID(x.of.Label()) }},
+		{Title: web.T(ctx, "Due date"), Cell: func(x owedRow) web.Cell {
+			if x.Overdue {
+				return stateTag(ctx, invoices.Overdue).WithNote(web.Day(ctx, x.DueDate))
+			}
+			return dayCell(ctx, x.DueDate)
+		}},
+		{Title: web.T(ctx, "To pay"), Numeric: true, Cell: func(x owedRow) web.Cell { return web.MoneyCell(ctx, x.Open, x.of.Currency) }},
+		{Hide: !r.Can(access.PaymentsTake), Cell: func(x owedRow) web.Cell {
+			return web.Link(web.T(ctx, "Pay this"), frame.Link(o.ID, "pay", "account", x.of.ID, "amount", x.Open, "reference", x.Number))
+		}},
+	}
+}
+
+// itemNotice says what an open item that is no document stands for.
+func itemNotice(ctx context.Context, d *detail) templ.Component {
+	return web.Notice(web.Info, web.T(ctx, "This is not an invoice."), web.T(ctx, map[invoices.Kind]string{
+		invoices.KindChargeback:  web.Mark("A payment was reversed after its money had left the account."),
+		invoices.KindOpeningDebt: web.Mark("The debt comes from the previous billing system."),
+		invoices.KindDeposit:     web.Mark("The deposit is for rented equipment. It cannot be written off: end the rental as returned or lost."),
+		invoices.KindOtherDebt:   web.Mark("Credit has left the account after it was used, for example by a transfer."),
+	}[d.Kind]))
+}
