@@ -169,6 +169,9 @@ func (w *reportsWorld) trade() {
 	w.invoice("eve", "2024-11-01", "2024-11-15", "8")
 	w.invoice("eve", "01-01", "01-15", "20")
 	w.invoice("eve", "02-01", "02-15", "21")
+	w.Await("bob's expiry is projected", func() bool {
+		return w.Number(`SELECT count(*) FROM daily_movements WHERE account = 'a-bob' AND kind = 'expiry'`) > 0
+	})
 	w.invoice("bob", "02-21", "03-07", "110") // his funds of 9.50 settle a part
 }
 
