@@ -56,14 +56,26 @@ type sum struct {
 	Billed   money.Amount // the printed lines for charges
 	AddedTax money.Amount // on those
 	Open     money.Amount
+
+	// The amounts of these are modelled in package moneytest.
+	Early     money.Amount // refunds and credits after the account's cut-off that have their notes
+	TakenBack money.Amount // of refunds
+	Reversed  money.Amount // of write-offs
+	Notes     int64        // for refunds; each is rounded to the nearest cent
 }
 
 func (w *world) sums() map[string]sum {
 	out := map[string]sum{}
-	for _, s := range rows[sum](w, `SELECT account, sum(billed)::INT8 AS billed, sum(added)::INT8 AS added_tax, sum(open)::INT8 AS open FROM (
-		SELECT l.account, l.amount AS billed, l.net + l.tax - l.amount AS added, 0 AS open FROM invoice_lines AS l
+	for _, s := range rows[sum](w, `SELECT account, sum(billed)::INT8 AS billed, sum(added)::INT8 AS added_tax, sum(open)::INT8 AS open,
+			sum(early)::INT8 AS early, sum(taken)::INT8 AS taken_back, sum(reversed)::INT8 AS reversed, sum(notes)::INT8 AS notes FROM (
+		SELECT l.account, l.amount AS billed, l.net + l.tax - l.amount AS added, 0 AS open, 0 AS early, 0 AS taken, 0 AS reversed,
+				CASE WHEN l.corrects > 0 AND l.amount <> l.exact THEN 1 ELSE 0 END AS notes FROM invoice_lines AS l
 			WHERE (SELECT i.state <> 'draft' AND (i.kind = 'invoice' OR i.booked) FROM invoices AS i WHERE i.id = l.invoice)
-		UNION ALL SELECT account, 0, 0, open FROM invoice_shares) AS u GROUP BY account`) {
+		UNION ALL SELECT account, 0, 0, open, 0, 0, 0, 0 FROM invoice_shares
+		UNION ALL SELECT account, 0, 0, 0, amount, 0, 0, 0 FROM daily_charges JOIN billing_accounts USING (account) WHERE invoice <> '' AND first_at > billed_until
+		UNION ALL SELECT account, 0, 0, 0, amount, 0, 0, 0 FROM adjustments JOIN billing_accounts USING (account) WHERE invoice <> '' AND created_at > billed_until
+		UNION ALL SELECT account, 0, 0, 0, 0, -amount, 0, 0 FROM centre_movements WHERE kind = 'refund_reduced'
+		UNION ALL SELECT account, 0, 0, 0, 0, 0, -amount, 0 FROM centre_movements WHERE kind = 'write_off_reversed') AS u GROUP BY account`) {
 		out[s.Account] = s
 	}
 	return out
@@ -78,7 +90,12 @@ func (w *world) balances() map[string]payments.Balance {
 // checkBilled expects an account's invoices to hold its charges up to an instant, rounded down to a cent.
 func (w *world) checkBilled(a *account, sums map[string]sum, until time.Time) {
 	w.t.Helper()
-	if charged, billed := a.charged(until), sums[a.id].Billed; charged < billed || charged >= billed+cent {
+	s := sums[a.id]
+	charged, billed, slack := a.charged(until)+s.TakenBack, s.Billed, money.Amount(s.Notes)*cent/2
+	if !until.Equal(forever) {
+		charged += s.Early
+	}
+	if charged < billed-slack || charged >= billed+cent+slack {
 		w.errorf("%s was charged %s up to %s, and invoiced %s; its last entries:%s", a.id, charged, until, billed, strings.Join(a.entries[max(len(a.entries)-30, 0):], ""))
 	}
 }
@@ -102,17 +119,16 @@ func (w *world) checkCutOffs() {
 	}
 }
 
-// checkMoney compares the balances with the model, and what is open with the debts. A refund that has left the account
-// before its credit note is issued is no debt. Funds below zero, as after the chargeback of money that was sent on, are
-// a debt that no invoice can hold.
+// checkMoney compares the balances with the model, and what is open with the debts. Credit that has left the account
+// before it is on a document is no debt, and neither is less than a cent.
 func (w *world) checkMoney() {
 	sums, balances := w.sums(), w.balances()
 	wrong := map[string]money.Amount{} // by payer, since a company's payments move money to its branches
 	for _, a := range w.accounts {
-		s, balance, charged := sums[a.id], balances[a.id].Balance, a.charged(forever)
-		wrong[a.payer.id] += balance - (a.funds + a.relief - charged - s.AddedTax)
+		s, balance, charged := sums[a.id], balances[a.id].Balance, a.charged(forever)+sums[a.id].TakenBack
+		wrong[a.payer.id] += balance - (a.funds + a.relief - s.Reversed - charged - s.AddedTax)
 		unbilled := charged - s.Billed
-		if debt := max(-balance-unbilled, 0); s.Open > debt || s.Open < debt-max(a.unbilledRefunds(), -a.funds) {
+		if debt := max(-balance-unbilled, 0); s.Open > debt || s.Open < debt-a.unbilledRefunds()-cent {
 			w.errorf("%s has a balance of %s and %s unbilled, so it owes %s, and %s is open", a.id, balance, unbilled, debt, s.Open)
 		}
 		if a.careful && !a.indebted && s.Billed > 0 {
@@ -158,7 +174,7 @@ func (w *world) checkNumbers() {
 		Documents, Numbers, Texts int64
 		Lowest, Highest           int64
 	}](w, `SELECT entity, series, count(*) AS documents, count(DISTINCT seq) AS numbers, count(DISTINCT number) AS texts, min(seq) AS lowest, max(seq) AS highest
-		FROM invoices GROUP BY entity, series`)
+		FROM invoices WHERE `+invoices.DocumentSQL+` GROUP BY entity, series`)
 	for _, s := range series {
 		if s.Lowest != 1 || s.Highest != s.Documents || s.Numbers != s.Documents || s.Texts != s.Documents {
 			w.errorf("a series has gaps or repeats: %+v", s)
@@ -222,11 +238,13 @@ func (w *world) closing() map[string]money.Amount {
 
 // checkBooks compares the trial balance, the tax report and the receivables with the documents and the model.
 func (w *world) checkBooks() {
-	docs := rows[struct{ Net, Tax, Open money.Amount }](w, `SELECT sum(net)::INT8 AS net, sum(tax)::INT8 AS tax, sum(open)::INT8 AS open FROM invoices WHERE kind <> 'pro_forma'`)[0]
-	var carried, balances, all, income, customers, net, tax, open money.Amount
+	docs := rows[struct{ Net, Tax, Open money.Amount }](w, `SELECT (sum(net) FILTER (WHERE `+invoices.DocumentSQL+`))::INT8 AS net,
+		sum(tax)::INT8 AS tax, sum(open)::INT8 AS open FROM invoices WHERE kind <> 'pro_forma'`)[0]
+	var carried, reversed, balances, all, income, customers, net, tax, open money.Amount
 	sums, balance, closing := w.sums(), w.balances(), w.closing()
 	for _, a := range w.accounts {
-		carried, balances = carried+a.charged(forever)-sums[a.id].Billed, balances+balance[a.id].Balance
+		carried, balances = carried+a.charged(forever)+sums[a.id].TakenBack-sums[a.id].Billed, balances+balance[a.id].Balance
+		reversed += sums[a.id].Reversed
 	}
 	codes := journal.BalanceCodes()
 	for name, amount := range closing {
@@ -251,7 +269,7 @@ func (w *world) checkBooks() {
 	}
 	for what, pair := range map[string][2]money.Amount{
 		"debits less credits": {all, 0}, "income": {income, docs.Net + carried}, "customer balances": {customers, balances},
-		"cash": {closing[journal.Cash], w.cash}, "bad debts": {closing[journal.BadDebt], w.badDebt}, "transfers in transit": {closing[journal.Transfers], 0},
+		"cash": {closing[journal.Cash], w.cash}, "bad debts": {closing[journal.BadDebt], w.badDebt - reversed}, "transfers in transit": {closing[journal.Transfers], 0},
 		"tax payable": {-closing[journal.TaxPayable], docs.Tax}, "reported tax": {tax, docs.Tax}, "reported net sales": {net, docs.Net}, "receivables": {open, docs.Open},
 	} {
 		if pair[0] != pair[1] {

@@ -260,20 +260,14 @@ func (w *world) finish() {
 	w.checkBooks()
 
 	var list []payments.Deposit
-	for _, a := range w.accounts {
-		if a.funds < 0 {
-			list = append(list, payments.Deposit{Account: a.id, Amount: (cent - 1 - a.funds) / cent * cent})
-		}
-	}
-	w.deposit(list)
-	list = nil
-	for _, d := range w.documents("open > 0") { // by number, or fractions of a cent on older invoices would take their part
+	const openItems = `SELECT number, account, open FROM invoices WHERE open > 0 ORDER BY account, created_at`
+	for _, d := range rows[document](w, openItems) { // by number, or fractions of a cent on older invoices would take their part
 		list = append(list, payments.Deposit{Account: d.Account, Amount: d.Open, Reference: d.Number})
 	}
 	w.deposit(list)
 	w.exchange()
 	w.settle()
-	if left := w.documents("open > 0"); len(left) > 0 {
+	if left := rows[document](w, openItems); len(left) > 0 {
 		w.errorf("every invoice was paid, and these are open: %v", left)
 	}
 	w.checkMoney()
