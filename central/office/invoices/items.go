@@ -84,6 +84,7 @@ func insertItems(ctx context.Context, tx store.Tx, items []*Invoice) error {
 		a := accounts[v.Account]
 		count[a.ID]++
 		v.Customer, v.Region, v.Entity, v.Shares[0].Number = cmp.Or(a.Payer, a.Customer), a.Home, sellers.ForRegion(a.Home).ID, a.Number
+		v.Language = a.Language
 		v.Number = itemPrefixes[v.Kind] + "-" + cmp.Or(a.Number, a.ID) + "-" + strconv.Itoa(count[a.ID])
 	}
 	if err := insertHeaders(ctx, tx, db.Column(items, func(v *Invoice) stored { return stored{v, "{}", nil} })); err != nil {

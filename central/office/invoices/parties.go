@@ -21,11 +21,13 @@ const buyerPurpose = "invoice buyer"
 
 type accountRow struct {
 	ID, Customer, Payer, Number, Home string
+	Language                          string // of the customer who pays
 	Currency                          money.Currency
 }
 
 func readAccounts(ctx context.Context, tx store.Tx, ids []string) (map[string]accountRow, error) {
 	rows, err := db.Rows[accountRow](ctx, tx, "read accounts", `SELECT a.id, a.customer, a.payer, coalesce(a.number::TEXT, '') AS number, a.currency,
+		coalesce((SELECT c.details::JSONB ->> 'language' FROM customer_profiles AS c WHERE c.customer = coalesce(nullif(a.payer, ''), a.customer)), '') AS language,
 		coalesce((SELECT max(s.home) FROM subscriptions AS s WHERE s.account = a.id), '') AS home FROM accounts AS a WHERE a.id = ANY($1::TEXT[])`, ids)
 	out := make(map[string]accountRow, len(rows))
 	for _, a := range rows {
