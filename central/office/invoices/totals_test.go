@@ -113,9 +113,9 @@ func TestInvoicesAndNotesAddUp(t *testing.T) {
 }
 
 func checkNotes(t *rapid.T, v *Invoice) {
-	var left []money.Amount
+	var left remainders
 	for _, l := range v.Lines {
-		left = append(left, l.Net+l.Tax)
+		left = append(left, remainder{net: l.Net, tax: l.Tax})
 	}
 	full, err := v.creditNote(left, Credit{})
 	if err != nil || full.Total != -v.Total || full.Tax != -v.Tax {
