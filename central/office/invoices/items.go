@@ -47,6 +47,40 @@ func (p *plan) coverShortfall(account string) {
 	p.itemise(p.fund(account, fundOther, ""), kind, short(), 0)
 }
 
+// closeReturnedDeposits follows the reversal of a payment that had paid a deposit. A deposit that was returned cannot be
+// owed again, so the returns settle the oldest deposits. Whatever they had paid instead is open again.
+func (p *plan) closeReturnedDeposits(account string) {
+	var returned money.Amount
+	for _, f := range p.funds[account] {
+		if f.Kind == fundDeposit {
+			returned += f.Free
+		}
+	}
+	for _, a := range p.held[account] {
+		if a.Kind == fundDeposit {
+			returned += a.Amount
+		}
+	}
+	var ended []*Invoice
+	for _, v := range slices.SortedFunc(maps.Values(p.docs), oldestFirst) {
+		if v.Kind == KindDeposit && v.Account == account && returned > 0 {
+			ended, returned = append(ended, v), returned-v.Total
+		}
+	}
+	elsewhere := func(a *allocation) bool { return a.Kind == fundDeposit && !slices.Contains(ended, p.docs[a.Invoice]) }
+	for _, v := range ended {
+		for range 2 { // first with what is free
+			for _, f := range p.funds[account] {
+				if f.Kind == fundDeposit {
+					f.usable = f.Free
+					p.pay(f, v, false)
+				}
+			}
+			p.release(account, v.Shares[0].Open, elsewhere)
+		}
+	}
+}
+
 func (s *Service) newItem(a position, kind Kind, amount money.Amount, at int64) *Invoice {
 	v := &Invoice{ID: s.env.NewID(), Kind: kind, State: Issued, Account: a.Account, Currency: a.Currency, Date: s.Today(), Due: s.Today(),
 		CreatedAt: s.env.Now().Truncate(time.Microsecond), Net: amount, Total: amount,

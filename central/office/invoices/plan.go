@@ -30,6 +30,7 @@ type fund struct {
 
 	usable money.Amount // Free, less the account's negative funds
 	redo   bool         // a payment whose allocations are all released first
+	freed  bool         // a release has given some of it back
 	fresh  bool         // it has just arrived or been assigned, so it may pay a debt that was written off
 }
 
@@ -180,6 +181,7 @@ func (p *plan) run() {
 
 // applyCorrections takes back what was charged back, and applies credit notes and write-offs to their invoices.
 func (p *plan) applyCorrections(account string) {
+	before := len(p.changes)
 	for _, f := range p.funds[account] {
 		its := func(a *allocation) bool { return a.Source == f.Source }
 		if f.redo {
@@ -187,6 +189,9 @@ func (p *plan) applyCorrections(account string) {
 		} else if f.Kind == fundPayment {
 			p.release(account, -f.Free, its)
 		}
+	}
+	if slices.ContainsFunc(p.changes[before:], func(a allocation) bool { return p.docs[a.Invoice].Kind == KindDeposit }) {
+		p.closeReturnedDeposits(account)
 	}
 	for _, f := range p.funds[account] {
 		if f.Kind != fundCredit && f.Kind != fundWriteOff {
@@ -217,7 +222,7 @@ func (p *plan) applyCorrections(account string) {
 }
 
 // payNamed sets what each fund can give, and lets funds pay the items that they name. A returned deposit names the
-// deposits. Money that has left the account is not usable.
+// deposits, unless it has been used and freed again. Money that has left the account is not usable.
 func (p *plan) payNamed(account string, debts []*Invoice) {
 	var gone money.Amount
 	funds := p.funds[account]
@@ -234,7 +239,7 @@ func (p *plan) payNamed(account string, debts []*Invoice) {
 	for _, f := range funds {
 		for _, v := range debts {
 			switch {
-			case f.Kind == fundDeposit && v.Kind == KindDeposit:
+			case f.Kind == fundDeposit && !f.freed && v.Kind == KindDeposit:
 				p.pay(f, v, false)
 			case f.Kind == fundPayment && (f.Target == v.ID || f.Target == "" && mentions(f.Reference, v.Number)):
 				p.pay(f, v, true)
@@ -291,7 +296,8 @@ func (p *plan) release(account string, amount money.Amount, matches func(*alloca
 			p.docs[a.Invoice].WrittenOff -= part
 			p.reversed = append(p.reversed, allocation{account, a.Kind, a.Source, a.Invoice, a.Debtor, part})
 		} else {
-			p.fund(account, a.Kind, a.Source).Free += part
+			f := p.fund(account, a.Kind, a.Source)
+			f.Free, f.freed = f.Free+part, true
 		}
 		p.changes = append(p.changes, allocation{account, a.Kind, a.Source, a.Invoice, a.Debtor, -part})
 	}
