@@ -1,0 +1,245 @@
+package moneytest
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+)
+
+// transferLimit is the centre's default for one transfer. A day has too few steps to reach the daily one.
+const transferLimit = 25 * whole
+
+// document picks an invoice or debit note that fits.
+func (t *turn) document(fits func(*debt) bool) *debt {
+	return pick(t, t.debts, func(d *debt) bool { return d.lines != nil && d.total > 0 && fits(d) })
+}
+
+func (d *debt) String() string { return fmt.Sprintf("the %s of %s due %s", d.kind, d.total, d.due) }
+
+// pay pays a part of the debt, all of it or too much, by one of the methods. It may name an invoice.
+func pay(t *turn) string {
+	sum, request, text := t.upTo(max(t.owed(), -t.floor(t.account.balance), 1000*t.coin)), object{"account": t.id}, ""
+	named := t.document(func(d *debt) bool { return d.open+d.writtenOff > 0 })
+	if t.dice.IntN(2) == 0 {
+		named = nil
+	}
+	if named != nil {
+		sum, request["invoice"], text = t.upTo(named.open+named.writtenOff), named.id, " for "+named.String()
+	}
+	if t.dice.IntN(3) == 0 {
+		sum += t.upTo(20_000 * t.coin)
+	}
+	t.receive(sum, sum, named)
+	f := &payment{left: sum}
+	t.payments = append(t.payments, f)
+	var booked struct{ ID string }
+	request["amount"], f.method = sum, []string{"bank", "card", "cash"}[t.dice.IntN(3)]
+	switch f.method {
+	case "cash":
+		t.post("/v1/cash/receipts", request, &booked)
+	case "card":
+		request["channel"], request["channel_payment_id"] = "acquirer", fmt.Sprint(t.id, "-", len(t.payments))
+		fallthrough
+	default:
+		request["method"], request["currency"] = f.method, t.code
+		t.post("/v1/deposits", request, &booked)
+	}
+	f.id = booked.ID
+	return fmt.Sprintf("pay %s by %s%s", sum, f.method, text)
+}
+
+func redeemVoucher(t *turn) string {
+	var batch struct {
+		Number   int
+		Vouchers []struct{ Code string }
+	}
+	sum := t.upTo(5000 * t.coin)
+	t.post("/v1/voucher-batches", object{"name": t.id, "amount": sum, "currency": t.code, "size": 1, "expires": (t.today + 30).String()}, &batch)
+	t.post(fmt.Sprintf("/v1/voucher-batches/%d/issue", batch.Number), object{}, &batch)
+	for _, v := range batch.Vouchers {
+		t.post("/v1/vouchers/redeem", object{"account": t.id, "code": v.Code}, nil)
+	}
+	t.receive(sum, 0, nil)
+	return "redeem a voucher of " + sum.String()
+}
+
+func chargeBack(t *turn) string {
+	f := pick(t, t.payments, func(f *payment) bool { return f.left > 0 })
+	if f == nil {
+		return ""
+	}
+	sum, before := f.left, f.left
+	if f.method == "cash" {
+		t.post("/v1/cash/receipts/"+f.id+"/reverse", object{"reason": "mistyped"}, nil)
+	} else {
+		sum = t.upTo(sum)
+		t.post("/v1/chargebacks", object{"payment": f.id, "amount": sum, "reason": "recalled"}, nil)
+	}
+	reopened := map[*debt]amount{}
+	_, items := t.openItems(t.id)
+	for _, d := range t.debts {
+		for _, item := range items {
+			if item.ID == d.id || d == t.deposit && item.Kind == d.kind {
+				reopened[d] += item.Open
+			}
+		}
+	}
+	if f.left -= sum; len(t.documents(t.id)) > len(t.papers) { // goodwill has settled what was reopened
+		t.noteGoodwill()
+	}
+	t.account.chargeBack(sum, reopened)
+	return fmt.Sprintf("charge back %s of the %s payment of %s", sum, f.method, before)
+}
+
+// payOut first asks for one coin too much.
+func payOut(t *turn) string {
+	most := t.account.payable()
+	if t.try("/v1/payouts", object{"account": t.id, "amount": most + t.coin, "reason": "asked for"}, nil) {
+		t.err = fmt.Errorf("%s was paid out, and only %s is payable", most+t.coin, most)
+	}
+	if most == 0 {
+		return "ask for a payout in vain"
+	}
+	sum := t.upTo(most)
+	t.post("/v1/payouts", object{"account": t.id, "amount": sum, "reason": "asked for"}, nil)
+	t.account.send(sum, sum)
+	return "pay out " + sum.String()
+}
+
+// transfer sends free credit to the other account. It is real money there as far as it could have been paid out here.
+func transfer(t *turn) string {
+	most := min(t.floor(t.account.balance-t.taxToAdd()), transferLimit)
+	if !t.served() || most <= 0 || t.other.offline {
+		return ""
+	}
+	sum := t.upTo(most)
+	cash := min(sum, t.account.payable())
+	t.world.open(t.client, t.other)
+	t.order(object{"action": "transfer", "to": t.other.id, "amount": sum})
+	t.account.send(sum, cash)
+	t.other.receive(sum, cash, nil)
+	return "transfer " + sum.String() + " to the other account"
+}
+
+func invoiceNow(t *turn) string {
+	if t.offline || !t.invoice() {
+		return ""
+	}
+	t.post(t.path("invoices"), object{}, nil)
+	return "invoice"
+}
+
+func creditInvoice(t *turn) string {
+	d := t.document(func(d *debt) bool { return d.creditable() > 0 })
+	if d == nil {
+		return ""
+	}
+	sum := t.upTo(d.creditable())
+	t.post("/v1/invoices/"+d.id+"/credit-notes", object{"amount": sum, "reason": "outage"}, nil)
+	t.creditNote(d, t.spread(d, sum))
+	return fmt.Sprintf("credit %s of %s", sum, d)
+}
+
+// dispute disputes the first line of an invoice, and credits it.
+func dispute(t *turn) string {
+	d := t.document(func(d *debt) bool { return d.kind == "invoice" && d.creditable() > 0 && d.lines[0].left > 0 })
+	if d == nil {
+		return ""
+	}
+	var ticket struct{ ID string }
+	sum := t.upTo(min(d.lines[0].left, d.creditable()))
+	t.post("/v1/tickets/disputes", object{"invoice": d.id, "line": 1, "amount": sum, "text": "too much"}, &ticket)
+	t.post("/v1/tickets/"+ticket.ID+"/dispute/credit", object{}, nil)
+	t.creditNote(d, map[*charge]amount{d.lines[0]: sum})
+	return fmt.Sprintf("dispute and credit %s of line 1 of %s", sum, d)
+}
+
+// breachSLA leaves a ticket without a response, and grants the penalty. It reduces the invoiced fees of the day, the
+// newest invoice first. The rest is goodwill.
+func breachSLA(t *turn) string {
+	var ticket struct{ ID string }
+	sum := t.upTo(slaPenalty * t.coin)
+	t.post(t.path("sla-policy"), object{"policy": t.world.slaPolicies[t.code]}, nil)
+	t.post("/v1/tickets", object{"customer": t.id, "account": t.id, "subject": "no service", "text": "since the morning"}, &ticket)
+	t.then = func() {
+		t.post("/v1/tickets/"+ticket.ID+"/penalties/response/grant", object{"amount": sum}, nil)
+		t.post("/v1/tickets/"+ticket.ID+"/close", object{}, nil)
+		rest := sum
+		for _, d := range slices.Backward(t.debts) {
+			for _, line := range slices.SortedStableFunc(slices.Values(d.lines), func(x, y *charge) int { return cmp.Compare(y.exact, x.exact) }) {
+				if part := min(rest, line.left, d.creditable()); part > 0 && line.kind == fee && line.from <= t.today && t.today < line.until {
+					rest -= part
+					t.creditNote(d, map[*charge]amount{line: part})
+				}
+			}
+		}
+		if rest > 0 {
+			t.give(rest)
+		}
+	}
+	return "grant an SLA credit of " + sum.String()
+}
+
+func debitInvoice(t *turn) string {
+	d := t.document(func(*debt) bool { return true })
+	if d == nil {
+		return ""
+	}
+	sum := t.upTo(1500 * t.coin)
+	t.post("/v1/invoices/"+d.id+"/debit-notes", object{"amount": sum, "reason": "too little"}, nil)
+	t.debitNote(sum, d.lines[0].rate, t.today+termDays)
+	return fmt.Sprintf("debit %s on %s", sum, d)
+}
+
+func writeOffInvoice(t *turn) string {
+	d := t.document(func(d *debt) bool { return d.open > 0 })
+	if d == nil {
+		return ""
+	}
+	sum := t.upTo(d.open)
+	t.post("/v1/invoices/"+d.id+"/write-off", object{"amount": sum, "reason": "hopeless"}, nil)
+	t.writeOff(d, sum)
+	return fmt.Sprintf("write off %s of %s", sum, d)
+}
+
+// writeOffAccount writes off open items in their order, and never a deposit.
+func writeOffAccount(t *turn) string {
+	most := t.owed()
+	if t.deposit != nil {
+		most = min(most-t.deposit.open, -t.floor(t.account.balance)-t.deposit.total)
+	}
+	if most <= 0 {
+		return ""
+	}
+	sum := t.upTo(most)
+	t.adjust("write_off", sum, "")
+	rest := sum
+	for _, d := range t.openDebts() {
+		part := min(rest, d.open)
+		rest -= part
+		t.writeOff(d, part)
+	}
+	return "write off " + sum.String() + " on the account"
+}
+
+func (t *turn) adjust(kind string, sum amount, code string) {
+	request := object{"kind": kind, "amount": sum, "reason": "by hand"}
+	if code != "" {
+		request["tax_code"] = code
+	}
+	t.post(t.path("adjustments"), request, nil)
+}
+
+func goodwill(t *turn) string {
+	sum := t.upTo(11_900 * t.coin)
+	t.adjust("manual_credit", sum, "")
+	t.give(sum)
+	return "give goodwill of " + sum.String()
+}
+
+func manualCharge(t *turn) string {
+	sum := t.upTo(1500 * t.coin)
+	t.adjust("manual_charge", sum, "STD")
+	t.book(&charge{kind: manual, exact: sum, code: "STD", from: t.today})
+	return "charge " + sum.String() + " by hand"
+}

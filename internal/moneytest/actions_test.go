@@ -1,0 +1,201 @@
+package moneytest
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"time"
+)
+
+// action is something that staff or a customer can do. Its function sends the request, makes the same change in the
+// model, and says what it did. It returns "" without doing anything if the account's state does not allow the action.
+type action struct {
+	weight int
+	do     func(*turn) string
+}
+
+// actions lacks subscribe, which every sequence begins with and falls back on.
+func actions() []action {
+	return []action{
+		{4, use}, {4, changePlan}, {4, pauseService}, {6, resumeService}, {3, terminate}, {1, move},
+		{10, pay}, {2, redeemVoucher}, {4, chargeBack}, {5, payOut}, {4, transfer},
+		{6, invoiceNow}, {5, creditInvoice}, {3, dispute}, {2, breachSLA}, {1, debitInvoice}, {4, writeOffInvoice}, {1, writeOffAccount},
+		{3, goodwill}, {1, manualCharge}, {1, changeExemption}, {3, rentOrReturn},
+	}
+}
+
+// turn is one step of a sequence.
+type turn struct {
+	*account
+	*client
+	world *world
+	other *account // the sequence's second account
+	dice  *rand.Rand
+	then  func() // runs once the sandbox has settled
+}
+
+// pick returns a random one of the items that fit, or nil.
+func pick[T any](t *turn, items []*T, fits func(*T) bool) *T {
+	items = slices.DeleteFunc(slices.Clone(items), func(x *T) bool { return !fits(x) })
+	if len(items) == 0 {
+		return nil
+	}
+	return items[t.dice.IntN(len(items))]
+}
+
+// upTo returns the whole amount or, half of the time, a part of it.
+func (t *turn) upTo(most amount) amount {
+	if t.dice.IntN(2) == 0 {
+		return most
+	}
+	return (1 + amount(t.dice.Int64N(int64(most/t.coin)))) * t.coin
+}
+
+// served reports whether the account has a service that orders can reach.
+func (t *turn) served() bool { return t.service != nil && !t.offline }
+
+func (t *turn) path(rest string) string { return "/v1/accounts/" + t.id + "/" + rest }
+
+func (t *turn) order(request object) {
+	var order struct{ ID, Status, Detail string }
+	request["subscription"] = t.service.id
+	t.post("/v1/orders", request, &order)
+	t.then = func() {
+		if t.get("/v1/orders/"+order.ID, &order); t.err == nil && order.Status != "executed" {
+			t.err = fmt.Errorf("the order is %s: %s", order.Status, order.Detail)
+		}
+	}
+}
+
+func subscribe(t *turn) string {
+	if t.service != nil || t.offline {
+		return ""
+	}
+	p := pick(t, t.world.plans[t.code], func(*plan) bool { return true })
+	t.services++
+	t.service = &service{id: fmt.Sprintf("%s-%02d", t.id, t.services)}
+	t.post(t.path("credit-limit"), object{"amount": 1_000_000 * t.coin}, nil)
+	t.post("/v1/subscriptions", object{"id": t.service.id, "account": t.id, "home": t.home, "login": t.service.id, "password": "secret", "offering": p.id()}, nil)
+	t.service.begin(p, t.today)
+	return "subscribe to " + p.name
+}
+
+func use(t *turn) string {
+	if t.service == nil || t.service.paused {
+		return ""
+	}
+	n, node := 1+t.dice.Int64N(300), t.world.node(t.home)
+	sale := object{"id": fmt.Sprint(t.id, t.world.now.Unix()), "subscription": t.service.id, "usage": "messages",
+		"quantity": n, "at": t.world.now.Format(time.RFC3339)}
+	// The clock does not wait for a region that is cut off, so the sale may still lie in its future.
+	for tries := 0; t.offline && tries < 300 && !node.try("/v1/events", sale, nil); tries++ {
+		time.Sleep(100 * time.Millisecond)
+	}
+	node.post("/v1/events", sale, nil)
+	t.err = node.err
+	return fmt.Sprintf("use messages for %s", t.service.write(usage, amount(n)*t.service.plan.message, t.today, t.today+1).exact)
+}
+
+func changePlan(t *turn) string {
+	if !t.served() || t.service.paused {
+		return ""
+	}
+	p := pick(t, t.world.plans[t.code], func(p *plan) bool { return p != t.service.plan })
+	t.order(object{"action": "change_offering", "offering": p.id()})
+	t.service.change(p, t.today)
+	return "change to " + p.name
+}
+
+// pauseService places a holiday, which may begin later, or a suspension for debt.
+func pauseService(t *turn) string {
+	if !t.served() || t.service.pause != nil {
+		return ""
+	}
+	p, request := &pause{from: t.today}, object{"cause": "debt", "reason": "unpaid"}
+	if t.dice.IntN(3) > 0 {
+		p.from += day(t.dice.IntN(2) * t.dice.IntN(20))
+		p.until = p.from + 1 + day(t.dice.IntN(40))
+		request = object{"cause": "holiday", "until": p.until.String()}
+	}
+	var placed struct{ ID string }
+	request["from"] = p.from.String()
+	t.post("/v1/subscriptions/"+t.service.id+"/pauses", request, &placed)
+	if p.id, t.service.pause = placed.ID, p; p.from == t.today {
+		t.service.suspend(t.today)
+	}
+	if p.until == 0 {
+		return "suspend for debt"
+	}
+	return fmt.Sprintf("pause from %s until %s", p.from, p.until)
+}
+
+func resumeService(t *turn) string {
+	if !t.served() || !t.service.paused {
+		return ""
+	}
+	t.post("/v1/pauses/"+t.service.pause.id+"/end", object{}, nil)
+	t.service.resume(t.today)
+	return "end the pause"
+}
+
+// terminate ends the service by an order, or by a termination whose remainder stays on the account.
+func terminate(t *turn) string {
+	if !t.served() {
+		return ""
+	}
+	how := "an order"
+	if t.deposit != nil || t.dice.IntN(2) == 0 {
+		t.order(object{"action": "terminate"})
+	} else {
+		var ending struct{ ID, State string }
+		how = "a termination"
+		t.post("/v1/terminations", object{"subscriptions": []string{t.service.id}, "reason": "moving"}, &ending)
+		t.then = func() {
+			if t.get("/v1/terminations/"+ending.ID, &ending); ending.State != "closed" {
+				t.post("/v1/terminations/"+ending.ID+"/close", object{}, nil)
+			}
+		}
+	}
+	t.service.end(t.today)
+	t.collect()
+	t.service = nil
+	t.invoice()
+	return "terminate by " + how
+}
+
+func move(t *turn) string {
+	if !t.served() || t.service.paused || t.world.cut {
+		return ""
+	}
+	t.home = map[string]string{mainRegion: otherRegion, otherRegion: mainRegion}[t.home]
+	t.order(object{"action": "move", "to": t.home})
+	return "move to " + t.home
+}
+
+func changeExemption(t *turn) string {
+	t.exempt = !t.exempt
+	t.post(t.path("billing-profile"), object{"tax_exemption": map[bool]string{true: "diplomatic mission"}[t.exempt]}, nil)
+	return fmt.Sprint("set exempt from tax: ", t.exempt)
+}
+
+func rentOrReturn(t *turn) string {
+	if d := t.deposit; d != nil {
+		t.post("/v1/equipment-rentals/"+t.rental+"/return", object{"condition": "returned"}, nil)
+		t.deposit = nil
+		paid := d.total - d.open
+		t.cancel(d, d.total)
+		t.recover(paid)
+		return "return the equipment"
+	}
+	if !t.served() || t.code != "EUR" { // the stock is priced in the installation's currency
+		return ""
+	}
+	var rental struct{ ID string }
+	serial, sum := fmt.Sprint(t.id, "-", len(t.debts)), 150*whole
+	t.post("/v1/equipment", object{"serials": []string{serial}, "model": "router", "deposit": sum}, nil)
+	t.post("/v1/equipment-rentals", object{"subscription": t.service.id, "serial": serial}, &rental)
+	t.deposit, t.account.balance = t.owe("deposit", sum, t.today), t.account.balance-sum
+	t.rental = rental.ID
+	t.settle()
+	return "rent equipment with a deposit of " + sum.String()
+}

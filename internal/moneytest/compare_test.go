@@ -1,0 +1,141 @@
+package moneytest
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// same makes a difference the client's error, unless it has one.
+func (c *client) same(what string, got, want any) {
+	if c.err == nil && fmt.Sprint(got) != fmt.Sprint(want) {
+		c.err = fmt.Errorf("%s: %v, and the model has %v", what, got, want)
+	}
+}
+
+// compare checks an account's documents, balance, open items and amount payable.
+func (c *client) compare(a *account) {
+	c.compareDocuments(a)
+	c.same("balance", c.balance(a.id), a.balance)
+	owed, items := c.openItems(a.id)
+	var got, want []string
+	for _, item := range items {
+		got = append(got, fmt.Sprint(item.Due, " ", item.Kind, " ", item.Open, ";"))
+	}
+	for _, d := range a.openDebts() {
+		want = append(want, fmt.Sprint(d.due, " ", d.kind, " ", d.open, ";"))
+	}
+	if c.same("open items", got, want); c.err == nil {
+		for i, d := range a.openDebts() {
+			d.id = items[i].ID
+		}
+	}
+	c.same("owed", owed, a.owed())
+	c.same("payable", c.payable(a.id), a.payable())
+}
+
+// compareDocuments finds the model's new invoices and notes in the product, and learns their ids.
+func (c *client) compareDocuments(a *account) {
+	all := c.documents(a.id)
+	c.checkTaxGivenBack(all)
+	slices.Reverse(all)
+	var missing []string
+	fresh := slices.DeleteFunc(all, func(d document) bool {
+		return slices.ContainsFunc(a.papers, func(p *paper) bool { return p.id == d.ID })
+	})
+	for _, p := range a.papers {
+		if p.id != "" {
+			continue
+		}
+		i := slices.IndexFunc(fresh, func(d document) bool {
+			return d.Kind == p.kind && d.Total == p.total && max(d.Tax-p.tax, p.tax-d.Tax) <= p.slack
+		})
+		if i < 0 {
+			missing = append(missing, fmt.Sprintf("%s %s with tax %s;", p.kind, p.total, p.tax))
+			continue
+		}
+		if p.id, p.tax = fresh[i].ID, fresh[i].Tax; p.debt != nil {
+			p.debt.id = p.id
+		}
+		fresh = slices.Delete(fresh, i, i+1)
+	}
+	var extra []string
+	for _, d := range fresh {
+		extra = append(extra, fmt.Sprintf("%s %s with tax %s;", d.Kind, d.Total, d.Tax))
+	}
+	c.same("documents", extra, missing)
+}
+
+// checkTaxGivenBack checks that the credit notes of an invoice take back no more tax than it has.
+func (c *client) checkTaxGivenBack(all []document) {
+	for _, invoice := range all {
+		left := invoice.Tax
+		for _, note := range all {
+			if note.Kind == "credit_note" && note.Corrects == invoice.ID {
+				left += note.Tax
+			}
+		}
+		if c.err == nil && left < min(invoice.Tax, 0) {
+			c.err = fmt.Errorf("tax given back: %s of the %s on %s of %s", invoice.Tax-left, invoice.Tax, invoice.Kind, invoice.Total)
+		}
+	}
+}
+
+// compareViews checks the statement, the customer page and self-care. The last two ask the region.
+func (c *client) compareViews(a *account) {
+	var statement struct {
+		Closing amount
+		Debt    amount `json:"debt_closing"`
+	}
+	c.get("/v1/accounts/"+a.id+"/statement", &statement)
+	c.same("the statement's balance", statement.Closing-statement.Debt, a.balance)
+	if a.offline {
+		return
+	}
+	var page struct{ Accounts []struct{ Balance amount } }
+	c.get("/v1/customers/"+a.id+"/overview", &page)
+	c.same("the customer page's balance", page.Accounts, []struct{ Balance amount }{{a.balance}})
+
+	var session struct{ Token string }
+	c.post("/v1/customers/"+a.id+"/portal/view", object{}, &session)
+	var own struct{ Balance, Invoiced amount }
+	selfCare := &client{url: c.url, token: session.Token, err: c.err}
+	selfCare.get("/my/api/accounts/"+a.id, &own)
+	c.err = selfCare.err
+	c.same("self-care's balance", own.Balance, a.balance)
+	c.same("self-care's debt", own.Invoiced, a.owed())
+}
+
+// compareBooks checks the trial balance against the sums of all accounts.
+func (c *client) compareBooks(accounts []*account) {
+	want := map[string]amount{}
+	for _, a := range accounts {
+		want[a.code+" customers"] -= a.balance
+		for _, p := range a.papers {
+			want[a.code+" liability/tax-payable"] -= p.tax
+		}
+		for _, d := range a.debts {
+			want[a.code+" expense/bad-debt"] += d.writtenOff
+		}
+		if a.deposit != nil {
+			want[a.code+" liability/deposits"] -= a.deposit.total
+		}
+	}
+	got := c.trialBalance()
+	for _, money := range currencies() {
+		var sum amount
+		for name, closing := range got {
+			if strings.HasPrefix(name, money.code) {
+				sum += closing
+			}
+		}
+		c.same("the sum of the trial balance in "+money.code, sum, amount(0))
+		for _, name := range []string{"liability/prepaid", "asset/credit-line", "asset/receivable"} {
+			got[money.code+" customers"] += got[money.code+" "+name]
+		}
+		for _, name := range []string{"customers", "liability/tax-payable", "expense/bad-debt", "liability/deposits"} {
+			name = money.code + " " + name
+			c.same("the trial balance of "+name, got[name], want[name])
+		}
+	}
+}

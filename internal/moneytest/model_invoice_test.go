@@ -1,0 +1,224 @@
+package moneytest
+
+import (
+	"cmp"
+	"slices"
+)
+
+// termDays is the time from a document's date to its due date.
+const termDays = 14
+
+// chargeKind is in the order of an invoice's lines.
+type chargeKind int
+
+const (
+	oneTime chargeKind = iota
+	fee
+	refund
+	usage
+	manual
+)
+
+// charge is an amount for the days from one until another. Once it is invoiced, it is a line.
+type charge struct {
+	kind        chargeKind
+	service     string
+	plan        *plan // nil if it is manual
+	code        string
+	exact       amount
+	from, until day
+	reduces     *charge // of a refund
+	after       *amount // the gifts that the account had been given by then
+
+	debt *debt
+	rate rate
+	left amount // with tax, after what has been given back
+}
+
+func (c *charge) net() bool { return c.plan != nil && c.plan.net }
+
+// paper is an issued invoice or note.
+type paper struct {
+	kind       string
+	total, tax amount
+	slack      amount // by which the tax of a note may differ, because a cent of it can be on either line
+	id         string // in the product
+	debt       *debt
+}
+
+func (a *account) issue(kind string, total, tax amount) *paper {
+	p := &paper{kind: kind, total: total, tax: tax}
+	a.papers = append(a.papers, p)
+	return p
+}
+
+func (a *account) taxIn(gross amount, r rate) amount {
+	return a.share(gross, int64(r), hundred+int64(r), false)
+}
+
+func (a *account) taxOn(net amount, r rate) amount { return a.share(net, int64(r), hundred, false) }
+
+// book enters a charge. The refund of an invoiced fee is a credit note, for no more than is left of the fee.
+func (a *account) book(c *charge) {
+	if c.kind != refund || c.reduces.debt == nil {
+		a.unbilled = append(a.unbilled, c)
+		if a.spend(c.exact); c.kind == manual {
+			a.settle()
+		}
+		return
+	}
+	line, sum := c.reduces, -c.exact
+	if line.net() {
+		sum += a.taxOn(sum, line.rate)
+	}
+	if sum = min(sum, line.left); sum > 0 {
+		a.creditNote(line.debt, map[*charge]amount{line: sum})
+	}
+}
+
+// creditable is what a person can still credit of an invoice.
+func (d *debt) creditable() amount { return d.total - d.credited - d.writtenOff }
+
+// debitNote charges an amount with tax.
+func (a *account) debitNote(sum amount, r rate, due day) *debt {
+	d := a.owe("debit_note", sum, due)
+	d.lines, a.issue("debit_note", sum, a.taxIn(sum, r)).debt = []*charge{{kind: manual, debt: d, rate: r, left: sum}}, d
+	a.spend(sum)
+	a.settle()
+	return d
+}
+
+// creditNote gives back amounts with tax, each at the rate of its line.
+func (a *account) creditNote(d *debt, amounts map[*charge]amount) {
+	note := a.issue("credit_note", 0, 0)
+	for line, sum := range amounts {
+		line.left -= sum
+		note.total, note.tax, note.slack = note.total-sum, note.tax-a.taxIn(sum, line.rate), note.slack+a.coin
+	}
+	a.cancel(d, -note.total)
+}
+
+// spread divides an amount among the lines of an invoice, in proportion to what is left of them.
+func (a *account) spread(d *debt, sum amount) map[*charge]amount {
+	var all, positive, running, given amount
+	for _, line := range d.lines {
+		all, positive = all+line.left, positive+max(line.left, 0)
+	}
+	amounts := map[*charge]amount{}
+	for _, line := range d.lines {
+		if sum == all {
+			amounts[line] = line.left
+		} else if line.left > 0 {
+			running += line.left
+			upTo := a.share(sum, int64(running/a.coin), int64(positive/a.coin), false)
+			amounts[line], given = upTo-given, upTo
+		}
+	}
+	return amounts
+}
+
+// lines returns what the next invoice would have, with the rates, and the carry that it would leave.
+func (a *account) lines() (lines []*charge, carry amount) {
+	for _, c := range a.unbilled {
+		for _, line := range a.taxed(c) {
+			i := slices.IndexFunc(lines, func(l *charge) bool {
+				return l.kind == usage && c.kind == usage && l.service == c.service && l.plan == c.plan && l.rate == line.rate
+			})
+			if i < 0 {
+				lines = append(lines, line)
+			} else {
+				sum := *lines[i]
+				sum.exact += line.exact
+				lines[i] = &sum
+			}
+		}
+	}
+	slices.SortStableFunc(lines, func(x, y *charge) int {
+		if x.kind == manual || y.kind == manual {
+			return cmp.Compare(count(x.kind == manual), count(y.kind == manual))
+		}
+		return cmp.Or(cmp.Compare(x.service, y.service), cmp.Compare(x.plan.id(), y.plan.id()), cmp.Compare(x.kind, y.kind), cmp.Compare(x.from, y.from))
+	})
+	carry = a.carry
+	var largest *charge
+	for _, line := range lines {
+		line.left = a.share(line.exact, 1, 1, false)
+		if carry += line.exact - line.left; largest == nil || max(line.left, -line.left) > max(largest.left, -largest.left) {
+			largest = line
+		}
+	}
+	if rounding := a.floor(carry); rounding != 0 && largest != nil {
+		lines, carry = append(lines, &charge{kind: manual, plan: largest.plan, rate: largest.rate, left: rounding}), carry-rounding
+	}
+	return lines, carry
+}
+
+// taxed sets the rate of a charge. A refund has that of its fee, and a fee in arrears is split where the rate changes.
+func (a *account) taxed(c *charge) []*charge {
+	rateOn := func(d day) rate { return a.taxes.on(c.code, d) * rate(count(!a.exempt)) }
+	if c.rate = rateOn(c.from); c.kind == refund {
+		c.rate = rateOn(c.reduces.from)
+	}
+	for d := c.from; c.kind == fee && c.plan.arrears && d < c.until; d++ {
+		if rateOn(d) != c.rate {
+			before, after := *c, *c
+			before.until, before.exact = d, a.share(c.exact, int64(d-c.from), int64(c.until-c.from), false)
+			after.from, after.exact = d, c.exact-before.exact
+			return append([]*charge{&before}, a.taxed(&after)...)
+		}
+	}
+	return []*charge{c}
+}
+
+// addTax computes the tax once for each rate. It adds to each net line its step in that sum.
+func (a *account) addTax(lines []*charge) (total, tax, added amount) {
+	gross, net := map[rate]amount{}, map[rate]amount{}
+	for _, line := range lines {
+		if r := line.rate; line.net() {
+			step := a.taxOn(net[r]+line.left, r) - a.taxOn(net[r], r)
+			net[r] += line.left
+			line.left, added = line.left+step, added+step
+		} else {
+			gross[r] += line.left
+			net[r] += 0
+		}
+		total += line.left
+	}
+	for r := range net {
+		tax += a.taxIn(gross[r], r) + a.taxOn(net[r], r)
+	}
+	return total, tax, added
+}
+
+// taxToAdd is the tax on net prices that the next invoice will debit.
+func (a *account) taxToAdd() amount {
+	lines, _ := a.lines()
+	_, _, added := a.addTax(lines)
+	return added
+}
+
+// invoice bills the unbilled charges, and reports whether there is a document. Charges that sum to zero wait.
+func (a *account) invoice() bool {
+	lines, carry := a.lines()
+	total, tax, added := a.addTax(lines)
+	if total == 0 {
+		return false
+	}
+	a.unbilled, a.carry = nil, carry
+	a.spend(added)
+	d, p := a.owe("invoice", max(total, 0), a.today+termDays), a.issue("invoice", total, tax)
+	d.lines, p.debt = lines, d
+	for _, line := range lines {
+		if line.debt = d; line.net() != lines[0].net() { // gross and net prices at one rate are rounded together
+			p.slack = 2 * a.coin
+		}
+		if line.kind == refund { // the fee is on this invoice too
+			line.reduces.left, line.left = line.reduces.left+line.left, 0
+		}
+	}
+	if total < 0 {
+		p.kind, a.credit = "credit_note", a.credit-total
+	}
+	a.settle()
+	return true
+}

@@ -1,0 +1,279 @@
+package moneytest
+
+import (
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+)
+
+var (
+	seeds   = flag.Int("seeds", 60, "how many sequences to run")
+	after   = flag.Int("after", 0, "run the sequences whose seeds follow this one")
+	span    = flag.Int("days", 365, "how many days a sequence lasts, at least 48")
+	shrinks = flag.Int("shrinks", 4, "how many further sandboxes may be used to shorten failed sequences")
+)
+
+const (
+	// batch is how many sequences share a sandbox and a calendar.
+	batch     = 500
+	rounds    = 48
+	workers   = 4
+	viewEvery = 5  // steps
+	bookEvery = 12 // rounds
+	// At most this many failures are shrunk, each with so many attempts in one sandbox.
+	shrunk, attempts = 6, 24
+)
+
+// step is an action in a round. Its seed decides the details, so it means much the same when earlier steps are left out.
+type step struct {
+	round, account int
+	choices        []action // the first that the account's state allows is taken
+	seed           uint64
+}
+
+// sequence is what happens to two accounts in a year. The second one is mainly there for transfers.
+type sequence struct {
+	seed  int
+	steps []step
+
+	accounts [2]*account
+	client   *client  // has the failure
+	turn     *turn    // of the current round
+	done     []step   // those that did something
+	story    []string // a line for each of them
+	failedIn int      // the round
+}
+
+func newSequence(seed int) *sequence {
+	dice, s := rand.New(rand.NewPCG(uint64(seed), 1)), &sequence{seed: seed}
+	var menu []action
+	for _, a := range actions() { // each sequence favours some actions, so that rare ones meet
+		menu = append(menu, slices.Repeat([]action{a}, a.weight*[]int{0, 1, 1, 4}[dice.IntN(4)])...)
+	}
+	menu = append(menu, actions()...)
+	start := dice.IntN(rounds / 3)
+	s.steps = []step{{round: start, choices: []action{{do: subscribe}}, seed: dice.Uint64()}}
+	for r := start + 1; r < rounds; r++ {
+		if dice.IntN(2) == 0 {
+			choices := []action{menu[dice.IntN(len(menu))], menu[dice.IntN(len(menu))], {do: subscribe}, menu[dice.IntN(len(menu))]}
+			s.steps = append(s.steps, step{r, count(dice.IntN(10) == 0), choices, dice.Uint64()})
+		}
+	}
+	return s
+}
+
+// live returns the accounts that exist, unless the sequence has failed.
+func (s *sequence) live(w *world) []*account {
+	return slices.DeleteFunc(slices.Clone(s.accounts[:]), func(a *account) bool {
+		_, exists := w.opened.Load(a.id)
+		return !exists || s.client.err != nil
+	})
+}
+
+func (s *sequence) whose(a *account) string {
+	return strings.Repeat("the other account: ", count(a == s.accounts[1]))
+}
+
+// catchUp takes the model to the world's day and to the state of its link.
+func (s *sequence) catchUp(w *world) {
+	for _, a := range s.accounts {
+		for a.today < dayOf(w.now) {
+			a.midnight()
+		}
+		a.offline = w.cut && a.home == mainRegion
+		a.collect()
+	}
+}
+
+// act takes the sequence's step of a round, if it has one.
+func (s *sequence) act(w *world, round int) {
+	i := slices.IndexFunc(s.steps, func(x step) bool { return x.round == round })
+	if s.turn = nil; i < 0 {
+		return
+	}
+	x := s.steps[i]
+	a := s.accounts[x.account]
+	if slices.ContainsFunc(a.papers, func(p *paper) bool { return p.id == "" }) {
+		s.client.compareDocuments(a) // the step may name one
+	}
+	if w.open(s.client, a); s.client.err != nil {
+		return
+	}
+	for _, choice := range x.choices {
+		t := &turn{account: a, client: s.client, world: w, other: s.accounts[1-x.account], dice: rand.New(rand.NewPCG(x.seed, 2))}
+		if text := choice.do(t); text != "" {
+			a.collect()
+			a.dun()
+			who := s.whose(a) + strings.Repeat("region cut off: ", count(a.offline))
+			x.choices = []action{choice}
+			s.turn, s.done = t, append(s.done, x)
+			s.story = append(s.story, fmt.Sprintf("%s  %s%s  (balance %s, owed %s)", a.today, who, text, a.balance, a.owed()))
+			return
+		}
+	}
+}
+
+// check compares the product with the model after a step, and in the last round.
+func (s *sequence) check(w *world, last bool) {
+	if s.turn == nil && !last {
+		return
+	}
+	if s.turn != nil && s.turn.then != nil {
+		s.turn.then()
+	}
+	for _, a := range s.live(w) {
+		if s.client.compare(a); last || len(s.done)%viewEvery == s.seed%viewEvery {
+			s.client.compareViews(a)
+		}
+		if s.client.err != nil {
+			s.client.err = fmt.Errorf("%s%w", s.whose(a), s.client.err)
+			return
+		}
+	}
+}
+
+// play runs sequences side by side in a new sandbox, up to a round.
+func play(t *testing.T, c calendar, all []*sequence, lastRound int) *world {
+	w := newWorld(t, c)
+	for i, s := range all {
+		s.client = w.client()
+		for n := range s.accounts {
+			s.accounts[n] = &account{id: fmt.Sprintf("s%d%c", i, 'a'+n), currency: currencies()[s.seed%len(currencies())],
+				home: mainRegion, strict: s.seed%2 == 0, taxes: c.taxes, today: dayOf(c.rounds[0].at)}
+		}
+	}
+	for i, r := range c.rounds[:lastRound+1] {
+		each := func(do func(*sequence)) { forEach(all, i, do) }
+		w.moveTo(r.at.Add(-15 * time.Minute))
+		each(func(s *sequence) { s.catchUp(w) })
+		if w.cut != r.cut {
+			w.setCut(r.cut)
+			w.moveTo(r.at)
+		}
+		each(func(s *sequence) { s.catchUp(w); s.act(w, i) })
+		w.moveTo(r.at.Add(30 * time.Minute)) // long enough for a final invoice and the hourly collections
+		each(func(s *sequence) { s.check(w, i == lastRound) })
+		if i == lastRound || i%bookEvery == bookEvery-1 {
+			checkBooks(w, all, i)
+		}
+		if testing.Verbose() && lastRound == rounds-1 { // a long run shows its failures at once
+			for _, s := range all {
+				if s.client.err != nil && s.failedIn == i {
+					t.Log(s.report(c))
+				}
+			}
+		}
+		if !slices.ContainsFunc(all, func(s *sequence) bool { return s.client.err == nil }) {
+			break
+		}
+	}
+	return w
+}
+
+// forEach calls do for the sequences that have not failed.
+func forEach(all []*sequence, round int, do func(*sequence)) {
+	var wg sync.WaitGroup
+	for n := range workers {
+		wg.Go(func() {
+			for i := n; i < len(all); i += workers {
+				if s := all[i]; s.client.err == nil {
+					s.failedIn = round
+					do(s)
+				}
+			}
+		})
+	}
+	wg.Wait()
+}
+
+// checkBooks compares the receivables. The trial balance has only sums, so it is compared while no sequence has failed.
+func checkBooks(w *world, all []*sequence, round int) {
+	books := w.client()
+	owed := books.receivables()
+	w.must(books.err)
+	forEach(all, round, func(s *sequence) {
+		for _, a := range s.live(w) {
+			s.client.compareDocuments(a)
+			s.client.same("receivables", owed[a.id], a.owed())
+		}
+	})
+	var accounts []*account
+	for _, s := range all {
+		if accounts = append(accounts, s.live(w)...); s.client.err != nil {
+			return
+		}
+	}
+	if books.compareBooks(accounts); books.err != nil {
+		w.t.Errorf("on %s, %v", dayOf(w.now), books.err)
+	}
+}
+
+// shrink tries shorter forms of failed sequences side by side, and returns for each the shortest that still fails.
+func shrink(t *testing.T, c calendar, failed []*sequence, pass int) []*sequence {
+	dice := rand.New(rand.NewPCG(uint64(pass), 3))
+	var tries []*sequence
+	var lastRound int
+	for _, s := range failed {
+		lastRound = max(lastRound, s.failedIn)
+		for n := range attempts {
+			// Some attempts leave out a single step, and the others a growing share of all.
+			steps := slices.DeleteFunc(slices.Clone(s.done), func(x step) bool {
+				if n < min(len(s.done), attempts/3) {
+					return x.round == s.done[(n+pass*attempts/3)%len(s.done)].round
+				}
+				return x.round != s.done[0].round && x.round != s.failedIn && dice.IntN(attempts+2) < n
+			})
+			tries = append(tries, &sequence{seed: s.seed, steps: steps})
+		}
+	}
+	play(t, c, tries, lastRound).stop()
+	for i, s := range tries {
+		if best := &failed[i/attempts]; s.client.err != nil && len(s.done) < len((*best).done) {
+			*best = s
+		}
+	}
+	return failed
+}
+
+func (s *sequence) report(c calendar) string {
+	return fmt.Sprintf("sequence %d in %s (replay it with -after %d -seeds 1 -days %d):\n%s\n%s  %v", s.seed, s.accounts[0].code, s.seed-1, *span,
+		strings.Join(s.story, "\n"), dayOf(c.rounds[s.failedIn].at), s.client.err)
+}
+
+// TestRandomSequences drives the model and a sandbox through the same years, and compares them after every step.
+func TestRandomSequences(t *testing.T) {
+	for first, end := *after+1, *after+*seeds; first <= end; {
+		number := (first - 1) / batch
+		var all []*sequence
+		for ; first <= min(end, (number+1)*batch); first++ {
+			all = append(all, newSequence(first))
+		}
+		t.Run(fmt.Sprint("from ", all[0].seed), func(t *testing.T) { runBatch(t, newCalendar(uint64(number), *span), all) })
+	}
+}
+
+func runBatch(t *testing.T, c calendar, all []*sequence) {
+	w := play(t, c, all, rounds-1)
+	w.verify()
+	w.stop()
+	var steps int
+	var failed []*sequence
+	for _, s := range all {
+		if steps += len(s.done); s.client.err != nil {
+			failed = append(failed, s)
+		}
+	}
+	t.Logf("%d sequences took %d steps, and %d failed", len(all), steps, len(failed))
+	slices.SortStableFunc(failed, func(a, b *sequence) int { return len(a.done) - len(b.done) })
+	for pass := 0; pass < *shrinks && len(failed) > 0; pass++ {
+		shrink(t, c, failed[:min(len(failed), shrunk)], pass)
+	}
+	for _, s := range failed {
+		t.Error(s.report(c))
+	}
+}
