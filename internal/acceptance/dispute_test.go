@@ -8,6 +8,7 @@ import (
 
 	"meridian/central/office/billing"
 	"meridian/central/office/care/status"
+	"meridian/central/office/invoices"
 	"meridian/central/office/officetest"
 )
 
@@ -25,11 +26,18 @@ func TestDeepARefundedFeeIsNotCreditedAgain(t *testing.T) {
 	d.customer, d.account = anna.Customer, anna.Account
 	d.awaitService(status.Ready, "")
 
-	dispute := map[string]any{"invoice": d.bill("20.00").ID, "line": 1, "text": "It never worked."}
+	invoice := d.bill("20.00").ID
+	dispute := map[string]any{"invoice": invoice, "line": 1, "text": "It never worked."}
 	var ticket struct{ ID string }
 	d.api.Post("/v1/tickets/disputes", dispute, &ticket)
 	d.api.Post("/v1/orders", map[string]string{"subscription": anna.Subscription, "action": "terminate"}, nil)
-	d.awaitUnbilled("-20.00")
+	eventually(t, patience, func() error {
+		var v invoices.InvoiceDetail
+		if d.api.Get("/v1/invoices/"+invoice, &v); v.Credited != "20.00" {
+			return fmt.Errorf("the refund has no credit note: %+v", v)
+		}
+		return nil
+	})
 
 	path := "/v1/tickets/" + ticket.ID + "/dispute/"
 	if got := d.api.Refused(http.StatusConflict, http.MethodPost, path+"credit", "{}"); !strings.Contains(got.Message, "refunded already") {

@@ -65,10 +65,10 @@ func (s *Service) observe(ctx context.Context, tx store.Tx, changes []observe.Ch
 	var accounts []string
 	arrived, mayShrink := map[string]bool{}, false
 	for i := range changes {
-		switch c := &changes[i]; {
-		case c.Kind == observe.PaymentReceived:
+		switch c := &changes[i]; c.Kind {
+		case observe.PaymentReceived:
 			accounts, arrived[c.Payment] = append(accounts, c.Account), true
-		case c.Kind == observe.PaymentReversed || c.Kind == observe.AdjustmentPosted:
+		case observe.PaymentReversed, observe.AdjustmentPosted:
 			if accounts, mayShrink = append(accounts, c.Account), true; c.Action == string(payments.DepositReleased) {
 				arrived[c.Movement] = true
 			}
