@@ -44,6 +44,12 @@ func TestDeepPoolGivesNoAddressTwiceAcrossALeadersDeath(t *testing.T) {
 			fmt.Sprintf("User-Password = %q", "pw-"+user), fmt.Sprintf("Acct-Session-Id = %q", user))
 		return out
 	}
+	eventually(t, time.Minute, func() error { // a restarted node answers while it still applies its log
+		if out := login(1); !poolAddresses.MatchString(out) {
+			return errors.New(out)
+		}
+		return nil
+	})
 	holders := map[string]int{}
 	take := func(n int) {
 		out := login(n)
