@@ -159,10 +159,20 @@ func settledSnapshot(t *testing.T, api *officetest.Client, ids map[string][]stri
 	return s
 }
 
-// requireKept requires the same responses from another build.
+// corrected matches the differences that the changelog announces.
+var corrected = regexp.MustCompile(strings.Join([]string{
+	`^/v1/assurance \.rules had 20 items and has 22$`,
+	`^/v1/dashboard \S+\.(definition was|revenue was|columns had 4 items and has 5)`, // revenue is without tax
+	`^/v1/invoices/\S+ \.lines\[\d+\]\.creditable `,                                  // a refunded fee cannot be credited again
+	`^/v1/accounts/\S+/payable \.amount was `,                                        // vouchers and goodwill are not paid out
+}, "|"))
+
+// requireKept requires the same responses from another build, apart from corrected results.
 func (s snapshot) requireKept(t *testing.T, api *officetest.Client) {
 	t.Helper()
-	eventually(t, patience, func() error { return listed(s.differences(api)) }) // regions reconnect first
+	eventually(t, patience, func() error { // regions reconnect first
+		return listed(slices.DeleteFunc(s.differences(api), corrected.MatchString))
+	})
 	t.Logf("%d responses are the same", len(s))
 }
 
