@@ -313,7 +313,7 @@ func (s *story) judge() error {
 			err = errors.Join(err, fmt.Errorf("%s: ok %v, checked %d: %s", f.ID, f.OK, f.Checked, f.Detail))
 		}
 	}
-	if want := "V1 V2 V3 V4 V5 V6 V7 V8 V9 P1 I1"; strings.Join(ids, " ") != want {
+	if want := "V1 V2 V3 V4 V5 V6 V7 V8 V9 P1 I1 I6 I7 I8"; strings.Join(ids, " ") != want {
 		err = errors.Join(err, fmt.Errorf("verify found %v, want %s", ids, want))
 	}
 	if err == nil {
