@@ -87,7 +87,7 @@ func chargeBack(t *turn) string {
 	if f.left -= sum; len(t.documents(t.id)) > len(t.papers) { // goodwill has settled what was reopened
 		t.noteGoodwill()
 	}
-	t.account.chargeBack(sum, reopened)
+	t.chargeBack(sum, reopened)
 	return fmt.Sprintf("charge back %s of the %s payment of %s", sum, f.method, before)
 }
 
