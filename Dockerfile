@@ -1,4 +1,4 @@
-# An image that runs `meridian up`. See docs/install.md.
+# An image that runs `meridian up`. See docs/start/install.md.
 
 FROM golang:1.26-bookworm AS build
 WORKDIR /src

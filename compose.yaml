@@ -1,4 +1,4 @@
-# A one-machine installation. See docs/install.md.
+# A one-machine installation. See docs/start/install.md.
 name: meridian
 
 services:

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Records the public surfaces of a commit in internal/compat/testdata/COMMIT (see docs/compatibility.md).
+# Records the public surfaces of a commit in internal/compat/testdata/COMMIT (see docs/admin/compatibility.md).
 # It unpacks the commit, copies today's compatibility tests into it, and runs them there with -record.
 set -euo pipefail
 

@@ -1,4 +1,4 @@
-// Package archive moves old usage from the centre's database to files, and back. See docs/archive.md.
+// Package archive moves old usage from the centre's database to files, and back. See docs/admin/archive.md.
 //
 // A file holds consecutive entries of one epoch and day, so the ledger's hash chain runs through it. Usage records
 // and their charges then leave the database with their journals, and sums take their place. Entries that describe

@@ -2,7 +2,7 @@
 //
 // A Sealer gives each committed row a link in a chain of HMACs under the audit key, and Verify
 // checks the log against that chain. API writes never touch the chain, so they do not wait for
-// each other. docs/design/security.md has the design, and docs/operations.md its limits.
+// each other. docs/development/design/security.md has the design, and docs/admin/operations.md its limits.
 package auditchain
 
 import (

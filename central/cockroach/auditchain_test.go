@@ -24,7 +24,7 @@ const releasedInsert = `INSERT INTO audit_log (id, at_us, operator, origin, acti
 	SELECT $1::TEXT || i::TEXT, $2::INT8 + i, 'ann', '192.0.2.1', 'POST /v1/deposits', 'payment/1', 'null', '{"amount":"800.00"}'
 	FROM generate_series(1, $3::INT8) AS i`
 
-// resetChain is the procedure of docs/operations.md for starting a new chain.
+// resetChain is the procedure of docs/admin/operations.md for starting a new chain.
 const resetChain = `DELETE FROM audit_chain_head; DELETE FROM audit_chain; UPDATE audit_log SET chain_seq = 0`
 
 type sealedLog struct {

@@ -102,7 +102,7 @@ func (k *Key) Err() error {
 	switch {
 	case k == nil:
 		return fault.New(fault.Conflict, "", "", "this centre has no data key, which personal data and two-step sign-in need",
-			"an administrator must create one (openssl rand -hex 32) and set data_key_file on every centre server: see docs/keys.md")
+			"an administrator must create one (openssl rand -hex 32) and set data_key_file on every centre server: see docs/admin/keys.md")
 	case k.wrong:
 		return fault.New(fault.Conflict, "", "", "this server's data key is not the one that the database's data is sealed with",
 			"an administrator must copy data_key_file from another centre server or from a backup, and restart this server")

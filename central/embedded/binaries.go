@@ -15,7 +15,7 @@ import (
 const debianPostgres = "/usr/lib/postgresql"
 
 // installRemedy is the last part of every 'not installed' error.
-const installRemedy = "install PostgreSQL (`apt-get install postgresql` as root; see docs/install.md), or set COCKROACH_BINARY to a cockroach binary"
+const installRemedy = "install PostgreSQL (`apt-get install postgresql` as root; see docs/start/install.md), or set COCKROACH_BINARY to a cockroach binary"
 
 // findCockroach returns the cockroach binary to use, or "" if there is none. A
 // binary that is named and missing is an error: silently running another

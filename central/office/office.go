@@ -1,4 +1,4 @@
-// Package office lists the features that stand on the settlement core. See docs/design/office.md.
+// Package office lists the features that stand on the settlement core. See docs/development/design/office.md.
 package office
 
 import (

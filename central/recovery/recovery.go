@@ -3,7 +3,7 @@
 // It stands between the link and central/regions. It notes how far each feed was sent before the rows leave, so a region
 // that is past that mark proves that the database has lost history. The region then sends an inventory of what it
 // holds. The centre adopts it, lists it for a person, and moves its own feed past the region's. Only then are ledger
-// entries accepted again. See docs/design/recovery.md.
+// entries accepted again. See docs/development/design/recovery.md.
 package recovery
 
 import (

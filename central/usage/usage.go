@@ -46,7 +46,7 @@ func (q *Query) validate() error {
 	return c.Err()
 }
 
-// Event is a row of a usage file; docs/rate.md describes the columns.
+// Event is a row of a usage file; docs/office/rate.md describes the columns.
 type Event struct {
 	Subscription string `json:"subscription"`
 	Offering     string `json:"offering"`

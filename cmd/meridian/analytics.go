@@ -24,7 +24,7 @@ func analyticsCommand() *cobra.Command {
 func analyticsLoginCommand() *cobra.Command {
 	cmd := &cobra.Command{Use: "login NAME", Short: "Create a read-only database login for a BI tool", Args: cobra.ExactArgs(1),
 		Long: "Creates the database user bi_NAME, who can read the views of the schema analytics and nothing else, and prints its\n" +
-			"URL with the password. Repeating the command replaces the password. See docs/sql.md.",
+			"URL with the password. Repeating the command replaces the password. See docs/analysis/sql.md.",
 		Example: examples("analytics login metabase --dir .demo", "analytics login metabase --dir .demo --remove")}
 	f := cmd.Flags()
 	dir := f.String("dir", "", "the running installation's `directory` (default: MERIDIAN_DIR)")

@@ -20,7 +20,7 @@ func archiveCommand() *cobra.Command {
 	c := &ctl{}
 	cmd := group("archive", "Move old usage from the database to files, and back", c.archiveList(), c.archiveRun(), c.archiveRestore())
 	cmd.Long = "Works on a running centre whose configuration sets archive.dir. Balances stay as they are, and statements show one\n" +
-		"sum a day for archived usage. See docs/archive.md."
+		"sum a day for archived usage. See docs/admin/archive.md."
 	c.flags(cmd.PersistentFlags())
 	c.outputFlags(cmd)
 	cmd.MarkFlagsMutuallyExclusive("token", "token-file")

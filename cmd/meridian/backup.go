@@ -59,7 +59,7 @@ func backupCommand() *cobra.Command {
 		Use: "backup --dir DIR --to FILE", Short: "Back up an installation of meridian up, running or stopped", Args: cobra.NoArgs,
 		Long: "Writes the database, the keys, the configuration and the node's data to one file, as they were at one instant. A running\n" +
 			"node pauses while its newest files are copied. Without a passphrase, the file holds all keys in clear text.\n" +
-			"docs/backup.md covers schedules and external databases.",
+			"docs/admin/backup.md covers schedules and external databases.",
 		Example: "  meridian backup --dir billing --to billing.backup --passphrase-file passphrase",
 		RunE:    b.runE(b.create),
 	}
@@ -130,7 +130,7 @@ const (
 		"backup are enabled again, with their old tokens and passwords: disable them again.\n" +
 		"No invoice is issued until you confirm the last number of each series: run meridian ctl series list.\n"
 	centreBehindText = "A region that has exchanged anything with the centre since the backup is now ahead of it. Start the centre,\n" +
-		"wait for the regions, and run meridian ctl recovery list: see docs/recovery.md.\n"
+		"wait for the regions, and run meridian ctl recovery list: see docs/admin/recovery.md.\n"
 )
 
 func (b *backupFlags) restore(ctx context.Context) (string, error) {
@@ -157,7 +157,7 @@ func (b *backupFlags) restore(ctx context.Context) (string, error) {
 		fmt.Fprintf(&text, "Restored the centre to its state of %s. The node's data was not changed.\n%s", at, centreBehindText)
 	} else {
 		fmt.Fprintf(&text, "Restored the centre and its node to their state of %s. Later payments, usage and changes are not in it.\n"+
-			"If the installation has nodes on other machines, read docs/backup.md before you start it.\n", at)
+			"If the installation has nodes on other machines, read docs/admin/backup.md before you start it.\n", at)
 	}
 	text.WriteString(archiveNote(r.Manifest))
 	if r.Replaced != "" {
@@ -188,7 +188,7 @@ func (b *backupFlags) restoreSandbox(ctx context.Context) (string, error) {
 		s.Start.Format(time.RFC3339), strings.Join(s.Regions, ", "), s.Admin)
 	if b.anonymise {
 		text.WriteString("Customers' personal data is replaced or removed. Logins, passwords, IP addresses and usage records are real:\n" +
-			"docs/backup.md lists what stays.\n")
+			"docs/admin/backup.md lists what stays.\n")
 	} else {
 		text.WriteString("It holds customers' real personal data. To replace that with invented data, restore with --anonymise.\n")
 	}

@@ -24,7 +24,7 @@ func branchExtractCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "extract", Short: "Read another billing system, and write a migration package", Args: cobra.NoArgs,
 		Long: "Reads the source in one read-only transaction. Rows that cannot be carried over are listed in the package's\n" +
-			"problems.csv. The package holds passwords and personal data. docs/migration-sources.md describes each source.",
+			"problems.csv. The package holds passwords and personal data. docs/admin/migration-sources.md describes each source.",
 		Example: examples(
 			"branch extract --system abills --from mysql://reader@db.example/abills --password-file FILE --key-file FILE --name North --currency EUR --zone Europe/Riga --out north.zip",
 			"branch extract --system mikrotik --from FILE --encoding windows-1256 --name Delta --currency EGP --zone Africa/Cairo --out delta.zip"),

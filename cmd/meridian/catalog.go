@@ -23,7 +23,7 @@ func catalogCommand() *cobra.Command {
 		Use: "catalog", Short: "Write, check, compare and simulate tariffs",
 		Long: "A catalog file describes offerings (tariffs) in YAML or JSON and may have up to 8 MiB. Start from an example,\n" +
 			"check it here, and publish it with `meridian ctl catalog publish`. Only `status` needs a server.\n" +
-			"The manual's page docs/tariffs.md explains how to write one.",
+			"The manual's page docs/office/tariffs.md explains how to write one.",
 		Example: "  meridian catalog example starter > starter.yaml\n  meridian catalog validate starter.yaml",
 		Args:    cobra.NoArgs,
 		RunE:    func(cmd *cobra.Command, _ []string) error { return cmd.Help() },

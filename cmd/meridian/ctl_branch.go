@@ -25,7 +25,7 @@ func (c *ctl) branch() *cobra.Command {
 		c.branchWave(), c.branchResume(), c.branchRollBack(), c.branchExport(), c.branchDeletePackages())
 	cmd.Long = "After create, the steps are upload, map, check, dry-run, parallel, wave and, if needed, roll-back. Each waits for\n" +
 		"its result and names the next one. A step continues at the centre if its command is interrupted.\n" +
-		"\"meridian branch extract\" makes the package to upload. See docs/migration.md."
+		"\"meridian branch extract\" makes the package to upload. See docs/admin/migration.md."
 	cmd.AddCommand(
 		c.branchList("plans", "List the old plans and their offerings", "key id name price period down_kbps subscriptions offering"),
 		c.branchList("duplicates", "List the customers who may be duplicates", "key name other_name existing matched_by decision"),

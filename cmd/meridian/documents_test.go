@@ -35,7 +35,7 @@ func TestCommandsOfDocuments(t *testing.T) {
 	for _, c := range []struct {
 		document, sheet string // the sheet is the document's own
 		commands        int
-	}{{"tariffs.md", "evening.yaml", 10}, {"reference/tariff-recipes.md", "case.yaml", 1}} {
+	}{{"office/tariffs.md", "evening.yaml", 10}, {"reference/tariff-recipes.md", "case.yaml", 1}} {
 		text, err := os.ReadFile(filepath.Join("../../docs", c.document))
 		if err != nil {
 			t.Fatal(err)

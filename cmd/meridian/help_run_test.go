@@ -34,7 +34,7 @@ func notRun() []string {
 }
 
 // The examples run as typed, in an empty directory, against the demo that the help names. So do the
-// commands of docs/customers.md.
+// commands of docs/office/customers.md.
 func TestExamplesRunAsTyped(t *testing.T) {
 	bin, dir := t.TempDir(), t.TempDir()
 	program := installProgram(t, bin)
@@ -76,16 +76,16 @@ func TestExamplesRunAsTyped(t *testing.T) {
 	}
 }
 
-// officeTasks returns the commands of docs/customers.md, without the one that chooses an installation.
+// officeTasks returns the commands of docs/office/customers.md, without the one that chooses an installation.
 func officeTasks(t *testing.T) string {
 	t.Helper()
-	page, err := os.ReadFile("../../docs/customers.md")
+	page, err := os.ReadFile("../../docs/office/customers.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	lines := regexp.MustCompile(`(?m)^(echo '.*' \| )?meridian ctl .*$`).FindAllString(string(page), -1)
 	if len(lines) < 20 {
-		t.Fatalf("docs/customers.md has only %d commands", len(lines))
+		t.Fatalf("docs/office/customers.md has only %d commands", len(lines))
 	}
 	return strings.Join(lines, "\n")
 }

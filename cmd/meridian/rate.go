@@ -45,7 +45,7 @@ The usage file is CSV, TSV or XLSX with a header row, or a JSON list of objects.
   event         empty for usage; activate starts fees and promotions; renew charges those that are due; also change,
                 cancel, pause, resume, top-up, referral, welcome, debit, debit-max, authorize, balances, reset,
                 overdue and paid
-  weight, charged, account, born, since, holds: see docs/rate.md
+  weight, charged, account, born, since, holds: see docs/office/rate.md
 
 The balances file has the columns subscription, balance (money, or an allowance's name) and value, and optionally from,
 expires and renews. A subscription without a money balance has unlimited credit. With one, the cost that it cannot pay

@@ -27,7 +27,7 @@ func (v *version) soldFor(component int) *version {
 
 // gives is the service that a session at a NAS is of, "" for the subscription's main one.
 // It hangs on the registry and on the number that is called, which a login and every report
-// have alike: see docs/design/sessions.md.
+// have alike: see docs/development/design/sessions.md.
 func (n *NAS) gives(called string) string {
 	if n == nil {
 		return ""

@@ -51,10 +51,10 @@ func (h *host) votersAre(want ...string) {
 	})
 }
 
-// TestJoinThreeNodes follows docs/deployment.md: eight commands build a centre and a
+// TestJoinThreeNodes follows docs/admin/deployment.md: eight commands build a centre and a
 // region on four machines. Then a node is replaced and another is removed.
 func TestJoinThreeNodes(t *testing.T) {
-	blocks := shellBlocks(t, "docs/deployment.md")
+	blocks := shellBlocks(t, "docs/admin/deployment.md")
 	setUp, invite, join, check, replace := strings.Split(blocks[0], "\n"), blocks[1], blocks[2]+" < invitation", blocks[3], blocks[4]
 	plug := newLAN(t)
 	centre := plug(newHost(t), "192.0.2.1")

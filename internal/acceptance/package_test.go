@@ -128,7 +128,7 @@ func TestDebianPackage(t *testing.T) {
 	s.shows(install, "installed but not started")
 	s.shows("stat -c '%U %a' /var/lib/meridian", "meridian 700")
 	s.run(`cd /usr/share
-		ls doc/meridian/{copyright,docs/install.md,ops/runbooks/no_leader.md,ops/alerts/edge.yml}
+		ls doc/meridian/{copyright,docs/start/install.md,ops/runbooks/no_leader.md,ops/alerts/edge.yml}
 		ls zsh/vendor-completions/_meridian fish/vendor_completions.d/meridian.fish
 		source bash-completion/completions/meridian; complete -p meridian`)
 
@@ -188,7 +188,7 @@ func TestInstallFromClone(t *testing.T) {
 		return strings.Fields(mustRun(t, installPatience, "find", staged, "-type", "f", "-printf", "%P\n"))
 	}
 	runMake(t, clone, "install", "DESTDIR="+staged, "PREFIX=/usr")
-	for _, want := range []string{"usr/bin/meridian", "usr/share/bash-completion/completions/meridian", "usr/share/doc/meridian/docs/install.md"} {
+	for _, want := range []string{"usr/bin/meridian", "usr/share/bash-completion/completions/meridian", "usr/share/doc/meridian/docs/start/install.md"} {
 		if !slices.Contains(files(), want) {
 			t.Errorf("make install DESTDIR=… did not write %s", want)
 		}

@@ -35,7 +35,7 @@ func children(t *testing.T, p *process) map[string]int {
 func TestGettingStartedReachesAnInvoice(t *testing.T) {
 	t.Parallel()
 	h := newHost(t)
-	blocks := shellBlocks(t, "docs/getting-started.md")
+	blocks := shellBlocks(t, "docs/start/getting-started.md")
 	h.serve(blocks[0])
 	h.env = "export MERIDIAN_DIR=billing"
 	for _, block := range blocks[1:] {
@@ -54,7 +54,7 @@ func TestGettingStartedReachesAnInvoice(t *testing.T) {
 func TestGettingStarted(t *testing.T) {
 	plug := newLAN(t)
 	h := plug(newHost(t), "192.0.2.1")
-	blocks := shellBlocks(t, "docs/getting-started.md")
+	blocks := shellBlocks(t, "docs/start/getting-started.md")
 	production, _, _ := strings.Cut(blocks[0], " --sandbox")
 	up := h.serve(production)
 	h.env = "export MERIDIAN_DIR=billing"

@@ -56,7 +56,7 @@ func releasedImport(f *file, dir string) bool {
 // placed wants every feature to be in an area.
 func (c *checker) placed(p *pkg) {
 	if feature := Feature(p.dir); feature != "" && areaOf(feature) < 0 {
-		c.report(p.files[0].path, "area", "%s is in no area: add it to internal/archtest/areas.go and docs/architecture.md",
+		c.report(p.files[0].path, "area", "%s is in no area: add it to internal/archtest/areas.go and docs/development/architecture.md",
 			feature)
 	}
 }

@@ -23,7 +23,7 @@ func TestCrossReadsOnlyShrink(t *testing.T) {
 }
 
 func TestAreasAreDocumented(t *testing.T) {
-	page, err := os.ReadFile(filepath.Join("..", "..", "docs", "architecture.md"))
+	page, err := os.ReadFile(filepath.Join("..", "..", "docs", "development", "architecture.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -31,12 +31,12 @@ func TestAreasAreDocumented(t *testing.T) {
 	for _, area := range Areas() {
 		var found bool
 		if _, rest, found = strings.Cut(rest, "\n| "+area.Name+" |"); !found {
-			t.Fatalf("docs/architecture.md lacks the area %s, or has it out of order", area.Name)
+			t.Fatalf("docs/development/architecture.md lacks the area %s, or has it out of order", area.Name)
 		}
 		row, _, _ := strings.Cut(rest, "\n")
 		for _, feature := range area.Features {
 			if !slices.Contains(strings.Fields(row), feature) {
-				t.Errorf("docs/architecture.md lacks %s in the area %s", feature, area.Name)
+				t.Errorf("docs/development/architecture.md lacks %s in the area %s", feature, area.Name)
 			}
 		}
 	}

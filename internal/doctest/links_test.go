@@ -137,7 +137,7 @@ func TestBrokenLinksAreFound(t *testing.T) {
 
 func TestEveryRunbookIsIndexed(t *testing.T) {
 	tree := os.DirFS("../..")
-	index, err := fs.ReadFile(tree, "docs/runbooks.md")
+	index, err := fs.ReadFile(tree, "docs/admin/runbooks.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -146,8 +146,8 @@ func TestEveryRunbookIsIndexed(t *testing.T) {
 		t.Fatalf("list the runbooks: found %d, %v", len(pages), err)
 	}
 	for _, page := range pages {
-		if !strings.Contains(string(index), "(../"+page+")") {
-			t.Errorf("docs/runbooks.md does not link to %s", page)
+		if !strings.Contains(string(index), "(../../"+page+")") {
+			t.Errorf("docs/admin/runbooks.md does not link to %s", page)
 		}
 	}
 }

@@ -48,7 +48,7 @@ type went struct {
 	charged []money.Amount
 }
 
-// Each line was computed independently: see docs/design/rating.md.
+// Each line was computed independently: see docs/development/design/rating.md.
 func TestAnotherVersionGoesOn(t *testing.T) {
 	type A = []money.Amount
 	type N = []int64

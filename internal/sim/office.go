@@ -266,7 +266,7 @@ func (o *office) business() {
 	case 0, 1, 2, 3:
 		o.deposit(p, money.Amount(o.w.rng.IntN(2*money.Micro)+1))
 	case 4:
-		if o.restore.done { // a version number may be taken already: see docs/recovery.md
+		if o.restore.done { // a version number may be taken already: see docs/admin/recovery.md
 			return
 		}
 		price := money.Amount(1+o.w.rng.IntN(9)) * money.Micro

@@ -122,7 +122,7 @@ func (o *office) afterRestore(sum *Summary) {
 		o.w.audit.fail("read the orders: %v", err)
 	}
 	for _, c := range o.store.Excesses() {
-		if c.Open() != 0 && !slices.ContainsFunc(o.paid, func(p payment) bool { return p.Account == c.Account && p.back > 0 }) { // see docs/recovery.md
+		if c.Open() != 0 && !slices.ContainsFunc(o.paid, func(p payment) bool { return p.Account == c.Account && p.back > 0 }) { // see docs/admin/recovery.md
 			o.w.audit.fail("account %s has an excess of %d although all payments were entered again", c.Account, c.Open())
 		}
 		o.deposits[c.Account] += money.Amount(c.Amount)

@@ -100,7 +100,7 @@ type ratingFile struct {
 }
 
 // roundedOnce are the cases in which the peer rounds each increment and Meridian the total
-// once: what is asked, and Meridian's value. docs/design/rating.md has the reasons.
+// once: what is asked, and Meridian's value. docs/development/design/rating.md has the reasons.
 func roundedOnce() map[string]string {
 	return map[string]string{
 		"R014 cost": "0.3", "R015 cost": "0.3", "R016 cost": "0.3", "R054 g": "99.5", "R077 cost": "0.6417", "R086 cost": "0.325",

@@ -73,7 +73,7 @@ func TestBoltLogSurvivesDiskErrors(t *testing.T) {
 }
 
 // A boltdb log in which an entry was damaged, or whose file is gone or empty, is
-// refused with the remedy. Damage of bbolt's own pages is not tried: see docs/design/storage.md.
+// refused with the remedy. Damage of bbolt's own pages is not tried: see docs/development/design/storage.md.
 func TestDamagedBoltLogIsRefused(t *testing.T) {
 	dir := t.TempDir()
 	s := openTestEngine(t, dir, EngineBolt)

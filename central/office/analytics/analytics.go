@@ -1,5 +1,5 @@
 // Package analytics opens the views of the schema analytics to outside tools: it manages database logins for BI tools,
-// and exports the views as Parquet files. The views themselves are migrations. See docs/sql.md.
+// and exports the views as Parquet files. The views themselves are migrations. See docs/analysis/sql.md.
 package analytics
 
 import (

@@ -1,5 +1,5 @@
 // Package assurance looks for lost revenue and fraud every day, and keeps each finding as a case. It moves no money,
-// and its evidence holds ids, never personal data. See docs/assurance.md.
+// and its evidence holds ids, never personal data. See docs/analysis/assurance.md.
 package assurance
 
 import (

@@ -1,4 +1,4 @@
-// Package bank imports bank statements and turns their transactions into payments. See docs/bank.md.
+// Package bank imports bank statements and turns their transactions into payments. See docs/office/bank.md.
 //
 // An upload is parsed and stored as a draft. A job then takes its transactions in steps. Each transaction becomes a
 // line whose id is a hash of its content, so a repeated or overlapping file adds nothing. A line is credited,

@@ -1,5 +1,5 @@
 // Package billing decides what goes on which invoice: billing profiles and cycles, lines, tax rates, and the billing run.
-// Package invoices computes the totals and issues the documents. See docs/billing.md and docs/design/billing.md.
+// Package invoices computes the totals and issues the documents. See docs/office/billing.md and docs/development/design/billing.md.
 package billing
 
 import (

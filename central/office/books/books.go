@@ -1,5 +1,5 @@
 // Package books gives the accountant the general ledger: reports, the close of a period, the export to an accounting
-// program, and partners' statements and payouts. See docs/books.md.
+// program, and partners' statements and payouts. See docs/office/books.md.
 //
 // The core's journals have no index by time, and there is one for each charge. So a loop copies them, once each, into a
 // journal by booking date, with each region's entries summed by day. A journal whose month is closed is booked on the

@@ -1,5 +1,5 @@
 // Package branches takes over an acquired branch: it keeps the branch's migration packages, maps and checks them,
-// loads them in waves, and rolls a wave back. See docs/migration.md.
+// loads them in waves, and rolls a wave back. See docs/admin/migration.md.
 //
 // Each step is a Run, which is a job over the newest package. A run's totals are its Result, and its details are
 // sealed lines. What people decide (plans, duplicates, waivers) is stored by a stable key and outlives a package.

@@ -1,5 +1,5 @@
 // Package campaigns sends a marketing message to the customers who match a filter and have agreed to marketing.
-// Its routes give counts and never customers. Package notify delivers the messages. See docs/campaigns.md.
+// Its routes give counts and never customers. Package notify delivers the messages. See docs/office/campaigns.md.
 package campaigns
 
 import (

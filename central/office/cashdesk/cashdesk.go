@@ -1,5 +1,5 @@
 // Package cashdesk takes cash at a counter: cashiers' shifts, numbered receipts, and their reversal by two people.
-// See docs/cash-desk.md.
+// See docs/office/cash-desk.md.
 //
 // A shift's row holds its totals and its last receipt number. Every receipt updates that row, so the numbers have no
 // gaps, nothing is added to a closed shift, and cashiers do not wait for each other.

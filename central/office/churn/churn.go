@@ -1,4 +1,4 @@
-// Package churn predicts which customers will leave, by a regression on the operator's own history. See docs/churn.md.
+// Package churn predicts which customers will leave, by a regression on the operator's own history. See docs/analysis/churn.md.
 //
 // A customer is active on a day if they paid, were charged or were online in the month before it, or if a fee or a holiday
 // pause covers it; and never once all their services are terminated. To leave is to be active on one day and not two

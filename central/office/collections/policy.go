@@ -1,5 +1,5 @@
 // Package collections pursues overdue invoices by the policy of the account's credit class: reminders, late fees,
-// slowing down, suspension, termination, hand-over to an agency and write-off. See docs/collections.md.
+// slowing down, suspension, termination, hand-over to an agency and write-off. See docs/office/collections.md.
 //
 // Each invoice takes the policy's steps by itself, and a row in collection_steps lets each run once. The restrictions
 // of services are derived from those rows and from what is still owed, so a payment or a hold lifts them, and a

@@ -1,5 +1,5 @@
 // Package entities owns the legal entities that issue documents: their details, logos and number series. It also holds
-// the check that keeps documents out of closed periods. See docs/legal-entities.md.
+// the check that keeps documents out of closed periods. See docs/office/legal-entities.md.
 package entities
 
 import (

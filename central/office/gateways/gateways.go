@@ -1,4 +1,4 @@
-// Package gateways takes card payments on the hosted pages of gateways. See docs/cards.md.
+// Package gateways takes card payments on the hosted pages of gateways. See docs/office/cards.md.
 //
 // Staff create a link. When the payer follows it, a checkout is opened at the gateway. Only the gateway's verified
 // notice, or its answer to an automatic charge, moves money. Package provider holds the gateways' protocols.

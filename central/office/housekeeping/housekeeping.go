@@ -1,5 +1,5 @@
 // Package housekeeping keeps the centre's database small and its statements fast. It runs the archive's jobs and
-// routes, keeps the accounts' checkpoints current, and prunes the feeds. See docs/archive.md.
+// routes, keeps the accounts' checkpoints current, and prunes the feeds. See docs/admin/archive.md.
 package housekeeping
 
 import (

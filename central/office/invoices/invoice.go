@@ -1,6 +1,6 @@
 // Package invoices owns invoices, credit notes, debit notes and pro-formas: their totals and tax, their issue, and the
 // allocation of an account's funds to them. Package billing decides what goes on an invoice, and package invoiceforms
-// renders it. See docs/invoices.md.
+// renders it. See docs/office/invoices.md.
 //
 // All amounts are signed as the customer's debt, so those of a credit note are negative. A date is midnight UTC of
 // the calendar day.

@@ -1,5 +1,5 @@
 // Package leads keeps people who may become customers, from the public form, the API or a call until they are won, or
-// lost and deleted. See docs/leads.md.
+// lost and deleted. See docs/office/leads.md.
 package leads
 
 import (

@@ -1,4 +1,4 @@
-// Package notify sends messages to customers by e-mail, SMS and Telegram. See docs/notifications.md.
+// Package notify sends messages to customers by e-mail, SMS and Telegram. See docs/office/notifications.md.
 //
 // An event becomes one queued row for each channel. Each channel has a loop of its own that delivers its rows, so
 // a dead channel delays nothing else. A message that may have arrived is never sent again.

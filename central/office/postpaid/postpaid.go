@@ -1,5 +1,5 @@
 // Package postpaid is an account's credit: credit classes, the limit, promised payments, and the charges, credits
-// and write-offs that staff book. The money is the core's (central/payments). See docs/postpaid.md.
+// and write-offs that staff book. The money is the core's (central/payments). See docs/office/postpaid.md.
 package postpaid
 
 import (

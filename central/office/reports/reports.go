@@ -1,4 +1,4 @@
-// Package reports runs the analysts' reports and the dashboard. See docs/reports.md.
+// Package reports runs the analysts' reports and the dashboard. See docs/analysis/reports.md.
 //
 // A report is a definition: facts, the dimensions that they can be grouped and filtered by, and measures over their
 // sums. One statement is built from it, so the region limit, totals, comparison and drill-down work alike in all.

@@ -1,5 +1,5 @@
 // Package sales guides an order through the steps of its process: new connection, plan change, relocation or
-// termination. See docs/orders.md. Its pages are in package pages.
+// termination. See docs/office/orders.md. Its pages are in package pages.
 //
 // The steps before activation only collect data and reserve things, so they can be repeated or undone. Activation
 // is the one step that changes a service or charges money.

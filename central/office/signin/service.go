@@ -1,5 +1,5 @@
 // Package signin lets staff users into the console: passwords, TOTP codes, OpenID Connect, sessions,
-// set-password links and the profile page. See docs/sign-in.md.
+// set-password links and the profile page. See docs/admin/sign-in.md.
 //
 // Unlike other pages, those that handle a user's own password and code call the Service directly.
 // They have no API routes, because an API token must not change how its user signs in.

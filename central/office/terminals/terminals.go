@@ -1,5 +1,5 @@
 // Package terminals takes payments from terminal networks and other agents by the OSMP protocol, and reconciles them
-// with each agent's daily registry. See docs/terminals.md.
+// with each agent's daily registry. See docs/office/terminals.md.
 //
 // An agent's payments enter through intake, on the channel agent.ID with txn_id as the id. A registry moves no money:
 // it leaves differences, which a person settles.

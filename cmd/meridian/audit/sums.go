@@ -24,7 +24,7 @@ func (b *Books) CheckSums(ctx context.Context, archiveDir string) (f verify.Find
 	files, err := centre.CheckArchive(ctx)
 	f = verify.Finding{ID: SumsCheck, Checked: int64(files)}
 	if errors.Is(err, archive.ErrDamaged) {
-		f.Detail = err.Error() + "; the other checks need the archive and were not run: see docs/archive.md"
+		f.Detail = err.Error() + "; the other checks need the archive and were not run: see docs/admin/archive.md"
 		return f, false, nil
 	}
 	if err != nil {
@@ -36,7 +36,7 @@ func (b *Books) CheckSums(ctx context.Context, archiveDir string) (f verify.Find
 	}
 	switch f.OK = account == ""; {
 	case !f.OK:
-		f.Detail = fmt.Sprintf("the checkpoints of account %s differ from its ledger entries, so its statements may be wrong: see docs/archive.md", account)
+		f.Detail = fmt.Sprintf("the checkpoints of account %s differ from its ledger entries, so its statements may be wrong: see docs/admin/archive.md", account)
 	case files == 0:
 		f.Detail = "the accounts' checkpoints equal the ledgers; nothing is archived"
 	default:

@@ -1,7 +1,7 @@
 // Package backup backs up and restores a one-machine installation.
 //
 // It owns the backup file's format, the consistent copy of the database and the node, the
-// schedule, and the record that a restore leaves in the audit log. docs/backup.md is its manual.
+// schedule, and the record that a restore leaves in the audit log. docs/admin/backup.md is its manual.
 package backup
 
 import (

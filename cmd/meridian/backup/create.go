@@ -33,7 +33,7 @@ const (
 func requireSingle(d *install.Dir) error {
 	switch {
 	case d.Kind == install.Centre:
-		return exitcode.Misuse("%s uses an external database: use the database's own tools, as docs/backup.md describes", d.Resolve(""))
+		return exitcode.Misuse("%s uses an external database: use the database's own tools, as docs/admin/backup.md describes", d.Resolve(""))
 	case d.Kind == install.Node:
 		return exitcode.Misuse("%s holds only a node, which its region's other nodes protect: use the centre's directory", d.Resolve(""))
 	case d.Kind != install.Single || d.Node == nil:

@@ -50,7 +50,7 @@ func Restore(ctx context.Context, dir string, from File, centreOnly bool, log *s
 	}
 	if !r.CentreOnly && d.Kind != "" && regionHasGrown(ctx, d, log) {
 		return r, exitcode.Misuse("other nodes have joined region %s since the backup, so its node cannot be restored: "+
-			"see \"Restoring only the centre\" in docs/backup.md", d.Node.Region)
+			"see \"Restoring only the centre\" in docs/admin/backup.md", d.Node.Region)
 	}
 	staging := d.Resolve(restoreDir)
 	defer func() { err = errors.Join(err, os.RemoveAll(staging)) }()

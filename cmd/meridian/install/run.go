@@ -257,7 +257,7 @@ func (s *supervisor) checkNodeCertificate() error {
 	case s.Kind == Single:
 		return s.certifyLocalNode()
 	}
-	return fmt.Errorf("the certificate of node %s expired at %s: check this machine's clock, then see \"Certificates\" in docs/deployment.md",
+	return fmt.Errorf("the certificate of node %s expired at %s: check this machine's clock, then see \"Certificates\" in docs/admin/deployment.md",
 		s.Node.Name, ends.UTC().Format(time.RFC3339))
 }
 

@@ -1,5 +1,5 @@
 // Package extract reads the database or export of another billing system, and writes a migration package.
-// It never changes the source, and selects only the columns that a reader names. See docs/migration-sources.md.
+// It never changes the source, and selects only the columns that a reader names. See docs/admin/migration-sources.md.
 //
 // A reader keeps the subscriber base in memory and streams the history. The first error that concerns the whole source
 // stops all later reading. A row that cannot be carried over goes to problems.csv.

@@ -1,5 +1,5 @@
 // Package outbox keeps what a sandbox would have sent, and has the guard through which the office connects to other
-// systems. See docs/sandbox.md.
+// systems. See docs/start/sandbox.md.
 package outbox
 
 import (

@@ -1,5 +1,5 @@
 // Package sandbox moves the clock of a sandbox forward, and does on the way all that falls due. See
-// docs/design/sandbox.md.
+// docs/development/design/sandbox.md.
 package sandbox
 
 import (

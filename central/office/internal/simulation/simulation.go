@@ -1,5 +1,5 @@
 // Package simulation invents what customers do while the clock of a sandbox advances: they use the network, and pay on
-// time, late or never. See docs/sandbox.md.
+// time, late or never. See docs/start/sandbox.md.
 //
 // It works at each midnight, where the clock stops anyway. Every choice is a function of the seed, a login and the
 // date, and every session and payment has an id that follows from those. A day can therefore be repeated after a crash.

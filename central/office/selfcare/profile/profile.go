@@ -1,5 +1,5 @@
 // Package profile lets customers manage their own data in self-care: contacts, notification channels, consents, the
-// referral link and the download of their data. See docs/self-care-services.md.
+// referral link and the download of their data. See docs/office/self-care-services.md.
 //
 // It concerns only the customer who is signed in, never a company's branches.
 package profile

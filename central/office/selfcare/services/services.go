@@ -1,5 +1,5 @@
 // Package services lets customers manage their services in self-care: plan changes, packs and turbo, holiday pauses
-// and the network password. See docs/self-care-services.md.
+// and the network password. See docs/office/self-care-services.md.
 //
 // It has no table and prices nothing. A change is an order, which the subscription's region executes or refuses.
 package services

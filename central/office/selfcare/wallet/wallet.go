@@ -1,5 +1,5 @@
 // Package wallet is the money side of self-care: balance and service state, expenses, sessions, invoices, receipts, the
-// ways to pay, transfers, and the page for the walled garden. See docs/self-care-money.md.
+// ways to pay, transfers, and the page for the walled garden. See docs/office/self-care-money.md.
 //
 // It stores nothing. Its responses are its own types, filled field by field, so that what staff have written never
 // reaches a customer by accident.

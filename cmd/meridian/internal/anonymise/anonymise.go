@@ -2,7 +2,7 @@
 //
 // It works on whole tables, while no centre serves the copy. Erasing each customer would not do: that ends their
 // orders, tickets and saved cards, and misses the leads, bank lines and mail that belong to no customer.
-// docs/backup.md lists what stays.
+// docs/admin/backup.md lists what stays.
 package anonymise
 
 import (

@@ -11,7 +11,7 @@ import (
 // replacedInGo are changed through their owners' functions.
 const replacedInGo = `customers customer_profiles customer_terms`
 
-// kept hold no personal data, or only what docs/backup.md lists as kept.
+// kept hold no personal data, or only what docs/admin/backup.md lists as kept.
 const kept = `
 	account_checkpoints account_credit account_mappings account_number_slots accounting_periods accounts
 	agent_registries archive_files archived_usage assurance_days assurance_rules bank_mappings billing_accounts

@@ -129,7 +129,7 @@ func TestAnalytics(t *testing.T) {
 
 // checkManual runs the example queries, and checks that the manual names every column and that none shows a person.
 func checkManual(t *testing.T, conn *pgx.Conn) {
-	manual, err := os.ReadFile("../../../../../docs/sql.md")
+	manual, err := os.ReadFile("../../../../../docs/analysis/sql.md")
 	fixture.Must(t, err)
 	examples := regexp.MustCompile("(?s)```sql\n(.*?)```").FindAllSubmatch(manual, -1)
 	if len(examples) != 10 {

@@ -25,7 +25,7 @@ func TestRoutesAreDocumented(t *testing.T) {
 	})
 	want := "# Routes of the centre\n\n<!-- Generated from the code. To update: make docs -->\n\n" +
 		"A running centre lists each route's fields at `/docs/`, and serves the same as OpenAPI 3.1 at `/openapi.json`.\n" +
-		"[HTTP API](../api.md) has the conventions. † marks a route that a user with a region limit cannot call.\n"
+		"[HTTP API](api.md) has the conventions. † marks a route that a user with a region limit cannot call.\n"
 	anonymous := officetest.NewClient(t, c.URL, "")
 	for i, r := range routes {
 		if i == 0 || r.Tag != routes[i-1].Tag {
