@@ -8,9 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
-
 	"meridian/cmd/meridian/settings"
 )
 
@@ -19,7 +16,9 @@ var updateReference = flag.Bool("update", false, "rewrite the generated pages in
 const regenerate = "go test ./cmd/meridian -run TestReference -update"
 
 func TestReferenceIsCurrent(t *testing.T) {
-	for name, want := range map[string]string{"commands.md": commandReference(), "configuration.md": configurationReference()} {
+	pages := commandReference()
+	pages["configuration.md"] = configurationReference()
+	for name, want := range pages {
 		file := "../../docs/reference/" + name
 		if *updateReference {
 			if err := os.WriteFile(file, []byte(want), 0o644); err != nil {
@@ -46,68 +45,6 @@ func markdownCode(text string) string {
 		return ""
 	}
 	return "`" + text + "`"
-}
-
-func commandLink(cmd *cobra.Command) string {
-	return fmt.Sprintf("[%s](#%s)", cmd.Name(), strings.ReplaceAll(cmd.CommandPath(), " ", "-"))
-}
-
-func commandReference() string {
-	var b strings.Builder
-	b.WriteString(pageHead("Commands"))
-	b.WriteString("This page has the text of `meridian COMMAND --help`. A command also takes the flags of the commands above it.\n")
-	for _, cmd := range visibleCommands(newRoot()) {
-		depth := min(max(len(strings.Fields(cmd.CommandPath())), 2), 4)
-		fmt.Fprintf(&b, "\n%s %s\n\n%s.\n", strings.Repeat("#", depth), cmd.CommandPath(), cmd.Short)
-		if len(cmd.Aliases) > 0 {
-			fmt.Fprintf(&b, "Alias: `%s`.\n", strings.Join(cmd.Aliases, "`, `"))
-		}
-		text := cmd.Long
-		if cmd.Use != cmd.Name() {
-			text = "Usage: " + cmd.Parent().CommandPath() + " " + cmd.Use + "\n\n" + text
-		}
-		if text != "" {
-			fmt.Fprintf(&b, "\n```text\n%s\n```\n", strings.TrimSpace(text))
-		}
-		writeSubcommands(&b, cmd)
-		writeFlags(&b, cmd.NonInheritedFlags())
-		if !cmd.HasSubCommands() || cmd.HasAvailableLocalFlags() {
-			fmt.Fprintf(&b, "\n```sh\n%s\n```\n", strings.Join(exampleLines(cmd), "\n"))
-		}
-	}
-	return b.String()
-}
-
-func writeSubcommands(b *strings.Builder, cmd *cobra.Command) {
-	if cmd.HasSubCommands() {
-		b.WriteString("\n| Command | Purpose |\n| --- | --- |\n")
-	}
-	for _, sub := range cmd.Commands() {
-		if !sub.Hidden {
-			fmt.Fprintf(b, "| %s | %s |\n", commandLink(sub), markdownCell(sub.Short))
-		}
-	}
-}
-
-func writeFlags(b *strings.Builder, flags *pflag.FlagSet) {
-	if flags.HasAvailableFlags() {
-		b.WriteString("\n| Flag | Meaning |\n| --- | --- |\n")
-	}
-	flags.VisitAll(func(f *pflag.Flag) {
-		if f.Hidden {
-			return
-		}
-		value, usage := pflag.UnquoteUsage(f)
-		switch f.DefValue {
-		case "", "0", "0s", "false", "[]":
-		default:
-			usage += " (default " + f.DefValue + ")"
-		}
-		if len(f.Annotations[cobra.BashCompOneRequiredFlag]) > 0 {
-			usage += " (required)"
-		}
-		fmt.Fprintf(b, "| %s | %s |\n", markdownCode(strings.TrimSpace("--"+f.Name+" "+strings.ToUpper(value))), markdownCell(usage))
-	})
 }
 
 const configurationIntro = "`meridian central` and `meridian edge` each read one YAML file, named by `--config`. `meridian up`, `init` and `join`\n" +
