@@ -135,6 +135,47 @@ func TestBrokenLinksAreFound(t *testing.T) {
 	}
 }
 
+var pagePath = regexp.MustCompile(`\b(?:docs|ops/runbooks)/[\w/-]+\.md(?:#[\w-]+)?`)
+
+// TestNamedPagesExist checks the paths that messages, comments, scripts and packaging name.
+func TestNamedPagesExist(t *testing.T) {
+	tree, named := os.DirFS("../.."), 0
+	err := fs.WalkDir(tree, ".", func(file string, d fs.DirEntry, err error) error {
+		switch {
+		case err != nil:
+			return err
+		// A landed migration never changes, and the tests of links and of /help invent pages.
+		case d.IsDir() && (file != "." && file != ".ci" && d.Name()[0] == '.' ||
+			slices.Contains([]string{"bin", "testdata", "third_party", "node_modules", "migrations"}, d.Name())):
+			return fs.SkipDir
+		case !d.Type().IsRegular() || file == "internal/doctest/links_test.go" || file == "central/internal/help/help_test.go":
+			return nil
+		}
+		text, err := fs.ReadFile(tree, file)
+		for line := range strings.Lines(string(text)) {
+			if !strings.Contains(line, ".md") {
+				continue
+			}
+			for _, page := range pagePath.FindAllString(line, -1) {
+				if named++; !resolves(tree, "README.md", page) {
+					t.Errorf("%s names %s, which does not exist", file, page)
+				}
+			}
+		}
+		return err
+	})
+	if err != nil || named == 0 {
+		t.Fatalf("found %d paths: %v", named, err)
+	}
+}
+
+func TestReadmeIsShort(t *testing.T) {
+	text, err := os.ReadFile("../../README.md")
+	if lines := strings.Count(string(text), "\n"); err != nil || lines > 100 {
+		t.Errorf("README.md has %d lines (read error: %v): keep it to 100, and move the rest into docs", lines, err)
+	}
+}
+
 func TestEveryRunbookIsIndexed(t *testing.T) {
 	tree := os.DirFS("../..")
 	index, err := fs.ReadFile(tree, "docs/admin/runbooks.md")

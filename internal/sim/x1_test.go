@@ -13,7 +13,7 @@ import (
 )
 
 // X1: 59 minutes of balance, 5 used; the region is cut off, 5 more; the link
-// returns, 5 more: every view says 44 before the session ends. docs/development/design/scenarios.md has the
+// returns, 5 more: every view says 44 before the session ends. docs/development/design/testing.md has the
 // same story as a peer's test tells it.
 func TestX1CutOffAndBackEveryViewSays44(t *testing.T) {
 	w := newCalmWorld(t)

@@ -1,5 +1,5 @@
 // Package advisor ranks the offerings that a buyer may have by what they would cost over a term. It makes the usage,
-// and internal/trial rates it. See docs/office/advisor.md.
+// and internal/trial rates it. See docs/office/leads.md.
 package advisor
 
 import (

@@ -1,5 +1,5 @@
 // Package dealers attributes sales to dealers, affiliates and referring customers, accrues commission, and closes
-// monthly statements. See docs/office/dealers.md.
+// monthly statements. See docs/office/leads.md.
 package dealers
 
 import (

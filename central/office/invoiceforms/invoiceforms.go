@@ -1,5 +1,5 @@
 // Package invoiceforms renders the documents of package invoices as PDF, HTML and UBL, itemises their usage, and
-// collects them into print batches. It computes no amount and stores nothing. See docs/office/invoice-forms.md.
+// collects them into print batches. It computes no amount and stores nothing. See docs/office/invoices.md.
 package invoiceforms
 
 import (

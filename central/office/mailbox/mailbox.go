@@ -1,5 +1,5 @@
 // Package mailbox is the correspondence of tickets: it turns incoming e-mail into tickets and replies, and sends
-// customers the messages about their tickets. See docs/office/support-mail.md.
+// customers the messages about their tickets. See docs/office/tickets.md.
 //
 // The sender of an e-mail is never trusted. Messages about a customer's ticket go only to the customer's stored
 // contacts, and an e-mail joins a ticket only by that ticket's token.

@@ -1,5 +1,5 @@
 // Package outages announces faults of the network to the affected customers, and answers their tickets together.
-// See docs/office/outages.md.
+// See docs/office/tickets.md.
 package outages
 
 import (

@@ -1,5 +1,5 @@
 // Package portal is the platform of self-care: sign-in, one-time codes, branding, and the kit on which features put
-// customers' routes (under /my/api/) and pages (under /my/). See docs/development/design/self-care.md.
+// customers' routes (under /my/api/) and pages (under /my/). See docs/development/design/office.md.
 //
 //	type pauseRequest struct {
 //		Subscription string `json:"-" path:"subscription" own:"subscription"`

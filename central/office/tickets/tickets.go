@@ -1,6 +1,6 @@
 // Package tickets owns customers' requests: their conversations, attachments, SLA clocks, penalties, disputes of
 // invoice lines and ratings. Staff reach it through its routes; self-care and incoming e-mail call Service with an
-// Actor. See docs/office/tickets.md and docs/office/sla.md.
+// Actor. See docs/office/tickets.md and docs/office/tickets.md.
 package tickets
 
 import (

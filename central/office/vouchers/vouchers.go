@@ -1,4 +1,4 @@
-// Package vouchers issues prepaid vouchers in batches, and redeems each once. See docs/office/vouchers.md.
+// Package vouchers issues prepaid vouchers in batches, and redeems each once. See docs/office/cash-desk.md.
 //
 // A code leaves the centre only in the response that issues its batch. The database has its keyed hash.
 package vouchers

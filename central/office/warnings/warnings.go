@@ -1,5 +1,5 @@
 // Package warnings emits the events that warn customers: a low balance, a balance that will not cover the next fee, a
-// usage threshold, and a change of price. Package notify turns them into messages. See docs/office/warnings.md.
+// usage threshold, and a change of price. Package notify turns them into messages. See docs/office/notifications.md.
 //
 // It follows the ledgers with cursors of its own, so a rebuild of the projections does not concern it. Every warning is
 // off until staff turn it on, and the package then reads one row at each poll.

@@ -1,5 +1,5 @@
 // Package help is support in self-care: tickets as conversations, disputes, the satisfaction survey and the banner
-// of outages. It reaches tickets only as tickets.Customer, which gets nothing internal. See docs/office/self-care-help.md.
+// of outages. It reaches tickets only as tickets.Customer, which gets nothing internal. See docs/office/tickets.md.
 package help
 
 import (
