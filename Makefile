@@ -24,7 +24,7 @@ export GOFLAGS := $(GOFLAGS) -trimpath -gcflags=all=-dwarf=false -ldflags=-w '-t
 # goroutines that are still at work. There are more than 70; a tenth of that is enough.
 export GORACE := atexit_sleep_ms=100
 
-GO_DIRS := $(wildcard cmd central edge replication radius proto ops internal)
+GO_DIRS := $(wildcard *.go cmd central edge replication radius proto ops internal)
 
 .PHONY: help setup build install uninstall deb demo test test-area test-deep test-cockroach test-upgrade bench bench-peer sim soak chaos lint fmt generate docs proto clean
 

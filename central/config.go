@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"io/fs"
 	"log/slog"
 	"maps"
 	"net"
@@ -123,6 +124,8 @@ type Config struct {
 	RequestTimeout  time.Duration `yaml:"request_timeout"`
 	ShutdownTimeout time.Duration `yaml:"shutdown_timeout"`
 
+	// Manual is served at /help of HTTPListen. It has the layout of the repository; nil serves none.
+	Manual fs.FS `yaml:"-"`
 	// Registry takes the server's metrics and has them served at GET /metrics of
 	// HTTPListen, without a token; nil exports none.
 	Registry *metrics.Registry `yaml:"-"`

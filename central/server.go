@@ -23,6 +23,7 @@ import (
 	"meridian/central/cockroach"
 	"meridian/central/datakey"
 	"meridian/central/enrolment"
+	"meridian/central/internal/help"
 	"meridian/central/office"
 	"meridian/central/office/feature"
 	"meridian/central/office/portal"
@@ -378,6 +379,10 @@ func (s *Server) handler() (http.Handler, error) {
 		return nil, err
 	}
 	mux.Handle(reference.Base+"/", reference.Handler(s.api.OpenAPI, s.log))
+	if s.cfg.Manual != nil {
+		help.Link(s.office.Env.Console)
+		mux.Handle(help.Base+"/", help.Handler(s.cfg.Manual, s.log))
+	}
 	if s.cfg.Registry == nil {
 		return mux, nil
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"meridian"
 	"meridian/central"
 	"meridian/central/store"
 	"meridian/cmd/meridian/exitcode"
@@ -64,6 +65,7 @@ func runCentral(ctx context.Context, file string) error {
 	if cfg.Registry, err = metrics.NewRegistry(); err != nil {
 		return exitcode.Check("metrics: %w", err)
 	}
+	cfg.Manual = meridian.Manual()
 	gcgoal.Keep(ctx)
 	server, err := central.New(cfg)
 	if err != nil {

@@ -124,6 +124,9 @@ func (c *checker) imports(p *pkg, f *file) {
 			continue
 		}
 		dir, ours := strings.CutPrefix(imported, module+"/")
+		if imported == module {
+			dir, ours = ".", true
+		}
 		if !ours {
 			if !f.test {
 				c.foreign(p, where, imported)

@@ -77,7 +77,8 @@ func Load(ctx context.Context, root string, withBodies ...string) (*Source, erro
 				return nil, err
 			}
 			s.module = p.Module.Path
-			if folder := s.relative(p.ImportPath); p.Name != "main" && !isInternal(folder) {
+			// The root is left out: it only embeds the manual.
+			if folder := s.relative(p.ImportPath); p.Name != "main" && !isInternal(folder) && p.ImportPath != s.module {
 				s.public = append(s.public, folder)
 			}
 		}

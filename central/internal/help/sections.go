@@ -1,0 +1,159 @@
+package help
+
+import "strings"
+
+// Section returns the address of the manual's section about a page of the console, or "" if there is none.
+// A path in the table also covers the pages below it. The longest one applies, and of equals the one with fewest ids.
+func Section(path string) string {
+	segments := strings.Split(strings.TrimPrefix(path, "/console/"), "/")
+	best, highest := "", 0
+	for _, s := range sections {
+		for pattern := range strings.SplitSeq(s.pages, " ") {
+			if n := fit(segments, strings.Split(pattern, "/")); n > highest {
+				best, highest = Base+"/"+s.section, n
+			}
+		}
+	}
+	return best
+}
+
+// fit is 0 unless the path begins with the pattern, and is higher the more the pattern says.
+func fit(segments, pattern []string) (n int) {
+	for i, want := range pattern {
+		switch {
+		case i < len(segments) && want == segments[i]:
+			n += 11
+		case i < len(segments) && want == "*":
+			n += 10
+		default:
+			return 0
+		}
+	}
+	return n
+}
+
+// sections has addresses below Base, each with its pages as paths below /console/. A * stands for an id.
+var sections = []struct{ section, pages string }{
+	{"start/console", ""},
+	{"office/customers#search", "search"},
+	{"admin/sign-in#passwords-codes-and-sessions", "profile"},
+	{"start/sandbox#the-outbox", "sandbox"},
+
+	{"office/customers#lists", "customers accounts subscriptions payments"},
+	{"office/customers#change-a-subscription", "orders"},
+	{"office/customers#record-and-reverse-payments", "duplicate-payments"},
+	{"office/customer-care", "customers/*"},
+	{"office/customers#records", "customers/new customers/*/details customers/*/edit"},
+	{"office/customers#companies", "customers/*/payers"},
+	{"office/customers#erasure", "customers/*/erase"},
+	{"office/customers#pay-out-a-credit-balance", "customers/*/payout"},
+	{"office/customer-care#statement", "customers/*/statement customers/*/why"},
+	{"office/customer-care#history-and-notes", "customers/*/history customers/*/note"},
+	{"office/customer-care#actions", "customers/*/pay customers/*/reverse-payment customers/*/bar customers/*/unbar customers/*/password customers/*/disconnect"},
+	{"office/customer-care#previews-and-warnings", "customers/*/add-service customers/*/change-plan customers/*/terminate"},
+	{"office/pauses", "customers/*/pause"},
+	{"office/self-care#helping-a-customer", "customers/*/self-care"},
+	{"office/self-care#set-it-up", "portal"},
+
+	{"office/orders", "sales-orders customers/*/orders customers/*/new-order"},
+	{"office/orders#settings-and-permissions", "sales-processes"},
+	{"office/orders#applicant-checks", "screening"},
+	{"office/orders#blocklist", "screening/blocklist"},
+	{"office/orders#credit-check", "screening/rules credit-checks"},
+	{"office/orders#contracts", "contracts contract-templates customers/*/contracts"},
+	{"office/orders#rented-equipment", "equipment equipment-rentals customers/*/equipment customers/*/rent-equipment"},
+	{"office/orders#termination", "terminations"},
+	{"office/leads", "leads"},
+	{"office/leads#the-public-form", "lead-settings"},
+	{"office/leads#plan-advisor", "advisor customers/*/advisor"},
+	{"office/leads#dealers-and-referrals", "dealers dealer-statements"},
+
+	{"office/tickets", "tickets ticket-settings customers/*/tickets customers/*/new-ticket"},
+	{"office/tickets#disputes", "invoices/*/dispute tickets/*/credit tickets/*/refuse tickets/*/withdraw"},
+	{"office/tickets#sla-policies", "ticket-settings/policy customers/*/sla"},
+	{"office/tickets#penalties", "tickets/*/penalties"},
+	{"office/tickets#support-by-e-mail", "mailbox"},
+	{"office/tickets#outages", "outages"},
+
+	{"office/cash-desk", "cash customers/*/cash"},
+	{"office/cash-desk#vouchers", "vouchers customers/*/voucher"},
+	{"office/bank", "bank"},
+	{"office/bank#unidentified-payments", "bank/unidentified bank/transactions"},
+	{"office/bank#column-mappings", "bank/mappings bank/mapping"},
+	{"office/bank#agents", "bank/agents"},
+	{"office/terminals", "terminals"},
+	{"office/cards#adding-a-gateway", "card-gateways card-gateway"},
+	{"office/cards#refunds-and-chargebacks", "card-notices"},
+	{"office/cards#payment-links", "customers/*/card-payments"},
+	{"office/postpaid", "customers/*/credit"},
+	{"office/postpaid#credit-limit", "customers/*/credit-limit"},
+	{"office/postpaid#promised-payment", "customers/*/promised-payment customers/*/end-promise"},
+	{"office/postpaid#adjustments", "customers/*/adjust"},
+	{"office/postpaid#credit-classes", "credit-classes"},
+	{"office/collections", "collections customers/*/collections"},
+	{"office/collections#runs-and-holds", "customers/*/collection-hold customers/*/dispute"},
+
+	{"office/legal-entities", "entities"},
+	{"office/legal-entities#after-a-restore", "entities/_confirm"},
+	{"office/legal-entities#number-series", "entities/*/series"},
+	{"office/billing#month-end", "billing"},
+	{"office/billing#settings", "billing/settings"},
+	{"office/billing#tax", "billing/tax"},
+	{"office/billing#billing-profiles", "customers/*/billing accounts/*/billing-profile"},
+	{"office/billing#one-account", "accounts/*/invoice-now accounts/*/pro-forma"},
+	{"office/invoices", "invoices customers/*/invoices"},
+	{"office/invoices#what-to-do-when", "invoices/*/credit invoices/*/debit invoices/*/write-off invoices/*/assign"},
+	{"office/invoices#print-batch", "invoices/print"},
+	{"office/books#reports", "books"},
+	{"office/books#closing-a-month", "books/periods"},
+	{"office/books#export-to-an-accounting-program", "books/summary"},
+	{"office/books#partners", "books/partners"},
+
+	{"office/tariffs#in-the-console", "catalog"},
+	{"office/tariffs#preview-the-cost", "catalog/drafts/*/review"},
+	{"office/notifications", "notifications"},
+	{"office/notifications#topics-and-templates", "notifications/templates"},
+	{"office/notifications#delivery", "notifications/log customers/*/messages"},
+	{"office/notifications#customer-warnings", "warnings"},
+	{"office/campaigns", "campaigns"},
+
+	{"network/noc-console#regions", "regions"},
+	{"network/noc-console#sessions-and-the-login-log", "sessions"},
+	{"network/noc-console#get-a-credential-before-you-need-it", "profile/regional"},
+	{"network/troubleshooting#why-was-a-login-refused", "logins"},
+	{"network/nas#register-the-nas", "nas regions/*/add-nas"},
+	{"network/logins#message-authenticator", "nas/*/security"},
+	{"network/logins#login-rules", "login-rules"},
+	{"network/logins#identifiers", "customers/*/devices"},
+	{"network/sessions#who-had-an-ip-address", "ip-lookup"},
+	{"network/replies#extra-attributes", "replies"},
+	{"network/replies#vendor-profiles", "replies/profiles"},
+	{"network/replies#dictionaries", "replies/dictionaries"},
+	{"network/replies#walled-garden", "replies/gardens"},
+	{"network/replies#test-a-login", "test-login"},
+	{"network/replies#address-pools", "address-pools"},
+	{"network/eap-radsec-proxy", "radius-access"},
+	{"network/alarms", "region-alarms"},
+	{"network/cdr#set-up-a-source", "cdr-sources"},
+
+	{"analysis/reports", "reports"},
+	{"analysis/assurance#rules", "assurance"},
+	{"analysis/assurance#cases", "assurance-cases"},
+	{"analysis/churn", "churn"},
+
+	{"admin/staff#users", "users"},
+	{"admin/staff#roles", "roles"},
+	{"admin/staff#approvals", "approvals"},
+	{"admin/sign-in#helping-a-user", "users/*/sign-in"},
+	{"admin/sign-in#searching-the-audit-log", "audit"},
+	{"admin/jobs", "jobs"},
+	{"admin/webhooks", "webhooks"},
+	{"admin/migration", "branches new-branch customers/*/imported customers/*/imported-sessions"},
+	{"admin/migration#1-extract", "branches/*/extract"},
+	{"admin/migration#2-map", "branches/*/map branches/*/plan branches/*/grandfather"},
+	{"admin/migration#3-check", "branches/*/check branches/*/waive"},
+	{"admin/migration#4-dry-run", "branches/*/dry-run"},
+	{"admin/migration#5-parallel-run", "branches/*/parallel branches/*/new-parallel-run"},
+	{"admin/migration#6-cut-over", "branches/*/wave branches/*/new-wave"},
+	{"admin/migration#7-roll-back", "branches/*/roll-back"},
+}
