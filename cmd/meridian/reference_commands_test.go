@@ -66,6 +66,9 @@ func commandReference() map[string]string {
 		var links []string
 		file := "commands/" + p.file + ".md"
 		page.WriteString(pageHead(p.title) + "[Commands](../commands.md) lists the other pages and the common flags.\n")
+		if p.ctl {
+			page.WriteString("The examples use [the demo](../commands.md#meridian-ctl), after `export MERIDIAN_DIR=.demo`.\n")
+		}
 		for _, cmd := range commands {
 			if pageOf(cmd) != p.file {
 				continue
@@ -99,8 +102,8 @@ func writeCommand(b *strings.Builder, cmd *cobra.Command, depth int, shared map[
 	if len(cmd.Aliases) > 0 {
 		fmt.Fprintf(b, "Alias: `%s`.\n", strings.Join(cmd.Aliases, "`, `"))
 	}
-	if cmd.Long != "" {
-		fmt.Fprintf(b, "\n```text\n%s\n```\n", strings.TrimSpace(cmd.Long))
+	if more := strings.TrimSpace(strings.TrimPrefix(cmd.Long, cmd.Short+".")); more != "" {
+		fmt.Fprintf(b, "\n```text\n%s\n```\n", more)
 	}
 	var rows, common []string
 	cmd.NonInheritedFlags().VisitAll(func(f *pflag.Flag) {
@@ -119,7 +122,11 @@ func writeCommand(b *strings.Builder, cmd *cobra.Command, depth int, shared map[
 		fmt.Fprintf(b, "\nCommon flags: %s.\n", strings.Join(common, ", "))
 	}
 	if !cmd.HasSubCommands() || cmd.HasAvailableLocalFlags() {
-		fmt.Fprintf(b, "\n```sh\n%s\n```\n", strings.Join(exampleLines(cmd), "\n"))
+		examples := strings.Join(exampleLines(cmd), "\n")
+		if strings.HasPrefix(cmd.CommandPath(), "meridian ctl ") { // the page says it once
+			examples = strings.ReplaceAll(examples, " --dir .demo", "")
+		}
+		fmt.Fprintf(b, "\n```sh\n%s\n```\n", examples)
 	}
 }
 

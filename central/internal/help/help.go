@@ -76,7 +76,7 @@ func (m *manual) showPage(w http.ResponseWriter, r *http.Request) error {
 
 const (
 	maxSuggestions = 8
-	maxResults     = 40
+	maxResults     = 20
 )
 
 func (m *manual) showSearch(w http.ResponseWriter, r *http.Request) error {

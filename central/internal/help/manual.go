@@ -37,6 +37,7 @@ type section struct {
 	address, heading string
 	level            int
 	text             string
+	phrase           string         // the stems of the heading and the text
 	words, titled    map[string]int // how often each stem is in the text, and in the heading
 }
 
@@ -122,6 +123,7 @@ func (p *page) divide(document ast.Node, source []byte) {
 	}
 	for _, s := range p.sections {
 		s.words, s.titled = countStems(s.text), countStems(s.heading)
+		s.phrase = phraseOf(stems(s.heading + " " + s.text))
 	}
 }
 

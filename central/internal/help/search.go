@@ -23,7 +23,11 @@ type hit struct {
 // stem makes the common forms of an English word equal: invoice, invoices, invoiced, invoicing.
 func stem(word string) string {
 	for _, ending := range []string{"ing", "ies", "ed", "es", "s", "e", "y"} {
-		if rest, ok := strings.CutSuffix(word, ending); ok && len(rest) >= 3 && !strings.HasSuffix(word, "ss") {
+		shortest := 3
+		if ending[0] == 'e' { // or note would be not
+			shortest = 4
+		}
+		if rest, ok := strings.CutSuffix(word, ending); ok && len(rest) >= shortest && !strings.HasSuffix(word, "ss") {
 			return rest
 		}
 	}
@@ -45,6 +49,9 @@ func countStems(text string) map[string]int {
 	}
 	return out
 }
+
+// phraseOf joins stems so that one phrase contains another only as whole words.
+func phraseOf(stems []string) string { return " " + strings.Join(stems, " ") + " " }
 
 // fillers are the stems that a question has and its answer need not.
 var fillers = stems("a an and can do does for how i in is my of on the to what when where why")
@@ -98,6 +105,9 @@ func (s *section) score(wanted []string) (total int) {
 			return 0
 		}
 		total += score
+	}
+	if len(wanted) > 1 { // words that stand together count more
+		total += 12 * min(strings.Count(s.phrase, phraseOf(wanted)), 4)
 	}
 	return total
 }

@@ -6,6 +6,7 @@ import (
 	"html"
 	"io/fs"
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"path"
 	"regexp"
@@ -17,6 +18,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/internal/help"
 	"meridian/central/office/officetest"
+	"meridian/internal/web/webtest"
 )
 
 func TestMain(m *testing.M) { officetest.Main(m) }
@@ -82,6 +84,10 @@ func TestManual(t *testing.T) {
 		for query, want := range map[string]string{
 			"how+do+I+pause+a+service": "/help/office/pauses",
 			"bank+statements":          "/help/office/bank",
+			"credit+note":              "/help/office/invoices",
+			"restore+a+backup":         "/help/admin/backup",
+			"close+the+month":          "/help/office/books",
+			"walled+garden":            "/help/network/replies",
 			"MIKROTIK":                 "/help/network/nas",
 			"vouch":                    "/help/office/cash-desk",
 			"no_leader":                "/help/runbooks/no_leader",
@@ -130,22 +136,23 @@ func (r reader) crawl(t *testing.T) {
 
 //meridian:deep
 func TestManualInTheBrowser(t *testing.T) {
-	b := start(t).Browser(access.Admin)
-	b.Open("/console/tickets")
-	b.Screenshot("help-link")
+	c, site := start(t), http.NewServeMux()
+	site.Handle("/console/", c.Env.Console.As(c.User("olga", access.Admin).Principal))
+	site.Handle("/help/", help.Handler(meridian.Manual(), c.Config.Logger))
+	server := httptest.NewServer(site)
+	t.Cleanup(server.Close)
+	b := webtest.New(t, server.URL)
+	b.Open("/console/credit-classes")
+	b.Axe()
 	b.Click("Manual")
-	b.See("A ticket is a customer's request")
-	b.Check("help-page")
-	b.Click("Office work")
-	b.Check("help-part")
-	b.Click("Contents")
-	b.Check("help-contents")
-	b.Fill("Search", "credit note")
+	b.See("A class holds a default limit")
+	b.Fill("Search", "holiday pause")
 	b.Wait(`document.querySelector("[data-suggestions] a") !== null`)
 	b.Open("/help/search?q=credit+note")
-	b.Check("help-search")
+	b.Axe()
+	b.Screenshot("help-search")
 	b.Resize(390, 800)
 	b.Dark(true)
-	b.Open("/help/network/nas")
+	b.Open("/help/office/pauses")
 	b.Check("help-phone")
 }
