@@ -63,6 +63,7 @@ type Service struct {
 
 	watchers   []Watcher
 	onTakeOver []func(ctx context.Context, tx store.Tx, id string) error
+	onNewEmail func(ctx context.Context, tx store.Tx, id string) error
 }
 
 // New builds the service.

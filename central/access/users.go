@@ -107,6 +107,12 @@ func (s *Service) OnTakeOver(forget func(ctx context.Context, tx store.Tx, id st
 	s.onTakeOver = append(s.onTakeOver, forget)
 }
 
+// OnNewEmail sets the function that is called, in the transaction, when a user's e-mail address
+// changes. Call it before requests are served.
+func (s *Service) OnNewEmail(fn func(ctx context.Context, tx store.Tx, id string) error) {
+	s.onNewEmail = fn
+}
+
 // CreateUserTx creates a staff user. A disabled login is taken over without its profile and
 // credentials, and stays the same person for dual approval: before is then that user. If ctx has a
 // Principal, it must hold all that it grants.
@@ -164,6 +170,9 @@ func (s *Service) ChangeUserTx(ctx context.Context, tx store.Tx, login string, c
 		return before, after, nil
 	}
 	after, err = s.save(ctx, tx, before, after, c.TokenHash != nil && after.HasToken())
+	if err == nil && s.onNewEmail != nil && after.Profile.Email != before.Profile.Email {
+		err = s.onNewEmail(ctx, tx, after.ID)
+	}
 	return before, after, err
 }
 

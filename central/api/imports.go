@@ -57,7 +57,7 @@ func (a *API) importContacts(ctx context.Context, tx store.Tx, in []subscriber, 
 	var faults fault.Collector
 	var contacts []imports.Contact
 	for i := range in {
-		if contact := (imports.Contact{Customer: people[i].ID, Phone: in[i].Phone, Email: in[i].Email}); !contact.Empty() {
+		if contact := (imports.Contact{Customer: people[i].ID, Phone: in[i].Phone, Email: in[i].Email, New: true}); !contact.Empty() {
 			a.Imports.CheckContact(&faults, accounts.Path(len(in), i, ""), contact)
 			contacts = append(contacts, contact)
 		}

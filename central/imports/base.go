@@ -16,6 +16,8 @@ type Contact struct {
 	// Repeated is true for a row that was imported before. Its contacts are stored only if the
 	// customer has never had personal details, so that a repeated import undoes no correction.
 	Repeated bool
+	// New is true if the same transaction creates the customer. Otherwise the contact changes who can sign in as them.
+	New bool
 }
 
 // Empty reports whether there is nothing to store.
@@ -64,6 +66,7 @@ func (s *Service) insertCustomers(ctx context.Context, tx store.Tx, r *Records) 
 // noteContact remembers the contact of an accepted or repeated row.
 func (b *batch) noteContact(r *Row, customer string, repeated bool) {
 	if contact := (Contact{Customer: customer, Phone: r.Phone, Email: r.Email, Repeated: repeated}); !contact.Empty() {
+		contact.New = b.records.Creates(customer)
 		b.records.Contacts = append(b.records.Contacts, contact)
 	}
 }

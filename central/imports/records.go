@@ -38,6 +38,11 @@ type Records struct {
 	due map[string][]DebtPart // for each account in Debts
 }
 
+// Creates reports whether a customer is new in these records.
+func (r *Records) Creates(customer string) bool {
+	return slices.ContainsFunc(r.Customers, func(c accounts.Customer) bool { return c.ID == customer })
+}
+
 // accept builds the records of a row that passed all checks.
 func (b *batch) accept(i int, r *Row, balance money.Amount) error {
 	offering := b.offerings[r.Offering]

@@ -27,6 +27,7 @@ func knownActions(routes []api.Route) []action {
 		{name: "export", label: web.Mark("List exported")},
 		{name: "GET /v1/customers/{id}/personal", label: web.Mark("Personal data revealed")},
 		{name: "GET /v1/customers/{id}/export", label: web.Mark("Personal data exported")},
+		{name: "customer access changed", label: web.Mark("Customer's contacts or access changed")},
 		{name: "sign-in", label: web.Mark("Signed in")},
 		{name: "sign-out", label: web.Mark("Signed out")},
 		{name: "password changed", label: web.Mark("Password changed")},

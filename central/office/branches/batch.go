@@ -110,7 +110,7 @@ func (l *loader) write(ctx context.Context, tx store.Tx, units []unit, records *
 		return err
 	}
 	if err := l.customers.AddPersonal(ctx, tx, db.Column(units, func(u unit) customers.Person {
-		return customers.Person{ID: u.target.Customer.ID, Personal: u.personal}
+		return customers.Person{ID: u.target.Customer.ID, Personal: u.personal, New: records.Creates(u.target.Customer.ID)}
 	})); err != nil {
 		return err
 	}

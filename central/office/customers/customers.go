@@ -6,6 +6,7 @@
 package customers
 
 import (
+	"context"
 	"sync/atomic"
 	"time"
 
@@ -13,6 +14,7 @@ import (
 	"meridian/central/office/events"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/loop"
+	"meridian/central/store"
 )
 
 // ErasedName replaces the name of a customer whose personal data was erased.
@@ -180,8 +182,9 @@ type Subscription struct {
 
 // Service is the customer base.
 type Service struct {
-	env     *feature.Env
-	holders []Holder
+	env      *feature.Env
+	holders  []Holder
+	onAccess []func(context.Context, store.Tx, AccessChange) error
 
 	lastErasure atomic.Int64 // when this server last began one, in Unix microseconds
 }

@@ -43,6 +43,11 @@ func WithUnits(ctx context.Context, tx store.Tx, id string) ([]string, error) {
 	return ids, err
 }
 
+// WithParents returns a customer's id, followed by those of the units above it.
+func WithParents(ctx context.Context, tx store.Tx, id string) ([]string, error) {
+	return lineage(ctx, tx, id)
+}
+
 // AccountsOfUnits reads the accounts of customers in all regions, in the customers' order and then oldest first.
 func AccountsOfUnits(ctx context.Context, tx store.Tx, ids []string) ([]Account, error) {
 	found, err := readAccounts(ctx, tx, among(access.Principal{}, "a.customer", ids))

@@ -69,7 +69,7 @@ func (b importBase) AddContacts(ctx context.Context, tx store.Tx, contacts []imp
 			continue
 		}
 		if !edited[p.ID] {
-			edits, edited[p.ID] = append(edits, editOf(p)), true
+			edits, edited[p.ID] = append(edits, edit{p, p.Record, c.New}), true
 		}
 		p.Phones, p.Emails = merge(p.Phones, phones(&faults, "phone", cell(c.Phone))), merge(p.Emails, emails(&faults, "email", cell(c.Email)))
 	}

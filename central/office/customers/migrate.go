@@ -45,6 +45,7 @@ func (p *Personal) add(more Personal) {
 type Person struct {
 	ID, Name string
 	Personal
+	New bool // for AddPersonal: the customer was created in the same transaction
 }
 
 // AddPersonal adds personal data to customers that exist. It replaces nothing.
@@ -63,7 +64,7 @@ func (s *Service) AddPersonal(ctx context.Context, tx store.Tx, people []Person)
 		case person.Empty():
 			continue
 		case !edited[p.ID]:
-			edits, edited[p.ID] = append(edits, editOf(p)), true
+			edits, edited[p.ID] = append(edits, edit{p, p.Record, person.New}), true
 		}
 		p.add(person.Personal)
 	}

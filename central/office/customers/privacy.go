@@ -108,7 +108,7 @@ func (s *Service) gather(ctx context.Context, tx store.Tx, user access.Principal
 	if out.Customer, err = withServices(ctx, tx, everywhere, &p.Record); err != nil {
 		return out, err
 	}
-	if err := needAllRegions(user, out.Customer.Subscriptions); err != nil {
+	if err := needAllRegions(user, "id", id, out.Customer.Subscriptions); err != nil {
 		return out, err
 	}
 	paid := among(everywhere, "a.customer", []string{id})
@@ -128,16 +128,6 @@ func (s *Service) gather(ctx context.Context, tx store.Tx, user access.Principal
 		}
 	}
 	return out, nil
-}
-
-// needAllRegions refuses to export or erase a customer of whom the user sees only a part.
-func needAllRegions(user access.Principal, subscriptions []Subscription) error {
-	for i := range subscriptions {
-		if !user.InRegion(subscriptions[i].Home) {
-			return fault.New(fault.Forbidden, "id", "", "the customer also has services outside your regions", "ask a colleague who works in all of the customer's regions")
-		}
-	}
-	return nil
 }
 
 func errErased(field, id string) error {
@@ -165,7 +155,7 @@ func (s *Service) wipe(ctx context.Context, tx store.Tx, p *profile) error {
 	if _, _, err := s.env.Core.Accounts.ChangeCustomerTx(ctx, tx, accounts.CustomerChange{Customer: p.ID, Name: new(ErasedName)}); err != nil {
 		return err
 	}
-	e := editOf(p)
+	e := unguardedEditOf(p)
 	p.Name, p.Personal, p.wrappedKey, p.Details = ErasedName, Personal{}, nil, Details{Unit: p.Unit, ErasedAt: new(s.env.Now().UTC())}
 	if err := s.save(ctx, tx, e); err != nil {
 		return err
@@ -192,7 +182,7 @@ func mayErase(ctx context.Context, tx store.Tx, user access.Principal, id string
 	if err != nil {
 		return err
 	}
-	if err := needAllRegions(user, subscriptions); err != nil {
+	if err := needAllRegions(user, "id", id, subscriptions); err != nil {
 		return err
 	}
 	for i := range subscriptions {

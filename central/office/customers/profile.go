@@ -133,11 +133,17 @@ func (s *Service) seal(p *profile) error {
 type edit struct {
 	*profile
 	before Record
+	// unguarded spares the edit the guard of access.go: the customer is new in this transaction, or is being erased
+	// or anonymised.
+	unguarded bool
 }
 
 func editOf(p *profile) edit { return edit{profile: p, before: p.Record} }
 
-// save stores profiles and brings their search terms up to date. Names are the core's to store.
+func unguardedEditOf(p *profile) edit { return edit{profile: p, before: p.Record, unguarded: true} }
+
+// save stores profiles and brings their search terms up to date. Names are the core's to store. It is the only way to
+// store a contact or a parent, so it also guards their changes. After an error, tx must be rolled back.
 func (s *Service) save(ctx context.Context, tx store.Tx, edits ...edit) error {
 	var old, fresh []term
 	details := make([]string, len(edits))
@@ -167,5 +173,9 @@ func (s *Service) save(ctx context.Context, tx store.Tx, edits ...edit) error {
 	if err != nil {
 		return err
 	}
-	return replaceTerms(ctx, tx, old, fresh)
+	err = replaceTerms(ctx, tx, old, fresh)
+	for i := 0; err == nil && i < len(edits); i++ {
+		err = s.guardEdit(ctx, tx, edits[i])
+	}
+	return err
 }

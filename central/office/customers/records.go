@@ -78,7 +78,7 @@ func (s *Service) create(ctx context.Context, tx store.Tx, c *api.Call, in NewCu
 		return Created{}, alsoFields(err, &in.Fields)
 	}
 	p := &profile{Record: Record{ID: made[0].ID, Kind: in.Kind, Name: in.Name, Segment: in.Segment, CreatedAt: *instant(made[0].CreatedAt)}}
-	if err := s.setFields(ctx, tx, c, p, &in.Fields); err != nil {
+	if err := s.setFields(ctx, tx, c, unguardedEditOf(p), &in.Fields); err != nil {
 		return Created{}, err
 	}
 	out := Created{Record: p.view()}
@@ -130,7 +130,7 @@ func (s *Service) change(ctx context.Context, tx store.Tx, c *api.Call, in Chang
 		}
 		p.Name, p.Segment = after.Name, after.Segment
 	}
-	if err := s.setFields(ctx, tx, c, p, &in.Fields); err != nil {
+	if err := s.setFields(ctx, tx, c, editOf(p), &in.Fields); err != nil {
 		return Record{}, err
 	}
 	changed := changedFields(&before, &p.Record)
@@ -144,15 +144,15 @@ func (s *Service) change(ctx context.Context, tx store.Tx, c *api.Call, in Chang
 	return p.view(), remember(ctx, tx, c, p.ID)
 }
 
-// setFields validates the fields of a request, applies them to p and saves it.
-func (s *Service) setFields(ctx context.Context, tx store.Tx, c *api.Call, p *profile, f *Fields) error {
+// setFields validates the fields of a request, applies them to a profile and saves it.
+func (s *Service) setFields(ctx context.Context, tx store.Tx, c *api.Call, e edit, f *Fields) error {
+	p := e.profile
 	if f.empty() {
 		return nil
 	}
 	if p.Locked && f.personal() {
 		return s.env.DataKey.Err()
 	}
-	e := editOf(p)
 	var faults fault.Collector
 	f.applyPersonal(&faults, &p.Personal)
 	f.applyDetails(&faults, &p.Details, c.User.Login, s.env.Now())

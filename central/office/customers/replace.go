@@ -33,7 +33,7 @@ func ReplacePersonal(ctx context.Context, tx store.Tx, key *datakey.Key, ids []s
 		if records = append(records, &p.Record); p.ErasedAt != nil {
 			continue
 		}
-		edits = append(edits, editOf(p))
+		edits = append(edits, unguardedEditOf(p))
 		replace(&p.Record)
 		p.wrappedKey, changed, names = nil, append(changed, id), append(names, p.Name)
 	}

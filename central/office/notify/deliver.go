@@ -188,14 +188,14 @@ func (s *Service) prepare(ctx context.Context, r *row) (l *letter, reason string
 	if to.Locked {
 		return nil, "", s.env.DataKey.Err()
 	}
-	if reason := to.refuses(r.Channel, r.Priority == marketing); reason != "" {
+	if reason := r.refusedBy(to); reason != "" {
 		return nil, reason, nil
 	}
 	l = letterOf(r, to)
 	if err := s.unseal(ctx, r, l); err != nil {
 		return nil, "", err
 	}
-	if l.to, err = s.address(to, r.Channel); err != nil || r.Invoice == "" {
+	if err := s.addressLetter(r, to, l); err != nil || r.Invoice == "" {
 		return l, "", err
 	}
 	file, err := s.invoicePDF(ctx, r.Invoice)

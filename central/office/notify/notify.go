@@ -89,6 +89,7 @@ func Register(env *feature.Env, people *customers.Service, documents *invoices.S
 		env.Run(s.serve)
 	}
 	env.Events.ConsumeIf("notify.event", followed(), wanted, s.onEvent)
+	people.OnAccessChange(s.onAccessChange)
 	people.Hold(customers.Holder{Name: "notifications", Export: s.export, Erase: erase})
 	return s
 }

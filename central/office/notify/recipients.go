@@ -169,6 +169,9 @@ func (s *Service) makeLink(ctx context.Context, tx store.Tx, c *api.Call, in cus
 	if r.ErasedAt != nil {
 		return out, fault.New(fault.Conflict, "id", in.ID, "the customer's personal data has been erased", "create a new customer")
 	}
+	if err := customers.NeedAllRegions(ctx, tx, c.User, "id", in.ID); err != nil {
+		return out, err
+	}
 	stored, err := s.storedChannels(ctx, tx)
 	if err != nil {
 		return out, err
@@ -190,6 +193,18 @@ const setChat = `UPDATE notification_recipients SET chat = $2, link = '', link_e
 
 func (s *Service) unlink(ctx context.Context, tx store.Tx, c *api.Call, in customerRef) (out NotificationPreferences, err error) {
 	c.Object = "customer/" + in.ID
+	r, err := s.recipient(ctx, tx, in.ID)
+	if err != nil {
+		return out, err
+	}
+	if r.hasAddress(Telegram) {
+		err = s.customers.ChangeAccess(ctx, tx, in.ID, customers.AccessTelegram)
+	} else { // it still voids an open link
+		err = customers.NeedAllRegions(ctx, tx, c.User, "id", in.ID)
+	}
+	if err != nil {
+		return out, err
+	}
 	if _, err := db.Exec(ctx, tx, "disconnect a chat", setChat, in.ID, []byte(nil)); err != nil {
 		return out, err
 	}
@@ -252,6 +267,9 @@ func (s *Service) connect(ctx context.Context, tx store.Tx, c *channel, code, ch
 	}
 	sealed, err := s.env.DataKey.Seal(chatPurpose, r.ID, []byte(chat))
 	if err != nil {
+		return err
+	}
+	if err := s.customers.ChangeAccess(ctx, tx, r.ID, customers.AccessTelegram); err != nil { // first, to warn the old chat
 		return err
 	}
 	if _, err := db.Exec(ctx, tx, "connect a chat", setChat, r.ID, sealed); err != nil {

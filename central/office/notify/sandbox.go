@@ -88,7 +88,7 @@ func (s *Service) divertBatch(ctx context.Context, tx store.Tx, c *channel, batc
 		}
 		reason := NoAddress
 		if to != nil && !to.Locked {
-			reason = to.refuses(r.Channel, r.Priority == marketing)
+			reason = r.refusedBy(to)
 		}
 		if reason != "" {
 			outcomes[i] = outcome{state: Skipped, reason: reason}
@@ -125,7 +125,7 @@ func (s *Service) itemOf(ctx context.Context, tx store.Tx, r *row, to *recipient
 			return item, err
 		}
 	}
-	if l.to, err = s.address(to, r.Channel); err != nil {
+	if err := s.addressLetter(r, to, l); err != nil {
 		return item, err
 	}
 	item = l.item(r.Channel)

@@ -45,6 +45,7 @@ type Thread struct {
 type sealedLetter struct {
 	Subject, Text string
 	Thread        Thread
+	To            string `json:",omitempty"` // see row.pinned
 }
 
 // Tell queues a notice on every channel that reaches the customer, in the customer's language.
@@ -76,11 +77,7 @@ func (s *Service) Tell(ctx context.Context, tx store.Tx, n Notice) error {
 		r := row{Key: n.Key, Customer: to.ID, Channel: c.name, Topic: t.name, Priority: t.priority, CreatedAt: now, DueAt: now, ExpiresAt: now.Add(t.life)}
 		r.Subject, r.Body = n.render(template, c.name, values, 0)
 		if len(n.Private) > 0 || n.Thread != (Thread{}) {
-			plain, err := json.Marshal(n.letter(template, c.name, values, to.Name))
-			if err != nil {
-				return fmt.Errorf("encode a message: %w", err)
-			}
-			if r.Sealed, err = s.customers.SealText(ctx, tx, to.ID, letterPurpose, string(plain)); err != nil {
+			if r.Sealed, err = s.seal(ctx, tx, to.ID, n.letter(template, c.name, values, to.Name)); err != nil {
 				return err
 			}
 		}
@@ -149,7 +146,7 @@ func (n *Notice) letter(template NotificationTemplate, via Channel, common map[s
 		}
 	}
 	subject, text := n.render(template, via, common, limit)
-	return sealedLetter{withName(subject, name), withName(text, name) + footer, n.Thread}
+	return sealedLetter{Subject: withName(subject, name), Text: withName(text, name) + footer, Thread: n.Thread}
 }
 
 // unseal puts a row's sealed letter, if it has one, into l.
@@ -172,6 +169,6 @@ func (s *Service) unsealTx(ctx context.Context, tx store.Tx, r *row, l *letter) 
 	if err := json.Unmarshal([]byte(texts[letterPurpose]), &full); err != nil {
 		return fmt.Errorf("open a sealed message: %w", err)
 	}
-	l.subject, l.text, l.thread = full.Subject, full.Text, full.Thread
+	l.to, l.subject, l.text, l.thread = full.To, full.Subject, full.Text, full.Thread
 	return nil
 }

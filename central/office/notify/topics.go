@@ -37,6 +37,7 @@ var topics = slices.Concat(ofEvents, told)
 
 // told lists the topics that features send with Tell.
 var told = []topic{
+	{accessTopic, immediate, messageLife, "change"},
 	{"order.welcome", ordinary, messageLife, "login plan link"},
 	{"order.terminated", ordinary, messageLife, "login"},
 	{"ticket.received", immediate, messageLife, "number link"},
@@ -72,9 +73,9 @@ func topicNamed(name string) *topic {
 	return nil
 }
 
-// known lists the topic's placeholders. A ticket has no account, and its messages may go to a stranger.
+// known lists the topic's placeholders. Messages about a ticket or about access have no account, and may go to a stranger.
 func (t *topic) known() []string {
-	if strings.HasPrefix(t.name, "ticket.") {
+	if strings.HasPrefix(t.name, "ticket.") || t.name == accessTopic {
 		return strings.Fields("name " + t.placeholders)
 	}
 	return strings.Fields(everywhere + t.placeholders)

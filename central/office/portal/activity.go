@@ -44,7 +44,7 @@ func exportActivity(ctx context.Context, tx store.Tx, customer string) (any, err
 
 // revoke removes every means by which somebody acts as the customer.
 func revoke(ctx context.Context, tx store.Tx, customer string) error {
-	for _, table := range []string{"portal_sessions", "portal_passwords", "portal_codes"} {
+	for _, table := range []string{"portal_sessions", "portal_passwords", "portal_codes", "portal_devices"} {
 		if _, err := db.Exec(ctx, tx, "clear "+table, `DELETE FROM `+table+` WHERE customer = $1`, customer); err != nil {
 			return err
 		}
@@ -53,8 +53,10 @@ func revoke(ctx context.Context, tx store.Tx, customer string) error {
 }
 
 func erase(ctx context.Context, tx store.Tx, customer string) error {
-	if _, err := db.Exec(ctx, tx, "erase activity", `DELETE FROM portal_activity WHERE customer = $1`, customer); err != nil {
-		return err
+	for _, table := range []string{"portal_activity", "portal_waits"} {
+		if _, err := db.Exec(ctx, tx, "erase "+table, `DELETE FROM `+table+` WHERE customer = $1`, customer); err != nil {
+			return err
+		}
 	}
 	return revoke(ctx, tx, customer)
 }

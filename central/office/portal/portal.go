@@ -18,6 +18,7 @@ import (
 	"io"
 	"net/http"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"meridian/central/api"
@@ -65,11 +66,12 @@ type Portal struct {
 	passwords signin.Passwords
 	zone      *time.Location
 
-	api                *api.API
-	routes             map[string]*Route // by pattern
-	kinds              map[string]OwnerFunc
-	turns, publicTurns chan struct{}
-	wanted             chan wantedCode
+	api                 *api.API
+	routes              map[string]*Route // by pattern
+	kinds               map[string]OwnerFunc
+	turns, publicTurns  chan struct{}
+	wanted, wantedKnown chan wantedCode // a flood of anonymous requests must not fill the queue of known devices
+	overBudget          atomic.Uint64   // refused codes
 
 	mux           *http.ServeMux
 	catalogs      []*web.Catalog
@@ -84,7 +86,8 @@ func Register(env *feature.Env, people *customers.Service, messages *notify.Serv
 		env: env, people: people, notify: messages, guard: guard, passwords: signin.NewPasswords(),
 		zone:   tz.Of(env.Installation),
 		routes: map[string]*Route{}, kinds: map[string]OwnerFunc{}, mux: http.NewServeMux(),
-		turns: make(chan struct{}, atOnce), publicTurns: make(chan struct{}, atOnce), wanted: make(chan wantedCode, maxWanted),
+		turns: make(chan struct{}, atOnce), publicTurns: make(chan struct{}, atOnce),
+		wanted: make(chan wantedCode, maxWanted), wantedKnown: make(chan wantedCode, maxWanted),
 	}
 	p.api = env.API.Separate(p.admit)
 	p.builtInKinds()
@@ -94,6 +97,8 @@ func Register(env *feature.Env, people *customers.Service, messages *notify.Serv
 	for range codeSenders {
 		env.Run(p.sendWanted)
 	}
+	p.watchBudget()
+	people.OnAccessChange(p.onAccessChange)
 	people.Hold(customers.Holder{Name: "self_care", Export: exportActivity, Own: exportActivity, Erase: erase})
 	return p
 }

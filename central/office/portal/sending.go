@@ -27,7 +27,10 @@ const (
 	phoneTail = 9
 )
 
-const tooManyCodes = "too many codes were requested"
+const (
+	tooManyCodes     = "too many codes were requested"
+	onlyKnownDevices = "for now, we send codes only for a device on which you have signed in before"
+)
 
 // contact is a phone number or an e-mail address. The zero value is neither.
 type contact struct {
@@ -70,8 +73,6 @@ func hourly(limit int64, name ...string) throttle.Quota {
 	return throttle.Quota{Name: "portal " + strings.Join(name, " "), Limit: limit, Window: time.Hour}
 }
 
-func (s *Settings) installationQuota() throttle.Quota { return hourly(s.CodesPerHour, "codes") }
-
 // reachable returns those of a customer's contacts whose channel is on, phones first.
 func (p *Portal) reachable(ctx context.Context, tx store.Tx, customer string) (out []contact, language string, err error) {
 	records, err := p.people.Unmasked(ctx, tx, []string{customer})
@@ -95,6 +96,8 @@ type wantedCode struct {
 	customer string // empty for sign-in
 	typed    string // the login, the new contact, or the preferred one of the customer's contacts
 	language string // of the page; the customer's own comes first
+	// anonymous is true for a sign-in code that neither the customer's session nor a known device asks for.
+	anonymous bool
 }
 
 // address finds the contact that a code goes to, and completes w.
@@ -134,14 +137,20 @@ func (p *Portal) sendCode(ctx context.Context, w wantedCode) (to contact, err er
 		if to, err = p.address(ctx, tx, &w); err != nil {
 			return "", err
 		}
+		if err := p.checkBudget(ctx, tx, &w); err != nil {
+			return "", err
+		}
 		number, err := p.counted(to.address)
 		if err != nil {
 			return "", err
 		}
 		number += " " + string(w.purpose) // others can have sign-in and new-contact codes sent to any number
+		if w.purpose == forSignIn && !w.anonymous {
+			number += " known"
+		}
 		x, limit := proof{purpose: w.purpose}, w.settings.CodesPerNumber
 		quotas := []throttle.Quota{
-			w.settings.installationQuota(), hourly(limit, "codes to", number), {Name: "portal daily codes to " + number, Limit: hoursADay * limit, Window: 24 * time.Hour},
+			w.settings.budget(w.anonymous), hourly(limit, "codes to", number), {Name: "portal daily codes to " + number, Limit: hoursADay * limit, Window: 24 * time.Hour},
 		}
 		if w.purpose == ForNewContact { // the customer chooses the number, so the caps above would not bound them
 			x.contact = to.address
@@ -180,19 +189,22 @@ func codeText(ctx context.Context, purpose Purpose, code string) string {
 // sendWanted sends sign-in codes after the response, whose content and timing then say nothing about the login.
 func (p *Portal) sendWanted(ctx context.Context) {
 	for {
+		var w wantedCode
 		select {
 		case <-ctx.Done():
 			return
-		case w := <-p.wanted:
-			if _, err := p.sendCode(ctx, w); err != nil && len(fault.List(err)) == 0 && ctx.Err() == nil {
-				p.env.Log.Warn("a sign-in code was not issued", slog.Any("error", err))
-			}
+		case w = <-p.wanted:
+		case w = <-p.wantedKnown:
+		}
+		if _, err := p.sendCode(ctx, w); err != nil && len(fault.List(err)) == 0 && ctx.Err() == nil {
+			p.env.Log.Warn("a sign-in code was not issued", slog.Any("error", err))
 		}
 	}
 }
 
 type loginRequest struct {
-	Login string `doc:"A phone number, e-mail address, account number or service login." json:"login" maxLength:"254" minLength:"1"`
+	Login  string `doc:"A phone number, e-mail address, account number or service login." json:"login" maxLength:"254" minLength:"1"`
+	Device string `doc:"From an earlier sign-in. A known device gets a code when anonymous requests have used up their share." json:"device,omitempty" maxLength:"40"`
 }
 
 func (p *Portal) wantSignInCode(ctx context.Context, c *Call, in loginRequest) (out struct{}, err error) {
@@ -207,13 +219,28 @@ func (p *Portal) wantSignInCode(ctx context.Context, c *Call, in loginRequest) (
 		} else if !can {
 			return fault.New(fault.Conflict, "", "", "we cannot send codes at present", "use your password, or ask support for an access code")
 		}
+		known, err := p.knows(ctx, tx, c.visit, w.typed, in.Device)
+		if err != nil {
+			return err
+		}
+		w.anonymous = !known
+		if err := p.checkBudget(ctx, tx, &w); err != nil {
+			return err
+		}
+		if known {
+			return p.guard.Take(ctx, tx, tooManyCodes, hourly(w.settings.CodesPerNumber, "known codes for", login))
+		}
 		return p.guard.Take(ctx, tx, tooManyCodes, hourly(w.settings.CodesPerNumber, "codes for", login), hourly(codesPerNetwork, "codes from", throttle.Network(c.From)))
 	})
 	if err != nil {
 		return out, err
 	}
+	queue := p.wantedKnown
+	if w.anonymous {
+		queue = p.wanted
+	}
 	select {
-	case p.wanted <- w:
+	case queue <- w:
 		return out, nil
 	default:
 		return out, errBusy()
@@ -234,7 +261,9 @@ func (p *Portal) sendFreshCode(ctx context.Context, c *Call, in codeRequest) (se
 	if !slices.ContainsFunc(p.Routes(), wantsCode) && (in.Purpose != ForNewContact || !c.On(Contacts)) {
 		return sentCode{}, fault.New(fault.Forbidden, "purpose", string(in.Purpose), "this is not available in self-care", "contact support")
 	}
-	to, err := p.sendCode(ctx, wantedCode{c.visit.settings, in.Purpose, c.Customer, in.Contact, web.LocaleOf(ctx).Language})
+	to, err := p.sendCode(ctx, wantedCode{
+		settings: c.visit.settings, purpose: in.Purpose, customer: c.Customer, typed: in.Contact, language: web.LocaleOf(ctx).Language,
+	})
 	if err != nil {
 		return sentCode{}, err
 	}

@@ -33,6 +33,7 @@ const (
 type Session struct {
 	Token     string    `doc:"Send it as Authorization: Bearer. It is shown once." json:"token"`
 	ExpiresAt time.Time `json:"expires_at"`
+	Device    string    `doc:"Keep it after signing out, and send it with later sign-ins and requests for a sign-in code." json:"device,omitempty"`
 }
 
 type sessionRow struct {
@@ -94,7 +95,11 @@ func tokenOf(r *http.Request) string {
 	if token, ok := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer "); ok {
 		return token
 	}
-	if c, err := r.Cookie(SessionCookie); err == nil {
+	return cookie(r, SessionCookie)
+}
+
+func cookie(r *http.Request, name string) string {
+	if c, err := r.Cookie(name); err == nil {
 		return c.Value
 	}
 	return ""
@@ -102,9 +107,13 @@ func tokenOf(r *http.Request) string {
 
 // SetCookie gives a browser a session, or takes it away if token is empty. A life of zero lasts until it closes.
 func SetCookie(w http.ResponseWriter, r *http.Request, token string, life time.Duration) {
+	setCookie(w, r, SessionCookie, token, life)
+}
+
+func setCookie(w http.ResponseWriter, r *http.Request, name, token string, life time.Duration) {
 	secure := r.TLS != nil || r.Header.Get("X-Forwarded-Proto") == "https" || strings.HasPrefix(r.Header.Get("Origin"), "https:")
 	//nolint:gosec // Secure follows the connection: a local installation serves plain HTTP on loopback.
-	c := &http.Cookie{Name: SessionCookie, Value: token, Path: HomePath, MaxAge: int(life.Seconds()), HttpOnly: true, Secure: secure, SameSite: http.SameSiteLaxMode}
+	c := &http.Cookie{Name: name, Value: token, Path: HomePath, MaxAge: int(life.Seconds()), HttpOnly: true, Secure: secure, SameSite: http.SameSiteLaxMode}
 	if token == "" {
 		c.MaxAge = -1
 	}
@@ -167,7 +176,7 @@ func (p *Portal) loadSession(ctx context.Context, tx store.Tx, v visit, token st
 	if s.user.Revoked || slices.ContainsFunc(viewPermissions(), func(need access.Permission) bool { return !s.user.Can(need) }) {
 		return nil, store.ErrNotFound
 	}
-	if err := needAllRegions(ctx, tx, s.user, s.Customer); err != nil {
+	if err := customers.NeedAllRegions(ctx, tx, s.user, "id", s.Customer); err != nil {
 		return nil, err
 	}
 	return s, nil

@@ -55,9 +55,10 @@ type SettingsChange struct {
 // Setup is the settings and the state of self-care.
 type Setup struct {
 	Settings
-	URL       string `doc:"Where customers sign in. Only a path if no address is configured." json:"url"`
-	CanSend   bool   `doc:"The SMS or e-mail channel is on." json:"can_send"`
-	CodesSent int64  `doc:"The codes that count against codes_per_hour now." json:"codes_sent"`
+	URL            string `doc:"Where customers sign in. Only a path if no address is configured." json:"url"`
+	CanSend        bool   `doc:"The SMS or e-mail channel is on." json:"can_send"`
+	CodesSent      int64  `doc:"The codes that count against codes_per_hour now." json:"codes_sent"`
+	AnonymousCodes int64  `doc:"From this codes_sent on, only signed-in customers and known devices get codes." json:"anonymous_codes"`
 }
 
 // stored is the row of the settings or of the logo.
@@ -82,7 +83,8 @@ func (p *Portal) getSetup(ctx context.Context, tx store.Tx, _ *api.Call, _ struc
 	if out.CanSend, err = p.canSend(ctx, tx); err != nil {
 		return out, err
 	}
-	out.CodesSent, err = p.guard.Used(ctx, tx, out.installationQuota())
+	out.AnonymousCodes = out.anonymousCodes()
+	out.CodesSent, err = p.guard.Used(ctx, tx, out.budget(false))
 	return out, err
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/fault"
+	"meridian/central/office/customers"
 	"meridian/central/office/customers/normal"
 	"meridian/central/office/db"
 	"meridian/central/office/throttle"
@@ -42,7 +43,7 @@ func (p *Portal) accountRoutes() {
 	GetFile(p, public(op("openapi.json", "get-openapi", "Get this description", "")), "application/json", p.openAPI())
 	Query(p, op("sign-out", "sign-out", "End this session", ""), p.signOut)
 	Get(p, op("me", "get-me", "Get the customer and what they can do", ""), p.getMe)
-	Post(p, op("password", "set-portal-password", "Set the self-care password", "It ends the customer's other sessions."), p.setPassword)
+	Post(p, op("password", "set-portal-password", "Set the self-care password", "It ends the customer's other sessions and voids their codes."), p.setPassword)
 	codes := op("codes", "send-code", "Send a fresh code", "It is valid for 10 minutes, for one change of its purpose.")
 	codes.Private = true
 	Query(p, codes, p.sendFreshCode)
@@ -53,6 +54,7 @@ type signInRequest struct {
 	Password string `json:"password,omitempty" maxLength:"128"`
 	Code     string `doc:"In place of the password: a sign-in code, or an access code from support." json:"code,omitempty" maxLength:"40"`
 	Remember bool   `doc:"Stay signed in for 30 days." json:"remember,omitempty"`
+	Device   string `doc:"From an earlier sign-in." json:"device,omitempty" maxLength:"40"`
 }
 
 func passwordOf(ctx context.Context, tx store.Tx, customer string) (string, error) {
@@ -63,6 +65,7 @@ func passwordOf(ctx context.Context, tx store.Tx, customer string) (string, erro
 type attempt struct {
 	customer, hash string
 	rightCode      bool
+	claim          string // under which the right code is reserved
 	quotas         []throttle.Quota
 }
 
@@ -84,7 +87,8 @@ func (p *Portal) beginAttempt(ctx context.Context, tx store.Tx, from, method str
 		if digits, _ := normal.Digits(in.Code); len(digits) == accessDigits {
 			x.purpose = forAccess
 		}
-		a.rightCode, err = p.claimCode(ctx, tx, a.customer, x, rand.Text())
+		a.claim = rand.Text()
+		a.rightCode, err = p.claimCode(ctx, tx, a.customer, x, a.claim)
 		return a, err
 	}
 	own := hourly(perCustomer, "passwords of", cmp.Or(a.customer, login))
@@ -114,7 +118,7 @@ func (p *Portal) signIn(ctx context.Context, c *Call, in signInRequest) (out Ses
 		return out, cmp.Or(err, wrong)
 	}
 	return store.Run(ctx, p.env.DB, "portal.sign-in", func(ctx context.Context, tx store.Tx) (Session, error) {
-		if hash, err := passwordOf(ctx, tx, a.customer); err != nil || !a.rightCode && hash != a.hash { // it was changed meanwhile
+		if valid, err := a.redeem(ctx, tx); err != nil || !valid {
 			return out, cmp.Or(err, wrong)
 		}
 		if err := p.guard.Refund(ctx, tx, a.quotas...); err != nil {
@@ -127,8 +131,22 @@ func (p *Portal) signIn(ctx context.Context, c *Call, in signInRequest) (out Ses
 		if err := p.audit(ctx, tx, row, map[string]string{"method": method}); err != nil {
 			return out, err
 		}
-		return p.startSession(ctx, tx, sessionRow{Customer: a.customer, ByCode: a.rightCode, Remember: in.Remember})
+		started, err := p.startSession(ctx, tx, sessionRow{Customer: a.customer, ByCode: a.rightCode, Remember: in.Remember})
+		if err == nil {
+			started.Device, err = p.rememberDevice(ctx, tx, a.customer, in.Device)
+		}
+		return started, err
 	})
+}
+
+// redeem spends a right code. It reports false if a change has voided the code or the password since they were checked.
+func (a *attempt) redeem(ctx context.Context, tx store.Tx) (bool, error) {
+	if a.rightCode {
+		n, err := db.Exec(ctx, tx, "spend a sign-in code", `DELETE FROM portal_codes WHERE customer = $1 AND claim = $2`, a.customer, a.claim)
+		return n > 0, err
+	}
+	hash, err := passwordOf(ctx, tx, a.customer)
+	return hash == a.hash, err
 }
 
 func (p *Portal) signOut(ctx context.Context, c *Call, _ struct{}) (struct{}, error) {
@@ -201,7 +219,7 @@ func (p *Portal) setPassword(ctx context.Context, c *Call, in passwordRequest) (
 			ON CONFLICT (customer) DO UPDATE SET hash = excluded.hash`, c.Customer, hash); err != nil {
 			return err
 		}
-		if _, err := db.Exec(ctx, tx, "end other sessions", `DELETE FROM portal_sessions WHERE customer = $1 AND token_hash <> $2 AND viewer = ''`, c.Customer, s.TokenHash); err != nil {
+		if err := p.people.ChangeAccess(ctx, tx, c.Customer, customers.AccessPassword); err != nil {
 			return err
 		}
 		return p.audit(ctx, tx, access.Audit{Operator: c.User.Login, From: c.From, Action: "POST /my/api/password", Object: "customer/" + c.Customer}, nil)

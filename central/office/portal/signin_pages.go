@@ -1,6 +1,7 @@
 package portal
 
 import (
+	"crypto/rand"
 	"net/http"
 	"path"
 	"strings"
@@ -42,7 +43,7 @@ func (r *Request) next() string {
 
 // signIn submits the form with a password or a code, and sets the cookie.
 func (r *Request) signIn(in signInRequest) bool {
-	in.Login, in.Remember = r.Form.Get("login"), r.Form.Checked("remember")
+	in.Login, in.Remember, in.Device = r.Form.Get("login"), r.Form.Checked("remember"), r.device()
 	var s Session
 	if !r.Submit(APIPath+"sign-in", in, &s) {
 		return false
@@ -52,7 +53,16 @@ func (r *Request) signIn(in signInRequest) bool {
 		life = rememberedLife
 	}
 	SetCookie(r.W, r.HTTP, s.Token, life)
+	setCookie(r.W, r.HTTP, DeviceCookie, s.Device, deviceLife)
 	return true
+}
+
+// device returns the browser's token. It ignores a damaged cookie, which the routes would refuse.
+func (r *Request) device() string {
+	if token := cookie(r.HTTP, DeviceCookie); len(token) == len(rand.Text()) {
+		return token
+	}
+	return ""
 }
 
 func signInPage(r *Request) error {
@@ -77,7 +87,7 @@ func codePage(r *Request) error {
 				return r.Redirect(r.next(), "")
 			}
 		default:
-			if r.Submit(APIPath+"sign-in/code", loginRequest{f.Get("login")}, nil) {
+			if r.Submit(APIPath+"sign-in/code", loginRequest{f.Get("login"), r.device()}, nil) {
 				f.Set("stage", "sent")
 			}
 		}

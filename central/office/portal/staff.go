@@ -49,6 +49,8 @@ type Access struct {
 	CodesTo     string `doc:"The masked contact that codes go to. Empty if none can be sent." json:"codes_to" needs:"personal:read"`
 	Sessions    int64  `doc:"Open sessions." json:"sessions"`
 	Activity    []Day  `doc:"The latest 30 days with activity." json:"activity" nullable:"false"`
+
+	TransfersFrom time.Time `doc:"Present while transfers wait after a change of contacts or access." json:"transfers_from,omitzero"`
 }
 
 func (p *Portal) getAccess(ctx context.Context, tx store.Tx, _ *api.Call, in customerRef) (out Access, err error) {
@@ -69,28 +71,13 @@ func (p *Portal) getAccess(ctx context.Context, tx store.Tx, _ *api.Call, in cus
 	if out.Activity, err = latestActivity(ctx, tx, in.ID, shownDays); err != nil {
 		return out, err
 	}
+	if out.TransfersFrom, err = p.waitOf(ctx, tx, in.ID); err != nil {
+		return out, err
+	}
 	now := p.env.Wall()
 	out.Sessions, err = db.Value[int64](ctx, tx, "count sessions", `SELECT count(*) FROM portal_sessions WHERE customer = $1 AND viewer = '' AND `+liveSQL,
 		in.ID, now, now.Add(-sessionIdle))
 	return out, err
-}
-
-// needAllRegions refuses a staff user who may see only a part of what the customer sees.
-func needAllRegions(ctx context.Context, tx store.Tx, user access.Principal, customer string) error {
-	if !user.Limited() {
-		return nil
-	}
-	units, err := customers.WithUnits(ctx, tx, customer)
-	if err != nil {
-		return err
-	}
-	services, err := customers.SubscriptionsOfUnits(ctx, tx, units)
-	for i := range services {
-		if !user.InRegion(services[i].Home) {
-			return fault.New(fault.Forbidden, "id", "", "the customer also has services outside your regions", "ask a colleague who works in all of the customer's regions")
-		}
-	}
-	return err
 }
 
 func (p *Portal) mayHelp(ctx context.Context, tx store.Tx, c *api.Call, customer string) error {
@@ -102,7 +89,7 @@ func (p *Portal) mayHelp(ctx context.Context, tx store.Tx, c *api.Call, customer
 	if r.ErasedAt != nil {
 		return fault.New(fault.Conflict, "id", customer, "the customer's personal data has been erased", "create a new customer")
 	}
-	return needAllRegions(ctx, tx, c.User, customer)
+	return customers.NeedAllRegions(ctx, tx, c.User, "id", customer)
 }
 
 func (p *Portal) startView(ctx context.Context, tx store.Tx, c *api.Call, in customerRef) (Session, error) {
@@ -128,6 +115,9 @@ func (p *Portal) issueAccessCode(ctx context.Context, tx store.Tx, c *api.Call, 
 	if err := p.env.Disclose(ctx, tx, c.User, c.From, feature.Reveal, 1); err != nil {
 		return out, err
 	}
+	if err := p.people.ChangeAccess(ctx, tx, in.ID, customers.AccessCode); err != nil {
+		return out, err
+	}
 	accounts, err := customers.AccountsOfUnits(ctx, tx, []string{in.ID})
 	if err != nil {
 		return out, err
@@ -147,6 +137,9 @@ func (p *Portal) issueAccessCode(ctx context.Context, tx store.Tx, c *api.Call, 
 
 func (p *Portal) resetAccess(ctx context.Context, tx store.Tx, c *api.Call, in customerRef) (struct{}, error) {
 	if err := p.mayHelp(ctx, tx, c, in.ID); err != nil {
+		return struct{}{}, err
+	}
+	if err := p.people.ChangeAccess(ctx, tx, in.ID, customers.AccessReset); err != nil {
 		return struct{}{}, err
 	}
 	return struct{}{}, revoke(ctx, tx, in.ID)

@@ -31,6 +31,9 @@ func Register(env *feature.Env, guard *throttle.Guard) {
 	s := &Service{env: env, guard: guard, hasher: make(hasher, maxHashing), oidc: newProvider(env)}
 	env.Core.Access.Watch(signOutDisabled)
 	env.Core.Access.OnTakeOver(forgetUser)
+	if s.oidc != nil && s.oidc.Claim == "email" { // only then does the address sign in
+		env.Core.Access.OnNewEmail(deleteAllTickets)
+	}
 	s.routes()
 	s.pages()
 }

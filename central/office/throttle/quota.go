@@ -27,9 +27,23 @@ func (g *Guard) loadQuotas(ctx context.Context, tx store.Tx, quotas []Quota) ([]
 
 // Take counts one event against each quota. If one is used up, it counts nothing and returns an *Error with message.
 func (g *Guard) Take(ctx context.Context, tx store.Tx, message string, quotas ...Quota) error {
-	counters, err := g.loadQuotas(ctx, tx, quotas)
+	counters, err := g.withRoom(ctx, tx, message, quotas)
 	if err != nil {
 		return err
+	}
+	return g.add(ctx, tx, 1, counters...)
+}
+
+// Check refuses as Take does, and counts nothing.
+func (g *Guard) Check(ctx context.Context, tx store.Tx, message string, quotas ...Quota) error {
+	_, err := g.withRoom(ctx, tx, message, quotas)
+	return err
+}
+
+func (g *Guard) withRoom(ctx context.Context, tx store.Tx, message string, quotas []Quota) ([]*counter, error) {
+	counters, err := g.loadQuotas(ctx, tx, quotas)
+	if err != nil {
+		return nil, err
 	}
 	var until time.Time
 	for _, c := range counters {
@@ -38,9 +52,9 @@ func (g *Guard) Take(ctx context.Context, tx store.Tx, message string, quotas ..
 		}
 	}
 	if !until.IsZero() {
-		return g.refusal(until, message, "try again in %d min")
+		return nil, g.refusal(until, message, "try again in %d min")
 	}
-	return g.add(ctx, tx, 1, counters...)
+	return counters, nil
 }
 
 // Refund undoes Take.

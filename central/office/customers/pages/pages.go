@@ -111,4 +111,5 @@ var _ = []string{
 	web.Mark("the customer has branches or departments"), web.Mark("erase or move them first"),
 	web.Mark("a unit cannot be placed below itself"), web.Mark("choose another parent"),
 	web.Mark("the customer also has services outside your regions"), web.Mark("ask a colleague who works in all of the customer's regions"),
+	web.Mark("a customer outside your regions has this contact too"),
 }

@@ -74,7 +74,8 @@ func topicName(ctx context.Context, topic string) string {
 		"collection.remind": web.Mark("Debt: reminder"), "collection.late_fee": web.Mark("Debt: late fee"), "collection.slow_down": web.Mark("Debt: speed reduced"),
 		"collection.suspend": web.Mark("Debt: service suspended"), "collection.terminate": web.Mark("Debt: service terminated"),
 		"collection.agency": web.Mark("Debt: passed to an agency"), "collection.restored": web.Mark("Debt: restriction lifted"),
-		"order.welcome": web.Mark("Welcome after activation"), "order.terminated": web.Mark("Termination completed"),
+		"access.changed": web.Mark("Contacts or access changed"),
+		"order.welcome":  web.Mark("Welcome after activation"), "order.terminated": web.Mark("Termination completed"),
 		"ticket.received": web.Mark("Ticket received"), "ticket.reply": web.Mark("Reply to a ticket"), "ticket.closed": web.Mark("Ticket closed"),
 	}[topic], topic))
 }

@@ -138,12 +138,16 @@ func accessFacts(ctx context.Context, a *portal.Access) []web.Fact {
 	if a.CodesTo == "" {
 		codes = web.Tag(web.Warn, web.T(ctx, "No working contact"))
 	}
-	return []web.Fact{
+	facts := []web.Fact{
 		{Label: web.T(ctx, "Address"), Value: web.ID(a.URL)},
 		{Label: web.T(ctx, "Password"), Value: web.Text(password)},
 		{Label: web.T(ctx, "Codes go to"), Value: codes},
 		{Label: web.T(ctx, "Signed-in devices"), Value: web.Text(web.Number(ctx, a.Sessions))},
 	}
+	if !a.TransfersFrom.IsZero() {
+		facts = append(facts, web.Fact{Label: web.T(ctx, "Transfers wait until"), Value: web.Text(web.DateTime(ctx, a.TransfersFrom))})
+	}
+	return facts
 }
 
 func activityColumns(ctx context.Context) []web.Column[portal.Day] {

@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"meridian/central/office/customers"
+	"meridian/central/office/db"
 	"meridian/central/office/officetest"
 	"meridian/central/office/portal"
 	"meridian/central/store"
@@ -28,6 +29,7 @@ type Site struct {
 
 	mu    sync.Mutex
 	codes map[string][]string // unread, by phone number without the plus sign
+	texts map[string]string   // all messages, in the same way
 }
 
 var codeInText = regexp.MustCompile(`: (\d{6}|\d{8}) `)
@@ -35,12 +37,13 @@ var codeInText = regexp.MustCompile(`: (\d{6}|\d{8}) `)
 // New sets up the centre's SMS channel, and raises the cap on codes to one number.
 func New(t testing.TB, c *officetest.Centre) *Site {
 	t.Helper()
-	s := &Site{t: t, centre: c, codes: map[string][]string{}}
+	s := &Site{t: t, centre: c, codes: map[string][]string{}, texts: map[string]string{}}
 	gateway := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		if m := codeInText.FindStringSubmatch(r.URL.Query().Get("text")); m != nil {
-			to := strings.TrimPrefix(r.URL.Query().Get("to"), "+")
+		to, text := strings.TrimPrefix(r.URL.Query().Get("to"), "+"), r.URL.Query().Get("text")
+		s.texts[to] += text + "\n"
+		if m := codeInText.FindStringSubmatch(text); m != nil {
 			s.codes[to] = append(s.codes[to], m[1])
 		}
 	}))
@@ -65,6 +68,16 @@ func (s *Site) NextCode(phone string) (code string) {
 	return code
 }
 
+// AwaitText waits for a message to a phone number that contains part.
+func (s *Site) AwaitText(phone, part string) {
+	s.t.Helper()
+	officetest.Eventually(s.t, part+" reaches "+phone, func() bool {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		return strings.Contains(s.texts[strings.TrimPrefix(phone, "+")], part)
+	})
+}
+
 // SwitchOff switches these capabilities off, and all others on.
 func (s *Site) SwitchOff(off ...portal.Capability) {
 	s.t.Helper()
@@ -75,6 +88,7 @@ func (s *Site) SwitchOff(off ...portal.Capability) {
 type Client struct {
 	*officetest.Client
 	Token, Phone string
+	Device       string // the token of a known device
 	site         *Site
 }
 
@@ -83,7 +97,7 @@ func (s *Site) With(token string) *Client {
 	return &Client{Client: officetest.NewClient(s.t, s.centre.URL, token), Token: token, site: s}
 }
 
-// SignIn signs a customer in with a code by SMS. A customer without a phone gets one.
+// SignIn signs a customer in with a code by SMS. A customer without a phone gets one, as if long ago.
 func (s *Site) SignIn(customer string) *Client {
 	s.t.Helper()
 	records, err := store.Read(s.t.Context(), s.centre.Env.DB, "read a customer", func(ctx context.Context, tx store.Tx) (map[string]*customers.Record, error) {
@@ -96,6 +110,7 @@ func (s *Site) SignIn(customer string) *Client {
 	if len(phones) == 0 {
 		phones = []string{fmt.Sprintf("+491%010d", crc32.ChecksumIEEE([]byte(customer)))}
 		s.centre.Post("/v1/customers/change", map[string]any{"customer": customer, "phones": phones}, nil)
+		s.EndWait(customer)
 	}
 	s.mu.Lock()
 	delete(s.codes, strings.TrimPrefix(phones[0], "+"))
@@ -104,8 +119,19 @@ func (s *Site) SignIn(customer string) *Client {
 	s.With("").Post("/my/api/sign-in/code", map[string]string{"login": phones[0]}, nil)
 	s.With("").Post("/my/api/sign-in", map[string]any{"login": phones[0], "code": s.NextCode(phones[0]), "remember": true}, &session)
 	c := s.With(session.Token)
-	c.Phone = phones[0]
+	c.Phone, c.Device = phones[0], session.Device
 	return c
+}
+
+// EndWait lets a customer transfer at once after a change of contacts, in a test that cannot let a day pass.
+func (s *Site) EndWait(customer string) {
+	s.t.Helper()
+	if err := s.centre.Env.DB.Do(s.t.Context(), "end a wait", func(ctx context.Context, tx store.Tx) error {
+		_, err := db.Exec(ctx, tx, "end a wait", `DELETE FROM portal_waits WHERE customer = $1`, customer)
+		return err
+	}); err != nil {
+		s.t.Fatal(err)
+	}
 }
 
 // View opens self-care read-only as an agent.
@@ -161,7 +187,7 @@ func (c *Client) page(method, path, form string) officetest.Page {
 	}
 	r.Close = true
 	r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
-	r.Header.Set("Cookie", portal.SessionCookie+"="+c.Token)
+	r.Header.Set("Cookie", portal.SessionCookie+"="+c.Token+"; "+portal.DeviceCookie+"="+c.Device)
 	resp, err := http.DefaultTransport.RoundTrip(r)
 	if err != nil {
 		t.Fatal(err)

@@ -224,6 +224,8 @@ func transferPage(v visit) error {
 		web.Submit(web.T(v, "Continue"), ""))
 	if all.NoService {
 		form = web.Empty(web.T(v, "This account has no active service, so it cannot send money."), support(v.Request))
+	} else if !all.From.IsZero() {
+		form = web.Empty(web.T(v, "Your contacts or access have changed. For your safety, transfers wait until {time}.", web.DateTime(v, all.From)), support(v.Request))
 	}
 	return v.show(card("", form),
 		list(web.T(v, "Recent transfers"), "", db.Column(all.Recent, func(t Transfer) portal.Item {

@@ -28,6 +28,8 @@ type Transfers struct {
 	Most      string     `doc:"Your own money, within the provider's limits. Credit and bonuses cannot be sent." json:"most"`
 	NoService bool       `doc:"The account has no service, so it cannot send money." json:"no_service,omitempty"`
 	Recent    []Transfer `doc:"The newest 20 of the last 30 days." json:"recent,omitempty"`
+
+	From time.Time `doc:"Present while transfers wait after a change of contacts or access." json:"from,omitzero"`
 }
 
 // Transfer is money sent to another account. The holder of that account is never named.
@@ -46,10 +48,14 @@ type sender struct {
 	sent       []orders.Order
 	pending    money.Amount // ordered, and not yet taken from the balance
 	own, limit money.Amount
+	waitsUntil time.Time // zero if it can send now
 }
 
 func (s *service) sender(ctx context.Context, tx store.Tx, c *portal.Call, account string) (out sender, err error) {
 	if out.OwnAccount, err = readAccount(ctx, tx, c, account); err != nil {
+		return out, err
+	}
+	if out.waitsUntil, err = c.TransfersWait(ctx, tx, out.Customer); err != nil {
 		return out, err
 	}
 	now, limits := s.Core.Orders.Now(), s.Core.Orders.Transfers
@@ -80,7 +86,7 @@ func (s *service) transfers(ctx context.Context, tx store.Tx, c *portal.Call, in
 		return out, err
 	}
 	var most money.Amount
-	if out.NoService = from.Subscription == ""; !out.NoService {
+	if out.NoService, out.From = from.Subscription == "", from.waitsUntil; !out.NoService && out.From.IsZero() {
 		most = min(from.own, from.limit)
 	}
 	out.Most = (most - most%from.Currency.MinorUnit()).String()
@@ -131,6 +137,8 @@ func (s *service) planTransfer(ctx context.Context, tx store.Tx, c *portal.Call,
 		return out, order, err
 	case from.Subscription == "":
 		return out, order, fault.New(fault.Conflict, "", "", "an account without a service cannot send money", "contact support")
+	case !from.waitsUntil.IsZero():
+		return out, order, fault.New(fault.Conflict, "", "", "transfers wait for a day after a change of contacts or access", "try again tomorrow")
 	case amount > from.own:
 		return out, order, fault.Bad("amount", in.Amount, "you can send only your own money, not credit or bonuses", "enter a smaller amount")
 	case amount > from.limit:

@@ -156,6 +156,8 @@ func duplicatesAndCollisions(f *branch) {
 	f.run("/waves", branches.WaveRequest{Rest: true, HoldBack: true, Override: "test"})
 	const owner = `SELECT a.customer FROM subscriptions AS s JOIN accounts AS a ON a.id = s.account WHERE s.login = $1`
 	f.Equal("an existing customer", f.query(owner, "ann"), ann.ID)
+	f.Equal("the merge adds a number, so transfers wait", f.query(`SELECT customer FROM portal_waits WHERE customer = $1`, ann.ID), ann.ID)
+	f.Equal("a new customer's transfers wait", f.query(`SELECT customer FROM portal_waits WHERE customer = $1`, f.query(owner, "lodger")), "")
 	f.Equal("one customer over two waves", f.query(owner, "bob1"), f.query(owner, "bob2"))
 	const alias = `SELECT value FROM region_settings WHERE key = 'far' AND region = 'north'`
 	f.Equal("the alias", f.query(alias), `"`+f.query(`SELECT id FROM subscriptions WHERE login = 'far.twins'`)+`"`)

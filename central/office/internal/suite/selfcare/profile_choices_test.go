@@ -17,6 +17,7 @@ func (w servicesWorld) contacts() {
 	const next, second = "+4915177700001", "+4915177700002"
 	c := w.customer("contacts", "home")
 	w.Post("/v1/customers/change", object{"customer": c.ids.Customer, "phones": []string{c.Phone, second}}, nil)
+	c.Client = w.site.SignIn(c.ids.Customer) // the change has ended the session
 	code, proof := c.Code(portal.ForContacts), c.ContactCode(next)
 	for _, bad := range []object{{"code": "", "contact": next, "contact_code": proof}, {"code": code, "contact": "+4915177700003", "contact_code": proof}} {
 		c.Refused(http.StatusBadRequest, "POST", "/my/api/contacts", bad)

@@ -12,6 +12,7 @@ func (w walletWorld) maskedInvoice() {
 	me := w.customer("masha", "")
 	w.Post("/v1/customers/change", object{"customer": me.ids.Customer, "tax_number": taxNumber, "emails": []string{email},
 		"addresses": []object{{"street": street, "postcode": postcode, "city": "Leeds"}}}, nil)
+	me.Client = w.site.SignIn(me.ids.Customer) // the new address has ended the session
 	v := w.issue(me.ids.Customer, me.ids.Account)
 	read := func(name string, c *portaltest.Client) string {
 		return strings.Join(pdftest.Open(w.T, name, []byte(c.Page("/my/invoices/"+v.ID+"/pdf").Body)).Pages(), " ")

@@ -63,6 +63,13 @@ func TestSingleSignOnFindsOneExistingUser(t *testing.T) {
 	w.Post("/v1/users/kate/sign-in/reset", `{"oidc":true}`, nil)
 	as("2", "kate@example.com", true).isProfile()
 
+	v := w.visitor(home)
+	m.QueueUser(&mockoidc.MockUser{Subject: "2", Email: "kate@example.com", EmailVerified: true})
+	v.get(providerPath).isProfile()
+	if w.Post("/v1/users/kate", `{"email":"kate@example.com"}`, nil); v.signedIn() {
+		t.Error("a session outlives a change of the address that signs in")
+	}
+
 	w.Post("/v1/users", `{"login":"twin","role":"agent","email":"kate@example.com"}`, nil)
 	refused(as("2", "kate@example.com", true), "several users")
 	w.Post("/v1/operators/revoke", `{"login":"twin"}`, nil)
