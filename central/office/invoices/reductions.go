@@ -74,6 +74,7 @@ func readRemainders(ctx context.Context, tx store.Tx, docs []*Invoice, refunds [
 	}
 	for _, v := range docs {
 		v.netOwnRefunds(out[v.ID])
+		v.netRoundedTax(out[v.ID])
 	}
 	for i := range refunds {
 		if r, v := &refunds[i], byID[refunds[i].Of]; v != nil && r.Invoice != v.ID {
@@ -100,6 +101,23 @@ func (v *Invoice) netOwnRefunds(left remainders) {
 			if fee := &left[n]; fee.gross() >= -left[i].gross() && !v.Lines[n].From.After(l.From) && !v.Lines[n].To.Before(l.From) {
 				fee.net, fee.tax, left[i] = fee.net+left[i].net, fee.tax+left[i].tax, remainder{}
 			}
+		}
+	}
+}
+
+// netRoundedTax takes the tax that a rounding line took off the document off the line with the most tax at its rate.
+// Otherwise the other lines together could give back more tax than the document has.
+func (v *Invoice) netRoundedTax(left remainders) {
+	for i, l := range v.Lines {
+		if tax := left[i].tax; l.Kind == LineRounding && tax < 0 {
+			most := i
+			for n, other := range v.Lines {
+				if other.TaxRate == l.TaxRate && other.Tax > v.Lines[most].Tax {
+					most = n
+				}
+			}
+			left[i].net, left[i].tax = left[i].net+tax, 0
+			left[most].net, left[most].tax = left[most].net-tax, left[most].tax+tax
 		}
 	}
 }

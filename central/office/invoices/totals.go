@@ -140,7 +140,13 @@ func (v *Invoice) Compute() error {
 // boundTax keeps the roundings of several credit notes from giving back more tax, or more without tax, than a line had.
 // It returns the change of the tax that comes on top of a net price.
 func (l *Line) boundTax() money.Amount {
-	if l.most == nil || l.Amount >= 0 {
+	if l.most == nil {
+		return 0
+	}
+	if l.Amount >= 0 { // it cancels a negative line, such as a rounding
+		if !l.NetPrice && l.Amount == -l.most.gross() {
+			l.Tax = -l.most.tax
+		}
 		return 0
 	}
 	was := l.Tax

@@ -1,0 +1,45 @@
+package invoices
+
+import (
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"meridian/central/office/db"
+	"meridian/internal/money"
+	"meridian/internal/tariff"
+)
+
+func TestCreditNotesGiveBackAtMostTheTaxOfARoundedInvoice(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		for range 50 {
+			v := &Invoice{Kind: KindInvoice, State: Issued, Account: "a", Currency: "JPY"}
+			rate, net := rapid.SampledFrom([]tariff.Percent{70_000, 190_000, 500_000}).Draw(t, "rate"), rapid.Bool().Draw(t, "net")
+			for _, halves := range rapid.SliceOfN(rapid.Int64Range(10, 80), 2, 4).Draw(t, "lines") {
+				v.Lines = append(v.Lines, Line{Exact: money.Amount(halves) * money.Micro / 2, TaxRate: rate, NetPrice: net})
+			}
+			if err := v.Round(nil); err != nil {
+				t.Fatal(err)
+			}
+			credited := db.Column(v.Lines, func(l Line) remainder { return remainder{net: l.Net, tax: l.Tax} })
+			var back money.Amount
+			for v.Creditable() > 0 {
+				left := append(remainders{}, credited...)
+				v.netRoundedTax(left)
+				whole := int64(v.Creditable() / money.Micro)
+				amount := rapid.SampledFrom([]int64{whole, max(whole-1, 1), max(whole/3, 1)}).Draw(t, "credit")
+				note, err := v.creditNote(left, Credit{Amount: money.Amount(amount) * money.Micro})
+				if err != nil {
+					t.Fatal(err)
+				}
+				for _, l := range note.Lines {
+					credited[l.Corrects-1].net += l.Net
+					credited[l.Corrects-1].tax += l.Tax
+				}
+				if v.Credited, back = v.Credited-note.Total, back-note.Tax; back > v.Tax {
+					t.Fatalf("%s of tax was given back, of %s", back, v.Tax)
+				}
+			}
+		}
+	})
+}
