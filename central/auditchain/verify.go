@@ -2,7 +2,6 @@ package auditchain
 
 import (
 	"context"
-	"crypto/hmac"
 	"errors"
 	"fmt"
 	"math"
@@ -77,10 +76,11 @@ func (c Chain) walk(ctx context.Context, s Store, h Head, cp checkpoint, r *Repo
 			}
 			anchored = anchored || cp.equal(at)
 			switch row, kept := rows[l.RowID]; {
-			case kept && hmac.Equal(l.Digest, c.digest(row)):
-				r.Checked++
 			case kept:
-				return broken("%s was edited", rowName(l))
+				if err := c.checkRow(ctx, s, l, row); err != nil {
+					return err
+				}
+				r.Checked++
 			case l.At >= h.ExpiredBefore:
 				return broken("%s was deleted", rowName(l))
 			}

@@ -66,6 +66,10 @@ func (t chainStore) Rows(ctx context.Context, links []auditchain.Link) ([]access
 		`SELECT id, at_us, operator, origin, action, object, before, after FROM audit_log WHERE id = ANY($1::TEXT[])`, linkedIDs(links))
 }
 
+func (t chainStore) Redaction(ctx context.Context, rowID string) ([]byte, error) {
+	return row(ctx, t.tx, "redaction of an audit row", pgx.RowTo[[]byte], `SELECT redaction FROM audit_log WHERE id = $1`, rowID)
+}
+
 func (t chainStore) Unsealed(ctx context.Context, limit int) ([]access.Audit, error) {
 	return rows(ctx, t.tx, "unsealed audit rows", scanAudit,
 		`SELECT id, at_us, operator, origin, action, object, before, after FROM audit_log WHERE chain_seq = 0 ORDER BY at_us, id LIMIT $1`, limit)
