@@ -220,6 +220,7 @@ func Register(env *feature.Env) (*Office, error) { //nolint:funlen // a list
 	regionsettings.Register(env)
 	network.Register(env)
 	loginrules.Register(env)
+	loginrules.HoldIdentifiers(env, o.Customers)
 	alerts.Register(env)
 	cdrsources.Register(env)
 	pools.Register(env)

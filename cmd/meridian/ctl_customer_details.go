@@ -113,10 +113,11 @@ func (c *ctl) searchCustomers() *cobra.Command {
 func (c *ctl) eraseCustomer() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "erase ID", Short: "Erase a customer's personal data for good", Args: cobra.ExactArgs(1),
-		Long:    "Destroys the customer's key and replaces the name. The accounts stay in the books. All services must be terminated.",
+		Long:    "Destroys the customer's key and replaces the name. The accounts stay in the books. All services must be terminated.\nUnlinked leads and tickets with the same phone or e-mail address are erased too. The result lists likely duplicates.",
 		Example: examples("ctl customer create --dir .demo --id gone --name 'Bo Berg'", "ctl customer erase gone --dir .demo --yes"),
 	}
 	key := cmd.Flags().String("key", "", keyUsage)
+	keep := cmd.Flags().StringArray("keep", []string{}, "a duplicate that is somebody else's, such as lead/ID; repeat for more")
 	yes := cmd.Flags().Bool("yes", false, "confirm the erasure, which cannot be undone")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if !*yes {
@@ -126,7 +127,7 @@ func (c *ctl) eraseCustomer() *cobra.Command {
 		if err != nil {
 			return err
 		}
-		answer, err := client.Send(cmd.Context(), "/v1/customers/"+url.PathEscape(args[0])+"/erase", newKey(*key), struct{}{})
+		answer, err := client.Send(cmd.Context(), "/v1/customers/"+url.PathEscape(args[0])+"/erase", newKey(*key), map[string][]string{"keep": *keep})
 		return c.print(cmd, answer, err)
 	}
 	return cmd

@@ -14,6 +14,7 @@ import (
 	"meridian/central/office/events"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/loop"
+	"meridian/central/office/jobs"
 	"meridian/central/store"
 )
 
@@ -192,6 +193,8 @@ type Service struct {
 // Register adds the routes, and the upkeep of search terms and account numbers.
 func Register(env *feature.Env) *Service {
 	s := &Service{env: env, holders: []Holder{{Name: "history", Export: exportHistory}, {Name: "sessions", Export: exportSessions, Own: exportSessions}}}
+	s.Hold(Holder{Name: "customers", Unlinked: s.similarCustomers})
+	env.Jobs.Register(jobs.Kind{Name: responsesJob, Run: s.forgetResponses, Irrevocable: true, AnyOrder: true})
 	s.recordRoutes()
 	s.companyRoutes()
 	s.privacyRoutes()

@@ -139,7 +139,7 @@ func (s *Service) eraseRestored(ctx context.Context, id string) error {
 		if err != nil || p.ErasedAt != nil {
 			return err
 		}
-		if err := s.wipe(ctx, tx, p); err != nil {
+		if _, err := s.wipe(ctx, tx, access.Principal{}, p, nil); err != nil {
 			return err
 		}
 		return s.env.Core.Access.Record(ctx, tx, access.Audit{

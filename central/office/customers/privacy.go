@@ -14,6 +14,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/events"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/readtx"
 	"meridian/central/store"
 )
 
@@ -26,6 +27,12 @@ type Holder struct {
 	Own func(ctx context.Context, tx store.Tx, customer string) (any, error)
 	// Erase removes the data, in the transaction of the erasure.
 	Erase func(ctx context.Context, tx store.Tx, customer string) error
+	// EraseContacts removes what is filed under the person's contacts and under no customer.
+	EraseContacts func(ctx context.Context, tx store.Tx, p *Personal) error
+	// Unlinked finds records of no customer that may be about this one. See Record.Matches.
+	Unlinked func(ctx context.Context, tx store.Tx, user access.Principal, r *Record) ([]Duplicate, error)
+	// EraseUnlinked removes one of them.
+	EraseUnlinked func(ctx context.Context, tx store.Tx, id string) error
 }
 
 // Hold makes a feature part of exports and erasures. Call it while the features register.
@@ -39,6 +46,8 @@ func (s *Service) privacyRoutes() {
 	export.Description = reveal.Description
 	api.Get(s.env.API, reveal, s.reveal)
 	api.Get(s.env.API, export, s.export)
+	readtx.Get(s.env, customerOp("/duplicates", "list-customer-duplicates", "List the records that may be about the same person", access.CustomersErase),
+		s.listDuplicates)
 	api.Post(s.env.API, customerOp("/erase", "erase-customer", "Erase a customer's personal data", access.CustomersErase), s.erase)
 }
 
@@ -134,47 +143,74 @@ func errErased(field, id string) error {
 	return fault.New(fault.Conflict, field, id, "the customer's personal data has been erased", "create a new customer")
 }
 
-func (s *Service) erase(ctx context.Context, tx store.Tx, c *api.Call, in customerRef) (Record, error) {
-	p, err := s.opened(ctx, tx, in.ID)
-	if err != nil {
-		return Record{}, err
-	}
-	if c.Object = "customer/" + p.ID; p.ErasedAt != nil {
-		return p.Record, nil
-	}
-	if err := mayErase(ctx, tx, c.User, p.ID); err != nil {
-		return Record{}, err
-	}
-	s.lastErasure.Store(time.Now().UnixMicro()) //meridian:wallclock
-	err = s.wipe(ctx, tx, p)
-	return p.Record, err
+// EraseRequest is the request of POST /v1/customers/{id}/erase.
+type EraseRequest struct {
+	ID   string   `json:"-" path:"id"`
+	Keep []string `doc:"Duplicates that are somebody else's, as kind/id." example:"lead/7f3a" json:"keep,omitempty" maxItems:"1000"`
 }
 
-// wipe removes a customer's personal data, from p as well.
-func (s *Service) wipe(ctx context.Context, tx store.Tx, p *profile) error {
+// Erasure is its response.
+type Erasure struct {
+	Record
+	Duplicates []Duplicate `doc:"Records that may be about the same person, without their names." json:"duplicates,omitempty"`
+}
+
+func (s *Service) erase(ctx context.Context, tx store.Tx, c *api.Call, in EraseRequest) (out Erasure, err error) {
+	p, err := s.opened(ctx, tx, in.ID)
+	if err != nil {
+		return out, err
+	}
+	if c.Object = "customer/" + p.ID; p.ErasedAt == nil {
+		if err := mayErase(ctx, tx, c.User, p.ID); err != nil {
+			return out, err
+		}
+		s.lastErasure.Store(time.Now().UnixMicro()) //meridian:wallclock
+		out.Duplicates, err = s.wipe(ctx, tx, c.User, p, in.Keep)
+	}
+	out.Record = p.Record
+	return out, err
+}
+
+// wipe removes a customer's personal data, from p as well, and returns the duplicates that it found.
+func (s *Service) wipe(ctx context.Context, tx store.Tx, user access.Principal, p *profile, keep []string) ([]Duplicate, error) {
+	kept, person := map[string]bool{}, p.Record
+	for _, key := range keep {
+		kept[key] = true
+	}
 	if _, _, err := s.env.Core.Accounts.ChangeCustomerTx(ctx, tx, accounts.CustomerChange{Customer: p.ID, Name: new(ErasedName)}); err != nil {
-		return err
+		return nil, err
 	}
 	e := unguardedEditOf(p)
 	p.Name, p.Personal, p.wrappedKey, p.Details = ErasedName, Personal{}, nil, Details{Unit: p.Unit, ErasedAt: new(s.env.Now().UTC())}
 	if err := s.save(ctx, tx, e); err != nil {
-		return err
-	}
-	if err := s.forgetBirthday(ctx, tx, p.ID); err != nil {
-		return err
+		return nil, err
 	}
 	if err := scrubResponses(ctx, tx, &p.Record); err != nil {
-		return err
+		return nil, err
 	}
 	for _, h := range s.holders {
-		if h.Erase == nil {
-			continue
-		}
-		if err := h.Erase(ctx, tx, p.ID); err != nil {
-			return fmt.Errorf("erase %s: %w", h.Name, err)
+		if err := h.erase(ctx, tx, &person); err != nil {
+			return nil, fmt.Errorf("erase %s: %w", h.Name, err)
 		}
 	}
-	return s.env.Events.Emit(ctx, tx, events.Event{Kind: Erased, Customer: p.ID})
+	if err := s.forgetCopies(ctx, tx, p.ID); err != nil {
+		return nil, err
+	}
+	duplicates, err := s.duplicates(ctx, tx, user, &person, kept)
+	if err != nil {
+		return nil, err
+	}
+	return duplicates, s.env.Events.Emit(ctx, tx, events.Event{Kind: Erased, Customer: p.ID})
+}
+
+func (h Holder) erase(ctx context.Context, tx store.Tx, r *Record) (err error) {
+	if h.Erase != nil {
+		err = h.Erase(ctx, tx, r.ID)
+	}
+	if h.EraseContacts != nil && err == nil {
+		err = h.EraseContacts(ctx, tx, &r.Personal)
+	}
+	return err
 }
 
 func mayErase(ctx context.Context, tx store.Tx, user access.Principal, id string) error {
@@ -197,23 +233,6 @@ func mayErase(ctx context.Context, tx store.Tx, user access.Principal, id string
 	names, err := db.Values[string](ctx, tx, "read units", `SELECT name FROM customers WHERE id = ANY($1::TEXT[]) AND name <> $2`, units[1:], ErasedName)
 	if err == nil && len(names) > 0 {
 		return fault.New(fault.Conflict, "id", id, "the customer has branches or departments", "erase or move them first")
-	}
-	return err
-}
-
-// forgetBirthday keeps each subscription's version, because its region has ended it and needs no update.
-func (s *Service) forgetBirthday(ctx context.Context, tx store.Tx, customer string) error {
-	core := s.env.DB.Accounts(tx)
-	owned, err := core.AccountsOf(ctx, []string{customer})
-	if err != nil {
-		return err
-	}
-	subscriptions, err := core.SubscriptionsOfAll(ctx, db.Column(owned, func(a accounts.Account) string { return a.ID }))
-	for _, sub := range subscriptions {
-		if err == nil && sub.Birthday != "" {
-			sub.Birthday = ""
-			err = core.SaveBirthday(ctx, sub)
-		}
 	}
 	return err
 }

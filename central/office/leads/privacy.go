@@ -3,7 +3,9 @@ package leads
 import (
 	"context"
 
+	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/office/customers"
 	"meridian/central/office/db"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
@@ -45,6 +47,27 @@ func erase(ctx context.Context, tx store.Tx, customer string) error {
 	return err
 }
 
+// unlinked reads all leads that have neither a customer nor an order, because e-mail addresses have no index.
+func (s *Service) unlinked(ctx context.Context, tx store.Tx, user access.Principal, r *customers.Record) (out []customers.Duplicate, _ error) {
+	for after := ""; ; {
+		found, err := s.read(ctx, tx, `customer = '' AND state <> 'ordered' AND id > $1 ORDER BY id LIMIT 1000`, after)
+		if len(found) == 0 {
+			return out, err
+		}
+		for _, l := range found {
+			if by := r.Matches(l.Phone, l.Email, l.Name); by != nil {
+				out = append(out, customers.Duplicate{Kind: "lead", ID: l.ID, Name: l.Name, MatchedBy: by, Elsewhere: l.Region != "" && !user.InRegion(l.Region)})
+			}
+			after = l.ID
+		}
+	}
+}
+
+func eraseLead(ctx context.Context, tx store.Tx, id string) error {
+	_, err := remove(ctx, tx, `id = $1`, id)
+	return err
+}
+
 type deleted struct {
 	ID string `json:"id"`
 }
@@ -52,7 +75,7 @@ type deleted struct {
 func (s *Service) delete(ctx context.Context, tx store.Tx, c *api.Call, in byID) (deleted, error) {
 	_, err := s.load(ctx, tx, c.User, in.ID)
 	if c.Object = "lead/" + in.ID; err == nil {
-		_, err = remove(ctx, tx, `id = $1`, in.ID)
+		err = eraseLead(ctx, tx, in.ID)
 	}
 	return deleted(in), err
 }

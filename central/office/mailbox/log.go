@@ -2,10 +2,12 @@ package mailbox
 
 import (
 	"context"
+	"encoding/hex"
 	"strings"
 	"time"
 
 	"meridian/central/api"
+	"meridian/central/office/customers"
 	"meridian/central/office/db"
 	"meridian/central/office/internal/clause"
 	"meridian/central/office/jobs"
@@ -138,4 +140,23 @@ func (s *service) export(ctx context.Context, tx store.Tx, customer string) (any
 func erase(ctx context.Context, tx store.Tx, customer string) error {
 	_, err := db.Exec(ctx, tx, "erase incoming e-mail", `UPDATE mailbox_messages SET sender_hash = '', sealed = NULL WHERE `+ofCustomer, customer)
 	return err
+}
+
+func (s *service) senderHash(address string) (string, error) {
+	sum, err := s.DataKey.Sum("mailbox sender", []byte(strings.ToLower(address)))
+	return hex.EncodeToString(sum), err
+}
+
+// eraseSenders erases the messages that came from a person's addresses before a customer had them.
+func (s *service) eraseSenders(ctx context.Context, tx store.Tx, p *customers.Personal) error {
+	for _, address := range p.Emails {
+		hash, err := s.senderHash(address)
+		if err == nil {
+			_, err = db.Exec(ctx, tx, "erase a sender", `UPDATE mailbox_messages SET sender_hash = '', sealed = NULL WHERE sender_hash = $1 AND customer = ''`, hash)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }

@@ -51,7 +51,7 @@ func Register(env *feature.Env, people *customers.Service, desk *tickets.Service
 	}
 	env.Jobs.Register(jobs.Kind{Name: sendJob, Run: s.sendToStranger})
 	env.Jobs.ScheduleChore(jobs.Kind{Name: "mailbox.purge", Run: jobs.Steps(s.purge)}, jobs.Every(24*time.Hour))
-	people.Hold(customers.Holder{Name: "incoming_mail", Export: s.export, Erase: erase})
+	people.Hold(customers.Holder{Name: "incoming_mail", Export: s.export, Erase: erase, EraseContacts: s.eraseSenders})
 }
 
 func (s *service) routes() {

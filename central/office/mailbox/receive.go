@@ -68,11 +68,11 @@ func (s *service) receive(ctx context.Context, tx store.Tx, raw []byte, m mailin
 	} else if len(before) > 0 {
 		return before[0], nil
 	}
-	sender, err := s.DataKey.Sum("mailbox sender", []byte(strings.ToLower(m.From)))
+	sender, err := s.senderHash(m.From)
 	if err != nil {
 		return Received{}, err
 	}
-	e := entry{Received: Received{ID: id, ReceivedAt: s.Now(), Subject: cut(token.Hide(m.Subject), tickets.MaxSubject)}, SenderHash: hex.EncodeToString(sender)}
+	e := entry{Received: Received{ID: id, ReceivedAt: s.Now(), Subject: cut(token.Hide(m.Subject), tickets.MaxSubject)}, SenderHash: sender}
 	if m.From != "" {
 		owners, err := s.people.ByEmail(ctx, tx, m.From)
 		if err != nil {

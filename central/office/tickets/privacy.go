@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"context"
 
+	"meridian/central/access"
 	"meridian/central/fault"
+	"meridian/central/office/customers"
 	"meridian/central/office/db"
 	"meridian/central/store"
 )
@@ -44,15 +46,41 @@ func (s *Service) exporter(by Actor) func(context.Context, store.Tx, string) (an
 func (s *Service) eraseCustomer(ctx context.Context, tx store.Tx, customer string) error {
 	ids, err := ticketsOf(ctx, tx, customer)
 	for _, id := range ids {
-		t, err := s.load(ctx, tx, System(), id) // not edit, which could announce something to the erased customer
-		if err != nil {
-			return err
-		}
-		if err := cmp.Or(s.erase(ctx, tx, t), s.save(ctx, tx, t)); err != nil {
+		if err := s.eraseTicket(ctx, tx, id); err != nil {
 			return err
 		}
 	}
 	return err
+}
+
+func (s *Service) eraseTicket(ctx context.Context, tx store.Tx, id string) error {
+	t, err := s.load(ctx, tx, System(), id) // not edit, which could announce something to the erased customer
+	if err != nil {
+		return err
+	}
+	return cmp.Or(s.erase(ctx, tx, t), s.save(ctx, tx, t))
+}
+
+// unlinked finds the tickets of unknown senders that came from one of a customer's addresses.
+func (s *Service) unlinked(ctx context.Context, tx store.Tx, _ access.Principal, r *customers.Record) (out []customers.Duplicate, _ error) {
+	if len(r.Emails) == 0 {
+		return nil, nil
+	}
+	found, err := db.Rows[record](ctx, tx, "list unknown senders", `SELECT id, wrapped_key, subject, sender FROM tickets WHERE customer = '' AND wrapped_key IS NOT NULL`)
+	for i := range found {
+		t := &found[i]
+		key, err := s.keyOf(t)
+		if err != nil {
+			return nil, err
+		}
+		if by := r.Matches("", string(key.open("sender", t.Sender)), ""); by != nil {
+			out = append(out, customers.Duplicate{Kind: "ticket", ID: t.ID, Name: string(key.open("subject", t.Subject)), MatchedBy: by})
+		}
+		if key.err != nil {
+			return nil, key.err
+		}
+	}
+	return out, err
 }
 
 func (s *Service) eraseUnknown(ctx context.Context, tx store.Tx, by Actor, in ticketRef) (Ticket, error) {

@@ -37,7 +37,8 @@ func Register(env *feature.Env, c *customers.Service, inv *invoices.Service, col
 	s := &Service{env: env, customers: c, invoices: inv, collections: col, catalog: web.MustCatalog(locales)}
 	s.routes()
 	s.settingRoutes()
-	c.Hold(customers.Holder{Name: "tickets", Export: s.exporter(System()), Own: s.exporter(Sender()), Erase: s.eraseCustomer})
+	c.Hold(customers.Holder{Name: "tickets", Export: s.exporter(System()), Own: s.exporter(Sender()), Erase: s.eraseCustomer,
+		Unlinked: s.unlinked, EraseUnlinked: s.eraseTicket})
 	env.Events.Follow("", s.noticeCreditNotes)
 	loop.Start(env, loop.Loop{Name: "check the clocks of tickets", Every: checkEvery, Step: s.Check,
 		Next: agenda.Earliest(`SELECT min(check_at) FROM tickets WHERE state IN ('open', 'waiting')`)})

@@ -223,22 +223,3 @@ func exportPage(r *console.Request) error {
 	}
 	return r.Download("customer-"+r.Param("id")+".json", "application/json", file.Bytes())
 }
-
-func erasePage(r *console.Request) error {
-	d, err := loadDetails(r)
-	if err != nil {
-		return err
-	}
-	back := frame.Link(d.ID, "details")
-	if r.Form.Confirmed() && r.Submit(web.Path(apiPath, d.ID, "erase"), nil, nil) {
-		return r.Redirect(back, web.T(r, "The personal data was erased."))
-	}
-	head := web.Head{Title: web.T(r, "Erase personal data"), Back: web.Action{Label: nameOf(r, d.Name), Href: back}}
-	return r.Render(head.Title, web.Header(head), eraseForm(d, r.Form, back))
-}
-
-func (d *details) hasServices() bool {
-	return slices.ContainsFunc(d.Subscriptions, func(s customers.Subscription) bool { return !s.Terminated })
-}
-
-func unsettled(a *customers.Account) bool { return strings.Trim(a.Balance, "0.") != "" }
