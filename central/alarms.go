@@ -69,7 +69,16 @@ func (s *Server) openAlarms() (err error) {
 		definitions[i] = w.Definition
 	}
 	s.alarms, err = alarm.New(time.Now, s.log, definitions...)
+	s.board.Store(s.alarms)
 	return err
+}
+
+// alarmStates serves the office, whose loops start before the alarms are opened.
+func (s *Server) alarmStates() []alarm.Alarm {
+	if board := s.board.Load(); board != nil {
+		return board.All()
+	}
+	return nil
 }
 
 // startWatching looks at everything watched until Close.

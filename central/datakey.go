@@ -12,6 +12,7 @@ func (s *Server) openDataKey(ctx context.Context) (err error) {
 	if s.dataKey, err = datakey.Load(s.cfg.DataKeyFile); err != nil {
 		return err
 	}
+	s.db.UseArchiveKey(s.dataKey)
 	return s.dataKey.Bind(ctx, s.db, s.db.DataKey)
 }
 

@@ -13,6 +13,7 @@ import (
 	"net/http"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"google.golang.org/grpc"
@@ -58,7 +59,8 @@ type Server struct {
 	expires  time.Time            // of the centre's certificate; zero when LinkTLS was given
 	alarms   *alarm.Board
 	watching []watched
-	rise     alarm.Rise // of the goroutine that watches
+	board    atomic.Pointer[alarm.Board] // alarms, for other goroutines
+	rise     alarm.Rise                  // of the goroutine that watches
 
 	identity  *identity.Bundle   // nil when LinkTLS was given
 	keyDir    *enrolment.KeyDir  // nil without enrolment

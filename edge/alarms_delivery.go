@@ -3,7 +3,6 @@ package edge
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"net/http"
 	"slices"
 
@@ -59,11 +58,9 @@ func (n *Node) deliverAlarms(ctx context.Context) {
 }
 
 func (n *Node) ownReport() *alerting.NodeReport {
-	out := &alerting.NodeReport{Node: n.cfg.Node, Deliveries: n.notifier.Deliveries(), CDR: n.importer.Status().Sources}
-	for _, a := range n.alarms.Active() {
-		out.Alarms = append(out.Alarms, alerting.RaisedAlarm{Name: a.Name, Severity: string(a.Severity), Since: *a.Since, Detail: fmt.Sprintf("%.400s", a.Detail)})
-	}
-	return out
+	out := n.notifier.Report(n.alarms.Active())
+	out.CDR = n.importer.Status().Sources
+	return &out
 }
 
 func (n *Node) regionReport(ctx context.Context) alerting.RegionReport {

@@ -1,10 +1,12 @@
 package archive
 
 import (
+	"bytes"
 	"cmp"
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -13,6 +15,7 @@ import (
 
 	"github.com/klauspost/compress/zstd"
 
+	"meridian/central/datakey"
 	"meridian/internal/canon"
 	"meridian/internal/journal"
 )
@@ -22,6 +25,9 @@ const (
 	fileFormat = 1
 	// maxContent bounds a file's content before compression.
 	maxContent = 256 << 20
+	// sealedMagic begins an encrypted file. One without it is the compressed content itself.
+	sealedMagic = "meridian-sealed-archive\n"
+	sealPurpose = "usage archive"
 )
 
 // ErrDamaged is wrapped by every error that says that the archive is not what the database recorded.
@@ -32,13 +38,13 @@ type File struct {
 	Region            string
 	Epoch             uint64
 	FirstSeq, LastSeq uint64
-	Day               time.Time // a date in the installation's zone
-	First, Last       int64     // the times of the moved entries, Unix microseconds
-	Moved             int64     // how many of its entries leave the database
-	Size              int64     // bytes
-	Digest            [sha256.Size]byte
-	LastHash          journal.Hash // of the ledger's chain
-	Dir               string       // where it was written
+	Day               time.Time         // a date in the installation's zone
+	First, Last       int64             // the times of the moved entries, Unix microseconds
+	Moved             int64             // how many of its entries leave the database
+	Size              int64             // bytes, before encryption
+	Digest            [sha256.Size]byte // of those bytes
+	LastHash          journal.Hash      // of the ledger's chain
+	Dir               string            // where it was written
 	Restored          bool
 	KeptUntil         time.Time // of a restored file: when it may be archived again
 }
@@ -117,17 +123,40 @@ func decode(data []byte) (*Content, error) {
 	return c, err
 }
 
-// Read reads a file and checks it against its record. An empty dir means the one that it was written to.
-func Read(dir string, f File) (*Content, error) {
-	path := filepath.Join(cmp.Or(dir, f.Dir), f.Name())
-	data, err := os.ReadFile(path)
-	switch {
-	case errors.Is(err, fs.ErrNotExist):
+// Read is ReadWith for a file that is not encrypted.
+func Read(dir string, f File) (*Content, error) { return ReadWith(nil, dir, f) }
+
+// compressed returns a file's content before encryption, which the digest is of.
+func compressed(key *datakey.Key, path string, f File) ([]byte, error) {
+	data, err := os.ReadFile(path) //nolint:gosec // below the configured directory
+	if errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("%w: %s is missing", ErrDamaged, path)
-	case err != nil:
+	} else if err != nil {
 		return nil, fmt.Errorf("read the archive: %w", err)
-	case sha256.Sum256(data) != f.Digest:
+	}
+	if sealed, ok := bytes.CutPrefix(data, []byte(sealedMagic)); ok {
+		if key == nil {
+			return nil, fmt.Errorf("%s is encrypted with the centre's data key: set data_key_file, or give verify --data-key", path)
+		}
+		if data, err = key.Open(sealPurpose, string(f.Digest[:]), sealed); errors.Is(err, datakey.ErrDamaged) {
+			return nil, fmt.Errorf("%w: %s was changed or replaced, or is encrypted with another data key", ErrDamaged, path)
+		} else if err != nil {
+			return nil, err
+		}
+	}
+	if sha256.Sum256(data) != f.Digest {
 		return nil, fmt.Errorf("%w: %s was changed or replaced: its SHA-256 is not %x", ErrDamaged, path, f.Digest)
+	}
+	return data, nil
+}
+
+// ReadWith reads a file, decrypts it with the data key, and checks it against its record. An empty dir means the one
+// that it was written to.
+func ReadWith(key *datakey.Key, dir string, f File) (*Content, error) {
+	path := filepath.Join(cmp.Or(dir, f.Dir), f.Name())
+	data, err := compressed(key, path, f)
+	if err != nil {
+		return nil, err
 	}
 	z, err := zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(maxContent))
 	if err != nil {
@@ -149,7 +178,7 @@ func Read(dir string, f File) (*Content, error) {
 }
 
 // write stores the content durably under f.Dir, reads it back, and sets the size and digest of f.
-func write(f *File, c *Content) error {
+func write(key *datakey.Key, f *File, c *Content) error {
 	plain, err := c.encode()
 	if err != nil {
 		return err
@@ -160,14 +189,48 @@ func write(f *File, c *Content) error {
 	}
 	data := z.EncodeAll(plain, nil)
 	f.Size, f.Digest = int64(len(data)), sha256.Sum256(data)
-	if err := errors.Join(z.Close(), publish(f.Dir, f.Name(), data)); err != nil {
+	if err := errors.Join(z.Close(), publishSealed(key, f.Dir, f, data)); err != nil {
 		return fmt.Errorf("write an archive file: %w", err)
 	}
-	back, err := Read(f.Dir, *f)
+	back, err := ReadWith(key, f.Dir, *f)
 	if err == nil && !reflect.DeepEqual(back, c) {
 		err = fmt.Errorf("%w: %s does not read back as it was written", ErrDamaged, f.Name())
 	}
 	return err
+}
+
+// publishSealed encrypts a file's compressed content, unless the centre has no data key, and publishes it.
+func publishSealed(key *datakey.Key, dir string, f *File, data []byte) error {
+	if key != nil {
+		sealed, err := key.Seal(sealPurpose, string(f.Digest[:]), data)
+		if err != nil {
+			return err
+		}
+		data = append([]byte(sealedMagic), sealed...)
+	}
+	return publish(dir, f.Name(), data)
+}
+
+// encrypt replaces a file that is in clear text. Its name and digest stay. A missing or damaged file is left to verify.
+func encrypt(key *datakey.Key, dir string, f File) error {
+	path := filepath.Join(dir, f.Name())
+	file, err := os.Open(path) //nolint:gosec // below the configured directory
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	} else if err != nil {
+		return err
+	}
+	head, err := io.ReadAll(io.LimitReader(file, int64(len(sealedMagic))))
+	if err := errors.Join(err, file.Close()); err != nil || string(head) == sealedMagic {
+		return err
+	}
+	data, err := compressed(key, path, f)
+	if errors.Is(err, ErrDamaged) {
+		return nil
+	} else if err != nil {
+		return err
+	}
+	return publishSealed(key, dir, &f, data)
 }
 
 // publish gives a file its name only once it is whole, and syncs every directory that may be new.

@@ -1,12 +1,18 @@
 package archive
 
 import (
+	"bytes"
+	"crypto/sha256"
+	"errors"
 	"os"
+	"path/filepath"
 	"reflect"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
+	"meridian/central/datakey"
 	"meridian/central/ledger"
 	"meridian/internal/journal"
 	"meridian/internal/rating"
@@ -96,6 +102,43 @@ func TestWhereAFileEnds(t *testing.T) {
 		r := run{Service: &Service{Zone: time.UTC}, before: 2*day + 5}
 		if got, _ := r.due(c.records); len(got) != c.want {
 			t.Errorf("%s: the file has %d entries, want %d", name, len(got), c.want)
+		}
+	}
+}
+
+func TestFilesAreEncryptedAndOldOnesStillOpen(t *testing.T) {
+	key, c := datakey.New(), sample()
+	f := File{Region: c.Region, Epoch: c.Epoch, FirstSeq: c.FirstSeq, LastSeq: c.FirstSeq + uint64(len(c.Items)) - 1,
+		LastHash: c.Items[len(c.Items)-1].Hash, Dir: t.TempDir()}
+	opens := func(key *datakey.Key) error {
+		got, err := ReadWith(key, "", f)
+		if err == nil && !reflect.DeepEqual(got, c) {
+			t.Errorf("got %+v", got)
+		}
+		return err
+	}
+	if err := errors.Join(write(nil, &f, c), opens(nil), opens(key)); err != nil { // as the releases wrote it
+		t.Fatal(err)
+	}
+	plain, err := os.ReadFile(filepath.Join(f.Dir, f.Name()))
+	if err != nil || sha256.Sum256(plain) != f.Digest {
+		t.Fatalf("the file is not in the released format: %v", err)
+	}
+	for _, step := range []func() error{
+		func() error { return errors.Join(encrypt(key, f.Dir, f), encrypt(key, f.Dir, f)) },
+		func() error { return write(key, &f, c) },
+	} {
+		if err := errors.Join(step(), opens(key)); err != nil {
+			t.Fatal(err)
+		}
+		if data, err := os.ReadFile(filepath.Join(f.Dir, f.Name())); err != nil || bytes.Contains(data, plain[:16]) {
+			t.Errorf("the file is in clear text: %v", err)
+		}
+		if err := opens(nil); err == nil || errors.Is(err, ErrDamaged) || !strings.Contains(err.Error(), "--data-key") {
+			t.Errorf("without a key: %v", err)
+		}
+		if err := opens(datakey.New()); !errors.Is(err, ErrDamaged) {
+			t.Errorf("with another key: %v", err)
 		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"meridian/central/datakey"
 	"meridian/central/ledger"
 	"meridian/central/settlement"
 	"meridian/central/store"
@@ -23,6 +24,7 @@ type Service struct {
 	Runner store.Runner
 	Stores func(store.Tx) Store
 	Dir    string
+	Key    *datakey.Key   // encrypts the files; nil if the centre has none
 	Zone   *time.Location // of the days
 	Now    func() time.Time
 }
@@ -61,7 +63,27 @@ func (s *Service) Archive(ctx context.Context, before time.Time, commit Commit) 
 			failures = append(failures, fmt.Errorf("archive epoch %d of region %s: %w", e.Epoch, e.Region, err))
 		}
 	}
-	return errors.Join(failures...)
+	return errors.Join(append(failures, s.encryptOld(ctx, commit))...)
+}
+
+// encryptOld encrypts the files that an earlier version, or a centre without a data key, has written.
+func (s *Service) encryptOld(ctx context.Context, commit Commit) error {
+	const filesInStep = 100 // then the job's lease is renewed
+	if s.Key == nil {
+		return nil
+	}
+	files, err := store.Read(ctx, s.Runner, "archive.files", func(ctx context.Context, tx store.Tx) ([]File, error) {
+		return s.Stores(tx).Files(ctx, Filter{})
+	})
+	for i := 0; err == nil && i < len(files); i++ {
+		if err = encrypt(s.Key, s.Dir, files[i]); err != nil {
+			return fmt.Errorf("encrypt %s: %w", files[i].Name(), err)
+		}
+		if (i+1)%filesInStep == 0 {
+			err = commit(ctx, func(context.Context, store.Tx) (int64, error) { return 0, nil })
+		}
+	}
+	return err
 }
 
 type run struct {
@@ -76,7 +98,7 @@ func (r *run) epoch(ctx context.Context, e Epoch, restored []File) error {
 		if f.Region != e.Region || f.Epoch != e.Epoch || f.LastSeq >= e.Ready || f.Last >= r.before || f.KeptUntil.After(r.Now()) {
 			continue
 		}
-		c, err := Read(r.Dir, f)
+		c, err := ReadWith(r.Key, r.Dir, f)
 		if err == nil {
 			err = r.remove(ctx, f, c, false)
 		}
@@ -94,7 +116,7 @@ func (r *run) epoch(ctx context.Context, e Epoch, restored []File) error {
 		if err != nil || len(c.Items) == 0 {
 			return err
 		}
-		if err := write(&f, c); err != nil {
+		if err := write(r.Key, &f, c); err != nil {
 			return err
 		}
 		if err := r.remove(ctx, f, c, true); err != nil && !errors.Is(err, store.ErrExists) { // another run was faster
@@ -251,7 +273,7 @@ func (s *Service) Restore(ctx context.Context, which Filter, until time.Time, co
 		return err
 	}
 	for _, f := range files {
-		c, err := Read(s.Dir, f)
+		c, err := ReadWith(s.Key, s.Dir, f)
 		if err != nil {
 			return err
 		}

@@ -16,6 +16,7 @@ import (
 	"meridian/central/approvals"
 	"meridian/central/buckets"
 	"meridian/central/catalog"
+	"meridian/central/datakey"
 	"meridian/central/feed"
 	"meridian/central/ledger"
 	"meridian/central/orders"
@@ -56,6 +57,7 @@ type DB struct {
 	trouble atomic.Pointer[trouble] // of the newest write, nil when it succeeded
 
 	archiveDir    string
+	archiveKey    *datakey.Key
 	archiveSchema atomic.Bool // the archive's tables are known to exist
 }
 

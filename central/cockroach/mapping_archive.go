@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"meridian/central/archive"
+	"meridian/central/datakey"
 	"meridian/central/ledger"
 	"meridian/central/store"
 	"meridian/internal/journal"
@@ -25,6 +26,13 @@ func (db *DB) Archive(t store.Tx) archive.Store { return archiveStore{db.in(t)} 
 // anything reads the archive.
 func (db *DB) UseArchive(dir string) { db.archiveDir = dir }
 
+// UseArchiveKey gives the key that opens the archive files. Call it before anything reads the archive.
+func (db *DB) UseArchiveKey(key *datakey.Key) { db.archiveKey = key }
+
+func (db *DB) readArchive(f archive.File) (*archive.Content, error) {
+	return archive.ReadWith(db.archiveKey, db.archiveDir, f)
+}
+
 // NextArchived returns the first file of an epoch that has archived entries after a given one, or the zero File.
 func NextArchived(ctx context.Context, t store.Tx, region string, epoch, after uint64) (archive.File, error) {
 	x := running(t)
@@ -36,7 +44,7 @@ func NextArchived(ctx context.Context, t store.Tx, region string, epoch, after u
 
 // ReadArchived reads an archive file of a transaction's database.
 func ReadArchived(t store.Tx, f archive.File) (*archive.Content, error) {
-	return archive.Read(running(t).db.archiveDir, f)
+	return running(t).db.readArchive(f)
 }
 
 // hasArchive reports whether the schema has the archive's tables. Verify and backup also read older databases.

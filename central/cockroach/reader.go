@@ -147,7 +147,7 @@ func (r *Reader) Entries(ctx context.Context, region string, fn func(epoch, seq 
 	if err != nil {
 		return err
 	}
-	archived := &archivedEntries{dir: r.t.db.archiveDir, files: files, fn: fn}
+	archived := &archivedEntries{db: r.t.db, files: files, fn: fn}
 	err = walk(func(last *storedEntry) ([]storedEntry, error) {
 		if last == nil {
 			last = &storedEntry{}

@@ -18,7 +18,7 @@ import (
 
 // archivedEntries hands over a region's archived entries in order, between the stored ones.
 type archivedEntries struct {
-	dir     string
+	db      *DB
 	files   []archive.File
 	content *archive.Content
 	next    int // in content
@@ -39,7 +39,7 @@ func (a *archivedEntries) before(epoch, seq uint64) (err error) {
 			return nil
 		}
 		if a.next == 0 {
-			if a.content, err = archive.Read(a.dir, *f); err != nil {
+			if a.content, err = a.db.readArchive(*f); err != nil {
 				return err
 			}
 		}
@@ -59,7 +59,7 @@ func (a *archivedEntries) before(epoch, seq uint64) (err error) {
 func (r *Reader) archivedJournals(ctx context.Context, fn func(journal.Journal) error) error {
 	files, err := r.archivedFiles(ctx, "")
 	for _, f := range files {
-		c, err := archive.Read(r.t.db.archiveDir, f)
+		c, err := r.t.db.readArchive(f)
 		if err != nil {
 			return err
 		}
@@ -134,7 +134,7 @@ func (r *Reader) CheckArchive(ctx context.Context) (int, error) {
 		if prev.Region != f.Region || prev.Epoch != f.Epoch {
 			prev = archive.File{}
 		}
-		c, err := archive.Read(r.t.db.archiveDir, f)
+		c, err := r.t.db.readArchive(f)
 		if err != nil {
 			return len(files), err
 		}

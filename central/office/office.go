@@ -2,6 +2,8 @@
 package office
 
 import (
+	"context"
+
 	"meridian/central/office/advisor"
 	"meridian/central/office/alerts"
 	"meridian/central/office/analytics"
@@ -229,6 +231,7 @@ func Register(env *feature.Env) (*Office, error) { //nolint:funlen // a list
 	realms.Register(env)
 
 	simulated.PayThrough(o.Intake)
+	restored.Notice(context.Background(), env)
 
 	return o, nil
 }

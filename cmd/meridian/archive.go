@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"net/url"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"meridian/central/datakey"
 	"meridian/central/office/jobs"
 	"meridian/cmd/meridian/backup"
 	"meridian/cmd/meridian/exitcode"
@@ -129,11 +131,45 @@ func archiveDirOf(d *install.Dir) string {
 	return d.Resolve(cfg.Archive.Dir)
 }
 
-// archiveNote says what a backup needs besides itself.
+// archiveNote says what a backup holds of the archive.
 func archiveNote(m backup.Manifest) string {
-	if m.ArchiveFiles == 0 {
+	switch {
+	case m.ArchiveFiles == 0:
+		return ""
+	case !m.ArchiveIncluded:
+		return fmt.Sprintf("The backup does not include the archive, %d files in %s. They are the only record of old usage, and verify\n"+
+			"needs them: keep a copy of that directory too.\n", m.ArchiveFiles, m.ArchiveDir)
+	case m.ArchiveMissing > 0:
+		return fmt.Sprintf("The backup lacks %d of the archive's %d files, which were not found. meridian verify names them: copy them\n"+
+			"back from an older backup.\n", m.ArchiveMissing, m.ArchiveFiles)
+	}
+	return fmt.Sprintf("The backup includes the archive, %d files.\n", m.ArchiveFiles)
+}
+
+// dataKeyOf returns the file of the data key of an installation or a demo, or "".
+func dataKeyOf(dir string) string {
+	if dir == "" {
 		return ""
 	}
-	return fmt.Sprintf("The backup does not include the archive, %d files in %s. They are the only record of old usage, and verify\n"+
-		"needs them: keep a copy of that directory too.\n", m.ArchiveFiles, m.ArchiveDir)
+	if d, err := install.Load(dir); err == nil && d.Kind != "" {
+		cfg, err := settings.PeekCentral(d.Resolve(install.CentreConfig), os.Environ())
+		if err != nil || cfg.DataKeyFile == "" {
+			return ""
+		}
+		return d.Resolve(cfg.DataKeyFile)
+	}
+	s, err := loadState(dir)
+	if err != nil {
+		return "" // verify reports a directory that it cannot read
+	}
+	return s.DataKeyFile()
+}
+
+// loadDataKey reads the key that opens the archive. Only a file that the user names must be readable, because
+// nothing else needs the key, and the archive says when it does.
+func (v *verifyFlags) loadDataKey(dir string) (err error) {
+	if v.dataKey, err = datakey.Load(cmp.Or(v.dataKeyFile, dataKeyOf(dir))); err != nil && v.dataKeyFile != "" {
+		return exitcode.Misuse("--data-key: %w", err)
+	}
+	return nil
 }

@@ -57,8 +57,9 @@ func backupCommand() *cobra.Command {
 	var b backupFlags
 	cmd := &cobra.Command{
 		Use: "backup --dir DIR --to FILE", Short: "Back up an installation of meridian up, running or stopped", Args: cobra.NoArgs,
-		Long: "Writes the database, the keys, the configuration and the node's data to one file, as they were at one instant. A running\n" +
-			"node pauses while its newest files are copied. Without a passphrase, the file holds all keys in clear text.\n" +
+		Long: "Writes the database, the usage archive, the keys, the configuration and the node's data to one file, as they were at\n" +
+			"one instant. A running node pauses while its newest files are copied. Without a passphrase, the file holds all keys\n" +
+			"in clear text. " +
 			"docs/admin/backup.md covers schedules and external databases.",
 		Example: "  meridian backup --dir billing --to billing.backup --passphrase-file passphrase",
 		RunE:    b.runE(b.create),
@@ -128,7 +129,9 @@ func restoreCommand() *cobra.Command {
 const (
 	recordedText = "The restore is in the audit log, and all console sessions have ended. Staff users who were disabled after the\n" +
 		"backup are enabled again, with their old tokens and passwords: disable them again.\n" +
-		"No invoice is issued until you confirm the last number of each series: run meridian ctl series list.\n"
+		"No invoice is issued until you confirm the last number of each series: run meridian ctl series list.\n" +
+		"Vouchers, card charges, payouts, messages and other outgoing work are on hold until you release them: open\n" +
+		"/console/recovery, or run meridian ctl recovery holds.\n"
 	centreBehindText = "A region that has exchanged anything with the centre since the backup is now ahead of it. Start the centre,\n" +
 		"wait for the regions, and run meridian ctl recovery list: see docs/admin/recovery.md.\n"
 )
@@ -160,6 +163,9 @@ func (b *backupFlags) restore(ctx context.Context) (string, error) {
 			"If the installation has nodes on other machines, read docs/admin/backup.md before you start it.\n", at)
 	}
 	text.WriteString(archiveNote(r.Manifest))
+	if r.Archive != "" {
+		fmt.Fprintf(&text, "The archive's files are in %s.\n", r.Archive)
+	}
 	if r.Replaced != "" {
 		fmt.Fprintf(&text, "What was replaced is in %s. Delete that when you no longer need it.\n", r.Replaced)
 	}
@@ -192,7 +198,7 @@ func (b *backupFlags) restoreSandbox(ctx context.Context) (string, error) {
 	} else {
 		text.WriteString("It holds customers' real personal data. To replace that with invented data, restore with --anonymise.\n")
 	}
-	if s.ArchiveFiles > 0 {
+	if s.ArchiveFiles > 0 && !s.ArchiveIncluded {
 		fmt.Fprintf(&text, "Archived usage is not in the sandbox. meridian verify reads it from %s, or from --archive-dir.\n", s.ArchiveDir)
 	}
 	fmt.Fprintf(&text, "Start the sandbox with:\n  %s up --dir %s\n", program(), shellWord(b.dir))
@@ -209,6 +215,12 @@ func verifyRestored(log *slog.Logger) backup.Verifier {
 		}
 		if err != nil {
 			return err
+		}
+		if err := v.loadDataKey(d.Resolve("")); err != nil {
+			return err
+		}
+		if _, err := os.Stat(d.Resolve(install.ArchiveDir)); err == nil { // an older backup has none
+			v.archiveDir = d.Resolve(install.ArchiveDir)
 		}
 		var reports []verify.EdgeReport
 		if nodeData != "" {

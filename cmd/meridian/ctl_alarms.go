@@ -14,7 +14,8 @@ func (c *ctl) alarms() *cobra.Command {
 	c.write(remove, alerts.Path+"/receivers/remove", func() any { return name })
 	c.receiverName(remove, &name)
 	return group("alarms", "Set the regions' early alarms, and where alarms are sent",
-		c.show("list", "List the regions' alarms, thresholds and receivers", "alarms list --dir .demo", 0, alerts.Path), c.setThresholds(), c.setReceiver(), remove)
+		c.show("list", "List the regions' alarms, thresholds and receivers", "alarms list --dir .demo", 0, alerts.Path),
+		c.show("centre", "Show a centre server's alarms, and their delivery", "alarms centre --dir .demo", 0, alerts.Path+"/centre"), c.setThresholds(), c.setReceiver(), remove)
 }
 
 func (c *ctl) edgeAlarms() *cobra.Command {
@@ -44,8 +45,8 @@ func (c *ctl) setThresholds() *cobra.Command {
 
 func (c *ctl) setReceiver() *cobra.Command {
 	var in alerts.AlarmReceiverChange
-	cmd := &cobra.Command{Use: "set-receiver", Short: "Send a region's alarms by e-mail, Telegram or webhook", Args: cobra.NoArgs,
-		Long: "Creates or replaces a receiver. Each node then sends it a test message. A region without thresholds gets the default ones.",
+	cmd := &cobra.Command{Use: "set-receiver", Short: "Send a region's and the centre's alarms by e-mail, Telegram or webhook", Args: cobra.NoArgs,
+		Long: "Creates or replaces a receiver. Each node and centre server then sends it a test message. A region without thresholds gets the default ones.",
 		Example: examples("ctl alarms set-receiver --dir .demo --name on-call --channel telegram --to CHAT_ID --secret-stdin",
 			"ctl alarms set-receiver --dir .demo --name noc --channel email --server HOST_AND_PORT --from SENDER --to RECIPIENT",
 			"ctl alarms set-receiver --dir .demo --name pager --channel webhook --webhook-url ADDRESS --critical-only")}
@@ -58,6 +59,7 @@ func (c *ctl) setReceiver() *cobra.Command {
 	f.StringVar(&in.From, "from", "", "the sender's e-mail `address`")
 	f.StringVar(&in.URL, "webhook-url", "", "the webhook's `URL`")
 	f.BoolVar(&in.CriticalOnly, "critical-only", false, "send no warnings")
+	f.BoolVar(&in.RegionOnly, "region-only", false, "leave out the centre's own alarms")
 	hasSecret := f.Bool("secret-stdin", false, "read the SMTP password, bot token or signing key from standard input")
 	mustMark(cmd, "channel")
 	cmd.PreRunE = func(cmd *cobra.Command, args []string) error {

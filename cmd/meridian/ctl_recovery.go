@@ -2,8 +2,14 @@ package main
 
 import (
 	"net/url"
+	"time"
 
 	"github.com/spf13/cobra"
+
+	"meridian/central/office/gateways"
+	"meridian/central/office/restored"
+	"meridian/central/office/vouchers"
+	"meridian/cmd/meridian/exitcode"
 )
 
 func (c *ctl) recovery() *cobra.Command {
@@ -28,6 +34,65 @@ func (c *ctl) recovery() *cobra.Command {
 	writeOff.Flags().StringVar(&reason, "reason", "", "`text` for the account's statement and the audit log")
 	c.write(writeOff, "/v1/recovery/write-off", func() any { return map[string]string{"account": account, "reason": reason} })
 
-	return group("recovery", "Finish the recovery after a restore of the centre",
-		withColumns(list, "region kind subject remaining currency detail"), review, writeOff)
+	return group("recovery", "Release what a restore has put on hold, and finish the recovery of the centre",
+		withColumns(list, "region kind subject remaining currency detail"), review, writeOff,
+		withColumns(c.show("holds", "List what is on hold after a restore", "recovery holds --dir .demo", 0, restored.HoldsPath),
+			"kind state waiting released_by released_at"),
+		c.releaseHold(), c.checkCards(), c.blockVouchers())
+}
+
+func (c *ctl) releaseHold() *cobra.Command {
+	var in restored.HoldRelease
+	cmd := &cobra.Command{Use: "release", Short: "Release one kind of what is on hold after a restore", Args: cobra.NoArgs,
+		Example: examples("ctl recovery release --dir .demo --kind messages --discard")}
+	f := cmd.Flags()
+	f.StringVar(&in.Kind, "kind", "", "the `kind`, as meridian ctl recovery holds lists it")
+	f.BoolVar(&in.Discard, "discard", false, "first drop the messages, campaigns, webhooks or reports that may have been sent already")
+	f.BoolVar(&in.Force, "force", false, "release cards although the gateways were not checked, or payments are not booked")
+	mustMark(cmd, "kind")
+	c.write(cmd, restored.HoldsPath+"/release", func() any { return in })
+	return cmd
+}
+
+func (c *ctl) checkCards() *cobra.Command {
+	const path = "/v1/recovery/card-check"
+	cmd := &cobra.Command{Use: "check-cards", Short: "Book what the gateways have charged and refunded since the backup", Args: cobra.NoArgs,
+		Long: "Starts the check and waits for it. Running it again books nothing twice.", Example: examples("ctl recovery check-cards --dir .demo")}
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		client, err := c.client()
+		if err != nil {
+			return err
+		}
+		if answer, err := client.Send(cmd.Context(), path, newKey(""), struct{}{}); err != nil {
+			return c.print(cmd, answer, err)
+		}
+		for {
+			var check gateways.CardCheck
+			switch err := c.fetch(cmd, path, &check); {
+			case err != nil:
+				return err
+			case check.State == "failed":
+				return exitcode.Check("the check failed: %s: correct that, and run it again", check.Error)
+			case check.State != "running":
+				return c.printValue(cmd, check)
+			}
+			select {
+			case <-cmd.Context().Done():
+				return exitcode.Check("job %s continues at the centre: see meridian ctl job", check.Job)
+			case <-time.After(200 * time.Millisecond):
+			}
+		}
+	}
+	return cmd
+}
+
+func (c *ctl) blockVouchers() *cobra.Command {
+	var in vouchers.VoucherBlocks
+	cmd := &cobra.Command{Use: "block-vouchers", Short: "Block the vouchers that were used or blocked after the backup", Args: cobra.NoArgs,
+		Example: examples("ctl recovery block-vouchers --dir .demo --serials 12-0034,12-0035")}
+	cmd.Flags().StringSliceVar(&in.Serials, "serials", nil, "their serial `numbers`, separated by commas")
+	cmd.Flags().StringVar(&in.Reason, "reason", "Used or blocked before a restore", "`text` that the voucher's page shows")
+	mustMark(cmd, "serials")
+	c.write(cmd, "/v1/vouchers/block", func() any { return in })
+	return cmd
 }

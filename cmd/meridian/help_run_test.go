@@ -30,6 +30,7 @@ func notRun() []string {
 		"archive", "analytics export", "ctl region release", "ctl region release-suspense", "ctl region new-epoch", "ctl region take-release",
 		"ctl region late", "ctl region invite", "ctl region nodes", "ctl rerate",
 		"ctl edge replace", "ctl edge transfer", "ctl edge clear", "ctl recovery write-off",
+		"ctl recovery release", "ctl recovery check-cards", "ctl recovery block-vouchers",
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"meridian/central/datakey"
 	"meridian/central/embedded"
 	"meridian/cmd/meridian/apiclient"
 	"meridian/cmd/meridian/audit"
@@ -31,7 +32,8 @@ type verifyFlags struct {
 	edges                                        []string
 	json                                         bool
 
-	archiveDir string
+	archiveDir, dataKeyFile string
+	dataKey                 *datakey.Key // opens the archive; from dataKeyFile, or found in dir
 
 	auditKey, auditCheckpoint string
 	auditLog                  auditLog // found from the two flags above, or in dir
@@ -63,6 +65,7 @@ func verifyCommand() *cobra.Command {
 	f.StringVar(&v.auditKey, "audit-key", "", "the centre's audit key `file`, to check the audit log (default: that of --dir)")
 	f.StringVar(&v.auditCheckpoint, "audit-checkpoint", "", "a centre server's audit checkpoint `file` (default: that of --dir)")
 	f.StringVar(&v.archiveDir, "archive-dir", "", "`directory` of the archive files (default: archive.dir of --dir, or where they were written)")
+	f.StringVar(&v.dataKeyFile, "data-key", "", "the centre's data key `file`, to read the archive (default: that of --dir)")
 	f.BoolVar(&v.json, "json", false, "print the findings as a JSON array")
 	cmd.MarkFlagsOneRequired("dir", "store-url")
 	cmd.MarkFlagsMutuallyExclusive("dir", "store-url")
@@ -81,6 +84,9 @@ func (v *verifyFlags) run(cmd *cobra.Command) error {
 		return exitcode.Misuse("%w", err)
 	}
 	if v.auditLog, err = v.findAuditLog(); err != nil {
+		return err
+	}
+	if err := v.loadDataKey(v.dir); err != nil {
 		return err
 	}
 	var result *audit.Result
@@ -153,6 +159,7 @@ func (v *verifyFlags) compare(ctx context.Context, storeURL, caFile string, sour
 		return nil, exitcode.Missing("%w: check that the database is running and the URL is right", err)
 	}
 	defer books.Close()
+	books.UseDataKey(v.dataKey)
 	sums, readable, err := books.CheckSums(ctx, v.archiveDir)
 	if err != nil {
 		return nil, exitcode.Missing("%w", err)

@@ -38,10 +38,14 @@ func TestDeepArchiveKeepsVerifyAndBackupsWhole(t *testing.T) {
 	prints(statement, "49.99")
 	prints("meridian archive list", `"archived"`)
 	prints("meridian verify --dir billing", "archive files are whole")
-	prints("rm -f b.backup; meridian backup --dir billing --to b.backup", "does not include the archive")
-	h.run("meridian restore --trial --from b.backup")
+	prints("rm -f b.backup; meridian backup --dir billing --to b.backup", "includes the archive")
+	h.run(`test -z "$(grep -rL meridian-sealed-archive billing/archive)"`)
 
 	h.run("mv billing/archive elsewhere")
+	h.run("meridian restore --trial --from b.backup")
+	h.run("meridian restore --dir copy --from b.backup && diff -r elsewhere copy/archive")
+	prints("meridian verify --dir copy", "archive files are whole")
+	prints("meridian backup --dir billing --to lacking.backup", "The backup lacks")
 	if out, err := h.try("meridian verify --dir billing"); err == nil || !strings.Contains(fmt.Sprint(out, err), "is missing") {
 		t.Errorf("verify without the files: %v: %s", err, out)
 	}

@@ -73,6 +73,9 @@ func TestBackupUnderTrafficRestoresOnAnotherMachine(t *testing.T) {
 		m.session("anna", "127.0.0.1", "s2")
 		m.statementIs("anna", "0.20", "9.80")
 		m.printsSoon("meridian ctl audit", `"restore"`)
+		m.printsSoon("meridian ctl recovery holds", `"held"`)
+		m.run("meridian ctl recovery check-cards; meridian ctl recovery release --kind cards; meridian ctl recovery release --kind messages --discard")
+		m.printsSoon("meridian ctl recovery holds", `"released"`)
 		if m == h {
 			m.printsSoon("meridian ctl customer show gone", "Erased customer")
 		}

@@ -263,6 +263,7 @@ func TestRestoredCentreResynchronisesItsFeed(t *testing.T) {
 		"order bar", "order debit", "order waits", "restore feed", "restore ledger", "staff lost", "staff newcomer", "staff scoped",
 		"subscription sub-new", "subscription sub000003")
 	d.centre.prints(t, "centre_restored", time.Minute)
+	d.centre.prints(t, "held_after_restore", time.Minute)
 	d.ctl(0, d.first(), "series", "confirm", "--kind", "invoice", "--last", "7") // refused unless the series waits
 
 	d.deposit(a, 10)

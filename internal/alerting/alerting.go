@@ -46,6 +46,7 @@ const (
 type Target struct {
 	Channel      string   `enum:"email,telegram,webhook" json:"channel"`
 	CriticalOnly bool     `json:"critical_only,omitempty"`
+	RegionOnly   bool     `doc:"Leave out the centre's own alarms." json:"region_only,omitempty"`
 	To           []string `doc:"E-mail addresses, or one Telegram chat." json:"to,omitempty" maxItems:"20"`
 	Server       string   `doc:"The SMTP server as host:port, or the URL of your own Bot API server. For a webhook, its host is filled in." json:"server,omitempty" maxLength:"300"`
 	Security     string   `doc:"Of SMTP. The default is starttls." enum:"starttls,tls,none" json:"security,omitempty"`

@@ -19,7 +19,7 @@ var connects = regexp.MustCompile(`^(` +
 	`net/http\.(Client|Transport|DefaultClient|DefaultTransport|Get|Head|Post|PostForm)|` +
 	`(net|crypto/tls|net/smtp|net/rpc)\.(Dial\w*|Lookup\w+|Resolver|DefaultResolver|SendMail)|os/exec\.Command\w*|` +
 	`google.golang.org/grpc\.(Dial\w*|NewClient)|` +
-	`meridian/internal/webhook\.Guard|meridian/radius/(proxy|coa)\.New|` +
+	`meridian/internal/webhook\.Guard|meridian/internal/alerting/notifier\.Notifier|meridian/radius/(proxy|coa)\.New|` +
 	`meridian/internal/send(/\w+)?\.(HTTP|Send|Dial|Bot))$`)
 
 // mayConnect lists the files that have such a name, and how each keeps a sandbox from sending.
@@ -28,7 +28,8 @@ var mayConnect = map[string]string{
 	"central/office/notify/senders.go":         "it writes to the outbox, and secretToConnect refuses",
 	"central/office/signin/oidc.go":            "newProvider returns none",
 	"central/office/alerts/receivers.go":       "it only validates settings",
-	"edge/watch/deliver.go":                    "startMonitors starts no delivery",
+	"central/office/alerts/centre.go":          "startCentre starts no delivery",
+	"edge/watch/notifier.go":                   "startMonitors starts no delivery",
 	"edge/aaa/realms.go":                       "openRoutes opens no pool",
 	"edge/radius.go":                           "CoA needs a NAS's CoA address, which a restore as a sandbox clears",
 }

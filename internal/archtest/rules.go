@@ -69,6 +69,7 @@ func importTable() []importRule {
 		{"internal/loginrule", []string{"internal/setting"}, "the centre writes these settings and the edges read them"},
 		{"internal/cdr", []string{"internal/setting", "internal/tabular", "internal/numbers", "internal/zones"}, "the centre validates sources and the edges read their files"},
 		{"internal/alerting", []string{"internal/setting", "internal/cdr"}, "the centre writes these settings and the edges read them"},
+		{"internal/alerting/notifier", []string{"internal/alerting", "internal/send/...", "internal/webhook", "ops/alarm", "replication/seal"}, "nodes and the centre give it their alarms and receivers"},
 		{"internal/grant", []string{"internal/feed", "internal/money"}, "the centre writes grants and the edges read them"},
 		{"internal/verify", sharedCore, "an auditor that shares the code it audits proves nothing"},
 		{"edge/session", []string{"internal/invariant", "internal/canon"}, "counters know no money"},
@@ -87,7 +88,7 @@ func importTable() []importRule {
 		{"edge/uplink", with(core, "proto/...", "replication/link", "edge/store"), "it turns the feed into commands and the outbox into batches"},
 		{"edge/console", []string{"internal/alerting", "internal/cdr", "edge/activity", "internal/grant", "internal/pool", "internal/reply", "internal/radiusview", "internal/nocwords", "internal/web", "ops/alarm"}, "the NOC's pages call the node's API, and never see its state"},
 		{"edge/mediation", with(core, "internal/cdr", "edge/settings", "replication/seal"), "it turns CDR files into commands"},
-		{"edge/watch", []string{"edge/activity", "internal/alerting", "internal/send/...", "internal/webhook", "ops/alarm", "replication/seal"}, "it is given figures and alarms, and never sees the state"},
+		{"edge/watch", []string{"edge/activity", "internal/alerting/..."}, "it is given figures and alarms, and never sees the state"},
 		{"edge/*", with(core, "edge/store", "edge/settings"), "local services speak to the state machine by commands"},
 		{"edge", with(core, "internal/clockfile", "internal/web", "internal/simtraffic", "internal/alerting", "internal/cdr", "internal/grant", "internal/reply", "internal/jsonkeys", "internal/replay", "internal/why", "edge/...", "radius/...", "replication/...", "proto/...", "ops/..."), "a node's composition root"},
 
@@ -140,7 +141,7 @@ func domains() []string {
 
 // office is what a feature may use. It reaches SQL through central/office/db.
 func office() []string {
-	return with(sharedCore, "internal/clockfile", "internal/simtraffic", "internal/realm", "internal/alerting", "internal/cdr", "internal/branch/...", "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "internal/trial", "internal/bankfile", "internal/nocwords", "internal/webhook", "internal/parquetfile", "internal/pdf", "internal/mailin", "internal/send/...", "internal/web/...", "!internal/web/webtest",
+	return with(sharedCore, "internal/clockfile", "internal/simtraffic", "internal/realm", "internal/alerting/...", "internal/cdr", "internal/branch/...", "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "internal/trial", "internal/bankfile", "internal/nocwords", "internal/webhook", "internal/parquetfile", "internal/pdf", "internal/mailin", "internal/send/...", "internal/web/...", "!internal/web/webtest",
 		"central/*", "central/office/...", "!central/office/officetest", "!central/office/internal/fixture", "central/internal/corerows", "internal/logit", "!central/embedded", "radius/vendor", "radius/nasprofile", "radius/dictionary", "internal/passhash", "internal/reply", "internal/radiusview", "replication/seal", "internal/grant", "ops/...")
 }
 

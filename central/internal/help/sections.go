@@ -147,6 +147,7 @@ var sections = []struct{ section, pages string }{
 	{"admin/sign-in#helping-a-user", "users/*/sign-in"},
 	{"admin/sign-in#searching-the-audit-log", "audit"},
 	{"admin/jobs", "jobs"},
+	{"admin/recovery", "recovery"},
 	{"admin/webhooks", "webhooks"},
 	{"admin/migration", "branches new-branch customers/*/imported customers/*/imported-sessions"},
 	{"admin/migration#1-extract", "branches/*/extract"},

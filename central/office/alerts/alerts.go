@@ -1,5 +1,5 @@
 // Package alerts configures the regions' early alarms and the receivers of their alarms. The nodes raise and deliver
-// the alarms themselves.
+// their alarms themselves. This package sends the centre's alarms to the same receivers.
 package alerts
 
 import (
@@ -18,6 +18,8 @@ import (
 
 // Path is where the API has these settings.
 const Path = "/v1/region-alarms"
+
+const centrePath = Path + "/centre"
 
 // askTimeout is longer than a leader waits for a node that is down.
 const askTimeout = 2500 * time.Millisecond
@@ -52,6 +54,8 @@ func Register(env *feature.Env) {
 	api.Post(env.API, op("/thresholds", "set-alarm-thresholds", "Set the thresholds of a region's early alarms"), s.setThresholds)
 	api.Post(env.API, op("/receivers", "set-alarm-receiver", "Create or replace a receiver of alarms, and have each node test it"), s.setReceiver)
 	api.Post(env.API, op("/receivers/remove", "remove-alarm-receiver", "Remove a receiver of alarms"), s.removeReceiver)
+	api.Get(env.API, api.Op{Path: centrePath, ID: "get-centre-alarms", Summary: "Get this centre server's alarms, and their delivery", Tag: "Network",
+		Permission: access.NetworkRead, Scope: api.National}, startCentre(env).report)
 	registerPages(env.Console)
 }
 

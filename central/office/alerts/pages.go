@@ -38,7 +38,14 @@ func listPage(r *console.Request) error {
 	if err := r.Get(Path, &list); err != nil {
 		return err
 	}
-	return r.Render(web.T(r, "Alarms"), listView([]web.Column[RegionAlarms]{
+	var own alerting.RegionReport
+	if !r.User.Limited() {
+		own.Nodes = make([]alerting.NodeReport, 1)
+		if err := r.Get(centrePath, &own.Nodes[0]); err != nil {
+			return err
+		}
+	}
+	return r.Render(web.T(r, "Alarms"), listView(own, []web.Column[RegionAlarms]{
 		{Title: web.T(r, "Region"), Cell: func(a RegionAlarms) web.Cell { return web.Cell{Text: a.Region, Href: a.page()} }},
 		{Title: web.T(r, "Active alarms"), Cell: func(a RegionAlarms) web.Cell {
 			names := map[string]bool{}
@@ -96,10 +103,14 @@ func regionPage(r *console.Request, a RegionAlarms) error {
 		}},
 		{Title: web.T(r, "Recipients"), Cell: func(to AlarmReceiver) web.Cell { return web.Text(cmp.Or(strings.Join(to.To, ", "), to.Server)) }},
 		{Title: web.T(r, "Alarms"), Cell: func(to AlarmReceiver) web.Cell {
+			c := web.Text(web.T(r, "All alarms"))
 			if to.CriticalOnly {
-				return web.Text(web.T(r, "Only critical alarms"))
+				c = web.Text(web.T(r, "Only critical alarms"))
 			}
-			return web.Text(web.T(r, "All alarms"))
+			if to.RegionOnly {
+				return c.WithNote(web.T(r, "Without the centre's alarms"))
+			}
+			return c
 		}},
 	}))
 }

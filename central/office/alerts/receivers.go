@@ -80,7 +80,7 @@ func (s service) setReceiver(ctx context.Context, tx store.Tx, c *api.Call, in A
 func (s service) receiver(in AlarmReceiverChange, old *alerting.Receiver) (next alerting.Receiver, err error) {
 	next = alerting.Receiver{Target: in.Target, URL: old.URL, Private: s.Outside.PrivateTargets, SavedAt: s.Now().UTC()}
 	if in.Channel == alerting.Webhook {
-		next.Target = alerting.Target{Channel: in.Channel, CriticalOnly: in.CriticalOnly, Server: old.Server}
+		next.Target = alerting.Target{Channel: in.Channel, CriticalOnly: in.CriticalOnly, RegionOnly: in.RegionOnly, Server: old.Server}
 		if u, err := url.Parse(in.URL); err == nil && in.URL != "" {
 			next.Server = u.Host
 		}

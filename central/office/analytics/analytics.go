@@ -10,6 +10,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/hold"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
 )
@@ -32,6 +33,7 @@ func Register(env *feature.Env) {
 	if env.Analytics.ExportDir == "" {
 		return
 	}
+	env.Holds.Add(hold.Kind{Name: hold.Exports, Jobs: []string{exportJob, dailyJob}})
 	env.Jobs.Register(jobs.Kind{Name: exportJob, Run: func(ctx context.Context, r *jobs.Run) error {
 		var days period
 		if err := r.Decode(&days); err != nil {

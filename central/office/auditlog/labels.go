@@ -29,6 +29,8 @@ func routeLabels() map[string]string {
 		"/v1/bank/transactions/{id}/reverse": web.Mark("Payment reversed"),
 		"/v1/bank/transactions/{id}/undo":    web.Mark("Bank transaction undone"),
 
+		"/v1/recovery/holds/release": web.Mark("Hold released after a restore"),
+
 		"/v1/branches":                               web.Mark("Branch added"),
 		"/v1/branches/{id}/packages":                 web.Mark("Migration package uploaded"),
 		"/v1/branches/{id}/waivers":                  web.Mark("Migration waivers changed"),

@@ -11,6 +11,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/hold"
 	"meridian/central/revenue"
 	"meridian/central/store"
 	"meridian/internal/journal"
@@ -224,6 +225,9 @@ func (in payoutRequest) validate(today string) (money.Amount, error) {
 func (s *service) payOut(ctx context.Context, tx store.Tx, c *api.Call, in payoutRequest) (out PartnerPayout, err error) {
 	amount, err := in.validate(s.today())
 	if err != nil {
+		return out, err
+	}
+	if err := s.Holds.Refuse(ctx, tx, hold.Payouts); err != nil {
 		return out, err
 	}
 	accounts, err := readPartnerAccounts(ctx, tx, in.Month)

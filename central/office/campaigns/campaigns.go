@@ -16,6 +16,7 @@ import (
 	"meridian/central/office/customers"
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/hold"
 	"meridian/central/office/jobs"
 	"meridian/central/office/notify"
 	"meridian/central/store"
@@ -103,6 +104,7 @@ type service struct {
 func Register(env *feature.Env, base *customers.Service, sender *notify.Service) {
 	s := &service{Env: env, customers: base, notify: sender, catalog: web.MustCatalog(locales)}
 	env.Jobs.Register(jobs.Kind{Name: sendJob, Run: s.sendBatch, Irrevocable: true})
+	env.Holds.Add(hold.Kind{Name: hold.Campaigns, Jobs: []string{sendJob}, Discard: cancelStarted})
 	env.Jobs.Register(jobs.Kind{Name: measureJob, Run: jobs.Steps(s.measure)})
 	s.routes()
 	s.unsubscribeRoutes()

@@ -166,9 +166,6 @@ func (s *service) cancel(ctx context.Context, tx store.Tx, call *api.Call, in ca
 		return c, fault.New(fault.Conflict, "id", c.ID, "the campaign has been sent", "no message is left to cancel")
 	}
 	call.Object, call.Before = "campaign/"+c.ID, c
-	c.State = Cancelled
-	if err := notify.Cancel(ctx, tx, c.key()); err != nil {
-		return c, err
-	}
-	return c, save(ctx, tx, &c)
+	err = stop(ctx, tx, &c)
+	return c, err
 }

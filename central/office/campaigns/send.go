@@ -94,3 +94,32 @@ func (s *service) inLanguage(ctx context.Context, language string) context.Conte
 	}
 	return web.WithLocale(ctx, web.Locale{Language: language, Catalogs: []*web.Catalog{s.catalog}})
 }
+
+// cancelStarted cancels the campaigns that were started until a restore and have messages left to send.
+func cancelStarted(ctx context.Context, tx store.Tx, restoredAt time.Time) (cancelled int64, _ error) {
+	started, err := read(ctx, tx, `state IN ('sending', 'done') AND started_at <= $1`, restoredAt)
+	for i := range started {
+		c := &started[i]
+		counts, err := notify.Counts(ctx, tx, c.key())
+		if err != nil {
+			return 0, err
+		}
+		if c.State == Done && counts[notify.Queued] == 0 {
+			continue
+		}
+		if err := stop(ctx, tx, c); err != nil {
+			return 0, err
+		}
+		cancelled++
+	}
+	return cancelled, err
+}
+
+// stop cancels a campaign and its waiting messages.
+func stop(ctx context.Context, tx store.Tx, c *Campaign) error {
+	c.State = Cancelled
+	if err := notify.Cancel(ctx, tx, c.key()); err != nil {
+		return err
+	}
+	return save(ctx, tx, c)
+}

@@ -14,6 +14,7 @@ import (
 	"meridian/central/office/entities"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/agenda"
+	restorehold "meridian/central/office/internal/hold"
 	"meridian/central/office/internal/tz"
 	"meridian/central/office/invoices"
 	"meridian/central/office/jobs"
@@ -40,6 +41,7 @@ func Register(env *feature.Env, c *customers.Service, inv *invoices.Service) *Se
 	env.Core.Changes.Subscribe(s.observe)
 	c.Hold(customers.Holder{Name: "collection_holds", Export: s.exportHolds, Erase: eraseHolds})
 	env.Jobs.Schedule(jobs.Kind{Name: RunJob, Run: s.run}, jobs.Every(time.Hour))
+	env.Holds.Add(restorehold.Kind{Name: restorehold.Collections, Jobs: []string{RunJob}})
 	env.Agenda.Add(agenda.Task{Name: "collect debts", Next: s.nextOpening})
 	return s
 }

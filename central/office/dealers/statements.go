@@ -9,6 +9,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/db"
 	"meridian/central/office/internal/clause"
+	"meridian/central/office/internal/hold"
 	"meridian/central/office/invoices"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
@@ -134,6 +135,9 @@ type statementPayment struct {
 }
 
 func (s *Service) markPaid(ctx context.Context, tx store.Tx, c *api.Call, in statementPayment) (Statement, error) {
+	if err := s.env.Holds.Refuse(ctx, tx, hold.Payouts); err != nil {
+		return Statement{}, err
+	}
 	n, err := db.Exec(ctx, tx, "mark a statement paid", `UPDATE dealer_statements SET state = 'paid', paid_at = $3, paid_by = $4, reference = $5
 		WHERE dealer = $1 AND month = $2 AND state = 'due'`, in.Code, in.Month, s.env.Now(), c.User.Login, in.Reference)
 	if err != nil {

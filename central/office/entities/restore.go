@@ -2,8 +2,10 @@ package entities
 
 import (
 	"context"
+	"fmt"
 	"strings"
 
+	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
 	"meridian/central/store"
 )
@@ -11,15 +13,8 @@ import (
 // history identifies this copy of the database. It changes when the database is loaded from a dump, because the
 // table and the server then have other ids, and when a region reports that the database has lost history.
 func history(ctx context.Context, tx store.Tx) (string, error) {
-	found, err := db.Row[struct{ Server, Copy string }](ctx, tx, "identify the database", `SELECT version() AS server,
-		'number_series'::REGCLASS::OID::TEXT || ' ' || (SELECT coalesce(max(f.at_us), 0) FROM regions AS r
-			JOIN restore_findings AS f ON f.region = r.name AND f.kind = 'restore')::TEXT AS copy`)
-	if err != nil || !strings.HasPrefix(found.Server, "PostgreSQL") {
-		return found.Copy, err
-	}
-	// A standby has the same identifier, so a failover is not taken for a restore.
-	cluster, err := db.Value[string](ctx, tx, "identify the database server", `SELECT system_identifier::TEXT FROM pg_control_system()`)
-	return found.Copy + " " + cluster, err
+	c, err := corerows.Identify(ctx, tx)
+	return strings.TrimSpace(fmt.Sprintf("%s %d %s", c.Table, c.Reported, c.Server)), err
 }
 
 // HoldSeries stops the issue of documents until a person confirms each active series. It is called when a restore is recorded.

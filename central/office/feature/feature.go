@@ -22,6 +22,7 @@ import (
 	"meridian/central/office/console"
 	"meridian/central/office/events"
 	"meridian/central/office/internal/agenda"
+	"meridian/central/office/internal/hold"
 	"meridian/central/office/jobs"
 	"meridian/central/orders"
 	"meridian/central/payments"
@@ -102,6 +103,10 @@ type Env struct {
 
 	Jobs   *jobs.Queue
 	Events *events.Log
+	// Holds stops, after a restore, whatever acts on the outside world or can be spent twice.
+	Holds *hold.Holds
+	// AlarmStates returns all of this server's alarms, active or not. It returns none while the server starts.
+	AlarmStates func() []alarm.Alarm
 
 	loops    []func(ctx context.Context)
 	public   []publicRoute

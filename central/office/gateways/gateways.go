@@ -64,6 +64,7 @@ func Register(env *feature.Env, c *customers.Service, payments *intake.Service) 
 	s.routes()
 	s.publicRoutes()
 	s.jobs()
+	s.holdAfterRestore()
 	registerPages(env.Console)
 	c.Hold(customers.Holder{Name: "cards", Export: exportCustomer, Erase: eraseCustomer})
 }

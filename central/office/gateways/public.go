@@ -200,6 +200,9 @@ func (s *service) startCheckout(ctx context.Context, v visit) error {
 // checkout returns the gateway's page for an open link. The payer returns to back, or to the link's own pages.
 func (s *service) checkout(ctx context.Context, v visit, consent bool, back string) (string, error) {
 	l := v.link
+	if err := s.refuseHeld(ctx, l); err != nil {
+		return "", err
+	}
 	l.SaveCard = l.SaveCard && consent
 	target, saves := strings.CutPrefix(l.CheckoutURL, saveMark)
 	if s.Sandbox != nil && !strings.HasPrefix(target, testPath) { // a real checkout, which came with a backup

@@ -25,6 +25,8 @@ func (s *service) routes() {
 	readtx.Get(s.Env, national(noticesRoute, "list-card-notices", "List the gateways' notices that are not booked", access.PaymentsReverse, access.MoneyRead), listProblems)
 	api.Post(s.API, national(noticesRoute+"/dismiss", "dismiss-card-notice", "Mark a notice as dealt with", access.PaymentsReverse), dismissProblem)
 	api.Post(s.API, national("/v1/card-payment-runs", "run-card-payments", "Charge saved cards for due invoices now", access.ChannelsManage), s.startRun)
+	readtx.Get(s.Env, national(checkRoute, "get-card-check", "Get the state of the gateways' check after a restore", access.BooksRead), s.getCheck)
+	api.Post(s.API, national(checkRoute, "start-card-check", "After a restore, book what the gateways have charged since the backup", access.ChannelsManage), s.startCheck)
 
 	account := func(path, id, summary string) api.Op {
 		return api.Op{Path: "/v1/accounts/{id}" + path, ID: id, Summary: summary, Tag: tag, Permission: access.PaymentsTake, And: []access.Permission{access.MoneyRead},

@@ -42,7 +42,7 @@ type service struct {
 
 // Register adds the jobs, the routes and the checkpoints' loop.
 func Register(env *feature.Env) error {
-	s := &service{env, &archive.Service{Runner: env.DB, Stores: env.DB.Archive, Zone: tz.Of(env.Installation), Now: env.Now}}
+	s := &service{env, &archive.Service{Runner: env.DB, Stores: env.DB.Archive, Key: env.DataKey, Zone: tz.Of(env.Installation), Now: env.Now}}
 	if dir := env.Retention.ArchiveDir; dir != "" {
 		var err error
 		if s.archive.Dir, err = filepath.Abs(dir); err != nil {

@@ -6,6 +6,7 @@ import (
 
 	"meridian/central/api"
 	"meridian/central/fault"
+	"meridian/central/office/internal/hold"
 	"meridian/central/payments"
 	"meridian/central/store"
 	"meridian/internal/money"
@@ -69,6 +70,9 @@ func (s *Service) PayOutTx(ctx context.Context, tx store.Tx, c *api.Call, id, am
 	}
 	if sum%account.Currency.MinorUnit() != 0 {
 		return out, fault.Bad("amount", amount, "the amount has too many decimals for its currency", "round it down")
+	}
+	if err := s.env.Holds.Refuse(ctx, tx, hold.Payouts); err != nil {
+		return out, err
 	}
 	m, err := s.env.Core.Payments.AdjustTx(ctx, tx, payments.Adjustment{
 		Key: "payout/" + c.User.ID + "/" + c.Key, Account: id, Kind: payments.Payout, Amount: sum, Reason: reason,

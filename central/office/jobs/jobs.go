@@ -102,6 +102,8 @@ type Deps struct {
 	Log   *slog.Logger
 	// Agenda pauses Serve while a sandbox's clock advances. It is nil in production.
 	Agenda *agenda.Agenda
+	// Held is optional. It is given the kinds that are due, and returns the kinds that must not start.
+	Held func(ctx context.Context, tx store.Tx, due []string) ([]string, error)
 }
 
 // Queue enqueues and runs jobs. Register and Schedule must be called before Serve.

@@ -119,9 +119,7 @@ func (q *Queue) Serve(ctx context.Context) {
 func (q *Queue) claim(ctx context.Context, kinds []string) (*Run, error) {
 	now := q.Now()
 	due, err := store.Read(ctx, q.DB, "jobs.due", func(ctx context.Context, tx store.Tx) ([]Job, error) {
-		return db.Rows[Job](ctx, tx, "due jobs", `SELECT j.id, j.attempt FROM unnest($1::TEXT[]) AS k (kind), LATERAL (
-				SELECT id, attempt, run_at FROM jobs WHERE kind = k.kind AND finished_at IS NULL AND run_at <= $2 ORDER BY run_at LIMIT 8) AS j
-			ORDER BY j.run_at, j.id LIMIT 8`, kinds, now)
+		return q.due(ctx, tx, kinds, now)
 	})
 	if err != nil {
 		return nil, err

@@ -13,6 +13,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/office/customers"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/hold"
 	"meridian/central/office/internal/loop"
 	"meridian/central/office/internal/outbox"
 	"meridian/central/office/internal/readtx"
@@ -50,6 +51,10 @@ func Register(env *feature.Env, people *customers.Service, desk *tickets.Service
 		loop.Start(env, loop.Loop{Name: "poll the support mailbox", RealTime: true, Every: time.Second, Step: s.pollIfDue})
 	}
 	env.Jobs.Register(jobs.Kind{Name: sendJob, Run: s.sendToStranger})
+	env.Holds.Add(hold.Kind{Name: hold.Messages, Jobs: []string{sendJob},
+		Discard: func(ctx context.Context, tx store.Tx, restoredAt time.Time) (int64, error) {
+			return env.Jobs.Discard(ctx, tx, sendJob, restoredAt)
+		}})
 	env.Jobs.ScheduleChore(jobs.Kind{Name: "mailbox.purge", Run: jobs.Steps(s.purge)}, jobs.Every(24*time.Hour))
 	people.Hold(customers.Holder{Name: "incoming_mail", Export: s.export, Erase: erase, EraseContacts: s.eraseSenders})
 }

@@ -10,6 +10,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/hold"
 	"meridian/central/store"
 	"meridian/internal/mailin"
 	"meridian/internal/send"
@@ -29,6 +30,12 @@ const (
 func (s *service) pollIfDue(ctx context.Context) error {
 	b, err := store.Read(ctx, s.DB, "mailbox.due", load)
 	if err != nil || !b.Settings.Enabled || b.DueAt.After(s.Now()) {
+		return err
+	}
+	held, err := store.Read(ctx, s.DB, "mailbox.held", func(ctx context.Context, tx store.Tx) (bool, error) {
+		return s.Holds.Held(ctx, tx, hold.Mailbox)
+	})
+	if err != nil || held {
 		return err
 	}
 	lease, claimed := s.Now().Add(pollLease).Truncate(time.Microsecond), int64(0)

@@ -25,6 +25,7 @@ func Register(env *feature.Env) {
 	s := service{env}
 	loop.Start(env, loop.Loop{Name: "store the regions' heartbeats", RealTime: true, Every: time.Second, Step: s.shareContacts()})
 	s.routes()
+	s.watchAway()
 
 	pages := env.Console.Pages(locales)
 	pages.Get("/console/regions", access.NetworkRead, regionsPage)

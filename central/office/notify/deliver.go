@@ -11,6 +11,7 @@ import (
 	"unicode"
 
 	"meridian/central/office/db"
+	"meridian/central/office/internal/hold"
 	"meridian/central/office/internal/loop"
 	"meridian/central/office/invoiceforms"
 	"meridian/central/store"
@@ -52,7 +53,12 @@ func (s *Service) serve(ctx context.Context) {
 	workers := map[Channel][]chan<- *channel{Email: {worker(s.drain)}, SMS: {worker(s.drain)}, Telegram: {worker(s.drain), worker(links.poll)}}
 	polls := 0
 	step := func(ctx context.Context) error {
-		stored, err := store.Read(ctx, s.env.DB, "notify.poll", s.storedChannels)
+		stored, err := store.Read(ctx, s.env.DB, "notify.poll", func(ctx context.Context, tx store.Tx) (map[Channel]*channel, error) {
+			if held, err := s.env.Holds.Held(ctx, tx, hold.Messages); err != nil || held {
+				return nil, err
+			}
+			return s.storedChannels(ctx, tx)
+		})
 		for name, c := range stored {
 			for _, turns := range workers[name] {
 				select {
@@ -114,9 +120,16 @@ func (s *Service) drain(ctx context.Context, c *channel) error {
 	return nil
 }
 
-// due locks the messages that are due, and that quiet hours do not hold.
+// due locks the messages that are due, and that neither quiet hours nor a restore hold.
 func (s *Service) due(ctx context.Context, tx store.Tx, c *channel, limit int) ([]row, error) {
 	now, lowest := s.env.Now(), bulk
+	restore, err := s.env.Holds.Load(ctx, tx)
+	if err != nil || restore.Holds(hold.Messages) {
+		return nil, err
+	}
+	if restore.Holds(hold.Campaigns) {
+		lowest = ordinary
+	}
 	if _, quiet := c.quietUntil(now.In(s.zone)); quiet && c.Enabled {
 		lowest = immediate
 	}

@@ -88,8 +88,9 @@ func Register(env *feature.Env, people *customers.Service, documents *invoices.S
 	} else {
 		env.Run(s.serve)
 	}
-	env.Events.ConsumeIf("notify.event", followed(), wanted, s.onEvent)
 	people.OnAccessChange(s.onAccessChange)
+	env.Events.ConsumeIf(eventJob, followed(), wanted, s.onEvent)
+	s.holdAfterRestore()
 	people.Hold(customers.Holder{Name: "notifications", Export: s.export, Erase: erase})
 	return s
 }

@@ -5,10 +5,11 @@ package platform
 import (
 	"meridian/central/office/events"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/hold"
 	"meridian/central/office/jobs"
 )
 
-// Register sets env.Jobs and env.Events, and the clocks that env lacks. It must run before the features that use them.
+// Register sets env.Jobs, env.Events and env.Holds, and the clocks that env lacks. It must run before the features that use them.
 func Register(env *feature.Env) {
 	if env.Wall == nil {
 		env.Wall = env.Now
@@ -16,7 +17,9 @@ func Register(env *feature.Env) {
 	if env.CoreNow == nil {
 		env.CoreNow = env.Now
 	}
-	env.Jobs = jobs.New(jobs.DefaultConfig(), jobs.Deps{DB: env.DB, Now: env.Now, NewID: env.NewID, Log: env.Log, Agenda: env.Agenda})
+	env.Holds = hold.New(env.Sandbox != nil, env.Now)
+	env.Jobs = jobs.New(jobs.DefaultConfig(), jobs.Deps{DB: env.DB, Now: env.Now, NewID: env.NewID, Log: env.Log, Agenda: env.Agenda,
+		Held: env.Holds.HeldJobs})
 	env.Events = events.New(env.Jobs)
 	env.Core.Changes.Subscribe(env.Events.Observe)
 	env.Run(env.Jobs.Serve)

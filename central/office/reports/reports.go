@@ -5,17 +5,20 @@
 package reports
 
 import (
+	"context"
 	"time"
 
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/agenda"
+	"meridian/central/office/internal/hold"
 	"meridian/central/office/internal/loop"
 	"meridian/central/office/internal/readtx"
 	"meridian/central/office/internal/tz"
 	"meridian/central/office/jobs"
 	"meridian/central/office/notify"
+	"meridian/central/store"
 	"meridian/internal/web"
 )
 
@@ -62,6 +65,11 @@ func Register(env *feature.Env, n *notify.Service) *Service {
 		"A user with whom it is shared only leaves it."), s.deleteSaved)
 
 	env.Jobs.Register(jobs.Kind{Name: deliverJob, Run: s.deliver})
+	env.Holds.Add(hold.Kind{Name: hold.Reports, Jobs: []string{deliverJob},
+		Discard: func(ctx context.Context, tx store.Tx, _ time.Time) (int64, error) {
+			// The reports that were sent after the backup fall due again after the restore.
+			return env.Jobs.Discard(ctx, tx, deliverJob, env.Now())
+		}})
 	env.Jobs.Schedule(jobs.Kind{Name: "reports.schedule", Run: jobs.Steps(s.enqueueDue)}, jobs.Every(time.Hour))
 	env.Agenda.Add(agenda.Task{Name: "send reports", Next: agenda.Earliest(`SELECT min(next_at) FROM saved_reports`)})
 	env.Run(s.renewPanels)

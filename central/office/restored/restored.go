@@ -1,4 +1,5 @@
-// Package restored shows staff what central/recovery found after a restore of the centre, and raises the alarm for it.
+// Package restored shows staff what is held and what central/recovery found after a restore, lets them release and
+// review it, and raises the alarms for both.
 package restored
 
 import (
@@ -12,6 +13,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/clause"
+	"meridian/central/office/internal/loop"
 	"meridian/central/office/internal/readtx"
 	"meridian/central/recovery"
 	"meridian/central/store"
@@ -60,7 +62,7 @@ type RestoreWriteOff struct {
 
 type service struct{ *feature.Env }
 
-// Register adds the routes and the alarm.
+// Register adds the routes, the page and the alarms.
 func Register(env *feature.Env) {
 	s := service{env}
 	op := func(path, id, summary string, need access.Permission) api.Op {
@@ -71,6 +73,21 @@ func Register(env *feature.Env) {
 	api.Post(env.API, op("write-off", "write-off-restore-excess", "Book an account's unexplained excess as a loss", access.BooksCorrect), s.writeOff)
 	env.Alarm(alarm.Definition{Name: "centre_restored", Severity: alarm.Critical,
 		Means: "The centre's database is older than what a region has seen. Payments and other changes may have to be entered again."}, s.problem)
+
+	readtx.Get(env, op("holds", "list-restore-holds", "List what is on hold after a restore", access.BooksRead), s.listHolds)
+	api.Post(env.API, op("holds/release", "release-restore-hold", "Release one kind of what is on hold after a restore", access.RegionsManage), s.release)
+	env.Alarm(alarm.Definition{Name: "held_after_restore", Severity: alarm.Critical,
+		Means: "The centre was restored from a backup. Vouchers, card charges, payouts and messages wait until a person releases them."}, s.holdsProblem)
+	loop.Start(env, loop.Loop{Name: "look for a restore", RealTime: true, Every: time.Second, AtOnce: true, Step: s.notice})
+	s.registerPages()
+}
+
+// Notice stores a restore that nobody has recorded, and at the first start the marks by which to tell one. Call it
+// after all features have registered and before any request is served. After a failure, a loop tries again.
+func Notice(ctx context.Context, env *feature.Env) {
+	if err := (service{env}).notice(ctx); err != nil {
+		env.Log.Warn("the database cannot be checked for a restore yet", "error", err)
+	}
 }
 
 func (s service) problem(ctx context.Context) error {

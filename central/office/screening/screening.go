@@ -10,6 +10,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/office/customers"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/hold"
 	"meridian/central/office/internal/outbox"
 	"meridian/central/office/internal/readtx"
 	"meridian/central/office/jobs"
@@ -38,6 +39,7 @@ func Register(env *feature.Env, people *customers.Service) *Service {
 	guard := outbox.Guard(env)
 	s := &Service{env: env, people: people, guard: guard, client: guard.Client(outsideTimeout)}
 	env.Jobs.Register(jobs.Kind{Name: askJob, Run: s.ask})
+	env.Holds.Add(hold.Kind{Name: hold.CreditChecks, Jobs: []string{askJob}})
 	people.Hold(customers.Holder{Name: "credit_checks", Export: exportChecks, Erase: eraseChecks})
 
 	op := func(path, id, summary string, scope api.Scope, need access.Permission, and ...access.Permission) api.Op {

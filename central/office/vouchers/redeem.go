@@ -127,6 +127,9 @@ func (s *service) redeem(ctx context.Context, tx store.Tx, c *api.Call, in Redem
 	case v.Currency != string(account.Currency):
 		return v, fault.New(fault.Conflict, "code", "", "the voucher is not in the account's currency", "use another voucher")
 	}
+	if err := s.refuseHeld(ctx, tx, v); err != nil {
+		return v, err
+	}
 	// The payment's unique key is the serial number, so of two simultaneous requests only one can commit.
 	got, err := s.intake.ReceiveTx(ctx, tx, intake.Payment{Channel: Channel, ID: v.Serial, Account: account.ID, Amount: v.value, Currency: account.Currency, Reference: v.Serial})
 	if err != nil {

@@ -10,6 +10,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/office/feature"
 	"meridian/central/office/intake"
+	"meridian/central/office/internal/hold"
 	"meridian/central/office/internal/readtx"
 	"meridian/central/office/internal/tz"
 	"meridian/central/office/throttle"
@@ -38,6 +39,7 @@ type service struct {
 func Register(env *feature.Env, payments *intake.Service, guard *throttle.Guard) {
 	s := &service{Env: env, intake: payments, guard: guard, zone: tz.Of(env.Installation)}
 	s.routes()
+	env.Holds.Add(hold.Kind{Name: hold.Vouchers, Waiting: s.countHeld})
 	registerPages(env.Console)
 }
 
@@ -64,6 +66,7 @@ func (s *service) routes() {
 	readtx.Get(s.Env, op(batchesRoute+"/{number}/vouchers", "list-vouchers", "List a batch's vouchers, without their codes"), s.listVouchers)
 	readtx.Get(s.Env, op(vouchersRoute+"/{serial}", "get-voucher", "Get a voucher by its serial number"), s.getVoucher)
 	api.Post(s.API, op(vouchersRoute+"/{serial}/block", "block-voucher", "Block a voucher permanently"), s.blockVoucher)
+	api.Post(s.API, op(vouchersRoute+"/block", "block-vouchers", "Block a list of vouchers permanently"), s.blockMany)
 
 	redeem := op(vouchersRoute+"/redeem", "redeem-voucher", "Pay a voucher's value into an account")
 	redeem.Permission, redeem.Scope, redeem.Refs = access.PaymentsTake, api.ByRef, api.Refs{"account": api.AccountRef}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"meridian/central/office/db"
+	"meridian/central/office/internal/hold"
 	"meridian/central/store"
 	"meridian/internal/webhook"
 )
@@ -74,9 +75,13 @@ type activeEndpoint struct {
 }
 
 func (s *service) active(ctx context.Context, tx store.Tx) ([]activeEndpoint, error) {
-	return db.Rows[activeEndpoint](ctx, tx, "find due webhooks", `SELECT e.id, (l.free_at <= $1 AND EXISTS (SELECT 1 FROM webhook_deliveries AS d
+	held, err := s.Holds.Held(ctx, tx, hold.Webhooks)
+	if err != nil {
+		return nil, err
+	}
+	return db.Rows[activeEndpoint](ctx, tx, "find due webhooks", `SELECT e.id, (NOT $2::BOOL AND l.free_at <= $1 AND EXISTS (SELECT 1 FROM webhook_deliveries AS d
 			WHERE d.endpoint = e.id AND d.state = 'pending' AND d.next_at <= $1)) AS due
-		FROM webhook_endpoints AS e JOIN webhook_leases AS l ON l.endpoint = e.id WHERE NOT e.paused`, s.Now())
+		FROM webhook_endpoints AS e JOIN webhook_leases AS l ON l.endpoint = e.id WHERE NOT e.paused`, s.Now(), held)
 }
 
 // round is the deliveries that are sent to an endpoint at once.

@@ -16,6 +16,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/events"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/hold"
 	"meridian/central/office/internal/loop"
 	"meridian/central/office/internal/outbox"
 	"meridian/central/office/jobs"
@@ -38,6 +39,7 @@ func Register(env *feature.Env) {
 	s := &service{Env: env, guard: outbox.Guard(env), wake: loop.NewSignal()}
 	s.client = s.guard.Client(timeout)
 	s.routes()
+	env.Holds.Add(hold.Kind{Name: hold.Webhooks, Waiting: countPending, Discard: discardPending})
 	env.Events.Follow(`EXISTS (SELECT 1 FROM webhook_endpoints)`, s.follow)
 	env.Jobs.ScheduleChore(jobs.Kind{Name: "webhooks.purge", Run: jobs.Steps(s.purge)}, jobs.Every(24*time.Hour))
 	if env.Sandbox != nil {
@@ -130,4 +132,16 @@ func (s *service) purge(ctx context.Context, tx store.Tx, _ *jobs.Job, p *jobs.P
 		WHERE d.created_at < $1 AND d.next_at < $1 LIMIT $2)`, s.Now().Add(-retention), perStep)
 	p.Done, p.Finished = p.Done+n, n < perStep
 	return err
+}
+
+const pendingDeliveries = `endpoint IN (SELECT endpoint FROM webhook_leases) AND state = 'pending'`
+
+func countPending(ctx context.Context, tx store.Tx, _ time.Time) (int64, error) {
+	return db.Value[int64](ctx, tx, "count waiting webhooks", `SELECT count(*) FROM webhook_deliveries WHERE `+pendingDeliveries)
+}
+
+// discardPending marks the deliveries from before a restore as failed, so a person can still replay them.
+func discardPending(ctx context.Context, tx store.Tx, restoredAt time.Time) (int64, error) {
+	return db.Exec(ctx, tx, "discard webhooks", `UPDATE webhook_deliveries SET state = 'failed', error = 'discarded after a restore'
+		WHERE `+pendingDeliveries+` AND created_at <= $1`, restoredAt)
 }

@@ -6,11 +6,15 @@ import (
 	"fmt"
 
 	"meridian/central/archive"
+	"meridian/central/datakey"
 	"meridian/internal/verify"
 )
 
 // SumsCheck is the id of the finding about the archive and the accounts' checkpoints.
 const SumsCheck = "S1"
+
+// UseDataKey gives the key that opens the archive files.
+func (b *Books) UseDataKey(key *datakey.Key) { b.db.UseArchiveKey(key) }
 
 // CheckSums checks the archive files, the sums that stand for them, and the accounts' checkpoints. It must run before
 // the other checks, which read the archive too and cannot run unless readable is true. archiveDir may be empty.

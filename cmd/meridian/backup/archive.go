@@ -7,6 +7,7 @@ package backup
 import (
 	"archive/tar"
 	"bufio"
+	"cmp"
 	"compress/gzip"
 	"context"
 	"encoding/json"
@@ -49,9 +50,12 @@ type Manifest struct {
 	TakenAt    time.Time `json:"taken_at"`
 	Migrations []string  `json:"migrations"`
 	NodeData   bool      `json:"node_data"` // false if the region has other nodes, or the node has no data
-	// The database refers to ArchiveFiles files in ArchiveDir, which are not in the backup.
-	ArchiveFiles int    `json:"archive_files,omitempty"`
-	ArchiveDir   string `json:"archive_dir,omitempty"`
+	// The database refers to ArchiveFiles files in ArchiveDir. With ArchiveIncluded they are in the backup, except
+	// ArchiveMissing ones that were not found.
+	ArchiveIncluded bool   `json:"archive_included,omitempty"`
+	ArchiveMissing  int    `json:"archive_missing,omitempty"`
+	ArchiveFiles    int    `json:"archive_files,omitempty"`
+	ArchiveDir      string `json:"archive_dir,omitempty"`
 	// SandboxTime is what the clock of a sandbox showed. It is zero for production.
 	SandboxTime time.Time `json:"sandbox_time,omitzero"`
 }
@@ -59,8 +63,8 @@ type Manifest struct {
 // File is a backup file. Passphrase is empty if it is not encrypted.
 type File struct{ Path, Passphrase string }
 
-// pack writes the manifest and everything in dir to out.
-func pack(ctx context.Context, out io.Writer, passphrase string, m Manifest, dir string) (err error) {
+// pack writes the manifest, everything in dir and further files to out.
+func pack(ctx context.Context, out io.Writer, passphrase string, m Manifest, dir string, further ...entry) (err error) {
 	if passphrase != "" {
 		recipient, failed := age.NewScryptRecipient(passphrase)
 		if failed != nil {
@@ -91,6 +95,11 @@ func pack(ctx context.Context, out io.Writer, passphrase string, m Manifest, dir
 	}
 	if err := archive.AddFS(cancellable{ctx, os.DirFS(dir)}); err != nil {
 		return err
+	}
+	for _, e := range further {
+		if err := cmp.Or(ctx.Err(), addFile(archive, e.name, e.source)); err != nil {
+			return err
+		}
 	}
 	return errors.Join(archive.Close(), zipped.Close(), buffered.Flush())
 }
@@ -180,7 +189,7 @@ func extract(ctx context.Context, in io.Reader, dir string, omit ...string) (Man
 		name := strings.TrimSuffix(h.Name, "/")
 		top, _, _ := strings.Cut(name, "/")
 		known := slices.Contains(setup(), top) || top == install.DataDir || name == dumpName || name == erasuresName ||
-			top == install.RegionsDir && !m.SandboxTime.IsZero()
+			top == install.ArchiveDir && m.ArchiveIncluded || top == install.RegionsDir && !m.SandboxTime.IsZero()
 		if !known || !fs.ValidPath(name) || seen[name] || (h.Typeflag != tar.TypeReg && h.Typeflag != tar.TypeDir) {
 			return m, fmt.Errorf("it has the unexpected entry %.200q", h.Name)
 		}

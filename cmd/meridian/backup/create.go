@@ -11,7 +11,6 @@ import (
 	"syscall"
 	"time"
 
-	"meridian/central/archive"
 	"meridian/central/cockroach"
 	"meridian/central/embedded"
 	"meridian/central/enrolment"
@@ -116,13 +115,14 @@ func write(ctx context.Context, d *install.Dir, running bool, to File, log *slog
 	if err := errors.Join(os.RemoveAll(staging), os.Mkdir(staging, 0o700)); err != nil {
 		return m, err
 	}
-	if m, err = stageDatabase(ctx, d, running, staging, log); err != nil {
+	m, usage, err := stageDatabase(ctx, d, running, staging, log)
+	if err != nil {
 		return m, err
 	}
 	if err := stageSetup(d, staging); err != nil { // afterwards, so that no key of the data is missing
 		return m, err
 	}
-	return m, pack(ctx, out, to.Passphrase, m, staging)
+	return m, pack(ctx, out, to.Passphrase, m, staging, usage...)
 }
 
 func stageSetup(d *install.Dir, staging string) error {
@@ -143,34 +143,35 @@ func stageSetup(d *install.Dir, staging string) error {
 	return err
 }
 
-// stageDatabase dumps the database, and copies the node's data as it is at the same instant.
-func stageDatabase(ctx context.Context, d *install.Dir, running bool, staging string, log *slog.Logger) (m Manifest, err error) {
+// stageDatabase dumps the database, and copies the node's data as it is at the same instant. It returns the
+// files of the usage archive.
+func stageDatabase(ctx context.Context, d *install.Dir, running bool, staging string, log *slog.Logger) (m Manifest, usage []entry, err error) {
 	tools, err := embedded.ToolsFor(d.Resolve(install.StoreDir))
 	if errors.Is(err, embedded.ErrNoDump) {
-		return m, exitcode.Misuse("%w, which meridian backup does not support: stop the installation and copy its directory", err)
+		return m, usage, exitcode.Misuse("%w, which meridian backup does not support: stop the installation and copy its directory", err)
 	}
 	if err != nil {
-		return m, err
+		return m, usage, err
 	}
 	if !running {
 		server, failed := d.StartStore(ctx, 0, log)
 		if failed != nil {
-			return m, failed
+			return m, usage, failed
 		}
 		defer func() { err = errors.Join(err, server.Close()) }()
 	}
 	url, err := d.StoreURL()
 	if err != nil {
-		return m, err
+		return m, usage, err
 	}
 	db, err := cockroach.Open(ctx, url, cockroach.DefaultConfig())
 	if err != nil {
-		return m, err
+		return m, usage, err
 	}
 	defer db.Close()
 	data, err := soleNodeData(ctx, d, db)
 	if err != nil {
-		return m, err
+		return m, usage, err
 	}
 	m = Manifest{Format: format, NodeData: data != ""}
 	err = tools.Dump(ctx, url, filepath.Join(staging, dumpName), func(fix func() error) error {
@@ -184,19 +185,13 @@ func stageDatabase(ctx context.Context, d *install.Dir, running bool, staging st
 		return copyNode(ctx, d, running, data, filepath.Join(staging, install.DataDir), fix)
 	})
 	if err != nil {
-		return m, err
+		return m, usage, err
 	}
-	files, err := store.Read(ctx, db, "backup.archive", func(ctx context.Context, tx store.Tx) ([]archive.File, error) {
-		return db.Archive(tx).Files(ctx, archive.Filter{})
-	})
-	if err != nil {
-		return m, err
-	}
-	if m.ArchiveFiles = len(files); len(files) > 0 {
-		m.ArchiveDir = slices.MaxFunc(files, func(a, b archive.File) int { return a.Day.Compare(b.Day) }).Dir
+	if usage, err = listArchive(ctx, d, db, &m); err != nil {
+		return m, usage, err
 	}
 	m.Migrations, err = db.AppliedMigrations(ctx)
-	return m, err
+	return m, usage, err
 }
 
 // withClock has fix also note the time of a sandbox. It is read last, so that nothing in the backup is later.

@@ -17,6 +17,7 @@ import (
 	"meridian/central/cockroach"
 	"meridian/central/office/entities"
 	"meridian/central/office/portal"
+	"meridian/central/office/restored"
 	"meridian/central/store"
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/install"
@@ -65,8 +66,8 @@ func recordIn(ctx context.Context, dir string, running bool, r *Restored, log *s
 	return record(ctx, d.Resolve(install.CentreConfig), r, log)
 }
 
-// record writes the restore to the audit log, ends all console sessions and holds the number series of production.
-// It then starts the audit checkpoint again, whose old value is kept in that row. r is nil for a restore by
+// record writes the restore to the audit log, ends all sessions, and holds the number series and the outgoing work of
+// production. It then starts the audit checkpoint again, whose old value is kept in that row. r is nil for a restore by
 // other tools.
 func record(ctx context.Context, config string, r *Restored, log *slog.Logger) error {
 	cfg, err := readRecordSettings(config)
@@ -104,8 +105,12 @@ func recordWith(ctx context.Context, cfg *settings.Central, r *Restored, log *sl
 			return err
 		}
 	}
+	var backupAt time.Time
+	if r != nil {
+		backupAt = r.TakenAt
+	}
 	err = db.Do(ctx, "restore.record", func(ctx context.Context, tx store.Tx) error {
-		if err := cockroach.EndSignIns(ctx, tx); err != nil {
+		if err := restored.Record(ctx, tx, now(), backupAt); err != nil {
 			return err
 		}
 		if err := portal.EndSessions(ctx, tx); err != nil {

@@ -27,6 +27,7 @@ type Restored struct {
 	Manifest
 	CentreOnly bool   // the node's data was not restored
 	Replaced   string // the directory that keeps what was replaced; empty if nothing was
+	Archive    string // the directory that got the usage archive; empty if the backup has none
 }
 
 // Restore replaces a stopped installation with a backup, or fills an empty directory.
@@ -57,7 +58,14 @@ func Restore(ctx context.Context, dir string, from File, centreOnly bool, log *s
 	if err := stage(ctx, from, staging, log, func(Manifest, string) error { return sameInstallation(d, staging) }); err != nil {
 		return r, err
 	}
-	names, err := prepare(d, staging, r.CentreOnly)
+	config := filepath.Join(staging, install.CentreConfig)
+	if r.CentreOnly && d.Kind != "" {
+		config = d.Resolve(install.CentreConfig)
+	}
+	if r.Archive, err = restoreArchive(d, config, staging, r.Manifest); err != nil {
+		return r, err
+	}
+	names, err := prepare(d, staging, config, r.CentreOnly)
 	if err != nil {
 		return r, err
 	}
@@ -148,9 +156,10 @@ func sameInstallation(d *install.Dir, staging string) error {
 	return nil
 }
 
-// prepare completes the staged files, and returns the names that replace those of d.
-func prepare(d *install.Dir, staging string, centreOnly bool) ([]string, error) {
-	names, config := []string{install.StoreDir}, d.Resolve(install.CentreConfig)
+// prepare completes the staged files, and returns the names that replace those of d. config is the centre's
+// configuration after the restore.
+func prepare(d *install.Dir, staging, config string, centreOnly bool) ([]string, error) {
+	names := []string{install.StoreDir}
 	if !centreOnly {
 		if err := useOwnDataDir(filepath.Join(staging, install.NodeConfig)); err != nil {
 			return nil, err
@@ -158,7 +167,7 @@ func prepare(d *install.Dir, staging string, centreOnly bool) ([]string, error) 
 		names = append(names, install.DataDir)
 	}
 	if !centreOnly || d.Kind == "" {
-		names, config = append(names, setup()...), filepath.Join(staging, install.CentreConfig)
+		names = append(names, setup()...)
 	}
 	for _, name := range names[1:] { // the database has synced its own files
 		if err := syncTree(filepath.Join(staging, name)); err != nil {

@@ -76,6 +76,11 @@ func (s *Sandbox) build(ctx context.Context, d *install.Dir, from File, staging 
 	if err := newMirror().update(filepath.Join(staging, erasuresName), d.Resolve(cfg.ErasureFile)); err != nil {
 		return err
 	}
+	if usage := filepath.Join(staging, install.ArchiveDir); exists(usage) {
+		if err := errors.Join(syncTree(usage), os.Rename(usage, d.Resolve(install.ArchiveDir))); err != nil {
+			return err
+		}
+	}
 	dump := filepath.Join(staging, dumpName)
 	if invent {
 		if dump, err = anonymisedDump(ctx, staging, cfg.DataKeyFile, log); err != nil {

@@ -13,3 +13,6 @@ const (
 	ClockFile    = clockFile
 	StoreURLFile = storeURLFile
 )
+
+// ArchiveDir holds the usage archive in a backup, and in a sandbox that is made from one.
+const ArchiveDir = "archive"

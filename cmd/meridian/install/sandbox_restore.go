@@ -40,7 +40,7 @@ func (d *Dir) BeginSandbox(ctx context.Context, o Options) error {
 }
 
 func (d *Dir) clearSandbox() (err error) {
-	for _, name := range [...]string{centreConfig, clientFile, keysDir, storeDir, clockFile, checkpointFile, erasureFile} {
+	for _, name := range [...]string{centreConfig, clientFile, keysDir, storeDir, clockFile, checkpointFile, erasureFile, ArchiveDir} {
 		err = errors.Join(err, os.RemoveAll(d.path(name)))
 	}
 	return err
@@ -68,7 +68,12 @@ func (d *Dir) ConfigureSandbox(source string, start time.Time) error {
 	}
 	d.start, d.Policy = start, &node.Policy
 	d.Options.Currency, d.Options.Zone = old.DefaultCurrency, old.DefaultZone
-	if err := d.createCentre("", func(s *settings.Central) { inherit(s, &old) }); err != nil {
+	if err := d.createCentre("", func(s *settings.Central) {
+		inherit(s, &old)
+		if _, err := os.Stat(from.path(ArchiveDir)); err == nil {
+			s.Archive.Dir = ArchiveDir
+		}
+	}); err != nil {
 		return err
 	}
 	if err := SetClock(d.path(clockFile), start); err != nil {

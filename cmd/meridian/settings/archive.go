@@ -8,7 +8,7 @@ import (
 
 // Archive is the part of the centre's configuration that moves old usage to files.
 type Archive struct {
-	Dir   string        `yaml:"dir" doc:"directory for the archive files, the same shared one on every server; backups do not include it; empty turns the archive off"`
+	Dir   string        `yaml:"dir" doc:"directory for the archive files, the same shared one on every server; empty turns the archive off"`
 	After time.Duration `yaml:"after" doc:"age at which a daily job archives usage, such as 2160h (90 days): at least 24h, or 0s to archive only with meridian archive run" min:"0s" max:"876000h"`
 }
 

@@ -38,6 +38,16 @@ type Charger interface {
 	Charge(ctx context.Context, o Order, token string) (Notice, error)
 }
 
+// Lister is a gateway that can say what it has reported.
+type Lister interface {
+	// List returns a page of the payments and reversals since an instant, which may be zero. The first cursor is
+	// empty, and so is the one after the last page.
+	List(ctx context.Context, since time.Time, cursor string) (_ []Notice, next string, _ error)
+}
+
+// ListWindow is how far back a Lister reaches. Stripe keeps its events for 30 days.
+const ListWindow = 30 * 24 * time.Hour
+
 // ChargeWindow is how long a charge may be repeated. Stripe forgets an idempotency key after 24 hours.
 const ChargeWindow = 23 * time.Hour
 
@@ -82,6 +92,10 @@ type Notice struct {
 	Currency money.Currency
 	Token    string // stands for the saved card
 	Reason   string // the gateway's code for a decline
+
+	// Only a Lister sets these.
+	Card        string // the token of the saved card that paid
+	Description string // of the Order
 }
 
 // Settings are the credentials of a merchant account.

@@ -7,10 +7,13 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
+	"errors"
+	"fmt"
 	"net/http"
 	"net/url"
 	"strconv"
 	"strings"
+	"time"
 
 	"meridian/internal/money"
 )
@@ -50,6 +53,7 @@ type stripeObject struct {
 	AmountTotal    int64  `json:"amount_total"`
 	AmountReceived int64  `json:"amount_received"`
 	Currency       string `json:"currency"`
+	Description    string `json:"description"`
 	Customer       string `json:"customer"`
 	PaymentMethod  string `json:"payment_method"`
 	FutureUsage    string `json:"setup_future_usage"`
@@ -163,16 +167,62 @@ func (s Stripe) Verify(_ context.Context, r *http.Request, body []byte) (Notice,
 	if !s.signed(r.Header.Get("Stripe-Signature"), body) {
 		return reject("the signature is wrong or older than five minutes")
 	}
-	var e struct {
-		Type string `json:"type"`
-		Live bool   `json:"livemode"`
-		Data struct {
-			Object stripeObject `json:"object"`
-		} `json:"data"`
-	}
+	var e stripeEvent
 	if err := json.Unmarshal(body, &e); err != nil {
 		return reject("the body is not a Stripe event")
 	}
+	return s.noticeOf(&e)
+}
+
+type stripeEvent struct {
+	ID   string `json:"id"`
+	Type string `json:"type"`
+	Live bool   `json:"livemode"`
+	Data struct {
+		Object stripeObject `json:"object"`
+	} `json:"data"`
+}
+
+// List reads the account's events, which are the bodies of its webhooks.
+func (s Stripe) List(ctx context.Context, since time.Time, cursor string) (notices []Notice, next string, _ error) {
+	query := url.Values{"limit": {"50"}, "types[]": {"payment_intent.succeeded", "refund.created", "refund.updated", "refund.failed",
+		"charge.dispute.funds_withdrawn", "charge.dispute.funds_reinstated"}}
+	if !since.IsZero() {
+		query.Set("created[gte]", strconv.FormatInt(since.Unix(), 10))
+	}
+	if cursor != "" {
+		query.Set("starting_after", cursor)
+	}
+	var page struct {
+		Data    []stripeEvent `json:"data"`
+		HasMore bool          `json:"has_more"`
+	}
+	if _, err := s.call(ctx, cmp.Or(s.APIURL, "https://api.stripe.com")+"/v1/events?"+query.Encode(), "", &page,
+		"Authorization", "Bearer "+s.SecretKey, "Stripe-Version", stripeVersion); err != nil {
+		return nil, "", err
+	}
+	for i := range page.Data {
+		e := &page.Data[i]
+		n, err := s.noticeOf(e)
+		if err != nil {
+			return nil, "", fmt.Errorf("event %.100q: %w", e.ID, err)
+		}
+		if o := &e.Data.Object; n.Kind != "" && n.Kind != Declined {
+			n.Card, n.Description = o.Customer+" "+o.PaymentMethod, o.Description
+			notices = append(notices, n)
+		}
+		next = e.ID
+	}
+	if !page.HasMore {
+		return notices, "", nil
+	}
+	if next == "" || next == cursor {
+		return nil, "", errors.New("the gateway's list of events does not continue")
+	}
+	return notices, next, nil
+}
+
+func (s Stripe) noticeOf(e *stripeEvent) (Notice, error) {
 	if !e.Live && !s.AllowTest {
 		return Notice{}, nil
 	}

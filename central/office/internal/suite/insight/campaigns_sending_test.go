@@ -1,6 +1,7 @@
 package insight_test
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"net/http"
@@ -15,7 +16,9 @@ import (
 	"meridian/central/office/campaigns"
 	"meridian/central/office/customers"
 	"meridian/central/office/internal/fixture"
+	"meridian/central/office/notify"
 	"meridian/central/office/officetest"
+	"meridian/central/store"
 	"meridian/internal/send/mail/mailtest"
 )
 
@@ -48,6 +51,7 @@ func TestCampaigns(t *testing.T) {
 	f.sending(t)
 	f.unsubscribing(t)
 	f.withdrawalAndCancel(t)
+	f.afterARestore(t)
 }
 
 func (f *campaignWorld) email(quietFrom, quietTo string) {
@@ -172,4 +176,25 @@ func (f *campaignWorld) withdrawalAndCancel(t *testing.T) {
 	if n := len(f.smtp.Messages()); n != 5 {
 		t.Errorf("%d messages were sent in all, want 5", n)
 	}
+}
+
+// afterARestore has one campaign from before the restore, which may have been sent, and one from after it.
+func (f *campaignWorld) afterARestore(t *testing.T) {
+	t.Helper()
+	f.email("13:00", "15:00")
+	old, fresh := f.draft(1, body{}), f.draft(0, body{})
+	f.marketer.Post(old+"/start", body{}, nil)
+	f.await(t, old, "sending map[queued:1]")
+	f.Restored()
+	f.minutes.Add(120)
+	f.marketer.Post(fresh+"/start", body{}, nil)
+	f.Release("messages", false)
+	f.Tx(func(ctx context.Context, tx store.Tx) error {
+		return f.Server.Office().Notify.Tell(ctx, tx, notify.Notice{Key: "passes", Topic: "ticket.reply", Customer: f.ids["dora"]})
+	})
+	f.Await("a message that is of no campaign is sent", func() bool { return len(f.smtp.Messages()) == 6 })
+	f.await(t, old, "sending map[queued:1]")
+	f.Want("2 1", f.Waiting("campaigns"), f.Release("campaigns", true))
+	f.await(t, old, "cancelled map[skipped:1]")
+	f.await(t, fresh, "done map[sent:2]")
 }

@@ -12,6 +12,7 @@ import (
 	"net/netip"
 	"net/url"
 	"path"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -37,6 +38,7 @@ type standIn struct {
 	objects  map[string]body // YooKassa's, by path
 	charges  map[string]body // Stripe's, by idempotency key
 	sessions []url.Values
+	events   []body // Stripe's, the newest first
 	next     string // what happens to the next new charge: "decline", or "lose" the answer
 }
 
@@ -72,6 +74,11 @@ func (s *standIn) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		}
 		if out = s.charges[key]; fate == "lose" {
 			out = nil
+		}
+	case r.URL.Path == "/v1/events" && auth == "Bearer live_key" && r.Form.Has("created[gte]"): // one on each page
+		at := 1 + slices.IndexFunc(s.events, func(e body) bool { return e["id"] == r.Form.Get("starting_after") })
+		if len(s.events) > 0 {
+			out = body{"data": s.events[at : at+1], "has_more": at+1 < len(s.events)}
 		}
 	case r.URL.Path == "/v3/payments" && yoo && r.Header.Get("Idempotence-Key") != "":
 		id := fmt.Sprint("yoo-", s.serial)

@@ -177,7 +177,7 @@ func TestArchiveAndRestore(t *testing.T) {
 }
 
 func (w *archiveWorld) service(dir string) *archive.Service {
-	return &archive.Service{Runner: w.Env.DB, Stores: w.Env.DB.Archive, Dir: dir, Zone: time.FixedZone("", 3*3600), Now: time.Now}
+	return &archive.Service{Runner: w.Env.DB, Stores: w.Env.DB.Archive, Key: w.Env.DataKey, Dir: dir, Zone: time.FixedZone("", 3*3600), Now: time.Now}
 }
 
 func (w *archiveWorld) commit(ctx context.Context, step archive.Step) error {

@@ -1,4 +1,4 @@
-package watch
+package notifier
 
 import (
 	"cmp"
@@ -26,6 +26,9 @@ const (
 	Test    = "test"
 )
 
+// centreType is the Type of the centre's messages, which have no Region.
+const centreType = "centre.alarms"
+
 // Change is one piece of news.
 type Change struct {
 	State    string         `json:"state"`
@@ -49,6 +52,9 @@ type Message struct {
 func (m Message) compose() (subject, text string) {
 	var titles []string
 	parts := []string{fmt.Sprintf("Meridian, region %s, node %s", m.Region, m.Node)}
+	if m.Type == centreType {
+		parts[0] = "Meridian, centre, server " + m.Node
+	}
 	for _, c := range m.Changes {
 		word, body := c.State, c.Means
 		if c.State == Raised {
@@ -61,20 +67,32 @@ func (m Message) compose() (subject, text string) {
 	return fmt.Sprintf("[%s] %s", m.Node, strings.Join(titles, ", ")), strings.Join(parts, "\n\n")
 }
 
-func (n *Notifier) open(sealed []byte, aad string) (string, error) {
-	if len(sealed) == 0 {
-		return "", nil
+// Secrets returns a receiver's secret and address, which open decrypts. Either may be empty.
+func Secrets(name string, to *alerting.Receiver, open func(sealed, aad []byte) ([]byte, error)) (secret, address string, err error) {
+	text := func(sealed []byte, aad string) string {
+		if len(sealed) == 0 {
+			return ""
+		}
+		plain, failure := open(sealed, []byte(aad))
+		err = cmp.Or(err, failure)
+		return string(plain)
 	}
-	plain, err := n.Ring.Open(nil, sealed, []byte(aad))
-	return string(plain), err
+	secret, address = text(to.Secret, alerting.SecretAAD(name)), text(to.URL, alerting.URLAAD(name))
+	return secret, address, err
+}
+
+func (n *Notifier) open(name string, to *alerting.Receiver) (secret, address string, _ error) {
+	if n.Open != nil {
+		return n.Open(name, to)
+	}
+	return Secrets(name, to, func(sealed, aad []byte) ([]byte, error) { return n.Ring.Open(nil, sealed, aad) })
 }
 
 func (n *Notifier) deliver(ctx context.Context, name string, to *alerting.Receiver, m Message) error {
 	ctx, cancel := context.WithTimeout(ctx, send.DefaultTimeout)
 	defer cancel()
-	secret, secretErr := n.open(to.Secret, alerting.SecretAAD(name))
-	address, err := n.open(to.URL, alerting.URLAAD(name))
-	if err := cmp.Or(secretErr, err); err != nil {
+	secret, address, err := n.open(name, to)
+	if err != nil {
 		return fmt.Errorf("open the receiver's secrets with the region's key: %w", err)
 	}
 	guard := webhook.Guard{Allowed: to.Private}
