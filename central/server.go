@@ -297,6 +297,7 @@ func (s *Server) openAPI() {
 		Registry: sv.Registry, Regions: sv.Regions, Statement: sv.Statement, AccountRows: s.db.Accounts, BucketRows: s.db.Buckets,
 		OrderRows: s.db.Orders, LedgerRows: s.db.Ledger, FeedRows: s.db.Feed, Ready: s.db.Ready, Links: s.links, Log: s.log,
 		Installation: s.cfg.Installation, Directory: s.db.Directory, AuditTail: s.db.AuditTail, AuditKey: s.auditKey})
+	sv.Changes.Subscribe(api.CountChanges)
 }
 
 func (s *Server) serveHTTP(ctx context.Context) error {

@@ -16,8 +16,8 @@ import (
 // MaxRoles bounds the roles of an installation.
 const MaxRoles = 200
 
-// Limits holds, by permission, the largest amount of one request that needs no second person, in
-// the account's currency. A permission without an entry has no limit.
+// Limits holds, by permission, the most that a user books on one account in a day without a second
+// person, in the account's currency. A permission without an entry has no limit.
 type Limits map[Permission]money.Amount
 
 // LimitedPermissions lists the permissions that can have an amount limit.
@@ -131,7 +131,7 @@ func (e RoleEdit) Apply(base RoleDefinition) RoleDefinition {
 		d.Limits[p] = money.Amount(limit)
 	}
 	maps.DeleteFunc(d.Limits, func(p Permission, limit money.Amount) bool {
-		return limit == noLimit || !slices.Contains(d.Permissions, p)
+		return limit == noLimit || !bounds(p, d.Permissions)
 	})
 	return d
 }
@@ -142,7 +142,10 @@ func EditOf(base, want RoleDefinition) RoleEdit {
 		Name: want.Name, Custom: !base.BuiltIn, Description: want.Description, Limits: map[Permission]int64{},
 		Granted: without(ordered(want.Permissions), base.Permissions), Withheld: without(base.Permissions, want.Permissions),
 	}
-	for _, p := range ordered(want.Permissions) {
+	for _, p := range LimitedPermissions() {
+		if !bounds(p, want.Permissions) {
+			continue
+		}
 		limit, limited := want.Limits[p]
 		usual, wasLimited := base.Limits[p]
 		if limited && (!wasLimited || limit != usual) {

@@ -23,12 +23,12 @@ func (p Principal) MayManage(other Principal) error {
 		return refuse("role", string(Admin), "only an admin can manage admins")
 	}
 	for _, need := range other.Permissions {
-		limit, limited := other.Limits[need]
-		_, bounded := p.Limits[need]
+		limit, limited := other.Limits[LimitedBy(need)]
+		_, bounded := p.Limits[LimitedBy(need)]
 		switch {
 		case !p.Can(need):
 			return refuse("role", string(need), "the role has a permission that you lack")
-		case bounded && (!limited || !p.Within(need, limit)):
+		case bounded && (!limited || !p.Within(LimitedBy(need), limit)):
 			return refuse("role", string(need), "the role has a higher limit than yours")
 		}
 	}

@@ -106,6 +106,8 @@ type API struct {
 	Deps
 	// OrderWarnings, if set, gives the warnings of an order that has just been placed.
 	OrderWarnings func(ctx context.Context, tx store.Tx, o feedrow.Order) ([]string, error)
+	// DayTotals, if set, makes amount limits add up over a day.
+	DayTotals DayTotals
 
 	stats    Stats
 	mux      *http.ServeMux
@@ -175,6 +177,8 @@ type request struct {
 
 	user access.Principal
 	path func(name string) string // gives a path parameter
+
+	approved bool // a second person has approved it
 }
 
 // outcome is what a write did: the answer's body, and the audit's object, value
@@ -187,7 +191,9 @@ type outcome struct {
 	accepted bool // it waits for approval: the status is 202
 	audited  any  // if set, the audit log has it in place of what is stored
 
-	moved *Moved // if set, it is held against the user's limit
+	moved  *Moved // if set, it is held against the user's limit
+	second bool   // it needs a second person whatever its amount
+	held   any    // if set, a proposal stores it in place of the request's body
 }
 
 type writer func(ctx context.Context, tx store.Tx, r request) (outcome, error)

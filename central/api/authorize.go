@@ -53,10 +53,9 @@ func errNational(user access.Principal) error {
 type demand struct {
 	permission access.Permission
 	refs       []Ref
-	amounts    []string
 }
 
-// demandOf reads from a request the objects that it names and the money that it moves.
+// demandOf reads from a request the objects that it names.
 func (r *Route) demandOf(req request) demand {
 	d := demand{permission: r.Permission}
 	if r.refine == nil && !req.user.Limited() && len(req.user.Limits) == 0 {
@@ -65,9 +64,6 @@ func (r *Route) demandOf(req request) demand {
 	f := fieldsOf(req)
 	for name, kind := range r.Refs {
 		d.name(f, name, kind)
-	}
-	if r.Amount != "" {
-		d.amounts = f.inBody(r.Amount)
 	}
 	if r.refine != nil {
 		r.refine(f, &d)

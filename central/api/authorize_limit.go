@@ -38,7 +38,14 @@ type HeldRequest struct {
 	Amount     money.Amount      `json:"amount"`
 	Limit      money.Amount      `json:"limit"`
 	Currency   money.Currency    `json:"currency"`
+
+	LimitOf     access.Permission `json:"limit_of,omitempty"`     // whose limit was exceeded; empty for that of Permission
+	Object      string            `json:"object,omitempty"`       // what the amount is for, if not for an account
+	Used        money.Amount      `json:"used,omitempty"`         // of Limit, earlier that day
+	AllAccounts bool              `json:"all_accounts,omitempty"` // Limit is the sender's total over all accounts
 }
+
+func (h HeldRequest) limit() access.Permission { return cmp.Or(h.LimitOf, h.Permission) }
 
 // HeldRequestOf decodes an OverLimit proposal.
 func HeldRequestOf(p approvals.Proposal) (held HeldRequest, err error) {
@@ -60,8 +67,10 @@ type acceptedBody struct {
 
 // overLimitError rolls back a request that would have succeeded but is above its sender's limit.
 type overLimitError struct {
+	Excess
 	demand demand
-	amount money.Amount
+	amount money.Amount // of the whole request
+	held   any
 }
 
 func (*overLimitError) Error() string { return "the amount is above the limit" }
@@ -77,20 +86,26 @@ func (a *API) change(r *http.Request, route *Route, req request, record access.A
 		if err := a.admit(ctx, tx, route, req.user, d); err != nil {
 			return outcome{}, err
 		}
-		did, err := route.write(ctx, tx, req)
-		if _, limited := req.user.Limits[d.permission]; err != nil || !limited || route.Amount == "" {
+		did, values, err := metered(ctx, tx, route, req, d.permission)
+		if err != nil {
 			return did, err
 		}
-		sum, err := a.amountOfDemand(ctx, tx, route, d)
-		held := d
-		if did.moved != nil {
-			sum, held.refs = did.moved.Amount, append(slices.Clone(d.refs), Ref{Field: "account", Kind: AccountRef, ID: did.moved.Account})
+		if did.second {
+			return did, errTried
 		}
-		if err == nil && !req.user.Within(d.permission, sum) {
-			err = &overLimitError{held, sum}
+		allowance := a.AllowanceOf(req.user)
+		excess, within, err := allowance.Take(ctx, tx, values)
+		switch {
+		case err != nil:
+			return did, err
+		case !within:
+			return did, &overLimitError{excess, d, sumUnder(excess.Limit, values), did.held}
 		}
-		return did, err
+		return did, allowance.Save(ctx, tx)
 	})
+	if errors.Is(err, errTried) {
+		return a.proposeRequest(r, route, req, record, d)
+	}
 	over, is := errors.AsType[*overLimitError](err)
 	if !is {
 		return answer, err
@@ -100,43 +115,34 @@ func (a *API) change(r *http.Request, route *Route, req request, record access.A
 	})
 }
 
-// amountOfDemand is the money that a request moves. Without an amount, that is the whole of the
-// payment that it names.
-func (a *API) amountOfDemand(ctx context.Context, tx store.Tx, route *Route, d demand) (sum money.Amount, err error) {
-	for _, text := range d.amounts {
-		one, err := amount(route.Amount, text)
-		if err != nil {
-			return 0, err
-		}
-		if sum, err = money.Add(sum, max(one, -one)); err != nil {
-			return 0, fault.Bad(route.Amount, text, "the amount is too large", "give a smaller amount")
-		}
-	}
-	if i := slices.IndexFunc(d.refs, func(r Ref) bool { return r.Kind == PaymentRef }); i >= 0 && len(d.amounts) == 0 {
-		found, err := a.Explain.Payments(tx).Get(ctx, d.refs[i].ID)
-		if len(found) == 0 {
-			return 0, err
-		}
-		return found[0].Amount, err
-	}
-	return sum, nil
-}
-
 // hold stores a request as a proposal.
 func (a *API) hold(ctx context.Context, tx store.Tx, route *Route, req request, over *overLimitError) (outcome, error) {
 	held := HeldRequest{
 		Route: route.Pattern(), Path: map[string]string{}, Query: req.query, Body: req.body, Summary: route.Summary,
-		Permission: over.demand.permission, Refs: over.demand.refs, Amount: over.amount, Limit: req.user.Limits[over.demand.permission],
+		Permission: over.demand.permission, Refs: over.demand.refs, Account: over.Account, Amount: over.amount, Limit: over.Most, Currency: over.Currency,
+		LimitOf: over.Limit, Object: over.Object, Used: over.Used, AllAccounts: over.AllAccounts,
 	}
-	if hasSecret(fieldsOf(req).body) {
-		return outcome{}, fault.New(fault.Forbidden, route.Amount, over.amount.String(), "the amount is above your limit of "+held.Limit.String()+
-			", and a request with a password cannot wait for approval", "send the request without the amount, and then the amount by itself")
+	if route.MaxBody > MaxBody || hasSecret(fieldsOf(req).body) {
+		return outcome{}, fault.New(fault.Forbidden, route.Amount, over.Amount.String(), "the amount is above your limit of "+held.Limit.String()+
+			", and an import or a request with a password cannot wait for approval", "ask a colleague with a higher limit, or send the amount by itself")
+	}
+	if over.held != nil {
+		var err error
+		if held.Body, err = json.Marshal(over.held); err != nil {
+			return outcome{}, fmt.Errorf("encode the request: %w", err)
+		}
 	}
 	for _, m := range pathParameter.FindAllStringSubmatch(route.Path, -1) {
 		held.Path[m[1]] = req.path(m[1])
 	}
-	if err := a.findPayer(ctx, tx, &held); err != nil {
-		return outcome{}, err
+	if held.Account != "" {
+		account, err := a.Accounts.Account(ctx, tx, "account", held.Account)
+		if err != nil {
+			return outcome{}, err
+		}
+		if held.Currency = account.Currency; route.Scope != National {
+			held.Refs = append(slices.Clone(held.Refs), Ref{Field: "account", Kind: AccountRef, ID: held.Account})
+		}
 	}
 	waiting := 0
 	if _, full, err := a.Approvals.WaitingTx(ctx, tx, func(p approvals.Proposal) bool {
@@ -153,32 +159,21 @@ func (a *API) hold(ctx context.Context, tx store.Tx, route *Route, req request, 
 	if err != nil {
 		return outcome{}, fmt.Errorf("encode the request: %w", err)
 	}
-	whose := "account " + held.Account
-	if partner := held.Field("partner"); partner != "" {
-		whose = "partner " + partner
-	}
-	says := []string{
-		fmt.Sprintf("%s: %s %s, %s", strings.TrimSpace(held.Summary+" "+held.Field("action")), held.Amount, held.Currency, whose),
-		fmt.Sprintf("the limit of %s is %s", req.user.Login, held.Limit),
-	}
-	p, err := a.Approvals.ProposeTx(ctx, tx, req.operator, OverLimit, body, "", says)
+	p, err := a.Approvals.ProposeTx(ctx, tx, req.operator, OverLimit, body, "", held.says(req.user.Login))
 	return outcome{object: "proposal/" + p.ID, after: acceptedBody{proposalOf(p)}, accepted: true}, err
 }
 
-// findPayer fills in the account that a held request is about, and its currency.
-func (a *API) findPayer(ctx context.Context, tx store.Tx, held *HeldRequest) (err error) {
-	held.Currency = cmp.Or(money.Currency(held.Field("currency")), a.Installation.Currency)
-	for _, ref := range held.Refs {
-		if held.Account, err = a.accountOfRef(ctx, tx, ref.Kind, ref.ID); err != nil {
-			return err
-		}
-		if held.Account != "" {
-			account, err := a.Accounts.Account(ctx, tx, ref.Field, held.Account)
-			held.Currency = account.Currency
-			return err
-		}
+// says puts the request and the reason for holding it into words.
+func (h HeldRequest) says(sender string) []string {
+	why := fmt.Sprintf("the limit of %s is %s", sender, h.Limit)
+	if h.AllAccounts {
+		why += " over all accounts"
 	}
-	return nil
+	if h.Used > 0 {
+		why += fmt.Sprintf(", of which %s is used today", h.Used)
+	}
+	what := strings.TrimSpace(h.Summary + " " + h.Field("action"))
+	return []string{fmt.Sprintf("%s: %s %s, %s", what, h.Amount, h.Currency, cmp.Or(h.Object, "account "+h.Account)), why}
 }
 
 // hasSecret reports whether a JSON value holds a credential. Proposals are kept for ever, in clear.
@@ -215,7 +210,7 @@ func (a *API) release(ctx context.Context, tx store.Tx, approver request, p appr
 	}
 	// No client's key has a space, so this one is used once.
 	req := request{
-		user: sender, operator: sender.Operator, from: approver.from, key: "proposal " + p.ID,
+		user: sender, operator: sender.Operator, from: approver.from, key: "proposal " + p.ID, approved: true,
 		query: held.Query, body: held.Body, path: func(name string) string { return held.Path[name] },
 	}
 	if err = route.permit(sender); err == nil {
@@ -226,9 +221,13 @@ func (a *API) release(ctx context.Context, tx store.Tx, approver request, p appr
 	} else if err != nil {
 		return outcome{}, err
 	}
-	did, err := route.write(access.WithPrincipal(ctx, sender), tx, req)
+	did, values, err := metered(access.WithPrincipal(ctx, sender), tx, route, req, held.Permission)
 	if err != nil {
 		return outcome{}, err
+	}
+	// A request may leave its amount to a default or to the account's state, which can change while it waits.
+	if now := sumUnder(held.limit(), values); p.Action == OverLimit && now > held.Amount {
+		return outcome{}, fault.New(fault.Conflict, "id", p.ID, "the request would now move "+now.String()+", more than was asked for", "reject it, and have it sent again")
 	}
 	return a.recordRelease(ctx, tx, route, req, approver.user, did)
 }
@@ -260,27 +259,26 @@ func (a *API) recordRelease(ctx context.Context, tx store.Tx, route *Route, req 
 	return outcome{object: did.object, after: json.RawMessage(shown)}, a.Access.Record(ctx, tx, line)
 }
 
-// limitOpenings refuses an import whose opening balances the user could not book one by one. An
-// import holds passwords, so it cannot wait for approval.
-func limitOpenings(path string, fn writer) writer {
+// permitOpenings refuses an import with opening balances that the user has no permission to book.
+func permitOpenings(path string, fn writer) writer {
 	return func(ctx context.Context, tx store.Tx, r request) (outcome, error) {
 		if r.user.Role.Fixed() {
 			return fn(ctx, tx, r)
 		}
 		for _, text := range fieldsOf(r).inBody(path) {
-			sum, err := money.Parse(text)
-			need := access.PaymentsTake
-			if sum < 0 {
-				need = access.BalancesAdjust
-			}
-			switch {
-			case err != nil || sum == 0: // the import reports a malformed amount with its row
-			case !r.user.Can(need):
-				return outcome{}, lacks(r.user, need)
-			case !r.user.Within(need, sum):
-				return outcome{}, fault.New(fault.Forbidden, path, text, "an opening balance is above your limit of "+r.user.Limits[need].String(), "ask a colleague with a higher limit to import it")
+			// The import reports a malformed amount with its row.
+			if sum, err := money.Parse(text); err == nil && sum != 0 && !r.user.Can(openedBy(sum)) {
+				return outcome{}, lacks(r.user, openedBy(sum))
 			}
 		}
 		return fn(ctx, tx, r)
 	}
+}
+
+// openedBy returns the permission that an opening balance needs.
+func openedBy(balance money.Amount) access.Permission {
+	if balance < 0 {
+		return access.BalancesAdjust
+	}
+	return access.PaymentsTake
 }

@@ -76,7 +76,7 @@ func (a *API) measure(ctx context.Context, tx store.Tx, user access.Principal, p
 			scope = fault.New(fault.Forbidden, "id", p.ID, "the proposal is outside your regions", "ask a colleague of that region")
 		}
 	}
-	if !user.Within(held.Permission, held.Amount) {
+	if !user.Within(held.limit(), held.Amount) {
 		limit = fault.New(fault.Forbidden, "id", p.ID, "the amount is above your limit too", "ask a colleague with a higher limit")
 	}
 	return held.Permission, scope, limit, nil

@@ -32,18 +32,26 @@ func (a *API) changeByTwo(r *http.Request, route *Route, req request, record acc
 	if !errors.Is(err, errTried) {
 		return answer, err
 	}
+	return a.proposeRequest(r, route, req, record, d)
+}
+
+// proposeRequest stores a request as a DualApproval proposal.
+func (a *API) proposeRequest(r *http.Request, route *Route, req request, record access.Answer, d demand) (access.Answer, error) {
 	held := HeldRequest{Route: route.Pattern(), Path: map[string]string{}, Query: req.query, Body: req.body, Summary: route.Summary, Permission: d.permission, Refs: d.refs}
-	says := route.Summary
+	says := []string{route.Summary}
 	for _, m := range pathParameter.FindAllStringSubmatch(route.Path, -1) {
 		held.Path[m[1]] = req.path(m[1])
-		says += ": " + req.path(m[1])
+		says[0] += ": " + req.path(m[1])
+	}
+	if !route.DualApproval { // no page words these requests
+		says = append(says, string(req.body))
 	}
 	body, err := json.Marshal(held)
 	if err != nil {
-		return answer, fmt.Errorf("encode the request: %w", err)
+		return access.Answer{}, fmt.Errorf("encode the request: %w", err)
 	}
 	return a.once(r, req, record, func(ctx context.Context, tx store.Tx, req request) (outcome, error) {
-		p, did, err := a.propose(ctx, tx, req, DualApproval, body, held.Field("reason"), []string{says})
+		p, did, err := a.propose(ctx, tx, req, DualApproval, body, held.Field("reason"), says)
 		if did != nil {
 			return *did, err
 		}

@@ -10,6 +10,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/imports"
 	"meridian/central/store"
+	"meridian/internal/money"
 )
 
 // importRoutes adds the routes of `ctl import`, if the backend supports imports.
@@ -21,7 +22,7 @@ func (a *API) importRoutes() {
 		"rows.region": RegionRef, "rows.customer_id": CustomerRef, "rows.account_id": AccountRef, "rows.subscription_id": SubscriptionRef, "rows.login": loginRef,
 	}}
 	op.And = []access.Permission{access.PersonalRead, access.MoneyRead} // its errors quote stored values
-	a.post(op, limitOpenings("rows.balance", a.importBatch))
+	a.post(op, permitOpenings("rows.balance", a.importBatch))
 	op.Path += "/check"
 	a.add(a.describe(&Route{Op: op, Method: http.MethodPost, read: a.checkBatch}))
 }
@@ -37,6 +38,13 @@ func (a *API) importBatch(ctx context.Context, tx store.Tx, r request) (outcome,
 		return outcome{}, err
 	}
 	result, err := a.Imports.ImportTx(ctx, tx, in.Rows)
+	counted := map[string]bool{} // the rows of one account may repeat its balance
+	for _, row := range result.Imported {
+		if balance, err := money.Parse(in.Rows[row.Row].Balance); err == nil && balance != 0 && !counted[row.Account] {
+			counted[row.Account] = true
+			Count(ctx, Value{Limit: openedBy(balance), Account: row.Account, Amount: balance})
+		}
+	}
 	return outcome{object: fmt.Sprintf("subscribers/%d", len(result.Imported)), after: result}, err
 }
 

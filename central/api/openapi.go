@@ -77,7 +77,7 @@ func operationOf(schemas huma.Registry, r *Route) *huma.Operation {
 	if r.Amount != "" {
 		op.Responses["202"] = response("The amount is above the role's limit, and waits for a second person.", reflect.TypeFor[decidedBody]())
 	}
-	if r.DualApproval {
+	if r.DualApproval || r.MayWait {
 		op.Responses["202"] = response("The request waits for a second person.", reflect.TypeFor[decidedBody]())
 	}
 	return op

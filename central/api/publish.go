@@ -45,8 +45,8 @@ type publishedBody struct {
 	Proposal  *proposalBody  `json:"proposal,omitempty"`
 }
 
-// publish takes a tariff sheet. A zero price, and a valid-from nearer than the lead
-// time (asked for by ?urgent=REASON), are kept as a proposal for another admin.
+// publish takes a tariff sheet. A zero price, a new price for existing subscribers, and a valid-from
+// nearer than the lead time (asked for by ?urgent=REASON), are kept as a proposal for another admin.
 func (a *API) publish(ctx context.Context, tx store.Tx, r request) (outcome, error) {
 	drafts, notes, err := a.readDrafts(ctx, tx, "request", r.body)
 	if err != nil {
@@ -60,7 +60,11 @@ func (a *API) publish(ctx context.Context, tx store.Tx, r request) (outcome, err
 	if len(review.Early) > 0 && urgent == "" {
 		return outcome{}, a.tooEarly(ctx, tx, review)
 	}
-	if len(review.Early)+len(review.Costless) == 0 {
+	repriced, err := a.repriced(ctx, tx, r.user, drafts)
+	if err != nil {
+		return outcome{}, err
+	}
+	if len(review.Early)+len(review.Costless)+len(repriced) == 0 {
 		return a.publishNow(ctx, tx, drafts, notes)
 	}
 	// What would be refused is refused now, not when another person approves it.
@@ -68,6 +72,9 @@ func (a *API) publish(ctx context.Context, tx store.Tx, r request) (outcome, err
 		return outcome{}, err
 	}
 	says := slices.Clone(review.Changes)
+	for _, id := range repriced {
+		says = append(says, "changes what existing subscribers pay: "+id)
+	}
 	for _, what := range review.Costless {
 		says = append(says, "costs nothing: "+what)
 	}
@@ -168,6 +175,7 @@ func (a *API) decide(ctx context.Context, tx store.Tx, r request) (outcome, erro
 
 // carryOut does what a proposal that was just approved asks for.
 func (a *API) carryOut(ctx context.Context, tx store.Tx, r request, p approvals.Proposal) (outcome, error) {
+	ctx = unmetered(ctx)
 	switch p.Action {
 	case OverLimit, DualApproval:
 		return a.release(ctx, tx, r, p)

@@ -15,6 +15,7 @@ type PublishingReview struct {
 	Offerings []tariff.Offering // with the installation's time zone where they name none
 	Notes     []string          // warnings that depend on the installation
 	Costless  []string          // components at price zero, which need approval
+	Repriced  []string          // offerings whose subscribers would pay other prices, which needs approval
 	Early     bool              // it starts within the lead time, which needs a reason and approval
 	Waived    bool              // a proposal is approved at once
 }
@@ -47,6 +48,9 @@ func (a *API) ReviewPublishing(ctx context.Context, tx store.Tx, file []byte) (o
 		out.Notes = slices.Concat(out.Notes, []string{overtaken[drafts[i].ID]}, unserved, notes[drafts[i].ID])
 	}
 	out.Notes = slices.DeleteFunc(out.Notes, func(note string) bool { return note == "" })
+	if out.Repriced, err = a.repriced(ctx, tx, userOf(ctx), drafts); err != nil {
+		return out, err
+	}
 	out.Waived, err = a.waived(ctx, tx)
 	return out, err
 }

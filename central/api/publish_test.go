@@ -132,9 +132,9 @@ func TestCatalogStatus(t *testing.T) {
 func TestRerateNeedsASecondPerson(t *testing.T) { each(t, testRerate) }
 
 func testRerate(t *testing.T, c *client) {
-	c.secondAdmin()
 	c.post(201, "/v1/offerings", adminToken, offering)
 	c.post(201, "/v1/offerings", adminToken, strings.Replace(offering, "1.00 per GB", "0.50 per GB", 1))
+	c.secondAdmin()
 	ask := func(more string) string {
 		return `{"offering":"prepaid","version":1,"corrected":2,"to":"2100-01-01T00:00:00Z","undercharge":"waive"` + more + `}`
 	}

@@ -52,7 +52,11 @@ type Op struct {
 	And        []access.Permission // all of these are needed as well
 	Scope      Scope
 	Refs       Refs
-	Amount     string // the JSON field that is held against the role's amount limit
+
+	// Amount names the JSON field of a write that moves money, and MayWait marks any other write that can wait for
+	// approval. Both only describe the response 202: amount limits apply to every write.
+	Amount  string
+	MayWait bool
 
 	// DualApproval makes every request to a write wait for a second person. The request must hold no secret.
 	DualApproval bool

@@ -53,7 +53,7 @@ func (a *API) customerRoutes() {
 	a.table[len(a.table)-1].refine = refineOrder
 	a.post(Op{Path: "/v1/subscribers", Permission: access.CustomersImport, Scope: ByRef, MaxBody: MaxSubscribers, Refs: Refs{
 		"subscribers.home": RegionRef, "subscribers.referred_by": AccountRef,
-	}}, limitOpenings("subscribers.deposit", a.importSubscribers))
+	}}, permitOpenings("subscribers.deposit", a.importSubscribers))
 
 	account, subscription = Refs{"id": AccountRef}, Refs{"id": SubscriptionRef}
 	a.get(Op{Path: "/v1/customers", Permission: access.CustomersRead, Scope: National}, a.listCustomers)

@@ -23,9 +23,15 @@ type Call struct {
 	// Stored, if set, is kept and replayed in place of the response. Set it when the response holds
 	// a secret or personal data that must not stay in the database. It has the response's type.
 	Stored any
-	// Moved, if set, is held against the role's limit in place of the field Op.Amount. Set it where the
-	// request may leave the amount out.
+	// Moved, if set, is held against the role's limit in place of what the core has booked. Set it for one
+	// document whose amount is spread over several accounts.
 	Moved *Moved
+	// NeedsSecond, if set, rolls the write back and makes it wait for a second person, as Op.DualApproval does.
+	NeedsSecond bool
+	// Held, if set, is the body that waits for approval in place of the request's. Set it when the request holds a secret.
+	Held any
+	// Approved is true while a write is carried out that a second person has approved.
+	Approved bool
 }
 
 // Moved is the money that a write has moved on an account.
@@ -82,7 +88,9 @@ func ReplaceGet[In, Out any](a *API, op Op, fn Reader[In, Out]) {
 // ReplacePost puts a new handler in the place of a registered write.
 func ReplacePost[In, Out any](a *API, op Op, fn Writer[In, Out]) { a.replace(writeRoute(a, op, fn)) }
 
-func (r request) call() *Call { return &Call{User: r.user, From: r.from, Key: r.key} }
+func (r request) call() *Call {
+	return &Call{User: r.user, From: r.from, Key: r.key, Approved: r.approved}
+}
 
 func readRoute[In, Out any](a *API, method string, op Op, fn Reader[In, Out]) *Route {
 	route := &Route{Op: op, Method: method, In: reflect.TypeFor[In](), Out: reflect.TypeFor[Out]()}
@@ -107,7 +115,7 @@ func writeRoute[In, Out any](a *API, op Op, fn Writer[In, Out]) *Route {
 		}
 		c := req.call()
 		out, err := fn(ctx, tx, c, in)
-		return outcome{object: c.Object, before: c.Before, after: out, audited: c.After, stored: c.Stored, moved: c.Moved}, err
+		return outcome{object: c.Object, before: c.Before, after: out, audited: c.After, stored: c.Stored, moved: c.Moved, second: c.NeedsSecond, held: c.Held}, err
 	}
 	return route
 }

@@ -30,7 +30,7 @@ const (
 	OrderRefused        Kind = "order.refused"                // as OrderPlaced, and Detail
 
 	AdjustmentPosted   Kind = "adjustment.posted"            // Account, Movement, Action (its kind), Amount (negative for a debit), Currency
-	CreditLimitChanged Kind = "account.credit_limit_changed" // Account, Movement, Action (prepaid or postpaid), Amount (the new limit), Currency
+	CreditLimitChanged Kind = "account.credit_limit_changed" // Account, Movement, Action (prepaid or postpaid), Amount (the new limit), Before, Currency
 	PromiseChanged     Kind = "account.promise_changed"      // as CreditLimitChanged; Amount is the promised payment, or 0 at its end
 )
 
@@ -61,6 +61,7 @@ type Change struct {
 	Detail   string // the region's result of an order
 	Method   string
 	Amount   money.Amount
+	Before   money.Amount // what Amount replaces
 	Currency money.Currency
 }
 

@@ -93,11 +93,11 @@ func (s *Service) setCredit(ctx context.Context, tx store.Tx, account string, ch
 			c.Action = "postpaid"
 		}
 		if to.Limit != was.Limit || to.Postpaid != was.Postpaid {
-			c.Kind, c.Amount = observe.CreditLimitChanged, money.Amount(to.Limit)
+			c.Kind, c.Amount, c.Before = observe.CreditLimitChanged, money.Amount(to.Limit), money.Amount(was.Limit)
 			out = append(out, c)
 		}
 		if to.Promised != was.Promised {
-			c.Kind, c.Amount = observe.PromiseChanged, money.Amount(to.Promised)
+			c.Kind, c.Amount, c.Before = observe.PromiseChanged, money.Amount(to.Promised), money.Amount(was.Promised)
 			out = append(out, c)
 		}
 		return out

@@ -41,7 +41,7 @@ func (c *ctl) publish() *cobra.Command {
 			"offline gets the version before it applies. No lead time applies while the installation has no subscriptions.\n" +
 			"To publish sooner, give --urgent. An offline region keeps charging by the previous version until it reconnects.\n\n" +
 			"--urgent and a price of zero need a second admin's approval (meridian ctl proposal), unless that is waived because\n" +
-			"the installation has only ever had one admin.",
+			"the installation has only ever had one admin. So does a new price for existing subscribers, if another user can approve it.",
 		Example: "  meridian catalog example starter > starter.yaml\n" +
 			"  meridian ctl catalog publish starter.yaml --dir .demo --urgent 'launch today'",
 	}

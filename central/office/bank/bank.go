@@ -58,6 +58,7 @@ const (
 	Batch           Reason = "batch"
 	OtherCurrency   Reason = "currency"
 	TooLarge        Reason = "too_large"
+	OverLimit       Reason = "over_limit" // of the user who started the import
 	Duplicate       Reason = "duplicate"
 	NoOriginal      Reason = "no_original"
 	PossibleReturn  Reason = "possible_return"

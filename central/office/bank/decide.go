@@ -13,7 +13,6 @@ import (
 	"meridian/central/office/intake"
 	"meridian/central/payments"
 	"meridian/central/store"
-	"meridian/internal/money"
 )
 
 // Assignment is the request of POST /v1/bank/transactions/{id}/assign.
@@ -171,7 +170,7 @@ func (s *service) reverse(ctx context.Context, tx store.Tx, c *api.Call, in reve
 	if len(found) == 0 || found[0].Currency != l.Currency {
 		return Line{}, fault.Missing("payment", in.Payment, "a payment in this currency", "check the payment id")
 	}
-	if err := withinLimit(c, -l.Amount); err != nil {
+	if err := mayReverse(c); err != nil {
 		return Line{}, err
 	}
 	l.Bookings = []booking{{Account: found[0].Account, Amount: -l.Amount, Payment: in.Payment}}
@@ -179,8 +178,8 @@ func (s *service) reverse(ctx context.Context, tx store.Tx, c *api.Call, in reve
 	return s.decided(ctx, tx, c, l)
 }
 
-func withinLimit(c *api.Call, amount money.Amount) error {
-	if !c.User.Can(access.PaymentsReverse) || !c.User.Within(access.PaymentsReverse, amount) {
+func mayReverse(c *api.Call) error {
+	if !c.User.Can(access.PaymentsReverse) {
 		return fault.New(fault.Conflict, "", "", "your role may not reverse this amount", "ask a colleague with a higher limit")
 	}
 	return nil
@@ -212,7 +211,7 @@ func (l Line) CanUndo() bool {
 }
 
 func (s *service) uncredit(ctx context.Context, tx store.Tx, c *api.Call, l *line) error {
-	if err := withinLimit(c, l.Amount); err != nil {
+	if err := mayReverse(c); err != nil {
 		return err
 	}
 	whole, err := db.Values[string](ctx, tx, "check payments", `SELECT p.id FROM payments AS p WHERE p.id = ANY($1::TEXT[]) AND `+intake.Unreversed,

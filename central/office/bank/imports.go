@@ -285,7 +285,7 @@ type previewRequest struct {
 	api.Page
 }
 
-func (s *service) preview(ctx context.Context, tx store.Tx, _ *api.Call, in previewRequest) (out Preview, _ error) {
+func (s *service) preview(ctx context.Context, tx store.Tx, c *api.Call, in previewRequest) (out Preview, _ error) {
 	var from int
 	found, err := s.readImport(ctx, tx, in.ID)
 	if err := errors.Join(err, db.ParseCursor(in.After, &from)); err != nil {
@@ -298,7 +298,7 @@ func (s *service) preview(ctx context.Context, tx store.Tx, _ *api.Call, in prev
 	if err != nil {
 		return out, err
 	}
-	p, err := s.newPlanner(ctx, tx, ids)
+	p, err := s.newPlanner(ctx, tx, c.User, ids)
 	if err != nil {
 		return out, err
 	}
@@ -349,19 +349,24 @@ func (s *service) runImport(ctx context.Context, r *jobs.Run) error {
 	if err != nil {
 		return err
 	}
-	return jobs.Steps(func(ctx context.Context, tx store.Tx, _ *jobs.Job, p *jobs.Progress) error {
+	return jobs.Steps(func(ctx context.Context, tx store.Tx, job *jobs.Job, p *jobs.Progress) error {
 		to := min(int(p.Done)+stepLines, len(all))
 		lines := copies(all[min(int(p.Done), to):to])
 		p.Done, p.Total, p.Finished = int64(to), int64(len(all)), to == len(all)
-		if err := s.importLines(ctx, tx, lines, ids); err != nil {
+		if err := s.importLines(ctx, tx, job.CreatedBy, lines, ids); err != nil {
 			return fmt.Errorf("import the transactions up to %d: %w", to, err)
 		}
 		return recordStep(ctx, tx, id, lines, p.Finished)
 	})(ctx, r)
 }
 
-func (s *service) importLines(ctx context.Context, tx store.Tx, lines []*line, inFile map[string]bool) error {
-	p, err := s.newPlanner(ctx, tx, inFile)
+// importLines books lines within the limits of the user with this login.
+func (s *service) importLines(ctx context.Context, tx store.Tx, login string, lines []*line, inFile map[string]bool) error {
+	user, err := s.Core.Access.PrincipalByLoginTx(ctx, tx, login)
+	if err != nil {
+		return fmt.Errorf("read the limits of %s: %w", login, err)
+	}
+	p, err := s.newPlanner(ctx, tx, user, inFile)
 	if err != nil {
 		return err
 	}
@@ -370,6 +375,9 @@ func (s *service) importLines(ctx context.Context, tx store.Tx, lines []*line, i
 		return err
 	}
 	if err := s.book(ctx, tx, fresh); err != nil {
+		return err
+	}
+	if err := p.allowance.Save(ctx, tx); err != nil {
 		return err
 	}
 	if err := s.insertLines(ctx, tx, fresh); err != nil {

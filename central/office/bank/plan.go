@@ -5,6 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"meridian/central/access"
+	"meridian/central/api"
 	"meridian/central/office/db"
 	"meridian/central/office/entities"
 	"meridian/central/office/intake"
@@ -21,19 +23,21 @@ type planner struct {
 	inFile   map[string]bool // the ids of all the file's lines
 	patterns []seriesPattern
 
+	allowance *api.Allowance // of the user who imports
+
 	credits  map[string][]*line  // by term
 	learned  map[string][]string // accounts by the payer's hash
 	currency map[string]money.Currency
 	returned map[string]*line // the credits that debits took back, by id
 }
 
-func (s *service) newPlanner(ctx context.Context, tx store.Tx, inFile map[string]bool) (*planner, error) {
+func (s *service) newPlanner(ctx context.Context, tx store.Tx, user access.Principal, inFile map[string]bool) (*planner, error) {
 	if err := s.DataKey.Err(); err != nil {
 		return nil, err
 	}
 	series, err := entities.AllSeries(ctx, tx)
 	return &planner{service: s, tx: tx, inFile: inFile, patterns: patternsOf(series), credits: map[string][]*line{},
-		learned: map[string][]string{}, currency: map[string]money.Currency{}, returned: map[string]*line{}}, err
+		learned: map[string][]string{}, currency: map[string]money.Currency{}, returned: map[string]*line{}, allowance: s.API.AllowanceOf(user)}, err
 }
 
 // plan sets the state of each line, and returns those that were not imported before.
@@ -55,6 +59,9 @@ func (p *planner) plan(ctx context.Context, all []*line) (fresh []*line, _ error
 		p.classify(d, l, &named[i])
 	}
 	if err := p.holdDuplicates(ctx, p.tx, fresh, p.sameFile); err != nil {
+		return nil, err
+	}
+	if err := p.holdOverLimit(ctx, fresh...); err != nil {
 		return nil, err
 	}
 	for _, l := range fresh {

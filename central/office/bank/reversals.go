@@ -81,6 +81,9 @@ func (p *planner) takeBack(ctx context.Context, l, credit *line) error {
 		if err := p.holdDuplicates(ctx, p.tx, []*line{l}, p.sameFile); err != nil || l.State != Reversal {
 			return err
 		}
+		if err := p.holdOverLimit(ctx, l); err != nil || l.State != Reversal {
+			return err
+		}
 	}
 	p.returned[credit.ID] = credit
 	return nil

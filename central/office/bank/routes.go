@@ -17,6 +17,11 @@ func op(path, id, summary string) api.Op {
 		Permission: access.BankImport, And: []access.Permission{access.MoneyRead}, Scope: api.National}
 }
 
+func mayWait(o api.Op) api.Op {
+	o.MayWait = true
+	return o
+}
+
 func (s *service) routes() {
 	upload := op("/imports", "upload-bank-statement", "Upload a statement file")
 	upload.Description = "camt.053, MT940, 1C ClientBankExchange, CSV or XLSX, of at most 32 MiB. It stays a draft until it is started."
@@ -32,10 +37,10 @@ func (s *service) routes() {
 	readtx.Get(s.Env, op("/unidentified", "list-unidentified-payments", "List the transactions that wait for a person, the oldest first"), s.listQueue)
 	readtx.Get(s.Env, op("/transactions/{id}", "get-bank-transaction", "Get a transaction with suggestions"), s.getLine)
 	readtx.Get(s.Env, op("/accounts", "find-payment-account", "Find the account that a payment is for"), findAccounts)
-	api.Post(s.API, op("/transactions/{id}/assign", "assign-bank-transaction", "Credit a transaction to one or several accounts"), s.assign)
+	api.Post(s.API, mayWait(op("/transactions/{id}/assign", "assign-bank-transaction", "Credit a transaction to one or several accounts")), s.assign)
 	api.Post(s.API, op("/transactions/{id}/ignore", "ignore-bank-transaction", "Mark a transaction as not a customer's payment"), s.ignore)
-	api.Post(s.API, op("/transactions/{id}/reverse", "reverse-by-bank-transaction", "Book a debit as the reversal of a payment"), s.reverse)
-	api.Post(s.API, op("/transactions/{id}/undo", "undo-bank-transaction", "Reverse a transaction's payments and put it back into the queue"), s.undo)
+	api.Post(s.API, mayWait(op("/transactions/{id}/reverse", "reverse-by-bank-transaction", "Book a debit as the reversal of a payment")), s.reverse)
+	api.Post(s.API, mayWait(op("/transactions/{id}/undo", "undo-bank-transaction", "Reverse a transaction's payments and put it back into the queue")), s.undo)
 
 	readtx.Get(s.Env, op("/payers", "list-bank-payers", "List the agents, or an account's known payers"), s.listPayers)
 	api.Post(s.API, op("/agents", "add-bank-agent", "Add a bank account whose transfers are never credited"), s.addAgent)

@@ -33,7 +33,7 @@ func (d *directory) suggestInvoices(numbers []string) (out []Suggestion) {
 
 // suggest lists the accounts that a line points to, the likeliest first. For a debit, it lists their payments.
 func (s *service) suggest(ctx context.Context, tx store.Tx, l *line, q string) (out []Suggestion, _ error) {
-	p, err := s.newPlanner(ctx, tx, nil)
+	p, err := s.newPlanner(ctx, tx, access.Principal{}, nil)
 	if err != nil {
 		return nil, err
 	}

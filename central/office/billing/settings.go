@@ -66,7 +66,9 @@ func (s *Service) settingsRoutes() {
 	setUp.And = []access.Permission{access.TaxesWrite}
 	api.Post(s.env.API, setUp, s.setDefaultTax)
 	api.Post(s.env.API, write("/v1/billing/tax/rates", "set-entity-tax-rate", "Set or remove a legal entity's own tax rate"), s.setEntityRate)
-	api.Post(s.env.API, write("/v1/billing/tax/net-prices", "set-net-prices", "Say whether an offering's prices exclude tax"), s.setNetPrices)
+	net := write("/v1/billing/tax/net-prices", "set-net-prices", "Say whether an offering's prices exclude tax")
+	net.MayWait = true
+	api.Post(s.env.API, net, s.setNetPrices)
 }
 
 func nationalOp(path, id, summary string, need access.Permission) api.Op {

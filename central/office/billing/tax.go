@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/observe"
@@ -189,6 +190,11 @@ func (s *Service) setNetPrices(ctx context.Context, tx store.Tx, c *api.Call, in
 	}
 	if known[in.Offering] == nil {
 		return out, fault.Missing("offering", in.Offering, "the offering", "choose a published offering")
+	}
+	if slices.Contains(rules.Net, in.Offering) != in.Net { // its subscribers then pay the tax on top, or no longer
+		if c.NeedsSecond, err = s.env.API.PriceNeedsSecond(ctx, tx, c.User, access.BillingConfigure, in.Offering); err != nil {
+			return out, err
+		}
 	}
 	rules.Net = slices.DeleteFunc(rules.Net, func(id string) bool { return id == in.Offering })
 	if in.Net {

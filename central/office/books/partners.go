@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/db"
@@ -249,6 +250,7 @@ func (s *service) payOut(ctx context.Context, tx store.Tx, c *api.Call, in payou
 		return out, err
 	}
 	c.Object = "partner/" + in.Partner
+	api.Count(ctx, api.Value{Limit: access.BooksClose, Object: "partner " + in.Partner, Amount: amount, Currency: money.Currency(in.Currency)})
 	source := "partner-payout/" + in.Month + "/" + in.Currency + "/" + in.Partner
 	return out, s.ledger.Post(ctx, tx, source, []journal.Journal{
 		journal.Transfer(source, out.PaidAt.UnixMicro(), payoutKind, journal.Partner+in.Partner, journal.Cash, journal.Unit(in.Currency), int64(amount)),

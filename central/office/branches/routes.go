@@ -64,7 +64,9 @@ func Register(env *feature.Env, base *customers.Service) {
 
 	api.Post(a, writeOp("/{id}/dry-runs", "dry-run-branch", "Reconcile a load without storing it"), s.starter(KindDryRun))
 	api.Post(a, writeOp("/{id}/parallel-runs", "parallel-run-branch", "Compare Meridian's charges for a period with the old system's"), onBranch(s, s.startParallel))
-	api.Post(a, writeOp("/{id}/waves", "start-branch-wave", "Cut over a wave of accounts"), onBranch(s, s.startWave))
+	wave := writeOp("/{id}/waves", "start-branch-wave", "Cut over a wave of accounts")
+	wave.MayWait = true
+	api.Post(a, wave, onBranch(s, s.startWave))
 	api.Post(a, writeOp("/{id}/waves/{number}/resume", "resume-branch-wave", "Continue a wave that has failed"), onBranch(s, s.resumeWave))
 	api.Post(a, writeOp("/{id}/waves/{number}/roll-back", "roll-back-branch-wave", "Roll a wave back"), onBranch(s, s.startRollBack))
 	api.GetFile(a, readOp("/{id}/waves/{number}/export", "export-branch-wave", "Download the payments and charges of a wave that was rolled back", access.PersonalRead),

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"meridian/central/access"
 	"meridian/central/fault"
 	"meridian/central/office/customers"
 	"meridian/central/office/db"
@@ -49,6 +50,8 @@ func (s *service) startWave(ctx context.Context, c *call, in WaveRequest) (Run, 
 	if in.Override = strings.TrimSpace(in.Override); !passed && in.Override == "" {
 		return Run{}, fault.New(fault.Conflict, "override", "", "no parallel run has given a go since the plans were mapped", "run one, or give a reason to override")
 	}
+	// The wave books opening balances later, in a job, so a user who has a limit needs approval for all of it.
+	_, c.NeedsSecond = c.User.Limits[access.PaymentsTake]
 	return s.start(ctx, c, KindWave, Request{Wave: &in})
 }
 

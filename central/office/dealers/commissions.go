@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/db"
@@ -103,5 +104,6 @@ func (s *Service) correct(ctx context.Context, tx store.Tx, c *api.Call, in corr
 		return d, err
 	}
 	c.Object, c.After = "dealer/"+d.Code, in
+	api.Count(ctx, api.Value{Limit: access.BooksClose, Object: "commission of dealer " + d.Code, Amount: amount, Currency: d.Currency, Given: amount > 0})
 	return s.getDealer(ctx, tx, c, byCode{d.Code})
 }

@@ -44,10 +44,14 @@ func (s *Service) routes() {
 	readtx.Report(s.env, op(one, "get-dealer", "Get a dealer"), s.getDealer)
 	api.Post(a, op(one, "change-dealer", "Replace a dealer's name, state and commission rules"), s.changeDealer)
 	readtx.Report(s.env, op(one+"/commissions", "list-commissions", "List the lines of a statement, or those that are on none yet"), listCommissions)
-	api.Post(a, op(one+"/corrections", "correct-commission", "Add a correction to the dealer's next statement"), s.correct)
+	correct := op(one+"/corrections", "correct-commission", "Add a correction to the dealer's next statement")
+	correct.Amount = "amount"
+	api.Post(a, correct, s.correct)
 	readtx.Report(s.env, op(statementsRoute, "list-dealer-statements", "List dealers' statements, the newest first"), listStatements)
 	readtx.Report(s.env, op(one+"/statements/{month}", "get-dealer-statement", "Get a dealer's statement"), getStatement)
-	api.Post(a, op(one+"/statements/{month}/paid", "pay-dealer-statement", "Record that a statement was paid"), s.markPaid)
+	paid := op(one+"/statements/{month}/paid", "pay-dealer-statement", "Record that a statement was paid")
+	paid.MayWait = true
+	api.Post(a, paid, s.markPaid)
 	api.Get(a, api.Op{Path: "/v1/accounts/{id}/referral", ID: "get-referral", Summary: "Get an account's referral code and link", Tag: "Dealers",
 		Description: "The code is assigned at the first request, and never changes.",
 		Permission:  access.CustomersRead, Scope: api.ByRef, Refs: api.Refs{"id": api.AccountRef}}, s.getReferral)

@@ -5,6 +5,7 @@ import (
 	"context"
 	"time"
 
+	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/db"
@@ -147,5 +148,10 @@ func (s *Service) markPaid(ctx context.Context, tx store.Tx, c *api.Call, in sta
 	if c.Object = "dealer/" + in.Code; err == nil && n == 0 {
 		err = fault.New(fault.Conflict, "month", in.Month, "the statement is paid already, or has nothing to pay", "choose a statement that waits for payment")
 	}
+	if err != nil {
+		return out, err
+	}
+	total, err := money.Parse(out.Total)
+	api.Count(ctx, api.Value{Limit: access.BooksClose, Object: "dealer " + in.Code, Amount: total, Currency: money.Currency(out.Currency)})
 	return out, err
 }

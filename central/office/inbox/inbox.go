@@ -29,7 +29,7 @@ const (
 // Approval is a proposal as one user sees it.
 type Approval struct {
 	ID         string    `json:"id"`
-	Kind       string    `doc:"payment, reversal, debit, transfer, promised_payment, an adjustment's kind or other for an amount above a limit; otherwise the proposal's action, such as publish." json:"kind"`
+	Kind       string    `doc:"payment, reversal, debit, transfer, promised_payment, credit_limit, vouchers, an adjustment's kind or other for an amount above a limit; otherwise the proposal's action, such as publish." json:"kind"`
 	Says       []string  `doc:"What it would do, in English." json:"says" needs:"money:read"`
 	Reason     string    `json:"reason,omitempty"`
 	Request    *Request  `doc:"Present for an amount above a limit, and for the reversal of a cash receipt." json:"request,omitempty"`
@@ -51,6 +51,7 @@ type Approval struct {
 type Request struct {
 	Amount   string `json:"amount" needs:"money:read"`
 	Limit    string `doc:"The sender's limit." json:"limit" needs:"money:read"`
+	Used     string `doc:"How much of the limit the sender had used that day." json:"used,omitempty" needs:"money:read"`
 	Currency string `json:"currency"`
 	Account  string `json:"account,omitempty"`
 	Payer    *Party `json:"customer,omitempty"`
@@ -246,7 +247,18 @@ func (s service) addRequest(ctx context.Context, tx store.Tx, a *Approval, p app
 		Amount: held.Amount.String(), Limit: held.Limit.String(), Currency: string(held.Currency), Account: held.Account,
 		Partner: held.Field("partner"), Method: held.Field("method"), Note: cmp.Or(held.Field("reference"), held.Field("reason")),
 	}
+	if held.Used > 0 {
+		a.Request.Used = held.Used.String()
+	}
 	switch action := held.Field("action"); {
+	case held.Route == "POST /v1/voucher-batches":
+		a.Kind = "vouchers"
+	case held.Route == "POST /v1/accounts/{id}/credit-limit":
+		a.Kind = "credit_limit"
+	case held.Route == "POST /v1/vouchers/redeem":
+		a.Kind, a.Request.Method, a.Request.Note = "payment", "voucher", held.Field("code") // the serial number
+	case held.Route == "POST /v1/bank/transactions/{id}/assign":
+		a.Kind, a.Request.Method = "payment", "bank"
 	case held.Route == "POST /v1/accounts/{id}/promised-payment":
 		a.Kind = "promised_payment"
 	case held.Route == "POST /v1/payouts" || held.Route == "POST /v1/cash/payouts":
@@ -255,7 +267,7 @@ func (s service) addRequest(ctx context.Context, tx store.Tx, a *Approval, p app
 		a.Kind = held.Field("kind")
 	case held.Permission == access.PaymentsTake:
 		a.Kind = "payment"
-	case held.Permission == access.PaymentsReverse:
+	case held.Permission == access.PaymentsReverse || held.LimitOf == access.PaymentsReverse:
 		a.Kind = "reversal"
 	case action == "debit" || action == "transfer":
 		a.Kind = action

@@ -44,6 +44,10 @@ func (a Approval) title(ctx context.Context) string {
 			return web.T(ctx, "Reverse {amount} paid by {customer}", amount, who)
 		case "promised_payment":
 			return web.T(ctx, "Grant {customer} a promised payment of {amount}", who, amount)
+		case "credit_limit":
+			return web.T(ctx, "Raise the credit limit of {customer} by {amount}", who, amount)
+		case "vouchers":
+			return web.T(ctx, "Create vouchers worth {amount}", amount)
 		case "manual_credit":
 			return web.T(ctx, "Credit {amount} to {customer}", amount, who)
 		case "write_off":
@@ -54,6 +58,9 @@ func (a Approval) title(ctx context.Context) string {
 			return web.T(ctx, "Debit {amount} from {customer}", amount, who)
 		case "transfer":
 			return web.T(ctx, "Transfer {amount} from {customer} to {receiver}", amount, who, q.To.name())
+		}
+		if q.Payer == nil && len(a.Says) > 0 {
+			return a.Says[0]
 		}
 		return web.T(ctx, "Book {amount} for {customer}", amount, who)
 	}
@@ -159,10 +166,11 @@ func approvalPage(r *console.Request) error {
 func (a Approval) facts(r *console.Request) (facts []web.Fact) {
 	if q := a.Request; q != nil {
 		facts = []web.Fact{
-			{Label: web.T(r, "Customer"), Value: q.Payer.link(r), Hide: q.Partner != ""},
+			{Label: web.T(r, "Customer"), Value: q.Payer.link(r), Hide: q.Payer == nil},
 			{Label: web.T(r, "Receiver"), Value: q.To.link(r), Hide: q.To == nil},
 			{Label: web.T(r, "Amount"), Value: web.MoneyCell(r, q.Amount, q.Currency)},
 			{Label: web.T(r, "Sender's limit"), Value: web.MoneyCell(r, q.Limit, q.Currency), Hide: q.Limit == ""},
+			{Label: web.T(r, "Already booked that day"), Value: web.MoneyCell(r, q.Used, q.Currency), Hide: q.Used == ""},
 			{Label: web.T(r, "Payment method"), Value: web.Text(q.Method), Hide: q.Method == ""},
 			{Label: web.T(r, "Reference or reason"), Value: web.Text(q.Note), Hide: q.Note == ""},
 		}

@@ -131,7 +131,7 @@ func (v payoutView) accounts() (tabs []web.NavLink) {
 
 func (v payoutView) confirmation(r *console.Request) web.Confirmation {
 	c := web.Confirmation{Label: web.T(r, "Pay out {amount}", v.money(r, v.sum)), Danger: true, Back: true, Cancel: frame.Link(v.customer.ID, "")}
-	if !r.User.Within(access.BalancesAdjust, v.sum) {
+	if !r.Within(access.BalancesAdjust, v.account.ID, v.sum) {
 		c.Label = web.T(r, "Send {amount} for approval", v.money(r, v.sum))
 	}
 	return c

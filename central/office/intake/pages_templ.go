@@ -157,7 +157,7 @@ func payoutConfirmation(r *console.Request, v payoutView) templ.Component {
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}
-				if !r.User.Within(access.BalancesAdjust, v.sum) {
+				if !r.Within(access.BalancesAdjust, v.account.ID, v.sum) {
 					templ_7745c5c3_Err = web.Notice(web.Warn, "", web.T(ctx, "This is above your limit. Hand over no money until a second person has approved it.")).Render(ctx, templ_7745c5c3_Buffer)
 					if templ_7745c5c3_Err != nil {
 						return templ_7745c5c3_Err

@@ -181,10 +181,6 @@ func (s *Service) reversePayment(ctx context.Context, tx store.Tx, c *api.Call, 
 	if err != nil {
 		return out, err
 	}
-	// The pipeline holds only a stated amount against the user's limit.
-	if in.Amount == "" && !got.Repeated && !c.User.Within(access.PaymentsReverse, got.Amount) {
-		return out, fault.Bad("amount", "", "the payment is above your limit", "give the amount, so that the request can wait for approval")
-	}
 	c.Object = "claim/" + got.Claim
 	return reversalResponse{ID: got.Claim, Payment: got.Payment.ID, Account: got.Payment.Account, Amount: got.Amount.String(), Currency: got.Payment.Currency, Repeated: got.Repeated}, nil
 }

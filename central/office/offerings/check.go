@@ -177,7 +177,7 @@ func (s *service) review(ctx context.Context, tx store.Tx, in *Content, out *Che
 		out.Summary.Version, out.Changes = newest.Version+1, changes(newest, o)
 	}
 	out.Urgent, out.ZeroPrices = review.Early, o.Costless()
-	out.NeedsApproval = (review.Early || len(review.Costless) > 0) && !review.Waived
+	out.NeedsApproval = (review.Early || len(review.Costless)+len(review.Repriced) > 0) && !review.Waived
 	out.EarliestStart, err = s.env.API.EarliestStart(ctx, tx)
 	return err
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/db"
@@ -118,12 +119,15 @@ func (s service) setClass(ctx context.Context, tx store.Tx, c *api.Call, in Cred
 	if err != nil {
 		return CreditClass{}, err
 	}
+	raised := k.PromiseAmount
 	if i := indexOf(list, k.ID); i >= 0 {
-		c.Before = list[i].public()
+		c.Before, raised = list[i].public(), max(raised-list[i].PromiseAmount, 0)
 	} else if len(list) >= maxClasses {
 		return CreditClass{}, fault.Bad("id", k.ID, fmt.Sprintf("there can be at most %d credit classes", maxClasses), "change an existing class")
 	}
 	c.Object = "credit-class/" + k.ID
+	// Customers take promised payments themselves. The class's credit limit is counted when an account gets it.
+	api.Count(ctx, api.Value{Limit: access.PaymentsTake, Object: "promised payments of credit class " + k.ID, Amount: raised, Currency: k.Currency})
 	_, err = db.Exec(ctx, tx, "store a credit class", `
 		INSERT INTO credit_classes (id, name, currency, credit_limit, promise_amount, promise_days, promise_interval_days) VALUES ($1, $2, $3, $4, $5, $6, $7)
 		ON CONFLICT (id) DO UPDATE SET name = excluded.name, currency = excluded.currency, credit_limit = excluded.credit_limit,

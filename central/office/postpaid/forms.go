@@ -185,7 +185,7 @@ func submitAdjustment(v view, title string) (bool, error) {
 	label, effects := web.T(v, "Book {amount}", sum), []templ.Component{web.Facts(
 		web.Fact{Label: kindName(v, in.Kind), Value: web.Text(sum).WithNote(cmp.Or(in.Description, in.Reason))},
 		web.Fact{Label: web.T(v, "New balance"), Value: web.Text(v.money(after.String()))})}
-	if !v.User.Within(access.BalancesAdjust, amount) {
+	if !v.Within(access.BalancesAdjust, v.credit.Account, amount) {
 		label = web.T(v, "Send {amount} for approval", sum)
 		effects = append(effects, web.Notice(web.Warn, "", web.T(v, "This is above your limit of {amount}. It is booked only when a second person approves it.",
 			v.money(v.User.Limits[access.BalancesAdjust].String()))))

@@ -27,14 +27,14 @@ func Register(env *feature.Env) {
 	readtx.Get(env, api.Op{Path: "/v1/credit-classes", ID: "list-credit-classes", Summary: "List the credit classes", Tag: tag,
 		Permission: access.MoneyRead, Or: []access.Permission{access.BillingConfigure}, Scope: api.Shared}, s.listClasses)
 	api.Post(env.API, api.Op{Path: "/v1/credit-classes", ID: "set-credit-class", Summary: "Create or replace a credit class", Tag: tag,
-		Description: "Accounts keep the limits that they have.", Permission: access.BillingConfigure, Scope: api.National}, s.setClass)
+		Description: "Accounts keep the limits that they have.", Permission: access.BillingConfigure, Scope: api.National, MayWait: true}, s.setClass)
 
 	op := func(path, id, summary string, need access.Permission, amount string) api.Op {
 		return api.Op{Path: "/v1/accounts/{id}/" + path, ID: id, Summary: summary, Tag: tag, Permission: need, Amount: amount,
 			Scope: api.ByRef, Refs: api.Refs{"id": api.AccountRef}}
 	}
 	readtx.Get(env, op("credit", "get-account-credit", "Get an account's balance, credit limit and promised payment", access.MoneyRead, ""), s.getCredit)
-	api.Post(env.API, op("credit-limit", "set-credit-limit", "Set an account's credit limit, and make it postpaid", access.CreditWrite, ""), s.setLimit)
+	api.Post(env.API, op("credit-limit", "set-credit-limit", "Set an account's credit limit, and make it postpaid", access.CreditWrite, "amount"), s.setLimit)
 	api.Post(env.API, op("prepaid", "set-prepaid", "Make an account prepaid, and withdraw its credit limit", access.CreditWrite, ""), s.setPrepaid)
 	api.Post(env.API, op("promised-payment", "grant-promised-payment", "Grant a promised payment", access.PaymentsTake, "amount"), s.promise)
 	api.Post(env.API, op("promised-payment/cancel", "cancel-promised-payment", "End a promised payment now", access.CreditWrite, ""), s.cancelPromise)

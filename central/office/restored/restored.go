@@ -70,7 +70,9 @@ func Register(env *feature.Env) {
 	}
 	readtx.Get(env, op("findings", "list-restore-findings", "List what needs attention after a restore of the centre", access.BooksRead), s.list)
 	api.Post(env.API, op("review", "review-restore-findings", "Mark the findings of a restore as reviewed", access.RegionsManage), s.review)
-	api.Post(env.API, op("write-off", "write-off-restore-excess", "Book an account's unexplained excess as a loss", access.BooksCorrect), s.writeOff)
+	writeOff := op("write-off", "write-off-restore-excess", "Book an account's unexplained excess as a loss", access.BooksCorrect)
+	writeOff.MayWait = true
+	api.Post(env.API, writeOff, s.writeOff)
 	env.Alarm(alarm.Definition{Name: "centre_restored", Severity: alarm.Critical,
 		Means: "The centre's database is older than what a region has seen. Payments and other changes may have to be entered again."}, s.problem)
 

@@ -18,7 +18,7 @@ type Role struct {
 	Name        access.Role         `json:"name"`
 	Description string              `json:"description"`
 	Permissions []access.Permission `json:"permissions" nullable:"false"`
-	Limits      map[string]string   `doc:"By permission, the largest amount that needs no second person, in the account's currency." json:"limits"`
+	Limits      map[string]string   `doc:"By permission, the most for one account in a day that needs no second person, in the account's currency." json:"limits"`
 	BuiltIn     bool                `json:"built_in"`
 	Edited      bool                `doc:"The built-in role differs from its defaults." json:"edited"`
 	Fixed       bool                `doc:"The role cannot be edited." json:"fixed"`

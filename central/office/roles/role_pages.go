@@ -36,10 +36,10 @@ func (role Role) kind(ctx context.Context) web.Cell {
 // limit says up to which amount the role acts alone under a permission.
 func (role Role) limit(ctx context.Context, p access.Permission) web.Cell {
 	switch limit, limited := role.Limits[string(p)]; {
-	case !slices.Contains(role.Permissions, p):
-		return web.Text(web.None)
 	case limited:
 		return web.MoneyCell(ctx, limit, "")
+	case !slices.ContainsFunc(role.Permissions, func(held access.Permission) bool { return access.LimitedBy(held) == p }):
+		return web.Text(web.None)
 	}
 	return web.Text(web.T(ctx, "No limit"))
 }

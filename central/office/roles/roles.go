@@ -18,6 +18,7 @@ func Register(env *feature.Env) {
 	s := &service{env: env, access: env.Core.Access}
 	s.userRoutes()
 	s.roleRoutes()
+	s.limitRoutes()
 	registerPages(env)
 }
 

@@ -48,7 +48,7 @@ type UserWithToken struct {
 type Me struct {
 	User
 	Permissions []access.Permission `json:"permissions" nullable:"false"`
-	Limits      map[string]string   `doc:"By permission, the largest amount that needs no second person." json:"limits"`
+	Limits      map[string]string   `doc:"By permission, the most for one account in a day that needs no second person." json:"limits"`
 }
 
 type userQuery struct {

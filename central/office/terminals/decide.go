@@ -68,7 +68,6 @@ func (s *service) credit(ctx context.Context, tx store.Tx, c *api.Call, in Decis
 	if err != nil {
 		return Difference{}, err
 	}
-	c.Moved = &api.Moved{Account: d.Account, Amount: d.gap()}
 	return s.settle(ctx, tx, c, d, Credited, in.Note)
 }
 
@@ -103,7 +102,6 @@ func (s *service) reverse(ctx context.Context, tx store.Tx, c *api.Call, in Deci
 	if err != nil {
 		return Difference{}, err
 	}
-	c.Moved = &api.Moved{Account: d.Account, Amount: -d.gap()}
 	return s.settle(ctx, tx, c, d, Reversed, in.Note)
 }
 

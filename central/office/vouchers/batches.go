@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/db"
@@ -118,6 +119,9 @@ func (s *service) createBatch(ctx context.Context, tx store.Tx, c *api.Call, in 
 	if err != nil {
 		return Batch{}, err
 	}
+	// The batch is counted here, and not when it is issued: an approval has no way to hand the codes to the sender.
+	size := money.Amount(in.Size)
+	api.Count(ctx, api.Value{Limit: access.PaymentsTake, Object: "vouchers", Amount: min(value, math.MaxInt64/size) * size, Currency: currency})
 	return s.changedBatch(ctx, tx, c, number)
 }
 

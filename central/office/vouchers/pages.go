@@ -95,6 +95,9 @@ func newPage(r *console.Request) error {
 		var b Batch
 		in := NewBatch{Name: f.Get("name"), Amount: f.Decimal("amount"), Currency: money.Currency(strings.ToUpper(f.Get("currency"))), Size: size, Expires: f.Get("expires")}
 		if r.Submit(batchesRoute, in, &b) {
+			if r.Proposed {
+				return r.Redirect(listPath, "")
+			}
 			return r.Redirect(batchLink(b.Number, "issue"), "")
 		}
 	}

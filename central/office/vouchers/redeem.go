@@ -113,10 +113,16 @@ func (s *service) redeem(ctx context.Context, tx store.Tx, c *api.Call, in Redem
 	if err != nil {
 		return Voucher{}, err
 	}
-	v, err := s.findCode(ctx, tx, throttle.Guess{Kind: Channel, Account: account.ID, User: c.User.Login, From: c.From}, in.Code)
+	var v Voucher
+	if c.Approved { // a proposal is kept in clear, so it has the serial number in place of the code
+		v, err = s.getVoucher(ctx, tx, c, bySerial{in.Code})
+	} else {
+		v, err = s.findCode(ctx, tx, throttle.Guess{Kind: Channel, Account: account.ID, User: c.User.Login, From: c.From}, in.Code)
+	}
 	if err != nil {
 		return v, err
 	}
+	c.Held = Redemption{Account: account.ID, Code: v.Serial}
 	switch {
 	case v.State == stateRedeemed:
 		return v, errRedeemed("code")

@@ -56,7 +56,9 @@ const (
 )
 
 func (s *service) routes() {
-	api.Post(s.API, op(batchesRoute, "create-voucher-batch", "Create a batch of vouchers, without codes"), s.createBatch)
+	create := op(batchesRoute, "create-voucher-batch", "Create a batch of vouchers, without codes")
+	create.Amount = "amount"
+	api.Post(s.API, create, s.createBatch)
 	readtx.Get(s.Env, op(batchesRoute, "list-voucher-batches", "List batches of vouchers, the newest first"), s.listBatches)
 	readtx.Get(s.Env, op(batchesRoute+"/{number}", "get-voucher-batch", "Get a batch of vouchers"), s.getBatch)
 	issue := op(batchesRoute+"/{number}/issue", "issue-voucher-batch", "Generate a batch's codes")
@@ -71,5 +73,6 @@ func (s *service) routes() {
 	redeem := op(vouchersRoute+"/redeem", "redeem-voucher", "Pay a voucher's value into an account")
 	redeem.Permission, redeem.Scope, redeem.Refs = access.PaymentsTake, api.ByRef, api.Refs{"account": api.AccountRef}
 	redeem.Description = "After too many unknown codes for one account or from one user, the status is 429."
+	redeem.MayWait = true
 	api.Post(s.API, redeem, s.redeem)
 }

@@ -2,6 +2,7 @@ package apiclient
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -140,10 +141,13 @@ func (c *Client) Publish(ctx context.Context, key, yaml string) (uint32, error) 
 		return 0, err
 	}
 	if len(out.Offerings) == 0 {
-		return 0, fmt.Errorf("publish offerings: nothing is published before another admin approves it")
+		return 0, ErrProposed
 	}
 	return out.Offerings[0].Version, nil
 }
+
+// ErrProposed is the error of Publish when the offerings wait for approval.
+var ErrProposed = errors.New("publish offerings: nothing is published before another admin approves it")
 
 // offeringPage is how many versions one request asks for.
 const offeringPage = 500

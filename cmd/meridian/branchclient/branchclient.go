@@ -89,10 +89,19 @@ func (c Client) Upload(ctx context.Context, name string, file io.Reader) (p bran
 
 // Run starts a step and waits for it.
 func (c Client) Run(ctx context.Context, rest string, body any) (run branches.Run, _ error) {
-	if err := c.Post(ctx, rest, body, &run); err != nil {
+	var answer struct {
+		branches.Run
+		Proposal struct {
+			ID string `json:"id"`
+		} `json:"proposal"`
+	}
+	if err := c.Post(ctx, rest, body, &answer); err != nil {
 		return run, err
 	}
-	return c.Await(ctx, run)
+	if id := answer.Proposal.ID; id != "" {
+		return run, exitcode.Check("nothing has started, because your role has a payment limit: another admin must run meridian ctl proposal approve %s", id)
+	}
+	return c.Await(ctx, answer.Run)
 }
 
 // Await waits until a run has ended, also while the centre restarts. A run that has failed is an error.

@@ -2,6 +2,7 @@ package demo
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/url"
 	"strings"
@@ -135,7 +136,9 @@ func (d *demo) changePrice(ctx context.Context) (string, error) {
 		published, err = d.plant.Centre.Publish(ctx, fmt.Sprintf("demo-%d-price", d.began.UnixNano()), changed)
 		return err
 	})
-	if err != nil {
+	if errors.Is(err, apiclient.ErrProposed) {
+		return "no new price: it waits for the second admin's approval", nil
+	} else if err != nil {
 		return "", err
 	}
 	return fmt.Sprintf("version %d of %s at %s %s per GB", published, plant.OfferingPrepaid, to, plant.Currency), nil

@@ -77,7 +77,7 @@ func reasonText(ctx context.Context, r bank.Reason) string {
 		bank.Batch: web.Mark("A batch whose parts are missing or do not add up"), bank.OtherCurrency: web.Mark("The account is in another currency"),
 		bank.TooLarge: web.Mark("Too large for one payment"), bank.Duplicate: web.Mark("Seems to be booked already"),
 		bank.NoOriginal: web.Mark("A reversal whose payment was not found"), bank.PossibleReturn: web.Mark("May return a customer's payment"),
-		bank.AlreadyReversed: web.Mark("Its payment has already been reversed"),
+		bank.AlreadyReversed: web.Mark("Its payment has already been reversed"), bank.OverLimit: web.Mark("Above the limit of the person who imported it"),
 	}[r])
 }
 

@@ -99,7 +99,7 @@ func confirmPayment(r *console.Request) (bool, error) {
 	if !f.Confirmed() {
 		title := web.T(r, "Take payment")
 		confirm := web.Confirmation{Label: web.T(r, "Take {amount}", paid), Back: true, Cancel: frame.Link(o.ID, "")}
-		if !r.User.Within(access.PaymentsTake, sum) {
+		if !r.Within(access.PaymentsTake, account.ID, sum) {
 			confirm.Label = web.T(r, "Send {amount} for approval", paid)
 		}
 		return true, r.Render(title, subHeader(r, o, title), panel(inside(f.Confirm(confirm), paymentEffect(r, o, account, sum))))
@@ -137,7 +137,7 @@ func paymentEffect(r *console.Request, o *status.Overview, account status.Accoun
 	needed, err := money.Parse(account.ToPay)
 	balance, balanceErr := money.Parse(account.Balance)
 	switch unpaid := err == nil; {
-	case !r.User.Within(access.PaymentsTake, sum):
+	case !r.Within(access.PaymentsTake, account.ID, sum):
 		limit := web.Money(r, r.User.Limits[access.PaymentsTake].String(), account.Currency)
 		effect = web.Notice(web.Warn, "", web.T(r, "This is above your limit of {amount}. It is credited only when a second person approves it.", limit))
 	case unpaid && sum < needed:

@@ -57,9 +57,9 @@ func (w postpaidWorld) expect(t *testing.T, s officetest.Subscriber, want string
 func TestPostpaid(t *testing.T) {
 	t.Parallel()
 	w := postpaidWorld{fixture.Start(t)}
+	step(t, w.World, "billing", func(t *testing.T) { testBilling(t, w) }) // first, while no second person can approve net prices
 	for name, test := range map[string]func(*testing.T, postpaidWorld){
 		"limit": testLimit, "classes": testClasses, "adjustments": testAdjustments, "approval": testApproval, "pages": testPages,
-		"billing": testBilling,
 	} {
 		step(t, w.World, name, func(t *testing.T) { test(t, w) })
 	}

@@ -87,8 +87,6 @@ func TestNamedInvoiceAndReversalByTheChannelsID(t *testing.T) {
 	c.Refused(http.StatusNotFound, http.MethodPost, "/v1/deposits/reverse", rest)
 	c.Post("/v1/deposits", body{"account": account, "amount": "20000.00", "method": "card", "channel": "gateway", "channel_payment_id": "tr_2"}, nil)
 	finance := c.User("fay", access.Finance)
-	finance.Refused(http.StatusBadRequest, http.MethodPost, "/v1/deposits/reverse", rest)
-	rest["amount"] = "20000.00"
 	if got := finance.Do(http.MethodPost, "/v1/deposits/reverse", "", rest); got.Status != http.StatusAccepted {
 		t.Errorf("above the limit: %+v", got)
 	}

@@ -21,6 +21,8 @@ func TestMigratedDebtKeepsItsDueDates(t *testing.T) {
 		pack.Invoice{ID: "2", Account: "owes", Number: "OLD-2", Date: ago(54), Due: ago(40), Total: 350 * eur, Open: 350 * eur},
 		pack.Customer{ID: "left", Name: "Customer left"}, pack.Account{ID: "left", Customer: "left", Balance: -30 * eur},
 		pack.Charge{ID: "1", Account: "left", Time: ago(70), Amount: 30 * eur, Kind: "fee"}})
+	f.Post("/v1/roles", `{"name":"mover","permissions":["branches:migrate","personal:read","money:read"],"limits":{"payments:take":"1000"}}`, nil)
+	f.Equal("the wave of a user with a limit", f.User("mover", "mover").Do("POST", f.path+"/waves", "", everyone).Status, 202)
 	account := f.accounts(f.run("/waves", everyone))["owes"].Account
 
 	var open invoices.OpenItems

@@ -44,6 +44,8 @@ func TestCommission(t *testing.T) {
 	w.SetClock(morningOf(time.February, 1))
 	w.Post("/v1/chargebacks", body{"payment": early, "amount": "40.00", "reason": "returned"}, nil)
 	w.Equal("January", w.statement("2041-01").Total, "39.50")
+	w.Post("/v1/roles", `{"name":"junior","permissions":["dealers:manage","money:read"],"limits":{"books:close":"39"}}`, nil)
+	w.Equal("above a limit", w.User("junior", "junior").Do(http.MethodPost, shop+"/statements/2041-01/paid", "", `{"reference":"T-1"}`).Status, http.StatusAccepted)
 	w.Post(shop+"/statements/2041-01/paid", `{"reference":"T-1"}`, nil)
 	w.refuses(http.StatusConflict, "month", shop+"/statements/2041-01/paid", `{"reference":"T-2"}`)
 

@@ -89,13 +89,15 @@ func (w walk) checkDeclaration(r *api.Route) {
 			w.Errorf("%s: Refs names %s, which the request does not have", r.Pattern(), name)
 		}
 	}
-	limited := func(p access.Permission) bool { return slices.Contains(access.LimitedPermissions(), p) }
+	limited := func(p access.Permission) bool {
+		return slices.Contains(access.LimitedPermissions(), access.LimitedBy(p))
+	}
 	if r.Amount != "" && (!hasField(r.In, r.Amount) || !limited(r.Permission) && !slices.ContainsFunc(r.Or, limited)) {
 		w.Errorf("%s: Amount must name a field, under a permission that can have a limit", r.Pattern())
 	}
-	asksOnly := r.Path == "/v1/accounts/{id}/payment-links" // the gateway reports what is paid
-	if r.Amount == "" && r.Changes && !asksOnly && limited(r.Permission) && hasField(r.In, "amount") {
-		w.Errorf("%s moves money without a limit: set Amount", r.Pattern())
+	booksNothing := []string{"/v1/accounts/{id}/payment-links", "/v1/accounts/{id}/pro-formas", "/v1/invoices/{id}/disputes", "/v1/tickets/disputes"}
+	if r.Amount == "" && !r.MayWait && r.Changes && hasField(r.In, "amount") && !slices.Contains(booksNothing, r.Path) {
+		w.Errorf("%s takes an amount: set Amount, and call api.Count unless the core books it", r.Pattern())
 	}
 }
 
