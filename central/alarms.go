@@ -111,7 +111,7 @@ func (s *Server) watch(ctx context.Context) {
 
 // refusesWrites is about a database that answers.
 func (s *Server) refusesWrites(ctx context.Context) error {
-	if err := s.db.Ready(ctx); store.CauseOf(err) != store.Down {
+	if err := s.ready(ctx); store.CauseOf(err) != store.Down {
 		return err
 	}
 	return nil

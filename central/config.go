@@ -37,6 +37,7 @@ type Config struct {
 	// StoreURL names the database: postgresql://user@host:port/database, for
 	// CockroachDB and PostgreSQL alike.
 	StoreURL string `yaml:"store_url"`
+	StoreDir string // of a database on this machine, whose free space counts for readiness; may be empty
 	// Database sizes the connections to it.
 	Database cockroach.Config `yaml:"-"`
 	// Migrate brings the schema up to date at the start.

@@ -15,6 +15,7 @@ import (
 
 	"meridian/central/accounts"
 	"meridian/central/enrolment"
+	"meridian/central/office/network"
 	"meridian/internal/feed"
 	"meridian/replication/identity"
 )
@@ -99,7 +100,7 @@ func (s *Server) openEnrolment(ctx context.Context) (net.Listener, error) {
 	s.undo = append(s.undo, func() { _ = listener.Close() }) // the HTTP server may have closed it
 	s.enrolment = &enrolment.Service{Deps: enrolment.Deps{
 		Runner: s.db, Stores: s.enrolmentStore, Registry: s.services.Registry, Audit: s.services.Access.Record, Members: s.members, Now: time.Now, //meridian:wallclock
-		CA: ca, Centre: signer, Keys: s.keyDir, Validity: cfg.Validity,
+		CA: ca, Centre: signer, Keys: s.keyDir, Validity: cfg.Validity, Revocations: network.Revocations,
 		Cluster: s.cfg.Cluster, Address: advertised(cfg.Host, listener.Addr()), Link: advertised(cfg.Host, s.linkAddr),
 	}}
 	return tls.NewListener(listener, config), nil

@@ -266,7 +266,7 @@ func (s *Server) startPurging(ctx context.Context) (err error) {
 
 func (s *Server) serveLink(ctx context.Context, tlsConfig *tls.Config) (err error) {
 	cfg := s.cfg.Link
-	cfg.Queries = s.services.Regions
+	cfg.Queries, cfg.Revoked = s.services.Regions, revocationList{s.db}
 	if s.link, err = link.NewServer(cfg, s.services.Recovery); err != nil {
 		return err
 	}
@@ -295,7 +295,7 @@ func (s *Server) openAPI() {
 	sv := s.services
 	s.api = api.New(api.Deps{Runner: s.db, Explain: sv.Explain, Imports: sv.Imports, Access: sv.Access, Approvals: sv.Approvals, Budgets: sv.Budgets, Rerating: sv.Rerating, Usage: sv.Usage, Revenue: sv.Revenue, Accounts: sv.Accounts, Catalog: sv.Catalog, Orders: sv.Orders, Payments: sv.Payments,
 		Registry: sv.Registry, Regions: sv.Regions, Statement: sv.Statement, AccountRows: s.db.Accounts, BucketRows: s.db.Buckets,
-		OrderRows: s.db.Orders, LedgerRows: s.db.Ledger, FeedRows: s.db.Feed, Ready: s.db.Ready, Links: s.links, Log: s.log,
+		OrderRows: s.db.Orders, LedgerRows: s.db.Ledger, FeedRows: s.db.Feed, Ready: s.ready, Links: s.links, Log: s.log,
 		Installation: s.cfg.Installation, Directory: s.db.Directory, AuditTail: s.db.AuditTail, AuditKey: s.auditKey})
 	sv.Changes.Subscribe(api.CountChanges)
 }

@@ -25,6 +25,7 @@ type monitors struct {
 func (n *Node) startMonitors(ctx context.Context) {
 	n.wg.Go(func() { n.watch(ctx) })
 	n.wg.Go(func() { n.watchAhead(ctx) })
+	n.wg.Go(func() { n.followRevocations(ctx) })
 	if n.cfg.Sandbox == nil { // a sandbox's receivers may be production's
 		n.wg.Go(func() { n.deliverAlarms(ctx) })
 	}

@@ -28,14 +28,24 @@ func (n *Node) diskStatus() DiskStatus {
 	return d
 }
 
-// diskTakesWrites is nil when this node can store what it would acknowledge.
+// diskTakesWrites is nil when the disks let this node acknowledge accounting. A follower that is low on
+// space is not ready either: it does not know whether the leader has more.
 func (n *Node) diskTakesWrites(context.Context) error {
-	s, _ := n.store.Disk()
-	switch s.Cause {
-	case disk.None, disk.Low:
-		return nil
+	if s, _ := n.store.Disk(); s.Cause != disk.None {
+		return diskProblem(s)
 	}
-	return diskProblem(s)
+	return n.store.ShortOfDisk()
+}
+
+// earlyFactor times disk.low_mib is the free space below which disk_filling is raised whatever the trend.
+const earlyFactor = 4
+
+// diskFilling needs no thresholds for its first check, so that a new installation is warned too.
+func (n *Node) diskFilling() error {
+	if s, _ := n.store.Disk(); s.Cause == disk.None && s.FreeBytes/earlyFactor < n.cfg.Disk.LowBytes {
+		return fmt.Errorf("%d MiB are free: below %d MiB, accounting and metered logins stop", s.FreeBytes>>20, n.cfg.Disk.LowBytes>>20)
+	}
+	return n.early.of("disk_filling")()
 }
 
 func diskProblem(s disk.State) error {

@@ -55,6 +55,7 @@ type Node struct {
 	pool    *forward.Pool
 	forward *forward.Server
 	grpc    *grpc.Server
+	peers   *peerGuard
 	gossip  *gossip.Gossip
 	radius  *radius.Server
 	aaa     *aaa.Handler
@@ -93,6 +94,7 @@ type Node struct {
 
 	radiusLimits radius.Config
 	expires      time.Time // of this node's certificate
+	issued       time.Time // when the certificate that it started with was issued
 	started      time.Time
 	page         *template.Template
 
@@ -118,7 +120,10 @@ func New(cfg Config) (_ *Node, err error) {
 		return nil, err
 	}
 	n := &Node{tickNow: make(chan struct{}, 1), expires: expires, started: time.Now(), cfg: cfg, logger: cfg.Logger.With("region", cfg.Region, "node", cfg.Node)}
-	n.regionTime.sandbox = cfg.Sandbox
+	if n.issued, err = cfg.Identity.Issued(); err != nil {
+		return nil, err
+	}
+	n.regionTime.sandbox, n.peers = cfg.Sandbox, newPeerGuard()
 	n.warnOfReserve()
 	defer func() {
 		if err != nil {
@@ -177,7 +182,8 @@ func (n *Node) openReplication() error {
 	if err != nil {
 		return err
 	}
-	fc.Logger = n.logger
+	fc.Logger, fc.Dial = n.logger, n.peers.dial
+	n.peers.protect(fc.TLS)
 	if n.pool, err = forward.NewPool(fc); err != nil {
 		return err
 	}
@@ -188,7 +194,7 @@ func (n *Node) openReplication() error {
 	sc.Raft.NodeID, sc.Raft.Region, sc.Raft.Dir, sc.Raft.Bind = n.cfg.Node, n.cfg.Region, n.cfg.Dir, n.cfg.Raft
 	sc.Raft.TLS, sc.Raft.Logger, sc.Raft.Lock = fc.TLS, n.logger, n.lock
 	sc.Raft.SnapshotThreshold, sc.Retention = n.cfg.SnapshotEntries, store.Retention{Age: n.cfg.KeepAcknowledged, Bytes: n.cfg.KeepAcknowledgedBytes}
-	sc.Raft.Log = n.cfg.RaftLog
+	sc.Raft.Log, sc.Raft.Listen, sc.Raft.Dial = n.cfg.RaftLog, n.peers.listen, n.peers.dial
 	n.cfg.TuneRaft(&sc.Raft)
 	sc.Layer, sc.Level, sc.Others, sc.Lending = n.disk, n.cfg.level, n.others, n.lend
 	if sc.Raft.AtLeast, err = n.reached(); err != nil {
@@ -303,7 +309,7 @@ func (n *Node) Start(ctx context.Context) error {
 	ctx, n.cancel = context.WithCancel(ctx)
 	serving, stopServing := context.WithCancel(ctx)
 	n.stopServing = stopServing
-	lis, err := net.Listen("tcp", n.cfg.Forward)
+	lis, err := n.peers.listen(n.cfg.Forward)
 	if err != nil {
 		return fmt.Errorf("edge: listen for other nodes: %w", err)
 	}
@@ -456,15 +462,6 @@ func (n *Node) catchUp(ctx context.Context) {
 
 // retryPause is the wait between tries while the region settles.
 const retryPause = 20 * time.Millisecond
-
-func (n *Node) pause(ctx context.Context, d time.Duration) {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-	case <-ctx.Done():
-	}
-}
 
 func (n *Node) runLink(ctx context.Context) {
 	if err := n.link.Run(ctx); err != nil && ctx.Err() == nil {

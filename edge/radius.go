@@ -23,6 +23,7 @@ func (n *Node) openRADIUS() error {
 	hc := aaa.DefaultConfig()
 	hc.Addr = n.cfg.RadiusAuth.Addr()
 	hc.Full = func() bool { return n.memoryFull() != nil }
+	hc.ShortOfDisk = func() bool { return n.store.ShortOfDisk() != nil }
 	hc.Node, hc.StaleAfter, hc.RegionTime = n.cfg.Node, n.cfg.StaleAfter, n.regionTime.at
 	hc.Sandbox = n.cfg.Sandbox != nil
 	var err error

@@ -175,3 +175,12 @@ func (n *Node) keepMode(ctx context.Context) {
 		n.logger.Warn("set mode", "mode", mode.String(), "error", err)
 	}
 }
+
+func (n *Node) pause(ctx context.Context, d time.Duration) {
+	t := time.NewTimer(d)
+	defer t.Stop()
+	select {
+	case <-t.C:
+	case <-ctx.Done():
+	}
+}

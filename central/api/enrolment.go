@@ -45,18 +45,17 @@ func (a *API) EnrolmentHandler() http.Handler {
 		return a.Enrolment.Join(r.Context(), clientOf(r), in)
 	}))
 	mux.Handle("POST "+enrolment.AdmissionPath, nodeCall(a, func(r *http.Request, _ struct{}) (any, error) {
-		who, err := callingNode(r)
+		who, err := a.callingNode(r)
 		if err != nil {
 			return nil, err
 		}
 		return a.Enrolment.Admit(r.Context(), who)
 	}))
 	mux.Handle("POST "+enrolment.RenewPath, nodeCall(a, func(r *http.Request, in enrolment.Addresses) (any, error) {
-		who, err := callingNode(r)
-		if err != nil {
+		if _, err := a.callingNode(r); err != nil {
 			return nil, err
 		}
-		return a.Enrolment.Renew(r.Context(), who, in)
+		return a.Enrolment.RenewCertificate(r.Context(), r.TLS.PeerCertificates[0], in)
 	}))
 	return mux
 }
@@ -80,10 +79,11 @@ func nodeCall[In any](a *API, serve func(*http.Request, In) (any, error)) http.H
 	}
 }
 
-func callingNode(r *http.Request) (identity.ID, error) {
+// callingNode checks the certificate at every request, so an open connection outlives no revocation.
+func (a *API) callingNode(r *http.Request) (identity.ID, error) {
 	if r.TLS != nil && len(r.TLS.VerifiedChains) > 0 {
 		if who, err := identity.FromState(*r.TLS); err == nil && who.Node != "" {
-			return who, nil
+			return who, a.Enrolment.CheckCertificate(r.Context(), r.TLS.PeerCertificates[0])
 		}
 	}
 	return identity.ID{}, fault.New(fault.Unauthenticated, "", "", "the request has no node certificate", "connect with the certificate that meridian join obtained")

@@ -34,7 +34,8 @@ func (t enrolmentStore) Invitation(ctx context.Context, hash []byte) (enrolment.
 func (t enrolmentStore) PutNode(ctx context.Context, n enrolment.Node) error {
 	_, err := t.exec(ctx, "save a node", `INSERT INTO region_nodes (`+nodeColumns+`) VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14)
 		ON CONFLICT (region, name) DO UPDATE SET raft = excluded.raft, forward_address = excluded.forward_address, gossip = excluded.gossip, api = excluded.api,
-			api_tls = excluded.api_tls, renewed_at = excluded.renewed_at, certificate_ends = excluded.certificate_ends, replaced_at = excluded.replaced_at`,
+			api_tls = excluded.api_tls, public_key = excluded.public_key,
+			renewed_at = excluded.renewed_at, certificate_ends = excluded.certificate_ends, replaced_at = excluded.replaced_at`,
 		n.Region, n.Name, n.Raft, n.Forward, n.Gossip, n.API, n.APITLS, n.PublicKey, n.Founder, n.Replaces, n.EnrolledAt, n.RenewedAt, n.CertificateEnds, n.ReplacedAt)
 	return err
 }

@@ -76,6 +76,7 @@ type Node struct {
 	RenewedAt       *time.Time `json:"renewed_at,omitempty"` // set once the region has confirmed the node as a member
 	CertificateEnds time.Time  `json:"certificate_ends"`
 	ReplacedAt      *time.Time `json:"replaced_at,omitempty"`
+	RevokedAt       *time.Time `db:"-" json:"revoked_at,omitempty"` // set while its newest certificate is revoked
 }
 
 // Store keeps invitations and nodes within one transaction.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"crypto/sha256"
+	"crypto/x509"
 	"encoding/hex"
 	"encoding/json"
 	"errors"
@@ -31,6 +32,8 @@ type Deps struct {
 	// Members asks a region's leader for the names of its members.
 	Members func(ctx context.Context, region string) ([]string, error)
 	Now     func() time.Time
+	// Revocations reads a region's revoked certificates. It may be nil.
+	Revocations func(ctx context.Context, tx store.Tx, region string) (identity.Revocations, error)
 
 	CA       *identity.CA
 	Centre   *identity.Signer
@@ -151,6 +154,12 @@ func (s *Service) Join(ctx context.Context, from string, in JoinRequest) (Joined
 				return Joined{}, err
 			}
 		}
+		// A repeated request must not fetch the region's keys for a node that was revoked meanwhile.
+		if node.Name == invitation.UsedBy {
+			if err := s.refuseRevoked(ctx, tx, identity.Node(node.Region, node.Name), node.EnrolledAt); err != nil {
+				return Joined{}, err
+			}
+		}
 		out := Joined{Cluster: s.Cluster, Link: s.Link, Node: *node, Peers: peersOf(nodes, node.Name), Authority: s.CA.Certificate()}
 		if out.Keys, err = s.regionKeys(node.Region); err != nil {
 			return Joined{}, err
@@ -201,7 +210,7 @@ func (s *Service) enrol(ctx context.Context, tx store.Tx, from string, invitatio
 }
 
 func (s *Service) certify(n *Node) ([]byte, error) {
-	return s.CA.Certify(identity.Node(n.Region, n.Name), n.PublicKey, n.CertificateEnds, ipOf(n.API).String())
+	return s.CA.CertifyAt(identity.Node(n.Region, n.Name), n.PublicKey, n.IssuedAt(), n.CertificateEnds, ipOf(n.API).String())
 }
 
 // Admitted is an admission and the nodes to present it to.
@@ -239,6 +248,10 @@ type Renewed struct {
 // region's leader must confirm that the node is a member, because members can be
 // removed while the centre is unreachable.
 func (s *Service) Renew(ctx context.Context, who identity.ID, at Addresses) (Renewed, error) {
+	return s.renew(ctx, who, nil, at)
+}
+
+func (s *Service) renew(ctx context.Context, who identity.ID, presented *x509.Certificate, at Addresses) (Renewed, error) {
 	if err := at.validate(); err != nil {
 		return Renewed{}, err
 	}
@@ -259,6 +272,13 @@ func (s *Service) Renew(ctx context.Context, who identity.ID, at Addresses) (Ren
 		if !slices.Contains(members, who.Node) {
 			return Renewed{}, fault.New(fault.Forbidden, "node", who.Node, "the node is not a member of its region", inviteAgain+who.Region+" --replace "+who.Node)
 		}
+		issued := node.IssuedAt()
+		if presented != nil {
+			issued, node.PublicKey = identity.IssuedAt(presented), presented.RawSubjectPublicKeyInfo
+		}
+		if err := s.refuseRevoked(ctx, tx, who, issued); err != nil {
+			return Renewed{}, err
+		}
 		now := s.Now().UTC()
 		node.Addresses, node.RenewedAt, node.CertificateEnds = at, &now, now.Add(s.Validity)
 		certificate, err := s.certify(node)
@@ -275,7 +295,17 @@ func (s *Service) Nodes(ctx context.Context, region string) ([]Node, error) {
 		if _, err := s.Registry.GetTx(ctx, tx, "region", region); err != nil {
 			return nil, err
 		}
-		return s.Stores(tx).Nodes(ctx, region)
+		nodes, err := s.Stores(tx).Nodes(ctx, region)
+		if err != nil {
+			return nil, err
+		}
+		revoked, err := s.revocations(ctx, tx, region)
+		for i, n := range nodes {
+			if r := revoked.Of(n.Name, n.IssuedAt()); r != nil {
+				nodes[i].RevokedAt = &r.Until
+			}
+		}
+		return nodes, err
 	})
 }
 

@@ -21,7 +21,7 @@ import (
 )
 
 func centralCommand() *cobra.Command {
-	var config string
+	var config, storeDir string
 	var defaults bool
 	cmd := &cobra.Command{
 		Use: "central --config FILE", Short: "Run a centre server",
@@ -35,10 +35,11 @@ func centralCommand() *cobra.Command {
 			if defaults {
 				return printDefaults(cmd, settings.DefaultCentral())
 			}
-			return runCentral(cmd.Context(), config)
+			return runCentral(cmd.Context(), config, storeDir)
 		},
 	}
 	configFlags(cmd, &config, &defaults)
+	cmd.Flags().StringVar(&storeDir, "store-dir", "", "`directory` of a database on this machine: /readyz fails while its disk is full")
 	return cmd
 }
 
@@ -54,11 +55,12 @@ func printDefaults(cmd *cobra.Command, s interface{ Describe() []byte }) error {
 	return err
 }
 
-func runCentral(ctx context.Context, file string) error {
+func runCentral(ctx context.Context, file, storeDir string) error {
 	cfg, logCfg, err := settings.LoadCentral(file, os.Environ())
 	if err != nil {
 		return exitcode.Misuse("%w", err)
 	}
+	cfg.StoreDir = storeDir
 	if cfg.Logger, err = logging.New(os.Stderr, logCfg); err != nil {
 		return exitcode.Misuse("%w", err)
 	}

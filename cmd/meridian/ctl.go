@@ -46,7 +46,7 @@ func ctlCommand() *cobra.Command {
 	c.outputFlags(cmd)
 	cmd.MarkFlagsMutuallyExclusive("token", "token-file")
 	cmd.MarkFlagsMutuallyExclusive("output", "json")
-	region := group("region", "Create and list regions; recover a lost one", c.createRegion(), c.listRegions(), c.invite(), c.regionNodes())
+	region := group("region", "Create and list regions; recover a lost one", c.createRegion(), c.listRegions(), c.invite(), c.regionNodes(), c.revokeCertificate())
 	region.AddCommand(c.show("reviews", "List the ledger entries that need an admin's review", "region reviews --dir .demo", 0, "/v1/reviews"),
 		c.release(), c.closeRegion(), c.releaseSuspense(), c.reseal(), c.newEpoch(), c.takeRelease(), c.late())
 	node := group("edge", "Inspect and manage the edge nodes of a region",

@@ -28,7 +28,7 @@ func notRun() []string {
 		"up", "init", "join", "demo", "central", "edge", "bench", "load", "verify", "backup", "restore",
 		// They need a failure, a second node, an archive, an export directory or an enrolment listener that the demo does not have.
 		"archive", "analytics export", "ctl region release", "ctl region release-suspense", "ctl region new-epoch", "ctl region take-release",
-		"ctl region late", "ctl region invite", "ctl region nodes", "ctl rerate",
+		"ctl region late", "ctl region invite", "ctl region nodes", "ctl region revoke-certificate", "certify", "ctl rerate",
 		"ctl edge replace", "ctl edge transfer", "ctl edge clear", "ctl recovery write-off",
 		"ctl recovery release", "ctl recovery check-cards", "ctl recovery block-vouchers",
 	}

@@ -67,7 +67,7 @@ func newRoot() *cobra.Command {
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	root.CompletionOptions.HiddenDefaultCmd = true
-	root.AddCommand(upCommand(), initCommand(), joinCommand(), centralCommand(), edgeCommand(), demoCommand(), loadCommand(), verifyCommand(), benchCommand(), benchMemberCommand(), ctlCommand(), keysCommand(), catalogCommand(), rateCommand(), bankCommand(), branchCommand(), churnCommand(), backupCommand(), restoreCommand(), archiveCommand(), analyticsCommand(), supportBundleCommand(), versionCommand())
+	root.AddCommand(upCommand(), initCommand(), joinCommand(), certifyCommand(), centralCommand(), edgeCommand(), demoCommand(), loadCommand(), verifyCommand(), benchCommand(), benchMemberCommand(), ctlCommand(), keysCommand(), catalogCommand(), rateCommand(), bankCommand(), branchCommand(), churnCommand(), backupCommand(), restoreCommand(), archiveCommand(), analyticsCommand(), supportBundleCommand(), versionCommand())
 	return root
 }
 

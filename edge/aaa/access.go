@@ -109,6 +109,7 @@ func (h *Handler) unidentified(req *radius.Request, w *radius.Responder, why Rej
 // admit answers a candidate who has proven who it is: from the replica or, where the answer must be exact, from the log.
 func (h *Handler) admit(req *radius.Request, w *radius.Responder, v *candidate) {
 	stale := h.stale(req.Received)
+	h.waiveSlot(v)
 	switch {
 	case v.found.Reason != command.ReasonNone:
 		h.deny(req, w, v, rejectOf(v.found.Reason), stale)
@@ -121,6 +122,15 @@ func (h *Handler) admit(req *radius.Request, w *radius.Responder, v *candidate) 
 			h.counters.acceptsStale.Add(1)
 		}
 		h.accept(req, w, v, command.Result{})
+	}
+}
+
+// waiveSlot lets a flat-rate login in without the log while there is no disk space to record its slot.
+// The replica cannot count sessions then, because it misses their Stops. Sessions beyond the limit are
+// disconnected when accounting resumes.
+func (h *Handler) waiveSlot(v *candidate) {
+	if v.found.SlotOnly && h.cfg.ShortOfDisk != nil && h.cfg.ShortOfDisk() {
+		v.found.MustReserve = false
 	}
 }
 

@@ -25,6 +25,10 @@ type Config struct {
 	// counted. It is called for every login.
 	Full func() bool
 
+	// ShortOfDisk tells whether the log lacks the disk space for new commands; nil: never. A flat-rate
+	// login is then accepted without a session slot. It is called for every login that needs one.
+	ShortOfDisk func() bool
+
 	// RegionTime is what time it was in the region at an instant of the machine's clock;
 	// false: this node does not know yet. Nil: they are the same.
 	RegionTime func(time.Time) (time.Time, bool)

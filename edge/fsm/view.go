@@ -23,6 +23,7 @@ type Login struct {
 	Profile      *tariff.Profile // in force: the offering's own, or what a switch has put in its place
 	Reason       command.Reason  // why it may not go online, as far as the replica can tell
 	MustReserve  bool            // only the log may answer: a hold, or the last session slot
+	SlotOnly     bool            // with MustReserve: it needs no hold and no pool address
 	Address      string          // fixed, of this session; "" = one of the profile's pool
 }
 
@@ -42,7 +43,9 @@ func (s *State) FindLogin(login, nas, called string) Login {
 		l.Address = sub.fixed(o)
 	}
 	if reason == command.ReasonNone {
-		l.MustReserve = o.Metered() || o.zoned || s.taken(sub, o)+1 >= o.own.SessionLimit || s.poolFor(sub, o, nas) != nil || len(s.gardenLogins(sub)) > 0
+		exact := o.Metered() || o.zoned || s.poolFor(sub, o, nas) != nil
+		l.SlotOnly = !exact && (s.taken(sub, o)+1 >= o.own.SessionLimit || len(s.gardenLogins(sub)) > 0)
+		l.MustReserve = exact || l.SlotOnly
 	}
 	return l
 }

@@ -40,10 +40,11 @@ type adapter struct {
 	entries        entryReader   // raft applies from one goroutine
 	level          atomic.Uint64 // of the state
 
-	mu    sync.RWMutex
-	state *fsm.State
-	named named      // by the newest snapshot
-	held  *holdMeter // by snapshots
+	mu      sync.RWMutex
+	state   *fsm.State
+	applied uint64     // the last log entry that was applied to it; 0: none
+	named   named      // by the newest snapshot
+	held    *holdMeter // by snapshots
 
 	auditMu sync.Mutex
 	audit   *verify.EdgeReport
@@ -92,6 +93,7 @@ func (a *adapter) applyLocked(l *raft.Log) ([]command.Result, error) {
 	a.mu.Lock()
 	results, err := a.applyEntry(l.Index, commands)
 	entries := a.state.TakeEntries()
+	a.applied = l.Index
 	a.mu.Unlock()
 	if err == nil {
 		err = a.keep(entries)

@@ -243,6 +243,7 @@ func (s *Store) passTo(ctx context.Context, addr string, items []*pending) error
 		case errors.Is(err, forward.ErrInvalid):
 			s.finish(p, command.Result{}, err)
 		case err != nil:
+			s.noteRefusal(results[i])
 			again = err
 		default:
 			r, err := command.DecodeResult(results[i].Value)

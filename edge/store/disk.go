@@ -82,6 +82,7 @@ func (s *Store) lookAtDisk() {
 		s.cfg.Logger.Warn("disk", "state", now.Cause.String(), "before", before.String(), "free_bytes", now.FreeBytes,
 			"error", now.Err, "remedy", now.Cause.Remedy())
 	}
+	s.haltBelowReserve(now.Cause)
 	low := now.Cause == disk.Low || now.Cause == disk.Reserve
 	s.limitRetention(low)
 	s.freeAcked(low, now.FreeBytes)
@@ -116,6 +117,10 @@ func (s *Store) reopen() {
 	var hurt error
 	if damage := old.adapter.damage.Load(); damage != nil {
 		hurt = *damage
+	} else if state.Cause == disk.Full && old.raft.CurrentAt().IsZero() {
+		if err := s.replayInMemory(old.adapter); err != nil {
+			s.cfg.Logger.Error("logins are answered without the newest part of the log", "error", err)
+		}
 	}
 	var last string
 	damaged := 0 // times in a row that the log was

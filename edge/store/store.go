@@ -140,6 +140,8 @@ type Store struct {
 	handed   time.Time     // when leadership was last given up for the disk's sake
 	freeing  freeing
 
+	leaderLow atomic.Pointer[time.Time] // see noteRefusal
+
 	changeMu sync.Mutex
 	change   chan struct{} // closed and replaced at every change of the state
 

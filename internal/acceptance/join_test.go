@@ -52,7 +52,7 @@ func (h *host) votersAre(want ...string) {
 }
 
 // TestJoinThreeNodes follows docs/admin/deployment.md: eight commands build a centre and a
-// region on four machines. Then a node is replaced and another is removed.
+// region on four machines. Then a node is replaced, one is revoked and certified again, and one is removed.
 func TestJoinThreeNodes(t *testing.T) {
 	blocks := shellBlocks(t, "docs/admin/deployment.md")
 	setUp, invite, join, check, replace := strings.Split(blocks[0], "\n"), blocks[1], blocks[2]+" < invitation", blocks[3], blocks[4]
@@ -113,18 +113,21 @@ func TestJoinThreeNodes(t *testing.T) {
 	hosts[1].refuses("meridian up --dir node", "--replace north-2")
 	hosts[1].run("rm -r node")
 	hosts[1].write("invitation", centre.run(replace))
-	hosts[1].serve(join)
+	running := map[string]*process{"north-3": nodes[2], "north-4": hosts[1].serve(join)}
 	centre.votersAre("north-1", "north-3", "north-4")
 
 	// The founder restarts while the centre is down, and the region keeps charging.
 	up.stop(t, patience)
 	nodes[0].stop(t, patience)
-	hosts[0].serve("meridian up --dir node")
+	running["north-1"] = hosts[0].serve("meridian up --dir node")
 	centre.session("anna", "192.0.2.12", "s2")
 	centre.serve(setUp[1])
 	centre.statementIs("anna", "0.20", "9.80")
 	centre.run(check)
 
+	revokeAndCertify(centre, map[string]*host{"north-1": hosts[0], "north-4": hosts[1], "north-3": hosts[2]}, running)
+	centre.run(check)
+
 	centre.run("meridian ctl edge remove north-3 --url https://192.0.2.11:8090")
-	nodes[2].prints(t, "the node is not a member of its region", patience)
+	running["north-3"].prints(t, "the node is not a member of its region", patience)
 }

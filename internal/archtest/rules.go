@@ -110,7 +110,7 @@ func importTable() []importRule {
 		{"central/internal/corerows", []string{"central/*", "central/office/db"}, "it writes the core's tables for the office, and knows no feature"},
 		{"central/office/portal/portaltest", []string{"central/...", "internal/web/..."}, "it signs customers in for tests"},
 		{"central/office/db", []string{"central/cockroach", "central/store", "central/fault", "internal/invariant"}, "it runs statements and knows no feature"},
-		{"central/office/...", office(), "features stand on the core, which never imports them"},
+		{"central/office/...", with(office(), "replication/identity"), "features stand on the core, which never imports them"},
 		{"central/*", domains(), "a domain declares the Store it needs and never sees SQL"},
 		{"central/*/...", domains(), "a domain declares the Store it needs and never sees SQL"},
 		{"central", with(sharedCore, "internal/clockfile", "internal/web", "central/...", "replication/...", "proto/...", "ops/..."), "the centre's composition root"},

@@ -93,7 +93,7 @@ func (ca *CA) Issue(id ID, now time.Time, validity time.Duration, extra ...strin
 		return nil, fmt.Errorf("identity: certificate for %s would end at %s, before now; renew the authority or ask for a longer validity",
 			id, tmpl.NotAfter.UTC().Format(time.RFC3339))
 	}
-	tmpl.URIs = []*url.URL{uri}
+	tmpl.URIs, tmpl.Subject.OrganizationalUnit = []*url.URL{uri}, issuedUnit(now)
 	tmpl.KeyUsage = x509.KeyUsageDigitalSignature
 	tmpl.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth}
 	for _, h := range extra {

@@ -62,6 +62,11 @@ func ParsePublicKey(der []byte) (*ecdsa.PublicKey, error) {
 // The certificate is valid from the authority's own start, because a node that
 // catches up signs checkpoints of earlier times with it.
 func (ca *CA) Certify(id ID, publicDER []byte, until time.Time, hosts ...string) ([]byte, error) {
+	return ca.CertifyAt(id, publicDER, time.Now(), until, hosts...)
+}
+
+// CertifyAt is Certify with the time of issue, which a Revocation is compared with.
+func (ca *CA) CertifyAt(id ID, publicDER []byte, issued, until time.Time, hosts ...string) ([]byte, error) {
 	uri, err := id.uri()
 	if err != nil {
 		return nil, err
@@ -78,7 +83,7 @@ func (ca *CA) Certify(id ID, publicDER []byte, until time.Time, hosts ...string)
 	if until.After(ca.cert.NotAfter) {
 		tmpl.NotAfter = ca.cert.NotAfter
 	}
-	tmpl.URIs = []*url.URL{uri}
+	tmpl.URIs, tmpl.Subject.OrganizationalUnit = []*url.URL{uri}, issuedUnit(issued)
 	tmpl.KeyUsage = x509.KeyUsageDigitalSignature
 	tmpl.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth}
 	for _, host := range hosts {

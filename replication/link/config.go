@@ -113,7 +113,8 @@ type ServerConfig struct {
 	Cluster         string // name of the installation; regions of another are refused
 	SoftwareVersion string
 
-	Queries Queries // that regions are asked; nil: none
+	Queries Queries        // that regions are asked; nil: none
+	Revoked RevocationList // nil: no certificate is revoked
 
 	Credit     int // unacknowledged batches that a region may have on the way
 	MaxEntries int // in a batch

@@ -161,7 +161,7 @@ func (s *Server) Sync(stream grpc.BidiStreamingServer[pb.Up, pb.Down]) error {
 	defer s.wg.Done()
 	s.streams.Add(1)
 
-	who, in, err := peerOf(stream.Context())
+	who, info, err := peerOf(stream.Context())
 	if err != nil {
 		return status.Error(codes.Unauthenticated, err.Error())
 	}
@@ -170,8 +170,9 @@ func (s *Server) Sync(stream grpc.BidiStreamingServer[pb.Up, pb.Down]) error {
 	stop := context.AfterFunc(s.ctx, func() { cancel(ErrClosed) })
 	defer stop()
 
-	ss := newServerSession(s, stream, ctx, cancel, who, in)
-	refused, err := ss.open()
+	ss := newServerSession(s, stream, ctx, cancel, who, info.in)
+	certificate := info.State.PeerCertificates[0]
+	refused, err := ss.open(certificate)
 	if refused != nil {
 		s.refusals.count(refused.Code)
 		s.over(ss, refused)
@@ -186,6 +187,7 @@ func (s *Server) Sync(stream grpc.BidiStreamingServer[pb.Up, pb.Down]) error {
 	}
 	s.cfg.Logger.Info("link: region connected", "region", who.Region, "node", ss.hello.Node,
 		"epoch", ss.hello.Epoch, "term", ss.hello.Term, "cursor", ss.welcome.CursorSeq)
+	s.wg.Go(func() { ss.watchCertificate(certificate) })
 	err = ss.run()
 	s.over(ss, err)
 	s.leave(ss)
@@ -196,24 +198,24 @@ func (s *Server) Sync(stream grpc.BidiStreamingServer[pb.Up, pb.Down]) error {
 	return asStatus(err)
 }
 
-// peerOf is who the certificate names, and when octets arrive on its connection.
-func peerOf(ctx context.Context) (identity.ID, *octets, error) {
+// peerOf is who the certificate names, and its connection.
+func peerOf(ctx context.Context) (identity.ID, heardInfo, error) {
 	p, ok := peer.FromContext(ctx)
 	if !ok {
-		return identity.ID{}, nil, errors.New("link: no peer")
+		return identity.ID{}, heardInfo{}, errors.New("link: no peer")
 	}
 	info, ok := p.AuthInfo.(heardInfo)
 	if !ok {
-		return identity.ID{}, nil, errors.New("link: connection without mutual TLS; make the server with GRPCOptions")
+		return identity.ID{}, heardInfo{}, errors.New("link: connection without mutual TLS; make the server with GRPCOptions")
 	}
 	id, err := identity.FromState(info.State)
 	if err != nil {
-		return identity.ID{}, nil, err
+		return identity.ID{}, heardInfo{}, err
 	}
 	if id.Region == "" {
-		return identity.ID{}, nil, fmt.Errorf("link: %w: %s; only regions may connect", identity.ErrWrongPeer, id)
+		return identity.ID{}, heardInfo{}, fmt.Errorf("link: %w: %s; only regions may connect", identity.ErrWrongPeer, id)
 	}
-	return id, info.in, nil
+	return id, info, nil
 }
 
 // asStatus keeps what is meant for the region; the rest is in our log.

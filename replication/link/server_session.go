@@ -2,6 +2,7 @@ package link
 
 import (
 	"context"
+	"crypto/x509"
 	"fmt"
 	"sync"
 	"sync/atomic"
@@ -52,7 +53,7 @@ func newServerSession(
 }
 
 // open reads the Hello and answers it.
-func (ss *serverSession) open() (*Refused, error) {
+func (ss *serverSession) open(certificate *x509.Certificate) (*Refused, error) {
 	ctx, cancel := context.WithTimeout(ss.ctx, ss.srv.cfg.HelloTimeout)
 	defer cancel()
 	up, err := ss.receiveHello(ctx)
@@ -67,7 +68,10 @@ func (ss *serverSession) open() (*Refused, error) {
 	if refused := ss.checkHello(); refused != nil {
 		return refused, nil
 	}
-	refused, err := ss.srv.admit(ctx, ss)
+	refused, err := ss.checkCertificate(ctx, certificate) // first, so that it cannot displace another node's stream
+	if refused == nil && err == nil {
+		refused, err = ss.srv.admit(ctx, ss)
+	}
 	if refused != nil || err != nil {
 		return refused, err
 	}

@@ -93,6 +93,7 @@ func routeLabels() map[string]string {
 		"/v1/nas/remove":                     web.Mark("NAS removed"),
 		"/v1/regions":                        web.Mark("Region created"),
 		"/v1/regions/invite":                 web.Mark("Node invited"),
+		"/v1/regions/revoke-certificate":     web.Mark("Certificate revoked"),
 		"/v1/jobs/{id}/cancel":               web.Mark("Job cancelled"),
 		"/v1/jobs/{id}/retry":                web.Mark("Job resumed"),
 	}

@@ -31,6 +31,7 @@ func Register(env *feature.Env) {
 	pages.Get("/console/regions", access.NetworkRead, regionsPage)
 	pages.Get("/console/regions/{name}", access.NetworkRead, regionPage)
 	pages.Form("/console/regions/{name}/add-nas", access.NASWrite, addNASPage)
+	pages.Form("/console/regions/{name}/revoke-certificate", access.RegionsManage, revokeCertificatePage)
 	pages.Form("/console/nas/{id}/edit", access.NASWrite, editNASPage)
 	pages.Form("/console/nas/{id}/remove", access.NASWrite, removeNASPage)
 	pages.Get("/console/sessions", access.SessionsRead, sessionsPage)
@@ -51,6 +52,9 @@ func (s service) routes() {
 		Permission:  access.SignedIn, Scope: api.Filtered}, s.listRegions)
 	api.Get(s.API, api.Op{Path: "/v1/network/regions/{name}", ID: "get-region-status", Summary: "Get a region's nodes and alarms", Tag: tag,
 		Permission: access.NetworkRead, Scope: api.ByRef, Refs: api.Refs{"name": api.RegionRef}}, s.getRegion)
+	api.Post(s.API, api.Op{Path: RevokePath, ID: "revoke-certificate", Summary: "Revoke the certificate of a node or a region", Tag: tag,
+		Description: "It revokes every certificate issued so far, and ends the link that uses one. The region's other nodes refuse the node once the change reaches them.",
+		Permission:  access.RegionsManage, Scope: api.National}, s.revokeCertificate)
 	api.Get(s.API, api.Op{Path: "/v1/network/sessions", ID: "list-open-sessions", Summary: "List open sessions", Tag: tag,
 		Description: "The regions are asked now. Those that cannot respond are named in gaps.",
 		Permission:  access.SessionsRead, Scope: api.Filtered, Refs: api.Refs{"region": api.RegionRef}}, s.listSessions)

@@ -149,6 +149,8 @@ type RegionStatus struct {
 	RegionState
 	Live *LeaderStatus `json:"live,omitempty"`
 	Gap  *Gap          `doc:"Why live is absent." json:"gap,omitempty"`
+
+	Revoked []RevokedCertificates `json:"revoked_certificates,omitempty"`
 }
 
 // LeaderStatus is a region as its leader sees it. The names are those of a node's GET /status.
@@ -197,6 +199,9 @@ func (s service) getRegion(ctx context.Context, c *api.Call, in regionRequest) (
 		return RegionStatus{}, err
 	}
 	out := RegionStatus{RegionState: states[0]}
+	if out.Revoked, err = s.listRevoked(ctx, in.Name); err != nil {
+		return out, err
+	}
 	got, gap, err := ask[status](ctx, s.Core.Regions, states[0], feed.QueryStatus, "")
 	if out.Gap = gap; gap == nil {
 		got.Subscriptions, got.OpenSessions = got.Live.Subscriptions, got.Live.Open

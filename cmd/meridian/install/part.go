@@ -34,6 +34,12 @@ type part interface {
 // Each exit is also offered on the returned channel.
 func (s *supervisor) keep(ctx context.Context, name string, start func(context.Context) (part, error)) (<-chan error, error) {
 	running, err := start(ctx)
+	for pause := minRestartPause; err != nil && s.patient && ctx.Err() == nil; pause = min(2*pause, maxRestartPause) {
+		s.log.Error("a part cannot start and will be tried again", "part", name, "in", pause, "error", err)
+		if sleep(ctx, pause) {
+			running, err = start(ctx)
+		}
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -17,6 +17,7 @@ import (
 
 	"meridian/central/fault"
 	"meridian/cmd/meridian/exitcode"
+	"meridian/cmd/meridian/settings"
 	"meridian/edge"
 	"meridian/edge/command"
 	"meridian/replication/raftnode"
@@ -58,6 +59,8 @@ type supervisor struct {
 	serving Serving
 	stops   []func() error // in order of starting
 	renewal sync.WaitGroup
+	member  sync.Mutex // guards Node.Member, which a restart reads
+	patient bool       // a part that fails to start is tried again; see startNodeFirst
 }
 
 // Run starts the directory's parts, calls ready once they serve, and keeps them
@@ -100,6 +103,12 @@ func (s *supervisor) start(ctx context.Context) error {
 	if err := os.MkdirAll(s.path(logsDir), 0o700); err != nil {
 		return err
 	}
+	if s.Node != nil && s.Node.Member && s.shortOfSpace() && s.Kind == Single && s.checkNodeData() == nil {
+		if err := s.startNodeFirst(ctx); err != nil || !s.Sandbox {
+			return err
+		}
+		return s.startOtherRegions(ctx)
+	}
 	if s.Kind != Node {
 		if err := s.startCentre(ctx); err != nil {
 			return err
@@ -131,10 +140,15 @@ func (s *supervisor) startCentre(ctx context.Context) error {
 		return err
 	}
 	ends, err := s.certifyCentre(cfg)
+	if noSpace(err) { // the last certificate serves until a renewal succeeds
+		ends, err = time.Now(), nil
+	}
 	if err != nil {
 		return err
 	}
+	args := []string{"central", "--config", s.path(centreConfig)}
 	if s.Kind == Single {
+		args = append(args, "--store-dir", s.path(storeDir))
 		port := 0 // a restarted database must keep the port that the centre knows
 		_, err := s.keep(ctx, "database", func(ctx context.Context) (part, error) {
 			db, err := s.StartStore(ctx, port, s.log)
@@ -149,10 +163,13 @@ func (s *supervisor) startCentre(ctx context.Context) error {
 		}
 	}
 	exits, err := s.keep(ctx, "centre", func(context.Context) (part, error) {
-		return s.launch("centre", "central", "--config", s.path(centreConfig))
+		return s.launch("centre", args...)
 	})
 	if err != nil {
 		return err
+	}
+	if s.patient {
+		exits = nil
 	}
 	s.serving.API, s.serving.TokenFile = centreURL(cfg), s.path(tokenFile)
 	s.serving.Site, s.serving.Admin = consoleSite(cfg), cfg.BootstrapLogin
@@ -187,20 +204,28 @@ func (s *supervisor) checkNodeData() error {
 }
 
 func (s *supervisor) startNode(ctx context.Context) error {
-	cfg, err := s.NodeSettings()
+	ready, err := s.launchNode(ctx)
 	if err != nil {
 		return err
 	}
+	return ready()
+}
+
+// launchNode starts the node's process. ready waits until it serves.
+func (s *supervisor) launchNode(ctx context.Context) (ready func() error, err error) {
+	cfg, err := s.NodeSettings()
+	if err != nil {
+		return nil, err
+	}
 	if err := checkFree(ctx, nodeListeners(addressesOf(cfg), cfg.RadiusAuth, cfg.RadiusAcct)); err != nil {
-		return err
+		return nil, err
 	}
 	if err := s.checkNodeCertificate(); err != nil {
-		return err
+		return nil, err
 	}
-	var mu sync.Mutex // guards Node.Member, which a restart reads
 	exits, err := s.keep(ctx, "node", func(context.Context) (part, error) {
-		mu.Lock()
-		defer mu.Unlock()
+		s.member.Lock()
+		defer s.member.Unlock()
 		args := []string{"edge", "--config", s.path(nodeConfig)}
 		if s.Node.Founder && !s.Node.Member {
 			args = append(args, "--found")
@@ -210,9 +235,10 @@ func (s *supervisor) startNode(ctx context.Context) error {
 		}
 		return s.launch("node", args...)
 	})
-	if err != nil {
-		return err
-	}
+	return func() error { return s.awaitNode(ctx, cfg, exits) }, err
+}
+
+func (s *supervisor) awaitNode(ctx context.Context, cfg settings.Edge, exits <-chan error) error {
 	url := nodeURL(cfg)
 	s.serving.Region, s.serving.Node, s.serving.NodeAPI, s.serving.Auth, s.serving.Acct = cfg.Region, cfg.Node, url, cfg.RadiusAuth, cfg.RadiusAcct
 	founding := s.Node.Founder && !s.Node.Member
@@ -220,9 +246,9 @@ func (s *supervisor) startNode(ctx context.Context) error {
 		if err := s.becomeMember(ctx, url, exits); err != nil {
 			return err
 		}
-		mu.Lock()
+		s.member.Lock()
 		s.Node.Member = true
-		mu.Unlock()
+		s.member.Unlock()
 		if err := s.save(); err != nil {
 			return err
 		}

@@ -82,7 +82,7 @@ type Peer struct {
 
 // Disk are the limits of the data disk.
 type Disk struct {
-	LowMiB     uint64        `yaml:"low_mib" doc:"with less free space, in MiB, the node hands over leadership or takes no new work" min:"1" max:"10_000_000"`
+	LowMiB     uint64        `yaml:"low_mib" doc:"with less free space, in MiB, the node is not ready, and hands over leadership or takes only flat-rate logins" min:"1" max:"10_000_000"`
 	ReserveMiB uint64        `yaml:"reserve_mib" doc:"with less free space, in MiB, nothing is appended to the log; at most low_mib" min:"1" max:"10_000_000"`
 	StallAfter time.Duration `yaml:"stall_after" doc:"a write or sync that takes longer makes the node give up leadership" min:"100ms" max:"1m"`
 }

@@ -1,0 +1,46 @@
+package network_test
+
+import (
+	"encoding/json"
+	"net/http"
+	"strings"
+	"testing"
+
+	"meridian/central/access"
+	"meridian/central/office/internal/fixture"
+	"meridian/central/office/network"
+)
+
+func TestRevokeCertificate(t *testing.T) {
+	t.Parallel()
+	c := fixture.Start(t)
+	in := network.CertificateRevocation{Region: "north", Node: "north-2", Reason: "the server was stolen"}
+	c.User("nina", access.NOC).Refused(http.StatusForbidden, "POST", network.RevokePath, in)
+	c.Refused(http.StatusNotFound, "POST", network.RevokePath, network.CertificateRevocation{Region: "nowhere", Node: "all", Reason: "x"})
+	c.Refused(http.StatusNotFound, "POST", network.RevokePath, network.CertificateRevocation{Region: "north", Node: "a/b", Reason: "x"})
+	c.Refused(http.StatusBadRequest, "POST", network.RevokePath, network.CertificateRevocation{Region: "north", Reason: "x"})
+	var out network.RevokedCertificates
+	c.Post(network.RevokePath, in, &out)
+	var region network.RegionStatus
+	if c.Get("/v1/network/regions/north", &region); len(region.Revoked) != 1 || region.Revoked[0] != out {
+		t.Errorf("revoked %+v, listed %+v", out, region.Revoked)
+	}
+	var audit json.RawMessage
+	if c.Get("/v1/audit?limit=500", &audit); !strings.Contains(string(audit), in.Reason) {
+		t.Errorf("the audit log lacks the reason: %s", audit)
+	}
+}
+
+//meridian:deep
+func TestRevokeCertificatePage(t *testing.T) {
+	c := fixture.Start(t)
+	b := c.Browser(access.Admin)
+	b.Open("/console/regions/north")
+	b.Click("Revoke a certificate")
+	b.Check("revoke-certificate")
+	b.Fill("Node", "all")
+	b.Fill("Reason", "the site was broken into")
+	b.Click("Revoke a certificate")
+	b.See("The certificate was revoked.", "All nodes of the region")
+	b.Check("region-revoked")
+}

@@ -1,0 +1,25 @@
+package central
+
+import (
+	"context"
+	"errors"
+
+	"meridian/central/office/network"
+	"meridian/central/store"
+	"meridian/replication/identity"
+	"meridian/replication/link"
+)
+
+// revocationList reads the revoked certificates for the link.
+type revocationList struct{ db store.Runner }
+
+// Revocations implements link.RevocationList.
+func (l revocationList) Revocations(ctx context.Context, region string) (identity.Revocations, error) {
+	revoked, err := store.Read(ctx, l.db, "link.revocations", func(ctx context.Context, tx store.Tx) (identity.Revocations, error) {
+		return network.Revocations(ctx, tx, region)
+	})
+	if errors.Is(err, store.ErrUnavailable) {
+		err = &link.Unavailable{Reason: "database_" + string(store.CauseOf(err)), Err: err}
+	}
+	return revoked, err
+}
