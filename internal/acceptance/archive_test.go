@@ -45,6 +45,8 @@ func TestDeepArchiveKeepsVerifyAndBackupsWhole(t *testing.T) {
 	h.run("meridian restore --trial --from b.backup")
 	h.run("meridian restore --dir copy --from b.backup && diff -r elsewhere copy/archive")
 	prints("meridian verify --dir copy", "archive files are whole")
+	h.run("meridian restore --sandbox --dir rehearsal --from b.backup --host 127.0.0.2 --api 127.0.0.2")
+	h.run("diff -r elsewhere rehearsal/archive && grep -q 'dir: .\\?archive' rehearsal/centre.yaml")
 	prints("meridian backup --dir billing --to lacking.backup", "The backup lacks")
 	if out, err := h.try("meridian verify --dir billing"); err == nil || !strings.Contains(fmt.Sprint(out, err), "is missing") {
 		t.Errorf("verify without the files: %v: %s", err, out)

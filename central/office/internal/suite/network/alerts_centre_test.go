@@ -9,11 +9,13 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"meridian/central"
 	"meridian/central/access"
 	"meridian/central/cockroach/testdb"
 	"meridian/central/office/alerts"
+	"meridian/central/office/feature"
 	"meridian/central/office/internal/fixture"
 	"meridian/internal/alerting/notifier"
 	"meridian/internal/send/mail/mailtest"
@@ -64,4 +66,14 @@ func TestTheCentreSendsItsAlarms(t *testing.T) {
 				return strings.Contains(m.Text, "Meridian, centre") && strings.Contains(m.Text, "database_unreachable")
 			})
 	})
+}
+
+func TestTheLossOfARegionIsAnAlarm(t *testing.T) {
+	t.Parallel()
+	c := fixture.Start(t)
+	away := c.Env.Alarms()[slices.IndexFunc(c.Env.Alarms(), func(w feature.Watch) bool { return w.Name == "region_away" })]
+	c.Exec(`INSERT INTO region_contacts (region, heard_at, node, backlog) VALUES ('north', $1, 'n1', 0)`, c.Now().Add(-time.Hour))
+	c.Want("<nil>", away.Find(t.Context())) // the server has only just started
+	c.Pass(11 * time.Minute)
+	c.Want("not connected: north", away.Find(t.Context())) // south has never connected
 }
