@@ -12,13 +12,15 @@ import (
 	"strconv"
 
 	"meridian/edge/mediation"
+	"meridian/internal/bounded"
 	"meridian/internal/cdr"
 	"meridian/internal/jsonkeys"
 )
 
 const (
 	maxCDRRequest = 32 << 10 // without a file
-	scanTicks     = 5        // between two scans of the watched folders
+	maxCDRUpload  = cdr.MaxUpload/3*4 + maxCDRRequest
+	scanTicks     = 5 // between two scans of the watched folders
 )
 
 func (n *Node) newImporter() *mediation.Importer {
@@ -48,7 +50,8 @@ func (n *Node) getCDRErrors(w http.ResponseWriter, r *http.Request) {
 
 func (n *Node) postCDRFile(w http.ResponseWriter, r *http.Request) {
 	var in cdr.Upload
-	if !n.decodeCDR(w, r, cdr.MaxUpload/3*4+maxCDRRequest, &in, `send {"nas", "name", "content"}, with at most 16 MiB of content in base64`) {
+	defer n.uploads.Limit(w, r, maxCDRUpload)()
+	if !n.decodeCDR(w, r, maxCDRUpload, &in, `send {"nas", "name", "content"}, with at most 16 MiB of content in base64`) {
 		return
 	}
 	caller, _ := callerOf(r)
@@ -79,7 +82,9 @@ func (n *Node) postCDRDiscard(w http.ResponseWriter, r *http.Request) {
 
 func (n *Node) decodeCDR(w http.ResponseWriter, r *http.Request, limit int64, in any, remedy string) bool {
 	err := jsonkeys.Decode(http.MaxBytesReader(w, r.Body, limit), in)
-	if err != nil {
+	if errors.Is(err, bounded.ErrBusy) {
+		n.refuse(w, http.StatusServiceUnavailable, httpError{"unavailable", err.Error(), "try again"})
+	} else if err != nil {
 		n.refuse(w, http.StatusBadRequest, httpError{"invalid", err.Error(), remedy})
 	}
 	return err == nil

@@ -12,6 +12,7 @@ import (
 
 	"meridian/edge/command"
 	"meridian/edge/fsm"
+	"meridian/internal/bounded"
 	"meridian/ops/apicert"
 	"meridian/ops/health"
 	"meridian/ops/metrics"
@@ -47,6 +48,7 @@ func (n *Node) openHTTP() error {
 		mux.HandleFunc(rt.pattern, n.guard(rt))
 	}
 	n.addConsole(mux)
+	n.uploads = bounded.NewBodies(maxCDRUpload)
 	n.http = &http.Server{Handler: n.withBanner(mux), ReadHeaderTimeout: 5 * time.Second, ReadTimeout: 30 * time.Second, IdleTimeout: time.Minute, MaxHeaderBytes: 1 << 16,
 		ErrorLog: slog.NewLogLogger(n.logger.Handler(), slog.LevelWarn)}
 	if n.apiCert, err = apicert.Open(n.cfg.HTTPCertFile, n.cfg.HTTPKeyFile); err != nil {

@@ -29,6 +29,7 @@ import (
 	"meridian/edge/mediation"
 	"meridian/edge/store"
 	"meridian/edge/uplink"
+	"meridian/internal/bounded"
 	"meridian/ops/alarm"
 	"meridian/ops/apicert"
 	"meridian/radius"
@@ -107,6 +108,7 @@ type Node struct {
 	history   activity.History
 	throttle  throttle
 	importer  *mediation.Importer
+	uploads   *bounded.Bodies // of CDR files
 	monitors
 }
 

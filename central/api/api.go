@@ -12,6 +12,7 @@ import (
 	"crypto/rand"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"log/slog"
 	"net"
@@ -45,18 +46,25 @@ import (
 	"meridian/central/statement"
 	"meridian/central/store"
 	"meridian/central/usage"
+	"meridian/internal/bounded"
 	feedrow "meridian/internal/feed"
 )
 
 // Limits of request bodies, in octets, and of requests at work at once.
 const (
-	MaxBody        = 64 << 10
-	MaxCatalog     = 1 << 20
-	MaxTable       = 24 << 20
-	MaxSubscribers = 2 << 20
-	MaxInFlight    = 128
-	maxKey         = 128
-	attempts       = 3 // at a write whose key another request is just storing
+	MaxBody         = 64 << 10
+	MaxCatalog      = 1 << 20
+	MaxTable        = 24 << 20
+	MaxSubscribers  = 2 << 20
+	MaxInFlight     = 128
+	maxKey          = 128
+	staffBodies     = 64 << 20 // bytes of the large requests that are at work at once
+	customerBodies  = 32 << 20
+	unpackingAtOnce = 2 // requests with Op.Unpacks
+	decodingAtOnce  = 2 // bodies above smallBody that are being decoded and validated
+	smallBody       = 4 << 10
+	maxInvalid      = 1000 // fields that one response names
+	attempts        = 3    // at a write whose key another request is just storing
 )
 
 // Deps are what the API calls.
@@ -113,6 +121,7 @@ type API struct {
 	mux      *http.ServeMux
 	writes   []string
 	inFlight chan struct{}
+	memory   memory
 
 	table       []*Route
 	described   map[string]map[string]description
@@ -124,7 +133,7 @@ type API struct {
 
 // New builds the API.
 func New(d Deps) *API {
-	a := &API{Deps: d, mux: http.NewServeMux(), inFlight: make(chan struct{}, MaxInFlight), schemas: newSchemas(), localSecret: rand.Text()}
+	a := &API{Deps: d, mux: http.NewServeMux(), inFlight: make(chan struct{}, MaxInFlight), memory: newMemory(staffBodies), schemas: newSchemas(), localSecret: rand.Text()}
 	a.described, a.spec = descriptions(), sync.OnceValues(a.OpenAPI)
 	a.routes()
 	return a
@@ -288,7 +297,9 @@ func readBody(w http.ResponseWriter, r *http.Request, limit int64) ([]byte, erro
 	var tooLarge *http.MaxBytesError
 	switch {
 	case errors.As(err, &tooLarge):
-		return nil, fault.New(fault.TooLarge, "body", "", "the request body is too large", "split it into smaller requests")
+		return nil, fault.New(fault.TooLarge, "body", "", fmt.Sprintf("the request body is too large: the limit is %d KiB", limit>>10), "split it into smaller requests")
+	case errors.Is(err, bounded.ErrBusy):
+		return nil, errBusy()
 	case err != nil:
 		return nil, fault.Bad("body", "", "the request body could not be read", "send it again")
 	}

@@ -1,9 +1,7 @@
 package api
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
 	"net/http"
 	"slices"
 	"strings"
@@ -11,6 +9,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/fault"
 	"meridian/central/store"
+	"meridian/internal/bounded"
 	"meridian/internal/feed"
 )
 
@@ -130,7 +129,10 @@ type fields struct {
 
 func fieldsOf(req request) fields {
 	f := fields{req: req}
-	d := json.NewDecoder(bytes.NewReader(req.body))
+	d, err := bounded.JSONDecoder(req.body)
+	if err != nil { // an upload that is not JSON: readRequest has refused any other
+		return f
+	}
 	d.UseNumber()
 	_ = d.Decode(&f.body) // the handler refuses a body that is not JSON, or that repeats a key
 	return f

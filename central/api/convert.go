@@ -26,6 +26,9 @@ import (
 // decode reads a JSON body strictly: unknown fields, repeated keys and anything after
 // the value are errors.
 func decode(body []byte, into any) error {
+	if err := checkJSON(body); err != nil {
+		return err
+	}
 	nul := []byte(`\u0000`)
 	if bytes.Contains(body, nul) && bytes.Contains(bytes.ReplaceAll(body, []byte(`\\`), nil), nul) { // a database takes none
 		return fault.Bad("body", "", "a string contains a NUL character", "remove it")

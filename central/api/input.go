@@ -3,7 +3,6 @@ package api
 import (
 	"bytes"
 	"cmp"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -16,6 +15,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"meridian/central/fault"
+	"meridian/internal/bounded"
 	"meridian/internal/invariant"
 )
 
@@ -23,7 +23,8 @@ import (
 type input struct {
 	schemas huma.Registry
 	params  []param
-	body    *huma.Schema // nil for GET
+	body    *huma.Schema  // nil for GET
+	turns   chan struct{} // for decoding
 }
 
 // param is a field that comes from the path or the query.
@@ -33,8 +34,9 @@ type param struct {
 	schema   *huma.Schema
 }
 
-func newInput(schemas huma.Registry, route *Route) *input {
-	in := &input{schemas: schemas, params: paramsOf(schemas, route.In)}
+func (a *API) newInput(route *Route) *input {
+	schemas := a.schemas
+	in := &input{schemas: schemas, turns: a.memory.decoding, params: paramsOf(schemas, route.In)}
 	if route.Method == http.MethodPost {
 		in.body = schemas.Schema(route.In, true, schemaHint(route, "Request"))
 		for _, p := range in.params {
@@ -66,11 +68,15 @@ func (in *input) read(req request, into any) error {
 		if len(bytes.TrimSpace(body)) == 0 {
 			body = []byte("{}")
 		}
+		if len(body) > smallBody { // nothing below waits, so a turn comes soon
+			in.turns <- struct{}{}
+			defer func() { <-in.turns }()
+		}
 		if err := decode(body, into); err != nil {
 			return err
 		}
 		var loose any
-		if err := json.Unmarshal(body, &loose); err != nil {
+		if err := bounded.JSON(body, &loose); err != nil {
 			return fault.Bad("body", "", "the request body is not valid JSON", "send one JSON object")
 		}
 		in.validate(&faults, in.body, "", loose)
@@ -139,7 +145,7 @@ var missingProperty = regexp.MustCompile(`^expected required property (\S+) to b
 func (in *input) validate(faults *fault.Collector, schema *huma.Schema, name string, value any) {
 	var result huma.ValidateResult
 	huma.Validate(in.schemas, schema, huma.NewPathBuffer([]byte(name), len(name)), huma.ModeWriteToServer, value, &result)
-	for _, err := range result.Errors {
+	for _, err := range result.Errors[:min(len(result.Errors), maxInvalid)] {
 		detail := &huma.ErrorDetail{Message: err.Error()}
 		errors.As(err, &detail)
 		if m := missingProperty.FindStringSubmatch(detail.Message); m != nil {

@@ -34,9 +34,17 @@ func (a *API) respond(route *Route, w http.ResponseWriter, r *http.Request) (sta
 		return 0, nil, err
 	}
 	r = r.WithContext(access.WithPrincipal(r.Context(), user))
+	defer a.memory.bodies.Limit(w, r, route.MaxBody)()
 	req, err := readRequest(route, w, r, user)
 	if err != nil {
 		return 0, nil, err
+	}
+	if route.Unpacks && len(req.body) > 0 {
+		done, err := a.memory.unpack(r.Context())
+		if err != nil {
+			return 0, nil, err
+		}
+		defer done()
 	}
 	if route.write != nil {
 		record := access.NewAnswer(a.AuditKey, user.ID, token, req.key, r.Method+" "+r.URL.RequestURI(), req.body)
@@ -77,6 +85,9 @@ func readRequest(route *Route, w http.ResponseWriter, r *http.Request, user acce
 	}
 	if route.Method == http.MethodPost {
 		req.body, err = readBody(w, r, route.MaxBody)
+	}
+	if err == nil && (route.core == nil || route.core.upload == "") {
+		err = checkJSON(req.body)
 	}
 	return req, err
 }

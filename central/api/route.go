@@ -62,6 +62,8 @@ type Op struct {
 	DualApproval bool
 
 	MaxBody int64 // in bytes; 0 means the constant MaxBody
+	// Unpacks says that the handler reads a file or a YAML text, which takes many times its size. Such requests take turns.
+	Unpacks bool
 }
 
 // Route is a registered route.

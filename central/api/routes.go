@@ -71,8 +71,8 @@ func (a *API) customerRoutes() {
 }
 
 func (a *API) catalogRoutes() {
-	a.post(Op{Path: "/v1/offerings", Permission: access.CatalogWrite, Scope: National, MaxBody: MaxCatalog}, a.publish)
-	a.post(Op{Path: "/v1/tables", Permission: access.CatalogWrite, Scope: National, MaxBody: MaxTable}, a.publishTable)
+	a.post(Op{Path: "/v1/offerings", Permission: access.CatalogWrite, Scope: National, MaxBody: MaxCatalog, Unpacks: true}, a.publish)
+	a.post(Op{Path: "/v1/tables", Permission: access.CatalogWrite, Scope: National, MaxBody: MaxTable, Unpacks: true}, a.publishTable)
 	a.post(Op{Path: "/v1/taxes", Permission: access.TaxesWrite, Scope: National}, a.setTax)
 	a.get(Op{Path: "/v1/offerings", Permission: access.CatalogRead, Scope: Shared}, a.getOfferings)
 	a.get(Op{Path: "/v1/offerings/{id}/budgets", Permission: access.CatalogRead, And: []access.Permission{access.MoneyRead}, Scope: National}, a.getBudgets)

@@ -94,7 +94,7 @@ func (r request) call() *Call {
 
 func readRoute[In, Out any](a *API, method string, op Op, fn Reader[In, Out]) *Route {
 	route := &Route{Op: op, Method: method, In: reflect.TypeFor[In](), Out: reflect.TypeFor[Out]()}
-	input := newInput(a.schemas, route)
+	input := a.newInput(route)
 	route.read = func(r *http.Request, req request) (any, error) {
 		var in In
 		if err := input.read(req, &in); err != nil {
@@ -107,7 +107,7 @@ func readRoute[In, Out any](a *API, method string, op Op, fn Reader[In, Out]) *R
 
 func writeRoute[In, Out any](a *API, op Op, fn Writer[In, Out]) *Route {
 	route := &Route{Op: op, Method: http.MethodPost, Changes: true, In: reflect.TypeFor[In](), Out: reflect.TypeFor[Out]()}
-	input := newInput(a.schemas, route)
+	input := a.newInput(route)
 	route.write = func(ctx context.Context, tx store.Tx, req request) (outcome, error) {
 		var in In
 		if err := input.read(req, &in); err != nil {

@@ -69,6 +69,7 @@ func runCentral(ctx context.Context, file, storeDir string) error {
 	}
 	cfg.Manual = meridian.Manual()
 	gcgoal.Keep(ctx)
+	settings.LimitMemory()
 	server, err := central.New(cfg)
 	if err != nil {
 		return exitcode.Misuse("%s: %w", file, err)

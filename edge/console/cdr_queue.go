@@ -79,7 +79,7 @@ func withRows(page func(*request, *web.Form, cdr.Selection, cdr.BadRows) error) 
 	return func(r *request) error {
 		f, err := web.ReadForm(r.http)
 		if err != nil {
-			return &apiError{status: http.StatusBadRequest, Message: web.T(r.ctx, "The form cannot be read.")}
+			return &apiError{status: http.StatusBadRequest, Message: web.FormProblem(r.ctx, err)}
 		}
 		s, rows, err := r.selectedRows()
 		if err != nil {

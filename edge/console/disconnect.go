@@ -14,7 +14,7 @@ func endPage(r *request) error {
 	ctx, q := r.ctx, r.http.URL.Query()
 	f, err := web.ReadForm(r.http)
 	if err != nil {
-		return &apiError{status: http.StatusBadRequest, Message: web.T(ctx, "The form cannot be read.")}
+		return &apiError{status: http.StatusBadRequest, Message: web.FormProblem(ctx, err)}
 	}
 	var list sessionList
 	if err := r.get(web.URL("/v1/sessions", "nas", q.Get("nas"), "id", q.Get("id")), &list); err != nil {

@@ -97,10 +97,11 @@ func (c *console) signedIn(r *http.Request) (grant.Grant, bool) {
 
 func (c *console) signIn(w http.ResponseWriter, r *http.Request) {
 	ctx, code := r.Context(), http.StatusOK
+	web.OpenToAll(w, r)
 	f, err := web.ReadForm(r)
 	switch {
 	case err != nil:
-		http.Error(w, web.T(ctx, "The form cannot be read."), http.StatusBadRequest)
+		http.Error(w, web.FormProblem(ctx, err), http.StatusBadRequest)
 		return
 	case r.Method != http.MethodPost:
 	case !f.Require(ctx, "login", "credential"):

@@ -34,12 +34,13 @@ var mayConnect = map[string]string{
 	"edge/radius.go":                           "CoA needs a NAS's CoA address, which a restore as a sandbox clears",
 }
 
-// connections returns the names in a file that can open a connection. The type of a field or parameter cannot.
-func connections(f *ast.File) (found []string) {
+// uses returns the names in a file that match, as import path and name. The type of a field or parameter is no use, and a
+// method has no path.
+func uses(f *ast.File, names *regexp.Regexp) (found []string) {
 	imports := map[string]string{}
 	for _, spec := range f.Imports {
 		full, _ := strconv.Unquote(spec.Path.Value)
-		name := path.Base(full)
+		name := strings.TrimSuffix(strings.TrimPrefix(path.Base(strings.TrimSuffix(full, "/v2")), "go-"), "-go")
 		if spec.Name != nil {
 			name = spec.Name.Name
 		}
@@ -47,8 +48,12 @@ func connections(f *ast.File) (found []string) {
 	}
 	ast.Inspect(f, func(n ast.Node) bool {
 		if s, ok := n.(*ast.SelectorExpr); ok {
-			if from, ok := s.X.(*ast.Ident); ok && connects.MatchString(imports[from.Name]+"."+s.Sel.Name) {
-				found = append(found, from.Name+"."+s.Sel.Name)
+			from, full := "method", ""
+			if x, ok := s.X.(*ast.Ident); ok && imports[x.Name] != "" {
+				from, full = x.Name, imports[x.Name]
+			}
+			if names.MatchString(full + "." + s.Sel.Name) {
+				found = append(found, from+"."+s.Sel.Name)
 			}
 		}
 		_, isField := n.(*ast.Field)
@@ -69,7 +74,7 @@ func TestOnlyListedFilesConnectToOtherSystems(t *testing.T) {
 			continue
 		}
 		for _, f := range p.files {
-			found := connections(f.syntax)
+			found := uses(f.syntax, connects)
 			if f.test || len(found) == 0 {
 				continue
 			}
@@ -83,17 +88,23 @@ func TestOnlyListedFilesConnectToOtherSystems(t *testing.T) {
 	}
 }
 
+func parsed(t *testing.T, source string) *ast.File {
+	t.Helper()
+	f, err := parser.ParseFile(token.NewFileSet(), "", source, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return f
+}
+
 func TestConnectionsAreFound(t *testing.T) {
-	f, err := parser.ParseFile(token.NewFileSet(), "", `package p
+	f := parsed(t, `package p
 		import (web "net/http"; "net"; "meridian/internal/send/mail"; "meridian/internal/webhook")
 		type s struct{ client *web.Client }
 		func f(g webhook.Guard) {
 			web.Get(""); new(net.Dialer); mail.Send(); _ = webhook.Guard{}; _ = web.StatusOK; g.Client()
-		}`, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if got, want := connections(f), []string{"web.Get", "net.Dialer", "mail.Send", "webhook.Guard"}; !slices.Equal(got, want) {
+		}`)
+	if got, want := uses(f, connects), []string{"web.Get", "net.Dialer", "mail.Send", "webhook.Guard"}; !slices.Equal(got, want) {
 		t.Errorf("found %v, want %v", got, want)
 	}
 }

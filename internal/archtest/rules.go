@@ -41,12 +41,12 @@ func importTable() []importRule {
 		{"internal/contract", []string{"internal/rating", "internal/tariff", "internal/money", "internal/invariant", "internal/canon"}, "what falls due depends on the offering, the contract and the time alone"},
 		{"internal/journal", []string{"internal/rating", "internal/money", "internal/invariant", "internal/canon"}, "a ledger stands for itself: beside amounts it holds the slices that priced a usage"},
 		{"internal/replay", sharedCore, "a record is priced again by the rules that priced it, from what stands in it"},
-		{"internal/tabular", []string{"internal/money", "internal/zones"}, "it reads users' tables and does not know what the columns mean"},
-		{"internal/bankfile", []string{"internal/money", "internal/tabular"}, "it reads what a bank booked, and knows no customers"},
+		{"internal/tabular", []string{"internal/bounded", "internal/money", "internal/zones"}, "it reads users' tables and does not know what the columns mean"},
+		{"internal/bankfile", []string{"internal/bounded", "internal/money", "internal/tabular"}, "it reads what a bank booked, and knows no customers"},
 		{"internal/branch/mariadbtest", []string{"internal/loopback"}, "it starts a server for tests"},
-		{"internal/branch/...", with(sharedCore, "internal/branch/...", "internal/tabular"), "a branch's data is read and checked at a shell as well as at the centre"},
-		{"internal/web/...", []string{"internal/web/...", "internal/invariant", "internal/money", "internal/zones"}, "the page kit shows amounts, and knows no billing"},
-		{"internal/pdf/...", []string{"internal/invariant"}, "it lays out text and knows no billing"},
+		{"internal/branch/...", with(sharedCore, "internal/branch/...", "internal/bounded", "internal/tabular"), "a branch's data is read and checked at a shell as well as at the centre"},
+		{"internal/web/...", []string{"internal/bounded", "internal/web/...", "internal/invariant", "internal/money", "internal/zones"}, "the page kit shows amounts, and knows no billing"},
+		{"internal/pdf/...", []string{"internal/bounded", "internal/invariant"}, "it lays out text and knows no billing"},
 		{"internal/clockfile", nil, "it tells the time of a sandbox to the centre and the nodes"},
 		{"internal/simtraffic", nil, "the centre of a sandbox invents sessions, and its nodes run them"},
 		{"internal/parquetfile", nil, "it writes typed columns and does not know what they mean"},
@@ -54,9 +54,10 @@ func importTable() []importRule {
 		{"internal/logit/dataset", []string{"internal/logit", "internal/tabular"}, "it turns any table into training data"},
 		{"internal/webhook", nil, "it signs and posts bytes, and knows no billing"},
 		{"internal/mailin/...", nil, "it reads e-mail and knows no billing"},
-		{"internal/send/...", []string{"internal/send/..."}, "senders deliver text and know no billing"},
+		{"internal/send/...", []string{"internal/bounded", "internal/send/..."}, "senders deliver text and know no billing"},
 		{"internal/nocwords", []string{"internal/alerting", "internal/cdr", "internal/web"}, "both consoles show its words"},
-		{"internal/jsonkeys", nil, "both APIs check request bodies with it; it knows no route"},
+		{"internal/bounded/...", nil, "every reader of outside input stands on it"},
+		{"internal/jsonkeys", []string{"internal/bounded"}, "both APIs check request bodies with it; it knows no route"},
 		{"internal/sheet", with(sharedCore, "internal/tabular"), "a sheet is read at the centre and at a shell; what it may say is the vocabulary's"},
 		{"internal/why", with(sharedCore, "internal/replay"), "an answer says what was charged, and holds it against the core's own arithmetic"},
 		{"internal/trial", with(sharedCore, "internal/tabular", "internal/sheet", "internal/why"), "a trial prices and pays by the core alone, so that it comes to what a region comes to"},
@@ -90,7 +91,7 @@ func importTable() []importRule {
 		{"edge/mediation", with(core, "internal/cdr", "edge/settings", "replication/seal"), "it turns CDR files into commands"},
 		{"edge/watch", []string{"edge/activity", "internal/alerting/..."}, "it is given figures and alarms, and never sees the state"},
 		{"edge/*", with(core, "edge/store", "edge/settings"), "local services speak to the state machine by commands"},
-		{"edge", with(core, "internal/clockfile", "internal/web", "internal/simtraffic", "internal/alerting", "internal/cdr", "internal/grant", "internal/reply", "internal/jsonkeys", "internal/replay", "internal/why", "edge/...", "radius/...", "replication/...", "proto/...", "ops/..."), "a node's composition root"},
+		{"edge", with(core, "internal/bounded", "internal/clockfile", "internal/web", "internal/simtraffic", "internal/alerting", "internal/cdr", "internal/grant", "internal/reply", "internal/jsonkeys", "internal/replay", "internal/why", "edge/...", "radius/...", "replication/...", "proto/...", "ops/..."), "a node's composition root"},
 
 		// The centre.
 		{"central/cockroach/testdb", []string{"central/embedded", "central/cockroach"}, "tests of every part of the centre use it"},
@@ -136,12 +137,12 @@ func importTable() []importRule {
 // domains is what a domain package of the centre may use: its peers, but no
 // SQL, no server and no composition root.
 func domains() []string {
-	return with(sharedCore, "internal/passhash", "internal/jsonkeys", "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "central/*", "!central/cockroach", "!central/embedded", "!central/api", "!central/office")
+	return with(sharedCore, "internal/bounded", "internal/passhash", "internal/jsonkeys", "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "central/*", "!central/cockroach", "!central/embedded", "!central/api", "!central/office")
 }
 
 // office is what a feature may use. It reaches SQL through central/office/db.
 func office() []string {
-	return with(sharedCore, "internal/clockfile", "internal/simtraffic", "internal/realm", "internal/alerting/...", "internal/cdr", "internal/branch/...", "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "internal/trial", "internal/bankfile", "internal/nocwords", "internal/webhook", "internal/parquetfile", "internal/pdf", "internal/mailin", "internal/send/...", "internal/web/...", "!internal/web/webtest",
+	return with(sharedCore, "internal/bounded", "internal/clockfile", "internal/simtraffic", "internal/realm", "internal/alerting/...", "internal/cdr", "internal/branch/...", "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "internal/trial", "internal/bankfile", "internal/nocwords", "internal/webhook", "internal/parquetfile", "internal/pdf", "internal/mailin", "internal/send/...", "internal/web/...", "!internal/web/webtest",
 		"central/*", "central/office/...", "!central/office/officetest", "!central/office/internal/fixture", "central/internal/corerows", "internal/logit", "!central/embedded", "radius/vendor", "radius/nasprofile", "radius/dictionary", "internal/passhash", "internal/reply", "internal/radiusview", "replication/seal", "internal/grant", "ops/...")
 }
 

@@ -25,6 +25,8 @@ const (
 	MaxTransactions = 100_000 // entries and the parts of batches
 	MaxStatements   = 5000
 
+	maxLines  = 3_000_000 // of MT940 and 1C
+	maxLine   = 64 << 10  // bytes that are looked at of one field
 	maxAmount = money.Amount(1e12 * money.Micro)
 	maxField  = 200  // bytes kept of a name, account or reference
 	maxText   = 2000 // bytes kept of a payment's text
@@ -177,6 +179,9 @@ func parse(ctx context.Context, data []byte, o Options) (*File, error) {
 	if err != nil {
 		return nil, err
 	}
+	if !strings.HasPrefix(head, "<") && max(strings.Count(text, "\n"), strings.Count(text, "\r"), strings.Count(text, "@@")) > maxLines {
+		return nil, problem(0, fmt.Sprintf("the file has more than %d lines", maxLines), "export a shorter period")
+	}
 	f, err := read(text)
 	if err == nil && guessed != "" {
 		f.Warnings = append(f.Warnings, "the text was read as "+guessed+": if names look wrong, name the encoding")
@@ -206,7 +211,7 @@ func lines(text string) iter.Seq2[int, string] {
 
 // tidy makes one line of at most limit bytes, without control characters.
 func tidy(text string, limit int) string {
-	text = strings.Join(strings.FieldsFunc(text, func(r rune) bool { return unicode.IsSpace(r) || unicode.IsControl(r) }), " ")
+	text = strings.Join(strings.FieldsFunc(text[:min(len(text), maxLine)], func(r rune) bool { return unicode.IsSpace(r) || unicode.IsControl(r) }), " ")
 	return strings.ToValidUTF8(text[:min(len(text), limit)], "")
 }
 
@@ -239,6 +244,9 @@ func (t *Transaction) tidy() {
 
 // parseAmount reads a decimal with a point or a comma, and with or without digits on either side of it.
 func parseAmount(text string) (money.Amount, bool) {
+	if len(text) > maxLine {
+		return 0, false
+	}
 	text = strings.TrimPrefix(strings.Join(strings.Fields(text), ""), "+")
 	text, negative := strings.CutPrefix(text, "-")
 	whole, fraction, _ := strings.Cut(strings.Replace(text, ",", ".", 1), ".")

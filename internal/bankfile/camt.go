@@ -11,6 +11,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"meridian/internal/bounded"
 	"meridian/internal/money"
 	"meridian/internal/tabular"
 )
@@ -118,40 +119,34 @@ func currencyCode(text string) money.Currency {
 	return code
 }
 
-// boundedXML refuses a document whose elements would take far more memory than a statement's.
-type boundedXML struct {
-	*xml.Decoder
-	depth, repeated int
+// maxElements is more than a real statement of MaxBytes has.
+const maxElements = 2_000_000
+
+// camtTokens also counts the elements that become large structs.
+type camtTokens struct {
+	*bounded.XML
+	repeated int
 }
 
-func (b *boundedXML) Token() (xml.Token, error) {
-	const maxDepth = 64
-	token, err := b.Decoder.Token()
-	switch t := token.(type) {
-	case xml.StartElement:
+func (c *camtTokens) Token() (xml.Token, error) {
+	token, err := c.XML.Token()
+	if limit, ok := errors.AsType[*bounded.LimitError](err); ok {
+		return nil, problem(c.Line(), limit.What, "export a shorter period, or "+downloadAgain)
+	}
+	if t, ok := token.(xml.StartElement); ok {
 		if name := t.Name.Local; name == "Ntry" || name == "TxDtls" || name == "Bal" || name == "Stmt" {
-			b.repeated++
+			c.repeated++
 		}
-		if b.depth++; b.depth > maxDepth {
-			return nil, problem(b.line(), "the XML is nested too deeply", downloadAgain)
-		}
-		if b.repeated > 2*MaxTransactions+10*MaxStatements {
+		if c.repeated > 2*MaxTransactions+10*MaxStatements {
 			return nil, tooMany()
 		}
-	case xml.EndElement:
-		b.depth--
 	}
 	return token, err
 }
 
-func (b *boundedXML) line() int {
-	line, _ := b.InputPos()
-	return line
-}
-
 func readCamt(text string) (*File, error) {
-	source := &boundedXML{Decoder: xml.NewDecoder(strings.NewReader(text))}
-	source.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return r, nil } // it is decoded already
+	decoded := func(_ string, r io.Reader) (io.Reader, error) { return r, nil }
+	source := &camtTokens{XML: bounded.NewXML(strings.NewReader(text), maxElements, decoded)}
 	d, f := xml.NewTokenDecoder(source), &File{Format: Camt053}
 	for {
 		token, err := d.Token()
@@ -171,7 +166,7 @@ func readCamt(text string) (*File, error) {
 		if _, ours := errors.AsType[*Error](err); ours {
 			return nil, err
 		} else if err != nil {
-			return nil, problem(source.line(), "the XML is damaged or incomplete ("+tidy(err.Error(), maxField)+")", downloadAgain)
+			return nil, problem(source.Line(), "the XML is damaged or incomplete ("+tidy(err.Error(), maxField)+")", downloadAgain)
 		}
 	}
 	if len(f.Statements) == 0 {
@@ -181,7 +176,7 @@ func readCamt(text string) (*File, error) {
 }
 
 // camtStatement reads the children of a Stmt element.
-func camtStatement(d *xml.Decoder, source *boundedXML) (s Statement, _ error) {
+func camtStatement(d *xml.Decoder, source *camtTokens) (s Statement, _ error) {
 	var balances []camtBalance
 	for {
 		token, err := d.Token()
@@ -189,13 +184,13 @@ func camtStatement(d *xml.Decoder, source *boundedXML) (s Statement, _ error) {
 			return s, err
 		}
 		if _, end := token.(xml.EndElement); end {
-			return s, s.setCamtBalances(balances, source.line())
+			return s, s.setCamtBalances(balances, source.Line())
 		}
 		start, ok := token.(xml.StartElement)
 		if !ok {
 			continue
 		}
-		switch line := source.line(); start.Name.Local {
+		switch line := source.Line(); start.Name.Local {
 		case "Id":
 			err = d.DecodeElement(&s.ID, &start)
 		case "Acct":

@@ -189,7 +189,7 @@ func readTable(ctx context.Context, data []byte, o Options) (_ *File, err error)
 // statements makes one statement of each currency.
 func (t *table) statements(fallback money.Currency) ([]Statement, error) {
 	var out []Statement
-	balances, count := map[money.Currency][]*Balance{}, 0
+	balances, count, size := map[money.Currency][]*Balance{}, 0, 0
 	for row, err := range t.Rows() {
 		if err != nil {
 			return nil, err
@@ -204,6 +204,9 @@ func (t *table) statements(fallback money.Currency) ([]Statement, error) {
 		if e == nil {
 			t.skipped = append(t.skipped, row.Line)
 			continue
+		}
+		if size += len(e.Party) + len(e.PartyAccount) + len(e.BankReference) + len(e.Text); size > 3*MaxBytes { // a workbook can repeat a text
+			return nil, problem(row.Line, fmt.Sprintf("the table has more than %d MiB of text", 3*MaxBytes>>20), "export a shorter period")
 		}
 		at := slices.IndexFunc(out, func(s Statement) bool { return s.Currency == e.Currency })
 		if at < 0 {

@@ -14,6 +14,8 @@ import (
 	"io"
 	"strings"
 	"unicode"
+
+	"meridian/internal/bounded"
 )
 
 // RepeatedError names a key that occurs twice in one object.
@@ -31,16 +33,22 @@ func (e *RepeatedError) Error() string {
 	return fmt.Sprintf("the key %.64q is repeated as %.64q", e.First, e.Again)
 }
 
-// Decode reads the first JSON value of r into a struct. It refuses unknown fields and repeated
-// keys. The caller limits the size of r.
+// Decode reads the first JSON value of r into a struct. It refuses unknown fields, repeated
+// keys, and what bounded.CheckJSON refuses. The caller limits the size of r.
 func Decode(r io.Reader, into any) error {
-	var read bytes.Buffer
-	d := json.NewDecoder(io.TeeReader(r, &read))
+	data, err := io.ReadAll(r)
+	if err != nil {
+		return err
+	}
+	d, err := bounded.JSONDecoder(data)
+	if err != nil {
+		return err
+	}
 	d.DisallowUnknownFields()
 	if err := d.Decode(into); err != nil {
 		return err
 	}
-	if repeated := Find(read.Bytes()); repeated != nil {
+	if repeated := Find(data); repeated != nil {
 		return repeated
 	}
 	return nil

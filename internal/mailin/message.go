@@ -20,11 +20,12 @@ import (
 
 // Limits of one message. The part beyond them is left out, and the message is Incomplete.
 const (
-	MaxSize   = 16 << 20
-	maxHeader = 256 << 10
-	maxBody   = 1 << 20 // of all text and HTML together
-	maxParts  = 100
-	maxDepth  = 10
+	MaxSize       = 16 << 20
+	maxHeader     = 256 << 10
+	maxBody       = 1 << 20 // of all text and HTML together
+	maxParts      = 100
+	maxPartHeader = 64 << 10 // with the text before the first part
+	maxDepth      = 10
 )
 
 // Origin says who or what wrote a message.
@@ -161,7 +162,7 @@ func mediaType(field string) (kind string, params map[string]string) {
 func (p *parser) part(h textproto.Header, body io.Reader, depth int) string {
 	kind, params := mediaType(cmp.Or(h.Get("Content-Type"), "text/plain"))
 	if strings.HasPrefix(kind, "multipart/") {
-		return p.multipart(kind, textproto.NewMultipartReader(body, params["boundary"]), depth)
+		return p.multipart(kind, body, params["boundary"], depth)
 	}
 	var transfer message.Header // without the charset, so that an attached text keeps its bytes
 	transfer.Set("Content-Transfer-Encoding", h.Get("Content-Transfer-Encoding"))
@@ -189,17 +190,22 @@ func (p *parser) part(h textproto.Header, body io.Reader, depth int) string {
 
 var extensions = map[string]string{"image/png": ".png", "image/jpeg": ".jpg", "image/gif": ".gif", "application/pdf": ".pdf", "message/rfc822": ".eml", "text/plain": ".txt"}
 
-func (p *parser) multipart(kind string, parts *textproto.MultipartReader, depth int) string {
+func (p *parser) multipart(kind string, body io.Reader, boundary string, depth int) string {
 	var texts []string
+	source := &io.LimitedReader{R: body} // the library reads a part's header without a limit
+	parts := textproto.NewMultipartReader(source, boundary)
 	for {
+		source.N = maxPartHeader
 		part, err := parts.NextPart()
-		if p.parts++; err != nil || p.parts > maxParts || depth >= maxDepth {
-			p.Incomplete = p.Incomplete || !errors.Is(err, io.EOF)
+		if p.parts++; err != nil || source.N == 0 || p.parts > maxParts || depth >= maxDepth {
+			p.Incomplete = p.Incomplete || !errors.Is(err, io.EOF) || source.N == 0
 			return strings.Join(texts, "\n\n")
 		}
+		source.N = MaxSize
 		// The plainest alternative comes first (RFC 2046).
 		if text := p.part(part.Header, part, depth+1); strings.TrimSpace(text) != "" && (kind != "multipart/alternative" || len(texts) == 0) {
 			texts = append(texts, text)
 		}
+		_, _ = io.Copy(io.Discard, part) // NextPart meets the same error
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"unicode/utf8"
 
+	"meridian/internal/bounded/boundedtest"
 	"meridian/internal/mailin"
 )
 
@@ -89,4 +90,10 @@ func FuzzParse(f *testing.F) {
 			t.Errorf("nothing is left of %q", m.Text)
 		}
 	})
+}
+
+func TestAPartWithAnEndlessHeaderEndsTheMessage(t *testing.T) {
+	if m := mailin.Parse([]byte(boundedtest.Mail()), ""); !m.Incomplete || m.Text != "first" {
+		t.Errorf("got %+v", m)
+	}
 }

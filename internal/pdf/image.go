@@ -7,8 +7,8 @@ import (
 	"image"
 	"image/color"
 	"image/draw"
-	_ "image/jpeg" // for image.Decode
-	_ "image/png"  // for image.Decode
+
+	"meridian/internal/bounded"
 )
 
 // MaxPixels is the size of the largest image.
@@ -24,22 +24,20 @@ type Image struct {
 
 // NewImage reads a PNG or JPEG file. Transparent parts become white.
 func NewImage(file []byte) (*Image, error) {
-	config, format, err := image.DecodeConfig(bytes.NewReader(file))
+	picture, format, err := bounded.Image(file, func(width, height int) error {
+		if width > MaxPixels/height {
+			return bounded.Exceeded("the image has %d × %d pixels: use at most %d million", width, height, MaxPixels>>20)
+		}
+		return nil
+	})
 	if err != nil {
-		return nil, fmt.Errorf("the image is not a PNG or JPEG file: %w", err)
+		return nil, err
 	}
-	if config.Width < 1 || config.Height < 1 || config.Width > MaxPixels/config.Height {
-		return nil, fmt.Errorf("the image has %d × %d pixels: use at most %d million", config.Width, config.Height, MaxPixels>>20)
-	}
-	picture, _, err := image.Decode(bytes.NewReader(file))
-	if err != nil {
-		return nil, fmt.Errorf("the image is damaged: %w", err)
-	}
-	img := &Image{width: config.Width, height: config.Height, data: file, digest: sha256.Sum256(file)}
+	img := &Image{width: picture.Bounds().Dx(), height: picture.Bounds().Dy(), data: file, digest: sha256.Sum256(file)}
 	switch {
-	case format == "jpeg" && config.ColorModel == color.YCbCrModel:
+	case format == "jpeg" && picture.ColorModel() == color.YCbCrModel:
 		img.entries = "/ColorSpace/DeviceRGB/Filter/DCTDecode"
-	case format == "jpeg" && config.ColorModel == color.GrayModel:
+	case format == "jpeg" && picture.ColorModel() == color.GrayModel:
 		img.entries = "/ColorSpace/DeviceGray/Filter/DCTDecode"
 	default:
 		var packed bytes.Buffer

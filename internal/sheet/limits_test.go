@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+
+	"meridian/internal/bounded/boundedtest"
 )
 
 func TestLimitsAreCheckedBeforeParsing(t *testing.T) {
@@ -22,6 +24,16 @@ func TestLimitsAreCheckedBeforeParsing(t *testing.T) {
 		if _, err := Read("f.yaml", []byte(text), nil); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("want %q, got %.200v", want, err)
 		}
+	}
+}
+
+func TestSmallCatalogsThatExpandAreRefused(t *testing.T) {
+	for _, c := range boundedtest.Catalogs() {
+		t.Run(c.Name, func(t *testing.T) {
+			if _, err := Read("f.yaml", []byte(c.Data), nil); err == nil || !strings.Contains(err.Error(), c.Limit) {
+				t.Errorf("want %q, got %.300v", c.Limit, err)
+			}
+		})
 	}
 }
 

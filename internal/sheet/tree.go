@@ -120,6 +120,10 @@ const batch = 64
 // built yields the documents in order, without those that are empty or unreadable.
 func built(chunks []chunk, faults *sink) iter.Seq[*node] {
 	return func(yield func(*node) bool) {
+		if tooDense(chunks, faults) {
+			return
+		}
+		var repeated atomic.Int64
 		for part := range slices.Chunk(chunks, batch) {
 			nodes, sinks := make([]*node, len(part)), make([]sink, len(part))
 			var next atomic.Int64
@@ -128,16 +132,19 @@ func built(chunks []chunk, faults *sink) iter.Seq[*node] {
 				workers.Go(func() {
 					for i := next.Add(1) - 1; i < int64(len(part)); i = next.Add(1) - 1 {
 						sinks[i].file = faults.file
-						nodes[i] = build(part[i], &sinks[i])
+						nodes[i] = build(part[i], &sinks[i], &repeated)
 					}
 				})
 			}
 			workers.Wait()
 			for i, n := range nodes {
 				faults.take(sinks[i].list, sinks[i].more)
-				if n != nil && !yield(n) {
+				if n != nil && repeated.Load() <= maxRepeated && !yield(n) {
 					return
 				}
+			}
+			if repeated.Load() > maxRepeated {
+				return
 			}
 		}
 	}
@@ -145,16 +152,17 @@ func built(chunks []chunk, faults *sink) iter.Seq[*node] {
 
 // builder turns a document's syntax into nodes.
 type builder struct {
-	faults  *sink
-	before  int
-	anchors map[string]*node // nil while its value is being built
-	nodes   int
-	full    bool
-	notUTF8 bool // the parser has replaced some bytes by U+FFFD
+	faults   *sink
+	before   int
+	anchors  map[string]*node // nil while its value is being built
+	nodes    int
+	repeated *atomic.Int64 // by the aliases of the whole file
+	full     bool
+	notUTF8  bool // the parser has replaced some bytes by U+FFFD
 }
 
 // build parses one document; nil when it is empty or unreadable.
-func build(c chunk, faults *sink) *node {
+func build(c chunk, faults *sink, repeated *atomic.Int64) *node {
 	if deepest(c.text) > 4*maxDepth {
 		faults.add(c.before+1, 1, "", "", "is nested too deeply", fmt.Sprintf("nest at most %d levels", maxDepth))
 		return nil
@@ -168,6 +176,10 @@ func build(c chunk, faults *sink) *node {
 	if key, what := excessKey(tokens); key != nil {
 		faults.add(c.before+key.Position.Line, key.Position.Column, "", "", what, "remove the unknown fields; the rest of the document was not read")
 		tokens = tokens[:max(slices.Index(tokens, key), 0)]
+	}
+	if at, what, remedy := excessNesting(tokens); at != nil {
+		faults.add(c.before+at.Position.Line, at.Position.Column, "", "", what, remedy)
+		return nil
 	}
 	file, err := parser.Parse(tokens, 0, parser.AllowDuplicateMapKey())
 	if err != nil {
@@ -183,7 +195,7 @@ func build(c chunk, faults *sink) *node {
 		faults.add(c.before+line, col, "", "", "this is not YAML: "+what, remedy)
 		return nil
 	}
-	b := &builder{faults: faults, before: c.before, anchors: map[string]*node{}, notUTF8: !utf8.ValidString(c.text)}
+	b := &builder{faults: faults, before: c.before, repeated: repeated, anchors: map[string]*node{}, notUTF8: !utf8.ValidString(c.text)}
 	for _, doc := range file.Docs {
 		if doc.Body == nil || doc.Body.Type() == ast.NullType || doc.Body.Type() == ast.CommentType {
 			continue
@@ -268,6 +280,7 @@ func (b *builder) node(n ast.Node, path string, depth int) *node {
 		return b.alias(v, out, path)
 	default:
 		b.scalar(n, out, path)
+		out.size += len(out.text) / aliasedText
 	}
 	return out
 }
@@ -295,6 +308,13 @@ func (b *builder) alias(v *ast.AliasNode, out *node, path string) *node {
 	default:
 		if b.nodes += target.size; b.nodes > maxNodes {
 			b.tooMuch(out, path, 0)
+			return out
+		}
+		if b.repeated.Add(int64(target.size)) > maxRepeated {
+			if !b.full {
+				b.faults.at(out, path, fmt.Sprintf("the file's aliases stand for more than %d values", maxRepeated), "split it into several files, or move prefix lists into a shared table")
+			}
+			b.full = true
 			return out
 		}
 		return target

@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"reflect"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/fstest"
 	"unicode/utf8"
@@ -96,7 +97,7 @@ func decode(text string) (tariff.Offering, Faults) {
 	}
 	r := &reader{faults: faults, tables: w, index: map[reflect.Type]map[string][]int{}}
 	var o tariff.Offering
-	if r.root = build(chunk{text: string(plain([]byte(text)))}, faults); r.root != nil {
+	if r.root = build(chunk{text: string(plain([]byte(text)))}, faults, new(atomic.Int64)); r.root != nil {
 		r.record(r.root, "", w["offering"], reflect.ValueOf(&o).Elem(), "")
 	}
 	return o, faults.list

@@ -86,9 +86,7 @@ func (r *Reader) open(in *bufio.Reader) error {
 		var rec record
 		if rec, r.end = r.src.next(); r.end == nil {
 			r.ahead = append(r.ahead, rec)
-			for _, cell := range rec.cells {
-				size += len(cell) + 1
-			}
+			size += rec.size()
 		}
 	}
 	r.sample = r.ahead

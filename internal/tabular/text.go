@@ -21,6 +21,21 @@ type record struct {
 	err     *Error // the row is malformed
 }
 
+// size is the bytes of the row's cells, each in its longer form and with a separator.
+func (rec *record) size() (n int) {
+	for i := range max(len(rec.cells), len(rec.shown)) {
+		longer := 0
+		if i < len(rec.cells) {
+			longer = len(rec.cells[i])
+		}
+		if i < len(rec.shown) {
+			longer = max(longer, len(rec.shown[i]))
+		}
+		n += longer + 1
+	}
+	return n
+}
+
 // source yields records until io.EOF. Any other error ends the file too.
 type source interface {
 	next() (record, error)

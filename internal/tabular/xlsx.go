@@ -1,10 +1,8 @@
 package tabular
 
 import (
-	"archive/zip"
 	"bytes"
 	"cmp"
-	"encoding/xml"
 	"errors"
 	"fmt"
 	"io"
@@ -26,10 +24,10 @@ type workbook struct {
 	line          int
 	texts         map[string]bool // text cells such as 1.234, which Rows does not tell from numbers
 	cancelled     func() error
-}
 
-// Larger parts of a workbook are unpacked into temporary files.
-const inMemoryBytes = 8 << 20
+	allowed      allowance
+	cells, bytes int64 // read so far, of all sheets
+}
 
 func damaged(err error) *Error {
 	return &Error{What: fmt.Sprintf("the file is not a readable XLSX workbook (%q)", shorten(err.Error())), Remedy: "save it again as XLSX or CSV"}
@@ -51,16 +49,17 @@ func (r *Reader) openWorkbook(in io.Reader) (err error) {
 	if len(data) > MaxWorkbookBytes {
 		return &Error{What: fmt.Sprintf("the workbook is larger than %d MiB", MaxWorkbookBytes>>20), Remedy: "save it as CSV, which has no such limit"}
 	}
-	file, err := excelize.OpenReader(bytes.NewReader(data), excelize.Options{UnzipSizeLimit: MaxUnzippedBytes, UnzipXMLSizeLimit: inMemoryBytes})
+	found := inspection{allowed: allowanceOf(len(data)), cancelled: r.cancelled, texts: map[string]bool{}}
+	if data, err = found.inspect(data); err != nil {
+		return cmp.Or(r.cancelled(), error(refused(err)))
+	}
+	file, err := excelize.OpenReader(bytes.NewReader(data), excelize.Options{UnzipSizeLimit: MaxUnzippedBytes, UnzipXMLSizeLimit: found.spillAbove()})
 	if file != nil {
-		r.book = &workbook{file: file, cancelled: r.cancelled}
+		r.book = &workbook{file: file, texts: found.texts, allowed: found.allowed, cancelled: r.cancelled}
 		r.src = r.book
 	}
 	if err != nil {
 		return damaged(err)
-	}
-	if err := r.book.inspect(data); err != nil {
-		return err
 	}
 	properties, err := file.GetWorkbookProps()
 	if err != nil {
@@ -72,50 +71,6 @@ func (r *Reader) openWorkbook(in io.Reader) (err error) {
 		return err
 	}
 	return r.book.start(sheet)
-}
-
-// inspect reads the XML of the cells once. The XLSX library takes malformed XML for the end of a sheet, which would drop
-// rows without a word.
-func (b *workbook) inspect(data []byte) error {
-	archive, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
-	if err != nil {
-		return damaged(err)
-	}
-	b.texts = map[string]bool{}
-	for _, part := range archive.File {
-		if name := strings.ToLower(part.Name); strings.HasSuffix(name, ".xml") && (strings.Contains(name, "worksheets") || strings.Contains(name, "sharedstrings")) {
-			if err := b.inspectPart(part); err != nil {
-				return cmp.Or(b.cancelled(), error(damaged(err)))
-			}
-		}
-	}
-	return nil
-}
-
-var pointOrGroup = regexp.MustCompile(`^-?[1-9]\d{0,2}\.\d{3}$`)
-
-func (b *workbook) inspectPart(part *zip.File) error {
-	in, err := part.Open()
-	if err != nil {
-		return err
-	}
-	defer func() { _ = in.Close() }() // it was only read
-	decoder := xml.NewDecoder(in)
-	decoder.CharsetReader = b.file.CharsetReader
-	for inText := false; b.cancelled() == nil; {
-		token, err := decoder.Token()
-		if errors.Is(err, io.EOF) {
-			return nil
-		} else if err != nil {
-			return err
-		}
-		if text, ok := token.(xml.CharData); ok && inText && pointOrGroup.Match(text) {
-			b.texts[string(text)] = true
-		}
-		start, ok := token.(xml.StartElement)
-		inText = ok && start.Name.Local == "t"
-	}
-	return b.cancelled()
 }
 
 // numeric reports whether a cell is a number, which has a decimal point in every locale, as far as that matters to it.
@@ -145,6 +100,9 @@ func (r *Reader) chooseSheet() (string, error) {
 			continue
 		}
 		h, _, _ := r.findHeader(r.book) // the real pass reports errors
+		if err := r.book.spend(&record{}); err != nil {
+			return "", refused(err)
+		}
 		if h.complete() {
 			complete = append(complete, sheet)
 		}
@@ -193,6 +151,9 @@ func (b *workbook) next() (rec record, err error) {
 	}
 	if err != nil {
 		return rec, damaged(err)
+	}
+	if err := b.spend(&rec); err != nil {
+		return rec, refused(err)
 	}
 	for i := range min(len(rec.cells), len(rec.shown)) {
 		rec.cells[i] = cellText(rec.cells[i], rec.shown[i])

@@ -5,11 +5,8 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
-	"errors"
-	"fmt"
 	"io"
 	"maps"
-	"net/http"
 	"net/url"
 	"regexp"
 	"slices"
@@ -47,22 +44,6 @@ func NewForm(pairs ...string) *Form {
 		f.Values.Add(pairs[i], pairs[i+1])
 	}
 	return f
-}
-
-// ReadForm returns the form that r submits. It is empty for a GET.
-func ReadForm(r *http.Request) (*Form, error) {
-	f := NewForm()
-	err := r.ParseForm()
-	if err == nil {
-		err = r.ParseMultipartForm(MaxBody) //nolint:gosec // Site.Handler limits the body
-	}
-	if err != nil && !errors.Is(err, http.ErrNotMultipart) {
-		return f, fmt.Errorf("reading the form: %w", err)
-	}
-	maps.Copy(f.Values, r.PostForm)
-	f.Key = cmp.Or(f.Get(keyField), f.Key)
-	f.Values.Del(keyField)
-	return f, nil
 }
 
 // Get returns a field's value without the space around it. Read passwords from Values.

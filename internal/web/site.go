@@ -17,6 +17,8 @@ import (
 
 	"github.com/a-h/templ"
 	"golang.org/x/text/language"
+
+	"meridian/internal/bounded"
 )
 
 //go:embed assets
@@ -39,6 +41,9 @@ const ContentSecurityPolicy = "default-src 'none'; script-src 'self'; style-src 
 
 // MaxBody is the largest request that a page accepts, in bytes.
 const MaxBody = 4 << 20
+
+// maxBodies is the bytes of the large forms that one site reads at once.
+const maxBodies = 8 * MaxBody
 
 const (
 	languageCookie = "meridian_language"
@@ -77,7 +82,7 @@ func visitOf(ctx context.Context) visit {
 // It sets the security headers, limits the body, and refuses forms that other sites submit.
 // The parameter lang on any address changes the language.
 func (s Site) Handler(pages http.Handler) http.Handler {
-	protection := http.NewCrossOriginProtection()
+	protection, bodies := http.NewCrossOriginProtection(), bounded.NewBodies(maxBodies)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		h := w.Header()
 		h.Set("Content-Security-Policy", ContentSecurityPolicy)
@@ -94,7 +99,7 @@ func (s Site) Handler(pages http.Handler) http.Handler {
 			http.Error(w, T(r.Context(), "This form came from another site, so nothing was done."), http.StatusForbidden)
 			return
 		}
-		r.Body = http.MaxBytesReader(w, r.Body, MaxBody)
+		defer bodies.Limit(w, r, MaxBody)()
 		pages.ServeHTTP(w, r)
 	})
 }

@@ -44,7 +44,7 @@ func Register(env *feature.Env, base *customers.Service) {
 	readtx.Get(env, readOp("/{id}", "get-branch", "Get a branch and the state of its migration"), onBranch(s, s.get))
 	api.Post(a, writeOp("/{id}/settings", "set-branch-settings", "Set the roll-back window and the go/no-go thresholds"), onBranch(s, s.setSettings))
 	upload := writeOp("/{id}/packages", "upload-branch-package", "Upload a migration package, or a part of it")
-	upload.MaxBody = MaxPart/3*4 + 4096
+	upload.MaxBody, upload.Unpacks = MaxPart/3*4+4096, true
 	api.Post(a, upload, onBranch(s, s.upload))
 	api.Post(a, writeOp("/{id}/packages/delete", "delete-branch-packages", "Delete a branch's packages, findings and duplicates"), onBranch(s, s.deletePackages))
 

@@ -219,8 +219,11 @@ func (r *Request) run(page Page, h Handler) (err error) {
 	if !page.Public && !r.Can(page.Permission) {
 		return r.forbidden(page.Permission)
 	}
+	if page.Public {
+		web.OpenToAll(r.W, r.HTTP)
+	}
 	if r.Form, err = web.ReadForm(r.HTTP); err != nil {
-		return fault.Bad("", "", web.T(r, "The request is malformed, or larger than {size}.", web.Bytes(r, web.MaxBody)), "")
+		return fault.Bad("", "", web.FormProblem(r, err), "")
 	}
 	return h(r)
 }

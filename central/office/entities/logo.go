@@ -14,6 +14,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/db"
 	"meridian/central/store"
+	"meridian/internal/bounded"
 )
 
 // Limits of a logo. Every PDF holds a copy.
@@ -29,15 +30,15 @@ func cleanLogo(data []byte) (Logo, error) {
 	if len(data) > maxLogoBytes {
 		return Logo{}, tooLarge
 	}
-	size, format, err := image.DecodeConfig(bytes.NewReader(data))
-	if err != nil || format != "png" && format != "jpeg" || size.Width < 1 || size.Height < 1 {
-		return Logo{}, notImage
-	}
-	if size.Width > maxLogoSide || size.Height > maxLogoSide {
-		return Logo{}, tooLarge
-	}
-	decoded, _, err := image.Decode(bytes.NewReader(data))
-	if err != nil {
+	decoded, format, err := bounded.Image(data, func(width, height int) error {
+		if max(width, height) > maxLogoSide {
+			return tooLarge
+		}
+		return nil
+	})
+	if fault.Is(err, fault.TooLarge) {
+		return Logo{}, err
+	} else if err != nil {
 		return Logo{}, notImage
 	}
 	pixels := image.NewNRGBA(decoded.Bounds())

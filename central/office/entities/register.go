@@ -41,7 +41,7 @@ func Register(env *feature.Env) {
 	api.Post(env.API, write("/v1/entities", "create-entity", "Create a legal entity"), s.create)
 	api.Post(env.API, write("/v1/entities/{id}", "change-entity", "Replace a legal entity's details"), s.change)
 	logo := write("/v1/entities/{id}/logo", "set-entity-logo", "Set or remove a legal entity's logo")
-	logo.MaxBody = 2 * maxLogoBytes
+	logo.MaxBody, logo.Unpacks = 2*maxLogoBytes, true
 	api.Post(env.API, logo, s.setLogo)
 	readtx.Get(env, read("/v1/number-series", "list-number-series", "List the number series"), s.listSeries)
 	api.Post(env.API, write("/v1/number-series", "set-number-series", "Set how a legal entity numbers a kind of document"), s.setSeries)

@@ -50,8 +50,8 @@ func (q *Queue) Next(ctx context.Context, tx store.Tx) (next time.Time, err erro
 	return next, err
 }
 
-// Reclaim makes the running jobs due. Only the sole server of a database may call it, before it runs any.
+// Reclaim ends the leases of the running jobs. Only the sole server of a database may call it, before it runs any.
 func (q *Queue) Reclaim(ctx context.Context, tx store.Tx) error {
-	_, err := db.Exec(ctx, tx, "reclaim jobs", `UPDATE jobs SET state = 'queued', run_at = created_at WHERE state = 'running'`)
+	_, err := db.Exec(ctx, tx, "reclaim jobs", `UPDATE jobs SET run_at = created_at WHERE state = 'running'`)
 	return err
 }

@@ -12,6 +12,7 @@ import (
 	"log/slog"
 	"maps"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -46,6 +47,8 @@ type Job struct {
 	Total      int64      `doc:"How much work there is; 0 when that is not known." json:"total"`
 	Attempt    int64      `doc:"How often a server has started the job." json:"attempt"`
 	Failures   int64      `doc:"Attempts that failed since the last progress." json:"failures"`
+	Crashes    int64      `doc:"How often a server crashed while it ran the job, since the last retry." json:"crashes,omitempty"`
+	Parked     bool       `db:"-" doc:"The job is failed because it was running at two crashes. A person must retry or cancel it." json:"parked,omitempty"`
 	Error      string     `doc:"Why the last attempt failed." json:"error,omitempty"`
 	CreatedBy  string     `doc:"The login of the staff user. Absent for the centre's own jobs." json:"created_by,omitempty"`
 	CreatedAt  time.Time  `json:"created_at"`
@@ -57,7 +60,7 @@ type Job struct {
 	Args       string     `json:"-"` // JSON
 }
 
-const columns = `id, kind, state, done, total, attempt, failures, error, created_by, created_at, run_at, started_at, finished_at, args`
+const columns = `id, kind, state, done, total, attempt, failures, crashes, error, created_by, created_at, run_at, started_at, finished_at, args`
 
 // Decode reads the job's arguments into v.
 func (j *Job) Decode(v any) error {
@@ -113,6 +116,9 @@ type Queue struct {
 	kinds     map[string]Kind
 	schedules []*schedule
 	wake      chan struct{}
+	// unsettled has the attempts of this server whose end is not stored, by job id. If such a lease ends, the job was slow
+	// or the database was away, and nothing crashed.
+	unsettled sync.Map
 
 	completed, errors atomic.Uint64
 }

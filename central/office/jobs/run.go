@@ -125,14 +125,13 @@ func (q *Queue) claim(ctx context.Context, kinds []string) (*Run, error) {
 		return nil, err
 	}
 	for i := range due {
-		// An expired lease counts as a failure, so a job that kills its server is given up in the end.
-		job, err := store.Run(ctx, q.DB, "jobs.claim", func(ctx context.Context, tx store.Tx) (Job, error) {
-			return db.Row[Job](ctx, tx, "claim a job", `UPDATE jobs SET attempt = attempt + 1, state = 'running', run_at = $4,
-					failures = CASE WHEN state = 'running' THEN failures + 1 ELSE failures END, started_at = coalesce(started_at, $3)
-				WHERE id = $1 AND attempt = $2 AND finished_at IS NULL AND run_at <= $3 RETURNING `+columns,
-				due[i].ID, due[i].Attempt, now, q.Now().Add(q.cfg.Lease))
-		})
-		if err == nil {
+		job, err := store.Run(ctx, q.DB, "jobs.claim", func(ctx context.Context, tx store.Tx) (Job, error) { return q.take(ctx, tx, &due[i], now) })
+		switch {
+		case err == nil && job.State == Failed:
+			q.Log.Error("a job was running at two crashes and is parked", slog.String("job", job.ID), slog.String("kind", job.Kind))
+			continue
+		case err == nil:
+			q.unsettled.Store(job.ID, job.Attempt)
 			return &Run{Job: job, q: q}, nil
 		}
 		if !errors.Is(err, store.ErrNotFound) {
@@ -142,9 +141,34 @@ func (q *Queue) claim(ctx context.Context, kinds []string) (*Run, error) {
 	return nil, nil //nolint:nilnil // no job is due
 }
 
+// MaxCrashes is the number of crashes at which a running job is parked. Progress does not reset the count, because a job
+// may commit some steps before each crash.
+const MaxCrashes = 2
+
+const parkedReason = "parked: the job was running at two crashes of the centre, and may be their cause; check the server's log and memory, then retry or cancel it"
+
+// take claims a due job, or parks it. A job that is due and still running has lost its lease. That is a failure, and also
+// a crash unless this server ran the attempt.
+func (q *Queue) take(ctx context.Context, tx store.Tx, due *Job, now time.Time) (Job, error) {
+	crash := 1
+	if attempt, ours := q.unsettled.Load(due.ID); ours && attempt == due.Attempt {
+		crash = 0
+	}
+	job, err := db.Row[Job](ctx, tx, "claim a job", `UPDATE jobs SET attempt = attempt + 1, state = 'running', run_at = $4,
+			failures = CASE WHEN state = 'running' THEN failures + 1 ELSE failures END,
+			crashes = CASE WHEN state = 'running' THEN crashes + $5::INT8 ELSE crashes END, started_at = coalesce(started_at, $3)
+		WHERE id = $1 AND attempt = $2 AND finished_at IS NULL AND run_at <= $3 RETURNING `+columns,
+		due.ID, due.Attempt, now, q.Now().Add(q.cfg.Lease), crash)
+	if err != nil || job.Crashes < MaxCrashes {
+		return job, err
+	}
+	return db.Row[Job](ctx, tx, "park a job", `UPDATE jobs SET state = 'failed', attempt = attempt - 1, error = $2, finished_at = $3
+		WHERE id = $1 RETURNING `+columns, job.ID, parkedReason, now)
+}
+
 // work runs a claimed job and records how the attempt ended.
 func (q *Queue) work(ctx context.Context, r *Run) {
-	err := errors.New("the server stopped during each attempt, or a step took longer than the lease")
+	err := errors.New("in each attempt a step took longer than the lease, or the database was away")
 	if r.Failures < q.cfg.MaxFailures {
 		err = r.call(ctx)
 	}
@@ -157,8 +181,9 @@ func (q *Queue) work(ctx context.Context, r *Run) {
 	switch {
 	case err == nil:
 		q.completed.Add(1)
-		return
+		fallthrough
 	case errors.Is(err, ErrLost):
+		q.unsettled.CompareAndDelete(r.ID, r.Attempt)
 		return
 	case ctx.Err() != nil:
 		err = nil // the server is stopping, which is not the job's failure
@@ -171,7 +196,9 @@ func (q *Queue) work(ctx context.Context, r *Run) {
 	defer cancel()
 	if err := q.DB.Do(ctx, "jobs.release", func(ctx context.Context, tx store.Tx) error { return q.release(ctx, tx, r, err) }); err != nil {
 		q.Log.Warn("a job stays claimed until its lease ends", slog.String("job", r.ID), slog.Any("error", err))
+		return
 	}
+	q.unsettled.CompareAndDelete(r.ID, r.Attempt)
 }
 
 // call runs the job's function. A panic fails the attempt and not the server, as in an HTTP handler.

@@ -73,7 +73,7 @@ func (s *service) routes() {
 
 	deliver := op("/messages", "deliver-mailbox-message", "Deliver a raw e-mail",
 		"A message that was taken before changes nothing. Keep the original if the response has a problem.", access.TicketsWrite)
-	deliver.MaxBody = mailin.MaxSize/3*4 + api.MaxBody
+	deliver.MaxBody, deliver.Unpacks = mailin.MaxSize/3*4+api.MaxBody, true
 	api.Post(s.API, deliver, s.deliver)
 
 	ofTicket := op("/tickets/{ticket}", "list-ticket-mail", "List the e-mail that a ticket has received", "The newest comes first.", access.TicketsRead)

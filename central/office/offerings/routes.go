@@ -39,5 +39,5 @@ func (s *service) routes() {
 
 // drafting describes a route for those who write offerings.
 func drafting(path, id, summary string) api.Op {
-	return api.Op{Path: path, ID: id, Summary: summary, Tag: tag, Permission: access.CatalogWrite, Scope: api.Shared, MaxBody: api.MaxCatalog}
+	return api.Op{Path: path, ID: id, Summary: summary, Tag: tag, Permission: access.CatalogWrite, Scope: api.Shared, MaxBody: api.MaxCatalog, Unpacks: true}
 }

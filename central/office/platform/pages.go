@@ -50,7 +50,7 @@ func jobsPage(r *console.Request, kinds []string) error {
 			{Name: "kind", Label: web.T(r, "Job"), Options: db.Column(kinds, func(k string) web.Option { return web.Option{Value: k, Label: title(r, k)} })},
 		},
 		Columns: []web.Column[jobs.Job]{
-			{Title: web.T(r, "Job"), Cell: func(j jobs.Job) web.Cell { return web.Text(title(r, j.Kind)).WithNote(j.Error) }},
+			{Title: web.T(r, "Job"), Cell: func(j jobs.Job) web.Cell { return web.Text(title(r, j.Kind)).WithNote(reason(r, &j)) }},
 			{Title: web.T(r, "Status"), Cell: func(j jobs.Job) web.Cell { return statusCell(r, &j) }},
 			{Title: web.T(r, "Progress"), Cell: func(j jobs.Job) web.Cell { return progressCell(r, &j) }},
 			{Title: web.T(r, "Created"), Cell: func(j jobs.Job) web.Cell { return web.TimeCell(r, j.CreatedAt).WithNote(j.CreatedBy) }},
@@ -100,10 +100,20 @@ func stateTag(ctx context.Context, s jobs.State) web.Cell {
 }
 
 func statusCell(ctx context.Context, j *jobs.Job) web.Cell {
+	if j.Parked {
+		return web.Tag(web.Bad, web.T(ctx, "Parked"))
+	}
 	if j.State == jobs.Queued && j.Failures > 0 {
 		return web.Tag(web.Warn, web.T(ctx, "Will retry")).WithNote(web.Ago(ctx, j.RunAt))
 	}
 	return stateTag(ctx, j.State)
+}
+
+func reason(ctx context.Context, j *jobs.Job) string {
+	if j.Parked {
+		return web.T(ctx, "It was running at two crashes of the centre, and may be their cause. Check the server's log and memory before you retry.")
+	}
+	return j.Error
 }
 
 func progressCell(ctx context.Context, j *jobs.Job) web.Cell {

@@ -105,8 +105,11 @@ func (r *Request) run(page Page, h Handler) (err error) {
 	if err := r.visit.allow(page.Capability, page.Public, r.Submitted() && !page.Public && page.Path != signOutPath); err != nil {
 		return err
 	}
+	if page.Public {
+		web.OpenToAll(r.W, r.HTTP)
+	}
 	if r.Form, err = web.ReadForm(r.HTTP); err != nil {
-		return fault.Bad("", "", web.T(r, "The request is malformed, or larger than {size}.", web.Bytes(r, web.MaxBody)), "")
+		return fault.Bad("", "", web.FormProblem(r, err), "")
 	}
 	r.takeCodes()
 	return h(r)

@@ -13,6 +13,7 @@ import (
 	"meridian/central/office/jobs"
 	"meridian/central/office/postpaid"
 	"meridian/central/store"
+	"meridian/internal/bounded"
 	"meridian/internal/webhook"
 )
 
@@ -105,7 +106,7 @@ func (s *Service) call(ctx context.Context, id string, q *question, suggested st
 			Content: outbox.Content{To: outbox.Host(q.policy.URL), Text: string(body), Private: true}}), webhook.ErrSandbox)
 	}
 	reply, err := webhook.Post(ctx, s.client, q.policy.URL, webhook.Message{ID: id, At: s.env.Wall(), Body: body}, secret)
-	if err == nil && (json.Unmarshal([]byte(reply.Body), &d) != nil || d.check("class", q.classes) != nil) {
+	if err == nil && (bounded.JSON([]byte(reply.Body), &d) != nil || d.check("class", q.classes) != nil) {
 		err = errors.New("the response is not JSON of at most 512 bytes with a known class or decline")
 	}
 	return d, err

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"meridian/central/office/console"
+	"meridian/internal/bounded"
 	"meridian/internal/web"
 )
 
@@ -83,7 +84,7 @@ func (f flow) encode() string {
 // decodeFlow returns the zero flow for anything malformed.
 func decodeFlow(value string) (f flow) {
 	text, err := base64.RawURLEncoding.DecodeString(value)
-	if err != nil || json.Unmarshal(text, &f) != nil {
+	if err != nil || bounded.JSON(text, &f) != nil {
 		return flow{}
 	}
 	return f

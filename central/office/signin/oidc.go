@@ -39,7 +39,19 @@ func newProvider(env *feature.Env) *provider {
 		return nil
 	}
 	transport := &http.Transport{Proxy: http.ProxyFromEnvironment, DisableKeepAlives: true}
-	return &provider{OIDC: env.Security.OIDC, now: env.Wall, client: &http.Client{Timeout: providerTimeout, Transport: transport}}
+	return &provider{OIDC: env.Security.OIDC, now: env.Wall, client: &http.Client{Timeout: providerTimeout, Transport: shortAnswers{transport}}}
+}
+
+// shortAnswers limits the provider's responses, which the OIDC library reads whole, and after unpacking.
+type shortAnswers struct{ http.RoundTripper }
+
+func (s shortAnswers) RoundTrip(r *http.Request) (*http.Response, error) {
+	const maxAnswer = 256 << 10
+	resp, err := s.RoundTripper.RoundTrip(r)
+	if err == nil {
+		resp.Body = http.MaxBytesReader(nil, resp.Body, maxAnswer)
+	}
+	return resp, err
 }
 
 // flow is what a browser keeps in a cookie while it visits the provider.

@@ -17,6 +17,7 @@ import (
 
 	"github.com/klauspost/compress/flate"
 
+	"meridian/internal/bounded"
 	"meridian/internal/money"
 	"meridian/internal/tabular"
 	"meridian/internal/zones"
@@ -25,8 +26,7 @@ import (
 // Limits of a package. One that is past them is refused.
 const (
 	MaxFiles       = 1000        // in the ZIP or the folder
-	MaxBytes       = 64 << 30    // of one file, unpacked
-	MaxRatio       = 200         // of a file's unpacked to its packed size, once it is larger than 16 MiB
+	MaxBytes       = 64 << 30    // of a ZIP, unpacked
 	MaxRows        = 5_000_000   // of customers, accounts, plans, subscriptions or NAS
 	MaxHistoryRows = 500_000_000 // of invoices, payments, charges or sessions
 )
@@ -91,40 +91,17 @@ func readFolder(dir *os.File) (*Package, error) {
 	return assemble(entries)
 }
 
-// directoryLimit bounds what archive/zip reads, and keeps in memory, of the list of files.
-type directoryLimit struct {
-	io.ReaderAt
-	left int // negative once the list has been read
-}
-
-func (d *directoryLimit) ReadAt(b []byte, at int64) (int, error) {
-	if d.left >= 0 {
-		if len(b) > d.left {
-			return 0, errTooManyFiles
-		}
-		d.left -= len(b)
-	}
-	return d.ReaderAt.ReadAt(b, at)
-}
-
 // Read opens a ZIP. The package reads from r for as long as it is used.
 func Read(r io.ReaderAt, size int64) (*Package, error) {
-	limited := &directoryLimit{r, 4 << 20}
-	archive, err := zip.NewReader(limited, size)
-	limited.left = -1
-	if errors.Is(err, errTooManyFiles) || err == nil && len(archive.File) > MaxFiles {
-		return nil, errTooManyFiles
-	}
-	if err != nil && !errors.Is(err, zip.ErrInsecurePath) { // no file is unpacked to disk
+	archive, err := bounded.ZIP(r, size, MaxFiles, MaxBytes)
+	if limit, ok := errors.AsType[*bounded.LimitError](err); ok {
+		return nil, fmt.Errorf("%w: keep only the package's tables in it", limit)
+	} else if err != nil {
 		return nil, fmt.Errorf("the package is not a complete ZIP file (%w): copy it again, or start from `meridian branch template`", err)
 	}
 	archive.RegisterDecompressor(zip.Deflate, flate.NewReader)
 	var entries []entry
 	for _, f := range archive.File {
-		// archive/zip fails when a file is longer than it declares.
-		if n := f.UncompressedSize64; n > MaxBytes || n > 16<<20 && n/MaxRatio > min(f.CompressedSize64, uint64(size)) {
-			return nil, fmt.Errorf("%q unpacks to %d bytes: the limits are %d GiB, and %d times its packed size", f.Name, n, MaxBytes>>30, MaxRatio)
-		}
 		if f.Flags&1 != 0 {
 			return nil, errors.New("the ZIP file has a password: pack the files again without one")
 		}

@@ -19,6 +19,7 @@ import (
 	"time"
 	"unicode/utf16"
 
+	"meridian/internal/bounded"
 	"meridian/internal/send"
 )
 
@@ -97,7 +98,7 @@ func (b Bot) Updates(ctx context.Context, offset int64) ([]Update, error) {
 			}
 		}
 	}
-	if err := b.form(ctx, "getUpdates", url.Values{"offset": {strconv.FormatInt(offset, 10)}, "allowed_updates": {`["message"]`}}, &list); err != nil {
+	if err := b.form(ctx, "getUpdates", url.Values{"offset": {strconv.FormatInt(offset, 10)}, "limit": {"25"}, "allowed_updates": {`["message"]`}}, &list); err != nil {
 		return nil, err
 	}
 	out := make([]Update, len(list))
@@ -130,7 +131,7 @@ func (b Bot) call(ctx context.Context, method, contentType string, body []byte, 
 		Description string
 		Result      json.RawMessage
 	}
-	if json.Unmarshal(data, &reply) != nil {
+	if bounded.JSON(data, &reply) != nil {
 		return fmt.Errorf("call Telegram: HTTP %d with a body that is not the Bot API's", status)
 	}
 	why := send.Quote(strings.ReplaceAll(reply.Description, b.Token, "…"))
@@ -140,7 +141,7 @@ func (b Bot) call(ctx context.Context, method, contentType string, body []byte, 
 	case !reply.OK:
 		return fmt.Errorf("call Telegram: HTTP %d: %s", status, why)
 	case result != nil:
-		return json.Unmarshal(reply.Result, result)
+		return bounded.JSON(reply.Result, result)
 	}
 	return nil
 }

@@ -1,7 +1,6 @@
 package provider
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"crypto/hmac"
@@ -15,6 +14,7 @@ import (
 	"strconv"
 	"strings"
 
+	"meridian/internal/bounded"
 	"meridian/internal/money"
 )
 
@@ -82,7 +82,10 @@ func (p Paymob) Verify(_ context.Context, r *http.Request, body []byte) (Notice,
 		Type string            `json:"type"`
 		Obj  paymobTransaction `json:"obj"`
 	}
-	decoder := json.NewDecoder(bytes.NewReader(body))
+	decoder, err := bounded.JSONDecoder(body)
+	if err != nil {
+		return reject(err.Error())
+	}
 	decoder.UseNumber()
 	if decoder.Decode(&e) != nil {
 		return reject("the body is not a Paymob callback")

@@ -8,13 +8,13 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"math"
 	"net/http"
 	"regexp"
 	"strings"
 	"time"
 
+	"meridian/internal/bounded"
 	"meridian/internal/money"
 )
 
@@ -137,7 +137,7 @@ func (c Config) call(ctx context.Context, url, body string, out any, headers ...
 		return 0, err
 	}
 	defer func() { _ = resp.Body.Close() }()
-	err = json.NewDecoder(io.LimitReader(resp.Body, maxAnswer)).Decode(out)
+	err = bounded.ReadJSON(resp.Body, maxAnswer, out)
 	if resp.StatusCode/100 != 2 { // the body is left out, because it may quote the key
 		return resp.StatusCode, fmt.Errorf("the gateway answered with status %d: its dashboard has the reason", resp.StatusCode)
 	} else if err != nil {

@@ -6,7 +6,6 @@ import (
 	"crypto/hmac"
 	"crypto/sha256"
 	"encoding/hex"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -15,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"meridian/internal/bounded"
 	"meridian/internal/money"
 )
 
@@ -168,7 +168,7 @@ func (s Stripe) Verify(_ context.Context, r *http.Request, body []byte) (Notice,
 		return reject("the signature is wrong or older than five minutes")
 	}
 	var e stripeEvent
-	if err := json.Unmarshal(body, &e); err != nil {
+	if err := bounded.JSON(body, &e); err != nil {
 		return reject("the body is not a Stripe event")
 	}
 	return s.noticeOf(&e)

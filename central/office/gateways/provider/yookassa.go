@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"context"
 	"encoding/base64"
-	"encoding/json"
 	"net/http"
 	"strings"
 
+	"meridian/internal/bounded"
 	"meridian/internal/money"
 )
 
@@ -60,7 +60,7 @@ func (y YooKassa) Verify(ctx context.Context, _ *http.Request, body []byte) (Not
 			ID string `json:"id"`
 		} `json:"object"`
 	}
-	if json.Unmarshal(body, &e) != nil || !validID.MatchString(e.Object.ID) {
+	if bounded.JSON(body, &e) != nil || !validID.MatchString(e.Object.ID) {
 		return reject("the body is not a YooKassa notification")
 	}
 	object, _, _ := strings.Cut(e.Event, ".")

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"strconv"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -195,6 +196,54 @@ func TestAStoppingServerHandsItsJobBack(t *testing.T) {
 	w.serve(w.queue(kind)) // the clock stands still, so the lease does not end
 	if w.await(q, "j", jobs.Done, 0); w.number(effects) != 111 {
 		t.Errorf("the effects sum to %d", w.number(effects))
+	}
+}
+
+// A crashed server is a queue whose attempt has made progress and then says nothing more.
+func TestAJobThatWasRunningAtTwoCrashesIsParked(t *testing.T) {
+	w := newJobWorld(t)
+	running, repaired := make(chan struct{}), atomic.Bool{}
+	kind := jobs.Kind{Name: "count", Run: func(ctx context.Context, r *jobs.Run) error {
+		if repaired.Load() {
+			return jobs.Steps(count)(ctx, r)
+		}
+		err := r.Commit(ctx, func(context.Context, store.Tx, *jobs.Job, *jobs.Progress) error { return nil })
+		running <- struct{}{}
+		<-ctx.Done()
+		return errors.Join(err, ctx.Err())
+	}}
+	q := w.queue(kind)
+	w.enqueue(q, "j")
+	for range 3 { // orderly restarts
+		stop := w.serve(w.queue(kind))
+		<-running
+		stop()
+	}
+	stop := w.serve(q)
+	for range 3 { // leases that end while their server lives
+		<-running
+		w.pass(time.Minute)
+	}
+	<-running
+	stop()
+	var crashed sync.WaitGroup
+	t.Cleanup(crashed.Wait)
+	for crashes := range int64(jobs.MaxCrashes) {
+		crashed.Go(func() { _, _ = w.queue(kind).RunKind(t.Context()) })
+		<-running
+		if job := w.await(q, "j", jobs.Running, 0); job.Crashes != crashes {
+			t.Fatalf("want %d crashes: %+v", crashes, job)
+		}
+		w.pass(time.Minute)
+	}
+	w.serve(w.queue(kind))
+	if job := w.await(q, "j", jobs.Failed, 1); !job.Parked || !job.CanRetry || !job.CanCancel || !strings.Contains(job.Error, "two crashes") {
+		t.Errorf("%+v", job)
+	}
+	repaired.Store(true)
+	w.change(q.Retry, "j")
+	if job := w.await(q, "j", jobs.Done, 0); job.Parked || job.Crashes != 0 || w.number(effects) != 111 {
+		t.Errorf("%+v; the effects sum to %d", job, w.number(effects))
 	}
 }
 
