@@ -32,6 +32,7 @@ var mayConnect = map[string]string{
 	"edge/watch/notifier.go":                   "startMonitors starts no delivery",
 	"edge/aaa/realms.go":                       "openRoutes opens no pool",
 	"edge/radius.go":                           "CoA needs a NAS's CoA address, which a restore as a sandbox clears",
+	"edge/revoked.go":                          "it dials only the other nodes of its own region, for Raft and forwarding",
 }
 
 // uses returns the names in a file that match, as import path and name. The type of a field or parameter is no use, and a
