@@ -86,9 +86,10 @@ func TestADraftIsPublishedOnlyAsItWasReviewed(t *testing.T) {
 
 	var done offerings.Publication
 	mona.Post(path+"/publish", `{"revision":2}`, &done)
+	c.Post("/v1/proposals/decide", map[string]string{"id": done.Proposal, "outcome": "approved"}, nil) // home has a subscriber
 	var home offerings.Published
 	mona.Get("/v1/offerings/home", &home)
-	if done.Version != 2 || len(home.Changes) != 1 || home.Fees[0].Price != "22.00" || home.ValidFrom.Before(time.Now().Add(72*time.Hour)) {
+	if home.Version != 2 || len(home.Changes) != 1 || home.Fees[0].Price != "22.00" || home.ValidFrom.Before(time.Now().Add(72*time.Hour)) {
 		t.Errorf("published %+v as %+v", done, home)
 	}
 	mona.Refused(http.StatusNotFound, http.MethodGet, path, nil)
