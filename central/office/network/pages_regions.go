@@ -94,7 +94,7 @@ func regionsPage(r *console.Request) error {
 }
 
 func regionPage(r *console.Request) error {
-	var region RegionStatus
+	var region RegionDetails
 	if err := r.Get(web.Path("/v1/network/regions", r.Param("name")), &region); err != nil {
 		return err
 	}
@@ -118,7 +118,7 @@ func regionHead(r *console.Request, s RegionState) web.Head {
 	}
 }
 
-func regionTiles(ctx context.Context, region RegionStatus) []web.Tile {
+func regionTiles(ctx context.Context, region RegionDetails) []web.Tile {
 	live := region.Live
 	if live == nil {
 		return []web.Tile{

@@ -16,7 +16,7 @@ import (
 	"meridian/internal/web"
 )
 
-func regionView(r *console.Request, region RegionStatus, nas api.List[NAS]) templ.Component {
+func regionView(r *console.Request, region RegionDetails, nas api.List[NAS]) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {
@@ -337,7 +337,7 @@ func revokeCertificateView(title string, f *web.Form, region string, nodes []web
 	})
 }
 
-func regionNotice(region RegionStatus) templ.Component {
+func regionNotice(region RegionDetails) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {

@@ -149,7 +149,11 @@ type RegionStatus struct {
 	RegionState
 	Live *LeaderStatus `json:"live,omitempty"`
 	Gap  *Gap          `doc:"Why live is absent." json:"gap,omitempty"`
+}
 
+// RegionDetails is the response for one region.
+type RegionDetails struct {
+	RegionStatus
 	Revoked []RevokedCertificates `json:"revoked_certificates,omitempty"`
 }
 
@@ -189,16 +193,16 @@ type regionRequest struct {
 	Name string `json:"-" path:"name"`
 }
 
-func (s service) getRegion(ctx context.Context, c *api.Call, in regionRequest) (RegionStatus, error) {
+func (s service) getRegion(ctx context.Context, c *api.Call, in regionRequest) (RegionDetails, error) {
 	type status struct {
 		LeaderStatus
 		Live struct{ Subscriptions, Open int } `json:"live"`
 	}
 	states, err := s.states(ctx, c.User, in.Name)
 	if err != nil {
-		return RegionStatus{}, err
+		return RegionDetails{}, err
 	}
-	out := RegionStatus{RegionState: states[0]}
+	out := RegionDetails{RegionStatus: RegionStatus{RegionState: states[0]}}
 	if out.Revoked, err = s.listRevoked(ctx, in.Name); err != nil {
 		return out, err
 	}

@@ -21,7 +21,7 @@ func TestRevokeCertificate(t *testing.T) {
 	c.Refused(http.StatusBadRequest, "POST", network.RevokePath, network.CertificateRevocation{Region: "north", Reason: "x"})
 	var out network.RevokedCertificates
 	c.Post(network.RevokePath, in, &out)
-	var region network.RegionStatus
+	var region network.RegionDetails
 	if c.Get("/v1/network/regions/north", &region); len(region.Revoked) != 1 || region.Revoked[0] != out {
 		t.Errorf("revoked %+v, listed %+v", out, region.Revoked)
 	}
