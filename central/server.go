@@ -150,6 +150,7 @@ func (s *Server) Start(ctx context.Context) (err error) {
 		return err
 	}
 	s.openAPI()
+	s.services.Changes.Subscribe(api.CountChanges)
 	if err := s.openOffice(ctx); err != nil {
 		return err
 	}
@@ -297,7 +298,6 @@ func (s *Server) openAPI() {
 		Registry: sv.Registry, Regions: sv.Regions, Statement: sv.Statement, AccountRows: s.db.Accounts, BucketRows: s.db.Buckets,
 		OrderRows: s.db.Orders, LedgerRows: s.db.Ledger, FeedRows: s.db.Feed, Ready: s.ready, Links: s.links, Log: s.log,
 		Installation: s.cfg.Installation, Directory: s.db.Directory, AuditTail: s.db.AuditTail, AuditKey: s.auditKey})
-	sv.Changes.Subscribe(api.CountChanges)
 }
 
 func (s *Server) serveHTTP(ctx context.Context) error {
