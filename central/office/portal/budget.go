@@ -51,13 +51,11 @@ func (p *Portal) checkBudget(ctx context.Context, tx store.Tx, w *wantedCode) er
 }
 
 func (p *Portal) watchBudget() {
-	const name = "codes_throttled"
 	var rise alarm.Rise
-	p.env.Alarm(alarm.Definition{
-		Name: name, Severity: alarm.Warning, Hold: 15 * time.Minute,
+	p.env.Alarm(alarm.Definition{Name: "codes_throttled", Severity: alarm.Warning, Hold: 15 * time.Minute,
 		Means: "Self-care's hourly budget of one-time codes is running out. Customers on a new device get no sign-in code.",
 	}, func(context.Context) error {
-		if n := rise.By(name, p.overBudget.Load()); n > 0 {
+		if n := rise.By("refused", p.overBudget.Load()); n > 0 {
 			return fmt.Errorf("%d requests for a code were refused: see Self-care in the console", n)
 		}
 		return nil
