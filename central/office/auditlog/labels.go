@@ -4,7 +4,7 @@ import "meridian/internal/web"
 
 // routeLabels names the everyday writes by path, in words that are translated. Other routes are
 // shown with their summary, in English.
-func routeLabels() map[string]string {
+func routeLabels() map[string]string { //nolint:funlen // a table
 	return map[string]string{
 		"/v1/customers":                      web.Mark("Customer created"),
 		"/v1/customers/change":               web.Mark("Customer changed"),
