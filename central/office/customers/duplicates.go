@@ -20,7 +20,7 @@ type Duplicate struct {
 	ID        string   `json:"id"`
 	Name      string   `doc:"The name, or a ticket's subject." json:"name,omitempty" needs:"personal:read"`
 	MatchedBy []string `doc:"Of document, tax_number, phone, email and name." json:"matched_by" nullable:"false"`
-	Elsewhere bool     `doc:"It is outside your regions." json:"elsewhere,omitempty"`
+	Elsewhere bool     `doc:"It is outside your regions, so its id and name are empty." json:"elsewhere,omitempty"`
 	Erase     bool     `doc:"It is erased with the customer, unless the request keeps it." json:"erase"`
 }
 
@@ -77,6 +77,9 @@ func (s *Service) duplicates(ctx context.Context, tx store.Tx, user access.Princ
 			}
 			if d.Elsewhere || keep != nil { // the response of a write is stored
 				d.Name = ""
+			}
+			if d.Elsewhere {
+				d.ID = ""
 			}
 			out = append(out, d)
 		}

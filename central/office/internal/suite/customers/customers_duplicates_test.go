@@ -50,7 +50,7 @@ func TestErasureShowsDuplicatesAndErasesUnlinkedRecords(t *testing.T) {
 	officer := c.User("officer", access.Security, "north")
 	var shown api.List[customers.Duplicate]
 	officer.Get("/v1/customers/c1/duplicates", &shown)
-	want := []string{"both [phone email] true", "lodger [phone] true", "mail [email] true", "namesake [name] false", "southern [phone] false",
+	want := []string{" [phone] false", "both [phone email] true", "lodger [phone] true", "mail [email] true", "namesake [name] false",
 		"ticket [email] true", "twin [phone] false"}
 	c.Equal("duplicates", describe(shown.Items), want)
 	page := c.Page(officer, "/console/customers/c1/erase").Text()
