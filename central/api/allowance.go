@@ -26,7 +26,7 @@ type DayTotals interface {
 // Allowance holds values against a user's limits for the day, within one transaction. The pipeline uses one for every
 // write. A job that books in a user's name needs its own.
 type Allowance struct {
-	totals      DayTotals // nil: the day starts anew with each Allowance
+	totals      DayTotals // nil: each Allowance starts with sums of zero
 	user        access.Principal
 	used, added map[string]money.Amount
 }
