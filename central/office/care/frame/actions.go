@@ -1,0 +1,73 @@
+package frame
+
+import (
+	"cmp"
+
+	"github.com/a-h/templ"
+
+	"meridian/central/access"
+	"meridian/central/office/care/status"
+	"meridian/central/office/console"
+	"meridian/internal/web"
+)
+
+// Header is the customer's name and state, with the actions that the user may take.
+func Header(r *console.Request, o *status.Overview) templ.Component {
+	head := web.Head{Title: Title(r, o), Tags: []web.Cell{overallTag(r, o)}, Details: details(r, o)}
+	if o.Parent != "" {
+		head.Back = web.Action{Label: cmp.Or(o.ParentName, web.T(r, "Parent company")), Href: Link(o.Parent, "")}
+	}
+	pay := web.Action{Label: web.T(r, "Take payment"), Href: Link(o.ID, "pay"), Primary: true, Hide: !r.Can(access.PaymentsTake) || len(o.Accounts) == 0}
+	add := web.Action{Label: web.T(r, "Add service"), Href: Link(o.ID, "add-service"), Hide: !r.Can(access.ServicesWrite) || o.Erased}
+	reverse := web.Action{Label: web.T(r, "Reverse payment"), Href: Link(o.ID, "reverse-payment"), Hide: !r.Can(access.PaymentsReverse) || len(o.Accounts) == 0}
+	payOut := web.Action{Label: web.T(r, "Pay out"), Href: Link(o.ID, "payout"), Hide: !r.Can(access.BalancesAdjust) || len(o.Accounts) == 0}
+	cash := web.Action{Label: web.T(r, "Take cash at the desk"), Href: Link(o.ID, "cash"), Hide: pay.Hide}
+	voucher := web.Action{Label: web.T(r, "Redeem a voucher"), Href: Link(o.ID, "voucher"), Hide: pay.Hide}
+	cards := web.Action{Label: web.T(r, "Card payments"), Href: Link(o.ID, "card-payments"), Hide: pay.Hide}
+	page := func(label, name string) web.Action {
+		return web.Action{Label: label, Href: Link(o.ID, name), Hide: o.Erased || !r.CanOpen("/console/customers/{id}/"+name)}
+	}
+	order, ticket, advisor := page(web.T(r, "New order"), "new-order"), page(web.T(r, "New ticket"), "new-ticket"), page(web.T(r, "Plan advisor"), "advisor")
+	active := o.Active()
+	if len(active) == 0 {
+		add.Primary = pay.Hide
+		head.Actions = []web.Action{pay, order, add, ticket, cash, cards, voucher, reverse, payOut}
+		return web.Header(head)
+	}
+	var only *status.Service // without it, each action first asks for the service
+	if len(active) == 1 {
+		only = &active[0]
+	}
+	actions := ServiceActions(r, o, only)
+	head.Actions, head.More = []web.Action{pay, order, actions[0]}, append([]web.Action{ticket, advisor, add, cash, cards, voucher, reverse, payOut}, actions[1:]...)
+	if !r.Can(access.ServicesWrite) { // a menu of one entry is no use
+		head.Actions, head.More = append(head.Actions, head.More...), nil
+	}
+	return web.Header(head)
+}
+
+// ServiceActions lists the actions on one service, or on a service still to be chosen if s is nil. The first one
+// is Change plan.
+func ServiceActions(r *console.Request, o *status.Overview, s *status.Service) []web.Action {
+	id, write := "", r.Can(access.ServicesWrite)
+	if s != nil {
+		id = s.ID
+	}
+	action := func(label, page string, allowed bool) web.Action {
+		return web.Action{Label: label, Href: Link(o.ID, page, "service", id), Hide: !allowed || s != nil && s.State == status.Terminated, Danger: page == "terminate"}
+	}
+	terminate := action(web.T(r, "Terminate"), "terminate", write)
+	if r.Can(access.SalesWrite) { // an order also issues the final invoice and settles the balance
+		terminate.Href = web.URL("/console/sales-orders/new", "process", "termination", "customer", o.ID, "service", id)
+	}
+	return []web.Action{
+		action(web.T(r, "Change plan"), "change-plan", write),
+		action(web.T(r, "Reset password"), "password", write),
+		action(web.T(r, "Device and line"), "devices", write),
+		action(web.T(r, "Disconnect"), "disconnect", r.Can(access.SessionsDisconnect)),
+		action(web.T(r, "Holiday pause"), "pause", write),
+		action(web.T(r, "Bar"), "bar", write && (s == nil || !s.Barred)),
+		action(web.T(r, "Unbar"), "unbar", write && (s == nil || s.Barred)),
+		terminate,
+	}
+}
