@@ -121,7 +121,7 @@ func (r *request) tiles(m membership) []web.Tile {
 		cluster.Note = web.N(ctx, m.Tolerates, "Survives {n} more failure", "Survives {n} more failures")
 	}
 	sessions := web.Tile{Label: web.T(ctx, "Open sessions"), Value: web.Number(ctx, s.Live.Open),
-		Note: web.N(ctx, s.Live.Subscriptions, "{n} subscription", "{n} subscriptions")}
+		Note: web.N(ctx, s.Live.Subscriptions, "{n} service", "{n} services")}
 	if r.user.Can(grant.SessionsRead) {
 		sessions.Href = home + "sessions"
 	}

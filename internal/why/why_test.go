@@ -123,9 +123,9 @@ func TestSentencesOfWhatIsNotPlain(t *testing.T) {
 		{0, rating.Priced{Kind: rating.KindCovered, Rule: "m@1/calls", Quantity: 5}, [3]string{
 			"5 seconds of calls: within a step that an allowance already paid for.",
 			"calls: 5 секунд в пределах шага, уже оплаченного из пакета.",
-			"calls: 5 ثوانٍ ضمن خطوة مدفوعة من قبل من رصيد باقة."}},
+			"calls: 5 ثوانٍ ضمن خطوة مدفوعة من قبل من حصة."}},
 		{0, rating.Priced{Kind: rating.KindCovered, Rule: "pack", Quantity: 5}, [3]string{"5 seconds of calls: paid by the allowance pack.",
-			"calls: 5 секунд — за счёт пакета pack.", "calls: 5 ثوانٍ من رصيد الباقة pack."}},
+			"calls: 5 секунд — за счёт пакета pack.", "calls: 5 ثوانٍ من الحصة pack."}},
 		{0, rating.Priced{Kind: rating.KindUsage, Rule: "m@1/calls/night", Quantity: 1, Charged: 1, Step: 1, Amount: 2_000_000, Price: per(2_000_000)}, [3]string{
 			"1 second of calls in the window night at 2.00 EUR per second: 2.00 EUR.", "calls, период night: 1 секунда по цене 2.00 EUR за секунду — 2.00 EUR.",
 			"calls، الفترة night: ثانية واحدة بسعر 2.00 EUR لكل ثانية، المبلغ 2.00 EUR."}},

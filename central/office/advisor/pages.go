@@ -113,7 +113,7 @@ func (v *view) planCell(ctx context.Context, o Option) web.Cell {
 	}
 	note(v.Current != nil && v.Current.Offering == o.Offering, web.T(ctx, "Current plan"))
 	note(o.DownBps > 0, web.Speed(ctx, o.DownBps))
-	note(o.Lines > 1, web.T(ctx, "Subscriptions: {count}", o.Lines))
+	note(o.Lines > 1, web.T(ctx, "Services: {count}", o.Lines))
 	note(len(o.AddOns) > 0, web.T(ctx, "With {plans}", strings.Join(o.AddOns, ", ")))
 	note(o.Slowed, web.T(ctx, "Slowed at times"))
 	note(o.PostpaidOnly, web.T(ctx, "Postpaid accounts only"))
@@ -141,7 +141,7 @@ func (v *view) columns(ctx context.Context) []web.Column[Option] {
 			return web.MoneyCell(ctx, o.Total, v.Currency).WithNote(web.T(ctx, "{amount} a month", web.Money(ctx, o.Monthly, v.Currency)))
 		}},
 		saving,
-		amount(web.T(ctx, "One-off fees"), func(o Option) string { return o.OneTime }),
+		amount(web.T(ctx, "One-time fees"), func(o Option) string { return o.OneTime }),
 		amount(web.T(ctx, "Recurring fees"), func(o Option) string { return o.Recurring }),
 		amount(web.T(ctx, "Usage"), func(o Option) string { return o.Usage }),
 		amount(web.T(ctx, "Discounts"), func(o Option) string { return o.Discount }),

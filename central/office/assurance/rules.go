@@ -38,13 +38,13 @@ type rule struct {
 }
 
 func rules() []rule {
-	line, account, payment := web.Mark("Subscription"), web.Mark("Account"), web.Mark("Payment")
+	line, account, payment := web.Mark("Service"), web.Mark("Account"), web.Mark("Payment")
 	fee, paid, estimate := web.Mark("One month's fee"), web.Mark("The amount paid"), web.Mark("Estimated at the region's average price of traffic")
 	compare := web.Mark("Compare the sessions. If the login is shared or stolen, change its password.")
 	return []rule{
 		{check.OnlineNotBilled, (*scan).onlineNotBilled, line, web.Mark("Online but not billed"), web.Mark("Fees for the days online"),
 			web.Mark("Check that the NAS ends sessions when told to, and has no local user with this login.")},
-		{UnchargedUsage, (*scan).unchargedUsage, web.Mark("Subscription or NAS"), web.Mark("Usage acknowledged but not charged"), estimate,
+		{UnchargedUsage, (*scan).unchargedUsage, web.Mark("Service or NAS"), web.Mark("Usage acknowledged but not charged"), estimate,
 			web.Mark("The region's console gives the cause. Add the missing login or rate, or charge late usage by re-rating.")},
 		{NASTotals, (*scan).nasTotals, "NAS", web.Mark("NAS totals differ from the records"), estimate,
 			web.Mark("Ask an admin to verify the ledger. If only the centre lacks traffic, rebuild its usage data.")},
@@ -52,7 +52,7 @@ func rules() []rule {
 			web.Mark("Look for a held or failed invoice in the billing runs, or invoice the account now.")},
 		{check.BalanceMismatch, (*scan).balanceMismatch, account, web.Mark("Balance differs from its history"), web.Mark("The balance less what its history gives"),
 			web.Mark("Ask an admin to verify the ledger, and to check who can write to the database.")},
-		{RefundedTooMuch, (*scan).refundedTooMuch, account, web.Mark("Refunded too much"), web.Mark("Given back beyond the charges"),
+		{RefundedTooMuch, (*scan).refundedTooMuch, account, web.Mark("Refunded too much"), web.Mark("Refunded beyond the charges"),
 			web.Mark("Credit notes, refunds and write-offs exceed what these invoices charged. Issue a debit note, or accept the loss.")},
 		{PaidOutTooMuch, (*scan).paidOutTooMuch, account, web.Mark("Paid out too much"), web.Mark("Paid out beyond the money that had come in"),
 			web.Mark("Find out what credit was paid out. Charge it to the account, or accept the loss.")},

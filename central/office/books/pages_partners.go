@@ -31,7 +31,7 @@ func partnersPage(r *console.Request) error {
 	t := table[row]{r, func(st row) string { return st.Currency }, func(st row) bool { return st.Partner == "" }}
 	return reportPage[row]{currency: t.currency, List: console.List[row]{
 		Title: web.T(r, "Partners"), Path: "/v1/books/partners", Filters: []web.Field{month},
-		Empty: web.T(r, "No partner has a share in this month's charges. Shares are set in the offerings."),
+		Empty: web.T(r, "No partner has a share in this month's charges. Shares are set in the plans."),
 		Columns: []web.Column[row]{
 			t.label(web.T(r, "Partner"), func(st row) web.Cell { return web.Link(st.Partner, st.page("statement")) }),
 			t.currencyColumn(),

@@ -34,7 +34,7 @@ func branchesPage(r *console.Request) error {
 func trialBalancePage(r *console.Request) error {
 	type row = TrialBalanceRow
 	t := table[row]{r, func(a row) string { return a.Currency }, func(a row) bool { return a.Account == "" }}
-	id := t.text(web.T(r, "Account"), func(a row) string { return a.Account })
+	id := t.text(web.T(r, "Ledger account"), func(a row) string { return a.Account })
 	id.Hide = r.Query("export") == ""
 	return reportPage[row]{currency: t.currency, note: web.T(r, "Amounts are shown rounded. The export has them exactly."), List: console.List[row]{
 		Title: web.T(r, "Trial balance"), Path: "/v1/books/trial-balance", Filters: append(dateFilters(r), entityFilter(r)),
@@ -56,7 +56,7 @@ func trialBalancePage(r *console.Request) error {
 // kindNames has the words for the kinds of journals.
 func kindNames() map[string]string {
 	return map[string]string{
-		"deposit": web.Mark("Payment"), "taken": web.Mark("Payment in a region"), "chargeback": web.Mark("Chargeback"), "payout": web.Mark("Payout to a customer"),
+		"deposit": web.Mark("Payment"), "taken": web.Mark("Payment in a region"), "chargeback": web.Mark("Payment reversal"), "payout": web.Mark("Payout to a customer"),
 		"charge": web.Mark("Usage"), "refund": web.Mark("Usage refunded"), "overrun": web.Mark("Usage beyond the balance"), "overrun_reversed": web.Mark("Unpaid usage reduced"),
 		"recurring": web.Mark("Subscription fee"), "owed": web.Mark("Unpaid fee"), "credit": web.Mark("Fee refunded"), "one_time": web.Mark("One-time fee"),
 		"order_debit": web.Mark("Debit or transfer"), "correction": web.Mark("Re-rating"), "expired": web.Mark("Balance expired"),
@@ -85,7 +85,7 @@ func journalFilters(r *console.Request) []web.Field {
 		kinds = append(kinds, web.Option{Value: kind, Label: web.T(r, name)})
 	}
 	slices.SortFunc(kinds, func(a, b web.Option) int { return cmp.Compare(a.Label, b.Label) })
-	return append(dateFilters(r), web.Field{Name: "account", Label: web.T(r, "Account"), Options: accounts}, web.Field{Name: "kind", Label: web.T(r, "Operation"), Options: kinds},
+	return append(dateFilters(r), web.Field{Name: "account", Label: web.T(r, "Ledger account"), Options: accounts}, web.Field{Name: "kind", Label: web.T(r, "Operation"), Options: kinds},
 		web.Field{Name: "region", Label: web.T(r, "Region"), Code: true}, web.Field{Name: "owner", Label: web.T(r, "Customer account or partner"), Code: true},
 		web.Field{Name: "currency", Type: "hidden"}, web.Field{Name: "source", Type: "hidden"})
 }
@@ -108,7 +108,7 @@ func journalPage(r *console.Request) error {
 			{Title: web.T(r, "Operation"), Cell: func(l row) web.Cell {
 				return web.Link(operation(l), web.URL(journalPath, "from", l.Day, "through", l.Day, "source", l.Source))
 			}},
-			{Title: web.T(r, "Account"), Cell: func(l row) web.Cell {
+			{Title: web.T(r, "Ledger account"), Cell: func(l row) web.Cell {
 				_, owner, _ := strings.Cut(l.Account, ":")
 				return web.Text(web.T(r, l.Name)).WithNote(owner)
 			}},
@@ -116,7 +116,7 @@ func journalPage(r *console.Request) error {
 		ExportColumns: append([]web.Column[row]{
 			t.text(web.T(r, "Date"), func(l row) string { return l.Day }), t.text(web.T(r, "Date of the operation"), func(l row) string { return l.Dated }),
 			t.text(web.T(r, "Reference"), func(l row) string { return l.Source }), t.text(web.T(r, "Operation"), operation),
-			t.text(web.T(r, "Account"), func(l row) string { return l.Account }), t.text(web.T(r, "Name"), func(l row) string { return web.T(r, l.Name) }),
+			t.text(web.T(r, "Ledger account"), func(l row) string { return l.Account }), t.text(web.T(r, "Name"), func(l row) string { return web.T(r, l.Name) }),
 		}, amounts...),
 	}}.serve(r)
 }

@@ -179,7 +179,7 @@ func (s *Service) saveDealer(ctx context.Context, tx store.Tx, c *api.Call, d *D
 	problems.Need(d.Name != "", "name", "", "this field is required", "fill it in")
 	for i, r := range d.Rules {
 		path := fmt.Sprintf("rules[%d].", i)
-		problems.Need(r.Offering == "" || slices.Contains(known, r.Offering), path+"offering", r.Offering, "the offering does not exist", "choose a published offering")
+		problems.Need(r.Offering == "" || slices.Contains(known, r.Offering), path+"offering", r.Offering, "the plan does not exist", "choose a published plan")
 		problems.Need(!slices.Contains(named[:i], r.Offering), path+"offering", r.Offering, "two rules are for the same plan", "remove one of them")
 		fixed, percent, err := r.parse(path, d.Currency)
 		if err != nil {

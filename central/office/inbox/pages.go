@@ -71,7 +71,7 @@ func (a Approval) title(ctx context.Context) string {
 		return a.Says[0]
 	}
 	return web.T(ctx, cmp.Or(map[string]string{
-		approvals.Publish:         web.Mark("Publish offerings"),
+		approvals.Publish:         web.Mark("Publish plans"),
 		approvals.Rerate:          web.Mark("Re-rate past usage"),
 		approvals.CloseRegion:     web.Mark("Close a region permanently"),
 		approvals.ReleaseSuspense: web.Mark("Return the balances of a lost region"),

@@ -137,7 +137,7 @@ func regionTiles(ctx context.Context, region RegionDetails) []web.Tile {
 		backlog.Tone, backlog.Note = web.Warn, web.T(ctx, "The oldest has waited {duration}", web.Duration(ctx, age))
 	}
 	return []web.Tile{
-		{Label: web.T(ctx, "Open sessions"), Value: web.Number(ctx, live.OpenSessions), Note: web.N(ctx, live.Subscriptions, "{n} subscription", "{n} subscriptions")},
+		{Label: web.T(ctx, "Open sessions"), Value: web.Number(ctx, live.OpenSessions), Note: web.N(ctx, live.Subscriptions, "{n} service", "{n} services")},
 		nodes, backlog,
 		{Label: web.T(ctx, "Usage complete until"), Value: web.DateTime(ctx, region.SettledUntil)},
 	}

@@ -72,7 +72,7 @@ func title(ctx context.Context, kind string) string {
 	case "dealers.close":
 		return web.T(ctx, "Close dealers' statements")
 	case "subscriptions.sweep":
-		return web.T(ctx, "Find subscriptions without a payment status")
+		return web.T(ctx, "Find services without a payment status")
 	case "promised_payment.expire":
 		return web.T(ctx, "End of a promised payment")
 	case "billing.run":

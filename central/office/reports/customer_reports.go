@@ -4,7 +4,7 @@ import "meridian/internal/web"
 
 func baseReport() definition {
 	return definition{name: "customer-base", title: web.Mark("Customer base"),
-		text:       web.Mark("Customers with a subscription that is not terminated. An addition had none at the start, and a churned customer has none at the end. The churn rate is the share of the starting customers who left."),
+		text:       web.Mark("Customers with a service that is not terminated. An addition had none at the start, and a churned customer has none at the end. The churn rate is the share of the starting customers who left."),
 		dimensions: "region branch offering", by: "region", sort: "-closing", per: "customer", facts: []fact{serviceFacts()},
 		measures: []measure{
 			customers("opening", web.Mark("At the start"), `opening > 0`),
@@ -20,7 +20,7 @@ func baseReport() definition {
 func activityReport() definition {
 	const active, inactive = `served > 0 AND used > 0`, `served > 0 AND used = 0`
 	return definition{name: "activity", title: web.Mark("Active and inactive customers"),
-		text:       web.Mark("Of the customers who had a subscription in the period, the active ones used traffic or time in it. Sessions imported from a branch count too."),
+		text:       web.Mark("Of the customers who had a service in the period, the active ones used traffic or time in it. Sessions imported from a branch count too."),
 		dimensions: "region branch", by: "region", per: "customer",
 		facts: []fact{serviceFacts(), trafficFacts().and(`x.bytes_in + x.bytes_out + x.seconds > 0`).with(columns{"used": `1`}),
 			importedSessions().with(columns{"source": "", "used": `1`})},
@@ -45,7 +45,7 @@ func cohortsReport() definition {
 		measures = append(measures, ratio("after_"+age[0], age[1], percentKind, kept, reached))
 	}
 	return definition{name: "cohorts", title: web.Mark("Cohort retention"),
-		text:       web.Mark("Customers by the month of their first subscription, for the period and the 24 months before it. Retention is the share who had not left for good after so many days, among those who joined at least that long ago."),
+		text:       web.Mark("Customers by the month of their first service, for the period and the 24 months before it. Retention is the share who had not left for good after so many days, among those who joined at least that long ago."),
 		dimensions: "cohort region branch", by: "cohort", facts: []fact{f}, measures: measures}
 }
 

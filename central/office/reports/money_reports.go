@@ -38,7 +38,7 @@ func ledgerReport() definition {
 
 func arpuReport() definition {
 	return definition{name: "arpu", title: web.Mark("Average revenue per user"),
-		text:       web.Mark("The period's revenue divided by the customers who had a subscription at any time in it."),
+		text:       web.Mark("The period's revenue divided by the customers who had a service at any time in it."),
 		dimensions: "region branch offering", by: "region", per: "customer",
 		facts: append(revenueFacts(), serviceFacts(), importedCharges().with(columns{"source": "", "imported": `x.amount`})),
 		measures: []measure{
@@ -58,7 +58,7 @@ func recurringReport() definition {
 		return sumOf(name, title, moneyKind, only(condition, `closing - opening`))
 	}
 	return definition{name: "recurring-revenue", title: web.Mark("Monthly recurring revenue"),
-		text:       web.Mark("The recurring fees of all subscriptions for one month, at list prices without tax, at the start and the end of the period. Unpaid and paused subscriptions count. Each customer's change is new, an expansion, a contraction or churn."),
+		text:       web.Mark("The recurring fees of all services for one month, at list prices without tax, at the start and the end of the period. Unpaid and paused services count. Each customer's change is new, an expansion, a contraction or churn."),
 		dimensions: "region branch offering", by: "region", sort: "-closing", per: "customer", facts: []fact{fees},
 		measures: []measure{
 			total("opening", web.Mark("At the start"), moneyKind),
@@ -174,7 +174,7 @@ func referralsReport() definition {
 			columns: columns{"day": dayOfMicros(`x.began`), column: `1`}}
 	}
 	return definition{name: "referrals", title: web.Mark("Referrals"),
-		text:       web.Mark("Customers who joined by referral, those who referred them, and the bonuses of both. Revenue is the period's charges, without tax, of all subscriptions that ever came by referral."),
+		text:       web.Mark("Customers who joined by referral, those who referred them, and the bonuses of both. Revenue is the period's charges, without tax, of all services that ever came by referral."),
 		dimensions: "region branch day month", by: "region", per: "customer",
 		facts: []fact{joined(`account`, "joined"), joined(`referred_by`, "referrals"), chargeFacts().and(`s.referred_by <> ''`),
 			promotionFacts().and(`x.promotion = ANY(@referral_promotions)`)},

@@ -62,7 +62,7 @@ func trafficReport() definition {
 
 func topUsersReport() definition {
 	return definition{name: "top-users", title: web.Mark("Top users"),
-		text:       web.Mark("Traffic and time online, on the day they were used. The plan is the subscription's present one."),
+		text:       web.Mark("Traffic and time online, on the day they were used. The plan is the service's present one."),
 		dimensions: "region branch offering day month", by: "customer", top: 100, facts: []fact{trafficFacts(), importedSessions()},
 		measures: append(trafficMeasures(), total("online", web.Mark("Time online"), secondsKind)),
 	}

@@ -66,7 +66,7 @@ func permissions() []Permission { //nolint:funlen // a table
 
 	group = web.Mark("Products")
 	add(access.CatalogRead, web.Mark("Read the catalog"))
-	add(access.CatalogWrite, web.Mark("Publish offerings"))
+	add(access.CatalogWrite, web.Mark("Publish plans"))
 	add(access.CampaignsSend, web.Mark("Send campaigns"))
 
 	group = web.Mark("Network")
@@ -106,7 +106,7 @@ func usualDescription(role access.Role) string {
 		access.Agent:    web.Mark("Serves customers: details, services and small payments."),
 		access.Cashier:  web.Mark("Finds customers and takes payments."),
 		access.Finance:  web.Mark("Corrects balances, reads the books and approves large amounts."),
-		access.Marketer: web.Mark("Creates and publishes offerings. Sees no customers."),
+		access.Marketer: web.Mark("Creates and publishes plans. Sees no customers."),
 		access.NOC:      web.Mark("Runs the network and its sessions. Sees no money."),
 		access.Analyst:  web.Mark("Reads figures and usage. Sees no personal data."),
 		access.Security: web.Mark("Reads the audit log, traces addresses and handles personal data requests."),

@@ -22,7 +22,7 @@ type step struct{ kind, title, purpose string }
 func (v *view) steps() []step {
 	list := []step{
 		{extractStep, web.T(v, "Extract"), web.T(v, "Copy the old system's data into one package. The old system is not changed.")},
-		{branches.KindMap, web.T(v, "Map"), web.T(v, "Give each old plan an offering, and review duplicate customers.")},
+		{branches.KindMap, web.T(v, "Map"), web.T(v, "Give each old plan a new one, and review duplicate customers.")},
 		{branches.KindCheck, web.T(v, "Check"), web.T(v, "Look for fraud and bad data.")},
 		{branches.KindDryRun, web.T(v, "Dry run"), web.T(v, "Try the load, and reconcile it by count and by money. Nothing is loaded.")},
 		{branches.KindParallel, web.T(v, "Parallel run"), web.T(v, "Rate a past period, and compare it with the old charges. Nobody is charged or notified.")},
@@ -87,7 +87,7 @@ func (v *view) advice() templ.Component {
 	case nextstep.Map:
 		return say(web.Info, web.T(v, "Find the plans and duplicates in the new package."), v.starter(branches.KindMap))
 	case nextstep.Plans:
-		return say(web.Info, web.T(v, "Choose an offering for each old plan, or keep the old prices."), show("/map"))
+		return say(web.Info, web.T(v, "Choose a new plan for each old one, or keep the old prices."), show("/map"))
 	case nextstep.Duplicates:
 		return say(web.Info, web.T(v, "Decide which possible duplicates are the same customer."), show("/map/duplicates"))
 	case nextstep.Check:

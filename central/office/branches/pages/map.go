@@ -48,20 +48,20 @@ func (v *view) planColumns() []web.Column[branches.Plan] {
 			}
 			return web.Text(web.Speed(v, p.DownKbps*1000))
 		}},
-		{Title: web.T(v, "Subscriptions"), Numeric: true, Cell: func(p branches.Plan) web.Cell { return v.count(p.Subscriptions) }},
+		{Title: web.T(v, "Services"), Numeric: true, Cell: func(p branches.Plan) web.Cell { return v.count(p.Subscriptions) }},
 	}
 }
 
 func (v *view) plans() error {
 	return mapList(v, console.List[branches.Plan]{Path: v.route + "/plans", Columns: append(v.planColumns(),
-		web.Column[branches.Plan]{Title: web.T(v, "Offering"), Cell: func(p branches.Plan) web.Cell {
+		web.Column[branches.Plan]{Title: web.T(v, "New plan"), Cell: func(p branches.Plan) web.Cell {
 			if p.Offering == "" && p.Subscriptions > 0 {
 				return web.Tag(web.Warn, web.T(v, "Not mapped"))
 			}
 			return web.ID(p.Offering)
 		}},
 		web.Column[branches.Plan]{Hide: v.readOnly, Cell: func(p branches.Plan) web.Cell {
-			return web.Link(web.T(v, "Choose offering"), web.URL(v.page+"/plan", "key", p.Key))
+			return web.Link(web.T(v, "Choose plan"), web.URL(v.page+"/plan", "key", p.Key))
 		}})})
 }
 
@@ -101,15 +101,15 @@ func (v *view) mapPlan() error {
 	if !v.Submitted() {
 		v.Form.Set("offering", plans[0].Offering)
 	}
-	return v.form(web.T(v, "Choose offering"), "/map", fields(v.Form, web.Table(v.planColumns(), plans, ""), web.T(v, "Save"), v.page+"/map",
-		web.Field{Name: "offering", Label: web.T(v, "Offering"), Options: options, Required: true, Hint: web.T(v, "Its price applies when the period that a subscriber has paid for ends.")}))
+	return v.form(web.T(v, "Choose plan"), "/map", fields(v.Form, web.Table(v.planColumns(), plans, ""), web.T(v, "Save"), v.page+"/map",
+		web.Field{Name: "offering", Label: web.T(v, "New plan"), Options: options, Required: true, Hint: web.T(v, "Its price applies when the period that a subscriber has paid for ends.")}))
 }
 
 func (v *view) grandfather() error {
 	var out branches.Decided
 	if v.Form.Confirmed() && v.Submit(v.route+"/plans/grandfather", nil, &out) {
 		if len(out.Proposals) > 0 {
-			return v.RedirectWith(v.page+"/map", web.Warn, web.T(v, "Some offerings wait for approval. A second admin must approve them before the dry run."))
+			return v.RedirectWith(v.page+"/map", web.Warn, web.T(v, "Some plans wait for approval. A second admin must approve them before the dry run."))
 		}
 		return v.Redirect(v.page+"/map", web.T(v, "The mapping was saved."))
 	}
@@ -117,8 +117,8 @@ func (v *view) grandfather() error {
 	if err != nil {
 		return err
 	}
-	return v.form(web.T(v, "Keep the old prices"), "/map", confirm(v.Form, web.Confirmation{Label: web.T(v, "Publish offerings"), Cancel: v.page + "/map"},
-		web.T(v, "Each of these plans gets an offering with its old price and speed."), web.Table(v.planColumns(), plans, web.T(v, "Every plan is mapped."))))
+	return v.form(web.T(v, "Keep the old prices"), "/map", confirm(v.Form, web.Confirmation{Label: web.T(v, "Publish plans"), Cancel: v.page + "/map"},
+		web.T(v, "Each of these gets a new plan with its old price and speed."), web.Table(v.planColumns(), plans, web.T(v, "Every plan is mapped."))))
 }
 
 func (v *view) duplicates() error {

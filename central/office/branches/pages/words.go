@@ -10,7 +10,7 @@ func words() map[string]string {
 		"rounding": web.Mark("Rounding"), "explained": web.Mark("Explained"), "unexplained": web.Mark("Unexplained"),
 		"critical": web.Mark("Critical"), "warning": web.Mark("Warning"), "error": web.Mark("Error"),
 
-		"accounts": web.Mark("Accounts"), "subscriptions": web.Mark("Subscriptions"),
+		"accounts": web.Mark("Accounts"), "subscriptions": web.Mark("Services"),
 		"payments": web.Mark("Payments"), "charges": web.Mark("Charges"), "sessions": web.Mark("Sessions"), "invoices": web.Mark("Invoices"),
 		"balances": web.Mark("Accounts in credit"), "debts": web.Mark("Accounts in debt"), "credit_notes": web.Mark("Credit notes"), "nas": "NAS",
 		"changes": web.Mark("Changes to moved accounts"), "reversed": web.Mark("Opening balances reversed"), "handed_back": web.Mark("Handed back"),

@@ -75,7 +75,7 @@ func subscriptionsPage(r *console.Request) error {
 	personal := r.Can(access.PersonalRead)
 	return serve(r, console.List[row]{
 		Title: web.T(r, "Subscriptions"), Path: "/v1/subscriptions", Filters: ofCustomer(choices.filters()...),
-		Empty: web.T(r, "There are no subscriptions yet. Open a customer and add a service."),
+		Empty: web.T(r, "There are no services yet. Open a customer and add one."),
 		Columns: append(ownerColumns(r, "", func(s *row) owner { return owner{s.Customer, s.CustomerName, s.Account, s.AccountNumber} }), []web.Column[row]{
 			{Title: web.T(r, "Login"), Sort: "login", Hide: !personal, Cell: func(s row) web.Cell { return web.ID(s.Login) }},
 			{Title: web.T(r, "Plan"), Cell: func(s row) web.Cell { return web.Text(choices.planName(s.Offering)) }},
@@ -113,7 +113,7 @@ func paymentsPage(r *console.Request) error {
 			{Title: web.T(r, "Method"), Cell: func(p row) web.Cell { return web.Text(label(r, p.Method)) }},
 			{Title: web.T(r, "Reference"), Hide: !personal, Cell: func(p row) web.Cell { return web.Text(p.Reference) }},
 			{Title: web.T(r, "Amount"), Sort: "amount", Numeric: true, Cell: func(p row) web.Cell { return web.MoneyCell(r, p.Amount, p.Currency) }},
-			{Title: web.T(r, "Charged back"), Numeric: true, Cell: func(p row) web.Cell { return web.MoneyCell(r, p.Reversed, p.Currency) }},
+			{Title: web.T(r, "Reversed"), Numeric: true, Cell: func(p row) web.Cell { return web.MoneyCell(r, p.Reversed, p.Currency) }},
 		})
 	return serve(r, console.List[row]{
 		Title: web.T(r, "Payments"), Path: "/v1/payments", Filters: ofCustomer(filters...), Columns: columns,
@@ -137,7 +137,7 @@ func ordersPage(r *console.Request) error {
 		ownerColumns(r, "", func(o *row) owner { return owner{o.Customer, o.CustomerName, o.Account, o.AccountNumber} }),
 		[]web.Column[row]{
 			{Title: web.T(r, "Login"), Hide: !r.Can(access.PersonalRead), Cell: func(o row) web.Cell { return web.ID(o.Login) }},
-			{Title: web.T(r, "Order"), Cell: func(o row) web.Cell {
+			{Title: web.T(r, "Service change"), Cell: func(o row) web.Cell {
 				return web.Text(web.Join(r, frame.OrderName(r, o.Action), choices.planName(o.Offering))).WithNote(o.Reason)
 			}},
 			{Title: web.T(r, "Region"), Cell: func(o row) web.Cell { return web.Text(o.Region) }},
@@ -151,9 +151,9 @@ func ordersPage(r *console.Request) error {
 		})
 	return serve(r, console.List[row]{
 		Title: web.T(r, "Service changes"), Path: "/v1/orders", Columns: columns, ExportColumns: withCurrency(r, columns, func(o *row) string { return o.Currency }),
-		Filters: ofCustomer(choices.region(), web.Field{Name: "action", Label: web.T(r, "Order"), Options: actions},
+		Filters: ofCustomer(choices.region(), web.Field{Name: "action", Label: web.T(r, "Service change"), Options: actions},
 			web.Field{Name: "status", Label: web.T(r, "Status"), Options: options(r, "open", "executed", "refused")},
 			dateField(web.T(r, "From date"), "from"), dateField(web.T(r, "Until date"), "to")),
-		Empty: web.T(r, "There are no orders yet. Changing a plan, barring and terminating each place one."),
+		Empty: web.T(r, "There are no service changes yet. Plan changes, barring and terminations appear here."),
 	})
 }

@@ -24,7 +24,7 @@ func TestFinanceApprovesInTheBrowser(t *testing.T) {
 	b := c.Browser(access.Finance)
 	b.Open("/console/approvals")
 	b.See("Approvals 1")
-	b.NotSee("Publish offerings")
+	b.NotSee("Publish plans")
 	b.Check("approvals")
 	b.Click("Take a payment of 1,500.00 EUR from Anna <script>Petrova")
 	b.Check("approval")
@@ -42,7 +42,7 @@ func TestFinanceApprovesInTheBrowser(t *testing.T) {
 
 	c.SignIn(b, c.User("root", access.Admin))
 	b.Open("/console/approvals")
-	b.Click("Publish offerings")
+	b.Click("Publish plans")
 	b.See("costs nothing")
 	b.Check("approval-publish")
 	b.Click("Reject")
