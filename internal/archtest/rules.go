@@ -42,6 +42,7 @@ func importTable() []importRule {
 		{"internal/journal", []string{"internal/rating", "internal/money", "internal/invariant", "internal/canon"}, "a ledger stands for itself: beside amounts it holds the slices that priced a usage"},
 		{"internal/replay", sharedCore, "a record is priced again by the rules that priced it, from what stands in it"},
 		{"internal/tabular", []string{"internal/bounded", "internal/money", "internal/zones"}, "it reads users' tables and does not know what the columns mean"},
+		{"internal/importer", []string{"central/imports", "internal/money", "internal/tabular", "internal/tariff"}, "a subscriber file is read at a shell as well as in the console"},
 		{"internal/bankfile", []string{"internal/bounded", "internal/money", "internal/tabular"}, "it reads what a bank booked, and knows no customers"},
 		{"internal/branch/mariadbtest", []string{"internal/loopback"}, "it starts a server for tests"},
 		{"internal/branch/...", with(sharedCore, "internal/branch/...", "internal/bounded", "internal/tabular"), "a branch's data is read and checked at a shell as well as at the centre"},
@@ -142,7 +143,7 @@ func domains() []string {
 
 // office is what a feature may use. It reaches SQL through central/office/db.
 func office() []string {
-	return with(sharedCore, "internal/bounded", "internal/clockfile", "internal/simtraffic", "internal/realm", "internal/alerting/...", "internal/cdr", "internal/branch/...", "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "internal/trial", "internal/bankfile", "internal/nocwords", "internal/webhook", "internal/parquetfile", "internal/pdf", "internal/mailin", "internal/send/...", "internal/web/...", "!internal/web/webtest",
+	return with(sharedCore, "internal/bounded", "internal/clockfile", "internal/simtraffic", "internal/realm", "internal/alerting/...", "internal/cdr", "internal/branch/...", "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "internal/trial", "internal/bankfile", "internal/importer", "deploy/catalog", "internal/nocwords", "internal/webhook", "internal/parquetfile", "internal/pdf", "internal/mailin", "internal/send/...", "internal/web/...", "!internal/web/webtest",
 		"central/*", "central/office/...", "!central/office/officetest", "!central/office/internal/fixture", "central/internal/corerows", "internal/logit", "!central/embedded", "radius/vendor", "radius/nasprofile", "radius/dictionary", "internal/passhash", "internal/reply", "internal/radiusview", "replication/seal", "internal/grant", "ops/...")
 }
 

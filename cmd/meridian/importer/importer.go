@@ -1,174 +1,87 @@
-// Package importer sends a subscriber file to the centre, batch by batch, and reports every row
-// that is refused.
-//
-// It owns the file's columns and the checks between its rows. The centre decides the rest
-// (central/imports). Memory does not grow with the file, and nothing is kept between runs.
+// Package importer runs an import of subscribers from the command line. It adds retries and exit statuses to
+// internal/importer, which reads the file.
 package importer
 
 import (
 	"context"
-	"crypto/rand"
 	"errors"
-	"fmt"
-	"io"
 	"net/http"
 	"time"
 
 	"meridian/central/imports"
 	"meridian/cmd/meridian/apiclient"
 	"meridian/cmd/meridian/exitcode"
+	"meridian/internal/importer"
 	"meridian/internal/tabular"
 )
 
 const (
-	// batchBytes ends a batch early, so that it fits the API's body limit even if JSON escapes every byte.
-	batchBytes = 256 << 10
 	// attempts is how often a batch is sent while the centre is busy or out of reach. The pauses add up to 15 s.
 	attempts   = 6
 	firstPause = 500 * time.Millisecond
 )
 
-// Centre is the part of the API that an import uses.
-type Centre interface {
-	ImportSubscribers(ctx context.Context, key string, rows []imports.Row) (imports.Result, error)
-	CheckSubscribers(ctx context.Context, rows []imports.Row) (imports.Result, error)
-}
+// MaxErrors is how many errors a Summary keeps. Config.Refused gets all of them.
+const MaxErrors = importer.MaxErrors
 
-// Config describes one import.
-type Config struct {
-	Centre    Centre
-	File      string // name for messages
-	DryRun    bool
-	Region    string         // for rows that name none; may be empty
-	Currency  string         // for rows that name none; empty: the offering's
-	Zone      *time.Location // of dates; nil: UTC
-	Passwords string         // PasswordsExact, PasswordsTrimmed, or empty to refuse doubtful cells
+// Values of Config.Passwords.
+const (
+	PasswordsExact   = importer.PasswordsExact
+	PasswordsTrimmed = importer.PasswordsTrimmed
+)
 
-	// Both are called from one goroutine, in the order of the file.
-	Refused  func(*tabular.Error) // for each reason of each refused row
-	Progress func(*Summary)       // after each batch
-}
+type (
+	// Centre is the part of the API that an import uses.
+	Centre = importer.Centre
+	// Config describes one import.
+	Config = importer.Config
+	// Summary counts what became of the rows of a file.
+	Summary = importer.Summary
+	// RowError is one reason why a row was refused.
+	RowError = importer.RowError
+)
+
+// Schema lists the columns of a subscriber file.
+func Schema() tabular.Schema { return importer.Schema() }
 
 // Run imports the rows of table. After an error, the summary covers the batches that the centre confirmed.
 func Run(ctx context.Context, cfg Config, table *tabular.Reader) (*Summary, error) {
-	summary := &Summary{DryRun: cfg.DryRun, Totals: []imports.Total{}, Errors: []RowError{}}
-	index, err := newSeen()
-	if err != nil {
-		return summary, exitcode.Missing("%w", err)
-	}
-	defer func() { _ = index.file.Close() }()
-
-	// The next batch is parsed while the centre stores this one. Batches go one at a time, since
-	// rows may depend on earlier rows and concurrent batches would conflict in the database.
-	batches := make(chan []entry)
-	stopped := make(chan struct{})
-	var sendErr error
-	go func() {
-		defer close(stopped)
-		for batch := range batches {
-			if sendErr = cfg.send(ctx, batch, summary); sendErr != nil {
-				return
-			}
-			cfg.Progress(summary)
-		}
-	}()
-	p := &parser{Config: &cfg, columns: Schema().Columns, seen: index}
-	readErr := p.read(table, func(batch []entry) bool {
-		select {
-		case batches <- batch:
-			return true
-		case <-stopped:
-			return false
-		}
-	})
-	close(batches)
-	<-stopped
+	centre := &retrying{centre: cfg.Centre}
+	cfg.Centre = centre
+	summary, err := importer.Run(ctx, cfg, table)
 	switch {
-	case sendErr == nil && readErr == nil:
+	case err == nil:
 		return summary, nil
 	case ctx.Err() != nil:
 		return summary, exitcode.Check("interrupted")
-	case sendErr != nil:
-		return summary, sendErr
+	case errors.Is(err, importer.ErrTemporaryFile):
+		return summary, exitcode.Missing("%w", err)
+	case apiclient.Refused(centre.failure, http.StatusNotFound):
+		return summary, exitcode.Check("%w\nthis server cannot import: check that the URL is the centre's, and upgrade the centre", centre.failure)
+	case centre.failure != nil:
+		return summary, err
 	}
-	return summary, exitcode.Check("%w", readErr)
+	return summary, exitcode.Check("%w", err)
 }
 
-// read parses the table into batches until it ends or deliver returns false.
-func (p *parser) read(table *tabular.Reader, deliver func([]entry) bool) error {
-	var batch []entry
-	size := 0
-	for {
-		var e entry
-		row, err := table.Next()
-		if err == nil {
-			e, err = p.parse(row)
-		}
-		if err != nil {
-			if len(batch) > 0 {
-				deliver(batch)
-			}
-			if errors.Is(err, io.EOF) {
-				return nil
-			}
-			return err
-		}
-		batch, size = append(batch, e), size+e.size
-		if len(batch) == imports.MaxRows || size >= batchBytes {
-			if !deliver(batch) {
-				return nil
-			}
-			batch, size = make([]entry, 0, imports.MaxRows), 0
-		}
-	}
+// retrying sends a batch again, with the same idempotency key, if the centre is busy or out of reach.
+type retrying struct {
+	centre  Centre
+	failure error // of the last batch
 }
 
-// send has the centre process a batch, and adds the outcome to the summary.
-func (c *Config) send(ctx context.Context, batch []entry, summary *Summary) error {
-	rows, sent := make([]imports.Row, 0, len(batch)), make([]*entry, 0, len(batch))
-	for i := range batch {
-		if e := &batch[i]; len(e.errors) == 0 {
-			rows, sent = append(rows, e.row), append(sent, e)
-		}
-	}
-	result, err := c.call(ctx, rows)
-	if apiclient.Refused(err, http.StatusNotFound) {
-		return exitcode.Check("%w\nthis server cannot import: check that the URL is the centre's, and upgrade the centre", err)
-	}
-	if err != nil {
-		return fmt.Errorf("send lines %d to %d: %w", batch[0].line, batch[len(batch)-1].line, err)
-	}
-	for _, refusal := range result.Errors {
-		if refusal.Row < 0 || refusal.Row >= len(sent) {
-			return exitcode.Check("the centre refused row %d of a batch of %d", refusal.Row, len(sent))
-		}
-		e := sent[refusal.Row]
-		problem := &tabular.Error{File: c.File, Line: e.line, Column: refusal.Field, What: refusal.Message, Remedy: refusal.Remedy}
-		if value := textFields(&e.row)[refusal.Field]; value != "" {
-			problem.Value, problem.What = value, "is refused: "+problem.What
-		}
-		e.errors = append(e.errors, problem)
-	}
-	for i := range batch {
-		for _, problem := range batch[i].errors {
-			c.Refused(hideRows(problem))
-		}
-	}
-	return summary.add(batch, &result)
+func (r *retrying) ImportSubscribers(ctx context.Context, key string, rows []imports.Row) (imports.Result, error) {
+	return r.call(ctx, func() (imports.Result, error) { return r.centre.ImportSubscribers(ctx, key, rows) })
 }
 
-// call sends rows, again with the same idempotency key if the centre is busy or out of reach.
-func (c *Config) call(ctx context.Context, rows []imports.Row) (result imports.Result, err error) {
-	if len(rows) == 0 {
-		return result, nil
-	}
-	key := "import-" + rand.Text()
+func (r *retrying) CheckSubscribers(ctx context.Context, rows []imports.Row) (imports.Result, error) {
+	return r.call(ctx, func() (imports.Result, error) { return r.centre.CheckSubscribers(ctx, rows) })
+}
+
+func (r *retrying) call(ctx context.Context, send func() (imports.Result, error)) (imports.Result, error) {
 	for attempt := 1; ; attempt++ {
-		if c.DryRun {
-			result, err = c.Centre.CheckSubscribers(ctx, rows)
-		} else {
-			result, err = c.Centre.ImportSubscribers(ctx, key, rows)
-		}
+		result, err := send()
+		r.failure = err
 		refusal, answered := errors.AsType[*apiclient.APIError](err)
 		if err == nil || attempt == attempts || answered && refusal.Status <= http.StatusInternalServerError {
 			return result, err

@@ -94,7 +94,7 @@ func TestContactsAreSentAsWritten(t *testing.T) {
 
 func TestEveryBadRowIsReportedInOrder(t *testing.T) {
 	text := header + "A,ann,hunter2,gold,1\nB,ben,hunter2,home,much\nSmith, C,cy,hunter2,home,1\n" + manyRows(imports.MaxRows) +
-		"D,u0,hunter2,home,1\nE,eve,hunter2" + strings.Repeat("x", maxCell) + ",home,1\nF,fay,hunter2,home,\n"
+		"D,u0,hunter2,home,1\nE,eve,hunter2" + strings.Repeat("x", 1000) + ",home,1\nF,fay,hunter2,home,\n"
 	summary, printed, err := run(t.Context(), Config{Centre: &recorder{}}, text)
 	if err != nil {
 		t.Fatal(err)
@@ -161,20 +161,6 @@ func TestLostResponseIsRepeatedWithItsKeyAndARefusalStops(t *testing.T) {
 	}
 	if k := centre.keys; len(k) != 3 || k[0] != k[1] || k[1] == k[2] {
 		t.Errorf("keys %q", k)
-	}
-}
-
-func TestSeenKeepsFirstLinesWhileItGrows(t *testing.T) {
-	s, err := newSeen()
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = s.file.Close() }()
-	const keys = 5000
-	for i := range 2 * keys {
-		if first, err := s.add(fmt.Sprint(i%keys), i+1); err != nil || first != max(i+1-keys, 0) {
-			t.Fatalf("line %d: first seen on line %d, %v", i+1, first, err)
-		}
 	}
 }
 

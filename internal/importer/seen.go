@@ -36,8 +36,11 @@ func newSeen() (*seen, error) {
 	return &seen{file: file, pages: 1}, nil
 }
 
+// ErrTemporaryFile means that the machine has no room for the index of repeated logins.
+var ErrTemporaryFile = errors.New("cannot use a temporary file")
+
 func tempError(err error) error {
-	return fmt.Errorf("cannot use a temporary file: %w: set TMPDIR to a writable directory with free space", err)
+	return fmt.Errorf("%w: %w: set TMPDIR to a writable directory with free space", ErrTemporaryFile, err)
 }
 
 // add records a key. It returns the line that had the key first, or 0 if the key is new.
