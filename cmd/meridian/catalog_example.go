@@ -3,7 +3,6 @@ package main
 import (
 	"fmt"
 	"io"
-	"regexp"
 	"slices"
 	"strings"
 	"text/tabwriter"
@@ -45,7 +44,7 @@ func catalogExampleCommand() *cobra.Command {
 			if err := money.Currency(currency).Validate(); err != nil {
 				return exitcode.Misuse("--currency: %w", err)
 			}
-			text = func(e catalog.Example) string { return withCurrency(e.Offering, currency) }
+			text = func(e catalog.Example) string { return e.InCurrency(currency) }
 		case usage:
 			file, text = "sample usage", func(e catalog.Example) string { return e.Usage }
 		case life:
@@ -70,17 +69,6 @@ func catalogExampleCommand() *cobra.Command {
 		return err
 	}
 	return cmd
-}
-
-var currencyLine = regexp.MustCompile(`(?m)^currency: ([A-Z]{3})\b`)
-
-// withCurrency replaces an example's currency, in its comments too.
-func withCurrency(offering, currency string) string {
-	old := currencyLine.FindStringSubmatch(offering)
-	if old == nil {
-		return offering
-	}
-	return regexp.MustCompile(`\b`+old[1]+`\b`).ReplaceAllLiteralString(offering, currency)
 }
 
 func listExamples(out io.Writer, list []catalog.Example) error {

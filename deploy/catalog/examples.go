@@ -54,3 +54,14 @@ func example(base string) Example {
 	e.Offering = prefixFile.ReplaceAllString(e.Offering, block)
 	return e
 }
+
+var currencyLine = regexp.MustCompile(`(?m)^currency: ([A-Z]{3})\b`)
+
+// InCurrency returns the offering with another currency, in its comments too. The prices are not converted.
+func (e Example) InCurrency(currency string) string {
+	old := currencyLine.FindStringSubmatch(e.Offering)
+	if old == nil {
+		return e.Offering
+	}
+	return regexp.MustCompile(`\b`+old[1]+`\b`).ReplaceAllLiteralString(e.Offering, currency)
+}

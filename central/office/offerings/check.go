@@ -195,6 +195,8 @@ type templateRequest struct {
 	From    string `doc:"The offering to start from. Without it, the draft is empty." query:"from"`
 	Version int    `doc:"Default: the newest."                                        minimum:"1"  query:"version"`
 	Copy    bool   `doc:"Start another offering, not a new version."                  query:"copy"`
+
+	Example string `doc:"Start from this example of meridian catalog example, in the installation's currency and zone. Prices are not converted." maxLength:"64" query:"example"`
 }
 
 // template returns the first content of a draft. It starts on the first day that needs no approval.
@@ -202,6 +204,9 @@ func (s *service) template(ctx context.Context, tx store.Tx, _ *api.Call, in tem
 	earliest, err := s.env.API.EarliestStart(ctx, tx)
 	if err != nil {
 		return Content{}, err
+	}
+	if in.From == "" && in.Example != "" {
+		return s.example(ctx, tx, in.Example, earliest)
 	}
 	if in.From == "" {
 		zone := tz.Of(s.env.Installation).String()

@@ -24,6 +24,8 @@ type editorView struct {
 	onlyYAML bool      // the form cannot show this offering
 	unsaved  bool      // saving was refused
 	advanced bool      // one of the advanced settings has an error
+	fresh    bool      // nothing is typed or copied yet, so the examples are offered
+	example  string
 }
 
 const advancedFieldNames = "zone tax offline_credit overrun sessions interim pool quota ttl fee_name setup_name usage_name allowance_name"
@@ -59,14 +61,15 @@ func (v *editorView) title(ctx context.Context) string {
 	return web.T(ctx, "New offering")
 }
 
-// start shows an empty draft, a copy or a new version.
+// start shows an empty draft, an example, a copy or a new version.
 func (v *editorView) start(r *console.Request) error {
-	if err := r.Get(web.URL("/v1/catalog/template", "from", r.Query("from"), "version", r.Query("version"), "copy", r.Query("copy")), &v.content); err != nil {
+	v.fresh, v.example = r.Query("from") == "", r.Query("example")
+	if err := r.Get(web.URL("/v1/catalog/template", "from", r.Query("from"), "version", r.Query("version"), "copy", r.Query("copy"), "example", v.example), &v.content); err != nil {
 		return err
 	}
 	f := v.content.Form
 	if v.onlyYAML = f == nil; f != nil && r.Query("view") == "yaml" {
-		if v.content.BasedOn == "" { // an example to edit
+		if v.content.BasedOn == "" && v.example == "" { // an example to edit
 			f.ID, f.Name, f.Fee, f.Down, f.Up = "new-plan", "New plan", "19.90", "100", "40"
 		}
 		v.content.YAML, v.content.Form = f.YAML(), nil
