@@ -85,7 +85,7 @@ func (n *Node) answerCentre(q link.Query) []byte {
 	case alerting.Query:
 		return n.answerReport()
 	case feed.QueryStatus:
-		return n.answerStatus()
+		return n.answerStatus(q.Subject)
 	case pool.Query:
 		return n.answerPools()
 	case loginrule.Query:

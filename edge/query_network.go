@@ -3,8 +3,11 @@ package edge
 import (
 	"context"
 	"encoding/json"
+	"net"
+	"net/netip"
 	"time"
 
+	"meridian/edge/activity"
 	"meridian/edge/fsm"
 	"meridian/internal/feed"
 	"meridian/replication/link"
@@ -13,12 +16,45 @@ import (
 // centreLoginsTimeout is short, because the centre's other queries wait behind this one.
 const centreLoginsTimeout = time.Second
 
-// answerStatus responds to feed.QueryStatus.
-func (n *Node) answerStatus() []byte {
-	s := n.Status()
+// answerStatus responds to feed.QueryStatus. nas may be empty.
+func (n *Node) answerStatus(nas string) []byte {
+	s := struct {
+		Status
+		NAS *nasContact `json:"nas,omitempty"`
+	}{Status: n.Status()}
 	s.Headroom = nil
+	if nas != "" {
+		s.NAS = n.contactWith(nas)
+	}
 	body, _ := json.Marshal(s) // GET /status encodes the same value
 	return body
+}
+
+// nasContact says where this node takes RADIUS requests, and what the region has had from one NAS.
+type nasContact struct {
+	activity.NASCounts
+	Auth netip.AddrPort `json:"auth"`
+	Acct netip.AddrPort `json:"acct"`
+	// Interfaces are the machine's addresses, if the node listens on all of them.
+	Interfaces []string `json:"interfaces,omitempty"`
+}
+
+// maxInterfaces keeps the response small on a machine with many addresses.
+const maxInterfaces = 64
+
+func (n *Node) contactWith(nas string) *nasContact {
+	c := &nasContact{Auth: n.radius.AuthAddr(), Acct: n.radius.AcctAddr()}
+	if c.Auth.Addr().Unmap().IsUnspecified() {
+		all, _ := net.InterfaceAddrs() // without them, the centre asks the user for the address
+		for _, a := range all[:min(len(all), maxInterfaces)] {
+			c.Interfaces = append(c.Interfaces, a.String())
+		}
+	}
+	nodes, _ := n.regionTraffic(context.Background(), trafficQuery{})
+	for _, node := range nodes {
+		c.Add(node.NAS[nas])
+	}
+	return c
 }
 
 // readings returns a filter for each thing that the text can be. A login may look like a MAC or an IP address.

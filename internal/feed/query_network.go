@@ -5,7 +5,7 @@ import "cmp"
 // Queries of the centre's network pages. The responses are JSON with the field names of the edge's own API, which
 // never change. A region of an older version responds with an empty body.
 const (
-	// QueryStatus asks for the leader's GET /status, without its amounts of money. It has no subject.
+	// QueryStatus asks for the leader's GET /status, without its amounts of money. A NAS's id as the subject adds "nas".
 	QueryStatus = "status"
 	// QuerySessions asks for open sessions, as in GET /v1/sessions, and "more". The subject is a NetworkSearch.
 	QuerySessions = "sessions"

@@ -32,6 +32,7 @@ func Register(env *feature.Env) {
 	pages.Get("/console/regions/{name}", access.NetworkRead, regionPage)
 	pages.Form("/console/regions/{name}/add-nas", access.NASWrite, addNASPage)
 	pages.Form("/console/regions/{name}/revoke-certificate", access.RegionsManage, revokeCertificatePage)
+	pages.Get("/console/nas/{id}/connect", access.NetworkRead, connectPage)
 	pages.Form("/console/nas/{id}/edit", access.NASWrite, editNASPage)
 	pages.Form("/console/nas/{id}/remove", access.NASWrite, removeNASPage)
 	pages.Get("/console/sessions", access.SessionsRead, sessionsPage)
@@ -61,6 +62,9 @@ func (s service) routes() {
 	api.Get(s.API, api.Op{Path: "/v1/network/logins", ID: "list-logins", Summary: "Search the login log", Tag: tag,
 		Description: "The regions are asked now. Their nodes keep recent logins in memory only.",
 		Permission:  access.SessionsRead, Scope: api.Filtered, Refs: api.Refs{"region": api.RegionRef}}, s.listLogins)
+	api.Get(s.API, api.Op{Path: "/v1/network/nas/{id}", ID: "get-nas-contact", Summary: "Get the RADIUS address for a NAS, and its last packet", Tag: tag,
+		Description: "Its region is asked now.",
+		Permission:  access.NetworkRead, Scope: api.ByRef, Refs: api.Refs{"id": api.NASRef}}, s.getContact)
 	readtx.Get(s.Env, api.Op{Path: "/v1/nas/{id}", ID: "get-nas", Summary: "Get a NAS", Tag: tag,
 		Permission: access.NetworkRead, Scope: api.ByRef, Refs: api.Refs{"id": api.NASRef}}, s.getNAS)
 }

@@ -1,7 +1,12 @@
 package network
 
 import (
+	"cmp"
+	"crypto/rand"
+	"net"
+	"net/netip"
 	"slices"
+	"strings"
 
 	"meridian/central/access"
 	"meridian/central/office/console"
@@ -23,6 +28,7 @@ func nasColumns(r *console.Request) []web.Column[NAS] {
 		{Cell: func(n NAS) web.Cell {
 			return web.Custom(links(
 				web.Action{Label: web.T(r, "Sessions"), Href: web.URL("/console/sessions", "region", n.Region, "nas", n.ID), Hide: !r.Can(access.SessionsRead)},
+				web.Action{Label: web.T(r, "Connect"), Href: connectPath(n.ID)},
 				web.Action{Label: web.T(r, "Edit"), Href: web.Path("/console/nas", n.ID, "edit"), Hide: !r.Can(access.NASWrite)},
 				web.Action{Label: web.T(r, "Login rules"), Href: web.URL("/console/login-rules/edit", "region", n.Region, "nas", n.ID), Hide: !r.Can(access.RadiusConfigure)},
 				web.Action{Label: web.T(r, "Security"), Href: web.Path("/console/nas", n.ID, "security"), Hide: !r.Can(access.NASWrite)},
@@ -40,16 +46,36 @@ func vendorOptions(current string) []web.Option {
 	return append([]web.Option{{}}, web.Options(names...)...)
 }
 
+// defaultCoA is the port of RFC 5176.
+const defaultCoA = ":3799"
+
+// coaOf returns the form's CoA address. A port alone is completed with the address of a single NAS.
+func coaOf(f *web.Form) string {
+	port, onlyPort := strings.CutPrefix(f.Get("coa"), ":")
+	if addr, err := netip.ParseAddr(f.Get("address")); onlyPort && err == nil {
+		return net.JoinHostPort(addr.String(), port)
+	}
+	return f.Get("coa")
+}
+
 func addNASPage(r *console.Request) error {
 	region, f := r.Param("name"), r.Form
 	if _, err := regionFilter(r, region); err != nil {
 		return err
 	}
-	if r.Submitted() && f.Require(r, "id", "address", "vendor", "secret") && r.Submit("/v1/nas", map[string]string{
-		"id": f.Get("id"), "region": region, "address": f.Get("address"), "vendor": f.Get("vendor"), "secret": f.Values.Get("secret"),
-		"coa": f.Get("coa"), "service": f.Get("service"), "calls": f.Get("calls"),
+	if f.Get("generated") == "" { // it stays in the form, so that a second submission is the same request
+		f.Set("generated", rand.Text())
+	}
+	if !r.Submitted() {
+		f.Set("coa", defaultCoA)
+	}
+	secret := cmp.Or(f.Values.Get("secret"), f.Get("generated"))
+	if r.Submitted() && f.Require(r, "id", "address", "vendor") && r.Submit("/v1/nas", map[string]string{
+		"id": f.Get("id"), "region": region, "address": f.Get("address"), "vendor": f.Get("vendor"), "secret": secret,
+		"coa": coaOf(f), "service": f.Get("service"), "calls": f.Get("calls"),
 	}, nil) {
-		return r.Redirect(regionPath(region), web.T(r, "NAS {name} was added. The region accepts its requests as soon as the change reaches it.", f.Get("id")))
+		passSecret(r, f.Get("id"), secret)
+		return r.Redirect(connectPath(f.Get("id")), web.T(r, "NAS {name} was added. The region accepts its requests as soon as the change reaches it.", f.Get("id")))
 	}
 	title := web.T(r, "Add a NAS")
 	return r.Render(title, nasForm(title, f, NAS{Region: region}))
@@ -80,7 +106,7 @@ func changeNAS(r *console.Request, n NAS) bool {
 	}
 	secret := f.Values.Get("secret")
 	if secret != "" || f.Get("address") != n.Address || f.Get("vendor") != n.Vendor || f.Get("coa") != n.CoA {
-		if !r.Submit("/v1/nas/change", map[string]string{"nas": n.ID, "address": f.Get("address"), "vendor": f.Get("vendor"), "secret": secret, "coa": f.Get("coa")}, nil) {
+		if !r.Submit("/v1/nas/change", map[string]string{"nas": n.ID, "address": f.Get("address"), "vendor": f.Get("vendor"), "secret": secret, "coa": coaOf(f)}, nil) {
 			return false
 		}
 		// If the second write is refused, the form comes back without the secret, and must not repeat this key.
