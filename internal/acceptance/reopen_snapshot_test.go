@@ -28,6 +28,8 @@ var notCompared = regexp.MustCompile(strings.Join([]string{
 	`^/v1/(permissions|reports|webhooks/event-types|catalog/template|radius/attribute-names)\b`,
 	// The state of running nodes.
 	`^/v1/network/|/live$`,
+	// Files outside the database.
+	`^/v1/backups$`,
 	// They reveal personal data, which one user may do only 60 times an hour.
 	`/(personal|export|contact)$`,
 	// The newest audit records. /v1/audit has the same ones, oldest first.

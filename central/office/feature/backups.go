@@ -8,4 +8,6 @@ type Backups struct {
 	MaxAge time.Duration // of the newest backup
 	// ErasureFile lists the erased customers outside the database. It may be empty.
 	ErasureFile string
+	// Home is the directory of the centre's configuration file. meridian up reports on its backups there. It may be empty.
+	Home string
 }

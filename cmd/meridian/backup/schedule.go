@@ -29,7 +29,7 @@ const (
 // scheduledName matches the only files that the retention deletes.
 var scheduledName = regexp.MustCompile(`^meridian-scheduled-\d{8}-\d{6}\.backup$`)
 
-// Supervise makes the scheduled backups of a running installation, and resumes its node if a
+// Supervise makes the scheduled and requested backups of a running installation, and resumes its node if a
 // backup has left it paused. It returns when ctx ends.
 func Supervise(ctx context.Context, d *install.Dir, verify Verifier, log *slog.Logger) {
 	if d.Kind != install.Single {
@@ -43,21 +43,54 @@ func Supervise(ctx context.Context, d *install.Dir, verify Verifier, log *slog.L
 		log.Error("backups are not scheduled", "error", err)
 		return
 	}
-	plan := cfg.Backup
-	if plan.Dir == "" || plan.Every == 0 {
-		return
+	s := scheduler{plan: cfg.Backup, home: backups.Home(d.Resolve(".")), configured: cfg.Backup.Dir != "", log: log}
+	if s.plan.Dir = s.home.DefaultDir(); s.configured {
+		s.plan.Dir = d.Resolve(cfg.Backup.Dir)
 	}
-	plan.Dir = d.Resolve(plan.Dir)
-	if plan.PassphraseFile == "" {
-		log.Warn("scheduled backups hold all keys in clear text: set backup.passphrase_file")
+	s.run(ctx, func() error { return scheduled(ctx, d, s.plan, verify, log) })
+}
+
+// scheduler decides when a backup is made, and reports to the console.
+type scheduler struct {
+	plan       settings.Backup
+	home       backups.Home
+	configured bool // the configuration names the directory
+	log        *slog.Logger
+}
+
+func (s scheduler) on() bool { return s.plan.Every > 0 && (s.configured || s.home.Scheduled()) }
+
+func (s scheduler) run(ctx context.Context, backUp func() error) {
+	if s.on() && s.plan.PassphraseFile == "" {
+		s.log.Warn("scheduled backups hold all keys in clear text: set backup.passphrase_file")
 	}
-	for pause := min(plan.Every, time.Until(backups.Newest(plan.Dir).Add(plan.Every))); sleep(ctx, pause); {
-		next := time.Now().Add(plan.Every)
-		if err := scheduled(ctx, d, plan, verify, log); err != nil && ctx.Err() == nil {
-			log.Error("the scheduled backup failed", "error", err)
-			next = time.Now().Add(min(plan.Every, retryAfter))
+	s.report(false, nil)
+	next := time.Now().Add(min(s.plan.Every, time.Until(backups.Newest(s.plan.Dir).Add(s.plan.Every))))
+	for sleep(ctx, time.Second) {
+		if !s.home.Requested() && (!s.on() || time.Now().Before(next)) {
+			continue
 		}
-		pause = max(time.Second, time.Until(next))
+		next = time.Now().Add(s.plan.Every)
+		s.report(true, nil)
+		err := s.home.EndRequest()
+		if err == nil {
+			err = backUp()
+		}
+		if err != nil && ctx.Err() == nil {
+			s.log.Error("the scheduled backup failed", "error", err)
+			next = time.Now().Add(min(s.plan.Every, retryAfter))
+		}
+		s.report(false, err)
+	}
+}
+
+func (s scheduler) report(running bool, failure error) {
+	r := backups.SchedulerReport{EverySeconds: int64(s.plan.Every / time.Second), Keep: s.plan.Keep, Encrypted: s.plan.PassphraseFile != "", Running: running}
+	if failure != nil {
+		r.Error, r.FailedAt = failure.Error(), time.Now().UTC()
+	}
+	if err := s.home.Report(r); err != nil {
+		s.log.Warn("the console cannot be told about backups", "error", err)
 	}
 }
 

@@ -8,7 +8,7 @@ import (
 
 // Backup is the part of the centre's configuration that schedules and watches backups.
 type Backup struct {
-	Dir            string        `yaml:"dir" doc:"directory for backups, best on another disk; empty turns scheduled backups and their alarm off"`
+	Dir            string        `yaml:"dir" doc:"directory for backups, best on another disk; if empty, the console can turn on backups into the installation's directory"`
 	Every          time.Duration `yaml:"every" doc:"time between the backups that meridian up makes of its embedded database; 0s if you write them yourself" min:"0s" max:"8784h"`
 	Keep           int           `yaml:"keep" doc:"how many scheduled backups are kept" min:"1" max:"1000"`
 	MaxAge         time.Duration `yaml:"max_age" doc:"age of the newest *.backup file in dir at which the alarm backup_overdue is raised" min:"1s" max:"17568h"`
@@ -27,5 +27,5 @@ func (l *loader) backups(s Central) feature.Backups {
 	if b := s.Backup; b.Dir != "" && b.MaxAge <= b.Every && !l.faulty("backup.max_age") {
 		l.fault("backup.max_age", "%s is not longer than backup.every (%s): allow for the time that a backup takes", b.MaxAge, b.Every)
 	}
-	return feature.Backups{Dir: l.path(s.Backup.Dir), MaxAge: s.Backup.MaxAge, ErasureFile: l.path(s.ErasureFile)}
+	return feature.Backups{Dir: l.path(s.Backup.Dir), MaxAge: s.Backup.MaxAge, ErasureFile: l.path(s.ErasureFile), Home: l.path(".")}
 }
