@@ -4,20 +4,23 @@ import (
 	"github.com/a-h/templ"
 
 	"meridian/central/access"
+	"meridian/central/api"
 	"meridian/central/office/console"
+	"meridian/central/office/entities"
 	"meridian/internal/web"
 )
 
 const (
 	defaultTaxPath  = taxPath + "/default"
 	defaultTaxRoute = "/v1/billing/tax/default"
+	sellerRoute     = "/v1/entities/" + entities.DefaultID
 )
 
 func setUpTaxAction(r *console.Request) web.Action {
 	return web.Action{Label: web.T(r, "Set up tax"), Href: defaultTaxPath, Hide: !r.Can(access.BillingConfigure) || !r.Can(access.TaxesWrite) || r.User.Limited()}
 }
 
-// missingTaxNotice warns until the installation has said which tax it charges, or has issued an invoice.
+// missingTaxNotice warns on the pages that issue invoices, until the installation has said which tax it charges, or has issued an invoice.
 func missingTaxNotice(r *console.Request) templ.Component {
 	var d DefaultTax
 	return when(r.Get(defaultTaxRoute, &d) == nil && d.Missing,
@@ -32,27 +35,86 @@ func defaultTaxCard(r *console.Request, d DefaultTax) templ.Component {
 	return card(web.T(r, "Default tax"), []web.Action{action}, paragraph(text))
 }
 
+// defaultTaxPage asks for what a first invoice needs: the tax and, if it is missing, the seller.
 func defaultTaxPage(r *console.Request) error {
 	f, title := r.Form, web.T(r, "Set up tax")
+	var seller entities.Entity
+	if err := r.Get(sellerRoute, &seller); err != nil {
+		return err
+	}
 	if !r.Submitted() {
-		var d DefaultTax
-		if err := r.Get(defaultTaxRoute, &d); err != nil {
+		if err := startDefaultTax(r, seller); err != nil {
 			return err
 		}
-		f.Set("country", d.Country)
-		f.Set("code", usualTaxCode)
-		if !d.Invoiced {
-			f.Set("existing", "true")
-		}
-	} else if f.Require(r, "country", "percent") &&
-		r.Submit(defaultTaxRoute, defaultTaxRequest{Country: f.Get("country"), Percent: f.Decimal("percent"), Code: f.Get("code"), Existing: f.Checked("existing")}, nil) {
+	} else if saveDefaultTax(r, seller) {
 		return r.Redirect(taxPath, web.T(r, "The settings are saved."))
 	}
-	return r.Render(title, taxHeader(r, title), formCard(f.Post(""),
+	withSeller := f.Values.Has("name")
+	if withSeller {
+		title = web.T(r, "Company and tax")
+	}
+	return r.Render(title, taxHeader(r, title), formCard(f.Post(""), f.Hidden("new"),
+		when(withSeller, web.Group(
+			f.Input(web.Field{Name: "name", Label: web.T(r, "Company name"), Required: true, Autofocus: true,
+				Hint: web.T(r, "Invoices name it as the seller. Add a bank account and a logo later, under Legal entities.")}),
+			f.Input(web.Field{Name: "tax_id", Label: web.T(r, "Tax number"), Code: true}),
+			f.Input(web.Field{Name: "address.street", Label: web.T(r, "Street and building")}),
+			f.Input(web.Field{Name: "address.postcode", Label: web.T(r, "Postcode"), Code: true}),
+			f.Input(web.Field{Name: "address.city", Label: web.T(r, "City")}))),
 		f.Input(web.Field{Name: "country", Label: web.T(r, "Country"), Code: true, Required: true, Hint: web.T(r, "Two letters, such as DE.")}),
-		f.Input(web.Field{Name: "percent", Label: web.T(r, "Tax rate"), Type: "decimal", Unit: "%", Required: true, Autofocus: true,
+		f.Input(web.Field{Name: "percent", Label: web.T(r, "Tax rate"), Type: "decimal", Unit: "%", Required: true, Autofocus: !withSeller,
 			Hint: web.T(r, "The prices of every new offering include it. Enter 0 if you charge no tax.")}),
 		f.Input(web.Field{Name: "code", Label: web.T(r, "Tax code"), Code: true}),
 		f.Checkbox(web.Field{Name: "existing", Label: web.T(r, "Also tax the published offerings that name no tax code"), Hint: web.T(r, "Issued invoices never change.")}),
+		when(f.Checked("new"), f.Checkbox(web.Field{Name: "scheduled", Label: web.T(r, "Bill on schedule"), Hint: web.T(r, "Every account gets its invoice when the month ends.")})),
 		web.Submit(web.T(r, "Save"), taxPath)))
+}
+
+// startDefaultTax fills in the form. Scheduled billing is offered only before the first subscription, because it would
+// bill older cycles at once.
+func startDefaultTax(r *console.Request, seller entities.Entity) error {
+	f := r.Form
+	var d DefaultTax
+	if err := r.Get(defaultTaxRoute, &d); err != nil {
+		return err
+	}
+	f.Set("country", d.Country)
+	f.Set("code", usualTaxCode)
+	if !d.Invoiced {
+		f.Set("existing", "true")
+	}
+	if seller.Unnamed() {
+		f.Fill(seller.Details())
+		f.Set("name", "")
+	}
+	var subscriptions api.List[struct{}]
+	if !d.Set && r.Get("/v1/subscriptions?limit=1", &subscriptions) == nil && len(subscriptions.Items) == 0 {
+		f.Set("new", "true")
+		f.Set("scheduled", "true")
+	}
+	return nil
+}
+
+// saveDefaultTax writes the tax last, because only that write cannot be repeated.
+func saveDefaultTax(r *console.Request, seller entities.Entity) bool {
+	f := r.Form
+	if f.Values.Has("name") {
+		f.Require(r, "name")
+	}
+	if !f.Require(r, "country", "percent") {
+		return false
+	}
+	defer func() { f.Key = web.NewForm().Key }() // a corrected form repeats the earlier writes with other values
+	if f.Values.Has("name") {
+		d := seller.Details()
+		d.Name, d.TaxID = f.Get("name"), f.Get("tax_id")
+		d.Address.Street, d.Address.Postcode, d.Address.City = f.Get("address.street"), f.Get("address.postcode"), f.Get("address.city")
+		if !r.Submit(sellerRoute, d, nil) {
+			return false
+		}
+	}
+	if f.Checked("new") && !r.Submit("/v1/billing/settings", billingSettingsChange{Scheduled: new(f.Checked("scheduled"))}, nil) {
+		return false
+	}
+	return r.Submit(defaultTaxRoute, defaultTaxRequest{Country: f.Get("country"), Percent: f.Decimal("percent"), Code: f.Get("code"), Existing: f.Checked("existing")}, nil)
 }

@@ -37,7 +37,6 @@ func registerPages(c *console.Console) {
 
 	p.Get(taxPath, access.InvoicesRead, taxPage)
 	p.Form(defaultTaxPath, access.BillingConfigure, defaultTaxPage)
-	p.Home(access.BillingConfigure, missingTaxNotice)
 	p.Form(taxPath+"/rate", access.BillingConfigure, ratePage)
 	p.Post(taxPath+"/remove-rate", access.BillingConfigure, removeRateAction)
 	p.Form(taxPath+"/net-prices", access.BillingConfigure, netPricesPage)

@@ -15,6 +15,9 @@ import (
 // DefaultID is the entity that every installation has. It serves the regions that no other entity serves.
 const DefaultID = "default"
 
+// placeholderName is the name of the default entity until a person enters the company's.
+const placeholderName = "Service provider"
+
 // Entity is a company that issues documents. An issued document keeps a copy of it.
 type Entity struct {
 	ID             string        `json:"id"`
@@ -31,6 +34,15 @@ type Entity struct {
 	Footer         string        `doc:"Printed at the foot of each document." json:"footer,omitempty"`
 	Logo           string        `doc:"The id of the logo." json:"logo,omitempty"`
 	Regions        []string      `doc:"The regions whose accounts it bills by default." json:"regions,omitempty"`
+}
+
+// Unnamed reports whether nobody has entered the company's name yet.
+func (e Entity) Unnamed() bool { return e.Name == placeholderName }
+
+// Details returns the request that would store the entity as it is.
+func (e Entity) Details() EntityDetails {
+	return EntityDetails{Name: e.Name, TradingName: e.TradingName, TaxID: e.TaxID, TaxBranchCode: e.TaxBranchCode, RegistrationID: e.RegistrationID, Address: e.Address,
+		Phone: e.Phone, Email: e.Email, Website: e.Website, Bank: e.Bank, Footer: e.Footer, Regions: e.Regions}
 }
 
 // EntityAddress is an entity's registered address.
@@ -122,7 +134,7 @@ func ensureDefault(ctx context.Context, tx store.Tx, country string) error {
 	if _, err := Default(ctx, tx); !fault.Is(err, fault.NotFound) {
 		return err
 	}
-	return create(ctx, tx, Entity{ID: DefaultID, Name: "Service provider", Address: EntityAddress{Country: country}})
+	return create(ctx, tx, Entity{ID: DefaultID, Name: placeholderName, Address: EntityAddress{Country: country}})
 }
 
 // create stores a new entity with a series of each kind.

@@ -135,8 +135,7 @@ func (e Entity) facts(r *console.Request) []web.Fact {
 	a := e.Address
 	facts := []web.Fact{{Label: web.T(r, "Regions"), Value: web.Text(e.regionNames(r))},
 		{Label: web.T(r, "Address"), Value: web.Text(web.Join(r, a.Street, a.District, a.Postcode, a.City, a.Province, a.Country))}}
-	var d EntityDetails
-	d.fill(e)
+	d := e.Details()
 	for _, group := range d.fields(r) {
 		for _, f := range group.fields {
 			if *f.value != "" && f.Name != "name" && f.Name != "trading_name" && !strings.HasPrefix(f.Name, "address.") {

@@ -16,11 +16,6 @@ type fieldGroup struct {
 	fields []textField
 }
 
-func (d *EntityDetails) fill(e Entity) {
-	*d = EntityDetails{Name: e.Name, TradingName: e.TradingName, TaxID: e.TaxID, TaxBranchCode: e.TaxBranchCode, RegistrationID: e.RegistrationID, Address: e.Address,
-		Phone: e.Phone, Email: e.Email, Website: e.Website, Bank: e.Bank, Footer: e.Footer, Regions: e.Regions}
-}
-
 func (d *EntityDetails) fields(r *console.Request) []fieldGroup {
 	text := func(name, label, hint string, value *string) textField {
 		return textField{web.Field{Name: name, Label: label, Hint: hint, Required: name == "name"}, value}
@@ -76,8 +71,7 @@ func editPage(r *console.Request) error {
 		}
 		head = e.subpage(web.T(r, "Edit the legal entity"))
 	}
-	var d EntityDetails
-	d.fill(e)
+	d := e.Details()
 	groups := d.fields(r)
 	for _, group := range groups {
 		for _, f := range group.fields {

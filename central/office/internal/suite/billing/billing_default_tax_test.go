@@ -54,7 +54,7 @@ func TestANewInstallationIsAskedForItsTax(t *testing.T) {
 	w.publishPlain("plain")
 	w.settle(fee(ann, "03-01", "119.00", of("plain")), watermark("03-02"))
 	w.setClock("03-02")
-	pages := []string{"/console/", "/console/billing/new-run", "/console/billing/settings", "/console/accounts/" + ann.Account + "/invoice-now"}
+	pages := []string{"/console/billing/new-run", "/console/billing/settings", "/console/accounts/" + ann.Account + "/invoice-now"}
 	for _, page := range pages {
 		w.Contains(w.Page(finance, page).Text(), noTaxWarning, "Set up tax")
 	}
@@ -142,6 +142,7 @@ func TestBrowserSetsUpTax(t *testing.T) {
 	b.Check("tax-missing")
 	b.Click("Set up tax")
 	b.Check("tax-set-up")
+	b.Fill("Company name", "Harbour Net")
 	b.Fill("Country", "DE")
 	b.Fill("Tax rate", "19")
 	b.Click("Save")
