@@ -141,7 +141,7 @@ func DefaultConfig() Config {
 	return Config{
 		Database: cockroach.DefaultConfig(), Migrate: true,
 		HTTPListen: "127.0.0.1:8080", LinkListen: "127.0.0.1:7000", BootstrapLogin: "admin",
-		Feed: feed.DefaultConfig(), Link: l, Catalog: catalog.Config{LeadTime: 72 * time.Hour, FirstAtOnce: true}, Retention: access.DefaultRetention(),
+		Feed: feed.DefaultConfig(), Link: l, Catalog: catalog.Config{LeadTime: catalog.DefaultLeadTime, FirstAtOnce: true}, Retention: access.DefaultRetention(),
 		Transfers:      orders.Limits{Once: 50 * money.Micro, Day: 200 * money.Micro},
 		RequestTimeout: 30 * time.Second, ShutdownTimeout: 5 * time.Second,
 	}

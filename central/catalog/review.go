@@ -11,6 +11,9 @@ import (
 	"meridian/internal/tariff"
 )
 
+// DefaultLeadTime is the lead time of an installation that has chosen none.
+const DefaultLeadTime = 72 * time.Hour
+
 // Config is the policy of publishing.
 type Config struct {
 	// LeadTime is the least time from publishing to valid-from: the longest outage
@@ -43,7 +46,7 @@ func (s *Service) ReviewWithoutSubscribersTx(ctx context.Context, tx store.Tx, d
 
 func (s *Service) review(ctx context.Context, tx store.Tx, drafts []tariff.Offering, exempt bool) (Review, error) {
 	now := s.now()
-	out := Review{Earliest: now.Add(s.cfg.LeadTime + time.Second - 1).Unix()}
+	out := Review{Earliest: now.Add(s.LeadTime() + time.Second - 1).Unix()}
 	ids := make([]string, len(drafts))
 	for i := range drafts {
 		ids[i] = drafts[i].ID
@@ -70,7 +73,7 @@ func (s *Service) review(ctx context.Context, tx store.Tx, drafts []tariff.Offer
 		for _, what := range o.Costless() {
 			out.Costless = append(out.Costless, o.ID+": "+what)
 		}
-		if !exempt && s.cfg.LeadTime > 0 && o.ValidFrom < out.Earliest {
+		if !exempt && s.LeadTime() > 0 && o.ValidFrom < out.Earliest {
 			out.Early = append(out.Early, fmt.Sprintf("%s: valid from %s", o.ID, time.Unix(o.ValidFrom, 0).UTC().Format(time.RFC3339)))
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"meridian/central/fault"
@@ -49,11 +50,15 @@ type Service struct {
 	budgets Budgets
 	taxes   Taxes
 	now     func() time.Time
+
+	leadTime *atomic.Int64 // a time.Duration
 }
 
 // New builds the service.
 func New(cfg Config, runner store.Runner, stores func(store.Tx) Store, feed Feed, budgets Budgets, taxes Taxes, now func() time.Time) *Service {
-	return &Service{cfg: cfg, runner: runner, stores: stores, feed: feed, budgets: budgets, taxes: taxes, now: now}
+	s := &Service{cfg: cfg, runner: runner, stores: stores, feed: feed, budgets: budgets, taxes: taxes, now: now, leadTime: new(atomic.Int64)}
+	s.SetLeadTime(cfg.LeadTime)
+	return s
 }
 
 // Publish is PublishTx in a transaction of its own.
@@ -64,7 +69,10 @@ func (s *Service) Publish(ctx context.Context, drafts []tariff.Offering) ([]tari
 }
 
 // LeadTime is the least time from publishing to valid-from.
-func (s *Service) LeadTime() time.Duration { return s.cfg.LeadTime }
+func (s *Service) LeadTime() time.Duration { return time.Duration(s.leadTime.Load()) }
+
+// SetLeadTime replaces the lead time of the configuration on this server.
+func (s *Service) SetLeadTime(d time.Duration) { s.leadTime.Store(int64(d)) }
 
 // PublishTx publishes each draft as the next version of its offering and sends
 // it to every region. A draft's Version and TZData are ignored, and which version of

@@ -38,6 +38,7 @@ import (
 	"meridian/central/office/internal/outbox"
 	"meridian/central/office/internal/sandbox"
 	sandboxpages "meridian/central/office/internal/sandbox/pages"
+	"meridian/central/office/internal/setup"
 	"meridian/central/office/internal/simulation"
 	"meridian/central/office/invoiceforms"
 	"meridian/central/office/invoices"
@@ -120,6 +121,7 @@ func Register(env *feature.Env) (*Office, error) { //nolint:funlen // a list
 	restored.Register(env)
 	auditExports(env)
 	backups.Register(env)
+	setup.Register(env)
 	if err := housekeeping.Register(env); err != nil {
 		return nil, err
 	}

@@ -147,7 +147,8 @@ func readyText(s install.Serving) string {
 		if s.Currency != "" {
 			currency = " --currency " + shellWord(s.Currency)
 		}
-		fmt.Fprintf(&b, "\nNext, in another terminal: publish a tariff, import subscribers (columns name, login, password, offering, balance), add a NAS.\n"+
+		fmt.Fprintf(&b, "\nNext, follow the checklist on the console's home page.\n"+
+			"Or, in another terminal: publish a tariff, import subscribers (columns name, login, password, offering, balance), add a NAS.\n"+
 			"  %[1]s catalog example starter%[3]s > starter.yaml && %[1]s ctl catalog publish starter.yaml%[2]s\n"+
 			"  %[1]s ctl import subscribers subscribers.csv%[2]s\n"+
 			"  echo YOUR-RADIUS-SECRET | %[1]s ctl nas create --id nas1 --address 127.0.0.1 --vendor generic%[2]s\n", self, dir, currency)

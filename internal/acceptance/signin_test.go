@@ -45,7 +45,7 @@ func TestFirstAdminSignsIn(t *testing.T) {
 	}
 	printed := func(p *process, pattern string) string {
 		t.Helper()
-		p.prints(t, "Next, in another terminal", patience)
+		p.prints(t, "Next, follow the checklist", patience)
 		found := regexp.MustCompile(pattern).FindString(p.output())
 		if found == "" {
 			t.Fatalf("up prints no %s:\n%s", pattern, p.output())

@@ -150,8 +150,17 @@ func (r *Request) Redirect(path, message string) error {
 	if r.Proposed {
 		return r.RedirectWith(path, web.Warn, web.T(r, "Sent for approval. Nothing changes until a second person approves it."))
 	}
+	if r.Submitted() && message != "" {
+		for _, d := range Extensions[Detour](r) {
+			path = d.Part(r, path)
+		}
+	}
 	return r.RedirectWith(path, web.OK, message)
 }
+
+// Detour is the extension of Redirect after a form that has succeeded. It returns path, or another page to show
+// instead, such as the checklist that the user came from.
+type Detour func(r *Request, path string) string
 
 // RedirectWith is Redirect with a message of any tone.
 func (r *Request) RedirectWith(path string, tone web.Tone, message string) error {

@@ -93,6 +93,8 @@ type Env struct {
 	Retention Retention
 	// Outside concerns payers, gateways and other systems. See Public.
 	Outside Outside
+	// ChosenPublicURL returns the public address that an admin has entered in the console. It may be nil.
+	ChosenPublicURL func() string
 	// Portal says where customers reach self-care.
 	Portal Portal
 	// Disclose must be called before customers' data is revealed or exported.

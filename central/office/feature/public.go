@@ -31,9 +31,13 @@ type Outside struct {
 	TestGateway bool
 }
 
-// PublicURL returns the absolute address of a path for outsiders, or "" if the configuration has none.
+// PublicURL returns the absolute address of a path for outsiders, or "" if the installation has none.
 func (e *Env) PublicURL(path string) string {
-	if base := cmp.Or(e.Outside.PublicURL, e.Security.ConsoleURL); base != "" {
+	base := e.Outside.PublicURL
+	if base == "" && e.ChosenPublicURL != nil {
+		base = e.ChosenPublicURL()
+	}
+	if base = cmp.Or(base, e.Security.ConsoleURL); base != "" {
 		return base + path
 	}
 	return ""

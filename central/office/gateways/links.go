@@ -177,7 +177,7 @@ func (s *service) createLink(ctx context.Context, tx store.Tx, c *api.Call, in p
 	case at < 0:
 		return out, fault.Bad("gateway", in.Gateway, "no such gateway takes the account's currency", "add or enable a card gateway, or choose another")
 	case s.PublicURL(payPath) == "":
-		return out, fault.New(fault.Conflict, "", "", "the centre has no public address", "set public_url in the centre's configuration")
+		return out, fault.New(fault.Conflict, "", "", "the centre has no public address", "enter the public address under Settings (public_url)")
 	case in.SaveCard && !s.savesCards(offered[at]):
 		return out, fault.Bad("save_card", "", "this gateway cannot save cards", "choose Stripe, or do not offer to save the card")
 	}

@@ -66,7 +66,7 @@ type Central struct {
 	OIDC           OIDC     `yaml:"oidc" doc:"single sign-on to the console with OpenID Connect"`
 	TrustedProxies []string `yaml:"trusted_proxies" doc:"addresses or networks of reverse proxies whose X-Forwarded-For header names the client, for throttling and the audit log"`
 
-	PublicURL      string   `yaml:"public_url" doc:"address by which payers and payment gateways reach the paths under /public/, such as https://pay.example.com; empty means console.url"`
+	PublicURL      string   `yaml:"public_url" doc:"address by which payers and payment gateways reach the paths under /public/, such as https://pay.example.com; empty means the address entered in the console, or else console.url"`
 	PrivateTargets []string `yaml:"private_targets" doc:"private or loopback addresses and networks that the centre may call, for webhooks and gateways; public addresses need no entry"`
 	TestGateway    bool     `yaml:"test_gateway" doc:"allow the test card gateway, which credits accounts without taking money; never set it in production"`
 
@@ -78,7 +78,7 @@ type Central struct {
 	DefaultZone     string `yaml:"default_zone" doc:"IANA time zone of offerings that name none, such as Europe/Berlin; empty: UTC"`
 	SingleAdmin     bool   `yaml:"single_admin" doc:"waive dual approval until a second admin has been created; the audit log records each waiver"`
 
-	CatalogLeadTime time.Duration `yaml:"catalog_lead_time" doc:"minimum time from publishing an offering to its valid_from; set it to the longest region outage you expect, or 0s for none" min:"0s" max:"2160h"`
+	CatalogLeadTime time.Duration `yaml:"catalog_lead_time" doc:"minimum time from publishing an offering to its valid_from; set it to the longest region outage you expect, or 0s for none; at its default, the console can change it" min:"0s" max:"2160h"`
 	TransferOnce    int64         `yaml:"transfer_once" doc:"largest single transfer between accounts, in whole currency units; 0 disables transfers" min:"0" max:"1_000_000_000"`
 	TransferDay     int64         `yaml:"transfer_day" doc:"most that an account may transfer in 24 hours, in whole currency units" min:"0" max:"1_000_000_000"`
 	KeepAnswers     time.Duration `yaml:"keep_answers" doc:"how long idempotency records are kept; after that, a repeated key counts as a new request" min:"24h" max:"8784h"`
