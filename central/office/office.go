@@ -197,23 +197,23 @@ func Register(env *feature.Env) (*Office, error) { //nolint:funlen // a list
 	o.Dealers = dealers.Register(env)
 	o.Leads = leads.Register(env, o.Customers, guard)
 
+	// Orders.
+	flows := sales.RegisterFlows(env, sales.Deps{
+		Customers: o.Customers, Screening: o.Screening, Contracts: o.Contracts, Equipment: o.Equipment, Termination: o.Termination,
+		Leads: o.Leads, Dealers: o.Dealers, Notify: o.Notify,
+	})
+	salespages.Register(env.Console)
+
 	// Self-care.
 	o.Portal = portal.Register(env, o.Customers, o.Notify, guard)
 	portalpages.Register(env.Console)
 	o.Leads.ServeForm(o.Portal)
 	wallet.Register(env, o.Portal, o.Invoices, forms)
-	services.Register(env, o.Portal, holidays)
+	services.RegisterWithFlows(env, o.Portal, holidays, flows)
 	profile.Register(env, o.Portal, o.Customers, guard)
 	helpDesk := help.Register(env, o.Portal, o.Tickets, o.Invoices)
 	mailbox.Register(env, o.Customers, o.Tickets, o.TicketPages, o.Notify, helpDesk.Links)
 	outages.Register(env, o.Customers, o.Tickets, o.TicketPages)
-
-	// Orders.
-	sales.Register(env, sales.Deps{
-		Customers: o.Customers, Screening: o.Screening, Contracts: o.Contracts, Equipment: o.Equipment, Termination: o.Termination,
-		Leads: o.Leads, Dealers: o.Dealers, Notify: o.Notify,
-	})
-	salespages.Register(env.Console)
 
 	// Acquired branches.
 	branches.Register(env, o.Customers)

@@ -17,7 +17,7 @@ type action struct {
 // actions lacks subscribe, which every sequence begins with and falls back on.
 func actions() []action {
 	return []action{
-		{4, use}, {4, changePlan}, {4, pauseService}, {6, resumeService}, {3, terminate}, {1, move},
+		{4, use}, {4, changePlan}, {3, signContract}, {4, pauseService}, {6, resumeService}, {3, terminate}, {1, move},
 		{10, pay}, {2, redeemVoucher}, {4, chargeBack}, {5, payOut}, {4, transfer},
 		{6, invoiceNow}, {5, creditInvoice}, {3, dispute}, {2, breachSLA}, {1, debitInvoice}, {4, writeOffInvoice}, {1, writeOffAccount},
 		{3, goodwill}, {1, manualCharge}, {1, changeExemption}, {3, rentOrReturn},
@@ -106,6 +106,29 @@ func changePlan(t *turn) string {
 	return "change to " + p.name
 }
 
+// signContract changes the plan with a minimum term. An earlier term stays.
+func signContract(t *turn) string {
+	if !t.served() || t.service.paused {
+		return ""
+	}
+	var made struct{ Order string }
+	p := pick(t, t.world.plans[t.code], func(p *plan) bool { return p != t.service.plan })
+	months, sum := 1+t.dice.IntN(6), t.upTo(9000*t.coin)
+	t.post("/v1/service-changes", object{"process": "plan_change", "subscription": t.service.id, "offering": p.id(), "all_steps": true}, &made)
+	t.sign(made.Order, months, sum.String())
+	t.service.change(p, t.today)
+	t.service.terms = append(t.service.terms, term{sum, t.today.plusMonths(months) - 1})
+	return fmt.Sprintf("change to %s for %d months, with a fee of %s for leaving early", p.name, months, sum)
+}
+
+// sign takes an order from its contract to its end.
+func (c *client) sign(order string, months int, fee string) {
+	order = "/v1/sales-orders/" + order
+	c.post(order+"/contract", object{"term_months": months, "exit_fee": fee}, nil)
+	c.post(order+"/contract", object{"signed": true}, nil)
+	c.post(order+"/activation", object{}, nil)
+}
+
 // pauseService places a holiday, which may begin later, or a suspension for debt.
 func pauseService(t *turn) string {
 	if !t.served() || t.service.pause != nil {
@@ -158,6 +181,10 @@ func terminate(t *turn) string {
 	}
 	t.service.end(t.today)
 	t.collect()
+	if sum := t.service.exitFee(t.today); sum > 0 {
+		how += " within the term"
+		t.book(&charge{kind: manual, exact: sum, code: t.service.plan.code, from: t.today})
+	}
 	t.service = nil
 	t.invoice()
 	return "terminate by " + how

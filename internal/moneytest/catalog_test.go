@@ -15,6 +15,15 @@ func (d day) time() time.Time { return time.Unix(int64(d)*86400, 0).UTC() }
 
 func (d day) String() string { return d.time().Format(time.DateOnly) }
 
+// plusMonths is the same day of a later month, or the last day of a shorter one.
+func (d day) plusMonths(n int) day {
+	year, month, date := d.time().Date()
+	in := func(months, date int) day {
+		return dayOf(time.Date(year, month+time.Month(months), date, 0, 0, 0, 0, time.UTC))
+	}
+	return min(in(n, date), in(n+1, 0))
+}
+
 // currency has its smallest coin.
 type currency struct {
 	code string

@@ -10,7 +10,24 @@ type service struct {
 	refund  *charge // of a pause, while its period lasts
 	paused  bool
 	pause   *pause // running or scheduled
+	terms   []term
 	written []*charge
+}
+
+// term is a contract's minimum term, with its fee for leaving before the last day.
+type term struct {
+	fee     amount
+	lastDay day
+}
+
+// exitFee is the highest fee of the terms that a termination cuts short.
+func (s *service) exitFee(today day) (most amount) {
+	for _, t := range s.terms {
+		if today < t.lastDay {
+			most = max(most, t.fee)
+		}
+	}
+	return most
 }
 
 // pause is without service from one day until another, which is zero if the pause has no end.

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"time"
 
 	"meridian/central/accounts"
 	"meridian/central/api"
@@ -25,7 +26,8 @@ type sale struct {
 }
 
 // sale checks a new service and estimates its first charges. A deposit for equipment is taken before them.
-func (s *service) sale(ctx context.Context, tx store.Tx, in offersRequest, offering string, deposit money.Amount) (out sale, err error) {
+// at is a later start in Unix seconds, or 0.
+func (s *service) sale(ctx context.Context, tx store.Tx, in offersRequest, offering string, deposit money.Amount, at int64) (out sale, err error) {
 	buyer, currency, err := s.buyer(ctx, tx, in)
 	if err != nil {
 		return out, err
@@ -53,20 +55,24 @@ func (s *service) sale(ctx context.Context, tx store.Tx, in offersRequest, offer
 		}
 		return f
 	}
-	now := max(s.Now().Unix(), out.offering.ValidFrom)
+	now := max(s.Now().Unix(), out.offering.ValidFrom, at)
 	q, err := contract.Position{Plan: plan, State: &contract.State{}, Facts: facts, Money: f.available, Now: now}.Resume()
 	out.preview = previewOf(q, out.offering, out.offering, f)
 	out.preview.Available, out.preview.Deposit = before.String(), unlessZero(deposit)
 	out.preview.warnOfUsage(q, out.offering)
+	if at != 0 {
+		out.preview = out.preview.on(at, 0)
+	}
 	return out, err
 }
 
 type servicePreviewRequest struct {
-	Customer string `json:"-" path:"id"`
-	Offering string `json:"-" query:"offering" required:"true"`
-	Region   string `json:"-" query:"region"`
-	Account  string `doc:"Leave it out for a new account." json:"-" query:"account"`
-	Deposit  string `default:"0" doc:"A deposit for equipment that is taken from the balance first." json:"-" query:"deposit"`
+	Customer string    `json:"-" path:"id"`
+	Offering string    `json:"-" query:"offering" required:"true"`
+	Region   string    `json:"-" query:"region"`
+	Account  string    `doc:"Leave it out for a new account." json:"-" query:"account"`
+	Deposit  string    `default:"0" doc:"A deposit for equipment that is taken from the balance first." json:"-" query:"deposit"`
+	At       time.Time `doc:"When the service will start. The default is now." json:"-" query:"at"`
 }
 
 func (s *service) previewService(
@@ -76,7 +82,10 @@ func (s *service) previewService(
 	if err != nil || deposit < 0 || deposit > tariff.MaxPrice {
 		return Preview{}, fault.Bad("deposit", in.Deposit, "not a valid deposit", "write an amount such as 50.00")
 	}
-	sale, err := s.sale(ctx, tx, offersRequest{Customer: in.Customer, Region: in.Region, Account: in.Account}, in.Offering, deposit)
+	if err := s.checkAhead(in.At); err != nil {
+		return Preview{}, err
+	}
+	sale, err := s.sale(ctx, tx, offersRequest{Customer: in.Customer, Region: in.Region, Account: in.Account}, in.Offering, deposit, s.later(in.At))
 	return sale.preview, err
 }
 
@@ -99,7 +108,7 @@ type AddedService struct {
 }
 
 func (s *service) addService(ctx context.Context, tx store.Tx, c *api.Call, in addServiceRequest) (AddedService, error) {
-	sale, err := s.sale(ctx, tx, offersRequest{Customer: in.Customer, Region: in.Region, Account: in.Account}, in.Offering, 0)
+	sale, err := s.sale(ctx, tx, offersRequest{Customer: in.Customer, Region: in.Region, Account: in.Account}, in.Offering, 0, 0)
 	if err != nil {
 		return AddedService{}, err
 	}

@@ -23,6 +23,9 @@ type Preview struct {
 	Currency string      `json:"currency"`
 	Exact    bool        `doc:"The region computed it from the balance of this moment. Otherwise it is the centre's estimate." json:"exact"`
 
+	At        time.Time `doc:"Set for a later date. The preview then assumes that fees are paid on time, and says nothing of the balance." json:"at,omitzero"`
+	FeesUntil string    `doc:"The fees that fall due before that date. They are not in the total." json:"fees_until,omitempty" needs:"money:read"`
+
 	Lines     []PreviewLine `doc:"Charged or refunded at once." json:"lines,omitempty" needs:"money:read"`
 	Total     string        `doc:"Charges less refunds." json:"total,omitempty" needs:"money:read"`
 	Deposit   string        `doc:"For equipment. It is taken beside the total." json:"deposit,omitempty" needs:"money:read"`
@@ -100,10 +103,11 @@ func previewLine(l contract.QuoteLine, o *tariff.Offering) PreviewLine {
 }
 
 type orderPreviewRequest struct {
-	Subscription string `json:"-" path:"id"`
-	Action       string `default:"change_offering" enum:"change_offering,unbar,terminate" json:"-" query:"action"`
-	Offering     string `doc:"The new plan of a change." json:"-" query:"offering"`
-	Channel      string `default:"office" doc:"The sales channel of a change." json:"-" query:"channel"`
+	Subscription string    `json:"-" path:"id"`
+	Action       string    `default:"change_offering" enum:"change_offering,unbar,terminate" json:"-" query:"action"`
+	Offering     string    `doc:"The new plan of a change." json:"-" query:"offering"`
+	Channel      string    `default:"office" doc:"The sales channel of a change." json:"-" query:"channel"`
+	At           time.Time `doc:"When the order will be carried out. The default is now." json:"-" query:"at"`
 }
 
 // orderFacts is what the centre knows about an order before it is placed.
@@ -113,6 +117,8 @@ type orderFacts struct {
 	from, to *tariff.Offering
 	funds    funds
 	estimate contract.Quote
+
+	feesUntil money.Amount // of an order for later
 }
 
 func (f *orderFacts) preview(q contract.Quote) Preview {
@@ -125,9 +131,12 @@ func (f *orderFacts) preview(q contract.Quote) Preview {
 
 // previewOrder asks the region for a quote, and falls back on the centre's estimate.
 func (s *service) previewOrder(ctx context.Context, _ *api.Call, in orderPreviewRequest) (Preview, error) {
-	req := feed.QuoteRequest{Subscription: in.Subscription, Action: feed.Action(in.Action), Offering: in.Offering}
+	if err := s.checkAhead(in.At); err != nil {
+		return Preview{}, err
+	}
+	req, at := feed.QuoteRequest{Subscription: in.Subscription, Action: feed.Action(in.Action), Offering: in.Offering}, s.later(in.At)
 	facts, err := store.Read(ctx, s.DB, "care.preview_order", func(ctx context.Context, tx store.Tx) (orderFacts, error) {
-		facts, err := s.orderFacts(ctx, tx, req)
+		facts, err := s.orderFacts(ctx, tx, req, at)
 		if err == nil && req.Action == feed.ActionChange {
 			err = s.mayChange(ctx, tx, &facts, in.Channel)
 		}
@@ -136,15 +145,18 @@ func (s *service) previewOrder(ctx context.Context, _ *api.Call, in orderPreview
 	if err != nil {
 		return Preview{}, err
 	}
+	if at != 0 {
+		return facts.preview(facts.estimate).on(at, facts.feesUntil), nil
+	}
 	subject, err := json.Marshal(req)
 	if err != nil {
 		return Preview{}, err
 	}
-	var quote contract.Quote
-	if s.asker.ask(ctx, facts.sub.Home, feed.QueryQuote, string(subject), &quote) != answered {
+	var exact contract.Quote
+	if s.asker.ask(ctx, facts.sub.Home, feed.QueryQuote, string(subject), &exact) != answered {
 		return facts.preview(facts.estimate), nil
 	}
-	out := facts.preview(quote)
+	out := facts.preview(exact)
 	out.Exact = true
 	return out, nil
 }
@@ -161,7 +173,8 @@ func (s *service) mayChange(ctx context.Context, tx store.Tx, f *orderFacts, cha
 	return s.eligible(f.to, *buyer)
 }
 
-func (s *service) orderFacts(ctx context.Context, tx store.Tx, req feed.QuoteRequest) (f orderFacts, err error) {
+// orderFacts estimates an order at a later instant in Unix seconds, or now if that is 0.
+func (s *service) orderFacts(ctx context.Context, tx store.Tx, req feed.QuoteRequest, at int64) (f orderFacts, err error) {
 	f.action = req.Action
 	if f.sub, err = s.Core.Accounts.Subscription(ctx, tx, "id", req.Subscription); err != nil {
 		return f, err
@@ -184,17 +197,12 @@ func (s *service) orderFacts(ctx context.Context, tx store.Tx, req feed.QuoteReq
 	if err != nil {
 		return f, err
 	}
-	switch req.Action {
-	case feed.ActionChange:
-		var plan *contract.Plan
-		if plan, err = contractOf(f.to); err == nil {
-			f.estimate, err = position.Change(plan)
+	if at != 0 {
+		if position.Position, f.feesUntil, err = forward(position.Position, at); err != nil {
+			return f, err
 		}
-	case feed.ActionTerminate:
-		f.estimate, err = position.Cancel()
-	default:
-		f.estimate, err = position.Resume()
 	}
+	f.estimate, err = quote(position.Position, req.Action, f.to)
 	return f, err
 }
 
@@ -217,7 +225,7 @@ func (s *service) orderWarnings(ctx context.Context, tx store.Tx, o feed.Order) 
 	if o.Action != feed.ActionChange && o.Action != feed.ActionUnbar || o.NotBefore > s.Now().Unix() {
 		return nil, nil
 	}
-	facts, err := s.orderFacts(ctx, tx, feed.QuoteRequest{Subscription: o.Subscription, Action: o.Action, Offering: o.Offering})
+	facts, err := s.orderFacts(ctx, tx, feed.QuoteRequest{Subscription: o.Subscription, Action: o.Action, Offering: o.Offering}, 0)
 	if len(fault.List(err)) > 0 {
 		return nil, nil // the core has accepted the order, so one that cannot be estimated still stands
 	}

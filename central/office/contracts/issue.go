@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"reflect"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -26,6 +27,7 @@ type Request struct {
 	Language                          string // the default is the customer's, or English
 	Address                           string // of the service; optional
 	TermMonths                        int    // the minimum term; 0 is none
+	ExitFee, Currency                 string // for leaving within the term, with tax; optional
 }
 
 // Issue makes an order's contract. If the order has one with the same content, it returns that. Otherwise the new
@@ -113,6 +115,12 @@ func (s *Service) draft(ctx context.Context, tx store.Tx, in *Request) (d draft,
 	d.template, d.values = template.Text, customerValues(ctx, customer, in.Address)
 	if in.TermMonths > 0 {
 		d.values["term"] = web.N(ctx, in.TermMonths, "{n} month", "{n} months")
+	}
+	if in.ExitFee != "" { // a part of the term, so that edited texts print it too
+		if !slices.ContainsFunc(braces.FindAllString(d.template, -1), func(p string) bool { return nameOf(p) == "term" }) {
+			return d, fault.Bad("exit_fee", in.ExitFee, "the contract text does not print the minimum term", "add the placeholder for the term to the text")
+		}
+		d.values["term"] = web.T(ctx, "{term}. The fee for leaving early is {amount}, including tax.", d.values["term"], web.Money(ctx, in.ExitFee, in.Currency))
 	}
 	if err := addProvider(ctx, tx, d.values, in); err != nil {
 		return d, err

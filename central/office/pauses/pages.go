@@ -4,12 +4,14 @@ import (
 	"context"
 	"embed"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/a-h/templ"
 
 	"meridian/central/access"
 	"meridian/central/fault"
+	"meridian/central/office/care"
 	"meridian/central/office/care/frame"
 	"meridian/central/office/care/status"
 	"meridian/central/office/console"
@@ -57,21 +59,42 @@ func page(r *console.Request) error {
 		}
 		content = endForm(r.Form, p, frame.Link(o.ID, "pause", "service", s.ID))
 	} else {
-		if !r.Submitted() {
-			r.Form.Set("from", list.Today)
-		} else if r.Form.Require(r, "from", "until") {
-			var p Pause
-			if r.Submit(route, Request{From: r.Form.Get("from"), Until: r.Form.Get("until"), Reason: r.Form.Get("reason")}, &p) {
+		f, in := r.Form, Request{From: r.Form.Get("from"), Until: r.Form.Get("until"), Reason: r.Form.Get("reason")}
+		content = web.Group(history(pauseColumns(r, o, s), list.Items), addForm(f, frame.Link(o.ID, "")))
+		var p Pause
+		var cost care.PausePreview
+		switch {
+		case !r.Submitted():
+			f.Set("from", list.Today)
+		case f.WentBack() || !f.Require(r, "from", "until"):
+		case f.Confirmed():
+			if r.Submit(route, in, &p) {
 				return finish(r, o, s, p)
 			}
+		case r.Check(r.Get(web.URL(web.Path("/v1/subscriptions", s.ID, "pause-preview"), "from", in.From, "until", in.Until), &cost)):
+			content = confirmForm(f, costFacts(r, in.From, in.Until, cost), frame.Link(o.ID, ""))
 		}
-		content = web.Group(history(pauseColumns(r, o, s), list.Items), addForm(r.Form, frame.Link(o.ID, "")))
 	}
 	var offline templ.Component
 	if !s.Live {
 		offline = web.Notice(web.Warn, "", web.T(r, "Region {region} does not respond. It follows the pauses that it has received. A change takes effect when it is back.", s.Region))
 	}
 	return r.Render(title, web.Header(head), offline, content)
+}
+
+// costFacts shows the days and the cost of a pause.
+func costFacts(ctx context.Context, from, until string, cost care.PausePreview) []web.Fact {
+	money := func(label, amount string) web.Fact {
+		return web.Fact{Label: label, Value: web.Text(web.Money(ctx, amount, cost.Currency)), Hide: amount == ""}
+	}
+	start := money(web.T(ctx, "Charged at the start"), cost.AtStart)
+	if refund, negative := strings.CutPrefix(cost.AtStart, "-"); negative {
+		start = money(web.T(ctx, "Refunded at the start"), refund)
+	}
+	return []web.Fact{
+		{Label: web.T(ctx, "First day without service"), Value: web.Text(web.Day(ctx, from))}, {Label: web.T(ctx, "Service resumes on"), Value: web.Text(web.Day(ctx, until))},
+		start, money(web.T(ctx, "Charged when service resumes"), cost.AtEnd),
+	}
 }
 
 // finish waits briefly for an order that is due at once, and leads to the customer's page with its outcome.

@@ -11,6 +11,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/observe"
+	"meridian/central/office/care"
 	"meridian/central/office/events"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/readtx"
@@ -31,6 +32,7 @@ func Register(env *feature.Env) *Service {
 		return api.Op{Path: path, ID: id, Summary: summary, Tag: "Pauses", Permission: need, Scope: api.ByRef, Refs: api.Refs{"id": ref}}
 	}
 	readtx.Get(env, op("/v1/subscriptions/{id}/pauses", "list-pauses", "List a subscription's pauses, newest first", access.CustomersRead, api.SubscriptionRef), s.list)
+	readtx.Get(env, op("/v1/subscriptions/{id}/pause-preview", "preview-pause", "Preview what a holiday pause will refund and charge", access.CustomersRead, api.SubscriptionRef), s.preview)
 	api.Post(env.API, op("/v1/subscriptions/{id}/pauses", "add-pause", "Pause a subscription's service and fees", access.ServicesWrite, api.SubscriptionRef), s.add)
 	api.Post(env.API, op("/v1/subscriptions/{id}/resume", "resume-subscription", "End all running pauses of a subscription", access.ServicesWrite, api.SubscriptionRef), s.resume)
 	api.Post(env.API, op("/v1/pauses/{id}/end", "end-pause", "End a pause now, or cancel it before it starts", access.ServicesWrite, api.OrderRef), s.end)
@@ -66,6 +68,29 @@ func (s *Service) Add(ctx context.Context, tx store.Tx, in Request) (Pause, erro
 	}
 	p, err = s.env.Core.Orders.PauseTx(ctx, tx, p)
 	return view(p, zone), err
+}
+
+// Preview checks a pause as Add does, and estimates its cost.
+func (s *Service) Preview(ctx context.Context, tx store.Tx, in Request) (care.PausePreview, error) {
+	sub, others, zone, err := s.subscription(ctx, tx, in.Subscription)
+	if err != nil {
+		return care.PausePreview{}, err
+	}
+	p, err := plan(in, others, s.env.Now().In(zone))
+	if err != nil {
+		return care.PausePreview{}, err
+	}
+	return care.PreviewPause(ctx, tx, s.env, &sub, p.From, p.Until)
+}
+
+type previewRequest struct {
+	Subscription string `json:"-" path:"id"`
+	From         string `doc:"The first day without service. The default is today." json:"-" query:"from"`
+	Until        string `doc:"The day on which service resumes." json:"-" query:"until"`
+}
+
+func (s *Service) preview(ctx context.Context, tx store.Tx, _ *api.Call, in previewRequest) (care.PausePreview, error) {
+	return s.Preview(ctx, tx, Request{Subscription: in.Subscription, From: in.From, Until: in.Until})
 }
 
 // End orders a pause to end now, or to be cancelled if it has not started.

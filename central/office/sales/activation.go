@@ -2,12 +2,10 @@ package sales
 
 import (
 	"context"
+	"strings"
 
 	"meridian/central/accounts"
 	"meridian/central/api"
-	"meridian/central/office/calendar"
-	"meridian/central/office/care"
-	"meridian/central/office/db"
 	"meridian/central/office/dealers"
 	"meridian/central/office/notify"
 	"meridian/central/office/termination"
@@ -15,33 +13,63 @@ import (
 	"meridian/internal/feed"
 )
 
-// activate sends the order's change to the region. See follow for what happens next.
-func (s *service) activate(ctx context.Context, tx store.Tx, c *api.Call, o *record, _ Ref) (err error) {
-	if err := s.recheck(ctx, tx, c, o); err != nil {
+// ActivationRequest confirms an order.
+type ActivationRequest struct {
+	Ref
+	Date string `doc:"As in POST /v1/service-changes. The default is now. A relocation takes none." json:"date,omitempty" maxLength:"20"`
+}
+
+// activate carries the order out, or schedules it. A scheduled order can be activated again with another date.
+func (s *service) activate(ctx context.Context, tx store.Tx, c *api.Call, o *record, in ActivationRequest) error {
+	at, err := s.instant(ctx, tx, o, in.Date)
+	if err != nil {
 		return err
 	}
-	switch o.Process {
-	case NewConnection:
-		err = s.connect(ctx, tx, o)
-	case PlanChange:
-		err = s.command(ctx, tx, o, feed.Order{Action: feed.ActionChange, Offering: o.Offering})
-	case Relocation:
+	if o.Date = in.Date; !at.IsZero() {
+		s.schedule(ctx, o, at)
+		return s.recheck(ctx, tx, o)
+	}
+	if o.Process == Relocation {
 		if err := s.checkOrigin(ctx, tx, c, o); err != nil {
 			return err
 		}
-		if o.FromRegion == "" {
-			return s.activated(ctx, tx, o)
-		}
-		err = s.command(ctx, tx, o, feed.Order{Action: feed.ActionMove, To: o.Region})
-	case Termination:
-		var t termination.Termination
-		t, err = s.Termination.Start(ctx, tx, termination.Request{Order: o.ID, Subscriptions: []string{o.Subscription}, Reason: o.Reason, Note: o.Note})
-		o.Termination = t.ID
 	}
-	o.State, o.Assignee = Waiting, c.User.Login
+	o.Assignee = c.User.Login
+	return s.send(ctx, tx, o)
+}
+
+// send carries out a saved order. See follow for what happens next.
+func (s *service) send(ctx context.Context, tx store.Tx, o *record) error {
+	if err := s.carryOut(ctx, tx, o, o.ID); err != nil {
+		return err
+	}
+	if o.ScheduledAt = nil; o.Process == Relocation && o.FromRegion == "" {
+		return s.activated(ctx, tx, o)
+	}
+	o.State = Waiting
 	s.note(ctx, o, LogSent, "")
 	tx.AfterCommit(s.wake.Poke)
-	return err
+	return nil
+}
+
+// carryOut is the one place that changes a service. saved is the order's id, or empty if it needed no order.
+func (s *service) carryOut(ctx context.Context, tx store.Tx, o *record, saved string) error {
+	if err := s.recheck(ctx, tx, o); err != nil {
+		return err
+	}
+	switch {
+	case o.Process == NewConnection:
+		return s.connect(ctx, tx, o)
+	case o.Process == PlanChange:
+		return s.command(ctx, tx, o, feed.Order{Action: feed.ActionChange, Offering: o.Offering})
+	case o.Process == Termination:
+		t, err := s.Termination.Start(ctx, tx, termination.Request{Order: saved, Subscriptions: []string{o.Subscription}, Reason: o.Reason, Note: o.Note})
+		o.Termination = t.ID
+		return err
+	case o.FromRegion != "":
+		return s.command(ctx, tx, o, feed.Order{Action: feed.ActionMove, To: o.Region})
+	}
+	return nil
 }
 
 // checkOrigin refuses a move that the application did not ask for, as when the account has moved since.
@@ -55,8 +83,8 @@ func (s *service) checkOrigin(ctx context.Context, tx store.Tx, c *api.Call, o *
 }
 
 func (s *service) command(ctx context.Context, tx store.Tx, o *record, command feed.Order) error {
-	command.Subscription = o.Subscription
-	placed, err := s.Core.Orders.PlaceInTx(ctx, tx, command, care.Channel)
+	command.Subscription, command.Reason = o.Subscription, o.CommandNote
+	placed, err := s.Core.Orders.PlaceInTx(ctx, tx, command, o.channel())
 	o.Command = placed.ID
 	return err
 }
@@ -96,23 +124,15 @@ func (s *service) deliver(ctx context.Context, tx store.Tx, o *record) error {
 }
 
 // activated passes the step, once the change is in force.
-func (s *service) activated(ctx context.Context, tx store.Tx, o *record) (err error) {
-	switch o.Process {
-	case PlanChange, Relocation: // only now, because the region could have refused
-		err = s.deliver(ctx, tx, o)
-	case Termination:
-		err = s.tell(ctx, tx, o, "order.terminated")
-	case NewConnection:
-	}
-	if err != nil {
-		return err
-	}
-	o.ActivatedAt = new(s.Now().UTC())
-	if o.TermMonths > 0 { // self-care allows no plan change until then
-		if _, err := db.Exec(ctx, tx, "start a minimum term", `UPDATE sales_orders SET term_ends_at = $2 WHERE id = $1`,
-			o.ID, calendar.AddMonths(*o.ActivatedAt, o.TermMonths)); err != nil {
+func (s *service) activated(ctx context.Context, tx store.Tx, o *record) error {
+	if o.Process == PlanChange || o.Process == Relocation { // only now, because the region could have refused
+		if err := s.deliver(ctx, tx, o); err != nil {
 			return err
 		}
+	}
+	o.ActivatedAt = new(s.Now().UTC())
+	if err := s.startTerm(ctx, tx, o); err != nil {
+		return err
 	}
 	if err := s.emit(ctx, tx, o, EventActivated); err != nil {
 		return err
@@ -139,5 +159,17 @@ func (s *service) tell(ctx context.Context, tx store.Tx, o *record, topic string
 	return s.Notify.Tell(ctx, tx, notify.Notice{
 		Key: topic + ":" + o.ID, Topic: topic, Customer: o.Customer, Account: o.Account,
 		Values: map[string]string{"login": o.Login, "plan": plan, "link": s.portalURL()},
+	})
+}
+
+// farewell tells the customer of a termination, whichever door it came through.
+func (s *service) farewell(ctx context.Context, tx store.Tx, t termination.Termination) error {
+	const topic = "order.terminated"
+	logins, err := termination.Logins(ctx, tx, t.ID)
+	if err != nil {
+		return err
+	}
+	return s.Notify.Tell(ctx, tx, notify.Notice{
+		Key: topic + ":" + t.ID, Topic: topic, Customer: t.Customer, Account: t.Account, Values: map[string]string{"login": strings.Join(logins, ", ")},
 	})
 }

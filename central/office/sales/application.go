@@ -41,22 +41,38 @@ type StartRequest struct {
 	ApplicationData
 }
 
-func (s *service) start(ctx context.Context, tx store.Tx, c *api.Call, in StartRequest) (_ Order, err error) {
-	o := &record{Order: Order{
-		ID: s.NewID(), Process: in.Process, State: Open, Step: Application, Customer: in.Customer, Subscription: in.Subscription, Lead: in.Lead, CreatedAt: s.Now().UTC(),
-	}}
-	if o.settings, err = readSettings(ctx, tx, in.Process); err != nil {
-		return Order{}, err
-	}
+// newOrder is an unsaved order with the steps that are switched on.
+func (s *service) newOrder(ctx context.Context, tx store.Tx, process Process, customer, subscription string) (o *record, err error) {
+	o = &record{Order: Order{ID: s.NewID(), Process: process, State: Open, Step: Application, Customer: customer, Subscription: subscription, CreatedAt: s.Now().UTC()}}
+	o.settings, err = readSettings(ctx, tx, process)
 	for _, rule := range o.settings.Steps {
 		if rule.Enabled {
 			o.Steps = append(o.Steps, rule.Step)
 		}
 	}
-	if in.Process == NewConnection {
+	return o, err
+}
+
+// open numbers and announces an order that will be saved, and reserves its service.
+func (s *service) open(ctx context.Context, tx store.Tx, o *record) (err error) {
+	if err := hold(ctx, tx, o.ID, heldSubscription, o.Subscription); err != nil {
+		return err
+	}
+	if o.Number, err = db.Value[int64](ctx, tx, "number an order", `SELECT coalesce(max(number), 0) + 1 FROM sales_orders`); err != nil {
+		return err
+	}
+	return s.emit(ctx, tx, o, EventCreated)
+}
+
+func (s *service) start(ctx context.Context, tx store.Tx, c *api.Call, in StartRequest) (Order, error) {
+	o, err := s.newOrder(ctx, tx, in.Process, in.Customer, in.Subscription)
+	if err != nil {
+		return Order{}, err
+	}
+	if o.Lead = in.Lead; in.Process == NewConnection {
 		err = s.fromLead(ctx, tx, c, o, &in)
 	} else {
-		err = s.forService(ctx, tx, o)
+		_, err = s.forService(ctx, tx, o)
 	}
 	if err != nil {
 		return Order{}, err
@@ -68,10 +84,7 @@ func (s *service) start(ctx context.Context, tx store.Tx, c *api.Call, in StartR
 	if err := s.admit(ctx, tx, c.User, o, Application); err != nil {
 		return Order{}, err
 	}
-	if o.Number, err = db.Value[int64](ctx, tx, "number an order", `SELECT coalesce(max(number), 0) + 1 FROM sales_orders`); err != nil {
-		return Order{}, err
-	}
-	if err := s.emit(ctx, tx, o, EventCreated); err != nil {
+	if err := s.open(ctx, tx, o); err != nil {
 		return Order{}, err
 	}
 	if err := s.pass(ctx, tx, o, ""); err != nil {
@@ -100,26 +113,25 @@ func (s *service) fromLead(ctx context.Context, tx store.Tx, c *api.Call, o *rec
 }
 
 // forService ties a new order to an existing service.
-func (s *service) forService(ctx context.Context, tx store.Tx, o *record) error {
+func (s *service) forService(ctx context.Context, tx store.Tx, o *record) (sub accounts.Subscription, err error) {
 	var faults fault.Collector
 	require(&faults, "subscription", o.Subscription != "")
 	faults.Need(o.Lead == "", "lead", o.Lead, "only a new connection starts from a lead", "omit the field")
 	if err := faults.Err(); err != nil {
-		return err
+		return sub, err
 	}
-	sub, err := s.liveService(ctx, tx, o)
-	if err != nil {
-		return err
+	if sub, err = s.liveService(ctx, tx, o); err != nil {
+		return sub, err
 	}
 	account, err := s.Core.Accounts.Account(ctx, tx, "subscription", sub.Account)
 	if err != nil {
-		return err
+		return sub, err
 	}
 	if o.Customer != "" && o.Customer != account.Customer {
-		return fault.Bad("subscription", sub.ID, "the service belongs to another customer", "choose one of this customer's services")
+		return sub, fault.Bad("subscription", sub.ID, "the service belongs to another customer", "choose one of this customer's services")
 	}
 	o.Customer, o.Account, o.Login = account.Customer, sub.Account, sub.Login
-	return hold(ctx, tx, o.ID, heldSubscription, sub.ID)
+	return sub, nil
 }
 
 func (s *service) liveService(ctx context.Context, tx store.Tx, o *record) (accounts.Subscription, error) {

@@ -9,7 +9,9 @@ import (
 	"meridian/central/accounts"
 	"meridian/central/api"
 	"meridian/central/fault"
+	"meridian/central/observe"
 	"meridian/central/office/customers"
+	"meridian/central/office/db"
 	"meridian/central/office/screening"
 	"meridian/central/store"
 )
@@ -76,7 +78,7 @@ func (s *service) identify(ctx context.Context, tx store.Tx, c *api.Call, o *rec
 func (s *service) screen(ctx context.Context, tx store.Tx, c *api.Call, o *record, who screening.Applicant) (screening.Findings, error) {
 	found, err := s.Screening.Screen(ctx, tx, c.User, who)
 	if err == nil && len(found.Blocked) > 0 && o.Process != Termination {
-		err = conflict("the customer is on the blocklist", "cancel the order, or ask for the entry to be removed")
+		err = errBlocked()
 	}
 	return found, err
 }
@@ -99,13 +101,50 @@ func (s *service) creditDecided(ctx context.Context, tx store.Tx, o *record) err
 	return conflict("the credit check is not decided yet", "wait for the result, or ask finance to decide")
 }
 
-// recheck repeats the order's checks, whose results may have changed since their steps.
-func (s *service) recheck(ctx context.Context, tx store.Tx, c *api.Call, o *record) (err error) {
-	if slices.Contains(o.Steps, Identity) {
-		_, err = s.screen(ctx, tx, c, o, screening.Applicant{Customer: o.Customer})
+func errBlocked() error {
+	return conflict("the customer is on the blocklist", "cancel the order, or ask for the entry to be removed")
+}
+
+// recheck applies the rules whose results may have changed since the order's steps, or that had no step.
+func (s *service) recheck(ctx context.Context, tx store.Tx, o *record) error {
+	if err := s.checkBlocklist(ctx, tx, o); err != nil || !slices.Contains(o.Steps, Credit) {
+		return err
 	}
-	if err == nil && slices.Contains(o.Steps, Credit) {
-		err = s.creditDecided(ctx, tx, o)
+	return s.creditDecided(ctx, tx, o)
+}
+
+func (s *service) checkBlocklist(ctx context.Context, tx store.Tx, o *record) error {
+	if o.Process == Termination {
+		return nil
+	}
+	blocked, err := s.Screening.Blocked(ctx, tx, o.Customer)
+	if err == nil && blocked != "" {
+		return errBlocked()
+	}
+	return err
+}
+
+// guardBlocklist keeps every route from connecting a blocked customer. A bulk import brings services that already run.
+func (s *service) guardBlocklist(ctx context.Context, tx store.Tx, changes []observe.Change) error {
+	var ids []string
+	for i := range changes {
+		if c := &changes[i]; !c.Imported && c.Kind == observe.SubscriptionCreated {
+			ids = append(ids, c.Account)
+		}
+	}
+	if len(ids) == 0 {
+		return nil
+	}
+	if used, err := s.Screening.InUse(ctx, tx); err != nil || !used {
+		return err
+	}
+	found, err := s.DB.Accounts(tx).Accounts(ctx, ids)
+	if err != nil {
+		return err
+	}
+	blocked, err := s.Screening.Blocked(ctx, tx, db.Column(found, func(a accounts.Account) string { return a.Customer })...)
+	if err == nil && blocked != "" {
+		return fault.New(fault.Conflict, "customer", blocked, "the customer is on the blocklist", "ask for the entry to be removed")
 	}
 	return err
 }

@@ -17,6 +17,7 @@ type Detail struct {
 	Item
 	Data
 	Plan      string                 `doc:"The offering's name." json:"plan,omitempty"`
+	Currency  string                 `doc:"Of the account." json:"currency,omitempty"`
 	Rule      StepRule               `doc:"The settings of the current step." json:"rule"`
 	CanWork   bool                   `doc:"The user may do the current step now." json:"can_work"`
 	Staff     []Member               `doc:"The users who may do the current step." json:"staff,omitempty" needs:"sales:write"`
@@ -46,6 +47,13 @@ func (s *service) get(ctx context.Context, tx store.Tx, c *api.Call, in getReque
 	}
 	if out.Plan, err = s.planName(ctx, tx, o); err != nil {
 		return out, err
+	}
+	if o.Account != "" {
+		account, err := s.Core.Accounts.Account(ctx, tx, "account", o.Account)
+		if err != nil {
+			return out, err
+		}
+		out.Currency = string(account.Currency)
 	}
 	check, err := s.Screening.CreditCheckOf(ctx, tx, o.ID)
 	if err != nil {

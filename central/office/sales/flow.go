@@ -54,8 +54,11 @@ func change[In request](s *service, do action[In]) api.Writer[In, Order] {
 
 // workableBy reports whether a user may do the current step. Whoever can change owners may stand in for them.
 func (o *Order) workableBy(user access.Principal) bool {
-	return !user.Revoked && user.InRegion(o.Region) && o.Step.permits(user) &&
-		(o.Owner == "" || o.Owner == string(user.Role) || user.Can(access.SalesConfigure))
+	return !user.Revoked && user.InRegion(o.Region) && o.Step.permits(user) && ownedBy(o.Owner, user)
+}
+
+func ownedBy(owner string, user access.Principal) bool {
+	return owner == "" || owner == string(user.Role) || user.Can(access.SalesConfigure)
 }
 
 // admit checks that a user may do a step now.
@@ -99,7 +102,7 @@ func (s *service) pass(ctx context.Context, tx store.Tx, o *record, note string)
 
 // enter begins a step. The assignee keeps the order only if the step is their role's work.
 func (s *service) enter(ctx context.Context, tx store.Tx, o *record, step Step) error {
-	o.State, o.Step = Open, step
+	o.State, o.Step, o.ScheduledAt = Open, step, nil
 	o.Owner, o.DueAt = o.rule().Owner, o.due(s.Now())
 	staff, err := s.staff(ctx, tx, &o.Order)
 	if err != nil {
@@ -120,6 +123,7 @@ func (o *record) due(from time.Time) time.Time {
 
 func (s *service) close(ctx context.Context, tx store.Tx, o *record, state string) error {
 	o.State, o.ClosedAt, o.Owner, o.Assignee, o.Password = state, new(s.Now().UTC()), "", "", ""
+	o.ScheduledAt = nil
 	return release(ctx, tx, o.ID)
 }
 

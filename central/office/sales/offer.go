@@ -1,8 +1,11 @@
 package sales
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 
+	"meridian/central/access"
 	"meridian/central/accounts"
 	"meridian/central/api"
 	"meridian/central/buckets"
@@ -10,6 +13,7 @@ import (
 	"meridian/central/office/care"
 	"meridian/central/office/contracts"
 	"meridian/central/office/db"
+	"meridian/central/office/postpaid"
 	"meridian/central/store"
 	"meridian/internal/money"
 )
@@ -22,6 +26,21 @@ type OfferRequest struct {
 }
 
 func (s *service) offer(ctx context.Context, tx store.Tx, _ *api.Call, o *record, in OfferRequest) error {
+	if err := s.sell(ctx, tx, o, in); err != nil {
+		return err
+	}
+	return s.pass(ctx, tx, o, "")
+}
+
+func errSamePlan(offering string) error {
+	return fault.Bad("offering", offering, "the service already has this plan", "choose another plan")
+}
+
+// channel is where the order was taken.
+func (o *record) channel() string { return cmp.Or(o.Channel, care.Channel) }
+
+// sell applies the rules of sale, and gives the order its plan and account.
+func (s *service) sell(ctx context.Context, tx store.Tx, o *record, in OfferRequest) error {
 	offering, err := s.Core.Catalog.Latest(ctx, tx, "offering", in.Offering)
 	if err != nil {
 		return err
@@ -32,7 +51,9 @@ func (s *service) offer(ctx context.Context, tx store.Tx, _ *api.Call, o *record
 		if err != nil {
 			return err
 		}
-		faults.Need(sub.Offering != in.Offering, "offering", in.Offering, "the service already has this plan", "choose another plan")
+		if sub.Offering == in.Offering {
+			faults.Add(errSamePlan(in.Offering))
+		}
 		faults.Need(in.Account == "" || in.Account == o.Account, "account", in.Account, "a plan change keeps the account", "omit the field")
 	} else if o.Account, err = s.accountFor(ctx, tx, o, in.Account, offering.Currency); err != nil {
 		return err
@@ -49,7 +70,7 @@ func (s *service) offer(ctx context.Context, tx store.Tx, _ *api.Call, o *record
 	if facts.Home != "" && facts.Home != o.Region {
 		return fault.Bad("account", o.Account, "the account is in another region", "choose another account, or send the order back to the application")
 	}
-	buyer, err := accounts.BuyerTx(ctx, tx, s.DB.Accounts(tx), s.Core.Catalog, o.Account, o.Region, care.Channel, o.Subscription)
+	buyer, err := accounts.BuyerTx(ctx, tx, s.DB.Accounts(tx), s.Core.Catalog, o.Account, o.Region, o.channel(), o.Subscription)
 	if err != nil {
 		return err
 	}
@@ -60,7 +81,7 @@ func (s *service) offer(ctx context.Context, tx store.Tx, _ *api.Call, o *record
 		return err
 	}
 	o.Offering = in.Offering
-	return s.pass(ctx, tx, o, "")
+	return nil
 }
 
 // accountFor returns the account of a new connection. It exists before activation, so that the customer can pay in
@@ -90,21 +111,44 @@ type ContractRequest struct {
 	Ref
 	Language   string `doc:"The default is the customer's." enum:"en,ru,ar" json:"language,omitempty"`
 	TermMonths int    `doc:"The term that the contract states; 0 for none." json:"term_months,omitempty" maximum:"120" minimum:"0"`
+	ExitFee    string `doc:"The fee for leaving within the term, with tax. It counts against the limit for payments." json:"exit_fee,omitempty" maxLength:"40"`
 	Signed     bool   `doc:"The customer has signed the contract that an earlier request prepared." json:"signed,omitempty"`
 }
 
 func (s *service) contract(ctx context.Context, tx store.Tx, _ *api.Call, o *record, in ContractRequest) error {
+	fee, currency, err := s.exitFee(ctx, tx, o, in.ExitFee)
+	if err != nil {
+		return err
+	}
 	if in.Signed {
-		if o.Contract == "" || in.Language != "" && in.Language != o.Language || in.TermMonths != 0 && in.TermMonths != o.TermMonths {
+		if o.Contract == "" || in.Language != "" && in.Language != o.Language || in.TermMonths != 0 && in.TermMonths != o.TermMonths || fee != 0 && fee.String() != o.ExitFee {
 			return fault.Bad("signed", "true", "this contract is not prepared yet", "prepare it, and have the customer sign it")
 		}
 		return s.pass(ctx, tx, o, "")
 	}
+	before, _ := money.Parse(o.ExitFee) // empty without a fee
+	if o.ExitFee = ""; fee != 0 {
+		if in.TermMonths == 0 {
+			return fault.Bad("exit_fee", in.ExitFee, "a fee for leaving early needs a term", "give the term, or leave the fee empty")
+		}
+		o.ExitFee = fee.String()
+		api.Count(ctx, api.Value{Limit: access.PaymentsTake, Object: fmt.Sprint("order ", o.Number), Currency: currency, Amount: max(fee-before, 0)})
+	}
 	issued, err := s.Contracts.Issue(ctx, tx, contracts.Request{
 		Order: o.ID, Customer: o.Customer, Account: o.Account, Region: o.Region, Offering: o.Offering,
-		Language: in.Language, Address: o.Address.String(), TermMonths: in.TermMonths,
+		Language: in.Language, Address: o.Address.String(), TermMonths: in.TermMonths, ExitFee: o.ExitFee, Currency: string(currency),
 	})
 	o.Contract, o.Language, o.TermMonths = issued.ID, issued.Language, in.TermMonths
 	s.note(ctx, o, LogSaved, issued.Number)
 	return err
+}
+
+// exitFee reads a fee in the currency of the order's account.
+func (s *service) exitFee(ctx context.Context, tx store.Tx, o *record, text string) (money.Amount, money.Currency, error) {
+	account, err := s.Core.Accounts.Account(ctx, tx, "account", o.Account)
+	if err != nil {
+		return 0, "", err
+	}
+	fee, err := postpaid.ParseSum("exit_fee", cmp.Or(text, "0"), account.Currency)
+	return fee, account.Currency, err
 }

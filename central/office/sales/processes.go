@@ -74,6 +74,11 @@ type StepRule struct {
 // Requires reports whether a field must be filled in.
 func (r StepRule) Requires(field string) bool { return slices.Contains(r.Required, field) }
 
+// OnRequest reports whether a change of this process has the step only if it asks for all steps.
+func (r StepRule) OnRequest(p Process) bool {
+	return r.Optional && (p == NewConnection || r.Step == Contract)
+}
+
 // check records an error if a required field has no value.
 func (r StepRule) check(faults *fault.Collector, field string, filled bool) {
 	require(faults, field, filled || !r.Requires(field))

@@ -55,8 +55,11 @@ func checkAddress(faults *fault.Collector, a Address, required bool) Address {
 // fileAddress adds the order's address to the profile. It replaces the old service address of a customer who has no
 // other service.
 func (s *service) fileAddress(ctx context.Context, tx store.Tx, o *record) error {
+	if o.Address == (Address{}) {
+		return nil
+	}
 	known, err := s.customer(ctx, tx, o)
-	if err != nil || o.Address == (Address{}) {
+	if err != nil {
 		return err
 	}
 	others, err := db.Value[bool](ctx, tx, "find other services", `SELECT EXISTS (SELECT 1 FROM accounts AS a

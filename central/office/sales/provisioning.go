@@ -21,10 +21,18 @@ type ProvisioningRequest struct {
 }
 
 func (s *service) provision(ctx context.Context, tx store.Tx, _ *api.Call, o *record, in ProvisioningRequest) error {
+	if err := s.reserve(ctx, tx, o, in); err != nil {
+		return err
+	}
+	return s.pass(ctx, tx, o, "")
+}
+
+// reserve keeps a login and an address for the order.
+func (s *service) reserve(ctx context.Context, tx store.Tx, o *record, in ProvisioningRequest) error {
 	o.Login, o.Password, o.IPAddress = strings.TrimSpace(in.Login), cmp.Or(in.Password, o.Password, care.NewPassword()), in.IPAddress
 	var faults fault.Collector
 	accounts.CheckSubscriber(&faults, accounts.NewCustomer{Kind: accounts.Individual, Name: o.Customer}, o.newSubscription()) // only the subscription is in question
-	o.rule().check(&faults, "ip_address", o.IPAddress != "")
+	o.settings.Steps[o.settings.index(Provisioning)].check(&faults, "ip_address", o.IPAddress != "")
 	if err := faults.Err(); err != nil {
 		return err
 	}
@@ -37,10 +45,7 @@ func (s *service) provision(ctx context.Context, tx store.Tx, _ *api.Call, o *re
 	if err := hold(ctx, tx, o.ID, heldAddress, addressKey(o.Region, o.IPAddress)); err != nil {
 		return err
 	}
-	if err := s.emit(ctx, tx, o, EventProvisioned); err != nil {
-		return err
-	}
-	return s.pass(ctx, tx, o, "")
+	return s.emit(ctx, tx, o, EventProvisioned)
 }
 
 func (o *record) newSubscription() accounts.NewSubscription {

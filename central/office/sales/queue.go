@@ -44,7 +44,7 @@ func (in *listRequest) conditions(user access.Principal, now time.Time) *clause.
 	case "mine":
 		where.And("assignee = ?", user.Login)
 	case "role":
-		where.And("state = 'open' AND owner IN ('', ?) AND step = ANY(?::TEXT[])", user.Role, stepsFor(user))
+		where.And("state = 'open' AND scheduled_at IS NULL AND owner IN ('', ?) AND step = ANY(?::TEXT[])", user.Role, stepsFor(user))
 	case "overdue":
 		where.And("due_at < ?", now)
 	}

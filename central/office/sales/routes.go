@@ -32,12 +32,17 @@ func (s *service) routes() {
 	stepRoute(s, Contract, "Prepare the contract, or record that it is signed", s.contract)
 	stepRoute(s, Installation, "Schedule or complete the installation", s.install)
 	stepRoute(s, Provisioning, "Reserve the login and the IP address", s.provision)
-	stepRoute(s, Activation, "Activate an order: start, change, move or terminate the service", s.activate)
+	stepRoute(s, Activation, "Confirm an order: start, change, move or terminate the service, now or on a date", s.activate)
 	stepRoute(s, Welcome, "Send the welcome message", s.welcome)
 
 	api.Post(s.API, op(orderPath+"/assign", "assign-sales-order", "Assign an order to a staff user", access.SalesWrite), change(s, s.assign))
 	api.Post(s.API, op(orderPath+"/send-back", "send-back-sales-order", "Send an order back to an earlier step", access.SalesWrite), change(s, s.sendBack))
 	api.Post(s.API, op(orderPath+"/cancel", "cancel-sales-order", "Cancel an order before its activation", access.SalesWrite), change(s, s.cancel))
+
+	preview := op(orderPath+"/preview", "preview-sales-order", "Preview what confirming an order will charge", access.SalesRead)
+	preview.And = []access.Permission{access.CustomersRead}
+	api.Get(s.API, preview, s.previewOrder)
+	s.changeRoutes()
 
 	read := op("/v1/sales-processes", "list-sales-processes", "List the order processes with their steps", access.SalesRead)
 	set := op("/v1/sales-processes/{process}", "set-sales-process", "Set a process's steps, required fields, owners and due times", access.SalesConfigure)
@@ -48,11 +53,26 @@ func (s *service) routes() {
 
 func stepRoute[In request](s *service, step Step, summary string, do action[In]) {
 	o := op(orderPath+"/"+string(step), "sales-order-"+string(step), summary, access.SalesWrite)
-	o.And = step.needs()[1:]
+	o.And, o.MayWait = step.needs()[1:], step == Contract
 	api.Post(s.API, o, change(s, func(ctx context.Context, tx store.Tx, c *api.Call, order *record, in In) error {
 		if err := s.admit(ctx, tx, c.User, order, step); err != nil {
 			return err
 		}
 		return do(ctx, tx, c, order, in)
 	}))
+}
+
+func (s *service) changeRoutes() {
+	const path = "/v1/service-changes"
+	write := op(path, "change-service", "Connect a customer, change a plan or terminate a service, now or on a date", access.ServicesWrite)
+	preview := op(path+"/preview", "preview-service-change", "Preview what a connection, a plan change or a termination will charge", access.CustomersRead)
+	write.Refs = api.Refs{"customer": api.CustomerRef, "account": api.AccountRef, "subscription": api.SubscriptionRef, "region": api.RegionRef}
+	preview.Refs, preview.And = write.Refs, []access.Permission{access.ServicesWrite}
+	api.Post(s.API, write, s.makeChange)
+	api.Query(s.API, preview, s.previewChange)
+	api.Post(s.API, op(path+"/{id}/cancel", "cancel-service-change", "Cancel a scheduled order", access.ServicesWrite), change(s, s.unschedule))
+
+	list := op("/v1/customers/{id}/service-changes", "list-service-changes", "List a customer's scheduled orders and minimum terms", access.CustomersRead)
+	list.Refs = api.Refs{"id": api.CustomerRef}
+	readtx.Get(s.Env, list, s.outlook)
 }

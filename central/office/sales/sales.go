@@ -2,7 +2,8 @@
 // termination. See docs/office/orders.md. Its pages are in package pages.
 //
 // The steps before activation only collect data and reserve things, so they can be repeated or undone. Activation
-// is the one step that changes a service or charges money.
+// is the one step that changes a service or charges money. It happens at once, or on a date (schedule.go). A change that
+// needs no further step goes straight to it (changes.go), so every door has the same rules.
 package sales
 
 import (
@@ -61,6 +62,7 @@ type Order struct {
 	Offering     string     `json:"offering,omitempty"`
 	CreatedAt    time.Time  `json:"created_at"`
 	DueAt        time.Time  `doc:"When the current step is due." json:"due_at"`
+	ScheduledAt  *time.Time `doc:"When the confirmed order will be carried out. It stays open until then." json:"scheduled_at,omitempty"`
 	ActivatedAt  *time.Time `json:"activated_at,omitempty"`
 	ClosedAt     *time.Time `json:"closed_at,omitempty"`
 }
@@ -81,11 +83,15 @@ type Data struct {
 	Contract    string     `json:"contract,omitempty"`
 	Language    string     `doc:"Of the contract." json:"language,omitempty"`
 	TermMonths  int        `json:"term_months,omitempty"`
+	ExitFee     string     `doc:"For leaving within the term, with tax." json:"exit_fee,omitempty" needs:"money:read"`
+	Date        string     `doc:"The date that was asked for." json:"date,omitempty"`
+	Channel     string     `doc:"The sales channel, if it is not office." json:"channel,omitempty"`
 	Appointment time.Time  `json:"appointment,omitzero"`
 	Installer   string     `json:"installer,omitempty"`
 	Login       string     `json:"login,omitempty" needs:"personal:read"`
 	Password    string     `doc:"Deleted when the order closes." json:"password,omitempty" needs:"personal:read,services:write,sales:write"`
 	IPAddress   string     `json:"ip_address,omitempty" needs:"personal:read"`
+	CommandNote string     `doc:"The reason that the command carries." json:"command_note,omitempty"`
 	Command     string     `doc:"The id under /v1/orders of the plan change or move." json:"command,omitempty"`
 	Termination string     `json:"termination,omitempty"`
 	Log         []LogEntry `doc:"The last 200 changes, oldest first." json:"log,omitempty"`
@@ -107,7 +113,7 @@ func (a Address) String() string {
 type LogEntry struct {
 	At     time.Time `json:"at"`
 	By     string    `doc:"Absent when the system acted." json:"by,omitempty"`
-	Action string    `enum:"passed,saved,sent,refused,assigned,sent_back,cancelled" json:"action"`
+	Action string    `enum:"passed,saved,sent,refused,assigned,sent_back,cancelled,scheduled,failed" json:"action"`
 	Step   Step      `json:"step"`
 	Note   string    `doc:"The reason, or the new assignee." json:"note,omitempty" needs:"personal:read"`
 }
@@ -121,6 +127,8 @@ const (
 	LogAssigned  = "assigned"
 	LogSentBack  = "sent_back"
 	LogCancelled = "cancelled"
+	LogScheduled = "scheduled"
+	LogFailed    = "failed" // it could not be carried out on its date
 )
 
 // record is an order with its data and the present settings of its process.
@@ -148,15 +156,24 @@ type service struct {
 	wake loop.Signal
 }
 
-// Register adds the routes, and the loop that follows activations.
-func Register(env *feature.Env, deps Deps) {
+// Register is RegisterFlows for a program without self-care.
+func Register(env *feature.Env, deps Deps) { RegisterFlows(env, deps) }
+
+// RegisterFlows adds the routes, and the loops that carry out scheduled orders and follow activations.
+func RegisterFlows(env *feature.Env, deps Deps) *Flows {
 	s := &service{Env: env, Deps: deps, wake: loop.NewSignal()}
 	s.routes()
 	s.Customers.Hold(customers.Holder{Name: "sales_orders", Export: s.export, Own: s.exportOwn, Erase: s.erase})
 	env.Core.Changes.Subscribe(guardHolds)
+	env.Core.Changes.Subscribe(s.guardBlocklist)
+	env.Core.Changes.Subscribe(s.watchEnds)
+	s.Termination.OnInvoiced(s.farewell)
+	loop.Start(env, loop.Loop{Name: "carry out scheduled orders", Every: scheduleEvery, Step: s.carryOutDue,
+		Next: agenda.Earliest(`SELECT min(scheduled_at) FROM sales_orders WHERE state = 'open' AND scheduled_at IS NOT NULL`)})
 	env.Run(s.follow)
 	env.Agenda.Add(agenda.Task{Name: "follow orders", Step: func(ctx context.Context) error {
 		s.followAll(ctx) // it logs its own failures
 		return nil
 	}})
+	return &Flows{s}
 }

@@ -85,6 +85,11 @@ func (s *Service) step(ctx context.Context, tx store.Tx, t *Termination) error {
 	if err != nil {
 		return err
 	}
+	for i := range services { // before the final invoice, whichever loop comes first
+		if err := s.chargeFee(ctx, tx, services[i].Subscription); err != nil {
+			return err
+		}
+	}
 	standing, err := billing.StandingWithout(ctx, tx, t.Account, subscriptionsOf(services))
 	if err != nil {
 		return err

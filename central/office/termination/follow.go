@@ -71,12 +71,20 @@ func (s *Service) wake(ctx context.Context, tx store.Tx, accounts []string) erro
 	return err
 }
 
-// observe wakes the terminations of accounts that have lost a service or were paid out.
+// observe wakes the terminations of accounts that have lost a service or were paid out. It only marks fees for
+// leaving early, because it runs while a region's ledger is booked.
 func (s *Service) observe(ctx context.Context, tx store.Tx, changes []observe.Change) error {
 	var changed []string
 	for i := range changes {
 		c := &changes[i]
-		if c.Kind == observe.OrderExecuted && c.Action == string(feed.ActionTerminate) || c.Kind == observe.AdjustmentPosted && c.Action == string(payments.Payout) {
+		ended := c.Kind == observe.OrderExecuted && c.Action == string(feed.ActionTerminate)
+		if ended {
+			if _, err := db.Exec(ctx, tx, "mark a fee for leaving early", `UPDATE exit_fees SET ended_at = $2 WHERE subscription = $1 AND ended_at IS NULL`,
+				c.Subscription, time.UnixMicro(c.At)); err != nil {
+				return err
+			}
+		}
+		if ended || c.Kind == observe.AdjustmentPosted && c.Action == string(payments.Payout) {
 			changed = append(changed, c.Account)
 		}
 	}

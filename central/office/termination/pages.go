@@ -19,9 +19,10 @@ const listPath = "/console/terminations"
 func registerPages(c *console.Console) {
 	p := c.Pages(locales)
 	p.Get(listPath, access.SalesRead, listPage)
-	p.Form(listPath+"/new", access.SalesWrite, newPage)
+	p.Get(listPath+"/new", access.SalesWrite, newPage)
 	p.Get(listPath+"/{id}", access.SalesRead, detailsPage)
 	p.Post(listPath+"/{id}/close", access.SalesWrite, closePage)
+	p.Form("/console/customers/{id}/waive-fee", access.BalancesAdjust, waivePage)
 	p.Nav(console.Entry{Group: console.Customers, Label: web.Mark("Terminations"), Path: listPath, Order: 72})
 }
 
@@ -40,22 +41,33 @@ func listPage(r *console.Request) error {
 	}.Serve(r)
 }
 
+// newPage leads an old address to the flow on the customer's page.
 func newPage(r *console.Request) error {
-	f, title := r.Form, web.T(r, "Termination")
-	in := Request{Subscriptions: r.HTTP.URL.Query()["service"], Reason: f.Get("reason"), Note: f.Get("note")}
-	if len(in.Subscriptions) == 0 {
+	service := r.Query("service")
+	if service == "" {
 		return r.Redirect(listPath, "")
 	}
-	var t Termination
-	if r.Submitted() && r.Check(in.Check()) && r.Submit(route, in, &t) {
-		return r.Redirect(web.Path(listPath, t.ID), "")
-	}
 	var p Preview
-	if err := r.Post(route+"/preview", previewRequest{in.Subscriptions}, &p); err != nil {
+	if err := r.Post(route+"/preview", previewRequest{[]string{service}}, &p); err != nil {
 		return err
 	}
-	back := web.Action{Label: web.T(r, "Customer page"), Href: frame.Link(p.Customer, "")}
-	return r.Render(title, web.Header(web.Head{Title: title, Back: back}), startForm(f, previewView(r, &p), back.Href))
+	return r.Redirect(frame.Link(p.Customer, "terminate", "service", service), "")
+}
+
+func waivePage(r *console.Request) error {
+	o, err := frame.Load(r, "service", r.Query("service"))
+	if err != nil {
+		return err
+	}
+	title, back := web.T(r, "Waive the fee"), web.Action{Label: frame.Title(r, o), Href: frame.Link(o.ID, "")}
+	if r.Query("service") == "" || len(o.Services) == 0 {
+		return r.Redirect(back.Href, "")
+	}
+	s := &o.Services[0]
+	if r.Submitted() && r.Submit(web.Path("/v1/subscriptions", s.ID, "waive-exit-fee"), waiverRequest{Reason: r.Form.Get("reason")}, nil) {
+		return r.Redirect(back.Href, web.T(r, "The fee is waived."))
+	}
+	return r.Render(title, web.Header(web.Head{Title: title, Details: []string{s.Plan.Name, s.Login}, Back: back}), waiveForm(r.Form, back.Href))
 }
 
 func detailsPage(r *console.Request) error {

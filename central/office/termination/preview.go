@@ -3,6 +3,7 @@ package termination
 import (
 	"context"
 	"net/http"
+	"time"
 
 	"meridian/central/accounts"
 	"meridian/central/api"
@@ -74,15 +75,19 @@ type Preview struct {
 	Exact    bool             `doc:"The region computed the fees. Otherwise they are the centre's estimate." json:"exact"`
 	Credit   string           `doc:"The limit and promised payment that are withdrawn." json:"credit_withdrawn,omitempty" needs:"money:read"`
 	Card     bool             `doc:"Automatic payment ends." json:"card_removed,omitempty"`
+	At       time.Time        `doc:"Set for a later date. The refund and the debt then assume no further payment." json:"at,omitzero"`
 	Settlement
 }
 
 // PreviewService is one service of a Preview.
 type PreviewService struct {
-	Subscription string `json:"subscription"`
-	Login        string `json:"login" needs:"personal:read"`
-	Plan         string `json:"plan"`
-	Change       string `doc:"Refunded fees less closing charges." json:"balance_change" needs:"money:read"`
+	Subscription string    `json:"subscription"`
+	Login        string    `json:"login" needs:"personal:read"`
+	Plan         string    `json:"plan"`
+	Change       string    `doc:"Refunded fees less closing charges." json:"balance_change" needs:"money:read"`
+	FeesUntil    string    `doc:"The fees that fall due before a later date." json:"fees_until,omitempty" needs:"money:read"`
+	ExitFee      string    `doc:"For leaving within the minimum term, with tax." json:"exit_fee,omitempty" needs:"money:read"`
+	FreeFrom     time.Time `doc:"From then on that fee is not due." json:"free_from,omitzero"`
 }
 
 type previewRequest struct {
@@ -90,17 +95,27 @@ type previewRequest struct {
 }
 
 func (s *Service) preview(ctx context.Context, c *api.Call, in previewRequest) (Preview, error) {
+	return s.Quote(ctx, c, in.Subscriptions, time.Time{})
+}
+
+// Quote previews the end of services at a later instant, or now if that is zero. Call it outside a transaction.
+func (s *Service) Quote(ctx context.Context, c *api.Call, subscriptions []string, at time.Time) (Preview, error) {
 	subs, err := store.Read(ctx, s.env.DB, "termination.endable", func(ctx context.Context, tx store.Tx) ([]accounts.Subscription, error) {
-		return s.endable(ctx, tx, in.Subscriptions)
+		return s.endable(ctx, tx, subscriptions)
 	})
 	if err != nil {
 		return Preview{}, err
 	}
-	quoted := Preview{Exact: true}
+	quoted, when := Preview{Exact: true, At: at}, ""
+	if at.IsZero() {
+		at = s.env.Now()
+	} else {
+		when = at.UTC().Format(time.RFC3339)
+	}
 	var change money.Amount
 	for i := range subs {
 		var quote care.Preview
-		target := web.URL(web.Path("/v1/subscriptions", subs[i].ID, "order-preview"), "action", string(feed.ActionTerminate))
+		target := web.URL(web.Path("/v1/subscriptions", subs[i].ID, "order-preview"), "action", string(feed.ActionTerminate), "at", when)
 		if _, err := s.env.API.Do(ctx, c.User, api.Local{Method: http.MethodGet, Target: target, From: c.From}, &quote); err != nil {
 			return Preview{}, err
 		}
@@ -108,8 +123,16 @@ func (s *Service) preview(ctx context.Context, c *api.Call, in previewRequest) (
 		if err != nil {
 			return Preview{}, err
 		}
-		change, quoted.Exact = change-total, quoted.Exact && quote.Exact
-		quoted.Services = append(quoted.Services, PreviewService{subs[i].ID, subs[i].Login, quote.Plan.Name, (-total).String()})
+		fee, err := store.Read(ctx, s.env.DB, "termination.exit_fee", func(ctx context.Context, tx store.Tx) (ExitFee, error) {
+			return ExitFeeAt(ctx, tx, subs[i].ID, at)
+		})
+		if err != nil {
+			return Preview{}, err
+		}
+		feesUntil, _ := money.Parse(quote.FeesUntil) // absent if there are none
+		change, quoted.Exact = change-total-feesUntil-fee.Amount, quoted.Exact && quote.Exact
+		quoted.Services = append(quoted.Services,
+			PreviewService{subs[i].ID, subs[i].Login, quote.Plan.Name, (-total).String(), quote.FeesUntil, unlessZero(fee.Amount), fee.FreeFrom})
 	}
 	return store.Read(ctx, s.env.DB, "termination.preview", func(ctx context.Context, tx store.Tx) (Preview, error) {
 		return s.withAccount(ctx, tx, quoted, subs[0].Account, change)

@@ -61,6 +61,12 @@ func servicesOf(ctx context.Context, tx store.Tx, id string) ([]EndedService, er
 		WHERE x.termination = $1 ORDER BY s.login`, id)
 }
 
+// Logins lists the logins of a termination's services.
+func Logins(ctx context.Context, tx store.Tx, id string) ([]string, error) {
+	services, err := servicesOf(ctx, tx, id)
+	return db.Column(services, func(x EndedService) string { return x.Login }), err
+}
+
 func subscriptionsOf(services []EndedService) []string {
 	return db.Column(services, func(x EndedService) string { return x.Subscription })
 }

@@ -18,6 +18,7 @@ import (
 	"meridian/central/office/internal/loop"
 	"meridian/central/office/internal/readtx"
 	"meridian/central/store"
+	"meridian/internal/web"
 )
 
 // States, in their order. A termination skips those that do not apply.
@@ -81,17 +82,19 @@ type Service struct {
 	env      *feature.Env
 	people   *customers.Service
 	billing  *billing.Service
+	texts    *web.Catalog
 	invoiced []func(context.Context, store.Tx, Termination) error
 }
 
 // Register adds the routes, the pages and the loop that advances terminations.
 func Register(env *feature.Env, people *customers.Service, bills *billing.Service) *Service {
-	s := &Service{env: env, people: people, billing: bills}
+	s := &Service{env: env, people: people, billing: bills, texts: web.MustCatalog(locales)}
 	people.Hold(customers.Holder{Name: "terminations", Export: s.export, Own: exportOwn, Erase: erase})
 	env.Core.Changes.Subscribe(s.observe)
 	env.Events.Consume("termination.equipment", []events.Kind{equipment.TakenBack}, func(ctx context.Context, tx store.Tx, e events.Event) error {
 		return s.wake(ctx, tx, []string{e.Account})
 	})
+	loop.Start(env, loop.Loop{Name: "charge fees for leaving early", Every: pollEvery, Step: s.chargeFees})
 	loop.Start(env, loop.Loop{Name: "advance terminations", Every: pollEvery, Step: s.follow,
 		// After its first hours, a termination waits for people, and the clock's daily stop is enough.
 		Next: agenda.Earliest(`SELECT min(next_at) FROM terminations WHERE next_at < requested_at + INTERVAL '3 hours'`)})
@@ -105,6 +108,8 @@ func Register(env *feature.Env, people *customers.Service, bills *billing.Servic
 	readtx.Report(env, op("", "list-terminations", "List terminations, newest first", api.Refs{"customer": api.CustomerRef}, access.SalesRead), list)
 	readtx.Get(env, op("/{id}", "get-termination", "Get a termination with what is left to settle", nil, access.SalesRead), s.get)
 	api.Post(a, op("/{id}/close", "close-termination", "Close a termination, and leave the remainder on the account", nil, access.SalesWrite), s.closeRoute)
+	api.Post(a, api.Op{Path: "/v1/subscriptions/{id}/waive-exit-fee", ID: "waive-exit-fee", Summary: "Waive a service's fee for leaving early", Tag: "Terminations",
+		Permission: access.BalancesAdjust, Scope: api.ByRef, Refs: api.Refs{"id": api.SubscriptionRef}, MayWait: true}, s.waive)
 	registerPages(env.Console)
 	return s
 }

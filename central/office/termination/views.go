@@ -75,17 +75,21 @@ func PreviewView(r *console.Request, subscriptions ...string) (templ.Component, 
 	if err := r.Post(route+"/preview", previewRequest{subscriptions}, &p); err != nil {
 		return nil, err
 	}
-	return previewView(r, &p), nil
+	return View(r, &p), nil
 }
 
-func previewView(r *console.Request, p *Preview) templ.Component {
+// View shows a preview.
+func View(r *console.Request, p *Preview) templ.Component {
 	facts := []web.Fact{p.fact(r, web.T(r, "Balance"), p.Balance)}
 	for _, x := range p.Services {
 		label := web.T(r, "Unused fees")
 		if strings.HasPrefix(x.Change, "-") {
 			label = web.T(r, "Closing charges")
 		}
-		facts = append(facts, web.Fact{Label: label, Value: p.cell(r, x.Change).WithNote(web.Join(r, x.Plan, x.Login))})
+		fee := p.fact(r, web.T(r, "Fee for leaving early"), x.ExitFee)
+		fee.Value.Note = web.T(r, "Not due from {date}.", web.Date(r, x.FreeFrom))
+		facts = append(facts, p.fact(r, web.T(r, "Fees until then"), x.FeesUntil),
+			web.Fact{Label: label, Value: p.cell(r, x.Change).WithNote(web.Join(r, x.Plan, x.Login))}, fee)
 	}
 	facts = append(append(facts, p.outcome(r)...), p.fact(r, web.T(r, "Credit limit withdrawn"), p.Credit),
 		web.Fact{Label: web.T(r, "Automatic payment"), Value: web.Text(web.T(r, "The saved card is removed.")), Hide: !p.Card})
@@ -93,7 +97,9 @@ func previewView(r *console.Request, p *Preview) templ.Component {
 	if p.Final {
 		notice = web.Notice(web.Info, "", web.T(r, "The account gets a final invoice. The last usage, added tax and damaged equipment can still change these amounts."))
 	}
-	if !p.Exact {
+	if !p.At.IsZero() {
+		notice = web.Group(notice, web.Notice(web.Info, "", web.T(r, "This is an estimate for that date, without further payments.")))
+	} else if !p.Exact {
 		notice = web.Group(notice, web.Notice(web.Warn, "", web.T(r, "The region does not respond. The fees are an estimate, and the service runs until the region is back.")))
 	}
 	return web.Group(notice, web.Facts(facts...), p.rentals(r))

@@ -27,11 +27,11 @@ func Header(r *console.Request, o *status.Overview) templ.Component {
 	page := func(label, name string) web.Action {
 		return web.Action{Label: label, Href: Link(o.ID, name), Hide: o.Erased || !r.CanOpen("/console/customers/{id}/"+name)}
 	}
-	order, ticket, advisor := page(web.T(r, "New order"), "new-order"), page(web.T(r, "New ticket"), "new-ticket"), page(web.T(r, "Plan advisor"), "advisor")
+	ticket, advisor := page(web.T(r, "New ticket"), "new-ticket"), page(web.T(r, "Plan advisor"), "advisor")
 	active := o.Active()
 	if len(active) == 0 {
 		add.Primary = pay.Hide
-		head.Actions = []web.Action{pay, order, add, ticket, cash, cards, voucher, reverse, payOut}
+		head.Actions = []web.Action{pay, add, ticket, cash, cards, voucher, reverse, payOut}
 		return web.Header(head)
 	}
 	var only *status.Service // without it, each action first asks for the service
@@ -39,7 +39,7 @@ func Header(r *console.Request, o *status.Overview) templ.Component {
 		only = &active[0]
 	}
 	actions := ServiceActions(r, o, only)
-	head.Actions, head.More = []web.Action{pay, order, actions[0]}, append([]web.Action{ticket, advisor, add, cash, cards, voucher, reverse, payOut}, actions[1:]...)
+	head.Actions, head.More = []web.Action{pay, actions[0]}, append([]web.Action{ticket, advisor, add, cash, cards, voucher, reverse, payOut}, actions[1:]...)
 	if !r.Can(access.ServicesWrite) { // a menu of one entry is no use
 		head.Actions, head.More = append(head.Actions, head.More...), nil
 	}
@@ -56,10 +56,6 @@ func ServiceActions(r *console.Request, o *status.Overview, s *status.Service) [
 	action := func(label, page string, allowed bool) web.Action {
 		return web.Action{Label: label, Href: Link(o.ID, page, "service", id), Hide: !allowed || s != nil && s.State == status.Terminated, Danger: page == "terminate"}
 	}
-	terminate := action(web.T(r, "Terminate"), "terminate", write)
-	if r.Can(access.SalesWrite) { // an order also issues the final invoice and settles the balance
-		terminate.Href = web.URL("/console/sales-orders/new", "process", "termination", "customer", o.ID, "service", id)
-	}
 	return []web.Action{
 		action(web.T(r, "Change plan"), "change-plan", write),
 		action(web.T(r, "Reset password"), "password", write),
@@ -68,6 +64,7 @@ func ServiceActions(r *console.Request, o *status.Overview, s *status.Service) [
 		action(web.T(r, "Holiday pause"), "pause", write),
 		action(web.T(r, "Bar"), "bar", write && (s == nil || !s.Barred)),
 		action(web.T(r, "Unbar"), "unbar", write && (s == nil || s.Barred)),
-		terminate,
+		action(web.T(r, "Relocate"), "relocate", write && r.Can(access.SalesWrite)),
+		action(web.T(r, "Terminate"), "terminate", write),
 	}
 }

@@ -40,7 +40,8 @@ func notices(r *console.Request, o *status.Overview) (out []templ.Component) {
 		for _, p := range s.Pauses {
 			if !p.Running && p.Until != "" && len(out) < 2*maxNotices {
 				out = append(out, web.Notice(web.Info, web.Join(r, web.T(r, "Holiday pause"), s.Login)+":",
-					web.T(r, "from {from}; service resumes on {until}.", web.Day(r, p.From), web.Day(r, p.Until))))
+					web.T(r, "from {from}; service resumes on {until}.", web.Day(r, p.From), web.Day(r, p.Until)),
+					web.Action{Label: web.T(r, "Cancel the pause"), Href: Link(o.ID, "pause", "service", s.ID, "end", p.ID), Hide: !r.Can(access.ServicesWrite)}))
 			}
 		}
 		for _, order := range s.Orders {

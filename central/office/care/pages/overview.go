@@ -169,7 +169,7 @@ func servicePage(r *console.Request, o *status.Overview, s *status.Service) erro
 	facts := []web.Fact{
 		{Label: web.T(r, "Plan"), Value: web.Text(s.Plan.Name)},
 		{Label: web.T(r, "Price"), Value: web.Text(priceOf(r, s.Plan)), Hide: !r.Can(access.MoneyRead)},
-		promotionFact(r, s.Promotions),
+		promotionFact(r, s.Promotions), termFact(r, o.ID, s.ID),
 		{Label: web.T(r, "Speed"), Value: web.Text(web.Speed(r, s.Plan.DownBps)), Hide: s.Plan.DownBps == 0},
 		{Label: web.T(r, "Login"), Value: web.ID(s.Login), Hide: s.Login == ""},
 		{Label: web.T(r, "Account"), Value: web.ID(o.Account(s.Account).Label())},

@@ -34,11 +34,8 @@ func Register(c *console.Console) {
 	p.Form(customer+"/note", access.CustomersWrite, notePage)
 	p.Form(customer+"/pay", access.PaymentsTake, payPage)
 	p.Form(customer+"/reverse-payment", access.PaymentsReverse, reversePage)
-	p.Form(customer+"/add-service", access.ServicesWrite, addServicePage)
-	p.Form(customer+"/change-plan", access.ServicesWrite, onService(changePlanPage))
 	p.Form(customer+"/bar", access.ServicesWrite, onService(barPage))
 	p.Form(customer+"/unbar", access.ServicesWrite, onService(unbarPage))
-	p.Form(customer+"/terminate", access.ServicesWrite, onService(terminatePage))
 	p.Form(customer+"/password", access.ServicesWrite, onService(passwordPage))
 	p.Form(customer+"/disconnect", access.SessionsDisconnect, onService(disconnectPage))
 }

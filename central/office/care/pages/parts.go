@@ -80,6 +80,11 @@ func PlanOptions(ctx context.Context, plans []status.Plan, except string) (out [
 	return out
 }
 
+// AccountOptions offers a customer's accounts with their balances.
+func AccountOptions(ctx context.Context, o *status.Overview) []web.Option {
+	return accountOptions(ctx, o)
+}
+
 func accountOptions(ctx context.Context, o *status.Overview) (out []web.Option) {
 	for _, a := range o.Accounts {
 		money := a.Currency

@@ -20,7 +20,7 @@ func actionPage(r *console.Request, o *sales.Detail, title string, names []strin
 	if r.Submitted() && r.Submit(web.Path(ordersAPI, o.ID, path.Base(r.HTTP.URL.Path)), in, nil) {
 		return r.Redirect(back, "")
 	}
-	head := web.Head{Title: title, Details: []string{o.CustomerName, stepName(r, o.Step)}, Back: web.Action{Label: orderName(r, &o.Order), Href: back}}
+	head := web.Head{Title: title, Details: []string{o.CustomerName, stepName(r, o.Process, o.Step)}, Back: web.Action{Label: orderName(r, &o.Order), Href: back}}
 	return r.Render(title, web.Header(head), panel("", form(r, o, content...)))
 }
 
@@ -46,7 +46,7 @@ func reasonField(r *console.Request) templ.Component {
 func sendBackPage(r *console.Request, o *sales.Detail) error {
 	var steps []web.Option
 	for _, step := range o.Passed() {
-		steps = append(steps, web.Option{Value: string(step), Label: stepName(r, step)})
+		steps = append(steps, web.Option{Value: string(step), Label: stepName(r, o.Process, step)})
 	}
 	title := web.T(r, "Send back")
 	return actionPage(r, o, title, []string{"step", "reason"},

@@ -8,53 +8,42 @@ import (
 	"github.com/a-h/templ"
 
 	"meridian/central/access"
-	"meridian/central/office/care"
 	"meridian/central/office/care/frame"
-	carepages "meridian/central/office/care/pages"
 	"meridian/central/office/care/status"
 	"meridian/central/office/console"
 	"meridian/central/office/notify"
 	"meridian/central/office/sales"
-	"meridian/central/office/termination"
-	"meridian/internal/feed"
-	"meridian/internal/money"
 	"meridian/internal/web"
 )
 
-// activationForm says what activation will do and cost.
-func activationForm(r *console.Request, o *sales.Detail) (templ.Component, error) {
-	final := paragraph(web.T(r, "After this step the order cannot be sent back or cancelled."))
-	var p care.Preview
-	switch o.Process {
-	case sales.NewConnection:
-		deposits := depositsOf(o)
-		err := r.Get(web.URL(web.Path("/v1/customers", o.Customer, "service-preview"),
-			"offering", o.Offering, "account", o.Account, "region", o.Region, "deposit", deposits.String()), &p)
-		return form(r, o, carepages.Costs(r, o.Customer, o.Account, &p), when(o.Steps[len(o.Steps)-1] == o.Step, passwordNotice(r)),
-			final, web.Submit(web.T(r, "Activate the service"), "")), err
-	case sales.PlanChange:
-		err := r.Get(web.URL(web.Path("/v1/subscriptions", o.Subscription, "order-preview"), "action", string(feed.ActionChange), "offering", o.Offering), &p)
-		return form(r, o, carepages.Costs(r, o.Customer, o.Account, &p), final, web.Submit(web.T(r, "Change to {plan}", o.Plan), "")), err
-	case sales.Relocation:
+// activationForm says what the last step will do and cost, as the flows on the customer's page do.
+func activationForm(r *console.Request, o *sales.Detail) templ.Component {
+	f, final := r.Form, paragraph(web.T(r, "After this step the order cannot be sent back or cancelled."))
+	if o.Process == sales.Relocation {
 		return form(r, o, paragraph(web.T(r, "The service address becomes {address}.", o.Address.String())),
 			when(o.FromRegion != "", web.Notice(web.Warn, web.T(r, "The account moves from {from} to {to} with all its services.", o.FromRegion, o.Region),
 				web.T(r, "Logins are refused until it arrives, and fixed IP addresses end."))),
-			when(depositsOf(o) > 0, paragraph(web.T(r, "The equipment's deposits are taken from the balance."))),
-			final, web.Submit(web.T(r, "Relocate the service"), "")), nil
-	default:
-		preview, err := termination.PreviewView(r, o.Subscription)
-		return form(r, o, preview, final, dangerSubmit(web.T(r, "Terminate the service"))), err
+			when(len(o.Equipment) > 0, paragraph(web.T(r, "The equipment's deposits are taken from the balance."))),
+			final, web.Submit(web.T(r, "Relocate the service"), ""))
 	}
-}
-
-// depositsOf is 0 for a user who may not see money.
-func depositsOf(o *sales.Detail) (sum money.Amount) {
-	for i := range o.Equipment {
-		if deposit, err := money.Parse(o.Equipment[i].Deposit); err == nil {
-			sum += deposit
-		}
+	if o.Date == sales.PeriodEnd {
+		prefill(r, "period_end", "true")
+	} else {
+		prefill(r, "date", o.Date)
 	}
-	return sum
+	f.Set("priced", dateOf(f))
+	date := web.Group(f.Hidden("priced"), dateFields(r, o.Process), row(web.SubmitAs(web.T(r, "Show the cost"), "show", "true")))
+	var p sales.Preview
+	if err := r.Get(web.URL(web.Path(ordersAPI, o.ID, "preview"), "date", dateOf(f)), &p); err != nil {
+		return form(r, o, date, problem(r, err))
+	}
+	label := confirmLabel(r, o.Process, &p, web.T(r, "Activate the service"))
+	submit := web.Submit(label, "")
+	if o.Process == sales.Termination {
+		submit = dangerSubmit(label)
+	}
+	return form(r, o, date, costView(r, o.Customer, o.Account, &p),
+		when(o.Process == sales.NewConnection && o.Steps[len(o.Steps)-1] == o.Step, passwordNotice(r)), when(p.At.IsZero(), final), submit)
 }
 
 func passwordNotice(r *console.Request) templ.Component {

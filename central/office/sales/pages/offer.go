@@ -29,7 +29,11 @@ func offerForm(r *console.Request, o *sales.Detail) (templ.Component, error) {
 	}
 	accounts := accountOptions(r, o, known)
 	prefill(r, "offering", o.Offering, "account", cmp.Or(o.Account, accounts[0].Value))
-	plans, err := plansOnSale(r, o, known)
+	present := ""
+	if i := slices.IndexFunc(known.Subscriptions, func(s customers.Subscription) bool { return s.ID == o.Subscription }); i >= 0 {
+		present = known.Subscriptions[i].Offering
+	}
+	plans, err := plansOnSale(r, o.Customer, o.Subscription, present, status.Account{ID: r.Form.Get("account"), Region: o.Region}, status.Account{Region: o.Region})
 	if err != nil || len(plans) == 0 {
 		return web.Empty(web.T(r, "No plan is on sale for this customer in this region.")), err
 	}
@@ -62,15 +66,12 @@ func accountOptions(r *console.Request, o *sales.Detail, known *customers.Custom
 	return append(out, web.Option{Label: web.T(r, "A new account")})
 }
 
-// plansOnSale lists the plans for the form's account and for a new one, except the service's present plan.
-func plansOnSale(r *console.Request, o *sales.Detail, known *customers.Customer) (out []status.Plan, err error) {
-	present := ""
-	if i := slices.IndexFunc(known.Subscriptions, func(s customers.Subscription) bool { return s.ID == o.Subscription }); i >= 0 {
-		present = known.Subscriptions[i].Offering
-	}
-	for _, account := range slices.Compact([]string{r.Form.Get("account"), ""}) {
+// plansOnSale lists the plans for any of some accounts, except the service's present plan. An account without an id
+// is a new one.
+func plansOnSale(r *console.Request, customer, subscription, present string, accounts ...status.Account) (out []status.Plan, err error) {
+	for _, account := range slices.Compact(accounts) {
 		var offers api.List[status.Plan]
-		if err := r.Get(web.URL(web.Path("/v1/customers", o.Customer, "offers"), "region", o.Region, "account", account, "subscription", o.Subscription), &offers); err != nil {
+		if err := r.Get(web.URL(web.Path("/v1/customers", customer, "offers"), "region", account.Region, "account", account.ID, "subscription", subscription), &offers); err != nil {
 			return nil, err
 		}
 		for _, plan := range offers.Items {

@@ -52,6 +52,9 @@ func form(r *console.Request, o *sales.Detail, fields ...templ.Component) templ.
 
 func submitStep(r *console.Request, o *sales.Detail) error {
 	step, here := sales.Step(r.Form.Get("at")), web.Path(ordersPath, o.ID)
+	if step == sales.Activation && o.Step == step && o.CanWork && (r.Form.Checked("show") || dateOf(r.Form) != r.Form.Get("priced")) {
+		return orderPage(r, o) // the cost of another date comes first
+	}
 	if slices.Contains(o.Steps, step) && r.Submit(web.Path(ordersAPI, o.ID, string(step)), stepRequest(r, step), nil) {
 		return r.Redirect(here, "")
 	}
@@ -80,10 +83,17 @@ func orderPage(r *console.Request, o *sales.Detail) error {
 	if o.State == sales.Waiting || o.State == sales.Open && o.Step == sales.Credit && o.Credit != nil && o.Credit.State == screening.Pending {
 		whole = web.Live("order", 2*time.Second)
 	}
-	return r.Render(head.Title, inside(whole, web.Header(head), progress(o.Steps, passed), inside(web.Columns(),
-		inside(web.Stack(), setback(r, o), current(r, o), settlement(r, o),
+	return r.Render(head.Title, inside(whole, web.Header(head), progress(o.Process, o.Steps, passed), inside(web.Columns(),
+		inside(web.Stack(), setback(r, o), scheduleNotice(r, o), current(r, o), settlement(r, o),
 			when(len(o.Equipment) > 0, panel(web.T(r, "Equipment"), equipment.RentalsView(r, o.Equipment)))),
 		inside(web.Stack(), panel(web.T(r, "Details"), summary(r, o)), when(len(o.Log) > 0, panel(web.T(r, "History"), history(r, o)))))))
+}
+
+func scheduleNotice(r *console.Request, o *sales.Detail) templ.Component {
+	if o.ScheduledAt == nil {
+		return nil
+	}
+	return web.Notice(web.Info, web.T(r, "Scheduled for {time}.", web.DateTime(r, *o.ScheduledAt)), web.T(r, "Nothing is charged before then, and it can be cancelled until then."))
 }
 
 // setback says why the order is at its step again.
@@ -94,7 +104,9 @@ func setback(r *console.Request, o *sales.Detail) templ.Component {
 			return web.Notice(web.Warn, web.T(r, "Sent back by {user}:", e.By), e.Note)
 		case sales.LogRefused:
 			return web.Notice(web.Bad, web.T(r, "The region refused, and the service is unchanged:"), web.T(r, e.Note))
-		case sales.LogPassed, sales.LogSent, sales.LogCancelled:
+		case sales.LogFailed:
+			return web.Notice(web.Bad, web.T(r, "The order could not be carried out on its date:"), web.T(r, e.Note))
+		case sales.LogPassed, sales.LogSent, sales.LogCancelled, sales.LogScheduled:
 			return nil
 		}
 	}
@@ -112,13 +124,13 @@ func current(r *console.Request, o *sales.Detail) templ.Component {
 	case o.State == sales.Waiting:
 		return waiting(r, o)
 	case !o.CanWork:
-		return web.Notice(web.Info, stepName(r, o.Step)+":", web.T(r, "a colleague with another role does this step."))
+		return web.Notice(web.Info, stepName(r, o.Process, o.Step)+":", web.T(r, "a colleague with another role does this step."))
 	}
 	content, err := stepForm(r, o)
 	if err != nil {
 		content = problem(r, err)
 	}
-	return panel(web.T(r, "Step {number} of {count}: {step}", web.Number(r, len(o.Passed())+1), web.Number(r, len(o.Steps)), stepName(r, o.Step)), content)
+	return panel(web.T(r, "Step {number} of {count}: {step}", web.Number(r, len(o.Passed())+1), web.Number(r, len(o.Steps)), stepName(r, o.Process, o.Step)), content)
 }
 
 func settlement(r *console.Request, o *sales.Detail) templ.Component {
@@ -142,6 +154,8 @@ func summary(r *console.Request, o *sales.Detail) templ.Component {
 		fact(web.T(r, "Dealer or referral code"), web.ID(o.Code)), fact(web.T(r, "Note"), web.Text(o.Note)),
 		{Label: web.T(r, "Reason"), Value: web.Text(termination.ReasonLabel(r, o.Reason)), Hide: o.Reason == ""},
 		{Label: web.T(r, "Contract"), Value: web.Link("PDF", contracts.PDFPath(o.Contract)), Hide: o.Contract == "" || !r.Can(access.CustomersReveal)},
+		{Label: web.T(r, "Term in months"), Value: web.Text(web.Number(r, o.TermMonths)), Hide: o.TermMonths == 0},
+		{Label: web.T(r, "Fee for leaving early"), Value: web.Text(web.Money(r, o.ExitFee, o.Currency)), Hide: o.ExitFee == ""},
 		{Label: web.T(r, "Source"), Value: web.Link(web.T(r, "Lead"), web.Path("/console/leads", o.Lead)), Hide: o.Lead == ""},
 	}
 	if o.Credit != nil {
@@ -153,10 +167,10 @@ func summary(r *console.Request, o *sales.Detail) templ.Component {
 func history(r *console.Request, o *sales.Detail) templ.Component {
 	var list []web.Event
 	for _, e := range slices.Backward(o.Log) {
-		if e.Action == sales.LogPassed || e.Action == sales.LogRefused { // the system wrote these notes
+		if e.Action == sales.LogPassed || e.Action == sales.LogRefused || e.Action == sales.LogFailed { // the system wrote these notes
 			e.Note = web.T(r, e.Note)
 		}
-		list = append(list, web.Event{At: e.At, Text: logText(r, e), Note: web.Join(r, e.Note, e.By)})
+		list = append(list, web.Event{At: e.At, Text: logText(r, o.Process, e), Note: web.Join(r, e.Note, e.By)})
 	}
 	return web.Timeline(list)
 }

@@ -1,4 +1,5 @@
-// Package pages is the console's order wizard, the queue of orders, and the settings of the processes.
+// Package pages is the console's flows to connect, change a plan and terminate, the further steps of their orders, the
+// queue of orders, and the settings of the processes.
 package pages
 
 import (
@@ -11,6 +12,7 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/office/care/frame"
+	carepages "meridian/central/office/care/pages"
 	"meridian/central/office/console"
 	"meridian/internal/web"
 )
@@ -22,6 +24,7 @@ const (
 	ordersPath    = "/console/sales-orders"
 	processesPath = "/console/sales-processes"
 	ordersAPI     = "/v1/sales-orders"
+	changesAPI    = "/v1/service-changes"
 	processesAPI  = "/v1/sales-processes"
 )
 
@@ -37,7 +40,14 @@ func Register(c *console.Console) {
 	p.Form(ordersPath+"/{id}/cancel", access.SalesWrite, onOrder(cancelPage))
 	p.Get("/console/customers/{id}/orders", access.SalesRead, customerOrdersPage)
 	console.Extend(p, frame.Tab{Label: web.Mark("Orders"), Page: "orders", Order: 50})
-	p.Get("/console/customers/{id}/new-order", access.SalesWrite, chooseProcessPage)
+	const customer = "/console/customers/{id}"
+	p.Form(customer+"/add-service", access.ServicesWrite, addServicePage)
+	p.Form(customer+"/change-plan", access.ServicesWrite, carepages.OnService(changePlanPage))
+	p.Form(customer+"/terminate", access.ServicesWrite, carepages.OnService(terminatePage))
+	p.Get(customer+"/relocate", access.SalesWrite, carepages.OnService(relocatePage))
+	p.Form(customer+"/cancel-change", access.ServicesWrite, cancelChangePage)
+	p.Get(customer+"/new-order", access.SalesWrite, func(r *console.Request) error { return r.Redirect(frame.Link(r.Param("id"), ""), "") })
+	console.Extend(p, frame.Card(outlookCard))
 	p.Form(processesPath, access.SalesConfigure, settingsPage)
 	p.Nav(console.Entry{Group: console.Customers, Label: web.Mark("Orders"), Path: ordersPath})
 	p.Home(access.SalesWrite, myOrders)

@@ -45,7 +45,7 @@ func columns(r *console.Request, withCustomer bool) []web.Column[sales.Item] {
 		{Title: web.T(r, "Customer"), Hide: !withCustomer, Cell: func(o sales.Item) web.Cell { return customerLink(r, &o) }},
 		{Title: web.T(r, "Region"), Cell: func(o sales.Item) web.Cell { return web.Text(o.Region) }},
 		{Title: web.T(r, "Status"), Cell: func(o sales.Item) web.Cell { return stateTag(r, &o.Order) }},
-		{Title: web.T(r, "Step"), Cell: func(o sales.Item) web.Cell { return ifRunning(&o.Order, web.Text(stepName(r, o.Step))) }},
+		{Title: web.T(r, "Step"), Cell: func(o sales.Item) web.Cell { return ifRunning(&o.Order, web.Text(stepName(r, o.Process, o.Step))) }},
 		{Title: web.T(r, "Assigned to"), Cell: func(o sales.Item) web.Cell { return assignee(r, &o.Order) }},
 		{Title: web.T(r, "Due"), Sort: "due", Cell: func(o sales.Item) web.Cell { return ifRunning(&o.Order, web.TimeCell(r, o.DueAt)) }},
 	}
@@ -91,6 +91,5 @@ func customerOrdersPage(r *console.Request) error {
 	return console.List[sales.Item]{
 		Title: web.Join(r, frame.Title(r, o), web.T(r, "Orders")), Header: frame.Top(r, o), Path: web.URL(ordersAPI, "customer", o.ID),
 		Columns: columns(r, false), Personal: true, Empty: web.T(r, "This customer has no orders yet."),
-		Above: when(r.Can(access.SalesWrite) && !o.Erased, buttons(web.Action{Label: web.T(r, "New order"), Href: frame.Link(o.ID, "new-order")})),
 	}.Serve(r)
 }

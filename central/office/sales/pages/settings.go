@@ -26,7 +26,7 @@ func settingsPage(r *console.Request) error {
 			Step: rule.Step, Enabled: !rule.Optional || f.Checked(at+"enabled"), Owner: f.Get(at + "owner"),
 			DueHours: wholeNumber(r, at+"due_hours"), Required: f.List(at + "required"),
 		})
-		fields = append(fields, stepSettings(r, at, rule, all.Owners[rule.Step]))
+		fields = append(fields, stepSettings(r, settings.Process, at, rule, all.Owners[rule.Step]))
 	}
 	if r.Submitted() && r.Submit(web.Path(processesAPI, string(settings.Process)), change, nil) {
 		return r.Redirect(web.Here(r), web.T(r, "The settings were saved."))
@@ -41,7 +41,7 @@ func settingsPage(r *console.Request) error {
 			inside(f.Post(""), web.Group(fields...), web.Submit(web.T(r, "Save"), ordersPath))))
 }
 
-func stepSettings(r *console.Request, at string, rule sales.StepRule, roles []string) templ.Component {
+func stepSettings(r *console.Request, process sales.Process, at string, rule sales.StepRule, roles []string) templ.Component {
 	f := r.Form
 	prefill(r, at+"enabled", strconv.FormatBool(rule.Enabled), at+"owner", rule.Owner, at+"due_hours", strconv.Itoa(rule.DueHours))
 	if !r.Submitted() {
@@ -55,7 +55,7 @@ func stepSettings(r *console.Request, at string, rule sales.StepRule, roles []st
 	for _, name := range rule.Fields {
 		fields = append(fields, web.Option{Value: name, Label: fieldName(r, name)})
 	}
-	return inside(web.Fieldset(stepName(r, rule.Step)),
+	return inside(web.Fieldset(stepName(r, process, rule.Step)),
 		f.Select(web.Field{Name: at + "owner", Label: web.T(r, "Owner"), Options: owners}),
 		f.Input(web.Field{Name: at + "due_hours", Label: web.T(r, "Due after"), Unit: web.T(r, "h"), Type: "numeric", Required: true}),
 		when(len(fields) > 0, f.Checkboxes(web.Field{Name: at + "required", Label: web.T(r, "Required fields"), Options: fields})),

@@ -15,30 +15,24 @@ import (
 	"meridian/central/office/leads"
 	"meridian/central/office/sales"
 	"meridian/central/office/screening"
-	"meridian/central/office/termination"
 	"meridian/internal/web"
 )
 
-// chooseProcessPage asks what a customer wants, and for which service.
-func chooseProcessPage(r *console.Request) error {
-	o, err := frame.Load(r, "after", r.Query("after"), "login", r.Query("login"))
-	if err != nil {
-		return err
+func relocatePage(r *console.Request, o *status.Overview, s *status.Service) error {
+	return r.Redirect(web.URL(ordersPath+"/new", "process", string(sales.Relocation), "customer", o.ID, "service", s.ID), "")
+}
+
+// flowOf returns the page on which a known customer's order begins, or "" if it begins with the application.
+func flowOf(r *console.Request, process sales.Process) string {
+	customer := r.Query("customer")
+	page := map[sales.Process]string{sales.NewConnection: "add-service", sales.PlanChange: "change-plan", sales.Termination: "terminate"}[process]
+	switch {
+	case customer == "" && process != sales.NewConnection:
+		return "/console/customers"
+	case customer == "" || page == "" || r.Query("lead") != "":
+		return ""
 	}
-	start := func(p sales.Process, service string) web.Action {
-		return web.Action{Label: processName(r, p), Href: web.URL(ordersPath+"/new", "process", string(p), "customer", o.ID, "service", service)}
-	}
-	title := web.T(r, "New order")
-	return r.Render(title, web.Header(web.Head{Title: title, Back: web.Action{Label: frame.Title(r, o), Href: frame.Link(o.ID, "")}}), frame.RunningOrders(r, o.ID),
-		panel(web.T(r, "For a new service"), buttons(start(sales.NewConnection, ""))),
-		panel(web.T(r, "For an existing service"),
-			when(o.Total > len(o.Services) || r.Query("login") != "", web.Filters(web.Field{Name: "login", Label: web.T(r, "Login"), Code: true})),
-			web.Table([]web.Column[status.Service]{
-				{Title: web.T(r, "Plan"), Cell: func(s status.Service) web.Cell { return web.Text(s.Plan.Name).WithNote(s.Login) }},
-				{Title: web.T(r, "Actions"), Cell: func(s status.Service) web.Cell {
-					return web.Custom(buttons(start(sales.PlanChange, s.ID), start(sales.Relocation, s.ID), start(sales.Termination, s.ID)))
-				}},
-			}, o.Active(), web.T(r, "Nothing found")), web.Pager(o.Next, false)))
+	return frame.Link(customer, page, "service", r.Query("service"))
 }
 
 // readProcess reads the settings of the process that the page's address names.
@@ -59,6 +53,9 @@ func startPage(r *console.Request) error {
 		return err
 	}
 	f, process := r.Form, settings.Process
+	if flow := flowOf(r, process); flow != "" {
+		return r.Redirect(flow, "")
+	}
 	in := sales.StartRequest{
 		Process: process, Customer: cmp.Or(r.Query("customer"), f.Get("customer")), Subscription: r.Query("service"), Lead: r.Query("lead"),
 		Kind: f.Get("kind"), NotDuplicate: f.Checked("not_duplicate"), ApplicationData: web.Bind(r, f, sales.ApplicationData{}),
@@ -85,7 +82,7 @@ func startPage(r *console.Request) error {
 		head.Details = []string{known.Subscriptions[i].Login}
 		prefill(r, "region", known.Subscriptions[i].Home)
 	} else if process != sales.NewConnection && known.ID != "" {
-		return r.Redirect(frame.Link(known.ID, "new-order"), "")
+		return r.Redirect(frame.Link(known.ID, "relocate"), "")
 	}
 	if in.Lead != "" && known.ID == "" && !r.Submitted() {
 		var lead leads.Applicant
@@ -101,7 +98,7 @@ func startPage(r *console.Request) error {
 			steps = append(steps, rule.Step)
 		}
 	}
-	return r.Render(head.Title, web.Header(head), running, progress(steps, 0), panel(stepName(r, sales.Application),
+	return r.Render(head.Title, web.Header(head), running, progress(process, steps, 0), panel(stepName(r, process, sales.Application),
 		inside(f.Post(""), applicationFields(r, process, settings.Steps[0], known), web.Submit(web.T(r, "Start the order"), head.Back.Href), similar)))
 }
 
@@ -156,9 +153,8 @@ func applicationFields(r *console.Request, process sales.Process, rule sales.Ste
 		prefill(r, "name", known.Name)
 	}
 	kinds := []web.Option{{Value: "individual", Label: web.T(r, "Individual")}, {Value: "company", Label: web.T(r, "Company")}}
-	reasons := append([]web.Option{{Label: web.T(r, "Choose")}}, termination.ReasonOptions(r)...)
 	return web.Group(
-		when(process == sales.Termination, f.Select(web.Field{Name: "reason", Label: web.T(r, "Reason"), Options: reasons, Required: true})),
+		when(process == sales.Termination, reasonSelect(r)),
 		inside(web.Fieldset(web.T(r, "Customer")),
 			when(connection, f.Input(web.Field{Name: "name", Label: web.T(r, "Name"), Required: true, Autofocus: known.ID == ""})),
 			when(known.ID == "", f.Select(web.Field{Name: "kind", Label: web.T(r, "Kind"), Options: kinds}),

@@ -26,11 +26,13 @@ func stepRequest(r *console.Request, step sales.Step) any {
 	case sales.Offer:
 		return web.Bind(r, f, sales.OfferRequest{})
 	case sales.Contract:
-		return web.Bind(r, f, sales.ContractRequest{})
+		return web.Bind(r, f, sales.ContractRequest{ExitFee: f.Decimal("exit_fee")})
 	case sales.Installation:
 		return web.Bind(r, f, sales.InstallationRequest{Equipment: new(f.List("equipment"))})
 	case sales.Provisioning:
 		return web.Bind(r, f, sales.ProvisioningRequest{})
+	case sales.Activation:
+		return sales.ActivationRequest{Ref: seen(r), Date: dateOf(f)}
 	default:
 		return seen(r)
 	}
@@ -54,7 +56,7 @@ func stepForm(r *console.Request, o *sales.Detail) (templ.Component, error) {
 	case sales.Provisioning:
 		return provisioningForm(r, o), nil
 	case sales.Activation:
-		return activationForm(r, o)
+		return activationForm(r, o), nil
 	default:
 		return welcomeForm(r, o), nil
 	}
@@ -107,10 +109,11 @@ func creditForm(r *console.Request, o *sales.Detail) templ.Component {
 func contractForm(r *console.Request, o *sales.Detail) templ.Component {
 	f := r.Form
 	if o.Contract == "" || r.Query("edit") != "" {
-		prefill(r, "language", o.Language, "term_months", strconv.Itoa(o.TermMonths))
+		prefill(r, "language", o.Language, "term_months", strconv.Itoa(o.TermMonths), "exit_fee", o.ExitFee)
 		return form(r, o, inside(web.Fieldset(""),
 			f.Select(web.Field{Name: "language", Label: web.T(r, "Language"), Options: languageOptions(web.T(r, "The customer's"))}),
-			f.Input(web.Field{Name: "term_months", Label: web.T(r, "Term in months"), Type: "numeric", Hint: web.T(r, "0 for no fixed term.")})),
+			f.Input(web.Field{Name: "term_months", Label: web.T(r, "Term in months"), Type: "numeric", Hint: web.T(r, "0 for no fixed term.")}),
+			f.Input(web.Field{Name: "exit_fee", Label: web.T(r, "Fee for leaving early"), Type: "decimal", Unit: o.Currency, Hint: web.T(r, "With tax. Leave it empty for none.")})),
 			web.Submit(web.T(r, "Prepare the contract"), ""))
 	}
 	return form(r, o, paragraph(web.T(r, "Print the contract, and have the customer sign it.")),

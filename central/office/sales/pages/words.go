@@ -15,7 +15,11 @@ func processName(ctx context.Context, p sales.Process) string {
 	}[p])
 }
 
-func stepName(ctx context.Context, s sales.Step) string {
+// stepName names the step that changes the service for what it does.
+func stepName(ctx context.Context, p sales.Process, s sales.Step) string {
+	if s == sales.Activation && p != sales.NewConnection {
+		return processName(ctx, p)
+	}
 	return web.T(ctx, map[sales.Step]string{
 		sales.Application: web.Mark("Application"), sales.Identity: web.Mark("Identity check"), sales.Credit: web.Mark("Credit check"),
 		sales.Offer: web.Mark("Offer"), sales.Contract: web.Mark("Contract"), sales.Installation: web.Mark("Installation"),
@@ -44,18 +48,21 @@ func stateTag(ctx context.Context, o *sales.Order) web.Cell {
 		return web.Tag(web.Neutral, web.T(ctx, "Cancelled"))
 	case o.State == sales.Waiting:
 		return web.Tag(web.Warn, web.T(ctx, "Waits for the region"))
+	case o.ScheduledAt != nil:
+		return web.Tag(web.Info, web.T(ctx, "Scheduled"))
 	case o.DueAt.Before(web.LocaleOf(ctx).Now):
 		return web.Tag(web.Bad, web.T(ctx, "Overdue"))
 	}
 	return web.Tag(web.Info, web.T(ctx, "In progress"))
 }
 
-func logText(ctx context.Context, e sales.LogEntry) string {
+func logText(ctx context.Context, p sales.Process, e sales.LogEntry) string {
 	return web.T(ctx, map[string]string{
 		sales.LogPassed: web.Mark("{step}: passed"), sales.LogSaved: web.Mark("{step}: saved"), sales.LogSent: web.Mark("{step}: sent to the region"),
 		sales.LogRefused: web.Mark("{step}: refused by the region"), sales.LogAssigned: web.Mark("{step}: assignee changed"),
 		sales.LogSentBack: web.Mark("Sent back to: {step}"), sales.LogCancelled: web.Mark("Cancelled at: {step}"),
-	}[e.Action], stepName(ctx, e.Step))
+		sales.LogScheduled: web.Mark("{step}: scheduled"), sales.LogFailed: web.Mark("{step}: not possible on its date"),
+	}[e.Action], stepName(ctx, p, e.Step))
 }
 
 func languageOptions(unset string) []web.Option {

@@ -1,6 +1,7 @@
 package services
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -11,6 +12,7 @@ import (
 	"meridian/central/office/billing"
 	"meridian/central/office/db"
 	"meridian/central/office/pauses"
+	"meridian/central/office/sales"
 	"meridian/central/orders"
 	"meridian/central/store"
 	"meridian/internal/feed"
@@ -45,8 +47,9 @@ type line struct {
 	ordered int64          // in the last 24 hours
 	offline bool
 
-	nextChange time.Time // zero if the customer may change the plan now
-	inTerm     bool      // nextChange is the end of a contract's minimum term
+	term       sales.Term // zero without one
+	nextChange time.Time  // zero if the customer may change the plan now
+	inTerm     bool       // nextChange is the end of a contract's minimum term
 }
 
 func readLine[T any](ctx context.Context, s *service, id string, use func(context.Context, store.Tx, *line) (T, error)) (T, error) {
@@ -67,13 +70,13 @@ func (s *service) line(ctx context.Context, tx store.Tx, id string) (_ *line, er
 	row, err := db.Row[struct {
 		Changed, ChangedHere, Ordered int64
 		Online                        bool
-		TermEnd                       *time.Time
+		Customer                      string
 	}](ctx, tx, "read a service", `SELECT
 		(SELECT coalesce(max(done_at), 0) FROM orders WHERE subscription = $1 AND action = 'change_offering' AND status = 'executed') AS changed,
 		(SELECT coalesce(max(done_at), 0) FROM orders WHERE subscription = $1 AND action = 'change_offering' AND status = 'executed'
 			AND body::JSONB ->> 'reason' = $5::TEXT) AS changed_here,
 		(SELECT count(*) FROM orders WHERE subscription = $1 AND action IN ('change_offering', 'buy', 'pause') AND placed_at > $2) AS ordered,
-		(SELECT max(term_ends_at) FROM sales_orders WHERE customer = (SELECT a.customer FROM accounts AS a WHERE a.id = $6) AND subscription = $1) AS term_end,
+		(SELECT a.customer FROM accounts AS a WHERE a.id = $6) AS customer,
 		EXISTS (SELECT 1 FROM region_contacts WHERE region = $3 AND heard_at > $4) AS online`,
 		id, now.Add(-24*time.Hour).UnixMicro(), l.Home, s.Wall().Add(-offlineAfter), orderReason, l.Account)
 	if err != nil {
@@ -83,8 +86,12 @@ func (s *service) line(ctx context.Context, tx store.Tx, id string) (_ *line, er
 	if next := time.UnixMicro(row.ChangedHere).Add(changeGap); next.After(now) {
 		l.nextChange = next.UTC()
 	}
-	if end := row.TermEnd; end != nil && end.After(now) && end.After(l.nextChange) {
-		l.nextChange, l.inTerm = end.UTC(), true
+	terms, err := sales.Terms(ctx, tx, row.Customer, id, now)
+	if err != nil {
+		return nil, err
+	}
+	if l.term = cmp.Or(terms...); l.term.EndsAt.After(l.nextChange) {
+		l.nextChange, l.inTerm = l.term.EndsAt.UTC(), true
 	}
 	if l.plan, err = s.version(ctx, tx, l.Offering, time.UnixMicro(max(l.CreatedAt, row.Changed))); err != nil {
 		return nil, err

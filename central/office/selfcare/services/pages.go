@@ -10,6 +10,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/office/db"
 	"meridian/central/office/portal"
+	"meridian/central/office/sales"
 	"meridian/internal/web"
 )
 
@@ -33,6 +34,7 @@ func registerPages(p *portal.Portal) {
 	pages.Form(one+"/pause", portal.Pause, onService(pausePage))
 	pages.Form(one+"/pause/{order}", portal.Pause, onService(endPausePage))
 	pages.Form(one+"/password", portal.ServicePassword, onService(passwordPage))
+	pages.Form(scheduledPath, portal.PlanChange, scheduledPage)
 	pages.Get(orderPath+"/{order}", portal.Always, orderPage)
 }
 
@@ -89,7 +91,7 @@ func listPage(r *portal.Request) error {
 		return withService(r, list.Items[0].ID, servicePage)
 	}
 	title := web.T(r, "Services")
-	return r.Render(title, web.Header(web.Head{Title: title}), listView(db.Column(list.Items, func(s ServiceSummary) portal.Item {
+	return r.Render(title, web.Header(web.Head{Title: title}), scheduledCard(r, func(*ScheduledChange) bool { return true }), listView(db.Column(list.Items, func(s ServiceSummary) portal.Item {
 		return portal.Item{Title: s.Plan, Note: web.Join(r, s.Branch, s.Login), Href: web.Path(listPath, s.ID)}
 	}), list.Next))
 }
@@ -117,7 +119,8 @@ func servicePage(p *page) error {
 		recent = append(recent, orderItem(p, &s.Orders[i]))
 	}
 	head := web.Head{Title: web.T(p, "Your service"), Details: []string{web.T(p, "Login: {login}", s.Login)}}
-	return p.Render(head.Title, web.Header(head), serviceView(p, actions, recent))
+	return p.Render(head.Title, web.Header(head),
+		scheduledCard(p.Request, func(x *ScheduledChange) bool { return x.Subscription == s.ID || x.Subscription == "" }), serviceView(p, actions, recent))
 }
 
 func orderPage(r *portal.Request) error {
@@ -133,16 +136,19 @@ func orderPage(r *portal.Request) error {
 
 // planPage submits before it looks at obstacles, so that a repeated form leads to its order.
 func planPage(p *page) error {
-	title, offering := web.T(p, "Change plan"), p.Query("offering")
+	title, offering, date := web.T(p, "Change plan"), p.Query("offering"), p.Query("date")
 	var order ServiceOrder
 	switch {
-	case p.Submitted() && p.Submit(p.route("plan"), PlanChange{Offering: offering}, &order):
+	case p.Submitted() && p.Submit(p.route("plan"), PlanChange{Offering: offering, Date: date}, &order):
+		if !order.StartsAt.IsZero() {
+			return p.Redirect(p.link(), web.T(p, "The change is planned for {time}.", web.DateTime(p, order.StartsAt)))
+		}
 		return p.Redirect(web.Path(orderPath, order.ID), "")
 	case p.service.Obstacle != "":
 		return p.show(title, p.obstacle())
 	case offering != "":
 		var preview PlanPreview
-		if err := p.Get(web.URL(p.route("plan-preview"), "offering", offering), &preview); err != nil {
+		if err := p.Get(web.URL(p.route("plan-preview"), "offering", offering, "date", date), &preview); err != nil {
 			return p.RedirectWith(p.link("plan"), web.Bad, p.Explain(err))
 		}
 		return p.show(title, previewView(p, &preview))
@@ -183,8 +189,15 @@ func extrasPage(p *page, kind, title string) error {
 
 func pausePage(p *page) error {
 	f := p.Form
-	if p.Submitted() && f.Require(p, "from", "until") && p.Submit(p.route("pauses"), web.Bind(p, f, NewHolidayPause{}), nil) {
-		return p.Redirect(p.link("pause"), web.T(p, "The pause is scheduled."))
+	var cost PauseCost
+	switch in := web.Bind(p, f, NewHolidayPause{}); {
+	case !p.Submitted() || f.WentBack() || !f.Require(p, "from", "until"):
+	case f.Confirmed():
+		if p.Submit(p.route("pauses"), in, nil) {
+			return p.Redirect(p.link("pause"), web.T(p, "The pause is scheduled."))
+		}
+	case p.Check(p.Get(web.URL(p.route("pause-preview"), "from", in.From, "until", in.Until), &cost)):
+		return p.show(web.T(p, "Holiday pause"), pauseCostView(p, pauseCostItems(p, in, cost)))
 	}
 	var list HolidayPauses
 	if err := p.Get(p.route("pauses"), &list); err != nil {
@@ -219,4 +232,9 @@ func passwordPage(p *page) error {
 		return p.RedirectWith(p.link(), web.Warn, web.T(p, "The new password is saved, but has not reached the network yet. Until it does, the old one works."))
 	}
 	return p.Redirect(p.link(), web.T(p, "The password is changed. Now enter it in your router."))
+}
+
+// dateForm asks for the cost of a plan change on another day.
+func dateForm(p *page) *web.Form {
+	return web.NewForm("offering", p.Query("offering"), "date", only(p.Query("date") != sales.PeriodEnd, p.Query("date")))
 }

@@ -72,31 +72,62 @@ type NewHolidayPause struct {
 	Until        string `doc:"The day on which service resumes." example:"2027-07-15" json:"until" maxLength:"20"`
 }
 
-func (s *service) addPause(ctx context.Context, tx store.Tx, c *portal.Call, in NewHolidayPause) (out HolidayPause, err error) {
+// onPause checks a customer's request, has the office's pauses act on it, and rewords their refusal.
+func (s *service) onPause(ctx context.Context, tx store.Tx, in NewHolidayPause, do func(*line, pauses.Request) error) error {
 	l, err := s.line(ctx, tx, in.Subscription)
 	if err != nil {
-		return out, err
+		return err
 	}
 	if err := l.mayOrder(paused, changing); err != nil {
-		return out, err
+		return err
 	}
 	badStart := fault.Bad("from", in.From, web.Mark("a pause cannot start on this day"), web.Mark("choose a day from tomorrow on, within a year"))
 	if from, err := time.Parse(time.DateOnly, in.From); err != nil || from.Before(l.tomorrow()) {
-		return out, badStart
+		return badStart
 	}
-	p, err := s.pauses.Add(ctx, tx, pauses.Request{Subscription: l.ID, From: in.From, Until: in.Until, Cause: feed.PauseHoliday, Reason: orderReason})
+	err = do(l, pauses.Request{Subscription: l.ID, From: in.From, Until: in.Until, Cause: feed.PauseHoliday, Reason: orderReason})
 	for _, f := range fault.List(err) { // these quote dates, so they cannot be translated
 		switch {
 		case f.Field == "until":
-			return out, fault.Bad("until", in.Until, web.Mark("a pause cannot end on this day"), web.Mark("choose a day 1 to 180 days after its start"))
+			return fault.Bad("until", in.Until, web.Mark("a pause cannot end on this day"), web.Mark("choose a day 1 to 180 days after its start"))
 		case f.Field == "from" && f.Code == fault.Conflict:
-			return out, fault.New(fault.Conflict, "from", in.From, web.Mark("you have a pause in these days, or too many pauses"), web.Mark("cancel one first"))
+			return fault.New(fault.Conflict, "from", in.From, web.Mark("you have a pause in these days, or too many pauses"), web.Mark("cancel one first"))
 		case f.Field == "from":
-			return out, badStart
+			return badStart
 		}
 	}
-	c.Object, c.After = "subscription/"+l.ID, p
-	return l.holidayOf(&p), err
+	return err
+}
+
+func (s *service) addPause(ctx context.Context, tx store.Tx, c *portal.Call, in NewHolidayPause) (out HolidayPause, err error) {
+	err = s.onPause(ctx, tx, in, func(l *line, request pauses.Request) error {
+		p, err := s.pauses.Add(ctx, tx, request)
+		c.Object, c.After, out = "subscription/"+l.ID, p, l.holidayOf(&p)
+		return err
+	})
+	return out, err
+}
+
+// PauseCost is an estimate of what a pause will refund and charge.
+type PauseCost struct {
+	Currency string `json:"currency"`
+	AtStart  string `doc:"Charges less refunds when the pause starts." json:"at_start"`
+	AtEnd    string `doc:"Charged when service resumes." json:"at_end"`
+}
+
+type pausePreviewRequest struct {
+	Subscription string `json:"-" own:"subscription" path:"subscription"`
+	From         string `example:"2027-07-01" json:"-" maxLength:"20" query:"from" required:"true"`
+	Until        string `example:"2027-07-15" json:"-" maxLength:"20" query:"until" required:"true"`
+}
+
+func (s *service) previewPause(ctx context.Context, tx store.Tx, _ *portal.Call, in pausePreviewRequest) (out PauseCost, err error) {
+	err = s.onPause(ctx, tx, NewHolidayPause(in), func(_ *line, request pauses.Request) error {
+		cost, err := s.pauses.Preview(ctx, tx, request)
+		out = PauseCost(cost)
+		return err
+	})
+	return out, err
 }
 
 type pauseRef struct {

@@ -14,8 +14,8 @@ import (
 	"meridian/central/office/care/status"
 	"meridian/central/office/db"
 	"meridian/central/office/portal"
+	"meridian/central/office/sales"
 	"meridian/central/store"
-	"meridian/internal/feed"
 	"meridian/internal/money"
 	"meridian/internal/tariff"
 	"meridian/internal/web"
@@ -222,10 +222,11 @@ func (p *PlanChoices) addCosts(advice *advisor.Advice) {
 	slices.SortStableFunc(p.Items, func(a, b ServicePlan) int { return cmp.Compare(rank[a.ID], rank[b.ID]) })
 }
 
-// PlanPreview is what a plan change would charge now.
+// PlanPreview is what a plan change would charge.
 type PlanPreview struct {
 	Plan         ServicePlan       `json:"plan"`
 	Exact        bool              `doc:"The region computed it. Otherwise it is an estimate." json:"exact"`
+	At           time.Time         `doc:"When it would be carried out. Absent for at once." json:"at,omitzero"`
 	Lines        []PlanPreviewLine `json:"lines,omitempty"`
 	Total        string            `doc:"Charges less refunds." json:"total"`
 	Left         string            `doc:"The money available afterwards, if it is enough." json:"left,omitempty"`
@@ -250,12 +251,16 @@ type PlanPreviewLine struct {
 type previewRequest struct {
 	Subscription string `json:"-" own:"subscription" path:"subscription"`
 	Offering     string `example:"metered" json:"-" maxLength:"200" query:"offering" required:"true"`
+	Date         string `doc:"As in the plan change." json:"-" maxLength:"20" query:"date"`
 }
 
 func (s *service) previewPlan(ctx context.Context, c *portal.Call, in previewRequest) (PlanPreview, error) {
 	out, err := readLine(ctx, s, in.Subscription, func(ctx context.Context, tx store.Tx, l *line) (out PlanPreview, err error) {
 		if out.Plan, err = s.offer(ctx, tx, l, in.Offering); err != nil {
 			return out, err
+		}
+		if out.At, err = s.flows.Check(ctx, tx, planChange(l.ID, in.Offering, in.Date)); err != nil {
+			return out, forCustomer(err)
 		}
 		out.NoWayBack, err = s.noWayBack(ctx, tx, *l, in.Offering)
 		return out, err
@@ -264,7 +269,8 @@ func (s *service) previewPlan(ctx context.Context, c *portal.Call, in previewReq
 		return out, err
 	}
 	var p care.Preview
-	err = c.Get(ctx, web.URL(web.Path("/v1/subscriptions", in.Subscription, "order-preview"), "offering", in.Offering, "channel", Channel), &p)
+	at := only(!out.At.IsZero(), out.At.Format(time.RFC3339))
+	err = c.Get(ctx, web.URL(web.Path("/v1/subscriptions", in.Subscription, "order-preview"), "offering", in.Offering, "channel", Channel, "at", at), &p)
 	out.Exact, out.Total, out.Left, out.ToPay, out.Owed = p.Exact, p.Total, p.Left, p.ToPay, p.Owed
 	out.NoUsageMoney, out.NextFee, out.NextFeeAt, out.Promotions = p.NoUsageMoney && out.Plan.Metered, p.NextFee, p.NextFeeAt, p.Promotions
 	out.Lines = db.Column(p.Lines, func(l care.PreviewLine) PlanPreviewLine { return PlanPreviewLine{l.Kind, l.Plan, l.To, l.Amount} })
@@ -283,10 +289,11 @@ func (s *service) noWayBack(ctx context.Context, tx store.Tx, l line, to string)
 	return len(back) == 0, err
 }
 
-// PlanChange asks for another plan from now on.
+// PlanChange asks for another plan.
 type PlanChange struct {
 	Subscription string `json:"-" own:"subscription" path:"subscription"`
 	Offering     string `example:"metered" json:"offering" maxLength:"200"`
+	Date         string `doc:"The first day of the new plan, as 2027-07-01, or period_end. The default is now. A later change is listed under /my/api/scheduled." json:"date,omitempty" maxLength:"20"`
 }
 
 func (s *service) changePlan(ctx context.Context, tx store.Tx, c *portal.Call, in PlanChange) (ServiceOrder, error) {
@@ -298,7 +305,32 @@ func (s *service) changePlan(ctx context.Context, tx store.Tx, c *portal.Call, i
 	if err != nil {
 		return ServiceOrder{}, err
 	}
-	o, err := s.Core.Orders.PlaceInTx(ctx, tx, feed.Order{Subscription: l.ID, Action: feed.ActionChange, Offering: plan.ID, Reason: orderReason}, Channel)
-	c.Object, c.After = "subscription/"+l.ID, o.Order
+	made, err := s.flows.Change(ctx, tx, planChange(l.ID, plan.ID, in.Date))
+	if err != nil {
+		return ServiceOrder{}, forCustomer(err)
+	}
+	if c.Object = "subscription/" + l.ID; made.Command == "" {
+		return ServiceOrder{ID: made.Order, Subscription: l.ID, Kind: "plan", Name: plan.Name, State: Waiting, PlacedAt: s.Now().UTC(), StartsAt: made.ScheduledAt}, nil
+	}
+	o, _, err := s.Core.Orders.FindTx(ctx, tx, made.Command)
+	c.After = o.Order
 	return orderOf(&o, plan.Name), err
+}
+
+func planChange(subscription, offering, date string) sales.ChangeRequest {
+	return sales.ChangeRequest{Process: sales.PlanChange, Subscription: subscription, Offering: offering, Date: date, Channel: Channel, CommandNote: orderReason}
+}
+
+// forCustomer rewords the office's refusal. A customer does not learn of the blocklist.
+func forCustomer(err error) error {
+	faults := fault.List(err)
+	switch {
+	case len(faults) == 0 || faults[0].Code == fault.Unavailable:
+		return err
+	case faults[0].Field == "date":
+		return fault.Bad("date", faults[0].Value, web.Mark("the plan cannot change on this date"), web.Mark("choose a day within a year"))
+	case faults[0].Field == "subscription":
+		return fault.New(fault.Conflict, "", "", web.Mark("another change of this service is scheduled or under way"), web.Mark("cancel it first, or contact support"))
+	}
+	return fault.New(fault.Conflict, "", "", web.Mark("the plan cannot be changed here"), web.Mark("contact support"))
 }

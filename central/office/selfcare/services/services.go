@@ -17,6 +17,7 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/office/pauses"
 	"meridian/central/office/portal"
+	"meridian/central/office/sales"
 	"meridian/central/store"
 	"meridian/internal/web"
 )
@@ -25,9 +26,10 @@ import (
 const Channel = "self-care"
 
 const (
-	route       = "/my/api/services"
-	orderRoute  = "/my/api/orders"
-	orderReason = "Self-care" // staff see it beside the order
+	route          = "/my/api/services"
+	scheduledRoute = "/my/api/scheduled"
+	orderRoute     = "/my/api/orders"
+	orderReason    = "Self-care" // staff see it beside the order
 
 	minPassword  = 8 // characters
 	offlineAfter = 30 * time.Second
@@ -36,11 +38,17 @@ const (
 type service struct {
 	*feature.Env
 	pauses *pauses.Service
+	flows  *sales.Flows
 }
 
-// Register adds the routes and pages.
+// Register is RegisterWithFlows for a program without orders, in which plans cannot be changed.
 func Register(env *feature.Env, p *portal.Portal, holidays *pauses.Service) {
-	s := &service{env, holidays}
+	RegisterWithFlows(env, p, holidays, nil)
+}
+
+// RegisterWithFlows adds the routes and pages.
+func RegisterWithFlows(env *feature.Env, p *portal.Portal, holidays *pauses.Service, flows *sales.Flows) {
+	s := &service{env, holidays, flows}
 	op := func(path, id, summary string, need portal.Capability) portal.Op {
 		return portal.Op{Path: path, ID: id, Summary: summary, Tag: "Services", Capability: need}
 	}
@@ -52,6 +60,8 @@ func Register(env *feature.Env, p *portal.Portal, holidays *pauses.Service) {
 	portal.Get(p, op(one+"/plans", "list-plans", "List the plans that a service can change to", portal.PlanChange), s.listPlans)
 	portal.Get(p, op(one+"/plan-preview", "preview-plan", "Preview what a plan change will charge", portal.PlanChange), s.previewPlan)
 	portal.Write(p, op(one+"/plan", "change-plan", "Change the plan", portal.PlanChange), s.changePlan)
+	portal.Read(p, op(scheduledRoute, "list-scheduled", "List the connections, plan changes and terminations that wait for their date", portal.Always), s.listScheduled)
+	portal.Write(p, op(scheduledRoute+"/cancel", "cancel-scheduled", "Cancel a scheduled change", portal.PlanChange), s.cancelScheduled)
 
 	portal.Get(p, op(one+"/packs", "list-packs", "List the packs on sale", portal.Packs), s.listExtras(packs))
 	portal.Write(p, op(one+"/packs", "buy-pack", "Buy a pack", portal.Packs), s.buy(packs))
@@ -59,6 +69,7 @@ func Register(env *feature.Env, p *portal.Portal, holidays *pauses.Service) {
 	portal.Write(p, op(one+"/turbo", "buy-turbo", "Buy turbo time", portal.Turbo), s.buy(turbo))
 
 	portal.Get(p, op(one+"/pauses", "list-pauses", "List the holiday pauses", portal.Pause), s.listPauses)
+	portal.Read(p, op(one+"/pause-preview", "preview-pause", "Preview what a pause will refund and charge", portal.Pause), s.previewPause)
 	portal.Write(p, op(one+"/pauses", "add-pause", "Pause a service", portal.Pause), s.addPause)
 	portal.Write(p, op(one+"/pauses/{order}/end", "end-pause", "End a holiday pause, or cancel it", portal.Pause), s.endPause)
 
@@ -112,6 +123,8 @@ type ServiceDetails struct {
 	Orders   []ServiceOrder `doc:"The newest plan changes and purchases." json:"orders,omitempty"`
 
 	NextChangeAt time.Time `doc:"After a plan change in self-care, or in a contract's minimum term: when the plan can be changed." json:"next_change_at,omitzero"`
+	TermEndsAt   time.Time `doc:"The end of a running minimum term." json:"term_ends_at,omitzero"`
+	ExitFee      string    `doc:"For leaving within that term, with tax." json:"exit_fee,omitempty"`
 }
 
 type serviceRef struct {
@@ -121,7 +134,7 @@ type serviceRef struct {
 func (s *service) get(ctx context.Context, _ *portal.Call, in serviceRef) (ServiceDetails, error) {
 	return readLine(ctx, s, in.Subscription, func(ctx context.Context, tx store.Tx, l *line) (out ServiceDetails, err error) {
 		out = ServiceDetails{ID: l.ID, Account: l.Account, Login: l.Login, Plan: l.describe(l.plan), Obstacle: l.obstacle(), Offline: l.offline,
-			HasPacks: len(extras(l.plan, packs)) > 0, HasTurbo: len(extras(l.plan, turbo)) > 0, NextChangeAt: l.nextChange,
+			HasPacks: len(extras(l.plan, packs)) > 0, HasTurbo: len(extras(l.plan, turbo)) > 0, NextChangeAt: l.nextChange, TermEndsAt: l.term.EndsAt, ExitFee: l.term.ExitFee,
 			Pauses: slices.DeleteFunc(l.holidays(), func(p HolidayPause) bool { return !p.live() })}
 		out.Orders, err = s.newestOrders(ctx, tx, l.ID)
 		return out, err

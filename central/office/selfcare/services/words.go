@@ -158,10 +158,14 @@ func totalItems(ctx context.Context, p *PlanPreview) (items []portal.Item) {
 			items = append(items, portal.Item{Title: title, Note: note, Value: web.Money(ctx, value, p.Plan.Currency)})
 		}
 	}
+	charged, refunded := web.T(ctx, "Charged now"), web.T(ctx, "Refunded now")
+	if !p.At.IsZero() {
+		charged, refunded = web.T(ctx, "Charged on {date}", web.Date(ctx, p.At)), web.T(ctx, "Refunded on {date}", web.Date(ctx, p.At))
+	}
 	if refund, negative := strings.CutPrefix(p.Total, "-"); negative {
-		add(web.T(ctx, "Refunded now"), "", refund)
+		add(refunded, "", refund)
 	} else {
-		add(web.T(ctx, "Charged now"), "", p.Total)
+		add(charged, "", p.Total)
 	}
 	add(web.T(ctx, "Available afterwards"), "", p.Left)
 	add(web.T(ctx, "Next fee"), web.Date(ctx, p.NextFeeAt), p.NextFee)
@@ -176,4 +180,23 @@ func endLabel(ctx context.Context, p *HolidayPause) string {
 		return web.T(ctx, "Cancel the pause")
 	}
 	return web.T(ctx, "Resume now")
+}
+
+func pauseCostItems(ctx context.Context, in NewHolidayPause, cost PauseCost) []portal.Item {
+	start := web.T(ctx, "Charged at the start")
+	amount, negative := strings.CutPrefix(cost.AtStart, "-")
+	if negative {
+		start = web.T(ctx, "Refunded at the start")
+	}
+	return []portal.Item{
+		{Title: start, Note: web.Day(ctx, in.From), Value: web.Money(ctx, amount, cost.Currency)},
+		{Title: web.T(ctx, "Charged when service resumes"), Note: web.Day(ctx, in.Until), Value: web.Money(ctx, cost.AtEnd, cost.Currency)},
+	}
+}
+
+func changeTitle(ctx context.Context, p *PlanPreview) string {
+	if p.At.IsZero() {
+		return web.T(ctx, "If you change now")
+	}
+	return web.T(ctx, "If you change on {date}", web.Date(ctx, p.At))
 }

@@ -81,7 +81,8 @@ func TestPauses(t *testing.T) {
 	route, page := "/v1/subscriptions/"+s.Subscription+"/pauses", "/console/customers/"+s.Customer+"/pause?service="+s.Subscription
 
 	c.Contains(c.SubmitPage(admin, page, "from", c.day(5), "until", c.day(3)).Text(), "would end before it starts")
-	c.SubmitPage(admin, page, "from", c.day(5), "until", c.day(15), "reason", "<script>sea</script>")
+	c.Contains(c.SubmitPage(admin, page, "from", c.day(5), "until", c.day(15)).Text(), "Refunded at the start", "Charged when service resumes")
+	c.SubmitPage(admin, page, "_step", "confirm", "from", c.day(5), "until", c.day(15), "reason", "<script>sea</script>")
 	c.wantState(s, orders.PauseScheduled)
 	c.Contains(c.Page(admin, page).Text(), "Scheduled", "<script>sea</script>", "Cancel the pause")
 	c.Contains(c.Page(admin, "/console/customers/"+s.Customer).Text(), "Holiday pause", "service resumes on")
@@ -142,6 +143,9 @@ func TestBrowserPausesAService(t *testing.T) {
 	b.Fill("First day without service", c.day(5))
 	b.Fill("Service resumes on", c.day(19))
 	b.Fill("Reason", "Two weeks at the sea")
+	b.Click("Show the cost")
+	b.Axe()
+	b.Screenshot("pause-cost")
 	b.Click("Pause the service")
 	b.See("The pause is scheduled.")
 	b.Screenshot("pause-customer")

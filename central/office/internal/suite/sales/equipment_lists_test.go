@@ -52,7 +52,7 @@ func TestFormsAndLists(t *testing.T) {
 	w.issue(tia.Customer, "ru")
 	for s, reason := range map[officetest.Subscriber]string{rae: "price", tia: "moving"} {
 		w.check("", s.Customer)
-		submit("terminations/new?service="+s.Subscription, "reason", reason)
+		submit("customers/"+s.Customer+"/terminate?service="+s.Subscription, "_step", "confirm", "reason", reason)
 	}
 
 	for path, want := range map[string]int{

@@ -21,11 +21,12 @@ const (
 
 // refusedByRule has the writes that the owner's request reaches, and the rule of the feature that then refuses it.
 var refusedByRule = map[string]string{
-	"redeem-voucher": "no voucher has this code",
-	"rate-ticket":    "after it is closed",
-	"buy-turbo":      "a plan change is under way",
-	"link-telegram":  "Telegram cannot be connected",
-	"buy-pack":       "your last purchase is still under way",
+	"redeem-voucher":   "no voucher has this code",
+	"rate-ticket":      "after it is closed",
+	"buy-turbo":        "a plan change is under way",
+	"link-telegram":    "Telegram cannot be connected",
+	"cancel-scheduled": "not a change that you can cancel",
+	"buy-pack":         "your last purchase is still under way",
 }
 
 // comesLast has the writes that would make a later one fail.
@@ -42,6 +43,7 @@ func (w walk) samples(have ids) map[string]object {
 		"set-consents":     {"consents": object{"marketing_sms": true}},
 		"buy-turbo":        {"name": "turbo time", "price": "0.50"},
 		"end-pause":        {"order": have["pause"]},
+		"preview-pause":    {"from": inDays(60), "until": inDays(70)},
 		"add-pause":        {"from": inDays(40), "until": inDays(50)},
 	}
 }

@@ -32,6 +32,8 @@ func TestBrowserServicesAndProfile(t *testing.T) {
 	b.Open(c.page + "/pause")
 	b.Fill("First day without service", w.day(3))
 	b.Fill("Service resumes on", w.day(17))
+	b.Click("Show the cost")
+	b.Axe()
 	step("Schedule the pause", "pauses")
 	step("Cancel the pause", "pause-end")
 	b.Open(c.page)

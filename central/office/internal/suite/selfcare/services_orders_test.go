@@ -204,6 +204,7 @@ func (w servicesWorld) pausesAndBars() {
 	for _, bad := range [][3]string{{"from", w.day(0), w.day(5)}, {"from", "soon", w.day(5)}, {"from", w.day(400), w.day(405)}, {"until", w.day(3), w.day(3)}, {"until", w.day(3), w.day(190)}} {
 		w.Want(bad[0], c.Refused(http.StatusBadRequest, "POST", c.route+"/pauses", object{"from": bad[1], "until": bad[2]}).Field)
 	}
+	w.Contains(c.SubmitPage(c.page+"/pause", "from", w.day(2), "until", w.day(9)).Text(), "Refunded at the start", "Schedule the pause")
 	w.twice(c, c.page+"/pause", "from", w.day(2), "until", w.day(9))
 	w.Contains(c.SubmitPage(c.page+"/pause", "from", w.day(4), "until", w.day(12)).Text(), "You have a pause in these days")
 	holiday := w.report(c, feed.ActionPause, "executed")

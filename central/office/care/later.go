@@ -1,0 +1,134 @@
+package care
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"meridian/central/accounts"
+	"meridian/central/fault"
+	"meridian/central/office/feature"
+	"meridian/central/store"
+	"meridian/internal/contract"
+	"meridian/internal/feed"
+	"meridian/internal/money"
+	"meridian/internal/tariff"
+)
+
+// plenty is the money of a forecast, which assumes that every fee is paid on time.
+const plenty = tariff.MaxPrice
+
+const secondsPerDay = 24 * 60 * 60
+
+// forward returns a contract's position at a later instant, and the fees that fall due until then.
+func forward(x contract.Position, at int64) (_ contract.Position, fees money.Amount, err error) {
+	for x.Money = plenty; x.Now < at; x.Money = plenty {
+		if x.Now = min(x.Now+secondsPerDay, at); x.Unpaid { // no fee falls due while the service is stopped
+			continue
+		}
+		if x, err = x.Renewed(); err != nil {
+			return x, 0, err
+		}
+		fees += plenty - x.Money
+	}
+	return x, fees, nil
+}
+
+// on makes a preview that of a later instant. It drops what depends on the balance, which is unknown until then.
+func (p Preview) on(at int64, feesUntil money.Amount) Preview {
+	return Preview{Plan: p.Plan, Currency: p.Currency, At: unix(at), FeesUntil: unlessZero(feesUntil),
+		Lines: p.Lines, Total: p.Total, Deposit: p.Deposit, NextFee: p.NextFee, NextFeeAt: p.NextFeeAt, Promotions: p.Promotions}
+}
+
+// later returns an instant in Unix seconds if it is in the future, and otherwise 0.
+func (s *service) later(at time.Time) int64 {
+	if at.Unix() > s.Now().Unix() {
+		return at.Unix()
+	}
+	return 0
+}
+
+// positionAt returns a subscription's contract now, or at a later instant.
+func (s *service) positionAt(ctx context.Context, tx store.Tx, sub *accounts.Subscription, at time.Time) (x contract.Position, err error) {
+	o, err := s.offeringAt(ctx, tx, sub.Offering)
+	if err != nil {
+		return x, err
+	}
+	f, err := s.funds(ctx, tx, sub.Account, o.Currency)
+	if err != nil {
+		return x, err
+	}
+	now, err := s.position(ctx, tx, sub, o, f.available)
+	if err == nil {
+		x, _, err = forward(now.Position, at.Unix())
+	}
+	return x, err
+}
+
+// PeriodEnd returns the end of the billing period that runs at an instant, or the zero time if none does. whole says
+// that the plan has a fee without proration, which a plan change does not refund.
+func PeriodEnd(ctx context.Context, tx store.Tx, env *feature.Env, sub *accounts.Subscription, at time.Time) (end time.Time, whole bool, err error) {
+	x, err := (&service{Env: env}).positionAt(ctx, tx, sub, at)
+	if err != nil || x.Unpaid || x.State.Over(x.Plan) <= x.Now {
+		return end, false, err
+	}
+	return unix(x.State.Over(x.Plan)), slices.ContainsFunc(x.Plan.Recurring, func(r tariff.Recurring) bool {
+		return r.Proration != tariff.ActualDays && r.Proration != tariff.Fixed30
+	}), nil
+}
+
+// PausePreview is what a pause will refund and charge, by the centre's records.
+type PausePreview struct {
+	Currency string `json:"currency"`
+	AtStart  string `doc:"Charges less refunds when the pause starts." json:"at_start" needs:"money:read"`
+	AtEnd    string `doc:"Charged when service resumes." json:"at_end,omitempty" needs:"money:read"`
+}
+
+// PreviewPause estimates a pause. from and until are Unix seconds; 0 is now, and no end.
+func PreviewPause(ctx context.Context, tx store.Tx, env *feature.Env, sub *accounts.Subscription, from, until int64) (PausePreview, error) {
+	x, err := (&service{Env: env}).positionAt(ctx, tx, sub, unix(from))
+	if err != nil {
+		return PausePreview{}, err
+	}
+	closing, err := x.Plan.Suspend(x.State, x.Facts(x.Plan), x.Now)
+	var sum money.Amount
+	for i := range closing {
+		if closing[i].Kind == contract.Credit {
+			sum -= closing[i].Amount
+		} else {
+			sum += closing[i].Amount
+		}
+	}
+	out := PausePreview{Currency: string(x.Plan.Currency), AtStart: sum.String()}
+	if err != nil || until == 0 {
+		return out, err
+	}
+	x.Now, x.Unpaid = until, true
+	q, err := x.Resume()
+	out.AtEnd = contract.Total(q.Opening).String()
+	return out, err
+}
+
+// quote prices an order on a contract.
+func quote(x contract.Position, action feed.Action, to *tariff.Offering) (contract.Quote, error) {
+	switch action {
+	case feed.ActionChange:
+		plan, err := contractOf(to)
+		if err != nil {
+			return contract.Quote{}, err
+		}
+		return x.Change(plan)
+	case feed.ActionTerminate:
+		return x.Cancel()
+	default:
+		return x.Resume()
+	}
+}
+
+// checkAhead bounds the work of a forecast.
+func (s *service) checkAhead(at time.Time) error {
+	if at.After(s.Now().AddDate(2, 0, 0)) {
+		return fault.Bad("at", at.Format(time.RFC3339), "the day is too far ahead", "choose an earlier day")
+	}
+	return nil
+}

@@ -1,0 +1,98 @@
+package sales
+
+import (
+	"cmp"
+	"context"
+	"net/http"
+	"time"
+
+	"meridian/central/api"
+	"meridian/central/office/care"
+	"meridian/central/office/equipment"
+	"meridian/central/office/termination"
+	"meridian/central/store"
+	"meridian/internal/money"
+	"meridian/internal/web"
+)
+
+// Preview is what confirming a change or an order will do and cost.
+type Preview struct {
+	At          time.Time            `doc:"When it will be carried out. Absent for at once." json:"at,omitzero"`
+	Guided      bool                 `doc:"Confirming only starts an order, which a person must finish." json:"guided,omitempty"`
+	Steps       []Step               `doc:"The optional steps of that order." json:"steps,omitempty"`
+	Cost        *care.Preview        `doc:"Of a connection or a plan change." json:"cost,omitempty"`
+	Termination *termination.Preview `json:"termination,omitempty"`
+	Term        *Term                `doc:"The service's running minimum term." json:"term,omitempty"`
+}
+
+func (s *service) previewChange(ctx context.Context, c *api.Call, in ChangeRequest) (Preview, error) {
+	d, err := store.Read(ctx, s.DB, "sales.draft", func(ctx context.Context, tx store.Tx) (draft, error) { return s.draft(ctx, tx, c.User, &in) })
+	if err != nil {
+		return Preview{}, err
+	}
+	out, err := s.quote(ctx, c, d)
+	out.Guided, out.Steps = d.guided, d.furtherSteps()
+	return out, err
+}
+
+type orderPreviewRequest struct {
+	ID   string `json:"-" path:"id"`
+	Date string `doc:"As in POST /v1/service-changes." json:"-" maxLength:"20" query:"date"`
+}
+
+func (s *service) previewOrder(ctx context.Context, c *api.Call, in orderPreviewRequest) (Preview, error) {
+	d, err := store.Read(ctx, s.DB, "sales.preview", func(ctx context.Context, tx store.Tx) (d draft, err error) {
+		if d.record, err = s.load(ctx, tx, c.User, in.ID); err != nil {
+			return d, err
+		}
+		if d.State != Open || d.Step != Activation || d.Process == Relocation {
+			return d, conflict("the order has no cost to show", "ask at the last step of a connection, a plan change or a termination")
+		}
+		d.at, err = s.instant(ctx, tx, d.record, in.Date)
+		return d, err
+	})
+	if err != nil {
+		return Preview{}, err
+	}
+	return s.quote(ctx, c, d)
+}
+
+// quote has customer care price a draft, as the user. That may ask the region, so it is outside a transaction.
+func (s *service) quote(ctx context.Context, c *api.Call, d draft) (Preview, error) {
+	out, at := Preview{At: d.at}, ""
+	if !d.at.IsZero() {
+		at = d.at.Format(time.RFC3339)
+	}
+	var deposits money.Amount
+	err := s.DB.View(ctx, "sales.quote", func(ctx context.Context, tx store.Tx) error {
+		if d.Process == NewConnection {
+			rented, err := equipment.OfOrder(ctx, tx, d.ID)
+			deposits = 0
+			for i := range rented {
+				deposit, _ := money.Parse(rented[i].Deposit) // the stock has checked it
+				deposits += deposit
+			}
+			return err
+		}
+		terms, err := Terms(ctx, tx, d.Customer, d.Subscription, cmp.Or(d.at, s.Now()))
+		if len(terms) > 0 {
+			out.Term = &terms[0]
+		}
+		return err
+	})
+	if err != nil {
+		return out, err
+	}
+	if d.Process == Termination {
+		p, err := s.Termination.Quote(ctx, c, []string{d.Subscription}, d.at)
+		out.Termination = &p
+		return out, err
+	}
+	target := web.URL(web.Path("/v1/subscriptions", d.Subscription, "order-preview"), "offering", d.Offering, "channel", d.channel(), "at", at)
+	if d.Process == NewConnection {
+		target = web.URL(web.Path("/v1/customers", d.Customer, "service-preview"),
+			"offering", d.Offering, "account", d.Account, "region", d.Region, "deposit", deposits.String(), "at", at)
+	}
+	_, err = s.API.Do(ctx, c.User, api.Local{Method: http.MethodGet, Target: target, From: c.From}, &out.Cost)
+	return out, err
+}

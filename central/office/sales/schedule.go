@@ -1,0 +1,187 @@
+package sales
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"meridian/central/access"
+	"meridian/central/accounts"
+	"meridian/central/fault"
+	"meridian/central/observe"
+	"meridian/central/office/care"
+	"meridian/central/office/db"
+	"meridian/central/store"
+	"meridian/internal/feed"
+	"meridian/internal/zones"
+)
+
+// PeriodEnd is the date of a change at the end of the paid period.
+const PeriodEnd = "period_end"
+
+const (
+	maxDaysAhead  = 365
+	scheduleEvery = 2 * time.Second
+
+	// An order that must come before a renewal is sent at least margin earlier, on a stop of the sandbox's clock.
+	margin, clockStop = 5 * time.Minute, 15 * time.Minute
+)
+
+func (s *service) zoneOf(ctx context.Context, tx store.Tx, offering string) (*time.Location, error) {
+	plan, err := s.Core.Catalog.Latest(ctx, tx, "offering", offering)
+	if err != nil {
+		return nil, err
+	}
+	return zones.Load(zones.Latest, plan.Zone)
+}
+
+// instant returns when an order with a date is carried out, or the zero time for at once.
+func (s *service) instant(ctx context.Context, tx store.Tx, o *record, date string) (at time.Time, err error) {
+	switch {
+	case date == "":
+		return at, nil
+	case o.Process == Relocation:
+		return at, fault.Bad("date", date, "a relocation takes no date", "activate it on the day of the move")
+	case o.Process == NewConnection:
+		return s.dayOf(ctx, tx, o.Offering, date, 0)
+	}
+	sub, err := s.liveService(ctx, tx, o)
+	if err != nil {
+		return at, err
+	}
+	if at, err = s.boundary(ctx, tx, o, &sub, date); err != nil || at.IsZero() {
+		return at, err
+	}
+	early := o.Process == Termination // the next day, or period, would count as begun
+	if !early {                       // a renewal without proration would not be refunded
+		end, whole, err := care.PeriodEnd(ctx, tx, s.Env, &sub, at.Add(-time.Second))
+		if err != nil {
+			return at, err
+		}
+		early = whole && end.Equal(at)
+	}
+	if early {
+		at = at.Add(-margin).Truncate(clockStop)
+	}
+	if !at.After(s.Now()) {
+		return time.Time{}, nil
+	}
+	return at, nil
+}
+
+// boundary returns the first instant of a new plan, or without service. A termination's date is its last day.
+func (s *service) boundary(ctx context.Context, tx store.Tx, o *record, sub *accounts.Subscription, date string) (time.Time, error) {
+	if date == PeriodEnd {
+		end, _, err := care.PeriodEnd(ctx, tx, s.Env, sub, s.Now())
+		if err == nil && end.IsZero() {
+			err = fault.Bad("date", date, "no paid period is running", "choose a day, or leave the date empty")
+		}
+		return end, err
+	}
+	if o.Process == Termination {
+		return s.dayOf(ctx, tx, sub.Offering, date, 1)
+	}
+	return s.dayOf(ctx, tx, sub.Offering, date, 0)
+}
+
+// dayOf returns the start of a day, or of a later one, in a plan's time zone. For today it returns the zero time.
+func (s *service) dayOf(ctx context.Context, tx store.Tx, offering, date string, later int) (at time.Time, _ error) {
+	zone, err := s.zoneOf(ctx, tx, offering)
+	if err != nil {
+		return at, err
+	}
+	now := s.Now().In(zone)
+	day, err := time.Parse(time.DateOnly, date)
+	switch today := now.Format(time.DateOnly); {
+	case err != nil:
+		return at, fault.Bad("date", date, "this is not a date", "write it as 2027-07-01")
+	case date < today || date > now.AddDate(0, 0, maxDaysAhead).Format(time.DateOnly):
+		return at, fault.Bad("date", date, "the day is in the past or too far ahead", "choose a day within the next 365 days")
+	case date == today:
+		return at, nil
+	}
+	day = day.AddDate(0, 0, later)
+	if at = time.Date(day.Year(), day.Month(), day.Day(), 0, 0, 0, 0, zone); at.Day() != day.Day() { // the clocks skip midnight
+		at = at.Add(time.Hour)
+	}
+	return at.UTC(), nil
+}
+
+// schedule leaves a confirmed order to the clock. The centre keeps it, because a region cannot take a command back.
+func (s *service) schedule(ctx context.Context, o *record, at time.Time) {
+	o.ScheduledAt, o.DueAt, o.Assignee = &at, o.due(at), ""
+	s.note(ctx, o, LogScheduled, "")
+}
+
+// carryOutDue sends the scheduled orders whose time has come. One that breaks a rule by then returns to the clerks.
+func (s *service) carryOutDue(ctx context.Context) error {
+	due, err := store.Read(ctx, s.DB, "sales.due", func(ctx context.Context, tx store.Tx) ([]string, error) {
+		return db.Values[string](ctx, tx, "list due orders", `SELECT id FROM sales_orders WHERE state = 'open' AND scheduled_at <= $1 ORDER BY scheduled_at, number`, s.Now())
+	})
+	if err != nil || len(due) == 0 {
+		return err
+	}
+	if err := s.DataKey.Err(); err != nil {
+		return err
+	}
+	var failures []error
+	for _, id := range due {
+		err := s.whenDue(ctx, id, s.sendDue)
+		if faults := fault.List(err); len(faults) > 0 && faults[0].Code != fault.Unavailable {
+			err = s.whenDue(ctx, id, func(ctx context.Context, _ store.Tx, o *record) error {
+				o.ScheduledAt, o.Date = nil, ""
+				s.note(ctx, o, LogFailed, faults[0].Message)
+				return nil
+			})
+		}
+		if err != nil {
+			failures = append(failures, fmt.Errorf("order %s: %w", id, err))
+		}
+	}
+	return errors.Join(failures...)
+}
+
+// whenDue changes an order, unless it was cancelled, postponed or sent by another server meanwhile.
+func (s *service) whenDue(ctx context.Context, id string, do func(context.Context, store.Tx, *record) error) error {
+	return s.DB.Do(ctx, "sales.carry_out", func(ctx context.Context, tx store.Tx) error {
+		o, err := s.load(ctx, tx, access.Principal{}, id)
+		if err != nil || o.ScheduledAt == nil || o.ScheduledAt.After(s.Now()) {
+			return err
+		}
+		if err := do(ctx, tx, o); err != nil {
+			return err
+		}
+		return s.save(ctx, tx, o)
+	})
+}
+
+func (s *service) sendDue(ctx context.Context, tx store.Tx, o *record) error {
+	if o.Process != NewConnection {
+		sub, err := s.Core.Accounts.Subscription(ctx, tx, "subscription", o.Subscription)
+		if err != nil {
+			return err
+		}
+		if o.Region = sub.Home; sub.Terminated {
+			s.note(ctx, o, LogCancelled, "the service is terminated")
+			return s.undo(ctx, tx, o)
+		}
+	}
+	return s.send(ctx, tx, o)
+}
+
+// watchEnds makes the scheduled order of a service that has ended due, which cancels it.
+func (s *service) watchEnds(ctx context.Context, tx store.Tx, changes []observe.Change) error {
+	var ended []string
+	for i := range changes {
+		if c := &changes[i]; c.Kind == observe.OrderExecuted && c.Action == string(feed.ActionTerminate) {
+			ended = append(ended, c.Subscription)
+		}
+	}
+	if len(ended) == 0 {
+		return nil
+	}
+	_, err := db.Exec(ctx, tx, "drop the orders of ended services", `UPDATE sales_orders SET scheduled_at = $2 WHERE scheduled_at IS NOT NULL
+		AND id IN (SELECT sales_order FROM sales_holds WHERE kind = 'subscription' AND value = ANY($1::TEXT[]))`, ended, s.Now())
+	return err
+}
