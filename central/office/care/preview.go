@@ -197,10 +197,11 @@ func (s *service) orderFacts(ctx context.Context, tx store.Tx, req feed.QuoteReq
 	if err != nil {
 		return f, err
 	}
-	if at != 0 {
-		if position.Position, f.feesUntil, err = forward(position.Position, at); err != nil {
+	if at != 0 { // a renewal at that very instant would be refunded whole, so the estimate leaves it out
+		if position.Position, f.feesUntil, err = forward(position.Position, at-1); err != nil {
 			return f, err
 		}
+		position.Now = at
 	}
 	f.estimate, err = quote(position.Position, req.Action, f.to)
 	return f, err
