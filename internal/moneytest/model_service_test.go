@@ -71,15 +71,15 @@ func (s *service) renew(today day) {
 	}
 }
 
-// midnight begins a day.
+// midnight begins a day. A pause comes before a renewal, so a period that begins with one is not charged.
 func (s *service) midnight(today day) {
 	if s.pause != nil && s.pause.until == today {
 		s.resume(today)
 	}
-	s.renew(today)
 	if s.pause != nil && s.pause.from == today {
 		s.suspend(today)
 	}
+	s.renew(today)
 }
 
 // stop settles the running period so that a day is the first one that costs nothing.
