@@ -101,8 +101,8 @@ const customerColumns = "id kind name segment phones regions statuses tags match
 func (c *ctl) searchCustomers() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "search TEXT...", Aliases: []string{"find"}, Args: cobra.MinimumNArgs(1),
-		Short:   "Find customers by name, phone, e-mail, login, account number, IP or MAC address",
-		Long:    "Finds names by the beginnings of their words, in any order, and phone numbers in any notation or by their last four\nor more digits.",
+		Short:   "Find customers by name, address, phone, e-mail, login, account number, IP or MAC address",
+		Long:    "Finds names by the beginnings of their words, in any order, and then names in another script or with one typing\nerror. Finds addresses by street, house and flat, and phone numbers in any notation or by their last four or more digits.",
 		Example: examples("ctl customer search --dir .demo user000001"),
 	}
 	query := customerFilters(cmd.Flags())

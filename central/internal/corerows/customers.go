@@ -12,8 +12,8 @@ import (
 func InsertIndexedCustomers(ctx context.Context, tx store.Tx, list []accounts.Customer) error {
 	type row = accounts.Customer
 	return exec(ctx, tx, "insert indexed customers", `
-		INSERT INTO customers (id, kind, name, indexed_name, created_at, segment)
-		SELECT id, kind, name, name, created_at, segment
+		INSERT INTO customers (id, kind, name, indexed_name, sounded_name, created_at, segment)
+		SELECT id, kind, name, name, name, created_at, segment
 		FROM unnest($1::TEXT[], $2::TEXT[], $3::TEXT[], $4::INT8[], $5::TEXT[]) AS t (id, kind, name, created_at, segment)`,
 		db.Column(list, func(c row) string { return c.ID }), db.Column(list, func(c row) string { return string(c.Kind) }),
 		db.Column(list, func(c row) string { return c.Name }), db.Column(list, func(c row) int64 { return c.CreatedAt }),
@@ -23,7 +23,7 @@ func InsertIndexedCustomers(ctx context.Context, tx store.Tx, list []accounts.Cu
 // MarkIndexed records that the customers' present names are in the search index.
 func MarkIndexed(ctx context.Context, tx store.Tx, customers []string) error {
 	return exec(ctx, tx, "mark names as indexed",
-		`UPDATE customers SET indexed_name = name WHERE id = ANY($1::TEXT[])`, customers)
+		`UPDATE customers SET indexed_name = name, sounded_name = name WHERE id = ANY($1::TEXT[])`, customers)
 }
 
 // InsertNumberedAccounts inserts accounts, each with the number at its index.

@@ -89,8 +89,8 @@ func deskPage(r *console.Request) error {
 	v := &desk{shift: current.Shift}
 	if q := r.Query("q"); q != "" {
 		r.Form.Set("q", q)
-		var err error
-		if v.matches, err = findAccounts(r, q); r.Check(err) && len(v.matches) == 1 {
+		matches, similar, err := findAccounts(r, q)
+		if v.matches = matches; r.Check(err) && len(matches) == 1 && !similar {
 			return r.Redirect(payLink(v.matches[0]), "")
 		}
 	}
@@ -131,15 +131,17 @@ func openPage(r *console.Request, lastDesk string) error {
 }
 
 // findAccounts lists the accounts of the customers that q finds. An account's own number finds only that account.
-func findAccounts(r *console.Request, q string) (out []customers.Account, _ error) {
+// similar is set if a name only resembles q, so that the cashier must choose it.
+func findAccounts(r *console.Request, q string) (out []customers.Account, similar bool, _ error) {
 	var found api.List[customers.Summary]
 	if err := r.Get(web.URL("/v1/customers", "q", q, "limit", "10"), &found); err != nil {
-		return nil, err
+		return nil, false, err
 	}
 	for _, c := range found.Items {
+		similar = similar || c.MatchedBy == customers.SimilarName
 		for _, a := range c.Accounts {
 			if a.Customer, a.CustomerName = c.ID, c.Name; a.Number == q {
-				return []customers.Account{a}, nil
+				return []customers.Account{a}, false, nil
 			}
 			out = append(out, a)
 		}
@@ -147,7 +149,7 @@ func findAccounts(r *console.Request, q string) (out []customers.Account, _ erro
 			out = append(out, customers.Account{Customer: c.ID, CustomerName: c.Name})
 		}
 	}
-	return out, nil
+	return out, similar, nil
 }
 
 func payLink(a customers.Account) string {

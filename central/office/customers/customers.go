@@ -2,7 +2,7 @@
 // lists, and the sealing, export and erasure of personal data. Its pages are in package pages.
 //
 // The core owns a customer's id, kind, name and segment. This package keeps the rest, and the
-// columns customers.indexed_name, accounts.number and accounts.payer.
+// columns customers.indexed_name, customers.sounded_name, accounts.number and accounts.payer.
 package customers
 
 import (
@@ -204,6 +204,7 @@ func Register(env *feature.Env) *Service {
 		env.Core.Imports.Base = importBase{s}
 	}
 	loop.Start(env, loop.Loop{Name: "index customers", RealTime: true, Every: catchUpEvery, AtOnce: true, Step: s.catchUp})
+	loop.Start(env, loop.Loop{Name: "index addresses and the sounds of names", RealTime: true, Every: catchUpEvery, AtOnce: true, Step: s.backfill})
 	env.Run(s.keepErasures)
 	return s
 }

@@ -18,6 +18,8 @@ import (
 const (
 	tagMark  = "!"
 	hashMark = "#"
+	// soundMark is followed by a sound key, a space, and a word of the name that has this key.
+	soundMark = "$"
 )
 
 // Account numbers are firstNumber + slots × a slot's counter + the slot, followed by a check digit.
@@ -30,13 +32,28 @@ const (
 	catchUpEvery = time.Second
 	catchUpBatch = 500
 
-	unindexedSQL = `SELECT id FROM customers WHERE name <> indexed_name ORDER BY id LIMIT $1`
+	unindexedSQL   = `SELECT id FROM customers WHERE name <> indexed_name ORDER BY id LIMIT $1`
+	unsoundedSQL   = `SELECT id FROM customers WHERE name <> sounded_name ORDER BY id LIMIT $1`
+	unaddressedSQL = `SELECT customer FROM customer_profiles WHERE NOT addresses_indexed ORDER BY customer LIMIT $1`
 )
 
 // term is a row of the search index.
 type term struct{ Word, Other, Customer string }
 
 func appendNameTerms(terms []term, customer, name string) []term {
+	return appendSounds(appendPairs(terms, customer, name), customer, name)
+}
+
+func appendSounds(terms []term, customer, name string) []term {
+	for _, word := range normal.Words(name) {
+		for _, key := range normal.SoundKeys(word) {
+			terms = append(terms, term{Word: soundMark + key + " " + word, Customer: customer})
+		}
+	}
+	return terms
+}
+
+func appendPairs(terms []term, customer, name string) []term {
 	for _, pair := range normal.Pairs(normal.Words(name)) {
 		terms = append(terms, term{pair[0], pair[1], customer})
 	}
@@ -48,6 +65,15 @@ func (s *Service) appendTerms(terms []term, r *Record) ([]term, error) {
 	for _, tag := range r.Tags {
 		terms = append(terms, term{Word: tagMark + tag, Customer: r.ID})
 	}
+	terms, err := s.appendAddresses(terms, r)
+	if err != nil {
+		return nil, err
+	}
+	return s.appendMarks(terms, r)
+}
+
+// appendMarks adds the terms of the values that few people share.
+func (s *Service) appendMarks(terms []term, r *Record) ([]term, error) {
 	h := hasher{s: s}
 	for _, phone := range r.Phones {
 		word, other := h.phone(strings.TrimPrefix(phone, "+"))
@@ -101,7 +127,14 @@ func termColumns(terms []term) []any {
 }
 
 func replaceTerms(ctx context.Context, tx store.Tx, old, fresh []term) error {
+	stays := map[term]bool{}
+	for i := 0; len(old) > 0 && i < len(fresh); i++ {
+		stays[fresh[i]] = true
+	}
 	for _, t := range old {
+		if stays[t] {
+			continue
+		}
 		_, err := db.Exec(ctx, tx, "delete a search term", `DELETE FROM customer_terms WHERE word = $1 AND other = $2 AND customer = $3`, t.Word, t.Other, t.Customer)
 		if err != nil {
 			return err
@@ -146,15 +179,18 @@ func indexNames(ctx context.Context, tx store.Tx, ids []string) error {
 		return nil
 	}
 	// The comparison of names is left to Go. In SQL it would lock the whole index of unindexed customers.
-	rows, err := db.Rows[struct{ ID, Name, IndexedName string }](ctx, tx, "read names",
-		`SELECT id, name, indexed_name FROM customers WHERE id = ANY($1::TEXT[])`, ids)
+	rows, err := db.Rows[struct{ ID, Name, IndexedName, SoundedName string }](ctx, tx, "read names",
+		`SELECT id, name, indexed_name, sounded_name FROM customers WHERE id = ANY($1::TEXT[])`, ids)
 	if err != nil {
 		return err
 	}
 	var old, fresh []term
 	for _, r := range rows {
 		if r.Name != r.IndexedName {
-			old, fresh = appendNameTerms(old, r.ID, r.IndexedName), appendNameTerms(fresh, r.ID, r.Name)
+			old, fresh = appendPairs(old, r.ID, r.IndexedName), appendPairs(fresh, r.ID, r.Name)
+		}
+		if r.Name != r.SoundedName {
+			old, fresh = appendSounds(old, r.ID, r.SoundedName), appendSounds(fresh, r.ID, r.Name)
 		}
 	}
 	if err := replaceTerms(ctx, tx, old, fresh); err != nil {
@@ -195,6 +231,18 @@ func (s *Service) catchUp(ctx context.Context) error {
 		return err
 	}
 	return s.drain(ctx, unindexedSQL, indexNames)
+}
+
+// backfill adds the sounds of names and the addresses, which earlier releases did not index. It has a loop of its own,
+// so that a large base does not delay catchUp.
+func (s *Service) backfill(ctx context.Context) error {
+	if err := s.drain(ctx, unsoundedSQL, indexNames); err != nil {
+		return err
+	}
+	if usable := s.env.DataKey.Err() == nil; !usable {
+		return nil
+	}
+	return s.drain(ctx, unaddressedSQL, s.indexAddresses)
 }
 
 // drain looks for work in a read-only transaction, which conflicts with no writer.

@@ -63,7 +63,7 @@ type Summary struct {
 	AccountCount int       `json:"account_count"`
 	Regions      []string  `json:"regions"  nullable:"false"`
 	Statuses     []string  `doc:"The statuses that the customer's subscriptions have." json:"statuses" nullable:"false"`
-	MatchedBy    string    `doc:"What q has found." enum:"name,phone,email,document,login,account,id,ip,mac,contract" json:"matched_by,omitempty"`
+	MatchedBy    string    `doc:"What q has found." enum:"name,phone,email,document,login,account,id,ip,mac,contract,address,similar_name" json:"matched_by,omitempty"`
 }
 
 // Page is a page of the list of customers.
@@ -76,7 +76,7 @@ type customerFilter struct {
 	Listing
 	ServiceFilter
 	BalanceFilter
-	Q       string `doc:"A name, phone number, e-mail address, document number, login, account number, IP address or MAC address." query:"q"`
+	Q       string `doc:"A name in any script, postal address, phone number, e-mail address, document number, login, account number, IP address or MAC address." query:"q"`
 	Search  string `doc:"Text that the name contains. It reads all names; prefer q." query:"search"`
 	Kind    string `enum:"individual,company" query:"kind"`
 	Segment string `query:"segment"`

@@ -115,7 +115,7 @@ func (s *Service) Matches(ctx context.Context, tx store.Tx, people []Person) (ou
 	for i := range people {
 		p := &people[i]
 		byID[p.ID] = p
-		if terms, err = s.appendTerms(terms, &Record{ID: p.ID, Personal: p.Personal}); err != nil {
+		if terms, err = s.appendMarks(terms, &Record{ID: p.ID, Personal: p.Personal}); err != nil {
 			return nil, err
 		}
 	}

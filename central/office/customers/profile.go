@@ -164,12 +164,14 @@ func (s *Service) save(ctx context.Context, tx store.Tx, edits ...edit) error {
 		}
 	}
 	_, err := db.Exec(ctx, tx, "save profiles", `
-		INSERT INTO customer_profiles (customer, parent, details, wrapped_key, personal)
-		SELECT customer, parent, details, wrapped_key, personal
-		FROM unnest($1::TEXT[], $2::TEXT[], $3::TEXT[], $4::BYTEA[], $5::BYTEA[]) AS t (customer, parent, details, wrapped_key, personal)
-		ON CONFLICT (customer) DO UPDATE SET parent = excluded.parent, details = excluded.details, wrapped_key = excluded.wrapped_key, personal = excluded.personal`,
+		INSERT INTO customer_profiles (customer, parent, details, wrapped_key, personal, addresses_indexed)
+		SELECT customer, parent, details, wrapped_key, personal, opened
+		FROM unnest($1::TEXT[], $2::TEXT[], $3::TEXT[], $4::BYTEA[], $5::BYTEA[], $6::BOOL[]) AS t (customer, parent, details, wrapped_key, personal, opened)
+		ON CONFLICT (customer) DO UPDATE SET parent = excluded.parent, details = excluded.details, wrapped_key = excluded.wrapped_key, personal = excluded.personal,
+			addresses_indexed = excluded.addresses_indexed`,
 		db.Column(edits, func(e edit) string { return e.ID }), db.Column(edits, func(e edit) string { return e.Parent }), details,
-		db.Column(edits, func(e edit) []byte { return e.wrappedKey }), db.Column(edits, func(e edit) []byte { return e.sealed }))
+		db.Column(edits, func(e edit) []byte { return e.wrappedKey }), db.Column(edits, func(e edit) []byte { return e.sealed }),
+		db.Column(edits, func(e edit) bool { return !e.Locked }))
 	if err != nil {
 		return err
 	}

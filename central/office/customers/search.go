@@ -72,7 +72,7 @@ func (x *search) run(ctx context.Context, want int) error {
 	text := strings.TrimSpace(x.filter.Q)
 	sources := []func(context.Context, string) error{x.byAccount, x.byOldContract}
 	if x.user.Can(access.PersonalRead) {
-		sources = append(sources, x.byLogin, x.byNetworkAddress, x.bySealed, x.byUnindexedName, x.byName, x.byLoginPrefix)
+		sources = append(sources, x.byLogin, x.byNetworkAddress, x.bySealed, x.byUnindexedName, x.byName, x.byAddress, x.byLoginPrefix, x.bySimilarName)
 	}
 	for _, source := range sources {
 		if x.done() {
@@ -84,7 +84,11 @@ func (x *search) run(ctx context.Context, want int) error {
 	}
 	x.found = x.found[:min(len(x.found), want)]
 	x.incomplete = x.incomplete || len(x.found) == maxFound || (x.done() && len(x.found) < want)
-	return nil
+	var err error
+	if len(x.found) == 0 && !x.incomplete && x.user.Can(access.PersonalRead) {
+		x.incomplete, err = x.awaitsBackfill(ctx)
+	}
+	return err
 }
 
 func (x *search) done() bool { return len(x.found) >= x.want || x.examined >= maxExamined }
@@ -143,27 +147,27 @@ func (x *search) byName(ctx context.Context, text string) error {
 			x.incomplete = true
 			break
 		}
-		leads, err := x.leadWords(ctx, from, words[0]+afterAll)
+		leads, err := x.leadWords(ctx, from, words[0]+afterAll, leadWordsAtOnce)
 		if err != nil {
 			return err
 		}
 		if err := x.byPairs(ctx, "name", leads, words[1], verify); err != nil || len(leads) < leadWordsAtOnce {
 			return err
 		}
-		from = leads[len(leads)-1] + " " // the space sorts before every letter and digit
+		from = only(leads[len(leads)-1])
 	}
 	return nil
 }
 
 // leadWords lists the first different words of the index in [from, to).
-func (x *search) leadWords(ctx context.Context, from, to string) ([]string, error) {
+func (x *search) leadWords(ctx context.Context, from, to string, limit int) ([]string, error) {
 	return db.Values[string](ctx, x.tx, "list words", `
 		WITH RECURSIVE leads (word, n) AS (
 			SELECT (SELECT t.word FROM customer_terms AS t WHERE t.word >= $1 AND t.word < $2 ORDER BY t.word LIMIT 1), 1::INT8
 			UNION ALL
 			SELECT (SELECT t.word FROM customer_terms AS t WHERE t.word > l.word AND t.word < $2 ORDER BY t.word LIMIT 1), l.n + 1
 			FROM leads AS l WHERE l.word IS NOT NULL AND l.n < $3)
-		SELECT word FROM leads WHERE word IS NOT NULL ORDER BY word`, from, to, leadWordsAtOnce)
+		SELECT word FROM leads WHERE word IS NOT NULL ORDER BY word`, from, to, limit)
 }
 
 // byPairs adds the customers that have one of the words together with another that begins with prefix.
@@ -178,23 +182,33 @@ func (x *search) byPairs(ctx context.Context, by string, words []string, prefix 
 		if err != nil {
 			break
 		}
-		err = x.scan(ctx, by, term{Other: prefix}, verify, func(after term, limit int) ([]term, error) {
-			return db.Rows[term](ctx, x.tx, "search by two words", `
-				SELECT word, other, customer FROM customer_terms WHERE word = $1 AND other >= $2 AND (other, customer) > ($2, $3) AND other < $4
-				ORDER BY other, customer LIMIT $5`, word, after.Other, after.Customer, prefix+afterAll, limit)
-		})
+		err = x.scanPairs(ctx, by, word, prefix, prefix+afterAll, verify)
 	}
 	return err
+}
+
+// scanPairs adds the customers that have a word together with another in [from, to).
+func (x *search) scanPairs(ctx context.Context, by, word, from, to string, verify verifier) error {
+	return x.scan(ctx, by, term{Other: from}, verify, func(after term, limit int) ([]term, error) {
+		return db.Rows[term](ctx, x.tx, "search by two words", `
+			SELECT word, other, customer FROM customer_terms WHERE word = $1 AND other >= $2 AND (other, customer) > ($2, $3) AND other < $4
+			ORDER BY other, customer LIMIT $5`, word, after.Other, after.Customer, to, limit)
+	})
 }
 
 // verifier returns those of the candidates that match the whole query, where the index holds only a part.
 type verifier func(ids []string) ([]string, error)
 
 // named returns those of the customers whose name matches the words.
-func (x *search) named(ctx context.Context, words, candidates []string) (ids []string, err error) {
+func (x *search) named(ctx context.Context, words, candidates []string) ([]string, error) {
+	return x.withName(ctx, candidates, func(name []string) bool { return normal.Matches(name, words) })
+}
+
+// withName returns those of the customers the words of whose name fit.
+func (x *search) withName(ctx context.Context, candidates []string, fits func(name []string) bool) (ids []string, err error) {
 	rows, err := db.Rows[struct{ ID, Name string }](ctx, x.tx, "read names", `SELECT id, name FROM customers WHERE id = ANY($1::TEXT[]) ORDER BY id`, candidates)
 	for _, r := range rows {
-		if normal.Matches(normal.Words(r.Name), words) {
+		if fits(normal.Words(r.Name)) {
 			ids = append(ids, r.ID)
 		}
 	}

@@ -1,8 +1,8 @@
 // Package normal turns what people type into the forms that are stored and searched: the words of
 // names, phone numbers, e-mail addresses, document numbers and account numbers. It also masks them.
 //
-// Stored search terms are found again by recomputing them. A change to Words, Pairs or Code
-// therefore needs a migration that empties the index and has it rebuilt.
+// Stored search terms are found again by recomputing them. A change to Words, Pairs, SoundKeys,
+// ReadAddress or Code therefore needs a migration that empties the index and has it rebuilt.
 package normal
 
 import (
@@ -27,6 +27,11 @@ const (
 // Words splits a name into folded words. Folding removes case, accents and Arabic vowel marks, and
 // unifies ё with е, the variants of Arabic letters, and the digits of all scripts.
 func Words(name string) []string {
+	words := allWords(name)
+	return words[:min(len(words), MaxWords)]
+}
+
+func allWords(name string) []string {
 	var folded strings.Builder
 	for _, r := range decompose(name) {
 		switch {
@@ -49,7 +54,7 @@ func Words(name string) []string {
 			words = append(words, word)
 		}
 	}
-	return words[:min(len(words), MaxWords)]
+	return words
 }
 
 func decompose(s string) string {

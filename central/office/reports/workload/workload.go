@@ -32,7 +32,7 @@ const seededMonth = `WITH c AS (SELECT n, id, home, plan, month, days, 'EUR' AS 
 // baseRows are written once.
 func baseRows() []string {
 	return []string{
-		`customers (id, kind, name, indexed_name, created_at) SELECT id, 'individual', id, id, joined FROM c`,
+		`customers (id, kind, name, indexed_name, sounded_name, created_at) SELECT id, 'individual', id, id, id, joined FROM c`,
 		`accounts (id, customer, currency, created_at, number) SELECT id, id, currency, joined, 900000000000 + n FROM c`,
 		`buckets (id, account, unit, home, priority, expires_at, allowance, credited, debited) SELECT id || '/cash', id, currency, home, 0, 0, 0, 0, 0 FROM c`,
 		`subscriptions (id, account, home, login, password, offering, barred, terminated, version, created_at, referred_by)

@@ -41,7 +41,7 @@ func (w *churnWorld) fill() {
 			(20 + (n * 7 + m * 5) % 11)::INT8 * CASE WHEN m > last - 2 THEN 1000000000 ELSE 5000000000 END AS bytes FROM generate_series(0, least(last, 12)) AS g (m)) AS h`
 	)
 	for _, sql := range []string{
-		`customers (id, kind, name, indexed_name, created_at) SELECT id, 'individual', 'Mx ' || id, 'Mx ' || id, 0` + people,
+		`customers (id, kind, name, indexed_name, sounded_name, created_at) SELECT id, 'individual', 'Mx ' || id, 'Mx ' || id, 'Mx ' || id, 0` + people,
 		`accounts (id, customer, currency, created_at, number) SELECT id, id, 'EUR', 0, 1000 + n` + people,
 		`subscriptions (id, account, home, login, password, offering, barred, terminated, version, created_at) SELECT id, id, 'north', id, '', 'home', false, false, 1, 0` + people,
 		`branch_history (account, side, source_id, branch, source, at, amount, currency, kind, offering, reference, employee, note, booked_wave)

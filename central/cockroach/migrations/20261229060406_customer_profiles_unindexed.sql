@@ -1,0 +1,1 @@
+CREATE INDEX IF NOT EXISTS customer_profiles_unindexed ON customer_profiles (customer) WHERE NOT addresses_indexed
