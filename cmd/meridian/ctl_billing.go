@@ -28,12 +28,22 @@ func (c *ctl) billing() *cobra.Command {
 	return group("billing", "Run billing, and set how accounts are billed",
 		c.billingRun(), withColumns(runs, "id state until preview invoices held failed created_at"),
 		c.show("show RUN", "Show a billing run and its progress", "billing show RUN_ID --dir .demo", 1, billingRuns+"/%s"),
+		c.billingAccounts(),
 		withColumns(c.show("exceptions RUN", "List the accounts that a run has held or could not bill", "billing exceptions RUN_ID --dir .demo", 1, billingRuns+"/%s/exceptions?limit=1000"),
 			"account customer_name state invoice total previous problem"),
 		c.billingAction("stop RUN", "Stop a billing run; its issued invoices stay", "RUN_ID", billingRuns+"/%s/stop"),
 		c.billingAction("release DRAFT", "Issue a held invoice", "DRAFT_ID", "/v1/billing/drafts/%s/release"),
 		c.billingAction("discard DRAFT", "Delete a held invoice; its charges go on the next one", "DRAFT_ID", "/v1/billing/drafts/%s/discard"),
 		c.billingInvoice(), c.billingProForma(), c.billingProfile(), c.billingSettings())
+}
+
+func (c *ctl) billingAccounts() *cobra.Command {
+	cmd := &cobra.Command{Use: "accounts PREVIEW", Short: "List the accounts of a preview, with their amounts", Args: cobra.ExactArgs(1),
+		Example: examples("ctl billing accounts RUN_ID --dir .demo --all")}
+	state := cmd.Flags().String("state", "", "only accounts in this `state`: ready, held or failed")
+	sort := cmd.Flags().String("sort", "", "the `order`: total, or -total for the largest first")
+	c.list(cmd, billingRuns+"/%s/accounts", func() url.Values { return url.Values{"state": {*state}, "sort": {*sort}} })
+	return withColumns(cmd, "account customer_name state period_from period_to tax total currency previous problem")
 }
 
 // untilFlag adds --until, which also takes the word now. The centre's clock then decides.
@@ -75,7 +85,7 @@ func (c *ctl) billingRun() *cobra.Command {
 	c.untilFlag(cmd, &until)
 	f := cmd.Flags()
 	f.BoolVar(&cycles, "cycles", false, "bill each account only up to the end of its last cycle, as a scheduled run does")
-	f.BoolVar(&preview, "preview", false, "issue nothing, and only count")
+	f.BoolVar(&preview, "preview", false, "issue nothing; meridian ctl billing accounts then lists the amounts")
 	f.BoolVar(&wait, "wait", false, "wait until the run has ended")
 	f.StringVar(&key, "key", "", keyUsage)
 	return cmd
@@ -107,9 +117,13 @@ func (c *ctl) awaitRun(cmd *cobra.Command, client *apiclient.Client, answer stri
 			return c.explain(err)
 		}
 	}
-	switch err := c.print(cmd, answer, nil); {
-	case err != nil:
+	if err := c.print(cmd, answer, nil); err != nil {
 		return err
+	}
+	if run.Preview && c.tables(cmd) {
+		cmd.PrintErrf("list the accounts and amounts with: meridian ctl billing accounts %s\n", run.ID)
+	}
+	switch {
 	case run.State == billing.Stopped:
 		return exitcode.Check("the run has stopped early: %q", run.Problem)
 	case run.Failed > 0:

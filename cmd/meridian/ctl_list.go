@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/url"
 	"strconv"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -15,15 +16,18 @@ import (
 const maxPage = 500
 
 // list makes cmd print a route that returns {"items", "next"}. filters gives the query's other
-// parameters.
+// parameters. A %s in the path stands for the command's argument.
 func (c *ctl) list(cmd *cobra.Command, path string, filters func() url.Values) {
 	f := cmd.Flags()
 	limit := f.Int("limit", 100, fmt.Sprintf("most `rows` to show, 1 to %d", maxPage))
 	after := f.String("after", "", "start after this `cursor`, the \"next\" value of the previous page")
 	all := f.Bool("all", false, "show every row, not just one page")
 	cmd.MarkFlagsMutuallyExclusive("all", "limit")
-	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		q := filters()
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		q, path := filters(), path
+		if strings.Contains(path, "%s") {
+			path = fmt.Sprintf(path, url.PathEscape(args[0]))
+		}
 		if *all {
 			*limit = maxPage
 		}

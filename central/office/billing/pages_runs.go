@@ -165,6 +165,9 @@ func runPageOf(r *console.Request) error {
 	if err := r.Get(web.Path("/v1/billing/runs", r.Param("id")), &run); err != nil {
 		return err
 	}
+	if run.Preview {
+		return previewPage(r, &run)
+	}
 	here, issue, amounts := web.Path(runsPath, run.ID), r.Can(access.InvoicesIssue), r.Can(access.MoneyRead)
 	amount := func(title string, get func(RunException) string) web.Column[RunException] {
 		return web.Column[RunException]{Title: title, Numeric: true, Hide: !amounts, Cell: func(e RunException) web.Cell {
@@ -232,11 +235,15 @@ func runSummary(r *console.Request, run *Run) templ.Component {
 	if printable {
 		invoices.Href = web.URL(invoicesPath, "run", run.ID)
 	}
-	attention := func(label string, n int64, tone web.Tone) web.Tile {
-		if n == 0 {
-			tone = ""
+	attention := func(label string, n int64, tone web.Tone, state string) web.Tile {
+		tile := web.Tile{Label: label, Value: web.Number(r, n)}
+		if n > 0 {
+			tile.Tone = tone
 		}
-		return web.Tile{Label: label, Value: web.Number(r, n), Tone: tone}
+		if n > 0 && run.Preview {
+			tile.Href = web.URL(web.Path(runsPath, run.ID), "state", state)
+		}
+		return tile
 	}
 	return liveRun(web.Header(head),
 		when(run.Preview, web.Notice(web.Info, "", web.T(r, "This is a preview. Nothing is issued."))),
@@ -246,7 +253,7 @@ func runSummary(r *console.Request, run *Run) templ.Component {
 		when(run.State == Running, web.Progress(web.T(r, "Accounts"), run.Done, run.Accounts)),
 		web.Tiles(web.Tile{Label: web.T(r, "Accounts"), Value: web.T(r, "{done} of {total}", web.Number(r, run.Done), web.Number(r, run.Accounts))}, invoices,
 			web.Tile{Label: web.T(r, "Total"), Value: runTotal(r, run), Hide: len(run.Totals) == 0 || !r.Can(access.MoneyRead)},
-			attention(web.T(r, "Held"), run.Held, web.Warn), attention(web.T(r, "With errors"), run.Failed, web.Bad)))
+			attention(web.T(r, "Held"), run.Held, web.Warn, Held), attention(web.T(r, "With errors"), run.Failed, web.Bad, Failed)))
 }
 
 func incompleteNotice(ctx context.Context, regions []string) templ.Component {

@@ -84,7 +84,7 @@ type RunException struct {
 type billingRunRequest struct {
 	Until   string `doc:"An instant in RFC 3339, or now, which is the default." json:"until,omitempty" maxLength:"50"`
 	Cycles  bool   `doc:"Bill only cycles that have ended, as a scheduled run does." json:"cycles,omitempty"`
-	Preview bool   `doc:"Issue nothing, and only count." json:"preview,omitempty"`
+	Preview bool   `doc:"Issue nothing, and list what would be issued." json:"preview,omitempty"`
 }
 
 type idRef struct {
@@ -103,6 +103,7 @@ func (s *Service) runRoutes() {
 	readtx.Get(s.env, nationalOp(runs, "list-billing-runs", "List billing runs, newest first", access.InvoicesRead), s.listRuns)
 	readtx.Get(s.env, nationalOp(runs+"/{id}", "get-billing-run", "Get a billing run and its progress", access.InvoicesRead), s.getRun)
 	readtx.Get(s.env, nationalOp(runs+"/{id}/exceptions", "list-billing-exceptions", "List the accounts that a run has held or could not bill", access.InvoicesRead), s.listExceptions)
+	readtx.Get(s.env, nationalOp(runs+"/{id}/accounts", "list-billing-preview", "List the accounts of a preview, with their amounts", access.InvoicesRead), s.listPreview)
 	api.Post(a, nationalOp(runs+"/{id}/stop", "stop-billing-run", "Stop a billing run; its issued invoices stay", access.InvoicesIssue), s.stopRun)
 	api.Post(a, nationalOp(drafts+"/release", "release-held-invoice", "Issue a held invoice", access.InvoicesIssue), s.release)
 	api.Post(a, nationalOp(drafts+"/discard", "discard-held-invoice", "Delete a held invoice; its charges go on the next one", access.InvoicesIssue), s.discard)

@@ -98,6 +98,11 @@ func (s *Service) prepareRun(ctx context.Context, job *jobs.Run) error {
 	if err != nil {
 		return err
 	}
+	if run.Preview {
+		if err := forgetPreviews(ctx, job); err != nil {
+			return err
+		}
+	}
 	incomplete, err := s.collect(ctx, run.Until, runWait, nil)
 	if err != nil {
 		return err
@@ -304,6 +309,11 @@ func (w *worker) billNext(ctx context.Context, tx store.Tx, run *runRow, t *tall
 		case failed:
 			items, t.Failed = append(items, item{Account: x.ID, Problem: problemOf(x.err)}), t.Failed+1
 		default:
+		}
+	}
+	if run.Preview {
+		if err := savePreview(ctx, tx, run.ID, b, items); err != nil {
+			return err
 		}
 	}
 	return saveItems(ctx, tx, run.ID, items)
