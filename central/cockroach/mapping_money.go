@@ -19,42 +19,47 @@ import (
 type catalogStore struct{ *tx }
 
 func (t catalogStore) Insert(ctx context.Context, in []catalog.Version) error {
-	bodies := make([]string, len(in))
+	bodies, names := make([]string, len(in)), make([]string, len(in))
 	for i := range in {
 		b, err := json.Marshal(&in[i].Offering)
 		if err != nil {
 			return fmt.Errorf("encode offering %s: %w", in[i].Offering.ID, err)
 		}
-		bodies[i] = string(b)
+		bodies[i], names[i] = string(b), catalog.EncodeNames(&in[i].Offering)
 	}
-	_, err := t.exec(ctx, "insert offerings", `INSERT INTO offerings (id, version, valid_from, body, hash, published_at)
-		SELECT id, version, valid_from, body, hash, published_at
-		FROM unnest($1::TEXT[], $2::INT4[], $3::INT8[], $4::TEXT[], $5::BYTEA[], $6::INT8[]) AS t (id, version, valid_from, body, hash, published_at)`,
+	_, err := t.exec(ctx, "insert offerings", `INSERT INTO offerings (id, version, valid_from, body, hash, published_at, names)
+		SELECT id, version, valid_from, body, hash, published_at, names
+		FROM unnest($1::TEXT[], $2::INT4[], $3::INT8[], $4::TEXT[], $5::BYTEA[], $6::INT8[], $7::TEXT[]) AS t (id, version, valid_from, body, hash, published_at, names)`,
 		column(in, func(v catalog.Version) string { return v.Offering.ID }), column(in, func(v catalog.Version) int32 { return int32(v.Offering.Version) }),
 		column(in, func(v catalog.Version) int64 { return v.Offering.ValidFrom }), bodies,
-		column(in, func(v catalog.Version) []byte { return v.Hash[:] }), column(in, func(v catalog.Version) int64 { return v.PublishedAt }))
+		column(in, func(v catalog.Version) []byte { return v.Hash[:] }), column(in, func(v catalog.Version) int64 { return v.PublishedAt }), names)
 	return err
 }
 
+// selectVersions reads each version with its own translations and those of the offering's newest version.
+const selectVersions = `SELECT o.body, o.hash, o.published_at, o.names,
+	(SELECT n.names FROM offerings AS n WHERE n.id = o.id ORDER BY n.version DESC LIMIT 1) FROM offerings AS o`
+
 func scanVersion(r pgx.CollectableRow) (v catalog.Version, err error) {
-	var body string
+	var body, names, newestNames string
 	var hash []byte
-	if err := r.Scan(&body, &hash, &v.PublishedAt); err != nil {
+	if err := r.Scan(&body, &hash, &v.PublishedAt, &names, &newestNames); err != nil {
 		return v, err
 	}
 	copy(v.Hash[:], hash)
-	return v, json.Unmarshal([]byte(body), &v.Offering)
+	v.Offering, err = catalog.Decode(body, names, newestNames)
+	return v, err
 }
 
 func (t catalogStore) Latest(ctx context.Context, ids []string) ([]catalog.Version, error) {
-	return rows(ctx, t.tx, "latest offerings", scanVersion, `SELECT o.body, o.hash, o.published_at FROM offerings AS o
+	return rows(ctx, t.tx, "latest offerings", scanVersion, selectVersions+`
 		WHERE o.id = ANY($1::TEXT[]) AND NOT EXISTS (SELECT 1 FROM offerings AS n WHERE n.id = o.id AND n.version > o.version)
 		ORDER BY o.id`, ids)
 }
 
 func (t catalogStore) Versions(ctx context.Context, afterID string, afterVersion uint32, limit int) ([]catalog.Version, error) {
-	return rows(ctx, t.tx, "offerings", scanVersion, `SELECT body, hash, published_at FROM offerings
-		WHERE (id, version) > ($1, $2) ORDER BY id, version LIMIT $3`, afterID, int32(afterVersion), limit)
+	return rows(ctx, t.tx, "offerings", scanVersion, selectVersions+`
+		WHERE (o.id, o.version) > ($1, $2) ORDER BY o.id, o.version LIMIT $3`, afterID, int32(afterVersion), limit)
 }
 
 type paymentStore struct{ *tx }

@@ -96,7 +96,7 @@ allowances: [{name: a, unit: seconds, amount: 60, every: month, valid_for: 60 da
 		{"catalog validate ../../deploy/catalog/demo/flat-home.yaml", exitcode.Done, "flat-home is valid", ""},
 		{"catalog validate " + broken, exitcode.Failed, broken + ":1:1: region", "correct them"},
 		{"catalog validate --json " + broken, exitcode.Failed, `"line":1,"column":1,"path":"region"`, "correct them"},
-		{"catalog validate " + library + "legacy-branch.yaml", exitcode.Done, library + "legacy-branch.yaml:9:12: rounding: warning: ", ""},
+		{"catalog validate " + library + "legacy-branch.yaml", exitcode.Done, library + "legacy-branch.yaml:10:12: rounding: warning: ", ""},
 		{"catalog validate " + hopeful, exitcode.Done, hopeful + ":9:100: allowances[0].carry_overage: not published: ", ""},
 		{"catalog validate --table world=" + world + " " + shared, exitcode.Done, "shared is valid\n", ""},
 		{"catalog validate " + shared, exitcode.Failed, shared + `:5:41: usage[0].table: "world" is not valid: say which file has this table: --table world=FILE`, ""},

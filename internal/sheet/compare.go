@@ -126,7 +126,7 @@ func (c *comparison) one(f *field, path, place string, x, y reflect.Value, unit 
 		}
 		x, y = x.Elem(), y.Elem()
 	}
-	if f.of != "free" {
+	if f.of != "free" && f.of != "names" {
 		place = placeIn(place, f.noun)
 	}
 	c.record(c.tables[f.of], path, place, x, y, unit)

@@ -50,7 +50,7 @@ type table struct {
 
 // language is every record of the language; the first is the offering.
 func language() []table {
-	out := []table{offeringTable()}
+	out := []table{offeringTable(), namesTable()}
 	out = append(out, calendarTables()...)
 	out = append(out, chargeTables()...)
 	out = append(out, usageTables()...)
@@ -63,6 +63,7 @@ func offeringTable() table {
 	return table{"offering", "A product: its services, prices, allowances and network settings.", []field{
 		{name: "id", required: true, doc: "Permanent identifier, 1 to 64 characters.", noun: "id"},
 		{name: "name", required: true, doc: "The name that subscribers see.", noun: "name"},
+		namesField(),
 		{name: "currency", required: true, doc: "ISO 4217 code, e.g. EUR.", noun: "currency"},
 		{name: "valid_from", form: instant, doc: "When this version takes effect. Default: when it is published.", noun: "start of validity"},
 		{name: "valid_until", form: instant, doc: "When this version ends (exclusive). Default: never.", noun: "end of validity"},
@@ -96,6 +97,18 @@ func offeringTable() table {
 	}}
 }
 
+func namesField() field {
+	return field{name: "names", form: record, of: "names", doc: "The name in each language.", noun: "translation"}
+}
+
+func namesTable() table {
+	return table{"names", "What readers see in place of a name. Without their language, they see the name.", []field{
+		{name: "en", doc: "English.", noun: "English name"},
+		{name: "ru", doc: "Russian.", noun: "Russian name"},
+		{name: "ar", doc: "Arabic.", noun: "Arabic name"},
+	}}
+}
+
 func calendarTables() []table {
 	return []table{
 		{"rounding", "Rounding of the payable amount. It is applied once, to the total.", []field{
@@ -122,10 +135,12 @@ func chargeTables() []table {
 	return []table{
 		{"one_time", "Charged once, at activation or sale.", []field{
 			{name: "name", required: true, doc: "The name on the bill.", noun: "name"},
+			namesField(),
 			{name: "price", form: amount, required: true, doc: "The price.", noun: "price"}, tax, shares,
 		}},
 		{"recurring", "Charged for each period.", []field{
 			{name: "name", required: true, doc: "The name on the bill.", noun: "name"},
+			namesField(),
 			{name: "price", form: amount, required: true, doc: "The price of a whole period.", noun: "price"},
 			{name: "every", form: period, required: true, doc: "The period: month, 30 days, 2 weeks, half-month, year.", noun: "period"},
 			{name: "anchor", form: choice, choices: []string{"calendar", "anniversary"}, doc: "Whether periods follow the calendar or start at activation. Default: anniversary.", noun: "start of periods", absent: "anniversary"},
@@ -151,6 +166,7 @@ func usageTables() []table {
 	return []table{
 		{"usage", "A usage component: the price of one kind of metered usage.", []field{
 			{name: "name", required: true, doc: "The name on the bill.", noun: "name"},
+			namesField(),
 			{name: "service", doc: "One of the offering's services. Default: the main service.", noun: "service"},
 			{name: "unit", form: choice, required: true, choices: units(), doc: "The unit of usage.", noun: "unit"},
 			{name: "counted", form: choice, choices: []string{"session", "period"}, doc: "Whether tiers, free units and steps count per session or per period. Default: session.", noun: "counting", absent: "session"},
@@ -203,6 +219,7 @@ func allowanceTables() []table {
 	return []table{
 		{"allowance", "A balance included in the offering.", []field{
 			{name: "name", required: true, doc: "The name that subscribers see.", noun: "name"},
+			namesField(),
 			{name: "unit", form: choice, required: true, choices: units(), doc: "The unit of the balance.", noun: "unit"},
 			{name: "amount", form: measure, required: true, doc: "The quantity allocated.", noun: "amount"},
 			{name: "priority", form: count, doc: "Lower pays first, -1000 to 1000; the subscriber's money has 0.", noun: "priority"},

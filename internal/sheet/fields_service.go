@@ -44,6 +44,7 @@ func marketingTables() []table {
 		{"promotion", "A discount or a bonus.", []field{
 			{name: "id", required: true, doc: "Short name, unique in the offering.", noun: "id"},
 			{name: "name", required: true, doc: "The name on the bill.", noun: "name"},
+			namesField(),
 			{name: "kind", form: choice, required: true,
 				choices: []string{"discount", "trial", "top-up", "referral", "welcome", "loyalty", "cross-sell", "happy-hours", "birthday"}, doc: "The kind of promotion.", noun: "kind"},
 			{name: "from", form: instant, doc: "Start. Default: no start.", noun: "start"},

@@ -178,7 +178,7 @@ func (r *reader) fields(t reflect.Type) map[string][]int {
 func jsonFields(t reflect.Type) map[string][]int {
 	m := map[string][]int{}
 	for _, f := range reflect.VisibleFields(t) {
-		if name, _, _ := strings.Cut(f.Tag.Get("json"), ","); name != "" && name != "-" {
+		if name, _, _ := strings.Cut(cmp.Or(f.Tag.Get("sheet"), f.Tag.Get("json")), ","); name != "" && name != "-" {
 			m[name] = f.Index
 		}
 	}

@@ -28,6 +28,8 @@ type Allowance struct {
 	Step     int64  `json:"step,omitempty"`     // counts of usage it pays at once; 0 = 1
 	RatedBy  string `json:"rated_by,omitempty"` // usage component whose prices, paid in money, hold while it pays; "" = free
 	Blocking bool   `json:"blocking,omitempty"`
+
+	Names Translations `json:"-" sheet:"names"`
 }
 
 // Rollover bounds what is kept when an allowance is given anew: what is left, at

@@ -54,6 +54,8 @@ type Promotion struct {
 	Exclusive bool   `json:"exclusive,omitempty"`
 
 	PartPeriod PartPeriod `json:"part_period,omitempty"` // "" = PartCounts; any other value needs feature level 7
+
+	Names Translations `json:"-" sheet:"names"`
 }
 
 // PartPeriod says what a promotion for some periods does if its first fee begins within a period.

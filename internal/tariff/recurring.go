@@ -8,6 +8,8 @@ type OneTime struct {
 	Price  money.Amount `json:"price"`
 	Tax    string       `json:"tax,omitempty"`
 	Shares []Share      `json:"shares,omitempty"`
+
+	Names Translations `json:"-" sheet:"names"`
 }
 
 // Anchor says where periods begin.
@@ -65,6 +67,8 @@ type Recurring struct {
 	Cancel    CancelCredit `json:"cancel,omitempty"`
 	Tax       string       `json:"tax,omitempty"`
 	Shares    []Share      `json:"shares,omitempty"`
+
+	Names Translations `json:"-" sheet:"names"`
 }
 
 // EachDays is the plainest recurring component: price in advance for each days of

@@ -106,6 +106,8 @@ type Offering struct {
 	Overrun          OverrunPolicy `json:"overrun"`
 	OfflineAllowance money.Amount  `json:"offline_allowance,omitempty"`
 	WhenStale        Stale         `json:"when_stale,omitempty"`
+
+	Names Translations `json:"-" sheet:"names"`
 }
 
 // Ended tells whether the version is valid no more at an instant (Unix seconds). From then

@@ -57,6 +57,8 @@ type Usage struct {
 
 	Tax    string  `json:"tax,omitempty"`
 	Shares []Share `json:"shares,omitempty"`
+
+	Names Translations `json:"-" sheet:"names"`
 }
 
 // Destination is a zone and the prefixes of numbers that belong to it.

@@ -51,6 +51,7 @@ func (o *Offering) Validate() error {
 	o.volumes(c)
 	o.factors(c)
 	o.bounds(c)
+	o.translations(c)
 	return errors.Join(faults...)
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"meridian/central/accounts"
 	"meridian/central/fault"
+	"meridian/central/office/internal/naming"
 	"meridian/central/office/invoices"
 	"meridian/central/office/offerings"
 	"meridian/internal/money"
@@ -41,7 +42,7 @@ func (q *comparison) rank(ctx context.Context) (Advice, error) {
 		case q.rated > maxEvents:
 			return out, fault.Bad("months", "", "there is too much usage to rate", "shorten the term, or enter fewer users or the monthly traffic")
 		case len(reasons) > 0:
-			out.Unfit = append(out.Unfit, Unfit{Offering: o.ID, Name: o.Name, Reasons: reasons})
+			out.Unfit = append(out.Unfit, Unfit{Offering: o.ID, Name: naming.Of(ctx, o.Name, o.Names), Reasons: reasons})
 		case o == q.current:
 			out.Current = &option
 		default:
@@ -84,7 +85,7 @@ func (q *comparison) refusals(o *offerings.Versioned, holds []tariff.Offering) (
 // consider prices an offering with the add-ons that the extras need, or says why it does not fit.
 func (q *comparison) consider(ctx context.Context, o *offerings.Versioned) (Option, []Reason) {
 	sessions := max(o.Profile.SessionLimit, 1)
-	x := Option{Offering: o.ID, Name: o.Name, DownBps: o.Profile.DownBps, Lines: (q.Users + sessions - 1) / sessions, PostpaidOnly: q.tax.Net(o.ID)}
+	x := Option{Offering: o.ID, Name: naming.Of(ctx, o.Name, o.Names), DownBps: o.Profile.DownBps, Lines: (q.Users + sessions - 1) / sessions, PostpaidOnly: q.tax.Net(o.ID)}
 	reasons := q.refusals(o, q.buyer.Holds)
 	if x.DownBps != 0 && x.DownBps < int64(q.SpeedMbps)*1e6 {
 		reasons = append(reasons, Reason{Code: "speed"})
@@ -104,7 +105,7 @@ func (q *comparison) consider(ctx context.Context, o *offerings.Versioned) (Opti
 			continue
 		}
 		sum.add(c)
-		holds, x.AddOns, x.PostpaidOnly = append(holds, *addOn.Offering), append(x.AddOns, addOn.Name), x.PostpaidOnly || q.tax.Net(addOn.ID)
+		holds, x.AddOns, x.PostpaidOnly = append(holds, *addOn.Offering), append(x.AddOns, naming.Of(ctx, addOn.Name, addOn.Names)), x.PostpaidOnly || q.tax.Net(addOn.ID)
 	}
 	if len(reasons) > 0 {
 		return x, reasons

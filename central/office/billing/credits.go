@@ -1,6 +1,7 @@
 package billing
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -61,12 +62,16 @@ func (s *Service) refund(ctx context.Context, tx store.Tx, accounts []string) ([
 	if err := checkProjections(ctx, tx); err != nil {
 		return nil, err
 	}
-	return s.invoices.IssueRefunds(ctx, tx, accounts, func(language string, r *invoices.Refund, l *invoices.Line) {
-		l.Description = describe(s.inLanguage(ctx, language), lineKey{kind: r.Kind, component: r.Component})
+	var unread error
+	notes, err := s.invoices.IssueRefunds(ctx, tx, accounts, func(language string, r *invoices.Refund, l *invoices.Line) {
+		found, err := s.loadOfferings(ctx, tx, []string{r.Offering})
+		unread = cmp.Or(unread, err)
+		l.Description = describe(s.inLanguage(ctx, language), lineKey{kind: r.Kind, component: r.Component}, found[r.Offering])
 		if r.Kind == projection.FeeRefund {
 			l.From = firstRefundedDay(r, l.To)
 		}
 	})
+	return notes, cmp.Or(unread, err)
 }
 
 // firstRefundedDay finds where the refund of a fee that ends on a day begins. The ledger has only its amount, which shows

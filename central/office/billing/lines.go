@@ -9,6 +9,7 @@ import (
 
 	"meridian/central/fault"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/naming"
 	"meridian/central/office/invoices"
 	"meridian/central/office/projection"
 	"meridian/central/store"
@@ -24,11 +25,9 @@ const shortFeeDays = 7
 
 // offering is what lines show of an offering's newest version.
 type offering struct {
-	version uint32
-	name    string
+	*tariff.Offering
 	zone    *time.Location
 	taxCode string // of its first fee, or else of its first usage component
-	fees    []tariff.Recurring
 }
 
 // loadOfferings returns those of the offerings that exist, by id.
@@ -43,7 +42,7 @@ func (s *Service) loadOfferings(ctx context.Context, tx store.Tx, ids []string) 
 	out := make(map[string]*offering, len(newest))
 	for _, n := range newest {
 		cached, _ := s.offerings.Load(n.ID)
-		if o, ok := cached.(*offering); ok && o.version == n.Version {
+		if o, ok := cached.(*offering); ok && o.Version == n.Version {
 			out[n.ID] = o
 			continue
 		}
@@ -66,7 +65,7 @@ func newOffering(o *tariff.Offering) (*offering, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the time zone of offering %s: %w", o.ID, err)
 	}
-	out := &offering{version: o.Version, name: cmp.Or(o.Name, o.ID), zone: zone, fees: o.Recurring}
+	out := &offering{Offering: o, zone: zone}
 	if len(o.Recurring) > 0 {
 		out.taxCode = o.Recurring[0].Tax
 	} else if len(o.Usage) > 0 {
@@ -77,9 +76,9 @@ func newOffering(o *tariff.Offering) (*offering, error) {
 
 // anchor says where the days of a fee begin. o may be nil.
 func (o *offering) anchor(component string) tariff.Anchor {
-	for i := 0; o != nil && i < len(o.fees); i++ {
-		if o.fees[i].Name == component {
-			return o.fees[i].Anchor
+	for i := 0; o != nil && i < len(o.Recurring); i++ {
+		if o.Recurring[i].Name == component {
+			return o.Recurring[i].Anchor
 		}
 	}
 	return tariff.Anniversary
@@ -122,7 +121,7 @@ func (m *lineMaker) lines(ctx context.Context, a *account) (lines []invoices.Lin
 		if c.Amount == 0 && c.Discount == 0 && c.Quantity == 0 {
 			continue
 		}
-		whole, key, err := m.chargeLine(a, &c)
+		whole, key, err := m.chargeLine(ctx, a, &c)
 		if err != nil {
 			return nil, err
 		}
@@ -135,7 +134,7 @@ func (m *lineMaker) lines(ctx context.Context, a *account) (lines []invoices.Lin
 			key.rate = l.TaxRate
 			n, seen := index[key]
 			if !seen {
-				index[key], l.Description = len(lines), describe(ctx, key)
+				index[key], l.Description = len(lines), describe(ctx, key, m.offerings[c.Offering])
 				lines = append(lines, *l)
 				continue
 			}
@@ -158,7 +157,7 @@ func (m *lineMaker) lines(ctx context.Context, a *account) (lines []invoices.Lin
 }
 
 // chargeLine returns the line of one row of charges, without its description and tax.
-func (m *lineMaker) chargeLine(a *account, c *projection.Unbilled) (invoices.Line, lineKey, error) {
+func (m *lineMaker) chargeLine(ctx context.Context, a *account, c *projection.Unbilled) (invoices.Line, lineKey, error) {
 	l := invoices.Line{Account: a.ID, Subscription: c.Subscription, Service: c.Offering, Kind: string(c.Kind), Offering: c.Offering, Component: c.Component,
 		From: c.Day, To: c.Day, Exact: c.Amount, Discount: c.Discount, TaxCode: c.TaxCode}
 	if c.Currency != a.Currency {
@@ -167,7 +166,7 @@ func (m *lineMaker) chargeLine(a *account, c *projection.Unbilled) (invoices.Lin
 	}
 	zone := m.zone
 	if o := m.offerings[c.Offering]; o != nil {
-		l.Service, zone = o.name, o.zone
+		l.Service, zone = cmp.Or(naming.Of(ctx, o.Name, o.Names), o.ID), o.zone
 	}
 	key := lineKey{subscription: c.Subscription, offering: c.Offering, component: c.Component, taxCode: c.TaxCode, kind: c.Kind,
 		late: c.Day.Before(m.from) && c.Kind.Billable(c.LastAt, a.BilledUntil)}
@@ -232,27 +231,39 @@ func (m *lineMaker) taxed(l invoices.Line, c *projection.Unbilled) (parts []invo
 	return parts, nil
 }
 
-func describe(ctx context.Context, key lineKey) string {
+// describe words a line. o may be nil.
+func describe(ctx context.Context, key lineKey, o *offering) string {
+	var names tariff.Translations
+	minimum := false // the ledger books what usage lacks of its minimum as a fee
+	if o != nil {
+		names = o.NamesOf(key.component)
+		minimum = slices.ContainsFunc(o.Usage, func(u tariff.Usage) bool { return u.Name == key.component })
+	}
+	about := func(label string) string {
+		if name := naming.Beside(label, naming.Of(ctx, key.component, names)); name != "" && name != string(key.kind) {
+			return label + ": " + name
+		}
+		return label
+	}
 	var text string
-	switch key.kind {
-	case projection.Usage:
-		text = web.T(ctx, "Usage")
-	case projection.Fee:
-		text = web.T(ctx, "Subscription fee")
-	case projection.FeeRefund:
-		text = web.T(ctx, "Refund for unused days")
-	case projection.OneTime:
-		text = web.T(ctx, "One-time charge")
-	case projection.Correction:
-		text = web.T(ctx, "Price correction")
+	switch {
+	case key.kind == projection.Usage:
+		text = naming.Title(ctx, web.T(ctx, "Usage"), key.component, names)
+	case key.kind == projection.Fee && minimum:
+		text = about(web.T(ctx, "Minimum charge"))
+	case key.kind == projection.Fee:
+		text = naming.Title(ctx, web.T(ctx, "Subscription fee"), key.component, names)
+	case key.kind == projection.OneTime:
+		text = naming.Title(ctx, web.T(ctx, "One-time charge"), key.component, names)
+	case key.kind == projection.FeeRefund:
+		text = about(web.T(ctx, "Refund for unused days"))
+	case key.kind == projection.Correction:
+		text = about(web.T(ctx, "Price correction"))
 	default:
-		text = web.T(ctx, "Other charge")
+		text = about(web.T(ctx, "Other charge"))
 	}
 	if key.late {
 		text += " (" + web.T(ctx, "earlier period") + ")"
-	}
-	if key.component != "" && key.component != string(key.kind) { // "Usage: usage" says nothing more
-		text += ": " + key.component
 	}
 	return web.Plain(text)
 }

@@ -37,6 +37,9 @@ func (s *service) recall(ctx context.Context, tx store.Tx, subscription string, 
 		x.Plan.Recall(x.State, e.Component(), from, off)
 		if until := from + e.Quantity; until > x.Now && e.Offering == x.Plan.ID {
 			for _, r := range off {
+				if p := x.Plan.Promotion(r.Promotion); p != nil { // in the reader's language
+					r.Name = p.Name
+				}
 				running = append(running, contract.Running{ID: r.Promotion, Name: r.Name, Until: until})
 			}
 		}

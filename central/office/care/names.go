@@ -6,8 +6,10 @@ import (
 	"slices"
 
 	"meridian/central/office/db"
+	"meridian/central/office/internal/naming"
 	"meridian/central/orders"
 	"meridian/central/store"
+	"meridian/internal/tariff"
 )
 
 // names looks up, in a few queries, what the rows of a statement or history refer to by id.
@@ -15,6 +17,7 @@ type names struct {
 	subscriptionIDs, offeringIDs, paymentIDs, orderIDs []string
 
 	logins, plans map[string]string
+	offerings     map[string]*tariff.Offering
 	payments      map[string]paymentDetails
 	orders        map[string]orders.Order
 }
@@ -42,8 +45,10 @@ func (s *service) readNames(ctx context.Context, tx store.Tx, n *names) error {
 	if err != nil {
 		return fmt.Errorf("read offerings: %w", err)
 	}
+	n.offerings = map[string]*tariff.Offering{}
 	for i := range versions {
-		n.plans[versions[i].Offering.ID] = versions[i].Offering.Name
+		o := &versions[i].Offering
+		n.offerings[o.ID], n.plans[o.ID] = o, naming.Of(ctx, o.Name, o.Names)
 	}
 	placed, err := s.DB.Orders(tx).Get(ctx, distinct(n.orderIDs))
 	if err != nil {

@@ -14,6 +14,7 @@ import (
 	"meridian/central/office/care/status"
 	"meridian/central/office/customers"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/naming"
 	"meridian/central/office/projection"
 	"meridian/central/orders"
 	"meridian/central/payments"
@@ -95,7 +96,14 @@ func (s *service) overview(ctx context.Context, c *api.Call, in overviewRequest)
 	if err != nil {
 		return status.Overview{}, err
 	}
-	return f.diagnose(s.Now()), nil
+	out := f.diagnose(s.Now())
+	for i := range out.Services {
+		for k := range out.Services[i].Allowances {
+			a := &out.Services[i].Allowances[k]
+			a.Name = naming.Part(ctx, f.services[i].offering, a.Name)
+		}
+	}
+	return out, nil
 }
 
 // listServices reads the customer, their accounts in the user's regions, and one page of services.

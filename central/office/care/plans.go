@@ -10,6 +10,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/care/status"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/naming"
 	"meridian/central/store"
 	"meridian/internal/contract"
 	"meridian/internal/money"
@@ -20,7 +21,8 @@ import (
 // maxOffers bounds the offerings that are considered for a sale.
 const maxOffers = 500
 
-// offeringAt returns the version of an offering that is sold now, or else its first version.
+// offeringAt returns the version of an offering that is sold now, or else its first version. Its name is in the reader's
+// language.
 func (s *service) offeringAt(ctx context.Context, tx store.Tx, id string) (*tariff.Offering, error) {
 	version, err := db.Values[int64](ctx, tx, "find the version on sale", `
 		SELECT version::INT8 FROM offerings WHERE id = $1 AND valid_from <= $2 ORDER BY version DESC LIMIT 1`, id, s.Now().Unix())
@@ -38,7 +40,7 @@ func (s *service) offeringAt(ctx context.Context, tx store.Tx, id string) (*tari
 	if len(found) == 0 || found[0].Offering.ID != id {
 		return nil, fault.Missing("offering", id, "the offering", "check the offering id, or publish the offering first")
 	}
-	return &found[0].Offering, nil
+	return naming.Show(ctx, &found[0].Offering), nil
 }
 
 // contractOf prepares an offering for the contract's rules, which need no tables of destinations.
@@ -98,7 +100,7 @@ func (s *service) offers(
 		return out, fmt.Errorf("read offerings: %w", err)
 	}
 	for i := range latest {
-		o := &latest[i].Offering
+		o := naming.Show(ctx, &latest[i].Offering)
 		if s.eligible(o, buyer) != nil || currency != "" && o.Currency != currency {
 			continue
 		}

@@ -52,6 +52,8 @@ type PreviewLine struct {
 	To        time.Time `json:"to"`
 	Amount    string    `doc:"Negative for a refund." json:"amount"`
 	Discount  string    `doc:"Already deducted from the amount." json:"discount,omitempty"`
+
+	Names tariff.Translations `doc:"The component's name in each language." json:"names,omitzero"`
 }
 
 // previewOf words a quote. from is the plan before the order, and to the one after it.
@@ -92,6 +94,7 @@ func (p *Preview) warnOfUsage(q contract.Quote, to *tariff.Offering) {
 
 func previewLine(l contract.QuoteLine, o *tariff.Offering) PreviewLine {
 	out := PreviewLine{Kind: "fee", Plan: o.Name, Component: l.Component, From: unix(l.From), To: unix(l.To), Amount: l.Amount.String(), Discount: unlessZero(l.Discount)}
+	out.Names = o.NamesOf(l.Component)
 	switch l.Kind {
 	case contract.OneTime:
 		out.Kind = "one_time"

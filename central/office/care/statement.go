@@ -12,6 +12,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/naming"
 	"meridian/central/office/internal/tz"
 	"meridian/central/payments"
 	"meridian/central/statement"
@@ -280,6 +281,7 @@ func (s *service) nameRows(ctx context.Context, tx store.Tx, rows []ActivityRow)
 	}
 	for i := range rows {
 		r := &rows[i]
+		r.Component = naming.Part(ctx, n.offerings[r.Plan], r.Component)
 		r.Login, r.Plan = n.logins[r.Subscription], n.plans[r.Plan]
 		switch statement.LineKind(r.Kind) {
 		case statement.LinePayment:

@@ -12,6 +12,7 @@ import (
 	"meridian/central/office/customers"
 	"meridian/central/office/db"
 	"meridian/central/office/entities"
+	"meridian/central/office/internal/naming"
 	"meridian/central/office/offerings"
 	"meridian/central/store"
 	"meridian/internal/web"
@@ -81,6 +82,6 @@ func (s *Service) addPlan(ctx context.Context, tx store.Tx, values map[string]st
 	if net {
 		prices = append(prices, web.T(ctx, "Tax is added to these prices."))
 	}
-	values["plan"], values["prices"] = oneLine(ctx, o.Name), strings.Join(prices, "\n")
+	values["plan"], values["prices"] = oneLine(ctx, naming.Of(ctx, o.Name, o.Names)), strings.Join(prices, "\n")
 	return err
 }

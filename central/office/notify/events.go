@@ -12,10 +12,12 @@ import (
 	"meridian/central/office/customers"
 	"meridian/central/office/db"
 	"meridian/central/office/events"
+	"meridian/central/office/internal/naming"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
 	"meridian/internal/feed"
 	"meridian/internal/money"
+	"meridian/internal/tariff"
 	"meridian/internal/web"
 )
 
@@ -49,9 +51,10 @@ func topicOf(e *events.Event) *topic {
 // facts is what a message about an event may mention.
 type facts struct {
 	*events.Event
-	account     customers.Account
-	invoice     *invoices.Invoice
-	login, plan string
+	account  customers.Account
+	invoice  *invoices.Invoice
+	login    string
+	offering tariff.Offering // the newest version; zero without a service
 }
 
 func (s *Service) factsOf(ctx context.Context, tx store.Tx, e *events.Event) (f facts, err error) {
@@ -69,8 +72,8 @@ func (s *Service) factsOf(ctx context.Context, tx store.Tx, e *events.Event) (f 
 	if err != nil {
 		return f, err
 	}
-	o, err := s.env.Core.Catalog.Latest(ctx, tx, "offering", cmp.Or(e.Data["offering"], sub.Offering))
-	f.login, f.plan = sub.Login, cmp.Or(e.Data["plan"], o.Name, o.ID)
+	f.login = sub.Login
+	f.offering, err = s.env.Core.Catalog.Latest(ctx, tx, "offering", cmp.Or(e.Data["offering"], sub.Offering))
 	return f, err
 }
 
@@ -163,11 +166,11 @@ func (f *facts) values(language string) map[string]string {
 	d := f.Data
 	kbps, _ := strconv.ParseInt(d["speed_kbps"], 10, 64)
 	v := map[string]string{
-		"account": cmp.Or(f.account.Number, f.account.ID), "balance": amount(cmp.Or(d["balance"], f.account.Balance)), "login": f.login, "plan": f.plan,
+		"account": cmp.Or(f.account.Number, f.account.ID), "balance": amount(cmp.Or(d["balance"], f.account.Balance)), "login": f.login, "plan": f.plan(ctx),
 		"amount": amount(f.Amount.String()), "fee": amount(d["fee"]), "threshold": amount(d["threshold"]), "old_price": amount(d["old"]),
 		"due": web.Day(ctx, d["due"]), "date": web.Day(ctx, d["from"]), "days": d["days"], "invoices": d["invoices"], "agency": d["agency"],
 		"speed": web.Speed(ctx, kbps*1000), "next_step": strings.ReplaceAll(phrase(language, "next_"+d["next_action"]), "{date}", web.Day(ctx, d["next_date"])),
-		"usage": strings.NewReplacer("{quantity}", f.quantity(ctx), "{on}", d["on"]).Replace(phrase(language, d["metric"])),
+		"usage": strings.NewReplacer("{quantity}", f.quantity(ctx), "{on}", naming.Part(ctx, &f.offering, d["on"])).Replace(phrase(language, d["metric"])),
 	}
 	if f.Kind == "balance.low" {
 		v["balance"] = v["amount"] // as the region saw it
@@ -180,6 +183,14 @@ func (f *facts) values(language string) map[string]string {
 		v[name] = gsm.Replace(web.Plain(text))
 	}
 	return v
+}
+
+// plan names the offering. An event about a version has that version's name, which may no longer be the offering's.
+func (f *facts) plan(ctx context.Context) string {
+	if name := f.Data["plan"]; name != "" && name != f.offering.Name {
+		return name
+	}
+	return naming.Of(ctx, f.offering.Name, f.offering.Names)
 }
 
 // quantity formats what a usage threshold has measured.

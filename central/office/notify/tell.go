@@ -28,6 +28,7 @@ type Notice struct {
 	Topic    string
 	Customer string
 	Account  string            // optional; it fills {account} and {balance}
+	Offering string            // optional; its name in the customer's language fills {plan}
 	Values   map[string]string // by placeholder
 	Private  map[string]string // values that are stored only sealed, and hidden in the delivery log
 	Only     Channel           // optional; no other channel is used
@@ -64,6 +65,11 @@ func (s *Service) Tell(ctx context.Context, tx store.Tx, n Notice) error {
 			return err
 		}
 	}
+	if n.Offering != "" {
+		if f.offering, err = s.env.Core.Catalog.Latest(ctx, tx, "offering", n.Offering); err != nil {
+			return err
+		}
+	}
 	var rows []row
 	now := s.env.Now()
 	for _, c := range channels {
@@ -71,7 +77,7 @@ func (s *Service) Tell(ctx context.Context, tx store.Tx, n Notice) error {
 			continue
 		}
 		template, values := t.template(o, languageOf(to, c)), map[string]string{}
-		if n.Account != "" {
+		if n.Account != "" || n.Offering != "" {
 			values = f.values(template.Language)
 		}
 		r := row{Key: n.Key, Customer: to.ID, Channel: c.name, Topic: t.name, Priority: t.priority, CreatedAt: now, DueAt: now, ExpiresAt: now.Add(t.life)}

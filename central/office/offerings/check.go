@@ -171,7 +171,7 @@ func (s *service) review(ctx context.Context, tx store.Tx, in *Content, out *Che
 	for _, note := range review.Notes {
 		out.Warnings = append(out.Warnings, Problem{Message: note})
 	}
-	out.Summary = new(Summarize(o, s.env.Now()))
+	out.Summary = new(summarize(ctx, o, s.env.Now()))
 	if out.Summary.Version = 1; len(versions) > 0 {
 		newest := &versions[len(versions)-1]
 		out.Summary.Version, out.Changes = newest.Version+1, changes(newest, o)

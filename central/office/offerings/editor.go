@@ -181,6 +181,22 @@ func problemText(ctx context.Context, p Problem) string {
 	return web.T(ctx, p.Message)
 }
 
+// translated reports whether the form has a name in some language.
+func (v *editorView) translated() bool {
+	for name, value := range v.content.Form.texts() {
+		if strings.Contains(name, "names.") && *value != "" {
+			return true
+		}
+	}
+	return false
+}
+
+// nameLanguages puts English last, because the plain name is usually the English one.
+func nameLanguages() []web.Language {
+	all := web.Languages()
+	return append(all[1:], all[0])
+}
+
 func (v *editorView) lines() []string { return strings.Split(v.content.YAML, "\n") }
 
 // rows leaves room for new lines, so that the editor does not scroll away from its line numbers.

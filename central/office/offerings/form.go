@@ -3,6 +3,7 @@ package offerings
 import (
 	"strings"
 
+	"meridian/internal/tariff"
 	"meridian/internal/web"
 )
 
@@ -57,6 +58,13 @@ type Form struct {
 	UsageName     string `json:"usage_name,omitempty"`
 	AllowanceName string `json:"allowance_name,omitempty"`
 	PromotionID   string `json:"promotion_id,omitempty"`
+
+	Names          tariff.Translations `doc:"The offering's name in each language." json:"names,omitzero"`
+	FeeNames       tariff.Translations `json:"fee_names,omitzero"`
+	SetupNames     tariff.Translations `json:"setup_names,omitzero"`
+	UsageNames     tariff.Translations `json:"usage_names,omitzero"`
+	AllowanceNames tariff.Translations `json:"allowance_names,omitzero"`
+	PromotionNames tariff.Translations `json:"promotion_names,omitzero"`
 }
 
 // numberFields are the fields that hold a plain decimal.

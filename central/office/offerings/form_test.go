@@ -20,18 +20,21 @@ func fullForm() Form {
 		PromotionName: "Spring", PromotionPercent: "12.5", PromotionOn: "fee", PromotionPeriods: "3", PromotionUntil: "2027-06-01", PromotionBudget: "1000.00",
 		Sessions: "2", Interim: "2m", Pool: "home", Quota: "50MB", TTL: "10m", Overrun: "absorbed", OfflineCredit: "1.00",
 		FeeName: "fee", SetupName: "setup", UsageName: "data", AllowanceName: "included", PromotionID: "spring",
+		Names: tariff.Translations{EN: "Home", RU: "Дом 50", AR: "المنزل 50"}, FeeNames: tariff.Translations{RU: "плата"}, SetupNames: tariff.Translations{AR: "التركيب"},
+		UsageNames: tariff.Translations{EN: "traffic"}, AllowanceNames: tariff.Translations{RU: "пакет"}, PromotionNames: tariff.Translations{RU: "Весна"},
 	}
 }
 
 func TestTheFormMeansWhatItsFieldsSay(t *testing.T) {
 	want, problems := parse(`{id: home-50, name: Home 50, currency: EUR, zone: Europe/Moscow, valid_from: "2027-02-28T21:00:00Z", grandfathered: true, service: internet,
-  one_time: [{name: setup, price: 5, tax: VAT}],
-  recurring: [{name: fee, price: 19.9, every: monthly, anchor: calendar, proration: actual-days, cancel: unused, tax: VAT}],
-  usage: [{name: data, unit: bytes, rates: [{price: 0.015 per 100MB}], tax: VAT}],
-  allowances: [{name: included, unit: bytes, amount: 1500MB, every: month, anchor: calendar}],
+  names: {en: Home, ru: Дом 50, ar: المنزل 50},
+  one_time: [{name: setup, names: {ar: التركيب}, price: 5, tax: VAT}],
+  recurring: [{name: fee, names: {ru: плата}, price: 19.9, every: monthly, anchor: calendar, proration: actual-days, cancel: unused, tax: VAT}],
+  usage: [{name: data, names: {en: traffic}, unit: bytes, rates: [{price: 0.015 per 100MB}], tax: VAT}],
+  allowances: [{name: included, names: {ru: пакет}, unit: bytes, amount: 1500MB, every: month, anchor: calendar}],
   profile: {down: 50Mbit, up: 512kbit, pool: home, session_limit: 2, interim: 120s},
   profiles: [{name: slow, up: 2Mbit, down: 2Mbit}], switches: [{when: [{kind: allowance-used, allowance: included}], profile: slow}],
-  promotions: [{id: spring, name: Spring, kind: discount, applies: [fee], percent: 12.5%, periods: 3, until: 2027-06-01, budget: 1000}],
+  promotions: [{id: spring, name: Spring, names: {ru: Весна}, kind: discount, applies: [fee], percent: 12.5%, periods: 3, until: 2027-06-01, budget: 1000}],
   eligibility: {until: 2028-01-01}, reservation: {quota: 50MB, ttl: 600s}, overrun: absorbed, offline_allowance: 1}`)
 	form := fullForm()
 	got, more := parse(form.YAML())
@@ -114,7 +117,7 @@ func FuzzForm(f *testing.F) {
 			return
 		}
 		original, _ := parse(fullForm().YAML())
-		if got, want := keys(sheet.Write(&o)), keys(sheet.Write(&original)); !isSubset(got, append(want, "amount")) {
+		if got, want := keys(sheet.Write(&o)), keys(sheet.Write(&original)); !isSubset(got, append(want, "amount", "en", "ru", "ar")) {
 			t.Fatalf("%s = %q added a field:\n%s", name, text, sheet.Write(&o))
 		}
 	})

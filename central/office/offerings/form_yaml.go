@@ -2,6 +2,7 @@ package offerings
 
 import (
 	"cmp"
+	"maps"
 	"reflect"
 	"regexp"
 	"strconv"
@@ -33,9 +34,12 @@ func (f Form) withDefaults() Form {
 func (f *Form) texts() map[string]*string {
 	out := map[string]*string{}
 	for field, value := range reflect.ValueOf(f).Elem().Fields() {
-		if text, ok := value.Addr().Interface().(*string); ok {
-			name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
-			out[name] = text
+		name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
+		switch v := value.Addr().Interface().(type) {
+		case *string:
+			out[name] = v
+		case *tariff.Translations:
+			out[name+".en"], out[name+".ru"], out[name+".ar"] = &v.EN, &v.RU, &v.AR
 		}
 	}
 	return out
@@ -62,6 +66,14 @@ func (d *document) line(when bool, text string) bool {
 // text writes a field unless its value is empty.
 func (d *document) text(key, value string) { d.line(value != "", key+": "+sheet.Scalar(value)) }
 
+// names writes the translations of a name, if it has any.
+func (d *document) names(indent string, t tariff.Translations) {
+	d.line(t != tariff.Translations{}, indent+"names:")
+	d.text(indent+"  en", t.EN)
+	d.text(indent+"  ru", t.RU)
+	d.text(indent+"  ar", t.AR)
+}
+
 // number writes a number followed by its unit, unless it is empty.
 func (d *document) number(key, value, unit string) {
 	if plainNumber.MatchString(value) && unit == "" {
@@ -84,6 +96,7 @@ func (f Form) YAML() string {
 	f, d := f.withDefaults(), &document{}
 	d.text("id", f.ID)
 	d.text("name", f.Name)
+	d.names("", f.Names)
 	d.text("currency", f.Currency)
 	d.date("valid_from", f.ValidFrom, f.Zone)
 	d.line(f.Keep, "grandfathered: true")
@@ -103,11 +116,13 @@ func (f Form) YAML() string {
 func (f *Form) writeCharges(d *document) {
 	if d.line(f.SetupFee != "", "one_time:") {
 		d.text("  - name", f.SetupName)
+		d.names("    ", f.SetupNames)
 		d.number("    price", f.SetupFee, "")
 		d.text("    tax", f.Tax)
 	}
 	if d.line(f.Fee != "", "recurring:") {
 		d.text("  - name", f.FeeName)
+		d.names("    ", f.FeeNames)
 		d.number("    price", f.Fee, "")
 		d.text("    every", f.Every)
 		d.text("    anchor", f.Anchor)
@@ -117,12 +132,14 @@ func (f *Form) writeCharges(d *document) {
 	}
 	if d.line(f.UsagePrice+f.Allowance != "", "usage:") {
 		d.text("  - name", f.UsageName)
+		d.names("    ", f.UsageNames)
 		d.line(true, "    unit: bytes\n    rates:")
 		d.number("      - price", cmp.Or(f.UsagePrice, "0"), " per "+f.UsagePer)
 		d.text("    tax", f.Tax)
 	}
 	if d.line(f.Allowance != "", "allowances:") {
 		d.text("  - name", f.AllowanceName)
+		d.names("    ", f.AllowanceNames)
 		d.line(true, "    unit: bytes")
 		d.number("    amount", f.Allowance, "GB")
 		d.text("    every", f.Every)
@@ -156,6 +173,7 @@ func (f *Form) writePromotion(d *document) {
 	}
 	d.text("  - id", f.PromotionID)
 	d.text("    name", f.PromotionName)
+	d.names("    ", f.PromotionNames)
 	d.line(true, "    kind: discount")
 	d.date("    until", f.PromotionUntil, f.Zone)
 	component := cmp.Or(map[string]string{"fee": f.FeeName, "usage": f.UsageName}[f.PromotionOn], f.PromotionOn)
@@ -171,6 +189,11 @@ func (f *Form) writePromotion(d *document) {
 
 // fieldAt returns the form's field that produced a path of its YAML, or "".
 func fieldAt(path string) string {
+	if part, language, ok := strings.Cut(path, "names."); ok {
+		return map[string]string{
+			"recurring[0].": "fee_", "one_time[0].": "setup_", "usage[0].": "usage_", "allowances[0].": "allowance_", "promotions[0].": "promotion_",
+		}[part] + "names." + language
+	}
 	const pairs = `id id  name name  currency currency  zone zone  valid_from valid_from  eligibility sold_until  overrun overrun
 		offline_allowance offline_credit  one_time[0].price setup_fee  one_time[0].name setup_name  recurring[0].price fee
 		recurring[0].name fee_name  recurring[0].every every  recurring[0].anchor anchor  recurring[0].proration proration
@@ -196,7 +219,7 @@ func fieldAt(path string) string {
 // that editing it cannot drop anything.
 func FormOf(o *tariff.Offering) *Form {
 	f := &Form{
-		ID: o.ID, Name: o.Name, Currency: string(o.Currency), Zone: o.Zone, Keep: o.Grandfathered,
+		ID: o.ID, Name: o.Name, Names: o.Names, Currency: string(o.Currency), Zone: o.Zone, Keep: o.Grandfathered,
 		ValidFrom: dateText(o.ValidFrom, o.Zone), SoldUntil: dateText(o.Eligibility.Until, o.Zone),
 		Down: scaled(o.Profile.DownBps, 6), Up: scaled(o.Profile.UpBps, 6), Pool: o.Profile.Pool, Sessions: strconv.Itoa(o.Profile.SessionLimit),
 		Interim: quantityText(int64(o.Profile.InterimSeconds), tariff.Seconds), Overrun: string(o.Overrun), OfflineCredit: amountText(o.OfflineAllowance),
@@ -208,7 +231,7 @@ func FormOf(o *tariff.Offering) *Form {
 		f.SlowTo = scaled(p.DownBps, 6)
 	}
 	for _, p := range o.Promotions {
-		f.PromotionID, f.PromotionName, f.PromotionUntil = p.ID, p.Name, dateText(p.Until, o.Zone)
+		f.PromotionID, f.PromotionName, f.PromotionNames, f.PromotionUntil = p.ID, p.Name, p.Names, dateText(p.Until, o.Zone)
 		f.PromotionPercent, f.PromotionAmount = scaled(int64(p.Percent), 4), amountText(p.Amount)
 		f.PromotionPeriods, f.PromotionBudget = scaled(int64(p.Periods), 0), amountText(p.Budget)
 		if p.Periods > 0 {
@@ -225,7 +248,7 @@ func FormOf(o *tariff.Offering) *Form {
 	if err != nil {
 		return nil
 	}
-	if back[0].Version, back[0].TZData = o.Version, o.TZData; back[0].Hash() != o.Hash() {
+	if back[0].Version, back[0].TZData = o.Version, o.TZData; back[0].Hash() != o.Hash() || !maps.Equal(back[0].Translations(), o.Translations()) {
 		return nil
 	}
 	return f
@@ -233,18 +256,20 @@ func FormOf(o *tariff.Offering) *Form {
 
 func (f *Form) readCharges(o *tariff.Offering) {
 	for _, x := range o.OneTime {
-		f.SetupName, f.SetupFee, f.Tax = x.Name, x.Price.String(), x.Tax
+		f.SetupName, f.SetupNames, f.SetupFee, f.Tax = x.Name, x.Names, x.Price.String(), x.Tax
 	}
 	for _, u := range o.Usage {
+		f.UsageNames = u.Names
 		for _, r := range u.Rates {
 			f.UsageName, f.UsagePrice, f.UsagePer, f.Tax = u.Name, r.Price.Amount.String(), sheet.Quantity(r.Price.Per, u.Unit), u.Tax
 		}
 	}
 	for _, a := range o.Allowances {
+		f.AllowanceNames = a.Names
 		f.AllowanceName, f.Allowance, f.Every, f.Anchor = a.Name, scaled(a.Amount, 9), periodText(a.Every), string(a.Anchor)
 	}
 	for _, r := range o.Recurring {
-		f.FeeName, f.Fee, f.Every, f.Tax = r.Name, r.Price.String(), periodText(&r.Every), r.Tax
+		f.FeeName, f.FeeNames, f.Fee, f.Every, f.Tax = r.Name, r.Names, r.Price.String(), periodText(&r.Every), r.Tax
 		f.Anchor, f.Proration, f.Cancel = string(r.Anchor), string(r.Proration), string(r.Cancel)
 	}
 }

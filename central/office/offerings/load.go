@@ -35,11 +35,20 @@ func Load(ctx context.Context, tx store.Tx, env *feature.Env, ids ...string) (ou
 	versions, err := versionsOf(ctx, tx, ids)
 	for _, id := range slices.Sorted(slices.Values(ids)) {
 		if all := versions[id]; len(all) > 0 {
-			o, state := current(all, env.Now().Unix())
+			o, state := current(withNewestNames(all), env.Now().Unix())
 			out = append(out, Versioned{Offering: o, Versions: all, State: state})
 		}
 	}
 	return out, err
+}
+
+// withNewestNames gives all versions the translations of the newest, as the catalog's store does.
+func withNewestNames(versions []tariff.Offering) []tariff.Offering {
+	newest := versions[len(versions)-1].Translations()
+	for i := range versions {
+		versions[i].Translate(newest)
+	}
+	return versions
 }
 
 // LoadTables adds the prefix tables that rating the offering needs to tables.

@@ -75,8 +75,9 @@ type listRequest struct {
 	Subscribers bool   `doc:"Also count each offering's subscribers."     query:"subscribers"`
 }
 
-func (in *listRequest) matches(o *Offering) bool {
-	return (in.State == "" || in.State == o.State) && strings.Contains(strings.ToLower(o.Name+"\n"+o.ID), strings.ToLower(in.Query))
+func (in *listRequest) matches(o *tariff.Offering, state State) bool {
+	names := strings.Join([]string{o.ID, o.Name, o.Names.EN, o.Names.RU, o.Names.AR}, "\n")
+	return (in.State == "" || in.State == state) && strings.Contains(strings.ToLower(names), strings.ToLower(in.Query))
 }
 
 func (s *service) list(ctx context.Context, tx store.Tx, c *api.Call, in listRequest) (api.List[Offering], error) {
@@ -107,8 +108,8 @@ func (s *service) matching(ctx context.Context, tx store.Tx, in *listRequest, af
 			return nil, err
 		}
 		for _, after = range ids {
-			if o := describe(versions[after], s.env.Now()); len(items) <= in.Limit && in.matches(&o) {
-				items = append(items, o)
+			if all := withNewestNames(versions[after]); len(items) <= in.Limit && in.matches(current(all, s.env.Now().Unix())) {
+				items = append(items, describe(ctx, all, s.env.Now()))
 			}
 		}
 		if len(ids) < batch {
@@ -118,10 +119,10 @@ func (s *service) matching(ctx context.Context, tx store.Tx, in *listRequest, af
 	return items, nil
 }
 
-func describe(versions []tariff.Offering, now time.Time) Offering {
+func describe(ctx context.Context, versions []tariff.Offering, now time.Time) Offering {
 	o, state := current(versions, now.Unix())
 	newest := &versions[len(versions)-1]
-	out := Offering{Summary: Summarize(o, now), State: state, Regions: o.Eligibility.Regions, Latest: newest.Version}
+	out := Offering{Summary: summarize(ctx, o, now), State: state, Regions: o.Eligibility.Regions, Latest: newest.Version}
 	if newest.ValidFrom > now.Unix() {
 		out.ChangesAt = instant(newest.ValidFrom)
 	}
@@ -145,7 +146,7 @@ func (s *service) get(ctx context.Context, tx store.Tx, c *api.Call, in getReque
 	if err != nil {
 		return Published{}, err
 	}
-	out := Published{Summary: Summarize(&o, s.env.Now()), YAML: string(sheet.Write(&o)), Latest: versions[len(versions)-1].Version}
+	out := Published{Summary: summarize(ctx, &o, s.env.Now()), YAML: string(sheet.Write(&o)), Latest: versions[len(versions)-1].Version}
 	_, out.State = current(versions, s.env.Now().Unix())
 	if o.Version > 1 {
 		out.Changes = changes(&versions[o.Version-2], &versions[o.Version-1])

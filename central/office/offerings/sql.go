@@ -2,8 +2,6 @@ package offerings
 
 import (
 	"context"
-	"encoding/json"
-	"fmt"
 	"slices"
 	"time"
 
@@ -21,12 +19,12 @@ func offeringIDs(ctx context.Context, tx store.Tx, after string, limit int) ([]s
 
 // versionsOf returns the versions of each offering in order.
 func versionsOf(ctx context.Context, tx store.Tx, ids []string) (map[string][]tariff.Offering, error) {
-	bodies, err := db.Values[string](ctx, tx, "offering versions", `SELECT body FROM offerings WHERE id = ANY($1) ORDER BY id, version`, ids)
+	rows, err := db.Rows[struct{ Body, Names string }](ctx, tx, "offering versions", `SELECT body, names FROM offerings WHERE id = ANY($1) ORDER BY id, version`, ids)
 	out := map[string][]tariff.Offering{}
-	for _, body := range bodies {
-		var o tariff.Offering
-		if err := json.Unmarshal([]byte(body), &o); err != nil {
-			return nil, fmt.Errorf("decode a published offering: %w", err)
+	for _, r := range rows {
+		o, err := catalog.Decode(r.Body, r.Names)
+		if err != nil {
+			return nil, err
 		}
 		out[o.ID] = append(out[o.ID], o)
 	}

@@ -1,10 +1,12 @@
 package offerings
 
 import (
+	"context"
 	"slices"
 	"strings"
 	"time"
 
+	"meridian/central/office/internal/naming"
 	"meridian/internal/sheet"
 	"meridian/internal/tariff"
 )
@@ -72,31 +74,38 @@ type Promotion struct {
 
 // Summarize describes a version as of now.
 func Summarize(o *tariff.Offering, now time.Time) Summary {
+	return summarize(context.Background(), o, now)
+}
+
+// summarize is Summarize in the reader's language.
+func summarize(ctx context.Context, o *tariff.Offering, now time.Time) Summary {
 	s := Summary{
-		ID: o.ID, Version: o.Version, Name: o.Name, Currency: string(o.Currency), Service: o.Service, ValidFrom: instant(o.ValidFrom),
+		ID: o.ID, Version: o.Version, Name: naming.Of(ctx, o.Name, o.Names), Currency: string(o.Currency), Service: o.Service, ValidFrom: instant(o.ValidFrom),
 		DownBps: o.Profile.DownBps, UpBps: o.Profile.UpBps,
 	}
 	for _, r := range o.Recurring {
-		s.Fees = append(s.Fees, Fee{Name: r.Name, Price: r.Price.String(), Every: everyOf(&r.Every)})
+		s.Fees = append(s.Fees, Fee{Name: naming.Of(ctx, r.Name, r.Names), Price: r.Price.String(), Every: everyOf(&r.Every)})
 	}
 	for _, x := range o.OneTime {
-		s.SetupFees = append(s.SetupFees, Fee{Name: x.Name, Price: x.Price.String()})
+		s.SetupFees = append(s.SetupFees, Fee{Name: naming.Of(ctx, x.Name, x.Names), Price: x.Price.String()})
 	}
 	for _, a := range o.Allowances {
 		s.Allowances = append(s.Allowances, Allowance{
-			Name: a.Name, Unit: string(a.Unit), Amount: sheet.Quantity(a.Amount, a.Unit), Quantity: a.Amount, Every: everyOf(a.Every), Pack: a.SoldBy != "",
+			Name: naming.Of(ctx, a.Name, a.Names), Unit: string(a.Unit), Amount: sheet.Quantity(a.Amount, a.Unit), Quantity: a.Amount, Every: everyOf(a.Every), Pack: a.SoldBy != "",
 		})
 	}
 	for i := range o.Usage {
 		if u := &o.Usage[i]; u.Priced() && !o.Aside(u.Name) {
-			s.Usage = append(s.Usage, priceOf(u))
+			price := priceOf(u)
+			price.Name = naming.Of(ctx, u.Name, u.Names)
+			s.Usage = append(s.Usage, price)
 		}
 	}
 	for _, p := range o.Promotions {
 		if p.Until != 0 && p.Until <= now.Unix() {
 			continue
 		}
-		x := Promotion{Name: p.Name, Kind: string(p.Kind), Periods: p.Periods, Until: instant(p.Until), PartExtra: p.PartPeriod == tariff.PartExtra}
+		x := Promotion{Name: naming.Of(ctx, p.Name, p.Names), Kind: string(p.Kind), Periods: p.Periods, Until: instant(p.Until), PartExtra: p.PartPeriod == tariff.PartExtra}
 		if p.Percent > 0 {
 			x.Percent = p.Percent.Text()
 		}
@@ -122,10 +131,10 @@ func priceOf(u *tariff.Usage) Price {
 	}
 	if u.Unit == tariff.Money { // a percentage is clearest as the price of 100
 		if percent, ok := strings.CutSuffix(sheet.PriceText(p, u.Unit, ""), "%"); ok {
-			return Price{Name: u.Name, Unit: string(u.Unit), Price: percent, Per: "100", Varies: extras || len(prices) > 1}
+			return Price{Unit: string(u.Unit), Price: percent, Per: "100", Varies: extras || len(prices) > 1}
 		}
 	}
-	return Price{Name: u.Name, Unit: string(u.Unit), Price: p.Amount.String(), Per: sheet.Quantity(p.Per, u.Unit), Varies: extras || len(prices) > 1}
+	return Price{Unit: string(u.Unit), Price: p.Amount.String(), Per: sheet.Quantity(p.Per, u.Unit), Varies: extras || len(prices) > 1}
 }
 
 func everyOf(p *tariff.Period) Every {

@@ -12,7 +12,7 @@ import (
 func PriceLines(ctx context.Context, o *tariff.Offering) (lines []string) {
 	locale := web.LocaleOf(ctx)
 	locale.Catalogs = []*web.Catalog{web.MustCatalog(locales)}
-	s := Summarize(o, locale.Now)
+	s := summarize(ctx, o, locale.Now)
 	s.Promotions = nil
 	all := facts(web.WithLocale(ctx, locale), &s)
 	for _, f := range all[:len(all)-1] { // the last is the version's start

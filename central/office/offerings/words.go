@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"meridian/central/office/internal/naming"
 	"meridian/internal/money"
 	"meridian/internal/sheet"
 	"meridian/internal/tariff"
@@ -133,7 +134,7 @@ func speedText(ctx context.Context, bps int64) string {
 func facts(ctx context.Context, s *Summary) (out []web.Fact) {
 	add := func(label string, parts []part) {
 		for _, p := range parts {
-			out = append(out, web.Fact{Label: label, Value: web.Text(p.text).WithNote(p.name)})
+			out = append(out, web.Fact{Label: label, Value: web.Text(p.text).WithNote(naming.Beside(label, p.name))})
 		}
 	}
 	add(web.T(ctx, "Fee"), feeParts(ctx, s, s.Fees))

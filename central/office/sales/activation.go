@@ -152,13 +152,9 @@ func (s *service) welcome(ctx context.Context, tx store.Tx, _ *api.Call, o *reco
 }
 
 func (s *service) tell(ctx context.Context, tx store.Tx, o *record, topic string) error {
-	plan, err := s.planName(ctx, tx, o)
-	if err != nil {
-		return err
-	}
 	return s.Notify.Tell(ctx, tx, notify.Notice{
-		Key: topic + ":" + o.ID, Topic: topic, Customer: o.Customer, Account: o.Account,
-		Values: map[string]string{"login": o.Login, "plan": plan, "link": s.portalURL()},
+		Key: topic + ":" + o.ID, Topic: topic, Customer: o.Customer, Account: o.Account, Offering: o.Offering,
+		Values: map[string]string{"login": o.Login, "link": s.portalURL()},
 	})
 }
 

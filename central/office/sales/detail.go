@@ -8,6 +8,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/office/customers/normal"
 	"meridian/central/office/equipment"
+	"meridian/central/office/internal/naming"
 	"meridian/central/office/screening"
 	"meridian/central/store"
 )
@@ -71,7 +72,7 @@ func (s *service) planName(ctx context.Context, tx store.Tx, o *record) (string,
 		return "", nil
 	}
 	offering, err := s.Core.Catalog.Latest(ctx, tx, "offering", o.Offering)
-	return cmp.Or(offering.Name, o.Offering), err
+	return cmp.Or(naming.Of(ctx, offering.Name, offering.Names), o.Offering), err
 }
 
 func (s *service) portalURL() string { return s.PortalURL("/my/") }

@@ -22,10 +22,11 @@ import (
 const satellite = `
 id: satellite
 name: Satellite link
+names: {ru: Спутниковый канал, ar: وصلة فضائية}
 currency: EUR
 service: internet
 recurring: [{name: monthly fee, price: 25.00, every: month}]
-usage: [{name: traffic, unit: bytes, rates: [{price: 0.50 per MB}]}]
+usage: [{name: traffic, names: {ru: трафик, ar: البيانات}, unit: bytes, rates: [{price: 0.50 per MB}]}]
 profile: {up: 20Mbit, down: 100Mbit, session_limit: 1, interim: 60s}
 reservation: {quota: 20MB, ttl: 180s}
 overrun: owed

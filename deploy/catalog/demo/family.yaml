@@ -3,6 +3,7 @@
 # Money pays last, because its priority is 0. The volumes are small so that the demo reaches them.
 id: family
 name: Family
+names: {ru: Семейный, ar: العائلة}
 currency: EUR
 service: internet
 recurring:
@@ -10,8 +11,10 @@ recurring:
 usage:
   - {name: data, unit: bytes, rates: [{price: 1.00 per GB}]}
 allowances:
-  - {name: bundle, unit: bytes, amount: 10MB, every: 30 days, priority: -2}
-  - {name: family pool, unit: bytes, amount: 4MB, every: 30 days, priority: -1, shared: {pool: family, per_child: 2MB}}
+  - {name: bundle, unit: bytes, amount: 10MB, every: 30 days, priority: -2,
+     names: {ru: пакет, ar: الحزمة}}
+  - {name: family pool, unit: bytes, amount: 4MB, every: 30 days, priority: -1, shared: {pool: family, per_child: 2MB},
+     names: {ru: семейный пакет, ar: رصيد العائلة}}
 profile: {up: 10Mbit, down: 40Mbit, session_limit: 1, interim: 60s}
 profiles:
   - {name: slow, up: 1Mbit, down: 1Mbit}
@@ -20,6 +23,7 @@ switches:
 thresholds:
   - {name: four fifths used, on: bundle, metric: used-percent, value: 80%, recurring: true}
 promotions:
-  - {id: half-at-first, name: First period at half price, kind: discount, applies: [monthly fee], percent: 50%, periods: 1, order: 1}
+  - {id: half-at-first, name: First period at half price, kind: discount, applies: [monthly fee], percent: 50%, periods: 1, order: 1,
+     names: {ru: Первый период за полцены, ar: الفترة الأولى بنصف السعر}}
 reservation: {quota: 25MB, ttl: 180s}
 overrun: owed

@@ -1,6 +1,7 @@
 # Prepaid internet, charged by volume.
 id: prepaid-volume
 name: Prepaid by volume
+names: {ru: Предоплата по трафику, ar: مسبق الدفع حسب الحجم}
 currency: EUR
 service: internet
 usage:

@@ -2,6 +2,7 @@
 # It charges by the minute at day and night rates, and at least 0.50 for a session.
 id: legacy-branch
 name: Classic dial-up (east)
+names: {ru: Классический дозвон (восток), ar: الاتصال الهاتفي الكلاسيكي (الشرق)}
 currency: PLN
 zone: Europe/Warsaw
 grandfathered: true
@@ -11,6 +12,7 @@ windows:
   - {name: night, from: "22:00", to: "07:00"}
 usage:
   - name: dial-up
+    names: {ru: коммутируемый доступ, ar: الاتصال الهاتفي}
     unit: seconds
     counted: period
     min_event: "0.50"

@@ -1,6 +1,7 @@
 # Metered by day, free at night and on holidays.
 id: night-free
 name: Night owl
+names: {ru: Сова, ar: السهران}
 currency: EUR
 zone: Europe/Berlin
 service: internet

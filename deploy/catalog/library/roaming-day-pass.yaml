@@ -3,6 +3,7 @@
 # The NAS identifies roaming traffic: meridian ctl nas --nas GATEWAY --service roaming.
 id: roaming-day-pass
 name: Day pass
+names: {ru: Роуминг на день, ar: تجوال يومي}
 currency: EUR
 zone: Europe/Berlin
 service: mobile
@@ -10,6 +11,7 @@ services: [roaming, voice]
 usage:
   - {name: data, unit: bytes, rates: [{price: 0 per GB}]}
   - name: data abroad
+    names: {ru: трафик за границей, ar: البيانات في الخارج}
     service: roaming
     unit: bytes
     counted: period

@@ -1,6 +1,7 @@
 # Calls priced by destination from a prefix table, with evening and weekend rates.
 id: voice-destinations
 name: World voice
+names: {ru: Звонки по миру, ar: مكالمات العالم}
 currency: EUR
 zone: Europe/Berlin
 service: voice

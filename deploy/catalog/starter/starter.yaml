@@ -2,6 +2,7 @@
 # It has no valid_from, so it takes effect when it is published.
 id: starter
 name: Starter
+names: {ru: Стартовый, ar: المبتدئ}
 currency: EUR
 service: internet
 usage:

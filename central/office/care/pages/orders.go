@@ -14,6 +14,7 @@ import (
 	"meridian/central/office/care/frame"
 	"meridian/central/office/care/status"
 	"meridian/central/office/console"
+	"meridian/central/office/internal/naming"
 	"meridian/central/orders"
 	"meridian/internal/feed"
 	"meridian/internal/web"
@@ -142,7 +143,7 @@ func Costs(r *console.Request, customer, account string, p *care.Preview) templ.
 }
 
 func previewItem(ctx context.Context, l care.PreviewLine, currency string) web.Cell {
-	text, period, discount := web.Join(ctx, l.Plan, l.Component), "", ""
+	text, period, discount := web.Join(ctx, l.Plan, naming.Of(ctx, l.Component, l.Names)), "", ""
 	if l.Kind == "refund" {
 		text = web.Join(ctx, web.T(ctx, "Refund for unused days"), l.Plan)
 	}

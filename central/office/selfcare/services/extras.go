@@ -32,6 +32,8 @@ type Extra struct {
 	Includes []Included `json:"includes,omitempty"`
 	DownBps  int64      `doc:"The speed with turbo." json:"down_bps,omitempty"`
 
+	Names tariff.Translations `doc:"The name in each language." json:"names,omitzero"`
+
 	price money.Amount
 }
 
@@ -44,7 +46,7 @@ func extras(o *tariff.Offering, kind string) (out []Extra) {
 	cent := o.Currency.MinorUnit()
 	for i := range o.Usage {
 		u := &o.Usage[i]
-		x := Extra{Name: u.Name, Currency: string(o.Currency), Includes: included(o, u.Name)}
+		x := Extra{Name: u.Name, Names: u.Names, Currency: string(o.Currency), Includes: included(o, u.Name)}
 		var quantities []int64
 		switch {
 		case u.Table != "" || len(u.Destinations) > 0:

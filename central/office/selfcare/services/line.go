@@ -11,6 +11,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/billing"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/naming"
 	"meridian/central/office/pauses"
 	"meridian/central/office/sales"
 	"meridian/central/orders"
@@ -128,15 +129,15 @@ func (s *service) version(ctx context.Context, tx store.Tx, id string, taken tim
 			held = v
 		}
 	}
-	return held, nil
+	return naming.Show(ctx, held), nil
 }
 
-// latest returns the newest version of offerings, by id.
+// latest returns the newest version of offerings, by id. Like version, it names them in the reader's language.
 func (s *service) latest(ctx context.Context, tx store.Tx, ids []string) (map[string]tariff.Offering, error) {
 	versions, err := s.DB.Catalog(tx).Latest(ctx, slices.Compact(slices.Sorted(slices.Values(ids))))
 	out := make(map[string]tariff.Offering, len(versions))
 	for i := range versions {
-		out[versions[i].Offering.ID] = versions[i].Offering
+		out[versions[i].Offering.ID] = *naming.Show(ctx, &versions[i].Offering)
 	}
 	return out, err
 }

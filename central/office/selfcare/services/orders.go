@@ -9,6 +9,7 @@ import (
 
 	"meridian/central/fault"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/naming"
 	"meridian/central/office/portal"
 	"meridian/central/orders"
 	"meridian/central/store"
@@ -83,7 +84,14 @@ func (s *service) readOrders(ctx context.Context, tx store.Tx, ids []string) ([]
 	found = slices.DeleteFunc(found, func(o orders.Order) bool { return o.Action != feed.ActionChange && o.Action != feed.ActionBuy })
 	slices.SortFunc(found, func(a, b orders.Order) int { return cmp.Compare(b.PlacedAt, a.PlacedAt) })
 	plans, err := s.latest(ctx, tx, db.Column(found, func(o orders.Order) string { return o.Offering }))
-	return db.Column(found, func(o orders.Order) ServiceOrder { return orderOf(&o, plans[o.Offering].Name) }), err
+	return db.Column(found, func(o orders.Order) ServiceOrder {
+		plan := plans[o.Offering]
+		out := orderOf(&o, plan.Name)
+		if o.Action == feed.ActionBuy {
+			out.Name = naming.Part(ctx, &plan, out.Name)
+		}
+		return out
+	}), err
 }
 
 func (s *service) newestOrders(ctx context.Context, tx store.Tx, subscription string) ([]ServiceOrder, error) {

@@ -65,6 +65,8 @@ type Included struct {
 	Quantity int64      `json:"quantity"`
 	Every    PlanPeriod `json:"every,omitzero"`
 	ValidFor PlanPeriod `json:"valid_for,omitzero"`
+
+	Names tariff.Translations `doc:"The name in each language." json:"names,omitzero"`
 }
 
 func periodOf(p *tariff.Period) PlanPeriod {
@@ -78,7 +80,7 @@ func periodOf(p *tariff.Period) PlanPeriod {
 func included(o *tariff.Offering, soldBy string) (out []Included) {
 	for i := range o.Allowances {
 		if a := &o.Allowances[i]; a.SoldBy == soldBy {
-			out = append(out, Included{a.Name, string(a.Unit), a.Amount, periodOf(a.Every), periodOf(a.ValidFor)})
+			out = append(out, Included{a.Name, string(a.Unit), a.Amount, periodOf(a.Every), periodOf(a.ValidFor), a.Names})
 		}
 	}
 	return out

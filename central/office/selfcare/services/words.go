@@ -7,6 +7,7 @@ import (
 
 	"meridian/central/office/care/frame"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/naming"
 	"meridian/central/office/portal"
 	"meridian/central/orders"
 	"meridian/internal/tariff"
@@ -41,14 +42,14 @@ func per(ctx context.Context, what string, p PlanPeriod) string {
 
 func includedText(ctx context.Context, list []Included) string {
 	return web.Join(ctx, db.Column(list, func(a Included) string {
-		text := a.Name
+		text := naming.Of(ctx, a.Name, a.Names)
 		switch tariff.Unit(a.Unit) {
 		case tariff.Bytes:
 			text = web.Bytes(ctx, a.Quantity)
 		case tariff.Seconds:
 			text = web.T(ctx, "{count} min", web.Number(ctx, a.Quantity/60))
 		case tariff.Events:
-			text = web.Number(ctx, a.Quantity) + " × " + web.Isolate(ctx, a.Name)
+			text = web.Number(ctx, a.Quantity) + " × " + web.Isolate(ctx, text)
 		}
 		if a.ValidFor.Count > 0 && a.Every.Count == 0 {
 			return web.T(ctx, "{amount} for {period}", text, periodText(ctx, a.ValidFor))
@@ -95,7 +96,7 @@ func termsText(ctx context.Context, p *ServicePlan) string {
 
 func extraItem(ctx context.Context, x *Extra) portal.Item {
 	if len(x.Includes) > 0 {
-		return portal.Item{Title: includedText(ctx, x.Includes), Note: x.Name, Value: web.Money(ctx, x.Price, x.Currency)}
+		return portal.Item{Title: includedText(ctx, x.Includes), Note: naming.Of(ctx, x.Name, x.Names), Value: web.Money(ctx, x.Price, x.Currency)}
 	}
 	return portal.Item{Title: web.Duration(ctx, time.Duration(x.Quantity)*time.Second), Note: speedText(ctx, x.DownBps), Value: web.Money(ctx, x.Price, x.Currency)}
 }

@@ -7,6 +7,7 @@ import (
 
 	"meridian/central/api"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/naming"
 	"meridian/central/office/invoices"
 	"meridian/central/office/portal"
 	"meridian/internal/web"
@@ -58,8 +59,9 @@ func (v visit) periodNavigation(period string) (string, []web.Action) {
 }
 
 func (v visit) expenseItem(e Expense) portal.Item {
-	item := portal.Item{Note: web.Join(v, web.DateTime(v, e.At), e.Plan, e.Fee), Value: v.sum(e.Shown)}
-	if item.Title, _ = kindWords(v, e.Kind); e.Bytes > 0 {
+	title, _ := kindWords(v, e.Kind)
+	item := portal.Item{Title: title, Note: web.Join(v, web.DateTime(v, e.At), e.Plan, naming.Beside(title, e.Fee)), Value: v.sum(e.Shown)}
+	if e.Bytes > 0 {
 		item.Title = web.Join(v, item.Title, web.Bytes(v, e.Bytes))
 	}
 	if e.Reduced != "" {

@@ -7,8 +7,10 @@ import (
 	"strings"
 	"time"
 
+	"meridian/central/catalog"
 	"meridian/central/fault"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/naming"
 	"meridian/central/office/portal"
 	"meridian/central/store"
 	"meridian/internal/feed"
@@ -43,6 +45,9 @@ func (s *service) explain(ctx context.Context, _ *portal.Call, in whyRequest) (E
 		return Explanation{}, fault.Bad("entry", in.Entry, "this is not a charge", "choose one from your expenses")
 	}
 	ctx = s.inLanguage(ctx, in.Language)
+	if err := s.translateNames(ctx, &a); err != nil {
+		return Explanation{}, err
+	}
 	kind, currency := kindOf(a.Kind), money.Currency(a.Unit)
 	if a.Order != nil && a.Order.Action == string(feed.ActionTransfer) {
 		kind = "transfer_out"
@@ -51,7 +56,7 @@ func (s *service) explain(ctx context.Context, _ *portal.Call, in whyRequest) (E
 	total := totalOf(&a)
 	out := Explanation{Account: a.Account, At: instant(a.At), Title: name, Amount: max(total, -total).String(), Currency: currency, Sentences: []string{meaning}}
 	if a.Fee != nil && (kind == "fee" || kind == "refund") {
-		out.Title = web.Join(ctx, name, a.Fee.Component)
+		out.Title = web.Join(ctx, name, naming.Beside(name, a.Fee.Component))
 		out.Sentences = append(out.Sentences, feeSentences(ctx, &a)...)
 	}
 	for i := range a.Pieces {
@@ -72,6 +77,31 @@ func (s *service) explain(ctx context.Context, _ *portal.Call, in whyRequest) (E
 		}
 	}
 	return out, err
+}
+
+// translateNames puts the names of an answer's charges and discounts into the reader's language.
+func (s *service) translateNames(ctx context.Context, a *why.Answer) error {
+	found, err := store.Read(ctx, s.DB, "wallet.names", func(ctx context.Context, tx store.Tx) ([]catalog.Version, error) {
+		return s.DB.Catalog(tx).Latest(ctx, []string{a.Offering})
+	})
+	if len(found) == 0 {
+		return err
+	}
+	o := &found[0].Offering
+	for i := range a.Pieces {
+		p := &a.Pieces[i]
+		if rest, ok := strings.CutPrefix(p.Sentence, p.Component); ok {
+			p.Component = naming.Part(ctx, o, p.Component)
+			p.Sentence = p.Component + rest
+		}
+	}
+	if f := a.Fee; f != nil {
+		f.Component = naming.Part(ctx, o, f.Component)
+		for i := range f.Off {
+			f.Off[i].Name = naming.Part(ctx, o, f.Off[i].Name)
+		}
+	}
+	return nil
 }
 
 // invoiceText returns the description of a manual charge or credit, which staff write for the customer.

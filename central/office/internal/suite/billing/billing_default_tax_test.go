@@ -75,7 +75,7 @@ func TestANewInstallationIsAskedForItsTax(t *testing.T) {
 
 	w.wantRevenue("100.00", "119.00")
 	w.run("03-02")
-	w.wantLast(ann.Account, "\nSubscription fee: line 03-01..03-31 1 19% 119.00\ninvoice 119.00, tax 19.00")
+	w.wantLast(ann.Account, "\nLine 03-01..03-31 1 19% 119.00\ninvoice 119.00, tax 19.00")
 	w.wantRevenue("100.00", "119.00")
 }
 
@@ -92,8 +92,8 @@ func TestTheDefaultTaxLeavesOlderOfferingsAlone(t *testing.T) {
 	w.setClock("03-02")
 	w.wantRevenue("219.00", "238.00")
 	w.run("03-02")
-	w.wantLast(ann.Account, "\nSubscription fee: line 03-01..03-31 1 0% 119.00\ninvoice 119.00, tax 0.00")
-	w.wantLast(bob.Account, "\nSubscription fee: line 03-01..03-31 1 19% 119.00\ninvoice 119.00, tax 19.00")
+	w.wantLast(ann.Account, "\nLine 03-01..03-31 1 0% 119.00\ninvoice 119.00, tax 0.00")
+	w.wantLast(bob.Account, "\nLine 03-01..03-31 1 19% 119.00\ninvoice 119.00, tax 19.00")
 }
 
 func TestRevenueIsWithoutTax(t *testing.T) {

@@ -51,7 +51,7 @@ func TestBillingPages(t *testing.T) {
 	shows(w.Page(admin, "/console/billing/runs/"+run.ID), "Released")
 
 	account := "/console/accounts/" + anna.Account
-	shows(w.Page(admin, account+"/invoice-now"), "Subscription fee: line", "12.30")
+	shows(w.Page(admin, account+"/invoice-now"), "Line Fibre", "12.30")
 	submit(account+"/invoice-now", "until", at("06-02 05:00").Format(time.RFC3339))
 	submit(account+"/pro-forma", "amount", "120,00")
 	w.wantLast(anna.Account, "\nPrepayment 01-01..01-01 1 0% 120.00\npro_forma 120.00, tax 0.00")
@@ -90,6 +90,9 @@ func TestBrowserMonthEnd(t *testing.T) {
 		b.Open(page)
 		b.Check("billing-" + name)
 	}
+	b.Open("/console/billing/runs/" + w.run("", "preview").ID)
+	b.See("Anna Weber", "Ready to issue")
+	b.Check("billing-preview")
 	b.Open("/console/billing/runs/" + run.ID)
 	b.See("Boris Petrov", "Held for review")
 	b.Check("billing-run")

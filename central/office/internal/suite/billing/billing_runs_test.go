@@ -44,13 +44,13 @@ func TestEachChargeIsOnOneInvoice(t *testing.T) {
 		t.Errorf("the run is %+v, and its preview %+v", run, preview)
 	}
 	w.wantLast(anna.Account, `
-Subscription fee: line 04-01..04-30 1 less 3.00 20% 9.00
-Subscription fee: line 05-01..05-31 1 20% 12.00
-Usage: data 04-02..04-30 3008000 bytes 20% 3.01
+Line 04-01..04-30 1 less 3.00 20% 9.00
+Line 05-01..05-31 1 20% 12.00
+Data 04-02..04-30 3008000 bytes 20% 3.01
 rounding 20% -0.01
 invoice 24.00, tax 4.00`)
 	// April ends at 21:00 UTC in Moscow, in the middle of a row of charges.
-	if v := w.wantLast(ivan.Account, "\nПотребление: data 04-30..04-30 3000000 bytes 20% 3.00\ninvoice 3.00, tax 0.50"); !v.To.Equal(at("04-30")) || !v.Due.Equal(at("06-01")) {
+	if v := w.wantLast(ivan.Account, "\nТрафик 04-30..04-30 3000000 bytes 20% 3.00\ninvoice 3.00, tax 0.50"); !v.To.Equal(at("04-30")) || !v.Due.Equal(at("06-01")) {
 		t.Errorf("the period ends on %s, and it is due on %s", v.To, v.Due)
 	}
 	w.wantTotals(idle.Account, "")
@@ -69,8 +69,8 @@ invoice 24.00, tax 4.00`)
 	w.run("")
 	w.wantTotals(ivan.Account, "3.00 5.00 7.00")
 	w.wantLast(anna.Account, `
-Usage (earlier period): data 04-30..04-30 1500000 bytes 20% 1.50
-Usage: data 05-01..05-01 4000 bytes 20% 0.00
+Data (earlier period) 04-30..04-30 1500000 bytes 20% 1.50
+Data 05-01..05-01 4000 bytes 20% 0.00
 rounding 20% 0.01
 invoice 1.51, tax 0.25`)
 	if again := w.run(""); again.Invoices != 0 {
@@ -115,15 +115,15 @@ func TestTax(t *testing.T) {
 	w.setClock("05-02")
 	w.run("", "cycles")
 	if v := w.wantLast(anna.Account, `
-Usage: data 04-15..04-15 12000000 bytes 20% 12.00
-Usage: data 04-16..04-16 10000000 bytes 25% 10.00
+Data 04-15..04-15 12000000 bytes 20% 12.00
+Data 04-16..04-16 10000000 bytes 25% 10.00
 invoice 22.00, tax 4.00`); v.Entity != "polar" {
 		t.Errorf("issued by %s", v.Entity)
 	}
-	if v := w.wantLast(embassy.Account, "\nSubscription fee: line 04-01..04-30 1 0% 12.00\ninvoice 12.00, tax 0.00"); v.Entity != "default" || v.Taxes[0].Exemption != "Diplomatic mission" {
+	if v := w.wantLast(embassy.Account, "\nLine 04-01..04-30 1 0% 12.00\ninvoice 12.00, tax 0.00"); v.Entity != "default" || v.Taxes[0].Exemption != "Diplomatic mission" {
 		t.Errorf("issued by %s with %+v", v.Entity, v.Taxes)
 	}
-	w.wantLast("acme", "\nSubscription fee: line 04-01..04-30 1 9.975% 8180.00\ninvoice 8995.96, tax 815.96")
+	w.wantLast("acme", "\nLine 04-01..04-30 1 9.975% 8180.00\ninvoice 8995.96, tax 815.96")
 
 	for field, body := range map[string]string{"zone": `{"zone":"Mars/Base"}`, "language": `{"language":"xx"}`, "anniversary": `{"anniversary":"31"}`, "consolidated": `{"consolidated":true}`} {
 		if got := w.Refused(http.StatusBadRequest, http.MethodPost, profileOf(anna), body); got.Field != field {
@@ -232,7 +232,7 @@ func TestOutliersAndBadAccounts(t *testing.T) {
 		w.Post("/v1/accounts/"+discarded.Account+"/invoices", "{}", nil)
 	}
 	w.wantLast(discarded.Account, `
-Usage (earlier period): data 05-10..05-10 900000000 bytes 20% 900.00
+Data (earlier period) 05-10..05-10 900000000 bytes 20% 900.00
 Goodwill 06-01..06-01 0 20% -870.00
 invoice 30.00, tax 5.00`)
 	w.consistent()
@@ -276,7 +276,7 @@ func TestSchedule(t *testing.T) {
 		Account: anna.Account, Subscription: anna.Subscription, Ref: order.ID, Detail: "executed"}})
 	w.setClock("06-03 12:00")
 	officetest.Eventually(t, "the final invoice is issued", func() bool { return len(w.documents(anna.Account)) == 4 })
-	if v := w.wantLast(anna.Account, "\nUsage: data 06-02..06-02 8000000 bytes 20% 8.00\ninvoice 8.00, tax 1.33"); v.Reason != "Final invoice" {
+	if v := w.wantLast(anna.Account, "\nData 06-02..06-02 8000000 bytes 20% 8.00\ninvoice 8.00, tax 1.33"); v.Reason != "Final invoice" {
 		t.Errorf("the reason is %q", v.Reason)
 	}
 }
