@@ -1,6 +1,7 @@
 package sales
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -162,6 +163,9 @@ func (s *service) makeChange(ctx context.Context, tx store.Tx, c *api.Call, in C
 		c.Object = "subscription/" + o.Subscription
 		return Change{Subscription: o.Subscription, Account: o.Account, Command: o.Command, Termination: o.Termination}, err
 	}
+	if err := cmp.Or(s.checkPace(ctx, tx, o), s.DataKey.Err()); err != nil {
+		return Change{}, err
+	}
 	if err := s.open(ctx, tx, o); err != nil {
 		return Change{}, err
 	}
@@ -176,6 +180,22 @@ func (s *service) makeChange(ctx context.Context, tx store.Tx, c *api.Call, in C
 	}
 	c.Object = "sales-order/" + o.ID
 	return out, s.save(ctx, tx, o)
+}
+
+// maxOwnOrders is how many orders a service may have had in 24 hours before its customer can schedule no more.
+const maxOwnOrders = 50
+
+// checkPace keeps a customer from filling the list of orders by scheduling and cancelling.
+func (s *service) checkPace(ctx context.Context, tx store.Tx, o *record) error {
+	if o.Channel == "" {
+		return nil
+	}
+	n, err := db.Value[int64](ctx, tx, "count a service's orders", `SELECT count(*) FROM sales_orders WHERE customer = $1 AND subscription = $2 AND created_at > $3`,
+		o.Customer, o.Subscription, s.Now().Add(-24*time.Hour))
+	if err == nil && n >= maxOwnOrders {
+		return fault.New(fault.Throttled, "", "", "this service has had too many orders today", "try again tomorrow")
+	}
+	return err
 }
 
 func (s *service) scheduleDraft(ctx context.Context, tx store.Tx, d draft) error {

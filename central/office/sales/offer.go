@@ -68,7 +68,7 @@ func (s *service) sell(ctx context.Context, tx store.Tx, o *record, in OfferRequ
 		return err
 	}
 	if facts.Home != "" && facts.Home != o.Region {
-		return fault.Bad("account", o.Account, "the account is in another region", "choose another account, or send the order back to the application")
+		return fault.Bad("account", o.Account, "the account is in another region", "choose another account, or the account's region")
 	}
 	buyer, err := accounts.BuyerTx(ctx, tx, s.DB.Accounts(tx), s.Core.Catalog, o.Account, o.Region, o.channel(), o.Subscription)
 	if err != nil {

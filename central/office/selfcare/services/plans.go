@@ -327,7 +327,7 @@ func planChange(subscription, offering, date string) sales.ChangeRequest {
 func forCustomer(err error) error {
 	faults := fault.List(err)
 	switch {
-	case len(faults) == 0 || faults[0].Code == fault.Unavailable:
+	case len(faults) == 0 || faults[0].Code == fault.Unavailable || faults[0].Code == fault.Throttled:
 		return err
 	case faults[0].Field == "date":
 		return fault.Bad("date", faults[0].Value, web.Mark("the plan cannot change on this date"), web.Mark("choose a day within a year"))

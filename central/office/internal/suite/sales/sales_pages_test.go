@@ -110,7 +110,7 @@ func TestBrowserWizard(t *testing.T) {
 	b.Click("Change plan")
 	b.Check("flow-choose")
 	b.Tick("Home 100", true)
-	b.Tick("At the end of the paid period", true)
+	b.Fill("First day of the new plan", s.day(10))
 	b.Click("Show the cost")
 	b.Axe()
 	b.Screenshot("flow-cost")
