@@ -21,6 +21,7 @@ const (
 	maxHomophones   = 2000 // different words that are read for one sound key
 	maxLonger       = 200  // and for the keys that it begins
 	maxSpellings    = 32   // the closest ones, which are looked up for one typed word
+	maxCompared     = 300  // names, beside an exact match
 	minBeginning    = 3    // the shortest key for which longer ones are read, and the shortest word that is no initial
 )
 
@@ -64,20 +65,35 @@ func (x *search) bySimilarName(ctx context.Context, text string) error {
 		WHERE (SELECT t.other FROM customer_terms AS t WHERE t.word = p.word AND t.other >= p.low ORDER BY t.other LIMIT 1) < p.high ORDER BY p.n`,
 		db.Column(probes, func(p probe) string { return p.word }), db.Column(probes, func(p probe) string { return p.from }),
 		db.Column(probes, func(p probe) string { return p.to }))
-	for i := 0; err == nil && i < len(hits); i++ {
-		p := probes[hits[i]-1]
+	if err != nil {
+		return err
+	}
+	return x.follow(ctx, db.Column(hits, func(n int64) probe { return probes[n-1] }))
+}
+
+// follow reads the index for probes, the closest first. Beside an exact match, it gives up on those that make it
+// compare many names: namesakes in a large base must not slow down a search that has succeeded.
+func (x *search) follow(ctx context.Context, probes []probe) error {
+	exact, compared := len(x.found) > 0, 0
+	for _, p := range probes {
 		var verify verifier
 		if p.verify != nil {
+			if exact && compared >= maxCompared {
+				continue
+			}
 			verify = func(ids []string) ([]string, error) {
+				compared += len(ids)
 				return x.withName(ctx, ids, func(name []string) bool {
 					_, ok := normal.NameDistance(p.verify, name)
 					return ok
 				})
 			}
 		}
-		err = x.scanPairs(ctx, SimilarName, p.word, p.from, p.to, verify)
+		if err := x.scanPairs(ctx, SimilarName, p.word, p.from, p.to, verify); err != nil {
+			return err
+		}
 	}
-	return err
+	return nil
 }
 
 // identified reports whether the text is a number or id of somebody, and so no misspelt name.
@@ -133,7 +149,7 @@ func wordProbes(words []string, spellings map[string][]spelling) (out []probe) {
 		}
 	}
 	if len(words) > 1 {
-		for _, b := range spellings[words[1]] {
+		for _, b := range spellings[words[1]][1:] {
 			add(b.word, words[0], words[0]+afterAll, b.distance)
 		}
 	}
