@@ -40,6 +40,7 @@ import (
 	sandboxpages "meridian/central/office/internal/sandbox/pages"
 	"meridian/central/office/internal/setup"
 	"meridian/central/office/internal/simulation"
+	"meridian/central/office/internal/sitemap"
 	"meridian/central/office/invoiceforms"
 	"meridian/central/office/invoices"
 	invoicepages "meridian/central/office/invoices/pages"
@@ -218,6 +219,7 @@ func Register(env *feature.Env) (*Office, error) { //nolint:funlen // a list
 	// Acquired branches.
 	branches.Register(env, o.Customers)
 
+	sitemap.Register(env.Console) // the list of work is above the dashboard
 	o.Reports = reports.Register(env, o.Notify)
 
 	// Network.

@@ -72,6 +72,7 @@ func TestNetworkPagesShowARealRegion(t *testing.T) {
 	b.See("3 of 3", "Leader", "Follower", "north-3")
 	b.Check("region")
 
+	b.Click("Network")
 	b.Click("Login log")
 	b.See("user000001 02-00-5E-00-53-01 Rejected Wrong password", "<script> 02-00-5E-00-53-02 Rejected Unknown login", "=1+1")
 	b.Check("logins")

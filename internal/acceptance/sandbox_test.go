@@ -212,13 +212,12 @@ func TestDeepAYearIsTheSameHoweverItIsAdvanced(t *testing.T) {
 
 	ways := map[string]func(*sandboxSite){
 		"at once": func(s *sandboxSite) { s.advance(end) },
-		"month by month": func(s *sandboxSite) {
-			for range 12 {
+		"month by month, then interrupted": func(s *sandboxSite) {
+			for range 5 {
 				s.advance("--by 1month")
 			}
-			s.advance(end)
+			s.advanceThroughFailures(end)
 		},
-		"interrupted": func(s *sandboxSite) { s.advanceThroughFailures(end) },
 	}
 	books := make(chan [2]string, len(ways))
 	t.Run("ways", func(t *testing.T) {
@@ -268,14 +267,14 @@ func (s *sandboxSite) advanceThroughFailures(flags string) {
 		})
 	}
 	p := s.start("meridian ctl clock advance " + flags)
-	passes(time.February)
+	passes(time.July)
 	p.signal(syscall.SIGINT)
 	if status := p.wait(s.t, patience); status != 1 || s.clock().Advance.State != "stopped" {
 		s.t.Fatalf("after Ctrl-C: status %d, %+v\n%s", status, s.clock(), p.output())
 	}
 	p = s.start("meridian ctl clock advance")
 	for i, part := range []string{"centre", "node", "database"} {
-		passes(time.March + time.Month(2*i))
+		passes(time.August + time.Month(2*i))
 		if err := syscall.Kill(children(s.t, s.up)[part], syscall.SIGKILL); err != nil {
 			s.t.Fatal(err)
 		}

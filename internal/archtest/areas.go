@@ -27,7 +27,7 @@ func Areas() []Area {
 		area("support", "notify tickets mailbox outages webhooks"),
 		area("sales", "leads dealers advisor sales screening contracts equipment termination branches"),
 		area("selfcare", "portal selfcare"),
-		area("insight", "reports analytics assurance churn campaigns simulation setup"),
+		area("insight", "reports analytics assurance churn campaigns simulation setup sitemap"),
 	}
 }
 

@@ -16,9 +16,10 @@ const glossaryPage = "docs/reference/glossary.md"
 
 // ownWording lists the texts that need not follow the glossary, by their folder of locales.
 var ownWording = map[string][]string{
-	"central/office/invoiceforms/locales":    {"Bank account"}, // Invoices print the form that banks use.
-	"central/office/entities/locales":        {"Correspondent account"},
-	"central/office/selfcare/wallet/locales": {"Dispute"}, // A button, so a verb.
+	"central/office/invoiceforms/locales":     {"Bank account"}, // Invoices print the form that banks use.
+	"central/office/internal/sitemap/locales": {"Chart of accounts"},
+	"central/office/entities/locales":         {"Correspondent account"},
+	"central/office/selfcare/wallet/locales":  {"Dispute"}, // A button, so a verb.
 }
 
 // TestGlossary holds every translation of the tree to the glossary's table.

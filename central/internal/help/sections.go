@@ -35,6 +35,7 @@ func fit(segments, pattern []string) (n int) {
 // sections has addresses below Base, each with its pages as paths below /console/. A * stands for an id.
 var sections = []struct{ section, pages string }{
 	{"start/console", ""},
+	{"start/console#finding-your-way", "settings"},
 	{"office/customers#search", "search"},
 	{"admin/sign-in#passwords-codes-and-sessions", "profile"},
 	{"start/getting-started#follow-the-checklist", "setup"},

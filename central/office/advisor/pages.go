@@ -23,7 +23,6 @@ func registerPages(c *console.Console) {
 	p := c.Pages(locales)
 	p.Get(pagePath, access.SalesRead, advisorPage)
 	p.Get("/console/customers/{id}/advisor", access.SalesRead, advisorPage)
-	p.Nav(console.Entry{Group: console.Products, Label: web.Mark("Plan advisor"), Path: pagePath, Order: 10, Also: access.CatalogRead})
 }
 
 // view is the page's form and result.

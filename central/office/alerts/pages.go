@@ -28,7 +28,6 @@ func registerPages(c *console.Console) {
 	pages.Form(home+"/{region}/thresholds", access.RadiusConfigure, ofRegion(thresholdsPage))
 	pages.Form(home+"/{region}/receiver", access.RadiusConfigure, ofRegion(receiverPage))
 	pages.Form(home+"/{region}/remove", access.RadiusConfigure, ofRegion(removePage))
-	pages.Nav(console.Entry{Group: console.Network, Label: web.Mark("Alarms"), Path: home})
 }
 
 func (a RegionAlarms) page() string { return home + "/" + a.Region }

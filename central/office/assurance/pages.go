@@ -29,7 +29,6 @@ func registerPages(c *console.Console) {
 	p.Form(casesPath+"/{id}", need, casePage)
 	p.Post(casesPath+"/{id}/assign", need, func(r *console.Request) error { return act(r, "assign", CaseAssignment{Owner: r.Form.Get("owner")}) })
 	p.Post(casesPath+"/{id}/reopen", need, func(r *console.Request) error { return act(r, "reopen", nil) })
-	p.Nav(console.Entry{Group: console.Money, Label: web.Mark("Revenue assurance"), Path: homePath, Order: 95, National: true, Also: access.MoneyRead})
 }
 
 func backHome(ctx context.Context) web.Action {

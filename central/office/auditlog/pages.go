@@ -32,7 +32,6 @@ func (s *service) pages() {
 	p := s.env.Console.Pages(locales)
 	p.Get(listPath, access.AuditRead, s.listPage)
 	p.Get(listPath+"/{id}", access.AuditRead, s.entryPage)
-	p.Nav(console.Entry{Group: console.Company, Label: web.Mark("Audit log"), Path: listPath, Order: 90, National: true})
 }
 
 func (s *service) listPage(r *console.Request) error {

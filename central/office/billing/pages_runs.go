@@ -46,9 +46,6 @@ func registerPages(c *console.Console) {
 	p.Form("/console/accounts/{id}/billing-profile", access.InvoicesIssue, onAccount(profilePage))
 	p.Form("/console/accounts/{id}/invoice-now", access.InvoicesIssue, onAccount(offCyclePage))
 	p.Form("/console/accounts/{id}/pro-forma", access.InvoicesIssue, onAccount(proFormaPage))
-
-	p.Nav(console.Entry{Group: console.Money, Label: web.Mark("Billing runs"), Path: runsPath, Order: 15, National: true},
-		console.Entry{Group: console.Company, Label: web.Mark("Tax"), Path: taxPath, Order: 45, Also: access.BillingConfigure})
 }
 
 // when returns a component, or nil if it is not wanted.

@@ -44,7 +44,6 @@ func registerPages(c *console.Console) {
 	pages.Get(partnersPath, access.BooksRead, partnersPage)
 	pages.Get(partnersPath+"/statement", access.BooksRead, statementPage)
 	pages.Form(partnersPath+"/payout", access.BooksClose, payoutPage)
-	pages.Nav(console.Entry{Group: console.Money, Label: web.Mark("Books"), Path: booksPath, Order: 50, National: true, Also: access.MoneyRead})
 }
 
 // header is the top of each tab. The tabs keep the chosen period and legal entity.

@@ -27,7 +27,6 @@ func registerPages(c *console.Console) {
 	p.Form(listPath+"/{id}/edit", need, draftPage)
 	p.Form(listPath+"/{id}/start", need, startPage)
 	p.Post(listPath+"/{id}/cancel", need, cancelCampaign)
-	p.Nav(console.Entry{Group: console.Products, Label: web.Mark("Campaigns"), Path: listPath, Order: 80, National: true})
 }
 
 func stateTag(ctx context.Context, state string) web.Cell {

@@ -46,7 +46,6 @@ func registerPages(c *console.Console) {
 			return r.Relay(web.URL(web.Path("/v1/cash/receipts", r.Param("id"), format), "lang", r.Query("language")))
 		})
 	}
-	p.Nav(console.Entry{Group: console.Money, Label: web.Mark("Cash desk"), Path: deskPath, Order: -2, Also: access.MoneyRead})
 }
 
 func shiftLink(number int64, page ...string) string {
@@ -115,6 +114,7 @@ func openPage(r *console.Request, lastDesk string) error {
 			return err
 		}
 		f.Set("desk", lastDesk)
+		f.Set("float[0].amount", "0")
 		f.Set("float[0].currency", string(installation.Currency))
 	} else if f.Require(r, "float[0].amount", "float[0].currency") {
 		in := Opening{Desk: f.Get("desk")}

@@ -24,7 +24,6 @@ func registerPages(c *console.Console) {
 	pages.Get(home, access.NetworkRead, listPage)
 	pages.Form(home+"/edit", access.UsageImport, editPage)
 	pages.Form(home+"/remove", access.UsageImport, removePage)
-	pages.Nav(console.Entry{Group: console.Network, Label: web.Mark("CDR sources"), Path: home})
 }
 
 func listPage(r *console.Request) error {

@@ -32,7 +32,6 @@ func registerPages(c *console.Console) {
 		}
 		return r.Redirect(homePath, "")
 	})
-	p.Nav(console.Entry{Group: console.Customers, Label: web.Mark("Churn risk"), Path: homePath, Order: 90, National: true, Also: access.MoneyRead})
 }
 
 func seesScores(r *console.Request) bool {

@@ -7,7 +7,6 @@
 //	pages := env.Console.Pages(locales)
 //	pages.Get("/console/tickets", access.TicketsRead, listPage) // see List
 //	pages.Form("/console/tickets/{id}/reply", access.TicketsWrite, replyPage)
-//	pages.Nav(console.Entry{Group: console.Customers, Label: web.Mark("Tickets"), Path: "/console/tickets"})
 //
 //	func replyPage(r *console.Request) error {
 //		var t Ticket
@@ -21,7 +20,8 @@
 //	}
 //
 // Name a form's fields like the route's JSON fields, so that each error appears beside its field.
-// The components and translations are described in internal/web.
+// The components and translations are described in internal/web. The menu, Settings and the search box list a page
+// once it is in central/office/internal/sitemap.
 package console
 
 import (
@@ -78,6 +78,7 @@ type Console struct {
 
 	pages    []Page
 	entries  []Entry
+	menu     func(r *Request) (menu, section []web.NavLink)
 	status   []statusSource
 	userMenu []web.Action
 	advance  func(r *Request) []web.Action

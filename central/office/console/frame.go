@@ -5,7 +5,6 @@ import (
 	"context"
 	"net/http"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/a-h/templ"
@@ -14,10 +13,10 @@ import (
 	"meridian/internal/web"
 )
 
-// Group is a part of the side navigation.
+// Group is the subject of an Entry.
 type Group int
 
-// Groups, from top to bottom.
+// Groups.
 const (
 	Top Group = iota
 	Customers
@@ -27,11 +26,7 @@ const (
 	Company
 )
 
-func (g Group) title(ctx context.Context) string {
-	return []string{"", web.T(ctx, "Customers"), web.T(ctx, "Money"), web.T(ctx, "Products"), web.T(ctx, "Network"), web.T(ctx, "Company")}[g]
-}
-
-// Entry is a link in the side navigation. Users see it if they may open the page at its Path.
+// Entry is a page that a feature outside this module adds to Settings. Users see it if they may open the page at its Path.
 type Entry struct {
 	Group Group
 	Label string // in English, through web.Mark
@@ -43,7 +38,7 @@ type Entry struct {
 	Also     access.Permission // if set, hide it from users who lack this one too
 }
 
-// Nav adds entries to the side navigation.
+// Nav adds entries to Settings. The pages of the office itself are listed in central/office/internal/sitemap.
 func (p Pages) Nav(entries ...Entry) {
 	c := p.console
 	for _, e := range entries {
@@ -53,6 +48,16 @@ func (p Pages) Nav(entries ...Entry) {
 	}
 	slices.SortStableFunc(c.entries, func(a, b Entry) int { return cmp.Or(cmp.Compare(a.Group, b.Group), cmp.Compare(a.Order, b.Order)) })
 }
+
+// Entries returns the entries that the user may see.
+func (r *Request) Entries() []Entry {
+	return slices.DeleteFunc(slices.Clone(r.console.entries), func(e Entry) bool {
+		return !r.CanOpen(e.Path) || e.National && r.User.Limited() || e.Also != "" && !r.Can(e.Also)
+	})
+}
+
+// Menu sets the source of the side menu and of the current section's pages. It runs for every page, so it must be cheap.
+func (p Pages) Menu(links func(r *Request) (menu, section []web.NavLink)) { p.console.menu = links }
 
 type statusSource struct {
 	need access.Permission
@@ -119,9 +124,14 @@ func (r *Request) frame(title string) web.Frame {
 	brief := *r
 	brief.Context = ctx
 
-	f := web.Frame{Title: title, Nav: brief.navigation(), User: web.Join(r, cmp.Or(r.User.Name, r.User.Login), RoleName(r, r.User.Role))}
+	f := web.Frame{Title: title, User: web.Join(r, cmp.Or(r.User.Name, r.User.Login), RoleName(r, r.User.Role))}
+	menu := []web.NavLink{{Label: web.T(r, "Home"), Href: HomePath}}
+	if r.console.menu != nil {
+		menu, f.Section = r.console.menu(&brief)
+	}
+	f.Nav = []web.NavGroup{{Links: menu}}
 	if r.CanOpen(SearchPath) {
-		f.Search = web.Search{Action: SearchPath, Suggest: true, Placeholder: web.T(r, "Search name, phone, login, account, IP or MAC")}
+		f.Search = web.Search{Action: SearchPath, Suggest: true, Placeholder: web.T(r, "Search customers, invoices, pages and actions")}
 	}
 	for _, s := range r.console.status {
 		if r.Can(s.need) {
@@ -136,31 +146,4 @@ func (r *Request) frame(title string) web.Frame {
 		f.UserMenu = append(f.UserMenu, a)
 	}
 	return f
-}
-
-func (r *Request) navigation() []web.NavGroup {
-	here := r.HTTP.URL.Path
-	groups := []web.NavGroup{{Links: []web.NavLink{{Label: web.T(r, "Home"), Href: HomePath, Current: here == HomePath}}}}
-	current := ""
-	for _, e := range r.console.entries {
-		if strings.HasPrefix(here+"/", e.Path+"/") && len(e.Path) > len(current) {
-			current = e.Path
-		}
-	}
-	last := Top
-	for _, e := range r.console.entries {
-		if !r.CanOpen(e.Path) || e.National && r.User.Limited() || e.Also != "" && !r.Can(e.Also) {
-			continue
-		}
-		if e.Group != last {
-			groups, last = append(groups, web.NavGroup{Title: e.Group.title(r)}), e.Group
-		}
-		link := web.NavLink{Label: web.T(r, e.Label), Href: e.Path, Current: e.Path == current}
-		if e.Count != nil && !web.Background(r.HTTP) {
-			link.Count = e.Count(r)
-		}
-		group := &groups[len(groups)-1]
-		group.Links = append(group.Links, link)
-	}
-	return groups
 }

@@ -33,7 +33,6 @@ func registerPages(c *console.Console) {
 	p.Get(templatesPath+"/{language}/pdf", access.SalesConfigure, func(r *console.Request) error {
 		return r.Relay(web.Path(templatesRoute, r.Param("language"), "sample"))
 	})
-	p.Nav(console.Entry{Group: console.Customers, Label: web.Mark("Contracts"), Path: listPath, Order: 71})
 }
 
 func pdfPage(r *console.Request) error {

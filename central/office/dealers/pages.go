@@ -35,7 +35,6 @@ func registerPages(c *console.Console) {
 	p.Form(listPath+"/{code}/correct", access.DealersManage, correctPage)
 	p.Form(listPath+"/{code}/statements/{month}", access.DealersManage, statementPage)
 	p.Get(statementsPath, access.DealersManage, statementsPage)
-	p.Nav(console.Entry{Group: console.Money, Label: web.Mark("Dealers"), Path: listPath, Order: 60, National: true, Also: access.MoneyRead})
 }
 
 func kindTag(ctx context.Context, d *Dealer) web.Cell {

@@ -38,7 +38,6 @@ func registerPages(c *console.Console) {
 	pages.Form(listPath+"/{id}/logo", access.BillingConfigure, logoPage)
 	pages.Get(listPath+"/{id}/logo/image", access.InvoicesRead, logoImage)
 	pages.Form(listPath+"/{id}/series/{kind}", access.BillingConfigure, seriesPage)
-	pages.Nav(console.Entry{Group: console.Company, Label: web.Mark("Legal entities"), Path: listPath, National: true, Also: access.BooksRead})
 }
 
 func (e Entity) page(parts ...string) string {

@@ -33,7 +33,6 @@ func registerPages(c *console.Console) {
 	p.Get("/console/customers/{id}/equipment", access.SalesRead, customerPage)
 	console.Extend(p, frame.Tab{Label: web.Mark("Equipment"), Page: "equipment", Order: 70})
 	p.Form("/console/customers/{id}/rent-equipment", access.SalesWrite, rentPage)
-	p.Nav(console.Entry{Group: console.Products, Label: web.Mark("Equipment"), Path: listPath, Order: 60})
 }
 
 func stateTag(ctx context.Context, state string) web.Cell {

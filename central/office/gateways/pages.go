@@ -50,7 +50,6 @@ func registerPages(c *console.Console) {
 	p.Post(base+"/{account}/remove-card", access.PaymentsTake, func(r *console.Request) error {
 		return act(r, web.Path("/v1/accounts", r.Param("account"), "saved-card", "remove"), struct{}{}, back(r), web.T(r, "The card is removed. Automatic payments have stopped."))
 	})
-	p.Nav(console.Entry{Group: console.Money, Label: web.Mark("Card gateways"), Path: gatewaysPath, Order: 18, National: true})
 }
 
 func act(r *console.Request, route string, in any, back, done string) error {

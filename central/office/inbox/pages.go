@@ -23,11 +23,6 @@ func registerPages(env *feature.Env) {
 	pages.Get(inboxPath, access.ApprovalsRead, listPage("waiting", web.Mark("Nothing waits for approval.")))
 	pages.Get(inboxPath+"/mine", access.ApprovalsRead, listPage("mine", web.Mark("Your requests that need a second person will appear here.")))
 	pages.Form(inboxPath+"/{id}", access.ApprovalsRead, approvalPage)
-	pages.Nav(console.Entry{Group: console.Company, Label: web.Mark("Approvals"), Path: inboxPath, Order: -1, Count: func(r *console.Request) int {
-		var n Count
-		_ = r.Get("/v1/approvals/count", &n) // a page is still useful without its badge
-		return n.Waiting
-	}})
 }
 
 // title says in one line what a proposal would do.

@@ -27,7 +27,6 @@ func registerPages(c *console.Console) {
 		}
 		return r.Redirect(duplicatesPath, web.T(r, "Both payments stay."))
 	})
-	p.Nav(console.Entry{Group: console.Money, Label: web.Mark("Duplicate payments"), Path: duplicatesPath, Order: 16, National: true})
 }
 
 func duplicatesPage(r *console.Request) error {

@@ -57,6 +57,8 @@ func (f *invoiceFilter) conditions(user access.Principal, today time.Time) (*cla
 	switch State(f.State) {
 	case "open":
 		c.And(`i.open > 0`)
+	case Draft: // as a constant, for the index invoices_drafts
+		c.And(`i.state = 'draft'`)
 	case Overdue:
 		c.And(`i.open > 0 AND i.due_date < ?::DATE`, today)
 	case Issued, PartlyPaid:

@@ -33,7 +33,6 @@ func registerPages(c *console.Console) {
 	p.Form(listPath+"/{lead}/win", access.SalesWrite, winPage)
 	p.Form(listPath+"/{lead}/delete", access.CustomersErase, deletePage)
 	p.Form(settingsPath, access.SalesConfigure, settingsPage)
-	p.Nav(console.Entry{Group: console.Customers, Label: web.Mark("Leads"), Path: listPath, Order: 10})
 }
 
 func stateTag(ctx context.Context, state string) web.Cell {

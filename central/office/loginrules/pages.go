@@ -28,7 +28,6 @@ func registerPages(c *console.Console) {
 	pages.Form(home+"/remove", access.RadiusConfigure, removePage)
 	pages.Form("/console/nas/{id}/security", access.NASWrite, securityPage)
 	pages.Form("/console/customers/{id}/devices", access.ServicesWrite, devicesPage)
-	pages.Nav(console.Entry{Group: console.Network, Label: web.Mark("Login rules"), Path: home})
 }
 
 func typeName(ctx context.Context, kind string) string {

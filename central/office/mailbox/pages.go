@@ -28,7 +28,6 @@ func registerPages(c *console.Console) {
 	pages.Get(home, access.TicketsRead, logPage)
 	pages.Post(home+"/poll", access.TicketsWrite, pollPage)
 	pages.Form(settingsPath, access.TicketsConfigure, settingsPage)
-	pages.Nav(console.Entry{Group: console.Company, Label: web.Mark("Support mailbox"), Path: home, Order: 41, National: true, Also: access.TicketsWrite})
 	pages.Home(access.TicketsWrite, func(r *console.Request) templ.Component {
 		var status Status
 		if r.User.Limited() || r.Get(apiPath, &status) != nil {

@@ -8,11 +8,9 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/api"
-	"meridian/central/office/console"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/loop"
 	"meridian/central/office/internal/readtx"
-	"meridian/internal/web"
 )
 
 //go:embed locales
@@ -38,11 +36,6 @@ func Register(env *feature.Env) {
 	pages.Get("/console/sessions", access.SessionsRead, sessionsPage)
 	pages.Form("/console/sessions/{subscription}/disconnect", access.SessionsDisconnect, disconnectPage)
 	pages.Get("/console/logins", access.SessionsRead, loginsPage)
-	pages.Nav(
-		console.Entry{Group: console.Network, Label: web.Mark("Regions"), Path: "/console/regions", Order: -3},
-		console.Entry{Group: console.Network, Label: web.Mark("Sessions"), Path: "/console/sessions", Order: -2},
-		console.Entry{Group: console.Network, Label: web.Mark("Login log"), Path: "/console/logins", Order: -1},
-	)
 	pages.Status(access.SignedIn, statusTags)
 }
 

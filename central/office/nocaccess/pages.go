@@ -19,7 +19,6 @@ func (s *service) pages() {
 	p.Get(pagePath, Permission, listPage)
 	p.Form(pagePath+"/{region}/new", Permission, issuePage)
 	p.Form(pagePath+"/{region}/revoke", Permission, revokePage)
-	p.Nav(console.Entry{Group: console.Network, Label: web.Mark("Regional access"), Path: pagePath, Order: 90})
 }
 
 func listPage(r *console.Request) error {

@@ -25,7 +25,6 @@ const (
 )
 
 func registerPages(pages console.Pages) {
-	pages.Nav(console.Entry{Group: console.Products, Label: web.Mark("Catalog"), Path: catalogPage})
 	pages.Get(catalogPage, access.CatalogRead, listPage)
 	pages.Get(catalogPage+"/{id}", access.CatalogRead, offeringPage)
 	pages.Form(newPage, access.CatalogWrite, editorPage)

@@ -99,9 +99,26 @@ func Register(env *feature.Env, people *customers.Service, desk *tickets.Service
 	api.Post(s.API, op("/{id}/link", "link-outage-tickets", "Link tickets to an outage", "A ticket leaves any other outage.", write), s.link)
 	api.Post(s.API, op("/{id}/unlink", "unlink-outage-tickets", "Take tickets out of an outage", "", write), s.unlink)
 	api.Post(s.API, op("/{id}/answer", "answer-outage-tickets", "Reply to all linked tickets that are not closed", "A job sends the replies. The history shows its progress.", write), s.answer)
+	readtx.Get(env, api.Op{Path: "/v1/customers/{id}/outages", ID: "list-customer-outages", Summary: "List the outages that affect a customer",
+		Description: "These are the notices that the customer sees in self-care: up to five, ongoing ones first.", Tag: "Outages",
+		Permission: access.CustomersRead, Scope: api.ByRef, Refs: api.Refs{"id": api.CustomerRef}}, s.ofCustomer)
 	env.Jobs.Register(jobs.Kind{Name: answerJob, Run: jobs.Steps(s.answerSome)})
 	registerPages(env.Console)
 	deskPages.AddCard(ticketCard)
+}
+
+type customerRequest struct {
+	Customer string `json:"-" path:"id"`
+}
+
+// CustomerOutages lists the outages where a customer has a service.
+type CustomerOutages struct {
+	Items []Banner `json:"items" nullable:"false"`
+}
+
+func (s *service) ofCustomer(ctx context.Context, tx store.Tx, _ *api.Call, in customerRequest) (CustomerOutages, error) {
+	found, err := Affecting(ctx, tx, []string{in.Customer}, s.Now())
+	return CustomerOutages{append([]Banner{}, found...)}, err
 }
 
 // Affecting returns the latest outages where the customers have a service, those that are not over first.

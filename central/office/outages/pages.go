@@ -11,6 +11,8 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/office/care/frame"
+	"meridian/central/office/care/status"
 	"meridian/central/office/console"
 	"meridian/central/office/tickets"
 	"meridian/internal/web"
@@ -32,7 +34,7 @@ func registerPages(c *console.Console) {
 	pages.Form(home+"/{id}/candidates", access.TicketsWrite, with(candidatesPage))
 	pages.Post(home+"/{id}/link", access.TicketsWrite, linkButton("link"))
 	pages.Post(home+"/{id}/unlink", access.TicketsWrite, linkButton("unlink"))
-	pages.Nav(console.Entry{Group: console.Network, Label: web.Mark("Outages"), Path: home, Order: 5})
+	console.Extend(pages, frame.Alert(customerAlert))
 }
 
 func with(page func(*console.Request, Outage) error) console.Handler {
@@ -168,4 +170,24 @@ func ticketCard(r *console.Request, t *tickets.Detail) templ.Component {
 	return cardView(list.Items, func(o Outage) web.Action {
 		return web.Action{Label: label, Href: web.URL(web.Path(home, o.ID, action), "ticket", t.ID), Post: true, Hide: !r.Can(access.TicketsWrite)}
 	})
+}
+
+// customerAlert tells an agent of the outages that the caller may be asking about.
+func customerAlert(ctx context.Context, r *console.Request, o *status.Overview) templ.Component {
+	var found CustomerOutages
+	if err := r.Get(web.Path("/v1/customers", o.ID, "outages"), &found); err != nil {
+		return web.Notice(web.Warn, web.T(ctx, "Outages could not be checked."), r.Explain(err))
+	}
+	var notices []templ.Component
+	for _, b := range found.Items {
+		tone, lead, when := web.Bad, web.T(ctx, "Known outage:"), web.T(ctx, "Announced: {time}", web.DateTime(ctx, b.StartedAt))
+		if b.ResolvedAt != nil {
+			tone, lead, when = web.OK, web.T(ctx, "An outage is over:"), web.DateTime(ctx, *b.ResolvedAt)
+		} else if b.ExpectedAt != nil {
+			when = web.Join(ctx, when, web.T(ctx, "Expected end: {time}", web.DateTime(ctx, *b.ExpectedAt)))
+		}
+		notices = append(notices, web.Notice(tone, lead, web.Join(ctx, b.Notice.In(web.LocaleOf(ctx).Language), when),
+			web.Action{Label: web.T(ctx, "Outages"), Href: home, Hide: !r.CanOpen(home)}))
+	}
+	return web.Group(notices...)
 }

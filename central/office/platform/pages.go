@@ -30,7 +30,6 @@ func registerPages(env *feature.Env) {
 	pages.Form(rebuildPath, access.JobsManage, rebuildPage)
 	pages.Post(jobsPath+"/{id}/cancel", access.JobsManage, jobAction("cancel", web.Mark("The job is cancelled.")))
 	pages.Post(jobsPath+"/{id}/retry", access.JobsManage, jobAction("retry", web.Mark("The job will continue where it stopped.")))
-	pages.Nav(console.Entry{Group: console.Company, Label: web.Mark("Jobs"), Path: jobsPath, Order: 90, National: true})
 }
 
 func jobsPage(r *console.Request, kinds []string) error {

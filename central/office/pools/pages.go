@@ -21,7 +21,6 @@ func registerPages(c *console.Console) {
 	pages.Get(home, access.NetworkRead, listPage)
 	pages.Form(home+"/edit", access.RadiusConfigure, editPage)
 	pages.Form(home+"/remove", access.RadiusConfigure, removePage)
-	pages.Nav(console.Entry{Group: console.Network, Label: web.Mark("Address pools"), Path: home})
 }
 
 // line is one family of a pool.

@@ -34,7 +34,6 @@ func registerPages(c *console.Console) {
 
 	p.Get(classesPath, access.MoneyRead, classesPage)
 	p.Form(classesPath+"/edit", access.BillingConfigure, classPage)
-	p.Nav(console.Entry{Group: console.Money, Label: web.Mark("Credit classes"), Path: classesPath, Order: 85, Also: access.CreditWrite})
 }
 
 // view is a page about one account of a customer.

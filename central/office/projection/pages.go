@@ -19,7 +19,6 @@ var locales embed.FS
 func registerPages(env *feature.Env) {
 	pages := env.Console.Pages(locales)
 	pages.Form("/console/ip-lookup", access.SessionsTrace, lookupPage)
-	pages.Nav(console.Entry{Group: console.Network, Label: web.Mark("IP lookup"), Path: "/console/ip-lookup", Order: 90})
 }
 
 // lookupPage looks up only on a POST, because every lookup is audited. A link may fill in ip and at.

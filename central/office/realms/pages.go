@@ -31,7 +31,6 @@ func (s *service) pages() {
 	p.Form(pagePath+"/{region}/client", access.RadiusConfigure, ofRegion(clientPage))
 	p.Form(pagePath+"/{region}/route", access.RadiusConfigure, ofRegion(routePage))
 	p.Form(pagePath+"/{region}/remove-route", access.RadiusConfigure, ofRegion(removeRoutePage))
-	p.Nav(console.Entry{Group: console.Network, Label: web.Mark("EAP, RadSec and proxy"), Path: pagePath, Order: 60})
 }
 
 // ofRegion gives a page the settings of the region in its address.

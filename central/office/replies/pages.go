@@ -41,8 +41,6 @@ func registerPages(c *console.Console) {
 	pages.Form(gardensHome+"/edit", write, editGardenPage)
 	pages.Form(gardensHome+"/remove", write, removePage(gardensHome, GardensPath, web.Mark("Blocked subscribers are refused again. Sessions in the garden run until they time out.")))
 	pages.Get(testHome, access.SessionsRead, testPage)
-	pages.Nav(console.Entry{Group: console.Network, Label: web.Mark("RADIUS replies"), Path: attributesHome},
-		console.Entry{Group: console.Network, Label: web.Mark("Test a login"), Path: testHome, Also: access.PersonalRead})
 }
 
 func testPage(r *console.Request) error {

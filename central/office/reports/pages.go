@@ -31,7 +31,6 @@ func registerPages(c *console.Console) {
 	p.Get(indexPath+"/{name}", access.ReportsRead, reportPage)
 	p.Form(indexPath+"/{name}/save", access.ReportsRead, savePage)
 	p.Post("/console/saved-reports/{id}/delete", access.ReportsRead, deletePage)
-	p.Nav(console.Entry{Group: console.Top, Label: web.Mark("Reports"), Path: indexPath})
 	p.Home(access.ReportsRead, dashboardSection)
 }
 

@@ -35,10 +35,6 @@ func registerPages(env *feature.Env) {
 	pages.Get(rolesPath+"/{name}/details", access.StaffRead, rolePage)
 	pages.Form(rolesPath+"/{name}/edit", access.StaffManage, editRolePage)
 	pages.Form(rolesPath+"/{name}/delete", access.StaffManage, deleteRolePage)
-	pages.Nav(
-		console.Entry{Group: console.Company, Label: web.Mark("Users"), Path: usersPath, Order: 20},
-		console.Entry{Group: console.Company, Label: web.Mark("Roles"), Path: rolesPath, Order: 21},
-	)
 }
 
 func (u User) page(name string) string { return web.Path(usersPath, u.Login) + "/" + name }

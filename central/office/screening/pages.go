@@ -31,7 +31,6 @@ func registerPages(c *console.Console) {
 	p.Get(checksPath+"/{id}", access.SalesRead, checkPage)
 	p.Post(checksPath+"/{id}", access.CreditWrite, checkPage)
 	p.Form(policyPath, access.SalesConfigure, policyPage)
-	p.Nav(console.Entry{Group: console.Customers, Label: web.Mark("Applicant checks"), Path: searchPath, Order: 70})
 }
 
 func top(r *console.Request, actions ...web.Action) templ.Component {

@@ -23,7 +23,6 @@ func registerPages(c *console.Console) {
 	p.Get(listPath+"/{id}", access.SalesRead, detailsPage)
 	p.Post(listPath+"/{id}/close", access.SalesWrite, closePage)
 	p.Form("/console/customers/{id}/waive-fee", access.BalancesAdjust, waivePage)
-	p.Nav(console.Entry{Group: console.Customers, Label: web.Mark("Terminations"), Path: listPath, Order: 72})
 }
 
 func listPage(r *console.Request) error {

@@ -35,7 +35,6 @@ func registerPages(c *console.Console) {
 	p.Form(batchesPath+"/{number}/block", access.VouchersManage, blockPage)
 	p.Form(serialsPath+"/{serial}", access.VouchersManage, voucherPage)
 	p.Form("/console/customers/{id}/voucher", access.PaymentsTake, redeemPage)
-	p.Nav(console.Entry{Group: console.Money, Label: web.Mark("Vouchers"), Path: listPath, Order: 40, National: true, Also: access.MoneyRead})
 }
 
 func batchLink(number int64, page ...string) string {

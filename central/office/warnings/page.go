@@ -17,7 +17,6 @@ const pagePath = "/console/warnings"
 func registerPage(c *console.Console, currency string) {
 	p := c.Pages(locales)
 	p.Form(pagePath, access.ChannelsManage, func(r *console.Request) error { return settingsPage(r, currency) })
-	p.Nav(console.Entry{Group: console.Company, Label: web.Mark("Customer warnings"), Path: pagePath, Order: 62, National: true})
 }
 
 func lowField(row int, name string) string { return fmt.Sprintf("low_balance[%d].%s", row, name) }

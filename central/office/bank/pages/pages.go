@@ -48,7 +48,6 @@ func Register(c *console.Console) {
 	p.Get(mappingsPath, need, mappingsPage)
 	p.Form(mappingPath, need, mappingPage)
 	p.Post(mappingPath+"/delete", need, deleteMapping)
-	p.Nav(console.Entry{Group: console.Money, Label: web.Mark("Bank statements"), Path: importsPath, Order: 15, National: true, Also: access.MoneyRead})
 }
 
 // top is the header and the tabs of the four lists.

@@ -58,7 +58,6 @@ func Register(c *console.Console) {
 	p.Get("/console/customers/{id}/imported", access.MoneyRead, importedMoney)
 	p.Get("/console/customers/{id}/imported-sessions", access.SessionsRead, importedSessions)
 	console.Extend(p, frame.Tab{Label: web.Mark("Old system"), Page: "imported", Order: 150, Or: "imported-sessions", Show: isImported})
-	p.Nav(console.Entry{Group: console.Company, Label: web.Mark("Acquired branches"), Path: listPath})
 }
 
 // view is a request for one of a branch's pages.

@@ -22,3 +22,9 @@ func Cards(r *console.Request, o *status.Overview) templ.Component {
 	}
 	return web.Group(out...)
 }
+
+// Alert is a notice at the top of every tab, such as a known outage. It is added and translated like a Card.
+type Alert func(ctx context.Context, r *console.Request, o *status.Overview) templ.Component
+
+// Figure is a tile beside the balance. It is added and translated like a Card, and is hidden if it has nothing to show.
+type Figure func(ctx context.Context, r *console.Request, o *status.Overview) web.Tile

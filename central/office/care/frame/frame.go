@@ -93,37 +93,49 @@ func importedFrom(o *status.Overview) (name string) {
 
 // Summary says what is wrong and what fixes it, and shows the main figures.
 func Summary(r *console.Request, o *status.Overview) templ.Component {
-	parts := notices(r, o)
+	var parts []templ.Component
+	for _, e := range console.Extensions[Alert](r) {
+		parts = append(parts, e.Part(e.Words(r), r, o))
+	}
+	parts = append(parts, notices(r, o)...)
 	if list := tiles(r, o); len(list) > 0 {
 		parts = append(parts, web.Tiles(list...))
 	}
 	return web.Group(parts...)
 }
 
-// maxTiles fills one row.
-const maxTiles = 4
+const (
+	maxBalances = 3
+	maxTiles    = 5 // one row; allowances fill what is left of it
+)
 
 func tiles(r *console.Request, o *status.Overview) (out []web.Tile) {
+	active := o.Active()
+	if len(active) > 0 {
+		out = append(out, connectionTile(r, o, active))
+	}
+	balances := 0
 	for _, a := range o.Accounts {
-		if a.Balance != "" && len(out) < maxTiles-1 {
-			out = append(out, balanceTile(r, o, a))
+		if a.Balance != "" && balances < maxBalances {
+			out, balances = append(out, balanceTile(r, o, a)), balances+1
 		}
 	}
-	active := o.Active()
-	if len(active) == 0 {
-		return out
+	for _, e := range console.Extensions[Figure](r) {
+		if t := e.Part(e.Words(r), r, o); !t.Hide {
+			out = append(out, t)
+		}
+	}
+	if fee, ok := feeTile(r, o, active); ok {
+		out = append(out, fee)
 	}
 	for i := range active {
-		for _, a := range active[i].Allowances {
-			if len(active) <= 2 && len(out) < maxTiles-1 {
+		for k, a := range active[i].Allowances {
+			if len(active) <= 2 && (len(out) < maxTiles || i+k == 0) {
 				out = append(out, allowanceTile(r, &active[i], a))
 			}
 		}
 	}
-	if fee, ok := feeTile(r, o, active); ok && len(out) < maxTiles-1 {
-		out = append(out, fee)
-	}
-	return append(out, connectionTile(r, o, active))
+	return out
 }
 
 func balanceTile(r *console.Request, o *status.Overview, a status.Account) web.Tile {
@@ -167,7 +179,7 @@ func allowanceTile(ctx context.Context, s *status.Service, a status.Allowance) w
 	return t
 }
 
-// feeTile shows what must be paid now, or else the fee that comes next.
+// feeTile shows what must be paid now, or else the fees of the next day that has any.
 func feeTile(ctx context.Context, o *status.Overview, active []status.Service) (web.Tile, bool) {
 	var next *status.Service
 	for i := range active {
@@ -182,9 +194,19 @@ func feeTile(ctx context.Context, o *status.Overview, active []status.Service) (
 	if next == nil || o.Next != "" {
 		return web.Tile{}, false
 	}
+	day, names := web.Date(ctx, next.NextFeeAt), []string{}
+	var sum money.Amount
+	for i := range active {
+		if s := &active[i]; s.NextFee != "" && s.Plan.Currency == next.Plan.Currency && web.Date(ctx, s.NextFeeAt) == day {
+			fee, _ := money.Parse(s.NextFee) // written by the route
+			sum, names = sum+fee, append(names, s.Plan.Name)
+		}
+	}
+	if len(names) > 2 {
+		names = []string{web.N(ctx, len(names), "{n} service", "{n} services")}
+	}
 	return web.Tile{
-		Label: web.T(ctx, "Next fee"), Value: web.Money(ctx, next.NextFee, next.Plan.Currency),
-		Note: web.Join(ctx, web.Date(ctx, next.NextFeeAt), next.Plan.Name),
+		Label: web.T(ctx, "Next fee"), Value: web.Money(ctx, sum.String(), next.Plan.Currency), Note: web.Join(ctx, append([]string{day}, names...)...),
 	}, true
 }
 

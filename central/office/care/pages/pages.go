@@ -1,4 +1,4 @@
-// Package pages is the customer page with its tabs and actions, and the console's home page.
+// Package pages is the customer page with its tabs and actions.
 package pages
 
 import (
@@ -17,7 +17,6 @@ var locales embed.FS
 func Register(c *console.Console) {
 	frame.Register(c)
 	p := c.Pages(locales)
-	p.Get(console.HomePath, access.SignedIn, homePage)
 
 	const customer = "/console/customers/{id}"
 	p.Get(customer, access.CustomersRead, overviewPage)

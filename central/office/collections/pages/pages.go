@@ -47,7 +47,6 @@ func Register(c *console.Console) {
 	p.Form(customer+"collection-hold", manage, onAccount(holdPage))
 	p.Form(customer+"dispute", manage, onAccount(disputePage))
 	p.Post(customer+"release-hold", manage, onAccount(releaseHold))
-	p.Nav(console.Entry{Group: console.Money, Label: web.Mark("Collections"), Path: debtorsPath, Order: 45})
 }
 
 // manages reports whether the user may change policies and start runs, which concern all regions.

@@ -153,6 +153,7 @@ func ordersPage(r *console.Request) error {
 		Title: web.T(r, "Service changes"), Path: "/v1/orders", Columns: columns, ExportColumns: withCurrency(r, columns, func(o *row) string { return o.Currency }),
 		Filters: ofCustomer(choices.region(), web.Field{Name: "action", Label: web.T(r, "Service change"), Options: actions},
 			web.Field{Name: "status", Label: web.T(r, "Status"), Options: options(r, "open", "executed", "refused")},
+			web.Field{Name: "no_scheduled", Type: "hidden"},
 			dateField(web.T(r, "From date"), "from"), dateField(web.T(r, "Until date"), "to")),
 		Empty: web.T(r, "There are no service changes yet. Plan changes, barring and terminations appear here."),
 	})

@@ -26,7 +26,7 @@ const (
 // Register adds the pages.
 func Register(c *console.Console) {
 	p := c.Pages(locales)
-	p.Get(console.SearchPath, access.CustomersRead, searchPage)
+	p.Get(console.SearchPath, access.SignedIn, searchPage)
 	p.Get(listPath, access.CustomersRead, customersPage)
 	p.Get("/console/accounts", access.CustomersRead, accountsPage)
 	p.Get("/console/subscriptions", access.CustomersRead, subscriptionsPage)
@@ -41,14 +41,6 @@ func Register(c *console.Console) {
 	p.Form(listPath+"/{id}/payers", access.CustomersWrite, payersPage)
 	p.Post(listPath+"/{id}/export", access.CustomersReveal, exportPage)
 	p.Form(listPath+"/{id}/erase", access.CustomersErase, erasePage)
-
-	p.Nav(
-		console.Entry{Group: console.Customers, Label: web.Mark("Customers"), Path: listPath},
-		console.Entry{Group: console.Customers, Label: web.Mark("Accounts"), Path: "/console/accounts"},
-		console.Entry{Group: console.Customers, Label: web.Mark("Subscriptions"), Path: "/console/subscriptions"},
-		console.Entry{Group: console.Customers, Label: web.Mark("Service changes"), Path: "/console/orders"},
-		console.Entry{Group: console.Money, Label: web.Mark("Payments"), Path: "/console/payments", Also: access.CustomersRead},
-	)
 }
 
 // nameOf stands in for a name that the user may not see.
@@ -61,7 +53,7 @@ func nameOf(ctx context.Context, name string) string {
 
 // customerCell links a customer.
 func customerCell(r *console.Request, id, name string) web.Cell {
-	return web.Link(nameOf(r, name), frame.Link(id, ""))
+	return web.Link(nameOf(r, name), frame.Link(id, chosenAction(r)))
 }
 
 // numberCell links an account's number to its customer. An account that waits for its number shows its id.

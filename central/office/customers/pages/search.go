@@ -22,38 +22,49 @@ import (
 
 const suggestions = "8"
 
-// searchPage opens the customer if only one matches, and otherwise lists the matches.
+// searchPage opens the only match, and otherwise lists the matches.
 func searchPage(r *console.Request) error {
 	var found customers.Page
-	if q := r.Query("q"); q != "" {
+	q, reads := r.Query("q"), r.Can(access.CustomersRead)
+	if q != "" && reads {
 		if err := r.Get(web.URL(apiPath, "q", q, "limit", suggestions), &found); err != nil && !fault.Is(err, fault.Invalid) {
 			return err
 		}
 	}
-	var documents []web.Cell
+	var others []web.Cell
 	var list string // of the first kind that has matches
 	for _, finder := range console.Extensions[console.Finder](r) {
-		if cells := finder.Part.Find(r, r.Query("q")); len(cells) > 0 {
-			documents, list = append(documents, cells...), cmp.Or(list, finder.Part.List(r.Query("q")))
+		if cells := finder.Part.Find(r, q); len(cells) > 0 {
+			others, list = append(others, cells...), cmp.Or(list, finder.Part.List(q))
 		}
 	}
-	if r.Suggesting() {
+	switch {
+	case r.Suggesting():
 		cells := make([]web.Cell, len(found.Items))
 		for i := range found.Items {
 			c := &found.Items[i]
 			cells[i] = customerCell(r, c.ID, c.Name).WithNote(web.Join(r, numbers(c), strings.Join(c.Regions, ", "), web.LTR(r, first(c.Phones)), foundBy(r, c)))
 		}
-		return r.Fragment(web.Suggestions(append(cells, documents...)))
-	}
-	if len(found.Items) == 0 && len(documents) == 1 {
-		return r.Redirect(documents[0].Href, "")
-	} else if len(found.Items) == 0 && len(documents) > 1 {
+		return r.Fragment(web.Suggestions(append(cells, others...)))
+	case len(found.Items) == 0 && len(others) == 1:
+		return r.Redirect(others[0].Href, "")
+	case len(found.Items) == 0 && len(others) > 1:
 		return r.Redirect(list, "")
-	}
-	if len(found.Items) == 1 && !found.Incomplete {
+	case len(found.Items) == 1 && len(others) == 0 && !found.Incomplete:
 		return r.Redirect(frame.Link(found.Items[0].ID, ""), "")
+	case !reads:
+		return r.Render(web.T(r, "Search"), web.Header(web.Head{Title: web.T(r, "Search")}), web.Empty(web.T(r, "Nothing found")))
 	}
-	return customersPage(r)
+	return listCustomers(r, others)
+}
+
+// chosenAction returns the page of the customer that the parameter do names: the user has picked an action, and now
+// picks the customer.
+func chosenAction(r *console.Request) string {
+	if do := r.Query("do"); r.CanOpen(listPath + "/{id}/" + do) {
+		return do
+	}
+	return ""
 }
 
 // isAddress reports whether text is an IP or MAC address.
@@ -88,7 +99,10 @@ func foundBy(ctx context.Context, c *customers.Summary) string {
 	return web.T(ctx, "Found by: {field}", label(ctx, c.MatchedBy))
 }
 
-func customersPage(r *console.Request) error {
+func customersPage(r *console.Request) error { return listCustomers(r, nil) }
+
+// listCustomers shows the search's other matches above the list.
+func listCustomers(r *console.Request, others []web.Cell) error {
 	choices, err := loadChoices(r)
 	if err != nil {
 		return err
@@ -100,6 +114,7 @@ func customersPage(r *console.Request) error {
 		Actions: []web.Action{{Label: web.T(r, "New customer"), Href: newPath, Primary: true, Hide: !r.Can(access.CustomersWrite)}},
 		Empty:   web.T(r, "There are no customers yet. Create one, or import a file with meridian ctl import subscribers."),
 		Fetch: func(query url.Values) (api.List[customers.Summary], error) {
+			query.Del("do")
 			if !query.Has("q") && !query.Has("sort") {
 				query.Set("sort", "-created")
 			}
@@ -120,6 +135,16 @@ func customersPage(r *console.Request) error {
 			}
 			return nil
 		}),
+	}
+	if chosenAction(r) != "" {
+		list.Title, list.Filters = web.T(r, "Choose the customer"), append(list.Filters, web.Field{Name: "do", Type: "hidden"})
+	}
+	if len(others) > 0 {
+		links := make([]web.Action, len(others))
+		for i, c := range others {
+			links[i] = web.Action{Label: c.Text, Href: c.Href}
+		}
+		list.Above = web.Group(web.Notice(web.Neutral, "", web.T(r, "Also found:"), links...), list.Above)
 	}
 	return serve(r, list)
 }

@@ -20,7 +20,12 @@ import (
 func invoicePage(r *console.Request, d *detail) error {
 	var notice templ.Component
 	if d.State == invoices.Draft {
+		decide := func(label, action string) web.Action {
+			return web.Action{Label: label, Post: true, Hide: !r.Can(access.InvoicesIssue) || r.User.Limited(),
+				Href: web.URL(web.Path("/console/billing/drafts", d.ID, action), "back", web.URL(listPath, "state", string(invoices.Draft)))}
+		}
 		notice = web.Notice(web.Info, web.T(r, "This is a draft."), web.T(r, "It has no number and is not owed until it is issued."),
+			decide(web.T(r, "Release"), "release"), decide(web.T(r, "Discard"), "discard"),
 			web.Action{Label: web.T(r, "Billing run"), Href: web.Path("/console/billing/runs", d.Run), Hide: d.Run == "" || !r.CanOpen("/console/billing/runs/{id}")})
 	}
 	main, side := lineCards(r, d), []templ.Component{inside(web.Card(web.T(r, "Details")), facts(r, d))}

@@ -3,6 +3,7 @@ package pages
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/a-h/templ"
 
@@ -21,17 +22,16 @@ type owedRow struct {
 	of *status.Account
 }
 
-// owedCard lists the open items of the accounts whose balances the overview has, in the order in which payments settle them.
-func owedCard(ctx context.Context, r *console.Request, o *status.Overview) templ.Component {
+// readOwed returns the open items of the accounts whose balances the overview has, in the order in which payments settle them.
+func readOwed(r *console.Request, o *status.Overview) (accounts []status.Account, rows []owedRow, _ error) {
 	if !r.Can(access.MoneyRead) {
-		return nil
+		return nil, nil, nil
 	}
-	accounts := slices.DeleteFunc(slices.Clone(o.Accounts), func(a status.Account) bool { return a.Balance == "" })
-	var rows []owedRow
+	accounts = slices.DeleteFunc(slices.Clone(o.Accounts), func(a status.Account) bool { return a.Balance == "" })
 	for i := range accounts {
 		var open invoices.OpenItems
 		if err := r.Get(web.Path("/v1/accounts", accounts[i].ID, "open-items"), &open); err != nil {
-			return inside(web.Card(web.T(ctx, "Open items")), web.Notice(web.Warn, "", r.Explain(err)))
+			return nil, nil, err
 		}
 		for k := range open.Items {
 			payer := open.Items[k].Account // its own list has the whole of a shared invoice
@@ -39,6 +39,42 @@ func owedCard(ctx context.Context, r *console.Request, o *status.Overview) templ
 				rows = append(rows, owedRow{open.Items[k], &accounts[i]})
 			}
 		}
+	}
+	return accounts, rows, nil
+}
+
+// owedTile sums the open items, and says how much of them is overdue.
+func owedTile(ctx context.Context, r *console.Request, o *status.Overview) web.Tile {
+	accounts, rows, err := readOwed(r, o)
+	t := web.Tile{Label: web.T(ctx, "Owed"), Value: owedSums(ctx, rows)}
+	overdue := slices.DeleteFunc(slices.Clone(rows), func(x owedRow) bool { return !x.Overdue })
+	switch {
+	case err != nil:
+		t.Value, t.Note = web.None, r.Explain(err)
+	case len(accounts) == 0:
+		t.Hide = true
+	case len(rows) == 0: // "nothing owed" would contradict the amount that an unpaid service asks for
+		t.Hide = slices.ContainsFunc(accounts, func(a status.Account) bool { return a.ToPay != "" })
+		t.Value, t.Note = web.Money(ctx, "0", accounts[0].Currency), web.T(ctx, "No unpaid invoices")
+		if slices.ContainsFunc(accounts, func(a status.Account) bool { return strings.HasPrefix(a.Balance, "-") }) {
+			t.Note = web.T(ctx, "The latest charges are not invoiced yet")
+		}
+	case len(overdue) > 0:
+		t.Tone, t.Note = web.Bad, web.T(ctx, "Overdue: {amount}", owedSums(ctx, overdue))
+	default:
+		first := slices.MinFunc(rows, func(a, b owedRow) int { return strings.Compare(a.DueDate, b.DueDate) })
+		t.Note = web.T(ctx, "Due on {date}", web.Day(ctx, first.DueDate))
+	}
+	if err == nil && len(accounts) < o.AccountCount {
+		t.Note = web.Join(ctx, t.Note, web.T(ctx, "{some} of {all} accounts", web.Number(ctx, len(accounts)), web.Number(ctx, o.AccountCount)))
+	}
+	return t
+}
+
+func owedCard(ctx context.Context, r *console.Request, o *status.Overview) templ.Component {
+	accounts, rows, err := readOwed(r, o)
+	if err != nil {
+		return inside(web.Card(web.T(ctx, "Open items")), web.Notice(web.Warn, "", r.Explain(err)))
 	}
 	if len(rows) == 0 {
 		return nil

@@ -33,6 +33,7 @@ func Register(c *console.Console) {
 	p.Get("/console/customers/{id}/invoices", access.InvoicesRead, customerTab)
 	console.Extend(p, frame.Tab{Label: web.Mark("Invoices"), Page: "invoices", Order: 30})
 	console.Extend(p, frame.Card(owedCard))
+	console.Extend(p, frame.Figure(owedTile))
 	p.Get(listPath+"/{id}", access.InvoicesRead, onInvoice(invoicePage))
 	p.Get(listPath+"/{id}/lines/{line}", access.InvoicesRead, onInvoice(chargesPage))
 	p.Form(listPath+"/{id}/credit", access.InvoicesCorrect, onInvoice(creditPage))
@@ -41,7 +42,6 @@ func Register(c *console.Console) {
 	p.Form(listPath+"/{id}/assign", access.InvoicesCorrect, onInvoice(assignPage))
 	console.Extend(p, care.EventText(invoiceText))
 	console.Extend(p, console.Finder{Find: findInvoices, List: func(q string) string { return web.URL(listPath, "number", q) }})
-	p.Nav(console.Entry{Group: console.Money, Label: web.Mark("Invoices"), Path: listPath, Order: -1})
 }
 
 type (

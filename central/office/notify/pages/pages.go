@@ -39,7 +39,6 @@ func Register(c *console.Console) {
 	p.Post(customerPath+"/retry", access.CustomersWrite, retry)
 	p.Post(customerPath+"/link", access.CustomersWrite, link)
 	p.Post(customerPath+"/unlink", access.CustomersWrite, unlink)
-	p.Nav(console.Entry{Group: console.Company, Label: web.Mark("Notifications"), Path: channelsPath, Order: 40, National: true})
 }
 
 // top is the header and the tabs of the three lists.

@@ -32,7 +32,6 @@ func Register(c *console.Console) {
 	pages.Form(settingsPath, access.PortalConfigure, settingsPage)
 	pages.Form("/console/customers/{id}/self-care", access.PortalView, accessPage)
 	console.Extend(pages, frame.Tab{Label: web.Mark("Self-care"), Page: "self-care", Order: 90})
-	pages.Nav(console.Entry{Group: console.Company, Label: web.Mark("Self-care"), Path: settingsPath, Order: 50, National: true})
 }
 
 func capabilityOptions(ctx context.Context) (out []web.Option) {

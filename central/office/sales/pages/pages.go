@@ -49,7 +49,6 @@ func Register(c *console.Console) {
 	p.Get(customer+"/new-order", access.SalesWrite, func(r *console.Request) error { return r.Redirect(frame.Link(r.Param("id"), ""), "") })
 	console.Extend(p, frame.Card(outlookCard))
 	p.Form(processesPath, access.SalesConfigure, settingsPage)
-	p.Nav(console.Entry{Group: console.Customers, Label: web.Mark("Orders"), Path: ordersPath})
 	p.Home(access.SalesWrite, myOrders)
 }
 

@@ -42,7 +42,6 @@ func Register(c *console.Console) {
 	p.Get(agentsPath+"/{id}/differences", need, ofAgent(differencesPage))
 	p.Form(agentsPath+"/{id}/upload", need, ofAgent(uploadPage))
 	p.Form(differencesPath+"/{id}", need, differencePage)
-	p.Nav(console.Entry{Group: console.Money, Label: web.Mark("Terminals and agents"), Path: homePath, Order: 16, National: true, Also: access.MoneyRead})
 }
 
 // ofAgent gives a page the agent that its path names.

@@ -43,9 +43,7 @@ func Register(c *console.Console) *Pages {
 	const one, customer = listPath + "/{id}", "/console/customers/{id}/"
 	c.Pages(tickets.Locales())
 	out, p := &Pages{}, c.Pages(locales)
-	p.Nav(console.Entry{Group: console.Customers, Label: web.Mark("Tickets"), Path: listPath})
 	p.Status(write, alerts)
-	p.Home(write, home)
 
 	p.Get(listPath, read, listPage)
 	p.Get(listPath+"/new", write, chooseCustomerPage)

@@ -33,7 +33,6 @@ func Register(c *console.Console) {
 	p.Post(home+"/{id}/replay", need, replayFailed)
 	p.Get(home+"/{id}/deliveries/{delivery}", need, deliveryPage)
 	p.Post(home+"/{id}/deliveries/{delivery}/replay", need, replayDelivery)
-	p.Nav(console.Entry{Group: console.Company, Label: web.Mark("Webhooks"), Path: home, Order: 70, National: true, Also: access.MoneyRead})
 }
 
 type endpoint = webhooks.WebhookEndpoint

@@ -108,15 +108,3 @@ func testPageHints(t *testing.T, c careWorld) {
 	fixture.Contains(t, c.Page(agent, "/console/search?q=192.0.2.99").Body, "/console/sessions?q=192.0.2.99")
 	fixture.Lacks(t, c.Page(agent, "/console/search?q=nobody").Text(), "Search open sessions")
 }
-
-func TestHomeNamesTheFirstSteps(t *testing.T) {
-	t.Parallel()
-	c := fixture.Start(t)
-	admin := c.User("founder", access.Admin)
-	home := c.Page(admin, "/console/").Text()
-	fixture.Contains(t, home, "No NAS is registered yet")
-	fixture.Lacks(t, home, "No plan is published yet")
-	fixture.Lacks(t, c.Page(c.User("teller", access.Cashier), "/console/").Text(), "No NAS is registered yet")
-	c.Post("/v1/nas", `{"id":"bng","region":"north","address":"192.0.2.1","vendor":"generic","secret":"a-long-shared-secret"}`, nil)
-	fixture.Lacks(t, c.Page(admin, "/console/").Text(), "No NAS is registered yet")
-}

@@ -86,7 +86,7 @@ func TestPauses(t *testing.T) {
 	c.wantState(s, orders.PauseScheduled)
 	c.Contains(c.Page(admin, page).Text(), "Scheduled", "<script>sea</script>", "Cancel the pause")
 	c.Contains(c.Page(admin, "/console/customers/"+s.Customer).Text(), "Holiday pause", "service resumes on")
-	c.Contains(c.Page(admin, "/console/").Text(), "No order is waiting.")
+	c.Lacks(c.Page(admin, "/console/").Text(), "Changes that wait for a region")
 	c.Refused(http.StatusConflict, http.MethodPost, route, pauses.Request{From: c.day(10), Until: c.day(20)})
 	first := c.pauses(s)[0]
 	c.SubmitPage(admin, page+"&end="+first.ID)

@@ -124,6 +124,7 @@ func TestBrowserAdviceLeadsThroughAllSteps(t *testing.T) {
 	runStep(b, "Move the accounts")
 	b.See("Accounts moved: 3", "Reconciled")
 	b.Click("11")
+	b.Click("Statement")
 	b.Click("Old system")
 	b.See("Imported from Lakeside Net", "Contract 100000011", "charges.csv")
 	b.Click("Old sessions")

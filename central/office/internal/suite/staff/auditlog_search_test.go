@@ -131,6 +131,7 @@ func TestAuditLogPages(t *testing.T) {
 
 	b := c.Browser(access.Security)
 	b.Open("/console/")
+	b.Click("Reports")
 	b.Click("Audit log")
 	b.See("Sign-in failed", "reason: wrong password", "29.90")
 	b.Check("audit")

@@ -1,0 +1,84 @@
+package sitemap
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/a-h/templ"
+
+	"meridian/central/access"
+	"meridian/central/office/console"
+	"meridian/internal/web"
+)
+
+const (
+	quickActions = 6
+	workTimeout  = 10 * time.Second // for all queues together
+	countAtOnce  = 4
+)
+
+func homePage(r *console.Request) error {
+	title := web.T(r, "Home")
+	head := web.Head{Title: title, Actions: []web.Action{
+		{Label: web.T(r, "Cash desk"), Href: "/console/cash", Hide: !r.CanOpen("/console/cash") || !r.Can(access.MoneyRead)},
+		{Label: web.T(r, "New customer"), Href: "/console/customers/new", Primary: true, Hide: !r.CanOpen("/console/customers/new")},
+	}}
+	return r.Render(title, web.Header(head), r.HomeSections())
+}
+
+// waiting is a queue with its length.
+type waiting struct {
+	queue
+	n   int
+	err error
+}
+
+// workSection lists the user's queues that are not empty, beside the tasks that they begin most often.
+func workSection(r *console.Request) templ.Component {
+	tasks := slices.DeleteFunc(slices.Clone(actions[1:]), func(p page) bool { return !p.listed(r) }) // the first is in the header
+	return workView(web.Table([]web.Column[waiting]{
+		{Title: web.T(r, "Task"), Cell: func(w waiting) web.Cell { return w.link(r) }},
+		{Title: web.T(r, "Waiting"), Numeric: true, Cell: func(w waiting) web.Cell { return w.cell(r) }},
+	}, countWork(r), web.T(r, "Nothing waits for you.")), tasks[:min(len(tasks), quickActions)])
+}
+
+func countWork(r *console.Request) []waiting {
+	ctx, cancel := context.WithTimeout(r.Context, workTimeout)
+	defer cancel()
+	brief := *r
+	brief.Context = ctx
+
+	var (
+		wg    sync.WaitGroup
+		known responses
+	)
+	rows, slots := make([]waiting, len(queues)), make(chan struct{}, countAtOnce)
+	for i := range queues {
+		if row := &rows[i]; queues[i].allowed(r) {
+			row.queue = queues[i]
+			slots <- struct{}{}
+			wg.Go(func() {
+				row.n, row.err = row.count(&brief, &known)
+				<-slots
+			})
+		}
+	}
+	wg.Wait()
+	return slices.DeleteFunc(rows, func(w waiting) bool { return w.n == 0 && w.err == nil })
+}
+
+func (w waiting) cell(r *console.Request) web.Cell {
+	if w.err != nil {
+		return web.Text(web.T(r, "Not counted")).WithNote(r.Explain(w.err))
+	}
+	tag := web.Tag(web.Info, web.Number(r, w.n))
+	if w.n == manyItems {
+		tag.Text = web.LTR(r, web.Number(r, maxCounted)+"+")
+	}
+	if w.urgent {
+		tag.Tone = web.Bad
+	}
+	return tag
+}
