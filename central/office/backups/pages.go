@@ -24,7 +24,6 @@ func registerPages(c *console.Console) {
 	p.Post(page+"/schedule", access.JobsManage, func(r *console.Request) error {
 		return act(r, route+"/schedule", backupSchedule{r.Query("on") != ""}, web.T(r, "The schedule was changed."))
 	})
-	p.Nav(console.Entry{Group: console.Company, Label: web.Mark("Backups"), Path: page, Order: 90, National: true})
 }
 
 func act(r *console.Request, target string, in any, done string) error {

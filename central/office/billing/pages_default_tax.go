@@ -28,9 +28,9 @@ func missingTaxNotice(r *console.Request) templ.Component {
 }
 
 func defaultTaxCard(r *console.Request, d DefaultTax) templ.Component {
-	action, text := setUpTaxAction(r), web.T(r, "Offerings that name no tax code have no default rate.")
+	action, text := setUpTaxAction(r), web.T(r, "Plans that name no tax code have no default rate.")
 	if d.Code != "" {
-		action.Hide, text = true, web.T(r, "New offerings get the tax code {code}, which is {percent} today.", web.LTR(r, d.Code), web.LTR(r, percentCell(r, d.Percent).Text))
+		action.Hide, text = true, web.T(r, "New plans get the tax code {code}, which is {percent} today.", web.LTR(r, d.Code), web.LTR(r, percentCell(r, d.Percent).Text))
 	}
 	return card(web.T(r, "Default tax"), []web.Action{action}, paragraph(text))
 }
@@ -63,9 +63,9 @@ func defaultTaxPage(r *console.Request) error {
 			f.Input(web.Field{Name: "address.city", Label: web.T(r, "City")}))),
 		f.Input(web.Field{Name: "country", Label: web.T(r, "Country"), Code: true, Required: true, Hint: web.T(r, "Two letters, such as DE.")}),
 		f.Input(web.Field{Name: "percent", Label: web.T(r, "Tax rate"), Type: "decimal", Unit: "%", Required: true, Autofocus: !withSeller,
-			Hint: web.T(r, "The prices of every new offering include it. Enter 0 if you charge no tax.")}),
+			Hint: web.T(r, "The prices of every new plan include it. Enter 0 if you charge no tax.")}),
 		f.Input(web.Field{Name: "code", Label: web.T(r, "Tax code"), Code: true}),
-		f.Checkbox(web.Field{Name: "existing", Label: web.T(r, "Also tax the published offerings that name no tax code"), Hint: web.T(r, "Issued invoices never change.")}),
+		f.Checkbox(web.Field{Name: "existing", Label: web.T(r, "Also tax the published plans that name no tax code"), Hint: web.T(r, "Issued invoices never change.")}),
 		when(f.Checked("new"), f.Checkbox(web.Field{Name: "scheduled", Label: web.T(r, "Bill on schedule"), Hint: web.T(r, "Every account gets its invoice when the month ends.")})),
 		web.Submit(web.T(r, "Save"), taxPath)))
 }

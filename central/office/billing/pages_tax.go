@@ -66,7 +66,7 @@ func taxPage(r *console.Request) error {
 		}},
 	}, taxes.Rates, web.T(r, "No rate is set, so invoices show no tax."))
 	net := web.Table([]web.Column[string]{
-		{Title: web.T(r, "Offering"), Cell: web.ID},
+		{Title: web.T(r, "Plan"), Cell: web.ID},
 		{Hide: !configure, Cell: func(id string) web.Cell {
 			return web.Custom(buttons(web.Action{Label: web.T(r, "Change"), Href: web.URL(taxPath+"/net-prices", "offering", id)}))
 		}},
@@ -75,7 +75,7 @@ func taxPage(r *console.Request) error {
 		web.Header(web.Head{Title: web.T(r, "Tax"), Details: []string{web.T(r, "A charge is taxed at the rate of its day. A legal entity's own rate comes first.")}}),
 		defaultTaxCard(r, fallback),
 		card(web.T(r, "Tax rates"), []web.Action{{Label: web.T(r, "Set a rate"), Href: taxPath + "/rate", Hide: !configure}}, rates),
-		card(web.T(r, "Offerings with net prices"), []web.Action{{Label: web.T(r, "Add an offering"), Href: taxPath + "/net-prices", Hide: !configure}}, net))
+		card(web.T(r, "Plans with net prices"), []web.Action{{Label: web.T(r, "Add a plan"), Href: taxPath + "/net-prices", Hide: !configure}}, net))
 }
 
 func percentCell(ctx context.Context, percent string) web.Cell {
@@ -104,7 +104,7 @@ func ratePage(r *console.Request) error {
 	return r.Render(title, taxHeader(r, title), formCard(f.Post(""),
 		f.Select(web.Field{Name: "entity", Label: web.T(r, "Legal entity"), Options: sellers}),
 		f.Input(web.Field{Name: "code", Label: web.T(r, "Tax code"), Code: true,
-			Hint: web.T(r, "As in the offering, such as STD. With one legal entity, leave it empty to tax charges that name no code.")}),
+			Hint: web.T(r, "As in the plan, such as STD. With one legal entity, leave it empty to tax charges that name no code.")}),
 		f.Input(web.Field{Name: "percent", Label: web.T(r, "Tax rate"), Type: "decimal", Unit: "%", Required: true}),
 		f.Input(web.Field{Name: "from", Label: web.T(r, "First day"), Type: "date", Hint: web.T(r, "Leave it empty for a code's first rate. Issued invoices never change.")}),
 		web.Submit(web.T(r, "Save"), taxPath)))
@@ -118,7 +118,7 @@ func removeRateAction(r *console.Request) error {
 }
 
 func netPricesPage(r *console.Request) error {
-	f, title := r.Form, web.T(r, "Offerings with net prices")
+	f, title := r.Form, web.T(r, "Plans with net prices")
 	if !r.Submitted() {
 		f.Set("offering", r.Query("offering"))
 		f.Set("net", "true")
@@ -126,8 +126,8 @@ func netPricesPage(r *console.Request) error {
 		return r.Redirect(taxPath, web.T(r, "The settings are saved."))
 	}
 	return r.Render(title, taxHeader(r, title), formCard(f.Post(""),
-		f.Input(web.Field{Name: "offering", Label: web.T(r, "Offering"), Code: true, Required: true, Hint: web.T(r, "Its id in the catalog.")}),
+		f.Input(web.Field{Name: "offering", Label: web.T(r, "Plan"), Code: true, Required: true, Hint: web.T(r, "Its id in the catalog.")}),
 		f.Checkbox(web.Field{Name: "net", Label: web.T(r, "Its prices exclude tax"),
-			Hint: web.T(r, "The invoice adds the tax, also to charges that are not billed yet. The offering is then sold to postpaid accounts only.")}),
+			Hint: web.T(r, "The invoice adds the tax, also to charges that are not billed yet. The plan is then sold to postpaid accounts only.")}),
 		web.Submit(web.T(r, "Save"), taxPath)))
 }

@@ -373,7 +373,7 @@ func regionNotice(region RegionDetails) templ.Component {
 				return templ_7745c5c3_Err
 			}
 		case region.State == Offline:
-			templ_7745c5c3_Err = web.Notice(web.Warn, web.T(ctx, "The centre does not hear this region."), web.T(ctx, "If only the link is down, the region keeps serving subscribers from the balances it holds. Payments and orders reach it when the link returns.")).Render(ctx, templ_7745c5c3_Buffer)
+			templ_7745c5c3_Err = web.Notice(web.Warn, web.T(ctx, "The centre does not hear this region."), web.T(ctx, "If only the link is down, the region keeps serving subscribers from the balances it holds. Payments and service changes reach it when the link returns.")).Render(ctx, templ_7745c5c3_Buffer)
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}

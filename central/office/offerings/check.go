@@ -116,7 +116,7 @@ func parse(file string) (o tariff.Offering, problems []Problem) {
 	case len(list) == 1:
 		return list[0], nil
 	case len(problems) == 0:
-		problems = []Problem{{Line: 1, Message: web.Mark("A draft holds one offering. Put each offering into a draft of its own.")}}
+		problems = []Problem{{Line: 1, Message: web.Mark("A draft holds one plan. Put each plan into a draft of its own.")}}
 	}
 	return o, problems
 }
@@ -147,7 +147,7 @@ func (s *service) review(ctx context.Context, tx store.Tx, in *Content, out *Che
 	}
 	versions := all[id]
 	if len(versions) > 0 && (!in.NewVersion || in.BasedOn != id) {
-		out.Errors = append(out.Errors, at("id", web.Mark("A published offering has this ID. Choose another, or open that offering and start a new version.")))
+		out.Errors = append(out.Errors, at("id", web.Mark("A published plan has this ID. Choose another, or open that plan and start a new version.")))
 		return nil
 	}
 	review, err := s.env.API.ReviewPublishing(ctx, tx, []byte(out.YAML))

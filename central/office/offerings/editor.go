@@ -58,7 +58,7 @@ func (v *editorView) title(ctx context.Context) string {
 	if v.content.NewVersion {
 		return web.T(ctx, "New version of {offering}", v.content.BasedOn)
 	}
-	return web.T(ctx, "New offering")
+	return web.T(ctx, "New plan")
 }
 
 // start shows an empty draft, an example, a copy or a new version.

@@ -98,8 +98,8 @@ func (f *Form) problems() (out []Problem) {
 	if d.hasPromotion() {
 		need(d.PromotionName != "", "promotion_name", web.Mark("Fill in this field."))
 		need(d.PromotionPercent+d.PromotionAmount != "", "promotion_percent", web.Mark("Enter a percentage or an amount."))
-		need(d.PromotionOn != "fee" || d.Fee != "", "promotion_on", web.Mark("The offering has no such charge."))
-		need(d.PromotionOn != "usage" || d.UsagePrice != "", "promotion_on", web.Mark("The offering has no such charge."))
+		need(d.PromotionOn != "fee" || d.Fee != "", "promotion_on", web.Mark("The plan has no such charge."))
+		need(d.PromotionOn != "usage" || d.UsagePrice != "", "promotion_on", web.Mark("The plan has no such charge."))
 	}
 	return out
 }

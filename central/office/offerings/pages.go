@@ -37,9 +37,9 @@ func listPage(r *console.Request) error {
 	writes, seesMoney := r.Can(access.CatalogWrite), r.Can(access.MoneyRead)
 	list := console.List[Offering]{
 		Title: web.T(r, "Catalog"), Path: "/v1/catalog/offerings?subscribers=true",
-		Empty: web.T(r, "Nothing is published yet. Create the first offering."),
+		Empty: web.T(r, "Nothing is published yet. Create the first plan."),
 		Actions: []web.Action{
-			{Label: web.T(r, "New offering"), Href: newPage, Primary: true, Hide: !writes},
+			{Label: web.T(r, "New plan"), Href: newPage, Primary: true, Hide: !writes},
 			{Label: web.T(r, "New in YAML"), Href: web.URL(newPage, "view", "yaml"), Hide: !writes},
 		},
 		Filters: []web.Field{
@@ -50,7 +50,7 @@ func listPage(r *console.Request) error {
 			}},
 		},
 		Columns: []web.Column[Offering]{
-			{Title: web.T(r, "Offering"), Cell: func(o Offering) web.Cell { return web.Link(o.Name, web.Path(catalogPage, o.ID)).WithNote(o.ID) }},
+			{Title: web.T(r, "Plan"), Cell: func(o Offering) web.Cell { return web.Link(o.Name, web.Path(catalogPage, o.ID)).WithNote(o.ID) }},
 			{Title: web.T(r, "Fee"), Hide: !seesMoney, Cell: func(o Offering) web.Cell { return firstPart(r, feeParts(r, &o.Summary, o.Fees)) }},
 			{Title: web.T(r, "Speed"), Cell: func(o Offering) web.Cell {
 				if o.DownBps == 0 {

@@ -47,7 +47,7 @@ func draftsCard(drafts []Draft) templ.Component {
 				}
 				ctx = templ.InitializeContext(ctx)
 				templ_7745c5c3_Err = web.Table([]web.Column[Draft]{
-					{Title: web.T(ctx, "Offering"), Cell: func(d Draft) web.Cell {
+					{Title: web.T(ctx, "Plan"), Cell: func(d Draft) web.Cell {
 						return web.Link(draftName(ctx, d), web.Path(draftsPage, d.ID)).WithNote(d.Offering)
 					}},
 					{Title: web.T(ctx, "Status"), Cell: func(d Draft) web.Cell { return draftTag(ctx, d.State) }},
@@ -990,7 +990,7 @@ func publishCard(v *reviewView) templ.Component {
 					return templ_7745c5c3_Err
 				}
 			} else if v.limited {
-				templ_7745c5c3_Err = web.Notice(web.Info, "", web.T(ctx, "An offering goes to every region, so a colleague without a region limit must publish this draft.")).Render(ctx, templ_7745c5c3_Buffer)
+				templ_7745c5c3_Err = web.Notice(web.Info, "", web.T(ctx, "A plan goes to every region, so a colleague without a region limit must publish this draft.")).Render(ctx, templ_7745c5c3_Buffer)
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}

@@ -117,9 +117,9 @@ func finish(r *console.Request, o *status.Overview, s *status.Service, p Pause) 
 	back := frame.Link(o.ID, "")
 	switch {
 	case waits():
-		return r.RedirectWith(back, web.Warn, web.T(r, "The order is placed. It takes effect when region {region} receives it.", s.Region))
+		return r.RedirectWith(back, web.Warn, web.T(r, "The change is sent. It takes effect when region {region} receives it.", s.Region))
 	case p.Result != "":
-		return r.RedirectWith(back, web.Bad, web.T(r, "Region {region} refused the order: {reason}.", s.Region, p.Result))
+		return r.RedirectWith(back, web.Bad, web.T(r, "Region {region} refused the change: {reason}.", s.Region, p.Result))
 	}
 	return r.Redirect(back, web.T(r, map[string]string{
 		orders.PauseScheduled: web.Mark("The pause is scheduled."), orders.PauseActive: web.Mark("The service is paused."),

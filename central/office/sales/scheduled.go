@@ -22,6 +22,8 @@ type Scheduled struct {
 	Subscription string    `json:"subscription,omitempty"`
 	Login        string    `json:"login" needs:"personal:read"`
 	Plan         string    `doc:"The plan's name." json:"plan"`
+	Offering     string    `doc:"The plan's id." json:"offering"`
+	Region       string    `json:"region"`
 	At           time.Time `json:"at"`
 	StaffOnly    bool      `doc:"The customer cannot cancel it: it ends a service for non-payment, or has equipment." json:"staff_only,omitempty"`
 }
@@ -58,7 +60,8 @@ func (s *service) scheduled(ctx context.Context, tx store.Tx, user access.Princi
 		if err != nil {
 			return nil, err
 		}
-		out[i] = Scheduled{id, o.Number, o.Process, o.Account, o.Subscription, o.Login, plan, o.ScheduledAt.UTC(), o.Reason == "non_payment" || len(rented) > 0}
+		out[i] = Scheduled{id, o.Number, o.Process, o.Account, o.Subscription, o.Login, plan, o.Offering, o.Region, o.ScheduledAt.UTC(),
+			o.Reason == "non_payment" || len(rented) > 0}
 	}
 	return out, err
 }

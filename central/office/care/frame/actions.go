@@ -21,7 +21,6 @@ func Header(r *console.Request, o *status.Overview) templ.Component {
 	add := web.Action{Label: web.T(r, "Add service"), Href: Link(o.ID, "add-service"), Hide: !r.Can(access.ServicesWrite) || o.Erased}
 	reverse := web.Action{Label: web.T(r, "Reverse payment"), Href: Link(o.ID, "reverse-payment"), Hide: !r.Can(access.PaymentsReverse) || len(o.Accounts) == 0}
 	payOut := web.Action{Label: web.T(r, "Pay out"), Href: Link(o.ID, "payout"), Hide: !r.Can(access.BalancesAdjust) || len(o.Accounts) == 0}
-	cash := web.Action{Label: web.T(r, "Take cash at the desk"), Href: Link(o.ID, "cash"), Hide: pay.Hide}
 	voucher := web.Action{Label: web.T(r, "Redeem a voucher"), Href: Link(o.ID, "voucher"), Hide: pay.Hide}
 	cards := web.Action{Label: web.T(r, "Card payments"), Href: Link(o.ID, "card-payments"), Hide: pay.Hide}
 	page := func(label, name string) web.Action {
@@ -31,7 +30,7 @@ func Header(r *console.Request, o *status.Overview) templ.Component {
 	active := o.Active()
 	if len(active) == 0 {
 		add.Primary = pay.Hide
-		head.Actions = []web.Action{pay, add, ticket, cash, cards, voucher, reverse, payOut}
+		head.Actions, head.More = []web.Action{pay, add, ticket}, []web.Action{cards, voucher, reverse, payOut}
 		return web.Header(head)
 	}
 	var only *status.Service // without it, each action first asks for the service
@@ -39,10 +38,7 @@ func Header(r *console.Request, o *status.Overview) templ.Component {
 		only = &active[0]
 	}
 	actions := ServiceActions(r, o, only)
-	head.Actions, head.More = []web.Action{pay, actions[0]}, append([]web.Action{ticket, advisor, add, cash, cards, voucher, reverse, payOut}, actions[1:]...)
-	if !r.Can(access.ServicesWrite) { // a menu of one entry is no use
-		head.Actions, head.More = append(head.Actions, head.More...), nil
-	}
+	head.Actions, head.More = []web.Action{pay, actions[0], ticket}, append([]web.Action{advisor, add, cards, voucher, reverse, payOut}, actions[1:]...)
 	return web.Header(head)
 }
 

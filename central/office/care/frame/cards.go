@@ -28,3 +28,6 @@ type Alert func(ctx context.Context, r *console.Request, o *status.Overview) tem
 
 // Figure is a tile beside the balance. It is added and translated like a Card, and is hidden if it has nothing to show.
 type Figure func(ctx context.Context, r *console.Request, o *status.Overview) web.Tile
+
+// Forecast corrects the next fees of services for what a feature has scheduled. It is added with console.Extend.
+type Forecast func(r *console.Request, customer string, services []status.Service) []status.Service

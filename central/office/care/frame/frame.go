@@ -125,7 +125,11 @@ func tiles(r *console.Request, o *status.Overview) (out []web.Tile) {
 			out = append(out, t)
 		}
 	}
-	if fee, ok := feeTile(r, o, active); ok {
+	coming := o.Active()
+	for _, e := range console.Extensions[Forecast](r) {
+		coming = e.Part(r, o.ID, coming)
+	}
+	if fee, ok := feeTile(r, o, coming); ok {
 		out = append(out, fee)
 	}
 	for i := range active {

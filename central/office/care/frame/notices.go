@@ -47,7 +47,7 @@ func notices(r *console.Request, o *status.Overview) (out []templ.Component) {
 		for _, order := range s.Orders {
 			if len(out) < 2*maxNotices {
 				out = append(out, web.Notice(web.Info, web.Join(r, OrderName(r, order.Action), s.Login)+":",
-					web.T(r, "ordered {ago}, and waits for region {region}.", web.Ago(r, order.PlacedAt), s.Region)))
+					web.T(r, "requested {ago}, and waits for region {region}.", web.Ago(r, order.PlacedAt), s.Region)))
 			}
 		}
 	}
@@ -64,7 +64,7 @@ func pausedText(ctx context.Context, s *status.Service) string {
 }
 
 func offlineText(ctx context.Context, s *status.Service) string {
-	return web.T(ctx, "It serves customers on its own. This page shows what it last reported, {ago}. Payments and orders reach it when it is back.", web.Ago(ctx, s.AsOf))
+	return web.T(ctx, "It serves customers on its own. This page shows what it last reported, {ago}. Payments and service changes reach it when it is back.", web.Ago(ctx, s.AsOf))
 }
 
 // trouble says what is wrong with a service, and offers the action that fixes it.

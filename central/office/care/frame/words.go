@@ -73,7 +73,7 @@ func OrderName(ctx context.Context, action string) string {
 	return web.T(ctx, cmp.Or(map[feed.Action]string{
 		feed.ActionChange: web.Mark("Plan change"), feed.ActionBar: web.Mark("Barring"), feed.ActionUnbar: web.Mark("Unbarring"),
 		feed.ActionTerminate: web.Mark("Termination"), feed.ActionMove: web.Mark("Move to another region"),
-		feed.ActionDebit: web.Mark("One-off charge"), feed.ActionTransfer: web.Mark("Transfer to another account"),
+		feed.ActionDebit: web.Mark("One-time charge"), feed.ActionTransfer: web.Mark("Transfer to another account"),
 		feed.ActionPause: web.Mark("Pause"), feed.ActionResume: web.Mark("End of a pause"), feed.ActionBuy: web.Mark("Pack or turbo"),
 		feed.ActionTakeBack: web.Mark("Bonus withdrawn"), feed.ActionForgo: web.Mark("Bonus withdrawn"),
 	}[feed.Action(action)], web.Mark("Bonus")))

@@ -88,9 +88,9 @@ func ShowOutcome(r *console.Request, o *status.Overview, s *status.Service, id, 
 	overview := frame.Link(o.ID, "")
 	switch placed.Status {
 	case orders.Refused:
-		return r.RedirectWith(overview, web.Bad, web.T(r, "Region {region} refused the order: {reason}.", s.Region, care.OrderRefusal(placed.Detail)))
+		return r.RedirectWith(overview, web.Bad, web.T(r, "Region {region} refused the change: {reason}.", s.Region, care.OrderRefusal(placed.Detail)))
 	case orders.Open:
-		return r.RedirectWith(overview, web.Warn, web.T(r, "The order is placed. It takes effect when region {region} receives it.", s.Region))
+		return r.RedirectWith(overview, web.Warn, web.T(r, "The change is sent. It takes effect when region {region} receives it.", s.Region))
 	}
 	return r.Redirect(overview, success)
 }

@@ -212,7 +212,7 @@ func itemText(ctx context.Context, x *care.ActivityRow) string {
 		return web.Join(ctx, web.T(ctx, "Refund for unused days"), x.Plan)
 	default:
 		return web.T(ctx, cmp.Or(map[statement.LineKind]string{
-			statement.LineDebit: web.Mark("One-off charge"), "transfer": web.Mark("Transfer to another account"),
+			statement.LineDebit: web.Mark("One-time charge"), "transfer": web.Mark("Transfer to another account"),
 			statement.LineCorrection: web.Mark("Price correction"), statement.LineChargeback: web.Mark("Payment reversed"),
 			statement.LineBorrowed: web.Mark("Offline credit"), statement.LineRepaid: web.Mark("Offline credit repaid"),
 			statement.LineBonus: web.Mark("Bonus"), statement.LineBonusBack: web.Mark("Bonus withdrawn"),

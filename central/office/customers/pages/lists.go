@@ -74,7 +74,7 @@ func subscriptionsPage(r *console.Request) error {
 	}
 	personal := r.Can(access.PersonalRead)
 	return serve(r, console.List[row]{
-		Title: web.T(r, "Subscriptions"), Path: "/v1/subscriptions", Filters: ofCustomer(choices.filters()...),
+		Title: web.T(r, "Services"), Path: "/v1/subscriptions", Filters: ofCustomer(choices.filters()...),
 		Empty: web.T(r, "There are no services yet. Open a customer and add one."),
 		Columns: append(ownerColumns(r, "", func(s *row) owner { return owner{s.Customer, s.CustomerName, s.Account, s.AccountNumber} }), []web.Column[row]{
 			{Title: web.T(r, "Login"), Sort: "login", Hide: !personal, Cell: func(s row) web.Cell { return web.ID(s.Login) }},

@@ -63,12 +63,6 @@ func Register(env *feature.Env) {
 	p.Form(importPath, access.CustomersImport, s.importPage)
 	p.Form(publicURLPath, access.StaffManage, publicURLPage)
 	p.Form(leadTimePath, access.StaffManage, leadTimePage)
-	p.Nav(
-		console.Entry{Group: console.Company, Label: web.Mark("First steps"), Path: checklistPath, Order: 1, National: true},
-		console.Entry{Group: console.Company, Label: web.Mark("Public address"), Path: publicURLPath, Order: 85, National: true},
-		console.Entry{Group: console.Products, Label: web.Mark("Catalog lead time"), Path: leadTimePath, Order: 90, National: true},
-		console.Entry{Group: console.Customers, Label: web.Mark("Import subscribers"), Path: importPath, Order: 90},
-	)
 }
 
 func (s *service) reload(ctx context.Context) error {

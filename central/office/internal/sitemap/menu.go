@@ -18,7 +18,7 @@ var daily = []section{
 	{web.Mark("Customers"), []page{
 		{label: web.Mark("Customers"), path: "customers", owns: "search"},
 		{label: web.Mark("Accounts"), path: "accounts"},
-		{label: web.Mark("Subscriptions"), path: "subscriptions"},
+		{label: web.Mark("Services"), path: "subscriptions"},
 		{label: web.Mark("Service changes"), path: "orders", among: ownersAnd(access.ServicesWrite, access.NetworkRead)},
 	}},
 	{web.Mark("Sales"), []page{

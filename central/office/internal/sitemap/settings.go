@@ -14,6 +14,8 @@ const contractText = "contract-templates/en"
 // settings is what is set once, in the groups of the Settings page.
 var settings = []section{
 	{web.Mark("Company and staff"), []page{
+		{label: web.Mark("First steps"), path: "setup", national: true,
+			hint: web.Mark("The checklist of a new installation")},
 		{label: web.Mark("Legal entities"), path: "entities", national: true, among: ownersAnd(access.BillingConfigure),
 			hint: web.Mark("Company details, bank account and invoice numbers")},
 		{label: web.Mark("Users"), path: "users", hint: web.Mark("Staff, their regions and passwords")},
@@ -40,6 +42,8 @@ var settings = []section{
 			hint: web.Mark("How to read a bank’s CSV or XLSX file")},
 	}},
 	{web.Mark("Sales"), []page{
+		{label: web.Mark("Catalog lead time"), path: "lead-time", national: true,
+			hint: web.Mark("How soon a published plan can start")},
 		{label: web.Mark("Order settings"), path: "sales-processes", national: true,
 			hint: web.Mark("Steps, required fields and due times")},
 		{label: web.Mark("Contract text"), path: contractText, national: true,
@@ -75,6 +79,12 @@ var settings = []section{
 			hint: web.Mark("Your credential for a region that is cut off")},
 	}},
 	{web.Mark("System"), []page{
+		{label: web.Mark("Public address"), path: "public-url", national: true,
+			hint: web.Mark("The URL in links that customers get")},
+		{label: web.Mark("Backups"), path: "backups", national: true, among: ownersAnd(access.JobsManage),
+			hint: web.Mark("Their state and schedule")},
+		{label: web.Mark("Import subscribers"), path: "import",
+			hint: web.Mark("Customers from a CSV or XLSX file")},
 		{label: web.Mark("Acquired branches"), path: "branches", owns: "new-branch",
 			hint: web.Mark("Migration from another billing system")},
 		{label: web.Mark("Webhooks"), path: "webhooks", national: true, also: access.MoneyRead,

@@ -134,7 +134,7 @@ func scheduledText(ctx context.Context, made *sales.Change) string {
 }
 
 func changePlanPage(r *console.Request, o *status.Overview, s *status.Service) error {
-	present := carepages.PlanFact(r, web.T(r, "Present plan"), s.Plan)
+	present := carepages.PlanFact(r, web.T(r, "Current plan"), s.Plan)
 	return flow{
 		in: sales.ChangeRequest{Process: sales.PlanChange, Subscription: s.ID, Offering: r.Form.Get("offering")},
 		page: func(content ...templ.Component) error {

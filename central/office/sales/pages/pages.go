@@ -49,7 +49,7 @@ func Register(c *console.Console) {
 	p.Get(customer+"/new-order", access.SalesWrite, func(r *console.Request) error { return r.Redirect(frame.Link(r.Param("id"), ""), "") })
 	console.Extend(p, frame.Card(outlookCard))
 	p.Form(processesPath, access.SalesConfigure, settingsPage)
-	p.Home(access.SalesWrite, myOrders)
+	console.Extend(p, frame.Forecast(forecast))
 }
 
 // inside renders a container of the kit, such as a card or a form, around children.

@@ -70,19 +70,6 @@ func customerLink(r *console.Request, o *sales.Item) web.Cell {
 	return cell
 }
 
-// myOrders is the home page's card. It is absent when nothing is assigned to the user.
-func myOrders(r *console.Request) templ.Component {
-	var mine api.List[sales.Item]
-	if r.Get(ordersAPI+"?queue=mine&limit=5", &mine) != nil || len(mine.Items) == 0 {
-		return nil
-	}
-	unsorted := columns(r, true)
-	for i := range unsorted {
-		unsorted[i].Sort = ""
-	}
-	return inside(web.Card(web.T(r, "My orders"), web.Action{Label: web.T(r, "Show all"), Href: ordersPath + "?queue=mine"}), web.Table(unsorted, mine.Items, ""))
-}
-
 func customerOrdersPage(r *console.Request) error {
 	o, err := frame.Load(r)
 	if err != nil {

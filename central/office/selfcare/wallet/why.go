@@ -175,7 +175,7 @@ func kindWords(ctx context.Context, kind string) (name, meaning string) {
 		"fee":              {web.Mark("Plan fee"), web.Mark("This is a fixed price of your plan, or of something added to it.")},
 		"usage":            {web.Mark("Usage"), web.Mark("This is for what you used, at your plan's prices.")},
 		"refund":           {web.Mark("Refund for unused days"), web.Mark("You had paid ahead for days on which the plan no longer applied.")},
-		"one_off":          {web.Mark("One-off charge"), web.Mark("This is a single charge outside your plan's fee.")},
+		"one_off":          {web.Mark("One-time charge"), web.Mark("This is a single charge outside your plan's fee.")},
 		"transfer_in":      {web.Mark("Transfer from another account"), web.Mark("This money was paid into your account.")},
 		"transfer_out":     {web.Mark("Transfer to another account"), web.Mark("This money was sent from your account to another one.")},
 		"bonus":            {web.Mark("Bonus"), web.Mark("Your plan or a promotion gave you this. You can spend it on our services.")},

@@ -146,6 +146,6 @@ func TestBrowserSetsUpTax(t *testing.T) {
 	b.Fill("Country", "DE")
 	b.Fill("Tax rate", "19")
 	b.Click("Save")
-	b.See("New offerings get the tax code")
+	b.See("New plans get the tax code")
 	b.Check("tax-default")
 }

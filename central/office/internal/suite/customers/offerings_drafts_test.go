@@ -40,9 +40,9 @@ func TestErrorsHaveTheirPlace(t *testing.T) {
 	}{
 		"a price":         {edit("19.90", "cheap"), 7, "", "write a decimal"},
 		"syntax":          {edit("service: internet", "service: a: b"), 5, "", "not YAML"},
-		"a published id":  {edit("evening/50", "home"), 1, "", "A published offering has this ID"},
+		"a published id":  {edit("evening/50", "home"), 1, "", "A published plan has this ID"},
 		"an unknown plan": {edit("overrun: owed", "overrun: owed\nrequires: [tv]"), 14, "", "no offering with this id"},
-		"two offerings":   {edit("overrun: owed", "overrun: owed\n---\n"+strings.Replace(evening, "evening", "night", 1)), 1, "", "one offering"},
+		"two offerings":   {edit("overrun: owed", "overrun: owed\n---\n"+strings.Replace(evening, "evening", "night", 1)), 1, "", "one plan"},
 		"nothing":         {offerings.Content{}, 1, "", "no offering"},
 		"a unit":          {form(offerings.Form{Fee: "20 EUR"}), 0, "fee", "without a unit"},
 		"no price":        {form(offerings.Form{Down: "10"}), 0, "fee", "Enter a fee"},

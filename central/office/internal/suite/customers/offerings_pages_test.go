@@ -55,7 +55,7 @@ func TestAMarketerCreatesPreviewsAndPublishesAnOffering(t *testing.T) {
 	b := c.Browser(access.Marketer)
 	b.Open("/console/catalog")
 	b.See("Home 100", "20.00 EUR a month", "1.00 EUR per 1 GB", "On sale")
-	b.Click("New offering")
+	b.Click("New plan")
 	const name = `<script>a: b # "10"`
 	for label, value := range map[string]string{
 		"Name": name, "ID": "bundle-10", "Fee": "ten", "Download speed": "100", "Upload speed": "40", "Allowance": "١٠", "Usage price": "0,50",
