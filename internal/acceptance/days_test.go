@@ -115,7 +115,7 @@ func (o *office) nocDay() {
 	b.See("Ongoing outages 1")
 }
 
-// agentDay takes a call about the outage, and one about a holiday.
+// agentDay takes calls about the outage, a holiday and a change of plan.
 func (o *office) agentDay() {
 	b := o.b
 	search(b, "Омар Хаддад")
@@ -132,6 +132,27 @@ func (o *office) agentDay() {
 	search(b, "pause")
 	b.See("Choose the customer")
 	o.click("Anna Petrova")
+	b.Fill("First day without service", "2027-03-01")
+	b.Fill("Service resumes on", "2027-03-15")
+	o.click("Show the cost", "Pause the service")
+	b.See("Scheduled")
+
+	// A change on a later date shows in the next fee until it is cancelled.
+	search(b, "hadad") // a typing error
+	o.click("Change plan")
+	b.Tick("By the day", true)
+	b.Tick("At the end of the paid period", true)
+	o.click("Show the cost", "Schedule for")
+	o.await("Next fee 1.00 EUR 1 Feb · By the day")
+	o.click("Cancel the order", "Cancel the order")
+	o.await("Next fee 31.00 EUR")
+	o.click("Terminate")
+	b.Fill("Reason", "moving")
+	b.Fill("Last day of service", "2027-01-20")
+	o.click("Show the cost", "Schedule for")
+	o.await("Scheduled for 20 Jan")
+	b.NotSee("Next fee")
+	o.click("Cancel the order", "Cancel the order")
 }
 
 // accountantDay bills January, identifies a transfer, and closes the month.

@@ -14,7 +14,6 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/loop"
 	"meridian/central/office/internal/settings"
-	"meridian/internal/web"
 )
 
 //go:embed locales

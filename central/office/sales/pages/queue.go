@@ -3,10 +3,8 @@ package pages
 import (
 	"cmp"
 
-	"github.com/a-h/templ"
 
 	"meridian/central/access"
-	"meridian/central/api"
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
 	"meridian/central/office/sales"
