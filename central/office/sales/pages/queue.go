@@ -3,7 +3,6 @@ package pages
 import (
 	"cmp"
 
-
 	"meridian/central/access"
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
