@@ -1,7 +1,6 @@
 package sitemap
 
 import (
-	"encoding/json"
 	"fmt"
 	"strings"
 	"sync"
@@ -86,23 +85,19 @@ var queues = []queue{
 // responses lets the queues that share a route call it once.
 type responses struct{ calls sync.Map }
 
-func (k *responses) get(r *console.Request, route string, out any) error {
-	call, _ := k.calls.LoadOrStore(route, sync.OnceValues(func() (body json.RawMessage, err error) {
-		err = r.Get(route, &body)
-		return body, err
+func (k *responses) counts(r *console.Request, route string) (map[string]int, error) {
+	call, _ := k.calls.LoadOrStore(route, sync.OnceValues(func() (counts map[string]int, err error) {
+		err = r.Get(route, &counts)
+		return counts, err
 	}))
-	body, err := call.(func() (json.RawMessage, error))()
-	if err != nil {
-		return err
-	}
-	return json.Unmarshal(body, out)
+	return call.(func() (map[string]int, error))()
 }
 
 // field reads a number from a route that counts.
 func field(route, name string) counter {
 	return func(r *console.Request, known *responses) (int, error) {
-		var counts map[string]int
-		if err := known.get(r, route, &counts); err != nil {
+		counts, err := known.counts(r, route)
+		if err != nil {
 			return 0, err
 		}
 		n, ok := counts[name]
