@@ -2,6 +2,7 @@
 # The fee is paid in advance, and a part of a month is charged by the day.
 id: unlimited
 name: Home 100
+names: {ru: Домашний 100, ar: المنزلية 100}
 currency: EUR
 service: internet
 recurring:

@@ -137,12 +137,19 @@ func troubledRegions(r *console.Request, _ *responses) (n int, err error) {
 	return n, err
 }
 
+// activeAlarms asks only the regions that are online, because the route would wait for the others.
 func activeAlarms(r *console.Request, _ *responses) (n int, err error) {
-	var list api.List[alerts.RegionAlarms]
-	err = r.Get(alerts.Path, &list)
-	for i := range list.Items {
-		for _, node := range list.Items[i].Report.Nodes {
-			n += len(node.Alarms)
+	var regions api.List[network.RegionState]
+	err = r.Get("/v1/network/regions", &regions)
+	for i := 0; err == nil && i < len(regions.Items); i++ {
+		var list api.List[alerts.RegionAlarms]
+		if region := &regions.Items[i]; region.State == network.Online {
+			err = r.Get(web.URL(alerts.Path, "region", region.Name), &list)
+		}
+		for k := range list.Items {
+			for _, node := range list.Items[k].Report.Nodes {
+				n += len(node.Alarms)
+			}
 		}
 	}
 	if err != nil || r.User.Limited() {

@@ -113,7 +113,7 @@ func (w deskWorld) closeShift(t *testing.T) {
 func (w deskWorld) pages(t *testing.T) {
 	t.Helper()
 	customer := "/console/customers/" + w.anna.Customer
-	containsHTML(t, w.Page(w.cashier, customer).Body, customer+"/cash")
+	containsHTML(t, w.Page(w.cashier, customer).Body, customer+"/pay")
 	pay := redirect(t, w.Page(w.cashier, customer+"/cash"))
 	containsHTML(t, w.Page(w.cashier, redirect(t, w.Page(w.cashier, pay))).Text(), "Open a shift")
 	redirect(t, w.SubmitPage(w.cashier, "/console/cash", "_key", "open", "float[0].amount", "40", "float[0].currency", "eur"))

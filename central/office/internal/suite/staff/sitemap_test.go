@@ -69,7 +69,7 @@ func TestSitemap(t *testing.T) {
 		finance, cashier := users[access.Finance], users[access.Cashier]
 		cashier.Do("POST", "/v1/deposits", "", fixture.Body{"account": ann.Account, "amount": "5000.00", "currency": "EUR", "method": "card"})
 		c.Post("/v1/tickets", fixture.Body{"customer": ann.Customer, "subject": "Slow", "text": "Slow in the evening", "category": "connection"}, nil)
-		c.Post("/v1/outages", `{"title":"Cable","regions":["north"],"notice":{"text":"A cable is cut."}}`, nil)
+		c.Post("/v1/outages", `{"title":"Cable","regions":["north"],"text":"A cable is cut."}`, nil)
 		fixture.Contains(t, c.Page(finance, "/console/").Text(), "Requests for your approval 1", "Unassigned tickets 1")
 		fixture.Contains(t, c.Page(agent, "/console/").Text(), "Ongoing outages 1", "Unassigned tickets 1")
 		fixture.Lacks(t, c.Page(cashier, "/console/").Text(), "Requests for your approval", "tickets", "outages")
