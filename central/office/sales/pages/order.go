@@ -154,7 +154,7 @@ func summary(r *console.Request, o *sales.Detail) templ.Component {
 		fact(web.T(r, "Dealer or referral code"), web.ID(o.Code)), fact(web.T(r, "Note"), web.Text(o.Note)),
 		{Label: web.T(r, "Reason"), Value: web.Text(termination.ReasonLabel(r, o.Reason)), Hide: o.Reason == ""},
 		{Label: web.T(r, "Contract"), Value: web.Link("PDF", contracts.PDFPath(o.Contract)), Hide: o.Contract == "" || !r.Can(access.CustomersReveal)},
-		{Label: web.T(r, "Term in months"), Value: web.Text(web.Number(r, o.TermMonths)), Hide: o.TermMonths == 0},
+		{Label: web.T(r, "Minimum term in months"), Value: web.Text(web.Number(r, o.TermMonths)), Hide: o.TermMonths == 0},
 		{Label: web.T(r, "Fee for leaving early"), Value: web.Text(web.Money(r, o.ExitFee, o.Currency)), Hide: o.ExitFee == ""},
 		{Label: web.T(r, "Source"), Value: web.Link(web.T(r, "Lead"), web.Path("/console/leads", o.Lead)), Hide: o.Lead == ""},
 	}

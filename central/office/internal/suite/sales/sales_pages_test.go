@@ -80,7 +80,7 @@ func TestBrowserWizard(t *testing.T) {
 	b.Check("orders-offer")
 	b.Tick("Northern", true)
 	b.Click("Continue")
-	b.Fill("Term in months", "12")
+	b.Fill("Minimum term in months", "12")
 	b.Fill("Fee for leaving early", "50")
 	b.Click("Prepare the contract")
 	s.Equal("the contract", b.Download("Open the contract")[:4], "%PDF")
