@@ -125,6 +125,9 @@ func navigation(r *console.Request) (menu, pages []web.NavLink) {
 	}
 	for i, p := range all[current].pages {
 		pages = append(pages, web.NavLink{Label: web.T(r, p.label), Href: p.href(), Current: i == at})
+		if p.path == approvals.path {
+			pages[i].Count = menu[0].Count
+		}
 	}
 	return menu, pages
 }

@@ -97,7 +97,6 @@ func TestBrowserLoginRulesAndDevices(t *testing.T) {
 	c, ada := startWithAccessPoints(t)
 	b := c.Browser(access.NOC, "north")
 	b.Open("/console/regions/north")
-	b.Click("Settings")
 	b.Click("Login rules")
 	b.Check("login-rules-form")
 	b.Tick("A known identifier needs no password", true)
