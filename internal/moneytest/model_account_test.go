@@ -260,7 +260,11 @@ func (a *account) collect() {
 			a.limitGifts()
 		}
 	}
-	if !a.offline {
-		a.service.written = nil
+	if a.offline {
+		return
 	}
+	if slices.ContainsFunc(a.service.written, func(c *charge) bool { return c.kind == refund }) {
+		a.settle() // a plan change's refund and new fee arrive together
+	}
+	a.service.written = nil
 }
