@@ -33,6 +33,8 @@ type charge struct {
 	debt *debt
 	rate rate
 	left amount // with tax, after what has been given back
+
+	mostTax *amount // that a refund gives back, if a rounding line has taken some of this line's tax
 }
 
 func (c *charge) net() bool { return c.plan != nil && c.plan.net }
@@ -69,7 +71,8 @@ func (a *account) book(c *charge) {
 	}
 	line, sum := c.reduces, -c.exact
 	if line.net() {
-		sum += a.taxOn(sum, line.rate)
+		tax := a.taxOn(sum, line.rate)
+		sum += min(tax, *cmp.Or(line.mostTax, &tax))
 	}
 	if sum = min(sum, line.left); sum > 0 {
 		a.creditNote(line.debt, map[*charge]amount{line: sum})
@@ -173,16 +176,23 @@ func (a *account) taxed(c *charge) []*charge {
 // addTax computes the tax once for each rate. It adds to each net line its step in that sum.
 func (a *account) addTax(lines []*charge) (total, tax, added amount) {
 	gross, net := map[rate]amount{}, map[rate]amount{}
+	taxes, largest := map[*charge]amount{}, map[rate]*charge{}
 	for _, line := range lines {
+		line.mostTax, taxes[line] = nil, a.taxIn(line.left, line.rate)
 		if r := line.rate; line.net() {
 			step := a.taxOn(net[r]+line.left, r) - a.taxOn(net[r], r)
+			if taxes[line] = step; line.kind == manual && step < 0 && largest[r] != nil { // the rounding line
+				largest[r].mostTax = new(taxes[largest[r]] + step)
+			}
 			net[r] += line.left
 			line.left, added = line.left+step, added+step
 		} else {
 			gross[r] += line.left
 			net[r] += 0
 		}
-		total += line.left
+		if total += line.left; taxes[line] > taxes[largest[line.rate]] {
+			largest[line.rate] = line
+		}
 	}
 	for r := range net {
 		tax += a.taxIn(gross[r], r) + a.taxOn(net[r], r)
