@@ -131,7 +131,7 @@ func (f *founder) issue(currency string) {
 	f.b.NotSee("Meridian is set up.", "A router")
 }
 
-// TestBrowserFirstHour takes a production installation to a paid invoice, with a customer who is entered by hand.
+// TestBrowserFirstHour takes a production installation to a paid invoice, with a customer entered in the form.
 func TestBrowserFirstHour(t *testing.T) {
 	t.Parallel()
 	f := newFounder(t, "--currency RUB --zone Europe/Moscow")
