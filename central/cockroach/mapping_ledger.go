@@ -332,13 +332,31 @@ func (t feedStore) NextOrder(ctx context.Context, region string, after uint64) (
 }
 
 // Overtaken looks behind each row's own version in the index, where there is nothing most of
-// the time: no row is read then.
+// the time: no row is read then. It asks only for the newest of an entity's rows, because
+// CockroachDB reads every match.
 func (t feedStore) Overtaken(ctx context.Context, region string, upto uint64, in []feedrow.Row) ([]bool, error) {
-	return rows(ctx, t.tx, "newer versions", pgx.RowTo[bool], `SELECT (SELECT f.version FROM feed_rows AS f
-			WHERE f.region = $1 AND f.kind = e.kind AND f.entity = e.entity AND f.version > e.version AND f.number <= $2 LIMIT 1) IS NOT NULL
+	newest := make(map[feed.Ref]uint64, len(in))
+	for _, r := range in {
+		if ref := (feed.Ref{Kind: r.Kind, ID: r.ID}); r.Number <= upto {
+			newest[ref] = max(newest[ref], r.Version)
+		}
+	}
+	out := make([]bool, len(in))
+	var asked []int
+	for i, r := range in {
+		if out[i] = r.Version < newest[feed.Ref{Kind: r.Kind, ID: r.ID}]; !out[i] {
+			asked = append(asked, i)
+		}
+	}
+	found, err := rows(ctx, t.tx, "newer versions", pgx.RowTo[bool], `SELECT EXISTS (SELECT 1 FROM feed_rows AS f
+			WHERE f.region = $1 AND f.kind = e.kind AND f.entity = e.entity AND f.version > e.version AND f.number <= $2)
 		FROM unnest($3::TEXT[], $4::TEXT[], $5::INT8[]) WITH ORDINALITY AS e (kind, entity, version, n) ORDER BY e.n`, region, int64(upto),
-		column(in, func(r feedrow.Row) string { return string(r.Kind) }), column(in, func(r feedrow.Row) string { return r.ID }),
-		column(in, func(r feedrow.Row) int64 { return int64(r.Version) }))
+		column(asked, func(i int) string { return string(in[i].Kind) }), column(asked, func(i int) string { return in[i].ID }),
+		column(asked, func(i int) int64 { return int64(in[i].Version) }))
+	for n, newer := range found {
+		out[asked[n]] = newer
+	}
+	return out, err
 }
 
 type regionStore struct{ *tx }

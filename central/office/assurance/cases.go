@@ -124,7 +124,7 @@ func (s *service) close(ctx context.Context, tx store.Tx, call *api.Call, in Cas
 	if err := faults.Err(); err != nil {
 		return AssuranceCase{}, err
 	}
-	own, err := db.Value[bool](ctx, tx, "find the case's employee", `SELECT EXISTS (SELECT 1 FROM assurance_cases WHERE id = $1 AND evidence ->> 'employee' = $2)`, in.ID, call.User.Login)
+	own, err := db.Value[bool](ctx, tx, "find the case's employee", `SELECT EXISTS (SELECT 1 FROM assurance_cases WHERE id = $1 AND evidence ->> 'employee' = $2::TEXT)`, in.ID, call.User.Login)
 	if own {
 		err = fault.New(fault.Conflict, "id", in.ID, "this case is about your own work", "ask a colleague to close it")
 	}

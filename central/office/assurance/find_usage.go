@@ -8,6 +8,8 @@ import (
 	"slices"
 	"time"
 
+	"meridian/central/office/db"
+	"meridian/central/store"
 	"meridian/internal/journal"
 	"meridian/internal/money"
 )
@@ -79,24 +81,53 @@ func (s *scan) unchargedUsage(ctx context.Context) ([]finding, error) {
 	return s.priced(ctx, slices.Collect(maps.Values(found)))
 }
 
+type quarantinedEntry struct {
+	Raw                        []byte
+	Account, Session, Customer string
+	Cut                        int64 // 0 for a request, which is no record
+}
+
+// lastRecords returns the latest record of each session that has a request among entries, by account and session.
+func (s *scan) lastRecords(ctx context.Context, entries []quarantinedEntry) (map[[2]string][]byte, error) {
+	out := map[[2]string][]byte{}
+	var keys [][]any
+	for _, e := range entries {
+		key := [2]string{e.Account, e.Session}
+		if _, asked := out[key]; !asked && e.Cut == 0 && e.Account != "" {
+			out[key], keys = nil, append(keys, []any{e.Account, e.Session})
+		}
+	}
+	if len(keys) == 0 {
+		return out, nil
+	}
+	records, err := store.Read(ctx, s.Reports, "assurance.scan", func(ctx context.Context, tx store.Tx) ([]quarantinedEntry, error) {
+		return db.PerKey[quarantinedEntry](ctx, tx, "read the last records of sessions", `SELECT raw, account, session FROM ledger_entries
+			WHERE account = ? AND account <> '' AND session = ? AND kind IN (2, 11) AND cut > 0 AND NOT suspense ORDER BY at_us DESC, seq DESC LIMIT 1`, keys)
+	})
+	for _, r := range records {
+		out[[2]string{r.Account, r.Session}] = r.Raw
+	}
+	return out, err
+}
+
 // readQuarantine leaves out what re-rating or an old system has charged, and requests that a record of their session covers.
 func (s *scan) readQuarantine(ctx context.Context, l ledger, after int64, sessions map[journal.SessionKey]quarantined) error {
-	rows, err := query[struct {
-		Raw, LastRecord []byte
-		Customer        string
-	}](ctx, s, `SELECT e.raw, coalesce(a.customer, '') AS customer, (SELECT u.raw FROM ledger_entries AS u WHERE e.cut = 0 AND e.account <> '' AND u.account = e.account AND u.account <> ''
-				AND u.session = e.session AND u.kind IN (2, 11) AND u.cut > 0 AND NOT u.suspense ORDER BY u.at_us DESC, u.seq DESC LIMIT 1) AS last_record
+	rows, err := query[quarantinedEntry](ctx, s, `SELECT e.raw, e.account, e.session, e.cut, coalesce(a.customer, '') AS customer
 		FROM ledger_entries AS e LEFT JOIN accounts AS a ON a.id = e.account
 		WHERE e.region = $1 AND e.epoch = $2 AND e.seq > $3 AND e.seq <= $4 AND e.kind = 11 AND NOT e.suspense
 			AND NOT EXISTS (SELECT 1 FROM corrections AS c WHERE c.account = e.account AND c.region = e.region AND c.epoch = e.epoch AND c.seq = e.seq)`,
 		l.Region, l.Epoch, after, after+ledgerPage)
+	if err != nil {
+		return err
+	}
+	records, err := s.lastRecords(ctx, rows)
 	for _, row := range rows {
 		e, err := journal.DecodeEntry(row.Raw)
 		if err != nil {
 			return fmt.Errorf("an entry of %s after %d: %w", l.Region, after, err)
 		}
 		bytes, seconds := volume(e.Usage.InOctets, e.Usage.OutOctets), e.Usage.Seconds
-		if record, err := journal.DecodeEntry(row.LastRecord); err == nil {
+		if record, err := journal.DecodeEntry(records[[2]string{row.Account, row.Session}]); err == nil && row.Cut == 0 {
 			bytes = volume(e.Usage.CumulativeIn, e.Usage.CumulativeOut) - volume(record.Usage.CumulativeIn, record.Usage.CumulativeOut)
 			seconds = e.Usage.CumulativeSeconds - record.Usage.CumulativeSeconds
 		}

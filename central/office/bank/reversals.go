@@ -101,12 +101,13 @@ func (p *planner) originals(ctx context.Context, l *line) (out []original, _ err
 			terms = append(terms, p.hash("reference", l.Amount, l.Currency, w))
 		}
 	}
-	ids, err := db.Values[string](ctx, p.tx, "find originals", `SELECT DISTINCT t.line FROM unnest($1::TEXT[]) AS k (term),
-		LATERAL (SELECT line FROM bank_terms WHERE term = k.term AND day <= $2 ORDER BY day DESC LIMIT $3) AS t`, terms, l.Day, mostPerTerm)
+	type match struct{ Line string }
+	found, err := db.PerKey[match](ctx, p.tx, "find originals", `SELECT line FROM bank_terms WHERE term = ? AND day <= $1 ORDER BY day DESC LIMIT $2`,
+		db.Column(terms, func(term string) []any { return []any{term} }), l.Day, mostPerTerm)
 	if err != nil {
 		return nil, err
 	}
-	credits, err := p.readLines(ctx, p.tx, `id = ANY($1::TEXT[])`, ids)
+	credits, err := p.readLines(ctx, p.tx, `id = ANY($1::TEXT[])`, db.Column(found, func(m match) string { return m.Line }))
 	for _, term := range terms {
 		credits = append(credits, p.credits[term]...)
 	}

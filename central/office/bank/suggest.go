@@ -1,7 +1,9 @@
 package bank
 
 import (
+	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -97,17 +99,30 @@ func suggestPayments(ctx context.Context, tx store.Tx, amount money.Amount, acco
 
 // byName returns the accounts of the customers whose names share most pairs of words with a name.
 func byName(ctx context.Context, tx store.Tx, name string) ([]string, error) {
-	const mostWords = 8
+	const mostWords, mostCustomers = 8, 5
 	words := normal.Words(name)
 	if words = words[:min(len(words), mostWords)]; len(words) == 0 {
 		return nil, nil
 	}
-	return db.Values[string](ctx, tx, "find customers by name", `SELECT a.id FROM (
-			SELECT customer, count(*) AS pairs FROM (
-				SELECT t.customer FROM unnest($1::TEXT[]) AS w (word), unnest($2::TEXT[]) AS o (other),
-					LATERAL (SELECT customer FROM customer_terms WHERE word = w.word AND other = o.other LIMIT 200) AS t) AS hits
-			GROUP BY customer ORDER BY count(*) DESC, customer LIMIT 5) AS best
-		JOIN accounts AS a ON a.customer = best.customer ORDER BY best.pairs DESC, a.id LIMIT 10`, words, slices.Concat(words, []string{""}))
+	var pairs [][]any
+	for _, word := range words {
+		for _, other := range slices.Concat(words, []string{""}) {
+			pairs = append(pairs, []any{word, other})
+		}
+	}
+	hits, err := db.PerKey[struct{ Customer string }](ctx, tx, "find customers by name",
+		`SELECT customer FROM customer_terms WHERE word = ? AND other = ? LIMIT 200`, pairs)
+	if err != nil || len(hits) == 0 {
+		return nil, err
+	}
+	shared := map[string]int64{}
+	for _, h := range hits {
+		shared[h.Customer]++
+	}
+	best := slices.SortedFunc(maps.Keys(shared), func(a, b string) int { return cmp.Or(cmp.Compare(shared[b], shared[a]), cmp.Compare(a, b)) })
+	best = best[:min(len(best), mostCustomers)]
+	return db.Values[string](ctx, tx, "find the accounts of customers", `SELECT a.id FROM unnest($1::TEXT[], $2::INT8[]) AS best (customer, pairs)
+		JOIN accounts AS a ON a.customer = best.customer ORDER BY best.pairs DESC, a.id LIMIT 10`, best, db.Column(best, func(id string) int64 { return shared[id] }))
 }
 
 // complete drops repeats, and adds the customers.

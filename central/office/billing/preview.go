@@ -3,6 +3,7 @@ package billing
 import (
 	"context"
 	"math"
+	"slices"
 	"time"
 
 	"meridian/central/access"
@@ -76,19 +77,35 @@ func savePreview(ctx context.Context, tx store.Tx, run string, b *batch, excepti
 	return err
 }
 
+// oldPreview returns a preview that still has its list and is not among the latest, or "".
+func oldPreview(ctx context.Context, tx store.Tx, current string) (string, error) {
+	kept, err := db.Values[string](ctx, tx, "find the latest previews", `SELECT id FROM billing_runs
+		WHERE id > '' AND id <> $1 AND preview ORDER BY created_at DESC, id DESC LIMIT $2`, current, keptPreviews-1)
+	if err != nil {
+		return "", err
+	}
+	for after := ""; ; {
+		next, err := db.Values[string](ctx, tx, "find old previews", `SELECT run FROM billing_preview_accounts WHERE run > $1 ORDER BY run LIMIT 1`, after)
+		if err != nil || len(next) == 0 {
+			return "", err
+		}
+		if after = next[0]; after != current && !slices.Contains(kept, after) {
+			return after, nil
+		}
+	}
+}
+
 // forgetPreviews deletes the lists of the previews before the latest ones, a batch in each step of a job. The job's
 // own run stays in any case, because a sandbox gives many runs the same time.
 func forgetPreviews(ctx context.Context, job *jobs.Run) error {
 	for more := true; more; {
 		err := job.Commit(ctx, func(ctx context.Context, tx store.Tx, _ *jobs.Job, _ *jobs.Progress) error {
-			old, err := db.Values[string](ctx, tx, "find old previews", `SELECT r.id FROM (
-					SELECT id FROM billing_runs WHERE id > '' AND id <> $1 AND preview ORDER BY created_at DESC, id DESC OFFSET $2) AS r
-				WHERE (SELECT p.account FROM billing_preview_accounts AS p WHERE p.run = r.id LIMIT 1) IS NOT NULL LIMIT 1`, job.ID, keptPreviews-1)
-			if more = len(old) > 0; err != nil || !more {
+			old, err := oldPreview(ctx, tx, job.ID)
+			if more = old != ""; err != nil || !more {
 				return err
 			}
 			_, err = db.Exec(ctx, tx, "forget an old preview", `DELETE FROM billing_preview_accounts WHERE run = $1 AND account <= (
-				SELECT max(p.account) FROM (SELECT account FROM billing_preview_accounts WHERE run = $1 ORDER BY account LIMIT $2) AS p)`, old[0], forgetBatch)
+				SELECT max(p.account) FROM (SELECT account FROM billing_preview_accounts WHERE run = $1 ORDER BY account LIMIT $2) AS p)`, old, forgetBatch)
 			return err
 		})
 		if err != nil {

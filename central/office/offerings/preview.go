@@ -217,18 +217,38 @@ func otherPeriods(plan, draft *tariff.Offering) bool {
 // sample counts the plan's subscribers into p, and returns some of them. Ordering by a hash of the account makes the
 // sample unbiased and repeatable, and keeps the lines that share a pool together.
 func sample(ctx context.Context, tx store.Tx, user access.Principal, p *Preview, size int) (out []*member, err error) {
-	const subscribers = ` FROM subscriptions WHERE offering = $1 AND NOT terminated AND created_at < $2 AND ($3 OR home = ANY($4))`
+	const subscribers = ` FROM subscriptions WHERE offering = $1 AND NOT terminated AND created_at < $2 AND ($3 OR home = ANY($4::TEXT[]))`
 	args := []any{p.Plan, p.Until.UnixMicro(), !user.Limited(), append([]string{}, user.Regions...)}
 	if p.Subscribers, err = db.Value[int64](ctx, tx, "subscribers of a plan", `SELECT count(*)`+subscribers, args...); err != nil {
 		return nil, err
 	}
 	rows, err := db.Rows[subscriber](ctx, tx, "sample of subscribers", `SELECT s.id, s.account, s.since, s.birthday,
-			COALESCE((SELECT max(done_at) FROM orders WHERE subscription = s.id AND action IN ('change_offering', 'terminate') AND status = 'executed'), s.created_at) AS joined,
-			ARRAY(SELECT o.offering FROM subscriptions o WHERE o.account = s.account AND o.id <> s.id AND NOT o.terminated LIMIT 100) AS holds
+			COALESCE((SELECT max(done_at) FROM orders WHERE subscription = s.id AND action IN ('change_offering', 'terminate') AND status = 'executed'), s.created_at) AS joined
 		FROM (SELECT id, account, since, birthday, created_at`+subscribers+` ORDER BY md5(account), id LIMIT $5) AS s ORDER BY md5(s.account), s.id`, append(args, size)...)
+	if err != nil {
+		return nil, err
+	}
+	holds, err := otherOfferings(ctx, tx, p.Plan, slices.Compact(db.Column(rows, func(s subscriber) string { return s.Account })))
 	for _, row := range rows {
+		row.Holds = holds[row.Account]
 		if row.Joined < p.Until.UnixMicro() { // otherwise they had another plan in that month
 			out = append(out, &member{subscriber: row})
+		}
+	}
+	return out, err
+}
+
+// otherOfferings returns the offerings of each account's services, without one service on the plan.
+func otherOfferings(ctx context.Context, tx store.Tx, plan string, accounts []string) (map[string][]string, error) {
+	const most = 100
+	rows, err := db.Rows[struct{ Account, Offering string }](ctx, tx, "offerings of accounts",
+		`SELECT account, offering FROM subscriptions WHERE account = ANY($1::TEXT[]) AND NOT terminated`, accounts)
+	out, skipped := map[string][]string{}, map[string]bool{}
+	for _, r := range rows {
+		if r.Offering == plan && !skipped[r.Account] {
+			skipped[r.Account] = true
+		} else if len(out[r.Account]) < most {
+			out[r.Account] = append(out[r.Account], r.Offering)
 		}
 	}
 	return out, err

@@ -19,7 +19,7 @@ func offeringIDs(ctx context.Context, tx store.Tx, after string, limit int) ([]s
 
 // versionsOf returns the versions of each offering in order.
 func versionsOf(ctx context.Context, tx store.Tx, ids []string) (map[string][]tariff.Offering, error) {
-	rows, err := db.Rows[struct{ Body, Names string }](ctx, tx, "offering versions", `SELECT body, names FROM offerings WHERE id = ANY($1) ORDER BY id, version`, ids)
+	rows, err := db.Rows[struct{ Body, Names string }](ctx, tx, "offering versions", `SELECT body, names FROM offerings WHERE id = ANY($1::TEXT[]) ORDER BY id, version`, ids)
 	out := map[string][]tariff.Offering{}
 	for _, r := range rows {
 		o, err := catalog.Decode(r.Body, r.Names)
@@ -37,7 +37,7 @@ func subscriberCounts(ctx context.Context, tx store.Tx, ids []string, user acces
 		Offering, Home string
 		N              int64
 	}](ctx, tx, "subscribers of offerings",
-		`SELECT offering, home, count(*) AS n FROM subscriptions WHERE offering = ANY($1) AND NOT terminated GROUP BY offering, home`, ids)
+		`SELECT offering, home, count(*) AS n FROM subscriptions WHERE offering = ANY($1::TEXT[]) AND NOT terminated GROUP BY offering, home`, ids)
 	out := map[string]map[string]int64{}
 	for _, id := range ids {
 		out[id] = map[string]int64{}

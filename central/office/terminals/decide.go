@@ -63,7 +63,7 @@ func (s *service) credit(ctx context.Context, tx store.Tx, c *api.Call, in Decis
 	if d.Kind == MissingHere {
 		d.Account, err = s.creditMissing(ctx, tx, a, d, strings.TrimSpace(in.Account))
 	} else if _, err = s.receive(ctx, tx, a, d.TxnID+"-"+d.ID, b.Account, d.gap()); err == nil {
-		_, err = db.Exec(ctx, tx, "add to an agent's payment", `UPDATE agent_payments SET added = added + $2 WHERE payment = $1`, b.Payment, int64(d.gap()))
+		_, err = db.Exec(ctx, tx, "add to an agent's payment", `UPDATE agent_payments SET added = added + $2::INT8 WHERE payment = $1`, b.Payment, int64(d.gap()))
 	}
 	if err != nil {
 		return Difference{}, err

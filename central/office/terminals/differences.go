@@ -106,7 +106,7 @@ func (s *service) addDifferences(ctx context.Context, tx store.Tx, agent, day st
 	_, err = db.Exec(ctx, tx, "store differences", `INSERT INTO agent_differences (id, agent, day, txn_id, kind, listed, booked, account, payer)
 		SELECT t.id, $1::TEXT, $2::TEXT, t.txn_id, t.kind, t.listed, t.booked, t.account, t.payer
 		FROM unnest($3::TEXT[], $4::TEXT[], $5::TEXT[], $6::INT8[], $7::INT8[], $8::TEXT[], $9::BYTEA[]) AS t (id, txn_id, kind, listed, booked, account, payer)
-		WHERE NOT EXISTS (SELECT 1 FROM agent_differences AS d WHERE d.agent = $1 AND d.day = $2 AND d.txn_id = t.txn_id AND d.kind = t.kind
+		WHERE NOT EXISTS (SELECT 1 FROM agent_differences AS d WHERE d.agent = $1::TEXT AND d.day = $2::TEXT AND d.txn_id = t.txn_id AND d.kind = t.kind
 			AND (d.outcome = '' OR d.outcome = 'dismissed' AND d.listed = t.listed AND d.booked = t.booked))`, agent, day,
 		db.Column(list, func(d difference) string { return d.ID }), db.Column(list, func(d difference) string { return d.TxnID }),
 		db.Column(list, func(d difference) string { return d.Kind }), db.Column(list, func(d difference) int64 { return int64(d.Listed) }),

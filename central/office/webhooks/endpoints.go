@@ -1,6 +1,7 @@
 package webhooks
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -50,25 +51,44 @@ type webhookChange struct {
 	WebhookSettings
 }
 
-const selectEndpoints = `SELECT id, name, url, events, paused, created_at,
-	(SELECT count(*) FROM webhook_deliveries AS d WHERE d.endpoint = e.id AND d.state = 'pending') AS pending,
-	(SELECT count(*) FROM webhook_deliveries AS d WHERE d.endpoint = e.id AND d.state = 'failed') AS failed,
-	COALESCE((SELECT d.error FROM webhook_deliveries AS d WHERE d.endpoint = e.id AND d.state = 'pending' AND d.attempts > 0
-		ORDER BY d.next_at DESC LIMIT 1), '') AS error
-	FROM webhook_endpoints AS e `
+// readEndpoints reads the endpoints that the rest of a statement selects, each with the error of its latest retry.
+func readEndpoints(ctx context.Context, tx store.Tx, rest string, args ...any) ([]WebhookEndpoint, error) {
+	list, err := db.Rows[WebhookEndpoint](ctx, tx, "read webhook endpoints", `SELECT id, name, url, events, paused, created_at,
+			(SELECT count(*) FROM webhook_deliveries AS d WHERE d.endpoint = e.id AND d.state = 'pending') AS pending,
+			(SELECT count(*) FROM webhook_deliveries AS d WHERE d.endpoint = e.id AND d.state = 'failed') AS failed
+		FROM webhook_endpoints AS e `+rest, args...)
+	if err != nil {
+		return nil, err
+	}
+	var waiting [][]any
+	for _, e := range list {
+		if e.Pending > 0 {
+			waiting = append(waiting, []any{e.ID})
+		}
+	}
+	retries, err := db.PerKey[struct{ Endpoint, Error string }](ctx, tx, "read the errors of webhook endpoints", `SELECT endpoint, error
+		FROM webhook_deliveries WHERE endpoint = ? AND state = 'pending' AND attempts > 0 ORDER BY next_at DESC LIMIT 1`, waiting)
+	for _, r := range retries {
+		list[slices.IndexFunc(list, func(e WebhookEndpoint) bool { return e.ID == r.Endpoint })].Error = r.Error
+	}
+	return list, err
+}
 
 func listEndpoints(ctx context.Context, tx store.Tx, _ *api.Call, in api.Page) (api.List[WebhookEndpoint], error) {
 	var name, id string
 	if err := db.ParseCursor(in.After, &name, &id); err != nil {
 		return api.List[WebhookEndpoint]{}, err
 	}
-	list, err := db.Rows[WebhookEndpoint](ctx, tx, "list webhook endpoints", selectEndpoints+`WHERE (name, id) > ($1, $2) ORDER BY name, id LIMIT $3`, name, id, in.Limit+1)
+	list, err := readEndpoints(ctx, tx, `WHERE (name, id) > ($1, $2) ORDER BY name, id LIMIT $3`, name, id, in.Limit+1)
 	return api.ListOf(list, in.Limit, func(e WebhookEndpoint) string { return db.Cursor(e.Name, e.ID) }), err
 }
 
 func readEndpoint(ctx context.Context, tx store.Tx, _ *api.Call, in byID) (WebhookEndpoint, error) {
-	e, err := db.Row[WebhookEndpoint](ctx, tx, "read a webhook endpoint", selectEndpoints+`WHERE id = $1`, in.ID)
-	return e, noEndpoint(err, in.ID)
+	found, err := readEndpoints(ctx, tx, `WHERE id = $1`, in.ID)
+	if len(found) == 0 {
+		return WebhookEndpoint{}, noEndpoint(cmp.Or(err, store.ErrNotFound), in.ID)
+	}
+	return found[0], err
 }
 
 // mustExist is cheaper than readEndpoint, which counts deliveries.
