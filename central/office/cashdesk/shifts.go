@@ -13,6 +13,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/fault"
+	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
 	"meridian/central/store"
 	"meridian/internal/money"
@@ -199,7 +200,7 @@ func (s *service) openShift(ctx context.Context, tx store.Tx, c *api.Call, in Op
 	if err != nil || len(open) > 0 {
 		return Shift{}, cmp.Or[error](err, fault.New(fault.Conflict, "", "", "you already have an open shift", "close it first"))
 	}
-	if h.Number, err = db.Value[int64](ctx, tx, "number a cash shift", `SELECT coalesce(max(number), 0) + 1 FROM cash_shifts`); err != nil {
+	if h.Number, err = corerows.NextNumber(ctx, tx, "cash_shifts"); err != nil {
 		return Shift{}, err
 	}
 	_, err = db.Exec(ctx, tx, "open a cash shift", `INSERT INTO cash_shifts (number, cashier, cashier_name, regions, desk, open_for, opened_at, closed_by, note, drawers, entries, differs)

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"slices"
 
+	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
 	"meridian/central/office/jobs"
 	"meridian/central/office/jobs/long"
@@ -54,8 +55,12 @@ func (s *service) exec(ctx context.Context, sql string, args ...any) (int64, err
 
 // newModel adds a model without a report. If invented is nil, it is labelled as the one before.
 func newModel(ctx context.Context, tx store.Tx, invented *bool) (int64, error) {
-	return db.Value[int64](ctx, tx, "add a churn model", `INSERT INTO churn_models (number, invented)
-		SELECT coalesce(max(number), 0) + 1, coalesce($1::BOOL, (SELECT invented FROM churn_models ORDER BY number DESC LIMIT 1), false) FROM churn_models RETURNING number`, invented)
+	number, err := corerows.NextNumber(ctx, tx, "churn_models")
+	if err == nil {
+		_, err = db.Exec(ctx, tx, "add a churn model", `INSERT INTO churn_models (number, invented)
+			VALUES ($1, coalesce($2::BOOL, (SELECT invented FROM churn_models ORDER BY number DESC LIMIT 1), false))`, number, invented)
+	}
+	return number, err
 }
 
 func (s *service) ids(ctx context.Context, sql string, args ...any) ([]string, error) {

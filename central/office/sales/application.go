@@ -9,8 +9,8 @@ import (
 	"meridian/central/accounts"
 	"meridian/central/api"
 	"meridian/central/fault"
+	"meridian/central/internal/corerows"
 	"meridian/central/office/customers"
-	"meridian/central/office/db"
 	"meridian/central/office/dealers"
 	"meridian/central/office/screening"
 	"meridian/central/office/termination"
@@ -58,7 +58,7 @@ func (s *service) open(ctx context.Context, tx store.Tx, o *record) (err error) 
 	if err := hold(ctx, tx, o.ID, heldSubscription, o.Subscription); err != nil {
 		return err
 	}
-	if o.Number, err = db.Value[int64](ctx, tx, "number an order", `SELECT coalesce(max(number), 0) + 1 FROM sales_orders`); err != nil {
+	if o.Number, err = corerows.NextNumber(ctx, tx, "sales_orders"); err != nil {
 		return err
 	}
 	return s.emit(ctx, tx, o, EventCreated)

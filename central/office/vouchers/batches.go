@@ -12,6 +12,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/fault"
+	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
@@ -112,10 +113,14 @@ func (s *service) createBatch(ctx context.Context, tx store.Tx, c *api.Call, in 
 	if err := cmp.Or(problems.Err(), s.DataKey.Err()); err != nil {
 		return Batch{}, err
 	}
-	number, err := db.Value[int64](ctx, tx, "create a voucher batch", `INSERT INTO voucher_batches
+	number, err := corerows.NextNumber(ctx, tx, "voucher_batches")
+	if err != nil {
+		return Batch{}, err
+	}
+	_, err = db.Exec(ctx, tx, "create a voucher batch", `INSERT INTO voucher_batches
 		(number, name, amount, currency, size, expires, created_by, created_at, issued_by, block_reason)
-		VALUES ((SELECT coalesce(max(number), 0) + 1 FROM voucher_batches), $1, $2, $3, $4, $5, $6, $7, '', '') RETURNING number`,
-		name, int64(value), string(currency), in.Size, in.Expires, c.User.Login, s.Now())
+		VALUES ($1, $2, $3, $4, $5, $6, $7, $8, '', '')`,
+		number, name, int64(value), string(currency), in.Size, in.Expires, c.User.Login, s.Now())
 	if err != nil {
 		return Batch{}, err
 	}

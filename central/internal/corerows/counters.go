@@ -1,0 +1,25 @@
+package corerows
+
+import (
+	"context"
+
+	"meridian/central/office/db"
+	"meridian/central/store"
+)
+
+// NextNumber takes the next value for the column number of a table, which needs an index on it. Transactions queue
+// for the counter's row, and one that rolls back leaves no gap. table is a constant of the caller.
+func NextNumber(ctx context.Context, tx store.Tx, table string) (int64, error) {
+	what := "take a number for " + table
+	next, err := db.Value[int64](ctx, tx, what, `INSERT INTO counters (name, used) VALUES ($1, 1)
+		ON CONFLICT (name) DO UPDATE SET used = counters.used + 1 RETURNING used`, table)
+	if err != nil {
+		return 0, err
+	}
+	// Earlier releases number rows without the counter, before an upgrade or beside this server.
+	last, err := db.Value[int64](ctx, tx, what, `SELECT coalesce(max(number), 0) FROM `+table)
+	if err != nil || last < next {
+		return next, err
+	}
+	return last + 1, exec(ctx, tx, what, `UPDATE counters SET used = $2 WHERE name = $1`, table, last+1)
+}
