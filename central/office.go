@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"meridian/central/cockroach"
 	"meridian/central/feed"
 	"meridian/central/office"
 	"meridian/central/office/console"
@@ -17,12 +18,13 @@ func (s *Server) openOffice(ctx context.Context) (err error) {
 		return err
 	}
 	s.undo = append(s.undo, reports.Close)
-	replica := reports
+	replica := cockroach.Lagging(reports)
 	if url := s.cfg.Analytics.ReplicaURL; url != "" {
-		if replica, err = s.db.OpenReplica(context.WithoutCancel(ctx), url); err != nil {
+		standby, err := s.db.OpenReplica(context.WithoutCancel(ctx), url)
+		if err != nil {
 			return err
 		}
-		s.undo = append(s.undo, replica.Close)
+		replica, s.undo = standby, append(s.undo, standby.Close)
 	}
 	sv := s.services
 	env := &feature.Env{

@@ -46,6 +46,8 @@ type migrator struct {
 	lease  time.Duration // how long others wait for a runner that died
 	before func(file string)
 	holder string
+
+	spreadOnPostgres bool
 }
 
 // Migrate brings the schema up to this program's: each file of migrations is one
@@ -60,7 +62,7 @@ func (db *DB) Migrate(ctx context.Context) error {
 
 // MigrateWith is Migrate with other files or another lease, for this package's tests.
 func (db *DB) MigrateWith(ctx context.Context, with seam.Migration) error {
-	m := migrator{db: db, files: with.Files, lease: with.Lease, before: with.Before}
+	m := migrator{db: db, files: with.Files, lease: with.Lease, before: with.Before, spreadOnPostgres: with.SpreadOnPostgres}
 	return m.run(ctx)
 }
 
@@ -197,7 +199,27 @@ func (m *migrator) apply(ctx context.Context, c *pgx.Conn) error {
 			return err
 		}
 	}
+	switch {
+	case isCockroach(c):
+		return m.spread(ctx, c, files, hashSharded)
+	case m.spreadOnPostgres:
+		return m.spread(ctx, c, files, "")
+	}
 	return nil
+}
+
+// execPatiently changes the schema, and tries again while a transaction keeps the table.
+func execPatiently(ctx context.Context, c *pgx.Conn, sql string) error {
+	err := execAlone(ctx, c, sql)
+	for n := 1; n < migrationLocks && sqlState(err) == codeLockTimeout; n++ {
+		if err = pause(ctx, n); err == nil {
+			err = execAlone(ctx, c, sql)
+		}
+	}
+	if sqlState(err) == codeLockTimeout {
+		err = fmt.Errorf("a transaction keeps its table: wait until it is done, such as a backup, and start again: %w", err)
+	}
+	return err
 }
 
 // step runs one file and records it, while the lease is still ours.
@@ -211,16 +233,7 @@ func (m *migrator) step(ctx context.Context, c *pgx.Conn, file, sql, checksum st
 		return fmt.Errorf("%w: another server took over the migration lock: start this server again", ErrMigration)
 	}
 	m.before(file)
-	err = execAlone(ctx, c, sql)
-	for n := 1; n < migrationLocks && sqlState(err) == codeLockTimeout; n++ {
-		if err = pause(ctx, n); err == nil {
-			err = execAlone(ctx, c, sql)
-		}
-	}
-	if sqlState(err) == codeLockTimeout {
-		err = fmt.Errorf("a transaction keeps its table: wait until it is done, such as a backup, and start again: %w", err)
-	}
-	if err != nil {
+	if err := execPatiently(ctx, c, sql); err != nil {
 		return fmt.Errorf("%w: %s: %w", ErrMigration, file, err)
 	}
 	if err := execAlone(ctx, c, `INSERT INTO schema_migrations (name, checksum, applied_at) VALUES ($1, $2, $3) ON CONFLICT (name) DO NOTHING`,

@@ -181,3 +181,6 @@ func withDatabase(serverURL, name string) (string, error) {
 	u.RawQuery = q.Encode()
 	return u.String(), nil
 }
+
+// Cockroach reports whether the tests run on CockroachDB. It is valid after New or Used.
+func Cockroach(t testing.TB) bool { return running(t).srv.cockroach }

@@ -3,10 +3,12 @@ package analytics
 import (
 	"context"
 	"crypto/rand"
+	"errors"
 	"fmt"
 	"regexp"
 	"time"
 
+	"meridian/central/cockroach"
 	"meridian/central/fault"
 	"meridian/central/office/db"
 	"meridian/central/store"
@@ -35,10 +37,16 @@ func CreateLogin(ctx context.Context, database store.Runner, name string, timeou
 	if !found.Present {
 		statements = append(statements, `CREATE ROLE `+l.User)
 	}
-	if found.Postgres {
-		statements = append(statements, alter+` CONNECTION LIMIT 10`)
+	for _, limit := range found.Limits {
+		statements = append(statements, alter+` `+limit)
 	}
-	return l, runEach(ctx, database, append(statements,
+	if err := runEach(ctx, database, statements...); err != nil {
+		return Login{}, err
+	}
+	if err := closePublicSchema(ctx, database, l.User); err != nil {
+		return Login{}, err
+	}
+	return l, runEach(ctx, database,
 		alter+fmt.Sprintf(` SET statement_timeout = '%dms'`, timeout.Milliseconds()),
 		alter+fmt.Sprintf(` SET idle_in_transaction_session_timeout = '%dms'`, timeout.Milliseconds()),
 		alter+` SET default_transaction_read_only = 'on'`,
@@ -47,7 +55,34 @@ func CreateLogin(ctx context.Context, database store.Runner, name string, timeou
 		alter+` SET search_path = 'analytics'`,
 		`GRANT USAGE ON SCHEMA analytics TO `+l.User,
 		`GRANT SELECT ON ALL TABLES IN SCHEMA analytics TO `+l.User,
-		alter+` WITH LOGIN PASSWORD '`+l.Password+`'`)...)
+		alter+` WITH LOGIN PASSWORD '`+l.Password+`'`)
+}
+
+// closePublicSchema keeps a user from creating tables in the schema public, as CockroachDB and PostgreSQL before 15 let
+// everybody do. The owner of the centre's tables may have no other right to migrate them, so it first gets its own.
+func closePublicSchema(ctx context.Context, database store.Runner, user string) error {
+	type rights struct {
+		Creates bool
+		Owner   string
+	}
+	read := func(ctx context.Context, tx store.Tx) (rights, error) {
+		return db.Row[rights](ctx, tx, "read the rights on the schema public", `SELECT has_schema_privilege($1::TEXT, 'public', 'CREATE') AS creates,
+			quote_ident(pg_get_userbyid(relowner)::TEXT) AS owner FROM pg_catalog.pg_class WHERE oid = 'schema_migrations'::REGCLASS::OID`, user)
+	}
+	found, err := store.Read(ctx, database, "analytics.login", read)
+	if err != nil || !found.Creates {
+		return err
+	}
+	revoke := `REVOKE CREATE ON SCHEMA public FROM public, ` + user
+	grant := `GRANT CREATE ON SCHEMA public TO ` + found.Owner
+	if err = runEach(ctx, database, grant, revoke); err == nil {
+		found, err = store.Read(ctx, database, "analytics.login", read) // PostgreSQL only warns a user who may not revoke
+	}
+	if found.Creates {
+		return errors.Join(fmt.Errorf("%s could create tables in the schema public: run `%s` and `%s` as the database's administrator, and repeat the command",
+			user, grant, revoke), err)
+	}
+	return err
 }
 
 // RemoveLogin deletes a login.
@@ -63,7 +98,10 @@ func RemoveLogin(ctx context.Context, database store.Runner, name string) error 
 	return runEach(ctx, database, `REVOKE ALL ON ALL TABLES IN SCHEMA analytics FROM `+user, `REVOKE ALL ON SCHEMA analytics FROM `+user, `DROP ROLE `+user)
 }
 
-type userState struct{ Present, Postgres bool }
+type userState struct {
+	Present bool
+	Limits  []string // clauses of ALTER ROLE
+}
 
 // findUser also checks that the name is safe in a statement's text, since statements on roles take no parameters.
 func findUser(ctx context.Context, database store.Runner, name string) (userState, error) {
@@ -71,8 +109,8 @@ func findUser(ctx context.Context, database store.Runner, name string) (userStat
 		return userState{}, fault.Bad("name", name, "not a login's name", "use 1 to 40 small letters, digits and underscores")
 	}
 	return store.Read(ctx, database, "analytics.login", func(ctx context.Context, tx store.Tx) (userState, error) {
-		return db.Row[userState](ctx, tx, "find a database user", `SELECT EXISTS (SELECT 1 FROM pg_catalog.pg_roles WHERE rolname = $1) AS present,
-			version() LIKE 'PostgreSQL%' AS postgres`, loginPrefix+name)
+		present, err := db.Value[bool](ctx, tx, "find a database user", `SELECT EXISTS (SELECT 1 FROM pg_catalog.pg_roles WHERE rolname = $1)`, loginPrefix+name)
+		return userState{present, cockroach.AnalystLimits(tx)}, err
 	})
 }
 

@@ -107,6 +107,9 @@ func config(t testing.TB, ca *identity.CA) central.Config {
 	hash := access.HashToken(AdminToken)
 	cfg.Cluster, cfg.BootstrapTokenHash = "test", hex.EncodeToString(hash[:])
 	cfg.StoreURL, cfg.HTTPListen, cfg.LinkListen = testdb.Used(t), "127.0.0.1:0", "127.0.0.1:0"
+	if testdb.Cockroach(t) { // tests expect reports of what they just wrote, and a replica is read as it is now
+		cfg.Analytics.ReplicaURL = cfg.StoreURL
+	}
 	cfg.Installation = api.Installation{Currency: "EUR", Zone: "UTC"}
 	cfg.Catalog.LeadTime = 0
 	cfg.Logger = slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelError}))

@@ -14,6 +14,8 @@ type Migration struct {
 	Files  fs.FS             // holds migrations/*.sql
 	Lease  time.Duration     // how long others wait for a runner that died
 	Before func(file string) // is called before each statement
+
+	SpreadOnPostgres bool // replaces the sequential indexes as on CockroachDB, by plain copies
 }
 
 // WaitingFeeds looks for the last change of each region, in the order of an index: the first ones

@@ -16,6 +16,7 @@ import (
 	"github.com/parquet-go/parquet-go"
 
 	"meridian/central"
+	"meridian/central/cockroach/testdb"
 	"meridian/central/office/analytics"
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
@@ -73,11 +74,19 @@ func TestAnalytics(t *testing.T) {
 		u.User = url.UserPassword(l.User, l.Password)
 		return pgx.Connect(t.Context(), u.String())
 	}
+	// As CockroachDB and PostgreSQL 14 make a new database.
+	owner, err := pgx.Connect(t.Context(), c.Config.StoreURL)
+	fixture.Must(t, err)
+	defer owner.Close(context.Background())
+	query(t, owner, `GRANT CREATE ON SCHEMA public TO public`)
 	login, err := analytics.CreateLogin(t.Context(), c.Env.DB, "tool", 90*time.Second)
 	fixture.Must(t, err)
 	conn, err := connect(login)
 	fixture.Must(t, err)
 	defer conn.Close(context.Background())
+	if testdb.Cockroach(t) { // the test reads what it just wrote
+		query(t, conn, `SET default_transaction_use_follower_reads = off`)
+	}
 	officetest.Eventually(t, "the session is projected", func() bool { return query(t, conn, `SELECT count(*) FROM sessions`) == "1;" })
 
 	t.Run("views", func(t *testing.T) {
@@ -107,7 +116,8 @@ func TestAnalytics(t *testing.T) {
 			t.Errorf("the timeout is %s", got)
 		}
 		query(t, conn, `SET default_transaction_read_only = off`)
-		for _, sql := range []string{`SELECT name FROM public.customers`, `DELETE FROM invoices`, `CREATE TABLE analytics.mine (n INT8)`} {
+		for _, sql := range []string{`SELECT name FROM public.customers`, `DELETE FROM invoices`, `CREATE TABLE analytics.mine (n INT8)`,
+			`CREATE TABLE public.mine (n INT8)`} {
 			if _, err := conn.Exec(t.Context(), sql); err == nil {
 				t.Errorf("the login may run %s", sql)
 			}
