@@ -11,8 +11,8 @@ import (
 type MAPolicy uint8
 
 const (
-	// MAAuto accepts requests without one until the client has sent a valid one, and requires it from then on. What was learned lives as
-	// long as the Server.
+	// MAAuto accepts requests without one until the client has signed a login that it could have sent unsigned, and requires it from
+	// then on. EAP, for one, is always signed and so shows nothing. What was learned lives as long as the Server.
 	MAAuto MAPolicy = iota
 	// MARequire drops every Access-Request without one.
 	MARequire

@@ -20,6 +20,39 @@ func TestUnknownClient(t *testing.T) {
 	p.nothing()
 }
 
+func TestMAPolicyAutoLearnsNothingFromWhatMustBeSigned(t *testing.T) {
+	c := client()
+	c.LimitProxyState = true
+	s := serve(t, testConfig(), table(t, c), radius.HandlerFunc(login))
+	p, id := dial(t, s.AuthAddr()), byte(0)
+	next := func(signed bool, fill func(*attr.Builder, [16]byte)) []byte {
+		id++
+		return request(t, radius.CodeAccessRequest, id, secret, signed, fill)
+	}
+	withPAP := func(kind attr.Type, value string) func(*attr.Builder, [16]byte) {
+		return func(b *attr.Builder, authenticator [16]byte) {
+			pap(secret)(b, authenticator)
+			b.String(kind, value)
+		}
+	}
+	bare := func(b *attr.Builder, _ [16]byte) { b.String(attr.UserName, "02:00:00:00:00:01") }
+	for _, fill := range []func(*attr.Builder, [16]byte){
+		func(b *attr.Builder, _ [16]byte) { b.String(attr.EAPMessage, "\x02\x01\x00\x05\x01") },
+		func(b *attr.Builder, _ [16]byte) { b.String(103, "digest") },
+		func(b *attr.Builder, _ [16]byte) { b.Uint32(attr.ServiceType, 17) },
+		withPAP(attr.ServiceType, "\x00\x00\x00\x0a"), withPAP(attr.ProxyState, "hop"),
+	} {
+		p.ask(next(true, fill))
+		p.ask(next(false, pap(secret)))
+		p.ask(next(false, bare))
+	}
+	p.ask(next(true, bare)) // it shows only that requests without a password are signed
+	p.ask(next(false, pap(secret)))
+	p.send(next(false, bare))
+	until(t, "drop", func() bool { return drops(s, false, radius.DropMAMissing) == 1 })
+	p.nothing()
+}
+
 func TestMAPolicyAutoLearns(t *testing.T) {
 	s := serve(t, testConfig(), table(t, client()), radius.HandlerFunc(login))
 	p := dial(t, s.AuthAddr())

@@ -214,7 +214,7 @@ func (ex *exchange) verify() (DropReason, error) {
 	err := ex.trySecrets(ex.packet.verifyRequestMA)
 	switch {
 	case err == nil:
-		ex.state.sentMA.Store(ex.state.sentMA.Load() || ex.Code == CodeAccessRequest)
+		ex.learnSigning()
 		return 0, nil
 	case errors.Is(err, ErrMAMultiple):
 		return DropMAMultiple, err
@@ -226,7 +226,7 @@ func (ex *exchange) verify() (DropReason, error) {
 		return DropMAMissing, errStatus
 	case ex.Attributes.Has(attr.EAPMessage):
 		return DropMAMissing, errEAP
-	case ex.Client.MA == MARequire || (ex.Client.MA == MAAuto && ex.state.sentMA.Load()):
+	case ex.Client.MA == MARequire || (ex.Client.MA == MAAuto && ex.knownToSign()):
 		return DropMAMissing, errPolicyMA
 	case ex.Client.LimitProxyState && ex.Attributes.Has(attr.ProxyState):
 		return DropProxyState, errProxyState

@@ -250,8 +250,9 @@ type clientStates struct {
 
 // clientState is what a client's packets have shown.
 type clientState struct {
-	sentMA  atomic.Bool // it has sent a valid Message-Authenticator
-	usesOld atomic.Bool // its last packet that proved a secret proved OldSecret
+	sentMA                atomic.Bool // it has signed a login with a password
+	sentMAWithoutPassword atomic.Bool
+	usesOld               atomic.Bool // its last packet that proved a secret proved OldSecret
 
 	devices     sync.Map // of a Shared client: netip.Addr → *clientState
 	deviceCount atomic.Int64

@@ -63,6 +63,12 @@ func (l List) Credential() CredentialKind {
 	return kind
 }
 
+// HasDigest reports whether the list has a Digest-Response: that of RFC 5090, or that of its draft, which Kamailio sends.
+func (l List) HasDigest() bool {
+	const standard, draft Type = 103, 206
+	return l.Has(standard) || l.Has(draft)
+}
+
 // AppendUserPassword appends the clear User-Password to dst, without its padding of zeros (RFC 2865 §5.2). ErrAbsent when there is none,
 // ErrValue when its length is not 16 to 128 in steps of 16. A wrong secret gives other octets, not an error: nothing on the wire tells.
 func (l List) AppendUserPassword(dst, secret []byte, authenticator [16]byte) ([]byte, error) {
