@@ -28,6 +28,8 @@ type run struct {
 	cdr.Replayed
 	pending []proposal
 	recent  map[string]usage // by session id
+	callers []cdr.BadRow     // see offer
+	halves  map[string]bool  // the ids of the halves that are charged, or whose call is
 }
 
 type usage struct {
@@ -50,14 +52,16 @@ func (m *Importer) begin(ctx context.Context, l *cdr.Layout) (*run, error) {
 	if err := m.cfg.Ready(ctx); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrUnavailable, err)
 	}
-	return &run{Importer: m, layout: l, recent: map[string]usage{}}, nil
+	return &run{Importer: m, layout: l, recent: map[string]usage{}, halves: map[string]bool{}}, nil
 }
 
 // rowID is the same for the same row in any file.
 func rowID(nas string, row cdr.Row) string {
 	parts := []string{nas, row.Text, row.Malformed}
 	for _, field := range cdr.Fields() {
-		parts = append(parts, row.Values[field])
+		if field != cdr.Channel && field != cdr.DstChannel { // stored ids are older than these
+			parts = append(parts, row.Values[field])
+		}
 	}
 	return cdr.Digest(parts...)
 }
@@ -70,9 +74,9 @@ func (m *Importer) read(ctx context.Context, l *cdr.Layout, file *cdr.File, src 
 			if row.Line <= done {
 				return nil
 			}
-			return r.take(ctx, cdr.BadRow{ID: rowID(file.NAS, row), NAS: file.NAS, File: file.Name, At: file.At, Row: row})
+			return r.offer(ctx, cdr.BadRow{ID: rowID(file.NAS, row), NAS: file.NAS, File: file.Name, At: file.At, Row: row})
 		})
-		err = cmp.Or(err, r.flush(ctx))
+		err = cmp.Or(err, r.release(ctx), r.flush(ctx))
 		file.Counts = r.Counts
 	}
 	if err != nil {
@@ -100,6 +104,11 @@ func (r *run) take(ctx context.Context, row cdr.BadRow) error {
 		return r.enqueue(row, problem)
 	}
 	c, check := r.check(row.NAS, rec)
+	own, covered := r.pair(row, rec, c, &check)
+	if covered {
+		r.settle(row, &r.Skipped)
+		return nil
+	}
 	used := usage{c.Login, c.Event, c.Seconds, c.In, c.Out}
 	if before, seen := r.recent[c.SessionID]; seen && before != used {
 		check = fsm.ImportConflict
@@ -108,6 +117,7 @@ func (r *run) take(ctx context.Context, row cdr.BadRow) error {
 	case check == fsm.ImportWait:
 		return errNoRoom
 	case check == fsm.ImportRepeated:
+		r.noteHalves(own)
 		r.settle(row, &r.Repeated)
 	case check == fsm.ImportTooOld && !queued:
 		r.TooOld++
@@ -118,6 +128,7 @@ func (r *run) take(ctx context.Context, row cdr.BadRow) error {
 			clear(r.recent)
 		}
 		r.recent[c.SessionID] = used
+		r.noteHalves(own)
 		p := proposal{row, make(chan outcome, 1)}
 		r.cfg.Log.Propose(c, func(res command.Result, err error) { p.done <- outcome{res, err} })
 		if r.pending = append(r.pending, p); len(r.pending) == inFlight {

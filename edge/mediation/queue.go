@@ -104,9 +104,9 @@ func (m *Importer) replay(ctx context.Context, nas string, rows []cdr.BadRow, ou
 		return err
 	}
 	for i := 0; i < len(rows) && err == nil; i++ {
-		err = r.take(ctx, rows[i])
+		err = r.offer(ctx, rows[i])
 	}
-	err = cmp.Or(err, r.flush(ctx))
+	err = cmp.Or(err, r.release(ctx), r.flush(ctx))
 	out.Add(r.Counts)
 	out.Problem = cmp.Or(r.Replayed.Problem, out.Problem)
 	return err

@@ -13,6 +13,8 @@ const (
 	asterisk = `"","ann","030123","from-internal","""Lee, Ann"" <100>","SIP/100-01","SIP/out-02","Dial","SIP/out/030123,60",` +
 		`"2027-02-01 09:59:50","2027-02-01 10:00:00","2027-02-01 10:01:05",75,65,"ANSWERED","DOCUMENTATION"` + "\n"
 	freeswitch = `"Ann","ann","030123","default","2027-02-01 09:59:50","2027-02-01 10:00:00","2027-02-01 10:01:05","75","65","NORMAL_CLEARING","u-1","u-2", "","PCMA","PCMA"` + "\n"
+	stock      = `"Ann","ann","030123","default","2027-02-01 09:59:50","2027-02-01 10:00:00","2027-02-01 10:01:05","75","65","NORMAL_CLEARING","u-1","","","PCMA","PCMA"` + "\n"
+	template   = `"Ann","ann","030123","2027-02-01 10:00:00","65"` + "\n"
 	table      = "Calls of February\nWhen;Who;To;Length\n01.02.2027 10:00;ann;030 123;00:01:05\n"
 	numbered   = "250011234567890|20270201100000|0|5|5000000000\n"
 	call       = "ann 030123 09:00:00 65 0 0"
@@ -23,6 +25,8 @@ func layouts(t testing.TB) map[string]*Layout {
 	for sample, s := range map[string]Source{
 		asterisk:   {Format: Asterisk, Only: []string{"from-internal"}},
 		freeswitch: {Format: FreeSWITCH, From: "2027-02-01"},
+		stock:      {Format: FreeSWITCH},
+		template:   {Format: CSV, Columns: map[string]string{Subscriber: "2", Called: "3", Start: "4", Seconds: "5"}},
 		table:      {Format: CSV, Columns: map[string]string{Start: "when", Subscriber: "who", Called: "to", Seconds: "length"}},
 		numbered:   {Format: CSV, Separator: "pipe", Columns: map[string]string{Subscriber: "1", Start: "2", Seconds: "3", BytesUp: "4", BytesDown: "5"}},
 	} {
@@ -46,14 +50,29 @@ func TestRead(t *testing.T) {
 		{asterisk, "from-internal", "from-trunk", "skipped"},
 		{asterisk, `"030123"`, `"s"`, "invalid called"},
 		{asterisk, ",65,", ",-65,", "invalid seconds"},
-		{asterisk, ",65,", ",650000,", "invalid seconds"},
+		{asterisk, ",75,65,", ",650010,650000,", "invalid seconds"},
 		{asterisk, "2027-02-01 10:00:00", "2027-10-31 02:30:00", "invalid start"},
 		{asterisk, "", asterisk[:50] + "\n" + freeswitch, "malformed, malformed, " + call},
 		{asterisk, "", "\x1f\x8b", "unreadable"},
 		{asterisk, "\n", "\n" + strings.Repeat("x", MaxLine+1), call + ", unreadable"},
 		{freeswitch, `"Ann"`, `"Ann "the boss"`, call},
+		{asterisk, ",75,65,", ",65,75,", "malformed"},
+		{asterisk, `"ANSWERED","DOCUMENTATION"`, `"DOCUMENTATION","ANSWERED"`, "malformed"},
+		{asterisk, "ANSWERED", "NORMAL_CLEARING", "malformed"},
+		{asterisk, ",75,65,", ",65,66,", "ann 030123 09:00:00 66 0 0"},
+		{asterisk, "ANSWERED", "CONGESTION", "skipped"},
+		{freeswitch, `"Ann"`, `"Cafe "Luna""`, call},
+		{freeswitch, `"Ann"`, `"Ann""`, call},
+		{stock, `"Ann"`, `""Luna", Ltd"`, call},
+		{stock, `"Ann"`, `"""`, call},
+		{stock, `"Ann"`, `"Cafe ""Luna"",""Sol"""`, call},
+		{stock, `"default","2027-02-01 09:59:50","2027-02-01 10:00:00"`, `"2027-02-01 09:59:50","2027-02-01 10:00:00",""`, "malformed"},
+		{stock, `"75","65"`, `"65","75"`, "malformed"},
+		{template, `"Ann"`, `"Cafe "Luna""`, call},
+		{template, `"Ann"`, `""Luna", Ltd"`, "malformed"},
+		{template, `"65"`, `"6`, "malformed"},
 		{freeswitch, `"Ann"`, `"Ann","bob"`, "malformed"},
-		{freeswitch, "2027-02-01 10:00:00", "", "skipped"},
+		{freeswitch, `"2027-02-01 10:00:00","2027-02-01 10:01:05","75","65"`, `"","2027-02-01 10:01:05","75","0"`, "skipped"},
 		{freeswitch, "2027-02-01 10:00:00", "2027-01-31 23:59:59", "skipped"},
 		{table, "", "", call},
 		{table, "01.02.2027", "01/02/2027", "invalid start"},
@@ -91,6 +110,9 @@ func TestSessionIDsNeverChange(t *testing.T) {
 	if got := (&Record{ID: "u-1"}).SessionID("s") + " " + plain.SessionID("s"); got != "cdr-5eea6156608d75e541bcc213 cdr-457e06de75702efd3ddda7c2" {
 		t.Error(got)
 	}
+	if own, _ := (Halves{Into: "Local/2@a-02", OutOf: "Local/1@a-01"}).IDs(&plain, "s"); fmt.Sprint(own) != "[cdr-dc46e69125d37e70aa7f12c4 cdr-01d706d450893769e59d06de]" {
+		t.Error(own)
+	}
 }
 
 func FuzzRead(f *testing.F) {
@@ -110,5 +132,23 @@ func FuzzRead(f *testing.F) {
 				return nil
 			})
 		}
+	})
+}
+
+// Whatever its name, a caller's call is charged as it was made, or reported.
+func FuzzCallerName(f *testing.F) {
+	l := layouts(f)[stock]
+	f.Add(`Cafe "Luna"`)
+	f.Add(`a","bob","0900`)
+	f.Fuzz(func(t *testing.T, name string) {
+		if strings.Contains(name, "\n") {
+			return
+		}
+		l.Read(t.Context(), "f", strings.NewReader(strings.Replace(stock, "Ann", name, 1)), 0, func(row Row) error {
+			if r, p := l.Parse(row); p == nil && (r == nil || r.Subscriber != "ann" || r.Called != "030123" || r.Seconds != 65) {
+				t.Errorf("the name %q gives %+v", name, r)
+			}
+			return nil
+		})
 	})
 }

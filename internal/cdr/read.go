@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"cmp"
 	"context"
-	"encoding/csv"
 	"errors"
 	"fmt"
 	"io"
@@ -49,8 +48,7 @@ func (l *Layout) Read(ctx context.Context, name string, src io.Reader, before in
 		if strings.Trim(text, " \t\r,;|\x1a") == "" {
 			continue
 		}
-		buffer.Reset(strings.NewReader(text))
-		row := l.split(buffer)
+		row := l.row(text, buffer)
 		if row.Line = line; row.Malformed != "" {
 			row.Text, row.Unanswered = clip(text, maxText), false
 		}
@@ -71,11 +69,9 @@ func clip(text string, most int) string {
 // set keeps enough of a value that is too long for Parse to refuse it.
 func (r *Row) set(field, value string) { r.Values[field] = clip(value, MaxValue+4) }
 
-func (l *Layout) split(line io.Reader) Row {
-	r := csv.NewReader(line)
-	r.Comma = cmp.Or(map[string]rune{"semicolon": ';', "tab": '\t', "pipe": '|'}[l.Separator], ',')
-	r.LazyQuotes, r.TrimLeadingSpace = true, r.Comma != '\t'
-	cells, _ := r.Read() // with lazy quotes only an empty line fails, and it has too few cells
+// row reads a line of a file without a header.
+func (l *Layout) row(text string, buffer *bufio.Reader) Row {
+	cells, certain := l.split(text, buffer)
 	least, most := 0, tabular.MaxColumns
 	cell := func(n int) string {
 		if least = max(least, n); n > len(cells) {
@@ -91,19 +87,21 @@ func (l *Layout) split(line io.Reader) Row {
 		row.set(ID, strings.TrimSpace(cell(6)+" "+cell(7)+" "+cell(10)))
 		row.set(Subscriber, cmp.Or(cell(1), cell(2)))
 		row.Unanswered = !strings.EqualFold(cell(15), "ANSWERED")
-		if _, err := time.Parse(time.DateTime, cell(10)); err != nil {
-			row.Malformed = "column 10 is not a time as Asterisk writes it"
-		}
+		row.Malformed = misplaced("Asterisk's cdr_csv", asteriskColumns(), cell)
 	case FreeSWITCH:
-		least, most = 15, 15
+		least, most = freeSWITCHWidth, freeSWITCHWidth
 		row.set(Subscriber, cmp.Or(cell(13), cell(2)))
 		row.Unanswered = cell(l.positions[Start]) == ""
+		row.Malformed = misplaced("FreeSWITCH's template example", freeSWITCHColumns(), cell)
 	}
 	for field, n := range l.positions {
 		row.set(field, cell(n))
 	}
-	if len(cells) < least || len(cells) > most {
+	switch {
+	case len(cells) < least || len(cells) > most:
 		row.Malformed = fmt.Sprintf("the number of columns is %d instead of %d", len(cells), min(max(len(cells), least), max(least, most)))
+	case !certain:
+		row.Malformed = "the quotes do not show where each column ends"
 	}
 	return row
 }

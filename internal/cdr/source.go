@@ -36,11 +36,15 @@ const (
 	BytesUp    = "bytes_up"
 	BytesDown  = "bytes_down"
 	Filter     = "filter"
+
+	// Asterisk's channels show which two rows are the halves of one call.
+	Channel    = "channel"
+	DstChannel = "dstchannel"
 )
 
 // Fields lists the fields of a record.
 func Fields() []string {
-	return []string{ID, Subscriber, Called, Start, Seconds, BytesUp, BytesDown, Filter}
+	return []string{ID, Subscriber, Called, Start, Seconds, BytesUp, BytesDown, Filter, Channel, DstChannel}
 }
 
 // DefaultMaxAgeDays is the default of Source.MaxAgeDays, and of a region's tombstone_life.
@@ -52,7 +56,7 @@ const maxColumnName = 100
 type Source struct {
 	Format     string            `enum:"asterisk,freeswitch,csv" json:"format"`
 	Zone       string            `doc:"IANA time zone of times without an offset." json:"zone" minLength:"1"`
-	Columns    map[string]string `doc:"Header, or number from 1, of the fields id, subscriber, called, start, seconds, bytes_up, bytes_down and filter." json:"columns,omitempty"`
+	Columns    map[string]string `doc:"Header, or number from 1, of the fields id, subscriber, called, start, seconds, bytes_up, bytes_down, filter, channel and dstchannel." json:"columns,omitempty"`
 	Only       []string          `doc:"Charge only rows whose filter column has one of these values." json:"only,omitempty" maxItems:"50"`
 	Separator  string            `doc:"Detected in a file with a header; otherwise a comma by default." enum:"comma,semicolon,tab,pipe" json:"separator,omitempty"`
 	DateOrder  string            `doc:"For dates such as 01/02/2027." enum:"dmy,mdy,ymd" json:"date_order,omitempty"`
@@ -117,7 +121,7 @@ func (s Source) Layout() (*Layout, *Problem) {
 	}
 	switch s.Format {
 	case Asterisk:
-		l.positions = map[string]int{Called: 3, Filter: 4, Start: 11, Seconds: 14}
+		l.positions = map[string]int{Called: 3, Filter: 4, Channel: 6, DstChannel: 7, Start: 11, Seconds: 14}
 	case FreeSWITCH:
 		l.positions = map[string]int{Called: 3, Filter: 4, Start: 6, Seconds: 9, ID: 11}
 	case CSV:
