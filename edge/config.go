@@ -109,6 +109,8 @@ type Config struct {
 	Disk disk.Config
 	// CDRDir has a watched folder for each CDR source; empty: cdr in Dir.
 	CDRDir string
+	// EAPCRLFile has the revocation lists for EAP-TLS; empty: eap.crl in Dir.
+	EAPCRLFile string
 
 	// Sandbox is the clock of a sandbox, which region time follows. It is nil in production.
 	Sandbox *clockfile.Clock

@@ -1,9 +1,11 @@
 package edge
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net/netip"
+	"path/filepath"
 
 	"meridian/edge/aaa"
 	"meridian/radius"
@@ -25,6 +27,7 @@ func (n *Node) openRADIUS() error {
 	hc.Full = func() bool { return n.memoryFull() != nil }
 	hc.ShortOfDisk = func() bool { return n.store.ShortOfDisk() != nil }
 	hc.Node, hc.StaleAfter, hc.RegionTime = n.cfg.Node, n.cfg.StaleAfter, n.regionTime.at
+	hc.CRLFile = cmp.Or(n.cfg.EAPCRLFile, filepath.Join(n.cfg.Dir, "eap.crl"))
 	hc.Sandbox = n.cfg.Sandbox != nil
 	var err error
 	if n.aaa, err = aaa.New(hc, n.store, opener{n.cfg.Ring}, n.logger); err != nil {

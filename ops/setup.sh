@@ -31,7 +31,7 @@ found() {
 shopt -s nullglob
 missing=()
 want_promtool=
-servers=() # packages that would start a service: only the program of the same name is taken out of each
+servers=() # packages that would start a service: only the daemon is taken out of each
 needed="initdb and postgres"
 found /usr/lib/postgresql/*/bin/initdb initdb || missing+=(postgresql)
 if [[ ${1:-} != --runtime ]]; then
@@ -39,12 +39,17 @@ if [[ ${1:-} != --runtime ]]; then
 		found "$tool" || fail "$tool was not found in PATH." \
 			"Install it: Go 1.26 or newer from https://go.dev/dl/, gcc and git by: apt-get install -y gcc libc6-dev git"
 	done
-	needed+=", radclient, eapol_test, radsecproxy, hostapd, MariaDB, ip, nft, openvpn with its RADIUS plugin, chromium with Arabic fonts, qpdf, pdftotext, zbarimg, hb-shape, Perl's Net::SMPP, and promtool"
+	needed+=", radclient, eapol_test, radsecproxy, hostapd, strongSwan, MariaDB, ip, nft, openvpn with its RADIUS plugin, chromium with Arabic fonts, qpdf, pdftotext, zbarimg, hb-shape, Perl's Net::SMPP, and promtool"
 	found radclient || missing+=(freeradius-utils)
 	found eapol_test || missing+=(eapoltest)
 	found radsecproxy /usr/sbin/radsecproxy || servers+=(radsecproxy)
 	found hostapd /usr/sbin/hostapd || { servers+=(hostapd); missing+=(libnl-genl-3-200 libnl-route-3-200 libsqlite3-0); }
+	found charon /usr/lib/ipsec/charon || servers+=(strongswan-charon)
 	# These hold the programs and no service.
+	for plugin in vici:strongswan-swanctl socket-default:strongswan-libcharon openssl:libstrongswan-standard-plugins \
+		eap-radius:libcharon-extra-plugins eap-mschapv2:libcharon-extauth-plugins; do
+		[[ -e /usr/lib/ipsec/plugins/libstrongswan-${plugin%:*}.so ]] || missing+=("${plugin#*:}")
+	done
 	found mariadbd /usr/sbin/mariadbd || missing+=(mariadb-server-core)
 	found mariadb || missing+=(mariadb-client-core)
 	found ip /usr/sbin/ip /sbin/ip || missing+=(iproute2)
@@ -107,7 +112,9 @@ trap 'rm -rf "$tmp"' EXIT
 for server in "${servers[@]}"; do
 	(cd "$tmp" && apt-get download -qq "$server" && dpkg-deb -x "$server"_*.deb .) ||
 		fail "could not get $server out of Debian's package." "Run: $command_line"
-	root install -m 0755 "$tmp/usr/sbin/$server" "/usr/local/bin/$server"
+	daemon=usr/sbin/$server
+	[[ $server != strongswan-charon ]] || daemon=usr/lib/ipsec/charon
+	root install -m 0755 "$tmp/$daemon" /usr/local/bin/
 done
 if [[ $want_promtool ]]; then
 	# The package would start a server: only its checker is taken out of it.

@@ -52,6 +52,9 @@ type Config struct {
 
 	// Addr is the node's RADIUS address. RadSec listens on it, and proxied requests are sent from it.
 	Addr netip.Addr
+
+	// CRLFile has the revocation lists for EAP-TLS. It is read again whenever it changes.
+	CRLFile string
 }
 
 // DefaultConfig returns the documented defaults; Node is the caller's.

@@ -3,7 +3,6 @@ package aaa
 import (
 	"bytes"
 	"errors"
-	"log/slog"
 	"slices"
 
 	"meridian/edge/fsm"
@@ -22,15 +21,15 @@ var errStale = errors.New("the replica may be out of date")
 
 // accessEAP takes an EAP conversation one request further.
 func (h *Handler) accessEAP(req *radius.Request, w *radius.Responder) {
-	switch s := h.realms.snap.Load(); {
-	case !s.offersEAP:
+	switch offer := h.realms.snap.Load().offerFor(req); {
+	case len(offer.methods) == 0:
 		h.reject(req, w, RejectMethod)
-	case s.policy == nil:
+	case offer.policy == nil:
 		h.dropAuth(w, DropSealed)
 	case h.cfg.Full != nil && h.cfg.Full():
 		h.dropAuth(w, DropMemory)
 	default:
-		go h.stepEAP(req, w, s.policy) // a TLS handshake would hold up a worker
+		go h.stepEAP(req, w, offer.policy) // a TLS handshake would hold up a worker
 	}
 }
 
@@ -39,6 +38,7 @@ func (h *Handler) stepEAP(req *radius.Request, w *radius.Responder, policy *eap.
 	reply := h.realms.eap.Step(eap.Request{
 		NAS: req.Client.ID, State: req.Attributes.Bytes(attr.State), Message: eap.Message(req.Attributes), MTU: int(mtu),
 		At: req.Received, Policy: policy, Check: func(c eap.Credential) (eap.Verdict, error) { return h.checkInner(req, c) },
+		Abandoned: h.noteAbandoned(req),
 	})
 	switch {
 	case reply.Outcome == eap.Challenge:
@@ -66,20 +66,27 @@ func (h *Handler) stepEAP(req *radius.Request, w *radius.Responder, policy *eap.
 	}
 }
 
-// checkInner checks the password that came through the tunnel. An accepting verdict names its subscription in a Class.
+// checkInner checks the credential of an EAP login. An accepting verdict names its subscription in a Class.
 func (h *Handler) checkInner(req *radius.Request, c eap.Credential) (verdict eap.Verdict, err error) {
 	v, why := h.identify(req, []byte(c.User))
+	verdict.Why = refusedAs(RejectPassword)
 	switch {
 	case why != verified:
+		verdict.Why = refusedAs(why)
+	case c.Certified:
+		verdict.Accepted = true
 	case c.MSCHAP2 == nil:
 		verdict.Accepted, err = h.checkPassword(&v, c.Password)
-	case len(v.found.NTHash) > 0:
+	case len(v.found.NTHash) == 0:
+		verdict.Why = refusedAs(RejectNoHash)
+	default:
 		var a *mschap.Authenticator
 		a, err = h.credentials.hashes.open(v.found.Subscription, v.found.NTHash)
 		challenge := mschap.NewChallenge(c.MSCHAP2.PeerChallenge, c.MSCHAP2.Challenge, []byte(c.User))
 		if err == nil && a.Verify(challenge, c.MSCHAP2.Response) {
 			success := a.Success(challenge, c.MSCHAP2.Response)
 			verdict.Accepted, verdict.MSCHAP2 = true, success[:]
+			verdict.SendKey, verdict.ReceiveKey = a.Keys(c.MSCHAP2.Response)
 		}
 	}
 	switch {
@@ -93,8 +100,8 @@ func (h *Handler) checkInner(req *radius.Request, c eap.Credential) (verdict eap
 	return verdict, err
 }
 
-// admitInner ends a conversation whose password was right. With PEAP that was some requests ago, so the subscription
-// is read again.
+// admitInner ends a conversation whose credential was right. That may have been some requests ago, so the
+// subscription is read again.
 func (h *Handler) admitInner(req *radius.Request, w *radius.Responder, reply *eap.Reply) {
 	v, why := h.identify(req, []byte(reply.User))
 	if why == verified && v.found.Subscription != string(reply.Attributes.Bytes(attr.Class)) {
@@ -106,7 +113,7 @@ func (h *Handler) admitInner(req *radius.Request, w *radius.Responder, reply *ea
 	}
 	var b attr.Builder
 	eap.AppendMessage(&b, reply.Message)
-	hidden.AppendMSK(&b, reply.MSK, hidden.Key{Secret: req.Secret(), Authenticator: req.Authenticator})
+	eap.AppendKeys(&b, reply, hidden.Key{Secret: req.Secret(), Authenticator: req.Authenticator})
 	b.Bytes(attr.UserName, []byte(reply.User)) // for the NAS to use in accounting (RFC 2865 section 5.1)
 	extra, err := b.List()
 	if err != nil {
@@ -115,21 +122,6 @@ func (h *Handler) admitInner(req *radius.Request, w *radius.Responder, reply *ea
 	}
 	v.extra, v.tunnelled = extra, true
 	h.admit(req, w, &v)
-}
-
-func (h *Handler) rejectInner(req *radius.Request, w *radius.Responder, reply *eap.Reply) {
-	if !errors.Is(reply.Err, eap.ErrRefused) {
-		if h.realms.eapFaults.allow() {
-			h.logger.Warn("EAP failed", slog.String("nas", req.Client.ID), slog.Any("error", reply.Err))
-		}
-		h.reject(req, w, RejectEAP)
-		return
-	}
-	_, why := h.identify(req, []byte(reply.User))
-	if why == verified {
-		why = RejectPassword
-	}
-	h.reject(req, w, why)
 }
 
 // renamed returns a copy of a request with the inner identity, if there is one, as its User-Name.

@@ -86,10 +86,14 @@ func (r *realms) describe(out *reply.InForce) {
 			out.Certificate, out.CertificateExpires = leaf.Subject.String(), leaf.NotAfter
 		}
 	}
-	if s.policy != nil {
-		o := cmp.Or(r.options.Get(realm.Single), new(realm.DefaultOptions()))
-		on := map[string]bool{"PEAP": o.PEAP, "TTLS": o.TTLS, "TLS 1.2": true, "TLS 1.3": !o.TLS12Only}
-		out.EAP = slices.DeleteFunc([]string{"PEAP", "TTLS", "TLS 1.2", "TLS 1.3"}, func(name string) bool { return !on[name] })
+	if s.vpnOffer.policy != nil {
+		out.EAP = slices.Clone(s.vpnOffer.methods)
+	}
+	if s.offer.policy != nil {
+		out.EAP = append(out.EAP, "TLS 1.2")
+		if o := r.options.Get(realm.Single); o == nil || !o.TLS12Only {
+			out.EAP = append(out.EAP, "TLS 1.3")
+		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.routes)) {
 		stored := s.routes[name].setting

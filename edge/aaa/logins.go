@@ -129,14 +129,15 @@ func (l *loginLog) accepted(req *radius.Request) {
 }
 
 func (l *loginLog) rejected(req *radius.Request, why Reject) {
-	part, c := &l.rejects, &rejectCauses[why]
-	switch {
-	case why == RejectUnknown:
-		part = &l.unknown
-	case why == RejectPassword && garbledPassword(req):
-		c = &causeGarbled
+	l.refusals(why).add(keyOf(req.Attributes, req.Client, req.Source, causeOf(req, why)), l.date(req.Received))
+}
+
+// refusals returns the part that keeps a reason's rejections.
+func (l *loginLog) refusals(why Reject) *loginPart {
+	if why == RejectUnknown {
+		return &l.unknown
 	}
-	part.add(keyOf(req.Attributes, req.Client, req.Source, c), l.date(req.Received))
+	return &l.rejects
 }
 
 // garbledPassword reports whether User-Password decrypts to noise. An Access-Request without Message-Authenticator has

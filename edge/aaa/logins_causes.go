@@ -1,6 +1,9 @@
 package aaa
 
-import "meridian/radius"
+import (
+	"meridian/radius"
+	"meridian/radius/attr"
+)
 
 // cause is an outcome as the login log shows it. Unlike a Reply-Message, which the subscriber may see, its message is
 // for staff: it distinguishes an unknown login from a wrong password. The tables below are read-only.
@@ -11,7 +14,31 @@ const reasonSecret = "wrong_secret"
 var (
 	causeAccepted = cause{result: LoginAccepted}
 	causeGarbled  = cause{LoginRejected, reasonSecret, "The password is garbled: probably a wrong shared secret."}
+	causeDigest   = cause{LoginRejected, "digest", "SIP Digest is not supported: let the SIP server check passwords, and send only its accounting here."}
+	causeMSCHAP1  = cause{LoginRejected, "mschap_v1", "MS-CHAPv1 and password changes are not supported: use MS-CHAPv2."}
+	causeSeveral  = cause{LoginRejected, "several_credentials", "The request has more than one password or response."}
+	causeEAPOff   = cause{LoginRejected, "eap_off", "The region offers this NAS no EAP: give it a server certificate, and turn a method on."}
 )
+
+// causeOf explains a rejection, more exactly than its reason where the request shows more.
+func causeOf(req *radius.Request, why Reject) *cause {
+	switch {
+	case why == RejectPassword && garbledPassword(req):
+		return &causeGarbled
+	case why == RejectNoCredential && req.Attributes.HasDigest():
+		return &causeDigest
+	case why == RejectMethod:
+		switch req.Attributes.Credential() {
+		case attr.CredentialMSCHAP:
+			return &causeMSCHAP1
+		case attr.CredentialConflict:
+			return &causeSeveral
+		case attr.CredentialEAP:
+			return &causeEAPOff
+		}
+	}
+	return &rejectCauses[why]
+}
 
 func rejection(why Reject, message string) cause { return cause{LoginRejected, why.String(), message} }
 
@@ -39,7 +66,7 @@ var rejectCauses = [numReasons]cause{
 	RejectSuspended:    rejection(RejectSuspended, "The subscription is suspended for debt."),
 	RejectOverLimit:    rejection(RejectOverLimit, "A fee has exceeded the credit limit: service resumes after a payment."),
 	RejectPoolFull:     rejection(RejectPoolFull, "The address pool is full: add a range to it."),
-	RejectEAP:          rejection(RejectEAP, "EAP failed: the device distrusts the certificate, or uses neither PEAP with MS-CHAPv2 nor TTLS with PAP."),
+	RejectEAP:          rejection(RejectEAP, "The device broke the rules or limits of EAP or TLS: see the node's log."),
 	RejectByHome:       rejection(RejectByHome, "The request was proxied, and the home server refused it."),
 	RejectBound:        rejection(RejectBound, "The subscription is bound to another MAC address or line: reset the binding on the customer's page."),
 	RejectSandbox:      rejection(RejectSandbox, "The login belongs to a proxy route, and a sandbox asks no home server."),
@@ -54,7 +81,7 @@ var dropCauses = [radius.NumDropReasons]cause{
 	radius.DropClientInvalid: {LoginDropped, reasonSecret, "The NAS is registered without a shared secret."},
 	radius.DropAuthenticator: {LoginDropped, reasonSecret, "Wrong shared secret (invalid Request Authenticator)."},
 	radius.DropMA:            {LoginDropped, reasonSecret, "Wrong shared secret (invalid Message-Authenticator)."},
-	radius.DropMAMissing:     {LoginDropped, "no_message_authenticator", "Message-Authenticator is missing. The NAS's policy requires it, by default once the NAS has sent one."},
+	radius.DropMAMissing:     {LoginDropped, "no_message_authenticator", "Message-Authenticator is missing. The NAS's policy requires it, by default once the NAS has signed such a login."},
 	radius.DropProxyState:    {LoginDropped, "no_message_authenticator", "A request with Proxy-State needs a Message-Authenticator."},
 	radius.DropMAMultiple:    {LoginDropped, "bad_packet", "The packet has more than one Message-Authenticator."},
 	radius.DropMalformed:     {LoginDropped, "bad_packet", "The packet is not valid RADIUS."},

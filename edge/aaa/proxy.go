@@ -49,7 +49,7 @@ func (h *Handler) forwardLogin(req *radius.Request, w *radius.Responder, kind at
 	switch to := h.routeOf(s, req); {
 	case to == nil:
 		return false
-	case kind == attr.CredentialEAP && s.offersEAP && !to.inRealm(req): // an outer identity is unknown by design
+	case kind == attr.CredentialEAP && len(s.offerFor(req).methods) > 0 && !to.inRealm(req): // an outer identity is unknown by design
 		return false
 	case h.stale(req.Received) && !to.inRealm(req): // the login may be new here
 		h.dropAuth(w, DropStale)

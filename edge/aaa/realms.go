@@ -25,10 +25,12 @@ type realms struct {
 	h      *Handler
 	opener Opener
 	eap    *eap.Server
+	crl    *eap.CRLFile
 	snap   atomic.Pointer[realmSnapshot]
 
 	certificates *settings.Cache[realm.Certificate]
 	options      *settings.Cache[realm.TLSOptions]
+	clientCAs    *settings.Cache[realm.ClientCA]
 	clients      *settings.Cache[realm.Client]
 	routes       *settings.Cache[realm.Route]
 
@@ -43,14 +45,14 @@ type realms struct {
 
 // realmSnapshot is the settings with their secrets opened.
 type realmSnapshot struct {
-	life        context.Context
-	certificate *tls.Certificate  // nil if there is none, or it does not open
-	offersEAP   bool              // by the settings
-	policy      *eap.Policy       // nil unless EAP is offered and the certificate opens
-	nasByPin    map[string]string // by fingerprint
-	routes      map[string]*route // by name
-	byRealm     map[string]*route
-	unknown     *route // for logins that are neither here nor in a realm
+	life            context.Context
+	certificate     *tls.Certificate // nil if there is none, or it does not open
+	offer, vpnOffer eapOffer
+	needsCRL        bool
+	nasByPin        map[string]string // by fingerprint
+	routes          map[string]*route // by name
+	byRealm         map[string]*route
+	unknown         *route // for logins that are neither here nor in a realm
 }
 
 // route is a realm.Route at work.
@@ -63,7 +65,7 @@ type route struct {
 func newRealms(h *Handler, opener Opener) (*realms, error) {
 	server, err := eap.NewServer(eap.DefaultConfig())
 	r := &realms{
-		h: h, opener: opener, eap: server,
+		h: h, opener: opener, eap: server, crl: eap.NewCRLFile(h.cfg.CRLFile), clientCAs: settings.NewCache[realm.ClientCA](realm.KindClientCA),
 		certificates: settings.NewCache[realm.Certificate](realm.KindCertificate), options: settings.NewCache[realm.TLSOptions](realm.KindOptions),
 		clients: settings.NewCache[realm.Client](realm.KindClient), routes: settings.NewCache[realm.Route](realm.KindRoute),
 	}
@@ -97,7 +99,7 @@ func (r *realms) refresh() {
 	}
 	changed := r.retry
 	r.h.log.View(func(s *fsm.State) {
-		for _, c := range [...]bool{r.certificates.Refresh(s), r.options.Refresh(s), r.clients.Refresh(s), r.routes.Refresh(s)} {
+		for _, c := range [...]bool{r.certificates.Refresh(s), r.options.Refresh(s), r.clientCAs.Refresh(s), r.clients.Refresh(s), r.routes.Refresh(s)} {
 			changed = changed || c
 		}
 	})
@@ -114,7 +116,7 @@ func (r *realms) refresh() {
 			next.nasByPin[pin.Fingerprint] = nas
 		}
 	}
-	err := errors.Join(r.openCertificate(next, options), r.openRoutes(next))
+	err := errors.Join(r.openCertificate(next), r.openEAP(next, options), r.openRoutes(next))
 	r.snap.Store(next)
 	if next.certificate == nil {
 		options.RadSecPort = 0
@@ -125,19 +127,11 @@ func (r *realms) refresh() {
 	}
 }
 
-func (r *realms) openCertificate(next *realmSnapshot, options realm.TLSOptions) error {
+func (r *realms) openCertificate(next *realmSnapshot) error {
 	stored := r.certificates.Get(realm.Single)
 	if stored == nil {
 		return nil
 	}
-	var methods []eap.Method
-	if options.PEAP {
-		methods = append(methods, eap.PEAP)
-	}
-	if options.TTLS {
-		methods = append(methods, eap.TTLS)
-	}
-	next.offersEAP = len(methods) > 0
 	der, err := r.opener.Open(stored.Key, realm.KeyAAD)
 	if err != nil {
 		return fmt.Errorf("open the key of the server certificate: %w", err)
@@ -147,13 +141,6 @@ func (r *realms) openCertificate(next *realmSnapshot, options realm.TLSOptions) 
 		return fmt.Errorf("read the key of the server certificate: %w", err)
 	}
 	next.certificate = &tls.Certificate{Certificate: stored.Chain, PrivateKey: key}
-	version := uint16(tls.VersionTLS13)
-	if options.TLS12Only {
-		version = tls.VersionTLS12
-	}
-	if next.offersEAP {
-		next.policy = eap.NewPolicy(*next.certificate, version, methods...)
-	}
 	return nil
 }
 

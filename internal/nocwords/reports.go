@@ -82,5 +82,6 @@ func CDRField(ctx context.Context, field string) string {
 		cdr.ID: web.Mark("Record id"), cdr.Subscriber: web.Mark("Subscriber"), cdr.Called: web.Mark("Called number"),
 		cdr.Start: web.Mark("Answer or start time"), cdr.Seconds: web.Mark("Billable seconds"), cdr.BytesUp: web.Mark("Bytes uploaded"),
 		cdr.BytesDown: web.Mark("Bytes downloaded"), cdr.Filter: web.Mark("Filter column"),
+		cdr.Channel: web.Mark("Asterisk channel"), cdr.DstChannel: web.Mark("Asterisk destination channel"),
 	}[field])
 }

@@ -14,6 +14,7 @@ import (
 const (
 	KindCertificate setting.Kind = "radius-certificate" // a Certificate under the key Single
 	KindOptions     setting.Kind = "radius-tls-options" // TLSOptions under the key Single
+	KindClientCA    setting.Kind = "radius-client-ca"   // a ClientCA under the key Single
 	KindClient      setting.Kind = "radsec-client"      // a Client under the id of its NAS
 	KindRoute       setting.Kind = "radius-proxy"       // a Route under its name
 
@@ -33,10 +34,48 @@ const KeyAAD = "radius-certificate/key"
 
 // TLSOptions say what the certificate is used for.
 type TLSOptions struct {
-	PEAP       bool `doc:"Offer PEAP with MS-CHAPv2." json:"peap"`
-	TTLS       bool `doc:"Offer TTLS with PAP." json:"ttls"`
-	TLS12Only  bool `doc:"Do not use TLS 1.3 for EAP." json:"tls12_only,omitempty"`
-	RadSecPort int  `doc:"The TCP port of RadSec on each node's RADIUS address, usually 2083. 0 turns it off." json:"radsec_port,omitempty" maximum:"65535" minimum:"0"`
+	PEAP       bool   `doc:"Offer PEAP with MS-CHAPv2." json:"peap"`
+	TTLS       bool   `doc:"Offer TTLS with PAP, MS-CHAPv2 or EAP-MSCHAPv2." json:"ttls"`
+	MSCHAPv2   string `doc:"Who may use EAP-MSCHAPv2 without a tunnel. auto, the default: any device that asks for it, while PEAP or TTLS is offered. vpn: only requests with NAS-Port-Type Virtual, even without a server certificate." enum:"auto,vpn,off" json:"mschapv2,omitempty"`
+	TLS12Only  bool   `doc:"Do not use TLS 1.3 for EAP." json:"tls12_only,omitempty"`
+	RadSecPort int    `doc:"The TCP port of RadSec on each node's RADIUS address, usually 2083. 0 turns it off." json:"radsec_port,omitempty" maximum:"65535" minimum:"0"`
+}
+
+// Values of TLSOptions.MSCHAPv2. The empty one is MSCHAPv2Auto.
+const (
+	MSCHAPv2Auto = "auto"
+	MSCHAPv2VPN  = "vpn"
+	MSCHAPv2Off  = "off"
+)
+
+// Names of the EAP methods, for people.
+const (
+	PEAP     = "PEAP"
+	TTLS     = "TTLS"
+	TLS      = "EAP-TLS"
+	MSCHAPv2 = "EAP-MSCHAPv2"
+)
+
+// Methods returns the EAP methods that a region offers, in the order in which it proposes them. EAP-MSCHAPv2 comes
+// last, so that only a device that declines every tunnel gets it. vpn says that the request is a VPN gateway's.
+func (o TLSOptions) Methods(hasCertificate, hasClientCA, vpn bool) (names []string) {
+	offer := func(name string, on bool) {
+		if on {
+			names = append(names, name)
+		}
+	}
+	offer(PEAP, hasCertificate && o.PEAP)
+	offer(TTLS, hasCertificate && o.TTLS)
+	takesPasswords := len(names) > 0
+	offer(TLS, hasCertificate && hasClientCA)
+	offer(MSCHAPv2, o.MSCHAPv2 == MSCHAPv2VPN && vpn || (o.MSCHAPv2 == "" || o.MSCHAPv2 == MSCHAPv2Auto) && takesPasswords)
+	return names
+}
+
+// ClientCA has the CAs whose certificates may log in by EAP-TLS.
+type ClientCA struct {
+	Certificates   [][]byte `json:"certificates"` // DER
+	SkipRevocation bool     `json:"skip_revocation,omitempty"`
 }
 
 // DefaultOptions apply until a region has its own.

@@ -1,7 +1,7 @@
 package eap
 
 import (
-	"crypto/tls"
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -14,8 +14,6 @@ const (
 	defaultPacket = 1020 // RFC 3748 §3.1
 	maxPacket     = 1300
 )
-
-var errAbandoned = errors.New("the conversation was abandoned")
 
 // conversation is one login. Its protocol is written as sequential code, which crypto/tls needs, and runs as a
 // coroutine: ask suspends it until the peer's next response.
@@ -34,8 +32,11 @@ type conversation struct {
 	req        Request // the present one
 	last       Reply
 	id         byte // of the last EAP-Request
+	method     Method
 	user       string
 	verdict    Verdict
+	refusal    error // of the credential
+	abandoned  func(user string, why error)
 }
 
 func (c *conversation) step(req Request) Reply {
@@ -51,10 +52,17 @@ func (c *conversation) step(req Request) Reply {
 		}
 		return Reply{} // RFC 3748 §4.1
 	}
-	c.req = req
+	c.req, c.abandoned = req, req.Abandoned
 	c.last, _ = c.resume()
 	c.req = Request{}
 	return c.last
+}
+
+// reportAbandoned tells the caller of a time-out, unless it was the server that fell silent.
+func (c *conversation) reportAbandoned() {
+	if c.abandoned != nil && !errors.Is(c.last.Err, ErrUndecided) {
+		c.abandoned(c.user, cmp.Or(c.refusal, ErrAbandoned))
+	}
 }
 
 // run is the coroutine. Its last Reply ends the conversation.
@@ -66,9 +74,9 @@ func (c *conversation) run(yield func(Reply) bool) {
 	case errors.Is(err, ErrUndecided):
 		yield(Reply{User: c.user, Err: err})
 	case err != nil:
-		yield(Reply{Outcome: Reject, Message: Failure(c.req.Message), User: c.user, Err: err})
+		yield(Reply{Outcome: Reject, Message: Failure(c.req.Message), User: c.user, Err: cmp.Or(c.refusal, err)})
 	default:
-		yield(Reply{Outcome: Accept, Message: packet(codeSuccess, c.id), MSK: msk, User: c.user, Attributes: c.verdict.Attributes})
+		yield(Reply{Outcome: Accept, Message: packet(codeSuccess, c.id), Method: c.method, MSK: msk, User: c.user, Attributes: c.verdict.Attributes})
 	}
 }
 
@@ -78,7 +86,7 @@ func (c *conversation) ask(method Method, data ...byte) (response, error) {
 	message := packet(codeRequest, c.id, append([]byte{byte(method)}, data...)...)
 	if c.yield == nil || !c.yield(Reply{Outcome: Challenge, Message: message, State: []byte(c.state)}) {
 		c.yield = nil
-		return response{}, errAbandoned
+		return response{}, ErrAbandoned
 	}
 	return parseResponse(c.req.Message)
 }
@@ -103,46 +111,61 @@ func (c *conversation) authenticate() (msk [64]byte, err error) {
 		return msk, fmt.Errorf("%w: a conversation must begin with an Identity", ErrMalformed)
 	}
 	c.id = first.id
-	t, err := c.openTunnel()
+	var ch challenge
+	r, err := c.negotiate(&ch)
+	if err != nil {
+		return msk, err
+	}
+	if c.method == MSCHAPv2 {
+		err := c.mschap2(c.ask, ch, r)
+		copy(msk[:], c.verdict.ReceiveKey[:])
+		copy(msk[len(c.verdict.ReceiveKey):], c.verdict.SendKey[:])
+		return msk, err
+	}
+	t, err := c.openTunnel(r)
 	if err != nil {
 		return msk, err
 	}
 	if msk, err = t.masterKey(); err != nil {
 		return msk, err
 	}
-	if t.method == PEAP {
+	switch c.method {
+	case PEAP:
 		return msk, c.peap(t)
+	case TTLS:
+		return msk, c.ttls(t)
 	}
-	return msk, c.ttls(t)
+	return msk, c.certified(t)
 }
 
-// openTunnel proposes methods until the peer takes one, and runs the TLS handshake.
-func (c *conversation) openTunnel() (*tunnel, error) {
+// negotiate proposes methods until the peer takes one, and returns its first response. After a Nak, only the methods
+// that it lists are proposed.
+func (c *conversation) negotiate(ch *challenge) (response, error) {
+	var wanted []byte
 	for offered := c.policy.methods; len(offered) > 0; {
-		method := offered[0]
-		r, err := c.ask(method, flagStart)
-		if err != nil {
-			return nil, err
+		opening := []byte{flagStart}
+		if c.method = offered[0]; c.method == MSCHAPv2 {
+			*ch = newChallenge(c.id + 1)
+			opening = ch.request()
 		}
-		if r.method == typeNak {
-			offered = slices.DeleteFunc(slices.Clone(offered[1:]), func(m Method) bool { return !slices.Contains(r.data, byte(m)) })
-			continue
+		r, err := c.ask(c.method, opening...)
+		if err != nil || r.method != typeNak {
+			return r, err
 		}
-		t := &tunnel{c: c, method: method}
-		if err := t.receive(r); err != nil {
-			return nil, err
-		}
-		t.tls = tls.Server(transport{t: t}, c.policy.tls)
-		return t, t.failure(t.tls.Handshake()) //nolint:noctx // the conversation's time-outs end it
+		wanted = r.data
+		offered = slices.DeleteFunc(slices.Clone(offered[1:]), func(m Method) bool { return !slices.Contains(wanted, byte(m)) })
 	}
-	return nil, ErrMethod
+	return response{}, fmt.Errorf("%w: the peer asks for the types %d", ErrMethod, wanted[:min(len(wanted), 16)])
 }
 
-// check hands the credential to the caller.
+// check hands the credential to the caller. It returns an error if the credential is not accepted.
 func (c *conversation) check(credential Credential) (err error) {
 	c.user = credential.User
-	if c.verdict, err = c.req.Check(credential); err != nil {
+	switch c.verdict, err = c.req.Check(credential); {
+	case err != nil:
 		return fmt.Errorf("%w: %w", ErrUndecided, err)
+	case !c.verdict.Accepted:
+		c.refusal = errors.Join(ErrRefused, c.verdict.Why)
 	}
-	return nil
+	return c.refusal
 }

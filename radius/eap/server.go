@@ -38,10 +38,11 @@ func (c Config) Validate() error {
 type Policy struct {
 	methods []Method
 	tls     *tls.Config
+	clients *Clients
 }
 
 // NewPolicy offers the methods in the given order, on TLS from 1.2 to maxVersion. Sessions are not resumed, so that
-// every login is checked against the present password and balance.
+// every login is checked against the present password and balance. MSCHAPv2 alone needs no certificate.
 func NewPolicy(cert tls.Certificate, maxVersion uint16, methods ...Method) *Policy {
 	return &Policy{methods: methods, tls: &tls.Config{
 		Certificates: []tls.Certificate{cert}, MinVersion: tls.VersionTLS12, MaxVersion: maxVersion,
@@ -49,11 +50,17 @@ func NewPolicy(cert tls.Certificate, maxVersion uint16, methods ...Method) *Poli
 	}}
 }
 
-// Credential is what a peer sent through the tunnel: a password or an MS-CHAPv2 response.
+// WithClients returns a copy of the policy whose method TLS admits these clients. Without them it admits nobody.
+func (p *Policy) WithClients(clients *Clients) *Policy {
+	return &Policy{methods: p.methods, tls: p.tls, clients: clients}
+}
+
+// Credential is what a peer has shown: a password, an MS-CHAPv2 response or a certificate.
 type Credential struct {
-	User     string
-	Password []byte
-	MSCHAP2  *attr.MSCHAP2
+	User      string
+	Password  []byte
+	MSCHAP2   *attr.MSCHAP2
+	Certified bool // User is the name in a verified certificate whose key the peer holds
 }
 
 // Verdict is the caller's decision on a Credential.
@@ -61,6 +68,10 @@ type Verdict struct {
 	Accepted bool
 	// MSCHAP2 is the text for an MS-CHAPv2 peer: "S=…" if it is accepted, otherwise "E=…".
 	MSCHAP2 []byte
+	// SendKey and ReceiveKey are the NAS's MPPE keys (RFC 3079), if an MS-CHAPv2 response is accepted.
+	SendKey, ReceiveKey [16]byte
+	// Why may explain a refusal. Reply.Err wraps it together with ErrRefused.
+	Why error
 	// Attributes come back in the Reply that ends the conversation.
 	Attributes attr.List
 }
@@ -76,6 +87,9 @@ type Request struct {
 	// Check is called if this request completes the credential. It may block. After an error the conversation gets no
 	// more replies, so that the NAS turns to another server.
 	Check func(Credential) (Verdict, error)
+	// Abandoned, if set, is called when the conversation times out after this request. It gets the user, if known, and
+	// the refusal that the peer has been told of, or else ErrAbandoned. It must not block or call the Server.
+	Abandoned func(user string, why error)
 }
 
 // Outcome says how a request is to be answered.
@@ -94,8 +108,9 @@ type Reply struct {
 	Outcome    Outcome
 	Message    []byte
 	State      []byte    // with Challenge
-	MSK        [64]byte  // with Accept
-	User       string    // the inner identity, once it is known
+	Method     Method    // with Accept
+	MSK        [64]byte  // with Accept; for MSCHAPv2 it is the receive key, the send key and zeros
+	User       string    // the inner identity or the certificate's name, once it is known
 	Attributes attr.List // with Accept: those of the Verdict
 	Err        error     // with Reject, and with Ignore unless the request was a repetition
 }
@@ -182,6 +197,7 @@ func (s *Server) expire(c *conversation, now time.Time) bool {
 		return false
 	}
 	s.stats.TimedOut++
+	c.reportAbandoned()
 	s.end(c)
 	return true
 }

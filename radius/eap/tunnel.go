@@ -2,11 +2,14 @@ package eap
 
 import (
 	"crypto/tls"
+	"crypto/x509"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"net"
 	"os"
+	"slices"
+	"strings"
 )
 
 // Flags of a TLS fragment (RFC 5216 §3.1). The low bits hold the version of PEAP or TTLS, which is 0 here.
@@ -17,13 +20,15 @@ const (
 	versionMask = 0x07
 )
 
-// Limits of what a peer sends at once, in octets. It sends no certificate.
+// Limits of what a peer sends at once, in octets. The largest flight has its certificates.
 const (
 	maxFlight = 16 << 10
 	maxInner  = 2 << 10
 )
 
-// fragment is the data of a PEAP or TTLS packet.
+const recordAlert = 21 // a TLS content type
+
+// fragment is the data of a PEAP, TTLS or EAP-TLS packet.
 type fragment struct {
 	more  bool
 	total int // of the whole message; 0 if not given
@@ -54,9 +59,27 @@ type tunnel struct {
 	c        *conversation
 	method   Method
 	tls      *tls.Conn
-	in, out  []byte // TLS records that are not read, and not sent, yet
-	draining bool   // reading must not wait for the peer
-	err      error  // of EAP, as opposed to TLS
+	in, out  []byte  // TLS records that are not read, and not sent, yet
+	secrets  secrets // of EAP-TLS
+	alerted  bool    // the peer's last message is an alert record
+	draining bool    // reading must not wait for the peer
+	err      error   // of EAP, as opposed to TLS
+}
+
+// openTunnel runs the TLS handshake that begins with r.
+func (c *conversation) openTunnel(r response) (*tunnel, error) {
+	t, config := &tunnel{c: c, method: c.method}, c.policy.tls
+	if err := t.receive(r); err != nil {
+		return nil, err
+	}
+	if c.method == TLS && c.policy.clients != nil {
+		config = config.Clone()
+		// The handshake proves that the peer holds the key. Clients.verify judges the certificate.
+		config.ClientAuth, config.ClientCAs = tls.RequestClientCert, c.policy.clients.roots
+		config.KeyLogWriter = &t.secrets
+	}
+	t.tls = tls.Server(transport{t: t}, config)
+	return t, t.failure(t.tls.Handshake()) //nolint:noctx // the conversation's time-outs end it
 }
 
 func (t *tunnel) fragmentOf(r response) (fragment, error) {
@@ -84,6 +107,7 @@ func (t *tunnel) receive(r response) error {
 			if total != 0 && size != total {
 				return fmt.Errorf("%w: a TLS message of %d octets was announced as %d", ErrMalformed, size, total)
 			}
+			t.alerted = len(t.in) > 0 && t.in[0] == recordAlert
 			return nil
 		}
 		if r, err = t.c.ask(t.method, 0); err != nil {
@@ -117,12 +141,38 @@ func (t *tunnel) exchange() error {
 	}
 }
 
-// failure says which layer an error of crypto/tls comes from.
+// failure says which layer an error of crypto/tls comes from and, where it can, why.
 func (t *tunnel) failure(err error) error {
 	if err == nil || t.err != nil {
 		return t.err
 	}
+	if cause := t.cause(err); cause != nil {
+		return fmt.Errorf("%w: %w: %w", ErrTLS, cause, err)
+	}
 	return fmt.Errorf("%w: %w", ErrTLS, err)
+}
+
+// cause goes by the text, because crypto/tls exports neither its errors nor the alerts that it receives.
+func (t *tunnel) cause(err error) error {
+	says := func(parts ...string) bool {
+		return slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(err.Error(), part) })
+	}
+	switch {
+	case says("Extended Master Secret"):
+		return ErrNoEMS
+	case says("unsupported versions", "protocol version", "no cipher suite", "no key exchanges", "signature algorithms", "insufficient security"):
+		return ErrTLSVersion
+	case t.c.user != "": // the peer had accepted the server
+	// OpenSSL reports a wrong server name as an internal error, and on TLS 1.3 it sends its alert unencrypted.
+	case says("remote error") && says("certificate", "access denied", "internal error"), says("bad record MAC") && t.alerted:
+		if chain := t.c.policy.tls.Certificates[0].Certificate; len(chain) > 0 {
+			if leaf, err := x509.ParseCertificate(chain[0]); err == nil && t.c.req.At.After(leaf.NotAfter) {
+				return ErrServerExpired
+			}
+		}
+		return ErrDistrusted
+	}
+	return nil
 }
 
 // read returns all the application data of the peer's next message.
@@ -150,8 +200,22 @@ func (t *tunnel) ask(data ...byte) ([]byte, error) {
 	return t.read()
 }
 
-// masterKey derives the MSK: RFC 5216 §2.3 for PEAP and RFC 5281 §8 for TTLS on TLS 1.2, RFC 9427 §2.1 on TLS 1.3.
-// On TLS 1.2, crypto/tls refuses unless the peer uses the extended master secret (RFC 7627).
+// tell sends the last application data, if any, and waits for the empty message by which the peer agrees.
+func (t *tunnel) tell(data []byte) error {
+	if _, err := t.tls.Write(data); err != nil {
+		return t.failure(err)
+	}
+	if err := t.exchange(); err != nil || len(t.in) == 0 {
+		return err
+	}
+	if _, err := t.read(); err != nil {
+		return err
+	}
+	return fmt.Errorf("%w: the peer did not confirm the success", ErrMalformed)
+}
+
+// masterKey derives the MSK. On TLS 1.2 it follows RFC 5216 §2.3, or RFC 5281 §8 for TTLS; on TLS 1.3, RFC 9427 §2.1.
+// On TLS 1.2, crypto/tls refuses unless the peer uses the extended master secret (RFC 7627), but see secrets.
 func (t *tunnel) masterKey() ([64]byte, error) {
 	state := t.tls.ConnectionState()
 	label, context := "client EAP encryption", []byte(nil)
@@ -160,6 +224,9 @@ func (t *tunnel) masterKey() ([64]byte, error) {
 		label, context = "EXPORTER_EAP_TLS_Key_Material", []byte{byte(t.method)}
 	case t.method == TTLS:
 		label = "ttls keying material"
+	}
+	if t.method == TLS && state.Version == tls.VersionTLS12 {
+		return t.secrets.masterKey(label, state.CipherSuite)
 	}
 	material, err := state.ExportKeyingMaterial(label, context, 128) // on TLS 1.3 the length changes every octet
 	if err != nil {
@@ -191,6 +258,7 @@ func (c transport) Read(p []byte) (int, error) {
 }
 
 func (c transport) Write(p []byte) (int, error) {
+	c.t.secrets.noteHello(p)
 	c.t.out = append(c.t.out, p...)
 	return len(p), nil
 }

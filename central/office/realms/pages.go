@@ -28,6 +28,7 @@ func (s *service) pages() {
 	p.Form(pagePath+"/{region}/generate", access.RadiusConfigure, ofRegion(generatePage))
 	p.Form(pagePath+"/{region}/upload", access.RadiusConfigure, ofRegion(uploadPage))
 	p.Form(pagePath+"/{region}/options", access.RadiusConfigure, ofRegion(optionsPage))
+	p.Form(pagePath+"/{region}/client-ca", access.RadiusConfigure, ofRegion(clientCAPage))
 	p.Form(pagePath+"/{region}/client", access.RadiusConfigure, ofRegion(clientPage))
 	p.Form(pagePath+"/{region}/route", access.RadiusConfigure, ofRegion(routePage))
 	p.Form(pagePath+"/{region}/remove-route", access.RadiusConfigure, ofRegion(removeRoutePage))
@@ -92,9 +93,26 @@ func optionsPage(r *console.Request, a RadiusAccess) error {
 	}
 	return form(r, a, "/options", web.Bind(r, f, realm.TLSOptions{}), web.T(r, "Methods and port"),
 		f.Checkbox(web.Field{Name: "peap", Label: "PEAP / MS-CHAPv2"}),
-		f.Checkbox(web.Field{Name: "ttls", Label: "TTLS / PAP"}),
+		f.Checkbox(web.Field{Name: "ttls", Label: "TTLS / PAP, MS-CHAPv2"}),
+		f.Select(web.Field{Name: "mschapv2", Label: web.T(r, "EAP-MSCHAPv2 without a tunnel"), Options: []web.Option{
+			{Label: web.T(r, "For any device that asks, while PEAP or TTLS is on")},
+			{Value: realm.MSCHAPv2VPN, Label: web.T(r, "Only at VPN gateways, even without a certificate")},
+			{Value: realm.MSCHAPv2Off, Label: web.T(r, "Turned off")},
+		}, Hint: web.T(r, "IKEv2 clients use it. On Wi-Fi, anyone nearby can record it and break it.")}),
 		f.Checkbox(web.Field{Name: "tls12_only", Label: web.T(r, "Do not use TLS 1.3 for EAP")}),
 		f.Input(web.Field{Name: "radsec_port", Label: web.T(r, "RadSec port"), Type: "numeric", Hint: web.T(r, "Usually 2083. 0 turns RadSec off.")}))
+}
+
+func clientCAPage(r *console.Request, a RadiusAccess) error {
+	f := r.Form
+	if !r.Submitted() && a.ClientCA != nil {
+		f.Fill(ClientCAChange{Certificates: a.ClientCA.PEM, SkipRevocation: a.ClientCA.SkipRevocation})
+	}
+	return form(r, a, "/client-ca", web.Bind(r, f, ClientCAChange{}), web.T(r, "Login by certificate (EAP-TLS)"),
+		f.TextArea(web.Field{Name: "certificates", Label: web.T(r, "CA that issues the devices' certificates (PEM)"), Rows: 8, Code: true,
+			Hint: web.T(r, "A certificate's common name is the subscriber's login. Leave this empty to turn EAP-TLS off.")}),
+		f.Checkbox(web.Field{Name: "skip_revocation", Label: web.T(r, "Do not check revocation"),
+			Hint: web.T(r, "Otherwise each node needs the CA's current revocation list, as eap.crl in its data directory.")}))
 }
 
 func clientPage(r *console.Request, a RadiusAccess) error {

@@ -25,7 +25,8 @@ const Path = "/v1/radius-access"
 // RadiusAccess is a region's settings, without their secrets.
 type RadiusAccess struct {
 	Region      string             `json:"region"`
-	Certificate *ServerCertificate `doc:"Without one, EAP and RadSec are off." json:"certificate,omitempty"`
+	Certificate *ServerCertificate `doc:"Without one, RadSec and the EAP methods that use TLS are off." json:"certificate,omitempty"`
+	ClientCA    *ClientCA          `doc:"Without one, EAP-TLS is off." json:"client_ca,omitempty"`
 	Options     realm.TLSOptions   `json:"options"`
 	Clients     []RadSecClient     `json:"radsec_clients" nullable:"false"`
 	Routes      []ProxyRoute       `json:"proxy_routes" nullable:"false"`
@@ -73,6 +74,7 @@ func Register(env *feature.Env) {
 	readtx.Get(env, get, s.get)
 	api.Post(env.API, op("/certificate", "upload-radius-certificate", "Set the server certificate for EAP and RadSec"), write(s, s.upload))
 	api.Post(env.API, op("/certificate/generate", "generate-radius-certificate", "Create a CA and a server certificate"), write(s, s.generate))
+	api.Post(env.API, op("/client-ca", "set-eap-client-ca", "Set the CAs whose certificates may log in by EAP-TLS"), write(s, s.setClientCA))
 	api.Post(env.API, op("/options", "set-radius-tls-options", "Choose the EAP methods and the RadSec port"), write(s, s.setOptions))
 	api.Post(env.API, op("/radsec-clients", "set-radsec-client", "Set the certificates by which a NAS is known over RadSec"), write(s, s.setClient))
 	api.Post(env.API, op("/proxy-routes", "set-proxy-route", "Create or replace a proxy route"), write(s, s.setRoute))
@@ -131,6 +133,9 @@ func (s *service) read(ctx context.Context, tx store.Tx, region string) (RadiusA
 		out.Certificate, err = describe(cert)
 	}
 	if err != nil {
+		return out, err
+	}
+	if out.ClientCA, err = readClientCA(ctx, tx, in); err != nil {
 		return out, err
 	}
 	options, err := regionsettings.Get[realm.TLSOptions](ctx, tx, in.ref(realm.KindOptions, realm.Single))

@@ -26,14 +26,8 @@ func expiry(ctx context.Context, at time.Time) web.Cell {
 }
 
 func eapCell(ctx context.Context, a RadiusAccess) web.Cell {
-	var methods []string
-	if a.Options.PEAP {
-		methods = append(methods, "PEAP")
-	}
-	if a.Options.TTLS {
-		methods = append(methods, "TTLS")
-	}
-	if a.Certificate == nil || len(methods) == 0 {
+	methods := a.Options.Methods(a.Certificate != nil, a.ClientCA != nil, true)
+	if len(methods) == 0 {
 		return web.Tag(web.Neutral, web.T(ctx, "Turned off"))
 	}
 	return web.Tag(web.OK, strings.Join(methods, ", "))

@@ -61,6 +61,8 @@ type Edge struct {
 
 	CDRDir string `yaml:"cdr_dir" doc:"directory with a watched folder for each source of CDR files; empty means cdr in the data directory"`
 
+	EAPCRLFile string `yaml:"eap_crl_file" doc:"revocation lists for EAP-TLS, in PEM or DER, read again when the file changes; empty means eap.crl in the data directory"`
+
 	SandboxClock string `yaml:"sandbox_clock" doc:"clock file of a sandbox, the same as its centre's; empty in production" is:"file"`
 }
 
@@ -142,7 +144,7 @@ func LoadEdge(path string, environ []string) (edge.Config, logging.Config, error
 	cfg.HTTP, cfg.Raft, cfg.Forward, cfg.Gossip, cfg.Centre = s.HTTP, s.Raft, s.Forward, s.Gossip, s.Centre
 	l.api(s.HTTP, s.HTTPCertFile, s.HTTPKeyFile)
 	cfg.HTTPCertFile, cfg.HTTPKeyFile = l.path(s.HTTPCertFile), l.path(s.HTTPKeyFile)
-	cfg.CDRDir = l.path(s.CDRDir)
+	cfg.CDRDir, cfg.EAPCRLFile = l.path(s.CDRDir), l.path(s.EAPCRLFile)
 	cfg.Sandbox = read(l, "sandbox_clock", s.SandboxClock, clockfile.Open)
 	for _, p := range s.Peers {
 		cfg.Peers = append(cfg.Peers, edge.Peer(p))

@@ -24,7 +24,8 @@ const radiusRoute, radiusPage = realms.Path + "/north", "/console/radius-access/
 func keyPair(t *testing.T, name string, lasts time.Duration) (certificate, key string) {
 	private, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	fixture.Must(t, err)
-	template := &x509.Certificate{Subject: pkix.Name{CommonName: name}, NotBefore: time.Now().Add(-48 * time.Hour), NotAfter: time.Now().Add(lasts)}
+	template := &x509.Certificate{Subject: pkix.Name{CommonName: name}, NotBefore: time.Now().Add(-48 * time.Hour), NotAfter: time.Now().Add(lasts),
+		BasicConstraintsValid: true, IsCA: strings.HasSuffix(name, " CA")}
 	der, certErr := x509.CreateCertificate(rand.Reader, template, template, private.Public(), private)
 	keyDER, keyErr := x509.MarshalPKCS8PrivateKey(private)
 	if err := errors.Join(certErr, keyErr); err != nil {
@@ -46,18 +47,22 @@ func TestRealmSettings(t *testing.T) {
 			t.Fatalf("%s: status %d: %s", path, got.Status, got.Text())
 		}
 	}
+	ca, _ := keyPair(t, "Devices CA", time.Hour)
+	c.Refused(http.StatusBadRequest, "POST", radiusRoute+"/client-ca", realms.ClientCAChange{Certificates: ca})
 	submit("/generate", "server_name", "radius.example.net")
 	if got := c.Page(admin, radiusPage+"/ca"); !strings.HasPrefix(got.Body, "-----BEGIN CERTIFICATE-----") {
 		t.Errorf("the CA is %.200s", got.Body)
 	}
 	cert, key := keyPair(t, "<script>uploaded", time.Hour)
 	submit("/upload", "chain", cert, "key", key)
-	submit("/options", "ttls", "true", "radsec_port", "2083")
+	submit("/options", "ttls", "true", "mschapv2", "vpn", "radsec_port", "2083")
+	submit("/client-ca", "certificates", ca, "skip_revocation", "true")
 	submit("/client", "nas", "one", "certificates", cert)
 	submit("/route", "name", "old", "realms", "@Branch.example", "unknown", "true", "servers", "192.0.2.9\n192.0.2.10:1645 192.0.2.11:1646", "secret", "home-secret")
 	submit("/route", "name", "old", "realms", "branch.example", "unknown", "true", "servers", "192.0.2.9")
 	for path, wants := range map[string][]string{
-		radiusPage:                     {"script", "TTLS", "TCP 2083", "branch.example", "192.0.2.9:1812 192.0.2.9:1813"},
+		radiusPage:                     {"script", "TTLS, EAP-TLS, EAP-MSCHAPv2", "Devices CA", "Revocation is not checked", "TCP 2083", "branch.example", "192.0.2.9:1812 192.0.2.9:1813"},
+		radiusPage + "/client-ca":      {"BEGIN CERTIFICATE"},
 		"/console/radius-access":       {"south", "TCP 2083"},
 		radiusPage + "/route?name=old": {"192.0.2.9:1813"},
 	} {
@@ -70,6 +75,7 @@ func TestRealmSettings(t *testing.T) {
 	}
 
 	expired, expiredKey := keyPair(t, "expired", -time.Hour)
+	expiredCA, _ := keyPair(t, "Old CA", -time.Hour)
 	for _, bad := range []struct {
 		path, field string
 		body        any
@@ -77,6 +83,9 @@ func TestRealmSettings(t *testing.T) {
 		{"/certificate", "key", realms.CertificateUpload{Chain: cert, Key: expiredKey}},
 		{"/certificate", "chain", realms.CertificateUpload{Chain: expired, Key: expiredKey}},
 		{"/certificate", "chain", realms.CertificateUpload{Chain: key, Key: key}},
+		{"/client-ca", "certificates", realms.ClientCAChange{Certificates: cert}},
+		{"/client-ca", "certificates", realms.ClientCAChange{Certificates: ca + expiredCA}},
+		{"/options", "mschapv2", `{"peap":true,"ttls":true,"mschapv2":"on"}`},
 		{"/certificate/generate", "server_name", `{"server_name":"no name"}`},
 		{"/radsec-clients", "certificates", realms.RadSecClientChange{NAS: "two", Certificates: cert}},
 		{"/radsec-clients", "nas", realms.RadSecClientChange{NAS: "far", Certificates: expired}},
@@ -97,8 +106,9 @@ func TestRealmSettings(t *testing.T) {
 	}
 	submit("/remove-route?name=old", "_step", "confirm")
 	submit("/client", "nas", "one")
+	submit("/client-ca", "certificates", "")
 	var got realms.RadiusAccess
-	if c.Get(radiusRoute, &got); len(got.Routes)+len(got.Clients) != 0 || got.Options.PEAP {
+	if c.Get(radiusRoute, &got); len(got.Routes)+len(got.Clients) != 0 || got.Options.PEAP || got.ClientCA != nil || got.Options.MSCHAPv2 != "vpn" {
 		t.Errorf("after the removals: %+v", got)
 	}
 }
