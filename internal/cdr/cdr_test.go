@@ -139,6 +139,7 @@ func FuzzRead(f *testing.F) {
 func FuzzCallerName(f *testing.F) {
 	l := layouts(f)[stock]
 	f.Add(`Cafe "Luna"`)
+	f.Add(`",`)
 	f.Add(`a","bob","0900`)
 	f.Fuzz(func(t *testing.T, name string) {
 		if strings.Contains(name, "\n") {

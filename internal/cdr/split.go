@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"cmp"
 	"encoding/csv"
+	"slices"
 	"strings"
 )
 
@@ -12,7 +13,7 @@ import (
 func (l *Layout) split(text string, buffer *bufio.Reader) (cells []string, certain bool) {
 	comma := cmp.Or(map[string]rune{"semicolon": ';', "tab": '\t', "pipe": '|'}[l.Separator], ',')
 	if text = strings.TrimRight(text, " \r"); l.Format == FreeSWITCH && len(text) > 1 && text[0] == '"' && text[len(text)-1] == '"' {
-		if cells = strings.Split(text[1:len(text)-1], `"`+string(comma)+`"`); len(cells) == freeSWITCHWidth {
+		if cells = splitFromEnd(text[1:len(text)-1], `"`+string(comma)+`"`); len(cells) == freeSWITCHWidth {
 			return cells, true
 		}
 	}
@@ -23,6 +24,16 @@ func (l *Layout) split(text string, buffer *bufio.Reader) (cells []string, certa
 		return cells, true
 	}
 	return splitUnescaped(text, string(comma))
+}
+
+// splitFromEnd leaves a doubtful quote or comma to the earlier cell: the first one is the caller's name.
+func splitFromEnd(text, separator string) (cells []string) {
+	for at := strings.LastIndex(text, separator); at >= 0; at = strings.LastIndex(text, separator) {
+		cells, text = append(cells, text[at+len(separator):]), text[:at]
+	}
+	cells = append(cells, text)
+	slices.Reverse(cells)
+	return cells
 }
 
 // splitUnescaped ends a quoted cell at the first quote that a separator follows. If that was too early, the rest of the
