@@ -90,7 +90,7 @@ func (s *eapSite) startCharon(name, namespaces, plugins string, files map[string
 }
 
 func (c *charon) command(name string, args ...string) *exec.Cmd {
-	cmd := exec.Command(name, args...) //nolint:noctx // the test's clean-up ends the daemon, and the rest end by themselves
+	cmd := exec.Command(name, args...)
 	cmd.Dir, cmd.Env = c.home, append(os.Environ(), "PATH="+os.Getenv("PATH")+":/usr/sbin:/sbin", "STRONGSWAN_CONF="+c.home+"/strongswan.conf", "SWANCTL_DIR="+c.home)
 	return cmd
 }

@@ -179,6 +179,7 @@ func TestEAPProxyAndRadSec(t *testing.T) {
 	home := newRealmSite(t, ip+"2", front.ip, homeSecret, "bob@branch.example", "carl")
 	front.answers("Received Access-Accept", "User-Name = victim", "User-Password = victim-password")
 	front.testEAP()
+	front.testEAPTLS()
 	front.testProxy(home)
 	front.testRadSec()
 	front.testKeyRotation()
