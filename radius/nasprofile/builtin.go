@@ -65,13 +65,17 @@ func specs() map[string]Spec {
 		},
 		"juniper": {
 			Description: "Juniper MX", Accept: bng(poolLine, juniper...), Identify: sessionID, NoZeroSpeed: true,
+			MinInterim: 600, InterimStep: 600,
 			CoA: append([]string{timeLine, `if speed: ERX-Service-Deactivate = "rate-limit"`}, juniper...),
 		},
 		"huawei": {
 			Description: "Huawei ME60 and NE", Accept: append(bng(poolLine, huawei...), `Huawei-Remanent-Volume = {volume_kib}`), CoA: huawei,
 			Identify: sessionID, MaxSpeed: math.MaxUint32,
 		},
-		"nokia": {Description: "Nokia SR OS", Accept: bng(poolLine, nokia...), CoA: append([]string{timeLine}, nokia...), Identify: sessionID},
+		"nokia": {
+			Description: "Nokia SR OS", Accept: bng(poolLine, nokia...), CoA: append([]string{timeLine}, nokia...), Identify: sessionID,
+			MinInterim: 300, InterimStep: 60,
+		},
 	}
 }
 

@@ -21,13 +21,18 @@ type Spec struct {
 	CoARepeats  bool     `json:"coa_repeats,omitempty" doc:"A CoA carries every current value, and not only the change."`
 	MaxSpeed    int64    `json:"max_speed,omitempty" doc:"The highest speed that the NAS takes, in bit/s."`
 	NoZeroSpeed bool     `json:"no_zero_speed,omitempty" doc:"A direction without a limit gets the highest speed, and not 0."`
+	MinInterim  int64    `json:"min_interim,omitempty" doc:"The shortest interim interval that the NAS takes, in seconds. Without it and interim_step, those of the NAS's vendor apply."`
+	InterimStep int64    `json:"interim_step,omitempty" doc:"The NAS rounds the interim interval up to a multiple of so many seconds."`
 }
+
+// longestInterim bounds MinInterim and InterimStep, in seconds.
+const longestInterim = 3600
 
 // Identifiers lists the attributes by which a profile can name a session.
 func Identifiers() []string {
 	return []string{
 		"User-Name", "Acct-Session-Id", "Framed-IP-Address", "NAS-Identifier", "NAS-IP-Address", "NAS-IPv6-Address",
-		"Calling-Station-Id", "NAS-Port", "NAS-Port-Id",
+		"Calling-Station-Id", "NAS-Port", "NAS-Port-Id", "Service-Type",
 	}
 }
 
@@ -57,6 +62,10 @@ func Compile(d *dictionary.Dictionary, name string, spec Spec) (p *Profile, err 
 		return nil, &Error{Field: "accept", Problem: "prepaid time needs a limit: add the line Session-Timeout = {time}"}
 	case spec.MaxSpeed < 0 || spec.MaxSpeed > 0 && spec.MaxSpeed < 1_000_000:
 		return nil, &Error{Field: "max_speed", Problem: "give at least 1000000 bit/s, or leave it out"}
+	case spec.MinInterim < 0 || spec.MinInterim > longestInterim:
+		return nil, &Error{Field: "min_interim", Problem: "give at most 3600 seconds, or leave it out"}
+	case spec.InterimStep < 0 || spec.InterimStep > longestInterim:
+		return nil, &Error{Field: "interim_step", Problem: "give at most 3600 seconds, or leave it out"}
 	}
 	for _, name := range spec.Identify {
 		if !slices.ContainsFunc(Identifiers(), func(known string) bool { return strings.EqualFold(known, name) }) {

@@ -2,6 +2,7 @@ package nasprofile
 
 import (
 	"cmp"
+	"net/netip"
 
 	"meridian/radius/attr"
 	"meridian/radius/dictionary"
@@ -26,6 +27,20 @@ func (p *Profile) Accept(b *attr.Builder, v *Values, extras ...Extras) error {
 		return (l.key != standard(attr.FramedIPv6Prefix) || !v.IPv6Prefix.IsValid()) &&
 			(l.key != standard(attr.DelegatedIPv6Prefix) || !v.DelegatedPrefix.IsValid())
 	})
+}
+
+// YieldTo drops the assigned prefixes that a subscription's own attributes set: a fixed prefix wins over a pool's.
+func (v *Values) YieldTo(own Extras) {
+	f := v.facts()
+	for i := range own {
+		switch l := &own[i]; {
+		case !l.applies(f):
+		case l.key == standard(attr.FramedIPv6Prefix):
+			v.IPv6Prefix = netip.Prefix{}
+		case l.key == standard(attr.DelegatedIPv6Prefix):
+			v.DelegatedPrefix = netip.Prefix{}
+		}
+	}
 }
 
 // CoA appends the attributes of a CoA-Request. change holds the values that change, and current all that the session
