@@ -64,6 +64,8 @@ func (n *Node) watched() []watched {
 			Means: "The kernel dropped RADIUS packets before they were read."}, n.kernelDrops},
 		{alarm.Definition{Name: "disconnects_failing", Severity: alarm.Warning, Hold: eventHold,
 			Means: "CoA or Disconnect requests are failing or piling up. Sessions run past their limit, as overrun."}, n.disconnectsFailing},
+		{alarm.Definition{Name: "disconnects_ignored", Severity: alarm.Warning,
+			Means: "A NAS acknowledges Disconnect requests and keeps the sessions. They run past their limit, as overrun."}, n.disconnectsIgnored},
 		{alarm.Definition{Name: "orders_high", Severity: alarm.Warning,
 			Means: "The queue of scheduled orders is at least half full. When it is full, further ones are refused."}, n.ordersHigh},
 		{alarm.Definition{Name: "heads_differ", Severity: alarm.Critical,
@@ -285,6 +287,16 @@ func (n *Node) disconnectsFailing() error {
 	var queued int
 	n.store.View(func(s *fsm.State) { queued = s.EffectsQueued() })
 	return errors.Join(append(problems, crowded(queued, fsm.MaxEffects, "requests are waiting for their NAS"))...)
+}
+
+func (n *Node) disconnectsIgnored() error {
+	var sessions int
+	var nas []string
+	n.store.View(func(s *fsm.State) { sessions, nas = s.IgnoredDisconnects() })
+	if sessions == 0 {
+		return nil
+	}
+	return fmt.Errorf("%d sessions go on after an acknowledged Disconnect, at %.300s", sessions, strings.Join(nas, ", "))
 }
 
 func (n *Node) ordersHigh() error {

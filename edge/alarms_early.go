@@ -76,7 +76,7 @@ func (n *Node) lookAhead(ctx context.Context, w *earlyWatch, t alerting.AlarmThr
 	if after == 0 || now.Sub(n.started) < min(after, time.Minute) { // the replica may still be catching up
 		return found
 	}
-	if silent := w.silence.Look(n.nasHeard(nodes, now.Add(-after)), now, after); len(silent) > 0 {
+	if silent := w.silence.Look(n.nasHeard(nodes, now, now.Add(-after)), now, after); len(silent) > 0 {
 		found["nas_silent"] = fmt.Errorf("%d NAS sent nothing for %d minutes: %.300s", len(silent), t.SilentMinutes, strings.Join(silent, ", "))
 	}
 	return found
@@ -136,7 +136,7 @@ func (n *Node) refusalsSurging(ctx context.Context, w *earlyWatch, t alerting.Al
 }
 
 // nasHeard lists the NAS. Where no node has heard one since recent, it asks the sessions, which outlive a restart.
-func (n *Node) nasHeard(nodes []nodeTraffic, recent time.Time) (all []activity.NAS) {
+func (n *Node) nasHeard(nodes []nodeTraffic, now, recent time.Time) (all []activity.NAS) {
 	n.store.View(func(s *fsm.State) {
 		s.EachNAS(func(row feed.NAS) {
 			nas := activity.NAS{ID: row.ID, Sessions: s.OnlineAt(row.ID)}
@@ -145,6 +145,9 @@ func (n *Node) nasHeard(nodes []nodeTraffic, recent time.Time) (all []activity.N
 			}
 			if !nas.LastHeard.After(recent) {
 				nas.Add(activity.NASCounts{LastHeard: n.toWall(time.Unix(s.LastReportAt(row.ID), 0))})
+			}
+			if least := s.LeastSilence(row.ID); least > 0 && nas.LastHeard.After(now.Add(-time.Duration(least)*time.Second)) {
+				nas.LastHeard = now // its next reports are not overdue yet
 			}
 			all = append(all, nas)
 		})

@@ -39,7 +39,7 @@ func TestEarlyAlarms(t *testing.T) {
 			t.Errorf("%s: %v", name, found[name])
 		}
 	}
-	if heard := n.nasHeard(nil, later); time.Since(heard[0].LastHeard) > time.Hour {
+	if heard := n.nasHeard(nil, later, later); time.Since(heard[0].LastHeard) > time.Hour {
 		t.Errorf("after a restart of all nodes: %+v", heard)
 	}
 	if gone := []string{"north-2"}; w.nodesDown(gone, later, time.Minute) != nil || w.nodesDown(gone, later.Add(time.Minute), time.Minute) == nil {

@@ -42,15 +42,20 @@ type SessionView struct {
 	NASIdentifier  string    `json:"nas_identifier,omitempty"` // as the NAS calls itself
 	Disconnecting  bool      `json:"disconnecting,omitempty"`  // a Disconnect is queued or was sent
 	Garden         bool      `json:"garden,omitempty"`         // it is in the walled garden
+	MovedTo        string    `json:"moved_to,omitempty"`       // the NAS that carries it now, after a roam or a takeover
 }
 
 func viewSession(o *fsm.OnlineSession) SessionView {
-	return SessionView{
+	v := SessionView{
 		Login: o.Login, NAS: o.Key.NAS, ID: o.Key.ID, Address: o.FramedIP, IPv6Address: o.Sent.FramedIPv6, IPv6Prefixes: o.Sent.Prefixes(),
 		CallingStation: o.CallingStation, Since: unixTime(o.Key.Start), Seen: unixTime(o.Seen), In: o.In, Out: o.Out, Seconds: o.Seconds,
 		Subscription: o.Subscription, Account: o.Account, Service: o.Service, Called: o.Called, Port: o.NASPort,
 		NASIdentifier: o.Sent.NASIdentifier, Disconnecting: o.Disconnect, Garden: o.Garden,
 	}
+	if o.NAS != o.Key.NAS {
+		v.MovedTo = o.NAS
+	}
+	return v
 }
 
 func (s *SessionView) key() journal.SessionKey {
@@ -191,8 +196,18 @@ func (n *Node) sessionToEnd(req EndRequest, clearIt bool) (SessionView, error) {
 	if req.NAS == "" || req.ID == "" {
 		return SessionView{}, &refusal{status: http.StatusBadRequest, code: "invalid", message: "nas or id is missing", remedy: "give both, as GET /v1/sessions lists them"}
 	}
-	found := slices.DeleteFunc(n.findSessions(search{NAS: req.NAS, Session: req.ID, Limit: listMax}).Sessions,
-		func(s SessionView) bool { return !req.Since.IsZero() && !s.Since.Equal(req.Since) })
+	find := func(at string) []SessionView {
+		return slices.DeleteFunc(n.findSessions(search{NAS: at, Session: req.ID, Limit: listMax}).Sessions,
+			func(s SessionView) bool {
+				return s.NAS != req.NAS && s.MovedTo != req.NAS || !req.Since.IsZero() && !s.Since.Equal(req.Since)
+			})
+	}
+	found := find(req.NAS)
+	if len(found) == 0 { // it may have moved to another NAS
+		if found = find(""); len(found) == 1 {
+			req.NAS = found[0].MovedTo
+		}
+	}
 	var level uint64
 	var coa string
 	n.store.View(func(s *fsm.State) {

@@ -160,6 +160,25 @@ func TestBarringDisconnectsByTheNASOwnIdentifier(t *testing.T) {
 	}
 }
 
+func TestAnIgnoredDisconnectIsRepeatedAndRaisesAnAlarm(t *testing.T) {
+	r := newNOCRegion(t, 1)
+	disconnects := r.strictNAS()
+	raised := func() bool {
+		return slices.ContainsFunc(r.nodes[0].Status().Alarms, func(a alarm.Alarm) bool { return a.Name == "disconnects_ignored" })
+	}
+	r.account(attr.AcctInterim, "ann", "a1", 0, nil)
+	r.put(feed.KindOrder, "bar", &feed.Order{ID: "bar", Subscription: "sub-ann", Action: feed.ActionBar})
+	var out uint32
+	r.until("the alarm", func() bool {
+		out++
+		r.account(attr.AcctInterim, "ann", "a1", out, nil)
+		return raised()
+	})
+	r.until("the second Disconnect", func() bool { return len(disconnects) > 1 })
+	r.account(attr.AcctStop, "ann", "a1", out, nil)
+	r.until("the alarm ends", func() bool { return !raised() })
+}
+
 func TestUnchargedUsageIsListedAndRaisesAnAlarm(t *testing.T) {
 	r := newNOCRegion(t, 1)
 	r.strictNAS()

@@ -25,6 +25,7 @@ import (
 	"meridian/radius"
 	"meridian/radius/attr"
 	"meridian/radius/radtest"
+	"meridian/radius/vendor"
 	"meridian/replication/seal"
 )
 
@@ -299,6 +300,9 @@ func newNodeWith(tb testing.TB, handler Config, vendorName string, entities ...a
 	n.server = newServer(tb, n.handler, n.handler)
 	cfg := radtest.DefaultNASConfig()
 	cfg.Identifier, cfg.Addr, cfg.Secret, cfg.Vendor = nasID, netip.MustParseAddr(nasAddr), []byte(secret), vendorName
+	if vendor.Check(vendorName) != nil { // the simulated NAS reads the replies of three vendors
+		cfg.Vendor = vendor.Generic
+	}
 	cfg.Auth, cfg.Acct = []netip.AddrPort{n.server.AuthAddr()}, []netip.AddrPort{n.server.AcctAddr()}
 	cfg.Timeout, cfg.Tries, cfg.Rounds = waitLong, 1, 1
 	nas, err := radtest.NewNAS(cfg, quiet())

@@ -73,11 +73,15 @@ type candidate struct {
 	trusted   bool              // the NAS vouches for the subscriber, so no password is needed
 	learn     loginrule.Learned // the binding that a granted login teaches
 	tunnelled bool              // the login was inside EAP
+	outer     string            // the User-Name of that login, which the client chooses
 	proof     *proof            // of MS-CHAPv2
 	extra     attr.List         // added to the Access-Accept, such as EAP-Success and its keys
 	walled    *replySnapshot    // of a login to the walled garden: the settings that let it in
 	blocked   Reject            // and the refusal that the garden replaces
 }
+
+// disguised reports whether the NAS knows the candidate by another name than its login.
+func (v *candidate) disguised() bool { return v.tunnelled && v.outer != v.user }
 
 // needsCurrent reports whether a stale replica must leave the candidate to another node.
 func (v *candidate) needsCurrent() bool {
@@ -109,6 +113,9 @@ func (h *Handler) unidentified(req *radius.Request, w *radius.Responder, why Rej
 // admit answers a candidate who has proven who it is: from the replica or, where the answer must be exact, from the log.
 func (h *Handler) admit(req *radius.Request, w *radius.Responder, v *candidate) {
 	stale := h.stale(req.Received)
+	if v.disguised() { // accounting may have no Class; then only the log knows whose it is
+		v.found.MustReserve, v.found.SlotOnly = true, v.found.SlotOnly || !v.found.MustReserve
+	}
 	h.waiveSlot(v)
 	switch {
 	case v.found.Reason != command.ReasonNone:
@@ -181,6 +188,9 @@ func (h *Handler) reserveCommand(req *radius.Request, v *candidate) *command.Res
 		Details: h.details(req),
 	}
 	c.Details.Learn = v.learn
+	if v.disguised() && c.Details.Present && h.level() >= command.LevelAuthenticated {
+		c.Details.Outer = v.outer
+	}
 	return c
 }
 
@@ -232,8 +242,11 @@ func (h *Handler) meta(at time.Time) command.Meta {
 
 // interimOf is the service's interim interval with a share of up to a fifth on
 // top, by login: after a power cut the interims of a region do not come all at
-// once.
-func interimOf(seconds int, login string) int64 {
+// once. An exact one is left as it is.
+func interimOf(seconds int, exact bool, login string) int64 {
 	interim := int64(seconds)
+	if exact {
+		return interim
+	}
 	return interim + int64(fnv32(login))%(interim/5+1)
 }

@@ -269,8 +269,8 @@ func TestAcceptCarriesTheProfile(t *testing.T) {
 			if len(s.Classes) != 1 || string(s.Classes[0]) != "sub-user/flat@1" {
 				t.Errorf("classes %q", s.Classes)
 			}
-			if p.InterimS != interimOf(o.Profile.InterimSeconds, "user") {
-				t.Errorf("interim %d, want %d", p.InterimS, interimOf(o.Profile.InterimSeconds, "user"))
+			if p.InterimS != interimOf(o.Profile.InterimSeconds, false, "user") {
+				t.Errorf("interim %d, want %d", p.InterimS, interimOf(o.Profile.InterimSeconds, false, "user"))
 			}
 			one, fixed := *o, n.subscriber("fixed", "one")
 			one.ID, one.Profile.SessionLimit, fixed.Address = "one", 1, "192.0.2.17"
@@ -286,7 +286,7 @@ func TestInterimJitterIsBoundedAndSpread(t *testing.T) {
 	o := flat("flat", 1)
 	seen := map[int64]int{}
 	for i := range 10_000 {
-		v := interimOf(o.Profile.InterimSeconds, "user"+string(rune('a'+i%26))+time.Unix(int64(i), 0).UTC().Format("150405"))
+		v := interimOf(o.Profile.InterimSeconds, false, "user"+string(rune('a'+i%26))+time.Unix(int64(i), 0).UTC().Format("150405"))
 		if v < 600 || v > 720 {
 			t.Fatalf("interim %d outside 600 to 720", v)
 		}
@@ -355,7 +355,7 @@ func TestReservationByLine(t *testing.T) {
 	if !ok || len(commands) != 1 || got.At == 0 || got.Node != "north-1" {
 		t.Fatalf("commands %s", show(commands))
 	}
-	want.Details = command.Details{Present: true, Attributes: command.Attributes{NASIdentifier: nasID, NASIP: nasAddr, NASPort: "17"}}
+	want.Details = command.Details{Present: true, PPP: true, Attributes: command.Attributes{NASIdentifier: nasID, NASIP: nasAddr, NASPort: "17"}}
 	if want.Meta = got.Meta; *got != *want {
 		t.Errorf("got %+v, want %+v", got, want)
 	}

@@ -118,6 +118,11 @@ func (h *Handler) report(req *radius.Request, a *attr.Accounting, received time.
 		CallingStation: text(a.CallingStation), NASPort: portText(a.NASPortID, a.NASPort, a.HasNASPort),
 		Cause: uint32(a.TerminateCause), Called: number(a.CalledStation),
 	}
+	if a.InputOctets|a.OutputOctets == 0 {
+		if in, out, found := nokiaOctets(req.Attributes); found {
+			c.In, c.Out, c.Giga = in, out, true
+		}
+	}
 	if a.HasSessionTime {
 		c.Seconds = int64(a.SessionTimeS)
 	}

@@ -93,7 +93,7 @@ func TestReportBecomesCommand(t *testing.T) {
 			c.FramedIP, c.CallingStation, c.NASPort, c.Cause = "10.0.0.9", "aa-bb", "ge-0/0/1:100", 5
 			c.Called = "+4930123"
 			c.Details.Attributes = command.Attributes{NASIdentifier: "not-me", NASPort: "4", NASPortID: "ge-0/0/1:100"}
-			c.Details.Subscription, c.Details.Delay, c.Details.HasDelay = "someone-else", 99, true
+			c.Details.Subscription, c.Details.Delay, c.Details.HasDelay, c.Details.HasClass = "someone-else", 99, true, true
 		}},
 		{"no Gigawords, a port number", func(b *attr.Builder) {
 			b.Time(attr.EventTimestamp, at(7))

@@ -29,25 +29,24 @@ const acctLinkCount attr.Type = 51 // RFC 2866 section 5.12
 // maxPrefixes bounds the IPv6 prefixes of one kind that a session keeps.
 const maxPrefixes = 4
 
-// sendsDetails reports whether every node of the region can read command.Details. A level never falls,
-// so the replica is asked only until it says yes.
-func (h *Handler) sendsDetails() bool {
-	if !h.detailed.Load() {
-		h.log.View(func(s *fsm.State) {
-			if s.Level >= command.LevelIdentity {
-				h.detailed.Store(true)
-			}
-		})
+// level is the region's feature level, which says what every node can read. It never falls, so the replica is asked
+// only until it has the highest.
+func (h *Handler) level() uint64 {
+	if h.knownLevel.Load() < command.Level {
+		h.log.View(func(s *fsm.State) { h.knownLevel.Store(s.Level) })
 	}
-	return h.detailed.Load()
+	return h.knownLevel.Load()
 }
 
 // details returns what a login and an accounting request have in common.
 func (h *Handler) details(req *radius.Request) command.Details {
-	if !h.sendsDetails() {
+	level := h.level()
+	if level < command.LevelIdentity {
 		return command.Details{}
 	}
 	d := command.Details{Present: true, Attributes: attributesOf(req.Attributes)}
+	protocol, _ := req.Attributes.Uint32(attr.FramedProtocol)
+	d.PPP = protocol == attr.ProtocolPPP && level >= command.LevelLines
 	if req.Client.Shared {
 		d.Source = req.Source.Addr().Unmap().WithZone("").String()
 	}
@@ -69,6 +68,7 @@ func (h *Handler) accountingDetails(req *radius.Request, a *attr.Accounting, eve
 	d.Delay, d.HasDelay = a.DelayS, l.Has(attr.AcctDelayTime)
 	if a.Class != nil {
 		d.Subscription = subscriptionOfClass(l)
+		d.HasClass = d.Subscription != "" && h.level() >= command.LevelAuthenticated
 		d.InGarden = inGarden(l)
 		d.NotInGarden = !d.InGarden && d.Subscription != "" && h.replies.snap.Load().hadGarden
 	}

@@ -52,7 +52,7 @@ func (h *Handler) stepEAP(req *radius.Request, w *radius.Responder, policy *eap.
 		}
 		h.answer(w, radius.CodeAccessChallenge, list)
 	case reply.Outcome == eap.Accept:
-		h.admitInner(renamed(req, reply.User), w, &reply)
+		h.admitInner(renamed(req, reply.User), w, &reply, text(req.Attributes.Bytes(attr.UserName)))
 	case reply.Outcome == eap.Reject:
 		h.rejectInner(renamed(req, reply.User), w, &reply)
 	case errors.Is(reply.Err, errStale):
@@ -101,8 +101,8 @@ func (h *Handler) checkInner(req *radius.Request, c eap.Credential) (verdict eap
 }
 
 // admitInner ends a conversation whose credential was right. That may have been some requests ago, so the
-// subscription is read again.
-func (h *Handler) admitInner(req *radius.Request, w *radius.Responder, reply *eap.Reply) {
+// subscription is read again. outer is the User-Name that the NAS sent.
+func (h *Handler) admitInner(req *radius.Request, w *radius.Responder, reply *eap.Reply, outer string) {
 	v, why := h.identify(req, []byte(reply.User))
 	if why == verified && v.found.Subscription != string(reply.Attributes.Bytes(attr.Class)) {
 		why = RejectPassword
@@ -120,7 +120,7 @@ func (h *Handler) admitInner(req *radius.Request, w *radius.Responder, reply *ea
 		h.cannotReply(w, err)
 		return
 	}
-	v.extra, v.tunnelled = extra, true
+	v.extra, v.tunnelled, v.outer = extra, true, outer
 	h.admit(req, w, &v)
 }
 

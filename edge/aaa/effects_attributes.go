@@ -28,13 +28,16 @@ func (e *Effects) current(ef *fsm.Effect) (now authorized) {
 	e.log.View(func(s *fsm.State) {
 		if a, ok := s.Authorization(ef.Session); ok {
 			p := limitProfile(a.Limit, a.Seconds)
-			p.UpBps, p.DownBps, p.Garden, p.InterimS = a.UpBps, a.DownBps, a.Garden, interimOf(a.Interim, ef.Login)
+			p.UpBps, p.DownBps, p.Garden, p.InterimS = a.UpBps, a.DownBps, a.Garden, interimOf(a.Interim, a.InterimExact, ef.Login)
 			now = authorized{valuesOf(&p), e.handler.replies.snap.Load().extras(ef.Session.NAS, a.Offering, a.Subscription)}
 			now.values.Login, now.values.Subscription = ef.Login, a.Subscription
 		}
 	})
 	return now
 }
+
+// serviceLogin is Service-Type Login-User, which some wireless controllers demand in a Disconnect-Request.
+const serviceLogin = 1
 
 // identify appends the attributes that name the session (RFC 5176 section 3). Each is a value that the NAS itself sent:
 // a NAS refuses a request in which any of them differs from its own.
@@ -59,6 +62,7 @@ func identify(b *attr.Builder, ef *fsm.Effect) {
 	if port, err := strconv.ParseUint(ef.Sent.NASPort, 10, 32); err == nil {
 		b.Uint32(attr.NASPort, uint32(port))
 	}
+	b.Uint32(attr.ServiceType, serviceLogin)
 	if ef.Sent.NASPortID != "" {
 		b.Bytes(attr.NASPortID, octets(ef.Sent.NASPortID))
 	}

@@ -36,7 +36,7 @@ func TestNewLimitRepeatsTheProfileForAGenericNAS(t *testing.T) {
 	_, l := b.requests()
 	got, err := vendor.Decode(vendor.Generic, l)
 	got.FramedIP = vendor.Profile{}.FramedIP // it names the session
-	want := vendor.Profile{UpBps: 10_000_000, DownBps: 50_000_000, Garden: "open", InterimS: interimOf(600, "user"), VolumeLimitBytes: affordable(30*micros, micros, 1<<30)}
+	want := vendor.Profile{UpBps: 10_000_000, DownBps: 50_000_000, Garden: "open", InterimS: interimOf(600, false, "user"), VolumeLimitBytes: affordable(30*micros, micros, 1<<30)}
 	if err != nil || !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v, %v\nwant %+v", got, err, want)
 	}

@@ -28,7 +28,7 @@ type Handler struct {
 	sealed      limiter // warnings about passwords that do not open
 	broken      limiter // warnings about replies that cannot be built
 	counters    counters
-	detailed    atomic.Bool // see sendsDetails
+	knownLevel  atomic.Uint64 // see level
 	logins      loginLog
 	replies     *replies
 	realms      *realms

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"meridian/edge/fsm"
 	"meridian/radius"
 	"meridian/radius/attr"
 	"meridian/radius/proxy"
@@ -104,7 +105,7 @@ func (h *Handler) forwardAccounting(req *radius.Request, w *radius.Responder, a 
 	case len(s.routes) == 0 || subscriptionOfClass(req.Attributes) != "":
 		return false
 	default:
-		if to = h.routeOf(s, req); to == nil {
+		if to = h.routeOf(s, req); to == nil || !to.inRealm(req) && h.ofOuterIdentity(req, a) {
 			return false
 		}
 		if h.stale(req.Received) && !to.inRealm(req) {
@@ -154,4 +155,12 @@ func (h *Handler) relay(s *realmSnapshot, to *route, req proxy.Request) (proxy.R
 	}
 	h.logger.Warn("request not proxied", slog.String("route", to.name), slog.String("error", err.Error()))
 	return reply, false
+}
+
+// ofOuterIdentity reports whether an accounting request with an unknown name is of an EAP login that this region took.
+func (h *Handler) ofOuterIdentity(req *radius.Request, a *attr.Accounting) (known bool) {
+	h.log.View(func(s *fsm.State) {
+		known = s.KnowsOuter(req.Client.ID, text(a.SessionID), text(a.CallingStation), text(a.UserName))
+	})
+	return known
 }

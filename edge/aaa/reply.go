@@ -45,6 +45,9 @@ func (h *Handler) acceptAttributes(b *attr.Builder, req *radius.Request, v *cand
 	if v.walled != nil { // the attributes of the offering and the subscription could switch the service on
 		extras[1], extras[2] = s.gardenLines, nil
 	}
+	if len(extras[2]) > 0 {
+		values.YieldTo(extras[2])
+	}
 	if err := s.profile(req.Client).Accept(b, &values, extras[:]...); err != nil {
 		return nil, fmt.Errorf("accept %s: %w", found.Subscription, err)
 	}
@@ -81,7 +84,7 @@ func acceptValues(req *radius.Request, v *candidate, granted command.Result) nas
 	protocol, _ := req.Attributes.Uint32(attr.FramedProtocol)
 	x := nasprofile.Values{
 		UpBps: found.Profile.UpBps, DownBps: found.Profile.DownBps, Pool: found.Profile.Pool, Garden: found.Profile.Garden,
-		VolumeBytes: limit.VolumeLimitBytes, TimeSeconds: limit.SessionTimeoutS, InterimSeconds: interimOf(found.Interim, v.user),
+		VolumeBytes: limit.VolumeLimitBytes, TimeSeconds: limit.SessionTimeoutS, InterimSeconds: interimOf(found.Interim, found.InterimExact, v.user),
 		Login: v.user, Subscription: found.Subscription, PPP: protocol == attr.ProtocolPPP,
 	}
 	if found.Address != "" {

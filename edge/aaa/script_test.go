@@ -5,6 +5,7 @@ import (
 	"net/netip"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -17,13 +18,14 @@ import (
 	"meridian/internal/tariff"
 	"meridian/radius"
 	"meridian/radius/attr"
+	"meridian/radius/radtest"
 	"meridian/radius/vendor"
 )
 
 // stage plays a script of real RADIUS packets against a handler and a state machine with a clock of its own.
 //
 // A script has one step a line. A packet is its kind (login, refused, start, interim, stop, on, off) and
-// attributes as name=value, with the names of scriptAttributes. The other steps are those of stage.direct.
+// attributes as name=value, with the names of scriptAttributes. The other steps are those of stage.direct and stage.networkStep.
 type stage struct {
 	*node
 	t           *testing.T
@@ -33,6 +35,9 @@ type stage struct {
 	step        string
 	limit       int64           // volume or time that the NAS was last told
 	disconnects map[string]bool // by Acct-Session-Id
+	asked       []string        // the same, by NAS and id, each time
+	accepted    attr.List       // the last Access-Accept
+	second      *radtest.NAS
 }
 
 // scriptOfferings cost 2.00 a GB on a line of 10 and 40 Mbit/s, 0.06 a minute, or nothing.
@@ -42,10 +47,8 @@ func scriptOfferings() []any {
 		return o
 	}
 	volume := func(id string) *tariff.Offering { return prepaid(id, tariff.Bytes, 2*micros, 1e9, 25e6) }
-	unshaped := like(volume("unshaped"), 1)
-	unshaped.Profile.UpBps, unshaped.Profile.DownBps = 0, 0
 	return []any{
-		like(volume("prepaid-volume"), 1), like(volume("two"), 2), unshaped,
+		like(volume("prepaid-volume"), 1), like(volume("two"), 2),
 		like(prepaid("minutes", tariff.Seconds, 60_000, 60, 30), 1), like(flat("flat", 3), 3),
 	}
 }
@@ -94,8 +97,8 @@ func scriptAttributes() map[string]attr.Type {
 		"time Acct-Session-Time": attr.AcctSessionTime, "in Acct-Input-Octets": attr.AcctInputOctets, "out Acct-Output-Octets": attr.AcctOutputOctets,
 		"clock Event-Timestamp": attr.EventTimestamp, "delay Acct-Delay-Time": attr.AcctDelayTime, "ip Framed-IP-Address": attr.FramedIPAddress,
 		"multi Acct-Multi-Session-Id": attr.AcctMultiSessionID, "delegated Delegated-IPv6-Prefix": attr.DelegatedIPv6Prefix,
-		"prefix": attr.FramedIPv6Prefix, "ip6": attr.FramedIPv6Address, "nasip": attr.NASIPAddress, "class": attr.Class,
-		"links": acctLinkCount, "porttype": attr.NASPortType, "called": attr.CalledStationID,
+		"prefix": attr.FramedIPv6Prefix, "ip6": attr.FramedIPv6Address, "nasip NAS-IP-Address": attr.NASIPAddress, "class": attr.Class,
+		"links": acctLinkCount, "porttype": attr.NASPortType, "called Called-Station-Id": attr.CalledStationID,
 	} {
 		for name := range strings.FieldsSeq(names) {
 			byName[name] = t
@@ -106,6 +109,7 @@ func scriptAttributes() map[string]attr.Type {
 
 func (s *stage) attribute(b *attr.Builder, name, v string) {
 	switch t := scriptAttributes()[name]; {
+	case s.networkAttribute(b, name, v):
 	case name == "clock": // seconds ahead of the region
 		b.Time(t, time.Unix(s.now.Load()+s.number(v), 0))
 	case name == "cisco", name == "Cisco-AVPair":
@@ -142,6 +146,10 @@ func (s *stage) send(kind string, attributes []string) bool {
 	case status == 0:
 		return false
 	}
+	if first := s.nas; slices.Contains(attributes, "at=2") {
+		s.nas = s.secondNAS()
+		defer func() { s.nas = first }()
+	}
 	reply, err := s.exchange(code, to, func(b *attr.Builder, authenticator [16]byte) {
 		if status == 0 {
 			b.UserPassword([]byte("pw"), []byte(secret), authenticator)
@@ -156,9 +164,7 @@ func (s *stage) send(kind string, attributes []string) bool {
 	s.want(err, nil)
 	s.want(reply.Code, want)
 	if kind == "login" {
-		p, err := vendor.Decode(s.vendor, reply.Attributes)
-		s.want(err, nil)
-		s.limit = p.VolumeLimitBytes + p.SessionTimeoutS
+		s.limit, s.accepted = s.limitOf(reply.Attributes), reply.Attributes
 	}
 	return true
 }
@@ -173,6 +179,7 @@ func (s *stage) settle() {
 				outcome = command.EffectDone
 				if e.Kind == fsm.EffectDisconnect {
 					s.disconnects[e.Session.ID] = true
+					s.asked = append(s.asked, e.Session.NAS+"/"+e.Session.ID)
 				} else if e.Kind == fsm.EffectLimit && (e.Seconds || vendor.RaisesVolume(s.vendor)) {
 					s.limit = e.Limit
 				}
@@ -200,6 +207,11 @@ func (s *stage) direct(op string, a []string) {
 	})
 	switch op {
 	case "subscriber": // login, offering, money
+		if a[1] == "unshaped" { // only on demand, because it takes the region's overrun bound away
+			o := *scriptOfferings()[0].(*tariff.Offering)
+			o.ID, o.Profile.UpBps, o.Profile.DownBps = a[1], 0, 0
+			s.feed(&o)
+		}
 		s.feed(s.subscriberWith(a[0], "pw", a[1]), cash(a[0], s.money(a[2])))
 		s.tick(s.now.Load())
 	case "pays": // login, all money so far
@@ -229,7 +241,9 @@ func (s *stage) direct(op string, a []string) {
 			s.t.Fatalf("%s: the limit is %d", s.step, s.limit)
 		}
 	default:
-		s.t.Fatalf("%s: not a step", s.step)
+		if !s.networkStep(op, a, online) {
+			s.t.Fatalf("%s: not a step", s.step)
+		}
 	}
 }
 
@@ -277,7 +291,7 @@ func TestRecordedCases(t *testing.T) {
 				t.Fatal(err)
 			}
 			var s *stage
-			var kind string
+			var kind, secondAddress string
 			var packet []string
 			for line := range strings.SplitSeq(string(content)+"\n", "\n") {
 				name, v, _ := strings.Cut(line, " = ")
@@ -285,6 +299,10 @@ func TestRecordedCases(t *testing.T) {
 				case line == "" && packet != nil:
 					s.play(kind, packet)
 					packet = nil
+				case strings.HasPrefix(line, "#@ nas") && s != nil:
+					secondAddress = words[3]
+				case name == "Packet-Src-IP-Address" && v == secondAddress:
+					packet = append(packet, "at=2")
 				case strings.HasPrefix(line, "#@ nas"):
 					s = newStage(t, words[4], len(words) > 5)
 				case strings.HasPrefix(line, "#@"):

@@ -72,11 +72,19 @@ type Details struct {
 	NotInGarden bool // it is of a normal login, in a region that has had a garden
 
 	Learn loginrule.Learned // of a Reserve: the place to which a granted login binds the subscription
+
+	// These need LevelLines.
+	PPP      bool   // Framed-Protocol is PPP
+	HasClass bool   // Subscription is from an echoed Class, not from login rules
+	Outer    string // of a Reserve: the outer EAP identity, if it is not the login
 }
 
-// flags lists the stored bits, the lowest first. learns says that Learn is stored.
-func (d *Details) flags(learns *bool) [9]*bool {
-	return [...]*bool{&d.IsService, &d.Dated, &d.HasDelay, &d.RaisesVolume, &d.RaisesTime, &d.Resolved, learns, &d.InGarden, &d.NotInGarden}
+// flags lists the stored bits, the lowest first. learns and outer say that Learn and Outer are stored.
+func (d *Details) flags(learns, outer *bool) [12]*bool {
+	return [...]*bool{
+		&d.IsService, &d.Dated, &d.HasDelay, &d.RaisesVolume, &d.RaisesTime, &d.Resolved, learns, &d.InGarden, &d.NotInGarden,
+		&d.PPP, &d.HasClass, outer,
+	}
 }
 
 // appendTail writes the end of an Accounting or a Reserve: the called number, then the details.
@@ -91,8 +99,8 @@ func (d *Details) appendTail(w *canon.Writer, called string) {
 	w.String(d.Parent)
 	w.Uvarint(uint64(d.Delay))
 	var bits uint64
-	learns := d.Learn != loginrule.Learned{}
-	for i, f := range d.flags(&learns) {
+	learns, outer := d.Learn != loginrule.Learned{}, d.Outer != ""
+	for i, f := range d.flags(&learns, &outer) {
 		if *f {
 			bits |= 1 << i
 		}
@@ -103,6 +111,9 @@ func (d *Details) appendTail(w *canon.Writer, called string) {
 		w.String(d.Learn.Line)
 		w.Varint(d.Learn.Reset)
 	}
+	if outer {
+		w.String(d.Outer)
+	}
 }
 
 // readTail reads what appendTail wrote for a command with details, and returns the called number.
@@ -110,15 +121,18 @@ func (d *Details) readTail(r *canon.Reader) (called string) {
 	called, d.Present = r.String(), true
 	d.Read(r)
 	d.Subscription, d.Parent, d.Delay = r.String(), r.String(), r.Uint32()
-	var learns bool
-	bits, flags := r.Uvarint(), d.flags(&learns)
+	var learns, outer bool
+	bits, flags := r.Uvarint(), d.flags(&learns, &outer)
 	for i, f := range flags {
 		*f = bits&(1<<i) != 0
 	}
 	if learns {
 		d.Learn.MAC, d.Learn.Line, d.Learn.Reset = r.String(), r.String(), r.Varint()
 	}
-	if bits>>len(flags) != 0 || learns && d.Learn == (loginrule.Learned{}) {
+	if outer {
+		d.Outer = r.String()
+	}
+	if bits>>len(flags) != 0 || outer && d.Outer == "" || learns && d.Learn == (loginrule.Learned{}) {
 		r.Fail("flags %#x of a request's details are not known", bits)
 	}
 	return called

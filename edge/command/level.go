@@ -49,19 +49,20 @@ const (
 	LevelWholeFees       = 7 // fees, one-time charges, and their discounts and refunds are rounded to the minor unit
 	LevelAccess          = 7 // an offering that is not network access authorises no login
 	LevelPartPeriod      = 7 // a promotion says whether a first part-period counts
+	LevelAuthenticated   = 7 // accounting under an outer EAP identity is charged to who authenticated
+	LevelLines           = 7 // the accounting sessions of one line are one session
+	LevelIgnored         = 7 // a Disconnect is repeated if the NAS acknowledges it and keeps the session
+	LevelAddresses       = 7 // a pool gives out no fixed IPv6 prefix, and no address that another device may still use
+	LevelPace            = 7 // the interim interval of a session is one that its NAS can do
 )
 
 // LevelOf is the level that a region must have before the command is proposed.
 func LevelOf(c Command) uint64 {
 	switch c := c.(type) {
 	case *Accounting:
-		if c.Details.Present {
-			return LevelIdentity
-		}
+		return c.Details.level()
 	case *Reserve:
-		if c.Details.Present {
-			return LevelIdentity
-		}
+		return c.Details.level()
 	case *EndSession:
 		return LevelEndSession
 	}
@@ -76,4 +77,14 @@ func LevelOfOffering(o *tariff.Offering) uint64 {
 		}
 	}
 	return FirstLevel
+}
+
+func (d *Details) level() uint64 {
+	switch {
+	case !d.Present:
+		return FirstLevel
+	case d.PPP || d.HasClass || d.Outer != "":
+		return LevelLines
+	}
+	return LevelIdentity
 }

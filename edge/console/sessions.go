@@ -31,6 +31,7 @@ type openSession struct {
 	Since, Seen             time.Time
 	In, Out                 uint64
 	Disconnecting           bool
+	MovedTo                 string `json:"moved_to"`
 }
 
 // loginLog is the response of GET /v1/logins.
@@ -94,10 +95,11 @@ func (r *request) sessionColumns() []web.Column[openSession] {
 		}},
 		{Title: web.T(ctx, "Address"), Cell: openSession.addresses},
 		{Title: web.T(ctx, "NAS"), Cell: func(s openSession) web.Cell {
+			nas := web.ID(cmp.Or(s.MovedTo, s.NAS))
 			if s.Garden {
-				return web.ID(s.NAS).WithNote(nocwords.Reason(ctx, "garden"))
+				return nas.WithNote(nocwords.Reason(ctx, "garden"))
 			}
-			return web.ID(s.NAS)
+			return nas
 		}},
 		{Title: web.T(ctx, "Started"), Cell: func(s openSession) web.Cell { return web.TimeCell(ctx, s.Since) }},
 		{Title: web.T(ctx, "Last update"), Cell: func(s openSession) web.Cell { return web.Text(web.Ago(ctx, s.Seen)) }},

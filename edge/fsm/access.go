@@ -10,7 +10,7 @@ func (s *State) noAccess(o *version, service string) bool {
 // trespasses reports a session that its subscription's offering would not authorise now.
 func (s *State) trespasses(sub *Subscription, sess *Session) bool {
 	o := s.inForce(sub, s.seconds())
-	return o != nil && !o.Access() && s.noAccess(o, s.nas[sess.Key.NAS].gives(sess.Called))
+	return o != nil && !o.Access() && s.noAccess(o, s.nas[sess.nas()].gives(sess.Called))
 }
 
 // losesAccess reports whether a change of offering would take network access from a subscription.

@@ -145,6 +145,7 @@ func (s *State) report(sess *Session, nas *NAS, c *command.Accounting, r session
 	fill(&sess.CallingStation, c.CallingStation)
 	fill(&sess.NASPort, c.NASPort)
 	s.keepSent(sess, c)
+	s.noteIgnored(sess, c, before)
 	s.noteAddresses(sess)
 	sess.outlives(c)
 	if !sess.Open {
@@ -175,8 +176,7 @@ func (s *State) report(sess *Session, nas *NAS, c *command.Accounting, r session
 		sess.Cause = c.Cause
 		s.close(sess, c.Cause, true)
 	case c.Status == command.Stop:
-		sess.Final = true
-		s.cut(sess)
+		s.stopClosed(sess)
 	case sess.Open:
 		if sess.Meter.Event > before.Event {
 			s.followClass(sess, c)
@@ -191,12 +191,22 @@ func (s *State) report(sess *Session, nas *NAS, c *command.Accounting, r session
 	default:
 		s.cut(sess)
 	}
+	s.askAgain(sess)
 	s.look(sess)
 	s.wakeSession(sess, s.nextSessionDue(sess))
 	if d.Outcome == session.Repeated {
 		return command.Result{Code: command.Repeated}
 	}
 	return command.Result{}
+}
+
+// stopClosed takes the Stop of a session that is closed already.
+func (s *State) stopClosed(sess *Session) {
+	first := !sess.Final
+	if sess.Final = true; first && s.Level >= command.LevelAddresses {
+		s.releaseAddresses(sess)
+	}
+	s.cut(sess)
 }
 
 // cutsNow tells whether what an open session has used is cut at its report: it was used while
@@ -311,14 +321,20 @@ func (s *State) addSession(sess *Session) {
 	s.beforeSession(sess)
 	s.sessions[sess.Key] = sess
 	s.bySessionID.add(sess)
+	s.legs.add(sess)
+	if x := sess.rarely(); x != nil && x.ignored {
+		s.ignoring[sess] = struct{}{}
+	}
 	if sess.Open {
 		s.indexOpen(sess)
+	} else {
+		s.closed.add(sess)
 	}
 }
 
 func (s *State) indexOpen(sess *Session) {
 	s.behind.add(sess.CutMeter.Event)
-	if n := s.nas[sess.Key.NAS]; n != nil {
+	if n := s.nas[sess.nas()]; n != nil {
 		n.open[sess] = struct{}{}
 	}
 	if sub := s.subscriptionOf(sess); sub != nil {
@@ -330,7 +346,7 @@ func (s *State) indexOpen(sess *Session) {
 
 func (s *State) unindexOpen(sess *Session) {
 	s.behind.drop(sess.CutMeter.Event)
-	if n := s.nas[sess.Key.NAS]; n != nil {
+	if n := s.nas[sess.nas()]; n != nil {
 		delete(n.open, sess)
 	}
 	delete(s.strays, sess)
@@ -345,6 +361,7 @@ func (s *State) close(sess *Session, cause uint32, final bool) {
 	s.beforeSession(sess)
 	sess.Open, sess.Final, sess.Cause = false, final, cause
 	s.unindexOpen(sess)
+	s.closed.add(sess)
 	s.releaseAddresses(sess)
 	s.cut(sess)
 	s.releaseHold(&sess.Hold, sess.Account)
@@ -363,6 +380,7 @@ func (s *State) reopen(sess *Session) {
 	if s.Level >= command.LevelReopened {
 		sess.HoldUntil = 0 // its hold ended with it
 	}
+	s.closed.remove(sess)
 	s.indexOpen(sess)
 	s.wakeSession(sess, s.nextSessionDue(sess))
 }
@@ -372,6 +390,9 @@ func (s *State) forget(sess *Session) {
 	s.beforeSession(sess)
 	delete(s.sessions, sess.Key)
 	s.bySessionID.remove(sess)
+	s.legs.remove(sess)
+	s.closed.remove(sess)
+	delete(s.ignoring, sess)
 }
 
 // applyBoot takes an Accounting-On or -Off: the NAS has no session left that

@@ -95,6 +95,7 @@ func (s *State) applySetLevel(c *command.SetLevel) command.Result {
 	}
 	s.Level = c.Level
 	s.noteAllAddresses()
+	s.setPaces()
 	return command.Result{}
 }
 
@@ -197,7 +198,7 @@ func (s *State) applyEffectsDone(c *command.EffectsDone) command.Result {
 			continue
 		}
 		s.takeOff(e)
-		sess := s.sessions[e.Session]
+		sess, leg := s.sessionNamed(e.Session)
 		if sess != nil && s.Level >= command.LevelRedial {
 			s.settleEffect(sess, e, d.Outcome)
 		}
@@ -213,7 +214,9 @@ func (s *State) applyEffectsDone(c *command.EffectsDone) command.Result {
 		}
 		switch d.Outcome {
 		case command.EffectNoSession:
-			s.close(sess, causeLostService, false)
+			if leg == nil || !s.loseLeg(sess, leg) {
+				s.close(sess, causeLostService, false)
+			}
 		case command.EffectFailed:
 			s.beforeSession(sess)
 			sess.Disconnect = false

@@ -28,6 +28,54 @@ type details struct {
 	raisesVolume, raisesTime bool // as in command.Details
 	surplus                  bool // it reported while the session limit left no room for it
 	unreachable              bool // a Disconnect has failed since then
+	ppp                      bool // as in command.Details
+
+	rare *rareDetails
+}
+
+// rareDetails are what few sessions have, and none before command.LevelLines.
+type rareDetails struct {
+	legs []*leg // nil while the session has only its own
+	nas  string // of the leg that carries it
+
+	acked   int64 // region time at which the NAS acknowledged a Disconnect, 0 = none since the last was ignored
+	ignored bool  // it has gone on after one
+	byStaff bool  // staff have asked for its end
+}
+
+// rarely returns the session's rare details, or nil.
+func (sess *Session) rarely() *rareDetails {
+	if sess.details == nil {
+		return nil
+	}
+	return sess.details.rare
+}
+
+// unusual returns them for writing.
+func (sess *Session) unusual() *rareDetails {
+	d := sess.extra()
+	if d.rare == nil {
+		d.rare = &rareDetails{}
+	}
+	return d.rare
+}
+
+func (x *rareDetails) append(w *canon.Writer) {
+	w.Uvarint(uint64(len(x.legs)))
+	for _, l := range x.legs {
+		l.append(w)
+	}
+	w.String(x.nas)
+	w.Varint(x.acked)
+	w.Bool(x.ignored)
+	w.Bool(x.byStaff)
+}
+
+func (x *rareDetails) read(r *canon.Reader, t *texts) {
+	for n := r.Count(20); n > 0; n-- {
+		x.legs = append(x.legs, readLeg(r, t))
+	}
+	x.nas, x.acked, x.ignored, x.byStaff = t.read(r), r.Varint(), r.Bool(), r.Bool()
 }
 
 // line is where a subscriber's device is attached.
@@ -55,10 +103,16 @@ func (s *State) keepSent(sess *Session, c *command.Accounting) {
 		return
 	}
 	d, from := sess.extra(), &c.Details
-	d.Known, d.raisesVolume, d.raisesTime = true, from.RaisesVolume, from.RaisesTime
+	d.raisesVolume, d.raisesTime, d.ppp = from.RaisesVolume, from.RaisesTime, d.ppp || from.PPP
 	if c.Login == sess.Login && c.Login != "" {
 		d.UserName = sess.Login
 	}
+	s.fillSent(&d.Sent, c)
+}
+
+func (s *State) fillSent(d *Sent, c *command.Accounting) {
+	from := &c.Details
+	d.Known = true
 	fill(&d.UserName, c.Login)
 	s.fillShared(&d.NASIdentifier, from.NASIdentifier)
 	s.fillShared(&d.NASIP, from.NASIP)
@@ -89,6 +143,9 @@ func (s *State) sentOf(c *command.Accounting) Sent {
 func (s *State) queueFor(sess *Session, e *Effect) bool {
 	if sess.walled() && e.Kind != EffectDisconnect { // a CoA would give it the offering's speed or filter
 		return false
+	}
+	if sess.legs() != nil {
+		return s.queueForLegs(sess, e)
 	}
 	e.Session, e.Login, e.FramedIP = sess.Key, sess.Login, sess.FramedIP
 	if e.Sent = sess.Sent(); e.Sent.Known {
@@ -133,19 +190,27 @@ func (d *details) read(r *canon.Reader, t *texts) {
 // loginDetails are what a reservation keeps from command.LevelIdentity on.
 type loginDetails struct {
 	command.Attributes
-	made    int64 // region time of the login, Unix seconds
-	granted int64 // as in details
+	made    int64  // region time of the login, Unix seconds
+	granted int64  // as in details
+	outer   string // as in command.Details
 }
 
 func (d *loginDetails) append(w *canon.Writer) {
 	d.Append(w)
 	w.Varint(d.made)
-	w.Varint(d.granted)
+	if d.outer == "" {
+		w.Varint(d.granted)
+		return
+	}
+	w.Varint(^d.granted) // the complement says that more follows
+	w.String(d.outer)
 }
 
 func readLoginDetails(r *canon.Reader) *loginDetails {
 	d := &loginDetails{}
 	d.Read(r)
-	d.made, d.granted = r.Varint(), r.Varint()
+	if d.made, d.granted = r.Varint(), r.Varint(); d.granted < 0 {
+		d.granted, d.outer = ^d.granted, r.String()
+	}
 	return d
 }

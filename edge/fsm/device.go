@@ -84,7 +84,7 @@ type place struct {
 }
 
 func (sess *Session) place() place {
-	p := place{nas: sess.Key.NAS, line: line{sess.CallingStation, sess.NASPort}}
+	p := place{nas: sess.nas(), line: line{sess.CallingStation, sess.NASPort}}
 	if sess.details != nil {
 		p.device = &sess.details.Attributes
 	}

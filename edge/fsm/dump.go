@@ -82,6 +82,10 @@ func Load(b []byte) (*State, error) {
 		return nil, fmt.Errorf("load state: %w", err)
 	}
 	s.indexPools()
+	s.indexOuter()
+	for _, n := range s.nas {
+		s.indexPace(n)
+	}
 	return s, nil
 }
 

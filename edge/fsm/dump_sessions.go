@@ -44,12 +44,21 @@ func (s *State) appendSession(w *canon.Writer, k journal.SessionKey) {
 	if sess.details != nil {
 		flags |= sessionDetails
 	}
+	if sess.details != nil && sess.details.ppp {
+		flags |= sessionPPP
+	}
+	if sess.rarely() != nil {
+		flags |= sessionRare
+	}
 	w.Byte(flags)
 	if len(sess.timeline) > 0 {
 		w.Bytes(sess.timeline)
 	}
 	if sess.details != nil {
 		sess.details.append(w)
+	}
+	if x := sess.rarely(); x != nil {
+		x.append(w)
 	}
 }
 
@@ -59,6 +68,8 @@ const (
 	sessionLate     = 1 << iota
 	sessionTimeline // follows
 	sessionDetails  // follow
+	sessionPPP
+	sessionRare // details follow
 )
 
 // effectSent is set in the kind of an effect whose Sent and CallingStation follow. For the same reason as
@@ -73,8 +84,12 @@ func (sess *Session) readFlags(r *canon.Reader, t *texts) {
 	}
 	if flags&sessionDetails != 0 {
 		sess.extra().read(r, t)
+		sess.details.ppp = flags&sessionPPP != 0
 	}
-	if flags > sessionLate|sessionTimeline|sessionDetails || flags&sessionTimeline != 0 && len(sess.timeline) == 0 {
+	if flags&sessionRare != 0 {
+		sess.unusual().read(r, t)
+	}
+	if flags >= sessionRare<<1 || flags >= sessionPPP && flags&sessionDetails == 0 || flags&sessionTimeline != 0 && len(sess.timeline) == 0 {
 		r.Fail("flags of session %s are %d, with a timeline of %d octets", sess.Key, flags, len(sess.timeline))
 	}
 }

@@ -80,7 +80,7 @@ func (s *State) leaveEpoch() {
 	next.Region, next.Configured, next.Policy, next.Level = s.Region, s.Configured, s.Policy, s.Level
 	next.Now, next.Mode, next.ModeSince = s.Now, s.Mode, s.ModeSince
 	next.nextEffect, next.Anomalies, next.asks.first = s.nextEffect, s.Anomalies, s.asks.first+uint64(len(s.asks.list))
-	next.records = s.records
+	next.records, next.outer = s.records, s.outer
 	next.out, next.frozen = s.out, s.frozen
 	*s = *next
 }

@@ -86,6 +86,7 @@ func (s *State) applyEntity(entity any, ver uint64) {
 			s.removeNAS(n)
 		}
 		n.NAS = *e
+		s.setPace(n)
 	case *feed.Subscription:
 		s.applySubscription(e, ver)
 	case *feed.Lease:

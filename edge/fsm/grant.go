@@ -27,9 +27,8 @@ const grantIntervals = 4
 
 // perInterval is the most that a session can use from one report until a CoA after the next one has arrived, or 0 if
 // the offering does not bound that.
-func (v *version) perInterval() int64 {
-	interim := int64(v.own.InterimSeconds)
-	seconds := interim + interim/5 + secondsToDisconnect
+func (v *version) perInterval(interim int64) int64 {
+	seconds := longestGap(interim) + secondsToDisconnect
 	switch {
 	case interim == 0:
 		return 0
@@ -44,12 +43,12 @@ func (v *version) perInterval() int64 {
 // grantSize is how many units a NAS is told ahead, and whether CoA can raise that. It is 0 if the quota is enough. A NAS
 // that cannot be told more later is told all that the money buys. Calls are excepted from that: several may run at once,
 // and their limit may be the only thing that ends them.
-func (v *version) grantSize(raisesVolume, raisesTime bool) (size int64, raises bool) {
+func (v *version) grantSize(interim int64, raisesVolume, raisesTime bool) (size int64, raises bool) {
 	most, raises := int64(mostGrantedBytes), raisesVolume
 	if v.metersIn(tariff.Seconds) {
 		most, raises = mostGrantedSeconds, raisesTime
 	}
-	step := v.perInterval()
+	step := v.perInterval(interim)
 	switch {
 	case step == 0 || !raises && !v.zoned:
 		return max(most, v.quota), raises
@@ -75,7 +74,7 @@ func (s *State) grantLogin(sub *Subscription, o *version, c *command.Reserve, at
 	if !c.Details.Present || r.details == nil {
 		return
 	}
-	if size, _ := o.grantSize(c.Details.RaisesVolume, c.Details.RaisesTime); size > 0 {
+	if size, _ := o.grantSize(s.interim(o, c.NAS), c.Details.RaisesVolume, c.Details.RaisesTime); size > 0 {
 		r.details.granted = max(s.affordable(sub, o, at, r.Hold, size), r.Limit)
 	}
 }
@@ -97,9 +96,9 @@ func (sess *Session) told() int64 {
 }
 
 // grantSize is that of the version for a session; 0 if its NAS is told the hold's limit.
-func (sess *Session) grantSize(o *version) (size int64, raises bool) {
+func (s *State) grantSize(sess *Session, o *version) (size int64, raises bool) {
 	if d := sess.details; d != nil && d.Known {
-		return o.grantSize(d.raisesVolume, d.raisesTime)
+		return o.grantSize(s.interim(o, sess.nas()), d.raisesVolume, d.raisesTime)
 	}
 	return 0, false
 }
@@ -169,7 +168,7 @@ func (s *State) renewGrant(sess *Session) {
 	if o == nil || !o.Metered() {
 		return
 	}
-	size, raises := sess.grantSize(o)
+	size, raises := s.grantSize(sess, o)
 	if size == 0 || !raises || sess.details.granted-sess.usedOf(o) >= size/2 || !s.regrant(sess, sub, o, size) {
 		return
 	}
@@ -180,7 +179,7 @@ func (s *State) renewGrant(sess *Session) {
 
 // limitAgain is the limit for a re-authentication, whose Access-Accept can raise it without CoA.
 func (s *State) limitAgain(sess *Session, sub *Subscription, o *version) int64 {
-	if size, raises := sess.grantSize(o); size > 0 && !raises && o.Metered() {
+	if size, raises := s.grantSize(sess, o); size > 0 && !raises && o.Metered() {
 		s.regrant(sess, sub, o, size)
 	}
 	return sess.told()

@@ -18,6 +18,9 @@ const tooOld = "older than closed sessions are remembered"
 // request says, then for a parent session, then for a session whose dates have shifted, and last opens a new one.
 func (s *State) applyDetailed(nas *NAS, c *command.Accounting, r session.Report) command.Result {
 	sess, dated := s.locate(c, r)
+	if res, ofLeg := s.applyToLegs(c, r, sess); ofLeg {
+		return res
+	}
 	if sess == nil && c.Details.Parent != "" {
 		if res, isService := s.applyServiceSession(nas, c, r); isService {
 			return res
@@ -50,6 +53,11 @@ func (s *State) applyDetailed(nas *NAS, c *command.Accounting, r session.Report)
 		dated.Seconds, dated.Event = sess.Meter.Seconds, sess.Meter.Event
 	}
 	s.claim(sess, c)
+	if sess.unused() && c.Status != command.Start {
+		if res, joined := s.joinLine(s.subscriptionOf(sess), sess, nil, c, r); joined {
+			return res
+		}
+	}
 	return s.report(sess, nas, c, dated)
 }
 
@@ -188,7 +196,7 @@ func (s *State) begin(nas *NAS, c *command.Accounting, r session.Report, via str
 	sub := s.ownerOf(c)
 	reserved := s.reservationFor(sub, c)
 	skew := s.skewOf(c, sub, reserved)
-	resolved := *c
+	resolved, sent := *c, r
 	resolved.Event, r.Event = c.Event-skew, r.Event-skew
 	if sub != nil {
 		resolved.Login = sub.Login
@@ -199,6 +207,11 @@ func (s *State) begin(nas *NAS, c *command.Accounting, r session.Report, via str
 	}
 	if s.turnsAway(nas, &resolved, r) {
 		return command.Result{Code: command.Quarantined}
+	}
+	if via == "" {
+		if res, joined := s.joinLine(sub, nil, reserved, c, sent); joined {
+			return res
+		}
 	}
 	sess := s.openSession(nas, &resolved, s.freeStart(c, r.Start()))
 	if sess.ReserveKey == "" {

@@ -143,14 +143,14 @@ func (s *State) applyLogin(c *command.Reserve) command.Result {
 		sub = s.logins.get(c.Login)
 	}
 	if sub == nil {
-		return s.withAddresses(c, s.applyReserve(c))
+		return s.grant(c)
 	}
 	old := s.Learned(sub.ID)
 	known := old.Under(seen.Reset)
 	if differ(known.MAC, seen.MAC) || differ(known.Line, seen.Line) {
 		return command.Result{Code: command.Refused, Reason: command.ReasonBound}
 	}
-	res := s.withAddresses(c, s.applyReserve(c))
+	res := s.grant(c)
 	if res.Code == command.OK {
 		fill(&known.MAC, seen.MAC)
 		fill(&known.Line, seen.Line)
@@ -159,8 +159,20 @@ func (s *State) applyLogin(c *command.Reserve) command.Result {
 	return res
 }
 
+// grant gives a login its slot, hold and addresses, or refuses it.
+func (s *State) grant(c *command.Reserve) command.Result {
+	res := s.withAddresses(c, s.applyReserve(c))
+	if res.Code == command.OK {
+		s.rememberOuter(c)
+	}
+	return res
+}
+
 // loginOf returns the login that an accounting request stands for.
 func (s *State) loginOf(c *command.Accounting) string {
+	if sub := s.authenticated(c); sub != nil {
+		return sub.Login
+	}
 	if c.Details.Resolved {
 		if sub := s.subscriptions.get(c.Details.Subscription); sub != nil {
 			return sub.Login

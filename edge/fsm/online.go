@@ -14,6 +14,7 @@ const causeAdminReset = 6
 // OnlineSession is a copy of an open session for staff to read.
 type OnlineSession struct {
 	Key            journal.SessionKey
+	NAS            string // that carries it now; after a roam it is not the key's
 	Login          string
 	Subscription   string // "" when the login is unknown
 	Account        string
@@ -32,7 +33,7 @@ type OnlineSession struct {
 
 func (sess *Session) online() OnlineSession {
 	return OnlineSession{
-		Key: sess.Key, Login: sess.Login, Subscription: sess.Subscription, Account: sess.Account, Service: sess.Service, Called: sess.Called,
+		Key: sess.Key, NAS: sess.nas(), Login: sess.Login, Subscription: sess.Subscription, Account: sess.Account, Service: sess.Service, Called: sess.Called,
 		FramedIP: sess.FramedIP, CallingStation: sess.CallingStation, NASPort: sess.NASPort, Sent: sess.Sent(),
 		Seen: sess.Seen, In: sess.Meter.In, Out: sess.Meter.Out, Seconds: sess.Meter.Seconds, Disconnect: sess.Disconnect, Garden: sess.walled(),
 	}
@@ -112,13 +113,19 @@ func (s *State) applyEndSession(c *command.EndSession) command.Result {
 		return command.Result{Code: command.Overloaded}
 	default:
 		s.beforeSession(sess)
-		sess.Disconnect = true
+		if sess.Disconnect = true; s.Level >= command.LevelIgnored {
+			sess.unusual().byStaff = true
+		}
 	}
 	return command.Result{}
 }
 
 func (s *State) disconnectQueued(sess *Session) bool {
-	return sess.Disconnect && slices.ContainsFunc(s.effectsOf[sess.Key.NAS], func(e *Effect) bool {
-		return e.Kind == EffectDisconnect && e.Session == sess.Key
+	return sess.Disconnect && slices.ContainsFunc(s.effectsOf[sess.nas()], func(e *Effect) bool {
+		if e.Kind != EffectDisconnect || sess.legs() == nil {
+			return e.Kind == EffectDisconnect && e.Session == sess.Key
+		}
+		named, _ := s.sessionNamed(e.Session)
+		return named == sess
 	})
 }

@@ -3,7 +3,6 @@ package fsm
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"meridian/edge/command"
 	"meridian/edge/session"
@@ -26,6 +25,7 @@ const (
 	byStation
 	byName
 	byPort
+	byOuter
 )
 
 func hintsOf(nas, id, name string, l line) [4]hint {
@@ -35,10 +35,9 @@ func hintsOf(nas, id, name string, l line) [4]hint {
 	return [...]hint{{bySessionID, nas, id}, {byStation, nas, stationKey(l.station)}, {byName, nas, bareName(name)}, {byPort, nas, l.port}}
 }
 
-func (r *Reservation) hints() [5]hint {
-	login := r.Key[strings.LastIndexByte(r.Key, 0)+1:] // see ReserveKey
-	h := hintsOf(r.NAS, r.SessionID, login, line{r.CallingStation, r.NASPort})
-	return [...]hint{{kind: bySubscription, value: r.Subscription}, h[0], h[1], h[2], h[3]}
+func (r *Reservation) hints() [6]hint {
+	h := hintsOf(r.NAS, r.SessionID, r.login(), line{r.CallingStation, r.NASPort})
+	return [...]hint{{kind: bySubscription, value: r.Subscription}, h[0], h[1], h[2], h[3], {byOuter, r.NAS, bareName(r.outer())}}
 }
 
 func (p pending) add(r *Reservation) {
@@ -132,9 +131,12 @@ func expects(r *Reservation, c *command.Accounting) bool {
 	return r != nil && !differ(r.SessionID, c.SessionID) && !otherStation(r.CallingStation, c.CallingStation)
 }
 
-// ownerOf finds the subscription that a new session is charged to, or nil. User-Name decides, unless it is
-// nobody's login, or that subscriber has not just logged in and the request points to one who has.
+// ownerOf finds the subscription that a new session is charged to, or nil. User-Name decides, unless it is an
+// outer EAP identity or nobody's login, or that subscriber has not just logged in and the request points to one who has.
 func (s *State) ownerOf(c *command.Accounting) *Subscription {
+	if sub := s.authenticated(c); sub != nil {
+		return sub
+	}
 	if sub := s.resolvedOwner(c); sub != nil {
 		return sub
 	}

@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"cmp"
 	"encoding/json"
 	"net/netip"
 	"slices"
@@ -24,16 +25,17 @@ const poolSearch = 1 << 16
 
 // Keys of the records.
 const (
-	holderRecord = "pool/holder/" // and a prefix: until, subscription and login key
+	holderRecord = "pool/holder/" // and a prefix: until and device, subscription and login key
 	cursorRecord = "pool/cursor/" // and a pool and family: where the search goes on, and when it last failed
 )
 
 // pools index the settings and records of the address pools. They are not part of the dump.
 type pools struct {
-	list    []*addressPool // by name
-	holders map[netip.Prefix]*holder
-	held    map[string][]*holder // by subscription, in the order of the prefixes
-	fixed   map[string][]string  // subscriptions that have, or have had, a fixed address
+	list     []*addressPool // by name
+	holders  map[netip.Prefix]*holder
+	held     map[string][]*holder // by subscription, in the order of the prefixes
+	fixed    map[string][]string  // subscriptions that have, or have had, a fixed address
+	prefixes fixedPrefixes
 }
 
 type addressPool struct {
@@ -49,6 +51,7 @@ type holder struct {
 	subscription string // empty for an unknown login
 	key          string // of the login's reservation
 	until        int64
+	device       string // that was given it: see deviceAt
 }
 
 // indexPools rebuilds the index.
@@ -80,6 +83,7 @@ func (s *State) indexPools() {
 		}
 		h := &holder{}
 		until, rest, _ := strings.Cut(value, "\x00")
+		until, h.device, _ = strings.Cut(until, " ")
 		h.prefix, _ = netip.ParsePrefix(text) // saveHolder wrote both
 		h.until, _ = strconv.ParseInt(until, 10, 64)
 		h.subscription, h.key, _ = strings.Cut(rest, "\x00")
@@ -88,6 +92,7 @@ func (s *State) indexPools() {
 	for at := uint64(0); at < done; {
 		at = s.subscriptions.some(at, s.pools.addFixed)
 	}
+	s.EachSetting(kindSubscription, func(id, _ string) { s.indexPrefixes(id) })
 }
 
 func (x *pools) add(h *holder) {
@@ -117,9 +122,16 @@ func (x *pools) addFixed(sub *Subscription) {
 func (s *State) hasPools() bool { return len(s.pools.list) > 0 && s.Level >= command.LevelPools }
 
 func (s *State) settingChanged(row *feed.Operator) {
-	if ref, _, _ := setting.Read(row); ref.Kind == pool.Kind {
+	switch ref, _, _ := setting.Read(row); ref.Kind {
+	case pool.Kind:
 		s.indexPools()
 		s.noteAllAddresses()
+	case kindSubscription:
+		s.indexPrefixes(ref.Key)
+	case kindNAS:
+		s.setPace(s.nas[ref.Key])
+	case kindProfile:
+		s.setPaces()
 	}
 }
 
@@ -164,17 +176,21 @@ func (s *State) withAddresses(c *command.Reserve, res command.Result) command.Re
 	var given pool.Addresses
 	running := s.reauthenticated(sub, o, c)
 	for f, space := range p.spaces {
-		if len(space) == 0 || pool.Family(f) == pool.IPv4 && sub.fixed(o) != "" {
+		if len(space) == 0 || s.hasFixed(sub, o, pool.Family(f)) {
 			continue
 		}
-		if given[f] = s.ownAddress(sub, space, c.Key, running); given[f].IsValid() {
+		if given[f] = s.ownAddress(sub, space, c, c.Key, running, running != nil); given[f].IsValid() {
 			continue
 		}
-		if given[f] = s.freeAddress(p, pool.Family(f)); !given[f].IsValid() {
+		reason := command.ReasonSessionLimit
+		if !s.tiesUpTooMany(sub, o, space, c) {
+			given[f], reason = s.freeAddress(p, pool.Family(f)), command.ReasonPoolFull
+		}
+		if !given[f].IsValid() {
 			if r := s.reservations[c.Key]; r != nil {
 				s.dropReservation(r)
 			}
-			return command.Result{Code: command.Refused, Reason: command.ReasonPoolFull}
+			return command.Result{Code: command.Refused, Reason: reason}
 		}
 	}
 	for _, prefix := range given {
@@ -185,18 +201,19 @@ func (s *State) withAddresses(c *command.Reserve, res command.Result) command.Re
 		if running != nil {
 			key = running.ReserveKey
 		}
-		s.saveHolder(&holder{prefix, sub.ID, key, s.seconds() + addressInUse})
+		s.saveHolder(&holder{prefix, sub.ID, key, s.seconds() + addressInUse, strings.Clone(s.deviceAt(loginPlace(c)))})
 	}
 	res.Addresses = given.String()
 	return res
 }
 
 // ownAddress returns the address that this login or its running session has already, or else one that the subscription
-// had before and does not use now.
-func (s *State) ownAddress(sub *Subscription, space pool.Space, key string, running *Session) (idle netip.Prefix) {
+// had before and does not use now. again says that the login is one of the running session.
+func (s *State) ownAddress(sub *Subscription, space pool.Space, c *command.Reserve, key string, running *Session, again bool) (idle netip.Prefix) {
 	for _, h := range s.pools.held[sub.ID] {
 		switch {
 		case !space.Has(h.prefix), s.isFixed(h.prefix):
+		case s.doubtful(h, c) && (!again || h.key != running.ReserveKey && !reports(running, h.prefix)):
 		case running != nil && reports(running, h.prefix):
 			return h.prefix
 		case s.usedBy(sub, h, key, running):
@@ -257,7 +274,10 @@ func (s *State) holderNeeds(p *addressPool, h *holder) bool {
 }
 
 func (s *State) isFixed(p netip.Prefix) bool {
-	if len(s.pools.fixed) == 0 || !p.Addr().Is4() {
+	if !p.Addr().Is4() {
+		return s.isFixedPrefix(p)
+	}
+	if len(s.pools.fixed) == 0 {
 		return false
 	}
 	text := p.Addr().String()
@@ -306,7 +326,11 @@ func (s *State) saveHolder(h *holder) {
 		}
 		s.pools.add(h)
 	}
-	s.putRecord(holderRecord+h.prefix.String(), strconv.FormatInt(h.until, 10)+"\x00"+h.subscription+"\x00"+h.key)
+	until := strconv.FormatInt(h.until, 10)
+	if h.device != "" {
+		until += " " + h.device
+	}
+	s.putRecord(holderRecord+h.prefix.String(), until+"\x00"+h.subscription+"\x00"+h.key)
 }
 
 // poolOf returns the pool that has a prefix, or nil.
@@ -321,15 +345,15 @@ func (s *State) poolOf(prefix netip.Prefix) (*addressPool, pool.Family) {
 	return nil, 0
 }
 
-// noteAddresses keeps the addresses that an open session reports from others, whoever gave them out.
+// noteAddresses keeps the addresses that a session reports from others, whoever gave them out.
 func (s *State) noteAddresses(sess *Session) {
-	if !sess.Open || !s.hasPools() {
+	if !s.hasPools() || !sess.Open && (sess.Final || s.forgotten(sess) || s.Level < command.LevelAddresses) {
 		return
 	}
 	eachReported(sess, func(prefix netip.Prefix) {
-		h, key := s.pools.holders[prefix], sess.ReserveKey
+		h, key, device := s.pools.holders[prefix], sess.ReserveKey, ""
 		own := h != nil && h.subscription == sess.Subscription
-		if own && s.isFixed(prefix) && sess.FramedIP != s.fixedAddressOf(sess) { // it became another's after the login
+		if own && s.isFixed(prefix) && !s.ownsFixed(sess, prefix) { // it became another's after the login
 			s.disconnect(sess)
 		}
 		if own && h.until > s.seconds()+addressInUse/2 {
@@ -340,9 +364,9 @@ func (s *State) noteAddresses(sess *Session) {
 			return
 		}
 		if own {
-			key = h.key
+			key, device = h.key, h.device
 		}
-		s.saveHolder(&holder{prefix, sess.Subscription, key, s.seconds() + addressInUse})
+		s.saveHolder(&holder{prefix, sess.Subscription, key, s.seconds() + addressInUse, cmp.Or(device, s.deviceAt(sess.loginPlace()))})
 	})
 }
 
@@ -363,8 +387,9 @@ func (s *State) releaseAddresses(sess *Session) {
 		wait = addressEnded
 	}
 	for _, h := range s.pools.held[sess.Subscription] {
-		if mayUse(sess, h) && s.reservations[h.key] == nil {
-			s.saveHolder(&holder{h.prefix, h.subscription, h.key, s.seconds() + wait})
+		unknown := sess.ReserveKey == gardenMark && s.Level >= command.LevelAddresses // which login it follows
+		if (mayUse(sess, h) || unknown) && s.reservations[h.key] == nil && !s.hasOther(sess, h) {
+			s.saveHolder(&holder{h.prefix, h.subscription, h.key, s.seconds() + wait, h.device})
 		}
 	}
 }

@@ -81,7 +81,7 @@ func (s *State) previewLimit(sub *Subscription, o *version, c *command.Reserve, 
 	case limit == 0, len(replaced) == 0 && !s.affordsOthers(sub, o, called):
 		return 0, command.ReasonNoBalance
 	}
-	if size, _ := o.grantSize(c.Details.RaisesVolume, c.Details.RaisesTime); size > 0 && c.Details.Present {
+	if size, _ := o.grantSize(s.interim(o, c.NAS), c.Details.RaisesVolume, c.Details.RaisesTime); size > 0 && c.Details.Present {
 		limit = max(limit, s.affordable(sub, o, &at, holdsOf(replaced), size))
 	}
 	return limit, command.ReasonNone
@@ -126,11 +126,14 @@ func (s *State) previewAddresses(sub *Subscription, o *version, c *command.Reser
 	}
 	var given pool.Addresses
 	for f, space := range p.spaces {
-		if len(space) == 0 || pool.Family(f) == pool.IPv4 && sub.fixed(o) != "" {
+		if len(space) == 0 || s.hasFixed(sub, o, pool.Family(f)) {
 			continue
 		}
-		if given[f] = s.ownAddress(sub, space, key, running); given[f].IsValid() {
+		if given[f] = s.ownAddress(sub, space, c, key, running, false); given[f].IsValid() {
 			continue
+		}
+		if s.tiesUpTooMany(sub, o, space, c) {
+			return "", command.ReasonSessionLimit
 		}
 		position, _, _ := strings.Cut(s.records[p.cursors[f]], " ")
 		at, _ := strconv.Atoi(position) // 0 at first

@@ -139,10 +139,10 @@ func (v *version) Metered() bool {
 // its speed (or time) for the longest interim interval that a NAS is told (the
 // offering's and a fifth, by which intervals are spread) and the time to
 // disconnect, at the dearest price. It is −1 when the offering names no speed.
-func (v *version) overrunBound() int64 {
+func (v *version) overrunBound(p pace) int64 {
 	var most int64
 	for _, x := range v.others {
-		b := x.overrunBound()
+		b := x.overrunBound(p)
 		if b < 0 {
 			return -1
 		}
@@ -151,8 +151,7 @@ func (v *version) overrunBound() int64 {
 	if len(v.meters) == 0 || !slices.ContainsFunc(v.meters, func(i int) bool { return v.Usage[i].Priced() }) {
 		return most
 	}
-	interim := int64(v.own.InterimSeconds)
-	seconds := interim + interim/5 + secondsToDisconnect
+	seconds := longestGap(p.of(int64(v.own.InterimSeconds))) + secondsToDisconnect
 	var sum money.Amount
 	for _, i := range v.meters {
 		units := seconds

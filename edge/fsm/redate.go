@@ -47,7 +47,7 @@ func (s *State) relocate(c *command.Accounting, r session.Report) (best *Session
 	}
 	if s.tombs.live > 0 {
 		s.tombs.each(verify.TombstoneKey(c.NAS, c.SessionID), func(x *tombstone) {
-			if m := x.meter(); !x.sale && (repeats(m, r) || beside(int64(x.start), m, r) && ended(m, r)) {
+			if m := x.meter(); (!x.sale || s.Level >= command.LevelLines) && (repeats(m, r) || beside(int64(x.start), m, r) && ended(m, r)) {
 				t, r.Seconds, r.Event = x, m.Seconds, m.Event
 			}
 		})
@@ -120,7 +120,7 @@ func (s *State) forgotten(sess *Session) bool {
 	if sess.details != nil && sess.details.rebooted != 0 {
 		return true
 	}
-	nas := s.nas[sess.Key.NAS]
+	nas := s.nas[sess.nas()]
 	return nas != nil && sess.Key.Start < nas.BootAt
 }
 

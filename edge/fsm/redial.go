@@ -35,11 +35,10 @@ type leftover struct {
 	seen     int64
 }
 
-// silent reports whether a session has missed two interim updates, whose intervals are up to a fifth longer than the
-// offering's.
+// silent reports whether a session has missed two interim updates.
 func (s *State) silent(sess *Session, o *version) bool {
-	interim := int64(o.own.InterimSeconds)
-	return interim > 0 && s.seconds()-sess.Seen > 2*(interim+interim/5)+session.StartTolerance
+	interim := s.interim(o, sess.nas())
+	return interim > 0 && s.seconds()-sess.Seen > silence(interim)
 }
 
 func (s *State) takesCoA(nas string) bool { return s.nas[nas] != nil && s.nas[nas].CoA != "" }
@@ -119,7 +118,8 @@ func (s *State) makeRoom(sub *Subscription, o *version, c *command.Reserve) {
 		}
 		// Without another session id or port, the login may be a re-authentication of the running session.
 		old := x.sess.loginPlace()
-		s.replace(x.sess, differ(c.SessionID, x.sess.Key.ID) || c.SessionID == "" && (!login.agrees(old) || x.why == leftShadowed))
+		other := c.SessionID != "" && !x.sess.hasID(c.SessionID) || c.SessionID == "" && (!login.agrees(old) || x.why == leftShadowed)
+		s.replace(x.sess, other && (!s.mayGoOn(x.sess, c.CallingStation, c.Details.PPP) || login.beside(old) && !x.sess.hasAddress()))
 	}
 }
 
@@ -146,7 +146,7 @@ func loginPlace(c *command.Reserve) place {
 
 // replace closes a session in favour of a newer one. Usage that it reports later is still charged.
 func (s *State) replace(sess *Session, disconnect bool) {
-	if disconnect && s.takesCoA(sess.Key.NAS) {
+	if disconnect && s.takesCoA(sess.nas()) {
 		s.disconnect(sess)
 	}
 	s.close(sess, causeLostService, false)
@@ -180,10 +180,10 @@ func (s *State) freeMoney(sub *Subscription, o *version, c *command.Reserve, cal
 	}
 }
 
-// reauthenticated finds the open session whose id a login has.
+// reauthenticated finds the open session whose id a login has, or to which it adds a stack.
 func (s *State) reauthenticated(sub *Subscription, o *version, c *command.Reserve) *Session {
 	for _, sess := range sub.open() {
-		if sess.Key.ID == c.SessionID && o.same(sess.Service) && !s.forgotten(sess) && loginPlace(c).beside(sess.loginPlace()) &&
+		if (sess.hasID(c.SessionID) || s.secondLogin(sess, o, c)) && o.same(sess.Service) && !s.forgotten(sess) && loginPlace(c).beside(sess.loginPlace()) &&
 			(sess.Limit > 0 && !sess.walled() || sess.ReserveKey == c.Key || !o.Metered()) {
 			return sess
 		}
@@ -223,7 +223,7 @@ func (s *State) admitSession(sess *Session) {
 		for _, other := range sub.open() {
 			own := sameStation(other.CallingStation, sess.CallingStation) || other.place().sameLine(sess.place())
 			if other != sess && own && o.same(other.Service) && other.Key.Start <= sess.Key.Start && !other.surplus() {
-				s.replace(other, other.Key.ID != sess.Key.ID)
+				s.replace(other, !other.hasID(sess.Key.ID) && !s.mayGoOn(other, sess.CallingStation, sess.details != nil && sess.details.ppp))
 				break
 			}
 		}
@@ -319,6 +319,9 @@ func (s *State) settleEffect(sess *Session, e *Effect, outcome command.EffectOut
 		s.beforeSession(sess)
 		if !sess.Open || sess.surplus() {
 			sess.Disconnect = false
+		}
+		if outcome == command.EffectDone {
+			s.disconnectAcked(sess)
 		}
 		if failed && sess.surplus() {
 			sess.details.unreachable = true

@@ -49,7 +49,7 @@ func (s *State) applyReserve(c *command.Reserve) command.Result {
 		Subscription: sub.ID, Service: o.aside(), Until: s.seconds() + s.Policy.ReservationTTL,
 	}
 	if s.Level >= command.LevelRedial {
-		r.details = &loginDetails{Attributes: c.Details.Attributes, made: s.seconds()}
+		r.details = &loginDetails{Attributes: c.Details.Attributes, made: s.seconds(), outer: c.Details.Outer}
 	}
 	if o.Metered() && !isGardenKey(c.Key) {
 		if c.Details.Present {
@@ -215,7 +215,7 @@ func (s *State) takeReservation(sess *Session, r *Reservation) {
 		sess.Called = r.Called
 	}
 	if o != nil {
-		sess.HoldUntil = s.seconds() + max(o.Reservation.TTLSeconds, s.Policy.ReservationTTL)
+		sess.HoldUntil = s.holdEnd(sess, o)
 	}
 }
 
@@ -241,9 +241,9 @@ func (s *State) renewHold(sess *Session, left unpaid) {
 	}
 	s.beforeSession(sess)
 	lapsed := sess.HoldUntil == 0
-	sess.HoldUntil = s.seconds() + max(o.Reservation.TTLSeconds, s.Policy.ReservationTTL)
+	sess.HoldUntil = s.holdEnd(sess, o)
 	used := sess.usedOf(o)
-	granting, raises := sess.grantSize(o)
+	granting, raises := s.grantSize(sess, o)
 	if sess.details != nil && (granting == 0 || raises && sess.Limit == 0) { // the price or the unit has changed
 		sess.details.granted = 0
 	}

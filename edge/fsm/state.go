@@ -55,6 +55,7 @@ type NAS struct {
 	In, Out  uint64
 	open     map[*Session]struct{}
 	wake     int64
+	pace     pace // by its profile; not part of the dump
 }
 
 // Session is a session's whole accounting state. A closed one becomes a tombstone.
@@ -175,6 +176,11 @@ type State struct {
 	records       map[string]string
 	sessions      map[journal.SessionKey]*Session
 	bySessionID   sessionIndex
+	legs          legIndex
+	closed        closedSessions
+	outer         outerLogins
+	ignoring      map[*Session]struct{} // whose Disconnect was ignored; not part of the dump
+	paced         bool                  // some NAS has, or has had, a pace; not part of the dump
 	tombs         tombstones
 	reservations  map[string]*Reservation
 	pending       pending
@@ -225,6 +231,7 @@ func New() *State {
 		operators: map[string]*feed.Operator{}, sessions: map[journal.SessionKey]*Session{}, bySessionID: sessionIndex{},
 		reservations: map[string]*Reservation{}, pending: pending{}, answered: map[string]bool{}, waiting: map[string]order{}, dry: map[string]bool{}, asks: asks{lacks: map[string]int64{}}, headroom: map[journal.Unit]total128{},
 		effects: map[uint64]*Effect{}, effectsOf: map[string][]*Effect{}, tombs: newTombstones(), strays: map[*Session]struct{}{},
+		legs: legIndex{}, closed: closedSessions{}, outer: outerLogins{}, ignoring: map[*Session]struct{}{},
 	}
 }
 

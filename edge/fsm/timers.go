@@ -130,7 +130,7 @@ func (s *State) nextSessionDue(sess *Session) int64 {
 	if !sess.Open {
 		return s.closedDue(sess)
 	}
-	next := sess.Seen + s.Policy.StaleAfter
+	next := s.staleAt(sess)
 	if sess.Uncut != 0 {
 		next = min(next, sess.Uncut+s.cutAge())
 	}
@@ -184,7 +184,7 @@ func (s *State) sessionDue(sess *Session) {
 		}
 		s.wakeSession(sess, s.forgetAt(sess))
 		return
-	case sess.Open && now >= sess.Seen+s.Policy.StaleAfter:
+	case sess.Open && now >= s.staleAt(sess):
 		s.close(sess, causeLostService, false)
 	default:
 		s.checkGarden(sess)

@@ -36,7 +36,7 @@ type tombstone struct {
 	seconds uint32
 	octets  [12]byte // 48 bits in, 48 bits out; of a sale of events: see saleOf
 	forget  [3]byte  // hour since 1970 at whose beginning it is forgotten
-	sale    bool
+	sale    bool     // or a further leg of a session: neither has usage records under its key
 }
 
 // A tombstone holds no more: a session that reported more stays whole.
@@ -103,6 +103,7 @@ func (s *State) wholeUntil(sess *Session) int64 {
 	whole := sess.Seen + wholeAfterStop
 	switch {
 	case sess.Final:
+		whole = max(whole, sess.Seen+s.awaitsSuccessor(sess))
 	case s.manyClosed():
 		whole = sess.Seen + wholeAfterClose
 	default:
@@ -136,6 +137,9 @@ func (s *State) bury(sess *Session) {
 	}
 	s.forget(sess)
 	s.tombs.put(t)
+	for _, l := range sess.legs() {
+		s.buryLeg(sess, l)
+	}
 }
 
 // buryQuarantined remembers, where there is room, a session that was not opened and whose Stop went to

@@ -20,6 +20,7 @@ type Login struct {
 	NTHash       []byte // sealed
 	Offering     *tariff.Offering
 	Interim      int             // seconds between reports
+	InterimExact bool            // the NAS rounds the interval up, so it must not be spread
 	Profile      *tariff.Profile // in force: the offering's own, or what a switch has put in its place
 	Reason       command.Reason  // why it may not go online, as far as the replica can tell
 	MustReserve  bool            // only the log may answer: a hold, or the last session slot
@@ -37,7 +38,7 @@ func (s *State) FindLogin(login, nas, called string) Login {
 	l := Login{Subscription: sub.ID, Reason: reason}
 	l.Password, l.NTHash = sub.sealed()
 	if o != nil {
-		l.Offering, l.Interim = o.Offering, o.own.InterimSeconds
+		l.Offering, l.Interim, l.InterimExact = o.Offering, int(s.interim(o, nas)), s.paceAt(nas).Step > 0
 		_, l.Profile = s.profile(sub, o)
 		l.Profile = sub.capped(o, l.Profile)
 		l.Address = sub.fixed(o)
@@ -99,13 +100,14 @@ func (s *State) Count() Counts {
 }
 
 // OverrunBound is what one session may overrun at most, in micro-units, by the
-// offerings of this region: rate × (interim interval + time to disconnect). It is −1
+// offerings of this region: rate × (interim interval at its slowest NAS + time to disconnect). It is −1
 // when an offering names no speed.
 func (s *State) OverrunBound() int64 {
 	var most int64
+	slowest := s.slowest()
 	for _, list := range s.offerings {
 		for _, o := range list {
-			b := o.overrunBound()
+			b := o.overrunBound(slowest)
 			if b < 0 {
 				return -1
 			}

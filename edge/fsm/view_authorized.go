@@ -10,6 +10,7 @@ type Authorization struct {
 	UpBps, DownBps int64 // 0 = no limit
 	Garden         string
 	Interim        int   // seconds between accounting requests
+	InterimExact   bool  // as in Login
 	Limit          int64 // total since the session's start, 0 = none
 	Seconds        bool  // Limit counts seconds, not octets
 
@@ -18,7 +19,7 @@ type Authorization struct {
 
 // Authorization returns what a session is allowed, or false if it or its offering is unknown. It changes nothing.
 func (s *State) Authorization(key journal.SessionKey) (Authorization, bool) {
-	sess := s.sessions[key]
+	sess, _ := s.sessionNamed(key)
 	if sess == nil {
 		return Authorization{}, false
 	}
@@ -38,7 +39,7 @@ func (s *State) Authorization(key journal.SessionKey) (Authorization, bool) {
 	}
 	p = sub.capped(o, p)
 	return Authorization{
-		UpBps: p.UpBps, DownBps: p.DownBps, Garden: p.Garden, Interim: o.own.InterimSeconds,
+		UpBps: p.UpBps, DownBps: p.DownBps, Garden: p.Garden, Interim: int(s.interim(o, key.NAS)), InterimExact: s.paceAt(key.NAS).Step > 0,
 		Limit: sess.told(), Seconds: o.metersIn(tariff.Seconds), Subscription: sub.ID, Offering: o.ID,
 	}, true
 }

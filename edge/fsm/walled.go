@@ -53,7 +53,7 @@ func (s *State) FindGardenLogin(c *command.Reserve) (Login, bool) {
 		return Login{}, false
 	}
 	_, p := s.profile(sub, o)
-	return Login{Subscription: sub.ID, Offering: o.Offering, Interim: o.own.InterimSeconds, Profile: p, Address: sub.fixed(o)}, true
+	return Login{Subscription: sub.ID, Offering: o.Offering, Interim: int(s.interim(o, c.NAS)), InterimExact: s.paceAt(c.NAS).Step > 0, Profile: p, Address: sub.fixed(o)}, true
 }
 
 // gardenLogins lists a subscription's logins to the garden that no session has adopted.
@@ -103,7 +103,7 @@ func (s *State) wakeGarden(sub *Subscription) {
 // checkGarden disconnects a session in the garden whose subscriber would now get normal service. No vendor has a CoA
 // that removes a filter. At a NAS without CoA the Session-Timeout does this.
 func (s *State) checkGarden(sess *Session) {
-	if !sess.Open || !sess.walled() || sess.Disconnect || !s.takesCoA(sess.Key.NAS) {
+	if !sess.Open || !sess.walled() || sess.Disconnect || !s.takesCoA(sess.nas()) {
 		return
 	}
 	sub, o, reason := s.admit(sess.Login, sess.Service)

@@ -130,6 +130,7 @@ var alarms = map[string]string{
 	"api_certificate_expiring": web.Mark("The API certificate expires soon"),
 	"queue_full":               web.Mark("The command queue overflowed"),
 	"kernel_drops":             web.Mark("The kernel drops packets"),
+	"disconnects_ignored":      web.Mark("A NAS ignores Disconnects"),
 	"disconnects_failing":      web.Mark("Disconnects are failing"),
 	"orders_high":              web.Mark("Many scheduled service changes"),
 	"heads_differ":             web.Mark("The nodes disagree"),
