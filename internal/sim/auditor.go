@@ -22,6 +22,8 @@ type life struct {
 	seconds   int64  // of a call, at the newest report
 	stopped   bool   // its Stop was acknowledged: what was used is known to both
 	abandoned bool   // the NAS forgot it
+
+	last *command.Accounting // the Stop of the whole line, once a part of it was acknowledged: see wire
 }
 
 // auditor knows what was truly used, paid and acknowledged, and charges by an
@@ -39,6 +41,8 @@ type auditor struct {
 	alone    int                      // reports and logins that a region answered without the centre
 	since    map[string]time.Duration // what should not last, and since when it does
 	sold     map[string]bool          // packs, as shops were told
+
+	roams, stacks, ignored int // as in Summary
 }
 
 func newAuditor(w *World) *auditor {
@@ -142,6 +146,7 @@ func (r *region) describe() (left []string) {
 func (a *auditor) check() (Summary, error) {
 	w := a.w
 	sum := Summary{Checks: a.checks, Sessions: len(a.lives), Packets: a.packets, Acked: a.acks, Late: a.late, Alone: a.alone, Cuts: w.office.cuts}
+	sum.Roams, sum.Stacks, sum.Ignored = a.roams, a.stacks, a.ignored
 	for _, r := range w.regions {
 		sum.Crashes += r.crashes
 		sum.Partitions += r.partitions
@@ -252,7 +257,7 @@ func (r *region) report(n *replica) verify.EdgeReport {
 	if n.retains { // a report has only the backlog
 		rep.Entries = n.entries[n.state.Acked:]
 	}
-	if r.w.cfg.Faults.keepsReports() {
+	if r.w.cfg.Faults.keepsReports() || r.w.cfg.Habits.Deaf {
 		// The bound is stated for a region that takes reports and reaches its NAS.
 		rep.OverrunBound = -1
 	}

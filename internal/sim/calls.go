@@ -64,6 +64,10 @@ func (p *subscriber) talk() {
 // goOn has the next report of a session come after an interim interval, or where its NAS
 // ends a call.
 func (p *subscriber) goOn() {
+	if p.w.cfg.Habits.Slow {
+		p.later(slowInterim, 0)
+		return
+	}
 	if !p.phone || !p.honours || p.limit == 0 {
 		p.later(20*time.Second, 40*time.Second)
 		return

@@ -30,7 +30,7 @@ func (p *subscriber) sent(c *command.Accounting) *command.Accounting {
 	}
 	x, now := *c, p.w.unix()
 	x.At, x.Details = now*1_000_000, p.details()
-	x.Details.Dated = true
+	x.Details.Dated, x.Details.NASIdentifier, x.Details.DelegatedPrefix = true, c.NAS, c.Details.DelegatedPrefix
 	if p.w.cfg.Seed%2 == 0 {
 		x.Details.HasDelay, x.Details.Delay = true, uint32(now-c.Event)
 	}

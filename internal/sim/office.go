@@ -145,12 +145,17 @@ func (w *World) open() error {
 	_, err = o.services.Catalog.Publish(ctx, []tariff.Offering{w.offered(volume(0, epochStart.Unix()-1, 5*money.Micro)), w.offered(flat)})
 	errs = append(errs, err)
 	for i, r := range w.regions {
-		nas := accounts.NewNAS{ID: r.nas, Region: r.name, Address: fmt.Sprintf("127.0.2.%d", i+1), Vendor: "generic", Secret: "s3cret-of-nas"}
+		nas := accounts.NewNAS{ID: r.nas, Region: r.name, Address: fmt.Sprintf("127.0.2.%d", i+1), Vendor: w.cfg.Habits.vendor(), Secret: "s3cret-of-nas"}
 		if w.cfg.Calls {
 			nas.Calls = "voice"
 		}
 		_, err = o.services.Accounts.RegisterNAS(ctx, nas)
 		errs = append(errs, err)
+		if w.cfg.Habits.Roaming {
+			nas.ID, nas.Address = r.standby(), fmt.Sprintf("127.0.3.%d", i+1)
+			_, err = o.services.Accounts.RegisterNAS(ctx, nas)
+			errs = append(errs, err)
+		}
 	}
 	_, err = o.services.Accounts.CreateCustomer(ctx, accounts.NewCustomer{ID: "cust", Kind: "individual", Name: "Customer"})
 	errs = append(errs, err)

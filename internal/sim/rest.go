@@ -52,7 +52,7 @@ func (a *auditor) standing() {
 		if since, known := a.since[what]; known {
 			lasting[what] = since
 		}
-		if a.w.now-lasting[what] > patience {
+		if a.w.now-lasting[what] > patience+a.w.cfg.Habits.wait() {
 			a.fail("%s since %s", what, lasting[what])
 		}
 	}

@@ -66,6 +66,7 @@ type Config struct {
 	Details     bool          // requests have command.Details, as those of edge/aaa do from level 6 on
 	Level       uint64        // feature level of the regions; 0 = the highest
 	Faults      Faults
+	Habits      Habits
 
 	RestoreCentre bool // the centre's database goes back to a backup once
 	Credit        bool // accounts have credit limits and adjustments
@@ -279,7 +280,7 @@ func (w *World) settle() {
 	for _, r := range w.regions {
 		r.heal()
 	}
-	for range 36 {
+	for range 36 + 3*w.cfg.Habits.wait()/(5*time.Second) {
 		w.runUntil(w.now + 5*time.Second)
 		w.audit.standing()
 	}
@@ -319,10 +320,12 @@ type Summary struct {
 	Sent, Brought, Sold           int   // transfers that were carried out, bonuses for payments and newcomers, packs
 	Refunded                      int   // fees, by pauses
 	Resent, Excesses, Adopted     int   // after a restore of the centre: ledgers, accounts, orders
+	Roams, Stacks, Ignored        int   // lines that moved or had a second stack, Disconnects that a NAS ignored
 }
 
 func (s *Summary) add(o Summary) {
 	s.Checks += o.Checks
+	s.Roams, s.Stacks, s.Ignored = s.Roams+o.Roams, s.Stacks+o.Stacks, s.Ignored+o.Ignored
 	s.Resent, s.Excesses, s.Adopted = s.Resent+o.Resent, s.Excesses+o.Excesses, s.Adopted+o.Adopted
 	s.Sessions += o.Sessions
 	s.Packets += o.Packets

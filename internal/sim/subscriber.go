@@ -32,11 +32,12 @@ type subscriber struct {
 	until   time.Duration
 	unacked int
 	spoke   time.Duration // when it last reported
+	wire    *wire         // nil in a world without habits
 }
 
 func newSubscriber(w *World, i int) *subscriber {
 	p := &subscriber{w: w, region: w.regions[i%len(w.regions)], id: fmt.Sprintf("sub-%02d", i), account: fmt.Sprintf("acc-%02d", i), login: fmt.Sprintf("user-%02d", i), offering: "volume", honours: w.rng.IntN(4) > 0}
-	p.first = p.region
+	p.first, p.honours = p.region, p.honours && !w.cfg.Habits.Slow
 	if w.rng.IntN(3) == 0 || w.cfg.Budget {
 		p.offering = "flat"
 	}
@@ -72,6 +73,10 @@ func (p *subscriber) later(least, spread time.Duration) {
 
 // dial asks to go online: by the replica of some node, or by the log.
 func (p *subscriber) dial() {
+	if p.wire.lingers() {
+		p.later(5*time.Second, 5*time.Second)
+		return
+	}
 	p.follow()
 	w, r := p.w, p.region
 	p.serial++
@@ -108,7 +113,8 @@ func (p *subscriber) dial() {
 	}
 	answered := false
 	w.send(func() {
-		res, err := r.ask(&command.Reserve{NAS: p.region.nas, Key: fsm.ReserveKey(p.region.nas, id, "", "", p.login), SessionID: id, Login: p.login, Called: p.called, Details: p.details()})
+		res, err := r.ask(&command.Reserve{NAS: p.region.nas, Key: fsm.ReserveKey(p.region.nas, id, "", "", p.login), SessionID: id, Login: p.login, Called: p.called,
+			CallingStation: p.station(), Details: p.details()})
 		if err != nil {
 			return
 		}
@@ -142,7 +148,7 @@ func (p *subscriber) connect(limit int64) {
 		return
 	}
 	p.online, p.in, p.out, p.limit = true, 0, 0, limit
-	p.until = p.w.now + p.w.upTo(6*time.Minute)
+	p.until = p.w.now + p.w.upTo(6*time.Minute+4*p.w.cfg.Habits.wait())
 	p.w.audit.begin(p)
 	p.report(command.Start)
 	p.goOn()
@@ -155,7 +161,7 @@ func (p *subscriber) use() {
 		return
 	}
 	seconds := p.w.unix() - p.session.Start
-	grow := uint64(p.w.rng.Int64N(1 + min(seconds, 60)*2_000_000))
+	grow := uint64(p.w.rng.Int64N(1 + min(seconds, max(60, int64(p.w.cfg.Habits.wait()/time.Second)))*2_000_000))
 	up := grow / 5
 	if left := p.limit - int64(p.in+p.out); p.limit > 0 && p.honours && int64(grow) >= left {
 		grow = uint64(max(left, 0))
@@ -171,6 +177,9 @@ func (p *subscriber) use() {
 		p.online = false
 		w := p.w
 		p.persist(&command.Accounting{NAS: p.region.nas, Status: command.On, Event: w.unix()}, nil)
+		if w.cfg.Habits.Roaming {
+			p.persist(&command.Accounting{NAS: p.region.standby(), Status: command.On, Event: w.unix()}, nil)
+		}
 		for _, other := range p.region.people() {
 			if other != p && other.online {
 				w.audit.abandon(other)
@@ -209,12 +218,21 @@ func (p *subscriber) report(status command.Status) {
 		NAS: p.region.nas, SessionID: p.session.ID, Login: p.login, Status: status, Event: w.unix(),
 		Seconds: w.unix() - p.session.Start, In: p.in, Out: p.out, Giga: true, Called: p.called,
 	}
+	if w.cfg.Habits != (Habits{}) {
+		p.reportByWire(c, w.audit.sent(p.session, c))
+		return
+	}
 	p.persist(c, w.audit.sent(p.session, c))
 }
 
 // persist sends a report again and again. truth is what the auditor is told when
 // it is acknowledged.
 func (p *subscriber) persist(c *command.Accounting, truth *life) {
+	p.persistThen(c, truth, func() { p.w.audit.acked(truth, c) })
+}
+
+// persistThen is persist with what is done at each acknowledgement.
+func (p *subscriber) persistThen(c *command.Accounting, truth *life, done func()) {
 	w, r := p.w, p.region
 	tries := 8
 	if c.Status != command.Interim {
@@ -253,7 +271,7 @@ func (p *subscriber) persist(c *command.Accounting, truth *life) {
 			w.send(func() {
 				acked = true
 				answered()
-				w.audit.acked(truth, c)
+				done()
 			})
 		})
 		w.after(3*time.Second+w.upTo(4*time.Second), try)
@@ -266,13 +284,15 @@ func (p *subscriber) effect(e fsm.Effect) (command.EffectOutcome, bool) {
 	if e.Login != p.login {
 		return 0, false
 	}
-	if !p.online || e.Session != p.session {
+	if !p.online || !p.named(e) {
 		return command.EffectNoSession, true
 	}
 	if e.Kind == fsm.EffectLimit {
 		p.limit = max(p.limit, e.Limit)
 		return command.EffectDone, true
 	}
-	p.hangUp()
+	if !p.ignores(e) {
+		p.hangUp()
+	}
 	return command.EffectDone, true
 }
