@@ -58,6 +58,10 @@ func Lines(lines []string) web.Cell {
 	return web.Custom(web.Code(strings.Join(lines, "\n")))
 }
 
+func seconds(ctx context.Context, n int64) web.Cell {
+	return web.Text(web.Duration(ctx, time.Duration(n)*time.Second))
+}
+
 func list(items []string) string { return strings.Join(items, ", ") }
 
 func outcomeFacts(ctx context.Context, o *reply.LoginOutcome) []web.Fact {

@@ -102,5 +102,6 @@ func vendorHint(ctx context.Context, vendor string) string {
 		"cisco":       web.Mark("These lines are for IOS XE. They replace the default methods for PPP."),
 		"juniper":     web.Mark("These lines replace the router's access profile. Speeds also need the dynamic profile rate-limit."),
 		"huawei":      web.Mark("Then use this server group in the subscribers' domain, with RADIUS authentication and accounting."),
+		"nokia":       web.Mark("These lines are for the classic CLI. Then use both policies for the subscribers' interfaces and profiles."),
 	}[vendor], web.Mark("Enter these values as the RADIUS server of the NAS, and turn on accounting with interim updates.")))
 }

@@ -67,6 +67,28 @@ set access-profile meridian`,
  quit
 radius-server authorization {server} shared-key-cipher {secret} server-group meridian
 commit`,
+
+	"nokia": `/configure router radius-server server meridian address {server} secret {secret} auth-port {auth} acct-port {acct} create
+    accept-coa
+/configure aaa radius-coa-port {coa}
+/configure aaa radius-server-policy meridian create
+    servers router Base
+    servers server 1 name meridian
+/configure subscriber-mgmt authentication-policy meridian create
+    radius-server-policy meridian
+    pppoe-access-method pap-chap
+    accept-authorization-change
+    include-radius-attribute calling-station-id mac
+/configure subscriber-mgmt radius-accounting-policy meridian create
+    radius-server-policy meridian
+    no queue-instance-accounting
+    session-accounting interim-update
+    update-interval 5
+    include-radius-attribute user-name
+    include-radius-attribute calling-station-id mac
+    include-radius-attribute framed-ip-addr
+    include-radius-attribute delegated-ipv6-prefix
+    include-radius-attribute std-acct-attributes`,
 }
 
 // plainSecret matches the secrets that no vendor's syntax needs quoted.

@@ -2,6 +2,7 @@ package network
 
 import (
 	"net/netip"
+	"os"
 	"strings"
 	"testing"
 
@@ -33,7 +34,7 @@ func TestSettingsOfEachVendor(t *testing.T) {
 	for _, vendor := range nasprofile.Vendors() {
 		c := NASContact{NAS: NAS{Vendor: vendor, Address: "192.0.2.1", CoA: "192.0.2.1:1700"}, Server: "192.0.2.10", AuthPort: 11812, AcctPort: 11813}
 		got := c.settings("a-plain-secret")
-		if vendor == "generic" || vendor == "nokia" {
+		if vendor == "generic" {
 			if got != "" {
 				t.Errorf("%s has settings:\n%s", vendor, got)
 			}
@@ -47,6 +48,19 @@ func TestSettingsOfEachVendor(t *testing.T) {
 		c.CoA = ""
 		if got := c.settings(`x"; /system reboot`); strings.Contains(got, "reboot") || strings.Contains(got, "1700") || !strings.Contains(got, unknownSecret) {
 			t.Errorf("%s without CoA, and with a secret that needs quotes:\n%s", vendor, got)
+		}
+	}
+}
+
+func TestTheManualHasTheSettingsOfEachRouter(t *testing.T) {
+	manual, err := os.ReadFile("../../../docs/network/nas.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, vendor := range []string{"cisco", "juniper", "huawei", "nokia"} {
+		c := NASContact{NAS: NAS{Vendor: vendor, Address: "192.0.2.1", CoA: "192.0.2.1:3799"}, Server: "192.0.2.10"}
+		if want := c.settings("a-long-shared-secret"); !strings.Contains(string(manual), want) {
+			t.Errorf("the manual lacks the console's lines for %s:\n%s", vendor, want)
 		}
 	}
 }
