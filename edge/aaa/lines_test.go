@@ -32,6 +32,11 @@ func TestALineThatMovesIsOneSession(t *testing.T) {
 	playScripts(t, append(scripts, []script{
 		{"behind one controller", "generic coa", "start" + device + "id=a nas=ap-1; sleep 60; interim" + device + "id=a nas=ap-1 time=60 out=100MB; start" + device +
 			"id=a nas=ap-2; sleep 60; interim" + device + "id=a nas=ap-2 time=120 out=125MB; online ann 1; stop" + device + "id=a nas=ap-2 time=120 out=150MB" + once},
+		{"a standby that names no station", "generic coa", `start user=ann id=a; sleep 60; interim user=ann id=a time=60 out=100MB; sleep 60
+			stop user=ann at=2 id=a time=120 out=150MB` + once},
+		{"a standby that names it otherwise", "generic coa", `start user=ann id=a mac=bng-1 ip=10.0.0.5; sleep 60; interim user=ann id=a time=60 out=100MB; sleep 60
+			stop user=ann at=2 id=a mac=bng-2 ip=10.0.0.5 time=120 out=150MB` + once},
+		{"a standby whose clock is behind", "generic coa", onFirst + "stop" + device + "at=2 id=a clock=-200 time=80 out=150MB" + once},
 		{"there and back", "generic coa", moved + "stop" + device + "id=a time=79 out=105MB; online ann 1; sleep 60; start" + device + "id=a; sleep 60; interim" + device +
 			"id=a time=200 out=125MB; online ann 1; stop" + device + "at=2 id=a time=140 out=120MB; online ann 1; stop" + device + "id=a time=200 out=150MB" + once},
 		{"the counters begin anew", "generic coa", onFirst + "interim" + device + "at=2 id=a time=80 out=10MB; online ann 1; sleep 9; stop" + device + "at=2 id=a time=89 out=50MB" + once},
@@ -69,6 +74,7 @@ func TestADualStackLineIsOneSession(t *testing.T) {
 	playScripts(t, []script{
 		{"IPoE: each stack counts its own traffic", "generic coa", ipoe + "start" + v6 + ";" + one + use + "charged ann 0.30; held ann 0.05"},
 		{"IPoE with a second login", "generic coa", ipoe + second + one + use + "charged ann 0.30; disconnects - 0; held ann 0.05"},
+		{"a second login that asks for IPv6", "generic coa", ipoe + "login" + v6 + "port=2; online ann 1; start" + v6 + ";" + one},
 		{"IPv6 first", "generic coa", "login" + device + "; start" + v6 + "; login" + device + "port=2; start" + v4 + ";" + one + use + "charged ann 0.30"},
 		{"the second Start is lost", "generic coa", ipoe + "sleep 60;" + use + "charged ann 0.30; disconnects - 0"},
 		{"PPP counts both", "mikrotik coa", ppp + "start" + v6 + ";" + one + use + "charged ann 0.20; stop" + v4 + "time=65 out=100MB; online ann 0; stop" + v6 + "time=60 out=50MB; charged ann 0.20"},

@@ -205,13 +205,13 @@ func (s *State) begin(nas *NAS, c *command.Accounting, r session.Report, via str
 		s.quarantine(&resolved, tooOld)
 		return command.Result{Code: command.Quarantined}
 	}
-	if s.turnsAway(nas, &resolved, r) {
-		return command.Result{Code: command.Quarantined}
-	}
 	if via == "" {
 		if res, joined := s.joinLine(sub, nil, reserved, c, sent); joined {
 			return res
 		}
+	}
+	if s.turnsAway(nas, &resolved, r) {
+		return command.Result{Code: command.Quarantined}
 	}
 	sess := s.openSession(nas, &resolved, s.freeStart(c, r.Start()))
 	if sess.ReserveKey == "" {

@@ -212,12 +212,17 @@ func (s *State) accompanies(sess *Session, other *leg, n *newcomer) bool {
 	return !other.ended && !s.forgotten(sess) && abs(n.start-end) <= silence(s.interimOf(sess))
 }
 
+// sameClient reports whether two legs have the same station or address.
+func (l *leg) sameClient(o *leg) bool {
+	return sameStation(l.station, o.station) || l.address != "" && l.address == o.address
+}
+
 // succeeds reports whether a newcomer has taken over from a leg, and gives it that leg's time and counters as far as it
 // carries them on.
 func (s *State) succeeds(sess *Session, legs []*leg, old *leg, n *newcomer) bool {
 	sameID := old.key.ID == n.key.ID
 	switch {
-	case sameID && (sameStation(n.station, old.station) || n.station == "" && old.station == "" && n.address != "" && n.address == old.address):
+	case sameID && (n.sameClient(old) || !otherStation(n.station, old.station) && !differ(n.address, old.address)):
 		if n.own == nil && old.key.NAS == n.key.NAS && !otherNAS(&n.sent.Attributes, &old.sent.Attributes) {
 			return false // the NAS has given the id again
 		}
@@ -255,7 +260,7 @@ func (s *State) carriesTime(sess *Session, old *leg, n *newcomer, sameID bool) b
 	switch {
 	case n.c.Status == command.Start:
 		event, since = s.arrived(n.c), s.arrived(n.c)
-	case abs(n.start-old.start) <= leastLead && (sameID || n.own == nil && n.login == nil && (had > 0 || !n.place().beside(old.place()))):
+	case abs(n.start-old.start) <= leastLead && (sameID && n.sameClient(old) || n.own == nil && n.login == nil && (had > 0 || !n.place().beside(old.place()))):
 		return true // whichever reports first
 	case n.own != nil:
 		if since = n.own.Key.Start; abs(event-since-(s.arrived(n.c)-n.own.Seen)) > clockTolerance { // its dates were corrected
@@ -272,7 +277,7 @@ func (s *State) carriesTime(sess *Session, old *leg, n *newcomer, sameID bool) b
 	}
 	lead, gap := n.r.Seconds-(event-since), max(since-heard, 0) // lead is its session time when it began at the latest
 	switch {
-	case lead < leastLead, event < since && n.own == nil, lead > had+gap+clockTolerance:
+	case lead < leastLead, event < since && n.own == nil, lead > had+gap+clockTolerance && !sameID:
 		return false
 	case abs(n.start-old.start) < min(lead, session.StartTolerance+1) && (n.own != nil || sameID):
 		return true
@@ -373,9 +378,14 @@ func (s *State) applyToLegs(c *command.Accounting, r session.Report, located *Se
 	return s.reportLeg(sess, l, c, r, false), true
 }
 
-// secondLogin reports whether a login is for the other stack of a running PPP session.
+// secondLogin reports whether a login is for the other stack of a running session: it asks for IPv6 beside IPv4, or it is not
+// PPP and the session is.
 func (s *State) secondLogin(sess *Session, o *version, c *command.Reserve) bool {
-	if s.Level < command.LevelLines || sess.details == nil || !sess.details.ppp || c.Details.PPP || !c.Details.Present {
+	if s.Level < command.LevelLines || sess.details == nil || !c.Details.Present {
+		return false
+	}
+	addsIPv6 := familiesOf("", &c.Details.Attributes) != 0 && familiesOf(sess.FramedIP, &sess.details.Attributes) == familyIPv4
+	if !addsIPv6 && (c.Details.PPP || !sess.details.ppp) {
 		return false
 	}
 	return sameMAC(c.CallingStation, sess.CallingStation) && !sess.Disconnect && !s.silent(sess, o) && (!o.Metered() || sess.told() > sess.usedOf(o))
@@ -384,7 +394,7 @@ func (s *State) secondLogin(sess *Session, o *version, c *command.Reserve) bool 
 // mayGoOn reports whether a session that its own device replaces may be the very line that roams or adds a stack. It is
 // sent a Disconnect only if it reports beside its successor.
 func (s *State) mayGoOn(sess *Session, station string, ppp bool) bool {
-	return s.Level >= command.LevelLines && sess.details != nil && !(ppp && sess.details.ppp) && sameMAC(station, sess.CallingStation)
+	return s.Level >= command.LevelLines && sess.details != nil && (!ppp || !sess.details.ppp) && sameMAC(station, sess.CallingStation)
 }
 
 // hasAddress reports whether a session has reported one, without which its other stack is not recognised.
