@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"meridian/central/cockroach"
 	"meridian/central/store"
 	"meridian/ops/alarm"
 	"meridian/ops/apicert"
@@ -35,7 +36,7 @@ const (
 func (s *Server) watched() []watched {
 	return []watched{
 		{alarm.Definition{Name: "database_unreachable", Severity: alarm.Critical,
-			Means: "The database is unreachable. The API refuses requests and no entries are settled. Regions keep working."}, s.db.Ping},
+			Means: "The database is unreachable. The API refuses requests and no entries are settled. Regions keep working."}, s.unreachable},
 		{alarm.Definition{Name: "database_refuses_writes", Severity: alarm.Critical,
 			Means: "The database is read-only or full. The API refuses writes and no entries are settled. Regions keep working."}, s.refusesWrites},
 		{alarm.Definition{Name: "feed_stalled", Severity: alarm.Critical, Hold: 10 * time.Second,
@@ -62,7 +63,7 @@ func (s *Server) watched() []watched {
 func (s *Server) openAlarms() (err error) {
 	s.watching = s.watched()
 	for _, w := range s.office.Env.Alarms() {
-		s.watching = append(s.watching, watched{w.Definition, w.Find})
+		s.watching = append(s.watching, watched{w.Definition, w.Look})
 	}
 	definitions := make([]alarm.Definition, len(s.watching))
 	for i, w := range s.watching {
@@ -89,8 +90,13 @@ func (s *Server) startWatching(ctx context.Context) {
 }
 
 func (s *Server) watch(ctx context.Context) {
-	t := time.NewTicker(watchEach)
-	defer t.Stop()
+	tick := make(chan struct{}, 1) // right after the alarms' probes
+	s.watcher.Add(cockroach.Probe{Every: watchEach}, func() {
+		select {
+		case tick <- struct{}{}:
+		default:
+		}
+	})
 	for {
 		for _, w := range s.watching {
 			look, cancel := context.WithTimeout(ctx, watchTimeout)
@@ -102,16 +108,27 @@ func (s *Server) watch(ctx context.Context) {
 			s.alarms.Set(w.Name, problem)
 		}
 		select {
-		case <-t.C:
+		case <-tick:
 		case <-ctx.Done():
 			return
 		}
 	}
 }
 
+func (s *Server) unreachable(ctx context.Context) error {
+	if s.watcher.Well() {
+		return nil
+	}
+	return s.db.Ping(ctx)
+}
+
 // refusesWrites is about a database that answers.
 func (s *Server) refusesWrites(ctx context.Context) error {
-	if err := s.ready(ctx); store.CauseOf(err) != store.Down {
+	err := s.storeSpace()
+	if !s.watcher.Well() {
+		err = s.ready(ctx)
+	}
+	if store.CauseOf(err) != store.Down {
 		return err
 	}
 	return nil

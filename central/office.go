@@ -28,7 +28,7 @@ func (s *Server) openOffice(ctx context.Context) (err error) {
 	}
 	sv := s.services
 	env := &feature.Env{
-		DB: s.db, Reports: reports, Installation: s.cfg.Installation, Now: s.cfg.OfficeClock, NewID: newID, Log: s.log, Metrics: s.cfg.Registry, API: s.api,
+		DB: s.db, Watcher: s.watcher, Reports: reports, Installation: s.cfg.Installation, Now: s.cfg.OfficeClock, NewID: newID, Log: s.log, Metrics: s.cfg.Registry, API: s.api,
 		DataKey: s.dataKey, Security: s.cfg.Security.WithDefaults(), Backups: s.cfg.Backups, Retention: s.cfg.Housekeeping, Outside: s.cfg.Outside,
 		Replica: replica, Analytics: s.cfg.Analytics, Portal: s.cfg.Portal, CoreNow: s.coreClock(), AlarmStates: s.alarmStates,
 		Core: feature.Core{

@@ -14,8 +14,16 @@ const leastStoreSpace = 32 << 20
 // ready returns nil if the database takes writes. The database shows a full disk only by failing one, which
 // an idle centre may not try for long, so a disk on this machine is measured too.
 func (s *Server) ready(ctx context.Context) error {
-	if err := s.db.Ready(ctx); err != nil || s.cfg.StoreDir == "" {
+	if err := s.db.Ready(ctx); err != nil {
 		return err
+	}
+	return s.storeSpace()
+}
+
+// storeSpace measures the disk of a database on this machine.
+func (s *Server) storeSpace() error {
+	if s.cfg.StoreDir == "" {
+		return nil
 	}
 	var fs syscall.Statfs_t
 	if err := syscall.Statfs(s.cfg.StoreDir, &fs); err != nil {

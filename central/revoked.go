@@ -3,6 +3,7 @@ package central
 import (
 	"context"
 	"errors"
+	"sync/atomic"
 
 	"meridian/central/office/network"
 	"meridian/central/store"
@@ -11,10 +12,16 @@ import (
 )
 
 // revocationList reads the revoked certificates for the link.
-type revocationList struct{ db store.Runner }
+type revocationList struct {
+	db      store.Runner
+	changes atomic.Uint64
+}
+
+// Changes implements link.RevocationCounter.
+func (l *revocationList) Changes() uint64 { return l.changes.Load() }
 
 // Revocations implements link.RevocationList.
-func (l revocationList) Revocations(ctx context.Context, region string) (identity.Revocations, error) {
+func (l *revocationList) Revocations(ctx context.Context, region string) (identity.Revocations, error) {
 	revoked, err := store.Read(ctx, l.db, "link.revocations", func(ctx context.Context, tx store.Tx) (identity.Revocations, error) {
 		return network.Revocations(ctx, tx, region)
 	})

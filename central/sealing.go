@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"meridian/central/auditchain"
+	"meridian/central/cockroach"
 )
 
 // startSealing seals the audit log until Close, if the server has the audit key. It must run
@@ -16,6 +17,7 @@ func (s *Server) startSealing(ctx context.Context) {
 	chain := auditchain.Chain{Runner: s.db, Stores: s.db.AuditChain, Key: s.auditKey, CheckpointFile: s.cfg.AuditCheckpointFile}
 	s.auditSealer = auditchain.NewSealer(chain, s.cfg.Retention.AuditLog, time.Now, s.log) //meridian:wallclock
 	s.services.Recovery.OnRestore(s.auditSealer.Restored)
+	s.watcher.Add(cockroach.AuditGrew(), s.auditSealer.Watched())
 	s.auditSealer.Start(ctx)
 	s.undo = append(s.undo, s.auditSealer.Close)
 }

@@ -27,6 +27,7 @@ import (
 	"meridian/central/internal/help"
 	"meridian/central/office"
 	"meridian/central/office/feature"
+	"meridian/central/office/network"
 	"meridian/central/office/portal"
 	"meridian/central/office/reference"
 	"meridian/central/office/throttle"
@@ -45,6 +46,7 @@ type Server struct {
 	cfg      Config
 	log      *slog.Logger
 	db       *cockroach.DB
+	watcher  *cockroach.Watcher
 	services *Services
 	api      *api.API
 	office   *office.Office
@@ -143,8 +145,9 @@ func (s *Server) Start(ctx context.Context) (err error) {
 	if err := s.bootstrap(ctx); err != nil {
 		return err
 	}
-	s.services.Sequencer.Start(context.WithoutCancel(ctx))
-	s.undo = append(s.undo, s.services.Sequencer.Close)
+	if err := s.startFeed(context.WithoutCancel(ctx)); err != nil {
+		return err
+	}
 	s.startSealing(ctx)
 	if err := s.startPurging(ctx); err != nil {
 		return err
@@ -176,6 +179,20 @@ func (s *Server) Start(ctx context.Context) (err error) {
 	}
 	s.startWatching(context.WithoutCancel(ctx))
 	s.log.Info("the centre serves", slog.String("http", s.HTTPAddr()), slog.String("link", s.LinkAddr()))
+	return nil
+}
+
+// startFeed starts the watcher and the sequencer, which run until Close.
+func (s *Server) startFeed(ctx context.Context) (err error) {
+	if s.watcher, err = s.db.StartWatcher(ctx, s.log); err != nil {
+		return err
+	}
+	sequencer := s.services.Sequencer
+	s.watcher.Add(cockroach.FeedGrew(s.cfg.Feed.Poll), sequencer.Wake)
+	s.watcher.Add(cockroach.FeedWaits(sequencer.Watched()), sequencer.Wake)
+	s.watcher.Add(cockroach.QueriesWait(), s.services.Regions.Watched())
+	sequencer.Start(ctx)
+	s.undo = append(s.undo, s.watcher.Close, sequencer.Close)
 	return nil
 }
 
@@ -267,7 +284,9 @@ func (s *Server) startPurging(ctx context.Context) (err error) {
 
 func (s *Server) serveLink(ctx context.Context, tlsConfig *tls.Config) (err error) {
 	cfg := s.cfg.Link
-	cfg.Queries, cfg.Revoked = s.services.Regions, revocationList{s.db}
+	revoked := &revocationList{db: s.db}
+	s.watcher.Add(network.RevocationsChanged(), func() { revoked.changes.Add(1) })
+	cfg.Queries, cfg.Revoked = s.services.Regions, revoked
 	if s.link, err = link.NewServer(cfg, s.services.Recovery); err != nil {
 		return err
 	}

@@ -33,6 +33,7 @@ type Sealer struct {
 	expired  time.Time   // when expire last found nothing more to do
 	cancel   context.CancelFunc
 	done     chan struct{}
+	wake     chan struct{} // nil unless it is Watched
 }
 
 // NewSealer returns a Sealer. keep is keep_audit_log; zero keeps rows for ever.
@@ -46,6 +47,18 @@ func (s *Sealer) Failures() uint64 {
 		return 0
 	}
 	return s.failures.Load()
+}
+
+// Watched replaces the Sealer's own polls. The caller must call wake while rows are unsealed, when the chain's head has
+// changed, and once a minute. Call it before Start.
+func (s *Sealer) Watched() (wake func()) {
+	s.wake = make(chan struct{}, 1)
+	return func() {
+		select {
+		case s.wake <- struct{}{}:
+		default:
+		}
+	}
 }
 
 // Start runs one round, and then continues in the background until Close. A broken chain is
@@ -62,9 +75,14 @@ func (s *Sealer) Start(ctx context.Context) {
 			if s.round(ctx) {
 				continue
 			}
+			poll := tick.C
+			if s.wake != nil && s.reported == "" {
+				poll = nil
+			}
 			select {
 			case <-ctx.Done():
-			case <-tick.C:
+			case <-poll:
+			case <-s.wake:
 			}
 		}
 	}()

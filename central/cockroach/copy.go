@@ -24,6 +24,9 @@ func (t *tx) copies(n int) bool {
 //
 // pgx's CopyFrom boxes every value, which costs as much as the server saves.
 func (t *tx) copyRows(ctx context.Context, what, target string, n int, encode func(w *copyWriter, i int)) error {
+	if err := t.wait(ctx); err != nil {
+		return err
+	}
 	source := &copySource{rows: n, encode: encode}
 	source.w.buf = append(make([]byte, 0, 2*copyChunk), copyHeader...)
 	_, err := t.Conn().PgConn().CopyFrom(ctx, source, "COPY "+target+" FROM STDIN BINARY")

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"strconv"
 	"sync/atomic"
 	"time"
@@ -53,6 +54,9 @@ type DB struct {
 	stats Stats
 
 	severalHosts bool
+	slots        chan int16 // that no transaction has; see newSlots
+
+	lastRefusal atomic.Pointer[time.Time] // of any transaction
 
 	trouble atomic.Pointer[trouble] // of the newest write, nil when it succeeded
 
@@ -103,12 +107,23 @@ func Open(ctx context.Context, url string, cfg Config) (*DB, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open the database: %w", connected(err))
 	}
-	db := &DB{cfg: cfg, pool: pool, severalHosts: severalHosts(&pc.ConnConfig.Config)}
+	db := &DB{cfg: cfg, pool: pool, slots: newSlots(cfg.MaxConns), severalHosts: severalHosts(&pc.ConnConfig.Config)}
 	if err := pool.Ping(ctx); err != nil {
 		pool.Close()
 		return nil, fmt.Errorf("connect to the database: %w", connected(err))
 	}
 	return db, nil
+}
+
+// newSlots gives each of n connections a slot of ledger_balances, beyond those that ledger.Fold picks. A server takes
+// one of a few ranges at random. Two servers that share one are slower, but right.
+func newSlots(n int32) chan int16 {
+	const ranges = 16
+	slots, first := make(chan int16, n), ledger.Slots+n*rand.Int32N(ranges)
+	for i := range n {
+		slots <- int16(first + i)
+	}
+	return slots
 }
 
 // planByIndex keeps PostgreSQL from scanning small tables: a sequential scan in a
@@ -135,6 +150,7 @@ func (db *DB) note(write bool, err error) {
 	for i, c := range store.Causes() {
 		if c == cause {
 			db.stats.refused[i].Add(1)
+			db.lastRefusal.Store(new(time.Now()))
 		}
 	}
 	switch {

@@ -19,13 +19,6 @@ func scanClaim(r pgx.CollectableRow) (c buckets.Claim, err error) {
 	return c, err
 }
 
-// openClaims reads the open claims of buckets, by bucket.
-func (t bucketStore) openClaims(ctx context.Context, found []buckets.Bucket) (map[string][]buckets.Claim, error) {
-	list, err := rows(ctx, t.tx, "open claims", scanClaim, `SELECT `+claimColumns+` FROM claims
-		WHERE bucket = ANY($1::TEXT[]) AND served < amount ORDER BY bucket, id`, column(found, func(b buckets.Bucket) string { return b.ID }))
-	return byBucket(list), err
-}
-
 // allClaims reads all claims on buckets, by bucket.
 func (t bucketStore) allClaims(ctx context.Context, found []buckets.Bucket) (map[string][]buckets.Claim, error) {
 	list, err := rows(ctx, t.tx, "claims", scanClaim, `SELECT `+claimColumns+` FROM claims

@@ -4,50 +4,16 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"slices"
 
 	"github.com/jackc/pgx/v5"
 
 	"meridian/central/accounts"
-	"meridian/central/buckets"
 	"meridian/central/ledger"
 	"meridian/central/orders"
 	"meridian/central/regions"
 	"meridian/central/store"
 	"meridian/internal/journal"
 )
-
-// markEnded finds the leases whose epoch has ended: a later one was issued, or the
-// region was closed. Regions are few and hardly change.
-func (t bucketStore) markEnded(ctx context.Context, leases []buckets.Lease) error {
-	var names []string
-	for i := range leases {
-		names = append(names, leases[i].Region)
-	}
-	if slices.Sort(names); len(names) == 0 {
-		return nil
-	}
-	type present struct {
-		name    string
-		epoch   uint64
-		revoked bool
-	}
-	list, err := rows(ctx, t.tx, "epochs of leases", func(r pgx.CollectableRow) (p present, err error) {
-		return p, r.Scan(&p.name, &p.epoch, &p.revoked)
-	}, `SELECT name, epoch, revoked FROM regions WHERE name = ANY($1::TEXT[])`, slices.Compact(names))
-	if err != nil {
-		return err
-	}
-	now := make(map[string]present, len(list))
-	for _, p := range list {
-		now[p.name] = p
-	}
-	for i := range leases {
-		p := now[leases[i].Region]
-		leases[i].Ended = p.revoked || leases[i].Epoch < p.epoch
-	}
-	return nil
-}
 
 func (t bucketStore) EndedLeases(ctx context.Context, region string, epoch uint64, after string, limit int) ([]string, error) {
 	return rows(ctx, t.tx, "leases in suspense", pgx.RowTo[string], `SELECT l.bucket FROM leases AS l JOIN regions AS r ON r.name = l.region

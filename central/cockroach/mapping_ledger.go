@@ -82,7 +82,7 @@ func (t ledgerStore) InsertJournals(ctx context.Context, in []journal.Journal) e
 	if t.copies(len(in)) {
 		return t.copyJournals(ctx, in)
 	}
-	if _, err := t.exec(ctx, "insert journals", `INSERT INTO journals (source, at_us, kind)
+	if err := t.later(ctx, "insert journals", `INSERT INTO journals (source, at_us, kind)
 		SELECT unnest($1::TEXT[]), unnest($2::INT8[]), unnest($3::TEXT[])`,
 		column(in, func(j journal.Journal) string { return j.Source }), column(in, func(j journal.Journal) int64 { return j.At }),
 		column(in, func(j journal.Journal) string { return j.Kind })); err != nil {
@@ -97,19 +97,20 @@ func (t ledgerStore) InsertJournals(ctx context.Context, in []journal.Journal) e
 			codes, units, amounts = append(codes, p.Account), append(units, string(p.Unit)), append(amounts, p.Amount)
 		}
 	}
-	_, err := t.exec(ctx, "insert postings", `INSERT INTO postings (source, n, account, unit, amount)
+	return t.later(ctx, "insert postings", `INSERT INTO postings (source, n, account, unit, amount)
 		SELECT unnest($1::TEXT[]), unnest($2::INT2[]), unnest($3::TEXT[]), unnest($4::TEXT[]), unnest($5::INT8[])`,
 		sources, numbers, codes, units, amounts)
-	return err
 }
 
+// OwnSlot implements ledger.SlotOwner.
+func (t ledgerStore) OwnSlot() int16 { return t.slot }
+
 func (t ledgerStore) AddBalances(ctx context.Context, in []ledger.Balance) error {
-	_, err := t.exec(ctx, "fold balances", `INSERT INTO ledger_balances (account, unit, slot, amount)
+	return t.later(ctx, "fold balances", `INSERT INTO ledger_balances (account, unit, slot, amount)
 		SELECT account, unit, slot, amount FROM unnest($1::TEXT[], $2::TEXT[], $3::INT2[], $4::INT8[]) AS t (account, unit, slot, amount)
 		ON CONFLICT (account, unit, slot) DO UPDATE SET amount = ledger_balances.amount + excluded.amount`,
 		column(in, func(b ledger.Balance) string { return b.Account }), column(in, func(b ledger.Balance) string { return string(b.Unit) }),
 		column(in, func(b ledger.Balance) int16 { return b.Slot }), column(in, func(b ledger.Balance) int64 { return b.Amount }))
-	return err
 }
 
 func (t ledgerStore) BalancesOf(ctx context.Context, codes []string, unit journal.Unit) (map[string]int64, error) {
@@ -209,13 +210,20 @@ func (t feedStore) Last(ctx context.Context, region string) (uint64, error) {
 }
 
 func (t feedStore) Append(ctx context.Context, in []feed.Change) error {
-	return portions(in, bodySize, func(_ int, part []feed.Change) error { return t.append(ctx, part) })
+	return portions(in, bodySize, func(from int, part []feed.Change) error {
+		if from > 0 { // so that only one portion is encoded at a time
+			if err := t.wait(ctx); err != nil {
+				return err
+			}
+		}
+		return t.append(ctx, part)
+	})
 }
 
 func bodySize(c feed.Change) int { return len(c.Body) }
 
 func (t feedStore) append(ctx context.Context, in []feed.Change) error {
-	_, err := t.exec(ctx, "append to the feed", `INSERT INTO feed_pending (region, rank, kind, entity, version, body, account)
+	return t.later(ctx, "append to the feed", `INSERT INTO feed_pending (region, rank, kind, entity, version, body, account)
 		SELECT region, rank, kind, entity, version, body, account
 		FROM unnest($1::TEXT[], $2::INT2[], $3::TEXT[], $4::TEXT[], $5::INT8[], $6::BYTEA[], $7::TEXT[]) AS t (region, rank, kind, entity, version, body, account)`,
 		column(in, func(c feed.Change) string { return c.Region }), column(in, func(c feed.Change) int16 { return feed.Rank(&c) }),
@@ -227,13 +235,11 @@ func (t feedStore) append(ctx context.Context, in []feed.Change) error {
 			}
 			return c.Account
 		}))
-	return err
 }
 
 func (t feedStore) Hasten(ctx context.Context, region string, accounts []string) error {
-	_, err := t.exec(ctx, "hasten feed rows", `UPDATE feed_pending SET account = '' WHERE region = $1 AND account = ANY($2::TEXT[]) AND account <> ''`,
+	return t.later(ctx, "hasten feed rows", `UPDATE feed_pending SET account = '' WHERE region = $1 AND account = ANY($2::TEXT[]) AND account <> ''`,
 		region, accounts)
-	return err
 }
 
 func (t feedStore) Withdraw(ctx context.Context, in []feed.Order) error {

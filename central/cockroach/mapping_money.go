@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
 
 	"github.com/jackc/pgx/v5"
 
@@ -14,6 +15,7 @@ import (
 	"meridian/central/store"
 	"meridian/internal/journal"
 	"meridian/internal/money"
+	"meridian/internal/tariff"
 )
 
 type catalogStore struct{ *tx }
@@ -67,7 +69,8 @@ type paymentStore struct{ *tx }
 const paymentColumns = `id, key, request_hash, account, bucket, amount, currency, method, reference, at_us, lent`
 
 func (t paymentStore) Insert(ctx context.Context, in []payments.Payment) error {
-	_, err := t.exec(ctx, "insert payments", `INSERT INTO payments (`+paymentColumns+`)
+	t.freeKeys = nil
+	return t.later(ctx, "insert payments", `INSERT INTO payments (`+paymentColumns+`)
 		SELECT `+paymentColumns+` FROM unnest($1::TEXT[], $2::TEXT[], $3::BYTEA[], $4::TEXT[], $5::TEXT[], $6::INT8[], $7::TEXT[], $8::TEXT[], $9::TEXT[], $10::INT8[], $11::INT8[])
 			AS t (`+paymentColumns+`)`,
 		column(in, func(p payments.Payment) string { return p.ID }), column(in, func(p payments.Payment) string { return p.Key }),
@@ -76,7 +79,6 @@ func (t paymentStore) Insert(ctx context.Context, in []payments.Payment) error {
 		column(in, func(p payments.Payment) string { return string(p.Currency) }), column(in, func(p payments.Payment) string { return p.Method }),
 		column(in, func(p payments.Payment) string { return p.Reference }), column(in, func(p payments.Payment) int64 { return p.At }),
 		column(in, func(p payments.Payment) int64 { return p.Lent }))
-	return err
 }
 
 func scanPayment(r pgx.CollectableRow) (p payments.Payment, err error) {
@@ -93,8 +95,23 @@ func (t paymentStore) Get(ctx context.Context, id string) ([]payments.Payment, e
 	return rows(ctx, t.tx, "payment", scanPayment, `SELECT `+paymentColumns+` FROM payments WHERE id = $1`, id)
 }
 
+// ByKeys does not repeat a look that found nothing: a channel and then the core ask for the same keys.
 func (t paymentStore) ByKeys(ctx context.Context, keys []string) ([]payments.Payment, error) {
-	return rows(ctx, t.tx, "payments by key", scanPayment, `SELECT `+paymentColumns+` FROM payments WHERE key = ANY($1::TEXT[]) ORDER BY key`, keys)
+	if slices.Equal(keys, t.freeKeys) {
+		return nil, nil
+	}
+	found, err := rows(ctx, t.tx, "payments by key", scanPayment, `SELECT `+paymentColumns+` FROM payments WHERE key = ANY($1::TEXT[]) ORDER BY key`, keys)
+	if err == nil && len(found) == 0 {
+		t.freeKeys = slices.Clone(keys)
+	}
+	return found, err
+}
+
+// MayBringBonus implements payments.BonusFinder. It looks for the kind's name anywhere in the offerings' JSON.
+func (t paymentStore) MayBringBonus(ctx context.Context, accounts []string) (bool, error) {
+	return row(ctx, t.tx, "look for bonuses", pgx.RowTo[bool], `SELECT EXISTS (SELECT 1 FROM (
+			SELECT DISTINCT offering, referred_by <> '' AS referred FROM subscriptions WHERE account = ANY($1::TEXT[])) AS s
+		JOIN offerings AS o ON o.id = s.offering WHERE s.referred OR o.body LIKE $2)`, accounts, `%"`+string(tariff.TopUpBonus)+`"%`)
 }
 
 func (t paymentStore) SumBefore(ctx context.Context, account string, before int64) (money.Amount, error) {
@@ -173,11 +190,14 @@ func scanBucket(r pgx.CollectableRow) (b buckets.Bucket, err error) {
 
 const leaseColumns = `bucket, region, epoch, account, unit, granted, taken, spent, returned, borrowed, repaid, wanted, reclaim_to, feed_version, released`
 
-func scanLease(r pgx.CollectableRow) (l buckets.Lease, err error) {
-	var unit string
+// leaseFields are where leaseColumns are read to.
+func leaseFields(l *buckets.Lease) []any {
 	t := &l.Totals
-	err = r.Scan(&l.Bucket, &l.Region, &l.Epoch, &l.Account, &unit, &t.G, &t.T, &t.S, &t.X, &t.B, &t.P, &l.Wanted, &l.ReclaimTo, &l.FeedVersion, &l.Released)
-	l.Unit = journal.Unit(unit)
+	return []any{&l.Bucket, &l.Region, &l.Epoch, &l.Account, (*string)(&l.Unit), &t.G, &t.T, &t.S, &t.X, &t.B, &t.P, &l.Wanted, &l.ReclaimTo, &l.FeedVersion, &l.Released}
+}
+
+func scanLease(r pgx.CollectableRow) (l buckets.Lease, err error) {
+	err = r.Scan(leaseFields(&l)...)
 	return l, err
 }
 
@@ -186,11 +206,9 @@ func (t bucketStore) Load(ctx context.Context, ids []string) ([]buckets.State, e
 	if t.write {
 		lock = " FOR UPDATE"
 	}
-	found, err := rows(ctx, t.tx, "buckets", scanBucket, `SELECT `+bucketRead+` FROM buckets WHERE id = ANY($1::TEXT[]) ORDER BY id`+lock, ids)
-	if err != nil {
-		return nil, err
-	}
-	return t.withLeases(ctx, found)
+	var found []buckets.Bucket
+	ask(t.tx, &found, "buckets", scanBucket, `SELECT `+bucketRead+` FROM buckets WHERE id = ANY($1::TEXT[]) ORDER BY id`+lock, ids)
+	return t.states(ctx, ids, &found)
 }
 
 func (t bucketStore) OfAccount(ctx context.Context, account string) ([]buckets.State, error) {
@@ -203,35 +221,38 @@ func (t bucketStore) OfAccount(ctx context.Context, account string) ([]buckets.S
 
 // withLeases adds the leases to buckets that are sorted by id.
 func (t bucketStore) withLeases(ctx context.Context, found []buckets.Bucket) ([]buckets.State, error) {
-	leases, err := rows(ctx, t.tx, "leases", scanLease, `SELECT `+leaseColumns+` FROM leases WHERE bucket = ANY($1::TEXT[]) ORDER BY bucket, region, epoch`,
-		column(found, func(b buckets.Bucket) string { return b.ID }))
-	if err != nil {
+	return t.states(ctx, column(found, func(b buckets.Bucket) string { return b.ID }), &found)
+}
+
+// states reads the leases and open claims of buckets in one round trip. The query for found may still be queued.
+// A lease has ended if a later epoch was issued, or its region was closed.
+func (t bucketStore) states(ctx context.Context, ids []string, found *[]buckets.Bucket) ([]buckets.State, error) {
+	var leases []buckets.Lease
+	var claims []buckets.Claim
+	ask(t.tx, &leases, "leases", func(r pgx.CollectableRow) (l buckets.Lease, err error) {
+		err = r.Scan(append(leaseFields(&l), &l.Ended)...)
+		return l, err
+	}, `SELECT `+leaseColumns+`, coalesce((SELECT r.revoked OR l.epoch < r.epoch FROM regions AS r WHERE r.name = l.region), false)
+		FROM leases AS l WHERE bucket = ANY($1::TEXT[]) ORDER BY bucket, region, epoch`, ids)
+	ask(t.tx, &claims, "open claims", scanClaim, `SELECT `+claimColumns+` FROM claims
+		WHERE bucket = ANY($1::TEXT[]) AND served < amount ORDER BY bucket, id`, ids)
+	if err := t.wait(ctx); err != nil {
 		return nil, err
 	}
-	if err := t.markEnded(ctx, leases); err != nil {
-		return nil, err
+	open, leased := byBucket(claims), make(map[string][]buckets.Lease, len(*found))
+	for _, l := range leases {
+		leased[l.Bucket] = append(leased[l.Bucket], l)
 	}
-	claims, err := t.openClaims(ctx, found)
-	if err != nil {
-		return nil, err
-	}
-	out := make([]buckets.State, len(found))
-	n := 0
-	for i, b := range found {
-		out[i].Bucket, out[i].Claims = b, claims[b.ID]
-		for n < len(leases) && leases[n].Bucket == b.ID {
-			out[i].Leases = append(out[i].Leases, leases[n])
-			n++
-		}
-	}
-	return out, nil
+	return column(*found, func(b buckets.Bucket) buckets.State {
+		return buckets.State{Bucket: b, Leases: leased[b.ID], Claims: open[b.ID]}
+	}), nil
 }
 
 func (t bucketStore) SaveBuckets(ctx context.Context, in []buckets.Bucket) error {
 	if len(in) == 0 {
 		return nil
 	}
-	return t.execN(ctx, len(in), store.ErrNotFound, "save buckets", `UPDATE buckets AS b
+	return t.laterN(ctx, len(in), store.ErrNotFound, "save buckets", `UPDATE buckets AS b
 		SET home = d.home, allowance = d.allowance, credited = d.credited, debited = d.debited,
 			postpaid = d.postpaid, credit_limit = d.credit_limit, promised = d.promised, owed = d.owed
 		FROM unnest($1::TEXT[], $2::TEXT[], $3::INT8[], $4::INT8[], $5::INT8[], $6::BOOL[], $7::INT8[], $8::INT8[], $9::INT8[])
@@ -247,7 +268,7 @@ func (t bucketStore) SaveLeases(ctx context.Context, in []buckets.Lease) error {
 	if len(in) == 0 {
 		return nil
 	}
-	_, err := t.exec(ctx, "save leases", `INSERT INTO leases (`+leaseColumns+`)
+	return t.later(ctx, "save leases", `INSERT INTO leases (`+leaseColumns+`)
 		SELECT bucket, region, epoch, account, unit, granted, 0, 0, 0, 0, 0, wanted, reclaim_to, feed_version, released
 		FROM unnest($1::TEXT[], $2::TEXT[], $3::INT8[], $4::TEXT[], $5::TEXT[], $6::INT8[], $7::INT8[], $8::INT8[], $9::INT8[], $10::INT8[])
 			AS t (bucket, region, epoch, account, unit, granted, wanted, reclaim_to, feed_version, released)
@@ -258,7 +279,6 @@ func (t bucketStore) SaveLeases(ctx context.Context, in []buckets.Lease) error {
 		column(in, func(l buckets.Lease) string { return string(l.Unit) }), column(in, func(l buckets.Lease) int64 { return l.Totals.G }),
 		column(in, func(l buckets.Lease) int64 { return l.Wanted }), column(in, func(l buckets.Lease) int64 { return l.ReclaimTo }),
 		column(in, func(l buckets.Lease) int64 { return int64(l.FeedVersion) }), column(in, func(l buckets.Lease) int64 { return l.Released }))
-	return err
 }
 
 func (t bucketStore) Leases(ctx context.Context, region string, epoch uint64, ids []string) ([]buckets.Lease, error) {

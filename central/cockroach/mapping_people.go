@@ -16,7 +16,7 @@ import (
 type accessStore struct{ *tx }
 
 func (t accessStore) AppendAudit(ctx context.Context, lines []access.Audit) error {
-	_, err := t.exec(ctx, "append to the audit log", `INSERT INTO audit_log (id, at_us, operator, origin, action, object, before, after)
+	return t.later(ctx, "append to the audit log", `INSERT INTO audit_log (id, at_us, operator, origin, action, object, before, after)
 		SELECT id, at_us, operator, origin, action, object, before, after
 		FROM unnest($1::TEXT[], $2::INT8[], $3::TEXT[], $4::TEXT[], $5::TEXT[], $6::TEXT[], $7::TEXT[], $8::TEXT[])
 			AS t (id, at_us, operator, origin, action, object, before, after)`,
@@ -24,7 +24,6 @@ func (t accessStore) AppendAudit(ctx context.Context, lines []access.Audit) erro
 		column(lines, func(a access.Audit) string { return a.Operator }), column(lines, func(a access.Audit) string { return a.From }),
 		column(lines, func(a access.Audit) string { return a.Action }), column(lines, func(a access.Audit) string { return a.Object }),
 		column(lines, func(a access.Audit) string { return string(a.Before) }), column(lines, func(a access.Audit) string { return string(a.After) }))
-	return err
 }
 
 func scanAudit(r pgx.CollectableRow) (a access.Audit, err error) {
@@ -50,9 +49,8 @@ func (t accessStore) Answer(ctx context.Context, operator, key string) (access.A
 }
 
 func (t accessStore) InsertAnswer(ctx context.Context, a access.Answer) error {
-	_, err := t.exec(ctx, "store an answer", `INSERT INTO idempotency (operator, key, request_hash, status, body, at_us, user_hash) VALUES ($1, $2, $3, $4, $5, $6, $7)`,
+	return t.later(ctx, "store an answer", `INSERT INTO idempotency (operator, key, request_hash, status, body, at_us, user_hash) VALUES ($1, $2, $3, $4, $5, $6, $7)`,
 		a.Operator, a.Key, a.RequestHash[:], a.Status, a.Body, a.At, a.UserHash[:])
-	return err
 }
 
 func (t accessStore) PurgeAnswers(ctx context.Context, before int64, limit int) (int, error) {

@@ -38,25 +38,20 @@ func (db *DB) Reader(ctx context.Context) (*Reader, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open a view of the centre: %w", classify(err))
 	}
-	begun, err := conn.BeginTx(ctx, pgx.TxOptions{IsoLevel: pgx.RepeatableRead, AccessMode: pgx.ReadOnly})
-	if err == nil {
-		// The caller compares with the edges between two reads.
-		_, err = begun.Exec(ctx, `SET LOCAL idle_in_transaction_session_timeout = '30min'`)
-		if err != nil {
-			err = errors.Join(err, begun.Rollback(ctx))
-		}
-	}
-	if err != nil {
+	t := &tx{conn: conn.Conn(), db: db, queue: []queued{{what: "begin", sql: beginRead}}}
+	// The caller compares with the edges between two reads.
+	if _, err := t.exec(ctx, "allow long pauses", `SET LOCAL idle_in_transaction_session_timeout = '30min'`); err != nil {
+		err = errors.Join(err, t.rollback(ctx))
 		conn.Release()
 		return nil, fmt.Errorf("open a view of the centre: %w", classify(err))
 	}
-	return &Reader{conn: conn, t: &tx{Tx: begun, db: db}}, nil
+	return &Reader{conn: conn, t: t}, nil
 }
 
 // Close ends the view.
 func (r *Reader) Close(ctx context.Context) error {
 	defer r.conn.Release()
-	return r.t.Rollback(ctx)
+	return r.t.rollback(ctx)
 }
 
 // Regions implements verify.CentreReader.

@@ -55,7 +55,7 @@ func (db *DB) openReports(ctx context.Context, pc *pgxpool.Config) (*Reports, er
 	if err != nil {
 		return nil, fmt.Errorf("open the reporting pool: %w", err)
 	}
-	return &Reports{&DB{cfg: db.cfg, pool: pool}}, nil
+	return &Reports{&DB{cfg: db.cfg, pool: pool, slots: newSlots(reportConns)}}, nil
 }
 
 // View implements store.Runner.

@@ -17,18 +17,46 @@ import (
 
 // tx is one attempt at a transaction.
 type tx struct {
-	pgx.Tx
+	conn  *pgx.Conn
 	db    *DB
 	write bool
 	after []func()
+
+	queue  []queued
+	park   func(struct{}) bool // set while a read of Together runs
+	failed error               // of a statement that had no caller to return it to; nothing is sent after it
+	begun  bool                // BEGIN has been sent
+	stale  bool                // the connection was lost at BEGIN
+
+	slot     int16    // no other running transaction of this server has it
+	freeKeys []string // the last look for payments' keys that found none
 }
+
+// How transactions begin.
+const (
+	beginWrite = "begin isolation level serializable"
+	beginRead  = "begin isolation level repeatable read read only"
+)
 
 // AfterCommit implements store.Tx.
 func (t *tx) AfterCommit(fn func()) { t.after = append(t.after, fn) }
 
 // exec runs a statement and returns how many rows it changed.
 func (t *tx) exec(ctx context.Context, what, sql string, args ...any) (int64, error) {
-	tag, err := t.Exec(ctx, sql, args...)
+	var changed int64
+	if len(args) > 0 {
+		t.queue = append(t.queue, queued{what: what, sql: sql, args: args, done: func(tag pgconn.CommandTag) error {
+			changed = tag.RowsAffected()
+			return nil
+		}})
+		err := t.call(ctx)
+		return changed, err
+	}
+	// It may be several statements, or a change of the schema, which are not prepared.
+	if err := t.wait(ctx); err != nil {
+		return 0, err
+	}
+	tag, err := t.conn.Exec(ctx, sql)
 	return tag.RowsAffected(), statement(what, err)
 }
 
@@ -47,12 +75,12 @@ func (t *tx) execN(ctx context.Context, n int, missing error, what, sql string, 
 // rows reads all rows of a query before it returns: a connection has one open
 // result at a time on both servers.
 func rows[T any](ctx context.Context, t *tx, what string, scan func(pgx.CollectableRow) (T, error), sql string, args ...any) ([]T, error) {
-	r, err := t.Query(ctx, sql, args...)
-	if err != nil {
-		return nil, statement(what, err)
+	var out []T
+	ask(t, &out, what, scan, sql, args...)
+	if err := t.call(ctx); err != nil {
+		return nil, err
 	}
-	out, err := pgx.CollectRows(r, scan)
-	return out, statement(what, err)
+	return out, nil
 }
 
 // row reads the one row of a query, or store.ErrNotFound.
@@ -79,18 +107,18 @@ func column[R, T any](rows []R, get func(R) T) []T {
 
 // Do implements store.Runner.
 func (db *DB) Do(ctx context.Context, op string, fn func(ctx context.Context, tx store.Tx) error) error {
-	return db.run(ctx, op, true, pgx.TxOptions{IsoLevel: pgx.Serializable}, fn)
+	return db.run(ctx, op, true, beginWrite, fn)
 }
 
 // View implements store.Runner. The snapshot of REPEATABLE READ is consistent on
 // both servers and, being read-only, hinders no writer.
 func (db *DB) View(ctx context.Context, op string, fn func(ctx context.Context, tx store.Tx) error) error {
-	return db.run(ctx, op, false, pgx.TxOptions{IsoLevel: pgx.RepeatableRead, AccessMode: pgx.ReadOnly}, fn)
+	return db.run(ctx, op, false, beginRead, fn)
 }
 
 // run is the one retrying runner. The whole of BEGIN … COMMIT is one attempt, on
 // both servers: a savepoint would keep PostgreSQL's old snapshot.
-func (db *DB) run(ctx context.Context, op string, write bool, opts pgx.TxOptions, fn func(ctx context.Context, tx store.Tx) error) error {
+func (db *DB) run(ctx context.Context, op string, write bool, begin string, fn func(ctx context.Context, tx store.Tx) error) error {
 	db.stats.Transactions.Add(1)
 	var last *tx
 	attempts := 0
@@ -102,8 +130,8 @@ func (db *DB) run(ctx context.Context, op string, write bool, opts pgx.TxOptions
 				return err
 			}
 		}
-		last = &tx{db: db, write: write}
-		return db.attempt(ctx, op, attempts, opts, last, fn)
+		last = &tx{db: db, write: write, queue: []queued{{what: "begin", sql: begin}}}
+		return db.attempt(ctx, op, attempts, last, fn)
 	})
 	if err == nil {
 		db.note(write, nil)
@@ -143,51 +171,47 @@ func pause(ctx context.Context, attempt int) error {
 	}
 }
 
-func (db *DB) attempt(ctx context.Context, op string, n int, opts pgx.TxOptions, t *tx, fn func(ctx context.Context, tx store.Tx) error) error {
+func (db *DB) attempt(ctx context.Context, op string, n int, t *tx, fn func(ctx context.Context, tx store.Tx) error) error {
 	conn, err := db.pool.Acquire(ctx)
 	if err != nil {
 		return fmt.Errorf("%s: %w", op, connected(err))
 	}
 	defer conn.Release()
-	begun, err := conn.BeginTx(ctx, opts)
-	if err != nil {
-		err = fmt.Errorf("%s: begin: %w", op, err)
-		if conn.Conn().IsClosed() && ctx.Err() == nil && sqlState(err) == "" {
-			// The server was started anew since this connection was used last.
-			// Others of the pool are as old; nothing has begun yet.
-			db.pool.Reset()
-			return &retryable{connected(err)}
-		}
-		return connected(err)
-	}
-	t.Tx = begun
-	ended := false
+	t.conn, t.slot = conn.Conn(), <-db.slots
 	defer func() {
-		if !ended { // the closure failed or panicked
-			undo, cancel := context.WithTimeout(context.WithoutCancel(ctx), rollbackTimeout)
-			defer cancel()
-			_ = begun.Rollback(undo) // a connection that cannot roll back is closed by the pool
-		}
+		undo, cancel := context.WithTimeout(context.WithoutCancel(ctx), rollbackTimeout)
+		defer cancel()
+		_ = t.rollback(undo) // if the closure failed or panicked
+		db.slots <- t.slot
 	}()
-	if err := fn(ctx, t); err != nil {
-		err = classify(err)
-		if conn.Conn().IsClosed() && ctx.Err() == nil && sqlState(err) == "" && !errors.Is(err, store.ErrUnavailable) {
-			err = unavailable(store.Down, err) // without a COMMIT nothing took effect
+	err = fn(ctx, t)
+	if err == nil && db.cfg.BeforeCommit != nil && t.write && t.wait(ctx) == nil {
+		err = db.cfg.BeforeCommit(op, n)
+	}
+	if t.failed != nil && (!errors.Is(err, t.failed) || errors.Is(err, store.ErrExists)) {
+		err = t.failed // the closure may have taken it for the error of another statement
+	}
+	if err == nil {
+		var sent bool
+		if sent, err = t.commit(ctx); err == nil || sent && t.write {
+			return committed(op, err)
 		}
-		return err
+		err = fmt.Errorf("%s: %w", op, err)
 	}
-	if db.cfg.BeforeCommit != nil && t.write {
-		if err := db.cfg.BeforeCommit(op, n); err != nil {
-			return classify(err)
-		}
+	lost := t.conn.IsClosed() && ctx.Err() == nil && sqlState(err) == ""
+	if lost && t.stale && n <= staleAttempts {
+		// The server was started anew since this connection was used last. Others of the pool are as old.
+		db.pool.Reset()
+		return &retryable{connected(err)}
 	}
-	ended = true
-	err = begun.Commit(ctx)
-	if err != nil && !t.write {
-		return classify(fmt.Errorf("%s: %w", op, err))
+	if err = classify(err); lost && !errors.Is(err, store.ErrUnavailable) {
+		err = unavailable(store.Down, err) // without a COMMIT nothing took effect
 	}
-	return committed(op, err)
+	return err
 }
+
+// staleAttempts bounds the attempts that lose their connection at once: the first statement may be the cause.
+const staleAttempts = 3
 
 // rollbackTimeout bounds a rollback whose caller has gone.
 const rollbackTimeout = 5 * time.Second

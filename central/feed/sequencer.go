@@ -62,9 +62,10 @@ type Sequencer struct {
 	log    *slog.Logger
 	stats  Stats
 
-	wake   chan struct{}
-	cancel context.CancelFunc
-	done   chan struct{}
+	wake    chan struct{}
+	cancel  context.CancelFunc
+	done    chan struct{}
+	watched bool
 
 	step  sync.Mutex // held by Step
 	ahead []waiting
@@ -105,6 +106,13 @@ func (s *Sequencer) Wake() {
 	case s.wake <- struct{}{}:
 	default:
 	}
+}
+
+// Watched replaces the sequencer's own polls. The caller must call Wake when any server has numbered rows, and every
+// strayEvery while rows have no number. Call it before Start.
+func (s *Sequencer) Watched() (strayEvery time.Duration) {
+	s.watched = true
+	return strayPolls * s.cfg.Poll
 }
 
 // Stats gives the counters.
@@ -295,10 +303,14 @@ func (s *Sequencer) run(ctx context.Context) {
 		default:
 			failing = false
 		}
+		tick := poll.C
+		if s.watched && !failing {
+			tick = nil
+		}
 		select {
 		case <-ctx.Done():
 			return
-		case <-poll.C:
+		case <-tick:
 			if !failing {
 				quiet++
 			}

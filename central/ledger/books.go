@@ -25,6 +25,10 @@ import (
 // is spread, so that writers do not queue behind one row.
 const Slots = 16
 
+// SlotOwner is a Store whose transaction has a slot to itself. Payments use it: many of them run at once, and two that
+// share a row make each other start again.
+type SlotOwner interface{ OwnSlot() int16 }
+
 // Books posts journals.
 type Books struct {
 	stores func(store.Tx) Store
@@ -40,11 +44,14 @@ func (b *Books) Post(ctx context.Context, tx store.Tx, writer string, journals [
 	if len(journals) == 0 {
 		return nil
 	}
-	changes, err := Fold(writer, journals)
+	st, slot := b.stores(tx), slotOf(writer)
+	if owner, ok := st.(SlotOwner); ok && strings.HasPrefix(writer, "payment/") {
+		slot = owner.OwnSlot()
+	}
+	changes, err := fold(slot, journals)
 	if err != nil {
 		return err
 	}
-	st := b.stores(tx)
 	if err := st.InsertJournals(ctx, journals); err != nil {
 		return fmt.Errorf("post %d journals from %s: %w", len(journals), journals[0].Source, err)
 	}
@@ -61,6 +68,16 @@ func (b *Books) Post(ctx context.Context, tx store.Tx, writer string, journals [
 
 // Fold sums journals into one change for each (account, unit, slot), sorted.
 func Fold(writer string, journals []journal.Journal) ([]Balance, error) {
+	return fold(slotOf(writer), journals)
+}
+
+func slotOf(writer string) int16 {
+	h := fnv.New32a()
+	h.Write([]byte(writer))
+	return int16(h.Sum32() % Slots)
+}
+
+func fold(slot int16, journals []journal.Journal) ([]Balance, error) {
 	type key struct {
 		account string
 		unit    journal.Unit
@@ -79,9 +96,6 @@ func Fold(writer string, journals []journal.Journal) ([]Balance, error) {
 			sums[k] = sum
 		}
 	}
-	h := fnv.New32a()
-	h.Write([]byte(writer))
-	slot := int16(h.Sum32() % Slots)
 	out := make([]Balance, 0, len(sums))
 	for k, sum := range sums {
 		c := Balance{Account: k.account, Unit: k.unit, Amount: int64(sum)}

@@ -23,7 +23,7 @@ const (
 	SubscriptionCreated Kind = "subscription.created"         // Account, Subscription, Region, Login, Offering, Address
 	PasswordReset       Kind = "subscription.password_reset"  // Account, Subscription, Region
 	AddressChanged      Kind = "subscription.address_changed" // Account, Subscription, Region, Address
-	PaymentReceived     Kind = "payment.received"             // Account, Payment, Amount, Currency, Method
+	PaymentReceived     Kind = "payment.received"             // Customer, Account, Payment, Amount, Currency, Method
 	PaymentReversed     Kind = "payment.reversed"             // Account, Payment, Claim, Amount, Currency
 	OrderPlaced         Kind = "order.placed"                 // Account, Subscription, Region, Order, Action, Offering, To, Amount
 	OrderExecuted       Kind = "order.executed"               // as OrderPlaced, and Detail

@@ -4,6 +4,7 @@ import (
 	"context"
 	"strings"
 
+	"meridian/central/accounts"
 	"meridian/central/buckets"
 	"meridian/central/observe"
 	"meridian/central/store"
@@ -14,12 +15,12 @@ import (
 // it nor its reversal is the customer's doing, so observers see neither.
 func (p *Payment) internal() bool { return strings.HasPrefix(p.Key, moving) }
 
-func (s *Service) notifyReceived(ctx context.Context, tx store.Tx, list []Payment) error {
+func (s *Service) notifyReceived(ctx context.Context, tx store.Tx, list []Payment, owners map[string]accounts.Account) error {
 	return s.Changes.Notify(ctx, tx, func() (out []observe.Change) {
 		for i := range list {
 			if p := &list[i]; !p.internal() {
-				out = append(out, observe.Change{Kind: observe.PaymentReceived, At: p.At, Account: p.Account, Payment: p.ID,
-					Amount: p.Amount, Currency: p.Currency, Method: p.Method})
+				out = append(out, observe.Change{Kind: observe.PaymentReceived, At: p.At, Customer: owners[p.Account].Customer,
+					Account: p.Account, Payment: p.ID, Amount: p.Amount, Currency: p.Currency, Method: p.Method})
 			}
 		}
 		return out

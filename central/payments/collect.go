@@ -83,21 +83,37 @@ func (s *Service) commit(ctx context.Context, tx store.Tx, writer string, w *wor
 // fees and undercharges, whichever version stored them. It returns the journals of refunds. The transaction must have
 // posted its journals so far.
 func (s *Service) reconcile(ctx context.Context, tx store.Tx, states []buckets.State, now int64) (refunds []journal.Journal, err error) {
-	st, ok := s.movements(tx)
-	if !ok {
-		return nil, nil
-	}
-	codes := make([]string, len(states))
+	owners := make([]string, len(states))
 	for i := range states {
-		codes[i] = journal.Receivable + states[i].Account
+		owners[i] = states[i].Account
 	}
-	sums, err := readSums(ctx, st, codes)
+	sums, err := s.receivables(ctx, tx, owners)
 	if err != nil {
 		return nil, err
 	}
+	return s.reconcileWith(ctx, tx, states, sums, now)
+}
+
+// receivables reads what accounts owe by the books. It returns nil on a backend that collects no overrun.
+func (s *Service) receivables(ctx context.Context, tx store.Tx, owners []string) (sums map[sumKey]int64, err error) {
+	if st, ok := s.movements(tx); ok {
+		codes := make([]string, len(owners))
+		for i, owner := range owners {
+			codes[i] = journal.Receivable + owner
+		}
+		sums, err = readSums(ctx, st, codes)
+	}
+	return sums, err
+}
+
+// reconcileWith is reconcile with the result of receivables.
+func (s *Service) reconcileWith(ctx context.Context, tx store.Tx, states []buckets.State, sums map[sumKey]int64, now int64) (refunds []journal.Journal, err error) {
+	if sums == nil {
+		return nil, nil
+	}
 	for i := range states {
 		state := &states[i]
-		unclaimed := sums[sumKey{codes[i], state.Unit}] - state.OpenReceivable()
+		unclaimed := sums[sumKey{journal.Receivable + state.Account, state.Unit}] - state.OpenReceivable()
 		if unclaimed == state.Owed {
 			continue
 		}

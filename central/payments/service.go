@@ -174,14 +174,15 @@ func (s *Service) take(ctx context.Context, tx store.Tx, fresh []Deposit, made m
 	if len(fresh) == 0 {
 		return nil
 	}
-	states, at, err := s.load(ctx, tx, fresh)
+	found, err := s.load(ctx, tx, fresh)
 	if err != nil {
 		return err
 	}
+	states, at := found.states, found.at
 	epochs := make(map[string]uint64)
 	now := s.Now().UnixMicro()
 	list := make([]Payment, 0, len(fresh))
-	journals, err := s.reconcile(ctx, tx, states, now)
+	journals, err := s.reconcileWith(ctx, tx, states, found.owed, now)
 	if err != nil {
 		return err
 	}
@@ -213,7 +214,7 @@ func (s *Service) take(ctx context.Context, tx store.Tx, fresh []Deposit, made m
 	if err := s.Feed.Append(ctx, tx, rows...); err != nil {
 		return err
 	}
-	if err := s.notifyReceived(ctx, tx, list); err != nil {
+	if err := s.notifyReceived(ctx, tx, list, found.accounts); err != nil || !found.bonus {
 		return err
 	}
 	brings := make([]Payment, 0, len(list))
@@ -225,29 +226,51 @@ func (s *Service) take(ctx context.Context, tx store.Tx, fresh []Deposit, made m
 	return s.bonuses(ctx, tx, brings)
 }
 
+// payees is what deposits need to know of their accounts.
+type payees struct {
+	accounts map[string]accounts.Account
+	states   []buckets.State // of the cash buckets
+	at       map[string]int  // a bucket's place in states
+	owed     map[sumKey]int64
+	bonus    bool // false if no deposit can bring one
+}
+
 // load reads what fresh deposits credit and checks account and currency.
-func (s *Service) load(ctx context.Context, tx store.Tx, fresh []Deposit) ([]buckets.State, map[string]int, error) {
-	ids, cash := make([]string, len(fresh)), make([]string, len(fresh))
+func (s *Service) load(ctx context.Context, tx store.Tx, fresh []Deposit) (payees, error) {
+	ids := make([]string, len(fresh))
+	var out payees
 	for i, d := range fresh {
-		ids[i], cash[i] = d.Account, buckets.CashID(d.Account)
+		ids[i], out.bonus = d.Account, out.bonus || !d.Opening
 	}
-	found, err := s.Accounts(tx).Accounts(ctx, ids)
+	slices.Sort(ids)
+	ids = slices.Compact(ids)
+	var found []accounts.Account
+	err := store.Together(ctx, tx, func() (err error) {
+		out.states, err = s.Buckets(tx).Load(ctx, cashIDs(ids))
+		return err
+	}, func() (err error) {
+		found, err = s.Accounts(tx).Accounts(ctx, ids)
+		return err
+	}, func() (err error) {
+		out.owed, err = s.receivables(ctx, tx, ids)
+		return err
+	}, func() (err error) {
+		if finder, ok := s.Stores(tx).(BonusFinder); ok && out.bonus {
+			out.bonus, err = finder.MayBringBonus(ctx, ids)
+		}
+		return err
+	})
 	if err != nil {
-		return nil, nil, fmt.Errorf("read accounts: %w", err)
+		return out, fmt.Errorf("read %d accounts: %w", len(ids), err)
 	}
-	known := make(map[string]accounts.Account, len(found))
+	known, at := make(map[string]accounts.Account, len(found)), make(map[string]int, len(out.states))
 	for _, a := range found {
 		known[a.ID] = a
 	}
-	slices.Sort(cash)
-	states, err := s.Buckets(tx).Load(ctx, slices.Compact(cash))
-	if err != nil {
-		return nil, nil, fmt.Errorf("read money buckets: %w", err)
+	for i := range out.states {
+		at[out.states[i].ID] = i
 	}
-	at := make(map[string]int, len(states))
-	for i := range states {
-		at[states[i].ID] = i
-	}
+	out.accounts, out.at = known, at
 	var c fault.Collector
 	for i, d := range fresh {
 		a, ok := known[d.Account]
@@ -259,7 +282,7 @@ func (s *Service) load(ctx context.Context, tx store.Tx, fresh []Deposit) ([]buc
 		c.Need(a.Currency == d.Currency, accounts.Path(len(fresh), i, "currency"), string(d.Currency),
 			"the account's currency is "+string(a.Currency), "deposit in the account's currency")
 	}
-	return states, at, c.Err()
+	return out, c.Err()
 }
 
 // credit raises what the bucket was credited and looks up its home's epoch.
@@ -273,6 +296,11 @@ func (s *Service) credit(ctx context.Context, tx store.Tx, state *buckets.State,
 func (s *Service) epoch(ctx context.Context, tx store.Tx, state *buckets.State, epochs map[string]uint64) error {
 	if state.Home == "" {
 		return nil
+	}
+	for _, l := range state.Leases {
+		if l.Region == state.Home && !l.Ended { // so it is of the present epoch
+			epochs[state.Home] = l.Epoch
+		}
 	}
 	if _, ok := epochs[state.Home]; !ok {
 		epoch, err := s.Regions.HomeEpoch(ctx, tx, state.Home)

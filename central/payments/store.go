@@ -34,3 +34,10 @@ type Store interface {
 	// OfAccount lists an account's payments in [from, to), by (at, id), at most limit.
 	OfAccount(ctx context.Context, account string, from, to int64, limit int) ([]Payment, error)
 }
+
+// BonusFinder is a Store that can rule bonuses out in one statement.
+type BonusFinder interface {
+	// MayBringBonus is false if no subscription of the accounts was referred, or has an offering with a top-up bonus in
+	// any version.
+	MayBringBonus(ctx context.Context, accounts []string) (bool, error)
+}

@@ -108,10 +108,29 @@ func (s *Service) asked(region string) chan struct{} {
 	return c
 }
 
+// Watched replaces the polls of Next. The caller must call wake while any query has no answer. Call it before a link
+// is served.
+func (s *Service) Watched() (wake func()) {
+	s.watched = true
+	return func() {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		for _, c := range s.asking {
+			select {
+			case c <- struct{}{}:
+			default:
+			}
+		}
+	}
+}
+
 // Next implements link.Queries.
 func (s *Service) Next(ctx context.Context, region string) ([]link.Query, error) {
 	look := time.NewTicker(queryPoll)
 	defer look.Stop()
+	if s.watched {
+		look.Stop()
+	}
 	for {
 		select {
 		case <-s.asked(region):

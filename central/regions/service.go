@@ -118,7 +118,8 @@ type Report struct {
 // Service is the link's Sink. It is safe for concurrent use.
 type Service struct {
 	Deps
-	stats Stats
+	watched bool // see Watched
+	stats   Stats
 
 	awaited sync.Map // by a query's id, the channel on which Ask waits for its answer
 

@@ -15,6 +15,12 @@ type RevocationList interface {
 	Revocations(ctx context.Context, region string) (identity.Revocations, error)
 }
 
+// RevocationCounter is a RevocationList that knows when it may have changed. An open stream reads it only then.
+type RevocationCounter interface {
+	// Changes rises after each change of the list.
+	Changes() uint64
+}
+
 // The remedies of a revoked certificate. The first tells the region that another of its nodes may connect.
 const (
 	remedyNodeRevoked   = "replace this node, or give it a new certificate (meridian certify)"
@@ -51,16 +57,24 @@ func (ss *serverSession) checkCertificate(ctx context.Context, c *x509.Certifica
 func (ss *serverSession) watchCertificate(c *x509.Certificate) {
 	look := time.NewTicker(ss.srv.cfg.Heartbeat)
 	defer look.Stop()
-	for {
+	counter, counts := ss.srv.cfg.Revoked.(RevocationCounter)
+	var checked, changes uint64
+	for known := false; ; {
 		select {
 		case <-look.C:
 		case <-ss.ctx.Done():
 			return
 		}
-		// While the database is unreachable, the stream carries nothing either.
-		if refused, _ := ss.checkCertificate(ss.ctx, c); refused != nil {
+		if counts {
+			if changes = counter.Changes(); known && changes == checked {
+				continue
+			}
+		}
+		refused, err := ss.checkCertificate(ss.ctx, c)
+		if refused != nil {
 			ss.cancel(refused)
 			return
 		}
+		known, checked = err == nil, changes // while the database is unreachable, the stream carries nothing either
 	}
 }

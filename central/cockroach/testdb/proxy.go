@@ -8,6 +8,7 @@ import (
 	"io"
 	"net"
 	"net/url"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -37,6 +38,7 @@ type Proxy struct {
 	readOnly bool
 	shot     *shot
 	fired    int
+	trips    *[]RoundTrip // nil unless they are recorded
 }
 
 // shot is armed for the next COMMIT of a transaction that has run a statement
@@ -88,6 +90,33 @@ func (p *Proxy) Fired() int {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.fired
+}
+
+// RoundTrip is the statements that a client sent before it waited for the server.
+type RoundTrip struct {
+	Conn       string // names the connection
+	Statements []string
+}
+
+// Record starts a new record of round trips. The returned function gives those so far.
+func (p *Proxy) Record() func() []RoundTrip {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	trips := new([]RoundTrip)
+	p.trips = trips
+	return func() []RoundTrip {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		return slices.Clone(*trips)
+	}
+}
+
+func (p *Proxy) record(trip RoundTrip) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.trips != nil {
+		*p.trips = append(*p.trips, trip)
+	}
 }
 
 // Cut drops every connection.
@@ -188,6 +217,7 @@ type session struct {
 	client, server net.Conn
 	prepared       map[string]string // statements by name
 	ran            []string          // in this transaction
+	trip           []string          // since the client last waited
 
 	mu   sync.Mutex
 	mute bool // the server's answers are not passed on any more
@@ -230,20 +260,25 @@ func (s *session) requests() {
 
 // note keeps what a transaction runs, and tells whether a message is its COMMIT.
 func (s *session) note(m []byte) (commit bool) {
-	body := m[5:]
+	body, sql := m[5:], ""
 	switch m[0] {
 	case 'Q':
-		sql := text(body)
-		s.ran = append(s.ran, sql)
-		return strings.EqualFold(strings.TrimSpace(sql), "commit")
+		sql = text(body)
 	case 'P':
 		name := text(body)
 		s.prepared[name] = text(body[len(name)+1:])
 	case 'B':
 		portal := text(body)
-		s.ran = append(s.ran, s.prepared[text(body[len(portal)+1:])])
+		sql = s.prepared[text(body[len(portal)+1:])]
 	}
-	return false
+	if sql != "" {
+		s.ran, s.trip = append(s.ran, sql), append(s.trip, sql)
+	}
+	if m[0] == 'Q' || m[0] == 'S' {
+		s.p.record(RoundTrip{Conn: s.client.RemoteAddr().String(), Statements: s.trip})
+		s.trip = nil
+	}
+	return strings.EqualFold(strings.TrimSpace(sql), "commit")
 }
 
 // fires takes the shot if it is meant for a transaction that ran these statements.

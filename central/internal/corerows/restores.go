@@ -30,3 +30,7 @@ func Identify(ctx context.Context, tx store.Tx) (Copy, error) {
 func VoidInvitations(ctx context.Context, tx store.Tx) error {
 	return exec(ctx, tx, "void invitations", `DELETE FROM invitations WHERE used_by = ''`)
 }
+
+// CopyMark is an SQL expression for the marks of Identify that can change while a connection stays open.
+const CopyMark = `'number_series'::REGCLASS::OID::TEXT || ' ' || (SELECT coalesce(max(f.at_us), 0) FROM regions AS r
+	JOIN restore_findings AS f ON f.region = r.name AND f.kind = 'restore')::TEXT`

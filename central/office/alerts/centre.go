@@ -45,7 +45,8 @@ func startCentre(env *feature.Env) *centre {
 		Means: "This server cannot deliver its alarms to a receiver. It keeps trying."},
 		func(context.Context) error { return c.notifier.Problem() })
 	if env.Sandbox == nil { // a sandbox's receivers may be production's
-		loop.Start(env, loop.Loop{Name: "read the receivers of alarms", Every: readEvery, AtOnce: true, Step: c.read})
+		loop.Start(env, loop.Loop{Name: "read the receivers of alarms", Every: readEvery, AtOnce: true, Step: c.read,
+			When: regionsettings.Changed(alerting.KindReceiver)})
 		env.Run(c.deliver)
 	}
 	return c

@@ -34,7 +34,7 @@ type service struct {
 // Register adds the routes, the pages and the loop that keeps the books current.
 func Register(env *feature.Env) {
 	s := &service{Env: env, zone: tz.Of(env.Installation), ledger: ledger.NewBooks(env.DB.Ledger), posting: make(chan struct{}, 1)}
-	loop.Start(env, loop.Loop{Name: "book journals", Every: postEvery, Step: func(ctx context.Context) error {
+	loop.Start(env, loop.Loop{Name: "book journals", Every: postEvery, When: feature.Probe{Due: []string{`SELECT 1` + fromUnbookedEpochs, `SELECT 1` + fromUnbookedJournals}}, Step: func(ctx context.Context) error {
 		s.catchUp(ctx, time.Minute) // it logs its own failures, because reports call it too
 		return nil
 	}})

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -24,6 +25,13 @@ const (
 	postEvery    = 5 * time.Second
 	reportWait   = 3 * time.Second  // for the books to become current; then the report says that they are behind
 	closeWait    = 10 * time.Second // the same before a close, which is then refused
+)
+
+// What is not booked yet.
+const (
+	fromUnbookedEpochs = ` FROM epochs AS e LEFT JOIN book_cursors AS c ON c.region = e.region AND c.epoch = e.epoch
+		WHERE e.region > '' AND e.seq > coalesce(c.seq, 0)`
+	fromUnbookedJournals = ` FROM journals WHERE booked IS NULL AND source NOT LIKE 'entry/%' AND source NOT LIKE 'archive/%'`
 )
 
 // posting is one side of a journal, or a sum of such sides.
@@ -74,8 +82,7 @@ func errBehind() error {
 // that it never makes ingestion or a payment start again.
 func (s *service) postBatches(ctx context.Context) (more bool, err error) {
 	cursors, err := store.Read(ctx, s.DB, "books.cursors", func(ctx context.Context, tx store.Tx) ([]cursor, error) {
-		return db.Rows[cursor](ctx, tx, "find unbooked entries", `SELECT e.region, e.epoch, coalesce(c.seq, 0) AS done, e.seq AS head
-			FROM epochs AS e LEFT JOIN book_cursors AS c ON c.region = e.region AND c.epoch = e.epoch WHERE e.seq > coalesce(c.seq, 0)`)
+		return db.Rows[cursor](ctx, tx, "find unbooked entries", `SELECT e.region, e.epoch, coalesce(c.seq, 0) AS done, e.seq AS head`+fromUnbookedEpochs)
 	})
 	if err != nil {
 		return false, err
@@ -91,22 +98,63 @@ func (s *service) postBatches(ctx context.Context) (more bool, err error) {
 	return more || n == journalBatch, err
 }
 
+// side is a posting with the time and kind of its journal.
+type side struct {
+	Source, Kind, Account, Unit string
+	AtUs, Amount                int64
+}
+
+func (p *posting) add(amount int64) {
+	if amount >= 0 {
+		p.Debit = p.Debit.plus(sumOf(amount))
+	} else {
+		p.Credit = p.Credit.minus(sumOf(amount))
+	}
+}
+
+// readSides reads the journals that have these sources. It is no join, which a planner may begin with all postings.
+func readSides(ctx context.Context, tx store.Tx, sources []string) ([]side, error) {
+	heads, err := db.Rows[side](ctx, tx, "read journals", `SELECT source, at_us, kind FROM journals WHERE source = ANY($1::TEXT[])`, sources)
+	if err != nil || len(heads) == 0 {
+		return nil, err
+	}
+	bySource := make(map[string]*side, len(heads))
+	for i := range heads {
+		bySource[heads[i].Source] = &heads[i]
+	}
+	sides, err := db.Rows[side](ctx, tx, "read postings", `SELECT source, account, unit, amount FROM postings WHERE source = ANY($1::TEXT[])`,
+		db.Column(heads, func(h side) string { return h.Source }))
+	for i := range sides {
+		head := bySource[sides[i].Source]
+		sides[i].AtUs, sides[i].Kind = head.AtUs, head.Kind
+	}
+	return sides, err
+}
+
 // postEntries books the journals of an epoch's entries up to last. It sums them by quarter of an hour, because every
-// time zone's days begin on one. The limits keep the lookups in their order.
+// time zone's days begin on one.
 func (s *service) postEntries(ctx context.Context, c cursor, last int64) error {
-	postings, err := store.Read(ctx, s.DB, "books.entries", func(ctx context.Context, tx store.Tx) ([]posting, error) {
-		return db.Rows[posting](ctx, tx, "sum the entries' journals", `SELECT j.at_us - j.at_us % 900000000 AS at_us, j.kind,
-				split_part(p.account, ':', 1) AS account, p.unit, sum(greatest(p.amount, 0))::TEXT AS debit, sum(greatest(-p.amount, 0))::TEXT AS credit
-			FROM generate_series($2::INT8, $3::INT8) AS g (seq),
-				LATERAL (SELECT source, at_us, kind FROM journals WHERE source = $1::TEXT || g.seq::TEXT LIMIT 1) AS j,
-				LATERAL (SELECT account, unit, amount FROM postings WHERE source = j.source LIMIT 32767) AS p
-			GROUP BY 1, 2, 3, 4`, fmt.Sprintf("entry/%s/%d/", c.Region, c.Epoch), c.Done+1, last)
+	const quarter = int64(15 * time.Minute / time.Microsecond)
+	prefix, sources := fmt.Sprintf("entry/%s/%d/", c.Region, c.Epoch), make([]string, 0, last-c.Done)
+	for seq := c.Done + 1; seq <= last; seq++ {
+		sources = append(sources, prefix+strconv.FormatInt(seq, 10))
+	}
+	sides, err := store.Read(ctx, s.DB, "books.entries", func(ctx context.Context, tx store.Tx) ([]side, error) {
+		return readSides(ctx, tx, sources)
 	})
 	if err != nil {
 		return err
 	}
-	for i := range postings {
-		postings[i].Region, postings[i].Summed = c.Region, true
+	var postings []posting
+	places := map[side]int{}
+	for _, p := range sides {
+		account, _, _ := strings.Cut(p.Account, ":")
+		key := side{Kind: p.Kind, Account: account, Unit: p.Unit, AtUs: p.AtUs - p.AtUs%quarter}
+		if _, known := places[key]; !known {
+			places[key] = len(postings)
+			postings = append(postings, posting{Kind: key.Kind, Account: account, Unit: key.Unit, AtUs: key.AtUs, Region: c.Region, Summed: true})
+		}
+		postings[places[key]].add(p.Amount)
 	}
 	return s.book(ctx, postings, 1, func(ctx context.Context, tx store.Tx) (int64, error) {
 		return db.Exec(ctx, tx, "move the books' cursor", `INSERT INTO book_cursors (region, epoch, seq) VALUES ($1, $2, $3)
@@ -118,18 +166,19 @@ func (s *service) postEntries(ctx context.Context, c cursor, last int64) error {
 func (s *service) postJournals(ctx context.Context) (int, error) {
 	var sources []string
 	postings, err := store.Read(ctx, s.DB, "books.journals", func(ctx context.Context, tx store.Tx) (_ []posting, err error) {
-		sources, err = db.Values[string](ctx, tx, "find unbooked journals", `SELECT source FROM journals
-			WHERE booked IS NULL AND source NOT LIKE 'entry/%' AND source NOT LIKE 'archive/%' LIMIT $1`, journalBatch)
+		sources, err = db.Values[string](ctx, tx, "find unbooked journals", `SELECT source`+fromUnbookedJournals+` LIMIT $1`, journalBatch)
 		if err != nil || len(sources) == 0 {
 			return nil, err
 		}
-		postings, err := db.Rows[posting](ctx, tx, "read unbooked journals", `SELECT j.source, j.at_us, j.kind, p.account, p.unit,
-				greatest(p.amount, 0)::TEXT AS debit, greatest(-p.amount, 0)::TEXT AS credit
-			FROM journals AS j, LATERAL (SELECT account, unit, amount FROM postings WHERE source = j.source LIMIT 32767) AS p
-			WHERE j.source = ANY($1::TEXT[])`, sources)
+		sides, err := readSides(ctx, tx, sources)
 		if err != nil {
 			return nil, err
 		}
+		postings := db.Column(sides, func(p side) posting {
+			out := posting{Source: p.Source, Kind: p.Kind, Account: p.Account, Unit: p.Unit, AtUs: p.AtUs}
+			out.add(p.Amount)
+			return out
+		})
 		if err := findChannels(ctx, tx, postings); err != nil {
 			return nil, err
 		}

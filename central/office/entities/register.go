@@ -7,6 +7,7 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/internal/corerows"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/loop"
 	"meridian/central/office/internal/readtx"
@@ -47,8 +48,9 @@ func Register(env *feature.Env) {
 	api.Post(env.API, write("/v1/number-series", "set-number-series", "Set how a legal entity numbers a kind of document"), s.setSeries)
 	api.Post(env.API, write("/v1/number-series/confirm", "confirm-number-series", "Confirm a series' last number after a restore"), s.confirm)
 
-	env.Alarm(alarm.Definition{Name: "series_unconfirmed", Severity: alarm.Warning,
-		Means: "The centre was restored from a backup. No invoice is issued until a person confirms the last number of its series."}, s.problem)
+	env.AlarmWhen(alarm.Definition{Name: "series_unconfirmed", Severity: alarm.Warning,
+		Means: "The centre was restored from a backup. No invoice is issued until a person confirms the last number of its series."},
+		feature.Probe{State: `SELECT coalesce(string_agg(history, ',' ORDER BY entity, id), '') || ` + corerows.CopyMark + ` FROM number_series WHERE active`}, s.problem)
 	registerPages(env.Console)
 }
 

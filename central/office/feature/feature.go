@@ -6,6 +6,7 @@ import (
 	"context"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"meridian/central/access"
@@ -62,6 +63,8 @@ type Core struct {
 type Env struct {
 	// DB runs transactions (store.Runner), and gives the core's stores for reading.
 	DB *cockroach.DB
+	// Watcher wakes background work. Features use it through When, AlarmWhen and package loop.
+	Watcher *cockroach.Watcher
 	// Reports is a read-only pool for queries that read many rows. It may scan tables, which DB avoids.
 	Reports store.Runner
 	// Replica is Reports, or a replica if one is configured. It may lag, so it is only for analysts' figures.
@@ -111,6 +114,7 @@ type Env struct {
 	AlarmStates func() []alarm.Alarm
 
 	loops    []func(ctx context.Context)
+	probes   []probed
 	public   []publicRoute
 	alarms   []Watch
 	samplers []func(ctx context.Context) []metrics.Sample
@@ -127,19 +131,53 @@ func (e *Env) MakeSandbox(s Sandbox) {
 	e.Sandbox, e.Agenda, e.Wall, e.Outside.TestGateway = &s, &agenda.Agenda{}, time.Now, true //meridian:wallclock
 }
 
-// Watch is an alarm and the check behind it. Find is called every second, so it must be cheap. It
-// returns nil when all is well.
+// Watch is an alarm and the check behind it, which returns nil when all is well.
 type Watch struct {
 	alarm.Definition
 	Find func(ctx context.Context) error
+	// Look is called every second. It is Find, except that it leaves the database alone while nothing has changed.
+	Look func(ctx context.Context) error
 }
 
 // Run registers a background loop. It must return when its context ends.
 func (e *Env) Run(loop func(ctx context.Context)) { e.loops = append(e.loops, loop) }
 
-// Alarm registers an alarm. It needs a runbook of its name.
+// Probe says when background work has something to do. One statement runs the probes of all features, so no feature
+// polls the database by itself.
+type Probe = cockroach.Probe
+
+type probed struct {
+	Probe
+	wake func()
+}
+
+// When has wake called whenever p says so, from Start on. wake must not block.
+func (e *Env) When(p Probe, wake func()) { e.probes = append(e.probes, probed{p, wake}) }
+
+// AtNow gives a probe the business time as $1.
+func (e *Env) AtNow() []any { return []any{e.Now()} }
+
+// AlarmWhen is Alarm for a find that reads the database. It is called only after p has said so, and while it finds a
+// problem.
+func (e *Env) AlarmWhen(d alarm.Definition, p Probe, find func(ctx context.Context) error) {
+	var quiet atomic.Bool
+	p.Every = time.Second
+	e.When(p, func() { quiet.Store(false) })
+	e.alarms = append(e.alarms, Watch{d, find, func(ctx context.Context) error {
+		if quiet.Swap(true) {
+			return nil
+		}
+		problem := find(ctx)
+		if problem != nil || ctx.Err() != nil {
+			quiet.Store(false)
+		}
+		return problem
+	}})
+}
+
+// Alarm registers an alarm. It needs a runbook of its name. find is called every second, so it must be cheap.
 func (e *Env) Alarm(d alarm.Definition, find func(ctx context.Context) error) {
-	e.alarms = append(e.alarms, Watch{d, find})
+	e.alarms = append(e.alarms, Watch{d, find, find})
 }
 
 // Alarms lists the registered alarms.
@@ -164,6 +202,9 @@ func (e *Env) Samples() (out []metrics.Sample) {
 func (e *Env) Start(ctx context.Context) (stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	var wg sync.WaitGroup
+	for _, p := range e.probes {
+		e.Watcher.Add(p.Probe, p.wake)
+	}
 	for _, loop := range e.loops {
 		wg.Go(func() { loop(ctx) })
 	}

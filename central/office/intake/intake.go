@@ -81,6 +81,9 @@ func checkID(c *fault.Collector, field, id string) {
 // Receive is ReceiveTx for one payment, in a transaction of its own. It returns after the commit.
 func (s *Service) Receive(ctx context.Context, p Payment) (Receipt, error) {
 	return once(ctx, s.env.DB, "intake.receive", func(ctx context.Context, tx store.Tx) (Receipt, error) {
+		if err := store.ByKey(ctx, tx); err != nil {
+			return Receipt{}, err
+		}
 		got, err := s.ReceiveTx(ctx, tx, p)
 		if err != nil {
 			return Receipt{}, err

@@ -2,6 +2,7 @@ package jobs
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"time"
 
@@ -36,10 +37,10 @@ func (q *Queue) RunKind(ctx context.Context) (ran bool, err error) {
 
 // Next returns when the next job is due. Schedules of an hour or less do not count: they fire whenever the clock stops.
 func (q *Queue) Next(ctx context.Context, tx store.Tx) (next time.Time, err error) {
-	at, err := db.Value[*time.Time](ctx, tx, "find the next job", `SELECT min(j.run_at) FROM unnest($1::TEXT[]) AS k (kind),
-		LATERAL (SELECT run_at FROM jobs WHERE kind = k.kind AND finished_at IS NULL ORDER BY run_at LIMIT 1) AS j`, q.Kinds())
-	if at != nil {
-		next = *at
+	firsts, err := db.PerKey[Job](ctx, tx, "find the next job", `SELECT run_at FROM jobs
+		WHERE kind = ? AND finished_at IS NULL ORDER BY run_at LIMIT 1`, keys(q.Kinds()))
+	if len(firsts) > 0 {
+		next = slices.MinFunc(firsts, func(a, b Job) int { return a.RunAt.Compare(b.RunAt) }).RunAt
 	}
 	now := q.Now()
 	for _, s := range q.schedules {

@@ -1,6 +1,7 @@
 package jobs
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -12,9 +13,11 @@ import (
 // due returns the jobs of these kinds that have been due longest, and are not held.
 func (q *Queue) due(ctx context.Context, tx store.Tx, kinds []string, now time.Time) ([]Job, error) {
 	read := func(kinds []string) ([]Job, error) {
-		return db.Rows[Job](ctx, tx, "due jobs", `SELECT j.id, k.kind, j.attempt FROM unnest($1::TEXT[]) AS k (kind), LATERAL (
-				SELECT id, attempt, run_at FROM jobs WHERE kind = k.kind AND finished_at IS NULL AND run_at <= $2 ORDER BY run_at LIMIT 8) AS j
-			ORDER BY j.run_at, j.id LIMIT 8`, kinds, now)
+		const most = 8
+		found, err := db.PerKey[Job](ctx, tx, "due jobs", `SELECT id, kind, attempt, run_at FROM jobs
+			WHERE kind = ? AND finished_at IS NULL AND run_at <= $1 ORDER BY run_at LIMIT 8`, keys(kinds), now)
+		slices.SortFunc(found, func(a, b Job) int { return cmp.Or(a.RunAt.Compare(b.RunAt), cmp.Compare(a.ID, b.ID)) })
+		return found[:min(len(found), most)], err
 	}
 	found, err := read(kinds)
 	if err != nil || q.Held == nil {
@@ -36,4 +39,9 @@ func CountUnfinished(ctx context.Context, tx store.Tx, kinds ...string) (int64, 
 func (q *Queue) Discard(ctx context.Context, tx store.Tx, kind string, until time.Time) (int64, error) {
 	return db.Exec(ctx, tx, "discard jobs", `UPDATE jobs SET state = 'cancelled', finished_at = $3
 		WHERE kind = $1 AND finished_at IS NULL AND created_at <= $2`, kind, until, q.Now())
+}
+
+// keys makes the keys of db.PerKey from kinds or states.
+func keys[T ~string](values []T) [][]any {
+	return db.Column(values, func(v T) []any { return []any{string(v)} })
 }

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"meridian/central/access"
+	"meridian/central/cockroach"
 	"meridian/central/office/db"
 	"meridian/central/office/internal/agenda"
 	"meridian/central/store"
@@ -116,6 +117,7 @@ type Queue struct {
 	kinds     map[string]Kind
 	schedules []*schedule
 	wake      chan struct{}
+	watched   bool // see Watched
 	// unsettled has the attempts of this server whose end is not stored, by job id. If such a lease ends, the job was slow
 	// or the database was away, and nothing crashed.
 	unsettled sync.Map
@@ -182,6 +184,18 @@ func (q *Queue) Enqueue(ctx context.Context, tx store.Tx, requests ...Request) (
 		db.Column(requests, func(r Request) *time.Time { return r.periodEnd }), user.Login, now)
 	tx.AfterCommit(q.poke)
 	return ids, err
+}
+
+// Watched replaces Serve's own polls for due jobs. The caller must call wake whenever the probe says so.
+func (q *Queue) Watched() (_ cockroach.Probe, wake func()) {
+	q.watched = true
+	return cockroach.Probe{Every: q.cfg.Poll, Args: func() []any { return []any{q.Kinds(), q.Now()} },
+		Due: []string{`SELECT 1 FROM jobs WHERE kind = ANY($1::TEXT[]) AND finished_at IS NULL AND run_at <= $2`}}, q.poke
+}
+
+// AnyFailed is the probe of failed jobs.
+func AnyFailed() cockroach.Probe {
+	return cockroach.Probe{Due: []string{`SELECT 1 FROM jobs WHERE state = 'failed'`}}
 }
 
 // poke makes Serve look for due jobs now.

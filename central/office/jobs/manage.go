@@ -1,8 +1,10 @@
 package jobs
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"meridian/central/fault"
@@ -48,10 +50,11 @@ func (q *Queue) List(ctx context.Context, tx store.Tx, f Filter) ([]Job, error) 
 	if f.State != "" {
 		states = []State{f.State}
 	}
-	list, err := db.Rows[Job](ctx, tx, "jobs", `SELECT `+columns+` FROM unnest($1::TEXT[]) AS s (wanted), LATERAL (
-			SELECT `+columns+` FROM jobs WHERE state = s.wanted AND (created_at, id) < ($2, $3) AND ($4::TEXT = '' OR kind = $4::TEXT)
-			ORDER BY created_at DESC, id DESC LIMIT $5) AS j
-		ORDER BY created_at DESC, id DESC LIMIT $5`, states, before, id, f.Kind, f.Limit)
+	list, err := db.PerKey[Job](ctx, tx, "jobs", `SELECT `+columns+` FROM jobs
+		WHERE state = ? AND (created_at, id) < ($1, $2) AND ($3::TEXT = '' OR kind = $3::TEXT)
+		ORDER BY created_at DESC, id DESC LIMIT $4`, keys(states), before, id, f.Kind, f.Limit)
+	slices.SortFunc(list, func(a, b Job) int { return cmp.Or(b.CreatedAt.Compare(a.CreatedAt), cmp.Compare(b.ID, a.ID)) })
+	list = list[:min(len(list), f.Limit)]
 	for i := range list {
 		q.describe(&list[i])
 	}

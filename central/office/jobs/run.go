@@ -82,13 +82,13 @@ func (q *Queue) Serve(ctx context.Context) {
 	slots := make(chan struct{}, q.cfg.Workers)
 	poll := time.NewTicker(q.cfg.Poll)
 	defer poll.Stop()
-	for failing := false; ; {
+	for failing, look := false, true; ; {
 		var err error
 		if q.Agenda.Begin() {
 			err = q.Fire(ctx, true)
 			q.Agenda.End()
 		}
-		for err == nil && len(slots) < cap(slots) && q.Agenda.Begin() {
+		for look && err == nil && len(slots) < cap(slots) && q.Agenda.Begin() {
 			var r *Run
 			if r, err = q.claim(ctx, q.Kinds()); r == nil {
 				q.Agenda.End()
@@ -109,8 +109,10 @@ func (q *Queue) Serve(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
-		case <-poll.C:
+		case <-poll.C: // for the schedules
+			look = failing || !q.watched
 		case <-q.wake:
+			look = true
 		}
 	}
 }

@@ -48,7 +48,8 @@ func Register(env *feature.Env, people *customers.Service, desk *tickets.Service
 	deskPages.AddCard(ticketCard)
 	desk.OnChange(s.onChange)
 	if env.Sandbox == nil {
-		loop.Start(env, loop.Loop{Name: "poll the support mailbox", RealTime: true, Every: time.Second, Step: s.pollIfDue})
+		loop.Start(env, loop.Loop{Name: "poll the support mailbox", RealTime: true, Every: time.Second, Step: s.pollIfDue,
+			When: feature.Probe{Due: []string{`SELECT 1 FROM mailbox WHERE id = 'support' AND due_at <= $1 AND settings->>'enabled' = 'true'`}, Args: env.AtNow}})
 	}
 	env.Jobs.Register(jobs.Kind{Name: sendJob, Run: s.sendToStranger})
 	env.Holds.Add(hold.Kind{Name: hold.Messages, Jobs: []string{sendJob},

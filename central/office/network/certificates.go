@@ -11,6 +11,7 @@ import (
 	"meridian/central/enrolment"
 	"meridian/central/fault"
 	"meridian/central/office/console"
+	"meridian/central/office/feature"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
 	"meridian/internal/web"
@@ -33,6 +34,9 @@ type RevokedCertificates struct {
 	Node        string    `doc:"A node's name, or all." json:"node"`
 	IssuedUntil time.Time `doc:"Certificates that were issued later are valid." json:"issued_until"`
 }
+
+// RevocationsChanged is the probe of changes to any region's revoked certificates.
+func RevocationsChanged() feature.Probe { return regionsettings.Changed(identity.RevocationKind) }
 
 // Revocations returns a region's revoked certificates.
 func Revocations(ctx context.Context, tx store.Tx, region string) (identity.Revocations, error) {

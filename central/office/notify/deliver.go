@@ -11,6 +11,7 @@ import (
 	"unicode"
 
 	"meridian/central/office/db"
+	"meridian/central/office/feature"
 	"meridian/central/office/internal/hold"
 	"meridian/central/office/internal/loop"
 	"meridian/central/office/invoiceforms"
@@ -30,8 +31,20 @@ const (
 	logKept     = 400 * 24 * time.Hour
 )
 
-// serve reads the channels once a second, and hands each to the workers that are idle.
-func (s *Service) serve(ctx context.Context) {
+const anyDue = `SELECT 1 FROM notifications WHERE channel IN ('email', 'sms', 'telegram') AND state = 'queued' AND due_at <= $1`
+
+// startServing delivers messages while some are due, a Telegram link is open, or a channel has changed.
+func (s *Service) startServing() {
+	deliver := loop.Loop{Name: "deliver notifications", Every: poll, When: feature.Probe{Args: s.env.AtNow,
+		Due:   []string{anyDue, `SELECT 1 FROM notification_recipients WHERE link_expires > $1`},
+		State: `SELECT string_agg(settings, ' ' ORDER BY channel) FROM notification_channels WHERE channel > ''`}}.Watched(s.env)
+	s.env.Run(func(ctx context.Context) { s.serve(ctx, deliver) })
+	loop.Start(s.env, loop.Loop{Name: "delete old notifications", Every: time.Minute,
+		Step: func(ctx context.Context) error { return s.env.DB.Do(ctx, "notify.purge", s.purge) }})
+}
+
+// serve reads the channels at each step of deliver, and hands each to the workers that are idle.
+func (s *Service) serve(ctx context.Context, deliver loop.Loop) {
 	var wg sync.WaitGroup
 	defer s.smsc.close()
 	defer wg.Wait()
@@ -51,8 +64,7 @@ func (s *Service) serve(ctx context.Context) {
 	}
 	links := linker{Service: s}
 	workers := map[Channel][]chan<- *channel{Email: {worker(s.drain)}, SMS: {worker(s.drain)}, Telegram: {worker(s.drain), worker(links.poll)}}
-	polls := 0
-	step := func(ctx context.Context) error {
+	deliver.Step = func(ctx context.Context) error {
 		stored, err := store.Read(ctx, s.env.DB, "notify.poll", func(ctx context.Context, tx store.Tx) (map[Channel]*channel, error) {
 			if held, err := s.env.Holds.Held(ctx, tx, hold.Messages); err != nil || held {
 				return nil, err
@@ -67,12 +79,9 @@ func (s *Service) serve(ctx context.Context) {
 				}
 			}
 		}
-		if polls++; len(stored) > 0 && polls%60 == 0 {
-			s.report(ctx, s.env.DB.Do(ctx, "notify.purge", s.purge))
-		}
 		return err
 	}
-	loop.Loop{Name: "deliver notifications", Every: poll, Step: step}.Run(ctx, s.env.Log)
+	deliver.Run(ctx, s.env.Log)
 }
 
 func (s *Service) report(ctx context.Context, err error) {

@@ -86,7 +86,7 @@ func Register(env *feature.Env, people *customers.Service, documents *invoices.S
 		wanted = `(` + wanted + ` OR NOT EXISTS (SELECT 1 FROM notification_channels))` // see sandboxChannels
 		s.serveSandbox()
 	} else {
-		env.Run(s.serve)
+		s.startServing()
 	}
 	people.OnAccessChange(s.onAccessChange)
 	env.Events.ConsumeIf(eventJob, followed(), wanted, s.onEvent)

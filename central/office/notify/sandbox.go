@@ -7,6 +7,7 @@ import (
 	"meridian/central/office/customers"
 	"meridian/central/office/customers/normal"
 	"meridian/central/office/db"
+	"meridian/central/office/feature"
 	"meridian/central/office/internal/loop"
 	"meridian/central/office/internal/outbox"
 	"meridian/central/office/jobs"
@@ -20,7 +21,8 @@ const outboxBatch = 200
 // serveSandbox takes the place of serve. A message leaves the queue in the transaction that puts it into the outbox,
 // so it needs no lease, and a crash neither loses nor repeats it.
 func (s *Service) serveSandbox() {
-	loop.Start(s.env, loop.Loop{Name: "deliver notifications", Every: poll, Step: loop.Drain(s.divert), Next: s.nextDue})
+	loop.Start(s.env, loop.Loop{Name: "deliver notifications", Every: poll, Step: loop.Drain(s.divert), Next: s.nextDue,
+		When: feature.Probe{Due: []string{anyDue}, Args: s.env.AtNow}})
 	s.env.Jobs.ScheduleChore(jobs.Kind{Name: "notify.purge", Run: jobs.Steps(
 		func(ctx context.Context, tx store.Tx, _ *jobs.Job, p *jobs.Progress) error {
 			p.Finished = true

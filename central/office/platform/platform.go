@@ -22,6 +22,7 @@ func Register(env *feature.Env) {
 		Held: env.Holds.HeldJobs})
 	env.Events = events.New(env.Jobs)
 	env.Core.Changes.Subscribe(env.Events.Observe)
+	env.When(env.Jobs.Watched())
 	env.Run(env.Jobs.Serve)
 	env.Jobs.Schedule(jobs.Kind{Name: "events.backfill", Run: jobs.Steps(events.Backfill)}, jobs.Once)
 	registerRoutes(env)

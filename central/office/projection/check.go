@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"meridian/central/office/db"
+	"meridian/central/office/feature"
 	"meridian/central/office/internal/loop"
 	"meridian/central/regions"
 	"meridian/central/store"
@@ -29,6 +30,17 @@ const (
 
 // errSilent means that a region is too old to know the query, or is still starting its epoch.
 var errSilent = errors.New("the region does not report fees")
+
+// checksDue is the probe of checker. Both asking and deriving concern only statuses whose check is due.
+func (p *Projector) checksDue() feature.Probe {
+	return feature.Probe{Due: []string{`SELECT 1 FROM subscription_status WHERE region = ANY($1::TEXT[]) AND check_at <= $2`}, Args: func() []any {
+		names := db.Column(p.progress(), func(r RegionProgress) string { return r.Region })
+		for _, r := range p.env.Core.Regions.Reports() {
+			names = append(names, r.Region)
+		}
+		return []any{names, p.env.CoreNow()}
+	}}
+}
 
 // checker returns the step that keeps the statuses current. Each region is asked by the server that has its link.
 // The step logs failures itself, by region.

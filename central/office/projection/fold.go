@@ -49,6 +49,11 @@ type batch struct {
 	watermark  int64
 }
 
+// rows is about how many rows the batch changes.
+func (b *batch) rows() int {
+	return len(b.sessions) + len(b.addresses) + len(b.traffic) + len(b.details) + len(b.movements) + len(b.promotions) + len(b.contracts)
+}
+
 func newBatch() *batch {
 	return &batch{sessions: map[sessionKey]Session{}, addresses: map[addressKey]span{}, traffic: map[trafficKey]traffic{}, charges: map[Charge]money.Amount{},
 		details: map[Charge]*detail{}, movements: map[Movement]money.Amount{}, promotions: map[promotionKey]promotionCost{}}

@@ -7,12 +7,16 @@ import (
 
 	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
+	"meridian/central/office/feature"
 	"meridian/central/store"
 )
 
 const (
-	// batchSize is how many entries one transaction projects. An entry changes at most three rows.
+	// batchSize is how many entries are read at a time. An entry changes at most three rows.
 	batchSize = 2000
+	// maxReads is how many reads one transaction projects while they change fewer than batchSize rows. Writing a row
+	// costs far more than reading an entry, and a backlog often has many entries for the same rows.
+	maxReads = 10
 	// pollEvery is how often a server that has caught up looks for new entries.
 	pollEvery = 500 * time.Millisecond
 )
@@ -63,6 +67,18 @@ func readPosition(ctx context.Context, tx store.Tx) (p position, err error) {
 	p.extras, err = db.Value[bool](ctx, tx, "unprojected corrections", `SELECT EXISTS (SELECT 1 FROM corrections WHERE projected < $1)
 		OR EXISTS (SELECT 1 FROM late_entries WHERE projected < $1 AND settled_at <> 0)`, p.Generation)
 	return p, err
+}
+
+// behind is the probe of what step would find.
+func behind() feature.Probe {
+	const generation = `coalesce((SELECT generation FROM projection_state WHERE id = 1), 1)`
+	return feature.Probe{Due: []string{
+		`SELECT 1 FROM epochs AS e LEFT JOIN projection_cursors AS c ON c.region = e.region AND c.epoch = e.epoch
+			WHERE e.region > '' AND e.seq > coalesce(c.seq, 0)`,
+		`SELECT 1 FROM projection_state WHERE id = 1 AND clearing`,
+		`SELECT 1 FROM corrections WHERE projected < ` + generation,
+		`SELECT 1 FROM late_entries WHERE settled_at <> 0 AND projected < ` + generation,
+	}, State: `SELECT sum(seq) FROM projection_cursors WHERE region > ''`} // another server may have moved them
 }
 
 func (p *Projector) position(ctx context.Context) (position, error) {
@@ -134,15 +150,18 @@ func (p *Projector) commit(ctx context.Context, g generation, fn func(context.Co
 func (p *Projector) projectEntries(ctx context.Context, g generation, c cursor) error {
 	var upTo int64
 	b, err := store.Read(ctx, p.env.DB, "projection.read", func(ctx context.Context, tx store.Tx) (*batch, error) {
-		rows, last, err := readBatch(ctx, tx, c.Region, c.Epoch, c.Seq, c.Head)
-		if err != nil {
-			return nil, err
-		}
 		b := newBatch()
-		if err := p.tariffs.foldEntries(ctx, tx, b, rows); err != nil {
-			return nil, err
+		upTo = c.Seq
+		for n := 0; n < maxReads && upTo < c.Head && b.rows() < batchSize; n++ {
+			rows, last, err := readBatch(ctx, tx, c.Region, c.Epoch, upTo, c.Head)
+			if err != nil {
+				return nil, err
+			}
+			if err := p.tariffs.foldEntries(ctx, tx, b, rows); err != nil {
+				return nil, err
+			}
+			upTo = last
 		}
-		upTo = last
 		return b, b.dropExpired(ctx, tx)
 	})
 	if err != nil {

@@ -42,8 +42,8 @@ func Register(env *feature.Env) *Projector {
 		env.Jobs.ScheduleChore(jobs.Kind{Name: "sessions.expire", Run: jobs.Steps(p.expireSessions)}, jobs.Every(24*time.Hour))
 	}
 	loop.Start(env, loop.Loop{Name: "advance the projections", Every: pollEvery, AtOnce: true, Awaited: true,
-		Step: loop.Drain(p.follow)})
-	loop.Start(env, loop.Loop{Name: "check unpaid subscriptions", Every: checkEvery, AtOnce: true, Step: p.checker()})
+		Step: loop.Drain(p.follow), When: behind()})
+	loop.Start(env, loop.Loop{Name: "check unpaid subscriptions", Every: checkEvery, AtOnce: true, Step: p.checker(), When: p.checksDue()})
 	env.Sample(p.samples)
 	env.Alarm(alarm.Definition{Name: "projection_stalled", Severity: alarm.Warning,
 		Means: "The projections are failing, so sessions, traffic and charges in the console are out of date. Charging is not affected."}, p.stalled)

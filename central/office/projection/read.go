@@ -1,8 +1,10 @@
 package projection
 
 import (
+	"cmp"
 	"context"
 	"net/netip"
+	"slices"
 	"time"
 
 	"meridian/central/office/db"
@@ -60,13 +62,22 @@ func Sessions(ctx context.Context, tx store.Tx, f SessionFilter) ([]Session, err
 	if err := db.ParseCursor(f.After, &last.StartedAt, &last.Subscription, &last.Region, &last.NAS, &last.SessionID); err != nil {
 		return nil, err
 	}
-	return db.Rows[Session](ctx, tx, "sessions", `SELECT login, `+sessionColumns+`
-		FROM (SELECT id, login FROM subscriptions WHERE id = ANY($1::TEXT[])) AS s, LATERAL (
-			SELECT `+sessionColumns+` FROM network_sessions WHERE subscription = s.id AND started_at >= $2 AND started_at <= $3
-				AND (started_at, subscription, region, nas, session_id) < ($3, $4, $5, $6, $7)
-			ORDER BY started_at DESC, region DESC, nas DESC, session_id DESC LIMIT $8) AS n
-		ORDER BY started_at DESC, subscription DESC, region DESC, nas DESC, session_id DESC LIMIT $8`,
-		f.Subscriptions, f.From, last.StartedAt, last.Subscription, last.Region, last.NAS, last.SessionID, f.Limit)
+	// A customer can have thousands of subscriptions. Only those with a session in the period are asked for theirs.
+	ids, err := db.Values[string](ctx, tx, "subscriptions with sessions", `SELECT id FROM subscriptions AS s WHERE id = ANY($1::TEXT[])
+		AND EXISTS (SELECT 1 FROM network_sessions WHERE subscription = s.id AND started_at >= $2 AND started_at <= $3)`, f.Subscriptions, f.From, last.StartedAt)
+	if err != nil {
+		return nil, err
+	}
+	list, err := db.PerKey[Session](ctx, tx, "sessions", `SELECT (SELECT login FROM subscriptions WHERE id = ?) AS login, `+sessionColumns+`
+		FROM network_sessions WHERE subscription = ? AND started_at >= $1 AND started_at <= $2
+			AND (started_at, subscription, region, nas, session_id) < ($2, $3, $4, $5, $6)
+		ORDER BY started_at DESC, region DESC, nas DESC, session_id DESC LIMIT $7`, db.Column(ids, func(id string) []any { return []any{id, id} }),
+		f.From, last.StartedAt, last.Subscription, last.Region, last.NAS, last.SessionID, f.Limit)
+	slices.SortFunc(list, func(a, b Session) int {
+		return cmp.Or(b.StartedAt.Compare(a.StartedAt), cmp.Compare(b.Subscription, a.Subscription), cmp.Compare(b.Region, a.Region),
+			cmp.Compare(b.NAS, a.NAS), cmp.Compare(b.SessionID, a.SessionID))
+	})
+	return list[:min(len(list), f.Limit)], err
 }
 
 // DayTraffic is the traffic of one day in the offering's time zone.
@@ -171,9 +182,16 @@ func Statuses(ctx context.Context, tx store.Tx, subscriptions []string) (map[str
 func SubscriptionsByAddress(ctx context.Context, tx store.Tx, text string, limit int) ([]string, error) {
 	const recent = 200 // sessions to look at
 	if ip, err := netip.ParseAddr(text); err == nil {
-		return db.Values[string](ctx, tx, "subscriptions by IP address", `SELECT subscription FROM unnest($1::TEXT[]) AS n (wanted), LATERAL (
-				SELECT subscription, started_at FROM session_addresses WHERE network = n.wanted ORDER BY started_at DESC LIMIT $2) AS a
-			WHERE subscription <> '' GROUP BY subscription ORDER BY max(started_at) DESC LIMIT $3`, networksAround(ip), recent, limit)
+		found, err := db.PerKey[Session](ctx, tx, "subscriptions by IP address", `SELECT subscription, started_at FROM session_addresses
+			WHERE network = ? ORDER BY started_at DESC LIMIT $1`, db.Column(networksAround(ip), func(n string) []any { return []any{n} }), recent)
+		slices.SortFunc(found, func(a, b Session) int { return b.StartedAt.Compare(a.StartedAt) })
+		var ids []string
+		for i := range found {
+			if id := found[i].Subscription; len(ids) < limit && id != "" && !slices.Contains(ids, id) {
+				ids = append(ids, id)
+			}
+		}
+		return ids, err
 	}
 	mac := NormalizeMAC(text)
 	if mac == "" {

@@ -104,10 +104,11 @@ func orderAfterCauses(ctx context.Context, tx store.Tx, list []events.Event) err
 	if len(list) == 0 {
 		return nil
 	}
-	last, err := db.Values[*time.Time](ctx, tx, "the events before", `SELECT (SELECT e.at FROM events AS e
-			WHERE e.customer = (SELECT customer FROM accounts WHERE id = t.account) AND e.at <= t.until ORDER BY e.at DESC LIMIT 1)
-		FROM unnest($1::TEXT[], $2::TIMESTAMPTZ[]) WITH ORDINALITY AS t (account, until, n) ORDER BY t.n`,
-		db.Column(list, func(e events.Event) string { return e.Account }), db.Column(list, func(e events.Event) time.Time { return e.At.Add(tolerance) }))
+	last, err := db.Values[*time.Time](ctx, tx, "the events before", `SELECT (SELECT max(e.at) FROM events AS e
+			WHERE e.customer = (SELECT customer FROM accounts WHERE id = t.account) AND e.at >= t.since AND e.at <= t.until)
+		FROM unnest($1::TEXT[], $2::TIMESTAMPTZ[], $3::TIMESTAMPTZ[]) WITH ORDINALITY AS t (account, since, until, n) ORDER BY t.n`,
+		db.Column(list, func(e events.Event) string { return e.Account }), db.Column(list, func(e events.Event) time.Time { return e.At }),
+		db.Column(list, func(e events.Event) time.Time { return e.At.Add(tolerance) }))
 	for i, at := range last {
 		if at != nil {
 			list[i].At = latest(list[i].At, at.Add(time.Microsecond))

@@ -95,6 +95,11 @@ func List[T any](ctx context.Context, tx store.Tx, kind setting.Kind) ([]Item[T]
 	return items, nil
 }
 
+// Changed is the probe of changes to the settings of a kind. Each change raises a version.
+func Changed(kind setting.Kind) feature.Probe {
+	return feature.Probe{State: `SELECT sum(version) FROM region_settings WHERE kind = $1`, Args: func() []any { return []any{string(kind)} }}
+}
+
 func decode(r row, value any) error {
 	if err := json.Unmarshal([]byte(r.Value), value); err != nil {
 		return fmt.Errorf("decode setting %s: %w", r.ref().ID(), err)

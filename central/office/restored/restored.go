@@ -13,6 +13,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/clause"
+	"meridian/central/office/internal/hold"
 	"meridian/central/office/internal/loop"
 	"meridian/central/office/internal/readtx"
 	"meridian/central/recovery"
@@ -73,14 +74,17 @@ func Register(env *feature.Env) {
 	writeOff := op("write-off", "write-off-restore-excess", "Book an account's unexplained excess as a loss", access.BooksCorrect)
 	writeOff.MayWait = true
 	api.Post(env.API, writeOff, s.writeOff)
-	env.Alarm(alarm.Definition{Name: "centre_restored", Severity: alarm.Critical,
-		Means: "The centre's database is older than what a region has seen. Payments and other changes may have to be entered again."}, s.problem)
+	env.AlarmWhen(alarm.Definition{Name: "centre_restored", Severity: alarm.Critical,
+		Means: "The centre's database is older than what a region has seen. Payments and other changes may have to be entered again."},
+		feature.Probe{Due: []string{`SELECT 1 FROM restore_findings WHERE NOT reviewed`}}, s.problem)
 
 	readtx.Get(env, op("holds", "list-restore-holds", "List what is on hold after a restore", access.BooksRead), s.listHolds)
 	api.Post(env.API, op("holds/release", "release-restore-hold", "Release one kind of what is on hold after a restore", access.RegionsManage), s.release)
-	env.Alarm(alarm.Definition{Name: "held_after_restore", Severity: alarm.Critical,
-		Means: "The centre was restored from a backup. Vouchers, card charges, payouts and messages wait until a person releases them."}, s.holdsProblem)
-	loop.Start(env, loop.Loop{Name: "look for a restore", RealTime: true, Every: time.Second, AtOnce: true, Step: s.notice})
+	env.AlarmWhen(alarm.Definition{Name: "held_after_restore", Severity: alarm.Critical,
+		Means: "The centre was restored from a backup. Vouchers, card charges, payouts and messages wait until a person releases them."},
+		feature.Probe{State: hold.Mark}, s.holdsProblem)
+	loop.Start(env, loop.Loop{Name: "look for a restore", RealTime: true, Every: time.Second, AtOnce: true, Step: s.notice,
+		When: feature.Probe{State: hold.Mark}})
 	s.registerPages()
 }
 

@@ -169,6 +169,7 @@ func RegisterFlows(env *feature.Env, deps Deps) *Flows {
 	env.Core.Changes.Subscribe(s.watchEnds)
 	s.Termination.OnInvoiced(s.farewell)
 	loop.Start(env, loop.Loop{Name: "carry out scheduled orders", Every: scheduleEvery, Step: s.carryOutDue,
+		When: feature.Probe{Due: []string{`SELECT 1 FROM sales_orders WHERE state = 'open' AND scheduled_at <= $1`}, Args: env.AtNow},
 		Next: agenda.Earliest(`SELECT min(scheduled_at) FROM sales_orders WHERE state = 'open' AND scheduled_at IS NOT NULL`)})
 	env.Run(s.follow)
 	env.Agenda.Add(agenda.Task{Name: "follow orders", Step: func(ctx context.Context) error {

@@ -94,8 +94,10 @@ func Register(env *feature.Env, people *customers.Service, bills *billing.Servic
 	env.Events.Consume("termination.equipment", []events.Kind{equipment.TakenBack}, func(ctx context.Context, tx store.Tx, e events.Event) error {
 		return s.wake(ctx, tx, []string{e.Account})
 	})
-	loop.Start(env, loop.Loop{Name: "charge fees for leaving early", Every: pollEvery, Step: s.chargeFees})
+	loop.Start(env, loop.Loop{Name: "charge fees for leaving early", Every: pollEvery, Step: s.chargeFees,
+		When: feature.Probe{Due: []string{`SELECT 1 FROM exit_fees WHERE ended_at IS NOT NULL`}}})
 	loop.Start(env, loop.Loop{Name: "advance terminations", Every: pollEvery, Step: s.follow,
+		When: feature.Probe{Due: []string{`SELECT 1 FROM terminations WHERE next_at IS NOT NULL AND next_at <= $1`}, Args: env.AtNow},
 		// After its first hours, a termination waits for people, and the clock's daily stop is enough.
 		Next: agenda.Earliest(`SELECT min(next_at) FROM terminations WHERE next_at < requested_at + INTERVAL '3 hours'`)})
 

@@ -41,6 +41,7 @@ func Register(env *feature.Env, c *customers.Service, inv *invoices.Service, col
 		Unlinked: s.unlinked, EraseUnlinked: s.eraseTicket})
 	env.Events.Follow("", s.noticeCreditNotes)
 	loop.Start(env, loop.Loop{Name: "check the clocks of tickets", Every: checkEvery, Step: s.Check,
+		When: feature.Probe{Due: []string{`SELECT 1 FROM tickets WHERE state IN ('open', 'waiting') AND check_at <= $1`}, Args: env.AtNow},
 		Next: agenda.Earliest(`SELECT min(check_at) FROM tickets WHERE state IN ('open', 'waiting')`)})
 	return s
 }

@@ -21,7 +21,7 @@ const fromPending = ` FROM webhook_endpoints AS e JOIN webhook_deliveries AS d O
 
 // serveSandbox takes the place of serve.
 func (s *service) serveSandbox() {
-	loop.Start(s.Env, loop.Loop{Name: "deliver webhooks", Every: poll, Wake: s.wake,
+	loop.Start(s.Env, loop.Loop{Name: "deliver webhooks", Every: poll, Wake: s.wake, When: s.anyDue(),
 		Next: agenda.Earliest(`SELECT min(d.next_at)` + fromPending),
 		Step: loop.Drain(func(ctx context.Context) (bool, error) {
 			return store.Run(ctx, s.DB, "webhooks.divert", s.divert)

@@ -11,24 +11,30 @@ import (
 	"time"
 
 	"meridian/central/office/db"
+	"meridian/central/office/feature"
 	"meridian/central/office/internal/hold"
 	"meridian/central/store"
 	"meridian/internal/webhook"
 )
 
 const (
-	timeout  = 15 * time.Second // of one request
-	atOnce   = 8                // requests to one endpoint
-	lease    = time.Minute      // then another server may take an endpoint over
-	rest     = 5 * time.Second  // after a round without a success, so that a dead endpoint costs few writes
-	poll     = time.Second
-	idlePoll = 10 * time.Second // while no endpoint is active
-	minPoll  = 50 * time.Millisecond
+	timeout = 15 * time.Second // of one request
+	atOnce  = 8                // requests to one endpoint
+	lease   = time.Minute      // then another server may take an endpoint over
+	rest    = 5 * time.Second  // after a round without a success, so that a dead endpoint costs few writes
+	poll    = time.Second
+	minPoll = 50 * time.Millisecond
 )
 
 // backoff is the wait after each failed attempt, as the specification suggests. It adds up to about three days.
 var backoff = [...]time.Duration{5 * time.Second, 5 * time.Minute, 30 * time.Minute, 2 * time.Hour, 5 * time.Hour,
 	10 * time.Hour, 14 * time.Hour, 20 * time.Hour, 24 * time.Hour}
+
+// anyDue is the probe of due deliveries.
+func (s *service) anyDue() feature.Probe {
+	return feature.Probe{Every: poll, Args: s.AtNow, Due: []string{`SELECT 1 FROM webhook_endpoints AS e WHERE e.id > '' AND NOT e.paused
+		AND EXISTS (SELECT 1 FROM webhook_deliveries AS d WHERE d.endpoint = e.id AND d.state = 'pending' AND d.next_at <= $1)`}}
+}
 
 // serve starts a goroutine for each endpoint that has a due delivery.
 func (s *service) serve(ctx context.Context) {
@@ -36,18 +42,14 @@ func (s *service) serve(ctx context.Context) {
 	var busy sync.Map
 	defer s.client.CloseIdleConnections()
 	defer wg.Wait()
-	for wait := poll; ; {
+	for {
 		select {
 		case <-ctx.Done():
 			return
-		case <-time.After(wait):
 		case <-s.wake:
 			time.Sleep(minPoll) // one look serves a burst of events
 		}
 		active, err := store.Read(ctx, s.DB, "webhooks.poll", s.active)
-		if wait = poll; len(active) == 0 {
-			wait = idlePoll
-		}
 		s.warn(ctx, err)
 		for _, e := range active {
 			if !e.Due {

@@ -45,6 +45,7 @@ func Register(env *feature.Env) {
 	if env.Sandbox != nil {
 		s.serveSandbox()
 	} else {
+		env.When(s.anyDue(), s.wake.Poke)
 		env.Run(s.serve)
 	}
 }

@@ -61,7 +61,7 @@ func New(addr, token string) *Client {
 		Timeout: time.Minute,
 		Transport: &http.Transport{
 			DialContext:         (&net.Dialer{Timeout: 2 * time.Second}).DialContext,
-			MaxIdleConnsPerHost: 16, IdleConnTimeout: 30 * time.Second,
+			MaxIdleConnsPerHost: 32, IdleConnTimeout: 30 * time.Second,
 		},
 	}}
 }

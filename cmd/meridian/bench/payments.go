@@ -17,7 +17,7 @@ import (
 
 const (
 	paymentAccounts = 2000
-	paymentClients  = 4
+	paymentClients  = 32
 )
 
 // paymentsBench books payments through the API, and by turns writes the same rows with plain SQL.

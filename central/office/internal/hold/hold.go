@@ -140,6 +140,9 @@ func (h *Holds) Load(ctx context.Context, tx store.Tx) (State, error) {
 	return s, nil
 }
 
+// Mark is a SELECT whose value changes whenever the result of Load does.
+const Mark = `SELECT coalesce((SELECT state FROM restore_holds WHERE id = 'last'), '') || ` + corerows.CopyMark
+
 // Save stores the state.
 func Save(ctx context.Context, tx store.Tx, s State) error { return settings.Save(ctx, tx, row(), s) }
 

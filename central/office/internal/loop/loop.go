@@ -27,6 +27,9 @@ type Loop struct {
 	AtOnce bool   // take the first step at the start, instead of after Every
 	Wake   Signal // optional: takes a step before its time
 	Step   Step
+	// When says in SQL whether there is work. The loop then takes a step only if there is, or if the last one failed.
+	// Every loop that would read the database to find out needs it. Its Every is the loop's.
+	When feature.Probe
 
 	// While a sandbox's clock advances, a loop is paused, and its Step is called at each stop of the clock instead.
 	Next     agenda.Next // optional: makes the clock stop
@@ -39,8 +42,23 @@ func Start(env *feature.Env, l Loop) {
 	if env.Agenda != nil && !l.RealTime {
 		l.Step = l.onAgenda(env.Agenda)
 	}
+	l = l.Watched(env)
 	env.Run(func(ctx context.Context) { l.Run(ctx, env.Log) })
 }
+
+// Watched returns the loop, woken by its When. Start does that; call it only for a loop that is Run otherwise.
+func (l Loop) Watched(env *feature.Env) Loop {
+	if !l.probed() {
+		return l
+	}
+	if l.When.Every = l.Every; l.Wake == nil {
+		l.Wake = NewSignal()
+	}
+	env.When(l.When, l.Wake.Poke)
+	return l
+}
+
+func (l Loop) probed() bool { return len(l.When.Due) > 0 || l.When.State != "" }
 
 // onAgenda adds the loop to the agenda, and returns the step for the loop's own ticks. The two never overlap.
 func (l Loop) onAgenda(a *agenda.Agenda) Step {
@@ -70,10 +88,14 @@ func (l Loop) Run(ctx context.Context, log *slog.Logger) {
 	var logged time.Time // zero while the steps succeed
 	for wait := !l.AtOnce; ; wait = true {
 		if wait {
+			poll := tick.C
+			if l.probed() && logged.IsZero() {
+				poll = nil
+			}
 			select {
 			case <-ctx.Done():
 				return
-			case <-tick.C:
+			case <-poll:
 			case <-l.Wake:
 			}
 		}

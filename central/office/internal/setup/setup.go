@@ -49,7 +49,8 @@ func Register(env *feature.Env) {
 	if err := s.reload(context.Background()); err != nil {
 		env.Log.Warn("the installation's settings cannot be loaded yet", "error", err)
 	}
-	loop.Start(env, loop.Loop{Name: "load the installation's settings", Every: reloadEvery, RealTime: true, Step: s.reload})
+	loop.Start(env, loop.Loop{Name: "load the installation's settings", Every: reloadEvery, RealTime: true, Step: s.reload,
+		When: feature.Probe{State: `SELECT value FROM installation_settings WHERE name = $1`, Args: func() []any { return []any{chosenRow} }}})
 	s.routes()
 
 	p := env.Console.Pages(locales)

@@ -109,8 +109,8 @@ func hourlyRecords(subscribers []officetest.Subscriber, hours int) (entries []jo
 
 //meridian:deep
 func TestKillingTheCentreLosesAndRepeatsNothing(t *testing.T) {
-	c, subscribers, database, core := stoppedCentre(t, 50)
-	fixture.NewLedger(t, core.Regions, "north").Ingest(hourlyRecords(subscribers, 110)...) // six batches, settled as by a version without projections
+	c, subscribers, database, core := stoppedCentre(t, 1200)
+	fixture.NewLedger(t, core.Regions, "north").Ingest(hourlyRecords(subscribers, 5)...) // six batches, settled as by a version without projections
 	fixture.Must(t, database.Do(t.Context(), "test", func(ctx context.Context, tx store.Tx) error {
 		_, err := tally(database, time.Now).Enqueue(ctx, tx, jobs.Request{Kind: "tally", ID: "tally"})
 		return err
@@ -144,8 +144,27 @@ func TestKillingTheCentreLosesAndRepeatsNothing(t *testing.T) {
 	}
 	caughtUp(t, c)
 	matchesTheBooks(t, database)
-	if got := fixture.Value[int64](t, database, `SELECT sum(bytes_in + bytes_out)::INT8 FROM daily_traffic`); got != 50*110*1000 {
+	if got := fixture.Value[int64](t, database, `SELECT sum(bytes_in + bytes_out)::INT8 FROM daily_traffic`); got != 1200*5*1000 {
 		t.Errorf("the traffic sums to %d", got)
+	}
+}
+
+func TestBacklogOfFewRowsIsProjectedInOneTransaction(t *testing.T) {
+	t.Parallel()
+	c, subscribers, database, core := stoppedCentre(t, 50)
+	fixture.NewLedger(t, core.Regions, "north").Ingest(hourlyRecords(subscribers, 50)...) // three reads
+	var writes atomic.Int64
+	c.Config.Database.BeforeCommit = func(name string, attempt int) error {
+		if name == "projection.write" && attempt == 1 {
+			writes.Add(1)
+		}
+		return nil
+	}
+	c.Centre = officetest.Serve(t, c.Config)
+	caughtUp(t, c)
+	matchesTheBooks(t, database)
+	if got := c.Number(`SELECT sum(bytes_in + bytes_out)::INT8 FROM daily_traffic`); got != 50*50*1000 || writes.Load() > 1 {
+		t.Errorf("the traffic sums to %d after %d transactions", got, writes.Load())
 	}
 }
 
