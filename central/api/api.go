@@ -107,6 +107,8 @@ type Deps struct {
 // Stats counts requests by outcome.
 type Stats struct {
 	Requests, ClientFaults, ServerFaults, Replayed, Overload atomic.Uint64
+
+	Grouped, GroupsFailed atomic.Uint64 // requests that were committed in a group; groups whose requests then ran alone
 }
 
 // API is the handler of all routes.

@@ -48,7 +48,7 @@ func (a *API) respond(route *Route, w http.ResponseWriter, r *http.Request) (sta
 	}
 	if route.write != nil {
 		record := access.NewAnswer(a.AuditKey, user.ID, token, req.key, r.Method+" "+r.URL.RequestURI(), req.body)
-		answer, err := a.change(r, route, req, record)
+		answer, err := a.changeInGroup(r, route, req, record)
 		if err != nil {
 			return 0, nil, err
 		}

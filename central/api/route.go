@@ -79,6 +79,7 @@ type Route struct {
 
 	read   func(r *http.Request, req request) (any, error)
 	write  writer
+	groups *groups               // nil unless simultaneous writes can share a transaction
 	core   *description          // nil for a typed route
 	refine func(fields, *demand) // adds what depends on the values of a request
 	needs  []access.Permission   // that fields of Out ask for

@@ -3,6 +3,7 @@ package intake
 import (
 	"cmp"
 	"context"
+	"slices"
 	"time"
 
 	"meridian/central/access"
@@ -25,6 +26,7 @@ func (s *Service) routes() {
 		Description: "With channel and channel_payment_id it is booked once, whoever reports it and whenever.",
 		Permission:  access.PaymentsTake, Scope: api.ByRef, Refs: account, Amount: "amount",
 	}, s.takePayment)
+	api.Group(a, "/v1/deposits", s.takePayments)
 	api.Post(a, api.Op{
 		Path: "/v1/deposits/reverse", ID: "reverse-channel-payment", Summary: "Reverse a payment by its channel's id", Tag: tag,
 		Permission: access.PaymentsReverse, Scope: api.National, Amount: "amount",
@@ -87,31 +89,67 @@ type Deposit struct {
 	DuplicateOf string         `doc:"The id of an earlier payment that this one probably repeats. Both are credited." json:"probable_duplicate_of,omitempty"`
 }
 
-func (s *Service) takePayment(ctx context.Context, tx store.Tx, c *api.Call, in depositRequest) (out Deposit, _ error) {
-	if err := checkOpen(in.Channel); err != nil {
-		return out, err
-	}
-	sum, err := ParseAmount("amount", in.Amount)
+func (s *Service) takePayment(ctx context.Context, tx store.Tx, c *api.Call, in depositRequest) (Deposit, error) {
+	out, err := s.takePayments(ctx, tx, []*api.Call{c}, []depositRequest{in})
 	if err != nil {
-		return out, err
+		return Deposit{}, err
 	}
-	invoice, err := InvoiceOf(ctx, tx, "invoice", in.Account, in.Invoice)
-	if err != nil {
-		return out, err
+	return out[0], nil
+}
+
+// takePayments books the payments that have a channel's id, and then the others.
+func (s *Service) takePayments(ctx context.Context, tx store.Tx, calls []*api.Call, in []depositRequest) ([]Deposit, error) {
+	if err := store.ByKey(ctx, tx); err != nil {
+		return nil, err
 	}
-	p := Payment{Channel: in.Channel, ID: in.ID, Account: in.Account, Amount: sum, Currency: in.Currency, Method: in.Method, Reference: in.Reference, Invoice: invoice}
-	var got Receipt
-	if in.Channel == "" && in.ID == "" {
-		got.Payment, out.DuplicateOf, err = s.receiveWithoutID(ctx, tx, c.User.ID+"/"+c.Key, p)
-	} else {
-		var all []Receipt
-		if all, err = s.ReceiveTx(ctx, tx, p); err == nil {
-			got = all[0]
+	var withID, withoutID []Payment
+	var keys []string
+	for i := range in {
+		p, err := in[i].payment(ctx, tx)
+		switch {
+		case err != nil:
+			return nil, err
+		case in[i].hasID():
+			withID = append(withID, p)
+		default:
+			withoutID, keys = append(withoutID, p), append(keys, calls[i].User.ID+"/"+calls[i].Key)
 		}
 	}
-	c.Object = "payment/" + got.ID
-	return Deposit{ID: got.ID, Account: got.Account, Amount: got.Amount.String(), Currency: got.Currency, Method: got.Method, Reference: got.Reference,
-		At: time.UnixMicro(got.At).UTC().Format(time.RFC3339Nano), Channel: in.Channel, ChannelID: in.ID, Repeated: got.Repeated, DuplicateOf: out.DuplicateOf}, err
+	receipts, err := s.ReceiveTx(ctx, tx, withID...)
+	if err != nil {
+		return nil, err
+	}
+	made, duplicateOf, err := s.receiveWithoutID(ctx, tx, keys, withoutID)
+	if err != nil {
+		return nil, err
+	}
+	out := make([]Deposit, len(in))
+	for i := range in {
+		var got Receipt
+		if in[i].hasID() {
+			got, receipts = receipts[0], receipts[1:]
+		} else {
+			got.Payment, made = made[0], made[1:]
+		}
+		calls[i].Object = "payment/" + got.ID
+		out[i] = Deposit{ID: got.ID, Account: got.Account, Amount: got.Amount.String(), Currency: got.Currency, Method: got.Method, Reference: got.Reference,
+			At: time.UnixMicro(got.At).UTC().Format(time.RFC3339Nano), Channel: in[i].Channel, ChannelID: in[i].ID, Repeated: got.Repeated, DuplicateOf: duplicateOf[got.ID]}
+	}
+	return out, nil
+}
+
+func (in *depositRequest) hasID() bool { return in.Channel != "" || in.ID != "" }
+
+func (in *depositRequest) payment(ctx context.Context, tx store.Tx) (p Payment, err error) {
+	p = Payment{Channel: in.Channel, ID: in.ID, Account: in.Account, Currency: in.Currency, Method: in.Method, Reference: in.Reference}
+	if err := checkOpen(in.Channel); err != nil {
+		return p, err
+	}
+	if p.Amount, err = ParseAmount("amount", in.Amount); err != nil {
+		return p, err
+	}
+	p.Invoice, err = InvoiceOf(ctx, tx, "invoice", in.Account, in.Invoice)
+	return p, err
 }
 
 // checkOpen refuses the channels whose payments need a shift or a voucher.
@@ -122,19 +160,34 @@ func checkOpen(channel string) error {
 	return nil
 }
 
-// receiveWithoutID books a payment once for its user's idempotency key.
-func (s *Service) receiveWithoutID(ctx context.Context, tx store.Tx, key string, p Payment) (_ payments.Payment, duplicateOf string, _ error) {
-	var targets []invoices.Target
-	if p.Invoice != "" {
-		targets = append(targets, invoices.Target{Key: key, Invoice: p.Invoice})
+// receiveWithoutID books payments once for their users' idempotency keys, and returns the earlier payments that they
+// probably repeat, by id. An account's second payment waits for its first, so that only the second is flagged.
+func (s *Service) receiveWithoutID(ctx context.Context, tx store.Tx, keys []string, in []Payment) (all []payments.Payment, duplicateOf map[string]string, _ error) {
+	duplicateOf = map[string]string{}
+	for len(all) < len(in) {
+		var deposits []payments.Deposit
+		var targets []invoices.Target
+		for i := len(all); i < len(in); i++ {
+			p := &in[i]
+			if slices.ContainsFunc(deposits, func(d payments.Deposit) bool { return d.Account == p.Account }) {
+				break
+			}
+			deposits = append(deposits, payments.Deposit{Key: keys[i], Account: p.Account, Amount: p.Amount,
+				Currency: cmp.Or(p.Currency, s.env.Installation.Currency), Method: p.Method, Reference: p.Reference})
+			if p.Invoice != "" {
+				targets = append(targets, invoices.Target{Key: keys[i], Invoice: p.Invoice})
+			}
+		}
+		made, err := s.deposit(ctx, tx, deposits, targets)
+		for i := 0; i < len(made) && err == nil; i++ {
+			duplicateOf[made[i].ID], err = flagDuplicate(ctx, tx, &made[i])
+		}
+		if err != nil {
+			return nil, nil, err
+		}
+		all = append(all, made...)
 	}
-	made, err := s.deposit(ctx, tx, []payments.Deposit{{Key: key, Account: p.Account, Amount: p.Amount,
-		Currency: cmp.Or(p.Currency, s.env.Installation.Currency), Method: p.Method, Reference: p.Reference}}, targets)
-	if err != nil {
-		return payments.Payment{}, "", err
-	}
-	duplicateOf, err = flagDuplicate(ctx, tx, &made[0])
-	return made[0], duplicateOf, err
+	return all, duplicateOf, nil
 }
 
 // InvoiceOf returns the id of an account's invoice, given its number or id. An empty name gives an empty id.
