@@ -105,7 +105,9 @@ func (t *tx) call(ctx context.Context) error {
 func (t *tx) send(ctx context.Context, queue []queued) (at int, err error) {
 	var batch pgx.Batch
 	for _, q := range queue {
-		batch.Queue(q.sql, q.args...)
+		if batch.Queue(q.sql, q.args...); t.meter != nil {
+			t.meter.Statements.Add(1)
+		}
 	}
 	results := t.conn.SendBatch(ctx, &batch)
 	defer func() {

@@ -21,6 +21,7 @@ type tx struct {
 	db    *DB
 	write bool
 	after []func()
+	meter *Meter // usually nil
 
 	queue  []queued
 	park   func(struct{}) bool // set while a read of Together runs
@@ -113,7 +114,7 @@ func (db *DB) Do(ctx context.Context, op string, fn func(ctx context.Context, tx
 // View implements store.Runner. The snapshot of REPEATABLE READ is consistent on
 // both servers and, being read-only, hinders no writer.
 func (db *DB) View(ctx context.Context, op string, fn func(ctx context.Context, tx store.Tx) error) error {
-	return db.run(ctx, op, false, beginRead, fn)
+	return db.run(ctx, op, false, beginRead, metered(ctx, fn))
 }
 
 // run is the one retrying runner. The whole of BEGIN … COMMIT is one attempt, on

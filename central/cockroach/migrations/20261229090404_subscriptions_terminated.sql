@@ -1,0 +1,1 @@
+CREATE INDEX IF NOT EXISTS subscriptions_terminated ON subscriptions (offering, account) WHERE terminated

@@ -1,0 +1,1 @@
+CREATE INDEX IF NOT EXISTS customers_segment ON customers (segment, id) WHERE segment <> ''

@@ -1,0 +1,1 @@
+CREATE INDEX IF NOT EXISTS payments_amount ON payments (amount, id)

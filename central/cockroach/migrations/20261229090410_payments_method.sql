@@ -1,0 +1,1 @@
+CREATE INDEX IF NOT EXISTS payments_method ON payments (method)

@@ -1,0 +1,1 @@
+CREATE INDEX IF NOT EXISTS payments_cash ON payments (at_us) WHERE lower(method) = 'cash'
