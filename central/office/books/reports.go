@@ -196,7 +196,7 @@ func (s *service) journal(ctx context.Context, _ *api.Call, in journalQuery) (Re
 		out.setClosed(closed)
 		return db.Rows[row](ctx, tx, "list the journal", `SELECT day, dated, source, kind, region, account, currency, debit::TEXT AS debit_sum, credit::TEXT AS credit_sum
 			FROM book_lines WHERE (day, source, account, currency) > ($1, $2, $3, $4) AND day >= $5 AND day <= $6
-				AND $7::TEXT IN ('', account, split_part(account, ':', 1)) AND $8::TEXT IN ('', split_part(account, ':', 2))
+				AND $7::TEXT IN ('', account, split_part(account, ':', 1)) AND split_part($7::TEXT, ':', 2) IN ('', owner) AND $8::TEXT IN ('', owner)
 				AND $9::TEXT IN ('', kind) AND $10::TEXT IN ('', region) AND $11::TEXT IN ('', currency) AND $12::TEXT IN ('', source)
 			ORDER BY day, source, account, currency LIMIT $13`, after.Day, after.Source, after.Account, after.Currency, out.From, out.Through,
 			in.Account, in.Owner, in.Kind, in.Region, strings.ToUpper(in.Currency), in.Source, in.Limit+1)

@@ -44,7 +44,7 @@ func (b importBase) Insert(ctx context.Context, tx store.Tx, customers []account
 	for _, c := range customers {
 		terms = appendNameTerms(terms, c.ID, c.Name)
 	}
-	if err := replaceTerms(ctx, tx, nil, terms); err != nil {
+	if err := insertTerms(ctx, tx, terms, ""); err != nil {
 		return err
 	}
 	numbers, err := newNumbers(ctx, tx, len(opened))

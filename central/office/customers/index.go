@@ -1,9 +1,11 @@
 package customers
 
 import (
+	"cmp"
 	"context"
 	"encoding/base64"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"time"
 
@@ -140,13 +142,25 @@ func replaceTerms(ctx context.Context, tx store.Tx, old, fresh []term) error {
 			return err
 		}
 	}
-	if len(fresh) == 0 {
+	return insertTerms(ctx, tx, fresh, ` ON CONFLICT (word, other, customer) DO NOTHING`)
+}
+
+// insertTerms writes terms in the order of the index, so that neighbours share its pages. Without onConflict, which
+// reads the index a second time, none of them may be stored yet.
+func insertTerms(ctx context.Context, tx store.Tx, terms []term, onConflict string) error {
+	if len(terms) == 0 {
 		return nil
 	}
+	slices.SortFunc(terms, func(a, b term) int {
+		if a.Word != b.Word {
+			return strings.Compare(a.Word, b.Word)
+		}
+		return cmp.Or(strings.Compare(a.Other, b.Other), strings.Compare(a.Customer, b.Customer))
+	})
 	_, err := db.Exec(ctx, tx, "insert search terms", `
 		INSERT INTO customer_terms (word, other, customer)
-		SELECT word, other, customer FROM unnest($1::TEXT[], $2::TEXT[], $3::TEXT[]) AS t (word, other, customer)
-		ON CONFLICT (word, other, customer) DO NOTHING`, termColumns(fresh)...)
+		SELECT word, other, customer FROM unnest($1::TEXT[], $2::TEXT[], $3::TEXT[]) AS t (word, other, customer)`+onConflict,
+		termColumns(slices.Compact(terms))...)
 	return err
 }
 

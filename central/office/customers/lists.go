@@ -3,12 +3,14 @@ package customers
 import (
 	"cmp"
 	"context"
+	"math"
 	"slices"
 	"strings"
 
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/cockroach"
+	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
 	"meridian/central/office/internal/readtx"
 	"meridian/central/store"
@@ -96,8 +98,12 @@ func (f *customerFilter) query(user access.Principal) *query {
 	if strings.HasSuffix(f.Sort, "name") {
 		q.needs(access.PersonalRead, "sort")
 	}
-	q.Filter("c.kind = ?", f.Kind)
-	q.Filter("c.segment = ?", f.Segment)
+	if q.Filter("c.segment = ?", f.Segment); f.Segment != "" {
+		q.suggest(customerID, `SELECT id FROM customers WHERE segment = $1 AND segment <> ''`, f.Segment)
+	}
+	if q.Filter("c.kind = ?", f.Kind); f.Kind == "company" {
+		q.suggest(customerID, `SELECT id FROM customers WHERE kind = 'company'`)
+	}
 	q.tagged(f.Tag)
 	f.Listing.apply(q, "c.created_at")
 	q.exists(ofCustomer, func() { f.ServiceFilter.apply(q) })
@@ -122,7 +128,7 @@ func (s *Service) listCustomers(
 	var ids api.List[string]
 	found := &search{s: s, tx: tx, user: c.User, filter: &in}
 	if strings.TrimSpace(in.Q) == "" {
-		ids, err = in.query(c.User).page(ctx, tx, "c.id", "customers AS c", in.order(), &in.Listing)
+		ids, err = in.query(c.User).page(ctx, tx, customerID, "customers AS c", in.order(), &in.Listing)
 	} else {
 		ids, err = found.page(ctx)
 	}
@@ -188,28 +194,59 @@ type accountFilter struct {
 	Sort     string `default:"id" enum:"id,-id,number,-number,balance,-balance,created,-created" query:"sort"`
 }
 
-func (s *Service) listAccounts(
-	ctx context.Context, tx store.Tx, c *api.Call, in accountFilter,
-) (api.List[Account], error) {
-	q := &query{user: c.User}
-	q.Filter("a.customer = ?", in.Customer)
-	q.Filter("a.currency = ?", in.Currency)
-	q.tagged(in.Tag)
-	in.Listing.apply(q, "a.created_at")
-	q.exists(ofAccount, func() { in.ServiceFilter.apply(q) })
-	in.BalanceFilter.apply(q)
+func (f *accountFilter) query(user access.Principal) *query {
+	q := &query{user: user, few: f.Customer != ""}
+	q.Filter("a.customer = ?", f.Customer)
+	q.Filter("a.currency = ?", f.Currency)
+	q.tagged(f.Tag)
+	f.Listing.apply(q, "a.created_at")
+	q.exists(ofAccount, func() { f.ServiceFilter.apply(q) })
+	f.BalanceFilter.apply(q)
 	q.visibleAccount()
-	switch strings.TrimPrefix(in.Sort, "-") {
+	switch strings.TrimPrefix(f.Sort, "-") {
 	case "balance":
 		q.needs(access.MoneyRead, "sort")
 	case "number":
 		q.And("a.number IS NOT NULL")
 	}
-	o := orderBy(in.Sort, map[string]order{
+	return q
+}
+
+// page sorts by balance among the accounts at that end of the scale first. If they fill the page, no other is on it.
+func (f *accountFilter) page(ctx context.Context, tx store.Tx, user access.Principal) (api.List[Account], error) {
+	o := orderBy(f.Sort, map[string]order{
 		"id": {key: "a.id"}, "number": {key: "a.number", numeric: true},
 		"balance": {key: balanceSQL, id: "a.id", numeric: true}, "created": {key: "a.created_at", id: "a.id", numeric: true},
 	})
-	out, err := source[Account]{"a.id", accountsFrom, readAccounts, func(a *Account) string { return a.ID }}.list(ctx, tx, q, o, &in.Listing)
+	accounts := source[Account]{accountID, accountsFrom, readAccounts, func(a *Account) string { return a.ID }}
+	for _, rank := range [...]int{2 * f.Limit, maxCandidates / 2} {
+		q := f.query(user)
+		if o.key != balanceSQL || q.few {
+			break
+		}
+		bound, err := balanceAtRank(ctx, tx, rank, o.descending)
+		if err != nil {
+			return api.List[Account]{}, err
+		}
+		if bound == 0 {
+			break
+		}
+		if o.descending {
+			q.balanceFrom(bound)
+		} else {
+			q.balanceUpTo(bound)
+		}
+		if out, err := accounts.list(ctx, tx, q, o, &f.Listing); err != nil || out.Next != "" {
+			return out, err
+		}
+	}
+	return accounts.list(ctx, tx, f.query(user), o, &f.Listing)
+}
+
+func (s *Service) listAccounts(
+	ctx context.Context, tx store.Tx, c *api.Call, in accountFilter,
+) (api.List[Account], error) {
+	out, err := in.page(ctx, tx, c.User)
 	if in.Balances == "false" {
 		for i := range out.Items {
 			out.Items[i].Balance, out.Items[i].Available = "", ""
@@ -232,7 +269,7 @@ type subscriptionFilter struct {
 func (s *Service) listSubscriptions(
 	ctx context.Context, tx store.Tx, c *api.Call, in subscriptionFilter,
 ) (api.List[Subscription], error) {
-	q := &query{user: c.User}
+	q := &query{user: c.User, few: cmp.Or(in.Login, in.Account, in.Customer) != ""}
 	if in.Login != "" || strings.HasSuffix(in.Sort, "login") {
 		q.needs(access.PersonalRead, "login")
 	}
@@ -248,7 +285,7 @@ func (s *Service) listSubscriptions(
 	in.BalanceFilter.apply(q)
 	q.inRegions("s.home")
 	o := orderBy(cmp.Or(in.Sort, "id"), map[string]order{"id": {key: "s.id"}, "login": {key: "s.login"}, "created": {key: "s.created_at", id: "s.id", numeric: true}})
-	return source[Subscription]{"s.id", subscriptionsFrom, readSubscriptions, func(s *Subscription) string { return s.ID }}.list(ctx, tx, q, o, &in.Listing)
+	return source[Subscription]{subscriptionID, subscriptionsFrom, readSubscriptions, func(s *Subscription) string { return s.ID }}.list(ctx, tx, q, o, &in.Listing)
 }
 
 type paymentFilter struct {
@@ -271,24 +308,36 @@ const customerPayments = "p.lent = 0"
 func (s *Service) listPayments(
 	ctx context.Context, tx store.Tx, c *api.Call, in paymentFilter,
 ) (api.List[Payment], error) {
-	q := &query{user: c.User}
+	q := &query{user: c.User, few: cmp.Or(in.ID, in.Account, in.Customer) != ""}
 	if in.Reference != "" {
 		q.needs(access.PersonalRead, "reference")
+		q.suggest(paymentID, corerows.PaymentsByReference, in.Reference)
 	}
 	q.And(customerPayments)
 	q.Filter("p.id = ?", in.ID)
 	q.Filter("p.account = ?", in.Account)
 	q.Filter("a.customer = ?", in.Customer)
-	q.Filter("p.method = ?", in.Method)
+	if q.Filter("p.method = ?", in.Method); in.Method != "" {
+		q.suggest(paymentID, corerows.PaymentsByMethod, in.Method)
+	}
 	q.Filter("p.reference = ?", in.Reference)
 	q.tagged(in.Tag)
-	q.amount("p.amount >= ", "min_amount", in.MinAmount)
-	q.amount("p.amount <= ", "max_amount", in.MaxAmount)
+	if in.MinAmount != "" || in.MaxAmount != "" {
+		least, most := int64(math.MinInt64), int64(math.MaxInt64)
+		if in.MinAmount != "" {
+			least = q.amount("min_amount", in.MinAmount)
+		}
+		if in.MaxAmount != "" {
+			most = q.amount("max_amount", in.MaxAmount)
+		}
+		q.And("p.amount BETWEEN ? AND ?", least, most)
+		q.suggest(paymentID, corerows.PaymentsByAmount, least, most)
+	}
 	in.apply(q, "p.at_us")
 	q.exists(ofAccount, func() { (&ServiceFilter{Region: in.Region}).apply(q) })
 	q.visibleAccount()
 	o := orderBy(in.Sort, map[string]order{"at": {key: "p.at_us", id: "p.id", numeric: true}, "amount": {key: "p.amount", id: "p.id", numeric: true}})
-	return source[Payment]{"p.id", paymentsFrom, readPayments, func(p *Payment) string { return p.ID }}.list(ctx, tx, q, o, &in.Listing)
+	return source[Payment]{paymentID, paymentsFrom, readPayments, func(p *Payment) string { return p.ID }}.list(ctx, tx, q, o, &in.Listing)
 }
 
 type orderFilter struct {
@@ -315,7 +364,11 @@ func (s *Service) listOrders(
 	q.Filter("a.customer = ?", in.Customer)
 	q.Filter("o.region = ?", in.Region)
 	q.Filter("o.action = ?", in.Action)
-	q.Filter("o.status = ?", in.Status)
+	if in.Status == "open" { // as a constant, for the index orders_open
+		q.And("o.status = 'open'")
+	} else {
+		q.Filter("o.status = ?", in.Status)
+	}
 	if in.NoScheduled {
 		q.And(`NOT (o.action IN ('pause', 'resume') AND o.body LIKE '%"not_before":%')`)
 	}

@@ -108,7 +108,7 @@ func (m Mark) Joins(name, other string) bool {
 // Match is a stored customer who may be a Person.
 type Match struct{ ID, Name, By string }
 
-// Matches finds the likely duplicates of people among the stored customers, by Person.ID, in two queries.
+// Matches finds the likely duplicates of people among the stored customers, by Person.ID.
 func (s *Service) Matches(ctx context.Context, tx store.Tx, people []Person) (out map[string][]Match, err error) {
 	var terms []term
 	byID := make(map[string]*Person, len(people))
@@ -120,13 +120,16 @@ func (s *Service) Matches(ctx context.Context, tx store.Tx, people []Person) (ou
 		}
 	}
 	type pair struct{ Person, Customer string }
-	pairs, err := db.Rows[pair](ctx, tx, "match search terms", `SELECT DISTINCT t.person, c.customer
-		FROM unnest($1::TEXT[], $2::TEXT[], $3::TEXT[]) AS t (word, other, person),
-			LATERAL (SELECT customer FROM customer_terms WHERE word = t.word AND other = t.other ORDER BY customer LIMIT 5) AS c
-		ORDER BY t.person, c.customer`, termColumns(terms)...)
+	pairs, err := db.PerKey[pair](ctx, tx, "match search terms",
+		`SELECT ?::TEXT AS person, customer FROM customer_terms WHERE word = ? AND other = ? ORDER BY customer LIMIT 5`,
+		db.Column(terms, func(t term) []any { return []any{t.Customer, t.Word, t.Other} }))
 	if err != nil {
 		return nil, err
 	}
+	slices.SortFunc(pairs, func(a, b pair) int {
+		return cmp.Or(cmp.Compare(a.Person, b.Person), cmp.Compare(a.Customer, b.Customer))
+	})
+	pairs = slices.Compact(pairs)
 	found, err := s.profiles(ctx, tx, db.Column(pairs, func(p pair) string { return p.Customer }))
 	if err != nil {
 		return nil, err

@@ -145,7 +145,7 @@ func unguardedEditOf(p *profile) edit { return edit{profile: p, before: p.Record
 // save stores profiles and brings their search terms up to date. Names are the core's to store. It is the only way to
 // store a contact or a parent, so it also guards their changes. After an error, tx must be rolled back.
 func (s *Service) save(ctx context.Context, tx store.Tx, edits ...edit) error {
-	var old, fresh []term
+	var old, fresh, first []term // first are of new customers, who have none of these terms yet
 	details := make([]string, len(edits))
 	for i, e := range edits {
 		if err := s.seal(e.profile); err != nil {
@@ -159,7 +159,11 @@ func (s *Service) save(ctx context.Context, tx store.Tx, edits ...edit) error {
 		if old, err = s.appendTerms(old, &e.before); err != nil {
 			return err
 		}
-		if fresh, err = s.appendTerms(fresh, &e.Record); err != nil {
+		to := &fresh
+		if !e.stored && e.unguarded {
+			to = &first
+		}
+		if *to, err = s.appendTerms(*to, &e.Record); err != nil {
 			return err
 		}
 	}
@@ -175,7 +179,9 @@ func (s *Service) save(ctx context.Context, tx store.Tx, edits ...edit) error {
 	if err != nil {
 		return err
 	}
-	err = replaceTerms(ctx, tx, old, fresh)
+	if err = replaceTerms(ctx, tx, old, fresh); err == nil {
+		err = insertTerms(ctx, tx, first, "")
+	}
 	for i := 0; err == nil && i < len(edits); i++ {
 		err = s.guardEdit(ctx, tx, edits[i])
 	}

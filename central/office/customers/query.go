@@ -37,6 +37,9 @@ type query struct {
 	clause.Where
 	user   access.Principal
 	faults fault.Collector
+
+	candidates []candidates
+	few        bool // a filter names one customer, account or row, so candidates are not worth reading
 }
 
 // narrows reports whether the query has a condition.
@@ -97,8 +100,20 @@ func (f *ServiceFilter) apply(q *query) {
 	q.Filter("s.home = ?", f.Region)
 	q.Filter("s.offering = ?", f.Offering)
 	q.Filter(statusSQL+" = ?", f.Status)
-	if f.Status == Unpaid { // lets the planner start from the index of unpaid subscriptions
-		q.And("s.id IN (SELECT u.subscription FROM subscription_status AS u WHERE u.unpaid)")
+	switch f.Status {
+	case Unpaid:
+		q.suggest(subscriptionID, `SELECT subscription FROM subscription_status WHERE unpaid`)
+	case Barred:
+		q.suggest(accountID, `SELECT account FROM subscriptions WHERE barred AND NOT terminated`)
+	case Terminated:
+		q.suggest(accountID, `SELECT account FROM subscriptions WHERE terminated`)
+	}
+	if f.Offering != "" {
+		q.suggest(accountID, `SELECT account FROM subscriptions WHERE offering = $1 AND NOT terminated
+			UNION ALL SELECT account FROM subscriptions WHERE offering = $1 AND terminated`, f.Offering)
+	}
+	if f.Region != "" {
+		q.suggest(accountID, `SELECT account FROM subscriptions WHERE home = $1`, f.Region)
 	}
 	if *f != (ServiceFilter{}) {
 		q.inRegions("s.home")
@@ -120,13 +135,18 @@ func (f *BalanceFilter) apply(q *query) {
 	switch f.Balance { // less than a minor unit is never a debt
 	case "negative":
 		q.And(balanceSQL + " <= 0 - " + minorUnitSQL())
+		q.suggest(accountID, `SELECT `+balanceOwner+` FROM ledger_balances WHERE rounded > 0`)
 	case "zero":
 		q.And(balanceSQL + " BETWEEN 1 - " + minorUnitSQL() + " AND 0")
 	case "positive":
-		q.And(balanceSQL + " > 0")
+		q.balanceFrom(1)
 	}
-	q.amount(balanceSQL+" >= ", "min_balance", f.MinBalance)
-	q.amount(balanceSQL+" <= ", "max_balance", f.MaxBalance)
+	if f.MinBalance != "" {
+		q.balanceFrom(q.amount("min_balance", f.MinBalance))
+	}
+	if f.MaxBalance != "" {
+		q.balanceUpTo(q.amount("max_balance", f.MaxBalance))
+	}
 }
 
 // minorUnitSQL is the minor unit of the currency of account a, in micro-units.
@@ -138,18 +158,18 @@ func minorUnitSQL() string {
 	return fmt.Sprintf("(CASE a.currency%s ELSE %d END)", sql.String(), money.Micro/100)
 }
 
-func (q *query) amount(comparison, field, text string) {
-	if text != "" {
-		amount, err := money.Parse(text)
-		q.faults.Need(err == nil, field, text, "not a valid amount", "write a decimal such as 25.00 or -3.20")
-		q.And(comparison+"?", int64(amount))
-	}
+// amount reads a filter's amount, in micro-units.
+func (q *query) amount(field, text string) int64 {
+	amount, err := money.Parse(text)
+	q.faults.Need(err == nil, field, text, "not a valid amount", "write a decimal such as 25.00 or -3.20")
+	return int64(amount)
 }
 
 func (q *query) tagged(tag string) {
 	if tag != "" {
 		q.And("EXISTS (SELECT 1 FROM customer_terms AS t WHERE t.word = ? AND t.other = '' AND t.customer = c.id)",
 			tagMark+foldTag(tag))
+		q.suggest(customerID, `SELECT customer FROM customer_terms WHERE word = $1 AND other = ''`, tagMark+foldTag(tag))
 	}
 }
 
@@ -191,15 +211,27 @@ func (q *query) page(ctx context.Context, tx store.Tx, id, from string, o order,
 	if o.descending {
 		beyond, direction = " < ", " DESC"
 	}
-	sorted := o.key + direction
-	if o.id != "" {
-		sorted += ", " + o.id + direction
-	}
 	if l.After != "" {
 		q.after(o, beyond, l.After)
 	}
 	if err := q.faults.Err(); err != nil {
 		return api.List[string]{}, err
+	}
+	sorted := o.key
+	if !q.few {
+		narrowed, err := q.narrow(ctx, tx, id)
+		switch {
+		case err != nil:
+			return api.List[string]{}, err
+		case narrowed == "" || narrowed == o.key:
+		case o.numeric: // an expression has no index, so the database starts from the candidates and does not walk the list
+			sorted += " + 0"
+		default:
+			sorted += " || ''"
+		}
+	}
+	if sorted += direction; o.id != "" {
+		sorted += ", " + o.id + direction
 	}
 	type row struct{ ID, Position string }
 	text := fmt.Sprintf("SELECT %s AS id, (%s)::TEXT AS position FROM %s WHERE %s ORDER BY %s LIMIT %d", id, o.key, from, q.SQL(), sorted, l.Limit+1)

@@ -21,6 +21,7 @@ const (
 	maxUnindexed = 500    // customers of other servers that catchUp has not reached yet
 
 	leadWordsAtOnce = 64
+	leadRowsAtOnce  = 500
 	largestBatch    = 1000
 )
 
@@ -159,24 +160,41 @@ func (x *search) byName(ctx context.Context, text string) error {
 	return nil
 }
 
-// leadWords lists the first different words of the index in [from, to).
-func (x *search) leadWords(ctx context.Context, from, to string, limit int) ([]string, error) {
-	return db.Values[string](ctx, x.tx, "list words", `
-		WITH RECURSIVE leads (word, n) AS (
-			SELECT (SELECT t.word FROM customer_terms AS t WHERE t.word >= $1 AND t.word < $2 ORDER BY t.word LIMIT 1), 1::INT8
-			UNION ALL
-			SELECT (SELECT t.word FROM customer_terms AS t WHERE t.word > l.word AND t.word < $2 ORDER BY t.word LIMIT 1), l.n + 1
-			FROM leads AS l WHERE l.word IS NOT NULL AND l.n < $3)
-		SELECT word FROM leads WHERE word IS NOT NULL ORDER BY word`, from, to, limit)
+// leadWords lists the first different words of the index in [from, to). It reads some rows at a time, and skips the
+// rest of the last word that it has seen.
+func (x *search) leadWords(ctx context.Context, from, to string, limit int) (words []string, _ error) {
+	for len(words) < limit {
+		found, err := db.Rows[struct {
+			Word string
+			N    int
+		}](ctx, x.tx, "list words", `SELECT word, count(*) AS n FROM (
+			SELECT word FROM customer_terms WHERE word >= $1 AND word < $2 ORDER BY word LIMIT $3) AS t GROUP BY word ORDER BY word`, from, to, leadRowsAtOnce)
+		if err != nil {
+			return nil, err
+		}
+		read := 0
+		for _, f := range found {
+			words, read, from = append(words, f.Word), read+f.N, only(f.Word)
+		}
+		if read < leadRowsAtOnce {
+			break
+		}
+	}
+	return words[:min(len(words), limit)], nil
+}
+
+// wordsWith returns those of the words that the index has together with another in [from, to), sorted.
+func (x *search) wordsWith(ctx context.Context, words []string, from, to string) ([]string, error) {
+	found, err := db.PerKey[term](ctx, x.tx, "find words in the index",
+		`SELECT word FROM customer_terms WHERE word = ? AND other >= $1 AND other < $2 ORDER BY other LIMIT 1`,
+		db.Column(words, func(word string) []any { return []any{word} }), from, to)
+	return slices.Sorted(slices.Values(db.Column(found, func(t term) string { return t.Word }))), err
 }
 
 // byPairs adds the customers that have one of the words together with another that begins with prefix.
 func (x *search) byPairs(ctx context.Context, by string, words []string, prefix string, verify verifier) (err error) {
 	if len(words) > 1 {
-		words, err = db.Values[string](ctx, x.tx, "find words with a pair", `
-			SELECT w.word FROM unnest($1::TEXT[]) AS w (word)
-			WHERE (SELECT t.other FROM customer_terms AS t WHERE t.word = w.word AND t.other >= $2 ORDER BY t.other LIMIT 1) < $3
-			ORDER BY w.word`, words, prefix, prefix+afterAll)
+		words, err = x.wordsWith(ctx, words, prefix, prefix+afterAll)
 	}
 	for _, word := range words {
 		if err != nil {

@@ -60,15 +60,18 @@ func (x *search) bySimilarName(ctx context.Context, text string) error {
 		probes = append(probes, wordProbes(words, spellings)...)
 	}
 	slices.SortStableFunc(probes, func(a, b probe) int { return cmp.Compare(a.distance, b.distance) })
-	hits, err := db.Values[int64](ctx, x.tx, "find similar names", `
-		SELECT p.n FROM unnest($1::TEXT[], $2::TEXT[], $3::TEXT[]) WITH ORDINALITY AS p (word, low, high, n)
-		WHERE (SELECT t.other FROM customer_terms AS t WHERE t.word = p.word AND t.other >= p.low ORDER BY t.other LIMIT 1) < p.high ORDER BY p.n`,
-		db.Column(probes, func(p probe) string { return p.word }), db.Column(probes, func(p probe) string { return p.from }),
-		db.Column(probes, func(p probe) string { return p.to }))
+	keys := make([][]any, len(probes))
+	for n, p := range probes {
+		keys[n] = []any{n, p.word, p.from, p.to}
+	}
+	type hit struct{ N int }
+	hits, err := db.PerKey[hit](ctx, x.tx, "find similar names",
+		`SELECT ?::INT8 AS n FROM customer_terms WHERE word = ? AND other >= ? AND other < ? ORDER BY other LIMIT 1`, keys)
 	if err != nil {
 		return err
 	}
-	return x.follow(ctx, db.Column(hits, func(n int64) probe { return probes[n-1] }))
+	slices.SortFunc(hits, func(a, b hit) int { return cmp.Compare(a.N, b.N) })
+	return x.follow(ctx, db.Column(hits, func(h hit) probe { return probes[h.N] }))
 }
 
 // follow reads the index for probes, the closest first. Beside an exact match, it gives up on those that make it
@@ -162,8 +165,7 @@ func (x *search) spellingsOf(ctx context.Context, typed string, alone bool) ([]s
 	corrections := slices.DeleteFunc(normal.Corrections(typed), func(word string) bool {
 		return alone && max(utf8.RuneCountInString(typed), utf8.RuneCountInString(word)) < 4
 	})
-	words, err := db.Values[string](ctx, x.tx, "correct a word", `SELECT w.word FROM unnest($1::TEXT[]) AS w (word)
-		WHERE (SELECT t.word FROM customer_terms AS t WHERE t.word = w.word LIMIT 1) IS NOT NULL`, corrections)
+	words, err := x.wordsWith(ctx, corrections, "", afterAll)
 	if err != nil {
 		return nil, err
 	}

@@ -40,7 +40,9 @@ func (f *invoiceFilter) conditions(user access.Principal, today time.Time) (*cla
 	c.Filter(`i.corrects = ?`, f.corrects)
 	c.Filter(`i.id IN (SELECT invoice FROM invoice_shares WHERE account = ?)`, f.Account)
 	c.Filter(`i.customer = ?`, f.buyer)
-	c.Filter(`i.kind = ?`, f.Kind)
+	if c.Filter(`i.kind = ?`, f.Kind); f.Kind != "" && Kind(f.Kind) != KindInvoice {
+		c.And(`i.kind <> 'invoice'`) // for the index invoices_kind
+	}
 	c.Filter(`i.entity = ?`, f.Entity)
 	c.Filter(`i.region = ?`, f.Region)
 	c.Filter(`i.run <> '' AND i.run = ?`, f.Run)
@@ -62,9 +64,11 @@ func (f *invoiceFilter) conditions(user access.Principal, today time.Time) (*cla
 	case Overdue:
 		c.And(`i.open > 0 AND i.due_date < ?::DATE`, today)
 	case Issued, PartlyPaid:
-		c.And(`i.state = ? AND (i.open = 0 OR i.due_date >= ?::DATE)`, f.State, today)
-	default:
+		c.And(`i.state = ? AND i.state <> 'paid' AND (i.open = 0 OR i.due_date >= ?::DATE)`, f.State, today)
+	case Paid, "":
 		c.Filter(`i.state = ?`, f.State)
+	default: // the constant is for the index invoices_state
+		c.And(`i.state = ? AND i.state <> 'paid'`, f.State)
 	}
 	for _, bound := range [][3]string{{"from", f.From, `i.issue_date >= ?::DATE`}, {"to", f.To, `i.issue_date <= ?::DATE`}} {
 		if day, err := time.Parse(time.DateOnly, bound[1]); err == nil {

@@ -1,0 +1,99 @@
+package customers
+
+import (
+	"context"
+	"fmt"
+
+	"meridian/central/office/db"
+	"meridian/central/store"
+	"meridian/internal/journal"
+)
+
+// A list walks the index of its sort order until its page is full. That is fast if many rows pass its filters. For the
+// other case, a filter names its candidates: an index that has every row which can pass. The first filter with few
+// candidates limits the walk to them. The filter itself still decides, so candidates never change a result.
+
+const (
+	// maxCandidates is 1% of a million rows, at which a walk fills a page of 100 after as many rows.
+	maxCandidates = 10_000
+	// maxPayers is lower because each account has many payments.
+	maxPayers = 500
+)
+
+// Columns that candidates are values of.
+const (
+	customerID     = "c.id"
+	accountID      = "a.id"
+	subscriptionID = "s.id"
+	paymentID      = "p.id"
+)
+
+// candidates is a statement without LIMIT that selects values of a column.
+type candidates struct {
+	column, sql string
+	args        []any
+}
+
+func (q *query) suggest(column, sql string, args ...any) {
+	q.candidates = append(q.candidates, candidates{column, sql, args})
+}
+
+// narrow adds the condition of the first filter that has few candidates, and returns their column, or "". listed is the
+// id column of the list.
+func (q *query) narrow(ctx context.Context, tx store.Tx, listed string) (string, error) {
+	for _, c := range q.candidates {
+		most := maxCandidates
+		if listed == paymentID && c.column != paymentID {
+			most = maxPayers
+		}
+		ids, err := db.Values[string](ctx, tx, "find a filter's candidates", fmt.Sprintf("%s LIMIT %d", c.sql, most+1), c.args...)
+		if err == nil && len(ids) > most {
+			continue
+		}
+		if err == nil && c.column == subscriptionID && listed != subscriptionID {
+			c.column = accountID
+			ids, err = db.Values[string](ctx, tx, "find the candidates' accounts", `SELECT account FROM subscriptions WHERE id = ANY($1::TEXT[])`, ids)
+		}
+		if err == nil && c.column == accountID && listed == customerID {
+			c.column = customerID
+			ids, err = db.Values[string](ctx, tx, "find the candidates' customers", `SELECT customer FROM accounts WHERE id = ANY($1::TEXT[])`, ids)
+		}
+		q.And(c.column+" = ANY(?::TEXT[])", append([]string{}, ids...))
+		return c.column, err
+	}
+	return "", nil
+}
+
+// In ledger_balances a debt is above zero, and a customer's money is below. The column rounded is within 5% of amount.
+const (
+	balanceOwner = `substr(account, strpos(account, ':') + 1)`
+	endless      = `9000000000000000000` // see the column rounded
+)
+
+// balanceFrom keeps the accounts with at least a balance, in micro-units.
+func (q *query) balanceFrom(least int64) {
+	if q.And(balanceSQL+" >= ?", least); least > 0 {
+		q.suggest(accountID, `SELECT `+balanceOwner+` FROM ledger_balances
+			WHERE rounded <= $1::DECIMAL AND (amount <= $2::DECIMAL OR rounded = -`+endless+`)`, least/20-least, -least)
+	}
+}
+
+// balanceUpTo keeps the accounts with at most a balance, in micro-units.
+func (q *query) balanceUpTo(most int64) {
+	if q.And(balanceSQL+" <= ?", most); most < 0 {
+		q.suggest(accountID, `SELECT `+balanceOwner+` FROM ledger_balances WHERE rounded > 0 GROUP BY 1 HAVING 0 - sum(amount) <= $1::DECIMAL`, most)
+	}
+}
+
+// balanceAtRank returns about the balance of the n-th richest account, or of the n-th largest debtor. It returns 0 if
+// there is none. With fewer than n, it takes the last.
+func balanceAtRank(ctx context.Context, tx store.Tx, n int, richest bool) (int64, error) {
+	const highest = `SELECT coalesce(0 - max(amount), 0)::INT8 FROM (SELECT amount FROM ledger_balances
+		WHERE rounded < 0 AND rounded > -` + endless + ` ORDER BY rounded LIMIT $1) AS b`
+	const lowest = `SELECT coalesce(0 - min(amount), 0)::INT8 FROM (SELECT amount FROM ledger_balances
+		WHERE rounded > 0 AND rounded < ` + endless + ` AND account NOT LIKE '` + journal.CreditLine + `%' ORDER BY rounded DESC LIMIT $1) AS b`
+	if richest {
+		return db.Value[int64](ctx, tx, "rank balances", highest, n)
+	}
+	return db.Value[int64](ctx, tx, "rank debts", lowest, n)
+}

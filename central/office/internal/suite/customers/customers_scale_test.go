@@ -1,0 +1,108 @@
+package customers_test
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"meridian/central/access"
+	"meridian/central/cockroach"
+	"meridian/central/office/internal/fixture"
+	"meridian/central/office/officetest"
+)
+
+// largeBase is more than a filter may have as candidates.
+const largeBase = 10_500
+
+// fillBase writes customers 00001 and up. Each has a balance of their number in cents, and a payment of as much. A few
+// are different. Account 00003 owes 2.00 beside its money, and the 40 from 00101 owe as many euros as their number.
+func fillBase(c *fixture.World) {
+	const each = ` FROM (SELECT n, lpad(n::TEXT, 5, '0') AS id FROM generate_series(1, $1::INT8) AS g (n)) AS c`
+	for _, insert := range []string{
+		`customers (id, kind, name, indexed_name, sounded_name, created_at, segment)
+			SELECT id, CASE WHEN n = 9001 THEN 'company' ELSE 'individual' END, id, id, id, n, CASE WHEN n = 9002 THEN 'rare' ELSE 'usual' END`,
+		`accounts (id, customer, currency, created_at, number) SELECT id, id, 'EUR', n, n`,
+		`buckets (id, account, unit, home, priority, expires_at, allowance, credited, debited) SELECT id || '/cash', id, 'EUR', 'north', 0, 0, 0, 0, 0`,
+		`subscriptions (id, account, home, login, password, offering, barred, terminated, version, created_at)
+			SELECT id, id, CASE WHEN n = 9003 THEN 'south' ELSE 'north' END, id, ''::BYTEA, CASE WHEN n IN (9004, 9005) THEN 'metered' ELSE 'home' END,
+				n = 9006, n = 9005, 1, n`,
+		`ledger_balances (account, unit, slot, amount) SELECT 'liability/prepaid:' || id, 'EUR', 0, n * -10000`,
+		`payments (id, key, request_hash, account, bucket, amount, currency, method, reference, at_us)
+			SELECT id, id, ''::BYTEA, id, id || '/cash', n * 10000, 'EUR', CASE WHEN n = 7 THEN 'cheque' ELSE 'card' END, 'ref' || id, n`,
+		`orders (id, subscription, account, region, action, body, placed_at, status, detail, done_at)
+			SELECT id, id, id, 'north', 'unbar', '{}', n, CASE WHEN n = 8 THEN 'open' ELSE 'executed' END, '', n`,
+	} {
+		c.Exec(`INSERT INTO `+insert+each, largeBase)
+	}
+	c.Exec(`INSERT INTO ledger_balances (account, unit, slot, amount)
+		SELECT 'asset/receivable:00' || n::TEXT, 'EUR', 0, n * 1000000 FROM generate_series(101, 140) AS g (n)
+		UNION ALL SELECT 'asset/receivable:00003', 'EUR', 0, 2000000 UNION ALL SELECT 'suspense/restore:00004', 'EUR', 0, -500000000`)
+	c.Exec(`INSERT INTO subscription_status (subscription, region, unpaid) VALUES ('09007', 'north', true) ON CONFLICT (subscription) DO UPDATE SET unpaid = true`)
+	c.Post("/v1/customers/change", `{"customer":"09008","tags":["vip"]}`, nil)
+	for _, table := range strings.Fields("customers accounts buckets subscriptions ledger_balances payments orders subscription_status customer_terms") {
+		c.Exec(`ANALYZE ` + table)
+	}
+}
+
+// A request that reads a table of the whole base has read more rows than it has customers.
+func TestListsAndPagesDoNotReadTheWholeBase(t *testing.T) {
+	t.Parallel()
+	c := fixture.Start(t)
+	fillBase(c)
+	cost := func(h http.Handler, path string, statements int64) {
+		t.Helper()
+		var m cockroach.Meter
+		r, w := httptest.NewRequestWithContext(cockroach.WithMeter(t.Context(), &m), http.MethodGet, path, nil), httptest.NewRecorder()
+		r.Header.Set("Authorization", "Bearer "+officetest.AdminToken)
+		h.ServeHTTP(w, r)
+		if n := m.Statements.Load(); w.Code != http.StatusOK || n == 0 || n > statements || m.Rows.Load() > largeBase/2 {
+			t.Errorf("%s: status %d, %d statements (at most %d) and %d rows for %d customers", path, w.Code, n, statements, m.Rows.Load(), largeBase)
+		}
+	}
+	first := func(path string) (ids string) {
+		var page struct{ Items []struct{ ID string } }
+		c.Get(path, &page)
+		for _, item := range page.Items {
+			ids += " " + item.ID
+		}
+		return strings.TrimSpace(ids)
+	}
+
+	sparse := map[string]string{
+		"accounts?sort=-balance": "00004 10500 10499", "accounts?sort=balance": "00140 00139 00138", "accounts?sort=-created": "10500 10499 10498",
+		"subscriptions?sort=created": "00001 00002 00003", "customers?kind=company": "09001", "customers?segment=rare": "09002",
+		"payments?method=cheque": "00007", "payments?reference=ref00009": "00009", "payments?max_amount=0.02": "00002 00001", "payments?region=south": "09003",
+		"payments?sort=-amount": "10500 10499 10498", "payments?tag=vip": "09008", "orders?status=open": "00008", "orders?account=00009": "00009",
+	}
+	for filter, ids := range map[string]string{
+		"region=south": "09003", "offering=metered": "09004 09005", "status=terminated": "09005", "status=barred": "09006", "status=unpaid": "09007",
+		"tag=vip": "09008", "balance=negative": "00003 00101 00102", "max_balance=-137.61": "00139 00140", "min_balance=104.99": "00004 10499 10500",
+	} {
+		for _, list := range []string{"customers", "accounts", "subscriptions"} {
+			sparse[list+"?"+filter] = ids
+		}
+	}
+	for query, want := range sparse {
+		path := "/v1/" + query + "&limit=3"
+		if got := first(path); got != want {
+			t.Errorf("%s lists %q, want %q", path, got, want)
+		}
+		cost(c.Env.API, path, 10)
+	}
+
+	// Filters that most rows pass, and a sort that runs past the debtors, walk the list.
+	for query, want := range map[string]string{
+		"customers?region=north&segment=usual&balance=positive": "00001 00002 00004", "payments?method=card": "10500 10499 10498",
+		"accounts?sort=balance&min_balance=-100": "00101 00003 00001",
+	} {
+		if got := first("/v1/" + query + "&limit=3"); got != want {
+			t.Errorf("%s lists %q, want %q", query, got, want)
+		}
+	}
+
+	console := c.Env.Console.As(c.User("root", access.Admin).Principal)
+	for path, statements := range map[string]int64{"": 60, "customers/09000": 90, "customers/09000/orders": 35, "customers?status=unpaid": 22} {
+		cost(console, "/console/"+path, statements)
+	}
+}
