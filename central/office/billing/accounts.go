@@ -8,6 +8,7 @@ import (
 
 	"meridian/central/fault"
 	"meridian/central/office/db"
+	"meridian/central/office/invoices"
 	"meridian/central/store"
 	"meridian/internal/money"
 )
@@ -53,7 +54,7 @@ func (a *account) members() []*account { return append([]*account{a}, a.branches
 
 // selectAccounts needs a condition on a.
 const selectAccounts = `SELECT a.id, a.customer, a.payer, a.currency, a.created_at,
-		coalesce((SELECT max(s.home) FROM subscriptions AS s WHERE s.account = a.id), '') AS home,
+		` + invoices.HomeSQL + ` AS home,
 		(SELECT c.kind = 'company' FROM customers AS c WHERE c.id = a.customer) AS company,
 		coalesce((SELECT c.details::JSONB ->> 'language' FROM customer_profiles AS c WHERE c.customer = coalesce(nullif(a.payer, ''), a.customer)), '') AS buyer_language,
 		coalesce(p.entity, '') AS entity, coalesce(p.cycle, '') AS cycle, coalesce(p.anniversary, '') AS anniversary, coalesce(p.zone, '') AS zone,

@@ -72,6 +72,31 @@ func (b *bill) cutOffs() []projection.CutOff {
 	})
 }
 
+// withFeeRates returns a bill's cut-offs. Each has the tax rate of its account's fees, if every fee has a line and all
+// those lines have one rate.
+func (b *batch) withFeeRates(x *bill) []projection.CutOff {
+	type fee struct{ account, subscription, offering, component string }
+	rates, mixed, listed := map[string]int64{}, map[string]bool{}, map[fee]bool{}
+	for i := range x.invoice.Lines {
+		if l := &x.invoice.Lines[i]; l.Kind == string(projection.Fee) {
+			if rate, seen := rates[l.Account]; seen && rate != l.SignedRate() {
+				mixed[l.Account] = true
+			}
+			rates[l.Account], listed[fee{l.Account, l.Subscription, l.Offering, l.Component}] = l.SignedRate(), true
+		}
+	}
+	cuts := x.cutOffs()
+	for i, cut := range cuts {
+		unlisted := slices.ContainsFunc(b.charges[cut.Account], func(c projection.Unbilled) bool {
+			return c.Kind == projection.Fee && !listed[fee{c.Account, c.Subscription, c.Offering, c.Component}]
+		})
+		if rate, has := rates[cut.Account]; has && !mixed[cut.Account] && !unlisted {
+			cuts[i].FeeRate = &rate
+		}
+	}
+	return cuts
+}
+
 // batch is the plan for some accounts, with what it was made from.
 type batch struct {
 	bills []*bill
@@ -273,7 +298,7 @@ func (s *Service) apply(ctx context.Context, tx store.Tx, b *batch) error {
 			x.Held, x.HeldUntil = x.invoice.ID, &x.until
 			drafts, changed = append(drafts, x.invoice), append(changed, x.account)
 		case issued:
-			issue, cuts = append(issue, x.invoice), append(cuts, x.cutOffs()...)
+			issue, cuts = append(issue, x.invoice), append(cuts, b.withFeeRates(x)...)
 			if x.endsCycle() && x.invoice.Total > 0 {
 				x.Baseline, x.BaselineDays = x.invoice.Total, x.baselineDays()
 			}

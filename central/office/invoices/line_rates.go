@@ -7,3 +7,11 @@ const LineRates = `(SELECT invoice, account, subscription, kind, offering, compo
 
 // TakenBack is the invoice of a row of daily_charges that a movement of the kind refund_reduced cancels.
 const TakenBack = takenBack
+
+// SignedRate is the line's rate as LineRates has it.
+func (l *Line) SignedRate() int64 {
+	if l.NetPrice {
+		return -int64(l.TaxRate)
+	}
+	return int64(l.TaxRate)
+}

@@ -91,6 +91,11 @@ func inBatches(ctx context.Context, tx store.Tx, f *verify.Finding, list string,
 // verifyCharges compares each document's lines with the charges that name it. A charge names one document, so a charge
 // that is printed twice leaves one of them with more than its rows.
 func verifyCharges(ctx context.Context, tx store.Tx, f *verify.Finding) error {
+	hasRates, err := db.Value[bool](ctx, tx, "find the fees' tax rates", `SELECT EXISTS (SELECT 1 FROM information_schema.columns
+		WHERE table_schema = current_schema() AND table_name = 'daily_charges' AND column_name = 'line_rate')`)
+	if err != nil {
+		return err
+	}
 	return inBatches(ctx, tx, f, allAccounts, func(accounts []string) error {
 		wrong, err := db.Rows[struct {
 			Account, Invoice string
@@ -105,8 +110,24 @@ func verifyCharges(ctx context.Context, tx store.Tx, f *verify.Finding) error {
 		for _, w := range wrong {
 			fail(f, "document %s bills %s for account %s, and the charges that name it are %s", w.Invoice, w.Billed, w.Account, w.Charges)
 		}
-		return err
+		if err != nil || !hasRates {
+			return err
+		}
+		return verifyLineRates(ctx, tx, f, accounts)
 	})
+}
+
+// verifyLineRates compares the tax rates that invoiced fees keep for reports with those of their lines.
+func verifyLineRates(ctx context.Context, tx store.Tx, f *verify.Finding, accounts []string) error {
+	wrong, err := db.Rows[struct{ Account, Invoice string }](ctx, tx, "compare the fees' tax rates with documents", `SELECT c.account, c.invoice
+		FROM daily_charges AS c WHERE c.account = ANY($1::TEXT[]) AND c.line_rate IS NOT NULL AND NOT coalesce((SELECT bool_and(l.rate = c.line_rate)
+			FROM `+LineRates+` AS l WHERE l.invoice = c.invoice AND l.account = c.account AND l.subscription = c.subscription
+				AND l.kind = c.kind AND l.offering = c.offering AND l.component = c.component), FALSE)
+		ORDER BY c.account, c.invoice LIMIT 1`, accounts)
+	for _, w := range wrong {
+		fail(f, "a fee of account %s has another tax rate in reports than on document %s", w.Account, w.Invoice)
+	}
+	return err
 }
 
 // verifyNumbers counts each series' documents. The counter values are unique by an index.

@@ -14,6 +14,9 @@ type CutOff struct {
 	Account string
 	Until   time.Time
 	Invoice string // for CloseCharges
+	// FeeRate, for CloseCharges, is the tax rate of all the account's fees on the invoice, as in invoices.LineRates. It
+	// spares reports the lookup of their lines, and may be nil.
+	FeeRate *int64
 }
 
 // Unbilled is an open row of daily_charges, or the part of it before a cut-off.
@@ -62,10 +65,11 @@ func CloseCharges(ctx context.Context, tx store.Tx, cuts []CutOff, unbilled map[
 	if len(cuts) == 0 {
 		return nil
 	}
-	if _, err := db.Exec(ctx, tx, "close charges", `UPDATE daily_charges AS c SET invoice = t.invoice, timeline = ''
-		FROM unnest($1::TEXT[], $2::TIMESTAMPTZ[], $3::TEXT[]) AS t (account, until, invoice) WHERE `+billableRows,
+	if _, err := db.Exec(ctx, tx, "close charges", `UPDATE daily_charges AS c SET invoice = t.invoice, timeline = '',
+			line_rate = CASE WHEN c.kind = 'fee' THEN t.rate END
+		FROM unnest($1::TEXT[], $2::TIMESTAMPTZ[], $3::TEXT[], $4::INT8[]) AS t (account, until, invoice, rate) WHERE `+billableRows,
 		db.Column(cuts, func(c CutOff) string { return c.Account }), db.Column(cuts, func(c CutOff) time.Time { return c.Until }),
-		db.Column(cuts, func(c CutOff) string { return c.Invoice })); err != nil {
+		db.Column(cuts, func(c CutOff) string { return c.Invoice }), db.Column(cuts, func(c CutOff) *int64 { return c.FeeRate })); err != nil {
 		return err
 	}
 	var closed, open []chargeRow

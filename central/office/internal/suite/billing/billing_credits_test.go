@@ -166,6 +166,7 @@ func TestVerifyFindsEachBrokenMoneyRule(t *testing.T) {
 	owing, open := w.invoiced("owing")
 	o.pay(owing.Account, "5.00", "")
 	for _, c := range []struct{ check, change, where, account, names string }{
+		{"I1", "daily_charges SET line_rate = line_rate", "invoice = '" + open.ID + "'", owing.Account, open.ID},
 		{"I6", "invoice_lines SET net = net", "corrects > 0", paid.Account, v.Number},
 		{"I6", "invoice_lines SET tax = tax", "corrects > 0", paid.Account, v.Number},
 		{"I7", "invoice_allocations SET amount = amount", "invoice = '" + open.ID + "'", owing.Account, open.Number},
