@@ -5,7 +5,7 @@ import "meridian/internal/web"
 func baseReport() definition {
 	return definition{name: "customer-base", title: web.Mark("Customer base"),
 		text:       web.Mark("Customers with a service that is not terminated. An addition had none at the start, and a churned customer has none at the end. The churn rate is the share of the starting customers who left."),
-		dimensions: "region branch offering", by: "region", sort: "-closing", per: "customer", facts: []fact{serviceFacts()},
+		dimensions: "region branch offering", by: "region", sort: "-closing", per: "customer", byService: true, facts: []fact{serviceFacts()},
 		measures: []measure{
 			customers("opening", web.Mark("At the start"), `opening > 0`),
 			customers("additions", web.Mark("Additions"), `opening = 0`),

@@ -24,6 +24,9 @@ type definition struct {
 	// per is "customer" if the measures see one row of sums for each customer. With "instant" they see the facts with
 	// level, the running sum of their column delta in the order of their column instant.
 	per string
+	// byService says that the measures per customer tell customers apart only by the numbers of serviceFacts, and just add
+	// up all others. The statement then counts alike customers together. See plan.weighs.
+	byService bool
 }
 
 // fact is rows to be summed, under the alias x. columns are its dimensions and numbers; those that it lacks are empty or 0.
@@ -32,6 +35,7 @@ type fact struct {
 	from, where string
 	columns     columns
 	books       bool // the rows are sums of the general ledger, and have no account
+	services    bool // the rows are those of serviceFacts
 }
 
 type columns map[string]string
@@ -57,11 +61,14 @@ const (
 	speedKind   kind = "speed"
 )
 
+// sumOpening begins each sum of a measure, so that a weight can be put in.
+const sumOpening = `sum((`
+
 // total sums the facts' column of the same name.
 func total(name, title string, k kind) measure { return sumOf(name, title, k, name) }
 
 func sumOf(name, title string, k kind, value string) measure {
-	return measure{name: name, title: title, kind: k, sql: `sum(` + value + `)`}
+	return measure{name: name, title: title, kind: k, sql: sumOpening + value + `))`}
 }
 
 // customers counts, in a report per customer, those who meet a condition.
@@ -75,7 +82,7 @@ func ratio(name, title string, k kind, above, below string) measure {
 	if k == percentKind {
 		scale = "100000000"
 	}
-	return measure{name: name, title: title, kind: k, ratio: true, sql: `div(sum(` + above + `)::DECIMAL * ` + scale + `, nullif(sum(` + below + `)::DECIMAL, 0))`}
+	return measure{name: name, title: title, kind: k, ratio: true, sql: `div(` + sumOpening + above + `))::DECIMAL * ` + scale + `, nullif(` + sumOpening + below + `))::DECIMAL, 0))`}
 }
 
 func (m measure) ofBooks() measure {

@@ -123,7 +123,7 @@ const (
 
 // serviceFacts has a row for each plan that a subscription had during the period.
 func serviceFacts() fact {
-	return fact{from: `(SELECT l.account, l.home, coalesce(h.offering, l.offering) AS offering, greatest(l.created_at, coalesce(h.began, 0)) AS taken,
+	return fact{services: true, from: `(SELECT l.account, l.home, coalesce(h.offering, l.offering) AS offering, greatest(l.created_at, coalesce(h.began, 0)) AS taken,
 				greatest(l.began, coalesce(h.began, 0)) AS began, least(l.ended, coalesce(h.ended, l.ended)) AS ended
 			FROM ` + lifetimes + ` AS l LEFT JOIN (SELECT subscription, old_offering AS offering, old_at AS began, done_at AS ended FROM ` + planChanges() + ` AS c
 				UNION ALL SELECT subscription, NULL::TEXT, max(done_at), NULL::INT8 FROM orders
@@ -131,3 +131,13 @@ func serviceFacts() fact {
 		where:   `x.began < @end_us AND x.ended >= @start_us`,
 		columns: columns{"region": `x.home`, "offering": `x.offering`, "opening": oneIf(atOpening), "closing": oneIf(atClosing), "served": `1`}}
 }
+
+// withSharer joins what gives sharer. It groups the rows of serviceFacts that are of one customer, and is empty if the row
+// is the customer's only one.
+const (
+	withSharer = ` LEFT JOIN (SELECT id, customer FROM accounts WHERE customer IN (SELECT customer FROM accounts GROUP BY customer HAVING count(*) > 1))
+			AS several ON several.id = x.account
+		LEFT JOIN (SELECT account FROM subscriptions GROUP BY account HAVING count(*) > 1 UNION SELECT account FROM orders
+			WHERE action = 'change_offering' AND status = 'executed' AND done_at >= @start_us) AS busy ON busy.account = x.account`
+	sharer = `coalesce('c' || several.customer, 'a' || busy.account, '')`
+)

@@ -39,7 +39,7 @@ func ledgerReport() definition {
 func arpuReport() definition {
 	return definition{name: "arpu", title: web.Mark("Average revenue per user"),
 		text:       web.Mark("The period's revenue divided by the customers who had a service at any time in it."),
-		dimensions: "region branch offering", by: "region", per: "customer",
+		dimensions: "region branch offering", by: "region", per: "customer", byService: true,
 		facts: append(revenueFacts(), serviceFacts(), importedCharges().with(columns{"source": "", "imported": `x.amount`})),
 		measures: []measure{
 			ratio("arpu", web.Mark("ARPU"), moneyKind, `revenue`, oneIf(`served > 0`)),
@@ -51,15 +51,15 @@ func arpuReport() definition {
 }
 
 func recurringReport() definition {
-	fees := serviceFacts().with(columns{"opening": only(atOpening, `p.opening`), "closing": only(atClosing, `p.closing`)})
-	fees.from += ` JOIN unnest(@fee_offerings, @fee_since, @fee_until, @fee_opening, @fee_closing) AS p (offering, since, upto, opening, closing)
+	fees := serviceFacts().with(columns{"opening": only(atOpening, `p.opening`), "closing": only(atClosing, `p.closing`)}).and(`p.offering IS NOT NULL`)
+	fees.from += ` LEFT JOIN unnest(@fee_offerings, @fee_since, @fee_until, @fee_opening, @fee_closing) AS p (offering, since, upto, opening, closing)
 		ON p.offering = x.offering AND x.taken >= p.since AND x.taken < p.upto`
 	moved := func(name, title, condition string) measure {
 		return sumOf(name, title, moneyKind, only(condition, `closing - opening`))
 	}
 	return definition{name: "recurring-revenue", title: web.Mark("Monthly recurring revenue"),
 		text:       web.Mark("The recurring fees of all services for one month, at list prices without tax, at the start and the end of the period. Unpaid and paused services count. Each customer's change is new, an expansion, a contraction or churn."),
-		dimensions: "region branch offering", by: "region", sort: "-closing", per: "customer", facts: []fact{fees},
+		dimensions: "region branch offering", by: "region", sort: "-closing", per: "customer", byService: true, facts: []fact{fees},
 		measures: []measure{
 			total("opening", web.Mark("At the start"), moneyKind),
 			moved("new", web.Mark("New"), `opening = 0`),
@@ -105,7 +105,7 @@ func receivablesReport() definition {
 	return definition{name: "receivables", title: web.Mark("Receivables by age"),
 		text:       web.Mark("Invoices, debit notes, chargebacks, imported debts and deposits that were unpaid at the end of the period, by days past the due date. Charges that are not invoiced yet do not count."),
 		dimensions: "region branch", by: "region",
-		facts: []fact{{from: invoices.ReceivablesSQL(`@through`, `@end`, `@minor_units ->> v.currency`) + ` AS x`, where: `TRUE`,
+		facts: []fact{{from: invoices.ReceivablesSQL(`@through`, `@end`, minorUnit(`v.currency`)) + ` AS x`, where: `TRUE`,
 			columns: columns{"region": `x.region`, "currency": `x.currency`, "owed": owed,
 				"not_due": only(days+` <= 0`, owed), "days_1_30": only(days+` BETWEEN 1 AND 30`, owed), "days_31_60": only(days+` BETWEEN 31 AND 60`, owed),
 				"days_61_90": only(days+` BETWEEN 61 AND 90`, owed), "days_over_90": only(days+` > 90`, owed)}}},

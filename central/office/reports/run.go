@@ -105,24 +105,10 @@ func (s *Service) parameters(p *plan, c catalog) parameters {
 	return out
 }
 
-// minorUnits gives the minor unit of each currency in use, in micro-units.
-func minorUnits(ctx context.Context, tx store.Tx) (parameter, error) {
-	currencies, err := db.Values[money.Currency](ctx, tx, "list currencies", `SELECT DISTINCT currency FROM accounts`)
-	units := map[money.Currency]string{}
-	for _, c := range currencies {
-		units[c] = strconv.FormatInt(int64(c.MinorUnit()), 10)
-	}
-	return parameter{"JSONB", jsonOf(units)}, err
-}
-
 // read runs the plan's statement. If listed is not nil, it returns only the rows with those keys.
 func (s *Service) read(ctx context.Context, tx store.Tx, p *plan, c catalog, listed []string) (items, totals []row, err error) {
 	sql, known := p.statement(listed != nil), s.parameters(p, c)
-	if known["listed"] = texts(listed); strings.Contains(sql, "@minor_units") {
-		if known["minor_units"], err = minorUnits(ctx, tx); err != nil {
-			return nil, nil, err
-		}
-	}
+	known["listed"], known["minor_units"] = texts(listed), minorUnits()
 	sql, args := known.bind(sql)
 	found, err := db.Rows[struct {
 		Total          bool

@@ -98,17 +98,26 @@ func (p *plan) grain(keys []string) []string {
 	return append(slices.Clone(keys), p.per)
 }
 
+// weighs reports whether the facts have a weight. A row without a customer then stands for so many customers, each with
+// just this row, and a million customers become a few rows before they are grouped.
+func (p *plan) weighs() bool { return p.byService && !p.byCustomer() }
+
 // selectFact filters one fact and sums it. It joins only what the dimensions in use need.
 func (p *plan) selectFact(f fact, numbers []string) string {
 	var selected, groups []string
-	joins, where := map[string]bool{}, f.where
-	for i, key := range p.grain(p.keys) {
+	joins, where, keys := map[string]bool{}, `TRUE`, p.grain(p.keys)
+	if p.weighs() {
+		if f = f.with(columns{"customer": `''`}); f.services {
+			f.columns["customer"], joins[withSharer] = sharer, true
+		}
+	}
+	for i, key := range keys {
 		sql, join := f.dimension(key)
 		selected, groups, joins[join] = append(selected, sql+` AS `+key), append(groups, strconv.Itoa(i+1)), true
 	}
 	// Rows per customer or instant are many and small. 64 bits are faster for them, and only daily rows shrink by summing.
 	sum, sqlType, grouping := `sum`, `DECIMAL`, groupBy(groups)
-	if p.per != "" {
+	if p.per != "" && (f.services || !p.weighs()) {
 		if sqlType = `INT8`; !strings.HasPrefix(f.where, inDays) {
 			sum, grouping = ``, ``
 		}
@@ -124,7 +133,17 @@ func (p *plan) selectFact(f fact, numbers []string) string {
 		sql, join := f.dimension(key)
 		where, joins[join] = where+` AND `+sql+` = ANY(@filter_`+key+`)`, true
 	}
-	return `SELECT ` + list(selected) + ` FROM ` + f.from + strings.Join(slices.Sorted(maps.Keys(joins)), "") + ` WHERE ` + where + grouping
+	from := ` FROM ` + f.from + strings.Join(slices.Sorted(maps.Keys(joins)), "")
+	switch {
+	case !p.weighs():
+		return `SELECT ` + list(selected) + from + ` WHERE ` + f.where + ` AND ` + where + grouping
+	case f.services: // in the WHERE, the fact's condition makes the planner expect a few rows, and join them one by one
+		const weight = `count(*) FILTER (WHERE f.counts)`
+		return `SELECT ` + list(slices.Concat(keys, each(numbers, `%[1]s::DECIMAL AS %[1]s`))) + `, (` + weight + `)::DECIMAL AS weight
+			FROM (SELECT ` + list(selected) + `, ` + f.where + ` AS counts` + from + ` WHERE ` + where + `) AS f` +
+			groupBy(each(slices.Concat(keys, numbers), `f.%s`)) + ` HAVING ` + weight + ` > 0`
+	}
+	return `SELECT ` + list(selected) + `, 1::DECIMAL AS weight` + from + ` WHERE ` + f.where + ` AND ` + where + grouping
 }
 
 // dimension returns a dimension's expression, and the join that it needs.
@@ -150,17 +169,22 @@ func (f fact) dimension(name string) (sql, join string) {
 
 // aggregate computes the measures for each value of keys.
 func (p *plan) aggregate(keys, numbers []string) string {
-	from := `facts`
-	switch p.per {
-	case "customer":
+	from, opening := `facts`, sumOpening
+	switch {
+	case p.weighs():
+		opening = `sum(weight * (`
+		from = `(SELECT ` + list(slices.Concat(keys, numbers)) + `, weight FROM facts WHERE customer = ''
+			UNION ALL SELECT ` + list(slices.Concat(keys, each(numbers, `sum(%s * weight)`))) + `, 1::DECIMAL
+			FROM facts WHERE customer <> ''` + groupBy(p.grain(keys)) + `) AS g`
+	case p.per == "customer":
 		from = `(SELECT ` + list(slices.Concat(p.grain(keys), each(numbers, `sum(%[1]s)::INT8 AS %[1]s`))) + ` FROM facts` + groupBy(p.grain(keys)) + `) AS g`
-	case "instant": // the window's frame includes all rows of the same instant
+	case p.per == "instant": // the window's frame includes all rows of the same instant
 		from = `(SELECT ` + list(slices.Concat(keys, numbers)) + `,
 			sum(delta::INT4) OVER (PARTITION BY ` + list(keys) + ` ORDER BY instant) AS level FROM facts) AS g`
 	}
 	selected := slices.Clone(keys)
 	for _, m := range p.measures {
-		selected = append(selected, m.sql+` AS m_`+m.name)
+		selected = append(selected, strings.ReplaceAll(m.sql, sumOpening, opening)+` AS m_`+m.name)
 	}
 	return `SELECT ` + list(selected) + ` FROM ` + from + groupBy(keys)
 }

@@ -1,7 +1,6 @@
 package reports
 
 import (
-	"strings"
 	"time"
 
 	"meridian/central/office/billing"
@@ -9,6 +8,7 @@ import (
 	"meridian/central/office/entities"
 	"meridian/central/office/invoices"
 	"meridian/central/office/postpaid"
+	"meridian/internal/money"
 )
 
 // Facts about income have three amounts. booked is what changed the balance, revenue is without tax, and charged is
@@ -34,6 +34,7 @@ func (known parameters) addTax(t *billing.TaxSchedule) {
 // taxBasis is how withTaxRate finds the rate of a row x. Each field is SQL.
 type taxBasis struct {
 	home, code, day, net string
+	known                string // the rate of the row's invoice line, or NULL
 	invoiced             string // whether to look for the row's invoice line
 	line                 string // conditions and order that find it as l
 }
@@ -47,14 +48,14 @@ func withTaxRate(b taxBasis) string {
 			ON tr.entity = coalesce(nullif(tp.entity, ''), @tax_sellers ->> ` + b.home + `, '` + entities.DefaultID + `')
 			AND tr.code = ` + b.code + ` AND ` + b.day + ` >= tr.since AND ` + b.day + ` < tr.upto
 		CROSS JOIN LATERAL (SELECT coalesce(CASE WHEN x.invoice = '` + invoices.TakenBack + `' THEN 0 END,
-			CASE WHEN @tax_any AND ` + b.invoiced + ` THEN (SELECT l.rate FROM ` + invoices.LineRates + ` AS l
-				WHERE l.invoice = x.invoice AND l.account = x.account AND ` + b.line + ` LIMIT 1) END,
+			CASE WHEN @tax_any AND ` + b.invoiced + ` THEN coalesce(` + b.known + `, (SELECT l.rate FROM ` + invoices.LineRates + ` AS l
+				WHERE l.invoice = x.invoice AND l.account = x.account AND ` + b.line + ` LIMIT 1)) END,
 			CASE WHEN tp.exempt THEN 0 WHEN ` + b.net + ` THEN 0 - tr.rate ELSE tr.rate END, 0) AS rate OFFSET 0) AS t`
 }
 
 // chargeTaxBasis looks for the invoice line of usage only if the account is exempt, because usage has a row for each day.
 func chargeTaxBasis() taxBasis {
-	return taxBasis{home: homeRegion, day: `x.day`, net: `x.offering = ANY(@tax_net)`,
+	return taxBasis{home: homeRegion, day: `x.day`, net: `x.offering = ANY(@tax_net)`, known: `x.line_rate`,
 		code:     `CASE WHEN x.tax_code <> '' OR x.offering = '' OR x.offering = ANY(@tax_except) THEN x.tax_code ELSE @tax_default END`,
 		invoiced: `x.invoice <> '' AND (x.kind <> 'usage' OR tp.exempt)`,
 		line: `l.subscription = x.subscription AND l.kind = x.kind AND l.offering = x.offering AND l.component = x.component
@@ -64,9 +65,24 @@ func chargeTaxBasis() taxBasis {
 // taxOf is the tax of x.amount at t.rate if a condition holds, with halves away from zero. Only usage and its
 // corrections keep fractions of a minor unit, so the tax of a fee is the one on its invoice.
 func taxOf(condition string) string {
-	const divisor = `(1000000 + greatest(t.rate, 0))::DECIMAL * UNIT`
-	return only(condition, strings.ReplaceAll(`(div(x.amount::DECIMAL * abs(t.rate)::DECIMAL * 2 + sign(x.amount::DECIMAL) * `+divisor+`, 2 * `+divisor+`) * UNIT)::INT8`,
-		"UNIT", `(CASE WHEN x.kind IN ('usage', 'correction') THEN '1' ELSE coalesce(@minor_units ->> x.currency, '1') END)::DECIMAL`))
+	unit := `(CASE WHEN x.kind IN ('usage', 'correction') THEN 1 ELSE ` + minorUnit(`x.currency`) + ` END)`
+	divisor := `(1000000 + greatest(t.rate, 0)) * ` + unit
+	return only(condition, `div(x.amount::DECIMAL * (abs(t.rate) * 2)::DECIMAL + (CASE WHEN x.amount < 0 THEN -1 ELSE 1 END * `+divisor+`)::DECIMAL,
+		(2 * `+divisor+`)::DECIMAL)::INT8 * `+unit)
+}
+
+// minorUnit is the minor unit of a currency, in micro-units.
+func minorUnit(currency string) string {
+	return `coalesce((@minor_units ->> ` + currency + `)::INT8, 10000)`
+}
+
+// minorUnits is the parameter of minorUnit. It has the currencies without cents.
+func minorUnits() parameter {
+	units := map[money.Currency]int64{}
+	for _, c := range money.WithoutCents() {
+		units[c] = int64(c.MinorUnit())
+	}
+	return parameter{"JSONB", jsonOf(units)}
 }
 
 // includedTaxFacts take the tax out of the revenue of manual charges and credits, and of notes that moved money.
@@ -74,7 +90,7 @@ func includedTaxFacts() []fact {
 	day := dayOf(`x.created_at`)
 	of := columns{"day": day, "currency": `x.currency`, "kind": `x.kind`}
 	manual := fact{from: postpaid.ManualAmounts + ` AS x LEFT JOIN buckets AS h ON h.id = x.account || '/cash'` +
-		withTaxRate(taxBasis{home: `h.home`, code: `x.tax_code`, day: day, net: `FALSE`, invoiced: `x.invoice <> ''`, line: `l.ref = x.id`}),
+		withTaxRate(taxBasis{home: `h.home`, code: `x.tax_code`, day: day, net: `FALSE`, known: `NULL::INT8`, invoiced: `x.invoice <> ''`, line: `l.ref = x.id`}),
 		where: inTimes(`x.created_at`) + ` AND t.rate > 0`, columns: of}
 	notes := fact{from: `invoices AS x`, columns: of,
 		where: inTimes(`x.created_at`) + ` AND x.kind IN ('credit_note', 'debit_note') AND x.state <> 'draft' AND NOT x.booked AND x.tax <> 0`}

@@ -1,0 +1,33 @@
+package workload
+
+import (
+	"context"
+
+	"meridian/central/office/db"
+	"meridian/central/store"
+)
+
+// Probe is a statement that says whether the centre's background work has reached a count.
+type Probe string
+
+// The probes of a growing installation.
+const (
+	FeesProjected     Probe = `SELECT count(*) >= $1 FROM daily_charges WHERE kind = 'fee'`
+	SessionsProjected Probe = `SELECT count(*) >= $1 FROM network_sessions`
+	StatusesKnown     Probe = `SELECT count(*) >= $1 FROM subscription_status WHERE as_of IS NOT NULL`
+)
+
+// Reached runs the probe.
+func (p Probe) Reached(ctx context.Context, database store.Runner, count int) (bool, error) {
+	return store.Read(ctx, database, "bench.probe", func(ctx context.Context, tx store.Tx) (bool, error) {
+		return db.Value[bool](ctx, tx, "see how far the centre is", string(p), count)
+	})
+}
+
+// Tables lists the centre's tables.
+func Tables(ctx context.Context, database store.Runner) ([]string, error) {
+	return store.Read(ctx, database, "bench.tables", func(ctx context.Context, tx store.Tx) ([]string, error) {
+		return db.Values[string](ctx, tx, "list tables", `SELECT table_name::TEXT FROM information_schema.tables
+			WHERE table_schema = current_schema() AND table_type = 'BASE TABLE'`)
+	})
+}
