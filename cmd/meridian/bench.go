@@ -17,7 +17,7 @@ func benchCommand() *cobra.Command {
 		Use: "bench NAME", Short: "Measure performance on this machine",
 		Long: "Starts the parts to measure as separate processes, and prints each figure as the median of several runs, with the\n" +
 			"minimum and maximum. NAME is one of " + strings.Join(bench.Names(), ", ") + ".",
-		Example: "  meridian bench radius --json\n  meridian bench centre\n  meridian bench sandbox --accounts 100 --months 3",
+		Example: "  meridian bench radius --json\n  meridian bench centre\n  meridian bench sandbox --accounts 100 --months 3\n  meridian bench scale --customers 100000 --json",
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) != 1 {
 				return exitcode.Misuse("%d benchmarks were named: name one of %s", len(args), strings.Join(bench.Names(), ", "))
@@ -26,7 +26,7 @@ func benchCommand() *cobra.Command {
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
 			cfg.Name, cfg.Out, cfg.Progress = args[0], cmd.OutOrStdout(), cmd.ErrOrStderr()
-			if (cfg.Name == "billing" || cfg.Name == "branch" || cfg.Name == "reports") && !cmd.Flags().Changed("limit") {
+			if (cfg.Name == "billing" || cfg.Name == "branch" || cfg.Name == "reports" || cfg.Name == "scale") && !cmd.Flags().Changed("limit") {
 				cfg.Limit *= 4 // a million accounts are written, billed and copied
 			}
 			if cfg.Name == "sandbox" && !cmd.Flags().Changed("accounts") {
@@ -51,7 +51,8 @@ func benchCommand() *cobra.Command {
 	f.IntVar(&cfg.Subscribers, "subscribers", cfg.Subscribers, "region and seed: subscribers in the measured region")
 	f.IntVar(&cfg.Backlog, "backlog", cfg.Backlog, "drain: ledger entries queued when the centre returns, divided among the runs")
 	f.IntVar(&cfg.Rows, "rows", cfg.Rows, "import: rows in the file of each run; --runs may be as low as 1")
-	f.IntSliceVar(&cfg.Customers, "customers", cfg.Customers, "office: the two `sizes` of the customer base; reports: the last is its size")
+	f.IntSliceVar(&cfg.Customers, "customers", cfg.Customers, "office: the two `sizes` of the customer base; reports and scale: the last is its size")
+	f.StringVar(&cfg.Dir, "dir", "", "scale: keep the installation in this `directory`; one that was kept is only timed again")
 	f.IntSliceVar(&cfg.Accounts, "accounts", cfg.Accounts, "billing and branch: the `sizes` of the customer base; one above 100000 is billed once, and each is migrated once; sandbox: the same, but 1000 by default")
 	f.IntVar(&cfg.Months, "months", 12, "sandbox: months to advance, 1 to 60; the figure is scaled to a year")
 	f.IntVar(&cfg.Failovers, "failovers", cfg.Failovers, "region: how many times the leader is killed, at least 1")

@@ -38,6 +38,7 @@ type Config struct {
 	Months      int           // by which a sandbox is advanced; 0: twelve
 	*Sizes                    // nil for the defaults; a pointer keeps Config comparable
 	Limit       time.Duration // at which it is given up
+	Dir         string        // of scale: where the installation is kept, or was; empty: a temporary one
 	JSON        bool
 	Benchstat   bool // a line for each run, as go test -bench writes it
 	Out         io.Writer
@@ -92,7 +93,7 @@ func benches() map[string]measurement {
 	return map[string]measurement{
 		"radius": inPlant(radiusBench), "centre": withArchive(inPlant(centreBench)), "region": regionBench, "seed": inPlant(seedBench), "drain": drainBench, "branch": branchBench,
 		"import": importBench, "office": officeBench, "billing": billingBench, "payments": inPlant(paymentsBench), "peer": peerBench,
-		"reports": reportsBench, "sandbox": sandboxBench,
+		"reports": reportsBench, "sandbox": sandboxBench, "scale": scaleBench,
 		"rate": func(_ context.Context, cfg Config) ([]Result, error) { return rateBench(cfg) }}
 }
 
@@ -108,9 +109,12 @@ func Run(ctx context.Context, cfg Config) (err error) {
 	if cfg.Part != "" && (cfg.Name != "region" || !slices.Contains(RegionParts(), cfg.Part)) {
 		return exitcode.Misuse("--part %q of bench %s is not known: region has %s", cfg.Part, cfg.Name, strings.Join(RegionParts(), ", "))
 	}
+	if cfg.Dir != "" && cfg.Name != "scale" {
+		return exitcode.Misuse("--dir is for bench scale only: leave it out")
+	}
 	layout := plant.Layout{Network: cfg.Network, Nodes: plant.DefaultNodes, Dir: "any"}
 	leastRuns := 3
-	if cfg.Name == "import" || cfg.Name == "sandbox" { // one run takes minutes
+	if cfg.Name == "import" || cfg.Name == "sandbox" || cfg.Name == "scale" { // one run takes minutes
 		leastRuns = 1
 	}
 	if cfg.Sizes == nil {
@@ -126,19 +130,17 @@ func Run(ctx context.Context, cfg Config) (err error) {
 	if err != nil && context.Cause(ctx) != nil {
 		err = fmt.Errorf("%w: %w", context.Cause(ctx), err)
 	}
-	var coded *exitcode.Error
-	if errors.As(err, &coded) {
-		return err
-	}
-	if err != nil {
-		return exitcode.Check("bench %s: %w", cfg.Name, err)
-	}
-	for _, r := range results {
-		if err := r.print(cfg); err != nil {
-			return exitcode.Missing("print: %w", err)
+	if err == nil || cfg.Name == "scale" { // its figures show which requests did not fail
+		for _, r := range results {
+			if err := r.print(cfg); err != nil {
+				return exitcode.Missing("print: %w", err)
+			}
 		}
 	}
-	return nil
+	if _, coded := errors.AsType[*exitcode.Error](err); coded || err == nil {
+		return err
+	}
+	return exitcode.Check("bench %s: %w", cfg.Name, err)
 }
 
 // inPlant measures with a centre and its store.
@@ -149,15 +151,21 @@ func inPlant(measure func(context.Context, *plant.Plant, Config) ([]Result, erro
 // inPlantOf is inPlant for a number of nodes. With a start, the system is a sandbox.
 func inPlantOf(nodes int, start time.Time, measure func(context.Context, *plant.Plant, Config) ([]Result, error)) measurement {
 	return func(ctx context.Context, cfg Config) (_ []Result, err error) {
-		layout := plant.Layout{Network: cfg.Network, Nodes: nodes}
-		if layout.Dir, err = os.MkdirTemp("", "meridian-bench-"); err != nil {
-			return nil, exitcode.Missing("%w", err)
+		layout := plant.Layout{Network: cfg.Network, Nodes: nodes, Dir: cfg.Dir}
+		if cfg.Dir == "" {
+			if layout.Dir, err = os.MkdirTemp("", "meridian-bench-"); err != nil {
+				return nil, exitcode.Missing("%w", err)
+			}
 		}
 		p, err := plant.Open(ctx, plant.Config{Layout: layout, Logger: cfg.Logger, SandboxStart: start})
 		if err != nil {
 			return nil, exitcode.Missing("%w", err)
 		}
-		defer func() { err = errors.Join(err, p.Close(), p.Remove()) }()
+		defer func() {
+			if err = errors.Join(err, p.Close()); cfg.Dir == "" {
+				err = errors.Join(err, p.Remove())
+			}
+		}()
 		cfg.say("a centre and its store are started in %s", layout.Dir)
 		if err := p.StartStore(ctx); err != nil {
 			return nil, exitcode.Missing("%w", err)

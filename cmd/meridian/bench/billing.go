@@ -77,7 +77,8 @@ func (m *monthEnds) measure(ctx context.Context, size int) ([]Result, error) {
 			return nil, err
 		}
 		began := time.Now()
-		if err := m.bill(ctx, size); err != nil {
+		m.month = m.month.AddDate(0, 1, 0)
+		if err := runBilling(ctx, m.Plant, m.cfg, m.month.Format(time.RFC3339), size); err != nil {
 			return nil, err
 		}
 		took := time.Since(began)
@@ -106,10 +107,9 @@ func (m *monthEnds) measure(ctx context.Context, size int) ([]Result, error) {
 	return results, err
 }
 
-// bill runs the month end through the API, and checks that every account got an invoice.
-func (m *monthEnds) bill(ctx context.Context, size int) error {
-	m.month = m.month.AddDate(0, 1, 0)
-	text, err := m.Centre.Send(ctx, "/v1/billing/runs", rand.Text(), map[string]any{"until": m.month})
+// runBilling bills through the API, and checks the number of invoices.
+func runBilling(ctx context.Context, p *plant.Plant, cfg *Config, until string, size int) error {
+	text, err := p.Centre.Send(ctx, "/v1/billing/runs", rand.Text(), map[string]string{"until": until})
 	for told := time.Now(); err == nil; {
 		var run billing.Run
 		if err := json.Unmarshal([]byte(text), &run); err != nil {
@@ -123,10 +123,10 @@ func (m *monthEnds) bill(ctx context.Context, size int) error {
 		}
 		if time.Since(told) > 30*time.Second {
 			told = time.Now()
-			m.cfg.say("billing: %d of %d", run.Done, size)
+			cfg.say("billing: %d of %d", run.Done, size)
 		}
 		time.Sleep(100 * time.Millisecond)
-		text, err = m.Centre.Raw(ctx, "/v1/billing/runs/"+run.ID)
+		text, err = p.Centre.Raw(ctx, "/v1/billing/runs/"+run.ID)
 	}
 	return err
 }

@@ -132,13 +132,18 @@ func (s *officeSeeder) grow(ctx context.Context, cfg *Config, size int) error {
 	err := context.Cause(ctx)
 	for _, table := range strings.Fields("customers accounts subscriptions customer_terms customer_profiles buckets leases payments ledger_balances") {
 		if err == nil {
-			err = s.db.Do(ctx, "bench.analyze", func(ctx context.Context, tx store.Tx) error {
-				_, err := db.Exec(ctx, tx, "analyze", "ANALYZE "+table)
-				return err
-			})
+			err = analyze(ctx, s.db, table)
 		}
 	}
 	return err
+}
+
+// analyze refreshes the planner's statistics of a table.
+func analyze(ctx context.Context, database *cockroach.DB, table string) error {
+	return database.Do(ctx, "bench.analyze", func(ctx context.Context, tx store.Tx) error {
+		_, err := db.Exec(ctx, tx, "analyze", "ANALYZE "+table)
+		return err
+	})
 }
 
 func (s *officeSeeder) write(ctx context.Context, first, end int) error {

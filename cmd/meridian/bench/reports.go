@@ -114,27 +114,34 @@ func slowestReport(ctx context.Context, p *plant.Plant, cfg *Config) (name strin
 	return name, ms, nil
 }
 
-func timeDashboard(ctx context.Context, p *plant.Plant, cfg *Config) (first float64, pages []float64, err error) {
+// awaitDashboard returns the milliseconds until the dashboard has all its figures.
+func awaitDashboard(ctx context.Context, p *plant.Plant) (float64, error) {
 	began := time.Now()
 	for missing := true; missing; {
 		text, err := p.Centre.Raw(ctx, "/v1/dashboard") // it waits a little for missing figures
 		if err != nil {
-			return 0, nil, err
+			return 0, err
 		}
 		var list struct{ Items []reports.DashboardPanel }
 		if json.Unmarshal([]byte(text), &list) != nil || slices.ContainsFunc(list.Items, func(x reports.DashboardPanel) bool { return x.Failed }) {
-			return 0, nil, errors.New("a figure of the dashboard was not computed")
+			return 0, errors.New("a figure of the dashboard was not computed")
 		}
 		missing = slices.ContainsFunc(list.Items, func(x reports.DashboardPanel) bool { return x.Result == nil })
 	}
-	first = millisSince(began)
+	return millisSince(began), nil
+}
+
+func timeDashboard(ctx context.Context, p *plant.Plant, cfg *Config) (first float64, pages []float64, err error) {
+	if first, err = awaitDashboard(ctx, p); err != nil {
+		return 0, nil, err
+	}
 	c := &clerk{Plant: p}
 	if err := c.signIn(ctx); err != nil {
 		return 0, nil, err
 	}
 	defer c.browser.CloseIdleConnections()
 	for range cfg.Runs {
-		began = time.Now()
+		began := time.Now()
 		page, err := c.open(ctx, http.MethodGet, "/console/", "")
 		if pages = append(pages, millisSince(began)); err != nil || !strings.Contains(page, "<rect") {
 			return 0, nil, errors.Join(errors.New("the home page shows no chart"), err)

@@ -1,0 +1,193 @@
+package bench
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"net/http"
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+
+	"meridian/central/office/reports"
+	"meridian/cmd/meridian/plant"
+	"meridian/internal/journal"
+)
+
+// Kinds of requests. Each has a figure for its slowest one.
+const (
+	listProbe   = "list"
+	searchProbe = "search"
+	pageProbe   = "page"
+	reportProbe = "report"
+)
+
+// probe is one thing that a user reads.
+type probe struct{ kind, path string }
+
+// operationDoc is what the benchmark needs of a route in the OpenAPI document.
+type operationDoc struct {
+	Parameters []parameterDoc
+	Responses  map[string]struct{ Content map[string]struct{} }
+}
+
+type parameterDoc struct {
+	Name, In string
+	Required bool
+	Schema   struct {
+		Type any
+		Enum []any
+	}
+}
+
+// examples has the values by which the benchmark fills paths and filters. They are of the last metered customer, so a
+// list that walks all rows to find them shows it.
+type examples struct {
+	paths   map[string]string   // by the beginning of a route, up to its first parameter
+	filters map[string][]string // by parameter, or by path, a space and parameter
+}
+
+func newExamples(ctx context.Context, p *plant.Plant, size int) (*examples, error) {
+	n := (size - 1) / meteredOneIn * meteredOneIn
+	r, account := residentOf(scripts(), n), scaleAccount(n)
+	s := &examples{
+		paths: map[string]string{"/v1/customers/{id}": r.id, "/v1/accounts/{id}": account, "/v1/subscriptions/{id}": scaleSubscription(n),
+			"/v1/cash/accounts/{account}": account, "/v1/offerings/{id}": postpaidOffering,
+			"/v1/network/regions/{name}": plant.Region, "/v1/network/nas/{id}": p.NASID(1)},
+		filters: map[string][]string{"customer": {r.id}, "account": {account}, "subscription": {scaleSubscription(n)}, "login": {r.login},
+			"region": {plant.Region}, "offering": {"prepaid-fee", plant.OfferingFamily}, "currency": {plant.Currency}, "nas": {p.NASID(1)},
+			"method": {"card", "cheque"}, "reference": {"none"}, "segment": {"none"}, "tag": {"none"},
+			"owner": {account}, "/v1/books/journal account": {journal.CustomerPrepaid + account},
+			"min_balance": {"1000"}, "max_balance": {"-90"}, "min_amount": {"1000"}, "max_amount": {"1"}},
+	}
+	for route, list := range map[string]string{"/v1/invoices/{id}": "/v1/invoices?account=" + account, "/v1/billing/runs/{id}": "/v1/billing/runs"} {
+		var found struct{ Items []struct{ ID string } }
+		if err := p.Read(ctx, list, &found); err != nil || len(found.Items) == 0 {
+			return nil, cmp.Or(err, fmt.Errorf("%s lists nothing", list))
+		}
+		s.paths[route] = found.Items[0].ID
+	}
+	return s, nil
+}
+
+// fill returns a route's path, or "" if the installation has no object for it.
+func (s *examples) fill(route string) string {
+	if head, tail, found := strings.Cut(route, "}"); found {
+		value := s.paths[head+"}"]
+		if value == "" || strings.Contains(tail, "{") {
+			return ""
+		}
+		return head[:strings.Index(head, "{")] + value + tail
+	}
+	return route
+}
+
+// values returns what to try for a parameter.
+func (s *examples) values(path string, p *parameterDoc) (out []string) {
+	for _, value := range p.Schema.Enum {
+		out = append(out, fmt.Sprint(value))
+	}
+	switch {
+	case p.Name == "format": // files are as long as the data
+		return nil
+	case p.Schema.Type == "boolean":
+		return []string{"true"}
+	case s.filters[path+" "+p.Name] != nil:
+		return s.filters[path+" "+p.Name]
+	case out == nil:
+		return s.filters[p.Name]
+	}
+	return out
+}
+
+// variants returns a route with only its required parameters, and then with each value of each filter in turn.
+// It returns nothing if a required value is unknown.
+func (s *examples) variants(path string, op *operationDoc) []string {
+	base := url.Values{}
+	for _, p := range op.Parameters {
+		if values := s.values(path, &p); p.In == "query" && p.Required {
+			if len(values) == 0 {
+				return nil
+			}
+			base.Set(p.Name, values[0])
+		}
+	}
+	with := func(query url.Values) string { return strings.TrimSuffix(path+"?"+query.Encode(), "?") }
+	out := []string{with(base)}
+	for _, p := range op.Parameters {
+		for _, value := range s.values(path, &p) {
+			if query := maps.Clone(base); p.In == "query" && value != "" && value != base.Get(p.Name) {
+				query.Set(p.Name, value)
+				out = append(out, with(query))
+			}
+		}
+	}
+	return out
+}
+
+// apiRequests takes the routes that return JSON from the API's description, and the reports from their list.
+func (s *examples) apiRequests(ctx context.Context, p *plant.Plant) (out []probe, _ error) {
+	var doc struct {
+		Paths map[string]struct{ Get *operationDoc }
+	}
+	if err := p.Read(ctx, "/openapi.json", &doc); err != nil {
+		return nil, err
+	}
+	for _, route := range slices.Sorted(maps.Keys(doc.Paths)) {
+		op, path := doc.Paths[route].Get, s.fill(route)
+		if op == nil || path == "" || !isRead(route, op) {
+			continue
+		}
+		for _, variant := range s.variants(path, op) {
+			out = append(out, probe{listProbe, variant})
+		}
+	}
+	var list struct{ Items []reports.ReportInfo }
+	if err := p.Read(ctx, "/v1/reports", &list); err != nil {
+		return nil, err
+	}
+	for _, report := range list.Items {
+		out = append(out, probe{reportProbe, "/v1/reports/" + report.Name + "?period=last_30_days"})
+	}
+	return out, nil
+}
+
+// isRead leaves out files, previews of changes, and the routes that refuse a request without more to go on. The dashboard
+// is timed apart.
+func isRead(route string, op *operationDoc) bool {
+	_, isJSON := op.Responses["200"].Content["application/json"]
+	return isJSON && !strings.HasSuffix(route, "preview") &&
+		!slices.Contains([]string{"/v1/dashboard", "/v1/billing/runs/{id}/accounts", "/v1/print-batch", "/v1/regions/late"}, route)
+}
+
+// searchRequests has each kind of search, for one customer.
+func searchRequests(size int) (out []probe) {
+	r := residentOf(scripts(), size-1)
+	for _, kind := range searchKinds() {
+		out = append(out, probe{searchProbe, fmt.Sprintf("/v1/customers?limit=%d&q=%s", searchLimit, url.QueryEscape(kind.query(&r, scaleAccount(size-1))))})
+	}
+	return out
+}
+
+var consoleLink = regexp.MustCompile(`href="(/console/[^"#?.]*)"`)
+
+// pageRequests has the home page and a customer's page, and every page that they link to.
+func (s *examples) pageRequests(ctx context.Context, c *clerk) (out []probe, _ error) {
+	paths := []string{"/console/", "/console/customers/" + s.filters["customer"][0]}
+	for _, start := range slices.Clone(paths) {
+		page, err := c.open(ctx, http.MethodGet, start, "")
+		if err != nil {
+			return nil, err
+		}
+		for _, link := range consoleLink.FindAllStringSubmatch(page, -1) {
+			paths = append(paths, link[1])
+		}
+	}
+	slices.Sort(paths)
+	for _, path := range slices.Compact(paths) {
+		out = append(out, probe{pageProbe, path})
+	}
+	return out, nil
+}

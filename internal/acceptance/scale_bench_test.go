@@ -1,0 +1,45 @@
+package acceptance
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+	"time"
+)
+
+// The benchmark itself fails if any list, page or report does.
+func TestScaleBenchGrowsOnceAndTimesAgain(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	run := func(wantCode int, more ...string) map[string]float64 {
+		t.Helper()
+		bench := start(t, append([]string{"bench", "scale", "--json", "--runs", "1", "--dir", dir, "--network", network(171)}, more...)...)
+		if code := bench.wait(t, 5*time.Minute); code != wantCode {
+			t.Fatalf("the bench ended with status %d, want %d", code, wantCode)
+		}
+		figures := map[string]float64{}
+		for line := range strings.Lines(bench.output()) {
+			var result struct {
+				Name  string  `json:"name"`
+				Value float64 `json:"value"`
+			}
+			if json.Unmarshal([]byte(line), &result) == nil { // other lines report progress
+				figures[result.Name] = result.Value
+			}
+		}
+		return figures
+	}
+	grown, again := run(0, "--customers", "200"), run(0)
+	for _, name := range strings.Fields("import_us usage_us payments_us billing_us") {
+		if grown["scale/"+name] <= 0 || again["scale/"+name] != 0 {
+			t.Errorf("%s is %v when growing, and %v afterwards", name, grown["scale/"+name], again["scale/"+name])
+		}
+	}
+	for _, name := range strings.Fields(`list/v1/customers?status=unpaid list/v1/accounts?sort=-balance report/v1/reports/arpu?period=last_30_days
+		page/console/ slowest_search_ms dashboard_ms centre_peak_mib`) {
+		if grown["scale/"+name] <= 0 || again["scale/"+name] <= 0 {
+			t.Errorf("%s was not measured both times", name)
+		}
+	}
+	run(2, "--customers", "300")
+}
