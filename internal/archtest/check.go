@@ -2,6 +2,7 @@ package archtest
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"go/ast"
 	"path"
@@ -40,6 +41,7 @@ func Check(root string) ([]Violation, error) {
 		c.name(p)
 		c.doc(p)
 		c.placed(p)
+		c.plans(p)
 		for _, f := range p.files {
 			c.length(f)
 			c.imports(p, f)
@@ -47,7 +49,7 @@ func Check(root string) ([]Violation, error) {
 				continue
 			}
 			c.strings(p, f)
-			if matches("central/cockroach/...", p.dir) {
+			if matches("central/cockroach/...", p.dir) || matches("central/...", p.dir) && sqlAuthor(p.dir) != "" && !f.test {
 				c.dialect(f)
 			}
 			c.functions(f)
@@ -59,7 +61,7 @@ func Check(root string) ([]Violation, error) {
 	for _, f := range t.sql {
 		c.sqlFile(f)
 	}
-	if err := c.tables(root); err != nil {
+	if err := errors.Join(c.tables(root), c.keys(root)); err != nil {
 		return nil, err
 	}
 	slices.SortStableFunc(c.found, byPlace)
@@ -263,7 +265,7 @@ func (c *checker) sqlFile(f *file) {
 	if !inSQLHome(path.Dir(f.path)) {
 		c.report(f.path, "sql", "SQL lives in central/cockroach")
 	}
-	for _, reason := range foreignSQL(string(f.text)) {
+	for _, reason := range slices.Concat(foreignSQL(string(f.text)), slowSQL(string(f.text))) {
 		c.report(f.path, "dialect", "%s", reason)
 	}
 	if path.Base(path.Dir(f.path)) == "migrations" {

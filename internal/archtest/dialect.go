@@ -40,17 +40,22 @@ var (
 	made        = regexp.MustCompile(`\b(?:CREATE\s+TABLE|INDEX|ADD\s+COLUMN)\s+(\w+)`)
 )
 
-// foreignSQL tells what of a text CockroachDB would not take as PostgreSQL does.
-func foreignSQL(text string) (reasons []string) {
-	if !sqlWord.MatchString(text) {
-		return nil
-	}
-	text = sqlNoise.ReplaceAllStringFunc(text, func(s string) string {
+// withoutNoise removes the comments of a statement and empties its string constants.
+func withoutNoise(text string) string {
+	return sqlNoise.ReplaceAllStringFunc(text, func(s string) string {
 		if s[0] == '-' {
 			return ""
 		}
 		return "''"
 	})
+}
+
+// foreignSQL tells what of a text CockroachDB would not take as PostgreSQL does.
+func foreignSQL(text string) (reasons []string) {
+	if !sqlWord.MatchString(text) {
+		return nil
+	}
+	text = withoutNoise(text)
 	for _, r := range dialect() {
 		if r.bad.MatchString(text) {
 			reasons = append(reasons, r.reason)
