@@ -16,6 +16,9 @@ const hashSharded = " USING HASH"
 
 func isCockroach(c *pgx.Conn) bool { return c.PgConn().ParameterStatus("crdb_version") != "" }
 
+// LimitsEachRow reports whether the server stops a correlated subquery at its LIMIT. CockroachDB reads every match first.
+func LimitsEachRow(tx store.Tx) bool { return !isCockroach(running(tx).Conn()) }
+
 // Lagging returns a read-only runner whose answers may be about five seconds old. On CockroachDB a read of the present
 // waits for writers and makes them restart; a read of the past does neither. PostgreSQL reads the present.
 // It must not be used where money is decided, or where users expect to see what they just wrote.

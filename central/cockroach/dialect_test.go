@@ -46,6 +46,21 @@ func TestSQLForBothServers(t *testing.T) {
 			t.Errorf("got %v: %v", got, err)
 		}
 	})
+	t.Run("matching", func(t *testing.T) {
+		execSQL(t, url, `INSERT INTO customer_terms (word, other, customer) VALUES ('ann', 'lee', '1'), ('ann', 'lee', '2'), ('bob', 'ray', '3')`)
+		hit, miss := []string{"ann", "k"}, []string{"bob", "s"}
+		for _, c := range []struct {
+			keys [][]string
+			want []int
+		}{{nil, nil}, {[][]string{hit}, []int{0}}, {[][]string{miss}, nil}, {[][]string{miss, hit, miss, hit}, []int{1, 3}}} { // one key is asked as on CockroachDB
+			got, err := store.Read(t.Context(), db, "test", func(ctx context.Context, tx store.Tx) ([]int, error) {
+				return officedb.Matching(ctx, tx, "test", `SELECT other FROM customer_terms WHERE word = ? AND other >= ? ORDER BY other LIMIT 1`, c.keys)
+			})
+			if err != nil || !slices.Equal(got, c.want) {
+				t.Errorf("%v: got %v: %v", c.keys, got, err)
+			}
+		}
+	})
 	t.Run("overtaken", func(t *testing.T) {
 		execSQL(t, url, `INSERT INTO feed_rows (region, number, kind, entity, version, body)
 			SELECT 'north', n, 'lease', entity, n, '' FROM unnest(ARRAY['a', 'b', 'a', 'c', 'b', 'c']) WITH ORDINALITY AS t (entity, n)`)

@@ -183,12 +183,14 @@ func (x *search) leadWords(ctx context.Context, from, to string, limit int) (wor
 	return words[:min(len(words), limit)], nil
 }
 
+// firstPair finds a word together with another in a range.
+const firstPair = `SELECT other FROM customer_terms WHERE word = ? AND other >= ? AND other < ? ORDER BY other LIMIT 1`
+
 // wordsWith returns those of the words that the index has together with another in [from, to), sorted.
 func (x *search) wordsWith(ctx context.Context, words []string, from, to string) ([]string, error) {
-	found, err := db.PerKey[term](ctx, x.tx, "find words in the index",
-		`SELECT word FROM customer_terms WHERE word = ? AND other >= $1 AND other < $2 ORDER BY other LIMIT 1`,
-		db.Column(words, func(word string) []any { return []any{word} }), from, to)
-	return slices.Sorted(slices.Values(db.Column(found, func(t term) string { return t.Word }))), err
+	found, err := db.Matching(ctx, x.tx, "find words in the index", firstPair,
+		db.Column(words, func(word string) []string { return []string{word, from, to} }))
+	return slices.Sorted(slices.Values(db.Column(found, func(i int) string { return words[i] }))), err
 }
 
 // byPairs adds the customers that have one of the words together with another that begins with prefix.

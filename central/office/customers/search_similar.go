@@ -60,18 +60,12 @@ func (x *search) bySimilarName(ctx context.Context, text string) error {
 		probes = append(probes, wordProbes(words, spellings)...)
 	}
 	slices.SortStableFunc(probes, func(a, b probe) int { return cmp.Compare(a.distance, b.distance) })
-	keys := make([][]any, len(probes))
-	for n, p := range probes {
-		keys[n] = []any{n, p.word, p.from, p.to}
-	}
-	type hit struct{ N int }
-	hits, err := db.PerKey[hit](ctx, x.tx, "find similar names",
-		`SELECT ?::INT8 AS n FROM customer_terms WHERE word = ? AND other >= ? AND other < ? ORDER BY other LIMIT 1`, keys)
+	hits, err := db.Matching(ctx, x.tx, "find similar names", firstPair,
+		db.Column(probes, func(p probe) []string { return []string{p.word, p.from, p.to} }))
 	if err != nil {
 		return err
 	}
-	slices.SortFunc(hits, func(a, b hit) int { return cmp.Compare(a.N, b.N) })
-	return x.follow(ctx, db.Column(hits, func(h hit) probe { return probes[h.N] }))
+	return x.follow(ctx, db.Column(hits, func(i int) probe { return probes[i] }))
 }
 
 // follow reads the index for probes, the closest first. Beside an exact match, it gives up on those that make it
