@@ -18,6 +18,8 @@ import (
 const (
 	paymentAccounts = 2000
 	paymentClients  = 32
+	// ratioClients are few, because more plain transactions would mostly restart each other, and flatter the ratio.
+	ratioClients = 4
 )
 
 // paymentsBench books payments through the API, and by turns writes the same rows with plain SQL.
@@ -45,31 +47,37 @@ func paymentsBench(ctx context.Context, p *plant.Plant, cfg Config) ([]Result, e
 	}
 	var rates, bareRates, ratios []float64
 	for run := range cfg.Runs + 1 { // the first one warms the caches
-		rate, err := perSecond(cfg.duration(), viaAPI)
+		rate, err := perSecond(cfg.duration(), paymentClients, viaAPI)
 		if err != nil {
 			return nil, err
 		}
-		bare, err := perSecond(cfg.duration(), func() error { return baresql.Write(ctx, db, plant.Region, plant.Person(next()).Account()) })
+		few, err := perSecond(cfg.duration(), ratioClients, viaAPI)
+		if err != nil {
+			return nil, err
+		}
+		bare, err := perSecond(cfg.duration(), ratioClients, func() error { return baresql.Write(ctx, db, plant.Region, plant.Person(next()).Account()) })
 		if err != nil {
 			return nil, err
 		}
 		if run > 0 {
-			rates, bareRates, ratios = append(rates, rate), append(bareRates, bare), append(ratios, rate/bare)
+			rates, bareRates, ratios = append(rates, rate), append(bareRates, bare), append(ratios, few/bare)
 		}
 	}
-	note := fmt.Sprintf("%d clients, %d accounts, %s, %s", paymentClients, paymentAccounts, p.StoreKind(), machine())
+	note := func(clients int) string {
+		return fmt.Sprintf("%d clients, %d accounts, %s, %s", clients, paymentAccounts, p.StoreKind(), machine())
+	}
 	return []Result{
-		newResult("payments/per_s", "payments/s", "POST /v1/deposits with a channel's id; "+note, rates),
-		newResult("payments/bare_per_s", "payments/s", "a plain SQL transaction that writes the same rows, one statement a table; "+note, bareRates),
-		newResult("payments/vs_bare", "ratio", "of the two; "+note, ratios),
+		newResult("payments/per_s", "payments/s", "POST /v1/deposits with a channel's id; "+note(paymentClients), rates),
+		newResult("payments/bare_per_s", "payments/s", "a plain SQL transaction that writes the same rows, one statement a table; "+note(ratioClients), bareRates),
+		newResult("payments/vs_bare", "ratio", "of the API to plain SQL, each with "+note(ratioClients), ratios),
 	}, nil
 }
 
 // perSecond repeats work in every client for a time.
-func perSecond(d time.Duration, work func() error) (float64, error) {
+func perSecond(d time.Duration, clients int, work func() error) (float64, error) {
 	var wg sync.WaitGroup
 	var done atomic.Int64
-	errs, began := make([]error, paymentClients), time.Now()
+	errs, began := make([]error, clients), time.Now()
 	for i := range errs {
 		wg.Go(func() {
 			for errs[i] == nil && time.Since(began) < d {
