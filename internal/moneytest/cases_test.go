@@ -37,6 +37,14 @@ func refundCases() []workedCase {
 			c.do("/v1/orders", object{"subscription": c.id, "action": "change_offering", "offering": "small"}, nil)
 			c.wantMoney("-10.00", "0.00")
 		}},
+		{name: "changed and back on one invoice, terminated", unbilled: true, later: func(c *customer) {
+			for _, offering := range []string{"small", "gross"} {
+				c.do("/v1/orders", object{"subscription": c.id, "action": "change_offering", "offering": offering}, nil)
+			}
+			c.bill()
+			c.terminate()
+			c.want("the refund of two days", c.newest("credit_note").Total, "-7.68")
+		}},
 		{name: "never paid, manual credit, dispute credited", today: func(c *customer) {
 			c.adjust("manual_credit", "119.00")
 			var ticket struct{ ID string }

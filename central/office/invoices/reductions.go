@@ -89,20 +89,44 @@ func readRemainders(ctx context.Context, tx store.Tx, docs []*Invoice, refunds [
 	return out, err
 }
 
-// netOwnRefunds takes the refunds of unused days off the fees that are on the same document.
+// netOwnRefunds takes the refunds of unused days off the fees that are on the same document. A refund ends its fee, and
+// the same days may be charged again at once. So it belongs to the oldest fee for its day that has had no refund yet.
 func (v *Invoice) netOwnRefunds(left remainders) {
+	refunded := map[int]bool{}
 	for i := range v.Lines {
 		l := &v.Lines[i]
 		if l.Kind != string(projection.FeeRefund) || left[i].gross() >= 0 {
 			continue
 		}
-		charge := projection.Charge{Account: l.Account, Subscription: l.Subscription, Kind: projection.FeeRefund, Offering: l.Offering, Component: l.Component}
-		for _, n := range v.linesOf(&charge, l.From) {
-			if fee := &left[n]; fee.gross() >= -left[i].gross() && !v.Lines[n].From.After(l.From) && !v.Lines[n].To.Before(l.From) {
-				fee.net, fee.tax, left[i] = fee.net+left[i].net, fee.tax+left[i].tax, remainder{}
+		var fees []int
+		for n := range v.Lines {
+			if v.Lines[n].covers(l) && !refunded[n] {
+				fees = append(fees, n)
+			}
+		}
+		for n := range slices.Backward(v.Lines) { // one line may have several fees and refunds of a day
+			if v.Lines[n].covers(l) && refunded[n] {
+				fees = append(fees, n)
+			}
+		}
+		for k, n := range fees {
+			fee, refund := &left[n], &left[i]
+			net, tax := fee.net+refund.net, fee.tax+refund.tax
+			if net+tax >= 0 {
+				fee.net, fee.tax, *refund, refunded[n] = net, tax, remainder{}, true
+				break
+			}
+			if k+1 < len(fees) {
+				fee.net, fee.tax, refund.net, refund.tax, refunded[n] = 0, 0, net, tax, true
 			}
 		}
 	}
+}
+
+// covers reports whether a line is a fee for the first day of a refund.
+func (l *Line) covers(refund *Line) bool {
+	return l.Kind == string(projection.Fee) && l.Amount > 0 && l.Account == refund.Account && l.Subscription == refund.Subscription &&
+		l.Offering == refund.Offering && l.Component == refund.Component && !l.From.After(refund.From) && !l.To.Before(refund.From)
 }
 
 // netRoundedTax takes the tax that a rounding line took off the document off the line with the most tax at its rate.
