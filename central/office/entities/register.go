@@ -65,6 +65,9 @@ func (s service) problem(ctx context.Context) error {
 // seed creates the default entity at the start, so that every backup has its series.
 func (s service) seed(ctx context.Context) bool {
 	err := s.DB.Do(ctx, "entities.seed", func(ctx context.Context, tx store.Tx) error {
+		if err := completeMarks(ctx, tx); err != nil {
+			return err
+		}
 		return ensureDefault(ctx, tx, numbers.CountryOf(s.Installation.Zone).ISO)
 	})
 	if err != nil && ctx.Err() == nil {

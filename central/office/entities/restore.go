@@ -17,6 +17,18 @@ func history(ctx context.Context, tx store.Tx) (string, error) {
 	return strings.TrimSpace(fmt.Sprintf("%s %d %s", c.Table, c.Reported, c.Server)), err
 }
 
+// completeMarks adds the server to the marks that the release c652989c stored without one on CockroachDB, so that an
+// upgrade is not taken for a restore.
+func completeMarks(ctx context.Context, tx store.Tx) error {
+	current, err := history(ctx, tx)
+	if err != nil {
+		return err
+	}
+	_, err = db.Exec(ctx, tx, "complete the marks of the number series", `UPDATE number_series SET history = $1 WHERE history = $2`,
+		current, strings.Join(strings.Fields(current)[:2], " "))
+	return err
+}
+
 // HoldSeries stops the issue of documents until a person confirms each active series. It is called when a restore is recorded.
 func HoldSeries(ctx context.Context, tx store.Tx) error {
 	if err := ensureDefault(ctx, tx, ""); err != nil {
