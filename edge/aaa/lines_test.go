@@ -54,6 +54,11 @@ func TestOtherSessionsOfADeviceAreChargedInFull(t *testing.T) {
 	playScripts(t, []script{
 		{"a redial", "generic coa", stopped + "login" + device + "; start" + device + "id=b; sleep 90; stop" + device + "id=b time=90 out=150MB" + both},
 		{"a redial whose Start is lost", "generic coa", stopped + "sleep 90; stop" + device + "id=b time=90 out=150MB" + both},
+		{"a NAS that counts more time than has passed", "generic coa", "login" + device + "; start" + device + "id=a; stop" + device + "id=a time=10 out=100MB; sleep 1; login" +
+			device + "; start" + device + "id=b; stop" + device + "id=b time=10 out=150MB" + both},
+		{"the same with Event-Timestamp", "generic coa", "start" + device + "id=a clock=0; stop" + device + "id=a clock=0 time=600 out=100MB; start" + device +
+			"id=b clock=0; stop" + device + "id=b clock=0 time=600 out=150MB" + both},
+		{"only Stops", "generic coa", "stop" + device + "id=a time=600 out=100MB; stop" + device + "id=b time=600 out=150MB" + both},
 		{"a roam that begins anew", "generic coa", stopped + "start" + device + "at=2 id=b; sleep 90; stop" + device + "at=2 id=b time=90 out=150MB" + both},
 		{"the same under the same id", "generic coa", onFirst + "start" + device + "at=2 id=a; sleep 90; stop" + device + "at=2 id=a time=90 out=150MB" + both},
 		{"two links of multilink PPP", "generic coa", "subscriber ann two 20; start" + device + "id=a ppp=1; sleep 60; interim" + device +

@@ -251,7 +251,7 @@ func (s *State) succeeds(sess *Session, legs []*leg, old *leg, n *newcomer) bool
 
 // carriesTime reports whether a newcomer's Acct-Session-Time includes that of a leg.
 func (s *State) carriesTime(sess *Session, old *leg, n *newcomer, sameID bool) bool {
-	if n.r.Seconds <= 0 {
+	if n.r.Seconds <= 0 || !sameID && !timeIsEvidence(sess, old, n) {
 		return false
 	}
 	had := old.meter.Seconds - old.offset
@@ -279,7 +279,7 @@ func (s *State) carriesTime(sess *Session, old *leg, n *newcomer, sameID bool) b
 	switch {
 	case lead < leastLead, event < since && n.own == nil, lead > had+gap+clockTolerance && !sameID:
 		return false
-	case abs(n.start-old.start) < min(lead, session.StartTolerance+1) && (n.own != nil || sameID):
+	case abs(n.start-old.start) <= min(lead/2, session.StartTolerance) && (n.own != nil || sameID):
 		return true
 	}
 	due := had
@@ -287,6 +287,19 @@ func (s *State) carriesTime(sess *Session, old *leg, n *newcomer, sameID bool) b
 		due += gap
 	}
 	return n.r.Seconds >= had && lead >= due-min(due/2, session.StartTolerance) && (!old.ended || gap <= session.StartTolerance)
+}
+
+// timeIsEvidence reports whether Acct-Session-Time can show that a new id continues a leg. At the same NAS only a Start
+// shows when the id began. And a NAS that counts more time than has passed proves nothing by doing so again, unless the
+// device has moved without a login.
+func timeIsEvidence(sess *Session, old *leg, n *newcomer) bool {
+	moved := !n.place().beside(old.place())
+	if n.own == nil && n.c.Status != command.Start && !moved {
+		return false
+	}
+	had := old.meter.Seconds - old.offset
+	passed := max(sess.Seen, n.began) - sess.Key.Start - old.offset
+	return had <= passed+passed/10+leastLead+1 || moved && n.login == nil && (n.own == nil || n.own.ReserveKey == "")
 }
 
 // carriesOctets reports whether a newcomer's counters include those of a leg although its time began anew. Either its
