@@ -87,6 +87,22 @@ func TestNumbersAreGaplessAndNeverRepeat(t *testing.T) {
 	}
 }
 
+// On CockroachDB, the release c652989c stored a mark without the server.
+func TestAnUpgradeIsNoRestore(t *testing.T) {
+	t.Parallel()
+	c := fixture.Start(t)
+	c.Tx(func(ctx context.Context, tx store.Tx) error {
+		_, err := db.Exec(ctx, tx, "shorten the marks", `UPDATE number_series SET history = split_part(history, ' ', 1) || ' ' || split_part(history, ' ', 2)`)
+		return err
+	})
+	if _, err := take(t, c.Centre, "default", entities.Invoice, 1); !errors.Is(err, entities.ErrUnconfirmed) {
+		t.Fatalf("with the old mark: %v", err)
+	}
+	if _, err := take(t, officetest.Serve(t, c.Config), "default", entities.Invoice, 1); err != nil {
+		t.Errorf("after a start: %v", err)
+	}
+}
+
 func TestARestoreStopsTheSeries(t *testing.T) {
 	t.Parallel()
 	c := fixture.Start(t)
