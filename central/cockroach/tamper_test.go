@@ -52,6 +52,7 @@ func (s *sqlWorld) save(t *testing.T) {
 	for _, table := range tampered {
 		s.exec(t, `CREATE TABLE saved_`+table+` AS TABLE `+table)
 	}
+	s.exec(t, `ALTER TABLE saved_ledger_balances DROP COLUMN rounded`) // it is generated
 }
 
 func (s *sqlWorld) restore(t *testing.T) {
