@@ -118,7 +118,9 @@ func (s *State) authenticated(c *command.Accounting) *Subscription {
 
 // KnowsOuter reports whether a device has logged in under an outer identity, or a subscriber's session runs under it.
 func (s *State) KnowsOuter(nas, sessionID, station, name string) bool {
-	named := func(sess *Session) bool { return sess.Subscription != "" && sess.Sent().UserName == name && !sess.Final }
+	named := func(sess *Session) bool {
+		return sess.Subscription != "" && sess.Sent().UserName == name && !sess.Final
+	}
 	for sess := s.bySessionID.first(nas, sessionID); sess != nil; sess = sess.later {
 		if named(sess) {
 			return true

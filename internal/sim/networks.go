@@ -55,7 +55,7 @@ func (r *region) standby() string { return r.nas + "-standby" }
 // wire is how the NAS account for a line in a world with habits. The auditor knows only the line and its totals.
 type wire struct {
 	nas, id string
-	truth *life
+	truth   *life
 	roams   int
 	v6From  int64 // when its IPv6 session began, 0 = it has none
 	unacked int   // Starts and Stops
@@ -64,7 +64,9 @@ type wire struct {
 
 // lingers reports whether one stack of a line may still run as far as its region knows. A new session would rightly
 // join it, which the auditor cannot follow.
-func (x *wire) lingers() bool { return x != nil && x.v6From != 0 && x.unacked > 0 && !x.truth.abandoned }
+func (x *wire) lingers() bool {
+	return x != nil && x.v6From != 0 && x.unacked > 0 && !x.truth.abandoned
+}
 
 // station is the MAC address of a subscriber's device, in a world with habits.
 func (p *subscriber) station() string {
