@@ -266,6 +266,8 @@ func runBatch(t *testing.T, c calendar, all []*sequence) {
 	for _, s := range all {
 		if steps += len(s.done); s.client.err != nil {
 			failed = append(failed, s)
+		} else if len(all) == 1 { // for a failure of verify
+			t.Log(strings.Join(s.story, "\n"))
 		}
 	}
 	t.Logf("%d sequences took %d steps, and %d failed", len(all), steps, len(failed))

@@ -121,6 +121,11 @@ func (v *Invoice) netOwnRefunds(left remainders) {
 			}
 		}
 	}
+	for n := range v.Lines {
+		if tax := left[n].tax; refunded[n] && tax == -v.Currency.MinorUnit() { // the refund was given a cent of tax more than its fee
+			v.shiftTax(left, n, func(other int) bool { return !refunded[other] })
+		}
+	}
 }
 
 // covers reports whether a line is a fee for the first day of a refund.
@@ -133,16 +138,23 @@ func (l *Line) covers(refund *Line) bool {
 // Otherwise the other lines together could give back more tax than the document has.
 func (v *Invoice) netRoundedTax(left remainders) {
 	for i, l := range v.Lines {
-		if tax := left[i].tax; l.Kind == LineRounding && tax < 0 {
-			most := i
-			for n, other := range v.Lines {
-				if other.TaxRate == l.TaxRate && other.Tax > v.Lines[most].Tax {
-					most = n
-				}
-			}
-			left[i].net, left[i].tax = left[i].net+tax, 0
-			left[most].net, left[most].tax = left[most].net-tax, left[most].tax+tax
+		if l.Kind == LineRounding && left[i].tax < 0 {
+			v.shiftTax(left, i, func(int) bool { return true })
 		}
+	}
+}
+
+// shiftTax moves what is left of a line's tax to the line with the most tax at its rate, of those that may take it.
+func (v *Invoice) shiftTax(left remainders, i int, may func(line int) bool) {
+	tax, most := left[i].tax, -1
+	for n, other := range v.Lines {
+		if other.TaxRate == v.Lines[i].TaxRate && may(n) && (most < 0 || other.Tax > v.Lines[most].Tax) {
+			most = n
+		}
+	}
+	if most >= 0 {
+		left[i].net, left[i].tax = left[i].net+tax, 0
+		left[most].net, left[most].tax = left[most].net-tax, left[most].tax+tax
 	}
 }
 

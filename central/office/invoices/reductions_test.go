@@ -1,6 +1,7 @@
 package invoices
 
 import (
+	"slices"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -42,4 +43,22 @@ func TestCreditNotesGiveBackAtMostTheTaxOfARoundedInvoice(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestAFeeThatItsOwnInvoiceRefundsKeepsNoTax(t *testing.T) {
+	const cent = money.Micro / 100
+	v := &Invoice{Lines: []Line{
+		{Kind: "one_time", Amount: 2000 * cent, Net: 1869 * cent, Tax: 131 * cent},
+		{Kind: "fee", Amount: 772 * cent, Net: 722 * cent, Tax: 50 * cent},
+		{Kind: "fee_refund", Amount: -772 * cent, Net: -721 * cent, Tax: -51 * cent},
+	}}
+	v.Currency = "EUR"
+	var left remainders
+	for _, l := range v.Lines {
+		left = append(left, remainder{net: l.Net, tax: l.Tax})
+	}
+	v.netOwnRefunds(left)
+	if want := (remainders{{net: 1870 * cent, tax: 130 * cent}, {}, {}}); !slices.Equal(left, want) {
+		t.Errorf("left %v, want %v", left, want)
+	}
 }
