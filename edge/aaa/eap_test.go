@@ -1,6 +1,7 @@
 package aaa
 
 import (
+	"cmp"
 	"crypto/x509"
 	"encoding/pem"
 	"fmt"
@@ -47,13 +48,11 @@ func (s *eapSite) sample(name string) string {
 
 // lastLogin returns the newest line of the login log as "LOGIN accepted" or "LOGIN REASON".
 func (n *node) lastLogin() string {
-	for _, r := range allLogins(n.handler) {
-		if r.Reason == "" {
-			return r.Login + " " + r.Result
-		}
-		return r.Login + " " + r.Reason
+	all := allLogins(n.handler)
+	if len(all) == 0 {
+		return "nothing"
 	}
-	return "nothing"
+	return all[0].Login + " " + cmp.Or(all[0].Reason, all[0].Result)
 }
 
 // expect logs in with eapol_test, which also compares the session keys. An option with "=" is for its environment.

@@ -124,16 +124,17 @@ func (s *Service) takePayments(ctx context.Context, tx store.Tx, calls []*api.Ca
 		return nil, err
 	}
 	out := make([]Deposit, len(in))
-	for i := range in {
+	for i, call := range calls {
 		var got Receipt
-		if in[i].hasID() {
+		request := &in[i]
+		if request.hasID() {
 			got, receipts = receipts[0], receipts[1:]
 		} else {
 			got.Payment, made = made[0], made[1:]
 		}
-		calls[i].Object = "payment/" + got.ID
+		call.Object = "payment/" + got.ID
 		out[i] = Deposit{ID: got.ID, Account: got.Account, Amount: got.Amount.String(), Currency: got.Currency, Method: got.Method, Reference: got.Reference,
-			At: time.UnixMicro(got.At).UTC().Format(time.RFC3339Nano), Channel: in[i].Channel, ChannelID: in[i].ID, Repeated: got.Repeated, DuplicateOf: duplicateOf[got.ID]}
+			At: time.UnixMicro(got.At).UTC().Format(time.RFC3339Nano), Channel: request.Channel, ChannelID: request.ID, Repeated: got.Repeated, DuplicateOf: duplicateOf[got.ID]}
 	}
 	return out, nil
 }
