@@ -232,6 +232,7 @@ func (s *session) requests() {
 	if _, err := s.server.Write(s.p.started(startup)); err != nil {
 		return
 	}
+	var batch []byte
 	for {
 		var kind [1]byte
 		if _, err := io.ReadFull(s.client, kind[:]); err != nil {
@@ -252,9 +253,14 @@ func (s *session) requests() {
 			}
 			s.ran = nil
 		}
-		if _, err := s.server.Write(m); err != nil {
+		// A batch is passed on whole. Or the error of an earlier statement could reach the client before its COMMIT is seen.
+		if batch = append(batch, m...); strings.IndexByte("PBDEC", m[0]) >= 0 {
+			continue
+		}
+		if _, err := s.server.Write(batch); err != nil {
 			return
 		}
+		batch = batch[:0]
 	}
 }
 
@@ -270,6 +276,9 @@ func (s *session) note(m []byte) (commit bool) {
 	case 'B':
 		portal := text(body)
 		sql = s.prepared[text(body[len(portal)+1:])]
+	}
+	if strings.HasPrefix(sql, "begin") { // the one before may have been rolled back
+		s.ran = nil
 	}
 	if sql != "" {
 		s.ran, s.trip = append(s.ran, sql), append(s.trip, sql)
