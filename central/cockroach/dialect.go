@@ -45,7 +45,7 @@ func (l lagging) Do(ctx context.Context, op string, fn func(ctx context.Context,
 // Origin returns a mark that changes when the database is restored on another server, and not when a standby takes over.
 //
 // On PostgreSQL it is the cluster's id. CockroachDB refuses to tell its own from v26.1 on, so there it is the time at
-// which a row that never changes was stored: RESTORE stores every row anew.
+// which a row that never changes was stored: RESTORE rewrites every row.
 func Origin(ctx context.Context, tx store.Tx) (string, error) {
 	sql := `SELECT system_identifier::TEXT FROM pg_control_system()`
 	if isCockroach(running(tx).Conn()) {

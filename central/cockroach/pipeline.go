@@ -205,7 +205,7 @@ func (t *tx) Together(ctx context.Context, reads ...func() error) error {
 	return nil
 }
 
-// ByKey implements store.Pipeline. PostgreSQL plans a statement with an array anew for each call, because it expects a
+// ByKey implements store.Pipeline. PostgreSQL plans a statement with an array again for each call, because it expects a
 // longer array than it gets; for one payment, that takes as long as the work. CockroachDB has its own rule.
 func (t *tx) ByKey(ctx context.Context) error {
 	if t.conn.PgConn().ParameterStatus("crdb_version") != "" {

@@ -201,7 +201,7 @@ func (db *DB) attempt(ctx context.Context, op string, n int, t *tx, fn func(ctx 
 	}
 	lost := t.conn.IsClosed() && ctx.Err() == nil && sqlState(err) == ""
 	if lost && t.stale && n <= staleAttempts {
-		// The server was started anew since this connection was used last. Others of the pool are as old.
+		// The server has restarted since this connection was used last. Others of the pool are as old.
 		db.pool.Reset()
 		return &retryable{connected(err)}
 	}

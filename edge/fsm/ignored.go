@@ -9,7 +9,7 @@ import (
 
 // A NAS may acknowledge a Disconnect and keep the session. Its next Interim-Update shows that.
 
-// disconnectGrace is the seconds after an acknowledgement in which a report may still be of before it.
+// disconnectGrace is the seconds after an acknowledgement in which a report may still predate it.
 const disconnectGrace = 1
 
 // disconnectAcked notes that the NAS has agreed to end a session.

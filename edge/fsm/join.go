@@ -175,7 +175,7 @@ func (s *State) asSuccessor(sess *Session, n *newcomer) *leg {
 }
 
 // asOtherStack adds a newcomer to a session if it runs beside one of its legs. It replaces an IPv6 leg whose Stop was
-// lost. If that is so of an IPv4 leg, the whole line has begun anew.
+// lost. If the Stop of an IPv4 leg was lost, the whole line has reconnected.
 func (s *State) asOtherStack(sess *Session, n *newcomer) *leg {
 	legs := sess.allLegs()
 	replaced := func(old *leg) bool { return !old.ended && !otherStack(old, &n.leg) }
@@ -234,7 +234,7 @@ func (s *State) succeeds(sess *Session, legs []*leg, old *leg, n *newcomer) bool
 	switch seconds := old.offset + n.r.Seconds; {
 	case s.carriesTime(sess, old, n, sameID):
 		n.offset = old.offset
-		if !hasCounted(n.r, old.meter) && seconds > old.meter.Seconds && n.c.Status != command.Start { // its counters began anew
+		if !hasCounted(n.r, old.meter) && seconds > old.meter.Seconds && n.c.Status != command.Start { // its counters restarted at zero
 			s.beforeSession(sess)
 			old.ended, n.counter = true, newCounter(legs)
 			return true
@@ -302,7 +302,7 @@ func timeIsEvidence(sess *Session, old *leg, n *newcomer) bool {
 	return had <= passed+passed/10+leastLead+1 || moved && n.login == nil && (n.own == nil || n.own.ReserveKey == "")
 }
 
-// carriesOctets reports whether a newcomer's counters include those of a leg although its time began anew. Either its
+// carriesOctets reports whether a newcomer's counters include those of a leg although its time restarted. Either its
 // Start has them, or it had no login and they are more than the line can carry unless the leg's are taken off.
 func (s *State) carriesOctets(sess *Session, old *leg, n *newcomer) bool {
 	m, r := old.meter, n.r
