@@ -17,7 +17,7 @@ import "meridian/internal/tariff"
 // Level 1 was that of builds before 2026-12-23, whose commands did one thing and then another.
 const (
 	FirstLevel = 2 // the lowest that this version does: regions are founded with it
-	Level      = 7 // the highest
+	Level      = 8 // the highest
 )
 
 // The levels from which rules hold.
@@ -59,6 +59,10 @@ const (
 	LevelActions         = 7 // a region gives emergency credit, redeems vouchers and takes repairs: see internal/local
 	LevelCredit          = 7 // credit-control requests are charged: see Credit
 	LevelFlows           = 7 // flows are charged, and samples and NAT events are carried to the centre
+	LevelPaidDays        = 8 // a day is charged once, at that day's price, across new versions and changes of plan
+	LevelAddOns          = 8 // an add-on is not charged while the plan that it requires is paused or unpaid
+	LevelUsageLimit      = 8 // a credit limit can leave fees out
+	LevelDebtRests       = 8 // a terminated subscription does not poll for emergency credit to be repaid
 )
 
 // LevelOf is the level that a region must have before the command is proposed.

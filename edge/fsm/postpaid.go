@@ -6,6 +6,8 @@ import (
 	"meridian/edge/balance"
 	"meridian/edge/command"
 	"meridian/internal/contract"
+	"meridian/internal/journal"
+	"meridian/internal/money"
 )
 
 // The centre grants a credit limit like money, so every rule about balances enforces it. This file has the exceptions:
@@ -27,6 +29,34 @@ func (sub *Subscription) feesStopped() bool {
 
 func postpaid(buckets []*balance.Bucket) bool {
 	return slices.ContainsFunc(buckets, func(b *balance.Bucket) bool { return b.Postpaid })
+}
+
+// payBill pays charges at once, all or nothing. A postpaid account's are always booked.
+func (s *State) payBill(sub *Subscription, p *contract.Plan, bill []contract.Charge) bool {
+	unit, price := journal.Unit(p.Currency), int64(0)
+	for i := range bill {
+		sum, err := money.Add(money.Amount(price), bill[i].Amount)
+		if err != nil {
+			return false
+		}
+		price = int64(sum)
+	}
+	buckets := s.usable(sub.Account, unit)
+	if have := s.gather(buckets, price); have < price {
+		if postpaid(buckets) {
+			s.bookOverLimit(sub, p, buckets, bill, price-have)
+			return true
+		}
+		for _, b := range buckets {
+			s.settle(b)
+		}
+		s.lack(buckets, price-have)
+		return false
+	}
+	for i := range bill {
+		s.payCharge(sub, p, buckets, &bill[i], false)
+	}
+	return true
 }
 
 // bookOverLimit books charges of which the buckets lack an amount, and stops the service.

@@ -252,7 +252,7 @@ func Table() []Mutation {
 		},
 		{
 			Name: "promotion-not-drawn", Breaks: "what a promotion takes off is taken from its budget", World: Gifts, Seed: 1, Caught: "whose budget lost",
-			Edits: []Edit{{"edge/fsm/renewal.go", "\ts.draw(sub, p.Offering, chargeRef(sub.ID, c), c.Off)\n", ""}},
+			Edits: []Edit{{"edge/fsm/fee_entries.go", "\ts.draw(sub, p.Offering, chargeRef(sub.ID, c), c.Off)\n", ""}},
 		},
 		{
 			Name: "expiry-on-both-sides", Breaks: "what an ended epoch had of an allowance expires once, at the centre", World: Disks, Seed: 1, Caught: "panic",
