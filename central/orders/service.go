@@ -334,6 +334,14 @@ func (s *Service) Answered(ctx context.Context, tx store.Tx, region string, epoc
 			executed = append(executed, o)
 		}
 	}
+	ended, results, err := s.recordAddOns(ctx, tx, executed, take)
+	if err != nil {
+		return nil, err
+	}
+	for i := range ended {
+		executed = append(executed, &ended[i])
+	}
+	found, take = slices.Concat(found, ended), append(take, results...)
 	if len(take) > 0 {
 		if err := s.Stores(tx).SetAnswers(ctx, take); err != nil {
 			return nil, fmt.Errorf("record %d answers: %w", len(take), err)
@@ -363,6 +371,7 @@ func (s *Service) project(ctx context.Context, tx store.Tx, executed []*Order) e
 	if err != nil || len(subs) == 0 {
 		return err
 	}
+	before := slices.Clone(subs)
 	var rows []feed.Change
 	for _, o := range executed {
 		if o.Action == feedrow.ActionMove {
@@ -389,7 +398,10 @@ func (s *Service) project(ctx context.Context, tx store.Tx, executed []*Order) e
 	if err := s.Accounts(tx).SaveState(ctx, subs); err != nil {
 		return fmt.Errorf("save %d subscriptions: %w", len(subs), err)
 	}
-	return s.Feed.Append(ctx, tx, rows...)
+	if err := s.Feed.Append(ctx, tx, rows...); err != nil {
+		return err
+	}
+	return s.endOrphans(ctx, tx, before, subs)
 }
 
 // tells are the actions of which the home is told that the centre knows of them: once

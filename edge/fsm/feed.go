@@ -91,7 +91,10 @@ func (s *State) applyEntity(entity any, ver uint64) {
 	case *feed.Order:
 		s.applyOrder(*e)
 	case *feed.Service:
-		s.applyService(e)
+		gathering := s.Gathering && e.Epoch == s.Epoch
+		if s.applyService(e); gathering {
+			s.restoreAddOns(e)
+		}
 	case *feed.Epoch:
 		s.applyEpochRow(e)
 	case *feed.Home:
@@ -214,6 +217,13 @@ func (s *State) executeOrder(o feed.Order) {
 		detail = "refused: " + outcome
 	}
 	s.answer(&o, detail)
+	switch o.Action {
+	case feed.ActionBar, feed.ActionUnbar, feed.ActionPause, feed.ActionResume, feed.ActionChange, feed.ActionTerminate:
+		if outcome == "" {
+			s.updateAddOns(s.subscriptions.get(o.Subscription).Account)
+		}
+	default:
+	}
 }
 
 // answer says by an entry what became of an order, which is not carried out any more. One of a
@@ -271,9 +281,11 @@ func (s *State) tryOrder(o *feed.Order) (refused, rest string) {
 			return refused, ""
 		}
 	case feed.ActionTerminate:
+		ending := s.closeAddOns(sub, nil)
 		s.terminate(sub)
+		rest = s.endAddOns(ending)
 	case feed.ActionMove:
-		if refused, rest = s.startMove(sub, o); refused != "" {
+		if refused, rest = s.moveWithAddOns(sub, o); refused != "" {
 			return refused, ""
 		}
 	case feed.ActionChange:
@@ -288,6 +300,7 @@ func (s *State) tryOrder(o *feed.Order) (refused, rest string) {
 		case len(sub.seldom().former) >= mostFormer:
 			return fmt.Sprintf("the offering was changed %d times in %d days: order it again later", mostFormer, (s.seconds()-sub.rare.former[0].until)/86400+1), ""
 		}
+		ending := s.closeAddOns(sub, to.Offering)
 		if s.changeContract(sub, to); sub.Offering != o.Offering {
 			s.sellWith(sub, o.To)
 		}
@@ -295,6 +308,7 @@ func (s *State) tryOrder(o *feed.Order) (refused, rest string) {
 		x.former, sub.Held = append(x.former, former{sub.Offering, sub.Held, s.seconds()}), to.Version
 		s.forgetFormer(sub)
 		sub.serve(s.words.one(o.Offering))
+		rest = s.endAddOns(ending)
 		s.renewSoon(sub)
 	case feed.ActionDebit, feed.ActionTransfer:
 		b := s.buckets.get(o.Bucket)

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"meridian/edge/command"
+	"meridian/internal/addon"
 	"meridian/internal/canon"
 	"meridian/internal/feed"
 )
@@ -24,9 +25,18 @@ func (sub *Subscription) pauses() []feed.Pause {
 func (sub *Subscription) stopped() bool { return sub.Barred || len(sub.pauses()) > 0 }
 
 // pauseReason is why a paused subscription's logins are refused. Debt comes first, because the customer can act on it.
+// An add-on that is only suspended has its plan's reason.
 func (sub *Subscription) pauseReason() command.Reason {
 	if slices.ContainsFunc(sub.pauses(), func(p feed.Pause) bool { return p.Cause == feed.PauseDebt }) {
 		return command.ReasonSuspended
+	}
+	if p, suspended := sub.suspension(); suspended && len(sub.pauses()) == 1 {
+		switch p.Cause {
+		case addon.PlanUnpaid:
+			return command.ReasonUnpaid
+		case addon.PlanBarred:
+			return command.ReasonBarred
+		}
 	}
 	return command.ReasonPaused
 }
@@ -56,7 +66,7 @@ func (s *State) tryPause(sub *Subscription, o *feed.Order) (refused string) {
 		return "action " + string(o.Action) + " is not known here"
 	case o.Action == feed.ActionResume:
 		return s.endPause(sub, o)
-	case len(sub.pauses()) >= feed.MaxPauses:
+	case len(sub.orderedPauses()) >= feed.MaxPauses:
 		return fmt.Sprintf("the subscription has %d pauses already", feed.MaxPauses)
 	}
 	now := s.seconds()
@@ -101,7 +111,7 @@ func (s *State) endPause(sub *Subscription, o *feed.Order) (refused string) {
 	}
 	var left, ended []feed.Pause
 	for _, p := range sub.pauses() {
-		if o.To == "" || p.Order == o.To {
+		if (o.To == "" || p.Order == o.To) && !followsPlan(p) {
 			ended = append(ended, p)
 		} else {
 			left = append(left, p)

@@ -12,10 +12,10 @@ import (
 // next tick goes on.
 const maxBill = 64
 
-// renew charges what has fallen due, keyed (subscription, component, start): of one
+// renewFees charges what has fallen due, keyed (subscription, component, start): of one
 // instant all or nothing, but what was used in arrears. What cannot be paid lapses: sessions
 // are cut off, and new credit tries again.
-func (s *State) renew(sub *Subscription) {
+func (s *State) renewFees(sub *Subscription) {
 	now := s.seconds()
 	if sub.Terminated || sub.stopped() || now == 0 {
 		return
@@ -168,9 +168,11 @@ func (s *State) renewSoon(sub *Subscription) {
 
 // renewAll charges what has fallen due and gives allowances anew. What fees have left of money may
 // have come to a threshold.
-func (s *State) renewAll(sub *Subscription) {
+func (s *State) renewAll(sub *Subscription) { s.renewWith(sub, s.renew) }
+
+func (s *State) renewWith(sub *Subscription, charge func(*Subscription)) {
 	before := sub.Version
-	s.renew(sub)
+	charge(sub)
 	s.giveAllowances(sub)
 	if o := s.inForce(sub, s.seconds()); o != nil && sub.Version != before && len(o.Thresholds) > 0 {
 		s.notice(sub, o)

@@ -16,7 +16,7 @@ type importRule struct {
 var sharedCore = []string{
 	"internal/invariant", "internal/canon", "internal/money", "internal/tariff", "internal/numbers",
 	"internal/zones", "internal/rating", "internal/charging", "internal/contract", "internal/journal", "internal/feed", "internal/verify", "internal/mschap",
-	"internal/setting", "internal/pool", "internal/loginrule", "internal/local",
+	"internal/setting", "internal/pool", "internal/loginrule", "internal/local", "internal/addon",
 }
 
 // The pure part of the edge.
@@ -67,6 +67,7 @@ func importTable() []importRule {
 		{"internal/why", with(sharedCore, "internal/replay"), "an answer says what was charged, and holds it against the core's own arithmetic"},
 		{"internal/trial", with(sharedCore, "internal/tabular", "internal/sheet", "internal/why"), "a trial prices and pays by the core alone, so that it comes to what a region comes to"},
 		{"internal/feed", sharedCore, "both sides read the feed's vocabulary"},
+		{"internal/addon", []string{"internal/tariff", "internal/feed"}, "the regions act on it, and the centre previews it"},
 		{"internal/entitlement", []string{"internal/setting"}, "the centre and the edges decide by it who may use a partner's platform"},
 		{"internal/realm", []string{"internal/setting"}, "the centre writes these settings and the edges read them"},
 		{"internal/reply", []string{"internal/setting", "internal/loginrule", "radius/dictionary", "radius/nasprofile"}, "the centre writes these settings and the edges read them"},
