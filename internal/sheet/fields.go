@@ -36,12 +36,16 @@ type field struct {
 	form     form
 	many     bool // a list of them
 	required bool
+	filled   bool     // fillDefaults sets it if the file leaves it out
 	of       string   // record: its name
 	choices  []string // choice
 	doc      string   // for the schema, and what a comparison calls it
 	noun     string   // in a sentence: the NOUN changes from … to …
 	absent   string   // choice: what holds when it is left out
 }
+
+// always reports whether every offering that was read has a value in the field, which may be zero.
+func (f *field) always() bool { return f.required || f.filled }
 
 type table struct {
 	name, doc string
@@ -68,7 +72,7 @@ func offeringTable() table {
 		{name: "valid_from", form: instant, doc: "When this version takes effect. Default: when it is published.", noun: "start of validity"},
 		{name: "valid_until", form: instant, doc: "When this version ends (exclusive). Default: never.", noun: "end of validity"},
 		{name: "grandfathered", form: yesNo, doc: "Subscribers on this version keep it when a newer one takes effect.", noun: "grandfathering"},
-		{name: "service", required: true, doc: "The main service: internet, voice, tv, mobile, sms, partner, …", noun: "main service"},
+		{name: "service", filled: true, doc: "The main service: internet, voice, tv, mobile, sms, partner, … Default: internet.", noun: "main service"},
 		{name: "services", many: true, doc: "The other services of the package.", noun: "other services"},
 		{name: "zone", doc: "IANA time zone for days, windows and months, e.g. Europe/Berlin. Its country is the home country of called numbers. Default: the centre's default_zone when published, otherwise UTC.", noun: "time zone"},
 		{name: "rounding", form: record, of: "rounding", doc: "How the payable amount is rounded. Its mode also rounds fees to the minor unit. Default: half-even, to the currency's decimal places.", noun: "rounding"},
@@ -78,7 +82,7 @@ func offeringTable() table {
 		{name: "recurring", form: record, of: "recurring", many: true, doc: "Charges for each period.", noun: "recurring charge"},
 		{name: "usage", form: record, of: "usage", many: true, doc: "Prices of metered usage.", noun: "usage"},
 		{name: "allowances", form: record, of: "allowance", many: true, doc: "Included volume, time, events or money.", noun: "allowance"},
-		{name: "profile", form: record, of: "profile", required: true, doc: "The normal network settings of the service.", noun: "service profile"},
+		{name: "profile", form: record, of: "profile", filled: true, doc: "The normal network settings of the service.", noun: "service profile"},
 		{name: "profiles", form: record, of: "named_profile", many: true, doc: "Alternative profiles that switches and thresholds select.", noun: "profile"},
 		{name: "switches", form: record, of: "switch", many: true, doc: "Rules that select a profile. The first match wins.", noun: "switch"},
 		{name: "thresholds", form: record, of: "threshold", many: true, doc: "Levels of a balance or of usage that raise an event.", noun: "threshold"},
@@ -88,9 +92,9 @@ func offeringTable() table {
 		{name: "excludes", many: true, doc: "Ids of offerings that the account must not have.", noun: "excluded offerings"},
 		{name: "price_of", doc: "Id of the offering for which this is one company's custom price.", noun: "offering whose price it is"},
 		{name: "company", doc: "Account of that company.", noun: "company"},
-		{name: "reservation", form: record, of: "reservation", doc: "How much is reserved for a session. Required if usage of the main service has a price.", noun: "reservation"},
-		{name: "overrun", form: choice, required: true, choices: []string{"owed", "absorbed"},
-			doc: "Who pays for usage beyond all balances: the subscriber (owed) or the provider (absorbed).", noun: "overrun"},
+		{name: "reservation", form: record, of: "reservation", doc: "How much is reserved for a session whose usage has a price or a blocking allowance.", noun: "reservation"},
+		{name: "overrun", form: choice, filled: true, choices: []string{"owed", "absorbed"},
+			doc: "Who pays for usage beyond all balances: the subscriber (owed) or the provider (absorbed). Default: owed.", noun: "overrun"},
 		{name: "offline_allowance", form: amount, doc: "Credit that a subscriber may use while the region cannot reach the centre.", noun: "offline allowance"},
 		{name: "when_stale", form: choice, choices: []string{"accept", "refuse"}, noun: "policy of isolated nodes",
 			doc: "Whether a node that has lost its region's other nodes accepts new sessions. Metered sessions and calls are always refused there. Default: accept."},
@@ -112,8 +116,8 @@ func namesTable() table {
 func calendarTables() []table {
 	return []table{
 		{"rounding", "Rounding of the payable amount. It is applied once, to the total.", []field{
-			{name: "mode", form: choice, required: true, choices: []string{"half-even", "half-up", "up", "down"}, doc: "The rounding direction.", noun: "mode"},
-			{name: "places", form: count, required: true, doc: "Decimal places, 0 to 6.", noun: "places"},
+			{name: "mode", form: choice, filled: true, choices: []string{"half-even", "half-up", "up", "down"}, doc: "The rounding direction. Default: half-even.", noun: "mode"},
+			{name: "places", form: count, filled: true, doc: "Decimal places, 0 to 6. Default: the currency's.", noun: "places"},
 		}},
 		{"window", "A time window in the offering's time zone. All its conditions must be met.", []field{
 			{name: "name", required: true, doc: "The name that rates refer to.", noun: "name"},

@@ -1,12 +1,17 @@
 package sheet
 
 func profileFields(own bool) []field {
+	limit, interim := "Maximum number of concurrent sessions.", "Interval between Interim-Updates, at least 60s."
+	if own {
+		limit += " Default: 1."
+		interim += " Default: 5m, or a third of reservation.ttl if that is shorter."
+	}
 	return []field{
 		{name: "up", form: speed, doc: "Upload speed. Default: no limit.", noun: "upload speed"},
 		{name: "down", form: speed, doc: "Download speed. Default: no limit.", noun: "download speed"},
 		{name: "pool", doc: "Address pool.", noun: "address pool"},
-		{name: "session_limit", form: count, required: own, doc: "Maximum number of concurrent sessions.", noun: "session limit"},
-		{name: "interim", form: span, required: own, doc: "Interval between Interim-Updates, at least 60s.", noun: "reporting interval"},
+		{name: "session_limit", form: count, filled: own, doc: limit, noun: "session limit"},
+		{name: "interim", form: span, filled: own, doc: interim, noun: "reporting interval"},
 		{name: "garden", doc: "Walled garden: the name of a filter, address list or set on the NAS.", noun: "walled garden"},
 		{name: "bar_zones", many: true, doc: "Zones that cannot be called.", noun: "barred zones"},
 		{name: "bar_service", form: yesNo, doc: "Refuses new sessions.", noun: "barring"},
@@ -33,8 +38,8 @@ func serviceTables() []table {
 			{name: "days", form: count, doc: "For overdue: days since the due date.", noun: "days"},
 		}},
 		{"reservation", "The balance reserved for a metered session.", []field{
-			{name: "quota", form: measure, doc: "The quantity reserved at a time, in the main service's unit.", noun: "quota"},
-			{name: "ttl", form: span, doc: "How long the reservation lasts after the last accounting request, 60s to 30d.", noun: "time to live"},
+			{name: "quota", form: measure, doc: "The quantity reserved at a time, in the main service's unit. Default: 100MB or 5m.", noun: "quota"},
+			{name: "ttl", form: span, doc: "How long the reservation lasts after the last accounting request, 60s to 30d. Default: three interim intervals.", noun: "time to live"},
 		}},
 	}
 }

@@ -91,6 +91,7 @@ func (r *reader) offering(n *node, at string, o *tariff.Offering) {
 		return
 	}
 	r.record(n, at, r.tables["offering"], reflect.ValueOf(o).Elem(), "")
+	fillDefaults(n, o)
 	o.Version = 1
 	faulty := tariff.Faults(errors.Join(o.Validate(), o.Ambiguous()))
 	for _, f := range faulty {
@@ -282,7 +283,7 @@ func (r *reader) unitOf(name string) tariff.Unit {
 
 // metered is the unit of the component that meters sessions.
 func (r *reader) metered() tariff.Unit {
-	main := r.root.textOf("service")
+	main := cmp.Or(r.root.textOf("service"), defaultService)
 	if list := r.root.field("usage"); list != nil {
 		for _, item := range list.items {
 			u := tariff.Unit(item.textOf("unit"))

@@ -104,7 +104,7 @@ func valueText(f *field, v reflect.Value, u tariff.Unit, asPercent bool, c money
 		}
 		v = v.Elem()
 	}
-	if v.IsZero() && !f.required {
+	if v.IsZero() && !f.always() {
 		return f.absent
 	}
 	switch f.form {

@@ -42,7 +42,7 @@ func (w *writer) record(t *table, v reflect.Value, unit tariff.Unit) (lines []st
 			continue
 		}
 		value := v.FieldByIndex(index[f.name])
-		if !f.required && (value.IsZero() || f.many && value.Len() == 0) {
+		if !f.always() && (value.IsZero() || f.many && value.Len() == 0) {
 			continue
 		}
 		value = reflect.Indirect(value)

@@ -108,7 +108,7 @@ func fill(t *rapid.T, name string, v reflect.Value) {
 	for _, tb := range language() {
 		for i := range tb.fields {
 			f := &tb.fields[i]
-			if tb.name != name || f.form == csvFile || !f.required && rapid.Bool().Draw(t, "omit") {
+			if tb.name != name || f.form == csvFile || !f.always() && rapid.Bool().Draw(t, "omit") {
 				continue
 			}
 			value := v.FieldByIndex(jsonFields(v.Type())[f.name])
