@@ -17,7 +17,6 @@ import (
 	"meridian/central/regions"
 	"meridian/central/rerating"
 	"meridian/central/revenue"
-	"meridian/central/settlement"
 	"meridian/central/store"
 	"meridian/internal/journal"
 	"meridian/internal/money"
@@ -138,6 +137,9 @@ func (s *Service) open(ctx context.Context, tx store.Tx, out *Statement) error {
 	if out.Opening, err = opening(totals, paid, money.Amount(claimed)); err != nil {
 		return err
 	}
+	if err := s.openLoans(ctx, tx, out, totals); err != nil {
+		return err
+	}
 	if totals[journal.KindOverrun] == 0 && totals[journal.KindOwed] == 0 {
 		return nil
 	}
@@ -191,12 +193,8 @@ func (s *Service) lines(ctx context.Context, tx store.Tx, out *Statement) error 
 	if err := out.addArchived(sums); err != nil {
 		return err
 	}
-	for _, c := range claims {
-		kind := LineChargeback
-		if c.Kind == buckets.OpeningDebt {
-			kind = LineOpeningDebt
-		}
-		out.Lines = append(out.Lines, Line{At: c.At, Kind: kind, Text: c.Reason, Amount: -money.Amount(c.Amount), Source: "claim/" + c.ID + "/0"})
+	for i := range claims {
+		out.Lines = append(out.Lines, claimLine(&claims[i]))
 	}
 	for _, p := range paid {
 		l := Line{At: p.At, Kind: LinePayment, Text: p.Method + " " + p.Reference, Amount: p.Amount, Source: "payment/" + p.ID}
@@ -227,21 +225,7 @@ func (s *Service) lines(ctx context.Context, tx store.Tx, out *Statement) error 
 			out.Lines = append(out.Lines, x)
 		}
 	}
-	for i := range late {
-		if l, ok := lateLine(&late[i], journal.Unit(out.Currency)); ok {
-			out.Lines = append(out.Lines, l)
-		}
-	}
-	for i := range records {
-		r := &records[i]
-		if r.Entry == nil || (r.Entry.Unit != "" && r.Entry.Unit != journal.Unit(out.Currency)) {
-			continue
-		}
-		if l, ok := line(r.Entry); ok {
-			l.Source = settlement.Source(r.Region, r.Epoch, r.Seq)
-			out.Lines = append(out.Lines, l)
-		}
-	}
+	out.Lines = append(out.Lines, linesOfEntries(late, records, journal.Unit(out.Currency))...)
 	// Stable: a cut's usage line stays before its charges, which share its instant.
 	slices.SortStableFunc(out.Lines, func(a, b Line) int { return cmp.Compare(a.At, b.At) })
 	return nil

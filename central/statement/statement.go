@@ -52,6 +52,7 @@ const (
 
 // Line is one line. Amount is what it adds to the balance, negative when it
 // takes; Owed is what an overrun or a fee that nothing could pay adds to the debt.
+// Offline credit adds to both, and its repayment takes from both. A fee is one line, however many sources paid it.
 type Line struct {
 	At           int64 // Unix microseconds
 	Kind         LineKind
@@ -99,7 +100,7 @@ type Statement struct {
 	Credits     money.Amount
 	Charges     money.Amount
 	Closing     money.Amount
-	DebtOpening money.Amount // owed by the subscriber: overrun
+	DebtOpening money.Amount // owed by the subscriber: overrun, unpaid fees and offline credit
 	Overrun     money.Amount
 	DebtClosing money.Amount
 	Absorbed    money.Amount  // overrun that the operator bears
@@ -185,9 +186,9 @@ func line(e *journal.Entry) (l Line, ok bool) {
 	case journal.KindNotice:
 		l.Kind, l.Text = LineNotice, e.Ref+": "+e.Subscription
 	case journal.KindBorrowed:
-		l.Kind, l.Amount = LineBorrowed, amount
+		l.Kind, l.Amount, l.Owed = LineBorrowed, amount, amount
 	case journal.KindRepaid:
-		l.Kind, l.Amount = LineRepaid, -amount
+		l.Kind, l.Amount, l.Owed = LineRepaid, -amount, -amount
 	case journal.KindOverrun, journal.KindReversed:
 		l.Kind, l.Text = LineOverrun, e.Ref
 		if e.Kind == journal.KindReversed { // usage became cheaper than what nothing had paid of it

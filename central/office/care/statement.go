@@ -241,7 +241,7 @@ func rowOf(l *statement.Line, zone *time.Location, itemized bool) (ActivityRow, 
 		if itemized {
 			when = fmt.Sprint(l.Session, "#", l.Cut)
 		}
-	case statement.LineCorrection, statement.LineBorrowed, statement.LineRepaid:
+	case statement.LineCorrection:
 		if !itemized {
 			when = day
 		}

@@ -119,7 +119,7 @@ func (s *statement) notes() (out []string) {
 		}
 	}
 	if s.DebtClosing != 0 {
-		out = append(out, fmt.Sprintf("The closing balance is %s %s on the account, less %s %[2]s of unpaid charges.", s.Closing.in(s.Currency), s.Currency, s.DebtClosing.in(s.Currency)))
+		out = append(out, fmt.Sprintf("The closing balance is %s %s on the account, less %s %[2]s of debt.", s.Closing.in(s.Currency), s.Currency, s.DebtClosing.in(s.Currency)))
 	}
 	if s.Suspense > 0 {
 		out = append(out, fmt.Sprintf("%s %s of the balance is now frozen (in suspense) after the loss or recovery of a region. "+
@@ -196,7 +196,7 @@ func (l *statementLine) describe() string {
 	}
 	return cmp.Or(map[string]string{
 		"charge": "Usage", "overrun": "Usage beyond the balance", "refund": "Usage refunded", "taken": "Top-up",
-		"correction": "Price correction", "borrowed": "Temporary credit", "repaid": "Temporary credit repaid",
+		"correction": "Price correction",
 		"opening_balance": "Balance brought forward", "opening_debt": "Debt brought forward",
 	}[l.Kind], with(label(l.Kind), l.Text))
 }

@@ -27,7 +27,7 @@ DATE              DESCRIPTION                                    AMOUNT, RUB
                   Charges                                            -142.51
                   Closing balance                                      -2.51
 
-The closing balance is 0.00 RUB on the account, less 2.51 RUB of unpaid charges.
+The closing balance is 0.00 RUB on the account, less 2.51 RUB of debt.
 
 7.00 RUB of the balance is now frozen (in suspense) after the loss or recovery of a region. It cannot be spent until the provider releases it.
 `

@@ -214,7 +214,6 @@ func itemText(ctx context.Context, x *care.ActivityRow) string {
 		return web.T(ctx, cmp.Or(map[statement.LineKind]string{
 			statement.LineDebit: web.Mark("One-time charge"), "transfer": web.Mark("Transfer to another account"),
 			statement.LineCorrection: web.Mark("Price correction"), statement.LineChargeback: web.Mark("Payment reversed"),
-			statement.LineBorrowed: web.Mark("Offline credit"), statement.LineRepaid: web.Mark("Offline credit repaid"),
 			statement.LineBonus: web.Mark("Bonus"), statement.LineBonusBack: web.Mark("Bonus withdrawn"),
 			statement.LineGiven: web.Mark("Credit included in the plan"), statement.LineExpired: web.Mark("Unused credit expired"),
 			statement.LineOpeningBalance: web.Mark("Balance brought forward"), statement.LineOpeningDebt: web.Mark("Debt brought forward"),
