@@ -6,7 +6,6 @@ import (
 
 	"meridian/central/store"
 	feedrow "meridian/internal/feed"
-	"meridian/internal/journal"
 )
 
 // FeesTx sums up, by component, the fees that the centre has received for a subscription.
@@ -17,11 +16,5 @@ func (s *Service) FeesTx(ctx context.Context, tx store.Tx, subscription string) 
 		return nil, fmt.Errorf("read the fees of subscription %s: %w", subscription, err)
 	}
 	inTime(entries)
-	var fees feedrow.Fees
-	for i := range entries {
-		if entries[i].Kind != journal.KindGiven {
-			charge(&fees, &entries[i])
-		}
-	}
-	return fees, nil
+	return feedrow.FeesOf(entries), nil
 }

@@ -19,7 +19,6 @@ import (
 	"meridian/central/store"
 	feedrow "meridian/internal/feed"
 	"meridian/internal/journal"
-	"meridian/internal/money"
 	"meridian/replication/link"
 )
 
@@ -219,13 +218,11 @@ func (s *Service) services(ctx context.Context, tx store.Tx, o Opening, subs []a
 	}
 	entries = append(entries, late...)
 	inTime(entries)
-	fees, given := map[string]feedrow.Fees{}, map[string][]string{}
+	fees, given := map[string][]journal.Entry{}, map[string][]string{}
 	for i := range entries {
 		e := &entries[i]
 		if e.Kind != journal.KindGiven {
-			list := fees[e.Subscription]
-			charge(&list, e)
-			fees[e.Subscription] = list
+			fees[e.Subscription] = append(fees[e.Subscription], *e)
 		} else if name := journal.ReadActed(e.Detail); name.Threshold == "" && !slices.Contains(given[e.Subscription], name.Balance) {
 			given[e.Subscription] = append(given[e.Subscription], name.Balance)
 		}
@@ -253,8 +250,8 @@ func (s *Service) services(ctx context.Context, tx store.Tx, o Opening, subs []a
 		sub := &subs[i]
 		row := &feedrow.Service{
 			Subscription: feedrow.Subscription{ID: sub.ID, Account: sub.Account, Login: sub.Login, Password: sub.Password, NTHash: sub.NTHash, Offering: sub.Offering, Terminated: sub.Terminated, OverdueSince: sub.OverdueSince, Address: sub.Address, Since: sub.Since, Birthday: sub.Birthday, SpeedCap: sub.SpeedCap, CutOver: sub.CutOver, PaidUntil: sub.PaidUntil, Promotion: sub.Promotion},
-			Version:      sub.Version, Epoch: o.Epoch, At: s.Now().Unix(), Known: known, Offering: sub.Offering, Barred: sub.Barred, BarredSince: barred[sub.ID] / 1_000_000, Terminated: sub.Terminated, Charged: fees[sub.ID], Given: given[sub.ID], Counted: counted[sub.ID],
-			Pauses: paused[sub.ID],
+			Version:      sub.Version, Epoch: o.Epoch, At: s.Now().Unix(), Known: known, Offering: sub.Offering, Barred: sub.Barred, BarredSince: barred[sub.ID] / 1_000_000, Terminated: sub.Terminated, Charged: feedrow.FeesOf(fees[sub.ID]), Given: given[sub.ID], Counted: counted[sub.ID],
+			Pauses: paused[sub.ID], History: feedrow.HistoryOf(fees[sub.ID]),
 		}
 		if out[i], err = feed.NewChange(o.Region, feedrow.KindService, sub.ID, o.Epoch, row); err != nil {
 			return nil, err
@@ -297,32 +294,6 @@ func inTime(entries []journal.Entry) {
 			slices.SortStableFunc(entries[from:to], func(a, b journal.Entry) int { return cmp.Compare(a.At, b.At) })
 		}
 		from = to
-	}
-}
-
-// charge folds an entry whose Ref is "subscription/component/start". One that is not so
-// is of no component. What usage lacked of its minimum is no fee of the contract: its
-// period may have begun before the contract did.
-func charge(fees *feedrow.Fees, e *journal.Entry) {
-	if _, least := journal.ReadLeast(e.Detail); least {
-		return
-	}
-	cut := strings.LastIndexByte(e.Ref, '/')
-	first := strings.IndexByte(e.Ref, '/')
-	if first < 0 || first == cut {
-		return
-	}
-	start, err := strconv.ParseInt(e.Ref[cut+1:], 10, 64)
-	if err != nil || start < 0 {
-		return
-	}
-	switch component := e.Ref[first+1 : cut]; e.Kind {
-	case journal.KindCredit:
-		fees.Credit(component, start, money.Amount(e.Amount))
-	case journal.KindBegun:
-		fees.Begin(component, start)
-	default:
-		fees.Charge(component, start, e.Quantity, money.Amount(e.Amount))
 	}
 }
 

@@ -1,6 +1,8 @@
 package fsm
 
 import (
+	"slices"
+
 	"meridian/edge/command"
 	"meridian/internal/contract"
 	"meridian/internal/journal"
@@ -11,13 +13,62 @@ func (v *version) contract() *contract.Plan {
 	return &contract.Plan{Offering: v.Offering, Rating: v.plan}
 }
 
-// fees is the version's contract with the rounding of the region's feature level. Use it wherever an amount is worked out.
+// fees is the version's contract with the rules of the region's feature level. Use it wherever an amount is worked out.
 func (s *State) fees(v *version) *contract.Plan {
-	return &contract.Plan{Offering: v.Offering, Rating: v.plan, Unrounded: s.Level < command.LevelWholeFees}
+	p := v.contract()
+	p.Unrounded, p.Legacy = s.Level < command.LevelWholeFees, s.Level < command.LevelPaidDays
+	return p
+}
+
+// follow links the version in force to the one that a contract is still on. k is the subscription's contract, or a
+// copy of it.
+func (s *State) follow(sub *Subscription, k *contract.State, p *contract.Plan) {
+	if p.Legacy || k.Activated == 0 || k.Ended != 0 {
+		return
+	}
+	now := s.seconds()
+	if k.Version == 0 {
+		k.Adopt(func(at int64) uint32 {
+			if v := s.inForce(sub, min(at, now)); v != nil {
+				return v.Version
+			}
+			return p.Version
+		})
+	}
+	if k.Version == p.Version {
+		return
+	}
+	if before := s.offeringVersion(p.ID, k.Version); before != nil {
+		*p = *p.Follow(s.fees(before), s.began(sub, p.ID, p.Version, now))
+	}
+}
+
+// announce tells a forecast of the versions that will replace the plan for a subscriber who holds a version.
+func (s *State) announce(p *contract.Plan, held uint32) *contract.Plan {
+	if p.Legacy {
+		return p
+	}
+	var instants []int64
+	for _, v := range s.offerings[p.ID] {
+		instants = append(instants, v.ValidFrom, v.ValidUntil)
+	}
+	slices.Sort(instants)
+	last := p
+	for _, at := range instants {
+		if at <= s.seconds() {
+			continue
+		}
+		if v := s.heldAt(p.ID, held, at); v != nil && v.Version != last.Version {
+			last.Coming = s.fees(v)
+			last = last.Coming
+			last.Since = at
+		}
+	}
+	return p
 }
 
 // activate begins the contract, or goes on with the period that was paid before
-// contracts were kept.
+// contracts were kept. It links p to the version that the contract is still on.
 func (s *State) activate(sub *Subscription, p *contract.Plan, now int64) {
 	k := &sub.Contract
 	if k.Activated == 0 {
@@ -35,6 +86,7 @@ func (s *State) activate(sub *Subscription, p *contract.Plan, now int64) {
 			k.Pause(now)
 		}
 	}
+	s.follow(sub, k, p)
 	p.Sync(k, s.began(sub, p.ID, p.Version, now))
 }
 
@@ -42,7 +94,7 @@ func (s *State) activate(sub *Subscription, p *contract.Plan, now int64) {
 // what falls due at one instant. Not ok when a price does not fit.
 func (s *State) bill(sub *Subscription, p *contract.Plan, k *contract.State, bill *[]contract.Charge, now int64, instant bool) (more, ok bool) {
 	var f *contract.Facts
-	if len(p.Promotions) > 0 { // nothing else asks for them
+	if len(p.Promotions) > 0 || p.Since != 0 { // nothing else asks for them
 		f = s.facts(sub, p)
 	}
 	for i := range *bill {
@@ -70,16 +122,30 @@ func (s *State) bill(sub *Subscription, p *contract.Plan, k *contract.State, bil
 func (s *State) changeContract(sub *Subscription, to *version) {
 	now := s.seconds()
 	from := s.inForce(sub, now)
-	if from == nil || from.ID == to.ID {
+	if from == nil || from.ID == to.ID && (from == to || s.Level < command.LevelPaidDays) {
 		return
 	}
 	p := s.fees(from)
 	s.activate(sub, p, now)
+	if from.ID == to.ID { // it gives up a grandfathered version
+		s.finish(sub, p)
+		s.finish(sub, s.fees(to).Follow(p, now))
+		return
+	}
 	s.minimums(sub, from, now)
 	list, err := contract.Change(p, s.fees(to), &sub.Contract, s.facts(sub, p), now)
 	if err != nil {
 		s.Anomalies++
 		return
+	}
+	s.conclude(sub, p, list)
+}
+
+// finish charges at once what the version before still has to charge.
+func (s *State) finish(sub *Subscription, p *contract.Plan) {
+	list, err := p.Finish(&sub.Contract, s.facts(sub, p))
+	if err != nil {
+		s.Anomalies++
 	}
 	s.conclude(sub, p, list)
 }
@@ -94,6 +160,7 @@ func (s *State) endContract(sub *Subscription) {
 	}
 	s.minimums(sub, o, now)
 	p := s.fees(o)
+	s.follow(sub, &sub.Contract, p)
 	list, err := p.Cancel(&sub.Contract, s.facts(sub, p), now)
 	if err != nil {
 		s.Anomalies++
@@ -105,15 +172,33 @@ func (s *State) endContract(sub *Subscription) {
 // conclude executes what ending or changing a contract brings.
 func (s *State) conclude(sub *Subscription, p *contract.Plan, list []contract.Charge) {
 	for i := range list {
-		c := &list[i]
-		if c.Kind != contract.Credit {
-			buckets := s.usable(sub.Account, journal.Unit(p.Currency))
+		c, unit := &list[i], journal.Unit(p.Currency)
+		by := s.chargedBy(p, c)
+		e := journal.Entry{Account: sub.Account, Subscription: sub.ID, Ref: chargeRef(sub.ID, c)}
+		e.Offering, e.Version = by.ID, by.Version
+		switch c.Kind {
+		case contract.Carried:
+			e.Kind, e.Detail = journal.KindBegun, journal.CarriedDetail(c.Amount)
+			s.emit(e)
+		case contract.Credit:
+			e.Kind, e.Unit, e.Amount, e.Detail = journal.KindCredit, unit, int64(c.Amount), chargeDetail(c)
+			s.refund(s.longest(sub.Account, unit), e)
+		default:
+			buckets := s.usable(sub.Account, unit)
 			s.gather(buckets, int64(c.Amount))
 			s.payCharge(sub, p, buckets, c, true)
-			continue
 		}
-		s.refund(s.longest(sub.Account, journal.Unit(p.Currency)), journal.Entry{Kind: journal.KindCredit, Account: sub.Account, Subscription: sub.ID, Unit: journal.Unit(p.Currency), Amount: int64(c.Amount),
-			Ref: chargeRef(sub.ID, c), Detail: chargeDetail(c), Offering: p.ID, Version: p.Version})
 	}
 	sub.PaidUntil = sub.Contract.PaidUntil(p)
+}
+
+// chargedBy returns the version whose terms a charge has.
+func (s *State) chargedBy(p *contract.Plan, c *contract.Charge) *contract.Plan {
+	if c.Offering == "" {
+		return p
+	}
+	if v := s.offeringVersion(c.Offering, c.Version); v != nil {
+		return s.fees(v)
+	}
+	return p
 }

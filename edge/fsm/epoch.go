@@ -159,12 +159,16 @@ func (s *State) goOn(sub *Subscription, e *feed.Service, now int64) {
 		}
 	}
 	since, promotion := sub.Contract.Since, sub.Contract.Promotion // by the row
-	sub.Contract = p.Restore(list, s.paidBefore(o, list))
+	if s.Level < command.LevelPaidDays {
+		sub.Contract = p.Restore(list, s.paidBefore(o, list))
+	} else {
+		sub.Contract = p.Recover(s.recovery(e, list, now))
+	}
 	sub.Contract.Since, sub.Contract.Promotion = since, promotion
 	if sub.Contract.Activated == 0 {
 		return
 	}
-	if s.Level >= command.LevelAligned {
+	if s.Level >= command.LevelAligned && s.Level < command.LevelPaidDays {
 		p.Align(&sub.Contract, now)
 	}
 	sub.PaidUntil = sub.Contract.PaidUntil(p)
@@ -178,6 +182,21 @@ func (s *State) goOn(sub *Subscription, e *feed.Service, now int64) {
 	if sub.Barred {
 		sub.Contract.Pause(barred)
 	}
+}
+
+// recovery is what a row of Service says of a contract.
+func (s *State) recovery(e *feed.Service, charged []contract.Charged, now int64) *contract.Recovery {
+	from := &contract.Recovery{Charged: charged, History: e.History, Now: now}
+	if len(e.Pauses) > 0 {
+		from.Paused = e.Pauses[0].Since
+	}
+	from.Find = func(offering string, version uint32) *tariff.Offering {
+		if v := s.offeringVersion(offering, version); v != nil {
+			return v.Offering
+		}
+		return nil
+	}
+	return from
 }
 
 // mayHavePaid tells whether the ended epoch may have charged what fell due at an instant by an

@@ -31,6 +31,7 @@ func (s *State) gather(buckets []*balance.Bucket, price int64) (have int64) {
 // nothing is owed. What buckets cannot pay is owed when owe is set. What promotions with a
 // limit took off comes from the region's slices.
 func (s *State) payCharge(sub *Subscription, p *contract.Plan, buckets []*balance.Bucket, c *contract.Charge, owe bool) {
+	p = s.chargedBy(p, c)
 	s.spendCharge(sub, p, buckets, c, owe)
 	s.draw(sub, p.Offering, chargeRef(sub.ID, c), c.Off)
 	if len(c.Dry) > 0 {
@@ -45,7 +46,7 @@ func (s *State) spendCharge(sub *Subscription, p *contract.Plan, buckets []*bala
 		e.Kind = journal.KindOneTime
 	}
 	fee := p.Bundle()
-	s.payEntry(buckets, e, c.Amount, len(c.Off) > 0, owe, fee != nil && fee.Name == c.Component)
+	s.payEntry(buckets, e, c.Amount, len(c.Off) > 0 || c.Counted > 0, owe, fee != nil && fee.Name == c.Component)
 }
 
 // payEntry spends an amount by entries like e, one for each bucket. tell wants one also
@@ -94,7 +95,7 @@ func chargeDetail(c *contract.Charge) string {
 	if c.Resumed {
 		parts = append(parts, contract.AfterPause)
 	}
-	if len(c.Off) > 0 {
+	if len(c.Off) > 0 || c.Counted > 0 {
 		parts = append(parts, "price "+c.Price.String())
 	}
 	for _, r := range c.Off {
@@ -102,6 +103,9 @@ func chargeDetail(c *contract.Charge) string {
 	}
 	for _, promotion := range c.Dry {
 		parts = append(parts, promotion+contract.NotGiven)
+	}
+	if c.Counted > 0 {
+		parts = append(parts, journal.CountedDetail(c.Counted))
 	}
 	return strings.Join(parts, "; ")
 }

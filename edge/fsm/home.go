@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"meridian/edge/balance"
+	"meridian/edge/command"
 	"meridian/internal/canon"
 	"meridian/internal/charging"
 	"meridian/internal/contract"
@@ -192,7 +193,11 @@ func (s *State) appendService(w *canon.Writer, sub *Subscription) {
 	w.Varint(sub.PaidUntil)
 	w.Bool(sub.Barred)
 	w.Bool(sub.Lapsed)
-	sub.Contract.Portable().Append(w)
+	if s.Level < command.LevelPaidDays {
+		sub.Contract.Portable().Append(w)
+	} else {
+		sub.Contract.Moving().Append(w)
+	}
 	appendNames(w, x.fired)
 	appendNames(w, x.had)
 	appendCounted(w, x.counted)
@@ -278,6 +283,15 @@ func readService(r *canon.Reader, t *texts, format byte) *Subscription {
 func CheckHome(h *feed.Home) error {
 	_, _, err := readServiceState(h, &texts{})
 	return err
+}
+
+// LevelOfHome is the feature level that a region must have before a readable row of Home enters its log.
+func LevelOfHome(h *feed.Home) uint64 {
+	subs, _, _ := readServiceState(h, &texts{}) // CheckHome reports an error
+	if slices.ContainsFunc(subs, func(sub *Subscription) bool { return sub != nil && sub.Contract.Extended() }) {
+		return command.LevelPaidDays
+	}
+	return command.FirstLevel
 }
 
 func appendNames(w *canon.Writer, names []string) {

@@ -87,6 +87,7 @@ func (s *State) suspendContract(sub *Subscription, now int64) {
 	}
 	s.minimums(sub, o, now)
 	p := s.fees(o)
+	s.follow(sub, &sub.Contract, p)
 	charges, err := p.Suspend(&sub.Contract, s.facts(sub, p), now)
 	if err != nil {
 		s.Anomalies++
@@ -145,14 +146,7 @@ func (s *State) restorePauses(sub *Subscription, pauses []feed.Pause) {
 		return
 	}
 	sub.keeps().pauses = slices.Clone(pauses)
-	if k := &sub.Contract; k.Activated != 0 {
-		if k.Paused == 0 || pauses[0].Since < k.Paused {
-			k.Paused = pauses[0].Since
-		}
-		for i := range k.Parts {
-			k.Parts[i].Interrupted.ByDays = true
-		}
-	}
+	sub.Contract.Interrupt(pauses[0].Since)
 }
 
 func appendPauses(w *canon.Writer, pauses []feed.Pause) {

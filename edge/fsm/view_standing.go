@@ -36,7 +36,7 @@ func (s *State) Quote(req feed.QuoteRequest) (q contract.Quote, ok bool) {
 			return q, false
 		}
 		x.Sold = req.Promotion
-		q, err = x.Change(s.fees(to))
+		q, err = x.Change(s.announce(s.fees(to), to.Version))
 	default:
 		return q, false
 	}
@@ -45,6 +45,10 @@ func (s *State) Quote(req feed.QuoteRequest) (q contract.Quote, ok bool) {
 
 func (s *State) position(sub *Subscription, o *version) contract.Position {
 	x := contract.Position{Plan: s.fees(o), State: &sub.Contract, Unpaid: sub.feesStopped(), Barred: sub.stopped(), Now: s.seconds()}
+	if x.State.Version == 0 {
+		x.State = x.State.Clone()
+	}
+	s.follow(sub, x.State, s.announce(x.Plan, sub.Held))
 	for _, b := range s.usable(sub.Account, journal.Unit(o.Currency)) {
 		x.Money += money.Amount(b.Available())
 	}

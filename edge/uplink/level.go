@@ -4,10 +4,8 @@ import (
 	"errors"
 	"fmt"
 
-	"meridian/edge/command"
 	"meridian/edge/fsm"
 	"meridian/internal/feed"
-	"meridian/internal/tariff"
 )
 
 // levelError keeps a row out of the log while the region has a node that could not read it.
@@ -25,9 +23,9 @@ func (u *Uplink) level() (level uint64) {
 	return level
 }
 
-// checkLevel reports an offering that is too new for the region's feature level.
-func (u *Uplink) checkLevel(row *feed.Row, o *tariff.Offering) error {
-	if needs := command.LevelOfOffering(o); u.level() < needs {
+// checkLevel reports a row that is too new for the region's feature level.
+func (u *Uplink) checkLevel(row *feed.Row, needs uint64) error {
+	if u.level() < needs {
 		return fmt.Errorf("%w: row %d (%s %s): %w", feed.ErrRow, row.Number, row.Kind, row.ID, levelError{needs})
 	}
 	return nil

@@ -285,12 +285,13 @@ func (u *Uplink) lacks(row *feed.Row, entity any, before []feed.Row) error {
 		if err := fsm.CheckHome(h); err != nil {
 			return fmt.Errorf("%w: row %d (%s %s): %w", feed.ErrRow, row.Number, row.Kind, row.ID, err)
 		}
+		return u.checkLevel(row, fsm.LevelOfHome(h))
 	}
 	o, ok := entity.(*tariff.Offering)
 	if !ok {
 		return nil
 	}
-	if err := u.checkLevel(row, o); err != nil {
+	if err := u.checkLevel(row, command.LevelOfOffering(o)); err != nil {
 		return err
 	}
 	var lacks []string

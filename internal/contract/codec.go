@@ -14,11 +14,22 @@ const (
 	limited = 3 // as 1, and each use of a promotion says what it gave
 	paused  = 4 // as 3, and each part has its interruption
 	offered = 5 // the promotion that was sold follows, and then the state in another format
+	carries = 6 // the state in another format follows, and then what feature level 8 adds
 )
 
 // Append writes the state in canonical form. A contract that was not activated is
 // a single octet, unless tenure counts from before.
 func (s *State) Append(w *canon.Writer) {
+	if !s.Extended() {
+		s.appendBase(w)
+		return
+	}
+	w.Byte(carries)
+	s.appendBase(w)
+	s.appendExtension(w)
+}
+
+func (s *State) appendBase(w *canon.Writer) {
 	if s.Promotion != "" {
 		w.Byte(offered)
 		w.String(s.Promotion)
@@ -74,8 +85,17 @@ func (s *State) Append(w *canon.Writer) {
 
 // Read reads what Append wrote; text makes names that come again one.
 func Read(r *canon.Reader, text func(string) string) State {
-	var s State
 	f := r.Byte()
+	if f != carries {
+		return readBase(r, f, text)
+	}
+	s := readBase(r, r.Byte(), text)
+	s.readExtension(r, text)
+	return s
+}
+
+func readBase(r *canon.Reader, f byte, text func(string) string) State {
+	var s State
 	if f == offered {
 		s.Promotion = text(r.String())
 		if f = r.Byte(); s.Promotion == "" {

@@ -34,6 +34,8 @@ func yearly(r *tariff.Recurring) money.Amount {
 		periods = daysPerYear
 	case tariff.Week:
 		periods, years = daysPerYear, years*daysPerWeek
+	case tariff.HalfMonth:
+		periods = 2 * monthsPerYear
 	case tariff.Month:
 		periods = monthsPerYear
 	}

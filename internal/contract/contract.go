@@ -26,6 +26,14 @@ type Plan struct {
 	// Unrounded keeps charges in micro-units, as regions below feature level 7 do. Their fees in arrears also end at
 	// the instant of a change, not with the last day that is charged.
 	Unrounded bool
+	// Legacy keeps the rules of regions below feature level 8 for new versions, changes of offering and promotions.
+	Legacy bool
+
+	Since  int64 // from when this version is in force; read only of Coming
+	Coming *Plan // the version that will replace this one, for forecasts; nil = none is known
+
+	before    *Plan // see Follow
+	successor *Plan // of a version that has been replaced
 }
 
 // State is what a contract has come to. Times are Unix seconds. The zero value is
@@ -41,6 +49,11 @@ type State struct {
 	Parts     []Part
 	Uses      []Use
 	Promotion string // that was sold with the offering in force: see tariff.Offer
+
+	// These are kept from feature level 8 on.
+	Version uint32       // of the offering, whose fees Parts are; 0 = not known
+	Carry   money.Amount // the value of unused days that counts towards the next fees
+	Former  []Former
 }
 
 // Part is where a recurring component stands.
@@ -53,6 +66,7 @@ type Part struct {
 	// newest Next that a charge's end or Begun has told.
 	From, To int64
 	Paid     money.Amount
+	Counted  money.Amount // the part of Paid that came from State.Carry, and so is never refunded
 
 	Interrupted Interruption // see Suspend
 }
@@ -64,6 +78,7 @@ type Use struct {
 	Periods   int64        // charges that it was there for
 	Times     int64        // charges that it made less
 	Given     money.Amount // off them, of a promotion with a budget for each customer
+	Ends      int64        // the end of its last period; 0 = not known, so that Periods decides
 }
 
 // MaxUses bounds what is remembered of promotions; the oldest is forgotten first.
@@ -77,6 +92,7 @@ const (
 	OneTime Kind = iota + 1
 	Fee          // of a recurring component
 	Credit       // given back of a fee that was paid in advance
+	Carried      // the value of a fee's unused days, which goes to State.Carry; no money moves
 )
 
 // Charge is one thing that is due.
@@ -92,7 +108,16 @@ type Charge struct {
 	Dry       []string // promotions, as "name (id)", that would have been there: nothing is left of their budget or times
 	Resumed   bool     // for days that a suspension had refunded, at the rate of the refund
 
-	counted []string // promotions of a limited number of periods that were there
+	Counted  money.Amount // of the price after promotions, what State.Carry pays; Amount is the rest
+	Withheld money.Amount // of a credit, the value of its days that is not refunded, because State.Carry had paid it
+	Arrears  bool         // a fee for days that have been used
+
+	// Offering and Version are set if the charge is not by the version in force.
+	Offering string
+	Version  uint32
+
+	former  int      // 1 + the index in State.Former; 0 = none
+	counted []period // promotions of a limited number of periods that were there
 	limited []string // promotions with a budget for each customer
 
 	midPeriod bool // a fee that begins after the first day of its period
@@ -150,6 +175,7 @@ func (s *State) Clone() *State {
 	out := *s
 	out.Parts = append([]Part(nil), s.Parts...)
 	out.Uses = append([]Use(nil), s.Uses...)
+	out.Former = append([]Former(nil), s.Former...)
 	return &out
 }
 
@@ -157,6 +183,7 @@ func (s *State) Clone() *State {
 // so, 0 when none is.
 func (s *State) PaidUntil(p *Plan) int64 {
 	until := int64(0)
+	p = p.current(s)
 	for i := range p.Recurring {
 		if p.Recurring[i].Due == tariff.Arrears {
 			continue
@@ -176,6 +203,7 @@ func (s *State) PaidUntil(p *Plan) int64 {
 // that are paid so, or of what a fee in arrears is counted for; 0 when there is none.
 func (s *State) Over(p *Plan) int64 {
 	over := s.PaidUntil(p)
+	p = p.current(s)
 	for i := range p.Recurring {
 		r := &p.Recurring[i]
 		if x := s.part(r.Name); x != nil && r.Due == tariff.Arrears {
@@ -253,6 +281,7 @@ type span struct {
 	from, to    int64 // day numbers
 	begin, next int64 // of the period
 	until       int64 // instant of the end
+	split       bool  // a new version ends it early, so it is charged by days
 }
 
 // span is what comes next of a part: to the end of its period.
@@ -260,7 +289,7 @@ func (p *Plan) span(r *tariff.Recurring, x *Part) span {
 	c := p.clock(r, x.Anchor)
 	from := c.day(x.Next)
 	begin, next := rating.Billing(r, c.start, from)
-	return span{from, next, begin, next, c.instant(next)}
+	return span{from: from, to: next, begin: begin, next: next, until: c.instant(next)}
 }
 
 // price is a span's part of a price, in micro-units. Parts of a period sum to the whole price.

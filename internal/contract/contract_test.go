@@ -229,8 +229,16 @@ func TestContract(t *testing.T) {
 			o.ID = fmt.Sprintf("plan%d", i)
 			plans[i] = plan(t, o)
 		}
-		if got := play(t, nil, c.script, plans...); got != c.want {
-			t.Errorf("%s:\n%s\nwant\n%s", c.name, got, c.want)
+		// TestPlanChanges has the results of these from feature level 8 on.
+		legacyOnly := c.name == "all is given back" || c.name == "and another fee begins after it" ||
+			c.name == "also when there is none between"
+		for _, legacy := range []bool{true, legacyOnly} {
+			for _, p := range plans {
+				p.Legacy = legacy
+			}
+			if got := play(t, nil, c.script, plans...); got != c.want {
+				t.Errorf("%s, legacy %t:\n%s\nwant\n%s", c.name, legacy, got, c.want)
+			}
 		}
 	}
 }

@@ -2,7 +2,6 @@ package contract
 
 import (
 	"fmt"
-	"slices"
 
 	"meridian/internal/invariant"
 	"meridian/internal/tariff"
@@ -10,13 +9,13 @@ import (
 
 // Due is when the next charge falls due; false when none will.
 func (p *Plan) Due(s *State) (at int64, ok bool) {
-	i, at, _ := p.first(s)
+	i, at, _ := p.current(s).first(s)
 	return at, i >= 0
 }
 
 // first finds the charge that falls due first: of one instant one-time charges
 // before arrears before what is paid in advance, then as the offering lists them.
-// The index counts the one-time charges, then the recurring components.
+// The index counts the one-time charges, then the recurring components, then State.Former.
 func (p *Plan) first(s *State) (index int, at int64, w span) {
 	if s.Activated == 0 || s.Ended != 0 {
 		return -1, 0, w
@@ -41,8 +40,19 @@ func (p *Plan) first(s *State) (index int, at int64, w span) {
 				due = s.Paused
 			}
 		}
+		if p.successor != nil {
+			var ok bool
+			if next, due, ok = p.last(r, x, next, due); !ok {
+				continue
+			}
+		}
 		if index < 0 || due < at || due == at && index >= len(p.OneTime) && r.Due == tariff.Arrears && !arrears {
 			index, at, w, arrears = len(p.OneTime)+i, due, next, r.Due == tariff.Arrears
+		}
+	}
+	for i := range s.Former {
+		if x := &s.Former[i]; s.Paused == 0 && x.refunded(x.Next) && (index < 0 || x.Next < at) {
+			index, at = len(p.OneTime)+len(p.Recurring)+i, x.Next
 		}
 	}
 	return index, at, w
@@ -52,10 +62,7 @@ func (p *Plan) first(s *State) (index int, at int64, w span) {
 // fees in arrears. They are owed whether or not service goes on, so each stands alone;
 // what begins is paid together or not at all.
 func (p *Plan) Used(bill []Charge) (n int) {
-	arrears := func(c *Charge) bool {
-		return c.Kind == Fee && slices.ContainsFunc(p.Recurring, func(r tariff.Recurring) bool { return r.Name == c.Component && r.Due == tariff.Arrears })
-	}
-	for n < len(bill) && arrears(&bill[n]) {
+	for n < len(bill) && bill[n].Arrears {
 		n++
 	}
 	return n
@@ -76,9 +83,28 @@ func (p *Plan) cut(r *tariff.Recurring, x *Part, w span, at int64, begun bool) s
 // Next is the charge that falls due first, if it is due by now. The state stays as
 // it is: see Take. The error is money.ErrOverflow's.
 func (p *Plan) Next(s *State, f *Facts, now int64) (c Charge, due bool, err error) {
+	by := p.current(s)
+	if c, due, err = by.next(s, f, now); !due {
+		return c, false, err
+	}
+	if by != p && c.Offering == "" {
+		c.Offering, c.Version = by.ID, by.Version
+	}
+	s.count(&c)
+	return c, true, nil
+}
+
+func (p *Plan) next(s *State, f *Facts, now int64) (c Charge, due bool, err error) {
 	i, at, w := p.first(s)
 	if i < 0 || at > now {
 		return c, false, nil
+	}
+	if k := i - len(p.OneTime) - len(p.Recurring); k >= 0 {
+		l := s.Former[k].term()
+		c, due, err = p.rest(l.fee, l.Part, at)
+		l.name(&c)
+		c.former = k + 1
+		return c, due, err
 	}
 	if i < len(p.OneTime) {
 		o := &p.OneTime[i]
@@ -90,10 +116,16 @@ func (p *Plan) Next(s *State, f *Facts, now int64) (c Charge, due bool, err erro
 		r := &p.Recurring[i-len(p.OneTime)]
 		x := s.part(r.Name)
 		if c, due, err = p.rest(r, x, x.Next); due || err != nil {
+			c.Arrears = r.Due == tariff.Arrears
 			return c, due, err
 		}
 		c = Charge{Kind: Fee, Component: r.Name, From: x.Next, To: w.until, Due: at, midPeriod: w.from != w.begin}
-		if c.Price, c.Days, c.Of, err = p.price(x.rule(r), &w); err != nil {
+		c.Arrears = r.Due == tariff.Arrears
+		rule := x.rule(r)
+		if w.split {
+			rule = byDays(r)
+		}
+		if c.Price, c.Days, c.Of, err = p.price(rule, &w); err != nil {
 			return c, false, fmt.Errorf("price of %s: %w", r.Name, err)
 		}
 	}
@@ -103,23 +135,32 @@ func (p *Plan) Next(s *State, f *Facts, now int64) (c Charge, due bool, err erro
 
 // Take notes that a charge of Next was executed.
 func (p *Plan) Take(s *State, c *Charge) {
+	p.current(s).take(s, c)
+	p.succeed(s)
+}
+
+func (p *Plan) take(s *State, c *Charge) {
 	switch c.Kind {
 	case OneTime:
 		s.Once++
 	case Fee:
-		x := s.part(c.Component)
+		x, r := s.part(c.Component), p.recurring(c.Component)
+		if c.former > 0 {
+			x, r = &s.Former[c.former-1].Part, &s.Former[c.former-1].Fee
+		}
 		invariant.Check(x != nil && x.Next == c.From && c.To > c.From, "charge %s from %d to %d does not go on from the contract", c.Component, c.From, c.To)
 		x.Next = c.To
 		if s.Paused == 0 {
 			x.Interrupted = Interruption{}
 		}
-		switch r := p.recurring(c.Component); {
+		switch {
 		case r == nil:
 		case r.Due != tariff.Arrears:
-			x.From, x.To, x.Paid = c.From, c.To, c.Amount
+			x.From, x.To, x.Paid, x.Counted = c.From, c.To, c.Amount+c.Counted, c.Counted
 		case c.Price != 0:
 			x.To = c.To
 		}
+		s.forgetFormer(c.Due)
 	}
 	s.use(c)
 }

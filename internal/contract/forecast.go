@@ -40,8 +40,13 @@ type Running struct {
 func (p *Plan) forecast(q *Quote, s *State, f *Facts, opening []Charge, now int64) error {
 	var seen sightings
 	seen.note(p, opening, true)
+	p = p.Synced(s)
 	for n := range maxForecast {
 		at, ok := p.Due(s)
+		for p.Coming != nil && p.before == nil && s.Ended == 0 && (!ok || p.Coming.Since <= at) {
+			p = p.Coming.Follow(p, p.Coming.Since).Synced(s)
+			at, ok = p.Due(s)
+		}
 		if !ok || n > 0 && (len(p.Promotions) == 0 || at > now+forecastSeconds && !seen.ending()) {
 			break
 		}
@@ -50,6 +55,7 @@ func (p *Plan) forecast(q *Quote, s *State, f *Facts, opening []Charge, now int6
 			return err
 		}
 		seen.note(p, charges, n == 0)
+		p = p.Synced(s)
 		lines := linesOf(charges)
 		switch last := len(q.Later) - 1; {
 		case n == 0:
@@ -95,14 +101,14 @@ func (list *sightings) note(p *Plan, charges []Charge, add bool) {
 	var fees money.Amount
 	for i := range charges {
 		if charges[i].Kind == Fee {
-			fees += charges[i].Amount
+			fees += charges[i].Amount + charges[i].Counted
 		}
 	}
 	for i := range charges {
 		c := &charges[i]
 		for _, r := range c.Off {
-			if add && c.Kind == Fee && !slices.ContainsFunc(*list, func(x sighting) bool { return x.ID == r.Promotion }) {
-				rule := p.Promotion(r.Promotion)
+			rule := p.Promotion(r.Promotion)
+			if add && rule != nil && c.Kind == Fee && !slices.ContainsFunc(*list, func(x sighting) bool { return x.ID == r.Promotion }) {
 				*list = append(*list, sighting{Running: Running{ID: rule.ID, Name: rule.Name}, limited: rule.Periods > 0 || rule.Until != 0})
 			}
 		}
@@ -125,22 +131,6 @@ func (list *sightings) note(p *Plan, charges []Charge, add bool) {
 // ending reports whether the end of a limited promotion is still ahead.
 func (list *sightings) ending() bool {
 	return slices.ContainsFunc(*list, func(x sighting) bool { return x.limited && !x.ended })
-}
-
-// Recall notes in a restored state what promotions took off a past charge that began at from. Call it for each charge,
-// oldest first, so that a forecast knows how much of each promotion is left.
-func (p *Plan) Recall(s *State, component string, from int64, off []rating.Reduction) {
-	c := Charge{Component: component, Off: off}
-	if r, x := p.recurring(component), s.part(component); r != nil && x != nil {
-		w := p.span(r, &Part{Anchor: x.Anchor, Next: from})
-		c.midPeriod = w.from != w.begin
-	}
-	for _, r := range off {
-		if x := p.Promotion(r.Promotion); x != nil {
-			s.limit(x, &c)
-		}
-	}
-	s.use(&c)
 }
 
 // Worth returns what a promotion takes off the charges of a contract that is sold with it at an instant, if every fee

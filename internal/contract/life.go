@@ -2,6 +2,7 @@ package contract
 
 import (
 	"fmt"
+	"slices"
 
 	"meridian/internal/rating"
 	"meridian/internal/tariff"
@@ -19,6 +20,12 @@ func (p *Plan) Activate(s *State, at int64) {
 func (p *Plan) Sync(s *State, at int64) {
 	if s.Activated == 0 || s.Ended != 0 {
 		return
+	}
+	if p.succeed(s); p.current(s) != p {
+		return
+	}
+	if !p.legacy() {
+		s.Version = p.Version
 	}
 	same := len(s.Parts) == len(p.Recurring)
 	for i := range p.Recurring {
@@ -57,6 +64,7 @@ func prorates(r *tariff.Recurring) bool {
 // since it was called last. Of them nothing is charged for a while, so whoever has nothing but
 // the charges would not know.
 func (p *Plan) Begun(s *State, tell func(component string, at int64)) {
+	p = p.current(s)
 	for i := range p.Recurring {
 		r := &p.Recurring[i]
 		if x := s.part(r.Name); x != nil && r.Due == tariff.Arrears && r.Price != 0 && x.To != x.Next {
@@ -88,13 +96,22 @@ func (p *Plan) Resume(s *State, at int64) {
 			x.Anchor = at
 		}
 	}
+	for i := range s.Former {
+		if x := &s.Former[i]; x.Interrupted.Refunded > 0 {
+			x.Next = max(x.Next, at)
+		}
+	}
 	s.Paused = 0
 }
 
 // Cancel ends a contract at an instant: the charges for a begun period in arrears, and what is
 // given back of periods paid in advance. A day that has begun counts as used.
 func (p *Plan) Cancel(s *State, f *Facts, at int64) ([]Charge, error) {
-	out, err := p.close(s, f, at, true)
+	out, err := p.Finish(s, f)
+	if err != nil {
+		return nil, err
+	}
+	closing, err := p.close(s, f, at, true)
 	if err != nil {
 		return nil, err
 	}
@@ -102,16 +119,16 @@ func (p *Plan) Cancel(s *State, f *Facts, at int64) ([]Charge, error) {
 	if err != nil {
 		return nil, err
 	}
-	s.Ended, s.Parts = at, nil
-	return append(out, forfeited...), nil
+	s.Ended, s.Parts, s.Former, s.Carry = at, nil, nil, 0
+	return slices.Concat(out, closing, forfeited), nil
 }
 
-// Change ends the old plan's charges at an instant and begins the new one's. Of
+// legacyChange is Change below feature level 8. Of
 // components that charge parts of periods
 // the unused days are given back, the day of the change among them, for the new
 // plan charges it. Components that do not go on to the end of what is paid, and
 // what comes in their place begins there. The new plan's one-time charges are due.
-func Change(from, to *Plan, s *State, f *Facts, at int64) ([]Charge, error) {
+func legacyChange(from, to *Plan, s *State, f *Facts, at int64) ([]Charge, error) {
 	out, err := from.close(s, f, at, false)
 	if err != nil {
 		return nil, err
@@ -164,13 +181,8 @@ func (p *Plan) close(s *State, f *Facts, at int64, cancel bool) ([]Charge, error
 	if s.Activated == 0 || s.Ended != 0 {
 		return nil, nil
 	}
-	for i := range p.Recurring {
-		r := &p.Recurring[i]
-		x := s.part(r.Name)
-		if x == nil {
-			continue
-		}
-		r = x.rule(r)
+	for _, l := range p.terms(s) {
+		r, x := l.rule(l.fee), l.Part
 		for range maxOwed {
 			var c Charge
 			var err error
@@ -185,9 +197,10 @@ func (p *Plan) close(s *State, f *Facts, at int64, cancel bool) ([]Charge, error
 			if c.Kind == 0 {
 				break
 			}
+			l.name(&c)
 			s.use(&c)
 			f.Take(&c)
-			out = append(out, c)
+			out = append(out, s.withhold(x, c, !cancel)...)
 		}
 	}
 	return out, nil
@@ -209,6 +222,7 @@ func (p *Plan) arrears(s *State, f *Facts, r *tariff.Recurring, x *Part, at int6
 		return c, nil
 	}
 	c = Charge{Kind: Fee, Component: r.Name, From: x.Next, To: w.until, Due: min(at, w.until), midPeriod: w.from != w.begin}
+	c.Arrears = true
 	if c.Price, c.Days, c.Of, err = p.price(r, &w); err != nil {
 		return c, err
 	}
@@ -216,7 +230,9 @@ func (p *Plan) arrears(s *State, f *Facts, r *tariff.Recurring, x *Part, at int6
 		c.To = p.clock(r, x.Anchor).instant(w.to)
 	}
 	x.Next = w.until
-	return c, p.promote(s, f, &c)
+	err = p.promote(s, f, &c)
+	s.count(&c)
+	return c, err
 }
 
 // credit is what is given back of a period that was paid in advance.
@@ -235,6 +251,8 @@ func (p *Plan) credit(r *tariff.Recurring, x *Part, at int64, cancel bool) (c Ch
 	unused, whole := max(w.days(r, day, to), 0), max(w.days(r, from, to), 1)
 	unused = min(unused, whole)
 	switch {
+	case day == to && !p.legacy(): // the period was used to its end
+		return c, nil
 	case cancel && r.Cancel == tariff.FullCredit:
 		unused = whole
 	case cancel && r.Cancel != tariff.PartCredit:

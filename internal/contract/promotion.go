@@ -18,14 +18,19 @@ func (p *Plan) promote(s *State, f *Facts, c *Charge) error {
 	var list []tariff.Promotion
 	for i := range p.Promotions {
 		x := &p.Promotions[i]
-		if !p.eligible(s, f, x, c.Component, c.Due) {
+		rule := *x
+		ends, calendar := p.ends(s, x, c)
+		if calendar {
+			rule.Periods = 0
+		}
+		if calendar && c.From >= ends || !p.eligible(s, f, &rule, c.Component, c.Due) {
 			continue
 		}
 		if f.dry(x, p.unit()) {
 			c.Dry = append(c.Dry, x.Name+" ("+x.ID+")")
 			continue
 		}
-		s.limit(x, c)
+		s.limit(x, c, ends)
 		off, err := plain(x, p.tenure(s, c.Due), c.Days, c.Of)
 		off.Most = f.Most(s, x)
 		if err != nil {
@@ -229,21 +234,21 @@ func (p *Plan) months(from, to int64) int {
 }
 
 // limit notes on a charge which of a promotion's limits it counts towards.
-func (s *State) limit(x *tariff.Promotion, c *Charge) {
-	used := func(u Use) bool { return u.Promotion == x.ID && u.Component == c.Component }
-	extra := x.PartPeriod == tariff.PartExtra && c.midPeriod && !slices.ContainsFunc(s.Uses, used)
-	if x.Periods > 0 && !extra {
-		c.counted = append(c.counted, x.ID)
+func (s *State) limit(x *tariff.Promotion, c *Charge, ends int64) {
+	if x.Periods > 0 && (ends != 0 || !s.extra(x, c)) {
+		c.counted = append(c.counted, period{x.ID, ends})
 	}
 	if x.Most > 0 {
 		c.limited = append(c.limited, x.ID)
 	}
 }
 
-// use notes what a charge used of promotions.
+// use notes what a charge used of promotions, and of the amount that was carried over.
 func (s *State) use(c *Charge) {
-	for _, id := range c.counted {
-		s.useOf(id, c.Component).Periods++
+	s.Carry -= c.Counted
+	for _, x := range c.counted {
+		u := s.useOf(x.promotion, c.Component)
+		u.Periods, u.Ends = u.Periods+1, x.ends
 	}
 	for _, r := range c.Off {
 		u := s.useOf(r.Promotion, c.Component)

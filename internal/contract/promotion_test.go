@@ -70,9 +70,9 @@ func TestPromotionIsNotWonTwice(t *testing.T) {
 	free := []tariff.Promotion{{ID: "free", Name: "First free", Kind: tariff.Trial, Periods: 1}}
 	p := plan(t, tariff.Offering{Recurring: []tariff.Recurring{fee("31.00")}, Promotions: free})
 	q := plan(t, tariff.Offering{ID: "other", Recurring: []tariff.Recurring{fee("62.00")}})
-	got := play(t, nil, []string{"2026-03-01T00:00Z activate", "2026-03-02T00:00Z change 1", "2026-03-12T00:00Z change 0"}, p, q)
+	got := play(t, nil, []string{"2026-03-01T00:00Z activate", "2026-03-02T00:00Z change 1", "2026-04-11T00:00Z change 0"}, p, q)
 	want := "fee 0.00 2026-03-01..2026-04-01 (free -31.00); fee 60.00 2026-03-02..2026-04-01 30/31; " +
-		"fee back 40.00 2026-03-12..2026-04-01 20/30; fee 20.00 2026-03-12..2026-04-01 20/31"
+		"fee 62.00 2026-04-01..2026-05-01; fee back 41.33 2026-04-11..2026-05-01 20/30; fee 20.67 2026-04-11..2026-05-01 20/30"
 	if got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}

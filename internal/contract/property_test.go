@@ -179,7 +179,7 @@ func FuzzRead(f *testing.F) {
 		}
 		p.Take(s, &c)
 	}
-	s.use(&Charge{Component: "fee", counted: []string{"half"}})
+	s.use(&Charge{Component: "fee", counted: []period{{promotion: "half", ends: 1_900_000_000}}})
 	var w canon.Writer
 	s.Append(&w)
 	f.Add(w.B)

@@ -16,6 +16,8 @@ type Position struct {
 	Now    int64        // Unix seconds
 
 	Sold string // the promotion that comes with the new plan of a Change
+
+	Pauses []Pause // that are running or scheduled; a region sets Barred instead
 }
 
 // Quote is what an order will charge and refund. Regions send it to the centre as JSON.
@@ -32,6 +34,8 @@ type Quote struct {
 	Left  money.Amount `json:"left"`            // available after it
 	Short money.Amount `json:"short,omitempty"` // missing for Opening, which a prepaid account then is not charged
 	Owed  money.Amount `json:"owed,omitempty"`  // the part of Closing that becomes a debt
+
+	Carried money.Amount `json:"carried,omitempty"` // the value of unused days that counts towards the new plan's fees
 }
 
 // QuoteLine is one charge or refund of a quote.
@@ -43,6 +47,8 @@ type QuoteLine struct {
 	Due       int64        `json:"due"`
 	Amount    money.Amount `json:"amount"`
 	Discount  money.Amount `json:"discount,omitempty"`
+	Counted   money.Amount `json:"counted,omitempty"`  // paid by unused days; Amount is without it
+	Offering  string       `json:"offering,omitempty"` // if it is not by the version in force
 }
 
 // maxQuoteLines bounds the charges that one step of a quote takes from a contract.
@@ -52,11 +58,14 @@ const maxQuoteLines = 64
 // waits for, or those that lifting a bar brings. For a contract in good standing it has only Next.
 func (x Position) Resume() (Quote, error) {
 	q := Quote{Money: x.Money, Left: x.Money}
-	return q, x.open(&q, x.Plan, x.begun(), x.Unpaid || x.Barred)
+	x.Plan = x.inForce()
+	err := x.open(&q, x.Plan, x.begun(), x.Unpaid || x.stopped())
+	return q, err
 }
 
 // Change quotes a change to another plan. A barred contract pays for the new plan when the bar is lifted.
 func (x Position) Change(to *Plan) (Quote, error) {
+	x.Plan = x.inForce()
 	q, s := Quote{Money: x.Money, Left: x.Money}, x.begun()
 	if to.ID != x.Plan.ID {
 		closing, err := Change(x.Plan, to, s, x.facts(x.Plan), x.Now)
@@ -64,9 +73,13 @@ func (x Position) Change(to *Plan) (Quote, error) {
 			return q, err
 		}
 		q.close(closing)
-		s.Promotion = x.Sold
+		q.Carried, s.Promotion = s.Carry, x.Sold
+	} else if !to.legacy() && to.Version == x.Plan.Version {
+		to = x.Plan
+	} else if !to.legacy() {
+		to = to.Follow(x.Plan, x.Now)
 	}
-	if x.Barred {
+	if x.stopped() {
 		return q, nil
 	}
 	to.Sync(s, x.Now)
@@ -76,6 +89,7 @@ func (x Position) Change(to *Plan) (Quote, error) {
 // Cancel quotes a termination.
 func (x Position) Cancel() (Quote, error) {
 	q := Quote{Money: x.Money, Left: x.Money}
+	x.Plan = x.inForce()
 	closing, err := x.Plan.Cancel(x.State.Clone(), x.facts(x.Plan), x.Now)
 	q.close(closing)
 	return q, err
@@ -145,6 +159,9 @@ func linesOf(charges []Charge) (lines []QuoteLine) {
 func (q *Quote) close(charges []Charge) {
 	for i := range charges {
 		c := &charges[i]
+		if c.Kind == Carried {
+			continue
+		}
 		q.Closing = append(q.Closing, lineOf(c))
 		if c.Kind == Credit {
 			q.Left += c.Amount
@@ -157,8 +174,8 @@ func (q *Quote) close(charges []Charge) {
 
 func lineOf(c *Charge) QuoteLine {
 	l := QuoteLine{Kind: c.Kind, Component: c.Component, From: c.From, To: c.To, Due: c.Due, Amount: c.Amount}
-	if c.Kind != Credit {
-		l.Discount = c.Price - c.Amount
+	if l.Offering = c.Offering; c.Kind != Credit {
+		l.Discount, l.Counted = c.Price-c.Amount-c.Counted, c.Counted
 	}
 	return l
 }
@@ -178,7 +195,8 @@ func Total(lines []QuoteLine) (sum money.Amount) {
 // Renewed returns the position after its region has looked at the charges that are due: they are paid, or the
 // contract is unpaid. The centre needs it, because its copy of the contract may lag.
 func (x Position) Renewed() (Position, error) {
-	if x.State = x.begun(); x.Barred {
+	x.Plan = x.inForce()
+	if x.State = x.begun(); x.stopped() {
 		return x, nil
 	}
 	paid := x.State.Clone()

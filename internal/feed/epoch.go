@@ -3,6 +3,7 @@ package feed
 import (
 	"fmt"
 
+	"meridian/internal/contract"
 	"meridian/internal/journal"
 	"meridian/internal/money"
 	"meridian/internal/rating"
@@ -24,6 +25,8 @@ type Service struct {
 	Given        []string     `json:"given,omitempty"`   // names of the allowances that were ever given
 	Counted      []Counted    `json:"counted,omitempty"`
 	Pauses       []Pause      `json:"pauses,omitempty"` // that are running
+
+	History contract.History `json:"history,omitzero"` // read from feature level 8 on
 }
 
 // Counted is how far a subscription has come with a component that is counted by period.

@@ -52,6 +52,17 @@ type contracted struct {
 	lapsed bool // what fell due could not be paid
 }
 
+// plan is the version in force, linked to the one before while the contract is still on that.
+func (c *contracted) plan() *contract.Plan {
+	p := c.p.v.contract()
+	for _, before := range slices.Backward(c.p.past) {
+		if before.v.Version == c.state.Version && c.state.Version != p.Version {
+			return p.Follow(before.v.contract(), before.until)
+		}
+	}
+	return p
+}
+
 // served tells whether the subscription may use its services.
 func (c *contracted) served() bool { return !c.lapsed && c.state.Paused == 0 && c.state.Ended == 0 }
 
@@ -110,10 +121,11 @@ func (t *Trial) life(e *Event, lang why.Language, out *[]Rated) {
 	case eventChange:
 		t.change(e, c, at, lang, out)
 	case eventCancel:
-		list, err := c.p.v.contract().Cancel(c.state, &c.facts, at)
+		list, err := c.plan().Cancel(c.state, &c.facts, at)
 		t.conclude(e, c, list, err, lang, out)
 	case eventPause:
-		c.state.Pause(at)
+		list, err := c.plan().Suspend(c.state, &c.facts, at)
+		t.conclude(e, c, list, err, lang, out)
 	case eventResume:
 		c.lapsed = c.lapsed || c.state.Paused != 0
 	case eventTopUp, eventReferral, eventWelcome:
@@ -169,7 +181,7 @@ func (t *Trial) change(e *Event, c *contracted, at int64, lang why.Language, out
 	}
 	to := validAt(versions, at)
 	from := c.p
-	list, err := contract.Change(from.v.contract(), to.contract(), c.state, &c.facts, at)
+	list, err := contract.Change(c.plan(), to.contract(), c.state, &c.facts, at)
 	t.conclude(e, c, list, err, lang, out)
 	c.state.Promotion = e.Promotion
 	delete(t.people, [2]string{e.Subscription, e.Offering})
@@ -197,7 +209,7 @@ func (t *Trial) catchUp(e *Event, at int64, lang why.Language, out *[]Rated) {
 		}
 		t.minimums(e, c, from, lang, out)
 		t.renew(c.p, time.Unix(from, 0).In(v.zone))
-		v.contract().Sync(c.state, from)
+		c.plan().Sync(c.state, from)
 		c.p.openMinimums(time.Unix(from, 0).In(v.zone))
 		t.fallDue(e, c, from, lang, out)
 	}
@@ -214,13 +226,13 @@ func (t *Trial) fallDue(e *Event, c *contracted, at int64, lang why.Language, ou
 		return
 	}
 	for range maxDue {
-		due, ok := c.p.v.contract().Due(c.state)
+		due, ok := c.plan().Due(c.state)
 		if !ok || due > at {
 			t.renew(c.p, time.Unix(at, 0).In(c.p.v.zone))
 			return
 		}
 		t.renew(c.p, time.Unix(due, 0).In(c.p.v.zone))
-		p := c.p.v.contract()
+		p := c.plan()
 		p.Sync(c.state, due)
 		next, bill := c.state.Clone(), []contract.Charge(nil)
 		if !t.bill(e, c, p, next, &bill, due, true) {
@@ -259,7 +271,7 @@ func (t *Trial) bill(e *Event, c *contracted, p *contract.Plan, next *contract.S
 // recover goes on with a lapsed or paused subscription when what it owes, and what
 // begins now, can be paid.
 func (t *Trial) recover(e *Event, c *contracted, at int64, lang why.Language, out *[]Rated) {
-	p := c.p.v.contract()
+	p := c.plan()
 	p.Sync(c.state, at)
 	next, bill := c.state.Clone(), []contract.Charge(nil)
 	if !t.bill(e, c, p, next, &bill, at, false) {
@@ -332,22 +344,33 @@ func (t *Trial) charge(e *Event, c *contracted, list []contract.Charge, lang why
 		switch x.Kind {
 		case contract.OneTime:
 			kind, word = ratedOneTime, why.OneTime
+		case contract.Carried:
+			continue
 		case contract.Credit:
 			kind, amount, word = ratedCredit, -x.Amount, why.Credit
 		}
 		r := t.row(e, c, kind, x.Component, x.Due)
+		by := c.p.v
+		for _, v := range t.offerings[x.Offering] {
+			if v.Version == x.Version {
+				by, r.Offering, r.Version = v, v.ID, v.Version
+			}
+		}
 		zone := c.p.v.zone
 		day := func(at int64) string { return time.Unix(at, 0).In(zone).Format(time.DateOnly) }
 		s := why.Charge{Kind: word, Component: x.Component, Currency: c.p.v.Currency, Days: x.Days, Of: x.Of, Price: x.Price, Amount: x.Amount, Off: x.Off}
+		if s.Counted, s.Withheld, s.Resumed = x.Counted, x.Withheld, x.Resumed; x.Resumed {
+			s.Days, s.Of = 0, 0
+		}
 		if x.Kind != contract.OneTime {
 			r.From, r.Until = time.Unix(x.From, 0).In(zone).Format(time.RFC3339), time.Unix(x.To, 0).In(zone).Format(time.RFC3339)
 			s.From, s.To = day(x.From), day(x.To)
 		}
 		if x.Part() {
 			r.Part = fmt.Sprintf("%d of %d days", x.Days, x.Of)
-			for j := range c.p.v.Recurring {
-				if c.p.v.Recurring[j].Name == x.Component {
-					s.Whole = c.p.v.Recurring[j].Price
+			for j := range by.Recurring {
+				if by.Recurring[j].Name == x.Component {
+					s.Whole = by.Recurring[j].Price
 				}
 			}
 		}

@@ -140,6 +140,7 @@ type Part struct {
 	Price     string `json:"price,omitempty"` // before promotions; of a credit, what had been paid
 	Off       []Off  `json:"discounts,omitempty"`
 	UsedUp    []Off  `json:"used_up,omitempty"` // promotions of which nothing was left, without an amount
+	Counted   string `json:"counted,omitempty"` // of the price, what the unused days of an earlier plan paid
 }
 
 // Rounding says how the amount was rounded, and how what is to be paid will be.

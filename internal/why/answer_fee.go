@@ -26,6 +26,7 @@ type charged struct {
 	dry       []rating.Reduction // promotions of which nothing was left
 	least     *journal.Least     // it brings a period up to its minimum
 	resumed   bool               // it is for days that a pause had refunded
+	counted   money.Amount       // see journal.Entry.Counted
 }
 
 // readCharge reads an entry's reference ("subscription/component/start") and detail
@@ -55,6 +56,8 @@ func readCharge(e *journal.Entry) (c charged, err error) {
 			if begun += "; " + part; c.promotion(begun) {
 				begun = ""
 			}
+		case part == journal.CountedDetail(e.Counted()):
+			c.counted = e.Counted()
 		case part == contract.AfterPause:
 			c.resumed = true
 		case strings.HasSuffix(part, " days"):
@@ -119,7 +122,7 @@ func (x *explain) fee() {
 		x.a.Paid = append(x.a.Paid, p)
 	}
 	net := money.Amount(total)
-	price := net
+	price := net + c.counted
 	for _, r := range c.off {
 		price += r.Amount
 	}
@@ -128,6 +131,9 @@ func (x *explain) fee() {
 	}
 	s := Charge{Kind: Fee, Component: c.component, Currency: money.Currency(e.Unit), From: day(nil, c.from), Price: price, Amount: net, Off: c.off, Days: c.days, Of: c.of}
 	x.a.Fee = &Part{Component: c.component, From: instant(c.from), Days: c.days, Of: c.of, Price: price.String()}
+	if s.Counted = c.counted; c.counted > 0 {
+		x.a.Fee.Counted = c.counted.String()
+	}
 	for _, r := range c.off {
 		x.a.Fee.Off = append(x.a.Fee.Off, Off{r.Promotion, r.Name, r.Amount.String()})
 	}
@@ -289,7 +295,7 @@ func (x *explain) credit() {
 		x.charge = e.Ref
 		return
 	}
-	paid, start, known := x.paidAhead(&c)
+	paid, counted, start, known := x.paidAhead(&c)
 	s := Charge{Kind: Credit, Component: c.component, Currency: money.Currency(e.Unit), Days: c.days, Of: c.of, Price: paid, Amount: money.Amount(e.Amount)}
 	x.a.Fee = &Part{Component: c.component, From: instant(c.from), Days: c.days, Of: c.of}
 	if !known {
@@ -306,6 +312,8 @@ func (x *explain) credit() {
 			return
 		}
 	}
+	s.Withheld = max(back-(paid-counted), 0)
+	back -= s.Withheld
 	x.a.Recomputed = back.String()
 	if back != money.Amount(e.Amount) {
 		x.unexplained("of %s paid from %s on, the unused part is %s", paid, instant(start), back)
@@ -327,8 +335,8 @@ func (x *explain) refund(paid money.Amount, c *charged) (money.Amount, error) {
 }
 
 // paidAhead is what was paid for the period that a credit is of: the last fee of the
-// component, less what was given back of it before.
-func (x *explain) paidAhead(c *charged) (paid money.Amount, start int64, known bool) {
+// component, less what was given back of it before. counted is the part of it that unused days paid.
+func (x *explain) paidAhead(c *charged) (paid, counted money.Amount, start int64, known bool) {
 	for _, e := range x.q.Before {
 		if e.Subscription != x.q.Entry.Subscription {
 			continue
@@ -340,13 +348,14 @@ func (x *explain) paidAhead(c *charged) (paid money.Amount, start int64, known b
 		switch {
 		case e.Kind == journal.KindCredit && known && e != x.q.Entry:
 			paid -= money.Amount(e.Amount)
-		case e.Kind == journal.KindRecurring && (!known || o.from > start):
-			paid, start, known = money.Amount(e.Amount), o.from, true
-		case e.Kind == journal.KindRecurring && o.from == start:
+		case e.Kind != journal.KindRecurring && e.Kind != journal.KindOwed:
+		case !known || o.from > start:
+			paid, counted, start, known = money.Amount(e.Amount)+o.counted, o.counted, o.from, true
+		case o.from == start:
 			paid += money.Amount(e.Amount)
 		}
 	}
-	return paid, start, known
+	return paid, counted, start, known
 }
 
 // given explains an allowance that was given.

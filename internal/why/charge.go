@@ -32,8 +32,10 @@ type Charge struct {
 	Price     money.Amount // before promotions; of a credit, what had been paid
 	Amount    money.Amount
 	Off       []rating.Reduction
-	UsedUp    []string // promotions of which nothing was left
-	Resumed   bool     // the days had been refunded by a pause
+	UsedUp    []string     // promotions of which nothing was left
+	Resumed   bool         // the days had been refunded by a pause
+	Counted   money.Amount // of a fee, what the unused days of an earlier plan paid
+	Withheld  money.Amount // of a credit, what is not refunded because such days had paid it
 }
 
 // ChargeSentence writes a charge in a language; an unknown one is English.
@@ -50,6 +52,9 @@ func ChargeSentence(l Language, c *Charge) string {
 	for _, r := range c.Off {
 		off += fmt.Sprintf(w.off, r.Name, sum(r.Amount))
 	}
+	if c.Counted > 0 {
+		off += fmt.Sprintf(w.counted, sum(c.Counted))
+	}
 	period := ""
 	if c.From != "" {
 		period = fmt.Sprintf(w.period, c.From, c.To)
@@ -62,6 +67,9 @@ func ChargeSentence(l Language, c *Charge) string {
 		Replace(w.charges[c.Kind])
 	if c.Resumed {
 		said += w.resumed
+	}
+	if c.Withheld > 0 {
+		said += fmt.Sprintf(w.withheld, sum(c.Withheld))
 	}
 	for _, name := range c.UsedUp {
 		said += fmt.Sprintf(w.usedUp, name)

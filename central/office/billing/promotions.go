@@ -8,6 +8,7 @@ import (
 	"meridian/central/office/internal/naming"
 	"meridian/central/office/invoices"
 	"meridian/central/office/projection"
+	"meridian/internal/web"
 )
 
 // namePromotions adds the promotions that have reduced a charge to the description of its line, each once. A promotion
@@ -17,17 +18,25 @@ func (m *lineMaker) namePromotions(ctx context.Context, l *invoices.Line, c *pro
 	if c.Discount == 0 || o == nil {
 		return
 	}
+	ids := m.promotions[projection.DiscountedOf(&c.Charge)]
+	if len(ids) == 0 && c.Kind == projection.Fee { // only promotions and unused days reduce a fee
+		addNote(l, web.Plain(web.T(ctx, "less the unused days of the previous plan")))
+	}
 	component := c.Component
 	if o.Part(component) != nil {
 		component = o.Bundle().Name
 	}
-	for _, id := range m.promotions[projection.DiscountedOf(&c.Charge)] {
+	for _, id := range ids {
 		p := o.Promotion(id)
 		if p == nil || len(p.Applies) > 0 && !slices.Contains(p.Applies, component) {
 			continue
 		}
-		if name := " (" + naming.Of(ctx, p.Name, p.Names) + ")"; !strings.Contains(l.Description, name) {
-			l.Description += name
-		}
+		addNote(l, naming.Of(ctx, p.Name, p.Names))
+	}
+}
+
+func addNote(l *invoices.Line, note string) {
+	if note = " (" + note + ")"; !strings.Contains(l.Description, note) {
+		l.Description += note
 	}
 }

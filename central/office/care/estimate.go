@@ -1,13 +1,17 @@
 package care
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"slices"
 
 	"meridian/central/accounts"
 	"meridian/central/buckets"
+	"meridian/central/orders"
 	"meridian/central/store"
 	"meridian/internal/contract"
+	"meridian/internal/feed"
 	"meridian/internal/journal"
 	"meridian/internal/money"
 	"meridian/internal/tariff"
@@ -69,48 +73,52 @@ type estimate struct {
 // position rebuilds a subscription's contract from the fees that the centre has received, as a region does after
 // a recovery. It lacks recent usage, and what is left of promotions' budgets.
 func (s *service) position(ctx context.Context, tx store.Tx, sub *accounts.Subscription, o *tariff.Offering, available money.Amount) (out estimate, err error) {
-	plan, err := contractOf(o)
+	entries, err := s.DB.Ledger(tx).ServiceOf(ctx, []string{sub.ID})
 	if err != nil {
+		return out, fmt.Errorf("read the fees of subscription %s: %w", sub.ID, err)
+	}
+	slices.SortStableFunc(entries, func(a, b journal.Entry) int { return cmp.Compare(a.At, b.At) })
+	x := contract.Position{Barred: sub.Barred, Money: available, Now: s.Now().Unix()}
+	from := contract.Recovery{History: feed.HistoryOf(entries), Now: x.Now}
+	for _, fee := range feed.FeesOf(entries) {
+		from.Charged = append(from.Charged, contract.Charged(fee))
+	}
+	if x.Pauses, from.Paused, err = s.pausesOf(ctx, tx, sub.ID); err != nil {
 		return out, err
 	}
-	fees, err := s.Core.Regions.FeesTx(ctx, tx, sub.ID)
-	if err != nil {
+	if x.Plan, from.Find, err = s.versionsOf(ctx, tx, o, from.History.Periods); err != nil {
 		return out, err
 	}
-	now := s.Now().Unix()
-	charged, paidBefore := make([]contract.Charged, len(fees)), int64(0)
-	for i, fee := range fees {
-		if charged[i] = contract.Charged(fee); fee.Until > now && !hasFee(o, fee.Component) {
-			paidBefore = max(paidBefore, fee.Until)
-		}
-	}
-	state := plan.Restore(charged, paidBefore)
+	state := x.Plan.Recover(&from)
 	state.Since, state.Promotion = sub.Since, sub.Promotion
-	plan.Align(&state, now)
-	if over := state.Over(plan); sub.Barred && over != 0 {
-		state.Pause(min(over, now))
+	if over := state.Over(x.Plan); sub.Barred && over != 0 {
+		state.Pause(min(over, x.Now))
+	}
+	if from.Paused != 0 {
+		state.Interrupt(from.Paused)
 	}
 	month, day, _ := tariff.MonthDay(sub.Birthday)
 	holds, err := s.held(ctx, tx, sub, o)
 	if err != nil {
 		return out, err
 	}
-	facts := func(*contract.Plan) *contract.Facts {
+	x.State, x.Facts = &state, func(*contract.Plan) *contract.Facts {
 		return &contract.Facts{BirthMonth: month, BirthDay: day, Holds: holds}
 	}
-	x := contract.Position{Plan: plan, State: &state, Facts: facts, Barred: sub.Barred, Money: available, Now: now}
-	if out.discounts, err = s.recall(ctx, tx, sub.ID, &x); err != nil {
-		return out, err
-	}
+	out.discounts = runningDiscounts(entries, x.Plan.Offering, x.Now)
 	out.Position, err = x.Renewed()
 	return out, err
 }
 
-func hasFee(o *tariff.Offering, name string) bool {
-	for i := range o.Recurring {
-		if o.Recurring[i].Name == name {
-			return true
+// pausesOf returns a subscription's running and scheduled pauses, and since when it is paused, or 0.
+func (s *service) pausesOf(ctx context.Context, tx store.Tx, id string) (live []contract.Pause, since int64, _ error) {
+	all, err := orders.Pauses(ctx, s.DB.Orders(tx), []string{id})
+	for _, p := range all {
+		if started := micros(p.StartedAt).Unix(); p.State == orders.PauseActive {
+			live, since = append(live, contract.Pause{From: started, Until: p.Until}), min(cmp.Or(since, started), started)
+		} else if p.Live() && !p.Ending {
+			live = append(live, contract.Pause{From: max(p.From, s.Now().Unix()+1), Until: p.Until})
 		}
 	}
-	return false
+	return live, since, err
 }

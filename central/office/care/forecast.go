@@ -2,7 +2,6 @@ package care
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -15,36 +14,22 @@ import (
 	"meridian/internal/tariff"
 )
 
-// recall notes in a restored contract what promotions have taken off its charges. It returns those that reduced a fee
-// whose period is running.
-func (s *service) recall(ctx context.Context, tx store.Tx, subscription string, x *contract.Position) (running []contract.Running, err error) {
-	if len(x.Plan.Promotions) == 0 {
-		return nil, nil
-	}
-	entries, err := s.DB.Ledger(tx).ServiceOf(ctx, []string{subscription})
-	if err != nil {
-		return nil, fmt.Errorf("read the discounts of subscription %s: %w", subscription, err)
-	}
-	seen := map[string]bool{} // several balances may have paid one charge
+// runningDiscounts lists the promotions that have reduced a fee of an offering whose period is running.
+func runningDiscounts(entries []journal.Entry, o *tariff.Offering, now int64) (running []contract.Running) {
 	for i := range entries {
 		e := &entries[i]
 		from, err := journal.PeriodOf(e.Ref)
-		if err != nil || !e.Kind.Fee() || e.Kind == journal.KindCredit || seen[e.Ref] {
+		if err != nil || !e.Kind.Fee() || e.Offering != o.ID || from+e.Quantity <= now {
 			continue
 		}
-		seen[e.Ref] = true
-		off := discountsOf(e)
-		x.Plan.Recall(x.State, e.Component(), from, off)
-		if until := from + e.Quantity; until > x.Now && e.Offering == x.Plan.ID {
-			for _, r := range off {
-				if p := x.Plan.Promotion(r.Promotion); p != nil { // in the reader's language
-					r.Name = p.Name
-				}
-				running = append(running, contract.Running{ID: r.Promotion, Name: r.Name, Until: until})
+		for _, r := range discountsOf(e) {
+			if p := o.Promotion(r.Promotion); p != nil { // in the reader's language
+				r.Name = p.Name
 			}
+			running = append(running, contract.Running{ID: r.Promotion, Name: r.Name, Until: from + e.Quantity})
 		}
 	}
-	return running, nil
+	return running
 }
 
 func discountsOf(e *journal.Entry) (off []rating.Reduction) {

@@ -15,23 +15,9 @@ import (
 	"meridian/internal/tariff"
 )
 
-// plenty is the money of a forecast, which assumes that every fee is paid on time.
-const plenty = tariff.MaxPrice
-
-const secondsPerDay = 24 * 60 * 60
-
-// forward returns a contract's position at a later instant, and the fees that fall due until then.
-func forward(x contract.Position, at int64) (_ contract.Position, fees money.Amount, err error) {
-	for x.Money = plenty; x.Now < at; x.Money = plenty {
-		if x.Now = min(x.Now+secondsPerDay, at); x.Unpaid { // no fee falls due while the service is stopped
-			continue
-		}
-		if x, err = x.Renewed(); err != nil {
-			return x, 0, err
-		}
-		fees += plenty - x.Money
-	}
-	return x, fees, nil
+// forward returns a contract's position at a later instant, and the fees less refunds until then.
+func forward(x contract.Position, at int64) (contract.Position, money.Amount, error) {
+	return x.Forward(at)
 }
 
 // on makes a preview that of a later instant. It drops what depends on the balance, which is unknown until then.
@@ -90,15 +76,7 @@ func PreviewPause(ctx context.Context, tx store.Tx, env *feature.Env, sub *accou
 	if err != nil {
 		return PausePreview{}, err
 	}
-	closing, err := x.Plan.Suspend(x.State, x.Facts(x.Plan), x.Now)
-	var sum money.Amount
-	for i := range closing {
-		if closing[i].Kind == contract.Credit {
-			sum -= closing[i].Amount
-		} else {
-			sum += closing[i].Amount
-		}
-	}
+	x, sum, err := x.Suspended()
 	out := PausePreview{Currency: string(x.Plan.Currency), AtStart: sum.String()}
 	if err != nil || until == 0 {
 		return out, err

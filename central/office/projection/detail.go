@@ -96,7 +96,7 @@ func feeDiscount(e *journal.Entry, amount money.Amount) money.Amount {
 			price, _ = money.Parse(text) // an unreadable price leaves the discount undivided
 		}
 	}
-	if off <= 0 || price <= off {
+	if off += bounded(e.Counted()); off <= 0 || price <= off {
 		return max(off, 0)
 	}
 	share, err := money.MulDiv(int64(off), int64(amount), int64(price-off), money.HalfUp)
