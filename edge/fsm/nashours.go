@@ -38,5 +38,5 @@ func (s *State) flushNASHours() {
 }
 
 func (s *State) emitEpoch(previous string) {
-	s.emit(journal.Entry{Kind: journal.KindEpoch, Ref: previous})
+	s.emit(journal.Entry{Kind: journal.KindEpoch, Ref: previous, Detail: s.levelDetail()})
 }

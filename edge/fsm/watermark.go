@@ -3,6 +3,7 @@ package fsm
 import (
 	"slices"
 
+	"meridian/edge/command"
 	"meridian/internal/journal"
 )
 
@@ -79,7 +80,15 @@ func (s *State) closePeriods() {
 		return
 	}
 	s.ClosedUntil = until
-	s.emit(journal.Entry{Kind: journal.KindWatermark, Quantity: until})
+	s.emit(journal.Entry{Kind: journal.KindWatermark, Quantity: until, Detail: s.levelDetail()})
+}
+
+// levelDetail states the feature level in the ledger, so that verify knows which rules its fees must keep.
+func (s *State) levelDetail() string {
+	if s.Level < command.LevelPaidDays {
+		return ""
+	}
+	return journal.LevelDetail(s.Level)
 }
 
 // afterwards notes of a session that comes, or comes back, with usage from before the

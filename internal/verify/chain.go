@@ -22,6 +22,7 @@ type walk struct {
 	previous journal.Hash // last hash of the epoch before
 	tail     bool         // beyond what the centre stores
 	action   local.Action // of the entry before
+	level    uint64       // the feature level that the ledger last stated, or 0
 
 	totals   map[string]*totals // of the epoch, as the centre stores them
 	ahead    map[string]*totals // copies that the tail raised further
@@ -165,6 +166,7 @@ func (w *walk) account(e *journal.Entry) {
 	if !ofCut(e) {
 		w.closeGroup()
 	}
+	w.followFees(e)
 	switch e.Kind {
 	case journal.KindUsage, journal.KindQuarantine:
 		w.usage(e)
@@ -178,6 +180,8 @@ func (w *walk) account(e *journal.Entry) {
 		}
 	case journal.KindRecurring, journal.KindOneTime, journal.KindCredit, journal.KindOwed:
 		w.recurring(e)
+	case journal.KindBegun:
+		w.carried(e)
 	case journal.KindOrder:
 		w.order(e)
 	case journal.KindBonus, journal.KindBonusBack:

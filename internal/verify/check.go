@@ -34,9 +34,12 @@ type leaseKey struct {
 }
 
 // audit is the state of one run. Its memory grows with sessions, buckets,
-// accounts, feed entities and orders, and not with entries or journals.
+// accounts, feed entities, orders and fees, and not with other entries or journals.
 type audit struct {
 	movedFees
+	fees      feeHistories
+	wrongFees int    // subscriptions that were charged wrongly below levelPaidDays
+	wrongFee  string // the first of them
 
 	ctx     context.Context
 	centre  CentreReader
@@ -95,7 +98,7 @@ type audit struct {
 // had acknowledged is in that view. Findings come in the order of their ids.
 func Check(ctx context.Context, centre CentreReader, edges []EdgeReport, w *Witness, opt Options) []Finding {
 	a := &audit{
-		ctx: ctx, centre: centre, witness: w, opt: opt,
+		ctx: ctx, centre: centre, witness: w, opt: opt, fees: feeHistories{},
 		v1: check{id: "V1"}, v2: check{id: "V2"}, v3: check{id: "V3"}, v4: check{id: "V4"}, v5: check{id: "V5"},
 		v6: check{id: "V6"}, v7: check{id: "V7"}, v8: check{id: "V8"}, v9: check{id: "V9"},
 		reports: map[string][]*report{}, suspended: map[string]bool{}, central: map[BalanceKey]*central{},
@@ -131,6 +134,7 @@ func (a *audit) run(edges []EdgeReport) {
 	}
 	a.checkBonuses()
 	a.checkRefunds()
+	a.checkFees()
 	a.checkReplicas()
 	a.checkBuckets()
 	a.checkBooks()
@@ -249,6 +253,7 @@ func (a *audit) summarize() {
 	if a.witness == nil {
 		a.v2.note("no --witness, so the usage that clients sent was not compared")
 	}
+	a.noteWrongFees()
 	a.v5.note("the hash chain of %d entries in %d regions is intact; %s", a.v5.checked-a.met, len(a.regions), edges)
 	if a.again > 0 {
 		a.v5.note("%d checkpoints were signed twice at one log index of an ended epoch: nodes were restored from a backup, or someone else has their keys", a.again)

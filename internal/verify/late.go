@@ -81,6 +81,7 @@ func (w *walk) lateUsage(seq uint64, e *journal.Entry, settled bool) {
 	if !settled {
 		return
 	}
+	w.followLateFees(e)
 	if !ofCut(e) {
 		w.closeGroup()
 	}

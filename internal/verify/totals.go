@@ -168,6 +168,7 @@ type period struct {
 	bucket string
 	back   string // begin of what was given back last
 	net    wide   // charged less given back
+	undone bool   // it was refunded or carried over from its start, which may then be charged again
 
 	account string
 	gross   wide // charged
@@ -189,19 +190,34 @@ func (w *walk) recurring(e *journal.Entry) {
 		if twice := !later(start, last.back); twice || last.net.negative() {
 			w.doubtRefund(of, last.net, twice, fmt.Sprintf("%s refunds %d %s of subscription %s from %s: it refunds twice, or more than was charged", w.here(), e.Amount, e.Unit, of, start))
 		}
-		last.back = start
+		last.back, last.undone = start, start == last.start
 		w.periods[of] = last
 		return
 	}
 	w.minimum(e)
-	again := last.start == start && (w.seq != last.seq+1 || e.Bucket == last.bucket)
+	again := last.start == start && !last.undone && (w.seq != last.seq+1 || e.Bucket == last.bucket)
 	if again || last.start != start && !later(start, last.start) {
 		w.a.v2.fail("%s charges %d %s for period %s of subscription %s, entry %d had charged period %s: a period is charged twice",
 			w.here(), e.Amount, e.Unit, start, of, last.seq, last.start)
 	}
 	last.start, last.seq, last.bucket, last.net = start, w.seq, e.Bucket, last.net.plus(e.Amount)
 	last.account, last.gross = e.Account, last.gross.plus(e.Amount)
+	if last.undone = false; last.back == start { // the new fee has had no refund
+		last.back = ""
+	}
 	w.periods[of] = last
+}
+
+// carried notes that the whole of a component's newest period was carried over.
+func (w *walk) carried(e *journal.Entry) {
+	cut := strings.LastIndexByte(e.Ref, '/')
+	if cut < 0 || e.Carried() == 0 {
+		return
+	}
+	if last := w.periods[e.Ref[:cut]]; last.start == e.Ref[cut+1:] {
+		last.undone = true
+		w.periods[e.Ref[:cut]] = last
+	}
 }
 
 // later compares decimal numbers.

@@ -19,6 +19,8 @@ type Excess struct {
 	Amount   money.Amount
 	Payout   bool
 	Earlier  bool // an earlier release did it, so it is no fault of this one
+
+	Stray money.Amount // the part of Amount that regions refunded in the name of another plan
 }
 
 const allAccounts = `SELECT id FROM accounts WHERE id > $1 ORDER BY id LIMIT $2`
@@ -44,9 +46,14 @@ func overReduced(ctx context.Context, tx store.Tx, accounts []string) (found []E
 		return nil, err
 	}
 	refunds = slices.DeleteFunc(refunds, func(r Refund) bool { return r.IsDue() })
+	strays, err := strayRefunds(ctx, tx, accounts)
+	if err != nil {
+		return nil, err
+	}
+	all := slices.Concat(refunds, strays)
 	ids, err := db.Values[string](ctx, tx, "list reduced invoices", `SELECT i.id FROM invoice_shares AS s JOIN invoices AS i ON i.id = s.invoice
 		WHERE s.account = ANY($1::TEXT[]) AND (i.credited > 0 OR i.id = ANY($2::TEXT[])) GROUP BY i.id ORDER BY i.id`,
-		accounts, db.Column(refunds, func(r Refund) string { return r.Of }))
+		accounts, db.Column(all, func(r Refund) string { return r.Of }))
 	if err != nil || len(ids) == 0 {
 		return nil, err
 	}
@@ -68,12 +75,27 @@ func overReduced(ctx context.Context, tx store.Tx, accounts []string) (found []E
 		return nil, err
 	}
 	left, err := readRemainders(ctx, tx, docs, refunds)
+	if err != nil {
+		return nil, err
+	}
+	leftOfAll := left
+	if len(strays) > 0 {
+		if leftOfAll, err = readRemainders(ctx, tx, docs, all); err != nil {
+			return nil, err
+		}
+	}
 	for _, v := range docs {
-		if e := v.excess(left[v.ID], accounts, v.CreatedAt.UnixMicro() <= since); e.Amount > 0 {
+		earlier := v.CreatedAt.UnixMicro() <= since
+		e := v.excess(left[v.ID], accounts, earlier)
+		if more := v.excess(leftOfAll[v.ID], accounts, earlier).Amount - e.Amount; more > v.Currency.MinorUnit() {
+			e.Earlier = e.Earlier || e.Amount == 0
+			e.Amount, e.Stray = e.Amount+more, more
+		}
+		if e.Amount > 0 {
 			found = append(found, e)
 		}
 	}
-	return found, err
+	return found, nil
 }
 
 // excess sums what was given back too much of the lines of some accounts. A refund that no note names is scaled to its

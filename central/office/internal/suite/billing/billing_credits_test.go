@@ -149,6 +149,15 @@ func TestRefundsOfAnEarlierReleaseAreLeftToAPerson(t *testing.T) {
 	if i6 := findings[5]; err != nil || !i6.OK || !strings.HasSuffix(i6.Detail, "revenue assurance: 1") {
 		t.Errorf("%+v: %v", i6, err)
 	}
+
+	// Below level 8, a period that had run on under another plan was refunded in that plan's name.
+	moved, v := w.invoiced("moved")
+	o.note(v, "credit-notes", `{"reason":"outage","amount":"7.00"}`)
+	w.settle(fee(moved, "03-09", "9.00", kind(journal.KindCredit), func(e *journal.Entry) { e.Offering = "business" }))
+	findings, err = invoices.Verify(t.Context(), w.Env.DB)
+	if i6 := findings[5]; err != nil || !i6.OK || !strings.HasSuffix(i6.Detail, "revenue assurance: 2") {
+		t.Errorf("a note of 7.00 and a refund of 9.00 on an invoice of 12.00 give %+v: %v", i6, err)
+	}
 }
 
 func TestVerifyFindsEachBrokenMoneyRule(t *testing.T) {
