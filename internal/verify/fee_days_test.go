@@ -24,7 +24,7 @@ func feeVersions() []*tariff.Offering {
 	return []*tariff.Offering{
 		version("one", 1, "fee"), version("one", 2, "rental"), version("one", 3, "fee", "router"),
 		version("two", 1, "line", "tv"), version("two", 2, "line", "box"), version("two", 3, "wire", "box"),
-		version("other", 1, "fee"),
+		version("one", 4, "fee"), version("other", 1, "fee"),
 	}
 }
 
@@ -151,6 +151,7 @@ func TestRightFeesPass(t *testing.T) {
 		"a free period":               {feeOf("one", 1, "fee", 0, 10, 0), feeOf("other", 1, "fee", 3, 13, 10)},
 		"side by side":                {line, tv, feeOf("two", 1, "tv", 10, 20, 10)},
 		"one of two fees renamed":     {line, tv, feeOf("two", 2, "box", 10, 20, 10), feeOf("two", 3, "box", 20, 30, 10)},
+		"a removed fee after a pause": {feeOf("one", 4, "fee", 0, 10, 10), feeOf("one", 3, "router", 0, 10, 10)},
 		"two changes in one second": {paid, refundOf("one", "fee", 3, 7), feeOf("other", 1, "fee", 3, 10, 7),
 			refundOf("other", "fee", 3, 7), feeOf("one", 1, "fee", 3, 10, 7)},
 	} {

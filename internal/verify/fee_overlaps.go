@@ -47,18 +47,26 @@ func (o *Overlap) matters() bool {
 	return err != nil || money.Amount(value) >= f.Offering.Currency.MinorUnit()
 }
 
-// sideBySide reports whether the second fee is another fee of the first one's version, or has taken the place of one.
+// sideBySide reports whether the fee of the newer version is another fee of the older one, or has taken the place of
+// one. A fee whose place was taken has no charge of its own for those days.
 func (r *FeeReview) sideBySide(o *Overlap) bool {
-	old, now, name := o.First.Offering, o.Second.Offering, o.Second.Terms.Name
+	older, newer := o.First, o.Second
+	if older.Offering.Version > newer.Offering.Version {
+		older, newer = newer, older
+	}
+	sameName := older.Terms.Name == newer.Terms.Name
 	switch {
-	case old.ID != now.ID:
+	case older.Offering.ID != newer.Offering.ID:
 		return false
-	case name != o.First.Terms.Name && recurringOf(old, name) != nil:
+	case !sameName && recurringOf(older.Offering, newer.Terms.Name) != nil:
 		return true
 	}
-	return slices.ContainsFunc(old.Recurring, func(other tariff.Recurring) bool {
-		gone := other.Name != o.First.Terms.Name && recurringOf(now, other.Name) == nil
-		return gone && !r.covers(old, other.Name, o)
+	return slices.ContainsFunc(older.Offering.Recurring, func(other tariff.Recurring) bool {
+		stays := recurringOf(newer.Offering, other.Name) != nil
+		if other.Name == older.Terms.Name || stays && (sameName || other.Price == 0) {
+			return false
+		}
+		return !r.covers(older.Offering, other.Name, o)
 	})
 }
 
