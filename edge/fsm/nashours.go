@@ -38,5 +38,9 @@ func (s *State) flushNASHours() {
 }
 
 func (s *State) emitEpoch(previous string) {
-	s.emit(journal.Entry{Kind: journal.KindEpoch, Ref: previous, Detail: s.levelDetail()})
+	e := journal.Entry{Kind: journal.KindEpoch, Ref: previous}
+	if s.Epoch > 1 { // it charges before its first watermark, and continues the fees of the epoch before
+		e.Detail = s.levelDetail()
+	}
+	s.emit(e)
 }

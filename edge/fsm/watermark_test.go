@@ -140,3 +140,14 @@ func TestHoursCountOpenSessions(t *testing.T) {
 	r.s = loaded
 	check()
 }
+
+func TestWatermarksStateTheLevelFromLevel8(t *testing.T) {
+	for level, want := range map[uint64]uint64{7: 0, 8: 8} {
+		r := newRegion(t, 10*eur, perGigabyte())
+		r.s.Level = level
+		r.tick(7200)
+		if last := r.entries[len(r.entries)-1]; last.Kind != journal.KindWatermark || last.Level() != want {
+			t.Errorf("level %d: the last entry is %s %q", level, last.Kind, last.Detail)
+		}
+	}
+}

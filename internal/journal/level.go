@@ -7,8 +7,8 @@ import (
 
 const levelPrefix = "feature level "
 
-// LevelDetail is the detail of an epoch's first entry and of a watermark, from feature level 8 on. It tells a reader of
-// the ledger by which rules the following entries were charged.
+// LevelDetail is the detail of a watermark and of the first entry of a later epoch, from feature level 8 on. It tells a
+// reader of the ledger by which rules the following entries were charged.
 func LevelDetail(level uint64) string { return levelPrefix + strconv.FormatUint(level, 10) }
 
 // Level returns the feature level that the entry states, or 0.
