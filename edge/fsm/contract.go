@@ -173,14 +173,14 @@ func (s *State) endContract(sub *Subscription) {
 func (s *State) conclude(sub *Subscription, p *contract.Plan, list []contract.Charge) {
 	for i := range list {
 		c, unit := &list[i], journal.Unit(p.Currency)
-		by := s.chargedBy(p, c)
 		e := journal.Entry{Account: sub.Account, Subscription: sub.ID, Ref: chargeRef(sub.ID, c)}
-		e.Offering, e.Version = by.ID, by.Version
 		switch c.Kind {
 		case contract.Carried:
 			e.Kind, e.Detail = journal.KindBegun, journal.CarriedDetail(c.Amount)
 			s.emit(e)
 		case contract.Credit:
+			by := s.chargedBy(p, c)
+			e.Offering, e.Version = by.ID, by.Version
 			e.Kind, e.Unit, e.Amount, e.Detail = journal.KindCredit, unit, int64(c.Amount), chargeDetail(c)
 			s.refund(s.longest(sub.Account, unit), e)
 		default:

@@ -82,6 +82,7 @@ func (s *subscriber) book(charges []contract.Charge, err error) {
 		switch c.Kind {
 		case contract.Carried:
 			e.Kind, e.Detail = journal.KindBegun, journal.CarriedDetail(c.Amount)
+			e.Offering, e.Version = "", 0
 		case contract.Credit:
 			e.Kind, e.Amount, s.total = journal.KindCredit, int64(c.Amount), s.total-c.Amount
 		default:

@@ -52,10 +52,14 @@ func HistoryOf(entries []journal.Entry) (h contract.History) {
 			return x.Offering == e.Offering && x.Component == e.Component()
 		})
 		switch key := e.Offering + "/" + e.Ref; {
-		case e.Kind == journal.KindCredit || e.Carried() > 0:
+		case e.Carried() > 0:
 			h.Carry += e.Carried()
+			if k = newest(h.Periods, e.Component()); k >= 0 {
+				cut(&h.Periods[k], start, 0, e.Carried())
+			}
+		case e.Kind == journal.KindCredit:
 			if k >= 0 {
-				cut(&h.Periods[k], start, amount, e.Carried())
+				cut(&h.Periods[k], start, amount, 0)
 			}
 		case !e.Kind.Fee():
 		case !seen[key]:
@@ -67,6 +71,17 @@ func HistoryOf(entries []journal.Entry) (h contract.History) {
 	}
 	h.Carry = max(h.Carry, 0)
 	return h
+}
+
+// newest returns the index of a component's last period under any offering, or -1.
+func newest(periods []contract.PaidPeriod, component string) int {
+	k := -1
+	for i := range periods {
+		if periods[i].Component == component && (k < 0 || periods[i].From >= periods[k].From) {
+			k = i
+		}
+	}
+	return k
 }
 
 // cut notes that a period's days from an instant on were refunded or carried over.
