@@ -42,6 +42,7 @@ type Bucket struct {
 
 	Terms Credit // of a cash bucket
 	Owed  int64  // overrun and unpaid fees that a cash bucket has yet to pay
+	Fees  Fees   // of a cash bucket with a usage limit
 }
 
 // Totals are a lease's monotonic totals: granted, taken in, spent, returned,
@@ -197,6 +198,9 @@ func (s *State) Announce(l *Lease) (centralfeed.Change, error) {
 		Bucket: s.ID, Account: s.Account, Unit: s.Unit, Priority: s.Priority, ExpiresAt: s.ExpiresAt,
 		Epoch: l.Epoch, Granted: l.Totals.G, ReclaimTo: l.ReclaimTo, Allowance: s.Allowance, Period: s.Period,
 		CreditLimit: s.Terms.Total(), Postpaid: s.Terms.Postpaid,
+	}
+	if s.Terms.UsageOnly {
+		row.UsageLimit, row.FeesUncounted, row.FeesCleared = true, s.Fees.Uncounted, s.Fees.Cleared
 	}
 	if s.sliced() {
 		row.LowWater = s.lowWater()

@@ -68,9 +68,10 @@ func (c *Claim) instalment(n, at int64) journal.Journal {
 		journal.CustomerPrepaid+c.Account, c.ledgerAccount(), c.Unit, n)
 }
 
-// OpenClaims is what all open claims on the bucket still lack, Owed included.
+// OpenClaims is what all open claims on the bucket still lack, Owed included, but for the fees that a usage
+// limit leaves out.
 func (s *State) OpenClaims() int64 {
-	sum := s.Owed
+	sum := s.Owed - s.UncountedFees()
 	for i := range s.Claims {
 		sum += s.Claims[i].Open()
 	}
@@ -104,6 +105,9 @@ func (s *State) Rebalance(homeEpoch uint64, at int64) (Outcome, error) {
 		return s.Slice()
 	}
 	var out Outcome
+	if err := s.collectFees(); err != nil {
+		return out, err
+	}
 	if err := s.serve(&out, at); err != nil {
 		return out, err
 	}

@@ -13,6 +13,8 @@ type Credit struct {
 	Postpaid bool
 	Limit    int64
 	Promised int64 // a promised payment: a limit that the office withdraws when it expires
+
+	UsageOnly bool // fees do not count against the limit: see Fees
 }
 
 // Total is how far the account's balance may go below zero.

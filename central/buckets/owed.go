@@ -16,6 +16,7 @@ const DebtSource = "debt/"
 // was reversed after it was paid: the bucket gets the money back, and the journal for that is returned.
 func (s *State) Reconcile(unclaimed, at int64) []journal.Journal {
 	s.Owed = min(max(unclaimed, 0), MaxTotal)
+	s.clearFees(s.Fees.Uncounted - s.Fees.Cleared - s.Owed)
 	refund := min(-unclaimed, MaxTotal-s.Credited)
 	if refund <= 0 {
 		return nil
@@ -26,11 +27,13 @@ func (s *State) Reconcile(unclaimed, at int64) []journal.Journal {
 }
 
 // OpenReceivable is the part of the account's receivable that this bucket's claims cover, without Owed.
-func (s *State) OpenReceivable() int64 { return s.OpenClaims() - s.OpenExcess() - s.Owed }
+func (s *State) OpenReceivable() int64 {
+	return s.OpenClaims() + s.UncountedFees() - s.OpenExcess() - s.Owed
+}
 
 // serveOwed pays Owed from free, and returns how much it took. Debited only rises, so it makes the source unique.
 func (s *State) serveOwed(out *Outcome, free, at int64) int64 {
-	n := min(free, s.Owed)
+	n := min(free, s.Owed-s.UncountedFees())
 	if n <= 0 {
 		return 0
 	}

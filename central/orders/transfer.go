@@ -90,12 +90,12 @@ func (s *Service) ownMoney(ctx context.Context, tx store.Tx, account string) (ow
 	if err != nil {
 		return 0, false, fmt.Errorf("read the money of account %s: %w", account, err)
 	}
-	i := slices.IndexFunc(states, func(b buckets.State) bool { return b.Terms.Total() > 0 })
+	i := slices.IndexFunc(states, func(b buckets.State) bool { return b.Terms.Total()+b.UncountedFees() > 0 })
 	if i < 0 {
 		return 0, false, nil
 	}
 	b := &states[i]
-	sum := b.Credited - b.Debited - b.Terms.Total() - b.OpenClaims()
+	sum := b.Credited - b.Debited - b.Terms.Total() - b.OpenClaims() - b.UncountedFees()
 	for _, l := range b.Leases {
 		sum += l.Totals.T - l.Totals.S
 	}

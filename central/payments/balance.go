@@ -23,6 +23,9 @@ type Balance struct {
 	Promised  money.Amount // a running promised payment
 	Available money.Amount // what can still be spent; never negative
 	Postpaid  bool
+
+	UsageOnly     bool         // the limit is on usage only
+	UncountedFees money.Amount // the unpaid fees that do not count against it
 }
 
 type sumKey struct {
@@ -69,9 +72,10 @@ func (s *Service) BalancesTx(ctx context.Context, tx store.Tx, owners []string) 
 		for _, code := range journal.BalanceCodes() {
 			balance -= sums[sumKey{code + b.Account, b.Unit}]
 		}
-		available := balance + b.Terms.Total() + sums[sumKey{journal.RestoreExcess + b.Account, b.Unit}]
+		available := balance + b.Terms.Total() + b.UncountedFees() + sums[sumKey{journal.RestoreExcess + b.Account, b.Unit}]
 		out[b.Account] = Balance{Account: b.Account, Currency: money.Currency(b.Unit), Balance: money.Amount(balance), Limit: money.Amount(b.Terms.Limit),
-			Promised: money.Amount(b.Terms.Promised), Available: money.Amount(max(available, 0)), Postpaid: b.Terms.Postpaid}
+			Promised: money.Amount(b.Terms.Promised), Available: money.Amount(max(available, 0)), Postpaid: b.Terms.Postpaid,
+			UsageOnly: b.Terms.UsageOnly, UncountedFees: money.Amount(b.UncountedFees())}
 	}
 	return out, nil
 }

@@ -19,6 +19,8 @@ type CreditLimit struct {
 	Account  string
 	Amount   money.Amount
 	Postpaid bool
+
+	UsageOnly bool // fees do not count against the limit, for up to two unpaid periods
 }
 
 // SetCreditLimitTx sets an account's limit, and whether it is postpaid. The books change at once. A region applies the
@@ -29,6 +31,7 @@ func (s *Service) SetCreditLimitTx(ctx context.Context, tx store.Tx, in CreditLi
 	}
 	return s.setCredit(ctx, tx, in.Account, func(c *buckets.Credit) {
 		c.Limit, c.Postpaid = int64(in.Amount), in.Postpaid || in.Amount > 0
+		c.UsageOnly = in.UsageOnly && c.Postpaid
 	})
 }
 
@@ -92,7 +95,7 @@ func (s *Service) setCredit(ctx context.Context, tx store.Tx, account string, ch
 		if to.Postpaid {
 			c.Action = "postpaid"
 		}
-		if to.Limit != was.Limit || to.Postpaid != was.Postpaid {
+		if to.Limit != was.Limit || to.Postpaid != was.Postpaid || to.UsageOnly != was.UsageOnly {
 			c.Kind, c.Amount, c.Before = observe.CreditLimitChanged, money.Amount(to.Limit), money.Amount(was.Limit)
 			out = append(out, c)
 		}

@@ -13,7 +13,9 @@ import (
 // A region below feature level 6 reports no terms, so their absence is only reported.
 func (p *page) adoptCredit(ctx context.Context, state *buckets.State, held *feed.Lease, out *buckets.Outcome) error {
 	isHome := held.ReclaimTo != buckets.MaxTotal && (state.Home == "" || state.Home == p.region)
-	if state.ID != buckets.CashID(state.Account) || !isHome || held.CreditLimit == state.Terms.Total() && held.Postpaid == state.Terms.Postpaid {
+	same := held.CreditLimit == state.Terms.Total() && held.Postpaid == state.Terms.Postpaid
+	same = same && (state.Terms.UsageOnly || !held.UsageLimit) // a region below level 8 reports no usage limit
+	if state.ID != buckets.CashID(state.Account) || !isHome || same {
 		return nil
 	}
 	if held.CreditLimit == 0 && !held.Postpaid {
@@ -24,6 +26,7 @@ func (p *page) adoptCredit(ctx context.Context, state *buckets.State, held *feed
 	if held.Postpaid {
 		promised := min(state.Terms.Promised, held.CreditLimit)
 		to = buckets.Credit{Postpaid: true, Limit: held.CreditLimit - promised, Promised: promised}
+		to.UsageOnly = held.UsageLimit || state.Terms.UsageOnly
 	}
 	journals, claims, err := state.SetCredit(to, p.NewID(), p.Now().UnixMicro(), "the credit limit was lowered before a restore of the centre")
 	if err != nil {

@@ -3,6 +3,7 @@ package regions
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 
 	"meridian/central/buckets"
@@ -32,6 +33,29 @@ func (s *Service) lockDebtors(ctx context.Context, tx store.Tx, records []ledger
 		return nil, fmt.Errorf("lock the buckets of accounts with overrun: %w", err)
 	}
 	return accounts, nil
+}
+
+// noteUncounted adds the fees that the records leave out of usage limits to their cash buckets, which lockDebtors has
+// locked. It must run just before collect, which makes them part of what the accounts owe.
+func (s *Service) noteUncounted(ctx context.Context, tx store.Tx, records []ledger.Record) error {
+	sums := map[string]int64{}
+	for i := range records {
+		if e := records[i].Entry; e != nil && !records[i].Suspense && e.Uncounted() > 0 {
+			sums[buckets.CashID(e.Account)] += e.Uncounted()
+		}
+	}
+	if len(sums) == 0 {
+		return nil
+	}
+	found, err := buckets.Read(ctx, s.Buckets(tx), slices.Sorted(maps.Keys(sums)))
+	if err != nil {
+		return fmt.Errorf("read the buckets of accounts with a usage limit: %w", err)
+	}
+	for i := range found {
+		fees := &found[i].Fees
+		fees.Uncounted += min(sums[found[i].ID], buckets.MaxTotal-fees.Uncounted)
+	}
+	return s.Buckets(tx).SaveBuckets(ctx, found)
 }
 
 // collect claims what accounts owe. The transaction must have posted its journals.

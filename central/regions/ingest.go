@@ -168,6 +168,9 @@ func (s *Service) accept(ctx context.Context, tx store.Tx, r Region, a *arrived)
 			return 0, fmt.Errorf("close the period until %d: %w", out.closed, err)
 		}
 	}
+	if err := s.noteUncounted(ctx, tx, records); err != nil {
+		return 0, err
+	}
 	if err := s.collect(ctx, tx, debtors...); err != nil {
 		return 0, err
 	}

@@ -96,7 +96,9 @@ func (s *Service) returnedTo(ctx context.Context, tx store.Tx, deltas []buckets.
 	if err != nil {
 		return nil, fmt.Errorf("read buckets that were returned to: %w", err)
 	}
-	return slices.DeleteFunc(states, func(b buckets.State) bool { return !returned[b.ID] && b.OpenClaims() == 0 }), nil
+	return slices.DeleteFunc(states, func(b buckets.State) bool {
+		return !returned[b.ID] && b.OpenClaims()+b.UncountedFees() == 0
+	}), nil
 }
 
 // homeEpoch is the present epoch of a home that may be granted to, 0 when there is

@@ -37,12 +37,14 @@ func (c *ctl) creditLimit() *cobra.Command {
 	var b struct {
 		Amount string `json:"amount,omitempty"`
 		Class  string `json:"class,omitempty"`
+		Kind   string `json:"kind,omitempty"`
 	}
 	cmd := &cobra.Command{Use: "limit [ACCOUNT]", Short: "Set an account's credit limit, and make it postpaid",
 		Long:    "Sets how far the balance may go below zero. A region that is offline applies the change when it is back.",
-		Example: examples("ctl credit limit acc000003 --dir .demo --amount 100.00", "ctl credit limit --dir .demo --login user000003 --class trusted")}
+		Example: examples("ctl credit limit acc000003 --dir .demo --amount 100.00 --kind usage", "ctl credit limit --dir .demo --login user000003 --class trusted")}
 	cmd.Flags().StringVar(&b.Amount, "amount", "", "the limit as a `decimal` (default: that of the credit class)")
 	cmd.Flags().StringVar(&b.Class, "class", "", classUsage)
+	cmd.Flags().StringVar(&b.Kind, "kind", "", "the `kind` of limit: usage leaves fees out of it, fixed counts them (default fixed)")
 	cmd.PreRunE = func(cmd *cobra.Command, _ []string) error {
 		if cmd.Flags().Changed("amount") && b.Amount == "" {
 			return exitcode.Misuse("--amount is empty: give a decimal, or leave the flag out for the limit of the credit class")

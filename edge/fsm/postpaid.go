@@ -42,6 +42,15 @@ func (s *State) payBill(sub *Subscription, p *contract.Plan, bill []contract.Cha
 		price = int64(sum)
 	}
 	buckets := s.usable(sub.Account, unit)
+	if cash, exempt := s.exempt(p, buckets, price); exempt > 0 {
+		counted := price - exempt
+		lacking := counted - s.gather(buckets, counted)
+		s.payExempt(sub, p, cash, bill, counted, exempt)
+		if lacking > 0 {
+			s.stopOverLimit(sub, lacking)
+		}
+		return true
+	}
 	if have := s.gather(buckets, price); have < price {
 		if postpaid(buckets) {
 			s.bookOverLimit(sub, p, buckets, bill, price-have)
@@ -64,6 +73,11 @@ func (s *State) bookOverLimit(sub *Subscription, p *contract.Plan, buckets []*ba
 	for i := range bill {
 		s.payCharge(sub, p, buckets, &bill[i], true)
 	}
+	s.stopOverLimit(sub, lacking)
+}
+
+// stopOverLimit stops a service whose fees have exceeded the limit by an amount.
+func (s *State) stopOverLimit(sub *Subscription, lacking int64) {
 	x := sub.keeps()
 	x.excess = excess{amount: x.excess.amount + lacking, seq: s.Seq}
 	sub.Lapsed = true

@@ -215,7 +215,8 @@ type State struct {
 	strays   map[*Session]struct{} // open ones whose subscription is not served here; not part of the dump
 	gathered int                   // orders that wait until the epoch serves; not part of the dump
 	timers   timerHeap
-	till     till // scratch
+	till     till  // scratch
+	exempted int64 // scratch of payExempt
 	out      []verify.RawEntry
 	frozen   []*Frozen
 }
@@ -297,6 +298,7 @@ func (s *State) usable(account string, unit journal.Unit) []*balance.Bucket {
 
 // emit numbers and chains an entry and puts it out.
 func (s *State) emit(e journal.Entry) {
+	s.markExempt(&e)
 	s.Seq++
 	e.Region, e.Epoch, e.Seq, e.At = s.Region, s.Epoch, s.Seq, s.Now
 	raw := e.Encode()

@@ -189,11 +189,13 @@ type AccountView struct {
 	CreditLimit int64 `json:",omitempty"` // the part of the grants that is credit
 	Postpaid    bool  `json:",omitempty"`
 	Reclaimed   int64 `json:",omitempty"` // what the centre still asks back for a debt or a lowered limit
+
+	UncountedFees int64 `json:",omitempty"` // unpaid fees that do not count against a usage limit
 }
 
 // Net is the customer's own money as the region knows it, negative while credit is in use.
 func (v *AccountView) Net() int64 {
-	return v.Available + v.Held - v.LentUnpaid - v.Reclaimed - v.CreditLimit
+	return v.Available + v.Held - v.LentUnpaid - v.Reclaimed - v.CreditLimit - v.UncountedFees
 }
 
 // Account returns the account's buckets in charging order, those that are one
@@ -203,6 +205,9 @@ func (s *State) Account(id string) []AccountView {
 	add := func(b *balance.Bucket) {
 		v := AccountView{Bucket: b.ID, Unit: b.Unit, Expires: b.Expires, Available: b.Available(), Held: b.H, Uncut: b.U, Granted: b.G, Spent: b.S, LentUnpaid: b.Debt()}
 		v.CreditLimit, v.Postpaid = b.CreditLimit, b.Postpaid
+		if u, ok := s.usageLimitOf(b.ID); ok && b.ReclaimTo < returnAll {
+			v.UncountedFees = u.unpaid()
+		}
 		if b.ReclaimTo < returnAll {
 			v.Reclaimed = max(b.ReclaimTo-b.X, 0)
 		}

@@ -138,6 +138,13 @@ type Lease struct {
 	// level 6 ignore both fields.
 	CreditLimit int64 `json:"credit_limit,omitempty"`
 	Postpaid    bool  `json:"postpaid,omitempty"`
+
+	// UsageLimit says that fees do not count against the credit limit. FeesUncounted is the total of such fees that
+	// the centre has received from all regions, and FeesCleared how much of it is paid, or counts after all. Regions
+	// below feature level 8 ignore all three.
+	UsageLimit    bool  `json:"usage_limit,omitempty"`
+	FeesUncounted int64 `json:"fees_uncounted,omitempty"`
+	FeesCleared   int64 `json:"fees_cleared,omitempty"`
 }
 
 // Action is what an order asks the home edge to do.
@@ -389,6 +396,8 @@ func check(entity any) string {
 			return fmt.Sprintf("low_water is %d: must be from 0 to 2^60", e.LowWater)
 		case outside(e.CreditLimit):
 			return fmt.Sprintf("credit_limit is %d: must be from 0 to 2^60", e.CreditLimit)
+		case outside(e.FeesUncounted) || outside(e.FeesCleared):
+			return fmt.Sprintf("fees_uncounted %d, fees_cleared %d: must be from 0 to 2^60", e.FeesUncounted, e.FeesCleared)
 		case outside(e.ExpiresAt):
 			return fmt.Sprintf("expires_at is %d: give Unix seconds, or 0", e.ExpiresAt)
 		}

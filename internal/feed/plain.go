@@ -70,6 +70,12 @@ func (p *plain) lease(e *Lease) {
 			e.CreditLimit = p.number()
 		case "postpaid":
 			e.Postpaid = p.truth()
+		case "usage_limit":
+			e.UsageLimit = p.truth()
+		case "fees_uncounted":
+			e.FeesUncounted = p.number()
+		case "fees_cleared":
+			e.FeesCleared = p.number()
 		default:
 			p.odd = true
 		}

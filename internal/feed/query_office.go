@@ -22,6 +22,9 @@ type FeeStatus struct {
 	PaidUntil   int64 `json:"paid_until,omitempty"`
 	Next        int64 `json:"next,omitempty"` // when the region will next look for fees that are due
 	Terminated  bool  `json:"terminated,omitempty"`
+
+	OverLimit bool `json:"over_limit,omitempty"` // a fee has exceeded the credit limit, so the service is stopped
+	NoMoney   bool `json:"no_money,omitempty"`   // the fees are paid, but nothing is left to pay for usage
 }
 
 // AddressHolders is the response to QueryAddress.

@@ -37,8 +37,10 @@ func WithPaidBefore(detail string, paid money.Amount) string {
 	return paid.String() + paidBefore + "; " + detail
 }
 
-// CutPaidBefore undoes WithPaidBefore. It returns any other detail as it is, with zero.
+// CutPaidBefore undoes WithPaidBefore. It returns any other detail as it is, with zero. It drops the note of
+// WithUncounted too, so the rest is the same for all entries of a fee.
 func CutPaidBefore(detail string) (rest string, paid money.Amount) {
+	detail, _ = cutUncounted(detail)
 	first, rest, _ := strings.Cut(detail, "; ")
 	if text, ok := strings.CutSuffix(first, paidBefore); ok {
 		if paid, err := money.Parse(text); err == nil && paid > 0 {

@@ -50,7 +50,7 @@ func (f *overviewFacts) diagnose(now time.Time) status.Overview {
 		}
 		if b := a.balance; b != nil {
 			account.Balance, account.Promised = (b.Balance + unreported).String(), unlessZero(b.Promised)
-			if account.Available = max(b.Balance+unreported+b.Limit+b.Promised, 0).String(); b.Postpaid {
+			if account.Available = max(b.Balance+unreported+b.Limit+b.Promised+b.UncountedFees, 0).String(); b.Postpaid {
 				account.CreditLimit = b.Limit.String()
 			}
 		}

@@ -22,9 +22,18 @@ type AccountCredit struct {
 	Promised      string      `doc:"The running promised payment." json:"promised,omitempty" needs:"money:read"`
 	PromisedUntil time.Time   `json:"promised_until,omitzero"`
 	NextPromiseAt time.Time   `doc:"When the class allows the next promised payment, if that is later than now." json:"next_promise_at,omitzero"`
-	Available     string      `doc:"The balance plus the limit and the promised payment, or zero." json:"available" needs:"money:read"`
+	Available     string      `doc:"The balance plus the limit, the promised payment and the uncounted fees, or zero." json:"available" needs:"money:read"`
 	Class         CreditClass `json:"class" needs:"money:read"`
+
+	Kind          string `doc:"Of a postpaid account's limit." enum:"fixed,usage" json:"kind,omitempty"`
+	UncountedFees string `doc:"Unpaid fees that do not count against a usage limit." json:"uncounted_fees,omitempty" needs:"money:read"`
 }
+
+// Kinds of credit limits.
+const (
+	fixedLimit = "fixed" // fees and usage count against it
+	usageLimit = "usage" // fees do not, for up to two unpaid periods
+)
 
 // account is what decisions about an account's credit depend on.
 type account struct {
@@ -58,6 +67,11 @@ func (s service) account(ctx context.Context, tx store.Tx, id string) (a account
 func (a *account) public(now time.Time) AccountCredit {
 	out := AccountCredit{Account: a.Account, Currency: string(a.Currency), Postpaid: a.Postpaid, Balance: a.Balance.Balance.String(),
 		CreditLimit: a.Limit.String(), Available: a.Available.String(), Class: a.class.public()}
+	if a.UsageOnly {
+		out.Kind, out.UncountedFees = usageLimit, a.UncountedFees.String()
+	} else if a.Postpaid {
+		out.Kind = fixedLimit
+	}
 	if a.Promised > 0 {
 		out.Promised, out.PromisedUntil = a.Promised.String(), a.promisedUntil
 	}
@@ -110,6 +124,7 @@ type limitRequest struct {
 	Account string `json:"-" path:"id"`
 	Amount  string `doc:"The limit as a decimal. The default is that of the credit class." json:"amount,omitempty" minLength:"1"`
 	Class   string `doc:"A new credit class for the account." json:"class,omitempty" maxLength:"40"`
+	Kind    string `doc:"With usage, fees do not count against the limit. The default is fixed." enum:"fixed,usage" json:"kind,omitempty"`
 }
 
 func (s service) setLimit(ctx context.Context, tx store.Tx, c *api.Call, in limitRequest) (AccountCredit, error) {
@@ -126,7 +141,8 @@ func (s service) setLimit(ctx context.Context, tx store.Tx, c *api.Call, in limi
 	if err != nil {
 		return AccountCredit{}, err
 	}
-	if err := s.Core.Payments.SetCreditLimitTx(ctx, tx, payments.CreditLimit{Account: in.Account, Amount: amount, Postpaid: true}); err != nil {
+	limit := payments.CreditLimit{Account: in.Account, Amount: amount, Postpaid: true, UsageOnly: in.Kind == usageLimit}
+	if err := s.Core.Payments.SetCreditLimitTx(ctx, tx, limit); err != nil {
 		return AccountCredit{}, err
 	}
 	return s.credit(ctx, tx, in.Account)

@@ -69,6 +69,7 @@ func Run(t *testing.T, open Opener) {
 		"removed NAS":           testRemovedNAS,
 		"refusals":              testRefusals,
 		"credit_limit":          testCreditLimit,
+		"usage_limit":           testUsageLimit,
 		"overrun_collected":     testOverrunIsCollected,
 		"adjustments":           testAdjustments,
 		"deposit_repeated":      testDepositRepeated,

@@ -103,6 +103,33 @@ func testCreditLimit(t *testing.T, open Opener) {
 	w.stands("the last termination withdraws the limit", -10, 0, 120, 60)
 }
 
+func testUsageLimit(t *testing.T, open Opener) {
+	w := NewWorld(t, open)
+	w.Subscriber("u1", "north")
+	send := w.sender()
+	w.must(w.Backend.Do(w.Ctx, "test", func(ctx context.Context, tx store.Tx) error {
+		return w.Payments.SetCreditLimitTx(ctx, tx, payments.CreditLimit{Account: "a-u1", Amount: 50, UsageOnly: true})
+	}))
+	uncounted := func(start int64) journal.Entry {
+		e := unpaidFee(start, 60)
+		e.Detail = journal.WithUncounted("", 60)
+		return e
+	}
+	send(uncounted(1000))
+	w.stands("an uncounted fee is not reclaimed", -60, 50, 50, 0)
+	send(uncounted(2000), fee("u1", 3000, 50), unpaidFee(3000, 10))
+	w.stands("the third fee counts", -180, 0, 50, 0)
+	w.Deposit("u1", "k1", 40)
+	w.stands("a payment restores the limit first", -140, 30, 80, 0)
+	w.Deposit("u1", "k2", 80)
+	w.stands("and then pays the fees", -60, 50, 100, 0)
+	if l := newestLease(w, "north", "a-u1/cash"); !l.UsageLimit || l.FeesUncounted != 120 || l.FeesCleared != 60 {
+		t.Errorf("the feed says %+v", l)
+	}
+	w.limit(50)
+	w.stands("a fixed limit counts them at once", -60, 0, 100, 50)
+}
+
 func testOverrunIsCollected(t *testing.T, open Opener) {
 	w := NewWorld(t, open)
 	w.Subscriber("u1", "north")

@@ -62,7 +62,7 @@ func (t bucketStore) SaveBuckets(_ context.Context, rows []buckets.Bucket) error
 			return fmt.Errorf("bucket %s: %w", r.ID, store.ErrNotFound)
 		}
 		b.Home, b.Allowance, b.Credited, b.Debited = r.Home, r.Allowance, r.Credited, r.Debited
-		b.Terms, b.Owed = r.Terms, r.Owed
+		b.Terms, b.Owed, b.Fees = r.Terms, r.Owed, r.Fees
 		put(t.tx, t.s.buckets, r.ID, b)
 	}
 	return nil

@@ -1,0 +1,43 @@
+package buckets
+
+// Fees is the totals of the fees that regions did not count against an account's usage limit, in micro-units. They
+// are part of Bucket.Owed, but are paid only from money beyond the limit. Both totals only rise.
+type Fees struct {
+	Uncounted int64 // by the regions' entries
+	Cleared   int64 // paid, or counted after all because the kind of limit has changed
+}
+
+// UncountedFees is the part of Owed that does not count against the limit.
+func (b *Bucket) UncountedFees() int64 { return min(b.Fees.Uncounted-b.Fees.Cleared, b.Owed) }
+
+// clearFees has an amount of the uncounted fees collected like any other debt.
+func (s *State) clearFees(amount int64) {
+	if amount > 0 {
+		s.Fees.Cleared += amount
+		s.termsChanged = true
+	}
+}
+
+// collectFees clears the uncounted fees that the account can pay and still have its whole limit for usage.
+func (s *State) collectFees() error {
+	uncounted := s.UncountedFees()
+	if uncounted == 0 {
+		return nil
+	}
+	if !s.Terms.UsageOnly {
+		s.clearFees(uncounted)
+		return nil
+	}
+	available, err := s.Unleased()
+	if err != nil {
+		return err
+	}
+	for i := range s.Leases {
+		if l := &s.Leases[i]; !l.Ended {
+			available += l.Totals.Out() - (l.Totals.B - l.Totals.P)
+		}
+	}
+	available -= s.OpenClaims()
+	s.clearFees(min(available-s.Terms.Total(), uncounted))
+	return nil
+}
