@@ -23,9 +23,24 @@ func (s *State) Fees(ids []string) (v feed.FeeStatuses, ok bool) {
 		if sub.feesStopped() && len(sub.pauses()) == 0 {
 			fee.UnpaidSince = cmp.Or(sub.Contract.Paused, s.seconds())
 		}
+		fee.OverLimit, fee.NoMoney = sub.overLimit(), s.creditUsedUp(sub)
 		v.Subscriptions[i] = fee
 	}
 	return v, true
+}
+
+// creditUsedUp reports whether a postpaid subscription is offline because nothing is left to pay for its usage.
+func (s *State) creditUsedUp(sub *Subscription) bool {
+	cash := s.cashOf(sub.Account)
+	if cash == nil || !cash.Postpaid || s.inService(sub) {
+		return false
+	}
+	o := s.inForce(sub, s.seconds())
+	if o == nil {
+		return false
+	}
+	main := o.of("")
+	return main != nil && !s.affordsLogin(sub, main)
 }
 
 // ipv6 lists a session's IPv6 address and prefixes for its usage records; see journal.Entry.IPv6.

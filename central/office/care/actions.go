@@ -50,6 +50,10 @@ func (s *service) sale(
 	if err != nil {
 		return out, err
 	}
+	others, err := s.otherFees(ctx, tx, f, in.Account, "")
+	if err != nil {
+		return out, err
+	}
 	before := f.available
 	f.available, f.debts = max(before-deposit, 0), f.debts+max(deposit-before, 0)
 	plan, err := contractOf(out.offering)
@@ -65,12 +69,14 @@ func (s *service) sale(
 	}
 	now := max(s.Now().Unix(), out.offering.ValidFrom, at)
 	q, err := contract.Position{Plan: plan, State: &contract.State{Promotion: sold}, Facts: facts, Money: f.available, Now: now}.Resume()
+	q = f.underLimit(q)
 	out.preview = previewOf(q, out.offering, out.offering, f, sold)
 	out.preview.Available, out.preview.Deposit = before.String(), unlessZero(deposit)
 	out.preview.warnOfUsage(q, out.offering)
 	if at != 0 {
 		out.preview = out.preview.on(at, 0)
 	}
+	out.preview.warnOfLimit(q, out.offering, f, others, now)
 	if err == nil {
 		out.preview.Plan.Parts, err = bundles.Parts(ctx, tx, s.Env, out.offering)
 	}

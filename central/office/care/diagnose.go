@@ -196,6 +196,10 @@ func (x *serviceFacts) estimatedStanding() *feed.Standing {
 	switch {
 	case x.sub.Barred:
 		out.Blocked = feed.BlockedBarred
+	case x.known.Cause == "over_limit":
+		out.Blocked = feed.BlockedOverLimit
+	case x.known.Cause != "":
+		out.Blocked = feed.BlockedNoMoney
 	case x.known.Unpaid || x.estimate.Short > 0:
 		out.Blocked = feed.BlockedUnpaid
 	case x.estimate.Left == 0 && needsUsageMoney(x.offering):

@@ -49,6 +49,7 @@ type HistoryEntry struct {
 
 	Date      string `doc:"Of a warning: when the fee is due, or the new prices start." json:"date,omitempty"`
 	Threshold string `doc:"The name of the usage threshold that was crossed." json:"threshold,omitempty"`
+	Cause     string `doc:"Of a service that the credit limit stopped: over_limit or credit_used." json:"cause,omitempty"`
 
 	Object string `doc:"The id of the sales order, lead or ticket that the kind begins with." json:"object,omitempty"`
 	Number string `doc:"Its number." json:"number,omitempty"`
@@ -130,6 +131,8 @@ func (s *service) describe(ctx context.Context, tx store.Tx, customer string, li
 		switch e.Kind {
 		case "balance.short", "price.changed":
 			out.Date = cmp.Or(e.Data["due"], e.Data["from"])
+		case events.ServiceSuspended, events.ServiceResumed:
+			out.Cause = e.Data["cause"]
 		case "usage.threshold":
 			out.Threshold = e.Data["threshold"]
 		case observe.PaymentReceived:

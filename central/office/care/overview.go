@@ -287,6 +287,7 @@ func (s *service) readService(ctx context.Context, tx store.Tx, customer string,
 	if x.estimate, err = position.Resume(); err != nil {
 		return err
 	}
+	x.estimate = account.funds.underLimit(x.estimate)
 	x.heardAt, x.discounts = account.AsOf, position.discounts
 	if x.sub.Barred {
 		bars, err := s.DB.Orders(tx).BarsOf(ctx, []string{x.sub.ID})

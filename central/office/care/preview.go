@@ -42,6 +42,7 @@ type Preview struct {
 
 	Short        bool     `doc:"The balance does not cover the charges." json:"short"`
 	NoUsageMoney bool     `doc:"The plan charges for usage, and no money is left for it." json:"no_usage_money"`
+	LimitNeeded  string   `doc:"Set if the account's fixed credit limit is too small: what the fees can reach." json:"limit_needed,omitempty" needs:"money:read"`
 	Warnings     []string `doc:"The same in sentences." json:"warnings,omitempty" needs:"money:read"`
 }
 
@@ -129,12 +130,21 @@ type orderFacts struct {
 	sold     string // the promotion of a change
 
 	feesUntil money.Amount // of an order for later
+	otherFees money.Amount // the part of a fixed limit that the account's other services need
+	now, at   int64        // Unix seconds; at is 0 unless the order is for later
 }
 
 func (f *orderFacts) preview(q contract.Quote) Preview {
+	q = f.funds.underLimit(q)
 	out := previewOf(q, f.from, f.to, f.funds, f.sold)
 	if out.Plan.Parts = f.parts; f.action != feed.ActionTerminate {
 		out.warnOfUsage(q, f.to)
+	}
+	if f.at != 0 {
+		out, q.Money = out.on(f.at, f.feesUntil), 0 // the balance of that day is unknown
+	}
+	if f.action == feed.ActionChange {
+		out.warnOfLimit(q, f.to, f.funds, f.otherFees, max(f.now, f.at))
 	}
 	return out
 }
@@ -159,7 +169,7 @@ func (s *service) previewOrder(ctx context.Context, _ *api.Call, in orderPreview
 		return Preview{}, err
 	}
 	if at != 0 {
-		return facts.preview(facts.estimate).on(at, facts.feesUntil), nil
+		return facts.preview(facts.estimate), nil
 	}
 	subject, err := json.Marshal(req)
 	if err != nil {
@@ -202,7 +212,7 @@ func (s *service) mayChange(ctx context.Context, tx store.Tx, f *orderFacts, cha
 
 // orderFacts estimates an order at a later instant in Unix seconds, or now if that is 0.
 func (s *service) orderFacts(ctx context.Context, tx store.Tx, req feed.QuoteRequest, at int64) (f orderFacts, err error) {
-	f.action, f.sold = req.Action, req.Promotion
+	f.action, f.sold, f.now, f.at = req.Action, req.Promotion, s.Now().Unix(), at
 	if f.sub, err = s.Core.Accounts.Subscription(ctx, tx, "id", req.Subscription); err != nil {
 		return f, err
 	}
@@ -221,6 +231,9 @@ func (s *service) orderFacts(ctx context.Context, tx store.Tx, req feed.QuoteReq
 		return f, err
 	}
 	if f.funds, err = s.funds(ctx, tx, f.sub.Account, f.from.Currency); err != nil {
+		return f, err
+	}
+	if f.otherFees, err = s.otherFees(ctx, tx, f.funds, f.sub.Account, f.sub.ID); err != nil {
 		return f, err
 	}
 	position, err := s.position(ctx, tx, &f.sub, f.from, f.funds.available)

@@ -160,7 +160,7 @@ type Account struct {
 	Balance      string     `doc:"Money less debt. It does not include credit." json:"balance,omitempty" needs:"money:read"`
 	Postpaid     bool       `json:"postpaid,omitempty"`
 	CreditLimit  string     `doc:"Of a postpaid account." json:"credit_limit,omitempty" needs:"money:read"`
-	Available    string     `doc:"The balance plus the limit and a promised payment, or zero." json:"available,omitempty" needs:"money:read"`
+	Available    string     `doc:"The balance plus the limit, a promised payment and uncounted fees, or zero." json:"available,omitempty" needs:"money:read"`
 	Number       string     `doc:"The number for payment slips. Its last digit is a Luhn check digit." json:"number,omitempty"`
 	Region       string     `doc:"The home region. Empty without a subscription."                      json:"region,omitempty"`
 	Payer        string     `doc:"The customer who pays: the owner, or a unit above it."               json:"payer"`

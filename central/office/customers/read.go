@@ -38,18 +38,19 @@ func readAccounts(ctx context.Context, tx store.Tx, q *query) ([]Account, error)
 	q.visibleAccount()
 	type row struct {
 		Account
-		Overdue, Created, Micros, LimitMicros, PromisedMicros int64
+		Overdue, Created, Micros, LimitMicros, PromisedMicros, FeeMicros int64
 	}
 	rows, err := db.Rows[row](ctx, tx, "read accounts", `
 		SELECT a.id, a.customer, a.currency, a.payer, a.overdue_since AS overdue, a.created_at AS created, c.name AS customer_name,
 			`+numberSQL+` AS number, `+balanceSQL+` AS micros, k.postpaid, k.credit_limit AS limit_micros, k.promised AS promised_micros,
+			least(k.fees_uncounted - k.fees_cleared, k.owed) AS fee_micros,
 			coalesce((SELECT s.home`+ofAccount+` ORDER BY s.closed_at <> 0, s.created_at DESC LIMIT 1), '') AS region
 		FROM `+accountsFrom+` JOIN buckets AS k ON k.id = a.id || '/cash' WHERE `+q.SQL()+` ORDER BY a.id`, q.Args...)
 	return db.Column(rows, func(r row) Account {
 		a := r.Account
 		a.OverdueSince, a.CreatedAt = instant(r.Overdue*1e6), time.UnixMicro(r.Created).UTC()
 		a.Balance, a.Payer = money.Amount(r.Micros).String(), cmp.Or(a.Payer, a.Customer)
-		if a.Available = money.Amount(max(r.Micros+r.LimitMicros+r.PromisedMicros, 0)).String(); a.Postpaid {
+		if a.Available = money.Amount(max(r.Micros+r.LimitMicros+r.PromisedMicros+r.FeeMicros, 0)).String(); a.Postpaid {
 			a.CreditLimit = money.Amount(r.LimitMicros).String()
 		}
 		return a

@@ -27,8 +27,8 @@ type Kind = observe.Kind
 
 // Kinds that the projections write.
 const (
-	ServiceSuspended Kind = "service.suspended" // a fee could not be paid; data: since
-	ServiceResumed   Kind = "service.resumed"   // data: paid_until, if the fee is paid in advance
+	ServiceSuspended Kind = "service.suspended" // a fee could not be paid, or the credit limit is reached; data: since, cause
+	ServiceResumed   Kind = "service.resumed"   // data: paid_until, if the fee is paid in advance; cause
 )
 
 // Kinds that package pauses writes when a region reports them. Their data: pause, cause.

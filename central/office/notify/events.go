@@ -40,6 +40,8 @@ func topicOf(e *events.Event) *topic {
 		name = "invoice.credit_note"
 	case e.Kind == observe.OrderExecuted && e.Data["action"] == string(feed.ActionChange):
 		name = "plan.changed"
+	case e.Kind == events.ServiceSuspended && e.Data["cause"] != "":
+		name = "service.limit_reached"
 	case e.Kind == events.PauseStarted && forDebt:
 		name = string(events.ServiceSuspended)
 	case e.Kind == events.PauseEnded && forDebt:
@@ -129,8 +131,8 @@ func (f *facts) outdates(t *topic) []string {
 		}
 		return []string{"balance.low", "balance.short", "collection.remind"}
 	case "service.resumed":
-		return []string{"service.suspended"}
-	case "service.suspended":
+		return []string{"service.suspended", "service.limit_reached"}
+	case "service.suspended", "service.limit_reached":
 		return []string{"service.resumed"}
 	case "collection.restored":
 		return []string{"collection.slow_down", "collection.suspend"}

@@ -54,6 +54,7 @@ var ofEvents = []topic{
 	{"balance.short", ordinary, warningLife, "amount fee due"},
 	{"usage.threshold", ordinary, warningLife, "login plan usage"},
 	{"service.suspended", ordinary, warningLife, "login plan"},
+	{"service.limit_reached", ordinary, warningLife, "login plan"},
 	{"service.resumed", immediate, warningLife, "login plan"},
 	{"plan.changed", ordinary, messageLife, "login plan"},
 	{"price.changed", ordinary, messageLife, "login plan amount old_price date"},

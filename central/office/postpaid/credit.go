@@ -2,11 +2,13 @@ package postpaid
 
 import (
 	"context"
+	"fmt"
 	"time"
 
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/care/fixedlimit"
 	"meridian/central/payments"
 	"meridian/central/store"
 	"meridian/internal/money"
@@ -27,6 +29,9 @@ type AccountCredit struct {
 
 	Kind          string `doc:"Of a postpaid account's limit." enum:"fixed,usage" json:"kind,omitempty"`
 	UncountedFees string `doc:"Unpaid fees that do not count against a usage limit." json:"uncounted_fees,omitempty" needs:"money:read"`
+	LimitNeeded   string `doc:"What the fees can reach before an invoice is due. A fixed limit below it stops the service." json:"limit_needed,omitempty" needs:"money:read"`
+
+	Warnings []string `doc:"Says that a fixed limit is too small." json:"warnings,omitempty" needs:"money:read"`
 }
 
 // Kinds of credit limits.
@@ -91,7 +96,19 @@ func (a *account) sameCurrency() error {
 
 func (s service) credit(ctx context.Context, tx store.Tx, id string) (AccountCredit, error) {
 	a, err := s.account(ctx, tx, id)
-	return a.public(s.Now()), err
+	if err != nil {
+		return AccountCredit{}, err
+	}
+	out := a.public(s.Now())
+	needed, err := fixedlimit.OfAccount(ctx, tx, s.Env, id, "")
+	if needed > 0 {
+		out.LimitNeeded = needed.String()
+	}
+	if out.Kind == fixedLimit && needed > a.Limit {
+		out.Warnings = []string{fmt.Sprintf("the fixed credit limit is too small: fees can reach %s %s before an invoice "+
+			"is due, and stop the service: raise the limit, or set its kind to usage", needed, a.Currency)}
+	}
+	return out, err
 }
 
 type accountRequest struct {

@@ -58,6 +58,7 @@ func limitPage(v view) error {
 	f, c, title := v.Form, v.credit, web.T(v, "Account type and credit limit")
 	if !v.Submitted() {
 		f.Set("mode", "postpaid")
+		f.Set("kind", cmp.Or(c.Kind, usageLimit))
 		if f.Set("class", c.Class.ID); c.Postpaid {
 			f.Set("amount", c.CreditLimit)
 		}
@@ -79,9 +80,10 @@ func limitPage(v view) error {
 	}
 	return v.show(title, f.Post(""),
 		f.Radios(web.Field{Name: "mode", Label: web.T(v, "Account type"), Required: true, Options: []web.Option{
-			{Value: "postpaid", Label: modeName(v, true), Hint: web.T(v, "Service works until the debt reaches the credit limit.")},
+			{Value: "postpaid", Label: modeName(v, true), Hint: web.T(v, "Service works on credit, and is paid by invoice.")},
 			{Value: "prepaid", Label: modeName(v, false), Hint: web.T(v, "Service works while the account has money.")}}}),
 		f.Select(web.Field{Name: "class", Label: web.T(v, "Credit class"), Options: options, Required: true}),
+		v.limitKindField(),
 		f.Input(web.Field{Name: "amount", Label: web.T(v, "Credit limit"), Type: "decimal", Unit: c.Currency, Hint: web.T(v, "For postpaid only. Leave it empty for the limit of the class.")}),
 		web.Submit(web.T(v, "Continue"), v.link("credit")))
 }
@@ -91,6 +93,7 @@ func submitLimit(v view, title string, class CreditClass) (bool, error) {
 	f, postpaid := v.Form, v.Form.Get("mode") == "postpaid"
 	route, in, limit := "prepaid", map[string]string{"class": f.Get("class")}, money.Amount(0)
 	if postpaid {
+		in["kind"] = cmp.Or(f.Get("kind"), v.credit.Kind, usageLimit)
 		if route, limit = "credit-limit", amountOf(class.Limit); f.Get("amount") != "" {
 			limit = v.typedAmount(func(text string, c money.Currency) (money.Amount, error) { return parseAmount("amount", text, c) })
 			in["amount"] = limit.String()
@@ -106,13 +109,18 @@ func submitLimit(v view, title string, class CreditClass) (bool, error) {
 		return true, v.Redirect(v.link("credit"), web.T(v, "The account's credit was changed."))
 	}
 	left := amountOf(v.credit.Balance) + limit + amountOf(v.credit.Promised)
+	if in["kind"] == usageLimit {
+		left += amountOf(v.credit.UncountedFees)
+	}
+	newLimit := web.Text(v.money(limit.String())).WithNote(limitKindName(v, in["kind"]))
 	effects := []templ.Component{web.Facts(
 		web.Fact{Label: web.T(v, "New terms"), Value: web.Text(web.Join(v, modeName(v, postpaid), className(v, class)))},
-		web.Fact{Label: web.T(v, "New limit"), Value: web.Text(v.money(limit.String())), Hide: !postpaid},
+		web.Fact{Label: web.T(v, "New limit"), Value: newLimit, Hide: !postpaid},
 		web.Fact{Label: web.T(v, "Available afterwards"), Value: web.Text(v.money(max(left, 0).String()))})}
 	if left < 0 {
 		effects = append(effects, web.Notice(web.Warn, "", web.T(v, "The debt is {amount} above the new limit. Nothing more can be spent until that is paid.", v.money((-left).String()))))
 	}
+	effects = append(effects, v.smallLimitNotice(in["kind"], limit))
 	return true, v.confirm(title, web.T(v, "Apply"), effects...)
 }
 

@@ -95,7 +95,8 @@ func (v view) balanceFacts() []web.Fact {
 	return []web.Fact{
 		{Label: web.T(v, "Account"), Value: web.ID(v.account.Label())},
 		{Label: web.T(v, "Balance"), Value: web.Text(v.money(cmp.Or(v.account.Balance, c.Balance)))},
-		{Label: web.T(v, "Credit limit"), Value: web.Text(v.money(c.CreditLimit)), Hide: !c.Postpaid},
+		{Label: web.T(v, "Credit limit"), Value: web.Text(v.money(c.CreditLimit)).WithNote(limitKindName(v, c.Kind)), Hide: !c.Postpaid},
+		{Label: web.T(v, "Unpaid fees outside the limit"), Value: web.Text(v.money(c.UncountedFees)), Hide: amountOf(c.UncountedFees) == 0},
 		{Label: web.T(v, "Promised payment"), Value: promised, Hide: c.Promised == ""},
 		{Label: web.T(v, "Available"), Value: web.Text(v.money(cmp.Or(v.account.Available, c.Available)))},
 	}
@@ -153,9 +154,9 @@ func creditPage(v view) error {
 		{Label: web.T(v, "Grant promised payment"), Href: v.link("promised-payment"),
 			Hide: !v.Can(access.PaymentsTake) || c.Promised != "" || !allowsPromises(c.Class) || !c.NextPromiseAt.IsZero()},
 		{Label: web.T(v, "End promised payment"), Href: v.link("end-promise"), Hide: !v.Can(access.CreditWrite) || c.Promised == ""},
-	}, web.Facts(append(v.balanceFacts(),
+	}, web.Group(v.smallLimitNotice(c.Kind, amountOf(c.CreditLimit)), web.Facts(append(v.balanceFacts(),
 		web.Fact{Label: web.T(v, "Credit class"), Value: web.Text(className(v, c.Class))},
-		web.Fact{Label: web.T(v, "Promised payments"), Value: rule})...))
+		web.Fact{Label: web.T(v, "Promised payments"), Value: rule})...)))
 	adjustments := card(web.T(v, "Adjustments"), []web.Action{{Label: web.T(v, "Add adjustment"), Href: v.link("adjust"), Hide: !v.Can(access.BalancesAdjust)}},
 		web.Table(adjustmentColumns(v), list.Items, web.T(v, "No manual charge, credit or write-off has been booked.")), web.Pager(list.Next, false))
 	return v.Render(web.Join(v, frame.Title(v, v.customer), web.T(v, "Credit")), frame.Top(v.Request, v.customer),

@@ -144,10 +144,16 @@ func (c *statusChanges) applyReply(r *statusRow, fee *feed.FeeStatus, at, now ti
 	switch {
 	case fee.Terminated:
 		c.end(r)
+	case fee.OverLimit:
+		c.cutOff(r, causeOverLimit, at, now)
 	case fee.UnpaidSince != 0:
+		r.Cause = ""
 		c.setUnpaid(r, new(instant(fee.UnpaidSince)), at)
+	case fee.NoMoney:
+		c.cutOff(r, causeCreditUsed, at, now)
 	default:
 		c.setUnpaid(r, nil, at)
+		r.Cause = ""
 	}
 }
 

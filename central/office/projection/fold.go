@@ -51,6 +51,9 @@ type batch struct {
 	natEvents  []natEvent     // the same
 	natSpans   []natSpan
 	watermark  int64
+
+	spenders  map[string]bool // accounts
+	exhausted []string        // those of them whose credit may be used up
 }
 
 // rows is about how many rows the batch changes.
@@ -61,7 +64,8 @@ func (b *batch) rows() int {
 
 func newBatch() *batch {
 	return &batch{sessions: map[sessionKey]Session{}, addresses: map[addressKey]span{}, traffic: map[trafficKey]traffic{}, charges: map[Charge]money.Amount{},
-		details: map[Charge]*detail{}, movements: map[Movement]money.Amount{}, promotions: map[promotionKey]promotionCost{}, samples: map[sampleKey]Sample{}}
+		details: map[Charge]*detail{}, movements: map[Movement]money.Amount{}, promotions: map[promotionKey]promotionCost{}, samples: map[sampleKey]Sample{},
+		spenders: map[string]bool{}}
 }
 
 // add folds in one entry. For a usage charge, record is its usage record, and t are that record's terms.
@@ -71,6 +75,7 @@ func (b *batch) add(r *ledgerRow, e, record *journal.Entry, t *terms) {
 		amount = money.Amount(r.Counted)
 	} else {
 		b.noteContract(e, t)
+		b.noteSpending(e)
 	}
 	switch {
 	case e.Kind == journal.KindUsage && !r.Voided:

@@ -162,6 +162,9 @@ func (p *Projector) projectEntries(ctx context.Context, g generation, c cursor) 
 			}
 			upTo = last
 		}
+		if err := p.findExhausted(ctx, tx, b); err != nil {
+			return nil, err
+		}
 		return b, b.dropExpired(ctx, tx)
 	})
 	if err != nil {
@@ -178,6 +181,9 @@ func (p *Projector) projectEntries(ctx context.Context, g generation, c cursor) 
 			return errOvertaken
 		}
 		if err := p.write(ctx, tx, b); err != nil {
+			return err
+		}
+		if err := p.checkExhausted(ctx, tx, b.exhausted); err != nil {
 			return err
 		}
 		return p.applyContracts(ctx, tx, b.contracts)

@@ -152,20 +152,21 @@ func Charges(ctx context.Context, tx store.Tx, f ChargeFilter) ([]Charge, error)
 		f.Accounts, f.Subscription, f.Last, c.Day, c.Account, c.Subscription, kind, c.Offering, c.Component, currency, c.Invoice, f.Limit)
 }
 
-// Status says whether a subscription's fee is paid. It does not cover barring, termination or a
-// balance too low for usage. Lists can join the table subscription_status, where a missing row is
-// the zero Status.
+// Status says whether a subscription's fee is paid, and its credit limit not reached. It does not cover barring,
+// termination or a prepaid balance too low for usage. Lists can join the table subscription_status, where a missing
+// row is the zero Status.
 type Status struct {
 	Subscription string     `json:"subscription"`
-	Unpaid       bool       `doc:"A fee fell due and could not be paid, so logins are refused." json:"unpaid"`
+	Unpaid       bool       `doc:"A fee could not be paid, or the credit limit is reached, so logins are refused." json:"unpaid"`
 	UnpaidSince  *time.Time `doc:"When that fee fell due." json:"unpaid_since,omitempty"`
 	PaidUntil    *time.Time `doc:"The end of the period that is paid in advance, if any." json:"paid_until,omitempty"`
 	AsOf         *time.Time `doc:"When the region last reported this. Absent until it has." json:"as_of,omitempty"`
+	Cause        string     `doc:"Set if the credit limit stops it: by a fee, or by usage." enum:"over_limit,credit_used" json:"cause,omitempty"`
 }
 
 // Statuses returns the status of every given subscription, by id.
 func Statuses(ctx context.Context, tx store.Tx, subscriptions []string) (map[string]Status, error) {
-	rows, err := db.Rows[Status](ctx, tx, "statuses", `SELECT subscription, unpaid, unpaid_since, paid_until, as_of
+	rows, err := db.Rows[Status](ctx, tx, "statuses", `SELECT subscription, unpaid, unpaid_since, paid_until, as_of, cause
 		FROM subscription_status WHERE subscription = ANY($1::TEXT[])`, subscriptions)
 	out := make(map[string]Status, len(subscriptions))
 	for _, id := range subscriptions {

@@ -27,7 +27,8 @@ type statusRow struct {
 // readStatuses reads the rows of subscriptions. One without a row gets version 0, an unknown one is left out.
 func readStatuses(ctx context.Context, tx store.Tx, ids []string) (map[string]*statusRow, error) {
 	rows, err := db.Rows[statusRow](ctx, tx, "statuses", `SELECT s.id AS subscription, s.account, s.home, s.created_at, coalesce(t.unpaid, FALSE) AS unpaid,
-			t.unpaid_since, t.paid_until, t.as_of, t.check_at, coalesce(t.offering, '') AS offering, coalesce(t.version, 0) AS version
+			t.unpaid_since, t.paid_until, t.as_of, t.check_at, coalesce(t.offering, '') AS offering, coalesce(t.version, 0) AS version,
+			coalesce(t.cause, '') AS cause
 		FROM subscriptions AS s LEFT JOIN subscription_status AS t ON t.subscription = s.id WHERE s.id = ANY($1::TEXT[])`, ids)
 	out := make(map[string]*statusRow, len(rows))
 	for i := range rows {
@@ -83,13 +84,19 @@ func (c *statusChanges) setUnpaid(r *statusRow, since *time.Time, at time.Time) 
 	} else if r.PaidUntil != nil {
 		e.Data = map[string]string{"paid_until": r.PaidUntil.UTC().Format(time.RFC3339)}
 	}
+	if r.Cause != "" {
+		if e.Data == nil {
+			e.Data = map[string]string{}
+		}
+		e.Data["cause"] = r.Cause
+	}
 	c.events = append(c.events, e)
 }
 
 // end stops watching a terminated subscription. Its service has not resumed, so there is no event.
 func (c *statusChanges) end(r *statusRow) {
 	c.touch(r)
-	r.Unpaid, r.UnpaidSince, r.CheckAt = false, nil, nil
+	r.Unpaid, r.UnpaidSince, r.CheckAt, r.Cause = false, nil, nil, ""
 }
 
 func (p *Projector) saveStatuses(ctx context.Context, tx store.Tx, c *statusChanges) error {
@@ -98,16 +105,19 @@ func (p *Projector) saveStatuses(ctx context.Context, tx store.Tx, c *statusChan
 	}
 	rows := db.Column(sortedKeys(c.rows, func(id *string) string { return *id }), func(id string) *statusRow { return c.rows[id] })
 	times := func(get func(*statusRow) *time.Time) []*time.Time { return db.Column(rows, get) }
-	const columns = `subscription, region, unpaid, unpaid_since, paid_until, offering, as_of, check_at, version`
+	const columns = `subscription, region, unpaid, unpaid_since, paid_until, offering, as_of, check_at, version, cause`
 	_, err := db.Exec(ctx, tx, "save statuses", `INSERT INTO subscription_status (`+columns+`) SELECT `+columns+`
-		FROM unnest($1::TEXT[], $2::TEXT[], $3::BOOL[], $4::TIMESTAMPTZ[], $5::TIMESTAMPTZ[], $6::TEXT[], $7::TIMESTAMPTZ[], $8::TIMESTAMPTZ[], $9::INT8[]) AS t (`+columns+`)
+		FROM unnest($1::TEXT[], $2::TEXT[], $3::BOOL[], $4::TIMESTAMPTZ[], $5::TIMESTAMPTZ[], $6::TEXT[], $7::TIMESTAMPTZ[], $8::TIMESTAMPTZ[], $9::INT8[],
+			$10::TEXT[]) AS t (`+columns+`)
 		ON CONFLICT (subscription) DO UPDATE SET region = excluded.region, unpaid = excluded.unpaid, unpaid_since = excluded.unpaid_since,
-			paid_until = excluded.paid_until, offering = excluded.offering, as_of = excluded.as_of, check_at = excluded.check_at, version = excluded.version`,
+			paid_until = excluded.paid_until, offering = excluded.offering, as_of = excluded.as_of, check_at = excluded.check_at, version = excluded.version,
+			cause = excluded.cause`,
 		db.Column(rows, func(r *statusRow) string { return r.Subscription }), db.Column(rows, func(r *statusRow) string { return r.Home }),
 		db.Column(rows, func(r *statusRow) bool { return r.Unpaid }), times(func(r *statusRow) *time.Time { return r.UnpaidSince }),
 		times(func(r *statusRow) *time.Time { return r.PaidUntil }), db.Column(rows, func(r *statusRow) string { return r.Offering }),
 		times(func(r *statusRow) *time.Time { return r.AsOf }), times(func(r *statusRow) *time.Time { return r.CheckAt }),
-		db.Column(rows, func(r *statusRow) int64 { return r.Version + 1 }))
+		db.Column(rows, func(r *statusRow) int64 { return r.Version + 1 }),
+		db.Column(rows, func(r *statusRow) string { return r.Cause }))
 	if err != nil {
 		return err
 	}
@@ -191,7 +201,9 @@ func (p *Projector) applyContracts(ctx context.Context, tx store.Tx, notes []con
 			if r.PaidUntil == nil || r.Offering != n.offering || n.paidUntil.After(*r.PaidUntil) {
 				r.PaidUntil, r.Offering = n.paidUntil, n.offering
 			}
-			c.setUnpaid(r, nil, n.at)
+			if r.Cause == "" { // a postpaid account's fees are booked while it is cut off
+				c.setUnpaid(r, nil, n.at)
+			}
 		}
 	}
 	return p.saveStatuses(ctx, tx, &c)

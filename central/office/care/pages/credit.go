@@ -5,8 +5,14 @@ import (
 	"context"
 	"strings"
 
+	"github.com/a-h/templ"
+
+	"meridian/central/access"
 	"meridian/central/observe"
 	"meridian/central/office/care"
+	"meridian/central/office/care/frame"
+	"meridian/central/office/console"
+	"meridian/central/office/events"
 	"meridian/central/payments"
 	"meridian/internal/web"
 )
@@ -39,4 +45,26 @@ func creditEventText(ctx context.Context, e *care.HistoryEntry) string {
 		return web.T(ctx, "Credit limit set to {amount}", sum)
 	}
 	return web.T(ctx, "Changed to prepaid")
+}
+
+// cutOffText describes a service that the credit limit has stopped, or that has resumed after that.
+func cutOffText(ctx context.Context, e *care.HistoryEntry) string {
+	switch {
+	case e.Kind == string(events.ServiceResumed):
+		return web.T(ctx, "Service resumed: the account is within its credit limit")
+	case e.Cause == "over_limit":
+		return web.T(ctx, "Service stopped: a fee exceeds the credit limit")
+	}
+	return web.T(ctx, "Service stopped: the credit limit is used up")
+}
+
+// limitNotice warns that an order makes a fixed credit limit too small.
+func limitNotice(r *console.Request, customer, account string, p *care.Preview) templ.Component {
+	change := web.Action{
+		Label: web.T(r, "Change the limit"), Href: frame.Link(customer, "credit-limit", "account", account),
+		Hide: !r.Can(access.CreditWrite),
+	}
+	text := web.T(r, "Fees can reach {amount} before an invoice is due, so the service may stop although the customer pays on time.",
+		web.Money(r, p.LimitNeeded, p.Currency))
+	return when(p.LimitNeeded != "", web.Notice(web.Warn, web.T(r, "The fixed credit limit is too small."), text, change))
 }

@@ -130,6 +130,9 @@ func eventOf(r *console.Request, o *status.Overview, e *care.HistoryEntry) web.E
 }
 
 func eventText(ctx context.Context, e *care.HistoryEntry) string {
+	if e.Cause != "" {
+		return cutOffText(ctx, e)
+	}
 	sum := web.Money(ctx, e.Amount, e.Currency)
 	switch kind := observe.Kind(e.Kind); kind {
 	case care.NoteAdded:

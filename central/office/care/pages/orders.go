@@ -139,6 +139,7 @@ func Costs(r *console.Request, customer, account string, p *care.Preview) templ.
 			fact(web.T(r, "Next fee, on {date}", web.Date(r, p.NextFeeAt)), p.NextFee), promotionFact(r, p.Promotions)),
 		when(p.Short, web.Notice(web.Bad, web.T(r, "The balance does not cover this."),
 			web.T(r, "Logins will be refused until {amount} is paid.", web.Money(r, p.ToPay, p.Currency)), pay)),
+		limitNotice(r, customer, account, p),
 		when(p.NoUsageMoney, web.Notice(web.Warn, "", web.T(r, "This plan charges for usage, and no money is left for it. Logins will be refused until the balance is topped up."))),
 		when(p.Owed != "", web.Notice(web.Warn, "", web.T(r, "{amount} for past service cannot be paid, and becomes a debt.", web.Money(r, p.Owed, p.Currency)))),
 		when(!p.Exact, smallPrint(web.T(r, "This is an estimate from the centre's records. The region computes the final amounts."))))

@@ -49,7 +49,7 @@ type Account struct {
 	Postpaid    bool   `json:"postpaid,omitempty"`
 	CreditLimit string `doc:"Of a postpaid account." json:"credit_limit,omitempty" needs:"money:read"`
 	Promised    string `doc:"A running promised payment." json:"promised,omitempty" needs:"money:read"`
-	Available   string `doc:"The balance plus the limit and the promised payment, or zero." json:"available,omitempty" needs:"money:read"`
+	Available   string `doc:"The balance plus the limit, the promised payment and uncounted fees, or zero." json:"available,omitempty" needs:"money:read"`
 }
 
 // States of a service.

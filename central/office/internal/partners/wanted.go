@@ -52,8 +52,9 @@ func readSurvey(ctx context.Context, env *feature.Env, tx store.Tx, ids []string
 	x.accounts = map[string][]entitlement.Service{}
 	for i := range subs {
 		sub, status := &subs[i], x.statuses[subs[i].ID]
+		unpaid := status.Unpaid && status.Cause != "credit_used" // a partner's service needs no credit for usage
 		x.accounts[sub.Account] = append(x.accounts[sub.Account], entitlement.Service{ID: sub.ID, Offering: sub.Offering, Terminated: sub.Terminated,
-			Barred: sub.Barred, Paused: len(pauses[sub.ID]) > 0, Unpaid: status.Unpaid, Starting: status.AsOf == nil})
+			Barred: sub.Barred, Paused: len(pauses[sub.ID]) > 0, Unpaid: unpaid, Starting: status.AsOf == nil})
 	}
 	return x, err
 }

@@ -1,6 +1,7 @@
 package billing_test
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -10,9 +11,12 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/office/internal/care/fixedlimit"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/officetest"
 	"meridian/central/office/postpaid"
+	"meridian/central/store"
+	"meridian/internal/tariff"
 )
 
 type postpaidWorld struct{ *fixture.World }
@@ -59,7 +63,7 @@ func TestPostpaid(t *testing.T) {
 	w := postpaidWorld{fixture.Start(t)}
 	step(t, w.World, "billing", func(t *testing.T) { testBilling(t, w) }) // first, while no second person can approve net prices
 	for name, test := range map[string]func(*testing.T, postpaidWorld){
-		"limit": testLimit, "classes": testClasses, "adjustments": testAdjustments, "approval": testApproval, "pages": testPages,
+		"small": testSmallLimit, "limit": testLimit, "classes": testClasses, "adjustments": testAdjustments, "approval": testApproval, "pages": testPages,
 	} {
 		step(t, w.World, name, func(t *testing.T) { test(t, w) })
 	}
@@ -92,6 +96,29 @@ func testLimit(t *testing.T, w postpaidWorld) {
 	}
 	w.Refused(404, post, "/v1/accounts/nobody/credit-limit", `{"amount":"1"}`)
 	w.User("limit-agent", access.Agent).Refused(403, post, route(s, "credit-limit"), `{"amount":"1"}`)
+}
+
+func testSmallLimit(t *testing.T, w postpaidWorld) {
+	s := w.Subscriber("Sam Small", "sam", "north", "")
+	var sub struct{ Offering string }
+	w.Get("/v1/subscriptions/"+s.Subscription, &sub)
+	fees := []tariff.Recurring{{Price: 59_900_000, Every: tariff.Period{Unit: tariff.Month, Count: 1}}}
+	for body, listed := range map[string]bool{
+		`{"amount":"59.89"}`: true, `{"amount":"59.90"}`: false, `{"amount":"50.00","kind":"usage"}`: false,
+	} {
+		w.Post(route(s, "credit-limit"), body, nil)
+		report, err := store.Read(t.Context(), w.Env.DB, "test", func(ctx context.Context, tx store.Tx) (fixedlimit.Report, error) {
+			return fixedlimit.TooSmall(ctx, tx, w.Env, sub.Offering, fees, 100)
+		})
+		found := slices.Contains(report.Accounts, fixedlimit.Account{ID: s.Account, Limit: 59_890_000, Needed: 59_900_000})
+		named := slices.ContainsFunc(report.Accounts, func(a fixedlimit.Account) bool { return a.ID == s.Account })
+		if err != nil || found != listed || named != listed || report.Count != len(report.Accounts) {
+			t.Errorf("%s: %+v, %v", body, report, err)
+		}
+	}
+	if got := w.Refused(400, post, route(s, "credit-limit"), `{"kind":"soft"}`); got.Field != "kind" {
+		t.Errorf("an unknown kind: %+v", got)
+	}
 }
 
 func testClasses(t *testing.T, w postpaidWorld) {
@@ -217,7 +244,7 @@ func testPages(t *testing.T, w postpaidWorld) {
 	}
 	w.SubmitPage(u, base+"/promised-payment", "amount", "10", "days", "2", "_key", "promise")
 	w.expect(t, s, "-15.00, 200.00, 195.00")
-	shows(w.Page(u, base+"/credit"), "Postpaid", "Trusted", "Manual charge", "End promised payment", "195.00")
+	shows(w.Page(u, base+"/credit"), "Postpaid", "On usage only", "Trusted", "Manual charge", "End promised payment", "195.00")
 	shows(w.Page(u, base+"/history"), "Credit limit set to 200.00", "Promised payment of 10.00", "Manual charge")
 	shows(w.Page(u, base+"/statement"), "Manual charge")
 	w.SubmitPage(u, base+"/end-promise", "_key", "end")
