@@ -48,6 +48,7 @@ import (
 	"meridian/central/usage"
 	"meridian/internal/bounded"
 	feedrow "meridian/internal/feed"
+	"meridian/internal/tariff"
 )
 
 // Limits of request bodies, in octets, and of requests at work at once.
@@ -116,6 +117,8 @@ type API struct {
 	Deps
 	// OrderWarnings, if set, gives the warnings of an order that has just been placed.
 	OrderWarnings func(ctx context.Context, tx store.Tx, o feedrow.Order) ([]string, error)
+	// VersionEffects, if set, says what a version does to its offering's subscribers. A draft has version 0.
+	VersionEffects func(ctx context.Context, tx store.Tx, draft tariff.Offering) ([]string, error)
 	// DayTotals, if set, makes amount limits add up over a day.
 	DayTotals DayTotals
 

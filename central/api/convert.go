@@ -257,6 +257,7 @@ type offeringBody struct {
 	// When it is published: where each of its services is rated, and what is allowed and hardly meant.
 	RatedBy  []ratedBody `json:"rated_by,omitempty"`
 	Warnings []string    `json:"warnings,omitempty"`
+	Effects  []string    `json:"effects,omitempty"` // on present subscribers
 }
 
 func offeringOf(v catalog.Version) offeringBody {

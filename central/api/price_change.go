@@ -28,6 +28,25 @@ func (a *API) repriced(ctx context.Context, tx store.Tx, user access.Principal, 
 	return out, nil
 }
 
+// effects says, for each valid draft, what it does to present subscribers.
+func (a *API) effects(
+	ctx context.Context, tx store.Tx, drafts []tariff.Offering, published bool,
+) (out [][]string, err error) {
+	out = make([][]string, len(drafts))
+	if a.VersionEffects == nil {
+		return out, nil
+	}
+	for i, draft := range drafts {
+		if !published {
+			draft.Version = 0
+		}
+		if out[i], err = a.VersionEffects(ctx, tx, draft); err != nil {
+			return nil, err
+		}
+	}
+	return out, nil
+}
+
 // PriceNeedsSecond reports whether a change of an offering's price must wait for approval: the offering has
 // subscribers, and another user could approve a request under the permission.
 func (a *API) PriceNeedsSecond(ctx context.Context, tx store.Tx, user access.Principal, need access.Permission, offering string) (bool, error) {

@@ -75,6 +75,15 @@ func (a *API) publish(ctx context.Context, tx store.Tx, r request) (outcome, err
 	for _, id := range repriced {
 		says = append(says, "changes what existing subscribers pay: "+id)
 	}
+	effects, err := a.effects(ctx, tx, drafts, false)
+	if err != nil {
+		return outcome{}, err
+	}
+	for i := range drafts {
+		for _, what := range effects[i] {
+			says = append(says, drafts[i].ID+": "+what)
+		}
+	}
 	for _, what := range review.Costless {
 		says = append(says, "costs nothing: "+what)
 	}
@@ -127,6 +136,10 @@ func (a *API) publishNow(ctx context.Context, tx store.Tx, drafts []tariff.Offer
 	if err != nil {
 		return outcome{}, err
 	}
+	effects, err := a.effects(ctx, tx, published, true)
+	if err != nil {
+		return outcome{}, err
+	}
 	given, err := a.Accounts.GivenTx(ctx, tx)
 	if err != nil {
 		return outcome{}, err
@@ -136,6 +149,7 @@ func (a *API) publishNow(ctx context.Context, tx store.Tx, drafts []tariff.Offer
 	ids := make([]string, len(published))
 	for i, o := range published {
 		b := offeringOf(catalog.Version{Offering: o, Hash: o.Hash()})
+		b.Effects = effects[i]
 		b.RatedBy, b.Warnings = ratedBy(&o, given)
 		b.Warnings = slices.Concat(warnings(&o, overtaken), b.Warnings, notes[o.ID])
 		after.Offerings, ids[i] = append(after.Offerings, b), o.ID

@@ -95,8 +95,8 @@ func TestWhoIsIdleFollowsTheOffering(t *testing.T) {
 		running     bool   // what is due of the period in which an epoch begins the next one does not know
 	}{
 		{"a first fee", none, fees(month), "fee ", false},
-		{"a second fee", fees(year), fees(year, fee("more", tariff.Month, 1)), "more ", false},
-		{"a fee for a part", fees(year), fees(year, parts(fee("more", tariff.Month, 1))), "more ", false},
+		{"a second fee", fees(month), fees(month, fee("more", tariff.Month, 1)), "more ", false},
+		{"a fee for a part", fees(month), fees(month, parts(fee("more", tariff.Month, 1))), "more ", false},
 		{"an allowance", none, func(o *tariff.Offering) {
 			o.Allowances = []tariff.Allowance{{Name: "free", Unit: tariff.Seconds, Amount: 600, Every: &tariff.Period{Unit: tariff.Month, Count: 1}}}
 		}, "free 600", false},
@@ -105,7 +105,7 @@ func TestWhoIsIdleFollowsTheOffering(t *testing.T) {
 		{"a shorter cycle", fees(month), fees(week), "fee ", false},
 		{"a shorter cycle in arrears", fees(late(year)), fees(late(month)), "fee ", true},
 		{"no fee any more", fees(month), none, "fee ", false},
-		{"no fee in arrears any more", fees(late(month)), none, "", false},
+		{"no fee in arrears any more", fees(late(month)), none, "fee ", true},
 	} {
 		for _, from := range []int64{t0 + 12*days + 5000, t0 + 17*days - 8*3600} { // the second is a month's begin
 			for run := range 4 {
@@ -131,7 +131,7 @@ func TestWhoIsIdleFollowsTheOffering(t *testing.T) {
 					}
 					if tardy && r.now > from+3*days {
 						tardy = false
-						if came(); !c.running { // a period's minimum is of the version that is valid when it begins
+						if came(); !strings.Contains(c.name, "minimum") { // a period's minimum is of the version that is valid when it begins
 							list[1].ValidFrom = r.now + 1
 						}
 					}
@@ -174,6 +174,7 @@ func TestAVersionWakesAFewAtATime(t *testing.T) {
 	for range 100 {
 		r.tick(1)
 	}
+	r.lowerLevel(command.LevelPaidDays - 1) // where an added fee is due at once, and so shows who was woken
 	r.entries = nil
 	next := flat()
 	next.Version, next.ValidFrom = 2, r.now+10

@@ -68,7 +68,7 @@ func TestStaffDisconnectAndClearASession(t *testing.T) {
 // Format 9 has the details of a session, a reservation and an effect. Format 10 adds credit limits and pauses.
 func TestDumpWithDetails(t *testing.T) {
 	r := newRegion(t, 10*eur, perGigabyte())
-	r.s.Level = command.LevelIdentity
+	r.lowerLevel(command.LevelIdentity)
 	r.ok(&command.EndSession{Session: r.onlineNow("s")})
 	r.ok(&command.Reserve{NAS: "nas", Key: ReserveKey("nas", "t", "", "", "u"), SessionID: "t", Login: "u", CallingStation: "aa", Details: dualStack()})
 	old, err := os.ReadFile("testdata/dump-9.golden")

@@ -159,16 +159,18 @@ func (s *State) goOn(sub *Subscription, e *feed.Service, now int64) {
 		}
 	}
 	since, promotion := sub.Contract.Since, sub.Contract.Promotion // by the row
-	if s.Level < command.LevelPaidDays {
-		sub.Contract = p.Restore(list, s.paidBefore(o, list))
-	} else {
+	// An older centre sends no history.
+	recovers := s.Level >= command.LevelPaidDays && (len(e.History.Periods) > 0 || e.History.Carry > 0)
+	if recovers {
 		sub.Contract = p.Recover(s.recovery(e, list, now))
+	} else {
+		sub.Contract = p.Restore(list, s.paidBefore(o, list))
 	}
 	sub.Contract.Since, sub.Contract.Promotion = since, promotion
 	if sub.Contract.Activated == 0 {
 		return
 	}
-	if s.Level >= command.LevelAligned && s.Level < command.LevelPaidDays {
+	if s.Level >= command.LevelAligned && !recovers {
 		p.Align(&sub.Contract, now)
 	}
 	sub.PaidUntil = sub.Contract.PaidUntil(p)

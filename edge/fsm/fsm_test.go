@@ -422,10 +422,18 @@ func TestNASTotalsPerHour(t *testing.T) {
 
 var rewrite = flag.Bool("rewrite", false, "rewrite golden files")
 
+// lowerLevel makes a new region one of an earlier feature level, which keeps no versions in its contracts.
+func (r *region) lowerLevel(level uint64) {
+	r.s.Level = level
+	for _, sub := range r.s.subscriptions.sorted() {
+		sub.Contract.Version = 0
+	}
+}
+
 // Dumps of every version must load for ever, and today's must be the newest version's.
 func TestDumpGolden(t *testing.T) {
 	r := newRegion(t, 10*eur, perGigabyte(), flat())
-	r.s.Level = 1 // of all versions that wrote the files
+	r.lowerLevel(1) // of all versions that wrote the files
 	r.login("s1")
 	r.acct(command.Start, "s1", t0, 0, 0)
 	r.acct(command.Interim, "s1", t0, 60, 80_000_000)

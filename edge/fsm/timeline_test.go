@@ -95,7 +95,7 @@ func TestTimelinesLeaveRoomForAMonth(t *testing.T) {
 // and the record of which some reports were not kept says its sum alone.
 func TestTimelinesBeginWithTheirLevel(t *testing.T) {
 	r := newRegion(t, 100*eur, perGigabyte())
-	r.s.Level = command.LevelTimelines - 1
+	r.lowerLevel(command.LevelTimelines - 1)
 	r.acct(command.Interim, "s", t0, 60, 1)
 	was, frozen := r.s.Dump(), r.s.Freeze()
 	r.ok(&command.SetLevel{Level: command.LevelTimelines})

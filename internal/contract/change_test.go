@@ -1,6 +1,7 @@
 package contract_test
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"testing"
@@ -304,4 +305,31 @@ func TestRenamingAFeeChangesNoAmount(t *testing.T) {
 			t.Fatalf("charged %s, and %s with the new names", plain.total, renamed.total)
 		}
 	})
+}
+
+func TestEffectsOfAVersion(t *testing.T) {
+	for _, c := range []struct{ old, next, want string }{
+		{"fee 31.00 month calendar", "fee 31.00 month calendar; setup 9.00 once", ""},
+		{"fee 31.00 month calendar", "fee 62.00 month calendar", "fee>fee 04-01 04-01"},
+		{"fee 31.00 month calendar arrears", "fee 62.00 month calendar arrears", "fee>fee 03-10 03-10"},
+		{"fee 31.00 month", "rental 62.00 month", "fee>rental 03-10 04-09"},
+		{"fee 365.00 year calendar; tv 5.00 month calendar", "fee 365.00 year calendar", "tv> 04-01 04-01"},
+		{"fee 365.00 year calendar", "fee 365.00 year calendar; tv 5.00 month calendar", ">tv 01-01 01-01"},
+	} {
+		old, next := offering(t, "plan", 1, c.old), offering(t, "plan", 2, c.next)
+		effects, err := contract.Effects(old, next, berlin(t, "03-10"))
+		name := func(r *tariff.Recurring) string { return cmp.Or(r, &tariff.Recurring{}).Name }
+		day := func(at int64) string {
+			n, _ := old.Rating.Local(at)
+			_, month, date := tariff.Civil(n)
+			return fmt.Sprintf("%02d-%02d", month, date)
+		}
+		got := ""
+		for _, e := range effects {
+			got += fmt.Sprintf("%s>%s %s %s", name(e.Old), name(e.New), day(e.From), day(e.By))
+		}
+		if got != c.want || err != nil {
+			t.Errorf("%s, then %s: got %q, %v; want %q", c.old, c.next, got, err, c.want)
+		}
+	}
 }

@@ -80,7 +80,7 @@ func TestAVersionAddsFees(t *testing.T) {
 	const year, month, least = "{name: fee, price: 10, every: year, due: arrears}", "{name: fee, price: 1, every: month, due: arrears}", "counted: period, min_period: 2, "
 	for _, c := range []struct{ name, old, new, least, leastLater, want string }{
 		{"a first fee", "", "{name: fee, price: 3, every: month}", "", "", "fee 01-20 3.00, fee 02-20 3.00"},
-		{"a shorter cycle", year, month, "", "", "fee 01-10 1.00, fee 02-10 1.00"},
+		{"a shorter cycle", year, month, "", "", "fee 01-10 0.27, fee 01-20 1.00"}, // 10 of 365 days
 		{"a minimum", "", "", "", least, "calls 02-01 2.00"},
 		{"no minimum", "", "", least, "", "calls 01-01 2.00"},
 	} {
@@ -96,13 +96,27 @@ func TestAVersionAddsFees(t *testing.T) {
 	}
 }
 
+// 930.00 a month: 10 days of January and 10 of March.
+func TestAPauseRefundsItsDays(t *testing.T) {
+	const sheet = `{id: p, name: P, currency: EUR, zone: UTC, service: internet, overrun: owed, profile: {session_limit: 1, interim: 60s},
+  recurring: [{name: fee, price: 930, every: month, anchor: calendar, proration: actual-days, cancel: unused}]}`
+	events := "event,start\nactivate,2027-01-01T00:00:00Z\npause,2027-01-11T00:00:00Z\nresume,2027-03-22T00:00:00Z\n"
+	var got []string
+	for _, r := range try(t, sheet, events, "", why.Language("")) {
+		got = append(got, r.CostText)
+	}
+	if all := strings.Join(got, " "); all != "930.00 -630.00 300.00" {
+		t.Errorf("got %s", all)
+	}
+}
+
 // On account more may be given back than is owed: 30 were paid by a top-up before 20 of them
 // come back.
 func TestGivenBackMoreThanOwed(t *testing.T) {
 	sheet := func(id, more string) string {
 		return "id: " + id + "\nname: M\ncurrency: EUR\nservice: voice\n" + more + "usage: [{name: calls, unit: seconds, rates: [{price: 0.01 per second}]}]\nprofile: {session_limit: 1, interim: 60s}\nreservation: {quota: 5m, ttl: 180s}\noverrun: owed\n"
 	}
-	rows := try(t, sheet("a", "recurring: [{name: fee, price: 30, every: month, proration: actual-days}]\n")+"---\n"+sheet("b", ""),
+	rows := try(t, sheet("a", "recurring: [{name: fee, price: 30, every: month, proration: actual-days, cancel: unused}]\n")+"---\n"+sheet("b", ""),
 		"event,offering,start,quantity\nactivate,a,2026-04-01T00:00:00Z,\ntop-up,,2026-04-02T00:00:00Z,30\nchange,b,2026-04-11T00:00:00Z,\n,,2026-04-12T00:00:00Z,10s\n", "", why.Language(""))
 	if last := rows[len(rows)-1]; len(rows) != 4 || rows[2].CostText != "-20.00" || last.CostText != "0.10" {
 		t.Errorf("%+v", rows)

@@ -12,6 +12,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/internal/tz"
+	"meridian/central/office/internal/offerings/effects"
 	"meridian/central/store"
 	"meridian/internal/sheet"
 	"meridian/internal/tariff"
@@ -46,6 +47,8 @@ type Checked struct {
 	Summary  *Summary  `doc:"Its version is the one that publishing would give."        json:"summary,omitempty"`
 	Form     *Form     `doc:"Absent if the form cannot show everything in the draft."   json:"form,omitempty"`
 	Changes  []string  `doc:"What differs from the newest published version."           json:"changes,omitempty" needs:"money:read"`
+
+	Effects *effects.VersionEffects `doc:"What it does to present subscribers. Absent if none gets it." json:"effects,omitempty" needs:"money:read"`
 
 	EarliestStart time.Time `doc:"The earliest start that needs no approval. Absent if no lead time applies." json:"earliest_start,omitzero"`
 	Urgent        bool      `doc:"It starts before earliest_start, so publishing needs a reason."             json:"urgent,omitempty"`
@@ -178,6 +181,9 @@ func (s *service) review(ctx context.Context, tx store.Tx, in *Content, out *Che
 		if slices.ContainsFunc(newest.Promotions, func(p tariff.Promotion) bool { return p.Offer != nil && o.Promotion(p.ID) == nil }) {
 			out.Warnings = append(out.Warnings, Problem{Message: web.Mark("The plan has a promotion that this draft lacks, so customers who have it would lose it. To keep it, start a new version from the plan's page.")})
 		}
+	}
+	if out.Effects, _, err = s.effectsOf(ctx, tx, versions, *o); err != nil {
+		return err
 	}
 	out.Urgent, out.ZeroPrices = review.Early, o.Costless()
 	out.NeedsApproval = (review.Early || len(review.Costless)+len(review.Repriced) > 0) && !review.Waived

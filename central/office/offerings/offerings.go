@@ -15,6 +15,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/care/fixedlimit"
 	"meridian/central/store"
 	"meridian/internal/sheet"
 	"meridian/internal/tariff"
@@ -26,6 +27,7 @@ type service struct {
 	previews chan struct{}          // one element for each preview that is running
 	counts   kept[map[string]int64] // by offering: its subscribers in each region
 	samples  kept[drawn]
+	limits   kept[fixedlimit.Report] // by offering and the limit that a draft needs
 }
 
 // Register is RegisterWithTax for a centre whose new offerings name no tax code.
@@ -37,6 +39,7 @@ func Register(env *feature.Env) {
 func RegisterWithTax(env *feature.Env, taxCode func(context.Context, store.Tx) (string, error)) {
 	s := &service{env: env, taxCode: taxCode, previews: make(chan struct{}, maxPreviews)}
 	s.routes()
+	env.API.VersionEffects = s.effectSentences
 	registerPages(env.Console.Pages(locales))
 }
 
