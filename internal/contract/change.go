@@ -19,6 +19,8 @@ func Change(from, to *Plan, s *State, f *Facts, at int64) ([]Charge, error) {
 	if err != nil {
 		return nil, err
 	}
+	now := at
+	at = from.nearPeriodEnd(s, now)
 	start, suspended := from.runsOnUntil(s, Yearly(to.Offering), at), s.suspended()
 	imported, err := from.carryImported(s, start, at)
 	if err != nil {
@@ -44,13 +46,31 @@ func Change(from, to *Plan, s *State, f *Facts, at int64) ([]Charge, error) {
 	s.Parts = make([]Part, len(to.Recurring))
 	for i := range to.Recurring {
 		r := &to.Recurring[i]
-		s.Parts[i] = to.beginAfter(from, r, begin(s, r, start), at)
+		s.Parts[i] = to.beginAfter(from, r, begin(s, r, start), now)
 		if suspended {
 			s.Parts[i].Interrupted.ByDays = true
 		}
 	}
-	s.Bought, s.Once, s.Version, s.Former = at, 0, to.Version, former
+	s.Bought, s.Once, s.Version, s.Former = now, 0, to.Version, former
 	return slices.Concat(earlier, closing, imported, whole, forfeited), nil
+}
+
+// endMargin is how many seconds before the end of a period a change counts as made at that end. The centre schedules a
+// change a little early, so that the old plan is not renewed first.
+const endMargin = 30 * 60
+
+// nearPeriodEnd returns the end of a period that is at most endMargin ahead, or else now.
+func (p *Plan) nearPeriodEnd(s *State, now int64) int64 {
+	for _, l := range p.terms(s) {
+		end := l.Next
+		if l.fee.Due == tariff.Arrears && end <= now {
+			end = p.span(l.fee, l.Part).until
+		}
+		if s.Paused == 0 && now < end && end <= now+endMargin {
+			return end
+		}
+	}
+	return now
 }
 
 // imported reports whether another billing system has charged a fee's days after an instant.

@@ -172,13 +172,13 @@ func (s *subscriber) restore(now int64) {
 	s.plan.Sync(&s.state, now)
 }
 
-// berlin reads a day of 2027 such as "03-01", for midnight, or "03-01T10" for an hour.
+// berlin reads a day of 2027 such as "03-01", for midnight, or a time such as "03-01T10" or "03-01T10:30".
 func berlin(t rapid.TB, day string) int64 {
 	zone, err := time.LoadLocation("Europe/Berlin")
 	if err != nil {
 		t.Fatal(err)
 	}
-	at, err := time.ParseInLocation("2006-01-02T15", ("2027-" + day + "T00")[:13], zone)
+	at, err := time.ParseInLocation("2006-01-02T15:04", "2027-"+day+"T00:00"[len(day)-len("01-01"):], zone)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -245,6 +245,10 @@ func TestPlanChanges(t *testing.T) {
 			[]string{"01-01 join fee 31.00" + whole + " unused", "01-11 change fee 62.00" + whole}},
 		{"a whole period in arrears is not escaped", "31.00",
 			[]string{"01-01 join fee 31.00" + whole + " arrears", "01-11 change fee 31.00" + monthly, "01-12 leave"}},
+		{"a change just before the period ends leaves its last day alone", "93.00",
+			[]string{"01-01 join fee 31.00" + whole, "01-31T23:45 change fee 62.00" + whole, "02-02 wait"}},
+		{"also in arrears", "93.00",
+			[]string{"01-01 join fee 31.00" + whole + " arrears", "01-31T23:45 change fee 62.00" + whole, "02-02 wait"}},
 		{"a full refund ends with the period", "31.00",
 			[]string{"01-01 join fee 31.00 month calendar full", "01-31T10 leave"}},
 		{"a split period is one of a promotion's three: 14.00, 3.50 + 3.50 + 7.00, 14.00 and 28.00", "70.00",
@@ -260,7 +264,7 @@ func TestPlanChanges(t *testing.T) {
 				for i, step := range c.steps {
 					words := append(strings.SplitN(step, " ", 3), "")
 					if s.do(berlin(t, words[0]), words[1], words[2]); i == restored {
-						s.do(s.now+60, "restore", "")
+						s.do(s.now+1800, "restore", "")
 					}
 				}
 				if s.total.String() != c.want {
