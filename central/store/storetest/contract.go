@@ -125,6 +125,8 @@ func Run(t *testing.T, open Opener) {
 		"transfer":              testTransfer,
 		"statement":             testStatement,
 		"statement_long":        testStatementLong,
+		"statement_loans":       testStatementOfOfflineCredit,
+		"statement_split_fees":  testStatementOfSplitFees,
 		"access":                testAccess,
 		"injection":             testInjection,
 		"reader":                testReader,

@@ -101,6 +101,10 @@ func (w *World) statement(what string) {
 	if owed := -w.balances("EUR", journal.CustomerPrepaid+"a-u1")[journal.CustomerPrepaid+"a-u1"]; int64(s.Closing) != owed {
 		w.T.Errorf("%s: the statement closes with %d, the books owe %d", what, s.Closing, owed)
 	}
+	debts := w.balances("EUR", journal.Receivable+"a-u1", journal.OfflineAllowance+"a-u1")
+	if debt := debts[journal.Receivable+"a-u1"] + debts[journal.OfflineAllowance+"a-u1"]; int64(s.DebtClosing) != debt {
+		w.T.Errorf("%s: the statement closes with a debt of %d, the books have %d", what, s.DebtClosing, debt)
+	}
 	later, err := w.Statement.Of(w.Ctx, "a-u1", s.To+1_000_000, 0)
 	w.must(err)
 	if later.Opening != s.Closing || later.DebtOpening != s.DebtClosing {
