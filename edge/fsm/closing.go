@@ -1,8 +1,11 @@
 package fsm
 
 import (
+	"math"
 	"slices"
 
+	"meridian/edge/balance"
+	"meridian/edge/command"
 	"meridian/internal/feed"
 	"meridian/internal/journal"
 	"meridian/internal/rating"
@@ -12,6 +15,10 @@ import (
 // closingPoll is how many seconds of region time pass between two looks at a
 // terminated subscription that waits for something which no time is known of.
 const closingPoll = 60
+
+// untilRepaid is returned in place of a time while a subscription waits for a loan to be repaid. That may never
+// happen, so no timer is set: see wakeClosing.
+const untilRepaid = math.MaxInt64
 
 // returnAll is what X of a lease should reach of which all is to be returned as it
 // becomes free; the centre asks with the same total.
@@ -27,7 +34,10 @@ func (s *State) windUp(sub *Subscription) {
 	}
 	s.closeMeters(sub)
 	now := s.seconds()
-	if until := s.unsettled(sub, now); until > now {
+	switch until := s.unsettled(sub, now); {
+	case until == untilRepaid:
+		return
+	case until > now:
 		s.wakeRenewal(sub, until)
 		return
 	}
@@ -60,12 +70,31 @@ func (s *State) unsettled(sub *Subscription, now int64) int64 {
 			return now + closingPoll
 		}
 	}
-	for _, b := range s.bucketsOf(sub.Account) {
-		if b.Debt() > 0 && b.Made == nil { // what a pool has lent: see unlend
-			return now + closingPoll
+	switch {
+	case !s.hasLoan(sub.Account):
+		return 0
+	case s.Level >= command.LevelDebtRests:
+		return untilRepaid
+	}
+	return now + closingPoll
+}
+
+// hasLoan reports whether an account has not repaid money that the region lent. For what a pool has lent, see unlend.
+func (s *State) hasLoan(account string) bool {
+	return slices.ContainsFunc(s.bucketsOf(account), func(b *balance.Bucket) bool { return b.Debt() > 0 && b.Made == nil })
+}
+
+// wakeClosing has the next tick look at an account's subscriptions that wait to be closed or released. It is called
+// when they may no longer have to wait for a loan: it is repaid, or another subscription takes it over.
+func (s *State) wakeClosing(account string) {
+	if s.Level < command.LevelDebtRests {
+		return
+	}
+	for _, sub := range s.subscriptionsOf(account) {
+		if sub.Terminated || sub.seldom().move != nil {
+			s.wakeRenewal(sub, s.seconds()+1)
 		}
 	}
-	return 0
 }
 
 // busy is when a subscription that is to go is to be looked at again; 0 when nothing of it is
@@ -149,6 +178,9 @@ func (s *State) forgetSubscription(sub *Subscription) {
 // forgotten.
 func (s *State) serveHere(sub *Subscription) {
 	s.subscriptions.put(sub)
+	if s.hasLoan(sub.Account) {
+		s.wakeClosing(sub.Account)
+	}
 	for sess := range s.strays {
 		if sess.Subscription == sub.ID {
 			sub.addOpen(sess)

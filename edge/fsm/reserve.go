@@ -331,6 +331,9 @@ func (s *State) settle(b *balance.Bucket) {
 	s.beforeBucket(b)
 	if n := b.RepayBut(s.deferred(b)); n > 0 {
 		s.emit(journal.Entry{Kind: journal.KindRepaid, Account: b.Account, Bucket: b.ID, Unit: b.Unit, Amount: n, Detail: lentBy(b)})
+		if b.Made == nil && b.Debt() == 0 {
+			s.wakeClosing(b.Account)
+		}
 	}
 	if n := s.returnAsked(b); n > 0 {
 		s.emit(journal.Entry{Kind: journal.KindReturned, Account: b.Account, Bucket: b.ID, Unit: b.Unit, Amount: n})
