@@ -1,5 +1,11 @@
 package verify
 
+import (
+	"fmt"
+
+	"meridian/internal/journal"
+)
+
 // point is what a region's furthest node and the ledger show of a lease at one
 // place: the node's own available, and everything else derived.
 type point struct {
@@ -121,39 +127,42 @@ func (w *walk) checkSpending(r *report, b *EdgeBucket, t *totals) {
 // what the node says and against the bound.
 func (w *walk) compareOverrun(r *report) {
 	v := &w.a.v4
-	sum, worst := w.overrun, int64(0)
-	worstOf := ""
-	perSession := func(key string, n int64) {
-		if n > worst || n == worst && n > 0 && key < worstOf {
-			worst, worstOf = n, key
+	sum := w.overrun
+	var worst, bounded worstOverrun // of all sessions, and of those to which the bound applies
+	perSession := func(key journal.SessionKey, n int64, imported bool) {
+		if key.OfFlows() { // nothing can disconnect a fixed address, so flows have no bound
+			return
+		}
+		worst.add(key, n)
+		if !imported {
+			bounded.add(key, n)
 		}
 	}
 	live := map[string]bool{}
 	for i := range r.Sessions {
 		s := &r.Sessions[i]
 		sum = sum.plus(s.PendingOverrun)
-		n := s.PendingOverrun
+		n, imported := s.PendingOverrun, false
 		if l := w.sessions[s.Key]; l != nil {
-			n += l.overrun
+			n, imported = n+l.overrun, l.imported && s.PendingOverrun == 0
 		}
 		live[s.Key.String()] = true
-		if !s.Key.OfFlows() { // nothing can disconnect a fixed address, so flows have no bound
-			perSession(s.Key.String(), n)
-		}
+		perSession(s.Key, n, imported)
 	}
 	for k, s := range w.sessions {
-		if s.overrun > 0 && !live[k.String()] && !k.OfFlows() {
-			perSession(k.String(), s.overrun)
+		if s.overrun > 0 && !live[k.String()] {
+			perSession(k, s.overrun, s.imported)
 		}
 	}
 	if got := wideOf(r.OverrunSum); got != sum {
 		v.fail("%s reports %s micro-units of overrun in total, but entries and sessions sum to %s: off by %s", r.label, got, sum, got.minus(sum))
 	}
-	if worst != r.OverrunWorst {
-		v.fail("%s reports that no session overran by more than %d micro-units, but session %s overran by %d", r.label, r.OverrunWorst, worstOf, worst)
+	if worst.amount != r.OverrunWorst {
+		v.fail("%s reports that no session overran by more than %d micro-units, but session %s overran by %d", r.label, r.OverrunWorst, worst.session, worst.amount)
 	}
-	if r.OverrunBound >= 0 && worst > r.OverrunBound {
-		v.fail("session %s of region %s overran by %d micro-units, the bound is %d: %d too much", worstOf, r.Region, worst, r.OverrunBound, worst-r.OverrunBound)
+	if r.OverrunBound >= 0 && bounded.amount > r.OverrunBound {
+		v.fail("session %s of region %s overran by %d micro-units, the bound is %d: %d too much",
+			bounded.session, r.Region, bounded.amount, r.OverrunBound, bounded.amount-r.OverrunBound)
 	}
 	if w.reports[0] != r {
 		return
@@ -162,5 +171,8 @@ func (w *walk) compareOverrun(r *report) {
 	if r.OverrunBound >= 0 {
 		bound = "bound " + wideOf(r.OverrunBound).String()
 	}
-	v.note("%s: no bucket below zero, offline credit always within its limit; overrun %s micro-units in total, at most %d in one session, %s", r.Region, sum, worst, bound)
+	if worst.amount > bounded.amount {
+		bound += fmt.Sprintf("; at most %d in one record of a CDR file, which has no bound", worst.amount)
+	}
+	v.note("%s: no bucket below zero, offline credit always within its limit; overrun %s micro-units in total, at most %d in one session, %s", r.Region, sum, bounded.amount, bound)
 }

@@ -14,6 +14,7 @@ type ledgerSession struct {
 	after       rating.State         // rating state after the newest record, of one without parts
 	parts       map[string]partState // the same by component, of a record with parts
 	overrun     int64                // of the epoch, micro-units
+	imported    bool                 // see isImported
 	bore        borne                // by all its cuts that count nothing by period
 	units       int64                // of a sale: taken from allowances, less what was refunded
 	quarantined Counters             // of reports that were recorded without a charge
@@ -98,7 +99,7 @@ func (w *walk) usage(e *journal.Entry) {
 	}
 	w.inPeriod(e)
 	due := w.priceRecord(e, s)
-	s.records, s.counters = u.Number, now
+	s.records, s.counters, s.imported = u.Number, now, isImported(e)
 	w.group = group{open: true, place: w.here(), session: e.Session, cut: u.Number, due: due}
 	for i := range u.Parts {
 		if u.Parts[i].Period != 0 {
