@@ -144,6 +144,9 @@ func (f *facts) outdates(t *topic) []string {
 const afterQuiet = 2 * time.Hour
 
 func (s *Service) compose(f *facts, t *topic, template NotificationTemplate, c *channel) row {
+	if t.name == "invoice.issued" && f.invoice.AmountDue() == 0 {
+		template = withNothingToPay(template)
+	}
 	now, values := s.env.Now(), f.values(template.Language)
 	r := row{Key: f.ID, Channel: c.name, Topic: t.name, Priority: t.priority, Subject: fill(template.Subject, values), Body: fill(template.Text, values),
 		CreatedAt: f.At, DueAt: now, ExpiresAt: f.At.Add(t.life)}
