@@ -21,7 +21,7 @@ func Areas() []Area {
 			"restored backups housekeeping agenda sandbox cgnat clause hold loop outbox readtx rollup settings tz"),
 		area("staff", "roles signin inbox auditlog"),
 		area("customers", "customers care pauses warnings offerings naming bundles"),
-		area("billing", "entities invoices invoiceforms billing postpaid collections burst"),
+		area("billing", "entities invoices invoiceforms billing postpaid collections burst taxcodes"),
 		area("payments", "intake cashdesk vouchers bank terminals gateways books emergency"),
 		area("network", "network loginrules alerts cdrsources pools replies nocaccess realms exporters"),
 		area("support", "notify tickets mailbox outages webhooks partners"),

@@ -9,6 +9,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
+	"meridian/central/office/internal/taxcodes"
 	"meridian/central/office/postpaid"
 	"meridian/internal/money"
 	"meridian/internal/web"
@@ -102,6 +103,10 @@ func returnPage(r *console.Request) error {
 		back = frame.Link(x.Customer, "equipment")
 	}
 	head := web.Header(web.Head{Title: title, Details: []string{x.Model, x.Serial}, Back: web.Action{Label: web.T(r, "Back"), Href: back}})
+	taxes, err := taxcodes.Load(r)
+	if err != nil {
+		return err
+	}
 	in := web.Bind(r, f, Return{})
 	switch {
 	case f.Confirmed():
@@ -112,6 +117,7 @@ func returnPage(r *console.Request) error {
 		return errNotRented(x.ID)
 	case !r.Submitted():
 		f.Set("condition", Returned)
+		f.Set("tax_code", taxes.Default)
 	case !f.WentBack():
 		deposit, _ := money.Parse(x.Deposit) // zero for a user who sees no money
 		if charge, err := in.charge(deposit, money.Currency(x.Currency)); r.Check(err) {
@@ -121,5 +127,5 @@ func returnPage(r *console.Request) error {
 				web.Fact{Label: web.T(r, "Returned to the balance"), Value: web.MoneyCell(r, (deposit - charge).String(), x.Currency), Hide: x.Deposit == ""}))
 		}
 	}
-	return r.Render(title, head, returnForm(f, &x, back))
+	return r.Render(title, head, returnForm(f, &x, taxes, back))
 }

@@ -9,7 +9,10 @@ package equipment
 import "github.com/a-h/templ"
 import templruntime "github.com/a-h/templ/runtime"
 
-import "meridian/internal/web"
+import (
+	"meridian/central/office/internal/taxcodes"
+	"meridian/internal/web"
+)
 
 func form(f *web.Form, label, cancel string) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
@@ -281,7 +284,7 @@ func rentForm(f *web.Form, services []web.Option, cancel string, maySetDeposit b
 	})
 }
 
-func returnForm(f *web.Form, x *Rental, cancel string) templ.Component {
+func returnForm(f *web.Form, x *Rental, taxes taxcodes.List, cancel string) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {
@@ -323,7 +326,7 @@ func returnForm(f *web.Form, x *Rental, cancel string) templ.Component {
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
-			templ_7745c5c3_Err = f.Input(web.Field{Name: "tax_code", Label: web.T(ctx, "Tax code"), Code: true, Hint: web.T(ctx, "Only if the kept amount is taxed.")}).Render(ctx, templ_7745c5c3_Buffer)
+			templ_7745c5c3_Err = taxes.Field(f, web.Field{Name: "tax_code", Label: web.T(ctx, "Tax code"), Hint: web.T(ctx, "The kept amount includes this tax.")}).Render(ctx, templ_7745c5c3_Buffer)
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}

@@ -10,6 +10,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
+	"meridian/central/office/internal/taxcodes"
 	"meridian/central/payments"
 	"meridian/internal/money"
 	"meridian/internal/web"
@@ -152,8 +153,15 @@ func endPromisePage(v view) error {
 
 func adjustPage(v view) error {
 	f, title := v.Form, web.T(v, "Add adjustment")
+	taxes, err := taxcodes.Load(v.Request)
+	if err != nil {
+		return err
+	}
+	if !v.Submitted() {
+		f.Set("tax_code", taxes.Default)
+	}
 	if v.Submitted() && !f.WentBack() && f.Require(v, "kind", "amount", "reason") {
-		if done, err := submitAdjustment(v, title); done {
+		if done, err := submitAdjustment(v, title, taxes); done {
 			return err
 		}
 	}
@@ -168,15 +176,19 @@ func adjustPage(v view) error {
 		f.Input(web.Field{Name: "amount", Label: web.T(v, "Amount with tax"), Type: "decimal", Unit: v.credit.Currency, Required: true}),
 		f.Input(web.Field{Name: "reason", Label: web.T(v, "Reason"), Required: true, Hint: web.T(v, "Leave personal data out.")}),
 		f.Input(web.Field{Name: "description", Label: web.T(v, "Text for the customer"), Hint: web.T(v, "If it is empty, the statement and the invoice show the reason.")}),
-		f.Input(web.Field{Name: "tax_code", Label: web.T(v, "Tax code"), Code: true, Hint: web.T(v, "For a charge or a credit.")}),
+		taxes.Field(f, web.Field{Name: "tax_code", Label: web.T(v, "Tax code"), Hint: web.T(v, "For a charge or a credit.")}),
 		web.Submit(web.T(v, "Continue"), v.link("credit")))
 }
 
 // submitAdjustment shows what an adjustment will do, or books it. It reports false if the form must be corrected.
-func submitAdjustment(v view, title string) (bool, error) {
+func submitAdjustment(v view, title string, taxes taxcodes.List) (bool, error) {
 	f := v.Form
 	amount := v.typedAmount(parsePositive)
 	in := adjustmentRequest{Kind: f.Get("kind"), Amount: amount.String(), Reason: f.Get("reason"), Description: f.Get("description"), TaxCode: f.Get("tax_code")}
+	writeOff := in.Kind == string(payments.WriteOff)
+	if writeOff { // it has no tax, whatever the list shows
+		in.TaxCode = ""
+	}
 	switch {
 	case f.Failed():
 		return false, nil
@@ -192,6 +204,7 @@ func submitAdjustment(v view, title string) (bool, error) {
 	}
 	label, effects := web.T(v, "Book {amount}", sum), []templ.Component{web.Facts(
 		web.Fact{Label: kindName(v, in.Kind), Value: web.Text(sum).WithNote(cmp.Or(in.Description, in.Reason))},
+		web.Fact{Label: web.T(v, "Tax code"), Value: web.Text(taxes.Label(in.TaxCode)), Hide: writeOff},
 		web.Fact{Label: web.T(v, "New balance"), Value: web.Text(v.money(after.String()))})}
 	if !v.Within(access.BalancesAdjust, v.credit.Account, amount) {
 		label = web.T(v, "Send {amount} for approval", sum)

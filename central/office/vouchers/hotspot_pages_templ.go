@@ -9,9 +9,12 @@ package vouchers
 import "github.com/a-h/templ"
 import templruntime "github.com/a-h/templ/runtime"
 
-import "meridian/internal/web"
+import (
+	"meridian/central/office/internal/taxcodes"
+	"meridian/internal/web"
+)
 
-func hotspotFields(f *web.Form) templ.Component {
+func hotspotFields(f *web.Form, taxes taxcodes.List) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {
@@ -96,7 +99,7 @@ func hotspotFields(f *web.Form) templ.Component {
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
-			templ_7745c5c3_Err = f.Input(web.Field{Name: "hotspot.tax_code", Label: web.T(ctx, "Tax code"), Code: true, Hint: web.T(ctx, "Leave it empty for the default tax. The face value includes it.")}).Render(ctx, templ_7745c5c3_Buffer)
+			templ_7745c5c3_Err = taxes.WithoutNone().Field(f, web.Field{Name: "hotspot.tax_code", Label: web.T(ctx, "Tax code"), Hint: web.T(ctx, "The face value includes this tax.")}).Render(ctx, templ_7745c5c3_Buffer)
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
@@ -210,7 +213,7 @@ func saleForm(f *web.Form, b *Batch, selling bool) templ.Component {
 					var templ_7745c5c3_Var10 string
 					templ_7745c5c3_Var10, templ_7745c5c3_Err = templ.JoinStringErrs(web.T(ctx, "Each card is booked at {amount}, including tax.", web.Money(ctx, b.Amount, b.Currency)))
 					if templ_7745c5c3_Err != nil {
-						return templ.Error{Err: templ_7745c5c3_Err, FileName: `hotspot_pages.templ`, Line: 32, Col: 109}
+						return templ.Error{Err: templ_7745c5c3_Err, FileName: `hotspot_pages.templ`, Line: 35, Col: 109}
 					}
 					_, templ_7745c5c3_Err = templ_7745c5c3_Buffer.WriteString(templ.EscapeString(templ_7745c5c3_Var10))
 					if templ_7745c5c3_Err != nil {
@@ -304,7 +307,7 @@ func saleForm(f *web.Form, b *Batch, selling bool) templ.Component {
 					var templ_7745c5c3_Var14 string
 					templ_7745c5c3_Var14, templ_7745c5c3_Err = templ.JoinStringErrs(web.T(ctx, "This reverses the sale of unused cards, with its tax and commission. They stay valid unless you block them."))
 					if templ_7745c5c3_Err != nil {
-						return templ.Error{Err: templ_7745c5c3_Err, FileName: `hotspot_pages.templ`, Line: 47, Col: 131}
+						return templ.Error{Err: templ_7745c5c3_Err, FileName: `hotspot_pages.templ`, Line: 50, Col: 131}
 					}
 					_, templ_7745c5c3_Err = templ_7745c5c3_Buffer.WriteString(templ.EscapeString(templ_7745c5c3_Var14))
 					if templ_7745c5c3_Err != nil {

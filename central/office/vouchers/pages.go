@@ -15,6 +15,7 @@ import (
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
 	"meridian/central/office/internal/emergency"
+	"meridian/central/office/internal/taxcodes"
 	"meridian/internal/money"
 	"meridian/internal/web"
 )
@@ -84,7 +85,12 @@ func listPage(r *console.Request) error {
 
 func newPage(r *console.Request) error {
 	f, title := r.Form, web.T(r, "New batch")
+	taxes, err := taxcodes.Load(r)
+	if err != nil {
+		return err
+	}
 	if !r.Submitted() {
+		f.Set("hotspot.tax_code", taxes.Default)
 		var installation api.Installation
 		if err := r.Get("/v1/installation", &installation); err != nil {
 			return err
@@ -109,7 +115,7 @@ func newPage(r *console.Request) error {
 	if err != nil {
 		return err
 	}
-	return r.Render(title, web.Header(web.Head{Title: title, Back: web.Action{Label: web.T(r, "Vouchers"), Href: listPath}}), newForm(f, regions, r.Query("kind") == "hotspot"))
+	return r.Render(title, web.Header(web.Head{Title: title, Back: web.Action{Label: web.T(r, "Vouchers"), Href: listPath}}), newForm(f, regions, taxes, r.Query("kind") == "hotspot"))
 }
 
 func batchHead(ctx context.Context, b *Batch) web.Head {

@@ -13,6 +13,7 @@ import (
 	"meridian/central/office/calendar"
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
+	"meridian/central/office/internal/taxcodes"
 	"meridian/central/office/tickets"
 	"meridian/central/office/tickets/sla"
 	"meridian/internal/web"
@@ -91,6 +92,8 @@ func readPolicy(r *console.Request, id string) sla.Policy {
 	return p
 }
 
+func hasPenalty(t sla.Target) bool { return t.ResponsePenalty != "" || t.ResolutionPenalty != "" }
+
 func policyPage(r *console.Request) error {
 	policies, err := items[sla.Policy](r, policiesRoute)
 	if err != nil {
@@ -101,7 +104,14 @@ func policyPage(r *console.Request) error {
 	if i := slices.IndexFunc(policies, func(p sla.Policy) bool { return p.ID == r.Query("id") }); i >= 0 {
 		p = policies[i]
 	}
+	taxes, err := taxcodes.Load(r)
+	if err != nil {
+		return err
+	}
 	if !r.Submitted() {
+		if p.TaxCode == "" && (p.ID == "" || !slices.ContainsFunc(p.Targets, hasPenalty)) {
+			p.TaxCode = taxes.Default // a policy whose penalties have no tax keeps that
+		}
 		fillPolicy(f, p)
 	} else if r.Submit(policiesRoute, readPolicy(r, p.ID), nil) {
 		return r.Redirect(settingsPath, web.T(r, "The policy applies to tickets that are opened from now on."))
@@ -116,7 +126,7 @@ func policyPage(r *console.Request) error {
 		f.Select(escalate), targetFields(r), calendarFields(r),
 		inside(web.Fieldset(web.T(r, "Penalties, with tax")),
 			f.Input(web.Field{Name: "currency", Label: web.T(r, "Currency"), Code: true, Required: true, ReadOnly: p.ID != "" && p.Currency != ""}),
-			f.Input(web.Field{Name: "tax_code", Label: web.T(r, "Tax code"), Code: true})),
+			taxes.Field(f, web.Field{Name: "tax_code", Label: web.T(r, "Tax code")})),
 		web.Submit(web.T(r, "Save"), settingsPath))
 }
 

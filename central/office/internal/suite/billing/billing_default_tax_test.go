@@ -3,6 +3,7 @@ package billing_test
 import (
 	"fmt"
 	"net/http"
+	"regexp"
 	"testing"
 
 	"meridian/central/access"
@@ -77,6 +78,39 @@ func TestANewInstallationIsAskedForItsTax(t *testing.T) {
 	w.run("03-02")
 	w.wantLast(ann.Account, "\nLine 03-01..03-31 1 19% 119.00\ninvoice 119.00, tax 19.00")
 	w.wantRevenue("100.00", "119.00")
+	w.wantFormsOfferTheDefaultTax(finance)
+}
+
+// chosenTax returns the tax code with which a page's list opens.
+func (w *billingWorld) chosenTax(user officetest.User, page string) string {
+	w.T.Helper()
+	list := regexp.MustCompile(`(?s)<select[^>]*name="[a-z.]*tax_code".*?</select>`).FindString(w.Page(user, page).Body)
+	chosen := regexp.MustCompile(`<option value="([^"]*)" selected`).FindStringSubmatch(list)
+	if chosen == nil {
+		w.T.Fatalf("%s has no list of tax codes with a choice: %s", page, list)
+	}
+	return chosen[1]
+}
+
+func (w *billingWorld) wantFormsOfferTheDefaultTax(finance officetest.User) {
+	bob := w.Subscriber("Bob", "bob", "north", "")
+	page := "/console/customers/" + bob.Customer + "/adjust"
+	book := func(kind, amount string) {
+		got := w.SubmitPage(finance, page, "kind", kind, "amount", amount, "reason", "visit", "tax_code", w.chosenTax(finance, page),
+			"_key", kind, "_step", "confirm")
+		w.Equal("the status of "+kind, got.Status, http.StatusSeeOther)
+	}
+	book("manual_charge", "11.90")
+	w.Post("/v1/accounts/"+bob.Account+"/adjustments", `{"kind":"manual_charge","amount":"5.00","reason":"no code"}`, nil)
+	w.Post("/v1/accounts/"+bob.Account+"/invoices", `{}`, nil)
+	v := w.documents(bob.Account)[0]
+	w.Equal("the total and its tax", fmt.Sprint(v.Total, " ", v.Tax), "16.90 1.90")
+	book("write_off", "1.00")
+
+	admin := w.User("ada", access.Admin)
+	for _, page := range []string{"/console/vouchers/new?kind=hotspot", "/console/ticket-settings/policy"} {
+		w.Equal("the tax of "+page, w.chosenTax(admin, page), "VAT")
+	}
 }
 
 func TestTheDefaultTaxLeavesOlderOfferingsAlone(t *testing.T) {
