@@ -72,7 +72,7 @@ bin/testrun:
 test-cockroach: ## run the central suite and the demo on the CockroachDB that COCKROACH_BINARY names
 	@GO="$(GO)" ops/test-cockroach.sh
 
-test-upgrade: setup ## upgrade running systems and stored data of both releases to this tree (FROM=commit checks one)
+test-upgrade: setup ## upgrade running systems and stored data of every release to this tree (FROM=commit checks one)
 	@GO="$(GO)" ops/test-upgrade.sh $(FROM)
 
 bench: setup build ## run every benchmark, ready for benchstat (COUNT=6 BENCH=regexp; with BENCH=. also whole processes)

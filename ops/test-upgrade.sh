@@ -6,12 +6,13 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
-releases=(b42dbaf c652989c)
+releases=(b42dbaf c652989c 2e536df6)
 first_with_office=c652989c
+first_with_sandbox=2e536df6
 GO="${GO:-go}"
 
 (($#)) || set -- "${releases[@]}"
-for commit in "$@" "$first_with_office"; do
+for commit in "$@" "$first_with_office" "$first_with_sandbox"; do
 	if ! git cat-file -e "$commit^{commit}" 2>/dev/null; then
 		echo "test-upgrade: commit $commit is not in this checkout: correct FROM, or run git fetch --unshallow" >&2
 		exit 3
@@ -31,6 +32,9 @@ for commit in "$@"; do
 	tests='TestRollingUpgrade|TestReopenDemo'
 	if git merge-base --is-ancestor "$first_with_office" "$commit"; then
 		tests+='|TestReopenInstallation'
+	fi
+	if git merge-base --is-ancestor "$first_with_sandbox" "$commit"; then
+		tests+='|TestReopenSandbox'
 	fi
 	# One test at a time, because each runs a whole system.
 	"$GO" test ./internal/acceptance -tags upgrade -vet=off -count=1 -parallel 1 -timeout 60m -v -run "^($tests)\$" \

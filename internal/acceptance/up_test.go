@@ -47,6 +47,18 @@ func TestGettingStartedReachesAnInvoice(t *testing.T) {
 	if err := h.decode("meridian ctl invoice list", &list); err != nil || !strings.Contains(fmt.Sprint(list.Items), "{2027-02-01 0.50 0.00}") {
 		t.Errorf("the invoices are %v: %v", list.Items, err)
 	}
+	sellSmallestPlan(h)
+}
+
+// sellSmallestPlan publishes the reference's plan that leaves out every key with a default, and logs in with it.
+func sellSmallestPlan(h *host) {
+	_, plan, _ := strings.Cut(readFile(h.t, "../..", "docs/reference/tariff-language.md"), "needs no more than this:\n\n```yaml\n")
+	plan, _, _ = strings.Cut(plan, "```")
+	h.write("home.yaml", plan)
+	h.write("lena.csv", "name,login,password,offering,balance\nLena,lena,lena-password,home,20.00\n")
+	h.run("meridian ctl catalog publish home.yaml && meridian ctl import subscribers lena.csv")
+	(&careDesk{host: h}).login("lena", "lena-password", "Access-Accept")
+	h.statementIs("lena", "19.90", "0.10")
 }
 
 // TestGettingStarted types the page's commands for production, then kills each part, restarts
