@@ -228,7 +228,9 @@ func (s *State) restoreAddOns(row *feed.Service) {
 			k.Paused = since
 		}
 		for i := range k.Parts {
-			k.Parts[i].Interrupted.ByDays = k.Parts[i].Next <= s.seconds()
+			if part := &k.Parts[i]; part.Next <= s.seconds() {
+				part.Interrupted.ByDays = true
+			}
 		}
 	}
 }

@@ -20,7 +20,7 @@ func Areas() []Area {
 		area("platform", "db jobs events feature console platform projection calendar throttle regionactions regionsettings reference "+
 			"restored backups housekeeping agenda sandbox cgnat clause hold loop outbox readtx rollup settings tz"),
 		area("staff", "roles signin inbox auditlog"),
-		area("customers", "customers care pauses warnings offerings naming bundles"),
+		area("customers", "customers care pauses warnings offerings naming bundles addons"),
 		area("billing", "entities invoices invoiceforms billing postpaid collections burst taxcodes"),
 		area("payments", "intake cashdesk vouchers bank terminals gateways books emergency"),
 		area("network", "network loginrules alerts cdrsources pools replies nocaccess realms exporters"),

@@ -27,7 +27,7 @@ func Register(env *feature.Env, base *customers.Service) {
 	s := &service{Env: env, customers: base, asker: newAsker(env.Core.Regions)}
 	base.Hold(customers.Holder{Name: "notes", Export: s.exportNotes, Erase: eraseNotes, Tables: []string{"customer_notes"}})
 	env.Run(s.asker.probe)
-	env.API.OrderWarnings = s.orderWarnings
+	env.API.OrderWarnings = s.warningsWithAddOns
 
 	op := func(path, id, summary string, need access.Permission, refs api.Refs) api.Op {
 		return api.Op{Path: path, ID: id, Summary: summary, Tag: "Customer care", Permission: need, Scope: api.ByRef, Refs: refs}
@@ -52,7 +52,7 @@ func Register(env *feature.Env, base *customers.Service) {
 	readtx.Get(env, op("/v1/customers/{id}/service-preview", "preview-service", "Preview the first charges of a new service", access.CustomersRead, sale), s.previewService)
 	api.Post(env.API, op("/v1/customers/{id}/services", "add-service", "Add a service, and open an account if none is named", access.ServicesWrite, sale), s.addService)
 	api.Get(env.API, op("/v1/subscriptions/{id}/order-preview", "preview-order",
-		"Preview what a plan change, an unbar or a termination will charge", access.CustomersRead, subscription), s.previewOrder)
+		"Preview what a plan change, an unbar or a termination will charge", access.CustomersRead, subscription), s.previewWithAddOns)
 	api.Post(env.API, op("/v1/subscriptions/{id}/disconnect", "disconnect-subscription",
 		"Disconnect a subscription's open sessions", access.SessionsDisconnect, subscription), s.disconnect)
 }

@@ -34,6 +34,7 @@ func (f *overviewFacts) diagnose(now time.Time) status.Overview {
 		overLimit[account.ID] = overLimit[account.ID] || service.Cause == feed.BlockedOverLimit
 		out.Services = append(out.Services, service)
 	}
+	f.estimateSuspensions(&out)
 	for i := range f.accounts {
 		a := &f.accounts[i]
 		account := a.Account
@@ -123,6 +124,10 @@ func (x *serviceFacts) diagnose(account *accountFacts, now time.Time) (status.Se
 		out.AsOf, out.Allowances = x.heardAt, recordedAllowances(account, x.offering)
 	}
 	out.State, out.Cause = x.state(&out, standing)
+	if out.WaitsFor = x.waitsFor(standing); out.WaitsFor != "" {
+		out.Barred = false
+		return out, standing.Resume
+	}
 	if coming := x.inTransit(account); coming > 0 {
 		standing.Resume.Money, standing.Resume.Short = standing.Resume.Money+coming, max(standing.Resume.Short-coming, 0)
 		if out.Cause == feed.BlockedNoMoney || out.Cause == feed.BlockedUnpaid && standing.Resume.Short == 0 {

@@ -11,10 +11,10 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/fault"
-	"meridian/central/office/care"
 	"meridian/central/office/care/frame"
 	"meridian/central/office/care/status"
 	"meridian/central/office/console"
+	"meridian/central/office/internal/addons"
 	"meridian/central/orders"
 	"meridian/internal/feed"
 	"meridian/internal/web"
@@ -62,7 +62,7 @@ func page(r *console.Request) error {
 		f, in := r.Form, Request{From: r.Form.Get("from"), Until: r.Form.Get("until"), Reason: r.Form.Get("reason")}
 		content = web.Group(history(pauseColumns(r, o, s), list.Items), addForm(f, frame.Link(o.ID, "")))
 		var p Pause
-		var cost care.PausePreview
+		var cost PreviewWithAddOns
 		switch {
 		case !r.Submitted():
 			f.Set("from", list.Today)
@@ -83,7 +83,7 @@ func page(r *console.Request) error {
 }
 
 // costFacts shows the days and the cost of a pause.
-func costFacts(ctx context.Context, from, until string, cost care.PausePreview) []web.Fact {
+func costFacts(ctx context.Context, from, until string, cost PreviewWithAddOns) []web.Fact {
 	money := func(label, amount string) web.Fact {
 		return web.Fact{Label: label, Value: web.Text(web.Money(ctx, amount, cost.Currency)), Hide: amount == ""}
 	}
@@ -91,10 +91,15 @@ func costFacts(ctx context.Context, from, until string, cost care.PausePreview) 
 	if refund, negative := strings.CutPrefix(cost.AtStart, "-"); negative {
 		start = money(web.T(ctx, "Refunded at the start"), refund)
 	}
-	return []web.Fact{
+	facts := []web.Fact{
 		{Label: web.T(ctx, "First day without service"), Value: web.Text(web.Day(ctx, from))}, {Label: web.T(ctx, "Service resumes on"), Value: web.Text(web.Day(ctx, until))},
 		start, money(web.T(ctx, "Charged when service resumes"), cost.AtEnd),
 	}
+	for _, x := range cost.AddOns {
+		title, amounts := addons.PauseText(ctx, x, cost.Currency)
+		facts = append(facts, web.Fact{Label: web.T(ctx, "Add-on"), Value: web.Text(title).WithNote(amounts)})
+	}
+	return facts
 }
 
 // finish waits briefly for an order that is due at once, and leads to the customer's page with its outcome.

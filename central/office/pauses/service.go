@@ -72,15 +72,8 @@ func (s *Service) Add(ctx context.Context, tx store.Tx, in Request) (Pause, erro
 
 // Preview checks a pause as Add does, and estimates its cost.
 func (s *Service) Preview(ctx context.Context, tx store.Tx, in Request) (care.PausePreview, error) {
-	sub, others, zone, err := s.subscription(ctx, tx, in.Subscription)
-	if err != nil {
-		return care.PausePreview{}, err
-	}
-	p, err := plan(in, others, s.env.Now().In(zone))
-	if err != nil {
-		return care.PausePreview{}, err
-	}
-	return care.PreviewPause(ctx, tx, s.env, &sub, p.From, p.Until)
+	all, err := s.PreviewAll(ctx, tx, in)
+	return all.PausePreview, err
 }
 
 type previewRequest struct {
@@ -89,8 +82,8 @@ type previewRequest struct {
 	Until        string `doc:"The day on which service resumes." json:"-" query:"until"`
 }
 
-func (s *Service) preview(ctx context.Context, tx store.Tx, _ *api.Call, in previewRequest) (care.PausePreview, error) {
-	return s.Preview(ctx, tx, Request{Subscription: in.Subscription, From: in.From, Until: in.Until})
+func (s *Service) preview(ctx context.Context, tx store.Tx, _ *api.Call, in previewRequest) (PreviewWithAddOns, error) {
+	return s.PreviewAll(ctx, tx, Request{Subscription: in.Subscription, From: in.From, Until: in.Until})
 }
 
 // End orders a pause to end now, or to be cancelled if it has not started.

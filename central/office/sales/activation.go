@@ -17,7 +17,7 @@ import (
 // ActivationRequest confirms an order.
 type ActivationRequest struct {
 	Ref
-	Date string `doc:"As in POST /v1/service-changes. The default is now. A relocation takes none." json:"date,omitempty" maxLength:"20"`
+	Date string `doc:"As in POST /v1/service-changes. A relocation takes none." json:"date,omitempty" maxLength:"20"`
 }
 
 // activate carries the order out, or schedules it. A scheduled order can be activated again with another date.

@@ -20,7 +20,7 @@ type ChangeRequest struct {
 	Process      Process `enum:"new_connection,plan_change,termination,end_part" json:"process"`
 	Subscription string  `doc:"The service to change or terminate." json:"subscription,omitempty"`
 	Offering     string  `doc:"The plan of a connection, or the new plan." json:"offering,omitempty"`
-	Date         string  `doc:"A day in the plan's time zone, as 2027-07-01, or period_end. Of a termination it is the last day of service. Today, the default, means at once." json:"date,omitempty" maxLength:"20"`
+	Date         string  `doc:"A day in the plan's time zone, as 2027-07-01, period_end or now. Of a termination it is the last day of service. Today means at once. So does the default, except that a plan which costs no more per day waits for the end of a paid period that is not refunded." json:"date,omitempty" maxLength:"20"`
 	AllSteps     bool    `doc:"Start an order with every step that is switched on, such as the contract." json:"all_steps,omitempty"`
 
 	Part string `doc:"For end_part: the name of a bundle's part. The bundle's rule makes the change a plan change, or a termination, which needs a reason." json:"part,omitempty" maxLength:"64"`

@@ -9,6 +9,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/office/care"
 	"meridian/central/office/equipment"
+	"meridian/central/office/internal/addons"
 	"meridian/central/office/termination"
 	"meridian/central/store"
 	"meridian/internal/money"
@@ -23,6 +24,9 @@ type Preview struct {
 	Cost        *care.Preview        `doc:"Of a connection or a plan change." json:"cost,omitempty"`
 	Termination *termination.Preview `json:"termination,omitempty"`
 	Term        *Term                `doc:"The service's running minimum term." json:"term,omitempty"`
+
+	AddOns []addons.EndingAddOn `doc:"The add-ons that end with a plan change. Those of a termination are among its services." json:"add_ons,omitempty"`
+	Waits  bool                 `doc:"No date was given, and the change waits for the end of a paid period that is not refunded." json:"waits_for_period_end,omitempty"`
 }
 
 func (s *service) previewChange(ctx context.Context, c *api.Call, in ChangeRequest) (Preview, error) {
@@ -48,6 +52,7 @@ func (s *service) previewOrder(ctx context.Context, c *api.Call, in orderPreview
 		if d.State != Open || d.Step != Activation || d.Process == Relocation {
 			return d, conflict("the order has no cost to show", "ask at the last step of a connection, a plan change or a termination")
 		}
+		d.Date = in.Date
 		d.at, err = s.instant(ctx, tx, d.record, in.Date)
 		return d, err
 	})
@@ -59,7 +64,7 @@ func (s *service) previewOrder(ctx context.Context, c *api.Call, in orderPreview
 
 // quote has customer care price a draft, as the user. That may ask the region, so it is outside a transaction.
 func (s *service) quote(ctx context.Context, c *api.Call, d draft) (Preview, error) {
-	out, at := Preview{At: d.at}, ""
+	out, at := Preview{At: d.at, Waits: d.Date == "" && !d.at.IsZero()}, ""
 	if !d.at.IsZero() {
 		at = d.at.Format(time.RFC3339)
 	}
@@ -94,6 +99,26 @@ func (s *service) quote(ctx context.Context, c *api.Call, d draft) (Preview, err
 		target = web.URL(web.Path("/v1/customers", d.Customer, "service-preview"),
 			"offering", d.Offering, "account", d.Account, "region", d.Region, "deposit", deposits.String(), "at", at, "promo_code", d.PromoCode, "sales_order", d.ID)
 	}
-	_, err = s.API.Do(ctx, c.User, api.Local{Method: http.MethodGet, Target: target, From: c.From}, &out.Cost)
-	return out, err
+	var cost care.OrderPreview
+	if _, err = s.API.Do(ctx, c.User, api.Local{Method: http.MethodGet, Target: target, From: c.From}, &cost); err != nil {
+		return out, err
+	}
+	out.Cost, out.AddOns = &cost.Preview, cost.AddOns
+	return out, s.addExitFees(ctx, out.AddOns, cmp.Or(d.at, s.Now()))
+}
+
+// addExitFees adds what the add-ons' minimum terms ask if they end at an instant.
+func (s *service) addExitFees(ctx context.Context, ending []addons.EndingAddOn, at time.Time) error {
+	for i := range ending {
+		fee, err := store.Read(ctx, s.DB, "sales.exit_fee", func(ctx context.Context, tx store.Tx) (termination.ExitFee, error) {
+			return termination.ExitFeeAt(ctx, tx, ending[i].Subscription, at)
+		})
+		if err != nil {
+			return err
+		}
+		if fee.Amount > 0 {
+			ending[i].ExitFee = fee.Amount.String()
+		}
+	}
+	return nil
 }

@@ -12,13 +12,18 @@ import (
 	"meridian/central/observe"
 	"meridian/central/office/care"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/bundles"
 	"meridian/central/store"
+	"meridian/internal/contract"
 	"meridian/internal/feed"
 	"meridian/internal/zones"
 )
 
 // PeriodEnd is the date of a change at the end of the paid period.
 const PeriodEnd = "period_end"
+
+// Now is the date of a change that is carried out at once, also where the default would wait.
+const Now = "now"
 
 const (
 	maxDaysAhead  = 365
@@ -39,7 +44,9 @@ func (s *service) zoneOf(ctx context.Context, tx store.Tx, offering string) (*ti
 // instant returns when an order with a date is carried out, or the zero time for at once.
 func (s *service) instant(ctx context.Context, tx store.Tx, o *record, date string) (at time.Time, err error) {
 	switch {
-	case date == "":
+	case date == "" && o.Process == PlanChange:
+		return s.defaultInstant(ctx, tx, o)
+	case date == "", date == Now:
 		return at, nil
 	case o.Process == Relocation:
 		return at, fault.Bad("date", date, "a relocation takes no date", "activate it on the day of the move")
@@ -54,20 +61,59 @@ func (s *service) instant(ctx context.Context, tx store.Tx, o *record, date stri
 		return at, err
 	}
 	early := o.Process == Termination // the next day, or period, would count as begun
-	if !early {                       // a renewal without proration would not be refunded
-		end, whole, err := care.PeriodEnd(ctx, tx, s.Env, &sub, at.Add(-time.Second))
-		if err != nil {
+	if !early {
+		if early, err = s.renewsForGood(ctx, tx, &sub, at); err != nil {
 			return at, err
 		}
-		early = whole && end.Equal(at)
 	}
 	if early {
-		at = at.Add(-margin).Truncate(clockStop)
+		at = justBefore(at)
 	}
+	return s.ifAhead(at), nil
+}
+
+func justBefore(at time.Time) time.Time { return at.Add(-margin).Truncate(clockStop) }
+
+func (s *service) ifAhead(at time.Time) time.Time {
 	if !at.After(s.Now()) {
-		return time.Time{}, nil
+		return time.Time{}
 	}
-	return at, nil
+	return at
+}
+
+// renewsForGood reports whether a fee that a plan change would not refund is renewed at an instant.
+func (s *service) renewsForGood(ctx context.Context, tx store.Tx, sub *accounts.Subscription, at time.Time) (bool, error) {
+	end, whole, err := care.PeriodEnd(ctx, tx, s.Env, sub, at.Add(-time.Second))
+	if err != nil || !end.Equal(at) || whole {
+		return end.Equal(at), err
+	}
+	until, err := care.NotRefundedUntil(ctx, tx, s.Env, sub, at.Add(-time.Second))
+	return !until.IsZero(), err
+}
+
+// defaultInstant returns when a plan change without a date is carried out. A plan that costs no more per day waits for
+// the end of a paid period that is not refunded. Without the data key no order can wait.
+func (s *service) defaultInstant(ctx context.Context, tx store.Tx, o *record) (at time.Time, _ error) {
+	if canWait := s.DataKey.Err() == nil; !canWait {
+		return at, nil
+	}
+	sub, err := s.liveService(ctx, tx, o)
+	if err != nil {
+		return at, err
+	}
+	from, err := bundles.InForce(ctx, tx, s.Env, sub.Offering)
+	if err != nil {
+		return at, err
+	}
+	to, err := bundles.InForce(ctx, tx, s.Env, o.Offering)
+	if err != nil || contract.Dearer(from, to) {
+		return at, err
+	}
+	until, err := care.NotRefundedUntil(ctx, tx, s.Env, &sub, s.Now())
+	if err != nil || until.IsZero() {
+		return at, err
+	}
+	return s.ifAhead(justBefore(until)), nil
 }
 
 // boundary returns the first instant of a new plan, or without service. A termination's date is its last day.

@@ -3,6 +3,7 @@ package termination
 import (
 	"context"
 	"net/http"
+	"slices"
 	"time"
 
 	"meridian/central/accounts"
@@ -88,6 +89,7 @@ type PreviewService struct {
 	FeesUntil    string    `doc:"The fees that fall due before a later date." json:"fees_until,omitempty" needs:"money:read"`
 	ExitFee      string    `doc:"For leaving within the minimum term, with tax." json:"exit_fee,omitempty" needs:"money:read"`
 	FreeFrom     time.Time `doc:"From then on that fee is not due." json:"free_from,omitzero"`
+	AddOn        bool      `doc:"It was not named, and ends because it requires one of the others." json:"add_on,omitempty"`
 }
 
 type previewRequest struct {
@@ -101,7 +103,7 @@ func (s *Service) preview(ctx context.Context, c *api.Call, in previewRequest) (
 // Quote previews the end of services at a later instant, or now if that is zero. Call it outside a transaction.
 func (s *Service) Quote(ctx context.Context, c *api.Call, subscriptions []string, at time.Time) (Preview, error) {
 	subs, err := store.Read(ctx, s.env.DB, "termination.endable", func(ctx context.Context, tx store.Tx) ([]accounts.Subscription, error) {
-		return s.endable(ctx, tx, subscriptions)
+		return s.withAddOns(ctx, tx, subscriptions)
 	})
 	if err != nil {
 		return Preview{}, err
@@ -132,7 +134,8 @@ func (s *Service) Quote(ctx context.Context, c *api.Call, subscriptions []string
 		feesUntil, _ := money.Parse(quote.FeesUntil) // absent if there are none
 		change, quoted.Exact = change-total-feesUntil-fee.Amount, quoted.Exact && quote.Exact
 		quoted.Services = append(quoted.Services,
-			PreviewService{subs[i].ID, subs[i].Login, quote.Plan.Name, (-total).String(), quote.FeesUntil, unlessZero(fee.Amount), fee.FreeFrom})
+			PreviewService{subs[i].ID, subs[i].Login, quote.Plan.Name, (-total).String(), quote.FeesUntil, unlessZero(fee.Amount), fee.FreeFrom,
+				!slices.Contains(subscriptions, subs[i].ID)})
 	}
 	return store.Read(ctx, s.env.DB, "termination.preview", func(ctx context.Context, tx store.Tx) (Preview, error) {
 		return s.withAccount(ctx, tx, quoted, subs[0].Account, change)

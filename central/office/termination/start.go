@@ -13,6 +13,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/billing"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/addons"
 	"meridian/central/store"
 	"meridian/internal/feed"
 )
@@ -40,13 +41,36 @@ func (in Request) Check() error {
 	return faults.Err()
 }
 
+// withAddOns is endable, followed by the add-ons that end with those subscriptions.
+func (s *Service) withAddOns(ctx context.Context, tx store.Tx, ids []string) ([]accounts.Subscription, error) {
+	subs, err := s.endable(ctx, tx, ids)
+	if err != nil {
+		return nil, err
+	}
+	account, err := addons.Read(ctx, tx, s.env, subs[0].Account)
+	more := account.Ending(nil, ids...)
+	if err != nil || len(more) == 0 {
+		return subs, err
+	}
+	ending, err := beingEnded(ctx, tx, idsOf(more))
+	return append(subs, slices.DeleteFunc(more, func(sub accounts.Subscription) bool { return slices.Contains(ending, sub.ID) })...), err
+}
+
+func idsOf(subs []accounts.Subscription) []string {
+	return db.Column(subs, func(sub accounts.Subscription) string { return sub.ID })
+}
+
+func beingEnded(ctx context.Context, tx store.Tx, ids []string) ([]string, error) {
+	return db.Values[string](ctx, tx, "find ending services", `SELECT subscription FROM terminated_services WHERE subscription = ANY($1::TEXT[])`, ids)
+}
+
 // endable reads subscriptions that can be terminated together, without repeats.
 func (s *Service) endable(ctx context.Context, tx store.Tx, ids []string) (subs []accounts.Subscription, _ error) {
 	const field = "subscriptions"
 	if len(ids) == 0 || len(ids) > maxServices {
 		return nil, fault.Bad(field, "", "a termination ends 1 to 20 services", "choose the services")
 	}
-	ending, err := db.Values[string](ctx, tx, "find ending services", `SELECT subscription FROM terminated_services WHERE subscription = ANY($1::TEXT[])`, ids)
+	ending, err := beingEnded(ctx, tx, ids)
 	if err != nil {
 		return nil, err
 	}
@@ -74,10 +98,14 @@ func (s *Service) Start(ctx context.Context, tx store.Tx, in Request) (Terminati
 	if err := in.Check(); err != nil {
 		return t, err
 	}
-	subs, err := s.endable(ctx, tx, in.Subscriptions)
+	subs, err := s.withAddOns(ctx, tx, in.Subscriptions)
 	if err != nil {
 		return t, err
 	}
+	named := len(slices.Compact(slices.Sorted(slices.Values(in.Subscriptions))))
+	slices.Reverse(subs[named:])
+	subs = slices.Concat(subs[named:], subs[:named]) // the region would refuse an add-on's command after its plan's
+	in.Subscriptions = idsOf(subs)
 	if t, err = s.insert(ctx, tx, &in, &subs[0]); err != nil {
 		return t, err
 	}

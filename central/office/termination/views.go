@@ -12,6 +12,7 @@ import (
 	"meridian/central/office/console"
 	"meridian/central/office/db"
 	"meridian/central/office/equipment"
+	"meridian/central/office/internal/addons"
 	"meridian/central/office/invoices"
 	"meridian/internal/money"
 	"meridian/internal/web"
@@ -81,7 +82,11 @@ func PreviewView(r *console.Request, subscriptions ...string) (templ.Component, 
 // View shows a preview.
 func View(r *console.Request, p *Preview) templ.Component {
 	facts := []web.Fact{p.fact(r, web.T(r, "Balance"), p.Balance)}
+	var ending []addons.EndingAddOn
 	for _, x := range p.Services {
+		if x.AddOn {
+			ending = append(ending, addons.EndingAddOn{Plan: x.Plan, Login: x.Login})
+		}
 		label := web.T(r, "Unused fees")
 		if strings.HasPrefix(x.Change, "-") {
 			label = web.T(r, "Closing charges")
@@ -102,7 +107,7 @@ func View(r *console.Request, p *Preview) templ.Component {
 	} else if !p.Exact {
 		notice = web.Group(notice, web.Notice(web.Warn, "", web.T(r, "The region does not respond. The fees are an estimate, and the service runs until the region is back.")))
 	}
-	return web.Group(notice, web.Facts(facts...), p.rentals(r))
+	return web.Group(addons.Notices(r, ending, p.Currency), notice, web.Facts(facts...), p.rentals(r))
 }
 
 // StatusView shows how far a termination is, and what to do next.

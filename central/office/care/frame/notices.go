@@ -28,7 +28,7 @@ func notices(r *console.Request, o *status.Overview) (out []templ.Component) {
 	}
 	for i := range active {
 		s := &active[i]
-		if s.Troubled() && len(out) < maxNotices && (s.Cause != feed.BlockedUnpaid || once("unpaid "+s.Account)) {
+		if s.Troubled() && len(out) < maxNotices && (s.Cause != feed.BlockedUnpaid || s.WaitsFor != "" || once("unpaid "+s.Account)) {
 			out = append(out, trouble(r, o, s))
 		}
 	}
@@ -61,6 +61,20 @@ func pausedText(ctx context.Context, s *status.Service) string {
 		}
 	}
 	return web.T(ctx, "the service is on a holiday pause.")
+}
+
+// waitingText says why an add-on is suspended.
+func waitingText(ctx context.Context, cause string) string {
+	why := web.T(ctx, "the plan that this add-on requires is paused.")
+	switch cause {
+	case feed.BlockedUnpaid, status.PaymentInTransit:
+		why = web.T(ctx, "the plan that this add-on requires is unpaid.")
+	case feed.BlockedBarred:
+		why = web.T(ctx, "the plan that this add-on requires is barred.")
+	case feed.BlockedSuspended:
+		why = web.T(ctx, "the plan that this add-on requires is suspended for debt.")
+	}
+	return why + " " + web.T(ctx, "The add-on is not charged meanwhile, and resumes with the plan.")
 }
 
 func offlineText(ctx context.Context, s *status.Service) string {
@@ -100,6 +114,9 @@ func diagnosis(r *console.Request, o *status.Overview, s *status.Service) (text 
 	pay := web.Action{Label: web.T(r, "Take payment"), Href: Link(o.ID, "pay", "account", s.Account), Hide: !r.Can(access.PaymentsTake)}
 	on := func(label, page string, need access.Permission) web.Action {
 		return web.Action{Label: label, Href: Link(o.ID, page, "service", s.ID), Hide: !r.Can(need)}
+	}
+	if s.WaitsFor != "" {
+		return waitingText(r, s.Cause), fix
 	}
 	switch s.Cause {
 	case "":

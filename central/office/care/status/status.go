@@ -79,6 +79,8 @@ type Service struct {
 	State string `enum:"online,ready,limited,failing,blocked,pending,terminated,unchecked" json:"state"`
 	Cause string `doc:"Why it is blocked or limited: barred, paused, suspended, over_limit, unpaid, no_money, allowance_used, overdue, plan_rule, moving, no_offering or region_unhealthy. When failing, the reason of the last refusal, such as password. When pending, it may be payment_in_transit." json:"cause,omitempty"`
 
+	WaitsFor string `doc:"Of a suspended add-on: the subscription that it requires. The cause is then that one's." json:"waits_for,omitempty"`
+
 	BarReason string    `json:"bar_reason,omitempty" needs:"personal:read"`
 	ToPay     string    `doc:"The payment that starts an unpaid service." json:"to_pay,omitempty" needs:"money:read"`
 	PaidUntil time.Time `json:"paid_until,omitzero"`

@@ -9,6 +9,7 @@ import (
 	"meridian/central/accounts"
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/addons"
 	"meridian/central/office/projection"
 	"meridian/central/store"
 	"meridian/internal/entitlement"
@@ -37,6 +38,10 @@ func readSurvey(ctx context.Context, env *feature.Env, tx store.Tx, ids []string
 	if err != nil {
 		return x, err
 	}
+	suspended, err := suspendedAddOns(ctx, env, tx, subs)
+	if err != nil {
+		return x, err
+	}
 	subs = slices.DeleteFunc(subs, func(sub accounts.Subscription) bool {
 		granted := slices.ContainsFunc(x.platforms, func(p platform) bool { _, ok := x.grants[p.ID][sub.Offering]; return ok })
 		return !granted && !sub.Terminated
@@ -54,9 +59,31 @@ func readSurvey(ctx context.Context, env *feature.Env, tx store.Tx, ids []string
 		sub, status := &subs[i], x.statuses[subs[i].ID]
 		unpaid := status.Unpaid && status.Cause != "credit_used" // a partner's service needs no credit for usage
 		x.accounts[sub.Account] = append(x.accounts[sub.Account], entitlement.Service{ID: sub.ID, Offering: sub.Offering, Terminated: sub.Terminated,
-			Barred: sub.Barred, Paused: len(pauses[sub.ID]) > 0, Unpaid: unpaid, Starting: status.AsOf == nil})
+			Barred: sub.Barred, Paused: len(pauses[sub.ID]) > 0 || suspended[sub.ID], Unpaid: unpaid, Starting: status.AsOf == nil})
 	}
 	return x, err
+}
+
+// suspendedAddOns returns the add-ons, among all the subscriptions of some accounts, whose plans are stopped.
+func suspendedAddOns(ctx context.Context, env *feature.Env, tx store.Tx, subs []accounts.Subscription) (map[string]bool, error) {
+	byAccount, out := map[string][]accounts.Subscription{}, map[string]bool{}
+	for i := range subs {
+		byAccount[subs[i].Account] = append(byAccount[subs[i].Account], subs[i])
+	}
+	for _, list := range byAccount {
+		account, err := addons.Of(ctx, tx, env, list)
+		if err != nil {
+			return nil, err
+		}
+		stopped, err := account.Stopped(ctx, tx, env)
+		if err != nil {
+			return nil, err
+		}
+		for _, sub := range account.Suspended(stopped) {
+			out[sub.ID] = true
+		}
+	}
+	return out, nil
 }
 
 // outdated returns a platform's viewers whose wanted state differs from the stored one. They keep their old revisions.

@@ -26,8 +26,8 @@ func activationForm(r *console.Request, o *sales.Detail) templ.Component {
 			when(len(o.Equipment) > 0, paragraph(web.T(r, "The equipment's deposits are taken from the balance."))),
 			final, web.Submit(web.T(r, "Relocate the service"), ""))
 	}
-	if o.Date == sales.PeriodEnd {
-		prefill(r, "period_end", "true")
+	if o.Date == sales.PeriodEnd || o.Date == sales.Now {
+		prefill(r, o.Date, "true") // each has a checkbox of its name
 	} else {
 		prefill(r, "date", o.Date)
 	}

@@ -15,6 +15,7 @@ import (
 	"meridian/central/office/care/status"
 	"meridian/central/office/console"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/addons"
 	"meridian/central/office/internal/bundles"
 	"meridian/central/office/sales"
 	"meridian/central/office/termination"
@@ -74,6 +75,9 @@ func (x flow) serve(r *console.Request, o *status.Overview) error {
 }
 
 func dateOf(f *web.Form) string {
+	if f.Checked("now") {
+		return sales.Now
+	}
 	if f.Checked("period_end") {
 		return sales.PeriodEnd
 	}
@@ -84,7 +88,12 @@ func dateFields(r *console.Request, process sales.Process) templ.Component {
 	label := map[sales.Process]string{
 		sales.NewConnection: web.Mark("First day of service"), sales.PlanChange: web.Mark("First day of the new plan"), sales.Termination: web.Mark("Last day of service"),
 	}[process]
-	return web.Group(r.Form.Input(web.Field{Name: "date", Type: "date", Label: web.T(r, label), Hint: web.T(r, "Leave it empty to do it now.")}),
+	hint := web.T(r, "Leave it empty to do it now.")
+	if process == sales.PlanChange {
+		hint += " " + web.T(r, "But if the paid period is not refunded, a plan that costs no more waits for its end.")
+	}
+	return web.Group(r.Form.Input(web.Field{Name: "date", Type: "date", Label: web.T(r, label), Hint: hint}),
+		when(process == sales.PlanChange, r.Form.Checkbox(web.Field{Name: "now", Label: web.T(r, "Now, even if the paid period is not refunded")})),
 		when(process != sales.NewConnection, r.Form.Checkbox(web.Field{Name: "period_end", Label: web.T(r, "At the end of the paid period")})))
 }
 
@@ -130,6 +139,8 @@ func costView(r *console.Request, customer, account string, p *sales.Preview) te
 		return web.Group(append(parts, termination.View(r, p.Termination), when(p.At.IsZero() && !p.Guided, web.Notice(web.Warn, web.T(r, "This cannot be undone."),
 			web.T(r, "Open sessions are disconnected, and the login cannot be used again. To stop the service for a while, bar it."))))...)
 	}
+	parts = append(parts, addons.Notices(r, p.AddOns, p.Cost.Currency),
+		when(p.Waits, paragraph(web.T(r, "The paid period is not refunded, and the new plan costs no more. The change therefore waits for the period's end."))))
 	if parts = append(parts, carepages.Costs(r, customer, account, p.Cost)); p.Term != nil {
 		parts = append(parts, paragraph(web.T(r, "The minimum term runs on until {date}. A plan change costs no fee for leaving early.", web.Date(r, p.Term.EndsAt))))
 	}

@@ -251,7 +251,8 @@ func passwordPage(p *page) error {
 
 // dateForm asks for the cost of a plan change on another day.
 func dateForm(p *page) *web.Form {
-	return web.NewForm("offering", p.Query("offering"), "promo_code", p.Query("promo_code"), "date", only(p.Query("date") != sales.PeriodEnd, p.Query("date")))
+	date := p.Query("date")
+	return web.NewForm("offering", p.Query("offering"), "promo_code", p.Query("promo_code"), "date", only(date != sales.PeriodEnd && date != sales.Now, date))
 }
 
 // codeForm asks for the cost of a plan change with a promo code.

@@ -113,6 +113,16 @@ type PauseCost struct {
 	Currency string `json:"currency"`
 	AtStart  string `doc:"Charges less refunds when the pause starts." json:"at_start"`
 	AtEnd    string `doc:"Charged when service resumes." json:"at_end"`
+
+	AddOns []AddOnCost `doc:"The add-ons that are suspended meanwhile. Their amounts come on top." json:"add_ons,omitempty"`
+}
+
+// AddOnCost is what a pause will refund and charge for an add-on.
+type AddOnCost struct {
+	Subscription string `json:"subscription"`
+	Plan         string `doc:"The name of its plan." json:"plan"`
+	AtStart      string `doc:"Charges less refunds when the pause starts." json:"at_start"`
+	AtEnd        string `doc:"Charged when service resumes." json:"at_end"`
 }
 
 type pausePreviewRequest struct {
@@ -123,8 +133,11 @@ type pausePreviewRequest struct {
 
 func (s *service) previewPause(ctx context.Context, tx store.Tx, _ *portal.Call, in pausePreviewRequest) (out PauseCost, err error) {
 	err = s.onPause(ctx, tx, NewHolidayPause(in), func(_ *line, request pauses.Request) error {
-		cost, err := s.pauses.Preview(ctx, tx, request)
-		out = PauseCost(cost)
+		cost, err := s.pauses.PreviewAll(ctx, tx, request)
+		out = PauseCost{Currency: cost.Currency, AtStart: cost.AtStart, AtEnd: cost.AtEnd}
+		for _, x := range cost.AddOns {
+			out.AddOns = append(out.AddOns, AddOnCost(x))
+		}
 		return err
 	})
 	return out, err

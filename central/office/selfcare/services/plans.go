@@ -256,6 +256,8 @@ type PlanPreview struct {
 	NextFee      string            `json:"next_fee,omitempty"`
 	NextFeeAt    time.Time         `json:"next_fee_at,omitzero"`
 
+	Waits bool `doc:"No date was given, and the change waits for the end of a paid period that is not refunded." json:"waits_for_period_end,omitempty"`
+
 	Promotions []status.Promotion `doc:"The promotions that reduce the first or the next fee." json:"promotions,omitempty"`
 	Promotion  string             `doc:"The id of the promotion that comes with the change." json:"promotion,omitempty"`
 }
@@ -283,6 +285,7 @@ func (s *service) previewPlan(ctx context.Context, c *portal.Call, in previewReq
 		if out.At, err = s.flows.Check(ctx, tx, planChange(l.ID, in.Offering, in.Date)); err != nil {
 			return out, forCustomer(err)
 		}
+		out.Waits = in.Date == "" && !out.At.IsZero()
 		out.NoWayBack, err = s.noWayBack(ctx, tx, *l, in.Offering)
 		return out, err
 	})
@@ -316,7 +319,7 @@ func (s *service) noWayBack(ctx context.Context, tx store.Tx, l line, to string)
 type PlanChange struct {
 	Subscription string `json:"-" own:"subscription" path:"subscription"`
 	Offering     string `example:"metered" json:"offering" maxLength:"200"`
-	Date         string `doc:"The first day of the new plan, as 2027-07-01, or period_end. The default is now. A later change is listed under /my/api/scheduled." json:"date,omitempty" maxLength:"20"`
+	Date         string `doc:"The first day of the new plan, as 2027-07-01, period_end or now. The default is now, or for a plan that costs no more the end of a paid period that is not refunded. A later change is listed under /my/api/scheduled." json:"date,omitempty" maxLength:"20"`
 	PromoCode    string `doc:"Without one, the change gets the best promotion that needs no code." json:"promo_code,omitempty" maxLength:"100"`
 	Promotion    string `doc:"The promotion that the preview showed. The change is refused if it would not get it." json:"promotion,omitempty" maxLength:"200"`
 }

@@ -7,6 +7,7 @@ import (
 
 	"meridian/central/office/care/frame"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/addons"
 	"meridian/central/office/internal/bundles"
 	"meridian/central/office/internal/naming"
 	"meridian/central/office/portal"
@@ -191,10 +192,15 @@ func pauseCostItems(ctx context.Context, in NewHolidayPause, cost PauseCost) []p
 	if negative {
 		start = web.T(ctx, "Refunded at the start")
 	}
-	return []portal.Item{
+	items := []portal.Item{
 		{Title: start, Note: web.Day(ctx, in.From), Value: web.Money(ctx, amount, cost.Currency)},
 		{Title: web.T(ctx, "Charged when service resumes"), Note: web.Day(ctx, in.Until), Value: web.Money(ctx, cost.AtEnd, cost.Currency)},
 	}
+	for _, x := range cost.AddOns {
+		title, amounts := addons.PauseText(ctx, addons.PausedAddOn(x), cost.Currency)
+		items = append(items, portal.Item{Title: title, Note: amounts})
+	}
+	return items
 }
 
 func changeTitle(ctx context.Context, p *PlanPreview) string {
