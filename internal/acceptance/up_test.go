@@ -56,7 +56,8 @@ func sellSmallestPlan(h *host) {
 	plan, _, _ = strings.Cut(plan, "```")
 	h.write("home.yaml", plan)
 	h.write("lena.csv", "name,login,password,offering,balance\nLena,lena,lena-password,home,20.00\n")
-	h.run("meridian ctl catalog publish home.yaml && meridian ctl import subscribers lena.csv")
+	h.run("meridian ctl catalog publish home.yaml --urgent 'a test' && meridian ctl clock advance --by 1hour")
+	h.run("meridian ctl import subscribers lena.csv")
 	(&careDesk{host: h}).login("lena", "lena-password", "Access-Accept")
 	h.statementIs("lena", "19.90", "0.10")
 }
