@@ -184,9 +184,7 @@ func (s *State) conclude(sub *Subscription, p *contract.Plan, list []contract.Ch
 			e.Kind, e.Unit, e.Amount, e.Detail = journal.KindCredit, unit, int64(c.Amount), chargeDetail(c)
 			s.refund(s.longest(sub.Account, unit), e)
 		default:
-			buckets := s.usable(sub.Account, unit)
-			s.gather(buckets, int64(c.Amount))
-			s.payCharge(sub, p, buckets, c, true)
+			s.payFee(sub, p, c)
 		}
 	}
 	sub.PaidUntil = sub.Contract.PaidUntil(p)

@@ -29,6 +29,7 @@ type Preview struct {
 
 	Lines     []PreviewLine `doc:"Charged or refunded at once." json:"lines,omitempty" needs:"money:read"`
 	Total     string        `doc:"Charges less refunds." json:"total,omitempty" needs:"money:read"`
+	Carried   string        `doc:"The value of unused days that counts towards the new plan's fees. It is never refunded." json:"carried,omitempty" needs:"money:read"`
 	Deposit   string        `doc:"For equipment. It is taken beside the total." json:"deposit,omitempty" needs:"money:read"`
 	Available string        `doc:"The money that can pay for it." json:"available,omitempty" needs:"money:read"`
 	Left      string        `doc:"The money afterwards, if it is enough." json:"left,omitempty" needs:"money:read"`
@@ -55,6 +56,7 @@ type PreviewLine struct {
 	To        time.Time `json:"to"`
 	Amount    string    `doc:"Negative for a refund." json:"amount"`
 	Discount  string    `doc:"Already deducted from the amount." json:"discount,omitempty"`
+	Counted   string    `doc:"Paid by unused days of an earlier plan, and already deducted from the amount." json:"counted,omitempty"`
 
 	Names tariff.Translations `doc:"The component's name in each language." json:"names,omitzero"`
 }
@@ -66,6 +68,7 @@ func previewOf(q contract.Quote, from, to *tariff.Offering, f funds, sold string
 		Plan: planOf(to), Currency: string(f.currency), Available: q.Money.String(), Short: q.Short > 0,
 		Total: (contract.Total(q.Closing) + contract.Total(q.Opening)).String(), Promotions: withSold(to, &q, sold), Promotion: sold,
 	}
+	out.Carried = unlessZero(q.Carried)
 	for _, l := range q.Closing {
 		out.Lines = append(out.Lines, previewLine(l, from))
 	}
@@ -98,7 +101,10 @@ func (p *Preview) warnOfUsage(q contract.Quote, to *tariff.Offering) {
 
 func previewLine(l contract.QuoteLine, o *tariff.Offering) PreviewLine {
 	out := PreviewLine{Kind: "fee", Plan: o.Name, Component: l.Component, From: unix(l.From), To: unix(l.To), Amount: l.Amount.String(), Discount: unlessZero(l.Discount)}
-	out.Names = o.NamesOf(l.Component)
+	out.Names, out.Counted = o.NamesOf(l.Component), unlessZero(l.Counted)
+	if l.Offering != "" && l.Offering != o.ID { // a period that runs on from an earlier plan
+		out.Plan, out.Names = l.Offering, tariff.Translations{}
+	}
 	switch l.Kind {
 	case contract.OneTime:
 		out.Kind = "one_time"

@@ -137,6 +137,8 @@ func Costs(r *console.Request, customer, account string, p *care.Preview) templ.
 		web.Facts(fact(web.T(r, "Fees until then"), p.FeesUntil), total,
 			fact(web.T(r, "Deposit for equipment"), p.Deposit), fact(web.T(r, "Available now"), p.Available), fact(web.T(r, "Available afterwards"), p.Left),
 			fact(web.T(r, "Next fee, on {date}", web.Date(r, p.NextFeeAt)), p.NextFee), promotionFact(r, p.Promotions)),
+		when(p.Carried != "", web.Notice(web.Info, "",
+			web.T(r, "Unused days worth {amount} count towards the new plan's fees. They are not refunded.", web.Money(r, p.Carried, p.Currency)))),
 		when(p.Short, web.Notice(web.Bad, web.T(r, "The balance does not cover this."),
 			web.T(r, "Logins will be refused until {amount} is paid.", web.Money(r, p.ToPay, p.Currency)), pay)),
 		limitNotice(r, customer, account, p),
@@ -156,7 +158,11 @@ func previewItem(ctx context.Context, l care.PreviewLine, currency string) web.C
 	if l.Discount != "" {
 		discount = web.T(ctx, "after a discount of {amount}", web.Money(ctx, l.Discount, currency))
 	}
-	return web.Text(text).WithNote(web.Join(ctx, period, discount))
+	counted := ""
+	if l.Counted != "" {
+		counted = web.T(ctx, "less {amount} for unused days", web.Money(ctx, l.Counted, currency))
+	}
+	return web.Text(text).WithNote(web.Join(ctx, period, discount, counted))
 }
 
 func reasonField(r *console.Request) templ.Component {
