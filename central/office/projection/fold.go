@@ -149,7 +149,11 @@ func (b *batch) addFee(e *journal.Entry, t *terms, amount money.Amount) {
 	due := time.UnixMicro(e.At).Unix()
 	from, to, discount := due, due, feeDiscount(e, amount)
 	start, err := journal.PeriodOf(e.Ref)
-	switch e.Kind {
+	kind := e.Kind
+	if e.Quantity == 0 && e.Uncounted() > 0 { // under a usage limit, a one-time charge is owed
+		kind = journal.KindOneTime
+	}
+	switch kind {
 	case journal.KindRecurring, journal.KindOwed:
 		key.Kind = Fee
 		advance, recurring := t.advance[key.Component]
