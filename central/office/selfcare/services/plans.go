@@ -248,6 +248,7 @@ type PlanPreview struct {
 	At           time.Time         `doc:"When it would be carried out. Absent for at once." json:"at,omitzero"`
 	Lines        []PlanPreviewLine `json:"lines,omitempty"`
 	Total        string            `doc:"Charges less refunds." json:"total"`
+	Carried      string            `doc:"The value of unused days that counts towards the new plan's fees." json:"carried,omitempty"`
 	Left         string            `doc:"The money available afterwards, if it is enough." json:"left,omitempty"`
 	ToPay        string            `doc:"The payment without which the service stops." json:"to_pay,omitempty"`
 	Owed         string            `doc:"Fees for past service that become a debt." json:"owed,omitempty"`
@@ -296,7 +297,7 @@ func (s *service) previewPlan(ctx context.Context, c *portal.Call, in previewReq
 	at := only(!out.At.IsZero(), out.At.Format(time.RFC3339))
 	err = c.Get(ctx, web.URL(web.Path("/v1/subscriptions", in.Subscription, "order-preview"), "offering", in.Offering, "channel", Channel, "at", at,
 		"promo_code", in.PromoCode), &p)
-	out.Plan.Promotions, out.Promotion = p.Promotions, p.Promotion
+	out.Plan.Promotions, out.Promotion, out.Carried = p.Promotions, p.Promotion, p.Carried
 	out.Exact, out.Total, out.Left, out.ToPay, out.Owed = p.Exact, p.Total, p.Left, p.ToPay, p.Owed
 	out.NoUsageMoney, out.NextFee, out.NextFeeAt, out.Promotions = p.NoUsageMoney && out.Plan.Metered, p.NextFee, p.NextFeeAt, p.Promotions
 	out.Lines = db.Column(p.Lines, func(l care.PreviewLine) PlanPreviewLine { return PlanPreviewLine{l.Kind, l.Plan, l.To, l.Amount} })
