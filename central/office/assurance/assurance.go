@@ -31,6 +31,9 @@ type CaseEvidence struct {
 	Documents string     `db:"-" doc:"The numbers of the invoices, or the ids of the payouts, separated by commas." json:"documents,omitempty"`
 	Traffic   *NASBytes  `db:"-" json:"traffic,omitempty"`
 
+	Subscription string `db:"-" doc:"The service whose fees were wrong." json:"subscription,omitempty"`
+	Cause        string `db:"-" doc:"Why its fees were wrong. The manual lists the causes." json:"cause,omitempty"`
+
 	Flows *FlowComparison `db:"-" json:"flows,omitempty"`
 
 	Platform   string `db:"-" doc:"The name of a partner's platform." json:"platform,omitempty"`

@@ -170,6 +170,8 @@ func listPage(r *console.Request) error {
 			{Title: web.T(r, "Recovered"), Numeric: true, Cell: func(c AssuranceCase) web.Cell { return web.Text(c.Recovered) }},
 			{Title: web.T(r, "Currency"), Cell: func(c AssuranceCase) web.Cell { return web.Text(string(c.Currency)) }},
 			{Title: web.T(r, "Note"), Cell: func(c AssuranceCase) web.Cell { return web.Text(c.Note) }},
+			{Title: web.T(r, "Service"), Cell: func(c AssuranceCase) web.Cell { return web.Text(c.Subscription) }},
+			{Title: web.T(r, "Cause"), Cell: func(c AssuranceCase) web.Cell { return web.Text(causeText(r, c.Cause)) }},
 		}...),
 		Filters: []web.Field{
 			{Name: "state", Label: web.T(r, "Status"), Options: append([]web.Option{{Value: "open", Label: web.T(r, "Open")}}, outcomes(r)...)},
@@ -235,6 +237,8 @@ func caseFacts(r *console.Request, c *AssuranceCase) []web.Fact {
 	facts := []web.Fact{
 		{Label: web.T(r, "Money effect"), Value: web.MoneyCell(r, c.Amount, string(c.Currency)).WithNote(web.T(r, rule.effect))},
 		{Label: web.T(r, rule.subject), Value: subject},
+		{Label: web.T(r, "Service"), Value: web.ID(c.Subscription)},
+		{Label: web.T(r, "Cause"), Value: web.Text(causeText(r, c.Cause))},
 		{Label: web.T(r, "Employee"), Value: web.Text(c.Employee), Hide: c.Employee == c.Subject},
 		{Label: web.T(r, "Customer"), Value: customerCell(r, c.Customer)},
 		{Label: web.T(r, "Other customer"), Value: customerCell(r, c.Other)},

@@ -32,6 +32,7 @@ func (s *scan) readPlans(ctx context.Context) error {
 				s.plans = append(s.plans, p)
 			}
 			p.add(&page[i].Offering)
+			s.versions.add(&page[i])
 		}
 	}
 }

@@ -20,6 +20,9 @@ const (
 	RefundedTooMuch = "refunded-too-much"
 	PaidOutTooMuch  = "paid-out-too-much"
 
+	overchargedFees  = "overcharged-fees"
+	underchargedFees = "undercharged-fees"
+
 	PartnerDifference = "partner-difference"
 
 	OutageConflict   = "outage-conflict"
@@ -64,6 +67,10 @@ func rules() []rule {
 			web.Mark("Credit notes, refunds and write-offs exceed what these invoices charged. Issue a debit note, or accept the loss.")},
 		{PaidOutTooMuch, (*scan).paidOutTooMuch, account, web.Mark("Paid out too much"), web.Mark("Paid out beyond the money that had come in"),
 			web.Mark("Find out what credit was paid out. Charge it to the account, or accept the loss.")},
+		{overchargedFees, (*scan).overchargedFees, account, web.Mark("Fees charged too high"), web.Mark("Charged too much"),
+			web.Mark("Issue a credit note for the amount. Terminate an add-on that has no plan. Then close the case as accepted.")},
+		{underchargedFees, (*scan).underchargedFees, account, web.Mark("Fees charged too low"), web.Mark("Charged too little"),
+			web.Mark("Charge the amount to the account, or accept the loss. Then close the case as accepted.")},
 		{CashDifference, (*scan).cashDifference, web.Mark("Shift"), web.Mark("Cash desk difference"), web.Mark("Expected less counted cash"),
 			web.Mark("Go through the shift's receipts with the cashier.")},
 		{check.DuplicatePayment, (*scan).duplicatePayment, payment, web.Mark("Payment booked twice"), paid,

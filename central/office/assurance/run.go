@@ -43,7 +43,9 @@ type scan struct {
 	now   time.Time
 	plans []*plan
 
+	versions versions
 	excesses []invoices.Excess // nil until a rule has read them
+	fees     []finding         // likewise; an undercharge is negative
 }
 
 func (s *scan) ago(d time.Duration) time.Time { return s.now.Add(-d) }
@@ -57,7 +59,7 @@ func query[T any](ctx context.Context, s *scan, sql string, args ...any) ([]T, e
 
 // run commits each rule by itself, so a restart continues with the next one.
 func (s *service) run(ctx context.Context, r *jobs.Run) error {
-	sc, all := &scan{service: s, now: s.Now().UTC()}, rules()
+	sc, all := &scan{service: s, now: s.Now().UTC(), versions: versions{}}, rules()
 	if err := sc.readPlans(ctx); err != nil {
 		return err
 	}
@@ -94,10 +96,15 @@ func (s *scan) apply(ctx context.Context, r *rule) (found []finding, problem str
 		return nil, web.Mark("The check failed: see the centre's log"), nil
 	}
 	if len(found) > maxFindings {
+		if r.name == overchargedFees || r.name == underchargedFees { // every such account must be listed in the end
+			if found, err = s.withoutCases(ctx, r.name, found); err != nil {
+				return nil, "", err
+			}
+		}
 		slices.SortFunc(found, func(a, b finding) int {
 			return cmp.Or(cmp.Compare(max(b.Amount, -b.Amount), max(a.Amount, -a.Amount)), cmp.Compare(a.Subject, b.Subject))
 		})
-		return found[:maxFindings], web.Mark("Too many findings: only the largest became cases"), nil
+		return found[:min(len(found), maxFindings)], web.Mark("Too many findings: only the largest became cases"), nil
 	}
 	return found, "", nil
 }

@@ -40,4 +40,6 @@ func TestAssuranceListsWhatWasGivenBackTooMuch(t *testing.T) {
 	got, path := cases()
 	w.Equal("the cases", fmt.Sprint(got), "[paid-out-too-much cashed 30.00 "+payout+" refunded-too-much twice 5.00 "+number+"]")
 	w.Contains(w.Page(w.finance, path).Text(), "Documents", number)
+
+	w.checkWrongFees()
 }
