@@ -25,9 +25,6 @@ func (s *State) execute(c command.Command) command.Result {
 	if s.Fenced {
 		return s.applyFenced(c)
 	}
-	if rows, ok := c.(*command.Feed); ok {
-		s.takeUsageLimits(rows)
-	}
 	if s.Gathering {
 		return s.applyGathering(c)
 	}

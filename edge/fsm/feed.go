@@ -168,6 +168,9 @@ func (s *State) applyLease(l *feed.Lease, ver uint64) {
 	if s.Level >= command.LevelPostpaid {
 		b.CreditLimit, b.Postpaid = l.CreditLimit, l.Postpaid
 	}
+	if s.Level >= command.LevelUsageLimit {
+		s.applyUsageLimit(l)
+	}
 	if feed.IsBudget(l.Account) {
 		s.applySlice(b, l.LowWater, b.G-had)
 	}

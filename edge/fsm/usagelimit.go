@@ -1,12 +1,10 @@
 package fsm
 
 import (
-	"bytes"
 	"encoding/json"
 	"slices"
 
 	"meridian/edge/balance"
-	"meridian/edge/command"
 	"meridian/internal/contract"
 	"meridian/internal/feed"
 	"meridian/internal/journal"
@@ -74,32 +72,13 @@ func (s *State) putUsageLimit(bucket string, u *usageLimit) {
 	s.putRecord(usageLimitRecord+bucket, string(value))
 }
 
-// takeUsageLimits applies the kind of limit that the feed's new lease rows name, before their grants pay any fee.
-func (s *State) takeUsageLimits(c *command.Feed) {
-	if s.Level < command.LevelUsageLimit {
-		return
-	}
-	for i := range c.Rows {
-		row := &c.Rows[i]
-		if row.Kind != feed.KindLease || row.Number <= s.FeedVersion {
-			continue
-		}
-		_, had := s.records[usageLimitRecord+row.ID]
-		if !had && !bytes.Contains(row.Body, []byte(`"usage_limit"`)) || !s.newer(row) {
-			continue // most rows are not worth decoding twice
-		}
-		entity, err := row.Decode()
-		if l, ok := entity.(*feed.Lease); err == nil && ok && l.Epoch == s.Epoch {
-			s.applyUsageLimit(l)
-		}
-	}
-}
-
 // applyUsageLimit takes the kind of limit and the centre's totals from a lease. Unpaid fees that another region or
 // epoch has booked come without their dates, so they are taken as booked now.
 func (s *State) applyUsageLimit(l *feed.Lease) {
 	if !l.UsageLimit {
-		s.dropRecord(usageLimitRecord + l.Bucket)
+		if _, had := s.records[usageLimitRecord+l.Bucket]; had {
+			s.dropRecord(usageLimitRecord + l.Bucket)
+		}
 		return
 	}
 	u, _ := s.usageLimitOf(l.Bucket)

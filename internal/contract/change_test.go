@@ -249,6 +249,8 @@ func TestPlanChanges(t *testing.T) {
 			[]string{"01-01 join fee 31.00" + whole, "01-31T23:45 change fee 62.00" + whole, "02-02 wait"}},
 		{"also in arrears", "93.00",
 			[]string{"01-01 join fee 31.00" + whole + " arrears", "01-31T23:45 change fee 62.00" + whole, "02-02 wait"}},
+		{"days that were carried over are not refunded by a pause", "365.00",
+			[]string{"01-01 join rent 365.00 year", "01-11 change fee 62.00" + monthly, "01-15 pause", "01-25 resume"}},
 		{"a full refund ends with the period", "31.00",
 			[]string{"01-01 join fee 31.00 month calendar full", "01-31T10 leave"}},
 		{"a split period is one of a promotion's three: 14.00, 3.50 + 3.50 + 7.00, 14.00 and 28.00", "70.00",

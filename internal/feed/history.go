@@ -43,18 +43,18 @@ func HistoryOf(entries []journal.Entry) (h contract.History) {
 	seen := map[string]bool{} // several balances may have paid one charge
 	for i := range entries {
 		e := &entries[i]
-		_, start, ok := feeOf(e)
+		component, start, ok := feeOf(e)
 		if !ok {
 			continue
 		}
 		amount := money.Amount(e.Amount)
 		k := slices.IndexFunc(h.Periods, func(x contract.PaidPeriod) bool {
-			return x.Offering == e.Offering && x.Component == e.Component()
+			return x.Offering == e.Offering && x.Component == component
 		})
 		switch key := e.Offering + "/" + e.Ref; {
 		case e.Carried() > 0:
 			h.Carry += e.Carried()
-			if k = newest(h.Periods, e.Component()); k >= 0 {
+			if k = newest(h.Periods, component); k >= 0 {
 				cut(&h.Periods[k], start, 0, e.Carried())
 			}
 		case e.Kind == journal.KindCredit:

@@ -213,8 +213,8 @@ func (e *Entry) Validate() error {
 		return fail("usage", e.Usage != nil, "a usage record belongs to usage, quarantine and nas_totals entries only")
 	case (len(e.State) > 0) != (e.Kind == KindReleased || e.Kind >= KindAction && e.Kind <= KindPortBlocks):
 		return fail("state", len(e.State), "home_released, action, flow_totals, samples and port_blocks entries have a state, and no other has one")
-	case e.Offering != "" && !e.Kind.Fee() && e.Carried() == 0 || e.Offering == "" && e.Version != 0:
-		return fail("offering", e.Offering, "a fee or a carry-over names the version by which it is charged, and no other entry does")
+	case e.Offering != "" && !e.Kind.Fee() || e.Offering == "" && e.Version != 0:
+		return fail("offering", e.Offering, "a fee names the version by which it is charged, and no other entry does")
 	case e.Usage != nil && e.Kind != KindNASTotals && e.Usage.Number != e.Cut:
 		return fail("cut", e.Cut, "must be the usage record's number")
 	case e.Usage != nil && len(e.Usage.Timeline) > 0 && !e.Usage.Timeline.Divides(e.Usage):

@@ -45,7 +45,7 @@ func refundOf(offering, component string, from float64, euros int64) journal.Ent
 }
 
 func carryOf(component string, from float64, euros money.Amount) journal.Entry {
-	e := feeOf("one", 1, component, from, from, 0)
+	e := feeOf("", 0, component, from, from, 0)
 	e.Kind, e.Bucket, e.Detail = journal.KindBegun, "", journal.CarriedDetail(euros*1_000_000)
 	return e
 }
