@@ -20,7 +20,9 @@ const endedWithPlan = "the plan that it requires has ended"
 
 // recordAddOns stores a termination for each add-on that a region has ended with an executed order, so that the centre
 // treats it like any other. It returns those orders, still open, and their results.
-func (s *Service) recordAddOns(ctx context.Context, tx store.Tx, executed []*Order, answers []Answer) (ended []Order, results []Answer, _ error) {
+func (s *Service) recordAddOns(
+	ctx context.Context, tx store.Tx, executed []*Order, answers []Answer,
+) (ended []Order, results []Answer, _ error) {
 	for _, a := range answers {
 		ids := addon.EndedIn(a.Detail)
 		if len(ids) == 0 {
@@ -95,7 +97,8 @@ func (s *Service) endOrphans(ctx context.Context, tx store.Tx, before, after []a
 }
 
 // services lists the subscriptions that are not terminated, or were not as was has them. It fills the cache offerings.
-func (s *Service) services(ctx context.Context, tx store.Tx, subs []accounts.Subscription, was map[string]*accounts.Subscription,
+func (s *Service) services(ctx context.Context, tx store.Tx, subs []accounts.Subscription,
+	was map[string]*accounts.Subscription,
 	offerings map[string]*tariff.Offering) (list []addon.Service, _ error) {
 	for i := range subs {
 		sub := &subs[i]
@@ -128,6 +131,7 @@ func (s *Service) endOrphan(ctx context.Context, tx store.Tx, subscription strin
 	if slices.ContainsFunc(open, func(o Order) bool { return o.Action == feed.ActionTerminate && o.NotBefore == 0 }) {
 		return nil
 	}
-	_, err = s.place(ctx, tx, feed.Order{Subscription: subscription, Action: feed.ActionTerminate, Reason: endedWithPlan}, Terms{})
+	_, err = s.place(ctx, tx, feed.Order{Subscription: subscription, Action: feed.ActionTerminate,
+		Reason: endedWithPlan}, Terms{})
 	return err
 }

@@ -204,7 +204,8 @@ func TestSuspendedAddOnOutlivesAnEpoch(t *testing.T) {
 	r.feed(feed.KindEpoch, "north", &feed.Epoch{Region: "north", Epoch: 2, Services: 2, At: r.now})
 	r.lease(feed.Lease{Granted: 100 * eur})
 	restore := func(id, offering string, pauses ...feed.Pause) {
-		r.feed(feed.KindService, id, &feed.Service{Subscription: feed.Subscription{ID: id, Account: "a", Login: id, Offering: offering},
+		r.feed(feed.KindService, id, &feed.Service{Subscription: feed.Subscription{ID: id, Account: "a", Login: id,
+			Offering: offering},
 			Version: 3, Epoch: 2, At: r.now, Offering: offering, Pauses: pauses,
 			Charged: feed.Fees{{Component: "fee", First: first, Last: first, Until: since, Paid: 9 * eur}}})
 	}

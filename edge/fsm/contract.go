@@ -92,7 +92,9 @@ func (s *State) activate(sub *Subscription, p *contract.Plan, now int64) {
 
 // bill takes what is due by now from the contract, at most maxBill charges, or only
 // what falls due at one instant. Not ok when a price does not fit.
-func (s *State) bill(sub *Subscription, p *contract.Plan, k *contract.State, bill *[]contract.Charge, now int64, instant bool) (more, ok bool) {
+func (s *State) bill(
+	sub *Subscription, p *contract.Plan, k *contract.State, bill *[]contract.Charge, now int64, instant bool,
+) (more, ok bool) {
 	var f *contract.Facts
 	if len(p.Promotions) > 0 || p.Since != 0 { // nothing else asks for them
 		f = s.facts(sub, p)

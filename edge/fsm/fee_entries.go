@@ -40,7 +40,8 @@ func (s *State) payCharge(sub *Subscription, p *contract.Plan, buckets []*balanc
 }
 
 func (s *State) spendCharge(sub *Subscription, p *contract.Plan, buckets []*balance.Bucket, c *contract.Charge, owe bool) {
-	e := journal.Entry{Kind: journal.KindRecurring, Account: sub.Account, Subscription: sub.ID, Unit: journal.Unit(p.Currency), Quantity: c.To - c.From,
+	e := journal.Entry{Kind: journal.KindRecurring, Account: sub.Account, Subscription: sub.ID,
+		Unit: journal.Unit(p.Currency), Quantity: c.To - c.From,
 		Ref: chargeRef(sub.ID, c), Detail: chargeDetail(c), Offering: p.ID, Version: p.Version}
 	if c.Kind == contract.OneTime {
 		e.Kind = journal.KindOneTime

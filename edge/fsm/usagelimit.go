@@ -125,7 +125,9 @@ func (s *State) exempt(p *contract.Plan, buckets []*balance.Bucket, price int64)
 }
 
 // payExempt books charges of which the buckets pay an amount. The rest is owed, and up to exempt of it is marked.
-func (s *State) payExempt(sub *Subscription, p *contract.Plan, cash *balance.Bucket, bill []contract.Charge, counted, exempt int64) {
+func (s *State) payExempt(
+	sub *Subscription, p *contract.Plan, cash *balance.Bucket, bill []contract.Charge, counted, exempt int64,
+) {
 	buckets := s.usable(sub.Account, cash.Unit)
 	spare := -counted
 	for _, b := range buckets {

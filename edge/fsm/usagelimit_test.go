@@ -18,7 +18,8 @@ func dayOf2027(m time.Month, day int) int64 {
 // sixtyEvery costs 60.00 for a period that begins with the sale.
 func sixtyEvery(unit tariff.PeriodUnit, count int) *tariff.Offering {
 	o := perGigabyte()
-	o.Recurring = []tariff.Recurring{{Name: "fee", Price: 60 * eur, Every: tariff.Period{Unit: unit, Count: count}, Anchor: tariff.Anniversary}}
+	o.Recurring = []tariff.Recurring{{Name: "fee", Price: 60 * eur, Every: tariff.Period{Unit: unit, Count: count},
+		Anchor: tariff.Anniversary}}
 	return o
 }
 

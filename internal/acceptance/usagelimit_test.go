@@ -28,7 +28,8 @@ func (s *sandboxSite) creditIs(account, want string) {
 	}
 	s.api.Get("/v1/accounts/"+account+"/credit", &credit)
 	s.api.Get("/v1/accounts?customer="+account, &struct{ Items []any }{Items: []any{&listed}})
-	if got := credit.Balance + " " + credit.Uncounted + " " + credit.Available; got != want || listed.Available != credit.Available {
+	if got := credit.Balance + " " + credit.Uncounted + " " + credit.Available; got != want ||
+		listed.Available != credit.Available {
 		s.t.Errorf("%s at %s: %s, and %s available in the list; want %s", account, s.clock().Now, got, listed.Available, want)
 	}
 }
@@ -70,7 +71,8 @@ func TestDeepAUsageLimitLeavesFeesOut(t *testing.T) {
 		if want := map[string]string{"usage": "{false }", "fixed": "{true 119.80}"}[kind]; fmt.Sprint(preview) != want {
 			t.Errorf("the preview under a %s limit is %v, want %s", kind, preview, want)
 		}
-		s.api.Post("/v1/subscriptions", map[string]any{"id": id, "account": id, "home": "main", "login": id, "password": "first", "offering": "plus"}, nil)
+		s.api.Post("/v1/subscriptions", map[string]any{"id": id, "account": id, "home": "main", "login": id,
+			"password": "first", "offering": "plus"}, nil)
 	}
 	const over, used = "service.suspended:over_limit", "service.suspended:credit_used"
 

@@ -26,7 +26,8 @@ func offering(t rapid.TB, id string, version uint32, fees string) *contract.Plan
 	for fee := range strings.SplitSeq(fees, "; ") {
 		words := strings.Fields(fee)
 		if words[0] == "half" {
-			o.Promotions = []tariff.Promotion{{ID: "half", Name: "Half", Kind: tariff.Discount, Percent: tariff.Hundred / 2, Periods: 3}}
+			o.Promotions = []tariff.Promotion{{ID: "half", Name: "Half", Kind: tariff.Discount,
+				Percent: tariff.Hundred / 2, Periods: 3}}
 			continue
 		}
 		price, err := money.Parse(words[1])
@@ -109,7 +110,8 @@ func (s *subscriber) renew(now int64) {
 	}
 	if s.paused == 0 {
 		s.plan.Begun(&s.state, func(component string, at int64) {
-			s.entries = append(s.entries, journal.Entry{Kind: journal.KindBegun, Subscription: "s", Ref: fmt.Sprintf("s/%s/%d", component, at)})
+			s.entries = append(s.entries, journal.Entry{Kind: journal.KindBegun, Subscription: "s",
+				Ref: fmt.Sprintf("s/%s/%d", component, at)})
 		})
 	}
 	var w canon.Writer
@@ -202,9 +204,11 @@ func TestPlanChanges(t *testing.T) {
 		{"a rise within the period: 10 days at 1.00, 21 at 2.00", "52.00",
 			[]string{"01-01 join fee 31.00" + arrears, "01-11 version fee 62.00" + arrears, "02-01 wait"}},
 		{"the same without proration", "52.00",
-			[]string{"01-01 join fee 31.00" + whole + " arrears", "01-11 version fee 62.00" + whole + " arrears", "02-01 wait"}},
+			[]string{"01-01 join fee 31.00" + whole + " arrears", "01-11 version fee 62.00" + whole + " arrears",
+				"02-01 wait"}},
 		{"a removed fee in arrears costs its days", "41.00",
-			[]string{"01-01 join fee 31.00" + arrears + "; tv 31.00" + arrears, "01-11 version fee 31.00" + arrears, "02-01 wait"}},
+			[]string{"01-01 join fee 31.00" + arrears + "; tv 31.00" + arrears, "01-11 version fee 31.00" + arrears,
+				"02-01 wait"}},
 		{"from arrears to advance: 10 days, 21 days and February", "62.00",
 			[]string{"01-01 join fee 31.00" + arrears, "01-11 version fee 31.00" + monthly, "02-01 wait"}},
 		{"from advance to arrears: January, and February at its end", "62.00",
@@ -212,9 +216,11 @@ func TestPlanChanges(t *testing.T) {
 		{"a renamed year is paid", "365.00",
 			[]string{"01-01T10 join fee 365.00 year", "03-01 version rental 365.00 year", "12-31 wait"}},
 		{"a renamed month beside a renamed year", "458.00",
-			[]string{"01-01 join a 365.00 year; b 31.00" + whole, "01-11 version d 31.00" + whole + "; c 365.00 year", "03-01 wait"}},
+			[]string{"01-01 join a 365.00 year; b 31.00" + whole,
+				"01-11 version d 31.00" + whole + "; c 365.00 year", "03-01 wait"}},
 		{"an added fee waits for the paid month, and a set-up charge is not due", "67.00",
-			[]string{"01-01 join fee 31.00" + monthly, "01-11 version fee 31.00" + monthly + "; tv 5.00" + monthly + "; setup 9.00 once", "02-01 wait"}},
+			[]string{"01-01 join fee 31.00" + monthly,
+				"01-11 version fee 31.00" + monthly + "; tv 5.00" + monthly + "; setup 9.00 once", "02-01 wait"}},
 		{"a paid period keeps its refund rule", "20.00",
 			[]string{"01-01 join fee 31.00" + monthly, "01-11 version rental 31.00" + whole, "01-20T10 leave"}},
 		{"and gains none", "31.00",
@@ -251,10 +257,13 @@ func TestPlanChanges(t *testing.T) {
 			[]string{"01-01 join fee 31.00" + whole + " arrears", "01-31T23:45 change fee 62.00" + whole, "02-02 wait"}},
 		{"days that were carried over are not refunded by a pause", "365.00",
 			[]string{"01-01 join rent 365.00 year", "01-11 change fee 62.00" + monthly, "01-15 pause", "01-25 resume"}},
+		{"a carried amount does not pay the old plan's fee in arrears", "375.00",
+			[]string{"01-01 join fee 365.00 year; rent 31.00" + arrears, "01-11 change fee 93.00" + monthly}},
 		{"a full refund ends with the period", "31.00",
 			[]string{"01-01 join fee 31.00 month calendar full", "01-31T10 leave"}},
 		{"a split period is one of a promotion's three: 14.00, 3.50 + 3.50 + 7.00, 14.00 and 28.00", "70.00",
-			[]string{"01-01 join half; fee 28.00" + arrears, "02-08 pause", "02-15 resume", "02-22 version half; fee 56.00" + arrears,
+			[]string{"01-01 join half; fee 28.00" + arrears, "02-08 pause", "02-15 resume",
+				"02-22 version half; fee 56.00" + arrears,
 				"03-01 version half; rental 28.00" + arrears, "05-01 wait"}},
 		{"three months at half price, across a new name", "77.50",
 			[]string{"01-01 join half; fee 31.00" + monthly, "02-10 version half; rental 31.00" + monthly, "04-01 wait"}},
@@ -278,7 +287,8 @@ func TestPlanChanges(t *testing.T) {
 }
 
 func drawFees(t *rapid.T, name string) string {
-	return name + rapid.SampledFrom([]string{" 10.00 month", " 31.00 month", " 62.00 month", " 120.00 year", " 730.00 year"}).Draw(t, "price") +
+	return name + rapid.SampledFrom([]string{" 10.00 month", " 31.00 month", " 62.00 month", " 120.00 year",
+		" 730.00 year"}).Draw(t, "price") +
 		rapid.SampledFrom([]string{"", " calendar"}).Draw(t, "anchor") +
 		rapid.SampledFrom([]string{"", " days"}).Draw(t, "proration") +
 		rapid.SampledFrom([]string{"", " unused", " full", " arrears"}).Draw(t, "terms")

@@ -38,6 +38,16 @@ func (p *Plan) terms(s *State) []term {
 	return terms
 }
 
+func arrearsFirst(a, b term) int {
+	rank := func(l term) int {
+		if l.fee.Due == tariff.Arrears {
+			return 0
+		}
+		return 1
+	}
+	return rank(a) - rank(b)
+}
+
 // name makes a charge of a former period name the version that charged it.
 func (l term) name(c *Charge) {
 	if l.former != nil {

@@ -181,7 +181,11 @@ func (p *Plan) close(s *State, f *Facts, at int64, cancel bool) ([]Charge, error
 	if s.Activated == 0 || s.Ended != 0 {
 		return nil, nil
 	}
-	for _, l := range p.terms(s) {
+	terms := p.terms(s)
+	if !p.legacy() { // what is carried over now does not pay the old plan's own fees
+		slices.SortStableFunc(terms, arrearsFirst)
+	}
+	for _, l := range terms {
 		r, x := l.rule(l.fee), l.Part
 		for range maxOwed {
 			var c Charge

@@ -119,7 +119,8 @@ func addDiscounts(h *contract.History, e *journal.Entry, start int64) {
 		})
 		if k < 0 {
 			k = len(h.Discounts)
-			h.Discounts = append(h.Discounts, contract.Discounted{Promotion: r.Promotion, Component: e.Component(), First: start})
+			d := contract.Discounted{Promotion: r.Promotion, Component: e.Component(), First: start}
+			h.Discounts = append(h.Discounts, d)
 		}
 		h.Discounts[k].Times++
 		h.Discounts[k].Given += r.Amount

@@ -35,7 +35,8 @@ func TestOnlyAnImportedCallMayExceedTheOverrunBound(t *testing.T) {
 		w := &walk{a: &audit{}, region: &Region{Name: "north"}, reports: []*report{r}, nas: map[string]*nasOctets{},
 			sessions: map[journal.SessionKey]*ledgerSession{}}
 		for n := uint32(1); n <= c.records; n++ {
-			u := &journal.UsageRecord{Number: n, To: 3600, Seconds: 3600, CumulativeSeconds: 3600 * int64(n), Timeline: c.timeline}
+			u := &journal.UsageRecord{Number: n, To: 3600, Seconds: 3600, CumulativeSeconds: 3600 * int64(n),
+				Timeline: c.timeline}
 			w.usage(&journal.Entry{Kind: journal.KindUsage, Session: key, Cut: n, Usage: u})
 		}
 		w.charge(&journal.Entry{Kind: journal.KindOverrun, Session: key, Cut: c.records, Unit: "EUR", Amount: overrun})

@@ -130,7 +130,8 @@ func (h *history) starts(component string, from, to int64) bool {
 func (h *history) movedTo(v version, old *tariff.Offering) bool {
 	return slices.ContainsFunc(h.entries, func(e journal.Entry) bool {
 		name, from := feeOf(&e)
-		begun := e.Kind == journal.KindBegun && from >= v.since && feeNamed(v.Offering, name) != nil && feeNamed(old, name) == nil
+		begun := e.Kind == journal.KindBegun && from >= v.since && feeNamed(v.Offering, name) != nil &&
+			feeNamed(old, name) == nil
 		return begun || e.Offering == v.ID && e.Version >= v.Version
 	})
 }

@@ -29,7 +29,8 @@ func (h *history) ordered(action feed.Action, at int64) bool {
 // running lists the fees in advance that another plan than the given one had charged for more than the day of an instant.
 func (h *history) running(plan string, at int64) []*verify.Fee {
 	return slices.DeleteFunc(slices.Clone(h.review.Fees), func(f *verify.Fee) bool {
-		return f.Offering.ID == plan || f.Terms.Due == tariff.Arrears || f.Value() == 0 || f.At > at || f.Until-at <= secondsPerDay
+		return f.Offering.ID == plan || f.Terms.Due == tariff.Arrears || f.Value() == 0 || f.At > at ||
+			f.Until-at <= secondsPerDay
 	})
 }
 

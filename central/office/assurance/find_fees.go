@@ -53,7 +53,8 @@ func (s *scan) readWrongFees(ctx context.Context) error {
 		return err
 	}
 	all := []finding{}
-	for batch := range slices.Chunk(db.Column(accounts, func(a struct{ Account string }) string { return a.Account }), feeBatch) {
+	for batch := range slices.Chunk(db.Column(accounts,
+		func(a struct{ Account string }) string { return a.Account }), feeBatch) {
 		byAccount, err := s.readHistories(ctx, batch)
 		if err != nil {
 			return err

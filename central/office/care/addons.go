@@ -26,7 +26,9 @@ type OrderPreview struct {
 }
 
 // endingAddOns lists the add-ons that an order will terminate.
-func (s *service) endingAddOns(ctx context.Context, tx store.Tx, subscription string, action feed.Action, offering string) ([]accounts.Subscription, error) {
+func (s *service) endingAddOns(
+	ctx context.Context, tx store.Tx, subscription string, action feed.Action, offering string,
+) ([]accounts.Subscription, error) {
 	if action != feed.ActionChange && action != feed.ActionTerminate {
 		return nil, nil
 	}
@@ -52,22 +54,25 @@ func (s *service) previewWithAddOns(ctx context.Context, c *api.Call, in orderPr
 	if out.Preview, err = s.previewOrder(ctx, c, in); err != nil {
 		return out, err
 	}
-	ending, err := store.Read(ctx, s.DB, "care.ending_add_ons", func(ctx context.Context, tx store.Tx) ([]accounts.Subscription, error) {
-		return s.endingAddOns(ctx, tx, in.Subscription, feed.Action(in.Action), in.Offering)
-	})
+	ending, err := store.Read(ctx, s.DB, "care.ending_add_ons",
+		func(ctx context.Context, tx store.Tx) ([]accounts.Subscription, error) {
+			return s.endingAddOns(ctx, tx, in.Subscription, feed.Action(in.Action), in.Offering)
+		})
 	if err != nil {
 		return out, err
 	}
 	var sum money.Amount
 	for i := range ending {
 		sub := &ending[i]
-		p, err := s.previewOrder(ctx, c, orderPreviewRequest{Subscription: sub.ID, Action: string(feed.ActionTerminate), At: in.At})
+		p, err := s.previewOrder(ctx, c, orderPreviewRequest{Subscription: sub.ID,
+			Action: string(feed.ActionTerminate), At: in.At})
 		if err != nil {
 			return out, err
 		}
 		total, _ := money.Parse(p.Total) // previewOf has written it
 		sum, out.Exact = sum+total, out.Exact && p.Exact
-		out.AddOns = append(out.AddOns, addons.EndingAddOn{Subscription: sub.ID, Login: sub.Login, Plan: p.Plan.Name, Total: p.Total, FeesUntil: p.FeesUntil})
+		out.AddOns = append(out.AddOns, addons.EndingAddOn{Subscription: sub.ID, Login: sub.Login,
+			Plan: p.Plan.Name, Total: p.Total, FeesUntil: p.FeesUntil})
 		out.Warnings = append(out.Warnings, addOnWarning(sub, &p))
 	}
 	out.countAddOns(sum)
@@ -79,7 +84,8 @@ func addOnWarning(sub *accounts.Subscription, p *Preview) string {
 	if refund, negative := strings.CutPrefix(p.Total, "-"); negative {
 		amount, outcome = refund, "refunded"
 	}
-	return fmt.Sprintf("the add-on %s (subscription %s) ends with this plan: %s %s is %s", p.Plan.Name, sub.ID, amount, p.Currency, outcome)
+	return fmt.Sprintf("the add-on %s (subscription %s) ends with this plan: %s %s is %s", p.Plan.Name, sub.ID,
+		amount, p.Currency, outcome)
 }
 
 // countAddOns corrects the money that is left or missing by the add-ons' charges less their refunds. The region
@@ -150,7 +156,8 @@ func (f *overviewFacts) estimateSuspensions(out *status.Overview) {
 	byAccount, byID := map[string][]addon.Service{}, map[string]*status.Service{}
 	for i := range f.services {
 		if x, s := &f.services[i], &out.Services[i]; !s.Live && !x.sub.Terminated {
-			byAccount[s.Account] = append(byAccount[s.Account], addon.Service{ID: s.ID, Offering: x.offering, Stopped: slices.Contains(stops, s.Cause)})
+			byAccount[s.Account] = append(byAccount[s.Account], addon.Service{ID: s.ID, Offering: x.offering,
+				Stopped: slices.Contains(stops, s.Cause)})
 			byID[s.ID] = s
 		}
 	}

@@ -14,7 +14,9 @@ import (
 
 // NotRefundedUntil returns the end of the last period that runs at an instant, and that is paid in advance by a fee
 // without a refund rule. It returns the zero time if there is none.
-func NotRefundedUntil(ctx context.Context, tx store.Tx, env *feature.Env, sub *accounts.Subscription, at time.Time) (time.Time, error) {
+func NotRefundedUntil(
+	ctx context.Context, tx store.Tx, env *feature.Env, sub *accounts.Subscription, at time.Time,
+) (time.Time, error) {
 	x, err := (&service{Env: env}).positionAt(ctx, tx, sub, at)
 	if err != nil {
 		return time.Time{}, err

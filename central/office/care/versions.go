@@ -28,7 +28,8 @@ func (s *service) versionsOf(
 		if p.From >= newest.From {
 			newest = p
 		}
-		if from, ok := first[p.Offering]; p.Version != 0 && (p.Until > now || p.Offering == sold.ID) && (!ok || p.Version < from) {
+		needed := p.Version != 0 && (p.Until > now || p.Offering == sold.ID)
+		if from, ok := first[p.Offering]; needed && (!ok || p.Version < from) {
 			first[p.Offering] = p.Version
 		}
 	}

@@ -42,7 +42,8 @@ func (s *Service) PreviewAll(ctx context.Context, tx store.Tx, in Request) (out 
 			return out, err
 		}
 		o := account.Offering(list[i].ID)
-		out.AddOns = append(out.AddOns, addons.PausedAddOn{Subscription: list[i].ID, Plan: naming.Of(ctx, o.Name, o.Names), AtStart: cost.AtStart, AtEnd: cost.AtEnd})
+		out.AddOns = append(out.AddOns, addons.PausedAddOn{Subscription: list[i].ID, Plan: naming.Of(ctx, o.Name,
+			o.Names), AtStart: cost.AtStart, AtEnd: cost.AtEnd})
 	}
 	return out, nil
 }

@@ -75,7 +75,8 @@ func (p *Projector) checkExhausted(ctx context.Context, tx store.Tx, accounts []
 	if len(accounts) == 0 {
 		return nil
 	}
-	_, err := db.Exec(ctx, tx, "check services without credit", `UPDATE subscription_status SET check_at = $2, version = version + 1
+	_, err := db.Exec(ctx, tx, "check services without credit",
+		`UPDATE subscription_status SET check_at = $2, version = version + 1
 		WHERE subscription IN (SELECT id FROM subscriptions WHERE account = ANY($1::TEXT[]) AND NOT terminated)`,
 		accounts, p.env.CoreNow())
 	return err

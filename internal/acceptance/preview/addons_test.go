@@ -29,7 +29,8 @@ func (w *feeWorld) withTV(id string) {
 	w.pay(id, 16_000_000)
 	w.subscribe(id, "line")
 	w.must(w.c.Env.Core.Accounts.Subscribe(w.t.Context(),
-		accounts.NewSubscription{ID: "tv-" + id, Account: id, Home: "north", Login: "tv-" + id, Password: "password", Offering: "tv"}))
+		accounts.NewSubscription{ID: "tv-" + id, Account: id, Home: "north", Login: "tv-" + id,
+			Password: "password", Offering: "tv"}))
 	w.feed("tv-" + id)
 	w.passTo(w.now().Add(time.Second))
 }
@@ -66,7 +67,8 @@ func (w *feeWorld) wantEnded(account, balance string) {
 func TestWhatDependsOnAPlanFollowsIt(t *testing.T) {
 	w := startFees(t)
 	w.c.Post("/v1/offerings", addOnPlans, nil)
-	for _, step := range []func(*feeWorld){addOnEndsWithAChange, addOnEndsWithATermination, addOnPauses, cheaperPlanWaits, addOnEndsAtLevelSeven} {
+	for _, step := range []func(*feeWorld){addOnEndsWithAChange, addOnEndsWithATermination, addOnPauses,
+		cheaperPlanWaits, addOnEndsAtLevelSeven} {
 		step(w)
 	}
 }
@@ -77,10 +79,12 @@ func addOnEndsWithAChange(w *feeWorld) {
 	w.c.Get("/v1/subscriptions/line-ann/order-preview?offering=other", &p)
 	w.want("the add-ons", p.AddOns, "[{tv-ann tv-ann Television -4.00  }]")
 	w.want("15.00 are paid by 1.00 and refunds of 10.00 and 4.00", fmt.Sprint(p.Short, " ", p.Left), "false 0.00")
-	w.contains(w.c.SubmitPage(w.c.User("clerk", access.Agent), "/console/customers/ann/change-plan?service=line-ann", "offering", "other").Text(),
+	w.contains(w.c.SubmitPage(w.c.User("clerk", access.Agent),
+		"/console/customers/ann/change-plan?service=line-ann", "offering", "other").Text(),
 		"The add-on Television", "4.00 EUR is refunded for it.")
 	var placed struct{ Warnings []string }
-	w.c.Post("/v1/orders", object{"id": "change-ann", "subscription": "line-ann", "action": "change_offering", "offering": "other"}, &placed)
+	w.c.Post("/v1/orders", object{"id": "change-ann", "subscription": "line-ann", "action": "change_offering",
+		"offering": "other"}, &placed)
 	w.contains(fmt.Sprint(placed.Warnings), "the add-on Television (subscription tv-ann) ends with this plan: 4.00 EUR is refunded")
 	w.execute("change-ann")
 	w.wantEnded("ann", "0.00")
@@ -93,7 +97,8 @@ func addOnEndsWithATermination(w *feeWorld) {
 	var p sales.Preview
 	w.c.Post("/v1/service-changes/preview", request, &p)
 	last := p.Termination.Services[len(p.Termination.Services)-1]
-	w.want("the preview", []any{last.Plan, last.AddOn, last.Change, p.Termination.Final, p.Termination.Refund}, "[Television true 4.00 true 13.00]")
+	w.want("the preview", []any{last.Plan, last.AddOn, last.Change, p.Termination.Final, p.Termination.Refund},
+		"[Television true 4.00 true 13.00]")
 	var made sales.Change
 	w.c.Post("/v1/service-changes", request, &made)
 	ids, _ := w.endsOf("line-bob")
@@ -109,13 +114,15 @@ func addOnPauses(w *feeWorld) {
 	day := func(n int) string { return w.now().AddDate(0, 0, n).Format(time.DateOnly) }
 	w.contains(w.body("/v1/subscriptions/line-eve/pause-preview?until="+day(3)),
 		`"add_ons":[{"subscription":"tv-eve","plan":"Television","at_start":"-5.00","at_end":"2.00"}]`)
-	w.contains(portaltest.New(w.t, w.c).SignIn("eve").SubmitPage("/my/services/line-eve/pause", "from", day(1), "until", day(3)).Text(),
+	w.contains(portaltest.New(w.t, w.c).SignIn("eve").SubmitPage("/my/services/line-eve/pause", "from", day(1),
+		"until", day(3)).Text(),
 		"The add-on Television is paused too.", "4.00 EUR is refunded for it. 2.00 EUR is charged when it resumes.")
 	var pause struct{ ID string }
 	w.c.Post("/v1/subscriptions/line-eve/pauses", object{"until": day(3)}, &pause)
 	w.execute(pause.ID)
 	w.want("the balance", w.overview("eve").Accounts[0].Balance, "16.00")
-	w.contains(w.c.Page(w.c.User("agent", access.Agent), "/console/customers/eve").Text(), "the plan that this add-on requires is paused.")
+	w.contains(w.c.Page(w.c.User("agent", access.Agent), "/console/customers/eve").Text(),
+		"the plan that this add-on requires is paused.")
 }
 
 // The year costs 2.00 a day and is not refunded. The line costs 744.00 a year, and the plan daily 365.00.
@@ -128,7 +135,8 @@ func cheaperPlanWaits(w *feeWorld) {
 		at             time.Time
 	}{{"daily", "", end}, {"daily", sales.PeriodEnd, end}, {"daily", sales.Now, time.Time{}}, {"line", "", time.Time{}}} {
 		var p sales.Preview
-		w.c.Post("/v1/service-changes/preview", object{"process": "plan_change", "subscription": "line-kim", "offering": c.offering, "date": c.date}, &p)
+		w.c.Post("/v1/service-changes/preview", object{"process": "plan_change", "subscription": "line-kim",
+			"offering": c.offering, "date": c.date}, &p)
 		w.want(c.offering+" on "+c.date, fmt.Sprint(p.At, p.Waits), fmt.Sprint(c.at, c.date == "" && !c.at.IsZero()))
 	}
 	clerk, page := w.c.User("desk", access.Agent), "/console/customers/kim/change-plan?service=line-kim"

@@ -101,7 +101,9 @@ func (a Account) Suspended(stopped map[string]bool) []accounts.Subscription {
 }
 
 // PausingWith lists the add-ons that a pause of a subscription suspends.
-func (a Account) PausingWith(ctx context.Context, tx store.Tx, env *feature.Env, subscription string) ([]accounts.Subscription, error) {
+func (a Account) PausingWith(
+	ctx context.Context, tx store.Tx, env *feature.Env, subscription string,
+) ([]accounts.Subscription, error) {
 	stopped, err := a.Stopped(ctx, tx, env)
 	if err != nil {
 		return nil, err

@@ -49,7 +49,8 @@ func Notices(ctx context.Context, list []EndingAddOn, currency string) templ.Com
 		if x.ExitFee != "" {
 			text += " " + web.T(ctx, "Its fee for leaving early is {amount}.", web.Money(ctx, x.ExitFee, currency))
 		}
-		notices = append(notices, web.Notice(web.Warn, web.T(ctx, "The add-on {plan} ends with this plan.", web.Join(ctx, x.Plan, x.Login)), text))
+		notices = append(notices, web.Notice(web.Warn, web.T(ctx, "The add-on {plan} ends with this plan.",
+			web.Join(ctx, x.Plan, x.Login)), text))
 	}
 	return web.Group(notices...)
 }

@@ -39,7 +39,8 @@ func (v *launchView) effectsTable(ctx context.Context) templ.Component {
 	if e.SmallLimits == 0 {
 		return table
 	}
-	title := web.T(ctx, "Accounts whose fixed credit limit would be too small: at least {count}", web.Number(ctx, int64(e.SmallLimits)))
+	title := web.T(ctx, "Accounts whose fixed credit limit would be too small: at least {count}", web.Number(ctx,
+		int64(e.SmallLimits)))
 	remedy := web.T(ctx, "A fee would stop their service. Raise the limit, or make it a limit on usage. The first are: {accounts}",
 		web.Isolate(ctx, strings.Join(e.SmallAccounts, ", ")))
 	return web.Group(table, web.Notice(web.Warn, title, remedy))

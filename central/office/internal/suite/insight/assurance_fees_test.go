@@ -27,7 +27,8 @@ func feePlans() (documents [2][]string) {
 		{"falling", "[" + fee("fee", "62.00", arrears) + "]", "[" + fee("fee", "31.00", arrears) + "]"},
 		{"retitled", "[" + fee("fee", "31.00", arrears) + "]", "[" + fee("rental", "31.00", arrears) + "]"},
 		{"yearly", "[" + year + "]", "[" + fee("rental", "365.00", "every: year") + "]"},
-		{"growing", "[" + year + "]", "[" + year + ", " + fee("router", "3.10", byDays) + "], one_time: [{name: setup, price: 20.00}]"},
+		{"growing", "[" + year + "]", "[" + year + ", " + fee("router", "3.10",
+			byDays) + "], one_time: [{name: setup, price: 20.00}]"},
 		{"fixed-year", "[" + year + "]"},
 		{"open-year", "[" + fee("fee", "365.00", "every: year, cancel: unused") + "]"},
 		{"monthly", "[" + fee("fee", "15.50", byDays) + "]"},
@@ -65,7 +66,8 @@ func (w *assuranceWorld) feeLedger(name, plan string) feeLedger {
 
 func (l feeLedger) addOn() feeLedger {
 	id := l.id + "-tv"
-	l.w.Post("/v1/subscriptions", body{"id": id, "account": l.account, "home": l.w.region, "login": id, "password": "secret", "offering": "tv"}, nil)
+	l.w.Post("/v1/subscriptions", body{"id": id, "account": l.account, "home": l.w.region, "login": id,
+		"password": "secret", "offering": "tv"}, nil)
 	return feeLedger{l.w, id, l.account}
 }
 
@@ -129,7 +131,8 @@ func (w *assuranceWorld) chargeAtLevel7() []string {
 	away := w.feeLedger("away", "monthly")
 	away.addOn().fee("tv@1/fee", "01-01", "02-01", "3.10")
 	away.pauseInJanuary()
-	broke := w.feeLedger("broke", "monthly").fee("monthly@1/fee", "02-01", "03-01", "15.50").fee("monthly@1/fee", "03-21", "04-01", "5.50")
+	broke := w.feeLedger("broke", "monthly").fee("monthly@1/fee", "02-01", "03-01", "15.50").fee("monthly@1/fee",
+		"03-21", "04-01", "5.50")
 	broke.addOn().fee("tv@1/fee", "03-01", "04-01", "3.10")
 	return []string{
 		"overcharged-fees added added charged-twice 6.20",
@@ -157,8 +160,10 @@ func (w *assuranceWorld) chargeAtLevel8() {
 	const change = "change_offering"
 	w.feeLedger("rise8", "rising").fee("rising@1/fee", "02-01", "03-01", "31").fee("rising@2/fee", "03-01", "04-01", "62")
 	w.feeLedger("drop8", "retitled").fee("retitled@1/fee", "02-01", "03-01", "31").begun("rental", "03-01", "")
-	w.feeLedger("rename8", "yearly").fee("yearly@1/fee", "01-01", "13-01", "365").fee("yearly@2/rental", "13-01", "25-01", "365")
-	w.feeLedger("added8", "growing").fee("growing@2/fee", "03-02", "15-02", "365").fee("growing@2/router", "03-02", "04-01", "3").
+	w.feeLedger("rename8", "yearly").fee("yearly@1/fee", "01-01", "13-01", "365").fee("yearly@2/rental", "13-01",
+		"25-01", "365")
+	w.feeLedger("added8", "growing").fee("growing@2/fee", "03-02", "15-02", "365").fee("growing@2/router", "03-02",
+		"04-01", "3").
 		entry(journal.KindOneTime, "growing@2/setup", "03-02", "03-02", "20")
 	w.feeLedger("escape8", "fixed-year").fee("fixed-year@1/fee", "01-01", "13-01", "365").order(change, "01-02", "monthly").
 		order("terminate", "01-12", "")
@@ -172,7 +177,8 @@ func (w *assuranceWorld) chargeAtLevel8() {
 	gone.addOn().fee("tv@1/fee", "01-01", "02-01", "3.10").refund("tv@1/fee", "01-22", "1")
 	gone.fee("monthly@1/fee", "01-01", "02-01", "15.50").refund("monthly@1/fee", "01-22", "5").order("terminate", "01-22", "")
 	away := w.feeLedger("away8", "monthly")
-	away.addOn().fee("tv@1/fee", "01-01", "02-01", "3.10").refund("tv@1/fee", "01-11", "2.10").fee("tv@1/fee", "01-21", "02-01", "1.10")
+	away.addOn().fee("tv@1/fee", "01-01", "02-01", "3.10").refund("tv@1/fee", "01-11", "2.10").fee("tv@1/fee",
+		"01-21", "02-01", "1.10")
 	away.pauseInJanuary()
 }
 
@@ -196,7 +202,8 @@ func (w *assuranceWorld) checkWrongFees() {
 		}
 		got = append(got, strings.Join([]string{c.Rule, c.Subject, c.Subscription, c.Cause, c.Amount}, " "))
 		if c.Subject == "rename" {
-			w.Contains(w.Page(w.finance, "/console/assurance-cases/"+c.ID).Text(), "Paid days were charged again", "306.00", "Mx rename")
+			w.Contains(w.Page(w.finance, "/console/assurance-cases/"+c.ID).Text(), "Paid days were charged again",
+				"306.00", "Mx rename")
 		}
 	}
 	slices.Sort(got)
