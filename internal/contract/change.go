@@ -41,8 +41,9 @@ func Change(from, to *Plan, s *State, f *Facts, at int64) ([]Charge, error) {
 	}
 	for _, c := range slices.Clone(forfeited) {
 		start = max(start, at+1) // the new fee may have this one's name, and then needs another key
-		forfeited = append(forfeited, s.carry(c, at, c.Amount+c.Counted))
+		forfeited = append(forfeited, carried(c, at, c.Amount+c.Counted))
 	}
+	s.addCarried(slices.Concat(imported, whole, forfeited))
 	s.Parts = make([]Part, len(to.Recurring))
 	for i := range to.Recurring {
 		r := &to.Recurring[i]
@@ -130,7 +131,7 @@ func (p *Plan) carryImported(s *State, start, at int64) (charges []Charge, _ err
 			return nil, err
 		}
 		if value > 0 {
-			charges = append(charges, s.carry(Charge{Component: l.Component}, at, value))
+			charges = append(charges, carried(Charge{Component: l.Component}, at, value))
 		}
 	}
 	s.Rest = rest
@@ -153,7 +154,7 @@ func (p *Plan) carryArrears(s *State, closing []Charge, at int64) (charges []Cha
 			return nil, err
 		}
 		if value > 0 {
-			charges = append(charges, s.carry(c, at, value))
+			charges = append(charges, carried(c, at, value))
 		}
 	}
 	return charges, nil

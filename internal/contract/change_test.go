@@ -349,3 +349,19 @@ func TestEffectsOfAVersion(t *testing.T) {
 		}
 	}
 }
+
+// The other system has charged 31.00 for January.
+func TestAChangeOfImportedDays(t *testing.T) {
+	for _, c := range []struct{ name, price, want string }{
+		{"a dearer plan costs the difference for 21 days, and February", "62.00", "83.00"},
+		{"a cheaper plan begins in February", "20.00", "20.00"},
+	} {
+		s := &subscriber{t: t, plan: offering(t, "old", 1, "fee 31.00 month calendar days unused")}
+		s.plan.Activate(&s.state, berlin(t, "01-05"))
+		s.plan.TakeOver(&s.state, berlin(t, "02-01"))
+		s.do(berlin(t, "01-11"), "change", "fee "+c.price+" month calendar days unused")
+		if s.renew(berlin(t, "02-01")); s.total.String() != c.want {
+			t.Errorf("%s: charged %s, want %s", c.name, s.total, c.want)
+		}
+	}
+}

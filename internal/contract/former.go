@@ -38,16 +38,6 @@ func (p *Plan) terms(s *State) []term {
 	return terms
 }
 
-func arrearsFirst(a, b term) int {
-	rank := func(l term) int {
-		if l.fee.Due == tariff.Arrears {
-			return 0
-		}
-		return 1
-	}
-	return rank(a) - rank(b)
-}
-
 // name makes a charge of a former period name the version that charged it.
 func (l term) name(c *Charge) {
 	if l.former != nil {
@@ -97,7 +87,7 @@ func (s *State) count(c *Charge) {
 
 // withhold limits a refund to what money has paid of the fee. With carry, the rest is carried over again. Any other
 // charge is returned as it is. The part has been reduced by the whole refund already.
-func (s *State) withhold(x *Part, c Charge, carry bool) (charges []Charge) {
+func withhold(x *Part, c Charge, carry bool) (charges []Charge) {
 	if c.Kind != Credit || x.Counted <= x.Paid {
 		return []Charge{c}
 	}
@@ -107,15 +97,21 @@ func (s *State) withhold(x *Part, c Charge, carry bool) (charges []Charge) {
 		charges = append(charges, c)
 	}
 	if carry {
-		charges = append(charges, s.carry(c, c.From, held))
+		charges = append(charges, carried(c, c.From, held))
 	}
 	return charges
 }
 
-// carry ends the days of a fee at an instant, and carries an amount over for the rest of them.
-func (s *State) carry(fee Charge, at int64, amount money.Amount) Charge {
-	s.Carry += amount
-	c := Charge{Kind: Carried, Component: fee.Component, From: at, To: at, Due: at, Price: amount, Amount: amount}
-	c.Offering, c.Version = fee.Offering, fee.Version
-	return c
+// carried ends the days of a fee at an instant, and has the value of the rest of them.
+func carried(fee Charge, at int64, amount money.Amount) Charge {
+	return Charge{Kind: Carried, Component: fee.Component, From: at, To: at, Due: at, Price: amount, Amount: amount}
+}
+
+// addCarried lets the amounts that some charges carry over count towards the next fees.
+func (s *State) addCarried(charges []Charge) {
+	for i := range charges {
+		if charges[i].Kind == Carried {
+			s.Carry += charges[i].Amount
+		}
+	}
 }

@@ -181,11 +181,7 @@ func (p *Plan) close(s *State, f *Facts, at int64, cancel bool) ([]Charge, error
 	if s.Activated == 0 || s.Ended != 0 {
 		return nil, nil
 	}
-	terms := p.terms(s)
-	if !p.legacy() { // what is carried over now does not pay the old plan's own fees
-		slices.SortStableFunc(terms, arrearsFirst)
-	}
-	for _, l := range terms {
+	for _, l := range p.terms(s) {
 		r, x := l.rule(l.fee), l.Part
 		for range maxOwed {
 			var c Charge
@@ -204,9 +200,10 @@ func (p *Plan) close(s *State, f *Facts, at int64, cancel bool) ([]Charge, error
 			l.name(&c)
 			s.use(&c)
 			f.Take(&c)
-			out = append(out, s.withhold(x, c, !cancel)...)
+			out = append(out, withhold(x, c, !cancel)...)
 		}
 	}
+	s.addCarried(out) // only now, so that it does not pay the old plan's own fees
 	return out, nil
 }
 
