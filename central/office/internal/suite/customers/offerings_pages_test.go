@@ -201,12 +201,12 @@ func TestALaunchTellsSubscribersOnce(t *testing.T) {
 	launch := c.SubmitPage(mona, "/console/catalog/drafts/new", formOf(editor, "recurring[0].price", "22")...).Header.Get("Location")
 	page := c.Page(mona, launch)
 	c.Contains(page.Text(), "Subscribers who get this version: 1.", "20.00 EUR 22.00 EUR", "Needs a second person", "You can send it", "north Not published yet 1")
-	c.Contains(page.Text(), "They pay now They will pay Applies from", "When each subscriber's paid period ends",
+	c.Contains(page.Text(), "They pay now They will pay Applies from 20.00 EUR a month",
 		"fixed credit limit would be too small: at least 1", account)
 	c.SubmitPage(mona, launch, formOf(page)...)
 	var waiting struct{ Proposals []struct{ Says []string } }
 	boss.Get("/v1/proposals", &waiting)
-	c.Contains(fmt.Sprint(waiting), "home: present subscribers (1) pay 22.00 every 30 days", "in place of 20.00", "too small")
+	c.Contains(fmt.Sprint(waiting), "home: present subscribers (1) pay 22.00 a month", "in place of 20.00", "too small")
 	c.Lacks(c.Page(mona, launch).Body, `value="approved"`)
 	c.SubmitPage(boss, launch, formOf(c.Page(boss, launch), "decision", "approved")...)
 	c.Equal("the draft's address leads to", c.Page(mona, launch).Header.Get("Location"), "/console/catalog/home")

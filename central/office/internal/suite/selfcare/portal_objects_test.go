@@ -41,6 +41,7 @@ func (w walk) samples(have ids) map[string]object {
 		"send-transfer":    transfer,
 		"change-contact":   {"code": "0", "contact": newPhone, "contact_code": "0"},
 		"set-consents":     {"consents": object{"marketing_sms": true}},
+		"change-plan":      {"date": "now"},
 		"buy-turbo":        {"name": "turbo time", "price": "0.50"},
 		"end-pause":        {"order": have["pause"]},
 		"preview-pause":    {"from": inDays(60), "until": inDays(70)},
