@@ -31,7 +31,7 @@ type AccountCredit struct {
 	UncountedFees string `doc:"Unpaid fees that do not count against a usage limit." json:"uncounted_fees,omitempty" needs:"money:read"`
 	LimitNeeded   string `doc:"What the fees can reach before an invoice is due. A fixed limit below it stops the service." json:"limit_needed,omitempty" needs:"money:read"`
 
-	Warnings []string `doc:"Says that a fixed limit is too small." json:"warnings,omitempty" needs:"money:read"`
+	Warning string `doc:"Says that a fixed limit is too small." json:"warning,omitempty" needs:"money:read"`
 }
 
 // Kinds of credit limits.
@@ -105,8 +105,8 @@ func (s service) credit(ctx context.Context, tx store.Tx, id string) (AccountCre
 		out.LimitNeeded = needed.String()
 	}
 	if out.Kind == fixedLimit && needed > a.Limit {
-		out.Warnings = []string{fmt.Sprintf("the fixed credit limit is too small: fees can reach %s %s before an invoice "+
-			"is due, and stop the service: raise the limit, or set its kind to usage", needed, a.Currency)}
+		out.Warning = fmt.Sprintf("the fixed credit limit is too small: fees can reach %s %s before an invoice "+
+			"is due, and stop the service: raise the limit, or set its kind to usage", needed, a.Currency)
 	}
 	return out, err
 }

@@ -204,7 +204,7 @@ func extrasPage(p *page, kind, title string) error {
 
 func pausePage(p *page) error {
 	f := p.Form
-	var cost PauseCost
+	var cost pauseEstimate
 	switch in := web.Bind(p, f, NewHolidayPause{}); {
 	case !p.Submitted() || f.WentBack() || !f.Require(p, "from", "until"):
 	case f.Confirmed():

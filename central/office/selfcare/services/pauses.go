@@ -113,12 +113,16 @@ type PauseCost struct {
 	Currency string `json:"currency"`
 	AtStart  string `doc:"Charges less refunds when the pause starts." json:"at_start"`
 	AtEnd    string `doc:"Charged when service resumes." json:"at_end"`
-
-	AddOns []AddOnCost `doc:"The add-ons that are suspended meanwhile. Their amounts come on top." json:"add_ons,omitempty"`
 }
 
-// AddOnCost is what a pause will refund and charge for an add-on.
-type AddOnCost struct {
+// pauseEstimate is a pause's cost, with that of the add-ons.
+type pauseEstimate struct {
+	PauseCost
+	AddOns []addOnCost `doc:"The add-ons that are suspended meanwhile. Their amounts come on top." json:"add_ons,omitempty"`
+}
+
+// addOnCost is what a pause will refund and charge for an add-on.
+type addOnCost struct {
 	Subscription string `json:"subscription"`
 	Plan         string `doc:"The name of its plan." json:"plan"`
 	AtStart      string `doc:"Charges less refunds when the pause starts." json:"at_start"`
@@ -131,12 +135,12 @@ type pausePreviewRequest struct {
 	Until        string `example:"2027-07-15" json:"-" maxLength:"20" query:"until" required:"true"`
 }
 
-func (s *service) previewPause(ctx context.Context, tx store.Tx, _ *portal.Call, in pausePreviewRequest) (out PauseCost, err error) {
+func (s *service) previewPause(ctx context.Context, tx store.Tx, _ *portal.Call, in pausePreviewRequest) (out pauseEstimate, err error) {
 	err = s.onPause(ctx, tx, NewHolidayPause(in), func(_ *line, request pauses.Request) error {
 		cost, err := s.pauses.PreviewAll(ctx, tx, request)
-		out = PauseCost{Currency: cost.Currency, AtStart: cost.AtStart, AtEnd: cost.AtEnd}
+		out.PauseCost = PauseCost{Currency: cost.Currency, AtStart: cost.AtStart, AtEnd: cost.AtEnd}
 		for _, x := range cost.AddOns {
-			out.AddOns = append(out.AddOns, AddOnCost(x))
+			out.AddOns = append(out.AddOns, addOnCost(x))
 		}
 		return err
 	})

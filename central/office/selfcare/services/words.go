@@ -187,7 +187,7 @@ func endLabel(ctx context.Context, p *HolidayPause) string {
 	return web.T(ctx, "Resume now")
 }
 
-func pauseCostItems(ctx context.Context, in NewHolidayPause, cost PauseCost) []portal.Item {
+func pauseCostItems(ctx context.Context, in NewHolidayPause, cost pauseEstimate) []portal.Item {
 	start := web.T(ctx, "Charged at the start")
 	amount, negative := strings.CutPrefix(cost.AtStart, "-")
 	if negative {
