@@ -111,9 +111,11 @@ func (v *Invoice) isDebt() bool {
 // solve reads what the plan needs to release allocations and to open items, if it may have to, and runs it.
 func (s *Service) solve(ctx context.Context, tx store.Tx, p *plan) error {
 	if accounts := p.unsettled(); len(accounts) > 0 {
-		held, err := db.Rows[allocation](ctx, tx, "read allocations", `SELECT account, kind, source, invoice, debtor, sum(amount)::INT8 AS amount
-			FROM invoice_allocations WHERE account = ANY($1::TEXT[]) AND kind <> 'credit'
-			GROUP BY account, kind, source, invoice, debtor HAVING sum(amount) > 0 ORDER BY account, kind, source, invoice, debtor`, accounts)
+		held, err := db.Rows[allocation](ctx, tx, "read allocations", `SELECT h.account, h.kind, h.source, h.invoice, h.debtor, h.amount
+			FROM (SELECT account, kind, source, invoice, debtor, sum(amount)::INT8 AS amount
+				FROM invoice_allocations WHERE account = ANY($1::TEXT[]) AND kind <> 'credit'
+				GROUP BY account, kind, source, invoice, debtor HAVING sum(amount) > 0) AS h
+			ORDER BY h.account, h.kind, (SELECT p.at_us FROM payments AS p WHERE p.id = h.source) DESC, h.source, h.invoice, h.debtor`, accounts)
 		if err != nil {
 			return err
 		}
