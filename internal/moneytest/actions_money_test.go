@@ -29,8 +29,7 @@ func pay(t *turn) string {
 	if t.dice.IntN(3) == 0 {
 		sum += t.upTo(20_000 * t.coin)
 	}
-	t.receive(sum, sum, named)
-	f := &payment{left: sum}
+	f := &payment{left: sum, fund: t.receive(sum, sum, named)}
 	t.payments = append(t.payments, f)
 	var booked struct{ ID string }
 	request["amount"], f.method = sum, []string{"bank", "card", "cash"}[t.dice.IntN(3)]
@@ -75,19 +74,8 @@ func chargeBack(t *turn) string {
 		sum = t.upTo(sum)
 		t.post("/v1/chargebacks", object{"payment": f.id, "amount": sum, "reason": "recalled"}, nil)
 	}
-	reopened := map[*debt]amount{}
-	_, items := t.openItems(t.id)
-	for _, d := range t.debts {
-		for _, item := range items {
-			if item.ID == d.id || d == t.deposit && item.Kind == d.kind {
-				reopened[d] += item.Open
-			}
-		}
-	}
-	if f.left -= sum; len(t.documents(t.id)) > len(t.papers) { // goodwill has settled what was reopened
-		t.noteGoodwill()
-	}
-	t.chargeBack(sum, reopened)
+	f.left -= sum
+	t.chargeBack(sum, f.fund)
 	return fmt.Sprintf("charge back %s of the %s payment of %s", sum, f.method, before)
 }
 

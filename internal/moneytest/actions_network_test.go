@@ -11,13 +11,11 @@ const coinsPerMB = 3
 
 // onNetwork reports whether the service can be used now through the peers. The clock of a region that is cut off may lag.
 func (t *turn) onNetwork() bool {
-	return t.served() && !t.service.paused && t.home == mainRegion && !t.world.cut
+	return t.served() && !t.service.paused && t.home == mainRegion && !t.world.cut && !t.limit.tight
 }
 
 func (t *turn) chargeTraffic(kilobytes uint32) amount {
-	c := t.service.write(usage, amount(kilobytes)*coinsPerMB*t.coin/1000, t.today, t.today+1)
-	c.part = "traffic"
-	return c.exact
+	return t.service.writeOnce(usage, "traffic", amount(kilobytes)*coinsPerMB*t.coin/1000)
 }
 
 func (t *turn) session() string { return fmt.Sprint(t.id, ";", t.world.now.Unix()) }
@@ -51,7 +49,7 @@ func sendMessages(t *turn) string {
 	}
 	n := 1 + t.dice.Uint64N(100)
 	send(";sent", debit, n)
-	text := fmt.Sprint("send messages for ", t.service.write(usage, amount(n)*t.service.plan.message, t.today, t.today+1).exact)
+	text := fmt.Sprint("send messages for ", t.service.writeOnce(usage, "messages", amount(n)*t.service.plan.message))
 	if n = 1 + t.dice.Uint64N(100); t.dice.IntN(2) == 0 { // they cost nothing, and spend no gifts
 		send(";failed", debit, n)
 		send(";failed", undoDebit, n)

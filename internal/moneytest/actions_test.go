@@ -17,7 +17,8 @@ type action struct {
 // actions lacks subscribe, which every sequence begins with and falls back on.
 func actions() []action {
 	return []action{
-		{4, use}, {4, changePlan}, {3, signContract}, {4, pauseService}, {6, resumeService}, {3, terminate}, {1, move},
+		{4, use}, {10, changePlan}, {3, addService}, {4, buyAddOn}, {2, setLimit}, {10, changeLater}, {3, cancelChange},
+		{3, signContract}, {4, pauseService}, {6, resumeService}, {3, terminate}, {1, move},
 		{2, printHotspotCards}, {2, sellOrReturnHotspotCard}, {4, useHotspotCard},
 		{10, pay}, {2, redeemVoucher}, {4, chargeBack}, {5, payOut}, {4, transfer},
 		{6, invoiceNow}, {5, creditInvoice}, {3, dispute}, {2, breachSLA}, {1, debitInvoice}, {4, writeOffInvoice}, {1, writeOffAccount},
@@ -33,10 +34,11 @@ func actions() []action {
 type turn struct {
 	*account
 	*client
-	world *world
-	other *account // the sequence's second account
-	dice  *rand.Rand
-	then  func() // runs once the sandbox has settled
+	world   *world
+	service *service // one of the account's, or nil if it has none
+	other   *account // the sequence's second account
+	dice    *rand.Rand
+	then    func() // runs once the sandbox has settled
 }
 
 // pick returns a random one of the items that fit, or nil.
@@ -59,6 +61,19 @@ func (t *turn) upTo(most amount) amount {
 // served reports whether the account has a service that orders can reach.
 func (t *turn) served() bool { return t.service != nil && !t.offline }
 
+// changeable reports whether staff can change the service's plan. An add-on stays one.
+func (t *turn) changeable() bool {
+	return t.served() && !t.service.paused && t.service.plan.requires == nil && t.service.waiting == nil
+}
+
+// atOnce completes a request for a change of the service today.
+func (t *turn) atOnce(request object) object {
+	if request["subscription"] = t.service.id; len(t.service.kept()) > 0 {
+		request["date"] = "now"
+	}
+	return request
+}
+
 func (t *turn) path(rest string) string { return "/v1/accounts/" + t.id + "/" + rest }
 
 func (t *turn) order(request object) {
@@ -72,58 +87,128 @@ func (t *turn) order(request object) {
 	}
 }
 
-func subscribe(t *turn) string { return t.subscribeTo(t.world.plans[t.code]) }
+func subscribe(t *turn) string { return t.subscribeTo(t.plans()) }
 
 func (t *turn) subscribeTo(plans []*plan) string {
 	if t.service != nil || t.offline {
 		return ""
 	}
 	p := pick(t, plans, func(*plan) bool { return true })
-	t.services++
-	t.service = &service{id: fmt.Sprintf("%s-%02d", t.id, t.services)}
-	t.post(t.path("credit-limit"), object{"amount": 1_000_000 * t.coin}, nil)
-	t.post("/v1/subscriptions", object{"id": t.service.id, "account": t.id, "home": t.home, "login": t.service.id, "password": "secret", "offering": p.id()}, nil)
-	t.service.begin(p, t.today)
+	t.connect(p)
 	return "subscribe to " + p.name
 }
 
+// saleOf returns the request for the account's next service. The last termination has withdrawn the credit limit.
+func (t *turn) saleOf(p *plan) object {
+	if len(t.services) == 0 {
+		t.grantLimit()
+	}
+	id := t.nextServiceID()
+	return object{"id": id, "account": t.id, "home": t.home, "login": id, "password": "secret", "offering": p.id()}
+}
+
+func (t *turn) connect(p *plan) {
+	t.post("/v1/subscriptions", t.saleOf(p), nil)
+	t.service = t.sell(p, nil)
+}
+
+// mostServices is how many services an account may have before it buys another.
+const mostServices = 3
+
+func addService(t *turn) string {
+	if len(t.services) > mostServices {
+		return ""
+	}
+	t.service = nil
+	return subscribe(t)
+}
+
+// buyAddOn sells an add-on for the service.
+func buyAddOn(t *turn) string {
+	if !t.served() || t.service.paused || len(t.services) > mostServices {
+		return ""
+	}
+	p := pick(t, t.world.addOns[t.code], func(p *plan) bool { return p.requires == t.service.plan })
+	if p == nil {
+		return ""
+	}
+	t.connect(p)
+	return "add " + p.name
+}
+
+// use sells messages at the node, which refuses them beyond the credit limit.
 func use(t *turn) string {
 	if t.service == nil || t.service.paused {
 		return ""
 	}
 	n, node := 1+t.dice.Int64N(300), t.world.node(t.home)
+	price := amount(n) * t.service.plan.message
 	sale := object{"id": fmt.Sprint(t.id, t.world.now.Unix()), "subscription": t.service.id, "usage": "messages",
 		"quantity": n, "at": t.world.now.Format(time.RFC3339)}
+	if least, most := t.available(); price > least {
+		if price <= most || t.offline {
+			return ""
+		}
+		t.same("a sale beyond the credit limit is accepted", node.try("/v1/events", sale, nil), false)
+		t.same("the node's error", node.err, nil)
+		return fmt.Sprintf("try to use messages for %s in vain", price)
+	}
 	// The clock does not wait for a region that is cut off, so the sale may still lie in its future.
 	for tries := 0; t.offline && tries < 300 && !node.try("/v1/events", sale, nil); tries++ {
 		time.Sleep(100 * time.Millisecond)
 	}
 	node.post("/v1/events", sale, nil)
 	t.err = node.err
-	return fmt.Sprintf("use messages for %s", t.service.write(usage, amount(n)*t.service.plan.message, t.today, t.today+1).exact)
+	return fmt.Sprintf("use messages for %s", t.service.writeOnce(usage, "messages", price))
 }
 
 func changePlan(t *turn) string {
-	if !t.served() || t.service.paused {
+	if !t.served() || t.service.plan.requires != nil || t.service.waiting != nil {
 		return ""
 	}
-	p := pick(t, t.world.plans[t.code], func(p *plan) bool { return p != t.service.plan })
+	p := pick(t, t.plans(), func(p *plan) bool { return p != t.service.plan })
 	t.order(object{"action": "change_offering", "offering": p.id()})
-	t.service.change(p, t.today)
+	t.service.change(p, nil)
 	return "change to " + p.name
+}
+
+// changeLater asks for a plan that is not dearer than a fee without a refund rule, so the change waits. It keeps to
+// periods that end with a month, when no region is cut off.
+func changeLater(t *turn) string {
+	s := t.service
+	if !t.changeable() || s.pause != nil || len(s.fees) != 1 || s.fees[0].firstDay != 1 || s.fees[0].over || len(s.kept()) == 0 {
+		return ""
+	}
+	p := pick(t, t.plans(), func(p *plan) bool { return p != s.plan && len(p.versions) == 1 && s.runsOnUntil(p) > t.now })
+	if p == nil || len(s.plan.versions) > 1 {
+		return ""
+	}
+	var made struct{ Order string }
+	t.post("/v1/service-changes", object{"process": "plan_change", "subscription": s.id, "offering": p.id()}, &made)
+	s.waiting = &waitingChange{order: made.Order, plan: p, at: s.runsOnUntil(p) - 15}
+	return "ask for " + p.name + ", which waits"
+}
+
+func cancelChange(t *turn) string {
+	if !t.served() || t.service.waiting == nil {
+		return ""
+	}
+	t.post("/v1/service-changes/"+t.service.waiting.order+"/cancel", object{}, nil)
+	t.service.waiting = nil
+	return "cancel the change"
 }
 
 // signContract changes the plan with a minimum term. An earlier term stays.
 func signContract(t *turn) string {
-	if !t.served() || t.service.paused {
+	if !t.changeable() {
 		return ""
 	}
 	var made struct{ Order string }
-	p := pick(t, t.world.plans[t.code], func(p *plan) bool { return p != t.service.plan })
+	p := pick(t, t.plans(), func(p *plan) bool { return p != t.service.plan })
 	months, sum := 1+t.dice.IntN(6), t.upTo(9000*t.coin)
-	t.post("/v1/service-changes", object{"process": "plan_change", "subscription": t.service.id, "offering": p.id(), "all_steps": true}, &made)
+	t.post("/v1/service-changes", t.atOnce(object{"process": "plan_change", "offering": p.id(), "all_steps": true}), &made)
 	t.sign(made.Order, months, sum.String())
-	t.service.change(p, t.today)
+	t.service.change(p, nil)
 	t.service.terms = append(t.service.terms, term{sum, t.today.plusMonths(months) - 1})
 	return fmt.Sprintf("change to %s for %d months, with a fee of %s for leaving early", p.name, months, sum)
 }
@@ -133,12 +218,12 @@ func (c *client) sign(order string, months int, fee string) {
 	order = "/v1/sales-orders/" + order
 	c.post(order+"/contract", object{"term_months": months, "exit_fee": fee}, nil)
 	c.post(order+"/contract", object{"signed": true}, nil)
-	c.post(order+"/activation", object{}, nil)
+	c.post(order+"/activation", object{"date": "now"}, nil)
 }
 
 // pauseService places a holiday, which may begin later, or a suspension for debt.
 func pauseService(t *turn) string {
-	if !t.served() || t.service.pause != nil {
+	if !t.served() || t.service.pause != nil || t.service.waiting != nil {
 		return ""
 	}
 	p, request := &pause{from: t.today}, object{"cause": "debt", "reason": "unpaid"}
@@ -150,9 +235,8 @@ func pauseService(t *turn) string {
 	var placed struct{ ID string }
 	request["from"] = p.from.String()
 	t.post("/v1/subscriptions/"+t.service.id+"/pauses", request, &placed)
-	if p.id, t.service.pause = placed.ID, p; p.from == t.today {
-		t.service.suspend(t.today)
-	}
+	p.id, t.service.pause = placed.ID, p
+	t.serve()
 	if p.until == 0 {
 		return "suspend for debt"
 	}
@@ -160,11 +244,12 @@ func pauseService(t *turn) string {
 }
 
 func resumeService(t *turn) string {
-	if !t.served() || !t.service.paused {
+	if !t.served() || !t.service.onHold() {
 		return ""
 	}
 	t.post("/v1/pauses/"+t.service.pause.id+"/end", object{}, nil)
-	t.service.resume(t.today)
+	t.service.pause = nil
+	t.serve()
 	return "end the pause"
 }
 
@@ -192,21 +277,24 @@ func (t *turn) closeTermination(id string) {
 
 // ended ends the service in the model.
 func (t *turn) ended(how string) string {
-	t.service.end(t.today)
+	t.service.end()
+	t.serve()
 	t.collect()
 	if sum := t.service.exitFee(t.today); sum > 0 {
 		how += " within the term"
 		t.book(&charge{kind: manual, exact: sum, code: t.service.plan.code, from: t.today})
 	}
-	t.service = nil
-	t.invoice()
+	if len(t.services) == 0 {
+		t.invoice()
+	}
 	return "terminate by " + how
 }
 
 func move(t *turn) string {
-	if !t.served() || t.service.paused || t.world.cut || t.borrowing() {
+	if !t.served() || slices.ContainsFunc(t.services, func(s *service) bool { return s.paused || s.waiting != nil }) || t.world.cut || t.borrowing() {
 		return ""
 	}
+	t.limit.inexact = true
 	t.home = map[string]string{mainRegion: otherRegion, otherRegion: mainRegion}[t.home]
 	t.order(object{"action": "move", "to": t.home})
 	return "move to " + t.home
@@ -224,7 +312,7 @@ func rentOrReturn(t *turn) string {
 		t.deposit = nil
 		paid := d.total - d.open
 		t.cancel(d, d.total)
-		t.recover(paid)
+		t.recover(paid, d.returned)
 		return "return the equipment"
 	}
 	if !t.served() || t.code != "EUR" { // the stock is priced in the installation's currency

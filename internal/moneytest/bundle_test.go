@@ -16,7 +16,9 @@ type part struct {
 func bundles(others []*plan) []*plan {
 	like := func(base *plan, name string, coins amount, parts ...part) *plan {
 		p := *base
-		p.name, p.fee, p.parts = name, coins*p.currency.coin, parts
+		terms := *p.versions[0].fees[0]
+		terms.price = coins * p.currency.coin
+		p.name, p.versions, p.parts = name, []version{{fees: []*recurring{&terms}}}, parts
 		return &p
 	}
 	basic, net := others[0], others[1]
@@ -49,7 +51,7 @@ func (p *plan) withParts(file string) string {
 // divide gives a fee or a refund its parts. Each coin goes to the part whose share is highest for twice its coins plus
 // one, or to the first of equals.
 func (c *charge) divide() {
-	if c.kind != fee && c.kind != refund || c.plan.parts == nil {
+	if c.plan.parts == nil {
 		return
 	}
 	parts, coin := c.plan.parts, c.plan.currency.coin
@@ -86,7 +88,7 @@ func (a *account) bookParts(c *charge) {
 			line.reduces = c.reduces.parts[i]
 		}
 		switch {
-		case line.exact == 0:
+		case line.exact == 0 && c.exact != 0:
 		case c.kind == fee || line.reduces.debt == nil:
 			a.book(line)
 		case a.refundable(line) > 0:
@@ -103,18 +105,18 @@ func buyBundle(t *turn) string {
 	if t.service == nil {
 		return t.subscribeTo(t.world.bundles[t.code])
 	}
-	if !t.served() || t.service.paused {
+	if !t.changeable() {
 		return ""
 	}
 	p := pick(t, t.world.bundles[t.code], func(p *plan) bool { return p != t.service.plan })
-	t.post("/v1/service-changes", object{"process": "plan_change", "subscription": t.service.id, "offering": p.id()}, nil)
-	t.service.change(p, t.today)
+	t.post("/v1/service-changes", t.atOnce(object{"process": "plan_change", "offering": p.id()}), nil)
+	t.service.change(p, nil)
 	return "buy the bundle " + p.name
 }
 
 // endPart ends a part of a bundle. The others go on as the plan that the part names, or end with it.
 func endPart(t *turn) string {
-	if !t.served() || t.service.paused || t.service.plan.parts == nil {
+	if !t.changeable() || t.service.plan.parts == nil {
 		return ""
 	}
 	x := t.service.plan.parts[t.dice.IntN(len(t.service.plan.parts))]
@@ -122,11 +124,11 @@ func endPart(t *turn) string {
 		return ""
 	}
 	var made struct{ Termination string }
-	t.post("/v1/service-changes", object{"process": "end_part", "subscription": t.service.id, "part": x.name, "reason": "moving"}, &made)
+	t.post("/v1/service-changes", t.atOnce(object{"process": "end_part", "part": x.name, "reason": "moving"}), &made)
 	if x.without == nil {
 		t.then = func() { t.closeTermination(made.Termination) }
 		return t.ended("ending the part " + x.name)
 	}
-	t.service.change(x.without, t.today)
+	t.service.change(x.without, nil)
 	return "end the part " + x.name + ", and go on as " + x.without.name
 }

@@ -35,7 +35,7 @@ func newLeasedLines(w *world) *leasedLines {
 			p := *base
 			p.name = "leased-" + p.name
 			l.plans[money.code] = append(l.plans[money.code], &p)
-			w.post("/v1/offerings", strings.Replace(p.yaml(), "usage: [", fmt.Sprintf(
+			w.post("/v1/offerings", strings.Replace(p.yaml(p.versions[0]), "usage: [", fmt.Sprintf(
 				"services: [burst]\nusage: [{name: burst, service: burst, unit: units, free: {units: %d}, tax: %s, rates: [{price: %s}]}, ",
 				committedKbit/1000, p.code, coinsPerMbit*money.coin), 1))
 			w.post("/v1/billing/tax/net-prices", object{"offering": p.id(), "net": p.net})
@@ -53,7 +53,8 @@ type peak struct {
 // endPeriod returns the charge of the days before one on a plan, and begins the next period.
 func (s *service) endPeriod(until day) (charged []*charge) {
 	if excess := s.peak.kbit - committedKbit; excess > 0 {
-		first, next := s.plan.period(s.peak.since)
+		first := s.peak.since.firstOfMonth()
+		next := first.plusMonths(1)
 		whole := coinsPerMbit * s.plan.currency.coin * amount(excess) / 1000
 		if sum := s.plan.currency.share(whole, int64(until-s.peak.since), int64(next-first), true); sum > 0 {
 			charged = append(charged, &charge{kind: burst, service: s.id, plan: s.plan, code: s.plan.code, exact: sum, from: until - 1, until: until})
@@ -69,12 +70,12 @@ func useLeasedLine(t *turn) string {
 	switch s := t.service; {
 	case s == nil:
 		return t.subscribeTo(plans)
-	case !t.served() || s.paused:
+	case !t.changeable():
 		return ""
 	case !slices.Contains(plans, s.plan):
 		p := plans[t.dice.IntN(len(plans))]
 		t.order(object{"action": "change_offering", "offering": p.id()})
-		s.change(p, t.today)
+		s.change(p, nil)
 		return "change to " + p.name
 	case t.home != mainRegion || s.peak.kbit > 0 || t.today < s.peak.since+3:
 		return ""
@@ -97,8 +98,8 @@ func (l *leasedLines) export(t *turn, line netip.Addr, kbit int64) {
 		from, to = to, from
 	}
 	var flows []flowtest.Flow
-	for end := t.world.now.Truncate(5 * time.Minute); len(flows) < 2; end = end.AddDate(0, 0, -1) {
-		flows = append(flows, flowtest.Flow{From: from, To: to, Bytes: uint64(kbit) * 125 * 86400, Start: end.AddDate(0, 0, -1), End: end})
+	for end := t.world.now.Truncate(5 * time.Minute); len(flows) < 2; end = end.Add(-24 * time.Hour) {
+		flows = append(flows, flowtest.Flow{From: from, To: to, Bytes: uint64(kbit) * 125 * 86400, Start: end.Add(-24 * time.Hour), End: end})
 	}
 	dialer := net.Dialer{LocalAddr: &net.UDPAddr{IP: net.ParseIP(l.router)}}
 	conn, err := dialer.DialContext(t.world.t.Context(), "udp", net.JoinHostPort(t.world.host, "2055"))

@@ -2,139 +2,221 @@ package moneytest
 
 import (
 	"fmt"
+	"math/rand/v2"
+	"slices"
 	"strings"
-	"time"
 )
 
-// day counts days from 1 January 1970.
-type day int
+// The values of a fee's proration and cancel.
+const (
+	none                = "none"
+	actualDays, fixed30 = "actual-days", "fixed-30"
+	unused, full        = "unused", "full"
+)
 
-func dayOf(t time.Time) day { return day(t.Unix() / 86400) }
-
-func (d day) time() time.Time { return time.Unix(int64(d)*86400, 0).UTC() }
-
-func (d day) String() string { return d.time().Format(time.DateOnly) }
-
-// plusMonths is the same day of a later month, or the last day of a shorter one.
-func (d day) plusMonths(n int) day {
-	year, month, date := d.time().Date()
-	in := func(months, date int) day {
-		return dayOf(time.Date(year, month+time.Month(months), date, 0, 0, 0, 0, time.UTC))
-	}
-	return min(in(n, date), in(n+1, 0))
+// recurring has the terms of a fee.
+type recurring struct {
+	name              string
+	price             amount
+	months            int
+	firstDay          int // of a calendar period; 0 for a fee by anniversary
+	arrears           bool
+	proration, cancel string
 }
 
-// currency has its smallest coin.
-type currency struct {
-	code string
-	coin amount
-}
-
-func currencies() []currency {
-	return []currency{{"EUR", whole / 100}, {"JPY", whole}, {"BHD", whole / 1000}}
-}
-
-// share returns a × n ÷ d in whole coins. A half goes away from zero, or to the even coin.
-func (c currency) share(a amount, n, d int64, toEven bool) amount {
-	if a < 0 {
-		return -c.share(-a, n, d, toEven)
-	}
-	top, bottom := a*amount(n), c.coin*amount(d)
-	coins, twice := top/bottom, top%bottom*2
-	if twice > bottom || twice == bottom && (!toEven || coins%2 == 1) {
-		coins++
-	}
-	return coins * c.coin
-}
-
-// floor rounds down to a coin.
-func (c currency) floor(a amount) amount { return a - (a%c.coin+c.coin)%c.coin }
-
-// rate is a tax rate in thousandths of a percent.
-type rate int64
-
-const hundred = 100_000
-
-// taxRate is the rate of a code from a day on.
-type taxRate struct {
-	code string
+// version has a plan's fees from a day on.
+type version struct {
 	from day
-	rate rate
+	fees []*recurring
 }
 
-// taxTable is in the order of days.
-type taxTable []taxRate
-
-func (t taxTable) on(code string, d day) (r rate) {
-	for _, x := range t {
-		if x.code == code && x.from <= d {
-			r = x.rate
-		}
-	}
-	return r
-}
-
-// plan is an offering with a monthly fee that is prorated by days, and messages at a price below a coin's precision.
+// plan is an offering with fees, and messages at a price below a coin's precision.
 type plan struct {
-	name       string
-	currency   currency
-	net        bool
-	fee, setUp amount
-	message    amount
-	code       string // of tax
-	firstDay   int    // of a period, in its month
-	arrears    bool
-	keepsFee   bool // a termination refunds nothing
-	parts      []part
+	name           string
+	currency       currency
+	net            bool
+	setUp, message amount
+	code           string    // of tax
+	versions       []version // in the order of days
+	discount       *promotion
+	requires       *plan
+	parts          []part
 }
 
 func (p *plan) id() string { return p.name + "-" + strings.ToLower(p.currency.code) }
 
-// plans returns each plan with gross prices and with net prices.
+func (p *plan) feesOn(d day) (fees []*recurring) {
+	for _, v := range p.versions {
+		if v.from <= d {
+			fees = v.fees
+		}
+	}
+	return fees
+}
+
+func newPlan(name string, c currency, fees ...*recurring) *plan {
+	return &plan{name: name, currency: c, code: "STD", message: c.coin * 7_345 / 1000, versions: []version{{fees: fees}}}
+}
+
+// plans returns the most common plans, each with gross prices and with net prices.
 func plans(c currency) (all []*plan) {
-	for _, p := range []plan{
-		{name: "basic", fee: 11900, code: "STD", firstDay: 1},
-		{name: "small", fee: 2990, setUp: 2000, code: "LOW", firstDay: 15},
-		{name: "arrears", fee: 4999, code: "STD", firstDay: 1, arrears: true},
-		{name: "strict", fee: 999, code: "STD", firstDay: 1, keepsFee: true},
-	} {
-		p.currency, p.fee, p.setUp, p.message = c, p.fee*c.coin, p.setUp*c.coin, c.coin*7_345/1000
-		net := p
+	monthly := func(name string, coins amount, firstDay int, cancel string) *plan {
+		return newPlan(name, c, &recurring{name: "fee", price: coins * c.coin, months: 1, firstDay: firstDay,
+			arrears: name == "arrears", proration: actualDays, cancel: cancel})
+	}
+	small := monthly("small", 2990, 15, unused)
+	small.setUp, small.code = 2000*c.coin, "LOW"
+	for _, p := range []*plan{monthly("basic", 11900, 1, unused), small, monthly("arrears", 4999, 1, none), monthly("strict", 999, 1, none)} {
+		net := *p
 		net.name, net.net = p.name+"-net", true
-		all = append(all, &p, &net)
+		all = append(all, p, &net)
 	}
 	return all
 }
 
-// period returns the first days of the period around a day and of the next one.
-func (p *plan) period(d day) (first, next day) {
-	t := d.time()
-	begin := time.Date(t.Year(), t.Month(), p.firstDay, 0, 0, 0, 0, time.UTC)
-	if begin.After(t) {
-		begin = begin.AddDate(0, -1, 0)
+// feeKinds returns a monthly fee for every proration, cancel, due and anchor.
+func feeKinds() (all []recurring) {
+	for _, proration := range []string{none, actualDays, fixed30} {
+		for firstDay := range 2 {
+			for i, cancel := range []string{none, unused, full, none} {
+				all = append(all, recurring{name: "fee", months: 1, firstDay: firstDay, arrears: i == 3, proration: proration, cancel: cancel})
+			}
+		}
 	}
-	return dayOf(begin), dayOf(begin.AddDate(0, 1, 0))
+	return all
 }
 
-func (p *plan) yaml() string {
-	due, cancel, once := "advance", ", cancel: unused", ""
-	if p.arrears {
-		due = "arrears"
+func oneOf[T any](dice *rand.Rand, items ...T) T { return items[dice.IntN(len(items))] }
+
+// randomFee gives a kind of fee a period and a price. Some fees cost the same per day.
+func randomFee(dice *rand.Rand, c currency, name string, f recurring) *recurring {
+	f.name, f.months = name, oneOf(dice, 1, 1, 1, 3, 12)
+	if f.months < 12 {
+		f.firstDay *= oneOf(dice, 1, 1, 1, 15, 28)
 	}
-	if p.arrears || p.keepsFee {
-		cancel = ""
+	f.price = amount(f.months) * oneOf(dice, 3100, 500+amount(dice.IntN(9000)), 500+amount(dice.IntN(9000))) * c.coin
+	return &f
+}
+
+// randomPlans returns a plan for each kind of fee. Some have a second fee, and half get versions between two days.
+func randomPlans(dice *rand.Rand, c currency, first, last day) (all []*plan) {
+	for i, kind := range feeKinds() {
+		fees := []*recurring{randomFee(dice, c, "fee", kind)}
+		if dice.IntN(3) == 0 {
+			fees = append(fees, randomFee(dice, c, "rent", oneOf(dice, feeKinds()...)))
+		}
+		p := newPlan(fmt.Sprintf("plan%02d", i), c, fees...)
+		p.net, p.code, p.setUp = dice.IntN(4) == 0, oneOf(dice, "STD", "LOW"), oneOf[amount](dice, 0, 0, 1500)*c.coin
+		if dice.IntN(5) == 0 {
+			p.discount = &promotion{percent: 20, periods: 3, extra: dice.IntN(2) == 0}
+		}
+		for from, more := first+31, dice.IntN(2) == 0; more; {
+			if from += 1 + day(dice.IntN(120)); dice.IntN(2) == 0 {
+				from = from.firstOfMonth().plusMonths(1)
+			}
+			if more = from < last && len(p.versions) < 6; more {
+				p.revise(dice, from)
+			}
+		}
+		all = append(all, p)
 	}
-	if p.setUp > 0 {
-		once = fmt.Sprintf("one_time: [{name: set-up, price: %s, tax: %s}]\n", p.setUp, p.code)
+	return all
+}
+
+// revise adds a version that raises, lowers, renames, adds or removes a fee, or that changes nothing.
+func (p *plan) revise(dice *rand.Rand, from day) {
+	fees, name := slices.Clone(p.feesOn(from)), fmt.Sprint("fee", len(p.versions)+1)
+	i := dice.IntN(len(fees))
+	f := *fees[i]
+	fees[i] = &f
+	switch dice.IntN(8) {
+	case 0:
+		f.price *= 2
+	case 1:
+		f.price = p.currency.share(f.price, 2, 3, true)
+	case 2:
+		f.name = name
+	case 3:
+		f.name, f.price = name, f.price+700*p.currency.coin
+	case 4:
+		fees = append(fees, randomFee(dice, p.currency, name, oneOf(dice, feeKinds()...)))
+	case 5, 6:
+		if len(fees) > 1 {
+			fees = slices.Delete(fees, i, i+1)
+		}
 	}
-	return fmt.Sprintf(`id: %s
+	p.versions = append(p.versions, version{from, fees})
+}
+
+// addOns returns an add-on for each plan, and one for some of the add-ons.
+func addOns(dice *rand.Rand, plans []*plan) (all []*plan) {
+	addOn := func(base *plan) *plan {
+		p := newPlan("extra-"+base.name, base.currency, randomFee(dice, base.currency, "fee", oneOf(dice, feeKinds()...)))
+		p.requires, all = base, append(all, p)
+		return p
+	}
+	for _, base := range plans {
+		if p := addOn(base); dice.IntN(4) == 0 {
+			addOn(p)
+		}
+	}
+	return all
+}
+
+func (f *recurring) String() string {
+	text := fmt.Sprintf("name: %s, price: %s, every: %s, proration: %s", f.name, f.price,
+		map[int]string{1: "month", 3: "quarter", 12: "year"}[f.months], f.proration)
+	if f.firstDay > 0 {
+		text += ", anchor: calendar"
+	}
+	if f.firstDay > 1 {
+		text += fmt.Sprint(", day: ", f.firstDay)
+	}
+	if f.arrears {
+		return text + ", due: arrears"
+	}
+	return text + ", cancel: " + f.cancel
+}
+
+// describe lists the versions up to a day.
+func (p *plan) describe(today day) string {
+	text := p.name + strings.Repeat(", net", count(p.net)) + strings.Repeat(", with a discount", count(p.discount != nil))
+	for _, v := range p.versions {
+		if v.from <= today {
+			text += fmt.Sprintf("\n    from %s %q", v.from, v.fees)
+		}
+	}
+	return text
+}
+
+func (p *plan) yaml(v version) string {
+	var fees, names []string
+	for _, f := range v.fees {
+		fees, names = append(fees, fmt.Sprintf("{%s, tax: %s}", f, p.code)), append(names, f.name)
+	}
+	text := fmt.Sprintf(`id: %s
 name: %[1]s
 currency: %s
+zone: %s
 service: internet
 overrun: owed
 profile: {session_limit: 1, interim: 60s}
-usage: [{name: messages, unit: events, tax: %s, rates: [{price: %s}]}, {name: traffic, unit: bytes, tax: %[3]s, rates: [{price: %[10]s per MB}]}]
+usage: [{name: messages, unit: events, tax: %s, rates: [{price: %s}]}, {name: traffic, unit: bytes, tax: %[4]s, rates: [{price: %[6]s per MB}]}]
 reservation: {quota: 10MB, ttl: 180s}
-recurring: [{name: fee, tax: %[3]s, price: %[5]s, every: month, anchor: calendar, day: %d, proration: actual-days, due: %s%s}]
-%s`, p.id(), p.currency.code, p.code, p.message, p.fee, p.firstDay, due, cancel, once, coinsPerMB*p.currency.coin)
+recurring: [%s]
+`, p.id(), p.currency.code, zone, p.code, p.message, coinsPerMB*p.currency.coin, strings.Join(fees, ", "))
+	if v.from != 0 {
+		text += fmt.Sprintf("valid_from: %s\n", v.from)
+	}
+	if p.setUp > 0 {
+		text += fmt.Sprintf("one_time: [{name: set-up, price: %s, tax: %s}]\n", p.setUp, p.code)
+	}
+	if p.requires != nil {
+		text += fmt.Sprintf("requires: [%s]\n", p.requires.id())
+	}
+	if d := p.discount; d != nil {
+		text += fmt.Sprintf("promotions: [{id: intro, name: Intro, kind: discount, applies: [%s], percent: %d%%, periods: %d, part_period: %s}]\n",
+			strings.Join(names, ", "), d.percent, d.periods, map[bool]string{true: "extra", false: "counts"}[d.extra])
+	}
+	return text
 }

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -84,7 +85,7 @@ func (c *client) call(method, path string, body, out any) {
 	}
 	switch {
 	case err != nil:
-	case status == http.StatusBadRequest || status == http.StatusConflict || status == http.StatusUnprocessableEntity:
+	case slices.Contains([]int{http.StatusBadRequest, http.StatusPaymentRequired, http.StatusConflict, http.StatusUnprocessableEntity}, status):
 		err = refusal{fmt.Errorf("refused: %s", bytes.TrimSpace(text))}
 	case status >= http.StatusMultipleChoices:
 		err = fmt.Errorf("status %d: %s", status, bytes.TrimSpace(text))
@@ -92,7 +93,7 @@ func (c *client) call(method, path string, body, out any) {
 		err = json.Unmarshal(text, out)
 	}
 	if err != nil {
-		c.err = fmt.Errorf("%s %s %s: %w", method, path, sent, err)
+		c.err = fmt.Errorf("%s %s %.400s: %w", method, path, sent, err)
 	}
 }
 

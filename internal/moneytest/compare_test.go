@@ -17,6 +17,7 @@ func (c *client) same(what string, got, want any) {
 func (c *client) compare(a *account) {
 	c.compareDocuments(a)
 	c.same("balance", c.balance(a.id), a.balance)
+	c.compareAvailable(a)
 	owed, items := c.openItems(a.id)
 	var got, want []string
 	for _, item := range items {
@@ -54,7 +55,7 @@ func (c *client) compareDocuments(a *account) {
 			missing = append(missing, fmt.Sprintf("%s %s with tax %s;", p.kind, p.total, p.tax))
 			continue
 		}
-		if p.id, p.tax = fresh[i].ID, fresh[i].Tax; p.debt != nil {
+		if p.id, p.printedTax = fresh[i].ID, fresh[i].Tax; p.debt != nil {
 			p.debt.id = p.id
 		}
 		fresh = slices.Delete(fresh, i, i+1)
@@ -86,17 +87,8 @@ func (c *client) compareViews(a *account) {
 	var statement struct {
 		Closing amount
 		Debt    amount `json:"debt_closing"`
-		Lines   []struct {
-			Kind   string
-			Amount amount
-		}
 	}
 	c.get("/v1/accounts/"+a.id+"/statement", &statement)
-	for _, line := range statement.Lines { // it counts a region's loan as money
-		if line.Kind == "borrowed" || line.Kind == "repaid" {
-			statement.Debt += line.Amount
-		}
-	}
 	c.same("the statement's balance", statement.Closing-statement.Debt, a.balance)
 	if a.offline {
 		return
@@ -122,7 +114,7 @@ func (c *client) compareBooks(accounts []*account) {
 		want[a.code+" customers"] -= a.balance
 		a.addHotspotCards(want)
 		for _, p := range a.papers {
-			want[a.code+" liability/tax-payable"] -= p.tax
+			want[a.code+" liability/tax-payable"] -= p.printedTax
 		}
 		for _, d := range a.debts {
 			want[a.code+" expense/bad-debt"] += d.writtenOff
@@ -153,4 +145,33 @@ func (c *client) compareBooks(accounts []*account) {
 			c.same("the trial balance of "+name, got[name], want[name])
 		}
 	}
+}
+
+// explain lists an account's plans, and its fees in the model and on the statement, for the report of a failure.
+func (c *client) explain(a *account) string {
+	if a.sales == 0 {
+		return ""
+	}
+	var plans, charges []string
+	for _, x := range slices.Concat(a.history, a.written) {
+		if x.terms == nil {
+			continue
+		}
+		charges = append(charges, fmt.Sprintf("%s %s %s: %s of %s, %s to %s", x.service, x.plan.name, x.part, x.exact, x.value, x.begin, x.end))
+		plans = append(plans, x.plan.describe(a.today))
+	}
+	for _, s := range a.services {
+		plans = append(plans, s.plan.describe(a.today))
+	}
+	slices.Sort(plans)
+	var statement struct{ Lines []object }
+	c.get("/v1/accounts/"+a.id+"/statement?from=2028-01-01T00:00:00Z", &statement)
+	var lines []string
+	for _, l := range statement.Lines {
+		if l["subscription"] != nil && l["kind"] != "usage" {
+			lines = append(lines, fmt.Sprint(l["at"], " ", l["subscription"], " ", l["kind"], " ", l["text"], " ", l["amount"], " ", l["owed"]))
+		}
+	}
+	last := func(all []string) string { return strings.Join(all[max(len(all)-12, 0):], "\n  ") }
+	return fmt.Sprintf("\nplans:\n  %s\nthe model's last fees:\n  %s\nthe statement's last charges:\n  %s", last(slices.Compact(plans)), last(charges), last(lines))
 }

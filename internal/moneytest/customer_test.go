@@ -18,11 +18,15 @@ type customer struct {
 }
 
 func (c *customer) open(offering string) {
+	c.connect(offering)
+	c.site.settle()
+}
+
+func (c *customer) connect(offering string) {
 	c.post("/v1/customers", object{"id": c.id, "kind": "individual", "name": c.id}, nil)
 	c.post("/v1/accounts", object{"id": c.id, "customer": c.id, "currency": "EUR"}, nil)
 	c.post("/v1/accounts/"+c.id+"/credit-limit", object{"amount": "1000"}, nil)
 	c.post("/v1/subscriptions", object{"id": c.id, "account": c.id, "home": "main", "login": c.id, "password": "secret", "offering": offering}, nil)
-	c.site.settle()
 }
 
 // do makes a change, and waits for its consequences.

@@ -13,6 +13,7 @@ type account struct {
 	currency
 	id, home string
 	taxes    taxTable
+	now      instant
 	today    day
 	exempt   bool
 	strict   bool // collections charges it late fees
@@ -20,9 +21,12 @@ type account struct {
 
 	hotspotCards []*hotspotCard
 
-	service  *service // nil if none is running
-	services int      // how many it has had
-	deposit  *debt    // of the equipment that it rents
+	services []*service // that are running
+	sales    int        // how many services it has had
+	written  []*charge  // by its region, and not booked
+	history  []*charge  // of the region's charges that are booked
+	limit    creditLimit
+	deposit  *debt // of the equipment that it rents
 	rental   string
 	outage
 
@@ -32,12 +36,13 @@ type account struct {
 	gifts               amount // goodwill and vouchers that are not spent
 	given, givenEarlier amount // all gifts so far, and those before today
 	reversed            bool   // it has had a chargeback
-	sent                amount // by payouts and transfers
 	unbilled            []*charge
 	carry               amount // less than a coin, left by the last invoice
 	debts               []*debt
 	payments            []*payment
+	funds               []*fund // in the order in which they pay
 	papers              []*paper
+	refundNotes         map[*debt]*paper // while charges are booked: refunds that arrive together share a note
 
 	earned map[string]amount // by the parts of bundles, by service
 }
@@ -50,13 +55,15 @@ type debt struct {
 	total, open          amount
 	credited, writtenOff amount
 	lines                []*charge
-	dunned               bool // it has had its late fee, or is one
+	dunned               bool  // it has had its late fee, or is one
+	returned             *fund // of a deposit
 }
 
 // payment is money that can be charged back.
 type payment struct {
 	id, method string
 	left       amount
+	fund       *fund
 }
 
 // payOrder is the oldest due first, and deposits last.
@@ -114,12 +121,6 @@ func (a *account) unbilledSum() (sum amount) {
 	return sum
 }
 
-// use lets the credit pay a debt.
-func (a *account) use(d *debt) {
-	sum := max(min(a.credit, d.open), 0)
-	a.credit, d.open = a.credit-sum, d.open-sum
-}
-
 // settle lets the credit pay what is open. Goodwill waits for the next invoice only while nothing is open.
 func (a *account) settle() {
 	if short := a.floor(min(a.unbilledSum(), 0) - a.credit); short > 0 { // waiting goodwill has been sent away
@@ -127,8 +128,9 @@ func (a *account) settle() {
 		a.credit += short
 	}
 	for _, d := range a.openDebts() {
-		a.use(d)
+		a.use(d, nil)
 	}
+	a.orderFunds()
 	a.limitGifts()
 	if a.owed() > 0 && slices.ContainsFunc(a.unbilled, isGoodwill) {
 		a.noteGoodwill()
@@ -143,7 +145,7 @@ func (a *account) noteGoodwill() {
 	for _, c := range a.unbilled {
 		if isGoodwill(c) {
 			a.issue("credit_note", c.exact, 0)
-			a.credit -= c.exact
+			a.addFund(noteFund, -c.exact)
 		}
 	}
 	a.unbilled = slices.DeleteFunc(a.unbilled, isGoodwill)
@@ -158,24 +160,26 @@ func (a *account) owe(kind string, sum amount, due day) *debt {
 
 // receive books a payment, of which cash is real money. It pays the debt that it names first, also a written-off one.
 // A former customer who owes nothing else pays what was written off.
-func (a *account) receive(sum, cash amount, named *debt) {
-	a.balance, a.credit, a.cash, a.gifts = a.balance+sum, a.credit+sum, a.cash+cash, a.gifts+sum-cash
+func (a *account) receive(sum, cash amount, named *debt) *fund {
+	f := a.addFund(paymentFund, sum)
+	a.balance, a.cash, a.gifts = a.balance+sum, a.cash+cash, a.gifts+sum-cash
 	a.given += sum - cash
 	if named != nil {
 		a.revive(named, min(sum, a.credit)-named.open)
 		sum -= named.open
-		a.use(named)
+		a.use(named, f)
 	}
-	if a.settle(); a.service == nil {
-		a.recover(sum)
+	if a.settle(); len(a.services) == 0 {
+		a.recover(sum, f)
 	}
+	return f
 }
 
 // recover lets up to an amount of the free credit pay what was written off, the oldest first.
-func (a *account) recover(most amount) {
+func (a *account) recover(most amount, f *fund) {
 	for _, d := range slices.SortedStableFunc(slices.Values(a.debts), payOrder) {
 		most -= a.revive(d, min(most, a.floor(a.credit-max(a.unbilledSum(), 0))))
-		a.use(d)
+		a.use(d, f)
 	}
 	a.settle()
 }
@@ -193,22 +197,14 @@ func (a *account) writeOff(d *debt, sum amount) {
 
 // send takes a payout or a transfer out of the account, of which cash is real money.
 func (a *account) send(sum, cash amount) {
-	a.balance, a.credit, a.sent, a.cash, a.gifts = a.balance-sum, a.credit-sum, a.sent+sum, a.cash-cash, a.gifts-(sum-cash)
+	a.balance, a.credit, a.cash, a.gifts = a.balance-sum, a.credit-sum, a.cash-cash, a.gifts-(sum-cash)
 	a.settle()
 }
 
-// chargeBack reverses a payment. The rules do not say which of several credits has paid which debt, so the model is
-// told what is open afterwards. It takes no more of a debt than was paid, and only what the free credit cannot cover.
-func (a *account) chargeBack(sum amount, reopened map[*debt]amount) {
-	a.balance, a.credit, a.cash, a.reversed = a.balance-sum, a.credit-sum, a.cash-sum, true
-	for _, d := range a.debts {
-		part := max(min(reopened[d]-d.open, d.total-d.credited-d.writtenOff-d.open, -a.credit), 0)
-		d.open, a.credit = d.open+part, a.credit+part
-	}
-	if gone := min(a.floor(min(a.unbilledSum(), 0)-a.credit), a.sent); gone > 0 {
-		a.owe("chargeback", gone, a.today)
-		a.credit, a.sent = a.credit+gone, a.sent-gone
-	}
+// chargeBack reverses a payment. What the account's other credit cannot cover, because it has left, becomes a debt.
+func (a *account) chargeBack(sum amount, f *fund) {
+	a.balance, a.cash, a.reversed = a.balance-sum, a.cash-sum, true
+	a.withdraw(f, sum)
 	a.settle()
 }
 
@@ -217,7 +213,12 @@ func (a *account) cancel(d *debt, sum amount) {
 	a.balance += sum
 	a.revive(d, sum-d.open)
 	open := min(d.open, sum)
-	d.credited, d.open, a.credit = d.credited+sum, d.open-open, a.credit+sum-open
+	d.credited, d.open = d.credited+sum, d.open-open
+	if d.kind == "deposit" {
+		d.returned = a.addFund(depositFund, sum-open)
+	} else {
+		a.addFund(noteFund, a.free(d, sum-open))
+	}
 	a.settle()
 }
 
@@ -234,32 +235,44 @@ func (a *account) dun() {
 	}
 }
 
-// midnight begins a day. A month begins with a billing run.
-func (a *account) midnight() {
-	a.givenEarlier = a.given
-	if a.today++; a.service != nil {
-		a.service.midnight(a.today)
-	}
-	a.collect()
-	if a.dun(); a.today.time().Day() == 1 {
-		a.invoice()
+// runTo lets time pass. A month begins with a billing run.
+func (a *account) runTo(end instant) {
+	for a.now < end {
+		midnight := (a.today + 1).start()
+		next := min(end, midnight)
+		for _, s := range a.services {
+			next = s.nextEvent(next)
+		}
+		if a.now, a.today = next, next.day(); next == midnight {
+			a.givenEarlier = a.given
+		}
+		a.serve()
+		if a.collect(); next != midnight {
+			continue
+		}
+		if a.dun(); a.today == a.today.firstOfMonth() {
+			a.invoice()
+		}
 	}
 }
 
 // collect books what the region has charged, unless it is cut off. A charge spends only the gifts that came before it.
 func (a *account) collect() {
-	if a.service == nil {
-		return
-	}
-	for _, c := range a.service.written {
+	a.limitUncounted()
+	defer a.limitUncounted()
+	a.refundNotes = map[*debt]*paper{}
+	defer func() { a.refundNotes = nil }()
+	for _, c := range a.written {
 		if c.after == nil {
 			c.after = new(a.given)
 		}
-		if c.kind == fee && c.plan.arrears && c.until == a.today {
+		if c.accrued && c.until == a.today {
 			*c.after = a.givenEarlier
 		}
 		if !a.offline {
 			later := min(a.gifts, a.given-*c.after)
+			c.booked, a.history = a.today, append(a.history, c)
+			a.leaveUncounted(c)
 			a.book(c)
 			a.gifts = max(a.gifts, later)
 			a.limitGifts()
@@ -268,8 +281,8 @@ func (a *account) collect() {
 	if a.offline {
 		return
 	}
-	if slices.ContainsFunc(a.service.written, func(c *charge) bool { return c.kind == refund }) {
+	if slices.ContainsFunc(a.written, func(c *charge) bool { return c.kind == refund }) {
 		a.settle() // a plan change's refund and new fee arrive together
 	}
-	a.service.written = nil
+	a.written = nil
 }

@@ -28,10 +28,17 @@ type charge struct {
 	code        string
 	exact       amount
 	from, until day
+	booked      day     // at the centre
 	reduces     *charge // of a refund
 	after       *amount // the gifts that the account had been given by then
 
-	part  string    // of a bundle; or the component of usage other than messages
+	terms        *recurring // of a fee or its refund
+	begin, end   instant    // of the days that it covers, by the fee's calendar
+	value        amount     // of those days: after discounts, and with what a carried amount paid
+	billableFrom instant
+	accrued      bool // it is charged after its days
+
+	part  string    // the component's name, or the part of a bundle
 	parts []*charge // of a bundle's fee or refund; they are booked in its place
 
 	debt *debt
@@ -49,6 +56,7 @@ type paper struct {
 	total, tax amount
 	slack      amount // by which the tax of a note may differ, because a cent of it can be on either line
 	id         string // in the product
+	printedTax amount // within the slack; the books must have this
 	debt       *debt
 }
 
@@ -106,12 +114,19 @@ func (a *account) debitNote(sum amount, r rate, due day) *debt {
 
 // creditNote gives back amounts with tax, each at the rate of its line.
 func (a *account) creditNote(d *debt, amounts map[*charge]amount) {
-	note := a.issue("credit_note", 0, 0)
+	note := a.refundNotes[d]
+	if note == nil {
+		note = a.issue("credit_note", 0, 0)
+	}
+	if a.refundNotes != nil {
+		a.refundNotes[d] = note
+	}
+	before := note.total
 	for line, sum := range amounts {
 		line.left -= sum
 		note.total, note.tax, note.slack = note.total-sum, note.tax-a.taxIn(sum, line.rate), note.slack+a.coin
 	}
-	a.cancel(d, -note.total)
+	a.cancel(d, before-note.total)
 }
 
 // spread divides an amount among the lines of an invoice, in proportion to what is left of them.
@@ -136,6 +151,9 @@ func (a *account) spread(d *debt, sum amount) map[*charge]amount {
 // lines returns what the next invoice would have, with the rates, and the carry that it would leave.
 func (a *account) lines() (lines []*charge, carry amount) {
 	for _, c := range a.unbilled {
+		if c.billableFrom > a.now {
+			continue
+		}
 		for _, line := range a.taxed(c) {
 			i := slices.IndexFunc(lines, func(l *charge) bool {
 				return l.kind == usage && c.kind == usage && l.service == c.service && l.plan == c.plan && l.part == c.part && l.rate == line.rate
@@ -176,7 +194,7 @@ func (a *account) taxed(c *charge) []*charge {
 	if c.rate = rateOn(c.from); c.kind == refund {
 		c.rate = rateOn(c.reduces.from)
 	}
-	for d := c.from; c.kind == fee && c.plan.arrears && d < c.until; d++ {
+	for d := c.from; c.accrued && d < c.until; d++ {
 		if rateOn(d) != c.rate {
 			before, after := *c, *c
 			before.until, before.exact = d, a.share(c.exact, int64(d-c.from), int64(c.until-c.from), false)
@@ -228,7 +246,7 @@ func (a *account) invoice() bool {
 	if total == 0 {
 		return false
 	}
-	a.unbilled, a.carry = nil, carry
+	a.unbilled, a.carry = slices.DeleteFunc(a.unbilled, func(c *charge) bool { return c.billableFrom <= a.now }), carry
 	a.spend(added)
 	d, p := a.owe("invoice", max(total, 0), a.today+termDays), a.issue("invoice", total, tax)
 	d.lines, p.debt = lines, d
@@ -241,7 +259,8 @@ func (a *account) invoice() bool {
 		}
 	}
 	if total < 0 {
-		p.kind, a.credit = "credit_note", a.credit-total
+		p.kind = "credit_note"
+		a.addFund(noteFund, -total)
 	}
 	a.settle()
 	return true

@@ -1,20 +1,27 @@
 package moneytest
 
+import (
+	"cmp"
+	"fmt"
+	"slices"
+)
+
 // service is the model of a subscription in its region. It knows nothing of invoices, and only writes charges.
-// Staff act during a day, so the day of an action has always begun.
 type service struct {
-	id      string
-	plan    *plan
-	next    day     // the first day that is not charged
-	paid    *charge // the fee in advance that is running
-	refund  *charge // of a pause, while its period lasts
-	paused  bool
-	pause   *pause // running or scheduled
-	terms   []term
-	deal    *deal    // nil without a promotion
-	codes   []string // of the promotions that it has had
-	peak    peak
-	written []*charge
+	id       string
+	owner    *account
+	sold     instant
+	plan     *plan
+	fees     []*runningFee
+	carried  amount // from days that were paid under another plan
+	paused   bool   // by a pause of its own, or with the plan that it requires
+	pause    *pause // running or scheduled
+	waiting  *waitingChange
+	setUpDue bool
+	terms    []term
+	deal     *promotion // of its present plan, or nil
+	codes    []string   // of the promotions that it has had
+	peak     peak
 }
 
 // term is a contract's minimum term, with its fee for leaving before the last day.
@@ -39,105 +46,151 @@ type pause struct {
 	from, until day
 }
 
-func (s *service) write(kind chargeKind, exact amount, from, until day) *charge {
-	c := &charge{kind: kind, service: s.id, plan: s.plan, code: s.plan.code, exact: exact, from: from, until: until}
-	if c.divide(); exact != 0 {
-		s.written = append(s.written, c)
+// onHold reports whether a pause of the service's own is running.
+func (s *service) onHold() bool { return s.pause != nil && s.pause.from <= s.owner.today }
+
+func (a *account) nextServiceID() string { return fmt.Sprintf("%s-%02d", a.id, a.sales+1) }
+
+// sell starts a service. Without proration, the first part of a period costs the whole.
+func (a *account) sell(p *plan, deal *promotion) *service {
+	s := &service{id: a.nextServiceID(), owner: a, sold: a.now, peak: peak{since: a.today}}
+	a.services, a.sales = append(a.services, s), a.sales+1
+	s.take(p, deal)
+	for _, terms := range p.feesOn(a.today) {
+		s.fees = append(s.fees, &runningFee{recurring: terms, plan: p, origin: a.now, next: a.now})
 	}
-	return c
+	s.renew()
+	return s
 }
 
-// chargeDays charges the days from s.next until a day of the same period.
-func (s *service) chargeDays(until day) *charge {
-	first, next := s.plan.period(s.next)
-	upTo := func(d day) int64 { return int64(d - first) }
-	price := s.plan.currency.share(s.plan.fee, upTo(until)-upTo(s.next), upTo(next), true)
-	c := s.write(fee, s.promotedFee(price, s.next != first), s.next, until)
-	s.next = until
-	return c
+// take begins a plan. It ends the promotion of the plan before.
+func (s *service) take(p *plan, deal *promotion) {
+	s.plan, s.deal, s.setUpDue = p, cmp.Or(deal, p.discount), p.setUp > 0
 }
 
-// begin starts a plan. It ends the promotion of the plan before.
-func (s *service) begin(p *plan, today day) { s.beginWith(p, nil, today) }
-
-func (s *service) beginWith(p *plan, d *deal, today day) {
-	excess := s.endPeriod(today)
-	s.plan, s.deal, s.next, s.paid, s.refund = p, d, today, nil, nil
-	s.write(oneTime, s.promotedSetUp(), today, today+1)
-	s.renew(today)
-	s.written = append(s.written, excess...)
+func (s *service) write(c *charge) {
+	if c.service, c.code = s.id, c.plan.code; c.terms != nil {
+		c.divide()
+	}
+	s.owner.written = append(s.owner.written, c)
 }
 
-// renew charges the fee that is due.
-func (s *service) renew(today day) {
-	switch _, next := s.plan.period(s.next); {
-	case s.paused:
-	case s.plan.arrears && next <= today:
-		s.chargeDays(next)
-	case !s.plan.arrears && s.next <= today:
-		s.paid = s.chargeDays(next)
+// writeOnce writes a charge of today, and returns its amount.
+func (s *service) writeOnce(kind chargeKind, component string, exact amount) amount {
+	s.write(&charge{kind: kind, plan: s.plan, part: component, exact: exact, from: s.owner.today, until: s.owner.today + 1})
+	return exact
+}
+
+// nextEvent is the first instant at which a fee falls due, unless that is after another one.
+func (s *service) nextEvent(latest instant) instant {
+	if s.waiting != nil {
+		latest = min(latest, s.waiting.at)
+	}
+	for _, f := range s.fees {
+		if !s.paused && !f.over {
+			latest = min(latest, f.due())
+		}
+	}
+	return latest
+}
+
+// serve does what is due in the region. A pause comes before a renewal, so a period that begins with one is not charged.
+// An add-on ends with the last service that it requires, and is paused while all of those are.
+func (a *account) serve() {
+	for _, s := range slices.SortedStableFunc(slices.Values(a.services), func(x, y *service) int { return x.plan.depth() - y.plan.depth() }) {
+		if s.pause != nil && s.pause.until == a.today {
+			s.pause = nil
+		}
+		if w := s.waiting; w != nil && w.at == a.now {
+			s.waiting = nil
+			s.change(w.plan, nil)
+		}
+		if s.chargeArrears(); a.now == a.today.start() {
+			s.adoptVersion()
+		}
+		bases := slices.DeleteFunc(slices.Clone(a.services), func(x *service) bool { return x.plan != s.plan.requires })
+		usable := s.plan.requires == nil || slices.ContainsFunc(bases, func(x *service) bool { return !x.paused })
+		switch stopped := s.onHold() || !usable; {
+		case s.plan.requires != nil && len(bases) == 0:
+			s.end()
+			continue
+		case stopped && !s.paused:
+			s.suspend()
+		case !stopped && s.paused:
+			s.resume()
+		}
+		if s.renew(); a.now == a.today.firstOfMonth().start() {
+			a.written = append(a.written, s.endPeriod(a.today)...)
+		}
 	}
 }
 
-// midnight begins a day. A pause comes before a renewal, so a period that begins with one is not charged.
-func (s *service) midnight(today day) {
-	if s.pause != nil && s.pause.until == today {
-		s.resume(today)
+// depth is the length of the chain of plans that a plan requires.
+func (p *plan) depth() int {
+	if p.requires == nil {
+		return 0
 	}
-	if s.pause != nil && s.pause.from == today {
-		s.suspend(today)
-	}
-	if s.renew(today); today.time().Day() == 1 {
-		s.written = append(s.written, s.endPeriod(today)...)
+	return 1 + p.requires.depth()
+}
+
+func (s *service) chargeArrears() {
+	for _, f := range s.fees {
+		if s.accrues(f) && f.due() <= s.owner.now {
+			s.chargeFee(f, f.due())
+		}
 	}
 }
 
-// stop settles the running period so that a day is the first one that costs nothing.
-func (s *service) stop(first day) *charge {
-	if s.plan.arrears {
-		s.chargeDays(max(first, s.next))
-		return nil
+// renew charges the set-up and the fees in advance that are due.
+func (s *service) renew() {
+	if s.setUpDue && !s.paused {
+		s.setUpDue = false
+		s.writeOnce(oneTime, "set-up", s.promotedSetUp())
 	}
-	paid := s.paid
-	if s.paid = nil; paid == nil || paid.until <= first {
-		return nil
+	for _, f := range s.fees {
+		if _, next := f.period(f.next); !s.paused && !f.over && !f.arrears && f.next <= s.owner.now {
+			f.paid = s.chargeFee(f, next)
+		}
 	}
-	back := s.write(refund, -s.plan.currency.share(paid.exact, int64(paid.until-first), int64(paid.until-paid.from), true), first, paid.until)
-	back.reduces = paid
-	return back
 }
 
-func (s *service) suspend(today day) { s.refund, s.paused = s.stop(today), true }
-
-// resume charges the rest of the period. Days that the pause refunded cost what was refunded for them.
-func (s *service) resume(today day) {
-	s.paused, s.pause, s.next = false, nil, today
-	if s.paid = s.chargeAgain(today); s.paid != nil {
-		s.next = s.paid.until
+// suspend settles each fee so that today is the first day that costs nothing.
+func (s *service) suspend() {
+	for _, f := range s.fees {
+		s.chargeUsedDays(f, s.owner.now)
+		f.refund = s.refundFee(f, f.dayStart(s.owner.now))
 	}
-	s.renew(today)
+	s.paused = true
 }
 
-func (s *service) chargeAgain(from day) *charge {
-	r := s.refund
-	if s.refund = nil; r == nil || r.until <= from {
-		return nil
+// resume charges the rest of each period by days.
+func (s *service) resume() {
+	s.paused = false
+	for _, f := range s.fees {
+		if f.paid = s.chargeAgain(f); f.next <= s.owner.now {
+			f.next, f.byDays = s.owner.now, true
+		}
 	}
-	return s.write(fee, s.plan.currency.share(-r.exact, int64(r.until-from), int64(r.until-r.from), true), from, r.until)
-}
-
-func (s *service) change(p *plan, today day) {
-	s.stop(today)
-	s.begin(p, today)
 }
 
 // end terminates the service. Its last day counts as used.
-func (s *service) end(today day) {
-	switch {
-	case s.paused && s.plan.keepsFee:
-		s.chargeAgain(today)
-	case !s.paused && !s.plan.keepsFee:
-		s.stop(today + 1)
+func (s *service) end() {
+	a := s.owner
+	for _, f := range s.fees {
+		switch tomorrow := f.dayStart(a.now) + oneDay; {
+		case f.refund != nil && f.refund.terms.cancel == none:
+			s.chargeAgain(f)
+		case s.accrues(f) && f.proration == none:
+			s.chargeFee(f, f.due())
+		case s.accrues(f):
+			s.chargeFee(f, tomorrow)
+		case f.paid == nil || f.paid.end <= tomorrow:
+		case f.paid.terms.cancel == unused:
+			s.refundFee(f, tomorrow)
+		case f.paid.terms.cancel == full:
+			s.refundFee(f, f.paid.begin)
+		}
 	}
-	s.written = append(s.written, s.endPeriod(today+1)...)
+	a.written = append(a.written, s.endPeriod(a.today+1)...)
+	a.services = slices.DeleteFunc(a.services, func(x *service) bool { return x == s })
 }

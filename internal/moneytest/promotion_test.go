@@ -22,10 +22,15 @@ func promotions() []*promotion {
 	}
 }
 
+// promotable leaves out a plan with later versions, which would hold a promotion back, or with a discount of its own.
+func (p *plan) promotable() bool { return len(p.versions) == 1 && p.discount == nil }
+
 func (w *world) launchPromotions(money currency) {
 	var plans []string
 	for _, p := range slices.Concat(w.plans[money.code], w.bundles[money.code]) {
-		plans = append(plans, p.id())
+		if p.promotable() {
+			plans = append(plans, p.id())
+		}
 	}
 	for _, x := range promotions() {
 		w.post("/v1/promotions", object{"name": x.code, "code": x.code, "plans": plans, "percent": fmt.Sprint(x.percent), "periods": x.periods,
@@ -34,24 +39,26 @@ func (w *world) launchPromotions(money currency) {
 	}
 }
 
-// deal is a promotion that a service was sold with its present plan.
-type deal struct {
-	*promotion
-	fees, counted int // that it has reduced, and how many of them were its periods
-}
-
 func (s *service) less(price amount) amount {
 	return price - s.plan.currency.share(price, int64(s.deal.percent), 100, true)
 }
 
-// promotedFee returns a fee after its discount. Every fee uses up a period, also one for a part of a period.
-func (s *service) promotedFee(price amount, midPeriod bool) amount {
-	d := s.deal
-	if d == nil || price == 0 || d.counted >= d.periods {
+// promoted returns the price of a fee's next days after its discount. A promotion counts the calendar's periods from
+// the first fee that it reduces.
+func (s *service) promoted(f *runningFee, price amount) amount {
+	if s.deal == nil || price == 0 {
 		return price
 	}
-	d.counted += count(!d.extra || !midPeriod || d.fees > 0)
-	d.fees++
+	if f.promotedUntil == 0 {
+		first, _ := f.period(f.next)
+		f.promotedUntil = first
+		for range s.deal.periods + count(s.deal.extra && f.dayStart(f.next) != first) {
+			_, f.promotedUntil = f.period(f.promotedUntil)
+		}
+	}
+	if f.next >= f.promotedUntil {
+		return price
+	}
 	return s.less(price)
 }
 
@@ -64,30 +71,30 @@ func (s *service) promotedSetUp() amount {
 
 // redeemCode connects a service, or changes its plan, with a promo code. A service gets each promotion once.
 func redeemCode(t *turn) string {
-	if t.offline || t.service != nil && t.service.paused {
+	s := t.service
+	if t.offline || s != nil && !t.changeable() {
 		return ""
 	}
-	x := pick(t, promotions(), func(x *promotion) bool { return !x.onlyNew || t.service == nil })
-	p := pick(t, slices.Concat(t.world.plans[t.code], t.world.bundles[t.code]), func(p *plan) bool { return t.service == nil || p != t.service.plan })
-	s, refused := t.service, x.onlyNew && t.services > 0
-	path, request := "/v1/service-changes", object{"offering": p.id(), "promo_code": x.code}
+	x := pick(t, promotions(), func(x *promotion) bool { return !x.onlyNew || s == nil })
+	p := pick(t, slices.Concat(t.plans(), t.world.bundles[t.code]), func(p *plan) bool {
+		return p.promotable() && (s == nil || p != s.plan)
+	})
+	path, request, refused := "/v1/subscriptions", object{}, x.onlyNew && t.sales > 0
 	if s == nil {
-		s = &service{id: fmt.Sprintf("%s-%02d", t.id, t.services+1)}
-		path, request["id"], request["account"], request["home"], request["login"], request["password"] = "/v1/subscriptions", s.id, t.id, t.home, s.id, "secret"
-		t.post(t.path("credit-limit"), object{"amount": 1_000_000 * t.coin}, nil)
+		request = t.saleOf(p)
 	} else {
-		refused, request["process"], request["subscription"] = slices.Contains(s.codes, x.code), "plan_change", s.id
+		path, refused = "/v1/service-changes", slices.Contains(s.codes, x.code)
+		request = t.atOnce(object{"process": "plan_change", "offering": p.id()})
 	}
-	if refused {
+	if request["promo_code"] = x.code; refused {
 		t.same("the code is accepted", t.try(path, request, nil), false)
 		return "try the code " + x.code + " in vain"
 	}
-	if t.post(path, request, nil); t.service == nil {
-		t.service, t.services = s, t.services+1
+	if t.post(path, request, nil); s == nil {
+		t.service = t.sell(p, x)
 	} else {
-		s.stop(t.today)
+		s.change(p, x)
 	}
-	s.codes = append(s.codes, x.code)
-	s.beginWith(p, &deal{promotion: x}, t.today)
+	t.service.codes = append(t.service.codes, x.code)
 	return fmt.Sprintf("take %s with the code %s", p.name, x.code)
 }

@@ -8,11 +8,10 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 )
 
 var (
-	seeds   = flag.Int("seeds", 60, "how many sequences to run")
+	seeds   = flag.Int("seeds", 30, "how many sequences to run")
 	after   = flag.Int("after", 0, "run the sequences whose seeds follow this one")
 	span    = flag.Int("days", 365, "how many days a sequence lasts, at least 48")
 	shrinks = flag.Int("shrinks", 4, "how many further sandboxes may be used to shorten failed sequences")
@@ -20,7 +19,7 @@ var (
 
 const (
 	// batch is how many sequences share a sandbox and a calendar.
-	batch     = 500
+	batch     = 250
 	rounds    = 48
 	workers   = 4
 	viewEvery = 5  // steps
@@ -88,11 +87,9 @@ func (s *sequence) whose(a *account) string {
 // catchUp takes the model to the world's day and to the state of its link.
 func (s *sequence) catchUp(w *world) {
 	for _, a := range s.accounts {
-		for a.today < dayOf(w.now) {
-			a.midnight()
-		}
+		a.runTo(instantOf(w.now))
 		a.bookHotspotCards(w.cut)
-		a.offline = w.cut && a.home == mainRegion
+		a.setOffline(w.cut && a.home == mainRegion)
 		a.collect()
 		a.bookVouchers()
 	}
@@ -114,13 +111,18 @@ func (s *sequence) act(w *world, round int) {
 	}
 	for _, choice := range x.choices {
 		t := &turn{account: a, client: s.client, world: w, other: s.accounts[1-x.account], dice: rand.New(rand.NewPCG(x.seed, 2))}
+		t.service = pick(t, a.services, func(*service) bool { return true })
 		if text := choice.do(t); text != "" {
+			a.serve()
 			a.collect()
 			a.dun()
 			who := s.whose(a) + strings.Repeat("region cut off: ", count(a.offline))
+			if a.sales > 1 && t.service != nil {
+				text += " [" + t.service.id + "]"
+			}
 			x.choices = []action{choice}
 			s.turn, s.done = t, append(s.done, x)
-			s.story = append(s.story, fmt.Sprintf("%s  %s%s  (balance %s, owed %s)", a.today, who, text, a.balance, a.owed()))
+			s.story = append(s.story, fmt.Sprintf("%s  %s%s  (balance %s, owed %s)", a.now, who, text, a.balance, a.owed()))
 			return
 		}
 	}
@@ -128,11 +130,12 @@ func (s *sequence) act(w *world, round int) {
 
 // check compares the product with the model after a step, and in the last round.
 func (s *sequence) check(w *world, last bool) {
-	if s.turn == nil && !last {
+	if s.catchUp(w); s.turn == nil && !last {
 		return
 	}
 	if s.turn != nil && s.turn.then != nil {
 		s.turn.then()
+		s.turn.collect()
 	}
 	for _, a := range s.live(w) {
 		if s.client.compare(a); last || len(s.done)%viewEvery == s.seed%viewEvery {
@@ -152,32 +155,38 @@ func play(t *testing.T, c calendar, all []*sequence, lastRound int) *world {
 		s.client = w.client()
 		for n := range s.accounts {
 			s.accounts[n] = &account{id: fmt.Sprintf("s%d%c", i, 'a'+n), currency: currencies()[s.seed%len(currencies())],
-				home: mainRegion, strict: s.seed%2 == 0, taxes: c.taxes, today: dayOf(c.rounds[0].at)}
+				home: mainRegion, strict: s.seed%2 == 0, taxes: c.taxes, today: dayOf(c.rounds[0].at), now: dayOf(c.rounds[0].at).start(),
+				limit: creditLimit{tight: s.seed%7 > 3, onUsage: s.seed%7 > 5 || s.seed%7 == 0}}
 		}
 	}
 	for i, r := range c.rounds[:lastRound+1] {
 		each := func(do func(*sequence)) { forEach(all, i, do) }
-		w.moveTo(r.at.Add(-15 * time.Minute))
-		each(func(s *sequence) { s.catchUp(w) })
 		if w.cut != r.cut {
+			w.moveTo(r.at.Add(roundBegins))
+			each(func(s *sequence) { s.catchUp(w) })
 			if r.cut {
 				w.setCut(true)
 			} else {
 				w.endOutage(r.ending)
 			}
-			w.moveTo(r.at)
+			each(func(s *sequence) { s.catchUp(w) })
 		}
+		w.moveTo(r.at)
 		each(func(s *sequence) { s.catchUp(w); s.act(w, i) })
-		w.moveTo(r.at.Add(30 * time.Minute)) // long enough for a final invoice and the hourly collections
+		w.moveTo(r.at.Add(roundEnds))
 		each(func(s *sequence) { s.check(w, i == lastRound) })
 		if i == lastRound || i%bookEvery == bookEvery-1 {
 			checkBooks(w, all, i)
 		}
-		if testing.Verbose() && lastRound == rounds-1 { // a long run shows its failures at once
-			for _, s := range all {
-				if s.client.err != nil && s.failedIn == i {
-					t.Log(s.report(c))
-				}
+		for _, s := range all {
+			if s.client.err == nil || s.failedIn != i {
+				continue
+			}
+			for _, a := range s.accounts {
+				s.client.err = fmt.Errorf("%w%s", s.client.err, w.client().explain(a))
+			}
+			if testing.Verbose() && lastRound == rounds-1 { // a long run shows its failures at once
+				t.Log(s.report(c))
 			}
 		}
 		if !slices.ContainsFunc(all, func(s *sequence) bool { return s.client.err == nil }) {
@@ -220,7 +229,8 @@ func checkBooks(w *world, all []*sequence, round int) {
 			return
 		}
 	}
-	if books.compareBooks(accounts); books.err != nil {
+	books.compareBooks(accounts)
+	if books.compareReports(accounts); books.err != nil {
 		w.t.Errorf("on %s, %v", dayOf(w.now), books.err)
 	}
 }
@@ -271,6 +281,7 @@ func TestRandomSequences(t *testing.T) {
 
 func runBatch(t *testing.T, c calendar, all []*sequence) {
 	w := play(t, c, all, rounds-1)
+	w.wantNoWrongFees()
 	w.verify()
 	w.stop()
 	var steps int

@@ -42,7 +42,7 @@ func buildAndRun(m *testing.M) int {
 	return m.Run()
 }
 
-// sandbox is a running installation in UTC, on a loopback address of its own.
+// sandbox is a running installation on a loopback address of its own.
 type sandbox struct {
 	t         *testing.T
 	dir, host string
@@ -50,12 +50,12 @@ type sandbox struct {
 	stop      func()
 }
 
-// newSandbox starts an empty sandbox, which ends with the test.
+// newSandbox starts an empty sandbox in the zone of its start, which ends with the test.
 func newSandbox(t *testing.T, start time.Time) *sandbox {
 	t.Helper()
 	host, _, _ := net.SplitHostPort(loopback.Free(t))
 	s := &sandbox{t: t, dir: filepath.Join(t.TempDir(), "billing"), host: host}
-	s.up("--sandbox", "--start", start.Format("2006-01-02 15:04"), "--host", host, "--api", host)
+	s.up("--sandbox", "--start", start.Format("2006-01-02 15:04"), "--zone", start.Location().String(), "--host", host, "--api", host)
 	t.Cleanup(func() { s.stop() })
 	token, err := os.ReadFile(filepath.Join(s.dir, "keys", "admin.token"))
 	s.must(err)
@@ -176,6 +176,19 @@ func (s *sandbox) edit(name, old, replacement string) {
 		s.t.Fatalf("%s lacks %s", name, old)
 	}
 	s.must(os.WriteFile(file, []byte(strings.Replace(string(text), old, replacement, 1)), 0o600))
+}
+
+// wantNoWrongFees checks that revenue assurance, which runs after each advance, has listed no account's fees.
+func (s *sandbox) wantNoWrongFees() {
+	s.t.Helper()
+	for _, rule := range []string{"overcharged-fees", "undercharged-fees"} {
+		var cases struct{ Items []object }
+		c := s.client()
+		c.get("/v1/assurance/cases?limit=5&rule="+rule, &cases)
+		if s.must(c.err); len(cases.Items) > 0 {
+			s.t.Errorf("revenue assurance lists %s: %v", rule, cases.Items)
+		}
+	}
 }
 
 // verify runs meridian verify.

@@ -6,9 +6,11 @@ import (
 	"math/rand/v2"
 	"net"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
+	_ "time/tzdata" // the machine may have none
 )
 
 const mainRegion, otherRegion = "main", "south"
@@ -24,13 +26,45 @@ type round struct {
 type calendar struct {
 	rounds []round
 	taxes  taxTable
+	seed   uint64 // of the catalog
+}
+
+// zone has daylight saving.
+const zone = "Europe/Berlin"
+
+func berlin() *time.Location {
+	location, _ := time.LoadLocation(zone) // it is embedded
+	return location
+}
+
+// Each round has a time of day of its own, because an anniversary keeps that of its sale, and the sandbox's clock runs
+// during a round. A round begins and ends shortly before other rounds' times.
+const (
+	slotMinutes = 20
+	roundBegins = -25 * time.Minute
+	roundEnds   = 75 * time.Minute // long enough for a final invoice and the hourly collections
+)
+
+// slots orders the times of day so that two rounds of one day do not overlap.
+func slots(dice *rand.Rand, days []int) []int {
+	all := dice.Perm(len(days))
+	for i := 1; i < len(days); i++ {
+		if days[i] != days[i-1] {
+			continue
+		}
+		slices.Sort(all[i-1 : i+1])
+		if time.Duration(all[i]-all[i-1])*slotMinutes*time.Minute <= roundEnds-roundBegins {
+			return slots(dice, days)
+		}
+	}
+	return all
 }
 
 // newCalendar spreads rounds over some days of 2028. Often there are several on one day.
 func newCalendar(seed uint64, span int) calendar {
 	dice := rand.New(rand.NewPCG(seed, 0))
 	first := dayOf(time.Date(2028, time.January, 2, 0, 0, 0, 0, time.UTC))
-	c := calendar{taxes: taxTable{{"STD", 0, 19_000}, {"LOW", 0, 7_000}}}
+	c := calendar{seed: seed, taxes: taxTable{{"STD", 0, 19_000}, {"LOW", 0, 7_000}}}
 	for i, r := range []rate{16_000, 9_975, 21_000, 5_500, 19_000} {
 		c.taxes = append(c.taxes, taxRate{[]string{"STD", "LOW"}[i%2], first + day(3+(span*i+dice.IntN(span))/5), r})
 	}
@@ -39,12 +73,9 @@ func newCalendar(seed uint64, span int) calendar {
 		days[i] = days[i-1]
 	}
 	slices.Sort(days)
-	for i, d := range days {
-		at := (first + day(d)).time().Add(9*time.Hour + 35*time.Minute)
-		if i > 0 && d == days[i-1] {
-			at = c.rounds[i-1].at.Add(time.Hour)
-		}
-		c.rounds = append(c.rounds, round{at: at})
+	for i, slot := range slots(dice, days) {
+		year, month, date := (first + day(days[i])).time().Date()
+		c.rounds = append(c.rounds, round{at: time.Date(year, month, date, 4, 1+slot*slotMinutes, 0, 0, berlin())})
 	}
 	// An outage ends within its month, so that no billing run waits for it.
 	for i, outages := 3, ending(0); i < rounds-2; i++ {
@@ -61,6 +92,7 @@ func newCalendar(seed uint64, span int) calendar {
 type world struct {
 	*sandbox
 	plans       map[string][]*plan // by currency
+	addOns      map[string][]*plan // by currency
 	bundles     map[string][]*plan // by currency
 	slaPolicies map[string]string  // by currency
 	regions     int
@@ -87,15 +119,15 @@ func newWorld(t *testing.T, c calendar) *world {
 	w.post("/v1/nas", object{"id": "hotspot", "region": mainRegion, "address": w.host, "vendor": "mikrotik", "secret": forecastSecret})
 	w.peers = newPeers(w.sandbox)
 	var cash []object
-	w.bundles = map[string][]*plan{}
+	w.bundles, w.addOns = map[string][]*plan{}, map[string][]*plan{}
+	dice := rand.New(rand.NewPCG(c.seed, 4))
 	for _, money := range currencies() {
-		w.plans[money.code], cash = plans(money), append(cash, object{"currency": money.code, "amount": "0"})
+		cash = append(cash, object{"currency": money.code, "amount": "0"})
+		w.plans[money.code] = append(plans(money), randomPlans(dice, money, dayOf(c.rounds[0].at), dayOf(c.rounds[rounds-1].at))...)
 		w.addSLAPolicy(money)
 		w.bundles[money.code] = bundles(w.plans[money.code])
-		for _, p := range slices.Concat(w.plans[money.code], w.bundles[money.code]) {
-			w.post("/v1/offerings", p.withParts(p.yaml()))
-			w.post("/v1/billing/tax/net-prices", object{"offering": p.id(), "net": p.net})
-		}
+		w.addOns[money.code] = addOns(dice, slices.Concat(w.plans[money.code], w.bundles[money.code]))
+		w.publish(slices.Concat(w.plans[money.code], w.bundles[money.code], w.addOns[money.code]))
 		w.launchPromotions(money)
 	}
 	w.leased = newLeasedLines(w)
@@ -105,6 +137,22 @@ func newWorld(t *testing.T, c calendar) *world {
 	w.post("/v1/emergency-credit", object{"currency": "EUR", "per_account": emergencyLimit, "per_staff": 1_000_000 * whole, "per_region": 1_000_000 * whole, "days": emergencyDays})
 	w.post("/v1/cash/shifts", object{"desk": "front", "float": cash})
 	return w
+}
+
+// publish publishes plans with all their versions.
+func (s *sandbox) publish(plans []*plan) {
+	var files []string
+	for _, p := range plans {
+		for _, v := range p.versions {
+			files = append(files, p.withParts(p.yaml(v)))
+		}
+	}
+	s.post("/v1/offerings", strings.Join(files, "---\n"))
+	for _, p := range plans {
+		if p.net {
+			s.post("/v1/billing/tax/net-prices", object{"offering": p.id(), "net": true})
+		}
+	}
 }
 
 func (w *world) connectThroughRelay() {

@@ -1,0 +1,129 @@
+package moneytest
+
+import (
+	"maps"
+	"slices"
+)
+
+// estimate is a sum that a report may round differently, by up to its slack.
+type estimate struct{ sum, slack amount }
+
+// figures are a report's amounts by name.
+type figures map[string]estimate
+
+func (f figures) add(name string, sum, slack amount) {
+	f[name] = estimate{f[name].sum + sum, f[name].slack + slack}
+}
+
+func (c *client) compareFigures(report string, got map[string]amount, want figures) {
+	for _, name := range slices.Sorted(maps.Keys(want)) {
+		if w := want[name]; max(got[name]-w.sum, w.sum-got[name]) > w.slack {
+			c.same(report+", "+name, got[name], w.sum)
+		}
+	}
+}
+
+// compareReports checks the reports on revenue, recurring revenue and tax against the sums of all accounts.
+func (c *client) compareReports(accounts []*account) {
+	if len(accounts) == 0 {
+		return
+	}
+	days := "?from=2028-01-01&through=" + accounts[0].today.String()
+	c.compareRevenue(accounts, days)
+	c.compareRecurringRevenue(accounts, days)
+	c.compareTax(accounts, days)
+}
+
+// reportRows returns the rows and totals of a report.
+func (c *client) reportRows(path string) (rows, totals []reportRow) {
+	var report struct {
+		Items, Totals []reportRow
+		Next          string
+	}
+	c.get(path, &report)
+	c.same("further pages of "+path, report.Next, "")
+	return report.Items, report.Totals
+}
+
+type reportRow struct {
+	Currency, Offering, Kind              string
+	Revenue, Charged, Closing, Tax, Gross amount
+}
+
+// compareRevenue checks each plan's fees and refunds at their prices, and each currency's revenue against the documents
+// and what is not invoiced. The report rounds the tax of each charge, and an invoice that of each rate.
+func (c *client) compareRevenue(accounts []*account, days string) {
+	got, want := map[string]amount{}, figures{}
+	rows, totals := c.reportRows("/v1/reports/revenue" + days + "&by=offering,kind&limit=1000")
+	for _, r := range rows {
+		got[r.Offering+" "+r.Kind+" revenue"], got[r.Offering+" "+r.Kind+" charged"] = r.Revenue, r.Charged
+	}
+	for _, r := range totals {
+		got[r.Currency] = r.Revenue
+	}
+	for _, a := range accounts {
+		for _, x := range a.history {
+			if kind := map[chargeKind]string{oneTime: "one_time", fee: "fee", refund: "fee_refund", usage: "usage"}[x.kind]; kind != "" {
+				want.add(x.plan.id()+" "+kind+map[bool]string{true: " revenue", false: " charged"}[x.net()], x.exact, 0)
+			}
+			want.add(a.code, 0, a.coin*amount(1+len(x.parts))/2)
+		}
+		for _, p := range a.papers {
+			want.add(a.code, p.total-p.tax, a.coin+p.slack)
+		}
+		lines, carry := a.lines()
+		total, tax, _ := a.addTax(lines)
+		want.add(a.code, total-tax+carry, a.coin)
+		for _, card := range a.hotspotCards {
+			if card.sold && (card.used && !card.unbooked || a.today > card.lastDay) {
+				want.add(a.code, card.price-card.tax, 0)
+			}
+		}
+	}
+	c.compareFigures("revenue", got, want)
+}
+
+// compareRecurringRevenue checks a month of the running services' fees, at today's list prices without tax.
+func (c *client) compareRecurringRevenue(accounts []*account, days string) {
+	got, want := map[string]amount{}, figures{}
+	rows, _ := c.reportRows("/v1/reports/recurring-revenue" + days + "&by=offering&limit=1000")
+	for _, r := range rows {
+		got[r.Offering] = r.Closing
+		want.add(r.Offering, 0, 0)
+	}
+	for _, a := range accounts {
+		for _, s := range a.services {
+			for _, f := range s.plan.feesOn(a.today) {
+				whole := &charge{plan: s.plan, code: s.plan.code, exact: f.price}
+				if whole.divide(); whole.parts == nil {
+					whole.parts = []*charge{whole}
+				}
+				for _, x := range whole.parts {
+					net := x.exact - a.taxIn(x.exact, a.taxes.on(x.code, a.today))*amount(count(!x.net()))
+					want.add(s.plan.id(), net/amount(f.months), a.coin)
+				}
+			}
+		}
+	}
+	c.compareFigures("recurring revenue", got, want)
+}
+
+// compareTax checks the invoiced tax, and the amounts that it is in.
+func (c *client) compareTax(accounts []*account, days string) {
+	got, want := map[string]amount{}, figures{}
+	_, totals := c.reportRows("/v1/books/tax" + days)
+	for _, r := range totals {
+		got[r.Currency+" tax"], got[r.Currency+" gross"] = r.Tax, r.Gross
+	}
+	for _, a := range accounts {
+		for _, p := range a.papers {
+			want.add(a.code+" tax", p.tax, p.slack)
+			want.add(a.code+" gross", p.total, 0)
+		}
+		for _, card := range a.hotspotCards {
+			want.add(a.code+" tax", card.tax, 0)
+			want.add(a.code+" gross", card.price*amount(count(card.sold)), 0)
+		}
+	}
+	c.compareFigures("tax", got, want)
+}

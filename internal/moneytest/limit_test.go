@@ -1,0 +1,99 @@
+package moneytest
+
+import (
+	"fmt"
+	"slices"
+)
+
+// creditLimit is the model of an account's limit. It never changes what a fee costs.
+type creditLimit struct {
+	tight, onUsage bool
+	sum            amount
+	uncounted      amount // the unpaid fees that a limit on usage leaves out
+	inexact        bool   // after an outage or a move, the uncounted fees are only known to be within the debt
+	regionHas      amount // the least that was available when the region was cut off
+}
+
+func (t *turn) grantLimit() {
+	t.limit.sum = 100_000_000 * t.coin
+	if t.limit.tight {
+		t.limit.sum = oneOf[amount](t.dice, 100, 5000, 5000, 15_000) * t.coin
+	}
+	t.post(t.path("credit-limit"), object{"amount": t.limit.sum, "kind": map[bool]string{true: "usage", false: "fixed"}[t.limit.onUsage]}, nil)
+}
+
+func setLimit(t *turn) string {
+	if !t.served() || !t.limit.tight {
+		return ""
+	}
+	t.grantLimit()
+	return fmt.Sprint("set the credit limit to ", t.limit.sum)
+}
+
+func (a *account) setOffline(offline bool) {
+	if offline && !a.offline {
+		a.limit.regionHas, a.limit.inexact = a.balance+a.limit.sum, true
+	}
+	a.offline = offline
+}
+
+// leaveUncounted adds what the customer's money does not pay of a fee to the uncounted fees, up to those of two periods.
+func (a *account) leaveUncounted(c *charge) {
+	if !a.limit.onUsage || c.kind != fee && c.kind != oneTime {
+		return
+	}
+	months := 12
+	for _, f := range c.plan.feesOn(a.today) {
+		months = min(months, f.months)
+	}
+	var most amount
+	for _, x := range a.history {
+		if (x.kind == fee || x.kind == oneTime) && x.booked >= a.today.firstOfMonth().plusMonths(-months) {
+			most += x.exact
+		}
+	}
+	unpaid := max(c.exact-max(a.balance, 0), 0)
+	a.limit.uncounted = max(a.limit.uncounted, min(a.limit.uncounted+unpaid, most))
+}
+
+// limitUncounted keeps the uncounted fees within the debt, because a credit restores the limit first.
+func (a *account) limitUncounted() {
+	a.limit.uncounted = min(a.limit.uncounted, max(-a.balance, 0))
+	a.limit.inexact = a.limit.inexact && (a.offline || a.balance < 0)
+}
+
+// available is the range of what the account can spend. An offline region knows nothing of what the centre has booked.
+func (a *account) available() (least, most amount) {
+	least = a.balance + a.limit.sum
+	most = least + max(-a.balance, 0)*amount(count(a.limit.onUsage))
+	if a.offline {
+		least = a.limit.regionHas
+		for _, c := range a.written {
+			least -= max(c.exact, 0)
+		}
+	} else if !a.limit.inexact {
+		least += a.limit.uncounted
+		most = least
+	}
+	if len(a.lent) > 0 {
+		most += emergencyLimit
+	}
+	return least, most
+}
+
+func (c *client) compareAvailable(a *account) {
+	if a.offline || len(a.services) == 0 {
+		return
+	}
+	var credit struct{ Available amount }
+	c.get("/v1/accounts/"+a.id+"/credit", &credit)
+	if least, most := a.available(); credit.Available < max(least, 0) || credit.Available > max(most, 0) {
+		c.same("available", credit.Available, max(least, 0))
+	}
+}
+
+// plans returns the plans that the account may take. Under a tight limit they have no set-up charge, because invoices
+// and reports list the part of one that exceeds the limit as a recurring fee.
+func (t *turn) plans() []*plan {
+	return slices.DeleteFunc(slices.Clone(t.world.plans[t.code]), func(p *plan) bool { return t.limit.tight && p.setUp > 0 })
+}

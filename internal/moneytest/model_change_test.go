@@ -1,0 +1,133 @@
+package moneytest
+
+import "slices"
+
+// This file states docs/office/plan-changes.md.
+
+// waitingChange is carried out a quarter of an hour before the paid period ends.
+type waitingChange struct {
+	order string
+	plan  *plan
+	at    instant
+}
+
+// startFee adds a fee that begins after the sale. It is charged by days, unless it starts its own anniversaries.
+func (s *service) startFee(terms *recurring, at instant) {
+	f := &runningFee{recurring: terms, plan: s.plan, origin: s.sold, next: at, byDays: true}
+	if terms.proration == none {
+		f.origin = at
+	} else if at > s.owner.now || at == at.day().start() {
+		f.next = max(at, f.dayOn(at.day()))
+	}
+	s.fees = append(s.fees, f)
+}
+
+// kept returns the fees whose running period is paid, has cost something, and is not refundable.
+func (s *service) kept() []*runningFee {
+	return slices.DeleteFunc(slices.Clone(s.fees), func(f *runningFee) bool {
+		return f.paid == nil || f.paid.end <= s.owner.now || f.paid.value == 0 || f.paid.terms.cancel != none
+	})
+}
+
+// runsOnUntil is for how long the kept fees that are still running cost as much per day as a plan.
+func (s *service) runsOnUntil(p *plan) instant {
+	var price amount
+	for _, f := range p.feesOn(s.owner.today) {
+		price += f.yearly()
+	}
+	until := s.owner.now
+	for _, last := range s.kept() {
+		var running amount
+		for _, f := range s.kept() {
+			running += f.paid.terms.yearly() * amount(count(f.paid.end >= last.paid.end))
+		}
+		if running >= price {
+			until = max(until, last.paid.end)
+		}
+	}
+	return until
+}
+
+// changeTime is now, or the end of a period that is in its last 30 minutes.
+func (s *service) changeTime() instant {
+	for _, f := range s.fees {
+		if end := f.due(); !s.paused && end > s.owner.now && end <= s.owner.now+30 {
+			return end
+		}
+	}
+	return s.owner.now
+}
+
+// change moves the service to another plan, with a promotion or without.
+func (s *service) change(p *plan, deal *promotion) {
+	at := s.changeTime()
+	begins, kept := max(s.runsOnUntil(p), at), s.kept()
+	var runOn []*runningFee
+	var carried amount
+	for _, f := range s.fees {
+		today := f.dayStart(at)
+		switch {
+		case f.refund != nil && f.refund.terms.cancel == none:
+			if c := s.chargeAgain(f); c != nil {
+				carried += c.value
+			}
+		case slices.Contains(kept, f) && f.paid.end <= begins:
+			f.over, runOn = true, append(runOn, f)
+		case slices.Contains(kept, f):
+			carried += f.worth(f.paid, today)
+		case s.accrues(f) && f.proration == none && f.next < today:
+			c := s.chargeFee(f, f.due())
+			c.accrued, c.from, c.until = false, s.owner.today, (c.end-1).day()+1
+			carried += f.worth(c, today)
+		default:
+			s.chargeUsedDays(f, at)
+			s.refundFee(f, today)
+		}
+	}
+	excess := s.endPeriod(s.owner.today)
+	s.fees, s.carried = runOn, s.carried+carried
+	s.take(p, deal)
+	for _, terms := range p.feesOn(s.owner.today) {
+		s.startFee(terms, begins)
+	}
+	s.renew()
+	s.owner.written = append(s.owner.written, excess...)
+}
+
+// adoptVersion follows the plan's version of today.
+func (s *service) adoptVersion() {
+	version := s.plan.feesOn(s.owner.today)
+	named := func(name string) func(*recurring) bool { return func(x *recurring) bool { return x.name == name } }
+	added := slices.DeleteFunc(slices.Clone(version), func(x *recurring) bool {
+		return slices.ContainsFunc(s.fees, func(f *runningFee) bool { return !f.over && f.name == x.name })
+	})
+	paidUntil := s.owner.now
+	for _, f := range s.fees {
+		for _, c := range []*charge{f.paid, f.refund} {
+			if c != nil {
+				paidUntil = max(paidUntil, c.end)
+			}
+		}
+		if f.over {
+			continue
+		}
+		var terms *recurring
+		if i := slices.IndexFunc(version, named(f.name)); i >= 0 {
+			terms = version[i]
+		} else if i := slices.IndexFunc(added, func(x *recurring) bool { return x.months == f.months }); i >= 0 {
+			terms = added[i]
+			added = slices.Delete(added, i, i+1)
+		}
+		if terms == nil || terms.price != f.price {
+			if c := s.chargeUsedDays(f, f.dayOn(s.owner.today)); c != nil {
+				c.billableFrom, c.until = c.end, (c.end-1).day()+1
+			}
+		}
+		if f.over = terms == nil; !f.over {
+			f.recurring = terms
+		}
+	}
+	for _, terms := range added {
+		s.startFee(terms, paidUntil)
+	}
+}

@@ -1,0 +1,135 @@
+package moneytest
+
+import "time"
+
+// runningFee is one recurring fee of a service.
+type runningFee struct {
+	*recurring
+	plan          *plan
+	origin        instant // of its anniversaries
+	next          instant // from which it is not charged
+	byDays        bool    // its next charge counts days, also without proration
+	over          bool    // it has left the plan, and only its paid period runs on
+	paid          *charge // in advance
+	refund        *charge // of a pause
+	promotedUntil instant
+}
+
+// period returns the start of the period around an instant, and of the next one.
+func (f *runningFee) period(at instant) (first, next instant) {
+	origin := f.origin
+	if f.firstDay > 0 {
+		origin = dayOf(time.Date(2027, time.January, f.firstDay, 0, 0, 0, 0, time.UTC)).start()
+	}
+	months := 0
+	for origin.plusMonths(months+f.months) <= at {
+		months += f.months
+	}
+	return origin.plusMonths(months), origin.plusMonths(months + f.months)
+}
+
+// dayStart is the start of the fee's day around an instant. By anniversary, days begin at the origin's time of day.
+func (f *runningFee) dayStart(at instant) instant {
+	if f.firstDay > 0 {
+		return at.day().start()
+	}
+	return at - (at-f.origin)%oneDay
+}
+
+// dayOn is the start of the fee's day that begins on a date.
+func (f *runningFee) dayOn(d day) instant { return f.dayStart((d + 1).start() - 1) }
+
+// days counts the days between the starts of two days.
+func (f *runningFee) days(from, until instant) int64 {
+	if f.proration != fixed30 {
+		return int64((until - from) / oneDay)
+	}
+	position := func(i instant) int64 { // the 31st is the 30th
+		year, month, date := i.day().time().Date()
+		return int64(year*360 + int(month)*30 + min(date, 30))
+	}
+	return position(until) - position(from)
+}
+
+// worth is the value of a charge's days from an instant on.
+func (f *runningFee) worth(c *charge, from instant) amount {
+	if c.value == 0 {
+		return 0
+	}
+	return f.plan.currency.share(c.value, f.days(max(from, c.begin), c.end), f.days(c.begin, c.end), true)
+}
+
+// due is when the fee is charged next.
+func (f *runningFee) due() instant {
+	if _, next := f.period(f.next); f.arrears {
+		return next
+	}
+	return f.next
+}
+
+// yearly is the list price of a year, by which plans are compared.
+func (f *recurring) yearly() amount { return f.price * amount(12/f.months) }
+
+// chargeFee charges a fee from where it stopped until the start of a day in the same period.
+func (s *service) chargeFee(f *runningFee, until instant) *charge {
+	first, next := f.period(f.next)
+	price, begin := f.price, f.dayStart(f.next)
+	if f.proration != none || f.byDays || until < next {
+		price = f.plan.currency.share(price, f.days(begin, until), f.days(first, next), true)
+	}
+	c := s.newFee(f, f.recurring, s.promoted(f, price), begin, until)
+	if f.arrears { // its line ends when it is charged
+		c.accrued, c.from, c.until = true, f.next.day(), (min(until, s.owner.now)-1).day()+1
+	}
+	f.next, f.byDays = until, until < next
+	return c
+}
+
+// newFee writes a fee. A carried amount pays it first.
+func (s *service) newFee(f *runningFee, terms *recurring, value amount, begin, end instant) *charge {
+	counted := min(s.carried, value)
+	s.carried -= counted
+	c := &charge{kind: fee, plan: f.plan, terms: terms, part: terms.name, value: value, exact: value - counted, begin: begin, end: end,
+		from: s.owner.today, until: (end - 1).day() + 1}
+	if value != 0 {
+		s.write(c)
+	}
+	return c
+}
+
+// refundFee refunds the paid days from an instant on, as far as money paid for them. The rest is carried over.
+func (s *service) refundFee(f *runningFee, from instant) *charge {
+	paid := f.paid
+	if f.paid = nil; paid == nil || paid.end <= from {
+		return nil
+	}
+	value := f.worth(paid, from)
+	c := &charge{kind: refund, plan: f.plan, terms: paid.terms, part: paid.part, value: value, exact: -min(value, paid.exact),
+		begin: from, end: paid.end, from: s.owner.today, until: paid.until, reduces: paid}
+	if s.carried += value + c.exact; c.exact != 0 {
+		s.write(c)
+	}
+	return c
+}
+
+// chargeAgain charges the days that a pause has refunded, from today on, for what was refunded.
+func (s *service) chargeAgain(f *runningFee) *charge {
+	r, today := f.refund, f.dayStart(s.owner.now)
+	if f.refund = nil; r == nil || r.end <= today {
+		return nil
+	}
+	return s.newFee(f, r.terms, f.worth(r, today), today, r.end)
+}
+
+// chargeUsedDays charges a fee in arrears for the days before that of an instant.
+func (s *service) chargeUsedDays(f *runningFee, at instant) *charge {
+	if today := f.dayStart(at); f.arrears && !f.over && !s.paused && f.next < today {
+		return s.chargeFee(f, today)
+	}
+	return nil
+}
+
+// accrues reports whether the fee is in arrears, and has begun days that are not charged.
+func (s *service) accrues(f *runningFee) bool {
+	return f.arrears && !f.over && !s.paused && f.next <= s.owner.now
+}
