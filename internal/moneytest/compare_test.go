@@ -173,5 +173,6 @@ func (c *client) explain(a *account) string {
 		}
 	}
 	last := func(all []string) string { return strings.Join(all[max(len(all)-12, 0):], "\n  ") }
-	return fmt.Sprintf("\nplans:\n  %s\nthe model's last fees:\n  %s\nthe statement's last charges:\n  %s", last(slices.Compact(plans)), last(charges), last(lines))
+	return fmt.Sprintf("\nplans:\n  %s\nthe model's last fees:\n  %s\nthe statement's last charges:\n  %s",
+		last(slices.Compact(plans)), last(charges), last(lines))
 }

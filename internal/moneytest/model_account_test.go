@@ -187,6 +187,9 @@ func (a *account) recover(most amount, f *fund) {
 // revive reverses up to an amount of a debt's write-off, and returns how much.
 func (a *account) revive(d *debt, most amount) amount {
 	sum := max(min(d.writtenOff, most), 0)
+	if sum > 0 { // the payment comes first, and the revived debt is no fee
+		a.limitUncounted()
+	}
 	d.writtenOff, d.open, a.balance = d.writtenOff-sum, d.open+sum, a.balance-sum
 	return sum
 }

@@ -16,7 +16,7 @@ func (s *service) startFee(terms *recurring, at instant) {
 	f := &runningFee{recurring: terms, plan: s.plan, origin: s.sold, next: at, byDays: true}
 	if terms.proration == none {
 		f.origin = at
-	} else if at > s.owner.now || at == at.day().start() {
+	} else if at > s.owner.now {
 		f.next = max(at, f.dayOn(at.day()))
 	}
 	s.fees = append(s.fees, f)
