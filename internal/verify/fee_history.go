@@ -190,10 +190,12 @@ func (r *FeeReview) charge(x *feeEvent) {
 	r.credit = max(r.credit-x.counted, 0)
 }
 
-// reduced returns the newest fee of the event's component that was charged for its start, or nil.
+// reduced returns the newest fee of the event's component that was charged for its start, or nil. A change of plan
+// charges a fee in arrears without proration in full for the days before it, and carries the unused part over at once.
 func (r *FeeReview) reduced(x *feeEvent) *Fee {
 	for _, f := range slices.Backward(r.open) {
-		if f.Terms.Name == x.component && f.From <= x.from && x.from < f.To {
+		settled := x.kind == feeCarried && f.Terms.Due == tariff.Arrears && f.At == x.at/1_000_000
+		if f.Terms.Name == x.component && f.From <= x.from && (x.from < f.To || settled) {
 			return f
 		}
 	}
