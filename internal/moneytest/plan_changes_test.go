@@ -51,6 +51,8 @@ func planCases() []planCase {
 		{"a cheap year does not buy a dear plan", "slow", timeline{"01-02": changeTo("fast")}, "-267.43"},
 		{"a year is not escaped through a dearer plan", "year", timeline{"01-11": changeTo("home"), "01-12": (*customer).leave}, "-365.00"},
 		{"a year is not escaped through a cheaper plan", "year", timeline{"01-11": changeTo("light"), "01-12": (*customer).leave}, "-365.00"},
+		// One day of home costs 1.00. The fee in arrears costs 30.00, of which 21.00 count towards the 60.97 of January.
+		{"a whole fee in arrears is carried over", "home", timeline{"01-02": changeTo("late"), "01-11": changeTo("fast")}, "-250.97"},
 		// January costs 31.00 and 10.00, and ten days of February 11.07 and 3.57.
 		{"an add-on ends with its plan", "home", timeline{"01-01": func(c *customer) {
 			c.post("/v1/subscriptions", object{"id": c.id + "b", "account": c.id, "home": mainRegion, "login": c.id + "b",
@@ -79,7 +81,9 @@ func casePlans() []*plan {
 	}
 	home, address, rising := monthly("home", 31, actualDays, unused), monthly("address", 10, actualDays, unused), monthly("rising", 31, actualDays, none)
 	address.requires, rising.versions[0].fees[0].arrears = home, true
-	return []*plan{home, address, inMarch(rising, "fee", 62), inMarch(yearly("renamed", 365), "rental", 365), yearly("year", 365), yearly("slow", 120),
+	late := monthly("late", 31, none, none)
+	late.versions[0].fees[0].arrears = true
+	return []*plan{home, address, late, inMarch(rising, "fee", 62), inMarch(yearly("renamed", 365), "rental", 365), yearly("year", 365), yearly("slow", 120),
 		monthly("flat", 30, none, none), monthly("fast", 90, none, none), monthly("light", 10, actualDays, unused)}
 }
 
