@@ -15,14 +15,11 @@ import (
 // month: its fee is due on day 44, and what is paid in arrears is not charged for days 0 to 14.
 func TestAMinimumIsNoFeeOfTheContract(t *testing.T) {
 	const day = 86400
-	var got feedrow.Fees
-	for _, e := range []journal.Entry{
+	got := feedrow.FeesOf([]journal.Entry{
 		{Kind: journal.KindRecurring, Ref: fmt.Sprintf("s/fee/%d", 14*day), Quantity: 30 * day, Amount: 10 * int64(money.Micro)},
 		{Kind: journal.KindRecurring, Ref: "s/data/0", Quantity: 31 * day, Amount: 1_000_000, Detail: journal.Least{Offering: "o", Version: 1, Minimum: 2_000_000, Usage: 700_000}.String()},
 		{Kind: journal.KindOwed, Ref: "s/data/0", Quantity: 31 * day, Amount: 300_000, Detail: journal.Least{Offering: "o", Version: 1, Minimum: 2_000_000, Usage: 700_000}.String()},
-	} {
-		charge(&got, &e)
-	}
+	})
 	want := feedrow.Fees{{Component: "fee", First: 14 * day, Last: 14 * day, Until: 44 * day, Paid: 10 * money.Micro}}
 	if !slices.Equal(got, want) {
 		t.Errorf("charged %+v, want %+v", got, want)
