@@ -196,7 +196,7 @@ func (l *statementLine) describe() string {
 	}
 	return cmp.Or(map[string]string{
 		"charge": "Usage", "overrun": "Usage beyond the balance", "refund": "Usage refunded", "taken": "Top-up",
-		"correction": "Price correction",
+		"correction":      "Price correction",
 		"opening_balance": "Balance brought forward", "opening_debt": "Debt brought forward",
 	}[l.Kind], with(label(l.Kind), l.Text))
 }
