@@ -79,7 +79,8 @@ func redeemCode(t *turn) string {
 	p := pick(t, slices.Concat(t.plans(), t.world.bundles[t.code]), func(p *plan) bool {
 		return p.promotable() && (s == nil || p != s.plan)
 	})
-	path, request, refused := "/v1/subscriptions", object{}, x.onlyNew && t.sales > 0
+	var request object
+	path, refused := "/v1/subscriptions", x.onlyNew && t.sales > 0
 	if s == nil {
 		request = t.saleOf(p)
 	} else {

@@ -129,7 +129,7 @@ func (s *service) warningsWithAddOns(ctx context.Context, tx store.Tx, o feed.Or
 
 func (s *service) estimateAddOn(ctx context.Context, tx store.Tx, sub *accounts.Subscription, at time.Time) (string, error) {
 	if tooFar := s.checkAhead(at) != nil; tooFar {
-		return fmt.Sprintf("the add-on %s (subscription %s) ends with this plan", sub.Offering, sub.ID), nil
+		return fmt.Sprintf("the add-on %s (subscription %s) ends with this plan", sub.Offering, sub.ID), nil //nolint:nilerr // too far ahead to estimate
 	}
 	facts, err := s.orderFacts(ctx, tx, feed.QuoteRequest{Subscription: sub.ID, Action: feed.ActionTerminate}, s.later(at))
 	if err != nil {
