@@ -221,6 +221,7 @@ func (j *journey) changePlan() {
 	j.reload(p, "/my/services", "Change plan")
 	p.Click("Change plan")
 	p.Click("Choose Metered")
+	p.Click("Now") // a cheaper plan would wait for the end of the paid period
 	p.See("7.50 EUR")
 	p.Screenshot("journey-plan")
 	p.Click("Change to Metered")
