@@ -229,7 +229,7 @@ func Table() []Mutation {
 		},
 		{
 			Name: "renewal-at-both-homes", Breaks: "a period that one home charged the next one does not charge", World: Homes, Seed: 73, Caught: "paid for a day",
-			Edits: []Edit{{"edge/fsm/home.go", "\tsub.Contract.Portable().Append(w)\n", "\t(&contract.State{}).Append(w)\n"}},
+			Edits: []Edit{{"edge/fsm/home.go", "\tsub.Contract.Moving().Append(w)\n", "\t(&contract.State{}).Append(w)\n"}},
 		},
 		{
 			Name: "released-and-served", Breaks: "a home that released a subscription does not serve it", World: Homes, Seed: 1, Caught: "is served by region",
