@@ -27,7 +27,7 @@ func Change(from, to *Plan, s *State, f *Facts, at int64) ([]Charge, error) {
 		return nil, err
 	}
 	former := from.divide(s, start, at)
-	closing, err := from.close(s, f, at, false)
+	closing, err := from.close(s, f, at, byChange)
 	if err != nil {
 		return nil, err
 	}
@@ -145,7 +145,7 @@ func (p *Plan) carryArrears(s *State, closing []Charge, at int64) (charges []Cha
 			continue
 		}
 		r, x := p.recurring(c.Component), s.part(c.Component)
-		if prorates(x.rule(r)) {
+		if prorates(r) {
 			continue
 		}
 		w := p.span(r, &Part{Anchor: x.Anchor, Next: c.From})

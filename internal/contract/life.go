@@ -111,7 +111,7 @@ func (p *Plan) Cancel(s *State, f *Facts, at int64) ([]Charge, error) {
 	if err != nil {
 		return nil, err
 	}
-	closing, err := p.close(s, f, at, true)
+	closing, err := p.close(s, f, at, byCancel)
 	if err != nil {
 		return nil, err
 	}
@@ -129,7 +129,7 @@ func (p *Plan) Cancel(s *State, f *Facts, at int64) ([]Charge, error) {
 // plan charges it. Components that do not go on to the end of what is paid, and
 // what comes in their place begins there. The new plan's one-time charges are due.
 func legacyChange(from, to *Plan, s *State, f *Facts, at int64) ([]Charge, error) {
-	out, err := from.close(s, f, at, false)
+	out, err := from.close(s, f, at, byChange)
 	if err != nil {
 		return nil, err
 	}
@@ -175,19 +175,30 @@ func legacyChange(from, to *Plan, s *State, f *Facts, at int64) ([]Charge, error
 // taken as it falls due leaves one.
 const maxOwed = 400
 
+// closedBy is why the running periods are settled early.
+type closedBy uint8
+
+const (
+	byChange closedBy = iota
+	byCancel
+	bySuspension
+)
+
 // close is what ending or changing brings: charges in arrears and credits.
-func (p *Plan) close(s *State, f *Facts, at int64, cancel bool) ([]Charge, error) {
+func (p *Plan) close(s *State, f *Facts, at int64, why closedBy) ([]Charge, error) {
 	var out []Charge
+	cancel := why == byCancel
 	if s.Activated == 0 || s.Ended != 0 {
 		return nil, nil
 	}
 	for _, l := range p.terms(s) {
 		r, x := l.rule(l.fee), l.Part
+		toEnd := !p.legacy() && !prorates(l.fee) && why != bySuspension && s.Paused == 0
 		for range maxOwed {
 			var c Charge
 			var err error
 			if r.Due == tariff.Arrears {
-				c, err = p.arrears(s, f, r, x, at, cancel)
+				c, err = p.arrears(s, f, r, x, at, cancel, toEnd)
 			} else {
 				c, err = p.credit(r, x, at, cancel)
 			}
@@ -207,8 +218,11 @@ func (p *Plan) close(s *State, f *Facts, at int64, cancel bool) ([]Charge, error
 	return out, nil
 }
 
-// arrears is the charge for what was used of a period that is paid afterwards.
-func (p *Plan) arrears(s *State, f *Facts, r *tariff.Recurring, x *Part, at int64, cancel bool) (c Charge, err error) {
+// arrears is the charge for what was used of a period that is paid afterwards. With toEnd, a period that is charged by
+// days because it began late also costs its unused days.
+func (p *Plan) arrears(
+	s *State, f *Facts, r *tariff.Recurring, x *Part, at int64, cancel, toEnd bool,
+) (c Charge, err error) {
 	if s.Paused != 0 {
 		at = min(at, s.Paused)
 	}
@@ -219,6 +233,9 @@ func (p *Plan) arrears(s *State, f *Facts, r *tariff.Recurring, x *Part, at int6
 	if at < w.until {
 		w = p.cut(r, x, w, at, cancel)
 	}
+	if toEnd {
+		w.to = w.next
+	}
 	if w.to == w.from && prorates(r) {
 		return c, nil
 	}
@@ -227,7 +244,7 @@ func (p *Plan) arrears(s *State, f *Facts, r *tariff.Recurring, x *Part, at int6
 	if c.Price, c.Days, c.Of, err = p.price(r, &w); err != nil {
 		return c, err
 	}
-	if !cancel && prorates(r) && !p.Unrounded { // the day of a change is not charged here, so no invoice may print it
+	if !cancel && !toEnd && prorates(r) && !p.Unrounded { // the day of a change is not charged here, so no invoice may print it
 		c.To = p.clock(r, x.Anchor).instant(w.to)
 	}
 	x.Next = w.until

@@ -33,7 +33,7 @@ func (p *Plan) Suspend(s *State, f *Facts, at int64) ([]Charge, error) {
 		before[i] = *x.Part
 		x.Interrupted.ByDays = x.Interrupted.ByDays || s.Paused == 0 || x.To > at
 	}
-	charges, err := p.close(s, f, at, false)
+	charges, err := p.close(s, f, at, bySuspension)
 	if err != nil {
 		return nil, err
 	}
