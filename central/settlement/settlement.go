@@ -78,7 +78,11 @@ func post(e *journal.Entry, source string, own func(code string) string, regionC
 		move(journal.RevenueRecurring, prepaid())
 		out.Delta.T = e.Amount
 	case journal.KindOwed:
-		move(own(journal.Receivable), journal.RevenueRecurring)
+		income := journal.RevenueRecurring
+		if e.OwedOnce() {
+			income = journal.RevenueOneTime
+		}
+		move(own(journal.Receivable), income)
 	case journal.KindOrderDebit:
 		to := journal.RevenueOther
 		if e.Detail != "" { // in suspense nobody took it, and nobody gets it

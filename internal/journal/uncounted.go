@@ -38,3 +38,6 @@ func (e *Entry) Uncounted() int64 {
 	_, amount := cutUncounted(e.Detail)
 	return min(int64(amount), e.Amount)
 }
+
+// OwedOnce reports whether the entry is a one-time charge that a usage limit has left to be owed.
+func (e *Entry) OwedOnce() bool { return e.Quantity == 0 && e.Uncounted() > 0 }

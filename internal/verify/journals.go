@@ -96,7 +96,9 @@ func postingsOf(e *journal.Entry, region string, suspended bool) []journal.Posti
 	case journal.KindCredit:
 		debit, credit = journal.RevenueRecurring, prepaid
 	case journal.KindOwed:
-		debit, credit = own(journal.Receivable), journal.RevenueRecurring
+		if debit, credit = own(journal.Receivable), journal.RevenueRecurring; e.OwedOnce() {
+			credit = journal.RevenueOneTime
+		}
 	case journal.KindOrderDebit:
 		if debit, credit = prepaid, journal.RevenueOther; e.Detail != "" {
 			credit = own(journal.Transfers)

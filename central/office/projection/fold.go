@@ -150,7 +150,7 @@ func (b *batch) addFee(e *journal.Entry, t *terms, amount money.Amount) {
 	from, to, discount := due, due, feeDiscount(e, amount)
 	start, err := journal.PeriodOf(e.Ref)
 	kind := e.Kind
-	if e.Quantity == 0 && e.Uncounted() > 0 { // under a usage limit, a one-time charge is owed
+	if e.OwedOnce() {
 		kind = journal.KindOneTime
 	}
 	switch kind {
