@@ -171,7 +171,7 @@ func (s *State) dumpCatalog(w *canon.Writer) {
 	for _, id := range sortedKeys(s.offerings) {
 		w.Uvarint(uint64(len(s.offerings[id])))
 		for _, o := range s.offerings[id] {
-			o.AppendCanonical(w)
+			w.B = append(w.B, o.encoded...)
 			w.Varint(o.came)
 		}
 	}

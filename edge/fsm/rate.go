@@ -3,6 +3,7 @@ package fsm
 import (
 	"slices"
 
+	"meridian/internal/canon"
 	"meridian/internal/charging"
 	"meridian/internal/invariant"
 	"meridian/internal/money"
@@ -37,6 +38,8 @@ type version struct {
 	switched   bool // another profile than its own may be in force
 	limitsUp   bool // some profile limits the speed
 	limitsDown bool
+
+	encoded []byte // the offering as dumps and state hashes have it; only in the main service's version
 }
 
 // newVersion compiles an offering that feed.Row.Decode, or the dump's writer, has
@@ -49,6 +52,9 @@ func newVersion(o *tariff.Offering, env rating.Env) *version {
 		terms = append(terms, charging.NewTerms(o, plan, &o.Allowances[i]))
 	}
 	v := newService(o, plan, terms, o.Service)
+	var w canon.Writer
+	o.AppendCanonical(&w)
+	v.encoded = w.B
 	for _, service := range o.Services {
 		if service != tariff.TurboService {
 			v.others = append(v.others, newService(o, plan, terms, service))
