@@ -25,6 +25,7 @@ type rules struct {
 	moment
 	policies map[string]*CollectionPolicy // by class
 	zone     *time.Location
+	picking  bool // the debtors are loaded only to see whether a step is due
 }
 
 func storedPolicies(ctx context.Context, tx store.Tx) (map[string]*CollectionPolicy, error) {
@@ -118,7 +119,7 @@ func (s *Service) load(ctx context.Context, tx store.Tx, r rules, ids []string) 
 			l.debtors[id].Promised = balances[id].Promised > 0
 		}
 	}
-	for _, read := range []func(context.Context, store.Tx) error{l.readDebts, l.readSteps, l.readHolds, l.readServices} {
+	for _, read := range []func(context.Context, store.Tx) error{l.readDebts, l.readSteps, l.readDebtServices, l.readHolds, l.readServices} {
 		if err := read(ctx, tx); err != nil {
 			return nil, err
 		}
@@ -134,17 +135,30 @@ func (s *Service) load(ctx context.Context, tx store.Tx, r rules, ids []string) 
 func (l *loader) readDebts(ctx context.Context, tx store.Tx) error {
 	rows, err := db.Rows[debt](ctx, tx, "read overdue invoices", `SELECT id, account, number, kind, due_date AS due, open FROM invoices
 		WHERE account = ANY($1::TEXT[]) AND open > 0 AND state <> 'draft' AND due_date <= $2::DATE ORDER BY due_date, created_at, id`, l.ids, l.today())
-	if err != nil || len(rows) == 0 {
+	if err != nil {
 		return err
 	}
 	for i := range rows {
 		v, d := &rows[i], l.debtors[rows[i].Account]
 		v.done, l.debts[v.ID], d.debts = map[string]time.Time{}, v, append(d.debts, v)
 	}
+	return nil
+}
+
+// readDebtServices finds the services that each debt is for. That is costly, so picking leaves out the accounts whose
+// services no step can restrict yet.
+func (l *loader) readDebtServices(ctx context.Context, tx store.Tx) error {
+	accounts := slices.DeleteFunc(slices.Clone(l.ids), func(id string) bool {
+		d := l.debtors[id]
+		return d == nil || len(d.debts) == 0 || l.picking && !d.mayBeCutOff(l.today())
+	})
+	if len(accounts) == 0 {
+		return nil
+	}
 	if err := l.readOwnServices(ctx, tx); err != nil {
 		return err
 	}
-	parts, err := invoices.Debts(ctx, tx, l.ids)
+	parts, err := invoices.Debts(ctx, tx, accounts)
 	for _, part := range parts {
 		if v := l.debts[part.Invoice]; v != nil && part.Subscription != "" {
 			v.services = append(v.services, part.Subscription)

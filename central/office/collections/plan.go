@@ -108,6 +108,23 @@ func (d *debtor) held() string {
 	return ""
 }
 
+// mayBeCutOff reports whether a debt has taken a step that restricts services, or is old enough for one.
+func (d *debtor) mayBeCutOff(today time.Time) bool {
+	if d.policy == nil {
+		return false
+	}
+	for i, s := range d.policy.Steps {
+		reached := func(v *debt) bool {
+			_, ran := v.done[d.policy.key(i)]
+			return ran || !v.Due.AddDate(0, 0, s.Days).After(today)
+		}
+		if s.Action.cutsOff() && slices.ContainsFunc(d.debts, reached) {
+			return true
+		}
+	}
+	return false
+}
+
 // upcoming is an invoice's next step, and the earliest time for it.
 type upcoming struct {
 	step int

@@ -94,6 +94,7 @@ func (s *Service) pick(ctx context.Context, after string) (picked, error) {
 		if len(ids) == batch {
 			out.last = ids[batch-1]
 		}
+		r.picking = true
 		found, err := s.load(ctx, tx, r, ids)
 		for _, d := range found {
 			if d.problem != "" || len(d.newlyOverdue(r.moment)) > 0 || len(d.plan(r.moment)) > 0 {
