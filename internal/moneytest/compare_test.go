@@ -119,6 +119,9 @@ func (c *client) compareBooks(accounts []*account) {
 		for _, d := range a.debts {
 			want[a.code+" expense/bad-debt"] += d.writtenOff
 		}
+		for _, x := range a.history {
+			want[a.code+" income/one-time"] -= x.exact * amount(count(x.kind == oneTime))
+		}
 		for service, sum := range a.earned {
 			want[a.code+" income/bundles/"+service] -= sum
 		}
@@ -135,11 +138,11 @@ func (c *client) compareBooks(accounts []*account) {
 			}
 		}
 		c.same("the sum of the trial balance in "+money.code, sum, amount(0))
-		for _, name := range []string{"liability/prepaid", "asset/credit-line", "asset/receivable"} {
+		for _, name := range []string{"liability/prepaid", "asset/credit-line", "asset/receivable", "asset/offline-lent"} {
 			got[money.code+" customers"] += got[money.code+" "+name]
 		}
 		for _, name := range []string{"customers", "liability/tax-payable", "expense/bad-debt", "liability/deposits",
-			"income/bundles/internet", "income/bundles/voice", "income/bundles/tv",
+			"income/one-time", "income/bundles/internet", "income/bundles/voice", "income/bundles/tv",
 			"liability/hotspot-cards", "asset/hotspot-unpaid", "income/hotspot", "income/hotspot-expired"} {
 			name = money.code + " " + name
 			c.same("the trial balance of "+name, got[name], want[name])

@@ -38,7 +38,7 @@ func (a *account) setOffline(offline bool) {
 }
 
 // leaveUncounted adds what the customer's money does not pay of a fee to the uncounted fees, up to those of two periods.
-func (a *account) leaveUncounted(c *charge) {
+func (a *account) leaveUncounted(c *charge, balance amount) {
 	if !a.limit.onUsage || c.kind != fee && c.kind != oneTime {
 		return
 	}
@@ -52,7 +52,7 @@ func (a *account) leaveUncounted(c *charge) {
 			most += x.exact
 		}
 	}
-	unpaid := max(c.exact-max(a.balance, 0), 0)
+	unpaid := max(c.exact-max(balance, 0), 0)
 	a.limit.uncounted = max(a.limit.uncounted, min(a.limit.uncounted+unpaid, most))
 }
 

@@ -263,6 +263,7 @@ func (a *account) runTo(end instant) {
 func (a *account) collect() {
 	a.limitUncounted()
 	defer a.limitUncounted()
+	inRegion, bursts := a.balance, amount(0) // the region refunds in full, and the centre adds tax or reduces that later
 	a.refundNotes = map[*debt]*paper{}
 	defer func() { a.refundNotes = nil }()
 	for _, c := range a.written {
@@ -275,7 +276,12 @@ func (a *account) collect() {
 		if !a.offline {
 			later := min(a.gifts, a.given-*c.after)
 			c.booked, a.history = a.today, append(a.history, c)
-			a.leaveUncounted(c)
+			a.leaveUncounted(c, inRegion)
+			if c.kind == burst {
+				bursts += c.exact
+			} else {
+				inRegion -= c.exact
+			}
 			a.book(c)
 			a.gifts = max(a.gifts, later)
 			a.limitGifts()
@@ -284,6 +290,7 @@ func (a *account) collect() {
 	if a.offline {
 		return
 	}
+	a.limit.uncounted = min(a.limit.uncounted, max(-max(inRegion, a.balance+bursts), 0))
 	if slices.ContainsFunc(a.written, func(c *charge) bool { return c.kind == refund }) {
 		a.settle() // a plan change's refund and new fee arrive together
 	}

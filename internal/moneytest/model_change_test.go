@@ -75,10 +75,8 @@ func (s *service) change(p *plan, deal *promotion) {
 			f.over, runOn = true, append(runOn, f)
 		case slices.Contains(kept, f):
 			carried += f.worth(f.paid, today)
-		case s.accrues(f) && f.proration == none && f.next < today:
-			c := s.chargeFee(f, f.due())
-			c.accrued, c.from, c.until = false, s.owner.today, (c.end-1).day()+1
-			carried += f.worth(c, today)
+		case s.accrues(f) && f.proration == none:
+			carried += f.worth(s.chargeFee(f, f.due()), today)
 		default:
 			s.chargeUsedDays(f, at)
 			s.refundFee(f, today)

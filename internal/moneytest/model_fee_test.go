@@ -44,8 +44,12 @@ func (f *runningFee) days(from, until instant) int64 {
 	if f.proration != fixed30 {
 		return int64((until - from) / oneDay)
 	}
+	first, next := f.period(from)
 	position := func(i instant) int64 { // the 31st is the 30th
 		year, month, date := i.day().time().Date()
+		if (i.day() + 1).time().Day() == 1 { // a short month's last day stands for the day on which periods begin
+			date = max(date, first.day().time().Day(), next.day().time().Day())
+		}
 		return int64(year*360 + int(month)*30 + min(date, 30))
 	}
 	return position(until) - position(from)
