@@ -48,6 +48,7 @@ func Change(from, to *Plan, s *State, f *Facts, at int64) ([]Charge, error) {
 	for i := range to.Recurring {
 		r := &to.Recurring[i]
 		s.Parts[i] = to.beginAfter(from, r, begin(s, r, start), now)
+		to.continuePeriods(s, r.Name)
 		if suspended {
 			s.Parts[i].Interrupted.ByDays = true
 		}

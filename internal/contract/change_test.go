@@ -273,6 +273,8 @@ func TestPlanChanges(t *testing.T) {
 			[]string{"01-01 join half; fee 28.00" + arrears, "02-08 pause", "02-15 resume",
 				"02-22 version half; fee 56.00" + arrears,
 				"03-01 version half; rental 28.00" + arrears, "05-01 wait"}},
+		{"and across a change to a plan with the same promotion", "77.50",
+			[]string{"01-01 join half; fee 31.00" + monthly, "03-01 change half; rental 31.00" + monthly, "04-01 wait"}},
 		{"three months at half price, across a new name", "77.50",
 			[]string{"01-01 join half; fee 31.00" + monthly, "02-10 version half; rental 31.00" + monthly, "04-01 wait"}},
 	} {

@@ -61,6 +61,19 @@ func (s *State) inheritPeriods(from, to string) {
 	}
 }
 
+// continuePeriods keeps a change of plan from starting a promotion again for a fee with another name.
+func (p *Plan) continuePeriods(s *State, fee string) {
+	earlier := slices.Clone(s.Uses)
+	for _, u := range earlier {
+		had := slices.ContainsFunc(earlier, func(v Use) bool { return v.Promotion == u.Promotion && v.Component == fee })
+		if had || u.Ends == 0 || p.Promotion(u.Promotion) == nil {
+			continue
+		}
+		next := s.useOf(u.Promotion, fee)
+		next.Periods, next.Ends = max(next.Periods, u.Periods), max(next.Ends, u.Ends)
+	}
+}
+
 // Recall notes in a restored state what promotions took off a past charge that began at from. Call it for each charge,
 // oldest first.
 //
