@@ -19,7 +19,7 @@ func (m *lineMaker) namePromotions(ctx context.Context, l *invoices.Line, c *pro
 		return
 	}
 	ids := m.promotions[projection.DiscountedOf(&c.Charge)]
-	if len(ids) == 0 && c.Kind == projection.Fee { // only promotions and unused days reduce a fee
+	if slices.Contains(ids, "") && c.Kind == projection.Fee {
 		addNote(l, web.Plain(web.T(ctx, "less the unused days of the previous plan")))
 	}
 	component := c.Component

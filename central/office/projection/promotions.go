@@ -28,13 +28,14 @@ func (b *batch) addPromotion(c Charge, promotion string, cost promotionCost) {
 	b.promotions[key] = promotionCost{sum.discount + cost.discount, sum.bonus + cost.bonus}
 }
 
-// addFeeDiscounts divides an entry's discount among the promotions that it names, without a remainder.
+// addFeeDiscounts divides an entry's discount among the promotions that it names. The only remainder is the share that
+// the unused days of another plan have paid.
 func (b *batch) addFeeDiscounts(key Charge, e *journal.Entry, discount money.Amount) {
 	if discount == 0 {
 		return
 	}
 	var named []rating.Reduction
-	var whole money.Amount
+	whole := bounded(e.Counted())
 	for part := range strings.SplitSeq(e.Detail, "; ") {
 		if r, ok := journal.Off(part); ok && r.Amount > 0 {
 			r.Amount = bounded(r.Amount)

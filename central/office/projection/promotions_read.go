@@ -18,13 +18,18 @@ type Discounted struct {
 // DiscountedOf returns the key of a charge.
 func DiscountedOf(c *Charge) Discounted { return Discounted{c.Subscription, c.Offering, c.Day.Unix()} }
 
-// PromotionsOf returns the ids of the promotions that have reduced some charges, in order.
+// PromotionsOf returns the ids of the promotions that have reduced some charges, in order. A last id that is empty stands
+// for a reduction beyond theirs: the unused days of another plan.
 func PromotionsOf(ctx context.Context, tx store.Tx, charges map[string][]Unbilled) (map[Discounted][]string, error) {
 	var accounts []string
 	var since time.Time
+	unexplained := map[Discounted]money.Amount{}
 	for account, list := range charges {
 		for i := range list {
 			c := &list[i]
+			if c.Discount != 0 {
+				unexplained[DiscountedOf(&c.Charge)] += c.Discount
+			}
 			if c.Discount != 0 && (len(accounts) == 0 || c.Day.Before(since)) {
 				since = c.Day
 			}
@@ -40,11 +45,18 @@ func PromotionsOf(ctx context.Context, tx store.Tx, charges map[string][]Unbille
 	rows, err := db.Rows[struct {
 		Subscription, Offering, Promotion string
 		Day                               time.Time
-	}](ctx, tx, "promotions of charges", `SELECT subscription, offering, promotion, day FROM daily_promotions
+		Discount                          money.Amount
+	}](ctx, tx, "promotions of charges", `SELECT subscription, offering, promotion, day, discount FROM daily_promotions
 		WHERE account = ANY($1::TEXT[]) AND day >= $2::DATE AND discount <> 0 ORDER BY promotion`, accounts, since)
 	for _, r := range rows {
 		key := Discounted{r.Subscription, r.Offering, r.Day.Unix()}
 		out[key] = append(out[key], r.Promotion)
+		unexplained[key] -= r.Discount
+	}
+	for key, rest := range unexplained {
+		if rest > 0 {
+			out[key] = append(out[key], "")
+		}
 	}
 	return out, err
 }
