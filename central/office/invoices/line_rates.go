@@ -2,7 +2,7 @@ package invoices
 
 // LineRates is a subquery for reports: each line with its tax rate in millionths. The rate is negative if the invoice
 // added the tax to a net price.
-const LineRates = `(SELECT invoice, account, subscription, kind, offering, component, ref, period_from,
+const LineRates = `(SELECT invoice, account, subscription, kind, offering, component, ref, period_from, period_to, net, tax,
 	CASE WHEN net_price THEN 0 - tax_rate ELSE tax_rate END AS rate FROM invoice_lines)`
 
 // TakenBack is the invoice of a row of daily_charges that a movement of the kind refund_reduced cancels.

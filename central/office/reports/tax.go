@@ -37,6 +37,7 @@ type taxBasis struct {
 	known                string // the rate of the row's invoice line, or NULL
 	invoiced             string // whether to look for the row's invoice line
 	line                 string // conditions and order that find it as l
+	scheduled            string // the rate that an invoice would use; tr is the one of the row's day
 }
 
 // withTaxRate joins t.rate, in millionths, which is negative if the tax comes on top of x.amount. It is the rate of the
@@ -50,17 +51,37 @@ func withTaxRate(b taxBasis) string {
 		CROSS JOIN LATERAL (SELECT coalesce(CASE WHEN x.invoice = '` + invoices.TakenBack + `' THEN 0 END,
 			CASE WHEN @tax_any AND ` + b.invoiced + ` THEN coalesce(` + b.known + `, (SELECT l.rate FROM ` + invoices.LineRates + ` AS l
 				WHERE l.invoice = x.invoice AND l.account = x.account AND ` + b.line + ` LIMIT 1)) END,
-			CASE WHEN tp.exempt THEN 0 WHEN ` + b.net + ` THEN 0 - tr.rate ELSE tr.rate END, 0) AS rate OFFSET 0) AS t`
+			CASE WHEN tp.exempt THEN 0 WHEN ` + b.net + ` THEN -1 ELSE 1 END * ` + b.scheduled + `, 0) AS rate OFFSET 0) AS t`
 }
 
 // chargeTaxBasis looks for the invoice line of usage only if the account is exempt, because usage has a row for each day.
 func chargeTaxBasis() taxBasis {
-	return taxBasis{home: homeRegion, day: `x.day`, net: `x.offering = ANY(@tax_net)`, known: `x.line_rate`,
-		code:     `CASE WHEN x.tax_code <> '' OR x.offering = '' OR x.offering = ANY(@tax_except) THEN x.tax_code ELSE @tax_default END`,
-		invoiced: `x.invoice <> '' AND (x.kind <> 'usage' OR tp.exempt)`,
-		line: `l.subscription = x.subscription AND l.kind = x.kind AND l.offering = x.offering AND l.component = x.component
+	return taxBasis{home: homeRegion, day: `x.day`, net: `x.offering = ANY(@tax_net)`, known: `x.line_rate, ` + ratesOfLines,
+		scheduled: `coalesce(` + ratesOfDays + `, tr.rate)`,
+		code:      `CASE WHEN x.tax_code <> '' OR x.offering = '' OR x.offering = ANY(@tax_except) THEN x.tax_code ELSE @tax_default END`,
+		invoiced:  `x.invoice <> '' AND (x.kind <> 'usage' OR tp.exempt)`,
+		line: sameComponent + `
 			ORDER BY l.period_from > x.day, abs(l.period_from - x.day)`}
 }
+
+const sameComponent = `l.subscription = x.subscription AND l.kind = x.kind AND l.offering = x.offering AND l.component = x.component`
+
+// An invoice divides a fee in arrears by days where the tax rate changes. ratesOfLines is the average rate of such a
+// fee's lines, and ratesOfDays that of its days before it is invoiced. Both are NULL for any other charge.
+const (
+	inArrears = `x.kind = 'fee' AND x.first_at >= x.period_end`
+	firstDay  = `(x.day - round((extract(epoch FROM x.period_end) - extract(epoch FROM x.period_start)) / 86400)::INT4)`
+
+	ratesOfLines = `CASE WHEN ` + inArrears + ` THEN (SELECT
+			round(sum(CASE WHEN l.rate < 0 THEN 0 - l.tax ELSE l.tax END) * 1000000 / nullif(sum(l.net), 0))::INT8
+		FROM ` + invoices.LineRates + ` AS l WHERE l.invoice = x.invoice AND l.account = x.account AND ` + sameComponent + `
+			AND l.period_from >= ` + firstDay + ` - 1 AND l.period_to <= x.day HAVING min(l.rate) <> max(l.rate)) END`
+
+	ratesOfDays = `CASE WHEN ` + inArrears + ` AND ` + firstDay + ` < tr.since THEN (SELECT
+			div(sum(u.rate * (least(u.upto, x.day) - greatest(u.since, ` + firstDay + `))), (x.day - ` + firstDay + `)::DECIMAL)::INT8
+		FROM unnest(@tax_entities, @tax_codes, @tax_since, @tax_until, @tax_rates) AS u (entity, code, since, upto, rate)
+		WHERE u.entity = tr.entity AND u.code = tr.code AND u.upto > ` + firstDay + ` AND u.since < x.day) END`
+)
 
 // taxOf is the tax of x.amount at t.rate if a condition holds, with halves away from zero. Only usage and its
 // corrections keep fractions of a minor unit, so the tax of a fee is the one on its invoice.
@@ -90,7 +111,8 @@ func includedTaxFacts() []fact {
 	day, plans := dayOf(`x.created_at`), chargeTaxBasis()
 	of := columns{"day": day, "currency": `x.currency`, "kind": `x.kind`}
 	manual := fact{from: postpaid.ManualAmounts + ` AS x LEFT JOIN buckets AS h ON h.id = x.account || '/cash'` +
-		withTaxRate(taxBasis{home: `h.home`, code: plans.code, day: `coalesce(x.last_day, ` + day + `)`, net: plans.net, known: `NULL::INT8`, invoiced: `x.invoice <> ''`, line: `l.ref = x.id`}),
+		withTaxRate(taxBasis{home: `h.home`, code: plans.code, day: `coalesce(x.last_day, ` + day + `)`, net: plans.net, known: `NULL::INT8`,
+			scheduled: `tr.rate`, invoiced: `x.invoice <> ''`, line: `l.ref = x.id`}),
 		where: inTimes(`x.created_at`) + ` AND t.rate <> 0`, columns: of}
 	notes := fact{from: `invoices AS x`, columns: of,
 		where: inTimes(`x.created_at`) + ` AND x.kind IN ('credit_note', 'debit_note') AND x.state <> 'draft' AND NOT x.booked AND x.tax <> 0`}
