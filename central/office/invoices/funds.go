@@ -108,21 +108,29 @@ func (v *Invoice) isDebt() bool {
 	return v.State != Draft && v.Kind != KindCreditNote && v.Kind != KindProForma
 }
 
+// datedAllocation has the time of its payment, in Unix microseconds, or 0 for any other fund.
+type datedAllocation struct {
+	allocation
+	At int64
+}
+
 // solve reads what the plan needs to release allocations and to open items, if it may have to, and runs it.
 func (s *Service) solve(ctx context.Context, tx store.Tx, p *plan) error {
 	if accounts := p.unsettled(); len(accounts) > 0 {
-		held, err := db.Rows[allocation](ctx, tx, "read allocations", `SELECT h.account, h.kind, h.source, h.invoice, h.debtor, h.amount
+		held, err := db.Rows[datedAllocation](ctx, tx, "read allocations", `SELECT h.account, h.kind, h.source, h.invoice, h.debtor, h.amount,
+				coalesce((SELECT p.at_us FROM payments AS p WHERE p.id = h.source), 0) AS at
 			FROM (SELECT account, kind, source, invoice, debtor, sum(amount)::INT8 AS amount
 				FROM invoice_allocations WHERE account = ANY($1::TEXT[]) AND kind <> 'credit'
 				GROUP BY account, kind, source, invoice, debtor HAVING sum(amount) > 0) AS h
-			ORDER BY h.account, h.kind, (SELECT p.at_us FROM payments AS p WHERE p.id = h.source) DESC, h.source, h.invoice, h.debtor`, accounts)
+			ORDER BY h.account, h.kind, at DESC, h.source, h.invoice, h.debtor`, accounts)
 		if err != nil {
 			return err
 		}
 		for i := range held {
-			p.held[held[i].Account] = append(p.held[held[i].Account], &held[i])
+			p.held[held[i].Account] = append(p.held[held[i].Account], &held[i].allocation)
+			p.arrived[held[i].Source] = held[i].At
 		}
-		if err := p.readDocs(ctx, tx, db.Column(held, func(a allocation) string { return a.Invoice })); err != nil {
+		if err := p.readDocs(ctx, tx, db.Column(held, func(a datedAllocation) string { return a.Invoice })); err != nil {
 			return err
 		}
 		if p.frozen, err = projection.Rebuilding(ctx, tx); err != nil {

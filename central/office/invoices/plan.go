@@ -48,6 +48,7 @@ type plan struct {
 	before    map[string]Invoice       // stored documents as they were read
 	held      map[string][]*allocation // by funding account; only for the accounts that unsettled names
 	positions map[string]position      // like held
+	arrived   map[string]int64         // when the payments in held came in, by id
 	frozen    bool                     // the regions' movements are incomplete, so a shortfall proves nothing
 	refunded  bool                     // the accounts have just had refunds
 	newItem   func(a position, kind Kind, amount money.Amount, at int64) *Invoice
@@ -59,7 +60,7 @@ type plan struct {
 
 func newPlan() *plan {
 	return &plan{funds: map[string][]*fund{}, docs: map[string]*Invoice{}, before: map[string]Invoice{},
-		held: map[string][]*allocation{}, positions: map[string]position{}}
+		held: map[string][]*allocation{}, positions: map[string]position{}, arrived: map[string]int64{}}
 }
 
 // add enters a document that is being issued: its positive shares are debts, and its negative ones funds.
@@ -83,7 +84,8 @@ func (p *plan) add(v *Invoice) {
 func (p *plan) fund(account, kind, source string) *fund {
 	i := slices.IndexFunc(p.funds[account], func(f *fund) bool { return f.Kind == kind && f.Source == source })
 	if i < 0 {
-		i, p.funds[account] = len(p.funds[account]), append(p.funds[account], &fund{Account: account, Kind: kind, Source: source})
+		f := &fund{Account: account, Kind: kind, Source: source, At: p.arrived[source]}
+		i, p.funds[account] = len(p.funds[account]), append(p.funds[account], f)
 	}
 	return p.funds[account][i]
 }

@@ -151,6 +151,9 @@ func (l *Line) boundTax() money.Amount {
 		return 0
 	}
 	was := l.Tax
+	if l.NetPrice && l.Amount == -l.most.net { // the last of a line takes all of its tax along
+		l.Tax = -l.most.tax
+	}
 	if l.Tax = max(l.Tax, -l.most.tax); l.NetPrice {
 		return l.Tax - was
 	}
