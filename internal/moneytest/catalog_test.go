@@ -100,6 +100,7 @@ func randomFee(dice *rand.Rand, c currency, name string, f recurring) *recurring
 
 // randomPlans returns a plan for each kind of fee. Some have a second fee, and half get versions between two days.
 func randomPlans(dice *rand.Rand, c currency, first, last day) (all []*plan) {
+	longestGap := min(120, int(last-first)*2/5) // a short run has several versions too
 	for i, kind := range feeKinds() {
 		fees := []*recurring{randomFee(dice, c, "fee", kind)}
 		if dice.IntN(3) == 0 {
@@ -111,7 +112,7 @@ func randomPlans(dice *rand.Rand, c currency, first, last day) (all []*plan) {
 			p.discount = &promotion{percent: 20, periods: 3, extra: dice.IntN(2) == 0}
 		}
 		for from, more := first+31, dice.IntN(2) == 0; more; {
-			if from += 1 + day(dice.IntN(120)); dice.IntN(2) == 0 {
+			if from += 1 + day(dice.IntN(longestGap)); dice.IntN(2) == 0 {
 				from = from.firstOfMonth().plusMonths(1)
 			}
 			if more = from < last && len(p.versions) < 6; more {

@@ -87,6 +87,9 @@ func (s *service) change(p *plan, deal *promotion) {
 	s.take(p, deal)
 	for _, terms := range p.feesOn(s.owner.today) {
 		s.startFee(terms, begins)
+		if p.discount != nil && s.promoted[promotedFee{fee: terms.name}] == 0 {
+			s.inherit(terms.name, func(string) bool { return true })
+		}
 	}
 	s.renew()
 	s.owner.written = append(s.owner.written, excess...)
@@ -99,7 +102,7 @@ func (s *service) adoptVersion() {
 	added := slices.DeleteFunc(slices.Clone(version), func(x *recurring) bool {
 		return slices.ContainsFunc(s.fees, func(f *runningFee) bool { return !f.over && f.name == x.name })
 	})
-	paidUntil := s.owner.now
+	paidUntil, before := s.owner.now, map[string]bool{}
 	for _, f := range s.fees {
 		for _, c := range []*charge{f.paid, f.refund} {
 			if c != nil {
@@ -109,6 +112,7 @@ func (s *service) adoptVersion() {
 		if f.over {
 			continue
 		}
+		before[f.name] = true
 		var terms *recurring
 		if i := slices.IndexFunc(version, named(f.name)); i >= 0 {
 			terms = version[i]
@@ -122,10 +126,12 @@ func (s *service) adoptVersion() {
 			}
 		}
 		if f.over = terms == nil; !f.over {
+			s.inherit(terms.name, func(name string) bool { return name == f.name })
 			f.recurring = terms
 		}
 	}
 	for _, terms := range added {
 		s.startFee(terms, paidUntil)
+		s.inherit(terms.name, func(name string) bool { return before[name] })
 	}
 }

@@ -5,14 +5,13 @@ import "time"
 // runningFee is one recurring fee of a service.
 type runningFee struct {
 	*recurring
-	plan          *plan
-	origin        instant // of its anniversaries
-	next          instant // from which it is not charged
-	byDays        bool    // its next charge counts days, also without proration
-	over          bool    // it has left the plan, and only its paid period runs on
-	paid          *charge // in advance
-	refund        *charge // of a pause
-	promotedUntil instant
+	plan   *plan
+	origin instant // of its anniversaries
+	next   instant // from which it is not charged
+	byDays bool    // its next charge counts days, also without proration
+	over   bool    // it has left the plan, and only its paid period runs on
+	paid   *charge // in advance
+	refund *charge // of a pause
 }
 
 // period returns the start of the period around an instant, and of the next one.
@@ -81,7 +80,7 @@ func (s *service) chargeFee(f *runningFee, until instant) *charge {
 	if f.proration != none || f.byDays || until < next {
 		price = f.plan.currency.share(price, f.days(begin, until), f.days(first, next), true)
 	}
-	c := s.newFee(f, f.recurring, s.promoted(f, price), begin, until)
+	c := s.newFee(f, f.recurring, s.discounted(f, price), begin, until)
 	if f.arrears { // its line ends when it is charged
 		c.accrued, c.from, c.until = true, f.next.day(), (min(until, s.owner.now)-1).day()+1
 	}

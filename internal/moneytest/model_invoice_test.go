@@ -95,6 +95,9 @@ func (a *account) refundable(c *charge) amount {
 	line, sum := c.reduces, -c.exact
 	if line.net() {
 		tax := a.taxOn(sum, line.rate)
+		if sum == line.exact { // a whole line takes all of its tax along
+			tax = line.left
+		}
 		sum += min(tax, *cmp.Or(line.mostTax, &tax))
 	}
 	return min(sum, line.left)

@@ -19,8 +19,9 @@ type service struct {
 	waiting  *waitingChange
 	setUpDue bool
 	terms    []term
-	deal     *promotion // of its present plan, or nil
-	codes    []string   // of the promotions that it has had
+	deal     *promotion              // of its present plan, or nil
+	codes    []string                // of the promotions that it has had
+	promoted map[promotedFee]instant // when each promotion ends for each fee, also of earlier plans
 	peak     peak
 }
 
@@ -53,7 +54,7 @@ func (a *account) nextServiceID() string { return fmt.Sprintf("%s-%02d", a.id, a
 
 // sell starts a service. Without proration, the first part of a period costs the whole.
 func (a *account) sell(p *plan, deal *promotion) *service {
-	s := &service{id: a.nextServiceID(), owner: a, sold: a.now, peak: peak{since: a.today}}
+	s := &service{id: a.nextServiceID(), owner: a, sold: a.now, peak: peak{since: a.today}, promoted: map[promotedFee]instant{}}
 	a.services, a.sales = append(a.services, s), a.sales+1
 	s.take(p, deal)
 	for _, terms := range p.feesOn(a.today) {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 )
@@ -53,6 +54,16 @@ func planCases() []planCase {
 		{"a year is not escaped through a cheaper plan", "year", timeline{"01-11": changeTo("light"), "01-12": (*customer).leave}, "-365.00"},
 		// One day of home costs 1.00. The fee in arrears costs 30.00, of which 21.00 count towards the 60.97 of January.
 		{"a whole fee in arrears is carried over", "home", timeline{"01-02": changeTo("late"), "01-11": changeTo("fast")}, "-250.97"},
+		// The rest of January costs 42.00. The promotion takes off 21.00, and the unused days 20.32.
+		{"an invoice names a promotion and unused days", "flat", timeline{"01-11": changeTo("intro"), "01-12": func(c *customer) {
+			var invoice struct {
+				Lines []struct{ Description string }
+			}
+			c.bill()
+			c.get("/v1/invoices/"+c.invoice.ID, &invoice)
+			lines := fmt.Sprint(invoice.Lines)
+			c.want(lines, strings.Contains(lines, "(less the unused days of the previous plan) (Intro)"), "true")
+		}}, "-154.68"},
 		// January costs 31.00 and 10.00, and ten days of February 11.07 and 3.57.
 		{"an add-on ends with its plan", "home", timeline{"01-01": func(c *customer) {
 			c.post("/v1/subscriptions", object{"id": c.id + "b", "account": c.id, "home": mainRegion, "login": c.id + "b",
@@ -83,7 +94,9 @@ func casePlans() []*plan {
 	address.requires, rising.versions[0].fees[0].arrears = home, true
 	late := monthly("late", 31, none, none)
 	late.versions[0].fees[0].arrears = true
-	return []*plan{home, address, late, inMarch(rising, "fee", 62), inMarch(yearly("renamed", 365), "rental", 365), yearly("year", 365), yearly("slow", 120),
+	intro := monthly("intro", 62, actualDays, unused)
+	intro.discount = &promotion{percent: 50, periods: 1}
+	return []*plan{home, address, late, intro, inMarch(rising, "fee", 62), inMarch(yearly("renamed", 365), "rental", 365), yearly("year", 365), yearly("slow", 120),
 		monthly("flat", 30, none, none), monthly("fast", 90, none, none), monthly("light", 10, actualDays, unused)}
 }
 

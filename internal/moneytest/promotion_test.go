@@ -2,6 +2,7 @@ package moneytest
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 )
 
@@ -43,20 +44,33 @@ func (s *service) less(price amount) amount {
 	return price - s.plan.currency.share(price, int64(s.deal.percent), 100, true)
 }
 
-// promoted returns the price of a fee's next days after its discount. A promotion counts the calendar's periods from
+// promotedFee names a promotion and a fee. The plans' own discounts are one promotion, whose code is empty.
+type promotedFee struct{ code, fee string }
+
+// inherit lets promotions end for a fee when they end for the last of some other fees.
+func (s *service) inherit(fee string, from func(name string) bool) {
+	for other, until := range maps.Clone(s.promoted) {
+		if key := (promotedFee{other.code, fee}); from(other.fee) {
+			s.promoted[key] = max(s.promoted[key], until)
+		}
+	}
+}
+
+// discounted returns the price of a fee's next days after its discount. A promotion counts the calendar's periods from
 // the first fee that it reduces.
-func (s *service) promoted(f *runningFee, price amount) amount {
+func (s *service) discounted(f *runningFee, price amount) amount {
 	if s.deal == nil || price == 0 {
 		return price
 	}
-	if f.promotedUntil == 0 {
+	key := promotedFee{s.deal.code, f.name}
+	if s.promoted[key] == 0 {
 		first, _ := f.period(f.next)
-		f.promotedUntil = first
+		s.promoted[key] = first
 		for range s.deal.periods + count(s.deal.extra && f.dayStart(f.next) != first) {
-			_, f.promotedUntil = f.period(f.promotedUntil)
+			_, s.promoted[key] = f.period(s.promoted[key])
 		}
 	}
-	if f.next >= f.promotedUntil {
+	if f.next >= s.promoted[key] {
 		return price
 	}
 	return s.less(price)

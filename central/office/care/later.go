@@ -23,7 +23,8 @@ func forward(x contract.Position, at int64) (contract.Position, money.Amount, er
 // on makes a preview that of a later instant. It drops what depends on the balance, which is unknown until then.
 func (p Preview) on(at int64, feesUntil money.Amount) Preview {
 	return Preview{Plan: p.Plan, Currency: p.Currency, At: unix(at), FeesUntil: unlessZero(feesUntil),
-		Lines: p.Lines, Total: p.Total, Carried: p.Carried, Deposit: p.Deposit, NextFee: p.NextFee, NextFeeAt: p.NextFeeAt, Promotions: p.Promotions, Promotion: p.Promotion}
+		Lines: p.Lines, Total: p.Total, Carried: p.Carried, Deposit: p.Deposit,
+		NextFee: p.NextFee, NextFeeAt: p.NextFeeAt, Promotions: p.Promotions, Promotion: p.Promotion}
 }
 
 // later returns an instant in Unix seconds if it is in the future, and otherwise 0.
