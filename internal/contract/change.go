@@ -88,7 +88,7 @@ func (p *Plan) runsOnUntil(s *State, price money.Amount, at int64) int64 {
 	})
 	slices.SortStableFunc(terms, func(a, b term) int { return cmp.Compare(b.Next, a.Next) })
 	for _, l := range terms {
-		if price -= yearly(l.fee); price <= 0 {
+		if price -= yearly(l.charged()); price <= 0 {
 			return l.Next
 		}
 	}

@@ -89,6 +89,9 @@ func (s *subscriber) book(charges []contract.Charge, err error) {
 			e.Kind, e.Amount, s.total = journal.KindCredit, int64(c.Amount), s.total-c.Amount
 		default:
 			e.Amount, e.Quantity, s.total = int64(c.Amount), c.To-c.From, s.total+c.Amount
+			if c.Resumed {
+				e.Detail = contract.AfterPause + "; "
+			}
 			for _, r := range c.Off {
 				e.Detail += fmt.Sprintf("%s (%s) -%s; ", r.Name, r.Promotion, r.Amount)
 			}
@@ -245,6 +248,13 @@ func TestPlanChanges(t *testing.T) {
 			[]string{"01-01 join fee 62.00" + whole, "01-11 change fee 20.00" + monthly, "01-15 pause", "01-25 resume"}},
 		{"a later upgrade counts the fee that was paid: 20 days at 2.00, 11 at 3.00", "73.00",
 			[]string{"01-01 join fee 62.00" + whole, "01-11 change fee 20.00" + monthly, "01-21 change fee 93.00" + monthly}},
+		{"a price rise does not let the paid month buy a dearer plan: 10 days at 1.00, 21 at 2.00", "52.00",
+			[]string{"01-01 join fee 31.00" + whole, "01-05 version fee 93.00" + whole, "01-11 change fee 62.00" + monthly}},
+		{"nor after a pause and another version: 5 days at 1.00, 21 at 2.00", "47.00",
+			[]string{"01-01 join fee 31.00" + whole, "01-02 version fee 93.00" + whole, "01-03 pause", "01-08 resume",
+				"01-09 version fee 99.00" + whole, "01-11 change fee 62.00" + monthly}},
+		{"a month at the new price runs on under a plan that costs less", "124.00",
+			[]string{"01-01 join fee 31.00" + whole, "01-05 version fee 93.00" + whole, "02-11 change fee 62.00" + monthly}},
 		{"a small yearly fee does not pay for a year of another plan", "43.00",
 			[]string{"01-01 join fee 31.00" + monthly + "; domain 12.00 year", "01-01T10 change fee 43.00" + monthly}},
 		{"a refundable month without proration: 10 days at 1.00, 21 at 2.00", "52.00",

@@ -11,7 +11,7 @@ import (
 // Extended reports whether the state holds something that only regions of feature level 8 can read.
 func (s *State) Extended() bool {
 	return s.Version != 0 || s.Carry != 0 || len(s.Former) > 0 ||
-		slices.ContainsFunc(s.Parts, func(x Part) bool { return x.Counted != 0 }) ||
+		slices.ContainsFunc(s.Parts, func(x Part) bool { return x.Counted != 0 || x.Listed != 0 }) ||
 		slices.ContainsFunc(s.Uses, func(x Use) bool { return x.Ends != 0 })
 }
 
@@ -23,6 +23,7 @@ func (s *State) appendExtension(w *canon.Writer) {
 	}
 	for i := range s.Parts {
 		w.Varint(int64(s.Parts[i].Counted))
+		w.Varint(int64(s.Parts[i].Listed))
 	}
 	for i := range s.Uses {
 		w.Varint(s.Uses[i].Ends)
@@ -37,7 +38,7 @@ func (s *State) readExtension(r *canon.Reader, text func(string) string) {
 	s.Version, s.Carry = r.Uint32(), money.Amount(r.Varint())
 	if s.Activated != 0 {
 		for i := range s.Parts {
-			s.Parts[i].Counted = money.Amount(r.Varint())
+			s.Parts[i].Counted, s.Parts[i].Listed = money.Amount(r.Varint()), money.Amount(r.Varint())
 		}
 		for i := range s.Uses {
 			s.Uses[i].Ends = r.Varint()

@@ -67,6 +67,7 @@ type Part struct {
 	From, To int64
 	Paid     money.Amount
 	Counted  money.Amount // the part of Paid that came from State.Carry, and so is never refunded
+	Listed   money.Amount // the list price at which it was charged, if it is not refundable and a version has another
 
 	Interrupted Interruption // see Suspend
 }

@@ -157,6 +157,9 @@ func (p *Plan) take(s *State, c *Charge) {
 		case r == nil:
 		case r.Due != tariff.Arrears:
 			x.From, x.To, x.Paid, x.Counted = c.From, c.To, c.Amount+c.Counted, c.Counted
+			if !c.Resumed {
+				x.Listed = 0
+			}
 		case c.Price != 0:
 			x.To = c.To
 		}

@@ -1,6 +1,7 @@
 package contract
 
 import (
+	"cmp"
 	"slices"
 
 	"meridian/internal/money"
@@ -50,10 +51,25 @@ func (l term) keep(o *tariff.Offering) Former {
 	if l.former != nil {
 		return *l.former
 	}
-	r := l.fee
+	r, part := l.charged(), *l.Part
+	part.Listed = 0
 	terms := tariff.Recurring{Name: r.Name, Price: r.Price, Every: r.Every, Anchor: r.Anchor, Day: r.Day, Month: r.Month}
 	terms.Proration, terms.Cancel = r.Proration, r.Cancel
-	return Former{Part: *l.Part, Offering: o.ID, Version: o.Version, Fee: terms}
+	return Former{Part: part, Offering: o.ID, Version: o.Version, Fee: terms}
+}
+
+// charged returns the fee with the list price of its paid period.
+func (l term) charged() *tariff.Recurring {
+	fee := *l.fee
+	fee.Price = cmp.Or(l.Listed, fee.Price)
+	return &fee
+}
+
+// reprice notes the list price of the paid period, when a version has another one for the same fee.
+func (x *Part) reprice(was, now *tariff.Recurring) {
+	if x.Listed == 0 && was.Price != now.Price && !refundable(was) && x.Paid+x.Interrupted.Refunded > 0 {
+		x.Listed = was.Price
+	}
 }
 
 // paid reports whether money has paid for days after an instant.

@@ -68,6 +68,7 @@ func (p *Plan) Recover(from *Recovery) State {
 		switch x := s.part(r.Name); {
 		case k >= 0 && x != nil:
 			x.Paid, x.Counted, x.Interrupted = own[k].Paid, own[k].Counted, own[k].interruption()
+			x.reprice((&Plan{Offering: from.Find(p.ID, own[k].Version)}).recurring(r.Name), r)
 		case r.Due != tariff.Arrears && max(covered, rest) > 0:
 			p.wait(&s, r, max(covered, rest), from.Now)
 		case x != nil && x.Next > s.Activated && !prorates(r):

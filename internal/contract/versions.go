@@ -136,7 +136,9 @@ func (p *Plan) takePlace(old *Plan, s *State, r *tariff.Recurring, covered int64
 	x := s.part(was.Name)
 	s.inheritPeriods(was.Name, r.Name)
 	if sameTerms(was, r) && was.Name == r.Name && (r.Due != tariff.Arrears || was.Price == r.Price) {
-		return *x
+		same := *x
+		same.reprice(was, r)
+		return same
 	}
 	next := begin(s, r, x.end())
 	if sameCalendar(was, r) {

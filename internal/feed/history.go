@@ -103,9 +103,12 @@ func addCharge(h *contract.History, e *journal.Entry, k int, start int64) {
 	x.Until, x.Paid, x.Counted = start+e.Quantity, money.Amount(e.Amount)+e.Counted(), e.Counted()
 	if k < 0 {
 		h.Periods = append(h.Periods, x)
-	} else {
-		h.Periods[k] = x
+		return
 	}
+	if was := &h.Periods[k]; was.Cut != 0 && was.Until == x.Until && strings.Contains(e.Detail, contract.AfterPause) {
+		x.Version = was.Version // the rest of a period keeps the price of the version that began it
+	}
+	h.Periods[k] = x
 }
 
 func addDiscounts(h *contract.History, e *journal.Entry, start int64) {

@@ -69,8 +69,7 @@ func (c *feeCheck) neverRefunded(h *history, running []*verify.Fee, ranOn map[*v
 	}
 }
 
-// mayRunOn reports whether the running fees are not refundable, and cost at least as much as the new plan. A region
-// compares the price of the version in force, so the higher one counts.
+// mayRunOn reports whether the running fees are not refundable, and cost at least as much as the new plan.
 func (c *feeCheck) mayRunOn(running []*verify.Fee, plan *tariff.Offering, at int64) bool {
 	var price money.Amount
 	for _, f := range running {
@@ -79,13 +78,7 @@ func (c *feeCheck) mayRunOn(running []*verify.Fee, plan *tariff.Offering, at int
 				return false
 			}
 		}
-		most := yearly(*f.Terms)
-		for _, v := range c.versions[f.Offering.ID] {
-			if r := counterpart(v.Offering, f.Offering, f.Terms); r != nil && v.Version > f.Offering.Version && v.since <= at {
-				most = max(most, yearly(*r))
-			}
-		}
-		price += most
+		price += yearly(*f.Terms)
 	}
 	return price >= yearly(plan.Recurring...)
 }
