@@ -38,7 +38,10 @@ func (s *Service) ObserveRefunds(ctx context.Context, tx store.Tx, accounts []st
 	return err
 }
 
-// issueCredits leaves the refunds to the accounts' next invoices while no note can be issued.
+// creditsRetry is how long credit notes wait for a number series to be confirmed, before the next attempt.
+const creditsRetry = 10 * time.Minute
+
+// issueCredits leaves the refunds to the accounts' next invoices while the projections are rebuilt.
 func (s *Service) issueCredits(ctx context.Context, job *jobs.Run) error {
 	var accounts []string
 	if err := job.Decode(&accounts); err != nil {
@@ -51,7 +54,15 @@ func (s *Service) issueCredits(ctx context.Context, job *jobs.Run) error {
 		}
 		return s.invoices.AllocateRefunded(ctx, tx, accounts)
 	})
-	if errors.Is(err, errRebuilding) || errors.Is(err, entities.ErrUnconfirmed) {
+	if errors.Is(err, entities.ErrUnconfirmed) {
+		return job.Commit(ctx, func(ctx context.Context, tx store.Tx, _ *jobs.Job, progress *jobs.Progress) error {
+			progress.Finished = true
+			again := jobs.Request{Kind: creditsJob, Args: accounts, RunAt: s.env.Now().Add(creditsRetry)}
+			_, err := s.env.Jobs.Enqueue(ctx, tx, again)
+			return err
+		})
+	}
+	if errors.Is(err, errRebuilding) {
 		return nil
 	}
 	return err
