@@ -57,7 +57,7 @@ func withTaxRate(b taxBasis) string {
 // chargeTaxBasis looks for the invoice line of usage only if the account is exempt, because usage has a row for each day.
 func chargeTaxBasis() taxBasis {
 	return taxBasis{home: homeRegion, day: `x.day`, net: `x.offering = ANY(@tax_net)`, known: `x.line_rate, ` + ratesOfLines,
-		scheduled: `coalesce(` + ratesOfDays + `, tr.rate)`,
+		scheduled: `coalesce(` + ratesOfDays + `, ` + rateOfRefundedFee + `, tr.rate)`,
 		code:      `CASE WHEN x.tax_code <> '' OR x.offering = '' OR x.offering = ANY(@tax_except) THEN x.tax_code ELSE @tax_default END`,
 		invoiced:  `x.invoice <> '' AND (x.kind <> 'usage' OR tp.exempt)`,
 		line: sameComponent + `
@@ -79,9 +79,19 @@ const (
 
 	ratesOfDays = `CASE WHEN ` + inArrears + ` AND ` + firstDay + ` < tr.since THEN (SELECT
 			div(sum(u.rate * (least(u.upto, x.day) - greatest(u.since, ` + firstDay + `))), (x.day - ` + firstDay + `)::DECIMAL)::INT8
-		FROM unnest(@tax_entities, @tax_codes, @tax_since, @tax_until, @tax_rates) AS u (entity, code, since, upto, rate)
-		WHERE u.entity = tr.entity AND u.code = tr.code AND u.upto > ` + firstDay + ` AND u.since < x.day) END`
+		FROM ` + spansOfCode + ` AND u.upto > ` + firstDay + ` AND u.since < x.day) END`
 )
+
+// spansOfCode lists as u all the rates that the tax code of tr has had.
+const spansOfCode = `unnest(@tax_entities, @tax_codes, @tax_since, @tax_until, @tax_rates) AS u (entity, code, since, upto, rate)
+	WHERE u.entity = tr.entity AND u.code = tr.code`
+
+// rateOfRefundedFee is the rate on the day of the fee, for a refund that is not invoiced. It is NULL for any other charge.
+const rateOfRefundedFee = `CASE WHEN x.kind = 'fee_refund' AND x.invoice = '' THEN (SELECT u.rate FROM ` + spansOfCode + `
+	AND u.since <= (SELECT max(f.day) FROM daily_charges AS f WHERE f.account = x.account AND f.subscription = x.subscription
+		AND f.offering = x.offering AND f.component = x.component AND f.kind = 'fee' AND f.amount > 0
+		AND f.day <= x.day AND f.first_at <= x.last_at AND f.period_end > x.period_start)
+	ORDER BY u.since DESC LIMIT 1) END`
 
 // taxOf is the tax of x.amount at t.rate if a condition holds, with halves away from zero. Only usage and its
 // corrections keep fractions of a minor unit, so the tax of a fee is the one on its invoice.
