@@ -10,8 +10,11 @@ type creditLimit struct {
 	tight, onUsage bool
 	sum            amount
 	uncounted      amount // the unpaid fees that a limit on usage leaves out
-	inexact        bool   // after an outage or a move, the uncounted fees are only known to be within the debt
 	regionHas      amount // the least that was available when the region was cut off
+
+	// inexact is set while the uncounted fees are only known to be within the debt: after an outage or a move, and when
+	// a debit of the centre meets a region's refund, because their order is open.
+	inexact bool
 }
 
 func (t *turn) grantLimit() {
@@ -38,7 +41,7 @@ func (a *account) setOffline(offline bool) {
 }
 
 // leaveUncounted adds what the customer's money does not pay of a fee to the uncounted fees, up to those of two periods.
-func (a *account) leaveUncounted(c *charge, balance amount) {
+func (a *account) leaveUncounted(c *charge) {
 	if !a.limit.onUsage || c.kind != fee && c.kind != oneTime {
 		return
 	}
@@ -52,7 +55,7 @@ func (a *account) leaveUncounted(c *charge, balance amount) {
 			most += x.exact
 		}
 	}
-	unpaid := max(c.exact-max(balance, 0), 0)
+	unpaid := max(c.exact-max(a.balance, 0), 0)
 	a.limit.uncounted = max(a.limit.uncounted, min(a.limit.uncounted+unpaid, most))
 }
 

@@ -263,9 +263,10 @@ func (a *account) runTo(end instant) {
 func (a *account) collect() {
 	a.limitUncounted()
 	defer a.limitUncounted()
-	inRegion, bursts := a.balance, amount(0) // the region refunds in full, and the centre adds tax or reduces that later
+	exhausted := a.balance+a.limit.sum+a.limit.uncounted < 0
 	a.refundNotes = map[*debt]*paper{}
 	defer func() { a.refundNotes = nil }()
+	var inexact bool
 	for _, c := range a.written {
 		if c.after == nil {
 			c.after = new(a.given)
@@ -276,12 +277,8 @@ func (a *account) collect() {
 		if !a.offline {
 			later := min(a.gifts, a.given-*c.after)
 			c.booked, a.history = a.today, append(a.history, c)
-			a.leaveUncounted(c, inRegion)
-			if c.kind == burst {
-				bursts += c.exact
-			} else {
-				inRegion -= c.exact
-			}
+			a.leaveUncounted(c)
+			inexact = inexact || c.kind == burst || c.kind == refund && (exhausted || c.reduces.corrected())
 			a.book(c)
 			a.gifts = max(a.gifts, later)
 			a.limitGifts()
@@ -290,7 +287,7 @@ func (a *account) collect() {
 	if a.offline {
 		return
 	}
-	a.limit.uncounted = min(a.limit.uncounted, max(-max(inRegion, a.balance+bursts), 0))
+	a.limit.inexact = a.limit.inexact || inexact
 	if slices.ContainsFunc(a.written, func(c *charge) bool { return c.kind == refund }) {
 		a.settle() // a plan change's refund and new fee arrive together
 	}

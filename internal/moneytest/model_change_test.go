@@ -83,7 +83,7 @@ func (s *service) change(p *plan, deal *promotion) {
 		}
 	}
 	excess := s.endPeriod(s.owner.today)
-	s.fees, s.carried = runOn, s.carried+carried
+	s.fees, s.carried, s.withheld = runOn, s.carried+s.withheld+carried, 0
 	s.take(p, deal)
 	for _, terms := range p.feesOn(s.owner.today) {
 		s.startFee(terms, begins)

@@ -14,6 +14,7 @@ type service struct {
 	plan     *plan
 	fees     []*runningFee
 	carried  amount // from days that were paid under another plan
+	withheld amount // of refunds; it is carried over once all fees are settled
 	paused   bool   // by a pause of its own, or with the plan that it requires
 	pause    *pause // running or scheduled
 	waiting  *waitingChange
@@ -161,7 +162,7 @@ func (s *service) suspend() {
 		s.chargeUsedDays(f, s.owner.now)
 		f.refund = s.refundFee(f, f.dayStart(s.owner.now))
 	}
-	s.paused = true
+	s.paused, s.carried, s.withheld = true, s.carried+s.withheld, 0
 }
 
 // resume charges the rest of each period by days.
