@@ -1,7 +1,6 @@
 package contract
 
 import (
-	"cmp"
 	"slices"
 
 	"meridian/internal/money"
@@ -80,19 +79,19 @@ func (s *State) imported(l term, at int64) bool {
 	return l.former == nil && s.Rest > at && l.Paid == 0 && l.Next > at
 }
 
-// runsOnUntil returns until when the paid fees that are not refundable cost as much as a plan with a yearly price. It
-// is at if they cost less from the start.
+// runsOnUntil returns the latest end of paid fees that are not refundable and cost as much as a plan with a yearly
+// price, or else at. Fees that end later are carried over, so only those that end together count.
 func (p *Plan) runsOnUntil(s *State, price money.Amount, at int64) int64 {
 	terms := slices.DeleteFunc(p.terms(s), func(l term) bool {
 		return !s.imported(l, at) && (!l.paid(at) || refundable(l.fee))
 	})
-	slices.SortStableFunc(terms, func(a, b term) int { return cmp.Compare(b.Next, a.Next) })
+	until, ending := at, map[int64]money.Amount{}
 	for _, l := range terms {
-		if price -= yearly(l.charged()); price <= 0 {
-			return l.Next
+		if ending[l.Next] += yearly(l.charged()); ending[l.Next] >= price {
+			until = max(until, l.Next)
 		}
 	}
-	return at
+	return until
 }
 
 // divide returns the paid periods that run on until start. It prepares the others for close, which gives their unused
