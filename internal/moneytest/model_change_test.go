@@ -29,7 +29,7 @@ func (s *service) kept() []*runningFee {
 	})
 }
 
-// runsOnUntil is for how long the kept fees that are still running cost as much per day as a plan.
+// runsOnUntil is the latest end of kept fees that end together, and cost as much per day as a plan.
 func (s *service) runsOnUntil(p *plan) instant {
 	var price amount
 	for _, f := range p.feesOn(s.owner.today) {
@@ -39,7 +39,7 @@ func (s *service) runsOnUntil(p *plan) instant {
 	for _, last := range s.kept() {
 		var running amount
 		for _, f := range s.kept() {
-			running += f.paid.terms.yearly() * amount(count(f.paid.end >= last.paid.end))
+			running += f.paid.terms.yearly() * amount(count(f.paid.end == last.paid.end))
 		}
 		if running >= price {
 			until = max(until, last.paid.end)

@@ -63,10 +63,11 @@ type paper struct {
 	id         string // in the product
 	printedTax amount // within the slack; the books must have this
 	debt       *debt
+	refunded   map[rate]amount // the net prices that a note refunds; their tax is computed once for each rate
 }
 
 func (a *account) issue(kind string, total, tax amount) *paper {
-	p := &paper{kind: kind, total: total, tax: tax}
+	p := &paper{kind: kind, total: total, tax: tax, refunded: map[rate]amount{}}
 	a.papers = append(a.papers, p)
 	return p
 }
@@ -92,6 +93,9 @@ func (a *account) book(c *charge) {
 	}
 	if sum := a.refundable(c); sum > 0 {
 		a.creditNote(c.reduces.debt, map[*charge]amount{c.reduces: sum})
+		if note := a.refundNotes[c.reduces.debt]; note != nil && c.net() {
+			note.refunded[c.reduces.rate] -= c.exact
+		}
 	}
 }
 
@@ -99,7 +103,11 @@ func (a *account) book(c *charge) {
 func (a *account) refundable(c *charge) amount {
 	line, sum := c.reduces, -c.exact
 	if line.net() {
-		tax := a.taxOn(sum, line.rate)
+		var before amount
+		if note := a.refundNotes[line.debt]; note != nil {
+			before = note.refunded[line.rate]
+		}
+		tax := a.taxOn(before+sum, line.rate) - a.taxOn(before, line.rate)
 		if sum == line.exact { // a whole line takes all of its tax along
 			tax = line.left
 		}

@@ -73,6 +73,9 @@ func newCalendar(seed uint64, span int) calendar {
 		days[i] = days[i-1]
 	}
 	slices.Sort(days)
+	for i := 2; i < len(c.taxes); i++ { // a new rate needs three days of notice
+		c.taxes[i].from = max(c.taxes[i].from, first+day(days[0]+i+2))
+	}
 	for i, slot := range slots(dice, days) {
 		year, month, date := (first + day(days[i])).time().Date()
 		c.rounds = append(c.rounds, round{at: time.Date(year, month, date, 4, 1+slot*slotMinutes, 0, 0, berlin())})
