@@ -37,7 +37,7 @@ func (c *feeCheck) priceOfDay(f *verify.Fee, end int64, charged money.Amount) mo
 		t := time.Unix(end, 0).In(c.of(f.Offering).zone)
 		midnight = time.Date(t.Year(), t.Month(), t.Day(), 0, 0, 0, 0, t.Location()).Unix()
 	}
-	old := c.at(f.Offering.ID, midnight-1)
+	old := c.at(f.Offering.ID, max(midnight-1, f.From))
 	if old.Version >= f.Offering.Version {
 		return charged
 	}
