@@ -30,19 +30,20 @@ type account struct {
 	rental   string
 	outage
 
-	balance             amount
-	credit              amount // of payments and notes, as far as it has settled nothing and is still there
-	cash                amount // money that came in, less what went out
-	gifts               amount // goodwill and vouchers that are not spent
-	given, givenEarlier amount // all gifts so far, and those before today
-	reversed            bool   // it has had a chargeback
-	unbilled            []*charge
-	carry               amount // less than a coin, left by the last invoice
-	debts               []*debt
-	payments            []*payment
-	funds               []*fund // in the order in which they pay
-	papers              []*paper
-	refundNotes         map[*debt]*paper // while charges are booked: refunds that arrive together share a note
+	balance     amount
+	credit      amount             // of payments and notes, as far as it has settled nothing and is still there
+	cash        amount             // money that came in, less what went out
+	gifts       amount             // goodwill and vouchers that are not spent
+	given       amount             // all gifts so far
+	givenUntil  map[instant]amount // the same at the end of each earlier instant
+	reversed    bool               // it has had a chargeback
+	unbilled    []*charge
+	carry       amount // less than a coin, left by the last invoice
+	debts       []*debt
+	payments    []*payment
+	funds       []*fund // in the order in which they pay
+	papers      []*paper
+	refundNotes map[*debt]*paper // while charges are booked: refunds that arrive together share a note
 
 	earned map[string]amount // by the parts of bundles, by service
 }
@@ -246,9 +247,8 @@ func (a *account) runTo(end instant) {
 		for _, s := range a.services {
 			next = s.nextEvent(next)
 		}
-		if a.now, a.today = next, next.day(); next == midnight {
-			a.givenEarlier = a.given
-		}
+		a.givenUntil[a.now] = a.given
+		a.now, a.today = next, next.day()
 		a.serve()
 		if a.collect(); next != midnight {
 			continue
@@ -257,6 +257,19 @@ func (a *account) runTo(end instant) {
 			a.invoice()
 		}
 	}
+}
+
+// givenBefore sums the gifts that came before a new charge. A fee in arrears counts at the end of its days.
+func (a *account) givenBefore(c *charge) (sum amount) {
+	if !c.accrued || c.end >= a.now {
+		return a.given
+	}
+	for at, given := range a.givenUntil {
+		if at < c.end {
+			sum = max(sum, given)
+		}
+	}
+	return sum
 }
 
 // collect books what the region has charged, unless it is cut off. A charge spends only the gifts that came before it.
@@ -269,10 +282,7 @@ func (a *account) collect() {
 	var inexact bool
 	for _, c := range a.written {
 		if c.after == nil {
-			c.after = new(a.given)
-		}
-		if c.accrued && c.until == a.today {
-			*c.after = a.givenEarlier
+			c.after = new(a.givenBefore(c))
 		}
 		if !a.offline {
 			later := min(a.gifts, a.given-*c.after)

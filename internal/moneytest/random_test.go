@@ -156,7 +156,7 @@ func play(t *testing.T, c calendar, all []*sequence, lastRound int) *world {
 		for n := range s.accounts {
 			s.accounts[n] = &account{id: fmt.Sprintf("s%d%c", i, 'a'+n), currency: currencies()[s.seed%len(currencies())],
 				home: mainRegion, strict: s.seed%2 == 0, taxes: c.taxes, today: dayOf(c.rounds[0].at), now: dayOf(c.rounds[0].at).start(),
-				limit: creditLimit{tight: s.seed%7 > 3, onUsage: s.seed%7 > 5 || s.seed%7 == 0}}
+				givenUntil: map[instant]amount{}, limit: creditLimit{tight: s.seed%7 > 3, onUsage: s.seed%7 > 5 || s.seed%7 == 0}}
 		}
 	}
 	for i, r := range c.rounds[:lastRound+1] {
