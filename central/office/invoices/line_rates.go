@@ -2,8 +2,16 @@ package invoices
 
 // LineRates is a subquery for reports: each line with its tax rate in millionths. The rate is negative if the invoice
 // added the tax to a net price.
-const LineRates = `(SELECT invoice, account, subscription, kind, offering, component, ref, period_from, period_to, net, tax,
+const LineRates = `(SELECT invoice, account, subscription, kind, offering, component, ref, period_from,
 	CASE WHEN net_price THEN 0 - tax_rate ELSE tax_rate END AS rate FROM invoice_lines)`
+
+// LineTaxes is a subquery for reports: each line with its days, its amounts, and its tax rate in millionths.
+const LineTaxes = `(SELECT invoice, account, subscription, kind, offering, component, period_from, period_to,
+	net, tax, tax_rate, net_price FROM invoice_lines)`
+
+// PaidFees is a subquery for reports: the fees that a refund can reduce.
+const PaidFees = `(SELECT account, subscription, offering, component, day, first_at, period_end
+	FROM daily_charges WHERE kind = 'fee' AND amount > 0)`
 
 // TakenBack is the invoice of a row of daily_charges that a movement of the kind refund_reduced cancels.
 const TakenBack = takenBack

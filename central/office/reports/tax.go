@@ -70,12 +70,12 @@ const sameComponent = `l.subscription = x.subscription AND l.kind = x.kind AND l
 // fee's lines, and ratesOfDays that of its days before it is invoiced. Both are NULL for any other charge.
 const (
 	inArrears = `x.kind = 'fee' AND x.first_at >= x.period_end`
-	firstDay  = `(x.day - round((extract(epoch FROM x.period_end) - extract(epoch FROM x.period_start)) / 86400)::INT4)`
+	firstDay  = `(x.day - div((extract(epoch FROM x.period_end - x.period_start) + 43200)::DECIMAL, 86400::DECIMAL)::INT4)`
 
-	ratesOfLines = `CASE WHEN ` + inArrears + ` THEN (SELECT
-			round(sum(CASE WHEN l.rate < 0 THEN 0 - l.tax ELSE l.tax END) * 1000000 / nullif(sum(l.net), 0))::INT8
-		FROM ` + invoices.LineRates + ` AS l WHERE l.invoice = x.invoice AND l.account = x.account AND ` + sameComponent + `
-			AND l.period_from >= ` + firstDay + ` - 1 AND l.period_to <= x.day HAVING min(l.rate) <> max(l.rate)) END`
+	ratesOfLines = `CASE WHEN ` + inArrears + ` THEN (SELECT CASE WHEN bool_or(l.net_price) THEN -1 ELSE 1 END
+			* div(sum(l.tax) * 2000000 + sum(l.net), nullif(sum(l.net), 0) * 2)::INT8
+		FROM ` + invoices.LineTaxes + ` AS l WHERE l.invoice = x.invoice AND l.account = x.account AND ` + sameComponent + `
+			AND l.period_from >= ` + firstDay + ` - 1 AND l.period_to <= x.day HAVING min(l.tax_rate) <> max(l.tax_rate)) END`
 
 	ratesOfDays = `CASE WHEN ` + inArrears + ` AND ` + firstDay + ` < tr.since THEN (SELECT
 			div(sum(u.rate * (least(u.upto, x.day) - greatest(u.since, ` + firstDay + `))), (x.day - ` + firstDay + `)::DECIMAL)::INT8
@@ -87,11 +87,11 @@ const spansOfCode = `unnest(@tax_entities, @tax_codes, @tax_since, @tax_until, @
 	WHERE u.entity = tr.entity AND u.code = tr.code`
 
 // rateOfRefundedFee is the rate on the day of the fee, for a refund that is not invoiced. It is NULL for any other charge.
-const rateOfRefundedFee = `CASE WHEN x.kind = 'fee_refund' AND x.invoice = '' THEN (SELECT u.rate FROM ` + spansOfCode + `
-	AND u.since <= (SELECT max(f.day) FROM daily_charges AS f WHERE f.account = x.account AND f.subscription = x.subscription
-		AND f.offering = x.offering AND f.component = x.component AND f.kind = 'fee' AND f.amount > 0
-		AND f.day <= x.day AND f.first_at <= x.last_at AND f.period_end > x.period_start)
-	ORDER BY u.since DESC LIMIT 1) END`
+const rateOfRefundedFee = `CASE WHEN x.kind = 'fee_refund' AND x.invoice = '' THEN (SELECT max(u.rate)
+	FROM (SELECT max(f.day) AS day FROM ` + invoices.PaidFees + ` AS f
+		WHERE f.account = x.account AND f.subscription = x.subscription AND f.offering = x.offering AND f.component = x.component
+			AND f.day <= x.day AND f.first_at <= x.last_at AND f.period_end > x.period_start) AS fee,
+	` + spansOfCode + ` AND fee.day >= u.since AND fee.day < u.upto) END`
 
 // taxOf is the tax of x.amount at t.rate if a condition holds, with halves away from zero. Only usage and its
 // corrections keep fractions of a minor unit, so the tax of a fee is the one on its invoice.
