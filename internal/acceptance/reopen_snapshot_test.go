@@ -41,6 +41,7 @@ var volatile = regexp.MustCompile(`^(` + strings.Join([]string{
 	`\S+ \S*\.(heard_at|computed_at|measured_at)`,
 	`/v1/clock \.now`,
 	`/v1/promotions/\S+ \.prices\[\d+\]\.at`,
+	`/v1/customers/\S+/offers \S+\.until`,
 	`\S+/statement \.to`,
 	// A region's leader, and how far its ledger and feed have come.
 	`/v1/(regions|catalog/status) \.regions\[\d+\]\.(node|link\.\w+|signed\S*|seq|hash|feed_\w+)`,
