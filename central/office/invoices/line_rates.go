@@ -9,8 +9,8 @@ const LineRates = `(SELECT invoice, account, subscription, kind, offering, compo
 const LineTaxes = `(SELECT invoice, account, subscription, kind, offering, component, period_from, period_to,
 	net, tax, tax_rate, net_price FROM invoice_lines)`
 
-// PaidFees is a subquery for reports: the fees that a refund can reduce.
-const PaidFees = `(SELECT account, subscription, offering, component, day, first_at, period_end
+// ChargedFees is a subquery for reports: the fees that a refund can reduce.
+const ChargedFees = `(SELECT account, subscription, offering, component, day, first_at, period_end
 	FROM daily_charges WHERE kind = 'fee' AND amount > 0)`
 
 // TakenBack is the invoice of a row of daily_charges that a movement of the kind refund_reduced cancels.

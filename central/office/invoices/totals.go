@@ -151,7 +151,7 @@ func (l *Line) boundTax() money.Amount {
 		return 0
 	}
 	was := l.Tax
-	if l.NetPrice && l.Amount == -l.most.net { // the last of a line takes all of its tax along
+	if l.NetPrice && l.Amount == -l.most.net { // the last refund of a line returns the rest of its tax
 		l.Tax = -l.most.tax
 	}
 	if l.Tax = max(l.Tax, -l.most.tax); l.NetPrice {

@@ -88,7 +88,7 @@ const spansOfCode = `unnest(@tax_entities, @tax_codes, @tax_since, @tax_until, @
 
 // rateOfRefundedFee is the rate on the day of the fee, for a refund that is not invoiced. It is NULL for any other charge.
 const rateOfRefundedFee = `CASE WHEN x.kind = 'fee_refund' AND x.invoice = '' THEN (SELECT max(u.rate)
-	FROM (SELECT max(f.day) AS day FROM ` + invoices.PaidFees + ` AS f
+	FROM (SELECT max(f.day) AS day FROM ` + invoices.ChargedFees + ` AS f
 		WHERE f.account = x.account AND f.subscription = x.subscription AND f.offering = x.offering AND f.component = x.component
 			AND f.day <= x.day AND f.first_at <= x.last_at AND f.period_end > x.period_start) AS fee,
 	` + spansOfCode + ` AND fee.day >= u.since AND fee.day < u.upto) END`
