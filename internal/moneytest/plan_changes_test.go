@@ -96,7 +96,8 @@ func casePlans() []*plan {
 	late.versions[0].fees[0].arrears = true
 	intro := monthly("intro", 62, actualDays, unused)
 	intro.discount = &promotion{percent: 50, periods: 1}
-	return []*plan{home, address, late, intro, inMarch(rising, "fee", 62), inMarch(yearly("renamed", 365), "rental", 365), yearly("year", 365), yearly("slow", 120),
+	return []*plan{home, address, late, intro, inMarch(rising, "fee", 62),
+		inMarch(yearly("renamed", 365), "rental", 365), yearly("year", 365), yearly("slow", 120),
 		monthly("flat", 30, none, none), monthly("fast", 90, none, none), monthly("light", 10, actualDays, unused)}
 }
 
