@@ -110,6 +110,7 @@ type batch struct {
 	charges     map[string][]projection.Unbilled
 	adjustments map[string][]postpaid.Unbilled
 	promotions  map[projection.Discounted][]string
+	unusedDays  map[projection.Discounted]money.Amount
 	carries     map[string]money.Amount
 	refunds     map[projection.Charge]*invoices.Refund // by rowOf: those that go on the invoice
 	noted       []projection.Charge                    // the refunds that get a credit note instead
@@ -184,7 +185,7 @@ func (s *Service) load(ctx context.Context, tx store.Tx, b *batch, cuts []projec
 	if b.charges, err = projection.UnbilledCharges(ctx, tx, cuts); err != nil {
 		return err
 	}
-	if b.promotions, err = projection.PromotionsOf(ctx, tx, b.charges); err != nil {
+	if b.promotions, b.unusedDays, err = projection.ReductionsOf(ctx, tx, b.charges); err != nil {
 		return err
 	}
 	if err = b.linkRefunds(ctx, tx); err != nil {

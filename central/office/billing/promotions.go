@@ -18,15 +18,15 @@ func (m *lineMaker) namePromotions(ctx context.Context, l *invoices.Line, c *pro
 	if c.Discount == 0 || o == nil {
 		return
 	}
-	ids := m.promotions[projection.DiscountedOf(&c.Charge)]
-	if slices.Contains(ids, "") && c.Kind == projection.Fee {
+	key := projection.DiscountedOf(&c.Charge)
+	if m.unusedDays[key] > 0 && c.Kind == projection.Fee {
 		addNote(l, web.Plain(web.T(ctx, "less the unused days of the previous plan")))
 	}
 	component := c.Component
 	if o.Part(component) != nil {
 		component = o.Bundle().Name
 	}
-	for _, id := range ids {
+	for _, id := range m.promotions[key] {
 		p := o.Promotion(id)
 		if p == nil || len(p.Applies) > 0 && !slices.Contains(p.Applies, component) {
 			continue

@@ -18,9 +18,17 @@ type Discounted struct {
 // DiscountedOf returns the key of a charge.
 func DiscountedOf(c *Charge) Discounted { return Discounted{c.Subscription, c.Offering, c.Day.Unix()} }
 
-// PromotionsOf returns the ids of the promotions that have reduced some charges, in order. A last id that is empty stands
-// for a reduction beyond theirs: the unused days of another plan.
+// PromotionsOf returns the ids of the promotions that have reduced some charges, in order.
 func PromotionsOf(ctx context.Context, tx store.Tx, charges map[string][]Unbilled) (map[Discounted][]string, error) {
+	promotions, _, err := ReductionsOf(ctx, tx, charges)
+	return promotions, err
+}
+
+// ReductionsOf returns the result of PromotionsOf, and the part of each reduction that no promotion gave. That part
+// is the unused days of another plan.
+func ReductionsOf(ctx context.Context, tx store.Tx, charges map[string][]Unbilled) (
+	map[Discounted][]string, map[Discounted]money.Amount, error,
+) {
 	var accounts []string
 	var since time.Time
 	unexplained := map[Discounted]money.Amount{}
@@ -40,7 +48,7 @@ func PromotionsOf(ctx context.Context, tx store.Tx, charges map[string][]Unbille
 	}
 	out := map[Discounted][]string{}
 	if len(accounts) == 0 {
-		return out, nil
+		return out, unexplained, nil
 	}
 	rows, err := db.Rows[struct {
 		Subscription, Offering, Promotion string
@@ -53,12 +61,7 @@ func PromotionsOf(ctx context.Context, tx store.Tx, charges map[string][]Unbille
 		out[key] = append(out[key], r.Promotion)
 		unexplained[key] -= r.Discount
 	}
-	for key, rest := range unexplained {
-		if rest > 0 {
-			out[key] = append(out[key], "")
-		}
-	}
-	return out, err
+	return out, unexplained, err
 }
 
 // PromotionDiscounts returns what a promotion has taken off the charges of some offerings so far.
