@@ -1,7 +1,6 @@
 package moneytest
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 )
@@ -154,10 +153,15 @@ func breachSLA(t *turn) string {
 		t.post("/v1/tickets/"+ticket.ID+"/close", object{}, nil)
 		rest := sum
 		for _, d := range slices.Backward(t.debts) {
-			for _, line := range slices.SortedStableFunc(slices.Values(d.lines), func(x, y *charge) int { return cmp.Compare(y.exact, x.exact) }) {
-				if part := min(rest, line.left, d.creditable()); part > 0 && line.kind == fee && line.from <= t.today && t.today < line.until {
-					rest -= part
-					t.creditNote(d, map[*charge]amount{line: part})
+			for _, line := range d.feeLinesFor(t.today) {
+				parts, most := map[*charge]amount{}, min(rest, d.creditable())
+				for _, c := range line {
+					if part := min(most, c.left); part > 0 {
+						parts[c], most, rest = part, most-part, rest-part
+					}
+				}
+				if len(parts) > 0 {
+					t.creditNote(d, parts)
 				}
 			}
 		}

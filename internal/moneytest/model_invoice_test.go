@@ -119,6 +119,34 @@ func (a *account) refundable(c *charge) amount {
 // creditable is what a person can still credit of an invoice.
 func (d *debt) creditable() amount { return d.total - d.credited - d.writtenOff }
 
+// feeLinesFor returns the printed lines of fees that cover a day, the largest first. What one fee charges on one day
+// shares a line, such as the rest of a period and the period that begins a few hours later.
+func (d *debt) feeLinesFor(on day) (lines [][]*charge) {
+	for _, c := range d.lines {
+		if c.kind != fee {
+			continue
+		}
+		i := slices.IndexFunc(lines, func(l []*charge) bool {
+			return l[0].service == c.service && l[0].plan == c.plan && l[0].part == c.part && l[0].from == c.from && l[0].rate == c.rate
+		})
+		if i < 0 {
+			lines = append(lines, []*charge{c})
+		} else {
+			lines[i] = append(lines[i], c)
+		}
+	}
+	size := func(l []*charge) (sum amount) {
+		for _, c := range l {
+			sum += c.exact
+		}
+		return sum
+	}
+	slices.SortStableFunc(lines, func(x, y []*charge) int { return cmp.Compare(size(y), size(x)) })
+	return slices.DeleteFunc(lines, func(l []*charge) bool {
+		return !slices.ContainsFunc(l, func(c *charge) bool { return c.from <= on && on < c.until })
+	})
+}
+
 // debitNote charges an amount with tax.
 func (a *account) debitNote(sum amount, r rate, due day) *debt {
 	d := a.owe("debit_note", sum, due)
