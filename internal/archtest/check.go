@@ -257,6 +257,7 @@ func (c *checker) functions(f *file) {
 func inSQLHome(dir string) bool {
 	return matches("central/cockroach/...", dir) || dir == "central/embedded" || matches("central/office/...", dir) ||
 		dir == "central/internal/corerows" ||
+		dir == "cmd/meridian/internal/doctor" || // it reads only PostgreSQL's own catalogs
 		dir == "cmd/meridian/internal/anonymise" || // it rewrites whole tables of a copy that no centre serves
 		dir == "internal/branch/extract" || dir == "internal/branch/sample" // other systems' databases
 }

@@ -47,7 +47,8 @@ func importTable() []importRule {
 		{"internal/bankfile", []string{"internal/bounded", "internal/money", "internal/tabular"}, "it reads what a bank booked, and knows no customers"},
 		{"internal/branch/mariadbtest", []string{"internal/loopback"}, "it starts a server for tests"},
 		{"internal/branch/...", with(sharedCore, "internal/branch/...", "internal/bounded", "internal/tabular"), "a branch's data is read and checked at a shell as well as at the centre"},
-		{"internal/web/...", []string{"internal/bounded", "internal/web/...", "internal/invariant", "internal/money", "internal/zones"}, "the page kit shows amounts, and knows no billing"},
+		{"internal/requests", nil, "every HTTP server uses it, and it knows no route"},
+		{"internal/web/...", []string{"internal/bounded", "internal/requests", "internal/web/...", "internal/invariant", "internal/money", "internal/zones"}, "the page kit shows amounts, and knows no billing"},
 		{"internal/pdf/...", []string{"internal/bounded", "internal/invariant"}, "it lays out text and knows no billing"},
 		{"internal/taxdoc", []string{"internal/money"}, "it knows the countries' rules, and no stored document"},
 		{"internal/taxdoc/layout", []string{"internal/taxdoc", "internal/money", "internal/pdf", "internal/web"}, "it is given a document's amounts and texts"},
@@ -97,7 +98,7 @@ func importTable() []importRule {
 		{"edge/store", with(core, "proto/...", "replication/..."), "it owns raft; rules are in edge/fsm"},
 		{"edge/aaa", with(core, "internal/realm", "internal/passhash", "internal/reply", "internal/shadow", "radius/...", "edge/store", "edge/settings"), "it turns packets into commands"},
 		{"internal/diameter/...", []string{"internal/setting"}, "Diameter is a protocol; the centre writes its peers' settings and the edges read them"},
-		{"edge/internal/creditcontrol", with(core, "internal/diameter/...", "edge/aaa", "edge/settings"), "it turns Diameter requests into commands"},
+		{"edge/internal/creditcontrol", with(core, "internal/bounded", "internal/diameter/...", "edge/aaa", "edge/settings"), "it turns Diameter requests into commands"},
 		{"edge/uplink", with(core, "proto/...", "replication/link", "edge/store"), "it turns the feed into commands and the outbox into batches"},
 		{"edge/console", []string{"internal/alerting", "internal/cdr", "edge/activity", "internal/grant", "internal/local", "radius/nasprofile", "internal/pool", "internal/reply", "internal/radiusview", "internal/nocwords", "internal/web", "ops/alarm"}, "the NOC's pages call the node's API, and never see its state"},
 		{"edge/internal/selfcare", []string{"internal/local", "internal/feed", "internal/money", "internal/web"}, "subscribers' pages get only what the node hands them"},
@@ -106,7 +107,7 @@ func importTable() []importRule {
 		{"edge/activity", []string{"internal/flowrule"}, "it holds counters, and never sees the state"},
 		{"edge/watch", []string{"edge/activity", "internal/alerting/..."}, "it is given figures and alarms, and never sees the state"},
 		{"edge/*", with(core, "edge/store", "edge/settings"), "local services speak to the state machine by commands"},
-		{"edge", with(core, "internal/flowrule", "internal/diameter/peer", "internal/entitlement", "internal/bounded", "internal/clockfile", "internal/web", "internal/simtraffic", "internal/alerting", "internal/cdr", "internal/grant", "internal/reply", "internal/shadow", "internal/jsonkeys", "internal/replay", "internal/why", "edge/...", "radius/...", "replication/...", "proto/...", "ops/..."), "a node's composition root"},
+		{"edge", with(core, "internal/flowrule", "internal/diameter/peer", "internal/entitlement", "internal/bounded", "internal/requests", "internal/clockfile", "internal/web", "internal/simtraffic", "internal/alerting", "internal/cdr", "internal/grant", "internal/reply", "internal/shadow", "internal/jsonkeys", "internal/replay", "internal/why", "edge/...", "radius/...", "replication/...", "proto/...", "ops/..."), "a node's composition root"},
 
 		// The centre.
 		{"central/cockroach/testdb", []string{"central/embedded", "central/cockroach"}, "tests of every part of the centre use it"},
@@ -119,17 +120,18 @@ func importTable() []importRule {
 		{"central/regions", with(domains(), "replication/...", "proto/..."), "it ends the link"},
 		{"central/recovery", with(domains(), "replication/link", "internal/grant"), "it stands between the link and central/regions"},
 		{"central/enrolment", with(domains(), "replication/identity", "replication/seal", "replication/gossip"), "it issues the certificates and keys that nodes use"},
-		{"central/api", with(domains(), "central/regions", "radius/vendor", "radius/nasprofile", "replication/identity", "proto/..."), "it speaks to services, not to SQL"},
+		{"central/api", with(domains(), "internal/requests", "central/regions", "radius/vendor", "radius/nasprofile", "replication/identity", "proto/..."), "it speaks to services, not to SQL"},
 		{"central/office/officetest", with(sharedCore, "central/...", "internal/web/...", "replication/...", "ops/..."), "it starts a whole centre for tests"},
 		{"central/office/internal/fixture", with(sharedCore, "central/...", "internal/clockfile", "internal/web/..."), "it starts a whole centre for tests"},
 		{"central/internal/help/...", []string{"central/access", "central/office/console", "internal/web"}, "it is given the manual, so that editing a page does not compile the centre again"},
+		{"central/internal/peers", []string{"central/*", "central/internal/corerows", "internal/bounded"}, "servers share keys and addresses, and know no feature"},
 		{"central/internal/corerows", []string{"central/*", "central/office/db"}, "it writes the core's tables for the office, and knows no feature"},
 		{"central/office/portal/portaltest", []string{"central/...", "internal/web/..."}, "it signs customers in for tests"},
 		{"central/office/db", []string{"central/cockroach", "central/store", "central/fault", "internal/invariant"}, "it runs statements and knows no feature"},
 		{"central/office/...", with(office(), "replication/identity"), "features stand on the core, which never imports them"},
 		{"central/*", domains(), "a domain declares the Store it needs and never sees SQL"},
 		{"central/*/...", domains(), "a domain declares the Store it needs and never sees SQL"},
-		{"central", with(sharedCore, "internal/clockfile", "internal/web", "central/...", "replication/...", "proto/...", "ops/..."), "the centre's composition root"},
+		{"central", with(sharedCore, "internal/bounded", "internal/requests", "internal/clockfile", "internal/web", "central/...", "replication/...", "proto/...", "ops/..."), "the centre's composition root"},
 
 		// Around them.
 		{"ops/...", []string{"ops/..."}, "metrics, logs and health are given values; they know no domain"},
@@ -157,7 +159,7 @@ func domains() []string {
 
 // office is what a feature may use. It reaches SQL through central/office/db.
 func office() []string {
-	return with(sharedCore, "internal/bounded", "internal/clockfile", "internal/simtraffic", "internal/realm", "internal/alerting/...", "internal/cdr", "internal/branch/...", "internal/shadow", "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "internal/trial", "internal/bankfile", "internal/importer", "deploy/catalog", "internal/nocwords", "internal/webhook", "internal/parquetfile", "internal/pdf", "internal/taxdoc/...", "internal/mailin", "internal/send/...", "internal/web/...", "!internal/web/webtest",
+	return with(sharedCore, "internal/bounded", "internal/requests", "internal/clockfile", "internal/simtraffic", "internal/realm", "internal/alerting/...", "internal/cdr", "internal/branch/...", "internal/shadow", "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "internal/trial", "internal/bankfile", "internal/importer", "deploy/catalog", "internal/nocwords", "internal/webhook", "internal/parquetfile", "internal/pdf", "internal/taxdoc/...", "internal/mailin", "internal/send/...", "internal/web/...", "!internal/web/webtest",
 		"central/*", "central/office/...", "!central/office/officetest", "!central/office/internal/fixture", "central/internal/corerows", "internal/repairs", "internal/flowrule", "internal/diameter/peer", "internal/logit", "!central/embedded", "radius/vendor", "radius/nasprofile", "radius/dictionary", "internal/passhash", "internal/reply", "internal/entitlement", "internal/radiusview", "replication/seal", "internal/grant", "ops/...")
 }
 
