@@ -38,7 +38,7 @@ func (s *Server) watched() []watched {
 		{alarm.Definition{Name: "database_unreachable", Severity: alarm.Critical,
 			Means: "The database is unreachable. The API refuses requests and no entries are settled. Regions keep working."}, s.unreachable},
 		{alarm.Definition{Name: "database_refuses_writes", Severity: alarm.Critical,
-			Means: "The database is read-only or full. The API refuses writes and no entries are settled. Regions keep working."}, s.refusesWrites},
+			Means: "The database is read-only or full, or its commits hang. The API refuses writes and no entries are settled. Regions keep working."}, s.refusesWrites},
 		{alarm.Definition{Name: "feed_stalled", Severity: alarm.Critical, Hold: 10 * time.Second,
 			Means: "The sequencer is failing, so changes do not reach the regions."}, s.feedStalled},
 		{alarm.Definition{Name: "link_refusing", Severity: alarm.Critical, Hold: eventHold,

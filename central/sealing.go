@@ -17,6 +17,8 @@ func (s *Server) startSealing(ctx context.Context) {
 	chain := auditchain.Chain{Runner: s.db, Stores: s.db.AuditChain, Key: s.auditKey, CheckpointFile: s.cfg.AuditCheckpointFile}
 	s.auditSealer = auditchain.NewSealer(chain, s.cfg.Retention.AuditLog, time.Now, s.log) //meridian:wallclock
 	s.services.Recovery.OnRestore(s.auditSealer.Restored)
+	s.db.OnNewPrimary(s.auditSealer.Restored)
+	s.auditSealer.OnRollback(s.db.ReportRollback)
 	s.watcher.Add(cockroach.AuditGrew(), s.auditSealer.Watched())
 	s.auditSealer.Start(ctx)
 	s.undo = append(s.undo, s.auditSealer.Close)

@@ -87,12 +87,16 @@ func (c Chain) advanceCheckpoint(ctx context.Context) (more bool, err error) {
 		}
 		for _, l := range links {
 			if cp.Position, err = c.follow(cp.Position, l); err != nil {
-				return cp, fmt.Errorf("%w, or the chain was replaced", err)
+				err = fmt.Errorf("%w, or the chain was replaced", err)
+				if l.Seq == old.Seq+1 && old.Seq > 0 {
+					err = rolledBack{err, old}
+				}
+				return cp, err
 			}
 			cp.Newest = max(cp.Newest, l.At)
 		}
 		if more = len(links) == batch; !more && !cp.equal(h.Last) {
-			return cp, c.replaced(old)
+			return cp, rolledBack{c.replaced(old), old}
 		}
 		return cp, nil
 	})

@@ -7,19 +7,51 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"time"
 )
 
 // beforeRestore and a link's number end the name of a checkpoint file that was set aside.
 const beforeRestore = ".before-restore-"
 
-// Restored reports that a region has just shown this server that the database was restored from a backup. If the chain
-// no longer has the checkpoint's link, the next round sets the checkpoint aside and starts a new one. Nothing that is
-// only in the database can cause that, and Verify reports the file for as long as it is there.
+// Restored reports that this server has just seen a failover, or a region that shows a restore. If the chain no longer
+// has the checkpoint's link, the next round sets the checkpoint aside and starts a new one. No change of the database's
+// rows can cause that, and Verify reports the file for as long as it is there.
 func (s *Sealer) Restored() { s.restored.Store(true) }
+
+// OnRollback has report called when the chain no longer has the checkpoint's link. Call it before Start.
+func (s *Sealer) OnRollback(report func(ctx context.Context, subject, detail string) error) {
+	s.rollback = report
+}
+
+// rolledBack is the error of a chain that does not pass through a checkpoint.
+type rolledBack struct {
+	error
+	checkpoint checkpoint
+}
+
+func (r rolledBack) Unwrap() error { return r.error }
+
+// reportRollback reports each lost checkpoint once.
+func (s *Sealer) reportRollback(ctx context.Context, found error) error {
+	r, ok := errors.AsType[rolledBack](found)
+	if !ok || s.rollback == nil || r.checkpoint.equal(s.lost) {
+		return nil
+	}
+	err := s.rollback(ctx, fmt.Sprintf("audit link %d %.4x", r.checkpoint.Seq, r.checkpoint.MAC),
+		"The audit log has lost its rows up to "+time.UnixMicro(r.checkpoint.Newest).UTC().Format(time.RFC3339)+
+			", so the database went back in time. Enter again what was done after the last row that it still has.")
+	if err == nil {
+		s.lost = r.checkpoint.Position
+	}
+	return err
+}
 
 func (s *Sealer) advanceCheckpoint(ctx context.Context) (more bool, err error) {
 	restored := s.restored.Swap(false)
 	more, err = s.chain.advanceCheckpoint(ctx)
+	if failed := s.reportRollback(ctx, err); failed != nil {
+		err = failed
+	}
 	if !restored || err == nil {
 		return more, err
 	}

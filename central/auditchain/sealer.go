@@ -34,6 +34,9 @@ type Sealer struct {
 	cancel   context.CancelFunc
 	done     chan struct{}
 	wake     chan struct{} // nil unless it is Watched
+
+	rollback func(ctx context.Context, subject, detail string) error // see OnRollback; may be nil
+	lost     Position                                                // the checkpoint that it was last called for
 }
 
 // NewSealer returns a Sealer. keep is keep_audit_log; zero keeps rows for ever.

@@ -5,11 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"strconv"
 	"sync/atomic"
 	"time"
 
-	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"meridian/central/access"
@@ -35,7 +33,7 @@ type Stats struct {
 	GivenUp      atomic.Uint64 // transactions that met too many serialization failures
 	Unknown      atomic.Uint64 // commits whose outcome is unknown
 
-	refused [5]atomic.Uint64 // in the order of store.Causes
+	refused [6]atomic.Uint64 // in the order of store.Causes
 }
 
 // Refused is how many transactions the database did not do, by cause.
@@ -52,6 +50,10 @@ type DB struct {
 	cfg   Config
 	pool  *pgxpool.Pool
 	stats Stats
+
+	session *session
+	history history
+	commits commits
 
 	severalHosts bool
 	slots        chan int16 // that no transaction has; see newSlots
@@ -89,24 +91,17 @@ func Open(ctx context.Context, url string, cfg Config) (*DB, error) {
 	pc.MaxConnIdleTime = cfg.ConnLifetime
 	pc.HealthCheckPeriod = 30 * time.Second
 	pc.ConnConfig.ConnectTimeout = cfg.ConnectTimeout
-	ms := func(d time.Duration) string { return strconv.FormatInt(d.Milliseconds(), 10) }
-	for k, v := range map[string]string{
-		"application_name":                    cfg.ApplicationName,
-		"timezone":                            "UTC",
-		"default_transaction_isolation":       "serializable",
-		"statement_timeout":                   ms(cfg.StatementTimeout),
-		"lock_timeout":                        ms(cfg.LockTimeout),
-		"idle_in_transaction_session_timeout": ms(cfg.IdleInTx),
-	} {
-		pc.ConnConfig.RuntimeParams[k] = v
-	}
-	pc.AfterConnect = planByIndex
+	pc.ConnConfig.RuntimeParams["application_name"] = cfg.ApplicationName
+	pc.ConnConfig.RuntimeParams["timezone"] = "UTC"
+	db := &DB{cfg: cfg, slots: newSlots(cfg.MaxConns), severalHosts: severalHosts(&pc.ConnConfig.Config)}
+	db.session = &session{limits: cfg.limits(), planner: planByIndex(), history: &db.history}
+	db.session.configure(pc)
 	prepareFailover(&pc.ConnConfig.Config, url)
 	pool, err := pgxpool.NewWithConfig(ctx, pc)
 	if err != nil {
 		return nil, fmt.Errorf("open the database: %w", connected(err))
 	}
-	db := &DB{cfg: cfg, pool: pool, slots: newSlots(cfg.MaxConns), severalHosts: severalHosts(&pc.ConnConfig.Config)}
+	db.pool = pool
 	if err := pool.Ping(ctx); err != nil {
 		pool.Close()
 		return nil, fmt.Errorf("connect to the database: %w", connected(err))
@@ -123,20 +118,6 @@ func newSlots(n int32) chan int16 {
 		slots <- int16(first + i)
 	}
 	return slots
-}
-
-// planByIndex keeps PostgreSQL from scanning small tables: a sequential scan in a
-// serializable transaction locks the whole relation, and disjoint writers then
-// fail each other. Nor does it compile statements: a plan that cannot do without such a
-// scan counts as immensely dear, and so does a question to a table of millions of which
-// one row is read; compiling takes many times what they do. CockroachDB has neither the
-// settings nor the problem.
-func planByIndex(ctx context.Context, c *pgx.Conn) error {
-	if c.PgConn().ParameterStatus("crdb_version") != "" {
-		return nil
-	}
-	_, err := c.Exec(ctx, "SET enable_seqscan = off; SET enable_hashjoin = off; SET enable_mergejoin = off; SET jit = off", pgx.QueryExecModeSimpleProtocol)
-	return err
 }
 
 // Close closes the pool when its connections are free.
@@ -173,9 +154,12 @@ func (db *DB) Ping(ctx context.Context) error {
 }
 
 // Ready asks whether the database takes writes: it answers, its transactions may
-// write, no write of the last 10 s found it full, and the newest of them did not
-// find it read-only. The error is a *store.UnavailableError.
+// write, no write of the last 10 s found it full, the newest of them did not
+// find it read-only, and commits do not hang. The error is a *store.UnavailableError.
 func (db *DB) Ready(ctx context.Context) error {
+	if err := db.stalled(); err != nil {
+		return err
+	}
 	var readOnly string
 	if err := db.pool.QueryRow(ctx, `SHOW transaction_read_only`).Scan(&readOnly); err != nil {
 		return connected(err)
@@ -197,13 +181,15 @@ type PoolStats struct {
 	InUse, Idle, Max int
 	Waits            uint64 // transactions that found no idle connection
 	GivenUp          uint64 // of these, the ones whose caller went before there was one
+
+	Waited time.Duration // by all that got a connection
 }
 
 // Pool reads the pool's figures.
 func (db *DB) Pool() PoolStats {
 	st := db.pool.Stat()
 	return PoolStats{InUse: int(st.AcquiredConns()), Idle: int(st.IdleConns()), Max: int(st.MaxConns()),
-		Waits: uint64(st.EmptyAcquireCount()), GivenUp: uint64(st.CanceledAcquireCount())}
+		Waits: uint64(st.EmptyAcquireCount()), GivenUp: uint64(st.CanceledAcquireCount()), Waited: st.EmptyAcquireWaitTime()}
 }
 
 // The Stores of a transaction.

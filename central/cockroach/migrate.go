@@ -78,10 +78,19 @@ func (m *migrator) run(ctx context.Context) error {
 		_ = c.Close(end) // the pool forgets it either way
 		conn.Release()
 	}()
-	for _, sql := range append([]string{
-		`SET statement_timeout = 0`, // an index on a large table takes as long as it takes
-		fmt.Sprintf(`SET lock_timeout = %d`, min(m.db.cfg.LockTimeout, migrationLock).Milliseconds()),
-	}, bootstrap()...) {
+	limits := parameters{
+		"statement_timeout": "0", // an index on a large table takes as long as it takes
+		"lock_timeout":      milliseconds(min(m.db.cfg.LockTimeout, migrationLock)),
+	}
+	statements := bootstrap()
+	if m.db.Pooled() {
+		stateOf(c.PgConn()).local = limits.statement(true)
+	} else {
+		for name, value := range limits {
+			statements = append([]string{`SET ` + name + ` = ` + value}, statements...)
+		}
+	}
+	for _, sql := range statements {
 		if err := execAlone(ctx, c, sql); err != nil {
 			return fmt.Errorf("prepare migrations: %w", classify(err))
 		}
@@ -130,6 +139,9 @@ func (m *migrator) keep(ctx context.Context, cancel context.CancelCauseFunc) {
 // was making the same thing: both servers then report a failure of the catalog
 // that a second run finds settled.
 func execAlone(ctx context.Context, c *pgx.Conn, sql string, args ...any) error {
+	if local := stateOf(c.PgConn()).local; local != "" && len(args) == 0 {
+		sql = local + ";\n" + sql // one message is one transaction
+	}
 	var err error
 	for n := 1; n <= 5; n++ {
 		_, err = c.Exec(ctx, sql, args...)

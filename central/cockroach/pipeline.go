@@ -149,6 +149,7 @@ func (t *tx) commit(ctx context.Context) (sent bool, err error) {
 			return false, err
 		}
 	}
+	t.guard()
 	t.queue = append(t.queue, queued{what: "commit", sql: "commit", done: func(tag pgconn.CommandTag) error {
 		if tag.String() == "ROLLBACK" {
 			return pgx.ErrTxCommitRollback

@@ -38,7 +38,8 @@ func (db *DB) Reader(ctx context.Context) (*Reader, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open a view of the centre: %w", classify(err))
 	}
-	t := &tx{conn: conn.Conn(), db: db, queue: []queued{{what: "begin", sql: beginRead}}}
+	t := &tx{db: db, queue: []queued{{what: "begin", sql: beginRead}}}
+	t.use(conn.Conn())
 	// The caller compares with the edges between two reads.
 	if _, err := t.exec(ctx, "allow long pauses", `SET LOCAL idle_in_transaction_session_timeout = '30min'`); err != nil {
 		err = errors.Join(err, t.rollback(ctx))

@@ -3,7 +3,6 @@ package cockroach
 import (
 	"context"
 	"fmt"
-	"strconv"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -25,7 +24,9 @@ type Reports struct{ db *DB }
 
 // OpenReports returns a reporting pool for the same database. It connects on first use.
 func (db *DB) OpenReports(ctx context.Context) (*Reports, error) {
-	return db.openReports(ctx, db.pool.Config())
+	own := &session{limits: db.cfg.limits()}
+	own.pooled.Store(db.session.pooled.Load())
+	return db.openReports(ctx, db.pool.Config(), own)
 }
 
 // OpenReplica returns a reporting pool for a read replica. It connects on first use.
@@ -36,26 +37,22 @@ func (db *DB) OpenReplica(ctx context.Context, url string) (*Reports, error) {
 	}
 	pc.ConnConfig.ConnectTimeout = db.cfg.ConnectTimeout
 	pc.ConnConfig.RuntimeParams["timezone"] = "UTC"
-	return db.openReports(ctx, pc)
+	return db.openReports(ctx, pc, &session{limits: parameters{}})
 }
 
-func (db *DB) openReports(ctx context.Context, pc *pgxpool.Config) (*Reports, error) {
+func (db *DB) openReports(ctx context.Context, pc *pgxpool.Config, own *session) (*Reports, error) {
 	pc.MaxConns, pc.MinConns, pc.MinIdleConns, pc.MaxConnIdleTime = reportConns, 0, 0, time.Minute
 	pc.ConnConfig.RuntimeParams["application_name"] = db.cfg.ApplicationName + "-reports"
-	pc.ConnConfig.RuntimeParams["statement_timeout"] = strconv.FormatInt(reportTimeout.Milliseconds(), 10)
-	pc.AfterConnect = func(ctx context.Context, c *pgx.Conn) (err error) {
-		if c.PgConn().ParameterStatus("crdb_version") == "" { // no plan is reused, so none is compiled; large groups stay in memory
-			_, err = c.Exec(ctx, "SET jit = off; SET work_mem = '32MB'", pgx.QueryExecModeSimpleProtocol)
-		}
-		return err
-	}
+	own.limits["statement_timeout"] = milliseconds(reportTimeout)
+	own.planner = parameters{"jit": "off", "work_mem": "32MB"} // no plan is reused, so none is compiled; large groups stay in memory
+	own.configure(pc)
 	// A report's best plan depends on its filters, so no plan is kept.
 	pc.ConnConfig.DefaultQueryExecMode = pgx.QueryExecModeDescribeExec
 	pool, err := pgxpool.NewWithConfig(ctx, pc)
 	if err != nil {
 		return nil, fmt.Errorf("open the reporting pool: %w", err)
 	}
-	return &Reports{&DB{cfg: db.cfg, pool: pool, slots: newSlots(reportConns)}}, nil
+	return &Reports{&DB{cfg: db.cfg, pool: pool, session: own, slots: newSlots(reportConns)}}, nil
 }
 
 // View implements store.Runner.
@@ -67,6 +64,9 @@ func (r *Reports) View(ctx context.Context, op string, fn func(ctx context.Conte
 func (r *Reports) Do(ctx context.Context, op string, fn func(ctx context.Context, tx store.Tx) error) error {
 	return r.View(ctx, op, fn)
 }
+
+// Pool returns the use of the pool's connections.
+func (r *Reports) Pool() PoolStats { return r.db.Pool() }
 
 // Close closes the pool when its connections are free.
 func (r *Reports) Close() { r.db.Close() }

@@ -28,3 +28,12 @@ func EndSignIns(ctx context.Context, tx store.Tx) error {
 	_, err := Exec(ctx, tx, "end all sign-ins", `DELETE FROM staff_tickets`)
 	return err
 }
+
+// ForgetServers deletes the servers' addresses and their copy of the regions' keys, for a copy that becomes a sandbox.
+func ForgetServers(ctx context.Context, tx store.Tx) error {
+	if _, err := Exec(ctx, tx, "forget the servers", `DELETE FROM centre_servers`); err != nil {
+		return err
+	}
+	_, err := Exec(ctx, tx, "forget the regions' keys", `DELETE FROM region_keys`)
+	return err
+}

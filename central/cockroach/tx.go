@@ -29,6 +29,9 @@ type tx struct {
 	begun  bool                // BEGIN has been sent
 	stale  bool                // the connection was lost at BEGIN
 
+	server    []serverState // the result of commitGuard, if it ran
+	heartbeat bool          // the commit must write to the log
+
 	slot     int16    // no other running transaction of this server has it
 	freeKeys []string // the last look for payments' keys that found none
 }
@@ -178,7 +181,15 @@ func (db *DB) attempt(ctx context.Context, op string, n int, t *tx, fn func(ctx 
 		return fmt.Errorf("%s: %w", op, connected(err))
 	}
 	defer conn.Release()
-	t.conn, t.slot = conn.Conn(), <-db.slots
+	commit := t.commit
+	if t.write {
+		if err := db.storeLoss(ctx, conn.Conn()); err != nil {
+			return err
+		}
+		commit = t.commitWrite
+	}
+	t.use(conn.Conn())
+	t.slot = <-db.slots
 	defer func() {
 		undo, cancel := context.WithTimeout(context.WithoutCancel(ctx), rollbackTimeout)
 		defer cancel()
@@ -194,7 +205,7 @@ func (db *DB) attempt(ctx context.Context, op string, n int, t *tx, fn func(ctx 
 	}
 	if err == nil {
 		var sent bool
-		if sent, err = t.commit(ctx); err == nil || sent && t.write {
+		if sent, err = commit(ctx); err == nil || sent && t.write {
 			return committed(op, err)
 		}
 		err = fmt.Errorf("%s: %w", op, err)

@@ -49,11 +49,13 @@ type Watcher struct {
 	log  *slog.Logger
 	well atomic.Bool
 
+	synchronous atomic.Bool // commits wait for a standby
+
 	mu      sync.Mutex
 	watches []*watch
 
 	cancel context.CancelFunc
-	done   chan struct{}
+	done   sync.WaitGroup
 }
 
 type watch struct {
@@ -70,29 +72,28 @@ func (db *DB) StartWatcher(ctx context.Context, log *slog.Logger) (*Watcher, err
 	pc := db.pool.Config()
 	pc.MaxConns, pc.MinConns, pc.MinIdleConns = 1, 0, 0
 	pc.ConnConfig.RuntimeParams["application_name"] = db.cfg.ApplicationName + "-watcher"
-	pc.ConnConfig.RuntimeParams["default_transaction_isolation"] = "read committed"
-	pc.ConnConfig.RuntimeParams["statement_timeout"] = strconv.FormatInt(watchTimeout.Milliseconds(), 10)
-	pc.AfterConnect = func(ctx context.Context, c *pgx.Conn) error {
-		if err := planByIndex(ctx, c); err != nil || c.PgConn().ParameterStatus("crdb_version") != "" {
-			return err
-		}
-		_, err := c.Exec(ctx, "SET plan_cache_mode = force_generic_plan")
-		return err
+	own := &session{
+		limits:  db.cfg.limits().with(parameters{defaultIsolation: "read committed", "statement_timeout": milliseconds(watchTimeout)}),
+		planner: planByIndex().with(parameters{"plan_cache_mode": "force_generic_plan"}),
+		history: &db.history,
 	}
+	own.pooled.Store(db.session.pooled.Load())
+	own.configure(pc)
 	pool, err := pgxpool.NewWithConfig(ctx, pc)
 	if err != nil {
 		return nil, fmt.Errorf("open the watcher's connection: %w", err)
 	}
-	w := &Watcher{db: db, pool: pool, log: log, done: make(chan struct{})}
+	w := &Watcher{db: db, pool: pool, log: log}
 	ctx, w.cancel = context.WithCancel(ctx)
-	go w.run(ctx)
+	w.done.Go(func() { w.run(ctx) })
+	w.done.Go(func() { w.keepBeating(ctx) })
 	return w, nil
 }
 
 // Close stops the Watcher and waits for it.
 func (w *Watcher) Close() {
 	w.cancel()
-	<-w.done
+	w.done.Wait()
 	w.pool.Close()
 }
 
@@ -103,9 +104,10 @@ func (w *Watcher) Add(p Probe, wake func()) {
 	w.watches = append(w.watches, &watch{Probe: p, wake: wake})
 }
 
-// Well reports that the database has just answered and is not read-only, and has refused no transaction lately.
+// Well reports that the database has just answered and is not read-only, confirms commits, and has refused no
+// transaction lately.
 func (w *Watcher) Well() bool {
-	if w == nil || !w.well.Load() {
+	if w == nil || !w.well.Load() || w.db.stalled() != nil {
 		return false
 	}
 	last := w.db.lastRefusal.Load()
@@ -113,7 +115,6 @@ func (w *Watcher) Well() bool {
 }
 
 func (w *Watcher) run(ctx context.Context) {
-	defer close(w.done)
 	began := time.Now() //meridian:wallclock
 	tick := time.NewTicker(WatchTick)
 	defer tick.Stop()
@@ -155,7 +156,9 @@ func (w *Watcher) look(ctx context.Context, watches []*watch) error {
 	var due []bool
 	var states []string
 	sql, args := watchStatement(watches)
-	err := w.pool.QueryRow(ctx, sql, args...).Scan(&readOnly, &due, &states)
+	var synchronous bool
+	err := w.query(ctx, sql, args, &readOnly, &synchronous, &due, &states)
+	w.synchronous.Store(synchronous)
 	well := err == nil && readOnly != "on"
 	w.well.Store(well)
 	if readOnly == "on" && w.db.severalHosts {
@@ -177,6 +180,18 @@ func (w *Watcher) look(ctx context.Context, watches []*watch) error {
 		x.due, x.state = due[i], states[i]
 	}
 	return err
+}
+
+// query reads one row. A batch is one transaction, which has the pool's parameters also behind a pooler.
+func (w *Watcher) query(ctx context.Context, sql string, args []any, into ...any) error {
+	return w.pool.AcquireFunc(ctx, func(c *pgxpool.Conn) error {
+		var batch pgx.Batch
+		if local := stateOf(c.Conn().PgConn()).local; local != "" {
+			batch.Queue(local)
+		}
+		batch.Queue(sql, args...).QueryRow(func(r pgx.Row) error { return r.Scan(into...) })
+		return c.SendBatch(ctx, &batch).Close()
+	})
 }
 
 // forget has all work woken at its next turn, because the database may be another one by then.
@@ -206,6 +221,7 @@ func watchStatement(watches []*watch) (sql string, args []any) {
 			args = append(args, x.Args()...)
 		}
 	}
-	return `SELECT current_setting('transaction_read_only'), ARRAY[` + strings.Join(due, ", ") + `]::BOOL[], ARRAY[` +
+	return `SELECT current_setting('transaction_read_only'), coalesce(current_setting('synchronous_standby_names', true), '') <> '',
+		ARRAY[` + strings.Join(due, ", ") + `]::BOOL[], ARRAY[` +
 		strings.Join(states, ", ") + `]::TEXT[]`, args
 }

@@ -16,10 +16,11 @@ const (
 	Full       Cause = "full"       // no space is left on its disk
 	Overloaded Cause = "overloaded" // out of connections or memory, or a statement took too long
 	Contended  Cause = "contended"  // others held the same rows for too long
+	Stalled    Cause = "stalled"    // it answers, but commits hang, as without its synchronous standby
 )
 
 // Causes lists all, so that each has its series before it happens.
-func Causes() []Cause { return []Cause{Down, ReadOnly, Full, Overloaded, Contended} }
+func Causes() []Cause { return []Cause{Down, ReadOnly, Full, Overloaded, Contended, Stalled} }
 
 // UnavailableError is ErrUnavailable with its cause. Nothing of the transaction
 // took effect: it may be repeated.

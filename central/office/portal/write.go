@@ -56,7 +56,8 @@ func once(ctx context.Context, c *Call, purpose Purpose, in, out any, run func(w
 
 func (w *write) replay(ctx context.Context, out any) (bool, error) {
 	p := w.portal
-	return store.Read(ctx, p.env.DB, "portal.replay", func(ctx context.Context, tx store.Tx) (bool, error) {
+	// Only a writing transaction waits until the standbys have the stored response.
+	return store.Run(ctx, p.env.DB, "portal.replay", func(ctx context.Context, tx store.Tx) (bool, error) {
 		stored, err := p.env.Core.Access.Replay(ctx, tx, w.record)
 		if fault.Is(err, fault.Conflict) {
 			return false, fault.New(fault.Conflict, "Idempotency-Key", w.Key, "this idempotency key was already used for a different request", "use a new key for a new request")

@@ -51,8 +51,19 @@ type Kind struct {
 	Ready func(ctx context.Context, tx store.Tx, s State) error
 }
 
+// LastNumber is the last document that a series issued before a restore.
+type LastNumber struct {
+	Entity string `json:"entity" maxLength:"64"`
+	Kind   string `enum:"invoice,credit_note,debit_note,pro_forma" json:"kind"`
+	Last   int64  `doc:"The counter value, such as 101 for INV-2027-000101." json:"last"`
+}
+
 // Holds knows the kinds.
 type Holds struct {
+	// ConfirmSeries ends the wait of all number series, and returns how many waited. Those that last does not name
+	// must have lost no document, which noOther asserts. The owner of the series sets it.
+	ConfirmSeries func(ctx context.Context, tx store.Tx, by string, last []LastNumber, noOther bool) (int, error)
+
 	sandbox bool
 	now     func() time.Time
 	kinds   []Kind
@@ -86,6 +97,7 @@ type Release struct {
 type State struct {
 	Copy       string           `json:"copy"`        // of the database that this was written in
 	Covers     int64            `json:"covers"`      // regions' reports until this time (Unix microseconds) are no new restore
+	Failover   int64            `json:"failover"`    // corerows.Copy.Failover at that time; a later one is always a new restore
 	RestoredAt time.Time        `json:"restored_at"` // zero if there was none
 	BackupAt   time.Time        `json:"backup_at"`   // zero if it is not known
 	Released   map[Name]Release `json:"released"`
@@ -113,7 +125,7 @@ func identity(c corerows.Copy) string { return c.Table + " " + c.Server }
 
 func restoredAt(c corerows.Copy, now time.Time) State {
 	return State{Copy: identity(c), Covers: max(now.UnixMicro(), c.Reported) + reportsWithin.Microseconds(),
-		RestoredAt: now.UTC().Truncate(time.Microsecond)}
+		Failover: c.Failover, RestoredAt: now.UTC().Truncate(time.Microsecond)}
 }
 
 // Load returns the state. A restore that shows in the database counts from now, even before it is saved.
@@ -130,8 +142,8 @@ func (h *Holds) Load(ctx context.Context, tx store.Tx) (State, error) {
 	case err != nil:
 		return s, err
 	case s.Copy == "":
-		s = State{Copy: identity(c), Covers: c.Reported}
-	case s.Copy != identity(c) || c.Reported > s.Covers:
+		s = State{Copy: identity(c), Covers: c.Reported, Failover: c.Failover}
+	case s.Copy != identity(c) || c.Reported > s.Covers || c.Failover > s.Failover:
 		s = restoredAt(c, h.now())
 	default:
 		return s, nil
