@@ -1,7 +1,10 @@
 package main
 
 import (
+	"maps"
 	"net/url"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -35,10 +38,10 @@ func (c *ctl) recovery() *cobra.Command {
 	c.write(writeOff, "/v1/recovery/write-off", func() any { return map[string]string{"account": account, "reason": reason} })
 
 	return group("recovery", "Release what a restore has put on hold, and finish the recovery of the centre",
-		withColumns(list, "region kind subject remaining currency detail"), review, writeOff,
+		withColumns(list, "region kind subject missing remaining currency detail"), review, writeOff,
 		withColumns(c.show("holds", "List what is on hold after a restore", "recovery holds --dir .demo", 0, restored.HoldsPath),
 			"kind state waiting released_by released_at"),
-		c.releaseHold(), c.checkCards(), c.blockVouchers())
+		c.finishRecovery(), c.releaseHold(), c.checkCards(), c.blockVouchers())
 }
 
 func (c *ctl) releaseHold() *cobra.Command {
@@ -55,34 +58,77 @@ func (c *ctl) releaseHold() *cobra.Command {
 }
 
 func (c *ctl) checkCards() *cobra.Command {
-	const path = "/v1/recovery/card-check"
 	cmd := &cobra.Command{Use: "check-cards", Short: "Book what the gateways have charged and refunded since the backup", Args: cobra.NoArgs,
 		Long: "Starts the check and waits for it. Running it again books nothing twice.", Example: examples("ctl recovery check-cards --dir .demo")}
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		client, err := c.client()
+		check, err := c.runCardCheck(cmd)
 		if err != nil {
 			return err
 		}
-		if answer, err := client.Send(cmd.Context(), path, newKey(""), struct{}{}); err != nil {
-			return c.print(cmd, answer, err)
+		return c.printValue(cmd, check)
+	}
+	return cmd
+}
+
+const cardCheckPath = "/v1/recovery/card-check"
+
+// runCardCheck starts the check of the gateways and waits for it.
+func (c *ctl) runCardCheck(cmd *cobra.Command) (check gateways.CardCheck, _ error) {
+	client, err := c.client()
+	if err != nil {
+		return check, err
+	}
+	if answer, err := client.Send(cmd.Context(), cardCheckPath, newKey(""), struct{}{}); err != nil {
+		return check, c.print(cmd, answer, err)
+	}
+	for {
+		switch err := c.fetch(cmd, cardCheckPath, &check); {
+		case err != nil:
+			return check, err
+		case check.State == "failed":
+			return check, exitcode.Check("the check failed: %s: correct that, and run it again", check.Error)
+		case check.State != "running":
+			return check, nil
 		}
-		for {
-			var check gateways.CardCheck
-			switch err := c.fetch(cmd, path, &check); {
-			case err != nil:
-				return err
-			case check.State == "failed":
-				return exitcode.Check("the check failed: %s: correct that, and run it again", check.Error)
-			case check.State != "running":
-				return c.printValue(cmd, check)
-			}
-			select {
-			case <-cmd.Context().Done():
-				return exitcode.Check("job %s continues at the centre: see meridian ctl job", check.Job)
-			case <-time.After(200 * time.Millisecond):
-			}
+		select {
+		case <-cmd.Context().Done():
+			return check, exitcode.Check("job %s continues at the centre: see meridian ctl job", check.Job)
+		case <-time.After(200 * time.Millisecond):
 		}
 	}
+}
+
+func (c *ctl) finishRecovery() *cobra.Command {
+	cmd := &cobra.Command{Use: "finish", Short: "Confirm the number series, release all holds and review the findings", Args: cobra.NoArgs,
+		Long: "Enter the lost payments first. The command checks the card gateways if that is still needed, and then does all of\n" +
+			"the rest or none of it.",
+		Example: examples("ctl recovery finish --dir .demo --last default/invoice=101 --no-other-documents --discard")}
+	f := cmd.Flags()
+	last := f.StringToInt64("last", nil, "the last number that a series issued before the restore, as `ENTITY/KIND=NUMBER`")
+	force := f.Bool("force", false, "release cards although the gateways were not checked, or payments are not booked")
+	body := map[string]any{
+		"force":              force,
+		"no_other_documents": f.Bool("no-other-documents", false, "the series that --last does not name have lost no document"),
+		"discard":            f.Bool("discard", false, "first drop the messages, campaigns, webhooks and reports that may have been sent already"),
+	}
+	cmd.PreRunE = func(cmd *cobra.Command, _ []string) error {
+		series := []map[string]any{}
+		for _, name := range slices.Sorted(maps.Keys(*last)) {
+			entity, kind, ok := strings.Cut(name, "/")
+			if !ok {
+				return exitcode.Misuse("--last names %q: write the legal entity and the kind, as in default/invoice=101", name)
+			}
+			series = append(series, map[string]any{"entity": entity, "kind": kind, "last": (*last)[name]})
+		}
+		body["series"] = series
+		var check gateways.CardCheck
+		if err := c.fetch(cmd, cardCheckPath, &check); err != nil || *force || check.State == "not_needed" || check.State == "done" {
+			return err
+		}
+		_, err := c.runCardCheck(cmd)
+		return err
+	}
+	c.write(cmd, "/v1/recovery/finish", func() any { return body })
 	return cmd
 }
 

@@ -160,6 +160,9 @@ func (d *restoreDrill) wantFindings(want ...string) {
 	for _, item := range d.ctl(0, d.first(), "recovery", "list")[0]["items"].([]any) {
 		f := item.(map[string]any)
 		remaining, _ := f["remaining"].(string)
+		if f["region"] == "" { // the subject has the checkpoint's hash
+			f["subject"] = "audit log"
+		}
 		got = append(got, strings.TrimSpace(fmt.Sprint(f["kind"], " ", f["subject"], " ", remaining)))
 	}
 	if !slices.Equal(got, want) {
@@ -259,9 +262,10 @@ func TestRestoredCentreResynchronisesItsFeed(t *testing.T) {
 			t.Errorf("%s is refused: %s", login, out)
 		}
 	}
-	d.wantFindings("account acc-new", "excess acc-new 90.00", "excess acc000001 20.00", "excess acc000004 4.00", "nas nas-new",
+	d.wantFindings("restore audit log", "account acc-new", "excess acc-new 90.00", "excess acc000001 20.00", "excess acc000004 4.00", "nas nas-new",
 		"order bar", "order debit", "order waits", "restore feed", "restore ledger", "staff lost", "staff newcomer", "staff scoped",
 		"subscription sub-new", "subscription sub000003")
+	d.awaitText(d.url("/v1/recovery/holds"), `"amount":"114.00","accounts":3`)
 	d.centre.prints(t, "centre_restored", time.Minute)
 	d.centre.prints(t, "held_after_restore", time.Minute)
 	d.ctl(0, d.first(), "series", "confirm", "--kind", "invoice", "--last", "7") // refused unless the series waits

@@ -40,6 +40,12 @@ func MarkBooked(ctx context.Context, tx store.Tx, sources []string) (int64, erro
 const RemainingExcess = `(SELECT coalesce(sum(c.amount - c.served), 0)::INT8 FROM claims AS c
 	WHERE f.kind = 'excess' AND c.bucket = f.subject || '/cash' AND c.kind = 'restore_excess')`
 
+// MissingMoney is the whole excess of the restore finding f. It leaves out settled claims that are over a day older
+// than the finding, which are those of an earlier restore.
+const MissingMoney = `(SELECT coalesce(sum(c.amount), 0)::INT8 FROM claims AS c
+	WHERE f.kind = 'excess' AND c.bucket = f.subject || '/cash' AND c.kind = 'restore_excess'
+		AND (c.served < c.amount OR c.at_us > f.at_us - 86400000000))`
+
 // ReviewFindings closes the restore findings of a kind, or of all kinds, that have no excess left. It returns how many.
 func ReviewFindings(ctx context.Context, tx store.Tx, kind string) (int64, error) {
 	return cockroach.Exec(ctx, tx, "review findings", `UPDATE restore_findings AS f SET reviewed = true

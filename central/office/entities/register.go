@@ -48,6 +48,7 @@ func Register(env *feature.Env) {
 	api.Post(env.API, write("/v1/number-series", "set-number-series", "Set how a legal entity numbers a kind of document"), s.setSeries)
 	api.Post(env.API, write("/v1/number-series/confirm", "confirm-number-series", "Confirm a series' last number after a restore"), s.confirm)
 
+	env.Holds.ConfirmSeries = s.confirmAll
 	env.AlarmWhen(alarm.Definition{Name: "series_unconfirmed", Severity: alarm.Warning,
 		Means: "The centre was restored from a backup. No invoice is issued until a person confirms the last number of its series."},
 		feature.Probe{State: `SELECT coalesce(string_agg(history, ',' ORDER BY entity, id), '') || ` + corerows.CopyMark + ` FROM number_series WHERE active`}, s.problem)

@@ -5,8 +5,11 @@ import (
 	"fmt"
 	"strings"
 
+	"meridian/central/api"
+	"meridian/central/fault"
 	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/hold"
 	"meridian/central/store"
 )
 
@@ -56,4 +59,30 @@ func ResumeSeries(ctx context.Context, tx store.Tx) error {
 	}
 	_, err = db.Exec(ctx, tx, "resume the number series", `UPDATE number_series SET history = $1 WHERE active`, current)
 	return err
+}
+
+// confirmAll implements hold.Holds.ConfirmSeries.
+func (s service) confirmAll(ctx context.Context, tx store.Tx, by string, last []hold.LastNumber, noOther bool) (int, error) {
+	call := &api.Call{}
+	call.User.Login = by
+	for _, n := range last {
+		if _, err := s.confirm(ctx, tx, call, confirmRequest(n)); err != nil {
+			return 0, err
+		}
+	}
+	rest, err := Unconfirmed(ctx, tx)
+	if err != nil {
+		return 0, err
+	}
+	if len(rest) > 0 && !noOther {
+		return 0, fault.Bad("no_other_documents", "", "some number series still wait for confirmation",
+			"give the last number of each, or confirm that they have lost no document")
+	}
+	for i := range rest {
+		n := &rest[i]
+		if _, err := s.confirm(ctx, tx, call, confirmRequest{Entity: n.Entity, Kind: n.Kind, Last: n.Last}); err != nil {
+			return 0, err
+		}
+	}
+	return len(last) + len(rest), nil
 }

@@ -12,9 +12,11 @@ import (
 	"meridian/central/cockroach"
 	"meridian/central/fault"
 	"meridian/central/internal/corerows"
+	"meridian/central/office/db"
 	"meridian/central/office/internal/hold"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
+	"meridian/internal/money"
 )
 
 // HoldsPath is where the API has the holds.
@@ -40,6 +42,28 @@ type RestoreHolds struct {
 	RestoredAt time.Time     `doc:"When the restore was recorded or noticed. Absent if there was none." json:"restored_at,omitzero"`
 	BackupAt   time.Time     `doc:"When its backup was made. Absent if another tool restored it." json:"backup_at,omitzero"`
 	Items      []RestoreHold `json:"items" nullable:"false"`
+
+	Missing []missingMoney `doc:"What the open findings of kind excess add up to." json:"missing,omitempty" needs:"money:read"`
+}
+
+// missingMoney is what regions held, and the restored books lacked, in one currency.
+type missingMoney struct {
+	Currency string `json:"currency"`
+	Amount   string `json:"amount"`
+	Accounts int64  `json:"accounts"`
+}
+
+func sumMissing(ctx context.Context, tx store.Tx) ([]missingMoney, error) {
+	type sum struct {
+		Currency string
+		Amount   money.Amount
+		Accounts int64
+	}
+	rows, err := db.Rows[sum](ctx, tx, "sum the missing money", `SELECT currency, sum(missing)::INT8 AS amount, count(*) AS accounts
+		FROM (SELECT DISTINCT a.id, a.currency, `+corerows.MissingMoney+` AS missing
+			FROM restore_findings AS f JOIN accounts AS a ON a.id = f.subject WHERE NOT f.reviewed AND f.kind = 'excess') AS t
+		GROUP BY currency ORDER BY currency`)
+	return db.Column(rows, func(r sum) missingMoney { return missingMoney{r.Currency, r.Amount.String(), r.Accounts} }), err
 }
 
 // HoldRelease asks to end a hold.
@@ -122,6 +146,9 @@ func (s service) listHolds(ctx context.Context, tx store.Tx, _ *api.Call, _ stru
 	state, err := s.Holds.Load(ctx, tx)
 	out := RestoreHolds{RestoredAt: state.RestoredAt, BackupAt: state.BackupAt, Items: []RestoreHold{}}
 	if err != nil || state.RestoredAt.IsZero() {
+		return out, err
+	}
+	if out.Missing, err = sumMissing(ctx, tx); err != nil {
 		return out, err
 	}
 	for _, name := range hold.Names() {

@@ -30,7 +30,7 @@ const (
 
 func (s service) registerPages() {
 	pages := s.Console.Pages(locales)
-	pages.Get(home, access.BooksRead, recoveryPage)
+	pages.Form(home, access.BooksRead, recoveryPage)
 	pages.Form(home+"/release/{kind}", access.RegionsManage, releasePage)
 	pages.Post(home+"/card-check", access.ChannelsManage, func(r *console.Request) error {
 		if err := r.Post(cardCheckRoute, nil, nil); err != nil {
@@ -119,7 +119,19 @@ func recoveryPage(r *console.Request) error {
 			return err
 		}
 	}
-	return r.Render(web.T(r, "After a restore"), recoveryView(r, holds, check, findings))
+	var waiting []series
+	if mayFinish(r) && !holds.RestoredAt.IsZero() {
+		var err error
+		if waiting, err = unconfirmedSeries(r); err != nil {
+			return err
+		}
+	}
+	if !r.Submitted() {
+		r.Form.Set("discard", "true")
+	} else if submitFinish(r, waiting) {
+		return r.Redirect(home, web.T(r, "All holds were released."))
+	}
+	return r.Render(web.T(r, "After a restore"), recoveryView(r, holds, check, findings, waiting))
 }
 
 func holdColumns(r *console.Request) []web.Column[RestoreHold] {
@@ -150,6 +162,13 @@ func findingColumns(r *console.Request) []web.Column[RestoreFinding] {
 	return []web.Column[RestoreFinding]{
 		{Title: web.T(r, "Region"), Cell: func(f RestoreFinding) web.Cell { return web.Text(f.Region) }},
 		{Title: web.T(r, "Kind"), Cell: func(f RestoreFinding) web.Cell { return web.ID(f.Kind).WithNote(f.Subject) }},
+		{Title: web.T(r, "Missing"), Numeric: true, Cell: func(f RestoreFinding) web.Cell {
+			if f.Missing == "" {
+				return web.Cell{}
+			}
+			left := web.T(r, "Not covered by later payments: {amount}", web.Money(r, f.Remaining, f.Currency))
+			return web.MoneyCell(r, f.Missing, f.Currency).WithNote(left)
+		}},
 		{Title: web.T(r, "What is left to do"), Cell: func(f RestoreFinding) web.Cell { return web.Text(f.Detail) }},
 	}
 }

@@ -3,6 +3,7 @@
 package restored
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -24,12 +25,13 @@ import (
 
 // RestoreFinding is something that a region holds and the restored centre could not explain.
 type RestoreFinding struct {
-	Region    string    `json:"region"`
-	Kind      string    `doc:"One of restore, excess, chargeback, credit, account, subscription, order, staff, nas, catalog and bucket." json:"kind"`
+	Region    string    `doc:"Empty for what a server of the centre has found." json:"region"`
+	Kind      string    `doc:"One of restore, failover, excess, chargeback, credit, account, subscription, order, staff, nas, catalog and bucket." json:"kind"`
 	Subject   string    `doc:"The id or login that the finding is about." json:"subject"`
 	Detail    string    `doc:"What was done, and what is left to do." json:"detail"`
 	FoundAt   time.Time `json:"found_at"`
-	Remaining string    `doc:"The part of an excess that no payment has explained yet." json:"remaining,omitempty" needs:"money:read"`
+	Missing   string    `doc:"Of an excess: the money that the region held and the restored books lacked." json:"missing,omitempty" needs:"money:read"`
+	Remaining string    `doc:"The part of it that no later payment has covered. A new payment covers it too." json:"remaining,omitempty" needs:"money:read"`
 	Currency  string    `json:"currency,omitempty" needs:"money:read"`
 }
 
@@ -75,11 +77,14 @@ func Register(env *feature.Env) {
 	writeOff.MayWait = true
 	api.Post(env.API, writeOff, s.writeOff)
 	env.AlarmWhen(alarm.Definition{Name: "centre_restored", Severity: alarm.Critical,
-		Means: "The centre's database is older than what a region has seen. Payments and other changes may have to be entered again."},
+		Means: "The centre's database is older than what a region or a server has seen. Payments and other changes may have to be entered again."},
 		feature.Probe{Due: []string{`SELECT 1 FROM restore_findings WHERE NOT reviewed`}}, s.problem)
 
 	readtx.Get(env, op("holds", "list-restore-holds", "List what is on hold after a restore", access.BooksRead), s.listHolds)
 	api.Post(env.API, op("holds/release", "release-restore-hold", "Release one kind of what is on hold after a restore", access.RegionsManage), s.release)
+	finish := op("finish", "finish-recovery", "Confirm the number series, release all holds and review the findings", access.RegionsManage)
+	finish.And = []access.Permission{access.BillingConfigure}
+	api.Post(env.API, finish, s.finish)
 	env.AlarmWhen(alarm.Definition{Name: "held_after_restore", Severity: alarm.Critical,
 		Means: "The centre was restored from a backup. Vouchers, card charges, payouts and messages wait until a person releases them."},
 		feature.Probe{State: hold.Mark}, s.holdsProblem)
@@ -103,12 +108,12 @@ func (s service) problem(ctx context.Context) error {
 	if len(found) == 0 {
 		return nil
 	}
-	return errors.New("region " + found[0] + " has open findings: see meridian ctl recovery list")
+	return errors.New(cmp.Or(found[0], "the centre") + " has open findings: see meridian ctl recovery list")
 }
 
 type findingRow struct {
 	Region, Kind, Subject, Detail, Currency string
-	AtUs, Remaining                         int64
+	AtUs, Missing, Remaining                int64
 }
 
 func (s service) list(ctx context.Context, tx store.Tx, _ *api.Call, in findingFilter) (out api.List[RestoreFinding], err error) {
@@ -121,13 +126,13 @@ func (s service) list(ctx context.Context, tx store.Tx, _ *api.Call, in findingF
 	where.Filter(`f.kind = ?`, in.Kind)
 	limit := where.Arg(in.Limit + 1)
 	rows, err := db.Rows[findingRow](ctx, tx, "findings", `SELECT f.region, f.kind, f.subject, f.detail,
-			coalesce(a.currency, '') AS currency, f.at_us, `+corerows.RemainingExcess+` AS remaining
+			coalesce(a.currency, '') AS currency, f.at_us, `+corerows.MissingMoney+` AS missing, `+corerows.RemainingExcess+` AS remaining
 		FROM restore_findings AS f LEFT JOIN accounts AS a ON f.kind = 'excess' AND a.id = f.subject
 		WHERE NOT f.reviewed AND `+where.SQL()+` ORDER BY f.region, f.kind, f.subject LIMIT `+limit, where.Args...)
 	found := db.Column(rows, func(r findingRow) RestoreFinding {
 		f := RestoreFinding{Region: r.Region, Kind: r.Kind, Subject: r.Subject, Detail: r.Detail, FoundAt: time.UnixMicro(r.AtUs).UTC(), Currency: r.Currency}
 		if r.Kind == recovery.KindExcess {
-			f.Remaining = money.Amount(r.Remaining).String()
+			f.Missing, f.Remaining = money.Amount(r.Missing).String(), money.Amount(r.Remaining).String()
 		}
 		return f
 	})

@@ -8,6 +8,7 @@ import (
 
 	"meridian/central"
 	"meridian/central/access"
+	"meridian/central/office/entities"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/internal/hold"
@@ -77,6 +78,7 @@ func TestARestoreIsNoticedHeldAndReleased(t *testing.T) {
 func TestDeepRecoveryPageInABrowser(t *testing.T) {
 	c := fixture.Start(t)
 	c.Restored()
+	c.Tx(entities.HoldSeries)
 	b := c.Browser(access.Admin)
 	b.Open("/console/recovery")
 	b.Check("recovery")
