@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"meridian/central/access"
+	"meridian/central/office/db"
 	"meridian/central/store"
 )
 
@@ -12,6 +13,12 @@ import (
 func (s *Service) LoadFor(ctx context.Context, tx store.Tx, user access.Principal, id string) (*Invoice, error) {
 	v, _, err := s.visible(ctx, tx, user, id)
 	return v, err
+}
+
+// VisibleOf returns the ids of a customer's documents that a user with a limit to regions may see.
+func VisibleOf(ctx context.Context, tx store.Tx, user access.Principal, customer string) ([]string, error) {
+	return db.Values[string](ctx, tx, "list visible documents",
+		`SELECT i.id FROM invoices AS i WHERE i.customer = $1 AND `+InRegions(2), customer, user.Regions)
 }
 
 // InRegions is the SQL condition on invoices AS i for a user who is limited to the regions in parameter n. The user

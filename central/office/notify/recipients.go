@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/customers"
@@ -292,7 +293,8 @@ func (s *Service) export(ctx context.Context, tx store.Tx, customer string) (any
 			return nil, err
 		}
 	}
-	out["messages"], err = readLog(ctx, tx, customer, LogFilter{Page: api.Page{Limit: 100_000}})
+	user, _ := access.PrincipalFrom(ctx)
+	out["messages"], err = readLog(ctx, tx, user, customer, LogFilter{Page: api.Page{Limit: 100_000}})
 	return out, err
 }
 

@@ -82,15 +82,18 @@ func listMessages(ctx context.Context, tx store.Tx, c *api.Call, in LogFilter) (
 }
 
 func listCustomerMessages(
-	ctx context.Context, tx store.Tx, _ *api.Call, in customerLogFilter,
+	ctx context.Context, tx store.Tx, c *api.Call, in customerLogFilter,
 ) (api.List[CustomerMessage], error) {
-	lines, err := readLog(ctx, tx, in.ID, in.LogFilter)
+	lines, err := readLog(ctx, tx, c.User, in.ID, in.LogFilter)
 	return api.ListOf(lines, in.Limit, func(m CustomerMessage) string { return db.Cursor(m.CreatedAt, m.Key, m.Customer, string(m.Channel)) }), err
 }
 
 // readLog returns one line more than the limit, if there is one. An empty customer stands for all.
-func readLog(ctx context.Context, tx store.Tx, customer string, in LogFilter) ([]CustomerMessage, error) {
+func readLog(ctx context.Context, tx store.Tx, user access.Principal, customer string, in LogFilter) ([]CustomerMessage, error) {
 	var where clause.Where
+	if err := keepVisible(ctx, tx, &where, user, customer); err != nil {
+		return nil, err
+	}
 	where.Filter(`n.customer = ?`, customer)
 	where.Filter(`n.state = ?`, in.State)
 	where.Filter(`n.channel = ?`, in.Channel)
@@ -121,8 +124,12 @@ type MessageRetry struct {
 
 func (s *Service) retry(ctx context.Context, tx store.Tx, c *api.Call, in MessageRetry) (MessageRetry, error) {
 	now := s.env.Now()
-	n, err := db.Exec(ctx, tx, "retry a message", `UPDATE notifications SET state = 'queued', reason = '', finished_at = NULL, due_at = $4, expires_at = greatest(expires_at, $5)
-		WHERE key = $1 AND customer = $2 AND channel = $3 AND state IN ('failed', 'queued') AND NOT sending`, in.Key, in.ID, string(in.Channel), now, now.Add(24*time.Hour))
+	visible := clause.Where{Args: []any{in.Key, in.ID, string(in.Channel), now, now.Add(24 * time.Hour)}}
+	if err := keepVisible(ctx, tx, &visible, c.User, in.ID); err != nil {
+		return in, err
+	}
+	n, err := db.Exec(ctx, tx, "retry a message", `UPDATE notifications AS n SET state = 'queued', reason = '', finished_at = NULL, due_at = $4, expires_at = greatest(expires_at, $5)
+		WHERE key = $1 AND customer = $2 AND channel = $3 AND state IN ('failed', 'queued') AND NOT sending AND `+visible.SQL(), visible.Args...)
 	if c.Object = "customer/" + in.ID; err == nil && n == 0 {
 		return in, fault.New(fault.Conflict, "key", in.Key, "the message has neither failed nor is it waiting", "reload the list of messages")
 	} else if err != nil {

@@ -1,0 +1,44 @@
+package notify
+
+import (
+	"context"
+
+	"meridian/central/access"
+	"meridian/central/office/customers"
+	"meridian/central/office/internal/clause"
+	"meridian/central/office/invoices"
+	"meridian/central/store"
+)
+
+// keepVisible limits a customer's messages, AS n, to those that a user may read. A user who lacks one of the
+// customer's regions sees those about their own regions' accounts, services and invoices, and those about none.
+func keepVisible(ctx context.Context, tx store.Tx, where *clause.Where, user access.Principal, customer string) error {
+	if !user.Limited() {
+		return nil
+	}
+	units, err := customers.WithUnits(ctx, tx, customer)
+	if err != nil {
+		return err
+	}
+	services, err := customers.SubscriptionsOfUnits(ctx, tx, units)
+	if err != nil {
+		return err
+	}
+	own, elsewhere := []string{}, false
+	for i := range services {
+		if s := &services[i]; user.InRegion(s.Home) {
+			own = append(own, s.ID, s.Account)
+		} else {
+			elsewhere = true
+		}
+	}
+	if !elsewhere {
+		return nil
+	}
+	// Earlier releases did not record the account of a message about an order.
+	where.And(`n.about = ANY(?::TEXT[]) OR n.about = '' AND n.topic NOT LIKE 'order.%'`, own)
+	// An invoice of an account in the user's region may cover branches elsewhere.
+	documents, err := invoices.VisibleOf(ctx, tx, user, customer)
+	where.And(`n.topic NOT LIKE 'invoice.%' OR n.invoice = ANY(?::TEXT[])`, documents)
+	return err
+}
