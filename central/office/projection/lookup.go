@@ -66,9 +66,11 @@ type Coverage struct {
 type Lookup struct {
 	IP       string     `json:"ip"`
 	At       time.Time  `json:"at"`
-	Complete bool       `doc:"Every region is complete, and no holder was left out." json:"complete"`
+	Complete bool       `doc:"Every region was searched and is complete, and no holder was left out." json:"complete"`
 	Holders  []Holder   `doc:"Several regions may use the same private address." json:"holders" nullable:"false"`
 	Regions  []Coverage `json:"regions" nullable:"false"`
+
+	NotSearched int `doc:"How many regions were not searched, because they are outside the user's." json:"regions_not_searched,omitempty"`
 
 	Port      int                    `json:"port,omitempty"`
 	Ambiguous bool                   `doc:"The address is a NAT's, and the answer does not single out one subscriber." json:"ambiguous,omitempty"`
@@ -127,6 +129,8 @@ func (p *Projector) lookup(ctx context.Context, ip netip.Addr, port int, at time
 		}
 		for _, r := range pos.regions() {
 			if !visible(r.Region) {
+				out.NotSearched++
+				out.Complete = false
 				continue
 			}
 			c := Coverage{Region: r.Region, Complete: r.covers(at) || pos.has(r.Region, live[r.Region]) || r.Lag == 0 && slices.Contains(closed, r.Region)}

@@ -133,6 +133,9 @@ func incomplete(ctx context.Context, c Coverage) string {
 }
 
 func nobody(ctx context.Context, l *Lookup) string {
+	if l.NotSearched > 0 {
+		return web.T(ctx, "No subscriber was found in your regions.")
+	}
 	if l.Complete {
 		return web.T(ctx, "No subscriber was found for that time. Check the time zone. Behind a NAT, a lookup needs its rules or port blocks.")
 	}

@@ -113,6 +113,12 @@ func lookupView(f *web.Form, result *Lookup, columns []web.Column[Holder]) templ
 			return templ_7745c5c3_Err
 		}
 		if result != nil {
+			if result.NotSearched > 0 {
+				templ_7745c5c3_Err = web.Notice(web.Warn, web.T(ctx, "Only your regions were searched."), web.T(ctx, "For a complete answer, ask a colleague who works in all regions.")).Render(ctx, templ_7745c5c3_Buffer)
+				if templ_7745c5c3_Err != nil {
+					return templ_7745c5c3_Err
+				}
+			}
 			for _, c := range result.Regions {
 				if !c.Complete {
 					templ_7745c5c3_Err = web.Notice(web.Warn, web.T(ctx, "Region {region} is incomplete.", c.Region), incomplete(ctx, c)).Render(ctx, templ_7745c5c3_Buffer)

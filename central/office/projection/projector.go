@@ -60,7 +60,9 @@ func Register(env *feature.Env) *Projector {
 // Metrics describes the package's metrics.
 func Metrics() []metrics.Metric {
 	return []metrics.Metric{{Name: "projection_lag_entries", Kind: metrics.Gauge, Labels: []string{"region"},
-		Help: "Ledger entries that are settled and not yet in the tables of sessions, traffic and charges."}}
+		Help: "Ledger entries that are settled and not yet in the tables of sessions, traffic and charges."},
+		{Name: "projection_delay_seconds", Kind: metrics.Gauge, Labels: []string{"region"},
+			Help: "How far those tables are behind the settled entries, by the region's watermarks."}}
 }
 
 func (p *Projector) samples(ctx context.Context) (out []metrics.Sample) {
@@ -69,7 +71,8 @@ func (p *Projector) samples(ctx context.Context) (out []metrics.Sample) {
 		return nil
 	}
 	for _, r := range pos.regions() {
-		out = append(out, metrics.Sample{Name: "projection_lag_entries", Value: float64(r.Lag), Labels: []string{r.Region}})
+		out = append(out, metrics.Sample{Name: "projection_lag_entries", Value: float64(r.Lag), Labels: []string{r.Region}},
+			metrics.Sample{Name: "projection_delay_seconds", Value: float64(r.behind), Labels: []string{r.Region}})
 	}
 	return out
 }

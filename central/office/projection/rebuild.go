@@ -113,7 +113,8 @@ type RegionProgress struct {
 	Lag           int64      `doc:"Entries that are settled and not yet projected." json:"lag"`
 	CompleteUntil *time.Time `doc:"All usage before this time is projected." json:"complete_until,omitempty"`
 
-	current bool // the newest settled watermark is projected
+	current bool  // the newest settled watermark is projected
+	behind  int64 // seconds from the projected watermark to that one
 }
 
 func (p *position) regions() (out []RegionProgress) {
@@ -127,6 +128,9 @@ func (p *position) regions() (out []RegionProgress) {
 			r.CompleteUntil = new(instant(c.Watermark))
 		}
 		r.current = r.CompleteUntil != nil && r.CompleteUntil.Unix() >= c.ClosedUntil
+		if r.behind = 0; r.CompleteUntil != nil {
+			r.behind = max(0, c.ClosedUntil-r.CompleteUntil.Unix())
+		}
 	}
 	return out
 }

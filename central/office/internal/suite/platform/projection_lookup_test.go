@@ -74,6 +74,9 @@ func TestWhoHadThisAddress(t *testing.T) {
 	if got, out := lookUp(c.User("sara", access.Security, "south").Client, "10.0.0.7", march("10 10:30")); got != "south layla confirmed" || len(out.Regions) != 1 {
 		t.Errorf("a user of south gets %q, %+v", got, out.Regions)
 	}
+	if got, out := lookUp(c.User("sam", access.Security, "south").Client, "10.0.0.8", march("10 11:45")); got != "" || out.Complete || out.NotSearched != 1 {
+		t.Errorf("for an address of north, a user of south gets %q, %+v", got, out)
+	}
 	if n := c.Number(`SELECT count(*) FROM audit_log WHERE operator = 'sara' AND object = 'ip/10.0.0.7' AND after LIKE '%case 4711%'`); n != 1 {
 		t.Errorf("%d audit rows, want 1", n)
 	}
@@ -82,7 +85,7 @@ func TestWhoHadThisAddress(t *testing.T) {
 	c.Exec(`INSERT INTO projection_cursors (region, epoch, seq, watermark) VALUES ('south', 2, 0, $1)`, march("28 00:00").Unix())
 	south := c.User("samir", access.Security, "south").Client
 	for when, lost := range map[string]bool{"24 23:00": false, "25 12:00": true, "27 00:00": false} {
-		if _, out := lookUp(south, "10.0.0.7", march(when)); out.Regions[0].Lost != lost || out.Complete == lost {
+		if _, out := lookUp(south, "10.0.0.7", march(when)); out.Regions[0].Lost != lost || out.Regions[0].Complete == lost {
 			t.Errorf("around a restore, at %s: %+v", when, out)
 		}
 	}

@@ -110,6 +110,7 @@ func TestWhoWasBehindTheNAT(t *testing.T) {
 	north := c.User("nora", access.Security, "north").Client
 	check := func(address, at, want string) {
 		t.Helper()
+		want = strings.TrimPrefix(strings.TrimSuffix(want, ", incomplete")+", incomplete", ", ") // south is not searched
 		if got := lookUpPort(north, address, march("10 "+at)); got != want {
 			t.Errorf("%s at %s: %q, want %q", address, at, got, want)
 		}
@@ -151,6 +152,18 @@ func TestWhoWasBehindTheNAT(t *testing.T) {
 	}
 	if got := lookUpPort(c.Client, "203.0.113.20:2559", march("10 10:15")); got != "layla probable, region_incomplete, incomplete" {
 		t.Errorf("in a region that is behind: %q", got)
+	}
+	c.Settle("south", fixture.Watermark(march("20 00:00")))
+	caughtUp(t, c)
+	for _, tc := range [][3]string{
+		{"203.0.113.5:2559", "10:15", "anna confirmed"},
+		{"203.0.113.5:2560", "10:15", ""},
+		{"203.0.113.7:2559", "11:00", "records_lost, incomplete"},
+		{"203.0.113.8:2559", "10:25", "anna probable, not_reported_since, incomplete"},
+	} {
+		if got := lookUpPort(c.Client, tc[0], march("10 "+tc[1])); got != tc[2] {
+			t.Errorf("in all regions, %s at %s: %q, want %q", tc[0], tc[1], got, tc[2])
+		}
 	}
 	if n := c.Number(`SELECT count(*) FROM audit_log WHERE operator = 'nora' AND object = 'ip/203.0.113.5' AND after LIKE '%"port":2560%'`); n != 1 {
 		t.Errorf("%d audit rows have the port, want 1", n)
