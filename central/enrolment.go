@@ -17,6 +17,7 @@ import (
 	"meridian/central/enrolment"
 	"meridian/central/office/network"
 	"meridian/internal/feed"
+	"meridian/internal/requests"
 	"meridian/replication/identity"
 )
 
@@ -53,15 +54,18 @@ func (s *Server) sealer(configured Rings) (accounts.Sealer, Rings, error) {
 		return configured, configured, nil
 	}
 	s.keyDir = &enrolment.KeyDir{Path: s.cfg.Enrolment.RegionKeyDir}
-	managed := &managedRings{dir: s.keyDir, rings: configured}
-	all, err := managed.all()
-	return managed, all, err
+	s.managed = &managedRings{dir: s.keyDir, fetch: s.fetchKeys, rings: configured}
+	all, err := s.managed.all()
+	return s.managed, all, err
 }
 
 // createRegionKeys gives a new region its keys, unless the configuration names some.
 func (s *Server) createRegionKeys(region string) error {
 	if s.keyDir == nil || s.cfg.RegionKeys[region] != "" {
 		return nil
+	}
+	if s.sharedKeys != nil {
+		return s.sharedKeys.Create(region)
 	}
 	return s.keyDir.Create(region)
 }
@@ -93,14 +97,14 @@ func (s *Server) openEnrolment(ctx context.Context) (net.Listener, error) {
 	if err != nil {
 		return nil, err
 	}
-	listener, err := (&net.ListenConfig{}).Listen(ctx, "tcp", cfg.Listen)
+	listener, err := s.listen(ctx, listenEnrolment, cfg.Listen)
 	if err != nil {
 		return nil, fmt.Errorf("enrolment: %w: free the address or change enrolment.listen", err)
 	}
 	s.undo = append(s.undo, func() { _ = listener.Close() }) // the HTTP server may have closed it
 	s.enrolment = &enrolment.Service{Deps: enrolment.Deps{
 		Runner: s.db, Stores: s.enrolmentStore, Registry: s.services.Registry, Audit: s.services.Access.Record, Members: s.members, Now: time.Now, //meridian:wallclock
-		CA: ca, Centre: signer, Keys: s.keyDir, Validity: cfg.Validity, Revocations: network.Revocations,
+		CA: ca, Centre: signer, Keys: s.keyDir, FetchKeys: s.fetchKeys, Validity: cfg.Validity, Revocations: network.Revocations,
 		Cluster: s.cfg.Cluster, Address: advertised(cfg.Host, listener.Addr()), Link: advertised(cfg.Host, s.linkAddr),
 	}}
 	return tls.NewListener(listener, config), nil
@@ -135,7 +139,7 @@ func (s *Server) serveEnrolment(listener net.Listener) {
 		return
 	}
 	server := &http.Server{
-		Handler: s.api.EnrolmentHandler(), ReadHeaderTimeout: 5 * time.Second, ReadTimeout: 10 * time.Second, WriteTimeout: 30 * time.Second,
+		Handler: requests.Handler(nil, s.meetPeers()), ReadHeaderTimeout: 5 * time.Second, ReadTimeout: 10 * time.Second, WriteTimeout: 30 * time.Second,
 		IdleTimeout: 5 * time.Second, MaxHeaderBytes: 4 << 10, ErrorLog: slog.NewLogLogger(s.log.Handler(), slog.LevelDebug),
 	}
 	s.undo = append(s.undo, func() { _ = server.Close() }) // nodes repeat what is cut off

@@ -17,7 +17,8 @@ import (
 // managedRings is an accounts.Sealer that also knows regions created while the
 // server runs. It loads their key files from the key directory on first use.
 type managedRings struct {
-	dir *enrolment.KeyDir
+	dir   *enrolment.KeyDir
+	fetch func(region string) error // writes the files that another server has created
 
 	mu    sync.Mutex
 	rings Rings // replaced, never changed
@@ -32,7 +33,12 @@ func (m *managedRings) with(regions ...string) (Rings, error) {
 			continue
 		}
 		file := m.dir.File(region, enrolment.CredentialsSuffix)
-		if _, err := os.Stat(file); errors.Is(err, fs.ErrNotExist) {
+		if missing(file) {
+			if err := m.fetch(region); err != nil {
+				return nil, err
+			}
+		}
+		if missing(file) {
 			continue
 		}
 		ring, err := seal.LoadRing(file)
@@ -43,6 +49,11 @@ func (m *managedRings) with(regions ...string) (Rings, error) {
 		m.rings[region] = ring
 	}
 	return m.rings, nil
+}
+
+func missing(file string) bool {
+	_, err := os.Stat(file)
+	return errors.Is(err, fs.ErrNotExist)
 }
 
 // all returns the rings of every region that has a key file.

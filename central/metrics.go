@@ -70,7 +70,7 @@ func described() []metrics.Metric {
 		{Name: "db_waits_total", Help: "Times that a request waited for a database connection."},
 		{Name: "db_waits_given_up_total", Help: "Waits for a database connection that timed out or were cancelled."},
 		{Name: "alarm", Help: "1 while the alarm is raised. Each alarm has a runbook in ops/runbooks.", Kind: metrics.Gauge, Labels: []string{"alarm", "severity"}},
-	}, office.Metrics()...)
+	}, append(loadMetrics(), office.Metrics()...)...)
 }
 
 // exportMetrics registers the server's figures until Close.
@@ -87,7 +87,7 @@ func (s *Server) exportMetrics() error {
 }
 
 func (s *Server) samples() []metrics.Sample {
-	out := s.office.Env.Samples()
+	out := append(s.office.Env.Samples(), s.loadSamples()...)
 	add := func(name string, v float64, labels ...string) {
 		out = append(out, metrics.Sample{Name: name, Value: v, Labels: labels})
 	}

@@ -13,12 +13,7 @@ import (
 
 // openOffice registers the office's features and starts their loops.
 func (s *Server) openOffice(ctx context.Context) (err error) {
-	reports, err := s.db.OpenReports(context.WithoutCancel(ctx))
-	if err != nil {
-		return err
-	}
-	s.undo = append(s.undo, reports.Close)
-	replica := cockroach.Lagging(reports)
+	replica := cockroach.Lagging(s.reports)
 	if url := s.cfg.Analytics.ReplicaURL; url != "" {
 		standby, err := s.db.OpenReplica(context.WithoutCancel(ctx), url)
 		if err != nil {
@@ -28,7 +23,7 @@ func (s *Server) openOffice(ctx context.Context) (err error) {
 	}
 	sv := s.services
 	env := &feature.Env{
-		DB: s.db, Watcher: s.watcher, Reports: reports, Installation: s.cfg.Installation, Now: s.cfg.OfficeClock, NewID: newID, Log: s.log, Metrics: s.cfg.Registry, API: s.api,
+		DB: s.db, Watcher: s.watcher, Reports: s.reports, Installation: s.cfg.Installation, Now: s.cfg.OfficeClock, NewID: newID, Log: s.log, Metrics: s.cfg.Registry, API: s.api,
 		DataKey: s.dataKey, Security: s.cfg.Security.WithDefaults(), Backups: s.cfg.Backups, Retention: s.cfg.Housekeeping, Outside: s.cfg.Outside,
 		Replica: replica, Analytics: s.cfg.Analytics, Portal: s.cfg.Portal, CoreNow: s.coreClock(), AlarmStates: s.alarmStates,
 		Core: feature.Core{

@@ -35,7 +35,7 @@ func (s *Server) servePortal(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("self-care: %w", err)
 	}
-	listener, err := (&net.ListenConfig{}).Listen(ctx, "tcp", cfg.Listen)
+	listener, err := s.listen(ctx, listenPortal, cfg.Listen)
 	if err != nil {
 		return fmt.Errorf("self-care: %w: free the address or change portal.http", err)
 	}

@@ -25,6 +25,7 @@ import (
 	"meridian/central/datakey"
 	"meridian/central/enrolment"
 	"meridian/central/internal/help"
+	"meridian/central/internal/peers"
 	"meridian/central/office"
 	"meridian/central/office/feature"
 	"meridian/central/office/network"
@@ -32,6 +33,7 @@ import (
 	"meridian/central/office/reference"
 	"meridian/central/office/throttle"
 	"meridian/internal/journal"
+	"meridian/internal/requests"
 	"meridian/ops/alarm"
 	"meridian/ops/apicert"
 	"meridian/ops/metrics"
@@ -57,6 +59,9 @@ type Server struct {
 	httpAddr net.Addr
 	linkAddr net.Addr
 	answers  answers
+	requests requests.Meter
+	refused  map[string]*atomic.Uint64 // connections, by listener
+	reports  *cockroach.Reports
 	apiCert  *apicert.Certificate // nil when the API is served in clear text
 	expires  time.Time            // of the centre's certificate; zero when LinkTLS was given
 	alarms   *alarm.Board
@@ -67,6 +72,9 @@ type Server struct {
 	identity  *identity.Bundle   // nil when LinkTLS was given
 	keyDir    *enrolment.KeyDir  // nil without enrolment
 	enrolment *enrolment.Service // nil without enrolment
+
+	managed    *managedRings // nil without enrolment
+	sharedKeys *peers.Keys   // nil unless other servers may need the regions' keys
 
 	auditKey    *access.Key        // nil when none is configured
 	auditSealer *auditchain.Sealer // nil without auditKey
@@ -91,8 +99,9 @@ func New(cfg Config) (*Server, error) {
 	if cfg.Sandbox != nil {
 		cfg.OfficeClock, cfg.CoreClock = cfg.Sandbox.Now, cfg.Sandbox.Now
 	}
+	cfg.Logger = requests.Logger(cfg.Logger)
 	cfg.Link.Logger, cfg.Link.Cluster = cfg.Logger, cfg.Cluster
-	return &Server{cfg: cfg, log: cfg.Logger, failed: make(chan error, 4)}, nil
+	return &Server{cfg: cfg, log: cfg.Logger, failed: make(chan error, 4), refused: refusalCounters()}, nil
 }
 
 // Start opens the database, migrates it, and serves the API and the link. When
@@ -135,11 +144,18 @@ func (s *Server) Start(ctx context.Context) (err error) {
 	if err := s.checkSandbox(ctx); err != nil {
 		return err
 	}
+	if s.reports, err = s.db.OpenReports(context.WithoutCancel(ctx)); err != nil {
+		return err
+	}
+	s.undo = append(s.undo, s.reports.Close)
 	s.services = NewServices(s.db, Deps{Now: s.coreClock(), Wall: s.wallClock(), NewID: newID, Sealer: sealer, NewRegion: s.createRegionKeys, Feed: s.cfg.Feed, Catalog: s.cfg.Catalog, Transfers: s.cfg.Transfers, Log: s.log, VerifyHead: verify})
 	if err := s.checkKeys(ctx, rings); err != nil {
 		return err
 	}
 	if err := s.openDataKey(ctx); err != nil {
+		return err
+	}
+	if rings, err = s.shareKeys(ctx, rings); err != nil {
 		return err
 	}
 	if err := s.bootstrap(ctx); err != nil {
@@ -290,7 +306,7 @@ func (s *Server) serveLink(ctx context.Context, tlsConfig *tls.Config) (err erro
 	if s.link, err = link.NewServer(cfg, s.services.Recovery); err != nil {
 		return err
 	}
-	listener, err := (&net.ListenConfig{}).Listen(ctx, "tcp", s.cfg.LinkListen)
+	listener, err := s.listen(ctx, listenLink, s.cfg.LinkListen)
 	if err != nil {
 		return fmt.Errorf("link: %w: free the address or change link_listen", err)
 	}
@@ -316,7 +332,7 @@ func (s *Server) openAPI() {
 	s.api = api.New(api.Deps{Runner: s.db, Explain: sv.Explain, Imports: sv.Imports, Access: sv.Access, Approvals: sv.Approvals, Budgets: sv.Budgets, Rerating: sv.Rerating, Usage: sv.Usage, Revenue: sv.Revenue, Accounts: sv.Accounts, Catalog: sv.Catalog, Orders: sv.Orders, Payments: sv.Payments,
 		Registry: sv.Registry, Regions: sv.Regions, Statement: sv.Statement, AccountRows: s.db.Accounts, BucketRows: s.db.Buckets,
 		OrderRows: s.db.Orders, LedgerRows: s.db.Ledger, FeedRows: s.db.Feed, Ready: s.ready, Links: s.links, Log: s.log,
-		Installation: s.cfg.Installation, Directory: s.db.Directory, AuditTail: s.db.AuditTail, AuditKey: s.auditKey})
+		Installation: s.cfg.Installation, Directory: s.db.Directory, AuditTail: s.db.AuditTail, AuditKey: s.auditKey, Unpacking: s.cfg.Unpacking})
 }
 
 func (s *Server) serveHTTP(ctx context.Context) error {
@@ -328,7 +344,7 @@ func (s *Server) serveHTTP(ctx context.Context) error {
 	if s.apiCert, err = apicert.Open(s.cfg.HTTPCertFile, s.cfg.HTTPKeyFile); err != nil {
 		return err
 	}
-	listener, err := (&net.ListenConfig{}).Listen(ctx, "tcp", s.cfg.HTTPListen)
+	listener, err := s.listen(ctx, listenAPI, s.cfg.HTTPListen)
 	if err != nil {
 		return fmt.Errorf("API: %w: free the address or change http_listen", err)
 	}
@@ -340,7 +356,7 @@ func (s *Server) serveHTTP(ctx context.Context) error {
 // serveOn serves HTTP until Close, with TLS unless cert is nil.
 func (s *Server) serveOn(listener net.Listener, name string, handler http.Handler, cert *apicert.Certificate) *http.Server {
 	server := &http.Server{
-		Handler:           throttle.BehindProxies(s.cfg.Security.TrustedProxies, s.withBanner(handler)),
+		Handler:           requests.Handler(&s.requests, throttle.BehindProxies(s.cfg.Security.TrustedProxies, s.withBanner(handler))),
 		ReadHeaderTimeout: 5 * time.Second, ReadTimeout: s.cfg.RequestTimeout, WriteTimeout: s.cfg.RequestTimeout + 5*time.Second,
 		IdleTimeout: 2 * time.Minute, TLSConfig: cert.TLS(), MaxHeaderBytes: 16 << 10, ErrorLog: slog.NewLogLogger(s.log.Handler(), slog.LevelWarn),
 	}

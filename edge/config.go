@@ -66,6 +66,8 @@ type Config struct {
 	Gossip  string   // between nodes, encrypted, host:port
 	Peers   []Peer   // all founding members, this node included
 	Centre  []string // link servers of the centre, host:port
+	// LearntCentres returns further link servers. It is called before each connection, and may be nil.
+	LearntCentres func() []string
 
 	Identity *identity.Bundle // names this node
 	DataRing *seal.Ring       // seals log, segments and snapshots

@@ -28,7 +28,7 @@ func (n *Node) signIn(r *http.Request, login string, secret [sha256.Size]byte) (
 		return nil
 	})
 	if err == nil {
-		n.logger.Info("console sign-in", "operator", user.Login, "operator_id", user.User, "role", user.Role, "from", r.RemoteAddr)
+		n.logger.InfoContext(r.Context(), "console sign-in", "operator", user.Login, "operator_id", user.User, "role", user.Role, "from", r.RemoteAddr)
 	}
 	return user, err
 }

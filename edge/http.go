@@ -13,6 +13,7 @@ import (
 	"meridian/edge/command"
 	"meridian/edge/fsm"
 	"meridian/internal/bounded"
+	"meridian/internal/requests"
 	"meridian/ops/apicert"
 	"meridian/ops/health"
 	"meridian/ops/metrics"
@@ -50,7 +51,7 @@ func (n *Node) openHTTP() error {
 	}
 	n.addConsole(mux)
 	n.uploads = bounded.NewBodies(maxCDRUpload)
-	n.http = &http.Server{Handler: n.withBanner(mux), ReadHeaderTimeout: 5 * time.Second, ReadTimeout: 30 * time.Second, IdleTimeout: time.Minute, MaxHeaderBytes: 1 << 16,
+	n.http = &http.Server{Handler: requests.Handler(nil, n.withBanner(mux)), ReadHeaderTimeout: 5 * time.Second, ReadTimeout: 30 * time.Second, IdleTimeout: time.Minute, MaxHeaderBytes: 1 << 16,
 		ErrorLog: slog.NewLogLogger(n.logger.Handler(), slog.LevelWarn)}
 	if n.apiCert, err = apicert.Open(n.cfg.HTTPCertFile, n.cfg.HTTPKeyFile); err != nil {
 		return fmt.Errorf("edge: %w", err)
@@ -68,11 +69,15 @@ func (n *Node) serveHTTP() error {
 	if n.selfCareLis != nil {
 		n.wg.Go(func() { n.served("self-care", n.serveSelfCare()) })
 	}
+	listener := bounded.PerAddress(n.httpLis, apiPerAddress, &n.apiRefused)
 	if n.http.TLSConfig != nil {
-		return n.http.ServeTLS(n.httpLis, "", "")
+		return n.http.ServeTLS(listener, "", "")
 	}
-	return n.http.Serve(n.httpLis)
+	return n.http.Serve(listener)
 }
+
+// apiPerAddress is how many connections one address may have to the API. A media server asks for many viewers at once.
+const apiPerAddress = 1024
 
 func (n *Node) hasLeader(context.Context) error {
 	heard := n.store.LeaderHeard()

@@ -14,7 +14,7 @@ func (n *Node) audit(r *http.Request, err error, details ...any) {
 	if err != nil {
 		outcome = err.Error()
 	}
-	n.logger.Info("operator call", append([]any{"operator", o.Login, "operator_id", o.User, "role", o.Role, "from", r.RemoteAddr,
+	n.logger.InfoContext(r.Context(), "operator call", append([]any{"operator", o.Login, "operator_id", o.User, "role", o.Role, "from", r.RemoteAddr,
 		"call", r.Method + " " + r.URL.Path, "outcome", outcome, "by", o.Kind}, details...)...)
 }
 

@@ -15,6 +15,7 @@ func describedMetrics() []metrics.Metric {
 		{Name: "mode", Help: "State of the link to the centre: 0 isolated, 1 degraded, 2 connected.", Kind: metrics.Gauge},
 		{Name: "certificate_expires_timestamp_seconds", Help: "Expiry time of this node's certificate.", Kind: metrics.Gauge},
 		{Name: "api_certificate_expires_timestamp_seconds", Help: "Expiry time of this node's API certificate; 0 without TLS.", Kind: metrics.Gauge},
+		{Name: "connections_refused_total", Help: "Connections closed at once because their address had too many open.", Labels: []string{"listener"}},
 		{Name: "clock_skew_max_seconds", Help: "Largest difference between the leader's clock and another node's; 0 on followers.", Kind: metrics.Gauge},
 		{Name: "region_time_timestamp_seconds", Help: "Region time: the clock that the region's nodes share.", Kind: metrics.Gauge},
 		{Name: "data_key_sealing", Help: "ID of the data key that encrypts new data.", Kind: metrics.Gauge},
@@ -96,6 +97,8 @@ func (n *Node) samples() []metrics.Sample {
 	n.headsSamples(a.add)
 	a.add("certificate_expires_timestamp_seconds", float64(n.certificateEnds().Unix()))
 	a.add("api_certificate_expires_timestamp_seconds", float64(n.apiCert.Ends()))
+	a.count("connections_refused_total", n.apiRefused.Load(), "api")
+	a.count("connections_refused_total", n.selfCareRefused.Load(), "self_care")
 	a.add("clock_skew_max_seconds", n.greatestSkew().Seconds())
 	a.add("memory_live_bytes", float64(liveHeap()))
 	a.add("memory_limit_bytes", float64(n.cfg.MemoryLimit))

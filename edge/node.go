@@ -69,8 +69,10 @@ type Node struct {
 	link    *link.Client
 	http    *http.Server
 	httpLis net.Listener
-	httpBy  time.Time            // until when Close waits for calls; zero: no deadline
-	apiCert *apicert.Certificate // nil when the API is served in clear text
+
+	apiRefused atomic.Uint64        // connections
+	httpBy     time.Time            // until when Close waits for calls; zero: no deadline
+	apiCert    *apicert.Certificate // nil when the API is served in clear text
 	subscribers
 	lookups sync.Mutex // one call looks through the ledger at a time
 
@@ -263,7 +265,7 @@ func (n *Node) openLink() error {
 	n.uplink.OnOffering(n.tickSoon)
 	lc := link.DefaultClientConfig()
 	lc.Region, lc.Node, lc.Addresses, lc.TLS = n.cfg.Region, n.cfg.Node, n.cfg.Centre, tlsConfig
-	lc.Cluster, lc.LineRate = n.cfg.Cluster, n.cfg.LinkRate
+	lc.Cluster, lc.LineRate, lc.Learnt = n.cfg.Cluster, n.cfg.LinkRate, n.cfg.LearntCentres
 	lc.SoftwareVersion, lc.Logger, lc.Answer = n.cfg.Version, n.logger, n.answerCentre
 	n.link, err = link.NewClient(lc, n.uplink, n.uplink)
 	return err

@@ -6,13 +6,16 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/net/netutil"
 
 	"meridian/edge/fsm"
 	"meridian/edge/internal/selfcare"
+	"meridian/internal/bounded"
 	"meridian/internal/local"
+	"meridian/internal/requests"
 	"meridian/ops/apicert"
 )
 
@@ -29,6 +32,8 @@ type subscribers struct {
 	selfCare    *http.Server
 	selfCareLis net.Listener // nil if there is no page
 	guesses     selfcare.Guesses
+
+	selfCareRefused atomic.Uint64 // connections
 }
 
 func (n *Node) openSelfCare() error {
@@ -48,7 +53,7 @@ func (n *Node) openSelfCare() error {
 	if err != nil {
 		return fmt.Errorf("edge: self-care: %w", err)
 	}
-	n.selfCare = &http.Server{Handler: n.withBanner(selfcare.New(pages)), TLSConfig: cert.TLS(), ReadTimeout: 10 * time.Second, WriteTimeout: 30 * time.Second,
+	n.selfCare = &http.Server{Handler: requests.Handler(nil, n.withBanner(selfcare.New(pages))), TLSConfig: cert.TLS(), ReadTimeout: 10 * time.Second, WriteTimeout: 30 * time.Second,
 		IdleTimeout: 10 * time.Second, MaxHeaderBytes: 1 << 14, ErrorLog: slog.NewLogLogger(n.logger.Handler(), slog.LevelDebug)}
 	if n.selfCareLis, err = new(net.ListenConfig).Listen(context.Background(), "tcp", cfg.HTTP); err != nil {
 		return fmt.Errorf("edge: listen for self-care: %w", err)
@@ -57,7 +62,7 @@ func (n *Node) openSelfCare() error {
 }
 
 func (n *Node) serveSelfCare() error {
-	listener := netutil.LimitListener(n.selfCareLis, selfCareConnections)
+	listener := netutil.LimitListener(bounded.PerAddress(n.selfCareLis, selfCarePerAddress, &n.selfCareRefused), selfCareConnections)
 	if n.selfCare.TLSConfig != nil {
 		return n.selfCare.ServeTLS(listener, "", "")
 	}
@@ -66,6 +71,9 @@ func (n *Node) serveSelfCare() error {
 
 // selfCareConnections keeps subscribers from using up the node's files and memory. Further connections wait.
 const selfCareConnections = 1024
+
+// selfCarePerAddress keeps one subscriber from taking them all.
+const selfCarePerAddress = 64
 
 func (n *Node) closeSelfCare() {
 	if n.selfCareLis != nil {

@@ -101,6 +101,9 @@ type Deps struct {
 	AuditTail    func(store.Tx) access.AuditTail
 	AuditKey     *access.Key // nil: a request replays only with the token that first sent it
 
+	// Unpacking, if set, is called before a request with Op.Unpacks, and its result afterwards.
+	Unpacking func() (done func())
+
 	// BadToken, if set, hears of each unknown token and its sender's address. Its error replaces the refusal.
 	BadToken func(ctx context.Context, from string) error
 }
@@ -166,7 +169,7 @@ func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	defer func() {
 		if p := recover(); p != nil {
-			a.Log.Error("a request panicked", slog.String("path", r.URL.Path), slog.Any("panic", p))
+			a.Log.ErrorContext(r.Context(), "a request panicked", slog.String("path", r.URL.Path), slog.Any("panic", p))
 			a.fail(w, r, fault.New(fault.Internal, "", "", "the request failed", "retry with the same Idempotency-Key; if it fails again, check the centre's log"))
 		}
 	}()

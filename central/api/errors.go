@@ -7,6 +7,7 @@ import (
 
 	"meridian/central/fault"
 	"meridian/central/store"
+	"meridian/internal/requests"
 )
 
 // errorBody is what a client gets with every status from 400 on. The first fault
@@ -18,6 +19,8 @@ type errorBody struct {
 	Value   string      `json:"value,omitempty"`
 	Remedy  string      `json:"remedy"`
 	Faults  []errorBody `json:"faults,omitempty"`
+
+	RequestID string `doc:"With a status from 500 on: the id of the request in the server's log." json:"request_id,omitempty"`
 }
 
 func bodyOf(f *fault.Error) errorBody {
@@ -49,6 +52,8 @@ func databaseFault(cause store.Cause) *fault.Error {
 		message, remedy = "the database is read-only", "; an administrator must make the database writable"
 	case store.Full:
 		message, remedy = "the database is full", "; an administrator must free or add disk space"
+	case store.Stalled:
+		message, remedy = "the database does not confirm writes", "; an administrator must check its synchronous standbys and its disk"
 	case store.Overloaded:
 		message = "the database is overloaded"
 	case store.Contended:
@@ -100,12 +105,15 @@ func (a *API) fail(w http.ResponseWriter, r *http.Request, err error) {
 	if status >= http.StatusInternalServerError {
 		a.stats.ServerFaults.Add(1)
 		if r.Context().Err() == nil {
-			a.Log.Error("a request failed", slog.String("method", r.Method), slog.String("path", r.URL.Path), slog.Int("status", status), slog.Any("error", err))
+			a.Log.ErrorContext(r.Context(), "a request failed", slog.String("method", r.Method), slog.String("path", r.URL.Path), slog.Int("status", status), slog.Any("error", err))
 		}
 	} else {
 		a.stats.ClientFaults.Add(1)
 	}
 	body := bodyOf(list[0])
+	if status >= http.StatusInternalServerError {
+		body.RequestID = requests.ID(r.Context())
+	}
 	if len(list) > 1 {
 		for _, f := range list {
 			body.Faults = append(body.Faults, bodyOf(f))

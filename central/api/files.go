@@ -55,7 +55,7 @@ func (a *API) serveFile(route *Route, w http.ResponseWriter, r *http.Request) {
 	case !out.started:
 		a.fail(w, r, err)
 	default:
-		a.Log.Warn("a download was cut off", slog.String("path", r.URL.Path), slog.Any("error", err))
+		a.Log.WarnContext(r.Context(), "a download was cut off", slog.String("path", r.URL.Path), slog.Any("error", err))
 		out.deadline(time.Unix(1, 0))
 	}
 }

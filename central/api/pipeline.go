@@ -7,10 +7,12 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/fault"
+	"meridian/internal/requests"
 )
 
 // serve is the one way into every route: authenticate, authorise, run, hide fields, respond.
 func (a *API) serve(route *Route, w http.ResponseWriter, r *http.Request) {
+	requests.Route(r.Context(), route.Pattern())
 	if route.MediaType != "" {
 		a.serveFile(route, w, r)
 		return
@@ -34,6 +36,9 @@ func (a *API) respond(route *Route, w http.ResponseWriter, r *http.Request) (sta
 		return 0, nil, err
 	}
 	r = r.WithContext(access.WithPrincipal(r.Context(), user))
+	if route.Unpacks && a.Unpacking != nil && (r.ContentLength < 0 || r.ContentLength > smallBody) {
+		defer a.Unpacking()()
+	}
 	defer a.memory.bodies.Limit(w, r, route.MaxBody)()
 	req, err := readRequest(route, w, r, user)
 	if err != nil {

@@ -32,19 +32,22 @@ var ErrWrongAuthority = errors.New("the server is not the centre that issued thi
 // Join redeems a token at the centre. It sends the secret only to a server whose
 // certificate names the centre and chains to the pinned CA.
 func Join(ctx context.Context, t Token, publicKey []byte, at Addresses) (Joined, error) {
-	config := &tls.Config{
-		MinVersion:         tls.VersionTLS13,
-		InsecureSkipVerify: true, //nolint:gosec // VerifyConnection checks the pinned CA instead of the system's
-		VerifyConnection:   func(s tls.ConnectionState) error { return verifyPinned(s.PeerCertificates, t.Authority) },
-	}
 	var out Joined
-	if err := Post(ctx, config, "https://"+t.Address+JoinPath, JoinRequest{Secret: t.Secret, PublicKey: publicKey, Addresses: at}, &out); err != nil {
+	if err := Post(ctx, t.pinned(), "https://"+t.Address+JoinPath, JoinRequest{Secret: t.Secret, PublicKey: publicKey, Addresses: at}, &out); err != nil {
 		return Joined{}, err
 	}
 	if block, _ := pem.Decode(out.Authority); block == nil || identity.Fingerprint(block.Bytes) != t.Authority {
 		return Joined{}, ErrWrongAuthority
 	}
 	return out, nil
+}
+
+func (t Token) pinned() *tls.Config {
+	return &tls.Config{
+		MinVersion:         tls.VersionTLS13,
+		InsecureSkipVerify: true, //nolint:gosec // VerifyConnection checks the pinned CA instead of the system's
+		VerifyConnection:   func(s tls.ConnectionState) error { return verifyPinned(s.PeerCertificates, t.Authority) },
+	}
 }
 
 // verifyPinned checks a chain of the centre's certificate and its CA.

@@ -35,6 +35,9 @@ type Deps struct {
 	// Revocations reads a region's revoked certificates. It may be nil.
 	Revocations func(ctx context.Context, tx store.Tx, region string) (identity.Revocations, error)
 
+	// FetchKeys writes the key files of a region that another server has created. It may be nil.
+	FetchKeys func(region string) error
+
 	CA       *identity.CA
 	Centre   *identity.Signer
 	Keys     *KeyDir
@@ -97,6 +100,12 @@ func (s *Service) InviteTx(ctx context.Context, tx store.Tx, operator, region, r
 
 func (s *Service) regionKeys(region string) (RegionKeys, error) {
 	keys, err := s.Keys.Read(region)
+	if err != nil && s.FetchKeys != nil {
+		if err := s.FetchKeys(region); err != nil {
+			return keys, err
+		}
+		keys, err = s.Keys.Read(region)
+	}
 	if err != nil {
 		return keys, fmt.Errorf("%w: %w", err, fault.New(fault.Conflict, "region", region, "the centre's key directory lacks this region's keys",
 			"restore them from a backup; if the region was configured manually, add its nodes with meridian ctl edge add"))

@@ -57,7 +57,8 @@ func ParseToken(text string) (Token, error) {
 	address, err1 := base64.RawURLEncoding.DecodeString(parts[1])
 	_, _, err2 := net.SplitHostPort(string(address))
 	sum, err3 := hex.DecodeString(parts[2])
-	if errors.Join(err1, err2, err3) != nil || len(sum) != sha256.Size || !identity.ValidName(parts[0]) || len(parts[3]) != secretLength {
+	named := identity.ValidName(parts[0]) || parts[0] == CentreServer
+	if errors.Join(err1, err2, err3) != nil || len(sum) != sha256.Size || !named || len(parts[3]) != secretLength {
 		return Token{}, damaged
 	}
 	return Token{Region: parts[0], Address: string(address), Authority: parts[2], Secret: parts[3]}, nil

@@ -151,11 +151,12 @@ func (c *console) serve(p Page) http.HandlerFunc {
 func (r *request) fail(err error) {
 	var refused *apiError
 	if !errors.As(err, &refused) {
-		r.Logger.Error("console page failed", "path", r.http.URL.Path, "error", err)
+		r.Logger.ErrorContext(r.ctx, "console page failed", "path", r.http.URL.Path, "error", err)
 		refused = &apiError{status: http.StatusInternalServerError, Message: web.T(r.ctx, "The page failed. The node's log has the cause.")}
 	}
 	title := web.T(r.ctx, "This page cannot be shown")
-	if err := r.render(refused.status, title, web.Group(web.Header(web.Head{Title: title}), web.Notice(web.Bad, "", refused.Error()))); err != nil {
+	if err := r.render(refused.status, title, web.Group(web.Header(web.Head{Title: title}), web.Notice(web.Bad, "", refused.Error()),
+		web.RequestID(r.ctx))); err != nil {
 		http.Error(r.w, refused.Error(), refused.status)
 	}
 }

@@ -132,7 +132,7 @@ func (c *console) signIn(w http.ResponseWriter, r *http.Request) {
 		}
 	}
 	if err := web.Render(w, r, code, web.Bare(web.T(ctx, "NOC console of {region}", c.Region), signInView(f, c.Node))); err != nil {
-		c.Logger.Error("console page failed", "path", r.URL.Path, "error", err)
+		c.Logger.ErrorContext(r.Context(), "console page failed", "path", r.URL.Path, "error", err)
 		http.Error(w, web.T(ctx, "The page failed. The node's log has the cause."), http.StatusInternalServerError)
 	}
 }

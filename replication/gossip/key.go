@@ -7,6 +7,8 @@ import (
 	"errors"
 	"fmt"
 	"os"
+
+	"meridian/replication/seal"
 )
 
 // GenerateKey makes a file with a new random key, mode 0600. It does not
@@ -32,7 +34,7 @@ func LoadKey(path string) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("gossip: key file: %w; create one, or copy the region's", err)
 	}
-	if perm := info.Mode().Perm(); perm&0o077 != 0 {
+	if perm := info.Mode().Perm(); !seal.Private(info) {
 		return nil, fmt.Errorf("gossip: key file %s has mode %#o; run: chmod 600 %s", path, perm, path)
 	}
 	data, err := os.ReadFile(path)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -89,7 +90,7 @@ func (c *Client) Stats() ClientStats {
 func (c *Client) Run(ctx context.Context) error {
 	delay := c.cfg.BackoffMin
 	for n := 0; ; n++ {
-		good, told, err := c.attempt(ctx, c.cfg.Addresses[n%len(c.cfg.Addresses)])
+		good, told, err := c.attempt(ctx, c.address(n))
 		if ctx.Err() != nil {
 			c.disconnected(ctx.Err(), nil)
 			return ctx.Err()
@@ -115,6 +116,19 @@ func (c *Client) Run(ctx context.Context) error {
 		}
 		delay = min(2*delay, c.cfg.BackoffMax)
 	}
+}
+
+// address returns the server of attempt n. The configured ones come first.
+func (c *Client) address(n int) string {
+	all := slices.Clip(c.cfg.Addresses)
+	if c.cfg.Learnt != nil {
+		for _, a := range c.cfg.Learnt() {
+			if !slices.Contains(all, a) {
+				all = append(all, a)
+			}
+		}
+	}
+	return all[n%len(all)]
 }
 
 // dialOptions are those of every connection; in notes when octets arrive.

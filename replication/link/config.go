@@ -36,6 +36,9 @@ type ClientConfig struct {
 	TLS             *tls.Config // from identity.Bundle.TLS(identity.TheCentre())
 	SoftwareVersion string
 
+	// Learnt returns further addresses. It is called before each attempt, and may be nil.
+	Learnt func() []string
+
 	// Dial opens the transport below TLS to one of Addresses; nil is TCP.
 	Dial func(ctx context.Context, addr string) (net.Conn, error)
 

@@ -75,7 +75,7 @@ func readLines(path string) ([]line, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w; make one with meridian keys new, or copy the region's", ErrBadKeyFile, err)
 	}
-	if perm := info.Mode().Perm(); perm&0o077 != 0 {
+	if perm := info.Mode().Perm(); !Private(info) {
 		return nil, fmt.Errorf("%w %s has mode %#o; run: chmod 600 %s", ErrBadKeyFile, path, perm, path)
 	}
 	if info.Size() > maxFileBytes {

@@ -47,7 +47,7 @@ func Handler(files fs.FS, log *slog.Logger) http.Handler {
 				err = show(m, w, r)
 			}
 			if err != nil {
-				log.Error("the manual failed", slog.Any("error", err))
+				log.ErrorContext(r.Context(), "the manual failed", slog.Any("error", err))
 				http.Error(w, http.StatusText(http.StatusInternalServerError), http.StatusInternalServerError)
 			}
 		}

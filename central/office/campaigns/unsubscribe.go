@@ -74,7 +74,7 @@ func (s *service) unsubscribe(w http.ResponseWriter, r *http.Request) {
 		err = web.Render(w, r.WithContext(s.inLanguage(ctx, language)), http.StatusOK, unsubscribePage(done))
 	}
 	if err != nil {
-		s.Log.Warn("an unsubscribe link failed", slog.Any("error", err))
+		s.Log.WarnContext(r.Context(), "an unsubscribe link failed", slog.Any("error", err))
 		http.Error(w, "this did not work: try again later", http.StatusServiceUnavailable)
 	}
 }

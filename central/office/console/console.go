@@ -40,6 +40,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/internal/invariant"
+	"meridian/internal/requests"
 	"meridian/internal/web"
 	"meridian/internal/zones"
 )
@@ -190,6 +191,7 @@ func (p Pages) add(page Page, h Handler) {
 }
 
 func (c *Console) serve(w http.ResponseWriter, req *http.Request, page Page, catalog *web.Catalog, h Handler) {
+	requests.Route(req.Context(), req.Pattern)
 	ctx, cancel := context.WithTimeout(req.Context(), c.cfg.Timeout)
 	defer cancel()
 	req = req.WithContext(ctx)
@@ -213,7 +215,7 @@ func (c *Console) serve(w http.ResponseWriter, req *http.Request, page Page, cat
 func (r *Request) run(page Page, h Handler) (err error) {
 	defer func() {
 		if p := recover(); p != nil {
-			r.console.cfg.Log.Error("a page panicked", slog.String("path", page.Path), slog.Any("panic", p), slog.String("stack", string(debug.Stack())))
+			r.console.cfg.Log.ErrorContext(r, "a page panicked", slog.String("path", page.Path), slog.Any("panic", p), slog.String("stack", string(debug.Stack())))
 			err = fault.New(fault.Internal, "", "", "", "")
 		}
 	}()

@@ -24,7 +24,7 @@ func (r *Request) faults(err error) []*fault.Error {
 		return list
 	}
 	if !errors.Is(r.Err(), context.Canceled) {
-		r.console.cfg.Log.Error("a page failed", slog.String("path", r.HTTP.URL.Path), slog.Any("error", err))
+		r.console.cfg.Log.ErrorContext(r, "a page failed", slog.String("path", r.HTTP.URL.Path), slog.Any("error", err))
 	}
 	if errors.Is(err, store.ErrUnavailable) || errors.Is(err, context.DeadlineExceeded) {
 		return []*fault.Error{fault.New(fault.Unavailable, "", "", "the database is not available", "")}
@@ -88,6 +88,7 @@ func (r *Request) fail(err error) {
 		texts = append(texts, r.explain(f))
 	}
 	notice := web.Notice(web.Bad, "", strings.Join(texts, " "), web.Action{Label: web.T(r, "Home"), Href: HomePath})
+	notice = web.Group(notice, web.RequestID(r))
 	if r.signedIn {
 		notice = web.Group(web.Header(web.Head{Title: title}), notice)
 	}

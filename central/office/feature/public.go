@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"meridian/internal/invariant"
+	"meridian/internal/requests"
 )
 
 // PublicPath is the prefix of everything that outsiders call, so a reverse proxy needs to expose only this.
@@ -71,6 +72,7 @@ func (e *Env) PublicHandler(timeout time.Duration) http.Handler {
 func (p publicRoute) limited(timeout time.Duration) http.Handler {
 	turns := make(chan struct{}, publicAtOnce)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		requests.Route(r.Context(), p.pattern)
 		w.Header().Set("X-Content-Type-Options", "nosniff")
 		w.Header().Set("Cache-Control", "no-store")
 		body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, p.maxBody))

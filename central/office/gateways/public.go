@@ -51,7 +51,7 @@ func (s *service) webhook(w http.ResponseWriter, r *http.Request) {
 	case fault.Is(err, fault.NotFound):
 		http.NotFound(w, r)
 	default:
-		s.Log.Warn("a card gateway's webhook was not booked", "gateway", r.PathValue("gateway"), "error", err)
+		s.Log.WarnContext(r.Context(), "a card gateway's webhook was not booked", "gateway", r.PathValue("gateway"), "error", err)
 		http.Error(w, "the notice was not booked: send it again later", http.StatusServiceUnavailable)
 	}
 }
@@ -125,7 +125,7 @@ func (s *service) payer(catalog *web.Catalog, page func(context.Context, visit) 
 		if fault.Is(err, fault.NotFound) {
 			_ = web.Render(w, r, http.StatusNotFound, payerPage(closedView(ctx)))
 		} else if err != nil {
-			s.Log.Warn("a card payment could not start", "gateway", v.gateway.ID, "error", err)
+			s.Log.WarnContext(r.Context(), "a card payment could not start", "gateway", v.gateway.ID, "error", err)
 			_ = web.Render(w, r, http.StatusServiceUnavailable, payerPage(payerView{
 				title: web.T(ctx, "Card payment is not available now"), text: web.T(ctx, "Please try again later.")}))
 		}

@@ -106,7 +106,7 @@ func (c SelfCare) Checkout(ctx context.Context, account, id, back string, saveCa
 	case lacksContact(err):
 		return "", missingContact(err)
 	case err != nil:
-		c.s.Log.Warn("a card payment could not start", "gateway", v.gateway.ID, "error", err)
+		c.s.Log.WarnContext(ctx, "a card payment could not start", "gateway", v.gateway.ID, "error", err)
 		return "", fault.New(fault.Unavailable, "", "", "card payment is not available now", "try again later")
 	}
 	return target, nil

@@ -99,7 +99,7 @@ func (s *Service) withLogo(ctx context.Context, tx store.Tx, v *invoices.Invoice
 		return d, err
 	}
 	if d.Logo, err = NewLogo(file); err != nil {
-		s.env.Log.Warn("documents are printed without their logo", slog.String("entity", v.Entity), slog.Any("error", err))
+		s.env.Log.WarnContext(ctx, "documents are printed without their logo", slog.String("entity", v.Entity), slog.Any("error", err))
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -15,6 +15,8 @@ import (
 func Metrics() []metrics.Metric {
 	return []metrics.Metric{
 		{Name: "jobs", Help: "Jobs that are queued, running or failed, on all servers together.", Kind: metrics.Gauge, Labels: []string{"state"}},
+		{Name: "job_delay_seconds", Kind: metrics.Gauge, Labels: []string{"kind"},
+			Help: "How long the oldest due job of a kind has waited for a worker, on all servers together."},
 		{Name: "jobs_completed_total", Help: "Jobs that this server has completed."},
 		{Name: "job_attempts_failed_total", Help: "Attempts at jobs that failed on this server."},
 	}
@@ -27,6 +29,10 @@ func watch(env *feature.Env) {
 		counts, _ := store.Read(ctx, env.DB, "jobs.count", jobs.Count) // without the database the gauge is absent
 		for state, n := range counts {
 			out = append(out, metrics.Sample{Name: "jobs", Value: float64(n), Labels: []string{string(state)}})
+		}
+		delays, _ := store.Read(ctx, env.DB, "jobs.delays", env.Jobs.Delays)
+		for kind, delay := range delays {
+			out = append(out, metrics.Sample{Name: "job_delay_seconds", Value: delay.Seconds(), Labels: []string{kind}})
 		}
 		return out
 	})

@@ -13,6 +13,7 @@ import (
 
 	"meridian/central/fault"
 	"meridian/internal/invariant"
+	"meridian/internal/requests"
 	"meridian/internal/web"
 )
 
@@ -74,6 +75,7 @@ func (p Pages) add(page Page, h Handler) {
 
 func (p Pages) handler(page Page, h Handler) http.HandlerFunc {
 	return func(w http.ResponseWriter, req *http.Request) {
+		requests.Route(req.Context(), req.Pattern)
 		v, err := p.portal.open(req)
 		r := &Request{W: w, Form: web.NewForm(), Viewing: v.viewing(), portal: p.portal, visit: v, member: v.session != nil && !page.Public}
 		l := web.LocaleOf(req.Context())

@@ -128,7 +128,7 @@ func (r *Request) faults(err error) []*fault.Error {
 		return list
 	}
 	if !errors.Is(r.Err(), context.Canceled) {
-		r.portal.env.Log.Error("a self-care page failed", slog.String("page", r.HTTP.Pattern), slog.Any("error", err))
+		r.portal.env.Log.ErrorContext(r, "a self-care page failed", slog.String("page", r.HTTP.Pattern), slog.Any("error", err))
 	}
 	if errors.Is(err, store.ErrUnavailable) || errors.Is(err, context.DeadlineExceeded) {
 		return fault.List(errBusy())
@@ -181,7 +181,8 @@ func (r *Request) fail(err error) {
 	if r.Status = api.StatusOf(first.Code); r.Status == http.StatusNotFound {
 		title = web.T(r, "Not found")
 	}
-	if r.Render(title, web.Header(web.Head{Title: title}), web.Notice(web.Bad, "", r.explain(first), web.Action{Label: web.T(r, "Home"), Href: HomePath})) != nil {
+	notice := web.Notice(web.Bad, "", r.explain(first), web.Action{Label: web.T(r, "Home"), Href: HomePath})
+	if r.Render(title, web.Header(web.Head{Title: title}), web.Group(notice, web.RequestID(r))) != nil {
 		http.Error(r.W, title, r.Status)
 	}
 }

@@ -34,7 +34,7 @@ func Handler(openAPI func() ([]byte, error), log *slog.Logger) http.Handler {
 			err = render(w, r, doc)
 		}
 		if err != nil {
-			log.Error("the API reference failed", slog.Any("error", err))
+			log.ErrorContext(r.Context(), "the API reference failed", slog.Any("error", err))
 			http.Error(w, http.StatusText(http.StatusInternalServerError), http.StatusInternalServerError)
 		}
 	}

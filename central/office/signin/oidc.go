@@ -122,8 +122,8 @@ func (p *provider) identify(ctx context.Context, f flow, callback, code string) 
 func same(a, b string) bool { return subtle.ConstantTimeCompare([]byte(a), []byte(b)) == 1 }
 
 // providerFailed logs the cause, which is for an admin, and returns what the user can do.
-func (s *Service) providerFailed(err error) error {
-	s.env.Log.Warn("single sign-on failed", slog.String("issuer", s.oidc.Issuer), slog.Any("error", err))
+func (s *Service) providerFailed(ctx context.Context, err error) error {
+	s.env.Log.WarnContext(ctx, "single sign-on failed", slog.String("issuer", s.oidc.Issuer), slog.Any("error", err))
 	return fault.New(fault.Unavailable, "", "", "single sign-on failed", "try again, or use your password; the centre's log has the cause")
 }
 
@@ -131,7 +131,7 @@ func (s *Service) providerFailed(err error) error {
 func (s *Service) providerURL(ctx context.Context, f flow, callback string) (string, error) {
 	_, config, err := s.oidc.discover(ctx, callback)
 	if err != nil {
-		return "", s.providerFailed(err)
+		return "", s.providerFailed(ctx, err)
 	}
 	return config.AuthCodeURL(f.State, oidc.Nonce(f.Nonce), oauth2.S256ChallengeOption(f.Verifier)), nil
 }
@@ -145,7 +145,7 @@ func (s *Service) signInByProvider(ctx context.Context, f flow, callback, code s
 	}
 	who, err := s.oidc.identify(ctx, f, callback, code)
 	if err != nil {
-		return grant{}, cmp.Or(s.guard.Failed(ctx, attempt, "", "single sign-on: the provider's response was refused"), s.providerFailed(err))
+		return grant{}, cmp.Or(s.guard.Failed(ctx, attempt, "", "single sign-on: the provider's response was refused"), s.providerFailed(ctx, err))
 	}
 	users, err := s.env.Core.Access.Operators(ctx)
 	if err != nil {

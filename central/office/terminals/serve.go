@@ -38,7 +38,7 @@ func (s *service) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		}
 	}
 	if err != nil {
-		s.Log.Warn("an agent's request failed, and the agent will repeat it", slog.String("agent", r.PathValue("agent")), slog.Any("error", err))
+		s.Log.WarnContext(r.Context(), "an agent's request failed, and the agent will repeat it", slog.String("agent", r.PathValue("agent")), slog.Any("error", err))
 		status, out = http.StatusOK, osmp.Answer(osmp.TryLater, "temporary fault, try later")
 	}
 	w.Header().Set("Content-Type", "text/xml; charset=utf-8")
@@ -127,7 +127,7 @@ func (s *service) repeat(ctx context.Context, tx store.Tx, a *agent, in osmp.Req
 		return refusal, nil
 	}
 	s.conflicts.Add(1)
-	s.Log.Warn("an agent repeated a txn_id with another account or sum", slog.String("agent", a.ID), slog.String("txn_id", in.TxnID))
+	s.Log.WarnContext(ctx, "an agent repeated a txn_id with another account or sum", slog.String("agent", a.ID), slog.String("txn_id", in.TxnID))
 	return refusal, s.addDifferences(ctx, tx, a.ID, before.Day, []difference{
 		{TxnID: in.TxnID, Kind: Conflict, Listed: in.Sum, Booked: before.Net, Account: before.Account, typed: in.Account},
 	})

@@ -29,6 +29,8 @@ const (
 
 // conn is a connection. One goroutine reads and proposes; another writes the answers in the order of their results.
 type conn struct {
+	origin netip.Prefix // see bounded.Source
+
 	s      *Server
 	tcp    net.Conn
 	socket net.Conn // tcp, or TLS over it

@@ -21,6 +21,7 @@ import (
 	"meridian/edge/command"
 	"meridian/edge/fsm"
 	"meridian/edge/settings"
+	"meridian/internal/bounded"
 	"meridian/internal/diameter"
 	"meridian/internal/diameter/peer"
 	"meridian/internal/feed"
@@ -30,6 +31,7 @@ import (
 const (
 	maxConnections = 1024 // from the addresses of peers
 	maxStrangers   = 64   // from other addresses, until they have shown a peer's certificate
+	maxPerStranger = 16   // of those, from one address
 )
 
 // Log is the region's replicated log; see aaa.Log.
@@ -222,10 +224,11 @@ func (s *Server) admit(socket net.Conn, secure bool) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	stranger := s.peer(s.registry.NASAt(addressOf(socket.RemoteAddr()))) == nil
-	if s.life.Err() != nil || stranger && s.strangers >= maxStrangers || len(s.conns)-s.strangers >= maxConnections {
+	if s.life.Err() != nil || stranger && s.crowded(socket) || len(s.conns)-s.strangers >= maxConnections {
 		return false
 	}
 	c := newConn(s, socket)
+	c.origin = bounded.Source(socket.RemoteAddr())
 	if s.conns[c] = stranger; stranger {
 		s.strangers++
 	}
@@ -234,6 +237,17 @@ func (s *Server) admit(socket net.Conn, secure bool) bool {
 		s.settle(c, true)
 	})
 	return true
+}
+
+// crowded reports whether a stranger's connection is one too many, in all or from its address.
+func (s *Server) crowded(socket net.Conn) bool {
+	source, same := bounded.Source(socket.RemoteAddr()), 0
+	for c, stranger := range s.conns {
+		if stranger && c.origin == source {
+			same++
+		}
+	}
+	return s.strangers >= maxStrangers || same >= maxPerStranger
 }
 
 // settle stops counting a connection as a stranger's, and forgets one that is gone.

@@ -61,7 +61,7 @@ func New(cfg Config) http.Handler {
 
 func (s *site) render(w http.ResponseWriter, r *http.Request, status int, content templ.Component) {
 	if err := web.Render(w, r, status, web.Bare(web.T(r.Context(), "Your internet service"), content)); err != nil {
-		s.Logger.Warn("the self-care page failed", "error", err)
+		s.Logger.WarnContext(r.Context(), "the self-care page failed", "error", err)
 		http.Error(w, web.T(r.Context(), "We cannot do this now. Check your balance, and try again in a minute."), http.StatusInternalServerError)
 	}
 }
@@ -143,7 +143,7 @@ func (s *site) problem(ctx context.Context, err error) string {
 	case local.CreditOff, local.CreditDenied, local.CreditConnected, local.CreditNoUse, local.CreditTooSmall, local.AccountLimit, local.RegionLimit:
 		return web.T(ctx, "This emergency credit is no longer available.")
 	}
-	s.Logger.Warn("a subscriber's request failed", "error", err)
+	s.Logger.WarnContext(ctx, "a subscriber's request failed", "error", err)
 	return web.T(ctx, "We cannot do this now. Check your balance, and try again in a minute.")
 }
 

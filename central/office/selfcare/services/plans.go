@@ -221,7 +221,7 @@ func (s *service) listPlans(ctx context.Context, c *portal.Call, in serviceRef) 
 	}
 	var advice advisor.Advice
 	if err := c.Post(ctx, "/v1/plan-advice", advisor.Needs{Subscription: in.Subscription, Channel: Channel}, &advice); err != nil {
-		s.Log.Warn("self-care lists plans without their cost by usage", "subscription", in.Subscription, "error", err)
+		s.Log.WarnContext(ctx, "self-care lists plans without their cost by usage", "subscription", in.Subscription, "error", err)
 	} else if advice.UsageDays > 0 {
 		out.addCosts(&advice)
 	}
