@@ -24,6 +24,7 @@ import (
 // backupFlags are the flags of backup and restore.
 type backupFlags struct {
 	dir, config, passphraseFile string
+	keys                        string
 	file                        backup.File
 	centreOnly, trial, record   bool
 	sandbox, anonymise          bool
@@ -96,10 +97,12 @@ func restoreCommand() *cobra.Command {
 			"what it replaces to DIR/replaced-TIME. The restore is recorded in the audit log, and all console sessions end.\n\n" +
 			"After you have restored the database with its own tools, run restore --record on each centre server.\n\n" +
 			"With --sandbox, the backup becomes a sandbox in an empty directory: its clock starts at the backup's time, it has\n" +
-			"a local node for each region, and it reaches nothing of production. Beside production, give it --host and --api.",
+			"a local node for each region, and it reaches nothing of production. Beside production, give it --host and --api.\n" +
+			"For a centre on an external database, give a dump as --from and the centre's directory as --keys.",
 		Example: "  meridian restore --dir billing --from billing.backup --passphrase-file passphrase\n" +
 			"  meridian restore --trial --from billing.backup --passphrase-file passphrase\n" +
 			"  meridian restore --sandbox --dir rehearsal --from billing.backup --host 127.0.0.2 --api 127.0.0.2\n" +
+			"  meridian restore --sandbox --dir rehearsal --from meridian.dump --keys centre\n" +
 			"  meridian restore --record --dir billing",
 		RunE: b.runE(b.restore),
 	}
@@ -112,6 +115,7 @@ func restoreCommand() *cobra.Command {
 	f.BoolVar(&b.record, "record", false, "only record a restore that was made with the database's own tools")
 	f.StringVar(&b.config, "config", "", "with --record: configuration `file` of a manually configured centre server")
 	f.BoolVar(&b.sandbox, "sandbox", false, "make a sandbox of the backup, to rehearse on its data")
+	f.StringVar(&b.keys, "keys", "", "with --sandbox: `directory` with the centre.yaml and keys of the centre whose pg_dump is --from")
 	f.BoolVar(&b.anonymise, "anonymise", false, "with --sandbox: replace customers' personal data with invented data")
 	f.StringVar(&b.options.Host, "host", "", "with --sandbox: `IP` address of the sandbox's centre and nodes (default 127.0.0.1)")
 	f.StringVar(&b.options.API, "api", "", "with --sandbox: `IP[:port]` of its API and console (default 127.0.0.1:8080)")
@@ -140,8 +144,8 @@ func (b *backupFlags) restore(ctx context.Context) (string, error) {
 	switch {
 	case b.sandbox:
 		return b.restoreSandbox(ctx)
-	case b.anonymise || b.options != install.Options{}:
-		return "", exitcode.Misuse("--anonymise, --host, --api and --radius describe a sandbox: add --sandbox")
+	case b.anonymise || b.keys != "" || b.options != install.Options{}:
+		return "", exitcode.Misuse("--anonymise, --keys, --host, --api and --radius describe a sandbox: add --sandbox")
 	case b.record && b.config != "":
 		return recordedText, backup.RecordByConfig(ctx, b.config, b.log)
 	case b.record:
@@ -183,7 +187,12 @@ func (b *backupFlags) restoreSandbox(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	s, err := backup.RestoreSandbox(ctx, b.dir, b.file, backup.SandboxOptions{Options: options, Anonymise: b.anonymise}, b.log)
+	var s backup.Sandbox
+	if o := (backup.SandboxOptions{Options: options, Anonymise: b.anonymise}); b.keys != "" {
+		s, err = backup.SandboxOfDump(ctx, b.dir, b.file.Path, b.keys, o, b.log)
+	} else {
+		s, err = backup.RestoreSandbox(ctx, b.dir, b.file, o, b.log)
+	}
 	if err != nil {
 		return "", err
 	}

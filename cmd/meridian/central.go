@@ -1,11 +1,14 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"log/slog"
 	"os"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -24,16 +27,21 @@ func centralCommand() *cobra.Command {
 	var config, storeDir string
 	var defaults bool
 	cmd := &cobra.Command{
-		Use: "central --config FILE", Short: "Run a centre server",
+		Use: "central [--config FILE]", Short: "Run a centre server",
 		Long: "Runs a centre server from a configuration file: the API, the link that regions connect to, and the general ledger in\n" +
 			"the database. Several servers may share one database. SIGTERM or SIGINT stops it within 10 seconds.\n" +
 			"meridian up and meridian init write the configuration for you.\n\n" +
-			"A variable such as MERIDIAN_CENTRAL_HTTP (the prefix and a key in capitals) overrides the file. An unknown\n" +
-			"MERIDIAN_ variable is an error. Files that hold secrets must have mode 0600.",
+			"A variable such as MERIDIAN_CENTRAL_HTTP (the prefix and a key in capitals) overrides the file. Without\n" +
+			"--config, the variables are the whole configuration. An unknown MERIDIAN_ variable is an error. Files that hold\n" +
+			"secrets must have mode 0600, or 0440 if they belong to root.",
 		Example: "  meridian central --print-defaults > centre.yaml\n  meridian central --config centre.yaml", Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if defaults {
 				return printDefaults(cmd, settings.DefaultCentral())
+			}
+			configures := func(variable string) bool { return strings.HasPrefix(variable, "MERIDIAN_CENTRAL_") }
+			if config == "" && !slices.ContainsFunc(os.Environ(), configures) {
+				return exitcode.Misuse("give --config FILE or MERIDIAN_CENTRAL_ variables; --print-defaults lists the keys")
 			}
 			return runCentral(cmd.Context(), config, storeDir)
 		},
@@ -46,7 +54,6 @@ func centralCommand() *cobra.Command {
 func configFlags(cmd *cobra.Command, config *string, defaults *bool) {
 	cmd.Flags().StringVar(config, "config", "", "configuration `file` (YAML)")
 	cmd.Flags().BoolVar(defaults, "print-defaults", false, "print a configuration file with every key, its meaning and its default")
-	cmd.MarkFlagsOneRequired("config", "print-defaults")
 	cmd.MarkFlagsMutuallyExclusive("config", "print-defaults")
 }
 
@@ -68,11 +75,11 @@ func runCentral(ctx context.Context, file, storeDir string) error {
 		return exitcode.Check("metrics: %w", err)
 	}
 	cfg.Manual = meridian.Manual()
-	gcgoal.Keep(ctx)
+	cfg.Unpacking = gcgoal.Start(ctx)
 	settings.LimitMemory()
 	server, err := central.New(cfg)
 	if err != nil {
-		return exitcode.Misuse("%s: %w", file, err)
+		return exitcode.Misuse("%s: %w", cmp.Or(file, "environment"), err)
 	}
 	if err := server.Start(ctx); err != nil {
 		return notStarted(ctx, cfg.Logger, err)

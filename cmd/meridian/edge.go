@@ -11,14 +11,16 @@ import (
 
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/gcgoal"
+	"meridian/cmd/meridian/install"
 	"meridian/cmd/meridian/settings"
 	"meridian/edge"
+	"meridian/internal/requests"
 	"meridian/ops/logging"
 	"meridian/ops/metrics"
 )
 
 func edgeCommand() *cobra.Command {
-	var config string
+	var config, centres string
 	var defaults, found, join bool
 	cmd := &cobra.Command{
 		Use: "edge --config FILE", Short: "Run an edge node",
@@ -46,25 +48,31 @@ func edgeCommand() *cobra.Command {
 			case join:
 				start = edge.Join
 			}
-			return runEdge(cmd.Context(), config, start)
+			return runEdge(cmd.Context(), config, centres, start)
 		},
 	}
 	configFlags(cmd, &config, &defaults)
 	cmd.Flags().BoolVar(&found, "found", false, "if the node has no data, create a new region together with all peers")
 	cmd.Flags().BoolVar(&join, "join", false, "if the node has no data, wait to be added to the running region")
+	cmd.Flags().StringVar(&centres, "centres-file", "", "`file` in which meridian up lists further servers of the centre")
+	cmd.MarkFlagsOneRequired("config", "print-defaults")
 	cmd.MarkFlagsMutuallyExclusive("found", "join")
 	return cmd
 }
 
-func runEdge(ctx context.Context, file string, start edge.Start) error {
+func runEdge(ctx context.Context, file, centres string, start edge.Start) error {
 	cfg, logCfg, err := settings.LoadEdge(file, os.Environ())
 	if err != nil {
 		return exitcode.Misuse("%w", err)
 	}
 	cfg.Version, cfg.Start = version(), start
+	if centres != "" {
+		cfg.LearntCentres = func() []string { return install.LinksIn(centres) }
+	}
 	if cfg.Logger, err = logging.New(os.Stderr, logCfg); err != nil {
 		return exitcode.Misuse("%w", err)
 	}
+	cfg.Logger = requests.Logger(cfg.Logger)
 	if cfg.Registry, err = metrics.NewRegistry(); err != nil {
 		return exitcode.Check("metrics: %w", err)
 	}

@@ -19,16 +19,17 @@ import (
 func joinCommand() *cobra.Command {
 	var i installFlags
 	cmd := &cobra.Command{
-		Use: "join --dir DIR", Short: "Make this machine a node of a region, and run it", Args: cobra.NoArgs,
+		Use: "join --dir DIR", Short: "Make this machine a node of a region or a server of the centre, and run it", Args: cobra.NoArgs,
 		Long: "Reads an invitation from standard input (get one with meridian ctl region invite), fetches the node's certificate,\n" +
 			"keys and configuration from the centre, and runs the node. The first node of a region founds it. Later nodes copy\n" +
 			"its data and become voters. Run 1, 3 or 5 nodes in a region.\n\n" +
-			"To start the node again later, use meridian up with the same --dir.",
+			"With an invitation from meridian invite, the machine becomes another server of the centre.\n\n" +
+			"To start it again later, use meridian up with the same --dir.",
 		Example: "  meridian join --dir node\n  meridian join --dir node --host 192.0.2.11 --no-start",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return i.within(func(d *install.Dir) (err error) {
 				switch {
-				case d.Kind == install.Single || d.Kind == install.Centre:
+				case d.Kind == install.Single || d.Kind == install.Centre && d.Prepared:
 					err = exitcode.Misuse("%s holds a centre: give the node its own --dir", i.dir)
 				case d.Prepared:
 					cmd.PrintErrf("%s already holds node %s, so no invitation is used. A new node needs an empty --dir.\n", i.dir, d.Node.Name)
@@ -46,7 +47,10 @@ func joinCommand() *cobra.Command {
 			})
 		},
 	}
-	i.node(i.common(cmd, " (default: the address that reaches the centre)"))
+	f := i.common(cmd, " (default: the address that reaches the centre)")
+	i.node(f)
+	f.StringVar(&i.options.API, "api", "", "for a centre server: `IP[:port]` of its API (default: as on the server that invited it)")
+	f.StringVar(&i.options.Advertise, "advertise", "", "for a centre server: `name` or address by which nodes reach it (default: --host)")
 	return cmd
 }
 

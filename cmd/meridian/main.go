@@ -11,7 +11,6 @@ import (
 	"io"
 	"os"
 	"os/signal"
-	"runtime/debug"
 	"strings"
 	"syscall"
 
@@ -67,7 +66,7 @@ func newRoot() *cobra.Command {
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	root.CompletionOptions.HiddenDefaultCmd = true
-	root.AddCommand(upCommand(), initCommand(), joinCommand(), certifyCommand(), centralCommand(), edgeCommand(), demoCommand(), loadCommand(), verifyCommand(), benchCommand(), benchMemberCommand(), ctlCommand(), keysCommand(), catalogCommand(), rateCommand(), bankCommand(), branchCommand(), churnCommand(), backupCommand(), restoreCommand(), archiveCommand(), analyticsCommand(), supportBundleCommand(), versionCommand())
+	root.AddCommand(upCommand(), initCommand(), joinCommand(), inviteCommand(), doctorCommand(), certifyCommand(), centralCommand(), edgeCommand(), demoCommand(), loadCommand(), verifyCommand(), benchCommand(), benchMemberCommand(), ctlCommand(), keysCommand(), catalogCommand(), rateCommand(), bankCommand(), branchCommand(), churnCommand(), backupCommand(), restoreCommand(), archiveCommand(), analyticsCommand(), supportBundleCommand(), versionCommand())
 	return root
 }
 
@@ -79,22 +78,4 @@ func versionCommand() *cobra.Command {
 			return err
 		},
 	}
-}
-
-// version is the module's version, or the revision it was built from.
-func version() string {
-	info, ok := debug.ReadBuildInfo()
-	if !ok {
-		return "unknown"
-	}
-	v := info.Main.Version
-	if v == "" || v == "(devel)" {
-		v = "devel"
-	}
-	for _, s := range info.Settings {
-		if s.Key == "vcs.revision" && v == "devel" {
-			v = "devel-" + s.Value[:min(12, len(s.Value))]
-		}
-	}
-	return v
 }

@@ -34,6 +34,7 @@ func TestDeepSmallInputsStayUnderAMemoryCap(t *testing.T) {
 	up := c.serve("env GOMEMLIMIT=768MiB meridian up --dir billing")
 	centre := children(t, up)["centre"]
 	c.signIn()
+	c.refuseLargeStatements(centre)
 	c.sendJSON()
 	c.sendFiles()
 	c.sendForms()
@@ -42,9 +43,29 @@ func TestDeepSmallInputsStayUnderAMemoryCap(t *testing.T) {
 	if now := children(t, up)["centre"]; now != centre {
 		t.Fatalf("the centre was process %d, and is now %d", centre, now)
 	}
-	peak, _ := strconv.Atoi(regexp.MustCompile(`VmHWM:\s*(\d+)`).FindStringSubmatch(readFile(t, "/proc", strconv.Itoa(centre), "status"))[1])
-	if t.Logf("the centre's peak was %d MiB", peak>>10); peak<<10 > memoryCap {
-		t.Error("that is above the cap")
+	c.peakBelow(centre, memoryCap, "all inputs")
+}
+
+func (c *capped) peakBelow(pid, limit int, what string) {
+	c.t.Helper()
+	peak, _ := strconv.Atoi(regexp.MustCompile(`VmHWM:\s*(\d+)`).FindStringSubmatch(readFile(c.t, "/proc", strconv.Itoa(pid), "status"))[1])
+	if c.t.Logf("after %s, the centre's peak was %d MiB", what, peak>>10); peak<<10 > limit {
+		c.t.Errorf("that is above %d MiB", limit>>20)
+	}
+}
+
+// refuseLargeStatements sends 27 MB of the smallest transactions of each format.
+func (c *capped) refuseLargeStatements(centre int) {
+	for _, in := range []struct{ name, head, item string }{
+		{"camt", "<Stmt><Ntry><NtryDtls>", "<TxDtls/>"},
+		{"MT940", ":20:a\n:25:b\n:60F:C270101EUR0,\n", ":61:270101C1,NTRFa\n"},
+		{"OFX", "OFXHEADER:100\n\n<OFX><STMTRS><CURDEF>EUR<BANKTRANLIST>", "<STMTTRN><DTPOSTED>20270101<TRNAMT>1</STMTTRN>"},
+		{"1C", "1CClientBankExchange\n", "СекцияДокумент=П\nКонецДокумента\n"},
+		{"CSV", "date,amount,text\n", "2027-01-01,1,a\n"},
+	} {
+		file := in.head + strings.Repeat(in.item, 27_000_000/len(in.item))
+		c.refused(c.staff, "/v1/bank/imports", boundedtest.Case{Name: in.name, Data: encoded("content", file), Limit: "100000"})
+		c.peakBelow(centre, 300<<20, "a large file of "+in.name)
 	}
 }
 

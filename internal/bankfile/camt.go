@@ -153,9 +153,30 @@ func (c *camtTokens) Token() (xml.Token, error) {
 	return token, err
 }
 
-func readCamt(text string) (*File, error) {
+func newCamtTokens(text string) *camtTokens {
 	decoded := func(_ string, r io.Reader) (io.Reader, error) { return r, nil }
-	source := &camtTokens{XML: bounded.NewXML(strings.NewReader(text), maxElements, decoded)}
+	return &camtTokens{XML: bounded.NewXML(strings.NewReader(text), maxElements, decoded)}
+}
+
+// checkCamtSize counts a file's elements without keeping any, so that one past a limit is refused in little memory.
+func checkCamtSize(text string) error {
+	source := newCamtTokens(text)
+	for {
+		_, err := source.Token()
+		if _, ours := errors.AsType[*Error](err); ours {
+			return err
+		}
+		if err != nil {
+			return nil //nolint:nilerr // the end, or damage that readCamt reports
+		}
+	}
+}
+
+func readCamt(text string) (*File, error) {
+	if err := checkCamtSize(text); err != nil {
+		return nil, err
+	}
+	source := newCamtTokens(text)
 	d, f := xml.NewTokenDecoder(source), &File{}
 	inMessage := false // other messages have a Rpt or a Ntfctn too
 	for {

@@ -29,6 +29,7 @@ type APIError struct {
 	Field       string `json:"field"`
 	Value       string `json:"value"`
 	Remedy      string `json:"remedy"`
+	RequestID   string `json:"request_id"` // set for the server's own failures
 }
 
 // Error says what was refused, why, and what to do.
@@ -39,6 +40,9 @@ func (e *APIError) Error() string {
 	}
 	if e.Remedy != "" {
 		text += ": " + e.Remedy
+	}
+	if e.RequestID != "" {
+		text += " (request id " + e.RequestID + ")"
 	}
 	return text
 }

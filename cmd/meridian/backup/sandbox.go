@@ -37,6 +37,16 @@ type Sandbox struct {
 // RestoreSandbox makes a sandbox of a backup, in an empty directory. After an error the directory is empty again, and
 // after a crash nothing starts in it.
 func RestoreSandbox(ctx context.Context, dir string, from File, o SandboxOptions, log *slog.Logger) (s Sandbox, err error) {
+	return newSandbox(ctx, dir, o, log, func(staging string) (Manifest, error) {
+		// Without these, the extracted files can neither start nor find production's database.
+		return from.unpack(ctx, staging, install.StateFile, install.StoreURLFile, install.DataDir, install.RegionsDir)
+	})
+}
+
+// source fills a directory with the files of a backup.
+type source func(staging string) (Manifest, error)
+
+func newSandbox(ctx context.Context, dir string, o SandboxOptions, log *slog.Logger, from source) (s Sandbox, err error) {
 	d, err := install.Open(dir)
 	if err != nil {
 		return s, err
@@ -53,13 +63,11 @@ func RestoreSandbox(ctx context.Context, dir string, from File, o SandboxOptions
 	return s, d.FinishSandbox(s.Admin)
 }
 
-func (s *Sandbox) build(ctx context.Context, d *install.Dir, from File, staging string, invent bool, log *slog.Logger) (err error) {
+func (s *Sandbox) build(ctx context.Context, d *install.Dir, from source, staging string, invent bool, log *slog.Logger) (err error) {
 	if err := errors.Join(os.RemoveAll(staging), os.Mkdir(staging, 0o700)); err != nil {
 		return err
 	}
-	// Without these, the extracted files can neither start nor find production's database.
-	s.Manifest, err = from.unpack(ctx, staging, install.StateFile, install.StoreURLFile, install.DataDir, install.RegionsDir)
-	if err != nil {
+	if s.Manifest, err = from(staging); err != nil {
 		return err
 	}
 	if s.Start = s.SandboxTime; s.Start.IsZero() {
@@ -120,6 +128,9 @@ func anonymisedDump(ctx context.Context, staging, dataKeyFile string, log *slog.
 		if err := key.Bind(ctx, db, db.DataKey); err != nil {
 			return err
 		}
+		if err := detach.New(db, time.Now).ForgetServers(ctx); err != nil {
+			return err
+		}
 		if err := anonymise.Run(ctx, db, key); err != nil {
 			return err
 		}
@@ -151,6 +162,9 @@ func (s *Sandbox) detach(ctx context.Context, cfg *settings.Central) error {
 		return err
 	}
 	c := detach.New(db, clock.Now)
+	if err := c.ForgetServers(ctx); err != nil {
+		return err
+	}
 	if s.Admin, err = c.ReplaceToken(ctx, cfg.BootstrapLogin, sha256.Sum256([]byte(token))); err != nil {
 		return err
 	}

@@ -9,6 +9,7 @@ import (
 	"os"
 	"runtime/debug"
 	"runtime/metrics"
+	"sync"
 	"time"
 )
 
@@ -16,6 +17,7 @@ const (
 	garbage  = 512 << 20 // octets of garbage, unless they are beyond the bounds
 	least    = 50        // per cent of what lives
 	most     = 1000
+	tight    = 20
 	lookEach = 500 * time.Millisecond
 )
 
@@ -34,23 +36,45 @@ func next(percent int, live, used uint64) int {
 
 // Keep sets the percentage now and again until ctx ends. It leaves one that the
 // operator has set by the variable GOGC as it is. It returns at once.
-func Keep(ctx context.Context) {
+func Keep(ctx context.Context) { Start(ctx) }
+
+// Start is Keep. While a call of tighten is not done, garbage is collected much sooner: reading a file makes several
+// copies of it in less time than passes between two looks.
+func Start(ctx context.Context) (tighten func() (done func())) {
 	if os.Getenv("GOGC") != "" {
-		return
+		return func() func() { return func() {} }
 	}
-	percent := look(0)
+	var mu sync.Mutex
+	percent, tightened := look(0), 0
 	go func() {
 		t := time.NewTicker(lookEach)
 		defer t.Stop()
 		for {
 			select {
 			case <-t.C:
-				percent = look(percent)
+				mu.Lock()
+				if tightened == 0 {
+					percent = look(percent)
+				}
+				mu.Unlock()
 			case <-ctx.Done():
 				return
 			}
 		}
 	}()
+	return func() func() {
+		mu.Lock()
+		defer mu.Unlock()
+		if tightened++; percent != tight {
+			percent = tight
+			debug.SetGCPercent(percent)
+		}
+		return func() {
+			mu.Lock()
+			defer mu.Unlock()
+			tightened--
+		}
+	}
 }
 
 // look sets the percentage that follows on one, and returns it.

@@ -29,7 +29,7 @@ func (d *Dir) Configure(ctx context.Context, o Options) error {
 	case d.Kind == Node:
 		return exitcode.Misuse("%s has not finished joining: run meridian join --dir %s again", d.root, d.root)
 	case d.Kind == Centre:
-		return exitcode.Misuse("%s has not finished its set-up: run meridian init --dir %s again", d.root, d.root)
+		return exitcode.Misuse("%s has not finished its set-up: run meridian init or join --dir %s again", d.root, d.root)
 	}
 	o = o.withDefaults(Single)
 	if err := checkFree(ctx, o.listeners(Single)); err != nil {

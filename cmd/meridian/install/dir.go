@@ -29,6 +29,7 @@ const (
 	stateFile      = "installation.json"
 	lockFile       = "installation.lock"
 	clientFile     = "client.json"
+	serversFile    = "centres.json"
 	checkpointFile = "audit.checkpoint"
 	erasureFile    = "erasures.jsonl"
 	clockFile      = "sandbox.clock"

@@ -34,7 +34,7 @@ func Invite(ctx context.Context, client *apiclient.Client, region, replaces stri
 	return enrolment.Token{Region: region, Address: invited.Address, Authority: invited.Authority, Secret: secret}, invited, err
 }
 
-// Join redeems a token and writes the node's keys and configuration.
+// Join redeems a token, and writes the keys and configuration of the node or the centre server that it invites.
 func (d *Dir) Join(ctx context.Context, o Options, token enrolment.Token) error {
 	if o.Host == "" {
 		// A UDP socket sends nothing; it only shows which address the route would use.
@@ -44,6 +44,12 @@ func (d *Dir) Join(ctx context.Context, o Options, token enrolment.Token) error 
 		}
 		o.Host, _, _ = net.SplitHostPort(route.LocalAddr().String())
 		_ = route.Close()
+	}
+	if token.Region == enrolment.CentreServer {
+		return d.joinCentre(ctx, o, token)
+	}
+	if o.API != "" || o.Advertise != "" {
+		return exitcode.Misuse("this invitation is for a node: give --api and --advertise on a centre server")
 	}
 	o = o.withDefaults(Node)
 	if err := checkFree(ctx, o.listeners(Node)); err != nil {
@@ -106,11 +112,8 @@ func (d *Dir) enrol(ctx context.Context, token enrolment.Token) error {
 		return err
 	}
 	joined, err := enrolment.Join(ctx, token, public, d.Options.nodeAddresses())
-	if len(fault.List(err)) > 0 || errors.Is(err, enrolment.ErrWrongAuthority) {
-		return exitcode.Check("%w", err)
-	}
 	if err != nil {
-		return exitcode.Missing("cannot reach the centre at %s: %w: check that it is running and that a firewall allows the port, then try again", token.Address, err)
+		return joinFailure(token, err)
 	}
 	s := settings.DefaultEdge()
 	s.Cluster, s.Region, s.Node, s.Dir, s.Centre = joined.Cluster, joined.Node.Region, joined.Node.Name, dataDir, []string{joined.Link}
@@ -146,7 +149,7 @@ func (d *Dir) nodeIdentity() (*identity.Bundle, error) {
 	return identity.LoadBundle(d.path(nodeCertFile), d.path(nodeKeyFile), d.CAFile())
 }
 
-// callCentre calls the enrolment listener with the node's certificate.
+// callCentre calls an enrolment listener with the node's certificate. It tries the centre's servers in turn.
 func (d *Dir) callCentre(ctx context.Context, path string, in, out any) error {
 	own, err := d.nodeIdentity()
 	if err != nil {
@@ -156,7 +159,16 @@ func (d *Dir) callCentre(ctx context.Context, path string, in, out any) error {
 	if err != nil {
 		return err
 	}
-	return enrolment.Post(ctx, config, "https://"+d.Node.Enrolment+path, in, out)
+	err = enrolment.Post(ctx, config, "https://"+d.Node.Enrolment+path, in, out)
+	for _, other := range readServers(d.path(serversFile)) {
+		if refused := len(fault.List(err)) > 0 && !fault.Is(err, fault.Unavailable); err == nil || refused {
+			break
+		}
+		if other.Enrolment != d.Node.Enrolment {
+			err = enrolment.Post(ctx, config, "https://"+other.Enrolment+path, in, out)
+		}
+	}
+	return err
 }
 
 // seekAdmission presents an admission to the region's other nodes, one of which

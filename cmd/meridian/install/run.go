@@ -227,6 +227,9 @@ func (s *supervisor) launchNode(ctx context.Context) (ready func() error, err er
 		s.member.Lock()
 		defer s.member.Unlock()
 		args := []string{"edge", "--config", s.path(nodeConfig)}
+		if s.learnsServers() {
+			args = append(args, "--centres-file", s.path(serversFile))
+		}
 		if s.Node.Founder && !s.Node.Member {
 			args = append(args, "--found")
 		}
@@ -235,6 +238,9 @@ func (s *supervisor) launchNode(ctx context.Context) (ready func() error, err er
 		}
 		return s.launch("node", args...)
 	})
+	if err == nil && s.learnsServers() {
+		s.keepLearning(ctx)
+	}
 	return func() error { return s.awaitNode(ctx, cfg, exits) }, err
 }
 

@@ -62,9 +62,11 @@ func (d *Dir) ConfigureSandbox(source string, start time.Time) error {
 	if err != nil {
 		return err
 	}
-	node, err := settings.PeekEdge(from.path(nodeConfig), nil)
-	if err != nil {
-		return err
+	node := settings.DefaultEdge() // a centre on its own database has no node
+	if exists(from.path(nodeConfig)) {
+		if node, err = settings.PeekEdge(from.path(nodeConfig), nil); err != nil {
+			return err
+		}
 	}
 	d.start, d.Policy = start, &node.Policy
 	d.Options.Currency, d.Options.Zone = old.DefaultCurrency, old.DefaultZone

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"meridian/replication/identity"
+	"meridian/replication/seal"
 )
 
 // check looks at every value by its field's tags, the defaults included. What has
@@ -137,7 +138,7 @@ func (l *loader) fileProblem(path string, hidden bool) string {
 		return fmt.Sprintf("%v: create the file or correct the path, which is relative to %s", err, l.dir)
 	case !info.Mode().IsRegular():
 		return full + " is not a regular file: give the path of a file"
-	case hidden && info.Mode().Perm()&0o077 != 0:
+	case hidden && !seal.Private(info):
 		return fmt.Sprintf("%s has mode %#o and others may read it: run chmod 600 %s", full, info.Mode().Perm(), full)
 	}
 	return ""

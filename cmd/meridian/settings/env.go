@@ -3,6 +3,7 @@ package settings
 import (
 	"fmt"
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -35,6 +36,13 @@ func variables(prefix string, t reflect.Type) map[string]field {
 	return out
 }
 
+var serviceLinkName = regexp.MustCompile(`_(SERVICE_HOST|SERVICE_PORT(_\w+)?|PORT_\d+_(TCP|UDP|SCTP)(_\w+)?)$`)
+
+// serviceLink recognises the variables that Kubernetes sets for each service whose name begins with meridian.
+func serviceLink(name, value string) bool {
+	return serviceLinkName.MatchString(name) || strings.HasSuffix(name, "_PORT") && strings.Contains(value, "://")
+}
+
 // override puts the environment's values over the file's. A variable that begins
 // as ours do and is none of them is a fault: a mistyped one would go unseen.
 func (l *loader) override(environ []string, into reflect.Value) {
@@ -50,7 +58,7 @@ func (l *loader) override(environ []string, into reflect.Value) {
 	slices.Sort(names)
 	for _, e := range slices.Sorted(slices.Values(environ)) {
 		name, value, _ := strings.Cut(e, "=")
-		if !strings.HasPrefix(name, envAll) || slices.Contains([]string{EnvDir, EnvURL, EnvToken, EnvTokenFile}, name) {
+		if !strings.HasPrefix(name, envAll) || slices.Contains([]string{EnvDir, EnvURL, EnvToken, EnvTokenFile}, name) || serviceLink(name, value) {
 			continue
 		}
 		if f, ok := own[name]; ok {

@@ -8,6 +8,7 @@
 package settings
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"os"
@@ -54,7 +55,7 @@ type loader struct {
 // to a settings struct, holds, and checks every value by itself. The error is
 // final: no value can be relied on.
 func load(path string, environ []string, prefix string, into any) (*loader, error) {
-	f, err := os.Open(path)
+	f, err := os.Open(cmp.Or(path, os.DevNull)) // without a file, the environment says everything
 	if err != nil {
 		return nil, fmt.Errorf("read configuration: %w: name the file with --config; --print-defaults prints a template", err)
 	}
@@ -66,11 +67,11 @@ func load(path string, environ []string, prefix string, into any) (*loader, erro
 	if len(data) > maxFile {
 		return nil, fmt.Errorf("configuration %s is larger than %d bytes: check that --config names the right file", path, maxFile)
 	}
-	abs, err := filepath.Abs(path)
+	abs, err := filepath.Abs(filepath.Dir(path))
 	if err != nil {
 		return nil, fmt.Errorf("configuration %s: %w", path, err)
 	}
-	l := &loader{reader: newReader(path), dir: filepath.Dir(abs), prefix: prefix}
+	l := &loader{reader: newReader(path), dir: abs, prefix: prefix}
 	v := reflect.ValueOf(into).Elem()
 	if !l.parse(data, v) {
 		return nil, l.err()

@@ -57,6 +57,11 @@ func (c *Copy) ReplaceToken(ctx context.Context, login string, hash [32]byte) (s
 	return login, nil
 }
 
+// ForgetServers removes production's servers, and the copy of its regions' keys.
+func (c *Copy) ForgetServers(ctx context.Context) error {
+	return c.db.Do(ctx, "detach.servers", cockroach.ForgetServers)
+}
+
 // Regions removes the CoA address of every NAS, and gives each open region a new epoch that an empty node can take.
 // It returns the names of those regions.
 func (c *Copy) Regions(ctx context.Context) (open []string, err error) {
