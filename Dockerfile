@@ -1,6 +1,9 @@
 # An image that runs `meridian up`. See docs/start/install.md.
 
-FROM golang:1.26-bookworm AS build
+ARG GO_IMAGE=golang:1.26-bookworm
+ARG BASE_IMAGE=debian:bookworm-slim
+
+FROM $GO_IMAGE AS build
 WORKDIR /src
 COPY go.mod go.sum ./
 RUN go mod download
@@ -9,7 +12,7 @@ RUN make install DESTDIR=/out PREFIX=/usr/local
 
 # The embedded database opens only with the PostgreSQL major version that created it,
 # so the version is fixed here.
-FROM debian:bookworm-slim
+FROM $BASE_IMAGE
 RUN apt-get update \
     && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends ca-certificates postgresql-common \
     && mkdir -p /etc/postgresql-common/createcluster.d \

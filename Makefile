@@ -26,7 +26,7 @@ export GORACE := atexit_sleep_ms=100
 
 GO_DIRS := $(wildcard *.go cmd central edge replication radius proto ops internal)
 
-.PHONY: help setup build install uninstall deb demo test test-area test-deep test-cockroach test-upgrade bench bench-peer sim soak chaos lint fmt generate docs proto clean
+.PHONY: help setup build install uninstall deb release vuln demo test test-area test-deep test-cockroach test-upgrade test-release bench bench-peer sim soak chaos lint fmt generate docs proto clean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-16s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -36,6 +36,7 @@ setup: ## install what is missing on this machine (root or sudo for that step on
 
 build: ## build bin/meridian
 	@mkdir -p bin
+	@[[ -e bin/meridian ]] || echo "build: the first build takes about five minutes, and prints nothing meanwhile"
 	$(GO) build -o bin/meridian ./cmd/meridian
 
 install: ## install the program, completion and manual, and PostgreSQL if missing (PREFIX=/usr/local, DESTDIR, POSTGRESQL=no)
@@ -47,7 +48,15 @@ uninstall: ## remove what make install copied; data stays (PREFIX, DESTDIR)
 deb: ## build a Debian package with systemd units (DEB_DIR=bin, VERSION)
 	@GO="$(GO)" ops/package.sh deb
 
-demo: setup build ## run the whole system on this machine (DEMO_ARGS="--once --report FILE")
+release: ## build archives, packages, an image and checksums (RELEASE_DIR=bin/release, ARCHES="amd64 arm64", IMAGE_ARGS)
+	@GO="$(GO)" ops/package.sh release
+
+vuln: ## look for known vulnerabilities in the code that the program calls (VULNDB=URL)
+	$(GO) run golang.org/x/vuln/cmd/govulncheck@v1.10.0 $(if $(VULNDB),-db '$(VULNDB)') ./cmd/meridian
+
+demo: ## run the whole system on this machine (DEMO_ARGS="--once --report FILE")
+	@ops/setup.sh --runtime
+	@$(MAKE) build
 	bin/meridian demo $(DEMO_ARGS)
 
 # Property tests try the same cases each time, as the simulator does; make soak tries others.
@@ -75,6 +84,10 @@ test-cockroach: ## run the central suite and the demo on the CockroachDB that CO
 test-upgrade: setup ## upgrade running systems and stored data of every release to this tree (FROM=commit checks one)
 	@GO="$(GO)" ops/test-upgrade.sh $(FROM)
 
+test-release: setup ## test with Patroni and PgBouncer, and install from the package and the image (root)
+	@ops/setup-release.sh
+	$(GO) test ./internal/acceptance -tags release -vet=off -count=1 -parallel 1 -timeout 90m -v -run '^TestRelease'
+
 bench: setup build ## run every benchmark, ready for benchstat (COUNT=6 BENCH=regexp; with BENCH=. also whole processes)
 	@packages=$$(grep -rl --include='*_test.go' -E '^func Benchmark' $(GO_DIRS) | xargs -r -n1 dirname | sort -u | sed 's|^|./|'); \
 	if [[ -z "$$packages" ]]; then echo "bench: no package has a benchmark"; exit 0; fi; \
@@ -90,7 +103,8 @@ bench-peer: build ## install Debian's FreeRADIUS and measure it beside a region 
 lint: ## check formatting, vet, layering and style
 	@bad=$$(gofmt -l $(GO_DIRS)); if [[ -n "$$bad" ]]; then echo "not formatted, run make fmt:"; echo "$$bad"; exit 1; fi
 	$(GO) vet ./...
-	$(GO) vet -tags upgrade ./internal/acceptance
+	$(GO) mod tidy -diff
+	$(GO) vet -tags upgrade,release ./internal/acceptance
 	$(GO) test -vet=off ./internal/archtest
 	ops/templ.sh --check
 	ops/lint.sh

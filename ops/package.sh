@@ -4,6 +4,7 @@
 #   install    the program, shell completion and manual, below $DESTDIR$PREFIX
 #   uninstall  removes those files, and no data
 #   deb        a Debian package in $DEB_DIR
+#   release    archives, packages, an image, a list of components and checksums in $RELEASE_DIR
 #
 # Exit status: 0 done, 2 wrong use, 3 something that is needed is missing.
 set -euo pipefail
@@ -29,9 +30,9 @@ zsh_completion=share/zsh/site-functions/_meridian
 fish_completion=share/fish/vendor_completions.d/meridian.fish
 manual=share/doc/meridian
 
-# stage DIR builds everything that is installed into DIR, laid out like a prefix.
+# stage DIR [ARCH] builds everything that is installed into DIR, laid out like a prefix.
 stage() {
-	local dir=$1
+	local dir=$1 arch=${2:-}
 	command -v "$GO" >/dev/null || fail "$GO was not found in PATH." \
 		"Install Go 1.26 or newer. If you have it, run make without sudo: it asks for root when it needs to."
 	mkdir -p "$dir"/{"${program%/*}","${bash_completion%/*}","${zsh_completion%/*}","${fish_completion%/*}","$manual"}
@@ -41,8 +42,12 @@ stage() {
 	"$dir/$program" completion bash >"$dir/$bash_completion"
 	"$dir/$program" completion zsh >"$dir/$zsh_completion"
 	"$dir/$program" completion fish >"$dir/$fish_completion"
+	if [[ $arch && $arch != "$("$GO" env GOHOSTARCH)" ]]; then
+		echo "package: building meridian for $arch"
+		CGO_ENABLED=0 GOARCH=$arch "$GO" build -trimpath -o "$dir/$program" ./cmd/meridian
+	fi
 	# The checkout's layout is kept, so that links and the paths in alerts resolve.
-	find ./*.md LICENSE docs ops/runbooks ops/alerts ops/grafana/meridian.json deploy/catalog deploy/systemd \
+	find ./*.md LICENSE docs ops/runbooks ops/alerts ops/grafana/meridian.json deploy/{catalog,kubernetes,patroni,systemd} \
 		-type f ! -name '*.go' ! -name '*_test.yml' -exec cp --parents --no-preserve=mode -t "$dir/$manual" {} +
 }
 
@@ -83,22 +88,23 @@ uninstall_files() {
 	echo "Removed Meridian from $target. Data directories were not touched."
 }
 
-# version prints a Debian version that grows with every commit.
+# version prints the Debian version: the release's number, or between releases one that grows with every commit.
 version() {
-	local tag
-	if tag=$(git describe --tags --match 'v[0-9]*' 2>/dev/null); then
-		sed -E 's/^v//; s/-([0-9]+)-(g[0-9a-f]+)$/+\1.\2/; s/-/~/g' <<<"$tag"
+	local number
+	number=$(<cmd/meridian/VERSION)
+	if [[ $number != *-dev ]]; then
+		echo "$number"
 	else
-		TZ=UTC git log -1 --date=format-local:%Y%m%d%H%M%S --format='0~git%cd.%h' 2>/dev/null || echo '0~unknown'
+		TZ=UTC git log -1 --date=format-local:%Y%m%d%H%M%S --format="${number%-dev}~dev%cd.%h" 2>/dev/null || echo "${number%-dev}~dev"
 	fi
 }
 
+# build_deb DIR [ARCH] builds a package into DIR.
 build_deb() {
 	command -v dpkg-deb >/dev/null || fail "dpkg-deb was not found in PATH." "Build the package on Debian or Ubuntu."
-	local root=$work/root out=${DEB_DIR:-bin} version=${VERSION:-$(version)} arch control
-	arch=$(dpkg --print-architecture)
-	zsh_completion=share/zsh/vendor-completions/_meridian
-	stage "$root/usr"
+	local out=$1 arch=${2:-$(dpkg --print-architecture)} version=${VERSION:-$(version)} control
+	local root=$work/deb-$arch zsh_completion=share/zsh/vendor-completions/_meridian
+	stage "$root/usr" "${2:-}"
 	install -D -m 0644 -t "$root/usr/lib/systemd/system" deploy/systemd/*.service
 	mv "$root/usr/$manual/LICENSE" "$root/usr/$manual/copyright"
 	ln -s copyright "$root/usr/$manual/LICENSE"
@@ -118,12 +124,32 @@ build_deb() {
 	echo "Built $out. Install it with: sudo apt-get install $(realpath "$out")"
 }
 
+build_release() {
+	command -v podman >/dev/null || fail "podman was not found in PATH." "Install it: apt-get install podman"
+	local out=${RELEASE_DIR:-bin/release} version=${VERSION:-$(version)} files=$work/release arch
+	mkdir -p "$files"
+	for arch in ${ARCHES:-amd64 arm64}; do
+		stage "$work/$arch" "$arch"
+		tar -C "$work/$arch" --owner=0 --group=0 --sort=name -czf "$files/meridian_${version}_linux_$arch.tar.gz" bin share
+		build_deb "$files" "$arch" >/dev/null
+	done
+	(cd "$work/$arch" && "$GO" version -m "$program") | grep -v $'^\tbuild\t' >"$files/components.txt"
+	local image=localhost/meridian:${version//[~+]/-}
+	# shellcheck disable=SC2086 # IMAGE_ARGS holds several words
+	podman build ${IMAGE_ARGS:-} --tag "$image" .
+	podman save --quiet --output "$files/meridian_${version}_image.tar" "$image"
+	(cd "$files" && sha256sum -- * >"$work/SHA256SUMS")
+	install -D -m 0644 -t "$out" "$files"/* "$work/SHA256SUMS"
+	echo "Built release $version in $out."
+}
+
 case ${1:-} in
 install) install_files ;;
 uninstall) uninstall_files ;;
-deb) build_deb ;;
+deb) build_deb "${DEB_DIR:-bin}" ;;
+release) build_release ;;
 *)
-	echo "usage: ops/package.sh install|uninstall|deb" >&2
+	echo "usage: ops/package.sh install|uninstall|deb|release" >&2
 	exit 2
 	;;
 esac

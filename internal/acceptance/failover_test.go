@@ -67,6 +67,12 @@ func TestDatabaseFailover(t *testing.T) {
 	if cashiers.retried.Load() == 0 {
 		t.Error("no payment met the failover")
 	}
+	drainAndVerify(t, net, dir, witness, parts)
+}
+
+// drainAndVerify waits for the region's backlog, stops the parts, and requires every check of verify to pass.
+func drainAndVerify(t *testing.T, net, dir, witness string, parts []*process) {
+	t.Helper()
 	eventually(t, 2*time.Minute, func() error {
 		var s struct{ Backlog uint64 }
 		if _, err := ask(t, http.MethodGet, "http://"+net+".1.1:8090/status", "", "", &s); err != nil || s.Backlog > 0 {
