@@ -125,7 +125,7 @@ type Config struct {
 	RequestTimeout  time.Duration `yaml:"request_timeout"`
 	ShutdownTimeout time.Duration `yaml:"shutdown_timeout"`
 
-	// Unpacking, if set, is called before a request that reads a file, and its result afterwards.
+	// Unpacking, if set, is called before a request that reads a large file, and its result afterwards.
 	Unpacking func() (done func()) `yaml:"-"`
 	// Manual is served at /help of HTTPListen. It has the layout of the repository; nil serves none.
 	Manual fs.FS `yaml:"-"`

@@ -101,7 +101,7 @@ type Deps struct {
 	AuditTail    func(store.Tx) access.AuditTail
 	AuditKey     *access.Key // nil: a request replays only with the token that first sent it
 
-	// Unpacking, if set, is called before a request with Op.Unpacks, and its result afterwards.
+	// Unpacking, if set, is called before a large request with Op.Unpacks, and its result afterwards.
 	Unpacking func() (done func())
 
 	// BadToken, if set, hears of each unknown token and its sender's address. Its error replaces the refusal.

@@ -34,9 +34,14 @@ func decode(body []byte, into any) error {
 	if bytes.Contains(body, nul) && bytes.Contains(bytes.ReplaceAll(body, []byte(`\\`), nil), nul) { // a database takes none
 		return fault.Bad("body", "", "a string contains a NUL character", "remove it")
 	}
-	d := json.NewDecoder(bytes.NewReader(body))
+	short := jsonkeys.Outline(body)
+	d := json.NewDecoder(bytes.NewReader(short))
 	d.DisallowUnknownFields()
-	if err := d.Decode(into); err != nil {
+	err := d.Decode(into)
+	if err == nil && len(short) < len(body) {
+		err = json.Unmarshal(body, into)
+	}
+	if err != nil {
 		var typed *json.UnmarshalTypeError
 		if errors.As(err, &typed) {
 			return fault.Bad(typed.Field, typed.Value, "the value has the wrong type", "send "+typed.Type.String())
@@ -46,7 +51,7 @@ func decode(body []byte, into any) error {
 	if _, err := d.Token(); !errors.Is(err, io.EOF) {
 		return fault.Bad("body", "", "there is extra data after the JSON object", "send one JSON object")
 	}
-	if repeated := jsonkeys.Find(body); repeated != nil {
+	if repeated := jsonkeys.Find(short); repeated != nil {
 		return fault.Bad(repeated.Path, repeated.Again, repeated.Error(), "send each key once; letter case does not make keys different")
 	}
 	return nil

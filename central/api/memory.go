@@ -31,6 +31,9 @@ func errBusy() error {
 	return fault.New(fault.Unavailable, "body", "", bounded.ErrBusy.Error(), "retry with the same Idempotency-Key after a second")
 }
 
+// largeBody is the size from which a request with Op.Unpacks calls Deps.Unpacking.
+const largeBody = 8 << 20
+
 // checkJSON refuses a body that would take far more memory than its size.
 func checkJSON(body []byte) error {
 	if err := bounded.CheckJSON(body); err != nil {

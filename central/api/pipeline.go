@@ -36,7 +36,7 @@ func (a *API) respond(route *Route, w http.ResponseWriter, r *http.Request) (sta
 		return 0, nil, err
 	}
 	r = r.WithContext(access.WithPrincipal(r.Context(), user))
-	if route.Unpacks && a.Unpacking != nil && (r.ContentLength < 0 || r.ContentLength > smallBody) {
+	if route.Unpacks && a.Unpacking != nil && (r.ContentLength < 0 || r.ContentLength > largeBody) {
 		defer a.Unpacking()()
 	}
 	defer a.memory.bodies.Limit(w, r, route.MaxBody)()

@@ -15,6 +15,7 @@ import (
 	"meridian/central/approvals"
 	"meridian/central/buckets"
 	"meridian/central/catalog"
+	"meridian/central/cockroach/internal/history"
 	"meridian/central/datakey"
 	"meridian/central/feed"
 	"meridian/central/ledger"
@@ -52,7 +53,7 @@ type DB struct {
 	stats Stats
 
 	session *session
-	history history
+	history history.Tracker
 	commits commits
 
 	severalHosts bool

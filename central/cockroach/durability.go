@@ -10,10 +10,11 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"meridian/central/cockroach/internal/history"
 	"meridian/central/store"
 )
 
-// commitGuard runs before the COMMIT of every writing transaction on PostgreSQL. Its columns are a serverState.
+// commitGuard runs before the COMMIT of every writing transaction on PostgreSQL. Its columns are a history.Server.
 //
 // A commit whose client stops waiting for the synchronous standbys is visible on the primary, although no standby has
 // it. A repeated request finds that result and writes nothing, and PostgreSQL lets such a transaction commit without
@@ -46,7 +47,7 @@ func (t *tx) guard() {
 	if state.unconfirmed = false; !t.write || !state.guarded {
 		return
 	}
-	ask(t, &t.server, "prepare the commit", pgx.RowToStructByPos[serverState], commitGuard, t.heartbeat)
+	ask(t, &t.server, "prepare the commit", pgx.RowToStructByPos[history.Server], commitGuard, t.heartbeat)
 }
 
 // commitWrite is commit for a transaction that may have written.
@@ -60,7 +61,7 @@ func (t *tx) commitWrite(ctx context.Context) (sent bool, err error) {
 	wrote := err == nil && (len(t.server) == 0 || t.server[0].Wrote)
 	db.commits.end(t, wrote, sent && err != nil && ctx.Err() != nil)
 	if err == nil && len(t.server) > 0 {
-		db.history.observe(t.server[0])
+		db.history.Observe(t.server[0])
 	}
 	return sent, err
 }
@@ -131,7 +132,7 @@ func (w *Watcher) keepBeating(ctx context.Context) {
 		}
 		db := w.db
 		doubted := db.commits.stalledFor() >= heartbeatEvery
-		if !w.well.Load() || !doubted && !w.synchronous.Load() && !db.Pooled() && db.history.loss.Load() == nil {
+		if !w.well.Load() || !doubted && !w.synchronous.Load() && !db.Pooled() && db.history.Loss.Load() == nil {
 			continue
 		}
 		beat, cancel := context.WithTimeout(ctx, heartbeatTimeout)

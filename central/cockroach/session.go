@@ -13,6 +13,8 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
+
+	"meridian/central/cockroach/internal/history"
 )
 
 // parameters are settings of a database session, by name. Their values contain no quotes.
@@ -60,9 +62,9 @@ func (p parameters) statement(local bool) string {
 // A pooler such as PgBouncer refuses or drops start-up parameters, and may give each transaction another server
 // connection. Behind one, every transaction therefore sets the parameters itself, and no statement stays prepared.
 type session struct {
-	limits  parameters // for both databases
-	planner parameters // for PostgreSQL only
-	history *history   // nil for a pool that only reads
+	limits  parameters       // for both databases
+	planner parameters       // for PostgreSQL only
+	history *history.Tracker // nil for a pool that only reads
 
 	pooled atomic.Pointer[bool] // nil until the first connection
 }
@@ -138,7 +140,7 @@ func (s *session) afterConnect(ctx context.Context, c *pgx.Conn) error {
 	if s.history == nil {
 		return nil
 	}
-	return s.history.connected(ctx, c)
+	return checkServer(ctx, c, s.history)
 }
 
 // use gives a transaction its connection.

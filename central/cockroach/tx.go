@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"meridian/central/cockroach/internal/history"
 	"meridian/central/store"
 	"meridian/internal/invariant"
 )
@@ -29,8 +30,8 @@ type tx struct {
 	begun  bool                // BEGIN has been sent
 	stale  bool                // the connection was lost at BEGIN
 
-	server    []serverState // the result of commitGuard, if it ran
-	heartbeat bool          // the commit must write to the log
+	server    []history.Server // the result of commitGuard, if it ran
+	heartbeat bool             // the commit must write to the log
 
 	slot     int16    // no other running transaction of this server has it
 	freeKeys []string // the last look for payments' keys that found none

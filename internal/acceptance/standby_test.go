@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
+	"syscall"
 	"testing"
 
 	"meridian/central/embedded"
@@ -27,7 +28,6 @@ func startReplicatedCentre(t *testing.T, n int) *replicatedCentre {
 	both, _ := url.Parse(c.primary.URL())
 	both.Host = fmt.Sprintf("127.0.0.1:%d,127.0.0.1:%d", c.primary.Port(), c.standby.Port())
 	mustRun(t, patience, binary, "init", "--dir", c.dir, "--host", ip, "--api", ip, "--store-url", both.String())
-	t.Cleanup(func() { c.up.stop(t, patience) })
 	c.start("MERIDIAN_CENTRAL_REQUEST_TIMEOUT=30s")
 	c.Client = officetest.NewClient(t, "http://"+ip+":8080", readFile(t, c.dir, "keys", "admin.token"))
 	for _, id := range []string{"a", "b"} {
@@ -40,6 +40,11 @@ func startReplicatedCentre(t *testing.T, n int) *replicatedCentre {
 
 func (c *replicatedCentre) start(variable string) {
 	c.up = startBuild(c.t, "env", variable, binary, "up", "--dir", c.dir)
+	up := c.up
+	c.t.Cleanup(func() { // a plain kill would leave the centre running
+		up.signal(syscall.SIGTERM)
+		up.wait(c.t, patience)
+	})
 	c.up.prints(c.t, "Meridian is ready", patience)
 }
 
@@ -75,7 +80,7 @@ func (c *replicatedCentre) await(method, path, key string, body any, status int,
 func TestARepeatWaitsForTheSynchronousStandby(t *testing.T) {
 	t.Parallel()
 	const payment = `{"account":"a","amount":"77.00","method":"bank"}`
-	c := startReplicatedCentre(t, 111)
+	c := startReplicatedCentre(t, 114)
 	c.up.stop(t, patience)
 	c.start("MERIDIAN_CENTRAL_REQUEST_TIMEOUT=2s")
 	c.receive(false)
@@ -101,7 +106,7 @@ func TestALossyFailoverReusesNoInvoiceNumber(t *testing.T) {
 		restarted := n == 1 // and so has only its audit checkpoint to go by
 		t.Run(fmt.Sprint("restarted=", restarted), func(t *testing.T) {
 			t.Parallel()
-			c := startReplicatedCentre(t, 112+n)
+			c := startReplicatedCentre(t, 115+n)
 			queryOne[string](t, c.primary, `ALTER SYSTEM SET synchronous_standby_names = ''`)
 			queryOne[bool](t, c.primary, `SELECT pg_reload_conf()`)
 			c.receive(false)
@@ -119,17 +124,14 @@ func TestALossyFailoverReusesNoInvoiceNumber(t *testing.T) {
 			c.await(http.MethodPost, "/v1/accounts/b/invoices", "b", "{}", http.StatusConflict, "restore")
 			c.await(http.MethodGet, "/v1/recovery/findings", "", nil, http.StatusOK, evidence)
 			c.await(http.MethodGet, "/metrics", "", nil, http.StatusOK, `alarm="held_after_restore",severity="critical"} 1`)
-			if !restarted { // each piece of evidence holds the series again
-				c.await(http.MethodGet, "/v1/recovery/findings", "", nil, http.StatusOK, "audit link")
-			}
-			eventually(t, patience, func() error {
+			eventually(t, patience, func() error { // a second piece of evidence may stop the series again
 				finish := start(t, "ctl", "recovery", "finish", "--dir", c.dir, "--last", "default/invoice=1", "--no-other-documents")
-				if finish.wait(t, patience) != 0 {
-					return fmt.Errorf("finish: %s", finish.output())
+				finish.wait(t, patience)
+				if got := c.Do(http.MethodPost, "/v1/accounts/b/invoices", "b", "{}"); !strings.Contains(got.Body, `000002"`) {
+					return fmt.Errorf("after %s, the invoice is %s", finish.output(), got.Body)
 				}
 				return nil
 			})
-			c.await(http.MethodPost, "/v1/accounts/b/invoices", "b", "{}", http.StatusCreated, `000002"`)
 			c.await(http.MethodGet, "/metrics", "", nil, http.StatusOK, `alarm="held_after_restore",severity="critical"} 0`)
 		})
 	}

@@ -63,11 +63,12 @@ func stageKeys(dir, staging string) error {
 	for _, name := range []string{install.CentreConfig, install.KeysDir} {
 		err = errors.Join(err, os.Symlink(filepath.Join(dir, name), filepath.Join(staging, name)))
 	}
-	if erasures := cfg.ErasureFile; erasures != "" {
-		if !filepath.IsAbs(erasures) {
-			erasures = filepath.Join(dir, erasures)
-		}
-		err = errors.Join(err, os.Symlink(erasures, filepath.Join(staging, erasuresName)))
+	erasures := cfg.ErasureFile
+	if !filepath.IsAbs(erasures) {
+		erasures = filepath.Join(dir, erasures)
 	}
-	return err
+	if cfg.ErasureFile == "" || !exists(erasures) {
+		return errors.Join(err, os.WriteFile(filepath.Join(staging, erasuresName), nil, 0o600))
+	}
+	return errors.Join(err, os.Symlink(erasures, filepath.Join(staging, erasuresName)))
 }
