@@ -40,7 +40,7 @@ func (s *Server) meetPeers() http.Handler {
 	}
 	own := enrolment.Server{Link: s.enrolment.Link, Enrolment: s.enrolment.Address}
 	server := &peers.Server{Own: own, CADir: s.cfg.Enrolment.CADir, DB: s.db, Log: s.log}
-	ctx, cancel := context.WithCancel(context.Background())
+	ctx, cancel := context.WithCancel(context.Background()) //nolint:gosec // Close calls it
 	s.undo = append(s.undo, cancel)
 	s.wg.Go(func() { server.Announce(ctx) })
 	return server.Handler(s.api.EnrolmentHandler())

@@ -31,6 +31,7 @@ func notRun() []string {
 		"ctl region late", "ctl region invite", "ctl region nodes", "ctl region revoke-certificate", "certify", "ctl rerate",
 		"ctl edge replace", "ctl edge transfer", "ctl edge clear", "ctl recovery write-off",
 		"ctl recovery release", "ctl recovery check-cards", "ctl recovery block-vouchers",
+		"ctl recovery finish", "invite", "doctor",
 	}
 }
 

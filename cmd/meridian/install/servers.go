@@ -80,7 +80,8 @@ func (d *Dir) pack(skip string) (handover, error) {
 		return handover{}, err
 	}
 	h := handover{Options: d.Options, Files: map[string][]byte{centreConfig: config}}
-	return h, fs.WalkDir(os.DirFS(d.root), keysDir, func(name string, entry fs.DirEntry, err error) error {
+	root := os.DirFS(d.root)
+	return h, fs.WalkDir(root, keysDir, func(name string, entry fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
 			return err
@@ -89,7 +90,7 @@ func (d *Dir) pack(skip string) (handover, error) {
 		case entry.IsDir() || name == centreKeyFile || name == centreCertFile:
 			return nil
 		}
-		h.Files[name], err = os.ReadFile(d.path(name))
+		h.Files[name], err = fs.ReadFile(root, name)
 		return err
 	})
 }
