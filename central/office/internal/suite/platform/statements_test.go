@@ -49,7 +49,7 @@ func TestStatementsOfAPayment(t *testing.T) {
 	account := c.Subscriber("Ann", "ann", "north", "5.00").Account
 	recorded := database.Record()
 	c.Post("/v1/deposits", map[string]string{"account": account, "amount": "1.00", "method": "card", "channel": "gateway", "channel_payment_id": "1"}, nil)
-	token, tokenTrips := transactionWith(recorded(), "FROM operators")
+	token, tokenTrips := transactionWith(recorded(), "FROM operators WHERE token_hash")
 	payment, trips := transactionWith(recorded(), "INSERT INTO payments")
 	all := slices.Concat(token, payment)
 	t.Logf("%d statements in %d round trips", len(all), tokenTrips+trips)
