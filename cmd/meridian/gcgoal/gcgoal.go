@@ -69,6 +69,9 @@ func Start(ctx context.Context) (tighten func() (done func())) {
 			percent = tight
 			debug.SetGCPercent(percent)
 		}
+		if tightened == 1 {
+			debug.FreeOSMemory() // or the garbage of the file before this one would set the goal
+		}
 		return func() {
 			mu.Lock()
 			defer mu.Unlock()
