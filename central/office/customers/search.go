@@ -101,9 +101,11 @@ func (x *search) add(ctx context.Context, by string, ids []string) error {
 	}
 	passed := ids
 	if q := x.filter.query(x.user); q.narrows() {
+		// IS TRUE keeps the filters' subqueries from becoming joins. With statistics from before an import,
+		// PostgreSQL would look up all candidates again for each joined row.
+		sql := `SELECT c.id FROM customers AS c WHERE (` + q.SQL() + `) IS TRUE AND c.id = ANY(` + q.Arg(ids) + `::TEXT[])`
 		var err error
-		q.And("c.id = ANY(?::TEXT[])", ids)
-		if passed, err = db.Values[string](ctx, x.tx, "filter matches", `SELECT c.id FROM customers AS c WHERE `+q.SQL(), q.Args...); err != nil {
+		if passed, err = db.Values[string](ctx, x.tx, "filter matches", sql, q.Args...); err != nil {
 			return err
 		}
 	}

@@ -59,6 +59,9 @@ func TestSearch(t *testing.T) {
 func TestSearchPagesThroughCommonNames(t *testing.T) {
 	t.Parallel()
 	c := fixture.Start(t)
+	for _, table := range []string{"customers", "accounts", "subscriptions"} {
+		c.Exec("ANALYZE " + table) // the planner knows only the empty tables, as in the minute after a first import
+	}
 	const batches = 3
 	for batch := range batches {
 		rows := make([]imports.Row, imports.MaxRows)
