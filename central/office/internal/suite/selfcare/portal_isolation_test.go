@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"meridian/internal/requests"
 	"meridian/central/access"
 	"meridian/central/office/officetest"
 	"meridian/central/office/portal"
@@ -190,9 +191,14 @@ func (w walk) foreignPages() {
 		if wildcard.MatchString(page.Path) {
 			got := w.open(w.me.Client, page, theirs, nil, nil)
 			w.Equal(what+" with foreign ids", got.Status, 404)
-			w.Equal(what+" with foreign and unknown ids", got.Text(), w.open(w.me.Client, page, w.unknown, nil, nil).Text())
+			unknown := w.open(w.me.Client, page, w.unknown, nil, nil)
+			w.Equal(what+" with foreign and unknown ids", withoutRequestID(got), withoutRequestID(unknown))
 		}
 	}
+}
+
+func withoutRequestID(p officetest.Page) string {
+	return strings.ReplaceAll(p.Text(), p.Header.Get(requests.Header), "")
 }
 
 func (w walk) withoutSession() {
