@@ -31,7 +31,7 @@ func swiftFields(text string) ([]field, error) {
 		text = strings.ReplaceAll(text, "@@", "\n")
 	}
 	var fields []field
-	open := false
+	open, entries := false, 0
 	for n, line := range lines(text) {
 		line = strings.Trim(line, "\x00\x01\x02\x03\x1a\ufeff")
 		if _, body, found := strings.Cut(line, "{4:"); found {
@@ -40,7 +40,10 @@ func swiftFields(text string) ([]field, error) {
 		m, bare := tagStart.FindStringSubmatch(line), strings.TrimSpace(line)
 		switch {
 		case m != nil:
-			if len(fields) > 4*MaxTransactions {
+			if m[1] == "61" {
+				entries++
+			}
+			if entries > MaxTransactions || len(fields) > 4*MaxTransactions {
 				return nil, tooMany()
 			}
 			fields, open = append(fields, field{tag: m[1], line: n, lines: []string{line[len(m[0]):]}}), true

@@ -95,10 +95,26 @@ type ofxReader struct {
 	investment bool
 	outgoing   []int // the statement's entries whose type says that money left
 	unsigned   bool  // one of them is a DEBIT with a positive amount
-	count      int
+}
+
+// ofxTooLong counts the transactions without keeping them.
+func ofxTooLong(text string) bool {
+	count := 0
+	for e := range ofxElements(text) {
+		if e.name == "STMTTRN" {
+			count++
+		}
+		if count > MaxTransactions {
+			return true
+		}
+	}
+	return false
 }
 
 func readOFX(text string) (*File, error) {
+	if ofxTooLong(text) {
+		return nil, tooMany()
+	}
 	r := ofxReader{file: &File{Format: OFX}}
 	complete := false
 	for e := range ofxElements(text) {
@@ -168,13 +184,12 @@ func (r *ofxReader) boundary(e element) error {
 	switch r.entry, r.within = nil, e.name; e.name {
 	case "STMTTRN":
 		r.entry, r.entryLine = map[string]string{}, e.line
-		r.count++
 	case "STMTTRNP":
 		r.statement.Pending++
 	case "/STMTRS", "/CCSTMTRS":
 		r.endStatement()
 	}
-	if r.count > MaxTransactions || len(r.file.Statements) > MaxStatements {
+	if len(r.file.Statements) > MaxStatements {
 		return tooMany()
 	}
 	return nil

@@ -70,7 +70,24 @@ type oneCFile struct {
 	complete            bool
 }
 
+// oneCTooLong counts the documents without keeping them.
+func oneCTooLong(text string) bool {
+	count := 0
+	for _, line := range lines(text) {
+		if key, _, _ := strings.Cut(line, "="); strings.EqualFold(strings.TrimSpace(key), "секциядокумент") {
+			count++
+		}
+		if count > MaxTransactions {
+			return true
+		}
+	}
+	return false
+}
+
 func oneCSections(text string) (f oneCFile, _ error) {
+	if oneCTooLong(text) {
+		return f, tooMany()
+	}
 	const maxKeys = 200
 	var open section
 	for n, line := range lines(text) {
@@ -100,7 +117,7 @@ func oneCSections(text string) (f oneCFile, _ error) {
 				f.accounts = append(f.accounts, Compact(value))
 			}
 		}
-		if len(f.documents) > MaxTransactions || max(len(f.balances), len(f.accounts)) > MaxStatements {
+		if max(len(f.balances), len(f.accounts)) > MaxStatements {
 			return f, tooMany()
 		}
 	}

@@ -33,7 +33,14 @@ func (t *table) keepLines(data []byte, encoding string) {
 	if bytes.HasPrefix(data, []byte(zipStart)) {
 		return
 	}
-	text, _, _ := tabular.DecodeText(data, encoding) // reading the rows reports the error
+	size, count := 0, 0
+	for line := range bytes.Lines(data) { // no more is decoded than is kept
+		size += len(line)
+		if count++; count > 4*MaxTransactions { // in UTF-16, some letters have the byte of a line feed
+			break
+		}
+	}
+	text, _, _ := tabular.DecodeText(data[:size], encoding) // reading the rows reports the error
 	for n, line := range lines(strings.ReplaceAll(text, "\r\r\n", "\n")) {
 		if t.lines = append(t.lines, line); n > 2*MaxTransactions {
 			return
