@@ -17,7 +17,7 @@ const (
 	garbage  = 512 << 20 // octets of garbage, unless they are beyond the bounds
 	least    = 50        // per cent of what lives
 	most     = 1000
-	tight    = 20
+	tight    = 5
 	lookEach = 500 * time.Millisecond
 )
 
