@@ -38,7 +38,7 @@ postgresql:
     replication:
       username: replicator
   parameters:
-    unix_socket_directories: .
+    unix_socket_directories: ''
   # samenet admits the networks that this machine is directly connected to. Add those of the centre's servers.
   pg_hba:
     - host all all samenet scram-sha-256

@@ -67,7 +67,6 @@ func startPatroni(t *testing.T, net string) (machines []*databaseMachine) {
 			"PATRONI_SUPERUSER_PASSWORD=super", "PATRONI_REPLICATION_PASSWORD=replica",
 		}
 		m.start()
-		t.Cleanup(m.kill)
 	}
 	return machines
 }
@@ -77,6 +76,7 @@ func (m *databaseMachine) start() {
 		args := append(append([]string{"env", "-C", m.dir, "HOME=" + m.dir, "PATH=/usr/bin:/bin"}, m.env...), command...)
 		m.running = append(m.running, startBuild(m.t, "setpriv", asPostgres(args...)...))
 	}
+	m.t.Cleanup(m.kill) // runs before the wait for Patroni's output, which PostgreSQL holds open
 }
 
 // kill ends all of the machine's processes at once, as a power failure would.
