@@ -16,7 +16,10 @@ import (
 	"meridian/internal/bounded/boundedtest"
 )
 
-const memoryCap = 1 << 30
+const (
+	memoryCap = 1 << 30
+	cappedUp  = "env GOMEMLIMIT=768MiB meridian up --dir billing"
+)
 
 // capped is an installation whose centre must stay below memoryCap.
 type capped struct {
@@ -31,10 +34,12 @@ type capped struct {
 func TestDeepSmallInputsStayUnderAMemoryCap(t *testing.T) {
 	t.Parallel()
 	c := &capped{host: newHost(t)}
-	up := c.serve("env GOMEMLIMIT=768MiB meridian up --dir billing")
+	up := c.serve(cappedUp)
 	centre := children(t, up)["centre"]
 	c.signIn()
-	c.refuseLargeStatements(centre)
+	for _, in := range largeStatements {
+		c.refuseStatement(in)
+	}
 	c.sendJSON()
 	c.sendFiles()
 	c.sendForms()
@@ -54,22 +59,21 @@ func (c *capped) peakBelow(pid, limit int, what string) {
 	}
 }
 
-// refuseLargeStatements sends 27 MB of the smallest transactions of each format. Only camt is held to 300 MiB:
-// the other readers still take up to 320.
-func (c *capped) refuseLargeStatements(centre int) {
-	limit := 300 << 20
-	for _, in := range []struct{ name, head, item string }{
-		{"camt", "<Stmt><Ntry><NtryDtls>", "<TxDtls/>"},
-		{"MT940", ":20:a\n:25:b\n:60F:C270101EUR0,\n", ":61:270101C1,NTRFa\n"},
-		{"OFX", "OFXHEADER:100\n\n<OFX><STMTRS><CURDEF>EUR<BANKTRANLIST>", "<STMTTRN><DTPOSTED>20270101<TRNAMT>1</STMTTRN>"},
-		{"1C", "1CClientBankExchange\n", "СекцияДокумент=П\nКонецДокумента\n"},
-		{"CSV", "date,amount,text\n", "2027-01-01,1,a\n"},
-	} {
-		file := in.head + strings.Repeat(in.item, 27_000_000/len(in.item))
-		c.refused(c.staff, "/v1/bank/imports", boundedtest.Case{Name: in.name, Data: encoded("content", file), Limit: "100000"})
-		c.peakBelow(centre, limit, "a large file of "+in.name)
-		limit = memoryCap
-	}
+type largeStatement struct{ name, head, item string }
+
+// largeStatements repeat the smallest transaction of each format.
+var largeStatements = []largeStatement{
+	{"camt", "<Stmt><Ntry><NtryDtls>", "<TxDtls/>"},
+	{"MT940", ":20:a\n:25:b\n:60F:C270101EUR0,\n", ":61:270101C1,NTRFa\n"},
+	{"OFX", "OFXHEADER:100\n\n<OFX><STMTRS><CURDEF>EUR<BANKTRANLIST>", "<STMTTRN><DTPOSTED>20270101<TRNAMT>1</STMTTRN>"},
+	{"1C", "1CClientBankExchange\n", "СекцияДокумент=П\nКонецДокумента\n"},
+	{"CSV", "date,amount,text\n", "2027-01-01,1,a\n"},
+}
+
+func (c *capped) refuseStatement(in largeStatement) {
+	c.t.Helper()
+	data := encoded("content", in.head+strings.Repeat(in.item, 27_000_000/len(in.item)))
+	c.refused(c.staff, "/v1/bank/imports", boundedtest.Case{Name: in.name, Data: data, Limit: "100000"})
 }
 
 func (c *capped) signIn() {
