@@ -10,11 +10,11 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/internal/requests"
 	"meridian/central/access"
 	"meridian/central/office/officetest"
 	"meridian/central/office/portal"
 	"meridian/central/office/portal/portaltest"
+	"meridian/internal/requests"
 )
 
 // walk is a customer who tries the ids of another, the owner.
