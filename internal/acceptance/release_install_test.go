@@ -122,7 +122,8 @@ func installPackage(w workshop, block func(string) string) {
 	inside(strings.Split(block("systemctl enable"), "\n")[0])
 	inside(fmt.Sprintf(ready, 1))
 	chargeSession(inside, nas)
-	inside("systemctl restart meridian; " + fmt.Sprintf(ready, 2) + "; meridian verify --dir /var/lib/meridian; systemctl stop meridian")
+	inside("systemctl restart meridian; " + fmt.Sprintf(ready, 2))
+	inside("sudo -u meridian meridian verify --dir /var/lib/meridian; systemctl stop meridian")
 	if result := inside("systemctl show --value -p Result meridian"); result != "success\n" {
 		t.Errorf("the service ended with %s", result)
 	}
