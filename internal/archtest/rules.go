@@ -121,7 +121,7 @@ func importTable() []importRule {
 		{"central/recovery", with(domains(), "replication/link", "internal/grant"), "it stands between the link and central/regions"},
 		{"central/enrolment", with(domains(), "replication/identity", "replication/seal", "replication/gossip"), "it issues the certificates and keys that nodes use"},
 		{"central/api", with(domains(), "internal/requests", "central/regions", "radius/vendor", "radius/nasprofile", "replication/identity", "proto/..."), "it speaks to services, not to SQL"},
-		{"central/office/officetest", with(sharedCore, "central/...", "internal/web/...", "replication/...", "ops/..."), "it starts a whole centre for tests"},
+		{"central/office/officetest", with(sharedCore, "central/...", "internal/requests", "internal/web/...", "replication/...", "ops/..."), "it starts a whole centre for tests"},
 		{"central/office/internal/fixture", with(sharedCore, "central/...", "internal/clockfile", "internal/web/..."), "it starts a whole centre for tests"},
 		{"central/internal/help/...", []string{"central/access", "central/office/console", "internal/web"}, "it is given the manual, so that editing a page does not compile the centre again"},
 		{"central/internal/peers", []string{"central/*", "central/internal/corerows", "internal/bounded"}, "servers share keys and addresses, and know no feature"},

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"meridian/central/access"
+	"meridian/internal/requests"
 	"meridian/internal/web"
 	"meridian/internal/web/webtest"
 )
@@ -24,7 +25,7 @@ func (c *Centre) Browser(role access.Role, regions ...string) *webtest.Browser {
 
 // SignIn makes the pages that b opens from now on those of user. It skips the sign-in page and has no session.
 func (c *Centre) SignIn(b *webtest.Browser, user User) {
-	server := httptest.NewServer(c.Env.Console.As(user.Principal))
+	server := httptest.NewServer(requests.Handler(nil, c.Env.Console.As(user.Principal)))
 	c.t.Cleanup(server.Close)
 	b.Base = server.URL
 }

@@ -161,7 +161,13 @@ func holdColumns(r *console.Request) []web.Column[RestoreHold] {
 func findingColumns(r *console.Request) []web.Column[RestoreFinding] {
 	return []web.Column[RestoreFinding]{
 		{Title: web.T(r, "Region"), Cell: func(f RestoreFinding) web.Cell { return web.Text(f.Region) }},
-		{Title: web.T(r, "Kind"), Cell: func(f RestoreFinding) web.Cell { return web.ID(f.Kind).WithNote(f.Subject) }},
+		{Title: web.T(r, "Kind"), Cell: func(f RestoreFinding) web.Cell {
+			if f.Missing == "" {
+				return web.ID(f.Kind).WithNote(f.Subject)
+			}
+			customer := web.URL(console.SearchPath, "q", f.Subject)
+			return web.Link(web.T(r, "Lost payment or credit"), customer).WithNote(f.Subject)
+		}},
 		{Title: web.T(r, "Missing"), Numeric: true, Cell: func(f RestoreFinding) web.Cell {
 			if f.Missing == "" {
 				return web.Cell{}
@@ -172,6 +178,8 @@ func findingColumns(r *console.Request) []web.Column[RestoreFinding] {
 		{Title: web.T(r, "What is left to do"), Cell: func(f RestoreFinding) web.Cell { return web.Text(f.Detail) }},
 	}
 }
+
+var _ = web.Mark("the hold does not exist") // fault.Missing builds it
 
 func releasePage(r *console.Request) error {
 	var holds RestoreHolds

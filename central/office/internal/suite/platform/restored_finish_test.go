@@ -10,6 +10,16 @@ import (
 	"meridian/central/office/internal/hold"
 )
 
+// restoreWithoutAPayment has a region hold 97.00 that the books lack. A new payment has covered all of it since.
+func restoreWithoutAPayment(c *fixture.World) {
+	anna := c.Subscriber("Anna", "anna", "north", "")
+	c.Exec(`INSERT INTO claims (bucket, id, account, unit, kind, payment, amount, served, at_us, reason)
+		VALUES ($1, 'excess-1', $2, 'EUR', 'restore_excess', '', 97000000, 97000000, 1, '')`, anna.Account+"/cash", anna.Account)
+	c.Exec(`INSERT INTO restore_findings (region, kind, subject, detail, at_us) VALUES ('north', 'excess', $1, '', 1)`, anna.Account)
+	c.Restored()
+	c.Tx(entities.HoldSeries)
+}
+
 func TestOnePageEndsARecovery(t *testing.T) {
 	t.Parallel()
 	const page = "/console/recovery"
@@ -17,13 +27,7 @@ func TestOnePageEndsARecovery(t *testing.T) {
 	admin := c.User("boss", access.Admin)
 	c.Refused(http.StatusConflict, http.MethodPost, "/v1/recovery/finish", `{"no_other_documents":true}`)
 
-	// The region held 97.00 that the books lack, and a new payment has covered all of it since.
-	anna := c.Subscriber("Anna", "anna", "north", "")
-	c.Exec(`INSERT INTO claims (bucket, id, account, unit, kind, payment, amount, served, at_us, reason)
-		VALUES ($1, 'excess-1', $2, 'EUR', 'restore_excess', '', 97000000, 97000000, 1, '')`, anna.Account+"/cash", anna.Account)
-	c.Exec(`INSERT INTO restore_findings (region, kind, subject, detail, at_us) VALUES ('north', 'excess', $1, '', 1)`, anna.Account)
-	c.Restored()
-	c.Tx(entities.HoldSeries)
+	restoreWithoutAPayment(c)
 	c.Contains(c.Page(admin, page).Text(), "Missing from the books", "97.00", "Release everything")
 	c.Contains(c.Do(http.MethodGet, "/v1/recovery/findings", "", nil).Body, `"missing":"97.00"`, `"remaining":"0.00"`)
 

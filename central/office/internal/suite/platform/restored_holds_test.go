@@ -8,7 +8,6 @@ import (
 
 	"meridian/central"
 	"meridian/central/access"
-	"meridian/central/office/entities"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/internal/hold"
@@ -77,11 +76,16 @@ func TestARestoreIsNoticedHeldAndReleased(t *testing.T) {
 //meridian:deep
 func TestDeepRecoveryPageInABrowser(t *testing.T) {
 	c := fixture.Start(t)
-	c.Restored()
-	c.Tx(entities.HoldSeries)
+	restoreWithoutAPayment(c)
 	b := c.Browser(access.Admin)
+	b.Open("/console/recovery/release/nothing")
+	b.See("Not found", "Request ID")
+	b.Check("error")
 	b.Open("/console/recovery")
+	b.See("Missing from the books", "97.00")
 	b.Check("recovery")
+	b.Click("Lost payment or credit")
+	b.See("Anna")
 	b.Open("/console/recovery/release/vouchers")
 	b.Check("recovery-vouchers")
 	b.Open("/console/recovery/release/messages")
