@@ -182,14 +182,19 @@ func (w *Watcher) look(ctx context.Context, watches []*watch) error {
 	return err
 }
 
-// query reads one row. A batch is one transaction, which has the pool's parameters also behind a pooler.
+// query reads one row. Behind a pooler, its transaction sets the pool's isolation level and parameters itself.
 func (w *Watcher) query(ctx context.Context, sql string, args []any, into ...any) error {
 	return w.pool.AcquireFunc(ctx, func(c *pgxpool.Conn) error {
 		var batch pgx.Batch
-		if local := stateOf(c.Conn().PgConn()).local; local != "" {
+		local := stateOf(c.Conn().PgConn()).local
+		if local != "" {
+			batch.Queue("BEGIN ISOLATION LEVEL READ COMMITTED")
 			batch.Queue(local)
 		}
 		batch.Queue(sql, args...).QueryRow(func(r pgx.Row) error { return r.Scan(into...) })
+		if local != "" {
+			batch.Queue("COMMIT") // after an error, the pool closes the connection
+		}
 		return c.SendBatch(ctx, &batch).Close()
 	})
 }

@@ -3,17 +3,21 @@
 package acceptance
 
 import (
+	"errors"
 	"fmt"
+	"log/slog"
 	"net/http"
 	"net/url"
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 
+	"meridian/central/cockroach"
 	"meridian/central/embedded"
 	"meridian/central/office/officetest"
 )
@@ -50,6 +54,7 @@ func TestReleasePgBouncer(t *testing.T) {
 			}
 			t.Cleanup(func() { _ = db.Close() })
 			store := startPgBouncer(t, db, net+".3.1", mode)
+			wantWatcherReadsCommitted(t, store)
 			mustRun(t, 5*time.Minute, binary, "demo", "--once", "--no-story", "--nodes", "1", "--dir", dir, "--network", net,
 				"--subscribers", "100", "--store-url", store)
 			parts := []*process{
@@ -98,4 +103,32 @@ func wantLockTimeout(t *testing.T, db *embedded.Store, api *officetest.Client) {
 	if !strings.Contains(got.Body, `"value":"contended"`) {
 		t.Errorf("a payment to a locked account got %d %s", got.Status, got.Body)
 	}
+}
+
+// wantWatcherReadsCommitted checks the watcher's isolation level on a server whose default is serializable. At that
+// level, its reads and the payments would fail each other.
+func wantWatcherReadsCommitted(t *testing.T, store string) {
+	t.Helper()
+	db, err := cockroach.Open(t.Context(), store, cockroach.DefaultConfig())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer db.Close()
+	w, err := db.StartWatcher(t.Context(), slog.New(slog.DiscardHandler))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer w.Close()
+	var woken atomic.Int64
+	w.Add(cockroach.Probe{Due: []string{`SELECT 1 WHERE current_setting('transaction_isolation') = 'read committed'`}}, func() {
+		if w.Well() {
+			woken.Add(1)
+		}
+	})
+	eventually(t, patience, func() error {
+		if woken.Load() < 3 {
+			return errors.New("the watcher has another isolation level")
+		}
+		return nil
+	})
 }
