@@ -60,6 +60,7 @@ func TestReleaseInstalls(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	w.run("go -C '" + checkout + "' mod download") // the image is built from this machine's module cache
 	w.run(fmt.Sprintf(`env -u MAKEFLAGS -u GOFLAGS make -C '%s' release RELEASE_DIR="$PWD/release" ARCHES='%s' \
 		IMAGE_ARGS="--isolation chroot --build-arg GO_IMAGE=localhost/go --build-arg BASE_IMAGE=localhost/base \
 			-v $(go env GOROOT):/usr/local/go:ro -v $(go env GOMODCACHE):/modules -v $(go env GOCACHE):/cache"
@@ -91,10 +92,15 @@ func chargeSession(inside func(script string) string, nas *host) {
 		meridian catalog example starter > starter.yaml; meridian ctl catalog publish starter.yaml
 		printf 'name,login,password,offering,balance\nAnna,anna,anna-password,starter,10\n' | meridian ctl import subscribers -
 		echo my-radius-secret | meridian ctl nas create --id nas1 --address 127.0.0.1 --vendor generic`)
-	nas.session("anna", "127.0.0.1", "s1")
+	wantCharged(inside, nas, "s1", "9.90")
+}
+
+// wantCharged runs a session that costs 0.10, and waits for the balance at the centre.
+func wantCharged(inside func(script string) string, nas *host, session, balance string) {
+	nas.session("anna", "127.0.0.1", session)
 	eventually(nas.t, patience, func() error {
 		statement := inside("meridian ctl account statement --login anna --dir /var/lib/meridian")
-		if !regexp.MustCompile(`"closing": ?"9.90"`).MatchString(statement) {
+		if !regexp.MustCompile(`"closing": ?"` + balance + `"`).MatchString(statement) {
 			return fmt.Errorf("the statement is %s", statement)
 		}
 		return nil
@@ -127,7 +133,26 @@ func installPackage(w workshop, block func(string) string) {
 	if result := inside("systemctl show --value -p Result meridian"); result != "success\n" {
 		t.Errorf("the service ended with %s", result)
 	}
+	inside(moveToManualUnits)
+	nas.printsSoon("curl -s -o /dev/null -w '%{http_code} ' http://127.0.0.1:{8080,8090}/readyz -o /dev/null", "200 200")
+	wantCharged(inside, nas, "s2", "9.80")
+	const units = " meridian-edge meridian-central"
+	if result := inside("systemctl stop" + units + "; systemctl show -p Result" + units); strings.Count(result, "=success") != 2 {
+		t.Errorf("the manually configured services ended with %s", result)
+	}
 }
+
+// moveToManualUnits continues a stopped installation under the units of a manual configuration.
+const moveToManualUnits = `cd /var/lib/meridian
+	systemd-run --uid meridian /usr/lib/postgresql/15/bin/postgres -D "$(dirname "$(find "$PWD/store" -name pg_hba.conf)")" \
+		-k '' -p "$(sed -E 's|.*:([0-9]+)/.*|\1|' keys/store.url)"
+	install -d -o meridian -g meridian /var/lib/meridian-central
+	mv audit.checkpoint keys/regions /var/lib/meridian-central
+	mv data /var/lib/meridian-edge
+	cp -a keys /etc/meridian
+	sed -E 's#: (keys/)?(regions|audit.checkpoint|erasures.jsonl)$#: /var/lib/meridian-central/\2#' centre.yaml > /etc/meridian/central.yaml
+	sed 's#^dir: .*#dir: /var/lib/meridian-edge#' node.yaml > /etc/meridian/edge.yaml
+	systemctl start meridian-central meridian-edge`
 
 func installImage(w workshop, block func(string) string) {
 	t := w.t
