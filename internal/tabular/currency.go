@@ -58,3 +58,12 @@ func (r *Row) checkMoney(column, code, value string) error {
 	}
 	return nil
 }
+
+// localSign returns a currency's sign by CLDR, such as zł, in lower case.
+func localSign(code string) string {
+	unit, err := currency.ParseISO(code)
+	if err != nil {
+		return ""
+	}
+	return strings.ToLower(fmt.Sprint(currency.NarrowSymbol(unit)))
+}

@@ -32,6 +32,10 @@ func headerKey(name string) string {
 
 func (r *Reader) asHeader(rec record) header {
 	h := header{record: rec, index: map[string]int{}}
+	if r.schema.anyColumns {
+		h.index = wordCells(rec.cells)
+		return h
+	}
 	positions := map[string][]int{}
 	for i, cell := range rec.cells {
 		key := headerKey(cell)
@@ -91,7 +95,7 @@ func (r *Reader) findHeader(src source) (best header, below []record, err error)
 		if filled(rec.cells) > filled(widest.cells) {
 			widest = rec
 		}
-		if best.complete() && len(best.index) >= min(2, len(r.schema.Columns)) {
+		if best.complete() && len(best.index) >= min(2, len(r.schema.Columns)) && !r.schema.anyColumns {
 			break
 		}
 	}

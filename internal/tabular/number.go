@@ -275,6 +275,8 @@ func IsCurrency(unit, currency string) bool {
 		signs = "د.إ درهم"
 	case "EGP":
 		signs = "ج.م جنيه"
+	default:
+		signs = localSign(currency)
 	}
 	return strings.EqualFold(unit, currency) || slices.Contains(strings.Fields(signs), unit)
 }

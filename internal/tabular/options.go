@@ -115,6 +115,8 @@ type Schema struct {
 	// AssumePoint reads 1.234 as a decimal, with a warning, where nothing else in a file settles it. It is for formats
 	// that have always been read that way. Without it such a value is an error.
 	AssumePoint bool
+
+	anyColumns bool // see Headers
 }
 
 // Error is a problem with a file, a row or a cell. Warnings have the same form.
