@@ -198,16 +198,27 @@ func splitValue(value string) (parts []part, err error) {
 		if !closed || x.of == 0 {
 			return nil, fmt.Errorf("unknown placeholder %q: use one of %s, or {{ for a brace", "{"+inside+"}", namesOf(placeholders))
 		}
-		if scaled {
-			digits, isPercent := strings.CutSuffix(share, "%")
-			x.percent, err = strconv.ParseInt(digits, 10, 64)
-			if err != nil || !isPercent || x.of&hasSpeed == 0 || x.percent < 1 || x.percent > maxPercent {
-				return nil, fmt.Errorf("placeholder %q: only a speed takes a percentage, from 1 to %d, as in {down_rate 150%%}", "{"+inside+"}", maxPercent)
-			}
+		if scaled && !x.setShare(share) {
+			return nil, fmt.Errorf("placeholder %q: only a speed takes a percentage, from 1 to %d, as in {down_rate 150%%}, "+
+				"or a fraction such as 4/3", "{"+inside+"}", maxPercent)
 		}
 		parts, value = append(parts, x), after
 	}
 	return parts, nil
+}
+
+// setShare reads a percentage or a fraction of a speed, and reports whether it is valid.
+func (x *part) setShare(text string) bool {
+	digits, isPercent := strings.CutSuffix(text, "%")
+	if isPercent {
+		text = digits + "/100"
+	}
+	above, below, _ := strings.Cut(text, "/")
+	times, timesErr := strconv.ParseInt(above, 10, 32)
+	over, overErr := strconv.ParseInt(below, 10, 32)
+	x.times, x.over = times, over
+	return timesErr == nil && overErr == nil && x.of&hasSpeed != 0 && min(times, over) > 0 &&
+		(!isPercent || times <= maxPercent)
 }
 
 func namesOf[T any](m map[string]T) string { return strings.Join(slices.Sorted(maps.Keys(m)), ", ") }

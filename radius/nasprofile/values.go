@@ -96,7 +96,7 @@ var conditions = map[string]facts{"speed": hasSpeed, "volume": hasVolume, "time"
 type part struct {
 	text string
 	placeholder
-	percent int64 // of a speed; 0 = all of it
+	times, over int64 // the share of a speed; 0 = all of it
 }
 
 // number is the value of a numeric placeholder. Rounding down never turns a limit into 0, which means none.
@@ -104,9 +104,9 @@ func (x *part) number(p *Profile, v *Values) int64 {
 	var n int64
 	switch x.of {
 	case hasUp:
-		n = p.speed(v.UpBps, x.percent)
+		n = p.speed(v.UpBps, x.times, x.over)
 	case hasDown:
-		n = p.speed(v.DownBps, x.percent)
+		n = p.speed(v.DownBps, x.times, x.over)
 	case hasTime:
 		n = v.TimeSeconds
 	case hasInterim:
@@ -134,12 +134,12 @@ func (x *part) number(p *Profile, v *Values) int64 {
 	return n
 }
 
-func (p *Profile) speed(bps, percent int64) int64 {
+func (p *Profile) speed(bps, times, over int64) int64 {
 	if bps == NoLimit || bps == 0 && p.spec.NoZeroSpeed {
 		return cmp.Or(p.spec.MaxSpeed, fastest)
 	}
-	if percent != 0 {
-		bps = min(bps, math.MaxInt64/maxPercent) * percent / 100
+	if times != 0 {
+		bps = min(bps, math.MaxInt64/times) * times / over
 	}
 	return min(bps, cmp.Or(p.spec.MaxSpeed, bps))
 }
