@@ -28,6 +28,7 @@ type Form struct {
 	Values url.Values
 	Key    string // the idempotency key: a form that is submitted twice sends the same one
 	ID     string // tells apart the fields of two forms on one page
+	Asking bool   // its marked fields are questions, so no error is shown above them
 
 	problems []problem
 }
@@ -193,6 +194,7 @@ type Field struct {
 	Required     bool
 	Autofocus    bool
 	ReadOnly     bool
+	Multiple     bool // several files
 }
 
 // Option is a choice in a field.
@@ -251,6 +253,9 @@ func (f *Form) inputAttributes(field Field, problem string) templ.Attributes {
 	a["type"], a["autocomplete"] = kind, cmp.Or(field.Autocomplete, "off")
 	if kind == "decimal" || kind == "numeric" {
 		a["type"], a["inputmode"] = "text", kind
+	}
+	if field.Multiple {
+		a["multiple"] = true
 	}
 	if kind != "password" && kind != "file" {
 		a["value"] = f.Values.Get(field.Name)
