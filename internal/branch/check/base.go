@@ -77,8 +77,8 @@ type subscription struct {
 	active, closed, online      bool
 }
 
-// periodLength reads a period such as 3 months. A month counts as 30 days.
-func periodLength(period string) (int64, bool) {
+// PeriodLength reads a period such as 3 months, in seconds. A month counts as 30 days.
+func PeriodLength(period string) (int64, bool) {
 	count, unit, _ := strings.Cut(strings.ToLower(cmp.Or(period, "1 month")), " ")
 	n, err := strconv.ParseUint(count, 10, 16)
 	length := map[string]time.Duration{"minute": time.Minute, "hour": time.Hour, "day": day, "week": 7 * day, "month": month, "year": 12 * month}[strings.TrimSuffix(unit, "s")]
@@ -91,7 +91,7 @@ func periodLength(period string) (int64, bool) {
 func (c *checker) readPlans(ctx context.Context) error {
 	c.plans = map[string]*plan{}
 	err := each(ctx, c, func(row pack.Plan) {
-		length, ok := periodLength(row.Period)
+		length, ok := PeriodLength(row.Period)
 		if !ok {
 			c.bad(one("", row.Origin, 0), "Plan %q has the period %q: write one such as 1 month or 30 days.", row.ID, row.Period)
 		}
@@ -171,7 +171,7 @@ func (c *checker) readSubscriptions(ctx context.Context) error {
 		s.active, s.price = (status == "active" || status == "suspended") && !s.closed, *cmp.Or(row.Price, &s.plan.Price)
 		if p := s.plan; p.SpeedUnknown && !p.used && !s.closed {
 			p.used = true
-			c.add(UnknownSpeed, p.ID, one("", p.Origin, p.Price), "The speed of plan %q is unknown, so it cannot be grandfathered: map it to an offering.", cmp.Or(p.Name, p.ID))
+			c.add(UnknownSpeed, p.ID, one("", p.Origin, p.Price), "The speed of plan %q is unknown: map it to an offering, unless its reply attributes set the speed.", cmp.Or(p.Name, p.ID))
 		}
 		if row.Address != "" {
 			var err error

@@ -102,6 +102,10 @@ func Run(ctx context.Context, p *pack.Package) (Report, error) {
 	c.checkAdjustments()
 	c.checkUse()
 	c.checkSharing()
+	for _, u := range p.Unread() {
+		c.add(UnreadColumn, u.File+"/"+u.Header, one("", u.Origin, 0), "The column %q of %s is not read, and may hold money, "+
+			"a speed, a date or a status. Rename it to a column of the package, or waive this finding.", u.Header, u.File)
+	}
 	return c.report(), nil
 }
 
@@ -141,9 +145,16 @@ func (c *checker) add(rule, subject string, e evidence, format string, args ...a
 		Message: fmt.Sprintf(format, args...), Accounts: slices.Compact(e.accounts), Rows: e.rows, Amount: e.amount})
 }
 
-func (c *checker) key(rule, subject string) string {
+// UnreadKey returns the key of the finding about a column.
+func UnreadKey(u pack.Unread) string { return keyOf(UnreadColumn, u.File+"/"+u.Header) }
+
+func keyOf(rule, subject string) string {
 	hash := sha256.Sum256([]byte(rule + "\x00" + subject))
-	key := hex.EncodeToString(hash[:12])
+	return hex.EncodeToString(hash[:12])
+}
+
+func (c *checker) key(rule, subject string) string {
+	key := keyOf(rule, subject)
 	if c.keys[key]++; c.keys[key] > 1 {
 		return key + "-" + strconv.Itoa(c.keys[key])
 	}

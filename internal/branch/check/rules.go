@@ -32,6 +32,7 @@ const (
 	BadRow             = "bad-row"
 	ChangedRow         = "changed-row"
 	UnknownSpeed       = "unknown-speed"
+	UnreadColumn       = "unread-column"
 )
 
 const (
@@ -69,6 +70,7 @@ func Rules() []Rule {
 		{DuplicatePayment, Critical, "Payment booked twice", "credited again"},
 		{ForeignBankAccount, Critical, "Payment to another bank account", "paid elsewhere"},
 		{AdjustmentCluster, Critical, "Adjustments clustered on one employee", "credited by the employee"},
+		{UnreadColumn, Critical, "Column that is not read", "not known"},
 		{PaymentToUnknown, Warning, "Payment to an unknown account", "paid"},
 		{PaymentToClosed, Warning, "Payment to a closed account", "paid"},
 		{BilledNeverOnline, Warning, "Billed but never online", "monthly revenue at risk"},

@@ -25,7 +25,7 @@ const (
 type abillsPlan struct {
 	pack.Plan
 	credit, dayFee, threshold               money.Amount
-	sessions                                int64
+	pairs                                   []*pair
 	daily, postpaid, discountable, fixedDay bool
 	term                                    bool // its activation fee pays for its whole age
 	pairSpeed                               bool // rad_pairs set the speed, whatever the subscriber's own
@@ -91,8 +91,9 @@ func (a *abills) readPlans() {
 			a.otherPlans[r.key()] = true
 			r.reject("plan %q is of the module %s, which is not read", r.text("name"), module)
 		}
-		p := &abillsPlan{Plan: traffic[r.key()], credit: r.amount("credit"), dayFee: r.amount("day_fee"), sessions: r.number("logins"), threshold: r.amount("credit_tresshold"),
-			daily: r.set("abon_distribution"), postpaid: r.set("payment_type"), discountable: r.set("reduction_fee"), fixedDay: r.set("fixed_fees_day")}
+		p := &abillsPlan{Plan: traffic[r.key()], credit: r.amount("credit"), dayFee: r.amount("day_fee"),
+			threshold: r.amount("credit_tresshold"),
+			daily:     r.set("abon_distribution"), postpaid: r.set("payment_type"), discountable: r.set("reduction_fee"), fixedDay: r.set("fixed_fees_day")}
 		p.Origin, p.ID, p.Name, p.Price, p.Period = r.origin(), r.key(), r.text("name"), r.amount("month_fee"), "1 month"
 		age, activation := r.number("age"), r.amount("activate_price")
 		if !r.ok("", 0) {
@@ -112,7 +113,9 @@ func (a *abills) readPlans() {
 		case p.daily:
 			a.changed(p.Origin, "", "the monthly fee was charged day by day: map the plan to an offering that does so")
 		}
-		switch s := a.speedOf(radPairs(p.Origin, "", r.text("rad_pairs"), r.text("filter_id"))); {
+		p.Sessions = cmp.Or(r.number("logins"), pack.NoSessionLimit)
+		p.pairs = radPairs(p.Origin, "", r.text("rad_pairs"), r.text("filter_id"))
+		switch s := a.speedOf(p.pairs); {
 		case s.down+s.up > 0:
 			p.DownKbps, p.UpKbps, p.pairSpeed = s.down, s.up, true
 		case s.unknown && p.DownKbps+p.UpKbps == 0:
@@ -173,11 +176,16 @@ func (a *abills) readService(r *row) *abillsService {
 	u, p := a.user(r), cmp.Or(a.plans[r.raw("tp_id")], &abillsPlan{Plan: pack.Plan{ID: "missing:" + r.raw("tp_id")}})
 	v := &abillsService{user: u, plan: p, status: r.number("disable"), activated: r.time("activate")}
 	v.Subscription = pack.Subscription{Origin: r.origin(), ID: r.key(), Account: u.account, Plan: p.ID, Login: cmp.Or(r.login("login"), u.login),
-		Password: cmp.Or(a.secret(r, "password"), u.password), Since: u.since, Address: r.address("ip"), Sessions: cmp.Or(r.number("logins"), p.sessions)}
+		Password: cmp.Or(a.secret(r, "password"), u.password), Since: u.since, Address: r.address("ip"),
+		Sessions: cmp.Or(r.number("logins"), p.Sessions)}
 	if !strings.EqualFold(r.raw("cid"), "any") {
 		v.MAC = strings.Trim(r.text("cid"), ";")
 	}
-	if s := a.speedOf(radPairs(v.Origin, v.Account, "", r.text("filter_id"))); s.down+s.up > 0 {
+	own := radPairs(v.Origin, v.Account, "", r.text("filter_id"))
+	ofPlan := slices.DeleteFunc(slices.Clone(p.pairs), func(q *pair) bool { return first(own, q.key) != nil })
+	v.Reply = replyOf(append(ofPlan, own...))
+	a.vote("", v.Reply)
+	if s := a.speedOf(own); s.down+s.up > 0 {
 		v.DownKbps, v.UpKbps = s.down, s.up
 	} else if !p.pairSpeed {
 		v.DownKbps, v.UpKbps = r.number("speed"), r.number("speed")
@@ -209,6 +217,8 @@ func (a *abills) writeServices(account *pack.Account, services []*abillsService)
 			if v.answer.EndsAt = v.PaidUntil; !v.EndsAt.Equal(v.user.expires) {
 				v.EndsAt = v.user.expires // the next term is a renewal like any other
 			}
+		case v.answer.Reason == termOver:
+			v.EndsAt = v.user.expires
 		case v.answer.Reason == "" && !v.plan.postpaid:
 			next := v.PaidUntil
 			if v.FreeUntil.After(next) {
@@ -235,9 +245,11 @@ func (a *abills) writeServices(account *pack.Account, services []*abillsService)
 	}
 }
 
+const termOver = "the paid term is over"
+
 // judge returns a service's status, and why ABillS refuses its login.
 func (a *abills) judge(v *abillsService, account *pack.Account) (status, refusal string) {
-	u := v.user
+	u, expired := v.user, !v.EndsAt.IsZero() && !v.EndsAt.After(a.At)
 	if !slices.Contains([]int64{0, 1, 2, 3, 4, 5, 6, 7, 10}, v.status) {
 		a.changed(v.Origin, v.Account, "the status %d is unknown, and was read as blocked", v.status)
 	}
@@ -246,7 +258,9 @@ func (a *abills) judge(v *abillsService, account *pack.Account) (status, refusal
 		return "closed", "the user is deleted"
 	case u.disabled:
 		return "blocked", "the user is disabled"
-	case !v.EndsAt.IsZero() && !v.EndsAt.After(a.At):
+	case expired && v.plan.term && !v.plan.postpaid && v.status == abillsEnabled && !v.EndsAt.Equal(u.expires):
+		return "suspended", termOver
+	case expired:
 		return "blocked", "the service has expired"
 	case v.status == abillsHeldUp:
 		return "paused", "the service is held up"

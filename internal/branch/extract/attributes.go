@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"meridian/internal/branch/oldreply"
 	"meridian/internal/branch/pack"
 )
 
@@ -41,23 +42,8 @@ type speed struct {
 	unknown  bool
 }
 
-// speedAttributes lists the pairs of attributes for download and upload, with the unit of their values.
-var speedAttributes = [][3]string{
-	{"wispr-bandwidth-max-down", "wispr-bandwidth-max-up", ""},
-	{"huawei-output-average-rate", "huawei-input-average-rate", ""},
-	{"ascend-xmit-rate", "ascend-data-rate", ""},
-	{"chillispot-bandwidth-max-down", "chillispot-bandwidth-max-up", "k"},
-	{"coovachilli-bandwidth-max-down", "coovachilli-bandwidth-max-up", "k"},
-	{"pppd-downstream-speed-limit", "pppd-upstream-speed-limit", "k"},
-	{"rp-downstream-speed-limit", "rp-upstream-speed-limit", "k"},
-	{"zte-rate-ctrl-scr-down", "zte-rate-ctrl-scr-up", "k"},
-}
-
-// mayShape finds the attributes by which a NAS may choose a speed.
-var mayShape = regexp.MustCompile(`filter-id|avpair|av-pair|address-list|mikrotik-group|mark-id|rate|speed|bandwidth|qos|policy|sla-prof|mpd-limit|service-(info|activate|name)|account-info`)
-
-// speedOf reads the speed in a reply, and lists the attributes that are neither a speed nor among those named.
-func (x *extraction) speedOf(reply []*pair, known ...string) (s speed) {
+// speedOf reads the speed in a reply.
+func (x *extraction) speedOf(reply []*pair) (s speed) {
 	found := false
 	unreadable := func(p *pair) {
 		s.unknown = true
@@ -72,15 +58,13 @@ func (x *extraction) speedOf(reply []*pair, known ...string) (s speed) {
 		if p == nil {
 			return 0
 		}
-		n, ok := kbps(strings.TrimSpace(p.value) + unit)
+		n, ok := oldreply.Bps(strings.TrimSpace(p.value) + unit)
 		if !ok {
 			unreadable(p)
 		}
-		return n
+		return wholeKbps(n)
 	}
-	known = append(known, "mikrotik-rate-limit", "service-type", "framed-protocol", "framed-compression", "acct-interim-interval") // Meridian has its own
-	for _, names := range speedAttributes {
-		known = append(known, names[0], names[1])
+	for _, names := range oldreply.SpeedAttributes() {
 		down, up := first(reply, names[0]), first(reply, names[1])
 		if down == nil && names[1] == "ascend-data-rate" { // alone it limits both directions
 			down = up
@@ -90,9 +74,9 @@ func (x *extraction) speedOf(reply []*pair, known ...string) (s speed) {
 		}
 	}
 	for _, p := range reply {
-		if !slices.Contains(known, p.key) {
-			s.unknown = s.unknown || !found && mayShape.MatchString(p.key)
-			x.list(p, "the attribute %s is not carried over", p.name)
+		if !found && (oldreply.Pair{Name: p.key}).MayShape() {
+			s.unknown = true
+			x.list(p, "the attribute %s may set the speed, so the speed is unknown", p.name)
 		}
 	}
 	if s.unknown {

@@ -68,7 +68,7 @@ func (f *freeRADIUS) readDaloPlans() (plans map[string]*pack.Plan, postpaid map[
 			f.changed(p.Origin, "", limitsDropped)
 		}
 		plans[name], postpaid[name] = &p, strings.EqualFold(r.raw("plantype"), "postpaid")
-		f.written[p.ID] = true
+		f.written[p.ID], p.Sessions = true, pack.NoSessionLimit
 		write(f.extraction, p)
 	}
 	return plans, postpaid
@@ -92,6 +92,8 @@ func (f *freeRADIUS) billDalo(l *radiusLogin, a *pack.Account) {
 		near = f.after(paid, p.Period)
 	}
 	switch l.PaidUntil = paid; {
+	case l.Status == "suspended": // the next fee renews it
+		l.PaidUntil, l.EndsAt = l.EndsAt, time.Time{}
 	case l.Status != "active":
 	case !a.Postpaid && !l.EndsAt.IsZero() && !l.EndsAt.Before(paid) && !l.EndsAt.After(near):
 		l.PaidUntil, l.EndsAt = l.EndsAt, time.Time{}

@@ -72,7 +72,9 @@ type extraction struct {
 
 	accounts map[string]*pack.Account // written last, since history changes them
 	order    []*pack.Account
-	unknown  map[string]int // payments, by unknown method
+	unknown  map[string]int            // payments, by unknown method
+	routers  []pack.NAS                // written last, when their vendors are known
+	votes    map[string]map[string]int // logins, by NAS and by the vendor of their attributes
 	rounded  int
 	dust     big.Rat
 }
@@ -85,6 +87,7 @@ func (o Options) Validate() error {
 
 func (o Options) prepare() (*extraction, error) {
 	x := &extraction{Options: o, accounts: map[string]*pack.Account{}, unknown: map[string]int{}, summary: Summary{Notes: []string{}}}
+	x.votes = map[string]map[string]int{}
 	var err error
 	switch x.zone, err = zones.Load(zones.Latest, o.Zone); {
 	case !slices.Contains(Systems(), o.System):
@@ -132,6 +135,9 @@ func Run(ctx context.Context, w io.Writer, o Options) (Summary, error) {
 		"freeradius": readFreeRADIUS, "daloradius": readFreeRADIUS, "abills": readABillS, "utm5": readUTM5, "phpnuxbill": readNuxBill, "mikrotik": readMikroTik,
 	}[o.System](x)
 	defer x.w.Discard()
+	for _, n := range x.routers {
+		x.writeNAS(n)
+	}
 	var balance money.Amount
 	for _, a := range x.order {
 		write(x, *a)
@@ -257,6 +263,6 @@ func (x *extraction) nas(r *row, n pack.NAS) {
 		r.reject("the NAS %s has no secret: register it with one", n.Address)
 	}
 	if r.ok("", 0) {
-		write(x, n)
+		x.routers = append(x.routers, n)
 	}
 }

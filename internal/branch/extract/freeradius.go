@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -66,7 +67,7 @@ func readFreeRADIUS(x *extraction) {
 			}
 		}
 	}
-	x.begin(pack.Branch{NoMoney: noMoney, IgnoreCase: f.ignoreCase})
+	x.begin(pack.Branch{NoMoney: noMoney, IgnoreCase: f.ignoreCase, WholeReplies: true})
 	if addresses := readRADIUSNetwork(x, f.count); len(addresses) == 1 && !strings.Contains(addresses[0], "/") {
 		f.onlyNAS = addresses[0]
 	}
@@ -236,6 +237,15 @@ func (f *freeRADIUS) groupSpeed(g *radiusGroup) speed {
 	return f.speedOf(quiet)
 }
 
+// groupSessions is the limit of sessions that a group gives by itself.
+func (f *freeRADIUS) groupSessions(name string) int64 {
+	if p := first(f.group(name).checks, "simultaneous-use"); p != nil {
+		n, _ := strconv.ParseInt(p.value, 10, 32) // applyControl lists a malformed one
+		return n
+	}
+	return pack.NoSessionLimit
+}
+
 // groupPlan makes a plan of the group that gives a login its speed, or else of its first group that does not reject.
 func (f *freeRADIUS) groupPlan(d *decision) pack.Plan {
 	groups := d.matched
@@ -260,7 +270,10 @@ func (f *freeRADIUS) groupPlan(d *decision) pack.Plan {
 func (f *freeRADIUS) writeLogin(l *radiusLogin, a *pack.Account) {
 	d := f.decide(l)
 	answer, plan := d.access(), f.groupPlan(d)
-	if l.Status, l.PaidUntil = "active", l.EndsAt; d.refusal != "" {
+	switch l.Status, l.PaidUntil = "active", l.EndsAt; {
+	case d.expired && !a.Postpaid:
+		l.Status = "suspended"
+	case d.refusal != "":
 		l.Status = "blocked"
 	}
 	if l.plan != nil {
@@ -279,7 +292,7 @@ func (f *freeRADIUS) writeLogin(l *radiusLogin, a *pack.Account) {
 		l.DownKbps, l.UpKbps = s.down, s.up
 	}
 	if l.Plan = plan.ID; !f.written[plan.ID] && plan.Name != "" { // a plan without a name is missing in daloRADIUS
-		f.written[plan.ID] = true
+		f.written[plan.ID], plan.Sessions = true, f.groupSessions(plan.ID)
 		write(f.extraction, plan)
 	}
 	f.subscription(l.Subscription, answer)

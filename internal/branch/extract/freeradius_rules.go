@@ -24,6 +24,7 @@ type decision struct {
 	control, reply []*pair
 	matched        []*radiusGroup
 	refusal        string
+	expired        bool // the login is refused only because its time has run out
 	speed          speed
 }
 
@@ -84,7 +85,8 @@ func (f *freeRADIUS) decide(l *radiusLogin) *decision {
 	}
 	d.applyPassword()
 	d.applyControl()
-	d.speed = f.speedOf(d.reply, "fall-through", "framed-ip-address")
+	d.speed, l.Reply = f.speedOf(d.reply), replyOf(d.reply)
+	f.vote(d.use.nas, l.Reply)
 	if p := first(d.reply, "framed-ip-address"); p != nil {
 		l.Address = p.value
 	}
@@ -210,12 +212,13 @@ func (p *pair) isOldPassword() bool { return p.key == "user-password" || p.key =
 // applyControl applies the limits. The counters count only where rlm_sqlcounter is set up, so each is listed too.
 func (d *decision) applyControl() {
 	l := d.l
+	l.Sessions = pack.NoSessionLimit
 	end := func(at time.Time, refusal string) {
 		if l.EndsAt.IsZero() || at.Before(l.EndsAt) {
 			l.EndsAt = at
 		}
 		if !at.After(d.At) {
-			d.refusal = cmp.Or(d.refusal, refusal)
+			d.refusal, d.expired = cmp.Or(d.refusal, refusal), d.expired || d.refusal == ""
 		}
 	}
 	for _, p := range d.control {
@@ -232,10 +235,10 @@ func (d *decision) applyControl() {
 				end(at, "Expiration is past")
 			}
 		case p.key == "simultaneous-use" && err == nil:
-			l.Sessions = int64(n)
+			l.Sessions = max(int64(n), 1)
 		case p.key == "max-all-session" && err == nil && d.use.seconds >= int64(n):
-			d.refusal = cmp.Or(d.refusal, "Max-All-Session is used up")
-			d.list(p, "Max-All-Session is not carried over, and a login that has used it up is blocked")
+			end(d.At.Truncate(time.Second), "Max-All-Session is used up")
+			d.list(p, "Max-All-Session is not carried over, and the service of a login that has used it up has ended")
 		case (p.key == "access-period" || p.key == "expire-after") && err == nil && !d.use.first.IsZero():
 			end(bounded(d.use.first.Add(time.Duration(n)*time.Second)), p.name+" is over")
 			d.list(p, "%s was counted from the first session, and became the end of service", p.name)

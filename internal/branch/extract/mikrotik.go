@@ -12,6 +12,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
 
+	"meridian/internal/branch/oldreply"
 	"meridian/internal/branch/pack"
 )
 
@@ -35,7 +36,7 @@ func readExport(name string) (string, error) {
 type mikroTik struct {
 	*extraction
 	plans     map[string]pack.Plan
-	onlyOne   map[string]bool
+	replies   map[string][]oldreply.Pair // by profile
 	passwords int
 }
 
@@ -43,7 +44,7 @@ func readMikroTik(x *extraction) {
 	x.begin(pack.Branch{NoMoney: true})
 	script, err := readExport(x.Source)
 	x.fail(err)
-	m := &mikroTik{extraction: x, plans: map[string]pack.Plan{}, onlyOne: map[string]bool{}}
+	m := &mikroTik{extraction: x, plans: map[string]pack.Plan{}, replies: map[string][]oldreply.Pair{}}
 	m.each(script, "ppp profile", m.profile)
 	m.each(script, "ppp secret", m.secret)
 	for _, id := range sortedKeys(m.plans) {
@@ -96,6 +97,17 @@ func (m *mikroTik) profile(c command) {
 		p.DownKbps, p.UpKbps, p.SpeedUnknown = 0, 0, true
 		m.changed(p.Origin, "", "the rate-limit cannot be read, so the speed is unknown")
 	}
+	send := func(attribute, value string) {
+		m.replies[name] = append(m.replies[name], oldreply.Pair{Name: attribute, Value: value})
+	}
+	if ok && down+up > 0 {
+		send("Mikrotik-Rate-Limit", c.values["rate-limit"])
+	}
+	if pool := m.text(c, "remote-address"); pool != "" && !isAddressOrNetwork(pool) {
+		send("Framed-Pool", pool)
+	} else {
+		m.dropped(c, "", "remote-address")
+	}
 	// A queue, a firewall rule or a script may limit or isolate the profile's subscribers.
 	for _, key := range []string{"parent-queue", "queue-type", "address-list", "interface-list", "incoming-filter", "outgoing-filter", "on-up"} {
 		switch value := c.values[key]; {
@@ -103,12 +115,19 @@ func (m *mikroTik) profile(c command) {
 		case down+up == 0:
 			p.SpeedUnknown = true
 			m.changed(p.Origin, "", "the profile has no rate-limit, and its speed or isolation may be in %s, so the speed is unknown", key)
+		case key == "address-list":
+			for list := range strings.SplitSeq(value, ",") {
+				send("Mikrotik-Address-List", list)
+			}
 		default:
 			m.changed(p.Origin, "", "the profile's %s is not carried over", key)
 		}
 	}
-	m.plans[name], m.onlyOne[name] = p, c.values["only-one"] == "yes"
-	m.dropped(c, "", "remote-address", "session-timeout")
+	if p.Sessions = pack.NoSessionLimit; c.values["only-one"] == "yes" {
+		p.Sessions = 1
+	}
+	m.plans[name] = p
+	m.dropped(c, "", "session-timeout")
 }
 
 func (m *mikroTik) secret(c command) {
@@ -128,12 +147,9 @@ func (m *mikroTik) secret(c command) {
 	if s.Password != "" {
 		m.passwords++
 	}
-	if m.onlyOne[s.Plan] {
-		s.Sessions = 1
-	}
 	if _, known := m.plans[s.Plan]; !known {
 		missing := s.Plan != "default" && s.Plan != "default-encryption"
-		if m.plans[s.Plan] = (pack.Plan{ID: s.Plan, Name: s.Plan, SpeedUnknown: missing}); missing {
+		if m.plans[s.Plan] = (pack.Plan{ID: s.Plan, Name: s.Plan, SpeedUnknown: missing, Sessions: pack.NoSessionLimit}); missing {
 			m.changed(at, "", "profile %q has no speed: export /ppp profile too", s.Plan)
 		}
 	}
@@ -141,6 +157,7 @@ func (m *mikroTik) secret(c command) {
 	write(m.extraction, pack.Customer{Origin: at, ID: name, Name: cmp.Or(strings.TrimSpace(person), name), Note: note})
 	m.addAccount(pack.Account{Origin: at, ID: name, Customer: name})
 	plan := m.plans[s.Plan]
+	s.Sessions, s.Reply = plan.Sessions, oldreply.Format(m.replies[s.Plan])
 	answer := pack.Access{DownKbps: plan.DownKbps, UpKbps: plan.UpKbps, SpeedUnknown: plan.SpeedUnknown}
 	if s.Status != "active" {
 		answer.Reason = "the secret is disabled"

@@ -4,7 +4,8 @@ import (
 	"net/netip"
 	"strings"
 
-	"meridian/internal/money"
+	"meridian/internal/branch/oldreply"
+	"meridian/internal/branch/pack"
 )
 
 func isAddressOrNetwork(text string) bool {
@@ -13,26 +14,61 @@ func isAddressOrNetwork(text string) bool {
 	return notAddress == nil || notNetwork == nil
 }
 
-// kbps reads bits per second, with k, M or G.
-func kbps(text string) (int64, bool) {
-	text = strings.ToLower(text)
-	digits := strings.TrimRight(text, "kmg")
-	divisor := map[string]int64{"": 1e9, "k": 1e6, "m": 1e3, "g": 1}[text[len(digits):]]
-	millionths, err := money.Parse(digits)
-	if err != nil || divisor == 0 || millionths < 0 {
-		return 0, false
-	}
-	return max(int64(millionths)/divisor, min(int64(millionths), 1)), true // 0 would mean no limit
-}
+// wholeKbps rounds down, but not to 0, which would mean no limit.
+func wholeKbps(bps int64) int64 { return max(bps/1000, min(bps, 1)) }
 
-// rateLimit reads MikroTik's rx/tx, where the router receives the upload. It drops the burst values.
+// rateLimit reads the speed in a MikroTik rate limit, in kbit/s.
 func rateLimit(text string) (down, up int64, ok bool) {
 	rate, _, _ := strings.Cut(strings.TrimSpace(text), " ")
-	rx, tx, both := strings.Cut(rate, "/")
-	if !both {
-		tx = rx
+	down, up, ok = oldreply.Rates(rate)
+	return wholeKbps(down), wholeKbps(up), ok
+}
+
+// replyOf writes a login's attributes for the package, which has the fixed address in a column of its own.
+func replyOf(pairs []*pair) string {
+	var reply []oldreply.Pair
+	for _, p := range pairs {
+		if p.key != "fall-through" && p.key != "framed-ip-address" {
+			reply = append(reply, oldreply.Pair{Name: p.name, Value: p.value})
+		}
 	}
-	up, upOK := kbps(rx)
-	down, downOK := kbps(tx)
-	return down, up, upOK && downOK
+	return oldreply.Format(reply)
+}
+
+// vote counts the vendors of the attributes that a login gets at the NAS with an address, which may be unknown.
+func (x *extraction) vote(nas, reply string) {
+	vendors := map[string]bool{}
+	for _, p := range oldreply.Parse(reply) {
+		vendors[p.Vendor()] = true
+	}
+	delete(vendors, "")
+	for vendor := range vendors {
+		for _, at := range []string{nas, anyNAS} {
+			if x.votes[at] == nil {
+				x.votes[at] = map[string]int{}
+			}
+			x.votes[at][vendor]++
+		}
+	}
+}
+
+const anyNAS = "*"
+
+// writeNAS gives a NAS of an unknown type the vendor whose attributes most of its users get, or else most of all users.
+func (x *extraction) writeNAS(n pack.NAS) {
+	votes := x.votes[n.Address]
+	if votes == nil {
+		votes = x.votes[anyNAS]
+	}
+	if n.Vendor == "generic" && votes == nil {
+		n.Vendor = "" // the dry run warns of it
+	} else if n.Vendor == "generic" {
+		for _, vendor := range sortedKeys(votes) {
+			if votes[vendor] >= votes[n.Vendor] && vendor != "generic" {
+				n.Vendor = vendor
+			}
+		}
+		x.changed(n.Origin, "", "the type of the NAS is unknown, and was taken as %s from its users' attributes", n.Vendor)
+	}
+	write(x, n)
 }

@@ -2,11 +2,13 @@ package extract
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"meridian/internal/branch/oldreply"
 	"meridian/internal/branch/pack"
 	"meridian/internal/money"
 )
@@ -22,6 +24,7 @@ type nuxBill struct {
 type nuxPlan struct {
 	pack.Plan
 	sessions     int64
+	reply        []oldreply.Pair
 	postpaid     bool
 	kind, device string // kind is PPPOE, VPN or Hotspot
 	afterExpiry  string // the plan that an expired customer is put on
@@ -63,17 +66,16 @@ func readNuxBill(x *extraction) {
 
 func (n *nuxBill) readPlans() {
 	speeds, factors := map[string]speed{}, map[string]int64{"Kbps": 1, "Mbps": 1000}
+	bursts := map[string]string{}
 	for r := range n.optional("tbl_bandwidth", "id rate_down rate_down_unit rate_up rate_up_unit | burst") {
 		down, up := factors[r.raw("rate_down_unit")], factors[r.raw("rate_up_unit")]
 		if s := (speed{down: r.number("rate_down") * down, up: r.number("rate_up") * up}); down*up != 0 && r.ok("", 0) {
 			speeds[r.key()] = s
 		}
-		if r.text("burst") != "" {
-			n.changed(r.origin(), "", "the burst is not carried over")
-		}
+		bursts[r.key()] = r.text("burst")
 	}
 	units := map[string]string{"Mins": "minute", "Hrs": "hour", "Days": "day", "Months": "month", "Period": "month"}
-	for r := range n.rows("tbl_plans", "id name_plan price validity validity_unit | type typebp id_bw prepaid shared_users device is_radius plan_expired") {
+	for r := range n.rows("tbl_plans", "id name_plan price validity validity_unit | type typebp id_bw prepaid shared_users device is_radius plan_expired pool") {
 		s, known := speeds[r.raw("id_bw")]
 		p := nuxPlan{sessions: r.number("shared_users"), postpaid: r.raw("prepaid") == "no", kind: r.raw("type"), device: r.raw("device"), afterExpiry: r.raw("plan_expired"),
 			Plan: pack.Plan{Origin: r.origin(), ID: r.key(), Name: r.text("name_plan"), Price: r.amount("price"),
@@ -83,6 +85,13 @@ func (n *nuxBill) readPlans() {
 		}
 		if p.kind != "Hotspot" {
 			p.sessions = 0
+		}
+		if known {
+			limit := fmt.Sprintf("%dk/%dk %s", s.up, s.down, bursts[r.raw("id_bw")])
+			p.reply = []oldreply.Pair{{Name: "Mikrotik-Rate-Limit", Value: strings.TrimSpace(limit)}}
+		}
+		if pool := r.text("pool"); pool != "" && p.kind != "Hotspot" {
+			p.reply = append(p.reply, oldreply.Pair{Name: "Framed-Pool", Value: pool})
 		}
 		n.plans[p.ID] = p
 		if p.kind == "Balance" || !r.ok("", 0) { // a Balance plan is an amount to top up by
@@ -164,7 +173,8 @@ func (n *nuxBill) readCustomers() {
 		n.addAccount(pack.Account{Origin: c.Origin, ID: id, Customer: id, Balance: balance, Postpaid: plan.postpaid, Group: r.text("district")})
 		n.byUsername[strings.ToLower(r.text("username"))] = id
 		s := pack.Subscription{Origin: c.Origin, ID: id, Account: id, Plan: recharge.plan, Login: r.login("username"), Password: r.raw("password"),
-			PaidUntil: recharge.until, Since: c.Since, Sessions: plan.sessions}
+			PaidUntil: recharge.until, Since: c.Since, Sessions: plan.sessions, Reply: oldreply.Format(plan.reply)}
+		n.vote("", s.Reply)
 		n.setCredentials(r, &s, plan)
 		if extras[id] != 0 {
 			s.Price = new(plan.Price + extras[id])

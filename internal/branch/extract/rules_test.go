@@ -89,6 +89,9 @@ func (c ruleCase) run(t *testing.T, server *mariadbtest.Server) {
 	}
 }
 
+// lapsed is a login whose prepaid time is over, which is no bar.
+const lapsed = "suspended … ; reject"
+
 func freeRADIUSRules() ruleCase {
 	const refused = "blocked … ; reject"
 	return ruleCase{file: "freeradius.sql", logins: map[string]string{
@@ -96,10 +99,10 @@ func freeRADIUSRules() ruleCase {
 		"unreached": "active … accept 2000/1000", "disabled": "blocked … 2000/1000; reject", "nogroups": "active … accept 0/0", "atnas": "active … accept 2000/1000",
 		"ownwins": "4000/3000; accept 4000/3000", "groupwins": "20000/10000; accept 20000/10000", "wispr": "8000/1000; accept 8000/1000",
 		"policy": "unknown; accept unknown", "garbled": "unknown; accept unknown", "profile": "active profile-pw … 20000/10000; accept",
-		"groupend": refused, "anyorder": "to 2027-01-05 18:30 … ends 2027-01-05 18:30", "iso": refused,
+		"groupend": lapsed, "anyorder": "to 2027-01-05 18:30 … ends 2027-01-05 18:30", "iso": refused,
 		"compared": refused, "equals": refused, "old": "blocked old-pw", "oldonline": "active oldonline-pw", "noeffect": "active … accept", "nopassword": refused,
 		"twice": "active twice-pw", "salted": "active dj2l", "header": "active dj2l", "guest": "active any … accept",
-		"spent": refused, "hours": "active … accept", "period": "to 2026-12-30 10:00 … accept",
+		"spent": lapsed, "hours": "active … accept", "period": "to 2026-12-30 10:00 … accept",
 	}, findings: []string{"the check item Login-Time", "Max-All-Session", "(radgroupreply:4)] The extract reports: the attribute Cisco-AVPair", `group "off" would refuse`,
 		"NAS-IP-Address ==", `The speed of plan "cisco" is unknown`, "two passwords"}}
 }
@@ -109,7 +112,8 @@ func ruleCases() []ruleCase {
 	return []ruleCase{freeRADIUSRules(), {
 		file: "daloradius.sql", payments: 232e6,
 		logins: map[string]string{
-			"passover": refused, "noplanover": refused, "expired": refused, "off": refused,
+			"passover": lapsed, "noplanover": lapsed, "expired": "suspended … paid 2026-12-10 from - to - … reject",
+			"off":  refused,
 			"pass": "active … to 2027-01-10 0.00/ … accept 20000/5000 ends 2027-01-10", "noplan": "active … to 2027-01-20 … ends 2027-01-20",
 			"prepaid": "active … paid 2027-01-01 from - to - 22.00/1 month", "postpaid": "active … paid 2027-01-01 from - to - 50.00/1 month 20000/5000",
 			"PIN1234": "active any … accept", "oddmethod": "accept", "markedpaid": "paid 2027-01-01 … accept", "neverbilled": "paid 2027-01-05 … accept",

@@ -33,14 +33,18 @@ const (
 
 // Package is an open package. Several goroutines may read its rows at once.
 type Package struct {
-	Branch Branch
+	Branch      Branch
+	MappingHash string // SHA-256 of the mapping that Apply was given
 
 	zone   *time.Location
 	files  map[*table]entry
 	closer io.Closer
 
+	exported []entry // the tables of another system, which Apply gives a meaning
+
 	mu       sync.Mutex
 	warnings []string
+	unread   []Unread
 }
 
 // entry is a file in the ZIP or the folder.
@@ -49,10 +53,19 @@ type entry struct {
 	open   func() (io.ReadCloser, error)
 	sealed bool   // as Writer wrote it
 	sheet  string // if the file is a workbook of several tables
+	layout layout // if the file is read through a mapping
 }
 
+// ErrNoBranch is wrapped for files that are not a package. They may be the tables of another system.
+var ErrNoBranch = errors.New("the package has no branch.csv, and no sheet named branch")
+
+// assembler makes a package of files.
+type assembler func([]entry) (*Package, error)
+
 // Open opens a ZIP, a folder of the same files, or a workbook with a sheet for each. The caller closes the package.
-func Open(name string) (*Package, error) {
+func Open(name string) (*Package, error) { return open(name, assemble) }
+
+func open(name string, assemble assembler) (*Package, error) {
 	file, err := os.Open(name)
 	if err != nil {
 		return nil, err
@@ -62,9 +75,9 @@ func Open(name string) (*Package, error) {
 	switch {
 	case err != nil:
 	case info.IsDir():
-		p, err = readFolder(file)
+		p, err = readFolder(file, assemble)
 	default:
-		p, err = Read(file, info.Size())
+		p, err = readZIP(file, info.Size(), assemble)
 	}
 	if err != nil {
 		return nil, errors.Join(err, file.Close())
@@ -75,7 +88,7 @@ func Open(name string) (*Package, error) {
 
 var errTooManyFiles = fmt.Errorf("the package has more than %d files: keep only its tables in it", MaxFiles)
 
-func readFolder(dir *os.File) (*Package, error) {
+func readFolder(dir *os.File, assemble assembler) (*Package, error) {
 	list, err := dir.ReadDir(MaxFiles + 1)
 	if err != nil && !errors.Is(err, io.EOF) {
 		return nil, err
@@ -93,7 +106,9 @@ func readFolder(dir *os.File) (*Package, error) {
 }
 
 // Read opens a ZIP or a workbook. The package reads from r for as long as it is used.
-func Read(r io.ReaderAt, size int64) (*Package, error) {
+func Read(r io.ReaderAt, size int64) (*Package, error) { return readZIP(r, size, assemble) }
+
+func readZIP(r io.ReaderAt, size int64, assemble assembler) (*Package, error) {
 	archive, err := bounded.ZIP(r, size, MaxFiles, MaxBytes)
 	if limit, ok := errors.AsType[*bounded.LimitError](err); ok {
 		return nil, fmt.Errorf("%w: keep only the package's tables in it", limit)
@@ -123,7 +138,7 @@ func assemble(entries []entry) (*Package, error) {
 		full := strings.ReplaceAll(e.name, `\`, "/")
 		e.name = path.Base(full)
 		stem, extension, _ := strings.Cut(strings.ToLower(e.name), ".")
-		if strings.HasSuffix(full, "/") || strings.Contains(full, "__MACOSX/") || stem == "" || strings.HasPrefix(stem, "~$") {
+		if isClutter(full) {
 			continue
 		}
 		if t := tableNamed(stem); t == nil || !slices.Contains([]string{"csv", "tsv", "xlsx"}, extension) {
@@ -143,6 +158,13 @@ func assemble(entries []entry) (*Package, error) {
 	return p, p.readBranch()
 }
 
+// isClutter reports whether a path is a folder, or a file that a file manager or a spreadsheet has added.
+func isClutter(full string) bool {
+	base := path.Base(full)
+	return strings.HasSuffix(full, "/") || strings.Contains(full, "__MACOSX/") || base[0] == '.' ||
+		strings.HasPrefix(base, "~$")
+}
+
 // tableNamed returns the table of a file's stem or of a sheet, or nil.
 func tableNamed(name string) *table {
 	name = strings.ReplaceAll(strings.TrimSuffix(strings.ToLower(strings.TrimSpace(name)), ".csv"), " ", "_")
@@ -160,14 +182,18 @@ func (p *Package) add(t *table, e entry) error {
 	return nil
 }
 
-// addSheets takes each sheet of a workbook for the table of its name.
-func (p *Package) addSheets(book entry) error {
+func sheetsOf(book entry) ([]string, error) {
 	in, err := book.open()
 	if err != nil {
-		return fmt.Errorf("read %s: %w", book.name, err)
+		return nil, fmt.Errorf("read %s: %w", book.name, err)
 	}
 	defer func() { _ = in.Close() }() // it was only read
-	sheets, err := tabular.Sheets(context.Background(), book.name, in)
+	return tabular.Sheets(context.Background(), book.name, in)
+}
+
+// addSheets takes each sheet of a workbook for the table of its name.
+func (p *Package) addSheets(book entry) error {
+	sheets, err := sheetsOf(book)
 	for i := 0; i < len(sheets) && err == nil; i++ {
 		if t := tableNamed(sheets[i]); t == nil {
 			p.warn(fmt.Sprintf("the sheet %q is not a table of a package, and was ignored", sheets[i]))
@@ -181,7 +207,7 @@ func (p *Package) addSheets(book entry) error {
 // readBranch reads the file twice: its own time may be local to the zone that it names.
 func (p *Package) readBranch() error {
 	if _, has := p.files[tableOf[Branch]()]; !has {
-		return errors.New("the package has no branch.csv, and no sheet named branch: start from `meridian branch template`")
+		return fmt.Errorf("%w: start from `meridian branch template`, or give the tables a mapping", ErrNoBranch)
 	}
 	for range 2 {
 		var b Branch

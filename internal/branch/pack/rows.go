@@ -47,6 +47,13 @@ func Rows[T Row](ctx context.Context, p *Package) iter.Seq2[T, error] {
 		var row, zero T
 		origin := any(&row).(interface{ origin() *Origin }).origin()
 		s := scan{p: p, table: t, file: file.name, fields: t.fields(reflect.ValueOf(&row).Elem())}
+		if file.layout != nil {
+			var err error
+			if s.mapped, err = p.newMapped(ctx, file.layout, &row); err != nil {
+				yield(zero, err)
+				return
+			}
+		}
 		s.emit = func(line int, bad *RowError) bool {
 			origin.File, origin.Line = file.name, line
 			read := row
@@ -70,6 +77,7 @@ type scan struct {
 	fields []any
 	emit   func(line int, bad *RowError) bool
 	rows   int
+	mapped *mapped // nil for a file in the package's own format
 }
 
 func (s *scan) run(ctx context.Context, file entry) error {
@@ -192,12 +200,16 @@ func (s *scan) edited(ctx context.Context, in io.Reader, sheet string) error {
 		_, optional := s.fields[i].(**money.Amount)
 		schema.Columns = append(schema.Columns, tabular.Column{Name: c.name, Required: c.required, Secret: c.secret, Money: amount || optional})
 	}
+	if s.mapped != nil {
+		schema = s.mapped.layout.schema()
+	}
 	options := s.p.options()
 	options.Sheet = sheet
 	r, err := tabular.Open(ctx, s.file, in, schema, options)
 	if err != nil {
 		return err
 	}
+	s.p.noteUnread(s.file, r)
 	defer func() {
 		for _, w := range r.Warnings() {
 			w.Remedy = remedy(w.Remedy)
@@ -212,6 +224,9 @@ func (s *scan) edited(ctx context.Context, in io.Reader, sheet string) error {
 		if err != nil {
 			return err
 		}
+		if s.mapped != nil && s.mapped.skips(row) {
+			continue
+		}
 		if !s.emit(row.Line, s.fill(row)) {
 			break
 		}
@@ -223,8 +238,11 @@ func (s *scan) fill(row *tabular.Row) (bad *RowError) {
 	if row.Err != nil {
 		return rowError(row.Err)
 	}
+	if s.mapped != nil {
+		return s.fillMapped(row)
+	}
 	for i, c := range s.table.columns {
-		if err := s.parseEdited(s.fields[i], row, c); err != nil && bad == nil {
+		if err := s.parseEdited(s.fields[i], row, c, c.name); err != nil && bad == nil {
 			bad = rowError(err)
 		}
 		if c.required && bad == nil && row.Text(c.name) == "" {
@@ -237,34 +255,35 @@ func (s *scan) fill(row *tabular.Row) (bad *RowError) {
 // identifiers are the columns in which a spreadsheet's 4.9E+11 is refused.
 var identifiers = []string{"id", "customer", "account", "plan", "subscription", "login", "number", "paid_to"}
 
-func (s *scan) parseEdited(field any, row *tabular.Row, c column) (err error) {
+func (s *scan) parseEdited(field any, row *tabular.Row, c column, header string) (err error) {
 	switch v := field.(type) {
 	case *string:
-		text := row.Text(c.name)
+		text := row.Text(header)
 		if c.secret {
-			text = row.Raw(c.name)
+			text = row.Raw(header)
+			_, err = row.Code(header)
 		} else if slices.Contains(identifiers, c.name) {
-			text, err = row.Code(c.name)
+			text, err = row.Code(header)
 		}
 		text, ok := unhex(text, c.secret)
 		if !ok {
-			return row.Problem(c.name, "begins with "+hexPrefix+" but is not text in hexadecimal", "correct the cell")
+			return row.Problem(header, "begins with "+hexPrefix+" but is not text in hexadecimal", "correct the cell")
 		}
 		*v = text
 	case *bool:
-		*v, err = row.Bool(c.name)
+		*v, err = row.Bool(header)
 	case *int64:
-		*v, err = row.Int(c.name)
+		*v, err = row.Int(header)
 	case *money.Amount:
-		*v, err = row.Money(c.name, s.p.Branch.Currency)
+		*v, err = row.Money(header, s.p.Branch.Currency)
 	case **money.Amount:
-		if row.Text(c.name) != "" {
+		if row.Text(header) != "" {
 			*v = new(money.Amount)
-			**v, err = row.Money(c.name, s.p.Branch.Currency)
+			**v, err = row.Money(header, s.p.Branch.Currency)
 		}
 	case *time.Time:
-		if !strings.HasPrefix(row.Text(c.name), "0000-00-00") {
-			*v, err = row.Time(c.name, s.p.zone)
+		if !strings.HasPrefix(row.Text(header), "0000-00-00") {
+			*v, err = row.Time(header, s.p.zone)
 			*v = v.UTC()
 		}
 	}

@@ -26,6 +26,8 @@ type Branch struct {
 	HistoryFrom time.Time `csv:"history_from"`          // zero when the history is complete
 	NoMoney     bool      `csv:"no_money"`              // the source keeps no prices or balances
 	IgnoreCase  bool      `csv:"logins_ignore_case"`
+	// WholeReplies says that a subscription's reply has every attribute that the old server sends.
+	WholeReplies bool `csv:"whole_replies"`
 	// These settle how files from a spreadsheet are read, where their content does not.
 	Encoding  string `csv:"encoding"`
 	Decimal   string `csv:"decimal"`    // point or comma
@@ -45,6 +47,8 @@ type Customer struct {
 	TaxID    string    `csv:"tax_id"`
 	Note     string    `csv:"note"`
 	Since    time.Time `csv:"since"`
+
+	status string // in a mapped table: it applies to the customer's services
 }
 
 // Account is a row of accounts.csv: one balance.
@@ -76,8 +80,12 @@ type Plan struct {
 	IncludedMB int64        `csv:"included_mb"`  // per period; 1 MB is 1 048 576 bytes
 	PricePerMB money.Amount `csv:"price_per_mb"` // beyond IncludedMB, both directions
 	// SpeedUnknown says that a speed applies which the reader cannot read. Such a plan cannot be grandfathered.
-	SpeedUnknown bool `csv:"speed_unknown"`
+	SpeedUnknown bool  `csv:"speed_unknown"`
+	Sessions     int64 `csv:"max_sessions"` // 0 is one
 }
+
+// NoSessionLimit is the max_sessions of a login that has no limit.
+const NoSessionLimit = 1_000_000
 
 // Subscription is a row of subscriptions.csv: one login. A further row of an account's login needs a MAC of its own.
 type Subscription struct {
@@ -97,9 +105,10 @@ type Subscription struct {
 	EndsAt       time.Time     `csv:"ends_at"`   // service ends then, whatever the balance
 	DownKbps     int64         `csv:"down_kbps"` // 0 is the plan's
 	UpKbps       int64         `csv:"up_kbps"`
-	Address      string        `csv:"ip_address"` // fixed
-	MAC          string        `csv:"mac"`        // bound
-	Sessions     int64         `csv:"max_sessions"`
+	Address      string        `csv:"ip_address"`   // fixed
+	MAC          string        `csv:"mac"`          // bound
+	Sessions     int64         `csv:"max_sessions"` // 0 is the plan's
+	Reply        string        `csv:"reply"`        // RADIUS attributes, each on a line as Name = value
 }
 
 // The answers of an Access row.

@@ -71,7 +71,8 @@ func (b *branch) subscriber(n int) *subscriber {
 	}
 	s.customer = b.person(n, random)
 	s.customer.ID, s.customer.Since = id, since
-	s.account = pack.Account{ID: id, Customer: id, Number: fmt.Sprintf("%d%07d", 10+b.Seed%90, n), Group: []string{"north", "south"}[n%2]}
+	s.account = pack.Account{ID: id, Customer: id, Number: fmt.Sprintf("%d%07d", 50+b.Seed%50, n),
+		Group: []string{"north", "south"}[n%2]}
 	s.account.Source = "accounts:" + id
 	if n%10 == 1 {
 		s.account.Group = "pilot"

@@ -1,0 +1,142 @@
+package survey
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+
+	"meridian/internal/branch/pack"
+)
+
+var secretHeader = regexp.MustCompile(`(?i)passw|\bpass\b|pwd|secret|has[łl]o|contraseña|senha|парол|секрет|مرور`)
+
+// key keeps a name's letters and digits, in lower case.
+func key(name string) string {
+	return strings.Map(func(c rune) rune {
+		if unicode.IsLetter(c) || unicode.IsDigit(c) {
+			return unicode.ToLower(c)
+		}
+		return -1
+	}, name)
+}
+
+func among(words, word string) bool { return slices.Contains(strings.Fields(words), word) }
+
+// tableWords are parts of file names. The first table that fits wins, so that customer_payments holds payments.
+var tableWords = [][2]string{
+	{"payments", "payment receipt платеж оплат مدفوعات دفعات"},
+	{"charges", "charge transaction fees списан начислен رسوم"},
+	{"invoices", "invoice فواتير"},
+	{"sessions", "session statistic radacct accounting сесси جلسات"},
+	{"plans", "plan tarif тариф باقات"},
+	{"subscriptions", "service subscription услуг подключен خدمات اشتراكات"},
+	{"nas", "router nas маршрутизатор"},
+	{"accounts", "account лицев حسابات"},
+	{"customers", "customer client subscriber user абонент клиент عملاء مشترك"},
+}
+
+// guessTable judges by the name of a worksheet first, and then by that of its file.
+func guessTable(name string) string {
+	for _, part := range slices.Backward(strings.Split(name, "/")) {
+		for _, table := range tableWords {
+			for word := range strings.FieldsSeq(table[1]) {
+				if strings.Contains(key(part), word) {
+					return table[0]
+				}
+			}
+		}
+	}
+	return ""
+}
+
+// fieldWords are the usual headers of a field, in any table or in one. A speed without a unit is never guessed.
+var fieldWords = map[string]string{
+	"customers.id":      "customerid clientid userid uid",
+	"customers.address": "street city zipcode postcode адрес улица город العنوان",
+	"customers.company": "category customertype",
+	"plans.id":          "planid tariffid",
+	"subscriptions.id":  "serviceid",
+	"nas.address":       "ip iphost host ipaddress nasip nasname",
+	"invoices.number":   "invoicenumber",
+
+	"name":         "fullname firstname lastname surname title shortname фио имя фамилия название الاسم",
+	"phone":        "phonenumber telephone mobile телефон الهاتف",
+	"email":        "emailaddress mail почта",
+	"tax_id":       "vatid vatnumber taxnumber инн",
+	"note":         "notes comment description комментарий примечание ملاحظات",
+	"since":        "dateadded created createdat registered startdate billingstartdate датаподключения",
+	"status":       "статус الحالة",
+	"customer":     "customerid clientid userid uid",
+	"account":      "accountid customerid clientid userid uid",
+	"number":       "contract contractnumber accountnumber договор номердоговора лицевойсчет",
+	"balance":      "accountbalance баланс الرصيد",
+	"debt":         "долг задолженность",
+	"postpaid":     "billingtype",
+	"price":        "monthlyfee monthlyprice цена стоимость абонплата السعر",
+	"tax_included": "vatincluded",
+	"down_kbps":    "downloadspeedkbps downloadkbps",
+	"up_kbps":      "uploadspeedkbps uploadkbps",
+	"down_mbps":    "downloadspeedmbps downloadmbps",
+	"up_mbps":      "uploadspeedmbps uploadmbps",
+	"plan":         "planid tariff tariffid тариф الباقة",
+	"login":        "servicelogin username pppoelogin логин اسمالمستخدم",
+	"password":     "servicepassword pppoepassword пароль كلمةالمرور",
+	"ends_at":      "enddate billingenddate",
+	"paid_until":   "оплаченодо",
+	"ip_address":   "ip ipv4 staticip framedipaddress",
+	"mac":          "macaddress callingstationid",
+	"secret":       "radiussecret sharedsecret",
+	"vendor":       "nastype type",
+	"due":          "duedate",
+	"time":         "date datetime дата التاريخ",
+	"amount":       "sum total сумма المبلغ",
+	"method":       "paymenttype paymentmethod способоплаты",
+	"reference":    "receiptnumber receipt",
+	"subscription": "serviceid subscriptionid",
+	"kind":         "category",
+	"direction":    "type",
+	"start":        "connected starttime acctstarttime",
+	"stop":         "disconnected stoptime endtime acctstoptime",
+	"up_bytes":     "upload acctinputoctets",
+	"down_bytes":   "download acctoutputoctets",
+}
+
+func guessField(table, header string, fields []string, taken map[string]bool) string {
+	for _, field := range fields {
+		words := key(field) + " " + fieldWords[field] + " " + fieldWords[table+"."+field]
+		if among(words, key(header)) && (!taken[field] || pack.Joins(table, field)) {
+			return field
+		}
+	}
+	return ""
+}
+
+// valueWords are the values whose meaning is the same in every system. So "blocked" is not among them: in many
+// systems a payment lifts it, and in others only staff do.
+var valueWords = map[string]string{
+	"active": "enabled активен активный نشط",
+	"closed": "terminated deleted archived расторгнут",
+	"cash":   "наличные نقدا",
+	"bank":   "banktransfer wiretransfer банк",
+	"card":   "creditcard карта بطاقة",
+	"fee":    "service subscription абонплата",
+	"yes":    "true да نعم",
+	"no":     "false нет لا",
+
+	"1 month": "month monthly", "3 months": "quarterly", "1 year": "year yearly",
+	"company.yes": "business company", "company.no": "individual person private residential",
+	"postpaid.yes": "postpaid", "postpaid.no": "prepaid",
+}
+
+func guessValue(field, value string) string {
+	if among("blocked suspended transfer", key(value)) {
+		return ""
+	}
+	for _, choice := range pack.Choices(field) {
+		if among(key(choice)+" "+valueWords[choice]+" "+valueWords[field+"."+choice], key(value)) {
+			return choice
+		}
+	}
+	return ""
+}
