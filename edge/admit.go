@@ -100,6 +100,8 @@ func (n *Node) answerCentre(q link.Query) []byte {
 		return n.answerSessions(q.Subject)
 	case feed.QueryLogins:
 		return n.answerLoginLog(q.Subject)
+	case shadow.ProbeQuery:
+		return n.answerProbe(q.Subject)
 	case shadow.Query:
 		return n.answerProxied(q.Subject)
 	}

@@ -57,6 +57,9 @@ func (n *Node) answerLogins(filter []byte) ([]byte, error) {
 	if err := json.Unmarshal(filter, &s); err != nil {
 		return nil, fmt.Errorf("read the filter: %w", err)
 	}
+	if s.Probe != nil {
+		return json.Marshal(n.aaa.Probe(context.Background(), *s.Probe))
+	}
 	if s.Proxied != nil {
 		return json.Marshal(n.ownProxied(*s.Proxied))
 	}

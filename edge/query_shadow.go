@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"slices"
 	"sync"
+	"time"
 
 	"meridian/internal/shadow"
 )
@@ -46,4 +47,30 @@ func (n *Node) answerProxied(subject string) []byte {
 	return fitLink(len(all.Answers), func(rows int) any {
 		return shadow.Page{Answers: all.Answers[:rows], More: all.More || rows < len(all.Answers), MissingNodes: all.MissingNodes}
 	})
+}
+
+// probeWait is how long the other members may take for a probe.
+const probeWait = 2400 * time.Millisecond
+
+// answerProbe responds to shadow.ProbeQuery. Every member sends its own, since each must be a client of the old server.
+func (n *Node) answerProbe(subject string) []byte {
+	var probe shadow.Probe
+	if json.Unmarshal([]byte(subject), &probe) != nil {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), probeWait)
+	defer cancel()
+	others := n.otherMembers()
+	results := make([]shadow.ProbeResult, len(others)+1)
+	var wg sync.WaitGroup
+	for i, node := range others {
+		wg.Go(func() {
+			if n.askLoginLog(ctx, node, search{Probe: &probe}, &results[i+1]) != nil {
+				results[i+1] = shadow.ProbeResult{Node: node, Outcome: shadow.NodeSilent}
+			}
+		})
+	}
+	results[0] = n.aaa.Probe(ctx, probe)
+	wg.Wait()
+	return fitLink(len(results), func(rows int) any { return results[:rows] })
 }

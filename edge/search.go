@@ -32,6 +32,8 @@ type search struct {
 	Limit        int  `json:"limit"`
 	// Proxied asks another node for a shadow.Page in place of its login log.
 	Proxied *shadow.Cursor `json:"proxied,omitempty"`
+	// Probe asks it for a shadow.ProbeResult.
+	Probe *shadow.Probe `json:"probe,omitempty"`
 }
 
 // readSearch reads the filter of a request, or responds with 400. Beside limit, it allows the named parameters only: a

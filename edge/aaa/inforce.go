@@ -97,7 +97,7 @@ func (r *realms) describe(out *reply.InForce) {
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.routes)) {
 		stored := s.routes[name].setting
-		to := reply.RouteInForce{Name: name, Realms: stored.Realms, Unknown: stored.Unknown}
+		to := reply.RouteInForce{Name: name, Realms: stored.Realms, Unknown: stored.Unknown, NAS: stored.NAS}
 		for _, server := range stored.Servers {
 			to.Servers = append(to.Servers, server.Auth)
 		}

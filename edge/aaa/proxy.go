@@ -2,12 +2,14 @@ package aaa
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"log/slog"
 	"slices"
 	"strings"
 
 	"meridian/edge/fsm"
+	"meridian/internal/shadow"
 	"meridian/radius"
 	"meridian/radius/attr"
 	"meridian/radius/proxy"
@@ -17,19 +19,16 @@ import (
 // same way, even if its login has been imported since.
 const classProxied = "meridian-proxy:"
 
-// routeOf returns the route of a request's User-Name, or nil. A login that the region has is never proxied.
+// routeOf returns the route of a request's User-Name, or nil. A login that is the region's is never proxied.
 func (h *Handler) routeOf(s *realmSnapshot, req *radius.Request) *route {
 	name := req.Attributes.Bytes(attr.UserName)
-	to := s.unknown
+	to := cmp.Or(s.byNAS[req.Client.ID], s.unknown)
 	if at := bytes.LastIndexByte(name, '@'); at >= 0 {
 		if own := s.byRealm[strings.ToLower(string(name[at+1:]))]; own != nil {
 			to = own
 		}
 	}
-	if to == nil || len(name) == 0 {
-		return nil
-	}
-	if _, why := h.identify(req, name); why != RejectUnknown {
+	if to == nil || len(name) == 0 || h.owns(req, name) {
 		return nil
 	}
 	return to
@@ -71,7 +70,8 @@ func (h *Handler) relayLogin(s *realmSnapshot, to *route, req *radius.Request, w
 		w.Drop(radius.DropUnavailable)
 		return
 	}
-	defer h.noteProxied(asked.Attributes, reply, req.Received.UnixNano(), to.inRealm(req)) // after the NAS has its reply
+	seen := shadow.Answer{At: req.Received.UnixNano(), InRealm: to.inRealm(req), NAS: req.Client.ID, Route: to.name}
+	defer h.noteProxied(asked.Attributes, reply, seen) // after the NAS has its reply
 	switch reply.Code {
 	case radius.CodeAccessAccept:
 		class := classProxied + to.name // first, because some NAS return only one Class
@@ -110,6 +110,9 @@ func (h *Handler) forwardAccounting(req *radius.Request, w *radius.Responder, a 
 		return false
 	default:
 		if to = h.routeOf(s, req); to == nil || !to.inRealm(req) && h.ofOuterIdentity(req, a) || h.cards.find(req) != nil {
+			return false
+		}
+		if h.beganHere(req, a) {
 			return false
 		}
 		if h.stale(req.Received) && !to.inRealm(req) {

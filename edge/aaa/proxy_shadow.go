@@ -43,12 +43,16 @@ func (l *proxiedLog) after(at int64, limit int) (out []shadow.Answer) {
 }
 
 // noteProxied keeps a home server's final answer. EAP is left out, because its User-Name need not be the login.
-func (h *Handler) noteProxied(request attr.List, reply proxy.Reply, at int64, inRealm bool) {
+func (h *Handler) noteProxied(request attr.List, reply proxy.Reply, seen shadow.Answer) {
 	if reply.Code == radius.CodeAccessChallenge || request.Has(attr.EAPMessage) {
 		return
 	}
 	if a, ok := shadow.Read(reply.Code == radius.CodeAccessAccept, reply.Attributes); ok {
-		a.Node, a.At, a.InRealm = h.cfg.Node, at, inRealm
+		a.Node, a.At, a.InRealm, a.NAS, a.Route = h.cfg.Node, seen.At, seen.InRealm, seen.NAS, seen.Route
+		if a.Accepted {
+			a.Method, a.NotPPP = shadow.MethodOf(request), !request.Has(attr.FramedProtocol)
+			a.Reply = shadow.Describe(h.replies.snap.Load().dictionary, reply.Attributes)
+		}
 		a.Login, a.Station = text(request.Bytes(attr.UserName)), text(request.Bytes(attr.CallingStationID))
 		h.proxied.add(a)
 	}

@@ -51,7 +51,7 @@ type realmSnapshot struct {
 	needsCRL        bool
 	nasByPin        map[string]string // by fingerprint
 	routes          map[string]*route // by name
-	byRealm         map[string]*route
+	byRealm, byNAS  map[string]*route
 	unknown         *route // for logins that are neither here nor in a realm
 }
 
@@ -147,7 +147,7 @@ func (r *realms) openCertificate(next *realmSnapshot) error {
 // openRoutes keeps the pool of an unchanged route, which knows the servers that are down.
 func (r *realms) openRoutes(next *realmSnapshot) error {
 	var faults []error
-	next.routes, next.byRealm = map[string]*route{}, map[string]*route{}
+	next.routes, next.byRealm, next.byNAS = map[string]*route{}, map[string]*route{}, map[string]*route{}
 	for name, stored := range r.routes.All() {
 		to := r.snap.Load().routes[name]
 		if r.h.cfg.Sandbox {
@@ -162,6 +162,9 @@ func (r *realms) openRoutes(next *realmSnapshot) error {
 		next.routes[name] = to
 		for _, suffix := range stored.Realms {
 			next.byRealm[suffix] = to
+		}
+		for _, nas := range stored.NAS {
+			next.byNAS[nas] = to
 		}
 		if stored.Unknown {
 			next.unknown = to

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"strconv"
+	"strings"
 
 	"meridian/internal/loginrule"
 	"meridian/internal/reply"
@@ -45,8 +46,8 @@ func regionFacts(ctx context.Context, s *reply.InForce) []web.Fact {
 	}
 	for _, to := range s.Routes {
 		takes := list(to.Realms)
-		if to.Unknown {
-			takes = web.Join(ctx, takes, web.T(ctx, "Unknown logins"))
+		if to.Unknown || len(to.NAS) > 0 {
+			takes = web.Join(ctx, takes, web.T(ctx, "Unknown logins"), strings.Join(to.NAS, ", "))
 		}
 		facts = append(facts, web.Fact{Label: web.T(ctx, "Proxy route {name}", to.Name), Value: web.Text(takes).WithNote(list(to.Servers))})
 	}

@@ -104,6 +104,7 @@ type Route struct {
 	Region        string   `json:"region"`           // names the proxy in Proxy-State
 	Realms        []string `json:"realms,omitempty"` // in lower case
 	Unknown       bool     `json:"unknown,omitempty"`
+	NAS           []string `json:"nas,omitempty"` // it takes their unknown logins
 	Servers       []Server `json:"servers"`
 	TimeoutMS     int      `json:"timeout_ms"`
 	AllowUnsigned bool     `json:"allow_unsigned,omitempty"`

@@ -59,5 +59,6 @@ type RouteInForce struct {
 	Name    string   `json:"name"`
 	Realms  []string `json:"realms,omitempty"`
 	Unknown bool     `json:"unknown,omitempty"`
+	NAS     []string `json:"nas,omitempty"`
 	Servers []string `json:"servers"`
 }

@@ -7,9 +7,12 @@ package shadow
 import (
 	"cmp"
 	"net/netip"
+	"regexp"
 	"strings"
 
+	"meridian/internal/branch/oldreply"
 	"meridian/radius/attr"
+	"meridian/radius/dictionary"
 	"meridian/radius/vendor"
 )
 
@@ -38,6 +41,51 @@ type Answer struct {
 	DownKbps int64  `json:"down_kbps,omitempty"` // 0 if the reply has no speed that Read knows
 	UpKbps   int64  `json:"up_kbps,omitempty"`
 	Address  string `json:"address,omitempty"`
+
+	// Nodes of release 0.3.0 leave out the rest.
+	NAS    string `json:"nas,omitempty"`
+	Route  string `json:"route,omitempty"`
+	Method string `json:"method,omitempty"` // empty for PAP
+	NotPPP bool   `json:"not_ppp,omitempty"`
+	Reply  string `json:"reply,omitempty"` // as Describe writes it
+}
+
+// Methods of authentication.
+const (
+	CHAP    = "CHAP"
+	MSCHAP1 = "MS-CHAPv1"
+	MSCHAP2 = "MS-CHAPv2"
+)
+
+// MethodOf returns the Method of a request.
+func MethodOf(request attr.List) string {
+	return map[attr.CredentialKind]string{
+		attr.CredentialCHAP: CHAP, attr.CredentialMSCHAP: MSCHAP1, attr.CredentialMSCHAP2: MSCHAP2,
+	}[request.Credential()]
+}
+
+// maxReply bounds a described reply, in bytes. The attributes beyond it count as differences.
+const maxReply = 1500
+
+// ofProtocol finds the attributes that belong to one exchange, and the address, which Read returns.
+var ofProtocol = regexp.MustCompile(`^(User-Name|(Proxy-)?State|Message-Authenticator|Chargeable-User-Identity|` +
+	`Framed-IP-Address|Attr-26\.311)$|^(MS-CHAP|MS-MPPE|EAP-)`)
+
+// Describe writes the attributes of an Access-Accept as lines, without values that may be secret.
+func Describe(d *dictionary.Dictionary, reply attr.List) string {
+	var pairs []oldreply.Pair
+	size := 0
+	for _, described := range d.Describe(reply) {
+		p := oldreply.Pair(described).Masked()
+		if ofProtocol.MatchString(p.Name) {
+			continue
+		}
+		if size += len(p.String()) + 1; size > maxReply {
+			return oldreply.Format(append(pairs, oldreply.Pair{Name: "Further-Attributes"}))
+		}
+		pairs = append(pairs, p)
+	}
+	return oldreply.Format(pairs)
 }
 
 // Attributes with a speed that package vendor does not read.

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"meridian/central/fault"
+	"meridian/central/office/feature"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
 	"meridian/internal/realm"
@@ -28,6 +29,7 @@ type ProxyRoute struct {
 	Name          string       `json:"name" maxLength:"40" minLength:"1"`
 	Realms        []string     `doc:"What follows the last @ of a user name. Case does not matter." json:"realms,omitempty" maxItems:"100"`
 	Unknown       bool         `doc:"Also take every unknown login that is in no realm." json:"unknown,omitempty"`
+	NAS           []string     `doc:"Also take the unknown logins of these NAS." json:"nas,omitempty" maxItems:"5000"`
 	Servers       []HomeServer `doc:"They are asked in this order." json:"servers" maxItems:"4" minItems:"1" nullable:"false"`
 	TimeoutMS     int          `doc:"How long one server may take. The default is 2000." json:"timeout_ms,omitempty" maximum:"10000" minimum:"100"`
 	AllowUnsigned bool         `doc:"Accept replies without Message-Authenticator, from old servers." json:"allow_unsigned,omitempty"`
@@ -53,11 +55,17 @@ type ProxyRouteRemoval struct {
 }
 
 func routeView(name string, r realm.Route) ProxyRoute {
-	out := ProxyRoute{Name: name, Realms: r.Realms, Unknown: r.Unknown, TimeoutMS: r.TimeoutMS, AllowUnsigned: r.AllowUnsigned}
+	out := ProxyRoute{Name: name, Realms: r.Realms, Unknown: r.Unknown, NAS: r.NAS, TimeoutMS: r.TimeoutMS,
+		AllowUnsigned: r.AllowUnsigned}
 	for _, server := range r.Servers {
 		out.Servers = append(out.Servers, HomeServer{Auth: server.Auth, Acct: server.Acct})
 	}
 	return out
+}
+
+// SetRoute creates or replaces a route for another feature.
+func SetRoute(ctx context.Context, env *feature.Env, tx store.Tx, in ProxyRouteChange) error {
+	return (&service{env}).setRoute(ctx, tx, in)
 }
 
 func (s *service) setRoute(ctx context.Context, tx store.Tx, in ProxyRouteChange) error {
@@ -65,7 +73,8 @@ func (s *service) setRoute(ctx context.Context, tx store.Tx, in ProxyRouteChange
 	if err != nil {
 		return err
 	}
-	route := realm.Route{Region: in.Region, Unknown: in.Unknown, TimeoutMS: cmp.Or(in.TimeoutMS, defaultTimeoutMS), AllowUnsigned: in.AllowUnsigned}
+	route := realm.Route{Region: in.Region, Unknown: in.Unknown, NAS: in.NAS,
+		TimeoutMS: cmp.Or(in.TimeoutMS, defaultTimeoutMS), AllowUnsigned: in.AllowUnsigned}
 	for _, name := range in.Realms {
 		route.Realms = append(route.Realms, strings.ToLower(strings.TrimPrefix(name, "@")))
 	}
@@ -111,12 +120,17 @@ func checkRoute(name string, route realm.Route, others []ProxyRoute) error {
 	var c fault.Collector
 	c.Need(routeName.MatchString(name), "name", name, "this is not a route's name", "use lower-case letters, digits, - and _")
 	c.Need(len(others) < maxRoutes, "name", name, "a region has at most 100 routes", "give one route several realms")
-	c.Need(route.Unknown || len(route.Realms) > 0, "realms", "", "the route would take no login", "name a realm, or let it take unknown logins")
+	c.Need(route.Unknown || len(route.Realms)+len(route.NAS) > 0, "realms", "", "the route would take no login",
+		"name a realm, or let it take unknown logins")
 	for _, suffix := range route.Realms {
 		c.Need(len(suffix) <= 253 && dnsName.MatchString(suffix), "realms", suffix, "this is not a realm", "write it as branch.example.net")
 	}
 	for _, other := range others {
 		c.Need(!route.Unknown || !other.Unknown, "unknown", "true", "the route "+other.Name+" takes the unknown logins", "change that route first")
+		for _, nas := range route.NAS {
+			c.Need(!slices.Contains(other.NAS, nas), "nas", nas, "the route "+other.Name+" has this NAS",
+				"change that route first")
+		}
 		for _, suffix := range route.Realms {
 			c.Need(!slices.Contains(other.Realms, suffix), "realms", suffix, "the route "+other.Name+" has this realm", "change that route first")
 		}

@@ -75,6 +75,10 @@ func routeColumns(ctx context.Context, a RadiusAccess, may bool) []web.Column[Pr
 			if r.Unknown {
 				return web.Tag(web.Info, web.T(ctx, "All unknown logins")).WithNote(strings.Join(r.Realms, ", "))
 			}
+			if len(r.NAS) > 0 {
+				return web.Text(web.Join(ctx, c.Text,
+					web.T(ctx, "Unknown logins of these NAS"))).WithNote(strings.Join(r.NAS, ", "))
+			}
 			return c
 		}},
 		{Title: web.T(ctx, "Home servers"), Cell: func(r ProxyRoute) web.Cell { return web.ID(serverLines(r, ", ")) }},
