@@ -77,6 +77,8 @@ func customerFilters(f *pflag.FlagSet) (query func(words []string) url.Values) {
 		"region":   "only those with a subscription in this `region`",
 		"offering": "only those with a subscription of the offering with this `id`",
 		"status":   "only those with a subscription in this `status`: active, unpaid, barred or terminated",
+		"state":    "only those with a subscription in this `state`: a status, suspended or paused",
+		"branch":   "only those from the acquired branch with this `id`",
 		"balance":  "only those with an account whose balance has this `sign`: negative, zero or positive",
 		"tag":      "only those with this `tag`",
 		"sort":     "sort by this `key`: id, name or created; a leading - reverses",

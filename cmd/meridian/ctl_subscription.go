@@ -59,10 +59,13 @@ func (c *ctl) listSubscriptions() *cobra.Command {
 	account := f.String("account", "", "only those of the account with this `id`")
 	region := f.String("region", "", "only those that this `region` serves")
 	offering := f.String("offering", "", "only those of the offering with this `id`")
+	state := f.String("state", "", "only those in this `state`: active, unpaid, suspended, paused, barred or terminated")
+	branch := f.String("branch", "", "only those from the acquired branch with this `id`")
 	c.list(cmd, "/v1/subscriptions", func() url.Values {
-		return url.Values{"login": {*login}, "account": {*account}, "region": {*region}, "offering": {*offering}}
+		return url.Values{"login": {*login}, "account": {*account}, "region": {*region}, "offering": {*offering},
+			"state": {*state}, "branch": {*branch}}
 	})
-	return withColumns(cmd, "login customer_name offering home status barred terminated address id")
+	return withColumns(cmd, "login customer_name offering home state barred terminated address id")
 }
 
 func (c *ctl) live() *cobra.Command {

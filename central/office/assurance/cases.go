@@ -24,6 +24,7 @@ type caseFilter struct {
 	Owner    string `json:"-" query:"owner"`
 	Region   string `json:"-" query:"region"`
 	Customer string `json:"-" query:"customer"`
+	Branch   string `doc:"The acquired branch that the customer came from." json:"-" query:"branch"`
 }
 
 // CaseAssignment gives a case an owner.
@@ -83,6 +84,8 @@ func list(ctx context.Context, tx store.Tx, _ *api.Call, in caseFilter) (out api
 	where.Filter(`owner = ?`, in.Owner)
 	where.Filter(`evidence ->> 'region' = ?::TEXT`, in.Region)
 	where.Filter(`?::TEXT IN (evidence ->> 'customer', evidence ->> 'other_customer')`, in.Customer)
+	where.Filter(`EXISTS (SELECT 1 FROM accounts AS a JOIN branch_lifetimes AS b ON b.account = a.id
+		WHERE a.customer IN (evidence ->> 'customer', evidence ->> 'other_customer') AND b.branch = ?::TEXT)`, in.Branch)
 	rows, err := db.Rows[caseRow](ctx, tx, "list cases",
 		selectCases+`WHERE `+where.SQL()+` ORDER BY abs(amount) DESC, id DESC LIMIT $1`, where.Args...)
 	page := api.ListOf(rows, in.Limit, func(r caseRow) string { return db.Cursor(int64(max(r.Effect, -r.Effect)), r.ID) })

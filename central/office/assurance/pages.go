@@ -10,6 +10,7 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/office/console"
+	"meridian/central/office/internal/branchfilter"
 	"meridian/central/office/regionactions"
 	"meridian/internal/branch/check"
 	"meridian/internal/web"
@@ -176,6 +177,7 @@ func listPage(r *console.Request) error {
 		Filters: []web.Field{
 			{Name: "state", Label: web.T(r, "Status"), Options: append([]web.Option{{Value: "open", Label: web.T(r, "Open")}}, outcomes(r)...)},
 			{Name: "rule", Label: web.T(r, "Rule"), Options: names}, {Name: "owner", Label: web.T(r, "Owner")}, {Name: "region", Label: web.T(r, "Region")},
+			branchfilter.Field(r, web.T(r, "Acquired branch")),
 		},
 	}.Serve(r)
 }

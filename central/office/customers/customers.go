@@ -187,6 +187,7 @@ type Subscription struct {
 	Customer      string    `json:"customer"`
 	AccountNumber string    `json:"account_number,omitempty"`
 	Status        string    `enum:"active,unpaid,barred,terminated" json:"status"`
+	State         string    `doc:"Unlike status, it knows pauses and suspensions for debt." enum:"active,unpaid,suspended,paused,barred,terminated" json:"state"`
 	CreatedAt     time.Time `json:"created_at"`
 }
 

@@ -6,6 +6,7 @@ import (
 	"encoding/base64"
 	"math/rand/v2"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -225,17 +226,30 @@ func indexNames(ctx context.Context, tx store.Tx, ids []string) error {
 	return corerows.MarkIndexed(ctx, tx, ids)
 }
 
-// newNumbers takes n unused account numbers.
-func newNumbers(ctx context.Context, tx store.Tx, n int) ([]int64, error) {
-	slot := rand.Int64N(slots) //nolint:gosec // it only spreads the load
-	used, err := db.Value[int64](ctx, tx, "take account numbers", `
-		INSERT INTO account_number_slots (slot, used) VALUES ($1, $2)
-		ON CONFLICT (slot) DO UPDATE SET used = account_number_slots.used + excluded.used RETURNING used`, slot, n)
-	numbers := make([]int64, n)
-	for i := range numbers {
-		numbers[i] = normal.WithCheckDigit(firstNumber + slots*(used-int64(n-i)) + slot)
+// newNumbers takes n unused account numbers. It skips the contract numbers of acquired branches, because terminals
+// refuse a number that two accounts have.
+func newNumbers(ctx context.Context, tx store.Tx, n int) (numbers []int64, _ error) {
+	for len(numbers) < n {
+		slot, wanted := rand.Int64N(slots), int64(n-len(numbers)) //nolint:gosec // it only spreads the load
+		taken, err := db.Row[struct {
+			Used      int64
+			Contracts []string
+		}](ctx, tx, "take account numbers", `WITH t AS (INSERT INTO account_number_slots (slot, used) VALUES ($1, $2::INT8)
+				ON CONFLICT (slot) DO UPDATE SET used = account_number_slots.used + excluded.used RETURNING used)
+			SELECT used, ARRAY(SELECT number FROM branch_accounts WHERE NOT rolled_back
+				AND number BETWEEN ($3::INT8 + $4::INT8 * (used - $2::INT8))::TEXT AND ($3::INT8 + $4::INT8 * used)::TEXT) AS contracts
+			FROM t`, slot, wanted, firstNumber, slots)
+		if err != nil {
+			return nil, err
+		}
+		for i := range wanted {
+			number := normal.WithCheckDigit(firstNumber + slots*(taken.Used-wanted+i) + slot)
+			if !slices.Contains(taken.Contracts, strconv.FormatInt(number, 10)) {
+				numbers = append(numbers, number)
+			}
+		}
 	}
-	return numbers, err
+	return numbers, nil
 }
 
 // numberAccounts gives a number to those of the accounts that have none.

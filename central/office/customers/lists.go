@@ -65,6 +65,7 @@ type Summary struct {
 	AccountCount int       `json:"account_count"`
 	Regions      []string  `json:"regions"  nullable:"false"`
 	Statuses     []string  `doc:"The statuses that the customer's subscriptions have." json:"statuses" nullable:"false"`
+	States       []string  `doc:"Their states." json:"states" nullable:"false"`
 	MatchedBy    string    `doc:"What q has found." enum:"name,phone,email,document,login,account,id,ip,mac,contract,address,similar_name" json:"matched_by,omitempty"`
 }
 
@@ -81,6 +82,7 @@ type customerFilter struct {
 	Q       string `doc:"A name in any script, postal address, phone number, e-mail address, document number, login, account number, IP address or MAC address." query:"q"`
 	Search  string `doc:"Text that the name contains. It reads all names; prefer q." query:"search"`
 	Kind    string `enum:"individual,company" query:"kind"`
+	Branch  string `doc:"The id of the acquired branch that the account came from." query:"branch"`
 	Segment string `query:"segment"`
 	Tag     string `query:"tag"`
 	Sort    string `doc:"The default is id, and with q the best match first." enum:"id,-id,name,-name,created,-created" query:"sort"`
@@ -108,6 +110,7 @@ func (f *customerFilter) query(user access.Principal) *query {
 	f.Listing.apply(q, "c.created_at")
 	q.exists(ofCustomer, func() { f.ServiceFilter.apply(q) })
 	q.exists(` FROM accounts AS a WHERE a.customer = c.id`, func() {
+		q.fromBranch(f.Branch)
 		if f.BalanceFilter.apply(q); q.narrows() {
 			q.visibleAccount()
 		}
@@ -153,7 +156,8 @@ func (s *Service) summaries(ctx context.Context, tx store.Tx, user access.Princi
 	}
 	byID := make(map[string]*Summary, len(ids))
 	for i, id := range ids {
-		out[i] = Summary{Record: profiles[id].view(), MatchedBy: matchedBy[id], Accounts: []Account{}, Regions: []string{}, Statuses: []string{}}
+		out[i] = Summary{Record: profiles[id].view(), MatchedBy: matchedBy[id], Accounts: []Account{},
+			Regions: []string{}, Statuses: []string{}, States: []string{}}
 		byID[id] = &out[i]
 	}
 	accounts, err := readAccounts(ctx, tx, among(user, "a.customer", ids))
@@ -168,12 +172,13 @@ func (s *Service) summaries(ctx context.Context, tx store.Tx, user access.Princi
 	}
 	q := among(user, "a.customer", ids)
 	q.inRegions("s.home")
-	services, err := db.Rows[struct{ Customer, Home, Status string }](ctx, tx, "read statuses", `
-		SELECT DISTINCT a.customer, s.home, `+statusSQL+` AS status
+	services, err := db.Rows[struct{ Customer, Home, Status, State string }](ctx, tx, "read statuses", `
+		SELECT DISTINCT a.customer, s.home, `+statusSQL+` AS status, `+stateSQL+` AS state
 		FROM accounts AS a JOIN subscriptions AS s ON s.account = a.id WHERE `+q.SQL(), q.Args...)
 	for _, row := range services {
 		owner := byID[row.Customer]
 		owner.Regions, owner.Statuses = addSorted(owner.Regions, row.Home), addSorted(owner.Statuses, row.Status)
+		owner.States = addSorted(owner.States, row.State)
 	}
 	return out, err
 }
@@ -190,6 +195,7 @@ type accountFilter struct {
 	ServiceFilter
 	BalanceFilter
 	Customer string `query:"customer"`
+	Branch   string `doc:"The id of the acquired branch that the account came from." query:"branch"`
 	Currency string `query:"currency"`
 	Tag      string `doc:"A tag of the customer." query:"tag"`
 	Balances string `doc:"false leaves the balances out." query:"balances"`
@@ -200,6 +206,7 @@ func (f *accountFilter) query(user access.Principal) *query {
 	q := &query{user: user, few: f.Customer != ""}
 	q.Filter("a.customer = ?", f.Customer)
 	q.Filter("a.currency = ?", f.Currency)
+	q.fromBranch(f.Branch)
 	q.tagged(f.Tag)
 	f.Listing.apply(q, "a.created_at")
 	q.exists(ofAccount, func() { f.ServiceFilter.apply(q) })
@@ -261,6 +268,7 @@ type subscriptionFilter struct {
 	Listing
 	ServiceFilter
 	BalanceFilter
+	Branch   string `doc:"The id of the acquired branch that the account came from." query:"branch"`
 	Login    string `query:"login"`
 	Account  string `query:"account"`
 	Customer string `query:"customer"`
@@ -280,6 +288,7 @@ func (s *Service) listSubscriptions(
 	}
 	q.Filter("s.login = ?", in.Login)
 	q.Filter("s.account = ?", in.Account)
+	q.fromBranch(in.Branch)
 	q.Filter("a.customer = ?", in.Customer)
 	q.tagged(in.Tag)
 	in.Listing.apply(q, "s.created_at")

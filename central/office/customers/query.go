@@ -1,6 +1,7 @@
 package customers
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strconv"
@@ -13,6 +14,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/internal/clause"
 	"meridian/central/store"
+	"meridian/internal/feed"
 	"meridian/internal/journal"
 	"meridian/internal/money"
 )
@@ -26,6 +28,10 @@ const (
 		'` + journal.CreditLine + `' || a.id, '` + journal.RestoreExcess + `' || a.id)), 0))::INT8`
 	statusSQL = `CASE WHEN s.terminated THEN 'terminated' WHEN s.barred THEN 'barred'
 		WHEN (SELECT u.unpaid FROM subscription_status AS u WHERE u.subscription = s.id) THEN 'unpaid' ELSE 'active' END`
+	// stateSQL also knows pauses. A suspension for debt counts before a holiday.
+	stateSQL = `CASE WHEN s.terminated THEN 'terminated' WHEN s.barred THEN 'barred' ELSE coalesce(
+		(SELECT max(CASE p.cause WHEN 'debt' THEN 'suspended' ELSE 'paused' END) FROM running_pauses AS p WHERE p.subscription = s.id),
+		(SELECT 'unpaid' FROM subscription_status AS u WHERE u.subscription = s.id AND u.unpaid), 'active') END`
 
 	ofAccount  = ` FROM subscriptions AS s WHERE s.account = a.id`
 	ofCustomer = ` FROM accounts AS a JOIN subscriptions AS s ON s.account = a.id WHERE a.customer = c.id`
@@ -94,13 +100,17 @@ type ServiceFilter struct {
 	Region   string `doc:"The home region."  query:"region"`
 	Offering string `doc:"The id of a plan." query:"offering"`
 	Status   string `enum:"active,unpaid,barred,terminated" query:"status"`
+	State    string `doc:"Unlike status, it knows pauses and suspensions for debt." enum:"active,unpaid,suspended,paused,barred,terminated" query:"state"`
 }
 
 func (f *ServiceFilter) apply(q *query) {
 	q.Filter("s.home = ?", f.Region)
 	q.Filter("s.offering = ?", f.Offering)
 	q.Filter(statusSQL+" = ?", f.Status)
-	switch f.Status {
+	q.Filter(stateSQL+" = ?", f.State)
+	switch cmp.Or(f.State, f.Status) {
+	case feed.BlockedSuspended, feed.BlockedPaused:
+		q.suggest(subscriptionID, `SELECT subscription FROM running_pauses`)
 	case Unpaid:
 		q.suggest(subscriptionID, `SELECT subscription FROM subscription_status WHERE unpaid`)
 	case Barred:
@@ -170,6 +180,14 @@ func (q *query) tagged(tag string) {
 		q.And("EXISTS (SELECT 1 FROM customer_terms AS t WHERE t.word = ? AND t.other = '' AND t.customer = c.id)",
 			tagMark+foldTag(tag))
 		q.suggest(customerID, `SELECT customer FROM customer_terms WHERE word = $1 AND other = ''`, tagMark+foldTag(tag))
+	}
+}
+
+// fromBranch keeps the accounts that came from an acquired branch.
+func (q *query) fromBranch(branch string) {
+	if branch != "" {
+		q.And("EXISTS (SELECT 1 FROM branch_accounts AS m WHERE m.account = a.id AND m.branch = ? AND NOT m.rolled_back)", branch)
+		q.suggest(accountID, `SELECT account FROM branch_accounts WHERE branch = $1`, branch)
 	}
 }
 

@@ -65,7 +65,7 @@ func readSubscriptions(ctx context.Context, tx store.Tx, q *query) ([]Subscripti
 	}
 	rows, err := db.Rows[row](ctx, tx, "read subscriptions", `
 		SELECT s.id, s.account, s.home, s.login, s.offering, s.barred, s.terminated, s.moving_to, s.address, s.birthday, s.referred_by,
-			s.closed_at AS closed, s.since AS tenure, s.created_at AS created, `+statusSQL+` AS status, `+ownerSQL+`
+			s.closed_at AS closed, s.since AS tenure, s.created_at AS created, `+statusSQL+` AS status, `+stateSQL+` AS state, `+ownerSQL+`
 		FROM `+subscriptionsFrom+` WHERE `+q.SQL()+` ORDER BY s.id`, q.Args...)
 	return db.Column(rows, func(r row) Subscription {
 		s := r.Subscription

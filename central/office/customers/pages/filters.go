@@ -11,6 +11,8 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/console"
 	"meridian/central/office/customers"
+	"meridian/central/office/internal/branchfilter"
+	"meridian/internal/feed"
 	"meridian/internal/web"
 )
 
@@ -105,7 +107,11 @@ func (c *choices) filters() []web.Field {
 	r := c.r
 	fields := []web.Field{
 		c.region(), {Name: "offering", Label: web.T(r, "Plan"), Options: c.plans},
-		{Name: "status", Label: web.T(r, "Status"), Options: options(r, customers.Active, customers.Unpaid, customers.Barred, customers.Terminated)},
+		{Name: "state", Label: web.T(r, "Status"),
+			Options: options(r, customers.Active, customers.Unpaid, feed.BlockedSuspended,
+				feed.BlockedPaused, customers.Barred, customers.Terminated)},
+		{Name: "status", Type: "hidden"}, // of older bookmarks
+		branchfilter.Field(r, web.T(r, "Acquired branch")),
 	}
 	if r.Can(access.MoneyRead) {
 		fields = append(fields, web.Field{Name: "balance", Label: web.T(r, "Balance"), Options: options(r, "negative", "zero", "positive")})

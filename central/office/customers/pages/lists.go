@@ -80,7 +80,7 @@ func subscriptionsPage(r *console.Request) error {
 			{Title: web.T(r, "Login"), Sort: "login", Hide: !personal, Cell: func(s row) web.Cell { return web.ID(s.Login) }},
 			{Title: web.T(r, "Plan"), Cell: func(s row) web.Cell { return web.Text(choices.planName(s.Offering)) }},
 			{Title: web.T(r, "Region"), Cell: func(s row) web.Cell { return web.Text(s.Home) }},
-			{Title: web.T(r, "Status"), Cell: func(s row) web.Cell { return statusTag(r, s.Status) }},
+			{Title: web.T(r, "Status"), Cell: func(s row) web.Cell { return statusTag(r, s.State) }},
 			{Title: web.T(r, "Fixed IP address"), Hide: !personal, Cell: func(s row) web.Cell { return web.ID(s.Address) }},
 			{Title: web.T(r, "Created"), Sort: "created", Cell: func(s row) web.Cell { return dayCell(r, s.CreatedAt) }},
 		}...),

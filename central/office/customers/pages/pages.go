@@ -11,6 +11,7 @@ import (
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
 	"meridian/central/office/customers"
+	"meridian/internal/feed"
 	"meridian/internal/web"
 )
 
@@ -66,6 +67,7 @@ func label(ctx context.Context, code string) string {
 	return web.T(ctx, cmp.Or(map[string]string{
 		"individual": web.Mark("Individual"), "company": web.Mark("Company"), "branch": web.Mark("Branch"), "department": web.Mark("Department"),
 		customers.Active: web.Mark("Active"), customers.Unpaid: web.Mark("Unpaid"), customers.Barred: web.Mark("Barred"), customers.Terminated: web.Mark("Terminated"),
+		feed.BlockedSuspended: web.Mark("Suspended for debt"), feed.BlockedPaused: web.Mark("Paused"),
 		"open": web.Mark("Waiting for the region"), "executed": web.Mark("Done"), "refused": web.Mark("Refused"),
 		"negative": web.Mark("In debt"), "zero": web.Mark("Zero"), "positive": web.Mark("In credit"),
 		"home": web.Mark("Home address"), "billing": web.Mark("Billing address"), "service": web.Mark("Service address"), "legal": web.Mark("Registered address"),
@@ -89,7 +91,9 @@ func options(ctx context.Context, codes ...string) []web.Option {
 }
 
 func statusTag(ctx context.Context, status string) web.Cell {
-	tones := map[string]web.Tone{customers.Active: web.OK, customers.Unpaid: web.Bad, customers.Barred: web.Warn, "open": web.Info, "executed": web.OK, "refused": web.Bad}
+	tones := map[string]web.Tone{customers.Active: web.OK, customers.Unpaid: web.Bad, customers.Barred: web.Warn,
+		"open": web.Info, "executed": web.OK, "refused": web.Bad,
+		feed.BlockedSuspended: web.Bad}
 	return web.Tag(cmp.Or(tones[status], web.Neutral), label(ctx, status))
 }
 

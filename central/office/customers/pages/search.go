@@ -17,6 +17,7 @@ import (
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
 	"meridian/central/office/customers"
+	"meridian/internal/feed"
 	"meridian/internal/web"
 )
 
@@ -172,7 +173,7 @@ func customerColumns(r *console.Request, file bool) []web.Column[customers.Summa
 		{Title: web.T(r, "Account"), Cell: func(c row) web.Cell { return web.Text(numbers(&c)) }},
 		{Title: web.T(r, "Phone"), Hide: !personal || file, Cell: func(c row) web.Cell { return web.ID(first(c.Phones)) }},
 		{Title: web.T(r, "Region"), Cell: func(c row) web.Cell { return web.Text(strings.Join(c.Regions, ", ")) }},
-		{Title: web.T(r, "Status"), Cell: func(c row) web.Cell { return overallStatus(r, c.Statuses) }},
+		{Title: web.T(r, "Status"), Cell: func(c row) web.Cell { return overallStatus(r, c.States) }},
 		{Title: web.T(r, "Balance"), Numeric: true, Hide: !money, Cell: func(c row) web.Cell { return balanceOf(r, &c) }},
 		{Title: web.T(r, "Currency"), Hide: !money || !file, Cell: func(c row) web.Cell {
 			if c.AccountCount != 1 {
@@ -187,7 +188,7 @@ func customerColumns(r *console.Request, file bool) []web.Column[customers.Summa
 
 // overallStatus shows the status that most needs attention.
 func overallStatus(ctx context.Context, statuses []string) web.Cell {
-	for _, status := range []string{customers.Unpaid, customers.Barred, customers.Active, customers.Terminated} {
+	for _, status := range []string{feed.BlockedSuspended, customers.Unpaid, customers.Barred, customers.Active, feed.BlockedPaused, customers.Terminated} {
 		if slices.Contains(statuses, status) {
 			return statusTag(ctx, status)
 		}

@@ -1,0 +1,22 @@
+// Package branchfilter is the filter of a list by acquired branch.
+package branchfilter
+
+import (
+	"meridian/central/access"
+	"meridian/central/api"
+	"meridian/central/office/console"
+	"meridian/internal/web"
+)
+
+// Field is hidden if the user sees no branch. A link can still set it.
+func Field(r *console.Request, label string) web.Field {
+	var known api.List[struct{ ID, Name string }]
+	if !r.Can(access.CustomersRead) || r.Get("/v1/branch-names", &known) != nil || len(known.Items) == 0 {
+		return web.Field{Name: "branch", Type: "hidden"}
+	}
+	field := web.Field{Name: "branch", Label: label}
+	for _, b := range known.Items {
+		field.Options = append(field.Options, web.Option{Value: b.ID, Label: b.Name})
+	}
+	return field
+}
