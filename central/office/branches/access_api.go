@@ -29,10 +29,11 @@ type Difference struct {
 	Cause   string   `json:"cause"`
 	Login   string   `json:"login" needs:"personal:read"`
 	Account string   `doc:"The old account id. Absent if the package lacks the login." json:"account,omitempty"`
-	Old     string   `doc:"By cause: accept or reject; kbit/s as down/up, unlimited or unknown; an address; a time or never." json:"old" needs:"personal:read"`
+	Old     string   `doc:"By cause: accept or reject; kbit/s as down/up, unlimited or unknown; an address; a time or never; attributes; a method; a number." json:"old" needs:"personal:read"`
 	New     string   `json:"new" needs:"personal:read"`
 	Reason  string   `doc:"The old system's own cause." json:"reason,omitempty" needs:"personal:read"`
 	Sources []string `doc:"Where the old answer is from: rules, log, asked or shadow." json:"sources" nullable:"false"`
+	NAS     []string `doc:"Some of the NAS whose reply differs so." json:"nas,omitempty"`
 	Waiver  *Waiver  `json:"waiver,omitempty"`
 }
 
@@ -45,6 +46,7 @@ type Answer struct {
 	UpKbps   int64     `json:"up_kbps,omitempty" maximum:"1000000000" minimum:"0"`
 	Address  string    `json:"ip_address,omitempty" maxLength:"45"`
 	MAC      string    `doc:"The request's Calling-Station-Id." json:"mac,omitempty" maxLength:"253"`
+	Reply    *string   `doc:"All attributes of the reply, each on a line as Name = value." json:"reply,omitempty" maxLength:"2000"`
 }
 
 // MaxAnswers is how many answers one request takes.

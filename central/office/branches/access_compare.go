@@ -54,7 +54,9 @@ func (s *source) readAnswers(ctx context.Context) (err error) {
 	strangers := map[string][]parity.Old{}
 	add := func(a parity.Old) error {
 		login := s.fold(a.Login)
+		a.Shared = s.network.mayBeForeign(&a)
 		switch i, known := s.logins[login]; {
+		case s.network.isForeign(&a, known):
 		case known && s.chosen[i]:
 			return s.access.answers.add(s.file, i, a)
 		case !known && (a.Accepted || a.Source == parity.Rules):
@@ -108,6 +110,9 @@ func (s *source) judge(login, account string, service *parity.Service, answers [
 		if d.Key = differenceKey + digest(d.Cause, login); d.Cause == parity.Speed || d.Cause == parity.SpeedUnknown || d.Cause == parity.Address {
 			d.Key = differenceKey + digest(d.Cause, login, d.New) // a waiver does not cover another mapping
 		}
+		if d.NAS = found.NAS; d.Cause == parity.Reply || d.Cause == parity.Sessions || d.Cause == parity.Number {
+			d.Key = differenceKey + digest(d.Cause, login, d.Old, d.New)
+		}
 		cause := parity.CauseOf(d.Cause)
 		_, waived := s.access.waived[d.Key]
 		switch {
@@ -137,7 +142,12 @@ func (l *loader) compareAccess(u *unit) error {
 		// A wave also bars a service that has not begun or has ended by its own time, which is later than the extract.
 		dated := statusOf(&old.Subscription) == "active" || statusOf(&old.Subscription) == statusSuspended
 		services[i] = parity.Service{Offering: l.offeringOf[old.Key], PaidUntil: sub.PaidUntil, StartsAt: max(old.StartsAt.Unix(), 0), EndsAt: max(old.EndsAt.Unix(), 0),
-			Barred: sub.Barred && !dated, Suspended: old.Steps.Suspend, NoPassword: sub.Password != old.Password, Address: sub.Address, MAC: old.MAC}
+			Barred: sub.Barred && !dated, Suspended: old.Steps.Suspend, NoPassword: sub.Password != old.Password,
+			Address: sub.Address, MAC: old.MAC, PasswordType: sub.PasswordType}
+		l.carryReply(old, &services[i])
+		if i == 0 && u.numberTaken {
+			services[i].Known = append(services[i].Known, parity.Difference{Cause: parity.Number, Old: u.Number})
+		}
 	}
 	if len(u.answers) > 0 {
 		funds := parity.Funds{Lasting: u.target.Balance + money.Amount(u.target.Credit.Limit), Promised: money.Amount(u.target.Credit.Promised), PromisedUntil: u.CreditUntil.Unix()}

@@ -1,6 +1,7 @@
 package branches
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -21,7 +22,7 @@ import (
 )
 
 // Answers that the old server was seen to give are kept beside the package, sealed, and are deleted with it. Each login
-// has its newest acceptance and its newest refusal from each source.
+// has its newest acceptance and its newest refusal from each source, at each NAS and by each method.
 const (
 	shadowEvery = 10 * time.Minute
 	// shadowCursors is the kind of the rows of branch_decisions that say how far each node's answers are collected.
@@ -37,7 +38,7 @@ func answersName(branch string) string { return branch + "/answers" }
 func (s *service) storeAnswers(ctx context.Context, tx store.Tx, branch string, answers []parity.Old) (err error) {
 	newest := map[string]parity.Old{}
 	for _, a := range answers {
-		if key := digest(branch, a.Source, a.Login, a.Accepted); a.At >= newest[key].At {
+		if key := digest(branch, a.Source+a.NAS+a.Method, a.Login, a.Accepted); a.At >= newest[key].At {
 			newest[key] = a
 		}
 	}
@@ -68,7 +69,8 @@ func (s *service) addAnswers(ctx context.Context, c *call, in AnswersRequest) (D
 	c.After = map[string]any{"source": in.Source, "answers": len(in.Answers)}
 	return Decided{Count: len(in.Answers)}, s.storeAnswers(ctx, c.tx, in.Branch, db.Column(in.Answers, func(a Answer) parity.Old {
 		return parity.Old{Source: in.Source, Login: a.Login, At: a.At.Unix(), Accepted: a.Answer == parity.Accept,
-			DownKbps: a.DownKbps, UpKbps: a.UpKbps, Address: a.Address, MAC: loginrule.ParseMAC(a.MAC)}
+			DownKbps: a.DownKbps, UpKbps: a.UpKbps, Address: a.Address, MAC: loginrule.ParseMAC(a.MAC),
+			Whole: a.Reply != nil, Reply: *cmp.Or(a.Reply, new(""))}
 	}))
 }
 
@@ -173,7 +175,9 @@ func (s *service) collect(ctx context.Context, b *Branch, commit committer) (com
 		for _, a := range page.Answers {
 			if cursor[a.Node] = a.At; a.Accepted || stored < maxStoredAnswers {
 				answers = append(answers, parity.Old{Source: parity.Shadow, Login: a.Login, At: a.At / int64(time.Second), Accepted: a.Accepted,
-					DownKbps: a.DownKbps, UpKbps: a.UpKbps, Address: a.Address, MAC: loginrule.ParseMAC(a.Station), InRealm: a.InRealm})
+					DownKbps: a.DownKbps, UpKbps: a.UpKbps, Address: a.Address, MAC: loginrule.ParseMAC(a.Station),
+					InRealm: a.InRealm,
+					NAS:     a.NAS, Route: a.Route, Method: a.Method, Reply: a.Reply, Whole: a.NAS != "", NotPPP: a.NotPPP})
 			}
 		}
 		if len(page.Answers) > 0 {

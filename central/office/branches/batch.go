@@ -9,7 +9,9 @@ import (
 	"meridian/central/office/customers"
 	"meridian/central/office/db"
 	"meridian/central/office/loginrules"
+	"meridian/central/office/regionsettings"
 	"meridian/central/store"
+	"meridian/internal/reply"
 )
 
 // batch handles some accounts in one transaction with the run's position, so that a kill repeats and loses nothing.
@@ -57,7 +59,7 @@ func (l *loader) prepare(ctx context.Context, tx store.Tx, units []unit) (*impor
 	for i := range units {
 		logins = append(logins, db.Column(units[i].subscriptions, func(s oldSubscription) string { return s.Login })...)
 	}
-	taken, err := takenLogins(ctx, tx, l.branch.Region, logins)
+	taken, err := l.takenLogins(ctx, tx, logins)
 	if err != nil {
 		return nil, err
 	}
@@ -146,13 +148,17 @@ func targets(units []unit) []string {
 	return db.Column(units, func(u unit) string { return u.target.ID })
 }
 
-// identify lets a subscriber log in as before: by the old login, and only from the bound device.
+// identify lets a subscriber log in as before: by the old login, only from the bound device, and with the old reply.
 func (l *loader) identify(ctx context.Context, tx store.Tx, old *oldSubscription, sub *accounts.NewSubscription) (err error) {
 	if sub.Login != old.Login {
 		err = loginrules.SetAlias(ctx, l.Env, tx, l.branch.Region, old.Login, sub.ID)
 	}
 	if old.MAC != "" && err == nil {
 		err = loginrules.BindMAC(ctx, l.Env, tx, sub.ID, old.MAC)
+	}
+	if len(old.Attributes) > 0 && err == nil {
+		ref := regionsettings.Ref{Kind: reply.KindSubscription, Key: sub.ID}
+		err = regionsettings.Put(ctx, l.Env, tx, ref, reply.Extra{Attributes: old.Attributes})
 	}
 	return err
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"meridian/central/office/jobs"
+	"meridian/internal/branch/acquisition"
 	"meridian/internal/money"
 )
 
@@ -48,10 +49,11 @@ type Branch struct {
 	CreatedAt time.Time `json:"created_at"`
 	Revision  int64     `json:"-"` // counts changes of the mapping
 
-	Package *Package `db:"-" doc:"The newest package." json:"package,omitempty"`
-	Runs    []Run    `db:"-" doc:"The latest run of each of map, check, dry-run and parallel, and any roll-back that has not finished." json:"runs" nullable:"false"`
-	Waves   []Run    `db:"-" doc:"All waves, the first first." json:"waves" nullable:"false"`
-	Moved   int64    `db:"-" doc:"Accounts that waves have moved." json:"moved_accounts"`
+	Package  *Package `db:"-" doc:"The newest package." json:"package,omitempty"`
+	Runs     []Run    `db:"-" doc:"The latest run of each of map, check, dry-run, parallel and statement, and any roll-back that has not finished." json:"runs" nullable:"false"`
+	Waves    []Run    `db:"-" doc:"All waves, the first first." json:"waves" nullable:"false"`
+	Moved    int64    `db:"-" doc:"Accounts that waves have moved." json:"moved_accounts"`
+	Unmapped bool     `db:"-" doc:"The last upload has tables that wait for their mapping." json:"unmapped,omitempty"`
 
 	all []Run // by kind and number
 }
@@ -87,7 +89,7 @@ type SettingsRequest struct {
 type Package struct {
 	Number      int64          `json:"number"`
 	Name        string         `json:"name"`
-	State       string         `enum:"uploading,ready,deleted" json:"state"`
+	State       string         `enum:"uploading,unmapped,ready,deleted" json:"state"`
 	Size        int64          `doc:"In bytes." json:"size"`
 	System      string         `json:"system,omitempty"`
 	Currency    money.Currency `json:"currency,omitempty"`
@@ -105,12 +107,17 @@ type Upload struct {
 	More    bool   `doc:"Another part follows." json:"more,omitempty"`
 	Package int64  `doc:"For a later part: the number in the first part's response." json:"package,omitempty"`
 	Offset  int64  `doc:"For a later part: how many bytes were sent before it." json:"offset,omitempty"`
+
+	// The rest is for the tables of a system that has no reader, and is read from the last part.
+	Mapping    string    `doc:"The text of a mapping file. The default is the branch's last one." json:"mapping,omitempty"`
+	ExportedAt time.Time `doc:"When the tables were exported. The default is now." json:"exported_at,omitzero"`
+	Review     bool      `doc:"Leave the package unmapped even if the mapping has every answer." json:"review,omitempty"`
 }
 
 // Run is one execution of a step.
 type Run struct {
 	Branch     string     `json:"branch"`
-	Kind       string     `enum:"map,check,dry-run,parallel,wave,roll-back" json:"kind"`
+	Kind       string     `enum:"map,check,dry-run,parallel,wave,roll-back,statement" json:"kind"`
 	Number     int64      `doc:"Counts the branch's runs of this kind." json:"number"`
 	Package    int64      `json:"package"`
 	State      string     `enum:"running,done,failed,rolled_back" json:"state"`
@@ -133,10 +140,11 @@ type Run struct {
 
 // Request is what a run was started with.
 type Request struct {
-	Wave       *WaveRequest     `json:"wave,omitempty"`
-	Parallel   *ParallelRequest `json:"parallel,omitempty"`
-	Thresholds *Settings        `doc:"As they were when a parallel run started." json:"thresholds,omitempty"`
-	Reason     string           `doc:"Of a roll-back." json:"reason,omitempty"`
+	Wave       *WaveRequest                  `json:"wave,omitempty"`
+	Parallel   *ParallelRequest              `json:"parallel,omitempty"`
+	Thresholds *Settings                     `doc:"As they were when a parallel run started." json:"thresholds,omitempty"`
+	Reason     string                        `doc:"Of a roll-back." json:"reason,omitempty"`
+	Statement  *acquisition.StatementRequest `json:"statement,omitempty"`
 }
 
 // WaveRequest is the request of POST /v1/branches/{id}/waves. The filters narrow each other.
@@ -177,6 +185,9 @@ type Result struct {
 	Groups map[string]int64 `doc:"Of a map: accounts by group." json:"groups,omitempty"`
 	Passed bool             `doc:"A dry run is clean, a wave is reconciled, a parallel run is a go, or a check has no critical finding." json:"passed"`
 	Notes  []string         `doc:"Such as the reasons for a no-go." json:"notes,omitempty"`
+
+	NoMoney    bool                  `doc:"Of a map: the source keeps no money, so a wave needs no parallel run." json:"no_money,omitempty"`
+	Statements []acquisition.Figures `doc:"Of a statement: that of a package, then that of the live branch." json:"statements,omitempty"`
 }
 
 // Total compares the old system with Meridian, by count and by money.
@@ -201,7 +212,8 @@ type Plan struct {
 	PricePerMB    string `json:"price_per_mb"`
 	Variant       bool   `doc:"The price or speed is not the plan's." json:"variant,omitempty"`
 	Sessions      int64  `doc:"Simultaneous sessions, if more than one." json:"max_sessions,omitempty"`
-	SpeedUnknown  bool   `doc:"The extract could not read the speed, so the plan cannot be grandfathered." json:"speed_unknown,omitempty"`
+	SpeedUnknown  bool   `doc:"The extract could not read the speed. The plan can be grandfathered only if its attributes set it." json:"speed_unknown,omitempty"`
+	Attributes    string `doc:"The reply attributes that a grandfathered offering gets, one on each line." json:"attributes,omitempty"`
 	Subscriptions int64  `doc:"That are not closed." json:"subscriptions"`
 	Offering      string `doc:"Absent until the plan is mapped." json:"offering,omitempty"`
 }
@@ -244,11 +256,12 @@ type DecideRequest struct {
 	Decision string   `enum:"same,different" json:"decision"`
 }
 
-// Collision is a login of the branch that exists in Meridian.
+// Collision is a login or a contract number of the branch that exists in Meridian.
 type Collision struct {
 	Subscription string `doc:"The old subscription id." json:"subscription"`
 	Login        string `json:"login" needs:"personal:read"`
 	NewLogin     string `doc:"The login in Meridian. The old one becomes its alias in the region." json:"new_login,omitempty" needs:"personal:read"`
+	Number       string `doc:"In place of a login: a contract number by which terminals find another account." json:"number,omitempty"`
 	Blocked      bool   `doc:"The login is in use in the same region, where no alias can help." json:"blocked"`
 }
 

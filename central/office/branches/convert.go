@@ -31,6 +31,7 @@ const (
 type unit struct {
 	pack.Account
 	position      int
+	numberTaken   bool // terminals find another account by its contract number
 	people        []pack.Customer
 	subscriptions []oldSubscription
 	entries       []oldEntry
@@ -93,6 +94,10 @@ func (l *loader) convert(u *unit) {
 	} else if back.amount != 0 && u.Balance == back.oldBalance {
 		u.problems = append(u.problems, problem(Warning, u.Origin, "the balance is as it was before the roll-back, so what that handed back may be missing",
 			"check that the old system has booked the roll-back's export").worth(back.amount))
+	}
+	if u.numberTaken && len(u.subscriptions) == 0 {
+		u.Number = ""
+		u.note(Warning, u.Origin, "another account has the contract number, so this one, which has no service, moves without it", "")
 	}
 	l.convertCustomer(u)
 	for i := range u.subscriptions {
@@ -168,9 +173,6 @@ func (l *loader) convertSubscription(u *unit, i int) (out imports.MigratedSubscr
 	default:
 		out.Offering, out.PaidUntil = o.ID, l.paidUntil(u, sub)
 		l.schedule(u, sub, &out, o)
-		if sub.Sessions > int64(o.Profile.SessionLimit) {
-			u.note(Warning, sub.Origin, fmt.Sprintf("the login had %d sessions at once, and its offering allows %d", sub.Sessions, o.Profile.SessionLimit), "raise the offering's session limit")
-		}
 	}
 	return out
 }

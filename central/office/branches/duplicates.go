@@ -24,8 +24,8 @@ type seenCustomers struct {
 }
 
 type seenCustomer struct {
-	id, name, street string
-	namesake         *seenCustomer // an earlier one with the same name and number
+	id, name, street, flat string
+	namesake               *seenCustomer // an earlier one with the same name and number
 }
 
 func newSeenCustomers() *seenCustomers {
@@ -47,10 +47,15 @@ func (s *seenCustomers) add(p *customers.Person) (match customers.Match) {
 		return match
 	}
 	self.street = strings.Clone(p.Addresses[0].Street)
-	house := cmp.Or(normal.ReadAddress(self.street).StreetNumbers()...)
+	address := normal.ReadAddress(self.street)
+	self.flat = address.Flat
+	house := cmp.Or(address.StreetNumbers()...)
 	hash := maphash.Comparable(s.seed, customers.Mark{Kind: customers.NameKey(p.Name), Value: house})
 	self.namesake, s.first[hash] = s.first[hash], self
 	for other, n := self.namesake, 0; other != nil && n < maxNamesakes && match.ID == ""; other, n = other.namesake, n+1 {
+		if self.flat != "" && other.flat != "" && self.flat != other.flat { // Resembles says the same, far more slowly
+			continue
+		}
 		resident := customers.Person{Name: other.name, Personal: customers.Personal{Addresses: []customers.Address{{Street: other.street}}}}
 		if by := p.Resembles(&resident); by != "" && other.id != p.ID {
 			match = customers.Match{ID: other.id, Name: other.name, By: by}

@@ -9,6 +9,7 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/office/db"
 	"meridian/central/office/internal/readtx"
 	"meridian/central/payments"
 	"meridian/central/statement"
@@ -33,7 +34,8 @@ func (s *service) exportWave(ctx context.Context, c *api.Call, in waveRef) (api.
 		return api.File{}, conflict("the wave has not been rolled back", "roll it back first")
 	}
 	write := func(w io.Writer) error {
-		table := tabular.Table{Header: []string{"account", "number", "time", "kind", "amount", "currency", "text", "id"}, Numeric: []bool{4: true}}
+		table := tabular.Table{Header: []string{"account", "number", "time", "kind", "amount", "currency", "text", "id",
+			"login"}, Numeric: []bool{4: true}}
 		err := table.WriteCSV(w)
 		for after, more := "", true; more && err == nil; {
 			var b waveBatch
@@ -47,9 +49,30 @@ func (s *service) exportWave(ctx context.Context, c *api.Call, in waveRef) (api.
 				after, more, err = b.next, b.next != "", table.AppendCSV(w)
 			}
 		}
-		return err
+		if err != nil {
+			return err
+		}
+		if table.Rows, err = s.changeRows(ctx, c, &wave); err != nil {
+			return err
+		}
+		return table.AppendCSV(w)
 	}
 	return api.File{Name: fmt.Sprintf("%s-wave-%d.csv", in.Branch, in.Number), Write: write}, s.auditDownload(ctx, c, in.Branch, fmt.Sprintf("/waves/%d/export", in.Number))
+}
+
+// changeRows lists the changes that move no money. Only those who handle packages, which have all passwords, get the new ones.
+func (s *service) changeRows(ctx context.Context, c *api.Call, wave *Run) ([][]string, error) {
+	back := Run{Branch: wave.Branch, Kind: KindRollBack, Number: wave.Number}
+	changes, err := store.Read(ctx, s.DB, "branches.export", func(ctx context.Context, tx store.Tx) ([]change, error) {
+		return allLines[change](ctx, s, tx, back.list(changeList), "")
+	})
+	return db.Column(changes, func(x change) []string {
+		if x.Kind == passwordChange && (!c.User.Can(access.BranchesMigrate) || c.User.Limited()) {
+			x.Value = ""
+		}
+		at := x.At.UTC().Format(time.RFC3339)
+		return []string{x.Account, x.Number, at, x.Kind, "0.00", string(wave.Result.Currency), x.Value, x.ID, x.Login}
+	}), err
 }
 
 // appendMovements adds an account's payments and charges since the cut-over. They sum to what was handed back.
@@ -65,11 +88,13 @@ func (s *service) appendMovements(ctx context.Context, tx store.Tx, rows [][]str
 	for _, l := range st.Lines {
 		if amount := l.Amount - l.Owed; amount != 0 && !slices.Contains(leftOut, l.Kind) {
 			rest -= amount
-			rows = append(rows, []string{a.SourceID, a.Number, time.UnixMicro(l.At).UTC().Format(time.RFC3339), string(l.Kind), amount.String(), string(st.Currency), l.Text, l.Source})
+			rows = append(rows, []string{a.SourceID, a.Number, time.UnixMicro(l.At).UTC().Format(time.RFC3339),
+				string(l.Kind), amount.String(), string(st.Currency), l.Text, l.Source, ""})
 		}
 	}
 	if rest != 0 {
-		rows = append(rows, []string{a.SourceID, a.Number, "", "not_handed_back", rest.String(), string(st.Currency), "offsets later rows, which are still on account " + a.Account, ""})
+		rows = append(rows, []string{a.SourceID, a.Number, "", "not_handed_back", rest.String(), string(st.Currency),
+			"offsets later rows, which are still on account " + a.Account, "", ""})
 	}
 	return rows, nil
 }

@@ -112,3 +112,30 @@ func (s *service) exportFindings(ctx context.Context, c *api.Call, in Ref) (api.
 	}
 	return api.File{Name: in.Branch + "-findings.xlsx", Write: func(w io.Writer) error { return check.WriteXLSX(w, *report) }}, err
 }
+
+const unreadMessage = "a column is not read"
+
+// refuseUnread stops a wave while a column that is not read has no waiver, because it concerns every account.
+func (l *loader) refuseUnread(ctx context.Context) error {
+	waived, err := store.Read(ctx, l.DB, "branches.waivers", func(ctx context.Context, tx store.Tx) (map[string]decision, error) {
+		return readDecisions(ctx, tx, l.branch.ID, findingList)
+	})
+	if err != nil {
+		return err
+	}
+	for _, u := range l.pack.Unread() {
+		key := check.UnreadKey(u)
+		if _, is := waived[key]; is {
+			continue
+		}
+		p := problem(Error, u.Origin, unreadMessage+": "+oneLine(u.Header, maxText),
+			"rename it, or waive the check's finding "+key)
+		if l.run.Kind == KindWave {
+			return conflict(p.Message, p.Remedy)
+		}
+		if err := l.report(ctx, "", p); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -201,7 +201,7 @@ func eraseCustomer(ctx context.Context, tx store.Tx, customer string) error {
 		`DELETE FROM branch_sessions WHERE account = ANY($1::TEXT[])`); err != nil {
 		return err
 	}
-	runs, err := db.Rows[Run](ctx, tx, "list runs with personal data", `SELECT branch, kind, number FROM branch_runs WHERE branch > '' AND kind IN ('map', 'check', 'dry-run')`)
+	runs, err := db.Rows[Run](ctx, tx, "list runs with personal data", `SELECT branch, kind, number FROM branch_runs WHERE branch > '' AND kind IN ('map', 'check', 'dry-run', 'roll-back')`)
 	for _, r := range runs {
 		subjects := []string{subject("stored", customer)}
 		for _, a := range owned {
@@ -210,7 +210,7 @@ func eraseCustomer(ctx context.Context, tx store.Tx, customer string) error {
 			}
 		}
 		if _, err := db.Exec(ctx, tx, "erase lines", `DELETE FROM branch_lines WHERE run = ANY($1::TEXT[])
-			AND EXISTS (SELECT 1 FROM unnest($2::TEXT[]) AS t (subject) WHERE strpos(subjects, t.subject) > 0)`, r.personalLists(), subjects); err != nil {
+			AND EXISTS (SELECT 1 FROM unnest($2::TEXT[]) AS t (subject) WHERE strpos(subjects, t.subject) > 0)`, append(r.personalLists(), r.list(changeList)), subjects); err != nil {
 			return err
 		}
 	}

@@ -24,10 +24,16 @@ func (l *loader) storeDates(ctx context.Context, tx store.Tx, units []unit) erro
 		}
 		return past(u.people[0].Since)
 	})
+	closed := db.Column(units, func(u unit) *time.Time {
+		if u.ClosedAt.IsZero() && len(u.subscriptions) == 0 {
+			return past(l.ended[u.position])
+		}
+		return past(u.ClosedAt)
+	})
 	if _, err := db.Exec(ctx, tx, "store the dates of moved accounts", `UPDATE branch_accounts AS b SET since = t.since, closed_at = t.closed_at
 		FROM unnest($1::TEXT[], $2::TIMESTAMPTZ[], $3::TIMESTAMPTZ[]) AS t (account, since, closed_at)
 		WHERE b.account = t.account AND b.wave = $4 AND coalesce(t.since, t.closed_at) IS NOT NULL`,
-		targets(units), since, db.Column(units, func(u unit) *time.Time { return past(u.ClosedAt) }), l.run.Number); err != nil {
+		targets(units), since, closed, l.run.Number); err != nil {
 		return err
 	}
 	return corerows.NoteChanges(ctx, tx, targets(units), corerows.ServicesChanged)

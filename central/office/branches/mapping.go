@@ -6,11 +6,12 @@ import (
 	"strings"
 
 	"meridian/central/api"
+	"meridian/central/office/branches/internal/parity"
 	"meridian/central/office/customers"
 	"meridian/central/office/db"
 	"meridian/central/store"
+	"meridian/internal/branch/oldreply"
 	"meridian/internal/branch/pack"
-	"meridian/internal/loginrule"
 )
 
 // maxGroups is how many groups a map's result lists.
@@ -56,12 +57,24 @@ func (w *worker) mapPackage(ctx context.Context) error {
 	}); err != nil {
 		return err
 	}
+	if err := w.findNumberCollisions(ctx, past); err != nil {
+		return err
+	}
+	if err := w.readSpellings(ctx); err != nil {
+		return err
+	}
+	common := map[*Plan]*parity.Common{}
 	if err := inBatches(ctx, w.pack, func(rows []pack.Subscription) error {
 		rows = slices.DeleteFunc(rows, func(sub pack.Subscription) bool { return statusOf(&sub) == statusClosed || closed[sub.Account] })
 		result.count("subscriptions", len(rows))
 		for i := range rows {
 			if p := plans.of(&rows[i]); p != nil {
-				p.Subscriptions++
+				if p.Subscriptions++; common[p] == nil {
+					common[p] = &parity.Common{}
+				}
+				if statusOf(&rows[i]) != "blocked" { // a refusal has no attributes
+					common[p].Add(oldreply.Templates(rows[i].Reply, p.DownKbps, p.UpKbps))
+				}
 			}
 		}
 		return w.findCollisions(ctx, slices.DeleteFunc(rows, func(sub pack.Subscription) bool { return past.moved[sub.Account] != "" }))
@@ -69,53 +82,16 @@ func (w *worker) mapPackage(ctx context.Context) error {
 		return err
 	}
 	for _, p := range plans.list {
+		p.Attributes = common[p].String()
 		if err := w.emit(ctx, line{list: planList, key: p.Key, value: p}); err != nil {
 			return err
 		}
 	}
 	result.count(planList, len(plans.list))
+	result.NoMoney = w.pack.Branch.NoMoney
 	err = w.findDuplicates(ctx, past)
 	result.Groups, result.Passed, result.Notes = groups, true, w.pack.Warnings()
 	return err
-}
-
-// takenLogins returns those of the logins that exist. The value is true for one that is in use in the region.
-func takenLogins(ctx context.Context, tx store.Tx, region string, logins []string) (map[string]bool, error) {
-	rows, err := db.Rows[struct {
-		Login string
-		Here  bool
-	}](ctx, tx, "find taken logins", `SELECT login, home = $2 AND NOT terminated AS here FROM subscriptions WHERE login = ANY($1::TEXT[])
-		UNION ALL SELECT r.key, true FROM region_settings AS r WHERE r.kind = $3 AND r.key = ANY($1::TEXT[]) AND r.region = $2
-			AND NOT (SELECT s.terminated FROM subscriptions AS s WHERE s.id = btrim(r.value, '"'))`, logins, region, string(loginrule.KindAlias))
-	out := make(map[string]bool, len(rows))
-	for _, r := range rows {
-		out[r.Login] = out[r.Login] || r.Here
-	}
-	return out, err
-}
-
-// uniqueLogin is the login of a subscriber whose own is taken. It has no @, which would name a realm.
-func (b *Branch) uniqueLogin(login string) string { return login + "." + b.ID }
-
-func (w *worker) findCollisions(ctx context.Context, rows []pack.Subscription) error {
-	taken, err := store.Read(ctx, w.DB, "branches.logins", func(ctx context.Context, tx store.Tx) (map[string]bool, error) {
-		return takenLogins(ctx, tx, w.branch.Region, db.Column(rows, func(s pack.Subscription) string { return s.Login }))
-	})
-	if err != nil {
-		return err
-	}
-	var lines []line
-	for _, sub := range rows {
-		if here, is := taken[sub.Login]; is {
-			c := Collision{Subscription: sub.ID, Login: sub.Login, Blocked: here}
-			if !here {
-				c.NewLogin = w.branch.uniqueLogin(sub.Login)
-			}
-			lines = append(lines, line{list: collisionList, subjects: subject("account", sub.Account), value: c})
-		}
-	}
-	w.run.Result.count(collisionList, len(lines))
-	return w.emit(ctx, lines...)
 }
 
 // findDuplicates pairs each customer with at most one other: a stored one, or else an earlier one of the package.

@@ -22,8 +22,8 @@ const coaPort = 3799
 // errDiscard rolls back the transaction of a dry run.
 var errDiscard = errors.New("a dry run stores nothing")
 
-func (l *loader) newNAS(row *pack.NAS) accounts.NewNAS {
-	in := accounts.NewNAS{Region: l.branch.Region, Address: row.Address, Secret: row.Secret, Vendor: strings.ToLower(row.Vendor)}
+func (s *service) newNAS(b *Branch, row *pack.NAS) accounts.NewNAS {
+	in := accounts.NewNAS{Region: b.Region, Address: row.Address, Secret: row.Secret, Vendor: strings.ToLower(row.Vendor)}
 	if nasprofile.Check(in.Vendor) != nil {
 		in.Vendor = vendor.Generic
 	}
@@ -35,11 +35,17 @@ func (l *loader) newNAS(row *pack.NAS) accounts.NewNAS {
 	if ip, err := netip.ParseAddr(in.Address); err == nil {
 		in.Address, in.CoA = ip.Unmap().String(), netip.AddrPortFrom(ip.Unmap(), coaPort).String()
 	}
-	if l.Sandbox != nil { // a rehearsal must not reach the branch's routers
+	if s.Sandbox != nil { // a rehearsal must not reach the branch's routers
 		in.CoA = ""
 	}
-	in.ID = l.branch.ID + "-" + slug(row.Name) + digest(in.Address)[:6]
+	in.ID = b.ID + "-" + slug(row.Name) + digest(in.Address)[:6]
 	return in
+}
+
+// registeredAs returns the id of the region's NAS that has a new one's address, if there is one.
+func registeredAs(ctx context.Context, tx store.Tx, in accounts.NewNAS) ([]string, error) {
+	return db.Values[string](ctx, tx, "find a NAS", `SELECT id FROM nas WHERE region = $1 AND address = $2`,
+		in.Region, in.Address)
 }
 
 // loadNAS registers the package's NAS that the region does not have, and the branch's way of comparing logins.
@@ -53,9 +59,9 @@ func (l *loader) loadNAS(ctx context.Context, m mode) error {
 			return l.report(ctx, "", badRow(Warning, row.Origin, bad))
 		}
 		var known []string
-		in := l.newNAS(&row)
+		in := l.newNAS(&l.branch, &row)
 		err := l.DB.Do(ctx, "branches.nas", func(ctx context.Context, tx store.Tx) (err error) {
-			if known, err = db.Values[string](ctx, tx, "find a NAS", `SELECT id FROM nas WHERE region = $1 AND address = $2`, in.Region, in.Address); err != nil || len(known) > 0 {
+			if known, err = registeredAs(ctx, tx, in); err != nil || len(known) > 0 {
 				return err
 			}
 			if _, err = l.Core.Accounts.RegisterNASTx(ctx, tx, in); err == nil && m == dryRun {
@@ -72,6 +78,11 @@ func (l *loader) loadNAS(ctx context.Context, m mode) error {
 		}
 		if total.New++; len(known) > 0 && known[0] != in.ID {
 			return l.report(ctx, "", problem(Warning, row.Origin, "NAS "+known[0]+" has this address, and keeps its secret", "check that it is the same device"))
+		}
+		if len(known) == 0 && !strings.EqualFold(in.Vendor, row.Vendor) {
+			return l.report(ctx, "", problem(Warning, row.Origin,
+				"the vendor is unknown, so the NAS gets its speeds as WISPr attributes",
+				"write one of "+strings.Join(nasprofile.Vendors(), ", ")))
 		}
 		return nil
 	})

@@ -59,15 +59,29 @@ func (s *service) upload(ctx context.Context, c *call, in Upload) (Package, erro
 		p.Size += int64(len(part))
 	}
 	if !in.More {
-		if err := s.complete(ctx, c, &p); err != nil {
+		err = s.complete(ctx, c, &p)
+		if errors.Is(err, pack.ErrNoBranch) {
+			err = s.receiveTables(ctx, c, &p, in)
+		}
+		if err != nil {
 			return p, err
 		}
 	}
-	_, err = db.Exec(ctx, c.tx, "save a package", `INSERT INTO branch_packages (branch, `+packageColumns+`) VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11)
+	return p, savePackage(ctx, c, &p)
+}
+
+func savePackage(ctx context.Context, c *call, p *Package) error {
+	_, err := db.Exec(ctx, c.tx, "save a package", `INSERT INTO branch_packages (branch, `+packageColumns+`) VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11)
 		ON CONFLICT (branch, number) DO UPDATE SET state = excluded.state, size = excluded.size, system = excluded.system, currency = excluded.currency,
 			extracted_at = excluded.extracted_at, history_from = excluded.history_from`,
-		in.Branch, p.Number, p.Name, p.State, p.Size, p.System, string(p.Currency), p.ExtractedAt, p.HistoryFrom, p.CreatedAt, p.CreatedBy)
-	return p, err
+		c.branch.ID, p.Number, p.Name, p.State, p.Size, p.System, string(p.Currency), p.ExtractedAt, p.HistoryFrom,
+		p.CreatedAt, p.CreatedBy)
+	return err
+}
+
+func lastUpload(ctx context.Context, c *call) (Package, error) {
+	return db.Row[Package](ctx, c.tx, "read the last upload", `SELECT `+packageColumns+` FROM branch_packages
+		WHERE branch = $1 ORDER BY number DESC LIMIT 1`, c.branch.ID)
 }
 
 // uploading returns the package that a part begins or continues.
@@ -75,7 +89,7 @@ func (s *service) uploading(ctx context.Context, c *call, in Upload) (Package, e
 	if err := c.branch.idle(); err != nil {
 		return Package{}, err
 	}
-	p, err := db.Row[Package](ctx, c.tx, "read the last upload", `SELECT `+packageColumns+` FROM branch_packages WHERE branch = $1 ORDER BY number DESC LIMIT 1`, in.Branch)
+	p, err := lastUpload(ctx, c)
 	switch {
 	case err != nil && !errors.Is(err, store.ErrNotFound):
 		return p, err
@@ -154,9 +168,14 @@ func (s *service) purge(ctx context.Context, tx store.Tx, _ *jobs.Job, p *jobs.P
 	if more, err := purgeAnswers(ctx, tx, &b); more || err != nil {
 		return err
 	}
+	if err := s.keepEndedOnce(ctx, tx, &b); err != nil {
+		return err
+	}
 	var lists []string
 	for i := range b.all {
 		switch r := &b.all[i]; {
+		case r.Kind == KindRollBack && r.CreatedAt.Add(KeepPackages).Before(s.Now()):
+			lists = append(lists, r.list(changeList))
 		case r.Kind == KindWave || r.Kind == KindRollBack:
 		case r != b.latest(r.Kind):
 			lists = append(lists, r.lists()...)
@@ -217,7 +236,18 @@ func (r *chunkReader) ReadAt(b []byte, at int64) (n int, err error) {
 
 // open opens a stored package. With a nil tx, each chunk is read in a transaction of its own.
 func (s *service) open(ctx context.Context, tx store.Tx, branch string, p *Package) (*pack.Package, error) {
-	opened, err := pack.Read(&chunkReader{size: p.Size, fetch: func(at int64) (chunk, error) {
+	if p.System == pack.TablesSystem {
+		return s.openTables(ctx, tx, branch, p)
+	}
+	opened, err := pack.Read(s.content(ctx, tx, branch, p), p.Size)
+	if errors.Is(err, pack.ErrNoBranch) {
+		return nil, err
+	}
+	return opened, unreadable(err)
+}
+
+func (s *service) content(ctx context.Context, tx store.Tx, branch string, p *Package) io.ReaderAt {
+	return &chunkReader{size: p.Size, fetch: func(at int64) (chunk, error) {
 		read := func(ctx context.Context, tx store.Tx) (chunk, error) {
 			c, err := db.Row[chunk](ctx, tx, "read a chunk", `SELECT start, sealed AS data FROM branch_chunks
 				WHERE branch = $1 AND package = $2 AND start <= $3 ORDER BY start DESC LIMIT 1`, branch, p.Number, at)
@@ -230,8 +260,7 @@ func (s *service) open(ctx context.Context, tx store.Tx, branch string, p *Packa
 			return read(ctx, tx)
 		}
 		return store.Read(ctx, s.DB, "branches.chunk", read)
-	}}, p.Size)
-	return opened, unreadable(err)
+	}}
 }
 
 // unreadable turns an error of a package's content into a fault, which no further attempt can cure.

@@ -16,6 +16,7 @@ import (
 	"meridian/central/office/branches/parallel"
 	"meridian/central/office/db"
 	"meridian/central/store"
+	"meridian/internal/branch/oldreply"
 	"meridian/internal/branch/pack"
 	"meridian/internal/money"
 	"meridian/internal/sheet"
@@ -31,22 +32,16 @@ func digest(parts ...any) string {
 	return hex.EncodeToString(sum[:8])
 }
 
-// terms are what one offering must give.
-type terms struct {
-	pack.Plan
-	sessions int64 // 0 for one
-}
-
 // oldPlans are a package's plans and their variants.
 type oldPlans struct {
 	byID     map[string]pack.Plan
-	variants map[terms]*Plan
+	variants map[pack.Plan]*Plan
 	list     []*Plan
 	problems []Problem
 }
 
 func readPlans(ctx context.Context, p *pack.Package) (*oldPlans, error) {
-	o := &oldPlans{byID: map[string]pack.Plan{"": {ID: "none", Name: "No plan"}}, variants: map[terms]*Plan{}}
+	o := &oldPlans{byID: map[string]pack.Plan{"": {ID: "none", Name: "No plan"}}, variants: map[pack.Plan]*Plan{}}
 	return o, each(ctx, p, func(row pack.Plan, bad *pack.RowError) error {
 		if _, repeated := o.byID[row.ID]; bad != nil {
 			o.problems = append(o.problems, badRow(Warning, row.Origin, bad))
@@ -67,15 +62,17 @@ func (o *oldPlans) of(sub *pack.Subscription) *Plan {
 	if !known {
 		return nil
 	}
-	p := terms{Plan: base}
-	if sub.Sessions > 1 {
-		p.sessions = sub.Sessions
+	p := base
+	p.Sessions, base.Sessions = severalSessions(cmp.Or(sub.Sessions, base.Sessions)), severalSessions(base.Sessions)
+	if sub.Address != "" { // sessions cannot share a fixed address
+		p.Sessions = 0
 	}
 	p.Price, p.DownKbps, p.UpKbps = *cmp.Or(sub.Price, &base.Price), cmp.Or(sub.DownKbps, p.DownKbps), cmp.Or(sub.UpKbps, p.UpKbps)
 	p.SpeedUnknown = p.SpeedUnknown && (sub.DownKbps == 0 || sub.UpKbps == 0)
 	if o.variants[p] == nil {
 		v := &Plan{ID: p.ID, Name: cmp.Or(p.Name, p.ID), Price: p.Price.String(), Period: cmp.Or(p.Period, "1 month"), DownKbps: p.DownKbps, UpKbps: p.UpKbps,
-			IncludedMB: p.IncludedMB, PricePerMB: p.PricePerMB.String(), Sessions: p.sessions, SpeedUnknown: p.SpeedUnknown, Variant: p != terms{Plan: base}}
+			IncludedMB: p.IncludedMB, PricePerMB: p.PricePerMB.String(), Sessions: p.Sessions,
+			SpeedUnknown: p.SpeedUnknown, Variant: p != base}
 		parts := []any{sub.Plan, v.Price, v.Period, v.DownKbps, v.UpKbps, v.IncludedMB, v.PricePerMB}
 		if v.Sessions != 0 || v.SpeedUnknown { // other plans keep the keys of earlier releases
 			parts = append(parts, v.Sessions, v.SpeedUnknown)
@@ -84,6 +81,19 @@ func (o *oldPlans) of(sub *pack.Subscription) *Plan {
 		o.variants[p], o.list = v, append(o.list, v)
 	}
 	return o.variants[p]
+}
+
+// severalSessions returns 0 for a limit of one session.
+func severalSessions(n int64) int64 {
+	if n <= 1 {
+		return 0
+	}
+	return min(n, tariff.MaxSessions)
+}
+
+// losesSpeed reports whether a grandfathered offering would neither have the plan's speed nor the attribute that sets it.
+func (p *Plan) losesSpeed() bool {
+	return p.SpeedUnknown && !slices.ContainsFunc(oldreply.Parse(p.Attributes), oldreply.Pair.MayShape)
 }
 
 // slug keeps of an id what suits the id of an offering, with a final hyphen.
@@ -148,7 +158,7 @@ func (s *service) chosenPlans(ctx context.Context, c *call, keys []string) ([]Pl
 		}
 	}
 	// Plans of unknown speed wait for a decision. When only they are left, draft says so.
-	if known := slices.DeleteFunc(slices.Clone(plans), func(p Plan) bool { return p.SpeedUnknown }); len(keys) == 0 && len(known) > 0 {
+	if known := slices.DeleteFunc(slices.Clone(plans), func(p Plan) bool { return p.losesSpeed() }); len(keys) == 0 && len(known) > 0 {
 		plans = known
 	}
 	if len(plans) > maxGrandfathered {
@@ -157,17 +167,18 @@ func (s *service) chosenPlans(ctx context.Context, c *call, keys []string) ([]Pl
 	return plans, err
 }
 
-func (p *Plan) draft(branch string, b *pack.Branch) (tariff.Offering, error) {
+func (p *Plan) draft(prefix string, b *pack.Branch) (tariff.Offering, error) {
 	price, err := money.Parse(p.Price)
 	perMB, errMB := money.Parse(p.PricePerMB)
 	if err = errors.Join(err, errMB); err != nil {
 		return tariff.Offering{}, err
 	}
-	if p.SpeedUnknown {
+	if p.losesSpeed() {
 		return tariff.Offering{}, errors.New("its speed is unknown, and would become unlimited")
 	}
-	o, err := parallel.Draft(branch+"-"+p.Key, pack.Plan{ID: p.ID, Name: p.Name, Price: price, Period: p.Period, DownKbps: p.DownKbps, UpKbps: p.UpKbps,
-		IncludedMB: p.IncludedMB, PricePerMB: perMB}, money.Currency(b.Currency), b.Zone)
+	o, err := parallel.Draft(prefix+p.Key,
+		pack.Plan{ID: p.ID, Name: p.Name, Price: price, Period: p.Period, DownKbps: p.DownKbps, UpKbps: p.UpKbps,
+			IncludedMB: p.IncludedMB, PricePerMB: perMB}, money.Currency(b.Currency), b.Zone)
 	o.Profile.SessionLimit = int(min(max(p.Sessions, 1), tariff.MaxSessions))
 	return o, err
 }
@@ -185,15 +196,22 @@ func (s *service) grandfather(ctx context.Context, c *call, in GrandfatherReques
 	if err != nil {
 		return out, err
 	}
+	prefix, err := offeringPrefix(ctx, c.tx, in.Branch)
+	if err != nil {
+		return out, err
+	}
 	var files [2][][]byte // priced, free
 	for _, p := range plans {
-		o, err := p.draft(in.Branch, &opened.Branch)
+		o, err := p.draft(prefix, &opened.Branch)
 		if err != nil {
 			return out, fault.Bad("plans", p.Key, fmt.Sprintf("no offering can be drafted from plan %q: %v", p.Name, err), "map this plan to an offering first")
 		}
 		if _, err := s.Core.Catalog.Latest(ctx, c.tx, "offering", o.ID); fault.Is(err, fault.NotFound) {
 			free := min(len(o.Costless()), 1)
 			files[free] = append(files[free], sheet.Write(&o))
+			if err := s.adoptOffering(ctx, c, o.ID, p.Attributes); err != nil {
+				return out, err
+			}
 		} else if err != nil {
 			return out, err
 		}
@@ -214,6 +232,7 @@ func (s *service) grandfather(ctx context.Context, c *call, in GrandfatherReques
 		}
 	}
 	out.Count = len(plans)
-	c.After = map[string]any{"offerings": db.Column(plans, func(p Plan) string { return in.Branch + "-" + p.Key }), "proposals": out.Proposals}
+	c.After = map[string]any{"offerings": db.Column(plans,
+		func(p Plan) string { return prefix + p.Key }), "proposals": out.Proposals}
 	return out, nil
 }

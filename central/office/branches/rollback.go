@@ -105,6 +105,9 @@ func (w *worker) rollBack(ctx context.Context) error {
 		return err
 	}
 	_, online := w.regionLevel(ctx) // before the orders keep it busy
+	if err := w.fenced(ctx, w.returnLogins); err != nil {
+		return err
+	}
 	w.total.Store(2 * wave.Result.loaded())
 	if err := w.overWave(ctx, w.terminate); err != nil {
 		return err
@@ -165,6 +168,9 @@ func (w *worker) awaitRegion(ctx context.Context, online bool) error {
 
 // reverse takes back what waves have loaded, and hands back the rest.
 func (w *worker) reverse(ctx context.Context, tx store.Tx, r *Run, b *waveBatch) error {
+	if err := w.listChanges(ctx, tx, r, b); err != nil {
+		return err
+	}
 	var book []payments.Adjustment
 	for i := range b.accounts {
 		if a := &b.accounts[i]; !a.RolledBack {

@@ -12,6 +12,7 @@ import (
 	"meridian/central/office/internal/readtx"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
+	"meridian/internal/branch/pack"
 )
 
 // Path is where the API has the branches.
@@ -39,7 +40,9 @@ func Register(env *feature.Env, base *customers.Service) {
 	env.Jobs.Register(jobs.Kind{Name: handBackJob, Run: jobs.Steps(s.handBackLate)})
 	env.Jobs.ScheduleChore(jobs.Kind{Name: purgeJob, Run: jobs.Steps(s.purge)}, jobs.Every(24*time.Hour))
 	loop.Start(env, loop.Loop{Name: "collect proxied logins for shadow mode", RealTime: true, Every: shadowEvery, Step: s.collectAll})
+	env.Jobs.Register(jobs.Kind{Name: keepJob, Run: jobs.Steps(s.keepEnded)})
 	env.Core.Changes.Subscribe(s.resumePaid)
+	env.Core.Changes.Subscribe(s.keepLeaving)
 	base.Hold(customers.Holder{Name: "imported_history", Export: exportCustomer, Erase: eraseCustomer})
 
 	readtx.Get(env, readOp("", "list-branches", "List acquired branches"), s.list)
@@ -47,9 +50,10 @@ func Register(env *feature.Env, base *customers.Service) {
 	readtx.Get(env, readOp("/{id}", "get-branch", "Get a branch and the state of its migration"), onBranch(s, s.get))
 	api.Post(a, writeOp("/{id}/settings", "set-branch-settings", "Set the roll-back window and the go/no-go thresholds"), onBranch(s, s.setSettings))
 	upload := writeOp("/{id}/packages", "upload-branch-package", "Upload a migration package, or a part of it")
-	upload.MaxBody, upload.Unpacks = MaxPart/3*4+4096, true
+	upload.MaxBody, upload.Unpacks = MaxPart/3*4+2*pack.MaxMapping, true
 	api.Post(a, upload, onBranch(s, s.upload))
 	api.Post(a, writeOp("/{id}/packages/delete", "delete-branch-packages", "Delete a branch's packages, findings and duplicates"), onBranch(s, s.deletePackages))
+	s.preparationRoutes()
 
 	api.Post(a, writeOp("/{id}/maps", "map-branch", "Find a package's plans, duplicates and login collisions"), s.starter(KindMap))
 	readtx.Get(env, readOp("/{id}/plans", "list-branch-plans", "List the old plans and their offerings"), onBranch(s, s.listPlans))
@@ -57,7 +61,8 @@ func Register(env *feature.Env, base *customers.Service) {
 	api.Post(a, writeOp("/{id}/plans/grandfather", "grandfather-branch-plans", "Publish old plans as grandfathered offerings", access.CatalogWrite), onBranch(s, s.grandfather))
 	readtx.Get(env, readOp("/{id}/duplicates", "list-branch-duplicates", "List customers who may be duplicates"), onBranch(s, s.listDuplicates))
 	api.Post(a, writeOp("/{id}/duplicates", "decide-branch-duplicates", "Decide on duplicates"), onBranch(s, s.decideDuplicates))
-	readtx.Get(env, readOp("/{id}/collisions", "list-branch-collisions", "List logins that exist in Meridian"), onBranch(s, s.listCollisions))
+	readtx.Get(env, readOp("/{id}/collisions", "list-branch-collisions",
+		"List logins and contract numbers that exist in Meridian"), onBranch(s, s.listCollisions))
 
 	api.Post(a, writeOp("/{id}/checks", "check-branch", "Check a package for fraud and dirty data"), s.starter(KindCheck))
 	readtx.Get(env, readOp("/{id}/findings", "list-branch-findings", "List the findings of the latest check"), onBranch(s, s.listFindings))
@@ -75,7 +80,8 @@ func Register(env *feature.Env, base *customers.Service) {
 	api.Post(a, wave, onBranch(s, s.startWave))
 	api.Post(a, writeOp("/{id}/waves/{number}/resume", "resume-branch-wave", "Continue a wave that has failed"), onBranch(s, s.resumeWave))
 	api.Post(a, writeOp("/{id}/waves/{number}/roll-back", "roll-back-branch-wave", "Roll a wave back"), onBranch(s, s.startRollBack))
-	api.GetFile(a, readOp("/{id}/waves/{number}/export", "export-branch-wave", "Download the payments and charges of a wave that was rolled back", access.PersonalRead),
+	api.GetFile(a, readOp("/{id}/waves/{number}/export", "export-branch-wave",
+		"Download the payments, charges and changes of a wave that was rolled back", access.PersonalRead),
 		"text/csv; charset=utf-8", s.exportWave)
 
 	const run = "/{id}/runs/{kind}/{number}"
@@ -88,6 +94,36 @@ func Register(env *feature.Env, base *customers.Service) {
 		Tag: tag, Permission: access.MoneyRead, Scope: api.ByRef, Refs: account}, imported(s, readEntries))
 	readtx.Get(env, api.Op{Path: "/v1/accounts/{id}/imported-sessions", ID: "list-imported-sessions", Summary: "List an account's sessions in its old system",
 		Tag: tag, Permission: access.SessionsRead, Scope: api.ByRef, Refs: account}, imported(s, readSessions))
+}
+
+func (s *service) preparationRoutes() {
+	a := s.API
+	readtx.Get(s.Env, api.Op{Path: "/v1/branch-names", ID: "list-branch-names",
+		Summary: "List the acquired branches' names, for filters",
+		Tag:     tag, Permission: access.CustomersRead, Scope: api.Filtered}, listNames)
+	api.Post(a, writeOp("/{id}/region", "set-branch-region", "Give a branch without waves another region"),
+		onBranch(s, s.setRegion))
+	api.Post(a, writeOp("/{id}/delete", "delete-branch", "Delete a branch without waves, and its offerings",
+		access.CatalogWrite),
+		onBranch(s, s.remove))
+
+	readtx.Get(s.Env, writeOp("/{id}/tables", "get-branch-tables", "Propose a mapping for uploaded tables",
+		access.PersonalRead),
+		onBranch(s, s.getTables))
+	tables := writeOp("/{id}/tables", "map-branch-tables", "Say which uploaded table and column is which")
+	tables.MaxBody, tables.Unpacks = pack.MaxMapping, true
+	api.Post(a, tables, onBranch(s, s.setTables))
+	api.GetFile(a, writeOp("/{id}/mapping.json", "export-branch-mapping", "Download the mapping of uploaded tables",
+		access.PersonalRead),
+		"application/octet-stream", s.exportMapping)
+
+	api.Post(a, writeOp("/{id}/shadow", "set-up-branch-shadow",
+		"Register a branch's NAS, and proxy their logins to its old server",
+		access.RadiusConfigure), onBranch(s, s.setUpShadow))
+	api.Get(a, writeOp("/{id}/shadow", "test-branch-shadow", "Have each node try the old server"), s.testShadow)
+	api.Post(a, writeOp("/{id}/statements", "start-branch-statement",
+		"Make the acquisition statement of the package and of the live branch"),
+		onBranch(s, s.startStatement))
 }
 
 // call is a request about one branch, in its transaction.

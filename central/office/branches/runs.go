@@ -17,6 +17,7 @@ import (
 	"meridian/central/office/internal/loop"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
+	"meridian/internal/branch/acquisition"
 	"meridian/internal/branch/pack"
 )
 
@@ -28,7 +29,7 @@ const (
 // RunRef names a run in a path.
 type RunRef struct {
 	Ref
-	Kind   string `enum:"map,check,dry-run,parallel,wave,roll-back" json:"-" path:"kind"`
+	Kind   string `enum:"map,check,dry-run,parallel,wave,roll-back,statement" json:"-" path:"kind"`
 	Number int64  `json:"-" path:"number"`
 }
 
@@ -116,11 +117,14 @@ func saveRun(ctx context.Context, tx store.Tx, r *Run) error {
 
 // ready refuses a step whose package or map is missing.
 func (b *Branch) ready(kind string) error {
+	if kind == acquisition.Kind && b.Moved > 0 {
+		return b.idle()
+	}
 	if b.Package == nil || b.Package.State != Ready {
 		return conflict("the branch has no package", "upload one first")
 	}
 	err := b.idle()
-	if err == nil && kind != KindMap && kind != KindCheck {
+	if err == nil && kind != KindMap && kind != KindCheck && kind != acquisition.Kind {
 		_, err = b.current(KindMap)
 	}
 	return err
@@ -162,10 +166,11 @@ func (s *service) enqueue(ctx context.Context, c *call, r Run) (Run, error) {
 // worker is one attempt at a run.
 type worker struct {
 	*service
-	branch  Branch
-	run     Run
-	pack    *pack.Package
-	pending []line // stored by the next commit
+	branch    Branch
+	run       Run
+	pack      *pack.Package
+	spellings map[string]bool // see readSpellings; nil if the region tells letter case apart
+	pending   []line          // stored by the next commit
 
 	mu          sync.Mutex // of job
 	job         *jobs.Run
@@ -185,6 +190,9 @@ func (s *service) work(ctx context.Context, job *jobs.Run) error {
 		}
 		return err
 	})
+	if fault.Is(err, fault.NotFound) { // the branch was deleted
+		return nil
+	}
 	if err != nil || w.run.State != Running || w.run.JobID != job.ID {
 		return err
 	}
@@ -212,6 +220,9 @@ func (s *service) work(ctx context.Context, job *jobs.Run) error {
 func (w *worker) step(ctx context.Context) (err error) {
 	if w.run.Kind == KindRollBack {
 		return w.rollBack(ctx)
+	}
+	if w.run.Kind == acquisition.Kind {
+		return w.statement(ctx)
 	}
 	if p := w.branch.Package; p.Number != w.run.Package || p.State != Ready {
 		return conflict("the run's package has been replaced or deleted", "start a new run")

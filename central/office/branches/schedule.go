@@ -36,7 +36,11 @@ func (l *loader) schedule(u *unit, sub *oldSubscription, out *imports.MigratedSu
 		sub.EndsAt = time.Time{} // staff moved this date for each payment, and now the offering's fee does
 	}
 	if !sub.EndsAt.IsZero() && !sub.EndsAt.After(later(now, sub.StartsAt)) {
-		out.Barred = true
+		if out.Barred = true; statusOf(&sub.Subscription) == statusSuspended && fees(o) == 0 {
+			u.note(Warning, sub.Origin,
+				"the paid time is over, and the offering has no fee that could renew it, so the service is barred",
+				"map its plan to an offering with a fee, and a payment will resume it")
+		}
 	}
 	if out.Barred {
 		return
@@ -57,9 +61,12 @@ func (l *loader) schedule(u *unit, sub *oldSubscription, out *imports.MigratedSu
 	}
 }
 
+// asBefore is the reason of the orders that a wave places.
+func asBefore(branch string) string { return "as in the old system of branch " + branch }
+
 // placeSteps places the orders of an account that has just been stored, and the end of its promised payment.
 func (l *loader) placeSteps(ctx context.Context, tx store.Tx, u *unit) (err error) {
-	reason := "as in the old system of branch " + l.branch.ID
+	reason := asBefore(l.branch.ID)
 	for i := 0; i < len(u.subscriptions) && err == nil; i++ {
 		s, id := u.subscriptions[i].Steps, u.target.Subscriptions[i].ID
 		for _, o := range []feed.Order{{Action: feed.ActionUnbar, NotBefore: s.UnbarAt}, {Action: feed.ActionBar, NotBefore: s.BarAt}} {

@@ -12,6 +12,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/db"
 	"meridian/central/store"
+	"meridian/internal/branch/acquisition"
 	"meridian/internal/invariant"
 	"meridian/internal/money"
 )
@@ -34,8 +35,10 @@ func jsonText(v any) string {
 func (s *service) branch(ctx context.Context, tx store.Tx, id string) (Branch, error) {
 	row, err := db.Row[struct {
 		Branch
-		Stored string
-	}](ctx, tx, "read a branch", `SELECT id, name, region, settings AS stored, revision, created_at FROM branches WHERE id = $1`, id)
+		Stored, LastUpload string
+	}](ctx, tx, "read a branch", `SELECT id, name, region, settings AS stored, revision, created_at,
+		coalesce((SELECT state FROM branch_packages WHERE branch = $1 ORDER BY number DESC LIMIT 1), '') AS last_upload
+		FROM branches WHERE id = $1`, id)
 	if errors.Is(err, store.ErrNotFound) {
 		err = missingBranch(id)
 	}
@@ -43,6 +46,7 @@ func (s *service) branch(ctx context.Context, tx store.Tx, id string) (Branch, e
 		return Branch{}, err
 	}
 	b := row.Branch
+	b.Unmapped = row.LastUpload == unmapped
 	if err := json.Unmarshal([]byte(row.Stored), &b.Settings); err != nil {
 		return b, err
 	}
@@ -58,7 +62,7 @@ func (s *service) branch(ctx context.Context, tx store.Tx, id string) (Branch, e
 		return b, err
 	}
 	b.Runs, b.Waves = []Run{}, []Run{}
-	for _, kind := range []string{KindMap, KindCheck, KindDryRun, KindParallel} {
+	for _, kind := range []string{KindMap, KindCheck, KindDryRun, KindParallel, acquisition.Kind} {
 		if r := b.latest(kind); r != nil {
 			b.Runs = append(b.Runs, *r)
 		}
@@ -116,6 +120,19 @@ func (s *service) list(ctx context.Context, tx store.Tx, c *api.Call, in listReq
 		out.Items[i], err = s.branch(ctx, tx, out.Items[i].ID)
 	}
 	return out, err
+}
+
+type branchName struct {
+	ID     string `json:"id"`
+	Name   string `json:"name"`
+	Region string `json:"region"`
+}
+
+func listNames(ctx context.Context, tx store.Tx, c *api.Call, _ struct{}) (api.List[branchName], error) {
+	all, err := db.Rows[branchName](ctx, tx, "list the branches' names",
+		`SELECT id, name, region FROM branches WHERE id > '' ORDER BY id`)
+	all = slices.DeleteFunc(all, func(b branchName) bool { return !c.User.InRegion(b.Region) })
+	return api.List[branchName]{Items: append([]branchName{}, all...)}, err
 }
 
 func (v Settings) check() error {
@@ -197,12 +214,19 @@ func (s *service) decide(ctx context.Context, c *call, step, list, field string,
 		}
 	}
 	c.After = map[string]any{list: keys, "decision": value}
-	_, err = db.Exec(ctx, c.tx, "save decisions", `INSERT INTO branch_decisions (branch, kind, key, value, decided_by, decided_at)
-		SELECT $1::TEXT, $2::TEXT, key, $4::TEXT, $5::TEXT, $6::TIMESTAMPTZ FROM unnest($3::TEXT[]) AS t (key)
-		ON CONFLICT (branch, kind, key) DO UPDATE SET value = excluded.value, decided_by = excluded.decided_by, decided_at = excluded.decided_at`,
-		c.branch.ID, list, keys, value, c.User.Login, s.Now())
+	err = s.remember(ctx, c, list, value, keys...)
 	if err == nil && step == KindMap {
 		_, err = db.Exec(ctx, c.tx, "count a change of the mapping", `UPDATE branches SET revision = revision + 1 WHERE id = $1`, c.branch.ID)
 	}
 	return Decided{Count: len(keys)}, err
+}
+
+// remember stores a value under keys of a kind.
+func (s *service) remember(ctx context.Context, c *call, kind, value string, keys ...string) error {
+	_, err := db.Exec(ctx, c.tx, "save decisions",
+		`INSERT INTO branch_decisions (branch, kind, key, value, decided_by, decided_at)
+		SELECT $1::TEXT, $2::TEXT, key, $4::TEXT, $5::TEXT, $6::TIMESTAMPTZ FROM unnest($3::TEXT[]) AS t (key)
+		ON CONFLICT (branch, kind, key) DO UPDATE SET value = excluded.value, decided_by = excluded.decided_by, decided_at = excluded.decided_at`,
+		c.branch.ID, kind, keys, value, c.User.Login, s.Now())
+	return err
 }

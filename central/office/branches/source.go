@@ -39,13 +39,17 @@ type oldSubscription struct {
 	Key, Period        string
 	SpeedUnknown, Free bool // of its terms
 	Steps              steps
+	Attributes         []string // of its own, in Meridian
 }
 
 // source is a package, joined by account. Accounts are known by their position in it.
 type source struct {
 	*worker
-	file *spoolFile
-	past *past
+	file    *spoolFile
+	past    *past
+	network *network
+	numbers map[string]int    // accounts by contract number
+	ended   map[int]time.Time // when the last closed service of an account ended
 
 	positions map[string]int32   // by account id
 	owned     map[string][]int32 // by customer id
@@ -108,6 +112,7 @@ func setOf(values []string) map[string]bool {
 // join reads the package, and chooses the accounts of the run.
 func (s *source) join(ctx context.Context, filter *WaveRequest) error {
 	s.positions, s.owned, s.logins = map[string]int32{}, map[string][]int32{}, map[string]int32{}
+	s.numbers = map[string]int{}
 	closed, err := s.readAccounts(ctx, filter)
 	if err != nil {
 		return err
@@ -152,6 +157,7 @@ func (s *source) readAccounts(ctx context.Context, filter *WaveRequest) (closed 
 			s.positions[strings.Clone(a.ID)], s.owned[strings.Clone(a.Customer)] = i, append(s.owned[a.Customer], i)
 			s.chosen = append(s.chosen, (len(groups) == 0 || groups[a.Group]) && (len(named) == 0 || named[a.ID] || a.Number != "" && named[a.Number]))
 			s.moved, closed = append(s.moved, s.past.moved[a.ID] != ""), append(closed, isClosed(&a, s.pack))
+			s.numbers[strings.Clone(a.Number)]++
 			delete(missing, a.ID)
 			delete(missing, a.Number)
 			if err := s.accounts.add(s.file, i, a); err != nil {
@@ -195,6 +201,7 @@ func (s *source) readSubscriptions(ctx context.Context, closed []bool, wanted ma
 	onPlan = make([]bool, len(closed))
 	addresses, former := map[string]bool{}, map[string]bool{} // former: logins that only closed subscriptions have
 	firstMAC := map[string]string{}
+	s.ended = map[int]time.Time{}
 	return onPlan, each(ctx, s.pack, func(sub pack.Subscription, bad *pack.RowError) (err error) {
 		i, known := s.positions[sub.Account]
 		mac := loginrule.ParseMAC(strings.TrimSpace(sub.MAC))
@@ -207,6 +214,9 @@ func (s *source) readSubscriptions(ctx context.Context, closed []bool, wanted ma
 		case bad != nil:
 			return s.report(ctx, sub.Account, badRow(Error, sub.Origin, bad))
 		case statusOf(&sub) == statusClosed || known && closed[i]:
+			if known && sub.EndsAt.After(s.ended[int(i)]) {
+				s.ended[int(i)] = sub.EndsAt
+			}
 			if known && !taken {
 				s.logins[login], former[login] = i, true
 			}
@@ -221,6 +231,7 @@ func (s *source) readSubscriptions(ctx context.Context, closed []bool, wanted ma
 				firstMAC[login] = mac
 			}
 		}
+		p := plans.of(&sub) // as the map has listed it
 		if addresses[sub.Address] {
 			sub.Address = ""
 			err = errors.Join(err, s.report(ctx, sub.Account, problem(Warning, sub.Origin, "an earlier subscription has the same fixed address, so this one gets none", "give it another address")))
@@ -228,8 +239,9 @@ func (s *source) readSubscriptions(ctx context.Context, closed []bool, wanted ma
 			addresses[strings.Clone(sub.Address)] = true
 		}
 		row := oldSubscription{Subscription: sub}
-		if p := plans.of(&sub); p != nil {
+		if p != nil {
 			row.Key, row.Period, row.SpeedUnknown, row.Free = p.Key, p.Period, p.SpeedUnknown, p.Price == money.Amount(0).String()
+			row.DownKbps, row.UpKbps, row.Sessions = p.DownKbps, p.UpKbps, cmp.Or(sub.Sessions, plans.byID[sub.Plan].Sessions)
 		}
 		onPlan[i] = onPlan[i] || wanted[sub.Plan] || wanted[row.Key]
 		return errors.Join(err, s.subscriptions.add(s.file, i, row))

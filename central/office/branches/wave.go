@@ -47,7 +47,7 @@ func (s *service) startWave(ctx context.Context, c *call, in WaveRequest) (Run, 
 	for _, d := range mapped {
 		passed = passed && !d.DecidedAt.After(last.CreatedAt)
 	}
-	if in.Override = strings.TrimSpace(in.Override); !passed && in.Override == "" {
+	if in.Override = strings.TrimSpace(in.Override); !passed && in.Override == "" && !b.latest(KindMap).Result.NoMoney {
 		return Run{}, fault.New(fault.Conflict, "override", "", "no parallel run has given a go since the plans were mapped", "run one, or give a reason to override")
 	}
 	// The wave books opening balances later, in a job, so a user who has a limit needs approval for all of it.
@@ -150,8 +150,13 @@ const (
 	cutOver
 )
 
+// idPrefix begins the ids that a run makes.
+func (b *Branch) idPrefix(kind string, number int64) string {
+	return digest(b.ID, b.CreatedAt.UnixMicro(), kind, number)[:8]
+}
+
 func (w *worker) load(ctx context.Context) (err error) {
-	l := &loader{source: source{worker: w}, prefix: digest(w.branch.ID, w.branch.CreatedAt.UnixMicro(), w.run.Kind, w.run.Number)[:8]}
+	l := &loader{source: source{worker: w}, prefix: w.branch.idPrefix(w.run.Kind, w.run.Number)}
 	if l.file, err = newSpoolFile(w.DataKey); err != nil {
 		return err
 	}
@@ -159,10 +164,19 @@ func (w *worker) load(ctx context.Context) (err error) {
 	if l.past, err = w.readPast(ctx); err != nil {
 		return err
 	}
+	if l.network, err = w.readNetwork(ctx); err != nil {
+		return err
+	}
+	if err := w.readSpellings(ctx); err != nil {
+		return err
+	}
 	if err := l.join(ctx, cmp.Or(w.run.Request.Wave, &WaveRequest{Rest: true})); err != nil {
 		return err
 	}
 	if err := w.read(ctx, l.readMapping); err != nil {
+		return err
+	}
+	if err := l.refuseUnread(ctx); err != nil {
 		return err
 	}
 	if w.run.Kind == KindWave {
@@ -275,6 +289,9 @@ func (l *loader) pass(ctx context.Context, m mode) error {
 	for n := int(l.run.nextAccount) / partitionSize; n*partitionSize < len(l.chosen); n++ {
 		units, err := l.units(n)
 		if err != nil {
+			return err
+		}
+		if err := l.markTakenNumbers(ctx, units); err != nil {
 			return err
 		}
 		var fresh, moved []unit

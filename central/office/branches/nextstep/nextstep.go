@@ -66,6 +66,8 @@ func Of(b *branches.Branch, get Getter) (Step, error) {
 		return Wait, nil
 	case Latest(b, branches.KindRollBack).State == branches.Failed:
 		return RollBack, nil
+	case b.Unmapped:
+		return Upload, nil
 	case wave.State == branches.Failed && wave.Package == b.Package.Number && b.Package.State == branches.Ready:
 		return Resume, nil
 	case b.Moved > 0 && mapped.State == branches.Done && b.Moved >= mapped.Result.Counts["accounts"] && b.Package.Number == wave.Package:
@@ -100,6 +102,8 @@ func Of(b *branches.Branch, get Getter) (Step, error) {
 		return Wave, nil
 	case !dry.Result.Passed:
 		return Problems, nil
+	case mapped.Result.NoMoney:
+		return Pilot, nil
 	case parallel.State != branches.Done || parallel.Stale:
 		return Parallel, nil
 	case !parallel.Result.Passed:

@@ -30,6 +30,10 @@ func (v *view) accessWord(name string) string {
 func (v *view) answer(cause, value string) web.Cell {
 	at, err := time.Parse(time.RFC3339, value)
 	switch word := v.accessWord(value); {
+	case cause == parity.Reply || cause == parity.Timers:
+		return web.Text(value)
+	case (cause == parity.Sessions || cause == parity.OneSession) && value == parity.Unlimited:
+		return web.Text(web.T(v, "No limit"))
 	case word != "":
 		return web.Text(word)
 	case err == nil:
@@ -84,7 +88,7 @@ func (v *view) access() error {
 		return v.differences(cause, top, web.Group(head, card("", web.Group(v.causeTable(group, "", true),
 			links(web.Action{Label: web.T(v, "All differences"), Href: v.page + accessPage})))))
 	}
-	empty := web.T(v, "Meridian would answer every compared login as the old system does.")
+	empty := web.T(v, "No difference was found. Meridian adds its own Class and interim interval to each reply.")
 	if found.Compared == 0 {
 		empty = web.T(v, "No login was compared. Add the old server's answers, and repeat the dry run.")
 	}
@@ -110,7 +114,8 @@ func (v *view) differences(cause string, top, above templ.Component) error {
 			{Title: web.T(v, "Login"), Cell: func(d row) web.Cell { return web.ID(d.Login) }},
 			{Title: web.T(v, "Old account"), Cell: func(d row) web.Cell { return web.ID(d.Account) }},
 			{Title: web.T(v, "In the old system"), Cell: func(d row) web.Cell { return v.answer(d.Cause, d.Old).WithNote(d.Reason) }},
-			{Title: web.T(v, "In Meridian"), Cell: func(d row) web.Cell { return v.answer(d.Cause, d.New) }},
+			{Title: web.T(v, "In Meridian"),
+				Cell: func(d row) web.Cell { return v.answer(d.Cause, d.New).WithNote(web.Join(v, d.NAS...)) }},
 			{Title: web.T(v, "Known from"), Cell: func(d row) web.Cell {
 				var words []string
 				for _, source := range d.Sources {

@@ -1,10 +1,6 @@
 package pages
 
 import (
-	"encoding/base64"
-	"fmt"
-	"io"
-
 	"meridian/central/office/branches"
 	"meridian/central/office/console"
 	"meridian/internal/web"
@@ -32,19 +28,47 @@ func newPage(r *console.Request) error {
 	if r.Submitted() && r.Submit("/v1/branches", in, nil) {
 		return r.Redirect(web.Path(listPath, in.ID, extractStep), "")
 	}
-	var known struct{ Regions []struct{ Name string } }
-	if err := r.Get("/v1/regions", &known); err != nil {
+	region, err := regionField(r)
+	if err != nil {
 		return err
-	}
-	regions := []web.Option{}
-	for _, region := range known.Regions {
-		regions = append(regions, web.Options(region.Name)...)
 	}
 	title := web.T(r, "Add branch")
 	return r.Render(title, web.Header(web.Head{Title: title}), narrow(fields(r.Form, nil, title, listPath,
 		web.Field{Name: "name", Label: web.T(r, "Name"), Required: true, Autofocus: true},
 		web.Field{Name: "id", Label: web.T(r, "Short id"), Required: true, Code: true, Hint: web.T(r, "Up to 20 small Latin letters, digits and hyphens. It is added to logins that are already taken.")},
-		web.Field{Name: "region", Label: web.T(r, "Region"), Required: true, Options: regions})))
+		region)))
+}
+
+func regionField(r *console.Request) (web.Field, error) {
+	var known struct{ Regions []struct{ Name string } }
+	err := r.Get("/v1/regions", &known)
+	field := web.Field{Name: "region", Label: web.T(r, "Region"), Required: true, Options: []web.Option{}}
+	for _, region := range known.Regions {
+		field.Options = append(field.Options, web.Options(region.Name)...)
+	}
+	return field, err
+}
+
+func (v *view) region() error {
+	if !v.Submitted() {
+		v.Form.Set("region", v.branch.Region)
+	} else if v.Submit(v.route+"/region", map[string]string{"region": v.Form.Get("region")}, nil) {
+		return v.Redirect(v.page, web.T(v, "The settings were saved."))
+	}
+	field, err := regionField(v.Request)
+	if err != nil {
+		return err
+	}
+	return v.form(web.T(v, "Change the region"), "", fields(v.Form, nil, web.T(v, "Save"), v.page, field))
+}
+
+func (v *view) remove() error {
+	if v.Form.Confirmed() && v.Submit(v.route+"/delete", nil, nil) {
+		return v.Redirect(listPath, web.T(v, "The branch was deleted."))
+	}
+	title := web.T(v, "Delete the branch")
+	return v.form(title, "", confirm(v.Form, web.Confirmation{Label: title, Danger: true, Cancel: v.page},
+		web.T(v, "Its packages, decisions and unused plans will be deleted. Its NAS stay registered."), nil))
 }
 
 func (v *view) settings() error {
@@ -54,39 +78,14 @@ func (v *view) settings() error {
 	} else if v.Submit(v.route+"/settings", web.Bind(v, v.Form, branches.Settings{}), nil) {
 		return v.Redirect(v.page, web.T(v, "The settings were saved."))
 	}
-	return v.form(web.T(v, "Settings"), "", fields(v.Form, web.Text(web.T(v, "A parallel run is judged by the thresholds that were set when it started.")), web.T(v, "Save"), v.page,
+	lead := web.Group(links(
+		web.Action{Label: web.T(v, "Change the region"), Href: v.page + "/region", Hide: v.branch.Moved > 0},
+		web.Action{Label: web.T(v, "Delete the branch"), Href: v.page + "/delete", Hide: v.branch.Moved > 0}),
+		web.Text(web.T(v, "A parallel run is judged by the thresholds that were set when it started.")))
+	return v.form(web.T(v, "Settings"), "", fields(v.Form, lead, web.T(v, "Save"), v.page,
 		web.Field{Name: accounts, Label: web.T(v, "Accounts with an unexplained difference, at most"), Type: "decimal", Unit: "%", Required: true},
 		web.Field{Name: amount, Label: web.T(v, "Unexplained share of the old charges, at most"), Type: "decimal", Unit: "%", Required: true},
 		web.Field{Name: hours, Label: web.T(v, "Hours in which a wave can be rolled back"), Type: "numeric", Required: true}))
-}
-
-func (v *view) extract() error {
-	if v.Submitted() && v.upload() {
-		return v.launch("/maps")
-	}
-	var facts []web.Fact
-	if p := v.branch.Package; v.hasPackage() && p.ExtractedAt != nil {
-		facts = []web.Fact{
-			{Label: web.T(v, "File"), Value: web.ID(p.Name).WithNote(web.Bytes(v, p.Size))},
-			{Label: web.T(v, "Old system"), Value: web.Text(p.System)},
-			{Label: web.T(v, "Extracted"), Value: web.TimeCell(v, *p.ExtractedAt)},
-			{Label: web.T(v, "Uploaded"), Value: web.TimeCell(v, p.CreatedAt).WithNote(p.CreatedBy)},
-		}
-	}
-	command := fmt.Sprintf("meridian branch extract --system SYSTEM --from SOURCE \\\n  --name %s --currency CURRENCY --zone ZONE \\\n  --out %[1]s.zip", v.branch.ID)
-	return v.Render(v.branch.Name, v.top(extractStep, v.change(web.T(v, "Delete packages"), "/delete-packages")), extractView(v, command, facts))
-}
-
-func (v *view) upload() bool {
-	file, header, err := v.HTTP.FormFile("content")
-	if err != nil {
-		v.Form.Fail("content", web.T(v, "Choose a file."))
-		return false
-	}
-	defer func() { _ = file.Close() }()
-	data, err := io.ReadAll(file)
-	name := []rune(header.Filename)
-	return v.Check(err) && v.Submit(v.route+"/packages", branches.Upload{Name: string(name[:min(len(name), 200)]), Content: base64.StdEncoding.EncodeToString(data)}, nil)
 }
 
 func (v *view) deletePackages() error {

@@ -47,7 +47,11 @@ func (v *view) top(kind string, actions ...web.Action) templ.Component {
 	}
 	return web.Group(web.Header(web.Head{Title: v.branch.Name, Back: web.Action{Label: web.T(v, "Acquired branches"), Href: listPath},
 		Details: []string{v.branch.Region, web.T(v, "Accounts moved: {count}", web.Number(v, v.branch.Moved))},
-		Actions: []web.Action{{Label: web.T(v, "Settings"), Href: v.page + "/settings", Hide: v.readOnly}}}),
+		Actions: []web.Action{
+			{Label: web.T(v, "Acquisition statement"), Href: v.page + "/statement", Hide: v.branch.Package == nil},
+			v.change(web.T(v, "Shadow mode"), shadowPage),
+			{Label: web.T(v, "Settings"), Href: v.page + "/settings", Hide: v.readOnly},
+		}}),
 		v.advice(), web.Tabs(web.T(v, "Steps"), tabs...), intro)
 }
 
@@ -83,6 +87,9 @@ func (v *view) advice() templ.Component {
 	case nextstep.HandBack:
 		return say(web.Info, web.T(v, "Book the roll-back's file in the old system. Then upload a fresh extract."), show("/roll-back"))
 	case nextstep.Upload:
+		if v.branch.Unmapped {
+			return say(web.Info, web.T(v, "Say which table and column is which."), show(tablesPage))
+		}
 		return say(web.Info, web.T(v, "Extract the branch's data, and upload the package."), show("/extract"))
 	case nextstep.Map:
 		return say(web.Info, web.T(v, "Find the plans and duplicates in the new package."), v.starter(branches.KindMap))
@@ -201,6 +208,8 @@ func (v *view) stepState(s step) web.Cell {
 	switch p := v.branch.Package; {
 	case s.kind == extractStep && p != nil && p.ExtractedAt != nil:
 		return web.Tag(web.OK, web.T(v, "Done")).WithNote(web.DateTime(v, *p.ExtractedAt))
+	case s.kind == branches.KindParallel && v.latest(branches.KindMap).Result.NoMoney:
+		return web.Tag(web.Neutral, web.T(v, "Not needed"))
 	case s.kind == branches.KindRollBack && run.Number == 0:
 		for _, w := range slices.Backward(v.branch.Waves) {
 			if w.State == branches.RolledBack {

@@ -7,9 +7,11 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/branches"
+	"meridian/central/office/branches/internal/parity"
 	"meridian/central/office/branches/nextstep"
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
+	"meridian/internal/branch/oldreply"
 	"meridian/internal/web"
 )
 
@@ -43,10 +45,14 @@ func (v *view) planColumns() []web.Column[branches.Plan] {
 			return c
 		}},
 		{Title: web.T(v, "Speed"), Cell: func(p branches.Plan) web.Cell {
-			if p.DownKbps == 0 {
-				return web.Cell{}
+			var c web.Cell
+			if p.DownKbps > 0 {
+				c.Text = web.Speed(v, p.DownKbps*1000)
 			}
-			return web.Text(web.Speed(v, p.DownKbps*1000))
+			for _, a := range oldreply.Parse(p.Attributes) {
+				c.Note = web.Join(v, c.Note, a.Name)
+			}
+			return c
 		}},
 		{Title: web.T(v, "Services"), Numeric: true, Cell: func(p branches.Plan) web.Cell { return v.count(p.Subscriptions) }},
 	}
@@ -152,9 +158,13 @@ func (v *view) decide() error {
 func (v *view) collisions() error {
 	type row = branches.Collision
 	return mapList(v, console.List[row]{Path: v.route + "/collisions", Personal: true, Empty: web.T(v, "Every subscriber can keep their login."), Columns: []web.Column[row]{
-		{Title: web.T(v, "Old login"), Cell: func(c row) web.Cell { return web.ID(c.Login) }},
+		{Title: web.T(v, "Old login or contract number"),
+			Cell: func(c row) web.Cell { return web.ID(cmp.Or(c.Login, c.Number)) }},
 		{Title: web.T(v, "Login in Meridian"), Cell: func(c row) web.Cell { return web.ID(c.NewLogin) }},
 		{Title: web.T(v, "What to do"), Cell: func(c row) web.Cell {
+			if c.Number != "" {
+				return v.tag(branches.Blocked).WithNote(web.T(v, parity.CauseOf(parity.Number).Fix))
+			}
 			if c.Blocked {
 				return v.tag(branches.Blocked).WithNote(web.T(v, "The login is in use in the same region. Change it in the old system."))
 			}

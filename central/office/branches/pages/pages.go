@@ -31,6 +31,12 @@ func Register(c *console.Console) {
 	p.Post(one+"/start", write, on((*view).start))
 	p.Form(one+"/settings", write, on((*view).settings))
 	p.Form(one+"/delete-packages", write, on((*view).deletePackages))
+	p.Form(one+"/region", write, on((*view).region))
+	p.Form(one+"/delete", write, on((*view).remove))
+	p.Form(one+shadowPage, write, on((*view).shadow))
+	p.Form(one+tablesPage, write, on((*view).tables))
+	p.Get(one+"/statement", read, on((*view).statement))
+	p.Post(one+"/statement", write, on((*view).statement))
 
 	p.Get(one+"/extract", read, on((*view).extract))
 	p.Post(one+"/extract", write, on((*view).extract))

@@ -98,7 +98,7 @@ func (v *view) waveFacts(in branches.WaveRequest) templ.Component {
 		web.Fact{Label: web.T(v, "Only these accounts"), Value: web.Text(few(in.Accounts)), Hide: len(in.Accounts) == 0},
 		web.Fact{Label: web.T(v, "At most this many accounts"), Value: v.count(int64(in.Count)), Hide: in.Count == 0},
 		web.Fact{Label: web.T(v, "Extracted"), Value: web.TimeCell(v, extracted).WithNote(web.Ago(v, extracted))},
-		web.Fact{Label: web.T(v, "Parallel run"), Value: v.verdict(v.latest(branches.KindParallel)).WithNote(in.Override)},
+		web.Fact{Label: web.T(v, "Parallel run"), Value: v.stepState(step{kind: branches.KindParallel}).WithNote(in.Override)},
 		web.Fact{Label: web.T(v, "Hours in which a wave can be rolled back"), Value: v.count(int64(v.branch.Settings.RollBackHours))})
 }
 
@@ -116,7 +116,8 @@ func (v *view) rollBack() error {
 		return v.follow(run)
 	}
 	title := web.T(v, "Roll back this wave")
-	effect := web.Group(v.waveTable([]branches.Run{wave}, false), web.Notice(web.Warn, web.T(v, "First send these subscribers back to the old RADIUS server."),
+	effect := web.Group(v.waveTable([]branches.Run{wave}, false), web.Notice(web.Warn,
+		web.T(v, "Without shadow mode, first send these subscribers back to the old RADIUS server."),
 		web.T(v, "Their service in Meridian ends, and their opening balances are reversed. You get a file of their payments and charges since the cut-over.")))
 	return v.form(title, "/roll-back", fields(v.Form, effect, title, v.page+"/roll-back", web.Field{Name: "reason", Label: web.T(v, "Reason"), Required: true}))
 }
@@ -131,7 +132,7 @@ func (v *view) rolledBack() error {
 	case run.State != branches.Done:
 		return v.pending(run, v.top(run.Kind, web.Action{Label: web.T(v, "Roll back this wave"), Href: v.page + runPage(run) + "/start", Hide: v.readOnly}))
 	}
-	file := web.Notice(web.Info, v.waveName(run), web.T(v, "Book the payments and charges since the cut-over in the old system."),
+	file := web.Notice(web.Info, v.waveName(run), web.T(v, "Book the payments and charges since the cut-over in the old system, and enter the changes. The file holds new passwords."),
 		web.Action{Label: web.T(v, "Download as CSV"), Href: v.page + runPage(run) + "?format=csv", Primary: true})
 	return v.Render(v.branch.Name, v.top(run.Kind), file, result(v, run, v.totals(run)))
 }

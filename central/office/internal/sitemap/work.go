@@ -78,8 +78,8 @@ var queues = []queue{
 		count: items("/v1/leads?state=due")},
 	{page: page{label: web.Mark("Equipment to collect"), path: "terminations?state=equipment", also: access.SalesWrite},
 		count: items("/v1/terminations?state=equipment")},
-	{page: page{label: web.Mark("Unpaid services"), path: "subscriptions?status=unpaid", also: access.PaymentsTake},
-		count: items("/v1/subscriptions?status=unpaid")},
+	{page: page{label: web.Mark("Unpaid services"), path: "subscriptions?state=unpaid", also: access.PaymentsTake},
+		count: items("/v1/subscriptions?state=unpaid")},
 	{page: page{label: web.Mark("Changes that wait for a region"), path: "orders?status=open&no_scheduled=true", also: access.ServicesWrite},
 		count: items("/v1/orders?status=open&no_scheduled=true")},
 }

@@ -17,6 +17,13 @@ const (
 	EndsLater    = "ends_later"
 	Renews       = "renews"
 	StopsUnpaid  = "stops_unpaid"
+	Method       = "method"
+	Reply        = "reply"
+	Timers       = "timers"
+	Sessions     = "sessions"
+	OneSession   = "one_session"
+	Number       = "number"
+	OtherBranch  = "other_branch"
 )
 
 // Cause describes a group of differences. The locales of the pages translate its texts.
@@ -39,6 +46,8 @@ func Causes() []Cause {
 			"Correct the paid period, the balance or the credit limit, and extract again. A payment since the extract also needs a new one.", false},
 		{Password, "Online now, but has no password to carry over",
 			"Set a password and extract again, or let a login rule identify the device.", false},
+		{Method, "Logs in by a method that would be refused",
+			"Turn MS-CHAPv1 off on the NAS. CHAP needs a clear password, and MS-CHAPv2 a clear one or its NT hash.", false},
 		{Device, "Online from another device than the bound one",
 			"Correct or remove the MAC address in the old system, and extract again.", false},
 		{Admitted, "Refused now, but would get in",
@@ -51,10 +60,22 @@ func Causes() []Cause {
 			"Map the old plan to a plan with the same speed.", false},
 		{Address, "The fixed address would change",
 			"Give each login an address of its own in the old system, and extract again.", false},
+		{Reply, "The NAS would get other attributes",
+			"Correct the vendor of the NAS. Or upload a dictionary, add the attributes or add an address pool under Network.", false},
+		{Sessions, "Fewer sessions at once would be allowed",
+			"Map the old plan to a plan with the same limit of sessions.", false},
+		{Number, "Terminals would find neither account by this contract number",
+			"Change the number in the old system, and extract again. Or waive this, and have both customers pay by their login.", false},
 		{EndsEarlier, "Service would end earlier",
 			"Compare the paid period, the balance and the new plan's price with the old system.", false},
 		{EndsLater, "Service would end later, or never",
 			"Compare the paid period, the balance and the new plan's price with the old system.", false},
+		{Timers, "Meridian would set the session's timers itself",
+			"The plan sets the interim interval. To end sessions regularly, add Session-Timeout to the plan's attributes.", true},
+		{OneSession, "A fixed address would allow only one session at once",
+			"If the customer needs several, remove the fixed address in the old system, and extract again.", true},
+		{OtherBranch, "An accepted login is not in the package, and may be another branch's",
+			"Set up shadow mode for each branch of the region, so that their logins are kept apart.", true},
 		{Renews, "The balance would pay for further periods",
 			"Tell these customers that the service renews by itself.", true},
 		{StopsUnpaid, "A later unpaid fee would stop the service, which it does not now",

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"meridian/internal/loginrule"
+	"meridian/internal/passhash"
+	"meridian/internal/shadow"
 )
 
 // Sources of an old answer.
@@ -41,17 +43,25 @@ type Old struct {
 	Source, Login, Subscription, Reason, Address, MAC string
 	At, EndsAt, DownKbps, UpKbps                      int64
 	Accepted, SpeedUnknown, InRealm                   bool
+
+	// These are set for an answer whose whole reply was seen. NAS is empty if the server was asked.
+	NAS, Route, Method, Reply string `json:",omitempty"`
+	Whole, NotPPP             bool   `json:",omitempty"`
+	Shared                    bool   `json:"-"` // it may be about another branch of the region
 }
 
 // Difference is one way in which Meridian would answer a login otherwise.
 type Difference struct {
 	Cause, Old, New, Reason string
-	Sources                 []string
+	Sources, NAS            []string
 }
 
 // Compare returns the differences between a login's old answers and a service that Forecast has seen, one for each
 // cause. s is nil if Meridian would not have the login. lastPayment is the account's. compared is false if no answer counts.
 func Compare(s *Service, answers []Old, extracted, lastPayment int64) (list []Difference, compared bool) {
+	for i := 0; s != nil && i < len(s.Known); i++ {
+		list = merge(list, s.Known[i], Rules)
+	}
 	for i := range answers {
 		old := &answers[i]
 		if outdated(old, answers, extracted, lastPayment) {
@@ -59,21 +69,40 @@ func Compare(s *Service, answers []Old, extracted, lastPayment int64) (list []Di
 		}
 		compared = true
 		for _, d := range s.differences(old) {
-			at := slices.IndexFunc(list, func(x Difference) bool { return x.Cause == d.Cause })
-			if at < 0 {
-				d.Reason = old.Reason
-				at, list = len(list), append(list, d)
-			}
-			if !slices.Contains(list[at].Sources, old.Source) {
-				list[at].Sources = append(list[at].Sources, old.Source)
-				slices.Sort(list[at].Sources)
-			}
+			d.Reason = old.Reason
+			list = merge(list, d, old.Source)
 		}
 	}
 	if slices.ContainsFunc(list, func(d Difference) bool { return d.Cause == Admitted }) { // it explains the refusals
 		list = slices.DeleteFunc(list, func(d Difference) bool { return d.Cause == Refused })
 	}
 	return list, compared
+}
+
+// merge adds a difference, or only its source and its NAS if the list has it.
+func merge(list []Difference, d Difference, source string) []Difference {
+	at := slices.IndexFunc(list, func(x Difference) bool {
+		return x.Cause == d.Cause && (d.Cause != Reply || x.Old == d.Old && x.New == d.New)
+	})
+	if at < 0 {
+		at, list = len(list), append(list, d)
+	}
+	union := func(a []string, b ...string) []string {
+		return slices.Compact(slices.Sorted(slices.Values(slices.Concat(a, b))))
+	}
+	list[at].Sources, list[at].NAS = union(list[at].Sources, source), union(list[at].NAS, d.NAS...)
+	return list
+}
+
+// takes reports whether Meridian can check the service's password by a method.
+func (s *Service) takes(method string) bool {
+	switch method {
+	case shadow.CHAP:
+		return passhash.IsClear(s.PasswordType) || s.PasswordType == passhash.Any
+	case shadow.MSCHAP2:
+		return passhash.IsClear(s.PasswordType) || s.PasswordType == passhash.NT
+	}
+	return method != shadow.MSCHAP1
 }
 
 // outdated reports whether something that happened later explains an answer that was seen.
@@ -120,6 +149,8 @@ func (s *Service) differences(old *Old) (list []Difference) {
 	switch why := s.refusal(old.At, old.MAC); {
 	case why != "" && (!old.Accepted || why == Missing && old.InRealm):
 		return nil
+	case why == Missing && old.Shared:
+		return []Difference{{Cause: OtherBranch, Old: Accept, New: Reject}}
 	case why != "":
 		return []Difference{{Cause: why, Old: Accept, New: Reject}}
 	case !old.Accepted && (old.Source == Log || old.Source == Shadow):
@@ -127,10 +158,17 @@ func (s *Service) differences(old *Old) (list []Difference) {
 	case !old.Accepted:
 		return []Difference{{Cause: Admitted, Old: Reject, New: Accept}}
 	}
+	if !s.takes(old.Method) {
+		list = append(list, Difference{Cause: Method, Old: old.Method, New: Reject})
+	}
+	if old.Whole {
+		list = append(list, s.Reply.compareSeen(old)...)
+	}
 	// A reply may have its speed in an unknown attribute, for the time of day, and an address from a pool.
 	exact, p := old.Source == Rules, &s.Offering.Profile
 	down, up := p.DownBps/1000, p.UpBps/1000
 	switch {
+	case old.SpeedUnknown && down+up == 0 && s.Reply.shapes: // its attributes set the speed, as before
 	case old.SpeedUnknown && down+up == 0:
 		list = append(list, Difference{Cause: Speed, Old: Unknown, New: Unlimited})
 	case old.SpeedUnknown: // a person has chosen the offering

@@ -24,6 +24,9 @@ type Service struct {
 	PaidUntil, StartsAt, EndsAt   int64
 	Barred, Suspended, NoPassword bool
 	Address, MAC                  string
+	PasswordType                  string
+	Reply                         *Carried
+	Known                         []Difference // found in the package itself
 
 	// Forecast sets the rest.
 	renews int64 // when its first fee is paid

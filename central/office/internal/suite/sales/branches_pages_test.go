@@ -2,8 +2,6 @@ package sales_test
 
 import (
 	"bytes"
-	"encoding/base64"
-	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -24,12 +22,7 @@ func runStep(b *webtest.Browser, button string) {
 }
 
 func uploadPackage(b *webtest.Browser, data []byte) {
-	b.Eval(fmt.Sprintf(`(() => {
-		const chosen = new DataTransfer();
-		chosen.items.add(new File([Uint8Array.from(atob(%q), c => c.charCodeAt(0))], "lake.zip"));
-		document.querySelector("input[type=file]").files = chosen.files;
-		return "";
-	})()`, base64.StdEncoding.EncodeToString(data)))
+	b.Attach("lake.zip", data)
 	runStep(b, "Upload the package")
 }
 
@@ -126,7 +119,7 @@ func TestBrowserAdviceLeadsThroughAllSteps(t *testing.T) {
 	b.Click("11")
 	b.Click("Statement")
 	b.Click("Old system")
-	b.See("Imported from Lakeside Net", "Contract 100000011", "charges.csv")
+	b.See("Imported from Lakeside Net", "Contract 500000011", "charges.csv")
 	b.Click("Old sessions")
 	b.See(o.Login(11), "sessions.csv")
 

@@ -47,6 +47,8 @@ func oldContractNumbers(f *branch) {
 	f.Subscriber("Native", "native", "north", "")
 	number := f.query(`SELECT a.number FROM accounts AS a JOIN subscriptions AS s ON s.account = a.id WHERE s.login = 'native'`)
 	f.take(time.Now(), withContract("letters", "LK-77/19"), withContract("short", "417"), withContract("clash", number))
+	f.run("/dry-runs", "{}")
+	f.Post(f.path+"/waivers", branches.WaiveRequest{Keys: []string{"number"}, Reason: "known"}, nil)
 	made := f.accounts(f.run("/waves", everyone))
 	f.Equal("search", found(f.Client, "lk-77/19"), "[Customer letters by contract]")
 	f.Equal("a number with two meanings", found(f.Client, number), "[Native by account Customer clash by contract]")

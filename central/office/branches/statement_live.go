@@ -1,0 +1,131 @@
+package branches
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"meridian/central/office/db"
+	"meridian/central/store"
+	"meridian/internal/branch/acquisition"
+	"meridian/internal/branch/check"
+	"meridian/internal/loginrule"
+	"meridian/internal/money"
+	"meridian/internal/tariff"
+)
+
+// liveReader reads moved accounts as a statement needs them, with their history in both systems.
+type liveReader struct {
+	*service
+	terms map[string]acquisition.Service // by offering
+}
+
+func newLiveReader(s *service) *liveReader { return &liveReader{s, map[string]acquisition.Service{}} }
+
+type liveBatch struct {
+	waveBatch
+	byID    map[string]*acquisition.Account
+	entries []liveEntry
+}
+
+type liveEntry struct {
+	Account, Side, Kind string
+	At                  time.Time
+	Amount              money.Amount
+}
+
+func (b *liveBatch) addTo(book *acquisition.Book) {
+	for _, e := range b.entries {
+		switch a := b.byID[e.Account]; {
+		case e.Side == payment:
+			book.Payment(a, e.At.Unix(), e.Amount, e.Kind)
+		case e.Kind == "manual_credit":
+			book.Payment(a, e.At.Unix(), -e.Amount, "adjustment")
+		default:
+			book.Charge(a, e.At.Unix(), e.Amount, e.Kind == "fee" || e.Kind == "fee_refund")
+		}
+	}
+	for _, id := range b.ids {
+		book.Add(b.byID[id])
+	}
+}
+
+func (r *liveReader) read(ctx context.Context, tx store.Tx, wave *Run, after string) (_ *liveBatch, err error) {
+	b := &liveBatch{byID: map[string]*acquisition.Account{}}
+	if b.waveBatch, err = r.readWave(ctx, tx, wave.Branch, wave.Number, after); err != nil {
+		return nil, err
+	}
+	balances, err := r.Core.Payments.BalancesTx(ctx, tx, b.ids)
+	if err != nil {
+		return nil, err
+	}
+	for _, id := range b.ids {
+		b.byID[id] = &acquisition.Account{Balance: balances[id].Balance}
+	}
+	// Meridian's charges have only a local day. At 10:00 UTC, it is that day from Hawaii to New Zealand.
+	if b.entries, err = db.Rows[liveEntry](ctx, tx, "read the money of moved accounts", `
+		SELECT account, side, kind, at, amount FROM branch_history WHERE account = ANY($1::TEXT[])
+		UNION ALL SELECT account, 'charge', kind, (day::TIMESTAMP + INTERVAL '10 hours') AT TIME ZONE 'UTC', (amount * 1000000)::INT8
+			FROM analytics.charges WHERE account = ANY($1::TEXT[]) AND source = 'meridian'
+		UNION ALL SELECT account, 'payment', '', booked_at, (amount * 1000000)::INT8
+			FROM analytics.payments WHERE account = ANY($1::TEXT[]) AND source = 'meridian'`, b.ids); err != nil {
+		return nil, err
+	}
+	return b, r.readServices(ctx, tx, b)
+}
+
+func (r *liveReader) readServices(ctx context.Context, tx store.Tx, b *liveBatch) error {
+	type row struct {
+		Account, Offering, State, Name, Login, Address, MAC string
+		Since, ClosedAt, PaidUntil, Seen, SeenBefore        *time.Time
+		PaidBefore                                          int64
+	}
+	rows, err := db.Rows[row](ctx, tx, "read the services of moved accounts",
+		`SELECT v.account, v.state, v.since, v.closed_at, v.paid_until,
+			coalesce(v.offering, '') AS offering, coalesce(s.login, '') AS login, coalesce(s.address, '') AS address,
+			coalesce(s.paid_until, 0) AS paid_before, (SELECT name FROM customers WHERE id = v.customer) AS name,
+			coalesce((SELECT value::JSONB ->> 'mac' FROM region_settings WHERE kind = $2 AND key = s.id AND value <> ''), '') AS mac,
+			(SELECT max(last_seen) FROM session_times WHERE subscription = s.id) AS seen,
+			(SELECT max(coalesce(o.stopped_at, v.created_at)) FROM branch_sessions AS o WHERE o.account = v.account
+				AND strpos(lower(s.login), lower(o.login)) = 1) AS seen_before
+		FROM analytics.subscriptions AS v LEFT JOIN subscriptions AS s ON s.id = v.subscription
+		WHERE v.account = ANY($1::TEXT[])`, b.ids, string(loginrule.KindBinding))
+	unix := func(t *time.Time) int64 { return max(cmp.Or(t, &time.Time{}).Unix(), 0) }
+	for _, row := range rows {
+		s, err := r.termsOf(ctx, tx, row.Offering)
+		if err != nil {
+			return err
+		}
+		s.Since, s.Ended, s.Seen = unix(row.Since), unix(row.ClosedAt), max(unix(row.Seen), unix(row.SeenBefore))
+		s.PaidUntil, s.Identities = max(unix(row.PaidUntil), row.PaidBefore), []string{row.MAC, row.Address}
+		s.Closed, s.Stopped = row.State == "terminated", row.State == "barred" || row.State == "paused"
+		s.Test = check.LooksLikeTest(row.Name) || check.LooksLikeTest(row.Login)
+		b.byID[row.Account].Services = append(b.byID[row.Account].Services, s)
+	}
+	return err
+}
+
+// termsOf gives an offering's fees for the longest of their periods.
+func (r *liveReader) termsOf(ctx context.Context, tx store.Tx, id string) (acquisition.Service, error) {
+	s, known := r.terms[id]
+	if known || id == "" {
+		return s, nil
+	}
+	o, err := r.Core.Catalog.Latest(ctx, tx, "offering", id)
+	if err != nil {
+		return s, err
+	}
+	days := map[tariff.PeriodUnit]int64{tariff.Day: 1, tariff.Week: 7, tariff.HalfMonth: 15, tariff.Month: 30, tariff.Year: 360}
+	length := func(p tariff.Period) int64 { return max(days[p.Unit]*int64(p.Count), 1) * acquisition.Day }
+	for _, fee := range o.Recurring {
+		s.Period = max(s.Period, length(fee.Every))
+	}
+	for _, fee := range o.Recurring {
+		price, _ := money.MulDiv(int64(fee.Price), s.Period, length(fee.Every),
+			money.HalfUp) // a published price is far from overflow
+		s.Price += money.Amount(price)
+	}
+	s.List, s.Metered = s.Price, o.Metered()
+	r.terms[id] = s
+	return s, nil
+}
