@@ -10,7 +10,6 @@ import (
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/render"
 	"meridian/internal/branch/check"
-	"meridian/internal/branch/pack"
 )
 
 func branchCheckCommand() *cobra.Command {
@@ -24,10 +23,11 @@ func branchCheckCommand() *cobra.Command {
 	}
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print JSON")
 	cmd.Flags().StringVar(&workbook, "xlsx", "", "also write the findings to this `file`")
+	tables := addExportedFlags(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		p, err := pack.Open(args[0])
+		p, err := tables.open(cmd, args[0])
 		if err != nil {
-			return exitcode.Misuse("%w", err)
+			return err
 		}
 		defer func() { _ = p.Close() }() // it was only read
 		report, err := check.Run(cmd.Context(), p)

@@ -29,10 +29,12 @@ func (c *ctl) branch() *cobra.Command {
 	cmd.AddCommand(
 		c.branchList("plans", "List the old plans and their offerings", "key id name price period down_kbps subscriptions offering"),
 		c.branchList("duplicates", "List the customers who may be duplicates", "key name other_name existing matched_by decision"),
-		c.branchOutcomes(),
-		c.branchList("collisions", "List the logins that are already taken", ""),
+		c.branchOutcomes(), c.branchMapping(), c.branchShadow(), c.branchStatement(), c.branchRegion(), c.branchDelete(),
+		c.branchList("collisions", "List the logins and contract numbers that are already taken",
+			"subscription login new_login number blocked"),
 		c.branchList("findings", "List the findings of the check", "key severity rule amount message waiver", "severity", "rule"),
-		c.branchList("differences", "List the logins that Meridian would answer otherwise", "key cause login old new reason sources waiver", "cause"),
+		c.branchList("differences", "List the logins that Meridian would answer otherwise",
+			"key cause login old new nas reason sources waiver", "cause"),
 		c.branchList("accounts", "Compare each account of a run with the old system", "source number class old new note", "class"),
 		c.branchList("problems", "List the rows that a run could not carry over", "severity row account message remedy", "severity"))
 	return cmd

@@ -16,7 +16,6 @@ import (
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/internal/oldserver"
 	"meridian/cmd/meridian/render"
-	"meridian/internal/branch/pack"
 	"meridian/internal/zones"
 	"meridian/radius/proxy"
 )
@@ -56,10 +55,11 @@ type answerSender struct {
 	client  branchclient.Client
 	request branches.AnswersRequest
 	sent    int
+	tables  *exportedFlags
 }
 
 func (s *answerSender) add(a branches.Answer) error {
-	if s.request.Answers = append(s.request.Answers, a); len(s.request.Answers) < branches.MaxAnswers {
+	if s.request.Answers = append(s.request.Answers, a); len(s.request.Answers) < branches.MaxAnswers/4 { // with whole replies they fit one request
 		return nil
 	}
 	return s.flush()
@@ -108,7 +108,7 @@ func (s *answerSender) ask(server, nas, file string, rate int) (skipped int, err
 		return 0, exitcode.Misuse("--rate is %d: use 1 to 1000", rate)
 	}
 	asker.Pause = time.Second / time.Duration(rate)
-	p, err := pack.Open(file)
+	p, err := s.tables.open(s.cmd, file)
 	if err != nil {
 		return 0, exitcode.Misuse("--package: %w", err)
 	}
@@ -125,13 +125,14 @@ func (s *answerSender) ask(server, nas, file string, rate int) (skipped int, err
 func (c *ctl) branchAnswers() *cobra.Command {
 	var log, zone, server, nas, file string
 	var rate int
+	var tables *exportedFlags
 	cmd := c.onBranch("answers BRANCH", "Add the old RADIUS server's answers, for the dry run to compare", "--log radius.log --zone Europe/Berlin", func(cmd *cobra.Command, b branchclient.Client, _ []string) error {
 		var branch branches.Branch
 		err := b.Get(cmd.Context(), "", &branch)
 		if err != nil {
 			return err
 		}
-		s, skipped := &answerSender{cmd: cmd, client: b, request: branches.AnswersRequest{Source: "log"}}, 0
+		s, skipped := &answerSender{cmd: cmd, client: b, tables: tables, request: branches.AnswersRequest{Source: "log"}}, 0
 		switch {
 		case branch.Package == nil || branch.Package.State != branches.Ready:
 			err = exitcode.Check("the branch has no package: upload one first")
@@ -152,6 +153,7 @@ func (c *ctl) branchAnswers() *cobra.Command {
 	cmd.Long = "Reads the old server's log, or asks the server about each login of a package that has a clear password. Asking reads\n" +
 		"the shared secret from standard input. It sends real logins, which may start a voucher's time or take an address\n" +
 		"from a pool in the old system. No password is sent to the centre."
+	tables = addExportedFlags(cmd)
 	f := cmd.Flags()
 	f.StringVar(&log, "log", "", "the `file` with FreeRADIUS's radius.log, or with an export of radpostauth")
 	f.StringVar(&zone, "zone", "", "the time `zone` of the log, such as Europe/Berlin")

@@ -147,11 +147,12 @@ func (c *ctl) adviseBranch(cmd *cobra.Command, b branchclient.Client) error {
 		return err
 	}
 	advice := map[nextstep.Step][]string{
-		nextstep.Wait:        {"wait for the running step", "status BRANCH"},
-		nextstep.Resume:      {"remove the cause of the wave's failure and continue it, or start a new one with --hold-back", "problems BRANCH --step wave", fmt.Sprint("resume BRANCH ", nextstep.Latest(&branch, branches.KindWave).Number)},
-		nextstep.RollBack:    {"start the roll-back again", fmt.Sprintf("roll-back BRANCH %d --reason TEXT", nextstep.Latest(&branch, branches.KindRollBack).Number)},
-		nextstep.HandBack:    {"book the roll-back's file in the old system, then upload a fresh extract", "upload BRANCH FILE"},
-		nextstep.Upload:      {"make a package with meridian branch extract, and upload it", "upload BRANCH FILE"},
+		nextstep.Wait:     {"wait for the running step", "status BRANCH"},
+		nextstep.Resume:   {"remove the cause of the wave's failure and continue it, or start a new one with --hold-back", "problems BRANCH --step wave", fmt.Sprint("resume BRANCH ", nextstep.Latest(&branch, branches.KindWave).Number)},
+		nextstep.RollBack: {"start the roll-back again", fmt.Sprintf("roll-back BRANCH %d --reason TEXT", nextstep.Latest(&branch, branches.KindRollBack).Number)},
+		nextstep.HandBack: {"book the roll-back's file in the old system, then upload a fresh extract", "upload BRANCH FILE"},
+		nextstep.Upload: {"make a package with meridian branch extract, or export the tables and map them",
+			"upload BRANCH FILE"},
 		nextstep.Map:         {"find the plans and duplicates", "map BRANCH"},
 		nextstep.Plans:       {"map each old plan to an offering, or keep the old prices", "plans BRANCH", "map BRANCH --plan KEY=OFFERING", "map BRANCH --grandfather"},
 		nextstep.Duplicates:  {"review the possible duplicates", "duplicates BRANCH", "decide BRANCH KEY --as same"},

@@ -3,8 +3,6 @@ package main
 import (
 	"cmp"
 	"net/url"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -61,23 +59,6 @@ func (c *ctl) branchSettings() *cobra.Command {
 	f.StringVar(&in.MaxUnexplainedAccounts, "max-accounts", "", "the `percent` of accounts that may have an unexplained difference")
 	f.StringVar(&in.MaxUnexplainedMoney, "max-money", "", "the `percent` of the old charges that unexplained differences may add up to")
 	return cmd
-}
-
-func (c *ctl) branchUpload() *cobra.Command {
-	return c.onBranch("upload BRANCH FILE", "Step 1: upload a migration package", "", func(cmd *cobra.Command, b branchclient.Client, args []string) error {
-		file, err := os.Open(args[0])
-		if err != nil {
-			return exitcode.Misuse("%w", err)
-		}
-		defer func() { _ = file.Close() }()
-		if info, err := file.Stat(); err == nil && (info.IsDir() || info.Size() > branches.MaxPackage) {
-			return exitcode.Misuse("%s is a folder, or larger than %d GiB: upload one ZIP file, with less history if needed", args[0], branches.MaxPackage>>30)
-		}
-		if _, err := b.Upload(cmd.Context(), filepath.Base(args[0]), file); err != nil {
-			return err
-		}
-		return c.printBranch(cmd, b, nil)
-	})
 }
 
 func (c *ctl) branchMap() *cobra.Command {
@@ -232,7 +213,7 @@ func saveWaveExport(cmd *cobra.Command, b branchclient.Client, wave, name string
 func (c *ctl) branchRollBack() *cobra.Command {
 	var in branches.RollBackRequest
 	var out string
-	cmd := c.onBranch("roll-back BRANCH WAVE", "Step 7: undo a wave, and export its payments and charges since the cut-over", "--reason 'Wrong speeds'", func(cmd *cobra.Command, b branchclient.Client, args []string) error {
+	cmd := c.onBranch("roll-back BRANCH WAVE", "Step 7: undo a wave, and export its payments, charges and changes since the cut-over", "--reason 'Wrong speeds'", func(cmd *cobra.Command, b branchclient.Client, args []string) error {
 		run, err := b.Run(cmd.Context(), waveRoute(args[0], "roll-back"), in)
 		if err == nil {
 			if err = saveWaveExport(cmd, b, args[0], out); err != nil {

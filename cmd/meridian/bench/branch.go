@@ -42,25 +42,14 @@ func branchBench(ctx context.Context, cfg Config) (results []Result, _ error) {
 // migrateBranch returns the figures of one size, the overall rate first.
 func migrateBranch(ctx context.Context, p *plant.Plant, cfg Config, size int) ([]Result, error) {
 	c := branchclient.Client{API: p.Centre, Branch: "bench"}
-	cfg.say("uploading and mapping %d subscribers", size)
-	if err := prepareBranch(ctx, c, size); err != nil {
-		return nil, err
-	}
-	seconds := map[string]float64{}
-	for _, step := range []struct {
-		route string
-		body  any
-	}{{"/checks", nil}, {"/parallel-runs", nil}, {"/waves", branches.WaveRequest{Count: size, Override: "the benchmark runs no region"}}} {
+	seconds, steps := map[string]float64{}, takeoverSteps(ctx, c, size)
+	for _, step := range steps {
 		began := time.Now()
-		run, err := c.Pass(ctx, step.route, step.body)
-		if err != nil {
+		if err := step.do(); err != nil {
 			return nil, err
 		}
-		seconds[run.Kind] = time.Since(began).Seconds()
-		cfg.say("the %s took %.1f s", run.Kind, seconds[run.Kind])
-		if equal := run.Result.Counts[branches.Equal]; run.Kind != branches.KindCheck && equal != int64(size) {
-			return nil, fmt.Errorf("only %d of %d accounts are equal in the %s", equal, size, run.Kind)
-		}
+		seconds[step.name] = time.Since(began).Seconds()
+		cfg.say("%s took %.1f s", step.what, seconds[step.name])
 	}
 	peak, err := peakMiB(p.CentrePID())
 	result := func(name, unit, what string, value float64) Result {
@@ -69,17 +58,55 @@ func migrateBranch(ctx context.Context, p *plant.Plant, cfg Config, size int) ([
 		return r
 	}
 	const unit = "subscribers/s"
-	check, wave, n := seconds[branches.KindCheck], seconds[branches.KindWave], float64(size)
-	return []Result{
+	check, wave, n := seconds["check"], seconds["pilot"]+seconds["rest"], float64(size)
+	results := []Result{
 		result("subscribers_per_s", unit, "check, load and reconciliation", n/(check+wave)),
 		result("peak_mib", "MiB", "the centre through all steps, without its database", peak),
 		result("check_per_s", unit, "the check", n/check),
-		result("wave_per_s", unit, "one wave: its dry run, load and reconciliation", n/wave),
-		result("parallel_per_s", unit, "the parallel run", n/seconds[branches.KindParallel]),
-	}, err
+		result("wave_per_s", unit, "both waves: their dry run, load and reconciliation", n/wave),
+		result("parallel_per_s", unit, "the parallel run", n/seconds["parallel"]),
+	}
+	for _, step := range steps {
+		results = append(results, result(step.name+"_s", "s", step.what, seconds[step.name]))
+	}
+	return results, err
 }
 
-func prepareBranch(ctx context.Context, c branchclient.Client, size int) error {
+type takeoverStep struct {
+	name, what string
+	do         func() error
+}
+
+func takeoverSteps(ctx context.Context, c branchclient.Client, size int) []takeoverStep {
+	const override = "the benchmark runs no region"
+	pilot := size / 100
+	run := func(route string, body any, count string, want int) func() error {
+		return func() error {
+			run, err := c.Run(ctx, route, body)
+			if got := run.Result.Counts[count]; err == nil && got != int64(want) {
+				err = fmt.Errorf("the %s counts %d as %s, and not %d", run.Kind, got, count, want)
+			}
+			return err
+		}
+	}
+	return []takeoverStep{
+		{"upload", "inventing and uploading the package", func() error { return uploadBranch(ctx, c, size) }},
+		{"statement", "the acquisition statement", func() error { _, err := c.Pass(ctx, "/statements", nil); return err }},
+		{"map", "the map", run("/maps", nil, "accounts", size)},
+		{"grandfather", "publishing the plans", func() error { return c.Post(ctx, "/plans/grandfather", nil, nil) }},
+		{"check", "the check", run("/checks", nil, "critical", 0)},
+		{"dry_run", "the dry run", run("/dry-runs", nil, branches.Equal, size)},
+		{"parallel", "the parallel run", run("/parallel-runs", nil, branches.Equal, size)},
+		{"pilot", "a pilot wave of 1%",
+			run("/waves", branches.WaveRequest{Count: pilot, Override: override}, branches.Equal, pilot)},
+		{"rest", "a wave of the rest",
+			run("/waves", branches.WaveRequest{Rest: true, Override: override}, branches.Equal, size-pilot)},
+		{"roll_back", "the pilot's roll-back",
+			run("/waves/1/roll-back", branches.RollBackRequest{Reason: "benchmark"}, "accounts", pilot)},
+	}
+}
+
+func uploadBranch(ctx context.Context, c branchclient.Client, size int) error {
 	if _, err := c.API.Send(ctx, "/v1/branches", rand.Text(), branches.NewBranch{ID: c.Branch, Name: "Bench", Region: plant.Region}); err != nil {
 		return err
 	}
@@ -89,11 +116,6 @@ func prepareBranch(ctx context.Context, c branchclient.Client, size int) error {
 		_, err := sample.Write(w, "package", sample.Options{Subscribers: size, Months: 1, At: time.Now(), Clean: true, Currency: plant.Currency, NAS: "127.0.9.1"})
 		_ = w.CloseWithError(err)
 	}()
-	if _, err := c.Upload(ctx, "bench.zip", file); err != nil {
-		return err
-	}
-	if _, err := c.Run(ctx, "/maps", nil); err != nil {
-		return err
-	}
-	return c.Post(ctx, "/plans/grandfather", nil, nil)
+	_, err := c.Upload(ctx, "bench.zip", file)
+	return err
 }

@@ -69,14 +69,19 @@ func (c Client) Next(ctx context.Context) (b branches.Branch, step nextstep.Step
 
 // Upload sends a package in parts.
 func (c Client) Upload(ctx context.Context, name string, file io.Reader) (p branches.Package, _ error) {
+	return c.UploadWith(ctx, branches.Upload{Name: name}, file)
+}
+
+// UploadWith is Upload with the other fields of the request, such as a mapping.
+func (c Client) UploadWith(ctx context.Context, request branches.Upload, file io.Reader) (p branches.Package, _ error) {
 	in, part := bufio.NewReader(file), make([]byte, branches.MaxPart)
-	for request := (branches.Upload{Name: name, More: true}); request.More; {
+	for request.More = true; request.More; {
 		n, err := io.ReadFull(in, part)
 		if err == nil {
 			_, err = in.Peek(1)
 		}
 		if err != nil && !errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF) {
-			return p, exitcode.Check("read %s: %w", name, err)
+			return p, exitcode.Check("read %s: %w", request.Name, err)
 		}
 		request.Content, request.More = base64.StdEncoding.EncodeToString(part[:n]), err == nil
 		if err := c.Post(ctx, "/packages", request, &p); err != nil {

@@ -15,6 +15,7 @@ import (
 	"meridian/internal/shadow"
 	"meridian/radius"
 	"meridian/radius/attr"
+	"meridian/radius/dictionary"
 	"meridian/radius/proxy"
 )
 
@@ -77,7 +78,7 @@ func (a Asker) Ask(ctx context.Context, p *pack.Package, found func(branches.Ans
 		}
 		answer := branches.Answer{Login: sub.Login, Answer: pack.Reject, At: time.Now(), DownKbps: got.DownKbps, UpKbps: got.UpKbps, Address: got.Address}
 		if got.Accepted {
-			answer.Answer = pack.Accept
+			answer.Answer, answer.Reply = pack.Accept, new(shadow.Describe(dictionary.Builtin(), reply.Attributes))
 		}
 		if err := found(answer); err != nil {
 			return skipped, err
