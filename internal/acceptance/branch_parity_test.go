@@ -17,11 +17,11 @@ import (
 	"meridian/central/office/realms"
 	"meridian/radius"
 	"meridian/radius/attr"
+	"meridian/radius/dictionary"
 	"meridian/radius/radtest"
-	"meridian/radius/vendor"
 )
 
-// oldLogin logs in at a server, and describes what a MikroTik router would do.
+// oldLogin logs in at a server, and describes the reply without the timers and the Class, which are each server's own.
 func oldLogin(t *testing.T, nas *radtest.Exchanger, server, secret, login, password string) string {
 	t.Helper()
 	reply, err := nas.Do(t.Context(), radtest.Exchange{Code: radius.CodeAccessRequest, To: netip.MustParseAddrPort(server + ":1812"), Secret: []byte(secret), MA: true,
@@ -35,8 +35,27 @@ func oldLogin(t *testing.T, nas *radtest.Exchanger, server, secret, login, passw
 	if reply.Code != radius.CodeAccessAccept {
 		return "reject"
 	}
-	p, _ := vendor.Decode(vendor.Mikrotik, reply.Attributes)
-	return fmt.Sprint("accept ", p.DownBps, "/", p.UpBps, " ", p.FramedIP)
+	var pairs []string
+	for _, p := range dictionary.Builtin().Describe(reply.Attributes) {
+		if !slices.Contains([]string{"Class", "Session-Timeout", "Acct-Interim-Interval", "Message-Authenticator"}, p.Name) {
+			pairs = append(pairs, p.Name+"="+p.Value)
+		}
+	}
+	slices.Sort(pairs)
+	return fmt.Sprint("accept ", pairs)
+}
+
+func startOldNAS(t *testing.T, ip string) *radtest.Exchanger {
+	nas, err := radtest.NewExchanger(radtest.ExchangerConfig{Local: netip.MustParseAddr(ip), Sockets: 1,
+		Timeout: time.Second, Tries: 60})
+	if err == nil {
+		err = nas.Start(t.Context())
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = nas.Close() })
+	return nas
 }
 
 // branchCommand runs a command of ctl branch with the old secret as its input, and checks its exit status.
@@ -59,6 +78,9 @@ func (s *realmSite) reported() map[string][]string {
 		s.t.Fatal(err)
 	}
 	for _, d := range differences.Items {
+		if d.Cause == "timers" { // FreeRADIUS makes a Session-Timeout of an Expiration
+			continue
+		}
 		said[d.Login], causes = append(said[d.Login], fmt.Sprint(d.Cause, " ", d.Old, " -> ", d.New, " ", d.Sources)), append(causes, d.Cause)
 	}
 	s.Post("/v1/branches/old/waivers", branches.WaiveRequest{Keys: causes, Reason: "seen"}, nil)
@@ -84,14 +106,7 @@ func TestDeepMigrationKeepsTheAnswersOfFreeRADIUS(t *testing.T) {
 	s := &realmSite{t: t, ip: ip + "1", dir: filepath.Join(t.TempDir(), "billing")}
 	s.connect()
 	s.Post("/v1/nas", map[string]string{"id": "nas", "region": "main", "address": ip + "3", "vendor": "mikrotik", "secret": secret}, nil)
-	nas, err := radtest.NewExchanger(radtest.ExchangerConfig{Local: netip.MustParseAddr(ip + "3"), Sockets: 1, Timeout: time.Second, Tries: 60})
-	if err == nil {
-		err = nas.Start(t.Context())
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = nas.Close() })
+	nas := startOldNAS(t, ip+"3")
 	await := func(login, want string) {
 		eventually(t, patience, func() error {
 			if got := oldLogin(t, nas, s.ip, secret, login, oldPassword); !strings.HasPrefix(got, want) {
@@ -136,7 +151,7 @@ func TestDeepMigrationKeepsTheAnswersOfFreeRADIUS(t *testing.T) {
 		t.Errorf("the login that no table has is reported as %q", said["in-a-file"])
 	}
 	s.branchCommand(0, "access", "old")
-	s.branchCommand(0, "wave", "old", "--count", "1000", "--hold-back", "--override", "FreeRADIUS keeps no money")
+	s.branchCommand(0, "wave", "old", "--count", "1000", "--hold-back")
 	s.Post(radiusAccess+"/proxy-routes/remove", realms.ProxyRouteRemoval{Name: "old"}, nil)
 	await("in-a-file", "reject")
 	await("zz-last", "accept") // the whole wave has arrived

@@ -147,6 +147,8 @@ func oldDatabase(t *testing.T, count int) (script string, users []oldUser) {
 	row("radgroupreply", "fast", rate, ":=", "20M/100M 40M/200M 15M/80M 8/8")
 	row("radgroupreply", "through", rate, "=", "5M/30M")
 	row("radgroupreply", "through", "Fall-Through", "=", "Yes")
+	row("radgroupreply", "slow", "Framed-Pool", "=", "homes")
+	row("radgroupreply", "fast", "Service-Type", "=", "Framed-User")
 	row("radgroupcheck", "disabled", "Auth-Type", ":=", "Reject")
 	row("radgroupcheck", "trial", "Expiration", ":=", day(-9))
 	row("radgroupreply", "trial", rate, "=", "512k/1M")
@@ -166,9 +168,12 @@ func oldDatabase(t *testing.T, count int) (script string, users []oldUser) {
 		if form[0] != "Auth-Type" {
 			sometimes(10, "radcheck", "Auth-Type", ":=", "Reject")
 		}
-		sometimes(5, "radreply", rate, []string{"=", ":="}[n%2], "3M/7M")
+		sometimes(5, "radreply", rate, []string{"=", ":="}[n%2], "3M/7M 4M/10M 2M/5M 16/16")
 		sometimes(5, "radreply", "Framed-IP-Address", ":=", fmt.Sprint("10.9.0.", n+1))
 		sometimes(12, "radreply", "Fall-Through", "=", "No")
+		sometimes(6, "radreply", "Framed-Pool", ":=", "public")
+		sometimes(6, "radreply", "Filter-Id", "=", "no-smtp")
+		sometimes(6, "radreply", "Mikrotik-Address-List", "+=", "kids")
 		for _, priority := range random.Perm(random.IntN(4)) {
 			group := groups[random.IntN(len(groups))]
 			fmt.Fprintf(&sql, "INSERT INTO radusergroup VALUES (DEFAULT, '%s', '%s', %d);\n", u.login, group, priority)
