@@ -282,7 +282,7 @@ func (f *freeRADIUS) writeLogin(l *radiusLogin, a *pack.Account) {
 	}
 	// A subscription cannot say "no limit" or "unknown" against its plan, so those get a copy of the plan.
 	switch s := d.speed; {
-	case d.refusal != "" && s == speed{}, l.plan != nil && !f.written[plan.ID]:
+	case d.refusal != "" && !d.expired && s == speed{}, l.plan != nil && !f.written[plan.ID]:
 	case s.unknown != plan.SpeedUnknown, s.down == 0 && plan.DownKbps != 0, s.up == 0 && plan.UpKbps != 0:
 		kind := map[bool]string{true: "unknown speed", false: "own speed"}[s.unknown]
 		plan.ID, plan.Name = plan.ID+" ("+kind+")", plan.Name+" ("+kind+")"
