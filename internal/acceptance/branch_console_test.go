@@ -4,8 +4,10 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"meridian/central/api"
 	"meridian/central/office/branches"
@@ -181,13 +183,19 @@ func (x *consoleTakeover) fromFreeRADIUS(database string) {
 
 func (x *consoleTakeover) fromTables(ip string) {
 	const tables, old = "../branch/survey/testdata/unknown-system", "accept [Filter-Id=old Mikrotik-Rate-Limit=50M/300M]"
+	now := time.Now().UTC()
+	recent := func(text string) string { // the tables' December becomes last month
+		return regexp.MustCompile(`2026-\d\d-\d\d`).ReplaceAllStringFunc(text, func(date string) string {
+			d, _ := time.Parse(time.DateOnly, date)
+			return time.Date(now.Year(), now.Month()+d.Month()-13, min(d.Day(), 28), 0, 0, 0, 0, time.UTC).Format(time.DateOnly)
+		})
+	}
 	upload := func() {
 		files, _ := os.ReadDir(tables)
-		edit := strings.NewReplacer("127.0.0.", ip, "2026-", "2025-") // all paid periods are over, whenever the test runs
 		for _, f := range files {
-			x.b.Attach(f.Name(), []byte(edit.Replace(readFile(x.t, tables, f.Name()))))
+			x.b.Attach(f.Name(), []byte(recent(strings.ReplaceAll(readFile(x.t, tables, f.Name()), "127.0.0.", ip))))
 		}
-		x.b.Fill("Exported at, if not just now", "2025-12-30T02:00")
+		x.b.Fill("Exported at, if not just now", recent("2026-12-28T02:00"))
 		x.step("Upload the package")
 	}
 	x.add("south")

@@ -81,6 +81,9 @@ func (s *realmSite) reported() map[string][]string {
 		if d.Cause == "timers" { // FreeRADIUS makes a Session-Timeout of an Expiration
 			continue
 		}
+		if d.Cause == "one_session" { // of a fixed address; the reply must still be the same
+			continue
+		}
 		said[d.Login], causes = append(said[d.Login], fmt.Sprint(d.Cause, " ", d.Old, " -> ", d.New, " ", d.Sources)), append(causes, d.Cause)
 	}
 	s.Post("/v1/branches/old/waivers", branches.WaiveRequest{Keys: causes, Reason: "seen"}, nil)

@@ -72,9 +72,7 @@ func (w *worker) mapPackage(ctx context.Context) error {
 				if p.Subscriptions++; common[p] == nil {
 					common[p] = &parity.Common{}
 				}
-				if statusOf(&rows[i]) != "blocked" { // a refusal has no attributes
-					common[p].Add(oldreply.Templates(rows[i].Reply, p.DownKbps, p.UpKbps))
-				}
+				common[p].Add(oldreply.Templates(rows[i].Reply, p.DownKbps, p.UpKbps), statusOf(&rows[i]) == "blocked")
 			}
 		}
 		return w.findCollisions(ctx, slices.DeleteFunc(rows, func(sub pack.Subscription) bool { return past.moved[sub.Account] != "" }))
@@ -82,7 +80,7 @@ func (w *worker) mapPackage(ctx context.Context) error {
 		return err
 	}
 	for _, p := range plans.list {
-		p.Attributes = common[p].String()
+		p.Attributes, p.Shaped = common[p].String(), p.SpeedUnknown && common[p].Shaped()
 		if err := w.emit(ctx, line{list: planList, key: p.Key, value: p}); err != nil {
 			return err
 		}

@@ -179,7 +179,7 @@ func (l *loader) carryReply(old *oldSubscription, s *parity.Service) {
 		if old.Sessions == pack.NoSessionLimit {
 			d.Old = parity.Unlimited
 		}
-		if old.Address != "" {
+		if old.HadAddress {
 			d.Cause = parity.OneSession
 		}
 		s.Known = append(s.Known, d)

@@ -16,7 +16,6 @@ import (
 	"meridian/central/office/branches/parallel"
 	"meridian/central/office/db"
 	"meridian/central/store"
-	"meridian/internal/branch/oldreply"
 	"meridian/internal/branch/pack"
 	"meridian/internal/money"
 	"meridian/internal/sheet"
@@ -93,7 +92,7 @@ func severalSessions(n int64) int64 {
 
 // losesSpeed reports whether a grandfathered offering would neither have the plan's speed nor the attribute that sets it.
 func (p *Plan) losesSpeed() bool {
-	return p.SpeedUnknown && !slices.ContainsFunc(oldreply.Parse(p.Attributes), oldreply.Pair.MayShape)
+	return p.SpeedUnknown && !p.Shaped
 }
 
 // slug keeps of an id what suits the id of an offering, with a final hyphen.

@@ -38,6 +38,7 @@ type oldSubscription struct {
 	pack.Subscription
 	Key, Period        string
 	SpeedUnknown, Free bool // of its terms
+	HadAddress         bool // even if it loses it
 	Steps              steps
 	Attributes         []string // of its own, in Meridian
 }
@@ -231,14 +232,14 @@ func (s *source) readSubscriptions(ctx context.Context, closed []bool, wanted ma
 				firstMAC[login] = mac
 			}
 		}
-		p := plans.of(&sub) // as the map has listed it
+		p, fixed := plans.of(&sub), sub.Address != "" // as the map has listed it
 		if addresses[sub.Address] {
 			sub.Address = ""
 			err = errors.Join(err, s.report(ctx, sub.Account, problem(Warning, sub.Origin, "an earlier subscription has the same fixed address, so this one gets none", "give it another address")))
 		} else if sub.Address != "" {
 			addresses[strings.Clone(sub.Address)] = true
 		}
-		row := oldSubscription{Subscription: sub}
+		row := oldSubscription{Subscription: sub, HadAddress: fixed}
 		if p != nil {
 			row.Key, row.Period, row.SpeedUnknown, row.Free = p.Key, p.Period, p.SpeedUnknown, p.Price == money.Amount(0).String()
 			row.DownKbps, row.UpKbps, row.Sessions = p.DownKbps, p.UpKbps, cmp.Or(sub.Sessions, plans.byID[sub.Plan].Sessions)

@@ -10,7 +10,8 @@ import (
 // Common finds the attributes that belong on a plan: those that all its subscribers get, each with the value of the
 // majority if there is one. A subscriber's own value replaces it. The zero value has no subscriber.
 type Common struct {
-	votes map[string]*vote // by attribute
+	votes    map[string]*vote // by attribute
+	unshaped bool
 }
 
 // vote is the state of a Boyer-Moore majority vote.
@@ -19,8 +20,12 @@ type vote struct {
 	lead  int
 }
 
-// Add counts the templates of one subscriber.
-func (c *Common) Add(templates []oldreply.Pair) {
+// Add counts the templates of one subscriber. A blocked one may lack the plan's, and has no vote.
+func (c *Common) Add(templates []oldreply.Pair, blocked bool) {
+	c.unshaped = c.unshaped || !slices.ContainsFunc(templates, oldreply.Pair.MayShape)
+	if blocked {
+		return
+	}
 	own := map[string][]oldreply.Pair{}
 	for _, p := range templates {
 		own[p.Key()] = append(own[p.Key()], p)
@@ -41,6 +46,11 @@ func (c *Common) Add(templates []oldreply.Pair) {
 			v.lead--
 		}
 	}
+}
+
+// Shaped reports whether each subscriber has an attribute that may set the speed, its own or the plan's. c may be nil.
+func (c *Common) Shaped() bool {
+	return c != nil && (!c.unshaped || slices.ContainsFunc(oldreply.Parse(c.String()), oldreply.Pair.MayShape))
 }
 
 // String returns the plan's templates, as oldreply.Parse reads them. c may be nil.
