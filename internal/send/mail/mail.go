@@ -101,23 +101,13 @@ type Message struct {
 
 // Send delivers a message over a connection of its own.
 func Send(ctx context.Context, c Config, m Message) error {
-	if err := c.Validate(); err != nil {
-		return err
-	}
-	msg, err := compose(c, m)
-	if err != nil {
-		return fmt.Errorf("%w: %w", send.ErrRejected, err)
-	}
-	ctx, cancel := context.WithTimeout(ctx, cmp.Or(c.Timeout, send.DefaultTimeout))
-	defer cancel() // also closes the connection
-	client, err := c.client(ctx)
-	if err != nil {
-		return fmt.Errorf("set up the SMTP client: %w", err)
-	}
-	err = client.DialAndSendWithContext(ctx, msg)
-	if msg.IsDelivered() {
-		return nil // an error at QUIT changes nothing
-	}
+	var own Pool
+	defer own.Close()
+	return own.Send(ctx, c, m)
+}
+
+// explain turns the library's error into one that package send describes.
+func explain(c Config, m Message, err error) error {
 	failure, ok := errors.AsType[*gomail.SendError](err)
 	switch {
 	case !ok:

@@ -117,3 +117,23 @@ func TestValidateNamesEveryField(t *testing.T) {
 		}
 	}
 }
+
+func TestPoolReusesAndReplacesConnections(t *testing.T) {
+	s := mailtest.Start(t)
+	s.LimitMessages(3)
+	var pool mail.Pool
+	defer pool.Close()
+	m := mail.Message{To: []string{"ann@example.net"}, Text: "Hello"}
+	for range 7 {
+		if err := pool.Send(t.Context(), config(s), m); err != nil {
+			t.Fatal(err)
+		}
+	}
+	s.Reply(".", mailtest.Hangup)
+	if err := pool.Send(t.Context(), config(s), m); !errors.Is(err, send.ErrUnconfirmed) {
+		t.Errorf("a message without a reply gives %v", err)
+	}
+	if got := len(s.Messages()); got != 7 || s.Connections() != 3 {
+		t.Errorf("%d messages over %d connections, want 7 over 3", got, s.Connections())
+	}
+}

@@ -18,6 +18,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 )
@@ -40,6 +41,8 @@ const Hangup = "hangup"
 // Server is a running SMTP server.
 type Server struct {
 	Addr string // host:port
+
+	connections, limit atomic.Int64
 
 	tls      *tls.Config
 	mu       sync.Mutex
@@ -70,6 +73,7 @@ func StartTLS(t testing.TB, config *tls.Config, implicit bool) *Server {
 			if err != nil {
 				return
 			}
+			s.connections.Add(1)
 			stop := context.AfterFunc(ctx, func() { _ = conn.Close() })
 			wg.Go(func() {
 				s.serve(conn)
@@ -109,6 +113,12 @@ func (s *Server) Messages() []Message {
 	return slices.Clone(s.messages)
 }
 
+// Connections returns how many connections the server has accepted.
+func (s *Server) Connections() int { return int(s.connections.Load()) }
+
+// LimitMessages makes the server close each connection after n messages.
+func (s *Server) LimitMessages(n int64) { s.limit.Store(n) }
+
 // Wait returns the first message whose recipients, subject or text contain each of the words. It
 // fails the test if none comes within two minutes.
 func (s *Server) Wait(t testing.TB, words ...string) Message {
@@ -138,9 +148,10 @@ func (s *Server) scripted(command string) string {
 func (s *Server) serve(conn net.Conn) {
 	text := textproto.NewConn(conn)
 	var m Message
+	var received int64
 	for reply := "220 mailtest"; reply != Hangup && text.PrintfLine("%s", reply) == nil; {
 		line, err := text.ReadLine()
-		if err != nil {
+		if err != nil || received > 0 && received == s.limit.Load() {
 			return
 		}
 		command, rest, _ := strings.Cut(line, " ")
@@ -155,6 +166,7 @@ func (s *Server) serve(conn net.Conn) {
 		case "DATA":
 			if reply = "554 5.5.1 Error: no valid recipients"; len(m.To) > 0 {
 				reply = s.receive(text, m)
+				received++
 			}
 		default:
 			reply = s.answer(&m, command, rest)
