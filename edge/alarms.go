@@ -203,7 +203,7 @@ func (n *Node) peerRefused() error {
 // backlog is a problem from a share of the bound on.
 func (n *Node) backlog(share, of uint64) (err error) {
 	n.store.View(func(s *fsm.State) {
-		if p := s.Policy; s.Configured && s.BacklogUse() >= int64(1000*share/of) {
+		if p := s.PolicyInForce(); s.Configured && s.BacklogUse() >= int64(1000*share/of) {
 			err = fmt.Errorf("%d entries (%d MiB) are waiting for the centre, the oldest for %s; the limits are %d entries, %d MiB and %s", s.Backlog(), s.BacklogBytes()>>20,
 				time.Duration(s.BacklogAge())*time.Second, p.MaxBacklogEntries, p.MaxBacklogBytes>>20, time.Duration(p.MaxBacklogAge)*time.Second)
 		}

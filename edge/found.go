@@ -339,7 +339,7 @@ func (n *Node) found(ctx context.Context) {
 		}
 		_, err := n.store.Do(ctx, &command.Configure{Meta: n.meta(), Region: n.cfg.Region, Policy: n.cfg.Policy})
 		if err == nil {
-			_, err = n.store.Do(ctx, &command.SetPolicy{Meta: n.meta(), Policy: n.cfg.Policy})
+			_, err = n.store.Do(ctx, &command.SetPolicy{Meta: n.meta(), Policy: n.foundingPolicy()})
 		}
 		if err != nil && ctx.Err() == nil {
 			n.logger.Warn("found the region", "error", err)

@@ -260,7 +260,7 @@ func (n *Node) backlogNow() (b backlogState) {
 		b.seq, b.entries, b.feed = s.Seq, s.Backlog(), s.FeedVersion
 		if s.Configured {
 			b.renewals, b.renewalsMost, b.held = uint64(s.Renewals), uint64(s.RenewalsBound()), s.RenewalsHeld
-			b.most, b.use = uint64(s.Policy.MaxBacklogEntries), s.BacklogUse()
+			b.most, b.use = uint64(s.PolicyInForce().MaxBacklogEntries), s.BacklogUse()
 		}
 	})
 	return b

@@ -60,6 +60,7 @@ const (
 	LevelCredit          = 7 // credit-control requests are charged: see Credit
 	LevelFlows           = 7 // flows are charged, and samples and NAT events are carried to the centre
 	LevelPaidDays        = 8 // a day is charged once, at that day's price, across new versions and changes of plan
+	LevelAlwaysOn        = 8 // unpriced usage has one record a day, and the limits grow with the subscribers
 	LevelAddOns          = 8 // an add-on is not charged while the plan that it requires is paused or unpaid
 	LevelUsageLimit      = 8 // a credit limit can leave fees out
 	LevelDebtRests       = 8 // a terminated subscription does not poll for emergency credit to be repaid

@@ -133,6 +133,10 @@ func (s *State) report(sess *Session, nas *NAS, c *command.Accounting, r session
 	s.beforeSession(sess)
 	s.orphan(sess)
 	s.near, s.nearVersions = sess.account, s.versionsOf(sess.Offering)
+	readdressed := sess.Cuts > 0 && sess.readdresses(c)
+	if readdressed && sess.isDaily() {
+		s.cut(sess) // with the old address
+	}
 	before := sess.Meter
 	d := sess.Meter.Advance(sess.Key.Start, r, s.speed(sess))
 	if d.Outcome == session.Implausible {
@@ -184,6 +188,7 @@ func (s *State) report(sess *Session, nas *NAS, c *command.Accounting, r session
 		if sess.Meter.Event > before.Event {
 			s.followClass(sess, c)
 		}
+		s.keepDaily(sess, readdressed)
 		if s.cutsNow(sess) {
 			s.cut(sess)
 		}
@@ -345,7 +350,7 @@ func (s *State) addSession(sess *Session) {
 }
 
 func (s *State) indexOpen(sess *Session) {
-	s.behind.add(sess.CutMeter.Event)
+	s.holdWatermark(sess)
 	if n := s.nas[sess.nas()]; n != nil {
 		n.open[sess] = struct{}{}
 	}
@@ -357,7 +362,7 @@ func (s *State) indexOpen(sess *Session) {
 }
 
 func (s *State) unindexOpen(sess *Session) {
-	s.behind.drop(sess.CutMeter.Event)
+	s.releaseWatermark(sess)
 	if n := s.nas[sess.nas()]; n != nil {
 		delete(n.open, sess)
 	}

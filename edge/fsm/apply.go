@@ -194,7 +194,9 @@ func (s *State) applyCutAll(c *command.CutAll) command.Result {
 		return command.Result{}
 	}
 	for _, sess := range least(maps.Values(s.sessions), c.Limit, func(sess *Session) bool { return sess.Uncut != 0 },
-		func(a, b *Session) int { return cmp.Or(cmp.Compare(a.Uncut, b.Uncut), compareSession(a.Key, b.Key)) }) {
+		func(a, b *Session) int {
+			return cmp.Or(cmp.Compare(a.cutOrder(), b.cutOrder()), compareSession(a.Key, b.Key))
+		}) {
 		s.cut(sess)
 	}
 	return command.Result{}

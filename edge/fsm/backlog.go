@@ -89,14 +89,14 @@ func (s *State) BacklogAge() int64 {
 // BacklogUse is the backlog in thousandths of its bound: entries, octets or age,
 // whichever is the most.
 func (s *State) BacklogUse() int64 {
-	return max(thousandths(int64(s.Backlog()), s.Policy.MaxBacklogEntries),
-		thousandths(int64(s.BacklogBytes()), s.Policy.MaxBacklogBytes), thousandths(s.BacklogAge(), s.Policy.MaxBacklogAge))
+	return max(thousandths(int64(s.Backlog()), s.maxBacklogEntries()),
+		thousandths(int64(s.BacklogBytes()), s.maxBacklogBytes()), thousandths(s.BacklogAge(), s.Policy.MaxBacklogAge))
 }
 
 // backlogAt tells whether BacklogUse is at least use, backlogFull or more. Each report asks, and to divide
 // takes long: it does so only near the bound.
 func (s *State) backlogAt(use int64) bool {
-	return reaches(int64(s.Backlog()), s.Policy.MaxBacklogEntries, use) || reaches(int64(s.BacklogBytes()), s.Policy.MaxBacklogBytes, use) ||
+	return reaches(int64(s.Backlog()), s.maxBacklogEntries(), use) || reaches(int64(s.BacklogBytes()), s.maxBacklogBytes(), use) ||
 		reaches(s.BacklogAge(), s.Policy.MaxBacklogAge, use)
 }
 

@@ -8,9 +8,9 @@ func (s *State) full(ofNAS int) string {
 	switch {
 	case int64(ofNAS) >= s.Policy.MaxNASSessions:
 		return "the NAS has as many open sessions as max_nas_sessions"
-	case int64(open) >= s.Policy.MaxSessions:
+	case int64(open) >= s.maxSessions():
 		return "the region has as many open sessions as max_sessions"
-	case s.remembered() >= s.Policy.MaxTombstones:
+	case s.remembered() >= s.maxTombstones():
 		return "the region remembers as many closed sessions as max_tombstones"
 	}
 	return ""
@@ -47,7 +47,7 @@ func (s *State) SessionBounds() []Bound {
 	}
 	return []Bound{
 		{"nas", int64(most), s.Policy.MaxNASSessions},
-		{"region", int64(s.openSessions()), s.Policy.MaxSessions},
-		{"closed", s.remembered(), s.Policy.MaxTombstones},
+		{"region", int64(s.openSessions()), s.maxSessions()},
+		{"closed", s.remembered(), s.maxTombstones()},
 	}
 }

@@ -216,6 +216,7 @@ func (s *State) cut(sess *Session) {
 		return
 	}
 	s.beforeSession(sess)
+	s.setDailyHour(sess, 0)
 	sess.Cuts++
 	u := s.usageRecord(sess)
 	base := journal.Entry{

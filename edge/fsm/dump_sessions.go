@@ -53,7 +53,13 @@ func (s *State) appendSession(w *canon.Writer, k journal.SessionKey) {
 	if sess.credit != nil {
 		flags |= sessionCredit
 	}
+	if sess.isDaily() {
+		flags |= sessionDaily
+	}
 	w.Byte(flags)
+	if sess.isDaily() {
+		w.Varint(sess.dailyHour)
+	}
 	if len(sess.timeline) > 0 {
 		w.Bytes(sess.timeline)
 	}
@@ -77,6 +83,7 @@ const (
 	sessionPPP
 	sessionRare   // details follow
 	sessionCredit // follows
+	sessionDaily  // its hour follows
 )
 
 // effectSent is set in the kind of an effect whose Sent and CallingStation follow. For the same reason as
@@ -86,6 +93,11 @@ const effectSent = 0x80
 func (sess *Session) readFlags(r *canon.Reader, t *texts) {
 	flags := r.Byte()
 	sess.late = flags&sessionLate != 0
+	if flags&sessionDaily != 0 {
+		if sess.dailyHour = r.Varint(); !sess.isDaily() {
+			r.Fail("the daily record of session %s has no hour", sess.Key)
+		}
+	}
 	if flags&sessionTimeline != 0 {
 		sess.timeline = r.Bytes()
 	}
@@ -99,7 +111,7 @@ func (sess *Session) readFlags(r *canon.Reader, t *texts) {
 	if flags&sessionCredit != 0 {
 		sess.credit = readCredit(r, t)
 	}
-	if flags >= sessionCredit<<1 || flags&(sessionPPP|sessionRare) != 0 && flags&sessionDetails == 0 || flags&sessionTimeline != 0 && len(sess.timeline) == 0 {
+	if flags >= sessionDaily<<1 || flags&(sessionPPP|sessionRare) != 0 && flags&sessionDetails == 0 || flags&sessionTimeline != 0 && len(sess.timeline) == 0 {
 		r.Fail("flags of session %s are %d, with a timeline of %d octets", sess.Key, flags, len(sess.timeline))
 	}
 }

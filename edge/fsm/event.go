@@ -153,7 +153,7 @@ func (v *version) sells(c *command.Event) (component int, reason command.Reason)
 // roomForEvents keeps a quarter of what is remembered for sessions: sales never make
 // a session one that is not charged.
 func (s *State) roomForEvents() bool {
-	return s.remembered() < s.Policy.MaxTombstones-s.Policy.MaxTombstones/4
+	return s.remembered() < s.maxTombstones()-s.maxTombstones()/4
 }
 
 // sells tells whether this is the sale that is asked for.

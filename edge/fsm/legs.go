@@ -246,6 +246,9 @@ func (s *State) keepLeg(l *leg, c *command.Accounting) {
 func (s *State) showLegs(sess *Session) {
 	main, d := carriers(sess.legs())[0], sess.details
 	address := sess.FramedIP
+	if s.flatVersion(sess) != nil {
+		defer s.noteLegAddresses(sess, address, d.Sent)
+	}
 	d.Sent, d.ppp, sess.FramedIP, sess.CallingStation, sess.NASPort = main.sent, main.ppp, main.address, main.station, main.port
 	for _, l := range sess.legs() {
 		if l.ended {

@@ -95,7 +95,7 @@ func TestLeast(t *testing.T) {
 // A session that lives through a month without the centre writes some sixty records, not
 // one each hour: the backlog's room is for 30 days, also with many subscribers online.
 func TestAMonthAloneFitsTheBacklog(t *testing.T) {
-	r := newRegion(t, 100*eur, flat())
+	r := newRegion(t, 100*eur, perGigabyte())
 	r.acct(command.Start, "s1", r.now, 0, 0)
 	start := r.now
 	use := func(seconds int64) (records int) {

@@ -90,6 +90,7 @@ type Session struct {
 	Pending   []verify.Part    // charged since the last cut (U)
 	Overruns  []rating.Slice   // usage that nothing could pay since the last cut, by component
 	timeline  journal.Timeline // reports since the last cut
+	dailyHour int64            // the hour of the last request in an open daily record; 0 without one
 
 	ReserveKey   string
 	Hold         []verify.Part // held for this session (H)
@@ -212,6 +213,7 @@ type State struct {
 
 	words    texts                 // not part of the dump
 	behind   hours                 // not part of the dump
+	daily    hours                 // open daily records, by the hour in which they begin
 	strays   map[*Session]struct{} // open ones whose subscription is not served here; not part of the dump
 	gathered int                   // orders that wait until the epoch serves; not part of the dump
 	timers   timerHeap

@@ -17,7 +17,7 @@ const (
 // backlog's room is for serving on: timelines of weeks would take several times what records do.
 func (s *State) keepsTimelines() bool {
 	return s.Level >= command.LevelTimelines &&
-		int64(s.Backlog()) < s.Policy.MaxBacklogEntries/2 && int64(s.BacklogBytes()) < s.Policy.MaxBacklogBytes/2
+		int64(s.Backlog()) < s.maxBacklogEntries()/2 && int64(s.BacklogBytes()) < s.maxBacklogBytes()/2
 }
 
 // noteReport keeps what a report added to a session whose report before was at from, for its next
@@ -29,5 +29,11 @@ func (s *State) noteReport(sess *Session, from int64, d session.Delta) {
 	if sess.timeline == nil {
 		sess.timeline = make(journal.Timeline, 0, hourOfTimeline)
 	}
-	sess.timeline = sess.timeline.Append(journal.Report{From: from, To: sess.Meter.Event, Seconds: d.Seconds, Octets: d.In + d.Out})
+	r := journal.Report{From: from, To: sess.Meter.Event, Seconds: d.Seconds, Octets: d.In + d.Out}
+	if o := s.flatVersion(sess); o != nil { // the requests within an hour become one; one across hours stays apart
+		_, second := o.plan.Local(r.To - 1)
+		sess.timeline = sess.timeline.Merge(r, r.To-1-second%3600)
+		return
+	}
+	sess.timeline = sess.timeline.Append(r)
 }

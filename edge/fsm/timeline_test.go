@@ -45,13 +45,17 @@ func TestRecordsHaveTheirReports(t *testing.T) {
 		r.acct(command.Interim, "s", t0, 120, 30) // late
 		r.acct(command.Interim, "s", t0, 240, 500)
 		r.acct(command.Stop, "s", t0, 300, 507)
-		r.want(next.ID, r.reported(), "0-60:10 62-180:490 | 180-240:0 240-300:7")
+		second := "180-240:0 240-300:7"
+		if next.ID == "flat" { // after its first record, it keeps hours
+			second = "180-300:7"
+		}
+		r.want(next.ID, r.reported(), "0-60:10 62-180:490 | "+second)
 	}
 }
 
 // A NAS that reports each second has its session cut early, and no report is lost by it.
 func TestATimelineIsBounded(t *testing.T) {
-	r := newRegion(t, 100*eur, flat())
+	r := newRegion(t, 100*eur, perGigabyte())
 	for n := range int64(1200) {
 		r.acct(command.Interim, "s", t0, n+1, uint64(n))
 	}
@@ -71,6 +75,7 @@ func TestTimelinesLeaveRoomForAMonth(t *testing.T) {
 	const sessions = 20
 	r := newRegion(t, 100*eur, flat())
 	p := r.s.Policy
+	p.CutAge = dailyFromCutAge - 1 // daily records would never fill half of it
 	p.MaxBacklogBytes = p.MaxBacklogBytes / 200_000 * sessions
 	r.ok(&command.SetPolicy{Policy: p})
 	r.ok(&command.SetMode{Mode: command.Isolated})

@@ -135,7 +135,7 @@ func (s *State) nextSessionDue(sess *Session) int64 {
 	}
 	next := s.staleAt(sess)
 	if sess.Uncut != 0 {
-		next = min(next, sess.Uncut+s.cutAge())
+		next = min(next, s.cutAt(sess))
 	}
 	if len(sess.Hold) > 0 {
 		next = min(next, sess.HoldUntil)
@@ -197,7 +197,7 @@ func (s *State) sessionDue(sess *Session) {
 	default:
 		s.checkGarden(sess)
 		s.checkGroup(sess)
-		if sess.Uncut != 0 && now >= sess.Uncut+s.cutAge() {
+		if sess.Uncut != 0 && now >= s.cutAt(sess) {
 			s.cut(sess)
 		}
 		if len(sess.Hold) > 0 && now >= sess.HoldUntil {

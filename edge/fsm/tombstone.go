@@ -151,7 +151,7 @@ func (s *State) bury(sess *Session) {
 // no Stop ends, in a place of its subscriber's limit, and charge what is in quarantine.
 func (s *State) buryQuarantined(c *command.Accounting, r session.Report) {
 	start := r.Start()
-	if s.Level < command.LevelQuarantinedStop || c.Status != command.Stop || start < 0 || start > math.MaxUint32 || s.remembered() >= s.Policy.MaxTombstones {
+	if s.Level < command.LevelQuarantinedStop || c.Status != command.Stop || start < 0 || start > math.MaxUint32 || s.remembered() >= s.maxTombstones() {
 		return
 	}
 	t := tombstone{key: verify.TombstoneKey(c.NAS, c.SessionID), start: uint32(start)}

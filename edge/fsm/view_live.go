@@ -20,7 +20,7 @@ func (s *State) Live(id string) (v feed.Live, ok bool) {
 		sent := sess.Sent()
 		v.Sessions = append(v.Sessions, feed.LiveSession{SessionKey: sess.Key, Login: sess.Login, Service: sess.Service, Address: sess.FramedIP, Called: sess.Called,
 			IPv6Address: sent.FramedIPv6, IPv6Prefixes: strings.Join(sent.Prefixes(), " "), CallingStation: sess.CallingStation,
-			Seen: sess.Seen, In: sess.Meter.In, Out: sess.Meter.Out, Seconds: sess.Meter.Seconds})
+			Seen: sess.Seen, In: sess.Meter.In, Out: sess.Meter.Out, Seconds: sess.Meter.Seconds, OpenDay: s.openDay(sess)})
 	}
 	slices.SortFunc(v.Sessions, func(a, b feed.LiveSession) int {
 		return cmp.Or(cmp.Compare(a.Start, b.Start), compareSession(a.SessionKey, b.SessionKey))

@@ -80,7 +80,7 @@ func (s *State) closePeriods() {
 		return
 	}
 	s.ClosedUntil = until
-	s.emit(journal.Entry{Kind: journal.KindWatermark, Quantity: until, Detail: s.levelDetail()})
+	s.emit(journal.Entry{Kind: journal.KindWatermark, Quantity: until, Ref: s.dailyLag(), Detail: s.levelDetail()})
 }
 
 // levelDetail states the feature level in the ledger, so that verify knows which rules its fees must keep.

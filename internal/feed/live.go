@@ -45,6 +45,8 @@ type LiveSession struct {
 	IPv6Address    string `json:"ipv6_address,omitempty"`
 	IPv6Prefixes   string `json:"ipv6_prefixes,omitempty"` // of the link, then delegated; separated by spaces
 	CallingStation string `json:"calling_station,omitempty"`
+
+	OpenDay string `json:"open_day,omitempty"` // the date of its daily record, while one is open
 }
 
 // LiveBalance is a bucket of the account, or of this subscription alone.
