@@ -11,6 +11,7 @@ import (
 // walk follows one region's ledger: first what the centre stores, then what only
 // the region has.
 type walk struct {
+	forgetting
 	a       *audit
 	region  *Region
 	reports []*report
@@ -42,6 +43,7 @@ type walk struct {
 	overrun  wide                                   // of the epoch
 	began    int64                                  // when the newest epoch that is not the first did, Unix seconds
 	closed   int64                                  // the epoch's watermark, Unix seconds
+	dailyLag int64                                  // of that watermark
 	newestAt int64                                  // of the newest entry, Unix microseconds
 	parted   []parted
 }
@@ -141,6 +143,7 @@ func (w *walk) take(raw []byte) {
 		a.v5.fail("%s gives %.16s… as the previous epoch's last hash, but that hash is %.16s…", w.place(w.epoch, w.seq), e.Ref, want)
 	}
 	w.newestAt = e.At
+	w.forgetSessions()
 	if e.Kind == journal.KindEpoch && e.Epoch > 1 {
 		w.began = e.At / 1_000_000
 	}

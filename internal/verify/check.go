@@ -33,10 +33,12 @@ type leaseKey struct {
 	bucket string
 }
 
-// audit is the state of one run. Its memory grows with sessions, buckets,
+// audit is the state of one run. Its memory grows with recent sessions, buckets,
 // accounts, feed entities, orders and fees, and not with other entries or journals.
 type audit struct {
 	movedFees
+	returned map[journal.SessionKey]bool // see forgetting
+
 	fees      feeHistories
 	wrongFees int    // subscriptions that were charged wrongly below levelPaidDays
 	wrongFee  string // the first of them
@@ -97,8 +99,20 @@ type audit struct {
 // must have been taken before the centre's view, so that what a node says it has
 // had acknowledged is in that view. Findings come in the order of their ids.
 func Check(ctx context.Context, centre CentreReader, edges []EdgeReport, w *Witness, opt Options) []Finding {
+	returned := map[journal.SessionKey]bool{}
+	findings := checkOnce(ctx, centre, edges, w, opt, returned)
+	if len(returned) > 0 { // see forgetting
+		findings = checkOnce(ctx, centre, edges, w, opt, returned)
+	}
+	return findings
+}
+
+func checkOnce(ctx context.Context, centre CentreReader, edges []EdgeReport, w *Witness, opt Options,
+	returned map[journal.SessionKey]bool,
+) []Finding {
 	a := &audit{
-		ctx: ctx, centre: centre, witness: w, opt: opt, fees: feeHistories{},
+		returned: returned,
+		ctx:      ctx, centre: centre, witness: w, opt: opt, fees: feeHistories{},
 		v1: check{id: "V1"}, v2: check{id: "V2"}, v3: check{id: "V3"}, v4: check{id: "V4"}, v5: check{id: "V5"},
 		v6: check{id: "V6"}, v7: check{id: "V7"}, v8: check{id: "V8"}, v9: check{id: "V9"},
 		reports: map[string][]*report{}, suspended: map[string]bool{}, central: map[BalanceKey]*central{},

@@ -25,6 +25,7 @@ func ofEntry(source string) bool {
 type end struct {
 	seq      uint64
 	hash     journal.Hash
+	dailyLag int64
 	sessions map[journal.SessionKey]*ledgerSession
 	counted  map[countedKey]countedState
 	bore     map[string]*borne
@@ -49,7 +50,8 @@ func (w *walk) readLate() {
 
 // end is the end of the epoch that the walk is in.
 func (w *walk) end() end {
-	at := end{seq: w.seq, hash: w.hash, at: w.newestAt, closed: w.closed, group: w.group, sessions: map[journal.SessionKey]*ledgerSession{}, counted: map[countedKey]countedState{}, bore: w.bore} // which the walk leaves
+	at := end{seq: w.seq, hash: w.hash, at: w.newestAt, closed: w.closed, dailyLag: w.dailyLag,
+		group: w.group, sessions: map[journal.SessionKey]*ledgerSession{}, counted: map[countedKey]countedState{}, bore: w.bore} // which the walk leaves
 	for k := range w.late[w.epoch] {
 		if s := w.sessions[k]; s != nil {
 			was := *s
@@ -68,7 +70,8 @@ func (w *walk) after(epoch uint64, at end) *walk {
 	if at.sessions == nil { // an epoch of which the ledger has nothing
 		at.sessions, at.counted, at.bore = map[journal.SessionKey]*ledgerSession{}, map[countedKey]countedState{}, map[string]*borne{}
 	}
-	return &walk{a: w.a, region: w.region, epoch: epoch, isLate: true, sessions: at.sessions, counted: at.counted, bore: at.bore, closed: at.closed, group: at.group, nas: map[string]*nasOctets{}}
+	return &walk{a: w.a, region: w.region, epoch: epoch, isLate: true, sessions: at.sessions, counted: at.counted, bore: at.bore,
+		closed: at.closed, dailyLag: at.dailyLag, group: at.group, nas: map[string]*nasOctets{}}
 }
 
 // lateUsage checks a settled late entry's usage as that of accepted ones: dense, contiguous,

@@ -8,6 +8,7 @@ import (
 
 // ledgerSession is what a region's entries say of a session so far.
 type ledgerSession struct {
+	seen        int64 // region time of its last entry, Unix microseconds
 	records     uint32
 	counters    Counters
 	offering    offeringKey
@@ -67,7 +68,11 @@ func (w *walk) session(k journal.SessionKey) *ledgerSession {
 	if s == nil {
 		s = &ledgerSession{}
 		w.sessions[k] = s
+		if w.forgotten > 0 && k.Start <= w.newestForgotten {
+			w.a.returned[k] = true
+		}
 	}
+	s.seen = w.newestAt
 	return s
 }
 
