@@ -2,12 +2,14 @@ package api
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"slices"
 	"sync"
 	"time"
 
 	"meridian/central/access"
+	"meridian/central/internal/isolation"
 	"meridian/central/store"
 	"meridian/internal/invariant"
 )
@@ -15,7 +17,7 @@ import (
 // Limits of groups.
 const (
 	groupAbove   = 4                      // requests of one user that run side by side before groups form
-	maxGroup     = 64                     // requests in one; then the next begins
+	maxGroup     = 24                     // requests in one; with more, a stock PostgreSQL locks whole tables
 	groupWait    = 100 * time.Millisecond // for the group before; then both run
 	groupTimeout = 2 * time.Second        // of a group's transaction; then its requests run alone
 )
@@ -59,6 +61,7 @@ type groups struct {
 // lane is the requests of one user.
 type lane struct {
 	requests int
+	grouping bool
 	turn     chan struct{} // has an element while a group runs
 	open     *group        // takes members; may be nil
 }
@@ -84,7 +87,9 @@ func (gs *groups) enter(m *member) (l *lane, g *group, first bool) {
 		l = &lane{turn: make(chan struct{}, 1)}
 		gs.lanes[m.req.user.ID] = l
 	}
-	if l.requests++; l.requests <= groupAbove {
+	// Once groups have formed, a request that ran beside them would only conflict with them.
+	l.requests++
+	if l.grouping = l.grouping || l.requests > groupAbove; !l.grouping {
 		return l, nil, false
 	}
 	if first = l.open == nil || len(l.open.members) == maxGroup; first {
@@ -140,9 +145,13 @@ func (a *API) lead(ctx context.Context, route *Route, l *lane, g *group) {
 
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), groupTimeout)
 	defer cancel()
-	answers, err := store.Run(ctx, a.Runner, route.Pattern(), func(ctx context.Context, tx store.Tx) (map[*member]access.Answer, error) {
+	perform := func(ctx context.Context, tx store.Tx) (map[*member]access.Answer, error) {
 		return a.performGroup(ctx, tx, route, g.members)
-	})
+	}
+	answers, err := store.Run(isolation.AssumeNewKeys(ctx), a.Runner, route.Pattern(), perform)
+	if errors.Is(err, store.ErrExists) {
+		answers, err = store.Run(ctx, a.Runner, route.Pattern(), perform)
+	}
 	if err != nil {
 		a.stats.GroupsFailed.Add(1)
 	}

@@ -23,6 +23,8 @@ type Config struct {
 	ConnLifetime time.Duration
 	// ApplicationName appears in the database's session lists.
 	ApplicationName string
+	// DeriveUsageJournals stores no journals for usage charges. Releases before 0.4.0 cannot read such a database.
+	DeriveUsageJournals bool
 	// BeforeCommit is a hook for tests: when it returns an error, the attempt is
 	// rolled back and ends with that error. Nil in production.
 	BeforeCommit func(op string, attempt int) error

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -51,6 +52,7 @@ type DB struct {
 	cfg   Config
 	pool  *pgxpool.Pool
 	stats Stats
+	busy  *busyTimes
 
 	session *session
 	history history.Tracker
@@ -62,6 +64,8 @@ type DB struct {
 	lastRefusal atomic.Pointer[time.Time] // of any transaction
 
 	trouble atomic.Pointer[trouble] // of the newest refused write
+
+	checkpointing sync.Mutex
 
 	archiveDir    string
 	archiveKey    *datakey.Key
@@ -94,7 +98,7 @@ func Open(ctx context.Context, url string, cfg Config) (*DB, error) {
 	pc.ConnConfig.ConnectTimeout = cfg.ConnectTimeout
 	pc.ConnConfig.RuntimeParams["application_name"] = cfg.ApplicationName
 	pc.ConnConfig.RuntimeParams["timezone"] = "UTC"
-	db := &DB{cfg: cfg, slots: newSlots(cfg.MaxConns), severalHosts: severalHosts(&pc.ConnConfig.Config)}
+	db := &DB{cfg: cfg, busy: &busyTimes{}, slots: newSlots(cfg.MaxConns), severalHosts: severalHosts(&pc.ConnConfig.Config)}
 	db.session = &session{limits: cfg.limits(), planner: planByIndex(), history: &db.history}
 	db.session.configure(pc)
 	prepareFailover(&pc.ConnConfig.Config, url)

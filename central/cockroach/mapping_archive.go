@@ -133,7 +133,10 @@ func (t archiveStore) Journals(ctx context.Context, sources []string) (map[strin
 		return struct{}{}, err
 	}, `SELECT j.source, j.at_us, j.kind, p.account, p.unit, p.amount FROM journals AS j JOIN postings AS p ON p.source = j.source
 		WHERE j.source = ANY($1::TEXT[]) ORDER BY j.source, p.n`, sources)
-	return out, err
+	if err != nil {
+		return nil, err
+	}
+	return out, t.addDerived(ctx, sources, out)
 }
 
 func (t archiveStore) Counted(ctx context.Context, subscriptions []string) ([]ledger.Counted, error) {
@@ -197,14 +200,22 @@ func (t archiveStore) swapJournals(ctx context.Context, old, with []journal.Jour
 	if len(old) == 0 {
 		return nil
 	}
-	sources, postings := column(old, func(j journal.Journal) string { return j.Source }), 0
-	for i := range old {
-		postings += len(old[i].Postings)
-	}
-	if err := t.execN(ctx, postings, store.ErrNotFound, "delete postings", `DELETE FROM postings WHERE source = ANY($1::TEXT[])`, sources); err != nil {
+	sources := column(old, func(j journal.Journal) string { return j.Source })
+	deleted, err := rows(ctx, t.tx, "delete journals", pgx.RowTo[string],
+		`DELETE FROM journals WHERE source = ANY($1::TEXT[]) RETURNING source`, sources)
+	if err != nil {
 		return err
 	}
-	if err := t.execN(ctx, len(old), store.ErrNotFound, "delete journals", `DELETE FROM journals WHERE source = ANY($1::TEXT[])`, sources); err != nil {
+	slices.Sort(deleted)
+	postings := 0
+	for _, j := range old {
+		if _, stored := slices.BinarySearch(deleted, j.Source); stored {
+			postings += len(j.Postings)
+		} else if !derivable(j) {
+			return fmt.Errorf("delete journals: %s: %w", j.Source, store.ErrNotFound)
+		}
+	}
+	if err := t.execN(ctx, postings, store.ErrNotFound, "delete postings", `DELETE FROM postings WHERE source = ANY($1::TEXT[])`, sources); err != nil {
 		return err
 	}
 	return ledgerStore(t).InsertJournals(ctx, with)

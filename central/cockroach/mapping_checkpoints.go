@@ -199,11 +199,16 @@ func (t *tx) checkpointChanges(ctx context.Context, region string, epoch, after,
 // AdvanceCheckpoints adds one batch of each ledger to the accounts' checkpoints, and reports whether more is waiting.
 // Several servers may call it at once.
 func (db *DB) AdvanceCheckpoints(ctx context.Context) (more bool, err error) {
+	return db.AdvanceCheckpointsOf(ctx, "")
+}
+
+// AdvanceCheckpointsOf is AdvanceCheckpoints for one region, or with "" for all.
+func (db *DB) AdvanceCheckpointsOf(ctx context.Context, region string) (more bool, err error) {
 	cursors, err := store.Read(ctx, db, "checkpoints.cursors", func(ctx context.Context, t store.Tx) ([]checkpointCursor, error) {
 		return db.in(t).checkpointCursors(ctx)
 	})
 	for _, k := range cursors {
-		if k.Seq >= k.Head {
+		if k.Seq >= k.Head || region != "" && k.Region != region {
 			continue
 		}
 		switch failed := db.advanceCheckpoints(ctx, k); {
@@ -225,6 +230,9 @@ func (db *DB) advanceCheckpoints(ctx context.Context, k checkpointCursor) error 
 	if err != nil {
 		return err
 	}
+	// An account that has moved has entries in two ledgers, so the writes stay serializable. They take turns.
+	db.checkpointing.Lock()
+	defer db.checkpointing.Unlock()
 	return db.Do(ctx, "checkpoints.write", func(ctx context.Context, t store.Tx) error {
 		x := db.in(t)
 		if err := x.execN(ctx, 1, store.ErrConflict, "move the checkpoints' cursor", `INSERT INTO checkpoint_cursors AS c (region, epoch, seq) VALUES ($1, $2, $3)

@@ -9,6 +9,7 @@ import (
 
 	"meridian/central/cockroach/internal/seam"
 	"meridian/central/feed"
+	"meridian/central/internal/isolation"
 	"meridian/central/ledger"
 	"meridian/central/regions"
 	"meridian/central/store"
@@ -79,6 +80,9 @@ func (t ledgerStore) EntryHash(ctx context.Context, p ledger.Place) (h journal.H
 }
 
 func (t ledgerStore) InsertJournals(ctx context.Context, in []journal.Journal) error {
+	if t.db.cfg.DeriveUsageJournals {
+		in = withoutDerivable(in)
+	}
 	if t.copies(len(in)) {
 		return t.copyJournals(ctx, in)
 	}
@@ -104,14 +108,6 @@ func (t ledgerStore) InsertJournals(ctx context.Context, in []journal.Journal) e
 
 // OwnSlot implements ledger.SlotOwner.
 func (t ledgerStore) OwnSlot() int16 { return t.slot }
-
-func (t ledgerStore) AddBalances(ctx context.Context, in []ledger.Balance) error {
-	return t.later(ctx, "fold balances", `INSERT INTO ledger_balances (account, unit, slot, amount)
-		SELECT account, unit, slot, amount FROM unnest($1::TEXT[], $2::TEXT[], $3::INT2[], $4::INT8[]) AS t (account, unit, slot, amount)
-		ON CONFLICT (account, unit, slot) DO UPDATE SET amount = ledger_balances.amount + excluded.amount`,
-		column(in, func(b ledger.Balance) string { return b.Account }), column(in, func(b ledger.Balance) string { return string(b.Unit) }),
-		column(in, func(b ledger.Balance) int16 { return b.Slot }), column(in, func(b ledger.Balance) int64 { return b.Amount }))
-}
 
 func (t ledgerStore) BalancesOf(ctx context.Context, codes []string, unit journal.Unit) (map[string]int64, error) {
 	found, err := rows(ctx, t.tx, "balances", func(r pgx.CollectableRow) (b ledger.Balance, err error) {
@@ -393,6 +389,9 @@ func (t regionStore) Get(ctx context.Context, name string, lock bool) (regions.R
 	sql := regionQuery + ` WHERE r.name = $1`
 	if lock && t.write {
 		sql += ` FOR UPDATE OF e`
+		if isolation.IsSnapshot(ctx) && !isCockroach(t.conn) {
+			sql += ` FOR SHARE OF r` // fails if the region was closed, or got another epoch, after the snapshot
+		}
 	}
 	return row(ctx, t.tx, "region", scanRegion, sql, name)
 }

@@ -10,6 +10,7 @@ import (
 
 	"meridian/central/buckets"
 	"meridian/central/catalog"
+	"meridian/central/internal/isolation"
 	"meridian/central/orders"
 	"meridian/central/payments"
 	"meridian/central/store"
@@ -97,7 +98,7 @@ func (t paymentStore) Get(ctx context.Context, id string) ([]payments.Payment, e
 
 // ByKeys does not repeat a look that found nothing: a channel and then the core ask for the same keys.
 func (t paymentStore) ByKeys(ctx context.Context, keys []string) ([]payments.Payment, error) {
-	if slices.Equal(keys, t.freeKeys) {
+	if slices.Equal(keys, t.freeKeys) || isolation.KeysAreNew(ctx) {
 		return nil, nil
 	}
 	found, err := rows(ctx, t.tx, "payments by key", scanPayment, `SELECT `+paymentColumns+` FROM payments WHERE key = ANY($1::TEXT[]) ORDER BY key`, keys)

@@ -9,6 +9,7 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/accounts"
+	"meridian/central/internal/isolation"
 	"meridian/central/store"
 	"meridian/internal/money"
 )
@@ -39,6 +40,9 @@ func (t accessStore) AuditAfter(ctx context.Context, at int64, id string, limit 
 }
 
 func (t accessStore) Answer(ctx context.Context, operator, key string) (access.Answer, error) {
+	if isolation.KeysAreNew(ctx) {
+		return access.Answer{}, store.ErrNotFound
+	}
 	return row(ctx, t.tx, "stored answer", func(r pgx.CollectableRow) (a access.Answer, err error) {
 		var hash, userHash []byte
 		err = r.Scan(&a.Operator, &a.Key, &hash, &a.Status, &a.Body, &a.At, &userHash)

@@ -23,8 +23,9 @@ func AuditGrew() Probe {
 		State: `SELECT last_seq::TEXT || encode(mac, 'hex') FROM audit_chain_head WHERE id = 1`}
 }
 
-// CheckpointsBehind is the probe of AdvanceCheckpoints.
+// CheckpointsBehind is the probe of AdvanceCheckpoints. Its query lists the regions.
 func CheckpointsBehind() Probe {
-	return Probe{Due: []string{`SELECT 1 FROM epochs AS e LEFT JOIN checkpoint_cursors AS c ON c.region = e.region AND c.epoch = e.epoch
+	return Probe{Due: []string{`SELECT e.region FROM epochs AS e
+		LEFT JOIN checkpoint_cursors AS c ON c.region = e.region AND c.epoch = e.epoch
 		WHERE e.region > '' AND e.seq > coalesce(c.seq, 0)`}}
 }

@@ -253,6 +253,9 @@ func (r *Reader) FeedRows(ctx context.Context, region string, fn func(number uin
 // Journals implements verify.CentreReader. A journal without postings, which
 // nothing here writes, is handed over as such. Archived journals come first, in place of their summaries.
 func (r *Reader) Journals(ctx context.Context, fn func(journal.Journal) error) error {
+	if err := r.derivedJournals(ctx, fn); err != nil {
+		return err
+	}
 	if err := r.archivedJournals(ctx, fn); err != nil {
 		return err
 	}

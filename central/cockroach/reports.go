@@ -52,7 +52,7 @@ func (db *DB) openReports(ctx context.Context, pc *pgxpool.Config, own *session)
 	if err != nil {
 		return nil, fmt.Errorf("open the reporting pool: %w", err)
 	}
-	return &Reports{&DB{cfg: db.cfg, pool: pool, session: own, slots: newSlots(reportConns)}}, nil
+	return &Reports{&DB{cfg: db.cfg, pool: pool, busy: db.busy, session: own, slots: newSlots(reportConns)}}, nil
 }
 
 // View implements store.Runner.

@@ -12,6 +12,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"meridian/central/cockroach/internal/history"
+	"meridian/central/internal/isolation"
 	"meridian/central/store"
 	"meridian/internal/invariant"
 )
@@ -41,6 +42,8 @@ type tx struct {
 const (
 	beginWrite = "begin isolation level serializable"
 	beginRead  = "begin isolation level repeatable read read only"
+
+	beginSnapshot = "begin isolation level repeatable read"
 )
 
 // AfterCommit implements store.Tx.
@@ -182,12 +185,16 @@ func (db *DB) attempt(ctx context.Context, op string, n int, t *tx, fn func(ctx 
 		return fmt.Errorf("%s: %w", op, connected(err))
 	}
 	defer conn.Release()
+	defer db.busy.add(ctx, op, time.Now()) //meridian:wallclock
 	commit := t.commit
 	if t.write {
 		if err := db.storeLoss(ctx, conn.Conn()); err != nil {
 			return err
 		}
 		commit = t.commitWrite
+		if isolation.IsSnapshot(ctx) && !isCockroach(conn.Conn()) {
+			t.queue[0].sql = beginSnapshot
+		}
 	}
 	t.use(conn.Conn())
 	t.slot = <-db.slots

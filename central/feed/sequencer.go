@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"meridian/central/internal/isolation"
 	"meridian/central/store"
 	"meridian/internal/feed"
 )
@@ -61,6 +62,8 @@ type Sequencer struct {
 	stores func(store.Tx) Store
 	log    *slog.Logger
 	stats  Stats
+
+	visited atomic.Int64 // regions of the last step
 
 	wake    chan struct{}
 	cancel  context.CancelFunc
@@ -150,6 +153,7 @@ func (s *Sequencer) Step(ctx context.Context) (int, error) {
 	}
 	total := 0
 	todo := s.ahead
+	s.visited.Store(int64(len(todo)))
 	s.ahead = nil
 	for _, w := range todo {
 		n, err := s.number(ctx, w)
@@ -203,7 +207,7 @@ func (s *Sequencer) look(ctx context.Context) error {
 // since they were read.
 func (s *Sequencer) number(ctx context.Context, w waiting) (int, error) {
 	changes := w.changes[:min(len(w.changes), s.cfg.Batch)]
-	return store.Run(ctx, s.runner, "feed.number", func(ctx context.Context, tx store.Tx) (int, error) {
+	return store.Run(isolation.Snapshot(ctx), s.runner, "feed.number", func(ctx context.Context, tx store.Tx) (int, error) {
 		st := s.stores(tx)
 		last, err := st.Last(ctx, w.region)
 		if err != nil || last != w.last || len(changes) == 0 {
@@ -285,6 +289,7 @@ func (s *Sequencer) run(ctx context.Context) {
 		var err error
 		if quiet%strayPolls == 0 {
 			n, err = s.Step(ctx)
+			s.rest(ctx, n)
 		} else {
 			n, err = s.announce(ctx)
 		}
@@ -316,6 +321,18 @@ func (s *Sequencer) run(ctx context.Context) {
 			}
 		case <-s.wakeUnless(failing):
 			quiet = 0
+		}
+	}
+}
+
+// rest lets changes collect after a step that found a few for each of many regions. Each region costs several
+// transactions, however few its rows, and payments all over the country would otherwise get a step each.
+func (s *Sequencer) rest(ctx context.Context, numbered int) {
+	const fewRegions, perRegion, longest = 2, 25 * time.Millisecond, 500 * time.Millisecond
+	if regions := s.visited.Load(); regions > fewRegions && numbered < s.cfg.Batch {
+		select {
+		case <-ctx.Done():
+		case <-time.After(min(time.Duration(regions)*perRegion, longest)):
 		}
 	}
 }

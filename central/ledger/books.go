@@ -14,6 +14,7 @@ import (
 	"slices"
 	"strings"
 
+	"meridian/central/internal/isolation"
 	"meridian/central/store"
 	"meridian/internal/feed"
 	"meridian/internal/invariant"
@@ -25,8 +26,8 @@ import (
 // is spread, so that writers do not queue behind one row.
 const Slots = 16
 
-// SlotOwner is a Store whose transaction has a slot to itself. Payments use it: many of them run at once, and two that
-// share a row make each other start again.
+// SlotOwner is a Store whose transaction has a slot to itself. Payments and the regions' batches use it: many run at
+// once, and two that share a row make each other start again.
 type SlotOwner interface{ OwnSlot() int16 }
 
 // Books posts journals.
@@ -45,7 +46,7 @@ func (b *Books) Post(ctx context.Context, tx store.Tx, writer string, journals [
 		return nil
 	}
 	st, slot := b.stores(tx), slotOf(writer)
-	if owner, ok := st.(SlotOwner); ok && strings.HasPrefix(writer, "payment/") {
+	if owner, ok := st.(SlotOwner); ok && (strings.HasPrefix(writer, "payment/") || isolation.IsSnapshot(ctx)) {
 		slot = owner.OwnSlot()
 	}
 	changes, err := fold(slot, journals)

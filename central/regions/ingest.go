@@ -13,7 +13,7 @@ import (
 	"meridian/replication/link"
 )
 
-// Ingest implements link.Sink: one serializable transaction appends the entries
+// Ingest implements link.Sink: one transaction appends the entries
 // that are new, settles them and moves the cursor. A batch that was accepted
 // before, or in part, is compared with what was accepted and acknowledged again.
 func (s *Service) Ingest(ctx context.Context, region string, b link.Batch) (link.Ack, *link.Refused, error) {
@@ -35,7 +35,7 @@ func (s *Service) Ingest(ctx context.Context, region string, b link.Batch) (link
 		fresh   int
 		reviews int
 	}
-	out, err := store.Run(ctx, s.Runner, "regions.ingest", func(ctx context.Context, tx store.Tx) (result, error) {
+	out, err := store.Run(ctx, batchRunner{s.Runner, s.batches, a.routine()}, "regions.ingest", func(ctx context.Context, tx store.Tx) (result, error) {
 		r, refused, err := s.lookup(ctx, tx, region)
 		if err == nil && refused == nil {
 			refused, err = s.continues(ctx, tx, r, a, b.Term)

@@ -1,6 +1,7 @@
 package regions
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,6 +15,7 @@ import (
 	"meridian/central/accounts"
 	"meridian/central/buckets"
 	centralfeed "meridian/central/feed"
+	"meridian/central/internal/isolation"
 	"meridian/central/ledger"
 	"meridian/central/orders"
 	"meridian/central/store"
@@ -85,6 +87,8 @@ type Deps struct {
 	Now    func() time.Time
 	NewID  func() string
 	Log    *slog.Logger
+	// Workers is how many batches are settled at once. 0 means 4.
+	Workers int
 	// Wall dates heartbeats and queries. Nil means Now.
 	Wall func() time.Time
 	// Collect claims what accounts owe after their receivable has changed. It may be nil.
@@ -120,6 +124,7 @@ type Service struct {
 	Deps
 	watched bool // see Watched
 	stats   Stats
+	batches *isolation.Turns
 
 	awaited sync.Map // by a query's id, the channel on which Ask waits for its answer
 
@@ -144,7 +149,8 @@ func New(d Deps) *Service {
 		d.Wall = d.Now
 	}
 	return &Service{Deps: d, reports: make(map[string]Report), nodes: make(map[string]string), signed: make(map[string]map[string]Signed), turns: make(map[string]chan struct{}),
-		asking: make(map[string]chan struct{}), given: make(map[string]map[string]bool), keyless: make(map[string]keyless)}
+		asking: make(map[string]chan struct{}), given: make(map[string]map[string]bool), keyless: make(map[string]keyless),
+		batches: isolation.NewTurns(cmp.Or(d.Workers, 4))}
 }
 
 // Stats gives the counters.

@@ -23,7 +23,7 @@ func EventsAs(other, rated *tariff.Offering, e *journal.Entry) (events []Event, 
 		return salesAs(other, rated, e)
 	}
 	u, service := new(*e.Usage), cmp.Or(e.Usage.Service, rated.Service)
-	if len(other.Windows) == 0 { // the time of each accounting request does not matter, and there may be one a minute
+	if len(other.Windows) == 0 && !u.Daily() { // the time of each request does not matter, and there may be many
 		u.Timeline = nil
 	}
 	row := Event{Subscription: e.Subscription, Offering: other.ID, Session: fmt.Sprintf("%s#%d", e.Session, rated.Version), Destination: u.CalledStation}

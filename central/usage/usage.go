@@ -150,7 +150,7 @@ func (q *Query) events(o *tariff.Offering, e *journal.Entry) (out []Event) {
 		return nil
 	}
 	u := new(*e.Usage)
-	if !q.ByReport {
+	if !q.ByReport && !u.Daily() {
 		u.Timeline = nil
 	}
 	row := Event{Subscription: e.Subscription, Offering: o.ID, Session: fmt.Sprintf("%s#%d", e.Session, o.Version), Destination: u.CalledStation}

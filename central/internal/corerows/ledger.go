@@ -20,3 +20,10 @@ func LedgerTotals(ctx context.Context, tx store.Tx, region string, epoch, seq ui
 		FROM ledger_entries AS e JOIN accounts AS a ON a.id = e.account AND a.currency = e.unit
 		WHERE e.region = $1 AND (e.epoch, e.seq) > ($2, $3) GROUP BY e.kind, a.currency`, region, int64(epoch), int64(seq))
 }
+
+// CorrectBalanceOrder adds differences to the copies of accounts' balances.
+func CorrectBalanceOrder(ctx context.Context, tx store.Tx, accounts, currencies []string, differences []int64) error {
+	return exec(ctx, tx, "correct the order of balances", `INSERT INTO balance_order AS o (account, currency, balance)
+		SELECT account, currency, balance FROM unnest($1::TEXT[], $2::TEXT[], $3::INT8[]) AS t (account, currency, balance)
+		ON CONFLICT (account, currency) DO UPDATE SET balance = o.balance + excluded.balance`, accounts, currencies, differences)
+}

@@ -1,0 +1,1 @@
+CREATE INDEX IF NOT EXISTS invoice_allocations_account ON invoice_allocations (account, at)

@@ -1,0 +1,1 @@
+CREATE INDEX IF NOT EXISTS claims_funds ON claims (account) WHERE kind IN ('chargeback', 'opening_debt')

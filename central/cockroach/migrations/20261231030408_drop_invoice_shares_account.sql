@@ -1,0 +1,2 @@
+-- invoice_shares_issued takes its place.
+DROP INDEX IF EXISTS invoice_shares_account
