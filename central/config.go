@@ -40,6 +40,8 @@ type Config struct {
 	StoreDir string // of a database on this machine, whose free space counts for readiness; may be empty
 	// Database sizes the connections to it.
 	Database cockroach.Config `yaml:"-"`
+	// Workers is how many jobs of a lane, and how many regions' batches, run at once. 0 means 4.
+	Workers int `yaml:"-"`
 	// Migrate brings the schema up to date at the start.
 	Migrate bool `yaml:"migrate"`
 
@@ -182,6 +184,7 @@ func (c Config) Validate() error {
 		need(err == nil, "region_keys.%s is %q: %v: set it to the region's key file", region, c.RegionKeys[region], err)
 	}
 	need(c.Catalog.LeadTime >= 0, "Catalog.LeadTime is %s: use 0 or more", c.Catalog.LeadTime)
+	need(c.Workers >= 0, "workers is %d: use 0 or more", c.Workers)
 	need(c.RequestTimeout > 0, "request_timeout is %s: use more than zero", c.RequestTimeout)
 	need(c.ShutdownTimeout > 0, "shutdown_timeout is %s: use more than zero", c.ShutdownTimeout)
 	need(c.Link.MaxEntries <= regions.MaxBatch, "Link.MaxEntries is %d: use at most %d", c.Link.MaxEntries, regions.MaxBatch)

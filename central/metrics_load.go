@@ -19,6 +19,8 @@ func loadMetrics() []metrics.Metric {
 			Help: "Share of a pool's database connections that are in use. The pools are main and reports."},
 		{Name: "db_pool_wait_seconds_total", Labels: []string{"pool"},
 			Help: "Time spent waiting for a pool's database connections."},
+		{Name: "db_busy_seconds_total", Labels: []string{"kind"},
+			Help: "Time for which a kind of work has held database connections. The names of the kinds may change."},
 	}
 }
 
@@ -38,6 +40,9 @@ func (s *Server) loadSamples() (out []metrics.Sample) {
 	for name, p := range map[string]cockroach.PoolStats{"main": s.db.Pool(), "reports": s.reports.Pool()} {
 		add("db_pool_use_ratio", float64(p.InUse)/float64(p.Max), name)
 		add("db_pool_wait_seconds_total", p.Waited.Seconds(), name)
+	}
+	for work, took := range s.db.Busy() {
+		add("db_busy_seconds_total", took.Seconds(), work)
 	}
 	return out
 }

@@ -3,6 +3,8 @@ package central
 import (
 	"context"
 	"net/http"
+	"os"
+	"strings"
 
 	"meridian/central/enrolment"
 	"meridian/central/internal/peers"
@@ -44,4 +46,16 @@ func (s *Server) meetPeers() http.Handler {
 	s.undo = append(s.undo, cancel)
 	s.wg.Go(func() { server.Announce(ctx) })
 	return server.Handler(s.api.EnrolmentHandler())
+}
+
+// rosterName stays the same across a restart, so that a server which has crashed need not wait for its own old lease.
+func (s *Server) rosterName() string {
+	if s.cfg.StoreDir != "" || s.cfg.Sandbox != nil {
+		return ""
+	}
+	host, err := os.Hostname()
+	if err != nil || strings.HasSuffix(s.cfg.LinkListen, ":0") {
+		return newID()
+	}
+	return host + "/" + s.cfg.LinkListen
 }

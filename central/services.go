@@ -127,6 +127,8 @@ type Services struct {
 // Deps are what the services need besides the backend. Log may be nil; without
 // VerifyHead no signed head is taken.
 type Deps struct {
+	workers int // see Config.Workers
+
 	Now     func() time.Time
 	NewID   func() string
 	Sealer  accounts.Sealer
@@ -195,6 +197,7 @@ func NewServices(b Backend, d Deps) *Services {
 		Books: books, Feed: appender, Catalog: s.Catalog, Orders: s.Orders, Regions: s.Registry, Now: d.Now, NewID: d.NewID, Changes: s.Changes})
 	s.Regions = regions.New(regions.Deps{Runner: b, Stores: b.Regions, Accounts: b.Accounts, Buckets: b.Buckets,
 		Ledger: b.Ledger, Books: books, Revenue: s.Revenue, Orders: s.Orders, Changes: appender, Rows: s.Sequencer, Collect: s.Payments.CollectTx,
+		Workers: d.workers,
 		FeedLast: func(ctx context.Context, tx store.Tx, region string) (uint64, error) {
 			return b.Feed(tx).Last(ctx, region)
 		},

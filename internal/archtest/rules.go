@@ -116,7 +116,7 @@ func importTable() []importRule {
 		{"central/fault", nil, "errors of every domain's making"},
 		{"central/store", with(sharedCore, "central/fault"), "the transaction runner knows no domain"},
 		{"central/store/storetest", with(sharedCore, "internal/replay", "internal/why", "central/...", "replication/..."), "the contract that every backend passes, through the services"},
-		{"central/feed", with(sharedCore, "central/store", "central/fault"), "changes of every domain pass through it"},
+		{"central/feed", with(sharedCore, "central/store", "central/fault", "central/internal/isolation"), "changes of every domain pass through it"},
 		{"central/regions", with(domains(), "replication/...", "proto/..."), "it ends the link"},
 		{"central/recovery", with(domains(), "replication/link", "internal/grant"), "it stands between the link and central/regions"},
 		{"central/enrolment", with(domains(), "replication/identity", "replication/seal", "replication/gossip"), "it issues the certificates and keys that nodes use"},
@@ -155,13 +155,13 @@ func importTable() []importRule {
 // domains is what a domain package of the centre may use: its peers, but no
 // SQL, no server and no composition root.
 func domains() []string {
-	return with(sharedCore, "internal/bounded", "internal/passhash", "internal/jsonkeys", "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "central/*", "!central/cockroach", "!central/embedded", "!central/api", "!central/office")
+	return with(sharedCore, "internal/bounded", "internal/passhash", "internal/jsonkeys", "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "central/*", "central/internal/isolation", "!central/cockroach", "!central/embedded", "!central/api", "!central/office")
 }
 
 // office is what a feature may use. It reaches SQL through central/office/db.
 func office() []string {
 	return with(sharedCore, "internal/bounded", "internal/requests", "internal/clockfile", "internal/simtraffic", "internal/realm", "internal/alerting/...", "internal/cdr", "internal/branch/...", "internal/shadow", "internal/tabular", "internal/sheet", "internal/replay", "internal/why", "internal/trial", "internal/bankfile", "internal/importer", "deploy/catalog", "internal/nocwords", "internal/webhook", "internal/parquetfile", "internal/pdf", "internal/taxdoc/...", "internal/mailin", "internal/send/...", "internal/web/...", "!internal/web/webtest",
-		"central/*", "central/office/...", "!central/office/officetest", "!central/office/internal/fixture", "central/internal/corerows", "internal/repairs", "internal/flowrule", "internal/diameter/peer", "internal/logit", "!central/embedded", "radius/vendor", "radius/nasprofile", "radius/dictionary", "internal/passhash", "internal/reply", "internal/entitlement", "internal/radiusview", "replication/seal", "internal/grant", "ops/...")
+		"central/*", "central/office/...", "!central/office/officetest", "!central/office/internal/fixture", "central/internal/corerows", "central/internal/isolation", "internal/repairs", "internal/flowrule", "internal/diameter/peer", "internal/logit", "!central/embedded", "radius/vendor", "radius/nasprofile", "radius/dictionary", "internal/passhash", "internal/reply", "internal/entitlement", "internal/radiusview", "replication/seal", "internal/grant", "ops/...")
 }
 
 // walls hold for tests too: no test may make two sides depend on each other.

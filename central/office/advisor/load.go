@@ -140,7 +140,9 @@ func (s *service) loadSubscription(ctx context.Context, tx store.Tx, q *comparis
 	}
 	for _, r := range records {
 		if e := r.Entry; e != nil && e.Kind == journal.KindUsage && e.Subscription == q.sub.ID && e.Session.NAS != journal.SoldNAS {
-			e.Usage.Timeline = nil // it may have a request for every minute
+			if !e.Usage.Daily() {
+				e.Usage.Timeline = nil // it may have a request for every minute
+			}
 			q.sample = append(q.sample, e)
 		}
 	}

@@ -86,7 +86,7 @@ func (s *scan) sumPage(ctx context.Context, l ledger, after int64, from time.Tim
 		case err != nil:
 			return false, fmt.Errorf("an entry of %s after %d: %w", l.Region, after, err)
 		case e.Kind == journal.KindWatermark:
-			complete = complete || e.Quantity >= end
+			complete = complete || e.Quantity-e.DailyLag() >= end
 		case e.Kind == journal.KindNASTotals && time.Unix(e.Usage.From, 0).Truncate(day).Equal(from):
 			b := sums[e.Session.NAS]
 			b.Reported += volume(e.Usage.InOctets, e.Usage.OutOctets)

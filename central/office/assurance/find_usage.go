@@ -23,7 +23,7 @@ type ledger struct {
 }
 
 func (s *scan) ledgers(ctx context.Context) ([]ledger, error) {
-	return query[ledger](ctx, s, `SELECT region, epoch, seq, watermark FROM projection_cursors`)
+	return query[ledger](ctx, s, `SELECT region, epoch, seq, watermark - daily_lag AS watermark FROM projection_cursors`)
 }
 
 // seek returns the position after which a ledger's entries are of an instant or later. No index has their times.

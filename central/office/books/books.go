@@ -34,10 +34,11 @@ type service struct {
 // Register adds the routes, the pages and the loop that keeps the books current.
 func Register(env *feature.Env) {
 	s := &service{Env: env, zone: tz.Of(env.Installation), ledger: ledger.NewBooks(env.DB.Ledger), posting: make(chan struct{}, 1)}
-	loop.Start(env, loop.Loop{Name: "book journals", Every: postEvery, When: feature.Probe{Due: []string{`SELECT 1` + fromUnbookedEpochs, `SELECT 1` + fromUnbookedJournals}}, Step: func(ctx context.Context) error {
-		s.catchUp(ctx, time.Minute) // it logs its own failures, because reports call it too
-		return nil
-	}})
+	loop.Start(env, loop.Loop{Name: "book journals", Every: postEvery, FirstOnly: true,
+		When: feature.Probe{Due: []string{`SELECT 1` + fromUnbookedEpochs, `SELECT 1` + fromUnbookedJournals}}, Step: func(ctx context.Context) error {
+			s.catchUp(ctx, time.Minute) // it logs its own failures, because reports call it too
+			return nil
+		}})
 
 	op := func(path, id, summary string, need access.Permission) api.Op {
 		return api.Op{Path: "/v1/books/" + path, ID: id, Summary: summary, Tag: "Books", Permission: need, And: []access.Permission{access.MoneyRead}, Scope: api.National}

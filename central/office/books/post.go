@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"meridian/central/cockroach"
 	"meridian/central/fault"
 	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
@@ -140,7 +141,17 @@ func (s *service) postEntries(ctx context.Context, c cursor, last int64) error {
 		sources = append(sources, prefix+strconv.FormatInt(seq, 10))
 	}
 	sides, err := store.Read(ctx, s.DB, "books.entries", func(ctx context.Context, tx store.Tx) ([]side, error) {
-		return readSides(ctx, tx, sources)
+		sides, err := readSides(ctx, tx, sources)
+		if err != nil {
+			return nil, err
+		}
+		derived, err := cockroach.DerivedJournals(ctx, tx, c.Region, c.Epoch, c.Done, last)
+		for _, j := range derived {
+			for _, p := range j.Postings {
+				sides = append(sides, side{Kind: j.Kind, Account: p.Account, Unit: string(p.Unit), AtUs: j.At, Amount: p.Amount})
+			}
+		}
+		return sides, err
 	})
 	if err != nil {
 		return err

@@ -24,6 +24,7 @@ import (
 	"meridian/central/office/events"
 	"meridian/central/office/internal/agenda"
 	"meridian/central/office/internal/hold"
+	"meridian/central/office/internal/roster"
 	"meridian/central/office/jobs"
 	"meridian/central/orders"
 	"meridian/central/payments"
@@ -94,6 +95,8 @@ type Env struct {
 	Backups  Backups
 	// Retention says what leaves the database, and when.
 	Retention Retention
+	// ChosenRetention returns the periods that an admin has entered in the console. It may be nil.
+	ChosenRetention func() Retention
 	// Outside concerns payers, gateways and other systems. See Public.
 	Outside Outside
 	// ChosenPublicURL returns the public address that an admin has entered in the console. It may be nil.
@@ -105,6 +108,12 @@ type Env struct {
 
 	API     *api.API
 	Console *console.Console
+
+	// Workers is how many jobs of a lane, and how many regions' batches, this server works on at once.
+	Workers int
+	// Server names this server among those that use the database. If there can be no others, it is empty and Roster is nil.
+	Server string
+	Roster *roster.Roster
 
 	Jobs   *jobs.Queue
 	Events *events.Log

@@ -6,12 +6,14 @@ import (
 	"context"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"meridian/central/archive"
 	"meridian/central/cockroach"
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/agenda"
 	"meridian/central/office/internal/loop"
 	"meridian/central/office/internal/tz"
 	"meridian/central/office/jobs"
@@ -51,11 +53,8 @@ func Register(env *feature.Env) error {
 		env.DB.UseArchive(s.archive.Dir)
 		env.Jobs.Register(jobs.Kind{Name: runJob, Run: s.run})
 		env.Jobs.Register(jobs.Kind{Name: restoreJob, Run: s.restore})
-		if env.Retention.ArchiveAfter > 0 {
-			env.Jobs.ScheduleChore(jobs.Kind{Name: scheduledJob, Run: func(ctx context.Context, r *jobs.Run) error {
-				return s.archive.Archive(ctx, s.due(), commitOf(r))
-			}}, jobs.Every(day))
-		}
+		env.Jobs.ScheduleChore(jobs.Kind{Name: scheduledJob, Run: s.runScheduled},
+			agenda.DailyWhile(func() bool { return !s.due().IsZero() }))
 	}
 	env.Jobs.ScheduleChore(jobs.Kind{Name: pruneJob, Run: jobs.Steps(s.pruneFeeds)}, jobs.Every(day))
 	loop.Start(env, loop.Loop{Name: "advance the accounts' checkpoints", RealTime: true, Every: checkpointEvery, AtOnce: true,
@@ -64,9 +63,13 @@ func Register(env *feature.Env) error {
 	return nil
 }
 
-// due returns the end of the last day that has the configured age.
+// due returns the end of the last day that has the configured age, or zero if no age is set.
 func (s *service) due() time.Time {
-	y, m, d := s.Now().Add(-s.Retention.ArchiveAfter).In(s.archive.Zone).Date()
+	age := s.RetentionInForce().ArchiveAfter
+	if age == 0 {
+		return time.Time{}
+	}
+	y, m, d := s.Now().Add(-age).In(s.archive.Zone).Date()
 	return time.Date(y, m, d, 0, 0, 0, 0, s.archive.Zone)
 }
 
@@ -89,6 +92,13 @@ func (s *service) run(ctx context.Context, r *jobs.Run) error {
 	return s.archive.Archive(ctx, before, commitOf(r))
 }
 
+func (s *service) runScheduled(ctx context.Context, r *jobs.Run) error {
+	if before := s.due(); !before.IsZero() {
+		return s.archive.Archive(ctx, before, commitOf(r))
+	}
+	return nil
+}
+
 type restoreArgs struct {
 	Files archive.Filter
 	Until time.Time
@@ -102,13 +112,16 @@ func (s *service) restore(ctx context.Context, r *jobs.Run) error {
 	return s.archive.Restore(ctx, args.Files, args.Until, commitOf(r))
 }
 
-// advanceCheckpoints catches up with the ledgers. A region that fails does not hold up the others.
+// advanceCheckpoints catches up with the ledgers of this server's regions.
 func (s *service) advanceCheckpoints(ctx context.Context) error {
-	for {
-		if more, err := s.DB.AdvanceCheckpoints(ctx); !more {
-			return err
-		}
-	}
+	return loop.Crew{Size: s.Workers, Due: s.regionsBehind, Batch: s.DB.AdvanceCheckpointsOf}.Step(ctx)
+}
+
+func (s *service) regionsBehind(ctx context.Context) ([]string, error) {
+	behind, err := store.Read(ctx, s.DB, "checkpoints.behind", func(ctx context.Context, tx store.Tx) ([]string, error) {
+		return db.Values[string](ctx, tx, "regions with new entries", cockroach.CheckpointsBehind().Due[0])
+	})
+	return slices.DeleteFunc(behind, func(region string) bool { return !s.Roster.Owns(region) }), err
 }
 
 // pruneFeeds prunes one page of one region's feed.

@@ -200,17 +200,25 @@ func (s *Service) print(ctx context.Context, out io.Writer, letters []letter, in
 func (s *Service) documents(ctx context.Context, ids []string, form string) ([]Document, error) {
 	return store.Read(ctx, s.env.DB, "invoiceforms.print", func(ctx context.Context, tx store.Tx) ([]Document, error) {
 		loaded, err := s.invoices.LoadMany(ctx, tx, ids)
-		out := make([]Document, len(loaded))
-		for i := 0; i < len(loaded) && err == nil; i++ {
-			if form != "" && loaded[i].CheckForm(form) == nil {
-				out[i], err = s.inForm(ctx, tx, loaded[i], "", form)
-			} else {
-				out[i], err = s.inForm(ctx, tx, loaded[i], "", "")
-			}
+		if err != nil {
+			return nil, err
 		}
-		if err == nil {
-			err = s.addCharts(ctx, tx, out)
-		}
-		return out, err
+		return s.Documents(ctx, tx, loaded, form)
 	})
+}
+
+// Documents is InForm for many invoices. One that cannot have the form gets its first.
+func (s *Service) Documents(ctx context.Context, tx store.Tx, list []*invoices.Invoice, form string) ([]Document, error) {
+	out := make([]Document, len(list))
+	for i, v := range list {
+		own := form
+		if form != "" && v.CheckForm(form) != nil {
+			own = ""
+		}
+		var err error
+		if out[i], err = s.inForm(ctx, tx, v, "", own); err != nil {
+			return nil, err
+		}
+	}
+	return out, s.addCharts(ctx, tx, out)
 }

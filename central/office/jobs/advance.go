@@ -37,8 +37,12 @@ func (q *Queue) RunKind(ctx context.Context) (ran bool, err error) {
 
 // Next returns when the next job is due. Schedules of an hour or less do not count: they fire whenever the clock stops.
 func (q *Queue) Next(ctx context.Context, tx store.Tx) (next time.Time, err error) {
+	kinds, err := kindsWaiting(ctx, tx, q.Kinds())
+	if err != nil {
+		return next, err
+	}
 	firsts, err := db.PerKey[Job](ctx, tx, "find the next job", `SELECT run_at FROM jobs
-		WHERE kind = ? AND finished_at IS NULL ORDER BY run_at LIMIT 1`, keys(q.Kinds()))
+		WHERE kind = ? AND finished_at IS NULL ORDER BY run_at LIMIT 1`, keys(kinds))
 	if len(firsts) > 0 {
 		next = slices.MinFunc(firsts, func(a, b Job) int { return a.RunAt.Compare(b.RunAt) }).RunAt
 	}

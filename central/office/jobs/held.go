@@ -19,6 +19,10 @@ func (q *Queue) due(ctx context.Context, tx store.Tx, kinds []string, now time.T
 		slices.SortFunc(found, func(a, b Job) int { return cmp.Or(a.RunAt.Compare(b.RunAt), cmp.Compare(a.ID, b.ID)) })
 		return found[:min(len(found), most)], err
 	}
+	kinds, err := kindsWaiting(ctx, tx, kinds)
+	if err != nil {
+		return nil, err
+	}
 	found, err := read(kinds)
 	if err != nil || q.Held == nil {
 		return found, err
@@ -28,6 +32,26 @@ func (q *Queue) due(ctx context.Context, tx store.Tx, kinds []string, now time.T
 		return found, err
 	}
 	return read(slices.DeleteFunc(slices.Clone(kinds), func(kind string) bool { return slices.Contains(held, kind) }))
+}
+
+// kindsWaiting leaves out the kinds that have no unfinished job. Most have none, and a query for each is slow to plan.
+func kindsWaiting(ctx context.Context, tx store.Tx, kinds []string) ([]string, error) {
+	if len(kinds) == 1 {
+		return kinds, nil
+	}
+	found, err := db.Matching(ctx, tx, "kinds of waiting jobs",
+		`SELECT run_at FROM jobs WHERE kind = ? AND finished_at IS NULL ORDER BY run_at LIMIT 1`,
+		db.Column(kinds, func(kind string) []string { return []string{kind} }))
+	return db.Column(found, func(i int) string { return kinds[i] }), err
+}
+
+// Absorb deletes due jobs of a kind that have never been started, and returns their arguments. The caller must do their
+// work in the same transaction. It takes only jobs whose arguments have at most maxBytes.
+func (q *Queue) Absorb(ctx context.Context, tx store.Tx, kind string, limit, maxBytes int) ([]Job, error) {
+	return db.Rows[Job](ctx, tx, "absorb jobs", `DELETE FROM jobs WHERE id IN (
+			SELECT id FROM jobs WHERE kind = $1 AND finished_at IS NULL AND run_at <= $2 AND attempt = 0
+			ORDER BY run_at LIMIT $3)
+		AND octet_length(args) <= $4 RETURNING id, args`, kind, q.Now(), limit, maxBytes)
 }
 
 // CountUnfinished counts the queued and running jobs of some kinds.

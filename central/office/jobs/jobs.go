@@ -81,11 +81,13 @@ type Kind struct {
 	Irrevocable bool
 	// AnyOrder says that the order of these jobs changes no amount and no number, so a sandbox may run several at once.
 	AnyOrder bool
+	// Here is optional. While it returns false, this server leaves these jobs to the others.
+	Here func() bool
 }
 
 // Config holds the limits of a queue.
 type Config struct {
-	Workers     int           // jobs that one server runs at once
+	Workers     int           // jobs of each lane that one server runs at once
 	Poll        time.Duration // how often an idle server looks for due jobs
 	Lease       time.Duration // the longest time between two commits of a job; then another server takes over
 	Backoff     time.Duration // the wait after the first failure; it doubles with each further one

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"runtime/pprof"
 	"strings"
 	"sync"
 	"time"
@@ -50,6 +51,7 @@ type Run struct {
 func (r *Run) Commit(ctx context.Context, step Step) error {
 	ctx, cancel := context.WithTimeout(ctx, r.q.cfg.Lease)
 	defer cancel()
+	ctx = pprof.WithLabels(ctx, pprof.Labels("work", r.Kind)) // see cockroach.DB.Busy
 	p, err := store.Run(ctx, r.q.DB, "jobs.step", func(ctx context.Context, tx store.Tx) (Progress, error) {
 		p, err := db.Row[Progress](ctx, tx, "fence a job", `SELECT checkpoint, done, total FROM jobs
 			WHERE id = $1 AND attempt = $2 AND state = 'running' FOR UPDATE`, r.ID, r.Attempt)
@@ -79,7 +81,7 @@ func (r *Run) Commit(ctx context.Context, step Step) error {
 func (q *Queue) Serve(ctx context.Context) {
 	var wg sync.WaitGroup
 	defer wg.Wait()
-	slots := make(chan struct{}, q.cfg.Workers)
+	lanes := newWorkers(q.cfg.Workers)
 	poll := time.NewTicker(q.cfg.Poll)
 	defer poll.Stop()
 	for failing, look := false, true; ; {
@@ -88,12 +90,13 @@ func (q *Queue) Serve(ctx context.Context) {
 			err = q.Fire(ctx, true)
 			q.Agenda.End()
 		}
-		for look && err == nil && len(slots) < cap(slots) && q.Agenda.Begin() {
+		for look && err == nil && q.Agenda.Begin() {
 			var r *Run
-			if r, err = q.claim(ctx, q.Kinds()); r == nil {
+			if r, err = q.claim(ctx, q.startable(&lanes)); r == nil {
 				q.Agenda.End()
 				break
 			}
+			slots := lanes[laneOf(r.Kind)]
 			slots <- struct{}{}
 			wg.Go(func() {
 				q.work(ctx, r)

@@ -91,6 +91,7 @@ func config(t testing.TB, ca *identity.CA) central.Config {
 	bundle, err := ca.Issue(identity.Centre(), time.Now(), time.Hour)
 	must(t, err)
 	cfg := central.DefaultConfig()
+	cfg.Database.DeriveUsageJournals = true // as in a new installation
 	cfg.LinkTLS, err = bundle.TLS(identity.AnyRegion())
 	must(t, err)
 	dir := t.TempDir()

@@ -3,6 +3,8 @@
 package platform
 
 import (
+	"cmp"
+
 	"meridian/central/office/events"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/hold"
@@ -18,7 +20,13 @@ func Register(env *feature.Env) {
 		env.CoreNow = env.Now
 	}
 	env.Holds = hold.New(env.Sandbox != nil, env.Now)
-	env.Jobs = jobs.New(jobs.DefaultConfig(), jobs.Deps{DB: env.DB, Now: env.Now, NewID: env.NewID, Log: env.Log, Agenda: env.Agenda,
+	if env.Server != "" {
+		joinRoster(env)
+	}
+	limits := jobs.DefaultConfig()
+	env.Workers = cmp.Or(env.Workers, limits.Workers)
+	limits.Workers = env.Workers
+	env.Jobs = jobs.New(limits, jobs.Deps{DB: env.DB, Now: env.Now, NewID: env.NewID, Log: env.Log, Agenda: env.Agenda,
 		Held: env.Holds.HeldJobs})
 	env.Events = events.New(env.Jobs)
 	env.Core.Changes.Subscribe(env.Events.Observe)

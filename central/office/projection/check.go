@@ -6,8 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"sync"
 	"time"
 
+	"meridian/central/internal/isolation"
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/loop"
@@ -45,21 +47,36 @@ func (p *Projector) checksDue() feature.Probe {
 // checker returns the step that keeps the statuses current. Each region is asked by the server that has its link.
 // The step logs failures itself, by region.
 func (p *Projector) checker() loop.Step {
-	paused := map[string]time.Time{}  // until when, by region
+	var paused sync.Map               // until when, by region
 	derived := map[string]time.Time{} // up to which watermark, by region
-	return loop.Drain(func(ctx context.Context) (more bool, _ error) {
+	linked := func(context.Context) (names []string, _ error) {
 		for _, r := range p.env.Core.Regions.Reports() {
-			if time.Since(r.At) > linkHeardLast || time.Now().Before(paused[r.Region]) { //meridian:wallclock
-				continue
-			}
-			full, err := p.askRegion(ctx, r.Region)
-			if more = more || full; err != nil {
-				paused[r.Region] = time.Now().Add(silentPause) //meridian:wallclock
-				p.logCheck(ctx, r.Region, err)
+			value, _ := paused.Load(r.Region)
+			until, _ := value.(time.Time)
+			if time.Since(r.At) <= linkHeardLast && time.Now().After(until) { //meridian:wallclock
+				names = append(names, r.Region)
 			}
 		}
+		return names, nil
+	}
+	ask := func(ctx context.Context, region string) (more bool, _ error) {
+		more, err := p.askRegion(ctx, region)
+		if err != nil {
+			pause := minRecheck // the region may only be busy
+			if _, again := paused.Load(region); again {
+				pause = silentPause
+			}
+			paused.Store(region, time.Now().Add(pause)) //meridian:wallclock
+			p.logCheck(ctx, region, err)
+		} else {
+			paused.Delete(region)
+		}
+		return more, nil
+	}
+	return func(ctx context.Context) error {
+		asked := loop.Crew{Size: p.env.Workers, Due: linked, Batch: ask}.Step(ctx)
 		for _, r := range p.progress() {
-			if !r.current || r.CompleteUntil.Equal(derived[r.Region]) {
+			if !r.current || r.CompleteUntil.Equal(derived[r.Region]) || !p.env.Roster.Owns(r.Region) {
 				continue
 			}
 			err := p.deriveUnpaid(ctx, r.Region, *r.CompleteUntil)
@@ -67,8 +84,8 @@ func (p *Projector) checker() loop.Step {
 				derived[r.Region] = *r.CompleteUntil
 			}
 		}
-		return more, nil
-	})
+		return asked
+	}
 }
 
 func (p *Projector) logCheck(ctx context.Context, region string, err error) {
@@ -103,7 +120,7 @@ func (p *Projector) askRegion(ctx context.Context, region string) (more bool, er
 	if err := json.Unmarshal(body, &reply); err != nil || len(reply.Subscriptions) != len(ids) {
 		return false, fmt.Errorf("the response about %d subscriptions has %d: %w", len(ids), len(reply.Subscriptions), err)
 	}
-	err = p.env.DB.Do(ctx, "projection.checked", func(ctx context.Context, tx store.Tx) error {
+	err = p.env.DB.Do(isolation.Snapshot(ctx), "projection.checked", func(ctx context.Context, tx store.Tx) error {
 		rows, err := readStatuses(ctx, tx, ids)
 		if err != nil {
 			return err

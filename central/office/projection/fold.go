@@ -51,6 +51,7 @@ type batch struct {
 	natEvents  []natEvent     // the same
 	natSpans   []natSpan
 	watermark  int64
+	dailyLag   int64 // of that watermark
 
 	spenders  map[string]bool // accounts
 	exhausted []string        // those of them whose credit may be used up
@@ -88,7 +89,7 @@ func (b *batch) add(r *ledgerRow, e, record *journal.Entry, t *terms) {
 			b.addTraffic(e, t)
 		}
 	case e.Kind == journal.KindWatermark && !r.Late:
-		b.watermark = max(b.watermark, e.Quantity)
+		b.watermark, b.dailyLag = max(b.watermark, e.Quantity), e.DailyLag()
 	case chargesUsage(e):
 		b.addUsageCharge(e, record, t, amount)
 	case e.Unit.IsMoney() && !b.addMovement(e, amount):

@@ -3,11 +3,13 @@ package projection
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/loop"
 	"meridian/central/store"
 )
 
@@ -30,6 +32,7 @@ type cursor struct {
 	Epoch       int64
 	Seq, Head   int64 // the last projected entry, and the last settled one
 	Watermark   int64 // the newest projected one, Unix seconds
+	DailyLag    int64 // of that watermark
 	ClosedUntil int64 // the newest settled watermark
 }
 
@@ -58,8 +61,9 @@ func readPosition(ctx context.Context, tx store.Tx) (p position, err error) {
 	if p.generation, err = readGeneration(ctx, tx); err != nil {
 		return p, err
 	}
+	// Verify also reads databases of earlier releases, which lack the column daily_lag.
 	p.cursors, err = db.Rows[cursor](ctx, tx, "the projections' cursors", `SELECT e.region, e.epoch, coalesce(c.seq, 0) AS seq, e.seq AS head,
-			coalesce(c.watermark, 0) AS watermark, e.closed_until
+			coalesce(c.watermark, 0) AS watermark, coalesce((to_jsonb(c) ->> 'daily_lag')::INT8, 0) AS daily_lag, e.closed_until
 		FROM epochs AS e LEFT JOIN projection_cursors AS c ON c.region = e.region AND c.epoch = e.epoch WHERE e.region > '' ORDER BY e.region, e.epoch`)
 	if err != nil {
 		return p, err
@@ -69,7 +73,7 @@ func readPosition(ctx context.Context, tx store.Tx) (p position, err error) {
 	return p, err
 }
 
-// behind is the probe of what step would find.
+// behind is the probe of what follow would find.
 func behind() feature.Probe {
 	const generation = `coalesce((SELECT generation FROM projection_state WHERE id = 1), 1)`
 	return feature.Probe{Due: []string{
@@ -95,44 +99,70 @@ func (p *position) next() (out []cursor) {
 	return out
 }
 
-// follow takes a step, and keeps its outcome for the alarm.
-func (p *Projector) follow(ctx context.Context) (more bool, err error) {
-	more, err = p.step(ctx)
+// national is the key of the work that belongs to no region: clearing for a rebuild, corrections and late entries.
+const national = ""
+
+// follow projects the regions of this server side by side, until all have caught up.
+func (p *Projector) follow(ctx context.Context) error {
+	err := loop.Crew{Size: p.env.Workers, Due: p.regionsBehind, Batch: p.projectNext}.Step(ctx)
 	p.noteStep(err)
+	return err
+}
+
+func (p *Projector) regionsBehind(ctx context.Context) (keys []string, _ error) {
+	pos, err := p.position(ctx)
+	if err != nil {
+		return nil, err
+	}
+	p.seen.Store(&pos)
+	if (pos.Clearing || pos.extras) && p.env.Roster.First() {
+		keys = append(keys, national)
+	}
+	for _, c := range pos.next() {
+		if !pos.Clearing && p.env.Roster.Owns(c.Region) {
+			keys = append(keys, c.Region)
+		}
+	}
+	return keys, nil
+}
+
+// projectNext projects one batch of a region, and reports whether more is waiting.
+func (p *Projector) projectNext(ctx context.Context, region string) (more bool, err error) {
+	pos := p.seen.Load()
+	cursors := pos.next()
+	switch i := slices.IndexFunc(cursors, func(c cursor) bool { return c.Region == region }); {
+	case region == national && pos.Clearing:
+		more, err = true, p.env.DB.Do(ctx, "projection.clear", clearBatch)
+	case region == national:
+		more, err = true, p.commit(ctx, pos.generation, false, func(ctx context.Context, tx store.Tx) error {
+			return p.projectExtras(ctx, tx, pos.Generation)
+		})
+	case i >= 0 && !pos.Clearing:
+		more, err = cursors[i].Head-cursors[i].Seq > batchSize, p.projectEntries(ctx, pos.generation, cursors[i])
+	}
+	if errors.Is(err, errOvertaken) { // the loser of a race between servers leaves the backlog to the winner
+		return false, nil
+	}
+	if err != nil {
+		p.noteStep(err) // the other regions may go on for hours
+	}
 	return more, err
 }
 
-// step projects one batch of each region, and reports whether more is waiting. A region that fails
-// does not hold up the others.
-func (p *Projector) step(ctx context.Context) (more bool, err error) {
-	pos, err := p.position(ctx)
-	if err != nil {
-		return false, err
-	}
-	p.seen.Store(&pos)
-	if pos.Clearing {
-		return true, p.env.DB.Do(ctx, "projection.clear", clearBatch)
-	}
-	var failures []error
-	note := func(full bool, err error) {
-		// The loser of a race between servers pauses, and so leaves a backlog to the winner.
-		more = more || full && err == nil
-		if !errors.Is(err, errOvertaken) {
-			failures = append(failures, err)
+// routine reports whether snapshot isolation suffices to write a batch: it only adds to rows, and rewrites the statuses
+// that it reads. The observers of the other kinds of entries read more.
+func (b *batch) routine() bool {
+	for _, amount := range b.charges {
+		if amount < 0 {
+			return false
 		}
 	}
-	for _, c := range pos.next() {
-		note(c.Head-c.Seq > batchSize, p.projectEntries(ctx, pos.generation, c))
-	}
-	if pos.extras {
-		note(true, p.commit(ctx, pos.generation, func(ctx context.Context, tx store.Tx) error { return p.projectExtras(ctx, tx, pos.Generation) }))
-	}
-	return more, errors.Join(failures...)
+	return len(b.movements)+len(b.actions)+len(b.samples)+len(b.natEvents)+len(b.natSpans) == 0
 }
 
 // commit runs a writing transaction, unless a rebuild has begun since g was read.
-func (p *Projector) commit(ctx context.Context, g generation, fn func(context.Context, store.Tx) error) error {
-	return p.env.DB.Do(ctx, "projection.write", func(ctx context.Context, tx store.Tx) error {
+func (p *Projector) commit(ctx context.Context, g generation, routine bool, fn func(context.Context, store.Tx) error) error {
+	write := func(ctx context.Context, tx store.Tx) error {
 		now, err := readGeneration(ctx, tx)
 		if err != nil {
 			return err
@@ -141,7 +171,8 @@ func (p *Projector) commit(ctx context.Context, g generation, fn func(context.Co
 			return errOvertaken
 		}
 		return fn(ctx, tx)
-	})
+	}
+	return p.turns.Do(ctx, routine, func(ctx context.Context) error { return p.env.DB.Do(ctx, "projection.write", write) })
 }
 
 // projectEntries projects the batch after a cursor. Entries never change, so they are read outside
@@ -170,10 +201,18 @@ func (p *Projector) projectEntries(ctx context.Context, g generation, c cursor) 
 	if err != nil {
 		return err
 	}
-	return p.commit(ctx, g, func(ctx context.Context, tx store.Tx) error {
-		moved, err := db.Exec(ctx, tx, "move a projection's cursor", `INSERT INTO projection_cursors AS c (region, epoch, seq, watermark) VALUES ($1, $2, $3, $4)
-			ON CONFLICT (region, epoch) DO UPDATE SET seq = excluded.seq, watermark = excluded.watermark WHERE c.seq = $5`,
-			c.Region, c.Epoch, upTo, max(c.Watermark, b.watermark), c.Seq)
+	if b.watermark > c.Watermark {
+		c.Watermark, c.DailyLag = b.watermark, b.dailyLag
+	}
+	// A rebuild deletes the cursors. A snapshot notices that only by a row that it has seen and that it then locks.
+	routine := c.Seq > 0 && b.routine()
+	return p.commit(ctx, g, routine, func(ctx context.Context, tx store.Tx) error {
+		move := `UPDATE projection_cursors SET seq = $3, watermark = $4, daily_lag = $5 WHERE region = $1 AND epoch = $2 AND seq = $6`
+		if c.Seq == 0 {
+			move = `INSERT INTO projection_cursors AS c (region, epoch, seq, watermark, daily_lag) VALUES ($1, $2, $3, $4, $5)
+				ON CONFLICT (region, epoch) DO UPDATE SET seq = $3, watermark = $4, daily_lag = $5 WHERE c.seq = $6`
+		}
+		moved, err := db.Exec(ctx, tx, "move a projection's cursor", move, c.Region, c.Epoch, upTo, c.Watermark, c.DailyLag, c.Seq)
 		if err != nil {
 			return err
 		}

@@ -140,7 +140,7 @@ func (p *Projector) lookup(ctx context.Context, ip netip.Addr, port int, at time
 			if c.Lost = slices.Contains(lost, r.Region); c.Lost || c.KeptSince != nil {
 				c.Complete, out.Complete = false, false
 			} else if !c.Complete {
-				c.CompleteUntil, out.Complete = r.CompleteUntil, false
+				c.CompleteUntil, out.Complete = r.recordedUntil(), false
 			}
 			out.Regions = append(out.Regions, c)
 		}
@@ -165,11 +165,21 @@ func (p *Projector) lookup(ctx context.Context, ip netip.Addr, port int, at time
 func lostRegions(ctx context.Context, tx store.Tx, at time.Time) ([]string, error) {
 	return db.Values[string](ctx, tx, "ended epochs", `SELECT e.region FROM epochs AS e
 		LEFT JOIN epochs AS n ON n.region = e.region AND n.epoch = e.epoch + 1 LEFT JOIN epoch_closings AS c ON c.region = e.region AND c.epoch = e.epoch
-		WHERE e.region > '' AND e.closed_until <= $1 AND coalesce(n.started_at, c.closed_at, 0) > $2`, at.Unix(), at.UnixMicro())
+		LEFT JOIN projection_cursors AS p ON p.region = e.region AND p.epoch = e.epoch
+		WHERE e.region > '' AND e.closed_until - coalesce(p.daily_lag, 0) <= $1
+			AND coalesce(n.started_at, c.closed_at, 0) > $2`, at.Unix(), at.UnixMicro())
+}
+
+// recordedUntil is the time before which all sessions are projected, those with daily records too. It may be nil.
+func (r *RegionProgress) recordedUntil() *time.Time {
+	if r.CompleteUntil == nil {
+		return nil
+	}
+	return new(r.CompleteUntil.Add(-r.dailyLag))
 }
 
 func (r *RegionProgress) covers(at time.Time) bool {
-	return r.CompleteUntil != nil && at.Before(*r.CompleteUntil)
+	return r.CompleteUntil != nil && at.Before(*r.recordedUntil())
 }
 
 // has reports whether a region has listed its open sessions, and all its closed ones are projected.

@@ -7,7 +7,9 @@ import (
 	"sync/atomic"
 	"time"
 
+	"meridian/central/internal/isolation"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/agenda"
 	"meridian/central/office/internal/loop"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
@@ -22,6 +24,7 @@ const stalledAfter = time.Minute
 type Projector struct {
 	env     *feature.Env
 	tariffs *tariffs
+	turns   *isolation.Turns
 	seen    atomic.Pointer[position] // at the last poll
 
 	observers []MovementObserver
@@ -38,16 +41,15 @@ type Projector struct {
 
 // Register starts the projections with env, and adds their routes, jobs, metric and alarm.
 func Register(env *feature.Env) *Projector {
-	p := &Projector{env: env, tariffs: &tariffs{catalog: env.DB.Catalog}}
+	p := &Projector{env: env, tariffs: &tariffs{catalog: env.DB.Catalog}, turns: isolation.NewTurns(env.Workers)}
 	env.Core.Changes.Subscribe(p.watchCreated)
 	env.Core.Changes.Subscribe(keepFormerAddresses)
 	env.Jobs.Register(jobs.Kind{Name: rebuildJob, Run: p.watchRebuild, Irrevocable: true})
 	env.Jobs.ScheduleChore(jobs.Kind{Name: "subscriptions.sweep", Run: jobs.Steps(p.sweep)}, jobs.Every(24*time.Hour))
-	if env.Retention.Sessions > 0 {
-		env.Jobs.ScheduleChore(jobs.Kind{Name: "sessions.expire", Run: jobs.Steps(p.expireSessions)}, jobs.Every(24*time.Hour))
-	}
+	env.Jobs.ScheduleChore(jobs.Kind{Name: "sessions.expire", Run: jobs.Steps(p.expireSessions)},
+		agenda.DailyWhile(func() bool { return env.RetentionInForce().Sessions > 0 }))
 	loop.Start(env, loop.Loop{Name: "advance the projections", Every: pollEvery, AtOnce: true, Awaited: true,
-		Step: loop.Drain(p.follow), When: behind()})
+		Step: p.follow, When: behind()})
 	loop.Start(env, loop.Loop{Name: "check unpaid subscriptions", Every: checkEvery, AtOnce: true, Step: p.checker(), When: p.checksDue()})
 	env.Sample(p.samples)
 	env.Alarm(alarm.Definition{Name: "projection_stalled", Severity: alarm.Warning,

@@ -111,10 +111,12 @@ func (p *position) seq(region string, epoch int64) int64 {
 type RegionProgress struct {
 	Region        string     `json:"region"`
 	Lag           int64      `doc:"Entries that are settled and not yet projected." json:"lag"`
-	CompleteUntil *time.Time `doc:"All usage before this time is projected." json:"complete_until,omitempty"`
+	CompleteUntil *time.Time `doc:"All priced usage before this time is projected." json:"complete_until,omitempty"`
 
 	current bool  // the newest settled watermark is projected
 	behind  int64 // seconds from the projected watermark to that one
+
+	dailyLag time.Duration // of the projected watermark
 }
 
 func (p *position) regions() (out []RegionProgress) {
@@ -125,7 +127,7 @@ func (p *position) regions() (out []RegionProgress) {
 		r := &out[len(out)-1]
 		r.Lag += c.Head - c.Seq
 		if c.Watermark > 0 {
-			r.CompleteUntil = new(instant(c.Watermark))
+			r.CompleteUntil, r.dailyLag = new(instant(c.Watermark)), time.Duration(c.DailyLag)*time.Second
 		}
 		r.current = r.CompleteUntil != nil && r.CompleteUntil.Unix() >= c.ClosedUntil
 		if r.behind = 0; r.CompleteUntil != nil {

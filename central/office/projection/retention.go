@@ -57,10 +57,14 @@ func (p *Projector) expireSessions(ctx context.Context, tx store.Tx, _ *jobs.Job
 	}
 	var table int
 	var from string
+	keep := p.env.RetentionInForce().Sessions
+	if progress.Finished = keep == 0; progress.Finished {
+		return nil
+	}
 	if progress.Checkpoint == "" {
 		progress.Checkpoint = db.Cursor(table, from)
 		_, err := db.Exec(ctx, tx, "move the retention of sessions", `INSERT INTO session_retention AS r (id, kept_since) VALUES (1, $1)
-			ON CONFLICT (id) DO UPDATE SET kept_since = greatest(r.kept_since, excluded.kept_since)`, p.env.Now().Add(-p.env.Retention.Sessions).Truncate(time.Second))
+			ON CONFLICT (id) DO UPDATE SET kept_since = greatest(r.kept_since, excluded.kept_since)`, p.env.Now().Add(-keep).Truncate(time.Second))
 		return err
 	}
 	if err := db.ParseCursor(progress.Checkpoint, &table, &from); err != nil {

@@ -94,8 +94,8 @@ func (p *Projector) registerRoutes() {
 			return api.Op{Path: fmt.Sprintf("/v1/%ss/{id}/%s", s.kind, name), ID: fmt.Sprintf("list-%s-%s", s.kind, name), Summary: fmt.Sprintf(summary, s.kind),
 				Tag: "Usage", Permission: need, Scope: api.Filtered, Refs: api.Refs{"id": s.kind}}
 		}
-		readtx.Get(p.env, op("sessions", "List a %s's network sessions, newest first", access.SessionsRead), s.sessions)
-		readtx.Get(p.env, op("traffic", "Get a %s's traffic by day", access.CustomersRead), s.traffic)
+		api.Get(p.env.API, op("sessions", "List a %s's network sessions, newest first", access.SessionsRead), s.sessions)
+		api.Get(p.env.API, op("traffic", "Get a %s's traffic by day", access.CustomersRead), s.traffic)
 		readtx.Get(p.env, op("charges", "List a %s's charges by day and price component", access.MoneyRead), s.charges)
 	}
 	api.Get(p.env.API, api.Op{Path: "/v1/ip-lookup", ID: "look-up-ip", Summary: "Find who had an IP address at a time", Tag: "Usage",
@@ -138,26 +138,39 @@ func (s subject) resolve(ctx context.Context, tx store.Tx, user access.Principal
 	return o, err
 }
 
-func (s subject) sessions(ctx context.Context, tx store.Tx, c *api.Call, in sessionsRequest) (api.List[Session], error) {
-	o, err := s.resolve(ctx, tx, c.User, in.ID)
-	if err != nil {
-		return api.List[Session]{}, err
-	}
-	list, err := Sessions(ctx, tx, SessionFilter{Subscriptions: o.subscriptions, From: in.From, To: in.To, After: in.After, Limit: in.Limit + 1})
+func (s subject) sessions(ctx context.Context, c *api.Call, in sessionsRequest) (api.List[Session], error) {
+	list, err := store.Read(ctx, s.env.DB, "projection.sessions", func(ctx context.Context, tx store.Tx) ([]Session, error) {
+		o, err := s.resolve(ctx, tx, c.User, in.ID)
+		if err != nil {
+			return nil, err
+		}
+		return Sessions(ctx, tx, SessionFilter{Subscriptions: o.subscriptions, From: in.From, To: in.To, After: in.After, Limit: in.Limit + 1})
+	})
+	AddToday(ctx, s.env, list)
 	return api.ListOf(list, in.Limit, Session.Cursor), err
 }
 
-func (s subject) traffic(ctx context.Context, tx store.Tx, c *api.Call, in trafficRequest) (DailyTraffic, error) {
+func (s subject) traffic(ctx context.Context, c *api.Call, in trafficRequest) (DailyTraffic, error) {
 	first, last, err := s.days(in.Days)
 	if err != nil {
 		return DailyTraffic{}, err
 	}
-	o, err := s.resolve(ctx, tx, c.User, in.ID)
-	if err != nil {
-		return DailyTraffic{}, err
+	out := DailyTraffic{From: first.Format(time.DateOnly), To: last.Format(time.DateOnly)}
+	open, err := store.Read(ctx, s.env.DB, "projection.traffic", func(ctx context.Context, tx store.Tx) ([]Session, error) {
+		o, err := s.resolve(ctx, tx, c.User, in.ID)
+		if err != nil {
+			return nil, err
+		}
+		days, err := Traffic(ctx, tx, o.subscriptions, first, last)
+		if out.Days = append([]DayTraffic{}, days...); err != nil {
+			return nil, err
+		}
+		return newestSessions(ctx, tx, o.subscriptions)
+	})
+	for _, today := range AddToday(ctx, s.env, open) {
+		out.add(today)
 	}
-	days, err := Traffic(ctx, tx, o.subscriptions, first, last)
-	return DailyTraffic{From: first.Format(time.DateOnly), To: last.Format(time.DateOnly), Days: append([]DayTraffic{}, days...)}, err
+	return out, err
 }
 
 func (s subject) charges(ctx context.Context, tx store.Tx, c *api.Call, in chargesRequest) (out api.List[DailyCharge], err error) {

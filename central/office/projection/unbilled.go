@@ -41,9 +41,12 @@ func UnbilledCharges(ctx context.Context, tx store.Tx, cuts []CutOff) (map[strin
 		Until    time.Time
 		Timeline []byte
 	}
+	// OFFSET keeps PostgreSQL from reading all open rows, which its statistics say are few until it has seen the new fees.
 	rows, err := db.Rows[row](ctx, tx, "unbilled charges", `SELECT c.account, day, subscription, kind, offering, component, currency, amount, discount, quantity,
 			unit, tax_code, first_at, last_at, period_start, period_end, t.until, CASE WHEN last_at >= t.until THEN timeline END AS timeline
-		FROM unnest($1::TEXT[], $2::TIMESTAMPTZ[]) AS t (account, until) JOIN daily_charges AS c ON `+billableRows,
+		FROM unnest($1::TEXT[], $2::TIMESTAMPTZ[]) AS t (account, until), LATERAL (
+			SELECT `+chargeKey+`, amount, discount, quantity, unit, tax_code, first_at, last_at, period_start, period_end, timeline
+			FROM daily_charges AS c WHERE `+billableRows+` OFFSET 0) AS c`,
 		db.Column(cuts, func(c CutOff) string { return c.Account }), db.Column(cuts, func(c CutOff) time.Time { return c.Until }))
 	out := make(map[string][]Unbilled, len(cuts))
 	for i := range rows {

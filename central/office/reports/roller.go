@@ -62,12 +62,14 @@ func (s *Service) startRoller() {
 		}
 	}
 	loop.Start(s.env, loop.Loop{Name: "roll up days for reports", RealTime: true, Every: rollEvery, AtOnce: true, Wake: s.roller.wake,
-		Step: yielding(func(ctx context.Context) error { return s.rollDays(ctx, false) }),
+		FirstOnly: true, Step: yielding(func(ctx context.Context) error { return s.rollDays(ctx, false) }),
 		When: feature.Probe{Due: []string{rollup.Due(`topic < ` + services), rollup.Due(`topic > ` + services),
 			fmt.Sprintf(`SELECT 1 FROM %s AS c WHERE topic > '' LIMIT 1 OFFSET %d`, corerows.Changes, maxUnwanted)}}})
-	loop.Start(s.env, loop.Loop{Name: "roll up services for reports", RealTime: true, Every: rollEvery, Step: yielding(loop.Drain(s.rollServices)),
+	loop.Start(s.env, loop.Loop{Name: "roll up services for reports", RealTime: true, Every: rollEvery, FirstOnly: true,
+		Step: yielding(loop.Drain(s.rollServices)),
 		When: feature.Probe{Due: []string{rollup.Due(`topic = ` + services), rollup.Walking}}})
-	loop.Start(s.env, loop.Loop{Name: "check the reports' roll-ups", RealTime: true, Every: recheckEvery, Step: yielding(s.RecheckRollUps)})
+	loop.Start(s.env, loop.Loop{Name: "check the reports' roll-ups", RealTime: true, Every: recheckEvery, FirstOnly: true,
+		Step: yielding(s.RecheckRollUps)})
 }
 
 // RollUp brings the roll-ups up to date now. It also starts them in an installation that is too small to need them.

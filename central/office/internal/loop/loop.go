@@ -1,6 +1,6 @@
 // Package loop runs a feature's periodic work, and logs its failures in one way.
 //
-// Every server runs every loop, so a step must be safe beside the same step on another server.
+// Any server may run any loop, so a step must be safe beside the same step on another server.
 // Work that must survive a restart is a job: see the package jobs.
 package loop
 
@@ -27,6 +27,8 @@ type Loop struct {
 	AtOnce bool   // take the first step at the start, instead of after Every
 	Wake   Signal // optional: takes a step before its time
 	Step   Step
+	// FirstOnly leaves the work to the first server of the roster, because two would only repeat each other.
+	FirstOnly bool
 	// When says in SQL whether there is work. The loop then takes a step only if there is, or if the last one failed.
 	// Every loop that would read the database to find out needs it. Its Every is the loop's.
 	When feature.Probe
@@ -39,6 +41,14 @@ type Loop struct {
 
 // Start runs l for as long as the server runs. Call it while the feature registers.
 func Start(env *feature.Env, l Loop) {
+	if step := l.Step; l.FirstOnly {
+		l.Step = func(ctx context.Context) error {
+			if !env.Roster.First() {
+				return nil
+			}
+			return step(ctx)
+		}
+	}
 	if env.Agenda != nil && !l.RealTime {
 		l.Step = l.onAgenda(env.Agenda)
 	}

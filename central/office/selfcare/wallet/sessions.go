@@ -24,15 +24,18 @@ type Connection struct {
 	Service   string    `doc:"As the plan names it, such as voice or a traffic class. Absent for internet." json:"service,omitempty"`
 }
 
-func listConnections(ctx context.Context, tx store.Tx, c *portal.Call, in accountPage) (out api.List[Connection], _ error) {
+func (s *service) listConnections(ctx context.Context, c *portal.Call, in accountPage) (out api.List[Connection], _ error) {
 	if err := agentNeeds(c, access.SessionsRead); err != nil {
 		return out, err
 	}
-	ids, err := db.Values[string](ctx, tx, "list an account's subscriptions", `SELECT id FROM subscriptions WHERE account = $1`, in.Account)
-	if err != nil {
-		return out, err
-	}
-	found, err := projection.Sessions(ctx, tx, projection.SessionFilter{Subscriptions: ids, After: in.After, Limit: in.Limit + 1})
+	found, err := store.Read(ctx, s.Env.DB, "wallet.sessions", func(ctx context.Context, tx store.Tx) ([]projection.Session, error) {
+		ids, err := db.Values[string](ctx, tx, "list an account's subscriptions", `SELECT id FROM subscriptions WHERE account = $1`, in.Account)
+		if err != nil {
+			return nil, err
+		}
+		return projection.Sessions(ctx, tx, projection.SessionFilter{Subscriptions: ids, After: in.After, Limit: in.Limit + 1})
+	})
+	projection.AddToday(ctx, s.Env, found)
 	page := api.ListOf(found, in.Limit, projection.Session.Cursor)
 	return api.List[Connection]{Next: page.Next, Items: db.Column(page.Items, func(x projection.Session) Connection {
 		if x.Service == "internet" {
