@@ -22,6 +22,11 @@ func AccountByID(ctx context.Context, tx store.Tx, id string) (Account, error) {
 	return found[0], nil
 }
 
+// AccountsByID reads those of the accounts that exist, for no particular user.
+func AccountsByID(ctx context.Context, tx store.Tx, ids []string) ([]Account, error) {
+	return readAccounts(ctx, tx, among(access.Principal{}, "a.id", ids))
+}
+
 // WithdrawConsents records that the customer has refused some of the Purposes, without a staff user.
 func (s *Service) WithdrawConsents(ctx context.Context, tx store.Tx, customer string, purposes ...string) error {
 	p, err := s.opened(ctx, tx, customer)

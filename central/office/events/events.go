@@ -59,6 +59,7 @@ type Log struct {
 
 type consumer struct {
 	job       string // enqueued for each event, unless follow is set
+	batched   bool   // a job takes many events
 	kinds     []Kind // of a job's events
 	condition string // SQL; empty for always
 	follow    func(ctx context.Context, tx store.Tx, events []Event) error
@@ -80,6 +81,12 @@ func (l *Log) Consume(name string, kinds []Kind, fn func(ctx context.Context, tx
 // round trip and misses no event after the commit that makes it true, on any server. It takes no parameters, and
 // must read only small tables that seldom change: a write to them conflicts with transactions that emit events.
 func (l *Log) ConsumeIf(name string, kinds []Kind, condition string, fn func(ctx context.Context, tx store.Tx, e Event) error) {
+	l.registerSingle(name, fn)
+	l.consumers = append(l.consumers, consumer{job: name, kinds: kinds, condition: condition})
+}
+
+// registerSingle adds the kind of job whose argument is one event.
+func (l *Log) registerSingle(name string, fn func(ctx context.Context, tx store.Tx, e Event) error) {
 	l.queue.Register(jobs.Kind{Name: name, AnyOrder: true, Run: jobs.Steps(func(ctx context.Context, tx store.Tx, job *jobs.Job, p *jobs.Progress) error {
 		var e Event
 		if err := job.Decode(&e); err != nil {
@@ -88,7 +95,6 @@ func (l *Log) ConsumeIf(name string, kinds []Kind, condition string, fn func(ctx
 		p.Finished = true
 		return fn(ctx, tx, e)
 	})})
-	l.consumers = append(l.consumers, consumer{job: name, kinds: kinds, condition: condition})
 }
 
 // Follow has fn called with the events of every kind that are written while condition holds (see ConsumeIf).
@@ -134,11 +140,7 @@ func (l *Log) Emit(ctx context.Context, tx store.Tx, events ...Event) error {
 				return err
 			}
 		}
-		for i := range events {
-			if e := &events[i]; slices.Contains(c.kinds, e.Kind) {
-				requests = append(requests, jobs.Request{Kind: c.job, ID: c.job + "@" + e.ID, Args: e})
-			}
-		}
+		requests = append(requests, c.requests(events)...)
 	}
 	_, err = l.queue.Enqueue(ctx, tx, requests...)
 	return err

@@ -17,6 +17,7 @@ import (
 	"meridian/central/office/internal/outbox"
 	"meridian/central/store"
 	"meridian/internal/send"
+	"meridian/internal/send/mail"
 	"meridian/internal/webhook"
 )
 
@@ -40,6 +41,8 @@ type ChannelSettings struct {
 	Language   string `doc:"For customers who have no language. The default is en." enum:"en,ru,ar" json:"language,omitempty"`
 	QuietFrom  string `doc:"The start of quiet hours in the installation's time zone, such as 21:00." json:"quiet_from,omitempty"`
 	QuietTo    string `doc:"Their end, such as 09:00." json:"quiet_to,omitempty"`
+	Window     int    `doc:"The most messages in flight at once. 0 is the channel's default." json:"window,omitempty" minimum:"0" maximum:"500"`
+	PerMinute  int    `doc:"The most messages in a minute. 0 is no limit." json:"per_minute,omitempty" minimum:"0" maximum:"1000000"`
 	OAuth
 }
 
@@ -69,6 +72,8 @@ type channel struct {
 	sealed []byte
 	// unbound is why the SMSC has refused the session for the present batch.
 	unbound error
+	// connections is the pool of the queue's sender. Without it, an e-mail gets a connection of its own.
+	connections *mail.Pool
 }
 
 func checkChannel(c Channel) error {
@@ -106,6 +111,7 @@ func (c *channel) view() NotificationChannel {
 func (c *channel) connection() ChannelSettings {
 	out := c.ChannelSettings
 	out.Enabled, out.Language, out.QuietFrom, out.QuietTo = false, "", "", ""
+	out.Window, out.PerMinute = 0, 0
 	return out
 }
 

@@ -3,6 +3,7 @@ package notify
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -59,67 +60,69 @@ type facts struct {
 	offering tariff.Offering // the newest version; zero without a service
 }
 
-func (s *Service) factsOf(ctx context.Context, tx store.Tx, e *events.Event) (f facts, err error) {
-	f.Event = e
-	if f.account, err = customers.AccountByID(ctx, tx, e.Account); err != nil {
-		return f, err
-	}
-	if e.Kind == invoices.EventIssued {
-		f.invoice, err = s.invoices.Load(ctx, tx, e.Data["invoice"])
-	}
-	if err != nil || e.Subscription == "" {
-		return f, err
-	}
-	sub, err := db.Row[struct{ Login, Offering string }](ctx, tx, "read a service", `SELECT login, offering FROM subscriptions WHERE id = $1`, e.Subscription)
-	if err != nil {
-		return f, err
-	}
-	f.login = sub.Login
-	f.offering, err = s.env.Core.Catalog.Latest(ctx, tx, "offering", cmp.Or(e.Data["offering"], sub.Offering))
-	return f, err
-}
-
-// onEvent queues an event's messages.
-func (s *Service) onEvent(ctx context.Context, tx store.Tx, e events.Event) error {
-	t := topicOf(&e)
-	if t == nil {
+// onEvents queues the messages of events. Its number of statements does not depend on the number of events.
+func (s *Service) onEvents(ctx context.Context, tx store.Tx, list []events.Event) error {
+	list = slices.DeleteFunc(slices.Clone(list), func(e events.Event) bool { return topicOf(&e) == nil })
+	if len(list) == 0 {
 		return nil
 	}
-	f, err := s.factsOf(ctx, tx, &e)
+	all, err := s.factsOf(ctx, tx, list)
 	if err != nil {
 		return err
 	}
-	to, err := s.recipient(ctx, tx, cmp.Or(e.Customer, f.account.Customer))
+	people, err := s.recipients(ctx, tx, db.Column(all, (*facts).customer))
 	if err != nil {
 		return err
-	}
-	about := e.Account
-	if strings.HasPrefix(t.name, "service.") {
-		about = e.Subscription
-	}
-	if old := f.outdates(t); len(old) > 0 {
-		if _, err := db.Exec(ctx, tx, "skip outdated messages", `UPDATE notifications SET state = 'skipped', reason = $5
-			WHERE customer = $1 AND created_at < $2 AND about = $3 AND topic = ANY($4::TEXT[]) AND state = 'queued' AND NOT sending`, to.ID, e.At, about, old, Outdated); err != nil {
-			return err
-		}
 	}
 	stored, err := s.storedChannels(ctx, tx)
 	if err != nil {
 		return err
 	}
-	o, err := t.load(ctx, tx)
-	if err != nil {
-		return err
-	}
-	var rows []row
-	for _, name := range Channels() {
-		if c := stored[name]; c != nil && c.Enabled && !slices.Contains(o.Off, name) && to.refuses(name, false) == "" {
-			r := s.compose(&f, t, t.template(o, languageOf(to, c)), c)
-			r.Customer, r.About = to.ID, about
-			rows = append(rows, r)
+	var rows, outdated []row
+	edits := map[string]overrides{}
+	for _, f := range all {
+		t, to := topicOf(f.Event), people[f.customer()]
+		if to == nil {
+			return fmt.Errorf("the customer of event %s: %w", f.ID, store.ErrNotFound)
+		}
+		o, loaded := edits[t.name]
+		if !loaded {
+			if o, err = t.load(ctx, tx); err != nil {
+				return err
+			}
+			edits[t.name] = o
+		}
+		for _, old := range f.outdates(t) {
+			outdated = append(outdated, row{Customer: to.ID, About: f.about(t), Topic: old, CreatedAt: f.At})
+		}
+		for name, c := range stored {
+			if c.Enabled && !slices.Contains(o.Off, name) && to.refuses(name, false) == "" {
+				r := s.compose(f, t, t.template(o, languageOf(to, c)), c)
+				r.Customer, r.About = to.ID, f.about(t)
+				rows = append(rows, r)
+			}
 		}
 	}
-	return insert(ctx, tx, rows)
+	if err := insert(ctx, tx, rows); err != nil {
+		return err
+	}
+	return skipOutdated(ctx, tx, outdated)
+}
+
+// skipOutdated withdraws the waiting messages that have the customer, subject and topic of a pattern, and are older.
+func skipOutdated(ctx context.Context, tx store.Tx, patterns []row) error {
+	if len(patterns) == 0 {
+		return nil
+	}
+	text := func(get func(row) string) []string { return db.Column(patterns, get) }
+	_, err := db.Exec(ctx, tx, "skip outdated messages", `UPDATE notifications AS n SET state = 'skipped', reason = $5
+		FROM unnest($1::TEXT[], $2::TEXT[], $3::TEXT[], $4::TIMESTAMPTZ[]) AS t (customer, about, topic, at)
+		WHERE n.customer = t.customer AND n.created_at < t.at AND n.about = t.about AND n.topic = t.topic
+			AND `+stillQueued+` AND NOT n.sending`,
+		text(func(r row) string { return r.Customer }), text(func(r row) string { return r.About }),
+		text(func(r row) string { return r.Topic }), db.Column(patterns, func(r row) time.Time { return r.CreatedAt }),
+		Outdated)
+	return err
 }
 
 // outdates lists the topics whose waiting messages the event makes untrue.

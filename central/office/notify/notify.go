@@ -77,11 +77,13 @@ type Service struct {
 	zone      *time.Location
 	smsc      *smscSession
 	tokens    oauth.Cache
+	rates     *rates
 }
 
 // Register adds the routes, the consumer of events and the delivery loop.
 func Register(env *feature.Env, people *customers.Service, documents *invoices.Service, forms *invoiceforms.Service) *Service {
 	s := &Service{env: env, customers: people, invoices: documents, forms: forms, zone: tz.Of(env.Installation)}
+	s.rates = &rates{}
 	s.smsc = &smscSession{turn: make(chan struct{}, 1), onReply: s.onReply}
 	s.routes()
 	wanted := `EXISTS (SELECT 1 FROM notification_channels WHERE enabled)`
@@ -92,7 +94,7 @@ func Register(env *feature.Env, people *customers.Service, documents *invoices.S
 		s.startServing()
 	}
 	people.OnAccessChange(s.onAccessChange)
-	env.Events.ConsumeIf(eventJob, followed(), wanted, s.onEvent)
+	env.Events.ConsumeBatches(batchJob, eventJob, followed(), wanted, s.onEvents)
 	s.holdAfterRestore()
 	people.Hold(customers.Holder{Name: "notifications", Export: s.export, Erase: erase, Merge: s.merge, Tables: []string{"notifications"}})
 	return s

@@ -77,43 +77,27 @@ func (s *Service) divert(ctx context.Context) (more bool, _ error) {
 }
 
 func (s *Service) divertBatch(ctx context.Context, tx store.Tx, c *channel, batch []row) error {
-	people, err := s.recipients(ctx, tx, db.Column(batch, func(r row) string { return r.Customer }))
+	list, err := s.deliveries(ctx, tx, c, health{}, batch)
 	if err != nil {
 		return err
 	}
 	var items []outbox.Item
-	outcomes := make([]outcome, len(batch))
-	for i := range batch {
-		r, to := &batch[i], people[batch[i].Customer]
-		if outcomes[i] = s.withheld(c, r); outcomes[i].state != "" {
+	for _, d := range list {
+		if d.unreadable != nil {
+			d.outcome = outcome{state: Skipped, reason: NoAddress}
+		}
+		if d.outcome.state != "" {
 			continue
 		}
-		reason := NoAddress
-		if to != nil && !to.Locked {
-			reason = r.refusedBy(to)
-		}
-		if reason != "" {
-			outcomes[i] = outcome{state: Skipped, reason: reason}
-			continue
-		}
-		r.Attempts++
-		item, err := s.itemOf(ctx, tx, r, to)
+		d.Attempts++
+		item, err := s.itemOf(ctx, tx, &d.row, d.to)
 		if err != nil { // one message that cannot be opened must not stop the clock
-			outcomes[i] = outcome{Failed, Rejected, send.Quote(err.Error())}
+			d.outcome = outcome{Failed, Rejected, send.Quote(err.Error())}
 			continue
 		}
-		outcomes[i], items = outcome{state: Sent}, append(items, item)
+		d.outcome, items = outcome{state: Sent}, append(items, item)
 	}
-	if _, err := db.Exec(ctx, tx, "record deliveries", `UPDATE notifications AS n
-		SET sending = false, state = t.state, reason = t.reason, error = t.problem, attempts = t.attempts, finished_at = $8
-		FROM unnest($2::TEXT[], $3::TEXT[], $4::TEXT[], $5::TEXT[], $6::TEXT[], $7::INT8[])
-			AS t (key, customer, state, reason, problem, attempts)
-		WHERE n.key = t.key AND n.customer = t.customer AND n.channel = $1`, string(c.name),
-		db.Column(batch, func(r row) string { return r.Key }), db.Column(batch, func(r row) string { return r.Customer }),
-		db.Column(outcomes, func(o outcome) string { return o.state }),
-		db.Column(outcomes, func(o outcome) string { return o.reason }),
-		db.Column(outcomes, func(o outcome) string { return o.problem }),
-		db.Column(batch, func(r row) int64 { return r.Attempts }), s.env.Now()); err != nil {
+	if err := s.record(ctx, tx, list); err != nil {
 		return err
 	}
 	return outbox.Put(ctx, tx, s.env, items...)

@@ -65,6 +65,7 @@ func (s *Service) secretToConnect(c *channel) (string, error) {
 
 // transmitNow makes one attempt outside the queue, also while the channel pauses, and records the channel's health.
 func (s *Service) transmitNow(ctx context.Context, c *channel, l *letter) error {
+	s.rates.of(c).Reserve() // the queue waits in this message's place
 	err := s.transmit(ctx, c, l)
 	s.observe(ctx, c, l, err)
 	return err
@@ -103,7 +104,7 @@ func (s *Service) sendMail(ctx context.Context, c *channel, secret string, l *le
 			return err
 		}
 	}
-	err = mail.Send(ctx, c.smtp(secret), mail.Message{To: []string{l.to}, Subject: l.subject, Text: l.text, Unsubscribe: l.unsubscribe, Attachments: l.files,
+	err = c.connections.Send(ctx, c.smtp(secret), mail.Message{To: []string{l.to}, Subject: l.subject, Text: l.text, Unsubscribe: l.unsubscribe, Attachments: l.files,
 		ID: l.thread.ID, ReplyTo: l.thread.ReplyTo})
 	if err != nil && !errors.Is(err, send.ErrRejected) && !errors.Is(err, send.ErrDeferred) {
 		s.tokens.Forget()
