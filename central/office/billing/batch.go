@@ -103,6 +103,7 @@ type batch struct {
 	bills []*bill
 	notes []*invoices.Invoice // the credit notes for refunds that apply has issued
 
+	cuts        []projection.CutOff // of the accounts that are due
 	settings    Settings
 	tax         *taxTable
 	sellers     entities.Directory
@@ -129,7 +130,7 @@ func (s *Service) plan(ctx context.Context, tx store.Tx, o order, accounts []*ac
 			cuts = append(cuts, x.cutOffs()...)
 		}
 	}
-	if len(cuts) == 0 {
+	if b.cuts = cuts; len(cuts) == 0 {
 		return b, nil
 	}
 	if err := s.load(ctx, tx, b, cuts); err != nil {
@@ -298,8 +299,8 @@ func (s Settings) isOutlier(b *bill) bool {
 	return total/factor >= high && total-high >= minimum || b.endsCycle() && total <= low/factor && low-total >= minimum
 }
 
-// apply carries out a plan that was made in the same transaction. A held draft closes no charges,
-// so discarding it has nothing to undo.
+// apply carries out a plan that was made, or found current, in the same transaction. A held draft closes no
+// charges, so discarding it has nothing to undo.
 func (s *Service) apply(ctx context.Context, tx store.Tx, b *batch) error {
 	var issue, drafts []*invoices.Invoice
 	var cuts, manual []projection.CutOff

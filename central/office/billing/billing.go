@@ -42,7 +42,7 @@ type Service struct {
 func Register(env *feature.Env, documents *invoices.Service) *Service {
 	s := &Service{env: env, invoices: documents, texts: web.MustCatalog(locales), issuing: make(chan struct{}, 1)}
 	env.Jobs.Register(jobs.Kind{Name: prepareJob, Run: s.prepareRun})
-	env.Jobs.Register(jobs.Kind{Name: partJob, Run: s.billPart})
+	env.Jobs.Register(jobs.Kind{Name: partJob, Here: env.Roster.First, Run: s.billPart})
 	env.Jobs.Register(jobs.Kind{Name: finalJob, Run: s.billFinal})
 	env.Jobs.Register(jobs.Kind{Name: creditsJob, Run: s.issueCredits})
 	documents.OnOpen(s.issueGoodwill)

@@ -177,6 +177,7 @@ type worker struct {
 	size    int
 	broken  map[string]error // accounts that made a transaction fail
 	batches int
+	ahead   *planned // nil once an attempt has used it
 
 	// The last attempt sets these.
 	tried    []string
@@ -190,6 +191,7 @@ func (s *Service) billPart(ctx context.Context, job *jobs.Run) error {
 		return err
 	}
 	for {
+		w.planAhead(ctx)
 		err := w.commit(ctx, job, w.step)
 		switch {
 		case err == nil && w.finished:
@@ -236,23 +238,25 @@ func (s *Service) commit(ctx context.Context, job *jobs.Run, step jobs.Step) err
 	}
 }
 
-func (w *worker) step(ctx context.Context, tx store.Tx, _ *jobs.Job, progress *jobs.Progress) error {
-	w.tried = nil
-	run, err := readRunRow(ctx, tx, w.Run)
-	if err != nil {
-		return err
+// next reads the run, the part and the accounts of its next batch.
+func (w *worker) next(ctx context.Context, tx store.Tx) (run runRow, p part, ids []string, err error) {
+	if run, err = readRunRow(ctx, tx, w.Run); err != nil {
+		return run, p, nil, err
 	}
-	p, err := db.Row[part](ctx, tx, "read a run's progress", `SELECT run, part, after_account, last_account, job, tally::JSONB AS tally
+	p, err = db.Row[part](ctx, tx, "read a run's progress", `SELECT run, part, after_account, last_account, job, tally::JSONB AS tally
 		FROM billing_run_parts WHERE run = $1 AND part = $2`, w.Run, w.Part)
-	if err != nil {
-		return err
+	if err != nil || run.Stopped != "" {
+		return run, p, nil, err
 	}
-	if run.Stopped == "" {
-		ids, err := db.Values[string](ctx, tx, "list accounts to bill", `SELECT id FROM (SELECT id FROM accounts WHERE id > $1 ORDER BY id LIMIT $2) AS a
-			WHERE $3::TEXT = '' OR id <= $3::TEXT ORDER BY id`, p.AfterAccount, w.size, p.LastAccount)
-		if w.tried = ids; err != nil {
-			return err
-		}
+	ids, err = db.Values[string](ctx, tx, "list accounts to bill", `SELECT id FROM (SELECT id FROM accounts WHERE id > $1 ORDER BY id LIMIT $2) AS a
+		WHERE $3::TEXT = '' OR id <= $3::TEXT ORDER BY id`, p.AfterAccount, w.size, p.LastAccount)
+	return run, p, ids, err
+}
+
+func (w *worker) step(ctx context.Context, tx store.Tx, _ *jobs.Job, progress *jobs.Progress) error {
+	run, p, ids, err := w.next(ctx, tx)
+	if w.tried = ids; err != nil {
+		return err
 	}
 	if len(w.tried) > 0 {
 		if err := w.billNext(ctx, tx, &run, &p.Tally); err != nil {
@@ -283,11 +287,7 @@ func (w *worker) billNext(ctx context.Context, tx store.Tx, run *runRow, t *tall
 			ids = append(ids, id)
 		}
 	}
-	accounts, err := loadAccounts(ctx, tx, ids)
-	if err != nil {
-		return err
-	}
-	b, err := w.plan(ctx, tx, order{until: run.Until, cycles: run.Cycles, hold: true, run: run.ID}, accounts)
+	b, err := w.currentPlan(ctx, tx, run, ids)
 	if err != nil {
 		return err
 	}

@@ -16,6 +16,9 @@ import (
 // document gives its total back to the fund whose debt it stands for.
 const fundRows = `
 	SELECT account, 'payment' AS kind, id AS source, amount, at_us AS at, key, reference FROM payments WHERE account = ANY($1::TEXT[])
+	` + otherFundRows
+
+const otherFundRows = `
 	UNION ALL SELECT account, 'payment', payment, -amount, 0, '', '' FROM claims WHERE account = ANY($1::TEXT[]) AND kind = 'chargeback'
 	UNION ALL SELECT account, 'owed', kind, -amount, at_us, '', '' FROM claims WHERE account = ANY($1::TEXT[]) AND kind = 'opening_debt'
 	UNION ALL SELECT account,
@@ -38,12 +41,31 @@ const fundRows = `
 
 // readFunds reads the accounts' funds that are not exactly allocated.
 func (p *plan) readFunds(ctx context.Context, tx store.Tx, accounts []string) error {
-	funds, err := db.Rows[fund](ctx, tx, "read funds", `SELECT f.account, f.kind, f.source, f.free, f.at, f.reference, coalesce(t.invoice, '') AS target
+	return p.addFunds(ctx, tx, withCheckpoints+`
+		SELECT f.account, f.kind, f.source, f.free, coalesce(p.at_us, f.at) AS at,
+			coalesce(p.reference, f.reference) AS reference, coalesce(t.invoice, '') AS target
+		FROM (SELECT account, kind, source, sum(amount)::INT8 AS free, max(at) AS at, max(key) AS key, max(reference) AS reference
+			FROM (SELECT x.account, 'payment' AS kind, id AS source, amount, at_us AS at, key, reference `+laterPayments+`
+				UNION ALL SELECT x.account, kind, source, -amount, 0, '', '' `+laterAllocations+`
+				UNION ALL SELECT account, kind, source, amount, 0, '', '' FROM invoice_checkpoint_funds
+					WHERE account = ANY($1::TEXT[])`+otherFundRows+`) AS u
+			GROUP BY account, kind, source HAVING sum(amount) <> 0) AS f
+		LEFT JOIN payments AS p ON p.id = CASE WHEN f.kind = 'payment' AND f.key = '' THEN f.source END
+		LEFT JOIN invoice_targets AS t ON t.key = coalesce(p.key, f.key) ORDER BY f.account, f.kind, f.source`, accounts)
+}
+
+// recountFunds is readFunds without the checkpoints, for Verify.
+func (p *plan) recountFunds(ctx context.Context, tx store.Tx, accounts []string) error {
+	return p.addFunds(ctx, tx, `SELECT f.account, f.kind, f.source, f.free, f.at, f.reference, coalesce(t.invoice, '') AS target
 		FROM (SELECT account, kind, source, sum(amount)::INT8 AS free, max(at) AS at, max(key) AS key, max(reference) AS reference
 			FROM (`+fundRows+`
 				UNION ALL SELECT account, kind, source, -amount, 0, '', '' FROM invoice_allocations WHERE account = ANY($1::TEXT[])) AS u
 			GROUP BY account, kind, source HAVING sum(amount) <> 0) AS f
 		LEFT JOIN invoice_targets AS t ON t.key = f.key ORDER BY f.account, f.kind, f.source`, accounts)
+}
+
+func (p *plan) addFunds(ctx context.Context, tx store.Tx, sql string, accounts []string) error {
+	funds, err := db.Rows[fund](ctx, tx, "read funds", sql, accounts)
 	for i := range funds {
 		p.funds[funds[i].Account] = append(p.funds[funds[i].Account], &funds[i])
 	}
@@ -185,10 +207,11 @@ type standing struct {
 
 // summarise sets the previous balance, payments and adjustments of new invoices, before they enter the plan.
 func (p *plan) summarise(ctx context.Context, tx store.Tx, accounts []string, docs []*Invoice) error {
-	rows, err := db.Rows[standing](ctx, tx, "read previous balances", `SELECT account, sum(previous)::INT8 AS previous, sum(payments)::INT8 AS payments FROM (
-		SELECT account, debt_change AS previous, -payments AS payments FROM invoice_shares WHERE account = ANY($1::TEXT[])
-		UNION ALL SELECT account, CASE WHEN key LIKE 'opening/%' THEN -amount ELSE 0 END, CASE WHEN key LIKE 'opening/%' THEN 0 ELSE amount END
-			FROM payments WHERE account = ANY($1::TEXT[])
+	rows, err := db.Rows[standing](ctx, tx, "read previous balances", withCheckpoints+`
+		SELECT account, sum(previous)::INT8 AS previous, sum(payments)::INT8 AS payments FROM (
+		SELECT account, previous, payments FROM k
+		UNION ALL SELECT x.account, `+shareStanding+laterShares+`
+		UNION ALL SELECT x.account, `+paymentStanding+laterPayments+`
 		UNION ALL SELECT account, CASE kind WHEN 'chargeback' THEN 0 ELSE amount END, CASE kind WHEN 'chargeback' THEN -amount ELSE 0 END
 			FROM claims WHERE account = ANY($1::TEXT[]) AND kind IN ('chargeback', 'opening_debt')
 		UNION ALL SELECT account, 0, amount FROM daily_movements WHERE account = ANY($1::TEXT[]) AND kind = 'region_cash') AS u GROUP BY account`, accounts)

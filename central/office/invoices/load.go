@@ -132,8 +132,10 @@ func (s *Service) Buyers(ctx context.Context, tx store.Tx, ids []string) (map[st
 
 // Carries returns what earlier documents, drafts too, left unbilled by rounding. An account without a carry is absent.
 func Carries(ctx context.Context, tx store.Tx, accounts []string) (map[string]money.Amount, error) {
-	rows, err := db.Rows[Share](ctx, tx, "read carries", `SELECT account, sum(carry)::INT8 AS carry FROM invoice_shares
-		WHERE account = ANY($1::TEXT[]) AND carry <> 0 GROUP BY account`, accounts)
+	rows, err := db.Rows[Share](ctx, tx, "read carries", withCheckpoints+`SELECT account, sum(carry)::INT8 AS carry FROM (
+			SELECT account, carry FROM k UNION ALL SELECT x.account, x.carry `+laterShares+`
+			UNION ALL SELECT account, carry FROM invoice_shares WHERE account = ANY($1::TEXT[]) AND issued_at IS NULL) AS u
+		WHERE carry <> 0 GROUP BY account`, accounts)
 	out := make(map[string]money.Amount, len(rows))
 	for _, r := range rows {
 		out[r.Account] = r.Carry

@@ -37,6 +37,7 @@ func Register(env *feature.Env, c *customers.Service) *Service {
 	if env.Core.Imports != nil {
 		env.Core.Imports.OpenDebts = s.openImported
 	}
+	s.scheduleCheckpoints()
 	env.Jobs.Schedule(jobs.Kind{Name: "invoices.allocate", Run: jobs.Steps(s.sweep)}, jobs.Every(24*time.Hour))
 	return s
 }

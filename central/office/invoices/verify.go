@@ -245,7 +245,7 @@ func verifyAllocations(ctx context.Context, tx store.Tx, f *verify.Finding) erro
 func verifyFunds(ctx context.Context, tx store.Tx, f *verify.Finding) error {
 	return inBatches(ctx, tx, f, invoicedAccounts, func(accounts []string) error {
 		p := newPlan()
-		err := p.readFunds(ctx, tx, accounts)
+		err := p.recountFunds(ctx, tx, accounts)
 		for _, account := range accounts {
 			for _, x := range p.funds[account] {
 				if x.Free < 0 && x.Kind != fundOther && x.Kind != fundOwed {

@@ -174,7 +174,7 @@ func verifyOpenItems(ctx context.Context, tx store.Tx, f *verify.Finding) error 
 		if err != nil {
 			return err
 		}
-		if err := p.readFunds(ctx, tx, accounts); err != nil {
+		if err := p.recountFunds(ctx, tx, accounts); err != nil {
 			return err
 		}
 		known, err := readAccounts(ctx, tx, accounts)
