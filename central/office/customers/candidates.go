@@ -6,7 +6,6 @@ import (
 
 	"meridian/central/office/db"
 	"meridian/central/store"
-	"meridian/internal/journal"
 )
 
 // A list walks the index of its sort order until its page is full. That is fast if many rows pass its filters. For the
@@ -83,17 +82,4 @@ func (q *query) balanceUpTo(most int64) {
 	if q.And(balanceSQL+" <= ?", most); most < 0 {
 		q.suggest(accountID, `SELECT `+balanceOwner+` FROM ledger_balances WHERE rounded > 0 GROUP BY 1 HAVING 0 - sum(amount) <= $1::DECIMAL`, most)
 	}
-}
-
-// balanceAtRank returns about the balance of the n-th richest account, or of the n-th largest debtor. It returns 0 if
-// there is none. With fewer than n, it takes the last.
-func balanceAtRank(ctx context.Context, tx store.Tx, n int, richest bool) (int64, error) {
-	const highest = `SELECT coalesce(0 - max(amount), 0)::INT8 FROM (SELECT amount FROM ledger_balances
-		WHERE rounded < 0 AND rounded > -` + endless + ` ORDER BY rounded LIMIT $1) AS b`
-	const lowest = `SELECT coalesce(0 - min(amount), 0)::INT8 FROM (SELECT amount FROM ledger_balances
-		WHERE rounded > 0 AND rounded < ` + endless + ` AND account NOT LIKE '` + journal.CreditLine + `%' ORDER BY rounded DESC LIMIT $1) AS b`
-	if richest {
-		return db.Value[int64](ctx, tx, "rank balances", highest, n)
-	}
-	return db.Value[int64](ctx, tx, "rank debts", lowest, n)
 }

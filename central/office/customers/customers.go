@@ -207,6 +207,7 @@ func Register(env *feature.Env) *Service {
 		{Name: "ip_addresses", Export: exportAddresses, Own: exportAddresses, Erase: eraseAddresses},
 	}}
 	s.Hold(Holder{Name: "customers", Unlinked: s.similarCustomers})
+	scheduleBalanceOrder(env)
 	env.Jobs.Register(jobs.Kind{Name: responsesJob, Run: s.forgetResponses, Irrevocable: true, AnyOrder: true})
 	s.recordRoutes()
 	s.companyRoutes()

@@ -228,24 +228,8 @@ func (f *accountFilter) page(ctx context.Context, tx store.Tx, user access.Princ
 		"balance": {key: balanceSQL, id: "a.id", numeric: true}, "created": {key: "a.created_at", id: "a.id", numeric: true},
 	})
 	accounts := source[Account]{accountID, accountsFrom, readAccounts, func(a *Account) string { return a.ID }}
-	for _, rank := range [...]int{2 * f.Limit, maxCandidates / 2} {
-		q := f.query(user)
-		if o.key != balanceSQL || q.few {
-			break
-		}
-		bound, err := balanceAtRank(ctx, tx, rank, o.descending)
-		if err != nil {
-			return api.List[Account]{}, err
-		}
-		if bound == 0 {
-			break
-		}
-		if o.descending {
-			q.balanceFrom(bound)
-		} else {
-			q.balanceUpTo(bound)
-		}
-		if out, err := accounts.list(ctx, tx, q, o, &f.Listing); err != nil || out.Next != "" {
+	if q := f.query(user); o.key == balanceSQL && !q.few {
+		if out, err := pageByIndex(ctx, tx, accounts, q, o, &f.Listing); err != nil || out.Next != "" {
 			return out, err
 		}
 	}

@@ -40,6 +40,7 @@ func Register(env *feature.Env, base *customers.Service, bills *billing.Service)
 		Description: "It moves no money, and cannot be undone.",
 		Permission:  access.CustomersErase, And: []access.Permission{access.CustomersWrite}, Scope: api.ByRef, Refs: both}, s.merge)
 
-	loop.Start(env, loop.Loop{Name: "find duplicate customers", RealTime: true, Every: time.Second, Step: loop.Drain(s.compare),
+	loop.Start(env, loop.Loop{Name: "find duplicate customers", RealTime: true, Every: time.Second, FirstOnly: true,
+		Step: loop.Drain((&afterImports{env: env, work: s.compare}).batch),
 		When: feature.Probe{Due: []string{customers.UncomparedSQL + ` AND $1::BOOL`}, Args: func() []any { return []any{env.DataKey.Err() == nil} }}})
 }

@@ -41,9 +41,11 @@ func fillBase(c *fixture.World) {
 	c.Exec(`INSERT INTO ledger_balances (account, unit, slot, amount)
 		SELECT 'asset/receivable:00' || n::TEXT, 'EUR', 0, n * 1000000 FROM generate_series(101, 140) AS g (n)
 		UNION ALL SELECT 'asset/receivable:00003', 'EUR', 0, 2000000 UNION ALL SELECT 'suspense/restore:00004', 'EUR', 0, -500000000`)
+	// These rows came past the core, like those of an earlier release.
+	c.RunJob("balances.compare")
 	c.Exec(`INSERT INTO subscription_status (subscription, region, unpaid) VALUES ('09007', 'north', true) ON CONFLICT (subscription) DO UPDATE SET unpaid = true`)
 	c.Post("/v1/customers/change", `{"customer":"09008","tags":["vip"]}`, nil)
-	for _, table := range strings.Fields("customers accounts buckets subscriptions ledger_balances payments orders subscription_status customer_terms") {
+	for _, table := range strings.Fields("balance_order customers accounts buckets subscriptions ledger_balances payments orders subscription_status customer_terms") {
 		c.Exec(`ANALYZE ` + table)
 	}
 }
