@@ -163,6 +163,7 @@ var sections = []struct{ section, pages string }{
 	{"admin/import", "import"},
 	{"admin/backup#in-the-console", "backups"},
 	{"start/getting-started#before-you-go-live", "public-url lead-time"},
+	{"admin/archive#choose-the-periods", "retention"},
 	{"admin/recovery", "recovery"},
 	{"admin/webhooks", "webhooks"},
 	{"admin/partner-platforms", "partner-platforms"},

@@ -75,6 +75,7 @@ func (s *service) checklist(r *console.Request, p progress) (*checklist, error) 
 	plan := c.plan()
 	c.steps = []step{c.company(), plan, c.router()}
 	c.steps = append(c.steps, c.customersAndInvoice(plan.done)...)
+	c.steps = append(c.steps, c.retention())
 	if c.err != nil {
 		return nil, c.err
 	}

@@ -27,6 +27,7 @@ var lastForms = map[string][]string{
 	"router":    {"POST /console/regions/{name}/add-nas"},
 	"customers": {"POST " + importPath, payForm, invoiceForm},
 	"invoice":   {payForm, invoiceForm},
+	"retention": {"POST " + retentionPath},
 }
 
 func setStep(r *console.Request, key string) {

@@ -27,6 +27,7 @@ const (
 type chosen struct {
 	PublicURL string `json:"public_url"`
 	LeadHours *int   `json:"lead_time_hours"`
+	RetentionDays
 }
 
 // progress is what the checklist cannot derive from the data.
@@ -42,19 +43,21 @@ type InstallationSettings struct {
 	LeadTimeSeconds int64  `doc:"The least time from publishing an offering to its start." json:"lead_time_seconds"`
 	LeadTimeFixed   bool   `doc:"The configuration sets catalog_lead_time to other than its default." json:"lead_time_fixed"`
 	ChecklistHidden bool   `doc:"The home page does not show the first steps." json:"checklist_hidden"`
+	RetentionSettings
 }
 
 type installationChange struct {
 	PublicURL       *string `doc:"https:// and a host. Empty removes it." json:"public_url,omitempty" maxLength:"300"`
 	LeadTimeHours   *int    `doc:"A shorter one than now needs a second person." json:"lead_time_hours,omitempty" maximum:"2160" minimum:"0"`
 	ChecklistHidden *bool   `json:"checklist_hidden,omitempty"`
+	RetentionDays
 }
 
 func (s *service) routes() {
-	op := api.Op{Path: settingsRoute, ID: "get-installation-settings", Summary: "Get the public address and the catalog's lead time",
+	op := api.Op{Path: settingsRoute, ID: "get-installation-settings", Summary: "Get the public address, the lead time and the retention",
 		Tag: "Installation", Permission: access.StaffManage, Scope: api.National}
 	readtx.Get(s.env, op, readtx.Plain(s.read))
-	op.ID, op.Summary, op.MayWait = "change-installation-settings", "Change the public address or the catalog's lead time", true
+	op.ID, op.Summary, op.MayWait = "change-installation-settings", "Change the public address, the lead time or the retention", true
 	op.Description = "Absent fields stay as they are. A value that the configuration sets cannot be changed. Other servers follow within seconds."
 	api.Post(s.env.API, op, s.change)
 }
@@ -94,6 +97,7 @@ func (s *service) read(ctx context.Context, tx store.Tx) (InstallationSettings, 
 	return InstallationSettings{
 		PublicURL: cmp.Or(s.env.Outside.PublicURL, c.PublicURL, s.env.Security.ConsoleURL), PublicURLFixed: s.env.Outside.PublicURL != "",
 		LeadTimeSeconds: int64(s.leadTime(c) / time.Second), LeadTimeFixed: s.leadTimeFixed(), ChecklistHidden: p.Hidden,
+		RetentionSettings: s.retention(c.RetentionDays),
 	}, err
 }
 
@@ -123,6 +127,9 @@ func (s *service) change(ctx context.Context, tx store.Tx, call *api.Call, in in
 		// Otherwise one admin could shorten it, and so avoid the approval of an urgent start.
 		call.NeedsSecond = time.Duration(*in.LeadTimeHours)*time.Hour < s.leadTime(c)
 		c.LeadHours = in.LeadTimeHours
+	}
+	if err := s.changeRetention(call, &c.RetentionDays, in.RetentionDays); err != nil {
+		return before, err
 	}
 	if in.ChecklistHidden != nil {
 		if err := changeProgress(ctx, tx, func(p *progress) { p.Hidden = *in.ChecklistHidden }); err != nil {

@@ -24,6 +24,7 @@ const (
 	importPath    = "/console/import"
 	publicURLPath = "/console/public-url"
 	leadTimePath  = "/console/lead-time"
+	retentionPath = "/console/retention"
 
 	// reloadEvery is how long a change takes to reach the centre's other servers.
 	reloadEvery = 5 * time.Second
@@ -46,6 +47,7 @@ func Register(env *feature.Env) {
 	s := &service{env: env, configured: env.Core.Catalog.LeadTime(), importing: make(chan struct{}, 1)}
 	s.apply(chosen{})
 	env.ChosenPublicURL = func() string { return s.chosen.Load().PublicURL }
+	env.ChosenRetention = func() feature.Retention { return s.chosen.Load().periods() }
 	if err := s.reload(context.Background()); err != nil {
 		env.Log.Warn("the installation's settings cannot be loaded yet", "error", err)
 	}
@@ -63,6 +65,7 @@ func Register(env *feature.Env) {
 	p.Form(importPath, access.CustomersImport, s.importPage)
 	p.Form(publicURLPath, access.StaffManage, publicURLPage)
 	p.Form(leadTimePath, access.StaffManage, leadTimePage)
+	p.Form(retentionPath, access.StaffManage, retentionPage)
 }
 
 func (s *service) reload(ctx context.Context) error {

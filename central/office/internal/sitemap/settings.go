@@ -83,6 +83,8 @@ var settings = []section{
 			hint: web.Mark("Your credential for a region that is cut off")},
 	}},
 	{web.Mark("System"), []page{
+		{label: web.Mark("Data retention"), path: "retention", national: true,
+			hint: web.Mark("How long sessions and usage are kept")},
 		{label: web.Mark("Public address"), path: "public-url", national: true,
 			hint: web.Mark("The URL in links that customers get")},
 		{label: web.Mark("Backups"), path: "backups", national: true, among: ownersAnd(access.JobsManage),

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"sync"
 
+	"golang.org/x/sync/errgroup"
+
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/office/alerts"
@@ -139,15 +141,25 @@ func troubledRegions(r *console.Request, _ *responses) (n int, err error) {
 	return n, err
 }
 
+const regionsAtOnce = 20
+
 // activeAlarms asks only the regions that are online, because the route would wait for the others.
 func activeAlarms(r *console.Request, _ *responses) (n int, err error) {
 	var regions api.List[network.RegionState]
 	err = r.Get("/v1/network/regions", &regions)
-	for i := 0; err == nil && i < len(regions.Items); i++ {
-		var list api.List[alerts.RegionAlarms]
+	if err != nil {
+		return 0, err
+	}
+	lists := make([]api.List[alerts.RegionAlarms], len(regions.Items))
+	var asking errgroup.Group
+	asking.SetLimit(regionsAtOnce)
+	for i := range regions.Items {
 		if region := &regions.Items[i]; region.State == network.Online {
-			err = r.Get(web.URL(alerts.Path, "region", region.Name), &list)
+			asking.Go(func() error { return r.Get(web.URL(alerts.Path, "region", region.Name), &lists[i]) })
 		}
+	}
+	err = asking.Wait()
+	for _, list := range lists {
 		for k := range list.Items {
 			for _, node := range list.Items[k].Report.Nodes {
 				n += len(node.Alarms)

@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"meridian/central"
 	"meridian/central/api"
 	"meridian/central/archive"
 	"meridian/central/ledger"
@@ -67,7 +68,11 @@ func (w *archiveWorld) totals(account string) (out string) {
 		w.T.Error("the trial balance is empty")
 	}
 	return out + fmt.Sprint(buckets, books) + w.query(`SELECT (split_part(account, ':', 1), at_us - at_us % 900000000, sum(amount))::TEXT
-		FROM journals JOIN postings USING (source) GROUP BY split_part(account, ':', 1), at_us - at_us % 900000000 ORDER BY 1`)
+		FROM (SELECT account, at_us, amount FROM journals JOIN postings USING (source)
+			UNION ALL SELECT side, at_us, sign * amount
+			FROM ledger_entries, (VALUES ('`+journal.CustomerPrepaid+`', 1), ('`+journal.RevenueUsage+`', -1)) AS derived (side, sign)
+			WHERE kind = 3 AND NOT suspense AND `+fmt.Sprint(w.Config.Database.DeriveUsageJournals)+`) AS p
+		GROUP BY split_part(account, ':', 1), at_us - at_us % 900000000 ORDER BY 1`)
 }
 
 func (w *archiveWorld) days() string {
@@ -82,8 +87,14 @@ func (w *archiveWorld) days() string {
 
 const untilMarch4 = `{"before":"2025-03-04T00:00:00+03:00"}`
 
-func TestArchiveAndRestore(t *testing.T) {
-	w := startArchive(t)
+func TestArchiveAndRestore(t *testing.T) { archiveAndRestore(t, startArchive(t)) }
+
+// An installation that was upgraded stores the journals of usage charges.
+func TestArchiveAndRestoreStoredJournals(t *testing.T) {
+	archiveAndRestore(t, startArchive(t, func(cfg *central.Config) { cfg.Database.DeriveUsageJournals = false }))
+}
+
+func archiveAndRestore(t *testing.T, w *archiveWorld) {
 	anna, _ := w.history()
 	rows, totals, findings := w.entries(), w.totals(anna.Account), w.findings()
 	feeExplained := w.Do(http.MethodGet, "/v1/entries/entry%2Fnorth%2F1%2F10/why", "", nil)

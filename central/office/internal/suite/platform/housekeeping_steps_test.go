@@ -49,10 +49,10 @@ type archiveWorld struct {
 	north *fixture.Ledger
 }
 
-func startArchive(t *testing.T) *archiveWorld {
-	c := fixture.Start(t, func(cfg *central.Config) {
+func startArchive(t *testing.T, changes ...func(*central.Config)) *archiveWorld {
+	c := fixture.Start(t, append(changes, func(cfg *central.Config) {
 		cfg.Installation.Zone, cfg.Housekeeping.ArchiveDir = "Asia/Riyadh", t.TempDir()
-	})
+	})...)
 	c.Post("/v1/taxes", `{"code":"STD","percent":"25%"}`, nil)
 	c.Post("/v1/offerings", taxed, nil)
 	w := &archiveWorld{c, c.Ledger("north")}
