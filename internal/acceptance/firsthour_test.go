@@ -126,6 +126,10 @@ func (f *founder) issue(currency string) {
 	}
 	f.radius("anna", "Access-Accept")
 	f.b.Open("/console/")
+	f.b.Click("Choose the periods")
+	f.b.See("Nothing is deleted until")
+	f.b.Check("retention")
+	f.b.Click("Save")
 	f.b.See("Meridian is set up.")
 	f.b.Open("/console/")
 	f.b.NotSee("Meridian is set up.", "A router")

@@ -13,7 +13,8 @@ func TestScaleBenchGrowsOnceAndTimesAgain(t *testing.T) {
 	dir := t.TempDir()
 	run := func(wantCode int, more ...string) map[string]float64 {
 		t.Helper()
-		bench := start(t, append([]string{"bench", "scale", "--json", "--runs", "1", "--dir", dir, "--network", network(171)}, more...)...)
+		bench := start(t, append([]string{"bench", "scale", "--json", "--runs", "1", "--regions", "3",
+			"--dir", dir, "--network", network(171)}, more...)...)
 		if code := bench.wait(t, 5*time.Minute); code != wantCode {
 			t.Fatalf("the bench ended with status %d, want %d", code, wantCode)
 		}

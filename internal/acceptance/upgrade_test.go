@@ -142,8 +142,10 @@ func beginUpgrade(t *testing.T, old, next string) *upgrade {
 func (u *upgrade) roll(mixed func(n int)) (kept uint64) {
 	t := u.t
 	t.Helper()
+	beside := u.sideBySide()
 	u.centre.stop(t, promised)
 	u.startCentreOf(u.next)
+	beside.stop(t, promised)
 	for n := 1; n <= nodes; n++ {
 		u.settles()
 		lead, _ := u.leader()

@@ -39,6 +39,9 @@ type Config struct {
 	*Sizes                    // nil for the defaults; a pointer keeps Config comparable
 	Limit       time.Duration // at which it is given up
 	Dir         string        // of scale: where the installation is kept, or was; empty: a temporary one
+	Regions     int           // of scale; 0 is one
+	StoreURL    string        // of scale and payments; empty: an embedded database
+	Relay       time.Duration // of scale: what the mail relay takes for a message; 0: no e-mail
 	JSON        bool
 	Benchstat   bool // a line for each run, as go test -bench writes it
 	Out         io.Writer
@@ -94,8 +97,8 @@ func benches() map[string]measurement {
 		"diameter": inPlant(diameterBench), "radius": inPlant(radiusBench), "centre": withArchive(inPlant(centreBench)), "region": regionBench, "seed": inPlant(seedBench), "drain": drainBench, "branch": branchBench,
 		"import": importBench, "office": officeBench, "billing": billingBench, "payments": inPlant(paymentsBench), "peer": peerBench,
 		"reports": reportsBench, "sandbox": sandboxBench, "scale": scaleBench,
-		"flows": flowsBench,
-		"rate":  func(_ context.Context, cfg Config) ([]Result, error) { return rateBench(cfg) }}
+		"flows": flowsBench, "online": onlineBench,
+		"rate": func(_ context.Context, cfg Config) ([]Result, error) { return rateBench(cfg) }}
 }
 
 // Names lists what can be measured.
@@ -112,6 +115,9 @@ func Run(ctx context.Context, cfg Config) (err error) {
 	}
 	if cfg.Dir != "" && cfg.Name != "scale" {
 		return exitcode.Misuse("--dir is for bench scale only: leave it out")
+	}
+	if cfg.StoreURL != "" && cfg.Name != "scale" && cfg.Name != "payments" {
+		return exitcode.Misuse("--store-url is for bench scale and bench payments only: leave it out")
 	}
 	layout := plant.Layout{Network: cfg.Network, Nodes: plant.DefaultNodes, Dir: "any"}
 	leastRuns := 3
@@ -158,7 +164,7 @@ func inPlantOf(nodes int, start time.Time, measure func(context.Context, *plant.
 				return nil, exitcode.Missing("%w", err)
 			}
 		}
-		p, err := plant.Open(ctx, plant.Config{Layout: layout, Logger: cfg.Logger, SandboxStart: start})
+		p, err := plant.Open(ctx, plant.Config{Layout: layout, StoreURL: cfg.StoreURL, Logger: cfg.Logger, SandboxStart: start})
 		if err != nil {
 			return nil, exitcode.Missing("%w", err)
 		}

@@ -63,6 +63,8 @@ func paymentsBench(ctx context.Context, p *plant.Plant, cfg Config) ([]Result, e
 			rates, bareRates, ratios = append(rates, rate), append(bareRates, bare), append(ratios, few/bare)
 		}
 	}
+	time.Sleep(statisticsDelay)
+	inserted, err := insertedPerRow(ctx, db, "payments/inserted", "payments")
 	note := func(clients int) string {
 		return fmt.Sprintf("%d clients, %d accounts, %s, %s", clients, paymentAccounts, p.StoreKind(), machine())
 	}
@@ -70,7 +72,8 @@ func paymentsBench(ctx context.Context, p *plant.Plant, cfg Config) ([]Result, e
 		newResult("payments/per_s", "payments/s", "POST /v1/deposits with a channel's id; "+note(paymentClients), rates),
 		newResult("payments/bare_per_s", "payments/s", "a plain SQL transaction that writes the same rows, one statement a table; "+note(ratioClients), bareRates),
 		newResult("payments/vs_bare", "ratio", "of the API to plain SQL, each with "+note(ratioClients), ratios),
-	}, nil
+		inserted,
+	}, err
 }
 
 // perSecond repeats work in every client for a time.

@@ -26,19 +26,22 @@ func scaleBench(ctx context.Context, cfg Config) ([]Result, error) {
 		return nil, err
 	}
 	return inPlantOf(1, time.Time{}, func(ctx context.Context, p *plant.Plant, cfg Config) (results []Result, err error) {
-		if err := p.StartNodes(); err != nil {
+		c, err := openCountry(ctx, p, max(cfg.Regions, 1))
+		defer func() { err = errors.Join(err, c.close()) }()
+		if err == nil && grown {
+			err = c.startNodes(ctx)
+		}
+		if err != nil {
 			return nil, err
 		}
-		if _, err := p.Leader(ctx); err != nil {
-			return nil, err
-		}
-		g := &growth{Plant: p, cfg: &cfg, size: size}
-		if err := p.Founded(); err != nil {
-			return nil, err
-		}
+		g := &growth{country: c, cfg: &cfg, size: size}
 		if !grown {
 			if results, err = g.grow(ctx); err != nil {
-				return nil, err
+				return results, err
+			}
+			waste, err := g.waste(ctx)
+			if results = append(results, waste...); err != nil {
+				return results, err
 			}
 			if err := os.WriteFile(filepath.Join(p.Dir, grownFile), fmt.Appendln(nil, size), 0o600); err != nil {
 				return nil, err
@@ -59,6 +62,9 @@ func scaleBench(ctx context.Context, cfg Config) ([]Result, error) {
 
 // scaleSize returns the number of customers, and whether cfg.Dir has them already.
 func scaleSize(cfg *Config) (size int, grown bool, _ error) {
+	if cfg.Regions < 0 || cfg.Regions > maxRegions || cfg.Relay < 0 {
+		return 0, false, exitcode.Misuse("--regions is %d and --relay is %s: give 1 to %d, and 0s or more", cfg.Regions, cfg.Relay, maxRegions)
+	}
 	if files, _ := os.ReadDir(cfg.Dir); len(files) > 0 { // a directory that cannot be read fails when it is opened
 		text, err := os.ReadFile(filepath.Join(cfg.Dir, grownFile))
 		if err != nil || json.Unmarshal(text, &size) != nil || size < leastScale {
@@ -83,6 +89,6 @@ func peakMemory(p *plant.Plant) ([]Result, error) {
 	node, nodeErr := peakMiB(p.NodePID(1))
 	return []Result{
 		newResult("scale/centre_peak_mib", "MiB", "the centre since its start, without its database", []float64{centre}),
-		newResult("scale/node_peak_mib", "MiB", "the region's node since its start", []float64{node}),
+		newResult("scale/node_peak_mib", "MiB", "the first region's node since its start", []float64{node}),
 	}, errors.Join(err, nodeErr)
 }

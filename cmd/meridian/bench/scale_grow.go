@@ -18,21 +18,18 @@ import (
 	"meridian/cmd/meridian/apiclient"
 	"meridian/cmd/meridian/plant"
 	"meridian/cmd/meridian/showcase"
-	"meridian/radius/attr"
-	"meridian/radius/radtest"
-	"meridian/radius/vendor"
 )
 
-// Who does what, as one customer in so many. The shares let a million customers grow in about 25 minutes on two CPUs.
+// Who does what, as one customer in so many. The others pay a calendar fee and stay online.
 const (
 	meteredOneIn  = 40  // pays by the gigabyte, and has sessions; all others pay a monthly fee
-	payerOneIn    = 100 // makes a payment
+	payerOneIn    = 20  // makes a payment
 	postpaidOneIn = 200 // has a credit limit, and leaves the invoice open
 	debtorOneIn   = 50  // is imported with a debt, and so cannot pay the fee
 	spentOneIn    = 20  // is imported with just enough for the fee
 
 	usageDays    = 6 // with a session each; a region believes no older date
-	scaleClients = 8
+	scaleClients = 32
 	scaleNAS     = 64 // accounting requests in flight
 )
 
@@ -50,55 +47,73 @@ func scaleSubscription(n int) string { return fmt.Sprintf("s%08d", n) }
 
 // growth makes an empty installation a large one.
 type growth struct {
-	*plant.Plant
-	cfg  *Config
-	size int
+	*country
+	relay *relay // nil without e-mail
+	cfg   *Config
+	size  int
 }
 
-// grow runs the phases. Each returns how many items it has handled.
-func (g *growth) grow(ctx context.Context) (results []Result, _ error) {
+// regionOf deals the customers out in runs, so that each region has all kinds of them.
+func (g *growth) regionOf(n int) int { return n / meteredOneIn % len(g.regions) }
+
+// grow runs the stages. The nodes start after the import, so that all regions charge their fees at once, as at midnight.
+func (g *growth) grow(ctx context.Context) (results []Result, err error) {
 	file := filepath.Join(g.Dir, "subscribers.csv")
 	if err := errors.Join(g.setUp(ctx), g.writeFile(file)); err != nil {
 		return nil, err
 	}
-	for _, phase := range []struct {
-		name, item string
-		run        func(context.Context) (int, error)
-	}{
-		{"import", "a customer with contacts, by meridian ctl import subscribers", func(ctx context.Context) (int, error) { return g.importFile(ctx, file) }},
-		{"credit", "a credit limit", g.giveCredit},
-		{"fees", "a customer, from then until all first fees are projected", g.awaitFees},
-		{"usage", "a session, from RADIUS until it is projected", g.use},
-		{"payments", fmt.Sprintf("a payment, from %d clients", scaleClients), g.pay},
-		{"billing", "an account of the billing run", g.bill},
-	} {
-		g.cfg.say("%d customers: %s", g.size, phase.name)
-		before, cpuErr := g.cpu()
-		began := time.Now()
-		items, err := phase.run(ctx)
-		took := time.Since(began)
-		after, afterErr := g.cpu()
-		if err := errors.Join(err, cpuErr, afterErr); err != nil {
-			return nil, fmt.Errorf("%s: %w", phase.name, err)
+	behindIngest := []string{"books.post", "checkpoints.write", "feed.number", "rollup.sum"}
+	stages := []stage{
+		{"import", "a customer with contacts, by meridian ctl import subscribers",
+			func(ctx context.Context) (int, error) { return g.importFile(ctx, file) }, []string{"api"}},
+		{"duplicates", "a customer, from then until duplicates have been looked for",
+			func(ctx context.Context) (int, error) { return g.size, g.await(ctx, workload.Compared, 0) }, []string{"merging.compare"}},
+		{"credit", "a credit limit", g.giveCredit, nil},
+		{"fees", "a customer, from the start of the nodes until all fees and statuses are projected", g.awaitFees, behindIngest},
+		{"usage", "a metered session, from RADIUS until it is projected", g.use, behindIngest},
+		{"online", "a line that comes online, by RADIUS", g.connect, nil},
+		{"records", "a line's usage record, from all regions at once until it is projected", g.closeRecords, behindIngest},
+		{"payments", fmt.Sprintf("a payment, from %d clients", scaleClients), g.pay, []string{"auditchain.save", "books.post", "feed.number"}},
+		{"billing", "an account of the billing run", g.bill, []string{"billing.part"}},
+	}
+	if g.cfg.Relay > 0 {
+		if g.relay, err = startRelay(ctx, g.cfg.Relay); err != nil {
+			return nil, err
 		}
-		g.cfg.say("%s: %d in %s", phase.name, items, took.Round(time.Millisecond))
-		note := fmt.Sprintf("%s; %d in %.1f s, %s, %s", phase.item, items, took.Seconds(), g.StoreKind(), machine())
-		perItem := func(d time.Duration) []float64 { return []float64{float64(d.Microseconds()) / float64(items)} }
-		results = append(results, newResult("scale/"+phase.name+"_us", "us", note, perItem(took)),
-			newResult("scale/"+phase.name+"_cpu_us", "us", "the centre, its database and the node meanwhile; "+note, perItem(after-before)))
+		defer func() { err = errors.Join(err, g.setMail(ctx, false), g.relay.Close()) }()
+		stages = append(stages, stage{"mail", "an invoice e-mail, after the run", g.mail, []string{"notify.due", "notify.exchange"}})
+	}
+	for _, s := range stages {
+		figures, err := g.measure(ctx, s)
+		if err != nil {
+			return results, err
+		}
+		results = append(results, figures...)
 	}
 	return results, nil
 }
 
-func (g *growth) cpu() (time.Duration, error) {
-	centre, centreErr := processCPU(g.CentrePID())
-	node, nodeErr := processCPU(g.NodePID(1))
-	database, err := familyCPU(g.StorePID())
-	return centre + node + database, errors.Join(centreErr, nodeErr, err)
+// waste reports the rows that aborted transactions have inserted.
+func (g *growth) waste(ctx context.Context) (results []Result, _ error) {
+	time.Sleep(statisticsDelay)
+	err := withStore(ctx, g.Plant, func(database *cockroach.DB) error {
+		for _, table := range []string{"ledger_entries", "payments", "invoices"} {
+			r, err := insertedPerRow(ctx, database, "scale/inserted_"+table, table)
+			if err != nil {
+				return err
+			}
+			results = append(results, r)
+		}
+		return nil
+	})
+	return results, err
 }
 
 func (g *growth) setUp(ctx context.Context) error {
 	if err := showcase.SetUpSeller(ctx, g.Plant); err != nil {
+		return err
+	}
+	if err := g.EnsureOffering(ctx, flatOffering, flatPlan); err != nil {
 		return err
 	}
 	return g.EnsureOffering(ctx, postpaidOffering, sandboxOfferings)
@@ -110,9 +125,9 @@ func (g *growth) writeFile(name string) error {
 		return err
 	}
 	w, all := bufio.NewWriter(f), scripts()
-	_, _ = fmt.Fprintln(w, "customer_id,account_id,subscription_id,name,login,password,phone,email,offering,balance") // Flush returns any write error
+	_, _ = fmt.Fprintln(w, "customer_id,account_id,subscription_id,name,login,password,phone,email,offering,balance,region") // Flush returns any write error
 	for n := range g.size {
-		r, offering, balance := residentOf(all, n), "prepaid-fee", fmt.Sprintf("%d.%02d", 30+n%70, n%100)
+		r, offering, balance := residentOf(all, n), flatOffering, fmt.Sprintf("%d.%02d", 30+n%70, n%100)
 		switch {
 		case n%meteredOneIn == meteredAt:
 			offering = "prepaid-metered"
@@ -123,8 +138,9 @@ func (g *growth) writeFile(name string) error {
 		case n%spentOneIn == spentAt:
 			balance = "24.90"
 		}
-		_, _ = fmt.Fprintf(w, "%s,%s,%s,%s,%s,pw-%[5]s,%s,%s,%s,%s\n",
-			r.id, scaleAccount(n), scaleSubscription(n), r.name(), r.login, r.phone, r.email, offering, balance)
+		_, _ = fmt.Fprintf(w, "%s,%s,%s,%s,%s,pw-%[5]s,%s,%s,%s,%s,%s\n",
+			r.id, scaleAccount(n), scaleSubscription(n), r.name(), r.login, r.phone, r.email, offering, balance,
+			g.regions[g.regionOf(n)].name)
 	}
 	return errors.Join(w.Flush(), f.Close())
 }
@@ -171,20 +187,13 @@ func (g *growth) giveCredit(ctx context.Context) (int, error) {
 
 // await returns when a probe has reached a count.
 func (g *growth) await(ctx context.Context, probe workload.Probe, count int) error {
-	return g.withStore(ctx, func(database *cockroach.DB) error {
-		pause := max(time.Duration(g.size)*5*time.Microsecond, 100*time.Millisecond) // the probe reads a row for each customer
-		for {
-			done, err := probe.Reached(ctx, database, count)
-			if err = errors.Join(err, g.Ended()); done || err != nil {
-				return err
-			}
-			time.Sleep(pause)
-		}
+	return withStore(ctx, g.Plant, func(database *cockroach.DB) error {
+		return g.until(ctx, func() (bool, error) { return probe.Reached(ctx, database, count) })
 	})
 }
 
-func (g *growth) withStore(ctx context.Context, use func(*cockroach.DB) error) error {
-	url, err := plant.ReadStoreURL(g.State)
+func withStore(ctx context.Context, p *plant.Plant, use func(*cockroach.DB) error) error {
+	url, err := plant.ReadStoreURL(p.State)
 	if err != nil {
 		return err
 	}
@@ -202,46 +211,27 @@ func (g *growth) withoutFee() (metered, debtors int) {
 }
 
 func (g *growth) awaitFees(ctx context.Context) (int, error) {
+	if err := g.startNodes(ctx); err != nil {
+		return 0, err
+	}
 	metered, debtors := g.withoutFee()
-	return g.size, g.await(ctx, workload.FeesProjected, g.size-metered-debtors)
-}
-
-func (g *growth) use(ctx context.Context) (int, error) {
-	nas, err := newNAS(g.Traffic().NAS[0], *g.cfg)
-	if err == nil {
-		err = nas.Start(ctx)
-	}
-	if err != nil {
+	if err := g.await(ctx, workload.FeesProjected, g.size-metered-debtors); err != nil {
 		return 0, err
 	}
-	defer func() { _ = nas.Close() }() // sockets of a client that is done
-	now := time.Now().Truncate(time.Second)
-	users, err := g.each(ctx, meteredOneIn, meteredAt, scaleNAS, func(n int) error {
-		for day := usageDays - 1; day >= 0; day-- {
-			s, err := nas.Adopt(fmt.Sprintf("%d-%d", n, day), importRow(n).Login, vendor.Profile{})
-			if err == nil {
-				err = s.Stop(ctx, now.AddDate(0, 0, -day), radtest.Usage{SessionS: 3600, In: 50e6, Out: 450e6}, attr.CauseUserRequest)
-			}
-			if err != nil {
-				return err
-			}
-		}
-		return nil
-	})
-	if err != nil {
-		return 0, err
-	}
-	return users * usageDays, g.await(ctx, workload.SessionsProjected, users*usageDays)
+	return g.size, g.await(ctx, workload.StatusesChecked, 0)
 }
 
 func (g *growth) pay(ctx context.Context) (int, error) {
 	return g.each(ctx, payerOneIn, payerAt, scaleClients, func(n int) error {
-		return g.Centre.Deposit(ctx, rand.Text(), apiclient.Deposit{Account: scaleAccount(n), Amount: "25.00", Currency: plant.Currency,
+		return g.servers[n/payerOneIn%len(g.servers)].Deposit(ctx, rand.Text(), apiclient.Deposit{Account: scaleAccount(n), Amount: "25.00", Currency: plant.Currency,
 			Method: "card", Channel: "bench", ChannelID: scaleAccount(n)})
 	})
 }
 
 func (g *growth) bill(ctx context.Context) (int, error) {
+	if err := g.setMail(ctx, true); err != nil {
+		return 0, err
+	}
 	_, debtors := g.withoutFee()
 	return g.size, runBilling(ctx, g.Plant, g.cfg, "now", g.size-debtors)
 }
@@ -259,7 +249,7 @@ func (g *growth) settle(ctx context.Context) error {
 	if err := errors.Join(g.await(ctx, workload.RolledUp, 0), g.await(ctx, workload.Compared, 0)); err != nil {
 		return err
 	}
-	return g.withStore(ctx, func(database *cockroach.DB) error {
+	return withStore(ctx, g.Plant, func(database *cockroach.DB) error {
 		tables, err := workload.Tables(ctx, database)
 		for i := 0; i < len(tables) && err == nil; i++ {
 			err = analyze(ctx, database, tables[i])

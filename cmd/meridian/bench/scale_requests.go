@@ -57,7 +57,7 @@ func newExamples(ctx context.Context, p *plant.Plant, size int) (*examples, erro
 			"/v1/cash/accounts/{account}": account, "/v1/offerings/{id}": postpaidOffering,
 			"/v1/network/regions/{name}": plant.Region, "/v1/network/nas/{id}": p.NASID(1)},
 		filters: map[string][]string{"customer": {r.id}, "account": {account}, "subscription": {scaleSubscription(n)}, "login": {r.login},
-			"region": {plant.Region}, "offering": {"prepaid-fee", plant.OfferingFamily}, "currency": {plant.Currency}, "nas": {p.NASID(1)},
+			"region": {plant.Region}, "offering": {flatOffering, plant.OfferingFamily}, "currency": {plant.Currency}, "nas": {p.NASID(1)},
 			"method": {"card", "cheque"}, "reference": {"none"}, "segment": {"none"}, "tag": {"none"},
 			"owner": {account}, "/v1/books/journal account": {journal.CustomerPrepaid + account},
 			"min_balance": {"1000"}, "max_balance": {"-90"}, "min_amount": {"1000"}, "max_amount": {"1"}},

@@ -96,6 +96,10 @@ func (d *Dir) createCentre(storeURL string, adjust func(*settings.Central)) erro
 	s.Enrolment.CADir, s.Enrolment.RegionKeyDir = caDir, regionKeysDir
 	s.AuditKeyFile, s.AuditCheckpointFile = auditKeyFile, checkpointFile
 	s.DataKeyFile, s.ErasureFile = dataKeyFile, erasureFile
+	s.DeriveUsageJournals = true
+	if storeURL == "" { // with an external database, other servers may join, and all need one shared directory
+		s.Archive.Dir = ArchiveDir
+	}
 	if d.Sandbox {
 		s.SandboxClock = clockFile
 		if err := clockfile.Create(d.path(clockFile), d.start); err != nil {

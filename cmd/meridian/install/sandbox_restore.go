@@ -72,9 +72,6 @@ func (d *Dir) ConfigureSandbox(source string, start time.Time) error {
 	d.Options.Currency, d.Options.Zone = old.DefaultCurrency, old.DefaultZone
 	if err := d.createCentre("", func(s *settings.Central) {
 		inherit(s, &old)
-		if _, err := os.Stat(from.path(ArchiveDir)); err == nil {
-			s.Archive.Dir = ArchiveDir
-		}
 	}); err != nil {
 		return err
 	}

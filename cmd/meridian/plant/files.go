@@ -43,7 +43,7 @@ func (l Layout) rel(name string) string { return "keys/" + name }
 func (l Layout) centreSettings(clock string) settings.Central {
 	s := settings.DefaultCentral()
 	s.Cluster, s.SandboxClock = Cluster, clock
-	s.StoreURLFile = l.rel("store.url")
+	s.StoreURLFile, s.DeriveUsageJournals = l.rel("store.url"), true
 	s.HTTP, s.Link = l.CentreHTTP(), l.CentreLink()
 	s.Identity = l.identityFiles("centre")
 	s.Rings = map[string]string{Region: l.rel(Region + ".ring"), South: l.rel(South + ".ring")}

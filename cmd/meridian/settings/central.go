@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"maps"
 	"net/url"
+	"runtime"
 	"slices"
 	"strings"
 	"time"
@@ -38,6 +39,9 @@ type Central struct {
 	HTTPKeyFile  string `yaml:"http_key_file" doc:"private key of http_cert_file, in PEM" is:"secret file"`
 	Link         string `yaml:"link" doc:"listen address for regions, with mutual TLS" is:"host:port" need:"0.0.0.0:7000"`
 
+	StoreConnections int64 `yaml:"store_connections" doc:"size of this server's main pool of database connections, at least 8; 0 means four for each CPU, from 16 to 40" min:"0" max:"1000"`
+	Workers          int64 `yaml:"workers" doc:"jobs of each lane, and batches of regions, that this server runs at once; 0 means a quarter of store_connections" min:"0" max:"250"`
+
 	Identity Identity          `yaml:"identity" doc:"certificate that identifies this process to the others"`
 	Rings    map[string]string `yaml:"region_ring_files" doc:"key file of each region, by region name; it encrypts the passwords and NAS secrets of that region"`
 
@@ -59,6 +63,8 @@ type Central struct {
 
 	Archive      Archive       `yaml:"archive" doc:"moves old usage records and their charges from the database to files"`
 	KeepSessions time.Duration `yaml:"keep_sessions" doc:"how long after its end a session and its IP addresses can be looked up: at least 24h, or 0s for ever" min:"0s" max:"876000h"`
+
+	DeriveUsageJournals bool `yaml:"derive_usage_journals" doc:"save room by deriving the journals of usage charges from the ledger; set it only when no server older than 0.4.0 will run again"`
 
 	Analytics Analytics `yaml:"analytics" doc:"the replica for reports, and the export to a data warehouse"`
 
@@ -113,6 +119,7 @@ func LoadCentral(path string, environ []string) (central.Config, logging.Config,
 	cfg.Cluster, cfg.StoreURL, cfg.Migrate = s.Cluster, l.store(s), s.Migrate
 	cfg.HTTPListen, cfg.LinkListen = s.HTTP, s.Link
 	l.listeners(s)
+	cfg.Database.MaxConns, cfg.Workers = l.capacity(s, runtime.GOMAXPROCS(0))
 	cfg.HTTPCertFile, cfg.HTTPKeyFile = l.path(s.HTTPCertFile), l.path(s.HTTPKeyFile)
 	if b := l.bundle("identity", s.Identity); b != nil {
 		if b.ID != identity.Centre() {
@@ -161,6 +168,7 @@ func LoadCentral(path string, environ []string) (central.Config, logging.Config,
 	cfg.Outside = l.outside(s)
 	cfg.Portal = l.portal(s)
 	cfg.Backups = l.backups(s)
+	cfg.Database.DeriveUsageJournals = s.DeriveUsageJournals
 	cfg.Housekeeping = l.retention(s)
 	cfg.Analytics = l.analytics(s.Analytics)
 	cfg.Installation = l.installation(s)

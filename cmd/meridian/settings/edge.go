@@ -97,7 +97,7 @@ type Disk struct {
 
 // Policy is given to the region once, when it is founded.
 type Policy struct {
-	CutAge            time.Duration `yaml:"cut_age" doc:"age at which the usage of a session is written to the ledger as a partial record; longer once the region has been isolated for half a day" min:"1s" max:"24h"`
+	CutAge            time.Duration `yaml:"cut_age" doc:"age at which the usage of a session is written to the ledger as a partial record; longer once the region has been isolated for half a day; from 1h on, usage without a price is written daily" min:"1s" max:"24h"`
 	CutAmount         int64         `yaml:"cut_amount" doc:"cost, in millionths of the currency, at which a partial record is written; 0 turns this off" min:"0" max:"1_000_000_000_000_000"`
 	StaleAfter        time.Duration `yaml:"stale_after" doc:"a session without accounting requests for this long is closed" min:"1m" max:"168h"`
 	TombstoneLife     time.Duration `yaml:"tombstone_life" doc:"how long closed sessions are remembered; usage that arrives later is recorded but not charged" min:"1h" max:"8760h"`

@@ -16,6 +16,9 @@ const (
 	FeesProjected     Probe = `SELECT count(*) >= $1 FROM daily_charges WHERE kind = 'fee'`
 	SessionsProjected Probe = `SELECT count(*) >= $1 FROM network_sessions`
 	StatusesKnown     Probe = `SELECT count(*) >= $1 FROM subscription_status WHERE as_of IS NOT NULL`
+	// StatusesChecked is reached with a count of 0, when no paid line is due for a check.
+	StatusesChecked Probe = `SELECT count(*) <= $1 FROM subscription_status
+		WHERE paid_until IS NOT NULL AND check_at <= now()`
 	// Compared is reached with a count of 0, when every customer's duplicates have been looked for.
 	Compared Probe = `SELECT count(*) <= $1 FROM (` + customers.UncomparedSQL + `) AS c`
 	// RolledUp is reached with a count of 0. A small installation has no roll-ups.

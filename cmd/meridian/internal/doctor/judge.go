@@ -25,8 +25,8 @@ type Finding struct {
 }
 
 const (
-	// connectionsNeeded is for two servers with 22 each, and for commands such as verify.
-	connectionsNeeded = 60
+	// connectionsNeeded is for two servers with the largest default pool, and for commands such as verify.
+	connectionsNeeded = 95
 	pageBytes         = 8 << 10
 )
 
@@ -82,7 +82,7 @@ func (f *facts) judge() []Finding {
 		check("transaction ids", f.OldestXID < 1_000_000_000, Problem, fmt.Sprintf("the oldest is %d behind", f.OldestXID),
 			"Run VACUUM, and end old transactions. PostgreSQL stops taking writes near 2 000 000 000."),
 		check("max_connections", free >= connectionsNeeded || f.pooled, Advice, f.settings["max_connections"],
-			"Allow 22 connections for each centre server, and about 20 more."),
+			"Allow store_connections plus 6 for each centre server, and a few more for commands."),
 		check("shared_buffers", buffers >= 512, Advice, fmt.Sprintf("%d MiB", buffers), "Set it to a quarter of the machine's memory."),
 		f.atLeast("max_wal_size", 2048, "The unit is MiB. With less, a busy centre causes a checkpoint every few seconds."),
 		f.atLeast("max_pred_locks_per_transaction", 1024, lockWhy),
