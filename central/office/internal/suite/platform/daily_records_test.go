@@ -12,6 +12,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/projection"
+	"meridian/central/store/storetest"
 	"meridian/internal/feed"
 	"meridian/internal/journal"
 	"meridian/replication/link"
@@ -76,6 +77,10 @@ func TestRetentionBeginsWhenItIsChosen(t *testing.T) {
 	t.Parallel()
 	c := fixture.Start(t, func(cfg *central.Config) { cfg.Housekeeping.ArchiveDir = t.TempDir() })
 	ann, admin := c.Subscriber("Ann", "ann", "north", "5.00"), c.User("eve", access.Admin)
+	north, first := c.Ledger("north"), storetest.Epoch()
+	first.At = time.Now().AddDate(-2, 0, 0).UnixMicro() // the archive stops at the first entry that is too young
+	north.Edge = storetest.NewEdge("north")
+	north.Add(first)
 	for _, days := range []int{400, 100, 10} {
 		l := &line{Subscriber: ann, id: "s", start: time.Now().AddDate(0, 0, -days)}
 		c.Settle("north", l.record(l.start.Add(time.Hour), 1000, 1)...)
@@ -99,5 +104,9 @@ func TestRetentionBeginsWhenItIsChosen(t *testing.T) {
 	c.SubmitPage(admin, "/console/retention", "keep_sessions_days", "365", "archive_after_days", "90")
 	c.Equal("before the approval", c.Env.RetentionInForce().Sessions, "0s")
 	c.Post("/v1/proposals/decide", fixture.Body{"id": c.Text(`SELECT id FROM proposals`), "outcome": "approved"}, nil)
-	c.Await("the daily jobs have run", func() bool { return left() == "2 sessions, 1 records" })
+	c.Await("the daily jobs have run", func() bool {
+		return c.Number(`SELECT count(*) FROM jobs
+			WHERE kind IN ('sessions.expire', 'archive.scheduled') AND state = 'done'`) == 4
+	})
+	c.Equal("after the choice", left(), "2 sessions, 1 records")
 }

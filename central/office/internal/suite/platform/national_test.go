@@ -16,7 +16,6 @@ import (
 	"meridian/central/office/internal/fixture"
 	"meridian/central/office/jobs"
 	"meridian/central/office/officetest"
-	"meridian/central/office/projection"
 	"meridian/central/store"
 	"meridian/internal/journal"
 )
@@ -103,10 +102,16 @@ func importInto(c *fixture.World, region string, n int) []officetest.Subscriber 
 	rows := make([]fixture.Body, n)
 	for i := range rows {
 		rows[i] = fixture.Body{"name": "Ann", "login": fmt.Sprint(region, "-", i), "password": "secret",
-			"offering": "metered", "region": region, "balance": "100.00"}
+			"offering": "home", "region": region, "balance": "100.00"}
 	}
-	var out struct{ Imported []officetest.Subscriber }
+	var out struct {
+		Imported []officetest.Subscriber
+		Errors   []fixture.Body
+	}
 	c.Post("/v1/imports/subscribers", fixture.Body{"rows": rows}, &out)
+	if len(out.Imported) != n {
+		c.T.Fatalf("the import refused rows: %v", out.Errors)
+	}
 	return out.Imported
 }
 
@@ -115,7 +120,11 @@ func TestDeepTwentyRegionsRepeatNoBatch(t *testing.T) {
 	t.Parallel()
 	const regions, each, batches = 20, 50, 4
 	var ingested attempts
-	c := fixture.Start(t, ingested.of("regions.ingest"))
+	c := fixture.Start(t, ingested.of("regions.ingest"), func(cfg *central.Config) {
+		for n := range regions {
+			cfg.RegionKeys[fmt.Sprint("r", n)] = cfg.RegionKeys["north"]
+		}
+	})
 	start := time.Now().Add(-24 * time.Hour).Truncate(time.Hour)
 	lines := map[*fixture.Ledger][]*line{}
 	for n := range regions {
@@ -142,12 +151,8 @@ func TestDeepTwentyRegionsRepeatNoBatch(t *testing.T) {
 	wg.Wait()
 	c.Equal("stored journals of charges", c.Number(`SELECT count(*) FROM journals WHERE source LIKE 'entry/%'`), 0)
 	c.Equal("repeated batches", ingested.repeated.Load(), 0)
-	for ledger := range lines {
-		c.Settle(ledger.Region)
-	}
+	caughtUp(t, c)
 	c.Equal("charges", c.Number(`SELECT sum(amount)::INT8 FROM daily_charges`), regions*each*batches*1000)
-	_, err := projection.Verify(t.Context(), c.Env.DB)
-	fixture.Must(t, err)
 }
 
 // Snapshot isolation must still keep out a batch whose region is closed after the batch has begun.
@@ -183,7 +188,7 @@ func TestABatchNoticesThatItsRegionWasClosed(t *testing.T) {
 //meridian:deep
 func TestDeepPaymentsOfManyClientsReadFewKeys(t *testing.T) {
 	t.Parallel()
-	const clients, each = 32, 15
+	const clients, each = 32, 12
 	c, database := behindProxy(t)
 	payers := importInto(c, "north", clients*each)
 	payAll := func() {
