@@ -54,9 +54,11 @@ func benchCommand() *cobra.Command {
 	f.IntVar(&cfg.Rows, "rows", cfg.Rows, "import: rows in the file of each run; --runs may be as low as 1")
 	f.IntSliceVar(&cfg.Customers, "customers", cfg.Customers, "office: the two `sizes` of the customer base; reports and scale: the last is its size")
 	f.StringVar(&cfg.Dir, "dir", "", "scale: keep the installation in this `directory`; one that was kept is only timed again")
-	f.IntVar(&cfg.Regions, "regions", 1, "scale: regions of one node each, up to 100; with more than one, the centre has two servers")
+	f.IntVar(&cfg.Regions, "regions", 1,
+		"scale: regions of one node each, up to 100; with more than one, the centre has two servers")
 	f.StringVar(&cfg.StoreURL, "store-url", "", "scale and payments: `URL` of an empty PostgreSQL database on this machine")
-	f.DurationVar(&cfg.Relay, "relay", 200*time.Millisecond, "scale: how long the mail relay takes for a message; 0s turns e-mail off")
+	f.DurationVar(&cfg.Relay, "relay", 200*time.Millisecond,
+		"scale: how long the mail relay takes for a message; 0s turns e-mail off")
 	f.IntSliceVar(&cfg.Accounts, "accounts", cfg.Accounts, "billing and branch: the `sizes` of the customer base; one above 100000 is billed once, and each is migrated once; sandbox: the same, but 1000 by default")
 	f.IntVar(&cfg.Months, "months", 12, "sandbox: months to advance, 1 to 60; the figure is scaled to a year")
 	f.IntVar(&cfg.Failovers, "failovers", cfg.Failovers, "region: how many times the leader is killed, at least 1")

@@ -25,5 +25,6 @@ func LedgerTotals(ctx context.Context, tx store.Tx, region string, epoch, seq ui
 func CorrectBalanceOrder(ctx context.Context, tx store.Tx, accounts, currencies []string, differences []int64) error {
 	return exec(ctx, tx, "correct the order of balances", `INSERT INTO balance_order AS o (account, currency, balance)
 		SELECT account, currency, balance FROM unnest($1::TEXT[], $2::TEXT[], $3::INT8[]) AS t (account, currency, balance)
-		ON CONFLICT (account, currency) DO UPDATE SET balance = o.balance + excluded.balance`, accounts, currencies, differences)
+		ON CONFLICT (account, currency) DO UPDATE SET balance = o.balance + excluded.balance`, accounts,
+		currencies, differences)
 }

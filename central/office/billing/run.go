@@ -243,12 +243,14 @@ func (w *worker) next(ctx context.Context, tx store.Tx) (run runRow, p part, ids
 	if run, err = readRunRow(ctx, tx, w.Run); err != nil {
 		return run, p, nil, err
 	}
-	p, err = db.Row[part](ctx, tx, "read a run's progress", `SELECT run, part, after_account, last_account, job, tally::JSONB AS tally
+	p, err = db.Row[part](ctx, tx, "read a run's progress",
+		`SELECT run, part, after_account, last_account, job, tally::JSONB AS tally
 		FROM billing_run_parts WHERE run = $1 AND part = $2`, w.Run, w.Part)
 	if err != nil || run.Stopped != "" {
 		return run, p, nil, err
 	}
-	ids, err = db.Values[string](ctx, tx, "list accounts to bill", `SELECT id FROM (SELECT id FROM accounts WHERE id > $1 ORDER BY id LIMIT $2) AS a
+	ids, err = db.Values[string](ctx, tx, "list accounts to bill",
+		`SELECT id FROM (SELECT id FROM accounts WHERE id > $1 ORDER BY id LIMIT $2) AS a
 		WHERE $3::TEXT = '' OR id <= $3::TEXT ORDER BY id`, p.AfterAccount, w.size, p.LastAccount)
 	return run, p, ids, err
 }

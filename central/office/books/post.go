@@ -148,7 +148,8 @@ func (s *service) postEntries(ctx context.Context, c cursor, last int64) error {
 		derived, err := cockroach.DerivedJournals(ctx, tx, c.Region, c.Epoch, c.Done, last)
 		for _, j := range derived {
 			for _, p := range j.Postings {
-				sides = append(sides, side{Kind: j.Kind, Account: p.Account, Unit: string(p.Unit), AtUs: j.At, Amount: p.Amount})
+				sides = append(sides,
+					side{Kind: j.Kind, Account: p.Account, Unit: string(p.Unit), AtUs: j.At, Amount: p.Amount})
 			}
 		}
 		return sides, err

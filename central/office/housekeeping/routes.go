@@ -121,7 +121,8 @@ func (s *service) startRun(ctx context.Context, tx store.Tx, _ *api.Call, in arc
 	case in.Before.After(s.Now()):
 		return jobs.Job{}, fault.Bad("before", in.Before.Format(time.RFC3339), "the time is in the future", "use a past time")
 	case in.Before.IsZero() && s.due().IsZero():
-		return jobs.Job{}, fault.Bad("before", "", "no age is configured", "give a time, or set archive.after, or an age under Settings > Data retention")
+		return jobs.Job{}, fault.Bad("before", "", "no age is configured",
+			"give a time, or set archive.after, or an age under Settings > Data retention")
 	case in.Before.IsZero():
 		in.Before = s.due()
 	}

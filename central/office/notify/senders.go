@@ -104,7 +104,8 @@ func (s *Service) sendMail(ctx context.Context, c *channel, secret string, l *le
 			return err
 		}
 	}
-	err = c.connections.Send(ctx, c.smtp(secret), mail.Message{To: []string{l.to}, Subject: l.subject, Text: l.text, Unsubscribe: l.unsubscribe, Attachments: l.files,
+	err = c.connections.Send(ctx, c.smtp(secret), mail.Message{To: []string{l.to}, Subject: l.subject, Text: l.text,
+		Unsubscribe: l.unsubscribe, Attachments: l.files,
 		ID: l.thread.ID, ReplyTo: l.thread.ReplyTo})
 	if err != nil && !errors.Is(err, send.ErrRejected) && !errors.Is(err, send.ErrDeferred) {
 		s.tokens.Forget()

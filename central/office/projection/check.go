@@ -49,7 +49,8 @@ func (p *Projector) checksDue() feature.Probe {
 func (p *Projector) checker() loop.Step {
 	var paused sync.Map               // until when, by region
 	derived := map[string]time.Time{} // up to which watermark, by region
-	linked := func(context.Context) (names []string, _ error) {
+	crew := loop.Crew{Size: p.env.Workers}
+	crew.Due = func(context.Context) (names []string, _ error) {
 		for _, r := range p.env.Core.Regions.Reports() {
 			value, _ := paused.Load(r.Region)
 			until, _ := value.(time.Time)
@@ -59,7 +60,7 @@ func (p *Projector) checker() loop.Step {
 		}
 		return names, nil
 	}
-	ask := func(ctx context.Context, region string) (more bool, _ error) {
+	crew.Batch = func(ctx context.Context, region string) (more bool, _ error) {
 		more, err := p.askRegion(ctx, region)
 		if err != nil {
 			pause := minRecheck // the region may only be busy
@@ -74,7 +75,7 @@ func (p *Projector) checker() loop.Step {
 		return more, nil
 	}
 	return func(ctx context.Context) error {
-		asked := loop.Crew{Size: p.env.Workers, Due: linked, Batch: ask}.Step(ctx)
+		asked := crew.Step(ctx)
 		for _, r := range p.progress() {
 			if !r.current || r.CompleteUntil.Equal(derived[r.Region]) || !p.env.Roster.Owns(r.Region) {
 				continue

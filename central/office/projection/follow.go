@@ -212,7 +212,8 @@ func (p *Projector) projectEntries(ctx context.Context, g generation, c cursor) 
 			move = `INSERT INTO projection_cursors AS c (region, epoch, seq, watermark, daily_lag) VALUES ($1, $2, $3, $4, $5)
 				ON CONFLICT (region, epoch) DO UPDATE SET seq = $3, watermark = $4, daily_lag = $5 WHERE c.seq = $6`
 		}
-		moved, err := db.Exec(ctx, tx, "move a projection's cursor", move, c.Region, c.Epoch, upTo, c.Watermark, c.DailyLag, c.Seq)
+		moved, err := db.Exec(ctx, tx, "move a projection's cursor", move, c.Region, c.Epoch, upTo, c.Watermark,
+			c.DailyLag, c.Seq)
 		if err != nil {
 			return err
 		}

@@ -64,7 +64,8 @@ func (p *Projector) expireSessions(ctx context.Context, tx store.Tx, _ *jobs.Job
 	if progress.Checkpoint == "" {
 		progress.Checkpoint = db.Cursor(table, from)
 		_, err := db.Exec(ctx, tx, "move the retention of sessions", `INSERT INTO session_retention AS r (id, kept_since) VALUES (1, $1)
-			ON CONFLICT (id) DO UPDATE SET kept_since = greatest(r.kept_since, excluded.kept_since)`, p.env.Now().Add(-keep).Truncate(time.Second))
+			ON CONFLICT (id) DO UPDATE SET kept_since = greatest(r.kept_since, excluded.kept_since)`,
+			p.env.Now().Add(-keep).Truncate(time.Second))
 		return err
 	}
 	if err := db.ParseCursor(progress.Checkpoint, &table, &from); err != nil {

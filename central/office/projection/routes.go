@@ -144,7 +144,8 @@ func (s subject) sessions(ctx context.Context, c *api.Call, in sessionsRequest) 
 		if err != nil {
 			return nil, err
 		}
-		return Sessions(ctx, tx, SessionFilter{Subscriptions: o.subscriptions, From: in.From, To: in.To, After: in.After, Limit: in.Limit + 1})
+		return Sessions(ctx, tx, SessionFilter{Subscriptions: o.subscriptions, From: in.From, To: in.To,
+			After: in.After, Limit: in.Limit + 1})
 	})
 	AddToday(ctx, s.env, list)
 	return api.ListOf(list, in.Limit, Session.Cursor), err

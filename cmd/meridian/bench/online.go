@@ -87,7 +87,8 @@ func (d *onlineDay) subscribe(ctx context.Context, offering string) error {
 	list := make([]apiclient.Subscriber, d.size)
 	for n := range list {
 		login := importRow(n).Login
-		list[n] = apiclient.Subscriber{Name: login, Currency: plant.Currency, Home: plant.Region, Login: login, Password: "pw-" + login,
+		list[n] = apiclient.Subscriber{Name: login, Currency: plant.Currency, Home: plant.Region, Login: login,
+			Password: "pw-" + login,
 			Offering: offering, Deposit: "100.00"}
 	}
 	if err := d.Centre.Subscribe(ctx, "lines", list); err != nil {

@@ -63,7 +63,8 @@ func scaleBench(ctx context.Context, cfg Config) ([]Result, error) {
 // scaleSize returns the number of customers, and whether cfg.Dir has them already.
 func scaleSize(cfg *Config) (size int, grown bool, _ error) {
 	if cfg.Regions < 0 || cfg.Regions > maxRegions || cfg.Relay < 0 {
-		return 0, false, exitcode.Misuse("--regions is %d and --relay is %s: give 1 to %d, and 0s or more", cfg.Regions, cfg.Relay, maxRegions)
+		return 0, false, exitcode.Misuse("--regions is %d and --relay is %s: give 1 to %d, and 0s or more", cfg.Regions,
+			cfg.Relay, maxRegions)
 	}
 	if files, _ := os.ReadDir(cfg.Dir); len(files) > 0 { // a directory that cannot be read fails when it is opened
 		text, err := os.ReadFile(filepath.Join(cfg.Dir, grownFile))

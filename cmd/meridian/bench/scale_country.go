@@ -54,7 +54,8 @@ func openCountry(ctx context.Context, p *plant.Plant, regions int) (*country, er
 		if err := p.Centre.CreateRegion(ctx, r.name, r.name); err != nil {
 			return c, err
 		}
-		nas := apiclient.NAS{ID: r.nas.ID, Region: r.name, Address: r.nas.CoA.Addr().String(), Vendor: "generic", Secret: plant.Secret}
+		nas := apiclient.NAS{ID: r.nas.ID, Region: r.name, Address: r.nas.CoA.Addr().String(), Vendor: "generic",
+			Secret: plant.Secret}
 		if err := p.Centre.RegisterNAS(ctx, nas.ID, nas); err != nil {
 			return c, err
 		}

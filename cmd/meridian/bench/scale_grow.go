@@ -69,11 +69,13 @@ func (g *growth) grow(ctx context.Context) (results []Result, err error) {
 		{"duplicates", "a customer, from then until duplicates have been looked for",
 			func(ctx context.Context) (int, error) { return g.size, g.await(ctx, workload.Compared, 0) }, []string{"merging.compare"}},
 		{"credit", "a credit limit", g.giveCredit, nil},
-		{"fees", "a customer, from the start of the nodes until all fees and statuses are projected", g.awaitFees, behindIngest},
+		{"fees", "a customer, from the start of the nodes until all fees and statuses are projected", g.awaitFees,
+			behindIngest},
 		{"usage", "a metered session, from RADIUS until it is projected", g.use, behindIngest},
 		{"online", "a line that comes online, by RADIUS", g.connect, nil},
 		{"records", "a line's usage record, from all regions at once until it is projected", g.closeRecords, behindIngest},
-		{"payments", fmt.Sprintf("a payment, from %d clients", scaleClients), g.pay, []string{"auditchain.save", "books.post", "feed.number"}},
+		{"payments", fmt.Sprintf("a payment, from %d clients", scaleClients), g.pay,
+			[]string{"auditchain.save", "books.post", "feed.number"}},
 		{"billing", "an account of the billing run", g.bill, []string{"billing.part"}},
 	}
 	if g.cfg.Relay > 0 {
@@ -81,7 +83,8 @@ func (g *growth) grow(ctx context.Context) (results []Result, err error) {
 			return nil, err
 		}
 		defer func() { err = errors.Join(err, g.setMail(ctx, false), g.relay.Close()) }()
-		stages = append(stages, stage{"mail", "an invoice e-mail, after the run", g.mail, []string{"notify.due", "notify.exchange"}})
+		stages = append(stages, stage{"mail", "an invoice e-mail, after the run", g.mail,
+			[]string{"notify.due", "notify.exchange"}})
 	}
 	for _, s := range stages {
 		figures, err := g.measure(ctx, s)
@@ -223,8 +226,9 @@ func (g *growth) awaitFees(ctx context.Context) (int, error) {
 
 func (g *growth) pay(ctx context.Context) (int, error) {
 	return g.each(ctx, payerOneIn, payerAt, scaleClients, func(n int) error {
-		return g.servers[n/payerOneIn%len(g.servers)].Deposit(ctx, rand.Text(), apiclient.Deposit{Account: scaleAccount(n), Amount: "25.00", Currency: plant.Currency,
-			Method: "card", Channel: "bench", ChannelID: scaleAccount(n)})
+		return g.servers[n/payerOneIn%len(g.servers)].Deposit(ctx, rand.Text(),
+			apiclient.Deposit{Account: scaleAccount(n), Amount: "25.00", Currency: plant.Currency,
+				Method: "card", Channel: "bench", ChannelID: scaleAccount(n)})
 	})
 }
 

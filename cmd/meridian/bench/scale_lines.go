@@ -58,7 +58,8 @@ func (g *growth) use(ctx context.Context) (int, error) {
 			for day := usageDays - 1; day >= 0; day-- {
 				s, err := of[g.regionOf(n)].Adopt(fmt.Sprintf("%d-%d", n, day), importRow(n).Login, vendor.Profile{})
 				if err == nil {
-					err = s.Stop(ctx, now.AddDate(0, 0, -day), radtest.Usage{SessionS: 3600, In: 50e6, Out: 450e6}, attr.CauseUserRequest)
+					err = s.Stop(ctx, now.AddDate(0, 0, -day), radtest.Usage{SessionS: 3600, In: 50e6, Out: 450e6},
+						attr.CauseUserRequest)
 				}
 				if err != nil {
 					return err

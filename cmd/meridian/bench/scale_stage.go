@@ -51,8 +51,10 @@ func (g *growth) measure(ctx context.Context, s stage) ([]Result, error) {
 	}
 	centres, database := after.centres-before.centres, after.database-before.database
 	results := []Result{
-		each("_us", "us", fmt.Sprintf("%s; %d in %.1f s, %s, %s", s.item, items, took.Seconds(), g.StoreKind(), machine()), took.Microseconds()),
-		each("_cpu_us", "us", "the centre, its database and the nodes", (centres + database + after.nodes - before.nodes).Microseconds()),
+		each("_us", "us", fmt.Sprintf("%s; %d in %.1f s, %s, %s", s.item, items, took.Seconds(), g.StoreKind(),
+			machine()), took.Microseconds()),
+		each("_cpu_us", "us", "the centre, its database and the nodes",
+			(centres + database + after.nodes - before.nodes).Microseconds()),
 		each("_centre_cpu_us", "us", "the centre's servers", centres.Microseconds()),
 		each("_database_cpu_us", "us", "the database", database.Microseconds()),
 		each("_bytes", "B", "growth of the database", after.bytes-before.bytes),
@@ -142,5 +144,6 @@ const statisticsDelay = 11 * time.Second
 // insertedPerRow returns how many rows were inserted into a table for each one that was committed.
 func insertedPerRow(ctx context.Context, database *cockroach.DB, name, table string) (Result, error) {
 	hundredths, err := workload.InsertedPercent(table).Read(ctx, database)
-	return newResult(name, "ratio", "rows of "+table+" inserted for each one committed", []float64{float64(hundredths) / 100}), err
+	return newResult(name, "ratio", "rows of "+table+" inserted for each one committed",
+		[]float64{float64(hundredths) / 100}), err
 }

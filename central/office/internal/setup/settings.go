@@ -54,10 +54,12 @@ type installationChange struct {
 }
 
 func (s *service) routes() {
-	op := api.Op{Path: settingsRoute, ID: "get-installation-settings", Summary: "Get the public address, the lead time and the retention",
-		Tag: "Installation", Permission: access.StaffManage, Scope: api.National}
+	op := api.Op{Path: settingsRoute, ID: "get-installation-settings",
+		Summary: "Get the public address, the lead time and the retention",
+		Tag:     "Installation", Permission: access.StaffManage, Scope: api.National}
 	readtx.Get(s.env, op, readtx.Plain(s.read))
-	op.ID, op.Summary, op.MayWait = "change-installation-settings", "Change the public address, the lead time or the retention", true
+	op.ID, op.Summary, op.MayWait = "change-installation-settings",
+		"Change the public address, the lead time or the retention", true
 	op.Description = "Absent fields stay as they are. A value that the configuration sets cannot be changed. Other servers follow within seconds."
 	api.Post(s.env.API, op, s.change)
 }

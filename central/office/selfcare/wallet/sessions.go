@@ -28,8 +28,9 @@ func (s *service) listConnections(ctx context.Context, c *portal.Call, in accoun
 	if err := agentNeeds(c, access.SessionsRead); err != nil {
 		return out, err
 	}
-	found, err := store.Read(ctx, s.Env.DB, "wallet.sessions", func(ctx context.Context, tx store.Tx) ([]projection.Session, error) {
-		ids, err := db.Values[string](ctx, tx, "list an account's subscriptions", `SELECT id FROM subscriptions WHERE account = $1`, in.Account)
+	found, err := store.Read(ctx, s.DB, "wallet.sessions", func(ctx context.Context, tx store.Tx) ([]projection.Session, error) {
+		ids, err := db.Values[string](ctx, tx, "list an account's subscriptions",
+			`SELECT id FROM subscriptions WHERE account = $1`, in.Account)
 		if err != nil {
 			return nil, err
 		}

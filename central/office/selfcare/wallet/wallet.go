@@ -72,7 +72,8 @@ func (s *service) routes(p *portal.Portal) {
 	portal.Get(p, op(account, "get-account", "Get an account's balance, and whether its services work", portal.Always), s.standing)
 	portal.Get(p, op(account+"/expenses", "get-expenses", "Get the charges and payments of a period", portal.Expenses), s.expenses)
 	portal.Get(p, op(whyRoute, "explain-charge", "Explain a charge", portal.Expenses), s.explain)
-	portal.Get(p, op(account+"/sessions", "list-connections", "List an account's network sessions, newest first", portal.Sessions),
+	portal.Get(p, op(account+"/sessions", "list-connections", "List an account's network sessions, newest first",
+		portal.Sessions),
 		s.listConnections)
 
 	portal.Read(p, op(invoicesRoute, "list-invoices", "List invoices and notes, newest first", portal.Invoices), s.listBills)

@@ -53,7 +53,8 @@ func TestCheckpointsChangeNoInvoice(t *testing.T) {
 	}
 	w.Equal("Ann's invoices", summary(ann), summary(bob))
 	// 9 × 12.333333 = 110.99, of which 9 × 11.00 are paid.
-	w.Equal("her debt", w.Number(`SELECT sum(open)::INT8 FROM invoices WHERE account = $1`, ann.Account), fixture.Micro("11.99"))
+	w.Equal("her debt", w.Number(`SELECT sum(open)::INT8 FROM invoices WHERE account = $1`, ann.Account),
+		fixture.Micro("11.99"))
 	w.consistent()
 
 	rowsRead := func(s officetest.Subscriber) int64 {

@@ -24,7 +24,8 @@ func TestBalancesAreSortedAsTheyChange(t *testing.T) {
 		c.Settle("north", journal.Entry{Kind: journal.KindCharge, Account: account, Bucket: account + "/cash",
 			Unit: "EUR", Amount: fixture.Micro("12.00")})
 	}
-	c.Equal("the copies", c.Texts(`SELECT (balance / 1000000)::INT8::TEXT FROM balance_order ORDER BY balance`), "[-12 5 18 20 20]")
+	c.Equal("the copies", c.Texts(`SELECT (balance / 1000000)::INT8::TEXT FROM balance_order ORDER BY balance`),
+		"[-12 5 18 20 20]")
 	for sort, want := range map[string]string{
 		"-balance": "[20.00 20.00 18.00 5.00 0.00 -12.00]",
 		"balance":  "[-12.00 0.00 5.00 18.00 20.00 20.00]",

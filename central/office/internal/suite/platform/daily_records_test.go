@@ -24,7 +24,8 @@ func TestAnOpenDailyRecordIsShownAndTraced(t *testing.T) {
 	midnight := time.Now().UTC().Truncate(24*time.Hour).AddDate(0, 0, -1)
 	now := midnight.Add(13 * time.Hour)
 	c := fixture.StartAt(t, now, func(cfg *central.Config) { cfg.CoreClock = func() time.Time { return now } })
-	l := &line{Subscriber: c.Subscriber("Ann", "ann", "north", "5.00"), id: "s1", ip: "10.0.0.7", start: midnight.Add(-time.Hour)}
+	l := &line{Subscriber: c.Subscriber("Ann", "ann", "north", "5.00"), id: "s1", ip: "10.0.0.7",
+		start: midnight.Add(-time.Hour)}
 	mark := fixture.Watermark(midnight.Add(12 * time.Hour))
 	mark.Ref = "43200"
 	c.Settle("north", l.record(midnight, 1000, 0)[0], mark)
@@ -42,8 +43,9 @@ func TestAnOpenDailyRecordIsShownAndTraced(t *testing.T) {
 	session := feed.LiveSession{SessionKey: journal.SessionKey{NAS: "bng-1", ID: l.id, Start: l.start.Unix()}, Address: l.ip,
 		Seen: now.Unix(), In: 600, Out: 5900, Seconds: 14 * 3600, OpenDay: midnight.Format(time.DateOnly)}
 	responses := map[string]any{
-		feed.QueryLive:    feed.Live{Sessions: []feed.LiveSession{session}},
-		feed.QueryAddress: feed.AddressHolders{Epoch: 1, Sessions: []feed.AddressHolder{{LiveSession: session, Subscription: l.Subscription}}},
+		feed.QueryLive: feed.Live{Sessions: []feed.LiveSession{session}},
+		feed.QueryAddress: feed.AddressHolders{Epoch: 1,
+			Sessions: []feed.AddressHolder{{LiveSession: session, Subscription: l.Subscription}}},
 	}
 	var wg sync.WaitGroup
 	t.Cleanup(wg.Wait)

@@ -120,7 +120,8 @@ func TestABadEventHoldsUpNoOther(t *testing.T) {
 	f.email(body{})
 	f.Tx(func(ctx context.Context, tx store.Tx) error {
 		return f.Env.Events.Emit(ctx, tx,
-			events.Event{ID: "bad", Kind: invoices.EventIssued, Account: f.anna.Account, Data: map[string]string{"invoice": "none"}},
+			events.Event{ID: "bad", Kind: invoices.EventIssued, Account: f.anna.Account,
+				Data: map[string]string{"invoice": "none"}},
 			events.Event{ID: "good", Kind: "payment.received", Account: f.anna.Account})
 	})
 	failing := func(kind string) func() bool {
