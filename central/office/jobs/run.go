@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"meridian/central/internal/isolation"
 	"meridian/central/office/db"
 	"meridian/central/store"
 )
@@ -129,6 +130,8 @@ func (q *Queue) claim(ctx context.Context, kinds []string) (*Run, error) {
 	if err != nil {
 		return nil, err
 	}
+	// A claim changes one row. If it were serializable, it would abort running jobs that enqueue others.
+	ctx = isolation.Snapshot(ctx)
 	for i := range due {
 		job, err := store.Run(ctx, q.DB, "jobs.claim", func(ctx context.Context, tx store.Tx) (Job, error) { return q.take(ctx, tx, &due[i], now) })
 		switch {
