@@ -139,6 +139,7 @@ func (s snapshot) differences(api *officetest.Client) (found []string) {
 			dropLaterRecords(s[path], now)
 		}
 		dropNewItems(path, s[path], now)
+		now = refilled(api, path, s[path], now)
 		changes := lostOrChanged(path+" ", s[path], now)
 		found = append(found, slices.DeleteFunc(changes, volatile.MatchString)...)
 	}
@@ -156,7 +157,10 @@ func dropLaterRecords(before, after any) {
 }
 
 // newItems has a part of the text of the items that this release adds to a list.
-var newItems = map[string][]string{"/v1/books/accounts": {"income/bundles/", "/hotspot"}, "/v1/jobs": {"cards.poll"}}
+var newItems = map[string][]string{
+	"/v1/books/accounts": {"income/bundles/", "/hotspot"},
+	"/v1/jobs":           {"cards.poll", "balances.compare", "invoices.checkpoint"},
+}
 
 // dropNewItems removes those items if the earlier response had none, so that the others are still compared.
 func dropNewItems(path string, before, after any) {
@@ -166,6 +170,20 @@ func dropNewItems(path string, before, after any) {
 			is["items"] = slices.DeleteFunc(items, func(item any) bool { return strings.Contains(fmt.Sprint(item), text) })
 		}
 	}
+}
+
+// refilled reads a longer page if new items have pushed old ones off a full one.
+func refilled(api *officetest.Client, path string, before, after any) any {
+	was, _ := before.(map[string]any)
+	is, _ := after.(map[string]any)
+	old, _ := was["items"].([]any)
+	left, _ := is["items"].([]any)
+	if newItems[path] == nil || len(left) >= len(old) {
+		return after
+	}
+	longer := decodeExactly(api.Do(http.MethodGet, fmt.Sprint(path, "?limit=", 2*len(old)-len(left)), "", nil).Body)
+	dropNewItems(path, before, longer)
+	return longer
 }
 
 // settledSnapshot returns a snapshot that the centre's background work no longer changes.
