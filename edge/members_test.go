@@ -350,6 +350,10 @@ func TestNodesStartedAlikeFoundJoinAndAreRefused(t *testing.T) {
 	}
 	r.settledRegion()
 	for _, n := range r.running() {
+		r.until("the leader's log has reached "+n.cfg.Node, func() bool { // two nodes are enough to commit
+			peers, err := n.store.Raft().Peers()
+			return err != nil || len(peers) > 0
+		})
 		if peers, err := n.store.Raft().Peers(); err != nil || len(peers) != 3 || len(n.founders) != 3 {
 			t.Errorf("%s knows %v, founders %v: %v", n.cfg.Node, peers, n.founders, err)
 		}
