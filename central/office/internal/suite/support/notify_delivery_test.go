@@ -109,7 +109,8 @@ func TestEventsBecomeEmail(t *testing.T) {
 			f.emit(fmt.Sprint("e", i), c.kind, 0, c.data)
 		}
 	}
-	for _, c := range cases {
+	for i, c := range cases {
+		f.await(fmt.Sprint("e", i, " email sent 1")) // the text alone may match another case's e-mail
 		f.smtp.Wait(t, "anna@example.net", c.want)
 	}
 	files := f.smtp.Wait(t, "Invoice", "1,000.00 EUR").Files
