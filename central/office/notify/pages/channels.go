@@ -128,6 +128,11 @@ func channelPage(r *console.Request) error {
 		return testChannel(r, name)
 	}
 	f.Set("secret")
+	for _, limit := range []string{"window", "per_minute"} {
+		if f.Get(limit) == "0" { // it would read as "send nothing"
+			f.Set(limit)
+		}
+	}
 	return r.Render(channelName(r, c.Channel), subHeader(r, channelName(r, c.Channel), channelsPath), channelForm(f, c))
 }
 
