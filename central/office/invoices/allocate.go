@@ -145,10 +145,30 @@ func (s *Service) save(ctx context.Context, tx store.Tx, p *plan, now time.Time,
 	if err := s.adjust(ctx, tx, append(p.transfers(batch), p.reversals(batch)...)); err != nil {
 		return err
 	}
-	if err := s.notifySettled(ctx, tx, changed); err != nil || len(emit) == 0 {
+	if err := s.notifySettled(ctx, tx, changed); err != nil {
 		return err
 	}
-	return s.env.Events.Emit(ctx, tx, emit...)
+	if len(emit) > 0 {
+		if err := s.env.Events.Emit(ctx, tx, emit...); err != nil {
+			return err
+		}
+	}
+	if branches := p.reopenedBranches(); len(branches) > 0 {
+		return s.allocate(ctx, tx, branches, nil, false)
+	}
+	return nil
+}
+
+// reopenedBranches lists the accounts whose shares their payer's money no longer covers. The plan may not have read
+// their own credit, which must now pay those shares.
+func (p *plan) reopenedBranches() (accounts []string) {
+	for _, a := range p.changes {
+		if a.Amount < 0 && a.Account != a.Debtor && p.docs[a.Invoice].Open > 0 {
+			accounts = append(accounts, a.Debtor)
+		}
+	}
+	slices.Sort(accounts)
+	return slices.Compact(accounts)
 }
 
 // transition names the event of a document's change, if it has one.

@@ -17,6 +17,7 @@ func TestAllocation(t *testing.T) {
 	for name, run := range map[string]func(invoicesWorld){
 		"oldest first, and the summary": oldestFirst, "named": namedPayments, "prepaid": prepaid, "bonuses": bonuses,
 		"company": company, "a branch in credit": branchInCredit, "at once": atOnce,
+		"a branch's credit pays its reopened share": reopenedShare,
 	} {
 		step(t, o.World, name, func(*testing.T) {
 			run(o)
@@ -131,6 +132,17 @@ func branchInCredit(o invoicesWorld) {
 	o.expect("credited 0.00", v)
 	o.expectBalance(head, "0")
 	o.expectBalance(branch, "0")
+}
+
+func reopenedShare(o invoicesWorld) {
+	head, branch := o.account("bounced"), o.account("saver")
+	v := o.bill(head, line(head, "50.00", 0), line(branch, "30.00", 0))
+	payment := o.pay(head, "80.00", "")
+	o.pay(branch, "12.00", "")
+	o.chargeBack(payment)
+	o.expect("partly_paid 68.00", v)
+	o.expectBalance(head, "-50.00")
+	o.expectBalance(branch, "-18.00")
 }
 
 func atOnce(o invoicesWorld) {
