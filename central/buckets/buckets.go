@@ -106,6 +106,8 @@ type State struct {
 	Claims []Claim
 	Period int64 // start of the period of an allowance that something is credited to, Unix seconds; told to its region, not kept
 	Paid   bool  // what is unleased has just come from a payment; not kept
+	// Respent is what fees have just taken from a refund. The refund came first, so it still pays uncounted fees. Not kept.
+	Respent int64
 
 	termsChanged bool // Rebalance must announce the home's lease
 }

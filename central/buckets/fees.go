@@ -37,7 +37,7 @@ func (s *State) collectFees() error {
 			available += l.Totals.Out() - (l.Totals.B - l.Totals.P)
 		}
 	}
-	available -= s.OpenClaims()
+	available += s.Respent - s.OpenClaims()
 	s.clearFees(min(available-s.Terms.Total(), uncounted))
 	return nil
 }

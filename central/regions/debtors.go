@@ -58,6 +58,24 @@ func (s *Service) noteUncounted(ctx context.Context, tx store.Tx, records []ledg
 	return s.Buckets(tx).SaveBuckets(ctx, found)
 }
 
+// respent returns buckets.State.Respent by bucket: the fees that follow a refund at the same instant, as in a plan change.
+func respent(records []ledger.Record) map[string]int64 {
+	sums, refundedAt := map[string]int64{}, map[string]int64{}
+	for i := range records {
+		e := records[i].Entry
+		if e == nil || records[i].Suspense {
+			continue
+		}
+		switch at, refunded := refundedAt[e.Bucket]; {
+		case e.Kind == journal.KindCredit:
+			sums[e.Bucket], refundedAt[e.Bucket] = max(sums[e.Bucket]-e.Amount, 0), e.At
+		case e.Kind.Fee() && refunded && at == e.At:
+			sums[e.Bucket] += e.Amount
+		}
+	}
+	return sums
+}
+
 // collect claims what accounts owe. The transaction must have posted its journals.
 func (s *Service) collect(ctx context.Context, tx store.Tx, accounts ...string) error {
 	if s.Collect == nil || len(accounts) == 0 {

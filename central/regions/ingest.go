@@ -145,7 +145,7 @@ func (s *Service) accept(ctx context.Context, tx store.Tx, r Region, a *arrived)
 			return 0, fmt.Errorf("note %d counts of periods: %w", len(counted), err)
 		}
 	}
-	if err := s.raise(ctx, tx, r, &out, now); err != nil {
+	if err := s.raise(ctx, tx, r, &out, records, now); err != nil {
 		return 0, err
 	}
 	parts, err := s.Revenue.EntriesTx(ctx, tx, r.Name, records)

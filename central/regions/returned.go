@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"meridian/central/buckets"
+	"meridian/central/ledger"
 	"meridian/central/store"
 	"meridian/internal/journal"
 )
@@ -26,7 +27,7 @@ func (s *Service) openMade(ctx context.Context, tx store.Tx, out *settled) error
 
 // raise adds what the entries say to the leases, and puts to use what they returned:
 // it serves claims, and is the home's again where none is open.
-func (s *Service) raise(ctx context.Context, tx store.Tx, r Region, out *settled, now int64) error {
+func (s *Service) raise(ctx context.Context, tx store.Tx, r Region, out *settled, records []ledger.Record, now int64) error {
 	if len(out.deltas) == 0 {
 		return nil
 	}
@@ -43,6 +44,10 @@ func (s *Service) raise(ctx context.Context, tx store.Tx, r Region, out *settled
 	}
 	if states, err = s.returnedTo(ctx, tx, out.deltas); err != nil { // with what was just raised
 		return err
+	}
+	spent := respent(records)
+	for i := range states {
+		states[i].Respent = spent[states[i].ID]
 	}
 	journals, err := s.rebalance(ctx, tx, states, now, nil)
 	out.journals = append(out.journals, journals...)

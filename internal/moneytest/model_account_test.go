@@ -290,6 +290,7 @@ func (a *account) collect() {
 			a.leaveUncounted(c)
 			inexact = inexact || c.kind == burst || c.kind == refund && (exhausted || c.reduces.corrected())
 			a.book(c)
+			a.limitUncounted()
 			a.gifts = max(a.gifts, later)
 			a.limitGifts()
 		}

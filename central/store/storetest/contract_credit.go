@@ -103,13 +103,18 @@ func testCreditLimit(t *testing.T, open Opener) {
 	w.stands("the last termination withdraws the limit", -10, 0, 120, 60)
 }
 
-func testUsageLimit(t *testing.T, open Opener) {
+func withUsageLimit(t *testing.T, open Opener) *World {
 	w := NewWorld(t, open)
 	w.Subscriber("u1", "north")
-	send := w.sender()
 	w.must(w.Backend.Do(w.Ctx, "test", func(ctx context.Context, tx store.Tx) error {
 		return w.Payments.SetCreditLimitTx(ctx, tx, payments.CreditLimit{Account: "a-u1", Amount: 50, UsageOnly: true})
 	}))
+	return w
+}
+
+func testUsageLimit(t *testing.T, open Opener) {
+	w := withUsageLimit(t, open)
+	send := w.sender()
 	uncounted := func(start int64) journal.Entry {
 		e := unpaidFee(start, 60)
 		e.Detail = journal.WithUncounted("", 60)
@@ -128,6 +133,14 @@ func testUsageLimit(t *testing.T, open Opener) {
 	}
 	w.limit(50)
 	w.stands("a fixed limit counts them at once", -60, 0, 100, 50)
+
+	w = withUsageLimit(t, open)
+	send = w.sender()
+	send(uncounted(1000))
+	refund, counted := fee("u1", 1500, 30), fee("u1", 1500, 10)
+	refund.Kind, refund.At, counted.At = journal.KindCredit, start+3_000_000, start+3_000_000
+	send(refund, counted)
+	w.stands("a refund pays uncounted fees, not the counted fee after it", -40, 40, 50, 30)
 }
 
 func testOverrunIsCollected(t *testing.T, open Opener) {
