@@ -63,6 +63,7 @@ const (
 	LevelAlwaysOn        = 8 // unpriced usage has one record a day, and the limits grow with the subscribers
 	LevelAddOns          = 8 // an add-on is not charged while the plan that it requires is paused or unpaid
 	LevelUsageLimit      = 8 // a credit limit can leave fees out
+	LevelDiscounts       = 8 // a service can have a personal discount
 	LevelDebtRests       = 8 // a terminated subscription does not poll for emergency credit to be repaid
 )
 

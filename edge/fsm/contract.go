@@ -96,7 +96,7 @@ func (s *State) bill(
 	sub *Subscription, p *contract.Plan, k *contract.State, bill *[]contract.Charge, now int64, instant bool,
 ) (more, ok bool) {
 	var f *contract.Facts
-	if len(p.Promotions) > 0 || p.Since != 0 { // nothing else asks for them
+	if len(p.Promotions) > 0 || p.Since != 0 || s.discountsOf(sub) != nil { // nothing else asks for them
 		f = s.facts(sub, p)
 	}
 	for i := range *bill {

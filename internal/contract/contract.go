@@ -139,6 +139,8 @@ type Facts struct {
 	// Others are the contracts of the account's other subscriptions of the offering: what a
 	// person may have of a promotion is for all of them together.
 	Others []*State
+	// Discounts are the service's personal ones.
+	Discounts []Discount
 
 	took []rating.Reduction
 }

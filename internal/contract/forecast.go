@@ -1,6 +1,7 @@
 package contract
 
 import (
+	"cmp"
 	"slices"
 
 	"meridian/internal/money"
@@ -40,14 +41,12 @@ type Running struct {
 func (p *Plan) forecast(q *Quote, s *State, f *Facts, opening []Charge, now int64) error {
 	var seen sightings
 	seen.note(p, opening, true)
-	p = p.Synced(s)
 	for n := range maxForecast {
-		at, ok := p.Due(s)
-		for p.Coming != nil && p.before == nil && s.Ended == 0 && (!ok || p.Coming.Since <= at) {
-			p = p.Coming.Follow(p, p.Coming.Since).Synced(s)
-			at, ok = p.Due(s)
-		}
-		if !ok || n > 0 && (len(p.Promotions) == 0 || at > now+forecastSeconds && !seen.ending()) {
+		var at int64
+		var ok bool
+		p, at, ok = p.nextRenewal(s)
+		listPrice := len(p.Promotions) == 0 && !f.discounted(p.ID)
+		if !ok || n > 0 && (listPrice || at > now+forecastSeconds && !seen.ending()) {
 			break
 		}
 		charges, err := p.takeDue(s, f.ahead(), at)
@@ -55,7 +54,6 @@ func (p *Plan) forecast(q *Quote, s *State, f *Facts, opening []Charge, now int6
 			return err
 		}
 		seen.note(p, charges, n == 0)
-		p = p.Synced(s)
 		lines := linesOf(charges)
 		switch last := len(q.Later) - 1; {
 		case n == 0:
@@ -73,6 +71,17 @@ func (p *Plan) forecast(q *Quote, s *State, f *Facts, opening []Charge, now int6
 		q.Promotions = append(q.Promotions, x.Running)
 	}
 	return nil
+}
+
+// nextRenewal returns when the next charge falls due, and the version that will make it.
+func (p *Plan) nextRenewal(s *State) (_ *Plan, at int64, ok bool) {
+	p = p.Synced(s)
+	at, ok = p.Due(s)
+	for p.Coming != nil && p.before == nil && s.Ended == 0 && (!ok || p.Coming.Since <= at) {
+		p = p.Coming.Follow(p, p.Coming.Since).Synced(s)
+		at, ok = p.Due(s)
+	}
+	return p, at, ok
 }
 
 // ahead returns the facts for a future renewal. It does not draw on the region's slice of a promotion's budget, which
@@ -107,9 +116,10 @@ func (list *sightings) note(p *Plan, charges []Charge, add bool) {
 	for i := range charges {
 		c := &charges[i]
 		for _, r := range c.Off {
-			rule := p.Promotion(r.Promotion)
+			rule := cmp.Or(p.Promotion(r.Promotion), DiscountRule(r))
 			if add && rule != nil && c.Kind == Fee && !slices.ContainsFunc(*list, func(x sighting) bool { return x.ID == r.Promotion }) {
-				*list = append(*list, sighting{Running: Running{ID: rule.ID, Name: rule.Name}, limited: rule.Periods > 0 || rule.Until != 0})
+				limited := rule.Periods > 0 || rule.Until != 0 || rule.ID == DiscountID
+				*list = append(*list, sighting{Running: Running{ID: rule.ID, Name: rule.Name}, limited: limited})
 			}
 		}
 		for j := range *list {

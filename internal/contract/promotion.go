@@ -13,7 +13,7 @@ import (
 func (p *Plan) promote(s *State, f *Facts, c *Charge) error {
 	c.Amount = c.Price
 	if len(p.Promotions) == 0 || c.Price <= 0 {
-		return nil
+		return p.discount(f, c)
 	}
 	var list []tariff.Promotion
 	for i := range p.Promotions {
@@ -44,7 +44,10 @@ func (p *Plan) promote(s *State, f *Facts, c *Charge) error {
 	}
 	var err error
 	c.Off, c.Amount, err = rating.Reduce(list, &rating.Facts{At: c.Due, Component: c.Component, Left: left, Unit: p.unit(), Rounding: p.rounding()}, c.Price)
-	return err
+	if err != nil {
+		return err
+	}
+	return p.discount(f, c)
 }
 
 // Promoted picks, of what promotions may take off a usage component's prices

@@ -251,7 +251,7 @@ func priceOf(v *contract.Plan, c *charged) (amount, whole money.Amount, to int64
 func offBy(v *contract.Plan, c *charged, price money.Amount) string {
 	left := price
 	for _, r := range c.off {
-		var x *tariff.Promotion
+		x := contract.DiscountRule(r)
 		for i := range v.Promotions {
 			if v.Promotions[i].ID == r.Promotion {
 				x = &v.Promotions[i]

@@ -1,0 +1,21 @@
+package fsm
+
+import (
+	"encoding/json"
+
+	"meridian/edge/command"
+	"meridian/internal/contract"
+)
+
+// discountsOf returns a subscription's personal discounts.
+func (s *State) discountsOf(sub *Subscription) []contract.Discount {
+	value, ok := s.Setting(contract.DiscountSetting, sub.ID)
+	if !ok || s.Level < command.LevelDiscounts {
+		return nil
+	}
+	var list []contract.Discount
+	if json.Unmarshal([]byte(value), &list) != nil {
+		return nil
+	}
+	return list
+}
