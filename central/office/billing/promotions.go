@@ -8,6 +8,7 @@ import (
 	"meridian/central/office/internal/naming"
 	"meridian/central/office/invoices"
 	"meridian/central/office/projection"
+	"meridian/internal/contract"
 	"meridian/internal/web"
 )
 
@@ -27,6 +28,9 @@ func (m *lineMaker) namePromotions(ctx context.Context, l *invoices.Line, c *pro
 		component = o.Bundle().Name
 	}
 	for _, id := range m.promotions[key] {
+		if id == contract.DiscountID && c.Kind == projection.Fee {
+			addNote(l, naming.Part(ctx, nil, contract.DiscountName))
+		}
 		p := o.Promotion(id)
 		if p == nil || len(p.Applies) > 0 && !slices.Contains(p.Applies, component) {
 			continue

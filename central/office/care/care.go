@@ -6,6 +6,8 @@
 package care
 
 import (
+	"sync"
+
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/office/customers"
@@ -20,6 +22,7 @@ type service struct {
 	*feature.Env
 	customers *customers.Service
 	asker     *asker
+	levels    sync.Map // a regionLevel by region
 }
 
 // Register adds the routes.
@@ -27,6 +30,7 @@ func Register(env *feature.Env, base *customers.Service) {
 	s := &service{Env: env, customers: base, asker: newAsker(env.Core.Regions)}
 	base.Hold(customers.Holder{Name: "notes", Export: s.exportNotes, Erase: eraseNotes, Tables: []string{"customer_notes"}})
 	env.Run(s.asker.probe)
+	s.registerDiscounts()
 	env.API.OrderWarnings = s.warningsWithAddOns
 
 	op := func(path, id, summary string, need access.Permission, refs api.Refs) api.Op {

@@ -8,6 +8,7 @@ import (
 
 	"meridian/central/accounts"
 	"meridian/central/buckets"
+	"meridian/central/office/db"
 	"meridian/central/orders"
 	"meridian/central/store"
 	"meridian/internal/contract"
@@ -102,8 +103,13 @@ func (s *service) position(ctx context.Context, tx store.Tx, sub *accounts.Subsc
 	if err != nil {
 		return out, err
 	}
+	given, err := readDiscounts(ctx, tx, sub.Home, sub.ID)
+	if err != nil {
+		return out, err
+	}
+	discounts := db.Column(given, func(d storedDiscount) contract.Discount { return d.Discount })
 	x.State, x.Facts = &state, func(*contract.Plan) *contract.Facts {
-		return &contract.Facts{BirthMonth: month, BirthDay: day, Holds: holds}
+		return &contract.Facts{BirthMonth: month, BirthDay: day, Holds: holds, Discounts: discounts}
 	}
 	out.discounts = runningDiscounts(entries, x.Plan.Offering, x.Now)
 	out.Position, err = x.Renewed()

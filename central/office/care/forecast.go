@@ -1,6 +1,7 @@
 package care
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -23,7 +24,7 @@ func runningDiscounts(entries []journal.Entry, o *tariff.Offering, now int64) (r
 			continue
 		}
 		for _, r := range discountsOf(e) {
-			if p := o.Promotion(r.Promotion); p != nil { // in the reader's language
+			if p := cmp.Or(o.Promotion(r.Promotion), contract.DiscountRule(r)); p != nil { // in the reader's language
 				r.Name = p.Name
 			}
 			running = append(running, contract.Running{ID: r.Promotion, Name: r.Name, Until: from + e.Quantity})

@@ -3,6 +3,7 @@ package care
 import (
 	"cmp"
 	"context"
+	"slices"
 	"strings"
 	"time"
 
@@ -51,7 +52,7 @@ type HistoryEntry struct {
 	Threshold string `doc:"The name of the usage threshold that was crossed." json:"threshold,omitempty"`
 	Cause     string `doc:"Of a service that the credit limit stopped: over_limit or credit_used." json:"cause,omitempty"`
 
-	Object string `doc:"The id of the sales order, lead or ticket that the kind begins with." json:"object,omitempty"`
+	Object string `doc:"The id of the sales order, lead, ticket or mass change that the kind begins with." json:"object,omitempty"`
 	Number string `doc:"Its number." json:"number,omitempty"`
 
 	cursor string
@@ -115,6 +116,7 @@ func (s *service) describe(ctx context.Context, tx store.Tx, customer string, li
 	if err := s.readNames(ctx, tx, &n); err != nil {
 		return nil, err
 	}
+	numbered := []string{"sales_order", "lead", "ticket", "mass_change"}
 	notes, err := s.noteTexts(ctx, tx, customer, noteIDs)
 	return db.Column(list, func(e events.Event) HistoryEntry {
 		out := HistoryEntry{
@@ -125,7 +127,7 @@ func (s *service) describe(ctx context.Context, tx store.Tx, customer string, li
 		if out.Invoice = e.Data["invoice"]; out.Invoice != "" {
 			out.InvoiceNumber, out.InvoiceKind = e.Data["number"], e.Data["kind"]
 		}
-		if object, _, _ := strings.Cut(out.Kind, "."); object == "sales_order" || object == "lead" || object == "ticket" {
+		if object, _, _ := strings.Cut(out.Kind, "."); slices.Contains(numbered, object) {
 			out.Object, out.Number = e.Data[object], e.Data["number"]
 		}
 		switch e.Kind {

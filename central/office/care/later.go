@@ -8,6 +8,7 @@ import (
 	"meridian/central/accounts"
 	"meridian/central/fault"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/addons"
 	"meridian/central/store"
 	"meridian/internal/contract"
 	"meridian/internal/feed"
@@ -110,4 +111,26 @@ func (s *service) checkAhead(at time.Time) error {
 		return fault.Bad("at", at.Format(time.RFC3339), "the day is too far ahead", "choose an earlier day")
 	}
 	return nil
+}
+
+// EstimateOrder previews an order in the caller's transaction, by the centre's records. at is zero for now. Of the
+// add-ons that end with the order, it gives only the ids.
+func EstimateOrder(
+	ctx context.Context, tx store.Tx, env *feature.Env, req feed.QuoteRequest, at time.Time,
+) (out OrderPreview, err error) {
+	s := &service{Env: env}
+	asked := orderPreviewRequest{Subscription: req.Subscription, Action: string(req.Action), Offering: req.Offering}
+	if req.Promotion, err = s.promotionOfChange(ctx, tx, &asked); err != nil {
+		return out, err
+	}
+	facts, err := s.orderFacts(ctx, tx, req, s.later(at))
+	if err != nil {
+		return out, err
+	}
+	out.Preview = facts.preview(facts.estimate)
+	ending, err := s.endingAddOns(ctx, tx, req.Subscription, req.Action, req.Offering)
+	for i := range ending {
+		out.AddOns = append(out.AddOns, addons.EndingAddOn{Subscription: ending[i].ID})
+	}
+	return out, err
 }

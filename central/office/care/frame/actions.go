@@ -61,6 +61,7 @@ func ServiceActions(r *console.Request, o *status.Overview, s *status.Service) [
 		action(web.T(r, "Device and line"), "devices", write),
 		action(web.T(r, "Disconnect"), "disconnect", r.Can(access.SessionsDisconnect)),
 		action(web.T(r, "Holiday pause"), "pause", write),
+		action(web.T(r, "Personal discount"), "discount", r.Can(access.BalancesAdjust) && r.Can(access.MoneyRead)),
 		action(web.T(r, "Bar"), "bar", write && (s == nil || !s.Barred)),
 		action(web.T(r, "Unbar"), "unbar", write && (s == nil || s.Barred)),
 		action(web.T(r, "Relocate"), "relocate", write && r.Can(access.SalesWrite)),

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"meridian/central/office/care/status"
+	"meridian/central/office/internal/naming"
+	"meridian/internal/contract"
 	"meridian/internal/feed"
 	"meridian/internal/money"
 	"meridian/internal/web"
@@ -136,6 +138,9 @@ func Rounded(amount, currency string) string {
 func Promotions(ctx context.Context, list []status.Promotion) string {
 	parts := make([]string, len(list))
 	for i, p := range list {
+		if p.Name == contract.DiscountName {
+			p.Name = naming.Part(ctx, nil, p.Name)
+		}
 		if parts[i] = p.Name; !p.Until.IsZero() {
 			parts[i] = web.T(ctx, "{promotion} until {date}", p.Name, web.Date(ctx, p.Until))
 		}

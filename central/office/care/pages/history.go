@@ -18,6 +18,7 @@ import (
 	"meridian/central/office/console"
 	"meridian/central/office/customers"
 	"meridian/central/office/events"
+	"meridian/central/office/internal/discounts"
 	"meridian/central/orders"
 	"meridian/internal/feed"
 	"meridian/internal/web"
@@ -166,6 +167,7 @@ func eventText(ctx context.Context, e *care.HistoryEntry) string {
 			customers.PayerChanged: web.Mark("Payer changed"),
 			events.PauseStarted:    web.Mark("Pause started"), events.PauseEnded: web.Mark("Pause ended"),
 			events.ServiceSuspended: web.Mark("Service stopped: the fee is not paid"), events.ServiceResumed: web.Mark("Service resumed: the fee is paid"),
+			discounts.Given: web.Mark("Personal discount given"), discounts.Ended: web.Mark("Personal discount ended"),
 			"card.saved": web.Mark("Card saved for automatic payments"), "card.removed": web.Mark("Saved card removed"),
 			"card.declined":   web.Mark("Automatic card payment declined"),
 			"collection.step": web.Mark("Debt collection step taken"), "collection.restored": web.Mark("Restriction for debt lifted"),

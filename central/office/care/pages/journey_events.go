@@ -28,8 +28,8 @@ func journeyText(kind string) string {
 	}[kind]
 }
 
-// objectPage is the page of the sales order, lead or ticket that an entry is about.
+// objectPage is the page of the sales order, lead, ticket or mass change that an entry is about.
 func objectPage(e *care.HistoryEntry) string {
 	object, _, _ := strings.Cut(e.Kind, ".")
-	return web.Path(map[string]string{"sales_order": "/console/sales-orders", "lead": "/console/leads", "ticket": "/console/tickets"}[object], e.Object)
+	return web.Path("/console/"+strings.ReplaceAll(object, "_", "-")+"s", e.Object)
 }

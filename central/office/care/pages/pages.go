@@ -33,6 +33,7 @@ func Register(c *console.Console) {
 	p.Form(customer+"/note", access.CustomersWrite, notePage)
 	p.Form(customer+"/pay", access.PaymentsTake, payPage)
 	p.Form(customer+"/reverse-payment", access.PaymentsReverse, reversePage)
+	p.Form(customer+"/discount", access.BalancesAdjust, onService(discountPage))
 	p.Form(customer+"/bar", access.ServicesWrite, onService(barPage))
 	p.Form(customer+"/unbar", access.ServicesWrite, onService(unbarPage))
 	p.Form(customer+"/password", access.ServicesWrite, onService(passwordPage))

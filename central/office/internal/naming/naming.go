@@ -12,6 +12,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"meridian/internal/contract"
 	"meridian/internal/tariff"
 	"meridian/internal/web"
 )
@@ -38,6 +39,10 @@ var usual = map[string]tariff.Translations{
 // Of returns a name in the reader's language: its own translation, or else that of a usual name, or else the name.
 func Of(ctx context.Context, name string, names tariff.Translations) string {
 	language := web.LocaleOf(ctx).Language
+	if terms, ok := strings.CutPrefix(name, contract.DiscountName); ok && names.In(language) == "" {
+		personal := tariff.Translations{RU: "Персональная скидка", AR: "خصم شخصي"}
+		return cmp.Or(personal.In(language), contract.DiscountName) + terms
+	}
 	return cmp.Or(names.In(language), usual[strings.ToLower(name)].In(language), name)
 }
 

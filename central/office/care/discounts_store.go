@@ -1,0 +1,115 @@
+package care
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"meridian/central/accounts"
+	"meridian/central/fault"
+	"meridian/central/observe"
+	"meridian/central/office/db"
+	"meridian/central/office/regionsettings"
+	"meridian/central/store"
+	"meridian/internal/contract"
+	"meridian/internal/feed"
+)
+
+// A service's discounts are a setting of its home region. So they outlast a new epoch, and a restored centre gets them
+// back from the region. Ended ones stay, because a fee in arrears that began in their time is charged later.
+
+const (
+	discountLevel = 8 // the feature level from which a region applies them
+	maxDiscounts  = 24
+	levelLife     = 2 * time.Second // for how long a region's response counts
+)
+
+type storedDiscount struct {
+	contract.Discount
+	Reason string `json:"reason"`
+	By     string `json:"by"`
+}
+
+func discountsRef(region, subscription string) regionsettings.Ref {
+	return regionsettings.Ref{Kind: contract.DiscountSetting, Region: region, Key: subscription}
+}
+
+func readDiscounts(ctx context.Context, tx store.Tx, region, subscription string) ([]storedDiscount, error) {
+	list, err := regionsettings.Get[[]storedDiscount](ctx, tx, discountsRef(region, subscription))
+	if list == nil {
+		return nil, err
+	}
+	return *list, err
+}
+
+// saveDiscounts sends them to the service's home, and to any region that its account is about to move to.
+func (s *service) saveDiscounts(ctx context.Context, tx store.Tx, sub *accounts.Subscription, list []storedDiscount) error {
+	all, err := s.DB.Accounts(tx).SubscriptionsOf(ctx, sub.Account)
+	if err != nil {
+		return err
+	}
+	open, err := s.DB.Orders(tx).OpenOf(ctx, db.Column(all, func(x accounts.Subscription) string { return x.ID }))
+	if err != nil {
+		return err
+	}
+	regions := []string{sub.Home, sub.MovingTo}
+	for i := range open {
+		if open[i].Action == feed.ActionMove {
+			regions = append(regions, open[i].To)
+		}
+	}
+	list = list[max(len(list)-maxDiscounts, 0):]
+	for _, region := range slices.DeleteFunc(regions, func(name string) bool { return name == "" }) {
+		if err := regionsettings.Put(ctx, s.Env, tx, discountsRef(region, sub.ID), list); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// sendDiscountsAhead gives an account's discounts to the region that it is ordered to move to.
+func (s *service) sendDiscountsAhead(ctx context.Context, tx store.Tx, changes []observe.Change) error {
+	for i := range changes {
+		c := &changes[i]
+		if c.Kind != observe.OrderPlaced || c.Action != string(feed.ActionMove) {
+			continue
+		}
+		subs, err := s.DB.Accounts(tx).SubscriptionsOf(ctx, c.Account)
+		if err != nil {
+			return err
+		}
+		for k := range subs {
+			list, err := readDiscounts(ctx, tx, subs[k].Home, subs[k].ID)
+			if err == nil && list != nil {
+				err = regionsettings.Put(ctx, s.Env, tx, discountsRef(c.To, subs[k].ID), list)
+			}
+			if err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+type regionLevel struct {
+	Level int `json:"feature_level"`
+	at    time.Time
+}
+
+// checkRegion refuses a region that would go on charging the full fee: one that is offline, or not upgraded.
+func (s *service) checkRegion(ctx context.Context, region string) error {
+	value, _ := s.levels.Load(region)
+	known, _ := value.(regionLevel)
+	if time.Since(known.at) > levelLife { //meridian:wallclock
+		if s.asker.ask(ctx, region, feed.QueryStatus, "", &known) == noReply {
+			return fault.New(fault.Unavailable, "region", region, "the region did not respond", "try again when it is online")
+		}
+		known.at = time.Now() //meridian:wallclock
+		s.levels.Store(region, known)
+	}
+	if known.Level < discountLevel {
+		return fault.New(fault.Conflict, "region", region, "the region's version has no personal discounts",
+			"upgrade the region")
+	}
+	return nil
+}

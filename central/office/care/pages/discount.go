@@ -1,0 +1,70 @@
+package pages
+
+import (
+	"slices"
+	"time"
+
+	"github.com/a-h/templ"
+
+	"meridian/central/api"
+	"meridian/central/office/care/frame"
+	"meridian/central/office/care/status"
+	"meridian/central/office/console"
+	"meridian/central/office/internal/discounts"
+	"meridian/internal/web"
+)
+
+// discountPage gives a discount, or shows the present one and ends it.
+func discountPage(r *console.Request, o *status.Overview, s *status.Service) error {
+	f, title := r.Form, web.T(r, "Personal discount")
+	route, back := web.Path("/v1/subscriptions", s.ID, "discounts"), frame.Link(o.ID, "")
+	in := web.Bind(r, f, discounts.DiscountRequest{})
+	var preview discounts.ServiceDiscount
+	switch {
+	case !r.Submitted() || f.WentBack():
+	case f.Checked("end"):
+		if r.Submit(route+"/end", nil, nil) {
+			return r.Redirect(back, web.T(r, "The discount has ended."))
+		}
+	case f.Confirmed():
+		if r.Submit(route, in, nil) {
+			return r.Redirect(back, web.T(r, "The discount was given."))
+		}
+	case r.Submit(route+"/preview", in, &preview):
+		confirm := f.Confirm(web.Confirmation{Label: web.T(r, "Give the discount"), Back: true, Cancel: back})
+		return renderAction(r, o, s, title, inside(confirm, discountFacts(r, &preview)))
+	}
+	var list api.List[discounts.ServiceDiscount]
+	if err := r.Get(route, &list); err != nil {
+		return err
+	}
+	if i := slices.IndexFunc(list.Items, func(d discounts.ServiceDiscount) bool { return d.Live }); i >= 0 {
+		f.Set("end", "true")
+		return renderAction(r, o, s, title, inside(f.Post(""), f.Hidden("end"), discountFacts(r, &list.Items[i]),
+			dangerSubmit(web.T(r, "End the discount"), back)))
+	}
+	return renderAction(r, o, s, title, inside(f.Post(""),
+		paragraph(web.T(r, "It reduces the recurring fees that begin from now on, while the service keeps its plan.")),
+		f.Input(web.Field{Name: "percent", Type: "decimal", Label: web.T(r, "Percentage off"), Unit: "%"}),
+		f.Input(web.Field{Name: "amount", Type: "decimal", Label: web.T(r, "Or an amount off each period"),
+			Unit: o.Account(s.Account).Currency}),
+		f.Input(web.Field{Name: "until", Type: "date", Label: web.T(r, "Last day"), Required: true}),
+		f.Input(web.Field{Name: "reason", Label: web.T(r, "Reason"), Required: true}),
+		web.Submit(web.T(r, "Preview"), back)))
+}
+
+func discountFacts(r *console.Request, d *discounts.ServiceDiscount) templ.Component {
+	size := web.MoneyCell(r, d.Amount, d.Currency)
+	if d.Percent != "" {
+		size = web.Text(web.Decimal(r, d.Percent) + "%")
+	}
+	const halfDay = 12 * time.Hour // the plan's zone may not be the reader's
+	return web.Facts(
+		web.Fact{Label: web.T(r, "Off each period"), Value: size},
+		web.Fact{Label: web.T(r, "Starts"), Value: web.TimeCell(r, d.From)},
+		web.Fact{Label: web.T(r, "Last day"), Value: web.Text(web.Date(r, d.Until.Add(-halfDay)))},
+		web.Fact{Label: web.T(r, "Fees reduced"), Value: web.Text(web.Number(r, d.Fees)), Hide: d.Fees == 0},
+		web.Fact{Label: web.T(r, "Total discount"), Value: web.MoneyCell(r, d.Worth, d.Currency), Hide: d.Worth == ""},
+		web.Fact{Label: web.T(r, "Reason"), Value: web.Text(d.Reason).WithNote(d.By)},
+	)
+}
