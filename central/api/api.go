@@ -211,6 +211,8 @@ type outcome struct {
 	moved  *Moved // if set, it is held against the user's limit
 	second bool   // it needs a second person whatever its amount
 	held   any    // if set, a proposal stores it in place of the request's body
+
+	approver *Approver // may be nil
 }
 
 type writer func(ctx context.Context, tx store.Tx, r request) (outcome, error)

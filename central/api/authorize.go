@@ -52,6 +52,16 @@ func errNational(user access.Principal) error {
 type demand struct {
 	permission access.Permission
 	refs       []Ref
+	summary    string // of a proposal, if it is not the route's
+}
+
+// of returns what a request asks of its approver. who may be nil.
+func (d demand) of(who *Approver) demand {
+	if who == nil {
+		return d
+	}
+	refs := mapped(who.Regions, func(name string) Ref { return Ref{Field: "region", Kind: RegionRef, ID: name} })
+	return demand{permission: who.Permission, refs: refs, summary: who.Summary}
 }
 
 // demandOf reads from a request the objects that it names.

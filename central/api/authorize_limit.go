@@ -82,6 +82,7 @@ func (a *API) change(r *http.Request, route *Route, req request, record access.A
 		return a.changeByTwo(r, route, req, record)
 	}
 	d := route.demandOf(req)
+	var second demand
 	answer, err := a.once(r, req, record, func(ctx context.Context, tx store.Tx, req request) (outcome, error) {
 		if err := a.admit(ctx, tx, route, req.user, d); err != nil {
 			return outcome{}, err
@@ -90,7 +91,7 @@ func (a *API) change(r *http.Request, route *Route, req request, record access.A
 		if err != nil {
 			return did, err
 		}
-		if did.second {
+		if second = d.of(did.approver); did.second {
 			return did, errTried
 		}
 		allowance := a.AllowanceOf(req.user)
@@ -99,12 +100,12 @@ func (a *API) change(r *http.Request, route *Route, req request, record access.A
 		case err != nil:
 			return did, err
 		case !within:
-			return did, &overLimitError{excess, d, sumUnder(excess.Limit, values), did.held}
+			return did, &overLimitError{excess, second, sumUnder(excess.Limit, values), did.held}
 		}
 		return did, allowance.Save(ctx, tx)
 	})
 	if errors.Is(err, errTried) {
-		return a.proposeRequest(r, route, req, record, d)
+		return a.proposeRequest(r, route, req, record, second)
 	}
 	over, is := errors.AsType[*overLimitError](err)
 	if !is {
@@ -118,7 +119,8 @@ func (a *API) change(r *http.Request, route *Route, req request, record access.A
 // hold stores a request as a proposal.
 func (a *API) hold(ctx context.Context, tx store.Tx, route *Route, req request, over *overLimitError) (outcome, error) {
 	held := HeldRequest{
-		Route: route.Pattern(), Path: map[string]string{}, Query: req.query, Body: req.body, Summary: route.Summary,
+		Route: route.Pattern(), Path: map[string]string{}, Query: req.query, Body: req.body,
+		Summary:    cmp.Or(over.demand.summary, route.Summary),
 		Permission: over.demand.permission, Refs: over.demand.refs, Account: over.Account, Amount: over.amount, Limit: over.Most, Currency: over.Currency,
 		LimitOf: over.Limit, Object: over.Object, Used: over.Used, AllAccounts: over.AllAccounts,
 	}

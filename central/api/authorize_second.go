@@ -43,7 +43,9 @@ func (a *API) proposeRequest(r *http.Request, route *Route, req request, record 
 		held.Path[m[1]] = req.path(m[1])
 		says[0] += ": " + req.path(m[1])
 	}
-	if !route.DualApproval { // no page words these requests
+	if d.summary != "" {
+		says = []string{d.summary}
+	} else if !route.DualApproval { // no page words these requests
 		says = append(says, string(req.body))
 	}
 	body, err := json.Marshal(held)

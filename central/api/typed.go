@@ -30,8 +30,17 @@ type Call struct {
 	NeedsSecond bool
 	// Held, if set, is the body that waits for approval in place of the request's. Set it when the request holds a secret.
 	Held any
+	// Approver, if set, says who can approve the write, where the route and the request do not show it.
+	Approver *Approver
 	// Approved is true while a write is carried out that a second person has approved.
 	Approved bool
+}
+
+// Approver is what a second person needs to approve a write.
+type Approver struct {
+	Permission access.Permission
+	Regions    []string // all of them; none means the whole country
+	Summary    string   // replaces the route's in the proposal
 }
 
 // Moved is the money that a write has moved on an account.
@@ -115,7 +124,8 @@ func writeRoute[In, Out any](a *API, op Op, fn Writer[In, Out]) *Route {
 		}
 		c := req.call()
 		out, err := fn(ctx, tx, c, in)
-		return outcome{object: c.Object, before: c.Before, after: out, audited: c.After, stored: c.Stored, moved: c.Moved, second: c.NeedsSecond, held: c.Held}, err
+		return outcome{object: c.Object, before: c.Before, after: out, audited: c.After, stored: c.Stored,
+			moved: c.Moved, second: c.NeedsSecond, held: c.Held, approver: c.Approver}, err
 	}
 	return route
 }
