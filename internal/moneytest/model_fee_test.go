@@ -80,7 +80,7 @@ func (s *service) chargeFee(f *runningFee, until instant) *charge {
 	if f.proration != none || f.byDays || until < next {
 		price = f.plan.currency.share(price, f.days(begin, until), f.days(first, next), true)
 	}
-	c := s.newFee(f, f.recurring, s.discounted(f, price), begin, until)
+	c := s.newFee(f, f.recurring, s.lessPersonal(f, s.discounted(f, price)), begin, until)
 	if f.arrears { // its line ends when it is charged
 		c.accrued, c.from, c.until = true, f.next.day(), (min(until, s.owner.now)-1).day()+1
 	}

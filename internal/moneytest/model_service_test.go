@@ -24,6 +24,7 @@ type service struct {
 	codes    []string                // of the promotions that it has had
 	promoted map[promotedFee]instant // when each promotion ends for each fee, also of earlier plans
 	peak     peak
+	personal []personalDiscount
 }
 
 // term is a contract's minimum term, with its fee for leaving before the last day.
