@@ -40,6 +40,8 @@ import (
 	"meridian/central/office/internal/emergency"
 	"meridian/central/office/internal/exporters"
 	"meridian/central/office/internal/launch"
+	"meridian/central/office/internal/mass"
+	masspages "meridian/central/office/internal/mass/pages"
 	"meridian/central/office/internal/merging"
 	mergingpages "meridian/central/office/internal/merging/pages"
 	"meridian/central/office/internal/outbox"
@@ -221,6 +223,8 @@ func Register(env *feature.Env) (*Office, error) { //nolint:funlen // a list
 		Leads: o.Leads, Dealers: o.Dealers, Notify: o.Notify,
 	})
 	salespages.Register(env.Console)
+	mass.Register(env, mass.Deps{Customers: o.Customers, Flows: flows, Pauses: holidays, Notify: o.Notify})
+	masspages.Register(env.Console)
 
 	// Self-care.
 	o.Portal = portal.Register(env, o.Customers, o.Notify, guard)

@@ -20,12 +20,12 @@ func Areas() []Area {
 		area("platform", "db jobs events feature console platform projection calendar throttle regionactions regionsettings reference "+
 			"restored backups housekeeping agenda sandbox cgnat branchfilter clause hold loop outbox readtx rollup roster settings tz"),
 		area("staff", "roles signin inbox auditlog"),
-		area("customers", "customers care pauses warnings offerings naming bundles addons"),
+		area("customers", "customers care pauses warnings offerings naming bundles addons discounts selection"),
 		area("billing", "entities invoices invoiceforms billing postpaid collections burst taxcodes"),
 		area("payments", "intake cashdesk vouchers bank terminals gateways books emergency"),
 		area("network", "network loginrules alerts cdrsources pools replies nocaccess realms exporters"),
 		area("support", "notify tickets mailbox outages webhooks partners"),
-		area("sales", "leads dealers advisor launch sales screening contracts equipment termination merging branches"),
+		area("sales", "leads dealers advisor launch sales screening contracts equipment termination merging branches mass"),
 		area("selfcare", "portal selfcare"),
 		area("insight", "reports analytics assurance churn campaigns simulation setup sitemap"),
 	}

@@ -124,6 +124,8 @@ var sections = []struct{ section, pages string }{
 	{"office/notifications#delivery", "notifications/log customers/*/messages"},
 	{"office/notifications#customer-warnings", "warnings"},
 	{"office/campaigns", "campaigns"},
+	{"office/mass-changes", "mass-changes mass-change-rules"},
+	{"office/discounts", "customers/*/discount"},
 
 	{"network/noc-console#regions", "regions"},
 	{"network/noc-console#sessions-and-the-login-log", "sessions"},

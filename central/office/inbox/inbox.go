@@ -30,6 +30,7 @@ const (
 type Approval struct {
 	ID         string    `json:"id"`
 	Kind       string    `doc:"payment, reversal, debit, transfer, promised_payment, credit_limit, vouchers, an adjustment's kind or other for an amount above a limit; otherwise the proposal's action, such as publish." json:"kind"`
+	MassChange string    `doc:"The id of the mass change that it would start." json:"mass_change,omitempty"`
 	Says       []string  `doc:"What it would do, in English." json:"says" needs:"money:read"`
 	Reason     string    `json:"reason,omitempty"`
 	Request    *Request  `doc:"Present for an amount above a limit, and for the reversal of a cash receipt." json:"request,omitempty"`
@@ -216,12 +217,19 @@ func (s service) view(ctx context.Context, tx store.Tx, user access.Principal, p
 	if p.Action == api.DualApproval {
 		var held api.HeldRequest
 		held, err = api.HeldRequestOf(p)
-		a.Month = held.Path["month"]
+		a.Month, a.MassChange = held.Path["month"], massChangeOf(held)
 		if held.Route == "POST /v1/cash/receipts/{id}/reverse" {
 			err = addReceipt(ctx, tx, a, held.Path["id"])
 		}
 	}
 	return a, err
+}
+
+func massChangeOf(held api.HeldRequest) string {
+	if held.Route != "POST /v1/mass-changes/{id}/start" {
+		return ""
+	}
+	return held.Path["id"]
 }
 
 // addReceipt shows whose cash a reversal would hand back, and how much.
@@ -243,6 +251,7 @@ func (s service) addRequest(ctx context.Context, tx store.Tx, a *Approval, p app
 	if err != nil {
 		return err
 	}
+	a.MassChange = massChangeOf(held)
 	a.Request = &Request{
 		Amount: held.Amount.String(), Limit: held.Limit.String(), Currency: string(held.Currency), Account: held.Account,
 		Partner: held.Field("partner"), Method: held.Field("method"), Note: cmp.Or(held.Field("reference"), held.Field("reason")),

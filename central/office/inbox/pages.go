@@ -27,6 +27,9 @@ func registerPages(env *feature.Env) {
 
 // title says in one line what a proposal would do.
 func (a Approval) title(ctx context.Context) string {
+	if a.MassChange != "" {
+		return web.T(ctx, "Start a mass change")
+	}
 	if q := a.Request; q != nil {
 		amount, who := web.Money(ctx, q.Amount, q.Currency), q.Payer.name()
 		if q.Partner != "" {
@@ -170,7 +173,9 @@ func (a Approval) facts(r *console.Request) (facts []web.Fact) {
 			{Label: web.T(r, "Reference or reason"), Value: web.Text(q.Note), Hide: q.Note == ""},
 		}
 	}
+	preview := web.Link(web.T(r, "See who is changed, and how"), web.Path("/console/mass-changes", a.MassChange))
 	return append(facts,
+		web.Fact{Label: web.T(r, "Mass change"), Value: preview, Hide: a.MassChange == ""},
 		web.Fact{Label: web.T(r, "Reason"), Value: web.Text(a.Reason), Hide: a.Reason == ""},
 		web.Fact{Label: web.T(r, "Asked by"), Value: web.Text(web.Join(r, a.ProposedBy, web.DateTime(r, a.ProposedAt)))},
 		web.Fact{Label: web.T(r, "Waits until"), Value: web.TimeCell(r, a.ExpiresAt), Hide: a.Status != waiting},

@@ -27,7 +27,7 @@ func laneOf(kind string) lane {
 		return billingLane
 	case "notify", "warnings", "campaigns", "mailbox", "outages":
 		return messageLane
-	case "analytics", "archive", "assurance", "churn", "projection", "sessions":
+	case "analytics", "archive", "assurance", "churn", "mass", "projection", "sessions":
 		return longLane
 	}
 	return shortLane

@@ -245,3 +245,10 @@ func (s service) getNAS(ctx context.Context, tx store.Tx, _ *api.Call, in nasReq
 	n := found[0]
 	return NAS{ID: n.ID, Region: n.Region, Address: n.Address, Vendor: n.Vendor, CoA: n.CoA, Service: n.Service, Calls: n.Calls}, nil
 }
+
+// Silent lists the regions that were once connected, and whose heartbeats have stopped.
+func Silent(ctx context.Context, tx store.Tx) ([]string, error) {
+	since := time.Now().Add(-offlineAfter) //meridian:wallclock
+	return db.Values[string](ctx, tx, "list silent regions",
+		`SELECT region FROM region_contacts WHERE region > '' AND heard_at < $1`, since)
+}

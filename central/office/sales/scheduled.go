@@ -112,3 +112,8 @@ func (f *Flows) Cancel(ctx context.Context, tx store.Tx, order string) error {
 	_, err := change(f.s, f.s.unschedule)(ctx, tx, &api.Call{}, Ref{ID: order})
 	return err
 }
+
+// Orders reads orders of any region, without their data.
+func (f *Flows) Orders(ctx context.Context, tx store.Tx, ids []string) ([]Order, error) {
+	return db.Rows[Order](ctx, tx, "read orders", `SELECT `+columns+` FROM sales_orders WHERE id = ANY($1::TEXT[])`, ids)
+}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"net/url"
 	"strconv"
+	"strings"
 	"time"
 
 	"meridian/central/access"
@@ -12,6 +13,7 @@ import (
 	"meridian/central/office/console"
 	"meridian/central/office/customers"
 	"meridian/central/office/internal/branchfilter"
+	"meridian/central/office/internal/selection"
 	"meridian/internal/feed"
 	"meridian/internal/web"
 )
@@ -24,6 +26,14 @@ func fetch(r *console.Request, path string, query url.Values, out any) error {
 	if limit, _ := strconv.Atoi(query.Get("limit")); limit > maxPage {
 		query.Set("limit", strconv.Itoa(maxPage))
 	}
+	if err := toAPI(r, query); err != nil {
+		return err
+	}
+	return r.Get(path+"?"+query.Encode(), out)
+}
+
+// toAPI rewrites a page's days and amounts as the routes take them.
+func toAPI(r *console.Request, query url.Values) error {
 	typed := &web.Form{Values: query}
 	for _, name := range []string{"min_balance", "max_balance", "min_amount", "max_amount"} {
 		if query.Has(name) {
@@ -40,7 +50,30 @@ func fetch(r *console.Request, path string, query url.Values, out any) error {
 		}
 		query.Set(name, day.AddDate(0, 0, daysLater).Format(time.RFC3339))
 	}
-	return r.Get(path+"?"+query.Encode(), out)
+	return nil
+}
+
+// serveSelectable is serve for a list whose rows can be changed together. of returns a row's id and name.
+func serveSelectable[T any](r *console.Request, of func(*T) (id, name string), l console.List[T]) error {
+	filter := url.Values{}
+	for _, f := range l.Filters {
+		if value := r.Query(f.Name); value != "" {
+			filter.Set(f.Name, value)
+		}
+	}
+	if filter.Has("do") || toAPI(r, filter) != nil {
+		return serve(r, l)
+	}
+	tick := web.Column[T]{Cell: func(row T) web.Cell {
+		id, name := of(&row)
+		return selection.Checkbox(id, web.T(r, "Select {name}", cmp.Or(name, id)))
+	}}
+	for _, bar := range console.Extensions[selection.Bar](r) {
+		if l.Lead = bar.Part(bar.Words(r), r, strings.TrimPrefix(l.Path, "/v1/"), filter); l.Lead != nil {
+			l.Columns = append([]web.Column[T]{tick}, l.Columns...)
+		}
+	}
+	return serve(r, l)
 }
 
 // serve shows a list of customers' data.

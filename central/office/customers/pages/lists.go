@@ -59,7 +59,7 @@ func accountsPage(r *console.Request) error {
 		{Title: web.T(r, "Available"), Numeric: true, Hide: !r.Can(access.MoneyRead), Cell: func(a row) web.Cell { return web.MoneyCell(r, a.Available, a.Currency) }},
 		{Title: web.T(r, "Created"), Sort: "created", Cell: func(a row) web.Cell { return dayCell(r, a.CreatedAt) }},
 	}...)
-	return serve(r, console.List[row]{
+	return serveSelectable(r, func(a *row) (string, string) { return a.ID, a.Number }, console.List[row]{
 		Title: web.T(r, "Accounts"), Path: "/v1/accounts", Filters: ofCustomer(filters...), Columns: columns,
 		ExportColumns: withCurrency(r, columns, func(a *row) string { return a.Currency }),
 		Empty:         web.T(r, "There are no accounts yet. Each new customer gets one."),
@@ -73,7 +73,7 @@ func subscriptionsPage(r *console.Request) error {
 		return err
 	}
 	personal := r.Can(access.PersonalRead)
-	return serve(r, console.List[row]{
+	return serveSelectable(r, func(s *row) (string, string) { return s.ID, s.Login }, console.List[row]{
 		Title: web.T(r, "Services"), Path: "/v1/subscriptions", Filters: ofCustomer(choices.filters()...),
 		Empty: web.T(r, "There are no services yet. Open a customer and add one."),
 		Columns: append(ownerColumns(r, "", func(s *row) owner { return owner{s.Customer, s.CustomerName, s.Account, s.AccountNumber} }), []web.Column[row]{

@@ -150,7 +150,7 @@ func listCustomers(r *console.Request, others []web.Cell) error {
 		}
 		list.Above = web.Group(web.Notice(web.Neutral, "", web.T(r, "Also found:"), links...), list.Above)
 	}
-	return serve(r, list)
+	return serveSelectable(r, func(c *customers.Summary) (string, string) { return c.ID, c.Name }, list)
 }
 
 // customerColumns are for the page or for a file, which has plain values in more columns.

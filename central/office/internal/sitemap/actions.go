@@ -48,6 +48,7 @@ var actions = []page{
 	{label: web.Mark("Print batch"), path: "invoices/print", also: access.CustomersExport,
 		hint: web.Mark("Print invoices")},
 	{label: web.Mark("New vouchers"), path: "vouchers/new", national: true},
+	{label: web.Mark("Mass changes"), path: "mass-changes"},
 	{label: web.Mark("New campaign"), path: "campaigns/new", national: true},
 	{label: web.Mark("New user"), path: "users/new", hint: web.Mark("Invite a colleague")},
 	{label: web.Mark("My profile"), path: "profile",

@@ -16,7 +16,7 @@ var daily = []section{
 		{label: web.Mark("Approvals"), path: "approvals"},
 	}},
 	{web.Mark("Customers"), []page{
-		{label: web.Mark("Customers"), path: "customers", owns: "search"},
+		{label: web.Mark("Customers"), path: "customers", owns: "search mass-changes"},
 		{label: web.Mark("Accounts"), path: "accounts"},
 		{label: web.Mark("Services"), path: "subscriptions"},
 		{label: web.Mark("Service changes"), path: "orders", among: ownersAnd(access.ServicesWrite, access.NetworkRead)},

@@ -105,6 +105,7 @@ func statements() []string {
 		`UPDATE bank_imports SET name = 'statement', state = 'done'`,
 		`UPDATE bank_lines SET sealed = NULL`,
 		`UPDATE agent_payments SET payer = NULL`,
+		`DELETE FROM mass_keys`, `DELETE FROM mass_rows`, `DELETE FROM mass_changes`,
 		`UPDATE agent_differences SET payer = NULL, note = ''`,
 		`UPDATE card_links SET checkout_url = ''`,
 		`UPDATE notification_recipients SET chat = NULL, link = ''`,

@@ -22,7 +22,7 @@ import (
 
 // mayRefuse lists the routes that can refuse an admitted user because of what the request asks.
 // Their own tests cover when they do.
-var mayRefuse = []string{"POST /v1/orders", "POST /v1/proposals/decide", "POST /v1/approvals/{id}/withdraw"}
+var mayRefuse = []string{"POST /v1/orders", "POST /v1/mass-changes", "POST /v1/proposals/decide", "POST /v1/approvals/{id}/withdraw"}
 
 type walk struct {
 	*testing.T
@@ -96,7 +96,7 @@ func (w walk) checkDeclaration(r *api.Route) {
 		w.Errorf("%s: Amount must name a field, under a permission that can have a limit", r.Pattern())
 	}
 	booksNothing := []string{"/v1/accounts/{id}/payment-links", "/v1/accounts/{id}/pro-formas", "/v1/invoices/{id}/disputes", "/v1/tickets/disputes",
-		"/v1/promotions", "/v1/promotions/{id}"}
+		"/v1/promotions", "/v1/promotions/{id}", "/v1/mass-changes"}
 	if r.Amount == "" && !r.MayWait && r.Changes && hasField(r.In, "amount") && !slices.Contains(booksNothing, r.Path) {
 		w.Errorf("%s takes an amount: set Amount, and call api.Count unless the core books it", r.Pattern())
 	}

@@ -1,0 +1,4 @@
+CREATE TABLE IF NOT EXISTS mass_settings (
+	id TEXT NOT NULL PRIMARY KEY,
+	settings TEXT NOT NULL
+)

@@ -1,0 +1,86 @@
+package mass
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"meridian/central/access"
+	"meridian/central/internal/corerows"
+	"meridian/central/store"
+)
+
+// step works on one row. A fault refuses that row, and any other error stops the job.
+type step func(w *worker, ctx context.Context, tx store.Tx, r *row) error
+
+// Action is one thing that a mass change can do.
+type Action struct {
+	Name       string
+	Permission access.Permission
+	Opposite   string // empty if nothing undoes it
+
+	unit               string // what a row is
+	required, optional string // fields of MassTerms
+	early              bool   // on a date, it must come before the renewal of that instant
+
+	estimate step // optional: gives a row of the preview its amounts and its warning
+	apply    step // sets Command, SalesOrder and EffectiveAt if the row is to wait for them
+	withdraw step // set if the single action itself takes a later date
+}
+
+// Actions lists them in the order of the console.
+func Actions() []Action {
+	const (
+		customer, account, line = corerows.ByCustomer, corerows.ByAccount, corerows.BySubscription
+		edit, adjust, order     = access.CustomersWrite, access.BalancesAdjust, access.ServicesWrite
+	)
+	return []Action{
+		{Name: "change_plan", Permission: order, Opposite: "change_plan", unit: line, optional: "offering force",
+			estimate: (*worker).estimatePlan, apply: (*worker).order, withdraw: (*worker).cancelOrder},
+		{Name: "discount", Permission: adjust, Opposite: "end_discount", unit: line,
+			required: "until", optional: "percent amount currency",
+			estimate: (*worker).estimateDiscount, apply: (*worker).discount, withdraw: (*worker).withdrawDiscount},
+		{Name: "end_discount", Permission: adjust, Opposite: "discount", unit: line, early: true,
+			apply: (*worker).endDiscount},
+		{Name: "credit", Permission: adjust, Opposite: "charge", unit: account,
+			required: "amount", optional: "currency tax_code", estimate: (*worker).estimateAmount, apply: (*worker).adjust},
+		{Name: "charge", Permission: adjust, Opposite: "credit", unit: account,
+			required: "amount", optional: "currency tax_code", estimate: (*worker).estimateAmount, apply: (*worker).adjust},
+		{Name: "pause", Permission: order, Opposite: "resume", unit: line, required: "until",
+			estimate: (*worker).estimatePause, apply: (*worker).pause, withdraw: (*worker).cancelPause},
+		{Name: "resume", Permission: order, Opposite: "pause", unit: line,
+			estimate: (*worker).estimateRestart, apply: (*worker).resume},
+		{Name: "bar", Permission: order, Opposite: "unbar", unit: line, early: true, apply: (*worker).bar},
+		{Name: "unbar", Permission: order, Opposite: "bar", unit: line,
+			estimate: (*worker).estimateRestart, apply: (*worker).bar},
+		{Name: "tag", Permission: edit, Opposite: "untag", unit: customer, required: "tag", apply: (*worker).tag},
+		{Name: "untag", Permission: edit, Opposite: "tag", unit: customer, required: "tag", apply: (*worker).tag},
+		{Name: "message", Permission: edit, unit: customer, required: "channel text", optional: "subject",
+			apply: (*worker).message},
+		{Name: "terminate", Permission: order, unit: line, optional: "cause force",
+			estimate: (*worker).estimateEnd, apply: (*worker).order, withdraw: (*worker).cancelOrder},
+	}
+}
+
+// ActionNamed returns an action, or nil.
+func ActionNamed(name string) *Action {
+	for _, a := range Actions() {
+		if a.Name == name {
+			return &a
+		}
+	}
+	return nil
+}
+
+// PerService reports whether each row is a service.
+func (a *Action) PerService() bool { return a.unit == corerows.BySubscription }
+
+// Requires reports whether a field of MassTerms must be given.
+func (a *Action) Requires(field string) bool {
+	return slices.Contains(strings.Fields(a.required), field)
+}
+
+// Takes reports whether a field of MassTerms may be given.
+func (a *Action) Takes(field string) bool {
+	return a.Requires(field) || slices.Contains(strings.Fields(a.optional), field)
+}

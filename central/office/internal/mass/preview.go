@@ -1,0 +1,189 @@
+package mass
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"time"
+
+	"meridian/central/access"
+	"meridian/central/internal/isolation"
+	"meridian/central/office/care"
+	"meridian/central/office/db"
+	"meridian/central/office/internal/tz"
+	"meridian/central/office/jobs"
+	"meridian/central/store"
+	"meridian/internal/zones"
+)
+
+// selected is the checkpoint of a preview whose rows are all stored. Before that it is the list's cursor.
+const selected = "all selected"
+
+// errTried rolls back the actions of a preview.
+var errTried = errors.New("the rows were only tried")
+
+func (s *service) preview(ctx context.Context, job *jobs.Run) error {
+	w, err := s.newWorker(job)
+	if err != nil {
+		return err
+	}
+	ctx = isolation.Snapshot(ctx) // it commits only to its own rows, under the change's lock
+	err = w.commit(ctx, func(context.Context, store.Tx, *jobs.Progress) error { return nil })
+	for err == nil && !w.progress.Finished {
+		if w.progress.Checkpoint == selected {
+			err = w.tryNext(ctx)
+		} else {
+			err = w.selectNext(ctx)
+		}
+	}
+	if f := refusal(err); f != nil {
+		return w.commit(ctx, func(ctx context.Context, tx store.Tx, p *jobs.Progress) error {
+			w.State, w.Problem, p.Finished = Failed, f.Message, true
+			if f.Field != "" {
+				w.Problem = f.Field + ": " + f.Message + ": " + f.Remedy
+			}
+			return endSelection(ctx, tx, &w.change)
+		})
+	}
+	return err
+}
+
+// endSelection saves a change without its filter and keys, which may be personal data.
+func endSelection(ctx context.Context, tx store.Tx, c *change) error {
+	if err := dropKeys(ctx, tx, c.ID, allLines); err != nil {
+		return err
+	}
+	c.List, c.Filter = "", ""
+	return saveChange(ctx, tx, c)
+}
+
+func (w *worker) selectNext(ctx context.Context) error {
+	keys, next, err := w.nextKeys(ctx, w.progress.Checkpoint)
+	if err != nil {
+		return err
+	}
+	rows, err := w.expand(ctx, keys)
+	if err != nil {
+		return err
+	}
+	return w.commit(ctx, func(ctx context.Context, tx store.Tx, p *jobs.Progress) error {
+		added, err := writeRows(ctx, tx, rows, `DO NOTHING`)
+		p.Checkpoint, p.Total = cmp.Or(next, selected), p.Total+added
+		switch {
+		case err != nil:
+			return err
+		case p.Total > MaxRows:
+			return errTooMany()
+		case next == "":
+			return endSelection(ctx, tx, &w.change)
+		case w.List != "":
+			return nil
+		}
+		return dropKeys(ctx, tx, w.ID, keys[len(keys)-1].Line)
+	})
+}
+
+// tryNext previews some rows, or finishes the preview.
+func (w *worker) tryNext(ctx context.Context) error {
+	rows, err := store.Read(ctx, w.DB, "mass.rows", func(ctx context.Context, tx store.Tx) ([]row, error) {
+		return nextRows(ctx, tx, w.ID, Previewing, 8*batchSize)
+	})
+	for rest := rows; err == nil && len(rest) > 0; {
+		var n int
+		n, err = w.try(access.WithPrincipal(ctx, w.user), rest[:min(len(rest), batchSize)])
+		rest = rest[n:]
+	}
+	if err != nil {
+		return err
+	}
+	return w.commit(ctx, func(ctx context.Context, tx store.Tx, p *jobs.Progress) (err error) {
+		if p.Done += int64(len(rows)); len(rows) > 0 {
+			return saveRows(ctx, tx, rows)
+		}
+		w.State, p.Finished = Ready, true
+		w.change.Customers, err = db.Value[int64](ctx, tx, "count customers",
+			`SELECT count(DISTINCT customer) FROM mass_rows WHERE mass_change = $1 AND state = 'ready'`, w.ID)
+		if err != nil {
+			return err
+		}
+		return saveChange(ctx, tx, &w.change)
+	})
+}
+
+// try previews rows up to the first that is refused, and returns how many those are.
+func (w *worker) try(ctx context.Context, rows []row) (int, error) {
+	var tried []row
+	err := w.DB.Do(ctx, "mass.try", func(ctx context.Context, tx store.Tx) error {
+		if err := store.ByKey(ctx, tx); err != nil {
+			return err
+		}
+		tried = nil
+		for _, r := range rows {
+			r.State = Ready
+			err := w.tryRow(ctx, tx, &r)
+			f := refusal(err)
+			if err != nil && f == nil {
+				return err
+			}
+			if f != nil && !offline(f) {
+				r.State, r.Note, r.Amount, r.Monthly, r.EffectiveAt = Skipped, f.Message, 0, 0, time.Time{}
+			}
+			if tried = append(tried, r); f != nil {
+				break
+			}
+		}
+		return errTried
+	})
+	if !errors.Is(err, errTried) {
+		return 0, err
+	}
+	return copy(rows, tried), nil
+}
+
+func (w *worker) tryRow(ctx context.Context, tx store.Tx, r *row) error {
+	if w.Terms.Currency != "" && w.Terms.Currency != r.Currency {
+		return refuse("the account has another currency")
+	}
+	if w.action.withdraw == nil { // the single action knows no later date, so the row waits here
+		var err error
+		if r.EffectiveAt, err = w.instant(ctx, tx, r); err != nil {
+			return err
+		}
+		if r.DueAt = r.EffectiveAt; w.action.early && !r.DueAt.IsZero() {
+			r.DueAt = r.DueAt.Add(-15 * time.Minute)
+		}
+	}
+	if w.action.estimate != nil {
+		if err := w.action.estimate(w, ctx, tx, r); err != nil {
+			return err
+		}
+	}
+	trial := *r
+	return w.apply(ctx, tx, &trial)
+}
+
+// instant returns when a row is to take effect, in the time zone of its plan. It is zero for at once.
+func (w *worker) instant(ctx context.Context, tx store.Tx, r *row) (at time.Time, _ error) {
+	if w.Terms.When == Now || r.Subscription == "" {
+		return w.Terms.day(tz.Of(w.Installation)), nil
+	}
+	plan, err := w.Core.Catalog.Latest(ctx, tx, "offering", r.Offering)
+	if err != nil {
+		return at, err
+	}
+	zone, err := zones.Load(zones.Latest, plan.Zone)
+	if err != nil {
+		return at, err
+	}
+	if w.Terms.When != PeriodEnd {
+		return w.Terms.day(zone), nil
+	}
+	sub, err := w.Core.Accounts.Subscription(ctx, tx, "id", r.Subscription)
+	if err != nil {
+		return at, err
+	}
+	if at, _, err = care.PeriodEnd(ctx, tx, w.Env, &sub, w.Now()); err == nil && at.IsZero() {
+		err = refuse("no paid period is running")
+	}
+	return at.In(zone), err
+}

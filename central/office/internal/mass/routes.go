@@ -1,0 +1,164 @@
+package mass
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"meridian/central/access"
+	"meridian/central/api"
+	"meridian/central/fault"
+	"meridian/central/internal/corerows"
+	"meridian/central/office/internal/readtx"
+	"meridian/central/office/internal/settings"
+	"meridian/central/office/internal/tz"
+	"meridian/central/store"
+)
+
+// previewLife is how long after its preview a change can be started.
+const previewLife = 7 * 24 * time.Hour
+
+// MassRequest asks for the preview of a mass change.
+type MassRequest struct {
+	MassSelection
+	MassTerms
+}
+
+type byID struct {
+	ID string `json:"-" path:"id"`
+}
+
+func (s *service) routes() {
+	read := func(path, id, summary string) api.Op {
+		return api.Op{Path: Route + path, ID: id, Summary: summary, Tag: "Mass changes",
+			Permission: access.CustomersRead, Scope: api.Filtered}
+	}
+	write := func(path, id, summary string) api.Op {
+		op := read(path, id, summary)
+		op.Description = "It needs the permission of the single action."
+		op.Permission, op.Or = access.ServicesWrite, []access.Permission{access.BalancesAdjust, access.CustomersWrite}
+		op.And = []access.Permission{access.CustomersRead}
+		return op
+	}
+	create := write("", "preview-mass-change", "Select customers and preview a mass change")
+	create.MaxBody, create.Unpacks = 12<<20, true
+	start := write("/{id}/start", "start-mass-change", "Start a mass change as it was previewed")
+	start.MayWait = true
+	api.Post(s.API, create, s.create)
+	api.Post(s.API, start, s.move(Running, Ready))
+	api.Post(s.API, write("/{id}/pause", "pause-mass-change", "Pause a mass change"), s.move(Paused, Running))
+	api.Post(s.API, write("/{id}/resume", "resume-mass-change", "Resume a mass change"), s.move(Running, Paused))
+	api.Post(s.API, write("/{id}/cancel", "cancel-mass-change", "Withdraw what has not taken effect of a mass change"),
+		s.move(Cancelling, Previewing, Ready, Running, Paused, Done, Cancelling))
+	readtx.Get(s.Env, read("", "list-mass-changes", "List mass changes, newest first"), listChanges)
+	readtx.Get(s.Env, read("/{id}", "get-mass-change", "Get a mass change with its counts and totals"), s.get)
+	readtx.Get(s.Env, read("/{id}/rows", "list-mass-change-rows", "List the rows of a mass change"), s.listRows)
+
+	get := read("/settings", "get-mass-change-settings", "Get the settings of mass changes")
+	set := read("/settings", "set-mass-change-settings", "Set when a mass change needs a second person")
+	get.Scope, get.Or = api.Shared, []access.Permission{access.StaffManage}
+	set.Scope, set.Permission = api.National, access.StaffManage
+	readtx.Get(s.Env, get, readtx.Plain(loadSettings))
+	api.Post(s.API, set, func(ctx context.Context, tx store.Tx, _ *api.Call, in MassSettings) (MassSettings, error) {
+		return in, settings.Save(ctx, tx, settingsRow(), in)
+	})
+}
+
+func settingsRow() settings.Row {
+	return settings.Row{Table: "mass_settings", Column: "settings", Key: settings.Key{"id": "all"}}
+}
+
+func loadSettings(ctx context.Context, tx store.Tx) (MassSettings, error) {
+	return settings.Load(ctx, tx, settingsRow(), MassSettings{ApprovalAbove: 100})
+}
+
+func permit(user access.Principal, action string) error {
+	if need := ActionNamed(action).Permission; !user.Can(need) {
+		return fault.New(fault.Forbidden, "action", action, "your role does not allow this",
+			"ask an admin for a role with the permission "+string(need))
+	}
+	return nil
+}
+
+func (s *service) create(ctx context.Context, tx store.Tx, call *api.Call, in MassRequest) (out MassChange, err error) {
+	if err := permit(call.User, in.Action); err != nil {
+		return out, err
+	}
+	if err := s.checkTerms(ctx, tx, &in.MassTerms); err != nil {
+		return out, err
+	}
+	c := change{Actor: call.User.ID, MassChange: MassChange{ID: s.NewID(), State: Previewing, Terms: in.MassTerms,
+		Regions: call.User.Regions, CreatedBy: call.User.Login, CreatedAt: s.Now().UTC()}}
+	if err := s.storeSelection(ctx, tx, call.User, &c, &in.MassSelection); err != nil {
+		return out, err
+	}
+	if c.Number, err = corerows.NextNumber(ctx, tx, "mass_changes"); err != nil {
+		return out, err
+	}
+	call.Object = "mass-change/" + c.ID
+	err = s.handOver(ctx, tx, &c, previewJob, time.Time{})
+	return c.MassChange, err
+}
+
+// move returns the handler that puts a change into a state. Its job then acts in the name of that request's user.
+func (s *service) move(to string, from ...string) api.Writer[byID, MassChange] {
+	return func(ctx context.Context, tx store.Tx, call *api.Call, in byID) (out MassChange, _ error) {
+		c, err := readChange(ctx, tx, call.User, in.ID)
+		if err != nil {
+			return out, err
+		}
+		if err := permit(call.User, c.Terms.Action); err != nil {
+			return out, err
+		}
+		if !slices.Contains(from, c.State) || c.State == Done && c.Terms.Action != "message" {
+			return out, fault.New(fault.Conflict, "state", c.State, "the mass change is in another state", "look at it again")
+		}
+		if c.State == Ready && to == Running {
+			if err := s.admit(ctx, tx, call, &c); err != nil {
+				return out, err
+			}
+		}
+		call.Object = "mass-change/" + c.ID
+		if c.State, c.Actor, c.Problem = to, call.User.ID, ""; to == Paused {
+			return c.MassChange, saveChange(ctx, tx, &c)
+		}
+		err = s.handOver(ctx, tx, &c, runJob, time.Time{})
+		return c.MassChange, err
+	}
+}
+
+// admit checks that a change can start, and tells the API whether it needs a second person.
+func (s *service) admit(ctx context.Context, tx store.Tx, call *api.Call, c *change) error {
+	day := c.Terms.day(tz.Of(s.Installation))
+	switch {
+	case c.Customers == 0:
+		return fault.New(fault.Conflict, "id", c.ID, "every row is skipped", "preview another change")
+	case s.Now().Sub(c.CreatedAt) > previewLife || !day.IsZero() && !day.After(s.Now()):
+		return fault.New(fault.Conflict, "id", c.ID, "the preview is out of date", "preview the change again")
+	}
+	action := ActionNamed(c.Terms.Action)
+	call.Approver = &api.Approver{Permission: action.Permission, Regions: c.Regions,
+		Summary: fmt.Sprintf("Mass change %d: %s for %d customers", c.Number, action.Name, c.Customers)}
+	totals, err := sumRows(ctx, tx, c.ID)
+	if err != nil {
+		return err
+	}
+	var values []api.Value
+	for _, t := range totals {
+		if action.Permission == access.BalancesAdjust {
+			// A user's mass changes of one day share the limit, so splitting a change gains nothing.
+			v := api.Value{Limit: action.Permission, Object: "mass changes", Currency: t.Currency, Amount: t.Amount}
+			v.Given = t.Amount < 0
+			values = append(values, v)
+			api.Count(ctx, v)
+		}
+	}
+	// Above the limit the API holds the request by itself, for an approver whose own limit is high enough.
+	if _, within, err := s.API.AllowanceOf(call.User).Take(ctx, tx, values); err != nil || !within {
+		return err
+	}
+	rules, err := loadSettings(ctx, tx)
+	call.NeedsSecond = c.Customers > rules.ApprovalAbove
+	return err
+}

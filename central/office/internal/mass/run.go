@@ -1,0 +1,146 @@
+package mass
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strconv"
+	"time"
+
+	"meridian/central/office/db"
+	"meridian/central/office/events"
+	"meridian/central/office/jobs"
+	"meridian/central/office/network"
+	"meridian/central/office/notify"
+	"meridian/central/store"
+)
+
+// errRefused rolls back a batch, because a refused action may have written something.
+var errRefused = errors.New("a row was refused")
+
+func (s *service) run(ctx context.Context, job *jobs.Run) error {
+	w, err := s.newWorker(job)
+	for err == nil && !w.progress.Finished {
+		began := time.Now() //meridian:wallclock
+		if err = w.runNext(ctx); errors.Is(err, errRefused) {
+			err = nil
+		} else {
+			clear(w.refused)
+		}
+		w.rest(ctx, began)
+	}
+	return err
+}
+
+func (w *worker) runNext(ctx context.Context) error {
+	silent, err := store.Read(ctx, w.DB, "mass.regions", network.Silent)
+	if err != nil {
+		return err
+	}
+	return w.commit(ctx, func(ctx context.Context, tx store.Tx, p *jobs.Progress) error {
+		if w.State == Cancelling {
+			return w.cancelNext(ctx, tx, p)
+		}
+		if w.user.Revoked || !w.user.Can(w.action.Permission) {
+			w.State, w.Problem, p.Finished = Paused, "the user who started it may no longer do this", true
+			return saveChange(ctx, tx, &w.change)
+		}
+		rows, err := nextRows(ctx, tx, w.ID, Ready, batchSize)
+		if p.Finished = len(rows) == 0; p.Finished {
+			return err
+		}
+		if p.Finished = rows[0].DueAt.After(w.Now()); p.Finished {
+			return w.handOver(ctx, tx, &w.change, runJob, rows[0].DueAt)
+		}
+		rows = slices.DeleteFunc(rows, func(r row) bool { return r.DueAt.After(w.Now()) })
+		p.Done += int64(len(rows))
+		return w.place(ctx, tx, rows, silent)
+	})
+}
+
+// place runs the action on rows. It holds those of silent regions, because a command cannot be taken back.
+func (w *worker) place(ctx context.Context, tx store.Tx, rows []row, silent []string) error {
+	if err := store.ByKey(ctx, tx); err != nil {
+		return err
+	}
+	commands := w.action.PerService() && (w.action.withdraw == nil || w.Terms.When == Now)
+	var history []events.Event
+	data := map[string]string{"mass_change": w.ID, "number": strconv.FormatInt(w.Number, 10)}
+	for i := range rows {
+		r := &rows[i]
+		switch f := w.refused[r.Unit]; {
+		case f != nil && offline(f), commands && slices.Contains(silent, r.Region):
+			r.State, r.DueAt = Held, w.Now()
+		case f != nil:
+			r.State, r.Note = Failed, f.Message
+		default:
+			if err := w.apply(ctx, tx, r); err != nil {
+				return w.noteRefusal(r, err)
+			}
+			history = append(history, events.Event{Kind: EventApplied, Customer: r.Customer, Account: r.Account,
+				Subscription: r.Subscription, Data: data})
+		}
+	}
+	if err := w.Events.Emit(ctx, tx, history...); err != nil {
+		return err
+	}
+	return saveRows(ctx, tx, rows)
+}
+
+func (w *worker) noteRefusal(r *row, err error) error {
+	if w.refused[r.Unit] = refusal(err); w.refused[r.Unit] == nil {
+		return err
+	}
+	return errRefused
+}
+
+// apply runs the single action, and sets the state that the row then has.
+func (w *worker) apply(ctx context.Context, tx store.Tx, r *row) error {
+	r.EffectiveAt = time.Time{}
+	if err := w.action.apply(w, ctx, tx, r); err != nil {
+		return err
+	}
+	switch now := w.Now(); {
+	case r.EffectiveAt.After(now):
+		r.State = Scheduled
+	case r.Command != "":
+		r.State, r.EffectiveAt = Sent, now
+	default:
+		r.State, r.EffectiveAt = Done, now
+	}
+	r.DueAt = r.EffectiveAt
+	return nil
+}
+
+// cancelNext withdraws rows that have not taken effect: first the scheduled ones, whose time may be near.
+func (w *worker) cancelNext(ctx context.Context, tx store.Tx, p *jobs.Progress) error {
+	rows, err := nextRows(ctx, tx, w.ID, Scheduled, batchSize)
+	if err != nil {
+		return err
+	}
+	for i := range rows {
+		r := &rows[i]
+		if w.refused[r.Unit] != nil || !r.EffectiveAt.After(w.Now()) {
+			r.State, r.Note, r.DueAt = Sent, "it could not be withdrawn", w.Now() // follow finds what became of it
+			continue
+		}
+		if err := w.action.withdraw(w, ctx, tx, r); err != nil {
+			return w.noteRefusal(r, err)
+		}
+		r.State, r.Note = Cancelled, ""
+	}
+	if len(rows) > 0 {
+		return saveRows(ctx, tx, rows)
+	}
+	n, err := db.Exec(ctx, tx, "cancel rows", `UPDATE mass_rows SET state = 'cancelled', note = '' WHERE mass_change = $1
+		AND unit IN (SELECT unit FROM mass_rows WHERE mass_change = $1 AND state IN ('previewing', 'ready', 'held')
+			LIMIT 2000)`, w.ID)
+	if err != nil || n > 0 {
+		return err
+	}
+	if err := notify.Cancel(ctx, tx, w.messageKey()); err != nil {
+		return err
+	}
+	w.State, p.Finished = Cancelled, true
+	return endSelection(ctx, tx, &w.change)
+}

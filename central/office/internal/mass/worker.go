@@ -1,0 +1,85 @@
+package mass
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"meridian/central/access"
+	"meridian/central/fault"
+	"meridian/central/office/jobs"
+	"meridian/central/store"
+)
+
+// batchSize is how many rows share a transaction. A payment for one of them waits until it ends.
+const batchSize = 25
+
+// worker is one attempt of a change's job.
+type worker struct {
+	*service
+	change
+	action   *Action
+	user     access.Principal
+	job      *jobs.Run
+	progress jobs.Progress
+	refused  map[string]*fault.Error // the rows of the present batch that its next attempt leaves out
+}
+
+func (s *service) newWorker(job *jobs.Run) (*worker, error) {
+	w := &worker{service: s, job: job, refused: map[string]*fault.Error{}}
+	return w, job.Decode(&w.ID)
+}
+
+// commit takes a step with the change and its user as they are now. It ends the job if the change no longer needs it.
+func (w *worker) commit(ctx context.Context, step func(context.Context, store.Tx, *jobs.Progress) error) error {
+	var after jobs.Progress
+	err := w.job.Commit(ctx, func(ctx context.Context, tx store.Tx, job *jobs.Job, p *jobs.Progress) error {
+		defer func() { after = *p }()
+		c, err := lockChange(ctx, tx, w.ID)
+		if err != nil && !errors.Is(err, store.ErrNotFound) {
+			return err
+		}
+		if p.Finished = c.Job != job.ID || c.State == Paused; p.Finished {
+			return nil
+		}
+		w.change, w.action = c, ActionNamed(c.Terms.Action)
+		if w.user, err = w.Core.Access.PrincipalByIDTx(ctx, tx, c.Actor); err != nil {
+			return err
+		}
+		return step(access.WithPrincipal(ctx, w.user), tx, p)
+	})
+	if err == nil {
+		w.progress = after
+	}
+	return err
+}
+
+// call makes the request of a single action.
+func (w *worker) call(ctx context.Context, tx store.Tx, path, id string, in, out any) error {
+	return w.API.WriteTx(ctx, tx, w.user, path, id, in, out)
+}
+
+// refuse says why a row cannot be changed.
+func refuse(why string) error { return fault.New(fault.Conflict, "", "", why, "") }
+
+// refusal returns the rule that an error says was broken, or nil if the centre itself has failed.
+func refusal(err error) *fault.Error {
+	list := fault.List(err)
+	if len(list) == 0 || list[0].Code == fault.Internal || list[0].Code == fault.Unavailable && !offline(list[0]) {
+		return nil
+	}
+	return list[0]
+}
+
+func offline(f *fault.Error) bool { return f.Code == fault.Unavailable && f.Field == "region" }
+
+// rest leaves the database a fifth of the time, so that a mass change slows down when the database is busy.
+func (w *worker) rest(ctx context.Context, began time.Time) {
+	if w.Sandbox != nil {
+		return
+	}
+	select {
+	case <-ctx.Done():
+	case <-time.After(time.Since(began) / 4): //meridian:wallclock
+	}
+}

@@ -1,0 +1,108 @@
+package main
+
+import (
+	"encoding/json"
+	"net/url"
+	"os"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"meridian/cmd/meridian/exitcode"
+)
+
+const massPath = "/v1/mass-changes"
+
+func (c *ctl) massChange() *cobra.Command {
+	list := &cobra.Command{Use: "list", Short: "List mass changes, newest first", Args: cobra.NoArgs,
+		Example: examples("ctl mass-change list --dir .demo")}
+	c.list(list, massPath, func() url.Values { return url.Values{} })
+
+	rows := &cobra.Command{Use: "rows ID", Short: "List the preview or the result of each row", Args: cobra.ExactArgs(1),
+		Example: examples("ctl mass-change rows CHANGE_ID --dir .demo --state skipped --all")}
+	state := rows.Flags().String("state", "", "only rows in this `state`, such as skipped, failed or done")
+	c.list(rows, massPath+"/%s/rows", func() url.Values { return given(url.Values{"state": {*state}}) })
+
+	step := func(name, short string) *cobra.Command {
+		return c.act(name+" ID", short, "mass-change "+name+" CHANGE_ID --dir .demo", massPath+"/%s/"+name)
+	}
+	return group("mass-change", "Change many customers at once", c.previewMassChange(),
+		step("start", "Start a mass change as it was previewed"), step("pause", "Put a mass change on hold"),
+		step("resume", "Continue a mass change"), step("cancel", "Withdraw what has not taken effect"),
+		c.show("show ID", "Show the counts and totals", "mass-change show CHANGE_ID --dir .demo", 1, massPath+"/%s"),
+		withColumns(list, "id number state customers created_by created_at"),
+		withColumns(rows, "state line name account_number login amount currency at note"))
+}
+
+func (c *ctl) previewMassChange() *cobra.Command {
+	cmd := &cobra.Command{Use: "preview ACTION", Short: "Select customers, and preview an action", Args: cobra.ExactArgs(1),
+		Long: "It changes nothing, and prints the id to start.\n\nThe actions are change_plan, discount, end_discount, " +
+			"credit, charge, pause, resume, bar, unbar, tag, untag, message and terminate.",
+		Example: examples(`ctl mass-change preview credit --dir .demo --list accounts --all --amount 5 --reason "Outage"`)}
+	fields := textFields(cmd,
+		"list", "select from this `list`: customers, accounts or subscriptions",
+		"filter", "the list's `query`, such as region=north&offering=home",
+		"rows-of", "select the rows that the mass change with this `id` has changed",
+		"when", "`time`: now, period_end, or a day such as 2027-07-01",
+		"reason", "`text` that says why; invoices show that of a credit or a charge",
+		"offering", "`id` of the new plan",
+		"percent", "a discount's `number` of percent",
+		"amount", "`amount` for each row",
+		"currency", "`code` of the amount's currency; the default is the installation's",
+		"tax-code", "`code` of a credit or a charge; the default is the default tax",
+		"until", "a discount's last `day`, or the day on which a pause ends",
+		"tag", "the `tag` to add or remove",
+		"channel", "a message's `channel`: email, sms or telegram",
+		"subject", "an e-mail's subject `text`",
+		"text", "a message's `text`",
+		"cause", "a termination's reason `code`")
+	f := cmd.Flags()
+	ids := f.StringSlice("ids", nil, "select these `ids` of the list")
+	all := f.Bool("all", false, "select all of the list that the filter matches")
+	file := f.String("file", "", "select by a CSV or XLSX `file` with a column login or account")
+	force := f.Bool("force", false, "do not skip rows for a warning, such as a minimum term")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		request := fields()
+		if request["action"], request["all"], request["force"] = args[0], *all, *force; len(*ids) > 0 {
+			request["ids"] = *ids
+		}
+		if *file != "" {
+			data, err := os.ReadFile(*file)
+			if err != nil {
+				return exitcode.Misuse("--file: %w", err)
+			}
+			request["file"] = data
+		}
+		return c.awaitPreview(cmd, request)
+	}
+	return cmd
+}
+
+func (c *ctl) awaitPreview(cmd *cobra.Command, request map[string]any) error {
+	client, err := c.client()
+	if err != nil {
+		return err
+	}
+	answer, err := client.Send(cmd.Context(), massPath, newKey(""), request)
+	if err != nil {
+		return c.print(cmd, answer, err)
+	}
+	var change struct{ ID, State, Problem string }
+	if err := json.Unmarshal([]byte(answer), &change); err != nil {
+		return exitcode.Check("cannot read the response: %w", err)
+	}
+	for wait := 100 * time.Millisecond; change.State == "previewing"; wait = min(2*wait, 2*time.Second) {
+		select {
+		case <-cmd.Context().Done():
+			return exitcode.Check("the preview continues: see meridian ctl mass-change show %s", change.ID)
+		case <-time.After(wait):
+		}
+		if err := c.fetch(cmd, massPath+"/"+change.ID, &change); err != nil {
+			return err
+		}
+		if change.Problem != "" {
+			return exitcode.Check("the preview of %s has stopped: %s", change.ID, change.Problem)
+		}
+	}
+	return c.get(cmd, massPath+"/"+change.ID)
+}
