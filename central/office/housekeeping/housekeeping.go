@@ -53,8 +53,8 @@ func Register(env *feature.Env) error {
 		env.DB.UseArchive(s.archive.Dir)
 		env.Jobs.Register(jobs.Kind{Name: runJob, Run: s.run})
 		env.Jobs.Register(jobs.Kind{Name: restoreJob, Run: s.restore})
-		env.Jobs.ScheduleChore(jobs.Kind{Name: scheduledJob, Run: s.runScheduled},
-			agenda.DailyWhile(func() bool { return !s.due().IsZero() }))
+		chosen := func() bool { return !s.due().IsZero() }
+		env.Jobs.ScheduleChore(jobs.Kind{Name: scheduledJob, Run: s.runScheduled, Here: chosen}, agenda.DailyWhile(chosen))
 	}
 	env.Jobs.ScheduleChore(jobs.Kind{Name: pruneJob, Run: jobs.Steps(s.pruneFeeds)}, jobs.Every(day))
 	loop.Start(env, loop.Loop{Name: "advance the accounts' checkpoints", RealTime: true, Every: checkpointEvery, AtOnce: true,

@@ -46,8 +46,10 @@ func Register(env *feature.Env) *Projector {
 	env.Core.Changes.Subscribe(keepFormerAddresses)
 	env.Jobs.Register(jobs.Kind{Name: rebuildJob, Run: p.watchRebuild, Irrevocable: true})
 	env.Jobs.ScheduleChore(jobs.Kind{Name: "subscriptions.sweep", Run: jobs.Steps(p.sweep)}, jobs.Every(24*time.Hour))
-	env.Jobs.ScheduleChore(jobs.Kind{Name: "sessions.expire", Run: jobs.Steps(p.expireSessions)},
-		agenda.DailyWhile(func() bool { return env.RetentionInForce().Sessions > 0 }))
+	// A server that does not know the period yet must not take the day's job, with which it would do nothing.
+	expiring := func() bool { return env.RetentionInForce().Sessions > 0 }
+	env.Jobs.ScheduleChore(jobs.Kind{Name: "sessions.expire", Run: jobs.Steps(p.expireSessions), Here: expiring},
+		agenda.DailyWhile(expiring))
 	loop.Start(env, loop.Loop{Name: "advance the projections", Every: pollEvery, AtOnce: true, Awaited: true,
 		Step: p.follow, When: behind()})
 	loop.Start(env, loop.Loop{Name: "check unpaid subscriptions", Every: checkEvery, AtOnce: true, Step: p.checker(), When: p.checksDue()})

@@ -95,8 +95,8 @@ func TestRetentionBeginsWhenItIsChosen(t *testing.T) {
 			(SELECT count(*) FROM ledger_entries WHERE kind = 2)::TEXT || ' records'`)
 	}
 	c.Contains(c.Page(admin, "/console/retention").Text(), "Nothing is deleted until")
-	c.RunJob("sessions.expire")
-	c.RunJob("archive.scheduled")
+	fixture.Must(t, c.Env.Jobs.Fire(t.Context(), true))
+	c.Want("0", c.Number(`SELECT count(*) FROM jobs WHERE kind IN ('sessions.expire', 'archive.scheduled')`))
 	c.Equal("before a choice", left(), "3 sessions, 3 records")
 	for _, bad := range []string{"", "a year", "-1", "36501"} {
 		page := c.SubmitPage(admin, "/console/retention", "keep_sessions_days", bad, "archive_after_days", "90")
@@ -108,7 +108,7 @@ func TestRetentionBeginsWhenItIsChosen(t *testing.T) {
 	c.Post("/v1/proposals/decide", fixture.Body{"id": c.Text(`SELECT id FROM proposals`), "outcome": "approved"}, nil)
 	c.Await("the daily jobs have run", func() bool {
 		return c.Number(`SELECT count(*) FROM jobs
-			WHERE kind IN ('sessions.expire', 'archive.scheduled') AND state = 'done'`) == 4
+			WHERE kind IN ('sessions.expire', 'archive.scheduled') AND state = 'done'`) == 2
 	})
 	c.Equal("after the choice", left(), "2 sessions, 1 records")
 }
