@@ -82,13 +82,14 @@ func (t regionStore) SaveOpening(ctx context.Context, o regions.Opening) error {
 }
 
 func (t ledgerStore) ServiceOf(ctx context.Context, subscriptions []string) ([]journal.Entry, error) {
-	return rows(ctx, t.tx, "fees and allowances of subscriptions", func(r pgx.CollectableRow) (e journal.Entry, err error) {
-		var raw []byte
-		if err := r.Scan(&raw); err != nil {
-			return e, err
-		}
-		return journal.DecodeEntry(raw)
-	}, `SELECT raw FROM (SELECT subscription, region, epoch, seq, raw FROM ledger_entries WHERE subscription = ANY($1::TEXT[]) AND kind IN (4, 14, 18, 19, 20) AND NOT suspense
+	return reused(ctx, t.tx, &t.keptRows, "fees and allowances of subscriptions",
+		func(r pgx.CollectableRow) (e journal.Entry, err error) {
+			var raw []byte
+			if err := r.Scan(&raw); err != nil {
+				return e, err
+			}
+			return journal.DecodeEntry(raw)
+		}, `SELECT raw FROM (SELECT subscription, region, epoch, seq, raw FROM ledger_entries WHERE subscription = ANY($1::TEXT[]) AND kind IN (4, 14, 18, 19, 20) AND NOT suspense
 			UNION ALL SELECT subscription, region, epoch, seq, raw FROM ledger_entries WHERE subscription = ANY($1::TEXT[]) AND kind = 28 AND NOT suspense) AS e
 		ORDER BY subscription, region, epoch, seq`, subscriptions) // recurring, given, one_time, credit, owed; fee_begun
 }

@@ -55,13 +55,13 @@ func scanVersion(r pgx.CollectableRow) (v catalog.Version, err error) {
 }
 
 func (t catalogStore) Latest(ctx context.Context, ids []string) ([]catalog.Version, error) {
-	return rows(ctx, t.tx, "latest offerings", scanVersion, selectVersions+`
+	return reused(ctx, t.tx, &t.keptCatalog, "latest offerings", scanVersion, selectVersions+`
 		WHERE o.id = ANY($1::TEXT[]) AND NOT EXISTS (SELECT 1 FROM offerings AS n WHERE n.id = o.id AND n.version > o.version)
 		ORDER BY o.id`, ids)
 }
 
 func (t catalogStore) Versions(ctx context.Context, afterID string, afterVersion uint32, limit int) ([]catalog.Version, error) {
-	return rows(ctx, t.tx, "offerings", scanVersion, selectVersions+`
+	return reused(ctx, t.tx, &t.keptCatalog, "offerings", scanVersion, selectVersions+`
 		WHERE (o.id, o.version) > ($1, $2) ORDER BY o.id, o.version LIMIT $3`, afterID, int32(afterVersion), limit)
 }
 

@@ -209,13 +209,14 @@ func (t accountStore) RemovedNAS(ctx context.Context, id string) ([]accounts.NAS
 }
 
 func (t accountStore) Customers(ctx context.Context, ids []string) ([]accounts.Customer, error) {
-	return rows(ctx, t.tx, "customers", func(r pgx.CollectableRow) (c accounts.Customer, err error) {
+	return reused(ctx, t.tx, &t.keptRows, "customers", func(r pgx.CollectableRow) (c accounts.Customer, err error) {
 		return c, r.Scan(&c.ID, &c.Kind, &c.Name, &c.CreatedAt, &c.Segment)
 	}, `SELECT id, kind, name, created_at, segment FROM customers WHERE id = ANY($1::TEXT[]) ORDER BY id`, ids)
 }
 
 func (t accountStore) Accounts(ctx context.Context, ids []string) ([]accounts.Account, error) {
-	return rows(ctx, t.tx, "accounts", scanAccount, `SELECT id, customer, currency, created_at, overdue_since FROM accounts WHERE id = ANY($1::TEXT[]) ORDER BY id`, ids)
+	return reused(ctx, t.tx, &t.keptRows, "accounts", scanAccount,
+		`SELECT id, customer, currency, created_at, overdue_since FROM accounts WHERE id = ANY($1::TEXT[]) ORDER BY id`, ids)
 }
 
 func (t accountStore) AccountsOf(ctx context.Context, customers []string) ([]accounts.Account, error) {
@@ -234,12 +235,12 @@ func scanSubscription(r pgx.CollectableRow) (s accounts.Subscription, err error)
 }
 
 func (t accountStore) Subscriptions(ctx context.Context, ids []string) ([]accounts.Subscription, error) {
-	return rows(ctx, t.tx, "subscriptions", scanSubscription,
+	return reused(ctx, t.tx, &t.keptRows, "subscriptions", scanSubscription,
 		`SELECT `+subscriptionColumns+` FROM subscriptions WHERE id = ANY($1::TEXT[]) ORDER BY id`, ids)
 }
 
 func (t accountStore) SubscriptionsOf(ctx context.Context, account string) ([]accounts.Subscription, error) {
-	return rows(ctx, t.tx, "subscriptions of an account", scanSubscription,
+	return reused(ctx, t.tx, &t.keptRows, "subscriptions of an account", scanSubscription,
 		`SELECT `+subscriptionColumns+` FROM subscriptions WHERE account = $1 ORDER BY id`, account)
 }
 

@@ -36,6 +36,8 @@ type tx struct {
 
 	slot     int16    // no other running transaction of this server has it
 	freeKeys []string // the last look for payments' keys that found none
+
+	keptRows, keptCatalog results
 }
 
 // How transactions begin.
@@ -64,6 +66,7 @@ func (t *tx) exec(ctx context.Context, what, sql string, args ...any) (int64, er
 	if err := t.wait(ctx); err != nil {
 		return 0, err
 	}
+	clear(t.keptRows)
 	tag, err := t.conn.Exec(ctx, sql)
 	return tag.RowsAffected(), statement(what, err)
 }
