@@ -25,6 +25,7 @@ type Discount struct {
 	Until    int64          `json:"until"`
 	Percent  tariff.Percent `json:"ppm,omitempty"`
 	Amount   money.Amount   `json:"amount_micro,omitempty"` // off a whole period of the offering's highest fee
+	SetUp    bool           `json:"set_up,omitempty"`       // it reduces the one-time charges instead
 }
 
 // name states the terms in a ledger entry, from which the charge is explained later.
@@ -60,11 +61,11 @@ func (p *Plan) highestFee() string {
 
 // discount takes a personal discount off what the promotions have left of a fee.
 func (p *Plan) discount(f *Facts, c *Charge) error {
-	if f == nil || c.Kind != Fee || c.Amount <= 0 {
+	if f == nil || c.Kind != Fee && c.Kind != OneTime || c.Amount <= 0 {
 		return nil
 	}
 	i := slices.IndexFunc(f.Discounts, func(d Discount) bool {
-		return d.Offering == p.ID && d.From <= c.From && c.From < d.Until
+		return d.Offering == p.ID && d.SetUp == (c.Kind == OneTime) && d.From <= c.From && c.From < d.Until
 	})
 	if i < 0 || f.Discounts[i].Amount > 0 && c.Component != p.highestFee() {
 		return nil
@@ -82,27 +83,49 @@ func (p *Plan) discount(f *Facts, c *Charge) error {
 
 // Saving returns what a discount will take off, and off how many fees, if the service runs from now on.
 func (x Position) Saving(d Discount) (sum money.Amount, fees int, _ error) {
-	x.Plan = x.inForce()
-	p, s, f := x.Plan, x.begun(), cmp.Or(x.facts(x.Plan), &Facts{})
+	f := cmp.Or(x.facts(x.inForce()), &Facts{})
 	f.Discounts = []Discount{d}
-	if s.Paused != 0 {
-		p.Resume(s, x.Now)
-	}
-	for range maxWorth {
-		var at int64
-		var due bool
-		if p, at, due = p.nextRenewal(s); !due || at > d.Until+forecastSeconds {
-			break
-		}
-		charges, err := p.takeDue(s, f.ahead(), at)
-		if err != nil {
-			return 0, 0, err
-		}
-		for i := range charges {
-			if off := charges[i].Off; len(off) > 0 && off[len(off)-1].Promotion == DiscountID {
-				sum, fees = min(sum+off[len(off)-1].Amount, tariff.MaxPrice), fees+1
-			}
+	x.Facts = func(*Plan) *Facts { return f }
+	charges, err := x.Charges(d.Until + forecastSeconds)
+	for i := range charges {
+		if off := charges[i].PersonalDiscount(); off > 0 {
+			sum, fees = min(sum+off, tariff.MaxPrice), fees+1
 		}
 	}
-	return sum, fees, nil
+	return sum, fees, err
+}
+
+// PersonalDiscount returns what one has taken off the charge.
+func (c *Charge) PersonalDiscount() money.Amount {
+	if n := len(c.Off); n > 0 && c.Off[n-1].Promotion == DiscountID {
+		return c.Off[n-1].Amount
+	}
+	return 0
+}
+
+// Taper returns the discounts that spread a rise of the monthly bill over some months: all of it is taken off in the
+// first, and one part less in each of the others. starts has the beginning of each month, and the end of the last. A fee
+// for more than a month gets the sum at once.
+func (p *Plan) Taper(rise money.Amount, starts []int64) (steps []Discount) {
+	months := int64(len(starts) - 1)
+	if rise <= 0 || months < 1 || len(p.Recurring) == 0 {
+		return nil
+	}
+	add := func(month, parts, of int64) {
+		unit := int64(p.Currency.MinorUnit())
+		if n, err := money.MulDiv(int64(rise), parts, of*unit, money.HalfUp); err == nil && n > 0 {
+			amount := min(money.Amount(n*unit), tariff.MaxPrice)
+			steps = append(steps, Discount{Offering: p.ID, From: starts[month], Until: starts[month+1], Amount: amount})
+		}
+	}
+	const monthly = monthsPerYear * money.Micro
+	periods := periodsPerYear(p.recurring(p.highestFee()))
+	if periods < monthly*9/10 { // 31 days still count as a month
+		add(0, months+1, 2)
+		return steps
+	}
+	for month := range months {
+		add(month, (months-month)*monthly, months*periods)
+	}
+	return steps
 }

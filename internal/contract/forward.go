@@ -21,10 +21,7 @@ func (x Position) stopped() bool { return x.Barred || x.paused() }
 
 // inForce returns the version that is in force now, linked to the one that the contract is on.
 func (x Position) inForce() *Plan {
-	p := x.Plan
-	for p.Coming != nil && p.Coming.Since <= x.Now {
-		p = p.Coming
-	}
+	p := x.Plan.At(x.Now)
 	if p == x.Plan {
 		return p
 	}

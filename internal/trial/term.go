@@ -83,3 +83,8 @@ func (term Term) part(v *version, r *Rated, at int64) (inside, whole int64) {
 	}
 	return 1, 1
 }
+
+// Stopped reports whether the service did not deliver all of an event.
+func (r *Rated) Stopped() bool {
+	return r.Barred != "" || r.Overrun != "" || r.Paid != "" && r.Paid != r.Quantity
+}

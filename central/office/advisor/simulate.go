@@ -83,7 +83,7 @@ func (q *comparison) simulate(ctx context.Context, p purchase) (sum cost, _ []Re
 }
 
 func (q *comparison) count(sum *cost, p *purchase, r *trial.Rated, c trial.TermCost) []Reason {
-	stopped := r.Barred != "" || r.Overrun != "" || r.Paid != "" && r.Paid != r.Quantity
+	stopped := r.Stopped()
 	if i := slices.IndexFunc(p.Profiles, func(n tariff.NamedProfile) bool { return n.Name == r.Profile }); i >= 0 {
 		profile := &p.Profiles[i]
 		stopped = stopped || profile.Garden != ""
