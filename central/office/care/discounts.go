@@ -55,7 +55,7 @@ func (s *service) readDiscounted(ctx context.Context, tx store.Tx, id string) (x
 }
 
 func (x *discounted) live(d storedDiscount) bool {
-	return d.Offering == x.sub.Offering && d.Until > x.now && !x.sub.Terminated
+	return d.Offering == x.sub.Offering && d.Until > x.now && !d.SetUp && !x.sub.Terminated
 }
 
 func (x *discounted) view(d storedDiscount) discounts.ServiceDiscount {
@@ -157,7 +157,11 @@ func (s *service) endDiscount(
 	}
 	d := &x.list[i]
 	c.Object, c.Before = "subscription/"+x.sub.ID, x.view(*d)
-	d.From, d.Until = min(d.From, x.now), x.now
+	for k := range x.list { // one that tapers has several steps
+		if step := &x.list[k]; x.live(*step) {
+			step.From, step.Until = min(step.From, x.now), x.now
+		}
+	}
 	if err := s.saveDiscounts(ctx, tx, &x.sub, x.list); err != nil {
 		return out, err
 	}
@@ -171,7 +175,9 @@ func (s *service) listDiscounts(
 	x, err := s.readDiscounted(ctx, tx, in.Subscription)
 	out := api.List[discounts.ServiceDiscount]{Items: []discounts.ServiceDiscount{}}
 	for _, d := range slices.Backward(x.list) {
-		out.Items = append(out.Items, x.view(d))
+		if !d.SetUp {
+			out.Items = append(out.Items, x.view(d))
+		}
 	}
 	return out, err
 }

@@ -5,10 +5,12 @@ import (
 	"slices"
 	"time"
 
+	"meridian/central/access"
 	"meridian/central/accounts"
 	"meridian/central/fault"
 	"meridian/central/observe"
 	"meridian/central/office/db"
+	"meridian/central/office/feature"
 	"meridian/central/office/regionsettings"
 	"meridian/central/store"
 	"meridian/internal/contract"
@@ -20,7 +22,7 @@ import (
 
 const (
 	discountLevel = 8 // the feature level from which a region applies them
-	maxDiscounts  = 24
+	maxDiscounts  = 36
 	levelLife     = 2 * time.Second // for how long a region's response counts
 )
 
@@ -65,6 +67,41 @@ func (s *service) saveDiscounts(ctx context.Context, tx store.Tx, sub *accounts.
 		}
 	}
 	return nil
+}
+
+// ComingDiscounts gives discounts on a plan that a service will change to.
+type ComingDiscounts struct{ s *service }
+
+// NewComingDiscounts must be called while features register.
+func NewComingDiscounts(env *feature.Env) ComingDiscounts {
+	s := &service{Env: env, asker: newAsker(env.Core.Regions)}
+	env.Run(s.asker.probe)
+	return ComingDiscounts{s}
+}
+
+// Set replaces a service's discounts on an offering. It applies no amount limit.
+func (c ComingDiscounts) Set(
+	ctx context.Context, tx store.Tx, subscription, offering, reason string, steps []contract.Discount,
+) error {
+	s := c.s
+	x, err := s.readDiscounted(ctx, tx, subscription)
+	if err != nil {
+		return err
+	}
+	list := slices.DeleteFunc(x.list, func(d storedDiscount) bool { return d.Offering == offering && d.Until > x.now })
+	if len(list) == len(x.list) && len(steps) == 0 {
+		return nil
+	}
+	if len(steps) > 0 {
+		if err := s.checkRegion(ctx, x.sub.Home); err != nil {
+			return err
+		}
+	}
+	user, _ := access.PrincipalFrom(ctx)
+	for _, d := range steps {
+		list = append(list, storedDiscount{Discount: d, Reason: reason, By: user.Login})
+	}
+	return s.saveDiscounts(ctx, tx, &x.sub, list)
 }
 
 // sendDiscountsAhead gives an account's discounts to the region that it is ordered to move to.

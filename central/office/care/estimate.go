@@ -91,6 +91,10 @@ func (s *service) position(ctx context.Context, tx store.Tx, sub *accounts.Subsc
 		return out, err
 	}
 	state := x.Plan.Recover(&from)
+	if state.Activated == 0 && sub.CutOver != 0 { // its only fees were charged by another billing system
+		x.Plan.Activate(&state, x.Now)
+		x.Plan.TakeOver(&state, sub.PaidUntil)
+	}
 	state.Since, state.Promotion = sub.Since, sub.Promotion
 	if over := state.Over(x.Plan); sub.Barred && over != 0 {
 		state.Pause(min(over, x.Now))

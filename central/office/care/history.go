@@ -131,7 +131,7 @@ func (s *service) describe(ctx context.Context, tx store.Tx, customer string, li
 			out.Object, out.Number = e.Data[object], e.Data["number"]
 		}
 		switch e.Kind {
-		case "balance.short", "price.changed":
+		case "balance.short", "price.changed", "plan.retiring":
 			out.Date = cmp.Or(e.Data["due"], e.Data["from"])
 		case events.ServiceSuspended, events.ServiceResumed:
 			out.Cause = e.Data["cause"]

@@ -53,6 +53,11 @@ func (s *service) positionAt(ctx context.Context, tx store.Tx, sub *accounts.Sub
 	return x, err
 }
 
+// Position returns a subscription's contract as it is now, by the centre's records.
+func Position(ctx context.Context, tx store.Tx, env *feature.Env, sub *accounts.Subscription) (contract.Position, error) {
+	return (&service{Env: env}).positionAt(ctx, tx, sub, env.Now())
+}
+
 // PeriodEnd returns the end of the billing period that runs at an instant, or the zero time if none does. whole says
 // that the plan has a fee without proration, which a plan change does not refund.
 func PeriodEnd(ctx context.Context, tx store.Tx, env *feature.Env, sub *accounts.Subscription, at time.Time) (end time.Time, whole bool, err error) {
@@ -113,8 +118,8 @@ func (s *service) checkAhead(at time.Time) error {
 	return nil
 }
 
-// EstimateOrder previews an order in the caller's transaction, by the centre's records. at is zero for now. Of the
-// add-ons that end with the order, it gives only the ids.
+// EstimateOrder previews an order in the caller's transaction, by the centre's records. A zero time means at
+// once. Of the add-ons that end with the order, it gives only the ids.
 func EstimateOrder(
 	ctx context.Context, tx store.Tx, env *feature.Env, req feed.QuoteRequest, at time.Time,
 ) (out OrderPreview, err error) {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"sync"
 
 	"meridian/central/accounts"
 	"meridian/central/api"
@@ -25,6 +26,13 @@ const maxOffers = 500
 // offeringAt returns the version of an offering that is sold now, or else its first version. Its name is in the reader's
 // language.
 func (s *service) offeringAt(ctx context.Context, tx store.Tx, id string) (*tariff.Offering, error) {
+	newest, err := s.Core.Catalog.Latest(ctx, tx, "offering", id)
+	if err != nil {
+		return nil, err
+	}
+	if newest.ValidFrom <= s.Now().Unix() {
+		return naming.Show(ctx, &newest), nil
+	}
 	version, err := db.Values[int64](ctx, tx, "find the version on sale", `
 		SELECT version::INT8 FROM offerings WHERE id = $1 AND valid_from <= $2 ORDER BY version DESC LIMIT 1`, id, s.Now().Unix())
 	if err != nil {
@@ -44,9 +52,14 @@ func (s *service) offeringAt(ctx context.Context, tx store.Tx, id string) (*tari
 	return naming.Show(ctx, &found[0].Offering), nil
 }
 
+// zoneCaches save contractOf most of its work, which is reading a time zone's changes.
+var zoneCaches = sync.Pool{New: func() any { return new(rating.Cache) }}
+
 // contractOf prepares an offering for the contract's rules, which need no tables of destinations.
 func contractOf(o *tariff.Offering) (*contract.Plan, error) {
-	plan, err := rating.Compile(o, rating.Env{NoTables: true})
+	cache := zoneCaches.Get().(*rating.Cache)
+	defer zoneCaches.Put(cache)
+	plan, err := rating.Compile(o, rating.Env{NoTables: true, Cache: cache})
 	if err != nil {
 		return nil, fmt.Errorf("compile offering %s: %w", o.ID, err)
 	}

@@ -19,6 +19,9 @@ func discountPage(r *console.Request, o *status.Overview, s *status.Service) err
 	f, title := r.Form, web.T(r, "Personal discount")
 	route, back := web.Path("/v1/subscriptions", s.ID, "discounts"), frame.Link(o.ID, "")
 	in := web.Bind(r, f, discounts.DiscountRequest{})
+	render := func(content templ.Component) error { // unlike an order, a new discount does not wait for an offline region
+		return r.Render(title, subHeader(r, o, title, s.Plan.Name, s.Login), panel(content))
+	}
 	var preview discounts.ServiceDiscount
 	switch {
 	case !r.Submitted() || f.WentBack():
@@ -32,18 +35,19 @@ func discountPage(r *console.Request, o *status.Overview, s *status.Service) err
 		}
 	case r.Submit(route+"/preview", in, &preview):
 		confirm := f.Confirm(web.Confirmation{Label: web.T(r, "Give the discount"), Back: true, Cancel: back})
-		return renderAction(r, o, s, title, inside(confirm, discountFacts(r, &preview)))
+		return render(inside(confirm, discountFacts(r, &preview)))
 	}
 	var list api.List[discounts.ServiceDiscount]
 	if err := r.Get(route, &list); err != nil {
 		return err
 	}
+	slices.Reverse(list.Items) // the running step of a tapering discount comes first
 	if i := slices.IndexFunc(list.Items, func(d discounts.ServiceDiscount) bool { return d.Live }); i >= 0 {
 		f.Set("end", "true")
 		return renderAction(r, o, s, title, inside(f.Post(""), f.Hidden("end"), discountFacts(r, &list.Items[i]),
 			dangerSubmit(web.T(r, "End the discount"), back)))
 	}
-	return renderAction(r, o, s, title, inside(f.Post(""),
+	return render(inside(f.Post(""),
 		paragraph(web.T(r, "It reduces the recurring fees that begin from now on, while the service keeps its plan.")),
 		f.Input(web.Field{Name: "percent", Type: "decimal", Label: web.T(r, "Percentage off"), Unit: "%"}),
 		f.Input(web.Field{Name: "amount", Type: "decimal", Label: web.T(r, "Or an amount off each period"),
