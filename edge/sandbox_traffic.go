@@ -69,6 +69,9 @@ func (n *Node) admitSessions(sessions []simtraffic.Session) (logins []command.Co
 			if login.Reason != command.ReasonNone || login.Profile == nil {
 				continue
 			}
+			if login.Changed > x.End-x.Seconds { // the new plan would limit it, and the old one would price it
+				continue
+			}
 			stop := stopOf(meta, x, &login)
 			switch s.CheckImport(stop, s.Policy.TombstoneLife) {
 			case fsm.ImportWait:

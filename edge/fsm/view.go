@@ -26,6 +26,7 @@ type Login struct {
 	MustReserve  bool            // only the log may answer: a hold, or the last session slot
 	SlotOnly     bool            // with MustReserve: it needs no hold and no pool address
 	Address      string          // fixed, of this session; "" = one of the profile's pool
+	Changed      int64           // when its plan was last changed, if that is recent; Unix seconds
 }
 
 // FindLogin answers a login at a NAS from the replica's own state; called is the number
@@ -36,6 +37,9 @@ func (s *State) FindLogin(login, nas, called string) Login {
 		return Login{Reason: reason}
 	}
 	l := Login{Subscription: sub.ID, Reason: reason}
+	if before := sub.seldom().former; len(before) > 0 {
+		l.Changed = before[len(before)-1].until
+	}
 	l.Password, l.NTHash = s.credentials(sub)
 	if o != nil {
 		l.Offering, l.Interim, l.InterimExact = o.Offering, int(s.interim(o, nas)), s.paceAt(nas).Step > 0
