@@ -13,6 +13,7 @@ import (
 	"meridian/central/office/billing"
 	"meridian/central/office/db"
 	"meridian/central/office/postpaid"
+	"meridian/central/office/warnings"
 	"meridian/central/store"
 	"meridian/internal/money"
 	"meridian/internal/web"
@@ -24,20 +25,51 @@ type ExitFee struct {
 	Amount              money.Amount // with tax
 	Language            string       // of the invoice's line
 	FreeFrom            time.Time
+	SignedAt            time.Time
+	WaivedUntil         time.Time // after a price rise; Amount is then 0
 }
 
 // Bind makes a fee due if the service ends early, by whatever route. Of several contracts' fees, the highest counts.
 func Bind(ctx context.Context, tx store.Tx, fee ExitFee) error {
-	_, err := db.Exec(ctx, tx, "store a fee for leaving early", `INSERT INTO exit_fees (subscription, sales_order, amount, language, free_from) VALUES ($1, $2, $3, $4, $5)`,
-		fee.Subscription, fee.Order, int64(fee.Amount), fee.Language, fee.FreeFrom)
+	_, err := db.Exec(ctx, tx, "store a fee for leaving early", `INSERT INTO exit_fees
+		(subscription, sales_order, amount, language, free_from, signed_at) VALUES ($1, $2, $3, $4, $5, $6)`,
+		fee.Subscription, fee.Order, int64(fee.Amount), fee.Language, fee.FreeFrom, fee.SignedAt)
 	return err
 }
 
 // ExitFeeAt returns the fee for ending a service at an instant. Its amount is 0 if none is due.
 func ExitFeeAt(ctx context.Context, tx store.Tx, subscription string, at time.Time) (ExitFee, error) {
-	found, err := db.Rows[ExitFee](ctx, tx, "read a fee for leaving early", `SELECT subscription, amount, language, free_from FROM exit_fees
-		WHERE subscription = $1 AND free_from > $2 ORDER BY amount DESC, free_from DESC LIMIT 1`, subscription, at)
+	found, err := contractFees(ctx, tx, subscription, at)
+	for i := range found {
+		fee := &found[i]
+		if !fee.WaivedUntil.After(at) {
+			fee.WaivedUntil, err = warnings.FreeExit(ctx, tx, subscription, fee.SignedAt, at)
+		}
+		if err != nil || fee.WaivedUntil.IsZero() {
+			return *fee, err
+		}
+		fee.Amount = 0
+	}
 	return cmp.Or(found...), err
+}
+
+// contractFees lists the fees of the terms that run at an instant, the highest first.
+func contractFees(ctx context.Context, tx store.Tx, subscription string, at time.Time) ([]ExitFee, error) {
+	return db.Rows[ExitFee](ctx, tx, "read fees for leaving early", `SELECT subscription, amount, language, free_from,
+			coalesce(signed_at, $3::TIMESTAMPTZ) AS signed_at, coalesce(waived_until, $3::TIMESTAMPTZ) AS waived_until
+		FROM exit_fees WHERE subscription = $1 AND free_from > $2 ORDER BY amount DESC, free_from DESC`,
+		subscription, at, time.Time{})
+}
+
+// WaiveAfterRise frees a service of its present contracts' fees, because staff move it to a higher price at an instant.
+// It returns when the fees apply again, or the zero time if a rise waives nothing.
+func WaiveAfterRise(ctx context.Context, tx store.Tx, subscription string, rise time.Time) (time.Time, error) {
+	until, err := warnings.ExitDeadline(ctx, tx, rise)
+	if err == nil {
+		_, err = db.Exec(ctx, tx, "waive fees after a price rise", `UPDATE exit_fees SET waived_until = $2
+			WHERE subscription = $1 AND (waived_until IS NULL OR waived_until < $2)`, subscription, until)
+	}
+	return until, err
 }
 
 // chargeFees charges the services that have ended early, also those that have no termination.
@@ -109,7 +141,8 @@ func (s *Service) waive(ctx context.Context, tx store.Tx, c *api.Call, in waiver
 	if err != nil {
 		return Waiver{}, err
 	}
-	fee, err := ExitFeeAt(ctx, tx, sub.ID, s.env.Now())
+	fees, err := contractFees(ctx, tx, sub.ID, s.env.Now())
+	fee := cmp.Or(fees...)
 	if err != nil || fee.Amount == 0 {
 		return Waiver{}, cmp.Or[error](err, fault.New(fault.Conflict, "id", sub.ID, "the service has no fee for leaving early", "correct a fee that was charged with a credit note"))
 	}

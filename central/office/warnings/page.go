@@ -38,6 +38,7 @@ func settingsPage(r *console.Request, currency string) error {
 			f.Set(lowField(i, "currency"), l.Currency)
 			f.Set(lowField(i, "below"), l.Below)
 		}
+		set.ExitDays = new(set.exitDays())
 		f.Fill(set)
 	}
 	title := web.T(r, "Customer warnings")

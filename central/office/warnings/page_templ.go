@@ -113,6 +113,11 @@ func settingsForm(f *web.Form, rows int) templ.Component {
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}
+				templ_7745c5c3_Err = f.Input(web.Field{Name: "exit_days", Label: web.T(ctx, "Days to leave without a fee after a price rise"), Type: "numeric",
+					Hint: web.T(ctx, "With 0, the fee for leaving early always applies.")}).Render(ctx, templ_7745c5c3_Buffer)
+				if templ_7745c5c3_Err != nil {
+					return templ_7745c5c3_Err
+				}
 				templ_7745c5c3_Err = web.Submit(web.T(ctx, "Save"), "").Render(ctx, templ_7745c5c3_Buffer)
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err

@@ -87,10 +87,12 @@ func (p *plans) held(ctx context.Context, tx store.Tx, subscription, offering st
 }
 
 // dateIn is the date of an instant in a plan's time zone.
-func dateIn(o *tariff.Offering, unix int64) string {
+func dateIn(o *tariff.Offering, unix int64) string { return timeIn(o, unix).Format(time.DateOnly) }
+
+func timeIn(o *tariff.Offering, unix int64) time.Time {
 	zone, err := time.LoadLocation(o.Zone)
 	if err != nil {
 		zone = time.UTC
 	}
-	return time.Unix(unix, 0).In(zone).Format(time.DateOnly)
+	return time.Unix(unix, 0).In(zone)
 }

@@ -73,6 +73,10 @@ func (s *service) announcePrice(ctx context.Context, tx store.Tx, job *jobs.Job,
 	if err != nil {
 		return err
 	}
+	set, err := loadSettings(ctx, tx)
+	if err != nil {
+		return err
+	}
 	plans := s.newPlans()
 	var list []events.Event
 	for _, sub := range subs {
@@ -92,6 +96,9 @@ func (s *service) announcePrice(ctx context.Context, tx store.Tx, job *jobs.Job,
 		}
 		list = append(list, events.Event{Kind: PriceChanged, Account: sub.Account, Subscription: sub.ID, Amount: mainFee(o), Currency: o.Currency,
 			Data: map[string]string{"offering": o.ID, "plan": o.Name, "old": mainFee(old).String(), "from": dateIn(o, o.ValidFrom)}})
+		if end := set.exitDeadline(timeIn(o, o.ValidFrom)); !end.IsZero() && rises(held[:i].at(o.ValidFrom-1), o) {
+			list[len(list)-1].Data["leave_by"] = dateIn(o, end.Unix()-1)
+		}
 	}
 	p.Done, p.Finished = p.Done+int64(len(subs)), len(subs) < subscriptionsPerStep
 	return s.Events.Emit(ctx, tx, list...)
@@ -116,8 +123,9 @@ func mainFee(o *tariff.Offering) money.Amount {
 
 // samePrices compares the recurring fees and the prices of usage. One-time fees do not concern those who have the plan.
 func samePrices(a, b *tariff.Offering) bool {
-	prices := func(u tariff.Usage) []any {
-		return []any{u.Rates, u.Free, u.MinEvent, u.MaxEvent, u.MinPeriod, u.MaxPeriod}
-	}
-	return maps.Equal(fees(a), fees(b)) && reflect.DeepEqual(db.Column(a.Usage, prices), db.Column(b.Usage, prices))
+	return maps.Equal(fees(a), fees(b)) && reflect.DeepEqual(db.Column(a.Usage, usagePrices), db.Column(b.Usage, usagePrices))
+}
+
+func usagePrices(u tariff.Usage) []any {
+	return []any{u.Rates, u.Free, u.MinEvent, u.MaxEvent, u.MinPeriod, u.MaxPeriod}
 }

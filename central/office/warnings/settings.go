@@ -1,6 +1,7 @@
 package warnings
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -27,6 +28,9 @@ type WarningSettings struct {
 	DaysAhead       int          `doc:"Warn this many days before a fee that the balance will not cover. 0 is off." json:"days_ahead,omitempty" maximum:"28" minimum:"0"`
 	UsageThresholds bool         `doc:"Warn when a threshold of the subscriber's plan is crossed." json:"usage_thresholds,omitempty"`
 	PriceChanges    bool         `doc:"Tell subscribers when a published version changes their prices." json:"price_changes,omitempty"`
+
+	// ExitDays is 30 until it is set, and a request without it leaves it as it is.
+	ExitDays *int `doc:"Days without an exit fee after a price rise. Default: 30." json:"exit_days,omitempty" maximum:"365" minimum:"0"`
 }
 
 // LowBalance is the threshold of one currency.
@@ -104,6 +108,7 @@ func (s *service) setSettings(ctx context.Context, tx store.Tx, c *api.Call, in 
 		return in, err
 	}
 	c.Before = before.WarningSettings
+	in.ExitDays = cmp.Or(in.ExitDays, before.ExitDays)
 	if in.followsLedger() && !before.followsLedger() {
 		if err := skipLedgers(ctx, tx); err != nil {
 			return in, err

@@ -24,7 +24,7 @@ const (
 	BalanceLow     events.Kind = "balance.low"     // Amount is the balance; data: threshold
 	BalanceShort   events.Kind = "balance.short"   // Amount is what to pay; data: due, fee, balance
 	UsageThreshold events.Kind = "usage.threshold" // data: threshold, on, offering, metric, quantity, unit, percent
-	PriceChanged   events.Kind = "price.changed"   // Amount is the new fee; data: offering, plan, old, from
+	PriceChanged   events.Kind = "price.changed"   // Amount is the new fee; data: offering, plan, old, from, leave_by
 )
 
 // Kinds of rows in warning_marks.
