@@ -49,7 +49,9 @@ func (s *service) send(ctx context.Context, tx store.Tx, o *record) error {
 	}
 	o.State = Waiting
 	s.note(ctx, o, LogSent, "")
-	tx.AfterCommit(s.wake.Poke)
+	if o.notBefore == 0 {
+		tx.AfterCommit(s.wake.Poke)
+	}
 	return nil
 }
 
@@ -62,7 +64,7 @@ func (s *service) carryOut(ctx context.Context, tx store.Tx, o *record, saved st
 	case o.Process == NewConnection:
 		return s.connect(ctx, tx, o)
 	case o.Process == PlanChange:
-		return s.command(ctx, tx, o, feed.Order{Action: feed.ActionChange, Offering: o.Offering})
+		return s.command(ctx, tx, o, feed.Order{Action: feed.ActionChange, Offering: o.Offering, NotBefore: o.notBefore})
 	case o.Process == Termination:
 		t, err := s.Termination.Start(ctx, tx, termination.Request{Order: saved, Subscriptions: []string{o.Subscription}, Reason: o.Reason, Note: o.Note})
 		o.Termination = t.ID

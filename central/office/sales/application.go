@@ -55,7 +55,11 @@ func (s *service) newOrder(ctx context.Context, tx store.Tx, process Process, cu
 
 // open numbers and announces an order that will be saved, and reserves its service.
 func (s *service) open(ctx context.Context, tx store.Tx, o *record) (err error) {
-	if err := hold(ctx, tx, o.ID, heldSubscription, o.Subscription); err != nil {
+	kind := heldSubscription
+	if o.Replaces != "" {
+		kind = heldImposed
+	}
+	if err := hold(ctx, tx, o.ID, kind, o.Subscription); err != nil {
 		return err
 	}
 	if o.Number, err = corerows.NextNumber(ctx, tx, "sales_orders"); err != nil {

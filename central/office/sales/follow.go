@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"log/slog"
+	"slices"
 	"sync"
 	"time"
 
@@ -18,9 +19,10 @@ import (
 
 // The pause between two looks at the waiting orders starts short after an activation, and then grows.
 const (
-	shortestPause = 200 * time.Millisecond
-	longestPause  = 15 * time.Second
-	regionsAtOnce = 8
+	shortestPause  = 200 * time.Millisecond
+	longestPause   = 15 * time.Second
+	regionsAtOnce  = 8
+	followedSingly = 100
 )
 
 // follow moves waiting orders on when their regions and partners' platforms have acted.
@@ -43,9 +45,7 @@ func (s *service) followAll(ctx context.Context) {
 	if s.DataKey.Err() != nil {
 		return
 	}
-	waiting, err := store.Read(ctx, s.DB, "sales.waiting", func(ctx context.Context, tx store.Tx) ([]Order, error) {
-		return db.Rows[Order](ctx, tx, "list waiting orders", `SELECT id, process, region, subscription FROM sales_orders WHERE state = 'waiting'`)
-	})
+	waiting, err := store.Read(ctx, s.DB, "sales.waiting", s.listWaiting)
 	if err != nil && ctx.Err() == nil {
 		s.Log.Warn("the waiting orders cannot be read", slog.Any("error", err))
 	}
@@ -63,6 +63,23 @@ func (s *service) followAll(ctx context.Context) {
 		})
 	}
 	wg.Wait()
+}
+
+// listWaiting leaves out the plan changes that their regions have not answered, of which a mass change makes many.
+func (s *service) listWaiting(ctx context.Context, tx store.Tx) ([]Order, error) {
+	waiting, err := db.Rows[Order](ctx, tx, "list waiting orders",
+		`SELECT id, process, region, subscription FROM sales_orders WHERE state = 'waiting'`)
+	if len(waiting) <= followedSingly {
+		return waiting, err
+	}
+	open, err := s.DB.Orders(tx).OpenOf(ctx, db.Column(waiting, func(o Order) string { return o.Subscription }))
+	changing := map[string]bool{}
+	for i := range open {
+		if open[i].Action == feed.ActionChange {
+			changing[open[i].Subscription] = true
+		}
+	}
+	return slices.DeleteFunc(waiting, func(o Order) bool { return o.Process == PlanChange && changing[o.Subscription] }), err
 }
 
 func (s *service) followRegion(ctx context.Context, waiting []*Order) {

@@ -25,7 +25,7 @@ func addressKey(region, address string) string {
 }
 
 func errHeld(kind string) error {
-	if kind == heldSubscription {
+	if kind == heldSubscription || kind == heldImposed {
 		return fault.New(fault.Conflict, kind, "", "the service already has a running order", "finish or cancel that order first")
 	}
 	return fault.New(fault.Exists, kind, "", "a running order has reserved this value", "choose another, or cancel that order")

@@ -87,6 +87,7 @@ type Data struct {
 	ExitFee     string     `doc:"For leaving within the term, with tax." json:"exit_fee,omitempty" needs:"money:read"`
 	Date        string     `doc:"The date that was asked for." json:"date,omitempty"`
 	Channel     string     `doc:"The sales channel, if it is not office." json:"channel,omitempty"`
+	Replaces    string     `doc:"Of a change that the provider has decided: the plan that is retired." json:"replaces,omitempty"`
 	Appointment time.Time  `json:"appointment,omitzero"`
 	Installer   string     `json:"installer,omitempty"`
 	Login       string     `json:"login,omitempty" needs:"personal:read"`
@@ -136,7 +137,8 @@ const (
 type record struct {
 	Order
 	Data
-	settings Settings
+	settings  Settings
+	notBefore int64 // of a command that is sent ahead, in Unix seconds
 }
 
 // Deps are the features that the steps call.
@@ -172,6 +174,10 @@ func RegisterFlows(env *feature.Env, deps Deps) *Flows {
 	loop.Start(env, loop.Loop{Name: "carry out scheduled orders", Every: scheduleEvery, Step: s.carryOutDue,
 		When: feature.Probe{Due: []string{`SELECT 1 FROM sales_orders WHERE state = 'open' AND scheduled_at <= $1`}, Args: env.AtNow},
 		Next: agenda.Earliest(`SELECT min(scheduled_at) FROM sales_orders WHERE state = 'open' AND scheduled_at IS NOT NULL`)})
+	if env.Sandbox == nil { // its clock waits for the orders
+		loop.Start(env, loop.Loop{Name: "send plan changes ahead", Every: scheduleEvery, Step: s.sendAhead, FirstOnly: true,
+			When: feature.Probe{Due: []string{crowded}, Args: func() []any { return []any{s.Now().Add(ahead)} }}})
+	}
 	env.Run(s.follow)
 	env.Agenda.Add(agenda.Task{Name: "follow orders", Step: func(ctx context.Context) error {
 		s.followAll(ctx) // it logs its own failures

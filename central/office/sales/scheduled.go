@@ -25,7 +25,7 @@ type Scheduled struct {
 	Offering     string    `doc:"The plan's id." json:"offering"`
 	Region       string    `json:"region"`
 	At           time.Time `json:"at"`
-	StaffOnly    bool      `doc:"The customer cannot cancel it: it ends a service for non-payment, or has equipment." json:"staff_only,omitempty"`
+	StaffOnly    bool      `doc:"The customer cannot cancel it: the provider has decided it, or it has equipment." json:"staff_only,omitempty"`
 }
 
 // Outlook is the response of GET /v1/customers/{id}/service-changes.
@@ -46,11 +46,16 @@ func (s *service) outlook(ctx context.Context, tx store.Tx, c *api.Call, in getR
 func (s *service) scheduled(ctx context.Context, tx store.Tx, user access.Principal, customers []string) ([]Scheduled, error) {
 	ids, err := db.Values[string](ctx, tx, "list scheduled orders", `SELECT id FROM sales_orders WHERE customer = ANY($1::TEXT[]) AND scheduled_at IS NOT NULL
 		AND ($2::BOOL OR region = ANY($3::TEXT[])) ORDER BY scheduled_at, number LIMIT $4`, customers, !user.Limited(), user.Regions, maxListed)
-	out := make([]Scheduled, len(ids))
-	for i, id := range ids {
+	out := make([]Scheduled, 0, len(ids))
+	for _, id := range ids {
 		o, err := s.load(ctx, tx, user, id)
 		if err != nil {
 			return nil, err
+		}
+		if replaced, err := s.givesWay(ctx, tx, o); err != nil {
+			return nil, err
+		} else if replaced {
+			continue
 		}
 		plan, err := s.planName(ctx, tx, o)
 		if err != nil {
@@ -60,8 +65,8 @@ func (s *service) scheduled(ctx context.Context, tx store.Tx, user access.Princi
 		if err != nil {
 			return nil, err
 		}
-		out[i] = Scheduled{id, o.Number, o.Process, o.Account, o.Subscription, o.Login, plan, o.Offering, o.Region, o.ScheduledAt.UTC(),
-			o.Reason == "non_payment" || len(rented) > 0}
+		out = append(out, Scheduled{id, o.Number, o.Process, o.Account, o.Subscription, o.Login, plan, o.Offering, o.Region,
+			o.ScheduledAt.UTC(), o.Reason == "non_payment" || len(rented) > 0 || o.Replaces != ""})
 	}
 	return out, err
 }

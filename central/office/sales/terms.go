@@ -17,6 +17,7 @@ type Term struct {
 	Login        string    `json:"login" needs:"personal:read"`
 	EndsAt       time.Time `json:"ends_at"`
 	ExitFee      string    `db:"-" doc:"For leaving now, with tax. Absent if there is none, or it is waived." json:"exit_fee,omitempty" needs:"money:read"`
+	WaivedUntil  time.Time `db:"-" doc:"After a price rise, leaving is free until then." json:"waived_until,omitzero"`
 	Currency     string    `json:"currency"`
 	Region       string    `json:"region"`
 }
@@ -44,7 +45,9 @@ func (s *service) startTerm(ctx context.Context, tx store.Tx, o *record) error {
 	}
 	year, month, day := end.In(zone).Date()
 	lastDay := time.Date(year, month, day-1, 0, 0, 0, 0, zone) // a begun day counts as used, so leaving on it is not early
-	return termination.Bind(ctx, tx, termination.ExitFee{Subscription: o.Subscription, Order: o.ID, Amount: fee, Language: o.Language, FreeFrom: lastDay})
+	return termination.Bind(ctx, tx, termination.ExitFee{Subscription: o.Subscription, Order: o.ID, Amount: fee,
+		Language: o.Language,
+		FreeFrom: lastDay, SignedAt: *o.ActivatedAt})
 }
 
 // Terms lists the running terms of a customer's services. With a subscription, it lists only its term.
@@ -58,7 +61,7 @@ func Terms(ctx context.Context, tx store.Tx, customer, subscription string, now 
 		if err != nil {
 			return nil, err
 		}
-		if fee.Amount > 0 {
+		if terms[i].WaivedUntil = fee.WaivedUntil.UTC(); fee.Amount > 0 {
 			terms[i].ExitFee = fee.Amount.String()
 		}
 	}

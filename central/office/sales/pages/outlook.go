@@ -38,6 +38,10 @@ func outlookCard(ctx context.Context, r *console.Request, o *status.Overview) te
 	}
 	for _, t := range all.Terms {
 		text := web.T(ctx, "Until {date}", web.Date(ctx, t.EndsAt))
+		if !t.WaivedUntil.IsZero() {
+			text = web.Join(ctx, text, web.T(ctx, "After a price rise, leaving is free until {time}.",
+				web.DateTime(ctx, t.WaivedUntil)))
+		}
 		if t.ExitFee != "" {
 			text = web.Join(ctx, text, web.T(ctx, "Leaving early costs {amount}.", web.Money(ctx, t.ExitFee, t.Currency)))
 		}

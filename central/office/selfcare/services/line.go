@@ -94,6 +94,13 @@ func (s *service) line(ctx context.Context, tx store.Tx, id string) (_ *line, er
 	if l.term = cmp.Or(terms...); l.term.EndsAt.After(l.nextChange) {
 		l.nextChange, l.inTerm = l.term.EndsAt.UTC(), true
 	}
+	if l.nextChange.After(now) { // a customer whose plan is retired may choose its successor
+		if imposed, err := s.flows.Imposed(ctx, tx, id); err != nil {
+			return nil, err
+		} else if imposed {
+			l.nextChange, l.inTerm = time.Time{}, false
+		}
+	}
 	if l.plan, err = s.version(ctx, tx, l.Offering, time.UnixMicro(max(l.CreatedAt, row.Changed))); err != nil {
 		return nil, err
 	}

@@ -1,0 +1,121 @@
+package sales
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"meridian/central/access"
+	"meridian/central/fault"
+	"meridian/central/internal/isolation"
+	"meridian/central/observe"
+	"meridian/central/office/db"
+	"meridian/central/store"
+	"meridian/internal/feed"
+)
+
+// ahead is how early the plan changes of a crowded hour go to their regions, which then wait for the time.
+const ahead = 3 * time.Hour
+
+// crowded selects plan changes until $1, except as many as can be sent on time.
+const crowded = `SELECT id FROM (SELECT id FROM sales_orders WHERE state = 'open' AND scheduled_at <= $1
+	AND process = 'plan_change' ORDER BY scheduled_at LIMIT 500 OFFSET 1000) AS due`
+
+func (s *service) sendAhead(ctx context.Context) error {
+	return s.sendUntil(ctx, crowded, s.Now().Add(ahead))
+}
+
+// carryOutDue sends the scheduled orders whose time has come.
+func (s *service) carryOutDue(ctx context.Context) error {
+	const due = `SELECT id FROM sales_orders WHERE state = 'open' AND scheduled_at <= $1 ORDER BY scheduled_at, number`
+	return s.sendUntil(ctx, due, s.Now())
+}
+
+// sendUntil sends the orders that a query finds for an instant. One that breaks a rule by then returns to the clerks.
+func (s *service) sendUntil(ctx context.Context, query string, until time.Time) error {
+	ctx = isolation.ReuseReads(ctx)
+	due, err := store.Read(ctx, s.DB, "sales.due", func(ctx context.Context, tx store.Tx) ([]string, error) {
+		return db.Values[string](ctx, tx, "list due orders", query, until)
+	})
+	if err != nil || len(due) == 0 {
+		return err
+	}
+	if err := s.DataKey.Err(); err != nil {
+		return err
+	}
+	var failures []error
+	for _, id := range due {
+		err := s.whenDue(ctx, id, until, s.sendDue)
+		if faults := fault.List(err); len(faults) > 0 && faults[0].Code != fault.Unavailable {
+			err = s.whenDue(ctx, id, until, func(ctx context.Context, _ store.Tx, o *record) error {
+				o.ScheduledAt, o.Date = nil, ""
+				s.note(ctx, o, LogFailed, faults[0].Message)
+				return nil
+			})
+		}
+		if err != nil {
+			failures = append(failures, fmt.Errorf("order %s: %w", id, err))
+		}
+	}
+	return errors.Join(failures...)
+}
+
+// whenDue changes an order, unless it was cancelled, postponed or sent by another server meanwhile.
+func (s *service) whenDue(ctx context.Context, id string, until time.Time,
+	do func(context.Context, store.Tx, *record) error) error {
+	return s.DB.Do(ctx, "sales.carry_out", func(ctx context.Context, tx store.Tx) error {
+		if err := store.ByKey(ctx, tx); err != nil {
+			return err
+		}
+		o, err := s.load(ctx, tx, access.Principal{}, id)
+		if err != nil || o.ScheduledAt == nil || o.ScheduledAt.After(until) {
+			return err
+		}
+		if err := do(ctx, tx, o); err != nil {
+			return err
+		}
+		return s.save(ctx, tx, o)
+	})
+}
+
+func (s *service) sendDue(ctx context.Context, tx store.Tx, o *record) error {
+	if o.Process != NewConnection {
+		sub, err := s.Core.Accounts.Subscription(ctx, tx, "subscription", o.Subscription)
+		if err != nil {
+			return err
+		}
+		if o.Region = sub.Home; sub.Terminated {
+			s.note(ctx, o, LogCancelled, "the service is terminated")
+			return s.undo(ctx, tx, o)
+		}
+	}
+	if replaced, err := s.givesWay(ctx, tx, o); err != nil {
+		return err
+	} else if replaced {
+		s.note(ctx, o, LogCancelled, "another change has replaced it")
+		return s.undo(ctx, tx, o)
+	}
+	if o.ScheduledAt.After(s.Now()) {
+		o.notBefore = o.ScheduledAt.Unix()
+	}
+	return s.send(ctx, tx, o)
+}
+
+// watchEnds makes the scheduled order of a service that has ended due, which cancels it.
+func (s *service) watchEnds(ctx context.Context, tx store.Tx, changes []observe.Change) error {
+	var ended []string
+	for i := range changes {
+		if c := &changes[i]; c.Kind == observe.OrderExecuted && c.Action == string(feed.ActionTerminate) {
+			ended = append(ended, c.Subscription)
+		}
+	}
+	if len(ended) == 0 {
+		return nil
+	}
+	_, err := db.Exec(ctx, tx, "drop the orders of ended services",
+		`UPDATE sales_orders SET scheduled_at = $2 WHERE scheduled_at IS NOT NULL
+		AND id IN (SELECT sales_order FROM sales_holds WHERE kind IN ('subscription', 'imposed') AND value = ANY($1::TEXT[]))`,
+		ended, s.Now())
+	return err
+}
