@@ -42,6 +42,7 @@ import (
 	"meridian/central/office/internal/launch"
 	"meridian/central/office/internal/mass"
 	masspages "meridian/central/office/internal/mass/pages"
+	"meridian/central/office/internal/mass/retire"
 	"meridian/central/office/internal/merging"
 	mergingpages "meridian/central/office/internal/merging/pages"
 	"meridian/central/office/internal/outbox"
@@ -223,7 +224,8 @@ func Register(env *feature.Env) (*Office, error) { //nolint:funlen // a list
 		Leads: o.Leads, Dealers: o.Dealers, Notify: o.Notify,
 	})
 	salespages.Register(env.Console)
-	mass.Register(env, mass.Deps{Customers: o.Customers, Flows: flows, Pauses: holidays, Notify: o.Notify})
+	waves := mass.Register(env, mass.Deps{Customers: o.Customers, Flows: flows, Pauses: holidays, Notify: o.Notify})
+	retire.Register(env, retire.Deps{Waves: waves, Billing: o.Billing, AtRisk: churn.AtHighRisk})
 	masspages.Register(env.Console)
 
 	// Self-care.

@@ -61,6 +61,7 @@ func (c *ctl) previewMassChange() *cobra.Command {
 	all := f.Bool("all", false, "select all of the list that the filter matches")
 	file := f.String("file", "", "select by a CSV or XLSX `file` with a column login or account")
 	force := f.Bool("force", false, "do not skip rows for a warning, such as a minimum term")
+	key := f.String("key", "", keyUsage)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		request := fields()
 		if request["action"], request["all"], request["force"] = args[0], *all, *force; len(*ids) > 0 {
@@ -73,17 +74,17 @@ func (c *ctl) previewMassChange() *cobra.Command {
 			}
 			request["file"] = data
 		}
-		return c.awaitPreview(cmd, request)
+		return c.awaitPreview(cmd, *key, request)
 	}
 	return cmd
 }
 
-func (c *ctl) awaitPreview(cmd *cobra.Command, request map[string]any) error {
+func (c *ctl) awaitPreview(cmd *cobra.Command, key string, request map[string]any) error {
 	client, err := c.client()
 	if err != nil {
 		return err
 	}
-	answer, err := client.Send(cmd.Context(), massPath, newKey(""), request)
+	answer, err := client.Send(cmd.Context(), massPath, newKey(key), request)
 	if err != nil {
 		return c.print(cmd, answer, err)
 	}

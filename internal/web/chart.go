@@ -117,10 +117,14 @@ func (c Chart) points(s Series) string {
 	return b.String()
 }
 
-// ticks returns at most five labels, which fit on a phone.
+// ticks returns the labels that fit on a phone: all if they are short, or else at most five.
 func (c Chart) ticks() []tick {
 	var ticks []tick
-	for i := 0; i < len(c.Labels); i += (len(c.Labels) + 4) / 5 {
+	step := (len(c.Labels) + 4) / 5
+	if len([]rune(Plain(strings.Join(c.Labels, " ")))) <= 48 {
+		step = 1
+	}
+	for i := 0; i < len(c.Labels); i += step {
 		t := tick{coordinate(c.centre(i)) + "%", "middle", c.Labels[i]}
 		if c.centre(i) < 5 {
 			t.x, t.anchor = "0", "start"

@@ -125,6 +125,7 @@ var sections = []struct{ section, pages string }{
 	{"office/notifications#customer-warnings", "warnings"},
 	{"office/campaigns", "campaigns"},
 	{"office/mass-changes", "mass-changes mass-change-rules"},
+	{"office/retiring-plans", "plan-forecasts"},
 	{"office/discounts", "customers/*/discount"},
 
 	{"network/noc-console#regions", "regions"},

@@ -1,6 +1,7 @@
 package billing
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -17,6 +18,7 @@ type Forecaster struct {
 	service *Service
 	batch   batch
 	cycle   cycle
+	payer   account
 }
 
 // Forecaster reads the rules for invoicing offerings, which need not be published.
@@ -37,6 +39,21 @@ func (s *Service) Forecaster(ctx context.Context, tx store.Tx, plans ...*tariff.
 	return f, err
 }
 
+// For returns a forecaster with an account's billing cycle, legal entity and tax exemption.
+func (f *Forecaster) For(ctx context.Context, tx store.Tx, id string) (*Forecaster, error) {
+	payer, err := loadPayer(ctx, tx, id)
+	if err != nil {
+		return nil, err
+	}
+	out := *f
+	out.payer = account{Home: payer.Home, profile: payer.profile}
+	out.cycle, err = f.service.cycleOf(&payer.profile)
+	return &out, err
+}
+
+// Net reports whether an offering's prices exclude tax.
+func (f *Forecaster) Net(offering string) bool { return AddedTax{table: f.batch.tax}.Net(offering) }
+
 // Ends returns the ends of the first n cycles of an account that is opened at start with the default billing profile.
 func (f *Forecaster) Ends(start time.Time, n int) (ends []time.Time) {
 	for range n {
@@ -53,8 +70,8 @@ func (f *Forecaster) Invoices(ctx context.Context, region string, ends []time.Ti
 	if len(charges) == 0 {
 		return out, nil
 	}
-	a, b := new(account), f.batch
-	a.ID, a.Currency, a.Home = charges[0].Account, charges[0].Currency, region
+	a, b := new(f.payer), f.batch
+	a.ID, a.Currency, a.Home = charges[0].Account, charges[0].Currency, cmp.Or(a.Home, region)
 	b.carries = map[string]money.Amount{}
 	for i, end := range ends {
 		var due, rest []projection.Unbilled

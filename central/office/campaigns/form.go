@@ -56,7 +56,7 @@ func draftPage(r *console.Request) error {
 		}
 		fillForm(r, r.Form, &c.CampaignDraft)
 	}
-	fields, err := audienceFields(r)
+	fields, err := audienceFields(r, r.Form.Get("offering"))
 	if err != nil {
 		return err
 	}
@@ -71,10 +71,11 @@ func options(ctx context.Context, values ...string) (out []web.Option) {
 }
 
 // audienceFields are the filters. Those with options start with one that selects everybody.
-func audienceFields(r *console.Request) ([]web.Field, error) {
+func audienceFields(r *console.Request, plan string) ([]web.Field, error) {
 	type named struct {
-		ID   string `json:"id"`
-		Name string `json:"name"`
+		Retired bool   `json:"retired"`
+		ID      string `json:"id"`
+		Name    string `json:"name"`
 	}
 	var known struct {
 		Regions []named `json:"regions"`
@@ -99,7 +100,9 @@ func audienceFields(r *console.Request) ([]web.Field, error) {
 		regions = append(regions, web.Option{Value: x.Name, Label: x.Name})
 	}
 	for _, x := range catalog.Items {
-		plans = append(plans, web.Option{Value: x.ID, Label: cmp.Or(x.Name, x.ID)})
+		if !x.Retired || x.ID == plan {
+			plans = append(plans, web.Option{Value: x.ID, Label: cmp.Or(x.Name, x.ID)})
+		}
 	}
 	for _, x := range web.Languages() {
 		languages = append(languages, web.Option{Value: x.Code, Label: x.Name})

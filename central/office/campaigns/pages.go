@@ -71,7 +71,7 @@ func campaignPage(r *console.Request) error {
 	if err != nil {
 		return err
 	}
-	fields, err := audienceFields(r)
+	fields, err := audienceFields(r, c.Audience.Offering)
 	if err != nil {
 		return err
 	}

@@ -96,3 +96,13 @@ func (r ChurnReason) title() string {
 	}
 	return r.Input
 }
+
+// AtHighRisk returns those of the customers whom the newest model puts into the group High, and whether there are scores.
+func AtHighRisk(ctx context.Context, tx store.Tx, ids []string) (found []string, scored bool, err error) {
+	const newest = ` FROM churn_scores WHERE model = (SELECT max(number) FROM churn_models WHERE report IS NOT NULL)`
+	if scored, err = db.Value[bool](ctx, tx, "find a score", `SELECT EXISTS (SELECT 1`+newest+`)`); scored {
+		found, err = db.Values[string](ctx, tx, "find customers at risk",
+			`SELECT customer`+newest+` AND customer = ANY($1::TEXT[]) AND risk_group = $2`, ids, High)
+	}
+	return found, scored, err
+}

@@ -27,6 +27,7 @@ func followed() []events.Kind {
 	return []events.Kind{
 		invoices.EventIssued, observe.PaymentReceived, observe.OrderExecuted, events.ServiceSuspended, events.ServiceResumed, events.PauseStarted, events.PauseEnded,
 		"collection.step", "collection.restored", "balance.low", "balance.short", "usage.threshold", "price.changed",
+		"plan.retiring", "plan.kept",
 	}
 }
 
@@ -179,6 +180,12 @@ func (f *facts) values(language string) map[string]string {
 		"due": web.Day(ctx, d["due"]), "date": web.Day(ctx, d["from"]), "days": d["days"], "invoices": d["invoices"], "agency": d["agency"],
 		"speed": web.Speed(ctx, kbps*1000), "next_step": strings.ReplaceAll(phrase(language, "next_"+d["next_action"]), "{date}", web.Day(ctx, d["next_date"])),
 		"usage": strings.NewReplacer("{quantity}", f.quantity(ctx), "{on}", naming.Part(ctx, &f.offering, d["on"])).Replace(phrase(language, d["metric"])),
+	}
+	for name, day := range map[string]string{"free_exit": d["leave_by"], "discount": d["discount_until"]} {
+		if v[name] = ""; day != "" {
+			v[name] = strings.NewReplacer("{date}", web.Day(ctx, day), "{amount}",
+				amount(d["discount"])).Replace(phrase(language, name))
+		}
 	}
 	if f.Kind == "balance.low" {
 		v["balance"] = v["amount"] // as the region saw it

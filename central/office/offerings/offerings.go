@@ -6,6 +6,7 @@ package offerings
 import (
 	"cmp"
 	"context"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -13,6 +14,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/fault"
+	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/care/fixedlimit"
@@ -51,6 +53,7 @@ type Offering struct {
 	Latest      uint32    `doc:"The number of the newest version."                           json:"latest_version"`
 	ChangesAt   time.Time `doc:"When the newest version starts, if that is in the future."   json:"changes_at,omitzero"`
 	Subscribers *int64    `doc:"Subscriptions in the user's regions that are not terminated." json:"subscribers,omitempty"`
+	Retired     bool      `doc:"It is withdrawn, and has no subscriber in any region." json:"retired,omitempty"`
 }
 
 // Published is one version of an offering, read back.
@@ -91,6 +94,9 @@ func (s *service) list(ctx context.Context, tx store.Tx, c *api.Call, in listReq
 		return api.List[Offering]{}, err
 	}
 	items, err := s.matching(ctx, tx, &in, after)
+	if err == nil {
+		err = markRetired(ctx, tx, items)
+	}
 	if err == nil && in.Subscribers {
 		var counts map[string]map[string]int64
 		counts, err = s.subscriberCounts(ctx, tx, db.Column(items, func(o Offering) string { return o.ID }), c.User)
@@ -99,6 +105,20 @@ func (s *service) list(ctx context.Context, tx store.Tx, c *api.Call, in listReq
 		}
 	}
 	return api.ListOf(items, in.Limit, func(o Offering) string { return db.Cursor(o.ID) }), err
+}
+
+func markRetired(ctx context.Context, tx store.Tx, items []Offering) error {
+	var withdrawn []string
+	for i := range items {
+		if items[i].State == Withdrawn {
+			withdrawn = append(withdrawn, items[i].ID)
+		}
+	}
+	empty, err := corerows.WithoutSubscribers(ctx, tx, withdrawn)
+	for i := range items {
+		items[i].Retired = slices.Contains(empty, items[i].ID)
+	}
+	return err
 }
 
 // matching reads offerings in the order of their ids until more than a page of them pass the filters.

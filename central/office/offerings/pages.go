@@ -87,8 +87,12 @@ const PromotionsPage = "/console/promotions"
 
 // Tabs shows the tabs of the catalog on the page of one of them.
 func Tabs(ctx context.Context, page string) templ.Component {
+	const forecastsPage = "/console/plan-forecasts"
+	r, ok := ctx.(*console.Request)
+	forecasts := ok && r.Can(access.MoneyRead) && !r.User.Limited()
 	return web.Tabs(web.T(ctx, "Catalog"), web.NavLink{Label: web.T(ctx, "Plans"), Href: catalogPage, Current: page == catalogPage},
-		web.NavLink{Label: web.T(ctx, "Promotions"), Href: PromotionsPage, Current: page == PromotionsPage})
+		web.NavLink{Label: web.T(ctx, "Promotions"), Href: PromotionsPage, Current: page == PromotionsPage},
+		web.NavLink{Label: web.T(ctx, "Forecasts"), Href: forecastsPage, Current: page == forecastsPage, Hide: !forecasts})
 }
 
 // versionStatus is an item of GET /v1/catalog/status.

@@ -98,6 +98,7 @@ if (live.length && pause) {
         if (!page) return location.assign(location.pathname + location.search);
         for (const part of all("[data-live], [data-follow]")) {
           const fresh = page.getElementById(part.id);
+          if (fresh?.hasAttribute("data-final")) return location.reload(); // the page is no longer live
           if (fresh && !paused && !busy(part) && fresh.innerHTML !== part.innerHTML) replace(part, fresh);
         }
         stale.hidden = true;

@@ -93,6 +93,7 @@ type choices struct {
 	r       *console.Request
 	regions []web.Option
 	plans   []web.Option // nil for a user who may not read the catalog
+	inUse   []web.Option // those that are not retired
 }
 
 func loadChoices(r *console.Request) (*choices, error) {
@@ -112,12 +113,16 @@ func loadChoices(r *console.Request) (*choices, error) {
 		return c, nil
 	}
 	var catalog api.List[struct {
-		ID   string `json:"id"`
-		Name string `json:"name"`
+		ID      string `json:"id"`
+		Name    string `json:"name"`
+		Retired bool   `json:"retired"`
 	}]
 	err := r.Get("/v1/catalog/offerings?limit=1000", &catalog)
 	for _, plan := range catalog.Items {
 		c.plans = append(c.plans, web.Option{Value: plan.ID, Label: cmp.Or(plan.Name, plan.ID)})
+		if !plan.Retired || plan.ID == r.Query("offering") {
+			c.inUse = append(c.inUse, c.plans[len(c.plans)-1])
+		}
 	}
 	return c, err
 }
@@ -139,7 +144,7 @@ func (c *choices) region() web.Field {
 func (c *choices) filters() []web.Field {
 	r := c.r
 	fields := []web.Field{
-		c.region(), {Name: "offering", Label: web.T(r, "Plan"), Options: c.plans},
+		c.region(), {Name: "offering", Label: web.T(r, "Plan"), Options: c.inUse},
 		{Name: "state", Label: web.T(r, "Status"),
 			Options: options(r, customers.Active, customers.Unpaid, feed.BlockedSuspended,
 				feed.BlockedPaused, customers.Barred, customers.Terminated)},

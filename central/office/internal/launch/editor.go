@@ -79,7 +79,7 @@ func read(file string) *tariff.Offering {
 
 // loadOptions reads what the form needs to know of the catalog.
 func (v *editor) loadOptions(r *console.Request) (err error) {
-	if v.options.Plans, err = publishedPlans(r); err != nil || !v.content.NewVersion {
+	if v.options.Plans, err = publishedPlans(r, v.content.YAML); err != nil || !v.content.NewVersion {
 		return err
 	}
 	v.options.Plans = slices.DeleteFunc(v.options.Plans, func(o web.Option) bool { return o.Value == v.content.BasedOn })

@@ -9,6 +9,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/billing"
+	"meridian/central/office/internal/charges"
 	"meridian/central/office/internal/naming"
 	"meridian/central/office/internal/tz"
 	"meridian/central/office/invoices"
@@ -101,11 +102,11 @@ func (s *service) forecast(ctx context.Context, _ *api.Call, in ForecastRequest)
 		if f.sold != nil {
 			events[0].Promotion = f.sold.ID
 		}
-		charges, err := f.rate(ctx, events, field)
+		rows, err := f.rate(ctx, events, field)
 		if err != nil {
 			return out, err
 		}
-		list, err := f.billing.Invoices(ctx, in.Region, f.ends, charges)
+		list, err := f.billing.Invoices(ctx, in.Region, f.ends, rows)
 		if err != nil {
 			return out, err
 		}
@@ -147,7 +148,7 @@ func (s *service) prepare(ctx context.Context, tx store.Tx, in *ForecastRequest)
 }
 
 // rate returns the charges of a customer's events, as the ledger would hand them to billing.
-func (f *forecaster) rate(ctx context.Context, events []trial.Event, field string) (charges []projection.Unbilled, _ error) {
+func (f *forecaster) rate(ctx context.Context, events []trial.Event, field string) (rows []projection.Unbilled, _ error) {
 	t, err := trial.New([]tariff.Offering{f.plan}, f.tables)
 	if err != nil {
 		return nil, fault.Bad("yaml", "", err.Error(), "correct the draft")
@@ -156,7 +157,6 @@ func (f *forecaster) rate(ctx context.Context, events []trial.Event, field strin
 	if err != nil {
 		return nil, fmt.Errorf("read the draft's time zone: %w", err)
 	}
-	always := trial.Term{From: f.start.AddDate(-50, 0, 0), Until: f.start.AddDate(200, 0, 0)}
 	for _, e := range events {
 		results, err := t.Rate("sample", []trial.Event{e}, "")
 		if ctx.Err() != nil {
@@ -166,37 +166,10 @@ func (f *forecaster) rate(ctx context.Context, events []trial.Event, field strin
 			return nil, fault.Bad(field, e.Usage, "the draft cannot price this customer's usage", "enter less usage, or none of this kind")
 		}
 		for i := range results {
-			r, cost := &results[i], t.CostIn(always, &results[i])
-			c := projection.Unbilled{Discount: cost.Discount, FirstAt: cost.At, LastAt: cost.At, Charge: projection.Charge{
-				Account: "sample", Subscription: "sample", Day: invoices.Day(cost.At.In(zone)), Kind: projection.Usage, Offering: f.plan.ID,
-				Component: r.Usage, Currency: f.plan.Currency, Amount: cost.OneTime + cost.Recurring + cost.Usage - cost.Discount,
-			}}
-			if r.From != "" {
-				c.Kind = projection.Fee
-				c.PeriodStart, _ = time.Parse(time.RFC3339, r.From) // the trial wrote both
-				c.PeriodEnd, _ = time.Parse(time.RFC3339, r.Until)
-			} else if r.Event == "one-time" {
-				c.Kind = projection.OneTime
-			}
-			if r.Event == "minimum" { // a region waits for the period's last usage, so the charge misses that day's invoice
-				c.FirstAt = c.FirstAt.Add(time.Second)
-			}
-			charges = append(charges, f.rows(c)...)
+			rows = append(rows, charges.Of(t, &f.plan, zone, &results[i])...)
 		}
 	}
-	return charges, nil
-}
-
-// rows returns a charge as the projection keeps it: a bundle has a row for each part.
-func (f *forecaster) rows(c projection.Unbilled) (rows []projection.Unbilled) {
-	discounts := f.plan.Split(c.Component, c.Amount, c.Discount)
-	for i, part := range f.plan.Split(c.Component, 0, c.Amount) {
-		c.Component, c.Amount, c.Discount = part.Name, part.Amount, discounts[i].Amount
-		if c.TaxCode, _ = f.plan.Earning(part.Name); c.Amount != 0 || c.Discount != 0 {
-			rows = append(rows, c)
-		}
-	}
-	return rows
+	return rows, nil
 }
 
 func (f *forecaster) summarize(c SampleCustomer, list []*invoices.Invoice) ForecastCustomer {

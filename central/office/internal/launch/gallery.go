@@ -3,6 +3,7 @@ package launch
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"sync"
 
 	"meridian/central/api"
@@ -79,7 +80,7 @@ func (g gallery) or(editor console.Handler) console.Handler {
 		if r.Submitted() || r.Query("from")+r.Query("example")+r.Query("view") != "" {
 			return editor(r)
 		}
-		plans, err := publishedPlans(r)
+		plans, err := publishedPlans(r, "")
 		if err != nil {
 			return err
 		}
@@ -87,12 +88,14 @@ func (g gallery) or(editor console.Handler) console.Handler {
 	}
 }
 
-func publishedPlans(r *console.Request) (plans []web.Option, _ error) {
+// publishedPlans leaves out the retired plans that a draft does not name.
+func publishedPlans(r *console.Request, draft string) (plans []web.Option, _ error) {
 	var list api.List[offerings.Offering]
 	err := r.Get("/v1/catalog/offerings?limit=1000", &list)
 	for i := range list.Items {
-		o := &list.Items[i]
-		plans = append(plans, web.Option{Value: o.ID, Label: web.Join(r, o.Name, o.ID)})
+		if o := &list.Items[i]; !o.Retired || strings.Contains(draft, o.ID) {
+			plans = append(plans, web.Option{Value: o.ID, Label: web.Join(r, o.Name, o.ID)})
+		}
 	}
 	return plans, err
 }

@@ -38,6 +38,7 @@ type launchView struct {
 	choice     *web.Form // the plan and the sample size
 	preview    *offerings.Preview
 	previewErr string
+	national   bool // the user may forecast for all subscribers
 
 	results *outcome.LaunchResults
 	newest  bool

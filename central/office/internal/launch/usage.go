@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/office/console"
 	"meridian/central/office/offerings"
@@ -38,6 +39,7 @@ func (v *launchView) runPreview(r *console.Request) error {
 		}
 	}
 	in.Sample, _ = strconv.Atoi(r.Query("sample")) // otherwise the default
+	v.national = r.Can(access.MoneyRead) && !r.User.Limited()
 	v.choice = web.NewForm("plan", in.Plan, "sample", strconv.Itoa(cmp.Or(in.Sample, defaultSample)))
 	if err := r.Post("/v1/catalog/preview", in, &v.preview); err != nil {
 		v.previewErr = r.Explain(err)

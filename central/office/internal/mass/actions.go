@@ -64,12 +64,26 @@ func Actions() []Action {
 
 // ActionNamed returns an action, or nil.
 func ActionNamed(name string) *Action {
+	if name == RetirePlan {
+		return waveAction()
+	}
 	for _, a := range Actions() {
 		if a.Name == name {
 			return &a
 		}
 	}
 	return nil
+}
+
+// missing returns a permission that a user lacks for the action, or "".
+func (a *Action) missing(user access.Principal) access.Permission {
+	switch {
+	case !user.Can(a.Permission):
+		return a.Permission
+	case a.Name == RetirePlan && !user.Can(access.ServicesWrite):
+		return access.ServicesWrite
+	}
+	return ""
 }
 
 // PerService reports whether each row is a service.

@@ -7,6 +7,7 @@ import (
 
 	"meridian/central/office/care"
 	"meridian/central/office/internal/bundles"
+	"meridian/central/office/internal/tz"
 	"meridian/central/office/sales"
 	"meridian/central/office/termination"
 	"meridian/central/store"
@@ -137,11 +138,15 @@ func (w *worker) idle(ctx context.Context, tx store.Tx, r *row, actions ...feed.
 	return refuse("the service already has a running order")
 }
 
-func (w *worker) order(ctx context.Context, tx store.Tx, r *row) (err error) {
+func (w *worker) changeable(ctx context.Context, tx store.Tx, r *row) error {
 	if err := w.unchanged(ctx, tx, r); err != nil {
 		return err
 	}
-	if err := w.idle(ctx, tx, r, feed.ActionChange, feed.ActionTerminate); err != nil {
+	return w.idle(ctx, tx, r, feed.ActionChange, feed.ActionTerminate)
+}
+
+func (w *worker) order(ctx context.Context, tx store.Tx, r *row) (err error) {
+	if err := w.changeable(ctx, tx, r); err != nil {
 		return err
 	}
 	var made sales.Change
@@ -156,7 +161,12 @@ func (w *worker) order(ctx context.Context, tx store.Tx, r *row) (err error) {
 			return err
 		}
 	}
-	return w.checkTerm(ctx, tx, r)
+	if err := w.checkTerm(ctx, tx, r); err != nil || r.Monthly <= 0 || !w.Terms.Force {
+		return err
+	}
+	rise := cmp.Or(r.EffectiveAt, w.Now()).In(tz.Of(w.Installation))
+	_, err = termination.WaiveAfterRise(ctx, tx, r.Subscription, rise)
+	return err
 }
 
 func (w *worker) cancelOrder(ctx context.Context, tx store.Tx, r *row) error {

@@ -8,6 +8,7 @@ package mass
 import (
 	"time"
 
+	"meridian/central/office/care"
 	"meridian/central/office/customers"
 	"meridian/central/office/events"
 	"meridian/central/office/feature"
@@ -82,7 +83,7 @@ type MassChange struct {
 type MassTotal struct {
 	Currency string `json:"currency"`
 	Amount   string `doc:"Charges less refunds, credits and discounts." json:"amount"`
-	Monthly  string `doc:"Of plan changes: how the list prices change per month." json:"monthly"`
+	Monthly  string `doc:"Of plan changes: how list prices, or a wave's bills, change per month." json:"monthly"`
 }
 
 // MassNote counts the rows that have the same note.
@@ -108,16 +109,18 @@ type Deps struct {
 type service struct {
 	*feature.Env
 	Deps
+	discounts care.ComingDiscounts
 }
 
 // Register adds the routes, the jobs and the loop.
-func Register(env *feature.Env, deps Deps) {
-	s := &service{Env: env, Deps: deps}
+func Register(env *feature.Env, deps Deps) Waves {
+	s := &service{Env: env, Deps: deps, discounts: care.NewComingDiscounts(env)}
 	s.routes()
-	s.Customers.Hold(customers.Holder{Name: "mass_changes", Tables: []string{"mass_rows"}})
+	s.Customers.Hold(customers.Holder{Name: "mass_changes", Tables: []string{"mass_rows", "plan_forecast_rows"}})
 	env.Jobs.Register(jobs.Kind{Name: previewJob, Run: s.preview, Irrevocable: true})
 	env.Jobs.Register(jobs.Kind{Name: runJob, Run: s.run, Irrevocable: true})
 	env.Jobs.ScheduleChore(jobs.Kind{Name: "mass.purge", Run: jobs.Steps(s.purge)}, jobs.Every(24*time.Hour))
 	loop.Start(env, loop.Loop{Name: "follow mass changes", Every: 2 * time.Second, Step: s.follow, FirstOnly: true,
 		When: feature.Probe{Due: []string{`SELECT 1 FROM mass_rows WHERE ` + awaited}, Args: env.AtNow}})
+	return Waves{s}
 }

@@ -27,6 +27,7 @@ func (s *service) preview(ctx context.Context, job *jobs.Run) error {
 	if err != nil {
 		return err
 	}
+	ctx = isolation.ReuseReads(ctx)
 	ctx = isolation.Snapshot(ctx) // it commits only to its own rows, under the change's lock
 	err = w.commit(ctx, func(context.Context, store.Tx, *jobs.Progress) error { return nil })
 	for err == nil && !w.progress.Finished {
@@ -162,16 +163,20 @@ func (w *worker) tryRow(ctx context.Context, tx store.Tx, r *row) error {
 	return w.apply(ctx, tx, &trial)
 }
 
+func (w *worker) zoneOf(ctx context.Context, tx store.Tx, offering string) (*time.Location, error) {
+	plan, err := w.Core.Catalog.Latest(ctx, tx, "offering", offering)
+	if err != nil {
+		return nil, err
+	}
+	return zones.Load(zones.Latest, plan.Zone)
+}
+
 // instant returns when a row is to take effect, in the time zone of its plan. It is zero for at once.
 func (w *worker) instant(ctx context.Context, tx store.Tx, r *row) (at time.Time, _ error) {
 	if w.Terms.When == Now || r.Subscription == "" {
 		return w.Terms.day(tz.Of(w.Installation)), nil
 	}
-	plan, err := w.Core.Catalog.Latest(ctx, tx, "offering", r.Offering)
-	if err != nil {
-		return at, err
-	}
-	zone, err := zones.Load(zones.Latest, plan.Zone)
+	zone, err := w.zoneOf(ctx, tx, r.Offering)
 	if err != nil {
 		return at, err
 	}

@@ -74,7 +74,7 @@ func loadSettings(ctx context.Context, tx store.Tx) (MassSettings, error) {
 }
 
 func permit(user access.Principal, action string) error {
-	if need := ActionNamed(action).Permission; !user.Can(need) {
+	if need := ActionNamed(action).missing(user); need != "" {
 		return fault.New(fault.Forbidden, "action", action, "your role does not allow this",
 			"ask an admin for a role with the permission "+string(need))
 	}
@@ -88,16 +88,25 @@ func (s *service) create(ctx context.Context, tx store.Tx, call *api.Call, in Ma
 	if err := s.checkTerms(ctx, tx, &in.MassTerms); err != nil {
 		return out, err
 	}
-	c := change{Actor: call.User.ID, MassChange: MassChange{ID: s.NewID(), State: Previewing, Terms: in.MassTerms,
-		Regions: call.User.Regions, CreatedBy: call.User.Login, CreatedAt: s.Now().UTC()}}
+	c := s.newChange(call.User, in.MassTerms)
 	if err := s.storeSelection(ctx, tx, call.User, &c, &in.MassSelection); err != nil {
 		return out, err
 	}
+	return s.begin(ctx, tx, call, &c)
+}
+
+func (s *service) newChange(user access.Principal, terms MassTerms) change {
+	return change{Actor: user.ID, MassChange: MassChange{ID: s.NewID(), State: Previewing, Terms: terms,
+		Regions: user.Regions, CreatedBy: user.Login, CreatedAt: s.Now().UTC()}}
+}
+
+// begin numbers a change, and starts its preview.
+func (s *service) begin(ctx context.Context, tx store.Tx, call *api.Call, c *change) (out MassChange, err error) {
 	if c.Number, err = corerows.NextNumber(ctx, tx, "mass_changes"); err != nil {
 		return out, err
 	}
 	call.Object = "mass-change/" + c.ID
-	err = s.handOver(ctx, tx, &c, previewJob, time.Time{})
+	err = s.handOver(ctx, tx, c, previewJob, time.Time{})
 	return c.MassChange, err
 }
 

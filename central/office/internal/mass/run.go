@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"time"
 
+	"meridian/central/internal/isolation"
 	"meridian/central/office/db"
 	"meridian/central/office/events"
 	"meridian/central/office/jobs"
@@ -19,6 +20,7 @@ import (
 var errRefused = errors.New("a row was refused")
 
 func (s *service) run(ctx context.Context, job *jobs.Run) error {
+	ctx = isolation.ReuseReads(ctx)
 	w, err := s.newWorker(job)
 	for err == nil && !w.progress.Finished {
 		began := time.Now() //meridian:wallclock
@@ -41,7 +43,7 @@ func (w *worker) runNext(ctx context.Context) error {
 		if w.State == Cancelling {
 			return w.cancelNext(ctx, tx, p)
 		}
-		if w.user.Revoked || !w.user.Can(w.action.Permission) {
+		if w.user.Revoked || w.action.missing(w.user) != "" {
 			w.State, w.Problem, p.Finished = Paused, "the user who started it may no longer do this", true
 			return saveChange(ctx, tx, &w.change)
 		}

@@ -20,7 +20,7 @@ import (
 
 // MassTerms is what a mass change does, and when. Each action takes only its own fields.
 type MassTerms struct {
-	Action string `enum:"change_plan,discount,end_discount,credit,charge,pause,resume,bar,unbar,tag,untag,message,terminate" json:"action"`
+	Action string `enum:"change_plan,discount,end_discount,credit,charge,pause,resume,bar,unbar,tag,untag,message,terminate,retire_plan" json:"action"`
 	When   string `doc:"now, which is the default, period_end, or a day as 2027-07-01." json:"when,omitempty" maxLength:"20"`
 	Reason string `doc:"Invoices show that of a credit or a charge. Leave personal data out." json:"reason" maxLength:"100"`
 
@@ -37,6 +37,8 @@ type MassTerms struct {
 
 	TaxCode *string `doc:"Of a credit or a charge. The default is the default tax." json:"tax_code,omitempty" maxLength:"32"`
 	Force   bool    `doc:"Do not skip rows for a warning, such as a minimum term." json:"force,omitempty"`
+
+	Forecast string `doc:"Of retire_plan: the forecast whose wave it is." form:"-" json:"forecast,omitempty"`
 }
 
 // checkFields wants the action's required fields, and none of another action.
@@ -75,6 +77,8 @@ func (s *service) checkTerms(ctx context.Context, tx store.Tx, t *MassTerms) err
 	}
 	var faults fault.Collector
 	t.checkFields(&faults)
+	faults.Need(t.Action != RetirePlan && t.Forecast == "", "action", t.Action, "only a forecast can begin a wave",
+		"use POST /v1/plan-forecasts/{id}/waves")
 	day := t.day(now.Location())
 	faults.Need(t.When == Now || t.When == PeriodEnd || day.After(now) && !day.After(now.AddDate(0, 0, 365)), "when", t.When,
 		"the day is in the past or too far ahead", "choose a day within the next 365 days")

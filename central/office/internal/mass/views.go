@@ -9,8 +9,10 @@ import (
 	"meridian/central/api"
 	"meridian/central/approvals"
 	"meridian/central/fault"
+	"meridian/central/internal/corerows"
 	"meridian/central/office/customers"
 	"meridian/central/office/db"
+	"meridian/central/office/feature"
 	"meridian/central/store"
 	"meridian/internal/money"
 )
@@ -128,12 +130,14 @@ func (s *service) listRows(ctx context.Context, tx store.Tx, call *api.Call, in 
 		return out, err
 	}
 	page := api.ListOf(rows, in.Limit, func(r row) string { return r.Unit })
-	names, err := s.readNames(ctx, tx, page.Items)
+	names, err := ReadNames(ctx, tx, s.Env, db.Column(page.Items, func(r row) corerows.Owner {
+		return corerows.Owner{Customer: r.Customer, Account: r.Account, Subscription: r.Subscription}
+	}))
 	out.Next, out.Items = page.Next, make([]MassRow, len(page.Items))
 	for i, r := range page.Items {
 		out.Items[i] = MassRow{State: r.State, Note: r.Note, Line: r.Line, Region: r.Region, Currency: r.Currency,
-			Customer: r.Customer, Name: names.people[r.Customer], Account: r.Account, AccountNumber: names.numbers[r.Account],
-			Subscription: r.Subscription, Login: names.logins[r.Subscription], Offering: r.Offering, Target: r.Target,
+			Customer: r.Customer, Name: names.People[r.Customer], Account: r.Account, AccountNumber: names.Numbers[r.Account],
+			Subscription: r.Subscription, Login: names.Logins[r.Subscription], Offering: r.Offering, Target: r.Target,
 			At: r.EffectiveAt.UTC(), SalesOrder: r.SalesOrder}
 		if r.Amount != 0 {
 			out.Items[i].Amount = r.Amount.String()
@@ -142,28 +146,30 @@ func (s *service) listRows(ctx context.Context, tx store.Tx, call *api.Call, in 
 	return out, err
 }
 
-// rowNames is read for each page, so that rows hold no personal data.
-type rowNames struct{ people, numbers, logins map[string]string }
+// Names is read for each page, so that rows hold no personal data.
+type Names struct{ People, Numbers, Logins map[string]string }
 
-func (s *service) readNames(ctx context.Context, tx store.Tx, rows []row) (rowNames, error) {
-	n := rowNames{map[string]string{}, map[string]string{}, map[string]string{}}
-	people, err := s.DB.Accounts(tx).Customers(ctx, db.Column(rows, func(r row) string { return r.Customer }))
+// ReadNames finds customers' names, account numbers and logins.
+func ReadNames(ctx context.Context, tx store.Tx, env *feature.Env, rows []corerows.Owner) (Names, error) {
+	type row = corerows.Owner
+	n := Names{map[string]string{}, map[string]string{}, map[string]string{}}
+	people, err := env.DB.Accounts(tx).Customers(ctx, db.Column(rows, func(r row) string { return r.Customer }))
 	if err != nil {
 		return n, err
 	}
 	for _, c := range people {
-		n.people[c.ID] = c.Name
+		n.People[c.ID] = c.Name
 	}
 	owned, err := customers.AccountsByID(ctx, tx, db.Column(rows, func(r row) string { return r.Account }))
 	if err != nil {
 		return n, err
 	}
 	for _, a := range owned {
-		n.numbers[a.ID] = a.Number
+		n.Numbers[a.ID] = a.Number
 	}
-	subs, err := s.DB.Accounts(tx).Subscriptions(ctx, db.Column(rows, func(r row) string { return r.Subscription }))
+	subs, err := env.DB.Accounts(tx).Subscriptions(ctx, db.Column(rows, func(r row) string { return r.Subscription }))
 	for i := range subs {
-		n.logins[subs[i].ID] = subs[i].Login
+		n.Logins[subs[i].ID] = subs[i].Login
 	}
 	return n, err
 }

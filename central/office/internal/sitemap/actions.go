@@ -49,6 +49,7 @@ var actions = []page{
 		hint: web.Mark("Print invoices")},
 	{label: web.Mark("New vouchers"), path: "vouchers/new", national: true},
 	{label: web.Mark("Mass changes"), path: "mass-changes"},
+	{label: web.Mark("Retire plans"), path: "plan-forecasts/new", national: true},
 	{label: web.Mark("New campaign"), path: "campaigns/new", national: true},
 	{label: web.Mark("New user"), path: "users/new", hint: web.Mark("Invite a colleague")},
 	{label: web.Mark("My profile"), path: "profile",

@@ -55,8 +55,9 @@ var daily = []section{
 			hint: web.Mark("Trial balance, journal, receivables and tax report")},
 	}},
 	{web.Mark("Catalog"), []page{
-		{label: web.Mark("Catalog"), path: "catalog", owns: "promotions", among: ownersAnd(access.CatalogWrite, access.ServicesWrite, access.BooksRead),
-			hint: web.Mark("Plans, tariffs and prices")},
+		{label: web.Mark("Catalog"), path: "catalog", owns: "promotions plan-forecasts",
+			among: ownersAnd(access.CatalogWrite, access.ServicesWrite, access.BooksRead),
+			hint:  web.Mark("Plans, tariffs and prices")},
 		{label: web.Mark("Plan advisor"), path: "advisor", also: access.CatalogRead, among: ownersAnd(access.SalesWrite)},
 		{label: web.Mark("Campaigns"), path: "campaigns", national: true},
 	}},

@@ -106,6 +106,7 @@ func statements() []string {
 		`UPDATE bank_lines SET sealed = NULL`,
 		`UPDATE agent_payments SET payer = NULL`,
 		`DELETE FROM mass_keys`, `DELETE FROM mass_rows`, `DELETE FROM mass_changes`,
+		`DELETE FROM plan_forecast_rows`, `DELETE FROM plan_forecasts`,
 		`UPDATE agent_differences SET payer = NULL, note = ''`,
 		`UPDATE card_links SET checkout_url = ''`,
 		`UPDATE notification_recipients SET chat = NULL, link = ''`,

@@ -63,9 +63,13 @@ func (v *view) head() web.Head {
 			Primary: step == "start" || step == "resume", Danger: step == "cancel"}
 	}
 	queued := v.is(mass.Done) && action.Name == "message"
+	back := web.Action{Label: web.T(r, "Mass changes"), Href: listPath}
+	if v.Terms.Forecast != "" {
+		back = web.Action{Label: web.T(r, "Forecast"), Href: web.Path(forecastsPath, v.Terms.Forecast)}
+	}
 	return web.Head{
 		Title: titleOf(r, &v.MassChange), Tags: []web.Cell{stateTag(r, v.State)},
-		Back:    web.Action{Label: web.T(r, "Mass changes"), Href: listPath},
+		Back:    back,
 		Details: []string{v.Terms.Reason, v.CreatedBy, web.DateTime(r, v.CreatedAt)},
 		Actions: []web.Action{
 			post(web.T(r, "Discard"), "cancel", v.is(mass.Previewing, mass.Ready)),
@@ -111,13 +115,21 @@ func (v *view) tiles() []web.Tile {
 		}
 		tiles = append(tiles, web.Tile{Label: label, Value: web.Money(r, amount, t.Currency), Note: web.T(r, "As previewed")},
 			web.Tile{Label: web.T(r, "Change in monthly fees"), Value: web.Money(r, t.Monthly, t.Currency),
-				Note: web.T(r, "At list prices"), Hide: v.Terms.Action != "change_plan"})
+				Note: web.T(r, "At list prices"), Hide: v.Terms.Action != "change_plan"},
+			web.Tile{Label: web.T(r, "Change in monthly bills"), Value: web.Money(r, t.Monthly, t.Currency),
+				Hide: v.Terms.Forecast == ""})
 	}
 	return tiles
 }
 
 func (v *view) facts() (facts []web.Fact) {
 	r, t := v.r, &v.Terms
+	if t.Forecast != "" {
+		return []web.Fact{
+			{Label: web.T(r, "Notices"), Value: web.Text(web.T(r, "Sent when the change starts"))},
+			{Label: web.T(r, "When"), Value: web.Text(fromText(r, t.When))},
+		}
+	}
 	given := web.NewForm()
 	given.Fill(t)
 	for _, field := range termFields(r, t.Action, nil) {
@@ -168,7 +180,8 @@ func (v *view) columns(file bool) []web.Column[mass.MassRow] {
 		text(web.T(r, "Account"), services || action.Takes("amount"), func(x row) string { return x.AccountNumber }),
 		text(web.T(r, "Login"), services && r.Can(access.PersonalRead), func(x row) string { return x.Login }),
 		text(web.T(r, "Plan"), services, func(x row) string { return planName(v.plans, x.Offering) }),
-		text(web.T(r, "New plan"), action.Takes("offering"), func(x row) string { return planName(v.plans, x.Target) }),
+		text(web.T(r, "New plan"), action.Takes("offering") || v.Terms.Forecast != "",
+			func(x row) string { return planName(v.plans, x.Target) }),
 		{Title: web.T(r, "Status"), Cell: func(x row) web.Cell { return stateTag(r, x.State).WithNote(noteText(r, x.Note)) }},
 		text(web.T(r, "Reason"), file, func(x row) string { return noteText(r, x.Note) }),
 		{Title: web.T(r, "When"), Cell: func(x row) web.Cell { return web.TimeCell(r, x.At) }},

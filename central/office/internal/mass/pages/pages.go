@@ -1,4 +1,4 @@
-// Package pages is the console's side of mass changes.
+// Package pages is the console's side of mass changes and of forecasts.
 package pages
 
 import (
@@ -16,8 +16,11 @@ import (
 	"meridian/central/api"
 	"meridian/central/office/care"
 	"meridian/central/office/console"
+	"meridian/central/office/events"
 	"meridian/central/office/internal/mass"
+	"meridian/central/office/internal/mass/retire"
 	"meridian/central/office/internal/selection"
+	"meridian/central/office/offerings"
 	"meridian/internal/web"
 )
 
@@ -28,6 +31,8 @@ const (
 	listPath  = "/console/mass-changes"
 	newPath   = listPath + "/new"
 	rulesPath = "/console/mass-change-rules"
+
+	forecastsPath = "/console/plan-forecasts"
 )
 
 // Register adds the pages, and the bar above the lists of customers, accounts and services.
@@ -45,12 +50,27 @@ func Register(c *console.Console) {
 		})
 	}
 	p.Form(rulesPath, access.StaffManage, rulesPage)
+	p.Get(forecastsPath, access.MoneyRead, forecastsPage)
+	p.Form(forecastsPath+"/new", access.MoneyRead, func(r *console.Request) error {
+		return termsPage(r, retire.Retirement)
+	})
+	p.Form(forecastsPath+"/what-if", access.MoneyRead, func(r *console.Request) error {
+		return termsPage(r, retire.WhatIf)
+	})
+	p.Form(forecastsPath+"/{id}", access.MoneyRead, forecastPage)
+	p.Get(forecastsPath+"/{id}/services", access.MoneyRead, servicesPage)
+	p.Form(forecastsPath+"/{id}/overrule", access.CatalogWrite, overrulePage)
 	console.Extend[selection.Bar](p, bar)
 	console.Extend[care.EventText](p, func(ctx context.Context, e *care.HistoryEntry) string {
-		if e.Kind != string(mass.EventApplied) {
-			return ""
+		switch events.Kind(e.Kind) {
+		case mass.EventApplied:
+			return web.T(ctx, "Included in a mass change")
+		case mass.EventRetiring:
+			return web.T(ctx, "Notice: the plan changes to {plan} on {date}", e.Plan, web.Day(ctx, e.Date))
+		case mass.EventKept:
+			return web.T(ctx, "Notice: the plan change was withdrawn")
 		}
-		return web.T(ctx, "Included in a mass change")
+		return ""
 	})
 }
 
@@ -113,15 +133,15 @@ func rulesPage(r *console.Request) error {
 	return r.Render(title, web.Header(web.Head{Title: title}), rulesForm(r.Form))
 }
 
-type plan struct{ ID, Name, State string }
+type plan = offerings.Offering
 
 // loadPlans returns none to a user who may not read the catalog.
-func loadPlans(r *console.Request) ([]plan, error) {
+func loadPlans(r *console.Request, query ...string) ([]plan, error) {
 	if !r.Can(access.CatalogRead) {
 		return nil, nil
 	}
 	var list api.List[plan]
-	err := r.Get("/v1/catalog/offerings?limit=1000", &list)
+	err := r.Get(web.URL("/v1/catalog/offerings", append(query, "limit", "1000")...), &list)
 	return list.Items, err
 }
 

@@ -1,0 +1,28 @@
+-- One service of a forecast. The bills are for an average month. move is JSON: what a wave does to the service.
+CREATE TABLE IF NOT EXISTS plan_forecast_rows (
+	forecast TEXT NOT NULL,
+	subscription TEXT NOT NULL,
+	run INT8 NOT NULL,
+	customer TEXT NOT NULL,
+	account TEXT NOT NULL,
+	region TEXT NOT NULL,
+	offering TEXT NOT NULL,
+	target TEXT NOT NULL,
+	reason TEXT NOT NULL,
+	chosen TEXT NOT NULL,
+	old_bill INT8 NOT NULL,
+	new_bill INT8 NOT NULL,
+	old_revenue INT8 NOT NULL,
+	new_revenue INT8 NOT NULL,
+	discount INT8 NOT NULL,
+	band INT8 NOT NULL,
+	risky BOOL NOT NULL,
+	move TEXT NOT NULL,
+	invoice_from TEXT NOT NULL,
+	invoice_to TEXT NOT NULL,
+	expected INT8 NOT NULL,
+	invoiced INT8,
+	mass_change TEXT NOT NULL DEFAULT '',
+	outcome TEXT NOT NULL DEFAULT '',
+	PRIMARY KEY (forecast, subscription)
+)

@@ -1,0 +1,1 @@
+CREATE INDEX IF NOT EXISTS plan_forecast_rows_customer ON plan_forecast_rows (customer)

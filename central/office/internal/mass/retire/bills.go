@@ -1,0 +1,146 @@
+package retire
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"meridian/central/office/calendar"
+	"meridian/central/office/internal/charges"
+	"meridian/central/office/invoices"
+	"meridian/central/office/projection"
+	"meridian/internal/contract"
+	"meridian/internal/money"
+	"meridian/internal/tariff"
+)
+
+// bill is a service's average month under one plan.
+type bill struct {
+	total, revenue money.Amount // with tax, and without
+	lowest         int64        // see rateUsage
+	doubt          string       // NotRated or NoUsage if the amounts lack a part
+}
+
+// invoice has billing compose some charges. It leaves out the rounding line, which belongs to the account.
+func (x *subject) invoice(ctx context.Context, rows []projection.Unbilled, end time.Time) (total, net money.Amount, _ error) {
+	list, err := x.billing.Invoices(ctx, x.Region, []time.Time{end}, rows)
+	if err != nil || list[0] == nil {
+		return 0, 0, err
+	}
+	for _, l := range list[0].Lines {
+		if l.Kind != invoices.LineRounding {
+			total, net = total+l.Net+l.Tax, net+l.Net
+		}
+	}
+	return total, net, nil
+}
+
+// monthly prices a version for a service. Its fees follow a contract or, if that is nil, are the lasting ones of a new sale.
+func (e *engine) monthly(ctx context.Context, x *subject, o *tariff.Offering, terms *contract.Position) (b bill, _ error) {
+	p, err := e.compile(o, true)
+	if err != nil {
+		return b, err
+	}
+	at := x.Move.At.In(p.zone)
+	if terms == nil {
+		terms = &contract.Position{Plan: &p.Plan, State: &contract.State{Since: x.since()}, Facts: x.facts(nil),
+			Now: at.Unix()}
+	}
+	fees, err := terms.Monthly(at.Unix())
+	if err != nil {
+		return b, err
+	}
+	months, first := max(x.sample.months, 1), midnight(at).AddDate(0, 1, 1-at.Day())
+	used, lowest, err := e.rateUsage(x, p, "", first, first.AddDate(0, months, 0))
+	if err != nil {
+		return b, err
+	}
+	sums := map[string]money.Amount{}
+	for i := range used {
+		sums[used[i].Component] += used[i].Amount
+	}
+	for _, name := range slices.Sorted(maps.Keys(sums)) {
+		fees = append(fees, contract.Charge{Component: name, Amount: sums[name] / money.Amount(months)})
+	}
+	var rows []projection.Unbilled
+	for i := range fees {
+		rows = append(rows, charges.Split(o, charges.New(o, projection.OneTime, fees[i].Component, fees[i].Amount, at))...)
+	}
+	b = bill{lowest: lowest, doubt: x.doubtOf(o)}
+	b.total, b.revenue, err = x.invoice(ctx, rows, first)
+	return b, err
+}
+
+func (x *subject) doubtOf(o *tariff.Offering) string {
+	shared := slices.ContainsFunc(o.Allowances, func(a tariff.Allowance) bool { return a.Shared != nil })
+	switch {
+	case o.Burst() != nil, shared && len(x.buyer.Holds) > 0:
+		return NotRated
+	case x.sample.months == 0 && needsUsage(o):
+		return NoUsage
+	}
+	return ""
+}
+
+// discountsFor waives the new plan's set-up charges, because the customer has not asked for it, and tapers a rise.
+func (e *engine) discountsFor(x *subject, p *plan) (list []contract.Discount) {
+	day := midnight(x.Move.At)
+	starts := []int64{day.Add(-time.Hour).Unix()} // the order comes a little early
+	for n := range e.TaperMonths {
+		starts = append(starts, calendar.AddMonths(day, n+1).Unix())
+	}
+	if len(p.OneTime) > 0 {
+		list = append(list, contract.Discount{Offering: p.ID, SetUp: true, Percent: tariff.Hundred,
+			From: e.now.Unix(), Until: day.AddDate(1, 0, 0).Unix()})
+	}
+	rise := x.NewBill - x.OldBill
+	if rise > 0 && x.billing.Net(p.ID) {
+		net, _ := money.MulDiv(int64(rise), int64(x.NewRevenue), int64(x.NewBill), money.HalfUp) // at most the rise
+		rise = money.Amount(net)
+	}
+	return append(list, p.Taper(rise, starts)...)
+}
+
+// planMove gives a service that moves its discounts, and forecasts its first whole billing cycle on the new plan.
+func (e *engine) planMove(ctx context.Context, x *subject, promotion string) error {
+	p, err := e.compile(e.soldAt(x.Target, x.Move.At), false)
+	if err != nil {
+		return err
+	}
+	x.Move.Discounts, x.Move.Versions = e.discountsFor(x, p), map[string]uint32{}
+	for _, id := range []string{x.Offering, x.Target} {
+		x.Move.Versions[id] = e.newest(id).Version
+	}
+	terms := x.position
+	terms.Now, terms.Sold = x.Move.At.Unix(), promotion
+	if terms, err = terms.Changed(&p.Plan); err != nil {
+		return err
+	}
+	terms.Facts = x.facts(x.Move.Discounts)
+	cycle := x.billing.Ends(x.Move.At.Add(-time.Second), 2)
+	x.InvoiceFrom, x.InvoiceTo = cycle[0].Format(time.DateOnly), cycle[1].Add(-time.Second).Format(time.DateOnly)
+	fees, err := terms.Charges(cycle[1].AddDate(0, max(e.TaperMonths, 12), 0).Unix())
+	if err != nil {
+		return err
+	}
+	rows, _, err := e.rateUsage(x, p, promotion, x.Move.At, cycle[1])
+	if err != nil {
+		return err
+	}
+	for i := range fees {
+		if fee := &fees[i]; fee.Kind == contract.Fee {
+			c := charges.New(p.Offering, projection.Fee, fee.Component, fee.Amount, time.Unix(fee.Due, 0).In(p.zone))
+			c.PeriodStart, c.PeriodEnd = time.Unix(fee.From, 0), time.Unix(fee.To, 0)
+			rows, x.Discount = append(rows, charges.Split(p.Offering, c)...), x.Discount+fee.PersonalDiscount()
+		}
+	}
+	rows = slices.DeleteFunc(rows, func(c projection.Unbilled) bool { return c.Kind.Billable(c.FirstAt, cycle[0]) })
+	x.Expected, _, err = x.invoice(ctx, rows, cycle[1])
+	return err
+}
+
+func (e *engine) newest(id string) *tariff.Offering {
+	all := e.catalog[id].Versions
+	return &all[len(all)-1]
+}

@@ -1,0 +1,140 @@
+package retire
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"meridian/central/fault"
+	"meridian/central/office/billing"
+	"meridian/central/office/db"
+	"meridian/central/office/offerings"
+	"meridian/central/store"
+	"meridian/internal/contract"
+	"meridian/internal/rating"
+	"meridian/internal/tariff"
+	"meridian/internal/trial"
+	"meridian/internal/zones"
+)
+
+// engine forecasts services by some terms, with the catalog as it was at its start.
+type engine struct {
+	*service
+	ForecastTerms
+	now      time.Time
+	catalog  map[string]offerings.Versioned
+	draft    *tariff.Offering
+	tables   map[string]*rating.Prefixes
+	billing  *billing.Forecaster
+	metered  bool // usage matters to one of the plans
+	compiled map[planKey]*plan
+	tooLarge map[string]bool // accounts with more than maxEntries
+}
+
+func (s *service) newEngine(ctx context.Context, tx store.Tx, terms ForecastTerms) (*engine, error) {
+	e := &engine{service: s, ForecastTerms: terms, now: s.Now(), catalog: map[string]offerings.Versioned{},
+		tables: map[string]*rating.Prefixes{}, compiled: map[planKey]*plan{}, tooLarge: map[string]bool{}}
+	all, err := offerings.Load(ctx, tx, s.Env)
+	if err != nil {
+		return nil, err
+	}
+	for _, o := range all {
+		e.catalog[o.ID] = o
+	}
+	var used []offerings.Versioned
+	for field, ids := range map[string][]string{"plans": terms.Plans, "targets": terms.Targets} {
+		for _, id := range ids {
+			if e.catalog[id].Offering == nil {
+				return nil, fault.Missing(field, id, "the offering", "choose one of the published offerings")
+			}
+			used = append(used, e.catalog[id])
+		}
+	}
+	if terms.YAML != "" {
+		review, err := s.API.ReviewPublishing(ctx, tx, []byte(terms.YAML))
+		if err != nil {
+			return nil, err
+		}
+		if len(review.Offerings) != 1 {
+			return nil, fault.Bad("yaml", "", "a draft holds one offering", "give one")
+		}
+		e.draft = &review.Offerings[0]
+		e.draft.Version = unpublished
+		used = append(used, offerings.Versioned{Offering: e.draft, Versions: review.Offerings})
+	}
+	for _, o := range used {
+		if err := o.LoadTables(ctx, tx, s.Env, e.tables); err != nil {
+			return nil, err
+		}
+		e.metered = e.metered || slices.ContainsFunc(o.Versions, func(v tariff.Offering) bool { return usageMatters(&v) })
+	}
+	e.billing, err = s.Billing.Forecaster(ctx, tx, db.Column(used, func(o offerings.Versioned) *tariff.Offering {
+		return o.Offering
+	})...)
+	return e, err
+}
+
+// unpublished is added to the number of a version that exists only in a forecast.
+const unpublished = 1 << 30
+
+// plan is one version, ready for rating.
+type plan struct {
+	contract.Plan
+	trial *trial.Trial
+	zone  *time.Location
+}
+
+type planKey struct {
+	id      string
+	version uint32
+	lasting bool
+}
+
+// compile makes a version valid at any time. If lasting is set, it drops the promotions that run out.
+func (e *engine) compile(version *tariff.Offering, lasting bool) (p *plan, err error) {
+	key := planKey{version.ID, version.Version, lasting}
+	if p := e.compiled[key]; p != nil {
+		return p, nil
+	}
+	o := *version
+	o.ValidFrom, o.ValidUntil = 0, 0
+	o.Promotions = slices.DeleteFunc(slices.Clone(o.Promotions), func(x tariff.Promotion) bool {
+		limited := x.Periods > 0 || x.Until != 0 || x.Most > 0 || x.PerPerson > 0 || x.Budget > 0 || x.Count > 0
+		return lasting && (limited || x.Kind == tariff.Trial || x.Kind == tariff.Birthday)
+	})
+	p = &plan{Plan: contract.Plan{Offering: &o}}
+	if p.Rating, err = rating.Compile(&o, rating.Env{NoTables: true}); err != nil {
+		return nil, err
+	}
+	if p.trial, err = trial.New([]tariff.Offering{o}, e.tables); err != nil {
+		return nil, err
+	}
+	if p.zone, err = zones.Load(o.TZData, o.Zone); err == nil {
+		e.compiled[key] = p
+	}
+	return p, err
+}
+
+// soldAt returns the version of a plan that a service gets at an instant.
+func (e *engine) soldAt(id string, at time.Time) *tariff.Offering {
+	all := e.catalog[id].Versions
+	for i := range slices.Backward(all) {
+		if all[i].ValidFrom <= at.Unix() && !all[i].Ended(at.Unix()) {
+			return &all[i]
+		}
+	}
+	return e.catalog[id].Offering
+}
+
+// imagined returns what a what-if puts in the place of a version.
+func (e *engine) imagined(held *tariff.Offering) *tariff.Offering {
+	if e.draft != nil {
+		return e.draft
+	}
+	o := *held
+	o.Version, o.Recurring = o.Version+unpublished, slices.Clone(o.Recurring)
+	for i := range o.Recurring {
+		o.Recurring[i].Price = plusPercent(o.Recurring[i].Price, e.FeeChange, o.Currency.MinorUnit())
+	}
+	return &o
+}

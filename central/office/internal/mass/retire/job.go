@@ -1,0 +1,146 @@
+package retire
+
+import (
+	"context"
+	"slices"
+
+	"meridian/central/accounts"
+	"meridian/central/internal/corerows"
+	"meridian/central/internal/isolation"
+	"meridian/central/office/db"
+	"meridian/central/office/jobs"
+	"meridian/central/store"
+)
+
+const batchSize = 100
+
+// forecastAll is the job that makes a row for each subscriber of the old plans. Rows in a running wave stay as they are.
+func (s *service) forecastAll(ctx context.Context, job *jobs.Run) error {
+	r := &run{job: job}
+	if err := job.Decode(&r.ID); err != nil {
+		return err
+	}
+	ctx = isolation.Snapshot(isolation.ReuseReads(ctx)) // it writes only its own rows, under the forecast's lock
+	err := r.commit(ctx, func(ctx context.Context, tx store.Tx, p *jobs.Progress) (err error) {
+		if r.engine, err = s.newEngine(ctx, tx, r.Terms); err == nil {
+			p.Total, err = corerows.CountSubscribers(ctx, tx, r.Terms.Plans)
+		}
+		return err
+	})
+	for err == nil && !r.progress.Finished {
+		err = r.next(ctx)
+	}
+	return err
+}
+
+// run is one attempt of that job.
+type run struct {
+	PlanForecast
+	engine   *engine
+	job      *jobs.Run
+	progress jobs.Progress
+}
+
+// commit takes a step, or ends the job if a later one has replaced it.
+func (r *run) commit(ctx context.Context, step func(context.Context, store.Tx, *jobs.Progress) error) error {
+	return r.job.Commit(ctx, func(ctx context.Context, tx store.Tx, job *jobs.Job, p *jobs.Progress) error {
+		f, err := readForecast(ctx, tx, r.ID, locked)
+		if p.Finished = f.Job != job.ID; err == nil && !p.Finished {
+			r.PlanForecast = f
+			err = step(ctx, tx, p)
+		}
+		r.progress = *p
+		return err
+	})
+}
+
+// batch is some subscribers of one plan, with the place of the last. It is empty at the plan's end.
+type batch struct {
+	subjects []*subject
+	last     corerows.Subscriber
+	count    int // with those that are in a wave
+}
+
+func (r *run) next(ctx context.Context) error {
+	e := r.engine
+	var plan int64
+	var after corerows.Subscriber
+	if err := db.ParseCursor(r.progress.Checkpoint, &plan, &after.Home, &after.ID); err != nil {
+		return err
+	}
+	if plan == int64(len(e.Plans)) {
+		return r.commit(ctx, r.finish)
+	}
+	after.Offering = e.Plans[plan]
+	b, err := store.Read(ctx, e.DB, "retire.load", func(ctx context.Context, tx store.Tx) (batch, error) {
+		return r.readBatch(ctx, tx, after)
+	})
+	if err != nil {
+		return err
+	}
+	for _, x := range b.subjects {
+		e.decide(ctx, x)
+	}
+	if b.count == 0 {
+		plan++
+	}
+	return r.commit(ctx, func(ctx context.Context, tx store.Tx, p *jobs.Progress) error {
+		for _, x := range b.subjects {
+			if err := e.save(ctx, tx, &r.PlanForecast, *x); err != nil {
+				return err
+			}
+		}
+		p.Checkpoint, p.Done = db.Cursor(plan, b.last.Home, b.last.ID), p.Done+int64(b.count)
+		return nil
+	})
+}
+
+func (r *run) readBatch(ctx context.Context, tx store.Tx, after corerows.Subscriber) (b batch, _ error) {
+	found, err := corerows.Subscribers(ctx, tx, after, batchSize)
+	if len(found) == 0 {
+		return b, err
+	}
+	ids := db.Column(found, func(x corerows.Subscriber) string { return x.ID })
+	known, err := readRows(ctx, tx, `subscription = ANY($2::TEXT[])`, r.ID, ids)
+	if err != nil {
+		return b, err
+	}
+	chosen, busy := map[string]string{}, map[string]bool{}
+	for i := range known {
+		x := &known[i]
+		chosen[x.Subscription], busy[x.Subscription] = x.Chosen, x.State == InWave || x.State == Told
+	}
+	free := slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return busy[id] })
+	if b.subjects, err = r.engine.load(ctx, tx, free, chosen); err != nil {
+		return b, err
+	}
+	if b.count = len(ids); len(b.subjects) < len(free) {
+		b.count = slices.Index(ids, free[len(b.subjects)])
+	}
+	b.last = found[b.count-1]
+	return b, nil
+}
+
+// save completes the row of a service that is decided, and stores it.
+func (e *engine) save(ctx context.Context, tx store.Tx, f *PlanForecast, x subject) error {
+	if x.Target != "" && f.Kind == Retirement {
+		sale := accounts.Sale{Offering: e.newest(x.Target), Account: x.Account, Subscription: x.Subscription, Home: x.Region}
+		sold, err := e.Core.Accounts.PromotionTx(ctx, tx, sale)
+		if err != nil {
+			return err
+		}
+		if e.planMove(ctx, &x, sold.Promotion) != nil {
+			x.stays(NotRated)
+		}
+	}
+	return saveRow(ctx, tx, f, &x.row)
+}
+
+// finish drops the rows of services that have left the old plans outside a wave.
+func (r *run) finish(ctx context.Context, tx store.Tx, p *jobs.Progress) (err error) {
+	if p.Finished, err = deleteRows(ctx, tx, `run < $2 AND NOT told AND state <> 'in_wave'`, r.ID, r.Run); err != nil {
+		return err
+	}
+	r.Ready = p.Finished
+	return saveForecast(ctx, tx, &r.PlanForecast)
+}

@@ -1,0 +1,134 @@
+package retire
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"meridian/central/accounts"
+	"meridian/central/office/billing"
+	"meridian/central/office/care"
+	"meridian/central/office/db"
+	"meridian/central/office/internal/addons"
+	"meridian/central/office/internal/mass"
+	"meridian/central/office/sales"
+	"meridian/central/store"
+	"meridian/internal/contract"
+	"meridian/internal/tariff"
+	"meridian/internal/zones"
+)
+
+// subject is a service with all that its forecast needs from the database.
+type subject struct {
+	row
+	sub      accounts.Subscription
+	position contract.Position // a second before the change
+	held     *tariff.Offering  // the version that it would have at the change
+	buyer    *accounts.Buyer
+	addOns   addons.Account
+	billing  *billing.Forecaster
+	postpaid bool
+	inTerm   bool
+	sample   sample
+}
+
+// load reads services. chosen has the choices of staff. It stops early when it holds a lot of usage.
+func (e *engine) load(ctx context.Context, tx store.Tx, ids []string, chosen map[string]string) (list []*subject, _ error) {
+	if err := store.ByKey(ctx, tx); err != nil {
+		return nil, err
+	}
+	for held := 0; len(list) < len(ids) && held < maxEntries; {
+		id := ids[len(list)]
+		x := &subject{row: row{Subscription: id, Chosen: chosen[id]}}
+		for _, step := range []func(context.Context, store.Tx, *subject) error{e.loadContract, e.loadBuyer, e.loadSample} {
+			if err := step(ctx, tx, x); err != nil {
+				return nil, fmt.Errorf("service %s: %w", id, err)
+			}
+		}
+		list, held = append(list, x), held+len(x.sample.records)
+	}
+	postpaid, err := e.Core.Payments.PostpaidTx(ctx, tx, db.Column(list, func(x *subject) string { return x.Account }))
+	if err != nil {
+		return nil, err
+	}
+	risky, _, err := e.AtRisk(ctx, tx, db.Column(list, func(x *subject) string { return x.Customer }))
+	for _, x := range list {
+		x.postpaid, x.Risky = postpaid[x.Account], slices.Contains(risky, x.Customer)
+	}
+	return list, err
+}
+
+// loadContract finds when a service changes: at its first renewal from the terms' day on, or else early on that day.
+func (e *engine) loadContract(ctx context.Context, tx store.Tx, x *subject) (err error) {
+	if x.sub, err = e.Core.Accounts.Subscription(ctx, tx, "subscription", x.Subscription); err != nil {
+		return err
+	}
+	x.Account, x.Region, x.Offering = x.sub.Account, x.sub.Home, x.sub.Offering
+	p, err := care.Position(ctx, tx, e.Env, &x.sub)
+	if err != nil {
+		return err
+	}
+	zone, err := zones.Load(zones.Latest, p.Plan.Zone)
+	if err != nil {
+		return err
+	}
+	day, _ := time.ParseInLocation(time.DateOnly, e.Day, zone) // checkTerms has read it
+	if p, _, err = p.Forward(day.Unix() - 1); err != nil {
+		return err
+	}
+	at := day.Add(30 * time.Minute) // its order comes a quarter of an hour earlier
+	if due, ok := p.Plan.Due(p.State); ok && due > p.Now {
+		at = time.Unix(due, 0).In(zone)
+	}
+	x.Move = mass.Move{At: at, TellBy: midnight(at).AddDate(0, 0, 1-e.NoticeDays), InTerm: e.InTerm || x.Chosen != ""}
+	x.held = p.Plan.At(at.Unix()).Offering
+	x.position, _, err = p.Forward(at.Unix() - 1)
+	return err
+}
+
+func midnight(t time.Time) time.Time {
+	return time.Date(t.Year(), t.Month(), t.Day(), 0, 0, 0, 0, t.Location())
+}
+
+func (e *engine) loadBuyer(ctx context.Context, tx store.Tx, x *subject) error {
+	account, err := e.Core.Accounts.Account(ctx, tx, "account", x.Account)
+	if err != nil {
+		return err
+	}
+	x.Customer = account.Customer
+	x.buyer, err = accounts.BuyerTx(ctx, tx, e.DB.Accounts(tx), e.Core.Catalog, x.Account, x.Region, care.Channel,
+		x.Subscription)
+	if err != nil {
+		return err
+	}
+	if x.billing, err = e.billing.For(ctx, tx, x.Account); err != nil || e.kind() == WhatIf {
+		return err
+	}
+	if x.addOns, err = addons.Read(ctx, tx, e.Env, x.Account); err != nil {
+		return err
+	}
+	terms, err := sales.Terms(ctx, tx, x.Customer, x.Subscription, x.Move.At)
+	x.inTerm = len(terms) > 0
+	return err
+}
+
+// holds lists the account's other offerings, for promotions.
+func (x *subject) holds() (ids []string) {
+	for i := range x.buyer.Holds {
+		ids = append(ids, x.buyer.Holds[i].ID, x.buyer.Holds[i].PriceOf)
+	}
+	return ids
+}
+
+// since is the start of the service's tenure, in Unix seconds.
+func (x *subject) since() int64 { return cmp.Or(x.sub.Since, x.sub.CreatedAt/1e6) }
+
+// facts are what promotions ask about the service on a new plan.
+func (x *subject) facts(personal []contract.Discount) func(*contract.Plan) *contract.Facts {
+	month, day, _ := tariff.MonthDay(x.sub.Birthday)
+	return func(*contract.Plan) *contract.Facts {
+		return &contract.Facts{BirthMonth: month, BirthDay: day, Holds: x.holds(), Discounts: personal}
+	}
+}
