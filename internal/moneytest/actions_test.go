@@ -24,7 +24,7 @@ func actions() []action {
 		{6, invoiceNow}, {5, creditInvoice}, {3, dispute}, {2, breachSLA}, {1, debitInvoice}, {4, writeOffInvoice}, {1, writeOffAccount},
 		{3, goodwill}, {1, manualCharge}, {1, changeExemption}, {3, rentOrReturn},
 		{6, useLeasedLine},
-		{5, massDiscount}, {3, massChangePlan}, {2, massAdjust},
+		{5, massDiscount}, {3, massChangePlan}, {2, massAdjust}, {12, retirePlan},
 		{5, buyBundle}, {6, endPart}, {7, redeemCode},
 		{3, useMobileData}, {3, sendMessages}, {2, useFlows},
 		{3, buyVoucher}, {8, redeemInRegion}, {6, emergencyCredit},
@@ -210,7 +210,7 @@ func signContract(t *turn) string {
 	t.post("/v1/service-changes", t.atOnce(object{"process": "plan_change", "offering": p.id(), "all_steps": true}), &made)
 	t.sign(made.Order, months, sum.String())
 	t.service.change(p, nil)
-	t.service.terms = append(t.service.terms, term{sum, t.today.plusMonths(months) - 1})
+	t.service.terms = append(t.service.terms, term{fee: sum, lastDay: t.today.plusMonths(months) - 1})
 	return fmt.Sprintf("change to %s for %d months, with a fee of %s for leaving early", p.name, months, sum)
 }
 

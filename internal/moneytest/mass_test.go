@@ -91,6 +91,9 @@ func massChangePlan(t *turn) string {
 	}
 	p := pick(t, t.plans(), func(p *plan) bool { return p != t.service.plan })
 	t.finishMass(t.mass(object{"action": "change_plan", "offering": p.id(), "force": true}, "subscriptions", t.service.id))
+	if p.yearlyOn(t.today) > t.service.plan.yearlyOn(t.today) {
+		t.service.waiveAfter(t.today)
+	}
 	t.service.change(p, nil)
 	return "change to " + p.name + " by a mass change"
 }

@@ -8,35 +8,38 @@ import (
 
 // service is the model of a subscription in its region. It knows nothing of invoices, and only writes charges.
 type service struct {
-	id       string
-	owner    *account
-	sold     instant
-	plan     *plan
-	fees     []*runningFee
-	carried  amount // from days that were paid under another plan
-	withheld amount // of refunds; it is carried over once all fees are settled
-	paused   bool   // by a pause of its own, or with the plan that it requires
-	pause    *pause // running or scheduled
-	waiting  *waitingChange
-	setUpDue bool
-	terms    []term
-	deal     *promotion              // of its present plan, or nil
-	codes    []string                // of the promotions that it has had
-	promoted map[promotedFee]instant // when each promotion ends for each fee, also of earlier plans
-	peak     peak
-	personal []personalDiscount
+	id        string
+	owner     *account
+	sold      instant
+	plan      *plan
+	fees      []*runningFee
+	carried   amount // from days that were paid under another plan
+	withheld  amount // of refunds; it is carried over once all fees are settled
+	paused    bool   // by a pause of its own, or with the plan that it requires
+	pause     *pause // running or scheduled
+	waiting   *waitingChange
+	setUpDue  bool
+	terms     []term
+	deal      *promotion              // of its present plan, or nil
+	codes     []string                // of the promotions that it has had
+	promoted  map[promotedFee]instant // when each promotion ends for each fee, also of earlier plans
+	peak      peak
+	personal  []personalDiscount
+	planSince instant
+	freeSetUp []*plan // those to which a retirement was to move it
 }
 
 // term is a contract's minimum term, with its fee for leaving before the last day.
 type term struct {
-	fee     amount
-	lastDay day
+	fee           amount
+	lastDay       day
+	waivedThrough day
 }
 
 // exitFee is the highest fee of the terms that a termination cuts short.
 func (s *service) exitFee(today day) (most amount) {
 	for _, t := range s.terms {
-		if today < t.lastDay {
+		if today < t.lastDay && today > t.waivedThrough && !s.priceHasRisen(today) {
 			most = max(most, t.fee)
 		}
 	}
@@ -69,6 +72,7 @@ func (a *account) sell(p *plan, deal *promotion) *service {
 // take begins a plan. It ends the promotion of the plan before.
 func (s *service) take(p *plan, deal *promotion) {
 	s.plan, s.deal, s.setUpDue = p, cmp.Or(deal, p.discount), p.setUp > 0
+	s.planSince = s.owner.now
 }
 
 func (s *service) write(c *charge) {
@@ -148,7 +152,7 @@ func (s *service) chargeArrears() {
 func (s *service) renew() {
 	if s.setUpDue && !s.paused {
 		s.setUpDue = false
-		s.writeOnce(oneTime, "set-up", s.promotedSetUp())
+		s.writeOnce(oneTime, "set-up", s.promotedSetUp()*amount(count(!slices.Contains(s.freeSetUp, s.plan))))
 	}
 	for _, f := range s.fees {
 		if _, next := f.period(f.next); !s.paused && !f.over && !f.arrears && f.next <= s.owner.now {

@@ -284,16 +284,17 @@ func runBatch(t *testing.T, c calendar, all []*sequence) {
 	w.wantNoWrongFees()
 	w.verify()
 	w.stop()
-	var steps int
+	var steps, retirements int
 	var failed []*sequence
 	for _, s := range all {
+		retirements += strings.Count(strings.Join(s.story, ""), "retire the plan for")
 		if steps += len(s.done); s.client.err != nil {
 			failed = append(failed, s)
 		} else if len(all) == 1 { // for a failure of verify
 			t.Log(strings.Join(s.story, "\n"))
 		}
 	}
-	t.Logf("%d sequences took %d steps, and %d failed", len(all), steps, len(failed))
+	t.Logf("%d sequences took %d steps with %d retirements, and %d failed", len(all), steps, retirements, len(failed))
 	slices.SortStableFunc(failed, func(a, b *sequence) int { return len(a.done) - len(b.done) })
 	for pass := 0; pass < *shrinks && len(failed) > 0; pass++ {
 		shrink(t, c, failed[:min(len(failed), shrunk)], pass)

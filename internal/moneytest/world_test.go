@@ -131,6 +131,7 @@ func newWorld(t *testing.T, c calendar) *world {
 		w.bundles[money.code] = bundles(w.plans[money.code])
 		w.addOns[money.code] = addOns(dice, slices.Concat(w.plans[money.code], w.bundles[money.code]))
 		w.publish(slices.Concat(w.plans[money.code], w.bundles[money.code], w.addOns[money.code]))
+		w.publish([]*plan{unsoldPlan(money)})
 		w.launchPromotions(money)
 	}
 	w.leased = newLeasedLines(w)
