@@ -19,12 +19,24 @@ func FeesOf(entries []journal.Entry) (fees Fees) {
 		case e.Kind == journal.KindCredit:
 			fees.Credit(component, start, money.Amount(e.Amount))
 		case e.Kind == journal.KindBegun:
+			if e.Carried() > 0 {
+				fees.bringForward(start)
+			}
 			fees.Begin(component, start)
 		default:
 			fees.Charge(component, start, e.Quantity, money.Amount(e.Amount))
 		}
 	}
 	return fees
+}
+
+// bringForward moves the fees in arrears that were to begin after a paid period to the instant that has cut it short.
+func (f *Fees) bringForward(at int64) {
+	for i := range *f {
+		if c := &(*f)[i]; c.Last == c.Until && c.Last > at {
+			c.First, c.Last, c.Until = min(c.First, at), at, at
+		}
+	}
 }
 
 // feeOf reads the Ref of a fee entry, which is "subscription/component/start". What usage lacked of its minimum is no
