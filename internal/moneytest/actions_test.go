@@ -24,7 +24,8 @@ func actions() []action {
 		{6, invoiceNow}, {5, creditInvoice}, {3, dispute}, {2, breachSLA}, {1, debitInvoice}, {4, writeOffInvoice}, {1, writeOffAccount},
 		{3, goodwill}, {1, manualCharge}, {1, changeExemption}, {3, rentOrReturn},
 		{6, useLeasedLine},
-		{5, massDiscount}, {3, massChangePlan}, {2, massAdjust}, {12, retirePlan},
+		{5, massDiscount}, {3, massChangePlan}, {2, massAdjust},
+		{90, retirePlan}, // few services suit it
 		{5, buyBundle}, {6, endPart}, {7, redeemCode},
 		{3, useMobileData}, {3, sendMessages}, {2, useFlows},
 		{3, buyVoucher}, {8, redeemInRegion}, {6, emergencyCredit},
