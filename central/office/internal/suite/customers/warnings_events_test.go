@@ -165,7 +165,7 @@ func warningPages(t *testing.T, c *fixture.World, warned officetest.Subscriber) 
 	}
 	c.SubmitPage(admin, "/console/warnings", "low_balance[0].currency", "EUR", "low_balance[0].below", "7.50", "days_ahead", "5")
 	var set warnings.WarningSettings
-	if c.Get("/v1/warnings/settings", &set); fmt.Sprint(set) != "{[{EUR 7.50}] 5 false false}" {
+	if c.Get("/v1/warnings/settings", &set); fmt.Sprint(set) != "{[{EUR 7.50}] 5 false false <nil>}" {
 		t.Errorf("the form saved %v", set)
 	}
 	if p := c.Page(admin, "/console/warnings"); !strings.Contains(p.Body, `value="7.50"`) {
