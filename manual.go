@@ -9,8 +9,8 @@ import (
 )
 
 //go:embed docs/*.md docs/start docs/office docs/network docs/analysis docs/admin docs/reference docs/development
-//go:embed ops/runbooks CHANGELOG.md CONTRIBUTING.md
+//go:embed docs/images ops/runbooks CHANGELOG.md CONTRIBUTING.md
 var manual embed.FS
 
-// Manual returns the Markdown files of the manual, under their paths in the repository.
+// Manual returns the Markdown files and pictures of the manual, under their paths in the repository.
 func Manual() fs.FS { return manual }

@@ -2,6 +2,7 @@ package help
 
 import (
 	"bytes"
+	"encoding/base64"
 	"fmt"
 	"io/fs"
 	"net/url"
@@ -160,6 +161,9 @@ func plainText(block ast.Node, source []byte) string {
 func (p *page) relink(document ast.Node, files fs.FS) {
 	var dead []ast.Node
 	walk(document, func(n ast.Node) {
+		if image, ok := n.(*ast.Image); ok && !p.embed(image, files) {
+			dead = append(dead, image)
+		}
 		link, ok := n.(*ast.Link)
 		if !ok {
 			return
@@ -183,6 +187,13 @@ func (p *page) relink(document ast.Node, files fs.FS) {
 		}
 		parent.RemoveChild(parent, link)
 	}
+}
+
+// embed puts a picture into the page, and reports whether the manual has it.
+func (p *page) embed(image *ast.Image, files fs.FS) bool {
+	data, err := fs.ReadFile(files, path.Join(path.Dir(p.file), string(image.Destination)))
+	image.Destination = base64.StdEncoding.AppendEncode([]byte("data:image/png;base64,"), data)
+	return err == nil
 }
 
 // outline returns the sections to list at the side of the page. A short page has none.
