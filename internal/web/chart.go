@@ -56,7 +56,7 @@ func (c Chart) tone(series int) Tone {
 	if tone := c.Series[series].Tone; tone != "" {
 		return tone
 	}
-	return []Tone{Info, Warn, OK, Bad, Neutral}[series%5]
+	return []Tone{Info, "teal", "violet", "magenta", Neutral}[series%5] // none is a warning's colour
 }
 
 // top returns a round number that no mark exceeds.

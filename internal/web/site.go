@@ -110,7 +110,7 @@ func serveAsset(w http.ResponseWriter, r *http.Request, name string) {
 		http.NotFound(w, r)
 		return
 	}
-	if r.URL.Query().Get("v") == assetVersion() {
+	if r.URL.Query().Get("v") == assetVersion() || strings.HasPrefix(name, "third_party/") {
 		w.Header().Set("Cache-Control", "public, max-age=31536000, immutable")
 	}
 	http.ServeContent(w, r, name, time.Time{}, bytes.NewReader(data))
