@@ -48,10 +48,19 @@ var actions = []page{
 	{label: web.Mark("Print batch"), path: "invoices/print", also: access.CustomersExport,
 		hint: web.Mark("Print invoices")},
 	{label: web.Mark("New vouchers"), path: "vouchers/new", national: true},
+	{label: web.Mark("New hotspot cards"), path: "vouchers/new?kind=hotspot", national: true},
+	{label: web.Mark("Personal discount"), path: forCustomer + "discount"},
+	{label: web.Mark("Promotions"), path: "promotions", hint: web.Mark("Discounts and promo codes")},
 	{label: web.Mark("Mass changes"), path: "mass-changes"},
 	{label: web.Mark("Retire plans"), path: "plan-forecasts/new", national: true},
 	{label: web.Mark("New campaign"), path: "campaigns/new", national: true},
 	{label: web.Mark("New user"), path: "users/new", hint: web.Mark("Invite a colleague")},
 	{label: web.Mark("My profile"), path: "profile",
 		hint: web.Mark("Language, time zone, password and two-step sign-in")},
+}
+
+// figures are the reports that people search for by an abbreviation.
+var figures = []page{
+	{label: web.Mark("Monthly recurring revenue"), path: "reports/recurring-revenue", also: access.MoneyRead, hint: "MRR"},
+	{label: web.Mark("Average revenue per user"), path: "reports/arpu", also: access.MoneyRead, hint: "ARPU"},
 }

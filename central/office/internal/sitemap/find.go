@@ -72,6 +72,7 @@ func find(r *console.Request, q string, typing bool) []section {
 		return nil
 	}
 	groups := []section{{label: web.Mark("Pages")}, {web.Mark("Actions"), actions}, {label: web.Mark("Settings")}}
+	groups = append(groups, section{web.Mark("Reports"), figures})
 	for _, s := range daily {
 		groups[0].pages = append(groups[0].pages, s.pages...)
 	}

@@ -111,13 +111,14 @@ func navigation(r *console.Request) (menu, pages []web.NavLink) {
 	all := slices.Concat(sections, groups)
 	current, at := locate(all, strings.TrimPrefix(r.HTTP.URL.Path, console.HomePath))
 	for i, s := range sections {
-		menu = append(menu, web.NavLink{Label: web.T(r, s.label), Href: s.pages[0].href(), Current: i == current})
+		menu = append(menu, web.NavLink{Label: web.T(r, s.label), Href: s.pages[0].href(), Current: i == current,
+			Icon: strings.ToLower(s.label)})
 	}
 	if approvals.allowed(r) && !web.Background(r.HTTP) {
 		menu[0].Count, _ = approvals.count(r, &responses{}) // a page is still useful without its badge
 	}
 	if len(groups) > 0 {
-		menu = append(menu, web.NavLink{Label: web.T(r, "Settings"), Href: settingsPath,
+		menu = append(menu, web.NavLink{Label: web.T(r, "Settings"), Href: settingsPath, Icon: "settings",
 			Current: current >= len(sections) || r.HTTP.URL.Path == settingsPath})
 	}
 	// The page of one object, such as a customer, has tabs of its own.

@@ -63,6 +63,9 @@ func (p page) pattern() string {
 	if do, ok := strings.CutPrefix(p.path, forCustomer); ok {
 		return "/console/customers/{id}/" + do
 	}
+	if strings.HasPrefix(p.path, "reports/") {
+		return "/console/reports/{name}"
+	}
 	if p.path == contractText {
 		return "/console/contract-templates/{language}"
 	}
@@ -94,7 +97,7 @@ func keep(r *console.Request, sections []section, passes func(page, *console.Req
 
 // Paths returns the registered path of every page that the package names, for tests.
 func Paths() (paths []string) {
-	for _, s := range slices.Concat(daily, settings, []section{{pages: actions}}) {
+	for _, s := range slices.Concat(daily, settings, []section{{pages: actions}, {pages: figures}}) {
 		for _, p := range s.pages {
 			paths = append(paths, p.pattern())
 		}

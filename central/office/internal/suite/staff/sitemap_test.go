@@ -144,6 +144,10 @@ func testFinding(t *testing.T, c *fixture.World, users map[access.Role]officetes
 	}{
 		{admin, "tax", "/console/billing/tax"},
 		{admin, "VAT", "/console/billing/tax"},
+		{admin, "MRR", "/console/reports/recurring-revenue"},
+		{russian, "arpu", "/console/reports/arpu"},
+		{admin, "hotspot", "/console/vouchers/new?kind=hotspot"},
+		{admin, "discount", "/console/settings?q=discount"},
 		{admin, "smtp", "/console/notifications/channels"},
 		{admin, "webhook", "/console/webhooks"},
 		{admin, "change the plan", "/console/customers?do=change-plan"},
