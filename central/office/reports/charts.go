@@ -87,51 +87,51 @@ func (v *view) mainCharts(ctx context.Context) []web.Chart {
 	return v.charts(ctx, web.T(ctx, c.Title), c)
 }
 
-// trends draws revenue, ARPU and churn over the same months, for each currency. A bar shows which part of its figure
-// is from imported history. It is empty unless the rows are those of arpu by month.
+// trends draws revenue, ARPU and churn over the same months, for each currency. It is empty unless the rows are those of
+// arpu by month.
 func (v *view) trends(ctx context.Context) (out [][]web.Chart) {
-	if !v.has("arpu") || !slices.Equal(v.groups(), []string{"month"}) || v.later || v.Next != "" {
+	if !v.has("arpu") || len(v.axis("month", "")) < 2 || !slices.Equal(v.groups(), []string{"month"}) || v.later ||
+		v.Next != "" {
 		return nil
 	}
 	for _, t := range v.Totals {
-		out = append(out, []web.Chart{v.trend(ctx, t["currency"], "revenue", "imported", "revenue"), v.trend(ctx, t["currency"], "arpu", "imported", "revenue"),
-			v.trend(ctx, t["currency"], "churn_rate", "imported_churn", "churn")})
+		currency := t["currency"]
+		chart := func(name, unit string) web.Chart {
+			c := web.Chart{Title: web.Join(ctx, web.T(ctx, v.column(name).Title), unit), Axis: web.T(ctx, "Month")}
+			for _, month := range v.axis("month", currency) {
+				c.Labels = append(c.Labels, label(ctx, "month", month))
+			}
+			c.Series = []web.Series{v.trend(ctx, currency, name, "")}
+			return c
+		}
+		revenue := chart("revenue", currency)
+		if strings.Trim(t["imported"], "0.") != "" {
+			revenue.Series = []web.Series{v.trend(ctx, currency, "revenue", "imported"),
+				v.trend(ctx, currency, "imported", "")}
+			revenue.Series[0].Name, revenue.Series[1].Name = "Meridian", web.T(ctx, "Imported from the old system")
+		}
+		out = append(out, []web.Chart{revenue, chart("arpu", currency), chart("churn_rate", "%")})
 	}
 	return out
 }
 
-// trend draws a measure by month, divided as the measure part divides the measure whole.
-func (v *view) trend(ctx context.Context, currency, name, part, whole string) web.Chart {
-	c, unit := v.column(name), currency
-	if c.Type == percentKind {
-		unit = "%"
-	}
-	chart := web.Chart{Title: web.Join(ctx, web.T(ctx, c.Title), unit), Axis: web.T(ctx, "Month"),
-		Series: []web.Series{{Name: web.T(ctx, "Imported from the old system"), Tone: web.Warn}, {Name: "Meridian", Tone: web.Info}}}
-	for _, bar := range v.axis("month", currency) {
+// trend returns a measure by month, less another if one is named.
+func (v *view) trend(ctx context.Context, currency, name, less string) (s web.Series) {
+	for _, month := range v.axis("month", currency) {
 		var r row
-		if i := slices.IndexFunc(v.Items, func(r row) bool { return r["month"] == bar["month"] && r["currency"] == currency }); i >= 0 {
+		if i := slices.IndexFunc(v.Items, func(r row) bool {
+			return r["month"] == month["month"] && r["currency"] == currency
+		}); i >= 0 {
 			r = v.Items[i]
 		}
-		number := func(column string) *big.Rat {
-			n, _ := new(big.Rat).SetString(cmp.Or(r[column], "0")) // format wrote it
-			return n
-		}
-		imported := new(big.Rat)
-		if number(whole).Sign() != 0 {
-			imported.Mul(number(name), number(part)).Quo(imported, number(whole))
-		}
-		chart.Labels = append(chart.Labels, label(ctx, "month", bar))
-		for i, value := range []*big.Rat{imported, new(big.Rat).Sub(number(name), imported)} {
-			height, _ := value.Float64() // it only places the bar
-			s := &chart.Series[i]
-			s.Values, s.Texts = append(s.Values, height), append(s.Texts, figure(ctx, c, row{name: value.FloatString(max(2, money.Currency(unit).Places())), "currency": currency}, ""))
-		}
+		whole, _ := money.Parse(r[name]) // 0 without a row
+		part, _ := money.Parse(r[less])
+		value := (whole - part).String()
+		height, _ := strconv.ParseFloat(value, 64) // it only places the mark
+		s.Values = append(s.Values, height)
+		s.Texts = append(s.Texts, figure(ctx, v.column(name), row{name: value, "currency": currency}, ""))
 	}
-	if !slices.ContainsFunc(v.Totals, func(t row) bool { return strings.Trim(t["imported"]+t["imported_churn"], "0.") != "" }) {
-		chart.Series = chart.Series[1:]
-	}
-	return chart
+	return s
 }
 
 // board is the dashboard as the home page shows it.

@@ -103,12 +103,40 @@ func only(condition, value string) string {
 
 func oneIf(condition string) string { return only(condition, "1") }
 
-func definitions() []definition {
-	return []definition{
-		revenueReport(), ledgerReport(), arpuReport(), recurringReport(), billedReport(), paymentsReport(), receivablesReport(), debtorsReport(),
-		adjustmentsReport(), baseReport(), activityReport(), cohortsReport(), terminationsReport(), planChangesReport(), promotionsReport(), referralsReport(),
-		partnersReport(), trafficReport(), topUsersReport(), qualityReport(), ticketsReport(), slaReport(), satisfactionReport(),
+// question is a group of the list of reports.
+type question struct {
+	title   string
+	reports []definition
+}
+
+func questions() []question {
+	return []question{
+		{web.Mark("What do we earn?"), []definition{revenueReport(), ledgerReport(), arpuReport(), recurringReport()}},
+		{web.Mark("Are we paid?"), []definition{
+			billedReport(), paymentsReport(), receivablesReport(), debtorsReport(), adjustmentsReport(),
+		}},
+		{web.Mark("Who comes, stays and leaves?"), []definition{
+			baseReport(), activityReport(), cohortsReport(), terminationsReport(), planChangesReport(),
+		}},
+		{web.Mark("What do promotions and partners cost?"),
+			[]definition{promotionsReport(), referralsReport(), partnersReport()}},
+		{web.Mark("How is the network used?"), []definition{trafficReport(), topUsersReport(), qualityReport()}},
+		{web.Mark("How good is our support?"), []definition{ticketsReport(), slaReport(), satisfactionReport()}},
 	}
+}
+
+// among returns those of a user's reports that answer the question.
+func (q question) among(reports []ReportInfo) []ReportInfo {
+	return slices.DeleteFunc(slices.Clone(reports), func(r ReportInfo) bool {
+		return !slices.ContainsFunc(q.reports, func(d definition) bool { return d.name == r.Name })
+	})
+}
+
+func definitions() (all []definition) {
+	for _, q := range questions() {
+		all = append(all, q.reports...)
+	}
+	return all
 }
 
 func find(name string) (definition, bool) {

@@ -71,15 +71,6 @@ func indexPage(r *console.Request) error {
 	return r.Render(web.T(r, "Reports"), indexView(list.Items, saved.Items))
 }
 
-func reportColumns(ctx context.Context) []web.Column[ReportInfo] {
-	return []web.Column[ReportInfo]{
-		{Title: web.T(ctx, "Report"), Cell: func(x ReportInfo) web.Cell {
-			return web.Cell{Text: web.T(ctx, x.Title), Href: web.Path(indexPath, x.Name), NoWrap: true}
-		}},
-		{Title: web.T(ctx, "Definition"), Cell: func(x ReportInfo) web.Cell { return web.Text(web.T(ctx, x.Definition)) }},
-	}
-}
-
 func savedColumns(ctx context.Context) []web.Column[SavedReport] {
 	return []web.Column[SavedReport]{
 		{Title: web.T(ctx, "Report"), Cell: func(x SavedReport) web.Cell { return web.Link(x.Title, x.Query.url(web.Path(indexPath, x.Report))) }},
@@ -189,7 +180,8 @@ func filterFields(r *console.Request, info *ReportInfo, q *ReportQuery, branches
 			{Value: "this_year", Label: web.T(r, "This year")}, {Value: "last_12_months", Label: web.T(r, "Last 12 months")}}},
 		{Name: "from", Label: web.T(r, "Or from"), Type: "date"}, {Name: "through", Label: web.T(r, "Through"), Type: "date"},
 		{Name: "by", Label: web.T(r, "Group by"), Options: groupingOptions(r, info, q)},
-		{Name: "compare", Label: web.T(r, "Compare with"), Options: []web.Option{{Label: web.T(r, "Nothing")}, {Value: "previous", Label: web.T(r, "Previous period")}}},
+		{Name: "compare", Label: web.T(r, "Compare with"),
+			Options: []web.Option{{Label: web.T(r, "No comparison")}, {Value: "previous", Label: web.T(r, "Previous period")}}},
 	}
 	var known struct{ Regions []struct{ Name string } }
 	for _, key := range info.Dimensions {
@@ -208,6 +200,17 @@ func filterFields(r *console.Request, info *ReportInfo, q *ReportQuery, branches
 		}
 	}
 	return fields
+}
+
+// chosen names the filters that are set, because their form is folded away.
+func (v *view) chosen(ctx context.Context, fields []web.Field) (texts []string) {
+	values := v.query.values()
+	for _, f := range fields {
+		if value := values[f.Name]; value != "" && dimensionTitles()[f.Name] != "" {
+			texts = append(texts, f.Label+": "+web.Isolate(ctx, cmp.Or(labelOf(f.Options, value), value)))
+		}
+	}
+	return texts
 }
 
 func savePage(r *console.Request) error {

@@ -320,5 +320,7 @@ func TestBrowserReports(t *testing.T) {
 	b.Fill("Branch", "Old Town")
 	b.Click("Apply")
 	b.See("Revenue, ARPU and churn", "Imported from the old system")
+	b.See("Branch: Old Town")
+	b.Wait(`document.querySelectorAll(".marks polyline").length >= 2`)
 	b.Check("takeover")
 }
