@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"meridian/central/office/console"
+	"meridian/central/office/db"
 	"meridian/central/office/internal/launch/form"
 	"meridian/central/office/offerings"
 	"meridian/internal/sheet"
@@ -169,6 +170,7 @@ func (v *editor) take(r *console.Request) (section, warning string, err error) {
 	if d, ok := form.Open(v.content.YAML); ok {
 		before := d.String()
 		v.form = form.New(r, d, v.options)
+		v.form.DropBorrowedNames(f, borrowed)
 		if section, warning = v.form.Apply(f, f.Get("do")); d.String() != before {
 			v.content.YAML = d.String()
 		}
@@ -221,10 +223,34 @@ func problemText(ctx context.Context, p offerings.Problem) string {
 	return web.T(ctx, p.Message)
 }
 
+// sections returns those that are in sight, or those that are folded away. One with an error is in sight.
+func (v *editor) sections(folded bool) []*form.Section {
+	return slices.DeleteFunc(slices.Clone(v.form.Sections), func(s *form.Section) bool {
+		return folded != (!v.form.Uses(s) && !v.failsIn(s))
+	})
+}
+
+func (v *editor) failsIn(s *form.Section) bool {
+	return slices.ContainsFunc(s.Groups, func(g *form.Group) bool { return slices.ContainsFunc(g.Inputs, v.fails) })
+}
+
+func (v *editor) fails(in *form.Input) bool {
+	return slices.ContainsFunc(v.errors, func(p offerings.Problem) bool { return p.Field == in.Name })
+}
+
+func (v *editor) foldedTitle(ctx context.Context) string {
+	return web.Join(ctx, db.Column(v.sections(true), func(s *form.Section) string { return s.Title })...)
+}
+
+// borrowed reports whether an id is still that of an example or of a copy.
+func borrowed(id string) bool {
+	return strings.HasSuffix(id, "-copy") || slices.ContainsFunc(descriptions(), func(d [2]string) bool { return d[0] == id })
+}
+
 // inputs returns those of a group that are in sight, or those that are folded away. One with an error is in sight.
 func (v *editor) inputs(g *form.Group, folded bool) []*form.Input {
 	return slices.DeleteFunc(slices.Clone(g.Inputs), func(in *form.Input) bool {
-		return folded != (in.More && !slices.ContainsFunc(v.errors, func(p offerings.Problem) bool { return p.Field == in.Name }))
+		return folded != (in.More && !v.fails(in))
 	})
 }
 

@@ -261,3 +261,13 @@ func FuzzDocument(f *testing.F) {
 		}
 	})
 }
+
+func TestARenamedExampleLosesItsIDAndTranslations(t *testing.T) {
+	p := open(t, examples(t)["unlimited"])
+	p.sent.Set("name", "Fibre 300")
+	p.DropBorrowedNames(p.sent, func(id string) bool { return id == "unlimited" })
+	o, err := p.submit("", "names.ar", "ألياف 300").offering()
+	if err != nil || o.ID != "fibre-300" || o.Names != (tariff.Translations{AR: "ألياف 300"}) {
+		t.Fatalf("%+v, %v", o, err)
+	}
+}

@@ -1,6 +1,7 @@
 package form
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 
@@ -20,6 +21,31 @@ func (f *Form) plan() {
 	g.line(p, "zone", web.T(ctx, "Time zone"), code()).more()
 	g.choice(p, "service", web.T(ctx, "Main service"), f.services()).more()
 	g.flag(p, "grandfathered", web.T(ctx, "Subscribers keep this version when a newer one starts")).moreIfEmpty()
+}
+
+// Uses reports whether a section has the name, the price, the speed, or something else that the plan offers or demands.
+func (f *Form) Uses(s *Section) bool {
+	switch s.ID {
+	case "plan", "fees", "speeds":
+		return true
+	case "network":
+		return false
+	}
+	return slices.ContainsFunc(s.Groups, func(g *Group) bool {
+		return g.Title != "" || slices.ContainsFunc(g.Inputs, func(in *Input) bool { return cmp.Or(in.Values...) != "" })
+	})
+}
+
+// DropBorrowedNames clears the id and the translations that a new plan has from its model, if the submitted values give it
+// another name. Call it before Apply, which sets those that were typed, and makes an id from the name.
+func (f *Form) DropBorrowedNames(submitted *web.Form, borrowed func(id string) bool) {
+	name := submitted.Get("name")
+	if f.options.Published != nil || name == "" || name == f.root.text("name") || !borrowed(f.root.text("id")) {
+		return
+	}
+	for _, key := range []string{"id", "names.ru", "names.ar", "names.en"} {
+		f.root.set(key, "")
+	}
 }
 
 // Blank gives a document without charges its first fee.
