@@ -29,3 +29,11 @@ func TestNextFeeAfterALateFirstPayment(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyPricedDataNeedsMoney(t *testing.T) {
+	for price, want := range map[money.Amount]bool{0: false, 1: true} {
+		if got := needsUsageMoney(&tariff.Offering{Usage: tariff.PerUnit(tariff.Bytes, price, 1)}); got != want {
+			t.Errorf("at %s: %t", price, got)
+		}
+	}
+}

@@ -75,7 +75,7 @@ func planOf(o *tariff.Offering) status.Plan {
 
 // needsUsageMoney reports whether a login on the offering is refused with an empty balance.
 func needsUsageMoney(o *tariff.Offering) bool {
-	return o.Metering() != nil && !slices.ContainsFunc(o.Allowances, func(a tariff.Allowance) bool { return a.SoldBy == "" })
+	return o.Metered() && !slices.ContainsFunc(o.Allowances, func(a tariff.Allowance) bool { return a.SoldBy == "" })
 }
 
 type offersRequest struct {
