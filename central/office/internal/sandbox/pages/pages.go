@@ -5,6 +5,8 @@ import (
 	"embed"
 	"time"
 
+	"github.com/a-h/templ"
+
 	"meridian/central/access"
 	"meridian/central/office/console"
 	"meridian/central/office/feature"
@@ -19,6 +21,9 @@ const (
 	clockPath  = "/console/sandbox"
 	stopPath   = clockPath + "/stop"
 	outboxPath = clockPath + "/outbox"
+
+	simulatePath  = clockPath + "/simulation"
+	simulateRoute = "/v1/clock/simulation"
 )
 
 // Register adds the pages. Production has none.
@@ -30,6 +35,7 @@ func Register(env *feature.Env) {
 	pages.Get(clockPath, access.SignedIn, clockPage)
 	pages.Post(clockPath, access.JobsManage, clockPage)
 	pages.Post(stopPath, access.JobsManage, stop)
+	pages.Post(simulatePath, access.JobsManage, simulate)
 	pages.Advance(func(r *console.Request) []web.Action {
 		if !mayAdvance(r) {
 			return nil
@@ -66,6 +72,27 @@ func advance(r *console.Request) bool {
 		in = map[string]string{"to": r.Form.Get("to")}
 	}
 	return r.Submit("/v1/clock/advance", in, nil)
+}
+
+func simulate(r *console.Request) error {
+	if err := r.Post(simulateRoute, map[string]bool{"enabled": r.Query("on") == "true"}, nil); err != nil {
+		return err
+	}
+	return r.Redirect(clockPath, "")
+}
+
+// simulationNotice says whether customers' behaviour is invented, with the button that changes it.
+func simulationNotice(r *console.Request) templ.Component {
+	var set struct{ Enabled bool }
+	if err := r.Get(simulateRoute, &set); err != nil {
+		return web.Notice(web.Warn, "", r.Explain(err))
+	}
+	if set.Enabled {
+		return web.Notice(web.OK, "", web.T(r, "Payments and usage are invented while the clock advances."),
+			web.Action{Label: web.T(r, "Invent nothing"), Href: web.URL(simulatePath, "on", "false"), Post: true})
+	}
+	return web.Notice(web.Info, "", web.T(r, "Nobody pays or goes online while the clock advances."),
+		web.Action{Label: web.T(r, "Invent payments and usage"), Href: web.URL(simulatePath, "on", "true"), Post: true})
 }
 
 func stop(r *console.Request) error {

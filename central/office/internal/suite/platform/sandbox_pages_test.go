@@ -35,6 +35,9 @@ func TestSandboxIsAdvancedFromItsBanner(t *testing.T) {
 	b.Click("By a day")
 	b.See("The advance is done", "16 Jan 2041") // and the session has outlived its day
 	b.Open("/console/sandbox")
+	b.Click("Invent payments and usage")
+	b.See("Payments and usage are invented")
+	b.Click("Invent nothing")
 	b.Fill("To the start of the day", "2041-01-10")
 	b.Click("Advance")
 	b.See("The clock only moves forward")
