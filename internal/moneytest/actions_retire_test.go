@@ -81,7 +81,7 @@ func (c *client) forecastRows(id string) map[string]forecastRow {
 	return rows
 }
 
-// wave starts one, unless all its rows are skipped, and waits until the customers are told.
+// wave starts one, unless all its rows are skipped, and waits until its rows are scheduled.
 func (c *client) wave(forecast string, services int) (m massChange) {
 	c.post(forecasts+"/"+forecast+"/waves", object{"services": services}, &m)
 	if c.awaitMass(&m, func() bool { return m.State != "previewing" }); m.Rows["ready"] > 0 {
