@@ -70,6 +70,7 @@ type lane struct {
 type group struct {
 	members []*member
 	done    chan struct{}
+	slow    bool // it ran out of time or attempts, which says nothing of its keys
 }
 
 type member struct {
@@ -77,6 +78,7 @@ type member struct {
 	req    request
 	record access.Answer
 	answer *access.Answer // set once it is committed
+	only   bool           // the user had no other request when it came
 }
 
 // enter counts a request until leave. It returns the request's group, or nil if the user has few requests.
@@ -89,6 +91,7 @@ func (gs *groups) enter(m *member) (l *lane, g *group, first bool) {
 	}
 	// Once groups have formed, a request that ran beside them would only conflict with them.
 	l.requests++
+	m.only = l.requests == 1
 	if l.grouping = l.grouping || l.requests > groupAbove; !l.grouping {
 		return l, nil, false
 	}
@@ -125,6 +128,13 @@ func (a *API) changeInGroup(r *http.Request, route *Route, req request, record a
 		a.stats.Grouped.Add(1)
 		return *m.answer, nil
 	}
+	if g == nil && !m.only || g != nil && g.slow {
+		// Reading its key would abort the requests beside it, and slow a busy database further.
+		answer, err := a.change(r.WithContext(isolation.AssumeNewKeys(r.Context())), route, req, record)
+		if err == nil || store.CauseOf(err) != "" {
+			return answer, err
+		}
+	}
 	// If the group's outcome is unknown, the idempotency record decides.
 	return a.change(r, route, req, record)
 }
@@ -154,6 +164,7 @@ func (a *API) lead(ctx context.Context, route *Route, l *lane, g *group) {
 	}
 	if err != nil {
 		a.stats.GroupsFailed.Add(1)
+		g.slow = ctx.Err() != nil || store.CauseOf(err) == store.Contended
 	}
 	for m, answer := range answers {
 		m.answer = &answer

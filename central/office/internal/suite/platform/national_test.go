@@ -189,7 +189,15 @@ func TestABatchNoticesThatItsRegionWasClosed(t *testing.T) {
 func TestDeepPaymentsOfManyClientsReadFewKeys(t *testing.T) {
 	t.Parallel()
 	const clients, each = 32, 12
-	c, database := behindProxy(t)
+	var commits atomic.Int64
+	c, database := behindProxy(t, func(cfg *central.Config) {
+		cfg.Database.BeforeCommit = func(op string, _ int) error {
+			if op == "POST /v1/deposits" && commits.Add(1) <= 40 {
+				time.Sleep(2100 * time.Millisecond) // longer than a group may take, so its payments run alone
+			}
+			return nil
+		}
+	})
 	payers := importInto(c, "north", clients*each)
 	payAll := func() {
 		var wg sync.WaitGroup
@@ -206,7 +214,7 @@ func TestDeepPaymentsOfManyClientsReadFewKeys(t *testing.T) {
 	recorded := database.Record()
 	payAll()
 	// Each read of an absent key makes the payments with neighbouring keys start again.
-	if reads := strings.Count(fmt.Sprint(recorded()), "FROM idempotency WHERE operator"); reads > len(payers)/2 {
+	if reads := strings.Count(fmt.Sprint(recorded()), "FROM idempotency WHERE operator"); reads > len(payers)/4 {
 		t.Errorf("%d payments have read %d keys", len(payers), reads)
 	}
 	payAll()
