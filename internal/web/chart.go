@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -15,6 +16,7 @@ type Chart struct {
 	Axis   string   // what the labels are, such as "Day"
 	Labels []string // along the horizontal axis
 	Series []Series
+	Events map[int]string // by the position of a label; AreaChart marks them
 }
 
 // Series is one set of bars or one line. Bars of several series are stacked.
@@ -76,7 +78,7 @@ func (c Chart) top(stacked bool) float64 {
 		return 2
 	}
 	power := math.Pow(10, math.Floor(math.Log10(highest)))
-	for _, step := range []float64{1, 2, 3, 4, 6, 8} {
+	for _, step := range []float64{1, 1.2, 1.6, 2, 3, 4, 6, 8} {
 		if step*power >= highest {
 			return step * power
 		}
@@ -115,6 +117,49 @@ func (c Chart) points(s Series) string {
 		fmt.Fprintf(&b, "%s,%s ", coordinate(c.centre(i)), coordinate(plotSize-s.at(i)/top*plotSize))
 	}
 	return b.String()
+}
+
+// area is a series on top of those before it.
+type area struct{ edge, outline string }
+
+func (c Chart) areas() (areas []area) {
+	top, sums := c.top(true), make([]float64, len(c.Labels))
+	points := func() (out []string) {
+		for i, sum := range sums {
+			out = append(out, coordinate(c.centre(i))+","+coordinate(plotSize-sum/top*plotSize))
+		}
+		return out
+	}
+	for _, s := range c.Series {
+		below := points()
+		slices.Reverse(below)
+		for i := range sums {
+			sums[i] += s.at(i)
+		}
+		edge := strings.Join(points(), " ")
+		areas = append(areas, area{edge, edge + " " + strings.Join(below, " ")})
+	}
+	return areas
+}
+
+// Trend is the points of a tile's small line.
+type Trend string
+
+// TrendOf spreads values over the whole plot. Equal values run through its middle.
+func TrendOf(values []float64) Trend {
+	if len(values) < 2 {
+		return ""
+	}
+	var b strings.Builder
+	low, high := slices.Min(values), slices.Max(values)
+	if low == high {
+		low, high = low-1, high+1
+	}
+	for i, v := range values {
+		x, y := float64(i)/float64(len(values)-1), (high-v)/(high-low)
+		fmt.Fprintf(&b, "%s,%s ", coordinate(x*plotSize), coordinate(y*plotSize))
+	}
+	return Trend(b.String())
 }
 
 // ticks returns the labels that fit on a phone: all if they are short, or else at most five.

@@ -59,7 +59,10 @@ type Head struct {
 type Tile struct {
 	Label, Value, Note string
 	Href               string
-	Tone               Tone // colours the value
+	Tone               Tone   // colours the value
+	Unit               string // small, after the value
+	Change             Cell   // its text and tone, before the note
+	Trend              Trend
 	Hide               bool
 }
 

@@ -218,6 +218,32 @@ type Confirmation struct {
 	Cancel string // the address of the Cancel link
 }
 
+// foldFilters keeps the search and the required fields in view. Two more fit beside them.
+func foldFilters(fields []Field) (shown, folded []Field) {
+	for _, field := range fields {
+		if field.Required || field.Type == "search" || field.Type == "hidden" {
+			shown = append(shown, field)
+		} else {
+			folded = append(folded, field)
+		}
+	}
+	if len(folded) <= 2 {
+		return fields, nil
+	}
+	return shown, folded
+}
+
+// chosen puts a filter's value into words.
+func (field Field) chosen(ctx context.Context, value string) string {
+	if field.Type == "checkbox" {
+		return field.Label
+	}
+	if i := slices.IndexFunc(field.Options, func(o Option) bool { return o.Value == value }); i >= 0 {
+		value = field.Options[i].Label
+	}
+	return field.Label + ": " + Isolate(ctx, value)
+}
+
 func (field Field) withAny(ctx context.Context) Field {
 	if !field.Required && !slices.ContainsFunc(field.Options, func(o Option) bool { return o.Value == "" }) {
 		field.Options = append([]Option{{Label: T(ctx, "Any")}}, field.Options...)

@@ -66,6 +66,14 @@ if (search?.form.hasAttribute("data-suggest")) {
   });
 }
 
+// A part that is slow to compute comes after the page.
+for (const part of all("[data-later]")) {
+  load(part.dataset.later).then((page) => {
+    const fresh = page?.getElementById(part.id);
+    if (fresh) part.replaceChildren(...fresh.childNodes);
+  }, () => {});
+}
+
 // busy tells whether replacing a part would disturb the user.
 function busy(part) {
   const selection = getSelection();
