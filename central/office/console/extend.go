@@ -1,7 +1,10 @@
 package console
 
 import (
+	"cmp"
 	"context"
+
+	"github.com/a-h/templ"
 
 	"meridian/internal/web"
 )
@@ -39,4 +42,16 @@ func (e Extension[T]) Words(ctx context.Context) context.Context {
 type Finder struct {
 	Find func(r *Request, text string) []web.Cell // a few links
 	List func(text string) string                 // the address of all matches
+}
+
+// Announcer is the extension of every page. Its notice, if any, stands above the content. While it returns a reason
+// for being read-only, forms are refused with that text.
+type Announcer func(ctx context.Context, r *Request) (notice templ.Component, readOnly string)
+
+func (r *Request) announcements() (notices []templ.Component, readOnly string) {
+	for _, e := range Extensions[Announcer](r) {
+		notice, reason := e.Part(e.Words(r), r)
+		notices, readOnly = append(notices, notice), cmp.Or(readOnly, reason)
+	}
+	return notices, readOnly
 }

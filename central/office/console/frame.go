@@ -72,11 +72,12 @@ func (p Pages) Status(need access.Permission, tags func(r *Request) []web.Cell) 
 type homeSection struct {
 	need    access.Permission
 	content func(r *Request) templ.Component
+	catalog *web.Catalog
 }
 
 // Home adds a section to the home page of users who hold a permission.
 func (p Pages) Home(need access.Permission, content func(r *Request) templ.Component) {
-	p.console.home = append(p.console.home, homeSection{need, content})
+	p.console.home = append(p.console.home, homeSection{need, content, p.catalog})
 }
 
 // HomeSections returns what features have added to the user's home page.
@@ -84,7 +85,9 @@ func (r *Request) HomeSections() templ.Component {
 	var parts []templ.Component
 	for _, s := range r.console.home {
 		if r.Can(s.need) {
-			parts = append(parts, s.content(r))
+			own := *r
+			own.Context = Extension[homeSection]{catalog: s.catalog}.Words(r.Context)
+			parts = append(parts, s.content(&own))
 		}
 	}
 	return web.Group(parts...)

@@ -52,6 +52,8 @@ type List[T any] struct {
 	ExportColumns []web.Column[T]
 	// Fetch replaces the call of Path.
 	Fetch func(query url.Values) (api.List[T], error)
+	// Count counts the rows that match, or up to a limit. Without it, the first 1000 are read and counted.
+	Count func(query url.Values) (n int, more bool, err error)
 }
 
 // Export describes a list that is about to be handed over as a file.
@@ -79,6 +81,9 @@ func (l List[T]) Serve(r *Request) error {
 		return l.export(r, query, format)
 	}
 
+	if r.Query("only") == "count" {
+		return l.serveCount(r, query)
+	}
 	page, err := l.fetch(r, query, r.Query("after"), PageSize)
 	view := listView[T]{List: l, page: page, empty: cmp.Or(l.Empty, web.T(r, "There is nothing here yet.")),
 		export: !l.NoExport && len(page.Items) > 0 && (!l.Personal || r.Can(access.CustomersExport))}
@@ -92,6 +97,13 @@ func (l List[T]) Serve(r *Request) error {
 	case filtered:
 		view.empty = web.T(r, "Nothing matches these filters. Change or clear them.")
 	}
+	counts := l.Live == 0 || l.Lead == nil // a live list's lead has its total
+	if counts && r.Query("after") == "" {
+		view.count = countText(r, len(page.Items), page.Next != "")
+	}
+	if counts && (page.Next != "" || r.Query("after") != "") {
+		view.countLater = web.Here(r, "after", "", "only", "count")
+	}
 	if view.Header == nil {
 		view.Header = web.Header(web.Head{Title: l.Title, Actions: l.Actions})
 	}
@@ -100,9 +112,10 @@ func (l List[T]) Serve(r *Request) error {
 
 type listView[T any] struct {
 	List[T]
-	page           api.List[T]
-	empty, problem string
-	export         bool
+	page              api.List[T]
+	empty, problem    string
+	count, countLater string
+	export            bool
 }
 
 func (l List[T]) fetch(r *Request, filters url.Values, after string, limit int) (page api.List[T], err error) {

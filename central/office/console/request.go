@@ -68,6 +68,11 @@ func (r *Request) Get(target string, out any) error {
 // twice has one effect. While serving a GET there is no key, and only routes that change nothing succeed.
 // If the write waits for approval, Post sets Proposed and leaves out untouched.
 func (r *Request) Post(target string, in, out any) error {
+	if r.Submitted() {
+		if _, readOnly := r.announcements(); readOnly != "" {
+			return fault.New(fault.Conflict, "", "", readOnly, "")
+		}
+	}
 	if in == nil {
 		in = struct{}{}
 	}
@@ -127,7 +132,8 @@ func (r *Request) Render(title string, content ...templ.Component) error {
 	if !r.signedIn {
 		return r.Fragment(web.Bare(title, web.Group(content...)))
 	}
-	return r.Fragment(web.Layout(r.frame(title), web.Group(content...)))
+	notices, _ := r.announcements()
+	return r.Fragment(web.Layout(r.frame(title), web.Group(append(notices, content...)...)))
 }
 
 // Fragment writes content without the frame, as for web.Suggestions.
