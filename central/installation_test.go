@@ -112,6 +112,7 @@ func TestFirstVersionNeedsNoLeadTimeBeforeTheFirstSubscription(t *testing.T) {
 	o.post("/v1/offerings", plan("free", "0"), 201, `"offerings":[]`) // a zero price still needs approval
 	o.subscribe("ann", "Ann", "one")
 	o.post("/v1/offerings", plan("one", "3.00"), 400, "lead time of 72h")
+	o.post("/v1/offerings", plan("three", "2.00"), 201, `"id":"three","version":1`)
 	refusal := o.post("/v1/offerings", plan("three", "3.00"), 400, "?urgent=REASON to publish it as soon as another admin approves")
 	_, advice, _ := strings.Cut(refusal, "set valid_from to ")
 	suggested, _, _ := strings.Cut(advice, " ")

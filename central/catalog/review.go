@@ -20,7 +20,7 @@ type Config struct {
 	// of a region to expect. Within it every region has the version before it is in
 	// force. 0 = none is asked for.
 	LeadTime time.Duration
-	// FirstAtOnce exempts every version from LeadTime while the installation has
+	// FirstAtOnce exempts an offering's first version from LeadTime, and every version while the installation has
 	// no subscriptions: nobody can be charged by a version that a region lacks.
 	FirstAtOnce bool
 }
@@ -73,7 +73,8 @@ func (s *Service) review(ctx context.Context, tx store.Tx, drafts []tariff.Offer
 		for _, what := range o.Costless() {
 			out.Costless = append(out.Costless, o.ID+": "+what)
 		}
-		if !exempt && s.LeadTime() > 0 && o.ValidFrom < out.Earliest {
+		first := s.cfg.FirstAtOnce && o.ID != "" && !slices.ContainsFunc(before, func(b tariff.Offering) bool { return b.ID == o.ID })
+		if !exempt && !first && s.LeadTime() > 0 && o.ValidFrom < out.Earliest {
 			out.Early = append(out.Early, fmt.Sprintf("%s: valid from %s", o.ID, time.Unix(o.ValidFrom, 0).UTC().Format(time.RFC3339)))
 		}
 	}

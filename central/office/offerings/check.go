@@ -187,7 +187,9 @@ func (s *service) review(ctx context.Context, tx store.Tx, in *Content, out *Che
 	}
 	out.Urgent, out.ZeroPrices = review.Early, o.Costless()
 	out.NeedsApproval = (review.Early || len(review.Costless)+len(review.Repriced) > 0) && !review.Waived
-	out.EarliestStart, err = s.env.API.EarliestStart(ctx, tx)
+	if len(versions) > 0 || review.Early {
+		out.EarliestStart, err = s.env.API.EarliestStart(ctx, tx)
+	}
 	return err
 }
 
@@ -208,20 +210,17 @@ type templateRequest struct {
 	Example string `doc:"Start from this example of meridian catalog example, in the installation's currency and zone. Prices are not converted." maxLength:"64" query:"example"`
 }
 
-// template returns the first content of a draft. It starts on the first day that needs no approval.
+// template returns the first content of a draft. A new plan starts at once, and a new version on the first day that
+// needs no approval.
 func (s *service) template(ctx context.Context, tx store.Tx, _ *api.Call, in templateRequest) (Content, error) {
-	earliest, err := s.env.API.EarliestStart(ctx, tx)
-	if err != nil {
-		return Content{}, err
-	}
 	if in.From == "" && in.Example != "" {
-		return s.example(ctx, tx, in.Example, earliest)
+		return s.example(ctx, tx, in.Example)
 	}
 	if in.From == "" {
 		zone := tz.Of(s.env.Installation).String()
 		tax, err := s.taxCode(ctx, tx)
 		return Content{Form: &Form{
-			Currency: string(s.env.Installation.Currency), Tax: tax, Zone: zone, ValidFrom: dateText(startAfter(earliest, zone), zone),
+			Currency: string(s.env.Installation.Currency), Tax: tax, Zone: zone,
 			Anchor: string(tariff.Calendar), Proration: string(tariff.ActualDays), Cancel: string(tariff.PartCredit), PromotionOn: "fee",
 			PromotionPartPeriod: string(tariff.PartExtra),
 		}}, err
@@ -230,7 +229,12 @@ func (s *service) template(ctx context.Context, tx store.Tx, _ *api.Call, in tem
 	if err != nil {
 		return Content{}, err
 	}
+	earliest, err := s.env.API.EarliestStart(ctx, tx)
+	if err != nil {
+		return Content{}, err
+	}
 	if in.Copy {
+		earliest = time.Time{}
 		o.ID, o.Zone = strings.ToValidUTF8(o.ID[:min(len(o.ID), 59)], "")+"-copy", cmp.Or(o.Zone, "UTC")
 		o.Promotions = slices.DeleteFunc(o.Promotions, func(p tariff.Promotion) bool { return p.Offer != nil }) // they would share their budgets
 	}

@@ -6,7 +6,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"time"
 
 	"meridian/central/fault"
 	"meridian/central/office/internal/tz"
@@ -22,7 +21,7 @@ var (
 )
 
 // example returns a shipped example as a draft in the installation's currency and zone, and with its default tax.
-func (s *service) example(ctx context.Context, tx store.Tx, name string, earliest time.Time) (Content, error) {
+func (s *service) example(ctx context.Context, tx store.Tx, name string) (Content, error) {
 	all := catalog.Examples()
 	i := slices.IndexFunc(all, func(e catalog.Example) bool { return e.Name == name })
 	if i < 0 {
@@ -30,9 +29,6 @@ func (s *service) example(ctx context.Context, tx store.Tx, name string, earlies
 	}
 	zone := tz.Of(s.env.Installation).String()
 	own := "zone: " + zone + "\n"
-	if start := startAfter(earliest, zone); start != 0 {
-		own += "valid_from: " + dateText(start, zone) + "\n"
-	}
 	file, _, _ := strings.Cut(all[i].InCurrency(cmp.Or(string(s.env.Installation.Currency), "EUR")), "\n---\n") // a draft holds one offering
 	file = exampleTax.ReplaceAllString(exampleZone.ReplaceAllString(file, ""), "")
 	file = exampleSale.ReplaceAllString(file, "")

@@ -101,6 +101,11 @@ func TestAnUrgentDraftWaitsForApproval(t *testing.T) {
 	mona := c.User("mona", access.Marketer)
 	content := offerings.Content{YAML: evening}
 	var checked offerings.Checked
+	if mona.Post("/v1/catalog/check", content, &checked); checked.Urgent || checked.NeedsApproval {
+		t.Errorf("a new plan cannot start today: %+v", checked)
+	}
+	mona.Post("/v1/offerings", strings.Replace(evening, "1=1", "2=2", 1), nil)
+	content.BasedOn, content.NewVersion = "evening/50", true
 	if mona.Post("/v1/catalog/check", content, &checked); !checked.Urgent || !checked.NeedsApproval || checked.EarliestStart.IsZero() {
 		t.Errorf("checked: %+v", checked)
 	}
@@ -123,9 +128,10 @@ func TestAnUrgentDraftWaitsForApproval(t *testing.T) {
 	if list := decide("rejected"); len(list.Items) != 1 || list.Items[0].State != offerings.Rejected {
 		t.Errorf("after the rejection: %+v", list)
 	}
-	mona.Refused(http.StatusNotFound, http.MethodGet, "/v1/offerings/evening%2F50", nil)
+	const versions = `SELECT count(*) FROM offerings WHERE id = 'evening/50'`
+	c.Equal("versions after the rejection", c.Number(versions), 1)
 	if list := decide("approved"); len(list.Items) != 0 {
 		t.Errorf("after the approval: %+v", list)
 	}
-	mona.Get("/v1/offerings/evening%2F50", nil)
+	c.Equal("versions after the approval", c.Number(versions), 2)
 }
