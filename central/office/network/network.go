@@ -24,6 +24,7 @@ func Register(env *feature.Env) {
 	loop.Start(env, loop.Loop{Name: "store the regions' heartbeats", RealTime: true, Every: time.Second, Step: s.shareContacts()})
 	s.routes()
 	s.diameterRoutes()
+	s.nameRoutes()
 	s.watchAway()
 
 	pages := env.Console.Pages(locales)

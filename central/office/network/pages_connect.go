@@ -55,7 +55,7 @@ func connectPage(r *console.Request) error {
 	if err != nil {
 		return err
 	}
-	title := web.T(r, "Connect NAS {name}", c.ID)
+	title := web.T(r, "Connect NAS {name}", nameOf(r, c.ID))
 	return r.Render(title, web.Header(web.Head{Title: title, Back: c.back()}), connectView(Instructions(r, c)))
 }
 

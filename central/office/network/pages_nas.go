@@ -14,9 +14,14 @@ import (
 	"meridian/radius/nasprofile"
 )
 
-func nasColumns(r *console.Request, diameterPeers []string) []web.Column[NAS] {
+func nasColumns(r *console.Request, diameterPeers []string, names map[string]string) []web.Column[NAS] {
 	return []web.Column[NAS]{
-		{Title: web.T(r, "Name"), Cell: func(n NAS) web.Cell { return web.ID(n.ID) }},
+		{Title: web.T(r, "Name"), Cell: func(n NAS) web.Cell {
+			if name := names[n.ID]; name != "" && name != n.ID {
+				return web.Text(name).WithNote(n.ID)
+			}
+			return web.ID(n.ID)
+		}},
 		{Title: web.T(r, "Address"), Cell: func(n NAS) web.Cell { return web.ID(n.Address) }},
 		{Title: web.T(r, "Vendor"), Cell: func(n NAS) web.Cell { return web.Text(n.Vendor) }},
 		{Title: web.T(r, "CoA address"), Cell: func(n NAS) web.Cell {
@@ -75,12 +80,17 @@ func addNASPage(r *console.Request) error {
 	}
 	secret := cmp.Or(f.Values.Get("secret"), f.Get("generated"))
 	diameter, valid := readDiameter(r)
+	name, id := f.Get("id"), idFor(f.Get("id"))
+	if len([]rune(name)) > maxName {
+		f.Fail("id", web.T(r, "Use at most 100 characters."))
+		valid = false
+	}
 	if r.Submitted() && f.Require(r, "id", "address", "vendor") && valid && r.Submit("/v1/nas", map[string]string{
-		"id": f.Get("id"), "region": region, "address": f.Get("address"), "vendor": f.Get("vendor"), "secret": secret,
+		"id": id, "region": region, "address": f.Get("address"), "vendor": f.Get("vendor"), "secret": secret,
 		"coa": coaOf(f), "service": f.Get("service"), "calls": f.Get("calls"),
-	}, nil) && saveDiameter(r, f.Get("id"), diameter) {
-		passSecret(r, f.Get("id"), secret)
-		return r.Redirect(connectPath(f.Get("id")), web.T(r, "NAS {name} was added. The region accepts its requests as soon as the change reaches it.", f.Get("id")))
+	}, nil) && saveDiameter(r, id, diameter) && saveName(r, id, name) {
+		passSecret(r, id, secret)
+		return r.Redirect(connectPath(id), web.T(r, "NAS {name} was added. The region accepts its requests as soon as the change reaches it.", name))
 	}
 	title := web.T(r, "Add a NAS")
 	return r.Render(title, nasForm(title, f, NAS{Region: region}))
@@ -93,11 +103,13 @@ func editNASPage(r *console.Request) error {
 	}
 	if !r.Submitted() {
 		r.Form.Fill(n)
+		r.Form.Set("name", nameOf(r, n.ID))
 		fillDiameter(r, n.ID)
-	} else if diameter, valid := readDiameter(r); valid && changeNAS(r, n) && saveDiameter(r, n.ID, diameter) {
-		return r.Redirect(regionPath(n.Region), web.T(r, "NAS {name} was changed.", n.ID))
+	} else if diameter, valid := readDiameter(r); valid && changeNAS(r, n) && saveDiameter(r, n.ID, diameter) &&
+		saveName(r, n.ID, r.Form.Get("name")) {
+		return r.Redirect(regionPath(n.Region), web.T(r, "NAS {name} was changed.", nameOf(r, n.ID)))
 	}
-	title := web.T(r, "Edit NAS {name}", n.ID)
+	title := web.T(r, "Edit NAS {name}", nameOf(r, n.ID))
 	return r.Render(title, nasForm(title, r.Form, n))
 }
 
@@ -136,7 +148,7 @@ func removeNASPage(r *console.Request) error {
 	if r.Get(web.URL("/v1/network/sessions", "region", n.Region, "nas", n.ID, "limit", "1"), &sessions) == nil && len(sessions.Gaps) == 0 {
 		open = web.Number(r, sessions.Total)
 	}
-	title := web.T(r, "Remove NAS {name}", n.ID)
+	title := web.T(r, "Remove NAS {name}", nameOf(r, n.ID))
 	return r.Render(title, removeNASView(title, r.Form, n, open))
 }
 

@@ -156,7 +156,8 @@ type RegionDetails struct {
 	RegionStatus
 	Revoked []RevokedCertificates `json:"revoked_certificates,omitempty"`
 
-	DiameterPeers []string `doc:"The ids of the NAS that are Diameter peers." json:"diameter_peers,omitempty"`
+	DiameterPeers []string          `doc:"The ids of the NAS that are Diameter peers." json:"diameter_peers,omitempty"`
+	NASNames      map[string]string `doc:"By id." json:"nas_names,omitempty"`
 }
 
 // LeaderStatus is a region as its leader sees it. The names are those of a node's GET /status.
@@ -206,6 +207,9 @@ func (s service) getRegion(ctx context.Context, c *api.Call, in regionRequest) (
 	}
 	out := RegionDetails{RegionStatus: RegionStatus{RegionState: states[0]}}
 	if out.Revoked, err = s.listRevoked(ctx, in.Name); err != nil {
+		return out, err
+	}
+	if out.NASNames, err = s.names(ctx, in.Name); err != nil {
 		return out, err
 	}
 	if out.DiameterPeers, err = s.diameterPeers(ctx, in.Name); err != nil {
