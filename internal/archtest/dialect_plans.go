@@ -20,10 +20,12 @@ var (
 
 	// fewMatches are the conditions that match few rows for each outer row. With LIMIT 1, reading them all is cheap.
 	fewMatches = regexp.MustCompile(`(?s)` + strings.Join([]string{
-		`\bsubscriptions\b.*\bs\.account = \w+\.id\b`,  // the services of an account
-		`\bofferings AS n WHERE n\.id = o\.id\b`,       // the versions of an offering
-		`\bl\.invoice = x\.invoice\b`,                  // the lines of an invoice
-		`\bfeed_pending\b.*\bp\.entity >= e\.low AND `, // the waiting versions of an entity
+		`\bsubscriptions\b.*\bs\.account = \w+\.id\b`,     // the services of an account
+		`\bofferings AS n WHERE n\.id = o\.id\b`,          // the versions of an offering
+		`\bc\.account = x\.account AND c\.day > `,         // a year of an account's fees
+		`\bbranch_entries\b.*\bh\.account = f\.account\b`, // an account's imported history
+		`\bl\.invoice = x\.invoice\b`,                     // the lines of an invoice
+		`\bfeed_pending\b.*\bp\.entity >= e\.low AND `,    // the waiting versions of an entity
 	}, "|"))
 )
 

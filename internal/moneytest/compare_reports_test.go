@@ -46,8 +46,8 @@ func (c *client) reportRows(path string) (rows, totals []reportRow) {
 }
 
 type reportRow struct {
-	Currency, Offering, Kind              string
-	Revenue, Charged, Closing, Tax, Gross amount
+	Currency, Offering, Kind                         string
+	Revenue, Charged, Closing, Discounts, Tax, Gross amount
 }
 
 // compareRevenue checks each plan's fees and refunds at their prices, and each currency's revenue against the documents
@@ -83,12 +83,31 @@ func (c *client) compareRevenue(accounts []*account, days string) {
 	c.compareFigures("revenue", got, want)
 }
 
-// compareRecurringRevenue checks a month of the running services' fees, at today's list prices without tax.
+// lastFee is a fee as it was last charged, before and after its discounts.
+type lastFee struct {
+	price, value amount
+	on           day
+	blurred      bool // a carried amount paid some of it, or its day has another fee
+}
+
+// discountOf returns the same share of a monthly amount. The fewer days the fee had, the more its rounding weighs.
+func (l *lastFee) discountOf(monthly, wholePrice amount, a *account) (off, slack amount) {
+	switch {
+	case l == nil:
+		return 0, 0
+	case l.blurred || l.price == 0 || a.today-l.on > 390:
+		return 0, monthly + a.coin
+	}
+	return monthly * ((l.price - l.value) / a.coin) / (l.price / a.coin), a.coin * (2 + 2*wholePrice/l.price)
+}
+
+// compareRecurringRevenue checks a month of the running services' fees without tax: today's list prices, and discounts.
 func (c *client) compareRecurringRevenue(accounts []*account, days string) {
 	got, want := map[string]amount{}, figures{}
 	rows, _ := c.reportRows("/v1/reports/recurring-revenue" + days + "&by=offering&limit=1000")
 	for _, r := range rows {
-		got[r.Offering] = r.Closing
+		got[r.Offering], got[r.Offering+" discounts"] = r.Closing+r.Discounts, r.Discounts
+		want.add(r.Offering+" discounts", 0, 0)
 		want.add(r.Offering, 0, 0)
 	}
 	for _, a := range accounts {
@@ -101,6 +120,8 @@ func (c *client) compareRecurringRevenue(accounts []*account, days string) {
 				for _, x := range whole.parts {
 					net := x.exact - a.taxIn(x.exact, a.taxes.on(x.code, a.today))*amount(count(!x.net()))
 					want.add(s.plan.id(), net/amount(f.months), a.coin)
+					off, slack := s.lastFees[s.plan.id()+f.name].discountOf(net/amount(f.months), f.price, a)
+					want.add(s.plan.id()+" discounts", off, slack)
 				}
 			}
 		}

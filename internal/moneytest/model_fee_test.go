@@ -81,6 +81,7 @@ func (s *service) chargeFee(f *runningFee, until instant) *charge {
 		price = f.plan.currency.share(price, f.days(begin, until), f.days(first, next), true)
 	}
 	c := s.newFee(f, f.recurring, s.lessPersonal(f, s.discounted(f, price)), begin, until)
+	s.lastFees[f.plan.id()+f.name].price = price
 	if f.arrears { // its line ends when it is charged
 		c.accrued, c.from, c.until = true, f.next.day(), (min(until, s.owner.now)-1).day()+1
 	}
@@ -92,6 +93,12 @@ func (s *service) chargeFee(f *runningFee, until instant) *charge {
 func (s *service) newFee(f *runningFee, terms *recurring, value amount, begin, end instant) *charge {
 	counted := min(s.carried, value)
 	s.carried -= counted
+	if s.lastFees == nil {
+		s.lastFees = map[string]*lastFee{}
+	}
+	key, today := f.plan.id()+terms.name, s.owner.today
+	twice := s.lastFees[key] != nil && today-s.lastFees[key].on <= 1
+	s.lastFees[key] = &lastFee{value: value, on: today, blurred: counted > 0 || twice}
 	c := &charge{kind: fee, plan: f.plan, terms: terms, part: terms.name, value: value, exact: value - counted, begin: begin, end: end,
 		from: s.owner.today, until: (end - 1).day() + 1}
 	if value != 0 {

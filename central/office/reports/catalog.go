@@ -3,7 +3,6 @@ package reports
 import (
 	"context"
 	"math"
-	"slices"
 	"time"
 
 	"meridian/central/office/billing"
@@ -75,30 +74,6 @@ func (c catalog) addLookups(to parameters, at time.Time) {
 
 func texts(values []string) parameter { return parameter{"TEXT[]", append([]string{}, values...)} }
 
-// addFees adds, for each version, when it was the one on sale and what those who took it then pay at two instants.
-func (c catalog) addFees(to parameters, opening, closing time.Time) {
-	var offerings []string
-	var columns [4][]int64
-	for id, versions := range c.offerings {
-		until := int64(math.MaxInt64)
-		for i, o := range slices.Backward(versions) {
-			since := min(time.Unix(o.ValidFrom, 0).UnixMicro(), until)
-			if i == 0 {
-				since = 0
-			}
-			offerings = append(offerings, id)
-			for n, value := range [...]int64{since, until, monthlyFee(heldAt(versions[i:], opening), c.tax, opening), monthlyFee(heldAt(versions[i:], closing), c.tax, closing)} {
-				columns[n] = append(columns[n], value)
-			}
-			until = since
-		}
-	}
-	to["fee_offerings"] = texts(offerings)
-	for n, name := range [...]string{"fee_since", "fee_until", "fee_opening", "fee_closing"} {
-		to[name] = parameter{"INT8[]", columns[n]}
-	}
-}
-
 // heldAt is the version that a holder of the first one has just before an instant.
 func heldAt(versions []*tariff.Offering, at time.Time) *tariff.Offering {
 	held := versions[0]
@@ -110,13 +85,16 @@ func heldAt(versions []*tariff.Offering, at time.Time) *tariff.Offering {
 	return held
 }
 
-// monthlyFee is an offering's recurring fees without tax for a month, which counts as 30 days.
-func monthlyFee(o *tariff.Offering, tax *billing.TaxSchedule, day time.Time) (sum int64) {
+// monthlyFees returns an offering's recurring fees by name, without tax and for a month, which counts as 30 days.
+// Their sum has the empty name.
+func monthlyFees(o *tariff.Offering, tax *billing.TaxSchedule, day time.Time) map[string]int64 {
 	days := map[tariff.PeriodUnit]int64{tariff.Day: 1, tariff.Week: 7, tariff.HalfMonth: 15, tariff.Month: 30, tariff.Year: 360}
+	fees := map[string]int64{"": 0}
 	for _, r := range o.BookedFees() {
 		net := r.Price - o.Currency.Round(money.Amount(tax.Included(o.ID, r.Tax, day).Included(int64(r.Price))))
 		fee, _ := money.MulDiv(int64(net), 30, max(days[r.Every.Unit]*int64(r.Every.Count), 1), money.HalfUp) // a published price is far from overflow
-		sum += fee
+		fees[r.Name] += fee
+		fees[""] += fee
 	}
-	return sum
+	return fees
 }

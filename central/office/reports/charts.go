@@ -3,16 +3,11 @@ package reports
 import (
 	"cmp"
 	"context"
-	"math/big"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
-	"github.com/a-h/templ"
-
-	"meridian/central/api"
-	"meridian/central/office/console"
 	"meridian/internal/money"
 	"meridian/internal/web"
 )
@@ -132,55 +127,4 @@ func (v *view) trend(ctx context.Context, currency, name, less string) (s web.Se
 		s.Texts = append(s.Texts, figure(ctx, v.column(name), row{name: value, "currency": currency}, ""))
 	}
 	return s
-}
-
-// board is the dashboard as the home page shows it.
-type board struct {
-	tiles    []web.Tile
-	charts   []web.Chart
-	gaps     []ReportGap
-	oldest   time.Time
-	renewing bool
-}
-
-func dashboardSection(r *console.Request) templ.Component {
-	var list api.List[DashboardPanel]
-	if err := r.Get("/v1/dashboard", &list); err != nil {
-		return web.Notice(web.Bad, "", r.Explain(err))
-	}
-	b := &board{}
-	for i := range list.Items {
-		b.add(r, &list.Items[i])
-	}
-	return dashboardView(b)
-}
-
-func (b *board) add(ctx context.Context, p *DashboardPanel) {
-	tile := web.Tile{Label: web.T(ctx, p.Title), Value: web.None}
-	if b.renewing = b.renewing || p.Renewing; p.Result == nil {
-		if tile.Note = web.T(ctx, "Being computed…"); p.Failed {
-			tile.Note = web.T(ctx, "Not available")
-		}
-		b.tiles = append(b.tiles, tile)
-		return
-	}
-	v := &view{ReportResult: p.Result, query: &p.Query}
-	c := v.column(p.Measure)
-	if b.oldest.IsZero() || v.ComputedAt.Before(b.oldest) {
-		b.oldest, b.gaps = v.ComputedAt, v.Incomplete
-	}
-	b.charts = append(b.charts, v.charts(ctx, tile.Label, c)...)
-	tile.Href, tile.Value = v.link(nil, "by", strings.TrimSuffix(p.Query.By, "none")), "0"
-	if len(v.Totals) == 0 {
-		b.tiles = append(b.tiles, tile)
-	}
-	for _, t := range v.Totals {
-		if tile.Value, tile.Note = figure(ctx, c, t, ""), change(ctx, c, t); isImported(t) {
-			tile.Note = label(ctx, "source", t)
-		}
-		if amount, ok := new(big.Rat).SetString(t[c.Name]); ok && c.Type == moneyKind && len(amount.FloatString(0)) > 5 {
-			tile.Value = web.LTR(ctx, web.Plain(web.Decimal(ctx, amount.FloatString(0)))+" "+t["currency"]) // a tile has no room for the decimals
-		}
-		b.tiles = append(b.tiles, tile)
-	}
 }

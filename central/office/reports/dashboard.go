@@ -9,6 +9,7 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/office/db"
 	"meridian/internal/web"
 )
 
@@ -18,6 +19,7 @@ const (
 	panelWait  = 600 * time.Millisecond // how long a request waits for figures that are being renewed
 	keepFactor = 200                    // figures are kept this many times as long as they took, up to keepMost
 	keepMost   = time.Hour
+	keepPast   = 24 * time.Hour // instead, for a period that has ended
 )
 
 // panel is one measure of a report over the last 30 days.
@@ -76,10 +78,10 @@ type cachedPanel struct {
 }
 
 // get queues a panel if it has expired. renewed is nil unless it is worth waiting for.
-func (c *panelCache) get(shown DashboardPanel, p *plan) (e *cachedPanel, renewed <-chan struct{}) {
+func (c *panelCache) get(shown DashboardPanel, p *plan, wait time.Duration) (e *cachedPanel, renewed <-chan struct{}) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	key := p.name + " " + strings.Join(p.user.Regions, " ")
+	key := p.name + jsonOf(shown.Query) + strings.Join(p.user.Regions, " ")
 	if e = c.entries[key]; e == nil {
 		if len(c.entries) >= maxPanels {
 			clear(c.entries)
@@ -91,7 +93,7 @@ func (c *panelCache) get(shown DashboardPanel, p *plan) (e *cachedPanel, renewed
 		e.plan, e.Renewing, e.renewed = p, true, make(chan struct{})
 		c.queue <- e
 	}
-	if e.Renewing && e.took < panelWait {
+	if e.Renewing && e.took < wait {
 		return e, e.renewed
 	}
 	return e, nil
@@ -123,7 +125,7 @@ func (s *Service) renewPanels(ctx context.Context) {
 				e.Result = result
 			}
 			if s.env.Sandbox == nil { // there, a day's work can happen in any second
-				e.expires = time.Now().Add(min(e.took*keepFactor, keepMost)) //meridian:wallclock
+				e.expires = time.Now().Add(min(e.took*keepFactor, s.keepAtMost(e.plan))) //meridian:wallclock
 			}
 			close(e.renewed)
 			s.panels.mu.Unlock()
@@ -131,23 +133,54 @@ func (s *Service) renewPanels(ctx context.Context) {
 	}
 }
 
-func (s *Service) dashboard(ctx context.Context, c *api.Call, _ struct{}) (out api.List[DashboardPanel], _ error) {
+func (s *Service) keepAtMost(p *plan) time.Duration {
+	if p.period.end.After(s.today()) {
+		return keepMost
+	}
+	return keepPast
+}
+
+func (x panel) asked() DashboardPanel {
+	query := ReportQuery{Period: "last_30_days", By: x.by, Compare: "previous"}
+	return DashboardPanel{Title: x.title, Measure: x.measure, Query: query}
+}
+
+func (s *Service) dashboard(ctx context.Context, c *api.Call, _ struct{}) (out api.List[DashboardPanel], err error) {
+	wanted := db.Column(panelsOf(c.User), func(x panel) wantedPanel { return wantedPanel{x.report, x.asked()} })
+	out.Items, err = s.readPanels(ctx, c.User, wanted, panelWait)
+	return out, err
+}
+
+// wantedPanel is a panel without its result.
+type wantedPanel struct {
+	report string
+	DashboardPanel
+}
+
+// readPanels returns the kept figures. It waits up to wait for those that are being renewed.
+func (s *Service) readPanels(
+	ctx context.Context, user access.Principal, wanted []wantedPanel, wait time.Duration,
+) ([]DashboardPanel, error) {
 	s.panels.follow(s.env.Now().Sub(s.env.Wall()))
 	var entries []*cachedPanel
 	var pending []<-chan struct{}
-	for _, x := range panelsOf(c.User) {
-		query := ReportQuery{Period: "last_30_days", By: x.by, Compare: "previous"}
-		p, err := newPlan(x.report, &query, c.User, s.today())
+	for i := range wanted {
+		x := &wanted[i]
+		p, err := newPlan(x.report, &x.Query, user, s.today())
 		if err != nil {
-			return out, err
+			return nil, err
 		}
-		p.user, p.limit = access.Principal{Regions: c.User.Regions}, maxPage // the result is shared, so it depends on nothing else
-		e, renewed := s.panels.get(DashboardPanel{Title: x.title, Measure: x.measure, Query: query}, p)
+		p.user = access.Principal{Regions: user.Regions} // the result is shared, so it depends on nothing else
+		if p.compare {
+			p.limit = maxPage
+		}
+		p.rowsOnly = !p.compare
+		e, renewed := s.panels.get(x.DashboardPanel, p, wait)
 		if entries = append(entries, e); renewed != nil {
 			pending = append(pending, renewed)
 		}
 	}
-	ctx, cancel := context.WithTimeout(ctx, panelWait)
+	ctx, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
 	for _, renewed := range pending {
 		select {
@@ -157,9 +190,9 @@ func (s *Service) dashboard(ctx context.Context, c *api.Call, _ struct{}) (out a
 	}
 	s.panels.mu.Lock()
 	defer s.panels.mu.Unlock()
-	out.Items = make([]DashboardPanel, len(entries))
+	out := make([]DashboardPanel, len(entries))
 	for i, e := range entries {
-		out.Items[i] = e.DashboardPanel
+		out[i] = e.DashboardPanel
 	}
 	return out, nil
 }

@@ -51,28 +51,6 @@ func arpuReport() definition {
 	}
 }
 
-func recurringReport() definition {
-	fees := serviceFacts(` LEFT JOIN unnest(@fee_offerings, @fee_since, @fee_until, @fee_opening, @fee_closing) AS p (offering, since, upto, opening, closing)
-		ON p.offering = x.offering AND x.taken >= p.since AND x.taken < p.upto`, func(f fact) fact {
-		return f.with(columns{"opening": only(atOpening, `p.opening`), "closing": only(atClosing, `p.closing`)}).and(`p.offering IS NOT NULL`)
-	})
-	moved := func(name, title, condition string) measure {
-		return sumOf(name, title, moneyKind, only(condition, `closing - opening`))
-	}
-	return definition{name: "recurring-revenue", title: web.Mark("Monthly recurring revenue"),
-		text:       web.Mark("The recurring fees of all services for one month, at list prices without tax, at the start and the end of the period. Unpaid and paused services count. Each customer's change is new, an expansion, a contraction or churn."),
-		dimensions: "region branch offering", by: "region", sort: "-closing", per: "customer", byService: true, facts: []fact{fees},
-		measures: []measure{
-			total("opening", web.Mark("At the start"), moneyKind),
-			moved("new", web.Mark("New"), `opening = 0`),
-			moved("expansion", web.Mark("Expansion"), `opening > 0 AND closing > opening`),
-			moved("contraction", web.Mark("Contraction"), `closing > 0 AND closing < opening`),
-			moved("churn", web.Mark("Churn"), `closing = 0`),
-			total("closing", web.Mark("At the end"), moneyKind),
-		},
-	}
-}
-
 func billedReport() definition {
 	return definition{name: "charged-invoiced-collected", title: web.Mark("Charged, invoiced and collected"),
 		text:       web.Mark("Charges with tax; invoices and notes by their date; and payments less reversals. Each counts in its own period, so a month's usage is usually invoiced in the next."),
@@ -113,6 +91,7 @@ func receivablesReport() definition {
 			total("owed", web.Mark("Owed"), moneyKind), total("not_due", web.Mark("Not yet due"), moneyKind),
 			total("days_1_30", web.Mark("1–30 days"), moneyKind), total("days_31_60", web.Mark("31–60 days"), moneyKind),
 			total("days_61_90", web.Mark("61–90 days"), moneyKind), total("days_over_90", web.Mark("Over 90 days"), moneyKind),
+			sumOf("overdue", web.Mark("Overdue"), moneyKind, `owed - not_due`),
 		},
 	}
 }

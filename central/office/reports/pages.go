@@ -32,7 +32,7 @@ func registerPages(c *console.Console) {
 	p.Get(indexPath+"/{name}", access.ReportsRead, reportPage)
 	p.Form(indexPath+"/{name}/save", access.ReportsRead, savePage)
 	p.Post("/console/saved-reports/{id}/delete", access.ReportsRead, deletePage)
-	p.Home(access.ReportsRead, dashboardSection)
+	p.Home(access.ReportsRead, homeSection)
 }
 
 // url puts the query behind a path. Further parameters come as name, value, and replace the query's.

@@ -73,6 +73,7 @@ type plan struct {
 	filters       map[string][]string
 	nonzero       string
 	compare       bool
+	rowsOnly      bool // nobody reads the totals
 	limit, offset int
 }
 

@@ -40,6 +40,7 @@ type Service struct {
 	running chan struct{}
 	panels  panelCache
 	roller  roller
+	sampler loop.Signal // of open sessions
 }
 
 // Register adds the routes, pages, jobs and loops.
@@ -58,6 +59,8 @@ func Register(env *feature.Env, n *notify.Service) *Service {
 	api.Get(env.API, op("/v1/reports", "list-reports", "List the reports", "Only those that the user may run."), listReports)
 	api.GetFile(env.API, run, "application/json", s.serve)
 	api.Get(env.API, op("/v1/dashboard", "get-dashboard", "Get the user's dashboard", "Figures that are slow to compute are kept, and renewed in the background."), s.dashboard)
+	api.Get(env.API, op(homeRoute, "get-home-figures", "Get the figures of the home page",
+		"They are kept like those of the dashboard. Each is a report's result, without totals unless it is compared."), s.home)
 	readtx.Get(env, op("/v1/saved-reports", "list-saved-reports", "List saved reports", "The user's own, and those shared with them."),
 		listSaved)
 	api.Post(env.API, op("/v1/saved-reports", "save-report", "Save a report",
@@ -76,6 +79,9 @@ func Register(env *feature.Env, n *notify.Service) *Service {
 	env.Run(s.renewPanels)
 	s.startRoller()
 	loop.Start(env, loop.Loop{Name: "sample refused logins", RealTime: true, Every: sampleEvery, Step: s.SampleRefusals})
+	s.sampler = loop.NewSignal()
+	loop.Start(env, loop.Loop{Name: "sample open sessions", RealTime: true, Every: sampleEvery, Wake: s.sampler,
+		Step: s.sampleOnline})
 	registerPages(env.Console)
 	return s
 }

@@ -106,13 +106,18 @@ func (s *Service) parameters(p *plan, c catalog) parameters {
 	c.addLookups(out, asOf)
 	out.addTax(c.tax)
 	s.addMonths(out, p.period)
-	c.addFees(out, earlier(start, asOf), asOf)
+	if p.name == recurringName {
+		s.addFees(out, p, c)
+	}
 	return out
 }
 
 // read runs the plan's statement. If listed is not nil, it returns only the rows with those keys.
 func (s *Service) read(ctx context.Context, tx store.Tx, p *plan, c catalog, listed []string) (items, totals []row, err error) {
 	items, totals, err = s.readOnce(ctx, tx, *p, c, listed)
+	if p.rowsOnly {
+		return items, []row{}, err
+	}
 	if err == nil && p.byService && slices.Contains(p.keys, "month") { // the totals count a customer once, not once a month
 		whole := *p
 		whole.keys, whole.sort, whole.nonzero = slices.DeleteFunc(slices.Clone(p.keys), func(key string) bool { return key == "month" }), p.measures[0].name, ""

@@ -44,11 +44,12 @@ func formerServices(scope string) string {
 // serviceRows has a row for each plan that a subscription has had, and one for each former account of a branch.
 func serviceRows(scope string) string {
 	return `(SELECT l.account, l.home, coalesce(h.offering, l.offering) AS offering, greatest(l.created_at, coalesce(h.began, 0)) AS taken,
-			greatest(l.began, coalesce(h.began, 0)) AS began, least(l.ended, coalesce(h.ended, l.ended)) AS ended, FALSE AS imported
+			greatest(l.began, coalesce(h.began, 0)) AS began, least(l.ended, coalesce(h.ended, l.ended)) AS ended, FALSE AS imported,
+			l.id AS subscription
 		FROM ` + lifetimes(scope) + ` AS l LEFT JOIN (SELECT subscription, old_offering AS offering, old_at AS began, done_at AS ended FROM ` + planChanges(scope) + ` AS c
 			UNION ALL SELECT subscription, NULL::TEXT, max(done_at), NULL::INT8 FROM orders
 			WHERE action = 'change_offering' AND status = 'executed' AND ` + scope + ` GROUP BY subscription) AS h ON h.subscription = l.id
-		UNION ALL SELECT account, home, ''::TEXT, 0::INT8, began, ended, TRUE FROM ` + formerServices(scope) + ` AS f)`
+		UNION ALL SELECT account, home, ''::TEXT, 0::INT8, began, ended, TRUE, ''::TEXT FROM ` + formerServices(scope) + ` AS f)`
 }
 
 // Whether a row of serviceFacts was in force when the period began, and when it ended.
@@ -83,14 +84,22 @@ func (p *plan) uses(dimension string) bool {
 	return slices.Contains(p.keys, dimension) || p.filters[dimension] != nil
 }
 
-// addMonths adds the parameters of byMonth: the parts of a period in each month that has begun.
+// months returns the parts of a period in each month that has begun.
+func (s *Service) months(whole period) (parts []period) {
+	for first := whole.first; first.Before(whole.end) && !monthOf(first).After(s.today()); {
+		end := earlier(monthOf(first).AddDate(0, 1, 0), whole.end)
+		parts, first = append(parts, period{first, end}), end
+	}
+	return parts
+}
+
+// addMonths adds the parameters of byMonth.
 func (s *Service) addMonths(to parameters, whole period) {
 	var names []string
 	starts, ends := []int64{}, []int64{}
-	for first := whole.first; first.Before(whole.end) && !monthOf(first).After(s.today()); {
-		end := earlier(monthOf(first).AddDate(0, 1, 0), whole.end)
-		names, starts, ends = append(names, first.Format("2006-01")), append(starts, s.midnight(first).UnixMicro()), append(ends, s.midnight(end).UnixMicro())
-		first = end
+	for _, m := range s.months(whole) {
+		names = append(names, m.first.Format("2006-01"))
+		starts, ends = append(starts, s.midnight(m.first).UnixMicro()), append(ends, s.midnight(m.end).UnixMicro())
 	}
 	to["months"], to["month_starts"], to["month_ends"] = texts(names), parameter{"INT8[]", starts}, parameter{"INT8[]", ends}
 }

@@ -114,7 +114,7 @@ func (p *plan) selectFact(f fact, numbers []string) string {
 	default:
 		f = f.with(columns{"customer": `''`})
 	}
-	if f.services && p.uses("month") {
+	if f.services && p.uses("month") && f.columns["month"] == "" {
 		f = f.byMonth()
 	}
 	for i, key := range keys {

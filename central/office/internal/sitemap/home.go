@@ -10,11 +10,13 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/office/console"
+	"meridian/central/office/db"
 	"meridian/internal/web"
 )
 
 const (
 	quickActions = 6
+	chips        = 5                // queues in the row above the figures
 	workTimeout  = 10 * time.Second // for all queues together
 	countAtOnce  = 4
 )
@@ -35,13 +37,40 @@ type waiting struct {
 	err error
 }
 
-// workSection lists the user's queues that are not empty, beside the tasks that they begin most often.
+// workSection lists the user's queues that are not empty, beside the tasks that they begin most often. Above the
+// figures of the reports, the queues take one row.
 func workSection(r *console.Request) templ.Component {
+	if r.Can(access.ReportsRead) {
+		return workChips(r, countWork(r))
+	}
 	tasks := slices.DeleteFunc(slices.Clone(actions[1:]), func(p page) bool { return !p.listed(r) }) // the first is in the header
-	return workView(web.Table([]web.Column[waiting]{
+	work := countWork(r)
+	return workView(ownFigures(r, work), web.Table([]web.Column[waiting]{
 		{Title: web.T(r, "Task"), Cell: func(w waiting) web.Cell { return w.link(r) }},
 		{Title: web.T(r, "Waiting"), Numeric: true, Cell: func(w waiting) web.Cell { return w.cell(r) }},
-	}, countWork(r), web.T(r, "Nothing waits for you.")), tasks[:min(len(tasks), quickActions)])
+	}, work, web.T(r, "Nothing waits for you.")), tasks[:min(len(tasks), quickActions)])
+}
+
+func moreWork(r *console.Request, work []waiting) []web.Action {
+	return db.Column(work, func(w waiting) web.Action {
+		return web.Action{Label: web.T(r, w.label) + " " + w.cell(r).Text, Href: w.href(), Danger: w.urgent}
+	})
+}
+
+// ownFigures are the lengths of an agent's main queues, also when they are empty.
+func ownFigures(r *console.Request, work []waiting) (tiles []web.Tile) {
+	for i := range queues {
+		q := &queues[i]
+		if !q.figure || !q.allowed(r) {
+			continue
+		}
+		t := web.Tile{Label: web.T(r, q.label), Value: web.Number(r, 0), Href: q.href()}
+		if k := slices.IndexFunc(work, func(w waiting) bool { return w.path == q.path }); k >= 0 {
+			t.Value = work[k].cell(r).Text
+		}
+		tiles = append(tiles, t)
+	}
+	return tiles
 }
 
 func countWork(r *console.Request) []waiting {

@@ -24,6 +24,7 @@ type queue struct {
 	page
 	count  counter
 	urgent bool
+	figure bool // a tile for those who have no reports
 }
 
 // counter returns the length of a queue, or manyItems.
@@ -45,7 +46,7 @@ var queues = []queue{
 		count: items("/v1/outages?state=active"), urgent: true},
 	approvals,
 	{page: page{label: web.Mark("Overdue tickets"), path: "tickets?show=breach", also: access.TicketsWrite},
-		count: field("/v1/tickets/counts", "breach"), urgent: true},
+		count: field("/v1/tickets/counts", "breach"), urgent: true, figure: true},
 	{page: page{label: web.Mark("Overdue orders"), path: "sales-orders?queue=overdue", also: access.SalesWrite},
 		count: items("/v1/sales-orders?queue=overdue"), urgent: true},
 	{page: page{label: web.Mark("Unidentified payments"), path: "bank/unidentified", also: access.MoneyRead, national: true},
@@ -69,15 +70,15 @@ var queues = []queue{
 	{page: page{label: web.Mark("Actions during outages to review"), path: "region-actions", also: access.AssuranceManage},
 		count: items("/v1/region-actions")},
 	{page: page{label: web.Mark("My tickets"), path: "tickets?show=mine", also: access.TicketsWrite},
-		count: field("/v1/tickets/counts", "mine")},
+		count: field("/v1/tickets/counts", "mine"), figure: true},
 	{page: page{label: web.Mark("Unassigned tickets"), path: "tickets?show=unassigned", also: access.TicketsWrite},
 		count: field("/v1/tickets/counts", "unassigned")},
 	{page: page{label: web.Mark("My orders"), path: "sales-orders?queue=mine", also: access.SalesWrite},
-		count: items("/v1/sales-orders?queue=mine")},
+		count: items("/v1/sales-orders?queue=mine"), figure: true},
 	{page: page{label: web.Mark("Orders for my role"), path: "sales-orders?queue=role", also: access.SalesWrite},
 		count: items("/v1/sales-orders?queue=role")},
 	{page: page{label: web.Mark("Leads to call"), path: "leads?state=due", also: access.SalesWrite},
-		count: items("/v1/leads?state=due")},
+		count: items("/v1/leads?state=due"), figure: true},
 	{page: page{label: web.Mark("Equipment to collect"), path: "terminations?state=equipment", also: access.SalesWrite},
 		count: items("/v1/terminations?state=equipment")},
 	{page: page{label: web.Mark("Unpaid services"), path: "subscriptions?state=unpaid", also: access.PaymentsTake},

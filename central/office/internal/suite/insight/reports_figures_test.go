@@ -34,15 +34,17 @@ var figures = map[string]string{
 	"revenue-ledger?from=2025-01-01&by=none": `EUR 50.00 0.00 0.00 0.00 0.00 3.75 46.25; = EUR 50.00 0.00 0.00 0.00 0.00 3.75 46.25`,
 	"arpu": `south EUR 20.00 2 40.00 11.00 0 0.00 0; north EUR 9.17 3 27.495 0.00 2 66.67 0; north JPY 3000 1 3000 0 0 0.00 0
 		= EUR 13.50 5 67.495 11.00 2 50.00 0; = JPY 3000 1 3000 0 0 0.00 0`,
-	"recurring-revenue": `south EUR 30.00 20.00 0.00 -10.00 0.00 40.00; north EUR 40.00 0.00 10.00 0.00 -20.00 30.00; north JPY 1000 0 1000 0 0 2000
-		= EUR 70.00 20.00 10.00 -10.00 -20.00 70.00; = JPY 1000 0 1000 0 0 2000`,
+	// dan joins with 1.00 off, and ann changes from 20.00 to 30.00 with 6.00 off.
+	"recurring-revenue": `south EUR 30.00 19.00 0.00 -10.00 0.00 39.00 1.00; north EUR 40.00 0.00 4.00 0.00 -20.00 24.00 6.00
+		north JPY 1000 0 1000 0 0 2000 0; = EUR 70.00 19.00 4.00 -10.00 -20.00 63.00 7.00; = JPY 1000 0 1000 0 0 2000 0`,
 	"charged-invoiced-collected?currency=EUR": `south EUR 29.00 0.00 40.00 137.93; north EUR 26.995 131.00 -5.00 -18.52; south EUR imported:acme 11.00 0.00 12.00 109.09
 		= EUR 55.995 131.00 35.00 62.51; = EUR imported:acme 11.00 0.00 12.00 109.09`,
 	"payments": `manual EUR 1 40.00 15.00 25.00; EUR imported:acme 1 12.00 0.00 12.00; kiosk EUR 1 10.00 0.00 10.00; manual JPY 1 5000 0 5000
 		= EUR 2 50.00 15.00 35.00; = EUR imported:acme 1 12.00 0.00 12.00; = JPY 1 5000 0 5000`,
 	"payments?by=day&channel=kiosk": `2025-02-01 EUR 1 10.00 0.00 10.00; = EUR 1 10.00 0.00 10.00`,
-	"receivables?from=2025-01-01":   `north EUR 28.00 0.00 20.00 0.00 8.00 0.00; = EUR 28.00 0.00 20.00 0.00 8.00 0.00`,
-	"top-debtors":                   `bob EUR 100.50 100.50 0.00 0.00 0.00 0.00; eve EUR 49.00 0.00 21.00 20.00 0.00 8.00; = EUR 149.50 100.50 21.00 20.00 0.00 8.00`,
+	"receivables?from=2025-01-01":   `north EUR 28.00 0.00 20.00 0.00 8.00 0.00 28.00; = EUR 28.00 0.00 20.00 0.00 8.00 0.00 28.00`,
+	"top-debtors": `bob EUR 100.50 100.50 0.00 0.00 0.00 0.00 0.00; eve EUR 49.00 0.00 21.00 20.00 0.00 8.00 49.00
+		= EUR 149.50 100.50 21.00 20.00 0.00 8.00 49.00`,
 	"adjustments": `oleg EUR imported:acme 1 4.00 0.00; fin EUR 2 2.00 7.00; admin EUR 1 0.00 3.00
 		= EUR 3 2.00 10.00; = EUR imported:acme 1 4.00 0.00`,
 	"customer-base": `north 4 0 2 -2 2 50.00 0; south 1 1 0 1 2 0.00 0; = 5 1 2 -1 4 40.00 0`,
@@ -235,12 +237,18 @@ func (w *reportsWorld) home(user officetest.User) (page officetest.Page) {
 
 // The last 30 days begin on 14 February.
 func (w *reportsWorld) testDashboard(t *testing.T) {
-	all := w.home(w.User("cfo", access.Finance))
-	fixture.Contains(t, all.Text(), "Revenue 8.00 EUR", "Receivables 149.50 EUR", "Customers 4 ", "region south")
-	fixture.Contains(t, all.Body, "<rect")
+	cfo := w.User("cfo", access.Finance)
+	fixture.Contains(t, w.home(cfo).Text(), "Monthly recurring revenue 63 EUR", "Customers 4 ", "region south",
+		"Churn · February 2025 40.0 %", "Revenue · this month")
+	var board api.List[reports.DashboardPanel]
+	w.Await("the dashboard is computed", func() bool {
+		cfo.Get("/v1/dashboard", &board)
+		return board.Items[0].Result != nil
+	})
+	w.Equal("the dashboard's revenue", board.Items[0].Result.Totals[0]["revenue"], "8.00")
 	north := w.home(w.User("cfo-north", access.Finance, "north")).Text()
 	fixture.Contains(t, north, "Customers 2 ")
-	fixture.Lacks(t, north, "south", "Revenue 8.00")
+	fixture.Lacks(t, north, "south", "63 EUR")
 	noc := w.home(w.User("engineer", access.NOC)).Text()
 	fixture.Contains(t, noc, "Traffic", "Drops")
 	fixture.Lacks(t, noc, "EUR", "Not available")
@@ -298,9 +306,11 @@ func TestBrowserReports(t *testing.T) {
 	w.home(w.User("root", access.Admin))
 	b := w.Browser(access.Admin)
 	b.Open("/console/")
-	b.See("56.50 EUR", "Imported from acme")
+	b.See("63 EUR", "There are several currencies")
 	b.Check("dashboard")
-	b.Click("All reports")
+	b.Click("Today")
+	b.See("=ANN", "24.00 EUR")
+	b.Open("/console/reports")
 	b.Click("Revenue")
 	b.Fill("Period", "Last month")
 	b.Fill("Compare with", "Previous period")

@@ -19,6 +19,7 @@ import (
 var rolledQueries = strings.Fields(`revenue?by=region,branch,offering,service revenue?by=kind,day&region=north revenue?by=customer
 	revenue-ledger?by=month charged-invoiced-collected?by=region,branch,day top-users?by=day,branch top-users?by=region,offering
 	arpu?by=region,branch,offering arpu?by=month&from=2024-09-01&through=2025-03-31 recurring-revenue?by=offering,branch recurring-revenue?from=2025-02-13
+	recurring-revenue?by=month,branch&from=2024-09-01&through=2025-03-31
 	customer-base?by=offering,region&compare=previous customer-base?from=2025-02-21&through=2025-02-25 customer-base?branch=-&period=this_month
 	activity?by=region,branch cohorts?by=cohort,region,branch&period=this_month cohorts?from=2025-02-01&through=2025-02-12`)
 
