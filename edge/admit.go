@@ -98,6 +98,8 @@ func (n *Node) answerCentre(q link.Query) []byte {
 		return n.answerBinding(q.Subject)
 	case feed.QuerySessions:
 		return n.answerSessions(q.Subject)
+	case feed.QueryOnline:
+		return n.answerOnline(q.Subject)
 	case feed.QueryLogins:
 		return n.answerLoginLog(q.Subject)
 	case shadow.ProbeQuery:

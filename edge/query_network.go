@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"net"
 	"net/netip"
+	"slices"
 	"time"
 
 	"meridian/edge/activity"
@@ -113,6 +114,19 @@ func (n *Node) answerSessions(subject string) []byte {
 			More bool `json:"more,omitempty"`
 		}{SessionList{Sessions: views[:rows], Total: total}, rows < found.total}
 	})
+}
+
+// answerOnline responds to feed.QueryOnline.
+func (n *Node) answerOnline(subject string) []byte {
+	var ids []string
+	if json.Unmarshal([]byte(subject), &ids) != nil {
+		return nil
+	}
+	n.store.View(func(state *fsm.State) {
+		ids = slices.DeleteFunc(ids, func(id string) bool { return len(state.OnlineOf(id)) == 0 })
+	})
+	body, _ := json.Marshal(ids) // strings always encode
+	return body
 }
 
 // answerLoginLog responds to feed.QueryLogins.

@@ -9,6 +9,8 @@ const (
 	QueryStatus = "status"
 	// QuerySessions asks for open sessions, as in GET /v1/sessions, and "more". The subject is a NetworkSearch.
 	QuerySessions = "sessions"
+	// QueryOnline asks which of some subscriptions have an open session. Subject and response are lists of their ids.
+	QueryOnline = "online"
 	// QueryLogins asks for the login log, as in GET /v1/logins. The subject is a NetworkSearch.
 	QueryLogins = "logins"
 )

@@ -3,6 +3,7 @@ package customers
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"math"
 	"slices"
 	"strings"
@@ -29,7 +30,7 @@ func (s *Service) listRoutes() {
 		return api.Op{Path: path, ID: id, Summary: summary, Tag: tag, Permission: access.CustomersRead, Scope: api.Filtered}
 	}
 	api.ReplaceGet(s.env.API, op("/v1/customers", "list-customers", "List or search customers"),
-		readtx.Wrap(s.env.DB, "customers.list_customers", s.listCustomers))
+		s.listWithSessions)
 	api.ReplaceGet(s.env.API, op("/v1/accounts", "list-accounts", "List accounts"),
 		readtx.Wrap(s.env.DB, "customers.list_accounts", s.listAccounts))
 	api.ReplaceGet(s.env.API, op("/v1/subscriptions", "list-subscriptions", "List subscriptions"),
@@ -67,12 +68,15 @@ type Summary struct {
 	Statuses     []string  `doc:"The statuses that the customer's subscriptions have." json:"statuses" nullable:"false"`
 	States       []string  `doc:"Their states." json:"states" nullable:"false"`
 	MatchedBy    string    `doc:"What q has found." enum:"name,phone,email,document,login,account,id,ip,mac,contract,address,similar_name" json:"matched_by,omitempty"`
+
+	Services *serviceSummary `doc:"Present if it was asked for." json:"services,omitempty"`
 }
 
 // Page is a page of the list of customers.
 type Page struct {
 	api.List[Summary]
 	Incomplete bool `doc:"The search stopped at its limit, and more customers may match. Add a word." json:"incomplete,omitempty"`
+	Total      int  `doc:"With count: the matches on all pages, up to 100 000. Beyond that, incomplete is set." json:"total,omitempty"`
 }
 
 type customerFilter struct {
@@ -86,6 +90,10 @@ type customerFilter struct {
 	Segment string `query:"segment"`
 	Tag     string `query:"tag"`
 	Sort    string `doc:"The default is id, and with q the best match first." enum:"id,-id,name,-name,created,-created" query:"sort"`
+
+	Parent   string `doc:"Only the units directly below this company." query:"parent"`
+	Services bool   `doc:"Add each customer's plans, and ask the regions who is online." query:"services"`
+	Count    bool   `doc:"Return total instead of items. It does not apply with q." query:"count"`
 }
 
 func (f *customerFilter) query(user access.Principal) *query {
@@ -106,6 +114,7 @@ func (f *customerFilter) query(user access.Principal) *query {
 	if q.Filter("c.kind = ?", f.Kind); f.Kind == "company" {
 		q.suggest(customerID, `SELECT id FROM customers WHERE kind = 'company'`)
 	}
+	q.Filter("c.id IN (SELECT customer FROM customer_profiles WHERE parent = ? AND parent <> '')", f.Parent)
 	q.tagged(f.Tag)
 	f.Listing.apply(q, "c.created_at")
 	q.exists(ofCustomer, func() { f.ServiceFilter.apply(q) })
@@ -133,6 +142,9 @@ func (s *Service) listCustomers(
 	if strings.TrimSpace(in.Q) == "" {
 		q := in.query(c.User)
 		q.And(notMergedSQL)
+		if in.Count {
+			return q.countCustomers(ctx, tx)
+		}
 		ids, err = q.page(ctx, tx, customerID, "customers AS c", in.order(), &in.Listing)
 	} else {
 		ids, err = found.page(ctx)
@@ -142,6 +154,23 @@ func (s *Service) listCustomers(
 	}
 	out.Next, out.Incomplete = ids.Next, found.incomplete
 	out.Items, err = s.summaries(ctx, tx, c.User, ids.Items, found.matchedBy)
+	if err == nil && in.Services {
+		err = s.addServices(ctx, tx, c.User, out.Items)
+	}
+	return out, err
+}
+
+func (q *query) countCustomers(ctx context.Context, tx store.Tx) (out Page, _ error) {
+	const most = 100_000
+	if err := q.faults.Err(); err != nil {
+		return out, err
+	}
+	if _, err := q.narrow(ctx, tx, customerID); err != nil {
+		return out, err
+	}
+	n, err := db.Value[int](ctx, tx, "count customers",
+		fmt.Sprintf(`SELECT count(*) FROM (SELECT 1 FROM customers AS c WHERE %s LIMIT %d) AS t`, q.SQL(), most+1), q.Args...)
+	out.Items, out.Total, out.Incomplete = []Summary{}, min(n, most), n > most
 	return out, err
 }
 

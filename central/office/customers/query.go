@@ -112,6 +112,7 @@ func (f *ServiceFilter) apply(q *query) {
 	case feed.BlockedSuspended, feed.BlockedPaused:
 		q.suggest(subscriptionID, `SELECT subscription FROM running_pauses`)
 	case Unpaid:
+		q.And(`s.id IN (SELECT subscription FROM subscription_status WHERE unpaid)`) // for a join, if there are many
 		q.suggest(subscriptionID, `SELECT subscription FROM subscription_status WHERE unpaid`)
 	case Barred:
 		q.suggest(accountID, `SELECT account FROM subscriptions WHERE barred AND NOT terminated`)

@@ -50,6 +50,8 @@ func overallTag(ctx context.Context, o *status.Overview) web.Cell {
 		}
 	}
 	switch troubled = max(troubled, o.Stopped); {
+	case len(o.Services) == 0 && o.Kind == "company": // its branches may have some
+		return web.Cell{}
 	case len(o.Services) == 0:
 		return web.Tag(web.Neutral, web.T(ctx, "No services"))
 	case len(active) <= 1:

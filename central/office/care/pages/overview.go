@@ -14,7 +14,6 @@ import (
 	"meridian/central/office/care/frame"
 	"meridian/central/office/care/status"
 	"meridian/central/office/console"
-	"meridian/central/office/customers"
 	"meridian/central/office/projection"
 	"meridian/internal/web"
 )
@@ -23,7 +22,6 @@ const (
 	recentRows     = 6 // of charges and payments
 	recentAccounts = 4 // whose charges are merged
 	recentHistory  = "8"
-	shownUnits     = 10
 )
 
 func overviewPage(r *console.Request) error {
@@ -41,9 +39,9 @@ func overviewPage(r *console.Request) error {
 	if err != nil {
 		return err
 	}
-	main := []templ.Component{frame.RunningOrders(r, o.ID), frame.Cards(r, o), servicesCard(r, o)}
-	if o.Kind == "company" {
-		main = append(main, unitsCard(r, o))
+	main := []templ.Component{frame.RunningOrders(r, o.ID), frame.Cards(r, o)}
+	if o.Kind != "company" || len(o.Services) > 0 || r.Query("login") != "" { // its branches may have them all
+		main = append(main, servicesCard(r, o))
 	}
 	if len(o.Services) > 0 {
 		main = append(main, inside(web.Card(web.T(r, "Traffic per day, GB")), orProblem(r, trafficErr, trafficChart(r, traffic))))
@@ -79,18 +77,6 @@ func servicesCard(r *console.Request, o *status.Overview) templ.Component {
 }
 
 // serviceList links each service to a page, and can be searched if it is long.
-// unitsCard links the units directly below a company, which often hold all of its services.
-func unitsCard(r *console.Request, o *status.Overview) templ.Component {
-	var company customers.Structure
-	err := r.Get(web.Path("/v1/customers", o.ID, "structure"), &company)
-	units := slices.DeleteFunc(company.Units, func(u customers.Unit) bool { return u.Parent != o.ID })
-	all := web.Action{Label: web.T(r, "Show all"), Href: frame.Link(o.ID, "details")}
-	return when(err != nil || len(units) > 0, inside(web.Card(web.T(r, "Branches and departments"), all), orProblem(r, err, web.Table([]web.Column[customers.Unit]{
-		{Title: web.T(r, "Customer"), Cell: func(u customers.Unit) web.Cell { return customerLink(r, u.ID, u.Name, "") }},
-		{Title: web.T(r, "Accounts"), Numeric: true, Cell: func(u customers.Unit) web.Cell { return web.Text(web.Number(r, len(u.Accounts))) }},
-	}, units[:min(len(units), shownUnits)], ""))))
-}
-
 func serviceList(r *console.Request, o *status.Overview, page string) templ.Component {
 	empty := web.T(r, "This customer has no services yet.")
 	if r.Query("login") != "" {

@@ -157,6 +157,9 @@ func statementColumns(r *console.Request, o *status.Overview, withAccount bool) 
 		{Title: web.T(r, "Date"), Cell: func(x statementRow) web.Cell { return web.TimeCell(r, x.At) }},
 		{Title: web.T(r, "Account"), Hide: !withAccount, Cell: func(x statementRow) web.Cell { return web.ID(x.account.Label()).WithNote(x.account.Currency) }},
 		{Title: web.T(r, "Item"), Cell: func(x statementRow) web.Cell {
+			if kind := statement.LineKind(x.Kind); kind == statement.LineOpeningBalance || kind == statement.LineOpeningDebt {
+				x.Text = "" // a position in the imported file, which the export has
+			}
 			return web.Custom(itemWithLink(itemText(r, &x.ActivityRow), web.T(r, "Why?"), whyLink(r, o, &x))).WithNote(web.Join(r, loginIfSeveral(o, x.Login), x.Text))
 		}},
 		{Title: web.T(r, "Amount"), Numeric: true, Cell: func(x statementRow) web.Cell {

@@ -118,7 +118,14 @@ func loadChoices(r *console.Request) (*choices, error) {
 		Retired bool   `json:"retired"`
 	}]
 	err := r.Get("/v1/catalog/offerings?limit=1000", &catalog)
+	named := map[string]int{}
 	for _, plan := range catalog.Items {
+		named[plan.Name]++
+	}
+	for _, plan := range catalog.Items {
+		if plan.Name != "" && named[plan.Name] > 1 {
+			plan.Name = web.Join(r, plan.Name, plan.ID)
+		}
 		c.plans = append(c.plans, web.Option{Value: plan.ID, Label: cmp.Or(plan.Name, plan.ID)})
 		if !plan.Retired || plan.ID == r.Query("offering") {
 			c.inUse = append(c.inUse, c.plans[len(c.plans)-1])

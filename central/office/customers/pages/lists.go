@@ -111,7 +111,12 @@ func paymentsPage(r *console.Request) error {
 		ownerColumns(r, "", func(p *row) owner { return owner{p.Customer, p.CustomerName, p.Account, p.AccountNumber} }),
 		[]web.Column[row]{
 			{Title: web.T(r, "Method"), Cell: func(p row) web.Cell { return web.Text(label(r, p.Method)) }},
-			{Title: web.T(r, "Reference"), Hide: !personal, Cell: func(p row) web.Cell { return web.Text(p.Reference) }},
+			{Title: web.T(r, "Reference"), Hide: !personal, Cell: func(p row) web.Cell {
+				if p.Method == "opening balance" { // its reference is a position in the imported file
+					return web.Cell{Export: p.Reference}
+				}
+				return web.Text(p.Reference)
+			}},
 			{Title: web.T(r, "Amount"), Sort: "amount", Numeric: true, Cell: func(p row) web.Cell { return web.MoneyCell(r, p.Amount, p.Currency) }},
 			{Title: web.T(r, "Reversed"), Numeric: true, Cell: func(p row) web.Cell { return web.MoneyCell(r, p.Reversed, p.Currency) }},
 		})

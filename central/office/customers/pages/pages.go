@@ -37,6 +37,7 @@ func Register(c *console.Console) {
 	p.Form(newPath, access.CustomersWrite, newPage)
 	p.Get(listPath+"/{id}/details", access.CustomersRead, detailsPage)
 	console.Extend(p, frame.Tab{Label: web.Mark("Details"), Page: "details", Order: 160})
+	console.Extend(p, frame.Card(unitsCard))
 	p.Post(listPath+"/{id}/details", access.CustomersReveal, detailsPage)
 	p.Form(listPath+"/{id}/edit", access.CustomersWrite, editPage)
 	p.Form(listPath+"/{id}/payers", access.CustomersWrite, payersPage)
@@ -79,6 +80,7 @@ func label(ctx context.Context, code string) string {
 		"ip": web.Mark("IP address"), "mac": web.Mark("MAC address"), "contract": web.Mark("Old contract number"),
 		"address": web.Mark("Postal address"), customers.SimilarName: web.Mark("Similar name"),
 		"cash": web.Mark("Cash"), "card": web.Mark("Card"), "bank": web.Mark("Bank transfer"), "opening balance": web.Mark("Opening balance"),
+		"voucher": web.Mark("Voucher"), "import": web.Mark("First payment"),
 	}[code], code))
 }
 

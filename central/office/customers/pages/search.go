@@ -7,6 +7,7 @@ import (
 	"net"
 	"net/url"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/a-h/templ"
@@ -119,6 +120,7 @@ func listCustomers(r *console.Request, others []web.Cell) error {
 		Empty: web.T(r, "There are no customers yet. Create one, or import a file with meridian ctl import subscribers."),
 		Fetch: func(query url.Values) (api.List[customers.Summary], error) {
 			query.Del("do")
+			query.Set("services", strconv.FormatBool(r.Query("only") == ""))
 			if !query.Has("q") && !query.Has("sort") {
 				query.Set("sort", "-created")
 			}
@@ -140,9 +142,19 @@ func listCustomers(r *console.Request, others []web.Cell) error {
 			return nil
 		}),
 	}
+	if r.Query("q") == "" {
+		list.Count = func(query url.Values) (int, bool, error) {
+			query.Del("do")
+			query.Set("count", "true")
+			var page customers.Page
+			err := fetch(r, apiPath, query, &page)
+			return page.Total, page.Incomplete, err
+		}
+	}
 	if chosenAction(r) != "" {
 		list.Title, list.Filters = web.T(r, "Choose the customer"), append(list.Filters, web.Field{Name: "do", Type: "hidden"})
 	}
+	list.Filters = append(list.Filters, web.Field{Name: "parent", Type: "hidden"})
 	if len(others) > 0 {
 		links := make([]web.Action, len(others))
 		for i, c := range others {
@@ -172,8 +184,9 @@ func customerColumns(r *console.Request, file bool) []web.Column[customers.Summa
 		{Title: web.T(r, "Kind"), Hide: !file, Cell: func(c row) web.Cell { return web.Text(label(r, cmp.Or(c.Unit, c.Kind))) }},
 		{Title: web.T(r, "Account"), Cell: func(c row) web.Cell { return web.Text(numbers(&c)) }},
 		{Title: web.T(r, "Phone"), Hide: !personal || file, Cell: func(c row) web.Cell { return web.ID(first(c.Phones)) }},
-		{Title: web.T(r, "Region"), Cell: func(c row) web.Cell { return web.Text(strings.Join(c.Regions, ", ")) }},
-		{Title: web.T(r, "Status"), Cell: func(c row) web.Cell { return overallStatus(r, c.States) }},
+		{Title: web.T(r, "Plan"), Hide: file, Cell: func(c row) web.Cell { return planCell(r, &c) }},
+		{Title: web.T(r, "Region"), Cell: func(c row) web.Cell { return regionCell(&c) }},
+		{Title: web.T(r, "Status"), Cell: func(c row) web.Cell { return statusCell(r, &c, !file) }},
 		{Title: web.T(r, "Balance"), Numeric: true, Hide: !money, Cell: func(c row) web.Cell { return balanceOf(r, &c) }},
 		{Title: web.T(r, "Currency"), Hide: !money || !file, Cell: func(c row) web.Cell {
 			if c.AccountCount != 1 {
@@ -183,6 +196,7 @@ func customerColumns(r *console.Request, file bool) []web.Column[customers.Summa
 		}},
 		{Title: web.T(r, "Tags"), Hide: !file, Cell: func(c row) web.Cell { return web.Text(strings.Join(c.Tags, ", ")) }},
 		{Title: web.T(r, "Created"), Sort: "created", Cell: func(c row) web.Cell { return dayCell(r, c.CreatedAt) }},
+		{Title: web.T(r, "Plan"), Hide: !file, Cell: func(c row) web.Cell { return planCell(r, &c) }},
 	}
 }
 

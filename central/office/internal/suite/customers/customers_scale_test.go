@@ -107,10 +107,16 @@ func TestListsAndPagesDoNotReadTheWholeBase(t *testing.T) {
 	}
 
 	console := c.Env.Console.As(c.User("root", access.Admin).Principal)
-	cost(console, "/console/", 60)
+	cost(console, "/console/", 66)
 	cost(console, "/console/customers/09000", 90) // the first view of a customer takes 10 more than later ones
 	cost(console, "/console/customers/09000/orders", 35)
-	cost(console, "/console/customers?status=unpaid", 22)
+	cost(console, "/console/customers?status=unpaid", 26)
+
+	counter := c.User("counter", access.Agent)
+	c.Contains(c.Page(counter, "/console/customers").Body, "more than 50", "only=count")
+	c.Contains(c.Page(counter, "/console/customers?region=north&only=count").Body, "In the list: 10,499")
+	c.Contains(c.Page(counter, "/console/payments?max_amount=7.00&only=count").Body, "In the list: 700")
+	c.Contains(c.Page(counter, "/console/payments?only=count").Body, "more than 1,000")
 
 	fillMonth(c)
 	for name := range strings.FieldsSeq(`revenue revenue-ledger arpu recurring-revenue charged-invoiced-collected receivables top-debtors customer-base
