@@ -172,7 +172,7 @@ func batchPage(r *console.Request) error {
 func issuePage(r *console.Request) error {
 	route := web.Path(batchesRoute, r.Param("number"))
 	var issued IssuedBatch
-	if r.Submitted() && r.Form.Require(r, "format") && r.Submit(route+"/issue", nil, &issued) {
+	if r.Submitted() && r.Form.Require(r, "format") && checkBranding(r) && r.Submit(route+"/issue", nil, &issued) {
 		if len(issued.Cards) > 0 {
 			return download(r, &issued)
 		}
@@ -193,7 +193,7 @@ func issuePage(r *console.Request) error {
 }
 
 func download(r *console.Request, issued *IssuedBatch) error {
-	extension, mediaType, write := "pdf", "application/pdf", writePDF
+	extension, mediaType, write := "pdf", "application/pdf", brandingOf(r).writePDF
 	if r.Form.Get("format") == "csv" {
 		extension, mediaType, write = "csv", "text/csv; charset=utf-8", writeCSV
 	}

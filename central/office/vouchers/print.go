@@ -26,7 +26,7 @@ func writeCSV(_ context.Context, out io.Writer, issued *IssuedBatch) error {
 }
 
 // writePDF writes A4 sheets of cards with lines to cut along.
-func writePDF(ctx context.Context, out io.Writer, issued *IssuedBatch) error {
+func (brand branding) writePDF(ctx context.Context, out io.Writer, issued *IssuedBatch) error {
 	const (
 		columns, rows             = 3, 7
 		left, top, width, height  = 10.5 * pdf.MM, 12 * pdf.MM, 63 * pdf.MM, 39 * pdf.MM
@@ -55,11 +55,11 @@ func writePDF(ctx context.Context, out io.Writer, issued *IssuedBatch) error {
 		d.Fill(x, y, hair, height, ink)
 		d.Fill(x+width, y, hair, height, ink)
 		x += padding
-		d.Text(x, y+padding, inner, pdf.Style{Size: 8, Figure: true}, b.Name)
 		if b.Hotspot != nil {
-			writeHotspotCard(ctx, d, x, y, inner, b, card, sample)
+			brand.writeCard(ctx, d, x, y, inner, b, card, sample)
 			continue
 		}
+		d.Text(x, y+padding, inner, pdf.Style{Size: 8, Figure: true}, b.Name)
 		d.Text(x, y+8*pdf.MM, inner, pdf.Style{Size: 15, Bold: true, Figure: true}, value)
 		d.Text(x, y+17*pdf.MM, inner, pdf.Style{Size: codeSize, Figure: true}, web.LTR(ctx, card.Code))
 		if sample != "" { // the cards are cut apart
@@ -70,23 +70,4 @@ func writePDF(ctx context.Context, out io.Writer, issued *IssuedBatch) error {
 	}
 	d.End(nil)
 	return w.Close()
-}
-
-// writeHotspotCard writes what follows the title of a card.
-func writeHotspotCard(ctx context.Context, d *pdf.Document, x, y, width float64, b *Batch, card Card, sample string) {
-	t, small := &b.Hotspot.HotspotTerms, pdf.Style{Size: 7, Figure: true}
-	until := web.T(ctx, "Valid through {date}", web.Day(ctx, b.Expires))
-	if t.Hours != "" {
-		until = web.T(ctx, "Start by {date}", web.Day(ctx, b.Expires))
-	}
-	d.Text(x, y+6.8*pdf.MM, width, pdf.Style{Size: 14, Bold: true, Figure: true}, gives(ctx, t))
-	d.Text(x, y+13.5*pdf.MM, width, pdf.Style{Size: 8, Figure: true}, web.Join(ctx, web.Money(ctx, b.Amount, b.Currency), conditions(ctx, t)))
-	d.Text(x, y+18.5*pdf.MM, width, pdf.Style{Size: 13, Bold: true, Figure: true}, web.LTR(ctx, card.Code))
-	if sample != "" {
-		d.Text(x, y+25*pdf.MM, width, pdf.Style{Size: 7, Bold: true}, sample)
-	} else {
-		d.Text(x, y+25*pdf.MM, width, small, web.T(ctx, "Enter it as the login. No password is needed."))
-	}
-	d.Text(x, y+29*pdf.MM, width, small, until)
-	d.Text(x, y+32.5*pdf.MM, width, small, web.T(ctx, "Serial number {serial}", web.LTR(ctx, card.Serial)))
 }
