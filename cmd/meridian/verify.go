@@ -238,6 +238,13 @@ func (v *verifyFlags) verifyDir(ctx context.Context, dir string, w *verify.Witne
 		}
 		reports = append(reports, south...)
 	}
+	if _, dir, ring := s.East(); s.EastFounded {
+		east, err := readStoppedRegion([]string{dir}, ring)
+		if err != nil {
+			return nil, err
+		}
+		reports = append(reports, east...)
+	}
 	storeURL, err := plant.ReadStoreURL(s)
 	if err != nil {
 		return nil, exitcode.Missing("%w", err)
@@ -265,6 +272,9 @@ func (v *verifyFlags) verifyRunning(ctx context.Context, s plant.State, w *verif
 	source := audit.Live(clients(s.NodesHTTP(), strings.TrimSpace(string(token))))
 	if s.SouthFounded {
 		source = source.And(audit.Live(clients([]string{s.SouthHTTP()}, strings.TrimSpace(string(token)))))
+	}
+	if address, _, _ := s.East(); s.EastFounded {
+		source = source.And(audit.Live(clients([]string{address}, strings.TrimSpace(string(token)))))
 	}
 	return v.compare(ctx, storeURL, s.AuthorityFile(), source, w, log)
 }

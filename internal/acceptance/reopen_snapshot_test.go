@@ -204,6 +204,7 @@ var corrected = regexp.MustCompile(strings.Join([]string{
 	`^/v1/notification-topics \.items had 2[23] items and has 26$`,
 	`^/v1/dashboard \S+\.(definition was|revenue was|columns had 4 items and has 5)`, // revenue is without tax
 	`^/v1/dashboard \S+\.columns had 6 items and has 7$`,                             // churn in the old system
+	`^/v1/dashboard \S+\.columns had 7 items and has 8$`,                             // overdue
 	`^/v1/invoices/\S+ \.lines\[\d+\]\.creditable `,                                  // a refunded fee cannot be credited again
 	`^/v1/accounts/\S+/activity (\.shown)?\.(charges was|credits was|rows had) `,     // offline credit is no credit or charge
 	`^/v1/accounts/\S+/payable \.amount was `,                                        // vouchers and goodwill are not paid out

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -38,6 +39,15 @@ func TestDemoConsole(t *testing.T) {
 		b.Open("/console/search?q=" + strings.ReplaceAll(search, " ", "+"))
 		b.See(finds)
 	}
+	eventually(t, time.Minute, func() error {
+		b.Open("/console/customers?q=larkspur")
+		if !regexp.MustCompile(`3 services\s+north, south\s+Online`).MatchString(b.Text()) {
+			return fmt.Errorf("the company's branches are not online: %s", b.Text())
+		}
+		return nil
+	})
+	b.Open("/console/")
+	b.See("Cut-over of Lakeside Net", "Being taken over", "east")
 	b.Open("/console/approvals")
 	b.See("Three years in advance")
 	if pages := crawl(t, b, "/console/", "/console/customers/anajjar", "/console/customers/larkspur/details", "/docs/"); pages < 40 {
@@ -66,7 +76,7 @@ func TestDemoConsole(t *testing.T) {
 	findings(t, 0, "--dir", dir)
 }
 
-// requireHistory expects a sandbox at the present, with monthly invoices that reach back about half a year.
+// requireHistory expects a sandbox at the present, with monthly invoices that reach back about a year.
 func requireHistory(t *testing.T, base, token string) {
 	t.Helper()
 	var clock struct {
@@ -80,7 +90,7 @@ func requireHistory(t *testing.T, base, token string) {
 	}
 	var invoices struct{ Items []struct{ Date, Open string } }
 	_, err = ask(t, http.MethodGet, base+"/v1/invoices?sort=date&account=acc-larkspur", token, "", &invoices)
-	if list := invoices.Items; err != nil || len(list) < 5 || list[0].Open != "0.00" || list[0].Date > before.AddDate(0, -4, 0).Format(time.DateOnly) {
+	if list := invoices.Items; err != nil || len(list) < 11 || list[0].Open != "0.00" || list[0].Date > before.AddDate(0, -10, 0).Format(time.DateOnly) {
 		t.Errorf("a company's invoices are %+v: %v", list, err)
 	}
 }

@@ -2,15 +2,17 @@ package demo
 
 import (
 	"context"
+	"crypto/rand"
 	"strings"
 	"time"
 
+	"meridian/cmd/meridian/plant"
 	"meridian/cmd/meridian/showcase"
 )
 
 const showcaseTimeout = 20 * time.Minute
 
-// openOffice adds the second region, the console's sample data and its traffic.
+// openOffice adds the other regions, the console's sample data and their traffic.
 func (d *demo) openOffice(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, showcaseTimeout)
 	defer cancel()
@@ -30,9 +32,76 @@ func (d *demo) openOffice(ctx context.Context) error {
 			return err
 		}
 	}
-	return d.step("traffic", func() (_ string, err error) {
-		d.stopShowcase, err = showcase.StartTraffic(ctx, p.State, d.cfg.Logger)
-		return "those customers are coming online", err
+	return d.bringOnline(ctx, false)
+}
+
+// finishOffice follows the scenario, whose audit needs its region to be quiet.
+func (d *demo) finishOffice(ctx context.Context) error {
+	if err := d.announce(ctx, "ready"); err != nil || d.cfg.NoShowcase {
+		return err
+	}
+	if !d.watched() {
+		if err := d.openOffice(ctx); err != nil {
+			return err
+		}
+	}
+	return d.bringOnline(ctx, true)
+}
+
+// bringOnline starts the showcase's traffic in the scenario's region, or in the others.
+func (d *demo) bringOnline(ctx context.Context, scenario bool) error {
+	ctx, cancel := context.WithTimeout(ctx, showcaseTimeout)
+	defer cancel()
+	return d.step("traffic", func() (string, error) {
+		stop, err := showcase.StartTrafficIn(ctx, d.plant, scenario, d.cfg.Logger)
+		if err == nil {
+			d.stopShowcase = append(d.stopShowcase, stop)
+		}
+		if scenario {
+			return "customers are coming online in " + plant.Region, err
+		}
+		return "customers are coming online outside " + plant.Region, err
+	})
+}
+
+// watched reports whether somebody follows the demo in the console. The centre then stays up during the scenario.
+func (d *demo) watched() bool {
+	return !d.cfg.Once && !d.cfg.NoShowcase && d.cfg.Report == "" && !d.plant.History.End.IsZero()
+}
+
+// openConsole lets the admin sign in before the history begins.
+func (d *demo) openConsole(ctx context.Context) error {
+	if !d.watched() || !d.plant.History.Pending() {
+		return nil
+	}
+	return d.step("console", func() (string, error) {
+		if err := d.announce(ctx, "history"); err != nil {
+			return "", err
+		}
+		if err := d.send(ctx, "/v1/installation/settings", rand.Text(), map[string]any{"checklist_hidden": true}); err != nil {
+			return "", err
+		}
+		// The key is the showcase's, because setting the password twice would end the admin's session.
+		const path = "/v1/users/admin/sign-in/password"
+		err := d.send(ctx, path, "showcase"+path+"/admin", map[string]any{"password": showcase.Password})
+		return "sign in as admin with " + showcase.Password, err
+	})
+}
+
+// announce tells the console the demo's stage.
+func (d *demo) announce(ctx context.Context, stage string) error {
+	end := d.plant.History.End
+	if end.IsZero() {
+		return nil
+	}
+	body := map[string]any{"stage": stage, "from": showcase.HistoryStart(end), "to": end}
+	return d.send(ctx, "/v1/clock/demo", rand.Text(), body)
+}
+
+func (d *demo) send(ctx context.Context, path, key string, body map[string]any) error {
+	return plant.Resend(ctx, func(ctx context.Context) error {
+		_, err := d.plant.Centre.Send(ctx, path, key, body)
+		return err
 	})
 }
 

@@ -83,7 +83,7 @@ type demo struct {
 	voucher string // the code of the student's
 
 	southRuns    bool
-	stopShowcase func() error
+	stopShowcase []func() error
 }
 
 // Run sets the system up, tells the story, and leaves it running until ctx ends
@@ -126,6 +126,11 @@ func (d *demo) run(ctx context.Context) error {
 	if !realTime && !d.cfg.NoStory && (d.cfg.Once || d.cfg.Report != "") {
 		return exitcode.Misuse("%s: use a new --dir", advanced)
 	}
+	if d.watched() {
+		if err := d.openOffice(ctx); err != nil {
+			return classify(err, exitcode.Failed)
+		}
+	}
 	if d.cfg.NoStory {
 		d.out.line("the scenario is skipped (--no-story)")
 	} else if !realTime {
@@ -144,10 +149,8 @@ func (d *demo) run(ctx context.Context) error {
 	if d.cfg.Once || ctx.Err() != nil {
 		return broken
 	}
-	if !d.cfg.NoShowcase {
-		if err := d.openOffice(ctx); err != nil {
-			return errors.Join(broken, classify(err, exitcode.Failed))
-		}
+	if err := d.finishOffice(ctx); err != nil {
+		return errors.Join(broken, classify(err, exitcode.Failed))
 	}
 	d.tellWhere()
 	d.tellConsole(ctx)
@@ -173,8 +176,8 @@ func (d *demo) stop() error {
 	if d.traffic != nil {
 		faults = append(faults, d.traffic.Stop())
 	}
-	if d.stopShowcase != nil {
-		faults = append(faults, d.stopShowcase())
+	for _, stop := range d.stopShowcase {
+		faults = append(faults, stop())
 	}
 	if d.witness != nil {
 		faults = append(faults, d.witness.Close())

@@ -40,7 +40,7 @@ func (d *demo) makeHistory(ctx context.Context) error {
 		stop := d.out.watch(func() string { return fmt.Sprint("  history      ", at.Load()) })
 		defer stop()
 		err := showcase.MakeHistory(ctx, d.plant, func(t time.Time) { at.Store(t.Format(time.DateOnly)) })
-		return "six months of customers, traffic, invoices and payments", err
+		return "twelve months of customers, traffic, invoices and payments", err
 	})
 }
 
@@ -49,5 +49,10 @@ func (d *demo) startSouth(ctx context.Context) error {
 		return nil
 	}
 	d.southRuns = true
-	return d.step("region south", func() (string, error) { return plant.SouthNode + " serves a second region", d.plant.StartSouth(ctx) })
+	p := d.plant
+	err := d.step("region south", func() (string, error) { return plant.SouthNode + " serves a second region", p.StartSouth(ctx) })
+	if begins := p.History.Pending() && p.History.Steps == 0; err != nil || !begins && !p.EastFounded {
+		return err
+	}
+	return d.step("region east", func() (string, error) { return "east-1 serves a third region", p.StartEast(ctx) })
 }

@@ -7,7 +7,7 @@ import (
 
 func TestWhichNewDirectoriesAreSandboxes(t *testing.T) {
 	now := time.Date(2027, time.July, 15, 8, 30, 0, 0, time.UTC)
-	past := time.Date(2027, time.January, 14, 10, 0, 0, 0, time.UTC)
+	past := time.Date(2026, time.July, 1, 10, 0, 0, 0, time.UTC)
 	for name, c := range map[string]struct {
 		cfg        Config
 		start, end time.Time

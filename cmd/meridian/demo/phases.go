@@ -29,6 +29,7 @@ func await(ctx context.Context, check func(context.Context) error) error {
 // Phases besides those that internal/verify knows by name.
 const (
 	phaseOnline  = "online"
+	phaseAlone   = "alone" // instead of the killed centre
 	phaseDrained = "drained"
 )
 
@@ -46,6 +47,9 @@ func (d *demo) story(ctx context.Context) error {
 		{verify.PhaseLeaderKilled, "the leader is killed during traffic and restarted later", d.leaderKilled},
 		{phaseDrained, "the centre and the link are back; traffic continues, then ends", d.drained},
 	} {
+		if p.name == verify.PhaseCentreKilled && d.watched() {
+			p.name, p.what, p.during = phaseAlone, "the console shows the region offline, and it keeps charging", d.alone
+		}
 		if err := d.phase(ctx, p.name, p.what, p.during); err != nil {
 			return fmt.Errorf("phase %s: %w", p.name, err)
 		}
@@ -154,6 +158,9 @@ func (d *demo) online(ctx context.Context) error {
 }
 
 func (d *demo) linkCut(ctx context.Context) error {
+	if err := d.announce(ctx, "outage"); err != nil {
+		return err
+	}
 	d.plant.Relay.Cut()
 	if err := d.payments(ctx); err != nil {
 		return err
@@ -180,6 +187,18 @@ func (d *demo) centreKilled(ctx context.Context) error {
 	if err := d.plant.KillCentre(); err != nil {
 		return err
 	}
+	return d.creditRunsOut(ctx)
+}
+
+// alone lasts long enough for the centre to show the region as offline, and for somebody to look.
+func (d *demo) alone(ctx context.Context) error {
+	if err := d.creditRunsOut(ctx); err != nil {
+		return err
+	}
+	return pause(ctx, 4*time.Duration(d.cfg.PhaseSeconds)*time.Second)
+}
+
+func (d *demo) creditRunsOut(ctx context.Context) error {
 	if err := d.postpaidCutOff(ctx); err != nil {
 		return err
 	}
@@ -251,7 +270,12 @@ func (d *demo) bringBack(ctx context.Context, n int) error {
 // drained brings centre and link back and waits until the centre has all that
 // the region had written by then, and the region all that the centre had.
 func (d *demo) drained(ctx context.Context) error {
-	if err := d.plant.StartCentre(ctx); err != nil {
+	if !d.watched() {
+		if err := d.plant.StartCentre(ctx); err != nil {
+			return err
+		}
+	}
+	if err := d.announce(ctx, "recovery"); err != nil {
 		return err
 	}
 	_, at, err := d.leader(ctx)

@@ -27,6 +27,9 @@ func (d *demo) setUp(ctx context.Context) error {
 	if asked := d.cfg.Sandbox; asked != nil && *asked != p.Sandbox {
 		return exitcode.Misuse("%s was made with --sandbox=%t, which cannot be changed: omit the flag, or use a new --dir", p.Dir, p.Sandbox)
 	}
+	if d.watched() {
+		d.out.line("The console opens in a few seconds: http://%s/console/", p.CentreHTTP())
+	}
 	d.out.line("Meridian %s in %s: database, centre and %d edge nodes, each in its own process", d.cfg.Version, p.Dir, p.State.Nodes)
 	err = d.step("database", func() (string, error) {
 		err := p.StartStore(ctx)
@@ -40,6 +43,7 @@ func (d *demo) setUp(ctx context.Context) error {
 	}
 	return errors.Join(
 		d.step("centre", func() (string, error) { return "http://" + p.CentreHTTP(), p.StartCentre(ctx) }),
+		d.openConsole(ctx),
 		d.step("catalog", func() (string, error) { return "offerings from YAML, a region, its NAS", p.Found(ctx) }),
 		d.step("edge nodes", func() (string, error) { return d.startNodes(ctx) }),
 		d.makeHistory(ctx),
@@ -105,6 +109,9 @@ func (d *demo) startTraffic(ctx context.Context) error {
 	c := d.plant.Traffic()
 	c.Sessions, c.Witness, c.Logger = d.cfg.Sessions, d.witness, d.cfg.Logger
 	c.GiveUp = stepTimeout // a request that is given up fails check V8
+	if d.watched() {       // refusals in quick succession would distort the reports
+		c.Rest = 3 * time.Second
+	}
 	if d.traffic, err = traffic.New(c); err != nil {
 		return err
 	}

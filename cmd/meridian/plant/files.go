@@ -47,6 +47,7 @@ func (l Layout) centreSettings(clock string) settings.Central {
 	s.HTTP, s.Link = l.CentreHTTP(), l.CentreLink()
 	s.Identity = l.identityFiles("centre")
 	s.Rings = map[string]string{Region: l.rel(Region + ".ring"), South: l.rel(South + ".ring")}
+	s.Rings[east.name] = l.rel(east.name + ".ring")
 	s.CatalogLeadTime = 0 // its story changes a price at once, while the region is cut off
 	s.BootstrapLogin, s.BootstrapTokenFile = "admin", l.rel("admin.token")
 	s.AuditKeyFile, s.AuditCheckpointFile = l.rel("audit.key"), "audit.checkpoint"

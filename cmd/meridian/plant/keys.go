@@ -40,7 +40,7 @@ func (l Layout) makeKeys(now time.Time) error {
 			return err
 		}
 	}
-	if err := l.makeSouthKeys(); err != nil {
+	if err := errors.Join(l.makeRegionKeys(south), l.makeRegionKeys(east)); err != nil {
 		return err
 	}
 	if missing(l.AuditKeyFile()) {
@@ -82,6 +82,7 @@ func (l Layout) makeCertificates(now time.Time) error {
 		return err
 	}
 	ids := map[string]identity.ID{"centre": identity.Centre(), SouthNode: identity.Node(South, SouthNode)}
+	ids[east.node] = identity.Node(east.name, east.node)
 	for n := 1; n <= l.Nodes; n++ {
 		ids[l.NodeID(n)] = identity.Node(Region, l.NodeID(n))
 	}

@@ -180,6 +180,7 @@ type State struct {
 	Founded       bool `json:"founded"`        // every node has had its place in the region
 
 	SouthFounded bool `json:"south_founded,omitempty"` // the second region exists
+	EastFounded  bool `json:"east_founded,omitempty"`  // the third, which only a history has
 	Showcase     bool `json:"showcase,omitempty"`      // the console's sample data was created
 
 	Sandbox bool    `json:"sandbox,omitempty"` // its clock can be moved, and it sends nothing out

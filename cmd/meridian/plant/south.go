@@ -38,30 +38,43 @@ func (l Layout) GatewayCoA(n int) netip.AddrPort {
 	return netip.MustParseAddrPort(l.at(4, n, portCoA))
 }
 
-func (l Layout) makeSouthKeys() error {
-	for _, file := range []string{l.path("keys", South+".ring"), l.SouthDataRingFile()} {
+// smallRegion is a region of one node, at .3.host.
+type smallRegion struct {
+	name, node string
+	host       int
+}
+
+var south, east = smallRegion{South, SouthNode, 1}, smallRegion{"east", "east-1", 2}
+
+// East returns where the third region's node serves its API, keeps its data, and has the ring that seals them.
+func (l Layout) East() (http, dir, dataRing string) {
+	return l.at(3, east.host, portEdgeHTTP), l.path("data", east.node), l.path("keys", east.name+".data.ring")
+}
+
+func (l Layout) makeRegionKeys(r smallRegion) error {
+	for _, file := range []string{l.path("keys", r.name+".ring"), l.path("keys", r.name+".data.ring")} {
 		if missing(file) {
 			if _, err := seal.Generate(file); err != nil {
 				return err
 			}
 		}
 	}
-	if file := l.path("keys", South+".gossip"); missing(file) {
+	if file := l.path("keys", r.name+".gossip"); missing(file) {
 		_, err := gossip.GenerateKey(file)
 		return err
 	}
 	return nil
 }
 
-func (l Layout) southSettings(clock string) settings.Edge {
+func (l Layout) smallSettings(r smallRegion, clock string) settings.Edge {
 	s := settings.DefaultEdge()
-	s.Cluster, s.Region, s.Node, s.Dir = Cluster, South, SouthNode, "data/"+SouthNode
-	s.RadiusAuth, s.RadiusAcct, s.HTTP = l.SouthAuth().String(), l.SouthAcct().String(), l.SouthHTTP()
-	s.Raft, s.Forward, s.Gossip = l.at(3, 1, portRaft), l.at(3, 1, portForward), l.at(3, 1, portGossip)
+	s.Cluster, s.Region, s.Node, s.Dir = Cluster, r.name, r.node, "data/"+r.node
+	s.RadiusAuth, s.RadiusAcct, s.HTTP = l.at(3, r.host, portAuth), l.at(3, r.host, portAcct), l.at(3, r.host, portEdgeHTTP)
+	s.Raft, s.Forward, s.Gossip = l.at(3, r.host, portRaft), l.at(3, r.host, portForward), l.at(3, r.host, portGossip)
 	s.Centre = []string{l.CentreLink()}
-	s.Peers = []settings.Peer{{ID: SouthNode, Raft: s.Raft, Forward: s.Forward, Gossip: s.Gossip}}
-	s.Identity = l.identityFiles(SouthNode)
-	s.DataRingFile, s.RingFile, s.GossipKeyFile = l.rel(South+".data.ring"), l.rel(South+".ring"), l.rel(South+".gossip")
+	s.Peers = []settings.Peer{{ID: r.node, Raft: s.Raft, Forward: s.Forward, Gossip: s.Gossip}}
+	s.Identity = l.identityFiles(r.node)
+	s.DataRingFile, s.RingFile, s.GossipKeyFile = l.rel(r.name+".data.ring"), l.rel(r.name+".ring"), l.rel(r.name+".gossip")
 	s.Policy.CutAge, s.SandboxClock = demoCutAge, clock
 	return s
 }
@@ -69,28 +82,35 @@ func (l Layout) southSettings(clock string) settings.Edge {
 // StartSouth creates the second region if it is new, starts its node, and waits until the node
 // accepts the admin's token, which shows that it follows the centre.
 func (p *Plant) StartSouth(ctx context.Context) error {
-	config := p.path(SouthNode + ".yaml")
+	return p.startSmall(ctx, south, &p.SouthFounded)
+}
+
+// StartEast is StartSouth for the third region.
+func (p *Plant) StartEast(ctx context.Context) error { return p.startSmall(ctx, east, &p.EastFounded) }
+
+func (p *Plant) startSmall(ctx context.Context, r smallRegion, founded *bool) error {
+	config := p.path(r.node + ".yaml")
 	args := []string{"edge", "--config", config}
-	if !p.SouthFounded {
+	if !*founded {
 		args = append(args, "--found")
-		if err := p.createRegion(ctx, "demo-region-south", South); err != nil {
+		if err := p.createRegion(ctx, "demo-region-"+r.name, r.name); err != nil {
 			return err
 		}
 	}
-	if err := os.MkdirAll(p.SouthDir(), 0o700); err != nil {
+	if err := os.MkdirAll(p.path("data", r.node), 0o700); err != nil {
 		return fmt.Errorf("make node directory: %w", err)
 	}
-	if err := settings.Write(config, p.southSettings(p.sandboxClock())); err != nil {
+	if err := settings.Write(config, p.smallSettings(r, p.sandboxClock())); err != nil {
 		return err
 	}
-	proc, err := launch(p.binary, SouthNode, p.logFile(SouthNode), args...)
+	proc, err := launch(p.binary, r.node, p.logFile(r.node), args...)
 	if err != nil {
 		return err
 	}
 	p.mu.Lock()
 	p.nodes = append(p.nodes, proc)
 	p.mu.Unlock()
-	node := apiclient.New(p.SouthHTTP(), p.Token)
+	node := apiclient.New(p.at(3, r.host, portEdgeHTTP), p.Token)
 	defer node.Close()
 	if err := p.ready(ctx, proc, node, readyTimeout); err != nil {
 		return err
@@ -98,11 +118,11 @@ func (p *Plant) StartSouth(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, readyTimeout)
 	defer cancel()
 	if err := apiclient.Await(ctx, func(ctx context.Context) error { _, err := node.Members(ctx); return err }); err != nil {
-		return fmt.Errorf("%s does not follow the centre: %w: see %s", SouthNode, err, proc.log)
+		return fmt.Errorf("%s does not follow the centre: %w: see %s", r.node, err, proc.log)
 	}
 	if err := p.catchUp(ctx, node); err != nil {
 		return err
 	}
-	p.SouthFounded = true
+	*founded = true
 	return p.Save()
 }

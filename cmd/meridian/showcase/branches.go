@@ -3,6 +3,7 @@ package showcase
 import (
 	"bytes"
 	"fmt"
+	"slices"
 	"time"
 
 	"meridian/central/office/branches"
@@ -12,15 +13,22 @@ import (
 	"meridian/internal/branch/sample"
 )
 
-// addBranches migrates one branch with a year of history, and leaves another waiting with findings.
+// addBranches leaves a branch waiting with findings, beside the one that is migrated.
 func (b *builder) addBranches() {
-	b.addBranch("lakeside", nextstep.Finished, sample.Options{Name: "Lakeside Net", Subscribers: 600, Months: 12, Seed: 1, Clean: true, LoginPrefix: "lake", NAS: "127.0.9.1"})
-	b.addBranch("hilltop", nextstep.Findings, sample.Options{Name: "Hilltop Online", Subscribers: 200, Seed: 2, LoginPrefix: "hill", NAS: "127.0.9.2"})
+	b.addLakeside(time.Now()) // a history has done it
+	b.addBranch("hilltop", nextstep.Findings, sample.Options{Name: "Hilltop Online", Brand: "Hilltop", Subscribers: 200,
+		Seed: 2, LoginPrefix: "hill", NAS: "127.0.9.2", At: time.Now()})
+}
+
+// addLakeside migrates a branch with a year of history.
+func (b *builder) addLakeside(at time.Time) {
+	b.addBranch("lakeside", nextstep.Finished, sample.Options{Name: "Lakeside Net", Brand: "Lakeside", Subscribers: 300,
+		Months: 12, Seed: 1, Clean: true, LoginPrefix: lakesidePrefix, NAS: "127.0.9.1", At: at})
 }
 
 // addBranch follows the console's advice up to a step. So it continues where an interrupted run has stopped.
 func (b *builder) addBranch(id string, last nextstep.Step, o sample.Options) {
-	o.Currency, o.At = plant.Currency, time.Now()
+	o.Currency = plant.Currency
 	b.post("admin", "/v1/branches", id, object{"id": id, "name": o.Name, "region": plant.South})
 	c := branchclient.Client{API: b.as["admin"], Branch: id}
 	for previous := nextstep.Finished; b.err == nil; {
@@ -53,7 +61,7 @@ func (b *builder) migrate(c branchclient.Client, branch *branches.Branch, step n
 	case nextstep.Map:
 		_, err = c.Run(b.ctx, "/maps", nil)
 	case nextstep.Plans:
-		err = c.Post(b.ctx, "/plans/grandfather", nil, nil)
+		err = b.mapPlans(c)
 	case nextstep.Check:
 		_, err = c.Run(b.ctx, "/checks", nil)
 	case nextstep.DryRun:
@@ -66,4 +74,31 @@ func (b *builder) migrate(c branchclient.Client, branch *branches.Branch, step n
 		_, err = c.Pass(b.ctx, "/waves", branches.WaveRequest{Name: "Everyone else", Rest: true})
 	}
 	return err
+}
+
+// mapPlans publishes each old plan once. Those with a price or speed of their own get the plan's terms.
+func (b *builder) mapPlans(c branchclient.Client) error {
+	var plans struct{ Items []branches.Plan }
+	path := "/v1/branches/" + c.Branch + "/plans"
+	if err := b.plant.Read(b.ctx, path, &plans); err != nil {
+		return err
+	}
+	var listed []string
+	for i := range plans.Items {
+		if p := &plans.Items[i]; !p.Variant {
+			listed = append(listed, p.Key)
+		}
+	}
+	if err := c.Post(b.ctx, "/plans/grandfather", object{"plans": listed}, nil); err != nil {
+		return err
+	}
+	b.err = b.plant.Read(b.ctx, path, &plans)
+	for i := range plans.Items {
+		p := &plans.Items[i]
+		base := slices.IndexFunc(plans.Items, func(x branches.Plan) bool { return x.ID == p.ID && !x.Variant })
+		if p.Variant && base >= 0 {
+			b.post("admin", path, p.Key, object{"plan": p.Key, "offering": plans.Items[base].Offering})
+		}
+	}
+	return b.err
 }

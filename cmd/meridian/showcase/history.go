@@ -9,21 +9,22 @@ import (
 	"meridian/cmd/meridian/plant"
 )
 
-// The history is a step every two weeks. The clock advances between them, with invented traffic and payments.
+// The history has a step on the first of each month. The clock advances between them, with invented traffic and payments.
 const (
 	historySteps = 13
-	stepDays     = 14
 	upgradeStep  = 9
+	takeoverStep = 10
 )
 
-// HistoryStart is when a history begins that ends at an instant: 26 weeks earlier, in office hours.
+// HistoryStart is when a history begins that ends at an instant: twelve months before its last step.
 func HistoryStart(end time.Time) time.Time { return stepTime(end, 0) }
 
 func stepTime(end time.Time, step int) time.Time {
-	return end.UTC().Truncate(24*time.Hour).Add(10*time.Hour).AddDate(0, 0, (step-historySteps)*stepDays)
+	last := end.UTC().Add(-12 * time.Hour) // the last step lies before the end
+	return time.Date(last.Year(), last.Month()+time.Month(step+1-historySteps), 1, 10, 0, 0, 0, time.UTC)
 }
 
-// MakeHistory takes a new sandbox from HistoryStart to the present. Both regions must be running. It continues where
+// MakeHistory takes a new sandbox from HistoryStart to the present. The regions must be running. It continues where
 // an interrupted run has stopped.
 func MakeHistory(ctx context.Context, p *plant.Plant, progress func(time.Time)) error {
 	b := newBuilder(ctx, p)
@@ -54,9 +55,17 @@ func (b *builder) takeStep(step int) {
 	if step == 0 {
 		b.addFoundations()
 		b.post("admin", "/v1/billing/settings", "scheduled", object{"scheduled": true})
-		b.post("admin", "/v1/clock/simulation", "on", object{"enabled": true, "late_percent": 0, "never_percent": 0, "sessions_per_month": 10})
+		b.post("admin", "/v1/clock/simulation", "on", object{"enabled": true, "late_percent": 0, "never_percent": 0, "sessions_per_month": 1})
 	}
 	habits := object{}
+	b.payLeavers()
+	b.moveCrowd(step)
+	if step == takeoverStep {
+		b.addLakeside(stepTime(b.plant.History.End, step))
+	}
+	if step == historySteps-2 { // pages and checks look at the last weeks
+		b.post("admin", "/v1/clock/simulation", "detail", object{"sessions_per_month": 6})
+	}
 	for _, l := range historicLines() {
 		switch {
 		case l.joins == step:

@@ -1,7 +1,7 @@
 // Package showcase fills the demo with what makes its console worth opening: staff, plans,
-// customers, companies, debtors, invoices, a bank statement, waiting approvals and live traffic, in two regions.
+// customers, companies, debtors, invoices, a bank statement, waiting approvals and live traffic, in several regions.
 //
-// In a new demo, MakeHistory first takes these customers through six months on the clock of a sandbox.
+// In a new demo, MakeHistory first takes these customers through twelve months on the clock of a sandbox.
 //
 // Everything is created through the API, by the staff user whose job it is. Every request has a
 // fixed idempotency key, so a run that was interrupted can be repeated.
@@ -90,11 +90,7 @@ func (b *builder) addFoundations() {
 	if b.err == nil {
 		b.err = b.plant.EnsureOffering(b.ctx, "fibre-100", plans)
 	}
-	for _, g := range gateways(b.plant.Layout) {
-		b.post("noc", "/v1/nas", g.nas.ID, object{
-			"id": g.nas.ID, "region": g.region, "address": g.nas.CoA.Addr().String(), "coa": g.nas.CoA.String(), "vendor": "generic", "secret": plant.Secret,
-		})
-	}
+	b.addGateways(gateways(b.plant.Layout))
 	b.post("finance", "/v1/collections/policies", "standard", object{"class": "standard", "active": true, "steps": []object{
 		{"days": 1, "action": "remind"}, {"days": 10, "action": "slow_down", "speed_kbps": 1000}, {"days": 20, "action": "suspend"},
 	}})

@@ -6,6 +6,9 @@ import (
 	"fmt"
 	"log/slog"
 	"net/netip"
+	"net/url"
+	"slices"
+	"strings"
 	"time"
 
 	"meridian/cmd/meridian/plant"
@@ -28,8 +31,42 @@ func gateways(l plant.Layout) []gateway {
 	return []gateway{{plant.Region, north}, {plant.South, south}}
 }
 
-// StartTraffic keeps the showcase's customers online, in sessions of a few minutes, until stop.
+// crowdGateways serve the crowd and the acquired branch.
+func crowdGateways(l plant.Layout) []gateway {
+	next := func(a netip.AddrPort) []netip.AddrPort {
+		return []netip.AddrPort{netip.AddrPortFrom(a.Addr().Next(), a.Port())}
+	}
+	all := append(gateways(l), gateway{east, traffic.NAS{Auth: next(l.SouthAuth()), Acct: next(l.SouthAcct())}})
+	for i := range all {
+		all[i].nas.ID, all[i].nas.CoA = "bng-"+all[i].region+"-2", l.GatewayCoA(3+i)
+	}
+	return all
+}
+
+func (b *builder) addGateways(all []gateway) {
+	for _, g := range all {
+		b.post("noc", "/v1/nas", g.nas.ID, object{"id": g.nas.ID, "region": g.region, "vendor": "generic",
+			"address": g.nas.CoA.Addr().String(), "coa": g.nas.CoA.String(), "secret": plant.Secret})
+	}
+}
+
+// StartTraffic keeps the showcase's customers online until stop.
 func StartTraffic(ctx context.Context, s plant.State, log *slog.Logger) (stop func() error, err error) {
+	return startTraffic(ctx, s, log, nil, func(string) bool { return true })
+}
+
+// StartTrafficIn is StartTraffic for the scenario's region, or for the others. It includes a history's crowd.
+func StartTrafficIn(ctx context.Context, p *plant.Plant, scenario bool, log *slog.Logger) (stop func() error, err error) {
+	crowd, err := activeCrowd(ctx, p)
+	if err != nil {
+		return nil, err
+	}
+	return startTraffic(ctx, p.State, log, crowd, func(region string) bool { return (region == plant.Region) == scenario })
+}
+
+func startTraffic(
+	ctx context.Context, s plant.State, log *slog.Logger, crowd map[string][]traffic.Subscriber, in func(region string) bool,
+) (stop func() error, _ error) {
 	var running []*traffic.Traffic
 	stop = func() (err error) {
 		for _, t := range running {
@@ -37,10 +74,19 @@ func StartTraffic(ctx context.Context, s plant.State, log *slog.Logger) (stop fu
 		}
 		return err
 	}
-	for i, g := range gateways(s.Layout) {
+	named := gateways(s.Layout)
+	for i, g := range slices.Concat(named, crowdGateways(s.Layout)) {
 		c := plant.State{Layout: s.Layout}.Traffic()
-		c.NAS, c.Subscribers, c.Logger = []traffic.NAS{g.nas}, subscribersOf(s, g.region, byte(i+1)), log
-		c.Sessions, c.Interval, c.MinReports, c.MaxReports, c.Disobey, c.GiveUp = len(c.Subscribers), 4*time.Second, 3, 150, 0, 3*time.Second
+		c.Subscribers, c.Interval = crowd[g.region], time.Minute
+		if i < len(named) {
+			c.Subscribers, c.Interval = subscribersOf(s, g.region, byte(i+1)), 4*time.Second
+		}
+		if !in(g.region) || len(c.Subscribers) == 0 {
+			continue
+		}
+		c.NAS, c.Logger, c.Sessions = []traffic.NAS{g.nas}, log, len(c.Subscribers)
+		c.MinReports, c.MaxReports = int(10*time.Minute/c.Interval), int(2*time.Hour/c.Interval)
+		c.Disobey, c.GiveUp, c.Rest = 0, 3*time.Second, 5*time.Minute
 		t, err := boot(ctx, c)
 		if err != nil {
 			return nil, errors.Join(fmt.Errorf("traffic in region %s: %w", g.region, err), stop())
@@ -48,6 +94,36 @@ func StartTraffic(ctx context.Context, s plant.State, log *slog.Logger) (stop fu
 		running = append(running, t)
 	}
 	return stop, nil
+}
+
+// activeCrowd returns by region nine in ten of the working lines that have no story.
+func activeCrowd(ctx context.Context, p *plant.Plant) (map[string][]traffic.Subscriber, error) {
+	crowd, address := map[string][]traffic.Subscriber{}, netip.MustParseAddr("100.65.0.1")
+	for after, more := "", p.EastFounded; more; more = after != "" {
+		var page struct {
+			Items []struct{ Login, Home string }
+			Next  string
+		}
+		if err := p.Read(ctx, "/v1/subscriptions?state=active&limit=500&after="+url.QueryEscape(after), &page); err != nil {
+			return nil, err
+		}
+		for n, s := range page.Items {
+			if prefix := strings.TrimRight(s.Login, "0123456789-"); n%10 == 0 || !isCrowd(prefix) {
+				continue
+			}
+			address = address.Next()
+			crowd[s.Home] = append(crowd[s.Home], traffic.Subscriber{
+				Login: s.Login, Password: "pw-" + s.Login, UpBps: 40_000, DownBps: int64(1+n%7) * 100_000, Address: address,
+				MAC: fmt.Sprintf("02-4D-52-01-%02X-%02X", address.As4()[2], address.As4()[3]),
+			})
+		}
+		after = page.Next
+	}
+	return crowd, nil
+}
+
+func isCrowd(prefix string) bool {
+	return prefix == crowdPrefix || strings.HasPrefix(prefix, lakesidePrefix)
 }
 
 // boot starts a NAS, and again while its Accounting-On gets no response: the region may not have learnt of it yet.

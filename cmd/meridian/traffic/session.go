@@ -23,7 +23,7 @@ const (
 
 // work keeps one place at a NAS busy.
 func (t *Traffic) work(ctx context.Context, b *box, rng *rand.Rand) {
-	if !t.pause(ctx, time.Duration(rng.Int64N(int64(4*t.cfg.Interval)))) {
+	if !t.pause(ctx, time.Duration(rng.Int64N(int64(min(4*t.cfg.Interval, 16*time.Second))))) {
 		return
 	}
 	for {
@@ -33,7 +33,7 @@ func (t *Traffic) work(ctx context.Context, b *box, rng *rand.Rand) {
 		}
 		t.online(ctx, b, rng, who)
 		t.leave(who)
-		if !t.pause(ctx, t.cfg.Interval/2) {
+		if !t.pause(ctx, t.cfg.Interval/2+t.cfg.Rest) {
 			return
 		}
 	}

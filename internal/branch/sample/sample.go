@@ -27,6 +27,7 @@ const MinWithDefects = 30
 // Options describe a branch. All but Subscribers and At have defaults.
 type Options struct {
 	Name        string
+	Brand       string // begins the names of the plans, instead of "Home"
 	Subscribers int
 	Months      int       // whole months of history before the month of At: 1 to 12
 	At          time.Time // of the extract; a later time in the same month only adds history
@@ -136,7 +137,7 @@ func newBranch(system string, o Options) (*branch, error) {
 	case o.At.IsZero():
 		return nil, errors.New("the time of the extract is missing")
 	}
-	b.At, b.plans = o.At.In(b.zone).Truncate(time.Second), plans(b.metered)
+	b.At, b.plans = o.At.In(b.zone).Truncate(time.Second), plans(o.Brand, b.metered)
 	return b, nil
 }
 

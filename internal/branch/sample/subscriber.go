@@ -1,9 +1,11 @@
 package sample
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"strconv"
+	"strings"
 	"time"
 
 	"meridian/internal/branch/pack"
@@ -15,14 +17,16 @@ const (
 	ownBankAccount = "XX00 1000 2000 3000"
 )
 
-func plans(metered bool) []pack.Plan {
+func plans(brand string, metered bool) []pack.Plan {
+	home := cmp.Or(brand, "Home")
 	list := []pack.Plan{
-		{ID: "1", Name: "Home 20", Price: 12 * unit, Period: "1 month", DownKbps: 20_000, UpKbps: 5_000},
-		{ID: "2", Name: "Home 50", Price: 18 * unit, Period: "1 month", DownKbps: 50_000, UpKbps: 20_000},
-		{ID: "3", Name: "Home 100", Price: 30 * unit, Period: "1 month", DownKbps: 100_000, UpKbps: 100_000},
+		{ID: "1", Name: home + " 20", Price: 12 * unit, Period: "1 month", DownKbps: 20_000, UpKbps: 5_000},
+		{ID: "2", Name: home + " 50", Price: 18 * unit, Period: "1 month", DownKbps: 50_000, UpKbps: 20_000},
+		{ID: "3", Name: home + " 100", Price: 30 * unit, Period: "1 month", DownKbps: 100_000, UpKbps: 100_000},
 	}
 	if metered {
-		list = append(list, pack.Plan{ID: "4", Name: "Metered", Price: 6 * unit, Period: "1 month", DownKbps: 10_000, UpKbps: 2_000, PricePerMB: unit / 1000})
+		list = append(list, pack.Plan{ID: "4", Name: strings.TrimSpace(brand + " Metered"),
+			Price: 6 * unit, Period: "1 month", DownKbps: 10_000, UpKbps: 2_000, PricePerMB: unit / 1000})
 	}
 	return list
 }

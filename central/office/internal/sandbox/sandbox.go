@@ -86,6 +86,7 @@ func Register(env *feature.Env) Advancer {
 			"Without to and by, it resumes the last advance."), s.start)
 	api.Post(env.API, op("/v1/clock/stop", "stop-clock-advance", "Stop advancing a sandbox's clock",
 		"The clock runs on at normal speed from where it is."), s.stop)
+	s.demoRoutes()
 	if env.Sandbox != nil {
 		env.Agenda.Pause() // until serve knows whether an advance was under way when the server stopped
 		env.Run(s.serve)

@@ -36,6 +36,7 @@ func Register(env *feature.Env) {
 	pages.Post(clockPath, access.JobsManage, clockPage)
 	pages.Post(stopPath, access.JobsManage, stop)
 	pages.Post(simulatePath, access.JobsManage, simulate)
+	console.Extend(pages, console.Announcer(announceDemo))
 	pages.Advance(func(r *console.Request) []web.Action {
 		if !mayAdvance(r) {
 			return nil
