@@ -87,7 +87,7 @@ func (c *client) compareRevenue(accounts []*account, days string) {
 type lastFee struct {
 	price, value amount
 	on           day
-	blurred      bool // a carried amount paid some of it, or its day has another fee
+	blurred      bool // the sums of its day do not tell its discount
 }
 
 // discountOf returns the same share of a monthly amount. The fewer days the fee had, the more its rounding weighs.

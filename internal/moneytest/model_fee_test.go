@@ -98,7 +98,11 @@ func (s *service) newFee(f *runningFee, terms *recurring, value amount, begin, e
 	}
 	key, today := f.plan.id()+terms.name, s.owner.today
 	twice := s.lastFees[key] != nil && today-s.lastFees[key].on <= 1
-	s.lastFees[key] = &lastFee{value: value, on: today, blurred: counted > 0 || twice}
+	if counted > 0 {
+		s.countedOn = today
+	}
+	mixed := s.countedOn == today && (s.deal != nil || len(s.personal) > 0)
+	s.lastFees[key] = &lastFee{value: value, on: today, blurred: twice || mixed}
 	c := &charge{kind: fee, plan: f.plan, terms: terms, part: terms.name, value: value, exact: value - counted, begin: begin, end: end,
 		from: s.owner.today, until: (end - 1).day() + 1}
 	if value != 0 {

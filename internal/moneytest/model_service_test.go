@@ -25,6 +25,7 @@ type service struct {
 	promoted  map[promotedFee]instant // when each promotion ends for each fee, also of earlier plans
 	peak      peak
 	personal  []personalDiscount
+	countedOn day                 // when a carried amount last paid a fee
 	lastFees  map[string]*lastFee // by plan and name
 	planSince instant
 	freeSetUp []*plan // those to which a retirement was to move it

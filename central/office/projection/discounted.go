@@ -2,9 +2,16 @@ package projection
 
 // Subqueries for reports.
 const (
-	// PricedFees are the fees with their discounts, without the empty rows that a rebuild leaves.
-	PricedFees = `(SELECT account, day, subscription, offering, component, currency, first_at, amount, discount
-		FROM daily_charges WHERE kind = 'fee' AND amount + discount > 0)`
+	// PricedFees are the fees with their price and discount, without the empty rows that a rebuild leaves. A charge's own
+	// discount includes what the unused days of another plan have paid, so it only divides that of the day's promotions.
+	PricedFees = `(SELECT account, day, subscription, offering, component, currency, first_at, amount + discount AS price,
+			CASE WHEN discount > 0 THEN least(discount, coalesce(div(
+				discount::DECIMAL * (SELECT sum(o.discount) FROM daily_promotions AS o WHERE ` + sameDay + `),
+				(SELECT nullif(sum(o.discount), 0) FROM daily_charges AS o WHERE ` + sameDay + ` AND o.kind <> 'usage')
+			)::INT8, 0)) ELSE 0 END AS discount
+		FROM daily_charges AS f WHERE kind = 'fee' AND amount + discount > 0)`
+	sameDay = `o.account = f.account AND o.day = f.day AND o.subscription = f.subscription AND o.offering = f.offering`
+
 	// DiscountedDays are the days on which an account got a discount.
 	DiscountedDays = `(SELECT account, day FROM daily_promotions WHERE discount > 0)`
 )

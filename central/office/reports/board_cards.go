@@ -85,7 +85,9 @@ func (b *board) branchColumns() []web.Column[string] {
 		column("MRR", func(id string) slice { return b.recurring(id, b.month(0)) }, "closing", whole("closing")),
 		column(web.T(b.r, "ARPU"), func(id string) slice { return slice{arpuPanel, id, ""} }, "", b.arpu),
 		column(web.T(b.r, "Churn"), func(id string) slice { return base(id, b.month(1)) }, "churn", churn),
-		column(web.T(b.r, "Overdue"), func(id string) slice { return slice{debtPanel(0), id, ""} }, "overdue", whole("overdue")),
+		column(web.T(b.r, "Overdue"), func(id string) slice {
+			return slice{debtPanel(0), id, ""}
+		}, "overdue", whole("overdue")),
 	}
 }
 

@@ -171,10 +171,13 @@ func (s *Service) readPanels(
 			return nil, err
 		}
 		p.user = access.Principal{Regions: user.Regions} // the result is shared, so it depends on nothing else
+		p.rowsOnly = !p.compare
 		if p.compare {
 			p.limit = maxPage
 		}
-		p.rowsOnly = !p.compare
+		if x.Title == pastRecurringPanel { // without movements, no customer has to be told from another
+			p.users, p.measures = "", slices.DeleteFunc(p.measures, func(m measure) bool { return m.name != "closing" })
+		}
 		e, renewed := s.panels.get(x.DashboardPanel, p, wait)
 		if entries = append(entries, e); renewed != nil {
 			pending = append(pending, renewed)

@@ -117,7 +117,8 @@ func (s *Service) home(ctx context.Context, c *api.Call, _ struct{}) (out homeFi
 
 // readBranches lists the branches in the order of their takeover.
 func readBranches(ctx context.Context, tx store.Tx) ([]homeBranch, error) {
-	all, err := db.Rows[homeBranch](ctx, tx, "list branches", `SELECT branch AS id, name, region FROM branch_list ORDER BY name`)
+	all, err := db.Rows[homeBranch](ctx, tx, "list branches",
+		`SELECT branch AS id, name, region FROM branch_list ORDER BY name`)
 	if err != nil {
 		return nil, err
 	}

@@ -71,14 +71,15 @@ const (
 func discountFacts() fact {
 	off := func(price, instant string) string {
 		unit, day := minorUnit(`c.currency`), `least(`+dayOfMicros(instant)+`, @as_of)`
-		whole := `(c.amount + c.discount)::DECIMAL * ` + unit + `::DECIMAL`
-		left := `div(2 * ` + price + `::DECIMAL * c.amount::DECIMAL + ` + whole + `, 2 * ` + whole + `)::INT8 * ` + unit
-		return `coalesce((SELECT ` + only(`c.discount > 0`, `greatest(`+price+` - `+left+`, 0)`) + `
-			FROM ` + projection.PricedFees + ` AS c
+		last := `(SELECT c.currency, c.price, c.discount FROM ` + projection.PricedFees + ` AS c
 			WHERE c.account = x.account AND c.day > ` + day + ` - ` + discountDays + ` AND c.day <= ` + day + ` + 1
 				AND c.subscription = x.subscription AND c.offering = x.offering
 				AND c.component = p.component AND c.first_at < ` + instantOf(instant) + `
-			ORDER BY c.day DESC LIMIT 1), 0)`
+			ORDER BY c.day DESC LIMIT 1) AS c`
+		whole := `c.price::DECIMAL * ` + unit + `::DECIMAL`
+		units := `div(2 * ` + price + `::DECIMAL * (c.price - c.discount)::DECIMAL + ` + whole + `, 2 * ` + whole + `)::INT8`
+		return `coalesce((SELECT greatest(` + price + ` - ` + units + ` * ` + unit + `, 0)
+			FROM ` + last + ` WHERE c.discount > 0), 0)`
 	}
 	return fact{from: serviceRows(`account IN (`+discountedAccounts+`)`) + ` AS x` + withFees("part"), where: inPeriod,
 		columns: columns{
