@@ -76,7 +76,7 @@ type Summary struct {
 type Page struct {
 	api.List[Summary]
 	Incomplete bool `doc:"The search stopped at its limit, and more customers may match. Add a word." json:"incomplete,omitempty"`
-	Total      int  `doc:"With count: the matches on all pages, up to 100 000. Beyond that, incomplete is set." json:"total,omitempty"`
+	Total      int  `doc:"With count: the matches on all pages, up to a limit. Beyond it, incomplete is set." json:"total,omitempty"`
 }
 
 type customerFilter struct {
@@ -143,7 +143,7 @@ func (s *Service) listCustomers(
 		q := in.query(c.User)
 		q.And(notMergedSQL)
 		if in.Count {
-			return q.countCustomers(ctx, tx)
+			return q.countCustomers(ctx, tx, &in)
 		}
 		ids, err = q.page(ctx, tx, customerID, "customers AS c", in.order(), &in.Listing)
 	} else {
@@ -160,8 +160,11 @@ func (s *Service) listCustomers(
 	return out, err
 }
 
-func (q *query) countCustomers(ctx context.Context, tx store.Tx) (out Page, _ error) {
-	const most = 100_000
+func (q *query) countCustomers(ctx context.Context, tx store.Tx, f *customerFilter) (out Page, _ error) {
+	most := 100_000
+	if f.State+f.Status != "" || f.BalanceFilter != (BalanceFilter{}) { // these are computed for each customer
+		most = 10_000
+	}
 	if err := q.faults.Err(); err != nil {
 		return out, err
 	}

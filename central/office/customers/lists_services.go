@@ -44,8 +44,9 @@ func (s *Service) addServices(ctx context.Context, tx store.Tx, user access.Prin
 	for i := range page {
 		c := &page[i]
 		c.Services = &serviceSummary{}
-		units, err := []string{c.ID}, error(nil)
+		units := []string{c.ID}
 		if c.Kind == "company" {
+			var err error
 			if units, _, err = subtree(ctx, tx, c.ID); err != nil {
 				return err
 			}
@@ -130,7 +131,8 @@ func (s *Service) askOnline(ctx context.Context, user access.Principal, byRegion
 	var wg sync.WaitGroup
 	online := map[string]bool{}
 	var regions api.List[struct{ Name, State string }]
-	if _, err := s.env.API.Do(ctx, user, api.Local{Method: http.MethodGet, Target: "/v1/network/regions"}, &regions); err != nil {
+	if _, err := s.env.API.Do(ctx, user, api.Local{Method: http.MethodGet, Target: "/v1/network/regions"},
+		&regions); err != nil {
 		return online
 	}
 	for _, region := range regions.Items {

@@ -103,16 +103,26 @@ type ServiceFilter struct {
 	State    string `doc:"Unlike status, it knows pauses and suspensions for debt." enum:"active,unpaid,suspended,paused,barred,terminated" query:"state"`
 }
 
+// inState filters by statusSQL or stateSQL. The database expects few rows to equal such an expression, and would read
+// all unpaid services to sort them. From the table of statuses it knows how many there are.
+func (q *query) inState(sql, wanted string) {
+	if wanted != Unpaid {
+		q.Filter(sql+" = ?", wanted)
+		return
+	}
+	q.And(`s.id IN (SELECT subscription FROM subscription_status WHERE unpaid)`)
+	q.And(sql + ` NOT IN ('terminated', 'barred', 'suspended', 'paused', 'active')`)
+}
+
 func (f *ServiceFilter) apply(q *query) {
 	q.Filter("s.home = ?", f.Region)
 	q.Filter("s.offering = ?", f.Offering)
-	q.Filter(statusSQL+" = ?", f.Status)
-	q.Filter(stateSQL+" = ?", f.State)
+	q.inState(statusSQL, f.Status)
+	q.inState(stateSQL, f.State)
 	switch cmp.Or(f.State, f.Status) {
 	case feed.BlockedSuspended, feed.BlockedPaused:
 		q.suggest(subscriptionID, `SELECT subscription FROM running_pauses`)
 	case Unpaid:
-		q.And(`s.id IN (SELECT subscription FROM subscription_status WHERE unpaid)`) // for a join, if there are many
 		q.suggest(subscriptionID, `SELECT subscription FROM subscription_status WHERE unpaid`)
 	case Barred:
 		q.suggest(accountID, `SELECT account FROM subscriptions WHERE barred AND NOT terminated`)

@@ -1,7 +1,6 @@
 package pages
 
 import (
-	"cmp"
 	"context"
 	"io"
 
@@ -109,11 +108,4 @@ func methodName(ctx context.Context, method string) string {
 		return method
 	}
 	return web.T(ctx, name)
-}
-
-func customerLink(ctx context.Context, id, name, accountNumber string) web.Cell {
-	if name == "" && accountNumber != "" {
-		name = web.T(ctx, "Account {number}", accountNumber)
-	}
-	return web.Link(cmp.Or(name, web.T(ctx, "Customer")), frame.Link(id, ""))
 }
