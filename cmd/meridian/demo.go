@@ -52,12 +52,14 @@ func demoCommand() *cobra.Command {
 	}
 	f := cmd.Flags()
 	f.StringVar(&cfg.Dir, "dir", "", "data `directory`; a later demo resumes from it (default: a temporary one, removed at the end)")
-	f.IntVar(&cfg.Subscribers, "subscribers", cfg.Subscribers, "minimum number of the scenario's subscribers; 20 beside the invented customers")
+	f.IntVar(&cfg.Subscribers, "subscribers", cfg.Subscribers,
+		"minimum number of the scenario's subscribers; 20 beside the invented customers")
 	f.IntVar(&cfg.Nodes, "nodes", 0, "edge nodes of the region: 1, 3 or 5 (default 3, or the number stored in --dir)")
 	f.StringVar(&cfg.Network, "network", "", "first two `octets` of the loopback addresses (default "+plant.DefaultNetwork+", or the value stored in --dir)")
 	f.BoolVar(&cfg.Once, "once", false, "stop after the scenario")
 	f.BoolVar(&cfg.NoStory, "no-story", false, "start the system without running the scenario")
-	f.BoolVar(&cfg.NoShowcase, "no-showcase", false, "leave out the other regions, the staff, the invented customers and their traffic")
+	f.BoolVar(&cfg.NoShowcase, "no-showcase", false,
+		"leave out the other regions, the staff, the invented customers and their traffic")
 	f.BoolVar(&sandbox, "sandbox", false, "make a new directory a sandbox (default: true, except with --once or --no-showcase)")
 	f.IntVar(&cfg.PhaseSeconds, "phase-seconds", cfg.PhaseSeconds, "minimum length of each phase of the scenario in seconds")
 	f.IntVar(&cfg.Sessions, "sessions", cfg.Sessions, "subscribers online at a time")

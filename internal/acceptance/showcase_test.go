@@ -19,12 +19,12 @@ import (
 func TestDemoConsole(t *testing.T) {
 	t.Parallel()
 	net, dir := network(112), t.TempDir()
-	args := []string{"demo", "--no-story", "--nodes", "1", "--dir", dir, "--network", net, "--subscribers", "20"}
-	demo := start(t, args...)
+	args := []string{"demo", "--phase-seconds", "1", "--nodes", "1", "--dir", dir, "--network", net, "--subscribers", "20"}
+	demo := start(t, append(args, "--no-story")...)
 	demo.prints(t, "  password ", 15*time.Minute)
 	base := "http://" + net + ".0.1:8080"
-	if !strings.Contains(demo.output(), "Open the console: "+base+"/console/") {
-		t.Error("the demo does not print the console's address")
+	if first, _, _ := strings.Cut(demo.output(), "\n"); !strings.HasSuffix(first, base+"/console/") {
+		t.Error("the demo does not print the console's address first")
 	}
 	_, password, _ := strings.Cut(demo.output(), "  password ")
 	awaitShowcase(t, base, readFile(t, dir, "keys", "admin.token"))
@@ -72,6 +72,7 @@ func TestDemoConsole(t *testing.T) {
 
 	again := start(t, args...) // resumes, and creates nothing twice
 	again.prints(t, "  password ", 5*time.Minute)
+	again.prints(t, "alone: ", patience) // the scenario spares the centre
 	again.stop(t, time.Minute)
 	findings(t, 0, "--dir", dir)
 }
@@ -90,7 +91,8 @@ func requireHistory(t *testing.T, base, token string) {
 	}
 	var invoices struct{ Items []struct{ Date, Open string } }
 	_, err = ask(t, http.MethodGet, base+"/v1/invoices?sort=date&account=acc-larkspur", token, "", &invoices)
-	if list := invoices.Items; err != nil || len(list) < 11 || list[0].Open != "0.00" || list[0].Date > before.AddDate(0, -10, 0).Format(time.DateOnly) {
+	if list := invoices.Items; err != nil || len(list) < 11 || list[0].Open != "0.00" ||
+		list[0].Date > before.AddDate(0, -10, 0).Format(time.DateOnly) {
 		t.Errorf("a company's invoices are %+v: %v", list, err)
 	}
 }

@@ -78,7 +78,8 @@ func (d *demo) openConsole(ctx context.Context) error {
 		if err := d.announce(ctx, "history"); err != nil {
 			return "", err
 		}
-		if err := d.send(ctx, "/v1/installation/settings", rand.Text(), map[string]any{"checklist_hidden": true}); err != nil {
+		if err := d.send(ctx, "/v1/installation/settings", rand.Text(),
+			map[string]any{"checklist_hidden": true}); err != nil {
 			return "", err
 		}
 		// The key is the showcase's, because setting the password twice would end the admin's session.

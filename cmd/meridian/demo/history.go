@@ -50,7 +50,9 @@ func (d *demo) startSouth(ctx context.Context) error {
 	}
 	d.southRuns = true
 	p := d.plant
-	err := d.step("region south", func() (string, error) { return plant.SouthNode + " serves a second region", p.StartSouth(ctx) })
+	err := d.step("region south", func() (string, error) {
+		return plant.SouthNode + " serves a second region", p.StartSouth(ctx)
+	})
 	if begins := p.History.Pending() && p.History.Steps == 0; err != nil || !begins && !p.EastFounded {
 		return err
 	}

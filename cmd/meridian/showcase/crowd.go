@@ -65,7 +65,8 @@ func (b *builder) moveCrowd(step int) {
 	for i, plan := range []string{"fibre-500", "wireless-200", "fibre-100"} {
 		login := crowdLogin(first + i)
 		b.post("finance", "/v1/deposits", login, object{"account": "acc-" + login, "amount": "40.00", "method": "card"})
-		b.post("agent", "/v1/orders", login, object{"subscription": "sub-" + login, "action": "change_offering", "offering": plan})
+		b.post("agent", "/v1/orders", login, object{"subscription": "sub-" + login, "action": "change_offering",
+			"offering": plan})
 	}
 	for i := range 3 + step%3%2 {
 		b.terminate("sub-"+crowdLogin(first+4+i), step, i)
@@ -82,7 +83,8 @@ func (b *builder) moveCrowd(step int) {
 // terminate ends the n-th service of a step.
 func (b *builder) terminate(subscription string, step, n int) {
 	reason := [...]string{"moving", "price", "competitor", "moving", "not_needed"}[(step+n)%5]
-	b.post("agent", "/v1/terminations", fmt.Sprint(step, "/", n), object{"subscriptions": []string{subscription}, "reason": reason})
+	b.post("agent", "/v1/terminations", fmt.Sprint(step, "/", n),
+		object{"subscriptions": []string{subscription}, "reason": reason})
 }
 
 // payLeavers pays out what earlier terminations have left.
@@ -98,6 +100,7 @@ func (b *builder) payLeavers() {
 		if b.err == nil {
 			b.err = b.plant.Read(b.ctx, "/v1/accounts/"+t.Account+"/payable", &payable)
 		}
-		b.post("admin", "/v1/payouts", t.ID, object{"account": t.Account, "amount": payable.Amount, "reason": "Final balance"})
+		b.post("admin", "/v1/payouts", t.ID, object{"account": t.Account, "amount": payable.Amount,
+			"reason": "Final balance"})
 	}
 }

@@ -55,7 +55,8 @@ func (b *builder) takeStep(step int) {
 	if step == 0 {
 		b.addFoundations()
 		b.post("admin", "/v1/billing/settings", "scheduled", object{"scheduled": true})
-		b.post("admin", "/v1/clock/simulation", "on", object{"enabled": true, "late_percent": 0, "never_percent": 0, "sessions_per_month": 1})
+		b.post("admin", "/v1/clock/simulation", "on",
+			object{"enabled": true, "late_percent": 0, "never_percent": 0, "sessions_per_month": 1})
 	}
 	habits := object{}
 	b.payLeavers()

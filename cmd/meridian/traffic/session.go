@@ -26,14 +26,14 @@ func (t *Traffic) work(ctx context.Context, b *box, rng *rand.Rand) {
 	if !t.pause(ctx, time.Duration(rng.Int64N(int64(min(4*t.cfg.Interval, 16*time.Second))))) {
 		return
 	}
-	for {
+	for rest := min(t.cfg.Rest, 3*time.Second); ; rest = min(t.cfg.Rest, 4*rest) {
 		who, ok := t.next(ctx, rng)
 		if !ok {
 			return
 		}
 		t.online(ctx, b, rng, who)
 		t.leave(who)
-		if !t.pause(ctx, t.cfg.Interval/2+t.cfg.Rest) {
+		if !t.pause(ctx, t.cfg.Interval/2+rest) {
 			return
 		}
 	}

@@ -53,7 +53,7 @@ type Config struct {
 	MinReports  int           // interims of a session
 	MaxReports  int
 	GiveUp      time.Duration    // how long one packet is repeated
-	Rest        time.Duration    // added to the pause after a session or a refusal
+	Rest        time.Duration    // the pause after each session or refusal grows by up to this much
 	Disobey     int              // one session in so many ignores its limits; 0: none does
 	Witness     *witness.Witness // nil: nobody writes down what was acknowledged
 	Seed        uint64
