@@ -73,7 +73,9 @@ func (s *Service) review(ctx context.Context, tx store.Tx, drafts []tariff.Offer
 		for _, what := range o.Costless() {
 			out.Costless = append(out.Costless, o.ID+": "+what)
 		}
-		first := s.cfg.FirstAtOnce && o.ID != "" && !slices.ContainsFunc(before, func(b tariff.Offering) bool { return b.ID == o.ID })
+		first := s.cfg.FirstAtOnce && o.ID != "" && !slices.ContainsFunc(before, func(b tariff.Offering) bool {
+			return b.ID == o.ID
+		})
 		if !exempt && !first && s.LeadTime() > 0 && o.ValidFrom < out.Earliest {
 			out.Early = append(out.Early, fmt.Sprintf("%s: valid from %s", o.ID, time.Unix(o.ValidFrom, 0).UTC().Format(time.RFC3339)))
 		}

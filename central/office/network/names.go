@@ -51,7 +51,8 @@ func (s service) setName(ctx context.Context, tx store.Tx, c *api.Call, in nasNa
 	}
 	c.Object, c.Before = "nas/"+in.ID, before
 	_, err = db.Exec(ctx, tx, "name a NAS",
-		`INSERT INTO nas_names (nas, name) VALUES ($1, $2) ON CONFLICT (nas) DO UPDATE SET name = excluded.name`, in.ID, in.Name)
+		`INSERT INTO nas_names (nas, name) VALUES ($1, $2) ON CONFLICT (nas) DO UPDATE SET name = excluded.name`,
+		in.ID, in.Name)
 	return in, err
 }
 

@@ -90,7 +90,8 @@ func addNASPage(r *console.Request) error {
 		"coa": coaOf(f), "service": f.Get("service"), "calls": f.Get("calls"),
 	}, nil) && saveDiameter(r, id, diameter) && saveName(r, id, name) {
 		passSecret(r, id, secret)
-		return r.Redirect(connectPath(id), web.T(r, "NAS {name} was added. The region accepts its requests as soon as the change reaches it.", name))
+		return r.Redirect(connectPath(id), web.T(r,
+			"NAS {name} was added. The region accepts its requests as soon as the change reaches it.", name))
 	}
 	title := web.T(r, "Add a NAS")
 	return r.Render(title, nasForm(title, f, NAS{Region: region}))

@@ -70,7 +70,8 @@ func (brand branding) writeCard(
 	d.Text(x, y+6.3*pdf.MM, beside, pdf.Style{Size: 13, Bold: true, Figure: true}, gives(ctx, t))
 	d.Text(x, y+12.7*pdf.MM, beside, small, web.Join(ctx, web.Money(ctx, b.Amount, b.Currency), conditions(ctx, t)))
 	if brand.network != "" {
-		d.Text(x, y+16.7*pdf.MM, beside, pdf.Style{Size: 8, Bold: true, Figure: true}, web.T(ctx, "Wi-Fi: {name}", brand.network))
+		d.Text(x, y+16.7*pdf.MM, beside, pdf.Style{Size: 8, Bold: true, Figure: true},
+			web.T(ctx, "Wi-Fi: {name}", brand.network))
 	}
 	d.Text(x, y+21.3*pdf.MM, width, pdf.Style{Size: 13, Bold: true, Figure: true}, web.LTR(ctx, card.Code))
 	if sample != "" {
@@ -79,8 +80,8 @@ func (brand branding) writeCard(
 		d.Text(x, y+27.3*pdf.MM, width, small, web.T(ctx, "Enter it as the login. No password is needed."))
 	}
 	if brand.logo != nil {
-		width -= logoWidth
-		d.Image(x+width, y+31.3*pdf.MM, logoWidth, 6*pdf.MM, brand.logo)
+		width -= logoWidth + pdf.MM
+		d.Image(x+width+pdf.MM, y+31.3*pdf.MM, logoWidth, 6*pdf.MM, brand.logo)
 	}
 	until := web.T(ctx, "Valid through {date}", web.Day(ctx, b.Expires))
 	if t.Hours != "" {

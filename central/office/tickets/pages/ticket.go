@@ -59,7 +59,8 @@ func (p *Pages) ticketPage(v *view) error {
 	} else if v.Can(access.TicketsWrite) {
 		talk = append(talk, replyForm(v))
 	}
-	side := []templ.Component{inside(web.Live("facts", refresh), v.disputeCard(), v.lineCard(), v.clocksCard(), v.factsCard())}
+	side := []templ.Component{inside(web.Live("facts", refresh), v.disputeCard(), v.lineCard(), v.clocksCard(),
+		v.factsCard())}
 	for _, card := range p.cards {
 		side = append(side, card(v.Request, &v.t))
 	}

@@ -16,7 +16,8 @@ func TestTheListHasPlansSessionsAndACount(t *testing.T) {
 		c.Post("/v1/customers", fixture.Body{"id": id, "kind": "company", "name": id, "parent": "firm"}, nil)
 		c.Post("/v1/accounts", fixture.Body{"id": id, "customer": id, "currency": "EUR"}, nil)
 		c.Post("/v1/subscriptions",
-			fixture.Body{"id": id, "account": id, "home": "north", "login": id, "password": "secret", "offering": "home"}, nil)
+			fixture.Body{"id": id, "account": id, "home": "north", "login": id, "password": "secret",
+				"offering": "home"}, nil)
 	}
 	agent := c.User("omar", access.Agent)
 	text := func(path string) string { return c.Page(agent, "/console/"+path).Text() }
@@ -27,7 +28,8 @@ func TestTheListHasPlansSessionsAndACount(t *testing.T) {
 
 	var ticket struct{ ID string }
 	c.Post("/v1/deposits", fixture.Body{"account": "yard", "amount": "12.34", "method": "bank"}, nil)
-	agent.Post("/v1/tickets", fixture.Body{"customer": "yard", "category": "question", "subject": "Slow", "text": "Why?"}, &ticket)
+	agent.Post("/v1/tickets", fixture.Body{"customer": "yard", "category": "question", "subject": "Slow",
+		"text": "Why?"}, &ticket)
 	c.Contains(text("tickets/"+ticket.ID), "Line and balance", "yard Balance 12.34 EUR")
 
 	c.Exec(`INSERT INTO region_contacts (region, heard_at, node, backlog) VALUES ('north', '2200-01-01', 'n1', 0)`)
@@ -35,7 +37,8 @@ func TestTheListHasPlansSessionsAndACount(t *testing.T) {
 		page := make(chan string, 1)
 		go func() { page <- text("customers") }()
 		c.Await("the page ends", func() bool {
-			c.Exec(`UPDATE region_queries SET answer = $1 WHERE kind = 'online' AND answer IS NULL`, []byte(`["depot","yard"]`))
+			c.Exec(`UPDATE region_queries SET answer = $1 WHERE kind = 'online' AND answer IS NULL`,
+				[]byte(`["depot","yard"]`))
 			return len(page) > 0
 		})
 		got := <-page

@@ -86,7 +86,8 @@ func TestAMarketerBuildsAnOfferingFromTheGalleryAndLaunchesIt(t *testing.T) {
 	b.Check("catalog-form")
 	b.Click("Continue to launch")
 	// 1, 2, 4 and 20 GB beyond the allowance cost 13.50.
-	b.See(name, "12.50 EUR a month", "10 GB a month", "This is a new plan", "so far", "compared: 5 of 5", "71.00 EUR", "When it is published", "Not needed")
+	b.See(name, "12.50 EUR a month", "10 GB a month", "This is a new plan", "so far", "compared: 5 of 5", "71.00 EUR",
+		"When it is published", "Not needed")
 	b.Click("Publish")
 	b.See("Version 1 is published", name, "north", "Not connected")
 

@@ -31,7 +31,8 @@ func TestAHotspotCardHasAQRCodeTheNetworkAndTheLogo(t *testing.T) {
 			Region: "north", Hotspot: &vouchers.HotspotTerms{Hours: "24", Gigabytes: "1.5", Devices: 2, DownMbps: "10"}}, &b)
 		issue := fmt.Sprintf("/console/vouchers/batches/%d/issue", b.Number)
 		w.Contains(w.SubmitPage(w.finance, issue, "format", "pdf", "login_page", "wifi").Text(), "Enter an address")
-		sheet := w.SubmitPage(w.finance, issue+"?lang="+c.language, "format", "pdf", "network", c.network, "login_page", c.page).Body
+		sheet := w.SubmitPage(w.finance, issue+"?lang="+c.language, "format", "pdf", "network", c.network,
+			"login_page", c.page).Body
 		file := pdftest.Open(t, "hotspot-"+c.language, []byte(sheet))
 		text := file.Pages()[0]
 		w.Contains(text, c.network)
