@@ -240,6 +240,8 @@ func (field Field) chosen(ctx context.Context, value string) string {
 	}
 	if i := slices.IndexFunc(field.Options, func(o Option) bool { return o.Value == value }); i >= 0 {
 		value = field.Options[i].Label
+	} else if field.Options != nil { // it is none of the user's choices
+		value = "?"
 	}
 	return field.Label + ": " + Isolate(ctx, value)
 }
