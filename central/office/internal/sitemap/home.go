@@ -40,15 +40,18 @@ type waiting struct {
 // workSection lists the user's queues that are not empty, beside the tasks that they begin most often. Above the
 // figures of the reports, the queues take one row.
 func workSection(r *console.Request) templ.Component {
-	if r.Can(access.ReportsRead) {
-		return workChips(r, countWork(r))
-	}
 	tasks := slices.DeleteFunc(slices.Clone(actions[1:]), func(p page) bool { return !p.listed(r) }) // the first is in the header
+	tasks = tasks[:min(len(tasks), quickActions)]
 	work := countWork(r)
+	if r.Can(access.ReportsRead) {
+		return workChips(r, work, db.Column(tasks, func(p page) web.Action {
+			return web.Action{Label: web.T(r, p.label), Href: p.href()}
+		}))
+	}
 	return workView(ownFigures(r, work), web.Table([]web.Column[waiting]{
 		{Title: web.T(r, "Task"), Cell: func(w waiting) web.Cell { return w.link(r) }},
 		{Title: web.T(r, "Waiting"), Numeric: true, Cell: func(w waiting) web.Cell { return w.cell(r) }},
-	}, work, web.T(r, "Nothing waits for you.")), tasks[:min(len(tasks), quickActions)])
+	}, work, web.T(r, "Nothing waits for you.")), tasks)
 }
 
 func moreWork(r *console.Request, work []waiting) []web.Action {
