@@ -166,7 +166,16 @@ func (b *Browser) Press(keys string) {
 // Text returns the visible text, with single spaces and without bidi isolates.
 func (b *Browser) Text() string {
 	b.t.Helper()
-	return run(b, "reading the page", inPage[string]("text"))
+	var text string
+	var err error
+	b.until(func() bool { // a live page can reload itself at any moment
+		text, err = try(b, inPage[string]("text"))
+		return err == nil && b.loaded()
+	})
+	if err != nil {
+		b.t.Fatalf("reading the page: %v", err)
+	}
+	return text
 }
 
 // See waits until the page shows each of the texts. It does not reload the page.
