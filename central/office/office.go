@@ -3,6 +3,7 @@ package office
 
 import (
 	"context"
+	"time"
 
 	"meridian/central/office/advisor"
 	"meridian/central/office/alerts"
@@ -45,6 +46,7 @@ import (
 	"meridian/central/office/internal/mass/retire"
 	"meridian/central/office/internal/merging"
 	mergingpages "meridian/central/office/internal/merging/pages"
+	"meridian/central/office/internal/monthend"
 	"meridian/central/office/internal/outbox"
 	"meridian/central/office/internal/partners"
 	"meridian/central/office/internal/sandbox"
@@ -169,7 +171,9 @@ func Register(env *feature.Env) (*Office, error) { //nolint:funlen // a list
 	o.Billing = billing.Register(env, o.Invoices)
 	projector.OnRefunds(o.Billing.ObserveRefunds)
 	burst.Register(env, projector, o.Billing)
-	books.Register(env)
+	books.RegisterWithMonthEnd(env, o.Billing.Unbilled, func(ctx context.Context, day time.Time) ([]monthend.Figures, error) {
+		return o.Reports.MonthEnd(ctx, day) // the reports are registered below
+	})
 	forms := invoiceforms.Register(env, o.Invoices)
 	debts := collections.Register(env, o.Customers, o.Invoices)
 

@@ -95,6 +95,7 @@ func (c *ctl) deposit() *cobra.Command {
 	f.StringVar(&d.Channel, "channel", "", "the `name` of the channel that the payment came through")
 	f.StringVar(&d.ChannelID, "channel-payment-id", "", "the channel's `id` of the payment; with --channel, it is credited once for ever")
 	f.StringVar(&d.Invoice, "invoice", "", "the `number` of the invoice to settle first")
+	f.StringVar(&d.ReceivedOn, "received-on", "", "the `day` on which the bank got the money, as YYYY-MM-DD (default: today)")
 	c.write(cmd, "/v1/deposits", func() any { return d })
 	c.currencyFlag(cmd, &d.Currency)
 	c.ownerFlags(cmd, &d.Account, ownerAccount)

@@ -21,7 +21,8 @@ func Areas() []Area {
 			"restored backups housekeeping agenda sandbox cgnat branchfilter clause hold loop outbox readtx rollup roster settings tz"),
 		area("staff", "roles signin inbox auditlog"),
 		area("customers", "customers care pauses warnings offerings naming bundles addons discounts selection"),
-		area("billing", "entities invoices invoiceforms billing postpaid collections burst taxcodes charges"),
+		area("billing", "entities invoices invoiceforms billing postpaid collections burst taxcodes charges "+
+			"valuedate monthend"),
 		area("payments", "intake cashdesk vouchers bank terminals gateways books emergency"),
 		area("network", "network loginrules alerts cdrsources pools replies nocaccess realms exporters"),
 		area("support", "notify tickets mailbox outages webhooks partners"),

@@ -281,6 +281,7 @@ func TestRandomSequences(t *testing.T) {
 
 func runBatch(t *testing.T, c calendar, all []*sequence) {
 	w := play(t, c, all, rounds-1)
+	w.checkMonths()
 	w.wantNoWrongFees()
 	w.verify()
 	w.stop()

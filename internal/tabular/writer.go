@@ -60,14 +60,38 @@ func (t Table) AppendCSV(w io.Writer) error {
 var formulaStart = regexp.MustCompile(`(^|[;\t\r\n])([ "]*[-=+@])`)
 
 // WriteXLSX writes a workbook with one sheet. Text is stored as text, so it is never a formula.
-func (t Table) WriteXLSX(w io.Writer) (err error) {
+func (t Table) WriteXLSX(w io.Writer) error { return WriteWorkbook(w, Worksheet{"Sheet1", t}) }
+
+// Worksheet is a table with a name of at most 31 characters.
+type Worksheet struct {
+	Name string
+	Table
+}
+
+// WriteWorkbook writes one or more sheets as WriteXLSX does.
+func WriteWorkbook(w io.Writer, sheets ...Worksheet) (err error) {
 	book := excelize.NewFile()
 	defer func() {
 		if err = errors.Join(err, book.Close()); err != nil {
 			err = fmt.Errorf("writing XLSX: %w", err)
 		}
 	}()
-	sheet, err := book.NewStreamWriter(book.GetSheetName(0))
+	if err := book.SetSheetName(book.GetSheetName(0), sheets[0].Name); err != nil {
+		return err
+	}
+	for _, s := range sheets {
+		if err := s.addTo(book); err != nil {
+			return err
+		}
+	}
+	return book.Write(w)
+}
+
+func (t Worksheet) addTo(book *excelize.File) error {
+	if _, err := book.NewSheet(t.Name); err != nil {
+		return err
+	}
+	sheet, err := book.NewStreamWriter(t.Name)
 	if err != nil {
 		return err
 	}
@@ -83,10 +107,7 @@ func (t Table) WriteXLSX(w io.Writer) (err error) {
 			return err
 		}
 	}
-	if err := sheet.Flush(); err != nil {
-		return err
-	}
-	return book.Write(w)
+	return sheet.Flush()
 }
 
 // workbookValue keeps a number of more than 15 digits as text, because a spreadsheet would round it.

@@ -1,5 +1,11 @@
 package corerows
 
+import (
+	"strings"
+
+	"meridian/internal/journal"
+)
+
 // Subqueries through which the office reads the core's tables.
 const (
 	// BalanceOrder holds each account's balance, with an index on it.
@@ -9,3 +15,11 @@ const (
 	// RegionNames holds every region's name.
 	RegionNames = `(SELECT name FROM regions WHERE name > '')`
 )
+
+// CustomerDebts is a subquery with the general ledger's accounts that add up to each customer account's debt.
+func CustomerDebts() string {
+	codes := journal.BalanceCodes()
+	return `(SELECT a.id AS account, b.amount FROM ledger_balances AS b
+		JOIN accounts AS a ON a.id = substr(b.account, strpos(b.account, ':') + 1) AND a.currency = b.unit
+		WHERE split_part(b.account, ':', 1) || ':' IN ('` + strings.Join(codes[:], `', '`) + `'))`
+}

@@ -11,7 +11,6 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/db"
 	"meridian/central/office/intake"
-	"meridian/central/payments"
 	"meridian/central/store"
 )
 
@@ -226,7 +225,7 @@ func (s *service) uncredit(ctx context.Context, tx store.Tx, c *api.Call, l *lin
 		if !slices.Contains(whole, b.Payment) {
 			return fault.New(fault.Conflict, "id", l.ID, "a payment of this transaction has already been reversed", "correct the account with a payment or a reversal")
 		}
-		if _, err := s.Core.Payments.ChargebackTx(ctx, tx, payments.Taken{Payment: b.Payment, Reason: "credited by mistake: " + l.reference()}); err != nil {
+		if err := s.takeBack(ctx, tx, l, b, byMistake); err != nil {
 			return err
 		}
 		if _, err := deletePayer(ctx, tx, s.payerHash(&l.Details), b.Account); err != nil {

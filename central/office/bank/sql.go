@@ -11,6 +11,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/db"
 	"meridian/central/office/intake"
+	"meridian/central/office/internal/valuedate"
 	"meridian/central/payments"
 	"meridian/central/store"
 	"meridian/internal/bankfile"
@@ -105,7 +106,7 @@ func (s *service) book(ctx context.Context, tx store.Tx, lines []*line) error {
 		for i := 0; i < len(l.Bookings) && l.State == Credited; i++ {
 			b := &l.Bookings[i]
 			made, in = append(made, b), append(in, intake.Payment{Channel: Channel, ID: fmt.Sprintf("%s%s-%d-%d", linePrefix, l.ID, l.Round, i),
-				Account: b.Account, Amount: b.Amount, Currency: l.Currency, Invoice: b.Invoice, Reference: l.reference()})
+				Account: b.Account, Amount: b.Amount, Currency: l.Currency, Invoice: b.Invoice, Reference: l.reference(), Received: l.Day})
 		}
 	}
 	receipts, err := s.intake.ReceiveTx(ctx, tx, in...)
@@ -118,12 +119,29 @@ func (s *service) book(ctx context.Context, tx store.Tx, lines []*line) error {
 	for _, l := range lines {
 		for i := 0; i < len(l.Bookings) && l.State == Reversal; i++ {
 			b := l.Bookings[i]
-			if _, err := s.Core.Payments.ChargebackTx(ctx, tx, payments.Taken{Payment: b.Payment, Amount: b.Amount, Reason: "returned by the bank: " + l.reference()}); err != nil {
+			if err := s.takeBack(ctx, tx, l, b, returnedByBank); err != nil {
 				return err
 			}
 		}
 	}
 	return s.index(ctx, tx, lines)
+}
+
+// How the reasons of a line's reversals begin.
+const (
+	returnedByBank = "returned by the bank: "
+	byMistake      = "credited by mistake: "
+)
+
+// takeBack reverses a booking as of the line's day.
+func (s *service) takeBack(ctx context.Context, tx store.Tx, l *line, b booking, reason string) error {
+	taken := payments.Taken{Payment: b.Payment, Amount: b.Amount, Reason: reason + l.reference()}
+	claim, err := s.Core.Payments.ChargebackTx(ctx, tx, taken)
+	if err != nil {
+		return err
+	}
+	_, err = valuedate.Record(ctx, tx, s.Env, valuedate.Date{Payment: b.Payment, Claim: claim.ID, Day: l.Day, At: claim.At})
+	return err
 }
 
 // reference names the transaction on a customer's statement. It outlives an erasure, so it has no name or text.

@@ -16,8 +16,10 @@ import (
 	"meridian/central/ledger"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/loop"
+	"meridian/central/office/internal/monthend"
 	"meridian/central/office/internal/readtx"
 	"meridian/central/office/internal/tz"
+	"meridian/central/office/projection"
 	"meridian/internal/invariant"
 )
 
@@ -26,14 +28,24 @@ const monthLayout = "2006-01"
 
 type service struct {
 	*feature.Env
-	zone    *time.Location // of booking dates
-	ledger  *ledger.Books
-	posting chan struct{} // lets one goroutine of this server post at a time
+	zone     *time.Location // of booking dates
+	ledger   *ledger.Books
+	posting  chan struct{} // lets one goroutine of this server post at a time
+	dater    *projection.Dater
+	unbilled monthend.Unbilled
+	figures  monthend.Source
+	kept     keptEnds
 }
 
-// Register adds the routes, the pages and the loop that keeps the books current.
-func Register(env *feature.Env) {
-	s := &service{Env: env, zone: tz.Of(env.Installation), ledger: ledger.NewBooks(env.DB.Ledger), posting: make(chan struct{}, 1)}
+// Register is RegisterWithMonthEnd without month-end entries and checks.
+func Register(env *feature.Env) { RegisterWithMonthEnd(env, nil, nil) }
+
+// RegisterWithMonthEnd adds the routes, the pages and the loop that keeps the books current.
+func RegisterWithMonthEnd(env *feature.Env, unbilled monthend.Unbilled, figures monthend.Source) {
+	s := &service{Env: env, zone: tz.Of(env.Installation), ledger: ledger.NewBooks(env.DB.Ledger), posting: make(chan struct{}, 1),
+		dater: projection.NewDater(env), unbilled: unbilled, figures: figures,
+		kept: keptEnds{byMonth: map[string]*keptEnd{}, queue: make(chan string, 2*maxMonths)}}
+	env.Run(s.renewEnds)
 	loop.Start(env, loop.Loop{Name: "book journals", Every: postEvery, FirstOnly: true,
 		When: feature.Probe{Due: []string{`SELECT 1` + fromUnbookedEpochs, `SELECT 1` + fromUnbookedJournals}}, Step: func(ctx context.Context) error {
 			s.catchUp(ctx, time.Minute) // it logs its own failures, because reports call it too
@@ -53,6 +65,9 @@ func Register(env *feature.Env) {
 	api.Post(env.API, op("accounts", "map-book-accounts", "Map accounts to those of an accounting program", access.BillingConfigure), s.mapAccounts)
 
 	api.Get(env.API, op("periods", "list-periods", "List the accounting periods", access.BooksRead), s.periods)
+	api.Get(env.API, op("periods/{month}/checks", "check-period", "Check a month's books", access.BooksRead), s.checks)
+	api.GetFile(env.API, op("periods/{month}/workbook", "get-period-workbook", "Get a closed month as a workbook",
+		access.BooksRead), workbookType, s.workbook)
 	api.Post(env.API, op("periods/{month}/close", "close-period", "Close a month", access.BooksClose), s.closePeriod)
 	reopen := op("periods/{month}/reopen", "reopen-period", "Reopen the last closed month", access.BooksClose)
 	reopen.DualApproval = true

@@ -8,6 +8,7 @@ import (
 	"meridian/central/office/cashdesk"
 	"meridian/central/office/db"
 	"meridian/central/office/intake"
+	"meridian/central/office/internal/valuedate"
 	"meridian/central/store"
 	"meridian/internal/journal"
 )
@@ -35,7 +36,8 @@ func isChannelAccount(account string) bool {
 	return slices.ContainsFunc(channelAccounts(), func(c channelAccount) bool { return c.account == account })
 }
 
-// findChannels moves the cash side of payments, their reversals and cash payouts to their channel's account.
+// findChannels moves the cash side of payments, their reversals and cash payouts to their channel's account. It also
+// gives their journals the value date.
 func findChannels(ctx context.Context, tx store.Tx, postings []posting) error {
 	var payments, claims []string
 	for _, p := range postings {
@@ -50,9 +52,12 @@ func findChannels(ctx context.Context, tx store.Tx, postings []posting) error {
 	if len(payments)+len(claims) == 0 {
 		return nil
 	}
-	found, err := db.Rows[struct{ Source, Key string }](ctx, tx, "find the payments' channels", `
-		SELECT 'payment/' || id AS source, key FROM payments WHERE id = ANY($1::TEXT[])
-		UNION ALL SELECT 'claim/' || c.id || '/0', p.key FROM claims AS c JOIN payments AS p ON p.id = c.payment WHERE c.id = ANY($2::TEXT[])`, payments, claims)
+	found, err := db.Rows[struct{ Source, Key, Day string }](ctx, tx, "find the payments' channels", `
+		SELECT u.source, u.key, coalesce(vd.received::TEXT, '') AS day FROM (
+			SELECT 'payment/' || id AS source, key, id AS payment, '' AS claim FROM payments WHERE id = ANY($1::TEXT[])
+			UNION ALL SELECT 'claim/' || c.id || '/0', p.key, p.id, c.id FROM claims AS c JOIN payments AS p ON p.id = c.payment
+				WHERE c.id = ANY($2::TEXT[])) AS u
+		LEFT JOIN `+valuedate.Rows+` AS vd ON vd.payment = u.payment AND vd.claim = u.claim`, payments, claims)
 	if err != nil {
 		return err
 	}
@@ -68,7 +73,12 @@ func findChannels(ctx context.Context, tx store.Tx, postings []posting) error {
 			}
 		}
 	}
+	days := map[string]string{}
+	for _, f := range found {
+		days[f.Source] = f.Day
+	}
 	for i, p := range postings {
+		postings[i].Day = days[p.Source]
 		if account := accounts[p.Source]; account != "" && p.Account == journal.Cash {
 			postings[i].Account = account
 		}

@@ -11,7 +11,7 @@ import (
 	"meridian/internal/web"
 )
 
-// roundingAccount exists only in the summary journal, whose amounts are whole minor units.
+// roundingAccount takes what the rounding of tax and of the summary journal leaves over.
 const roundingAccount = "expense/rounding"
 
 // chartAccount is an account with the accountant's name for it, and the code that the summary journal suggests.
@@ -37,7 +37,10 @@ func chart() []chartAccount {
 		{vouchers.CardsUnused, "2130", web.Mark("Unused hotspot cards")},
 		{"liability/partner", "2200", web.Mark("Payable to partners")},
 		{"liability/tax-payable", "2300", web.Mark("Tax payable")},
+		{accruedTax, "2310", web.Mark("Accrued tax")},
+		{deferredRevenue, "2400", web.Mark("Deferred revenue")},
 		{journal.OpeningBalances, "3000", web.Mark("Opening balances")},
+		{earlierPeriods, "3010", web.Mark("Deferrals and accruals of earlier periods")},
 		{journal.RevenueRecurring, "4000", web.Mark("Subscription revenue")},
 		{journal.RevenueBundles + "internet", "4001", web.Mark("Bundles: internet")},
 		{journal.RevenueBundles + "voice", "4002", web.Mark("Bundles: telephone")},
@@ -56,6 +59,7 @@ func chart() []chartAccount {
 		{"income/manual-credits", "4800", web.Mark("Manual credits")},
 		{"income/credit-notes", "4800", web.Mark("Credit notes")},
 		{taxIncluded, "4900", web.Mark("Tax included in prices")},
+		{deferralChange, "4950", web.Mark("Change in deferred revenue")},
 		{journal.Allowances, "6000", web.Mark("Bonuses and allowances")},
 		{journal.OverrunAbsorbed, "6010", web.Mark("Usage not charged to customers")},
 		{"expense/bad-debt", "6100", web.Mark("Bad debts")},

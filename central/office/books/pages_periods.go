@@ -30,6 +30,12 @@ func periodsPage(r *console.Request) error {
 		}},
 		{Title: web.T(r, "Closed on"), Cell: func(p row) web.Cell { return web.TimeCell(r, p.ClosedAt) }},
 		{Title: web.T(r, "Closed by"), Cell: func(p row) web.Cell { return web.ID(p.ClosedBy) }},
+		{Hide: r.Query("export") != "", Cell: func(p row) web.Cell {
+			if p.State == "running" || p.State == "open" && r.Can(access.BooksClose) {
+				return web.Custom(web.Group())
+			}
+			return web.Link(web.T(r, "Checks"), web.Path(periodsPath, p.Month, "close"))
+		}},
 		{Hide: !r.Can(access.BooksClose), Cell: func(p row) web.Cell {
 			switch {
 			case p.State == "open":
@@ -55,18 +61,6 @@ func readPeriod(r *console.Request) (AccountingPeriod, error) {
 
 func periodHead(r *console.Request, title string) web.Head {
 	return web.Head{Title: title, Back: web.Action{Label: web.T(r, "Periods"), Href: periodsPath}}
-}
-
-func closePage(r *console.Request) error {
-	p, err := readPeriod(r)
-	if err != nil {
-		return err
-	}
-	if r.Submitted() && r.Submit(web.Path("/v1/books/periods", p.Month, "close"), closeRequest{WithoutWaiting: r.Form.Checked("without_waiting")}, nil) {
-		return r.Redirect(periodsPath, web.T(r, "The month is closed."))
-	}
-	title := web.T(r, "Close {month}", monthName(r, p.Month))
-	return r.Render(web.Plain(title), web.Header(periodHead(r, title)), closeForm(p, r.Form))
 }
 
 func reopenPage(r *console.Request) error {

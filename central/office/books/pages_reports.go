@@ -15,7 +15,7 @@ import (
 func branchesPage(r *console.Request) error {
 	type row = BranchRow
 	t := table[row]{r, func(b row) string { return b.Currency }, func(b row) bool { return b.Entity == "" }}
-	return reportPage[row]{currency: t.currency, note: web.T(r, "The ledger's income is after partners' shares, and loses its tax only when that is invoiced. The report Revenue is always without tax."), List: console.List[row]{
+	return reportPage[row]{currency: t.currency, note: web.T(r, "The ledger's income is without tax and partners' shares."), List: console.List[row]{
 		Title: web.T(r, "Revenue and cash"), Path: "/v1/books/branches", Filters: append(dateFilters(r), entityFilter(r)),
 		Columns: []web.Column[row]{
 			t.label(web.T(r, "Legal entity"), func(b row) web.Cell { return web.Text(b.EntityName) }),
@@ -28,6 +28,7 @@ func branchesPage(r *console.Request) error {
 			t.amount(web.T(r, "Of closed periods"), func(b row) string { return b.Late }),
 			t.amount(web.T(r, "Cash received"), func(b row) string { return b.Received }),
 			t.amount(web.T(r, "Paid out"), func(b row) string { return b.PaidOut }),
+			t.amount(web.T(r, "Other income"), func(b row) string { return b.Other }),
 		}}}.serve(r)
 }
 
@@ -73,6 +74,8 @@ func kindNames() map[string]string {
 		"bundle":       web.Mark("Parts of bundles"),
 		"hotspot_sale": web.Mark("Sale of hotspot cards"), "hotspot_payment": web.Mark("Payment for used hotspot cards"),
 		"hotspot_use": web.Mark("Hotspot cards"), "hotspot_expiry": web.Mark("Expired hotspot cards"),
+		balancesKind: web.Mark("Month end: debts and prepayments"), taxKind: web.Mark("Month end: accrued tax"),
+		deferralKind: web.Mark("Month end: deferred revenue"), openingKind: web.Mark("Opening entry"),
 		shareKind: web.Mark("Partner's share"), payoutKind: web.Mark("Payout to a partner"),
 	}
 }
@@ -80,9 +83,7 @@ func kindNames() map[string]string {
 func journalFilters(r *console.Request) []web.Field {
 	var accounts, kinds []web.Option
 	for _, a := range chart() {
-		if a.account != roundingAccount {
-			accounts = append(accounts, web.Option{Value: a.account, Label: web.T(r, a.name)})
-		}
+		accounts = append(accounts, web.Option{Value: a.account, Label: web.T(r, a.name)})
 	}
 	for kind, name := range kindNames() {
 		kinds = append(kinds, web.Option{Value: kind, Label: web.T(r, name)})
@@ -184,7 +185,7 @@ func summaryPage(r *console.Request) error {
 		Columns: []web.Column[row]{
 			t.label(web.T(r, "Legal entity"), func(l row) web.Cell { return web.Cell{Text: l.EntityName, Export: l.Entity} }),
 			t.text(web.T(r, "Code"), func(l row) string { return l.Code }),
-			t.text(web.T(r, "Name"), func(l row) string { return web.T(r, l.Name) }),
+			t.text(web.T(r, "Name"), func(l row) string { return l.title(r) }),
 			t.currencyColumn(),
 			t.amount(web.T(r, "Debit"), func(l row) string { return l.Debit }),
 			t.amount(web.T(r, "Credit"), func(l row) string { return l.Credit }),

@@ -25,6 +25,9 @@ type closedPeriod struct {
 	Frozen   struct {
 		Entities map[string]string `json:"entities"` // by region
 		Shares   []shareBasis      `json:"shares"`
+		End      *monthEnd         `json:"month_end,omitempty"` // nil if a release without month-end entries closed it
+		Opening  *monthEnd         `json:"opening,omitempty"`
+		Checks   []periodCheck     `json:"checks,omitempty"`
 	}
 }
 
@@ -141,6 +144,10 @@ func (s *service) closePeriod(ctx context.Context, tx store.Tx, c *api.Call, in 
 	if err := s.mayClose(ctx, in); err != nil {
 		return out, err
 	}
+	ends, checks, err := s.finalFigures(ctx, in.Month)
+	if err != nil {
+		return out, err
+	}
 	if err := lockForClosing(ctx, tx); err != nil {
 		return out, err
 	}
@@ -174,6 +181,13 @@ func (s *service) closePeriod(ctx context.Context, tx store.Tx, c *api.Call, in 
 		if p.Frozen.Shares, err = s.shareBases(ctx, p.Month); err != nil {
 			return out, err
 		}
+		p.Frozen.End, p.Frozen.Checks, p.Frozen.Opening = ends.of(p.Month), checks[p.Month], nil
+		if p.Frozen.End == nil && s.figures != nil { // nothing was booked yet
+			p.Frozen.End = &monthEnd{Day: wholeMonth(p.Month).Through}
+		}
+		if ends.opening == ends.of(addMonths(p.Month, -1)) {
+			p.Frozen.Opening = ends.opening
+		}
 		if _, err := db.Exec(ctx, tx, "close a month", `INSERT INTO accounting_periods (month, closed_at, closed_by, frozen) VALUES ($1, $2, $3, $4)`,
 			p.Month, p.ClosedAt, p.ClosedBy, p.Frozen); err != nil {
 			return out, err
@@ -181,6 +195,28 @@ func (s *service) closePeriod(ctx context.Context, tx store.Tx, c *api.Call, in 
 	}
 	c.Object, c.After = "period/"+in.Month, map[string]any{"state": "closed", "without_waiting": in.WithoutWaiting}
 	return AccountingPeriod{Month: in.Month, State: "closed", ClosedAt: p.ClosedAt, ClosedBy: p.ClosedBy, CanReopen: true}, nil
+}
+
+// finalFigures returns what a close keeps of the open months up to one. It runs before the books are locked.
+func (s *service) finalFigures(ctx context.Context, month string) (monthEnds, map[string][]periodCheck, error) {
+	ends, err := s.monthEnds(ctx, DateRange{"1970-02-01", wholeMonth(month).Through}, closeWait)
+	if err != nil {
+		return ends, nil, err
+	}
+	if ends.behind {
+		return ends, nil, errBehind()
+	}
+	last, err := store.Read(ctx, s.Reports, "books.last", lastClosed)
+	if err != nil {
+		return ends, nil, err
+	}
+	checks := map[string][]periodCheck{}
+	for ; month > last && ends.of(month) != nil; month = addMonths(month, -1) {
+		if checks[month], err = s.runChecks(ctx, month, ends); err != nil {
+			return ends, nil, err
+		}
+	}
+	return ends, checks, nil
 }
 
 // mayClose checks that the month is over and complete, and books what is left of it. It works outside the closing

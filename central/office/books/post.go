@@ -41,7 +41,8 @@ type posting struct {
 	AtUs                        int64
 	Debit, Credit               sum
 	Region                      string
-	Summed                      bool // it goes into the region's daily summary
+	Day                         string // replaces the day of AtUs
+	Summed                      bool   // it goes into the region's daily summary
 }
 
 // cursor is how far an epoch's entries are booked, and how many the centre has.
@@ -103,6 +104,7 @@ func (s *service) postBatches(ctx context.Context) (more bool, err error) {
 type side struct {
 	Source, Kind, Account, Unit string
 	AtUs, Amount                int64
+	Day                         string
 }
 
 func (p *posting) add(amount int64) {
@@ -140,16 +142,20 @@ func (s *service) postEntries(ctx context.Context, c cursor, last int64) error {
 	for seq := c.Done + 1; seq <= last; seq++ {
 		sources = append(sources, prefix+strconv.FormatInt(seq, 10))
 	}
+	var days map[int64]string
 	sides, err := store.Read(ctx, s.DB, "books.entries", func(ctx context.Context, tx store.Tx) ([]side, error) {
 		sides, err := readSides(ctx, tx, sources)
 		if err != nil {
+			return nil, err
+		}
+		if days, err = s.dater.Days(ctx, tx, c.Region, c.Epoch, c.Done, last, false); err != nil {
 			return nil, err
 		}
 		derived, err := cockroach.DerivedJournals(ctx, tx, c.Region, c.Epoch, c.Done, last)
 		for _, j := range derived {
 			for _, p := range j.Postings {
 				sides = append(sides,
-					side{Kind: j.Kind, Account: p.Account, Unit: string(p.Unit), AtUs: j.At, Amount: p.Amount})
+					side{Source: j.Source, Kind: j.Kind, Account: p.Account, Unit: string(p.Unit), AtUs: j.At, Amount: p.Amount})
 			}
 		}
 		return sides, err
@@ -161,10 +167,12 @@ func (s *service) postEntries(ctx context.Context, c cursor, last int64) error {
 	places := map[side]int{}
 	for _, p := range sides {
 		account, _, _ := strings.Cut(p.Account, ":")
-		key := side{Kind: p.Kind, Account: account, Unit: p.Unit, AtUs: p.AtUs - p.AtUs%quarter}
+		seq, _ := strconv.ParseInt(strings.TrimPrefix(p.Source, prefix), 10, 64) // the sources were made above
+		key := side{Day: days[seq], Kind: p.Kind, Account: account, Unit: p.Unit, AtUs: p.AtUs - p.AtUs%quarter}
 		if _, known := places[key]; !known {
 			places[key] = len(postings)
-			postings = append(postings, posting{Kind: key.Kind, Account: account, Unit: key.Unit, AtUs: key.AtUs, Region: c.Region, Summed: true})
+			postings = append(postings, posting{Kind: key.Kind, Account: account, Unit: key.Unit, AtUs: key.AtUs,
+				Day: key.Day, Region: c.Region, Summed: true})
 		}
 		postings[places[key]].add(p.Amount)
 	}
@@ -194,6 +202,9 @@ func (s *service) postJournals(ctx context.Context) (int, error) {
 		if err := findChannels(ctx, tx, postings); err != nil {
 			return nil, err
 		}
+		if err := s.dateLateEntries(ctx, tx, postings); err != nil {
+			return nil, err
+		}
 		return postings, findRegions(ctx, tx, postings)
 	})
 	if err != nil || len(sources) == 0 {
@@ -202,6 +213,28 @@ func (s *service) postJournals(ctx context.Context) (int, error) {
 	return len(sources), s.book(ctx, postings, len(sources), func(ctx context.Context, tx store.Tx) (int64, error) {
 		return corerows.MarkBooked(ctx, tx, sources)
 	})
+}
+
+// dateLateEntries dates the charges that a lost region has sent after its epoch had ended.
+func (s *service) dateLateEntries(ctx context.Context, tx store.Tx, postings []posting) error {
+	for i := range postings {
+		p := &postings[i]
+		if i > 0 && postings[i-1].Source == p.Source {
+			p.Day = postings[i-1].Day
+			continue
+		}
+		var region string
+		var epoch, seq int64
+		if n, _ := fmt.Sscanf(strings.ReplaceAll(p.Source, "/", " "), "late %s %d %d", &region, &epoch, &seq); n < 3 {
+			continue
+		}
+		days, err := s.dater.Days(ctx, tx, region, epoch, seq-1, seq, true)
+		if err != nil {
+			return err
+		}
+		p.Day = days[seq]
+	}
+	return nil
 }
 
 // findRegions gives all postings of a journal one region, so that each region's books balance: the one in the journal's
@@ -293,7 +326,7 @@ func (s *service) fold(postings []posting, closed string) (lines, totals lineSum
 		if !journal.Unit(p.Unit).IsMoney() {
 			continue
 		}
-		dated := time.UnixMicro(p.AtUs).In(s.zone).Format(time.DateOnly)
+		dated := cmp.Or(p.Day, time.UnixMicro(p.AtUs).In(s.zone).Format(time.DateOnly))
 		if !isDay(dated) { // of a malformed entry in suspense
 			dated = s.today()
 		}

@@ -64,3 +64,12 @@ func (a sum) text(currency string) string {
 	places := max(len(strings.TrimRight(fraction, "0")), money.Currency(currency).Places())
 	return strings.TrimSuffix(whole+"."+fraction[:places], ".")
 }
+
+// MarshalText implements encoding.TextMarshaler with an exact decimal.
+func (a sum) MarshalText() ([]byte, error) { return []byte(a.text("")), nil }
+
+// UnmarshalText implements encoding.TextUnmarshaler.
+func (a *sum) UnmarshalText(text []byte) error {
+	whole, fraction, _ := strings.Cut(string(text), ".")
+	return a.Scan(whole + (fraction + "000000")[:6])
+}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"unicode"
 
@@ -89,27 +90,55 @@ type SummaryLine struct {
 	Name       string `json:"name,omitempty"`
 	Debit      string `json:"debit"`
 	Credit     string `json:"credit"`
+	Branch     string `doc:"On deferred revenue: the acquired branch." json:"branch,omitempty"`
+	BranchName string `json:"branch_name,omitempty"`
+	Opening    bool   `doc:"It belongs to the opening entry of deferrals and accruals." json:"opening,omitempty"`
 }
 
 // movements returns the net movement by currency, entity and code. It is the rounded closing balance less the rounded
 // opening balance, so the exports of consecutive periods add up to the rounded balance. What is left over in a journal
 // goes to the rounding account.
-func movements(totals []total, codeOf func(account string) string) map[[3]string]sum {
-	opening, closing := map[[3]string]sum{}, map[[3]string]sum{}
+func movements(totals []total, codeOf func(account string) string) map[summaryKey]sum {
+	opening, closing := map[summaryKey]sum{}, map[summaryKey]sum{}
 	for _, t := range totals {
-		k := [3]string{t.Currency, t.Entity, codeOf(rolledUp(t.Account))}
+		k := summaryKey{t.Currency, t.Entity, codeOf(rolledUp(t.Account)), t.Branch, t.Kind == openingKind && !t.Before}
 		if closing[k] = closing[k].plus(t.balance()); t.Before {
 			opening[k] = opening[k].plus(t.balance())
 		}
 	}
-	out := map[[3]string]sum{}
-	for k := range closing {
-		moved, rest := closing[k].rounded(k[0]).minus(opening[k].rounded(k[0])), [3]string{k[0], k[1], codeOf(roundingAccount)}
-		out[k] = out[k].plus(moved)
-		out[rest] = out[rest].minus(moved)
+	out := map[summaryKey]sum{}
+	move := func(k summaryKey, amount sum) {
+		rest := summaryKey{k.currency, k.entity, codeOf(roundingAccount), "", k.opening}
+		out[k] = out[k].plus(amount)
+		out[rest] = out[rest].minus(amount)
 	}
-	maps.DeleteFunc(out, func(_ [3]string, a sum) bool { return a.sign() == 0 })
+	for _, k := range slices.Collect(maps.Keys(closing)) {
+		if own, amount := k, closing[k]; k.opening { // the month's own line starts from the opening entry
+			own.opening = false
+			move(k, opening[own].plus(amount).rounded(k.currency).minus(opening[own].rounded(k.currency)))
+			opening[own], closing[own] = opening[own].plus(amount), closing[own].plus(amount)
+			delete(closing, k)
+		}
+	}
+	for k := range closing {
+		move(k, closing[k].rounded(k.currency).minus(opening[k].rounded(k.currency)))
+	}
+	maps.DeleteFunc(out, func(_ summaryKey, a sum) bool { return a.sign() == 0 })
 	return out
+}
+
+// summaryKey names a line of the summary journal.
+type summaryKey struct {
+	currency, entity, code, branch string
+	opening                        bool
+}
+
+// compare puts each entity's opening entry before its other lines.
+func (k summaryKey) compare(o summaryKey) int {
+	order := func(k summaryKey) []string {
+		return []string{k.currency, k.entity, strconv.FormatBool(!k.opening), k.code, k.branch}
+	}
+	return slices.Compare(order(k), order(o))
 }
 
 func (s *service) summary(ctx context.Context, _ *api.Call, in entityQuery) (Report[SummaryLine], error) {
@@ -128,14 +157,20 @@ func (s *service) summary(ctx context.Context, _ *api.Call, in entityQuery) (Rep
 			own[a.Code] = a.Name
 		}
 	}
-	v, err := view(ctx, s, &out, in.Entity)
+	v, err := view(ctx, s, &out, in)
 	moved, totals := movements(v.totals, func(account string) string { return cmp.Or(codes[account], account) }), map[string]turnover{}
-	for _, k := range sortedKeys(moved) {
-		currency, entity, code := k[0], k[1], k[2]
+	branches := map[string]string{}
+	for _, t := range v.totals {
+		branches[t.Branch] = max(branches[t.Branch], t.BranchName)
+	}
+	for _, k := range slices.SortedFunc(maps.Keys(moved), summaryKey.compare) {
+		currency, entity, code := k.currency, k.entity, k.code
 		debit, credit := moved[k].sides()
 		totals[currency] = totals[currency].plus(debit, credit)
 		out.Items = append(out.Items, SummaryLine{Currency: currency, Date: out.Through, Reference: strings.Join([]string{entity, currency, out.From, out.Through}, "_"),
-			Entity: entity, EntityName: entityName(v.directory, entity), Code: code, Name: cmp.Or(entered[code], own[code], code), Debit: debit.text(currency), Credit: credit.text(currency)})
+			Entity: entity, EntityName: entityName(v.directory, entity), Code: code, Name: cmp.Or(entered[code], own[code], code),
+			Debit: debit.text(currency), Credit: credit.text(currency),
+			Branch: k.branch, BranchName: branches[k.branch], Opening: k.opening})
 	}
 	for _, currency := range slices.Sorted(maps.Keys(totals)) {
 		out.Totals = append(out.Totals, SummaryLine{Currency: currency, Debit: totals[currency].debit.text(currency), Credit: totals[currency].credit.text(currency)})

@@ -41,6 +41,7 @@ func Register(env *feature.Env, c *customers.Service, inv *invoices.Service) *Se
 	env.Core.Changes.Subscribe(s.observe)
 	c.Hold(customers.Holder{Name: "collection_holds", Export: s.exportHolds, Erase: eraseHolds})
 	env.Jobs.Schedule(jobs.Kind{Name: RunJob, Run: s.run}, jobs.Every(time.Hour))
+	env.Jobs.Register(jobs.Kind{Name: reviewJob, Run: jobs.Steps(s.reviewFees)})
 	env.Holds.Add(restorehold.Kind{Name: restorehold.Collections, Jobs: []string{RunJob}})
 	env.Agenda.Add(agenda.Task{Name: "collect debts", Next: s.nextOpening})
 	return s

@@ -21,8 +21,10 @@ import (
 
 	"meridian/central/accounts"
 	"meridian/central/fault"
+	"meridian/central/office/collections"
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/valuedate"
 	"meridian/central/office/invoices"
 	"meridian/central/payments"
 	"meridian/central/store"
@@ -53,6 +55,7 @@ type Payment struct {
 	Method    string         // such as bank, card or cash; default: Channel
 	Reference string         // shown with the payment, and kept when the customer is erased
 	Invoice   string         // the id of the invoice to settle first; optional, and not checked
+	Received  string         // the day on which the bank or agent got the money, as YYYY-MM-DD; default: today
 }
 
 // Receipt is a booked payment.
@@ -121,11 +124,13 @@ func (s *Service) ReceiveTx(ctx context.Context, tx store.Tx, in ...Payment) ([]
 	out := make([]Receipt, len(in))
 	var fresh []payments.Deposit
 	var targets []invoices.Target
+	var days []string
 	for i, p := range in {
 		p.Currency = cmp.Or(p.Currency, s.env.Installation.Currency)
 		at := slices.IndexFunc(before, func(b payments.Payment) bool { return b.Key == keys[i] })
 		if at < 0 {
 			fresh = append(fresh, payments.Deposit{Key: keys[i], Account: p.Account, Amount: p.Amount, Currency: p.Currency, Method: cmp.Or(p.Method, p.Channel), Reference: p.Reference})
+			days = append(days, p.Received)
 			if p.Invoice != "" {
 				targets = append(targets, invoices.Target{Key: keys[i], Invoice: p.Invoice})
 			}
@@ -136,7 +141,7 @@ func (s *Service) ReceiveTx(ctx context.Context, tx store.Tx, in ...Payment) ([]
 				"the channel has already reported this id with another account or amount", "check the payment with the channel; a new payment needs a new id")
 		}
 	}
-	made, err := s.deposit(ctx, tx, fresh, targets)
+	made, err := s.deposit(ctx, tx, fresh, targets, days)
 	if err != nil {
 		return nil, err
 	}
@@ -148,14 +153,29 @@ func (s *Service) ReceiveTx(ctx context.Context, tx store.Tx, in ...Payment) ([]
 	return out, nil
 }
 
-func (s *Service) deposit(ctx context.Context, tx store.Tx, in []payments.Deposit, targets []invoices.Target) ([]payments.Payment, error) {
+// deposit books payments. days has the value date of each.
+func (s *Service) deposit(
+	ctx context.Context, tx store.Tx, in []payments.Deposit, targets []invoices.Target, days []string,
+) ([]payments.Payment, error) {
 	if len(in) == 0 {
 		return nil, nil
 	}
 	if err := invoices.NameInvoices(ctx, tx, targets...); err != nil {
 		return nil, err
 	}
-	return s.env.Core.Payments.DepositsTx(ctx, tx, in)
+	made, err := s.env.Core.Payments.DepositsTx(ctx, tx, in)
+	if err != nil {
+		return nil, err
+	}
+	dates := make([]valuedate.Date, len(made))
+	for i := range made {
+		dates[i] = valuedate.Date{Payment: made[i].ID, Day: days[i], At: made[i].At}
+	}
+	earlier, err := valuedate.Record(ctx, tx, s.env, dates...)
+	if err != nil {
+		return nil, err
+	}
+	return made, collections.ReviewLateFees(ctx, tx, s.env, earlier)
 }
 
 // Find returns a channel's payment, or a fault.NotFound.

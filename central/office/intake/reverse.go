@@ -7,6 +7,7 @@ import (
 
 	"meridian/central/fault"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/valuedate"
 	"meridian/central/payments"
 	"meridian/central/store"
 	"meridian/internal/money"
@@ -19,6 +20,7 @@ type Reversal struct {
 	ID        string       // the channel's id of the reversal; default: PaymentID, which allows one reversal
 	Amount    money.Amount // 0 for all that is not reversed yet
 	Reason    string
+	Day       string // on which it took effect at the bank or agent, as YYYY-MM-DD; default: today
 }
 
 // Reversed is a booked reversal.
@@ -66,6 +68,10 @@ func (s *Service) ReverseTx(ctx context.Context, tx store.Tx, r Reversal) (Rever
 	}
 	claim, err := s.env.Core.Payments.ChargebackTx(ctx, tx, payments.Taken{Payment: p.ID, Amount: r.Amount, Reason: r.Reason})
 	if err != nil {
+		return Reversed{}, err
+	}
+	date := valuedate.Date{Payment: p.ID, Claim: claim.ID, Day: r.Day, At: claim.At}
+	if _, err := valuedate.Record(ctx, tx, s.env, date); err != nil {
 		return Reversed{}, err
 	}
 	_, err = db.Exec(ctx, tx, "store a reversal", `INSERT INTO channel_reversals (id, channel, payment, claim, amount) VALUES ($1, $2, $3, $4, $5)`,

@@ -11,6 +11,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/db"
 	"meridian/central/office/internal/readtx"
+	"meridian/central/office/internal/tz"
 	"meridian/central/office/invoices"
 	"meridian/central/payments"
 	"meridian/central/store"
@@ -72,6 +73,7 @@ type depositRequest struct {
 	Channel   string         `doc:"Where the payment came from, such as a gateway's name." json:"channel,omitempty"`
 	ID        string         `doc:"The channel's id of the payment." json:"channel_payment_id,omitempty"`
 	Invoice   string         `doc:"The number or id of the invoice to settle first." json:"invoice,omitempty"`
+	Received  string         `doc:"The day on which the bank or agent got the money, at most 90 days ago. Default: today." json:"received_on,omitempty"`
 }
 
 // Deposit is the response of POST /v1/deposits.
@@ -105,6 +107,9 @@ func (s *Service) takePayments(ctx context.Context, tx store.Tx, calls []*api.Ca
 	var withID, withoutID []Payment
 	var keys []string
 	for i := range in {
+		if err := s.checkReceived(in[i].Received); err != nil {
+			return nil, err
+		}
 		p, err := in[i].payment(ctx, tx)
 		switch {
 		case err != nil:
@@ -142,7 +147,8 @@ func (s *Service) takePayments(ctx context.Context, tx store.Tx, calls []*api.Ca
 func (in *depositRequest) hasID() bool { return in.Channel != "" || in.ID != "" }
 
 func (in *depositRequest) payment(ctx context.Context, tx store.Tx) (p Payment, err error) {
-	p = Payment{Channel: in.Channel, ID: in.ID, Account: in.Account, Currency: in.Currency, Method: in.Method, Reference: in.Reference}
+	p = Payment{Channel: in.Channel, ID: in.ID, Account: in.Account, Currency: in.Currency, Method: in.Method, Reference: in.Reference,
+		Received: in.Received}
 	if err := checkOpen(in.Channel); err != nil {
 		return p, err
 	}
@@ -151,6 +157,21 @@ func (in *depositRequest) payment(ctx context.Context, tx store.Tx) (p Payment, 
 	}
 	p.Invoice, err = InvoiceOf(ctx, tx, "invoice", in.Account, in.Invoice)
 	return p, err
+}
+
+// maxDaysBack bounds a value date that a person or a program enters.
+const maxDaysBack = 90
+
+func (s *Service) checkReceived(text string) error {
+	if text == "" {
+		return nil
+	}
+	today := invoices.Day(s.env.Now().In(tz.Of(s.env.Installation)))
+	day, err := time.Parse(time.DateOnly, text)
+	if err != nil || day.After(today) || day.Before(today.AddDate(0, 0, -maxDaysBack)) {
+		return fault.Bad("received_on", text, "this is not one of the last 90 days", "write it as YYYY-MM-DD, or leave it out")
+	}
+	return nil
 }
 
 // checkOpen refuses the channels whose payments need a shift or a voucher.
@@ -168,6 +189,7 @@ func (s *Service) receiveWithoutID(ctx context.Context, tx store.Tx, keys []stri
 	for len(all) < len(in) {
 		var deposits []payments.Deposit
 		var targets []invoices.Target
+		var days []string
 		for i := len(all); i < len(in); i++ {
 			p := &in[i]
 			if slices.ContainsFunc(deposits, func(d payments.Deposit) bool { return d.Account == p.Account }) {
@@ -175,11 +197,12 @@ func (s *Service) receiveWithoutID(ctx context.Context, tx store.Tx, keys []stri
 			}
 			deposits = append(deposits, payments.Deposit{Key: keys[i], Account: p.Account, Amount: p.Amount,
 				Currency: cmp.Or(p.Currency, s.env.Installation.Currency), Method: p.Method, Reference: p.Reference})
+			days = append(days, p.Received)
 			if p.Invoice != "" {
 				targets = append(targets, invoices.Target{Key: keys[i], Invoice: p.Invoice})
 			}
 		}
-		made, err := s.deposit(ctx, tx, deposits, targets)
+		made, err := s.deposit(ctx, tx, deposits, targets, days)
 		for i := 0; i < len(made) && err == nil; i++ {
 			duplicateOf[made[i].ID], err = flagDuplicate(ctx, tx, &made[i])
 		}

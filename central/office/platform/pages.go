@@ -80,6 +80,8 @@ func title(ctx context.Context, kind string) string {
 		return web.T(ctx, "Bill accounts")
 	case "billing.final":
 		return web.T(ctx, "Issue a final invoice")
+	case "collections.late-fees":
+		return web.T(ctx, "Review of late fees")
 	case "billing.credits":
 		return web.T(ctx, "Issue credit notes for refunds")
 	case "projection.rebuild":

@@ -147,7 +147,7 @@ func (b *batch) splitByComponent(e *journal.Entry, t *terms) {
 // row for each part.
 func (b *batch) addFee(e *journal.Entry, t *terms, amount money.Amount) {
 	key := Charge{Account: e.Account, Subscription: e.Subscription, Offering: e.Offering, Component: e.Component(), Currency: money.Currency(e.Unit)}
-	due := time.UnixMicro(e.At).Unix()
+	due := t.due(e)
 	from, to, discount := due, due, feeDiscount(e, amount)
 	start, err := journal.PeriodOf(e.Ref)
 	kind := e.Kind
@@ -157,14 +157,8 @@ func (b *batch) addFee(e *journal.Entry, t *terms, amount money.Amount) {
 	switch kind {
 	case journal.KindRecurring, journal.KindOwed:
 		key.Kind = Fee
-		advance, recurring := t.advance[key.Component]
 		if err == nil {
 			from, to = start, start+e.Quantity
-		}
-		if err == nil && advance {
-			due = start
-		} else if err == nil && recurring {
-			due = start + e.Quantity
 		}
 	case journal.KindOneTime:
 		key.Kind = OneTime

@@ -113,7 +113,8 @@ func questions() []question {
 	return []question{
 		{web.Mark("What do we earn?"), []definition{revenueReport(), ledgerReport(), arpuReport(), recurringReport()}},
 		{web.Mark("Are we paid?"), []definition{
-			billedReport(), paymentsReport(), receivablesReport(), debtorsReport(), adjustmentsReport(),
+			billedReport(), paymentsReport(), receivablesReport(), debtorsReport(), balancesReport(), deferredReport(),
+			adjustmentsReport(),
 		}},
 		{web.Mark("Who comes, stays and leaves?"), []definition{
 			baseReport(), activityReport(), cohortsReport(), terminationsReport(), planChangesReport(),

@@ -4,6 +4,7 @@ import (
 	"maps"
 
 	"meridian/central/internal/corerows"
+	"meridian/central/office/internal/valuedate"
 	"meridian/central/office/invoices"
 	"meridian/central/office/vouchers"
 )
@@ -114,14 +115,24 @@ func paymentFacts() []fact {
 			columns: columns{"day": dayOfMicros(`x.at_us`), "currency": payment + `.currency`, "method": payment + `.method`,
 				"channel": `CASE WHEN ` + key + ` LIKE 'channel:%' THEN split_part(` + key + `, ':', 2) ELSE 'manual' END`}}
 	}
+	received := of(`payments AS x`, `x`).with(columns{"payments": `1`, "received": `x.amount`})
+	reversed := of(`claims AS x JOIN payments AS p ON p.id = x.payment`, `p`).and(`x.kind = 'chargeback'`).
+		with(columns{"reversed": `x.amount`})
 	return []fact{
-		of(`payments AS x`, `x`).with(columns{"payments": `1`, "received": `x.amount`}),
-		of(`claims AS x JOIN payments AS p ON p.id = x.payment`, `p`).and(`x.kind = 'chargeback'`).with(columns{"reversed": `x.amount`}),
+		received.and(`NOT ` + valuedate.BookedBy(`x.id`, `''`, `@through`)), received.onValueDate(`x.id`, `''`),
+		reversed.and(`NOT ` + valuedate.BookedBy(`p.id`, `x.id`, `@through`)), reversed.onValueDate(`p.id`, `x.id`),
 		cardFacts(`x.kind IN ('`+vouchers.CardSale+`', '`+vouchers.CardPayment+`') AND x.method <> 'unpaid'`, columns{"channel": `'hotspot'`, "method": `x.method`,
 			"payments": oneIf(`x.gross > 0`), "received": `greatest(x.gross, 0)`, "reversed": `greatest(0 - x.gross, 0)`}),
 		historyFacts("payment").and(`x.kind NOT IN ('bonus', 'adjustment', 'transfer')`).with(columns{
 			"method": `x.kind`, "payments": oneIf(`x.amount > 0`), "received": `greatest(x.amount, 0)`, "reversed": `greatest(0 - x.amount, 0)`}),
 	}
+}
+
+// onValueDate keeps to the payments or reversals that have a value date, and counts them on that day.
+func (f fact) onValueDate(payment, claim string) fact {
+	f.where = `vd.booked BETWEEN @from AND @through`
+	return f.join(` JOIN ` + valuedate.Rows + ` AS vd ON vd.payment = ` + payment + ` AND vd.claim = ` + claim).
+		with(columns{"day": `vd.booked`})
 }
 
 // bookFacts are the general ledger's daily sums.

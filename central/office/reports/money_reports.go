@@ -31,7 +31,7 @@ func ledgerReport() definition {
 			sumOf("difference", web.Mark("Difference"), moneyKind, `income + tax + shares - absorbed - booked`).ofBooks(),
 			total("tax", web.Mark("Invoiced tax"), moneyKind).ofBooks(),
 			total("shares", web.Mark("Partners' shares"), moneyKind).ofBooks(),
-			total("income", web.Mark("Income in the ledger"), moneyKind).ofBooks(),
+			total("income", web.Mark("Income before month-end entries"), moneyKind).ofBooks(),
 		},
 	}
 }

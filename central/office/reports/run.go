@@ -104,6 +104,7 @@ func (s *Service) parameters(p *plan, c catalog) parameters {
 		out["filter_"+key] = texts(values)
 	}
 	c.addLookups(out, asOf)
+	out["plan_zones"] = c.zones()
 	out.addTax(c.tax)
 	s.addMonths(out, p.period)
 	if p.name == recurringName {

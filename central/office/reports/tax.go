@@ -118,15 +118,20 @@ func minorUnits() parameter {
 
 // includedTaxFacts take the tax out of the revenue of manual charges and credits, and of notes that moved money.
 func includedTaxFacts() []fact {
+	manual := manualTaxFacts()
+	notes := fact{from: `invoices AS x`, columns: manual.columns,
+		where: inTimes(`x.created_at`) + ` AND x.kind IN ('credit_note', 'debit_note') AND x.state <> 'draft' AND NOT x.booked AND x.tax <> 0`}
+	return []fact{manual.with(columns{"revenue": `0 - ` + taxOf(`t.rate > 0`), "charged": taxOf(`t.rate < 0`)}),
+		notes.with(columns{"revenue": `0 - x.tax`})}
+}
+
+// manualTaxFacts are the manual charges and credits that have tax.
+func manualTaxFacts() fact {
 	day, plans := dayOf(`x.created_at`), chargeTaxBasis()
-	of := columns{"day": day, "currency": `x.currency`, "kind": `x.kind`}
-	manual := fact{from: postpaid.ManualAmounts + ` AS x LEFT JOIN buckets AS h ON h.id = x.account || '/cash'` +
+	return fact{from: postpaid.ManualAmounts + ` AS x LEFT JOIN buckets AS h ON h.id = x.account || '/cash'` +
 		withTaxRate(taxBasis{home: `h.home`, code: plans.code, day: `coalesce(x.last_day, ` + day + `)`, net: plans.net, known: `NULL::INT8`,
 			scheduled: `tr.rate`, invoiced: `x.invoice <> ''`, line: `l.ref = x.id`}),
-		where: inTimes(`x.created_at`) + ` AND t.rate <> 0`, columns: of}
-	notes := fact{from: `invoices AS x`, columns: of,
-		where: inTimes(`x.created_at`) + ` AND x.kind IN ('credit_note', 'debit_note') AND x.state <> 'draft' AND NOT x.booked AND x.tax <> 0`}
-	return []fact{manual.with(columns{"revenue": `0 - ` + taxOf(`t.rate > 0`), "charged": taxOf(`t.rate < 0`)}), notes.with(columns{"revenue": `0 - x.tax`})}
+		where: inTimes(`x.created_at`) + ` AND t.rate <> 0`, columns: columns{"day": day, "currency": `x.currency`, "kind": `x.kind`}}
 }
 
 // returnedTaxFacts cancel the credit by which a document returns the tax on a refunded net price. The refund's own

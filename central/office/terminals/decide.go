@@ -62,7 +62,7 @@ func (s *service) credit(ctx context.Context, tx store.Tx, c *api.Call, in Decis
 	}
 	if d.Kind == MissingHere {
 		d.Account, err = s.creditMissing(ctx, tx, a, d, strings.TrimSpace(in.Account))
-	} else if _, err = s.receive(ctx, tx, a, d.TxnID+"-"+d.ID, b.Account, d.gap()); err == nil {
+	} else if _, err = s.receive(ctx, tx, a, d.TxnID+"-"+d.ID, b.Account, d.Day, d.gap()); err == nil {
 		_, err = db.Exec(ctx, tx, "add to an agent's payment", `UPDATE agent_payments SET added = added + $2::INT8 WHERE payment = $1`, b.Payment, int64(d.gap()))
 	}
 	if err != nil {
@@ -98,7 +98,7 @@ func (s *service) reverse(ctx context.Context, tx store.Tx, c *api.Call, in Deci
 		return Difference{}, err
 	}
 	_, err = s.intake.ReverseTx(ctx, tx, intake.Reversal{Channel: channel(d.Agent), PaymentID: d.TxnID, ID: d.ID, Amount: -d.gap(),
-		Reason: "Not confirmed by the registry of " + d.Agent + " for " + d.Day})
+		Reason: "Not confirmed by the registry of " + d.Agent + " for " + d.Day, Day: d.Day})
 	if err != nil {
 		return Difference{}, err
 	}

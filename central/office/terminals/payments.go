@@ -65,9 +65,9 @@ func findPayments(ctx context.Context, tx store.Tx, agent string, txnIDs ...stri
 	return readPayments(ctx, tx, `p.key = ANY($1::TEXT[])`, db.Column(txnIDs, func(id string) string { return intake.Key(channel(agent), id) }))
 }
 
-func (s *service) receive(ctx context.Context, tx store.Tx, a *agent, id, account string, amount money.Amount) (string, error) {
+func (s *service) receive(ctx context.Context, tx store.Tx, a *agent, id, account, day string, amount money.Amount) (string, error) {
 	got, err := s.intake.ReceiveTx(ctx, tx, intake.Payment{Channel: channel(a.ID), ID: id, Account: account, Amount: amount,
-		Currency: a.Settings.Currency, Method: method, Reference: a.ID + " " + id})
+		Currency: a.Settings.Currency, Method: method, Reference: a.ID + " " + id, Received: day})
 	if err != nil {
 		return "", err
 	}
@@ -76,7 +76,7 @@ func (s *service) receive(ctx context.Context, tx store.Tx, a *agent, id, accoun
 
 // book credits a new payment to an account, and returns its id.
 func (s *service) book(ctx context.Context, tx store.Tx, a *agent, l osmp.Line, account string) (string, error) {
-	payment, err := s.receive(ctx, tx, a, l.TxnID, account, l.Sum)
+	payment, err := s.receive(ctx, tx, a, l.TxnID, account, l.Day, l.Sum)
 	if err != nil {
 		return "", err
 	}

@@ -146,7 +146,9 @@ func (s *service) book(ctx context.Context, tx store.Tx, a *regionactions.Action
 	paid, err := s.intake.Find(ctx, tx, Channel, v.Serial) // staff may have entered it after a restore
 	if fault.Is(err, fault.NotFound) {
 		var got []intake.Receipt
-		if got, err = s.intake.ReceiveTx(ctx, tx, v.payment(a.Account)); err == nil {
+		p := v.payment(a.Account)
+		p.Received = a.At.In(tz.Of(s.Installation)).Format(time.DateOnly)
+		if got, err = s.intake.ReceiveTx(ctx, tx, p); err == nil {
 			paid = got[0].Payment
 		}
 	}

@@ -50,6 +50,8 @@ type Deposit struct {
 	Channel   string `json:"channel,omitempty"`
 	ChannelID string `json:"channel_payment_id,omitempty"`
 	Invoice   string `json:"invoice,omitempty"`
+
+	ReceivedOn string `json:"received_on,omitempty"`
 }
 
 // OfferingVersion is a published version.

@@ -53,6 +53,8 @@ func payPage(r *console.Request) error {
 		f.Input(web.Field{Name: "amount", Label: web.T(r, "Amount"), Type: "decimal", Unit: unit, Required: true, Autofocus: true}),
 		f.Radios(web.Field{Name: "method", Label: web.T(r, "Method"), Options: methods, Required: true}),
 		f.Input(web.Field{Name: "reference", Label: web.T(r, "Reference"), Hint: web.T(r, "The number of the receipt or bank transaction, if there is one.")}),
+		f.Input(web.Field{Name: "received_on", Label: web.T(r, "Received on"), Type: "date",
+			Hint: web.T(r, "Only for a transfer or card payment that reached you before today.")}),
 		web.Submit(web.T(r, "Continue"), frame.Link(o.ID, "")))))
 }
 
@@ -92,6 +94,9 @@ func confirmPayment(r *console.Request) (bool, error) {
 		return false, nil
 	}
 	sum := typedAmount(r, account.Currency)
+	if isCash(f) && f.Get("received_on") != "" {
+		f.Fail("received_on", web.T(r, "Cash counts from today. Leave this empty."))
+	}
 	if f.Failed() {
 		return false, nil
 	}
@@ -109,6 +114,7 @@ func confirmPayment(r *console.Request) (bool, error) {
 		in["open_shift"] = true
 	} else {
 		route, in["currency"], in["method"] = "/v1/deposits", account.Currency, f.Get("method")
+		in["received_on"] = f.Get("received_on")
 	}
 	var taken struct {
 		DuplicateOf string `json:"probable_duplicate_of"`
@@ -133,6 +139,9 @@ func isCash(f *web.Form) bool { return strings.EqualFold(f.Get("method"), "cash"
 func paymentEffect(r *console.Request, o *status.Overview, account status.Account, sum money.Amount) templ.Component {
 	facts := append(accountFacts(r, account),
 		web.Fact{Label: web.T(r, "Payment"), Value: web.Text(web.Money(r, sum.String(), account.Currency)).WithNote(web.Join(r, methodName(r, r.Form.Get("method")), r.Form.Get("reference")))})
+	if day := r.Form.Get("received_on"); day != "" {
+		facts = append(facts, web.Fact{Label: web.T(r, "Received on"), Value: web.Text(web.Day(r, day))})
+	}
 	var effect templ.Component
 	needed, err := money.Parse(account.ToPay)
 	balance, balanceErr := money.Parse(account.Balance)

@@ -1,0 +1,26 @@
+package bank
+
+import (
+	"meridian/central/office/intake"
+)
+
+// Subqueries with which the books are agreed with the statements.
+const (
+	// Transactions has the statements' lines. One that is dismissed may be a payment that staff had entered before.
+	Transactions = `(SELECT id, day, amount, currency, state = 'unidentified' AS waits,
+		state IN ('credited', 'returned', 'reversal', 'unidentified') AS of_customer,
+		state = 'ignored' AND reason = 'person' AS dismissed FROM bank_lines)`
+
+	// Journals has the sources of the journals for bank transfers and their reversals. entered marks those that no
+	// statement has made. Other channels' transfers arrive as an agent's sum, so they are left out.
+	Journals = `(SELECT 'payment/' || p.id AS source, p.id AS payment, a.customer, p.key NOT LIKE ` + lineKeys + ` AS entered
+			FROM payments AS p JOIN accounts AS a ON a.id = p.account WHERE ` + isTransfer + `
+		UNION ALL SELECT 'claim/' || c.id || '/0', p.id, a.customer, NOT ` + byStatement + `
+			FROM claims AS c JOIN payments AS p ON p.id = c.payment JOIN accounts AS a ON a.id = p.account
+			WHERE c.kind = 'chargeback' AND (` + isTransfer + ` OR ` + byStatement + `))`
+
+	ownKeys     = intake.KeyPrefix + Channel + `:`
+	lineKeys    = `'` + ownKeys + linePrefix + `%'`
+	isTransfer  = `p.method = 'bank' AND (p.key LIKE '` + ownKeys + `%' OR p.key NOT LIKE '` + intake.KeyPrefix + `%')`
+	byStatement = `(c.reason LIKE '` + returnedByBank + `%' OR c.reason LIKE '` + byMistake + `%')`
+)

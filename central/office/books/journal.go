@@ -1,0 +1,127 @@
+package books
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	"meridian/central/api"
+	"meridian/central/fault"
+	"meridian/central/office/db"
+	"meridian/central/store"
+)
+
+type journalQuery struct {
+	api.Page
+	DateRange
+	Account  string `doc:"An account with its sub-accounts, or one sub-account such as liability/prepaid:ID." json:"-" maxLength:"300" query:"account"`
+	Owner    string `doc:"Only the sub-accounts of this customer account or partner." json:"-" maxLength:"300" query:"owner"`
+	Kind     string `doc:"The kind of journal, such as deposit or charge." json:"-" maxLength:"100" query:"kind"`
+	Region   string `json:"-" maxLength:"100" query:"region"`
+	Currency string `json:"-" maxLength:"10" query:"currency"`
+	Source   string `doc:"Only this journal." json:"-" maxLength:"400" query:"source"`
+}
+
+// JournalLine is what one journal posted to one account.
+type JournalLine struct {
+	Day      string `doc:"The booking date." json:"day"`
+	Dated    string `doc:"When it happened. It is before day if that month was closed." json:"dated"`
+	Source   string `doc:"The journal, such as payment/ID. summary/… sums a region's entries of one day and kind." json:"source"`
+	Kind     string `json:"kind"`
+	Region   string `json:"region,omitempty"`
+	Account  string `json:"account"`
+	Name     string `json:"name"`
+	Currency string `json:"currency"`
+	Debit    string `json:"debit"`
+	Credit   string `json:"credit"`
+}
+
+func (s *service) journal(ctx context.Context, _ *api.Call, in journalQuery) (Report[JournalLine], error) {
+	out, err := begin[JournalLine](ctx, s, in.DateRange)
+	after := JournalLine{Day: out.From}
+	if err := cmp.Or(err, db.ParseCursor(in.After, &after.Day, &after.Source, &after.Account, &after.Currency)); err != nil {
+		return out, err
+	}
+	if !isDay(after.Day) {
+		return out, fault.Bad("after", in.After, "this is not a cursor of the journal", "use next of the previous page")
+	}
+	type row struct {
+		JournalLine
+		DebitSum, CreditSum sum
+	}
+	rows, err := store.Read(ctx, s.Reports, "books.journal", func(ctx context.Context, tx store.Tx) ([]row, error) {
+		closed, err := lastClosed(ctx, tx)
+		if err != nil {
+			return nil, err
+		}
+		out.setClosed(closed)
+		return db.Rows[row](ctx, tx, "list the journal", `SELECT day, dated, source, kind, region, account, currency, debit::TEXT AS debit_sum, credit::TEXT AS credit_sum
+			FROM book_lines WHERE (day, source, account, currency) > ($1, $2, $3, $4) AND day >= $5 AND day <= $6
+				AND $7::TEXT IN ('', account, split_part(account, ':', 1)) AND split_part($7::TEXT, ':', 2) IN ('', owner) AND $8::TEXT IN ('', owner)
+				AND $9::TEXT IN ('', kind) AND $10::TEXT IN ('', region) AND $11::TEXT IN ('', currency) AND $12::TEXT IN ('', source)
+			ORDER BY day, source, account, currency LIMIT $13`, after.Day, after.Source, after.Account, after.Currency, out.From, out.Through,
+			in.Account, in.Owner, in.Kind, in.Region, strings.ToUpper(in.Currency), in.Source, in.Limit+1)
+	})
+	if err != nil {
+		return out, err
+	}
+	lines := db.Column(rows, func(r row) JournalLine {
+		r.Debit, r.Credit = r.DebitSum.text(r.Currency), r.CreditSum.text(r.Currency)
+		return r.JournalLine
+	})
+	if in.Owner == "" && (in.Kind == "" || strings.HasPrefix(in.Kind, "month_end")) {
+		dates := DateRange{max(after.Day, out.From), out.Through}
+		if len(lines) > in.Limit { // later entries are on a later page
+			dates.Through = lines[in.Limit].Day
+		}
+		ends, err := s.monthEnds(ctx, dates, reportWait)
+		if err != nil {
+			return out, err
+		}
+		out.Behind = out.Behind || ends.behind
+		if lines, err = s.mergeLines(ctx, lines, in.pick(ends.entries(dates.Through), dates.From), after); err != nil {
+			return out, err
+		}
+	}
+	names := accountChart(chart())
+	for i := range lines {
+		lines[i].Name = names.find(lines[i].Account).name
+	}
+	page := api.ListOf(lines, in.Limit, func(l JournalLine) string { return db.Cursor(l.Day, l.Source, l.Account, l.Currency) })
+	out.Items, out.Next = page.Items, page.Next
+	return out, nil
+}
+
+// pick returns the month-end entries from a day on that pass the filters.
+func (in journalQuery) pick(all entries, from string) (out []JournalLine) {
+	fits := func(filter, value string) bool { return filter == "" || filter == value }
+	for k, amount := range all {
+		debit, credit := amount.sides()
+		source := strings.TrimSuffix(strings.Join([]string{"summary", k.Region, k.day, k.kind, k.Branch}, "/"), "/")
+		if k.day >= from && fits(in.Account, k.account) && fits(in.Kind, k.kind) && fits(in.Region, k.Region) &&
+			fits(strings.ToUpper(in.Currency), k.Currency) && fits(in.Source, source) {
+			out = append(out, JournalLine{Day: k.day, Dated: k.day, Source: source, Kind: k.kind, Region: k.Region,
+				Account: k.account, Currency: k.Currency, Debit: debit.text(k.Currency), Credit: credit.text(k.Currency)})
+		}
+	}
+	return out
+}
+
+// mergeLines has the database sort both lists, because the cursor follows its collation.
+func (s *service) mergeLines(ctx context.Context, stored, more []JournalLine, after JournalLine) ([]JournalLine, error) {
+	if len(more) == 0 {
+		return stored, nil
+	}
+	all := slices.Concat(stored, more)
+	text := func(get func(JournalLine) string) []string { return db.Column(all, get) }
+	order, err := store.Read(ctx, s.Reports, "books.merge", func(ctx context.Context, tx store.Tx) ([]int, error) {
+		return db.Values[int](ctx, tx, "sort the journal", `SELECT n
+			FROM unnest($1::TEXT[], $2::TEXT[], $3::TEXT[], $4::TEXT[]) WITH ORDINALITY AS t (day, source, account, currency, n)
+			WHERE (day, source, account, currency) > ($5, $6, $7, $8) ORDER BY day, source, account, currency`,
+			text(func(l JournalLine) string { return l.Day }), text(func(l JournalLine) string { return l.Source }),
+			text(func(l JournalLine) string { return l.Account }), text(func(l JournalLine) string { return l.Currency }),
+			after.Day, after.Source, after.Account, after.Currency)
+	})
+	return db.Column(order, func(n int) JournalLine { return all[n-1] }), err
+}

@@ -1,0 +1,133 @@
+package reports
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"meridian/central/internal/corerows"
+	"meridian/central/office/internal/monthend"
+	"meridian/central/office/invoices"
+	"meridian/central/store"
+	"meridian/internal/web"
+)
+
+func periodEnd() invoices.DayEnd {
+	return invoices.DayEnd{Day: `@through`, Instant: `@end`, Micros: `@end_us`}
+}
+
+func balancesReport() definition {
+	const owed = `greatest(x.open, x.debt)`
+	present := invoices.DayEnd{Day: `'2999-12-31'::DATE`, Instant: `'3000-01-01T00:00:00Z'::TIMESTAMPTZ`, Micros: forever}
+	return definition{name: "customer-balances", title: web.Mark("Debts and prepayments"),
+		text:       web.Mark("What customers owed and had prepaid at the end of the period. Unexplained is what the ledger has today beyond their documents and charges."),
+		dimensions: "region branch", by: "region",
+		facts: []fact{
+			{from: periodEnd().Positions() + ` AS x`, where: `(x.open <> 0 OR x.debt <> 0)`,
+				columns: columns{"owed": owed, "open_items": `x.open`, "prepaid": owed + ` - x.debt`}},
+			{from: present.Positions() + ` AS x`, where: `x.debt <> 0`, columns: columns{"unexplained": `0 - x.debt`}},
+			{from: corerows.CustomerDebts() + ` AS x`, where: `x.amount <> 0`, columns: columns{"unexplained": `x.amount`}},
+		},
+		measures: []measure{
+			total(monthend.Owed, web.Mark("Customer debts"), moneyKind),
+			total("open_items", web.Mark("Open items"), moneyKind),
+			sumOf("not_invoiced", web.Mark("Not invoiced yet"), moneyKind, `owed - open_items`),
+			total(monthend.Prepaid, web.Mark("Prepaid by customers"), moneyKind),
+			total("unexplained", web.Mark("Unexplained"), moneyKind),
+		},
+	}
+}
+
+func deferredReport() definition {
+	charged := func(rows string, amounts columns) fact {
+		return fact{from: rows + ` AS x` + withSubscription + withTaxRate(chargeTaxBasis()), where: `TRUE`,
+			columns: columns{"region": homeRegion, "currency": `x.currency`, "offering": `x.offering`}}.with(amounts)
+	}
+	const until = `(x.period_end AT TIME ZONE coalesce(@plan_zones ->> x.offering, @zone))::DATE`
+	net := `greatest(x.amount - ` + taxOf(`t.rate > 0`) + ` - x.credited, 0)`
+	unearned := `div(` + net + ` * greatest(` + until + ` - @through - 1, 0), greatest(` + until + ` - x.day, 1)::DECIMAL)`
+	manual := manualTaxFacts().with(columns{monthend.Accrued: taxOf(`t.rate > 0`)})
+	manual.where = `x.created_at < @end
+		AND NOT EXISTS (SELECT 1 FROM invoices AS v WHERE v.id = x.invoice AND v.issue_date <= @through)`
+	return definition{name: "deferred-revenue", title: web.Mark("Deferred revenue and accrued tax"),
+		text:       web.Mark("At the end of the period: the part of fees in advance that is for later days, without tax, and the tax in charges that were not invoiced."),
+		dimensions: "region branch offering", by: "region",
+		facts: []fact{manual, charged(periodEnd().RunningFees(), columns{monthend.Deferred: unearned}),
+			charged(periodEnd().UnbilledCharges(), columns{monthend.Accrued: `x.sign * ` + taxOf(`t.rate > 0`)})},
+		measures: []measure{
+			total(monthend.Deferred, web.Mark("Deferred revenue"), moneyKind),
+			total(monthend.Accrued, web.Mark("Accrued tax"), moneyKind),
+		},
+	}
+}
+
+// zones has the time zone of each offering.
+func (c catalog) zones() parameter {
+	names := map[string]string{}
+	for id, versions := range c.offerings {
+		names[id] = cmp.Or(versions[len(versions)-1].Zone, "UTC")
+	}
+	return parameter{"JSONB", jsonOf(names)}
+}
+
+// monthEndPlans lists the statements of MonthEnd.
+func monthEndPlans(day time.Time) []plan {
+	month := period{monthOf(day), day.AddDate(0, 0, 1)}
+	balances := balancesReport()
+	balances.facts = balances.facts[:1]
+	balances.measures = []measure{total(monthend.Owed, "", moneyKind), total(monthend.Prepaid, "", moneyKind)}
+	documents := fact{where: `TRUE`,
+		from: periodEnd().IncludedTaxes() + ` AS x` + withSubscription + ` LEFT JOIN buckets AS h ON h.id = x.account || '/cash'`,
+		columns: columns{"region": `coalesce(s.home, h.home, '')`, "currency": `x.currency`, monthend.Invoiced: `x.tax`,
+			monthend.MayRound: only(`x.day >= @from`, `x.charges * `+minorUnit(`x.currency`))}}
+	income := revenueFacts()
+	for i, f := range income {
+		if f.columns["charged"] == "" && f.columns["booked"] != "" { // an expiry is not charged, and has no tax on top
+			income[i] = f.with(columns{"charged": f.columns["booked"]})
+		}
+	}
+	cards := cardRevenue().with(columns{"booked": `x.gross - x.tax`, "charged": `x.gross - x.tax`})
+	return []plan{
+		{period: month, definition: balances},
+		{period: month, definition: deferredReport()},
+		{period: month, definition: definition{facts: append(income, cards, documents), measures: []measure{
+			total(monthend.Revenue, "", moneyKind), total(monthend.Invoiced, "", moneyKind),
+			total(monthend.MayRound, "", moneyKind), sumOf(monthend.TaxInPrices, "", moneyKind, `booked - revenue`),
+			sumOf(monthend.TaxOnTop, "", moneyKind, `charged - booked`)}}},
+		{period: period{time.Unix(0, 0).UTC(), month.end}, definition: definition{facts: revenueFacts(),
+			measures: []measure{sumOf(monthend.TaxSoFar, "", moneyKind, `booked - revenue`)}}},
+	}
+}
+
+// MonthEnd is the monthend.Source. It never reads a replica, because a close keeps its figures for ever.
+func (s *Service) MonthEnd(ctx context.Context, day time.Time) (out []monthend.Figures, _ error) {
+	c, err := store.Read(ctx, s.env.DB, "reports.catalog", s.readCatalog)
+	if err != nil {
+		return nil, err
+	}
+	err = s.env.Reports.View(ctx, "reports.month-end", func(ctx context.Context, tx store.Tx) error {
+		out = nil
+		for _, p := range monthEndPlans(day) {
+			p.keys, p.sort, p.limit = []string{"region", "branch", "currency"}, "region", maxRows
+			items, _, err := s.readOnce(ctx, tx, p, c, nil)
+			if err != nil {
+				return err
+			}
+			if err := p.addBranches(ctx, tx, &ReportResult{Items: items}); err != nil {
+				return err
+			}
+			for _, r := range items {
+				f := monthend.Figures{Region: r["region"], Branch: r["branch"], Currency: r["currency"], Amounts: row{}}
+				if f.Branch != "" {
+					f.BranchName = r["branch"+nameSuffix]
+				}
+				for _, m := range p.measures {
+					f.Amounts[m.name] = r[m.name]
+				}
+				out = append(out, f)
+			}
+		}
+		return nil
+	})
+	return out, err
+}
