@@ -71,17 +71,16 @@ func (e DayEnd) movementsNearMidnight() string {
 }
 
 // IncludedTaxes is a subquery with the tax that the documents up to the day have taken out of the ledger's income.
-// subscription is empty unless a region made the charge.
+// subscription is empty unless a region made the charge at a price with tax.
 func (e DayEnd) IncludedTaxes() string {
 	const fromLedger = `(v.kind = 'invoice' OR v.booked)`
 	issued := ` JOIN invoices AS v ON v.id = l.invoice
 		WHERE v.state <> 'draft' AND v.kind <> 'pro_forma' AND v.issue_date <= ` + e.Day
 	return `(SELECT l.account, v.currency, v.issue_date AS day,
-			CASE WHEN ` + fromLedger + ` AND l.kind <> 'manual' THEN l.subscription ELSE '' END AS subscription,
-			CASE WHEN ` + fromLedger + ` AND l.net_price THEN 0 ELSE l.tax END AS tax,
-			CASE WHEN l.unit = 'days' THEN greatest(l.quantity, 1) ELSE 1 END AS charges FROM invoice_lines AS l` + issued + `
-		UNION ALL SELECT l.account, v.currency, v.issue_date, '', l.added_tax, 0 FROM invoice_shares AS l` + issued + `
-			AND l.added_tax < 0 AND ` + fromLedger + `)`
+			CASE WHEN ` + fromLedger + ` AND l.kind <> 'manual' AND NOT l.net_price THEN l.subscription ELSE '' END AS subscription,
+			l.tax, CASE WHEN l.unit = 'days' THEN greatest(l.quantity, 1) ELSE 1 END AS charges FROM invoice_lines AS l` + issued + `
+		UNION ALL SELECT l.account, v.currency, v.issue_date, '', 0 - l.added_tax, 0 FROM invoice_shares AS l` + issued + `
+			AND l.added_tax > 0 AND ` + fromLedger + `)`
 }
 
 // RunningFees is a subquery with the rows of daily_charges for the fees that cover later days. credited is what credit
