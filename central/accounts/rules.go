@@ -61,6 +61,11 @@ type NewSubscription struct {
 
 	PromoCode string // "" = the best promotion that needs no code
 	Sale      string // the id under which a promotion was reserved, if any: see Sale
+
+	// Continues marks a service that another customer hands over. Like a migrated one, it has no one-time charges and no
+	// promotion, and no fee is due before PaidUntil, in Unix seconds.
+	Continues bool
+	PaidUntil int64
 }
 
 // NewNAS asks for a NAS registry entry. Secret is in clear text here and

@@ -64,6 +64,9 @@ func (s *Service) SubscribeTx(ctx context.Context, tx store.Tx, in []NewSubscrip
 		out[i] = Subscription{ID: n.ID, Account: n.Account, Home: n.Home, Login: n.Login, Password: password, NTHash: hash,
 			Offering: n.Offering, Version: 1, CreatedAt: s.Now().UnixMicro(), Address: n.Address, Birthday: n.Birthday, ReferredBy: n.ReferredBy, OverdueSince: known.accounts[n.Account].OverdueSince}
 		out[i].Since, _ = sinceOf(n.Since) // the rules have read it
+		if n.Continues {
+			out[i].CutOver, out[i].Since, out[i].PaidUntil = s.Now().Unix(), s.Now().Unix(), n.PaidUntil
+		}
 		if out[i].Promotion, err = s.promote(ctx, tx, known, n); err != nil {
 			return nil, err
 		}
@@ -225,7 +228,7 @@ func (s *Service) eligible(ctx context.Context, tx store.Tx, k *references, c *f
 		b = read
 	}
 	k.buyers[in.Account] = b
-	b.Home, b.Channel, b.TakenOver = in.Home, in.Channel, in.TakenOver
+	b.Home, b.Channel, b.TakenOver = in.Home, in.Channel, in.TakenOver || in.Continues
 	Eligible(c, Path(n, i, "offering"), &o, b, s.Now().Unix())
 	b.Holds = append(b.Holds, o)
 	return nil

@@ -225,9 +225,10 @@ func Register(env *feature.Env) (*Office, error) { //nolint:funlen // a list
 	// Orders.
 	flows := sales.RegisterFlows(env, sales.Deps{
 		Customers: o.Customers, Screening: o.Screening, Contracts: o.Contracts, Equipment: o.Equipment, Termination: o.Termination,
-		Leads: o.Leads, Dealers: o.Dealers, Notify: o.Notify,
+		Leads: o.Leads, Dealers: o.Dealers, Notify: o.Notify, Tickets: o.Tickets,
 	})
 	salespages.Register(env.Console)
+	o.TicketPages.AddCard(salespages.VisitsCard())
 	waves := mass.Register(env, mass.Deps{Customers: o.Customers, Flows: flows, Pauses: holidays, Notify: o.Notify})
 	retire.Register(env, retire.Deps{Waves: waves, Billing: o.Billing, AtRisk: churn.AtHighRisk})
 	masspages.Register(env.Console)

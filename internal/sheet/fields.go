@@ -54,7 +54,7 @@ type table struct {
 
 // language is every record of the language; the first is the offering.
 func language() []table {
-	out := []table{offeringTable(), namesTable()}
+	out := []table{offeringTable(), namesTable(), termTable()}
 	out = append(out, calendarTables()...)
 	out = append(out, chargeTables()...)
 	out = append(out, usageTables()...)
@@ -87,6 +87,7 @@ func offeringTable() table {
 		{name: "switches", form: record, of: "switch", many: true, doc: "Rules that select a profile. The first match wins.", noun: "switch"},
 		{name: "thresholds", form: record, of: "threshold", many: true, doc: "Levels of a balance or of usage that raise an event.", noun: "threshold"},
 		{name: "promotions", form: record, of: "promotion", many: true, doc: "Discounts and bonuses.", noun: "promotion"},
+		{name: "term", form: record, of: "term", doc: "The minimum term of each sale.", noun: "minimum term"},
 		{name: "eligibility", form: record, of: "eligibility", doc: "Who may buy it, where, how and when.", noun: "eligibility"},
 		{name: "requires", many: true, doc: "Ids of offerings that the account must also have.", noun: "required offerings"},
 		{name: "excludes", many: true, doc: "Ids of offerings that the account must not have.", noun: "excluded offerings"},
@@ -110,6 +111,14 @@ func namesTable() table {
 		{name: "en", doc: "English.", noun: "English name"},
 		{name: "ru", doc: "Russian.", noun: "Russian name"},
 		{name: "ar", doc: "Arabic.", noun: "Arabic name"},
+	}}
+}
+
+func termTable() table {
+	return table{"term", "A minimum term. The sale issues a contract that states it.", []field{
+		{name: "months", form: count, required: true, doc: "Its length, 1 to 120.", noun: "number of months"},
+		{name: "exit_fee", form: amount, doc: "The fee for leaving early, with tax.", noun: "fee for leaving early"},
+		{name: "declining", form: yesNo, doc: "The fee falls in equal steps with each completed month.", noun: "declining fee"},
 	}}
 }
 

@@ -73,6 +73,7 @@ func marketingTables() []table {
 			{name: "order", form: count, doc: "Lower applies first.", noun: "order"},
 			{name: "group", doc: "Only the best promotion of a group applies.", noun: "group"},
 			{name: "exclusive", form: yesNo, doc: "Never combined with other promotions.", noun: "exclusiveness"},
+			{name: "term", form: record, of: "term", doc: "With offer: replaces the offering's minimum term.", noun: "minimum term"},
 			{name: "offer", form: record, of: "offer", noun: "offer",
 				doc: "Who gets it with a sale or a plan change. It needs feature level 7. Default: it applies to every subscriber."},
 		}},

@@ -57,6 +57,7 @@ type Promotion struct {
 	Offer      *Offer     `json:"offer,omitempty"`       // nil = for every subscriber; needs feature level 7
 
 	Names Translations `json:"-" sheet:"names"`
+	Term  Term         `json:"-" sheet:"term"`
 }
 
 // PartPeriod says what a promotion for some periods does if its first fee begins within a period.

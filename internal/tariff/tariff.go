@@ -108,6 +108,7 @@ type Offering struct {
 	WhenStale        Stale         `json:"when_stale,omitempty"`
 
 	Names Translations `json:"-" sheet:"names"`
+	Term  Term         `json:"-" sheet:"term"`
 }
 
 // Ended tells whether the version is valid no more at an instant (Unix seconds). From then

@@ -53,6 +53,7 @@ func (o *Offering) Validate() error {
 	o.factors(c)
 	o.bounds(c)
 	o.translations(c)
+	o.validateTerms(c)
 	return errors.Join(faults...)
 }
 

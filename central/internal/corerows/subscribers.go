@@ -44,3 +44,9 @@ func PlanOf(ctx context.Context, tx store.Tx, subscription string) (HeldPlan, er
 			FROM orders WHERE subscription = $1 AND action = 'change_offering' AND status = 'executed'), created_at) AS since
 		FROM subscriptions WHERE id = $1`, subscription)
 }
+
+// RenameLogin frees the login of a subscription that is about to end. Its region needs no update: there a login belongs
+// to the newest subscription that names it.
+func RenameLogin(ctx context.Context, tx store.Tx, subscription, login string) error {
+	return exec(ctx, tx, "rename a login", `UPDATE subscriptions SET login = $2 WHERE id = $1`, subscription, login)
+}

@@ -26,10 +26,18 @@ type sale struct {
 	preview  Preview
 }
 
-// sale checks a new service and estimates its first charges. A deposit for equipment is taken before them.
-// at is a later start in Unix seconds, or 0. with has the promo code, or the id of a reservation.
+// opening is how a service starts.
+type opening struct {
+	deposit   money.Amount // for equipment; it is taken before the first charges
+	at        int64        // a later start in Unix seconds, or 0
+	since     time.Time    // a start before today
+	continues bool         // it continues another customer's service, which has paid until paidUntil
+	paidUntil time.Time
+}
+
+// sale checks a new service and estimates its first charges. with has the promo code, or the id of a reservation.
 func (s *service) sale(
-	ctx context.Context, tx store.Tx, in offersRequest, offering string, with accounts.Sale, deposit money.Amount, at int64,
+	ctx context.Context, tx store.Tx, in offersRequest, offering string, with accounts.Sale, how opening,
 ) (out sale, err error) {
 	buyer, currency, err := s.buyer(ctx, tx, in)
 	if err != nil {
@@ -38,6 +46,7 @@ func (s *service) sale(
 	if out.offering, err = s.offeringFor(ctx, tx, offering, currency); err != nil {
 		return out, err
 	}
+	buyer.TakenOver = how.continues
 	if err := s.eligible(out.offering, buyer); err != nil {
 		return out, err
 	}
@@ -54,8 +63,12 @@ func (s *service) sale(
 	if err != nil {
 		return out, err
 	}
-	before := f.available
-	f.available, f.debts = max(before-deposit, 0), f.debts+max(deposit-before, 0)
+	past, pastTotal, err := s.pastLines(ctx, tx, out.offering, sold, how.since)
+	if err != nil {
+		return out, err
+	}
+	before, first := f.available, how.deposit+pastTotal
+	f.available, f.debts = max(before-first, 0), f.debts+max(first-before, 0)
 	plan, err := contractOf(out.offering)
 	if err != nil {
 		return out, err
@@ -67,14 +80,22 @@ func (s *service) sale(
 		}
 		return f
 	}
-	now := max(s.Now().Unix(), out.offering.ValidFrom, at)
-	q, err := contract.Position{Plan: plan, State: &contract.State{Promotion: sold}, Facts: facts, Money: f.available, Now: now}.Resume()
+	now := max(s.Now().Unix(), out.offering.ValidFrom, how.at)
+	state := &contract.State{Promotion: sold}
+	if how.continues {
+		sold, state.Promotion = "", ""
+		plan.Activate(state, now)
+		plan.TakeOver(state, how.paidUntil.Unix())
+	}
+	q, err := contract.Position{Plan: plan, State: state, Facts: facts, Money: f.available, Now: now}.Resume()
 	q = f.underLimit(q)
 	out.preview = previewOf(q, out.offering, out.offering, f, sold)
-	out.preview.Available, out.preview.Deposit = before.String(), unlessZero(deposit)
+	out.preview.Available, out.preview.Deposit = before.String(), unlessZero(how.deposit)
+	out.preview.Lines, out.preview.PastDays = append(past, out.preview.Lines...), unlessZero(pastTotal)
+	out.preview.Total = (contract.Total(q.Opening) + pastTotal).String()
 	out.preview.warnOfUsage(q, out.offering)
-	if at != 0 {
-		out.preview = out.preview.on(at, 0)
+	if how.at != 0 {
+		out.preview = out.preview.on(how.at, 0)
 	}
 	out.preview.warnOfLimit(q, out.offering, f, others, now)
 	if err == nil {
@@ -93,6 +114,10 @@ type servicePreviewRequest struct {
 
 	PromoCode  string `json:"-" maxLength:"100" query:"promo_code"`
 	SalesOrder string `doc:"The order that was promised a promotion." json:"-" maxLength:"200" query:"sales_order"`
+
+	Since     time.Time `doc:"A start before today." json:"-" query:"since"`
+	Continues bool      `doc:"It is handed over by another customer, so it has no setup fee or promotion." json:"-" query:"continues"`
+	PaidUntil time.Time `doc:"With continues: the end of what that customer has paid." json:"-" query:"paid_until"`
 }
 
 func (s *service) previewService(
@@ -106,7 +131,7 @@ func (s *service) previewService(
 		return Preview{}, err
 	}
 	sale, err := s.sale(ctx, tx, offersRequest{Customer: in.Customer, Region: in.Region, Account: in.Account}, in.Offering,
-		accounts.Sale{ID: in.SalesOrder, Code: in.PromoCode}, deposit, s.later(in.At))
+		accounts.Sale{ID: in.SalesOrder, Code: in.PromoCode}, opening{deposit, s.later(in.At), in.Since, in.Continues, in.PaidUntil})
 	return sale.preview, err
 }
 
@@ -131,7 +156,8 @@ type AddedService struct {
 }
 
 func (s *service) addService(ctx context.Context, tx store.Tx, c *api.Call, in addServiceRequest) (AddedService, error) {
-	sale, err := s.sale(ctx, tx, offersRequest{Customer: in.Customer, Region: in.Region, Account: in.Account}, in.Offering, accounts.Sale{Code: in.PromoCode}, 0, 0)
+	sale, err := s.sale(ctx, tx, offersRequest{Customer: in.Customer, Region: in.Region, Account: in.Account}, in.Offering, accounts.Sale{Code: in.PromoCode},
+		opening{})
 	if err != nil {
 		return AddedService{}, err
 	}

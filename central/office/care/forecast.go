@@ -8,6 +8,7 @@ import (
 
 	"meridian/central/accounts"
 	"meridian/central/office/care/status"
+	"meridian/central/office/internal/minterm"
 	"meridian/central/store"
 	"meridian/internal/contract"
 	"meridian/internal/journal"
@@ -67,7 +68,7 @@ func promotionsOf(o *tariff.Offering, q *contract.Quote, running ...contract.Run
 		}
 		p := status.Promotion{Name: x.Name, Until: unix(x.Until), Currency: string(o.Currency)}
 		if rule := o.Promotion(x.ID); rule != nil {
-			p.Name = rule.Name
+			p.Name, p.Term = rule.Name, minterm.Of(rule.Term)
 		}
 		if x.Price != nil {
 			p.Price = x.Price.String()

@@ -12,6 +12,7 @@ import (
 	"meridian/central/office/care/status"
 	"meridian/central/office/db"
 	"meridian/central/office/internal/bundles"
+	"meridian/central/office/internal/minterm"
 	"meridian/central/office/internal/naming"
 	"meridian/central/store"
 	"meridian/internal/contract"
@@ -69,6 +70,7 @@ func contractOf(o *tariff.Offering) (*contract.Plan, error) {
 func planOf(o *tariff.Offering) status.Plan {
 	out := status.Plan{ID: o.ID, Name: o.Name, Currency: string(o.Currency), Metered: o.Metering() != nil, DownBps: o.Profile.DownBps, NeedsUsageMoney: needsUsageMoney(o)}
 	out.Fees, out.Burstable = status.FeesOf(o), o.Burst() != nil
+	out.Term = minterm.Of(o.Term)
 	out.Metered = out.Metered || out.Burstable
 	return out
 }

@@ -38,6 +38,8 @@ type Preview struct {
 	NextFee   string        `json:"next_fee,omitempty" needs:"money:read"`
 	NextFeeAt time.Time     `json:"next_fee_at,omitzero"`
 
+	PastDays string `doc:"The part of the total that is for days before today." json:"past_days,omitempty" needs:"money:read"`
+
 	Promotions []status.Promotion `doc:"The promotions that reduce the first or the next fee." json:"promotions,omitempty"`
 	Promotion  string             `doc:"The id of the promotion that comes with the sale." json:"promotion,omitempty"`
 

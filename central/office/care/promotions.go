@@ -7,6 +7,7 @@ import (
 	"meridian/central/accounts"
 	"meridian/central/office/care/status"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/minterm"
 	"meridian/central/store"
 	"meridian/internal/contract"
 	"meridian/internal/tariff"
@@ -32,7 +33,7 @@ func changeOf(sub *accounts.Subscription) accounts.Sale {
 func withSold(o *tariff.Offering, q *contract.Quote, sold string) []status.Promotion {
 	out := promotionsOf(o, q)
 	if p := o.Promotion(sold); p != nil && !slices.ContainsFunc(q.Promotions, func(x contract.Running) bool { return x.ID == sold }) {
-		out = append(out, status.Promotion{Name: p.Name, Currency: string(o.Currency)})
+		out = append(out, status.Promotion{Name: p.Name, Currency: string(o.Currency), Term: minterm.Of(p.Term)})
 	}
 	return out
 }

@@ -23,11 +23,14 @@ const maxTermMonths = 120
 // Request asks for the contract of an order.
 type Request struct {
 	Order, Customer, Region, Offering string
-	Account                           string // optional
-	Language                          string // the default is the customer's, or English
-	Address                           string // of the service; optional
-	TermMonths                        int    // the minimum term; 0 is none
-	ExitFee, Currency                 string // for leaving within the term, with tax; optional
+	Account                           string    // optional
+	Language                          string    // the default is the customer's, or English
+	Address                           string    // of the service; optional
+	TermMonths                        int       // the minimum term; 0 is none
+	ExitFee, Currency                 string    // for leaving within the term, with tax; optional
+	Declining                         bool      // that fee falls with each completed month
+	TermFrom                          time.Time // of a term that is taken over, and so began earlier
+	Promotion                         string    // the id of the one that was sold; optional
 }
 
 // Issue makes an order's contract. If the order has one with the same content, it returns that. Otherwise the new
@@ -116,14 +119,20 @@ func (s *Service) draft(ctx context.Context, tx store.Tx, in *Request) (d draft,
 	if in.TermMonths > 0 {
 		d.values["term"] = web.N(ctx, in.TermMonths, "{n} month", "{n} months")
 	}
+	if in.TermMonths > 0 && !in.TermFrom.IsZero() {
+		d.values["term"] = web.T(ctx, "{term} from {date}", d.values["term"], web.Date(ctx, in.TermFrom))
+	}
 	if in.ExitFee != "" { // a part of the term, so that edited texts print it too
 		if !slices.ContainsFunc(braces.FindAllString(d.template, -1), func(p string) bool { return nameOf(p) == "term" }) {
 			return d, fault.Bad("exit_fee", in.ExitFee, "the contract text does not print the minimum term", "add the placeholder for the term to the text")
 		}
 		d.values["term"] = web.T(ctx, "{term}. The fee for leaving early is {amount}, including tax.", d.values["term"], web.Money(ctx, in.ExitFee, in.Currency))
 	}
+	if in.ExitFee != "" && in.Declining {
+		d.values["term"] += " " + web.T(ctx, "It falls in equal steps with each completed month of the term.")
+	}
 	if err := addProvider(ctx, tx, d.values, in); err != nil {
 		return d, err
 	}
-	return d, s.addPlan(ctx, tx, d.values, in.Offering)
+	return d, s.addPlan(ctx, tx, d.values, in.Offering, in.Promotion)
 }

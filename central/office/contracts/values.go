@@ -67,7 +67,7 @@ func addProvider(ctx context.Context, tx store.Tx, values map[string]string, in 
 }
 
 // addPlan adds the version of an offering that is sold now, or else its first.
-func (s *Service) addPlan(ctx context.Context, tx store.Tx, values map[string]string, id string) error {
+func (s *Service) addPlan(ctx context.Context, tx store.Tx, values map[string]string, id, promotion string) error {
 	version, err := db.Value[int64](ctx, tx, "find the version on sale", `SELECT coalesce(max(version), 1)::INT8 FROM offerings WHERE id = $1 AND valid_from <= $2`,
 		id, s.env.Now().Unix())
 	if err != nil {
@@ -82,7 +82,7 @@ func (s *Service) addPlan(ctx context.Context, tx store.Tx, values map[string]st
 	if err != nil {
 		return err
 	}
-	prices := append(offerings.PriceLines(ctx, o), bundles.Terms(ctx, parts)...)
+	prices := append(offerings.SoldPriceLines(ctx, o, promotion), bundles.Terms(ctx, parts)...)
 	net, err := billing.HasNetPrices(ctx, tx, id)
 	if net {
 		prices = append(prices, web.T(ctx, "Tax is added to these prices."))

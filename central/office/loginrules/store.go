@@ -132,3 +132,13 @@ func IgnoreCase(ctx context.Context, env *feature.Env, tx store.Tx, region strin
 func rulesRef(region, nas string) regionsettings.Ref {
 	return regionsettings.Ref{Kind: loginrule.KindRules, Region: region, Key: loginrule.RulesKey(nas)}
 }
+
+// PassIdentifiers gives a subscription's identifiers and aliases to the one that continues it. A binding to a device
+// does not pass.
+func PassIdentifiers(ctx context.Context, env *feature.Env, tx store.Tx, from, to string) error {
+	_, list, err := identifiersOf(ctx, tx, from)
+	for i := 0; i < len(list) && err == nil; i++ {
+		err = regionsettings.Put(ctx, env, tx, identifierRef(list[i]), to)
+	}
+	return err
+}

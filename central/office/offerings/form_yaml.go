@@ -2,7 +2,6 @@ package offerings
 
 import (
 	"cmp"
-	"maps"
 	"reflect"
 	"regexp"
 	"strconv"
@@ -10,6 +9,7 @@ import (
 	"time"
 	"unicode"
 
+	"meridian/central/catalog"
 	"meridian/internal/money"
 	"meridian/internal/sheet"
 	"meridian/internal/tariff"
@@ -248,7 +248,10 @@ func FormOf(o *tariff.Offering) *Form {
 	if err != nil {
 		return nil
 	}
-	if back[0].Version, back[0].TZData = o.Version, o.TZData; back[0].Hash() != o.Hash() || !maps.Equal(back[0].Translations(), o.Translations()) {
+	if catalog.EncodeNames(&back[0]) != catalog.EncodeNames(o) {
+		return nil
+	}
+	if back[0].Version, back[0].TZData = o.Version, o.TZData; back[0].Hash() != o.Hash() {
 		return nil
 	}
 	return f

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"meridian/central/office/internal/minterm"
 	"meridian/central/office/internal/naming"
 	"meridian/internal/sheet"
 	"meridian/internal/tariff"
@@ -28,6 +29,8 @@ type Summary struct {
 	Promotions []Promotion `doc:"Promotions that have not ended."                            json:"promotions,omitempty" needs:"money:read"`
 
 	Parts []BundleShare `doc:"Of a bundle." json:"parts,omitempty"`
+
+	Term minterm.MinimumTerm `doc:"That a sale begins." json:"term,omitzero"`
 }
 
 // BundleShare is a part of a bundle.
@@ -79,6 +82,8 @@ type Promotion struct {
 	Until   time.Time `json:"until,omitzero"`
 
 	PartExtra bool `doc:"A first part-period is discounted on top of the periods." json:"part_extra,omitempty"`
+
+	Term minterm.MinimumTerm `doc:"That a sale begins." json:"term,omitzero"`
 }
 
 // Summarize describes a version as of now.
@@ -90,7 +95,7 @@ func Summarize(o *tariff.Offering, now time.Time) Summary {
 func summarize(ctx context.Context, o *tariff.Offering, now time.Time) Summary {
 	s := Summary{
 		ID: o.ID, Version: o.Version, Name: naming.Of(ctx, o.Name, o.Names), Currency: string(o.Currency), Service: o.Service, ValidFrom: instant(o.ValidFrom),
-		DownBps: o.Profile.DownBps, UpBps: o.Profile.UpBps,
+		DownBps: o.Profile.DownBps, UpBps: o.Profile.UpBps, Term: minterm.Of(o.Term),
 	}
 	for _, r := range o.Recurring {
 		s.Fees = append(s.Fees, Fee{Name: naming.Of(ctx, r.Name, r.Names), Price: r.Price.String(), Every: everyOf(&r.Every)})
@@ -118,7 +123,7 @@ func summarize(ctx context.Context, o *tariff.Offering, now time.Time) Summary {
 			continue
 		}
 		x := Promotion{Name: naming.Of(ctx, p.Name, p.Names), Kind: string(p.Kind), Periods: p.Periods, Until: instant(p.Until), PartExtra: p.PartPeriod == tariff.PartExtra}
-		if p.Percent > 0 {
+		if x.Term = minterm.Of(p.Term); p.Percent > 0 {
 			x.Percent = p.Percent.Text()
 		}
 		if p.Amount > 0 {

@@ -10,10 +10,21 @@ import (
 // PriceLines words an offering's fees, speed, allowances and usage prices for a document. It leaves out promotions,
 // which not every customer gets, and the shares of a bundle's parts.
 func PriceLines(ctx context.Context, o *tariff.Offering) (lines []string) {
+	return SoldPriceLines(ctx, o, "")
+}
+
+// SoldPriceLines is PriceLines with the promotion that a customer was sold, if any.
+func SoldPriceLines(ctx context.Context, o *tariff.Offering, promotion string) (lines []string) {
+	sold := *o
+	sold.Promotions, sold.Term = nil, tariff.Term{}
+	if p := o.Promotion(promotion); p != nil {
+		sold.Promotions = []tariff.Promotion{*p}
+		sold.Promotions[0].Offer, sold.Promotions[0].Term = nil, tariff.Term{} // it holds although its offer may be over
+	}
 	locale := web.LocaleOf(ctx)
 	locale.Catalogs = []*web.Catalog{web.MustCatalog(locales)}
-	s := summarize(ctx, o, locale.Now)
-	s.Promotions, s.Parts = nil, nil
+	s := summarize(ctx, &sold, locale.Now)
+	s.Parts = nil
 	all := s.Facts(web.WithLocale(ctx, locale))
 	for _, f := range all[:len(all)-1] { // the last is the version's start
 		line := f.Label + ": " + f.Value.Text

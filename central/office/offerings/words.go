@@ -105,6 +105,7 @@ func promotionParts(ctx context.Context, s *Summary) (out []part) {
 		if !p.Until.IsZero() {
 			terms = append(terms, web.T(ctx, "until {time}", web.DateTime(ctx, p.Until)))
 		}
+		terms = append(terms, p.Term.Text(ctx, s.Currency))
 		out = append(out, part{p.Name, web.Join(ctx, terms...)})
 	}
 	return out
@@ -150,6 +151,9 @@ func (s *Summary) Facts(ctx context.Context) (out []web.Fact) {
 	add(web.T(ctx, "Allowance"), allowanceParts(ctx, s))
 	add(web.T(ctx, "Usage price"), usageParts(ctx, s))
 	add(web.T(ctx, "Promotion"), promotionParts(ctx, s))
+	if s.Term.Months > 0 {
+		add(web.T(ctx, "Contract"), []part{{text: s.Term.Text(ctx, s.Currency)}})
+	}
 	start := web.Text(web.T(ctx, "When it is published"))
 	if !s.ValidFrom.IsZero() {
 		start = web.TimeCell(ctx, s.ValidFrom)

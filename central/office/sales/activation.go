@@ -41,6 +41,12 @@ func (s *service) activate(ctx context.Context, tx store.Tx, c *api.Call, o *rec
 
 // send carries out a saved order. See follow for what happens next.
 func (s *service) send(ctx context.Context, tx store.Tx, o *record) error {
+	if o.Process == NewConnection && !o.past.IsZero() {
+		o.TermFrom = o.past
+	}
+	if err := s.ensureContract(ctx, tx, o); err != nil {
+		return err
+	}
 	if err := s.carryOut(ctx, tx, o, o.ID); err != nil {
 		return err
 	}
@@ -66,7 +72,8 @@ func (s *service) carryOut(ctx context.Context, tx store.Tx, o *record, saved st
 	case o.Process == PlanChange:
 		return s.command(ctx, tx, o, feed.Order{Action: feed.ActionChange, Offering: o.Offering, NotBefore: o.notBefore})
 	case o.Process == Termination:
-		t, err := s.Termination.Start(ctx, tx, termination.Request{Order: saved, Subscriptions: []string{o.Subscription}, Reason: o.Reason, Note: o.Note})
+		t, err := s.Termination.Start(ctx, tx, termination.Request{Order: saved, Subscriptions: []string{o.Subscription},
+			Reason: o.Reason, Note: o.Note, AsOf: o.past})
 		o.Termination = t.ID
 		return err
 	case o.FromRegion != "":
@@ -101,11 +108,14 @@ func (s *service) connect(ctx context.Context, tx store.Tx, o *record) (err erro
 	if sub.ReferredBy, err = dealers.Referrer(ctx, tx, o.Code, o.Account); err != nil {
 		return err
 	}
-	made, err := s.Core.Accounts.SubscribeTx(ctx, tx, []accounts.NewSubscription{sub})
+	made, err := s.Core.Accounts.SubscribeTx(context.WithValue(ctx, selling{}, true), tx, []accounts.NewSubscription{sub})
 	if err != nil {
 		return err
 	}
 	o.Subscription = made[0].ID
+	if err := s.chargePastDays(ctx, tx, o); err != nil {
+		return err
+	}
 	if err := s.Dealers.Activated(ctx, tx, o.Code, o.ID, o.Subscription); err != nil {
 		return err
 	}

@@ -11,6 +11,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/internal/corerows"
 	"meridian/central/office/customers"
+	"meridian/central/office/customers/normal"
 	"meridian/central/office/dealers"
 	"meridian/central/office/screening"
 	"meridian/central/office/termination"
@@ -32,9 +33,10 @@ type ApplicationData struct {
 
 // StartRequest is the request of POST /v1/sales-orders.
 type StartRequest struct {
-	Process      Process `enum:"new_connection,plan_change,relocation,termination" json:"process"`
+	Process      Process `enum:"new_connection,plan_change,relocation,termination,repair" json:"process"`
 	Subscription string  `doc:"The service to change, relocate or terminate." json:"subscription,omitempty"`
 	Customer     string  `doc:"Without one, a new connection creates the customer." json:"customer,omitempty"`
+	Ticket       string  `doc:"Of a repair, which also takes the service, an address, a phone and a note." json:"ticket,omitempty"`
 	Lead         string  `doc:"Fills in what the request leaves empty." json:"lead,omitempty"`
 	Kind         string  `doc:"Of a new customer. The default is individual." enum:"individual,company" json:"kind,omitempty"`
 	NotDuplicate bool    `doc:"Create the customer although another has the same phone or e-mail." json:"not_duplicate,omitempty"`
@@ -59,8 +61,10 @@ func (s *service) open(ctx context.Context, tx store.Tx, o *record) (err error) 
 	if o.Replaces != "" {
 		kind = heldImposed
 	}
-	if err := hold(ctx, tx, o.ID, kind, o.Subscription); err != nil {
-		return err
+	if o.Process != Repair { // a visit keeps no other order out
+		if err := hold(ctx, tx, o.ID, kind, o.Subscription); err != nil {
+			return err
+		}
 	}
 	if o.Number, err = corerows.NextNumber(ctx, tx, "sales_orders"); err != nil {
 		return err
@@ -72,6 +76,12 @@ func (s *service) start(ctx context.Context, tx store.Tx, c *api.Call, in StartR
 	o, err := s.newOrder(ctx, tx, in.Process, in.Customer, in.Subscription)
 	if err != nil {
 		return Order{}, err
+	}
+	if in.Process == Repair {
+		return s.startRepair(ctx, tx, c, o, &in)
+	}
+	if in.Ticket != "" {
+		return Order{}, fault.Bad("ticket", in.Ticket, "this process does not take the field", "omit the field")
 	}
 	if o.Lead = in.Lead; in.Process == NewConnection {
 		err = s.fromLead(ctx, tx, c, o, &in)
@@ -194,6 +204,9 @@ func (s *service) apply(ctx context.Context, tx store.Tx, c *api.Call, o *record
 	rule.check(&faults, "code", o.Code != "" || strings.TrimSpace(in.Code) != "")
 	if err := faults.Err(); err != nil {
 		return err
+	}
+	if phone, ok := normal.Phone(in.Phone); ok {
+		o.Phone = phone
 	}
 	if o.Customer == "" {
 		return s.createCustomer(ctx, tx, c, o, in, fields)

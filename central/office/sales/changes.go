@@ -17,10 +17,10 @@ import (
 
 // ChangeRequest connects a customer, changes a plan or terminates a service in one request.
 type ChangeRequest struct {
-	Process      Process `enum:"new_connection,plan_change,termination,end_part" json:"process"`
+	Process      Process `enum:"new_connection,plan_change,termination,end_part,handover" json:"process"`
 	Subscription string  `doc:"The service to change or terminate." json:"subscription,omitempty"`
 	Offering     string  `doc:"The plan of a connection, or the new plan." json:"offering,omitempty"`
-	Date         string  `doc:"A day in the plan's time zone, as 2027-07-01, period_end or now. Of a termination it is the last day of service. Today means at once. So does the default, except that a plan which costs no more per day waits for the end of a paid period that is not refunded." json:"date,omitempty" maxLength:"20"`
+	Date         string  `doc:"A day in the plan's time zone, as 2027-07-01, period_end or now. Of a termination it is the last day of service. A connection or a termination can be up to 90 days back. Today means at once. So does the default, except that a plan which costs no more per day waits for the end of a paid period that is not refunded." json:"date,omitempty" maxLength:"20"`
 	AllSteps     bool    `doc:"Start an order with every step that is switched on, such as the contract." json:"all_steps,omitempty"`
 
 	Part string `doc:"For end_part: the name of a bundle's part. The bundle's rule makes the change a plan change, or a termination, which needs a reason." json:"part,omitempty" maxLength:"64"`
@@ -28,14 +28,16 @@ type ChangeRequest struct {
 	PromoCode string `doc:"Without one, the change gets the best promotion that needs no code." json:"promo_code,omitempty" maxLength:"100"`
 	Promotion string `doc:"The promotion that a preview showed. The change is refused if it would not get it." json:"promotion,omitempty" maxLength:"200"`
 
-	Customer string `doc:"Of a connection." json:"customer,omitempty"`
-	Account  string `doc:"Of a connection. Leave it out to open an account." json:"account,omitempty"`
+	Customer string `doc:"Of a connection, or the new holder in a handover." json:"customer,omitempty"`
+	Account  string `doc:"Of a connection or a handover. Leave it out to open an account." json:"account,omitempty"`
 	Region   string `doc:"Of a connection." json:"region,omitempty"`
 	Login    string `doc:"Of a connection." json:"login,omitempty"`
-	Password string `doc:"Of a connection. A preview needs none." form:"raw" json:"password,omitempty"`
+	Password string `doc:"Of a connection or a handover. A preview needs none." form:"raw" json:"password,omitempty"`
 
 	Reason string `doc:"Of a termination: its reason code." json:"reason,omitempty" maxLength:"40"`
 	Note   string `doc:"Of a termination." json:"note,omitempty" maxLength:"1000"`
+
+	TakeOverTerm bool `doc:"Of a handover: the new holder takes the minimum term, so no fee is due." json:"take_over_term,omitempty"`
 
 	// Channel and CommandNote are set by self-care, whose changes have no steps for staff.
 	Channel, CommandNote string `json:"-"`
@@ -49,6 +51,7 @@ type Change struct {
 	Account      string    `json:"account"`
 	Command      string    `doc:"The id under /v1/orders of a plan change that was sent." json:"command,omitempty"`
 	Termination  string    `doc:"The id of a termination that has begun." json:"termination,omitempty"`
+	Contract     string    `doc:"The id of the contract of an offer with a minimum term." json:"contract,omitempty"`
 }
 
 // draft is a change that has passed the checks that write nothing.
@@ -68,7 +71,7 @@ func (s *service) draft(ctx context.Context, tx store.Tx, user access.Principal,
 	o := d.record
 	o.Offering, o.Account, o.Region, o.Login, o.Password = in.Offering, in.Account, in.Region, strings.TrimSpace(in.Login), in.Password
 	o.Reason, o.Note, o.Date, o.Channel, o.CommandNote = in.Reason, strings.TrimSpace(in.Note), in.Date, in.Channel, in.CommandNote
-	o.PromoCode = in.PromoCode
+	o.PromoCode, o.unattended = in.PromoCode, user.Login == ""
 	if err := in.check(); err != nil {
 		return d, err
 	}
@@ -117,6 +120,7 @@ func (in *ChangeRequest) check() error {
 		require(&faults, f.name, f.value != "" || !f.required)
 		faults.Need(f.value == "" || f.allowed, f.name, "", "this process does not take the field", "omit the field")
 	}
+	faults.Need(!in.TakeOverTerm, "take_over_term", "", "this process does not take the field", "omit the field")
 	if leaving {
 		faults.Add(termination.Request{Reason: in.Reason, Note: in.Note}.Check())
 	}
@@ -152,10 +156,14 @@ func (o *record) chooseSteps(user access.Principal, in *ChangeRequest) (guided b
 	return guided && in.Channel == ""
 }
 
-// makeChange carries a change out. It saves an order only if something is left to do: further steps, or a date.
+// makeChange carries a change out. It saves an order only if something is left to do: further steps, a date,
+// or a minimum term.
 func (s *service) makeChange(ctx context.Context, tx store.Tx, c *api.Call, in ChangeRequest) (Change, error) {
-	if in.Process == NewConnection && in.Password == "" {
+	if (in.Process == NewConnection || in.Process == handOver) && in.Password == "" {
 		return Change{}, fault.Bad("password", "", "this field is required", "fill it in")
+	}
+	if in.Process == handOver {
+		return s.handOver(ctx, tx, c, &in)
 	}
 	d, err := s.draft(ctx, tx, c.User, &in)
 	if err != nil {
@@ -168,9 +176,14 @@ func (s *service) makeChange(ctx context.Context, tx store.Tx, c *api.Call, in C
 		}
 	}
 	if !d.guided && d.at.IsZero() {
-		err := s.carryOut(ctx, tx, o, "")
+		if o.Offered {
+			err = s.sendDraft(ctx, tx, o)
+		} else {
+			err = s.carryOut(ctx, tx, o, "")
+		}
 		c.Object = "subscription/" + o.Subscription
-		return Change{Subscription: o.Subscription, Account: o.Account, Command: o.Command, Termination: o.Termination}, err
+		return Change{Subscription: o.Subscription, Account: o.Account, Command: o.Command, Termination: o.Termination,
+			Contract: o.Contract}, err
 	}
 	if err := cmp.Or(s.checkPace(ctx, tx, o), s.DataKey.Err()); err != nil {
 		return Change{}, err
@@ -187,7 +200,7 @@ func (s *service) makeChange(ctx context.Context, tx store.Tx, c *api.Call, in C
 	if err != nil {
 		return Change{}, err
 	}
-	c.Object = "sales-order/" + o.ID
+	c.Object, out.Contract = "sales-order/"+o.ID, o.Contract
 	return out, s.save(ctx, tx, o)
 }
 
@@ -207,8 +220,25 @@ func (s *service) checkPace(ctx context.Context, tx store.Tx, o *record) error {
 	return err
 }
 
+// sendDraft carries a change out at once, and keeps its order.
+func (s *service) sendDraft(ctx context.Context, tx store.Tx, o *record) error {
+	if err := s.open(ctx, tx, o); err != nil {
+		return err
+	}
+	if err := s.enter(ctx, tx, o, Activation); err != nil {
+		return err
+	}
+	if err := s.send(ctx, tx, o); err != nil {
+		return err
+	}
+	return s.save(ctx, tx, o)
+}
+
 func (s *service) scheduleDraft(ctx context.Context, tx store.Tx, d draft) error {
 	if err := s.enter(ctx, tx, d.record, Activation); err != nil {
+		return err
+	}
+	if err := s.ensureContract(ctx, tx, d.record); err != nil {
 		return err
 	}
 	if s.schedule(ctx, d.record, d.at); d.Process != NewConnection {

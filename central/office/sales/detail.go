@@ -45,6 +45,9 @@ func (s *service) get(ctx context.Context, tx store.Tx, c *api.Call, in getReque
 	out = Detail{Item: Item{o.Order, customer.Name}, Data: o.Data, Rule: o.rule(), CanWork: o.State == Open && o.workableBy(c.User), PortalURL: s.portalURL()}
 	if o.ClosedAt != nil || !c.User.Can(access.SalesWrite) {
 		out.Address = Address{Street: normal.MaskText(o.Address.Street), City: o.Address.City}
+		if o.Phone != "" {
+			out.Phone = normal.MaskPhone(o.Phone)
+		}
 	} else if out.Staff, err = s.staff(ctx, tx, &o.Order); err != nil {
 		return out, err
 	}

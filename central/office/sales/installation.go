@@ -21,6 +21,7 @@ type InstallationRequest struct {
 	Installer   string     `doc:"A staff user's login. The order goes to their queue." json:"installer,omitempty"`
 	Equipment   *[]string  `doc:"Serial numbers from the stock, which also sets the deposits." json:"equipment,omitempty" maxItems:"10"`
 	Completed   bool       `doc:"The work is done, so the step is passed." json:"completed,omitempty"`
+	Result      string     `doc:"What was done. A completed repair needs it." json:"result,omitempty" maxLength:"1000"`
 }
 
 func (s *service) install(ctx context.Context, tx store.Tx, _ *api.Call, o *record, in InstallationRequest) error {
@@ -44,12 +45,18 @@ func (s *service) install(ctx context.Context, tx store.Tx, _ *api.Call, o *reco
 		rule.check(&faults, "appointment", !o.Appointment.IsZero())
 		rule.check(&faults, "installer", o.Installer != "")
 		rule.check(&faults, "equipment", items > 0)
+		require(&faults, "result", strings.TrimSpace(in.Result) != "" || o.Process != Repair)
 	}
 	if err := faults.Err(); err != nil {
 		return err
 	}
+	if o.Process == Repair {
+		if err := s.reportVisit(ctx, tx, o, &in); err != nil {
+			return err
+		}
+	}
 	if in.Completed {
-		return s.pass(ctx, tx, o, "")
+		return s.pass(ctx, tx, o, strings.TrimSpace(in.Result))
 	}
 	o.Assignee = cmp.Or(o.Installer, o.Assignee)
 	s.note(ctx, o, LogSaved, o.Installer)

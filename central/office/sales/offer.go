@@ -11,7 +11,6 @@ import (
 	"meridian/central/buckets"
 	"meridian/central/fault"
 	"meridian/central/office/care"
-	"meridian/central/office/contracts"
 	"meridian/central/office/db"
 	"meridian/central/office/postpaid"
 	"meridian/central/store"
@@ -91,7 +90,10 @@ func (s *service) sell(ctx context.Context, tx store.Tx, o *record, in OfferRequ
 	if err == nil && in.Promotion != "" && sold != in.Promotion {
 		return fault.New(fault.Conflict, "promotion", in.Promotion, "the promotion is no longer on offer", "check the new cost, and confirm again")
 	}
-	return err
+	if err != nil {
+		return err
+	}
+	return s.offerTerm(ctx, tx, o, sold)
 }
 
 // accountFor returns the account of a new connection. It exists before activation, so that the customer can pay in
@@ -136,6 +138,12 @@ func (s *service) contract(ctx context.Context, tx store.Tx, _ *api.Call, o *rec
 		}
 		return s.pass(ctx, tx, o, "")
 	}
+	if o.Offered {
+		if in.TermMonths != 0 && in.TermMonths != o.TermMonths || fee != 0 && fee.String() != o.ExitFee {
+			return fault.Bad("term_months", "", "the offer sets the term and its fee", "leave both empty")
+		}
+		return s.issueContract(ctx, tx, o, in.Language)
+	}
 	before, _ := money.Parse(o.ExitFee) // empty without a fee
 	if o.ExitFee = ""; fee != 0 {
 		if in.TermMonths == 0 {
@@ -144,13 +152,8 @@ func (s *service) contract(ctx context.Context, tx store.Tx, _ *api.Call, o *rec
 		o.ExitFee = fee.String()
 		api.Count(ctx, api.Value{Limit: access.PaymentsTake, Object: fmt.Sprint("order ", o.Number), Currency: currency, Amount: max(fee-before, 0)})
 	}
-	issued, err := s.Contracts.Issue(ctx, tx, contracts.Request{
-		Order: o.ID, Customer: o.Customer, Account: o.Account, Region: o.Region, Offering: o.Offering,
-		Language: in.Language, Address: o.Address.String(), TermMonths: in.TermMonths, ExitFee: o.ExitFee, Currency: string(currency),
-	})
-	o.Contract, o.Language, o.TermMonths = issued.ID, issued.Language, in.TermMonths
-	s.note(ctx, o, LogSaved, issued.Number)
-	return err
+	o.TermMonths = in.TermMonths
+	return s.issueContract(ctx, tx, o, in.Language)
 }
 
 // exitFee reads a fee in the currency of the order's account.

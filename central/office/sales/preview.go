@@ -8,8 +8,10 @@ import (
 
 	"meridian/central/api"
 	"meridian/central/office/care"
+	"meridian/central/office/care/status"
 	"meridian/central/office/equipment"
 	"meridian/central/office/internal/addons"
+	"meridian/central/office/internal/minterm"
 	"meridian/central/office/termination"
 	"meridian/central/store"
 	"meridian/internal/money"
@@ -27,9 +29,15 @@ type Preview struct {
 
 	AddOns []addons.EndingAddOn `doc:"The add-ons that end with a plan change. Those of a termination are among its services." json:"add_ons,omitempty"`
 	Waits  bool                 `doc:"No date was given, and the change waits for the end of a paid period that is not refunded." json:"waits_for_period_end,omitempty"`
+
+	NewTerm   minterm.MinimumTerm `doc:"The minimum term that the offer begins." json:"new_term,omitzero"`
+	PaidUntil time.Time           `doc:"Of a handover: the previous holder has paid until then." json:"paid_until,omitzero"`
 }
 
 func (s *service) previewChange(ctx context.Context, c *api.Call, in ChangeRequest) (Preview, error) {
+	if in.Process == handOver {
+		return s.previewHandover(ctx, c, &in)
+	}
 	d, err := store.Read(ctx, s.DB, "sales.draft", func(ctx context.Context, tx store.Tx) (draft, error) { return s.draft(ctx, tx, c.User, &in) })
 	if err != nil {
 		return Preview{}, err
@@ -64,10 +72,7 @@ func (s *service) previewOrder(ctx context.Context, c *api.Call, in orderPreview
 
 // quote has customer care price a draft, as the user. That may ask the region, so it is outside a transaction.
 func (s *service) quote(ctx context.Context, c *api.Call, d draft) (Preview, error) {
-	out, at := Preview{At: d.at, Waits: d.Date == "" && !d.at.IsZero()}, ""
-	if !d.at.IsZero() {
-		at = d.at.Format(time.RFC3339)
-	}
+	out, at := Preview{At: d.at, Waits: d.Date == "" && !d.at.IsZero()}, timeText(d.at)
 	var deposits money.Amount
 	err := s.DB.View(ctx, "sales.quote", func(ctx context.Context, tx store.Tx) error {
 		if d.Process == NewConnection {
@@ -89,7 +94,7 @@ func (s *service) quote(ctx context.Context, c *api.Call, d draft) (Preview, err
 		return out, err
 	}
 	if d.Process == Termination {
-		p, err := s.Termination.Quote(ctx, c, []string{d.Subscription}, d.at)
+		p, err := s.Termination.Quote(ctx, c, []string{d.Subscription}, cmp.Or(d.past, d.at))
 		out.Termination = &p
 		return out, err
 	}
@@ -97,14 +102,26 @@ func (s *service) quote(ctx context.Context, c *api.Call, d draft) (Preview, err
 		"promo_code", d.PromoCode, "sales_order", d.ID)
 	if d.Process == NewConnection {
 		target = web.URL(web.Path("/v1/customers", d.Customer, "service-preview"),
-			"offering", d.Offering, "account", d.Account, "region", d.Region, "deposit", deposits.String(), "at", at, "promo_code", d.PromoCode, "sales_order", d.ID)
+			"offering", d.Offering, "account", d.Account, "region", d.Region, "deposit", deposits.String(), "at", at,
+			"since", timeText(d.past), "promo_code", d.PromoCode, "sales_order", d.ID)
 	}
 	var cost care.OrderPreview
 	if _, err = s.API.Do(ctx, c.User, api.Local{Method: http.MethodGet, Target: target, From: c.From}, &cost); err != nil {
 		return out, err
 	}
 	out.Cost, out.AddOns = &cost.Preview, cost.AddOns
+	if d.Version == 0 || d.Offered { // a saved order has the term of its sale
+		out.NewTerm = status.TermOf(cost.Plan.Term, cost.Promotions)
+	}
 	return out, s.addExitFees(ctx, out.AddOns, cmp.Or(d.at, s.Now()))
+}
+
+// timeText is empty for the zero time.
+func timeText(at time.Time) string {
+	if at.IsZero() {
+		return ""
+	}
+	return at.Format(time.RFC3339)
 }
 
 // addExitFees adds what the add-ons' minimum terms ask if they end at an instant.

@@ -22,10 +22,13 @@ const (
 	PlanChange    Process = "plan_change"
 	Relocation    Process = "relocation"
 	Termination   Process = "termination"
+	Repair        Process = "repair" // a technician's visit for a ticket
 )
 
 // Processes lists every process.
-func Processes() []Process { return []Process{NewConnection, PlanChange, Relocation, Termination} }
+func Processes() []Process {
+	return []Process{NewConnection, PlanChange, Relocation, Termination, Repair}
+}
 
 // Step is a stage of a process.
 type Step string
@@ -116,6 +119,7 @@ func defaults(p Process) Settings {
 		PlanChange:  {contact, identity(off), step(Credit, off, 24, nil, nil), offer, step(Contract, on, 72, nil, nil), activation},
 		Relocation:  {contact, identity(off), step(Contract, off, 72, nil, nil), installation, activation},
 		Termination: {contact, identity(off), activation},
+		Repair:      {step(Installation, always, 24, fields{"appointment", "installer"}, nil)},
 	}[p]}
 }
 
@@ -126,7 +130,7 @@ func stepsRow(p Process) settings.Row {
 func readSettings(ctx context.Context, tx store.Tx, p Process) (Settings, error) {
 	out := defaults(p)
 	if len(out.Steps) == 0 {
-		return out, fault.Missing("process", string(p), "the process", "use new_connection, plan_change, relocation or termination")
+		return out, fault.Missing("process", string(p), "the process", "use new_connection, plan_change, relocation, termination or repair")
 	}
 	steps, err := settings.Load[[]StepSetting](ctx, tx, stepsRow(p), nil)
 	for _, step := range steps {

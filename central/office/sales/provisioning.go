@@ -49,9 +49,12 @@ func (s *service) reserve(ctx context.Context, tx store.Tx, o *record, in Provis
 }
 
 func (o *record) newSubscription() accounts.NewSubscription {
-	return accounts.NewSubscription{
-		Account: o.Account, Home: o.Region, Login: o.Login, Password: o.Password, Offering: o.Offering, Channel: care.Channel, Address: o.IPAddress, Sale: o.ID,
+	sub := accounts.NewSubscription{Account: o.Account, Home: o.Region, Login: o.Login, Password: o.Password,
+		Offering: o.Offering, Channel: care.Channel, Address: o.IPAddress, Sale: o.ID}
+	if o.takenOver != nil {
+		sub.Continues, sub.PaidUntil = true, max(o.takenOver.paidUntil.Unix(), 0)
 	}
+	return sub
 }
 
 // checkFree reports now what the core would refuse at activation.

@@ -19,9 +19,10 @@ type listRequest struct {
 	api.Page
 	Queue    string `doc:"Running orders: the user's, those at a step that the user's role may do, the late ones, or all." enum:"mine,role,overdue,running" json:"-" query:"queue"`
 	State    string `enum:"open,waiting,done,cancelled" json:"-" query:"state"`
-	Process  string `enum:"new_connection,plan_change,relocation,termination" json:"-" query:"process"`
+	Process  string `enum:"new_connection,plan_change,relocation,termination,repair" json:"-" query:"process"`
 	Step     string `json:"-" query:"step"`
 	Customer string `json:"-" query:"customer"`
+	Ticket   string `json:"-" query:"ticket"`
 	Region   string `json:"-" query:"region"`
 	Number   int64  `json:"-" query:"number"`
 	Sort     string `doc:"The default is due for a queue, and otherwise -number." enum:"due,-due,number,-number" json:"-" query:"sort"`
@@ -53,6 +54,7 @@ func (in *listRequest) conditions(user access.Principal, now time.Time) *clause.
 	where.Filter("step = ?", in.Step)
 	where.Filter("customer = ?", in.Customer)
 	where.Filter("region = ?", in.Region)
+	where.Filter("ticket = ?", in.Ticket)
 	where.Filter("number = ?", in.Number)
 	return &where
 }

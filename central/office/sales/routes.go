@@ -43,6 +43,9 @@ func (s *service) routes() {
 	preview.And = []access.Permission{access.CustomersRead}
 	api.Get(s.API, preview, s.previewOrder)
 	s.changeRoutes()
+	visits := op("/v1/visits", "list-visits", "List a technician's installations and repairs of a day", access.SalesWrite)
+	visits.And = Installation.needs()[1:]
+	readtx.Get(s.Env, visits, s.visits)
 
 	read := op("/v1/sales-processes", "list-sales-processes", "List the order processes with their steps", access.SalesRead)
 	set := op("/v1/sales-processes/{process}", "set-sales-process", "Set a process's steps, required fields, owners and due times", access.SalesConfigure)
@@ -53,7 +56,7 @@ func (s *service) routes() {
 
 func stepRoute[In request](s *service, step Step, summary string, do action[In]) {
 	o := op(orderPath+"/"+string(step), "sales-order-"+string(step), summary, access.SalesWrite)
-	o.And, o.MayWait = step.needs()[1:], step == Contract
+	o.And, o.MayWait = step.needs()[1:], step == Contract || step == Activation
 	api.Post(s.API, o, change(s, func(ctx context.Context, tx store.Tx, c *api.Call, order *record, in In) error {
 		if err := s.admit(ctx, tx, c.User, order, step); err != nil {
 			return err
@@ -68,6 +71,7 @@ func (s *service) changeRoutes() {
 	preview := op(path+"/preview", "preview-service-change", "Preview what a connection, a plan change or a termination will charge", access.CustomersRead)
 	write.Refs = api.Refs{"customer": api.CustomerRef, "account": api.AccountRef, "subscription": api.SubscriptionRef, "region": api.RegionRef}
 	preview.Refs, preview.And = write.Refs, []access.Permission{access.ServicesWrite}
+	write.MayWait = true
 	api.Post(s.API, write, s.makeChange)
 	api.Query(s.API, preview, s.previewChange)
 	api.Post(s.API, op(path+"/{id}/cancel", "cancel-service-change", "Cancel a scheduled order", access.ServicesWrite), change(s, s.unschedule))

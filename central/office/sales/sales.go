@@ -1,5 +1,5 @@
-// Package sales guides an order through the steps of its process: new connection, plan change, relocation or
-// termination. See docs/office/orders.md. Its pages are in package pages.
+// Package sales guides an order through the steps of its process: new connection, plan change, relocation,
+// termination or repair. See docs/office/orders.md. Its pages are in package pages.
 //
 // The steps before activation only collect data and reserve things, so they can be repeated or undone. Activation
 // is the one step that changes a service or charges money. It happens at once, or on a date (schedule.go). A change that
@@ -24,6 +24,7 @@ import (
 	"meridian/central/office/notify"
 	"meridian/central/office/screening"
 	"meridian/central/office/termination"
+	"meridian/central/office/tickets"
 )
 
 // States of an order.
@@ -48,7 +49,7 @@ type Order struct {
 	ID           string     `json:"id"`
 	Number       int64      `json:"number"`
 	Version      int64      `doc:"Rises with every change." json:"version"`
-	Process      Process    `enum:"new_connection,plan_change,relocation,termination" json:"process"`
+	Process      Process    `enum:"new_connection,plan_change,relocation,termination,repair" json:"process"`
 	Steps        []Step     `doc:"The steps that were switched on when the order began." json:"steps"`
 	State        string     `enum:"open,waiting,done,cancelled" json:"state"`
 	Step         Step       `doc:"The current step, or the last one reached." json:"step"`
@@ -65,6 +66,7 @@ type Order struct {
 	ScheduledAt  *time.Time `doc:"When the confirmed order will be carried out. It stays open until then." json:"scheduled_at,omitempty"`
 	ActivatedAt  *time.Time `json:"activated_at,omitempty"`
 	ClosedAt     *time.Time `json:"closed_at,omitempty"`
+	Ticket       string     `doc:"Of a repair." json:"ticket,omitempty"`
 }
 
 // Reversible reports whether the order can still be sent back or cancelled.
@@ -97,6 +99,13 @@ type Data struct {
 	Command     string     `doc:"The id under /v1/orders of the plan change or move." json:"command,omitempty"`
 	Termination string     `json:"termination,omitempty"`
 	Log         []LogEntry `doc:"The last 200 changes, oldest first." json:"log,omitempty"`
+
+	Promotion string    `doc:"The id of the promotion that was sold." json:"promotion,omitempty"`
+	Offered   bool      `doc:"The plan or the promotion sets the term and its fee." json:"term_offered,omitempty"`
+	Declining bool      `doc:"That fee falls with each completed month." json:"declining,omitempty"`
+	TermFrom  time.Time `doc:"The start of a term that began before the activation." json:"term_from,omitzero"`
+	FeePassed bool      `doc:"The term and its fee were taken over from the previous holder." json:"term_taken_over,omitempty"`
+	Phone     string    `doc:"For the visit. It is masked like the street." json:"phone,omitempty" needs:"personal:read"`
 }
 
 // Address is where a service is delivered.
@@ -139,6 +148,10 @@ type record struct {
 	Data
 	settings  Settings
 	notBefore int64 // of a command that is sent ahead, in Unix seconds
+
+	unattended bool      // self-care or a mass change has asked for it
+	past       time.Time // the start of the first day of service, or the end of the last, if that is before today
+	takenOver  *handover // of a connection that continues another customer's service
 }
 
 // Deps are the features that the steps call.
@@ -151,6 +164,7 @@ type Deps struct {
 	Leads       *leads.Service
 	Dealers     *dealers.Service
 	Notify      *notify.Service
+	Tickets     *tickets.Service // without it there are no repairs
 }
 
 type service struct {
@@ -170,6 +184,7 @@ func RegisterFlows(env *feature.Env, deps Deps) *Flows {
 	env.Core.Changes.Subscribe(guardHolds)
 	env.Core.Changes.Subscribe(s.guardBlocklist)
 	env.Core.Changes.Subscribe(s.watchEnds)
+	env.Core.Changes.Subscribe(s.bindDirectSales)
 	s.Termination.OnInvoiced(s.farewell)
 	loop.Start(env, loop.Loop{Name: "carry out scheduled orders", Every: scheduleEvery, Step: s.carryOutDue,
 		When: feature.Probe{Due: []string{`SELECT 1 FROM sales_orders WHERE state = 'open' AND scheduled_at <= $1`}, Args: env.AtNow},

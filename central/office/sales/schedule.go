@@ -37,6 +37,9 @@ func (s *service) zoneOf(ctx context.Context, tx store.Tx, offering string) (*ti
 
 // instant returns when an order with a date is carried out, or the zero time for at once.
 func (s *service) instant(ctx context.Context, tx store.Tx, o *record, date string) (at time.Time, err error) {
+	if o.past, err = s.pastInstant(ctx, tx, o, date); err != nil || !o.past.IsZero() {
+		return at, err
+	}
 	switch {
 	case date == "" && o.Process == PlanChange:
 		return s.defaultInstant(ctx, tx, o)

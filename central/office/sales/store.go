@@ -13,7 +13,7 @@ import (
 )
 
 const columns = `id, number, version, process, steps, state, step, owner, assignee, customer, account, subscription, region, lead, offering,
-	created_at, due_at, activated_at, closed_at, scheduled_at`
+	created_at, due_at, activated_at, closed_at, scheduled_at, ticket`
 
 func sealLabel(id string) string { return "sales order " + id }
 
@@ -63,12 +63,12 @@ func (s *service) save(ctx context.Context, tx store.Tx, o *record) error {
 func write(ctx context.Context, tx store.Tx, o *Order, sealed []byte) error {
 	o.Version++
 	_, err := db.Exec(ctx, tx, "save an order", `INSERT INTO sales_orders (`+columns+`, sealed)
-		VALUES ($1, $2, $3, $4, $5::TEXT[], $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, $18, $19, $20, $21)
+		VALUES ($1, $2, $3, $4, $5::TEXT[], $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, $18, $19, $20, $21, $22)
 		ON CONFLICT (id) DO UPDATE SET version = excluded.version, state = excluded.state, step = excluded.step, owner = excluded.owner,
 			assignee = excluded.assignee, account = excluded.account, subscription = excluded.subscription, region = excluded.region,
 			offering = excluded.offering, due_at = excluded.due_at, activated_at = excluded.activated_at, closed_at = excluded.closed_at,
 			scheduled_at = excluded.scheduled_at, sealed = excluded.sealed`,
 		o.ID, o.Number, o.Version, o.Process, o.Steps, o.State, o.Step, o.Owner, o.Assignee, o.Customer, o.Account, o.Subscription, o.Region,
-		o.Lead, o.Offering, o.CreatedAt, o.DueAt, o.ActivatedAt, o.ClosedAt, o.ScheduledAt, sealed)
+		o.Lead, o.Offering, o.CreatedAt, o.DueAt, o.ActivatedAt, o.ClosedAt, o.ScheduledAt, o.Ticket, sealed)
 	return err
 }

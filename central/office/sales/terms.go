@@ -1,14 +1,21 @@
 package sales
 
 import (
+	"cmp"
 	"context"
 	"time"
 
+	"meridian/central/observe"
 	"meridian/central/office/calendar"
+	"meridian/central/office/care"
+	"meridian/central/office/contracts"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/bundles"
+	"meridian/central/office/internal/minterm"
 	"meridian/central/office/termination"
 	"meridian/central/store"
 	"meridian/internal/money"
+	"meridian/internal/zones"
 )
 
 // Term is a service's running minimum term. A later contract can lengthen it and raise its fee, but not the reverse.
@@ -30,24 +37,111 @@ func (s *service) startTerm(ctx context.Context, tx store.Tx, o *record) error {
 	if o.TermMonths == 0 {
 		return nil
 	}
-	end := calendar.AddMonths(*o.ActivatedAt, o.TermMonths)
+	from := cmp.Or(o.TermFrom, *o.ActivatedAt).UTC()
+	end := calendar.AddMonths(from, o.TermMonths)
 	_, err := db.Exec(ctx, tx, "start a minimum term", `UPDATE sales_orders SET term_ends_at = $2 WHERE id = $1`, o.ID, end)
-	if err != nil || o.ExitFee == "" {
+	if err != nil || o.ExitFee == "" || o.FeePassed {
 		return err
 	}
 	fee, err := money.Parse(o.ExitFee)
 	if err != nil {
 		return err
 	}
-	zone, err := s.zoneOf(ctx, tx, o.Offering)
+	plan, err := s.Core.Catalog.Latest(ctx, tx, "offering", o.Offering)
+	if err != nil {
+		return err
+	}
+	zone, err := zones.Load(zones.Latest, plan.Zone)
 	if err != nil {
 		return err
 	}
 	year, month, day := end.In(zone).Date()
 	lastDay := time.Date(year, month, day-1, 0, 0, 0, 0, zone) // a begun day counts as used, so leaving on it is not early
-	return termination.Bind(ctx, tx, termination.ExitFee{Subscription: o.Subscription, Order: o.ID, Amount: fee,
-		Language: o.Language,
-		FreeFrom: lastDay, SignedAt: *o.ActivatedAt})
+	bound := termination.ExitFee{Subscription: o.Subscription, Order: o.ID, Amount: fee, Language: o.Language,
+		FreeFrom: lastDay, SignedAt: from, Unit: plan.Currency.MinorUnit()}
+	if o.Declining {
+		bound.Steps = o.TermMonths
+	}
+	return termination.Bind(ctx, tx, bound)
+}
+
+// offerTerm gives an order the promotion that it was sold, and the term of that offer. A change that the provider has
+// decided binds nobody.
+func (s *service) offerTerm(ctx context.Context, tx store.Tx, o *record, promotion string) error {
+	if o.Promotion = promotion; o.unattended && o.channel() == care.Channel {
+		return nil
+	}
+	plan, err := bundles.InForce(ctx, tx, s.Env, o.Offering)
+	if err != nil {
+		return err
+	}
+	if t := minterm.Of(plan.TermWith(promotion)); t.Months > 0 || o.Offered {
+		o.Offered, o.TermMonths, o.ExitFee, o.Declining = t.Months > 0, t.Months, t.ExitFee, t.Declining
+	}
+	return nil
+}
+
+func (s *service) issueContract(ctx context.Context, tx store.Tx, o *record, language string) error {
+	account, err := s.Core.Accounts.Account(ctx, tx, "account", o.Account)
+	if err != nil {
+		return err
+	}
+	issued, err := s.Contracts.Issue(ctx, tx, contracts.Request{
+		Order: o.ID, Customer: o.Customer, Account: o.Account, Region: o.Region, Offering: o.Offering, Promotion: o.Promotion,
+		Language: language, Address: o.Address.String(), Currency: string(account.Currency),
+		TermMonths: o.TermMonths, TermFrom: o.TermFrom, ExitFee: o.ExitFee, Declining: o.Declining,
+	})
+	o.Contract, o.Language = issued.ID, issued.Language
+	s.note(ctx, o, LogSaved, issued.Number)
+	return err
+}
+
+// ensureContract issues the contract of an offer with a term, if the order has no step for it.
+func (s *service) ensureContract(ctx context.Context, tx store.Tx, o *record) error {
+	if !o.Offered || o.Contract != "" {
+		return nil
+	}
+	return s.issueContract(ctx, tx, o, "")
+}
+
+// selling marks the context in which an order creates its subscription.
+type selling struct{}
+
+// bindDirectSales gives an order and a contract to the services that other routes have sold with a term.
+func (s *service) bindDirectSales(ctx context.Context, tx store.Tx, changes []observe.Change) error {
+	for i := range changes {
+		if c := &changes[i]; c.Kind == observe.SubscriptionCreated && !c.Imported && ctx.Value(selling{}) == nil {
+			if err := s.bindDirectSale(ctx, tx, c); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (s *service) bindDirectSale(ctx context.Context, tx store.Tx, c *observe.Change) error {
+	plan, err := bundles.InForce(ctx, tx, s.Env, c.Offering)
+	if err != nil || plan.Term.Months == 0 && !plan.HasOffers() {
+		return err
+	}
+	o, err := s.newOrder(ctx, tx, NewConnection, "", c.Subscription)
+	if err != nil {
+		return err
+	}
+	sub, err := s.forService(ctx, tx, o)
+	if err != nil {
+		return err
+	}
+	o.Steps, o.Step, o.Region, o.Offering, o.DueAt = []Step{Activation}, Activation, sub.Home, sub.Offering, o.CreatedAt
+	if err := s.offerTerm(ctx, tx, o, sub.Promotion); err != nil || !o.Offered {
+		return err
+	}
+	for _, step := range []func(context.Context, store.Tx, *record) error{s.open, s.ensureContract, s.save, s.activated} {
+		if err := step(ctx, tx, o); err != nil {
+			return err
+		}
+	}
+	return s.save(ctx, tx, o)
 }
 
 // Terms lists the running terms of a customer's services. With a subscription, it lists only its term.

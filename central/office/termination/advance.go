@@ -106,7 +106,7 @@ func (s *Service) step(ctx context.Context, tx store.Tx, t *Termination) error {
 			return err
 		}
 	}
-	if t.Final = standing.Final(); !t.Final {
+	if t.Final = standing.Final(); !t.Final && t.AsOf == nil {
 		return s.settle(ctx, tx, t, services, false)
 	}
 	t.State = Invoicing
@@ -143,17 +143,27 @@ func (s *Service) confirm(ctx context.Context, tx store.Tx, t *Termination, serv
 // settle invoices what is unbilled, which may later include damaged equipment, and finds what is left to do.
 func (s *Service) settle(ctx context.Context, tx store.Tx, t *Termination, services []EndedService, held bool) (err error) {
 	var refund money.Amount
+	credits := t.AsOf != nil && t.State == Invoicing
 	switch {
-	case !t.Final:
+	case !t.Final && !credits:
 		t.Waiting = ""
 	case t.Waiting != "":
 		return nil
 	case held:
 		t.Waiting = forHeldInvoice
 		return nil
+	case !t.Final:
+		if err := s.creditPastDays(ctx, tx, t, services); err != nil {
+			return err
+		}
 	default:
 		if err := s.invoice(ctx, tx, t); err != nil {
 			return err
+		}
+		if credits {
+			if err := s.creditPastDays(ctx, tx, t, services); err != nil {
+				return err
+			}
 		}
 		f, err := s.fundsOf(ctx, tx, t.Account, 0)
 		if err != nil {

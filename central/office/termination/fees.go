@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"strings"
 	"time"
 
@@ -11,6 +12,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/billing"
+	"meridian/central/office/calendar"
 	"meridian/central/office/db"
 	"meridian/central/office/postpaid"
 	"meridian/central/office/warnings"
@@ -26,14 +28,37 @@ type ExitFee struct {
 	Language            string       // of the invoice's line
 	FreeFrom            time.Time
 	SignedAt            time.Time
-	WaivedUntil         time.Time // after a price rise; Amount is then 0
+	WaivedUntil         time.Time    // after a price rise; Amount is then 0
+	Steps               int          // the months in which Amount falls to zero; 0 for a fixed fee
+	Unit                money.Amount // to which a falling fee is rounded down
+}
+
+// declined returns the fee for the months that are not completed at an instant. As for the whole term, a month is
+// completed when its last day has begun.
+func (f *ExitFee) declined(at time.Time) money.Amount {
+	if f.Steps == 0 {
+		return f.Amount
+	}
+	signed, left := f.SignedAt.UTC(), f.Steps
+	at = at.Add(calendar.AddMonths(signed, f.Steps).Sub(f.FreeFrom))
+	for left > 0 && !at.Before(calendar.AddMonths(signed, f.Steps-left+1)) {
+		left--
+	}
+	return f.Amount / f.Unit * money.Amount(left) / money.Amount(f.Steps) * f.Unit
+}
+
+// PassFees gives a service's fees for leaving early to the service that continues it.
+func PassFees(ctx context.Context, tx store.Tx, from, to, language string) error {
+	_, err := db.Exec(ctx, tx, "pass fees for leaving early on",
+		`UPDATE exit_fees SET subscription = $2, language = $3 WHERE subscription = $1`, from, to, language)
+	return err
 }
 
 // Bind makes a fee due if the service ends early, by whatever route. Of several contracts' fees, the highest counts.
 func Bind(ctx context.Context, tx store.Tx, fee ExitFee) error {
 	_, err := db.Exec(ctx, tx, "store a fee for leaving early", `INSERT INTO exit_fees
-		(subscription, sales_order, amount, language, free_from, signed_at) VALUES ($1, $2, $3, $4, $5, $6)`,
-		fee.Subscription, fee.Order, int64(fee.Amount), fee.Language, fee.FreeFrom, fee.SignedAt)
+		(subscription, sales_order, amount, language, free_from, signed_at, steps, unit) VALUES ($1, $2, $3, $4, $5, $6, $7, $8)`,
+		fee.Subscription, fee.Order, int64(fee.Amount), fee.Language, fee.FreeFrom, fee.SignedAt, fee.Steps, int64(max(fee.Unit, 1)))
 	return err
 }
 
@@ -55,10 +80,16 @@ func ExitFeeAt(ctx context.Context, tx store.Tx, subscription string, at time.Ti
 
 // contractFees lists the fees of the terms that run at an instant, the highest first.
 func contractFees(ctx context.Context, tx store.Tx, subscription string, at time.Time) ([]ExitFee, error) {
-	return db.Rows[ExitFee](ctx, tx, "read fees for leaving early", `SELECT subscription, amount, language, free_from,
+	fees, err := db.Rows[ExitFee](ctx, tx, "read fees for leaving early", `SELECT subscription, amount, language, free_from,
+			steps, unit,
 			coalesce(signed_at, $3::TIMESTAMPTZ) AS signed_at, coalesce(waived_until, $3::TIMESTAMPTZ) AS waived_until
-		FROM exit_fees WHERE subscription = $1 AND free_from > $2 ORDER BY amount DESC, free_from DESC`,
+		FROM exit_fees WHERE subscription = $1 AND free_from > $2 ORDER BY free_from DESC`,
 		subscription, at, time.Time{})
+	for i := range fees {
+		fees[i].Amount = fees[i].declined(at)
+	}
+	slices.SortStableFunc(fees, func(a, b ExitFee) int { return cmp.Compare(b.Amount, a.Amount) })
+	return fees, err
 }
 
 // WaiveAfterRise frees a service of its present contracts' fees, because staff move it to a higher price at an instant.
@@ -85,7 +116,9 @@ func (s *Service) chargeFees(ctx context.Context) error {
 
 // chargeFee books the fee of a service that has ended, once.
 func (s *Service) chargeFee(ctx context.Context, tx store.Tx, subscription string) error {
-	ended, err := db.Values[time.Time](ctx, tx, "read when a service ended", `SELECT ended_at FROM exit_fees WHERE subscription = $1 AND ended_at IS NOT NULL`, subscription)
+	ended, err := db.Values[time.Time](ctx, tx, "read when a service ended", `SELECT coalesce((SELECT t.as_of
+			FROM terminated_services AS x JOIN terminations AS t ON t.id = x.termination WHERE x.subscription = $1), ended_at)
+		FROM exit_fees WHERE subscription = $1 AND ended_at IS NOT NULL`, subscription)
 	if len(ended) == 0 {
 		return err
 	}

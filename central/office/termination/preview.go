@@ -90,6 +90,7 @@ type PreviewService struct {
 	ExitFee      string    `doc:"For leaving within the minimum term, with tax." json:"exit_fee,omitempty" needs:"money:read"`
 	FreeFrom     time.Time `doc:"From then on that fee is not due." json:"free_from,omitzero"`
 	AddOn        bool      `doc:"It was not named, and ends because it requires one of the others." json:"add_on,omitempty"`
+	PastDays     string    `doc:"The credit for the days after a last day in the past." json:"past_days,omitempty" needs:"money:read"`
 }
 
 type previewRequest struct {
@@ -100,8 +101,17 @@ func (s *Service) preview(ctx context.Context, c *api.Call, in previewRequest) (
 	return s.Quote(ctx, c, in.Subscriptions, time.Time{})
 }
 
-// Quote previews the end of services at a later instant, or now if that is zero. Call it outside a transaction.
+// Quote previews the end of services at an instant, or now if that is zero. Call it outside a transaction.
 func (s *Service) Quote(ctx context.Context, c *api.Call, subscriptions []string, at time.Time) (Preview, error) {
+	return s.quote(ctx, c, subscriptions, at, "")
+}
+
+// QuoteWithoutFee is Quote for a service that ends now, and whose minimum term passes to somebody else.
+func (s *Service) QuoteWithoutFee(ctx context.Context, c *api.Call, subscription string) (Preview, error) {
+	return s.quote(ctx, c, []string{subscription}, time.Time{}, subscription)
+}
+
+func (s *Service) quote(ctx context.Context, c *api.Call, subscriptions []string, at time.Time, free string) (Preview, error) {
 	subs, err := store.Read(ctx, s.env.DB, "termination.endable", func(ctx context.Context, tx store.Tx) ([]accounts.Subscription, error) {
 		return s.withAddOns(ctx, tx, subscriptions)
 	})
@@ -109,9 +119,13 @@ func (s *Service) Quote(ctx context.Context, c *api.Call, subscriptions []string
 		return Preview{}, err
 	}
 	quoted, when := Preview{Exact: true, At: at}, ""
-	if at.IsZero() {
+	var past time.Time
+	switch {
+	case at.IsZero():
 		at = s.env.Now()
-	} else {
+	case at.Before(s.env.Now()):
+		past, quoted.At = at, time.Time{}
+	default:
 		when = at.UTC().Format(time.RFC3339)
 	}
 	var change money.Amount
@@ -131,11 +145,20 @@ func (s *Service) Quote(ctx context.Context, c *api.Call, subscriptions []string
 		if err != nil {
 			return Preview{}, err
 		}
+		if subs[i].ID == free {
+			fee = ExitFee{}
+		}
+		credit, err := store.Read(ctx, s.env.DB, "termination.past", func(ctx context.Context, tx store.Tx) (money.Amount, error) {
+			return s.billing.PastDaysEffect(ctx, tx, &subs[i], past, quote.Lines)
+		})
+		if err != nil {
+			return Preview{}, err
+		}
 		feesUntil, _ := money.Parse(quote.FeesUntil) // absent if there are none
-		change, quoted.Exact = change-total-feesUntil-fee.Amount, quoted.Exact && quote.Exact
+		change, quoted.Exact = change+credit-total-feesUntil-fee.Amount, quoted.Exact && quote.Exact
 		quoted.Services = append(quoted.Services,
 			PreviewService{subs[i].ID, subs[i].Login, quote.Plan.Name, (-total).String(), quote.FeesUntil, unlessZero(fee.Amount), fee.FreeFrom,
-				!slices.Contains(subscriptions, subs[i].ID)})
+				!slices.Contains(subscriptions, subs[i].ID), unlessZero(credit)})
 	}
 	return store.Read(ctx, s.env.DB, "termination.preview", func(ctx context.Context, tx store.Tx) (Preview, error) {
 		return s.withAccount(ctx, tx, quoted, subs[0].Account, change)

@@ -16,7 +16,8 @@ import (
 )
 
 const (
-	columns = `id, sales_order, customer, account, region, reason, state, waiting, problem, final, invoice, requested_at, requested_by, closed_at`
+	columns = `id, sales_order, customer, account, region, reason, state, waiting, problem, final, invoice, requested_at, requested_by,
+		closed_at, as_of`
 	nameSQL = `(SELECT c.name FROM customers AS c WHERE c.id = t.customer) AS customer_name`
 )
 

@@ -30,6 +30,8 @@ type Request struct {
 	Subscriptions []string `doc:"Of one account." json:"subscriptions" maxItems:"20" nullable:"false"`
 	Reason        string   `enum:"moving,price,quality,support,competitor,not_needed,non_payment,other" json:"reason"`
 	Note          string   `doc:"Required with the reason other." json:"note,omitempty"`
+
+	AsOf time.Time `json:"-"` // the end of a last day of service before today; the caller has checked it
 }
 
 // Check validates the reason and the note.
@@ -106,6 +108,9 @@ func (s *Service) Start(ctx context.Context, tx store.Tx, in Request) (Terminati
 	slices.Reverse(subs[named:])
 	subs = slices.Concat(subs[named:], subs[:named]) // the region would refuse an add-on's command after its plan's
 	in.Subscriptions = idsOf(subs)
+	if err := s.countPastDays(ctx, tx, subs, in.AsOf); err != nil {
+		return t, err
+	}
 	if t, err = s.insert(ctx, tx, &in, &subs[0]); err != nil {
 		return t, err
 	}
@@ -141,6 +146,9 @@ func (s *Service) insert(ctx context.Context, tx store.Tx, in *Request, first *a
 	user, _ := access.PrincipalFrom(ctx)
 	t = Termination{ID: s.env.NewID(), Order: in.Order, Customer: account.Customer, Account: account.ID, Region: first.Home, Reason: in.Reason,
 		State: Ending, Waiting: forRegion, Final: standing.Final(), RequestedAt: s.env.Now().UTC().Truncate(time.Microsecond), RequestedBy: user.Login}
+	if !in.AsOf.IsZero() {
+		t.AsOf = &in.AsOf
+	}
 	var note []byte
 	if text := strings.TrimSpace(in.Note); text != "" {
 		if note, err = s.people.SealText(ctx, tx, t.Customer, t.ID, text); err != nil {
@@ -148,9 +156,9 @@ func (s *Service) insert(ctx context.Context, tx store.Tx, in *Request, first *a
 		}
 	}
 	_, err = db.Exec(ctx, tx, "store a termination", `INSERT INTO terminations
-		(id, sales_order, customer, account, region, reason, note, state, waiting, problem, final, invoice, requested_at, requested_by, next_at)
-		VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, '', $10, '', $11, $12, $11)`,
-		t.ID, t.Order, t.Customer, t.Account, t.Region, t.Reason, note, t.State, t.Waiting, t.Final, t.RequestedAt, t.RequestedBy)
+		(id, sales_order, customer, account, region, reason, note, state, waiting, problem, final, invoice, requested_at, requested_by, next_at, as_of)
+		VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, '', $10, '', $11, $12, $11, $13)`,
+		t.ID, t.Order, t.Customer, t.Account, t.Region, t.Reason, note, t.State, t.Waiting, t.Final, t.RequestedAt, t.RequestedBy, t.AsOf)
 	return t, err
 }
 

@@ -66,6 +66,7 @@ type Termination struct {
 	RequestedAt time.Time  `json:"requested_at"`
 	RequestedBy string     `json:"requested_by,omitempty"`
 	ClosedAt    *time.Time `json:"closed_at,omitempty"`
+	AsOf        *time.Time `doc:"The end of a last day of service in the past. Later days are credited." json:"as_of,omitempty"`
 }
 
 // Invoiced reports whether the services have ended, and the final invoice is issued if one was due.

@@ -94,7 +94,8 @@ func View(r *console.Request, p *Preview) templ.Component {
 		fee := p.fact(r, web.T(r, "Fee for leaving early"), x.ExitFee)
 		fee.Value.Note = web.T(r, "Not due from {date}.", web.Date(r, x.FreeFrom))
 		facts = append(facts, p.fact(r, web.T(r, "Fees until then"), x.FeesUntil),
-			web.Fact{Label: label, Value: p.cell(r, x.Change).WithNote(web.Join(r, x.Plan, x.Login))}, fee)
+			web.Fact{Label: label, Value: p.cell(r, x.Change).WithNote(web.Join(r, x.Plan, x.Login))},
+			p.fact(r, web.T(r, "Credit note for past days"), x.PastDays), fee)
 	}
 	facts = append(append(facts, p.outcome(r)...), p.fact(r, web.T(r, "Credit limit withdrawn"), p.Credit),
 		web.Fact{Label: web.T(r, "Automatic payment"), Value: web.Text(web.T(r, "The saved card is removed.")), Hide: !p.Card})
@@ -123,6 +124,9 @@ func statusView(r *console.Request, d *Details) templ.Component {
 	facts := []web.Fact{
 		{Label: web.T(r, "Status"), Value: stateTag(r, d.State)},
 		{Label: web.T(r, "Reason"), Value: web.Text(ReasonLabel(r, d.Reason)).WithNote(d.Note)},
+	}
+	if d.AsOf != nil {
+		facts = append(facts, web.Fact{Label: web.T(r, "Charged until"), Value: web.TimeCell(r, *d.AsOf)})
 	}
 	for _, x := range d.Services {
 		cell := web.ID(cmp.Or(x.Login, x.Offering))

@@ -65,6 +65,7 @@ func ServiceActions(r *console.Request, o *status.Overview, s *status.Service) [
 		action(web.T(r, "Bar"), "bar", write && (s == nil || !s.Barred)),
 		action(web.T(r, "Unbar"), "unbar", write && (s == nil || s.Barred)),
 		action(web.T(r, "Relocate"), "relocate", write && r.Can(access.SalesWrite)),
+		action(web.T(r, "Hand over to another customer"), "hand-over", write),
 		action(web.T(r, "End a part"), "end-part", write && hasBundle(o, s)),
 		action(web.T(r, "Terminate"), "terminate", write),
 	}

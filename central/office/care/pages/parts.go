@@ -75,7 +75,9 @@ func PlanOptions(ctx context.Context, plans []status.Plan, except string) (out [
 			speed = web.Speed(ctx, p.DownBps)
 		}
 		if p.ID != except {
-			out = append(out, web.Option{Value: p.ID, Label: p.Name, Hint: web.Join(ctx, priceOf(ctx, p), frame.Promotions(ctx, p.Promotions), speed, bundles.Text(ctx, p.Parts))})
+			hint := web.Join(ctx, priceOf(ctx, p), frame.Promotions(ctx, p.Promotions), speed, bundles.Text(ctx, p.Parts),
+				status.TermOf(p.Term, p.Promotions).Text(ctx, p.Currency))
+			out = append(out, web.Option{Value: p.ID, Label: p.Name, Hint: hint})
 		}
 	}
 	return out

@@ -3,9 +3,11 @@
 package status
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
+	"meridian/central/office/internal/minterm"
 	"meridian/internal/money"
 )
 
@@ -116,6 +118,8 @@ type Promotion struct {
 	Price    string `doc:"The fees of a whole period with the discount. Absent if none is still to come." json:"price,omitempty" needs:"money:read"`
 	After    string `doc:"The fees of the first period after it." json:"after,omitempty" needs:"money:read"`
 	Currency string `json:"currency,omitempty"`
+
+	Term minterm.MinimumTerm `doc:"Of an offer: it replaces the plan's term." json:"term,omitzero"`
 }
 
 // Pause is a pause of a service in brief.
@@ -143,6 +147,8 @@ type Plan struct {
 	NeedsUsageMoney bool `doc:"It has no allowance, so a login needs money beside the fee." json:"needs_usage_money"`
 
 	Promotions []Promotion `doc:"In a list of offers: what this customer would get without a code." json:"promotions,omitempty"`
+
+	Term minterm.MinimumTerm `doc:"That a sale begins." json:"term,omitzero"`
 }
 
 // Fee is a recurring price.
@@ -215,3 +221,11 @@ func (s Service) Troubled() bool {
 
 // MinorUnit is the smallest amount that can be paid in a currency.
 func MinorUnit(c money.Currency) money.Amount { return c.MinorUnit() }
+
+// TermOf returns the minimum term of a plan that is sold with promotions.
+func TermOf(plan minterm.MinimumTerm, promotions []Promotion) minterm.MinimumTerm {
+	for _, p := range promotions {
+		plan = cmp.Or(p.Term, plan)
+	}
+	return plan
+}

@@ -30,6 +30,7 @@ var actions = []page{
 	{label: web.Mark("Holiday pause"), path: forCustomer + "pause", hint: web.Mark("Pause or resume a service")},
 	{label: web.Mark("Terminate"), path: forCustomer + "terminate",
 		hint: web.Mark("Cancel a service or end a contract")},
+	{label: web.Mark("Hand over to another customer"), path: forCustomer + "hand-over"},
 	{label: web.Mark("Relocate"), path: forCustomer + "relocate"},
 	{label: web.Mark("Bar"), path: forCustomer + "bar", hint: web.Mark("Block a service")},
 	{label: web.Mark("Unbar"), path: forCustomer + "unbar", hint: web.Mark("Unblock a service")},

@@ -14,6 +14,7 @@ import (
 	carepages "meridian/central/office/care/pages"
 	"meridian/central/office/care/status"
 	"meridian/central/office/console"
+	"meridian/central/office/contracts"
 	"meridian/central/office/db"
 	"meridian/central/office/internal/addons"
 	"meridian/central/office/internal/bundles"
@@ -45,6 +46,9 @@ func (x flow) serve(r *console.Request, o *status.Overview) error {
 	case f.Confirmed():
 		if !r.Submit(changesAPI, x.request(), &made) {
 			break
+		}
+		if r.Proposed {
+			return r.Redirect(back, "")
 		}
 		if made.Order == "" || !made.ScheduledAt.IsZero() {
 			return x.done(&made)
@@ -91,6 +95,8 @@ func dateFields(r *console.Request, process sales.Process) templ.Component {
 	hint := web.T(r, "Leave it empty to do it now.")
 	if process == sales.PlanChange {
 		hint += " " + web.T(r, "But if the paid period is not refunded, a plan that costs no more waits for its end.")
+	} else {
+		hint += " " + web.T(r, "A day up to 90 days ago changes only the fees.")
 	}
 	return web.Group(r.Form.Input(web.Field{Name: "date", Type: "date", Label: web.T(r, label), Hint: hint}),
 		when(process == sales.PlanChange, r.Form.Checkbox(web.Field{Name: "now", Label: web.T(r, "Now, even if the paid period is not refunded")})),
@@ -139,12 +145,24 @@ func costView(r *console.Request, customer, account string, p *sales.Preview) te
 		return web.Group(append(parts, termination.View(r, p.Termination), when(p.At.IsZero() && !p.Guided, web.Notice(web.Warn, web.T(r, "This cannot be undone."),
 			web.T(r, "Open sessions are disconnected, and the login cannot be used again. To stop the service for a while, bar it."))))...)
 	}
-	parts = append(parts, addons.Notices(r, p.AddOns, p.Cost.Currency),
+	parts = append(parts, addons.Notices(r, p.AddOns, p.Cost.Currency), termNotice(r, p),
+		when(p.Cost.PastDays != "", web.Notice(web.Info, "",
+			web.T(r, "{amount} of this is for the days before today.", web.Money(r, p.Cost.PastDays, p.Cost.Currency)))),
 		when(p.Waits, paragraph(web.T(r, "The paid period is not refunded, and the new plan costs no more. The change therefore waits for the period's end."))))
 	if parts = append(parts, carepages.Costs(r, customer, account, p.Cost)); p.Term != nil {
 		parts = append(parts, paragraph(web.T(r, "The minimum term runs on until {date}. A plan change costs no fee for leaving early.", web.Date(r, p.Term.EndsAt))))
 	}
 	return web.Group(parts...)
+}
+
+func termNotice(ctx context.Context, p *sales.Preview) templ.Component {
+	return when(p.NewTerm.Months > 0,
+		web.Notice(web.Info, web.T(ctx, "This offer comes with a contract."), p.NewTerm.Text(ctx, p.Cost.Currency)))
+}
+
+func contractAction(r *console.Request, made *sales.Change) web.Action {
+	return web.Action{Label: web.T(r, "Open the contract (PDF)"), Href: contracts.PDFPath(made.Contract),
+		Hide: made.Contract == "" || !r.Can(access.CustomersReveal)}
 }
 
 func scheduledText(ctx context.Context, made *sales.Change) string {
@@ -255,9 +273,9 @@ func addServicePage(r *console.Request) error {
 		},
 		done: func(made *sales.Change) error {
 			if made.Subscription == "" {
-				return carepages.ShowCredentials(r, o, scheduledText(r, made), in.Login)
+				return carepages.ShowCredentials(r, o, scheduledText(r, made), in.Login, contractAction(r, made))
 			}
-			return carepages.ShowCredentials(r, o, web.T(r, "The service was added"), in.Login, web.Action{
+			return carepages.ShowCredentials(r, o, web.T(r, "The service was added"), in.Login, contractAction(r, made), web.Action{
 				Label: web.T(r, "Take payment"), Href: frame.Link(o.ID, "pay", "account", made.Account, "amount", f.Get("to_pay")), Primary: true,
 				Hide: !f.Checked("short") || !r.Can(access.PaymentsTake),
 			})

@@ -23,6 +23,7 @@ var locales embed.FS
 const (
 	ordersPath    = "/console/sales-orders"
 	processesPath = "/console/sales-processes"
+	visitsPath    = ordersPath + "/visits"
 	ordersAPI     = "/v1/sales-orders"
 	changesAPI    = "/v1/service-changes"
 	processesAPI  = "/v1/sales-processes"
@@ -45,6 +46,9 @@ func Register(c *console.Console) {
 	p.Form(customer+"/change-plan", access.ServicesWrite, carepages.OnService(changePlanPage))
 	p.Form(customer+"/terminate", access.ServicesWrite, carepages.OnService(terminatePage))
 	p.Form(customer+"/end-part", access.ServicesWrite, carepages.OnService(endPartPage))
+	p.Form(customer+"/hand-over", access.ServicesWrite, carepages.OnService(handoverPage))
+	p.Form("/console/tickets/{id}/visit", access.SalesWrite, repairPage)
+	p.Get(visitsPath, access.SalesWrite, visitsPage)
 	p.Get(customer+"/relocate", access.SalesWrite, carepages.OnService(relocatePage))
 	p.Form(customer+"/cancel-change", access.ServicesWrite, cancelChangePage)
 	p.Get(customer+"/new-order", access.SalesWrite, func(r *console.Request) error { return r.Redirect(frame.Link(r.Param("id"), ""), "") })

@@ -24,6 +24,7 @@ func queuePage(r *console.Request) error {
 		Empty: web.T(r, "No orders here. Start one from a lead, from a customer's page, or with New connection."),
 		Actions: []web.Action{
 			{Label: web.T(r, "New connection"), Href: ordersPath + "/new", Primary: true, Hide: !r.Can(access.SalesWrite)},
+			{Label: web.T(r, "My visits"), Href: visitsPath, Hide: !r.Can(access.SalesWrite)},
 			{Label: web.T(r, "Order settings"), Href: processesPath, Hide: !r.Can(access.SalesConfigure) || r.User.Limited()},
 		},
 		Above: web.Tabs(web.T(r, "Orders"), tab(web.T(r, "All"), ""), tab(web.T(r, "My orders"), "mine"), tab(web.T(r, "For my role"), "role"),

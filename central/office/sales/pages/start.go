@@ -27,6 +27,8 @@ func flowOf(r *console.Request, process sales.Process) string {
 	customer := r.Query("customer")
 	page := map[sales.Process]string{sales.NewConnection: "add-service", sales.PlanChange: "change-plan", sales.Termination: "terminate"}[process]
 	switch {
+	case process == sales.Repair:
+		return "/console/tickets"
 	case customer == "" && process != sales.NewConnection:
 		return "/console/customers"
 	case customer == "" || page == "" || r.Query("lead") != "":

@@ -112,8 +112,10 @@ func contractForm(r *console.Request, o *sales.Detail) templ.Component {
 		prefill(r, "language", o.Language, "term_months", strconv.Itoa(o.TermMonths), "exit_fee", o.ExitFee)
 		return form(r, o, inside(web.Fieldset(""),
 			f.Select(web.Field{Name: "language", Label: web.T(r, "Language"), Options: languageOptions(web.T(r, "The customer's"))}),
-			f.Input(web.Field{Name: "term_months", Label: web.T(r, "Minimum term in months"), Type: "numeric", Hint: web.T(r, "0 for no fixed term.")}),
-			f.Input(web.Field{Name: "exit_fee", Label: web.T(r, "Fee for leaving early"), Type: "decimal", Unit: o.Currency, Hint: web.T(r, "With tax. Leave it empty for none.")})),
+			f.Input(web.Field{Name: "term_months", Label: web.T(r, "Minimum term in months"), Type: "numeric", ReadOnly: o.Offered,
+				Hint: web.T(r, "0 for no fixed term.")}),
+			f.Input(web.Field{Name: "exit_fee", Label: web.T(r, "Fee for leaving early"), Type: "decimal", Unit: o.Currency,
+				ReadOnly: o.Offered, Hint: web.T(r, "With tax. Leave it empty for none.")})),
 			web.Submit(web.T(r, "Prepare the contract"), ""))
 	}
 	return form(r, o, paragraph(web.T(r, "Print the contract, and have the customer sign it.")),
@@ -132,7 +134,10 @@ func installationForm(r *console.Request, o *sales.Detail) templ.Component {
 	if !o.Appointment.IsZero() {
 		prefill(r, "appointment", o.Appointment.In(web.LocaleOf(r).Zone).Format("2006-01-02T15:04"))
 	}
-	f := r.Form
+	f, done := r.Form, web.T(r, "The installation is done")
+	if o.Process == sales.Repair {
+		done = web.T(r, "The visit is done")
+	}
 	return form(r, o, paragraph(web.T(r, "Save the appointment to put the order into the installer's queue. Mark it as done after the visit.")),
 		when(o.Address == sales.Address{}, addressFields(r, true)),
 		inside(web.Fieldset(""),
@@ -140,7 +145,9 @@ func installationForm(r *console.Request, o *sales.Detail) templ.Component {
 			f.Select(web.Field{Name: "installer", Label: web.T(r, "Installer"), Options: staffOptions(r, o), Required: o.Rule.Requires("installer")})),
 		f.TextArea(web.Field{Name: "equipment", Label: web.T(r, "Equipment"), Code: true, Rows: 2,
 			Hint: web.T(r, "Serial numbers from the stock, one on each line. Deposits are taken on activation.")}),
-		inside(web.Submit(web.T(r, "Save the appointment"), ""), web.SubmitAs(web.T(r, "The installation is done"), "completed", "true")))
+		when(o.Process == sales.Repair, f.TextArea(web.Field{Name: "result", Label: web.T(r, "What was done"), Rows: 2,
+			Hint: web.T(r, "It is added to the ticket as an internal note.")})),
+		inside(web.Submit(web.T(r, "Save the appointment"), ""), web.SubmitAs(done, "completed", "true")))
 }
 
 func provisioningForm(r *console.Request, o *sales.Detail) templ.Component {

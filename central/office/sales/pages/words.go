@@ -11,13 +11,13 @@ import (
 func processName(ctx context.Context, p sales.Process) string {
 	return web.T(ctx, map[sales.Process]string{
 		sales.NewConnection: web.Mark("New connection"), sales.PlanChange: web.Mark("Plan change"),
-		sales.Relocation: web.Mark("Relocation"), sales.Termination: web.Mark("Termination"),
+		sales.Relocation: web.Mark("Relocation"), sales.Termination: web.Mark("Termination"), sales.Repair: web.Mark("Repair visit"),
 	}[p])
 }
 
 // stepName names the step that changes the service for what it does.
 func stepName(ctx context.Context, p sales.Process, s sales.Step) string {
-	if s == sales.Activation && p != sales.NewConnection {
+	if s == sales.Activation && p != sales.NewConnection || p == sales.Repair {
 		return processName(ctx, p)
 	}
 	return web.T(ctx, map[sales.Step]string{

@@ -13,6 +13,7 @@ import (
 	"meridian/central/office/care"
 	"meridian/central/office/care/status"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/minterm"
 	"meridian/central/office/portal"
 	"meridian/central/office/sales"
 	"meridian/central/store"
@@ -41,6 +42,13 @@ type ServicePlan struct {
 	Parts []status.BundlePart `doc:"Of a bundle. To end a part, change to the plan in its field without." json:"parts,omitempty"`
 
 	Promotions []status.Promotion `doc:"In a list of offers: what the customer would get without a code." json:"promotions,omitempty"`
+
+	Term minterm.MinimumTerm `doc:"That a sale begins." json:"term,omitzero"`
+}
+
+// termText words the minimum term that a change to the plan would begin.
+func (p *ServicePlan) termText(ctx context.Context) string {
+	return status.TermOf(p.Term, p.Promotions).Text(ctx, p.Currency)
 }
 
 // PlanPeriod is a length of time, such as 30 days.
@@ -155,6 +163,7 @@ func (s *service) offers(ctx context.Context, tx store.Tx, l *line, ids ...strin
 			if err != nil {
 				return nil, err
 			}
+			plan.Term = minterm.Of(o.Term)
 			if plan.Promotions, err = shelf.Promotions(ctx, tx, o); err != nil {
 				return nil, err
 			}
@@ -298,6 +307,7 @@ func (s *service) previewPlan(ctx context.Context, c *portal.Call, in previewReq
 	err = c.Get(ctx, web.URL(web.Path("/v1/subscriptions", in.Subscription, "order-preview"), "offering", in.Offering, "channel", Channel, "at", at,
 		"promo_code", in.PromoCode), &p)
 	out.Plan.Promotions, out.Promotion, out.Carried = p.Promotions, p.Promotion, p.Carried
+	out.Plan.Term = p.Plan.Term
 	out.Exact, out.Total, out.Left, out.ToPay, out.Owed = p.Exact, p.Total, p.Left, p.ToPay, p.Owed
 	out.NoUsageMoney, out.NextFee, out.NextFeeAt, out.Promotions = p.NoUsageMoney && out.Plan.Metered, p.NextFee, p.NextFeeAt, p.Promotions
 	out.Lines = db.Column(p.Lines, func(l care.PreviewLine) PlanPreviewLine { return PlanPreviewLine{l.Kind, l.Plan, l.To, l.Amount} })

@@ -177,6 +177,9 @@ func totalItems(ctx context.Context, p *PlanPreview) (items []portal.Item) {
 	if len(p.Promotions) > 0 {
 		items = append(items, portal.Item{Title: web.T(ctx, "Promotion"), Note: frame.Promotions(ctx, p.Promotions)})
 	}
+	if term := p.Plan.termText(ctx); term != "" {
+		items = append(items, portal.Item{Title: web.T(ctx, "Contract"), Note: term})
+	}
 	return items
 }
 

@@ -55,6 +55,7 @@ func (f *Form) offer(g *Group, p place) bool {
 			}
 			p.set("budget", decimal("").token(p.text("offer.budget")))
 			p.set("offer", "")
+			p.set("term", "")
 		})
 	}).offer(options(string(tariff.Anyone), web.T(ctx, "Anyone who takes the plan"), string(tariff.NewCustomers), web.T(ctx, "New customers only"),
 		subscribers, web.T(ctx, "All subscribers, as part of the plan's prices")))
@@ -67,5 +68,13 @@ func (f *Form) offer(g *Group, p place) bool {
 	g.line(p, "offer.until", web.T(ctx, "No longer offered from"), f.date()).moreIfEmpty()
 	g.list(p, "offer.segments", web.T(ctx, "Segments")).hint(all).moreIfEmpty()
 	g.list(p, "offer.regions", web.T(ctx, "Regions")).hint(all).moreIfEmpty()
+	f.term(g, p)
 	return true
+}
+
+// term adds the inputs for the minimum term of a plan or of an offer.
+func (f *Form) term(g *Group, p place) {
+	g.line(p, "term.months", web.T(f.ctx, "Minimum term in months"), decimal("")).moreIfEmpty()
+	g.line(p, "term.exit_fee", web.T(f.ctx, "Fee for leaving early"), f.money()).moreIfEmpty()
+	g.flag(p, "term.declining", web.T(f.ctx, "The fee falls with each completed month")).moreIfEmpty()
 }

@@ -21,6 +21,7 @@ func (f *Form) plan() {
 	g.line(p, "zone", web.T(ctx, "Time zone"), code()).more()
 	g.choice(p, "service", web.T(ctx, "Main service"), f.services()).more()
 	g.flag(p, "grandfathered", web.T(ctx, "Subscribers keep this version when a newer one starts")).moreIfEmpty()
+	f.term(g, p)
 }
 
 // Uses reports whether a section has the name, the price, the speed, or something else that the plan offers or demands.

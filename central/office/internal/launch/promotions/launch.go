@@ -11,6 +11,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/approvals"
 	"meridian/central/fault"
+	"meridian/central/office/internal/minterm"
 	"meridian/central/office/offerings"
 	"meridian/central/store"
 	"meridian/internal/sheet"
@@ -144,6 +145,9 @@ func (s *service) changeable(ctx context.Context, tx store.Tx, id string, t *Pro
 	if t.Periods = cmp.Or(t.Periods, was.Periods); t.Percent+t.Amount == "" {
 		t.Percent, t.Amount = was.Percent, was.Amount
 	}
+	if t.TermMonths == 0 && t.ExitFee == "" {
+		t.TermMonths, t.ExitFee, t.Declining = was.TermMonths, was.ExitFee, was.Declining
+	}
 	p, err := t.rule(id, f.plans[0])
 	if err != nil {
 		return nil, err
@@ -151,6 +155,8 @@ func (s *service) changeable(ctx context.Context, tx store.Tx, id string, t *Pro
 	var c fault.Collector
 	c.Need(p.Percent == percentOf(f.rule()) && p.Amount == f.rule().Amount && t.Periods == was.Periods && t.Applies == was.Applies && t.PartPeriod == was.PartPeriod,
 		"percent", t.Percent, web.Mark("the discount of a launched promotion cannot change"), web.Mark("launch a new promotion"))
+	c.Need(minterm.Of(p.Term) == minterm.Of(f.rule().Term), "term_months", "",
+		web.Mark("the minimum term of a launched promotion cannot change"), web.Mark("launch a new promotion"))
 	for _, plan := range was.Plans {
 		c.Need(slices.Contains(t.Plans, plan), "plans", plan, web.Mark("a plan cannot leave a launched promotion"), web.Mark("end the promotion, and launch a new one"))
 	}

@@ -10,6 +10,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/office/console"
+	"meridian/central/office/internal/minterm"
 	"meridian/central/office/internal/naming"
 	"meridian/central/office/offerings"
 	"meridian/internal/tariff"
@@ -104,6 +105,8 @@ func (p *OfferedPromotion) facts(ctx context.Context) []web.Fact {
 		day(web.T(ctx, "Offered from"), p.From), day(web.T(ctx, "No longer offered from"), p.Until),
 		{Label: web.T(ctx, "Ended early"), Value: web.TimeCell(ctx, p.EndedAt), Hide: p.EndedAt.IsZero()},
 		fact(web.T(ctx, "Total budget"), p.money(ctx, p.Budget)),
+		fact(web.T(ctx, "Contract"),
+			minterm.MinimumTerm{Months: p.TermMonths, ExitFee: p.ExitFee, Declining: p.Declining}.Text(ctx, p.Currency)),
 	}
 }
 

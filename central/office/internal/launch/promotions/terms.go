@@ -46,6 +46,10 @@ type PromotionTerms struct {
 	From     string   `doc:"The first day on which it is offered. Absent means at once." json:"from,omitempty" maxLength:"30"`
 	Until    string   `doc:"The first day on which it is no longer offered." json:"until,omitempty" maxLength:"30"`
 	Budget   string   `doc:"The most that is promised to all customers. Absent means no limit." form:"decimal" json:"budget,omitempty" maxLength:"40"`
+
+	TermMonths int    `doc:"The minimum term, in place of the plan's. It cannot change later." json:"term_months,omitempty" maximum:"120" minimum:"0"`
+	ExitFee    string `doc:"For leaving within the term, with tax." form:"decimal" json:"exit_fee,omitempty" maxLength:"40"`
+	Declining  bool   `doc:"That fee falls in equal steps with each completed month." json:"declining,omitempty"`
 }
 
 func zoneOf(o *tariff.Offering) *time.Location {
@@ -80,6 +84,7 @@ func termsOf(f *found) PromotionTerms {
 		Name: p.Name, Names: p.Names, Plans: db.Column(f.plans, func(o *tariff.Offering) string { return o.ID }),
 		Amount: unlessZero(p.Amount), Periods: p.Periods, PartPeriod: string(cmp.Or(p.PartPeriod, tariff.PartCounts)), Applies: onBoth,
 		To: string(x.To), Segments: x.Segments, Regions: x.Regions, Code: x.Code, From: day(x.From), Until: day(x.Until), Budget: unlessZero(x.Budget),
+		TermMonths: p.Term.Months, ExitFee: unlessZero(p.Term.ExitFee), Declining: p.Term.Declining,
 	}
 	if percent := percentOf(p); percent > 0 {
 		t.Percent = strings.TrimSpace(strings.TrimSuffix(percent.Text(), "%"))
@@ -134,6 +139,7 @@ func (t *PromotionTerms) rule(id string, o *tariff.Offering) (tariff.Promotion, 
 	p := tariff.Promotion{
 		ID: id, Name: strings.TrimSpace(t.Name), Names: t.Names, Kind: tariff.Discount, Applies: charges(o, t.Applies),
 		Percent: tariff.Percent(percent), Amount: sum("amount", t.Amount), Periods: t.Periods,
+		Term: tariff.Term{Months: t.TermMonths, ExitFee: sum("exit_fee", t.ExitFee), Declining: t.Declining && t.ExitFee != ""},
 		Offer: &tariff.Offer{
 			To: cmp.Or(tariff.Audience(t.To), tariff.Anyone), Segments: t.Segments, Regions: t.Regions, Code: strings.TrimSpace(t.Code),
 			From: day("from", t.From), Until: day("until", t.Until), Budget: sum("budget", t.Budget),
@@ -151,6 +157,7 @@ func (t *PromotionTerms) rule(id string, o *tariff.Offering) (tariff.Promotion, 
 	c.Need(!strings.ContainsAny(x.Code, " \t\r\n") && len(x.Code) <= 40, "code", x.Code, web.Mark("this is not a code"), web.Mark("write one short word"))
 	c.Need(x.Until == 0 || x.Until > x.From, "until", t.Until, web.Mark("the offer would end before it begins"), web.Mark("choose a later day"))
 	c.Need(x.Budget == 0 || p.Periods > 0, "periods", "", web.Mark("a discount without an end cannot keep to a budget"), web.Mark("enter the number of periods"))
+	c.Need(t.ExitFee == "" || t.TermMonths > 0, "term_months", "", "this field is required", "fill it in")
 	return p, c.Err()
 }
 
