@@ -32,6 +32,7 @@ type batch struct {
 	offerings       map[string]*tariff.Offering // nil: not published
 	regions         map[string]region
 	offeringHint    string
+	fieldCheck      func(*fault.Collector, map[string]string)
 
 	changed []*account // accounts that got a subscription, in row order
 	records Records

@@ -21,6 +21,9 @@ func refusal(field, message, remedy string) error { return fault.Bad(field, "", 
 func (b *batch) add(ctx context.Context, i int, r *Row) error {
 	var c fault.Collector
 	balance := b.checkFormats(&c, r)
+	if err := b.checkFields(ctx, &c, r); err != nil {
+		return err
+	}
 	existing, exists := b.logins[r.Login]
 	var err error
 	if r.Offering, err = b.offeringID(ctx, r.Offering); err != nil {
@@ -44,6 +47,7 @@ func (b *batch) add(ctx context.Context, i int, r *Row) error {
 	case exists:
 		b.result.Unchanged++
 		b.noteContact(r, b.accounts[existing.Account].Customer, true)
+		b.noteFields(r, b.accounts[existing.Account].Customer)
 	default:
 		return b.accept(i, r, balance)
 	}

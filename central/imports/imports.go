@@ -48,6 +48,8 @@ type Row struct {
 	Birthday       string `json:"birthday,omitempty"` // month and day: 12-31
 	Phone          string `json:"phone,omitempty"`    // commas or semicolons separate several
 	Email          string `json:"email,omitempty"`
+
+	Fields *map[string]string `json:"fields,omitempty"` // the operator's own, by key; a pointer keeps Row comparable
 }
 
 // DebtPart is a part of an opening debt that has a due date in the old system.
@@ -136,7 +138,10 @@ func (s *Service) ImportTx(ctx context.Context, tx store.Tx, rows []Row) (Result
 	if err := s.write(ctx, tx, records); err != nil {
 		return Result{}, err
 	}
-	return result, s.AddContactsTx(ctx, tx, records.Contacts)
+	if err := s.AddContactsTx(ctx, tx, records.Contacts); err != nil {
+		return Result{}, err
+	}
+	return result, s.AddFieldsTx(ctx, tx, records.fields)
 }
 
 // CheckTx reports what ImportTx would do. It only reads.

@@ -30,6 +30,7 @@ type Records struct {
 	Journals      []journal.Journal
 	Feed          []feed.Change
 	Contacts      []Contact
+	fields        []FieldValues
 
 	// Stored accounts that get another subscription need updates too.
 	changedBuckets []buckets.Bucket
@@ -70,6 +71,7 @@ func (b *batch) accept(i int, r *Row, balance money.Amount) error {
 		a.changed, b.changed = true, append(b.changed, a)
 	}
 	b.noteContact(r, a.Customer, false)
+	b.noteFields(r, a.Customer)
 	b.result.Imported = append(b.result.Imported, Imported{Row: i, Customer: a.Customer, Account: a.ID, Subscription: sub.ID})
 	return nil
 }

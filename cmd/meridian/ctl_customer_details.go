@@ -48,6 +48,7 @@ func detailFlags(f *pflag.FlagSet) (fields func() customers.Fields) {
 	creditClass := f.String("credit-class", "", "your `label` for the customer's creditworthiness")
 	parent := f.String("parent", "", "the `id` of the company or branch that this customer is a unit of")
 	unit := f.String("unit", "", "`kind` of unit: branch (the default with --parent) or department")
+	own := f.StringToString("field", nil, "an own field, as `key=value`; repeat the flag for several")
 	consents := consentFlag{}
 	f.Var(consents, "consent", "a `purpose` that the customer agrees to, or purpose=false: "+strings.Join(customers.Purposes(), ", "))
 	return func() customers.Fields {
@@ -56,6 +57,7 @@ func detailFlags(f *pflag.FlagSet) (fields func() customers.Fields) {
 			Addresses: ifGiven(f, &[]customers.Address{address}, "street", "city", "postcode", "country"), Document: ifGiven(f, &document, "document"),
 			TaxNumber: ifGiven(f, taxNumber, "tax-number"), Language: ifGiven(f, language, "language"), CreditClass: ifGiven(f, creditClass, "credit-class"),
 			Parent: ifGiven(f, parent, "parent"), Unit: ifGiven(f, unit, "unit"), Consents: consents, TaxBranchCode: ifGiven(f, taxBranchCode, "tax-branch-code"),
+			Own: *own,
 		}
 	}
 }

@@ -20,7 +20,8 @@ func Areas() []Area {
 		area("platform", "db jobs events feature console platform projection calendar throttle regionactions regionsettings reference "+
 			"restored backups housekeeping agenda sandbox cgnat branchfilter clause hold loop outbox readtx rollup roster settings tz"),
 		area("staff", "roles signin inbox auditlog"),
-		area("customers", "customers care pauses warnings offerings naming bundles addons discounts selection minterm"),
+		area("customers", "customers care pauses warnings offerings naming bundles addons discounts selection minterm "+
+			"ownfields"),
 		area("billing", "entities invoices invoiceforms billing postpaid collections burst taxcodes charges "+
 			"valuedate monthend"),
 		area("payments", "intake cashdesk vouchers bank terminals gateways books emergency"),

@@ -24,7 +24,7 @@ const maxCell = 1000
 
 // Schema lists the columns of a subscriber file.
 func Schema() tabular.Schema {
-	return tabular.Schema{Columns: []tabular.Column{
+	return tabular.Schema{OwnFields: true, Columns: []tabular.Column{
 		{Name: "name", Required: true, Aliases: []string{"full name", "customer name", "ФИО", "имя", "الاسم"}},
 		{Name: "login", Required: true, Aliases: []string{"username", "логин", "اسم المستخدم"}},
 		{Name: "password", Required: true, Secret: true, Aliases: []string{"passwd", "пароль", "كلمة المرور"}},
@@ -107,7 +107,13 @@ func (p *parser) parse(row *tabular.Row) (entry, error) {
 		Region: cmp.Or(row.Text("region"), p.Region), Currency: strings.ToUpper(cmp.Or(row.Text("currency"), p.Currency)),
 		AccountID: code("account_id"), CustomerID: code("customer_id"), SubscriptionID: code("subscription_id"),
 		Kind: strings.ToLower(row.Text("kind")), Segment: row.Text("segment"), Channel: row.Text("channel"), IPAddress: row.Text("ip_address"),
-		Phone: code("phone"), Email: row.Text("email"),
+		Phone: code("phone"), Email: row.Text("email"), Fields: row.OwnFields(),
+	}
+	if e.row.Fields != nil {
+		for key, cell := range *e.row.Fields {
+			cell = cell[:min(len(cell), maxCell)] // still too long for the centre, which refuses the row
+			(*e.row.Fields)[key], e.size = cell, e.size+len(key)+len(cell)
+		}
 	}
 	if e.row.Region == "" {
 		e.refuse(row.Problem("region", "the cell is empty, and there is no default region", "fill it in, or pass --region"))

@@ -142,7 +142,7 @@ func (r *Reader) Has(column string) bool {
 func (r *Reader) Ignored() []string {
 	var list []string
 	for i, cell := range r.header.cells {
-		if cell = Clean(cell); cell != "" && r.names[i] == "" {
+		if cell = Clean(cell); cell != "" && r.names[i] == "" && r.fieldKey(i) == "" {
 			list = append(list, cell)
 		}
 	}

@@ -62,6 +62,7 @@ var sections = []struct{ section, pages string }{
 	{"office/self-care#set-it-up", "portal"},
 
 	{"office/orders", "sales-orders customers/*/orders customers/*/new-order customers/*/relocate"},
+	{"office/own-fields", "own-fields"},
 	{"office/orders#settings-and-permissions", "sales-processes"},
 	{"office/orders#applicant-checks", "screening"},
 	{"office/orders#blocklist", "screening/blocklist"},

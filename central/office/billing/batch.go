@@ -100,6 +100,8 @@ func (b *batch) withFeeRates(x *bill) []projection.CutOff {
 
 // batch is the plan for some accounts, with what it was made from.
 type batch struct {
+	discountEnds map[[2]string]time.Time // by subscription and promotion
+
 	bills []*bill
 	notes []*invoices.Invoice // the credit notes for refunds that apply has issued
 
@@ -210,8 +212,10 @@ func (s *Service) load(ctx context.Context, tx store.Tx, b *batch, cuts []projec
 			used[list[i].Offering] = true
 		}
 	}
-	b.offerings, err = s.loadOfferings(ctx, tx, slices.Collect(maps.Keys(used)))
-	return err
+	if b.offerings, err = s.loadOfferings(ctx, tx, slices.Collect(maps.Keys(used))); err != nil {
+		return err
+	}
+	return s.loadDiscountEnds(ctx, tx, b)
 }
 
 // document returns an account's invoice without lines.

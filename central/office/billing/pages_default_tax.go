@@ -59,12 +59,12 @@ func defaultTaxPage(r *console.Request) error {
 	return r.Render(title, taxHeader(r, title), formCard(f.Post(""), f.Hidden("new"),
 		when(withSeller, web.Group(
 			f.Input(web.Field{Name: "name", Label: web.T(r, "Company name"), Required: true, Autofocus: true,
-				Hint: web.T(r, "Invoices name it as the seller. Add a bank account and a logo later, under Legal entities.")}),
+				Hint: web.T(r, "Invoices name it as the seller. Add a logo later, under Legal entities.")}),
 			f.Input(web.Field{Name: "tax_id", Label: web.T(r, "Tax number"), Code: true}),
 			when(f.Get("country") == taxdoc.Russia, f.Input(web.Field{Name: "tax_branch_code", Label: web.T(r, "KPP"), Code: true})),
 			f.Input(web.Field{Name: "address.street", Label: web.T(r, "Street and building")}),
 			f.Input(web.Field{Name: "address.postcode", Label: web.T(r, "Postcode"), Code: true}),
-			f.Input(web.Field{Name: "address.city", Label: web.T(r, "City")}))),
+			f.Input(web.Field{Name: "address.city", Label: web.T(r, "City")}), bankFields(r))),
 		f.Input(web.Field{Name: "country", Label: web.T(r, "Country"), Code: true, Required: true, Hint: web.T(r, "Two letters, such as DE.")}),
 		f.Input(web.Field{Name: "percent", Label: web.T(r, "Tax rate"), Type: "decimal", Unit: "%", Required: true, Autofocus: !withSeller,
 			Hint: web.T(r, "The prices of every new plan include it. Enter 0 if you charge no tax.")}),
@@ -72,6 +72,21 @@ func defaultTaxPage(r *console.Request) error {
 		f.Checkbox(web.Field{Name: "existing", Label: web.T(r, "Also tax the published plans that name no tax code"), Hint: web.T(r, "Issued invoices never change.")}),
 		when(f.Checked("new"), f.Checkbox(web.Field{Name: "scheduled", Label: web.T(r, "Bill on schedule"), Hint: web.T(r, "Every account gets its invoice when the month ends.")})),
 		web.Submit(web.T(r, "Save"), taxPath)))
+}
+
+// bankFields asks for the account that an invoice names under "Please pay".
+func bankFields(r *console.Request) templ.Component {
+	f := r.Form
+	code := func(name, label, hint string) templ.Component {
+		return f.Input(web.Field{Name: "bank." + name, Label: label, Hint: hint, Code: true})
+	}
+	bank, hint := f.Input(web.Field{Name: "bank.name", Label: web.T(r, "Bank")}), web.T(r, "Invoices ask customers to pay into this account.")
+	if f.Get("country") == taxdoc.Russia {
+		return web.Group(bank, code("account", web.T(r, "Bank account number"), hint), code("bik", web.T(r, "BIK"), ""),
+			code("correspondent_account", web.T(r, "Correspondent account"), ""), f.Hidden("bank.iban", "bank.bic"))
+	}
+	return web.Group(bank, code("iban", "IBAN", hint), code("account", web.T(r, "Bank account number"), web.T(r, "Where there is no IBAN.")),
+		f.Hidden("bank.bic", "bank.bik", "bank.correspondent_account"))
 }
 
 // startDefaultTax fills in the form. Scheduled billing is offered only before the first subscription, because it would
@@ -115,6 +130,7 @@ func saveDefaultTax(r *console.Request, seller entities.Entity) bool {
 		d.Address.Street, d.Address.Postcode, d.Address.City = f.Get("address.street"), f.Get("address.postcode"), f.Get("address.city")
 		d.TaxBranchCode = cmp.Or(f.Get("tax_branch_code"), d.TaxBranchCode)
 		d.Address.Country = taxdoc.CountryCode(f.Get("country")) // it decides how the tax number is checked
+		d.Bank = web.Bind(r, f, entities.EntityDetails{}).Bank
 		if !r.Submit(sellerRoute, d, nil) {
 			return false
 		}

@@ -63,6 +63,9 @@ func (l *loader) prepare(ctx context.Context, tx store.Tx, units []unit) (*impor
 	if err != nil {
 		return nil, err
 	}
+	if err := checkOwnFields(ctx, tx, units); err != nil {
+		return nil, err
+	}
 	migration := imports.Migration{Region: l.branch.Region, Currency: l.run.Result.Currency}
 	var offered []*unit
 	for i := range units {
@@ -114,6 +117,10 @@ func (l *loader) write(ctx context.Context, tx store.Tx, units []unit, records *
 	if err := l.customers.AddPersonal(ctx, tx, db.Column(units, func(u unit) customers.Person {
 		return customers.Person{ID: u.target.Customer.ID, Personal: u.personal, New: records.Creates(u.target.Customer.ID)}
 	})); err != nil {
+		return err
+	}
+	fields := db.Column(units, func(u unit) []imports.FieldValues { return u.fields })
+	if err := l.Core.Imports.AddFieldsTx(ctx, tx, slices.Concat(fields...)); err != nil {
 		return err
 	}
 	if err := l.keepApart(ctx, tx, units); err != nil {

@@ -42,6 +42,7 @@ type unit struct {
 	// What it becomes. target.Subscriptions has the order of subscriptions.
 	target   imports.MigratedAccount
 	personal customers.Personal
+	fields   []imports.FieldValues
 }
 
 func (u *unit) note(severity string, o pack.Origin, message, remedy string) {

@@ -13,6 +13,7 @@ import (
 	"meridian/central/office/customers"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/readtx"
+	"meridian/internal/tariff"
 )
 
 // Channel is the sales channel of the console, for offerings that are limited to channels.
@@ -20,6 +21,7 @@ const Channel = "office"
 
 type service struct {
 	*feature.Env
+	versions  map[versionsKey][]*tariff.Offering // set only for the work of one transaction
 	customers *customers.Service
 	asker     *asker
 	levels    sync.Map // a regionLevel by region

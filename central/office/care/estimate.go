@@ -78,12 +78,8 @@ func (s *service) position(ctx context.Context, tx store.Tx, sub *accounts.Subsc
 	if err != nil {
 		return out, fmt.Errorf("read the fees of subscription %s: %w", sub.ID, err)
 	}
-	slices.SortStableFunc(entries, func(a, b journal.Entry) int { return cmp.Compare(a.At, b.At) })
 	x := contract.Position{Barred: sub.Barred, Money: available, Now: s.Now().Unix()}
-	from := contract.Recovery{History: feed.HistoryOf(entries), Now: x.Now}
-	for _, fee := range feed.FeesOf(entries) {
-		from.Charged = append(from.Charged, contract.Charged(fee))
-	}
+	from := recoveryOf(entries, x.Now)
 	if x.Pauses, from.Paused, err = s.pausesOf(ctx, tx, sub.ID); err != nil {
 		return out, err
 	}
@@ -118,6 +114,16 @@ func (s *service) position(ctx context.Context, tx store.Tx, sub *accounts.Subsc
 	out.discounts = runningDiscounts(entries, x.Plan.Offering, x.Now)
 	out.Position, err = x.Renewed()
 	return out, err
+}
+
+// recoveryOf sorts a subscription's entries by time, and reads its history from them.
+func recoveryOf(entries []journal.Entry, now int64) contract.Recovery {
+	slices.SortStableFunc(entries, func(a, b journal.Entry) int { return cmp.Compare(a.At, b.At) })
+	from := contract.Recovery{History: feed.HistoryOf(entries), Now: now}
+	for _, fee := range feed.FeesOf(entries) {
+		from.Charged = append(from.Charged, contract.Charged(fee))
+	}
+	return from
 }
 
 // pausesOf returns a subscription's running and scheduled pauses, and since when it is paused, or 0.

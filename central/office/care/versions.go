@@ -35,7 +35,7 @@ func (s *service) versionsOf(
 	}
 	versions := map[string][]*tariff.Offering{}
 	for id, from := range first {
-		list, err := s.versionsFrom(ctx, tx, id, from)
+		list, err := s.keptVersions(ctx, tx, id, from)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -53,6 +53,23 @@ func (s *service) versionsOf(
 	}
 	plan, err := schedule(versions[sold.ID], held, now)
 	return plan, find, err
+}
+
+type versionsKey struct {
+	id   string
+	from uint32
+}
+
+// keptVersions is versionsFrom, read once if the service keeps versions.
+func (s *service) keptVersions(ctx context.Context, tx store.Tx, id string, from uint32) ([]*tariff.Offering, error) {
+	if list := s.versions[versionsKey{id, from}]; list != nil {
+		return list, nil
+	}
+	list, err := s.versionsFrom(ctx, tx, id, from)
+	if s.versions != nil {
+		s.versions[versionsKey{id, from}] = list
+	}
+	return list, err
 }
 
 // versionsFrom reads an offering's versions from one on, with their names in the reader's language.

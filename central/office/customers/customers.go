@@ -10,7 +10,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"meridian/central/office/customers/normal"
 	"meridian/central/office/events"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/loop"
@@ -66,6 +65,8 @@ type Details struct {
 	Tags        []string   `json:"tags,omitempty"`
 	Consents    []Consent  `json:"consents,omitempty"`
 	ErasedAt    *time.Time `json:"erased_at,omitempty"`
+
+	Own map[string]string `doc:"The operator's own fields, by key." json:"fields,omitempty"`
 }
 
 // Consent is a customer's latest decision on one use of their data.
@@ -90,6 +91,8 @@ type Personal struct {
 	TaxNumber string    `json:"tax_number,omitempty" needs:"personal:read"`
 
 	TaxBranchCode string `doc:"The Russian KPP." json:"tax_branch_code,omitempty" needs:"personal:read"`
+
+	OwnPersonal map[string]string `doc:"The operator's own personal fields." json:"personal_fields,omitempty" needs:"personal:read"`
 }
 
 // Address is a postal address.
@@ -120,25 +123,8 @@ func DocumentKinds() []string {
 
 // Empty reports whether no personal field is set.
 func (p *Personal) Empty() bool {
-	return len(p.Phones)+len(p.Emails)+len(p.Addresses) == 0 && p.Document == nil && p.TaxNumber == "" && p.TaxBranchCode == ""
-}
-
-// masked keeps enough of each value for a caller to confirm it.
-func (p *Personal) masked() Personal {
-	out := Personal{TaxNumber: normal.MaskCode(p.TaxNumber), TaxBranchCode: normal.MaskText(p.TaxBranchCode)}
-	for _, phone := range p.Phones {
-		out.Phones = append(out.Phones, normal.MaskPhone(phone))
-	}
-	for _, email := range p.Emails {
-		out.Emails = append(out.Emails, normal.MaskEmail(email))
-	}
-	for _, a := range p.Addresses {
-		out.Addresses = append(out.Addresses, Address{Kind: a.Kind, Street: normal.MaskText(a.Street), City: a.City, Country: a.Country})
-	}
-	if d := p.Document; d != nil {
-		out.Document = &Document{Kind: d.Kind, Number: normal.MaskCode(d.Number)}
-	}
-	return out
+	return len(p.Phones)+len(p.Emails)+len(p.Addresses)+len(p.OwnPersonal) == 0 &&
+		p.Document == nil && p.TaxNumber == "" && p.TaxBranchCode == ""
 }
 
 // Customer is the response of GET /v1/customers/{id}. A user who is limited to regions gets only
@@ -189,6 +175,10 @@ type Subscription struct {
 	Status        string    `enum:"active,unpaid,barred,terminated" json:"status"`
 	State         string    `doc:"Unlike status, it knows pauses and suspensions for debt." enum:"active,unpaid,suspended,paused,barred,terminated" json:"state"`
 	CreatedAt     time.Time `json:"created_at"`
+
+	// These are pointers, so that a Subscription stays comparable.
+	Own         *map[string]string `db:"-" doc:"The operator's own fields, by key." json:"fields,omitempty"`
+	OwnPersonal *map[string]string `db:"-" doc:"The personal ones, masked." json:"personal_fields,omitempty" needs:"personal:read"`
 }
 
 // Service is the customer base.
@@ -213,6 +203,7 @@ func Register(env *feature.Env) *Service {
 	s.companyRoutes()
 	s.privacyRoutes()
 	s.listRoutes()
+	s.registerOwnFields()
 	env.Core.Accounts.Changes.Subscribe(s.observe)
 	if env.Core.Imports != nil {
 		env.Core.Imports.Base = importBase{s}

@@ -41,6 +41,8 @@ type Fields struct {
 	Unit        *string         `doc:"With a parent: branch (the default) or department."          json:"unit,omitempty"`
 
 	TaxBranchCode *string `doc:"The Russian KPP. With it, tax_number must be a valid INN." json:"tax_branch_code,omitempty"`
+
+	Own map[string]string `doc:"The operator's own fields by key, personal ones too." json:"fields,omitempty"`
 }
 
 func (f *Fields) empty() bool { return reflect.ValueOf(*f).IsZero() }
@@ -193,25 +195,4 @@ func date(c *fault.Collector, field, s string) string {
 func choice(c *fault.Collector, field, value string, choices []string) string {
 	c.Need(slices.Contains(choices, value), field, value, "the value is not one of the choices", "use one of "+strings.Join(choices, ", "))
 	return value
-}
-
-// changedFields names the fields in which two versions of a customer differ.
-func changedFields(before, after *Record) []string {
-	var changed []string
-	for _, f := range []struct {
-		name string
-		a, b any
-	}{
-		{"name", before.Name, after.Name}, {"segment", before.Segment, after.Segment}, {"parent", before.Parent, after.Parent},
-		{"unit", before.Unit, after.Unit}, {"language", before.Language, after.Language}, {"credit_class", before.CreditClass, after.CreditClass},
-		{"tags", before.Tags, after.Tags}, {"consents", before.Consents, after.Consents}, {"phones", before.Phones, after.Phones},
-		{"emails", before.Emails, after.Emails}, {"addresses", before.Addresses, after.Addresses},
-		{"document", before.Document, after.Document}, {"tax_number", before.TaxNumber, after.TaxNumber},
-		{"tax_branch_code", before.TaxBranchCode, after.TaxBranchCode},
-	} {
-		if !reflect.DeepEqual(f.a, f.b) {
-			changed = append(changed, f.name)
-		}
-	}
-	return changed
 }

@@ -2,6 +2,8 @@ package customers
 
 import (
 	"context"
+	"maps"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -11,6 +13,7 @@ import (
 	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/ownfields"
 	"meridian/central/store"
 )
 
@@ -91,4 +94,55 @@ func merge[T comparable](have, more []T) []T {
 		}
 	}
 	return have
+}
+
+// FieldCheck returns the check of a row's own fields. Package imports finds this method and AddFields by their names.
+func (b importBase) FieldCheck(ctx context.Context, tx store.Tx) (func(*fault.Collector, map[string]string), error) {
+	all, err := ownfields.Load(ctx, tx)
+	return func(c *fault.Collector, cells map[string]string) {
+		if v := all.Apply(c, ownfields.Values{}, cells); len(v.Personal) > 0 {
+			c.Add(b.s.env.DataKey.Err())
+		}
+	}, err
+}
+
+// AddFields stores checked values. It replaces none, so that a repeated import undoes no correction.
+func (b importBase) AddFields(ctx context.Context, tx store.Tx, rows []imports.FieldValues) error {
+	all, err := ownfields.Load(ctx, tx)
+	if err != nil {
+		return err
+	}
+	people, err := b.s.profiles(ctx, tx, db.Column(rows, func(r imports.FieldValues) string { return r.Customer }))
+	if err != nil {
+		return err
+	}
+	var c fault.Collector
+	edits, cells := map[string]edit{}, map[string]map[string]string{}
+	ofCustomers, ofServices := all.Of(ownfields.Customer), all.Of(ownfields.Service)
+	for _, r := range rows {
+		p := people[r.Customer]
+		if p.CheckOpen("") != nil {
+			continue
+		}
+		cells[r.Subscription] = r.Values
+		v := ofCustomers.Fill(&c, p.ownValues(), r.Values)
+		if _, edited := edits[p.ID]; !edited && !reflect.DeepEqual(v, p.ownValues()) {
+			edits[p.ID] = editOf(p)
+		}
+		p.Own, p.OwnPersonal = v.Plain, v.Personal
+	}
+	services, err := b.s.readServiceFields(ctx, tx, slices.Collect(maps.Keys(cells)))
+	if err != nil {
+		return err
+	}
+	for i, f := range services {
+		services[i].values = ofServices.Fill(&c, f.values, cells[f.id])
+	}
+	if err := c.Err(); err != nil {
+		return err
+	}
+	if err := b.s.save(ctx, tx, slices.Collect(maps.Values(edits))...); err != nil {
+		return err
+	}
+	return b.s.saveServiceFields(ctx, tx, services...)
 }

@@ -72,6 +72,9 @@ func (s *Service) appendTerms(terms []term, r *Record) ([]term, error) {
 	if err != nil {
 		return nil, err
 	}
+	if terms, err = s.appendOwnTerms(terms, r.ID, "", r.ownValues()); err != nil {
+		return nil, err
+	}
 	return s.appendMarks(terms, r)
 }
 

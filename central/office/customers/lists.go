@@ -67,7 +67,7 @@ type Summary struct {
 	Regions      []string  `json:"regions"  nullable:"false"`
 	Statuses     []string  `doc:"The statuses that the customer's subscriptions have." json:"statuses" nullable:"false"`
 	States       []string  `doc:"Their states." json:"states" nullable:"false"`
-	MatchedBy    string    `doc:"What q has found." enum:"name,phone,email,document,login,account,id,ip,mac,contract,address,similar_name" json:"matched_by,omitempty"`
+	MatchedBy    string    `doc:"What q has found." enum:"name,phone,email,document,login,account,id,ip,mac,contract,address,similar_name,field" json:"matched_by,omitempty"`
 
 	Services *serviceSummary `doc:"Present if it was asked for." json:"services,omitempty"`
 }
@@ -83,6 +83,7 @@ type customerFilter struct {
 	Listing
 	ServiceFilter
 	BalanceFilter
+	OwnFilter
 	Q       string `doc:"A name in any script, postal address, phone number, e-mail address, document number, login, account number, IP address or MAC address." query:"q"`
 	Search  string `doc:"Text that the name contains. It reads all names; prefer q." query:"search"`
 	Kind    string `enum:"individual,company" query:"kind"`
@@ -116,6 +117,7 @@ func (f *customerFilter) query(user access.Principal) *query {
 	}
 	q.Filter("c.id IN (SELECT customer FROM customer_profiles WHERE parent = ? AND parent <> '')", f.Parent)
 	q.tagged(f.Tag)
+	f.OwnFilter.apply(q, false)
 	f.Listing.apply(q, "c.created_at")
 	q.exists(ofCustomer, func() { f.ServiceFilter.apply(q) })
 	q.exists(` FROM accounts AS a WHERE a.customer = c.id`, func() {
@@ -137,6 +139,9 @@ func (f *customerFilter) order() order {
 func (s *Service) listCustomers(
 	ctx context.Context, tx store.Tx, c *api.Call, in customerFilter,
 ) (out Page, err error) {
+	if err := in.resolve(ctx, tx, s); err != nil {
+		return out, err
+	}
 	var ids api.List[string]
 	found := &search{s: s, tx: tx, user: c.User, filter: &in}
 	if strings.TrimSpace(in.Q) == "" {
@@ -284,6 +289,7 @@ type subscriptionFilter struct {
 	Listing
 	ServiceFilter
 	BalanceFilter
+	OwnFilter
 	Branch   string `doc:"The id of the acquired branch that the account came from." query:"branch"`
 	Login    string `query:"login"`
 	Account  string `query:"account"`
@@ -302,6 +308,10 @@ func (s *Service) listSubscriptions(
 	if in.Sort == "" && c.User.Can(access.PersonalRead) {
 		in.Sort = "login"
 	}
+	if err := in.resolve(ctx, tx, s); err != nil {
+		return api.List[Subscription]{}, err
+	}
+	in.OwnFilter.apply(q, true)
 	q.Filter("s.login = ?", in.Login)
 	q.Filter("s.account = ?", in.Account)
 	q.fromBranch(in.Branch)

@@ -12,7 +12,6 @@ import (
 	"meridian/central/accounts"
 	"meridian/central/fault"
 	"meridian/central/internal/corerows"
-	"meridian/central/office/customers/normal"
 	"meridian/central/office/db"
 	"meridian/central/office/events"
 	"meridian/central/store"
@@ -146,33 +145,6 @@ func (s *Service) mergeable(ctx context.Context, tx store.Tx, user access.Princi
 		return nil, err
 	}
 	return p, cmp.Or(s.env.DataKey.Err(), NeedAllRegions(ctx, tx, user, field, id), p.CheckOpen(field))
-}
-
-// absorb adds a duplicate's details to r. It refuses if personal data would be lost.
-func (r *Record) absorb(from *Record) error {
-	conflict := func(message, remedy string) error { return fault.New(fault.Conflict, "into", r.ID, message, remedy) }
-	differ := func(a, b string) bool { return a != "" && b != "" && normal.Code(a) != normal.Code(b) }
-	switch {
-	case r.Kind != from.Kind:
-		return conflict("one is a person and the other a company", "keep them as two customers")
-	case differ(r.TaxNumber, from.TaxNumber):
-		return conflict("their tax numbers differ", "if they are the same, correct or remove one number first")
-	case r.Document != nil && from.Document != nil && differ(r.Document.Number, from.Document.Number):
-		return conflict("their identity documents differ", "if they are the same, correct or remove one number first")
-	}
-	r.Phones = union(r.Phones, from.Phones, func(a, b string) bool { return a[max(len(a)-9, 0):] == b[max(len(b)-9, 0):] })
-	r.Emails = union(r.Emails, from.Emails, func(a, b string) bool { return foldTag(a) == foldTag(b) })
-	r.Addresses = union(r.Addresses, from.Addresses, func(a, b Address) bool { return a == b })
-	r.Tags = union(r.Tags, from.Tags, func(a, b string) bool { return a == b })
-	if max(len(r.Phones), len(r.Emails), len(r.Addresses)) > maxContacts || len(r.Tags) > maxTags {
-		return conflict("together they have more than 10 contacts of one kind, or more than 20 tags", "remove some first")
-	}
-	r.Document, r.TaxNumber = cmp.Or(r.Document, from.Document), cmp.Or(r.TaxNumber, from.TaxNumber)
-	r.TaxBranchCode = cmp.Or(r.TaxBranchCode, from.TaxBranchCode)
-	r.Language, r.CreditClass, r.Segment = cmp.Or(r.Language, from.Language), cmp.Or(r.CreditClass, from.CreditClass), cmp.Or(r.Segment, from.Segment)
-	latestFirst := slices.SortedStableFunc(slices.Values(slices.Concat(r.Consents, from.Consents)), func(a, b Consent) int { return b.At.Compare(a.At) })
-	r.Consents = union(nil, latestFirst, func(a, b Consent) bool { return a.Purpose == b.Purpose })
-	return nil
 }
 
 func union[T any](have, more []T, same func(a, b T) bool) []T {

@@ -9,6 +9,7 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/ownfields"
 	"meridian/central/store"
 	"meridian/internal/feed"
 	"meridian/internal/journal"
@@ -62,14 +63,19 @@ func readSubscriptions(ctx context.Context, tx store.Tx, q *query) ([]Subscripti
 	type row struct {
 		Subscription
 		Closed, Tenure, Created int64
+		Shown                   *ownfields.Values
 	}
 	rows, err := db.Rows[row](ctx, tx, "read subscriptions", `
 		SELECT s.id, s.account, s.home, s.login, s.offering, s.barred, s.terminated, s.moving_to, s.address, s.birthday, s.referred_by,
-			s.closed_at AS closed, s.since AS tenure, s.created_at AS created, `+statusSQL+` AS status, `+stateSQL+` AS state, `+ownerSQL+`
+			s.closed_at AS closed, s.since AS tenure, s.created_at AS created, `+statusSQL+` AS status, `+stateSQL+` AS state, `+ownerSQL+`,
+			(SELECT f.plain::JSONB FROM service_fields AS f WHERE f.subscription = s.id) AS shown
 		FROM `+subscriptionsFrom+` WHERE `+q.SQL()+` ORDER BY s.id`, q.Args...)
 	return db.Column(rows, func(r row) Subscription {
 		s := r.Subscription
 		s.ClosedAt, s.Since, s.CreatedAt = instant(r.Closed), instant(r.Tenure*1e6), time.UnixMicro(r.Created).UTC()
+		if r.Shown != nil {
+			s.Own, s.OwnPersonal = unlessNone(r.Shown.Plain), unlessNone(r.Shown.Personal)
+		}
 		return s
 	}), err
 }

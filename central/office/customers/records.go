@@ -155,6 +155,9 @@ func (s *Service) setFields(ctx context.Context, tx store.Tx, c *api.Call, e edi
 	}
 	var faults fault.Collector
 	f.applyPersonal(&faults, &p.Personal)
+	if err := s.applyOwn(ctx, tx, &faults, p, f.Own); err != nil {
+		return err
+	}
 	f.applyDetails(&faults, &p.Details, c.User.Login, s.env.Now())
 	if err := faults.Err(); err != nil {
 		return err

@@ -5,8 +5,10 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"time"
 
 	"meridian/central/office/invoices"
+	"meridian/central/office/projection"
 	"meridian/internal/money"
 	"meridian/internal/pdf"
 	"meridian/internal/taxdoc"
@@ -36,7 +38,7 @@ type form struct {
 	qr       *pdf.QR // nil when nothing is due
 	qrLabel  string
 
-	columns   []string // of the lines: description, period, quantity, perhaps discount, tax, amount
+	columns   []string // of the lines: description, period, quantity, perhaps price and discount, tax, amount
 	rows      []row
 	taxHead   []string
 	taxes     [][]string
@@ -106,7 +108,9 @@ func (w wording) facts() []fact {
 	facts := present(
 		fact{web.T(w, "Number"), web.LTR(w, v.Number)},
 		fact{web.T(w, "Date"), w.day(v.Date)},
-		fact{web.T(w, "Period"), w.period(v.From, v.To)},
+		fact{web.T(w, "Fees for"), w.period(spanOf(v, projection.Fee))},
+		fact{web.T(w, "Usage in"), w.period(spanOf(v, projection.Usage))},
+		fact{web.T(w, "Period"), w.otherPeriod()},
 		fact{web.T(w, "Customer account"), v.AccountNumber()},
 		fact{web.T(w, "Buyer's tax number"), web.LTR(w, v.Buyer.TaxNumber)},
 		fact{web.T(w, "KPP"), v.Buyer.TaxBranchCode},
@@ -115,6 +119,31 @@ func (w wording) facts() []fact {
 		facts = append(facts, fact{web.T(w, "Corrects invoice"), web.LTR(w, v.CorrectsNumber) + "\n" + w.day(v.CorrectsDate)})
 	}
 	return facts
+}
+
+// spanOf returns the days that a document's lines of one kind cover, or zero times.
+func spanOf(v *invoices.Invoice, kind projection.ChargeKind) (first, last time.Time) {
+	for i := range v.Lines {
+		l := &v.Lines[i]
+		if l.Kind != string(kind) || l.From.IsZero() {
+			continue
+		}
+		if first.IsZero() || l.From.Before(first) {
+			first = l.From
+		}
+		if l.To.After(last) {
+			last = l.To
+		}
+	}
+	return first, last
+}
+
+// otherPeriod is the period of a document without fees and usage. Elsewhere it would contradict the fees in advance.
+func (w wording) otherPeriod() string {
+	if w.period(spanOf(w.v, projection.Fee))+w.period(spanOf(w.v, projection.Usage)) != "" {
+		return ""
+	}
+	return w.period(w.v.From, w.v.To)
 }
 
 func (w wording) notices() (out []string) {

@@ -42,7 +42,7 @@ func (w wording) lines(f *form) {
 	p := pricingOf(w.v.Lines)
 	f.columns = []string{web.T(w, "Description"), web.T(w, "Period"), web.T(w, "Quantity")}
 	if p.discounts {
-		f.columns = append(f.columns, web.T(w, "Discount"))
+		f.columns = append(f.columns, web.T(w, "Price"), web.T(w, "Discount"))
 	}
 	amount := web.T(w, "Amount")
 	switch {
@@ -100,7 +100,7 @@ func (w wording) services(lines []*invoices.Line, p pricing) (rows []row) {
 		}
 		cells := []string{w.description(l), w.period(l.From, l.To), w.quantity(l), tax, w.amount(l.Amount)}
 		if p.discounts {
-			cells = slices.Insert(cells, 3, w.optional(l.Discount))
+			cells = slices.Insert(cells, 3, w.amount(l.Amount+l.Discount), w.optional(-l.Discount))
 		}
 		rows = append(rows, row{itemRow, cells})
 	}

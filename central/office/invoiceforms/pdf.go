@@ -194,7 +194,9 @@ func (s sheet) lines() {
 	const period, quantity, discount, tax, amount = 104, 62, 46, 48, 76
 	t := pdf.Table{X: margin, Padding: 3.2, Head: headRow(s.f.columns, 2), Widths: []float64{width - period - quantity - tax - amount, period, quantity, tax, amount}}
 	if len(s.f.columns) > len(t.Widths) {
-		t.Widths = []float64{t.Widths[0] - discount, period, quantity, discount, tax, amount}
+		const price, spared = 54, 10 // from the quantity and from the amount
+		description := t.Widths[0] - price - discount + 2*spared
+		t.Widths = []float64{description, period, quantity - spared, price, discount, tax, amount - spared}
 	}
 	body, detail, last := style(8.5, ink), style(8, muted), len(t.Widths)-1
 	for i, r := range s.f.rows {

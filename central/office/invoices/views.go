@@ -74,6 +74,7 @@ type InvoiceLine struct {
 	Quantity     int64  `json:"quantity,omitempty"`
 	Unit         string `json:"unit,omitempty"`
 	Discount     string `json:"discount,omitempty"`
+	Price        string `doc:"The amount before the discount." json:"price"`
 	Amount       string `doc:"After the discount. It includes tax unless net_price is true." json:"amount"`
 	NetPrice     bool   `json:"net_price,omitempty"`
 	TaxCategory  string `json:"tax_category"`
@@ -142,6 +143,7 @@ func (v *Invoice) detail(today time.Time, left remainders) InvoiceDetail {
 		l := &v.Lines[i]
 		line := InvoiceLine{Line: i + 1, Account: l.Account, Subscription: l.Subscription, Service: l.Service, Kind: l.Kind, Description: l.Description,
 			PeriodFrom: dateText(l.From), PeriodTo: dateText(l.To), Quantity: l.Quantity, Unit: l.Unit, Discount: v.unlessZero(l.Discount), Amount: v.text(l.Amount),
+			Price:    v.text(l.Amount + l.Discount),
 			NetPrice: l.NetPrice, TaxCategory: l.TaxCategory, TaxPercent: RateText(l.TaxRate), Net: v.text(l.Net), Tax: v.text(l.Tax),
 			HasCharges: v.State != Draft && v.fromLedger() && l.Kind != LineRounding && l.Kind != LineManual && l.Ref == ""}
 		if left.creditable(v) > 0 {

@@ -252,6 +252,9 @@ func (s *service) passLine(ctx context.Context, tx store.Tx, h *handover) error 
 	if err := loginrules.PassIdentifiers(ctx, s.Env, tx, from, to); err != nil {
 		return err
 	}
+	if err := s.Customers.PassServiceFields(ctx, tx, from, to); err != nil {
+		return err
+	}
 	attributes, err := regionsettings.Get[json.RawMessage](ctx, tx, regionsettings.Ref{Kind: reply.KindSubscription, Key: from})
 	if err != nil || attributes == nil {
 		return err

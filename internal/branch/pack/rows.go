@@ -47,6 +47,12 @@ func Rows[T Row](ctx context.Context, p *Package) iter.Seq2[T, error] {
 		var row, zero T
 		origin := any(&row).(interface{ origin() *Origin }).origin()
 		s := scan{p: p, table: t, file: file.name, fields: t.fields(reflect.ValueOf(&row).Elem())}
+		switch r := any(&row).(type) {
+		case *Customer:
+			s.own = &r.Fields
+		case *Subscription:
+			s.own = &r.Fields
+		}
 		if file.layout != nil {
 			var err error
 			if s.mapped, err = p.newMapped(ctx, file.layout, &row); err != nil {
@@ -77,7 +83,8 @@ type scan struct {
 	fields []any
 	emit   func(line int, bad *RowError) bool
 	rows   int
-	mapped *mapped // nil for a file in the package's own format
+	own    **map[string]string // the row's own fields; nil in a table without any
+	mapped *mapped             // nil for a file in the package's own format
 }
 
 func (s *scan) run(ctx context.Context, file entry) error {
@@ -203,6 +210,7 @@ func (s *scan) edited(ctx context.Context, in io.Reader, sheet string) error {
 	if s.mapped != nil {
 		schema = s.mapped.layout.schema()
 	}
+	schema.OwnFields = s.own != nil
 	options := s.p.options()
 	options.Sheet = sheet
 	r, err := tabular.Open(ctx, s.file, in, schema, options)
@@ -237,6 +245,9 @@ func (s *scan) edited(ctx context.Context, in io.Reader, sheet string) error {
 func (s *scan) fill(row *tabular.Row) (bad *RowError) {
 	if row.Err != nil {
 		return rowError(row.Err)
+	}
+	if s.own != nil {
+		*s.own = row.OwnFields()
 	}
 	if s.mapped != nil {
 		return s.fillMapped(row)

@@ -48,6 +48,8 @@ type Customer struct {
 	Note     string    `csv:"note"`
 	Since    time.Time `csv:"since"`
 
+	Fields *map[string]string `csv:"-" json:",omitempty"` // the operator's own, from the columns fields.KEY
+
 	status string // in a mapped table: it applies to the customer's services
 }
 
@@ -109,6 +111,8 @@ type Subscription struct {
 	MAC          string        `csv:"mac"`          // bound
 	Sessions     int64         `csv:"max_sessions"` // 0 is the plan's
 	Reply        string        `csv:"reply"`        // RADIUS attributes, each on a line as Name = value
+
+	Fields *map[string]string `csv:"-" json:",omitempty"` // the operator's own, from the columns fields.KEY
 }
 
 // The answers of an Access row.

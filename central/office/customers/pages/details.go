@@ -12,6 +12,7 @@ import (
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
 	"meridian/central/office/customers"
+	"meridian/central/office/internal/ownfields"
 	"meridian/internal/web"
 )
 
@@ -21,15 +22,20 @@ type details struct {
 	r        *console.Request
 	units    []customers.Unit // of a company
 	revealed bool
+	own      ownfields.List
 }
 
 func loadDetails(r *console.Request) (*details, error) {
-	d := &details{r: r}
+	own, err := loadOwnFields(r)
+	if err != nil {
+		return nil, err
+	}
+	d := &details{r: r, own: own}
 	if err := r.Get(web.Path(apiPath, r.Param("id")), &d.Customer); err != nil || d.Kind != "company" {
 		return d, err
 	}
 	var company customers.Structure
-	err := r.Get(web.Path(apiPath, d.ID, "structure"), &company)
+	err = r.Get(web.Path(apiPath, d.ID, "structure"), &company)
 	d.units = company.Units
 	return d, err
 }

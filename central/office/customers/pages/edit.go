@@ -13,6 +13,7 @@ import (
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
 	"meridian/central/office/customers"
+	"meridian/central/office/internal/ownfields"
 	"meridian/internal/web"
 )
 
@@ -28,6 +29,7 @@ type profileForm struct {
 	Locked  bool         // the server cannot store personal data
 	Submit  string
 	Cancel  string
+	Own     ownfields.List
 }
 
 // blind reports whether the form does not show the stored personal data. An empty field then keeps it.
@@ -60,6 +62,7 @@ func (f profileForm) addressRows() int {
 func (f profileForm) fields(decided []customers.Consent) customers.Fields {
 	tags := append([]string{}, strings.FieldsFunc(f.Get("tags"), func(r rune) bool { return r == ',' || r == '،' })...)
 	out := customers.Fields{Language: new(f.Get("language")), CreditClass: new(f.Get("credit_class")), Tags: &tags, Consents: map[string]bool{}}
+	out.Own = readOwn(f.Form, f.Own)
 	for _, consent := range decided {
 		out.Consents[consent.Purpose] = false
 	}
@@ -99,6 +102,7 @@ func (f profileForm) fill(c *customers.Record) {
 	} {
 		f.Set(name, value)
 	}
+	fillOwn(f.Form, c.Own)
 	for _, consent := range c.Consents {
 		if consent.Given {
 			f.Values.Add("consents", consent.Purpose)
@@ -109,6 +113,7 @@ func (f profileForm) fill(c *customers.Record) {
 func (f profileForm) fillPersonal(p *customers.Personal) {
 	f.Set("phones", strings.Join(p.Phones, "\n"))
 	f.Set("emails", strings.Join(p.Emails, "\n"))
+	fillOwn(f.Form, p.OwnPersonal)
 	f.Set("tax_number", p.TaxNumber)
 	f.Set("tax_branch_code", p.TaxBranchCode)
 	for i, a := range p.Addresses {
@@ -139,6 +144,11 @@ func (f profileForm) languages(ctx context.Context) []web.Option {
 func newPage(r *console.Request) error {
 	f := profileForm{Form: r.Form, New: true, Submit: web.T(r, "Create customer"), Cancel: listPath}
 	head := web.Head{Title: web.T(r, "New customer"), Back: web.Action{Label: web.T(r, "Customers"), Href: listPath}}
+	own, err := loadOwnFields(r)
+	if err != nil {
+		return err
+	}
+	f.Own = own.Of(ownfields.Customer)
 	if id := r.Query("parent"); id != "" {
 		var parent customers.Customer
 		if err := r.Get(web.Path(apiPath, id), &parent); err != nil {
@@ -177,8 +187,12 @@ func editPage(r *console.Request) error {
 		return err
 	}
 	f := profileForm{Form: r.Form, Company: c.Kind == "company", Locked: c.Locked, Submit: web.T(r, "Save"), Cancel: frame.Link(c.ID, "details")}
+	own, err := loadOwnFields(r)
+	if err != nil {
+		return err
+	}
+	f.Own = own.Of(ownfields.Customer)
 	if c.Parent != "" {
-		var err error
 		if f.Parents, err = parentsOf(r, &c); err != nil {
 			return err
 		}

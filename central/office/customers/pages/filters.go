@@ -34,6 +34,7 @@ func fetch(r *console.Request, path string, query url.Values, out any) error {
 
 // toAPI rewrites a page's days and amounts as the routes take them.
 func toAPI(r *console.Request, query url.Values) error {
+	joinOwnFilters(query)
 	typed := &web.Form{Values: query}
 	for _, name := range []string{"min_balance", "max_balance", "min_amount", "max_amount"} {
 		if query.Has(name) {

@@ -9,6 +9,7 @@ import (
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
 	"meridian/central/office/customers"
+	"meridian/central/office/internal/ownfields"
 	"meridian/internal/feed"
 	"meridian/internal/web"
 )
@@ -73,7 +74,7 @@ func subscriptionsPage(r *console.Request) error {
 		return err
 	}
 	personal := r.Can(access.PersonalRead)
-	return serveSelectable(r, func(s *row) (string, string) { return s.ID, s.Login }, console.List[row]{
+	list := console.List[row]{
 		Title: web.T(r, "Services"), Path: "/v1/subscriptions", Filters: ofCustomer(choices.filters()...),
 		Empty: web.T(r, "There are no services yet. Open a customer and add one."),
 		Columns: append(ownerColumns(r, "", func(s *row) owner { return owner{s.Customer, s.CustomerName, s.Account, s.AccountNumber} }), []web.Column[row]{
@@ -84,7 +85,11 @@ func subscriptionsPage(r *console.Request) error {
 			{Title: web.T(r, "Fixed IP address"), Hide: !personal, Cell: func(s row) web.Cell { return web.ID(s.Address) }},
 			{Title: web.T(r, "Created"), Sort: "created", Cell: func(s row) web.Cell { return dayCell(r, s.CreatedAt) }},
 		}...),
-	})
+	}
+	if err := withOwnFields(r, &list, ownfields.Service, ofService); err != nil {
+		return err
+	}
+	return serveSelectable(r, func(s *row) (string, string) { return s.ID, s.Login }, list)
 }
 
 func paymentsPage(r *console.Request) error {

@@ -40,6 +40,9 @@ func Register(c *console.Console) {
 	console.Extend(p, frame.Card(unitsCard))
 	p.Post(listPath+"/{id}/details", access.CustomersReveal, detailsPage)
 	p.Form(listPath+"/{id}/edit", access.CustomersWrite, editPage)
+	p.Form(listPath+"/{id}/service-fields", access.CustomersWrite, serviceFieldsPage)
+	p.Get(ownFieldsPath, access.SalesConfigure, ownFieldsPage)
+	p.Form(ownFieldsPath+"/edit", access.SalesConfigure, ownFieldPage)
 	p.Form(listPath+"/{id}/payers", access.CustomersWrite, payersPage)
 	p.Post(listPath+"/{id}/export", access.CustomersReveal, exportPage)
 	p.Form(listPath+"/{id}/erase", access.CustomersErase, erasePage)
@@ -78,7 +81,7 @@ func label(ctx context.Context, code string) string {
 		"data_sharing": web.Mark("Sharing data with partners"),
 		"phone":        web.Mark("Phone"), "email": web.Mark("E-mail"), "document": web.Mark("Document or tax number"), "login": web.Mark("Login"),
 		"ip": web.Mark("IP address"), "mac": web.Mark("MAC address"), "contract": web.Mark("Old contract number"),
-		"address": web.Mark("Postal address"), customers.SimilarName: web.Mark("Similar name"),
+		"address": web.Mark("Postal address"), customers.SimilarName: web.Mark("Similar name"), "field": web.Mark("Own fields"),
 		"cash": web.Mark("Cash"), "card": web.Mark("Card"), "bank": web.Mark("Bank transfer"), "opening balance": web.Mark("Opening balance"),
 		"voucher": web.Mark("Voucher"), "import": web.Mark("First payment"),
 	}[code], code))

@@ -18,6 +18,7 @@ import (
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
 	"meridian/central/office/customers"
+	"meridian/central/office/internal/ownfields"
 	"meridian/internal/feed"
 	"meridian/internal/web"
 )
@@ -161,6 +162,10 @@ func listCustomers(r *console.Request, others []web.Cell) error {
 			links[i] = web.Action{Label: c.Text, Href: c.Href}
 		}
 		list.Above = web.Group(web.Notice(web.Neutral, "", web.T(r, "Also found:"), links...), list.Above)
+	}
+	values := func(c *customers.Summary) ownfields.Values { return ofRecord(&c.Record) }
+	if err := withOwnFields(r, &list, ownfields.Customer, values); err != nil {
+		return err
 	}
 	return serveSelectable(r, func(c *customers.Summary) (string, string) { return c.ID, c.Name }, list)
 }

@@ -105,7 +105,10 @@ func (c *checklist) company() step {
 	case seller.Unnamed():
 		st.actions = []web.Action{st.to(web.T(r, "Enter the company"), web.Path("/console/entities", seller.ID, "edit"))}
 	default:
-		st.done, st.text = true, seller.Name
+		if st.done, st.text = true, seller.Name; seller.Bank.IBAN+seller.Bank.Account == "" {
+			st.details = web.Notice(web.Warn, "", web.T(r, "Invoices name no bank account to pay into."),
+				st.to(web.T(r, "Enter the bank account"), web.Path("/console/entities", seller.ID, "edit")))
+		}
 	}
 	return st
 }

@@ -50,6 +50,8 @@ var settings = []section{
 			hint: web.Mark("How soon a published plan can start")},
 		{label: web.Mark("Order settings"), path: "sales-processes", national: true,
 			hint: web.Mark("Steps, required fields and due times")},
+		{label: web.Mark("Own fields"), path: "own-fields", national: true,
+			hint: web.Mark("What you record about customers and services")},
 		{label: web.Mark("Contract text"), path: contractText, national: true,
 			hint: web.Mark("The template in each language")},
 		{label: web.Mark("Credit rules"), path: "screening/rules", national: true,

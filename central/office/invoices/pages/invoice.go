@@ -68,7 +68,7 @@ func header(r *console.Request, d *detail) templ.Component {
 	writeOff.Danger = true
 	return web.Header(web.Head{
 		Title: title(r, &d.InvoiceSummary), Tags: []web.Cell{stateTag(r, d.State)}, Back: back,
-		Details: []string{d.CustomerName, period(r, d.PeriodFrom, d.PeriodTo)},
+		Details: []string{d.CustomerName, cycleText(r, d.PeriodFrom, d.PeriodTo)},
 		Actions: []web.Action{
 			{Label: web.T(r, "Take payment"), Href: frame.Link(d.Customer, "pay", "account", d.Account, "amount", d.Open, "reference", d.Number), Primary: true,
 				Hide: !open || !r.Can(access.PaymentsTake)},
@@ -155,6 +155,8 @@ func lineTable(r *console.Request, d *detail, lines []line) templ.Component {
 		}},
 		{Title: web.T(r, "Quantity"), Numeric: true, Hide: !slices.ContainsFunc(lines, func(l line) bool { return l.Quantity != 0 }),
 			Cell: func(l line) web.Cell { return quantity(r, l.Quantity, l.Unit) }},
+		{Title: web.T(r, "Price"), Numeric: true, Hide: !slices.ContainsFunc(lines, func(l line) bool { return l.Discount != "" }),
+			Cell: func(l line) web.Cell { return web.AmountCell(r, l.Price, d.Currency) }},
 		{Title: web.T(r, "Discount"), Numeric: true, Hide: !slices.ContainsFunc(lines, func(l line) bool { return l.Discount != "" }),
 			Cell: func(l line) web.Cell { return web.AmountCell(r, l.Discount, d.Currency) }},
 		{Title: web.T(r, "Tax"), Numeric: true, Cell: func(l line) web.Cell { return web.Text(rate(r, l.TaxCategory, l.TaxPercent)) }},
@@ -265,4 +267,12 @@ func chargesPage(r *console.Request, d *detail) error {
 			return web.Link(web.T(r, "Why this amount?"), frame.Link(charges.Customer, "statement", "account", l.Account, "service", l.Subscription, "period", c.Day))
 		}},
 	}, charges.Items, web.T(r, "This line has no charges in the ledger."))))
+}
+
+// cycleText names the time in which a document's charges were made. Its fees may be for later days.
+func cycleText(r *console.Request, from, to string) string {
+	if from == "" {
+		return ""
+	}
+	return web.T(r, "Billing cycle: {period}", period(r, from, to))
 }

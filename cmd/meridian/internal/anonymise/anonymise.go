@@ -101,6 +101,8 @@ func statements() []string {
 		`UPDATE claims SET reason = 'Removed' WHERE reason <> ''`,
 		`UPDATE centre_movements SET reason = 'Removed' WHERE reason <> ''`,
 		`UPDATE collection_holds SET reason = ''`,
+		`UPDATE service_fields SET sealed = NULL`,
+		`DELETE FROM customer_terms WHERE word LIKE '&%'`, // the hashes of personal own fields
 		`UPDATE cash_shifts SET note = ''`,
 		`UPDATE bank_imports SET name = 'statement', state = 'done'`,
 		`UPDATE bank_lines SET sealed = NULL`,

@@ -3,6 +3,7 @@ package pages
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"strings"
 
@@ -91,6 +92,15 @@ func comparison(ctx context.Context, p *merging.MergePreview) templ.Component {
 		{web.T(ctx, "Identity document"), func(r *customers.Record) string { return cmp.Or(r.Document, &customers.Document{}).Number }},
 		{web.T(ctx, "Tax number"), func(r *customers.Record) string { return r.TaxNumber }},
 		{web.T(ctx, "Segment"), func(r *customers.Record) string { return r.Segment }},
+		{web.T(ctx, "Own fields"), func(r *customers.Record) string {
+			var pairs []string
+			for _, values := range []map[string]string{r.Own, r.OwnPersonal} {
+				for _, key := range slices.Sorted(maps.Keys(values)) {
+					pairs = append(pairs, key+": "+values[key])
+				}
+			}
+			return list(pairs...)
+		}},
 	}, "")
 }
 
