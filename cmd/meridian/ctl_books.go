@@ -22,8 +22,10 @@ func (c *ctl) books() *cobra.Command {
 		report("journal", "List the journal's lines", "day kind account region currency debit credit", "from", "through", "account", "kind", "region"),
 		report("receivables", "List open invoices by account and age", "account customer_name currency not_due days_1_30 days_31_60 days_61_90 days_over_90 total", "through", "entity", "region"),
 		report("tax", "Show the invoiced tax by legal entity and rate", "entity category rate documents currency net tax gross", "from", "through", "entity"),
-		report("branches", "Show revenue and cash by legal entity and region", "entity region currency charged tax partner_shares revenue received paid_out", "from", "through", "entity"),
-		report("summary", "Show the summary journal for an accounting program", "date entity code name currency debit credit", "from", "through", "entity"),
+		report("branches", "Show revenue and cash by legal entity and region",
+			"entity region currency charged other_income tax partner_shares revenue received paid_out", "from", "through", "entity"),
+		report("summary", "Show the summary journal for an accounting program",
+			"date entity code name branch currency debit credit", "from", "through", "entity"),
 		report("partners", "List the partners' statements of a month", "partner month currency opening earned paid closing payable", "month"),
 		report("periods", "List the accounting periods", "month state closed_at closed_by awaits drafts"),
 		c.closeBooks(), c.reopenBooks(), c.payPartner())

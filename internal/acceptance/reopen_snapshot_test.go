@@ -158,8 +158,11 @@ func dropLaterRecords(before, after any) {
 
 // newItems has a part of the text of the items that this release adds to a list.
 var newItems = map[string][]string{
-	"/v1/books/accounts": {"income/bundles/", "/hotspot"},
-	"/v1/jobs":           {"cards.poll", "balances.compare", "invoices.checkpoint", "mass.purge", "mass.results"},
+	"/v1/books/accounts": {"income/bundles/", "/hotspot", "tax-accrued", "/deferred-revenue", "deferral/",
+		"earlier-periods"},
+	"/v1/sales-processes": {"repair"},
+	"/v1/reports":         {"customer-balances", "deferred-revenue"},
+	"/v1/jobs":            {"cards.poll", "balances.compare", "invoices.checkpoint", "mass.purge", "mass.results"},
 }
 
 // dropNewItems removes those items if the earlier response had none, so that the others are still compared.

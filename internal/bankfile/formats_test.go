@@ -138,6 +138,8 @@ func TestRowsOfBalances(t *testing.T) {
 		{"", ";;;#Saldo końcowe;120,50", "? +25.50 -5.00 = ? gap ?"},
 		{"", "28.02.2027;Closing balance;;120,50", "? +25.50 -5.00 = 120.50 gap ?"},
 		{"", "28.02.2027;;;120,50;Endsaldo\n20.02.2027;;;100,00;Anfangssaldo", "100.00 +25.50 -5.00 = 120.50 gap 0.00"},
+		{"Balance at start of period;;;100,00\n", "Balance at end of period;;;120,50",
+			"100.00 +25.50 -5.00 = 120.50 gap 0.00"},
 		{"Входящий остаток;;;100,00\n", "Остаток на конец дня;;;130,50", "100.00 +25.50 -5.00 = 130.50 gap 10.00"},
 	} {
 		if got := figures(read(t, []byte(head+c[0]+rows+c[1]+"\n"), bankfile.Options{Currency: "EUR"})); got != "EUR 2: "+c[2] {

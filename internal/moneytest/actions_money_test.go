@@ -40,6 +40,9 @@ func pay(t *turn) string {
 		fallthrough
 	default:
 		request["method"], request["currency"] = f.method, t.code
+		if !t.strict { // payOnTime has the accounts with late fees
+			request["received_on"] = t.recentDay(10).String()
+		}
 		t.post("/v1/deposits", request, &booked)
 	}
 	f.id = booked.ID

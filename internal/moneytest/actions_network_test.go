@@ -33,7 +33,7 @@ func useMobileData(t *turn) string {
 			kilobytes := t.dice.Uint32N(9000) * uint32(count(kind != initial))
 			request, total = append(request, units(group, 0, uint64(kilobytes)*1000)), total+kilobytes
 		}
-		t.err = cmp.Or(t.err, t.world.peers.credit(t.service.id, t.session(), kind, number, request...))
+		t.err = cmp.Or(t.err, t.world.peers.credit(t.service.login, t.session(), kind, number, request...))
 		number += 1 + t.dice.Uint32N(2)
 	}
 	return fmt.Sprintf("use mobile data in %d groups for %s", groups, t.chargeTraffic(total))
@@ -45,7 +45,7 @@ func sendMessages(t *turn) string {
 		return ""
 	}
 	send := func(session string, action uint32, n uint64) {
-		t.err = cmp.Or(t.err, t.world.peers.credit(t.service.id, t.session()+session, event, 0, messages(action, 0, n)))
+		t.err = cmp.Or(t.err, t.world.peers.credit(t.service.login, t.session()+session, event, 0, messages(action, 0, n)))
 	}
 	n := 1 + t.dice.Uint64N(100)
 	send(";sent", debit, n)
@@ -67,7 +67,7 @@ func useFlows(t *turn) string {
 		return ""
 	}
 	first, second := 1+t.dice.Uint32N(20_000), 1+t.dice.Uint32N(20_000)
-	t.err = cmp.Or(t.err, t.world.peers.surf(t.world.node(mainRegion), t.id, t.service.id, t.world.now,
+	t.err = cmp.Or(t.err, t.world.peers.surf(t.world.node(mainRegion), t.id, t.service.login, t.world.now,
 		download{"203.0.113.10", first * 1000}, download{"198.51.100.10", second * 1000}))
 	return fmt.Sprint("use flows for ", t.chargeTraffic(first+second))
 }

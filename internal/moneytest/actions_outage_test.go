@@ -64,7 +64,8 @@ func redeemInRegion(t *turn) string {
 	}
 	node, where := t.world.node(c.region), "at the node"
 	atNode := func() bool {
-		return t.service != nil && node.try("/v1/vouchers/redeem", object{"login": t.service.id, "code": c.code, "reason": "a call"}, nil)
+		return t.service != nil && node.try("/v1/vouchers/redeem",
+			object{"login": t.service.login, "code": c.code, "reason": "a call"}, nil)
 	}
 	switch reachable := !t.world.cut || c.region != mainRegion; {
 	case t.service != nil && c.region == t.home && (!reachable || t.dice.IntN(3) > 0):
@@ -108,7 +109,8 @@ func emergencyCredit(t *turn) string {
 	}
 	node := t.world.node(t.home)
 	t.world.awaitOutage(node)
-	t.same("emergency credit is given", node.try("/v1/emergency-credit", object{"login": t.service.id, "amount": sum, "reason": "a call"}, nil), sum <= left)
+	t.same("emergency credit is given", node.try("/v1/emergency-credit",
+		object{"login": t.service.login, "amount": sum, "reason": "a call"}, nil), sum <= left)
 	t.same("the node's error", node.err, nil)
 	if sum > left {
 		return fmt.Sprintf("ask for %s of emergency credit in vain", sum)

@@ -28,6 +28,7 @@ func actions() []action {
 		{90, retirePlan}, // few services suit it
 		{5, buyBundle}, {6, endPart}, {7, redeemCode},
 		{3, useMobileData}, {3, sendMessages}, {2, useFlows},
+		{4, startInThePast}, {20, endInThePast}, {12, handOver}, {25, payOnTime}, {1, repair},
 		{3, buyVoucher}, {8, redeemInRegion}, {6, emergencyCredit},
 	}
 }
@@ -278,11 +279,13 @@ func (t *turn) closeTermination(id string) {
 }
 
 // ended ends the service in the model.
-func (t *turn) ended(how string) string {
+func (t *turn) ended(how string) string { return t.endedOn(t.today, how) }
+
+func (t *turn) endedOn(lastDay day, how string) string {
 	t.service.end()
 	t.serve()
 	t.collect()
-	if sum := t.service.exitFee(t.today); sum > 0 {
+	if sum := t.service.exitFee(lastDay); sum > 0 {
 		how += " within the term"
 		t.book(&charge{kind: manual, exact: sum, code: t.service.plan.code, from: t.today})
 	}

@@ -177,7 +177,9 @@ func (c *client) receivables() map[string]amount {
 }
 
 // trialBalance returns the closing debit less credit of each account of the books, by currency and name.
-func (c *client) trialBalance() map[string]amount {
+func (c *client) trialBalance() map[string]amount { return c.trialBalanceOf("") }
+
+func (c *client) trialBalanceOf(query string) map[string]amount {
 	var report struct {
 		Items []struct {
 			Currency, Account string
@@ -185,7 +187,7 @@ func (c *client) trialBalance() map[string]amount {
 			Credit            amount `json:"closing_credit"`
 		}
 	}
-	c.get("/v1/books/trial-balance", &report)
+	c.get("/v1/books/trial-balance"+query, &report)
 	closing := map[string]amount{}
 	for _, row := range report.Items {
 		closing[row.Currency+" "+row.Account] = row.Debit - row.Credit

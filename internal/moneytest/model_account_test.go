@@ -19,6 +19,9 @@ type account struct {
 	strict   bool // collections charges it late fees
 	offline  bool // its region is cut off
 
+	paidOnTime bool
+	takenOver  instant // until when a previous holder has paid; the model has no changes in those days
+
 	hotspotCards []*hotspotCard
 
 	services []*service // that are running
@@ -56,8 +59,10 @@ type debt struct {
 	total, open          amount
 	credited, writtenOff amount
 	lines                []*charge
-	dunned               bool  // it has had its late fee, or is one
-	returned             *fund // of a deposit
+	dunned               bool // it has had its late fee, or is one
+	lateFee              *debt
+	lateAmount           amount // that was open then
+	returned             *fund  // of a deposit
 }
 
 // payment is money that can be charged back.
@@ -234,7 +239,8 @@ func (a *account) dun() {
 		}
 		d.dunned = true
 		if sum := a.share(d.open, latePercent, 100, false); sum > 0 {
-			a.debitNote(sum, 0, a.today).dunned = true
+			d.lateAmount, d.lateFee = d.open, a.debitNote(sum, 0, a.today)
+			d.lateFee.dunned = true
 		}
 	}
 }

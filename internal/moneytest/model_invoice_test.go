@@ -41,9 +41,10 @@ type charge struct {
 	part  string    // the component's name, or the part of a bundle
 	parts []*charge // of a bundle's fee or refund; they are booked in its place
 
-	debt *debt
-	rate rate
-	left amount // with tax, after what has been given back
+	debt   *debt
+	rate   rate
+	billed amount // with tax
+	left   amount // with tax, after what has been given back
 
 	mostTax *amount // that a refund gives back, if a rounding line has taken some of this line's tax
 }
@@ -298,7 +299,7 @@ func (a *account) invoice() bool {
 	d, p := a.owe("invoice", max(total, 0), a.today+termDays), a.issue("invoice", total, tax)
 	d.lines, p.debt = lines, d
 	for _, line := range lines {
-		if line.debt = d; line.net() != lines[0].net() { // gross and net prices at one rate are rounded together
+		if line.debt, line.billed = d, line.left; line.net() != lines[0].net() { // gross and net prices at one rate are rounded together
 			p.slack = 2 * a.coin
 		}
 		if line.kind == refund { // the fee is on this invoice too

@@ -8,7 +8,7 @@ import (
 
 // service is the model of a subscription in its region. It knows nothing of invoices, and only writes charges.
 type service struct {
-	id        string
+	id, login string
 	owner     *account
 	sold      instant
 	plan      *plan
@@ -36,13 +36,27 @@ type term struct {
 	fee           amount
 	lastDay       day
 	waivedThrough day
+	signed        day
+	steps         int // the months in which the fee falls to zero, if it does
+}
+
+// feeOn is the fee for the months whose last day has not come.
+func (t term) feeOn(d day, money currency) amount {
+	if t.steps == 0 {
+		return t.fee
+	}
+	var left int64
+	for month := 1; month <= t.steps; month++ {
+		left += int64(count(d < t.signed.plusMonths(month)-1))
+	}
+	return money.share(t.fee, left, int64(t.steps), true)
 }
 
 // exitFee is the highest fee of the terms that a termination cuts short.
 func (s *service) exitFee(today day) (most amount) {
 	for _, t := range s.terms {
 		if today < t.lastDay && today > t.waivedThrough && !s.priceHasRisen(today) {
-			most = max(most, t.fee)
+			most = max(most, t.feeOn(today, s.owner.currency))
 		}
 	}
 	return most
@@ -61,13 +75,20 @@ func (a *account) nextServiceID() string { return fmt.Sprintf("%s-%02d", a.id, a
 
 // sell starts a service. Without proration, the first part of a period costs the whole.
 func (a *account) sell(p *plan, deal *promotion) *service {
-	s := &service{id: a.nextServiceID(), owner: a, sold: a.now, peak: peak{since: a.today}, promoted: map[promotedFee]instant{}}
+	s := a.newService(a.nextServiceID(), p, deal)
+	s.renew()
+	return s
+}
+
+// newService adds a service that has not been charged yet.
+func (a *account) newService(id string, p *plan, deal *promotion) *service {
+	s := &service{id: id, login: a.nextServiceID(), owner: a, sold: a.now, peak: peak{since: a.today},
+		promoted: map[promotedFee]instant{}}
 	a.services, a.sales = append(a.services, s), a.sales+1
 	s.take(p, deal)
 	for _, terms := range p.feesOn(a.today) {
 		s.fees = append(s.fees, &runningFee{recurring: terms, plan: p, origin: a.now, next: a.now})
 	}
-	s.renew()
 	return s
 }
 

@@ -13,12 +13,16 @@ type promotion struct {
 	extra            bool // a first part of a period comes on top of the periods
 	setUp            bool // it reduces the one-time charge too
 	onlyNew          bool
+	months, steps    int // of its minimum term
 }
+
+// offerExitFee is in coins.
+const offerExitFee = 7001
 
 func promotions() []*promotion {
 	return []*promotion{
-		{code: "HALF", percent: 50, periods: 3, extra: true},
-		{code: "THIRD", percent: 33, periods: 2, setUp: true},
+		{code: "HALF", percent: 50, periods: 3, extra: true, months: 9, steps: 9},
+		{code: "THIRD", percent: 33, periods: 2, setUp: true, months: 3},
 		{code: "WELCOME", percent: 75, periods: 1, extra: true, onlyNew: true},
 	}
 }
@@ -34,9 +38,14 @@ func (w *world) launchPromotions(money currency) {
 		}
 	}
 	for _, x := range promotions() {
-		w.post("/v1/promotions", object{"name": x.code, "code": x.code, "plans": plans, "percent": fmt.Sprint(x.percent), "periods": x.periods,
+		request := object{"name": x.code, "code": x.code, "plans": plans, "percent": fmt.Sprint(x.percent),
+			"periods":     x.periods,
 			"part_period": map[bool]string{true: "extra", false: "counts"}[x.extra], "applies": map[bool]string{true: "both", false: "fees"}[x.setUp],
-			"to": map[bool]string{true: "new-customers", false: "anyone"}[x.onlyNew]})
+			"to": map[bool]string{true: "new-customers", false: "anyone"}[x.onlyNew]}
+		if x.months > 0 {
+			request["term_months"], request["exit_fee"], request["declining"] = x.months, offerExitFee*money.coin, x.steps > 0
+		}
+		w.post("/v1/promotions", request)
 	}
 }
 
@@ -109,6 +118,10 @@ func redeemCode(t *turn) string {
 		t.service = t.sell(p, x)
 	} else {
 		s.change(p, x)
+	}
+	if x.months > 0 {
+		bound := term{fee: offerExitFee * t.coin, signed: t.today, lastDay: t.today.plusMonths(x.months) - 1, steps: x.steps}
+		t.service.terms = append(t.service.terms, bound)
 	}
 	t.service.codes = append(t.service.codes, x.code)
 	return fmt.Sprintf("take %s with the code %s", p.name, x.code)

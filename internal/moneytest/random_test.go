@@ -106,7 +106,7 @@ func (s *sequence) act(w *world, round int) {
 	if slices.ContainsFunc(a.papers, func(p *paper) bool { return p.id == "" }) {
 		s.client.compareDocuments(a) // the step may name one
 	}
-	if w.open(s.client, a); s.client.err != nil {
+	if w.open(s.client, a); s.client.err != nil || a.now < a.takenOver {
 		return
 	}
 	for _, choice := range x.choices {
@@ -285,17 +285,21 @@ func runBatch(t *testing.T, c calendar, all []*sequence) {
 	w.wantNoWrongFees()
 	w.verify()
 	w.stop()
-	var steps, retirements int
+	var steps int
+	rare := map[string]int{}
 	var failed []*sequence
 	for _, s := range all {
-		retirements += strings.Count(strings.Join(s.story, ""), "retire the plan for")
+		for _, words := range []string{"retire the plan", "start as of", "a last day", "hand over", "on time",
+			"within the term", "repair"} {
+			rare[words] += strings.Count(strings.Join(s.story, ""), words)
+		}
 		if steps += len(s.done); s.client.err != nil {
 			failed = append(failed, s)
 		} else if len(all) == 1 { // for a failure of verify
 			t.Log(strings.Join(s.story, "\n"))
 		}
 	}
-	t.Logf("%d sequences took %d steps with %d retirements, and %d failed", len(all), steps, retirements, len(failed))
+	t.Logf("%d sequences took %d steps with %v, and %d failed", len(all), steps, rare, len(failed))
 	slices.SortStableFunc(failed, func(a, b *sequence) int { return len(a.done) - len(b.done) })
 	for pass := 0; pass < *shrinks && len(failed) > 0; pass++ {
 		shrink(t, c, failed[:min(len(failed), shrunk)], pass)

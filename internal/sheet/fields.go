@@ -118,7 +118,8 @@ func termTable() table {
 	return table{"term", "A minimum term. The sale issues a contract that states it.", []field{
 		{name: "months", form: count, required: true, doc: "Its length, 1 to 120.", noun: "number of months"},
 		{name: "exit_fee", form: amount, doc: "The fee for leaving early, with tax.", noun: "fee for leaving early"},
-		{name: "declining", form: yesNo, doc: "The fee falls in equal steps with each completed month.", noun: "declining fee"},
+		{name: "declining", form: yesNo, doc: "The fee falls in equal steps with each completed month.",
+			noun: "declining fee"},
 	}}
 }
 

@@ -166,7 +166,7 @@ func (r *Reader) checkOtherColumns() error {
 		if cell = Clean(cell); cell == "" {
 			continue
 		}
-		if r.width = i + 1; r.names[i] != "" {
+		if r.width = i + 1; r.names[i] != "" || r.fieldKey(i) != "" {
 			continue
 		}
 		withoutUnit, _, _ := strings.Cut(strings.NewReplacer("[", "(", "（", "(").Replace(cell), "(")

@@ -26,6 +26,11 @@ func (r *Row) OwnFields() *map[string]string {
 				cells = map[string]string{}
 			}
 			cells[key] = strings.Clone(Clean(r.cells[i]))
+			if book := r.reader.book; book != nil && book.from1904 && len(cells[key]) == 5 && allDigits(cells[key]) {
+				r.reader.warn("1904", &Error{Line: r.Line, Value: cells[key],
+					Remedy: "if it is a date, save the sheet as CSV",
+					What:   "would be four years early in an own field for dates, because the workbook counts days from 1904"})
+			}
 		}
 	}
 	if cells == nil {

@@ -30,7 +30,8 @@ func (o *Offering) validateTerms(c check) {
 	for i := range o.Promotions {
 		if p := &o.Promotions[i]; p.Term != (Term{}) {
 			at := c.in("promotions[%d]", i)
-			at.need(p.Offer != nil, "term.months", p.Term.Months, "only a promotion with an offer has a term: add offer, or remove term")
+			at.need(p.Offer != nil, "term.months", p.Term.Months,
+				"only a promotion with an offer has a term: add offer, or remove term")
 			p.Term.validate(at, o.Currency)
 		}
 	}

@@ -62,7 +62,9 @@ var sections = []struct{ section, pages string }{
 	{"office/self-care#set-it-up", "portal"},
 
 	{"office/orders", "sales-orders customers/*/orders customers/*/new-order customers/*/relocate"},
-	{"office/own-fields", "own-fields"},
+	{"office/own-fields", "own-fields customers/*/service-fields"},
+	{"office/orders#hand-a-service-over", "customers/*/hand-over"},
+	{"office/orders#send-a-technician", "tickets/*/visit sales-orders/visits"},
 	{"office/orders#settings-and-permissions", "sales-processes"},
 	{"office/orders#applicant-checks", "screening"},
 	{"office/orders#blocklist", "screening/blocklist"},

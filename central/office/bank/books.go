@@ -1,6 +1,7 @@
 package bank
 
 import (
+	"meridian/central/internal/corerows"
 	"meridian/central/office/intake"
 )
 
@@ -13,11 +14,12 @@ const (
 
 	// Journals has the sources of the journals for bank transfers and their reversals. entered marks those that no
 	// statement has made. Other channels' transfers arrive as an agent's sum, so they are left out.
-	Journals = `(SELECT 'payment/' || p.id AS source, p.id AS payment, a.customer, p.key NOT LIKE ` + lineKeys + ` AS entered
+	Journals = `(SELECT 'payment/' || p.id AS source, p.id AS payment, a.customer, p.at_us,
+			p.key NOT LIKE ` + lineKeys + ` AS entered
 			FROM payments AS p JOIN accounts AS a ON a.id = p.account WHERE ` + isTransfer + `
-		UNION ALL SELECT 'claim/' || c.id || '/0', p.id, a.customer, NOT ` + byStatement + `
-			FROM claims AS c JOIN payments AS p ON p.id = c.payment JOIN accounts AS a ON a.id = p.account
-			WHERE c.kind = 'chargeback' AND (` + isTransfer + ` OR ` + byStatement + `))`
+		UNION ALL SELECT 'claim/' || c.id || '/0', p.id, a.customer, c.at_us, NOT ` + byStatement + `
+			FROM ` + corerows.Chargebacks + ` AS c JOIN payments AS p ON p.id = c.payment JOIN accounts AS a ON a.id = p.account
+			WHERE (` + isTransfer + ` OR ` + byStatement + `))`
 
 	ownKeys     = intake.KeyPrefix + Channel + `:`
 	lineKeys    = `'` + ownKeys + linePrefix + `%'`

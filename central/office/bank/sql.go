@@ -106,7 +106,8 @@ func (s *service) book(ctx context.Context, tx store.Tx, lines []*line) error {
 		for i := 0; i < len(l.Bookings) && l.State == Credited; i++ {
 			b := &l.Bookings[i]
 			made, in = append(made, b), append(in, intake.Payment{Channel: Channel, ID: fmt.Sprintf("%s%s-%d-%d", linePrefix, l.ID, l.Round, i),
-				Account: b.Account, Amount: b.Amount, Currency: l.Currency, Invoice: b.Invoice, Reference: l.reference(), Received: l.Day})
+				Account: b.Account, Amount: b.Amount, Currency: l.Currency, Invoice: b.Invoice,
+				Reference: l.reference(), Received: l.Day})
 		}
 	}
 	receipts, err := s.intake.ReceiveTx(ctx, tx, in...)

@@ -86,7 +86,9 @@ func (o *offering) anchor(component string) tariff.Anchor {
 
 // inLanguage returns a context in which web.T translates the texts of invoices.
 func (s *Service) inLanguage(ctx context.Context, language string) context.Context {
-	return web.WithLocale(ctx, web.Locale{Language: language, Zone: time.UTC, Now: s.env.Now(), Catalogs: []*web.Catalog{s.texts}})
+	longAgo := time.Unix(0, 0) // so that dates have their year
+	return web.WithLocale(ctx, web.Locale{Language: language, Zone: time.UTC, Now: longAgo,
+		Catalogs: []*web.Catalog{s.texts}})
 }
 
 // lineKey says which charges share a line.

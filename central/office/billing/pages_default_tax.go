@@ -80,12 +80,14 @@ func bankFields(r *console.Request) templ.Component {
 	code := func(name, label, hint string) templ.Component {
 		return f.Input(web.Field{Name: "bank." + name, Label: label, Hint: hint, Code: true})
 	}
-	bank, hint := f.Input(web.Field{Name: "bank.name", Label: web.T(r, "Bank")}), web.T(r, "Invoices ask customers to pay into this account.")
+	bank, hint := f.Input(web.Field{Name: "bank.name", Label: web.T(r, "Bank")}),
+		web.T(r, "Invoices ask customers to pay into this account.")
 	if f.Get("country") == taxdoc.Russia {
 		return web.Group(bank, code("account", web.T(r, "Bank account number"), hint), code("bik", web.T(r, "BIK"), ""),
 			code("correspondent_account", web.T(r, "Correspondent account"), ""), f.Hidden("bank.iban", "bank.bic"))
 	}
-	return web.Group(bank, code("iban", "IBAN", hint), code("account", web.T(r, "Bank account number"), web.T(r, "Where there is no IBAN.")),
+	return web.Group(bank, code("iban", "IBAN", hint),
+		code("account", web.T(r, "Bank account number"), web.T(r, "Where there is no IBAN.")),
 		f.Hidden("bank.bic", "bank.bik", "bank.correspondent_account"))
 }
 

@@ -83,7 +83,9 @@ func (s *Service) unused(ctx context.Context, tx store.Tx, fee *projection.Unbil
 }
 
 // pastCredits returns what to credit of an invoice's lines, with tax, and no more than is left of each.
-func pastCredits(ctx context.Context, tx store.Tx, v *invoices.Invoice, fees []*pastFee) (out []invoices.LineCredit, _ error) {
+func pastCredits(
+	ctx context.Context, tx store.Tx, v *invoices.Invoice, fees []*pastFee,
+) (out []invoices.LineCredit, _ error) {
 	unit, most := v.Currency.MinorUnit(), v.Creditable()
 	for i, l := range slices.Backward(v.Lines) {
 		var credit, pending money.Amount
@@ -113,7 +115,8 @@ func pastCredits(ctx context.Context, tx store.Tx, v *invoices.Invoice, fees []*
 
 // isOn reports whether a line of the fee's invoice has it, or a part of it.
 func (f *pastFee) isOn(l *invoices.Line) bool {
-	if l.Kind != string(projection.Fee) || l.Subscription != f.Subscription || l.Offering != f.Offering || l.Component != f.Component {
+	if l.Kind != string(projection.Fee) || l.Subscription != f.Subscription || l.Offering != f.Offering ||
+		l.Component != f.Component {
 		return false
 	}
 	if l.Unit == invoices.UnitDays { // short periods share a line
@@ -187,7 +190,9 @@ func (s *Service) eachPastCredit(
 
 // CreditPastDays issues the credit notes for ended services whose last day ended at an earlier instant. A note names its
 // invoice, so the account is invoiced first if one of the fees needs that.
-func (s *Service) CreditPastDays(ctx context.Context, tx store.Tx, account string, subscriptions []string, at time.Time) error {
+func (s *Service) CreditPastDays(
+	ctx context.Context, tx store.Tx, account string, subscriptions []string, at time.Time,
+) error {
 	if _, err := s.refund(ctx, tx, []string{account}); err != nil {
 		return err
 	}

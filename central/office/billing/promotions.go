@@ -62,7 +62,8 @@ func (s *Service) loadDiscountEnds(ctx context.Context, tx store.Tx, b *batch) e
 		for i := range list {
 			c := &list[i]
 			for _, id := range b.promotions[projection.DiscountedOf(&c.Charge)] {
-				if key := [2]string{c.Subscription, id}; c.Kind == projection.Fee && c.Discount != 0 && b.offerings[c.Offering].runsOut(id) {
+				if key := [2]string{c.Subscription, id}; c.Kind == projection.Fee && c.Discount != 0 &&
+					b.offerings[c.Offering].runsOut(id) {
 					b.discountEnds[key] = later(b.discountEnds[key], c.PeriodEnd)
 					personal[c.Subscription] = personal[c.Subscription] || id == contract.DiscountID
 				}

@@ -7,6 +7,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/internal/monthend"
 	"meridian/central/office/invoices"
+	"meridian/central/office/postpaid"
 	"meridian/central/office/projection"
 	"meridian/central/store"
 	"meridian/internal/money"
@@ -59,19 +60,24 @@ func (s *Service) unbilledAmong(
 			cuts = append(cuts, projection.CutOff{Account: a.ID, Until: until})
 		}
 	}
-	var b batch
-	if err := s.load(ctx, tx, &b, cuts); err != nil {
+	charges, err := projection.UnbilledCharges(ctx, tx, cuts)
+	if err != nil {
+		return nil, err
+	}
+	adjustments, err := postpaid.ListUnbilled(ctx, tx, cuts)
+	if err != nil {
 		return nil, err
 	}
 	for _, a := range list {
 		var sum money.Amount
-		for _, c := range b.charges[a.ID] {
+		for _, c := range charges[a.ID] {
 			sum += c.Amount
 		}
-		for _, j := range b.adjustments[a.ID] {
+		for _, j := range adjustments[a.ID] {
 			sum += j.Amount
 		}
-		row := monthend.CheckRow{Kind: "unbilled", ID: a.ID, Customer: a.Customer, Amount: sum.String(), Currency: string(a.Currency)}
+		row := monthend.CheckRow{Kind: "unbilled", ID: a.ID, Customer: a.Customer, Amount: sum.String(),
+			Currency: string(a.Currency)}
 		if a.Held != "" {
 			row.Kind = "held"
 		}

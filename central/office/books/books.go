@@ -42,8 +42,9 @@ func Register(env *feature.Env) { RegisterWithMonthEnd(env, nil, nil) }
 
 // RegisterWithMonthEnd adds the routes, the pages and the loop that keeps the books current.
 func RegisterWithMonthEnd(env *feature.Env, unbilled monthend.Unbilled, figures monthend.Source) {
-	s := &service{Env: env, zone: tz.Of(env.Installation), ledger: ledger.NewBooks(env.DB.Ledger), posting: make(chan struct{}, 1),
-		dater: projection.NewDater(env), unbilled: unbilled, figures: figures,
+	s := &service{Env: env, zone: tz.Of(env.Installation), ledger: ledger.NewBooks(env.DB.Ledger),
+		posting: make(chan struct{}, 1),
+		dater:   projection.NewDater(env), unbilled: unbilled, figures: figures,
 		kept: keptEnds{byMonth: map[string]*keptEnd{}, queue: make(chan string, 2*maxMonths)}}
 	env.Run(s.renewEnds)
 	loop.Start(env, loop.Loop{Name: "book journals", Every: postEvery, FirstOnly: true,

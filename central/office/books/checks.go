@@ -93,7 +93,8 @@ func (s *service) runChecks(ctx context.Context, month string, ends monthEnds) (
 			return nil, err
 		}
 		c.currencies = distinct(db.Column(c.books.totals, func(t total) string { return t.Currency }))
-		for _, check := range []func(context.Context) error{c.checkUsage, c.checkBilling, c.checkBank, c.checkDebts, c.checkTax} {
+		for _, check := range []func(context.Context) error{c.checkUsage, c.checkBilling, c.checkBank, c.checkDebts,
+			c.checkTax} {
 			if err := check(ctx); err != nil {
 				return nil, err
 			}
@@ -211,7 +212,8 @@ func (c *checker) checkTax(ctx context.Context) error {
 		booked := c.debits(currency, func(t total) bool { return !t.Before && t.Account == journal.TaxPayable }).negated()
 		var found []foundRow
 		if booked.minus(invoiced[currency]).sign() != 0 {
-			found, err = db.Rows[foundRow](ctx, c.tx, "list documents of another month", `SELECT 'document' AS kind, id, customer,
+			found, err = db.Rows[foundRow](ctx, c.tx, "list documents of another month",
+				`SELECT 'document' AS kind, id, customer,
 					issue_date::TEXT AS day, tax::TEXT AS micro, currency FROM invoices
 				WHERE currency = $1 AND tax <> 0 AND state <> 'draft' AND kind <> 'pro_forma'
 					AND (substr(issue_date::TEXT, 1, 7) = $2) <> (created_at >= $3 AND created_at < $4)

@@ -11,10 +11,10 @@ import (
 
 // bankRows has, for the days $1 to $2, the ledger's bank transfers, and of those the ones that staff have entered.
 // Such a payment is confirmed by a line of its amount that a person has dismissed as booked already. n and lines keep
-// one line from confirming two payments.
+// one line from confirming two payments. Nothing of the month was booked before its start, $4.
 const bankRows = `WITH transfers AS (SELECT j.payment, j.customer, j.entered, l.dated, l.currency, l.debit - l.credit AS amount
 		FROM book_lines AS l JOIN ` + bank.Journals + ` AS j ON j.source = l.source
-		WHERE l.day BETWEEN $1::TEXT AND $2::TEXT AND l.owner = ''),
+		WHERE l.day BETWEEN $1::TEXT AND $2::TEXT AND l.owner = '' AND j.at_us >= $4),
 	entered AS (SELECT payment, customer, currency, min(dated) AS day, sum(amount) AS amount FROM transfers
 		WHERE entered AND dated >= $1::TEXT GROUP BY payment, customer, currency HAVING sum(amount) <> 0),
 	near AS (SELECT e.payment, e.currency, e.amount, t.id FROM entered AS e JOIN ` + bank.Transactions + ` AS t
@@ -37,7 +37,7 @@ func (c *checker) checkBank(ctx context.Context) error {
 			WHERE waits AND day BETWEEN $1::TEXT AND $2::TEXT ORDER BY day, id LIMIT $3)
 		UNION ALL (SELECT 'unconfirmed', payment, customer, day, currency, amount::TEXT FROM entered AS e
 			WHERE NOT EXISTS (SELECT 1 FROM confirmed AS k WHERE k.payment = e.payment) ORDER BY day, payment LIMIT $3)
-		ORDER BY day, id`, c.dates.From, c.dates.Through, monthend.MaxRows+1)
+		ORDER BY day, id`, c.dates.From, c.dates.Through, monthend.MaxRows+1, c.start.UnixMicro())
 	seen := db.Column(found, func(r foundRow) string { return r.Currency })
 	for _, currency := range distinct(append(seen, c.currencies...)) {
 		var rows []foundRow

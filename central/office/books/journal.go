@@ -56,7 +56,8 @@ func (s *service) journal(ctx context.Context, _ *api.Call, in journalQuery) (Re
 			return nil, err
 		}
 		out.setClosed(closed)
-		return db.Rows[row](ctx, tx, "list the journal", `SELECT day, dated, source, kind, region, account, currency, debit::TEXT AS debit_sum, credit::TEXT AS credit_sum
+		return db.Rows[row](ctx, tx, "list the journal",
+			`SELECT day, dated, source, kind, region, account, currency, debit::TEXT AS debit_sum, credit::TEXT AS credit_sum
 			FROM book_lines WHERE (day, source, account, currency) > ($1, $2, $3, $4) AND day >= $5 AND day <= $6
 				AND $7::TEXT IN ('', account, split_part(account, ':', 1)) AND split_part($7::TEXT, ':', 2) IN ('', owner) AND $8::TEXT IN ('', owner)
 				AND $9::TEXT IN ('', kind) AND $10::TEXT IN ('', region) AND $11::TEXT IN ('', currency) AND $12::TEXT IN ('', source)
@@ -88,7 +89,9 @@ func (s *service) journal(ctx context.Context, _ *api.Call, in journalQuery) (Re
 	for i := range lines {
 		lines[i].Name = names.find(lines[i].Account).name
 	}
-	page := api.ListOf(lines, in.Limit, func(l JournalLine) string { return db.Cursor(l.Day, l.Source, l.Account, l.Currency) })
+	page := api.ListOf(lines, in.Limit, func(l JournalLine) string {
+		return db.Cursor(l.Day, l.Source, l.Account, l.Currency)
+	})
 	out.Items, out.Next = page.Items, page.Next
 	return out, nil
 }

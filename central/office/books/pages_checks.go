@@ -84,10 +84,11 @@ func figureLinks(r *console.Request, month, currency string) map[string]string {
 		"accrued":                report("deferred-revenue"),
 		"beyond_rounding":        link(journalPath, "account", roundingAccount),
 		"report":                 report("revenue"),
-		"late":                   web.URL(journalPath, "from", dates.From, "through", dates.From, "account", journal.RevenueUsage),
-		"revenue/ledger":         link(booksPath),
-		"revenue/difference":     report("revenue-ledger", "by", "day", "nonzero", "difference"),
-		"deferred":               report("deferred-revenue", "by", "branch"),
+		"late": web.URL(journalPath, "from", dates.From, "through", dates.From, "account",
+			journal.RevenueUsage),
+		"revenue/ledger":     link(booksPath),
+		"revenue/difference": report("revenue-ledger", "by", "day", "nonzero", "difference"),
+		"deferred":           report("deferred-revenue", "by", "branch"),
 	}
 }
 

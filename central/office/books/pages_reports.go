@@ -15,21 +15,22 @@ import (
 func branchesPage(r *console.Request) error {
 	type row = BranchRow
 	t := table[row]{r, func(b row) string { return b.Currency }, func(b row) bool { return b.Entity == "" }}
-	return reportPage[row]{currency: t.currency, note: web.T(r, "The ledger's income is without tax and partners' shares."), List: console.List[row]{
-		Title: web.T(r, "Revenue and cash"), Path: "/v1/books/branches", Filters: append(dateFilters(r), entityFilter(r)),
-		Columns: []web.Column[row]{
-			t.label(web.T(r, "Legal entity"), func(b row) web.Cell { return web.Text(b.EntityName) }),
-			t.text(web.T(r, "Region"), func(b row) string { return b.Region }),
-			t.currencyColumn(),
-			t.amount(web.T(r, "Charged"), func(b row) string { return b.Charged }),
-			t.amount(web.T(r, "Tax"), func(b row) string { return b.Tax }),
-			t.amount(web.T(r, "Partners' shares"), func(b row) string { return b.Partners }),
-			t.amount(web.T(r, "Income in the ledger"), func(b row) string { return b.Revenue }),
-			t.amount(web.T(r, "Of closed periods"), func(b row) string { return b.Late }),
-			t.amount(web.T(r, "Cash received"), func(b row) string { return b.Received }),
-			t.amount(web.T(r, "Paid out"), func(b row) string { return b.PaidOut }),
-			t.amount(web.T(r, "Other income"), func(b row) string { return b.Other }),
-		}}}.serve(r)
+	return reportPage[row]{currency: t.currency,
+		note: web.T(r, "The ledger's income is without tax and partners' shares."), List: console.List[row]{
+			Title: web.T(r, "Revenue and cash"), Path: "/v1/books/branches", Filters: append(dateFilters(r), entityFilter(r)),
+			Columns: []web.Column[row]{
+				t.label(web.T(r, "Legal entity"), func(b row) web.Cell { return web.Text(b.EntityName) }),
+				t.text(web.T(r, "Region"), func(b row) string { return b.Region }),
+				t.currencyColumn(),
+				t.amount(web.T(r, "Charged"), func(b row) string { return b.Charged }),
+				t.amount(web.T(r, "Tax"), func(b row) string { return b.Tax }),
+				t.amount(web.T(r, "Partners' shares"), func(b row) string { return b.Partners }),
+				t.amount(web.T(r, "Income in the ledger"), func(b row) string { return b.Revenue }),
+				t.amount(web.T(r, "Of closed periods"), func(b row) string { return b.Late }),
+				t.amount(web.T(r, "Cash received"), func(b row) string { return b.Received }),
+				t.amount(web.T(r, "Paid out"), func(b row) string { return b.PaidOut }),
+				t.amount(web.T(r, "Other income"), func(b row) string { return b.Other }),
+			}}}.serve(r)
 }
 
 func trialBalancePage(r *console.Request) error {

@@ -155,7 +155,8 @@ func (s *service) postEntries(ctx context.Context, c cursor, last int64) error {
 		for _, j := range derived {
 			for _, p := range j.Postings {
 				sides = append(sides,
-					side{Source: j.Source, Kind: j.Kind, Account: p.Account, Unit: string(p.Unit), AtUs: j.At, Amount: p.Amount})
+					side{Source: j.Source, Kind: j.Kind, Account: p.Account, Unit: string(p.Unit), AtUs: j.At,
+						Amount: p.Amount})
 			}
 		}
 		return sides, err

@@ -159,7 +159,8 @@ func (s *service) branches(ctx context.Context, _ *api.Call, in entityQuery) (Re
 	row := func(k [3]string, c columns) BranchRow {
 		t := c.texts(k[0])
 		return BranchRow{Currency: k[0], Entity: k[1], EntityName: entityName(v.directory, k[1]), Region: k[2], Charged: t[0], Tax: t[1], Partners: t[2],
-			Other: t[6], Revenue: c[0].plus(c[6]).minus(c[1]).minus(c[2]).text(k[0]), Late: t[3], Received: t[4], PaidOut: t[5]}
+			Other: t[6], Revenue: c[0].plus(c[6]).minus(c[1]).minus(c[2]).text(k[0]), Late: t[3], Received: t[4],
+			PaidOut: t[5]}
 	}
 	for _, k := range sortedKeys(rows) {
 		out.Items = append(out.Items, row(k, rows[k]))

@@ -168,7 +168,8 @@ func (s *service) summary(ctx context.Context, _ *api.Call, in entityQuery) (Rep
 		debit, credit := moved[k].sides()
 		totals[currency] = totals[currency].plus(debit, credit)
 		out.Items = append(out.Items, SummaryLine{Currency: currency, Date: out.Through, Reference: strings.Join([]string{entity, currency, out.From, out.Through}, "_"),
-			Entity: entity, EntityName: entityName(v.directory, entity), Code: code, Name: cmp.Or(entered[code], own[code], code),
+			Entity: entity, EntityName: entityName(v.directory, entity), Code: code,
+			Name:  cmp.Or(entered[code], own[code], code),
 			Debit: debit.text(currency), Credit: credit.text(currency),
 			Branch: k.branch, BranchName: branches[k.branch], Opening: k.opening})
 	}

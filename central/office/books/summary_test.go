@@ -38,10 +38,10 @@ func TestSummaryJournalsBalanceAndDoNotDrift(t *testing.T) {
 		for k, moved := range movements(totals, func(account string) string { return account }) {
 			amount := moved.value().Int64()
 			if amount%10_000 != 0 {
-				t.Errorf("month %d: %s moves by %d", month, k[2], amount)
+				t.Errorf("month %d: %s moves by %d", month, k.code, amount)
 			}
 			balance += amount
-			exported[k[2]] += amount
+			exported[k.code] += amount
 		}
 		if balance != 0 {
 			t.Errorf("month %d is off by %d", month, balance)

@@ -124,10 +124,12 @@ func (w *workbookWriter) addResults(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	w.sheet(ctx, "Revenue and cash", "Legal entity", "Region", "Currency", "Charged", "Other income", "Tax", "Partners' shares",
+	w.sheet(ctx, "Revenue and cash", "Legal entity", "Region", "Currency", "Charged", "Other income", "Tax",
+		"Partners' shares",
 		"Income in the ledger", "Of closed periods", "Cash received", "Paid out")
 	for _, r := range results.Items {
-		w.row(r.EntityName, r.Region, r.Currency, r.Charged, r.Other, r.Tax, r.Partners, r.Revenue, r.Late, r.Received, r.PaidOut)
+		w.row(r.EntityName, r.Region, r.Currency, r.Charged, r.Other, r.Tax, r.Partners, r.Revenue, r.Late,
+			r.Received, r.PaidOut)
 	}
 	tax, err := w.tax(ctx, nil, w.query)
 	w.sheet(ctx, "Tax", "Legal entity", "Category", "Currency", "Rate, %", "Net", "Tax", "Gross", "Tax on credit notes")
@@ -176,7 +178,8 @@ func (w *workbookWriter) addLists(ctx context.Context) error {
 	sayIfCut(lines.Next)
 	kinds := kindNames()
 	for _, r := range lines.Items {
-		w.row(r.Day, r.Dated, r.Source, web.T(ctx, cmp.Or(kinds[r.Kind], r.Kind)), r.Region, r.Account, r.Currency, r.Debit, r.Credit)
+		w.row(r.Day, r.Dated, r.Source, web.T(ctx, cmp.Or(kinds[r.Kind], r.Kind)), r.Region, r.Account, r.Currency,
+			r.Debit, r.Credit)
 	}
 	return err
 }

@@ -131,7 +131,8 @@ func (s *service) previewService(
 		return Preview{}, err
 	}
 	sale, err := s.sale(ctx, tx, offersRequest{Customer: in.Customer, Region: in.Region, Account: in.Account}, in.Offering,
-		accounts.Sale{ID: in.SalesOrder, Code: in.PromoCode}, opening{deposit, s.later(in.At), in.Since, in.Continues, in.PaidUntil})
+		accounts.Sale{ID: in.SalesOrder, Code: in.PromoCode},
+		opening{deposit, s.later(in.At), in.Since, in.Continues, in.PaidUntil})
 	return sale.preview, err
 }
 
@@ -156,7 +157,8 @@ type AddedService struct {
 }
 
 func (s *service) addService(ctx context.Context, tx store.Tx, c *api.Call, in addServiceRequest) (AddedService, error) {
-	sale, err := s.sale(ctx, tx, offersRequest{Customer: in.Customer, Region: in.Region, Account: in.Account}, in.Offering, accounts.Sale{Code: in.PromoCode},
+	sale, err := s.sale(ctx, tx, offersRequest{Customer: in.Customer, Region: in.Region, Account: in.Account},
+		in.Offering, accounts.Sale{Code: in.PromoCode},
 		opening{})
 	if err != nil {
 		return AddedService{}, err

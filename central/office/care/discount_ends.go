@@ -18,7 +18,9 @@ import (
 // DiscountEnds returns, by subscription and promotion, the end of the last period that a running discount reduces if fees
 // are paid on time. One with no end in sight has the zero time. personal says of each subscription whether it has a
 // personal discount. Only those cost a statement each.
-func DiscountEnds(ctx context.Context, tx store.Tx, env *feature.Env, personal map[string]bool) (map[[2]string]time.Time, error) {
+func DiscountEnds(
+	ctx context.Context, tx store.Tx, env *feature.Env, personal map[string]bool,
+) (map[[2]string]time.Time, error) {
 	ids, s := slices.Sorted(maps.Keys(personal)), &service{Env: env, versions: map[versionsKey][]*tariff.Offering{}}
 	subs, err := env.DB.Accounts(tx).Subscriptions(ctx, ids)
 	if err != nil {

@@ -129,7 +129,9 @@ func (p *pastPricer) beyondToday(l contract.QuoteLine) (money.Amount, error) {
 		if err != nil {
 			return 0, err
 		}
-		costs[i] = contract.Total(slices.DeleteFunc(q.Opening, func(o contract.QuoteLine) bool { return o.Component != l.Component }))
+		costs[i] = contract.Total(slices.DeleteFunc(q.Opening, func(o contract.QuoteLine) bool {
+			return o.Component != l.Component
+		}))
 	}
 	return costs[0] - costs[1], nil
 }
@@ -154,8 +156,9 @@ func (s *service) pastLines(
 	fees, err := PastFees(ctx, tx, s.Env, o.ID, promotion, from)
 	for _, f := range fees {
 		total += f.Amount
-		lines = append(lines, PreviewLine{Kind: "fee", Plan: o.Name, Component: f.Component, Names: f.Plan.NamesOf(f.Component),
-			From: midnight(f.First), To: midnight(f.Last.AddDate(0, 0, 1)), Amount: f.Amount.String()})
+		lines = append(lines, PreviewLine{Kind: "fee", Plan: o.Name, Component: f.Component,
+			Names: f.Plan.NamesOf(f.Component),
+			From:  midnight(f.First), To: midnight(f.Last.AddDate(0, 0, 1)), Amount: f.Amount.String()})
 	}
 	return lines, total, err
 }

@@ -108,7 +108,8 @@ func (p *Personal) masked() Personal {
 // absorb adds a duplicate's details to r. It refuses if personal data would be lost.
 func (r *Record) absorb(from *Record) error {
 	if r.Kind != from.Kind {
-		return fault.New(fault.Conflict, "into", r.ID, "one is a person and the other a company", "keep them as two customers")
+		return fault.New(fault.Conflict, "into", r.ID, "one is a person and the other a company",
+			"keep them as two customers")
 	}
 	for _, f := range slices.Backward(recordFields(r, from)) {
 		if f.merge == nil {

@@ -15,7 +15,9 @@ func TestTheTableHasEveryPersonalField(t *testing.T) {
 		if name == "personal_fields" {
 			name = "fields.pin"
 		}
-		if !slices.ContainsFunc(table, func(f recordField) bool { return f.name == name && f.mask != nil && f.merge != nil }) {
+		if !slices.ContainsFunc(table, func(f recordField) bool {
+			return f.name == name && f.mask != nil && f.merge != nil
+		}) {
 			t.Errorf("builtInFields does not say how %s is masked and merged", name)
 		}
 	}

@@ -35,17 +35,21 @@ func (s *Service) registerOwnFields() {
 		return api.Op{Path: "/v1/subscriptions/{id}" + path, ID: id, Summary: summary, Tag: tag, Permission: need,
 			Scope: api.ByRef, Refs: api.Refs{"id": api.SubscriptionRef}}
 	}
-	api.Post(s.env.API, op("/fields", "set-service-fields", "Set a service's own fields", access.CustomersWrite), s.setServiceFields)
+	api.Post(s.env.API, op("/fields", "set-service-fields", "Set a service's own fields", access.CustomersWrite),
+		s.setServiceFields)
 	api.Get(s.env.API, op("/personal", "reveal-service-fields", "Reveal a service's personal fields", access.CustomersReveal),
 		s.revealServiceFields)
-	s.Hold(Holder{Name: "service_fields", Export: s.exportServiceFields, Own: s.exportServiceFields, Merge: s.moveServiceFields,
+	s.Hold(Holder{Name: "service_fields", Export: s.exportServiceFields, Own: s.exportServiceFields,
+		Merge: s.moveServiceFields,
 		Erase: func(ctx context.Context, tx store.Tx, customer string) error {
 			return s.moveServiceFields(ctx, tx, customer, "")
 		}})
 }
 
 // applyOwn validates and sets a customer's own fields.
-func (s *Service) applyOwn(ctx context.Context, tx store.Tx, c *fault.Collector, p *profile, changes map[string]string) error {
+func (s *Service) applyOwn(
+	ctx context.Context, tx store.Tx, c *fault.Collector, p *profile, changes map[string]string,
+) error {
 	if len(changes) == 0 {
 		return nil
 	}
@@ -148,7 +152,9 @@ type serviceValues struct {
 	Personal map[string]string `json:"personal_fields,omitempty" needs:"personal:read"`
 }
 
-func (s *Service) setServiceFields(ctx context.Context, tx store.Tx, c *api.Call, in serviceFieldsRequest) (out serviceValues, _ error) {
+func (s *Service) setServiceFields(
+	ctx context.Context, tx store.Tx, c *api.Call, in serviceFieldsRequest,
+) (out serviceValues, _ error) {
 	f, err := s.fieldsOfService(ctx, tx, in.ID)
 	if err != nil {
 		return out, err
@@ -175,9 +181,10 @@ func (s *Service) setServiceFields(ctx context.Context, tx store.Tx, c *api.Call
 }
 
 func (s *Service) revealServiceFields(ctx context.Context, c *api.Call, in customerRef) (serviceValues, error) {
-	f, err := store.Read(ctx, s.env.DB, "customers.reveal_service", func(ctx context.Context, tx store.Tx) (serviceFields, error) {
-		return s.fieldsOfService(ctx, tx, in.ID)
-	})
+	f, err := store.Read(ctx, s.env.DB, "customers.reveal_service",
+		func(ctx context.Context, tx store.Tx) (serviceFields, error) {
+			return s.fieldsOfService(ctx, tx, in.ID)
+		})
 	if err == nil && len(f.values.Personal) > 0 {
 		what := map[string]any{"subscription": f.id, "revealed": slices.Sorted(maps.Keys(f.values.Personal))}
 		err = s.disclose(ctx, c, f.customer, "/personal", what)

@@ -73,7 +73,8 @@ func (x *search) run(ctx context.Context, want int) error {
 	text := strings.TrimSpace(x.filter.Q)
 	sources := []func(context.Context, string) error{x.byAccount, x.byOldContract}
 	if x.user.Can(access.PersonalRead) {
-		sources = append(sources, x.byLogin, x.byNetworkAddress, x.bySealed, x.byUnindexedName, x.byName, x.byAddress, x.byLoginPrefix)
+		sources = append(sources, x.byLogin, x.byNetworkAddress, x.bySealed, x.byUnindexedName, x.byName, x.byAddress,
+			x.byLoginPrefix)
 	}
 	if sources = append(sources, x.byOwnField); x.user.Can(access.PersonalRead) {
 		sources = append(sources, x.bySimilarName)

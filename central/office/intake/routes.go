@@ -147,8 +147,9 @@ func (s *Service) takePayments(ctx context.Context, tx store.Tx, calls []*api.Ca
 func (in *depositRequest) hasID() bool { return in.Channel != "" || in.ID != "" }
 
 func (in *depositRequest) payment(ctx context.Context, tx store.Tx) (p Payment, err error) {
-	p = Payment{Channel: in.Channel, ID: in.ID, Account: in.Account, Currency: in.Currency, Method: in.Method, Reference: in.Reference,
-		Received: in.Received}
+	p = Payment{Channel: in.Channel, ID: in.ID, Account: in.Account, Currency: in.Currency, Method: in.Method,
+		Reference: in.Reference,
+		Received:  in.Received}
 	if err := checkOpen(in.Channel); err != nil {
 		return p, err
 	}
@@ -169,7 +170,8 @@ func (s *Service) checkReceived(text string) error {
 	today := invoices.Day(s.env.Now().In(tz.Of(s.env.Installation)))
 	day, err := time.Parse(time.DateOnly, text)
 	if err != nil || day.After(today) || day.Before(today.AddDate(0, 0, -maxDaysBack)) {
-		return fault.Bad("received_on", text, "this is not one of the last 90 days", "write it as YYYY-MM-DD, or leave it out")
+		return fault.Bad("received_on", text, "this is not one of the last 90 days",
+			"write it as YYYY-MM-DD, or leave it out")
 	}
 	return nil
 }

@@ -121,11 +121,11 @@ func (w wording) facts() []fact {
 	return facts
 }
 
-// spanOf returns the days that a document's lines of one kind cover, or zero times.
-func spanOf(v *invoices.Invoice, kind projection.ChargeKind) (first, last time.Time) {
+// spanOf returns the days that a document's lines of some kinds cover, or zero times.
+func spanOf(v *invoices.Invoice, kinds ...projection.ChargeKind) (first, last time.Time) {
 	for i := range v.Lines {
 		l := &v.Lines[i]
-		if l.Kind != string(kind) || l.From.IsZero() {
+		if !slices.Contains(kinds, projection.ChargeKind(l.Kind)) || l.From.IsZero() {
 			continue
 		}
 		if first.IsZero() || l.From.Before(first) {
@@ -140,7 +140,7 @@ func spanOf(v *invoices.Invoice, kind projection.ChargeKind) (first, last time.T
 
 // otherPeriod is the period of a document without fees and usage. Elsewhere it would contradict the fees in advance.
 func (w wording) otherPeriod() string {
-	if w.period(spanOf(w.v, projection.Fee))+w.period(spanOf(w.v, projection.Usage)) != "" {
+	if w.period(spanOf(w.v, projection.Fee, projection.Usage)) != "" {
 		return ""
 	}
 	return w.period(w.v.From, w.v.To)

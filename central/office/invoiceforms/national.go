@@ -5,6 +5,7 @@ import (
 	"context"
 
 	"meridian/central/office/invoices"
+	"meridian/central/office/projection"
 	"meridian/central/store"
 	"meridian/internal/money"
 	"meridian/internal/pdf"
@@ -70,6 +71,9 @@ func (r *Renderer) nationalForm(d Document) *layout.Document {
 		Prepaid: v.Prepaid > 0, TradingName: oneLine(s.TradingName), Registration: s.RegistrationID, Contacts: joined(" · ", s.Phone, s.Email, s.Website),
 		Footer: s.Footer, Recipient: plain.recipient, Watermark: r.sample(w),
 		Payment: layout.Payment{Earlier: -v.Prepaid, Due: v.AmountDue(), By: v.Due, Bank: oneLine(s.Bank.Name), Account: cmp.Or(inFours(s.Bank.IBAN), s.Bank.Account), Reference: reference(v)}}
+	if first, last := spanOf(v, projection.Fee, projection.Usage); !first.IsZero() {
+		out.From, out.To = first, last
+	}
 	for _, p := range []*taxdoc.Party{&out.Seller, &out.Buyer} {
 		p.Name, p.Address, p.TaxID = oneLine(p.Name), oneLine(p.Address), oneLine(p.TaxID)
 	}

@@ -82,7 +82,7 @@ func TestBranchesOverSeveralPages(t *testing.T) {
 		for i, page := range pages {
 			wantAll(t, page, fmt.Sprintf("Invoice INV-2027-000101 Page %d of %d", i+1, len(pages)))
 			if strings.Contains(page, "Monthly fee") {
-				wantAll(t, page, "Description Period Quantity Discount Tax Amount incl. tax")
+				wantAll(t, page, "Description Period Quantity Price Discount Tax Amount incl. tax")
 			}
 		}
 		wantAll(t, strings.Join(pages, " "), "Branch 14 · account 1000248", "Subtotal for Branch 14 41.17", "Subtotal for Anna Müller 38.16", "614.54 EUR")

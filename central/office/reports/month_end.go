@@ -6,9 +6,11 @@ import (
 	"time"
 
 	"meridian/central/internal/corerows"
+	"meridian/central/office/db"
 	"meridian/central/office/internal/monthend"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
+	"meridian/internal/journal"
 	"meridian/internal/web"
 )
 
@@ -18,6 +20,7 @@ func periodEnd() invoices.DayEnd {
 
 func balancesReport() definition {
 	const owed = `greatest(x.open, x.debt)`
+	codes := journal.BalanceCodes()
 	present := invoices.DayEnd{Day: `'2999-12-31'::DATE`, Instant: `'3000-01-01T00:00:00Z'::TIMESTAMPTZ`, Micros: forever}
 	return definition{name: "customer-balances", title: web.Mark("Debts and prepayments"),
 		text:       web.Mark("What customers owed and had prepaid at the end of the period. Unexplained is what the ledger has today beyond their documents and charges."),
@@ -26,7 +29,8 @@ func balancesReport() definition {
 			{from: periodEnd().Positions() + ` AS x`, where: `(x.open <> 0 OR x.debt <> 0)`,
 				columns: columns{"owed": owed, "open_items": `x.open`, "prepaid": owed + ` - x.debt`}},
 			{from: present.Positions() + ` AS x`, where: `x.debt <> 0`, columns: columns{"unexplained": `0 - x.debt`}},
-			{from: corerows.CustomerDebts() + ` AS x`, where: `x.amount <> 0`, columns: columns{"unexplained": `x.amount`}},
+			{from: corerows.CustomerDebts(codes[:]) + ` AS x`, where: `x.amount <> 0`,
+				columns: columns{"unexplained": `x.amount`}},
 		},
 		measures: []measure{
 			total(monthend.Owed, web.Mark("Customer debts"), moneyKind),
@@ -107,6 +111,9 @@ func (s *Service) MonthEnd(ctx context.Context, day time.Time) (out []monthend.F
 	}
 	err = s.env.Reports.View(ctx, "reports.month-end", func(ctx context.Context, tx store.Tx) error {
 		out = nil
+		if _, err := db.Exec(ctx, tx, "lengthen the timeout", `SET LOCAL statement_timeout = '2h'`); err != nil {
+			return err
+		}
 		for _, p := range monthEndPlans(day) {
 			p.keys, p.sort, p.limit = []string{"region", "branch", "currency"}, "region", maxRows
 			items, _, err := s.readOnce(ctx, tx, p, c, nil)

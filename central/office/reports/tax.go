@@ -131,7 +131,8 @@ func manualTaxFacts() fact {
 	return fact{from: postpaid.ManualAmounts + ` AS x LEFT JOIN buckets AS h ON h.id = x.account || '/cash'` +
 		withTaxRate(taxBasis{home: `h.home`, code: plans.code, day: `coalesce(x.last_day, ` + day + `)`, net: plans.net, known: `NULL::INT8`,
 			scheduled: `tr.rate`, invoiced: `x.invoice <> ''`, line: `l.ref = x.id`}),
-		where: inTimes(`x.created_at`) + ` AND t.rate <> 0`, columns: columns{"day": day, "currency": `x.currency`, "kind": `x.kind`}}
+		where:   inTimes(`x.created_at`) + ` AND t.rate <> 0`,
+		columns: columns{"day": day, "currency": `x.currency`, "kind": `x.kind`}}
 }
 
 // returnedTaxFacts cancel the credit by which a document returns the tax on a refunded net price. The refund's own

@@ -55,11 +55,14 @@ func (in *ChangeRequest) checkHandover() error {
 	return faults.Err()
 }
 
-func (s *service) planHandover(ctx context.Context, tx store.Tx, user access.Principal, in *ChangeRequest) (*handover, error) {
+func (s *service) planHandover(
+	ctx context.Context, tx store.Tx, user access.Principal, in *ChangeRequest,
+) (*handover, error) {
 	if err := in.checkHandover(); err != nil {
 		return nil, err
 	}
-	leaving := ChangeRequest{Process: Termination, Subscription: in.Subscription, Reason: cmp.Or(in.Reason, "moving"), Note: in.Note}
+	leaving := ChangeRequest{Process: Termination, Subscription: in.Subscription, Reason: cmp.Or(in.Reason, "moving"),
+		Note: in.Note}
 	d, err := s.draft(ctx, tx, user, &leaving)
 	if err != nil {
 		return nil, err
@@ -100,7 +103,9 @@ func (s *service) mayHandOver(ctx context.Context, tx store.Tx, user access.Prin
 		return err
 	case h.next.Customer == h.old.Customer:
 		return fault.Bad("customer", h.next.Customer, "this customer already has the service", "choose the new holder")
-	case h.sub.MovingTo != "" || slices.ContainsFunc(open, func(c orders.Order) bool { return c.Action == feed.ActionChange }):
+	case h.sub.MovingTo != "" || slices.ContainsFunc(open, func(c orders.Order) bool {
+		return c.Action == feed.ActionChange
+	}):
 		return errHeld(heldSubscription)
 	case !ownedBy(h.old.rule().Owner, user) || !ownedBy(h.next.rule().Owner, user):
 		return fault.New(fault.Forbidden, "", "", "this step belongs to another role", "ask a colleague with that role")
@@ -131,7 +136,8 @@ func (s *service) paidDays(ctx context.Context, tx store.Tx, sub *accounts.Subsc
 		prorated := fee.Proration == tariff.ActualDays || fee.Proration == tariff.Fixed30
 		arrears := fee.Due == tariff.Arrears
 		kept = kept && fee.Cancel != tariff.PartCredit && fee.Cancel != tariff.FullCredit && (!arrears || !prorated)
-		byDay = byDay && (arrears && prorated || fee.Cancel == tariff.PartCredit && (prorated || fee.Anchor != tariff.Calendar))
+		byDay = byDay && (arrears && prorated || fee.Cancel == tariff.PartCredit &&
+			(prorated || fee.Anchor != tariff.Calendar))
 	}
 	zone, err := zones.Load(zones.Latest, x.Plan.Zone)
 	switch {
@@ -188,7 +194,8 @@ func (s *service) previewHandover(ctx context.Context, c *api.Call, in *ChangeRe
 		return out, err
 	}
 	target := web.URL(web.Path("/v1/customers", o.Customer, "service-preview"), "offering", o.Offering, "account", o.Account,
-		"region", o.Region, "deposit", equipment.Deposits(h.rented).String(), "continues", "true", "paid_until", timeText(h.paidUntil))
+		"region", o.Region, "deposit", equipment.Deposits(h.rented).String(), "continues", "true", "paid_until",
+		timeText(h.paidUntil))
 	_, err = s.API.Do(ctx, c.User, api.Local{Method: http.MethodGet, Target: target, From: c.From}, out.Cost)
 	return out, err
 }
@@ -255,7 +262,8 @@ func (s *service) passLine(ctx context.Context, tx store.Tx, h *handover) error 
 	if err := s.Customers.PassServiceFields(ctx, tx, from, to); err != nil {
 		return err
 	}
-	attributes, err := regionsettings.Get[json.RawMessage](ctx, tx, regionsettings.Ref{Kind: reply.KindSubscription, Key: from})
+	attributes, err := regionsettings.Get[json.RawMessage](ctx, tx,
+		regionsettings.Ref{Kind: reply.KindSubscription, Key: from})
 	if err != nil || attributes == nil {
 		return err
 	}

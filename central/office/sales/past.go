@@ -32,7 +32,8 @@ func (s *service) pastInstant(ctx context.Context, tx store.Tx, o *record, date 
 	case !day.Before(today):
 		return at, nil
 	case day.Before(today.AddDate(0, 0, -maxDaysBack)):
-		return at, fault.Bad("date", date, "the day is more than 90 days ago", "choose a later day, and adjust the rest by hand")
+		return at, fault.Bad("date", date, "the day is more than 90 days ago",
+			"choose a later day, and adjust the rest by hand")
 	}
 	at = time.Date(day.Year(), day.Month(), day.Day(), now.Hour(), now.Minute(), now.Second(), 0, zone)
 	if o.Process == Termination {
@@ -42,12 +43,14 @@ func (s *service) pastInstant(ctx context.Context, tx store.Tx, o *record, date 
 		}
 		at, day = time.Date(day.Year(), day.Month(), day.Day(), 23, 59, 59, 0, zone), day.AddDate(0, 0, 1)
 		if at.UnixMicro() < sub.CreatedAt {
-			return at, fault.Bad("date", date, "the service was entered after this day", "choose a later day, and adjust the rest by hand")
+			return at, fault.Bad("date", date, "the service was entered after this day",
+				"choose a later day, and adjust the rest by hand")
 		}
 	}
 	open, err := entities.OpenDate(ctx, tx, day)
 	if err == nil && !open.Equal(day) {
-		err = fault.New(fault.Conflict, "date", date, "the day is in a closed month", "choose a later day, and adjust the rest by hand")
+		err = fault.New(fault.Conflict, "date", date, "the day is in a closed month",
+			"choose a later day, and adjust the rest by hand")
 	}
 	return at.UTC(), err
 }
@@ -70,8 +73,10 @@ func (s *service) chargePastDays(ctx context.Context, tx store.Tx, o *record) er
 			if part.Amount == 0 {
 				continue
 			}
-			charge := postpaid.UsageCharge{ID: s.NewID(), Account: o.Account, Subscription: o.Subscription, Offering: o.Offering,
-				Amount: part.Amount, Currency: fee.Plan.Currency, FirstDay: fee.First, LastDay: fee.Last, Due: s.Now().Truncate(time.Second),
+			charge := postpaid.UsageCharge{ID: s.NewID(), Account: o.Account, Subscription: o.Subscription,
+				Offering: o.Offering,
+				Amount:   part.Amount, Currency: fee.Plan.Currency, FirstDay: fee.First, LastDay: fee.Last,
+				Due:         s.Now().Truncate(time.Second),
 				Description: cmp.Or(fee.Plan.NamesOf(part.Name).In(cmp.Or(customer.Language, "en")), part.Name)}
 			charge.TaxCode, _ = fee.Plan.Earning(part.Name)
 			if err := postpaid.BookUsage(ctx, tx, s.Env, &charge); err != nil {

@@ -130,7 +130,8 @@ func stepsRow(p Process) settings.Row {
 func readSettings(ctx context.Context, tx store.Tx, p Process) (Settings, error) {
 	out := defaults(p)
 	if len(out.Steps) == 0 {
-		return out, fault.Missing("process", string(p), "the process", "use new_connection, plan_change, relocation, termination or repair")
+		return out, fault.Missing("process", string(p), "the process",
+			"use new_connection, plan_change, relocation, termination or repair")
 	}
 	steps, err := settings.Load[[]StepSetting](ctx, tx, stepsRow(p), nil)
 	for _, step := range steps {

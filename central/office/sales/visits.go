@@ -22,7 +22,8 @@ func (s *service) startRepair(ctx context.Context, tx store.Tx, c *api.Call, o *
 	case s.Tickets == nil:
 		return Order{}, errNoFlows()
 	case !c.User.Can(access.TicketsWrite):
-		return Order{}, fault.New(fault.Forbidden, "ticket", "", "a repair needs the permission tickets:write", "ask a colleague")
+		return Order{}, fault.New(fault.Forbidden, "ticket", "", "a repair needs the permission tickets:write",
+			"ask a colleague")
 	case in.Ticket == "":
 		return Order{}, fault.Bad("ticket", "", "this field is required", "fill it in")
 	}
@@ -60,7 +61,8 @@ func (s *service) reportVisit(ctx context.Context, tx store.Tx, o *record, in *I
 	if text := strings.TrimSpace(in.Result); text != "" {
 		user, _ := access.PrincipalFrom(ctx)
 		user.Regions = nil // the order is in the technician's region, and its ticket may name another account
-		if _, err := s.Tickets.Reply(ctx, tx, tickets.Staff(user), o.Ticket, tickets.Reply{Text: text, Internal: true}); err != nil {
+		if _, err := s.Tickets.Reply(ctx, tx, tickets.Staff(user), o.Ticket,
+			tickets.Reply{Text: text, Internal: true}); err != nil {
 			return err
 		}
 	}
@@ -107,7 +109,8 @@ func (s *service) visits(ctx context.Context, tx store.Tx, c *api.Call, in visit
 		if err != nil {
 			return out, err
 		}
-		if on := o.Appointment.In(zone).Format(time.DateOnly); !o.Appointment.IsZero() && (on == day || on < day && day == today) {
+		if on := o.Appointment.In(zone).Format(time.DateOnly); !o.Appointment.IsZero() &&
+			(on == day || on < day && day == today) {
 			out.Items = append(out.Items, Visit{item, o.Appointment, o.Address, o.Phone, o.Login, o.Note})
 		}
 	}

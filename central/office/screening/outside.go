@@ -97,7 +97,8 @@ func (s *Service) call(ctx context.Context, id string, q *question, suggested st
 	f := q.facts
 	personal := f.Personal
 	personal.OwnPersonal = nil // the operator's own fields are not for an outside service
-	body, err := json.Marshal(Inquiry{Type: "credit_check.requested", Customer: f.ID, Kind: f.Kind, Name: f.Name, Personal: personal, Debts: f.debts,
+	body, err := json.Marshal(Inquiry{Type: "credit_check.requested", Customer: f.ID, Kind: f.Kind, Name: f.Name,
+		Personal: personal, Debts: f.debts,
 		Suggested: suggested, Classes: db.Column(q.classes, func(c postpaid.CreditClass) string { return c.ID })})
 	if err != nil {
 		return d, err

@@ -65,7 +65,9 @@ func findPayments(ctx context.Context, tx store.Tx, agent string, txnIDs ...stri
 	return readPayments(ctx, tx, `p.key = ANY($1::TEXT[])`, db.Column(txnIDs, func(id string) string { return intake.Key(channel(agent), id) }))
 }
 
-func (s *service) receive(ctx context.Context, tx store.Tx, a *agent, id, account, day string, amount money.Amount) (string, error) {
+func (s *service) receive(
+	ctx context.Context, tx store.Tx, a *agent, id, account, day string, amount money.Amount,
+) (string, error) {
 	got, err := s.intake.ReceiveTx(ctx, tx, intake.Payment{Channel: channel(a.ID), ID: id, Account: account, Amount: amount,
 		Currency: a.Settings.Currency, Method: method, Reference: a.ID + " " + id, Received: day})
 	if err != nil {

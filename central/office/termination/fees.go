@@ -40,7 +40,7 @@ func (f *ExitFee) declined(at time.Time) money.Amount {
 		return f.Amount
 	}
 	signed, left := f.SignedAt.UTC(), f.Steps
-	at = at.Add(calendar.AddMonths(signed, f.Steps).Sub(f.FreeFrom))
+	at = at.Add(calendar.AddMonths(signed, f.Steps).Sub(f.FreeFrom) - time.Hour) // summer time must not end a month early
 	for left > 0 && !at.Before(calendar.AddMonths(signed, f.Steps-left+1)) {
 		left--
 	}
@@ -58,7 +58,8 @@ func PassFees(ctx context.Context, tx store.Tx, from, to, language string) error
 func Bind(ctx context.Context, tx store.Tx, fee ExitFee) error {
 	_, err := db.Exec(ctx, tx, "store a fee for leaving early", `INSERT INTO exit_fees
 		(subscription, sales_order, amount, language, free_from, signed_at, steps, unit) VALUES ($1, $2, $3, $4, $5, $6, $7, $8)`,
-		fee.Subscription, fee.Order, int64(fee.Amount), fee.Language, fee.FreeFrom, fee.SignedAt, fee.Steps, int64(max(fee.Unit, 1)))
+		fee.Subscription, fee.Order, int64(fee.Amount), fee.Language, fee.FreeFrom, fee.SignedAt, fee.Steps,
+		int64(max(fee.Unit, 1)))
 	return err
 }
 

@@ -111,7 +111,9 @@ func (s *Service) QuoteWithoutFee(ctx context.Context, c *api.Call, subscription
 	return s.quote(ctx, c, []string{subscription}, time.Time{}, subscription)
 }
 
-func (s *Service) quote(ctx context.Context, c *api.Call, subscriptions []string, at time.Time, free string) (Preview, error) {
+func (s *Service) quote(
+	ctx context.Context, c *api.Call, subscriptions []string, at time.Time, free string,
+) (Preview, error) {
 	subs, err := store.Read(ctx, s.env.DB, "termination.endable", func(ctx context.Context, tx store.Tx) ([]accounts.Subscription, error) {
 		return s.withAddOns(ctx, tx, subscriptions)
 	})
@@ -148,9 +150,10 @@ func (s *Service) quote(ctx context.Context, c *api.Call, subscriptions []string
 		if subs[i].ID == free {
 			fee = ExitFee{}
 		}
-		credit, err := store.Read(ctx, s.env.DB, "termination.past", func(ctx context.Context, tx store.Tx) (money.Amount, error) {
-			return s.billing.PastDaysEffect(ctx, tx, &subs[i], past, quote.Lines)
-		})
+		credit, err := store.Read(ctx, s.env.DB, "termination.past",
+			func(ctx context.Context, tx store.Tx) (money.Amount, error) {
+				return s.billing.PastDaysEffect(ctx, tx, &subs[i], past, quote.Lines)
+			})
 		if err != nil {
 			return Preview{}, err
 		}

@@ -158,7 +158,8 @@ func (s *Service) insert(ctx context.Context, tx store.Tx, in *Request, first *a
 	_, err = db.Exec(ctx, tx, "store a termination", `INSERT INTO terminations
 		(id, sales_order, customer, account, region, reason, note, state, waiting, problem, final, invoice, requested_at, requested_by, next_at, as_of)
 		VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, '', $10, '', $11, $12, $11, $13)`,
-		t.ID, t.Order, t.Customer, t.Account, t.Region, t.Reason, note, t.State, t.Waiting, t.Final, t.RequestedAt, t.RequestedBy, t.AsOf)
+		t.ID, t.Order, t.Customer, t.Account, t.Region, t.Reason, note, t.State, t.Waiting, t.Final, t.RequestedAt,
+		t.RequestedBy, t.AsOf)
 	return t, err
 }
 

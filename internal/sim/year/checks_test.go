@@ -224,7 +224,7 @@ func (w *world) closing() map[string]money.Amount {
 	var report books.Report[books.TrialBalanceRow]
 	officetest.Eventually(w.t, "the books catch up", func() bool {
 		report = books.Report[books.TrialBalanceRow]{}
-		w.Get("/v1/books/trial-balance", &report)
+		w.Get("/v1/books/trial-balance?without_month_end=true", &report)
 		return !report.Behind
 	})
 	out := map[string]money.Amount{}

@@ -50,7 +50,8 @@ func ownInputs(ctx context.Context, form *web.Form, fields ownfields.List) (inpu
 		switch value := form.Get(input.Name); {
 		case f.Retired && value == "":
 		case f.Kind == ownfields.Choice:
-			if input.Options = slices.Insert(input.Options, 0, web.Option{Label: web.None}); value != "" && !slices.Contains(f.Choices, value) {
+			if input.Options = slices.Insert(input.Options, 0, web.Option{Label: web.None}); value != "" &&
+				!slices.Contains(f.Choices, value) {
 				input.Options = append(input.Options, web.Option{Value: value, Label: value})
 			}
 			inputs = append(inputs, form.Select(input))

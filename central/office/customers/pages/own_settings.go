@@ -25,7 +25,9 @@ func ownFieldsPage(r *console.Request) error {
 		Empty:   web.T(r, "Add a field for what you record about customers or services, such as a floor or a switch port."),
 		Actions: []web.Action{{Label: web.T(r, "Add a field"), Href: ownFieldsPath + "/edit", Primary: true}},
 		Columns: []web.Column[row]{
-			{Title: web.T(r, "Field name"), Cell: func(f row) web.Cell { return web.Link(f.Label(r), web.URL(ownFieldsPath+"/edit", "field", f.Key)) }},
+			{Title: web.T(r, "Field name"), Cell: func(f row) web.Cell {
+				return web.Link(f.Label(r), web.URL(ownFieldsPath+"/edit", "field", f.Key))
+			}},
 			{Title: web.T(r, "Key"), Cell: func(f row) web.Cell { return web.ID(f.Key) }},
 			{Title: web.T(r, "Belongs to"), Cell: func(f row) web.Cell { return web.Text(ownOptions(r, f.Of)[0].Label) }},
 			{Title: web.T(r, "Kind"), Cell: func(f row) web.Cell {
@@ -60,7 +62,8 @@ func ownFieldPage(r *console.Request) error {
 	permanent := web.Group(
 		f.Input(web.Field{Name: "key", Label: web.T(r, "Key"), Code: true, Required: true,
 			Hint: web.T(r, "Its permanent name in the API and in imported files, such as floor.")}),
-		f.Select(web.Field{Name: "of", Label: web.T(r, "Belongs to"), Options: ownOptions(r, ownfields.Customer, ownfields.Service)}),
+		f.Select(web.Field{Name: "of", Label: web.T(r, "Belongs to"),
+			Options: ownOptions(r, ownfields.Customer, ownfields.Service)}),
 		f.Select(web.Field{Name: "kind", Label: web.T(r, "Kind"),
 			Options: ownOptions(r, ownfields.Text, ownfields.Number, ownfields.Date, ownfields.Choice)}),
 		f.Checkbox(web.Field{Name: "personal", Label: web.T(r, "Personal data"),

@@ -81,8 +81,9 @@ func label(ctx context.Context, code string) string {
 		"data_sharing": web.Mark("Sharing data with partners"),
 		"phone":        web.Mark("Phone"), "email": web.Mark("E-mail"), "document": web.Mark("Document or tax number"), "login": web.Mark("Login"),
 		"ip": web.Mark("IP address"), "mac": web.Mark("MAC address"), "contract": web.Mark("Old contract number"),
-		"address": web.Mark("Postal address"), customers.SimilarName: web.Mark("Similar name"), "field": web.Mark("Own fields"),
-		"cash": web.Mark("Cash"), "card": web.Mark("Card"), "bank": web.Mark("Bank transfer"), "opening balance": web.Mark("Opening balance"),
+		"address": web.Mark("Postal address"), customers.SimilarName: web.Mark("Similar name"),
+		"field": web.Mark("Own fields"),
+		"cash":  web.Mark("Cash"), "card": web.Mark("Card"), "bank": web.Mark("Bank transfer"), "opening balance": web.Mark("Opening balance"),
 		"voucher": web.Mark("Voucher"), "import": web.Mark("First payment"),
 	}[code], code))
 }

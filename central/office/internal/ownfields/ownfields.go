@@ -106,7 +106,8 @@ func save(ctx context.Context, tx store.Tx, call *api.Call, in OwnField) (OwnFie
 		return in, err
 	}
 	var c fault.Collector
-	c.Need(keyForm.MatchString(in.Key), "key", in.Key, "this is not a key", "use small Latin letters, digits and _, such as floor")
+	c.Need(keyForm.MatchString(in.Key), "key", in.Key, "this is not a key",
+		"use small Latin letters, digits and _, such as floor")
 	in.Name = line(&c, "name", in.Name)
 	in.Names = tariff.Translations{EN: line(&c, "names.en", in.Names.EN), RU: line(&c, "names.ru", in.Names.RU),
 		AR: line(&c, "names.ar", in.Names.AR)}

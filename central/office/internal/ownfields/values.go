@@ -6,6 +6,7 @@ import (
 	"math/big"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 	"unicode"
@@ -22,7 +23,8 @@ func line(c *fault.Collector, field, text string) string {
 	c.Need(utf8.RuneCountInString(text) <= maxText, field, "", "the text is too long", "use at most 200 characters")
 	c.Need(utf8.ValidString(text) && !strings.ContainsFunc(text, unicode.IsControl), field, "",
 		"the text contains a control character", "write it on one line")
-	c.Need(!strings.Contains(text, Mask), field, "", "this is a masked value", "write the whole value, or leave the field out")
+	c.Need(!strings.Contains(text, Mask), field, "", "this is a masked value",
+		"write the whole value, or leave the field out")
 	return text
 }
 
@@ -44,6 +46,9 @@ func (f *OwnField) Parse(c *fault.Collector, text string) string {
 		}
 		c.Add(fault.Bad(field, "", "not a number", "write a number such as 12 or 1250.5"))
 	case Date:
+		if days, err := strconv.Atoi(text); err == nil && days >= 10_000 && days <= 80_000 { // a workbook's date cell
+			return time.Date(1899, time.December, 30+days, 0, 0, 0, 0, time.UTC).Format(time.DateOnly)
+		}
 		for _, layout := range []string{time.DateOnly, time.DateTime, "2006-01-02T15:04:05", "2.1.2006"} {
 			if day, err := time.Parse(layout, text); err == nil {
 				return day.Format(time.DateOnly)

@@ -12,7 +12,7 @@ func TestParse(t *testing.T) {
 		{Text, " Flat 7 ", "Flat 7"}, {Text, "a\nb", ""}, {Text, Mask, ""}, {Text, strings.Repeat("я", 201), ""},
 		{Number, "010", "10"}, {Number, "-1,50", "-1.5"}, {Number, "1,250", ""}, {Number, "4.9E+11", ""},
 		{Date, "31.12.2026", "2026-12-31"}, {Date, "01/02/2026", ""}, {Date, "2026-02-30", ""},
-		{Choice, "gpon", "GPON"}, {Choice, "ADSL", ""},
+		{Date, "46387", "2026-12-31"}, {Date, "2026", ""}, {Choice, "gpon", "GPON"}, {Choice, "ADSL", ""},
 	} {
 		var faults fault.Collector
 		got := (&OwnField{Key: "k", Kind: c.kind, Choices: []string{"GPON"}}).Parse(&faults, c.typed)

@@ -155,7 +155,9 @@ func lineTable(r *console.Request, d *detail, lines []line) templ.Component {
 		}},
 		{Title: web.T(r, "Quantity"), Numeric: true, Hide: !slices.ContainsFunc(lines, func(l line) bool { return l.Quantity != 0 }),
 			Cell: func(l line) web.Cell { return quantity(r, l.Quantity, l.Unit) }},
-		{Title: web.T(r, "Price"), Numeric: true, Hide: !slices.ContainsFunc(lines, func(l line) bool { return l.Discount != "" }),
+		{Title: web.T(r, "Price"), Numeric: true, Hide: !slices.ContainsFunc(lines, func(l line) bool {
+			return l.Discount != ""
+		}),
 			Cell: func(l line) web.Cell { return web.AmountCell(r, l.Price, d.Currency) }},
 		{Title: web.T(r, "Discount"), Numeric: true, Hide: !slices.ContainsFunc(lines, func(l line) bool { return l.Discount != "" }),
 			Cell: func(l line) web.Cell { return web.AmountCell(r, l.Discount, d.Currency) }},

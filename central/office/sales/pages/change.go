@@ -223,7 +223,10 @@ func terminateFlow(r *console.Request, o *status.Overview, s *status.Service) fl
 		fields: func() (templ.Component, error) {
 			return web.Group(reasonSelect(r), f.TextArea(web.Field{Name: "note", Label: web.T(r, "Note"), Rows: 2})), nil
 		},
-		facts: func(*sales.Preview) templ.Component { return nil },
+		facts: func(*sales.Preview) templ.Component {
+			lastDay := fact(web.T(r, "Last day of service"), web.Text(web.Day(r, f.Get("date"))))
+			return when(f.Get("date") != "" && !f.Checked("period_end"), web.Facts(lastDay))
+		},
 		done: func(made *sales.Change) error {
 			switch {
 			case made.Termination == "":
@@ -275,10 +278,11 @@ func addServicePage(r *console.Request) error {
 			if made.Subscription == "" {
 				return carepages.ShowCredentials(r, o, scheduledText(r, made), in.Login, contractAction(r, made))
 			}
-			return carepages.ShowCredentials(r, o, web.T(r, "The service was added"), in.Login, contractAction(r, made), web.Action{
-				Label: web.T(r, "Take payment"), Href: frame.Link(o.ID, "pay", "account", made.Account, "amount", f.Get("to_pay")), Primary: true,
-				Hide: !f.Checked("short") || !r.Can(access.PaymentsTake),
-			})
+			return carepages.ShowCredentials(r, o, web.T(r, "The service was added"), in.Login,
+				contractAction(r, made), web.Action{
+					Label: web.T(r, "Take payment"), Href: frame.Link(o.ID, "pay", "account", made.Account, "amount", f.Get("to_pay")), Primary: true,
+					Hide: !f.Checked("short") || !r.Can(access.PaymentsTake),
+				})
 		},
 	}.serve(r, o)
 }

@@ -42,7 +42,8 @@ func handoverPage(r *console.Request, o *status.Overview, s *status.Service) err
 		if r.Submit(changesAPI, in, &made) {
 			pay := web.Action{Label: web.T(r, "Take payment"), Href: frame.Link(next.ID, "pay", "account", made.Account),
 				Hide: !r.Can(access.PaymentsTake)}
-			return carepages.ShowCredentials(r, &next, web.T(r, "The service was handed over"), s.Login, contractAction(r, &made), pay)
+			return carepages.ShowCredentials(r, &next, web.T(r, "The service was handed over"), s.Login,
+				contractAction(r, &made), pay)
 		}
 	case r.Submit(changesAPI+"/preview", in, &p):
 		confirm := f.Confirm(web.Confirmation{Label: title, Back: true, Cancel: back, Danger: true})

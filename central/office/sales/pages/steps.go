@@ -112,8 +112,9 @@ func contractForm(r *console.Request, o *sales.Detail) templ.Component {
 		prefill(r, "language", o.Language, "term_months", strconv.Itoa(o.TermMonths), "exit_fee", o.ExitFee)
 		return form(r, o, inside(web.Fieldset(""),
 			f.Select(web.Field{Name: "language", Label: web.T(r, "Language"), Options: languageOptions(web.T(r, "The customer's"))}),
-			f.Input(web.Field{Name: "term_months", Label: web.T(r, "Minimum term in months"), Type: "numeric", ReadOnly: o.Offered,
-				Hint: web.T(r, "0 for no fixed term.")}),
+			f.Input(web.Field{Name: "term_months", Label: web.T(r, "Minimum term in months"), Type: "numeric",
+				ReadOnly: o.Offered,
+				Hint:     web.T(r, "0 for no fixed term.")}),
 			f.Input(web.Field{Name: "exit_fee", Label: web.T(r, "Fee for leaving early"), Type: "decimal", Unit: o.Currency,
 				ReadOnly: o.Offered, Hint: web.T(r, "With tax. Leave it empty for none.")})),
 			web.Submit(web.T(r, "Prepare the contract"), ""))

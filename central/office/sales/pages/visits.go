@@ -96,7 +96,8 @@ func prefillContacts(r *console.Request, customer string) {
 	if i := slices.IndexFunc(p.Addresses, func(a customers.Address) bool { return a.Kind == "service" }); i >= 0 {
 		a = p.Addresses[i]
 	}
-	prefill(r, "phone", cmp.Or(p.Phones...), "address.street", a.Street, "address.city", a.City, "address.postcode", a.Postcode)
+	prefill(r, "phone", cmp.Or(p.Phones...), "address.street", a.Street, "address.city", a.City, "address.postcode",
+		a.Postcode)
 }
 
 // visitsPage is a technician's day. It has cards in place of a table, for a phone.
@@ -106,7 +107,8 @@ func visitsPage(r *console.Request) error {
 		return err
 	}
 	locale := web.LocaleOf(r)
-	day, _ := time.Parse(time.DateOnly, cmp.Or(r.Query("day"), locale.Now.In(locale.Zone).Format(time.DateOnly))) // checked above
+	day, _ := time.Parse(time.DateOnly, cmp.Or(r.Query("day"),
+		locale.Now.In(locale.Zone).Format(time.DateOnly))) // checked above
 	other := func(label string, days int) web.Action {
 		return web.Action{Label: label, Href: web.Here(r, "day", day.AddDate(0, 0, days).Format(time.DateOnly))}
 	}
@@ -116,7 +118,8 @@ func visitsPage(r *console.Request) error {
 	cards := []templ.Component{when(len(list.Items) == 0, web.Empty(web.T(r, "No visits are left on this day.")))}
 	for _, v := range list.Items {
 		cards = append(cards, panel(web.Join(r, web.DateTime(r, v.Appointment), processName(r, v.Process)),
-			web.Facts(fact(web.T(r, "Service address"), web.Text(v.Address.String())), fact(web.T(r, "Customer"), web.Text(v.CustomerName)),
+			web.Facts(fact(web.T(r, "Service address"), web.Text(v.Address.String())),
+				fact(web.T(r, "Customer"), web.Text(v.CustomerName)),
 				fact(web.T(r, "Phone"), web.Cell{Text: v.Phone, Href: "tel:" + v.Phone, Code: true}),
 				fact(web.T(r, "Login"), web.ID(v.Login)), fact(web.T(r, "Note"), web.Text(v.Note))),
 			buttons(web.Action{Label: orderName(r, &v.Order), Href: web.Path(ordersPath, v.ID), Primary: true})))

@@ -11,7 +11,8 @@ import (
 func processName(ctx context.Context, p sales.Process) string {
 	return web.T(ctx, map[sales.Process]string{
 		sales.NewConnection: web.Mark("New connection"), sales.PlanChange: web.Mark("Plan change"),
-		sales.Relocation: web.Mark("Relocation"), sales.Termination: web.Mark("Termination"), sales.Repair: web.Mark("Repair visit"),
+		sales.Relocation: web.Mark("Relocation"), sales.Termination: web.Mark("Termination"),
+		sales.Repair: web.Mark("Repair visit"),
 	}[p])
 }
 

@@ -139,7 +139,8 @@ func (t *PromotionTerms) rule(id string, o *tariff.Offering) (tariff.Promotion, 
 	p := tariff.Promotion{
 		ID: id, Name: strings.TrimSpace(t.Name), Names: t.Names, Kind: tariff.Discount, Applies: charges(o, t.Applies),
 		Percent: tariff.Percent(percent), Amount: sum("amount", t.Amount), Periods: t.Periods,
-		Term: tariff.Term{Months: t.TermMonths, ExitFee: sum("exit_fee", t.ExitFee), Declining: t.Declining && t.ExitFee != ""},
+		Term: tariff.Term{Months: t.TermMonths, ExitFee: sum("exit_fee", t.ExitFee), Declining: t.Declining &&
+			t.ExitFee != ""},
 		Offer: &tariff.Offer{
 			To: cmp.Or(tariff.Audience(t.To), tariff.Anyone), Segments: t.Segments, Regions: t.Regions, Code: strings.TrimSpace(t.Code),
 			From: day("from", t.From), Until: day("until", t.Until), Budget: sum("budget", t.Budget),

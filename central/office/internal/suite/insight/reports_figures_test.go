@@ -47,6 +47,11 @@ var figures = map[string]string{
 		= EUR 149.50 100.50 21.00 20.00 0.00 8.00 49.00`,
 	"adjustments": `oleg EUR imported:acme 1 4.00 0.00; fin EUR 2 2.00 7.00; admin EUR 1 0.00 3.00
 		= EUR 3 2.00 10.00; = EUR imported:acme 1 4.00 0.00`,
+	// cat has 60 − 30 − 7 and a bonus of 3, and dan 40 − 19 − 3.
+	"customer-balances?region=south": `south EUR 0.00 0.00 0.00 44.00 0.00; = EUR 0.00 0.00 0.00 44.00 0.00`,
+	// 6 of the 30 days that cost dan 19.00 are in March.
+	"deferred-revenue?region=south": `south EUR 3.80 0.00; = EUR 3.80 0.00`,
+
 	"customer-base": `north 4 0 2 -2 2 50.00 0; south 1 1 0 1 2 0.00 0; = 5 1 2 -1 4 40.00 0`,
 	"customer-base?by=customer&nonzero=churn": `bob 1 0 1 -1 0 100.00 0; eve 1 0 1 -1 0 100.00 0; = 5 1 2 -1 4 40.00 0`,
 	"customer-base?by=offering&region=south":  `home 0 2 0 2 2 0; tv 1 0 1 -1 0 100.00 0; = 1 1 0 1 2 0.00 0`,

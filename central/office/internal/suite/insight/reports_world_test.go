@@ -199,7 +199,7 @@ func (w *reportsWorld) ingest(region, when string, entries ...journal.Entry) {
 func (w *reportsWorld) fee(name, plan, when, amount, detail string) {
 	e := storetest.Moved(journal.KindRecurring, name, fixture.Micro(amount))
 	e.Offering, e.Version, e.Detail, e.Ref = plan, 1, detail, fmt.Sprintf("s-%s/monthly fee/%d", name, at(when).Unix())
-	if plan == "yen" {
+	if e.Quantity = 30 * 86400; plan == "yen" {
 		e.Unit = "JPY"
 	}
 	w.ingest(w.homes[name], when, e)

@@ -45,6 +45,7 @@ func TestBrowserMonthEnd(t *testing.T) {
 	b.Tick("Close without waiting for these regions", true)
 	b.Click("Close the month")
 	b.See("The month is closed.")
+	b.Click("Periods")
 	b.Check("books-periods")
 	b.Click("Reopen")
 	b.Fill("Reason", "An invoice is missing")

@@ -27,7 +27,7 @@ func TestReports(t *testing.T) {
 	w := startBooks(t)
 	w.trade()
 	// The partner's 12.5 % of 30.00 is 3.75, and of 10.10 it is 1.2625.
-	expect[books.TrialBalanceRow](w, "trial-balance"+february, `
+	expect[books.TrialBalanceRow](w, "trial-balance"+february+asPosted, `
 		EUR asset/region-cash Cash held by regions           20.00  0.00   0.00    0.00   20.00  0.00
 		EUR liability/prepaid Customer balances              22.245 0.00   15.105  0.00   37.35  0.00
 		EUR liability/partner Payable to partners            0.00   3.75   0.00    1.2625 0.00   5.0125
@@ -39,16 +39,16 @@ func TestReports(t *testing.T) {
 		2025-01-12 2025-01-12 summary/south/2025-01-12/charge  charge  south income/usage Usage revenue EUR 0.00 7.25
 		2025-01-12 2025-01-12 summary/south/2025-01-12/overrun overrun south income/usage Usage revenue EUR 0.00 1.50`)
 
-	// Currencies stay apart, and a chargeback lowers the cash.
+	// Currencies stay apart, and a chargeback lowers the cash. The 1.50 of usage that south bears is not charged.
 	w.Post("/v1/accounts", `{"id":"a-dinar","customer":"c-north","currency":"KWD"}`, nil)
 	w.Post("/v1/deposits", `{"account":"a-dinar","amount":"12.340","currency":"KWD","method":"cash"}`, nil)
 	w.Post("/v1/chargebacks", map[string]string{"payment": w.deposit("a-north", "40"), "reason": "returned"}, nil)
 	expect[books.BranchRow](w, "branches"+always, `
-		EUR default Service provider north 40.00 0.00 3.75   36.25   0.00 1000.00 0.00
-		EUR west    West Telecom LLC south 18.85 0.00 1.2625 17.5875 0.00 520.00  0.00
-		KWD default Service provider       0.000 0.000 0.000 0.000   0.000 12.340 0.000
-		EUR                                58.85 0.00 5.0125 53.8375 0.00 1520.00 0.00
-		KWD                                0.000 0.000 0.000 0.000   0.000 12.340 0.000`)
+		EUR default Service provider north 40.00 0.00 3.75   36.25   0.00 1000.00 0.00 0.00
+		EUR west    West Telecom LLC south 17.35 0.00 1.2625 17.5875 0.00 520.00  0.00 1.50
+		KWD default Service provider       0.000 0.000 0.000 0.000   0.000 12.340 0.000 0.000
+		EUR                                57.35 0.00 5.0125 53.8375 0.00 1520.00 0.00 1.50
+		KWD                                0.000 0.000 0.000 0.000   0.000 12.340 0.000 0.000`)
 	w.tiesToLedger()
 
 	whole := report[books.JournalLine](w, "journal"+always).Items
@@ -67,10 +67,10 @@ func TestReports(t *testing.T) {
 	// West's February: 8.8375 and 1.2625 are rounded, and still make 10.10.
 	w.Post("/v1/books/accounts", `{"accounts":[{"account":"income/recurring","code":"90.01","export_name":"=1+1"},{"account":"income/usage","code":"90.01"}]}`, nil)
 	expect[books.SummaryLine](w, "summary"+february+"&entity=west", `
-		EUR 2025-02-28 west_EUR_2025-02-01_2025-02-28 west West Telecom LLC 2100  Customer balances   10.10 0.00
-		EUR 2025-02-28 west_EUR_2025-02-01_2025-02-28 west West Telecom LLC 2200  Payable to partners 0.00  1.26
-		EUR 2025-02-28 west_EUR_2025-02-01_2025-02-28 west West Telecom LLC 90.01 =1+1                0.00  8.84
-		EUR 10.10 10.10`)
+		EUR 2025-02-28 west_EUR_2025-02-01_2025-02-28 west West Telecom LLC 2100  Customer balances   10.10 0.00 false
+		EUR 2025-02-28 west_EUR_2025-02-01_2025-02-28 west West Telecom LLC 2200  Payable to partners 0.00  1.26 false
+		EUR 2025-02-28 west_EUR_2025-02-01_2025-02-28 west West Telecom LLC 90.01 =1+1                0.00  8.84 false
+		EUR 10.10 10.10 false`)
 	clerk := w.User("farid", access.Finance)
 	if file := w.Page(clerk, "/console/books/summary"+february+"&entity=west&export=csv").Body; strings.Count(file, "\n") != 4 || !strings.Contains(file, "90.01,'=1+1,EUR,0.00,8.84") {
 		t.Errorf("the summary journal's file: %s", file)
@@ -156,8 +156,8 @@ func TestAClosedMonthNeverChanges(t *testing.T) {
 	before := figures()
 	w.ingest("south", "2025-01-20 10:00", charge("south", "2"), fee("south", "8"))
 	expect[books.BranchRow](w, "branches"+february+"&entity=west", `
-		EUR west West Telecom LLC south 20.10 0.00 2.2625 17.8375 9.00 0.00 0.00
-		EUR                             20.10 0.00 2.2625 17.8375 9.00 0.00 0.00`)
+		EUR west West Telecom LLC south 20.10 0.00 2.2625 17.8375 9.00 0.00 0.00 0.00
+		EUR                             20.10 0.00 2.2625 17.8375 9.00 0.00 0.00 0.00`)
 	expect[books.JournalLine](w, "journal"+february+"&account=income/usage&region=south", `
 		2025-02-01 2025-01-20 summary/south/2025-01-20/charge charge south income/usage Usage revenue EUR 0.00 2.00`)
 	if v := w.issue(invoices.KindInvoice, "a-north", "2025-01-31", "2025-02-14", "12", "20"); v.Date.Month() != 2 {
@@ -232,7 +232,8 @@ func TestInvoicedTaxAndReceivables(t *testing.T) {
 		EUR west    West Telecom LLC S 20    1 -10.00 -2.00 -12.00 -2.00
 		EUR west    West Telecom LLC S 9.975 1 100.00 9.98  109.98 0.00
 		EUR                                  0 265.00 39.98 304.98 -2.00`)
-	if got := report[books.BranchRow](w, "branches"+always).Items; len(got) != 2 || got[0].Tax != "32.00" || got[1].Tax != "7.98" {
+	if got := report[books.BranchRow](w, "branches"+always+asPosted).Items; len(got) != 2 || got[0].Tax != "32.00" ||
+		got[1].Tax != "7.98" {
 		t.Errorf("the tax by branch: %v", got)
 	}
 	w.tiesToLedger()

@@ -28,6 +28,9 @@ const (
 	january  = "?from=2025-01-01"
 	february = "?from=2025-02-01"
 	always   = "?from=1970-01-01&through=9000-01-01"
+
+	// asPosted leaves out the month-end entries. They need invoices that are made from the charges.
+	asPosted = "&without_month_end=true"
 )
 
 const sharedPlan = `{id: tv, name: TV, currency: EUR, service: internet, recurring: [{name: fee, price: "30.00", every: 30 days,
@@ -72,6 +75,9 @@ func (w *booksWorld) ingest(region, when string, entries ...journal.Entry) {
 	w.T.Helper()
 	for i := range entries {
 		entries[i].At = at(when).UnixMicro()
+		if entries[i].Kind == journal.KindRecurring {
+			entries[i].Ref = fmt.Sprint("s-", region, "/fee/", at(when).Unix())
+		}
 	}
 	w.Ledger(region).Ingest(entries...)
 }
@@ -83,7 +89,7 @@ func charge(region, amount string) journal.Entry {
 // fee is a charge of the offering in which the partner has a share.
 func fee(region, amount string) journal.Entry {
 	e := storetest.Moved(journal.KindRecurring, region, fixture.Micro(amount))
-	e.Offering, e.Version, e.Ref = "tv", 1, "s-"+region+"/fee/1735689600"
+	e.Offering, e.Version = "tv", 1
 	return e
 }
 
@@ -160,7 +166,7 @@ func (w *booksWorld) tiesToLedger() {
 		w.T.Fatal(core, err)
 	}
 	var booked []balance
-	for _, r := range report[books.TrialBalanceRow](w, "trial-balance"+always).Items {
+	for _, r := range report[books.TrialBalanceRow](w, "trial-balance"+always+asPosted).Items {
 		if amount := fixture.Micro(r.ClosingDebit) - fixture.Micro(r.ClosingCredit); amount != 0 {
 			booked = append(booked, balance{r.Currency, r.Account, amount})
 		}

@@ -1,0 +1,33 @@
+package sales_test
+
+import (
+	"cmp"
+	"testing"
+
+	"meridian/central/office/internal/fixture"
+	"meridian/central/office/sales"
+)
+
+func TestAPlanCarriesItsTerm(t *testing.T) {
+	t.Parallel()
+	w := fixture.Start(t)
+	plan := func(term string) string {
+		return `{id: bound, name: Bound, currency: EUR, recurring: [{name: fee, price: 20, every: month}], term: ` + term + `}`
+	}
+	w.Refused(400, "POST", "/v1/offerings", plan(`{months: 121}`))
+	w.Post("/v1/offerings", plan(`{months: 24, exit_fee: 240}`), nil)
+	ann, bob := w.Subscriber("Ann Lee", "ann", "north", "100"), w.Subscriber("Bob Ray", "bob", "north", "100")
+	w.Post("/v1/subscriptions", fixture.Body{"id": "second", "account": ann.Account, "home": "north", "login": "second",
+		"password": "secret", "offering": "bound"}, nil)
+	var outlook struct{ Terms []sales.Term }
+	w.Get("/v1/customers/"+ann.Customer+"/service-changes", &outlook)
+	w.Want("1 240.00 1", len(outlook.Terms), cmp.Or(outlook.Terms...).ExitFee, w.Number(`SELECT count(*) FROM contracts`))
+
+	w.Post("/v1/offerings", plan(`{months: 12, exit_fee: 60}`), nil)
+	w.Contains(string(w.Do("GET", "/v1/catalog/offerings/bound", "", nil).Body), `"exit_fee":"60.00"`)
+	w.Want("2", w.Number(`SELECT count(*) FROM offerings WHERE id = 'bound'`))
+
+	offline := w.Refused(409, "POST", "/v1/service-changes",
+		fixture.Body{"process": "handover", "subscription": "second", "customer": bob.Customer, "password": "another"})
+	w.Contains(offline.Message, "region does not respond")
+}

@@ -1,0 +1,165 @@
+package moneytest
+
+import (
+	"fmt"
+	"slices"
+	"time"
+)
+
+// recentDay returns one of the last days before today, within the year.
+func (t *turn) recentDay(most int) day {
+	return max(t.today-1-day(t.dice.IntN(most)), dayOf(time.Date(2028, time.January, 1, 0, 0, 0, 0, time.UTC)))
+}
+
+// byCalendarDays reports whether a plan has one fee, which is prorated by the calendar and never changes.
+func (p *plan) byCalendarDays() bool {
+	fees := p.versions[0].fees
+	return p.promotable() && p.parts == nil && len(fees) == 1 && fees[0].firstDay > 0 && fees[0].proration == actualDays
+}
+
+// plain reports whether the service has only such a fee, and nothing depends on it.
+func (t *turn) plain() bool {
+	s := t.service
+	return t.changeable() && s.plan.byCalendarDays() && len(s.fees) == 1 && s.pause == nil && t.deposit == nil &&
+		!slices.ContainsFunc(t.services, func(x *service) bool { return x.plan.requires == s.plan })
+}
+
+// startInThePast charges each period what it would have cost from the earlier day, less what it costs from today.
+func startInThePast(t *turn) string {
+	if t.offline || len(t.services) > mostServices {
+		return ""
+	}
+	p := pick(t, t.plans(), func(p *plan) bool { return p.byCalendarDays() && p.versions[0].fees[0].firstDay == 1 })
+	since, sale := t.recentDay(90), t.saleOf(p)
+	request := object{"process": "new_connection", "customer": t.id, "account": t.id, "region": t.home, "offering": p.id(),
+		"login": sale["login"], "password": "secret", "date": since.String()}
+	var shown struct {
+		Cost struct {
+			PastDays amount `json:"past_days"`
+		}
+	}
+	var made struct{ Subscription string }
+	t.post("/v1/service-changes/preview", request, &shown)
+	t.post("/v1/service-changes", request, &made)
+	t.service = t.newService(made.Subscription, p, nil)
+	var total amount
+	for f, at, today := t.service.fees[0], since.start(), t.today.start(); at < today; {
+		first, next := f.period(at)
+		cost := func(from instant) amount { return t.share(f.price, f.days(from, next), f.days(first, next), true) }
+		end := min(next, today)
+		c := &charge{kind: burst, plan: p, part: f.name, exact: cost(at) - cost(end), from: end.day() - 1, until: end.day()}
+		t.service.write(c) // the centre books it as it books burst
+		total, at = total+c.exact, end
+	}
+	t.same("the preview's fees for past days", shown.Cost.PastDays, total)
+	t.service.renew()
+	return fmt.Sprintf("start as of %s on %s", since, p.name)
+}
+
+// endInThePast credits the days after the last day that the region's refund leaves charged.
+func endInThePast(t *turn) string {
+	if !t.plain() || t.service.fees[0].cancel != unused || t.service.fees[0].paid == nil {
+		return ""
+	}
+	s, f := t.service, t.service.fees[0]
+	last := max(t.recentDay(60), s.planSince.day()+1)
+	credits := map[*charge]amount{}
+	for _, c := range t.history {
+		switch {
+		case c.service != s.id || c.terms == nil || c.end <= (last+1).start() || c.kind == refund && c.plan != s.plan:
+		case c.kind == refund || c.value != c.exact: // a pause, or a carried amount
+			return ""
+		case c.plan == s.plan:
+			credits[c] = f.worth(c, (last+1).start()) - f.worth(c, min(c.end, (t.today+1).start()))
+		}
+	}
+	if last >= t.today || slices.ContainsFunc(s.terms, func(x term) bool { return x.waivedThrough != 0 }) {
+		return ""
+	}
+	var made struct{ Termination string }
+	t.post("/v1/service-changes", object{"process": "termination", "subscription": s.id, "reason": "moving",
+		"date": last.String()}, &made)
+	t.then = func() { t.closeTermination(made.Termination) }
+	text := t.endedOn(last, "a last day of "+last.String())
+	if slices.ContainsFunc(t.unbilled, func(c *charge) bool { return credits[c] > 0 }) {
+		t.invoice()
+	}
+	for _, d := range t.debts {
+		parts, most := map[*charge]amount{}, d.creditable()
+		for _, c := range slices.Backward(d.lines) {
+			if credits[c] > 0 && min(c.left, most) > 0 {
+				parts[c] = min(t.share(c.billed, int64(credits[c]/t.coin), int64(c.exact/t.coin), false), c.left, most)
+				most -= parts[c]
+			}
+		}
+		if len(parts) > 0 {
+			t.creditNote(d, parts)
+		}
+	}
+	return text
+}
+
+// handOver gives the service to the other account. That pays from the first day that this one does not pay for.
+func handOver(t *turn) string {
+	if !t.plain() || t.other.home != t.home || len(t.other.services) > mostServices || t.service.fees[0].cancel == full {
+		return ""
+	}
+	old, f, withTerm := t.service, t.service.fees[0], t.dice.IntN(2) == 0
+	if !f.arrears && f.paid == nil {
+		return ""
+	}
+	if t.world.open(t.client, t.other); len(t.other.services) == 0 {
+		(&turn{account: t.other, client: t.client, dice: t.dice}).grantLimit()
+	}
+	var made struct{ Subscription, Termination string }
+	t.post("/v1/service-changes", object{"process": "handover", "subscription": old.id, "customer": t.other.id,
+		"account": t.other.id, "password": "secret", "take_over_term": withTerm}, &made)
+	t.then = func() { t.closeTermination(made.Termination) }
+	paidUntil := (t.today + 1).start()
+	if !f.arrears && f.cancel == none {
+		paidUntil = f.next
+	}
+	next := t.other.newService(made.Subscription, old.plan, nil)
+	next.login, next.setUpDue, next.fees[0].next = old.login, false, paidUntil
+	if t.other.takenOver = max(t.other.takenOver, paidUntil); withTerm {
+		next.terms, old.terms = old.terms, nil
+	}
+	return "hand over, and " + t.ended("that")
+}
+
+// payOnTime books a transfer that reached the bank on the due date of an invoice that has had its late fee.
+func payOnTime(t *turn) string {
+	d := t.document(func(d *debt) bool { return d.lateFee != nil && d.open == d.lateAmount && d.due > t.today-90 })
+	if d == nil || t.paidOnTime {
+		return ""
+	}
+	var booked struct{ ID string }
+	sum := d.open
+	t.post("/v1/deposits", object{"account": t.id, "amount": sum, "currency": t.code, "method": "bank", "invoice": d.id,
+		"received_on": d.due.String()}, &booked)
+	t.payments, t.paidOnTime = append(t.payments, &payment{booked.ID, "bank", sum, t.receive(sum, sum, d)}), true
+	if back := d.lateFee.creditable(); back > 0 {
+		t.creditNote(d.lateFee, t.spread(d.lateFee, back))
+	}
+	return "pay " + d.String() + " on time, which is booked only now"
+}
+
+// repair sends a technician, who notes a new port. It moves no money, and blocks no other order.
+func repair(t *turn) string {
+	if t.service == nil {
+		return ""
+	}
+	var ticket, order struct{ ID string }
+	t.post("/v1/tickets", object{"customer": t.id, "subject": "no light", "text": "on the router"}, &ticket)
+	t.post("/v1/sales-orders", object{"process": "repair", "ticket": ticket.ID, "subscription": t.service.id,
+		"address": object{"street": "1 Mill Lane", "city": "Ely"}}, &order)
+	t.post("/v1/subscriptions/"+t.service.id+"/fields", object{"fields": object{"port": order.ID}}, nil)
+	if t.dice.IntN(2) == 0 {
+		t.post("/v1/sales-orders/"+order.ID+"/installation", object{"completed": true, "result": "moved the fibre",
+			"installer": "admin", "appointment": t.world.now}, nil)
+	}
+	var found struct{ Items []struct{ ID string } }
+	t.get("/v1/subscriptions?fields=port%3D"+order.ID, &found)
+	t.same("the services on the port", found.Items, "[{"+t.service.id+"}]")
+	return "order a repair"
+}
