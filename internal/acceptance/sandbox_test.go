@@ -202,7 +202,7 @@ func TestDeepAYearIsTheSameHoweverItIsAdvanced(t *testing.T) {
 	}
 	// The rest behave as the seed has it, and use the network.
 	habits := "monthly=never,daily=never,short=never,never=never"
-	for i := range 12 {
+	for i := range 6 { // each plan, with and without money
 		a := [3]string{fmt.Sprint("other", i), []string{"home", "anniversary", "metered"}[i%3], []string{"", "25.00"}[i%2]}
 		first.subscribe(a[0], a[1], a[2])
 		accounts = append(accounts, a)

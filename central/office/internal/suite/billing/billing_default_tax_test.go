@@ -177,9 +177,12 @@ func TestBrowserSetsUpTax(t *testing.T) {
 	b.Click("Set up tax")
 	b.Check("tax-set-up")
 	b.Fill("Company name", "Harbour Net")
+	b.Fill("IBAN", "DE89 3704 0044 0532 0130 00")
 	b.Fill("Country", "DE")
 	b.Fill("Tax rate", "19")
 	b.Click("Save")
 	b.See("New plans get the tax code")
 	b.Check("tax-default")
+	b.Open("/console/entities/default")
+	b.See("DE89370400440532013000")
 }

@@ -37,10 +37,10 @@ func idsAt(w *fixture.World, path string) string {
 func TestOwnFieldsFromImportToErasure(t *testing.T) {
 	t.Parallel()
 	w := startWithFields(t)
-	body := func(path string) string { return string(w.Do("GET", path, "", nil).Body) }
+	body := func(path string) string { return w.Do("GET", path, "", nil).Body }
 	row := `{"rows":[{"name":"Ann Lee","login":"ann","password":"secret","offering":"metered","region":"north","customer_id":"ann",
 		"subscription_id":"line","fields":{"floor":"03","word":"Swordfish","laid":"31.12.2026","door":"K4711Z"}}]}`
-	w.Contains(string(w.Do("POST", "/v1/imports/subscribers/check", "", strings.Replace(row, "03", "top", 1)).Body),
+	w.Contains(w.Do("POST", "/v1/imports/subscribers/check", "", strings.Replace(row, "03", "top", 1)).Body,
 		"fields.floor", "not a number")
 	w.Post("/v1/imports/subscribers", row, nil)
 	w.Post("/v1/customers", `{"id":"twin","kind":"individual","name":"Ann Lee","fields":{"floor":"4","word":"Tuna"}}`, nil)

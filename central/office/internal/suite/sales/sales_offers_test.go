@@ -24,7 +24,7 @@ func TestAPlanCarriesItsTerm(t *testing.T) {
 	w.Want("1 240.00 1", len(outlook.Terms), cmp.Or(outlook.Terms...).ExitFee, w.Number(`SELECT count(*) FROM contracts`))
 
 	w.Post("/v1/offerings", plan(`{months: 12, exit_fee: 60}`), nil)
-	w.Contains(string(w.Do("GET", "/v1/catalog/offerings/bound", "", nil).Body), `"exit_fee":"60.00"`)
+	w.Contains(w.Do("GET", "/v1/offerings/bound", "", nil).Body, "exit_fee: 60")
 	w.Want("2", w.Number(`SELECT count(*) FROM offerings WHERE id = 'bound'`))
 
 	offline := w.Refused(409, "POST", "/v1/service-changes",
