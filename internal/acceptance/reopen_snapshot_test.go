@@ -95,7 +95,7 @@ func routesOf(api *officetest.Client) (routes []string) {
 func (s snapshot) read(t *testing.T, api *officetest.Client, path string) {
 	t.Helper()
 	for page := path; s[page] == nil; {
-		got := api.Do(http.MethodGet, page, "", nil)
+		got := getStored(api, page)
 		if got.Status >= http.StatusInternalServerError {
 			t.Fatalf("GET %s: status %d: %s", page, got.Status, got.Body)
 		}
@@ -110,6 +110,18 @@ func (s snapshot) read(t *testing.T, api *officetest.Client, path string) {
 		}
 		page = path + "?after=" + url.QueryEscape(next)
 	}
+}
+
+var hasMonthEnd = regexp.MustCompile(`^/v1/books/(branches|journal|summary|trial-balance)\b`)
+
+// getStored leaves out the month-end entries, which are computed. An earlier release may refuse that parameter.
+func getStored(api *officetest.Client, path string) officetest.Response {
+	if route, query, _ := strings.Cut(path, "?"); hasMonthEnd.MatchString(route) {
+		if got := api.Do(http.MethodGet, route+"?without_month_end=true&"+query, "", nil); got.Status == http.StatusOK {
+			return got
+		}
+	}
+	return api.Do(http.MethodGet, path, "", nil)
 }
 
 // idsIn returns a field of some items, spread over a list's first page.
@@ -129,7 +141,7 @@ func idsIn(list any, field string) (ids []string) {
 // differences reads the snapshot's paths again, and lists what is lost or changed.
 func (s snapshot) differences(api *officetest.Client) (found []string) {
 	for _, path := range slices.Sorted(maps.Keys(s)) {
-		got := api.Do(http.MethodGet, path, "", nil)
+		got := getStored(api, path)
 		if got.Status != http.StatusOK {
 			found = append(found, fmt.Sprintf("%s has status %d: %s", path, got.Status, got.Body))
 			continue
@@ -161,7 +173,6 @@ var newItems = map[string][]string{
 	"/v1/books/accounts": {"income/bundles/", "/hotspot", "tax-accrued", "/deferred-revenue", "deferral/",
 		"earlier-periods"},
 	"/v1/sales-processes": {"repair"},
-	"/v1/reports":         {"customer-balances", "deferred-revenue"},
 	"/v1/jobs":            {"cards.poll", "balances.compare", "invoices.checkpoint", "mass.purge", "mass.results"},
 }
 

@@ -26,7 +26,7 @@ func (t *turn) plain() bool {
 
 // startInThePast charges each period what it would have cost from the earlier day, less what it costs from today.
 func startInThePast(t *turn) string {
-	if t.offline || len(t.services) > mostServices {
+	if t.offline || t.hasRandomID || len(t.services) > mostServices {
 		return ""
 	}
 	p := pick(t, t.plans(), func(p *plan) bool { return p.byCalendarDays() && p.versions[0].fees[0].firstDay == 1 })
@@ -105,7 +105,7 @@ func handOver(t *turn) string {
 		return ""
 	}
 	old, f, withTerm := t.service, t.service.fees[0], t.dice.IntN(2) == 0
-	if !f.arrears && f.paid == nil {
+	if !f.arrears && f.paid == nil || t.other.hasRandomID {
 		return ""
 	}
 	if t.world.open(t.client, t.other); len(t.other.services) == 0 {

@@ -19,8 +19,9 @@ type account struct {
 	strict   bool // collections charges it late fees
 	offline  bool // its region is cut off
 
-	paidOnTime bool
-	takenOver  instant // until when a previous holder has paid; the model has no changes in those days
+	hasRandomID bool // on a service. Ids order the lines of invoices, so with a second one a run could not be replayed.
+	paidOnTime  bool
+	takenOver   instant // until when a previous holder has paid; the model has no changes in those days
 
 	hotspotCards []*hotspotCard
 

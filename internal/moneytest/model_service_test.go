@@ -49,7 +49,7 @@ func (t term) feeOn(d day, money currency) amount {
 	for month := 1; month <= t.steps; month++ {
 		left += int64(count(d < t.signed.plusMonths(month)-1))
 	}
-	return money.share(t.fee, left, int64(t.steps), true)
+	return money.floor(t.fee * amount(left) / amount(t.steps))
 }
 
 // exitFee is the highest fee of the terms that a termination cuts short.
@@ -84,6 +84,7 @@ func (a *account) sell(p *plan, deal *promotion) *service {
 func (a *account) newService(id string, p *plan, deal *promotion) *service {
 	s := &service{id: id, login: a.nextServiceID(), owner: a, sold: a.now, peak: peak{since: a.today},
 		promoted: map[promotedFee]instant{}}
+	a.hasRandomID = a.hasRandomID || id != s.login
 	a.services, a.sales = append(a.services, s), a.sales+1
 	s.take(p, deal)
 	for _, terms := range p.feesOn(a.today) {

@@ -21,6 +21,7 @@ var ownWording = map[string][]string{
 	"central/office/invoiceforms/locales":     {"Bank account"}, // Invoices print the form that banks use.
 	"central/office/internal/sitemap/locales": {"Chart of accounts"},
 	"central/office/entities/locales":         {"Correspondent account"},
+	"central/office/billing/locales":          {"Correspondent account"},
 	"central/office/selfcare/wallet/locales":  {"Dispute", needsEmail}, // The first is a button, so a verb.
 	"central/office/gateways/locales": { // A fiscal receipt has its legal name in Russian.
 		"For a YooKassa shop with fiscal receipts. This rate is for top-ups; an invoice has its own.",

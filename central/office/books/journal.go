@@ -21,6 +21,8 @@ type journalQuery struct {
 	Region   string `json:"-" maxLength:"100" query:"region"`
 	Currency string `json:"-" maxLength:"10" query:"currency"`
 	Source   string `doc:"Only this journal." json:"-" maxLength:"400" query:"source"`
+
+	WithoutMonthEnd bool `doc:"Leave out the month-end entries." json:"-" query:"without_month_end"`
 }
 
 // JournalLine is what one journal posted to one account.
@@ -71,7 +73,7 @@ func (s *service) journal(ctx context.Context, _ *api.Call, in journalQuery) (Re
 		r.Debit, r.Credit = r.DebitSum.text(r.Currency), r.CreditSum.text(r.Currency)
 		return r.JournalLine
 	})
-	if in.Owner == "" && (in.Kind == "" || strings.HasPrefix(in.Kind, "month_end")) {
+	if !in.WithoutMonthEnd && in.Owner == "" && (in.Kind == "" || strings.HasPrefix(in.Kind, "month_end")) {
 		dates := DateRange{max(after.Day, out.From), out.Through}
 		if len(lines) > in.Limit { // later entries are on a later page
 			dates.Through = lines[in.Limit].Day
