@@ -147,6 +147,8 @@ func (c clerk) useEarlierDates() {
 	c.Click("Terminate")
 	c.site.advance(object{"by": "2hours"})
 	c.want("Dora's balance", c.balance("dora"), "-62.00")
+	c.post("/v1/accounts/dora/invoices", object{}, &c.invoice)
+	c.wantInPDF("first-invoice", "/v1/invoices/"+c.invoice.ID+"/pdf", "1 Feb – 31 Mar 2028", "fee (earlier period)")
 	c.wantMoney("-43.38", "0.00", "invoice 43.38")
 }
 

@@ -157,6 +157,7 @@ func (m *lineMaker) lines(ctx context.Context, a *account) (lines []invoices.Lin
 		}
 		if o := m.offerings[l.Offering]; o != nil {
 			l.Service = cmp.Or(naming.Of(ctx, o.Name, o.Names), o.ID)
+			o.namePastFee(ctx, &l)
 			lines = append(lines, l)
 		} else {
 			manual = append(manual, l)

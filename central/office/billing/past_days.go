@@ -16,6 +16,7 @@ import (
 	"meridian/internal/contract"
 	"meridian/internal/money"
 	"meridian/internal/rating"
+	"meridian/internal/tariff"
 	"meridian/internal/web"
 )
 
@@ -232,4 +233,12 @@ func (s *Service) issuePastCredit(
 		return err
 	}
 	return s.invoices.Issue(ctx, tx, []*invoices.Invoice{note})
+}
+
+// namePastFee words the charge for a start in the past like the fee that its description names.
+func (o *offering) namePastFee(ctx context.Context, l *invoices.Line) {
+	name := l.Description
+	if o.Part(name) != nil || slices.ContainsFunc(o.Recurring, func(r tariff.Recurring) bool { return r.Name == name }) {
+		l.Component, l.Description = name, describe(ctx, lineKey{kind: projection.Fee, component: name, late: true}, o)
+	}
 }

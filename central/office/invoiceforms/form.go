@@ -125,7 +125,11 @@ func (w wording) facts() []fact {
 func spanOf(v *invoices.Invoice, kinds ...projection.ChargeKind) (first, last time.Time) {
 	for i := range v.Lines {
 		l := &v.Lines[i]
-		if !slices.Contains(kinds, projection.ChargeKind(l.Kind)) || l.From.IsZero() {
+		kind := projection.ChargeKind(l.Kind)
+		if l.Kind == invoices.LineManual && l.Component != "" { // of a start in the past
+			kind = projection.Fee
+		}
+		if !slices.Contains(kinds, kind) || l.From.IsZero() {
 			continue
 		}
 		if first.IsZero() || l.From.Before(first) {

@@ -1,7 +1,6 @@
 package sales
 
 import (
-	"cmp"
 	"context"
 	"time"
 
@@ -60,10 +59,6 @@ func (s *service) chargePastDays(ctx context.Context, tx store.Tx, o *record) er
 	if o.past.IsZero() {
 		return nil
 	}
-	customer, err := s.Customers.Masked(ctx, tx, o.Customer)
-	if err != nil {
-		return err
-	}
 	fees, err := care.PastFees(ctx, tx, s.Env, o.Offering, o.Promotion, o.past)
 	if err != nil {
 		return err
@@ -77,7 +72,7 @@ func (s *service) chargePastDays(ctx context.Context, tx store.Tx, o *record) er
 				Offering: o.Offering,
 				Amount:   part.Amount, Currency: fee.Plan.Currency, FirstDay: fee.First, LastDay: fee.Last,
 				Due:         s.Now().Truncate(time.Second),
-				Description: cmp.Or(fee.Plan.NamesOf(part.Name).In(cmp.Or(customer.Language, "en")), part.Name)}
+				Description: part.Name} // the invoice translates it
 			charge.TaxCode, _ = fee.Plan.Earning(part.Name)
 			if err := postpaid.BookUsage(ctx, tx, s.Env, &charge); err != nil {
 				return err
