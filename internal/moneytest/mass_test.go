@@ -168,7 +168,7 @@ func TestMassChangesOnTheirDates(t *testing.T) {
 		}
 		c.get("/v1/invoices/"+d.ID, &invoice)
 		for _, line := range invoice.Lines {
-			if strings.HasSuffix(line.Description, "(Personal discount)") {
+			if strings.HasSuffix(strings.Join(strings.Fields(line.Description), " "), "(Personal discount until 26 Feb 2028)") {
 				reduced = append(reduced, line.Discount)
 			}
 		}

@@ -61,8 +61,8 @@ func planCases() []planCase {
 			}
 			c.bill()
 			c.get("/v1/invoices/"+c.invoice.ID, &invoice)
-			lines := fmt.Sprint(invoice.Lines)
-			c.want(lines, strings.Contains(lines, "(less the unused days of the previous plan) (Intro)"), "true")
+			lines := strings.Join(strings.Fields(fmt.Sprint(invoice.Lines)), " ")
+			c.want(lines, strings.Contains(lines, "(less the unused days of the previous plan) (Intro until 31 Jan 2027)"), "true")
 		}}, "-154.68"},
 		// January costs 31.00 and 10.00, and ten days of February 11.07 and 3.57.
 		{"an add-on ends with its plan", "home", timeline{"01-01": func(c *customer) {

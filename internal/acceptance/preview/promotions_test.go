@@ -118,7 +118,7 @@ func TestAPromotionKeepsToItsAudienceAndItsBudget(t *testing.T) {
 		w.c.Get("/v1/billing/runs/"+run.ID, &run)
 		return run.Finished()
 	})
-	for account, want := range map[string]string{"anna": "(Полцены)", "carl": "Subscription fee (Half price)"} {
+	for account, want := range map[string]string{"anna": "(Полцены до 27", "carl": "Subscription fee (Half price until 27"} {
 		var list api.List[struct{ ID string }]
 		w.c.Get("/v1/invoices?account="+account, &list)
 		w.contains(w.body("/v1/invoices/"+list.Items[0].ID), want)
