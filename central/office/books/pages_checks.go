@@ -157,6 +157,7 @@ func closePage(r *console.Request) error {
 	}
 	head, form := periodHead(r, monthName(r, p.Month)), web.Group()
 	if checks.Closed {
+		head.Tags = []web.Cell{web.Tag(web.OK, web.T(r, "Closed"))}
 		head.Actions = []web.Action{{Label: web.T(r, "Download the workbook"), Href: here + "/workbook", Primary: true}}
 	} else if r.Can(access.BooksClose) {
 		head.Title, form = web.T(r, "Close {month}", head.Title), closeForm(p, r.Form)
