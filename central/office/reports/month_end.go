@@ -23,7 +23,7 @@ func balancesReport() definition {
 	codes := journal.BalanceCodes()
 	present := invoices.DayEnd{Day: `'2999-12-31'::DATE`, Instant: `'3000-01-01T00:00:00Z'::TIMESTAMPTZ`, Micros: forever}
 	return definition{name: "customer-balances", title: web.Mark("Debts and prepayments"),
-		text:       web.Mark("What customers owed and had prepaid at the end of the period. Unexplained is what the ledger has today beyond their documents and charges."),
+		text:       web.Mark("Debts and prepayments at the period's end. Unexplained is today's ledger balance less documents and charges."),
 		dimensions: "region branch", by: "region",
 		facts: []fact{
 			{from: periodEnd().Positions() + ` AS x`, where: `(x.open <> 0 OR x.debt <> 0)`,
@@ -54,7 +54,7 @@ func deferredReport() definition {
 	manual.where = `x.created_at < @end
 		AND NOT EXISTS (SELECT 1 FROM invoices AS v WHERE v.id = x.invoice AND v.issue_date <= @through)`
 	return definition{name: "deferred-revenue", title: web.Mark("Deferred revenue and accrued tax"),
-		text:       web.Mark("At the end of the period: the part of fees in advance that is for later days, without tax, and the tax in charges that were not invoiced."),
+		text:       web.Mark("At the period's end: fees in advance for later days, without tax, and the tax that was not invoiced yet."),
 		dimensions: "region branch offering", by: "region",
 		facts: []fact{manual, charged(periodEnd().RunningFees(), columns{monthend.Deferred: unearned}),
 			charged(periodEnd().UnbilledCharges(), columns{monthend.Accrued: `x.sign * ` + taxOf(`t.rate > 0`)})},
