@@ -2,18 +2,12 @@ package tickets
 
 import (
 	"context"
-	"io/fs"
 
 	"meridian/central/office/tickets/sla"
 	"meridian/internal/web"
 )
 
 const textContext = web.Context("tickets")
-
-// Locales has the translations of the package's words and errors, for the console and self-care.
-//
-// Deprecated: every page has all translations, so remove the call.
-func Locales() fs.FS { return textContext }
 
 // speaking returns a context that translates into a customer's language.
 func (s *Service) speaking(ctx context.Context, language string) context.Context {
