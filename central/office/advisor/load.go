@@ -113,8 +113,11 @@ func (s *service) loadBuyer(ctx context.Context, tx store.Tx, q *comparison) err
 		return nil
 	}
 	found, err := s.env.DB.Accounts(tx).Customers(ctx, []string{q.Customer})
+	if err != nil {
+		return err
+	}
 	if len(found) == 0 {
-		return cmp.Or(err, fault.Missing("customer", q.Customer, "the customer", "check the customer id"))
+		return fault.Missing("customer", q.Customer, "the customer", "check the customer id")
 	}
 	q.buyer.Kind, q.buyer.Segment = found[0].Kind, found[0].Segment
 	return nil

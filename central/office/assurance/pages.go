@@ -201,7 +201,10 @@ func casePage(r *console.Request) error {
 	}
 	var c AssuranceCase
 	var o AssuranceOverview
-	if err := cmp.Or(r.Get(target, &c), r.Get(route, &o)); err != nil {
+	if err := r.Get(target, &c); err != nil {
+		return err
+	}
+	if err := r.Get(route, &o); err != nil {
 		return err
 	}
 	head := web.Head{Title: web.T(r, ruleNamed(c.Rule).title), Tags: []web.Cell{stateTag(r, &c)},

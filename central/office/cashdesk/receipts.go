@@ -1,7 +1,6 @@
 package cashdesk
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -89,8 +88,11 @@ type byID struct {
 
 func getReceipt(ctx context.Context, tx store.Tx, _ *api.Call, in byID) (Receipt, error) {
 	found, err := readEntries(ctx, tx, `e.payment = $1 AND NOT e.reversal AND e.payout_account IS NULL`, in.ID)
+	if err != nil {
+		return Receipt{}, err
+	}
 	if len(found) == 0 {
-		return Receipt{}, cmp.Or(err, fault.Missing("id", in.ID, "the receipt", "open it from its shift"))
+		return Receipt{}, fault.Missing("id", in.ID, "the receipt", "open it from its shift")
 	}
 	return found[0], nil
 }

@@ -131,8 +131,11 @@ type byNumber struct {
 
 func visibleShift(ctx context.Context, tx store.Tx, user access.Principal, number int64) (*shift, error) {
 	found, err := readShifts(ctx, tx, visible+` AND number = $5`, viewer(user, number)...)
+	if err != nil {
+		return nil, err
+	}
 	if len(found) == 0 {
-		return nil, cmp.Or(err, fault.Missing("number", strconv.FormatInt(number, 10), "the shift", "choose one from the list of shifts"))
+		return nil, fault.Missing("number", strconv.FormatInt(number, 10), "the shift", "choose one from the list of shifts")
 	}
 	return &found[0], nil
 }

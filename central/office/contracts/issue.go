@@ -109,13 +109,19 @@ func (s *Service) draft(ctx context.Context, tx store.Tx, in *Request) (d draft,
 		"contracts are not available in this language", lang.Remedy())
 	faults.Need(in.TermMonths >= 0 && in.TermMonths <= maxTermMonths, "term_months", strconv.Itoa(in.TermMonths),
 		"the term is out of range", "give 0 to 120 months")
-	if err := cmp.Or(faults.Err(), s.env.DataKey.Err()); err != nil {
+	if err := faults.Err(); err != nil {
+		return d, err
+	}
+	if err := s.env.DataKey.Err(); err != nil {
 		return d, err
 	}
 	found, err := s.people.Unmasked(ctx, tx, []string{in.Customer})
 	customer := found[in.Customer]
+	if err != nil {
+		return d, err
+	}
 	if customer == nil {
-		return d, cmp.Or(err, fault.Missing("customer", in.Customer, "the customer", "search for the customer"))
+		return d, fault.Missing("customer", in.Customer, "the customer", "search for the customer")
 	}
 	if d.language, _, _ = strings.Cut(cmp.Or(in.Language, customer.Language), "-"); !web.IsLanguage(d.language) {
 		d.language = "en"

@@ -1,7 +1,6 @@
 package contracts
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -42,8 +41,11 @@ type byID struct {
 func (s *Service) print(ctx context.Context, c *api.Call, in byID) (api.File, error) {
 	return store.Run(ctx, s.env.DB, "contracts.print", func(ctx context.Context, tx store.Tx) (api.File, error) {
 		found, err := read(ctx, tx, `id = $1`, in.ID)
+		if err != nil {
+			return api.File{}, err
+		}
 		if len(found) == 0 || !c.User.InRegion(found[0].Region) {
-			return api.File{}, cmp.Or(err, fault.Missing("id", in.ID, "the contract", "choose one from the list"))
+			return api.File{}, fault.Missing("id", in.ID, "the contract", "choose one from the list")
 		}
 		k := &found[0]
 		text, err := s.open(ctx, tx, k)

@@ -75,8 +75,11 @@ func (s *Service) addPlan(ctx context.Context, tx store.Tx, values map[string]st
 		return err
 	}
 	found, err := s.env.DB.Catalog(tx).Versions(ctx, id, uint32(version-1), 1)
+	if err != nil {
+		return err
+	}
 	if len(found) == 0 || found[0].Offering.ID != id {
-		return cmp.Or(err, fault.Missing("offering", id, "the offering", "choose a plan"))
+		return fault.Missing("offering", id, "the offering", "choose a plan")
 	}
 	o := &found[0].Offering
 	parts, err := bundles.Parts(ctx, tx, s.env, o)

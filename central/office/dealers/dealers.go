@@ -103,8 +103,11 @@ func errNoDealer(code string) error {
 // loadDealer reads a dealer without the link and the sums.
 func loadDealer(ctx context.Context, tx store.Tx, code string) (Dealer, error) {
 	found, err := db.Rows[Dealer](ctx, tx, "read a dealer", `SELECT code, name, kind, currency, disabled, rules FROM dealers WHERE code = $1`, code)
+	if err != nil {
+		return Dealer{}, err
+	}
 	if len(found) == 0 {
-		return Dealer{}, cmp.Or(err, errNoDealer(code))
+		return Dealer{}, errNoDealer(code)
 	}
 	return found[0], nil
 }
@@ -115,8 +118,11 @@ type byCode struct {
 
 func (s *Service) getDealer(ctx context.Context, tx store.Tx, _ *api.Call, in byCode) (Dealer, error) {
 	found, err := s.readDealers(ctx, tx, `code = $1`, in.Code)
+	if err != nil {
+		return Dealer{}, err
+	}
 	if len(found) == 0 {
-		return Dealer{}, cmp.Or(err, errNoDealer(in.Code))
+		return Dealer{}, errNoDealer(in.Code)
 	}
 	return found[0], nil
 }

@@ -1,7 +1,6 @@
 package dealers
 
 import (
-	"cmp"
 	"context"
 	"time"
 
@@ -125,8 +124,11 @@ type byMonth struct {
 
 func getStatement(ctx context.Context, tx store.Tx, _ *api.Call, in byMonth) (Statement, error) {
 	found, err := readStatements(ctx, tx, `dealer = $1 AND month = $2`, in.Code, in.Month)
+	if err != nil {
+		return Statement{}, err
+	}
 	if len(found) == 0 {
-		return Statement{}, cmp.Or(err, fault.Missing("month", in.Month, "the statement", "choose one from the list of statements"))
+		return Statement{}, fault.Missing("month", in.Month, "the statement", "choose one from the list of statements")
 	}
 	return found[0], nil
 }

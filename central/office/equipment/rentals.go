@@ -1,7 +1,6 @@
 package equipment
 
 import (
-	"cmp"
 	"context"
 	"time"
 
@@ -55,8 +54,11 @@ func readRentals(ctx context.Context, tx store.Tx, where string, args ...any) ([
 
 func readRental(ctx context.Context, tx store.Tx, user access.Principal, id string) (Rental, error) {
 	found, err := readRentals(ctx, tx, `r.id = $1`, id)
+	if err != nil {
+		return Rental{}, err
+	}
 	if len(found) == 0 || !user.InRegion(found[0].Region) {
-		return Rental{}, cmp.Or(err, fault.Missing("id", id, "the rental", "choose one from the list"))
+		return Rental{}, fault.Missing("id", id, "the rental", "choose one from the list")
 	}
 	return found[0], nil
 }

@@ -153,8 +153,11 @@ func errNoItem(serial string) error {
 
 func changeItem(ctx context.Context, tx store.Tx, c *api.Call, in ItemChange) (Item, error) {
 	found, err := readItems(ctx, tx, `i.serial_number = $1`, foldSerial(in.Serial))
+	if err != nil {
+		return Item{}, err
+	}
 	if len(found) == 0 {
-		return Item{}, cmp.Or(err, errNoItem(in.Serial))
+		return Item{}, errNoItem(in.Serial)
 	}
 	item := found[0]
 	if item.Customer != "" {

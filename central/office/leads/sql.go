@@ -44,8 +44,11 @@ func (s *Service) read(ctx context.Context, tx store.Tx, where string, args ...a
 // load reads a lead of the user's regions.
 func (s *Service) load(ctx context.Context, tx store.Tx, user access.Principal, id string) (*Lead, error) {
 	found, err := s.read(ctx, tx, `id = $1`, id)
+	if err != nil {
+		return nil, err
+	}
 	if len(found) == 0 {
-		return nil, cmp.Or(err, fault.Missing("lead", id, "the lead", "choose one from the list of leads"))
+		return nil, fault.Missing("lead", id, "the lead", "choose one from the list of leads")
 	}
 	if region := found[0].Region; region != "" && !user.InRegion(region) {
 		return nil, fault.New(fault.Forbidden, "lead", id, "the lead is outside your regions", "ask a colleague of that region")

@@ -69,7 +69,10 @@ func (s RulesScope) link(page string) string {
 func loadRules(r *console.Request) (all []LoginRules, err error) {
 	var list api.List[LoginRules]
 	var regions api.List[struct{ Name string }]
-	if err := cmp.Or(r.Get(Path, &list), r.Get("/v1/network/regions", &regions)); err != nil {
+	if err := r.Get(Path, &list); err != nil {
+		return nil, err
+	}
+	if err := r.Get("/v1/network/regions", &regions); err != nil {
 		return nil, err
 	}
 	all = list.Items

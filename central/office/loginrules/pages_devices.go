@@ -42,7 +42,13 @@ func devicesPage(r *console.Request) error {
 	var b BindingState
 	var list api.List[loginrule.Identifier]
 	var fixed struct{ Address string }
-	if err := cmp.Or(r.Get(route, &fixed), r.Get(route+"/binding", &b), r.Get(route+"/identifiers", &list)); err != nil {
+	if err := r.Get(route, &fixed); err != nil {
+		return err
+	}
+	if err := r.Get(route+"/binding", &b); err != nil {
+		return err
+	}
+	if err := r.Get(route+"/identifiers", &list); err != nil {
 		return err
 	}
 	table := web.Table([]web.Column[loginrule.Identifier]{

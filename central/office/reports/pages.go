@@ -63,7 +63,10 @@ func requested(r *console.Request) (info ReportInfo, q *ReportQuery, err error) 
 func indexPage(r *console.Request) error {
 	var list api.List[ReportInfo]
 	var saved api.List[SavedReport]
-	if err := cmp.Or(r.Get("/v1/reports", &list), r.Get("/v1/saved-reports", &saved)); err != nil {
+	if err := r.Get("/v1/reports", &list); err != nil {
+		return err
+	}
+	if err := r.Get("/v1/saved-reports", &saved); err != nil {
 		return err
 	}
 	return r.Render(web.T(r, "Reports"), indexView(list.Items, saved.Items))

@@ -1,7 +1,6 @@
 package sales
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -186,7 +185,10 @@ func (s *service) makeChange(ctx context.Context, tx store.Tx, c *api.Call, in C
 		return Change{Subscription: o.Subscription, Account: o.Account, Command: o.Command, Termination: o.Termination,
 			Contract: o.Contract}, err
 	}
-	if err := cmp.Or(s.checkPace(ctx, tx, o), s.DataKey.Err()); err != nil {
+	if err := s.checkPace(ctx, tx, o); err != nil {
+		return Change{}, err
+	}
+	if err := s.DataKey.Err(); err != nil {
 		return Change{}, err
 	}
 	if err := s.open(ctx, tx, o); err != nil {

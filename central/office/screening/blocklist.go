@@ -1,7 +1,6 @@
 package screening
 
 import (
-	"cmp"
 	"context"
 	"encoding/hex"
 	"strings"
@@ -109,8 +108,11 @@ func (s *Service) addBlock(ctx context.Context, tx store.Tx, c *api.Call, in New
 func removeBlock(ctx context.Context, tx store.Tx, c *api.Call, in byID) (Block, error) {
 	gone, err := db.Rows[Block](ctx, tx, "remove from the blocklist", `DELETE FROM blocklist WHERE id = $1
 		RETURNING id, kind, reason, reference, added_at, added_by`, in.ID)
+	if err != nil {
+		return Block{}, err
+	}
 	if len(gone) == 0 {
-		return Block{}, cmp.Or(err, fault.Missing("id", in.ID, "the entry", "choose one from the list"))
+		return Block{}, fault.Missing("id", in.ID, "the entry", "choose one from the list")
 	}
 	c.Object = "blocklist/" + in.ID
 	return gone[0], nil

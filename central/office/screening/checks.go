@@ -36,8 +36,11 @@ func loadCheck(ctx context.Context, tx store.Tx, user access.Principal, id strin
 	where := checksOf(user)
 	where.And(`k.id = ?`, id)
 	found, err := readChecks(ctx, tx, where.SQL(), where.Args...)
+	if err != nil {
+		return Listed{}, err
+	}
 	if len(found) == 0 {
-		return Listed{}, cmp.Or(err, fault.Missing("id", id, "the credit check", "choose one from the list"))
+		return Listed{}, fault.Missing("id", id, "the credit check", "choose one from the list")
 	}
 	return found[0], nil
 }

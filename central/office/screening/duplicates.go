@@ -110,8 +110,11 @@ func (s *Service) identify(ctx context.Context, tx store.Tx, in *Applicant) (*cu
 	}
 	found, err := s.people.Unmasked(ctx, tx, []string{in.Customer})
 	r := found[in.Customer]
+	if err != nil {
+		return nil, err
+	}
 	if r == nil {
-		return nil, cmp.Or(err, fault.Missing("customer", in.Customer, "the customer", "search for the customer"))
+		return nil, fault.Missing("customer", in.Customer, "the customer", "search for the customer")
 	}
 	r.Name, r.Document, r.TaxNumber = cmp.Or(in.Name, r.Name), cmp.Or(given.Document, r.Document), cmp.Or(given.TaxNumber, r.TaxNumber)
 	r.Phones, r.Emails = append(r.Phones, given.Phones...), append(r.Emails, given.Emails...)

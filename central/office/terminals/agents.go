@@ -161,7 +161,10 @@ func (s *service) save(ctx context.Context, tx store.Tx, call *api.Call, a *agen
 	var c fault.Collector
 	set.check(&c, secret != "" || a.Secret != nil)
 	c.Need(secret == "" || len(secret) >= minSecret, "secret", "", "the password is too short", "use 16 characters or more")
-	if err := cmp.Or(c.Err(), s.DataKey.Err()); err != nil {
+	if err := c.Err(); err != nil {
+		return Agent{}, err
+	}
+	if err := s.DataKey.Err(); err != nil {
 		return Agent{}, err
 	}
 	if secret != "" {

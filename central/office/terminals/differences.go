@@ -1,7 +1,6 @@
 package terminals
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 
@@ -140,8 +139,11 @@ func (s *service) readDifferences(ctx context.Context, tx store.Tx, where string
 
 func (s *service) loadDifference(ctx context.Context, tx store.Tx, id string) (difference, error) {
 	rows, err := s.readDifferences(ctx, tx, `d.id = $1`, id)
+	if err != nil {
+		return difference{}, err
+	}
 	if len(rows) == 0 {
-		return difference{}, cmp.Or(err, fault.Missing("id", id, "the difference", "reload the list: a late payment or a new registry may have removed it"))
+		return difference{}, fault.Missing("id", id, "the difference", "reload the list: a late payment or a new registry may have removed it")
 	}
 	return rows[0], nil
 }
@@ -160,7 +162,10 @@ type differencesRequest struct {
 
 func (s *service) listDifferences(ctx context.Context, tx store.Tx, _ *api.Call, in differencesRequest) (out api.List[Difference], _ error) {
 	var day, txn, id string
-	if err := cmp.Or(db.ParseCursor(in.After, &day, &txn, &id), checkDay(in.Day)); err != nil {
+	if err := db.ParseCursor(in.After, &day, &txn, &id); err != nil {
+		return out, err
+	}
+	if err := checkDay(in.Day); err != nil {
 		return out, err
 	}
 	if _, err := loadAgent(ctx, tx, in.ID); err != nil {

@@ -27,8 +27,11 @@ func read(ctx context.Context, tx store.Tx, where string, args ...any) ([]Termin
 
 func load(ctx context.Context, tx store.Tx, user access.Principal, id string) (Termination, error) {
 	found, err := read(ctx, tx, `id = $1`, id)
+	if err != nil {
+		return Termination{}, err
+	}
 	if len(found) == 0 || !user.InRegion(found[0].Region) {
-		return Termination{}, cmp.Or(err, fault.Missing("id", id, "the termination", "choose one from the list"))
+		return Termination{}, fault.Missing("id", id, "the termination", "choose one from the list")
 	}
 	return found[0], nil
 }

@@ -1,7 +1,6 @@
 package tickets
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -118,7 +117,10 @@ func (s *Service) Dispute(ctx context.Context, tx store.Tx, by Actor, in NewDisp
 	if in.Line < 1 || in.Line > len(v.Lines) {
 		return Ticket{}, fault.Bad("line", strconv.Itoa(in.Line), "the invoice has no such line", "choose another line")
 	}
-	if err := cmp.Or(s.checkNotErased(ctx, tx, v.Customer), s.checkRepeat(ctx, tx, by, v.ID, in.Line)); err != nil {
+	if err := s.checkNotErased(ctx, tx, v.Customer); err != nil {
+		return Ticket{}, err
+	}
+	if err := s.checkRepeat(ctx, tx, by, v.ID, in.Line); err != nil {
 		return Ticket{}, err
 	}
 	before, err := creditedOfLine(ctx, tx, v.Account, v.ID, in.Line)

@@ -106,8 +106,11 @@ func (s *Service) File(ctx context.Context, tx store.Tx, by Actor, id, file stri
 	parts, err := db.Rows[struct{ Name, Sealed []byte }](ctx, tx, "read an attachment", `SELECT f.name, f.sealed FROM ticket_files AS f
 		JOIN ticket_messages AS m ON m.ticket = f.ticket AND m.seq = f.message
 		WHERE f.ticket = $1 AND f.id = $2 AND ($3::BOOL OR NOT m.internal) ORDER BY f.part`, id, file, by.staff)
+	if err != nil {
+		return File{}, err
+	}
 	if len(parts) == 0 {
-		return File{}, cmp.Or(err, fault.Missing("file", file, "the file", "choose one of the ticket's files"))
+		return File{}, fault.Missing("file", file, "the file", "choose one of the ticket's files")
 	}
 	key, err := s.keyOf(t)
 	if err != nil {

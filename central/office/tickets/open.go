@@ -35,8 +35,11 @@ func (s *Service) own(ctx context.Context, tx store.Tx, by Actor, t *record, cus
 	if account != "" {
 		missing = fault.Missing("account", account, "the account", "choose one of the customer's accounts")
 		owner, err := db.Values[string](ctx, tx, "read an account's owner", `SELECT customer FROM published.accounts WHERE id = $1`, account)
+		if err != nil {
+			return err
+		}
 		if len(owner) == 0 || customer != "" && customer != owner[0] {
-			return cmp.Or(err, missing)
+			return missing
 		}
 		customer = owner[0]
 	}
@@ -83,7 +86,10 @@ func (s *Service) begin(ctx context.Context, tx store.Tx, by Actor, t *record, i
 	if t.now = s.now(); !by.staff {
 		in.Priority, in.Assignee = "", ""
 	}
-	if err := cmp.Or(in.check(t), checkDailyLimit(ctx, tx, by, t)); err != nil {
+	if err := in.check(t); err != nil {
+		return err
+	}
+	if err := checkDailyLimit(ctx, tx, by, t); err != nil {
 		return err
 	}
 	category, err := activeChoice(ctx, tx, Category, cmp.Or(in.Category, defaultCategory))

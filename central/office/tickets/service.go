@@ -72,7 +72,13 @@ func (s *Service) Reply(ctx context.Context, tx store.Tx, by Actor, id string, i
 	faults.Need(in.State == "" || !in.Internal && !in.FromCustomer && slices.Contains([]string{Open, Waiting, Closed}, in.State), "state", in.State,
 		"only a reply to the customer can set the state, to open, waiting or closed", "leave it out")
 	return s.edit(ctx, tx, by, id, func(t *record) error {
-		if err := cmp.Or(faults.Err(), t.checkRoom(by), checkFileRoom(ctx, tx, t.ID, e.files)); err != nil {
+		if err := faults.Err(); err != nil {
+			return err
+		}
+		if err := t.checkRoom(by); err != nil {
+			return err
+		}
+		if err := checkFileRoom(ctx, tx, t.ID, e.files); err != nil {
 			return err
 		}
 		switch {

@@ -1,7 +1,6 @@
 package tickets
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -57,7 +56,10 @@ func (s *Service) catchUp(ctx context.Context, tx store.Tx, t *record) error {
 		}
 		e.event = EventBreached
 		t.add(e)
-		if err := cmp.Or(s.escalate(ctx, tx, t), proposePenalty(ctx, tx, t, a.Clock)); err != nil {
+		if err := s.escalate(ctx, tx, t); err != nil {
+			return err
+		}
+		if err := proposePenalty(ctx, tx, t, a.Clock); err != nil {
 			return err
 		}
 	}

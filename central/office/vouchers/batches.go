@@ -126,7 +126,10 @@ func (s *service) createBatch(ctx context.Context, tx store.Tx, c *api.Call, in 
 	problems.Need(err == nil && in.Expires >= s.today(), "expires", in.Expires,
 		"the last day is not valid, or has passed", "give today or a later day, as YYYY-MM-DD")
 	in.checkHotspot(&problems, value)
-	if err := cmp.Or(problems.Err(), s.DataKey.Err()); err != nil {
+	if err := problems.Err(); err != nil {
+		return Batch{}, err
+	}
+	if err := s.DataKey.Err(); err != nil {
 		return Batch{}, err
 	}
 	if in.Region != "" {

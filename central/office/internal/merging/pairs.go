@@ -184,7 +184,10 @@ func (s *service) list(ctx context.Context, tx store.Tx, c *api.Call, in pairsRe
 	out = api.List[DuplicateCustomers]{Items: []DuplicateCustomers{}, Next: in.After}
 	for range maxRounds {
 		var after CustomerPair
-		if err := cmp.Or(s.DataKey.Err(), db.ParseCursor(out.Next, &after.Customer, &after.Other)); err != nil {
+		if err := s.DataKey.Err(); err != nil {
+			return out, err
+		}
+		if err := db.ParseCursor(out.Next, &after.Customer, &after.Other); err != nil {
 			return out, err
 		}
 		want := in.Limit - len(out.Items)

@@ -106,7 +106,10 @@ func newPage(r *portal.Request) error {
 	}
 	var kinds api.List[Category]
 	var accounts api.List[struct{ ID, Number, Branch string }]
-	if err := cmp.Or(r.Get("/my/api/ticket-categories", &kinds), r.Get("/my/api/accounts", &accounts)); err != nil {
+	if err := r.Get("/my/api/ticket-categories", &kinds); err != nil {
+		return err
+	}
+	if err := r.Get("/my/api/accounts", &accounts); err != nil {
 		return err
 	}
 	var about, whose []web.Option

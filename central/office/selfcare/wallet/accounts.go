@@ -1,7 +1,6 @@
 package wallet
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
@@ -37,8 +36,11 @@ func readAccounts(ctx context.Context, tx store.Tx, c *portal.Call, where string
 // readAccount is for an id whose owner the portal has checked.
 func readAccount(ctx context.Context, tx store.Tx, c *portal.Call, id string) (OwnAccount, error) {
 	found, err := readAccounts(ctx, tx, c, `a.id = $2`, id)
+	if err != nil {
+		return OwnAccount{}, err
+	}
 	if len(found) == 0 {
-		return OwnAccount{}, cmp.Or(err, errNoAccount())
+		return OwnAccount{}, errNoAccount()
 	}
 	return found[0], nil
 }

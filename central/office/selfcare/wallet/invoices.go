@@ -1,7 +1,6 @@
 package wallet
 
 import (
-	"cmp"
 	"context"
 	"io"
 	"time"
@@ -67,7 +66,10 @@ func (s *service) billOf(c *portal.Call, v *invoices.Invoice, buyer string) Bill
 // may have no account of its own, and its branches may be switched off in self-care.
 func (s *service) listBills(ctx context.Context, tx store.Tx, c *portal.Call, in api.Page) (api.List[Bill], error) {
 	before, id := time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC), ""
-	if err := cmp.Or(agentNeeds(c, access.InvoicesRead), db.ParseCursor(in.After, &before, &id)); err != nil {
+	if err := agentNeeds(c, access.InvoicesRead); err != nil {
+		return api.List[Bill]{}, err
+	}
+	if err := db.ParseCursor(in.After, &before, &id); err != nil {
 		return api.List[Bill]{}, err
 	}
 	type row struct {

@@ -56,7 +56,10 @@ func payPage(v visit) error {
 	}
 	var a Standing
 	var ways WaysToPay
-	if err := cmp.Or(v.Get(v.route(), &a), v.Get(v.route("ways-to-pay"), &ways)); err != nil {
+	if err := v.Get(v.route(), &a); err != nil {
+		return err
+	}
+	if err := v.Get(v.route("ways-to-pay"), &ways); err != nil {
 		return err
 	}
 	item := invoices.OpenItem{Kind: invoices.KindInvoice}

@@ -82,8 +82,11 @@ type byPayment struct {
 
 func getReceipt(ctx context.Context, tx store.Tx, c *portal.Call, in byPayment) (PaymentReceipt, error) {
 	found, err := readPayments(ctx, tx, `p.id = $2`, in.Payment)
+	if err != nil {
+		return PaymentReceipt{}, err
+	}
 	if len(found) == 0 {
-		return PaymentReceipt{}, cmp.Or(err, fault.Missing("payment", in.Payment, "the receipt", ""))
+		return PaymentReceipt{}, fault.Missing("payment", in.Payment, "the receipt", "")
 	}
 	a, err := readAccount(ctx, tx, c, found[0].Account)
 	if err != nil {
