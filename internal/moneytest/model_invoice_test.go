@@ -172,8 +172,8 @@ func (a *account) creditNote(d *debt, amounts map[*charge]amount) {
 	for line, sum := range amounts {
 		line.left -= sum
 		note.total, note.tax, note.slack = note.total-sum, note.tax-a.taxIn(sum, line.rate), note.slack+a.coin
-		if line.left == 0 && slices.ContainsFunc(d.lines, func(l *charge) bool { return l.kind == manual && l.net() }) {
-			note.slack += a.coin // the rounding line of net prices may have given back a cent of this line's tax
+		if line.left == 0 && slices.ContainsFunc(d.lines, func(l *charge) bool { return l.kind == manual && l.plan != nil }) {
+			note.slack += a.coin // a rounding line may have given back a cent of this line's tax
 		}
 	}
 	a.cancel(d, before-note.total)

@@ -62,3 +62,25 @@ func TestAFeeThatItsOwnInvoiceRefundsKeepsNoTax(t *testing.T) {
 		t.Errorf("left %v, want %v", left, want)
 	}
 }
+
+// The fee's tax is 1.861. Its refund has returned 1.842 and the rounding line 0.001, so the rest of 0.305 has 0.018 of
+// tax, although 7 % would give 0.020.
+func TestTheLastNoteOfALineReturnsOnlyTheTaxThatIsLeft(t *testing.T) {
+	const fils = money.Micro / 1000
+	line := func(kind string, amount, tax money.Amount) Line {
+		return Line{Kind: kind, Amount: amount * fils, Net: (amount - tax) * fils, Tax: tax * fils, TaxRate: 70_000}
+	}
+	v := &Invoice{Kind: KindInvoice, State: Issued, Account: "a", Currency: "BHD", Total: 2508 * fils, Lines: []Line{
+		line("fee", 28459, 1861), line("fee_refund", -28154, -1842), line("usage", 2204, 145), line(LineRounding, -1, -1),
+	}}
+	left := db.Column(v.Lines, func(l Line) remainder { return remainder{net: l.Net, tax: l.Tax} })
+	v.netOwnRefunds(left)
+	v.netRoundedTax(left)
+	note, err := v.creditNote(left, Credit{Lines: []LineCredit{{1, 305 * fils}}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if note.Total != -305*fils || note.Tax != -18*fils {
+		t.Errorf("the note is %s with tax %s, want -0.305 with -0.018", note.Total, note.Tax)
+	}
+}
