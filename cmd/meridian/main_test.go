@@ -16,6 +16,7 @@ import (
 
 // TestExitStatus runs command lines that end at once.
 func TestExitStatus(t *testing.T) {
+	setClientVariables(t, nil)
 	empty := t.TempDir()
 	broken := filepath.Join(empty, "broken.yaml")
 	if err := os.WriteFile(broken, []byte("region: north\n"), 0o600); err != nil {

@@ -20,6 +20,7 @@ import (
 	"meridian/cmd/meridian/exitcode"
 	"meridian/cmd/meridian/install"
 	"meridian/cmd/meridian/plant"
+	"meridian/cmd/meridian/settings"
 	"meridian/edge/heads"
 	"meridian/edge/store"
 	"meridian/internal/verify"
@@ -54,10 +55,17 @@ func verifyCommand() *cobra.Command {
 		Example: "  meridian verify --dir .demo\n" +
 			"  meridian verify --store-url postgresql://meridian@127.0.0.1:26257/meridian --edge 127.0.1.1:8090,127.0.1.2:8090 --token-file admin.token --ca ca.crt",
 		Args: cobra.NoArgs,
+		PreRunE: func(cmd *cobra.Command, _ []string) error {
+			named := slices.ContainsFunc([]string{"dir", "store-url", "edge"}, cmd.Flags().Changed)
+			if dir := os.Getenv(settings.EnvDir); dir != "" && !named {
+				return cmd.Flags().Set("dir", dir)
+			}
+			return nil
+		},
 		RunE: func(cmd *cobra.Command, _ []string) error { return v.run(cmd) },
 	}
 	f := cmd.Flags()
-	f.StringVar(&v.dir, "dir", "", "`directory` of an installation or a demo")
+	f.StringVar(&v.dir, "dir", "", "`directory` of an installation or a demo (or set "+settings.EnvDir+")")
 	f.StringVar(&v.storeURL, "store-url", "", "`URL` of the centre's database")
 	f.StringSliceVar(&v.edges, "edge", nil, "`host:port` of each node's API, separated by commas; write https://host:port for TLS, and set SSL_CERT_FILE for a private CA")
 	f.StringVar(&v.token, "token", "", "API `token`; other users can see it in the process list, so prefer --token-file")
