@@ -206,6 +206,8 @@ func (c *customer) approveNewest(b *webtest.Browser) {
 	b.Click("Start the change")
 	var waiting struct{ Proposal string }
 	c.get("/v1/mass-changes/"+m.ID, &waiting)
+	b.Open("/console/approvals/" + waiting.Proposal)
+	b.See("for 200 customers, 20.00 EUR")
 	c.post("/v1/proposals/decide", object{"id": waiting.Proposal, "outcome": "approved"}, nil)
 	c.awaitMass(&m, func() bool { return m.State == "done" })
 	c.want("the rows", m.Rows, "map[done:200]")

@@ -159,6 +159,7 @@ func (s *service) admit(ctx context.Context, tx store.Tx, call *api.Call, c *cha
 			// A user's mass changes of one day share the limit, so splitting a change gains nothing.
 			v := api.Value{Limit: action.Permission, Object: "mass changes", Currency: t.Currency, Amount: t.Amount}
 			v.Given = t.Amount < 0
+			call.Approver.Summary += fmt.Sprintf(", %s %s", max(t.Amount, -t.Amount), t.Currency)
 			values = append(values, v)
 			api.Count(ctx, v)
 		}

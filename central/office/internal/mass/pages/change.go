@@ -111,13 +111,17 @@ func (v *view) tiles() []web.Tile {
 		tiles = append(tiles, web.Tile{Label: label, Value: web.Number(r, v.Rows[state]), Hide: v.Rows[state] == 0,
 			Href: web.Here(r, "state", state, "after", "")})
 	}
+	basis := web.T(r, "As previewed")
+	if v.Terms.Action == mass.Compensate { // a row gets the amount that was credited, which may be less
+		basis = ""
+	}
 	for _, t := range v.Totals {
 		label := web.T(r, "Customers pay")
 		amount, negative := strings.CutPrefix(t.Amount, "-")
 		if negative {
 			label = web.T(r, "Customers get")
 		}
-		tiles = append(tiles, web.Tile{Label: label, Value: web.Money(r, amount, t.Currency), Note: web.T(r, "As previewed")},
+		tiles = append(tiles, web.Tile{Label: label, Value: web.Money(r, amount, t.Currency), Note: basis},
 			web.Tile{Label: web.T(r, "Change in monthly fees"), Value: web.Money(r, t.Monthly, t.Currency),
 				Note: web.T(r, "At list prices"), Hide: v.Terms.Action != "change_plan"},
 			web.Tile{Label: web.T(r, "Change in monthly bills"), Value: web.Money(r, t.Monthly, t.Currency),
