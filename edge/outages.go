@@ -38,10 +38,12 @@ type outageView struct {
 	Prefix    string    `json:"prefix,omitempty"`
 	StartedAt time.Time `json:"started_at"`
 	EndedAt   time.Time `json:"ended_at,omitzero"`
+	Planned   bool      `json:"planned,omitempty"` // it has not begun, so ending it cancels it
 }
 
 func viewOutage(o uptime.Outage) outageView {
-	return outageView{o.ID, o.Title, o.NAS, o.Prefix, timeOrZero(o.From), timeOrZero(o.Until)}
+	return outageView{ID: o.ID, Title: o.Title, NAS: o.NAS, Prefix: o.Prefix,
+		StartedAt: timeOrZero(o.From), EndedAt: timeOrZero(o.Until)}
 }
 
 func (n *Node) outages() (all []uptime.Outage, now int64) {
@@ -53,10 +55,11 @@ func (n *Node) outages() (all []uptime.Outage, now int64) {
 }
 
 func (n *Node) getOutages(w http.ResponseWriter, _ *http.Request) {
-	all, _ := n.outages()
+	all, now := n.outages()
 	views := make([]outageView, len(all))
 	for i, o := range all {
 		views[i] = viewOutage(o)
+		views[i].Planned = o.From > cmp.Or(o.Until, now)
 	}
 	n.answer(w, map[string]any{"outages": views})
 }

@@ -33,4 +33,8 @@ func TestANodeKeepsOutagesUntilTheCentreHasThem(t *testing.T) {
 	ref := setting.Ref{Kind: uptime.KindOutage, Region: "north", Key: id}
 	r.put(feed.KindOperator, ref.ID(), ref.Row(""))
 	v.expect(page, nil, http.StatusOK, "No outage is ongoing.")
+
+	r.setting(uptime.KindOutage, "work", uptime.Outage{ID: "work", Title: "A new OLT", From: 1 << 33})
+	v.expect(page, nil, http.StatusOK, "Cancel the work")
+	v.expect(page+"?end=work", url.Values{"reason": {"Not needed"}}, http.StatusOK, "Cancelled", "!?end=")
 }

@@ -17,6 +17,14 @@ type outage struct {
 	ID, Title, NAS, Prefix string
 	StartedAt              time.Time `json:"started_at"`
 	EndedAt                time.Time `json:"ended_at"`
+	Planned                bool
+}
+
+func (o outage) endLabel(ctx context.Context) string {
+	if o.Planned {
+		return web.T(ctx, "Cancel the work")
+	}
+	return web.T(ctx, "Resolve the outage")
 }
 
 // outagesPage lists the outages. Its form ends the one that the parameter end names, or else declares one.
@@ -74,8 +82,14 @@ func outageColumns(ctx context.Context) []web.Column[outage] {
 		}},
 		{Title: web.T(ctx, "Start"), Cell: func(o outage) web.Cell { return web.TimeCell(ctx, o.StartedAt) }},
 		{Title: web.T(ctx, "End"), Cell: func(o outage) web.Cell {
-			if o.EndedAt.IsZero() {
-				return web.Link(web.T(ctx, "Resolve"), web.URL(outagesPath, "end", o.ID))
+			form := web.URL(outagesPath, "end", o.ID)
+			switch {
+			case o.EndedAt.IsZero() && o.Planned:
+				return web.Link(o.endLabel(ctx), form)
+			case o.EndedAt.IsZero():
+				return web.Link(web.T(ctx, "Resolve"), form)
+			case o.Planned:
+				return web.Tag(web.Neutral, web.T(ctx, "Cancelled"))
 			}
 			return web.TimeCell(ctx, o.EndedAt)
 		}},

@@ -29,7 +29,7 @@ func outagesView(form templ.Component, list []outage) templ.Component {
 		ctx = templ.InitializeContext(ctx)
 		ctx = templ.ClearChildren(ctx)
 		templ_7745c5c3_Err = web.Header(web.Head{Title: web.T(ctx, "Outages"), Back: web.Action{Label: web.T(ctx, "NAS"), Href: home + "nas"},
-			Details: []string{web.T(ctx, "The centre tells the customers and credits them."), web.T(ctx, "Times are UTC")}}).Render(ctx, templ_7745c5c3_Buffer)
+			Details: []string{web.T(ctx, "The centre notifies the customers. Staff can compensate them there."), web.T(ctx, "Times are UTC")}}).Render(ctx, templ_7745c5c3_Buffer)
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
@@ -189,7 +189,13 @@ func endOutageForm(f *web.Form, o outage) templ.Component {
 					}()
 				}
 				ctx = templ.InitializeContext(ctx)
-				templ_7745c5c3_Err = outageTime(f, web.T(ctx, "End")).Render(ctx, templ_7745c5c3_Buffer)
+				if !o.Planned {
+					templ_7745c5c3_Err = outageTime(f, web.T(ctx, "End")).Render(ctx, templ_7745c5c3_Buffer)
+					if templ_7745c5c3_Err != nil {
+						return templ_7745c5c3_Err
+					}
+				}
+				templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 3, " ")
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}
@@ -197,7 +203,7 @@ func endOutageForm(f *web.Form, o outage) templ.Component {
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}
-				templ_7745c5c3_Err = web.Submit(web.T(ctx, "Resolve the outage"), outagesPath).Render(ctx, templ_7745c5c3_Buffer)
+				templ_7745c5c3_Err = web.Submit(o.endLabel(ctx), outagesPath).Render(ctx, templ_7745c5c3_Buffer)
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}

@@ -153,3 +153,30 @@ func (w outageCases) fees() {
 		w.of[id].want("after the next invoice of "+id, w.of[id].credited(), want)
 	}
 }
+
+func TestALineIsNotCreditedWhileItsNextReportIsDue(t *testing.T) {
+	w := newOutageWorld(t)
+	w.post("/v1/outages/compensation-rule", object{"minimum_minutes": 30, "planned_exempt": true})
+	healthy := &customer{client: w.client(), site: w.sandbox, t: t, id: "healthy"}
+	dead := &customer{client: w.client(), site: w.sandbox, t: t, id: "dead"}
+	healthy.connect("home")
+	dead.connect("home")
+	lines := []*homeLine{{login: healthy.id, port: "1"}, {login: dead.id, port: "2"}}
+	w.moveTo(april(10, 9, 0))
+	w.reportAll(lines, acctStart)
+	w.moveTo(april(10, 10, 0))
+	w.reportAll(lines, acctInterim)
+
+	w.moveTo(april(10, 10, 55))
+	id := dead.pastOutage(object{"scope": object{"nas": "bng"}}, april(10, 10, 2), april(10, 10, 50))
+	early := dead.compensate(id)
+	dead.want("before the hourly report", []any{early.Rows, early.Notes},
+		"[map[skipped:2] [{the line may still report traffic: compensate again two hours after the end}]]")
+
+	w.moveTo(april(10, 11, 0))
+	w.reportAll(lines[:1], acctInterim)
+	w.moveTo(april(10, 12, 51))
+	dead.awaitMeasure(id)
+	later := dead.compensate(id)
+	dead.want("48 minutes of the dead line alone", []any{later.Rows, later.Totals}, "[map[done:1] [{-0.04}]]")
+}

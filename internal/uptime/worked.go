@@ -4,9 +4,9 @@ import (
 	"meridian/internal/journal"
 )
 
-// longestInterval is the most seconds between two accounting requests that are not a silence. A daily record merges the
+// LongestInterval is the most seconds between two accounting requests that are not a silence. A daily record merges the
 // requests of one hour.
-const longestInterval = 75 * 60
+const LongestInterval = 75 * 60
 
 // Worked returns the times in which a usage record shows that its line worked. start is that of its session.
 //
@@ -20,7 +20,7 @@ func Worked(start int64, u *journal.UsageRecord) Spans {
 	countsBytes := u.CumulativeIn > 0 || u.CumulativeOut > 0
 	var worked []Span
 	for r := range u.Reports() {
-		silence := r.To-r.From > longestInterval && r.From > start
+		silence := r.To-r.From > LongestInterval && r.From > start
 		if !silence && (r.Octets > 0 || !countsBytes) {
 			worked = append(worked, Span{r.From, r.To})
 		}

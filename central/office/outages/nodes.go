@@ -81,6 +81,9 @@ func (s *service) book(ctx context.Context, tx store.Tx, a *regionactions.Action
 	}
 	o.UpdatedAt, o.ResolvedAt, o.ExpectedAt = s.Now(), new(time.Unix(said.Until, 0)), nil
 	o.Notice = standardNotice(ctx, web.Mark("If you are still offline, please restart your router."))
+	if o.cancelled() {
+		o.Notice = standardNotice(ctx, web.Mark("You do not need to do anything."))
+	}
 	o.History = append(o.History, Step{At: a.At, Kind: "resolved", Author: a.UserLogin, Text: a.Reason})
 	return "", s.publish(ctx, tx, &o, change{was: o.Regions, tell: true})
 }

@@ -15,6 +15,7 @@ import (
 	"meridian/central/office/care/frame"
 	"meridian/central/office/console"
 	"meridian/central/office/internal/outages/impact"
+	"meridian/internal/uptime"
 	"meridian/internal/web"
 )
 
@@ -66,9 +67,20 @@ func (v *impactView) notice() templ.Component {
 	case v.State == impact.Archived:
 		return web.Notice(web.Warn, "", web.T(r, "The usage of that time is archived. Restore it, and measure again."))
 	case v.State == impact.Done && v.Lines == 0:
-		return web.Notice(web.Warn, "", web.T(r, "No line matches. Check the NAS, the prefix and the tag."))
+		return web.Notice(web.Warn, web.T(r, "No line matches. Check the NAS, the prefix and the tag."),
+			web.T(r, "A line is found by its last session before the start."))
+	case v.NotBack > 0 && v.measuredEarly():
+		return web.Notice(web.Info, "", web.T(r, "A working line can show as not back until its NAS next reports it."))
 	}
 	return web.Group()
+}
+
+// measuredEarly reports whether the lines were measured before each had to report.
+func (v *impactView) measuredEarly() bool {
+	if v.MeasuredAt == nil || v.ResolvedAt == nil {
+		return false
+	}
+	return v.MeasuredAt.Sub(*v.ResolvedAt) <= uptime.LongestInterval*time.Second
 }
 
 func (v *impactView) tiles() []web.Tile {

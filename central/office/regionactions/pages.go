@@ -13,6 +13,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/office/console"
 	"meridian/internal/repairs"
+	"meridian/internal/uptime"
 	"meridian/internal/web"
 )
 
@@ -116,6 +117,8 @@ func subject(r *console.Request, a *RegionAction) web.Cell {
 	switch {
 	case a.Customer != "" && r.Can(access.CustomersRead):
 		c.Href = web.Path("/console/customers", a.Customer)
+	case a.Booked && (a.Kind == string(uptime.Declared) || a.Kind == string(uptime.Ended)) && r.Can(access.TicketsRead):
+		return web.Link(web.T(r, "Outage"), web.Path("/console/outages", a.Target))
 	case len(a.Changes) > 0:
 		c.Href = web.Path("/console/regions", a.Region)
 	}

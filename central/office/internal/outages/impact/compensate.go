@@ -86,10 +86,12 @@ const creditedBefore = "this time has already been credited"
 func (r *CompensationRule) takeLostTime(ctx context.Context, tx store.Tx, id, subscription string) (uptime.Spans, error) {
 	l, err := db.Row[struct {
 		Lost                     uptime.Spans
+		State                    string
 		Credited                 bool
 		MeasuredAt, PlannedUntil *time.Time
-	}](ctx, tx, "read a line's lost time", `SELECT l.lost, l.credited, o.measured_at, o.planned_until
+	}](ctx, tx, "read a line's lost time", `SELECT l.lost, l.state, l.credited, o.measured_at, o.planned_until
 		FROM outage_lines AS l JOIN outages AS o ON o.id = l.outage WHERE l.outage = $1 AND l.subscription = $2`, id, subscription)
+	measured := l.Lost
 	exempt := r.PlannedExempt && l.PlannedUntil != nil
 	if exempt {
 		l.Lost = l.Lost.Within(l.PlannedUntil.Unix(), math.MaxInt64)
@@ -107,10 +109,17 @@ func (r *CompensationRule) takeLostTime(ctx context.Context, tx store.Tx, id, su
 		return nil, refuse("planned work is exempt")
 	case l.Lost.Seconds() < max(60*r.MinimumMinutes, 1):
 		return nil, refuse("the line was down for less than the minimum")
+	case l.State == Down && mayStillReport(measured, *l.MeasuredAt):
+		return nil, refuse("the line may still report traffic: compensate again two hours after the end")
 	}
 	_, err = db.Exec(ctx, tx, "mark a line as credited",
 		`UPDATE outage_lines SET credited = true WHERE outage = $1 AND subscription = $2`, id, subscription)
 	return l.Lost, err
+}
+
+// mayStillReport reports whether a line's last silence is so short that its next accounting request may cover it.
+func mayStillReport(lost uptime.Spans, measuredAt time.Time) bool {
+	return measuredAt.Unix()-lost[len(lost)-1].From <= uptime.LongestInterval
 }
 
 // Forget discards the measurement of an outage whose scope or times were wrong. It refuses once a line is credited.

@@ -29,7 +29,7 @@ const Credits = `(SELECT l.account, l.region, l.nas, o.started_at, c.currency, c
 // Downtime returns a subquery for reports: the lost times of the outages between two SQL instants, in Unix seconds.
 // Time that two outages share is in one row only, so a row may end before it begins.
 func Downtime(from, to string) string {
-	return `(SELECT account, region, nas, planned, ended, greatest(began, max(ended) OVER (
+	return `(SELECT subscription, account, region, nas, planned, ended, greatest(began, max(ended) OVER (
 			PARTITION BY subscription ORDER BY began, outage ROWS BETWEEN UNBOUNDED PRECEDING AND 1 PRECEDING)) AS began
 		FROM (SELECT l.outage, l.subscription, l.account, l.region, l.nas, o.planned_until IS NOT NULL AS planned,
 				(t.span ->> 'from')::INT8 AS began, (t.span ->> 'to')::INT8 AS ended

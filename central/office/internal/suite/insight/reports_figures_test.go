@@ -87,14 +87,16 @@ var figures = map[string]string{
 
 	"availability?by=none&customer=ann": `10800 0 1 99.5536; = 10800 0 1 99.5536`,
 	"compensation?by=none&customer=ann": `EUR 0.20 2 10800 0 1 99.5536; = EUR 0.20 2 10800 0 1 99.5536`,
+	// Ann lost two hours at one NAS and a further hour at another, so they share her month as 2 to 1.
+	"availability?by=nas&customer=ann": `nas-1 7200 0 1 99.5536; nas-2 3600 0 0 99.5536; = 10800 0 1 99.5536`,
 
 	"terminations": `1 1; price 1 1; = 2 2`,
 }
 
 func TestReports(t *testing.T) {
 	w := newReportsWorld(t)
-	w.lose("02-10 12:00")
-	w.lose("02-10 13:00")
+	w.lose("02-10 12:00", "nas-1")
+	w.lose("02-10 13:00", "nas-2")
 	w.refuse("02-03", 3)
 	w.refuse("02-04", 5)
 	w.refuse("02-04", 5)
@@ -108,13 +110,13 @@ func TestReports(t *testing.T) {
 }
 
 // lose stores an outage in which ann lost two hours, and got 0.10.
-func (w *reportsWorld) lose(when string) {
+func (w *reportsWorld) lose(when, nas string) {
 	from, to := at(when), at(when).Add(2*time.Hour)
 	lost := uptime.Spans{{From: from.Unix(), To: to.Unix()}}
 	w.Exec(`INSERT INTO outages (id, title, regions, notice, history, started_at, updated_at, resolved_at)
 		VALUES ($1, '', '{north}', '{}', '[]', $2, $2, $3)`, when, from, to)
 	w.Exec(`INSERT INTO outage_lines (outage, subscription, account, region, nas, state, lost, lost_seconds)
-		VALUES ($1, 's-ann', 'a-ann', 'north', 'nas-1', 'back', $2, 7200)`, when, lost)
+		VALUES ($1, 's-ann', 'a-ann', 'north', $3, 'back', $2, 7200)`, when, lost, nas)
 	w.Tx((&losttime.Credit{Account: "a-ann", Subscription: "s-ann", Outage: when, Currency: "EUR", Lost: lost,
 		Given: 100_000}).Save)
 }
