@@ -56,7 +56,7 @@ func (a *audit) checkClaims(b *CentreBucket, unleased wide) {
 			a.v1.fail("receivable %s on bucket %s shows %d owed and %d paid, but its journals show %s and %s", c.ID, b.ID, c.Amount, c.Served, j.owed, j.served)
 		}
 	}
-	if open != (wide{}) && unleased != (wide{}) {
+	if b.couldPay(open, unleased) {
 		a.v1.fail("bucket %s: receivables of %s are unpaid while %s is unleased: receivables must be paid first", b.ID, open, unleased)
 	}
 	a.checkCredit(b, open)

@@ -20,3 +20,19 @@ func (a *audit) checkCredit(b *CentreBucket, open wide) {
 		a.v1.fail("bucket %s collects %s, of which %d is overrun, but the account owes only %s", b.ID, open, b.Owed, booked)
 	}
 }
+
+// couldPay reports whether a bucket keeps an unleased amount that should have paid its open claims. Fees outside a usage
+// limit are paid only from money beyond the limit, which stays unleased once the account's last service has ended.
+func (b *CentreBucket) couldPay(open, unleased wide) bool {
+	if open == (wide{}) || unleased == (wide{}) {
+		return false
+	}
+	if open != wideOf(b.UncountedFees) {
+		return true
+	}
+	credit := wideOf(b.CreditLimit)
+	for _, l := range b.Leases {
+		credit = credit.plus(l.B - l.P) // what a region has lent is repaid before those fees
+	}
+	return credit.minus(unleased).negative()
+}

@@ -69,8 +69,9 @@ type CentreBucket struct {
 	Leases            []LeaseTotals
 	Claims            []ClaimTotals // served ones too
 
-	CreditLimit int64 // with a promised payment
-	Owed        int64 // overrun and unpaid fees that the bucket has yet to pay
+	CreditLimit   int64 // with a promised payment
+	Owed          int64 // overrun and unpaid fees that the bucket has yet to pay
+	UncountedFees int64 // the part of Owed that a usage limit leaves out
 }
 
 // ErrRow is wrapped by an error of Entries that tells of a row whose columns are not
