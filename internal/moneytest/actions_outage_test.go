@@ -13,8 +13,8 @@ const (
 
 // outage is what an account has for a time without the centre.
 type outage struct {
-	card     *card    // bought, and not redeemed
-	redeemed []amount // in the region, and not booked
+	card     *card        // bought, and not redeemed
+	redeemed []redemption // in the region, and not booked
 	lent     []lending
 }
 
@@ -28,15 +28,37 @@ type lending struct {
 	sum amount
 }
 
+type redemption struct {
+	sum amount
+	on  day // its value date
+}
+
 // bookVouchers makes the vouchers that the region has redeemed payments, once it is connected.
 func (a *account) bookVouchers() {
 	if a.offline {
 		return
 	}
-	for _, sum := range a.redeemed {
-		a.receive(sum, 0, nil)
+	for _, r := range a.redeemed {
+		before := map[*debt]amount{}
+		for _, d := range a.debts {
+			before[d] = d.open
+		}
+		a.receive(r.sum, 0, nil)
+		for _, d := range a.debts {
+			if d.lateFee != nil && r.on < d.lateFee.due {
+				a.reviewLateFee(d, before[d]-d.open)
+			}
+		}
 	}
 	a.redeemed = nil
+}
+
+// reviewLateFee computes a fee again, because a part of its debt had been paid before the fee's day.
+func (a *account) reviewLateFee(d *debt, paid amount) {
+	d.lateAmount -= paid
+	if back := d.lateFee.creditable() - a.share(d.lateAmount, latePercent, 100, false); back > 0 {
+		a.creditNote(d.lateFee, a.spread(d.lateFee, back))
+	}
 }
 
 func buyVoucher(t *turn) string {
@@ -83,7 +105,7 @@ func redeemInRegion(t *turn) string {
 		t.same("the node redeems the voucher again", atNode(), false)
 	}
 	t.same("the node's error", node.err, nil)
-	t.card, t.redeemed = nil, append(t.redeemed, c.value)
+	t.card, t.redeemed = nil, append(t.redeemed, redemption{c.value, t.today})
 	t.bookVouchers()
 	return fmt.Sprintf("redeem a bound voucher of %s %s", c.value, where)
 }
