@@ -288,6 +288,9 @@ func (t *turn) endedOn(lastDay day, how string) string {
 	if sum := t.service.exitFee(lastDay); sum > 0 {
 		how += " within the term"
 		t.book(&charge{kind: manual, exact: sum, code: t.service.plan.code, from: t.today})
+		if t.service.plan.net { // the tax of the refund may be credited before or after this fee
+			t.limit.inexact = true
+		}
 	}
 	if len(t.services) == 0 {
 		t.invoice()
