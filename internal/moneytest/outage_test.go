@@ -135,8 +135,9 @@ func TestAFaultThatTheNOCDeclaresOfflineIsCreditedOnce(t *testing.T) {
 	c.awaitMeasure(id)
 	b.Open("/console/nas/bng")
 	b.Check("nas")
-	b.Open("/console/outages/" + id)
-	b.See("Affected lines 200", "Not back 1", "line000")
+	b.Open("/console/region-actions?show=all&kind=outage_declared")
+	b.Click("Outage")
+	b.See("Affected lines 200", "Not back 1", "line000", "until its NAS next reports it")
 	b.Click("Preview the compensation")
 	c.approveNewest(b)
 

@@ -118,7 +118,7 @@ func subject(r *console.Request, a *RegionAction) web.Cell {
 	case a.Customer != "" && r.Can(access.CustomersRead):
 		c.Href = web.Path("/console/customers", a.Customer)
 	case a.Booked && (a.Kind == string(uptime.Declared) || a.Kind == string(uptime.Ended)) && r.Can(access.TicketsRead):
-		return web.Link(web.T(r, "Outage"), web.Path("/console/outages", a.Target))
+		return web.Cell{Text: web.T(r, "Outage"), Href: web.Path("/console/outages", a.Target), Export: a.Target}
 	case len(a.Changes) > 0:
 		c.Href = web.Path("/console/regions", a.Region)
 	}
