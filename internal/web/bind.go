@@ -24,7 +24,12 @@ import (
 //
 // The tag form:"-" leaves a field out, and so does any other type.
 func Bind[T any](ctx context.Context, f *Form, in T) T {
-	eachField(reflect.ValueOf(&in).Elem(), "", func(name, tag string, field reflect.Value) {
+	f.bind(ctx, &in)
+	return in
+}
+
+func (f *Form) bind(ctx context.Context, in any) {
+	eachField(reflect.ValueOf(in).Elem(), "", func(name, tag string, field reflect.Value) {
 		if !f.Values.Has(name) || !field.IsZero() {
 			return
 		}
@@ -34,7 +39,6 @@ func Bind[T any](ctx context.Context, f *Form, in T) T {
 			field.Set(p)
 		}
 	})
-	return in
 }
 
 // Fill is the reverse of Bind: it gives the form the values of a struct, or of a pointer to one.

@@ -163,9 +163,28 @@ type Column[T any] struct {
 	Hide    bool
 }
 
-// Shown returns the columns that are not hidden.
-func Shown[T any](columns []Column[T]) []Column[T] {
-	return slices.DeleteFunc(slices.Clone(columns), func(c Column[T]) bool { return c.Hide })
+// Grid is a table whose cells are found by the row's number. Code that takes a Grid is compiled once, and not for
+// each type of row.
+type Grid struct {
+	Columns []Column[int]
+	Rows    int
+}
+
+// GridOf binds rows to the columns that are not hidden.
+func GridOf[T any](columns []Column[T], rows []T) Grid {
+	g := Grid{Rows: len(rows)}
+	for _, c := range columns {
+		if !c.Hide {
+			cell := func(row int) Cell { return c.Cell(rows[row]) }
+			g.Columns = append(g.Columns, Column[int]{Title: c.Title, Cell: cell, Sort: c.Sort, Numeric: c.Numeric})
+		}
+	}
+	return g
+}
+
+// Table shows rows in columns. Without rows it shows the text empty, which should say what to do next.
+func Table[T any](columns []Column[T], rows []T, empty string) templ.Component {
+	return GridOf(columns, rows).Table(empty)
 }
 
 // sortState returns the value of aria-sort for a column, and the address that a click on its head opens.

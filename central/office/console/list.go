@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/url"
 	"path"
+	"slices"
 	"strconv"
 	"time"
 
@@ -66,8 +67,47 @@ type Export struct {
 
 // Serve responds with the page, or with a file if the parameter export is csv or xlsx.
 func (l List[T]) Serve(r *Request) error {
+	read := func(target string, query url.Values, export bool) (_ listPage, err error) {
+		var page api.List[T]
+		if l.Fetch != nil {
+			page, err = l.Fetch(query)
+		} else {
+			err = r.Get(target, &page)
+		}
+		columns := l.Columns
+		if export && l.ExportColumns != nil {
+			columns = l.ExportColumns
+		}
+		return listPage{web.GridOf(columns, page.Items), page.Next}, err
+	}
+	return list{
+		title: l.Title, path: l.Path, empty: l.Empty, filters: l.Filters, actions: l.Actions,
+		personal: l.Personal, noExport: l.NoExport, live: l.Live,
+		header: l.Header, above: l.Above, lead: l.Lead, read: read, count: l.Count,
+	}.serve(r)
+}
+
+// list is a List without the type of its rows, so that its code is compiled once.
+type list struct {
+	title, path, empty  string
+	filters             []web.Field
+	actions             []web.Action
+	personal, noExport  bool
+	live                time.Duration
+	header, above, lead templ.Component
+
+	read  func(target string, query url.Values, export bool) (listPage, error)
+	count func(query url.Values) (n int, more bool, err error)
+}
+
+type listPage struct {
+	web.Grid
+	next string
+}
+
+func (l list) serve(r *Request) error {
 	query, filtered := url.Values{}, false
-	for _, f := range l.Filters {
+	for _, f := range l.filters {
 		if value := r.Query(f.Name); value != "" {
 			query.Set(f.Name, value)
 			filtered = filtered || !f.Required
@@ -77,16 +117,16 @@ func (l List[T]) Serve(r *Request) error {
 		query.Set("sort", sort)
 	}
 	// A link on another site must not use up the user's export limit.
-	if format := r.Query("export"); format != "" && !l.NoExport && r.HTTP.Header.Get("Sec-Fetch-Site") != "cross-site" {
+	if format := r.Query("export"); format != "" && !l.noExport && r.HTTP.Header.Get("Sec-Fetch-Site") != "cross-site" {
 		return l.export(r, query, format)
 	}
 
 	if r.Query("only") == "count" {
 		return l.serveCount(r, query)
 	}
-	page, err := l.fetch(r, query, r.Query("after"), PageSize)
-	view := listView[T]{List: l, page: page, empty: cmp.Or(l.Empty, web.T(r, "There is nothing here yet.")),
-		export: !l.NoExport && len(page.Items) > 0 && (!l.Personal || r.Can(access.CustomersExport))}
+	page, err := l.fetch(query, r.Query("after"), PageSize, false)
+	view := listView{list: l, page: page, emptyText: cmp.Or(l.empty, web.T(r, "There is nothing here yet.")),
+		export: !l.noExport && page.Rows > 0 && (!l.personal || r.Can(access.CustomersExport))}
 	switch {
 	case fault.Is(err, fault.Invalid):
 		r.Status, view.problem = http.StatusBadRequest, r.Explain(err)
@@ -95,31 +135,31 @@ func (l List[T]) Serve(r *Request) error {
 	case err != nil:
 		return err
 	case filtered:
-		view.empty = web.T(r, "Nothing matches these filters. Change or clear them.")
+		view.emptyText = web.T(r, "Nothing matches these filters. Change or clear them.")
 	}
-	counts := l.Live == 0 || l.Lead == nil // a live list's lead has its total
+	counts := l.live == 0 || l.lead == nil // a live list's lead has its total
 	if counts && r.Query("after") == "" {
-		view.count = countText(r, len(page.Items), page.Next != "")
+		view.countText = countText(r, page.Rows, page.next != "")
 	}
-	if counts && (page.Next != "" || r.Query("after") != "") {
+	if counts && (page.next != "" || r.Query("after") != "") {
 		view.countLater = web.Here(r, "after", "", "only", "count")
 	}
-	if view.Header == nil {
-		view.Header = web.Header(web.Head{Title: l.Title, Actions: l.Actions})
+	if view.header == nil {
+		view.header = web.Header(web.Head{Title: l.title, Actions: l.actions})
 	}
-	return r.Render(l.Title, view.Header, l.Above, listCard(view))
+	return r.Render(l.title, view.header, l.above, listCard(view))
 }
 
-type listView[T any] struct {
-	List[T]
-	page              api.List[T]
-	empty, problem    string
-	count, countLater string
-	export            bool
+type listView struct {
+	list
+	page                  listPage
+	emptyText, problem    string
+	countText, countLater string
+	export                bool
 }
 
-func (l List[T]) fetch(r *Request, filters url.Values, after string, limit int) (page api.List[T], err error) {
-	target, err := url.Parse(l.Path)
+func (l list) fetch(filters url.Values, after string, limit int, export bool) (page listPage, err error) {
+	target, err := url.Parse(l.path)
 	if err != nil {
 		return page, err
 	}
@@ -129,19 +169,15 @@ func (l List[T]) fetch(r *Request, filters url.Values, after string, limit int) 
 	if after != "" {
 		query.Set("after", after)
 	}
-	if l.Fetch != nil {
-		return l.Fetch(query)
-	}
 	target.RawQuery = query.Encode()
-	err = r.Get(target.String(), &page)
-	return page, err
+	return l.read(target.String(), query, export)
 }
 
-func (l List[T]) export(r *Request, query url.Values, format string) error {
+func (l list) export(r *Request, query url.Values, format string) error {
 	if format != "csv" && format != "xlsx" {
 		return fault.Bad("export", format, web.T(r, "A list can be exported as csv or xlsx."), "")
 	}
-	if l.Personal && !r.Can(access.CustomersExport) {
+	if l.personal && !r.Can(access.CustomersExport) {
 		return r.forbidden(access.CustomersExport)
 	}
 	table, err := l.table(r, query)
@@ -157,7 +193,7 @@ func (l List[T]) export(r *Request, query url.Values, format string) error {
 		return err
 	}
 	if allow := r.console.BeforeExport; allow != nil {
-		if err := allow(r, Export{Page: r.HTTP.URL.EscapedPath(), Format: format, Rows: len(table.Rows), Personal: l.Personal}); err != nil {
+		if err := allow(r, Export{Page: r.HTTP.URL.EscapedPath(), Format: format, Rows: len(table.Rows), Personal: l.personal}); err != nil {
 			return err
 		}
 	}
@@ -166,27 +202,22 @@ func (l List[T]) export(r *Request, query url.Values, format string) error {
 }
 
 // table reads all pages. Columns without a title hold buttons, and are left out.
-func (l List[T]) table(r *Request, query url.Values) (table tabular.Table, err error) {
-	source := l.Columns
-	if l.ExportColumns != nil {
-		source = l.ExportColumns
-	}
-	var columns []web.Column[T]
-	for _, c := range web.Shown(source) {
-		if c.Title != "" {
-			columns = append(columns, c)
-			table.Header, table.Numeric = append(table.Header, web.Plain(c.Title)), append(table.Numeric, c.Numeric)
-		}
-	}
+func (l list) table(r *Request, query url.Values) (table tabular.Table, err error) {
 	for after := ""; ; {
-		page, err := l.fetch(r, query, after, exportBatch)
+		page, err := l.fetch(query, after, exportBatch, true)
 		if err != nil {
 			return table, err
 		}
-		for _, item := range page.Items {
+		columns := slices.DeleteFunc(page.Columns, func(c web.Column[int]) bool { return c.Title == "" })
+		if after == "" {
+			for _, c := range columns {
+				table.Header, table.Numeric = append(table.Header, web.Plain(c.Title)), append(table.Numeric, c.Numeric)
+			}
+		}
+		for n := range page.Rows {
 			row := make([]string, len(columns))
 			for i, c := range columns {
-				row[i] = c.Cell(item).Exported()
+				row[i] = c.Cell(n).Exported()
 			}
 			table.Rows = append(table.Rows, row)
 		}
@@ -195,7 +226,7 @@ func (l List[T]) table(r *Request, query url.Values) (table tabular.Table, err e
 				web.T(r, "An export holds at most {limit} rows. Narrow the list with filters.",
 					web.Number(r, MaxExportRows)), "")
 		}
-		if after = page.Next; after == "" {
+		if after = page.next; after == "" {
 			return table, nil
 		}
 	}

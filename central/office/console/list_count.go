@@ -11,22 +11,22 @@ import (
 const maxCounted = 1000
 
 // serveCount responds with the count of a list of several pages. The browser asks for it after the page has loaded.
-func (l List[T]) serveCount(r *Request, query url.Values) error {
-	if l.Count == nil {
-		l.Count = func(query url.Values) (int, bool, error) { return l.countRows(r, query) }
+func (l list) serveCount(r *Request, query url.Values) error {
+	if l.count == nil {
+		l.count = l.countRows
 	}
-	n, more, err := l.Count(query)
+	n, more, err := l.count(query)
 	if err != nil {
 		return err
 	}
 	return r.Fragment(countView(countText(r, n, more), ""))
 }
 
-func (l List[T]) countRows(r *Request, query url.Values) (n int, more bool, _ error) {
+func (l list) countRows(query url.Values) (n int, more bool, _ error) {
 	for after := ""; ; {
-		page, err := l.fetch(r, query, after, exportBatch)
-		n, after = n+len(page.Items), page.Next
-		if err != nil || after == "" || len(page.Items) == 0 || n >= maxCounted {
+		page, err := l.fetch(query, after, exportBatch, false)
+		n, after = n+page.Rows, page.next
+		if err != nil || after == "" || page.Rows == 0 || n >= maxCounted {
 			return n, after != "", err
 		}
 	}
