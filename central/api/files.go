@@ -39,7 +39,7 @@ type File struct {
 // GetFile adds a GET route that responds with a file of a media type. Tags of the kind `needs` cannot
 // apply to a file: name every permission in op, or leave data out in the handler.
 func GetFile[In any](a *API, op Op, mediaType string, fn Reader[In, File]) {
-	route := readRoute(a, http.MethodGet, op, fn)
+	route := a.readRoute(http.MethodGet, op, fn)
 	route.Out, route.MediaType = reflect.TypeFor[string](), mediaType
 	a.add(route)
 }

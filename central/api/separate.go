@@ -27,7 +27,7 @@ func (a *API) Separate(gate Gate) *API {
 
 // Command adds a write whose handler opens its own transactions, and so does its own audit and replay by Call.Key.
 func Command[In, Out any](a *API, op Op, fn Reader[In, Out]) {
-	route := readRoute(a, http.MethodPost, op, fn)
+	route := a.readRoute(http.MethodPost, op, fn)
 	route.Changes = true
 	a.add(route)
 }

@@ -78,54 +78,64 @@ type Writer[In, Out any] func(ctx context.Context, tx store.Tx, c *Call, in In) 
 
 // Get adds a GET route. In has fields tagged path or query.
 func Get[In, Out any](a *API, op Op, fn Reader[In, Out]) {
-	a.add(readRoute(a, http.MethodGet, op, fn))
+	a.add(a.readRoute(http.MethodGet, op, fn))
 }
 
 // Query adds a POST route that changes nothing, such as a preview. It responds with 200.
 func Query[In, Out any](a *API, op Op, fn Reader[In, Out]) {
-	a.add(readRoute(a, http.MethodPost, op, fn))
+	a.add(a.readRoute(http.MethodPost, op, fn))
 }
 
 // Post adds a write. It responds with 201. A JSON field of In is required unless it is omitempty.
-func Post[In, Out any](a *API, op Op, fn Writer[In, Out]) { a.add(writeRoute(a, op, fn)) }
+func Post[In, Out any](a *API, op Op, fn Writer[In, Out]) { a.add(a.writeRoute(op, fn)) }
 
 // ReplaceGet puts a new handler in the place of a registered GET route.
 func ReplaceGet[In, Out any](a *API, op Op, fn Reader[In, Out]) {
-	a.replace(readRoute(a, http.MethodGet, op, fn))
+	a.replace(a.readRoute(http.MethodGet, op, fn))
 }
 
 // ReplacePost puts a new handler in the place of a registered write.
-func ReplacePost[In, Out any](a *API, op Op, fn Writer[In, Out]) { a.replace(writeRoute(a, op, fn)) }
+func ReplacePost[In, Out any](a *API, op Op, fn Writer[In, Out]) { a.replace(a.writeRoute(op, fn)) }
 
 func (r request) call() *Call {
 	return &Call{User: r.user, From: r.from, Key: r.key, Approved: r.approved}
 }
 
-func readRoute[In, Out any](a *API, method string, op Op, fn Reader[In, Out]) *Route {
-	route := &Route{Op: op, Method: method, In: reflect.TypeFor[In](), Out: reflect.TypeFor[Out]()}
-	input := a.newInput(route)
+// readRoute takes a Reader. It calls it by reflection, so that this code is compiled once and not for every route.
+func (a *API) readRoute(method string, op Op, reader any) *Route {
+	fn := reflect.ValueOf(reader)
+	route := &Route{Op: op, Method: method, In: fn.Type().In(2), Out: fn.Type().Out(0)}
+	input, inType := a.newInput(route), route.In
 	route.read = func(r *http.Request, req request) (any, error) {
-		var in In
-		if err := input.read(req, &in); err != nil {
+		in := reflect.New(inType)
+		if err := input.read(req, in.Interface()); err != nil {
 			return nil, err
 		}
-		return fn(r.Context(), req.call(), in)
+		return invoke(fn, reflect.ValueOf(r.Context()), reflect.ValueOf(req.call()), in.Elem())
 	}
 	return route
 }
 
-func writeRoute[In, Out any](a *API, op Op, fn Writer[In, Out]) *Route {
-	route := &Route{Op: op, Method: http.MethodPost, Changes: true, In: reflect.TypeFor[In](), Out: reflect.TypeFor[Out]()}
-	input := a.newInput(route)
+// writeRoute is readRoute for a Writer.
+func (a *API) writeRoute(op Op, writer any) *Route {
+	fn := reflect.ValueOf(writer)
+	route := &Route{Op: op, Method: http.MethodPost, Changes: true, In: fn.Type().In(3), Out: fn.Type().Out(0)}
+	input, inType := a.newInput(route), route.In
 	route.write = func(ctx context.Context, tx store.Tx, req request) (outcome, error) {
-		var in In
-		if err := input.read(req, &in); err != nil {
+		in := reflect.New(inType)
+		if err := input.read(req, in.Interface()); err != nil {
 			return outcome{}, err
 		}
 		c := req.call()
-		out, err := fn(ctx, tx, c, in)
+		out, err := invoke(fn, reflect.ValueOf(ctx), reflect.ValueOf(tx), reflect.ValueOf(c), in.Elem())
 		return outcome{object: c.Object, before: c.Before, after: out, audited: c.After, stored: c.Stored,
 			moved: c.Moved, second: c.NeedsSecond, held: c.Held, approver: c.Approver}, err
 	}
 	return route
+}
+
+func invoke(handler reflect.Value, args ...reflect.Value) (any, error) {
+	results := handler.Call(args)
+	err, _ := results[1].Interface().(error)
+	return results[0].Interface(), err
 }

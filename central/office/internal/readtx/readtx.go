@@ -25,7 +25,15 @@ func Wrap[Call, In, Out any](
 	db store.Runner, name string, fn func(context.Context, store.Tx, Call, In) (Out, error),
 ) func(context.Context, Call, In) (Out, error) {
 	return func(ctx context.Context, c Call, in In) (Out, error) {
-		return store.Read(ctx, db, name, func(ctx context.Context, tx store.Tx) (Out, error) { return fn(ctx, tx, c, in) })
+		var out, zero Out // store.Read would do the same, and be compiled again for each route
+		err := db.View(ctx, name, func(ctx context.Context, tx store.Tx) (err error) {
+			out, err = fn(ctx, tx, c, in)
+			return err
+		})
+		if err != nil {
+			return zero, err
+		}
+		return out, nil
 	}
 }
 
