@@ -50,7 +50,7 @@ func (s *Stats) Refused() map[store.Cause]uint64 {
 // DB is a pool of connections to one database. It is safe for concurrent use.
 type DB struct {
 	cfg   Config
-	pool  *pgxpool.Pool
+	pool  connPool
 	stats Stats
 	busy  *busyTimes
 
@@ -102,7 +102,7 @@ func Open(ctx context.Context, url string, cfg Config) (*DB, error) {
 	db.session = &session{limits: cfg.limits(), planner: planByIndex(), history: &db.history}
 	db.session.configure(pc)
 	prepareFailover(&pc.ConnConfig.Config, url)
-	pool, err := pgxpool.NewWithConfig(ctx, pc)
+	pool, err := newPool(ctx, pc)
 	if err != nil {
 		return nil, fmt.Errorf("open the database: %w", connected(err))
 	}
@@ -191,11 +191,7 @@ type PoolStats struct {
 }
 
 // Pool reads the pool's figures.
-func (db *DB) Pool() PoolStats {
-	st := db.pool.Stat()
-	return PoolStats{InUse: int(st.AcquiredConns()), Idle: int(st.IdleConns()), Max: int(st.MaxConns()),
-		Waits: uint64(st.EmptyAcquireCount()), GivenUp: uint64(st.CanceledAcquireCount()), Waited: st.EmptyAcquireWaitTime()}
-}
+func (db *DB) Pool() PoolStats { return db.pool.stats() }
 
 // The Stores of a transaction.
 func (db *DB) Access(t store.Tx) access.Store       { return accessStore{db.in(t)} }

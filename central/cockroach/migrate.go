@@ -67,7 +67,7 @@ func (db *DB) MigrateWith(ctx context.Context, with seam.Migration) error {
 }
 
 func (m *migrator) run(ctx context.Context) error {
-	conn, err := m.db.pool.Acquire(ctx)
+	conn, err := m.db.pool.acquire(ctx)
 	if err != nil {
 		return fmt.Errorf("migrate: %w", connected(err))
 	}

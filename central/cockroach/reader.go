@@ -10,7 +10,6 @@ import (
 	"strings"
 
 	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgxpool"
 
 	"meridian/central/archive"
 	"meridian/central/buckets"
@@ -26,7 +25,7 @@ const readerPage = 1000
 // verify.CentreReader. It holds a connection until Close and is not safe for
 // concurrent use.
 type Reader struct {
-	conn *pgxpool.Conn
+	conn pooledConn
 	t    *tx
 }
 
@@ -34,7 +33,7 @@ var _ verify.CentreReader = (*Reader)(nil)
 
 // Reader opens a view of this instant.
 func (db *DB) Reader(ctx context.Context) (*Reader, error) {
-	conn, err := db.pool.Acquire(ctx)
+	conn, err := db.pool.acquire(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("open a view of the centre: %w", classify(err))
 	}

@@ -48,7 +48,7 @@ func (db *DB) openReports(ctx context.Context, pc *pgxpool.Config, own *session)
 	own.configure(pc)
 	// A report's best plan depends on its filters, so no plan is kept.
 	pc.ConnConfig.DefaultQueryExecMode = pgx.QueryExecModeDescribeExec
-	pool, err := pgxpool.NewWithConfig(ctx, pc)
+	pool, err := newPool(ctx, pc)
 	if err != nil {
 		return nil, fmt.Errorf("open the reporting pool: %w", err)
 	}

@@ -183,7 +183,7 @@ func pause(ctx context.Context, attempt int) error {
 }
 
 func (db *DB) attempt(ctx context.Context, op string, n int, t *tx, fn func(ctx context.Context, tx store.Tx) error) error {
-	conn, err := db.pool.Acquire(ctx)
+	conn, err := db.pool.acquire(ctx)
 	if err != nil {
 		return fmt.Errorf("%s: %w", op, connected(err))
 	}

@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgxpool"
 
 	"meridian/central/store"
 )
@@ -45,7 +44,7 @@ type Probe struct {
 // While the statement fails, all work is woken at its own interval.
 type Watcher struct {
 	db   *DB
-	pool *pgxpool.Pool
+	pool connPool
 	log  *slog.Logger
 	well atomic.Bool
 
@@ -79,7 +78,7 @@ func (db *DB) StartWatcher(ctx context.Context, log *slog.Logger) (*Watcher, err
 	}
 	own.pooled.Store(db.session.pooled.Load())
 	own.configure(pc)
-	pool, err := pgxpool.NewWithConfig(ctx, pc)
+	pool, err := newPool(ctx, pc)
 	if err != nil {
 		return nil, fmt.Errorf("open the watcher's connection: %w", err)
 	}
@@ -184,19 +183,22 @@ func (w *Watcher) look(ctx context.Context, watches []*watch) error {
 
 // query reads one row. Behind a pooler, its transaction sets the pool's isolation level and parameters itself.
 func (w *Watcher) query(ctx context.Context, sql string, args []any, into ...any) error {
-	return w.pool.AcquireFunc(ctx, func(c *pgxpool.Conn) error {
-		var batch pgx.Batch
-		local := stateOf(c.Conn().PgConn()).local
-		if local != "" {
-			batch.Queue("BEGIN ISOLATION LEVEL READ COMMITTED")
-			batch.Queue(local)
-		}
-		batch.Queue(sql, args...).QueryRow(func(r pgx.Row) error { return r.Scan(into...) })
-		if local != "" {
-			batch.Queue("COMMIT") // after an error, the pool closes the connection
-		}
-		return c.SendBatch(ctx, &batch).Close()
-	})
+	c, err := w.pool.acquire(ctx)
+	if err != nil {
+		return err
+	}
+	defer c.Release()
+	var batch pgx.Batch
+	local := stateOf(c.Conn().PgConn()).local
+	if local != "" {
+		batch.Queue("BEGIN ISOLATION LEVEL READ COMMITTED")
+		batch.Queue(local)
+	}
+	batch.Queue(sql, args...).QueryRow(func(r pgx.Row) error { return r.Scan(into...) })
+	if local != "" {
+		batch.Queue("COMMIT") // after an error, the pool closes the connection
+	}
+	return c.Conn().SendBatch(ctx, &batch).Close()
 }
 
 // forget has all work woken at its next turn, because the database may be another one by then.
