@@ -2,8 +2,8 @@ package demo
 
 import (
 	"context"
+	"errors"
 	"fmt"
-	"sync/atomic"
 	"time"
 
 	"meridian/cmd/meridian/plant"
@@ -29,19 +29,26 @@ func (d *demo) makeHistory(ctx context.Context) error {
 	if !d.plant.History.Pending() {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, showcaseTimeout)
-	defer cancel()
+	ctx, progress, stopWatching := watchProgress(ctx, showcaseTimeout, d.sandboxDay)
+	defer stopWatching()
 	if err := d.startSouth(ctx); err != nil {
 		return err
 	}
 	return d.step("history", func() (string, error) {
-		var at atomic.Value
-		at.Store("")
-		stop := d.out.watch(func() string { return fmt.Sprint("  history      ", at.Load()) })
+		stop := d.out.watch(func() string { return "  history      " + progress() })
 		defer stop()
-		err := showcase.MakeHistory(ctx, d.plant, func(t time.Time) { at.Store(t.Format(time.DateOnly)) })
+		err := showcase.MakeHistory(ctx, d.plant, func(time.Time) {})
+		if err != nil && errors.Is(context.Cause(ctx), errStalled) {
+			err = fmt.Errorf("the clock has stayed at %s for %.0f minutes (%s): read the logs, then continue with --dir %s",
+				progress(), showcaseTimeout.Minutes(), err.Error(), d.plant.Dir)
+		}
 		return "twelve months of customers, traffic, invoices and payments", err
 	})
+}
+
+func (d *demo) sandboxDay(ctx context.Context) (string, error) {
+	clock, err := d.plant.Centre.Clock(ctx)
+	return clock.Now.UTC().Format(time.DateOnly), err
 }
 
 func (d *demo) startSouth(ctx context.Context) error {
