@@ -69,8 +69,12 @@ func empty(ctx context.Context, dbURL string) error {
 		return err
 	}
 	defer conn.Close(context.WithoutCancel(ctx))
-	found, err := conn.Query(ctx, `SELECT table_name FROM information_schema.tables
-		WHERE table_schema = 'public' AND table_type = 'BASE TABLE' AND table_name NOT IN ('schema_migrations', 'schema_lease') ORDER BY table_name`)
+	tables := `SELECT table_name FROM information_schema.tables
+		WHERE table_schema = 'public' AND table_type = 'BASE TABLE' AND table_name NOT IN ('schema_migrations', 'schema_lease')`
+	if conn.PgConn().ParameterStatus("crdb_version") == "" { // most tables have never had a row
+		tables += ` AND pg_relation_size(to_regclass('public.' || quote_ident(table_name))) > 0`
+	}
+	found, err := conn.Query(ctx, tables+` ORDER BY table_name`)
 	if err != nil {
 		return err
 	}
