@@ -130,6 +130,8 @@ func TestRolledBackDirectoryIsRefused(t *testing.T) {
 
 // Only the log is rolled back, and nobody else is there to tell: the node's own
 // book does.
+//
+//meridian:deep
 func TestLogBehindTheBookIsRefused(t *testing.T) {
 	r := newRegion(t, 1)
 	r.signedByAll(1)

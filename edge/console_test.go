@@ -153,6 +153,7 @@ func TestConsoleFindsAndEndsSessions(t *testing.T) {
 	v.expect(ann+"&how=clear", confirm, http.StatusOK, "already ended")
 }
 
+//meridian:deep
 func TestConsoleWithoutQuorum(t *testing.T) {
 	r := newNOCRegion(t, 3)
 	r.strictNAS()

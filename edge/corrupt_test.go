@@ -53,6 +53,7 @@ func flip(b []byte, from, n int) []byte {
 // removed and added again it has everything that was acknowledged.
 //
 //meridian:deep
+//meridian:norace
 func TestNodeWithARottenFileIsRefusedAndReplaced(t *testing.T) {
 	const i = 2
 	r := bareRegion(t, 3)

@@ -66,6 +66,8 @@ func TestNodeStartsWithoutItsBookOfHeads(t *testing.T) {
 
 // Every node's ledger has rotted, each in another place, so none can open its store: started
 // together they give each other what they lack, and the region serves.
+//
+//meridian:deep
 func TestRegionWhoseNodesAllLostEntriesHeals(t *testing.T) {
 	r := newRegion(t, 3)
 	r.feedFlatRate()

@@ -188,6 +188,8 @@ func (r *region) check(tr *traffic) {
 // A region grows from one node to five and shrinks back to one while accounting goes
 // on; a dead node is replaced. Nothing acknowledged is lost, every replica is equal,
 // and what would stop the region is refused.
+//
+//meridian:deep
 func TestRegionGrowsIsRepairedAndShrinksUnderTraffic(t *testing.T) {
 	r := newRegion(t, 1)
 	tr := r.traffic(4)
@@ -308,6 +310,8 @@ func unfounded(t *testing.T, n int) *region {
 // Nodes started alike, one after the other, found their region once all are there;
 // one more, started alike, joins; one that lost its disk is refused until it was
 // removed, and then joins.
+//
+//meridian:deep
 func TestNodesStartedAlikeFoundJoinAndAreRefused(t *testing.T) {
 	r := unfounded(t, 3)
 	var wg sync.WaitGroup

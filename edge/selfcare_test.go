@@ -120,6 +120,7 @@ func TestVoucherIsSpentOnceAtTwoNodesAndTheCentre(t *testing.T) {
 }
 
 //meridian:deep
+//meridian:norace
 func TestSelfCareInABrowser(t *testing.T) {
 	r := helpingRegion(t, 1)
 	b := webtest.New(t, strings.TrimSuffix(r.subscriberAt(0).base, "/"))

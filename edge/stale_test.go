@@ -132,6 +132,8 @@ func login(t *testing.T, n *Node, nasAddr netip.Addr, user string) string {
 // out there at once. The third does not hear of it, and within its time it is stale: what
 // it does with new sessions then is the offering's policy. A session that runs there goes
 // on, and its Disconnect waits at the majority.
+//
+//meridian:deep
 func TestABarredSubscriberAtAMinority(t *testing.T) {
 	r := bareRegion(t, 3)
 	var doors []*door

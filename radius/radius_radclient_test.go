@@ -26,6 +26,7 @@ func radclient(t *testing.T, to netip.AddrPort, tries, command, key, input strin
 	return string(b), err == nil
 }
 
+//meridian:deep
 func TestRadclient(t *testing.T) {
 	s := serve(t, testConfig(), table(t, client()), radius.HandlerFunc(login))
 	for _, c := range []struct {

@@ -72,7 +72,8 @@ func opened(t *testing.T, url string, cfg cockroach.Config) (central.Backend, fu
 	}
 }
 
-func TestContract(t *testing.T) { storetest.Run(t, opener(cockroach.DefaultConfig())) }
+//meridian:deep
+func TestStoreContract(t *testing.T) { storetest.Run(t, opener(cockroach.DefaultConfig())) }
 
 // failing is the configuration under which every transaction's first commit fails.
 func failing() cockroach.Config {
@@ -84,6 +85,7 @@ func failing() cockroach.Config {
 // Every closure of the suite must be repeatable: each one's first commit fails.
 //
 //meridian:deep
+//meridian:norace
 func TestContractWithFailingCommits(t *testing.T) {
 	storetest.Run(t, opener(failing()))
 }

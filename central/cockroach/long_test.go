@@ -20,6 +20,7 @@ import (
 // to, go in messages that CockroachDB takes (the proxy cuts off who sends more).
 //
 //meridian:deep
+//meridian:norace
 func TestLongTables(t *testing.T) {
 	proxy := testdb.NewProxy(t, testdb.Used(t))
 	cfg := cockroach.DefaultConfig()
@@ -89,6 +90,8 @@ func TestLongTables(t *testing.T) {
 
 // TestLongFeedRowsAreReadInPieces: of forty rows of a megabyte 32 are read at once, without
 // a number and with one.
+//
+//meridian:deep
 func TestLongFeedRowsAreReadInPieces(t *testing.T) {
 	db := open(t, testdb.Used(t), cockroach.DefaultConfig())
 	if err := db.Migrate(t.Context()); err != nil {

@@ -58,6 +58,8 @@ func next(t testing.TB) fs.FS {
 // TestMigrationsRunWhileServersServe: two servers of this version take payments,
 // one of the next version migrates under them and takes payments too. No payment
 // fails, and the books are right.
+//
+//meridian:deep
 func TestMigrationsRunWhileServersServe(t *testing.T) {
 	url := testdb.New(t)
 	w := storetest.NewWorld(t, func(t *testing.T) (central.Backend, func() verify.CentreReader) {
@@ -125,6 +127,8 @@ func TestMigrationsRunWhileServersServe(t *testing.T) {
 
 // A backup reads a table for long: migrations wait for it, again and again, so that who comes
 // behind them gets through.
+//
+//meridian:deep
 func TestMigrationsWaitForALongReader(t *testing.T) {
 	url := testdb.New(t)
 	cfg := cockroach.DefaultConfig()
@@ -165,6 +169,8 @@ func lease(t *testing.T, conn *pgx.Conn) (holder string, expires int64) {
 
 // TestMigratorsAreKeptApart: one statement takes much longer than the lease lasts;
 // the lease is kept, and nobody else gets in.
+//
+//meridian:deep
 func TestMigratorsAreKeptApart(t *testing.T) {
 	t.Parallel() // it waits for leases
 	url := testdb.New(t)
@@ -245,6 +251,8 @@ func migrateUntilKilled(url string) {
 
 // TestKilledMigratorIsTakenOver kills the process of a migrator in the middle of
 // its work: another one goes on where it was, once the lease has run out.
+//
+//meridian:deep
 func TestKilledMigratorIsTakenOver(t *testing.T) {
 	t.Parallel() // it waits for leases
 	url := testdb.New(t)

@@ -222,6 +222,8 @@ func alterHead(t *testing.T, s *sqlWorld) {
 
 // TestTamperedTablesAreFoundByName: whatever is changed in the centre's tables,
 // verify names the record.
+//
+//meridian:deep
 func TestTamperedTablesAreFoundByName(t *testing.T) {
 	s := newSQLWorld(t)
 	s.save(t)

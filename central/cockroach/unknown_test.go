@@ -309,6 +309,8 @@ func audited(t *testing.T, s *central.Server) {
 // kind of write that the API has, before the COMMIT reaches the server or after
 // it took effect. The caller is told that nobody knows; the same key gives the
 // answer, and everything is there once.
+//
+//meridian:deep
 func TestUnknownOutcomeOfEveryWrite(t *testing.T) {
 	var paths []string
 	for _, w := range writes() {
@@ -373,6 +375,8 @@ func TestUnknownOutcomeOfEveryWrite(t *testing.T) {
 // TestEveryWriteWithFailingCommits: the first COMMIT of every transaction of a server
 // fails with 40001, those of its sequencer and registry included. Every write is
 // answered as without, and leaves the same.
+//
+//meridian:deep
 func TestEveryWriteWithFailingCommits(t *testing.T) {
 	var want map[string]int64
 	for _, failing := range []bool{false, true} {

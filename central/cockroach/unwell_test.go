@@ -216,6 +216,8 @@ func fill(t *testing.T, dir string) (empty func()) {
 }
 
 // TestDatabaseFull fills the disk of a PostgreSQL of its own.
+//
+//meridian:deep
 func TestDatabaseFull(t *testing.T) {
 	disk := small(t, 192<<20)
 	cfg := embedded.DefaultConfig()

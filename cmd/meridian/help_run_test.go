@@ -39,6 +39,7 @@ func notRun() []string {
 // commands of docs/office/customers.md.
 //
 //meridian:deep
+//meridian:norace
 func TestExamplesRunAsTyped(t *testing.T) {
 	bin, dir := t.TempDir(), t.TempDir()
 	program := installProgram(t, bin)

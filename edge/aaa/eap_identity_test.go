@@ -12,6 +12,8 @@ import (
 )
 
 // The accounting has the outer identity and no Class. A route for unknown logins must not take it either.
+//
+//meridian:deep
 func TestAccountingAfterEAPIsOfWhoAuthenticated(t *testing.T) {
 	t.Parallel()
 	s := newEAPSite(t)

@@ -112,6 +112,7 @@ func (c *charon) load(conf string) {
 // IKEv2 derives its AUTH payloads from the MSK, so a tunnel comes up only if the gateway got the right keys.
 //
 //meridian:deep
+//meridian:norace
 func TestStrongSwanLogsIn(t *testing.T) {
 	runtime.LockOSThread() // the thread ends with the test; sockets and children made on it are in its namespace
 	if err := syscall.Unshare(syscall.CLONE_NEWNET); err != nil {

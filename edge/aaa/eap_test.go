@@ -77,6 +77,7 @@ func (s *eapSite) expect(login, outcome, conf string, options ...string) {
 	}
 }
 
+//meridian:deep
 func TestEAPWithPasswords(t *testing.T) {
 	t.Parallel()
 	s := newEAPSite(t)
@@ -98,6 +99,7 @@ func TestEAPWithPasswords(t *testing.T) {
 	}
 }
 
+//meridian:deep
 func TestWhoIsOfferedMSCHAPv2WithoutATunnel(t *testing.T) {
 	t.Parallel()
 	s, bare := newEAPSite(t), peer("eap=MSCHAPV2")
@@ -118,6 +120,7 @@ func TestWhoIsOfferedMSCHAPv2WithoutATunnel(t *testing.T) {
 	s.expect("alice", "eap_off", bare, asVPN)
 }
 
+//meridian:deep
 func TestEAPRefusalsNameTheirCause(t *testing.T) {
 	t.Parallel()
 	s := newEAPSite(t)
@@ -158,6 +161,7 @@ func TestEAPRefusalsNameTheirCause(t *testing.T) {
 	}
 }
 
+//meridian:deep
 func TestEAPTLSGoesByTheCertificate(t *testing.T) {
 	t.Parallel()
 	s := newEAPSite(t)
@@ -199,6 +203,7 @@ func TestEAPTLSGoesByTheCertificate(t *testing.T) {
 	s.expect("bob", "eap_no_crl", certified("deep"))
 }
 
+//meridian:deep
 func TestEAPTLSFollowsTheRevocationFile(t *testing.T) {
 	t.Parallel()
 	s := newEAPSite(t)

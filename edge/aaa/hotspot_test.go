@@ -107,6 +107,8 @@ func (h *hotspot) disconnected(want string) {
 }
 
 // The region has never been connected to the centre.
+//
+//meridian:deep
 func TestHotspotCardsByRadclient(t *testing.T) {
 	terms, rows := cardBatch(t)
 	h := &hotspot{newNode(t, vendor.Generic, rows...), t, epoch1}

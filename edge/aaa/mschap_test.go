@@ -145,6 +145,8 @@ func TestMSCHAP2OpensAHashOnce(t *testing.T) {
 
 // FreeRADIUS's client sends the example of RFC 2759 section 9.2 and opens the MPPE
 // keys with its own code: proof and keys must be those of RFC 2759 and RFC 3079.
+//
+//meridian:deep
 func TestMSCHAP2RFCExampleByRadclient(t *testing.T) {
 	path, err := exec.LookPath("radclient")
 	if err != nil {

@@ -93,6 +93,8 @@ func TestAnAllowanceThatIsTooSmallBringsNoFee(t *testing.T) {
 // Allowances of all kinds that give at other prices come to the same at the edge and by
 // `meridian rate`: of sessions, calls to zones, events, what is counted by period, and through
 // versions.
+//
+//meridian:deep
 func TestOtherPricesAreTheSameInATrial(t *testing.T) {
 	t.Parallel()
 	rng := rand.New(rand.NewPCG(7, 9))

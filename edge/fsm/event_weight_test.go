@@ -76,6 +76,8 @@ func TestSeatsComeAndGo(t *testing.T) {
 
 // Seats that come and go at random, over months, changes of the clocks and versions, come to
 // the same by `meridian rate`, balance by balance.
+//
+//meridian:deep
 func TestSeatsCostTheSameInATrial(t *testing.T) {
 	t.Parallel()
 	rng := rand.New(rand.NewPCG(7, 8))

@@ -61,6 +61,8 @@ func freezeAndCompare(w *twins) error {
 
 // A snapshot that is written while commands are applied is the state at its
 // index, octet by octet, whatever they do meanwhile.
+//
+//meridian:deep
 func TestFrozenIsTheStateAtItsIndex(t *testing.T) {
 	for seed := uint64(1); seed <= 5; seed++ {
 		w, err := newTwins(seed, seed%2 == 0)

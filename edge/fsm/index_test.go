@@ -10,6 +10,8 @@ type entry struct{ id string }
 
 // An index holds what a map holds, whatever comes and goes; who walks it while
 // items come and go sees each that stays.
+//
+//meridian:deep
 func TestIndexIsAMap(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
 	x := newIndex(func(n *entry) string { return n.id })

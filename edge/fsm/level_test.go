@@ -160,6 +160,8 @@ func readScripts(path string) (list []script, err error) {
 // TestScriptsOfOldLevelsDoTheSame: what this package's tests had regions do at a feature level
 // comes to the same ledger and state for ever, whatever the tests want by now. CONTRIBUTING.md
 // says what to do when it does not.
+//
+//meridian:deep
 func TestScriptsOfOldLevelsDoTheSame(t *testing.T) {
 	own := fmt.Sprintf("testdata/level-%d.scripts.gz", command.Level)
 	files, err := filepath.Glob("testdata/level-*.scripts.gz")

@@ -402,6 +402,8 @@ func TestLibraryAtTheEdge(t *testing.T) {
 
 // Allowances of every period and anchor are given at the same instants in a trial, whoever
 // begins when; and so is what is valid for a time.
+//
+//meridian:deep
 func TestAllowancesArePeriodicAlike(t *testing.T) {
 	t.Parallel()
 	rng := rand.New(rand.NewPCG(11, 4))

@@ -76,6 +76,8 @@ func TestPromisesOnCalls(t *testing.T) {
 
 // Random promotions that pay a part come to the same by a trial, at the edge however its
 // sessions are reported, cut and reloaded, and again from its records.
+//
+//meridian:deep
 func TestPayingPromotionsCostTheSameInATrial(t *testing.T) {
 	t.Parallel()
 	rng := rand.New(rand.NewPCG(21, 5))

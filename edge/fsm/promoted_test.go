@@ -108,6 +108,8 @@ func (r *region) cutOff() bool {
 
 // Random offerings with promotions of each kind come to the same by `meridian rate`, at the
 // edge, and again from its records.
+//
+//meridian:deep
 func TestPromotedCallsCostTheSameInATrial(t *testing.T) {
 	t.Parallel()
 	rng := rand.New(rand.NewPCG(8, 3))

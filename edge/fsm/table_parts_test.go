@@ -27,6 +27,8 @@ func plan(n int) *tariff.Table {
 // which a row and a command carry. It is in force when all are there, survives a dump,
 // and takes no more memory than is stated. One part that is not what the centre cut keeps
 // it out of force.
+//
+//meridian:deep
 func TestTableAtTheBoundComesInParts(t *testing.T) {
 	table := plan(tariff.MaxTablePrefixes)
 	parts := table.Rows()

@@ -214,6 +214,8 @@ func TestTombstonesOfADumpAreChecked(t *testing.T) {
 
 // A region remembers ten million closed sessions: a tombstone has at most 40 octets of live
 // memory, with all that finds and ends it, when sessions end evenly over a week.
+//
+//meridian:deep
 func TestATombstoneIsSmall(t *testing.T) {
 	const n = 1_000_000
 	heap := func() uint64 {

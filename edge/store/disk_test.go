@@ -174,6 +174,8 @@ func (m *member) cause() disk.Cause {
 
 // A full disk of one node, whether it leads or follows: the region goes on, the
 // node says so, and it comes back when there is room.
+//
+//meridian:deep
 func TestFullDiskOfOneNode(t *testing.T) {
 	for _, role := range []string{"follower", "leader"} {
 		virtual(t, role, func(t *testing.T) {
@@ -222,6 +224,8 @@ func TestFullDiskOfOneNode(t *testing.T) {
 
 // All disks full: nothing is acknowledged, and everything that was is there when
 // there is room again.
+//
+//meridian:deep
 func TestFullDisksOfAllNodes(t *testing.T) { synctest.Test(t, fullDisksOfAllNodes) }
 
 func fullDisksOfAllNodes(t *testing.T) {
@@ -692,6 +696,8 @@ func acknowledgedFileThatStaysStopsNothing(t *testing.T) {
 
 // Whatever operation on the disk fails once while a node starts, it goes on by itself, or starts at
 // the next attempt, and nothing that was acknowledged is lost.
+//
+//meridian:deep
 func TestEveryOperationOfAStartMayFailOnce(t *testing.T) {
 	synctest.Test(t, everyOperationOfAStartMayFailOnce)
 }

@@ -14,6 +14,8 @@ import (
 
 // A node that is started while its disk is full starts, and goes on once there is room with all
 // that it had acknowledged.
+//
+//meridian:deep
 func TestStartOnAFullDisk(t *testing.T) { synctest.Test(t, startOnAFullDisk) }
 
 func startOnAFullDisk(t *testing.T) {

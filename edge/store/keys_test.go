@@ -140,6 +140,8 @@ func rotatingChild(dir string) error {
 // Keys rotate while traffic runs and the process is killed at random points: every
 // acknowledged session is there, with the key file as it was when the process died.
 // Afterwards the data comes to lie under the newest key alone.
+//
+//meridian:deep
 func TestRotationSurvivesKills(t *testing.T) {
 	dir, exe := t.TempDir(), must(os.Executable())(t)
 	s := must(openChild(dir, childRing(1), true))(t)

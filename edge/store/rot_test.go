@@ -41,6 +41,8 @@ func rotten(r *rand.Rand, path string) (what string, err error) {
 
 // Whatever rots in a stopped node's directory, the node heals or is refused by name, with what
 // to do. It never has other money than the others.
+//
+//meridian:deep
 func TestRotHealsOrIsRefusedByName(t *testing.T) { synctest.Test(t, rotHealsOrIsRefusedByName) }
 
 func rotHealsOrIsRefusedByName(t *testing.T) {

@@ -41,6 +41,7 @@ func row(texts ...string) (r pdf.Row) {
 	return r
 }
 
+//meridian:deep
 func TestTextCanBeCopied(t *testing.T) {
 	texts := []string{"Office) \\ <script> fi", "Счёт № 5 ҳ ₺", "اشتراك الإنترنت", "李明 🦄"}
 	content := func(d *pdf.Document) { d.Paragraph(50, 495, plain, strings.Join(texts, "\n")) }
@@ -56,6 +57,7 @@ func TestTextCanBeCopied(t *testing.T) {
 	}
 }
 
+//meridian:deep
 func TestTableFlowsOverPages(t *testing.T) {
 	table := pdf.Table{X: 50, Widths: []float64{100, 395}, Padding: 4, Head: row("Number", "Description")}
 	for i := range 120 {
@@ -78,6 +80,7 @@ func TestTableFlowsOverPages(t *testing.T) {
 	}
 }
 
+//meridian:deep
 func TestRightToLeftLayoutAndFigures(t *testing.T) {
 	words := pdftest.Open(t, "rtl", write(t, true, func(d *pdf.Document) {
 		d.Text(50, 50, 40, pdf.Style{Size: 10, Figure: true}, "1,234,567,890.00")
@@ -87,6 +90,7 @@ func TestRightToLeftLayoutAndFigures(t *testing.T) {
 	}
 }
 
+//meridian:deep
 func TestImagesAndQR(t *testing.T) {
 	red := image.NewNRGBA(image.Rect(0, 0, 40, 20)) // the right half is transparent
 	draw.Draw(red, image.Rect(0, 0, 20, 20), image.NewUniform(color.NRGBA{R: 255, A: 255}), image.Point{}, draw.Src)
@@ -131,6 +135,7 @@ func TestImagesAndQR(t *testing.T) {
 	}
 }
 
+//meridian:deep
 func TestManyDocumentsAreStreamed(t *testing.T) {
 	var out bytes.Buffer
 	w := pdf.NewWriter(&out, pdf.Info{})

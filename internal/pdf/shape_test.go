@@ -19,6 +19,7 @@ import (
 
 func newTypesetter() *typesetter { return typesetters.Get().(*typesetter) }
 
+//meridian:deep
 func TestArabicIsShapedAsHarfBuzzShapesIt(t *testing.T) {
 	letters, vowels := []rune("ابتثجحخدذرزسشصضطظعغفقكلمنهويءآأؤإئةىلالا"), []rune("\u064b\u064e\u064f\u0650\u0651\u0652")
 	random := rand.New(rand.NewPCG(1, 2))

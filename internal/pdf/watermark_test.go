@@ -9,6 +9,7 @@ import (
 	"meridian/internal/pdf/pdftest"
 )
 
+//meridian:deep
 func TestWatermarkIsOnEveryPage(t *testing.T) {
 	var out bytes.Buffer
 	w := pdf.NewWriter(&out, pdf.Info{Title: "Sample", Language: "en"})

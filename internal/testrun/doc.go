@@ -1,17 +1,17 @@
-// Testrun runs `go test` over groups of packages and reports on the run as a
-// whole: the output that go test itself would show, then the slowest tests, the
-// tests that were skipped, and the required tests that did not pass, then go
-// test's line for each package once more.
+// Testrun runs `go test` over groups of packages and reports on the run as a whole. While it runs, it prints one line
+// for each package, the output of failed tests, and its progress. Then it lists the slowest tests, the skipped ones, the
+// required ones that did not run, and the failed ones. The last line counts the tests that passed and failed.
 //
 //	testrun [-required FILE] [-slowest N] -suite everyday|deep [-race] [-area NAME]
 //	testrun [-required FILE] [-slowest N] [-beside] -- FLAGS AND PACKAGES [-- MORE]...
 //
-// With -suite, the tests declare where they belong, and each test of the suite is required:
+// With -suite, the tests declare where they belong, and each test of the suite is required. A declaration in a test's
+// doc comment applies to that test. Above the package clause of a test file, it applies to the whole package.
 //
-//   - //meridian:deep in a test's doc comment moves it from the everyday suite to the deep one.
-//     Above the package clause of a test file, it moves the whole package.
-//   - //meridian:simulation above the package clause moves it too, and runs it beside the tests that start clusters.
-//   - //meridian:norace above the package clause of a test file keeps the package out of -race.
+//   - //meridian:deep moves a test or a package from the everyday suite to the deep one.
+//   - //meridian:simulation moves a package too, and runs it beside the tests that start clusters.
+//   - //meridian:everyday keeps one test of such a package in the everyday suite.
+//   - //meridian:norace keeps a package, or a deep test, out of -race. A package that is deep as a whole is never in it.
 //
 // Otherwise each group after a `--` is one run of `go test -json`, in order; a group that
 // fails does not stop the next. With -beside the first, of tests that wait more than

@@ -12,7 +12,8 @@ import (
 	"slices"
 )
 
-// parallelPackages is how many packages the everyday suite builds and tests at once.
+// parallelPackages is how many packages the everyday suite builds and tests at once. Tests wait for processes
+// and timers much of the time, so that is more than there are cores.
 func parallelPackages() int { return runtime.NumCPU() + 1 }
 
 // listPackages reads the packages with tests below the current directory.
@@ -48,15 +49,22 @@ func listPackages(ctx context.Context, stderr io.Writer) ([]*testPackage, error)
 	return packages, nil
 }
 
-// choose returns the runs of go test for a suite or an area, and the tests that must pass.
-func (pl plan) choose(ctx context.Context, area string, listed []testID, stderr io.Writer) ([][]string, []testID, error) {
+// schedule is the runs of go test, and the tests that must pass.
+type schedule struct {
+	groups   [][]string
+	beside   bool // the first group runs beside the others
+	required []testID
+}
+
+// choose returns the schedule of a suite or an area.
+func (pl plan) choose(ctx context.Context, area string, listed []testID, stderr io.Writer) (schedule, error) {
 	packages, err := listPackages(ctx, stderr)
 	if err == nil && area != "" {
 		packages, err = inArea(packages, area)
 	}
 	if err != nil {
-		return nil, nil, err
+		return schedule{}, err
 	}
-	groups, err := pl.groups(packages)
-	return groups, pl.required(packages, listed), err
+	groups, beside, err := pl.groups(packages)
+	return schedule{groups, beside, pl.required(packages, listed)}, err
 }

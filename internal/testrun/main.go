@@ -49,9 +49,9 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer, strict bo
 		return exitUsage
 	}
 	required, err := readRequired(*requiredFile)
+	work := schedule{groups, *beside, required}
 	if err == nil && planned {
-		*beside = *suite == "deep"
-		groups, required, err = plan{deep: *beside, race: *race}.choose(ctx, *area, required, stderr)
+		work, err = plan{deep: *suite == "deep", race: *race}.choose(ctx, *area, required, stderr)
 	}
 	if err != nil {
 		fmt.Fprintln(stderr, "testrun:", err)
@@ -59,16 +59,19 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer, strict bo
 	}
 
 	rep := newReport(stdout)
-	failed := runAll(ctx, groups, *beside, rep, stderr)
-	clean := rep.summary(*slowest, required)
+	rep.expect(work.groups)
+	stopProgress := rep.showProgress(work.required)
+	failed := runAll(ctx, work.groups, work.beside, rep, stderr)
+	stopProgress()
+	clean := rep.summary(*slowest, work.required)
 	if strict && !clean {
 		failed = true
 		fmt.Fprintln(stdout, "\nCI=true: a test that was skipped or did not run fails the run")
 	}
 	rep.failures()
-	rep.packageLines()
-	if failed || rep.failed() {
-		fmt.Fprintln(stdout, "FAIL")
+	failed = failed || rep.failed() || ctx.Err() != nil
+	fmt.Fprintf(stdout, "\n%s\n", rep.totals(failed))
+	if failed {
 		return exitFailed
 	}
 	return exitOK

@@ -3,11 +3,7 @@ package main
 import (
 	"cmp"
 	"fmt"
-	"go/ast"
-	"go/parser"
-	"go/token"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -15,127 +11,108 @@ import (
 	"meridian/internal/archtest"
 )
 
-// What tests declare about themselves. See the package comment.
-const (
-	deepDirective   = "//meridian:deep"
-	noRaceDirective = "//meridian:norace"
-	simDirective    = "//meridian:simulation"
-)
-
-// testPackage is a package with tests.
-type testPackage struct {
-	path   string
-	tests  map[string]bool // whether each test is deep
-	deep   bool            // as a whole
-	sim    bool            // deep as a whole, and starts no cluster
-	noRace bool
-	size   int // of its test files, in bytes
-}
-
 // plan says which tests to run.
 type plan struct {
 	deep bool // the deep suite instead of the everyday one
 	race bool
 }
 
-// readPackage reads the declarations of a package's test files.
-func readPackage(path string, files []string) (*testPackage, error) {
-	p := &testPackage{path: path, tests: map[string]bool{}}
-	for _, name := range files {
-		text, err := os.ReadFile(name)
-		if err != nil {
-			return nil, err
-		}
-		f, err := parser.ParseFile(token.NewFileSet(), name, text, parser.ParseComments|parser.SkipObjectResolution)
-		if err != nil {
-			return nil, err
-		}
-		p.size += len(text)
-		if err := p.declare(f); err != nil {
-			return nil, fmt.Errorf("%s: %w", name, err)
-		}
+// group is one run of go test. The groups run in this order.
+type group int
+
+const (
+	otherSuite group = iota
+	// clusters are the packages that start the built program. They wait much, so they run beside the other groups.
+	clusters
+	raced
+	plain
+	// simulations only compute, and use the CPU that the clusters leave.
+	simulations
+)
+
+func (pl plan) groupOf(p *testPackage, test string) group {
+	switch {
+	case p.isDeep(test) != pl.deep:
+		return otherSuite
+	case p.sim && pl.deep:
+		return simulations
+	case p.deep:
+		return clusters
+	case pl.race && !p.noRace && !p.tests[test].noRace:
+		return raced
 	}
-	return p, nil
+	return plain
 }
 
-func (p *testPackage) declare(f *ast.File) error {
-	tests := map[*ast.CommentGroup]string{}
-	for _, decl := range f.Decls {
-		fn, ok := decl.(*ast.FuncDecl)
-		if ok && fn.Recv == nil && isTest(fn.Name.Name) {
-			p.tests[fn.Name.Name], tests[fn.Doc] = false, fn.Name.Name
+// groups returns the arguments of each run of go test, and whether the first runs beside the others.
+func (pl plan) groups(packages []*testPackage) (runs [][]string, beside bool, _ error) {
+	// Large packages tend to take longest. They begin first, so that none is left alone at the end.
+	largestFirst := func(a, b *testPackage) int { return cmp.Compare(b.size, a.size) }
+	packages = slices.SortedStableFunc(slices.Values(packages), largestFirst)
+	for g := clusters; g <= simulations; g++ {
+		var members []*testPackage
+		for _, p := range packages {
+			belongs := func(test string) bool { return pl.groupOf(p, test) == g }
+			if slices.ContainsFunc(p.names(), belongs) {
+				members = append(members, p)
+			}
 		}
+		if len(members) == 0 {
+			continue
+		}
+		filter, err := pl.filter(g, members)
+		if err != nil {
+			return nil, false, err
+		}
+		runs = append(runs, slices.Concat(pl.flags(g), []string{filter}, paths(members)))
+		beside = beside || g == clusters
 	}
-	for _, group := range f.Comments {
-		for _, c := range group.List {
-			switch whole := c.Pos() < f.Package; {
-			case !strings.HasPrefix(c.Text, "//meridian:"):
-			case c.Text == deepDirective && whole:
-				p.deep = true
-			case c.Text == simDirective && whole:
-				p.deep, p.sim = true, true
-			case c.Text == noRaceDirective && whole:
-				p.noRace = true
-			case c.Text == deepDirective && tests[group] != "":
-				p.tests[tests[group]] = true
-			default:
-				return fmt.Errorf("%s has no meaning here: write %s directly above a test, or it, %s or %s above the package clause",
-					c.Text, deepDirective, simDirective, noRaceDirective)
+	return runs, beside, nil
+}
+
+func (pl plan) flags(g group) []string {
+	flags := []string{"-vet=off", "-timeout=20m"}
+	if pl.deep || g == clusters {
+		// These tests start programs, whose source the test cache does not see.
+		flags = []string{"-vet=off", "-timeout=60m", "-count=1"}
+	}
+	switch {
+	case g == clusters || g == simulations:
+		flags = append(flags, "-p=1")
+	case pl.deep:
+		flags = append(flags, "-p=2")
+	default:
+		flags = append(flags, fmt.Sprint("-p=", parallelPackages()))
+	}
+	if g == raced {
+		flags = append(flags, "-race")
+	}
+	return flags
+}
+
+// filter returns the flag that selects a group's tests. go test has one pattern for all packages, so a name cannot be
+// wanted in one and unwanted in another.
+func (pl plan) filter(g group, members []*testPackage) (string, error) {
+	wanted, unwanted := map[string]string{}, map[string]string{}
+	for _, p := range members {
+		for _, name := range p.names() {
+			if pl.groupOf(p, name) == g {
+				wanted[name] = p.path
+			} else {
+				unwanted[name] = p.path
+			}
+			if wanted[name] != "" && unwanted[name] != "" {
+				return "", fmt.Errorf("%s is declared differently in %s and %s: rename one of them",
+					name, wanted[name], unwanted[name])
 			}
 		}
 	}
-	return nil
-}
-
-func isTest(name string) bool {
-	return name != "TestMain" && (strings.HasPrefix(name, "Test") || strings.HasPrefix(name, "Fuzz"))
-}
-
-// groups returns the arguments of each run of go test. In the deep suite, the first has the packages that are deep as
-// a whole, and the last has the simulations.
-func (pl plan) groups(packages []*testPackage) ([][]string, error) {
-	// Large packages tend to take longest. They begin first, so that none is left alone at the end.
-	packages = slices.SortedStableFunc(slices.Values(packages), func(a, b *testPackage) int { return cmp.Compare(b.size, a.size) })
-	var whole, sims, plain, raced []*testPackage
-	for _, p := range packages {
-		switch {
-		case p.sim && pl.deep:
-			sims = append(sims, p)
-		case p.deep && pl.deep:
-			whole = append(whole, p)
-		case p.deep || pl.deep && len(p.deepTests()) == 0:
-		case pl.race && !p.noRace:
-			raced = append(raced, p)
-		default:
-			plain = append(plain, p)
-		}
+	// Examples cannot declare a suite, so the everyday one must not select by name.
+	flag, names := "-skip", unwanted
+	if pl.deep && (g == plain || g == raced) || !pl.deep && g == clusters {
+		flag, names = "-run", wanted
 	}
-	// Tests wait for processes and timers much of the time, so more packages run at once than there are cores.
-	flags, filter := []string{"-vet=off", "-timeout=20m", fmt.Sprint("-p=", parallelPackages())}, "-skip"
-	if pl.deep {
-		// Deep tests start programs, whose source the test cache does not see.
-		flags, filter = []string{"-vet=off", "-timeout=60m", "-count=1", "-p=2"}, "-run"
-	}
-	var groups [][]string
-	if len(whole) > 0 {
-		// One at a time, beside the other groups: these start whole clusters.
-		groups = append(groups, slices.Concat(flags[:len(flags)-1], []string{"-p=1"}, paths(whole)))
-	}
-	for i, some := range [][]*testPackage{plain, raced} {
-		if len(some) == 0 {
-			continue
-		}
-		pattern, err := deepPattern(some)
-		if err != nil {
-			return nil, err
-		}
-		groups = append(groups, slices.Concat(flags, []string{filter + "=" + pattern, "-race"}[:i+1], paths(some)))
-	}
-	if len(sims) > 0 {
-		// These only compute, and use the CPU that the clusters leave.
-		groups = append(groups, slices.Concat(flags[:len(flags)-1], []string{"-p=1"}, paths(sims)))
-	}
-	return groups, nil
+	return flag + "=^(" + strings.Join(slices.Sorted(maps.Keys(names)), "|") + ")$", nil
 }
 
 func paths(packages []*testPackage) (out []string) {
@@ -145,35 +122,15 @@ func paths(packages []*testPackage) (out []string) {
 	return out
 }
 
-func (p *testPackage) deepTests() []string {
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(p.tests)), func(name string) bool { return !p.tests[name] })
-}
-
-// deepPattern matches the deep tests of packages. go test has one pattern for all packages, so a name that is deep in
-// one must be deep in all.
-func deepPattern(packages []*testPackage) (string, error) {
-	var names []string
-	for _, p := range packages {
-		for _, name := range p.deepTests() {
-			for _, other := range packages {
-				if deep, has := other.tests[name]; has && !deep {
-					return "", fmt.Errorf("%s is deep in %s and not in %s: rename one of them", name, p.path, other.path)
-				}
-			}
-			names = append(names, name)
-		}
-	}
-	slices.Sort(names)
-	return "^(" + strings.Join(slices.Compact(names), "|") + ")$", nil
-}
+func (p *testPackage) names() []string { return slices.Sorted(maps.Keys(p.tests)) }
 
 // required returns the tests that the run must pass: those that the packages declare for this suite, and the listed
 // ones that do not belong to the other suite.
 func (pl plan) required(packages []*testPackage, listed []testID) []testID {
 	var ids []testID
 	for _, p := range packages {
-		for _, name := range slices.Sorted(maps.Keys(p.tests)) {
-			if (p.deep || p.tests[name]) == pl.deep {
+		for _, name := range p.names() {
+			if p.isDeep(name) == pl.deep {
 				ids = append(ids, testID{p.path, name})
 			} else {
 				listed = slices.DeleteFunc(listed, func(id testID) bool {

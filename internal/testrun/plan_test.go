@@ -22,9 +22,10 @@ func declared(t *testing.T, path, source string) (*testPackage, error) {
 
 func examples(t *testing.T) (packages []*testPackage) {
 	for _, c := range [][2]string{
-		{"m/mixed", "package a\n\nfunc TestMain() {}\n\nfunc TestQuick() {}\n\n// It is slow.\n//\n//meridian:deep\nfunc TestSlow() {}\n"},
+		{"m/mixed", "package a\n\nfunc TestMain() {}\n\nfunc TestQuick() {}\n\n// It is slow.\n//\n//meridian:deep\nfunc TestSlow() {}\n" +
+			"\n//meridian:deep\n//meridian:norace\nfunc TestHuge() {}\n"},
 		{"m/pure", "//meridian:norace\n\npackage a\n\nfunc FuzzSum() {}\n"},
-		{"m/sim", "//meridian:simulation\n\npackage a\n\nfunc TestQuick() {}\n"},
+		{"m/sim", "//meridian:simulation\n\npackage a\n\nfunc TestQuick() {}\n\n//meridian:everyday\nfunc TestFew() {}\n"},
 		{"m/long", "//meridian:deep\n\npackage a\n\nfunc TestQuick() {}\n"},
 	} {
 		p, err := declared(t, c[0], c[1])
@@ -38,16 +39,19 @@ func examples(t *testing.T) (packages []*testPackage) {
 
 func TestPlanPutsEachTestInOneSuite(t *testing.T) {
 	listed := []testID{{"m/mixed", "TestSlow/part"}, {"m/gone", "TestGone"}}
+	const everyday = "m/gone TestGone, m/mixed TestQuick, m/pure FuzzSum, m/sim TestFew"
+	const deep = "m/gone TestGone, m/long TestQuick, m/mixed TestHuge, m/mixed TestSlow, m/mixed TestSlow/part, m/sim TestQuick"
 	for _, c := range []struct {
 		plan             plan
 		groups, required string
 	}{
-		{plan{}, "-skip=^(TestSlow)$ m/mixed m/pure", "m/gone TestGone, m/mixed TestQuick, m/pure FuzzSum"},
-		{plan{race: true}, "-skip=^()$ m/pure; -skip=^(TestSlow)$ -race m/mixed", "m/gone TestGone, m/mixed TestQuick, m/pure FuzzSum"},
-		{plan{deep: true, race: true}, "m/long; -run=^(TestSlow)$ -race m/mixed; m/sim",
-			"m/gone TestGone, m/long TestQuick, m/mixed TestSlow, m/mixed TestSlow/part, m/sim TestQuick"},
+		{plan{}, "-run=^(TestFew)$ m/sim; -skip=^(TestHuge|TestSlow)$ m/mixed m/pure", everyday},
+		{plan{race: true}, "-run=^(TestFew)$ m/sim; -race -skip=^(TestHuge|TestSlow)$ m/mixed; -skip=^()$ m/pure", everyday},
+		{plan{deep: true}, "-skip=^()$ m/long; -run=^(TestHuge|TestSlow)$ m/mixed; -skip=^(TestFew)$ m/sim", deep},
+		{plan{deep: true, race: true},
+			"-skip=^()$ m/long; -race -run=^(TestSlow)$ m/mixed; -run=^(TestHuge)$ m/mixed; -skip=^(TestFew)$ m/sim", deep},
 	} {
-		groups, err := c.plan.groups(examples(t))
+		groups, _, err := c.plan.groups(examples(t))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -73,6 +77,7 @@ func TestPlanRefusesWhatWouldLoseATest(t *testing.T) {
 	for _, source := range []string{
 		"package a\n\n//meridian:deep\n\nfunc TestA() {}\n",
 		"package a\n\n//meridian:norace\nfunc TestA() {}\n",
+		"package a\n\n//meridian:everyday\nfunc TestA() {}\n",
 		"package a\n\n//meridian:depe\nfunc TestA() {}\n",
 	} {
 		if _, err := declared(t, "m/a", source); err == nil {
@@ -80,7 +85,7 @@ func TestPlanRefusesWhatWouldLoseATest(t *testing.T) {
 		}
 	}
 	twin, _ := declared(t, "m/twin", "package a\n\nfunc TestSlow() {}\n")
-	if _, err := (plan{}).groups(append(examples(t), twin)); err == nil || !strings.Contains(err.Error(), "rename") {
+	if _, _, err := (plan{}).groups(append(examples(t), twin)); err == nil || !strings.Contains(err.Error(), "rename") {
 		t.Errorf("a name that is deep in one package only: %v", err)
 	}
 }

@@ -33,6 +33,7 @@ func (id testID) String() string { return id.pkg + " " + id.test }
 
 // pkgState is what is known of a package that has not ended.
 type pkgState struct {
+	line      string // go test's result
 	output    []event
 	bytes     int
 	truncated bool
@@ -48,7 +49,9 @@ type report struct {
 	results map[testID]string // pass, fail or skip
 	elapsed map[testID]float64
 	reasons map[testID]string // why a test was skipped or failed
-	lines   []string          // go test's line of each package, as they ended
+	runs    map[string]int    // how many runs of a package have yet to end
+	verdict map[string]string // go test's line of each package
+	seconds map[string]float64
 	bad     bool
 }
 
@@ -56,6 +59,7 @@ func newReport(out io.Writer) *report {
 	return &report{
 		out: out, open: map[string]*pkgState{}, results: map[testID]string{},
 		elapsed: map[testID]float64{}, reasons: map[testID]string{},
+		runs: map[string]int{}, verdict: map[string]string{}, seconds: map[string]float64{},
 	}
 }
 
@@ -119,8 +123,7 @@ func (r *report) state(pkg string) *pkgState {
 func (r *report) keep(e event) {
 	s := r.state(e.Package)
 	if isPackageLine(e) {
-		r.lines = append(r.lines, e.Output)
-		s.output = append(s.output, e) // whatever the limit: it is the result
+		s.line = e.Output
 		return
 	}
 	if s.bytes+len(e.Output) > maxOutputBytes {
@@ -160,12 +163,22 @@ func (r *report) endPackage(e event) {
 	if e.Action == "fail" {
 		r.bad = true
 		r.show(s)
-		return
 	}
-	for _, o := range s.output {
-		if isPackageLine(o) {
-			fmt.Fprint(r.out, o.Output)
-		}
+	r.endRun(e.Package, s.line, e.Elapsed)
+}
+
+// endRun prints a package's line after its last run. A package runs twice if only some of its tests use -race.
+func (r *report) endRun(pkg, line string, seconds float64) {
+	r.seconds[pkg] += seconds
+	switch earlier := r.verdict[pkg]; {
+	case strings.HasPrefix(earlier, "FAIL"):
+		line = earlier
+	case earlier != "" && strings.HasPrefix(line, "ok"):
+		line = fmt.Sprintf("ok  \t%s\t%.3fs\n", pkg, r.seconds[pkg])
+	}
+	r.verdict[pkg] = line
+	if r.runs[pkg]--; r.runs[pkg] <= 0 {
+		fmt.Fprint(r.out, line)
 	}
 }
 
@@ -183,9 +196,7 @@ func (r *report) abandon(begun map[string]bool) {
 	for _, pkg := range pkgs {
 		r.bad = true
 		r.show(r.open[pkg])
-		line := "FAIL\t" + pkg + " [did not end]\n"
-		fmt.Fprint(r.out, line)
-		r.lines = append(r.lines, line)
+		r.endRun(pkg, "FAIL\t"+pkg+" [did not end]\n", 0)
 		delete(r.open, pkg)
 	}
 }
@@ -284,19 +295,6 @@ func byName(a, b testID) int {
 	return cmp.Or(strings.Compare(a.pkg, b.pkg), strings.Compare(a.test, b.test))
 }
 
-// packageLines prints go test's own result of each package again, so that the
-// end of a long output says what ran: failures last.
-func (r *report) packageLines() {
-	fmt.Fprintln(r.out)
-	for _, prefix := range []string{"ok", "FAIL"} {
-		for _, line := range r.lines {
-			if strings.HasPrefix(line, prefix) {
-				fmt.Fprint(r.out, line)
-			}
-		}
-	}
-}
-
 // failures names the tests that failed, but not those of which a subtest did, with the
 // beginning of what each said: near the end of a long output stands what to look at.
 func (r *report) failures() {
@@ -311,6 +309,10 @@ func (r *report) failures() {
 	ids = slices.DeleteFunc(ids, func(id testID) bool {
 		return slices.ContainsFunc(ids, func(o testID) bool { return o.pkg == id.pkg && strings.HasPrefix(o.test, id.test+"/") })
 	})
+	for _, pkg := range r.brokenPackages() {
+		id := testID{pkg, "(the package)"}
+		ids, r.reasons[id] = append(ids, id), "it failed outside a test; its output is above"
+	}
 	if len(ids) == 0 {
 		return
 	}

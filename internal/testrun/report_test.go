@@ -72,7 +72,6 @@ func TestSummary(t *testing.T) {
 	out.Reset()
 	clean := r.summary(1, []testID{{"m/a", "TestQuick"}, {"m/a", "TestSkipped"}, {"m/z", "TestGone"}, {"m/b", "TestBad"}})
 	r.failures()
-	r.packageLines()
 	want := `
 Slowest tests:
       1.50s  m/b TestBad
@@ -86,9 +85,6 @@ Required and not run:
 
 Failed tests:
   m/b TestBad: b_test.go:9: got 1, want 2
-
-ok  	m/a	0.2s
-FAIL	m/b	1.6s
 `
 	if out.String() != want {
 		t.Errorf("summary:\n%s\nwant:\n%s", out, want)
@@ -181,12 +177,15 @@ func TestReadRequired(t *testing.T) {
 }
 
 // TestRun runs go test for real, in a module of its own.
+//
+//meridian:deep
 func TestRun(t *testing.T) {
 	dir := t.TempDir()
 	files := map[string]string{
 		"go.mod":         "module tiny\n\ngo 1.26\n",
 		"good/a_test.go": "package good\n\nimport \"testing\"\n\nfunc TestGood(t *testing.T) {}\n",
 		"skip/a_test.go": "package skip\n\nimport \"testing\"\n\nfunc TestSkip(t *testing.T) { t." + "Skip(\"because\") }\n",
+		"typo/a_test.go": "package typo\n\nvar _ = undefined\n",
 		"fail/a_test.go": "package fail\n\nimport \"testing\"\n\nfunc TestFail(t *testing.T) { t.Fatal(\"broken\") }\n",
 	}
 	for name, content := range files {
@@ -204,14 +203,15 @@ func TestRun(t *testing.T) {
 		strict bool
 		code   int
 		says   string
-		last   string // the last line, up to the first tab or its end
+		last   string // the last line
 	}{
-		{"-- ./good", true, exitOK, "ok  \ttiny/good", "ok  "},
-		{"-- ./skip", false, exitOK, "tiny/skip TestSkip: a_test.go:5: because", "ok  "},
-		{"-- ./skip", true, exitFailed, "CI=true", "FAIL"},
-		{"-- ./fail -- ./good", false, exitFailed, "broken", "FAIL"},
-		{"-beside -- ./fail -- ./good", false, exitFailed, "broken", "FAIL"},
-		{"-beside -- ./good", false, exitOK, "ok  \ttiny/good", "ok  "},
+		{"-- ./good", true, exitOK, "ok  \ttiny/good", "1 passed, 0 failed"},
+		{"-- ./skip", false, exitOK, "tiny/skip TestSkip: a_test.go:5: because", "0 passed, 0 failed, 1 skipped"},
+		{"-- ./skip", true, exitFailed, "CI=true", "0 passed, 1 failed, 1 skipped"},
+		{"-- ./fail -- ./good", false, exitFailed, "broken", "1 passed, 1 failed"},
+		{"-- ./fail ./typo", false, exitFailed, "tiny/typo (the package)", "0 passed, 2 failed"},
+		{"-beside -- ./fail -- ./good", false, exitFailed, "broken", "1 passed, 1 failed"},
+		{"-beside -- ./good", false, exitOK, "ok  \ttiny/good", "1 passed, 0 failed"},
 		{"", false, exitUsage, "", ""},
 		{"-required none -- ./good", false, exitUsage, "", ""},
 	}
@@ -223,7 +223,7 @@ func TestRun(t *testing.T) {
 			continue
 		}
 		lines := strings.Split(strings.TrimRight(out.String(), "\n"), "\n")
-		last, _, _ := strings.Cut(lines[len(lines)-1], "\t")
+		last := lines[len(lines)-1]
 		if !strings.Contains(out.String(), c.says) || last != c.last {
 			t.Errorf("%q strict %t: does not say %q, or ends with %q instead of %q\n%s", c.args, c.strict, c.says, last, c.last, &out)
 		}

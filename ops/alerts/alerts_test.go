@@ -46,6 +46,8 @@ func glob(t *testing.T, pattern string) []string {
 }
 
 // TestPromtool has promtool check the rules and run their tests.
+//
+//meridian:deep
 func TestPromtool(t *testing.T) {
 	tool, err := exec.LookPath("promtool")
 	if err != nil {

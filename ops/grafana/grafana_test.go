@@ -26,6 +26,8 @@ func read(t *testing.T, path string) []byte {
 }
 
 // The reference page is generated from the metrics that the processes export.
+//
+//meridian:deep
 func TestQueriesParseAndUseExportedMetrics(t *testing.T) {
 	var dashboard struct {
 		Panels []struct {

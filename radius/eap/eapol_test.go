@@ -79,6 +79,7 @@ func serve(t *testing.T) netip.AddrPort {
 	return server.AuthAddr()
 }
 
+//meridian:deep
 func TestEapolTestLogsIn(t *testing.T) {
 	addr, file := serve(t), filepath.Join(t.TempDir(), "peer.conf")
 	for method, inner := range map[string]string{"PEAP": "MSCHAPV2", "TTLS": "PAP"} {

@@ -12,6 +12,7 @@ import (
 	"meridian/radius/dictionary"
 )
 
+//meridian:deep
 func TestRadclientDecodesEveryProfile(t *testing.T) {
 	for _, name := range Vendors() {
 		v := Example()

@@ -249,6 +249,8 @@ func TestOldLogFileThatStaysStopsNothing(t *testing.T) {
 
 // What was written of a snapshot for which there is no room is free at once, though raft keeps
 // its file open.
+//
+//meridian:deep
 func TestFailedSnapshotFreesItsRoom(t *testing.T) {
 	dir := t.TempDir()
 	if err := unix.Mount("tmpfs", dir, "tmpfs", 0, "size=4m"); err != nil {
@@ -419,6 +421,8 @@ func TestSlowMemberIsSentOneSnapshot(t *testing.T) {
 
 // A member without room for a snapshot hangs up instead of taking it all, again and again, and says
 // so; it gets the snapshot once there is room.
+//
+//meridian:deep
 func TestSnapshotWithoutRoomIsNotTaken(t *testing.T) {
 	const size = 64 << 20 // more than lies on the way
 	before := bytes.Repeat([]byte(" "), size)
@@ -463,6 +467,8 @@ func TestSnapshotWithoutRoomIsNotTaken(t *testing.T) {
 
 // A member that led, and wrote what nobody else has, gets a snapshot that ends before that, or with
 // it. It goes on behind the snapshot.
+//
+//meridian:deep
 func TestSnapshotForALogThatIsLonger(t *testing.T) {
 	for _, of := range []struct {
 		longer uint64

@@ -107,6 +107,8 @@ func TestSpareOfAnotherSizeIsNotWaitedForForever(t *testing.T) {
 }
 
 // A file system that cannot reserve blocks gets a spare all the same: the zeros reserve them.
+//
+//meridian:deep
 func TestSpareWithoutReservedBlocks(t *testing.T) {
 	dir := t.TempDir()
 	if err := unix.Mount("ramfs", dir, "ramfs", 0, ""); err != nil {

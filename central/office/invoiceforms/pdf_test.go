@@ -37,6 +37,7 @@ func htmlOf(t *testing.T, d invoiceforms.Document) string {
 	return web.Plain(out.String())
 }
 
+//meridian:deep
 func TestInvoiceInEachLanguage(t *testing.T) {
 	for language, want := range map[string]struct {
 		texts []string
@@ -65,6 +66,7 @@ func TestInvoiceInEachLanguage(t *testing.T) {
 	}
 }
 
+//meridian:deep
 func TestBranchesOverSeveralPages(t *testing.T) {
 	for _, language := range []string{"en", "ru", "ar"} {
 		d := invoiceforms.Document{Invoice: sample(t, language, 14)}
@@ -90,6 +92,7 @@ func TestBranchesOverSeveralPages(t *testing.T) {
 	}
 }
 
+//meridian:deep
 func TestKindsOfDocuments(t *testing.T) {
 	line := invoices.Line{Description: "Installation", Amount: 11900 * cent, TaxRate: 19 * percent}
 	refund := line
@@ -121,6 +124,7 @@ func TestKindsOfDocuments(t *testing.T) {
 	}
 }
 
+//meridian:deep
 func TestNationalFormsShowTheInvoicesAmounts(t *testing.T) {
 	for language, forms := range map[string][]string{"ru": {"invoice", "act", "vat_invoice", "upd"}, "ar": {"tax_invoice"}} {
 		v := sample(t, language, 2)
@@ -158,6 +162,8 @@ func mirrored(text string) string {
 }
 
 // Other systems printed these words out of order, with a bracket at the wrong end. Package pdf tests the joining.
+//
+//meridian:deep
 func TestArabicLineKeepsItsOrderInBothLayouts(t *testing.T) {
 	v := issued(t, nil, invoices.Line{Description: "اشتراك إنترنت 100 ميجا (منزلي)", Amount: 125050 * cent})
 	for _, language := range []string{"ar", "en"} {
@@ -175,6 +181,7 @@ func TestArabicLineKeepsItsOrderInBothLayouts(t *testing.T) {
 	}
 }
 
+//meridian:deep
 func TestAddressIsInTheWindow(t *testing.T) {
 	v := sample(t, "en", 0)
 	v.Buyer.Name, v.Buyer.Country = "First "+strings.Repeat("Company Name ", 15), "at"
@@ -188,6 +195,7 @@ func TestAddressIsInTheWindow(t *testing.T) {
 	}
 }
 
+//meridian:deep
 func TestOddTextStaysText(t *testing.T) {
 	const name = `<script>李明 🦄 ) Tj & ' OR 1=1`
 	v := issued(t, func(v *invoices.Invoice) {

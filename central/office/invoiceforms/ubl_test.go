@@ -238,6 +238,8 @@ func TestUBLOfAnyLinesAddsUp(t *testing.T) {
 }
 
 // 8180.00 at 9.975 % is exactly 815.955, which binary floating point rounds down.
+//
+//meridian:deep
 func TestHalfACentOfTaxIsAlikeInEveryForm(t *testing.T) {
 	for kind, sign := range map[invoices.Kind]string{invoices.KindInvoice: "", invoices.KindCreditNote: "−"} {
 		line := invoices.Line{Description: "Work", Amount: 8180 * money.Micro, NetPrice: true, TaxRate: 9975 * percent / 1000}

@@ -82,6 +82,7 @@ func exported(t *testing.T, start time.Time, datagrams int, line, configuration 
 }
 
 //meridian:deep
+//meridian:norace
 func TestRealExportersGiveTheKnownCharges(t *testing.T) {
 	const softflowd = "softflowd -d -r known.pcap -n TO -6 -c none -p pid "
 	pmacct := func(version int) string {

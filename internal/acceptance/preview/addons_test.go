@@ -64,6 +64,7 @@ func (w *feeWorld) wantEnded(account, balance string) {
 	w.want("the balance of "+account, w.overview(account).Accounts[0].Balance, balance)
 }
 
+//meridian:deep
 func TestWhatDependsOnAPlanFollowsIt(t *testing.T) {
 	w := startFees(t)
 	w.c.Post("/v1/offerings", addOnPlans, nil)

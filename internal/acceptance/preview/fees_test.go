@@ -168,6 +168,7 @@ func (w *feeWorld) explained(account string) (amounts []string) {
 	return amounts
 }
 
+//meridian:deep
 func TestAFeeIsTheSameFigureEverywhere(t *testing.T) {
 	w := startFees(t)
 	w.open("prepaid", "")
@@ -204,6 +205,7 @@ func TestAFeeIsTheSameFigureEverywhere(t *testing.T) {
 	w.want("after the invoice is paid", w.overview("less").Accounts[0].Balance, "0.00")
 }
 
+//meridian:deep
 func TestLessThanAMinorUnitIsNoDebt(t *testing.T) {
 	w := startFees(t)
 	for id, bytes := range map[string]uint64{"crumb": 1_500_000, "cent": 10_000_000} {
@@ -220,6 +222,7 @@ func TestLessThanAMinorUnitIsNoDebt(t *testing.T) {
 	}
 }
 
+//meridian:deep
 func TestAPlanChangeKeepsNetworkAccess(t *testing.T) {
 	w := startFees(t)
 	w.open("anna", "100")
@@ -235,6 +238,8 @@ func TestAPlanChangeKeepsNetworkAccess(t *testing.T) {
 }
 
 // The region does not respond to questions here, so the figures are the centre's estimate.
+//
+//meridian:deep
 func TestTheForecastKnowsWhenAPromotionEnds(t *testing.T) {
 	w := startFees(t)
 	w.open("anna", "")

@@ -162,6 +162,7 @@ func live(t *testing.T, c *officetest.Centre, lines []*line) {
 	}
 }
 
+//meridian:deep
 func TestPreviewOnARegionsLedger(t *testing.T) {
 	c := officetest.Start(t)
 	c.Post("/v1/offerings", plans, nil)

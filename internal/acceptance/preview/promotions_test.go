@@ -74,6 +74,7 @@ func (w *feeWorld) refused(path string, request object, parts ...string) {
 	}
 }
 
+//meridian:deep
 func TestAPromotionKeepsToItsAudienceAndItsBudget(t *testing.T) {
 	w := startFees(t)
 	w.c.Post("/v1/offerings", promotedPlans, nil)
@@ -128,6 +129,7 @@ func TestAPromotionKeepsToItsAudienceAndItsBudget(t *testing.T) {
 	}
 }
 
+//meridian:deep
 func TestAPromoCodeInThePagesOfStaffAndCustomers(t *testing.T) {
 	w := startFees(t)
 	w.c.Post("/v1/offerings", promotedPlans, nil)

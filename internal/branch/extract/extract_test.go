@@ -164,6 +164,7 @@ func find[T pack.Row](t *testing.T, p *pack.Package, match func(T) bool) T {
 	return rows[i]
 }
 
+//meridian:deep
 func TestReaders(t *testing.T) {
 	server := mariadbtest.Start(t)
 	data, _ := generate(t, "package", true)

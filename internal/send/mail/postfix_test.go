@@ -103,6 +103,7 @@ func postfixCommand(dir, program string, args ...string) *exec.Cmd {
 }
 
 //meridian:deep
+//meridian:norace
 func TestAgainstPostfix(t *testing.T) {
 	address, dir := startPostfix(t)
 	for _, c := range []struct {

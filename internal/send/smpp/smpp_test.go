@@ -27,6 +27,7 @@ func into[T any](c chan T) func(context.Context, T) error {
 	}
 }
 
+//meridian:deep
 func TestAgainstNetSMPP(t *testing.T) {
 	s, receipts := smpptest.Start(t), make(chan Receipt, 100)
 	cfg := config(s)
@@ -72,6 +73,7 @@ func TestAgainstNetSMPP(t *testing.T) {
 	s.Wait(t, "unbind")
 }
 
+//meridian:deep
 func TestAlphabetOfTheSMSC(t *testing.T) {
 	s := smpptest.Start(t)
 	for i, m := range []struct {
@@ -103,6 +105,7 @@ func TestAlphabetOfTheSMSC(t *testing.T) {
 	}
 }
 
+//meridian:deep
 func TestDeliveriesComeLateTwiceAndOutOfOrder(t *testing.T) {
 	s, receipts, replies := smpptest.Start(t), make(chan Receipt, 100), make(chan Reply, 100)
 	texts := []string{"stop_it @ 5€", "СТОП", "id:1 stat:DELIVRD"}
@@ -140,6 +143,7 @@ func TestDeliveriesComeLateTwiceAndOutOfOrder(t *testing.T) {
 	}
 }
 
+//meridian:deep
 func TestFailures(t *testing.T) {
 	s := smpptest.Start(t)
 	cfg := config(s)

@@ -91,6 +91,7 @@ func wantAll(t *testing.T, text string, parts ...string) {
 	}
 }
 
+//meridian:deep
 func TestForms(t *testing.T) {
 	consumer, untaxed := saudi(1), russian(1)
 	consumer.Buyer, consumer.Recipient = taxdoc.Party{Name: "Ali Hassan"}, []string{"Ali Hassan"}
@@ -138,6 +139,7 @@ func TestForms(t *testing.T) {
 	}
 }
 
+//meridian:deep
 func TestLongNamesAndManyLines(t *testing.T) {
 	const lines = 70
 	for _, form := range []string{taxdoc.Act, taxdoc.VATInvoice, taxdoc.UPD, taxdoc.TaxInvoice} {
@@ -165,6 +167,8 @@ func TestLongNamesAndManyLines(t *testing.T) {
 }
 
 // The example is that of ZATCA's guide to the QR code. A credit note states what it credits.
+//
+//meridian:deep
 func TestZATCACode(t *testing.T) {
 	const want = "AQxCb2JzIFJlY29yZHMCDzMxMDEyMjM5MzUwMDAwMwMUMjAyMi0wNC0yNVQxNTozMDowMFoEBzEwMDAuMDAFBjE1MC4wMA=="
 	d := saudi(1)

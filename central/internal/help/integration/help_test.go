@@ -51,6 +51,7 @@ var (
 	hitLink  = regexp.MustCompile(`<li><a href="([^"]*)"`)
 )
 
+//meridian:deep
 func TestManual(t *testing.T) {
 	c := start(t)
 	r := reader{officetest.NewClient(t, c.URL, ""), map[string]officetest.Response{}}

@@ -144,6 +144,7 @@ func FuzzVerify(f *testing.F) {
 // stripe-mock checks requests against Stripe's OpenAPI description. The test builds it from the Go module proxy.
 //
 //meridian:deep
+//meridian:norace
 func TestDeepStripeMockAcceptsTheRequests(t *testing.T) {
 	dir := t.TempDir()
 	install := exec.CommandContext(t.Context(), "go", "install", "github.com/stripe/stripe-mock@v0.203.0")

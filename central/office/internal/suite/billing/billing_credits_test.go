@@ -49,6 +49,7 @@ func (w *billingWorld) wantPayable(account, want string) {
 	}
 }
 
+//meridian:deep
 func TestAChargeIsGivenBackOnce(t *testing.T) {
 	t.Parallel()
 	w := startBilling(t)

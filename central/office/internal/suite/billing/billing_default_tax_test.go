@@ -132,6 +132,7 @@ func TestTheDefaultTaxLeavesOlderOfferingsAlone(t *testing.T) {
 	w.wantLast(bob.Account, "\nLine 03-01..03-31 1 19% 119.00\ninvoice 119.00, tax 19.00")
 }
 
+//meridian:deep
 func TestRevenueIsWithoutTax(t *testing.T) {
 	t.Parallel()
 	w := startBilling(t)

@@ -18,6 +18,8 @@ import (
 )
 
 // Two accounts have the same year, but only Ann keeps her checkpoints.
+//
+//meridian:deep
 func TestCheckpointsChangeNoInvoice(t *testing.T) {
 	t.Parallel()
 	var world atomic.Pointer[billingWorld]

@@ -23,6 +23,7 @@ func (w *billingWorld) heldRun(usual, unusual officetest.Subscriber) billing.Run
 	return w.run("", "cycles")
 }
 
+//meridian:deep
 func TestBillingPages(t *testing.T) {
 	t.Parallel()
 	w := startBilling(t)

@@ -91,6 +91,7 @@ func burstLine(month, percentile, committed, rest string) string {
 	return fmt.Sprintf("\nBurst, %s %d: 95th percentile %s Mbit/s, committed %s Mbit/s%s", month, year, percentile, committed, rest)
 }
 
+//meridian:deep
 func TestBurstIsChargedOnceForEachPeriod(t *testing.T) {
 	t.Parallel()
 	w := startBurst(t)

@@ -9,6 +9,7 @@ import (
 	"meridian/central/office/officetest"
 )
 
+//meridian:deep
 func TestCollectionsPages(t *testing.T) {
 	t.Parallel()
 	f := startCollections(t, "2027-03-01")

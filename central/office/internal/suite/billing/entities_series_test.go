@@ -157,6 +157,8 @@ func TestARestoreStopsTheSeries(t *testing.T) {
 }
 
 // Loading a dump creates each table again, with the same rows. Nobody records it here, and no region is connected.
+//
+//meridian:deep
 func TestLoadingADumpStopsTheSeries(t *testing.T) {
 	t.Parallel()
 	c := fixture.Start(t, func(c *central.Config) { c.StoreURL = testdb.New(t) })

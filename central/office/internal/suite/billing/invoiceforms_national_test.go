@@ -57,6 +57,7 @@ func printed(t *testing.T, name, file string) string {
 	return strings.Join(pdftest.Open(t, name, []byte(file)).Pages(), " ")
 }
 
+//meridian:deep
 func TestTaxDocuments(t *testing.T) {
 	t.Parallel()
 	w := taxWorld{billingWorld: startBilling(t)}

@@ -91,7 +91,8 @@ func fetch(t *testing.T, c *officetest.Client, path string) string {
 	return got.Body
 }
 
-func TestRoutes(t *testing.T) {
+//meridian:deep
+func TestRoutesOfInvoiceForms(t *testing.T) {
 	t.Parallel()
 	o := startForms(t, func(c *central.Config) { c.Security.ExportsPerDay = 12 })
 	path, finance := "/v1/invoices/"+o.kiel.ID, o.User("finance", access.Finance)

@@ -11,6 +11,7 @@ import (
 	"meridian/central/store"
 )
 
+//meridian:deep
 func TestAllocation(t *testing.T) {
 	t.Parallel()
 	o := startInvoices(t)

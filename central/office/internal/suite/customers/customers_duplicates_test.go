@@ -68,6 +68,7 @@ func TestErasureShowsDuplicatesAndErasesUnlinkedRecords(t *testing.T) {
 	c.Equal("records left", left, []string{"lodger", "namesake", "other ticket", "southern", "stranger", "twin"})
 }
 
+//meridian:deep
 func TestErasureLeavesNoLoginOrIdentifier(t *testing.T) {
 	t.Parallel()
 	c := fixture.Start(t)

@@ -53,6 +53,8 @@ func fillBase(c *fixture.World) {
 }
 
 // A request that reads a table of the whole base has read more rows than it has customers.
+//
+//meridian:deep
 func TestListsAndPagesDoNotReadTheWholeBase(t *testing.T) {
 	t.Parallel()
 	c := fixture.Start(t)

@@ -147,6 +147,7 @@ func formOf(page officetest.Page, changes ...string) (fields []string) {
 	return append(fields, changes...)
 }
 
+//meridian:deep
 func TestEveryExampleOpensInTheFormAndIsSavedAsItWas(t *testing.T) {
 	t.Parallel()
 	c := fixture.Start(t)

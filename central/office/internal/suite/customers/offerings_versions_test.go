@@ -86,6 +86,8 @@ func TestAVersionIsReadBackAndPublishesTheSameOffering(t *testing.T) {
 }
 
 // The file holds the example offerings of b42dbaf as that version stores them in the table offerings.
+//
+//meridian:deep
 func TestOfferingsStoredByTheReleasedVersionAreReadBack(t *testing.T) {
 	t.Parallel()
 	c := fixture.Start(t)

@@ -33,6 +33,7 @@ type campaignWorld struct {
 	minutes  atomic.Int64 // since noon. The clock stands still between them, because a campaign sends by the minute.
 }
 
+//meridian:deep
 func TestCampaigns(t *testing.T) {
 	t.Parallel()
 	f := &campaignWorld{smtp: mailtest.Start(t), ids: map[string]string{}}

@@ -85,6 +85,7 @@ func (w *churnWorld) train(in body) (m churn.ChurnModel, high []churn.ChurnScore
 	}
 }
 
+//meridian:deep
 func TestChurn(t *testing.T) {
 	t.Parallel()
 	w := newChurnWorld(t)

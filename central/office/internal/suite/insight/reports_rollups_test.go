@@ -78,6 +78,7 @@ func (w *reportsWorld) afterChange(t *testing.T, name string, change func()) {
 	sameAnswers(t, "after the roll-up of "+name, rolled, source)
 }
 
+//meridian:deep
 func TestBranchesAndRollUps(t *testing.T) {
 	w := newReportsWorld(t)
 	w.takeOver()

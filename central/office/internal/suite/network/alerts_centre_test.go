@@ -23,6 +23,8 @@ import (
 )
 
 // The alarm that matters most is the loss of the database, where the receivers are stored.
+//
+//meridian:deep
 func TestTheCentreSendsItsAlarms(t *testing.T) {
 	t.Parallel()
 	var database *testdb.Proxy

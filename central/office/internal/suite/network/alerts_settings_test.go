@@ -13,6 +13,8 @@ import (
 )
 
 // No region runs here, so nothing is sent.
+//
+//meridian:deep
 func TestAlertSettings(t *testing.T) {
 	t.Parallel()
 	const page = "/console/region-alarms/north"

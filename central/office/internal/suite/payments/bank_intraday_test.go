@@ -67,6 +67,7 @@ func zipOf(t *testing.T, files ...string) string {
 	return b.String()
 }
 
+//meridian:deep
 func TestIntradayReportAndStatementBookOnce(t *testing.T) {
 	t.Parallel()
 	f := startBank(t, func(c *central.Config) { c.Database.BeforeCommit = cockroach.FailFirstCommit })
@@ -96,6 +97,7 @@ func TestIntradayReportAndStatementBookOnce(t *testing.T) {
 	f.wantBalance("100231", "376.00")
 }
 
+//meridian:deep
 func TestIntradayCases(t *testing.T) {
 	t.Parallel()
 	f := startBank(t)

@@ -22,7 +22,8 @@ import (
 	"meridian/internal/journal"
 )
 
-func TestReports(t *testing.T) {
+//meridian:deep
+func TestReportsOfTheBooks(t *testing.T) {
 	t.Parallel()
 	w := startBooks(t)
 	w.trade()
@@ -94,6 +95,7 @@ func TestReports(t *testing.T) {
 	w.Refused(http.StatusBadRequest, post, "/v1/books/accounts", `{"accounts":[{"account":"income/none","code":"1"}]}`)
 }
 
+//meridian:deep
 func TestTwoServersBookEachJournalOnce(t *testing.T) {
 	t.Parallel()
 	w := startBooks(t)

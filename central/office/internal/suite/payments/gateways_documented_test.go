@@ -18,6 +18,8 @@ import (
 )
 
 // Each step is a way in which the real gateways are stricter or less reliable than a simple stand-in.
+//
+//meridian:deep
 func TestGatewaysAsDocumented(t *testing.T) {
 	t.Parallel()
 	f := startCards(t)

@@ -36,6 +36,7 @@ func (f cardsWorld) inEveryOrder(account, gain string, n int, deliver func(round
 	}
 }
 
+//meridian:deep
 func TestTheOrderOfCardEventsChangesNoAmount(t *testing.T) {
 	t.Parallel()
 	f := startCards(t)

@@ -34,6 +34,7 @@ func (f cardsWorld) attempts(account string) (out []string) {
 	return out
 }
 
+//meridian:deep
 func TestTestCardsAreApprovedDeclinedOrDisputed(t *testing.T) {
 	f := startSandboxCards(t)
 	f.AdvanceUntil("2027-03-01T13:00:00Z") // past the first daily run
@@ -56,6 +57,7 @@ func TestTestCardsAreApprovedDeclinedOrDisputed(t *testing.T) {
 	f.Refused(http.StatusConflict, "POST", reversal, body{})
 }
 
+//meridian:deep
 func TestASandboxServesARealGatewayItself(t *testing.T) {
 	f := startSandboxCards(t)
 	stripe := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {

@@ -63,6 +63,8 @@ func (w hotspotWorld) setting(kind, key string) string {
 }
 
 // Cards of 5.00 with 0.80 of tax go from the form to their expiry.
+//
+//meridian:deep
 func TestHotspotCards(t *testing.T) {
 	t.Parallel()
 	start := time.Date(2031, time.March, 10, 12, 0, 0, 0, time.UTC)

@@ -14,6 +14,7 @@ import (
 	"meridian/internal/pdf/pdftest"
 )
 
+//meridian:deep
 func TestAHotspotCardHasAQRCodeTheNetworkAndTheLogo(t *testing.T) {
 	t.Parallel()
 	w := vouchersWorld{World: fixture.Start(t)}

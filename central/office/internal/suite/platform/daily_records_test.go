@@ -19,6 +19,8 @@ import (
 )
 
 // The last record ended at midnight, the watermark is at noon, and only the region knows what happened since.
+//
+//meridian:deep
 func TestAnOpenDailyRecordIsShownAndTraced(t *testing.T) {
 	t.Parallel()
 	midnight := time.Now().UTC().Truncate(24*time.Hour).AddDate(0, 0, -1)

@@ -91,9 +91,12 @@ func (w *archiveWorld) days() string {
 
 const untilMarch4 = `{"before":"2025-03-04T00:00:00+03:00"}`
 
+//meridian:deep
 func TestArchiveAndRestore(t *testing.T) { archiveAndRestore(t, startArchive(t)) }
 
 // An installation that was upgraded stores the journals of usage charges.
+//
+//meridian:deep
 func TestArchiveAndRestoreStoredJournals(t *testing.T) {
 	archiveAndRestore(t, startArchive(t, func(cfg *central.Config) { cfg.Database.DeriveUsageJournals = false }))
 }
@@ -204,6 +207,7 @@ func (w *archiveWorld) commit(ctx context.Context, step archive.Step) error {
 	return err
 }
 
+//meridian:deep
 func TestInterruptedAndConcurrentRunsAndDamage(t *testing.T) {
 	w := startArchive(t)
 	anna, _ := w.history()

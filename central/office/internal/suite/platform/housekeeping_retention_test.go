@@ -16,6 +16,7 @@ import (
 	"meridian/internal/verify"
 )
 
+//meridian:deep
 func TestSessionsExpire(t *testing.T) {
 	w := startArchive(t)
 	anna, _ := w.history()

@@ -116,6 +116,7 @@ func importInto(c *fixture.World, region string, n int) []officetest.Subscriber 
 }
 
 //meridian:deep
+//meridian:norace
 func TestDeepTwentyRegionsRepeatNoBatch(t *testing.T) {
 	t.Parallel()
 	const regions, each, batches = 20, 50, 4
@@ -186,6 +187,7 @@ func TestABatchNoticesThatItsRegionWasClosed(t *testing.T) {
 }
 
 //meridian:deep
+//meridian:norace
 func TestDeepPaymentsOfManyClientsReadFewKeys(t *testing.T) {
 	t.Parallel()
 	const clients, each = 32, 12

@@ -174,6 +174,7 @@ func TestAConsumerGetsEachEventOnce(t *testing.T) {
 }
 
 //meridian:deep
+//meridian:norace
 func TestJobsPageAndAlarm(t *testing.T) {
 	c := fixture.Start(t)
 	c.Exec(`INSERT INTO jobs (id, kind, args, state, run_at, failures, done, total, error, created_by, created_at, started_at, finished_at) VALUES

@@ -114,6 +114,7 @@ func hourlyRecords(subscribers []officetest.Subscriber, hours int) (entries []jo
 }
 
 //meridian:deep
+//meridian:norace
 func TestKillingTheCentreLosesAndRepeatsNothing(t *testing.T) {
 	c, subscribers, database, core := stoppedCentre(t, 1200)
 	fixture.NewLedger(t, core.Regions, "north").Ingest(hourlyRecords(subscribers, 5)...) // six batches, settled as by a version without projections

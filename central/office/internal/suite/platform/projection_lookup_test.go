@@ -100,6 +100,7 @@ func TestWhoHadThisAddress(t *testing.T) {
 }
 
 //meridian:deep
+//meridian:norace
 func TestLookupPage(t *testing.T) {
 	c := addressHistory(t)
 	b := c.Browser(access.Security)

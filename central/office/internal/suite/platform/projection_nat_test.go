@@ -111,6 +111,7 @@ func lookUpPort(c *officetest.Client, address string, when time.Time) string {
 	return strings.Join(parts, ", ")
 }
 
+//meridian:deep
 func TestWhoWasBehindTheNAT(t *testing.T) {
 	t.Parallel()
 	c, people := natHistory(t)
@@ -251,6 +252,7 @@ func changeNATRules(t *testing.T, c *fixture.World) {
 }
 
 //meridian:deep
+//meridian:norace
 func TestNATPages(t *testing.T) {
 	c, _ := natHistory(t)
 	b := c.Browser(access.Admin)

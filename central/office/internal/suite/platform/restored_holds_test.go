@@ -74,6 +74,7 @@ func TestARestoreIsNoticedHeldAndReleased(t *testing.T) {
 }
 
 //meridian:deep
+//meridian:norace
 func TestDeepRecoveryPageInABrowser(t *testing.T) {
 	c := fixture.Start(t)
 	restoreWithoutAPayment(c)

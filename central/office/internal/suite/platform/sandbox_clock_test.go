@@ -46,6 +46,7 @@ func TestProductionsClockCannotBeMoved(t *testing.T) {
 	refusesToStart(t, cfg, "holds production data")
 }
 
+//meridian:deep
 func TestAnAdvanceRunsJobsInOrderAndWaitsForRegions(t *testing.T) {
 	t.Parallel()
 	file := newClockFile(t)

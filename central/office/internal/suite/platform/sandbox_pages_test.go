@@ -14,6 +14,7 @@ import (
 )
 
 //meridian:deep
+//meridian:norace
 func TestSandboxIsAdvancedFromItsBanner(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "clock")
 	fixture.Must(t, clockfile.Create(path, time.Date(2041, 1, 15, 12, 0, 0, 0, time.UTC)))

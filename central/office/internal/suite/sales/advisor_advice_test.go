@@ -85,6 +85,8 @@ func describe(a *advisor.Advice) map[string]string {
 }
 
 // The expected figures are worked out from testdata/advisor_plans.yaml, without the rating code.
+//
+//meridian:deep
 func TestAdvice(t *testing.T) {
 	w := startAdvisor(t)
 	for needs, want := range map[string]map[string]string{

@@ -261,6 +261,7 @@ func TestDeepMassChangeSurvivesKills(t *testing.T) {
 		w.Number(`SELECT count(*) FROM events WHERE kind = 'mass_change.applied'`))
 }
 
+//meridian:deep
 func TestMassChangeInTheBrowser(t *testing.T) {
 	t.Parallel()
 	w := massWorld{fixture.Start(t)}

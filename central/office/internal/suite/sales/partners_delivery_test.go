@@ -24,6 +24,7 @@ import (
 	"meridian/internal/entitlement"
 )
 
+//meridian:deep
 func TestPartnerPlatforms(t *testing.T) {
 	t.Parallel()
 	s := openTVShop(t)

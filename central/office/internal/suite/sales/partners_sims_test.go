@@ -113,6 +113,7 @@ func aHeldRequestDelaysNoOther(s tvShop) {
 	s.Equal("the held request's error", viewerOf(s.World, slow, s.tv.ID).Error, "")
 }
 
+//meridian:deep
 func TestPartnersAndAMobileCore(t *testing.T) {
 	t.Parallel()
 	s := openTVShop(t)

@@ -51,6 +51,7 @@ func (w *stepsWorld) credit(account string) (c postpaid.AccountCredit) {
 	return c
 }
 
+//meridian:deep
 func TestSteps(t *testing.T) {
 	t.Parallel()
 	w := startSteps(t)

@@ -17,6 +17,7 @@ func look(b *webtest.Browser, name string) {
 }
 
 //meridian:deep
+//meridian:norace
 func TestBrowserHelp(t *testing.T) {
 	w := startHelp(t)
 	me := w.customer("anna", "north", "en")

@@ -32,6 +32,8 @@ func startHelp(t *testing.T) helpWorld {
 }
 
 // The tests of mailbox and outages are here too: they share a centre, and end in what the customer sees.
+//
+//meridian:deep
 func TestSupport(t *testing.T) {
 	t.Parallel()
 	w := startHelp(t)

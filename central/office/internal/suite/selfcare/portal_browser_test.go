@@ -7,6 +7,7 @@ import (
 )
 
 //meridian:deep
+//meridian:norace
 func TestBrowserFirstVisit(t *testing.T) {
 	const phone = "+4915112345678"
 	w := startPortal(t)

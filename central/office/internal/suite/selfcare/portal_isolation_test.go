@@ -28,6 +28,8 @@ type walk struct {
 
 // TestIsolation calls every registered route and page. A feature is included as soon as it registers, and the test
 // fails until the fixture can call it with success.
+//
+//meridian:deep
 func TestIsolation(t *testing.T) {
 	t.Parallel()
 	w := walk{portalWorld: startPortal(t), unknown: ids{}}

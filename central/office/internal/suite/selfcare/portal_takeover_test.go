@@ -30,6 +30,7 @@ type takeoverWorld struct {
 	firms              int
 }
 
+//meridian:deep
 func TestTakingOverACustomer(t *testing.T) {
 	t.Parallel()
 	registry, err := metrics.NewRegistry()

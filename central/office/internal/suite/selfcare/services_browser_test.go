@@ -7,6 +7,7 @@ import (
 )
 
 //meridian:deep
+//meridian:norace
 func TestBrowserServicesAndProfile(t *testing.T) {
 	w := startServices(t)
 	w.telegram()

@@ -10,6 +10,7 @@ import (
 )
 
 //meridian:deep
+//meridian:norace
 func TestBrowserWallet(t *testing.T) {
 	w := startWallet(t)
 	me, friend := w.customer("anna", ""), w.customer("boris", "30.00")

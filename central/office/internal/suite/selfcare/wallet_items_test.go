@@ -82,6 +82,7 @@ func TestRefundAfterCreditNoteIsOneLine(t *testing.T) {
 }
 
 //meridian:deep
+//meridian:norace
 func TestBrowserShowsWhatIsOwed(t *testing.T) {
 	w := startWallet(t)
 	me := w.debtor("olga")

@@ -21,6 +21,7 @@ import (
 	"meridian/internal/web"
 )
 
+//meridian:deep
 func TestWallet(t *testing.T) {
 	t.Parallel()
 	w := startWallet(t)

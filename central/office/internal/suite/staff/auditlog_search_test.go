@@ -121,6 +121,7 @@ func TestLongSearchPausesAndContinues(t *testing.T) {
 }
 
 //meridian:deep
+//meridian:norace
 func TestAuditLogPages(t *testing.T) {
 	c := fixture.Start(t)
 	anna := c.Subscriber("Анна Петрова", "anna", "north", "30.00")

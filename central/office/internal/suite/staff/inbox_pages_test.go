@@ -11,6 +11,7 @@ import (
 )
 
 //meridian:deep
+//meridian:norace
 func TestFinanceApprovesInTheBrowser(t *testing.T) {
 	c := fixture.Start(t)
 	anna, omar := c.Subscriber("Anna <script>Petrova", "anna", "north", ""), c.Subscriber("عمر الحسن", "omar", "south", "90000")

@@ -9,6 +9,7 @@ import (
 )
 
 //meridian:deep
+//meridian:norace
 func TestAdminManagesUsersAndRolesInTheBrowser(t *testing.T) {
 	c := fixture.Start(t)
 	c.Post("/v1/users", `{"login":"olga","role":"cashier","name":"Ольга Смирнова","email":"olga@example.com","regions":["north"]}`, nil)

@@ -35,6 +35,7 @@ type walk struct {
 // limit. A feature is included as soon as it registers.
 //
 //meridian:deep
+//meridian:norace
 func TestWalk(t *testing.T) {
 	c := fixture.Start(t)
 	w := walk{T: t, centre: c, north: furnish(t, c, "north"), south: furnish(t, c, "south"), seen: &sync.Map{}}

@@ -13,6 +13,7 @@ import (
 // An admin gives a new agent a link. The agent sets a password, adds a code, and loses the phone.
 //
 //meridian:deep
+//meridian:norace
 func TestBrowser(t *testing.T) {
 	w := startSignIn(t)
 	w.Post("/v1/users/admin/sign-in/password", map[string]string{"password": password}, nil)

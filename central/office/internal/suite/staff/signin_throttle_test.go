@@ -12,6 +12,7 @@ import (
 	"meridian/central/office/officetest"
 )
 
+//meridian:deep
 func TestStrangerCannotLockAUserOut(t *testing.T) {
 	w := startSignIn(t)
 	w.clerk("anna")

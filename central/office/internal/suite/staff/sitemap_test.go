@@ -30,6 +30,7 @@ func linksIn(page officetest.Page, from, to string) (labels, addresses []string)
 	return labels, addresses
 }
 
+//meridian:deep
 func TestSitemap(t *testing.T) {
 	t.Parallel()
 	c := fixture.Start(t)

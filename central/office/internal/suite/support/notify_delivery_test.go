@@ -189,6 +189,7 @@ func TestRetriesQuietHoursAndConsent(t *testing.T) {
 	f.await("paid email failed 2 unconfirmed")
 }
 
+//meridian:deep
 func TestChannelsAreIndependent(t *testing.T) {
 	f := startNotify(t)
 	bot, smsc, release := telegramtest.Start(t), smpptest.Start(t), make(chan struct{})

@@ -107,6 +107,7 @@ func TestRefusedRelayLosesNoMail(t *testing.T) {
 	f.Refused(http.StatusConflict, "POST", channelsRoute+"/sms/resend", body{})
 }
 
+//meridian:deep
 func TestWrongSMPPPasswordBacksOff(t *testing.T) {
 	f, smsc := startNotify(t), smpptest.Start(t)
 	settings := body{"enabled": true, "server": smsc.Addr, "username": smpptest.Latin1SystemID, "secret": "wrong", "from": "Meridian", "alphabet": "latin1"}
@@ -125,6 +126,7 @@ func TestWrongSMPPPasswordBacksOff(t *testing.T) {
 	smsc.Wait(t, "sms", "447700900999", "@ _ $")
 }
 
+//meridian:deep
 func TestStopWithdrawsConsent(t *testing.T) {
 	f, smsc := startNotify(t), smpptest.Start(t)
 	customer := func(phone string) string {

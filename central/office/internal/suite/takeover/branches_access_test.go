@@ -73,6 +73,7 @@ func accessRows(id string, balance money.Amount, until time.Time, change func(*p
 	return append(rows[:2], sub, old)
 }
 
+//meridian:deep
 func TestAccessDifferencesHoldAWaveBack(t *testing.T) {
 	t.Parallel()
 	f := newBranch(t, fixture.Start(t).Centre, "access")

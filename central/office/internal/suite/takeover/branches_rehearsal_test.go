@@ -12,6 +12,8 @@ import (
 )
 
 // The centre has no region here, so nothing is charged but late fees. The acceptance test has one.
+//
+//meridian:deep
 func TestRehearsalShowsWhoIsDunned(t *testing.T) {
 	t.Parallel()
 	now := time.Date(2028, time.March, 6, 10, 0, 0, 0, time.UTC)

@@ -23,6 +23,7 @@ import (
 	"meridian/internal/branch/pack"
 )
 
+//meridian:deep
 func TestDuplicateCustomers(t *testing.T) {
 	t.Parallel()
 	c := fixture.Start(t).Centre
