@@ -74,6 +74,10 @@ func record(t *testing.T, engine raftnode.Engine, file string) {
 	}
 	cfg.Dir = filepath.Join(root, "data")
 	r.begin()
+	r.until("the region has this build's feature level", func() (risen bool) {
+		r.leader().store.View(func(s *fsm.State) { risen = s.Level == command.Level })
+		return risen
+	})
 	bring := r.feeder()
 	bring(feed.KindOffering, "o@1", &tariff.Offering{ID: "o", Version: 1, Name: "o", Currency: "EUR", Service: "internet",
 		Usage: tariff.PerUnit(tariff.Bytes, money.Micro, 1000), Reservation: tariff.Reservation{Quota: 1000, TTLSeconds: 600},
