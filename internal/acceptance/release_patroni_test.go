@@ -46,29 +46,41 @@ func asPostgres(args ...string) []string {
 
 func startPatroni(t *testing.T, net string) (machines []*databaseMachine) {
 	t.Helper()
-	var peers, clients []string
+	var clients []string
 	for n := 1; n <= 3; n++ {
 		m := &databaseMachine{t: t, name: fmt.Sprint("db", n), ip: fmt.Sprint(net, ".2.", n), dir: postgresDir(t)}
-		machines, peers, clients = append(machines, m), append(peers, m.name+"=http://"+m.ip+":2380"), append(clients, m.ip+":2379")
+		machines, clients = append(machines, m), append(clients, m.ip+":2379")
 	}
 	programs, _ := filepath.Glob("/usr/lib/postgresql/*/bin")
 	for _, m := range machines {
 		mustRun(t, patience, "install", "-m", "0644", "../../deploy/patroni/patroni.yml", m.dir)
-		m.env = []string{
-			"ETCD_NAME=" + m.name, "ETCD_DATA_DIR=etcd", "ETCD_INITIAL_CLUSTER=" + strings.Join(peers, ","),
-			"ETCD_LISTEN_PEER_URLS=http://" + m.ip + ":2380", "ETCD_INITIAL_ADVERTISE_PEER_URLS=http://" + m.ip + ":2380",
-			"ETCD_LISTEN_CLIENT_URLS=http://" + m.ip + ":2379", "ETCD_ADVERTISE_CLIENT_URLS=http://" + m.ip + ":2379",
-			"PATRONI_NAME=" + m.name, "PATRONI_ETCD3_HOSTS=" + strings.Join(clients, ","),
-			"PATRONI_RESTAPI_LISTEN=" + m.ip + ":8008", "PATRONI_RESTAPI_CONNECT_ADDRESS=" + m.ip + ":8008",
+		m.env = append(m.etcdSettings(net),
+			"PATRONI_NAME="+m.name, "PATRONI_ETCD3_HOSTS="+strings.Join(clients, ","),
+			"PATRONI_RESTAPI_LISTEN="+m.ip+":8008", "PATRONI_RESTAPI_CONNECT_ADDRESS="+m.ip+":8008",
 			"PATRONI_RESTAPI_USERNAME=patroni", "PATRONI_RESTAPI_PASSWORD=api",
-			"PATRONI_POSTGRESQL_LISTEN=" + m.ip + ":5432", "PATRONI_POSTGRESQL_CONNECT_ADDRESS=" + m.ip + ":5432",
-			"PATRONI_POSTGRESQL_DATA_DIR=" + m.dir + "/data", "PATRONI_POSTGRESQL_PGPASS=" + m.dir + "/pgpass",
-			"PATRONI_POSTGRESQL_BIN_DIR=" + programs[len(programs)-1],
+			"PATRONI_POSTGRESQL_LISTEN="+m.ip+":5432", "PATRONI_POSTGRESQL_CONNECT_ADDRESS="+m.ip+":5432",
+			"PATRONI_POSTGRESQL_DATA_DIR="+m.dir+"/data", "PATRONI_POSTGRESQL_PGPASS="+m.dir+"/pgpass",
+			"PATRONI_POSTGRESQL_BIN_DIR="+programs[len(programs)-1],
 			"PATRONI_SUPERUSER_PASSWORD=super", "PATRONI_REPLICATION_PASSWORD=replica",
-		}
+		)
 		m.start()
 	}
 	return machines
+}
+
+// etcdSettings returns the shipped etcd.env with the machine's name and directory, and with the test's addresses.
+func (m *databaseMachine) etcdSettings(net string) (env []string) {
+	own := strings.NewReplacer("192.0.2.21", m.ip, "=db1", "="+m.name, "/var/lib/etcd/meridian", "etcd")
+	for line := range strings.SplitSeq(readFile(m.t, "../../deploy/patroni/etcd.env"), "\n") {
+		switch {
+		case line == "", strings.HasPrefix(line, "#"):
+		case strings.HasPrefix(line, "ETCD_INITIAL_CLUSTER="):
+			env = append(env, strings.ReplaceAll(line, "192.0.2.2", net+".2."))
+		default:
+			env = append(env, own.Replace(line))
+		}
+	}
+	return env
 }
 
 func (m *databaseMachine) start() {
