@@ -6,13 +6,14 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
-releases=(b42dbaf c652989c 2e536df6)
+releases=(b42dbaf c652989c 2e536df6 de1c600b)
 first_with_office=c652989c
 first_with_sandbox=2e536df6
+first_with_contracts=de1c600b
 GO="${GO:-go}"
 
 (($#)) || set -- "${releases[@]}"
-for commit in "$@" "$first_with_office" "$first_with_sandbox"; do
+for commit in "$@" "$first_with_office" "$first_with_sandbox" "$first_with_contracts"; do
 	if ! git cat-file -e "$commit^{commit}" 2>/dev/null; then
 		echo "test-upgrade: commit $commit is not in this checkout: correct FROM, or run git fetch --unshallow" >&2
 		exit 3
@@ -36,9 +37,14 @@ for commit in "$@"; do
 	if git merge-base --is-ancestor "$first_with_sandbox" "$commit"; then
 		tests+='|TestReopenSandbox'
 	fi
+	before_040=true
+	if git merge-base --is-ancestor "$first_with_contracts" "$commit"; then
+		tests+='|TestReopenContracts'
+		before_040=false
+	fi
 	# One test at a time, because each runs a whole system.
 	"$GO" test ./internal/acceptance -tags upgrade -vet=off -count=1 -parallel 1 -timeout 60m -v -run "^($tests)\$" \
-		-from "$old/meridian" || failed+=("$commit")
+		-from "$old/meridian" -before-0.4.0="$before_040" || failed+=("$commit")
 done
 
 if ((${#failed[@]})); then

@@ -37,6 +37,19 @@ type reopenedSandbox struct {
 // TestReopenSandbox opens an earlier build's sandbox, which has a bundle, a promotion and hotspot cards. The API
 // returns what it did, and all three go on from where they were.
 func TestReopenSandbox(t *testing.T) {
+	s := earlierSandbox(t)
+	s.beginSales()
+	s.reopen(map[string][]string{"/v1/vouchers": {"1-0001", "1-0002", "1-0003", "1-0004"}},
+		"clock", "promotions/"+s.promotion, "offerings/duo", "invoices/[^/]+", "voucher-batches/1",
+		"vouchers/1-0002", "accounts/anna/statement", "accounts/omar/statement")
+	s.continueSales()
+	s.up.stop(t, patience)
+	s.run("meridian verify --dir billing")
+}
+
+// earlierSandbox has the earlier build create a sandbox on 31 December 2027.
+func earlierSandbox(t *testing.T) *reopenedSandbox {
+	t.Helper()
 	zone, err := zones.Load(zones.Latest, "Europe/Berlin")
 	if err != nil {
 		t.Fatal(err)
@@ -47,21 +60,24 @@ func TestReopenSandbox(t *testing.T) {
 	s := &reopenedSandbox{sandboxSite: &sandboxSite{host: h, zone: zone}}
 	s.up = h.serve("meridian up --dir billing --sandbox --zone Europe/Berlin --start '2027-12-31 10:00'")
 	s.api = officetest.NewClient(t, h.expose("8080"), readFile(t, h.dir, "billing", "keys", "admin.token"))
-	s.beginSales()
-	before := settledSnapshot(t, s.api, map[string][]string{"/v1/vouchers": {"1-0001", "1-0002", "1-0003", "1-0004"}})
-	before.requireCovers(t, "clock", "promotions/"+s.promotion, "offerings/duo", "invoices/[^/]+", "voucher-batches/1",
-		"vouchers/1-0002", "accounts/anna/statement", "accounts/omar/statement")
+	return s
+}
+
+// reopen replaces the earlier build with this one, and requires the same clock and responses. The arguments are those
+// of takeSnapshot and requireCovers.
+func (s *reopenedSandbox) reopen(ids map[string][]string, covers ...string) {
+	t := s.t
+	t.Helper()
+	before := settledSnapshot(t, s.api, ids)
+	before.requireCovers(t, covers...)
 	stopped := s.clock().Now
 	s.up.stop(t, patience)
 
-	s.sandboxSite = openSandbox(h, "")
+	s.sandboxSite = openSandbox(s.host, "")
 	if now := s.clock().Now; now.Before(stopped) || now.Sub(stopped) > 24*time.Hour {
 		t.Fatalf("the clock was at %s, and is at %s", stopped, now)
 	}
 	before.requireKept(t, s.api)
-	s.continueSales()
-	s.up.stop(t, patience)
-	s.run("meridian verify --dir billing")
 }
 
 // beginSales runs from 31 December to 10 February.
@@ -128,7 +144,8 @@ func (s *reopenedSandbox) continueSales() {
 		s.t.Errorf("the promotion has %+v, want two customers with 30.00 each", promotion)
 	}
 	// Television has 40% of the bundle's three and a half months.
-	s.requireIncome(map[string]string{"income/hotspot": "15.00", "income/bundles/tv": "70.00"})
+	s.requireCredits("from=2028-01-01&through=2028-05-31",
+		map[string]string{"income/hotspot": "15.00", "income/bundles/tv": "70.00"})
 }
 
 // logsIn repeats a login until it gets the reply, because the region learns of changes a moment later.
@@ -147,12 +164,12 @@ func (s *reopenedSandbox) logsIn(login, password, reply string) {
 	})
 }
 
-// requireFees compares the lines of a statement, apart from the deposit with which the account began.
+// requireFees compares a statement's lines that have an amount, apart from the deposit with which the account began.
 func (s *reopenedSandbox) requireFees(account, want string) {
 	s.t.Helper()
 	var got []string
 	for _, line := range s.statement(account) {
-		if line.Amount != firstDeposit {
+		if line.Amount != "" && line.Amount != firstDeposit {
 			got = append(got, line.At.In(s.zone).Format("01-02 ")+line.Amount)
 		}
 	}
@@ -162,8 +179,8 @@ func (s *reopenedSandbox) requireFees(account, want string) {
 	}
 }
 
-// requireIncome compares credit balances of the trial balance.
-func (s *reopenedSandbox) requireIncome(want map[string]string) {
+// requireCredits compares closing credit balances of the trial balance. The period is a query.
+func (s *reopenedSandbox) requireCredits(period string, want map[string]string) {
 	s.t.Helper()
 	eventually(s.t, patience, func() error {
 		var balance struct {
@@ -172,7 +189,7 @@ func (s *reopenedSandbox) requireIncome(want map[string]string) {
 				Credit  string `json:"closing_credit"`
 			}
 		}
-		s.api.Get("/v1/books/trial-balance?from=2028-01-01&through=2028-05-31", &balance)
+		s.api.Get("/v1/books/trial-balance?"+period, &balance)
 		got := map[string]string{}
 		for _, row := range balance.Items {
 			got[row.Account] = row.Credit

@@ -3,6 +3,7 @@
 package acceptance
 
 import (
+	"flag"
 	"fmt"
 	"maps"
 	"net/http"
@@ -15,6 +16,9 @@ import (
 	"meridian/central/office/officetest"
 )
 
+// before040 allows the differences that the releases up to 0.4.0 brought. A later build must show none of them.
+var before040 = flag.Bool("before-0.4.0", false, "the build that -from names is older than the release 0.4.0")
+
 // firstRoutes stand in for the OpenAPI description, which the first release lacks.
 var firstRoutes = strings.Fields(`/v1/accounts/{id} /v1/accounts/{id}/statement /v1/subscriptions/{id} /v1/audit
 	/v1/offerings /v1/offerings/{id}/budgets /v1/nas /v1/operators /v1/partners /v1/proposals /v1/regions /v1/reviews
@@ -23,7 +27,7 @@ var firstRoutes = strings.Fields(`/v1/accounts/{id} /v1/accounts/{id}/statement 
 // notCompared matches the routes that a snapshot leaves out.
 var notCompared = regexp.MustCompile(strings.Join([]string{
 	// Rendered on request.
-	`/(pdf|html|sample|logo|file)$|\.xlsx$`,
+	`/(pdf|html|sample|logo|file|workbook)$|\.xlsx$`,
 	// Lists of what the program can do, which may grow.
 	`^/v1/(permissions|reports|webhooks/event-types|catalog/template|radius/attribute-names)\b`,
 	// The state of running nodes.
@@ -31,18 +35,22 @@ var notCompared = regexp.MustCompile(strings.Join([]string{
 	// Files outside the database.
 	`^/v1/backups$`,
 	// They reveal personal data, which one user may do only 60 times an hour.
-	`/(personal|export|contact)$`,
+	`/(personal|export|contact)$|^/v1/sandbox/outbox/`,
 	// The newest audit records. /v1/audit has the same ones, oldest first.
 	`^/v1/audit/search$`,
 }, "|"))
 
 // volatile matches the changed values that follow the clock, or change at every start. A lost field never matches.
 var volatile = regexp.MustCompile(`^(` + strings.Join([]string{
-	`\S+ \S*\.(heard_at|computed_at|measured_at)`,
+	`\S+ \S*\.(heard_at|computed_at|measured_at|as_of)`,
 	`/v1/clock \.now`,
 	`/v1/promotions/\S+ \.prices\[\d+\]\.at`,
 	`/v1/customers/\S+/offers \S+\.until`,
 	`\S+/statement \.to`,
+	`/v1/sales-orders/\S+/preview \.cost\.lines\[\d+\]\.(from|to)`,
+	`/v1/dashboard/home \.(online_since|panels\.\w+\.renewing|regions\[\d+\]\.at)`,
+	// An open termination bills its account at each attempt to continue.
+	`/v1/accounts/hans/billing-profile \.billed_until`,
 	// A region's leader, and how far its ledger and feed have come.
 	`/v1/(regions|catalog/status) \.regions\[\d+\]\.(node|link\.\w+|signed\S*|seq|hash|feed_\w+)`,
 	`/v1/regions/\w+/nodes \S+\.(certificate_ends|renewed_at)`,
@@ -114,9 +122,9 @@ func (s snapshot) read(t *testing.T, api *officetest.Client, path string) {
 
 var hasMonthEnd = regexp.MustCompile(`^/v1/books/(branches|journal|summary|trial-balance)\b`)
 
-// getStored leaves out the month-end entries, which are computed. An earlier release may refuse that parameter.
+// getStored leaves out the month-end entries if the earlier release has none. That release may refuse the parameter.
 func getStored(api *officetest.Client, path string) officetest.Response {
-	if route, query, _ := strings.Cut(path, "?"); hasMonthEnd.MatchString(route) {
+	if route, query, _ := strings.Cut(path, "?"); *before040 && hasMonthEnd.MatchString(route) {
 		if got := api.Do(http.MethodGet, route+"?without_month_end=true&"+query, "", nil); got.Status == http.StatusOK {
 			return got
 		}
@@ -168,7 +176,7 @@ func dropLaterRecords(before, after any) {
 	}
 }
 
-// newItems has a part of the text of the items that this release adds to a list.
+// newItems has a part of the text of the items that the releases up to 0.4.0 added to a list.
 var newItems = map[string][]string{
 	"/v1/books/accounts": {"income/bundles/", "/hotspot", "tax-accrued", "/deferred-revenue", "deferral/",
 		"earlier-periods"},
@@ -176,9 +184,19 @@ var newItems = map[string][]string{
 	"/v1/jobs":            {"cards.poll", "balances.compare", "invoices.checkpoint", "mass.purge", "mass.results"},
 }
 
-// dropNewItems removes those items if the earlier response had none, so that the others are still compared.
+// dropNewItems removes those items if the earlier response had none, so that the others are still compared. It also
+// removes the new runs of balances.compare, which every start of a centre adds.
 func dropNewItems(path string, before, after any) {
 	is, _ := after.(map[string]any)
+	if jobs, ok := is["items"].([]any); ok && path == "/v1/jobs" {
+		is["items"] = slices.DeleteFunc(jobs, func(item any) bool {
+			job, _ := item.(map[string]any)
+			return job["kind"] == "balances.compare" && !strings.Contains(fmt.Sprint(before), fmt.Sprint(job["id"]))
+		})
+	}
+	if !*before040 {
+		return
+	}
 	for _, text := range newItems[path] {
 		if items, ok := is["items"].([]any); ok && !strings.Contains(fmt.Sprint(before), text) {
 			is["items"] = slices.DeleteFunc(items, func(item any) bool { return strings.Contains(fmt.Sprint(item), text) })
@@ -210,7 +228,7 @@ func settledSnapshot(t *testing.T, api *officetest.Client, ids map[string][]stri
 	return s
 }
 
-// corrected matches the differences that the changelog announces.
+// corrected matches the differences that the changelog announces up to 0.4.0.
 var corrected = regexp.MustCompile(strings.Join([]string{
 	`^/v1/roles\S* \S*\.description was "Creates and publishes offerings\.`,
 	`^/v1/\S+ \S*\.permissions had \d+ items and has \d+$`, // regions:help
@@ -233,7 +251,11 @@ var corrected = regexp.MustCompile(strings.Join([]string{
 func (s snapshot) requireKept(t *testing.T, api *officetest.Client) {
 	t.Helper()
 	eventually(t, patience, func() error { // regions reconnect first
-		return listed(slices.DeleteFunc(s.differences(api), corrected.MatchString))
+		found := s.differences(api)
+		if *before040 {
+			found = slices.DeleteFunc(found, corrected.MatchString)
+		}
+		return listed(found)
 	})
 	t.Logf("%d responses are the same", len(s))
 }

@@ -107,7 +107,12 @@ func TestReopenInstallation(t *testing.T) {
 	before.requireCovers(t, "invoices/"+begun.invoice, "invoices/.*/ubl", "payments", "tickets/"+begun.ticket,
 		"voucher-batches/1/vouchers", "vouchers/"+begun.cards[0].Serial, "accounts/"+d.account+"/statement")
 	up.stop(t, patience)
-	d.refuses("meridian verify --dir billing", "verify it with that release")
+	const verify, advice = "meridian verify --dir billing", "verify it with that release"
+	if *before040 {
+		d.refuses(verify, advice)
+	} else if _, err := d.try(verify); err != nil && !strings.Contains(err.Error(), advice) {
+		t.Fatal(err) // it passes as long as the earlier schema has all that it reads
+	}
 
 	up = d.serve("meridian up --dir billing")
 	before.requireKept(t, d.api)
