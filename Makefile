@@ -11,13 +11,23 @@ BENCH ?= .
 DEMO_ARGS ?=
 RACE ?=
 
+# Inlining nearly doubles the time to compile. It gains nothing in code that waits for the database or runs rarely.
+# The edge, rating, the centre's core, the benchmarks, and the libraries on their paths keep it.
+NO_INLINING := $(addprefix meridian/,central/office central/internal/help cmd internal/web internal/branch) \
+	$(addprefix github.com/,chromedp danielgtaylor/huma emersion go-jose go-sql-driver goccy miekg spf13 \
+		twpayne wneessen xuri yuin)
+INLINING := $(addprefix meridian/cmd/meridian/,bench traffic witness)
+gcflags = $(foreach path,$(1),'-gcflags=$(path)/...=$(strip -dwarf=false $(2))')
+
 # One set of flags for building, linting, testing and packaging, so that each package is compiled once:
 # - a static program, without cgo, runs on any Linux;
 # - with -trimpath, clones share the build cache;
-# - leaving out debugging information, and collecting less garbage, speed up the compiler and the linker;
+# - leaving out debugging information and symbols, and collecting less garbage, speed up the compiler and the linker;
+#   stack traces and profiles still name functions and lines;
 # - a checkout that belongs to another user has no version to stamp, which must not stop a build.
 export CGO_ENABLED := 0
-export GOFLAGS := $(GOFLAGS) -trimpath -gcflags=all=-dwarf=false -ldflags=-w '-toolexec=env GOGC=400' \
+export GOFLAGS := $(GOFLAGS) -trimpath -ldflags=-s '-toolexec=env GOGC=400' \
+	-gcflags=all=-dwarf=false $(call gcflags,$(NO_INLINING),-l) $(call gcflags,$(INLINING)) \
 	-buildvcs=$(shell git rev-parse HEAD >/dev/null 2>&1 && echo true || echo false)
 
 # The race detector has every program wait for a second before it ends, for reports of
@@ -26,18 +36,19 @@ export GORACE := atexit_sleep_ms=100
 
 GO_DIRS := $(wildcard *.go cmd central edge replication radius proto ops internal)
 
-.PHONY: help setup build install uninstall deb release vuln demo test test-area test-deep test-cockroach test-upgrade test-release bench bench-peer sim soak chaos lint fmt generate docs texts screenshots proto clean
+.PHONY: help setup postgresql build install uninstall deb release vuln demo test test-area test-deep test-cockroach test-upgrade test-release bench bench-peer sim soak chaos lint fmt generate docs texts screenshots proto clean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-16s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
-setup: ## install what is missing on this machine (root or sudo for that step only)
+setup: ## install the browser and the outside programs that the deep tests need (root or sudo)
 	@ops/setup.sh
 
+postgresql: ## install PostgreSQL's programs if they are missing (root or sudo for that step only)
+	@ops/setup.sh --runtime
+
 build: ## build bin/meridian
-	@mkdir -p bin
-	@[[ -e bin/meridian ]] || echo "build: the first build takes about five minutes, and prints nothing meanwhile"
-	$(GO) build -o bin/meridian ./cmd/meridian
+	@GO="$(GO)" ops/build.sh
 
 install: ## install the program, completion and manual, and PostgreSQL if missing (PREFIX=/usr/local, DESTDIR, POSTGRESQL=no)
 	@GO="$(GO)" ops/package.sh install
@@ -54,9 +65,7 @@ release: ## build archives, packages, an image and checksums (RELEASE_DIR=bin/re
 vuln: ## look for known vulnerabilities in the code that the program calls (VULNDB=URL)
 	$(GO) run golang.org/x/vuln/cmd/govulncheck@v1.10.0 $(if $(VULNDB),-db '$(VULNDB)') ./cmd/meridian
 
-demo: ## run the whole system on this machine (DEMO_ARGS="--once --report FILE")
-	@ops/setup.sh --runtime
-	@$(MAKE) build
+demo: postgresql build ## run the whole system on this machine (DEMO_ARGS=--once ends by itself)
 	bin/meridian demo $(DEMO_ARGS)
 
 # Property tests try the same cases each time, as the simulator does; make soak tries others.
@@ -65,13 +74,13 @@ test test-area test-deep: export RAPID_SEED ?= 1
 # Each test declares its suite: see go doc ./internal/testrun.
 TESTRUN = bin/testrun $(if $(RACE),-race)
 
-test: setup bin/testrun ## run the everyday suite (RACE=1 for the race detector); CI=true makes a skipped test a failure
+test: postgresql build bin/testrun ## run the everyday suite (RACE=1 for the race detector); CI=true makes a skipped test a failure
 	@exec $(TESTRUN) -suite everyday -required internal/testrun/required.txt
 
-test-area: setup bin/testrun ## run the everyday tests of one area of the office (AREA=billing; DEEP=1 for its deep tests)
+test-area: $(if $(DEEP),setup,postgresql) bin/testrun ## run the everyday tests of one area of the office (AREA=billing; DEEP=1 for its deep tests)
 	@exec $(TESTRUN) -suite $(if $(DEEP),deep,everyday) -area '$(or $(AREA),?)'
 
-test-deep: setup bin/testrun ## run the long tests: acceptance, browser, simulations, mutations, chaos (root)
+test-deep: setup build bin/testrun ## run the tests that need a browser, outside programs, root or minutes (RACE=1)
 	@exec $(TESTRUN) -suite deep -required internal/testrun/required.txt
 
 .PHONY: bin/testrun
@@ -100,12 +109,13 @@ bench-peer: build ## install Debian's FreeRADIUS and measure it beside a region 
 	@ops/setup.sh --peer
 	bin/meridian bench peer
 
-lint: ## check formatting, vet, layering and style
+lint: ## check formatting, vet, layering, exported names and style
 	@bad=$$(gofmt -l $(GO_DIRS)); if [[ -n "$$bad" ]]; then echo "not formatted, run make fmt:"; echo "$$bad"; exit 1; fi
 	$(GO) vet ./...
 	$(GO) mod tidy -diff
 	$(GO) vet -tags upgrade,release,screenshots ./internal/acceptance
 	$(GO) test -vet=off ./internal/archtest
+	$(GO) test -vet=off ./internal/compat -run '^TestCompatibilityOfSource$$'
 	ops/templ.sh --check
 	ops/lint.sh
 
