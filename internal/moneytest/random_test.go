@@ -269,7 +269,7 @@ func shrink(t *testing.T, c calendar, failed []*sequence, pass int) []*sequence 
 }
 
 func (s *sequence) report(c calendar) string {
-	return fmt.Sprintf("sequence %d in %s (replay it with -after %d -seeds 1 -days %d):\n%s\n%s  %v", s.seed, s.accounts[0].code, s.seed-1, *span,
+	return fmt.Sprintf("sequence %d in %s (replay it with -after %d -seeds 1 -days %d):\n%s\n%s  %v", s.seed, s.accounts[0].code, s.seed-1, c.span,
 		strings.Join(s.story, "\n"), dayOf(c.rounds[s.failedIn].at), s.client.err)
 }
 

@@ -27,6 +27,7 @@ type calendar struct {
 	rounds []round
 	taxes  taxTable
 	seed   uint64 // of the catalog
+	span   int    // in days
 }
 
 // zone has daylight saving.
@@ -64,7 +65,7 @@ func slots(dice *rand.Rand, days []int) []int {
 func newCalendar(seed uint64, span int) calendar {
 	dice := rand.New(rand.NewPCG(seed, 0))
 	first := dayOf(time.Date(2028, time.January, 2, 0, 0, 0, 0, time.UTC))
-	c := calendar{seed: seed, taxes: taxTable{{"STD", 0, 19_000}, {"LOW", 0, 7_000}}}
+	c := calendar{seed: seed, span: span, taxes: taxTable{{"STD", 0, 19_000}, {"LOW", 0, 7_000}}}
 	for i, r := range []rate{16_000, 9_975, 21_000, 5_500, 19_000} {
 		c.taxes = append(c.taxes, taxRate{[]string{"STD", "LOW"}[i%2], first + day(3+(span*i+dice.IntN(span))/5), r})
 	}
