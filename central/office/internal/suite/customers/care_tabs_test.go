@@ -29,10 +29,9 @@ func labelsOf(bar *regexp.Regexp, page officetest.Page) string {
 }
 
 func TestCustomerPageShowsTheTabsThatFeaturesAdd(t *testing.T) {
-	t.Parallel()
-	const page = "/console/customers/ann"
-	c := fixture.Start(t)
-	subscriber(c, "ann", "Ann Lee", "north", nil)
+	c := fixture.Shared(t)
+	const page = "/console/customers/tess"
+	subscriber(c, "tess", "Tess Lee", "north", nil)
 
 	admin := c.User("boss", access.Admin)
 	tabs := tabsOf(c.Page(admin, page))

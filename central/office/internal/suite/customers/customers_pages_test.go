@@ -13,9 +13,8 @@ import (
 	"meridian/central/office/internal/fixture"
 )
 
-func populated(t *testing.T) *fixture.World {
-	t.Helper()
-	c := fixture.Start(t)
+func populate(c *fixture.World) *fixture.World {
+	c.T.Helper()
 	var rows []imports.Row
 	for _, r := range [][5]string{
 		{"anna", "Anna Petrova", "north", "12.50", "+44 7700 900123"}, {"oleg", "Петров Олег Ильич", "north", "-29.90", "+7 900 555-01-44"},
@@ -37,7 +36,7 @@ func populated(t *testing.T) *fixture.World {
 //meridian:deep
 func TestAgentFindsCreatesAndEditsCustomers(t *testing.T) {
 	t.Parallel()
-	c := populated(t)
+	c := populate(fixture.Start(t))
 	b := c.Browser(access.Agent)
 	b.Open("/console/customers")
 	b.See("Anna Petrova", "<script>alert(1)</script>", "' OR 1=1", "−29.90 EUR", "+447•••••••23")
@@ -116,7 +115,7 @@ func TestAgentFindsCreatesAndEditsCustomers(t *testing.T) {
 
 func TestListsExportAndFilterByDay(t *testing.T) {
 	t.Parallel()
-	c := populated(t)
+	c := populate(fixture.Start(t))
 	finance := c.User("finance", access.Finance)
 	file := c.Page(finance, "/console/customers?export=csv&region=north").Body
 	if !strings.Contains(file, "Anna Petrova") || !strings.Contains(file, "-29.90") ||
@@ -143,8 +142,7 @@ func TestListsExportAndFilterByDay(t *testing.T) {
 }
 
 func TestEditingWithoutRevealKeepsTheContacts(t *testing.T) {
-	t.Parallel()
-	c := populated(t)
+	c := populate(fixture.Shared(t))
 	operator := c.User("operator", access.Writer)
 	if page := c.Page(operator, "/console/customers/anna/edit"); strings.Contains(page.Body, "900123") || !strings.Contains(page.Body, `name="blind"`) {
 		t.Fatalf("the form is %s", page.Body)

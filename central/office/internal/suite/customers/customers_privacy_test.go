@@ -81,20 +81,18 @@ func TestErasureLeavesNoNameOrContact(t *testing.T) {
 }
 
 func TestNotesOfExpiredResponsesAreDropped(t *testing.T) {
-	t.Parallel()
-	c := fixture.Start(t)
-	c.Do(http.MethodPost, "/v1/customers", "expired", `{"id":"c1","kind":"individual","name":"Zelda"}`)
-	c.Do(http.MethodPost, "/v1/customers/change", "kept", `{"customer":"c1","segment":"gold"}`)
+	c := fixture.Shared(t)
+	c.Do(http.MethodPost, "/v1/customers", "expired", `{"id":"z1","kind":"individual","name":"Zelda"}`)
+	c.Do(http.MethodPost, "/v1/customers/change", "kept", `{"customer":"z1","segment":"gold"}`)
 	c.Exec(`DELETE FROM idempotency WHERE key = 'expired'`)
-	c.Do(http.MethodPost, "/v1/customers/change", "new", `{"customer":"c1","segment":"silver"}`)
-	if keys := c.Texts(`SELECT key FROM customer_responses WHERE customer = 'c1' ORDER BY key`); !slices.Equal(keys, []string{"kept", "new"}) {
+	c.Do(http.MethodPost, "/v1/customers/change", "new", `{"customer":"z1","segment":"silver"}`)
+	if keys := c.Texts(`SELECT key FROM customer_responses WHERE customer = 'z1' ORDER BY key`); !slices.Equal(keys, []string{"kept", "new"}) {
 		t.Errorf("the noted keys are %q", keys)
 	}
 }
 
 func TestAParentInAnotherRegionIsNotNamed(t *testing.T) {
-	t.Parallel()
-	c := fixture.Start(t)
+	c := fixture.Shared(t)
 	subscriber(c, "head", "Acme Holding", "south", object{"kind": "company"})
 	subscriber(c, "shop", "Corner Shop", "north", object{"kind": "company"})
 	c.Post("/v1/customers/change", `{"customer":"shop","parent":"head"}`, nil)

@@ -64,10 +64,9 @@ func finds(t *testing.T, c *officetest.Client, want map[string]string) {
 }
 
 func TestProfileIsMaskedAndChangedFieldByField(t *testing.T) {
-	t.Parallel()
-	c := fixture.Start(t)
+	c := fixture.Shared(t)
 	var made customers.Created
-	c.Post("/v1/customers", `{"id":"ann","kind":"individual","name":"Ann Lee","phones":["+44 7700 900123","+447700900123"],"emails":["Ann@example.com"],
+	c.Post("/v1/customers", `{"id":"ann","kind":"individual","name":"Ann Lee","phones":["+44 7700 900823","+447700900823"],"emails":["Ann@example.com"],
 		"addresses":[{"street":"1 Mill Lane","city":"York","postcode":"YO1 7HH"}],"document":{"number":"AB 123456"},"tax_number":"7712345678",
 		"language":"EN","credit_class":"A","tags":["VIP","vip"],"consents":{"marketing_sms":true},"open_account":true}`, &made)
 	got := get(c.Client, "ann")
@@ -87,8 +86,9 @@ func TestProfileIsMaskedAndChangedFieldByField(t *testing.T) {
 		len(got.Consents) != 1 || got.Consents[0].Given || got.Consents[0].By != "admin" {
 		t.Errorf("after the change: %+v, %+v", revealed, got)
 	}
-	finds(t, c.Client, map[string]string{"0123": "", "0000": "ann", "ab123456": "ann", "77 1234 5678": "ann"})
-	if history := c.Texts(`SELECT data FROM events WHERE kind = 'customer.changed'`); !slices.Equal(history, []string{`{"fields":"tags,consents,phones"}`}) {
+	finds(t, c.Client, map[string]string{"0823": "", "0000": "ann", "ab123456": "ann", "77 1234 5678": "ann"})
+	if history := c.Texts(`SELECT data FROM events WHERE kind = 'customer.changed'
+		AND customer = 'ann'`); !slices.Equal(history, []string{`{"fields":"tags,consents,phones"}`}) {
 		t.Errorf("the history has %q", history)
 	}
 
@@ -153,8 +153,7 @@ func TestRowsOfAnEarlierReleaseAreFoundAndNumbered(t *testing.T) {
 }
 
 func TestImportStoresContacts(t *testing.T) {
-	t.Parallel()
-	c := fixture.Start(t)
+	c := fixture.Shared(t)
 	row := func(login, customer, phone, email string) imports.Row {
 		return imports.Row{
 			Name: "Name " + customer, Login: login, Password: "secret", Offering: "metered", Region: "north",
@@ -165,25 +164,24 @@ func TestImportStoresContacts(t *testing.T) {
 		c.Post("/v1/imports/subscribers", object{"rows": rows}, &out)
 		return out
 	}
-	got := run(row("l1", "ann", "+7 916 123-45-67; 555 0101", "ann@example.com"), row("l2", "ann", "555 0202", ""),
+	got := run(row("l1", "ida", "+7 916 123-45-67; 555 0101", "ida@example.com"), row("l2", "ida", "555 0202", ""),
 		row("l3", "bo", "", ""), row("l4", "cy", "none", ""))
 	if len(got.Imported) != 3 || len(got.Errors) != 1 || got.Errors[0].Row != 3 || got.Errors[0].Field != "phone" {
 		t.Fatalf("%+v", got)
 	}
 	number := get(c.Client, "bo").Accounts[0].Number
-	finds(t, c.Client, map[string]string{"89161234567": "ann", "0101": "ann", "0202": "ann", "ann@example.com": "ann", "name": "ann bo", number: "bo"})
+	finds(t, c.Client, map[string]string{"89161234567": "ida", "0101": "ida", "0202": "ida", "ida@example.com": "ida", "name": "bo ida", number: "bo"})
 
 	// A repeated import fills in what an earlier one had no column for, and undoes no correction.
-	c.Post("/v1/customers/change", `{"customer":"ann","phones":[],"emails":[]}`, nil)
-	if got := run(row("l1", "ann", "555 0101", ""), row("l3", "bo", "555 0303", "")); got.Unchanged != 2 {
+	c.Post("/v1/customers/change", `{"customer":"ida","phones":[],"emails":[]}`, nil)
+	if got := run(row("l1", "ida", "555 0101", ""), row("l3", "bo", "555 0303", "")); got.Unchanged != 2 {
 		t.Fatalf("%+v", got)
 	}
 	finds(t, c.Client, map[string]string{"0101": "", "0303": "bo"})
 }
 
 func TestCompanyTreeAndPayers(t *testing.T) {
-	t.Parallel()
-	c := fixture.Start(t)
+	c := fixture.Shared(t)
 	for _, fields := range []string{
 		`"id":"hq"`, `"id":"york","parent":"hq"`, `"id":"it","parent":"york","unit":"department"`,
 		`"id":"bath","parent":"hq"`, `"id":"rival"`,

@@ -10,8 +10,7 @@ import (
 
 // The typed handlers have replaced those of the first release, which read bodies as encoding/json does.
 func TestRequestsOfTheFirstReleaseStillWork(t *testing.T) {
-	t.Parallel()
-	c := fixture.Start(t)
+	c := fixture.Shared(t)
 	for _, test := range []struct{ path, body, name, segment string }{
 		{"/v1/customers", `{"ID":"c1","Kind":"individual","NAME":"Ann","Segment":""}`, "Ann", ""},
 		{"/v1/customers", `{"id":null,"kind":"company","name":"Acme","segment":null}`, "Acme", ""},

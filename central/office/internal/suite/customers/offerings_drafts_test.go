@@ -24,8 +24,7 @@ func startWithLeadTime(t *testing.T) *fixture.World {
 }
 
 func TestErrorsHaveTheirPlace(t *testing.T) {
-	t.Parallel()
-	c := fixture.Start(t)
+	c := fixture.Shared(t)
 	edit := func(from, to string) offerings.Content {
 		return offerings.Content{YAML: strings.Replace(evening, from, to, 1)}
 	}

@@ -10,8 +10,7 @@ import (
 )
 
 func TestNamesAreTranslatedAtTheCentreOnly(t *testing.T) {
-	t.Parallel()
-	c := fixture.Start(t)
+	c := fixture.Shared(t)
 	const plan = `{id: night, name: Night, currency: EUR, service: internet, overrun: absorbed, profile: {session_limit: 1, interim: 60s},
 		recurring: [{name: line, price: 9.00, every: month}]}`
 	translated := strings.NewReplacer("name: Night,",
@@ -19,8 +18,8 @@ func TestNamesAreTranslatedAtTheCentreOnly(t *testing.T) {
 		"name: line, names: {ru: линия},")
 	c.Post("/v1/offerings", strings.ReplaceAll(plan, "\t", " "), nil)
 	c.Post("/v1/offerings", strings.ReplaceAll(translated.Replace(plan), "\t", " "), nil)
-	subscriber(c, "ann", "Ann Lee", "north", nil)
-	c.Exec(`UPDATE subscriptions SET offering = 'night'`)
+	subscriber(c, "owl", "Olive Lee", "north", nil)
+	c.Exec(`UPDATE subscriptions SET offering = 'night' WHERE id = 'owl'`)
 
 	var got offerings.Published
 	c.Get("/v1/offerings/night", &got)
@@ -33,10 +32,10 @@ func TestNamesAreTranslatedAtTheCentreOnly(t *testing.T) {
 	}
 
 	// The newest version's translations apply at once, although the first version is still in force.
-	agent := c.User("boss", access.Admin)
+	agent := c.User("polyglot", access.Admin)
 	for language, want := range map[string]string{"en": "Night", "ru": "Сова", "ar": "السهران"} {
 		agent.Principal.Language = language
-		for _, page := range []string{"/console/customers/ann", "/console/catalog?q=Сова", "/console/subscriptions"} {
+		for _, page := range []string{"/console/customers/owl", "/console/catalog?q=Сова", "/console/subscriptions"} {
 			if text := c.Page(agent, page).Text(); !strings.Contains(text, want) || language != "en" && strings.Contains(text, "Night") {
 				t.Errorf("%s in %s: %s", page, language, text)
 			}

@@ -175,8 +175,7 @@ func TestEveryExampleOpensInTheFormAndIsSavedAsItWas(t *testing.T) {
 }
 
 func TestACopyKeepsWhatTheFormCannotShow(t *testing.T) {
-	t.Parallel()
-	c := fixture.Start(t)
+	c := fixture.Shared(t)
 	publishExample(t, c, "demo/family.yaml")
 	mona := c.User("mona", access.Marketer)
 	page := c.Page(mona, "/console/catalog/drafts/new?from=family&copy=true")
@@ -257,22 +256,21 @@ func TestALargePlanIsNotReadForEveryPage(t *testing.T) {
 }
 
 func TestAColleaguesChangeLosesNoInput(t *testing.T) {
-	t.Parallel()
-	c := fixture.Start(t)
-	mona := c.User("mona", access.Marketer)
+	c := fixture.Shared(t)
+	mina := c.User("mina", access.Marketer)
 	form := func(name string, more ...string) []string {
-		return formOf(c.Page(mona, "/console/catalog/drafts/new?view=form"),
+		return formOf(c.Page(mina, "/console/catalog/drafts/new?view=form"),
 			append([]string{"name", name, "recurring[0].price", "9", "revision", "1"}, more...)...)
 	}
-	path := c.SubmitPage(mona, "/console/catalog/drafts/new", form("First", "step", "save")...).Header.Get("Location")
+	path := c.SubmitPage(mina, "/console/catalog/drafts/new", form("First", "step", "save")...).Header.Get("Location")
 	c.SubmitPage(c.User("mark", access.Marketer), path, form("Second", "step", "save")...)
-	refused := c.SubmitPage(mona, path, form("=1+1", "step", "save")...)
+	refused := c.SubmitPage(mina, path, form("=1+1", "step", "save")...)
 	if refused.Status != http.StatusConflict || !strings.Contains(refused.Body, `value="=1+1"`) || !strings.Contains(refused.Text(), "has changed the draft") {
 		t.Fatalf("status %d: %s", refused.Status, refused.Text())
 	}
-	c.SubmitPage(mona, path, form("=1+1", "step", "fork")...)
-	c.SubmitPage(mona, path+"/delete", "_step", "confirm")
-	if text := c.Page(mona, "/console/catalog?q=PAY").Text(); !strings.Contains(text, "=1+1") ||
+	c.SubmitPage(mina, path, form("=1+1", "step", "fork")...)
+	c.SubmitPage(mina, path+"/delete", "_step", "confirm")
+	if text := c.Page(mina, "/console/catalog?q=PAY").Text(); !strings.Contains(text, "=1+1") ||
 		strings.Contains(text, "Second") || strings.Contains(text, "Home 100") || !strings.Contains(text, "Pay as you go") {
 		t.Errorf("the catalog: %s", text)
 	}
