@@ -11,16 +11,14 @@ import (
 	"meridian/central/office/officetest"
 )
 
-func startWithPBX(t *testing.T) *fixture.World {
-	c := fixture.Start(t)
+func withPBX(c *fixture.World) *fixture.World {
 	c.Post("/v1/nas", `{"id":"pbx","address":"192.0.2.1","region":"north","vendor":"generic","secret":"a-long-enough-nas-secret"}`, nil)
 	return c
 }
 
 func TestSourcesAreSetUpAndChecked(t *testing.T) {
-	t.Parallel()
-	c := startWithPBX(t)
-	noc, stranger := c.User("nina", access.NOC, "north"), c.User("sam", access.NOC, "south")
+	c := withPBX(fixture.Shared(t))
+	noc, stranger := c.User("cora", access.NOC, "north"), c.User("sam", access.NOC, "south")
 	listed := func(u officetest.User) bool {
 		return strings.Contains(u.Do("GET", cdrsources.Path, "", nil).Body, "pbx")
 	}

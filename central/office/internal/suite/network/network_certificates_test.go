@@ -12,10 +12,9 @@ import (
 )
 
 func TestRevokeCertificate(t *testing.T) {
-	t.Parallel()
-	c := fixture.Start(t)
+	c := fixture.Shared(t)
 	in := network.CertificateRevocation{Region: "north", Node: "north-2", Reason: "the server was stolen"}
-	c.User("nina", access.NOC).Refused(http.StatusForbidden, "POST", network.RevokePath, in)
+	c.User("rita", access.NOC).Refused(http.StatusForbidden, "POST", network.RevokePath, in)
 	c.Refused(http.StatusNotFound, "POST", network.RevokePath, network.CertificateRevocation{Region: "nowhere", Node: "all", Reason: "x"})
 	c.Refused(http.StatusNotFound, "POST", network.RevokePath, network.CertificateRevocation{Region: "north", Node: "a/b", Reason: "x"})
 	c.Refused(http.StatusBadRequest, "POST", network.RevokePath, network.CertificateRevocation{Region: "north", Reason: "x"})

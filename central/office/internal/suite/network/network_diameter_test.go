@@ -13,9 +13,9 @@ import (
 )
 
 func TestDiameterPeers(t *testing.T) {
-	c := fixture.Start(t)
+	c := fixture.Shared(t)
 	const route, add = "/v1/nas/ims/diameter", "/console/regions/north/add-nas"
-	admin := c.User("ada", access.Admin)
+	admin := c.User("dina", access.Admin)
 	form := func(groups string) []string {
 		return []string{"id", "ims", "address", "192.0.2.5", "diameter", "true", "events", "sms", "rating_groups", groups}
 	}

@@ -123,8 +123,7 @@ func TestTokensFollowScopeRoleAndRevocation(t *testing.T) {
 }
 
 func TestRegionalCredential(t *testing.T) {
-	t.Parallel()
-	c := fixture.Start(t)
+	c := fixture.Shared(t)
 	nina, ada := c.User("nina", access.NOC, "north"), c.User("ada", access.Admin)
 	request := nocaccess.CredentialRequest{Region: "north"}
 	c.User("carl", access.Cashier).Refused(http.StatusForbidden, "POST", nocaccess.Path, request)

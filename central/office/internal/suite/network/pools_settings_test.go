@@ -12,10 +12,9 @@ import (
 )
 
 func TestPoolsAreSetUpAndChecked(t *testing.T) {
-	t.Parallel()
-	c := fixture.Start(t)
+	c := fixture.Shared(t)
 	c.Subscriber("Ada", "ada", "north", "1.00")
-	noc := c.User("nina", access.NOC, "north")
+	noc := c.User("paula", access.NOC, "north")
 	page := c.SubmitPage(noc, "/console/address-pools/edit", "region", "north", "name", "main", "ipv4", "100.64.0.0/24", "delegated", "2001:db8::/40")
 	if text := c.Page(noc, "/console/address-pools").Text(); !strings.Contains(text, "100.64.0.0/24") || !strings.Contains(text, "No figures from the region") {
 		t.Fatalf("the list shows %s after %s", text, page.Text())
