@@ -44,7 +44,7 @@ func search(c *fixture.World, filters ...string) (ids string) {
 }
 
 func TestSearch(t *testing.T) {
-	c := fixture.Start(t)
+	c := fixture.Shared(t)
 	omar := c.User("omar", access.Agent)
 	var long strings.Builder // does not compress into an index entry
 	for i := range 2000 {

@@ -101,7 +101,7 @@ func TestAPaymentAboveTheLimitIsBookedOnceWhenApproved(t *testing.T) {
 }
 
 func TestWhoMayApproveAnAmount(t *testing.T) {
-	c := fixture.Start(t)
+	c := fixture.Shared(t)
 	anna := c.Subscriber("Anna", "anna", "north", "50000")
 	cashier, finance, second := c.User("cashier", access.Cashier), c.User("finance", access.Finance), c.User("second", access.Finance)
 
@@ -129,12 +129,12 @@ func TestWhoMayApproveAnAmount(t *testing.T) {
 }
 
 func TestOrdersAndImportsFollowTheRole(t *testing.T) {
-	c := fixture.Start(t)
-	anna, sami := c.Subscriber("Anna", "anna", "north", "100"), c.Subscriber("Sami", "sami", "south", "100")
+	c := fixture.Shared(t)
+	anna, sami := c.Subscriber("Anna", "anna2", "north", "100"), c.Subscriber("Sami", "sami", "south", "100")
 	order := func(rest string) string { return fmt.Sprintf(`{"subscription":%q,%s}`, anna.Subscription, rest) }
-	agent, finance := c.User("agent", access.Agent, "north"), c.User("finance", access.Finance, "north")
+	agent, finance := c.User("agent", access.Agent, "north"), c.User("fay", access.Finance, "north")
 
-	c.User("cashier", access.Cashier).Refused(403, post, "/v1/orders", order(`"action":"terminate"`))
+	c.User("carl", access.Cashier).Refused(403, post, "/v1/orders", order(`"action":"terminate"`))
 	finance.Refused(403, post, "/v1/orders", order(`"action":"terminate"`))
 	agent.Refused(403, post, "/v1/orders", order(`"action":"debit","amount":"1","reason":"fee"`))
 	agent.Refused(403, post, "/v1/orders", order(`"action":"move","to":"south"`))

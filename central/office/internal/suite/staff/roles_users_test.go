@@ -79,7 +79,7 @@ func TestTheLastAdminStays(t *testing.T) {
 }
 
 func TestNobodyGrantsMoreThanTheyHold(t *testing.T) {
-	c := fixture.Start(t)
+	c := fixture.Shared(t)
 	const desk = `"personal:read","money:read","customers:read","payments:take","catalog:read","approvals:read","invoices:read"`
 	c.Post("/v1/roles", `{"name":"supervisor","permissions":[`+desk+`,"staff:read","staff:manage"],"limits":{"payments:take":"5000"}}`, nil)
 	boss, local := c.User("boss", "supervisor"), c.User("local", "supervisor", "north")

@@ -337,7 +337,7 @@ func setAt(object map[string]any, t reflect.Type, path, value string) {
 
 // The walk holds routes to their declarations. This holds the declarations to the roles' purposes.
 func TestWhatEachRoleIsFor(t *testing.T) {
-	routes := fixture.Start(t).Env.API.Routes()
+	routes := fixture.Shared(t).Env.API.Routes()
 	for pattern, want := range map[string]string{
 		"POST /v1/deposits":               "admin agent cashier finance operator",
 		"POST /v1/chargebacks":            "admin finance operator",

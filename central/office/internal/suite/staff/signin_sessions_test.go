@@ -230,8 +230,8 @@ func TestSetPasswordLink(t *testing.T) {
 }
 
 func TestOnlyAGreaterUserResetsCredentials(t *testing.T) {
-	w := startSignIn(t)
-	agent, limited := w.clerk("anna"), w.User("local", access.Admin, "north")
+	w := &signInWorld{World: fixture.Shared(t)}
+	agent, limited := w.clerk("lena"), w.User("northern", access.Admin, "north")
 	for _, action := range []string{"link", "password", "reset"} {
 		body := map[string]any{}
 		if action == "password" {
@@ -244,33 +244,33 @@ func TestOnlyAGreaterUserResetsCredentials(t *testing.T) {
 }
 
 func TestPreferences(t *testing.T) {
-	w := startSignIn(t)
-	anna := w.clerk("anna")
+	w := &signInWorld{World: fixture.Shared(t)}
+	petra := w.clerk("petra")
 	v := w.visitor(home)
-	v.signIn("anna", password)
+	v.signIn("petra", password)
 	v.post("/console/profile", "language", "ru", "zone", "Berlin").is(422, "/console/profile", "Unknown time zone")
 	v.post("/console/profile", "language", "ru", "zone", "Asia/Riyadh").isProfile("Настройки сохранены")
-	w.visitor(home).signIn("anna", password).isProfile("Часовой пояс")
+	w.visitor(home).signIn("petra", password).isProfile("Часовой пояс")
 	var p signin.Profile
-	if anna.Get("/v1/profile", &p); p.Language != "ru" || p.Zone != "Asia/Riyadh" || len(p.Sessions) != 2 {
+	if petra.Get("/v1/profile", &p); p.Language != "ru" || p.Zone != "Asia/Riyadh" || len(p.Sessions) != 2 {
 		t.Errorf("got %+v", p)
 	}
 	v.post("/console/profile", "language", "", "zone", "").isProfile("Time zone")
 }
 
 func TestALoginThatIsCreatedAgainKeepsNoCredentials(t *testing.T) {
-	w := startSignIn(t)
-	w.clerk("anna")
-	w.Post("/v1/users/anna", `{"email":"anna@example.com"}`, nil)
-	w.Post("/v1/users/anna/disable", nil, nil)
-	w.Post("/v1/users/anna/enable", nil, nil)
-	w.visitor(home).signIn("anna", password).isProfile()
+	w := &signInWorld{World: fixture.Shared(t)}
+	w.clerk("rita")
+	w.Post("/v1/users/rita", `{"email":"rita@example.com"}`, nil)
+	w.Post("/v1/users/rita/disable", nil, nil)
+	w.Post("/v1/users/rita/enable", nil, nil)
+	w.visitor(home).signIn("rita", password).isProfile()
 
-	w.Post("/v1/operators/revoke", `{"login":"anna"}`, nil)
-	w.Post("/v1/operators", `{"login":"anna","role":"finance","token":"the-token-of-another-anna-in-finance"}`, nil)
-	w.visitor(home).signIn("anna", password).is(http.StatusUnauthorized, signInPath, "The login or password is wrong")
+	w.Post("/v1/operators/revoke", `{"login":"rita"}`, nil)
+	w.Post("/v1/operators", `{"login":"rita","role":"finance","token":"the-token-of-another-rita-in-finance"}`, nil)
+	w.visitor(home).signIn("rita", password).is(http.StatusUnauthorized, signInPath, "The login or password is wrong")
 	var user struct{ Role, Email string }
-	if w.Get("/v1/users/anna", &user); user.Role != "finance" || user.Email != "" {
+	if w.Get("/v1/users/rita", &user); user.Role != "finance" || user.Email != "" {
 		t.Errorf("the user is %+v", user)
 	}
 }
