@@ -10,7 +10,7 @@ import (
 
 // These routes are central/api's. An internal test there would have the whole office compiled a second time.
 func TestCoreViews(t *testing.T) {
-	c := fixture.Start(t)
+	c := fixture.Shared(t)
 	ann := c.Subscriber("Ann", "ann", "north", "")
 
 	t.Run("the live view shows refusals and prefixes", func(t *testing.T) {

@@ -14,7 +14,7 @@ import (
 )
 
 func TestAFileThatFailsIsNeverTakenForWhole(t *testing.T) {
-	c := fixture.Start(t)
+	c := fixture.Shared(t)
 	type request struct {
 		Bytes int `json:"-" query:"bytes"`
 	}

@@ -28,7 +28,7 @@ func schemasOf(spec map[string]any) map[string]any {
 }
 
 func TestOpenAPIDescribesEveryRoute(t *testing.T) {
-	c := fixture.Start(t)
+	c := fixture.Shared(t)
 	spec := specOf(t, c)
 	for _, r := range c.Env.API.Routes() {
 		path, _ := spec["paths"].(map[string]any)[r.Path].(map[string]any)
@@ -118,7 +118,7 @@ func TestOpenAPIMatchesTheCoreRoutes(t *testing.T) {
 }
 
 func TestRawTotalsHaveDecimalsBesideThem(t *testing.T) {
-	c := fixture.Start(t)
+	c := fixture.Shared(t)
 	var account struct {
 		Buckets []struct {
 			Credited int64

@@ -18,7 +18,7 @@ import (
 var update = flag.Bool("update", false, "rewrite docs/reference/routes.md")
 
 func TestRoutesAreDocumented(t *testing.T) {
-	c := fixture.Start(t)
+	c := fixture.Shared(t)
 	routes := c.Env.API.Routes()
 	slices.SortFunc(routes, func(a, b api.Route) int {
 		return cmp.Or(cmp.Compare(a.Tag, b.Tag), cmp.Compare(a.Path, b.Path), cmp.Compare(a.Method, b.Method))
@@ -54,7 +54,7 @@ func TestDeprecatedRoutesNameALiveSuccessor(t *testing.T) {
 			Deprecated bool
 		}
 	}
-	fixture.Start(t).Get("/openapi.json", &spec)
+	fixture.Shared(t).Get("/openapi.json", &spec)
 	if !spec.Paths["/v1/subscribers"]["post"].Deprecated {
 		t.Error("POST /v1/subscribers is not deprecated")
 	}

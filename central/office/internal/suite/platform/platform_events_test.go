@@ -43,7 +43,7 @@ func kinds(list []platform.CustomerEvent) string {
 }
 
 func TestTheCoreWritesACustomersEvents(t *testing.T) {
-	c := fixture.Start(t)
+	c := fixture.Shared(t)
 	s := c.Subscriber("Anna Petrova", "apetrova", "north", "25.00")
 	c.Post("/v1/orders", map[string]string{"subscription": s.Subscription, "action": "bar", "reason": "Anna asked for it"}, nil)
 	c.Post("/v1/chargebacks", map[string]string{"payment": s.Payment, "amount": "5.00", "reason": "Anna's bank"}, nil)
@@ -63,8 +63,8 @@ func TestTheCoreWritesACustomersEvents(t *testing.T) {
 }
 
 func TestEventsKeepToTheUsersRegionsAndPermissions(t *testing.T) {
-	c := fixture.Start(t)
-	s := c.Subscriber("Anna Petrova", "apetrova", "north", "25.00")
+	c := fixture.Shared(t)
+	s := c.Subscriber("Boris Orlov", "borlov", "north", "25.00")
 	c.Post("/v1/accounts", map[string]string{"id": "far", "customer": s.Customer}, nil)
 	c.Post("/v1/subscriptions", `{"account":"far","home":"south","login":"far","password":"secret","offering":"home"}`, nil)
 	c.Post("/v1/deposits", `{"account":"far","amount":"77.00","method":"cash"}`, nil)
@@ -89,7 +89,7 @@ func TestEventsKeepToTheUsersRegionsAndPermissions(t *testing.T) {
 }
 
 func TestJobRoutes(t *testing.T) {
-	c := fixture.Start(t)
+	c := fixture.Shared(t)
 	var list api.List[jobs.Job]
 	officetest.Eventually(t, "the daily purge is done", func() bool {
 		c.Get("/v1/jobs?state=done&kind=jobs.purge", &list)
@@ -144,10 +144,10 @@ func TestOrderResultsAndTheBackfillOfAnUpgradedDatabase(t *testing.T) {
 }
 
 func TestAnImportedSubscriberHasOneEvent(t *testing.T) {
-	c := fixture.Start(t)
+	c := fixture.Shared(t)
 	awaitJob(t, c, "events.backfill@19700101T000000Z")
 	c.Post("/v1/imports/subscribers",
-		`{"rows":[{"name":"Anna","login":"anna","password":"secret","offering":"home","region":"north","customer_id":"c1","balance":"5.00"}]}`, nil)
+		`{"rows":[{"name":"Ines","login":"ines","password":"secret","offering":"home","region":"north","customer_id":"c1","balance":"5.00"}]}`, nil)
 	if got := history(c, "c1"); kinds(got) != "subscription.created" || got[0].Data["imported"] != "true" {
 		t.Errorf("events: %+v", got)
 	}

@@ -12,7 +12,7 @@ import (
 )
 
 func TestAGatedConsumerGetsEventsOnlyWhileItsConditionHolds(t *testing.T) {
-	c := fixture.Start(t)
+	c := fixture.Shared(t)
 	log := events.New(jobs.New(jobs.DefaultConfig(), c.Env.Jobs.Deps))
 	const gate = `EXISTS (SELECT 1 FROM customers WHERE id = 'gate')`
 	var followed []string
