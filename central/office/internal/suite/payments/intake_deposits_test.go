@@ -16,8 +16,7 @@ import (
 )
 
 func TestPaymentIsBookedOnceHoweverOftenItIsReported(t *testing.T) {
-	t.Parallel()
-	c := world{fixture.Start(t)}
+	c := world{fixture.Shared(t)}
 	account := c.Subscriber("Ann", "ann", "north", "").Account
 	v := c.invoice(account, "EUR", "500")
 	gateway := c.User("gateway", access.Writer)
@@ -68,31 +67,30 @@ func TestPaymentIsBookedOnceHoweverOftenItIsReported(t *testing.T) {
 }
 
 func TestNamedInvoiceAndReversalByTheChannelsID(t *testing.T) {
-	t.Parallel()
-	c := world{fixture.Start(t)}
-	account := c.Subscriber("Ann", "ann", "north", "").Account
+	c := world{fixture.Shared(t)}
+	account := c.Subscriber("Bob", "bob", "north", "").Account
 	older, newer := c.invoice(account, "EUR", "30"), c.invoice(account, "EUR", "30")
 	c.Post("/v1/deposits", body{
-		"account": account, "amount": "30.00", "method": "card", "channel": "gateway", "channel_payment_id": "tr_1",
+		"account": account, "amount": "30.00", "method": "card", "channel": "gateway", "channel_payment_id": "tr_8",
 		"invoice": newer,
 	}, nil)
 	c.wantUnpaid(older, "30.00")
 	c.wantUnpaid(newer, "0.00")
 
-	refund := body{"channel": "gateway", "channel_payment_id": "tr_1", "reversal_id": "re_1", "amount": "10.00", "reason": "refund"}
+	refund := body{"channel": "gateway", "channel_payment_id": "tr_8", "reversal_id": "re_1", "amount": "10.00", "reason": "refund"}
 	c.Post("/v1/deposits/reverse", refund, nil)
 	c.Post("/v1/deposits/reverse", refund, nil)
 	c.wantUnpaid(newer, "10.00")
 	refund["amount"] = "11.00"
 	c.Refused(http.StatusConflict, http.MethodPost, "/v1/deposits/reverse", refund)
-	rest := body{"channel": "gateway", "channel_payment_id": "tr_1", "reason": "chargeback"}
+	rest := body{"channel": "gateway", "channel_payment_id": "tr_8", "reason": "chargeback"}
 	c.Post("/v1/deposits/reverse", rest, nil)
 	c.Post("/v1/deposits/reverse", rest, nil)
 	c.wantBalance(account, "-60.00")
 
-	rest["channel_payment_id"] = "tr_2"
+	rest["channel_payment_id"] = "tr_9"
 	c.Refused(http.StatusNotFound, http.MethodPost, "/v1/deposits/reverse", rest)
-	c.Post("/v1/deposits", body{"account": account, "amount": "20000.00", "method": "card", "channel": "gateway", "channel_payment_id": "tr_2"}, nil)
+	c.Post("/v1/deposits", body{"account": account, "amount": "20000.00", "method": "card", "channel": "gateway", "channel_payment_id": "tr_9"}, nil)
 	finance := c.User("fay", access.Finance)
 	if got := finance.Do(http.MethodPost, "/v1/deposits/reverse", "", rest); got.Status != http.StatusAccepted {
 		t.Errorf("above the limit: %+v", got)
@@ -129,10 +127,9 @@ func TestProbableDuplicateIsCreditedAndFlagged(t *testing.T) {
 }
 
 func TestPayout(t *testing.T) {
-	t.Parallel()
-	c := world{fixture.Start(t)}
-	s := c.Subscriber("Ann", "ann", "north", "15000.00")
-	finance, page := c.User("fay", access.Finance), "/console/customers/"+s.Customer+"/payout"
+	c := world{fixture.Shared(t)}
+	s := c.Subscriber("Cy", "cy", "north", "15000.00")
+	finance, page := c.User("finn", access.Finance), "/console/customers/"+s.Customer+"/payout"
 	c.Refused(http.StatusConflict, http.MethodPost, "/v1/payouts", body{"account": s.Account, "amount": "15000.01", "reason": "left"})
 	if text := c.SubmitPage(finance, page, "amount", "15 000,01", "reason", "left").Text(); !strings.Contains(text, "At most") {
 		t.Errorf("too much: %s", text)
