@@ -45,8 +45,7 @@ func (w massWorld) wave(f retire.ForecastReport) (m mass.MassChange) {
 }
 
 func TestTheRuleOfARetirementChoosesThePlan(t *testing.T) {
-	t.Parallel()
-	w := massWorld{fixture.Start(t)}
+	w := massWorld{fixture.Shared(t)}
 	w.publishFlat("old", "20", "")
 	w.publishFlat("cheap", "15", "")
 	w.publishFlat("near", "21", "")

@@ -9,8 +9,9 @@ import (
 )
 
 func TestAPlanCarriesItsTerm(t *testing.T) {
-	t.Parallel()
-	w := fixture.Start(t)
+	w := fixture.Shared(t)
+	contracts := func() int64 { return w.Number(`SELECT count(*) FROM contracts`) }
+	others := contracts()
 	plan := func(term string) string {
 		return `{id: bound, name: Bound, currency: EUR, recurring: [{name: fee, price: 20, every: month}], term: ` + term + `}`
 	}
@@ -21,7 +22,7 @@ func TestAPlanCarriesItsTerm(t *testing.T) {
 		"password": "secret", "offering": "bound"}, nil)
 	var outlook struct{ Terms []sales.Term }
 	w.Get("/v1/customers/"+ann.Customer+"/service-changes", &outlook)
-	w.Want("1 240.00 1", len(outlook.Terms), cmp.Or(outlook.Terms...).ExitFee, w.Number(`SELECT count(*) FROM contracts`))
+	w.Want("1 240.00 1", len(outlook.Terms), cmp.Or(outlook.Terms...).ExitFee, contracts()-others)
 
 	w.Post("/v1/offerings", plan(`{months: 12, exit_fee: 60}`), nil)
 	w.Contains(w.Do("GET", "/v1/offerings/bound", "", nil).Body, "exit_fee: 60")
