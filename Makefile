@@ -12,21 +12,20 @@ DEMO_ARGS ?=
 RACE ?=
 
 # Inlining nearly doubles the time to compile. It gains nothing in code that waits for the database or runs rarely.
-# The edge, rating, the centre's core, the benchmarks, and the libraries on their paths keep it.
-NO_INLINING := $(addprefix meridian/,central/office central/internal/help cmd internal/web internal/branch) \
-	$(addprefix github.com/,chromedp danielgtaylor/huma emersion go-jose go-sql-driver goccy miekg spf13 \
-		twpayne wneessen xuri yuin)
-INLINING := $(addprefix meridian/cmd/meridian/,bench traffic witness)
+# The edge, rating, the centre's core and the benchmarks keep it. Keep these lists short: go test compiles each pattern
+# again for every import of every test program, which takes two seconds for each pattern.
+NO_INLINING := meridian/central/office meridian/cmd github.com/xuri
+INLINING    := meridian/cmd/meridian/bench
 gcflags = $(foreach path,$(1),'-gcflags=$(path)/...=$(strip -dwarf=false $(2))')
 
 # One set of flags for building, linting, testing and packaging, so that each package is compiled once:
 # - a static program, without cgo, runs on any Linux;
 # - with -trimpath, clones share the build cache;
-# - leaving out debugging information and symbols, and collecting less garbage, speed up the compiler and the linker;
+# - leaving out debugging information and symbols, and collecting garbage late, speed up the compiler and the linker;
 #   stack traces and profiles still name functions and lines;
 # - a checkout that belongs to another user has no version to stamp, which must not stop a build.
 export CGO_ENABLED := 0
-export GOFLAGS := $(GOFLAGS) -trimpath -ldflags=-s '-toolexec=env GOGC=400' \
+export GOFLAGS := $(GOFLAGS) -trimpath -ldflags=-s '-toolexec=env GOGC=off GOMEMLIMIT=1GiB' \
 	-gcflags=all=-dwarf=false $(call gcflags,$(NO_INLINING),-l) $(call gcflags,$(INLINING)) \
 	-buildvcs=$(shell git rev-parse HEAD >/dev/null 2>&1 && echo true || echo false)
 

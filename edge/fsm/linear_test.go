@@ -14,6 +14,8 @@ import (
 
 // Nodes of versions that lack the short way apply the same log. Amounts and times are small here, so
 // that buckets run out, and end, at the very count.
+//
+//meridian:deep
 func TestTheShortWayComesToTheSame(t *testing.T) {
 	eachSeed(t, 300, func(t *testing.T, seed uint64) {
 		rng := rand.New(rand.NewPCG(seed, 0))

@@ -99,6 +99,8 @@ func aroundMidnight(t *testing.T, seed uint64, versions ...*tariff.Offering) int
 
 // A report is priced by the version of its beginning, so sessions beside each other have the old and the new
 // one by turns. Versions that change nothing change no charge.
+//
+//meridian:deep
 func TestVersionsByTurnsWhateverComes(t *testing.T) {
 	eachSeed(t, 100, func(t *testing.T, seed uint64) {
 		rng := rand.New(rand.NewPCG(seed, 6))

@@ -5,16 +5,25 @@ import (
 	"time"
 )
 
-// TestAFewRandomSequences is a short TestRandomSequences.
+// TestAFewRandomSequences plays the first quarter of some sequences, which includes a billing run.
 //
 //meridian:everyday
 func TestAFewRandomSequences(t *testing.T) {
-	const sequences, days = 5, 60
-	var all []*sequence
-	for seed := 1; seed <= sequences; seed++ {
-		all = append(all, newSequence(seed))
+	const sequences, days = 6, 180
+	c, last := newCalendar(0, days), rounds/4
+	for c.rounds[last].cut { // verify needs the region's whole ledger
+		last++
 	}
-	runBatch(t, newCalendar(0, days), all)
+	if c.rounds[last].at.Month() == c.rounds[0].at.Month() {
+		t.Fatal("the rounds end in their first month: give the calendar more days")
+	}
+	var all []*sequence
+	for seed := 1; len(all) < sequences; seed++ {
+		if s := newSequence(seed); s.steps[0].round < last/4 {
+			all = append(all, s)
+		}
+	}
+	runBatch(t, c, all, last)
 }
 
 const meteredPlan = `{id: home, name: Home, currency: EUR, service: internet, overrun: owed,

@@ -281,12 +281,12 @@ func TestRandomSequences(t *testing.T) {
 		for ; first <= min(end, (number+1)*batch); first++ {
 			all = append(all, newSequence(first))
 		}
-		t.Run(fmt.Sprint("from ", all[0].seed), func(t *testing.T) { runBatch(t, newCalendar(uint64(number), *span), all) })
+		t.Run(fmt.Sprint("from ", all[0].seed), func(t *testing.T) { runBatch(t, newCalendar(uint64(number), *span), all, rounds-1) })
 	}
 }
 
-func runBatch(t *testing.T, c calendar, all []*sequence) {
-	w := play(t, c, all, rounds-1)
+func runBatch(t *testing.T, c calendar, all []*sequence, lastRound int) {
+	w := play(t, c, all, lastRound)
 	w.checkMonths()
 	w.wantNoWrongFees()
 	w.verify()
@@ -304,6 +304,9 @@ func runBatch(t *testing.T, c calendar, all []*sequence) {
 		} else if len(all) == 1 { // for a failure of verify
 			t.Log(strings.Join(s.story, "\n"))
 		}
+	}
+	if steps == 0 && len(all) > 1 {
+		t.Error("no sequence took a step")
 	}
 	t.Logf("%d sequences took %d steps with %v, and %d failed", len(all), steps, rare, len(failed))
 	slices.SortStableFunc(failed, func(a, b *sequence) int { return len(a.done) - len(b.done) })

@@ -16,7 +16,7 @@ import (
 )
 
 // setup is the remedy when there is no server.
-const setup = "run `make setup` to install PostgreSQL, or set COCKROACH_BINARY or TEST_POSTGRES_URL"
+const setup = "run `make postgresql` to install PostgreSQL, or set COCKROACH_BINARY or TEST_POSTGRES_URL"
 
 // timeout bounds each statement that creates or drops a database. On CockroachDB
 // these are schema changes and take seconds.

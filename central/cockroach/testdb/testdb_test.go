@@ -112,7 +112,7 @@ func TestMissingServersAreNamed(t *testing.T) {
 	t.Setenv("COCKROACH_BINARY", "")
 	t.Setenv("TEST_POSTGRES_URL", "postgres://nobody@127.0.0.1:1/none")
 	p := &pool{start: startBackend}
-	if _, _, err := p.database(t.Context()); err == nil || !strings.Contains(err.Error(), "make setup") {
+	if _, _, err := p.database(t.Context()); err == nil || !strings.Contains(err.Error(), "make postgresql") {
 		t.Errorf("database = %v, want an error with the remedy", err)
 	}
 }
