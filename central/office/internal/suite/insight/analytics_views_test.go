@@ -62,6 +62,7 @@ func furnish(c *fixture.World, start time.Time) {
 	})
 }
 
+//meridian:deep
 func TestAnalytics(t *testing.T) {
 	dir := t.TempDir()
 	c := fixture.Start(t, func(cfg *central.Config) {

@@ -77,6 +77,7 @@ func TestAnOpenDailyRecordIsShownAndTraced(t *testing.T) {
 	})
 }
 
+//meridian:deep
 func TestRetentionBeginsWhenItIsChosen(t *testing.T) {
 	t.Parallel()
 	c := fixture.Start(t, func(cfg *central.Config) { cfg.Housekeeping.ArchiveDir = t.TempDir() })

@@ -66,6 +66,7 @@ func (a *attempts) of(ops ...string) func(*central.Config) {
 	}
 }
 
+//meridian:deep
 func TestASecondServerTakesHalfTheRegions(t *testing.T) {
 	t.Parallel()
 	var byFirst, bySecond attempts

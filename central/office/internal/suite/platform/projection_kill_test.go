@@ -156,6 +156,7 @@ func TestKillingTheCentreLosesAndRepeatsNothing(t *testing.T) {
 	}
 }
 
+//meridian:deep
 func TestBacklogOfFewRowsIsProjectedInOneTransaction(t *testing.T) {
 	t.Parallel()
 	c, subscribers, database, core := stoppedCentre(t, 50)

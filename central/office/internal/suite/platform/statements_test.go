@@ -60,6 +60,8 @@ func TestStatementsOfAPayment(t *testing.T) {
 
 // The watcher's statements are the clock of this test. Any loop that polls by itself every few seconds adds statements
 // to each window; give it a When.
+//
+//meridian:deep
 func TestStatementsOfAnIdleCentre(t *testing.T) {
 	t.Parallel()
 	const window, maxOthers = 22, 2 // less than one transaction

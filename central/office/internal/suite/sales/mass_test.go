@@ -108,6 +108,7 @@ func TestMassPlanChangeAndItsOpposite(t *testing.T) {
 	w.Want("2", w.Number(`SELECT count(*) FROM events WHERE kind = 'mass_change.applied' AND customer = $1`, anna.Customer))
 }
 
+//meridian:deep
 func TestMassActionsAndTheirOpposites(t *testing.T) {
 	t.Parallel()
 	w := massWorld{fixture.Start(t)}

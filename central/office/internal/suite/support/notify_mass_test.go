@@ -98,6 +98,7 @@ func TestQueuedMailIsOvertakenAndDoesNotExpire(t *testing.T) {
 	}
 }
 
+//meridian:deep
 func TestRateLimitHoldsTheQueueAndNoCode(t *testing.T) {
 	f := startNotify(t)
 	other := officetest.Serve(t, f.Config)

@@ -67,6 +67,7 @@ func (f *notifyWorld) test(name notify.Channel, to string) (out notify.ChannelTe
 	return out
 }
 
+//meridian:deep
 func TestRefusedRelayLosesNoMail(t *testing.T) {
 	f := startNotify(t)
 	admin, page := f.User("boss", access.Admin), "/console/notifications/channels"
