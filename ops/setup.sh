@@ -6,7 +6,8 @@
 #
 # PostgreSQL is installed for its programs alone: Meridian starts private
 # servers from them. The distribution's own cluster is neither created nor
-# started. With --runtime, nothing else is installed: that is all `meridian up` needs.
+# started. With --runtime, nothing else is installed: that is all `meridian up`,
+# `make demo` and `make test` need.
 # With --peer, FreeRADIUS is installed too, for `meridian bench peer`. Debian starts it as a service.
 set -euo pipefail
 
