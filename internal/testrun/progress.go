@@ -51,7 +51,7 @@ func (r *report) progress(required []testID, elapsed time.Duration) {
 		}
 	}
 	if all > 0 {
-		fmt.Fprintf(r.out, "testrun: %d of %d tests done after %s\n", ended, all, elapsed.Round(time.Second))
+		_, _ = fmt.Fprintf(r.out, "testrun: %d of %d tests done after %s\n", ended, all, elapsed.Round(time.Second))
 	}
 }
 
