@@ -148,7 +148,8 @@ func FuzzVerify(f *testing.F) {
 func TestDeepStripeMockAcceptsTheRequests(t *testing.T) {
 	dir := t.TempDir()
 	install := exec.CommandContext(t.Context(), "go", "install", "github.com/stripe/stripe-mock@v0.203.0")
-	install.Dir, install.Env = dir, append(os.Environ(), "GOBIN="+dir, "GOFLAGS=-trimpath")
+	// With the Makefile's flags, the standard library is compiled already.
+	install.Dir, install.Env = dir, append(os.Environ(), "GOBIN="+dir, "GOFLAGS=-trimpath -gcflags=all=-dwarf=false")
 	if out, err := install.CombinedOutput(); err != nil {
 		t.Fatalf("building stripe-mock: %v: %s", err, out)
 	}
