@@ -97,3 +97,12 @@ func (m *managedRings) Newest(region string) (uint32, error) {
 	}
 	return rings.Newest(region)
 }
+
+// Open implements imports.Opener.
+func (m *managedRings) Open(region string, sealed, additional []byte) ([]byte, error) {
+	rings, err := m.with(region)
+	if err != nil {
+		return nil, err
+	}
+	return rings.Open(region, sealed, additional)
+}

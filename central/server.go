@@ -32,6 +32,7 @@ import (
 	"meridian/central/office/portal"
 	"meridian/central/office/reference"
 	"meridian/central/office/throttle"
+	"meridian/internal/centrecore"
 	"meridian/internal/journal"
 	"meridian/internal/requests"
 	"meridian/ops/alarm"
@@ -148,8 +149,8 @@ func (s *Server) Start(ctx context.Context) (err error) {
 		return err
 	}
 	s.undo = append(s.undo, s.reports.Close)
-	s.services = NewServices(s.db, Deps{Now: s.coreClock(), Wall: s.wallClock(), NewID: newID, Sealer: sealer, NewRegion: s.createRegionKeys, Feed: s.cfg.Feed, Catalog: s.cfg.Catalog, Transfers: s.cfg.Transfers, Log: s.log, VerifyHead: verify,
-		workers: s.cfg.Workers})
+	s.services = centrecore.NewServicesWithWorkers(s.db, Deps{Now: s.coreClock(), Wall: s.wallClock(), NewID: newID, Sealer: sealer, NewRegion: s.createRegionKeys, Feed: s.cfg.Feed, Catalog: s.cfg.Catalog, Transfers: s.cfg.Transfers, Log: s.log, VerifyHead: verify},
+		s.cfg.Workers)
 	if err := s.checkKeys(ctx, rings); err != nil {
 		return err
 	}

@@ -6,12 +6,12 @@ import (
 	"strings"
 	"testing"
 
-	"meridian/central"
 	"meridian/central/cockroach"
 	"meridian/central/cockroach/testdb"
 	"meridian/central/imports"
 	"meridian/central/store"
 	"meridian/central/store/storetest"
+	"meridian/internal/centrecore"
 	"meridian/internal/money"
 	"meridian/internal/tariff"
 	"meridian/internal/verify"
@@ -34,7 +34,7 @@ func newWorld(t *testing.T) *world {
 	must(t, err)
 	t.Cleanup(db.Close)
 	must(t, db.Migrate(t.Context()))
-	return &world{db: db, World: storetest.NewWorld(t, func(*testing.T) (central.Backend, func() verify.CentreReader) { return db, nil })}
+	return &world{db: db, World: storetest.NewWorld(t, func(*testing.T) (centrecore.Backend, func() verify.CentreReader) { return db, nil })}
 }
 
 func must(t *testing.T, err error) {

@@ -23,7 +23,7 @@ var sqlClock = regexp.MustCompile(`(?i)(^|[^.\w])((now|timeofday|(clock|statemen
 
 // businessCode lists the packages that must take the time from their configuration, so that it follows a sandbox.
 func businessCode() []string {
-	return []string{"central/...", "edge/aaa", "edge/console", "edge/internal/selfcare", "edge/mediation"}
+	return []string{"central/...", "internal/centrecore", "edge/aaa", "edge/console", "edge/internal/selfcare", "edge/mediation"}
 }
 
 // realTimeCode lists the packages and files in businessCode that may read the machine's clock without wallMark.

@@ -121,7 +121,7 @@ func importTable() []importRule {
 		{"central/embedded", nil, "a supervisor knows no billing"},
 		{"central/fault", nil, "errors of every domain's making"},
 		{"central/store", with(sharedCore, "central/fault"), "the transaction runner knows no domain"},
-		{"central/store/storetest", with(sharedCore, "internal/replay", "internal/why", "central/...", "replication/..."), "the contract that every backend passes, through the services"},
+		{"central/store/storetest", with(sharedCore, "internal/centrecore", "internal/replay", "internal/why", "central/...", "replication/..."), "the contract that every backend passes, through the services"},
 		{"central/feed", with(sharedCore, "central/store", "central/fault", "central/internal/isolation"), "changes of every domain pass through it"},
 		{"central/regions", with(domains(), "replication/...", "proto/..."), "it ends the link"},
 		{"central/recovery", with(domains(), "replication/link", "internal/grant"), "it stands between the link and central/regions"},
@@ -138,7 +138,8 @@ func importTable() []importRule {
 		{"central/office/...", with(office(), "replication/identity"), "features stand on the core, which never imports them"},
 		{"central/*", domains(), "a domain declares the Store it needs and never sees SQL"},
 		{"central/*/...", domains(), "a domain declares the Store it needs and never sees SQL"},
-		{"central", with(sharedCore, "internal/bounded", "internal/requests", "internal/clockfile", "internal/web", "central/...", "replication/...", "proto/...", "ops/..."), "the centre's composition root"},
+		{"internal/centrecore", with(domains(), "replication/seal"), "it wires the domains, and knows no SQL or office"},
+		{"central", with(sharedCore, "internal/centrecore", "internal/bounded", "internal/requests", "internal/clockfile", "internal/web", "central/...", "replication/...", "proto/...", "ops/..."), "the centre's composition root"},
 
 		// Around them.
 		{"ops/...", []string{"ops/..."}, "metrics, logs and health are given values; they know no domain"},
@@ -148,8 +149,8 @@ func importTable() []importRule {
 		{"internal/testrun", []string{"internal/archtest"}, "it runs go test, also for one area of the office"},
 		{"internal/loopback", nil, "tests of every part use it"},
 		{"internal/moneytest", []string{"internal/loopback", "internal/web/webtest"}, "a model that shares the code it checks proves nothing"},
-		{"internal/sim", with(core, "internal/repairs", "internal/sim/...", "edge/...", "central/...", "replication/...", "proto/..."), "it tests both sides together"},
-		{"internal/sim/...", with(core, "internal/sim/...", "edge/...", "central/...", "replication/...", "proto/..."), "it tests both sides together"},
+		{"internal/sim", with(core, "internal/centrecore", "internal/repairs", "internal/sim/...", "edge/...", "central/...", "replication/...", "proto/..."), "it tests both sides together"},
+		{"internal/sim/...", with(core, "internal/centrecore", "internal/sim/...", "edge/...", "central/...", "replication/...", "proto/..."), "it tests both sides together"},
 		{"internal/chaos/...", with(core, "internal/sim/history", "edge/...", "central/...", "replication/...", "radius/...", "proto/...", "ops/..."), "it breaks real processes"},
 		{"internal/acceptance/...", with(core, "internal/sim/mutation", "edge/...", "central/...", "replication/...", "radius/...", "proto/...", "ops/..."), "it tests real processes"},
 		{"cmd/...", []string{".", "cmd/...", "internal/...", "edge/...", "central/...", "replication/...", "radius/...", "proto/...", "ops/...", "deploy/..."}, "flags, signals and wiring"},
@@ -173,7 +174,7 @@ func office() []string {
 // walls hold for tests too: no test may make two sides depend on each other.
 func walls() []importRule {
 	return []importRule{
-		{"edge/...", []string{"!central/...", "!cmd/..."}, "an edge works without the centre"},
+		{"edge/...", []string{"!central/...", "!internal/centrecore", "!cmd/..."}, "an edge works without the centre"},
 		{"central/...", []string{"!edge/...", "!cmd/..."}, "the centre serves edges of other versions"},
 		{"replication/...", []string{"!edge/...", "!central/...", "!radius/...", "!cmd/..."}, "replication knows no billing"},
 		{"radius/...", []string{"!edge/...", "!central/...", "!replication/...", "!cmd/..."}, "RADIUS knows no billing"},

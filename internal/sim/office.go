@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"time"
 
-	"meridian/central"
 	"meridian/central/accounts"
 	"meridian/central/buckets"
 	"meridian/central/fault"
@@ -14,6 +13,7 @@ import (
 	"meridian/central/orders"
 	"meridian/central/payments"
 	"meridian/central/store"
+	"meridian/internal/centrecore"
 	"meridian/internal/feed"
 	"meridian/internal/money"
 	"meridian/internal/sim/history"
@@ -27,7 +27,7 @@ import (
 type office struct {
 	w        *World
 	store    *memstore.Store
-	services *central.Services
+	services *centrecore.Services
 	sink     link.Sink
 	deadTill time.Duration // the centre is down until then
 	serial   int
@@ -55,9 +55,9 @@ func newOffice(w *World) (*office, error) {
 		database = memstore.NewFailingFirstCommits()
 	}
 	o := &office{w: w, store: database, deposits: map[string]money.Amount{}, claimed: map[string]money.Amount{}, orders: map[string]feed.Order{}, leaving: map[string]bool{}, brought: map[string]string{}, terms: map[string]buckets.Credit{}}
-	o.services = central.NewServices(o.store, central.Deps{
+	o.services = centrecore.NewServices(o.store, centrecore.Deps{
 		Now: w.clock, NewID: func() string { o.serial++; return fmt.Sprintf("id-%06d", o.serial) },
-		Sealer: central.Rings{"north": ring, "south": ring}, Feed: centralfeed.DefaultConfig(), Transfers: orders.Limits{Once: sentOnce, Day: sentDay},
+		Sealer: centrecore.Rings{"north": ring, "south": ring}, Feed: centralfeed.DefaultConfig(), Transfers: orders.Limits{Once: sentOnce, Day: sentDay},
 	})
 	o.sink = o.services.Regions
 	return o, nil

@@ -7,11 +7,11 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central"
 	"meridian/central/accounts"
 	"meridian/central/fault"
 	"meridian/edge/command"
 	"meridian/edge/fsm"
+	"meridian/internal/centrecore"
 	"meridian/internal/feed"
 	"meridian/internal/local"
 	"meridian/internal/loginrule"
@@ -50,7 +50,7 @@ func (w *World) repairs() {
 	w.every(time.Second, 10*time.Minute, w.audit.lifts)
 }
 
-func (o *office) keys() central.Rings { return o.services.Accounts.Sealer.(central.Rings) }
+func (o *office) keys() centrecore.Rings { return o.services.Accounts.Sealer.(centrecore.Rings) }
 
 // spare chooses a NAS of a region and new values for it, some of which are empty unless all is set.
 func (o *office) spare(r *region, all bool) accounts.NASChange {

@@ -13,13 +13,13 @@ import (
 
 	"google.golang.org/grpc"
 
-	"meridian/central"
 	"meridian/central/accounts"
 	centralfeed "meridian/central/feed"
 	"meridian/central/payments"
 	"meridian/edge/command"
 	"meridian/edge/fsm"
 	"meridian/edge/uplink"
+	"meridian/internal/centrecore"
 	"meridian/internal/journal"
 	"meridian/internal/money"
 	"meridian/internal/tariff"
@@ -86,15 +86,15 @@ type site struct {
 	t        testing.TB
 	name     string
 	log      *soleLog
-	services *central.Services
+	services *centrecore.Services
 	feedLast uint64
 }
 
 // newCentre gives services over a backend with one offering.
-func newCentre(t testing.TB, b central.Backend) *central.Services {
+func newCentre(t testing.TB, b centrecore.Backend) *centrecore.Services {
 	t.Helper()
 	var ids atomic.Int64
-	s := central.NewServices(b, central.Deps{
+	s := centrecore.NewServices(b, centrecore.Deps{
 		Now: func() time.Time { return epochStart.Add(time.Hour) }, NewID: func() string { return fmt.Sprintf("id-%06d", ids.Add(1)) },
 		Sealer: anyRing{}, Feed: centralfeed.DefaultConfig(),
 	})
@@ -118,7 +118,7 @@ func (anyRing) Seal(_ string, plain, additional []byte) ([]byte, error) {
 // Newest is the id of that key.
 func (anyRing) Newest(string) (uint32, error) { return 1, nil }
 
-func newSite(t testing.TB, services *central.Services, name string) *site {
+func newSite(t testing.TB, services *centrecore.Services, name string) *site {
 	t.Helper()
 	s := &site{t: t, name: name, services: services, log: &soleLog{state: fsm.New(), changed: make(chan struct{})}}
 	ctx := t.Context()
@@ -226,7 +226,7 @@ func (s *site) report() verify.EdgeReport {
 }
 
 // audit checks V1–V9.
-func audit(t testing.TB, services *central.Services, centre verify.CentreReader, reports ...verify.EdgeReport) error {
+func audit(t testing.TB, services *centrecore.Services, centre verify.CentreReader, reports ...verify.EdgeReport) error {
 	t.Helper()
 	versions, err := services.Catalog.List(t.Context(), "", 0, 1000)
 	if err != nil {

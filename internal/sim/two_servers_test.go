@@ -10,9 +10,9 @@ import (
 	"testing/synctest"
 	"time"
 
-	"meridian/central"
 	centralfeed "meridian/central/feed"
 	"meridian/edge/command"
+	"meridian/internal/centrecore"
 	"meridian/internal/money"
 	"meridian/replication/link"
 	"meridian/replication/memnet"
@@ -26,7 +26,7 @@ func TestFlappingBetweenTwoServers(t *testing.T) {
 		w := newWired(t)
 		var ids atomic.Int64
 		var newest atomic.Pointer[memnet.Conn]
-		other := central.NewServices(w.store, central.Deps{
+		other := centrecore.NewServices(w.store, centrecore.Deps{
 			Now: func() time.Time { return epochStart.Add(time.Hour) }, NewID: func() string { return fmt.Sprint("other-", ids.Add(1)) },
 			Sealer: anyRing{}, Feed: centralfeed.DefaultConfig(),
 		})
@@ -35,7 +35,7 @@ func TestFlappingBetweenTwoServers(t *testing.T) {
 		t.Cleanup(stop)
 		w.net.OnDial(newest.Store)
 		beside.OnDial(newest.Store)
-		servers := []*central.Services{w.site.services, other}
+		servers := []*centrecore.Services{w.site.services, other}
 		for _, s := range servers {
 			s.Sequencer.Start(t.Context())
 			t.Cleanup(s.Sequencer.Close)

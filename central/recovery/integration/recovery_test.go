@@ -6,16 +6,16 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central"
 	"meridian/central/access"
 	"meridian/central/feed"
 	"meridian/central/recovery"
+	"meridian/internal/centrecore"
 	"meridian/internal/sim/memstore"
 	"meridian/replication/link"
 )
 
 type centre struct {
-	*central.Services
+	*centrecore.Services
 	t  *testing.T
 	db *memstore.Store
 }
@@ -24,7 +24,7 @@ type centre struct {
 func newCentre(t *testing.T) centre {
 	t.Helper()
 	db := memstore.NewFailingFirstCommits()
-	c := centre{central.NewServices(db, central.Deps{Now: time.Now, NewID: rand.Text, Sealer: central.Rings{}, Feed: feed.DefaultConfig()}), t, db}
+	c := centre{centrecore.NewServices(db, centrecore.Deps{Now: time.Now, NewID: rand.Text, Sealer: centrecore.Rings{}, Feed: feed.DefaultConfig()}), t, db}
 	if _, err := c.Registry.Create(t.Context(), "north"); err != nil {
 		t.Fatal(err)
 	}

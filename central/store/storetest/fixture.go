@@ -14,11 +14,11 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central"
 	"meridian/central/accounts"
 	"meridian/central/feed"
 	"meridian/central/orders"
 	"meridian/central/payments"
+	"meridian/internal/centrecore"
 	"meridian/internal/journal"
 	"meridian/internal/money"
 	"meridian/internal/tariff"
@@ -29,16 +29,16 @@ import (
 )
 
 // Opener gives an empty, migrated backend for one test, and how verify reads it.
-type Opener func(t *testing.T) (central.Backend, func() verify.CentreReader)
+type Opener func(t *testing.T) (centrecore.Backend, func() verify.CentreReader)
 
 // World is a centre with one region, north, and one offering.
 type World struct {
-	*central.Services
+	*centrecore.Services
 	T       *testing.T
 	Ctx     context.Context
-	Backend central.Backend
+	Backend centrecore.Backend
 	Reader  func() verify.CentreReader
-	Rings   central.Rings
+	Rings   centrecore.Rings
 	CA      *identity.CA
 	clock   atomic.Int64
 	ids     atomic.Int64
@@ -69,11 +69,11 @@ func bare(t *testing.T, open Opener) *World {
 	if err != nil {
 		t.Fatal(err)
 	}
-	w := &World{T: t, Ctx: t.Context(), Backend: b, Reader: reader, Rings: central.Rings{}, CA: ca}
+	w := &World{T: t, Ctx: t.Context(), Backend: b, Reader: reader, Rings: centrecore.Rings{}, CA: ca}
 	w.clock.Store(start)
 	numbering := feed.DefaultConfig()
 	numbering.Lead = 1 << 40 // no region takes what is numbered: see testFeedBulk
-	w.Services = central.NewServices(b, central.Deps{
+	w.Services = centrecore.NewServices(b, centrecore.Deps{
 		// Every look at the clock is a millisecond later, so that instants order what happened.
 		Now:    func() time.Time { return time.UnixMicro(w.clock.Add(1000)).UTC() },
 		NewID:  func() string { return fmt.Sprintf("id-%06d", w.ids.Add(1)) },

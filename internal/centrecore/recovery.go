@@ -1,4 +1,4 @@
-package central
+package centrecore
 
 import (
 	"meridian/central/feed"
@@ -20,6 +20,7 @@ func newRecovery(b Backend, d Deps, s *Services, books *ledger.Books, changes *f
 	}
 	return recovery.New(s.Regions, recovery.Deps{
 		Runner: b, Stores: backend.Recovery, Tables: b, Access: s.Access, Accounts: s.Accounts, Budgets: s.Budgets,
-		Books: books, Changes: changes, Observers: s.Changes, Wake: s.Sequencer.Wake, Now: d.Now, NewID: d.NewID, Log: d.Log,
+		Books: books, Changes: changes, Observers: s.Changes, Wake: s.Sequencer.Wake, Now: d.Now, NewID: d.NewID,
+		Log: d.Log,
 	})
 }
