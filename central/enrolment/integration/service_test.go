@@ -46,7 +46,8 @@ func newCentre(t *testing.T) *centre {
 		t.Fatal(err)
 	}
 	clock, keys := func() time.Time { return c.now }, &enrolment.KeyDir{Path: t.TempDir()}
-	services := centrecore.NewServices(db, centrecore.Deps{Now: clock, NewID: rand.Text, Sealer: centrecore.Rings{}, Feed: feed.DefaultConfig(), NewRegion: keys.Create})
+	services := centrecore.NewServices(db, centrecore.Deps{Now: clock, NewID: rand.Text,
+		Sealer: centrecore.Rings{}, Feed: feed.DefaultConfig(), NewRegion: keys.Create})
 	ca := must(identity.NewCA("test", c.now, 1000*24*time.Hour))
 	c.Service = &enrolment.Service{Deps: enrolment.Deps{
 		Runner: db, Stores: db.Enrolment, Registry: services.Registry, Audit: services.Access.Record, Now: clock,
