@@ -71,8 +71,15 @@ func TestOtherPartiesAreRefused(t *testing.T) {
 					}
 				}
 			}
-			eventually(t, "the pool counts it", func() bool { return pool.Stats().Refused > 0 })
-			if s := srv.Stats(); c.counted(s) < 3 || s.Refused != c.counted(s) || s.Streams != 0 {
+			eventually(t, "the pool counts it and says it", func() bool {
+				return pool.Stats().Refused > 0 && clientLog.count("refuses this one") > 0
+			})
+			// The pool keeps calling, and the server raises a refusal's two counters one after the other.
+			eventually(t, "the server counts each refusal by its cause", func() bool {
+				s := srv.Stats()
+				return s.Refused == c.counted(s)
+			})
+			if s := srv.Stats(); c.counted(s) < 3 || s.Streams != 0 {
 				t.Errorf("counted %+v", s)
 			}
 			if n := serverLog.count("node refused"); n != 1 {
