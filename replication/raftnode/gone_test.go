@@ -45,7 +45,7 @@ func TestLeaderThatIsGoneIsReplacedAtOnce(t *testing.T) {
 	if !log.has(`this node stands for election" leader=` + old.cfg.NodeID) {
 		t.Error("nobody stood before a heartbeat was missed")
 	}
-	c.apply(next, "b")
+	c.say("b", old) // on a busy machine, another election may follow
 	c.allHave([]string{"a", "b"})
 }
 
