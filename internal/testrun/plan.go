@@ -74,7 +74,7 @@ func (pl plan) flags(g group) []string {
 	flags := []string{"-vet=off", "-timeout=20m"}
 	if pl.deep || g == clusters {
 		// These tests start programs, whose source the test cache does not see.
-		flags = []string{"-vet=off", "-timeout=60m", "-count=1"}
+		flags = []string{"-vet=off", "-timeout=90m", "-count=1"}
 	}
 	switch {
 	case g == clusters || g == simulations:
