@@ -12,8 +12,8 @@ import (
 // Rings are the regions' key rings by region. It implements accounts.Sealer.
 type Rings map[string]*seal.Ring
 
-// of is a region's ring. That there is none is told to who asks: the region was created, and its
-// keys were not named here.
+// of returns a region's ring. It returns an error with the remedy if the region exists, but this server's
+// configuration does not name its keys.
 func (r Rings) of(region string) (*seal.Ring, error) {
 	ring := r[region]
 	if ring == nil {
