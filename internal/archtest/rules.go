@@ -226,8 +226,8 @@ func pure() []string { return with(sharedCore, edgeCore...) }
 // world may name what the interface's implementations need, and no more.
 func portImports() map[string][]string {
 	return map[string][]string{
-		"internal/verify":   {"context"}, // readers of a live system can be cancelled
-		"internal/zones":    {"embed"},   // what is in the binary is no input
+		"internal/verify":   {"context"},       // readers of a live system can be cancelled
+		"internal/zones":    {"embed", "sync"}, // what is in the binary is no input, and is read once
 		"internal/pool":     {"net/netip"},
 		"internal/addrlist": {"net/netip"},
 		"edge/fsm":          {"net/netip"}, // parses address text; it never touches the network

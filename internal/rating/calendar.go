@@ -4,60 +4,31 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"time"
 
 	"meridian/internal/tariff"
+	"meridian/internal/zones"
 )
-
-// firstYear and lastYear bound the zone changes that a plan knows; beyond them the
-// nearest offset holds.
-const firstYear, lastYear = 2000, 2100
 
 // lastInstant is the end of 2100, Unix seconds.
 const lastInstant = 4_133_980_800
 
-// shift is a change of a zone's offset from UTC.
-type shift struct{ at, offset int64 }
-
 // zone is a zone's offsets, ascending; the first holds before it too.
-type zone []shift
-
-// newZone reads the changes of a location.
-func newZone(l *time.Location) zone {
-	t := time.Date(firstYear, 1, 1, 0, 0, 0, 0, time.UTC).In(l)
-	end := time.Date(lastYear, 1, 1, 0, 0, 0, 0, time.UTC)
-	var z zone
-	for t.Before(end) {
-		_, offset := t.Zone()
-		if n := len(z); n == 0 || z[n-1].offset != int64(offset) {
-			z = append(z, shift{t.Unix(), int64(offset)})
-		}
-		_, next := t.ZoneBounds()
-		if next.IsZero() {
-			break
-		}
-		if !next.After(t) { // by a zone's rule a year's end may be its own bound
-			next = t.Add(time.Hour)
-		}
-		t = next
-	}
-	return z
-}
+type zone []zones.Shift
 
 // at gives the offset in force and when the next one begins.
 func (z zone) at(t int64) (offset, until int64) {
 	lo, hi := 0, len(z)
 	for hi-lo > 1 {
-		if mid := (lo + hi) / 2; z[mid].at <= t {
+		if mid := (lo + hi) / 2; z[mid].At <= t {
 			lo = mid
 		} else {
 			hi = mid
 		}
 	}
 	if hi < len(z) {
-		return z[lo].offset, z[hi].at
+		return z[lo].Offset, z[hi].At
 	}
-	return z[lo].offset, math.MaxInt64
+	return z[lo].Offset, math.MaxInt64
 }
 
 // window is a tariff.Window made ready: sets are bit masks, empty ones are full.

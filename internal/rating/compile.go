@@ -21,31 +21,6 @@ type Env struct {
 	// NoTables compiles what names a table without it: the plan finds no zone there. To
 	// check an offering, or to rate usage whose zones are known.
 	NoTables bool
-	Cache    *Cache // of what many plans share; nil = none
-}
-
-// Cache keeps the zones that Compile has read, for a catalog of many offerings.
-// The zero value is empty. It is not safe for concurrent use.
-type Cache struct{ zones map[[2]string]zone }
-
-// zone reads a zone's changes from the data of a version.
-func (e *Env) zone(version, name string) (zone, error) {
-	key := [2]string{version, name}
-	if e.Cache != nil && e.Cache.zones[key] != nil {
-		return e.Cache.zones[key], nil
-	}
-	l, err := zones.Load(version, name)
-	if err != nil {
-		return nil, err
-	}
-	z := newZone(l)
-	if e.Cache != nil {
-		if e.Cache.zones == nil {
-			e.Cache.zones = map[[2]string]zone{}
-		}
-		e.Cache.zones[key] = z
-	}
-	return z, nil
 }
 
 // CheckZone tells what is wrong with an offering's zone or zone data.
@@ -162,7 +137,7 @@ func Compile(o *tariff.Offering, env Env) (*Plan, error) {
 	p.zone = zone{{0, 0}}
 	if o.Zoned() {
 		var err error
-		if p.zone, err = env.zone(o.TZData, o.Zone); err != nil {
+		if p.zone, err = zones.Shifts(o.TZData, o.Zone); err != nil {
 			return nil, zoneFault(o, err)
 		}
 	} else if err := CheckZone(o); err != nil {

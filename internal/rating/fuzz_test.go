@@ -63,7 +63,7 @@ func FuzzCompile(f *testing.F) {
 func BenchmarkCompileCatalog(b *testing.B) {
 	o := every()
 	for b.Loop() {
-		env := Env{Cache: &Cache{}}
+		env := Env{}
 		for range 2000 {
 			compile(b, o, env)
 		}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"sync"
 
 	"meridian/central/accounts"
 	"meridian/central/api"
@@ -53,14 +52,9 @@ func (s *service) offeringAt(ctx context.Context, tx store.Tx, id string) (*tari
 	return naming.Show(ctx, &found[0].Offering), nil
 }
 
-// zoneCaches save contractOf most of its work, which is reading a time zone's changes.
-var zoneCaches = sync.Pool{New: func() any { return new(rating.Cache) }}
-
 // contractOf prepares an offering for the contract's rules, which need no tables of destinations.
 func contractOf(o *tariff.Offering) (*contract.Plan, error) {
-	cache := zoneCaches.Get().(*rating.Cache)
-	defer zoneCaches.Put(cache)
-	plan, err := rating.Compile(o, rating.Env{NoTables: true, Cache: cache})
+	plan, err := rating.Compile(o, rating.Env{NoTables: true})
 	if err != nil {
 		return nil, fmt.Errorf("compile offering %s: %w", o.ID, err)
 	}

@@ -72,10 +72,9 @@ func catalogBench(cfg Config, n int) ([]Result, error) {
 		if err != nil {
 			return nil, err
 		}
-		env := rating.Env{Cache: &rating.Cache{}}
 		for i := range offerings {
 			offerings[i].Version = 1
-			if _, err := rating.Compile(&offerings[i], env); err != nil {
+			if _, err := rating.Compile(&offerings[i], rating.Env{}); err != nil {
 				return nil, fmt.Errorf("the bench's own sheet: %w", err)
 			}
 		}
