@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
+	"sync"
 	"time"
 
 	"meridian/central/store"
@@ -18,6 +20,8 @@ const (
 	// queryPoll is how often a server that has a region's stream looks for queries that
 	// another server was asked, answerPoll how often whoever asked looks for the answer.
 	queryPoll, answerPoll = 250 * time.Millisecond, 50 * time.Millisecond
+	// directWait is how long a query that went straight to the region's stream waits before it goes by the database too.
+	directWait = time.Second
 )
 
 // ErrNoAnswer: the region is cut off, or did not answer in time.
@@ -42,13 +46,29 @@ type QueryStore interface {
 }
 
 // Ask asks a region and waits for its answer, which is empty when it knows nothing of the
-// subject. Any server may be asked: the query goes by the database to the one that has the
-// region's stream. ErrNoAnswer when none comes.
+// subject. Any server may be asked: if it does not have the region's stream, the query goes by
+// the database to the one that has. ErrNoAnswer when none comes.
 func (s *Service) Ask(ctx context.Context, region, kind, subject string) ([]byte, error) {
 	q, at := Query{ID: s.NewID(), Kind: kind, Subject: subject}, s.Wall()
-	answered := make(chan struct{}, 1) // spares the poll when this server has the stream
+	answered := make(chan []byte, 1) // gets the answer if this server has the stream
 	s.awaited.Store(q.ID, answered)
 	defer s.awaited.Delete(q.ID)
+	over := time.NewTimer(AskTimeout)
+	defer over.Stop()
+	in := s.asked(region)
+	select {
+	case in.direct <- q:
+		in.handed.Store(q.ID, true)
+		defer in.handed.Delete(q.ID)
+		select {
+		case body := <-answered:
+			return body, nil
+		case <-time.After(directWait): // the stream may be dead, and the region at another server
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		}
+	default:
+	}
 	if err := s.Runner.Do(ctx, "regions.ask", func(ctx context.Context, tx store.Tx) error {
 		return s.Stores(tx).PutQuery(ctx, region, q, at.UnixMicro(), at.Add(-time.Minute).UnixMicro())
 	}); err != nil {
@@ -56,15 +76,15 @@ func (s *Service) Ask(ctx context.Context, region, kind, subject string) ([]byte
 	}
 	defer s.forget(ctx, region, q.ID)
 	select {
-	case s.asked(region) <- struct{}{}:
+	case in.wake <- struct{}{}:
 	default:
 	}
-	over, look := time.NewTimer(AskTimeout), time.NewTimer(answerPoll/8)
-	defer over.Stop()
+	look := time.NewTimer(answerPoll / 8)
 	defer look.Stop()
 	for wait := answerPoll / 8; ; wait = min(2*wait, answerPoll) { // a nearby region answers within milliseconds
 		select {
-		case <-answered:
+		case body := <-answered:
+			return body, nil
 		case <-look.C:
 			look.Reset(wait)
 		case <-over.C:
@@ -95,17 +115,22 @@ func (s *Service) forget(ctx context.Context, region, id string) {
 	}
 }
 
-// asked is the region's wake-up channel: it holds a token when this server was asked
-// something for it.
-func (s *Service) asked(region string) chan struct{} {
+// inbox is how queries reach the Next of one region.
+type inbox struct {
+	direct chan Query    // takes a query only while Next waits
+	handed *sync.Map     // has the ids that the present stream took from direct, while somebody waits
+	wake   chan struct{} // holds a token when the database may have a query
+}
+
+func (s *Service) asked(region string) inbox {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	c := s.asking[region]
-	if c == nil {
-		c = make(chan struct{}, 1)
-		s.asking[region] = c
+	in, ok := s.asking[region]
+	if !ok {
+		in = inbox{direct: make(chan Query), handed: new(sync.Map), wake: make(chan struct{}, 1)}
+		s.asking[region] = in
 	}
-	return c
+	return in
 }
 
 // Watched replaces the polls of Next. The caller must call wake while any query has no answer. Call it before a link
@@ -115,9 +140,9 @@ func (s *Service) Watched() (wake func()) {
 	return func() {
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		for _, c := range s.asking {
+		for _, in := range s.asking {
 			select {
-			case c <- struct{}{}:
+			case in.wake <- struct{}{}:
 			default:
 			}
 		}
@@ -131,9 +156,11 @@ func (s *Service) Next(ctx context.Context, region string) ([]link.Query, error)
 	if s.watched {
 		look.Stop()
 	}
-	for {
+	for in := s.asked(region); ; {
 		select {
-		case <-s.asked(region):
+		case q := <-in.direct:
+			return []link.Query{link.Query(q)}, nil
+		case <-in.wake:
 		case <-look.C:
 		case <-ctx.Done():
 			return nil, ctx.Err()
@@ -144,6 +171,10 @@ func (s *Service) Next(ctx context.Context, region string) ([]link.Query, error)
 		if err != nil {
 			return nil, fmt.Errorf("read queries to region %s: %w", region, err)
 		}
+		waiting = slices.DeleteFunc(waiting, func(q Query) bool {
+			_, handed := in.handed.Load(q.ID)
+			return handed
+		})
 		if fresh := s.fresh(region, waiting); len(fresh) > 0 {
 			return fresh, nil
 		}
@@ -166,11 +197,11 @@ func (s *Service) fresh(region string, waiting []Query) (out []link.Query) {
 
 // Answer implements link.Queries.
 func (s *Service) Answer(ctx context.Context, region string, a link.Answer) error {
-	err := s.Runner.Do(ctx, "regions.answered", func(ctx context.Context, tx store.Tx) error {
+	if answered, ok := s.awaited.LoadAndDelete(a.ID); ok {
+		answered.(chan []byte) <- append([]byte{}, a.Body...)
+		return nil
+	}
+	return s.Runner.Do(ctx, "regions.answered", func(ctx context.Context, tx store.Tx) error {
 		return s.Stores(tx).AnswerQuery(ctx, region, a.ID, a.Body)
 	})
-	if answered, ok := s.awaited.LoadAndDelete(a.ID); ok {
-		answered.(chan struct{}) <- struct{}{}
-	}
-	return err
 }

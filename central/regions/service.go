@@ -133,7 +133,7 @@ type Service struct {
 	nodes   map[string]string
 	signed  map[string]map[string]Signed // newest by region and node
 	turns   map[string]chan struct{}     // see turn
-	asking  map[string]chan struct{}
+	asking  map[string]inbox
 	given   map[string]map[string]bool // queries that wait and that a region's stream was given
 	keyless map[string]keyless         // by region
 }
@@ -149,7 +149,7 @@ func New(d Deps) *Service {
 		d.Wall = d.Now
 	}
 	return &Service{Deps: d, reports: make(map[string]Report), nodes: make(map[string]string), signed: make(map[string]map[string]Signed), turns: make(map[string]chan struct{}),
-		asking: make(map[string]chan struct{}), given: make(map[string]map[string]bool), keyless: make(map[string]keyless),
+		asking: make(map[string]inbox), given: make(map[string]map[string]bool), keyless: make(map[string]keyless),
 		batches: isolation.NewTurns(cmp.Or(d.Workers, 4))}
 }
 
@@ -244,6 +244,7 @@ func (s *Service) Hello(ctx context.Context, region string, h link.Hello) (link.
 		s.nodes[region] = h.Node
 		delete(s.given, region) // what the stream before was given and did not answer
 		s.mu.Unlock()
+		s.asked(region).handed.Clear()
 	}
 	return out.value, out.refused, nil
 }

@@ -3,6 +3,8 @@ package storetest
 import (
 	"context"
 	"errors"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -51,6 +53,7 @@ func testQueries(t *testing.T, open Opener) {
 	if _, err := w.Regions.Ask(w.Ctx, "north", "live", "ann"); !errors.Is(err, regions.ErrNoAnswer) {
 		t.Errorf("of a region that is away: %v", err)
 	}
+	askBesideADeadStream(t, w)
 	// A server that died left one behind; it is not asked for for ever.
 	put := func(id string, at time.Time) {
 		w.must(w.Backend.Do(w.Ctx, "test", func(ctx context.Context, tx store.Tx) error {
@@ -65,5 +68,33 @@ func testQueries(t *testing.T, open Opener) {
 	})
 	if err != nil || len(waiting) != 1 || waiting[0] != (regions.Query{ID: "later", Kind: "live", Subject: "later"}) {
 		t.Errorf("%+v wait, %v", waiting, err)
+	}
+}
+
+// askBesideADeadStream: this server's stream takes queries and answers none, and the region is at another server.
+func askBesideADeadStream(t *testing.T, w *World) {
+	ctx, stop := context.WithCancel(w.Ctx)
+	var streams sync.WaitGroup
+	var swallowed atomic.Int32
+	streams.Go(func() {
+		for ctx.Err() == nil {
+			list, _ := w.Regions.Next(ctx, "north") // it fails when ctx ends
+			swallowed.Add(int32(len(list)))
+		}
+	})
+	other := regions.New(w.Regions.Deps)
+	streams.Go(func() {
+		for ctx.Err() == nil {
+			list, _ := other.Next(ctx, "north")
+			for _, q := range list {
+				_ = other.Answer(ctx, "north", link.Answer{ID: q.ID, Body: []byte("here")}) // else Ask fails
+			}
+		}
+	})
+	time.Sleep(50 * time.Millisecond) // so that the dead stream is likely to get the query first
+	got, err := w.Regions.Ask(w.Ctx, "north", "live", "ann")
+	stop()
+	if streams.Wait(); err != nil || string(got) != "here" || swallowed.Load() > 1 {
+		t.Errorf("beside a dead stream, which took %d queries: %q, %v", swallowed.Load(), got, err)
 	}
 }
