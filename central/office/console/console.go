@@ -75,6 +75,7 @@ type Console struct {
 	zones    sync.Map // *time.Location by name
 
 	pages    []Page
+	readable map[string]Page // the pages that answer GET, by path
 	entries  []Entry
 	menu     func(r *Request) (menu, section []web.NavLink)
 	status   []statusSource
@@ -88,6 +89,7 @@ type Console struct {
 // New returns a console without pages, in which nobody is signed in.
 func New(cfg Config) *Console {
 	c := &Console{cfg: cfg, mux: http.NewServeMux(), catalogs: []*web.Catalog{web.MustCatalog(textContext)}}
+	c.readable = map[string]Page{}
 	c.Session = func(*http.Request) (access.Principal, error) {
 		return access.Principal{}, fault.New(fault.Unauthenticated, "", "", "nobody is signed in", "sign in")
 	}
@@ -184,6 +186,9 @@ func (p Pages) add(page Page, h Handler) {
 		pattern += "{$}"
 	}
 	c.pages = append(c.pages, page)
+	if page.Method == http.MethodGet {
+		c.readable[page.Path] = page
+	}
 	c.mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) { c.serve(w, r, page, p.catalog, h) })
 }
 

@@ -3,7 +3,6 @@ package console
 import (
 	"cmp"
 	"context"
-	"net/http"
 	"slices"
 	"time"
 
@@ -103,9 +102,8 @@ func (p Pages) Advance(actions func(r *Request) []web.Action) { p.console.advanc
 
 // CanOpen reports whether a page is registered under path, with its wildcards, and the user may open it.
 func (r *Request) CanOpen(path string) bool {
-	return slices.ContainsFunc(r.console.pages, func(p Page) bool {
-		return p.Method == http.MethodGet && p.Path == path && (p.Public || r.Can(p.Permission))
-	})
+	p, exists := r.console.readable[path]
+	return exists && (p.Public || r.Can(p.Permission))
 }
 
 // RoleName returns the name of a role as pages show it.
