@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"compress/gzip"
 	"crypto/rand"
+	"errors"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -12,6 +13,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"filippo.io/age"
 )
 
 func must(t testing.TB, err error) {
@@ -21,14 +24,28 @@ func must(t testing.TB, err error) {
 	}
 }
 
-func packed(t testing.TB, passphrase string, m Manifest) []byte {
+func packed(t testing.TB, m Manifest) []byte {
 	t.Helper()
 	dir := t.TempDir()
 	for _, name := range append(setup()[1:], "keys/ca.crt", dumpName) {
 		must(t, writeFile(filepath.Join(dir, name), strings.NewReader(rand.Text())))
 	}
 	var out bytes.Buffer
-	must(t, pack(t.Context(), &out, passphrase, m, dir))
+	must(t, pack(t.Context(), &out, "", m, dir))
+	return out.Bytes()
+}
+
+// weaklyEncrypted uses a low work factor. A backup's own takes 20 seconds under the race detector.
+func weaklyEncrypted(t testing.TB, data []byte, passphrase string) []byte {
+	t.Helper()
+	recipient, err := age.NewScryptRecipient(passphrase)
+	must(t, err)
+	recipient.SetWorkFactor(10)
+	var out bytes.Buffer
+	w, err := age.Encrypt(&out, recipient)
+	must(t, err)
+	_, err = w.Write(data)
+	must(t, errors.Join(err, w.Close()))
 	return out.Bytes()
 }
 
@@ -58,7 +75,8 @@ func flipped(data []byte, at int) []byte {
 }
 
 func TestBadFilesAreRefusedWithNothingChanged(t *testing.T) {
-	plain, encrypted := packed(t, "", Manifest{Format: format}), packed(t, "right", Manifest{Format: format})
+	plain := packed(t, Manifest{Format: format})
+	encrypted := weaklyEncrypted(t, plain, "right")
 	root := t.TempDir()
 	for name, c := range map[string]struct {
 		data             []byte
@@ -72,9 +90,9 @@ func TestBadFilesAreRefusedWithNothingChanged(t *testing.T) {
 		"encrypted, truncated":  {encrypted[:len(encrypted)-1], "right", "damaged"},
 		"wrong passphrase":      {encrypted, "wrong", "does not open"},
 		"no passphrase":         {encrypted, "", "is encrypted"},
-		"newer format":          {packed(t, "", Manifest{Format: format + 1}), "", "upgrade Meridian"},
-		"newer schema":          {packed(t, "", Manifest{Format: format, Migrations: []string{"migrations/9999_x.sql"}}), "", "newer schema"},
-		"without its node":      {packed(t, "", Manifest{Format: format, NodeData: true}), "", "lacks data"},
+		"newer format":          {packed(t, Manifest{Format: format + 1}), "", "upgrade Meridian"},
+		"newer schema":          {packed(t, Manifest{Format: format, Migrations: []string{"migrations/9999_x.sql"}}), "", "newer schema"},
+		"without its node":      {packed(t, Manifest{Format: format, NodeData: true}), "", "lacks data"},
 		"parent directory":      {withEntry(t, tar.Header{Name: "keys/../../../escaped"}), "", "unexpected entry"},
 		"absolute path":         {withEntry(t, tar.Header{Name: filepath.Join(root, "escaped")}), "", "unexpected entry"},
 		"symbolic link":         {withEntry(t, tar.Header{Name: "keys", Typeflag: tar.TypeSymlink, Linkname: root}), "", "unexpected entry"},
@@ -93,7 +111,7 @@ func TestBadFilesAreRefusedWithNothingChanged(t *testing.T) {
 }
 
 func FuzzExtract(f *testing.F) {
-	unzipped, err := gzip.NewReader(bytes.NewReader(packed(f, "", Manifest{Format: format})))
+	unzipped, err := gzip.NewReader(bytes.NewReader(packed(f, Manifest{Format: format})))
 	must(f, err)
 	var seed bytes.Buffer
 	_, err = seed.ReadFrom(unzipped)
