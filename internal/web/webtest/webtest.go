@@ -69,6 +69,7 @@ func New(t testing.TB, base string) *Browser {
 		chromedp.IgnoreCertErrors, // test servers have their own certificates
 		chromedp.Flag("accept-lang", "en"), chromedp.Flag("hide-scrollbars", true), chromedp.Flag("disable-component-update", true),
 		chromedp.Flag("no-proxy-server", true), chromedp.Flag("host-resolver-rules", "MAP * ~NOTFOUND, EXCLUDE 127.*, EXCLUDE localhost"))
+	options = append(options, fewProcesses()...)
 	allocator, stopAllocator := chromedp.NewExecAllocator(context.Background(), options...)
 	ctx, stop := chromedp.NewContext(allocator)
 	var watching sync.WaitGroup
@@ -95,6 +96,20 @@ func New(t testing.TB, base string) *Browser {
 	})
 	b.Resize(1400, 900)
 	return b
+}
+
+// fewProcesses lets one renderer show all pages, which saves a quarter of the browser's CPU time.
+func fewProcesses() []chromedp.ExecAllocatorOption {
+	disabled := []string{
+		"Translate", "site-per-process", "RenderDocument", "BackForwardCache", "ProactivelySwapBrowsingInstance",
+		"SpareRendererForSitePerProcess",
+	}
+	return []chromedp.ExecAllocatorOption{
+		chromedp.Flag("disable-features", strings.Join(disabled, ",")),
+		chromedp.Flag("enable-features", "NetworkServiceInProcess2"),
+		chromedp.Flag("disable-site-isolation-trials", true),
+		chromedp.Flag("in-process-gpu", true),
+	}
 }
 
 // Close stops Chromium.
