@@ -5,7 +5,6 @@ package acceptance
 import (
 	"bufio"
 	"bytes"
-	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -189,23 +188,19 @@ func findingsBy(t *testing.T, binary string, wantStatus int, args ...string) map
 	return byID
 }
 
-// eventually tries until try returns nil.
+// eventually tries until try returns nil. The pauses grow with the wait, because a try may start a program.
 func eventually(t *testing.T, within time.Duration, try func() error) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), within)
-	defer cancel()
-	tick := time.NewTicker(30 * time.Millisecond)
-	defer tick.Stop()
-	for {
+	for start := time.Now(); ; {
 		err := try()
 		if err == nil {
 			return
 		}
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
+		waited := time.Since(start)
+		if waited > within {
 			t.Fatalf("not within %s: %v", within, err)
 		}
+		time.Sleep(min(30*time.Millisecond+waited/4, time.Second))
 	}
 }
 

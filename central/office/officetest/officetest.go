@@ -140,10 +140,12 @@ func (c *Centre) Subscriber(name, login, region, deposit string) Subscriber {
 // Eventually waits until done returns true, and fails the test if it does not within a minute.
 func Eventually(t testing.TB, what string, done func() bool) {
 	t.Helper()
-	for deadline := time.Now().Add(time.Minute); !done(); time.Sleep(20 * time.Millisecond) {
-		if time.Now().After(deadline) {
+	for start := time.Now(); !done(); {
+		waited := time.Since(start)
+		if waited > time.Minute {
 			t.Fatalf("never happened: %s", what)
 		}
+		time.Sleep(min(20*time.Millisecond+waited/8, 250*time.Millisecond))
 	}
 }
 
