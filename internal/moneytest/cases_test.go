@@ -212,6 +212,7 @@ func setUpCases(s *sandbox) {
 
 // TestCases runs each case on an account of its own, in one sandbox.
 func TestCases(t *testing.T) {
+	t.Parallel()
 	s := newSandbox(t, time.Date(2027, time.December, 27, 14, 0, 0, 0, time.UTC))
 	setUpCases(s)
 	cases := append(append(refundCases(), openItemCases()...), taxCases()...)

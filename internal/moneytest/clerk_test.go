@@ -69,6 +69,7 @@ func (c clerk) wantInPDF(name, path string, parts ...string) {
 
 // TestAClerksWeek has plans of 31.00 a month. Anna and Bob join on 10 January, and the rest happens on 20 March.
 func TestAClerksWeek(t *testing.T) {
+	t.Parallel()
 	s := newSandbox(t, time.Date(2028, time.January, 10, 9, 0, 0, 0, time.UTC))
 	s.post("/v1/billing/tax/default", object{"country": "DE", "percent": "19", "code": "STD"})
 	s.post("/v1/billing/settings", object{"scheduled": true, "outlier_factor": 0})

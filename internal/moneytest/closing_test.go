@@ -53,6 +53,7 @@ func (s *subscriber) unearned(after day) amount {
 // TestAYearOfClosedMonths sells a plan each month. Most customers pay on time by a transfer that is imported only in the
 // next month, after their late fee. The others are written off.
 func TestAYearOfClosedMonths(t *testing.T) {
+	t.Parallel()
 	first := dayOf(time.Date(2028, time.January, 1, 0, 0, 0, 0, time.UTC))
 	s := newSandbox(t, first.time().Add(12*time.Hour).In(berlin()))
 	goTo := func(d day) { s.advance(object{"to": d.time().Add(12 * time.Hour).Format(time.RFC3339)}) }

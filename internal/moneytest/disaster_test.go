@@ -90,6 +90,7 @@ func (w *world) settleDisk(disk string) {
 
 // TestLostRegion has a region lend money and redeem vouchers, and loses it before the centre has heard of that.
 func TestLostRegion(t *testing.T) {
+	t.Parallel()
 	start := time.Date(2028, time.March, 6, 10, 0, 0, 0, time.UTC)
 	w := &world{sandbox: newSandbox(t, start), regions: 1}
 	w.connectThroughRelay()

@@ -9,6 +9,7 @@ import (
 //
 //meridian:everyday
 func TestAFewRandomSequences(t *testing.T) {
+	t.Parallel()
 	const sequences, days = 6, 180
 	c, last := newCalendar(0, days), rounds/4
 	for c.rounds[last].cut { // verify needs the region's whole ledger
@@ -33,6 +34,7 @@ usage: [{name: data, unit: bytes, rates: [{price: 1.00 per GB}]}]}`
 
 //meridian:everyday
 func TestFromRADIUSThroughACutLinkToAPaidInvoice(t *testing.T) {
+	t.Parallel()
 	start := time.Date(2028, time.April, 16, 10, 0, 0, 0, time.UTC)
 	w := &world{sandbox: newSandbox(t, start), regions: 1, now: start}
 	w.connectThroughRelay()

@@ -51,6 +51,7 @@ usage: [{name: films, unit: events, counted: period, min_period: 5, rates: [{pri
 
 // TestForecast compares the catalog's preview with a year of real invoices. The rate of tax changes in the year.
 func TestForecast(t *testing.T) {
+	t.Parallel()
 	start := time.Date(2028, time.January, 20, 12, 0, 0, 0, time.UTC)
 	s := newSandbox(t, start.Add(-time.Hour))
 	s.post("/v1/billing/tax/default", object{"country": "DE", "percent": "19", "code": "STD"})

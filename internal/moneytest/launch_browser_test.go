@@ -12,6 +12,7 @@ import (
 
 // TestABundleWithAPromotionFromTheFormToItsInvoices has a marketer build and launch it, and a customer buy it.
 func TestABundleWithAPromotionFromTheFormToItsInvoices(t *testing.T) {
+	t.Parallel()
 	const password, phone, name = "a long enough password", "+4915112345678", "Three months at half price"
 	start := time.Date(2028, time.January, 20, 12, 0, 0, 0, time.UTC)
 	s := newSandbox(t, start.Add(-time.Hour))

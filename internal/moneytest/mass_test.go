@@ -115,6 +115,7 @@ func massAdjust(t *turn) string {
 
 // Each case begins on 27 December with a fee of 119.00 that is paid until 27 January, and ends on 28 February.
 func TestMassChangesOnTheirDates(t *testing.T) {
+	t.Parallel()
 	s := newSandbox(t, time.Date(2027, time.December, 27, 14, 0, 0, 0, time.UTC))
 	setUpCases(s)
 	const later = "2028-01-06"
@@ -192,6 +193,7 @@ func (c *customer) startMass(request object) (m massChange) {
 
 // The first change is sent before the centre notices the outage, and the second is held.
 func TestMassChangesWaitForARegionThatIsCutOff(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t, newCalendar(1, 120))
 	w.post("/v1/offerings", "id: flat\nname: flat\ncurrency: EUR\nservice: internet\noverrun: owed\n"+
 		"profile: {session_limit: 1, interim: 60s}\none_time: [{name: set-up, price: 7.00}]\n---\n"+

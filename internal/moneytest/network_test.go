@@ -24,6 +24,7 @@ type networkUser struct{ *customer }
 
 // TestNetworkUsageInEveryReader follows usage from Diameter and from flows to all that show or reprice it.
 func TestNetworkUsageInEveryReader(t *testing.T) {
+	t.Parallel()
 	start := time.Date(2028, time.March, 6, 10, 0, 0, 0, time.UTC)
 	w := &world{sandbox: newSandbox(t, start), now: start}
 	w.post("/v1/offerings", fmt.Sprintf(convergent, "1.00", "0.20", "0.03"))

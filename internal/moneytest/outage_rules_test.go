@@ -27,6 +27,7 @@ func (c *customer) lose(from, to time.Time) massChange {
 }
 
 func TestTheRulesOfCompensation(t *testing.T) {
+	t.Parallel()
 	w := outageCases{newOutageWorld(t), map[string]*customer{}}
 	plans := map[string]string{"net": monthlyFee, "arrears": monthlyFee + ", due: arrears",
 		"daily":  "price: 2.40, every: day",
@@ -155,6 +156,7 @@ func (w outageCases) fees() {
 }
 
 func TestALineIsNotCreditedWhileItsNextReportIsDue(t *testing.T) {
+	t.Parallel()
 	w := newOutageWorld(t)
 	w.post("/v1/outages/compensation-rule", object{"minimum_minutes": 30, "planned_exempt": true})
 	healthy := &customer{client: w.client(), site: w.sandbox, t: t, id: "healthy"}

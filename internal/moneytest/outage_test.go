@@ -101,6 +101,7 @@ func (c *client) compensate(outage string) massChange {
 }
 
 func TestAFaultThatTheNOCDeclaresOfflineIsCreditedOnce(t *testing.T) {
+	t.Parallel()
 	w := newOutageWorld(t)
 	w.connectThroughRelay()
 	var lines []*homeLine

@@ -136,6 +136,7 @@ func (c *customer) amounts() string {
 
 // TestPlanChanges has worked examples of docs/office/plan-changes.md, and properties that need no model.
 func TestPlanChanges(t *testing.T) {
+	t.Parallel()
 	s := newSandbox(t, time.Date(2027, time.January, 1, 10, 0, 0, 0, berlin()))
 	s.post("/v1/taxes", object{"code": "STD", "percent": "19%"})
 	cases, catalog := planCases(), casePlans()

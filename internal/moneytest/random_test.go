@@ -275,6 +275,7 @@ func (s *sequence) report(c calendar) string {
 
 // TestRandomSequences drives the model and a sandbox through the same years, and compares them after every step.
 func TestRandomSequences(t *testing.T) {
+	t.Parallel()
 	for first, end := *after+1, *after+*seeds; first <= end; {
 		number := (first - 1) / batch
 		var all []*sequence

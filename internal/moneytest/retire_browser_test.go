@@ -28,6 +28,7 @@ func (s *sandbox) takeOverSample() {
 
 // TestTheSampleBranchsPlansAreRetiredInTheConsole follows docs/office/retiring-plans.md.
 func TestTheSampleBranchsPlansAreRetiredInTheConsole(t *testing.T) {
+	t.Parallel()
 	const password = "a long enough password"
 	s := newSandbox(t, time.Now().In(berlin()).Add(time.Hour))
 	s.post("/v1/billing/tax/default", object{"country": "DE", "percent": "19", "code": "STD"})

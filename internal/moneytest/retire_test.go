@@ -60,6 +60,7 @@ var forecastAccounts = flag.Int("accounts", 200, "how many accounts a forecast i
 
 // Each account uses its own volume on the 10th of every month.
 func TestTheForecastOfManyAccountsEqualsTheirInvoices(t *testing.T) {
+	t.Parallel()
 	n := *forecastAccounts
 	files, old, targets := thousandAccountsPlans()
 	s := retirementSandbox(t, files...)
@@ -154,6 +155,7 @@ func (s *sandbox) mail(words string) (texts []string) {
 
 // The plan small costs 10.00 from each 27th, and is replaced on 27 January by one of 13.00.
 func TestWhatCustomersDoAfterTheNotice(t *testing.T) {
+	t.Parallel()
 	const period = ", day: 27, cancel: unused, " + calendarMonth
 	s := retirementSandbox(t, speedPlan("small", 10, "10.00"+period, ""), speedPlan("slow", 5, "8.00"+period, ""),
 		speedPlan("home", 30, "13.00"+period, setUpCharge), speedPlan("year", 30, "120.00, every: year", ""))
@@ -231,6 +233,7 @@ func (c *customer) explainedDiscounts() (n int) {
 }
 
 func TestAPriceRiseIsForecastAndFreesFromTheExitFee(t *testing.T) {
+	t.Parallel()
 	small := func(price, more string) string {
 		return speedPlan("small", 10, price+", day: 27, cancel: unused, "+calendarMonth, more)
 	}

@@ -96,6 +96,7 @@ func scheduledCases() []scheduledCase {
 
 // TestScheduledChanges holds previews against what the region charges when the clock reaches the date.
 func TestScheduledChanges(t *testing.T) {
+	t.Parallel()
 	s := newSandbox(t, time.Date(2027, time.December, 27, 14, 0, 0, 0, time.UTC))
 	setUpCases(s)
 	s.post("/v1/offerings", "id: whole\nname: whole\ncurrency: EUR\nservice: internet\noverrun: owed\nprofile: {session_limit: 1, interim: 60s}\n"+

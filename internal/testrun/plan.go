@@ -77,7 +77,7 @@ func (pl plan) flags(g group) []string {
 		flags = []string{"-vet=off", "-timeout=90m", "-count=1"}
 	}
 	switch {
-	case g == clusters || g == simulations:
+	case g == clusters:
 		flags = append(flags, "-p=1")
 	case pl.deep:
 		flags = append(flags, "-p=2")
