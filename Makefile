@@ -71,7 +71,7 @@ demo: postgresql build ## run the whole system on this machine (DEMO_ARGS=--once
 test test-area test-deep: export RAPID_SEED ?= 1
 
 # Each test declares its suite: see go doc ./internal/testrun.
-TESTRUN = bin/testrun $(if $(RACE),-race)
+TESTRUN = ops/test-env.sh bin/testrun $(if $(RACE),-race)
 
 test: postgresql build bin/testrun ## run the everyday suite (RACE=1 for the race detector); CI=true makes a skipped test a failure
 	@exec $(TESTRUN) -suite everyday -required internal/testrun/required.txt
