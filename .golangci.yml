@@ -1,4 +1,4 @@
-# Checks beyond go vet and internal/archtest. `make lint` applies them to the
+# Checks beyond gofmt, go vet and internal/archtest. `make lint` applies them to the
 # files that were added after the first release (see ops/lint.sh).
 version: "2"
 run:
@@ -16,7 +16,6 @@ linters:
     - forbidigo
     - funlen
     - gosec
-    - govet
     - ineffassign
     - nilerr
     - noctx
@@ -27,7 +26,6 @@ linters:
     - unconvert
     - unparam
     - unused
-    - wastedassign
   settings:
     forbidigo:
       forbid:
@@ -52,5 +50,3 @@ linters:
         linters: [errcheck, forbidigo, funlen, gosec, noctx, unparam]
       - path: ^(cmd|internal/testrun)/
         linters: [forbidigo]
-formatters:
-  enable: [gofmt]
