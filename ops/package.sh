@@ -120,7 +120,7 @@ build_deb() {
 
 	mkdir -p "$out"
 	out=$out/meridian_${version}_$arch.deb
-	dpkg-deb --root-owner-group -Zgzip --build "$root" "$out" >/dev/null
+	dpkg-deb --root-owner-group -Zgzip -z6 --build "$root" "$out" >/dev/null
 	echo "Built $out. Install it with: sudo apt-get install $(realpath "$out")"
 }
 
