@@ -10,6 +10,7 @@ import (
 
 // TestDeepArchiveKeepsVerifyAndBackupsWhole archives what a real node has charged, and restores it.
 func TestDeepArchiveKeepsVerifyAndBackupsWhole(t *testing.T) {
+	t.Parallel()
 	h := newHost(t)
 	h.env = "export MERIDIAN_CENTRAL_ARCHIVE_DIR=archive"
 	h.serve("meridian up --dir billing --currency EUR --zone UTC")

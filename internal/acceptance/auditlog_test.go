@@ -9,6 +9,7 @@ import (
 
 // An installation seals its audit log with no set-up, and verify names a row that was deleted.
 func TestVerifyChecksTheAuditLog(t *testing.T) {
+	t.Parallel()
 	h := newHost(t)
 	up := h.serve("meridian up --dir billing")
 	h.run("echo my-radius-secret | meridian ctl --dir billing nas create --id nas1 --address 127.0.0.1 --vendor generic")

@@ -54,6 +54,7 @@ func (h *host) votersAre(want ...string) {
 // TestJoinThreeNodes follows docs/admin/deployment.md: eight commands build a centre and a
 // region on four machines. Then a node is replaced, one is revoked and certified again, and one is removed.
 func TestJoinThreeNodes(t *testing.T) {
+	t.Parallel()
 	blocks := shellBlocks(t, "docs/admin/deployment.md")
 	setUp, invite, join, check, replace := strings.Split(blocks[0], "\n"), blocks[1], blocks[2]+" < invitation", blocks[3], blocks[4]
 	plug := newLAN(t)

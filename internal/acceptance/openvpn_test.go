@@ -131,6 +131,7 @@ func echoThroughTunnel(t *testing.T, server, client *host, size int) {
 // TestOpenVPNIsCharged sets Meridian up with the README's commands alone, and charges
 // a real VPN client that is killed and redials.
 func TestOpenVPNIsCharged(t *testing.T) {
+	t.Parallel()
 	plug := newLAN(t)
 	server, client := plug(newHost(t), "192.0.2.1"), plug(newHost(t), "192.0.2.2")
 	list, err := charmap.Windows1251.NewEncoder().String("Name;Login;Password;Offering;Balance\r\n" +

@@ -113,6 +113,7 @@ func (s *sandbox) loginFirstSubscriber(prelude string) {
 
 // TestDebianPackage takes the package through install, use, upgrade, removal and purge.
 func TestDebianPackage(t *testing.T) {
+	t.Parallel()
 	out := t.TempDir()
 	runMake(t, "../..", "deb", "DEB_DIR="+out)
 	debs, err := filepath.Glob(filepath.Join(out, "meridian_*.deb"))
@@ -171,6 +172,7 @@ func TestDebianPackage(t *testing.T) {
 // TestInstallFromClone installs the last commit from a git URL, and uses the result after
 // the clone is gone.
 func TestInstallFromClone(t *testing.T) {
+	t.Parallel()
 	checkout, err := filepath.Abs("../..")
 	if err != nil {
 		t.Fatal(err)

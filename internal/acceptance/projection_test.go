@@ -13,6 +13,7 @@ import (
 // TestAddressesAndUnpaidFeesReachTheCentre follows a dual-stack session that costs nothing, and a
 // subscription whose first fee cannot be paid, from a real node to the centre.
 func TestAddressesAndUnpaidFeesReachTheCentre(t *testing.T) {
+	t.Parallel()
 	h := newHost(t)
 	h.serve("meridian up --dir billing --currency EUR --zone UTC")
 	h.env = "export MERIDIAN_DIR=billing"

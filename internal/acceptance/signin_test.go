@@ -35,6 +35,7 @@ func (h *host) submit(address string, form url.Values) string {
 
 // The first admin gets into the console with what up prints: on a terminal, and from a log.
 func TestFirstAdminSignsIn(t *testing.T) {
+	t.Parallel()
 	const first, second = "the first of two passwords", "the second of two passwords"
 	h := newHost(t)
 	setPassword := func(link, password string) {

@@ -70,6 +70,7 @@ func sellSmallestPlan(h *host) {
 // TestGettingStarted types the page's commands for production, then kills each part, restarts
 // the installation and grows it onto a second machine.
 func TestGettingStarted(t *testing.T) {
+	t.Parallel()
 	plug := newLAN(t)
 	h := plug(newHost(t), "192.0.2.1")
 	blocks := shellBlocks(t, "docs/start/getting-started.md")

@@ -12,9 +12,9 @@ import (
 	"slices"
 )
 
-// parallelPackages is how many packages the everyday suite builds and tests at once. Tests wait for processes
-// and timers much of the time, so that is more than there are cores.
-func parallelPackages() int { return runtime.NumCPU() + 1 }
+// atOnce is how many packages the everyday suite tests at once, and how many tests start clusters at once. Tests wait
+// for processes and timers much of the time, so that is more than there are cores.
+func atOnce() int { return runtime.NumCPU() + 1 }
 
 // listPackages reads the packages with tests below the current directory.
 func listPackages(ctx context.Context, stderr io.Writer) ([]*testPackage, error) {

@@ -78,11 +78,11 @@ func (pl plan) flags(g group) []string {
 	}
 	switch {
 	case g == clusters:
-		flags = append(flags, "-p=1")
+		flags = append(flags, fmt.Sprint("-parallel=", atOnce()), "-p=1")
 	case pl.deep:
 		flags = append(flags, "-p=2")
 	default:
-		flags = append(flags, fmt.Sprint("-p=", parallelPackages()))
+		flags = append(flags, fmt.Sprint("-p=", atOnce()))
 	}
 	if g == raced {
 		flags = append(flags, "-race")
