@@ -134,7 +134,7 @@ func Compile(o *tariff.Offering, env Env) (*Plan, error) {
 	for range 6 - r.Places {
 		p.roundUnit *= 10
 	}
-	p.zone = zone{{0, 0}}
+	p.zone = zone{{At: 0, Offset: 0}}
 	if o.Zoned() {
 		var err error
 		if p.zone, err = zones.Shifts(o.TZData, o.Zone); err != nil {
