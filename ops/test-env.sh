@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs a command with two settings that save the tests a third of their CPU time in a virtual machine.
+# Runs a command with two settings that save the tests CPU time, above all in a virtual machine.
 # Both apply to this command and its children alone. Usage: ops/test-env.sh COMMAND [ARGUMENT...]
 set -euo pipefail
 
