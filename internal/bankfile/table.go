@@ -197,6 +197,9 @@ func readTable(ctx context.Context, data []byte, o Options) (_ *File, err error)
 	if err := findKeyColumns(ctx, data, &o); err != nil {
 		return nil, err
 	}
+	if err := checkRowCount(ctx, data, o); err != nil {
+		return nil, err
+	}
 	t, err := openTable(ctx, data, o.Options, o.Columns.list(o.former))
 	if err != nil {
 		return nil, err
