@@ -92,6 +92,7 @@ func config(t testing.TB, ca *identity.CA) central.Config {
 	must(t, err)
 	cfg := central.DefaultConfig()
 	cfg.Database.DeriveUsageJournals = true // as in a new installation
+	cfg.RequestTimeout = 5 * time.Minute    // tests share their machine, and some run under the race detector
 	cfg.LinkTLS, err = bundle.TLS(identity.AnyRegion())
 	must(t, err)
 	dir := t.TempDir()

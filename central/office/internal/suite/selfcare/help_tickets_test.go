@@ -24,7 +24,6 @@ type helpWorld struct {
 func startHelp(t *testing.T) helpWorld {
 	c := start(t, func(cfg *central.Config) {
 		cfg.Outside.PublicURL, cfg.Outside.PrivateTargets = "https://my.example.net", []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}
-		cfg.RequestTimeout = 5 * time.Minute // decoding the largest attachment is slow under the race detector
 	})
 	w := helpWorld{c, mailtest.Start(t)}
 	w.Post("/v1/notification-channels/email", object{"enabled": true, "server": w.smtp.Addr, "security": "none", "from": "billing@example.net"}, nil)
