@@ -214,7 +214,7 @@ func TestDeepBranchIsTakenOverAndRolledBack(t *testing.T) {
 func TestDeepBranchBenchReportsItsFigures(t *testing.T) {
 	t.Parallel()
 	bench := start(t, "bench", "branch", "--json", "--accounts", "100,200", "--network", network(161))
-	if code := bench.wait(t, 5*time.Minute); code != 0 {
+	if code := bench.wait(t, longPatience); code != 0 {
 		t.Fatalf("the bench ended with status %d", code)
 	}
 	figures := map[string]float64{}

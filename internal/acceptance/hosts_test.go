@@ -21,6 +21,9 @@ import (
 // patience is how long a step may take on a busy machine.
 const patience = 90 * time.Second
 
+// longPatience bounds work that takes minutes on an idle machine, such as a simulated year. It only ends a hang.
+const longPatience = 40 * time.Minute
+
 // host is a machine for a test: a network namespace and a working directory, with
 // meridian on its PATH.
 type host struct {

@@ -18,7 +18,8 @@ import (
 
 const (
 	memoryCap = 1 << 30
-	cappedUp  = "env GOMEMLIMIT=768MiB meridian up --dir billing"
+	// The test judges memory. How long a request takes depends on the tests that run beside it.
+	cappedUp = "env GOMEMLIMIT=768MiB MERIDIAN_CENTRAL_REQUEST_TIMEOUT=5m meridian up --dir billing"
 )
 
 // capped is an installation whose centre must stay below memoryCap.

@@ -6,14 +6,13 @@ import (
 	"math"
 	"strings"
 	"testing"
-	"time"
 )
 
 // The benchmark itself fails if a search or a page shows the wrong customer.
 func TestOfficeBenchReportsBothSizes(t *testing.T) {
 	t.Parallel()
 	bench := start(t, "bench", "office", "--json", "--customers", "200,1000", "--run-seconds", "1", "--network", network(141))
-	if code := bench.wait(t, 5*time.Minute); code != 0 {
+	if code := bench.wait(t, longPatience); code != 0 {
 		t.Fatalf("the bench ended with status %d", code)
 	}
 	figures := map[string]float64{}

@@ -98,7 +98,7 @@ func (s *sandboxSite) subscribe(login, offering, deposit string) {
 func (s *sandboxSite) advance(flags string) string {
 	s.t.Helper()
 	p := s.start("meridian ctl clock advance --output table " + flags)
-	if status := p.wait(s.t, 20*time.Minute); status != 0 {
+	if status := p.wait(s.t, longPatience); status != 0 {
 		s.t.Fatalf("clock advance %s: status %d\n%s", flags, status, p.output())
 	}
 	return p.output()
@@ -259,7 +259,7 @@ func TestDeepAYearIsTheSameHoweverItIsAdvanced(t *testing.T) {
 // advanceThroughFailures stops the command with Ctrl-C, resumes, and kills each process once on the way.
 func (s *sandboxSite) advanceThroughFailures(flags string) {
 	passes := func(month time.Month) {
-		eventually(s.t, 10*time.Minute, func() error {
+		eventually(s.t, longPatience, func() error {
 			var c sandboxClock
 			if err := s.decode("meridian ctl clock show", &c); err != nil || c.Now.Before(time.Date(2028, month, 1, 0, 0, 0, 0, s.zone)) {
 				time.Sleep(200 * time.Millisecond)
@@ -281,7 +281,7 @@ func (s *sandboxSite) advanceThroughFailures(flags string) {
 			s.t.Fatal(err)
 		}
 	}
-	if status := p.wait(s.t, 20*time.Minute); status != 0 {
+	if status := p.wait(s.t, longPatience); status != 0 {
 		s.t.Fatalf("status %d\n%s", status, p.output())
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"strings"
 	"testing"
-	"time"
 )
 
 // The benchmark itself fails if any list, page or report does.
@@ -15,7 +14,7 @@ func TestScaleBenchGrowsOnceAndTimesAgain(t *testing.T) {
 		t.Helper()
 		bench := start(t, append([]string{"bench", "scale", "--json", "--runs", "1", "--regions", "3",
 			"--dir", dir, "--network", network(171)}, more...)...)
-		if code := bench.wait(t, 5*time.Minute); code != wantCode {
+		if code := bench.wait(t, longPatience); code != wantCode {
 			t.Fatalf("the bench ended with status %d, want %d", code, wantCode)
 		}
 		figures := map[string]float64{}

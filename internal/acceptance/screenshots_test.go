@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"os"
 	"testing"
-	"time"
 
 	"meridian/internal/web/webtest"
 )
@@ -41,7 +40,7 @@ func TestScreenshots(t *testing.T) {
 	if base == "" {
 		net, dir := network(112), t.TempDir()
 		demo := start(t, "demo", "--no-story", "--dir", dir, "--network", net)
-		demo.prints(t, "  password ", 15*time.Minute)
+		demo.prints(t, "  password ", longPatience)
 		base = "http://" + net + ".0.1:8080"
 		awaitShowcase(t, base, readFile(t, dir, "keys", "admin.token"))
 	}

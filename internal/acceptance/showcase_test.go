@@ -21,7 +21,7 @@ func TestDemoConsole(t *testing.T) {
 	net, dir := network(112), t.TempDir()
 	args := []string{"demo", "--phase-seconds", "1", "--nodes", "1", "--dir", dir, "--network", net, "--subscribers", "20"}
 	demo := start(t, append(args, "--no-story")...)
-	demo.prints(t, "  password ", 15*time.Minute)
+	demo.prints(t, "  password ", longPatience)
 	base := "http://" + net + ".0.1:8080"
 	if first, _, _ := strings.Cut(demo.output(), "\n"); !strings.HasSuffix(first, base+"/console/") {
 		t.Error("the demo does not print the console's address first")
@@ -74,7 +74,7 @@ func TestDemoConsole(t *testing.T) {
 	demo.stop(t, time.Minute)
 
 	again := start(t, args...) // resumes, and creates nothing twice
-	again.prints(t, "  password ", 5*time.Minute)
+	again.prints(t, "  password ", longPatience)
 	again.prints(t, "alone: ", patience) // the scenario spares the centre
 	again.stop(t, time.Minute)
 	findings(t, 0, "--dir", dir)
