@@ -7,6 +7,7 @@ import (
 	"testing"
 )
 
+//meridian:deep
 func TestDictionariesOfFreeRADIUSParse(t *testing.T) {
 	files, _ := filepath.Glob("/usr/share/freeradius/dictionary.*")
 	parsed := 0

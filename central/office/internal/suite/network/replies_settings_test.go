@@ -15,6 +15,9 @@ import (
 	"meridian/radius/nasprofile"
 )
 
+// The test uploads the dictionaries of the installed FreeRADIUS.
+//
+//meridian:deep
 func TestSettingsAreCheckedAndKeptToRegions(t *testing.T) {
 	t.Parallel()
 	c := fixture.Start(t)
