@@ -51,8 +51,9 @@ type QueryStore interface {
 func (s *Service) Ask(ctx context.Context, region, kind, subject string) ([]byte, error) {
 	q, at := Query{ID: s.NewID(), Kind: kind, Subject: subject}, s.Wall()
 	answered := make(chan []byte, 1) // gets the answer if this server has the stream
-	s.awaited.Store(q.ID, answered)
-	defer s.awaited.Delete(q.ID)
+	key := queryKey{region, q.ID}
+	s.awaited.Store(key, answered)
+	defer s.awaited.Delete(key)
 	over := time.NewTimer(AskTimeout)
 	defer over.Stop()
 	in := s.asked(region)
@@ -114,6 +115,9 @@ func (s *Service) forget(ctx context.Context, region, id string) {
 		s.Log.Debug("a query to a region is forgotten later", "region", region, "error", err)
 	}
 }
+
+// queryKey includes the region, so that only the region that was asked can answer.
+type queryKey struct{ region, id string }
 
 // inbox is how queries reach the Next of one region.
 type inbox struct {
@@ -197,7 +201,7 @@ func (s *Service) fresh(region string, waiting []Query) (out []link.Query) {
 
 // Answer implements link.Queries.
 func (s *Service) Answer(ctx context.Context, region string, a link.Answer) error {
-	if answered, ok := s.awaited.LoadAndDelete(a.ID); ok {
+	if answered, ok := s.awaited.LoadAndDelete(queryKey{region, a.ID}); ok {
 		answered.(chan []byte) <- append([]byte{}, a.Body...)
 		return nil
 	}

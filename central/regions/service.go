@@ -126,7 +126,7 @@ type Service struct {
 	stats   Stats
 	batches *isolation.Turns
 
-	awaited sync.Map // by a query's id, the channel on which Ask waits for its answer
+	awaited sync.Map // by queryKey, the channel on which Ask waits for its answer
 
 	mu      sync.Mutex
 	reports map[string]Report

@@ -30,6 +30,9 @@ func testQueries(t *testing.T, open Opener) {
 			}
 			for _, q := range list {
 				given = append(given, q.Kind+" "+q.Subject)
+				if err := w.Regions.Answer(ctx, "south", link.Answer{ID: q.ID, Body: []byte("not asked")}); err != nil {
+					t.Error(err)
+				}
 				a := link.Answer{ID: q.ID}
 				if q.Subject != "nobody" {
 					a.Body = []byte("all of " + q.Subject)
