@@ -13,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	"meridian/central/office/collections"
 	"meridian/central/office/officetest"
 )
 
@@ -184,14 +185,19 @@ var newItems = map[string][]string{
 	"/v1/jobs":            {"cards.poll", "balances.compare", "invoices.checkpoint", "mass.purge", "mass.results"},
 }
 
+// frequentJobs are the kinds of job that run at every start of a centre, or at least once an hour.
+var frequentJobs = []string{"balances.compare", "cards.poll", collections.RunJob, "reports.schedule"}
+
 // dropNewItems removes those items if the earlier response had none, so that the others are still compared. It also
-// removes the new runs of balances.compare, which every start of a centre adds.
+// removes the new runs of recurring jobs, because a centre starts and real time passes between the two responses.
 func dropNewItems(path string, before, after any) {
 	is, _ := after.(map[string]any)
 	if jobs, ok := is["items"].([]any); ok && path == "/v1/jobs" {
+		earlier := fmt.Sprint(before)
 		is["items"] = slices.DeleteFunc(jobs, func(item any) bool {
 			job, _ := item.(map[string]any)
-			return job["kind"] == "balances.compare" && !strings.Contains(fmt.Sprint(before), fmt.Sprint(job["id"]))
+			recurs := slices.Contains(frequentJobs, fmt.Sprint(job["kind"]))
+			return recurs && !strings.Contains(earlier, fmt.Sprint(job["id"]))
 		})
 	}
 	if !*before040 {
