@@ -159,6 +159,9 @@ func (s snapshot) differences(api *officetest.Client) (found []string) {
 		if route, _, _ := strings.Cut(path, "?"); route == "/v1/audit" {
 			dropLaterRecords(s[path], now)
 		}
+		if path == "/v1/dashboard/home" {
+			dropLaterSamples(s[path], now)
+		}
 		dropNewItems(path, s[path], now)
 		now = refilled(api, path, s[path], now)
 		changes := lostOrChanged(path+" ", s[path], now)
@@ -174,6 +177,16 @@ func dropLaterRecords(before, after any) {
 	old, _ := was["audit"].([]any)
 	if records, _ := is["audit"].([]any); len(records) > len(old) {
 		is["audit"], is["next"] = records[:len(old)], was["next"]
+	}
+}
+
+// dropLaterSamples cuts the trend of open sessions to its earlier length, because it grows every five minutes.
+func dropLaterSamples(before, after any) {
+	was, _ := before.(map[string]any)
+	is, _ := after.(map[string]any)
+	old, _ := was["online"].([]any)
+	if samples, _ := is["online"].([]any); len(samples) > len(old) {
+		is["online"] = samples[:len(old)]
 	}
 }
 
