@@ -21,7 +21,7 @@ func Areas() []Area {
 			"restored backups housekeeping agenda sandbox branchfilter clause hold loop outbox readtx rollup roster settings tz"),
 		area("staff", "roles signin inbox auditlog"),
 		area("customers", "customers care pauses warnings offerings naming bundles addons discounts selection minterm "+
-			"ownfields"),
+			"ownfields timeline"),
 		area("billing", "entities invoices invoiceforms billing postpaid collections burst taxcodes charges "+
 			"valuedate monthend losttime"),
 		area("payments", "intake cashdesk vouchers bank terminals gateways books emergency"),
