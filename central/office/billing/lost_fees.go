@@ -1,199 +1,147 @@
 package billing
 
 import (
+	"cmp"
 	"context"
-	"math"
+	"fmt"
 	"slices"
 	"time"
 
-	"meridian/central/internal/corerows"
+	"meridian/central/accounts"
+	"meridian/central/office/care"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/charges"
 	"meridian/central/office/internal/losttime"
+	"meridian/central/office/internal/timeline"
 	"meridian/central/office/invoices"
-	"meridian/central/office/projection"
 	"meridian/central/store"
-	"meridian/internal/contract"
 	"meridian/internal/money"
 	"meridian/internal/tariff"
 	"meridian/internal/uptime"
 )
 
-const secondsPerDay = 86400
+// paidElsewhere stands for the invoice of days that another billing system or holder has paid.
+const paidElsewhere = "paid-elsewhere"
 
-// lostFee is a fee that pays for time in which its service was down.
+// lostFee is the part of an invoice line that pays for time in which its service was down.
 type lostFee struct {
-	*pastFee
-	plan  *offering
-	lost  uptime.Spans
-	worth money.Amount // of that time; like Amount, it is at the ledger's prices until addTax
-	left  money.Amount // the fee less its refunds
+	period *timeline.Period // that has the time
+	payer  *timeline.Period // that has the line; it is an earlier one if its value was carried over
+	line   timeline.PeriodLine
+	lost   uptime.Spans
+	worth  money.Amount // of that time; it is at the ledger's prices until addTax
+	left   money.Amount // all that the line pays of the period
 
-	document *invoices.Invoice // nil until it is invoiced
-	line     int               // from 1
-	setOff   money.Amount      // of SLA credits; credit is what remains
-}
-
-// worthOf returns the part of an amount that pays for lost time. The amount is for the whole days from an instant to the
-// fee's end.
-func (f *lostFee) worthOf(amount money.Amount, from time.Time) money.Amount {
-	paid := max(contract.Days(from.In(f.plan.zone), f.PeriodEnd, f.plan.anchor(f.Component)), 1) * secondsPerDay
-	lost := f.lost.Within(from.Unix(), f.PeriodEnd.Unix()).Seconds()
-	worth, _ := money.MulDiv(int64(amount), min(lost, paid), paid, money.HalfUp) // it is at most amount
-	return money.Amount(worth)
-}
-
-// weigh finds the lost time that the fee still pays for after its refunds.
-func (f *lostFee) weigh(lost uptime.Spans, refunds []projection.Unbilled) {
-	f.lost, f.left = lost.Within(f.PeriodStart.Unix(), f.PeriodEnd.Unix()), f.Amount
-	for i := range refunds {
-		if r := &refunds[i]; r.Day.After(f.Day) {
-			f.lost = f.lost.Within(0, r.PeriodStart.Unix())
-		}
-	}
-	f.worth = f.worthOf(f.Amount, f.PeriodStart)
-	for i := range refunds {
-		r := &refunds[i]
-		f.left += r.Amount
-		if !r.Day.After(f.Day) { // the fee's row also has what was charged again on that day
-			f.worth -= f.worthOf(-r.Amount, r.PeriodStart)
-		}
-	}
+	document       *invoices.Invoice // nil without an invoice
+	setOff, credit money.Amount      // what SLA credits have given already, and what remains
 }
 
 // lostFees lists the fees for a credit's time, with tax.
-func (s *Service) lostFees(ctx context.Context, tx store.Tx, c *losttime.Credit) ([]*lostFee, error) {
-	rows, err := projection.FeesSince(ctx, tx, c.Account, c.Subscription, time.Unix(c.Lost.Hull().From, 0))
-	if err != nil {
-		return nil, err
-	}
+func (s *Service) lostFees(ctx context.Context, tx store.Tx, c *losttime.Credit) (fees []*lostFee, _ error) {
 	sub, err := s.env.Core.Accounts.Subscription(ctx, tx, "subscription", c.Subscription)
 	if err != nil {
 		return nil, err
 	}
-	ids := db.Column(rows, func(r projection.Unbilled) string { return r.Offering })
-	plans, err := s.loadOfferings(ctx, tx, append(ids, sub.Offering))
+	periods, err := s.runningPeriods(ctx, tx, &sub)
 	if err != nil {
 		return nil, err
 	}
-	if plan := plans[sub.Offering]; plan != nil && !sub.Terminated {
-		held, err := corerows.PlanOf(ctx, tx, sub.ID)
-		if err != nil {
-			return nil, err
-		}
-		lost := c.Lost.Within(time.UnixMicro(held.Since).Unix(), math.MaxInt64)
-		rows = append(rows, plan.accruing(rows, lost, s.now())...)
-	}
-	var charged []*pastFee
-	refunds := map[*pastFee][]projection.Unbilled{}
-	for i := range rows {
-		if rows[i].Kind == projection.Fee && plans[rows[i].Offering] != nil {
-			charged = append(charged, &pastFee{Unbilled: rows[i]})
-		} else if fee := refundedFee(charged, &rows[i]); fee != nil {
-			fee.refunded, refunds[fee] = true, append(refunds[fee], rows[i])
-		}
-	}
-	var fees []*lostFee
-	for _, fee := range charged {
-		f := &lostFee{pastFee: fee, plan: plans[fee.Offering]}
-		if f.weigh(c.Lost, refunds[fee]); f.worth > 0 && f.left > 0 {
-			fees = append(fees, f)
-		}
+	for _, p := range periods {
+		fees = append(fees, lostFeesOf(p, c.Lost)...)
 	}
 	return fees, s.addTax(ctx, tx, c.Account, fees)
 }
 
-// accruing estimates the plan's fees in arrears that are yet to be charged for lost time, at their list prices.
-func (o *offering) accruing(charged []projection.Unbilled, lost uptime.Spans, now time.Time) (rows []projection.Unbilled) {
-	for _, fee := range o.BookedFees() {
-		rest := lost
-		for i := range charged {
-			if c := &charged[i]; c.Kind == projection.Fee && c.Offering == o.ID && c.Component == fee.Name {
-				rest = rest.Within(c.PeriodEnd.Unix(), math.MaxInt64)
-			}
-		}
-		if fee.Due != tariff.Arrears || len(rest) == 0 {
-			continue
-		}
-		year, month, day := time.Unix(rest[0].From, 0).In(o.zone).Date()
-		start := time.Date(year, month, day, 0, 0, 0, 0, o.zone)
-		row := charges.New(o.Offering, projection.Fee, fee.Name, fee.Price, start)
-		row.PeriodStart, row.PeriodEnd, row.TaxCode = start, afterPeriod(start, fee.Every), fee.Tax
-		if now.Before(row.PeriodEnd.AddDate(0, 1, 0)) { // even an offline region has charged it by then, or never will
-			rows = append(rows, row)
-		}
+// runningPeriods returns a service's periods, with those in arrears that have begun and are not charged yet.
+func (s *Service) runningPeriods(ctx context.Context, tx store.Tx, sub *accounts.Subscription) ([]*timeline.Period, error) {
+	if sub.Terminated {
+		return s.periodsOf(ctx, tx, sub.ID)
 	}
-	return rows
+	x, err := care.Position(ctx, tx, s.env, sub)
+	if err != nil {
+		return nil, fmt.Errorf("read the contract of service %s: %w", sub.ID, err)
+	}
+	return timeline.PastAndAccrued(ctx, tx, s.env, sub.ID, &x)
 }
 
-func afterPeriod(start time.Time, p tariff.Period) time.Time {
-	switch p.Unit {
-	case tariff.Year:
-		return start.AddDate(p.Count, 0, 0)
-	case tariff.Month:
-		return start.AddDate(0, p.Count, 0)
-	case tariff.HalfMonth:
-		return start.AddDate(0, 0, 15*p.Count)
-	case tariff.Week:
-		return start.AddDate(0, 0, 7*p.Count)
-	default:
-		return start.AddDate(0, 0, p.Count)
-	}
+func (s *Service) periodsOf(ctx context.Context, tx store.Tx, subscription string) ([]*timeline.Period, error) {
+	all, err := timeline.Past(ctx, tx, s.env, []string{subscription})
+	return all[subscription], err
 }
 
-// addTax finds the fees' lines, and adds the tax to net prices.
-func (s *Service) addTax(ctx context.Context, tx store.Tx, account string, fees []*lostFee) error {
-	documents := map[string]*invoices.Invoice{"": nil}
+// lostFeesOf divides the worth of a period's lost time among the lines that have paid for it.
+func lostFeesOf(p *timeline.Period, lost uptime.Spans) (fees []*lostFee) {
+	lost = p.Covered(lost)
+	first, _ := p.Dates(lost.Hull())
+	for _, payer := range p.Payers() {
+		for _, part := range payer.Period.Plan.Split(payer.Period.Component, 0, payer.Amount) {
+			line := lineOn(payer.Period, part.Name, first)
+			fees = append(fees, &lostFee{period: p, payer: payer.Period, line: line, lost: lost, left: part.Amount})
+		}
+	}
+	weights := db.Column(fees, func(f *lostFee) money.Amount { return f.left })
+	for i, worth := range timeline.Apportion(p.Worth(lost), weights) {
+		fees[i].worth = worth
+	}
+	return slices.DeleteFunc(fees, func(f *lostFee) bool { return f.worth == 0 })
+}
+
+// lineOn returns the line that has a part of a period on a day. A change of the tax rate divides a fee in arrears.
+func lineOn(p *timeline.Period, part string, day time.Time) (found timeline.PeriodLine) {
+	if p.Origin != timeline.Charged {
+		return timeline.PeriodLine{Part: part, Invoice: paidElsewhere}
+	}
+	for _, l := range p.Lines {
+		if l.Part == part && (found.Part == "" || !l.First.After(day)) {
+			found = l
+		}
+	}
+	return cmp.Or(found, timeline.PeriodLine{Part: part})
+}
+
+// addTax loads the fees' invoices, and adds the tax to net prices.
+func (s *Service) addTax(ctx context.Context, tx store.Tx, account string, fees []*lostFee) (err error) {
+	documents := map[string]*invoices.Invoice{"": nil, paidElsewhere: nil}
 	for _, f := range fees {
-		if _, loaded := documents[f.Invoice]; !loaded {
-			v, err := s.invoices.Load(ctx, tx, f.Invoice)
-			if err != nil {
+		id := f.line.Invoice
+		if _, loaded := documents[id]; !loaded {
+			if documents[id], err = s.invoices.Load(ctx, tx, id); err != nil {
 				return err
 			}
-			documents[f.Invoice] = v
 		}
-		f.document = documents[f.Invoice]
-		l, err := s.lineOf(ctx, tx, account, f)
-		if err != nil {
-			return err
+		var rate tariff.Percent
+		if f.document = documents[id]; f.document == nil {
+			if rate, err = s.rateToAdd(ctx, tx, account, f.payer, f.line.Part); err != nil {
+				return err
+			}
+		} else if f.line.NetPrice {
+			rate = f.document.Lines[f.line.N-1].TaxRate
 		}
-		if l.NetPrice {
-			f.worth += money.Amount(l.TaxRate.Of(int64(f.worth)))
-			f.left += money.Amount(l.TaxRate.Of(int64(f.left)))
-		}
+		f.worth += money.Amount(rate.Of(int64(f.worth)))
+		f.left += money.Amount(rate.Of(int64(f.left)))
 	}
 	return nil
 }
 
-// lineOf returns the line that has a fee, or would have it.
-func (s *Service) lineOf(ctx context.Context, tx store.Tx, account string, f *lostFee) (invoices.Line, error) {
-	found := invoices.Line{Offering: f.Offering, TaxCode: f.TaxCode}
-	if f.document != nil {
-		first, _ := f.days()
-		for i, l := range f.document.Lines { // a change of the tax rate divides a fee
-			if f.isOn(&l) && (f.line == 0 || !l.From.After(first)) {
-				found, f.line = l, i+1
-			}
-		}
-		return found, nil
-	}
+// rateToAdd returns the tax that an invoice would add to a part of a period. It is 0 if the price includes tax.
+func (s *Service) rateToAdd(
+	ctx context.Context, tx store.Tx, account string, p *timeline.Period, part string,
+) (tariff.Percent, error) {
 	tax, err := s.loadTax(ctx, tx)
-	if err != nil || !slices.Contains(tax.Net, f.Offering) {
-		return found, err
+	if err != nil {
+		return 0, err
+	}
+	if !slices.Contains(tax.Net, p.Plan.ID) {
+		return 0, nil
 	}
 	payer, err := loadPayer(ctx, tx, account)
 	if err != nil {
-		return found, err
+		return 0, err
 	}
 	if _, err := s.blank(ctx, tx, payer); err != nil { // it finds the seller
-		return found, err
+		return 0, err
 	}
-	err = tax.apply(&found, payer, f.Day)
-	return found, err
-}
-
-// days returns the first and the last date of the lost time.
-func (f *lostFee) days() (first, last time.Time) {
-	lost := f.lost.Hull()
-	return invoices.Day(time.Unix(lost.From, 0).In(f.plan.zone)), invoices.Day(time.Unix(lost.To-1, 0).In(f.plan.zone))
+	l := invoices.Line{Offering: p.Plan.ID}
+	l.TaxCode, _ = p.Plan.Earning(part)
+	err = tax.apply(&l, payer, p.Date(p.From))
+	return l.TaxRate, err
 }

@@ -12,6 +12,7 @@ import (
 	"meridian/central/office/entities"
 	"meridian/central/office/internal/losttime"
 	"meridian/central/office/invoices"
+	"meridian/central/office/postpaid"
 	"meridian/central/store"
 	"meridian/internal/money"
 	"meridian/internal/uptime"
@@ -35,7 +36,7 @@ func (s *Service) shareCredit(ctx context.Context, tx store.Tx, c *losttime.Cred
 	rest, setOff := max(total-c.Given, 0), c.SetOff
 	var open []*lostFee
 	for i, f := range fees {
-		if slices.Contains(c.Invoices, f.Invoice) {
+		if slices.Contains(c.Invoices, f.line.Invoice) {
 			continue
 		}
 		room, err := f.room(ctx, tx, open)
@@ -53,14 +54,11 @@ func (s *Service) shareCredit(ctx context.Context, tx store.Tx, c *losttime.Cred
 
 // room is the most that can be credited of a fee beside some others.
 func (f *lostFee) room(ctx context.Context, tx store.Tx, others []*lostFee) (money.Amount, error) {
-	whole := f.Currency.Round(f.left)
+	whole := f.payer.Plan.Currency.Round(f.left)
 	if f.document == nil {
 		return whole, nil
 	}
-	if f.line == 0 {
-		return 0, nil
-	}
-	ofLine, err := invoices.LineLeft(ctx, tx, f.document, f.line)
+	ofLine, err := invoices.LineLeft(ctx, tx, f.document, f.line.N)
 	if err != nil {
 		return 0, err
 	}
@@ -69,7 +67,7 @@ func (f *lostFee) room(ctx context.Context, tx store.Tx, others []*lostFee) (mon
 		if other.document == f.document {
 			ofDocument -= other.credit
 		}
-		if other.document == f.document && other.line == f.line {
+		if other.document == f.document && other.line.N == f.line.N {
 			ofLine -= other.credit
 		}
 	}
@@ -85,7 +83,7 @@ func (s *Service) PriceLostTime(ctx context.Context, tx store.Tx, c *losttime.Cr
 	for _, f := range fees {
 		c.Pending += f.credit
 	}
-	return !slices.ContainsFunc(fees, func(f *lostFee) bool { return f.document == nil }), err
+	return !slices.ContainsFunc(fees, func(f *lostFee) bool { return f.line.Invoice == "" }), err
 }
 
 // CreditLostTime issues the notes of a stored credit for the fees that are invoiced. The others get theirs with their
@@ -127,50 +125,71 @@ func (s *Service) issueCredit(ctx context.Context, tx store.Tx, c *losttime.Cred
 	}
 	c.Pending = 0
 	for _, f := range fees {
-		if f.document == nil {
+		if f.line.Invoice == "" {
 			c.Pending += f.credit
 			continue
 		}
 		c.Given, c.SetOff = c.Given+f.credit, c.SetOff-f.setOff
-		if slices.Contains(c.Invoices, f.Invoice) {
+		if slices.Contains(c.Invoices, f.line.Invoice) {
 			continue
 		}
-		c.Invoices = append(c.Invoices, f.Invoice)
-		if err := s.issueOutageNote(ctx, tx, f.document, fees); err != nil {
+		c.Invoices = append(c.Invoices, f.line.Invoice)
+		if f.line.Invoice == paidElsewhere {
+			err = s.giveGoodwill(ctx, tx, c, fees)
+		} else {
+			err = s.issueOutageNote(ctx, tx, f.document, fees)
+		}
+		if err != nil {
 			return err
 		}
 	}
 	return c.Save(ctx, tx)
 }
 
-// issueOutageNote credits those of the fees that are on an invoice. Its lines name the days without service.
+// issueOutageNote credits those of the fees that are on an invoice.
 func (s *Service) issueOutageNote(ctx context.Context, tx store.Tx, v *invoices.Invoice, fees []*lostFee) error {
-	var all lostFee
-	amounts := map[int]money.Amount{}
-	for _, f := range fees {
-		if f.document == v && f.credit > 0 {
-			amounts[f.line] += f.credit
-			all.plan, all.lost = f.plan, uptime.Union(slices.Concat(all.lost, f.lost)...)
-		}
-	}
-	if len(amounts) == 0 {
+	fees = slices.DeleteFunc(slices.Clone(fees), func(f *lostFee) bool { return f.document != v || f.credit <= 0 })
+	if len(fees) == 0 {
 		return nil
 	}
-	first, last := all.days()
-	words, lost := s.inLanguage(ctx, v.Language), time.Duration(all.lost.Seconds())*time.Second
-	reason := web.T(words, "Outage on {date}. Time without service: {duration}", web.Date(words, first),
-		web.Duration(words, lost))
-	credit := invoices.Credit{Reason: web.Plain(reason)}
-	for line, amount := range amounts {
-		credit.Lines = append(credit.Lines, invoices.LineCredit{Line: line, Amount: amount})
+	credits := lineCredits{}
+	for _, f := range fees {
+		credits.add(f.line.N, f.credit, f.period, f.lost.Hull())
 	}
-	note, err := invoices.CreditNote(ctx, tx, v, credit)
+	return s.issueForDays(ctx, tx, v, credits, outageReason(s.inLanguage(ctx, v.Language), fees))
+}
+
+// giveGoodwill credits the time that another billing system or holder has charged. No invoice of the account has that
+// fee, so it is a manual credit, which is never paid out.
+func (s *Service) giveGoodwill(ctx context.Context, tx store.Tx, c *losttime.Credit, fees []*lostFee) error {
+	payer, err := loadPayer(ctx, tx, c.Account)
 	if err != nil {
 		return err
 	}
-	note.From, note.To = first, last
-	for i := range note.Lines {
-		note.Lines[i].From, note.Lines[i].To = first, last
+	v, err := s.blank(ctx, tx, payer)
+	if err != nil {
+		return err
 	}
-	return s.invoices.Issue(ctx, tx, []*invoices.Invoice{note})
+	for _, f := range fees {
+		if f.line.Invoice != paidElsewhere || f.credit <= 0 {
+			continue
+		}
+		credit := postpaid.Unbilled{ID: s.env.NewID(), Account: c.Account, Amount: -f.credit}
+		credit.TaxCode, _ = f.payer.Plan.Earning(f.line.Part)
+		credit.Description = outageReason(s.inLanguage(ctx, v.Language), []*lostFee{f})
+		if err := postpaid.BookGoodwill(ctx, tx, s.env, &credit, c.Currency); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func outageReason(ctx context.Context, fees []*lostFee) string {
+	var lost uptime.Spans
+	for _, f := range fees {
+		lost = uptime.Union(slices.Concat(lost, f.lost)...)
+	}
+	first, _ := fees[0].period.Dates(lost.Hull())
+	length := web.Duration(ctx, time.Duration(lost.Seconds())*time.Second)
+	return web.Plain(web.T(ctx, "Outage on {date}. Time without service: {duration}", web.Date(ctx, first), length))
 }

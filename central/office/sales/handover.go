@@ -18,6 +18,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/equipment"
 	"meridian/central/office/internal/minterm"
+	"meridian/central/office/internal/timeline"
 	"meridian/central/office/loginrules"
 	"meridian/central/office/regionsettings"
 	"meridian/central/office/termination"
@@ -27,9 +28,7 @@ import (
 	"meridian/internal/feed"
 	"meridian/internal/money"
 	"meridian/internal/reply"
-	"meridian/internal/tariff"
 	"meridian/internal/web"
-	"meridian/internal/zones"
 )
 
 // handOver gives a service to another customer. It is only for a ChangeRequest: it becomes a termination and a
@@ -124,31 +123,14 @@ func (s *service) mayHandOver(ctx context.Context, tx store.Tx, user access.Prin
 	return nil
 }
 
-// paidDays returns until when the old holder pays in any case, so that no day is charged twice: the end of a period
-// that is not refunded, or else the end of today. With other rules, or several, the new holder pays from now.
-func (s *service) paidDays(ctx context.Context, tx store.Tx, sub *accounts.Subscription) (until time.Time, _ error) {
+// paidDays returns until when the old holder pays in any case, so that no day is charged twice.
+func (s *service) paidDays(ctx context.Context, tx store.Tx, sub *accounts.Subscription) (time.Time, error) {
 	x, err := care.Position(ctx, tx, s.Env, sub)
-	if err != nil || x.Unpaid || x.State.Paused != 0 || len(x.Plan.Recurring) == 0 {
-		return until, err
+	if err != nil {
+		return time.Time{}, err
 	}
-	kept, byDay := true, true
-	for _, fee := range x.Plan.Recurring {
-		prorated := fee.Proration == tariff.ActualDays || fee.Proration == tariff.Fixed30
-		arrears := fee.Due == tariff.Arrears
-		kept = kept && fee.Cancel != tariff.PartCredit && fee.Cancel != tariff.FullCredit && (!arrears || !prorated)
-		byDay = byDay && (arrears && prorated || fee.Cancel == tariff.PartCredit &&
-			(prorated || fee.Anchor != tariff.Calendar))
-	}
-	zone, err := zones.Load(zones.Latest, x.Plan.Zone)
-	switch {
-	case err != nil:
-	case kept:
-		until = time.Unix(x.State.Over(x.Plan), 0)
-	case byDay:
-		year, month, day := s.Now().In(zone).Date()
-		until = time.Date(year, month, day+1, 0, 0, 0, 0, zone)
-	}
-	return s.ifAhead(until.UTC()), err
+	until, err := timeline.HandoverDate(ctx, tx, s.Env, sub.ID, &x)
+	return s.ifAhead(until), err
 }
 
 // takeOverTerm gives the new order the running term that ends last, if there is one.

@@ -10,6 +10,7 @@ import (
 	"meridian/central/office/care"
 	"meridian/central/store"
 	"meridian/internal/feed"
+	"meridian/internal/money"
 )
 
 // countPastDays holds the credit of a termination in the past against the user's limit, because it is booked later.
@@ -27,6 +28,21 @@ func (s *Service) countPastDays(ctx context.Context, tx store.Tx, subs []account
 		api.Count(ctx, api.Value{Limit: access.PaymentsTake, Account: subs[i].Account, Amount: credit, Given: true})
 	}
 	return nil
+}
+
+// creditsOf returns what a service's end credits for the days after an earlier last day, and the compensation for
+// outages that comes with its next invoice.
+func (s *Service) creditsOf(
+	ctx context.Context, sub *accounts.Subscription, asOf time.Time, closing []care.PreviewLine,
+) (pastDays, outages money.Amount, _ error) {
+	err := s.env.DB.View(ctx, "termination.past", func(ctx context.Context, tx store.Tx) (err error) {
+		if pastDays, err = s.billing.PastDaysEffect(ctx, tx, sub, asOf, closing); err != nil {
+			return err
+		}
+		outages, err = s.billing.PendingCreditsEffect(ctx, tx, sub, closing)
+		return err
+	})
+	return pastDays, outages, err
 }
 
 func (s *Service) creditPastDays(ctx context.Context, tx store.Tx, t *Termination, services []EndedService) error {

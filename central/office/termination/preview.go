@@ -150,15 +150,12 @@ func (s *Service) quote(
 		if subs[i].ID == free {
 			fee = ExitFee{}
 		}
-		credit, err := store.Read(ctx, s.env.DB, "termination.past",
-			func(ctx context.Context, tx store.Tx) (money.Amount, error) {
-				return s.billing.PastDaysEffect(ctx, tx, &subs[i], past, quote.Lines)
-			})
+		credit, waiting, err := s.creditsOf(ctx, &subs[i], past, quote.Lines)
 		if err != nil {
 			return Preview{}, err
 		}
 		feesUntil, _ := money.Parse(quote.FeesUntil) // absent if there are none
-		change, quoted.Exact = change+credit-total-feesUntil-fee.Amount, quoted.Exact && quote.Exact
+		change, quoted.Exact = change+credit+waiting-total-feesUntil-fee.Amount, quoted.Exact && quote.Exact
 		quoted.Services = append(quoted.Services,
 			PreviewService{subs[i].ID, subs[i].Login, quote.Plan.Name, (-total).String(), quote.FeesUntil, unlessZero(fee.Amount), fee.FreeFrom,
 				!slices.Contains(subscriptions, subs[i].ID), unlessZero(credit)})

@@ -4,6 +4,8 @@ package losttime
 
 import (
 	"context"
+	"math"
+	"time"
 
 	"meridian/central/office/db"
 	"meridian/central/store"
@@ -41,11 +43,19 @@ func Pending(ctx context.Context, tx store.Tx, accounts []string) ([]Credit, err
 	return read(ctx, tx, `account = ANY($1::TEXT[]) AND pending > 0`, accounts)
 }
 
-// Credited returns the times for which a service has been credited.
+// Credited returns the times for which a service has been credited. They include all time after a backdated end.
 func Credited(ctx context.Context, tx store.Tx, account, subscription string) (all []uptime.Span, _ error) {
 	credits, err := read(ctx, tx, `account = $1 AND subscription = $2`, account, subscription)
+	if err != nil {
+		return nil, err
+	}
 	for i := range credits {
 		all = append(all, credits[i].Lost...)
+	}
+	ends, err := db.Values[time.Time](ctx, tx, "read a backdated end",
+		`SELECT as_of FROM published.backdated_ends WHERE subscription = $1`, subscription)
+	for _, lastSecond := range ends {
+		all = append(all, uptime.Span{From: lastSecond.Unix() + 1, To: math.MaxInt64})
 	}
 	return all, err
 }

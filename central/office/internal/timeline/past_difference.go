@@ -1,0 +1,139 @@
+package timeline
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"time"
+
+	"meridian/internal/contract"
+	"meridian/internal/money"
+	"meridian/internal/tariff"
+	"meridian/internal/uptime"
+)
+
+// Overcharge is an amount to credit of a period, at the ledger's prices.
+type Overcharge struct {
+	Period *Period
+	Amount money.Amount
+	Days   uptime.Span
+}
+
+// Overcharges compares what an ended service stands charged with what an end in an earlier second would have left. It
+// takes the difference from the newest periods first, and never charges more.
+//
+// Compensation for an outage after that second has returned some of the difference already. Other credits are kept,
+// so the caller must limit each amount to what is left of its line.
+func Overcharges(periods []*Period, lastSecond time.Time) (out []Overcharge, _ error) {
+	at := lastSecond.Unix()
+	var total money.Amount
+	for _, p := range slices.Backward(periods) {
+		kept, err := p.keptAt(at)
+		if err != nil {
+			return nil, err
+		}
+		forfeit, err := p.forfeitAt(periods, at)
+		if err != nil {
+			return nil, err
+		}
+		compensated, lost := p.compensatedFrom(at + 1)
+		over := p.Paid - p.Reduced(Refunded) - compensated - kept - forfeit
+		total += over
+		if over > 0 {
+			out = append(out, Overcharge{p, over, p.daysAfter(at, kept, lost)})
+		}
+	}
+	for i := range out {
+		out[i].Amount = min(out[i].Amount, max(total, 0))
+		total -= out[i].Amount
+	}
+	return slices.DeleteFunc(out, func(o Overcharge) bool { return o.Amount == 0 }), nil
+}
+
+// keptAt returns the money that the period would have cost, had the contract been cancelled at an instant.
+func (p *Period) keptAt(at int64) (money.Amount, error) {
+	e := &p.entry
+	switch {
+	case p.Origin != Charged || e.From > at:
+		return 0, nil
+	case e.Until <= at || e.Cut.At != 0 && e.Cut.At <= at:
+		return p.Paid - e.Cut.Refunded, nil
+	case p.Fee.Due == tariff.Arrears:
+		value, err := p.arrearsAt(at)
+		return max(value-e.Counted, 0), err
+	}
+	unused, err := p.Plan.Unused(p.Fee, p.Value, e.From, e.Until, at)
+	return max(p.Paid-unused, 0), err
+}
+
+// arrearsAt returns the value that a period in arrears would have had. Without proration it is charged to its end.
+func (p *Period) arrearsAt(at int64) (money.Amount, error) {
+	e := &p.entry
+	if !contract.Prorates(p.Fee) {
+		if e.Of == 0 {
+			return p.Value, nil
+		}
+		at = p.days.End()
+	}
+	charged := cmp.Or(e.Days, p.days.Count(e.From, e.Until), 1)
+	used, of := p.days.Count(e.From, at), cmp.Or(e.Of, p.days.Length())
+	listed, err := p.Plan.Prorate(p.Fee.Price, charged, of)
+	if err != nil {
+		return 0, err
+	}
+	if listed == p.Value { // so that it is rounded once
+		return p.Plan.Prorate(p.Fee.Price, used, of)
+	}
+	return p.Plan.Prorate(p.Value, used, charged)
+}
+
+// forfeitAt returns what an end at an instant charges again of the period's refund. That happens while a fee that is not
+// refundable is paused.
+func (p *Period) forfeitAt(periods []*Period, at int64) (money.Amount, error) {
+	e := &p.entry
+	if contract.Refundable(p.Fee) || e.Cut.Refunded == 0 || at < e.Cut.At || at <= e.From || at >= e.Until {
+		return 0, nil
+	}
+	resumed := func(later *Period) bool { return later.entry.From >= e.Cut.At && later.entry.From <= at }
+	if slices.ContainsFunc(periods[slices.Index(periods, p)+1:], resumed) {
+		return 0, nil
+	}
+	refundedDays := max(p.days.Count(e.Cut.At, e.Until), 1)
+	value, err := p.Plan.Refund(e.Cut.Refunded+e.Cut.Carried, p.days.Count(at, e.Until), refundedDays)
+	return max(value-e.Cut.Carried, 0), err
+}
+
+// Forfeit returns how much of its refunds a running service would be charged again if it ended at an instant.
+func Forfeit(periods []*Period, at time.Time) (sum money.Amount, _ error) {
+	for _, p := range periods {
+		amount, err := p.forfeitAt(periods, at.Unix())
+		if err != nil {
+			return 0, err
+		}
+		sum += amount
+	}
+	return sum, nil
+}
+
+// compensatedFrom returns the compensation for the outages from an instant on, and their time.
+func (p *Period) compensatedFrom(from int64) (sum money.Amount, lost []uptime.Span) {
+	for i := range p.Reductions {
+		r := &p.Reductions[i]
+		later := r.Lost.Within(from, math.MaxInt64)
+		sum += p.Plan.Currency.Round(fractionOf(r.Amount, later.Seconds(), r.Lost.Seconds()))
+		lost = append(lost, later...)
+	}
+	return sum, lost
+}
+
+// daysAfter returns the time that an earlier end gives back, without outages at its start and its end.
+func (p *Period) daysAfter(at int64, kept money.Amount, lost []uptime.Span) uptime.Span {
+	days := uptime.Span{From: p.From.Unix(), To: p.Stop.Unix()}
+	if kept > 0 || p.Fee.Cancel != tariff.FullCredit {
+		days.From = max(days.From, p.days.Ceil(at))
+	}
+	if days.From >= days.To {
+		return uptime.Span{From: p.From.Unix(), To: p.Until.Unix()}
+	}
+	return cmp.Or(uptime.Spans{days}.Without(lost...).Hull(), days)
+}
