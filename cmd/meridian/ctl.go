@@ -65,6 +65,7 @@ func ctlCommand() *cobra.Command {
 	cmd.AddCommand(c.credit(), c.adjust(), c.burst())
 	cmd.AddCommand(c.subscription(), c.oldSubscribe(), c.live(), c.order(), c.password(), c.address(), c.birthday())
 	cmd.AddCommand(c.pause(), c.ipLookup(), c.natRules(), c.jobs(), c.recovery(), c.discount(), c.massChange())
+	cmd.AddCommand(c.serviceChange())
 	cmd.AddCommand(c.bank(), c.branch())
 	cmd.AddCommand(c.assurance(), c.churn())
 	cmd.AddCommand(c.loginRules(), c.identifier(), c.binding())

@@ -21,7 +21,7 @@ var commandPages = []commandPage{
 	{"servers", "Commands: servers and their data", false, ""},
 	{"tools", "Commands: tools for files and tests", false, "bank bench branch catalog churn language load rate"},
 	{"customers", "Commands: customers and services", true,
-		"account birthday burst catalog customer import live order password pause subscribe subscription usage why"},
+		"account birthday burst catalog customer import live order password pause service-change subscribe subscription usage why"},
 	{"money", "Commands: money", true,
 		"adjust bank billing books cards chargeback credit deposit invoice overdue partners rerate series tax terminals"},
 	{"network", "Commands: network", true,
