@@ -9,7 +9,7 @@ import (
 )
 
 // crossReadsAllowed only goes down: lower it when a read leaves central/office/crossreads.txt.
-const crossReadsAllowed = 134
+const crossReadsAllowed = 133
 
 func TestCrossReadsOnlyShrink(t *testing.T) {
 	list, err := readAccesses(filepath.Join("..", ".."), crossReadsFile)

@@ -27,7 +27,7 @@ func (s *scan) tooMuch(ctx context.Context, payouts bool) ([]finding, error) {
 			documents[e.Account] = append(documents[e.Account], e.Document)
 		}
 	}
-	found, err := query[finding](ctx, s, `SELECT `+accountColumns+` FROM published.accounts AS a
+	found, err := query[finding](ctx, s, `SELECT `+accountColumns()+` FROM published.accounts AS a
 		WHERE a.id = ANY($1::TEXT[])`, slices.Collect(maps.Keys(amounts)))
 	for i := range found {
 		f := &found[i]

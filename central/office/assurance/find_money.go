@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
 	"meridian/central/office/entities"
 	"meridian/central/office/invoices"
@@ -18,8 +19,9 @@ import (
 )
 
 // accountColumns fill a finding from accounts AS a.
-const accountColumns = `a.id AS subject, a.customer, a.currency, coalesce((SELECT min(h.home)
-	FROM published.subscriptions AS h WHERE h.account = a.id), '') AS region`
+func accountColumns() string {
+	return `a.id AS subject, a.customer, a.currency, ` + corerows.AccountRegion(`a.id`) + ` AS region`
+}
 
 // neverInvoiced waits for two cycles and some days, because a late charge goes on the next invoice. An account may follow
 // the cycle of its payer or its head office. An installation that issues no invoices has no findings.
@@ -27,7 +29,7 @@ func (s *scan) neverInvoiced(ctx context.Context) ([]finding, error) {
 	return query[finding](ctx, s, `WITH RECURSIVE company (customer, cycle) AS (
 			SELECT o.customer, b.cycle FROM billing_profiles AS b JOIN published.accounts AS o ON o.id = b.account WHERE b.consolidated
 			UNION SELECT p.customer, company.cycle FROM customer_profiles AS p JOIN company ON p.parent = company.customer AND p.parent <> '')
-		SELECT `+accountColumns+`, c.since, c.count, c.amount FROM published.accounts AS a JOIN (
+		SELECT `+accountColumns()+`, c.since, c.count, c.amount FROM published.accounts AS a JOIN (
 			SELECT account, currency, min(first_at) AS since, count(*) AS count, sum(amount)::INT8 AS amount FROM daily_charges
 			WHERE invoice = '' AND amount <> 0 AND first_at < $1 GROUP BY account, currency) AS c ON c.account = a.id AND c.currency = a.currency
 		WHERE c.amount >= $2 AND EXISTS (SELECT 1 FROM published.invoices WHERE number <> '' AND `+invoices.DocumentSQL+`)
@@ -50,7 +52,8 @@ func (s *scan) balanceMismatch(ctx context.Context) ([]finding, error) {
 			return nil, err
 		}
 	}
-	found, err := query[finding](ctx, s, `SELECT `+accountColumns+` FROM published.accounts AS a WHERE a.id = ANY($1::TEXT[])`, slices.Collect(maps.Keys(gaps)))
+	found, err := query[finding](ctx, s, `SELECT `+accountColumns()+` FROM published.accounts AS a
+		WHERE a.id = ANY($1::TEXT[])`, slices.Collect(maps.Keys(gaps)))
 	for i := range found {
 		found[i].Amount = gaps[found[i].Subject]
 		found[i].Key = found[i].Amount.String() // accepting one difference must not hide the next
@@ -59,7 +62,7 @@ func (s *scan) balanceMismatch(ctx context.Context) ([]finding, error) {
 }
 
 func (s *scan) endlessCredit(ctx context.Context) ([]finding, error) {
-	return query[finding](ctx, s, `SELECT `+accountColumns+`, i.since, i.count, i.amount FROM published.accounts AS a JOIN (
+	return query[finding](ctx, s, `SELECT `+accountColumns()+`, i.since, i.count, i.amount FROM published.accounts AS a JOIN (
 			SELECT account, min(due_date)::TIMESTAMPTZ AS since, count(*) AS count, sum(open)::INT8 AS amount FROM published.invoices
 			WHERE open > 0 AND number <> '' AND kind <> 'pro_forma' AND due_date < $1 GROUP BY account) AS i ON i.account = a.id
 		WHERE i.since < $2 AND EXISTS (SELECT 1 FROM published.subscriptions AS l
@@ -88,7 +91,7 @@ func (s *scan) cashDifference(ctx context.Context) (out []finding, _ error) {
 
 // duplicatePayment lists the payments that were flagged on arrival, and are neither dismissed nor reversed.
 func (s *scan) duplicatePayment(ctx context.Context) ([]finding, error) {
-	found, err := query[finding](ctx, s, `SELECT `+accountColumns+`, p.id AS key, p.amount, to_timestamp(p.at_us::FLOAT8 * 0.000001) AS since
+	found, err := query[finding](ctx, s, `SELECT `+accountColumns()+`, p.id AS key, p.amount, to_timestamp(p.at_us::FLOAT8 * 0.000001) AS since
 		FROM payment_duplicates AS d JOIN published.payments AS p ON p.id = d.payment JOIN published.accounts AS a ON a.id = p.account
 		WHERE NOT EXISTS (SELECT 1 FROM published.claims AS c WHERE c.payment IN (d.payment, d.earlier))`)
 	for i := range found {
@@ -99,7 +102,7 @@ func (s *scan) duplicatePayment(ctx context.Context) ([]finding, error) {
 
 // paymentToClosed leaves out what pays a final debt.
 func (s *scan) paymentToClosed(ctx context.Context) ([]finding, error) {
-	found, err := query[finding](ctx, s, `SELECT `+accountColumns+`, p.since, p.count, p.amount FROM published.accounts AS a JOIN (
+	found, err := query[finding](ctx, s, `SELECT `+accountColumns()+`, p.since, p.count, p.amount FROM published.accounts AS a JOIN (
 			SELECT p.account, to_timestamp(min(p.at_us)::FLOAT8 * 0.000001) AS since, count(*) AS count,
 			sum(p.amount)::INT8 AS amount FROM published.payments AS p
 			JOIN (SELECT account, max(closed_at) AS at_us FROM published.subscriptions GROUP BY account

@@ -27,7 +27,7 @@ func (s *scan) outageConflicts(ctx context.Context) ([]finding, error) {
 	if err != nil {
 		return nil, err
 	}
-	owners, err := query[finding](ctx, s, `SELECT `+accountColumns+` FROM published.accounts AS a WHERE a.id = ANY($1::TEXT[])`,
+	owners, err := query[finding](ctx, s, `SELECT `+accountColumns()+` FROM published.accounts AS a WHERE a.id = ANY($1::TEXT[])`,
 		db.Column(actions, func(a regionactions.Action) string { return a.Account }))
 	customers := map[string]string{}
 	for i := range owners {

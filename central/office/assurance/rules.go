@@ -22,6 +22,8 @@ const (
 
 	overchargedFees  = "overcharged-fees"
 	underchargedFees = "undercharged-fees"
+	imposedTerm      = "imposed-term"
+	wrongEntity      = "wrong-entity"
 
 	PartnerDifference = "partner-difference"
 
@@ -72,6 +74,10 @@ func rules() []rule {
 			web.Mark("Issue a credit note for the amount. Terminate an add-on that has no plan. Then close the case as accepted.")},
 		{underchargedFees, (*scan).underchargedFees, account, web.Mark("Fees charged too low"), web.Mark("Charged too little"),
 			web.Mark("Charge the amount to the account, or accept the loss. Then close the case as accepted.")},
+		{imposedTerm, (*scan).imposedTerm, line, web.Mark("Minimum term begun by a mass change"), web.Mark("Fee for leaving early"),
+			web.Mark("The customer did not agree to this term. Waive the fee, or credit it if it was charged. Then close the case as accepted.")},
+		{wrongEntity, (*scan).wrongEntity, account, web.Mark("Booked in the wrong legal entity"), web.Mark("The amount of the journal"),
+			web.Mark("In your accounting program, move the journal from the default entity to that of the region. Then close the case as accepted.")},
 		{CashDifference, (*scan).cashDifference, web.Mark("Shift"), web.Mark("Cash desk difference"), web.Mark("Expected less counted cash"),
 			web.Mark("Go through the shift's receipts with the cashier.")},
 		{check.DuplicatePayment, (*scan).duplicatePayment, payment, web.Mark("Payment booked twice"), paid,

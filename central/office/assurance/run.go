@@ -96,7 +96,8 @@ func (s *scan) apply(ctx context.Context, r *rule) (found []finding, problem str
 		return nil, web.Mark("The check failed: see the centre's log"), nil
 	}
 	if len(found) > maxFindings {
-		if r.name == overchargedFees || r.name == underchargedFees { // every such account must be listed in the end
+		// Every finding of these rules must be listed in the end.
+		if slices.Contains([]string{overchargedFees, underchargedFees, imposedTerm, wrongEntity}, r.name) {
 			if found, err = s.withoutCases(ctx, r.name, found); err != nil {
 				return nil, "", err
 			}

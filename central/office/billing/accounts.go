@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"meridian/central/fault"
+	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
-	"meridian/central/office/invoices"
 	"meridian/central/store"
 	"meridian/internal/money"
 )
@@ -53,8 +53,9 @@ func (a *account) billed() bool { return a.BilledUntil.Unix() > 0 }
 func (a *account) members() []*account { return append([]*account{a}, a.branches...) }
 
 // selectAccounts needs a condition on a.
-const selectAccounts = `SELECT a.id, a.customer, a.payer, a.currency, a.created_at,
-		` + invoices.HomeSQL + ` AS home,
+func selectAccounts() string {
+	return `SELECT a.id, a.customer, a.payer, a.currency, a.created_at,
+		` + corerows.AccountRegion(`a.id`) + ` AS home,
 		(SELECT c.kind = 'company' FROM published.customers AS c WHERE c.id = a.customer) AS company,
 		coalesce((SELECT c.details::JSONB ->> 'language' FROM customer_profiles AS c
 		WHERE c.customer = coalesce(nullif(a.payer, ''), a.customer)), '') AS buyer_language,
@@ -63,9 +64,10 @@ const selectAccounts = `SELECT a.id, a.customer, a.payer, a.currency, a.created_
 		coalesce(p.consolidated, FALSE) AS consolidated, coalesce(b.billed_until, '1970-01-01T00:00:00Z'::TIMESTAMPTZ) AS billed_until,
 		coalesce(b.baseline, 0) AS baseline, coalesce(b.baseline_days, 0) AS baseline_days, coalesce(b.held, '') AS held, b.held_until
 	FROM published.accounts AS a LEFT JOIN billing_profiles AS p ON p.account = a.id LEFT JOIN billing_accounts AS b ON b.account = a.id WHERE `
+}
 
 func readAccounts(ctx context.Context, tx store.Tx, condition string, args ...any) ([]*account, error) {
-	rows, err := db.Rows[account](ctx, tx, "read accounts to bill", selectAccounts+condition, args...)
+	rows, err := db.Rows[account](ctx, tx, "read accounts to bill", selectAccounts()+condition, args...)
 	out := make([]*account, len(rows))
 	for i := range rows {
 		out[i] = &rows[i]

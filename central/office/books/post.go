@@ -15,6 +15,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/invoices/bookregion"
 	"meridian/central/store"
 	"meridian/internal/journal"
 )
@@ -239,23 +240,24 @@ func (s *service) dateLateEntries(ctx context.Context, tx store.Tx, postings []p
 }
 
 // findRegions gives all postings of a journal one region, so that each region's books balance: the one in the journal's
-// source, or else the home of the customer's account.
+// source, or else that of the customer's account.
 func findRegions(ctx context.Context, tx store.Tx, postings []posting) error {
-	buckets := map[string]string{} // by source
+	owners := map[string]string{} // by source
 	for _, p := range postings {
 		if _, owner, ok := strings.Cut(p.Account, ":"); ok && !strings.HasPrefix(p.Account, journal.Partner) {
-			buckets[p.Source] = max(buckets[p.Source], owner+"/cash")
+			owners[p.Source] = max(owners[p.Source], owner)
 		}
 	}
-	found, err := db.Rows[struct{ ID, Home string }](ctx, tx, "find home regions", `SELECT id, home FROM buckets
-		WHERE id = ANY($1::TEXT[])`, slices.Collect(maps.Values(buckets)))
+	found, err := db.Rows[struct{ ID, Home string }](ctx, tx, "find the accounts' regions",
+		`SELECT a.id, `+bookregion.Of(`a.id`)+` AS home FROM unnest($1::TEXT[]) AS a (id)`,
+		slices.Collect(maps.Values(owners)))
 	homes := make(map[string]string, len(found))
 	for _, b := range found {
 		homes[b.ID] = b.Home
 	}
 	for i := range postings {
 		p := &postings[i]
-		p.Region = homes[buckets[p.Source]]
+		p.Region = homes[owners[p.Source]]
 		switch parts := strings.Split(p.Source, "/"); {
 		case len(parts) == 4 && (parts[0] == "share" || parts[0] == "bundle" || parts[0] == "late"):
 			p.Region, p.Summed = parts[1], true

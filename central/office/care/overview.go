@@ -11,6 +11,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/accounts"
 	"meridian/central/api"
+	"meridian/central/internal/corerows"
 	"meridian/central/office/care/status"
 	"meridian/central/office/customers"
 	"meridian/central/office/db"
@@ -186,7 +187,7 @@ func listAccounts(ctx context.Context, tx store.Tx, user access.Principal, in ov
 			SELECT a.id, a.number, a.currency, a.created_at,
 				coalesce((SELECT b.name FROM published.branch_accounts m JOIN branch_list b ON b.branch = m.branch
 				WHERE m.account = a.id), '') AS imported_from,
-				coalesce((SELECT s.home FROM published.subscriptions s WHERE s.account = a.id ORDER BY s.terminated LIMIT 1), '') AS region
+				`+corerows.AccountRegion(`a.id`)+` AS region
 			FROM published.accounts a WHERE a.customer = $1 AND ($2::TEXT = '' OR a.id = $2::TEXT)) AS owned
 		WHERE $3::BOOL OR region = '' OR region = ANY($4::TEXT[])
 		ORDER BY id = ANY($5::TEXT[]) DESC, created_at, id LIMIT $6`,

@@ -13,6 +13,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/entities"
 	"meridian/central/office/intake"
+	"meridian/central/office/internal/invoices/bookregion"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
 	"meridian/internal/money"
@@ -203,7 +204,7 @@ func respond(ctx context.Context, tx store.Tx, c *api.Call, payment string) (Rec
 func payeeOf(ctx context.Context, tx store.Tx, account string) (Payee, error) {
 	billed, err := db.Row[struct{ Entity, Home string }](ctx, tx, "find an account's legal entity", `SELECT
 		coalesce((SELECT entity FROM billing_profiles WHERE account = $1), '') AS entity,
-		coalesce((SELECT home FROM published.subscriptions WHERE account = $1 ORDER BY terminated LIMIT 1), '') AS home`, account)
+		`+bookregion.Of(`$1`)+` AS home`, account)
 	if err != nil {
 		return Payee{}, err
 	}

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"meridian/central/fault"
+	"meridian/central/internal/corerows"
 	"meridian/central/office/customers"
 	"meridian/central/office/db"
 	"meridian/central/office/entities"
@@ -20,8 +21,9 @@ import (
 // it and an invoice must stay readable.
 const buyerPurpose = "invoice buyer"
 
-// HomeSQL is the region of the documents of account a. With a plain max(s.home), PostgreSQL may walk the index of all
-// subscriptions by region for each account, until it has statistics of a newly imported base.
+// HomeSQL is one of the regions in which account a has had a service.
+//
+// Deprecated: after a move it may be the former region. Use the region that GET /v1/accounts returns.
 const HomeSQL = `coalesce((SELECT max(s.home || '') FROM subscriptions AS s WHERE s.account = a.id), '')`
 
 type accountRow struct {
@@ -34,7 +36,7 @@ func readAccounts(ctx context.Context, tx store.Tx, ids []string) (map[string]ac
 	rows, err := db.Rows[accountRow](ctx, tx, "read accounts", `SELECT a.id, a.customer, a.payer, coalesce(a.number::TEXT, '') AS number, a.currency,
 		coalesce((SELECT c.details::JSONB ->> 'language' FROM customer_profiles AS c
 		WHERE c.customer = coalesce(nullif(a.payer, ''), a.customer)), '') AS language,
-		`+HomeSQL+` AS home FROM accounts AS a WHERE a.id = ANY($1::TEXT[])`, ids)
+		`+corerows.AccountRegion(`a.id`)+` AS home FROM accounts AS a WHERE a.id = ANY($1::TEXT[])`, ids)
 	out := make(map[string]accountRow, len(rows))
 	for _, a := range rows {
 		out[a.ID] = a

@@ -82,7 +82,8 @@ func monthEndPlans(day time.Time) []plan {
 	balances.measures = []measure{total(monthend.Owed, "", moneyKind), total(monthend.Prepaid, "", moneyKind)}
 	documents := fact{where: `TRUE`,
 		from: periodEnd().IncludedTaxes() + ` AS x` + withSubscription + ` LEFT JOIN buckets AS h ON h.id = x.account || '/cash'`,
-		columns: columns{"region": `coalesce(s.home, h.home, '')`, "currency": `x.currency`, monthend.Invoiced: `x.tax`,
+		columns: columns{"region": `coalesce(s.home, ` + accountRegion(`h`) + `)`, "currency": `x.currency`,
+			monthend.Invoiced: `x.tax`,
 			monthend.MayRound: only(`x.day >= @from`, `x.charges * `+minorUnit(`x.currency`))}}
 	income := revenueFacts()
 	for i, f := range income {

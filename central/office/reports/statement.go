@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"meridian/central/office/internal/invoices/bookregion"
 	"meridian/internal/invariant"
 )
 
@@ -155,6 +156,12 @@ func (p *plan) selectFact(f fact, numbers []string) string {
 
 const withCash = ` LEFT JOIN buckets AS k ON k.id = x.account || '/cash'`
 
+// accountRegion is the region of x.account. The joined cash bucket has it while the account has a service, which spares
+// most rows a subquery.
+func accountRegion(cash string) string {
+	return `coalesce(nullif(` + cash + `.home, ''), ` + bookregion.Of(`x.account`) + `)`
+}
+
 // dimension returns a dimension's expression, and the join that it needs.
 func (f fact) dimension(name string) (sql, join string) {
 	switch own := f.columns[name]; {
@@ -171,9 +178,9 @@ func (f fact) dimension(name string) (sql, join string) {
 	case name == "branch":
 		return `coalesce(b.branch, '')`, ` LEFT JOIN branch_accounts AS b ON b.account = x.account`
 	case name == "region" && f.imported:
-		return `coalesce(nullif(k.home, ''), x.region)`, withCash
+		return `coalesce(nullif(` + accountRegion(`k`) + `, ''), x.region)`, withCash
 	case name == "region":
-		return `coalesce(k.home, '')`, withCash
+		return accountRegion(`k`), withCash
 	}
 	return `''::TEXT`, ""
 }

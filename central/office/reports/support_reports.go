@@ -3,6 +3,7 @@ package reports
 import (
 	"context"
 
+	"meridian/central/internal/corerows"
 	"meridian/central/office/tickets"
 	"meridian/central/store"
 	"meridian/internal/web"
@@ -12,7 +13,7 @@ const ticketDimensions = "queue category priority channel employee region branch
 
 // ticketFacts has the tickets of which an instant is in the period.
 func ticketFacts(instant string, numbers columns) fact {
-	const region = `coalesce((SELECT min(s.home) FROM published.subscriptions AS s WHERE s.account = x.account),
+	region := `coalesce(nullif(` + corerows.AccountRegion(`x.account`) + `, ''),
 		(SELECT min(s.home) FROM published.accounts AS o JOIN published.subscriptions AS s ON s.account = o.id WHERE o.customer = x.customer), '')`
 	const branch = `coalesce((SELECT min(b.branch) FROM published.accounts AS o JOIN branch_accounts AS b ON b.account = o.id
 		WHERE o.customer = x.customer AND x.account IN ('', o.id)), '')`

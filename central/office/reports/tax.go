@@ -129,8 +129,8 @@ func includedTaxFacts() []fact {
 func manualTaxFacts() fact {
 	day, plans := dayOf(`x.created_at`), chargeTaxBasis()
 	return fact{from: postpaid.ManualAmounts + ` AS x LEFT JOIN buckets AS h ON h.id = x.account || '/cash'` +
-		withTaxRate(taxBasis{home: `h.home`, code: plans.code, day: `coalesce(x.last_day, ` + day + `)`, net: plans.net, known: `NULL::INT8`,
-			scheduled: `tr.rate`, invoiced: `x.invoice <> ''`, line: `l.ref = x.id`}),
+		withTaxRate(taxBasis{home: accountRegion(`h`), code: plans.code, day: `coalesce(x.last_day, ` + day + `)`,
+			net: plans.net, known: `NULL::INT8`, scheduled: `tr.rate`, invoiced: `x.invoice <> ''`, line: `l.ref = x.id`}),
 		where:   inTimes(`x.created_at`) + ` AND t.rate <> 0`,
 		columns: columns{"day": day, "currency": `x.currency`, "kind": `x.kind`}}
 }

@@ -1,0 +1,68 @@
+package moneytest
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+	"time"
+)
+
+// serviceChange runs meridian ctl service-change with a password on standard input.
+func (s *sandbox) serviceChange(arguments string, out any) {
+	s.t.Helper()
+	var problems strings.Builder
+	cmd := s.program(append(strings.Fields("ctl service-change "+arguments), "--dir", s.dir)...)
+	cmd.Stdin, cmd.Stderr = strings.NewReader("a-good-password\n"), &problems
+	text, err := cmd.Output()
+	if err != nil {
+		s.t.Fatalf("%s: %v\n%s", arguments, err, &problems)
+	}
+	if out != nil {
+		s.must(json.Unmarshal(text, out))
+	}
+	s.settle()
+}
+
+// A second legal entity serves the only region. Ann hands her line to Bob, who leaves too. She pays, and he does not.
+func TestLeaversStayInTheirEntitysBooks(t *testing.T) {
+	t.Parallel()
+	s := newSandbox(t, time.Date(2028, time.January, 1, 12, 0, 0, 0, berlin()))
+	s.post("/v1/entities", object{"id": "south", "name": "South GmbH", "regions": []string{"main"}})
+	for id, price := range map[string]string{"home": "31", "big": "62"} {
+		s.post("/v1/offerings", "{id: "+id+", name: "+id+", currency: EUR, zone: "+zone+", services: [tv], recurring: [{"+
+			"name: fee, price: "+price+", every: month, anchor: calendar, proration: actual-days, cancel: unused}]}")
+	}
+	for _, id := range []string{"ann", "bob"} {
+		s.post("/v1/customers", object{"id": id, "kind": "individual", "name": id})
+		s.post("/v1/accounts", object{"id": id, "customer": id, "currency": "EUR"})
+		s.post("/v1/accounts/"+id+"/credit-limit", object{"amount": "1000"})
+	}
+	ann := &customer{client: s.client(), site: s, t: t, id: "ann"}
+
+	const connect = "connect ann --account ann --region main --login line --offering home"
+	var preview struct{ Cost struct{ Total amount } }
+	s.serviceChange(connect+" --preview", &preview)
+	ann.want("the preview, and the balance after it", []amount{preview.Cost.Total, ann.balance("ann")}, "[31.00 0.00]")
+	s.serviceChange(connect, nil)
+
+	var change struct{ Order string }
+	var list struct{ Scheduled []struct{ Order string } }
+	s.serviceChange("change-plan --login line --offering big --date 2028-01-02", &change)
+	s.serviceChange("list ann", &list)
+	ann.want("the scheduled orders", list.Scheduled, "[{"+change.Order+"}]")
+	s.serviceChange("cancel "+change.Order, nil)
+
+	s.advance(object{"to": "2028-01-02T11:00:00Z"})
+	s.serviceChange("hand-over --login line --customer bob --account bob", nil)
+	s.advance(object{"to": "2028-01-03T11:00:00Z"})
+	s.serviceChange("terminate --login line --reason moving", nil)
+	s.advance(object{"to": "2028-01-05T11:00:00Z"})
+	ann.pay("2.00", "")
+
+	ann.want("the balances", []amount{ann.balance("ann"), ann.balance("bob")}, "[0.00 -1.00]")
+	ann.want("South's receivables", ann.trialBalanceOf("?entity=south")["EUR asset/receivable"], "1.00")
+	for account, balance := range ann.trialBalanceOf("?entity=default") {
+		ann.want("the default entity's "+account, balance, "0.00")
+	}
+	s.verify()
+}
