@@ -43,18 +43,8 @@ func reprices(draft *tariff.Offering, versions []tariff.Offering, now int64) boo
 	}
 	want := prices(*draft)
 	return slices.ContainsFunc(instants, func(at int64) bool {
-		return at >= start && (at == start || !draft.Ended(at)) && prices(*versionAt(versions, at)) != want
+		return at >= start && (at == start || !draft.Ended(at)) && prices(*tariff.OnSale(tariff.Pointers(versions), at)) != want
 	})
-}
-
-// versionAt returns the newest version that is valid at an instant. If none is, the last one goes on.
-func versionAt(versions []tariff.Offering, at int64) *tariff.Offering {
-	for i := len(versions) - 1; i >= 0; i-- {
-		if o := &versions[i]; o.ValidFrom <= at && !o.Ended(at) {
-			return o
-		}
-	}
-	return &versions[len(versions)-1]
 }
 
 // prices hashes an offering without the fields that change no charge. A field that is added later counts as a price.

@@ -202,18 +202,12 @@ func (k *contract) offering(at int64) (id string, since int64) {
 
 // inForceAt is the version that who has had an offering since an instant has at another: see
 // edge/fsm.
-func (x *run) inForceAt(since, at int64) (have *tariff.Offering) {
-	for _, v := range x.versions {
-		switch {
-		case have == nil || v.ValidFrom <= since:
-			have = v
-		case v.ValidFrom > at || have.Grandfathered:
-			return have
-		case !v.Ended(at):
-			have = v
-		}
+func (x *run) inForceAt(since, at int64) *tariff.Offering {
+	bought := tariff.OnSale(x.versions, since)
+	if bought == nil {
+		return nil
 	}
-	return have
+	return tariff.Held(x.versions, bought.Version, max(at, since))
 }
 
 // leastIn is the version by which who has had an offering since an instant owes what a period costs at

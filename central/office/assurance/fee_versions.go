@@ -50,12 +50,13 @@ func (all versions) of(o *tariff.Offering) version {
 
 // at returns the newest version that was in force at an instant, or else the first. It is nil for an unknown id.
 func (all versions) at(id string, t int64) *tariff.Offering {
-	for i, v := range slices.Backward(all[id]) {
-		if i == 0 || v.since <= t && !v.Ended(t) {
-			return v.Offering
+	var known []*tariff.Offering
+	for i, v := range all[id] {
+		if i == 0 || v.since <= t {
+			known = append(known, v.Offering)
 		}
 	}
-	return nil
+	return tariff.OnSale(known, t)
 }
 
 // atRisk lists the add-ons, and the offerings of which a version has changed more than the price of a fee in advance.

@@ -186,25 +186,14 @@ const (
 // current returns the version that a new subscriber gets now: the newest valid one. If none is valid, it is the last
 // that has started, or else the newest. versions is in order and not empty.
 func current(versions []tariff.Offering, now int64) (*tariff.Offering, State) {
-	var started *tariff.Offering
-	for i := len(versions) - 1; i >= 0; i-- {
-		o := &versions[i]
-		switch sale := o.Eligibility; {
-		case o.ValidFrom > now:
-		case o.Ended(now):
-			if started == nil {
-				started = o
-			}
-		case sale.Until != 0 && sale.Until <= now:
-			return o, Withdrawn
-		case sale.From > now:
-			return o, Scheduled
-		default:
-			return o, OnSale
-		}
+	o := tariff.OnSale(tariff.Pointers(versions), now)
+	switch sale := o.Eligibility; {
+	case o.ValidFrom > now:
+		return &versions[len(versions)-1], Scheduled
+	case o.Ended(now), sale.Until != 0 && sale.Until <= now:
+		return o, Withdrawn
+	case sale.From > now:
+		return o, Scheduled
 	}
-	if started != nil {
-		return started, Withdrawn
-	}
-	return &versions[len(versions)-1], Scheduled
+	return o, OnSale
 }

@@ -4,7 +4,6 @@ package bundles
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 	"sync"
@@ -34,17 +33,7 @@ func InForce(ctx context.Context, tx store.Tx, env *feature.Env, id string) (*ta
 	if err != nil || latest.ValidFrom <= now && !latest.Ended(now) {
 		return &latest, err
 	}
-	versions, err := env.DB.Catalog(tx).Versions(ctx, id, 0, int(latest.Version))
-	if err != nil {
-		return nil, fmt.Errorf("read offering %s: %w", id, err)
-	}
-	found := &versions[0].Offering
-	for i := range versions {
-		if o := &versions[i].Offering; o.ValidFrom <= now && (!o.Ended(now) || found.Ended(now)) {
-			found = o
-		}
-	}
-	return found, nil
+	return env.Core.Catalog.SoldAtTx(ctx, tx, id, now)
 }
 
 // Parts describes a bundle's parts in the reader's language. For any other offering it returns nil, and reads nothing.

@@ -117,13 +117,7 @@ func (e *engine) compile(version *tariff.Offering, lasting bool) (p *plan, err e
 
 // soldAt returns the version of a plan that a service gets at an instant.
 func (e *engine) soldAt(id string, at time.Time) *tariff.Offering {
-	all := e.catalog[id].Versions
-	for i := range slices.Backward(all) {
-		if all[i].ValidFrom <= at.Unix() && !all[i].Ended(at.Unix()) {
-			return &all[i]
-		}
-	}
-	return e.catalog[id].Offering
+	return tariff.OnSale(tariff.Pointers(e.catalog[id].Versions), at.Unix())
 }
 
 // imagined returns what a what-if puts in the place of a version.
