@@ -7,37 +7,29 @@ import (
 	"meridian/internal/tariff"
 )
 
-// Charges returns what falls due from now until an instant, if the service runs and is paid.
+// Charges returns what falls due from now until an instant, if the service runs on its plan and is paid.
 func (x Position) Charges(until int64) (all []Charge, _ error) {
-	x.Plan = x.inForce()
-	p, s, f := x.Plan, x.begun(), x.facts(x.Plan)
-	if s.Paused != 0 {
-		p.Resume(s, x.Now)
+	x, first, err := x.Running()
+	if err != nil {
+		return nil, err
 	}
-	for range maxWorth {
-		var at int64
-		var due bool
-		if p, at, due = p.nextRenewal(s); !due || at > until {
-			break
-		}
-		charges, err := p.takeDue(s, f.ahead(), at)
-		if err != nil {
-			return nil, err
-		}
-		all = append(all, charges...)
+	_, later, err := x.Walk(until)
+	for _, step := range slices.Concat(first, later) {
+		all = append(all, step.Charge)
 	}
-	return all, nil
+	return all, err
 }
 
 // Changed returns the position just after a change to another plan.
 func (x Position) Changed(to *Plan) (Position, error) {
-	x.Plan = x.inForce()
-	x.State = x.begun()
-	if _, err := Change(x.Plan, to, x.State, x.facts(x.Plan), x.Now); err != nil {
-		return x, err
-	}
-	x.Plan, x.State.Promotion = to, x.Sold
-	return x, nil
+	w := walker{x: x}
+	w.execute(Event{Kind: Changes, To: to, Sold: x.Sold})
+	return w.x, w.err
+}
+
+// PerMonth returns what a price for a period comes to in an average month, which is a twelfth of 365 days.
+func PerMonth(price money.Amount, every tariff.Period) money.Amount {
+	return (yearly(&tariff.Recurring{Price: price, Every: every}) + monthsPerYear/2) / monthsPerYear
 }
 
 // At returns the version that will be in force at an instant.
@@ -73,7 +65,7 @@ func (x Position) Monthly(from int64) (fees []Charge, _ error) {
 		if i := slices.IndexFunc(charges, whole); i >= 0 {
 			r.Price = charges[i].Amount + charges[i].Counted
 		}
-		fees = append(fees, Charge{Kind: Fee, Component: r.Name, Amount: yearly(&r) / monthsPerYear})
+		fees = append(fees, Charge{Kind: Fee, Component: r.Name, Amount: PerMonth(r.Price, r.Every)})
 	}
 	return fees, err
 }

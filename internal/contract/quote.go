@@ -18,6 +18,7 @@ type Position struct {
 	Sold string // the promotion that comes with the new plan of a Change
 
 	Pauses []Pause // that are running or scheduled; a region sets Barred instead
+	Events []Event // by time; only Walk follows them
 }
 
 // Quote is what an order will charge and refund. Regions send it to the centre as JSON.
