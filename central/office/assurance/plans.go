@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"meridian/central/office/db"
+	"meridian/internal/contract"
 	"meridian/internal/money"
 	"meridian/internal/tariff"
 )
@@ -39,9 +40,8 @@ func (s *scan) readPlans(ctx context.Context) error {
 
 func (p *plan) add(o *tariff.Offering) {
 	p.Offering, p.fee = *o, 0
-	days := map[tariff.PeriodUnit]int64{tariff.Day: 1, tariff.Week: 7, tariff.HalfMonth: 15, tariff.Month: 30, tariff.Year: 360}
 	for _, r := range o.Recurring {
-		p.fee += rounded(scale(r.Price, 30, days[r.Every.Unit]*int64(r.Every.Count)), o.Currency)
+		p.fee += rounded(contract.PerMonth(r.Price, r.Every), o.Currency)
 	}
 	p.prepaid = p.prepaid && slices.ContainsFunc(o.Recurring, func(r tariff.Recurring) bool { return r.Price > 0 && r.Due != tariff.Arrears })
 	for _, profile := range append([]tariff.NamedProfile{{Profile: o.Profile}}, o.Profiles...) {

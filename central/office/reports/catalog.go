@@ -7,6 +7,7 @@ import (
 
 	"meridian/central/office/billing"
 	"meridian/central/store"
+	"meridian/internal/contract"
 	"meridian/internal/money"
 	"meridian/internal/tariff"
 )
@@ -44,10 +45,11 @@ func (c catalog) addLookups(to parameters, at time.Time) {
 				shared[[2]string{id + " " + component, s.Partner}] = true
 			}
 		}
-		for n, o := range versions {
-			if services[id] = o.Service; o.Profile.DownBps > 0 && (n == 0 || o.ValidFrom < at.Unix()) {
-				speeds[id] = o.Profile.DownBps
-			}
+		if speed := tariff.OnSale(versions, secondBefore(at)).Profile.DownBps; speed > 0 {
+			speeds[id] = speed
+		}
+		for _, o := range versions {
+			services[id] = o.Service
 			for _, u := range o.Usage {
 				if share(u.Name, u.Shares); u.Service != "" {
 					services[id+" "+u.Name] = u.Service
@@ -76,27 +78,18 @@ func (c catalog) addLookups(to parameters, at time.Time) {
 	to["referral_promotions"], to["shared_components"], to["partners"] = texts(referrals), texts(components), texts(partners)
 }
 
+// secondBefore returns the Unix second of the last moment before an instant.
+func secondBefore(at time.Time) int64 { return at.Add(-time.Nanosecond).Unix() }
+
 func texts(values []string) parameter { return parameter{"TEXT[]", append([]string{}, values...)} }
 
-// heldAt is the version that a holder of the first one has just before an instant.
-func heldAt(versions []*tariff.Offering, at time.Time) *tariff.Offering {
-	held := versions[0]
-	for _, o := range versions[1:] {
-		if !held.Grandfathered && time.Unix(o.ValidFrom, 0).Before(at) {
-			held = o
-		}
-	}
-	return held
-}
-
-// monthlyFees returns an offering's recurring fees by name, without tax and for a month, which counts as 30 days.
+// monthlyFees returns an offering's recurring fees by name, without tax and for an average month.
 // Their sum has the empty name.
 func monthlyFees(o *tariff.Offering, tax *billing.TaxSchedule, day time.Time) map[string]int64 {
-	days := map[tariff.PeriodUnit]int64{tariff.Day: 1, tariff.Week: 7, tariff.HalfMonth: 15, tariff.Month: 30, tariff.Year: 360}
 	fees := map[string]int64{"": 0}
 	for _, r := range o.BookedFees() {
 		net := r.Price - o.Currency.Round(money.Amount(tax.Included(o.ID, r.Tax, day).Included(int64(r.Price))))
-		fee, _ := money.MulDiv(int64(net), 30, max(days[r.Every.Unit]*int64(r.Every.Count), 1), money.HalfUp) // a published price is far from overflow
+		fee := int64(contract.PerMonth(net, r.Every))
 		fees[r.Name] += fee
 		fees[""] += fee
 	}

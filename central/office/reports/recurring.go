@@ -141,12 +141,11 @@ func (s *Service) addFees(to parameters, p *plan, c catalog) {
 // fees returns what those who took each version of an offering pay at both ends of a period.
 func (c catalog) fees(versions []*tariff.Offering, start, end, now time.Time) (out []fee) {
 	upto := int64(math.MaxInt64)
-	for i, o := range slices.Backward(versions) {
-		since := min(time.Unix(o.ValidFrom, 0).UnixMicro(), upto)
-		if i == 0 {
-			since = 0
+	for _, turn := range slices.Backward(append([]int64{0}, tariff.Turns(versions)...)) {
+		o, since := tariff.OnSale(versions, turn), time.Unix(max(turn, 0), 0).UnixMicro()
+		at := func(t time.Time) map[string]int64 {
+			return monthlyFees(tariff.Held(versions, o.Version, max(secondBefore(t), turn)), c.tax, t)
 		}
-		at := func(t time.Time) map[string]int64 { return monthlyFees(heldAt(versions[i:], t), c.tax, t) }
 		opening, closing := at(earlier(start, now)), at(earlier(end, now))
 		names := maps.Clone(opening)
 		maps.Copy(names, closing)

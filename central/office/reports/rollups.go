@@ -117,8 +117,8 @@ func (s *Service) settings(ctx context.Context, tx store.Tx, c catalog) (map[str
 	})
 	services := serviceSettings{Zone: s.zone.String()}
 	for _, versions := range c.offerings {
-		for _, o := range versions[1:] {
-			services.Versions = append(services.Versions, time.Unix(o.ValidFrom, 0).UnixMicro())
+		for _, turn := range tariff.Turns(versions) {
+			services.Versions = append(services.Versions, time.Unix(turn, 0).UnixMicro())
 		}
 	}
 	slices.Sort(services.Versions)
