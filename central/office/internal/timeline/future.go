@@ -1,0 +1,185 @@
+package timeline
+
+import (
+	"slices"
+	"time"
+
+	"meridian/internal/contract"
+	"meridian/internal/feed"
+	"meridian/internal/money"
+	"meridian/internal/tariff"
+)
+
+// Bill is all that a service is charged and refunded at one instant.
+type Bill struct {
+	At    int64
+	Total money.Amount // charges less refunds
+	Steps []contract.Step
+}
+
+// Walk returns the service's bills from now up to an instant, if each is paid on time.
+func (l *Line) Walk(until int64) (bills []Bill, _ error) {
+	x, err := l.Position()
+	if err != nil {
+		return nil, err
+	}
+	_, steps, err := x.Walk(until)
+	for i := range steps {
+		if i == 0 || steps[i].At != steps[i-1].At {
+			bills = append(bills, Bill{At: steps[i].At})
+		}
+		b := &bills[len(bills)-1]
+		b.Total, b.Steps = b.Total+steps[i].Net(), append(b.Steps, steps[i])
+	}
+	return bills, err
+}
+
+// Horizon returns an instant by which everything scheduled has happened, and each fee has then renewed some times.
+func (l *Line) Horizon(renewals int) int64 {
+	const maxYears = 10
+	last, months := max(l.now, l.present.State.PaidUntil(l.present.Plan)), int64(1)
+	orders, pauses := l.Ahead()
+	for _, o := range orders {
+		last = max(last, o.At)
+	}
+	for _, p := range pauses {
+		last = max(last, p.From, p.Until)
+	}
+	for _, o := range l.Versions() {
+		months = max(months, contract.LongestMonths(o))
+	}
+	last = min(last, time.Unix(l.now, 0).AddDate(maxYears, 0, 0).Unix())
+	return time.Unix(last, 0).AddDate(0, renewals*int(months)+1, 0).Unix()
+}
+
+// NextFee returns the first bill after an instant that charges a new fee. Days that a pause has refunded and that
+// are charged again do not count. The bill is zero if there is none.
+func NextFee(bills []Bill, after int64) Bill {
+	isNew := func(s contract.Step) bool { return s.Kind == contract.Fee && !s.Resumed }
+	for _, b := range bills {
+		if b.At > after && b.Total >= 0 && slices.ContainsFunc(b.Steps, isNew) {
+			return b
+		}
+	}
+	return Bill{}
+}
+
+// At returns the contract at an instant, after the fees of that instant. For a past one it returns the present.
+func (l *Line) At(at int64) (contract.Position, error) {
+	x, err := l.Position()
+	if err != nil {
+		return x, err
+	}
+	x, _, err = x.Walk(at)
+	return x, err
+}
+
+// MonthlyBill returns what the service's fees cost in an average month after their discounts, on the plan and the
+// version that it has at an instant.
+func (l *Line) MonthlyBill(at int64) (sum money.Amount, _ error) {
+	x, err := l.At(at)
+	if err != nil {
+		return 0, err
+	}
+	fees, err := x.Monthly(x.Now)
+	for i := range fees {
+		sum += fees[i].Amount
+	}
+	return sum, err
+}
+
+// Estimate is what an order will charge.
+type Estimate struct {
+	contract.Quote
+	From, To  *tariff.Offering // the versions before and after it
+	FeesUntil money.Amount     // of an order for later: the charges less refunds before it
+
+	// Following is the first fee after the order, if something else that is scheduled may change it. It then replaces
+	// the quote's Next.
+	Following *Bill
+}
+
+// Estimate prices a plan change, a termination or an unbar. available is the account's money now. An order for later
+// is priced as if there were enough.
+func (l *Line) Estimate(o Order, available money.Amount) (e Estimate, _ error) {
+	l = l.With(o)
+	x, err := l.Position()
+	if err != nil {
+		return e, err
+	}
+	if len(x.Events)+len(x.Pauses) > 1 && o.Action != feed.ActionTerminate {
+		bills, err := l.Walk(l.Horizon(1))
+		if err != nil {
+			return e, err
+		}
+		e.Following = new(NextFee(bills, max(o.At, l.now+1)))
+	}
+	x.Money, x.Sold = max(available-l.Unreported, 0), o.Promotion
+	if o.At > l.now { // a renewal at that very instant would be refunded whole, so the estimate leaves it out
+		if x, e.FeesUntil, err = x.Forward(o.At - 1); err != nil {
+			return e, err
+		}
+		x.Now = o.At
+	}
+	e.From = x.Plan.At(x.Now).Offering
+	e.To = e.From
+	switch {
+	case x.State.Ended != 0:
+	case o.Action == feed.ActionTerminate:
+		e.Quote, err = x.Cancel()
+	case o.Action == feed.ActionChange:
+		var to *contract.Plan
+		if to, err = l.Catalog.Sold(o.Offering, x.Now); err != nil {
+			return e, err
+		}
+		e.To = to.Offering
+		e.Quote, err = x.Change(to)
+	default:
+		e.Quote, err = x.Resume()
+	}
+	return e, err
+}
+
+// EstimatePause returns the charges less refunds at both ends of one more pause. From is 0 for now.
+func (l *Line) EstimatePause(p contract.Pause) (atStart, atEnd money.Amount, _ error) {
+	p.From = max(p.From, l.now+1)
+	paused := *l
+	paused.pauses = append(slices.Clone(l.pauses), p)
+	bills, err := paused.Walk(max(p.From, p.Until))
+	for _, b := range bills {
+		switch b.At {
+		case p.From:
+			atStart = b.Total
+		case p.Until:
+			atEnd = b.Total
+		}
+	}
+	return atStart, atEnd, err
+}
+
+// Compare returns the service's fees up to an instant, if it runs without a stop and nothing that is scheduled happens.
+// They begin with the paid periods that run now. If to is not nil, the service changes to that plan at another instant.
+func (l *Line) Compare(to *contract.Plan, at, until int64) ([]contract.Step, error) {
+	var paid []contract.Step
+	for _, p := range l.history.Periods {
+		if o := l.Catalog.Version(p.Offering, p.Version); o != nil && p.Cut == 0 && p.Until > l.now {
+			fee := contract.Charge{Kind: contract.Fee, Component: p.Component, From: p.From, To: p.Until}
+			fee.Amount, fee.Counted = p.Paid-p.Counted, p.Counted
+			paid = append(paid, contract.Step{Charge: fee, At: p.From, Plan: o})
+		}
+	}
+	x := l.recovered
+	if l.present.Unpaid {
+		x = l.present
+	}
+	x.Facts = l.facts(nil)
+	x, first, err := x.Running()
+	if err != nil {
+		return nil, err
+	}
+	if to != nil {
+		x.Events = []contract.Event{{At: at, Kind: contract.Changes, To: to}}
+	}
+	_, later, err := x.Walk(until)
+	return slices.Concat(paid, first, later), err
+}

@@ -1,0 +1,174 @@
+package timeline
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"meridian/internal/addon"
+	"meridian/internal/contract"
+	"meridian/internal/feed"
+	"meridian/internal/journal"
+	"meridian/internal/money"
+	"meridian/internal/tariff"
+)
+
+// Line is a running service with its contract, as the centre knows it. It lacks recent usage, and what is left of
+// promotions' budgets. Its methods change nothing.
+type Line struct {
+	Schedule
+	Discounts  []contract.Discount // personal ones
+	Unreported money.Amount        // the fees that its region has taken by now, and has not reported yet
+
+	entries   []journal.Entry
+	history   contract.History
+	recovered contract.Position // by the ledger
+	present   contract.Position // with the fees that have fallen due since
+}
+
+// recoverContract rebuilds the contract from its fees, as a region does in a new epoch.
+func (l *Line) recoverContract() error {
+	plan, err := l.Catalog.Link(l.Catalog.versions[l.Offering], l.bought, l.now)
+	if err != nil {
+		return err
+	}
+	from := contract.Recovery{History: l.history, Find: l.Catalog.Version, Now: l.now}
+	for _, fee := range feed.FeesOf(l.entries) {
+		from.Charged = append(from.Charged, contract.Charged(fee))
+	}
+	_, pauses := l.Ahead()
+	for _, p := range pauses {
+		if p.From <= l.now {
+			from.Paused = min(cmp.Or(from.Paused, p.From), p.From)
+		}
+	}
+	state := plan.Recover(&from)
+	if state.Activated == 0 && l.CutOver != 0 { // its only fees were charged by another billing system
+		plan.Activate(&state, l.now)
+		plan.TakeOver(&state, l.PaidUntil)
+	}
+	state.Since, state.Promotion = l.Since, l.Promotion
+	if over := state.Over(plan); l.Barred && over != 0 {
+		state.Pause(min(over, l.stoppedSince()))
+	}
+	if from.Paused != 0 {
+		state.Interrupt(from.Paused)
+	}
+	l.recovered = contract.Position{Plan: plan, State: &state, Barred: l.Barred, Now: l.now, Pauses: pauses}
+	return nil
+}
+
+func (l *Line) renew(available money.Amount) (err error) {
+	x := l.recovered
+	x.Money, x.Facts = available, l.facts(nil)
+	l.present, err = x.Renewed()
+	return err
+}
+
+func crossSells(o *tariff.Offering) bool {
+	return slices.ContainsFunc(o.Promotions, func(p tariff.Promotion) bool { return p.Kind == tariff.CrossSell })
+}
+
+// facts returns what promotions ask about the service, if its account has some services. nil means the present ones.
+func (l *Line) facts(services []addon.Service) func(*contract.Plan) *contract.Facts {
+	month, day, _ := tariff.MonthDay(l.Birthday)
+	return func(p *contract.Plan) *contract.Facts {
+		f := &contract.Facts{BirthMonth: month, BirthDay: day, Discounts: l.Discounts, Holds: []string{p.ID, p.PriceOf}}
+		if services == nil && crossSells(p.Offering) {
+			services = l.moments()[0].services
+		}
+		for _, other := range services {
+			if other.ID != l.ID {
+				f.Holds = append(f.Holds, other.Offering.ID, other.Offering.PriceOf)
+			}
+		}
+		return f
+	}
+}
+
+// Position returns the contract as it is now, with everything that is scheduled for it.
+func (l *Line) Position() (x contract.Position, err error) {
+	kinds := map[feed.Action]contract.EventKind{feed.ActionChange: contract.Changes, feed.ActionTerminate: contract.Ends,
+		feed.ActionBar: contract.Bars, feed.ActionUnbar: contract.Unbars}
+	orders, pauses := l.Ahead()
+	x = l.present
+	x.Pauses, x.Facts = pauses, l.facts(nil)
+	if l.anyVersion(crossSells) {
+		for _, m := range l.moments()[1:] {
+			x.Events = append(x.Events, contract.Event{At: m.at, Kind: contract.Learns, Facts: l.facts(m.services)})
+		}
+	}
+	for _, o := range orders {
+		e := contract.Event{At: o.At, Kind: kinds[o.Action], Sold: o.Promotion}
+		if e.Kind == contract.Changes {
+			if e.To, err = l.Catalog.Sold(o.Offering, o.At); err != nil {
+				return x, err
+			}
+		}
+		if x.Events = append(x.Events, e); e.Kind == contract.Ends {
+			break
+		}
+	}
+	slices.SortStableFunc(x.Events, func(a, b contract.Event) int { return cmp.Compare(a.At, b.At) })
+	return x, nil
+}
+
+// Without returns the line without some of its orders.
+func (l *Line) Without(drop func(Order) bool) *Line {
+	out := *l
+	out.orders = slices.DeleteFunc(slices.Clone(l.orders), drop)
+	return &out
+}
+
+// Staying returns the line as if no plan change and no termination were ordered for it.
+func (l *Line) Staying() *Line { return l.Without(Order.leavesPlan) }
+
+// With returns the line with one more order, whose plan the catalog must have read. The order takes the place of an
+// imposed one, and of one that asks for the same.
+func (l *Line) With(o Order) *Line {
+	out := l.Without(func(had Order) bool {
+		same := had.ID == o.ID || had.Action == o.Action && had.Offering == o.Offering
+		return same || had.Imposed && o.leavesPlan()
+	})
+	out.order(o)
+	return out
+}
+
+// Discounted lists the promotions and the personal discount that have reduced a running period of the present plan.
+func (l *Line) Discounted() (running []contract.Running) {
+	for i := range l.entries {
+		e := &l.entries[i]
+		from, err := journal.PeriodOf(e.Ref)
+		if err != nil || !e.Kind.Fee() || e.Offering != l.Offering || from+e.Quantity <= l.now {
+			continue
+		}
+		for part := range strings.SplitSeq(e.Detail, "; ") {
+			r, ok := journal.Off(part)
+			if !ok {
+				continue
+			}
+			if p := cmp.Or(l.Held().Promotion(r.Promotion), contract.DiscountRule(r)); p != nil {
+				r.Name = p.Name // in the reader's language
+			}
+			running = append(running, contract.Running{ID: r.Promotion, Name: r.Name, Until: from + e.Quantity})
+		}
+	}
+	return running
+}
+
+// Sale is a service that does not exist yet.
+type Sale struct {
+	Plan      *contract.Plan
+	At        int64 // its start, in Unix seconds
+	Promotion string
+	Since     int64 // from when tenure counts; 0 = from the start
+	Facts     contract.Facts
+	Money     money.Amount // that can pay its fees
+}
+
+// Position returns the sale's contract just before its first fee.
+func (s Sale) Position() contract.Position {
+	state := &contract.State{Promotion: s.Promotion, Since: s.Since}
+	facts := func(*contract.Plan) *contract.Facts { return new(s.Facts) }
+	return contract.Position{Plan: s.Plan, State: state, Facts: facts, Money: s.Money, Now: s.At}
+}

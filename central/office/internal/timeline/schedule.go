@@ -1,0 +1,226 @@
+package timeline
+
+import (
+	"cmp"
+	"slices"
+
+	"meridian/central/accounts"
+	"meridian/internal/addon"
+	"meridian/internal/contract"
+	"meridian/internal/feed"
+	"meridian/internal/tariff"
+)
+
+// Order is a plan change, a termination, a bar or an unbar that is still to be carried out.
+type Order struct {
+	ID        string
+	At        int64 // Unix seconds
+	Action    feed.Action
+	Offering  string // of a plan change
+	Promotion string // that comes with it
+
+	Sales   bool // it is a sales order that the centre still keeps; otherwise its region has it
+	Imposed bool // the operator has decided it, so it gives way to any other change
+	AddOn   bool // it is the end of an add-on with its plan
+}
+
+func (o Order) leavesPlan() bool {
+	return o.Action == feed.ActionChange || o.Action == feed.ActionTerminate
+}
+
+// Schedule is a running service with its plans and everything that is ordered for it.
+type Schedule struct {
+	accounts.Subscription
+	Catalog *Catalog
+
+	now     int64
+	bought  uint32           // the version of its plan
+	changed int64            // when it last changed its plan, in Unix microseconds; 0 = never
+	lapsed  bool             // its region has reported an unpaid fee
+	stopped int64            // since when it is barred or lapsed, in Unix seconds; 0 = it is not
+	orders  []Order          // by time
+	pauses  []contract.Pause // running or scheduled
+	account []*Schedule      // all running services of its account
+}
+
+// Held returns the version of its plan that the service has now.
+func (s *Schedule) Held() *tariff.Offering {
+	return tariff.Held(s.Catalog.versions[s.Offering], s.bought, s.now)
+}
+
+// Tenure is the time that a service spends on one plan, in Unix seconds. Until is 0 if it has no end.
+type Tenure struct {
+	Offering    string
+	Bought      uint32 // the version; 0 if the service has yet to join
+	From, Until int64
+}
+
+// Covers reports whether an instant lies in the tenure.
+func (t Tenure) Covers(at int64) bool { return t.From <= at && (t.Until == 0 || at < t.Until) }
+
+// Version returns which of the plan's versions applies at an instant.
+func (t Tenure) Version(versions []*tariff.Offering, at int64) *tariff.Offering {
+	return tariff.Held(versions, cmp.Or(t.Bought, tariff.OnSale(versions, t.From).Version), at)
+}
+
+// Tenures returns the service's present plan, and those that it will change to.
+func (s *Schedule) Tenures() []Tenure {
+	orders, _ := s.Ahead()
+	return s.tenures(orders)
+}
+
+func (s *Schedule) tenures(orders []Order) []Tenure {
+	list := []Tenure{{Offering: s.Offering, Bought: s.bought, From: s.now}}
+	for _, o := range orders {
+		if !o.leavesPlan() {
+			continue
+		}
+		list[len(list)-1].Until = o.At
+		if o.Action == feed.ActionTerminate {
+			break
+		}
+		list = append(list, Tenure{Offering: o.Offering, From: o.At})
+	}
+	return list
+}
+
+// Versions returns every version that the service has now or will have, of any plan.
+func (s *Schedule) Versions() (list []*tariff.Offering) {
+	for _, t := range s.Tenures() {
+		versions := s.Catalog.versions[t.Offering]
+		for _, at := range append([]int64{t.From}, tariff.Turns(versions)...) {
+			if t.Covers(at) {
+				list = append(list, t.Version(versions, at))
+			}
+		}
+	}
+	return slices.Compact(list)
+}
+
+// at describes the service at an instant by its own orders. It is not ok after its end.
+func (s *Schedule) at(at int64) (_ addon.Service, ok bool) {
+	barred := s.Barred
+	for _, o := range s.orders {
+		if o.At <= at && !o.leavesPlan() {
+			barred = o.Action == feed.ActionBar
+		}
+	}
+	paused := slices.ContainsFunc(s.pauses, func(p contract.Pause) bool { return p.Covers(at) })
+	for _, t := range s.tenures(s.orders) {
+		if t.Covers(at) {
+			o := t.Version(s.Catalog.versions[t.Offering], at)
+			return addon.Service{ID: s.ID, Offering: o, Stopped: barred || paused || s.lapsed}, true
+		}
+	}
+	return addon.Service{}, false
+}
+
+// stoppedSince returns since when the service is barred, unpaid or paused. It is now if it runs.
+func (s *Schedule) stoppedSince() int64 {
+	since := cmp.Or(s.stopped, s.now)
+	for _, p := range s.pauses {
+		since = min(since, p.From)
+	}
+	return min(since, s.now)
+}
+
+// moment is an account's services from an instant on.
+type moment struct {
+	at       int64
+	services []addon.Service
+}
+
+// moments returns the service's account now, and after each of its orders and pauses. Add-ons leave with their plans.
+func (s *Schedule) moments() (list []moment) {
+	account, instants := slices.Clone(s.account), []int64{s.now}
+	for i := range account {
+		if account[i].ID == s.ID {
+			account[i] = s // it may be a preview's copy
+		}
+		for _, o := range account[i].orders {
+			instants = append(instants, o.At)
+		}
+		for _, p := range account[i].pauses {
+			instants = append(instants, max(p.From, s.now), max(p.Until, s.now))
+		}
+	}
+	slices.Sort(instants)
+	var before []addon.Service
+	ended := map[string]bool{}
+	for _, at := range slices.Compact(instants) {
+		var services []addon.Service
+		for _, other := range account {
+			if x, ok := other.at(at); ok && !ended[x.ID] {
+				services = append(services, x)
+			}
+		}
+		for _, d := range addon.Ending(before, services) {
+			ended[d.ID] = true
+		}
+		before = slices.DeleteFunc(services, func(x addon.Service) bool { return ended[x.ID] })
+		list = append(list, moment{at, before})
+	}
+	return list
+}
+
+// anyVersion reports whether a test holds for any version of the service's present or ordered plans.
+func (s *Schedule) anyVersion(test func(*tariff.Offering) bool) bool {
+	return slices.ContainsFunc(s.tenures(s.orders), func(t Tenure) bool {
+		return slices.ContainsFunc(s.Catalog.versions[t.Offering], test)
+	})
+}
+
+// Ahead returns the service's orders by time, and its running and scheduled pauses. An add-on also pauses and ends
+// with its plans.
+func (s *Schedule) Ahead() (orders []Order, pauses []contract.Pause) {
+	if !s.anyVersion(func(o *tariff.Offering) bool { return len(o.Requires) > 0 }) {
+		return s.orders, s.pauses
+	}
+	orders, pauses = s.orders, slices.Clone(s.pauses)
+	waits := false
+	for _, m := range s.moments() {
+		if !slices.ContainsFunc(m.services, func(x addon.Service) bool { return x.ID == s.ID }) {
+			if _, wouldRun := s.at(m.at); wouldRun {
+				orders = withOrder(orders, Order{At: m.at, Action: feed.ActionTerminate, AddOn: true})
+			}
+			break
+		}
+		since, suspended := s.suspension(m)
+		switch {
+		case suspended && !waits:
+			pauses = append(pauses, contract.Pause{From: since})
+		case !suspended && waits:
+			pauses[len(pauses)-1].Until = m.at
+		}
+		waits = suspended
+	}
+	return orders, pauses
+}
+
+// suspension reports whether an add-on waits for its plan at a moment, and since when.
+func (s *Schedule) suspension(m moment) (since int64, suspended bool) {
+	plan := s.ID
+	for _, d := range slices.Backward(addon.Suspended(m.services)) { // an add-on comes after what it depends on
+		if d.ID == plan {
+			plan, suspended = d.Plan, true
+		}
+	}
+	if m.at > s.now {
+		return m.at, suspended
+	}
+	i := slices.IndexFunc(s.account, func(other *Schedule) bool { return other.ID == plan })
+	return s.account[i].stoppedSince(), suspended
+}
+
+// withOrder returns a copy of a list with one more order, after the others of its instant.
+func withOrder(orders []Order, o Order) []Order {
+	orders = append(slices.Clone(orders), o)
+	slices.SortStableFunc(orders, func(a, b Order) int { return cmp.Compare(a.At, b.At) })
+	return orders
+}
+
+// Scheduled reports whether an order or a pause lies ahead.
+func (s *Schedule) Scheduled() bool {
+	orders, pauses := s.Ahead()
+	return len(orders)+len(pauses) > 0
+}
