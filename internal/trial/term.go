@@ -60,22 +60,18 @@ func (t *Trial) CostIn(term Term, r *Rated) (c TermCost) {
 
 // part returns the fraction of a result that counts.
 func (term Term) part(v *version, r *Rated, at int64) (inside, whole int64) {
-	const day, longestMonth = 86400, 31
+	const longestMonth = 31
 	start, end := term.From.Unix(), term.Until.Unix()
-	// Both ends go to the term's nearest midnight, so that the parts of a period add up.
-	days := func(from, until int64) int64 {
-		offset := day/2 - start%day
-		return max((until+offset)/day-(from+offset)/day, 0)
-	}
 	if r.From != "" {
 		from, _ := instant(r.From)
 		until, _ := instant(r.Until)
-		at, whole = from, days(from, until)
+		at = from
+		inside, whole = term.Days(from, until)
 		refunded := slices.ContainsFunc(v.Recurring, func(f tariff.Recurring) bool {
 			return f.Name == r.Usage && (f.Cancel == tariff.PartCredit || f.Cancel == tariff.FullCredit)
 		})
 		if whole > 0 && (whole <= longestMonth || refunded || !term.Leaves) {
-			return days(max(from, start), min(until, end)), whole
+			return inside, whole
 		}
 	}
 	if at < start || at >= end {
@@ -87,4 +83,16 @@ func (term Term) part(v *version, r *Rated, at int64) (inside, whole int64) {
 // Stopped reports whether the service did not deliver all of an event.
 func (r *Rated) Stopped() bool {
 	return r.Barred != "" || r.Overrun != "" || r.Paid != "" && r.Paid != r.Quantity
+}
+
+// Days counts the days of a period that lie in the term, and all its days. Both ends go to the term's nearest
+// midnight, so that the parts of a period add up.
+func (term Term) Days(from, until int64) (inside, whole int64) {
+	const day = 86400
+	start, end := term.From.Unix(), term.Until.Unix()
+	days := func(from, until int64) int64 {
+		offset := day/2 - start%day
+		return max((until+offset)/day-(from+offset)/day, 0)
+	}
+	return days(max(from, start), min(until, end)), days(from, until)
 }

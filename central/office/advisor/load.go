@@ -12,6 +12,7 @@ import (
 	"meridian/central/office/billing"
 	"meridian/central/office/care"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/timeline"
 	"meridian/central/office/internal/tz"
 	"meridian/central/office/offerings"
 	"meridian/central/store"
@@ -35,6 +36,7 @@ type comparison struct {
 
 	sub     accounts.Subscription
 	current *offerings.Versioned // nil without a subscription
+	line    *timeline.Line       // nil without a subscription
 	joined  time.Time            // when the subscription got its plan
 	days    int                  // of the sample, which ends now
 	sample  []*journal.Entry
@@ -129,6 +131,9 @@ func (s *service) loadSubscription(ctx context.Context, tx store.Tx, q *comparis
 	}
 	if q.current = q.offering(q.sub.Offering); q.sub.Terminated || q.current == nil {
 		return fault.New(fault.Conflict, "subscription", q.sub.ID, "the service is terminated", "ask for advice on a new service")
+	}
+	if q.line, err = timeline.LoadOne(ctx, tx, s.env, &q.sub); err != nil {
+		return err
 	}
 	changed, err := db.Value[int64](ctx, tx, "find the last plan change", `
 		SELECT coalesce(max(done_at), 0) FROM published.orders WHERE subscription = $1 AND action = 'change_offering' AND status = 'executed'`, q.sub.ID)

@@ -10,7 +10,9 @@ import (
 
 	"meridian/central/office/calendar"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/timeline"
 	"meridian/central/office/offerings"
+	"meridian/internal/contract"
 	"meridian/internal/money"
 	"meridian/internal/tariff"
 	"meridian/internal/trial"
@@ -74,12 +76,68 @@ func (q *comparison) simulate(ctx context.Context, p purchase) (sum cost, _ []Re
 			return sum, notRated(err)
 		}
 		for i := range results {
-			if reasons := q.count(&sum, &p, &results[i], t.CostIn(term, &results[i])); len(reasons) > 0 {
+			c := t.CostIn(term, &results[i])
+			if p.replaces != nil && (c.Recurring != 0 || c.OneTime != 0) {
+				continue // see countFees
+			}
+			if reasons := q.count(&sum, &p, &results[i], c); len(reasons) > 0 {
 				return sum, reasons
 			}
 		}
 	}
-	return sum, nil
+	if p.replaces != nil {
+		reasons = q.countFees(&sum, &p, term)
+	}
+	return sum, reasons
+}
+
+// countFees adds the fees of an existing service from its timeline, which knows what is paid and its discounts.
+func (q *comparison) countFees(sum *cost, p *purchase, term trial.Term) []Reason {
+	var to *contract.Plan
+	var err error
+	if !p.stays() {
+		versions, at := tariff.Pointers(p.Versions), term.From.Unix()
+		if to, err = new(timeline.Catalog).Link(versions, tariff.OnSale(versions, at).Version, at); err != nil {
+			return notRated(err)
+		}
+	}
+	steps, err := q.line.Compare(to, term.From.Unix(), term.Until.AddDate(1, 0, 0).Unix())
+	if err != nil {
+		return notRated(err)
+	}
+	for _, step := range slices.Repeat(steps, p.lines) {
+		charge := trial.Rated{Offering: step.Plan.ID, Usage: step.Component}
+		if reasons := q.count(sum, p, &charge, costIn(term, &step)); len(reasons) > 0 {
+			return reasons
+		}
+	}
+	return nil
+}
+
+// costIn returns the part of a charge or a refund that is for the term.
+func costIn(term trial.Term, step *contract.Step) (c trial.TermCost) {
+	c.At = time.Unix(step.At, 0).In(term.From.Location())
+	c.TaxCode, _ = step.Plan.Earning(step.Component)
+	inside, whole := term.Days(step.From, step.To)
+	if whole == 0 && !c.At.Before(term.From) && c.At.Before(term.Until) {
+		inside = 1
+	}
+	share := func(a money.Amount) money.Amount {
+		n, _ := money.MulDiv(int64(a), inside, max(whole, 1), money.HalfEven) // at most a
+		return money.Amount(n)
+	}
+	switch step.Kind {
+	case contract.OneTime:
+		c.Discount = share(step.Discount())
+		c.OneTime = share(step.Amount) + c.Discount
+	case contract.Fee:
+		c.Discount = share(step.Discount())
+		c.Recurring = share(step.Amount) + c.Discount
+	case contract.Credit:
+		c.Recurring = -share(step.Amount)
+	case contract.Carried:
+	}
+	return c
 }
 
 func (q *comparison) count(sum *cost, p *purchase, r *trial.Rated, c trial.TermCost) []Reason {

@@ -11,6 +11,7 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/internal/bundles"
+	"meridian/central/office/internal/timeline"
 	"meridian/central/regions"
 	"meridian/central/store"
 	"meridian/internal/contract"
@@ -42,7 +43,8 @@ func (s *service) sale(
 	if err != nil {
 		return out, err
 	}
-	if out.offering, err = s.offeringFor(ctx, tx, offering, currency); err != nil {
+	catalog := &timeline.Catalog{}
+	if out.offering, err = s.offeringFor(ctx, tx, catalog, offering, currency); err != nil {
 		return out, err
 	}
 	buyer.TakenOver = how.continues
@@ -68,25 +70,23 @@ func (s *service) sale(
 	}
 	before, first := f.available, how.deposit+pastTotal
 	f.available, f.debts = max(before-first, 0), f.debts+max(first-before, 0)
-	plan, err := contractOf(out.offering)
+	now := max(s.Now().Unix(), out.offering.ValidFrom, how.at)
+	plan, err := catalog.Sold(offering, now)
 	if err != nil {
 		return out, err
 	}
-	facts := func(*contract.Plan) *contract.Facts {
-		f := &contract.Facts{Holds: []string{offering}}
-		for i := range buyer.Holds {
-			f.Holds = append(f.Holds, buyer.Holds[i].ID)
-		}
-		return f
+	out.offering = plan.Offering
+	facts := contract.Facts{Holds: []string{offering}}
+	for i := range buyer.Holds {
+		facts.Holds = append(facts.Holds, buyer.Holds[i].ID, buyer.Holds[i].PriceOf)
 	}
-	now := max(s.Now().Unix(), out.offering.ValidFrom, how.at)
-	state := &contract.State{Promotion: sold}
+	x := timeline.Sale{Plan: plan, At: now, Promotion: sold, Facts: facts, Money: f.available}.Position()
 	if how.continues {
-		sold, state.Promotion = "", ""
-		plan.Activate(state, now)
-		plan.TakeOver(state, how.paidUntil.Unix())
+		sold, x.State.Promotion = "", ""
+		plan.Activate(x.State, now)
+		plan.TakeOver(x.State, how.paidUntil.Unix())
 	}
-	q, err := contract.Position{Plan: plan, State: state, Facts: facts, Money: f.available, Now: now}.Resume()
+	q, err := x.Resume()
 	q = f.underLimit(q)
 	out.preview = previewOf(q, out.offering, out.offering, f, sold)
 	out.preview.Available, out.preview.Deposit = before.String(), unlessZero(how.deposit)

@@ -168,7 +168,7 @@ func (f *overviewFacts) estimateSuspensions(out *status.Overview) {
 		for _, d := range addon.Suspended(services) {
 			if s := byID[d.ID]; !s.Barred && !slices.ContainsFunc(s.Pauses, func(p status.Pause) bool { return p.Running }) {
 				s.State, s.Cause, s.WaitsFor = status.Blocked, byID[d.Plan].Cause, d.Plan
-				s.ToPay, s.NextFee, s.NextFeeAt, s.LaterFees = "", "", time.Time{}, nil
+				s.ToPay, s.NextFee, s.NextFeeAt, s.LaterFees, s.ScheduledFees = "", "", time.Time{}, nil, nil
 			}
 		}
 	}

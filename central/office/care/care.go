@@ -1,7 +1,7 @@
 // Package care serves the staff who talk to customers: whether a customer's service works and why not, statements,
 // history and notes, previews of orders, and the actions on a service. Its pages are in package pages.
 //
-// It prices nothing. A preview comes from the subscriber's region, or from the contract rules of internal/contract
+// It prices nothing. A preview comes from the subscriber's region, or from the service's timeline
 // while the region is offline.
 package care
 
@@ -13,7 +13,6 @@ import (
 	"meridian/central/office/customers"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/readtx"
-	"meridian/internal/tariff"
 )
 
 // Channel is the sales channel of the console, for offerings that are limited to channels.
@@ -21,7 +20,6 @@ const Channel = "office"
 
 type service struct {
 	*feature.Env
-	versions  map[versionsKey][]*tariff.Offering // set only for the work of one transaction
 	customers *customers.Service
 	asker     *asker
 	levels    sync.Map // a regionLevel by region

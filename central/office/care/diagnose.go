@@ -113,9 +113,8 @@ func (x *serviceFacts) diagnose(account *accountFacts, now time.Time) (status.Se
 	x.addPauses(&out, standing, now)
 	out.PaidUntil = unix(standing.PaidUntil)
 	stopped := []string{feed.BlockedUnpaid, feed.BlockedBarred, feed.BlockedPaused, feed.BlockedSuspended}
-	if next := standing.Resume.Next; len(next) > 0 && !slices.Contains(stopped, standing.Blocked) && !x.pausedAt(next[0].Due) {
-		out.NextFee, out.NextFeeAt = contract.Total(next).String(), unix(next[0].Due)
-		out.LaterFees, out.Promotions = laterFees(&standing.Resume), promotionsOf(x.offering, &standing.Resume, x.discounts...)
+	if !slices.Contains(stopped, standing.Blocked) {
+		x.addNextFees(&out, &standing.Resume, now)
 	}
 	if out.Live {
 		x.addLive(&out, now)

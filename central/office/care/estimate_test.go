@@ -3,6 +3,7 @@ package care
 import (
 	"testing"
 
+	"meridian/central/office/internal/timeline"
 	"meridian/internal/contract"
 	"meridian/internal/money"
 	"meridian/internal/tariff"
@@ -11,7 +12,7 @@ import (
 func TestNextFeeAfterALateFirstPayment(t *testing.T) {
 	const activated, price = 1_800_000_000, 45 * money.Micro // on 15 January 2027
 	for every, days := range map[tariff.Period]int64{{Unit: tariff.Day, Count: 30}: 30, {Unit: tariff.Month, Count: 1}: 31} {
-		plan, err := contractOf(&tariff.Offering{
+		plan, err := new(timeline.Catalog).Compile(&tariff.Offering{
 			ID: "giga", Version: 1, Name: "Giga", Currency: "EUR", Service: "internet", Overrun: tariff.Owed,
 			Recurring: []tariff.Recurring{{Name: "fee", Price: price, Every: every, Proration: tariff.ActualDays}},
 			Profile:   tariff.Profile{SessionLimit: 1, InterimSeconds: 60},

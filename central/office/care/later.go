@@ -9,17 +9,13 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/addons"
+	"meridian/central/office/internal/timeline"
 	"meridian/central/store"
 	"meridian/internal/contract"
 	"meridian/internal/feed"
 	"meridian/internal/money"
 	"meridian/internal/tariff"
 )
-
-// forward returns a contract's position at a later instant, and the fees less refunds until then.
-func forward(x contract.Position, at int64) (contract.Position, money.Amount, error) {
-	return x.Forward(at)
-}
 
 // on makes a preview that of a later instant. It drops what depends on the balance, which is unknown until then.
 func (p Preview) on(at int64, feesUntil money.Amount) Preview {
@@ -36,21 +32,15 @@ func (s *service) later(at time.Time) int64 {
 	return 0
 }
 
-// positionAt returns a subscription's contract now, or at a later instant.
-func (s *service) positionAt(ctx context.Context, tx store.Tx, sub *accounts.Subscription, at time.Time) (x contract.Position, err error) {
-	o, err := s.offeringAt(ctx, tx, sub.Offering)
+// positionAt returns a subscription's contract now or at a later instant, if it stays on its plan.
+func (s *service) positionAt(ctx context.Context, tx store.Tx, sub *accounts.Subscription, at time.Time) (contract.Position, error) {
+	running := *sub
+	running.Terminated = false
+	line, err := timeline.LoadOne(ctx, tx, s.Env, &running)
 	if err != nil {
-		return x, err
+		return contract.Position{}, err
 	}
-	f, err := s.funds(ctx, tx, sub.Account, o.Currency)
-	if err != nil {
-		return x, err
-	}
-	now, err := s.position(ctx, tx, sub, o, f.available)
-	if err == nil {
-		x, _, err = forward(now.Position, at.Unix())
-	}
-	return x, err
+	return line.Staying().At(at.Unix())
 }
 
 // Position returns a subscription's contract as it is now, by the centre's records.
@@ -79,35 +69,16 @@ type PausePreview struct {
 
 // PreviewPause estimates a pause. from and until are Unix seconds; 0 is now, and no end.
 func PreviewPause(ctx context.Context, tx store.Tx, env *feature.Env, sub *accounts.Subscription, from, until int64) (PausePreview, error) {
-	x, err := (&service{Env: env}).positionAt(ctx, tx, sub, unix(from))
+	line, err := timeline.LoadOne(ctx, tx, env, sub)
 	if err != nil {
 		return PausePreview{}, err
 	}
-	x, sum, err := x.Suspended()
-	out := PausePreview{Currency: string(x.Plan.Currency), AtStart: sum.String()}
-	if err != nil || until == 0 {
-		return out, err
+	atStart, atEnd, err := line.EstimatePause(contract.Pause{From: from, Until: until})
+	out := PausePreview{Currency: string(line.Held().Currency), AtStart: atStart.String()}
+	if until != 0 {
+		out.AtEnd = atEnd.String()
 	}
-	x.Now, x.Unpaid = until, true
-	q, err := x.Resume()
-	out.AtEnd = contract.Total(q.Opening).String()
 	return out, err
-}
-
-// quote prices an order on a contract.
-func quote(x contract.Position, action feed.Action, to *tariff.Offering) (contract.Quote, error) {
-	switch action {
-	case feed.ActionChange:
-		plan, err := contractOf(to)
-		if err != nil {
-			return contract.Quote{}, err
-		}
-		return x.Change(plan)
-	case feed.ActionTerminate:
-		return x.Cancel()
-	default:
-		return x.Resume()
-	}
 }
 
 // checkAhead bounds the work of a forecast.

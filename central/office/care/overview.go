@@ -17,6 +17,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/internal/bundles"
 	"meridian/central/office/internal/naming"
+	"meridian/central/office/internal/timeline"
 	"meridian/central/office/projection"
 	"meridian/central/orders"
 	"meridian/central/payments"
@@ -56,6 +57,8 @@ type serviceFacts struct {
 	known     projection.Status
 	estimate  contract.Quote // of starting the service, by the centre's records
 	discounts []contract.Running
+	scheduled bool            // an order or a pause lies ahead
+	bills     []timeline.Bill // see readAhead
 	waiting   []status.Order
 	barReason string
 	fixedAt   time.Time // of the last session start or password reset: earlier refusals are history
@@ -254,15 +257,18 @@ func (s *service) readServices(ctx context.Context, tx store.Tx, f *overviewFact
 	if err != nil {
 		return err
 	}
-	offerings := map[string]*tariff.Offering{}
+	lines, err := timeline.Load(ctx, tx, s.Env, db.Column(f.services, func(x serviceFacts) accounts.Subscription { return x.sub }))
+	if err != nil {
+		return err
+	}
 	for i := range f.services {
 		x := &f.services[i]
-		if offerings[x.sub.Offering] == nil {
-			if offerings[x.sub.Offering], err = s.offeringAt(ctx, tx, x.sub.Offering); err != nil {
-				return err
-			}
+		if !x.sub.Terminated {
+			x.offering = lines[x.sub.ID].Held()
+		} else if x.offering, err = s.offeringAt(ctx, tx, x.sub.Offering); err != nil {
+			return err
 		}
-		x.offering, x.known, x.waiting = offerings[x.sub.Offering], known[x.sub.ID], nil
+		x.known, x.waiting = known[x.sub.ID], nil
 		if x.parts, err = bundles.Parts(ctx, tx, s.Env, x.offering); err != nil {
 			return err
 		}
@@ -273,7 +279,7 @@ func (s *service) readServices(ctx context.Context, tx store.Tx, f *overviewFact
 			}
 		}
 		if !x.sub.Terminated {
-			if err := s.readService(ctx, tx, f.out.ID, x, f.account(x.sub.Account)); err != nil {
+			if err := s.readService(ctx, tx, f.out.ID, x, lines[x.sub.ID], f.account(x.sub.Account)); err != nil {
 				return err
 			}
 		}
@@ -281,16 +287,18 @@ func (s *service) readServices(ctx context.Context, tx store.Tx, f *overviewFact
 	return nil
 }
 
-func (s *service) readService(ctx context.Context, tx store.Tx, customer string, x *serviceFacts, account *accountFacts) error {
-	position, err := s.position(ctx, tx, &x.sub, x.offering, account.funds.available)
+func (s *service) readService(
+	ctx context.Context, tx store.Tx, customer string, x *serviceFacts, line *timeline.Line, account *accountFacts,
+) error {
+	start, err := line.Estimate(timeline.Order{Action: feed.ActionUnbar}, account.funds.available)
 	if err != nil {
 		return err
 	}
-	if x.estimate, err = position.Resume(); err != nil {
+	if err := x.readAhead(line, s.Now()); err != nil {
 		return err
 	}
-	x.estimate = account.funds.underLimit(x.estimate)
-	x.heardAt, x.discounts = account.AsOf, position.discounts
+	x.estimate = account.funds.underLimit(start.Quote)
+	x.heardAt, x.discounts = account.AsOf, line.Discounted()
 	if x.sub.Barred {
 		bars, err := s.DB.Orders(tx).BarsOf(ctx, []string{x.sub.ID})
 		if err != nil {

@@ -8,6 +8,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/timeline"
 	"meridian/central/store"
 	"meridian/internal/contract"
 	"meridian/internal/money"
@@ -28,8 +29,10 @@ type PastFee struct {
 func PastFees(
 	ctx context.Context, tx store.Tx, env *feature.Env, offering, promotion string, from time.Time,
 ) (out []PastFee, _ error) {
-	versions, err := (&service{Env: env}).versionsFrom(ctx, tx, offering, 1)
-	if err != nil || len(versions) == 0 {
+	var catalog timeline.Catalog
+	err := catalog.Read(ctx, tx, offering)
+	versions := catalog.Versions(offering)
+	if err != nil {
 		return nil, err
 	}
 	past := pastPricer{versions: versions, promotion: promotion, now: env.Now().Unix()}
@@ -83,8 +86,8 @@ func (p *pastPricer) start(at int64, counted bool) (contract.Position, error) {
 		})
 		return &own
 	})
-	plan, err := schedule(versions, 1, at)
-	return contract.Position{Plan: plan, State: &contract.State{Promotion: p.promotion}, Money: tariff.MaxPrice, Now: at}, err
+	plan, err := new(timeline.Catalog).Link(versions, 1, at)
+	return timeline.Sale{Plan: plan, Promotion: p.promotion, Money: tariff.MaxPrice, At: at}.Position(), err
 }
 
 // add appends the part of a fee that the region will not charge. The days of one month share a line.

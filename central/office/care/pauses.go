@@ -19,11 +19,6 @@ func livePauses(all []orders.Pause, subscription string) []orders.Pause {
 	return slices.DeleteFunc(slices.Clone(all), func(p orders.Pause) bool { return p.Subscription != subscription || !p.Live() })
 }
 
-// pausedAt reports whether an instant, in Unix seconds, lies in a planned pause.
-func (x *serviceFacts) pausedAt(at int64) bool {
-	return slices.ContainsFunc(x.pauses, func(p orders.Pause) bool { return !p.Ending && p.From <= at && (p.Until == 0 || at < p.Until) })
-}
-
 // addPauses lists the service's pauses. A region that does not respond follows their dates by itself, so the standing
 // is then estimated from those.
 func (x *serviceFacts) addPauses(out *status.Service, standing *feed.Standing, now time.Time) {

@@ -13,10 +13,9 @@ import (
 	"meridian/central/office/internal/bundles"
 	"meridian/central/office/internal/minterm"
 	"meridian/central/office/internal/naming"
+	"meridian/central/office/internal/timeline"
 	"meridian/central/store"
-	"meridian/internal/contract"
 	"meridian/internal/money"
-	"meridian/internal/rating"
 	"meridian/internal/tariff"
 )
 
@@ -26,39 +25,7 @@ const maxOffers = 500
 // offeringAt returns the version of an offering that is sold now, or else its first version. Its name is in the reader's
 // language.
 func (s *service) offeringAt(ctx context.Context, tx store.Tx, id string) (*tariff.Offering, error) {
-	newest, err := s.Core.Catalog.Latest(ctx, tx, "offering", id)
-	if err != nil {
-		return nil, err
-	}
-	if newest.ValidFrom <= s.Now().Unix() {
-		return naming.Show(ctx, &newest), nil
-	}
-	version, err := db.Values[int64](ctx, tx, "find the version on sale", `
-		SELECT version::INT8 FROM published.offerings WHERE id = $1 AND valid_from <= $2 ORDER BY version DESC LIMIT 1`, id, s.Now().Unix())
-	if err != nil {
-		return nil, err
-	}
-	after := uint32(0)
-	if len(version) == 1 {
-		after = uint32(version[0] - 1) //nolint:gosec // the column is an INT4
-	}
-	found, err := s.DB.Catalog(tx).Versions(ctx, id, after, 1)
-	if err != nil {
-		return nil, fmt.Errorf("read offering %s: %w", id, err)
-	}
-	if len(found) == 0 || found[0].Offering.ID != id {
-		return nil, fault.Missing("offering", id, "the offering", "check the offering id, or publish the offering first")
-	}
-	return naming.Show(ctx, &found[0].Offering), nil
-}
-
-// contractOf prepares an offering for the contract's rules, which need no tables of destinations.
-func contractOf(o *tariff.Offering) (*contract.Plan, error) {
-	plan, err := rating.Compile(o, rating.Env{NoTables: true})
-	if err != nil {
-		return nil, fmt.Errorf("compile offering %s: %w", o.ID, err)
-	}
-	return &contract.Plan{Offering: o, Rating: plan}, nil
+	return timeline.OnSale(ctx, tx, id, s.Now())
 }
 
 func planOf(o *tariff.Offering) status.Plan {
@@ -108,7 +75,7 @@ func (s *service) offers(
 		if s.eligible(o, buyer) != nil || currency != "" && o.Currency != currency {
 			continue
 		}
-		if o.ValidFrom > s.Now().Unix() {
+		if now := s.Now().Unix(); o.ValidFrom > now || o.Ended(now) {
 			if o, err = s.offeringAt(ctx, tx, o.ID); err != nil {
 				return out, err
 			}

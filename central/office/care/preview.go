@@ -11,6 +11,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/care/status"
 	"meridian/central/office/internal/bundles"
+	"meridian/central/office/internal/timeline"
 	"meridian/central/store"
 	"meridian/internal/contract"
 	"meridian/internal/feed"
@@ -134,15 +135,17 @@ type orderPreviewRequest struct {
 type orderFacts struct {
 	action   feed.Action
 	sub      accounts.Subscription
-	from, to *tariff.Offering
+	from, to *tariff.Offering    // the versions of the order's day
+	onSale   *tariff.Offering    // of a change: the new plan's version now
 	parts    []status.BundlePart // of to
 	funds    funds
 	estimate contract.Quote
 	sold     string // the promotion of a change
 
-	feesUntil money.Amount // of an order for later
-	otherFees money.Amount // the part of a fixed limit that the account's other services need
-	now, at   int64        // Unix seconds; at is 0 unless the order is for later
+	following *timeline.Bill // see timeline.Estimate
+	feesUntil money.Amount   // of an order for later
+	otherFees money.Amount   // the part of a fixed limit that the account's other services need
+	now, at   int64          // Unix seconds; at is 0 unless the order is for later
 }
 
 func (f *orderFacts) preview(q contract.Quote) Preview {
@@ -150,6 +153,9 @@ func (f *orderFacts) preview(q contract.Quote) Preview {
 	out := previewOf(q, f.from, f.to, f.funds, f.sold)
 	if out.Plan.Parts = f.parts; f.action != feed.ActionTerminate {
 		out.warnOfUsage(q, f.to)
+	}
+	if f.following != nil {
+		out.NextFee, out.NextFeeAt = feeOf(*f.following)
 	}
 	if f.at != 0 {
 		out, q.Money = out.on(f.at, f.feesUntil), 0 // the balance of that day is unknown
@@ -211,14 +217,14 @@ func (s *service) promotionOfChange(ctx context.Context, tx store.Tx, in *orderP
 
 // mayChange reports why the order would be refused.
 func (s *service) mayChange(ctx context.Context, tx store.Tx, f *orderFacts, channel string) error {
-	if f.to.ValidFrom > s.Now().Unix() {
-		return fault.Bad("offering", f.to.ID, "the offering is not in force yet", "wait until "+unix(f.to.ValidFrom).Format(time.RFC3339))
+	if f.onSale.ValidFrom > s.Now().Unix() {
+		return fault.Bad("offering", f.to.ID, "the offering is not in force yet", "wait until "+unix(f.onSale.ValidFrom).Format(time.RFC3339))
 	}
 	buyer, err := accounts.BuyerTx(ctx, tx, s.DB.Accounts(tx), &offeringCache{Catalog: s.Core.Catalog}, f.sub.Account, f.sub.Home, channel, f.sub.ID)
 	if err != nil {
 		return err
 	}
-	return s.eligible(f.to, *buyer)
+	return s.eligible(f.onSale, *buyer)
 }
 
 // orderFacts estimates an order at a later instant in Unix seconds, or now if that is 0.
@@ -227,47 +233,41 @@ func (s *service) orderFacts(ctx context.Context, tx store.Tx, req feed.QuoteReq
 	if f.sub, err = s.Core.Accounts.Subscription(ctx, tx, "id", req.Subscription); err != nil {
 		return f, err
 	}
-	if f.sub.Terminated {
-		return f, fault.New(fault.Conflict, "subscription", f.sub.ID, "the subscription is terminated", "choose an active subscription")
-	}
-	if f.from, err = s.offeringAt(ctx, tx, f.sub.Offering); err != nil {
+	line, err := timeline.LoadOne(ctx, tx, s.Env, &f.sub)
+	if err != nil {
 		return f, err
 	}
-	if f.to = f.from; req.Action == feed.ActionChange {
-		if f.to, err = s.offeringFor(ctx, tx, req.Offering, f.from.Currency); err != nil {
+	order, currency := timeline.Order{At: at, Action: req.Action}, line.Held().Currency
+	if req.Action == feed.ActionChange {
+		order.Offering, order.Promotion = req.Offering, req.Promotion
+		if f.onSale, err = s.offeringFor(ctx, tx, line.Catalog, req.Offering, currency); err != nil {
 			return f, err
 		}
 	}
-	if f.parts, err = bundles.Parts(ctx, tx, s.Env, f.to); err != nil {
-		return f, err
-	}
-	if f.funds, err = s.funds(ctx, tx, f.sub.Account, f.from.Currency); err != nil {
+	if f.funds, err = s.funds(ctx, tx, f.sub.Account, currency); err != nil {
 		return f, err
 	}
 	if f.otherFees, err = s.otherFees(ctx, tx, f.funds, f.sub.Account, f.sub.ID); err != nil {
 		return f, err
 	}
-	position, err := s.position(ctx, tx, &f.sub, f.from, f.funds.available)
+	e, err := line.Estimate(order, f.funds.available)
 	if err != nil {
 		return f, err
 	}
-	if at != 0 { // a renewal at that very instant would be refunded whole, so the estimate leaves it out
-		if position.Position, f.feesUntil, err = forward(position.Position, at-1); err != nil {
-			return f, err
-		}
-		position.Now = at
-	}
-	position.Sold = req.Promotion
-	f.estimate, err = quote(position.Position, req.Action, f.to)
+	f.estimate, f.from, f.to, f.feesUntil, f.following = e.Quote, e.From, e.To, e.FeesUntil, e.Following
+	f.parts, err = bundles.Parts(ctx, tx, s.Env, f.to)
 	return f, err
 }
 
 // offeringFor reads the offering that is to be sold to an account in a currency, which may be empty.
-func (s *service) offeringFor(ctx context.Context, tx store.Tx, id string, currency money.Currency) (*tariff.Offering, error) {
+func (s *service) offeringFor(
+	ctx context.Context, tx store.Tx, into *timeline.Catalog, id string, currency money.Currency,
+) (*tariff.Offering, error) {
 	if id == "" {
 		return nil, fault.Bad("offering", "", "the offering is missing", "choose a plan")
 	}
-	o, err := s.offeringAt(ctx, tx, id)
+	err := into.Read(ctx, tx, id)
+	o := tariff.OnSale(into.Versions(id), s.Now().Unix())
 	if err == nil && currency != "" && o.Currency != currency {
 		err = fault.Bad("offering", id, fmt.Sprintf("the offering is priced in %s, but the account is in %s", o.Currency, currency),
 			"choose an offering in the account's currency")

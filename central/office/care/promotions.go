@@ -8,6 +8,7 @@ import (
 	"meridian/central/office/care/status"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/minterm"
+	"meridian/central/office/internal/timeline"
 	"meridian/central/store"
 	"meridian/internal/contract"
 	"meridian/internal/tariff"
@@ -61,13 +62,17 @@ func (h *Shelf) Promotions(ctx context.Context, tx store.Tx, o *tariff.Offering)
 			return nil, err
 		}
 	}
-	plan, err := contractOf(o)
+	var catalog timeline.Catalog
+	if err := catalog.Read(ctx, tx, o.ID); err != nil {
+		return nil, err
+	}
+	plan, err := catalog.Sold(o.ID, s.Now().Unix())
 	if err != nil {
 		return nil, err
 	}
 	var q contract.Quote
 	if h.sale.Subscription == "" {
-		q, err = contract.Position{Plan: plan, State: &contract.State{Promotion: sold}, Now: s.Now().Unix()}.Resume()
+		q, err = timeline.Sale{Plan: plan, Promotion: sold, At: s.Now().Unix()}.Position().Resume()
 	} else if err = h.readPosition(ctx, tx); err == nil && h.position.Plan.ID != o.ID {
 		h.position.Sold = sold
 		q, err = h.position.Change(plan)

@@ -7,13 +7,13 @@ import (
 	"slices"
 	"strings"
 
-	"meridian/central/fault"
 	"meridian/central/office/billing"
 	"meridian/central/office/customers"
 	"meridian/central/office/db"
 	"meridian/central/office/entities"
 	"meridian/central/office/internal/bundles"
 	"meridian/central/office/internal/naming"
+	"meridian/central/office/internal/timeline"
 	"meridian/central/office/offerings"
 	"meridian/central/store"
 	"meridian/internal/web"
@@ -68,20 +68,10 @@ func addProvider(ctx context.Context, tx store.Tx, values map[string]string, in 
 
 // addPlan adds the version of an offering that is sold now, or else its first.
 func (s *Service) addPlan(ctx context.Context, tx store.Tx, values map[string]string, id, promotion string) error {
-	version, err := db.Value[int64](ctx, tx, "find the version on sale", `SELECT coalesce(max(version), 1)::INT8
-		FROM published.offerings WHERE id = $1 AND valid_from <= $2`,
-		id, s.env.Now().Unix())
+	o, err := timeline.OnSale(ctx, tx, id, s.env.Now())
 	if err != nil {
 		return err
 	}
-	found, err := s.env.DB.Catalog(tx).Versions(ctx, id, uint32(version-1), 1)
-	if err != nil {
-		return err
-	}
-	if len(found) == 0 || found[0].Offering.ID != id {
-		return fault.Missing("offering", id, "the offering", "choose a plan")
-	}
-	o := &found[0].Offering
 	parts, err := bundles.Parts(ctx, tx, s.env, o)
 	if err != nil {
 		return err

@@ -10,6 +10,7 @@ import (
 
 	"meridian/central/office/db"
 	"meridian/central/office/events"
+	"meridian/central/office/internal/timeline"
 	"meridian/central/store"
 	"meridian/internal/journal"
 	"meridian/internal/money"
@@ -143,25 +144,27 @@ func (s *service) findLow(ctx context.Context, tx store.Tx, set *WarningSettings
 // findNotices turns the plans' thresholds that a batch has crossed into events.
 func (s *service) findNotices(ctx context.Context, tx store.Tx, set *WarningSettings, c cursor, upTo int64) (out []events.Event, err error) {
 	rows, err := db.Rows[struct {
-		Raw       []byte
-		Offering  string
-		CreatedAt int64
-	}](ctx, tx, "find threshold notices", `SELECT n.raw, s.offering, s.created_at FROM (SELECT l.seq, l.raw, l.subscription`+freshEntries+`) AS n
+		Raw      []byte
+		Offering string
+		Since    int64
+	}](ctx, tx, "find threshold notices", `SELECT n.raw, s.offering, coalesce((SELECT max(o.done_at) FROM published.orders AS o
+			WHERE o.subscription = s.id AND o.action = 'change_offering' AND o.status = 'executed'), s.created_at) AS since
+		FROM (SELECT l.seq, l.raw, l.subscription`+freshEntries+`) AS n
 		JOIN published.subscriptions AS s ON s.id = n.subscription WHERE NOT s.terminated ORDER BY n.seq`, s.batchArgs(c, upTo, journal.KindNotice)...)
 	if err != nil {
 		return nil, err
 	}
-	plans := s.newPlans()
+	var plans timeline.Catalog
 	for _, r := range rows {
 		e, err := journal.DecodeEntry(r.Raw)
 		if err != nil {
 			return nil, fmt.Errorf("read a notice of region %s: %w", c.Region, err)
 		}
-		versions, err := plans.held(ctx, tx, e.Subscription, r.Offering, r.CreatedAt)
-		if err != nil {
+		if err := plans.Read(ctx, tx, r.Offering); err != nil {
 			return nil, err
 		}
-		o := versions.at(time.UnixMicro(e.At).Unix())
+		bought := plans.Bought(r.Offering, time.UnixMicro(r.Since))
+		o := tariff.Held(plans.Versions(r.Offering), bought, time.UnixMicro(e.At).Unix())
 		if event, ok := noticeEvent(&e, o); ok && (event.Kind != BalanceLow || set.threshold(o.Currency) == 0) {
 			out = append(out, event)
 		}

@@ -7,8 +7,10 @@ import (
 	"reflect"
 	"slices"
 
+	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
 	"meridian/central/office/events"
+	"meridian/central/office/internal/timeline"
 	"meridian/central/office/jobs"
 	"meridian/central/store"
 	"meridian/internal/money"
@@ -56,21 +58,30 @@ func startNotices(ctx context.Context, tx store.Tx, queue *jobs.Queue, versions 
 	return err
 }
 
-// announcePrice is the step that tells some subscribers of a plan about its new version.
+// announcePrice is the step that tells some subscribers of a plan about its new version. It begins with the services
+// that are scheduled to join the plan.
 func (s *service) announcePrice(ctx context.Context, tx store.Tx, job *jobs.Job, p *jobs.Progress) error {
 	var published publication
 	if err := job.Decode(&published); err != nil {
 		return err
 	}
-	var home, after string
-	if err := db.ParseCursor(p.Checkpoint, &home, &after); err != nil {
+	last := corerows.Subscriber{Offering: published.ID}
+	if err := db.ParseCursor(p.Checkpoint, &last.Home, &last.ID); err != nil {
 		return err
 	}
-	subs, err := db.Rows[struct {
-		ID, Account, Home string
-		CreatedAt         int64
-	}](ctx, tx, "list a plan's subscribers", `SELECT id, account, home, created_at FROM published.subscriptions
-		WHERE offering = $1 AND NOT terminated AND (home, id) > ($2, $3) ORDER BY home, id LIMIT $4`, published.ID, home, after, subscriptionsPerStep)
+	page, err := addressees(ctx, tx, last)
+	if err != nil {
+		return err
+	}
+	var ids []string
+	for _, x := range page {
+		p.Checkpoint, ids = db.Cursor(x.Home, x.ID), append(ids, x.ID)
+	}
+	subs, err := s.DB.Accounts(tx).Subscriptions(ctx, ids)
+	if err != nil {
+		return fmt.Errorf("read subscriptions: %w", err)
+	}
+	schedules, err := timeline.Schedules(ctx, tx, s.Env, subs)
 	if err != nil {
 		return err
 	}
@@ -78,31 +89,59 @@ func (s *service) announcePrice(ctx context.Context, tx store.Tx, job *jobs.Job,
 	if err != nil {
 		return err
 	}
-	plans := s.newPlans()
 	var list []events.Event
-	for _, sub := range subs {
-		p.Checkpoint = db.Cursor(sub.Home, sub.ID)
-		held, err := plans.held(ctx, tx, sub.ID, published.ID, sub.CreatedAt)
-		if err != nil {
-			return err
+	for _, schedule := range schedules {
+		if e, affected := published.notice(schedule, &set.WarningSettings); affected {
+			list = append(list, e)
 		}
-		i := slices.IndexFunc(held, func(o *tariff.Offering) bool { return int64(o.Version) == published.Version })
-		if i < 1 {
+	}
+	p.Done, p.Finished = p.Done+int64(len(page)), len(page) < subscriptionsPerStep
+	return s.Events.Emit(ctx, tx, list...)
+}
+
+// addressees lists the next services that have a plan or will join it. Those that will join come first, without a home.
+func addressees(ctx context.Context, tx store.Tx, after corerows.Subscriber) (page []corerows.Subscriber, _ error) {
+	if after.Home == "" {
+		joining, err := db.Values[string](ctx, tx, "list the services that will join a plan", `
+			SELECT subscription FROM published.scheduled_changes WHERE process = 'plan_change' AND offering = $1::TEXT AND subscription > $2
+			UNION SELECT subscription FROM published.orders
+				WHERE status = 'open' AND action = 'change_offering' AND body::JSONB ->> 'offering' = $1::TEXT AND subscription > $2
+			ORDER BY subscription LIMIT $3`, after.Offering, after.ID, subscriptionsPerStep)
+		if err != nil {
+			return nil, err
+		}
+		page = db.Column(joining, func(id string) corerows.Subscriber { return corerows.Subscriber{ID: id} })
+	}
+	present, err := corerows.Subscribers(ctx, tx, after, subscriptionsPerStep-len(page))
+	return append(page, present...), err
+}
+
+// notice compares a service's schedule with the version and without it.
+func (p publication) notice(s *timeline.Schedule, set *WarningSettings) (_ events.Event, affected bool) {
+	all := s.Catalog.Versions(p.ID)
+	i := slices.IndexFunc(all, func(o *tariff.Offering) bool { return int64(o.Version) == p.Version })
+	if i < 1 {
+		return events.Event{}, false
+	}
+	o, with, without := all[i], all[:i+1], all[:i]
+	for _, t := range s.Tenures() {
+		at := max(o.ValidFrom, t.From)
+		if t.Offering != p.ID || !t.Covers(at) || t.Version(with, at) != o {
 			continue
 		}
 		// The version that it replaces may start at the same time: its subscribers were told of that one.
-		o, old := held[i], held[:i].at(held[i].ValidFrom)
-		if !Announces(old, o) {
+		old := t.Version(without, at)
+		if samePrices(old, o) || old.Grandfathered && t.Bought != 0 {
 			continue
 		}
-		list = append(list, events.Event{Kind: PriceChanged, Account: sub.Account, Subscription: sub.ID, Amount: mainFee(o), Currency: o.Currency,
-			Data: map[string]string{"offering": o.ID, "plan": o.Name, "old": mainFee(old).String(), "from": dateIn(o, o.ValidFrom)}})
-		if end := set.exitDeadline(timeIn(o, o.ValidFrom)); !end.IsZero() && rises(held[:i].at(o.ValidFrom-1), o) {
-			list[len(list)-1].Data["leave_by"] = dateIn(o, end.Unix()-1)
+		data := map[string]string{"offering": o.ID, "plan": o.Name, "old": mainFee(old).String(), "from": dateIn(o, o.ValidFrom)}
+		if end := set.exitDeadline(timeIn(o, o.ValidFrom)); !end.IsZero() && rises(t.Version(without, o.ValidFrom-1), o) {
+			data["leave_by"] = dateIn(o, end.Unix()-1)
 		}
+		return events.Event{Kind: PriceChanged, Account: s.Account, Subscription: s.ID, Amount: mainFee(o),
+			Currency: o.Currency, Data: data}, true
 	}
-	p.Done, p.Finished = p.Done+int64(len(subs)), len(subs) < subscriptionsPerStep
-	return s.Events.Emit(ctx, tx, list...)
+	return events.Event{}, false
 }
 
 // fees sums a plan's recurring fees by their period.

@@ -7,9 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/catalog"
 	"meridian/central/internal/corerows"
-	"meridian/central/office/db"
+	"meridian/central/office/internal/timeline"
 	"meridian/central/store"
 	"meridian/internal/contract"
 	"meridian/internal/tariff"
@@ -40,31 +39,18 @@ func FreeExit(ctx context.Context, tx store.Tx, subscription string, signed, at 
 	if err != nil {
 		return until, err
 	}
-	stored, err := db.Rows[struct {
-		Body        string
-		PublishedAt int64
-	}](ctx, tx, "read a plan's versions", `SELECT body, published_at FROM published.offerings WHERE id = $1 ORDER BY version`,
-		plan.Offering)
-	if len(stored) < 2 {
+	var catalog timeline.Catalog
+	if err := catalog.Read(ctx, tx, plan.Offering); err != nil {
 		return until, err
 	}
-	var all versions
-	for _, row := range stored {
-		o, err := catalog.Decode(row.Body)
-		if err != nil {
-			return until, err
-		}
-		all = append(all, &o)
-	}
-	known := plans{known: map[string]versions{plan.Offering: all}}
-	held, err := known.held(ctx, tx, subscription, plan.Offering, plan.Since)
-	if err != nil {
-		return until, err
+	all, bought := catalog.Versions(plan.Offering), catalog.Bought(plan.Offering, time.UnixMicro(plan.Since))
+	if len(all) < 2 {
+		return until, nil
 	}
 	set, err := loadSettings(ctx, tx)
 	since := max(plan.Since, signed.UnixMicro())
 	for i, o := range all {
-		begins, kept := stored[i].PublishedAt, o.Version > held[0].Version && held.at(o.ValidFrom) != o
+		begins, kept := catalog.PublishedAt(o).UnixMicro(), o.Version > bought && tariff.Held(all, bought, o.ValidFrom) != o
 		if begins < since {
 			begins = o.ValidFrom * 1e6
 		}
@@ -72,21 +58,11 @@ func FreeExit(ctx context.Context, tx store.Tx, subscription string, signed, at 
 			continue
 		}
 		end := set.exitDeadline(timeIn(o, max(o.ValidFrom, begins/1e6)))
-		if end.After(at) && end.After(until) && rises(all[:i].soldAt(o.ValidFrom-1), o) {
+		if end.After(at) && end.After(until) && rises(tariff.OnSale(all[:i], o.ValidFrom-1), o) {
 			until = end
 		}
 	}
 	return until, err
-}
-
-// soldAt returns the newest version that is valid at a time, or else the first.
-func (v versions) soldAt(unix int64) *tariff.Offering {
-	for _, o := range slices.Backward(v) {
-		if o.ValidFrom <= unix && !o.Ended(unix) {
-			return o
-		}
-	}
-	return v[0]
 }
 
 // rises reports whether a version can cost its subscribers more. A usage price counts unless it has plainly fallen.

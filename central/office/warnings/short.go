@@ -8,14 +8,13 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/office/care"
 	"meridian/central/office/db"
 	"meridian/central/office/events"
+	"meridian/central/office/internal/timeline"
 	"meridian/central/office/jobs"
 	"meridian/central/payments"
 	"meridian/central/store"
 	"meridian/internal/money"
-	"meridian/internal/tariff"
 )
 
 const (
@@ -23,15 +22,16 @@ const (
 	accountsPerStep = 200
 )
 
-// renewal is a subscription whose paid time ends soon.
-type renewal struct {
+// candidate is a service that may be charged soon.
+type candidate struct {
 	ID, Account, Offering string
-	CreatedAt             int64
-	PaidUntil             time.Time
+	Ordered               bool // an order waits for it
+}
 
-	plan *tariff.Offering
-	fee  money.Amount
-	due  int64
+// charge is a coming bill of a service.
+type charge struct {
+	timeline.Bill
+	line *timeline.Line
 }
 
 // scanShort looks at all accounts. It reads outside the writing transaction, and keeps no checkpoint: the marks make a
@@ -49,7 +49,7 @@ func (s *service) scanShort(ctx context.Context, r *jobs.Run) error {
 				ORDER BY id LIMIT $2`, after, accountsPerStep); err != nil {
 				return nil, err
 			}
-			return s.findShort(ctx, tx, ids, s.Now().AddDate(0, 0, set.DaysAhead))
+			return s.findShort(ctx, tx, ids, set.DaysAhead)
 		})
 		if err != nil {
 			return err
@@ -67,90 +67,99 @@ func (s *service) scanShort(ctx context.Context, r *jobs.Run) error {
 	return nil
 }
 
-// findShort finds the accounts that cannot pay their fees until a time. One that was warned of a fee which is still
-// ahead is left out.
-func (s *service) findShort(ctx context.Context, tx store.Tx, accounts []string, until time.Time) (out []occurrence, err error) {
+// findShort finds the prepaid accounts that cannot pay their fees of the next days. One that was warned of a fee which
+// is still ahead is left out.
+func (s *service) findShort(ctx context.Context, tx store.Tx, accounts []string, days int) (out []occurrence, err error) {
 	now := s.Now()
-	rows, err := db.Rows[renewal](ctx, tx, "find renewals", `SELECT s.id, s.account, s.offering, s.created_at, t.paid_until
-		FROM published.subscriptions AS s JOIN published.subscription_status AS t ON t.subscription = s.id
-		WHERE s.account = ANY($1::TEXT[]) AND NOT s.terminated AND NOT s.barred AND NOT t.unpaid AND t.paid_until > $2 AND t.paid_until <= $3
-			AND NOT EXISTS (SELECT 1 FROM warning_marks AS m WHERE m.kind = $4 AND m.object = s.account AND m.mark > $5)`,
-		accounts, now, until, markShort, now.Unix())
+	until := now.AddDate(0, 0, days)
+	rows, err := db.Rows[candidate](ctx, tx, "find renewals", `SELECT id, account, offering, ordered FROM (
+			SELECT s.id, s.account, s.offering, NOT s.barred AND t.paid_until > $2 AND t.paid_until <= $3 AS renews,
+				EXISTS (SELECT 1 FROM published.scheduled_changes AS c WHERE c.subscription = s.id AND c.scheduled_at <= $3)
+				OR EXISTS (SELECT 1 FROM published.orders AS o WHERE o.subscription = s.id AND o.status = 'open') AS ordered
+			FROM published.subscriptions AS s JOIN published.subscription_status AS t ON t.subscription = s.id
+			WHERE s.account = ANY($1::TEXT[]) AND NOT s.terminated AND NOT t.unpaid
+				AND NOT EXISTS (SELECT 1 FROM warning_marks AS m WHERE m.kind = $4 AND m.object = s.account AND m.mark > $5)
+		) AS running WHERE renews OR ordered`, accounts, now, until, markShort, now.Unix())
 	if err != nil || len(rows) == 0 {
 		return nil, err
 	}
-	byAccount := map[string][]*renewal{}
-	for i := range rows {
-		byAccount[rows[i].Account] = append(byAccount[rows[i].Account], &rows[i])
+	doubtful, err := s.doubtful(ctx, tx, rows, days)
+	if err != nil || len(doubtful) == 0 {
+		return nil, err
 	}
-	ids := slices.Sorted(maps.Keys(byAccount))
-	balances, err := s.Core.Payments.BalancesTx(ctx, tx, ids)
+	ids := slices.Sorted(maps.Keys(doubtful))
+	charges, err := s.chargesOf(ctx, tx, ids, until)
 	if err != nil {
 		return nil, err
 	}
-	plans := s.newPlans()
 	for _, id := range ids {
-		b := balances[id]
-		if b.Postpaid {
-			continue
-		}
-		if err := s.price(ctx, tx, plans, byAccount[id], b.Available); err != nil {
-			return nil, err
-		}
-		if o, short := shortfall(&b, byAccount[id], until.Unix()); short {
+		if o, short := shortfall(new(doubtful[id]), charges[id]); short {
 			out = append(out, o)
 		}
 	}
 	return out, nil
 }
 
-// price sets the fees of an account's renewals, unless the money covers even their list prices.
-func (s *service) price(ctx context.Context, tx store.Tx, plans *plans, list []*renewal, available money.Amount) error {
-	var most money.Amount
-	for _, r := range list {
-		versions, err := plans.held(ctx, tx, r.ID, r.Offering, r.CreatedAt)
-		if err != nil {
-			return err
-		}
-		r.plan = versions.at(r.PaidUntil.Unix())
-		for i := range r.plan.Recurring {
-			most += r.plan.Recurring[i].Price
-		}
+// doubtful returns the balances of the candidates' prepaid accounts, except those that plainly cover the next days.
+func (s *service) doubtful(ctx context.Context, tx store.Tx, list []candidate, days int) (map[string]payments.Balance, error) {
+	var catalog timeline.Catalog
+	if err := catalog.Read(ctx, tx, db.Column(list, func(c candidate) string { return c.Offering })...); err != nil {
+		return nil, err
 	}
-	if most <= available {
-		return nil
+	most, ordered := map[string]money.Amount{}, map[string]bool{}
+	for _, c := range list {
+		most[c.Account] += catalog.Ceiling(c.Offering, days)
+		ordered[c.Account] = ordered[c.Account] || c.Ordered
 	}
-	subs, err := s.DB.Accounts(tx).Subscriptions(ctx, db.Column(list, func(r *renewal) string { return r.ID }))
-	if err != nil {
-		return fmt.Errorf("read subscriptions: %w", err)
-	}
-	for i := range subs {
-		r := list[slices.IndexFunc(list, func(r *renewal) bool { return r.ID == subs[i].ID })]
-		if r.fee, r.due, err = care.NextFee(ctx, tx, s.Env, &subs[i], r.plan); err != nil {
-			return err
-		}
-	}
-	return nil
+	balances, err := s.Core.Payments.BalancesTx(ctx, tx, slices.Sorted(maps.Keys(most)))
+	maps.DeleteFunc(balances, func(id string, b payments.Balance) bool {
+		return b.Postpaid || !ordered[id] && most[id] <= b.Available
+	})
+	return balances, err
 }
 
-// shortfall asks for what all the fees until a time lack, by the date of the first one that cannot be paid.
-func shortfall(b *payments.Balance, list []*renewal, until int64) (occurrence, bool) {
-	slices.SortFunc(list, func(x, y *renewal) int { return cmp.Compare(x.due, y.due) })
-	var fees money.Amount
-	var first *renewal
-	for _, r := range list {
-		if r.due > until {
-			break
+// chargesOf returns the bills of some accounts up to an instant, by account.
+func (s *service) chargesOf(ctx context.Context, tx store.Tx, accounts []string, until time.Time) (map[string][]charge, error) {
+	subs, err := s.DB.Accounts(tx).SubscriptionsOfAll(ctx, accounts)
+	if err != nil {
+		return nil, fmt.Errorf("read subscriptions: %w", err)
+	}
+	lines, err := timeline.Load(ctx, tx, s.Env, subs)
+	if err != nil {
+		return nil, err
+	}
+	out := map[string][]charge{}
+	for _, line := range lines {
+		bills, err := line.Walk(until.Unix())
+		if err != nil {
+			return nil, err
 		}
-		if fees += r.fee; first == nil && fees > b.Available {
-			first = r
+		for _, b := range bills {
+			out[line.Account] = append(out[line.Account], charge{b, line})
+		}
+	}
+	return out, nil
+}
+
+// shortfall asks for what all the bills lack, by the date of the first one that cannot be paid.
+func shortfall(b *payments.Balance, list []charge) (occurrence, bool) {
+	slices.SortFunc(list, func(x, y charge) int { // refunds come first
+		return cmp.Or(cmp.Compare(x.At, y.At), cmp.Compare(min(x.Total, 0), min(y.Total, 0)), cmp.Compare(x.line.ID, y.line.ID))
+	})
+	var sum, needed money.Amount
+	var first *charge
+	for i := range list {
+		sum += list[i].Total
+		needed = max(needed, sum)
+		if first == nil && sum > b.Available {
+			first = &list[i]
 		}
 	}
 	if first == nil {
 		return occurrence{}, false
 	}
 	step := b.Currency.MinorUnit()
-	return occurrence{first.due, events.Event{Kind: BalanceShort, Account: first.Account, Subscription: first.ID, Currency: b.Currency,
-		Amount: (fees - b.Balance - b.Promised + step - 1) / step * step,
-		Data:   map[string]string{"due": dateIn(first.plan, first.due), "fee": fees.String(), "balance": b.Balance.String()}}}, true
+	return occurrence{first.At, events.Event{Kind: BalanceShort, Account: b.Account, Subscription: first.line.ID, Currency: b.Currency,
+		Amount: (needed - b.Balance - b.Promised + step - 1) / step * step,
+		Data:   map[string]string{"due": dateIn(first.line.Held(), first.At), "fee": needed.String(), "balance": b.Balance.String()}}}, true
 }

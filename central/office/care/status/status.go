@@ -93,6 +93,8 @@ type Service struct {
 	LaterFees  []FeeRun    `doc:"The fees after the next one, with their discounts, for about a year. Absent if the plan has no promotions." json:"later_fees,omitempty" needs:"money:read"`
 	Promotions []Promotion `doc:"The promotions that reduce the present or the next fee." json:"promotions,omitempty"`
 
+	ScheduledFees []FeeRun `doc:"Set if an order, a pause or a new version lies ahead: every charge and refund of the next year, one by one." json:"scheduled_fees,omitempty" needs:"money:read"`
+
 	Live        bool        `doc:"The region has responded just now. Otherwise the centre's records are shown." json:"live"`
 	AsOf        time.Time   `doc:"When the region was last heard, if it did not respond." json:"as_of,omitzero"`
 	OnlineSince time.Time   `doc:"The start of the oldest open session." json:"online_since,omitzero"`

@@ -16,8 +16,8 @@ import (
 // maxForecast bounds the scheduled orders that a page has priced. They are the earliest ones.
 const maxForecast = 10
 
-// forecast replaces the next fee of each service that ends or changes its plan before then, and adds the services that
-// are still to start. If an order cannot be priced, no fee is shown rather than a wrong one.
+// forecast adds the services that are still to start, and names the plan that charges each next fee. If an order cannot
+// be priced, no fee is shown rather than a wrong one.
 func forecast(r *console.Request, customer string, services []status.Service) []status.Service {
 	if !r.Can(access.MoneyRead) {
 		return services
@@ -30,11 +30,8 @@ func forecast(r *console.Request, customer string, services []status.Service) []
 		case x.Process == sales.NewConnection:
 			services = append(services, status.Service{ID: x.Order})
 			err = price(r, &services[len(services)-1], x, web.Path("/v1/customers", customer, "service-preview"), "account", x.Account, "region", x.Region)
-		case i < 0 || services[i].NextFee != "" && services[i].NextFeeAt.Before(x.At):
-		case x.Process == sales.Termination:
-			services[i].NextFee = ""
-		default:
-			err = price(r, &services[i], x, web.Path("/v1/subscriptions", x.Subscription, "order-preview"))
+		case i >= 0 && !services[i].NextFeeAt.Before(x.At):
+			services[i].Plan.Name = x.Plan
 		}
 	}
 	for i := 0; err != nil && i < len(services); i++ {

@@ -3,7 +3,6 @@ package services
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
@@ -12,6 +11,7 @@ import (
 	"meridian/central/office/billing"
 	"meridian/central/office/db"
 	"meridian/central/office/internal/naming"
+	"meridian/central/office/internal/timeline"
 	"meridian/central/office/pauses"
 	"meridian/central/office/sales"
 	"meridian/central/orders"
@@ -69,11 +69,10 @@ func (s *service) line(ctx context.Context, tx store.Tx, id string) (_ *line, er
 		return nil, err
 	}
 	row, err := db.Row[struct {
-		Changed, ChangedHere, Ordered int64
-		Online                        bool
-		Customer                      string
+		ChangedHere, Ordered int64
+		Online               bool
+		Customer             string
 	}](ctx, tx, "read a service", `SELECT
-		(SELECT coalesce(max(done_at), 0) FROM published.orders WHERE subscription = $1 AND action = 'change_offering' AND status = 'executed') AS changed,
 		(SELECT coalesce(max(done_at), 0) FROM published.orders WHERE subscription = $1 AND action = 'change_offering' AND status = 'executed'
 			AND body::JSONB ->> 'reason' = $5::TEXT) AS changed_here,
 		(SELECT count(*) FROM published.orders WHERE subscription = $1 AND action IN ('change_offering', 'buy', 'pause') AND placed_at > $2) AS ordered,
@@ -101,7 +100,7 @@ func (s *service) line(ctx context.Context, tx store.Tx, id string) (_ *line, er
 			l.nextChange, l.inTerm = time.Time{}, false
 		}
 	}
-	if l.plan, err = s.version(ctx, tx, l.Offering, time.UnixMicro(max(l.CreatedAt, row.Changed))); err != nil {
+	if l.plan, err = s.held(ctx, tx, &l.Subscription); err != nil {
 		return nil, err
 	}
 	if l.net, err = billing.NetOfferings(ctx, tx); err != nil {
@@ -117,29 +116,19 @@ func (s *service) line(ctx context.Context, tx store.Tx, id string) (_ *line, er
 	return l, err
 }
 
-// version returns the version of an offering that a subscription has now, if it took the offering at an instant.
-func (s *service) version(ctx context.Context, tx store.Tx, id string, taken time.Time) (*tariff.Offering, error) {
-	count, err := db.Value[int](ctx, tx, "count versions", `SELECT count(*) FROM published.offerings WHERE id = $1`, id)
+// held returns the version of its plan that a subscription has now. For a terminated one it is the version on sale.
+func (s *service) held(ctx context.Context, tx store.Tx, sub *accounts.Subscription) (*tariff.Offering, error) {
+	if sub.Terminated {
+		return timeline.OnSale(ctx, tx, sub.Offering, s.Now())
+	}
+	found, err := timeline.Schedules(ctx, tx, s.Env, []accounts.Subscription{*sub})
 	if err != nil {
 		return nil, err
 	}
-	versions, err := s.DB.Catalog(tx).Versions(ctx, id, 0, count)
-	if err != nil {
-		return nil, err
-	}
-	if len(versions) == 0 {
-		return nil, fmt.Errorf("offering %s has no version", id)
-	}
-	held, now := &versions[0].Offering, s.Now().Unix()
-	for i := range versions {
-		if v := &versions[i].Offering; v.ValidFrom <= now && (!v.Ended(now) || held.Ended(now)) && (!held.Grandfathered || v.ValidFrom <= taken.Unix()) {
-			held = v
-		}
-	}
-	return naming.Show(ctx, held), nil
+	return found[0].Held(), nil
 }
 
-// latest returns the newest version of offerings, by id. Like version, it names them in the reader's language.
+// latest returns the newest version of offerings, by id. Like held, it names them in the reader's language.
 func (s *service) latest(ctx context.Context, tx store.Tx, ids []string) (map[string]tariff.Offering, error) {
 	versions, err := s.DB.Catalog(tx).Latest(ctx, slices.Compact(slices.Sorted(slices.Values(ids))))
 	out := make(map[string]tariff.Offering, len(versions))

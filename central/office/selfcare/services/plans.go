@@ -14,6 +14,7 @@ import (
 	"meridian/central/office/care/status"
 	"meridian/central/office/db"
 	"meridian/central/office/internal/minterm"
+	"meridian/central/office/internal/timeline"
 	"meridian/central/office/portal"
 	"meridian/central/office/sales"
 	"meridian/central/store"
@@ -159,7 +160,7 @@ func (s *service) offers(ctx context.Context, tx store.Tx, l *line, ids ...strin
 			continue
 		}
 		if !inForce(o) {
-			if o, err = s.version(ctx, tx, id, now); err != nil {
+			if o, err = timeline.OnSale(ctx, tx, id, now); err != nil {
 				return nil, err
 			}
 		}
@@ -324,11 +325,11 @@ func (s *service) previewPlan(ctx context.Context, c *portal.Call, in previewReq
 }
 
 func (s *service) noWayBack(ctx context.Context, tx store.Tx, l line, to string) (bool, error) {
-	onSale, err := s.version(ctx, tx, l.Offering, s.Now())
+	onSale, err := timeline.OnSale(ctx, tx, l.Offering, s.Now())
 	if err != nil || onSale.Version != l.plan.Version {
 		return true, err
 	}
-	if l.plan, err = s.version(ctx, tx, to, s.Now()); err != nil {
+	if l.plan, err = timeline.OnSale(ctx, tx, to, s.Now()); err != nil {
 		return false, err
 	}
 	back, err := s.offers(ctx, tx, &l, l.Offering)

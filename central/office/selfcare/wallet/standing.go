@@ -182,7 +182,14 @@ func DaysLeft(balance money.Amount, services []status.Service, now time.Time) *i
 		if x.NextFeeAt.IsZero() {
 			continue
 		}
-		if counted = true; len(x.Plan.Fees) != 1 {
+		counted = true
+		for _, bill := range x.ScheduledFees {
+			due[int(max(bill.From.Sub(now)/day, 0))] += amountOf(bill.Amount)
+		}
+		if len(x.ScheduledFees) > 0 {
+			continue
+		}
+		if len(x.Plan.Fees) != 1 {
 			return nil
 		}
 		fee := x.Plan.Fees[0]

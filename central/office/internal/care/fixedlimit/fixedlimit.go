@@ -8,9 +8,11 @@ import (
 	"maps"
 	"slices"
 
+	"meridian/central/accounts"
 	"meridian/central/buckets"
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/timeline"
 	"meridian/central/store"
 	"meridian/internal/money"
 	"meridian/internal/tariff"
@@ -46,29 +48,32 @@ func unpaidPeriods(fee *tariff.Recurring) int {
 	return (UnpaidDays + period - 1) / period
 }
 
-// plans caches Needed of the newest versions of offerings, by id.
+// plans has Needed of the drafts that are to replace offerings, by id.
 type plans map[string]money.Amount
 
-// ofAccounts sums what the running services of accounts need, without one subscription.
+// ofAccounts sums what the running services of accounts need on the dearest version ahead, without one subscription.
 func (p plans) ofAccounts(
-	ctx context.Context, tx store.Tx, env *feature.Env, accounts []string, except string,
+	ctx context.Context, tx store.Tx, env *feature.Env, owners []string, except string,
 ) (map[string]money.Amount, error) {
-	rows, err := db.Rows[struct{ Account, Offering string }](ctx, tx, "list the plans of accounts",
-		`SELECT account, offering FROM published.subscriptions WHERE account = ANY($1::TEXT[]) AND NOT terminated AND id <> $2`,
-		accounts, except)
+	subs, err := env.DB.Accounts(tx).SubscriptionsOfAll(ctx, owners)
+	if err != nil {
+		return nil, fmt.Errorf("read subscriptions: %w", err)
+	}
+	subs = slices.DeleteFunc(subs, func(sub accounts.Subscription) bool { return sub.ID == except })
+	schedules, err := timeline.Schedules(ctx, tx, env, subs)
 	if err != nil {
 		return nil, err
 	}
 	sums := map[string]money.Amount{}
-	for _, r := range rows {
-		if _, known := p[r.Offering]; !known {
-			o, err := env.Core.Catalog.Latest(ctx, tx, "offering", r.Offering)
-			if err != nil {
-				return nil, err
+	for _, s := range schedules {
+		var most money.Amount
+		for _, o := range s.Versions() {
+			most = max(most, Needed(o.Recurring))
+			if !o.Grandfathered {
+				most = max(most, p[o.ID])
 			}
-			p[r.Offering] = Needed(o.Recurring)
 		}
-		sums[r.Account] += p[r.Offering]
+		sums[s.Account] += most
 	}
 	return sums, nil
 }

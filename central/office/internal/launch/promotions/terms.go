@@ -3,7 +3,6 @@ package promotions
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -11,9 +10,8 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/db"
 	"meridian/central/office/internal/naming"
-	"meridian/internal/contract"
+	"meridian/central/office/internal/timeline"
 	"meridian/internal/money"
-	"meridian/internal/rating"
 	"meridian/internal/sheet"
 	"meridian/internal/tariff"
 	"meridian/internal/web"
@@ -180,16 +178,15 @@ type PromotedPlan struct {
 func price(ctx context.Context, o *tariff.Offering, id string, at int64) (out PromotedPlan, worth money.Amount, _ error) {
 	version := *o
 	version.Version, version.TZData = max(o.Version, 1), cmp.Or(o.TZData, zones.Latest) // a draft has neither
-	prices, err := rating.Compile(&version, rating.Env{NoTables: true})
+	plan, err := new(timeline.Catalog).Compile(&version)
 	if err != nil {
-		return out, 0, fmt.Errorf("compile offering %s: %w", o.ID, err)
+		return out, 0, err
 	}
-	plan := &contract.Plan{Offering: &version, Rating: prices}
 	if worth, err = plan.Worth(o.Promotion(id), at); err != nil {
 		return out, 0, err
 	}
 	out = PromotedPlan{ID: o.ID, Name: naming.Of(ctx, o.Name, o.Names), At: time.Unix(at, 0).UTC(), Worth: worth.String()}
-	q, err := contract.Position{Plan: plan, State: &contract.State{Promotion: id}, Now: at}.Resume()
+	q, err := timeline.Sale{Plan: plan, Promotion: id, At: at}.Position().Resume()
 	for _, x := range q.Promotions {
 		if x.ID == id && x.Price != nil {
 			out.Price = x.Price.String()

@@ -8,6 +8,7 @@ import (
 
 	"meridian/central/office/calendar"
 	"meridian/central/office/internal/charges"
+	"meridian/central/office/internal/timeline"
 	"meridian/central/office/invoices"
 	"meridian/central/office/projection"
 	"meridian/internal/contract"
@@ -44,8 +45,7 @@ func (e *engine) monthly(ctx context.Context, x *subject, o *tariff.Offering, te
 	}
 	at := x.Move.At.In(p.zone)
 	if terms == nil {
-		terms = &contract.Position{Plan: &p.Plan, State: &contract.State{Since: x.since()}, Facts: x.facts(nil),
-			Now: at.Unix()}
+		terms = new(timeline.Sale{Plan: &p.Plan, At: at.Unix(), Since: x.since(), Facts: *x.facts(nil)(&p.Plan)}.Position())
 	}
 	fees, err := terms.Monthly(at.Unix())
 	if err != nil {
