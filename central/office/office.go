@@ -54,6 +54,7 @@ import (
 	"meridian/central/office/internal/setup"
 	"meridian/central/office/internal/simulation"
 	"meridian/central/office/internal/sitemap"
+	timelineview "meridian/central/office/internal/timeline/view"
 	"meridian/central/office/invoiceforms"
 	"meridian/central/office/invoices"
 	invoicepages "meridian/central/office/invoices/pages"
@@ -188,6 +189,7 @@ func (o *wiring) customers(env *feature.Env) {
 	care.Register(env, o.Customers)
 	carepages.Register(env.Console)
 	o.holidays = pauses.Register(env)
+	timelineview.Register(env)
 	warnings.Register(env)
 	offerings.RegisterWithTax(env, billing.DefaultTaxCode)
 }

@@ -164,7 +164,6 @@ func servicePage(r *console.Request, o *status.Overview, s *status.Service) erro
 		{Label: web.T(r, "Login"), Value: web.ID(s.Login), Hide: s.Login == ""},
 		{Label: web.T(r, "Account"), Value: web.ID(o.Account(s.Account).Label())},
 		{Label: web.T(r, "Region"), Value: web.Text(s.Region)},
-		{Label: web.T(r, "Status"), Value: frame.StateTag(r, s).WithNote(paidUntil(r, s))},
 	}
 	for _, a := range s.Allowances {
 		facts = append(facts, web.Fact{Label: frame.AllowanceName(r, a), Value: web.Text(frame.AllowanceLeft(r, a))})
@@ -176,7 +175,7 @@ func servicePage(r *console.Request, o *status.Overview, s *status.Service) erro
 		{Label: web.T(r, "Sessions"), Href: frame.Link(o.ID, "sessions", "service", s.ID), Hide: !r.Can(access.SessionsRead)},
 		{Label: "RADIUS", Href: web.URL("/console/replies/edit", "subscription", s.ID), Hide: !r.CanOpen("/console/replies/edit")},
 	}
-	return r.Render(head.Title, web.Header(head), frame.Summary(r, o), inside(web.Columns(),
+	return r.Render(head.Title, web.Header(head), frame.Summary(r, o), timelineCard(r, s), inside(web.Columns(),
 		inside(web.Stack(), inside(web.Card(web.T(r, "Traffic per day, GB")), orProblem(r, err, trafficChart(r, traffic))), liveCards(r, o)),
 		inside(web.Card(web.T(r, "Service"), links...), web.Facts(facts...))))
 }

@@ -129,9 +129,8 @@ func servicePage(p *page) error {
 	}
 	head := web.Head{Title: web.T(p, "Your service"), Details: []string{web.T(p, "Login: {login}", s.Login)}}
 	return p.Render(head.Title, web.Header(head),
-		scheduledCard(p.Request, func(x *ScheduledChange) bool {
-			return x.Subscription == s.ID || x.Subscription == ""
-		}), serviceView(p, actions, recent), burstCard(p), viewerTokens(p))
+		scheduledCard(p.Request, func(x *ScheduledChange) bool { return x.Subscription == "" }),
+		serviceView(p, actions, recent), timelineCard(p), burstCard(p), viewerTokens(p))
 }
 
 func orderPage(r *portal.Request) error {

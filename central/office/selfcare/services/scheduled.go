@@ -77,11 +77,15 @@ func scheduledCard(r *portal.Request, shown func(*ScheduledChange) bool) templ.C
 	for i := range list.Items {
 		if x := &list.Items[i]; shown(x) {
 			item := scheduledItem(r, x)
-			item.Href = only(x.CanCancel && r.On(portal.PlanChange), web.URL(scheduledPath, "number", strconv.FormatInt(x.Number, 10)))
+			item.Href = cancelLink(r, x)
 			items = append(items, item)
 		}
 	}
 	return listCard(web.T(r, "Scheduled changes"), items)
+}
+
+func cancelLink(r *portal.Request, x *ScheduledChange) string {
+	return only(x.CanCancel && r.On(portal.PlanChange), web.URL(scheduledPath, "number", strconv.FormatInt(x.Number, 10)))
 }
 
 func scheduledPage(r *portal.Request) error {

@@ -58,6 +58,7 @@ func RegisterWithFlows(env *feature.Env, p *portal.Portal, holidays *pauses.Serv
 	const one = route + "/{subscription}"
 	portal.Read(p, op(route, "list-services", "List the services", portal.Always), s.list)
 	portal.Get(p, op(one, "get-service", "Get a service with its newest orders", portal.Always), s.get)
+	portal.Get(p, op(one+"/timeline", "get-own-timeline", "Get a service's periods and its next bills", portal.Always), getTimeline)
 	portal.Read(p, op(orderRoute+"/{order}", "get-order", "Get the result of a plan change or a purchase", portal.Always), s.getOrder)
 
 	portal.Get(p, op(one+"/plans", "list-plans", "List the plans that a service can change to", portal.PlanChange), s.listPlans)
