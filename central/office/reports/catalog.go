@@ -26,6 +26,9 @@ func (s *Service) readCatalog(ctx context.Context, tx store.Tx) (catalog, error)
 	out := catalog{offerings: map[string][]*tariff.Offering{}}
 	for i := range versions {
 		o := &versions[i].Offering
+		if out.offerings[o.ID] == nil { // imported history is older than the first version
+			o.ValidFrom = 0
+		}
 		out.offerings[o.ID] = append(out.offerings[o.ID], o)
 	}
 	out.tax, err = billing.LoadTaxSchedule(ctx, tx, s.env)
@@ -89,7 +92,7 @@ func monthlyFees(o *tariff.Offering, tax *billing.TaxSchedule, day time.Time) ma
 	fees := map[string]int64{"": 0}
 	for _, r := range o.BookedFees() {
 		net := r.Price - o.Currency.Round(money.Amount(tax.Included(o.ID, r.Tax, day).Included(int64(r.Price))))
-		fee := int64(contract.PerMonth(net, r.Every))
+		fee := int64(o.Currency.Round(contract.PerMonth(net, r.Every)))
 		fees[r.Name] += fee
 		fees[""] += fee
 	}

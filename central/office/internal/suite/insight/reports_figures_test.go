@@ -39,8 +39,9 @@ var figures = map[string]string{
 	"arpu": `south EUR 20.00 2 40.00 11.00 0 0.00 0; north EUR 9.17 3 27.495 0.00 2 66.67 0; north JPY 3000 1 3000 0 0 0.00 0
 		= EUR 13.50 5 67.495 11.00 2 50.00 0; = JPY 3000 1 3000 0 0 0.00 0`,
 	// dan joins with 1.00 off, and ann changes from 20.00 to 30.00 with 6.00 off.
-	"recurring-revenue": `south EUR 30.00 19.00 0.00 -10.00 0.00 39.00 1.00; north EUR 40.00 0.00 4.00 0.00 -20.00 24.00 6.00
-		north JPY 1000 0 1000 0 0 2000 0; = EUR 70.00 19.00 4.00 -10.00 -20.00 63.00 7.00; = JPY 1000 0 1000 0 0 2000 0`,
+	// 30.00 every 30 days is 30.42 a month, and 24.34 after a fifth is taken off.
+	"recurring-revenue": `south EUR 30.42 19.00 0.00 -10.42 0.00 39.00 1.00; north EUR 40.00 0.00 4.34 0.00 -20.00 24.34 6.08
+		north JPY 1000 0 1000 0 0 2000 0; = EUR 70.42 19.00 4.34 -10.42 -20.00 63.34 7.08; = JPY 1000 0 1000 0 0 2000 0`,
 	"charged-invoiced-collected?currency=EUR": `south EUR 29.00 0.00 40.00 137.93; ` +
 		`north EUR 26.995 131.00 -5.00 -18.52; south EUR imported:acme 11.00 0.00 12.00 109.09
 		= EUR 55.995 131.00 35.00 62.51; = EUR imported:acme 11.00 0.00 12.00 109.09`,
@@ -346,7 +347,7 @@ func TestBrowserReports(t *testing.T) {
 	b.See("63 EUR", "There are several currencies")
 	b.Check("dashboard")
 	b.Click("Today")
-	b.See("=ANN", "24.00 EUR")
+	b.See("=ANN", "24.34 EUR")
 	b.Open("/console/reports")
 	b.Click("Revenue")
 	b.Fill("Period", "Last month")

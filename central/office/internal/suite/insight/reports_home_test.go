@@ -29,10 +29,10 @@ func TestRecurringRevenueHasAHistory(t *testing.T) {
 	w.Exec(`INSERT INTO online_samples (region, slot, at, sessions)
 		VALUES ('north', $1, $1, 10), ('south', $1, $1, 7), ('north', $2, $2, 12)`, w.Env.Wall().Add(-time.Hour), w.Env.Wall())
 	owner := w.User("owner", access.Admin)
-	// ann's discounts of 6.00 have ended, and dan leaves at the 19.00 that he paid.
-	w.Contains(w.home(owner).Text(), "Monthly recurring revenue 85 EUR −17.5%", "Online now 19 +2",
-		"Start of the month 103.00 New customers 0.00 Dearer plans, ended discounts +6.00",
-		"Cheaper plans, new discounts −5.00 Customers who left −19.00 Today 85.00",
+	// ann's discounts of 6.08 have ended, and dan leaves at the 19.00 that he paid.
+	w.Contains(w.home(owner).Text(), "Monthly recurring revenue 85 EUR −17.3%", "Online now 19 +2",
+		"Start of the month 103.34 New customers 0.00 Dearer plans, ended discounts +6.08",
+		"Cheaper plans, new discounts −5.00 Customers who left −19.00 Today 85.42",
 		"Old Town 2 35 13.33 33.3% 0", "Cut-over of Old Town · January", "only those in EUR")
 	w.Contains(w.Page(owner, "/console/?currency=JPY").Text(), "Monthly recurring revenue 2,000 JPY")
 	w.Contains(w.Page(owner, "/console/?branch=old").Text(), "Monthly recurring revenue 35 EUR", "Customers 2 ")
