@@ -2,24 +2,12 @@ package care
 
 import (
 	"slices"
-	"strings"
 
 	"meridian/central/office/care/status"
 	"meridian/central/office/internal/minterm"
 	"meridian/internal/contract"
-	"meridian/internal/journal"
-	"meridian/internal/rating"
 	"meridian/internal/tariff"
 )
-
-func discountsOf(e *journal.Entry) (off []rating.Reduction) {
-	for part := range strings.SplitSeq(e.Detail, "; ") {
-		if r, ok := journal.Off(part); ok {
-			off = append(off, r)
-		}
-	}
-	return off
-}
 
 // promotionsOf lists the promotions of a quote, and then those of the running periods that it lacks. o has their names
 // in the reader's language.

@@ -161,10 +161,11 @@ func (l *Line) EstimatePause(p contract.Pause) (atStart, atEnd money.Amount, _ e
 // They begin with the paid periods that run now. If to is not nil, the service changes to that plan at another instant.
 func (l *Line) Compare(to *contract.Plan, at, until int64) ([]contract.Step, error) {
 	var paid []contract.Step
+	off := discountsByFee(l.entries)
 	for _, p := range l.history.Periods {
 		if o := l.Catalog.Version(p.Offering, p.Version); o != nil && p.Cut == 0 && p.Until > l.now {
 			fee := contract.Charge{Kind: contract.Fee, Component: p.Component, From: p.From, To: p.Until}
-			fee.Amount, fee.Counted = p.Paid-p.Counted, p.Counted
+			fee.Amount, fee.Counted, fee.Off = p.Paid-p.Counted, p.Counted, off[feeKey{p.Component, p.From}]
 			paid = append(paid, contract.Step{Charge: fee, At: p.From, Plan: o})
 		}
 	}

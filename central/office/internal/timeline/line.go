@@ -10,6 +10,7 @@ import (
 	"meridian/internal/feed"
 	"meridian/internal/journal"
 	"meridian/internal/money"
+	"meridian/internal/rating"
 	"meridian/internal/tariff"
 )
 
@@ -142,11 +143,7 @@ func (l *Line) Discounted() (running []contract.Running) {
 		if err != nil || !e.Kind.Fee() || e.Offering != l.Offering || from+e.Quantity <= l.now {
 			continue
 		}
-		for part := range strings.SplitSeq(e.Detail, "; ") {
-			r, ok := journal.Off(part)
-			if !ok {
-				continue
-			}
+		for _, r := range DiscountsOf(e) {
 			if p := cmp.Or(l.Held().Promotion(r.Promotion), contract.DiscountRule(r)); p != nil {
 				r.Name = p.Name // in the reader's language
 			}
@@ -154,6 +151,34 @@ func (l *Line) Discounted() (running []contract.Running) {
 		}
 	}
 	return running
+}
+
+// DiscountsOf returns what promotions and a personal discount have taken off a ledger entry.
+func DiscountsOf(e *journal.Entry) (off []rating.Reduction) {
+	for part := range strings.SplitSeq(e.Detail, "; ") {
+		if r, ok := journal.Off(part); ok {
+			off = append(off, r)
+		}
+	}
+	return off
+}
+
+// feeKey names a charged period by its fee and its start.
+type feeKey struct {
+	component string
+	from      int64
+}
+
+func discountsByFee(entries []journal.Entry) map[feeKey][]rating.Reduction {
+	out := map[feeKey][]rating.Reduction{}
+	for i := range entries {
+		e := &entries[i]
+		from, err := journal.PeriodOf(e.Ref)
+		if off := DiscountsOf(e); err == nil && e.Kind.Fee() && len(off) > 0 {
+			out[feeKey{e.Component(), from}] = off
+		}
+	}
+	return out
 }
 
 // Sale is a service that does not exist yet.

@@ -24,6 +24,7 @@ func (s *pastService) periods(plans pastPlans) ([]*Period, error) {
 	}
 	anchors := map[[2]string]int64{}             // of fees in arrears, by offering and component
 	ends := map[int64]bool{s.elsewhere.At: true} // the instants at which periods were cut
+	off := discountsByFee(s.entries)
 	for i, e := range s.charged {
 		plan, err := plans.find(cmp.Or(e.Offering, s.Offering), e.Version, e.From)
 		if err != nil {
@@ -33,6 +34,9 @@ func (s *pastService) periods(plans pastPlans) ([]*Period, error) {
 			continue
 		}
 		p := newPeriod(plan, e)
+		for _, r := range off[feeKey{e.Component, e.From}] {
+			p.Discount += r.Amount
+		}
 		if p.Fee.Due == tariff.Arrears {
 			key := [2]string{e.Offering, e.Component}
 			if contract.Prorates(p.Fee) {

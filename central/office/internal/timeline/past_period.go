@@ -37,6 +37,8 @@ type Period struct {
 	Paid    money.Amount   // the part of Value that this account was charged; carried value has paid the rest
 	Sources []CarriedValue // that rest, without what was carried on to later periods
 
+	Discount money.Amount // that is already deducted from Value
+
 	Continues  *Period      // the period whose rest this one charges after a pause
 	Lines      []PeriodLine // they add up to Paid; a bundle has several, and so has a fee at two tax rates
 	Reductions []Reduction  // the region's, and then the credits in the order of their notes

@@ -54,6 +54,14 @@ func startAdvisor(t *testing.T) *advisorWorld {
 			records = append(records, ledger.Record{Region: e.Region, Epoch: e.Epoch, Seq: e.Seq, Raw: e.Encode(), Entry: e})
 		}
 	}
+	for month := range 2 { // the promotion's subscriber has paid until 22 February
+		from, s := now().AddDate(0, month, 0), w.promo
+		e := &journal.Entry{Region: "north", Epoch: 1, Seq: uint64(len(records)) + 1, At: from.UnixMicro(),
+			Kind: journal.KindRecurring, Account: s.Account, Subscription: s.Subscription, Offering: "promo", Version: 1,
+			Ref: fmt.Sprint(s.Subscription, "/monthly fee/", from.Unix()), Quantity: 31 * 86400,
+			Unit: "EUR", Amount: 12_500_000, Detail: "price 25.00; Half price (half) -12.50"}
+		records = append(records, ledger.Record{Region: e.Region, Epoch: e.Epoch, Seq: e.Seq, Raw: e.Encode(), Entry: e})
+	}
 	w.Tx(func(ctx context.Context, tx store.Tx) error { return w.Env.DB.Ledger(tx).AppendEntries(ctx, records) })
 	days.Store(40)
 	return w

@@ -140,11 +140,11 @@ func periodOf(ctx context.Context, group []*timeline.Period) TimelinePeriod {
 	first := group[0]
 	out := TimelinePeriod{TimelineFee: feeOf(ctx, first.Plan.Offering, first.Component), PaidBy: payers[first.Origin]}
 	out.From, out.Until, out.Lines = first.From, group[len(group)-1].Until, linesOf(first)
-	var paid, value money.Amount
+	var paid, value, discount money.Amount
 	for _, p := range group {
-		paid, value = paid+p.Paid, value+p.Value
+		paid, value, discount = paid+p.Paid, value+p.Value, discount+p.Discount
 	}
-	out.Amount, out.Returned = paid.String(), returnsOf(group)
+	out.Amount, out.Discount, out.Returned = paid.String(), unlessZero(discount), returnsOf(group)
 	if first.Origin == timeline.Charged {
 		out.Counted = unlessZero(value - paid)
 	}

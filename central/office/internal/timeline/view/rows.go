@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/a-h/templ"
@@ -159,7 +160,8 @@ func (r *row) days(ctx context.Context) string {
 	case first == last || r.until.Sub(r.from) < time.Minute:
 		return first
 	}
-	return web.Isolate(ctx, first) + " – " + web.Isolate(ctx, last)
+	unbroken := func(date string) string { return web.Isolate(ctx, strings.Replace(date, " ", "\u00a0", 1)) }
+	return unbroken(first) + "\u00a0– " + unbroken(last)
 }
 
 func (d *drawing) table(ctx context.Context, rows []row, empty string) templ.Component {
