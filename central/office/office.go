@@ -255,6 +255,7 @@ func (o *wiring) sales(env *feature.Env) {
 	o.Contracts = contracts.Register(env, o.Customers)
 	o.Equipment = equipment.Register(env, o.Customers)
 	o.Termination = termination.Register(env, o.Customers, o.Billing)
+	o.Termination.Collections = o.debts
 	advisor.Register(env, o.Billing)
 	launch.Register(env, o.Billing)
 	o.Dealers = dealers.Register(env)

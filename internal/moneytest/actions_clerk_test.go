@@ -63,15 +63,12 @@ func endInThePast(t *turn) string {
 	}
 	s, f := t.service, t.service.fees[0]
 	last := max(t.recentDay(60), s.planSince.day()+1)
-	credits := map[*charge]amount{}
-	for _, c := range t.history {
-		switch {
-		case c.service != s.id || c.terms == nil || c.end <= (last+1).start() || c.kind == refund && c.plan != s.plan:
-		case c.kind == refund || c.value != c.exact: // a pause, or a carried amount
-			return ""
-		case c.plan == s.plan:
-			credits[c] = f.worth(c, (last+1).start()) - f.worth(c, min(c.end, (t.today+1).start()))
-		}
+	carried := func(c *charge) bool {
+		return c.service == s.id && c.kind == fee && c.end > (last+1).start() && c.value != c.exact
+	}
+	reviewed := func(d *debt) bool { return d.lateFee != nil && d.lateFee.due > last }
+	if slices.ContainsFunc(t.history, carried) || slices.ContainsFunc(t.debts, reviewed) {
+		return ""
 	}
 	if last >= t.today || slices.ContainsFunc(s.terms, func(x term) bool { return x.waivedThrough != 0 }) {
 		return ""
@@ -81,8 +78,10 @@ func endInThePast(t *turn) string {
 		"date": last.String()}, &made)
 	t.then = func() { t.closeTermination(made.Termination) }
 	text := t.endedOn(last, "a last day of "+last.String())
+	credits := t.overcharges(s, f, last)
 	if slices.ContainsFunc(t.unbilled, func(c *charge) bool { return credits[c] > 0 }) {
 		t.invoice()
+		credits = t.overcharges(s, f, last)
 	}
 	for _, d := range t.debts {
 		parts, most := map[*charge]amount{}, d.creditable()
@@ -99,8 +98,52 @@ func endInThePast(t *turn) string {
 	return text
 }
 
+// overcharges returns what each fee still charges for the days after the last one. A day that was refunded for a pause,
+// or compensated for an outage, is not credited again.
+func (t *turn) overcharges(s *service, f *runningFee, last day) map[*charge]amount {
+	credits, total := map[*charge]amount{}, amount(0)
+	for _, c := range t.history {
+		if c.service != s.id || c.kind != fee || c.plan != s.plan || c.end <= (last+1).start() {
+			continue
+		}
+		unused := f.worth(c, (last + 1).start())
+		for _, r := range t.history {
+			if r.reduces == c {
+				unused = max(unused+r.exact, 0)
+			}
+		}
+		credits[c] = unused - t.compensatedFrom(c, last+1)
+		total += credits[c]
+	}
+	for _, c := range slices.Backward(t.history) {
+		credits[c] = max(min(credits[c], total), 0)
+		total -= credits[c]
+	}
+	return credits
+}
+
+// forfeitsValue reports whether an end would charge a pause's refund again, or lose value that was carried over.
+func (s *service) forfeitsValue() bool {
+	return s.carried > 0 || slices.ContainsFunc(s.fees, func(f *runningFee) bool {
+		if r := f.refund; r != nil {
+			return r.terms.cancel == none && r.value > 0 && r.end > s.owner.now
+		}
+		if f.paid == nil || f.paid.terms.cancel != unused || f.paid.exact == 0 || f.paid.end <= s.owner.now {
+			return false
+		}
+		return f.worth(f.paid, f.dayStart(s.owner.now)+oneDay) > f.paid.exact
+	})
+}
+
 // handOver gives the service to the other account. That pays from the first day that this one does not pay for.
 func handOver(t *turn) string {
+	if t.served() && t.service.forfeitsValue() {
+		t.world.open(t.client, t.other)
+		request := object{"process": "handover", "subscription": t.service.id, "customer": t.other.id,
+			"account": t.other.id, "password": "secret"}
+		t.same("a handover that loses paid days is accepted", t.try("/v1/service-changes", request, nil), false)
+		return "try to hand over in vain"
+	}
 	if !t.plain() || t.other.home != t.home || len(t.other.services) > mostServices || t.service.fees[0].cancel == full {
 		return ""
 	}
@@ -116,7 +159,7 @@ func handOver(t *turn) string {
 		"account": t.other.id, "password": "secret", "take_over_term": withTerm}, &made)
 	t.then = func() { t.closeTermination(made.Termination) }
 	paidUntil := (t.today + 1).start()
-	if !f.arrears && f.cancel == none {
+	if !f.arrears && (f.cancel == none || f.paid.exact == 0 && f.paid.value > 0) {
 		paidUntil = f.next
 	}
 	next := t.other.newService(made.Subscription, old.plan, nil)

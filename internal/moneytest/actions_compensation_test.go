@@ -16,14 +16,10 @@ func compensateOutage(t *turn) string {
 	if first >= t.today || paid.exact == 0 || t.chargedTwiceOn(paid) {
 		return ""
 	}
-	midnight := func(d day) time.Time {
-		year, month, date := d.time().Date()
-		return time.Date(year, month, date, 0, 0, 0, 0, berlin())
-	}
-	from, to := midnight(first), midnight(t.today)
+	from, to := first.inBerlin(), t.today.inBerlin()
 	m := t.compensate(t.pastOutage(object{"customers": []string{t.service.login}}, from, to))
 	t.same(fmt.Sprint("the rows that failed ", m.Notes), m.Rows["failed"], 0)
-	paid.lostHours = append(paid.lostHours, int64(to.Sub(from)/time.Hour))
+	paid.outages = append(paid.outages, &lostTime{from: first, until: t.today})
 	if paid.debt != nil {
 		t.creditLostHours(paid)
 	}
@@ -39,16 +35,54 @@ func (a *account) chargedTwiceOn(paid *charge) bool {
 	})
 }
 
+func (d day) inBerlin() time.Time {
+	year, month, date := d.time().Date()
+	return time.Date(year, month, date, 0, 0, 0, 0, berlin())
+}
+
+// lostTime is an outage of whole days.
+type lostTime struct {
+	from, until day
+	given       *amount // at the ledger's prices; nil until the fee is invoiced
+}
+
+func (l *lostTime) hoursFrom(d day) int64 {
+	return max(int64(l.until.inBerlin().Sub(max(d, l.from).inBerlin())/time.Hour), 0)
+}
+
+func (l *lostTime) worth(c *charge) amount {
+	return c.exact * amount(l.hoursFrom(l.from)) / amount(24*(c.end-c.begin)/oneDay)
+}
+
 // creditLostHours issues a note for each outage that waits for an invoiced fee.
 func (a *account) creditLostHours(c *charge) {
-	for _, hours := range c.lostHours {
-		worth := c.exact * amount(hours) / amount(24*(c.end-c.begin)/oneDay)
+	for _, l := range c.outages {
+		if l.given != nil {
+			continue
+		}
+		worth := l.worth(c)
 		if c.net() {
 			worth += worth * amount(c.rate) / hundred
 		}
-		if sum := min(a.share(worth, 1, 1, false), c.left, c.debt.creditable()); sum > 0 {
+		sum := max(min(a.share(worth, 1, 1, false), c.left, c.debt.creditable()), 0)
+		if sum > 0 {
 			a.creditNote(c.debt, map[*charge]amount{c: sum})
 		}
+		if c.net() {
+			sum -= a.taxIn(sum, c.rate)
+		}
+		l.given = &sum
 	}
-	c.lostHours = nil
+}
+
+// compensatedFrom is the compensation for a fee's days from one on.
+func (a *account) compensatedFrom(c *charge, first day) (sum amount) {
+	for _, l := range c.outages {
+		given := a.share(l.worth(c), 1, 1, false)
+		if l.given != nil {
+			given = *l.given
+		}
+		sum += a.share(given, l.hoursFrom(first), l.hoursFrom(l.from), false)
+	}
+	return sum
 }

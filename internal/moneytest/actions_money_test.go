@@ -125,7 +125,10 @@ func creditInvoice(t *turn) string {
 		return ""
 	}
 	sum := t.upTo(d.creditable())
-	t.post("/v1/invoices/"+d.id+"/credit-notes", object{"amount": sum, "reason": "outage"}, nil)
+	if !t.try("/v1/invoices/"+d.id+"/credit-notes", object{"amount": sum, "reason": "outage"}, nil) {
+		t.same("a refused note reaches value that was carried away", t.reachesCarried(t.spread(d, sum)), true)
+		return fmt.Sprintf("try to credit %s of %s in vain", sum, d)
+	}
 	t.creditNote(d, t.spread(d, sum))
 	return fmt.Sprintf("credit %s of %s", sum, d)
 }

@@ -51,6 +51,8 @@ type account struct {
 	refundNotes map[*debt]*paper // while charges are booked: refunds that arrive together share a note
 
 	earned map[string]amount // by the parts of bundles, by service
+
+	carriedLines []*charge // invoiced, and carried away by a change that is not booked
 }
 
 // debt is something that is or was owed.
@@ -99,7 +101,7 @@ func (a *account) owed() (sum amount) {
 
 // payable is the free credit without gifts, as far as money came in.
 func (a *account) payable() amount {
-	return a.floor(max(min(a.balance-max(a.taxToAdd(), 0)-a.gifts, a.cash), 0))
+	return a.floor(max(min(a.balance-max(a.taxToAdd(), 0)-a.gifts-a.forfeit(), a.cash), 0))
 }
 
 // spend debits a charge. Gifts are spent before money.
@@ -311,4 +313,5 @@ func (a *account) collect() {
 		a.settle() // a plan change's refund and new fee arrive together
 	}
 	a.written = nil
+	a.debitReused()
 }

@@ -69,14 +69,14 @@ func (s *service) change(p *plan, deal *promotion) {
 		switch {
 		case f.refund != nil && f.refund.terms.cancel == none:
 			if c := s.chargeAgain(f); c != nil {
-				carried += c.value
+				carried += s.carryAway(f, c, c.begin)
 			}
 		case slices.Contains(kept, f) && f.paid.end <= begins:
 			f.over, runOn = true, append(runOn, f)
 		case slices.Contains(kept, f):
-			carried += f.worth(f.paid, today)
+			carried += s.carryAway(f, f.paid, today)
 		case s.accrues(f) && f.proration == none:
-			carried += f.worth(s.chargeFee(f, f.due()), today)
+			carried += s.carryAway(f, s.chargeFee(f, f.due()), today)
 		default:
 			s.chargeUsedDays(f, at)
 			s.refundFee(f, today)

@@ -119,7 +119,7 @@ func (s *service) refundFee(f *runningFee, from instant) *charge {
 	}
 	value := f.worth(paid, from)
 	c := &charge{kind: refund, plan: f.plan, terms: paid.terms, part: paid.part, value: value, exact: -min(value, paid.exact),
-		begin: from, end: paid.end, from: s.owner.today, until: paid.until, reduces: paid}
+		begin: from, end: paid.end, from: s.owner.today, until: paid.until, reduces: paid, of: f}
 	if s.withheld += value + c.exact; c.exact != 0 {
 		s.write(c)
 	}

@@ -46,7 +46,9 @@ type charge struct {
 	billed amount // with tax
 	left   amount // with tax, after what has been given back
 
-	lostHours []int64 // of each outage that is to be credited with the fee's invoice
+	outages []*lostTime
+	of      *runningFee // of a refund
+	carried amount      // the part of exact that a change of plan has carried away
 
 	mostTax *amount // that a refund gives back, if a rounding line has taken some of this line's tax
 }

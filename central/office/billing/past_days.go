@@ -7,7 +7,9 @@ import (
 	"time"
 
 	"meridian/central/office/internal/timeline"
+	"meridian/central/office/internal/valuedate"
 	"meridian/central/office/invoices"
+	"meridian/central/office/jobs"
 	"meridian/central/office/projection"
 	"meridian/central/store"
 	"meridian/internal/money"
@@ -43,26 +45,28 @@ func pastCredits(overcharges []timeline.Overcharge) map[string]lineCredits {
 	return out
 }
 
+// withTax returns the credit of a line with the line's tax.
+func (all lineCredits) withTax(v *invoices.Invoice, n int) money.Amount {
+	c, l := all[n], &v.Lines[n-1]
+	if c == nil || l.Amount <= 0 {
+		return 0
+	}
+	return invoices.Spread(l.Net+l.Tax, []money.Amount{c.amount, l.Exact - c.amount}, v.Currency.MinorUnit())[0]
+}
+
 // limit adds the tax to an invoice's credits, and leaves no more than is left of each line. refunds are those that
 // the region has yet to make.
 func (all lineCredits) limit(ctx context.Context, tx store.Tx, v *invoices.Invoice, refunds lineCredits) error {
-	withTax := func(credits lineCredits, n int) money.Amount {
-		c, l := credits[n], &v.Lines[n-1]
-		if c == nil || l.Amount <= 0 {
-			return 0
-		}
-		return invoices.Spread(l.Net+l.Tax, []money.Amount{c.amount, l.Exact - c.amount}, v.Currency.MinorUnit())[0]
-	}
 	most := v.Creditable()
 	for n := range refunds {
-		most -= withTax(refunds, n)
+		most -= refunds.withTax(v, n)
 	}
 	for _, n := range slices.Backward(slices.Sorted(maps.Keys(all))) {
 		left, err := invoices.LineLeft(ctx, tx, v, n)
 		if err != nil {
 			return err
 		}
-		amount := min(withTax(all, n), left-withTax(refunds, n), most)
+		amount := min(all.withTax(v, n), left-refunds.withTax(v, n), most)
 		if amount <= 0 {
 			delete(all, n)
 			continue
@@ -129,7 +133,7 @@ func (s *Service) CreditPastDays(
 }
 
 // creditOvercharges issues a note for each invoice that has some. If one is on no invoice yet, it invoices the account
-// and finds them again.
+// and finds them again. The late fees of those invoices are then reviewed.
 func (s *Service) creditOvercharges(
 	ctx context.Context, tx store.Tx, account string,
 	find func() ([]timeline.Overcharge, error), reason func(context.Context, *timeline.Period) string,
@@ -147,6 +151,9 @@ func (s *Service) creditOvercharges(
 		}
 	}
 	return s.eachPastCredit(ctx, tx, pastCredits(found), nil, func(v *invoices.Invoice, credits lineCredits) error {
+		if _, err := s.env.Jobs.Enqueue(ctx, tx, jobs.Request{Kind: valuedate.ReviewJob, Args: v.Account}); err != nil {
+			return err
+		}
 		return s.issueForDays(ctx, tx, v, credits, web.Plain(reason(s.inLanguage(ctx, v.Language), found[0].Period)))
 	})
 }

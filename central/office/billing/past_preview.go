@@ -23,20 +23,28 @@ import (
 func (s *Service) PastDaysEffect(
 	ctx context.Context, tx store.Tx, sub *accounts.Subscription, at time.Time, closing []care.PreviewLine,
 ) (total money.Amount, _ error) {
+	total, _, err := s.PastDaysByInvoice(ctx, tx, sub, at, closing)
+	return total, err
+}
+
+// PastDaysByInvoice is PastDaysEffect. It also returns how much each invoice is reduced, with the end's refunds.
+func (s *Service) PastDaysByInvoice(
+	ctx context.Context, tx store.Tx, sub *accounts.Subscription, at time.Time, closing []care.PreviewLine,
+) (total money.Amount, byInvoice map[string]money.Amount, _ error) {
 	if at.IsZero() {
-		return 0, nil
+		return 0, nil, nil
 	}
 	periods, err := s.periodsAfterEnd(ctx, tx, sub, closing)
 	if err != nil {
-		return 0, err
+		return 0, nil, err
 	}
 	if slices.ContainsFunc(periods, func(p *timeline.Period) bool { return p.Disputed && p.Until.After(at) }) {
-		return 0, fault.New(fault.Conflict, "date", "", web.Mark("a fee for this time is invoiced, but the region's records lack it"),
+		return 0, nil, fault.New(fault.Conflict, "date", "", web.Mark("a fee for this time is invoiced, but the region's records lack it"),
 			web.Mark("terminate the service today, and issue a credit note for the past days"))
 	}
 	found, err := timeline.Overcharges(periods, at)
 	if err != nil {
-		return 0, err
+		return 0, nil, err
 	}
 	for _, o := range found {
 		if p := o.Period; pastCredits([]timeline.Overcharge{o})[""] != nil {
@@ -44,13 +52,18 @@ func (s *Service) PastDaysEffect(
 		}
 	}
 	refunds := pastCredits(pendingRefunds(periods))
-	err = s.eachPastCredit(ctx, tx, pastCredits(found), refunds, func(_ *invoices.Invoice, credits lineCredits) error {
+	byInvoice = map[string]money.Amount{}
+	err = s.eachPastCredit(ctx, tx, pastCredits(found), refunds, func(v *invoices.Invoice, credits lineCredits) error {
 		for _, c := range credits {
 			total += c.amount
+			byInvoice[v.ID] += c.amount
+		}
+		for n := range refunds[v.ID] {
+			byInvoice[v.ID] += refunds[v.ID].withTax(v, n)
 		}
 		return nil
 	})
-	return total, err
+	return total, byInvoice, err
 }
 
 func pendingRefunds(periods []*timeline.Period) (refunds []timeline.Overcharge) {

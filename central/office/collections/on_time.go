@@ -16,8 +16,8 @@ import (
 	"meridian/internal/web"
 )
 
-// reviewJob credits the late fees of one account that a payment's value date has proved wrong.
-const reviewJob = "collections.late-fees"
+// reviewJob credits the late fees of one account that a payment's value date or a backdated end has proved wrong.
+const reviewJob = valuedate.ReviewJob
 
 // reviewRetry is how long the review waits for the series of credit notes to be confirmed.
 const reviewRetry = 10 * time.Minute
@@ -59,53 +59,92 @@ func (s *Service) reviewFees(ctx context.Context, tx store.Tx, job *jobs.Job, p 
 		_, err := s.env.Jobs.Enqueue(ctx, tx, again)
 		return err
 	}
+	return s.eachWrongFee(ctx, tx, account, time.Time{}, nil, func(note *invoices.Invoice) error {
+		return s.invoices.Issue(ctx, tx, []*invoices.Invoice{note})
+	})
+}
+
+// LateFeesEffect returns the late fees that will be taken back when an end as of an earlier instant credits some
+// amounts, which are given by invoice.
+func (s *Service) LateFeesEffect(
+	ctx context.Context, tx store.Tx, account string, asOf time.Time, credits map[string]money.Amount,
+) (sum money.Amount, _ error) {
+	err := s.eachWrongFee(ctx, tx, account, asOf, credits, func(note *invoices.Invoice) error {
+		sum -= note.Total
+		return nil
+	})
+	return sum, err
+}
+
+// eachWrongFee calls do with the credit note for each of an account's late fees after an instant that is too high.
+func (s *Service) eachWrongFee(
+	ctx context.Context, tx store.Tx, account string, after time.Time, expected map[string]money.Amount,
+	do func(note *invoices.Invoice) error,
+) error {
+	fees, err := db.Rows[takenStep](ctx, tx, "read late fees", `SELECT invoice, step, at, amount, detail FROM collection_steps
+		WHERE account = $1 AND action = 'late_fee' AND detail <> '' AND at > $2 ORDER BY at, detail`, account, after)
+	if len(fees) == 0 {
+		return err
+	}
 	r, err := s.rules(ctx, tx)
 	if err != nil {
 		return err
 	}
 	found, err := s.load(ctx, tx, r, []string{account})
-	if err != nil || len(found) == 0 {
-		return err
-	}
-	fees, err := db.Rows[takenStep](ctx, tx, "read late fees", `SELECT invoice, step, at, amount, detail FROM collection_steps
-		WHERE account = $1 AND action = 'late_fee' AND detail <> '' ORDER BY at, detail`, account)
-	if err != nil {
+	if len(found) == 0 {
 		return err
 	}
 	for _, fee := range fees {
-		if err := s.reviewFee(ctx, tx, found[0].policy, fee); err != nil {
+		note, err := s.reviewFee(ctx, tx, found[0].policy, fee, expected)
+		if err != nil {
+			return err
+		}
+		if note == nil {
+			continue
+		}
+		if err := do(note); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// reviewFee credits what a fee exceeds the one that a payment booked on its value date would have left.
-func (s *Service) reviewFee(ctx context.Context, tx store.Tx, policy *CollectionPolicy, fee takenStep) error {
+// reviewFee prices a fee as if payments and terminations had been entered on time. It returns the credit note for the
+// difference, or nil.
+func (s *Service) reviewFee(
+	ctx context.Context, tx store.Tx, policy *CollectionPolicy, fee takenStep, expected map[string]money.Amount,
+) (note *invoices.Invoice, _ error) {
 	v, err := s.invoices.Load(ctx, tx, fee.Invoice)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	lastDay := later(v.Due, invoices.Day(fee.At.In(s.zone)).AddDate(0, 0, -1))
 	late, err := invoices.LatenessAt(ctx, tx, v, fee.At, lastDay, fee.Detail)
-	if err != nil || late.Paid <= 0 {
-		return err
+	if err != nil {
+		return nil, err
+	}
+	ended, err := invoices.EndedBefore(ctx, tx, v, fee.At, expected)
+	if err != nil {
+		return nil, err
+	}
+	if late.Paid <= 0 && ended <= 0 {
+		return note, nil
 	}
 	charged, err := s.invoices.Load(ctx, tx, fee.Detail)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	right := policy.feeAgain(fee, late.Open-late.Paid, v.Currency)
+	right := policy.feeAgain(fee, late.Open-max(late.Paid, 0)-ended, v.Currency)
 	excess := min(charged.Total-charged.Credited-right, charged.Creditable())
 	if excess <= 0 {
-		return nil
+		return note, nil
 	}
-	reason := lang.Of(v.Language).Text("", web.Mark("The payment arrived in time:")) + " " + v.Number
-	note, err := invoices.CreditNote(ctx, tx, charged, invoices.Credit{Reason: reason, Amount: excess})
-	if err != nil {
-		return err
+	why := web.Mark("The payment arrived in time:")
+	if ended > 0 {
+		why = web.Mark("The service had already ended:")
 	}
-	return s.invoices.Issue(ctx, tx, []*invoices.Invoice{note})
+	reason := lang.Of(v.Language).Text("", why) + " " + v.Number
+	return invoices.CreditNote(ctx, tx, charged, invoices.Credit{Reason: reason, Amount: excess})
 }
 
 // feeAgain prices a step that was taken for another overdue amount. p is nil without an active policy.

@@ -78,7 +78,11 @@ func (s *Service) buildCredit(ctx context.Context, tx store.Tx, user access.Prin
 	if err != nil {
 		return nil, err
 	}
-	return CreditNote(ctx, tx, v, credit)
+	note, err := CreditNote(ctx, tx, v, credit)
+	if err != nil {
+		return nil, err
+	}
+	return note, s.checkCarried(ctx, tx, note)
 }
 
 func (s *Service) previewCredit(ctx context.Context, tx store.Tx, c *api.Call, in CreditNoteRequest) (InvoiceDetail, error) {

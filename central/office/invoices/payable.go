@@ -6,6 +6,7 @@ import (
 
 	"meridian/central/observe"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/timeline"
 	"meridian/central/orders"
 	"meridian/central/payments"
 	"meridian/central/store"
@@ -43,6 +44,7 @@ const cashFlows = `SELECT account, 'payment' AS kind, at, amount, gift, amount -
 
 // Payable returns how much of an account's free balance can be paid out. That is at most the money that came in and has
 // not gone out, and leaves out unspent goodwill and vouchers, and the part of refunds that is about to be debited again.
+// It also keeps back the refunds of a pause that leaving would charge again.
 func (s *Service) Payable(ctx context.Context, tx store.Tx, account string, free money.Amount) (money.Amount, error) {
 	accounts := []string{account}
 	flows, err := db.Rows[flow](ctx, tx, "read an account's money", `SELECT kind, at, amount, gift, cash FROM (`+cashFlows+`
@@ -52,6 +54,11 @@ func (s *Service) Payable(ctx context.Context, tx store.Tx, account string, free
 	if err != nil {
 		return 0, err
 	}
+	forfeit, err := timeline.Forfeit(ctx, tx, s.env, account)
+	if err != nil {
+		return 0, err
+	}
+	free -= forfeit
 	gifts, cash := unspent(flows)
 	refunds, err := s.planRefunds(ctx, tx, accounts, func(string, *Refund, *Line) {})
 	for _, a := range refunds.excess {

@@ -34,6 +34,8 @@ func Register(env *feature.Env, c *customers.Service) *Service {
 	c.Hold(customers.Holder{Name: "invoices", Export: s.export, Merge: mergeCustomers})
 	env.Core.Changes.Subscribe(s.observe)
 	env.Core.Changes.Subscribe(s.noteTransfers)
+	env.Core.Changes.Subscribe(s.watchChanges)
+	env.Jobs.Register(jobs.Kind{Name: reusedJob, Run: jobs.Steps(s.debitReused)})
 	if env.Core.Imports != nil {
 		env.Core.Imports.OpenDebts = s.openImported
 	}

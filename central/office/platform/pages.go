@@ -80,6 +80,8 @@ func title(ctx context.Context, kind string) string {
 		return web.T(ctx, "Issue a final invoice")
 	case "collections.late-fees":
 		return web.T(ctx, "Review of late fees")
+	case "invoices.reused-credits":
+		return web.T(ctx, "Credited days that count towards the new plan")
 	case "billing.credits":
 		return web.T(ctx, "Issue credit notes for refunds")
 	case "projection.rebuild":

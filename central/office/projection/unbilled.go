@@ -174,6 +174,8 @@ func resetCharges(ctx context.Context, tx store.Tx) (more bool, err error) {
 }
 
 // FeesSince lists a subscription's fees that cover time after an instant, and its refunds, oldest first.
+//
+// Deprecated: these rows lack versions and carried amounts. The office reads periods from the ledger instead.
 func FeesSince(ctx context.Context, tx store.Tx, account, subscription string, at time.Time) ([]Unbilled, error) {
 	return db.Rows[Unbilled](ctx, tx, "read recent fees",
 		`SELECT account, day, subscription, kind, offering, component, currency,

@@ -106,7 +106,11 @@ func (s *Service) step(ctx context.Context, tx store.Tx, t *Termination) error {
 			return err
 		}
 	}
-	if t.Final = standing.Final(); !t.Final && t.AsOf == nil {
+	credits, err := s.owesCredits(ctx, tx, t, services)
+	if err != nil {
+		return err
+	}
+	if t.Final = standing.Final(); !t.Final && !credits {
 		return s.settle(ctx, tx, t, services, false)
 	}
 	t.State = Invoicing
@@ -143,7 +147,12 @@ func (s *Service) confirm(ctx context.Context, tx store.Tx, t *Termination, serv
 // settle invoices what is unbilled, which may later include damaged equipment, and finds what is left to do.
 func (s *Service) settle(ctx context.Context, tx store.Tx, t *Termination, services []EndedService, held bool) (err error) {
 	var refund money.Amount
-	credits := t.AsOf != nil && t.State == Invoicing
+	credits := false
+	if t.State == Invoicing {
+		if credits, err = s.owesCredits(ctx, tx, t, services); err != nil {
+			return err
+		}
+	}
 	switch {
 	case !t.Final && !credits:
 		t.Waiting = ""

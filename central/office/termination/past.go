@@ -10,7 +10,6 @@ import (
 	"meridian/central/office/care"
 	"meridian/central/store"
 	"meridian/internal/feed"
-	"meridian/internal/money"
 )
 
 // countPastDays holds the credit of a termination in the past against the user's limit, because it is booked later.
@@ -30,21 +29,39 @@ func (s *Service) countPastDays(ctx context.Context, tx store.Tx, subs []account
 	return nil
 }
 
-// creditsOf returns what a service's end credits for the days after an earlier last day, and the compensation for
-// outages that comes with its next invoice.
-func (s *Service) creditsOf(
-	ctx context.Context, sub *accounts.Subscription, asOf time.Time, closing []care.PreviewLine,
-) (pastDays, outages money.Amount, _ error) {
-	err := s.env.DB.View(ctx, "termination.past", func(ctx context.Context, tx store.Tx) (err error) {
-		if pastDays, err = s.billing.PastDaysEffect(ctx, tx, sub, asOf, closing); err != nil {
+func (s *Service) creditPastDays(ctx context.Context, tx store.Tx, t *Termination, services []EndedService) error {
+	if t.AsOf != nil {
+		if err := s.billing.CreditPastDays(ctx, tx, t.Account, subscriptionsOf(services), *t.AsOf); err != nil {
 			return err
 		}
-		outages, err = s.billing.PendingCreditsEffect(ctx, tx, sub, closing)
-		return err
+	}
+	return s.eachEnded(ctx, tx, services, func(sub *accounts.Subscription) error {
+		return s.billing.CreditSpentRefunds(ctx, tx, sub, t.RequestedAt)
 	})
-	return pastDays, outages, err
 }
 
-func (s *Service) creditPastDays(ctx context.Context, tx store.Tx, t *Termination, services []EndedService) error {
-	return s.billing.CreditPastDays(ctx, tx, t.Account, subscriptionsOf(services), *t.AsOf)
+// owesCredits reports whether a termination whose services have ended may have credit notes to issue.
+func (s *Service) owesCredits(ctx context.Context, tx store.Tx, t *Termination, services []EndedService) (bool, error) {
+	owes := t.AsOf != nil
+	err := s.eachEnded(ctx, tx, services, func(sub *accounts.Subscription) error {
+		spent, err := s.billing.SpentRefunds(ctx, tx, sub, t.RequestedAt, nil)
+		owes = owes || spent > 0
+		return err
+	})
+	return owes, err
+}
+
+func (s *Service) eachEnded(
+	ctx context.Context, tx store.Tx, services []EndedService, do func(*accounts.Subscription) error,
+) error {
+	for _, id := range subscriptionsOf(services) {
+		sub, err := s.env.Core.Accounts.Subscription(ctx, tx, "subscription", id)
+		if err != nil {
+			return err
+		}
+		if err := do(&sub); err != nil {
+			return err
+		}
+	}
+	return nil
 }

@@ -12,6 +12,7 @@ import (
 	"meridian/central/office/care"
 	"meridian/central/office/db"
 	"meridian/central/office/equipment"
+	"meridian/central/office/internal/timeline"
 	"meridian/central/office/invoices"
 	"meridian/central/payments"
 	"meridian/central/store"
@@ -27,10 +28,15 @@ type funds struct {
 }
 
 func (s *Service) fundsOf(ctx context.Context, tx store.Tx, account string, change money.Amount) (f funds, err error) {
-	if f.Balance, err = s.env.Core.Payments.BalanceTx(ctx, tx, account); err == nil {
-		f.change = change
-		f.payable, err = s.env.Core.Payments.PayableAfterTx(ctx, tx, account, change)
+	if f.Balance, err = s.env.Core.Payments.BalanceTx(ctx, tx, account); err != nil {
+		return f, err
 	}
+	withheld, err := timeline.Forfeit(ctx, tx, s.env, account) // the change of a final settlement includes it
+	if err != nil {
+		return f, err
+	}
+	f.change = change
+	f.payable, err = s.env.Core.Payments.PayableAfterTx(ctx, tx, account, change+withheld)
 	return f, err
 }
 
@@ -131,6 +137,7 @@ func (s *Service) quote(
 		when = at.UTC().Format(time.RFC3339)
 	}
 	var change money.Amount
+	var credits []expectedCredits
 	for i := range subs {
 		var quote care.Preview
 		target := web.URL(web.Path("/v1/subscriptions", subs[i].ID, "order-preview"), "action", string(feed.ActionTerminate), "at", when)
@@ -150,18 +157,23 @@ func (s *Service) quote(
 		if subs[i].ID == free {
 			fee = ExitFee{}
 		}
-		credit, waiting, err := s.creditsOf(ctx, &subs[i], past, quote.Lines)
+		credit, err := s.creditsOf(ctx, &subs[i], past, quote.Lines)
 		if err != nil {
 			return Preview{}, err
 		}
+		credits = append(credits, credit)
 		feesUntil, _ := money.Parse(quote.FeesUntil) // absent if there are none
-		change, quoted.Exact = change+credit+waiting-total-feesUntil-fee.Amount, quoted.Exact && quote.Exact
+		change, quoted.Exact = change-total-feesUntil-fee.Amount, quoted.Exact && quote.Exact
 		quoted.Services = append(quoted.Services,
 			PreviewService{subs[i].ID, subs[i].Login, quote.Plan.Name, (-total).String(), quote.FeesUntil, unlessZero(fee.Amount), fee.FreeFrom,
-				!slices.Contains(subscriptions, subs[i].ID), unlessZero(credit)})
+				!slices.Contains(subscriptions, subs[i].ID), unlessZero(credit.pastDays)})
 	}
 	return store.Read(ctx, s.env.DB, "termination.preview", func(ctx context.Context, tx store.Tx) (Preview, error) {
-		return s.withAccount(ctx, tx, quoted, subs[0].Account, change)
+		credited, err := s.withCredits(ctx, tx, subs[0].Account, past, change, credits)
+		if err != nil {
+			return Preview{}, err
+		}
+		return s.withAccount(ctx, tx, quoted, subs[0].Account, credited)
 	})
 }
 

@@ -10,6 +10,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/office/billing"
+	"meridian/central/office/collections"
 	"meridian/central/office/customers"
 	"meridian/central/office/equipment"
 	"meridian/central/office/events"
@@ -80,6 +81,9 @@ func (t Termination) event(kind events.Kind) events.Event {
 
 // Service runs terminations.
 type Service struct {
+	// Collections tells a preview which late fees a backdated end takes back. It may be nil.
+	Collections *collections.Service
+
 	env      *feature.Env
 	people   *customers.Service
 	billing  *billing.Service

@@ -2,10 +2,14 @@ package timeline
 
 import (
 	"cmp"
+	"context"
 	"math"
 	"slices"
 	"time"
 
+	"meridian/central/office/db"
+	"meridian/central/office/feature"
+	"meridian/central/store"
 	"meridian/internal/contract"
 	"meridian/internal/money"
 	"meridian/internal/tariff"
@@ -94,7 +98,10 @@ func (p *Period) forfeitAt(periods []*Period, at int64) (money.Amount, error) {
 	if contract.Refundable(p.Fee) || e.Cut.Refunded == 0 || at < e.Cut.At || at <= e.From || at >= e.Until {
 		return 0, nil
 	}
-	resumed := func(later *Period) bool { return later.entry.From >= e.Cut.At && later.entry.From <= at }
+	resumed := func(later *Period) bool { // or, below feature level 8, the refund was for a change of plan
+		follows := later.Component == p.Component || later.Plan.ID != p.Plan.ID
+		return follows && later.entry.From >= e.Cut.At && later.entry.From <= at
+	}
 	if slices.ContainsFunc(periods[slices.Index(periods, p)+1:], resumed) {
 		return 0, nil
 	}
@@ -103,14 +110,29 @@ func (p *Period) forfeitAt(periods []*Period, at int64) (money.Amount, error) {
 	return max(value-e.Cut.Carried, 0), err
 }
 
-// Forfeit returns how much of its refunds a running service would be charged again if it ended at an instant.
-func Forfeit(periods []*Period, at time.Time) (sum money.Amount, _ error) {
-	for _, p := range periods {
-		amount, err := p.forfeitAt(periods, at.Unix())
-		if err != nil {
-			return 0, err
+// Forfeit returns how much of their refunds an account's services would be charged again if they ended now.
+func Forfeit(ctx context.Context, tx store.Tx, env *feature.Env, account string) (sum money.Amount, _ error) {
+	running, err := db.Values[string](ctx, tx, "list an account's running services",
+		`SELECT id FROM published.subscriptions WHERE account = $1 AND NOT terminated`, account)
+	if len(running) == 0 {
+		return 0, err
+	}
+	past, err := Past(ctx, tx, env, running)
+	if err != nil {
+		return 0, err
+	}
+	for _, periods := range past {
+		now := env.Now().Unix()
+		for _, p := range periods { // the region's clock may be ahead
+			now = max(now, p.entry.From+1, p.entry.Cut.BookedAt)
 		}
-		sum += amount
+		for _, p := range periods {
+			amount, err := p.forfeitAt(periods, now)
+			if err != nil {
+				return 0, err
+			}
+			sum += amount
+		}
 	}
 	return sum, nil
 }

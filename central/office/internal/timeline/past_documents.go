@@ -92,7 +92,9 @@ func (s *pastService) attachLines(p *Period, part tariff.Portion) {
 			l.explained, part.Amount = l.explained+amount, part.Amount-amount
 			p.Lines = append(p.Lines, PeriodLine{
 				Part: part.Name, Amount: amount, Invoice: l.Invoice, Number: l.Number, N: l.N, IssuedOn: l.IssueDate,
-				First: l.PeriodFrom, Last: l.PeriodTo, Net: fractionOf(l.Net, int64(amount), int64(l.Exact)), NetPrice: l.NetPrice,
+				First: l.PeriodFrom, Last: l.PeriodTo, NetPrice: l.NetPrice,
+				Net:   fractionOf(l.Net, int64(amount), int64(l.Exact)),
+				Gross: fractionOf(l.Net+l.Tax, int64(amount), int64(l.Exact)),
 			})
 		}
 		first, last = first.AddDate(0, 0, -1), last.AddDate(0, 0, 1) // a line has the zone of the plan's newest version
@@ -162,10 +164,11 @@ func (s *pastService) attachCredit(periods []*Period, note *pastLine) {
 	if line.NetPrice {
 		amount = -note.Net
 	}
-	nets := Apportion(-note.Net, weights)
+	nets, grosses := Apportion(-note.Net, weights), Apportion(-note.Net-note.Tax, weights)
 	for k, part := range Apportion(amount, weights) {
 		r := Reduction{Day: note.IssueDate, Amount: part, Net: nets[k], Lost: lost}
 		r.Note, r.Number, r.Part = note.Invoice, note.Number, note.Component
+		r.line, r.gross = periods[k].correctedBy(note), grosses[k]
 		periods[k].addCredit(r, days)
 	}
 }

@@ -67,7 +67,7 @@ type PeriodLine struct {
 	N               int          // from 1
 	IssuedOn        time.Time    // a date
 	First, Last     time.Time    // the dates that the line prints
-	Net             money.Amount // Amount without tax
+	Net, Gross      money.Amount // Amount without tax, and with it
 	NetPrice        bool
 }
 
@@ -95,6 +95,9 @@ type Reduction struct {
 	Part         string       // as in PeriodLine
 	Net          money.Amount // Amount without tax
 	Lost         uptime.Spans // the time without service, if it compensates for an outage
+
+	line  *PeriodLine // that it reduces; nil for the line of an earlier period
+	gross money.Amount
 }
 
 // Reduced adds up the period's reductions of one kind.

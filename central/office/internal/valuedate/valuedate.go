@@ -54,3 +54,7 @@ func Record(ctx context.Context, tx store.Tx, env *feature.Env, dates ...Date) (
 		paid, claims, days, open, env.Now())
 	return paid, err
 }
+
+// ReviewJob is the job with which collections checks an account's late fees after something was entered late. Its
+// argument is the account's id.
+const ReviewJob = "collections.late-fees"

@@ -205,6 +205,9 @@ func changePlanFlow(r *console.Request, o *status.Overview, s *status.Service) f
 					paragraph(web.T(r, "The period that is already paid keeps running, so the new plan's fee is first charged on {date}.",
 						web.Date(r, p.Cost.NextFeeAt)))),
 				when(len(s.Plan.Parts) > 0 && r.Query("part") == "", web.Notice(web.Warn, "", bundles.Leaving(r, s.Plan.Parts, p.Cost.Plan.ID))),
+				when(p.ChargedAgain != "", paragraph(web.T(r,
+					"Days that were already credited count towards the new plan, so a debit note charges {amount} again.",
+					web.Money(r, p.ChargedAgain, p.Cost.Currency)))),
 				when(s.Barred, paragraph(web.T(r, "The service is barred. The new plan is charged when the bar is lifted."))))
 		},
 		done: func(made *sales.Change) error {

@@ -1,0 +1,105 @@
+package timeline
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"meridian/central/office/feature"
+	"meridian/central/store"
+	"meridian/internal/contract"
+	"meridian/internal/money"
+	"meridian/internal/rating"
+	"meridian/internal/tariff"
+)
+
+// creditable returns what is left of one of the period's invoiced lines after its credits and the money that was
+// carried away, with tax. It is negative if those overlap, and not ok if none of the line's money was carried away.
+func (p *Period) creditable(l *PeriodLine) (left money.Amount, ok bool) {
+	carried := p.entry.Cut.Carried - p.entry.Counted
+	if carried <= 0 || l.Invoice == "" {
+		return 0, false
+	}
+	paid := p.Plan.Split(p.Component, 0, p.Paid)
+	for i, part := range p.Plan.Split(p.Component, 0, carried) {
+		if part.Name == l.Part {
+			left = l.Gross - p.Plan.Currency.Round(fractionOf(l.Gross, int64(part.Amount), int64(paid[i].Amount)))
+		}
+	}
+	for i := range p.Reductions {
+		if r := &p.Reductions[i]; r.line == l {
+			left -= r.gross
+		}
+	}
+	return p.Plan.Currency.Round(left), true
+}
+
+// Reused returns how much of a line was carried away although credit notes had given it back, with tax. Rounding alone
+// can make that one minor unit, which does not count.
+func (p *Period) Reused(l *PeriodLine) money.Amount {
+	if left, _ := p.creditable(l); -left > p.Plan.Currency.MinorUnit() {
+		return -left
+	}
+	return 0
+}
+
+// CutAt returns when the region refunded the period's unused days or carried them away.
+func (p *Period) CutAt() time.Time { return time.Unix(p.entry.Cut.BookedAt, 0) }
+
+// stillPays reports whether money that was carried away from the period has yet to pay for days after an instant.
+func (p *Period) stillPays(periods []*Period, at time.Time) bool {
+	unspent := min(p.entry.Cut.Carried, p.Paid-p.entry.Cut.Refunded)
+	for _, later := range periods {
+		for _, s := range later.Sources {
+			if s.Period == p && !later.Stop.After(at) {
+				unspent -= s.Amount
+			}
+		}
+	}
+	return unspent > 0
+}
+
+// ReusedByChange returns the sum that Reused will have after a change of plan at an instant.
+func ReusedByChange(
+	ctx context.Context, tx store.Tx, env *feature.Env, subscription string, x *contract.Position,
+	to *tariff.Offering, at time.Time,
+) (sum money.Amount, _ error) {
+	from := x.Plan.At(x.Now)
+	if from.ID == to.ID {
+		return 0, nil
+	}
+	prices, err := rating.Compile(to, rating.Env{NoTables: true})
+	if err != nil {
+		return 0, fmt.Errorf("compile offering %s: %w", to.ID, err)
+	}
+	closing, err := contract.Change(from, &contract.Plan{Offering: to, Rating: prices}, x.State.Clone(), nil, at.Unix())
+	if err != nil {
+		return 0, err
+	}
+	periods, err := PastAfter(ctx, tx, env, subscription, from, closing)
+	for _, p := range periods {
+		for i := 0; i < len(p.Lines) && p.Pending(Carried) > 0; i++ {
+			sum += p.Reused(&p.Lines[i])
+		}
+	}
+	return sum, err
+}
+
+// CreditLimit returns the most that can be credited of an invoice's line, with tax. There is such a limit only while
+// money that was carried away from the line has yet to pay for later days.
+func CreditLimit(periods []*Period, invoice string, line int, now time.Time) (most money.Amount, limited bool) {
+	for _, p := range periods {
+		for i := range p.Lines {
+			l := &p.Lines[i]
+			if l.Invoice != invoice || l.N != line {
+				continue
+			}
+			if left, ok := p.creditable(l); ok && p.stillPays(periods, now) {
+				most, limited = most+max(left, 0), true
+			} else {
+				most += l.Gross
+			}
+		}
+	}
+	return most, limited
+}

@@ -1,0 +1,174 @@
+package moneytest
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+// givenBackCases are customers whose services began on 10 April. A day costs 1.20 on "unused", "home" and "arrears",
+// 0.60 on "half" and 2.40 on "double". Only "unused" and "double" refund unused days.
+type givenBackCases struct{ outageCases }
+
+func TestNoDayIsGivenBackOrChargedTwice(t *testing.T) {
+	t.Parallel()
+	w := givenBackCases{outageCases{newOutageWorld(t), map[string]*customer{}}}
+	w.sell()
+	w.moveTo(april(12, 9, 0))
+	w.pauseAndChange()
+	w.moveTo(april(16, 9, 0))
+	w.backdatedEnds()
+	w.waitingCredits()
+	w.carriedValue()
+	w.handovers()
+	w.lapsedPlan()
+	w.moveTo(april(18, 9, 0))
+	w.newHolders()
+	w.verify()
+}
+
+func (w givenBackCases) sell() {
+	const refundable = monthlyFee + ", cancel: unused"
+	for id, fee := range map[string]string{
+		"unused": refundable, "arrears": monthlyFee + ", due: arrears", "half": strings.Replace(monthlyFee, "36", "18", 1),
+		"double": strings.Replace(refundable, "36", "72", 1), "daily": "price: 2.00, every: day",
+		"mixed": refundable + "}, {name: tv, anchor: calendar, " + monthlyFee,
+	} {
+		w.post("/v1/offerings", outagePlan(id, fee))
+	}
+	w.post("/v1/offerings", outagePlan("extra", monthlyFee)+"requires: [daily]\n")
+	w.post("/v1/collections/calendar", object{"weekend": []string{}, "holidays": []string{}, "from_hour": 0, "until_hour": 24})
+	w.post("/v1/collections/policies", object{"class": "standard", "active": true, "minimum": "0",
+		"steps": []object{{"days": 2, "action": "late_fee", "fee": "5.00"}}})
+	for plan, ids := range map[string]string{
+		"unused": "outage paused late waiting", "arrears": "accruing", "mixed": "mixed",
+		"home": "kept holiday run-on carried credited", "": "next prepaid",
+	} {
+		for id := range strings.FieldsSeq(ids) {
+			c := &customer{client: w.client(), site: w.sandbox, t: w.t, id: id}
+			if w.of[id] = c; plan != "" {
+				c.connect(plan)
+				continue
+			}
+			c.post("/v1/customers", object{"id": id, "kind": "individual", "name": id}, nil)
+			c.post("/v1/accounts", object{"id": id, "customer": id, "currency": "EUR"}, nil)
+		}
+	}
+	w.post("/v1/accounts/next/credit-limit", object{"amount": "1000"})
+	w.post("/v1/accounts/late/billing-profile", object{"term_days": 1})
+	c := w.of["prepaid"]
+	c.pay("27.20", "") // one day of the plan, and the add-on's month
+	for _, sale := range [][2]string{{"prepaid", "daily"}, {"extra", "extra"}} {
+		c.do("/v1/subscriptions", object{"id": sale[0], "account": c.id, "home": mainRegion, "login": sale[0],
+			"password": "secret", "offering": sale[1]}, nil)
+	}
+	for id := range strings.FieldsSeq("outage late carried credited") {
+		w.of[id].bill()
+	}
+	w.of["late"].pay("2.40", "")
+	w.of["holiday"].pay("30.00", "")
+	w.of["credited"].creditInvoice()
+}
+
+// changeService previews a change and makes it.
+func (c *customer) changeService(request object) (shown changePreview) {
+	request["subscription"] = c.id
+	c.post("/v1/service-changes/preview", request, &shown)
+	c.do("/v1/service-changes", request, nil)
+	return shown
+}
+
+type changePreview struct {
+	Termination  struct{ Debt amount }
+	ChargedAgain amount `json:"charged_again"`
+}
+
+// leaveOwing ends the service, and wants the preview and the account to have a debt.
+func (c *customer) leaveOwing(lastDay, debt string) {
+	c.t.Helper()
+	shown := c.changeService(object{"process": "termination", "reason": "moving", "date": lastDay})
+	c.want("the previewed debt of "+c.id, shown.Termination.Debt, debt)
+	c.want("the debt of "+c.id, -c.balance(c.id), debt)
+}
+
+func (c *customer) wantRefused(path string, request object, words string) {
+	c.t.Helper()
+	c.want("an earlier error", c.err, "<nil>")
+	c.post(path, request, nil)
+	if !strings.Contains(fmt.Sprint(c.err), words) {
+		c.t.Errorf("%s of %s: %v, want a refusal with %q", path, c.id, c.err, words)
+	}
+	c.err = nil
+}
+
+func (w givenBackCases) pauseAndChange() {
+	for id, until := range map[string]string{"paused": "2028-04-15", "kept": "2028-04-15", "holiday": "2028-04-25"} {
+		w.post("/v1/subscriptions/"+id+"/pauses", object{"from": "2028-04-13", "until": until})
+	}
+	w.of["run-on"].changeService(object{"process": "plan_change", "offering": "half", "date": "now"})
+	w.of["carried"].changeService(object{"process": "plan_change", "offering": "double"})
+
+	c := w.of["credited"]
+	shown := c.changeService(object{"process": "plan_change", "offering": "double"})
+	c.want("19 credited days that are carried over", []amount{shown.ChargedAgain, c.newest("debit_note").Total}, "[22.80 22.80]")
+	c.want("19 days of the new plan", c.balance(c.id), "-45.60")
+}
+
+func (w givenBackCases) backdatedEnds() {
+	c := w.of["outage"]
+	c.lose(april(11, 0, 0), april(14, 0, 0))
+	c.leaveOwing("2028-04-11", "1.20") // two days, of which one was lost
+	note := c.newest("credit_note")
+	c.want("the note for the other days", []any{note.Total, note.From, note.To}, "[-3.60 2028-04-14 2028-04-16]")
+
+	w.of["paused"].leaveOwing("2028-04-11", "2.40")
+	w.of["kept"].leaveOwing("2028-04-11", "22.80") // on time it would have been 25.20, but nothing is charged again
+
+	c = w.of["late"]
+	c.want("with the late fee", c.balance(c.id), "-27.80")
+	c.leaveOwing("2028-04-11", "0.00")
+}
+
+func (w givenBackCases) waitingCredits() {
+	for id, end := range map[string][2]string{"waiting": {"now", "6.00"}, "accruing": {"2028-04-13", "3.60"}} {
+		w.of[id].lose(april(13, 0, 0), april(15, 0, 0))
+		w.of[id].leaveOwing(end[0], end[1])
+	}
+}
+
+func (w givenBackCases) carriedValue() {
+	c := w.of["carried"]
+	notes := "/v1/invoices/" + c.invoice.ID + "/credit-notes"
+	c.wantRefused(notes, object{"reason": "sorry"}, "at most 2.40")
+	c.want("a day that both plans have paid", c.lose(april(13, 0, 0), april(14, 0, 0)).Totals, "[{-2.40}]")
+	c.want("the old plan's half", c.credited(), "[1.20]")
+	c.do(notes, object{"reason": "sorry", "amount": "2.40"}, nil)
+	c.want("and the days before the change", c.credited(), "[2.40 1.20]")
+
+	c = w.of["holiday"] // of the refund of 21.60, leaving would charge 15 days again
+	c.want("the balance, and what is payable", []amount{c.balance(c.id), c.payable(c.id)}, "[26.40 8.40]")
+}
+
+func (w givenBackCases) handovers() {
+	request := object{"process": "handover", "customer": "next", "account": "next", "password": "secret12"}
+	for id, words := range map[string]string{"holiday": "is paused", "carried": "earlier plan", "mixed": "cannot all begin"} {
+		request["subscription"] = id
+		w.of[id].wantRefused("/v1/service-changes/preview", request, words)
+		w.of[id].wantRefused("/v1/service-changes", request, words)
+	}
+	w.of["run-on"].changeService(request)
+}
+
+func (w givenBackCases) newHolders() {
+	c := w.of["next"]
+	c.want("both holders", []amount{c.balance("run-on"), c.balance(c.id)}, "[-25.20 0.00]")
+	c.lose(april(17, 0, 0), april(18, 0, 0))
+	c.want("goodwill for an inherited day", []amount{c.balance(c.id), c.payable(c.id)}, "[0.60 0.00]")
+}
+
+// lapsedPlan ends a plan that has lived on its add-on's refund. The end charges 18.00 of that again.
+func (w givenBackCases) lapsedPlan() {
+	c := w.of["prepaid"]
+	c.want("the refund of 24.00, less six days", c.balance(c.id), "12.00")
+	c.leaveOwing("now", "0.00")
+}

@@ -1,0 +1,66 @@
+package moneytest
+
+import "slices"
+
+// This file states how credits, refunds and carried days of one fee keep clear of each other.
+
+// forfeit is what leaving would charge again of the refunds that the centre has booked. It is not paid out.
+func (a *account) forfeit() (sum amount) {
+	for i, r := range a.history {
+		if r.kind != refund || r.terms.cancel != none || r.end <= a.now {
+			continue
+		}
+		running := slices.ContainsFunc(a.services, func(s *service) bool { return s.id == r.service })
+		resumed := slices.ContainsFunc(a.history[i:], func(c *charge) bool {
+			return c.kind == fee && c.service == r.service && c.part == r.part
+		})
+		if running && !resumed {
+			sum += max(r.of.worth(r, r.of.dayStart(a.now))-r.value-r.exact, 0)
+		}
+	}
+	return sum
+}
+
+// carryAway returns the value of a fee's days from an instant on. What credit notes have returned of it is owed again.
+func (s *service) carryAway(f *runningFee, paid *charge, from instant) amount {
+	value := f.worth(paid, from)
+	money := charge{plan: paid.plan, exact: max(value-paid.value+paid.exact, 0)}
+	lines, parts := []*charge{paid}, []*charge{&money}
+	if money.divide(); paid.parts != nil {
+		lines, parts = paid.parts, money.parts
+	}
+	for i, line := range lines {
+		if line.carried = parts[i].exact; line.debt != nil {
+			s.owner.carriedLines = append(s.owner.carriedLines, line)
+		}
+	}
+	return value
+}
+
+// uncarried is what is left of an invoiced line without the money that was carried away, with tax.
+func (a *account) uncarried(line *charge) amount {
+	if line.carried == 0 {
+		return line.left
+	}
+	return line.left - a.share(line.billed, int64(line.carried/a.coin), int64(line.exact/a.coin), false)
+}
+
+// debitReused issues a debit note for each line of which more was carried away than was left, beyond rounding.
+func (a *account) debitReused() {
+	for _, line := range a.carriedLines {
+		if sum := -a.uncarried(line); sum > a.coin {
+			a.debitNote(sum, line.rate, a.today+termDays)
+		}
+	}
+	a.carriedLines = nil
+}
+
+// reachesCarried reports whether a credit note would return money that was carried away. It may then be refused.
+func (a *account) reachesCarried(amounts map[*charge]amount) bool {
+	for line, sum := range amounts {
+		if line.carried > 0 && sum > a.uncarried(line)-a.coin {
+			return true
+		}
+	}
+	return false
+}
