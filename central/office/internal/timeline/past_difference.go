@@ -32,7 +32,7 @@ func Overcharges(periods []*Period, lastSecond time.Time) (out []Overcharge, _ e
 	at := lastSecond.Unix()
 	var total money.Amount
 	for _, p := range slices.Backward(periods) {
-		kept, err := p.keptAt(at)
+		kept, err := p.keptAt(periods, at)
 		if err != nil {
 			return nil, err
 		}
@@ -55,40 +55,18 @@ func Overcharges(periods []*Period, lastSecond time.Time) (out []Overcharge, _ e
 }
 
 // keptAt returns the money that the period would have cost, had the contract been cancelled at an instant.
-func (p *Period) keptAt(at int64) (money.Amount, error) {
+func (p *Period) keptAt(periods []*Period, at int64) (money.Amount, error) {
 	e := &p.entry
 	switch {
 	case p.Origin != Charged || e.From > at:
 		return 0, nil
+	case p.Fee.Due == tariff.Arrears:
+		return p.keptInArrears(periods, at)
 	case e.Until <= at || e.Cut.At != 0 && e.Cut.At <= at:
 		return p.Paid - e.Cut.Refunded, nil
-	case p.Fee.Due == tariff.Arrears:
-		value, err := p.arrearsAt(at)
-		return max(value-e.Counted, 0), err
 	}
 	unused, err := p.Plan.Unused(p.Fee, p.Value, e.From, e.Until, at)
 	return max(p.Paid-unused, 0), err
-}
-
-// arrearsAt returns the value that a period in arrears would have had. Without proration it is charged to its end.
-func (p *Period) arrearsAt(at int64) (money.Amount, error) {
-	e := &p.entry
-	if !contract.Prorates(p.Fee) {
-		if e.Of == 0 {
-			return p.Value, nil
-		}
-		at = p.days.End()
-	}
-	charged := cmp.Or(e.Days, p.days.Count(e.From, e.Until), 1)
-	used, of := p.days.Count(e.From, at), cmp.Or(e.Of, p.days.Length())
-	listed, err := p.Plan.Prorate(p.Fee.Price, charged, of)
-	if err != nil {
-		return 0, err
-	}
-	if listed == p.Value { // so that it is rounded once
-		return p.Plan.Prorate(p.Fee.Price, used, of)
-	}
-	return p.Plan.Prorate(p.Value, used, charged)
 }
 
 // forfeitAt returns what an end at an instant charges again of the period's refund. That happens while a fee that is not

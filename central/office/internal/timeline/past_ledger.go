@@ -8,6 +8,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/internal/contract"
 	"meridian/internal/feed"
+	"meridian/internal/journal"
 	"meridian/internal/money"
 	"meridian/internal/tariff"
 )
@@ -22,6 +23,7 @@ func (s *pastService) periods(plans pastPlans) ([]*Period, error) {
 	if len(out) > 0 {
 		byIndex[feed.NoPeriod] = out[0]
 	}
+	booked := s.bookingTimes()
 	anchors := map[[2]string]int64{}             // of fees in arrears, by offering and component
 	ends := map[int64]bool{s.elsewhere.At: true} // the instants at which periods were cut
 	off := discountsByFee(s.entries)
@@ -45,6 +47,7 @@ func (s *pastService) periods(plans pastPlans) ([]*Period, error) {
 				anchors[key] = e.From
 			}
 			p.Day, p.days = p.Date(p.Until), plan.DaysOf(p.Fee, anchors[key], e.From)
+			p.bookedAt = booked[[2]int64{e.From, e.Until}]
 		}
 		if ends[e.From] {
 			p.start = p.days.Floor(e.From)
@@ -55,6 +58,18 @@ func (s *pastService) periods(plans pastPlans) ([]*Period, error) {
 		out = append(out, p)
 	}
 	return out, nil
+}
+
+// bookingTimes returns when the fees were charged, by their start and end.
+func (s *pastService) bookingTimes() map[[2]int64]int64 {
+	times := map[[2]int64]int64{}
+	for i := range s.entries {
+		e := &s.entries[i]
+		if from, err := journal.PeriodOf(e.Ref); err == nil && e.Kind.Fee() {
+			times[[2]int64{from, from + e.Quantity}] = time.UnixMicro(e.At).Unix()
+		}
+	}
+	return times
 }
 
 func newPeriod(plan *pastPlan, e feed.Period) *Period {

@@ -49,6 +49,8 @@ type Period struct {
 	entry feed.Period
 	days  contract.FeeDays
 	start int64 // From, or the start of its day if that day was taken over from another period
+
+	bookedAt int64 // of a fee in arrears that the ledger has
 }
 
 // CarriedValue is the value of unused days, with the period that had first paid for them.
