@@ -24,7 +24,7 @@ func (s *service) chargedAgain(ctx context.Context, d draft) (string, error) {
 			return "", err
 		}
 		at := cmp.Or(d.at, s.Now())
-		to, err := s.Core.Catalog.SoldAtTx(ctx, tx, d.Offering, at.Unix())
+		to, err := timeline.OnSale(ctx, tx, d.Offering, at)
 		if err != nil {
 			return "", err
 		}

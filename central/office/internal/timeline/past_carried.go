@@ -2,14 +2,12 @@ package timeline
 
 import (
 	"context"
-	"fmt"
 	"time"
 
 	"meridian/central/office/feature"
 	"meridian/central/store"
 	"meridian/internal/contract"
 	"meridian/internal/money"
-	"meridian/internal/rating"
 	"meridian/internal/tariff"
 )
 
@@ -68,11 +66,11 @@ func ReusedByChange(
 	if from.ID == to.ID {
 		return 0, nil
 	}
-	prices, err := rating.Compile(to, rating.Env{NoTables: true})
+	next, err := new(Catalog).Compile(to)
 	if err != nil {
-		return 0, fmt.Errorf("compile offering %s: %w", to.ID, err)
+		return 0, err
 	}
-	closing, err := contract.Change(from, &contract.Plan{Offering: to, Rating: prices}, x.State.Clone(), nil, at.Unix())
+	closing, err := contract.Change(from, next, x.State.Clone(), nil, at.Unix())
 	if err != nil {
 		return 0, err
 	}

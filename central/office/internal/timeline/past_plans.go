@@ -1,70 +1,57 @@
 package timeline
 
 import (
+	"cmp"
 	"context"
-	"fmt"
-	"maps"
-	"slices"
 	"time"
 
-	"meridian/central/catalog"
-	"meridian/central/office/db"
 	"meridian/central/store"
 	"meridian/internal/contract"
-	"meridian/internal/rating"
+	"meridian/internal/tariff"
 	"meridian/internal/zones"
 )
 
-// pastPlans has the versions of some offerings by id, oldest first.
-type pastPlans map[string][]*pastPlan
+// pastPlans has the versions that have charged some services.
+type pastPlans struct {
+	catalog *Catalog
+	found   map[*tariff.Offering]*pastPlan
+}
 
-// pastPlan is a version, which is compiled when it is first needed.
+// pastPlan is a version with its time zone.
 type pastPlan struct {
 	contract.Plan
 	zone *time.Location
 }
 
+func newPastPlans(c *Catalog) pastPlans { return pastPlans{c, map[*tariff.Offering]*pastPlan{}} }
+
 func readPastPlans(ctx context.Context, tx store.Tx, services []pastService) (pastPlans, error) {
-	plans := pastPlans{}
+	var ids []string
 	for i := range services {
-		plans[services[i].Offering] = nil
+		ids = append(ids, services[i].Offering)
 		for k := range services[i].charged {
-			plans[services[i].charged[k].Offering] = nil
+			ids = append(ids, services[i].charged[k].Offering)
 		}
 	}
-	rows, err := db.Rows[struct{ Body, Names string }](ctx, tx, "read the plans of past periods", `SELECT body, names
-		FROM published.offerings WHERE id = ANY($1::TEXT[]) ORDER BY id, version`, slices.Sorted(maps.Keys(plans)))
-	if err != nil {
-		return nil, err
-	}
-	for _, row := range rows {
-		o, err := catalog.Decode(row.Body, row.Names)
-		if err != nil {
-			return nil, err
-		}
-		plans[o.ID] = append(plans[o.ID], &pastPlan{Plan: contract.Plan{Offering: &o}})
-	}
-	return plans, nil
+	plans := newPastPlans(&Catalog{})
+	return plans, plans.catalog.read(ctx, tx, ids)
 }
 
 // find returns a version. In place of an unknown one it takes the version that was on sale at an instant. It returns nil
 // for an unknown offering, which a restore of the database can leave.
-func (all pastPlans) find(id string, version uint32, at int64) (found *pastPlan, err error) {
-	for _, p := range all[id] {
-		if p.Version == version {
-			found = p
-			break
-		}
-		if found == nil || p.ValidFrom <= at {
-			found = p
-		}
+func (all pastPlans) find(id string, version uint32, at int64) (*pastPlan, error) {
+	o := cmp.Or(all.catalog.Version(id, version), tariff.OnSale(all.catalog.Versions(id), at))
+	if o == nil || all.found[o] != nil {
+		return all.found[o], nil
 	}
-	if found == nil || found.zone != nil {
-		return found, nil
+	plan, err := all.catalog.Compile(o)
+	if err != nil {
+		return nil, err
 	}
-	if found.Rating, err = rating.Compile(found.Offering, rating.Env{NoTables: true}); err != nil {
-		return nil, fmt.Errorf("compile offering %s: %w", id, err)
+	zone, err := zones.Load(o.TZData, o.Zone)
+	if err != nil {
+		return nil, err
 	}
-	found.zone, err = zones.Load(found.TZData, found.Zone)
-	return found, err
+	all.found[o] = &pastPlan{*plan, zone}
+	return all.found[o], nil
 }

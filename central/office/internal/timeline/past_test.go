@@ -103,13 +103,13 @@ func monthlyFees() (fees []tariff.Recurring) {
 func TestABackdatedEndCostsWhatATimelyOneDoes(t *testing.T) {
 	for _, first := range monthlyFees() {
 		for _, next := range monthlyFees() {
-			plans := pastPlans{}
+			plans := newPastPlans(&Catalog{versions: map[string][]*tariff.Offering{}})
 			add := func(id string, fee tariff.Recurring, price money.Amount) {
 				fee.Price = price * money.Micro
 				o := &tariff.Offering{ID: id, Version: 1, Currency: "EUR", Zone: "UTC", Recurring: []tariff.Recurring{fee}}
 				o.Name, o.Service, o.Overrun = id, "internet", tariff.Owed
 				o.Profile = tariff.Profile{SessionLimit: 1, InterimSeconds: 60}
-				plans[id] = []*pastPlan{{Plan: contract.Plan{Offering: o}}}
+				plans.catalog.versions[id] = []*tariff.Offering{o}
 			}
 			add("first", first, 40)
 			add("cheaper", next, 17)
