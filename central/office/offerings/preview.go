@@ -10,9 +10,10 @@ import (
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/fault"
-	"meridian/central/ledger"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/offerings/replay"
 	"meridian/central/store"
+	"meridian/internal/journal"
 	"meridian/internal/money"
 	"meridian/internal/rating"
 	"meridian/internal/tariff"
@@ -21,11 +22,10 @@ import (
 
 // Limits of previews.
 const (
-	defaultSample     = 200
-	maxPreviews       = 2         // at once on one server; others wait
-	maxWork           = 1_000_000 // ledger entries read and events rated for one preview; the sample ends there
-	maxAccountEntries = 50_000    // an account with more is left out
-	maxAccountEvents  = 250_000   // likewise
+	defaultSample    = 200
+	maxPreviews      = 2         // at once on one server; others wait
+	maxWork          = 1_000_000 // ledger entries read and events rated for one preview; the sample ends there
+	maxAccountEvents = 250_000   // an account with more is left out
 )
 
 // PreviewRequest asks what a draft would have cost the subscribers of a published offering.
@@ -110,16 +110,8 @@ func (s *service) prepare(ctx context.Context, tx store.Tx, in *PreviewRequest) 
 		return nil, fault.Bad("plan", in.Plan, fmt.Sprintf("the plan is in %s and the draft is in %s", currency,
 			r.draft.Currency), "choose a plan in the draft's currency")
 	}
-	for _, o := range append([]tariff.Offering{r.draft}, r.plan...) {
-		for i := range o.Usage {
-			if u := &o.Usage[i]; u.Table != "" && r.tables[u.TableKey()] == nil {
-				if r.tables[u.TableKey()], err = s.table(ctx, tx, u); err != nil {
-					return nil, err
-				}
-			}
-		}
-	}
-	return r, nil
+	used := Versioned{Versions: append([]tariff.Offering{r.draft}, r.plan...)}
+	return r, used.LoadTables(ctx, tx, s.env, r.tables)
 }
 
 // table reads the version of a shared table that a component names, or the newest for a draft's component.
@@ -154,17 +146,23 @@ func (s *service) compare(ctx context.Context, user access.Principal, r *replaye
 		}
 		account := members[:n]
 		members = members[n:]
-		records, err := store.Read(ctx, s.env.DB, "offerings.entries", func(ctx context.Context, tx store.Tx) ([]ledger.Record, error) {
-			return s.env.DB.Ledger(tx).EntriesOf(ctx, account[0].Account, r.warmUp().UnixMicro(), r.until.UnixMicro(), maxAccountEntries+1)
+		var entries []*journal.Entry
+		var complete bool
+		err := s.env.DB.View(ctx, "offerings.entries", func(ctx context.Context, tx store.Tx) (err error) {
+			entries, complete, err = replay.Read(ctx, s.env.DB.Ledger(tx), account[0].Account, r.warmUp(), r.until)
+			return err
 		})
 		if err != nil {
 			return out, false, err
 		}
-		h, err := r.read(account, records)
+		h, err := r.read(account, entries)
 		if err != nil {
 			return out, false, err
 		}
-		if work += len(records) + h.size(); len(records) > maxAccountEntries || h.size() > maxAccountEvents {
+		if !complete {
+			work += replay.MaxEntries
+		}
+		if work += len(entries) + h.size(); !complete || h.size() > maxAccountEvents {
 			out.TooLarge, active = out.TooLarge+n, true
 			continue
 		}

@@ -3,10 +3,9 @@ package offerings
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
-	"meridian/central/ledger"
+	"meridian/central/office/internal/offerings/replay"
 	"meridian/central/usage"
 	"meridian/internal/journal"
 	"meridian/internal/money"
@@ -17,11 +16,8 @@ import (
 
 // subscriber is a subscription in a preview's sample.
 type subscriber struct {
-	ID, Account, Birthday string
-	Promotion             string   // that was sold with the plan
-	Since                 int64    // the start of tenure in Unix seconds, or 0
-	Joined                int64    // when it got the plan, Unix microseconds
-	Holds                 []string // the account's other offerings
+	replay.Subscriber
+	Joined int64 // when it got the plan, Unix microseconds
 }
 
 // member is a subscriber and what the month comes to for them.
@@ -108,15 +104,14 @@ func (r *replayer) backdated() []tariff.Offering {
 }
 
 // read sums what the members were charged by the plan in the month, and collects their usage.
-func (r *replayer) read(members []*member, records []ledger.Record) (h history, err error) {
+func (r *replayer) read(members []*member, entries []*journal.Entry) (h history, err error) {
 	byID := map[string]*member{}
 	for _, m := range members {
 		byID[m.ID] = m
 	}
-	undone, records := ledger.Undone(records)
-	for i := 0; i < len(records) && h.size() <= maxAccountEvents; i++ {
-		e := records[i].Entry
-		if e == nil || byID[e.Subscription] == nil || undone[e.Session] {
+	for i := 0; i < len(entries) && h.size() <= maxAccountEvents; i++ {
+		e := entries[i]
+		if byID[e.Subscription] == nil {
 			continue
 		}
 		m, inMonth := byID[e.Subscription], e.At >= r.from.UnixMicro()
@@ -171,11 +166,10 @@ func (r *replayer) noteUsage(h *history, m *member, e *journal.Entry, inMonth bo
 }
 
 func appendEvents(to []trial.Event, events []usage.Event, line int) []trial.Event {
-	for _, x := range events {
-		to = append(to, trial.Event{
-			Line: line, Subscription: x.Subscription, Offering: x.Offering, Usage: x.Usage, Session: x.Session, Start: x.Start, End: x.End,
-			Quantity: x.Quantity, Destination: x.Destination, Zone: x.Zone, Weight: x.Weight,
-		})
+	for i := range events {
+		e := replay.Event(&events[i])
+		e.Line = line
+		to = append(to, e)
 	}
 	return to
 }
@@ -192,9 +186,10 @@ func (r *replayer) replay(
 		return nil, nil, fmt.Errorf("prepare the preview: %w", err)
 	}
 	costs, failed = map[string]money.Amount{}, map[string]bool{}
-	for _, e := range r.events(members, g, used) {
-		results, err := t.Rate("", []trial.Event{e}, "")
-		if err != nil && (e.Line == 1 || e.Event != "") {
+	subscribers, used := g.apply(members, used)
+	for step := range replay.Run(t, subscribers, used, r.until.Add(-time.Second)) {
+		e, results := step.Event, step.Results
+		if step.Err != nil && (e.Line == 1 || e.Event != "") {
 			failed[e.Subscription] = true
 		}
 		for i := range results {
@@ -212,33 +207,21 @@ func (r *replayer) replay(
 	return costs, failed, nil
 }
 
-// events puts the members' usage between their activations and the end of the month.
-func (r *replayer) events(members []*member, g guess, used []trial.Event) (out []trial.Event) {
-	text := func(at int64) string { return time.Unix(at, 0).UTC().Format(time.RFC3339) }
-	var ends []trial.Event
+// apply returns the members to whom the guess applies, and their usage from then on.
+func (g guess) apply(members []*member, used []trial.Event) (subscribers []replay.Subscriber, events []trial.Event) {
 	starts := map[string]string{}
 	for _, m := range members {
-		start := g.start(m)
-		if start == 0 {
-			continue
+		if start := g.start(m); start != 0 {
+			s := m.Subscriber
+			s.Start = time.Unix(start, 0)
+			starts[m.ID] = replay.Stamp(s.Start)
+			subscribers = append(subscribers, s)
 		}
-		e := trial.Event{
-			Subscription: m.ID, Account: m.Account, Event: "activate", Start: text(start),
-			Holds: strings.Join(m.Holds, " "), Promotion: m.Promotion,
-		}
-		if m.Since != 0 {
-			e.Since = text(m.Since)
-		}
-		if m.Birthday != "" {
-			e.Born = "2000-" + m.Birthday // a leap year
-		}
-		out, starts[m.ID] = append(out, e), e.Start
-		ends = append(ends, trial.Event{Subscription: m.ID, Event: "renew", Start: text(r.until.Unix() - 1)})
 	}
 	for _, e := range used {
 		if start := starts[e.Subscription]; start != "" && (e.Line == 1 || e.Start >= start) {
-			out = append(out, e)
+			events = append(events, e)
 		}
 	}
-	return append(out, ends...)
+	return subscribers, events
 }

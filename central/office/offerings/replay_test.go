@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"meridian/central/ledger"
+	"meridian/central/office/internal/offerings/replay"
 	"meridian/internal/journal"
 	"meridian/internal/money"
 	"meridian/internal/rating"
@@ -15,7 +15,7 @@ const byVolume = `{id: plan, name: Plan, currency: EUR, service: internet, profi
   reservation: {quota: 10MB, ttl: 600s}, usage: [{name: data, unit: bytes, rates: [{price: 1 per GB}]}]`
 
 // alwaysOn returns March 2026 of a subscriber who used 100 MB every hour since February, charged at perHour.
-func alwaysOn(t testing.TB, draft string, perHour money.Amount) (*replayer, []ledger.Record) {
+func alwaysOn(t testing.TB, draft string, perHour money.Amount) (*replayer, []*journal.Entry) {
 	t.Helper()
 	plan, problems := parse(byVolume + "}")
 	drafted, more := parse(draft)
@@ -27,22 +27,23 @@ func alwaysOn(t testing.TB, draft string, perHour money.Amount) (*replayer, []le
 		plan: []tariff.Offering{plan}, draft: drafted, from: time.Date(2026, 3, 1, 0, 0, 0, 0, time.UTC),
 		until: time.Date(2026, 4, 1, 0, 0, 0, 0, time.UTC),
 	}
-	var records []ledger.Record
+	var records []*journal.Entry
 	for at := r.warmUp(); at.Before(r.until); at = at.Add(time.Hour) {
 		end := at.Add(time.Hour - time.Second)
 		records = append(records,
-			ledger.Record{Entry: &journal.Entry{At: end.UnixMicro(), Kind: journal.KindUsage, Subscription: "s",
+			&journal.Entry{At: end.UnixMicro(), Kind: journal.KindUsage, Subscription: "s",
 				Usage: &journal.UsageRecord{
 					From: at.Unix(), To: end.Unix(), Seconds: 3599, OutOctets: 100e6, Offering: "plan", OfferingVersion: 1,
 					Slices: []rating.Slice{{Quantity: 100e6, Amount: perHour}},
-				}}})
+				}})
 	}
 	return r, records
 }
 
-func priced(t testing.TB, r *replayer, records []ledger.Record) *member {
+func priced(t testing.TB, r *replayer, records []*journal.Entry) *member {
 	t.Helper()
-	members := []*member{{subscriber: subscriber{ID: "s", Account: "a", Joined: time.Date(2025, 6, 20, 0, 0, 0, 0, time.UTC).UnixMicro()}}}
+	members := []*member{{subscriber: subscriber{Subscriber: replay.Subscriber{ID: "s", Account: "a"},
+		Joined: time.Date(2025, 6, 20, 0, 0, 0, 0, time.UTC).UnixMicro()}}}
 	h, err := r.read(members, records)
 	if err == nil {
 		err = r.price(members, &h)

@@ -28,7 +28,7 @@ type engine struct {
 	billing  *billing.Forecaster
 	metered  bool // usage matters to one of the plans
 	compiled map[planKey]*plan
-	tooLarge map[string]bool // accounts with more than maxEntries
+	tooLarge map[string]bool // accounts with more than replay.MaxEntries
 }
 
 func (s *service) newEngine(ctx context.Context, tx store.Tx, terms ForecastTerms) (*engine, error) {

@@ -13,6 +13,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/internal/addons"
 	"meridian/central/office/internal/mass"
+	"meridian/central/office/internal/offerings/replay"
 	"meridian/central/office/sales"
 	"meridian/central/store"
 	"meridian/internal/contract"
@@ -39,7 +40,7 @@ func (e *engine) load(ctx context.Context, tx store.Tx, ids []string, chosen map
 	if err := store.ByKey(ctx, tx); err != nil {
 		return nil, err
 	}
-	for held := 0; len(list) < len(ids) && held < maxEntries; {
+	for held := 0; len(list) < len(ids) && held < replay.MaxEntries; {
 		id := ids[len(list)]
 		x := &subject{row: row{Subscription: id, Chosen: chosen[id]}}
 		for _, step := range []func(context.Context, store.Tx, *subject) error{e.loadContract, e.loadBuyer, e.loadSample} {

@@ -5,13 +5,12 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"meridian/central/fault"
-	"meridian/central/ledger"
 	"meridian/central/office/calendar"
 	"meridian/central/office/internal/charges"
+	"meridian/central/office/internal/offerings/replay"
 	"meridian/central/office/projection"
 	"meridian/central/store"
 	"meridian/central/usage"
@@ -19,9 +18,6 @@ import (
 	"meridian/internal/tariff"
 	"meridian/internal/trial"
 )
-
-// maxEntries bounds the ledger entries that are read of one account.
-const maxEntries = 50_000
 
 // sample is a service's usage in some whole months up to last midnight. Without months, the usage is unknown.
 type sample struct {
@@ -53,17 +49,19 @@ func (e *engine) loadSample(ctx context.Context, tx store.Tx, x *subject) error 
 		return nil
 	}
 	s.from = calendar.AddMonths(s.until, -s.months)
-	records, err := e.DB.Ledger(tx).EntriesOf(ctx, x.Account, s.from.UnixMicro(), e.now.UnixMicro()+1, maxEntries+1)
-	if archived := fault.Is(err, fault.Conflict); archived || len(records) > maxEntries {
-		e.tooLarge[x.Account] = !archived
+	entries, complete, err := replay.Read(ctx, e.DB.Ledger(tx), x.Account, s.from, e.now.Add(time.Microsecond))
+	if archived := fault.Is(err, fault.Conflict); archived {
 		return nil
 	}
 	if err != nil {
 		return err
 	}
-	undone, records := ledger.Undone(records)
-	for _, r := range records {
-		if u := r.Entry; u != nil && u.Kind == journal.KindUsage && u.Subscription == x.Subscription && !undone[u.Session] {
+	if !complete {
+		e.tooLarge[x.Account] = true
+		return nil
+	}
+	for _, u := range entries {
+		if u.Kind == journal.KindUsage && u.Subscription == x.Subscription {
 			s.records = append(s.records, u)
 		}
 	}
@@ -83,8 +81,6 @@ func monthsLater(t time.Time, months int, keepWeekday bool) time.Time {
 	}
 	return later.AddDate(0, 0, days)
 }
-
-func stamp(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 
 // repeated returns the sample as a plan would meter it, again and again between two instants. It leaves out the packs and
 // services that the plan does not sell.
@@ -108,9 +104,13 @@ func (e *engine) repeated(s *sample, p *plan, from, until time.Time) (list []tri
 					break
 				}
 				if !at.Before(from) {
-					list = append(list, trial.Event{Usage: u.Usage, Session: fmt.Sprint(u.Session, " ", n), Start: stamp(at),
-						End: stamp(at.Add(end.Sub(start))), Quantity: u.Quantity, Destination: u.Destination,
-						Zone: u.Zone, Weight: u.Weight})
+					event := replay.Event(&u)
+					event.Session = fmt.Sprint(u.Session, " ", n)
+					event.Start, event.End = replay.Stamp(at), replay.Stamp(at.Add(end.Sub(start)))
+					if slices.ContainsFunc(p.Usage, func(c tariff.Usage) bool { return c.Name == u.Usage && p.Stops(&c) }) {
+						event.Event = "debit-max"
+					}
+					list = append(list, event)
 				}
 			}
 		}
@@ -130,21 +130,14 @@ func (e *engine) rateUsage(
 	if lowest = speed(p.Profile.DownBps); !usageMatters(p.Offering) {
 		return nil, lowest, nil
 	}
-	first := trial.Event{Event: "activate", Start: stamp(from), Since: stamp(time.Unix(x.since(), 0)), Promotion: promotion,
-		Holds: strings.Join(x.holds(), " ")}
-	last := trial.Event{Event: "renew", Start: stamp(until)}
-	t := p.trial.Fresh()
-	for _, event := range slices.Concat([]trial.Event{first}, e.repeated(&x.sample, p, from, until), []trial.Event{last}) {
-		if slices.ContainsFunc(p.Usage, func(u tariff.Usage) bool { return u.Name == event.Usage && p.Stops(&u) }) {
-			event.Event = "debit-max"
+	subscriber := replay.Subscriber{ID: x.Subscription, Start: from, Since: x.since(), Promotion: promotion, Holds: x.holds()}
+	t, used := p.trial.Fresh(), e.repeated(&x.sample, p, from, until)
+	for step := range replay.Run(t, []replay.Subscriber{subscriber}, used, until) {
+		if step.Err != nil {
+			return nil, 0, step.Err
 		}
-		event.Subscription = x.Subscription
-		results, err := t.Rate(p.ID, []trial.Event{event}, "")
-		if err != nil {
-			return nil, 0, err
-		}
-		for i := range results {
-			if r := &results[i]; r.Event != "fee" && r.Event != "one-time" {
+		for i := range step.Results {
+			if r := &step.Results[i]; r.Event != "fee" && r.Event != "one-time" {
 				rows, lowest = append(rows, charges.Of(t, p.Offering, p.zone, r)...), min(lowest, p.speedAfter(r))
 			}
 		}
