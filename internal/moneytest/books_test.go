@@ -66,3 +66,56 @@ func TestLeaversStayInTheirEntitysBooks(t *testing.T) {
 	}
 	s.verify()
 }
+
+// Without tax, a year of 366 days costs 1.00 a day. The other plan costs 2.00 a day in January, and 62.00 for February.
+func TestDeferralFollowsThePeriods(t *testing.T) {
+	t.Parallel()
+	s := newSandbox(t, time.Date(2028, time.January, 29, 12, 0, 0, 0, berlin()))
+	s.post("/v1/billing/tax/default", object{"country": "DE", "percent": "19", "code": "STD"})
+	for id, fee := range map[string]string{
+		"year":  "price: 435.54, every: year",
+		"month": "price: 73.78, every: month, anchor: calendar, proration: actual-days",
+		"top":   "price: 147.56, every: month, anchor: calendar, proration: actual-days",
+	} {
+		s.post("/v1/offerings", "{id: "+id+", name: "+id+", currency: EUR, zone: "+zone+
+			", services: [tv], recurring: [{name: fee, tax: STD, "+fee+"}]}")
+	}
+	join := func(id string) *customer {
+		c := &customer{client: s.client(), site: s, t: t, id: id}
+		c.connect("year")
+		return c
+	}
+	change := func(c *customer, plan string) {
+		c.do("/v1/service-changes", object{"process": "plan_change", "subscription": c.id, "offering": plan}, nil)
+	}
+	plain, carried, left, credited := join("plain"), join("carried"), join("left"), join("credited")
+	s.advance(object{"to": "2028-01-30T12:00:00Z"})
+	change(carried, "month")
+	change(left, "month")
+	left.terminate()
+	credited.bill()
+	credited.do("/v1/invoices/"+credited.invoice.ID+"/credit-notes", object{"reason": "half", "amount": "217.77"}, nil)
+	s.advance(object{"to": "2028-02-01T12:00:00Z"})
+	change(carried, "top") // it must not reach back into January
+
+	deferred := func(through string) map[string]amount {
+		var report struct {
+			Items []struct {
+				Customer string
+				Deferred amount
+			}
+		}
+		plain.get("/v1/reports/deferred-revenue?by=customer&from=2028-01-01&through="+through, &report)
+		out := map[string]amount{"left": 0}
+		for _, row := range report.Items {
+			out[row.Customer] = row.Deferred
+		}
+		return out
+	}
+	const january = "map[carried:361.00 credited:181.50 left:0.00 plain:363.00]"
+	plain.want("deferred on 30 January", deferred("2028-01-30"), "map[carried:363.00 credited:182.00 left:2.00 plain:364.00]")
+	plain.want("deferred in January", deferred("2028-01-31"), january)
+	s.post("/v1/books/periods/2028-01/close", object{})
+	plain.want("deferred after the close", deferred("2028-01-31"), january)
+	plain.want("in the books", plain.trialBalanceOf("?from=2028-01-01")["EUR liability/deferred-revenue"], "-905.50")
+}

@@ -12,6 +12,8 @@ const (
 	CustomerTimes = `(SELECT created_at FROM customers)`
 	// Chargebacks holds the reversals of payments.
 	Chargebacks = `(SELECT id, payment, reason, at_us FROM claims WHERE kind = 'chargeback')`
+	// BegunFees holds the ledger's entries that begin a fee in arrears, or carry value to another plan.
+	BegunFees = `(SELECT subscription FROM ledger_entries WHERE kind = 28)`
 	// RegionNames holds every region's name.
 	RegionNames = `(SELECT name FROM regions WHERE name > '')`
 )

@@ -28,6 +28,8 @@ type closedPeriod struct {
 		End      *monthEnd         `json:"month_end,omitempty"` // nil if a release without month-end entries closed it
 		Opening  *monthEnd         `json:"opening,omitempty"`
 		Checks   []periodCheck     `json:"checks,omitempty"`
+
+		ByPeriods bool `json:"by_periods,omitempty"` // see closes.BeforePeriods
 	}
 }
 
@@ -173,6 +175,7 @@ func (s *service) closePeriod(ctx context.Context, tx store.Tx, c *api.Call, in 
 		return out, err
 	}
 	p := closedPeriod{ClosedAt: s.Now().UTC().Truncate(time.Microsecond), ClosedBy: c.User.Login}
+	p.Frozen.ByPeriods = true
 	p.Frozen.Entities = map[string]string{}
 	for _, e := range directory {
 		for _, region := range e.Regions {

@@ -8,6 +8,7 @@ import (
 	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
 	"meridian/central/office/internal/monthend"
+	"meridian/central/office/internal/reports/deferral"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
 	"meridian/internal/journal"
@@ -42,6 +43,8 @@ func balancesReport() definition {
 	}
 }
 
+const deferredName = "deferred-revenue"
+
 func deferredReport() definition {
 	charged := func(rows string, amounts columns) fact {
 		return fact{from: rows + ` AS x` + withSubscription + withTaxRate(chargeTaxBasis()), where: `TRUE`,
@@ -50,19 +53,32 @@ func deferredReport() definition {
 	const until = `(x.period_end AT TIME ZONE coalesce(@plan_zones ->> x.offering, @zone))::DATE`
 	net := `greatest(x.amount - ` + taxOf(`t.rate > 0`) + ` - x.credited, 0)`
 	unearned := `div(` + net + ` * greatest(` + until + ` - @through - 1, 0), greatest(` + until + ` - x.day, 1)::DECIMAL)`
+	untouched := charged(periodEnd().RunningFees(), columns{monthend.Deferred: unearned}).
+		and(`NOT EXISTS (SELECT 1 FROM unnest(@reduced_services) AS d (id) WHERE d.id = x.subscription)`)
+	netShare := `div((x.amount - ` + taxOf(`t.rate > 0`) + `)::DECIMAL * x.unearned::DECIMAL, x.amount::DECIMAL)`
+	reduced := charged(deferral.Rows(`@reduced_fees`),
+		columns{monthend.Deferred: `greatest(` + netShare + `::INT8 - x.credited, 0)`})
 	manual := manualTaxFacts().with(columns{monthend.Accrued: taxOf(`t.rate > 0`)})
 	manual.where = `x.created_at < @end
 		AND NOT EXISTS (SELECT 1 FROM published.invoices AS v WHERE v.id = x.invoice AND v.issue_date <= @through)`
-	return definition{name: "deferred-revenue", title: web.Mark("Deferred revenue and accrued tax"),
+	return definition{name: deferredName, title: web.Mark("Deferred revenue and accrued tax"),
 		text:       web.Mark("At the period's end: fees in advance for later days, without tax, and the tax that was not invoiced yet."),
 		dimensions: "region branch offering", by: "region",
-		facts: []fact{manual, charged(periodEnd().RunningFees(), columns{monthend.Deferred: unearned}),
+		facts: []fact{manual, untouched, reduced,
 			charged(periodEnd().UnbilledCharges(), columns{monthend.Accrued: `x.sign * ` + taxOf(`t.rate > 0`)})},
 		measures: []measure{
 			total(monthend.Deferred, web.Mark("Deferred revenue"), moneyKind),
 			total(monthend.Accrued, web.Mark("Accrued tax"), moneyKind),
 		},
 	}
+}
+
+// addReducedFees adds the parameters of deferredReport.
+func (s *Service) addReducedFees(ctx context.Context, tx store.Tx, p period, known parameters) error {
+	services, fees, err := deferral.Read(ctx, tx, s.env, p.last(), s.midnight(p.end))
+	known["reduced_services"] = texts(services)
+	known["reduced_fees"] = parameter{"JSONB", jsonOf(fees)}
+	return err
 }
 
 // zones has the time zone of each offering.

@@ -134,6 +134,11 @@ func (s *Service) readOnce(ctx context.Context, tx store.Tx, p plan, c catalog, 
 	if err := s.useRollUps(ctx, tx, &p, c, known); err != nil {
 		return nil, nil, err
 	}
+	if p.name == deferredName {
+		if err := s.addReducedFees(ctx, tx, p.period, known); err != nil {
+			return nil, nil, err
+		}
+	}
 	sql, args := known.bind(p.statement(listed != nil))
 	found, err := db.Rows[struct {
 		Total          bool

@@ -1,0 +1,135 @@
+// Package deferral computes the unearned fees of the services for which the daily charges are not enough: those with a
+// refund, a credit note or value that was carried to another plan. It takes their periods from the timeline.
+//
+// Nothing is stored. The report reads these services in its own snapshot, and sums all others in SQL.
+package deferral
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"meridian/central/internal/corerows"
+	"meridian/central/office/db"
+	"meridian/central/office/feature"
+	"meridian/central/office/internal/books/closes"
+	"meridian/central/office/internal/invoices/charged"
+	"meridian/central/office/internal/timeline"
+	"meridian/central/store"
+	"meridian/internal/money"
+)
+
+// batch is how many services' periods are held at a time.
+const batch = 500
+
+// Fee is a charge of which a part is not earned yet. The report takes the tax out, as it does for a daily charge.
+type Fee struct {
+	Account      string         `json:"account"`
+	Subscription string         `json:"subscription"`
+	Offering     string         `json:"offering"`
+	Component    string         `json:"component"`
+	Currency     money.Currency `json:"currency"`
+	Invoice      string         `json:"invoice"`
+	TaxCode      string         `json:"tax_code"`
+	Day          string         `json:"day"`
+	From         time.Time      `json:"period_start"`
+	Until        time.Time      `json:"period_end"`
+
+	Amount   int64 `json:"amount"`   // at the ledger's prices, in micro-units
+	Unearned int64 `json:"unearned"` // the part of Amount for later days
+	Credited int64 `json:"credited"` // what credit notes have returned for those days, without tax
+}
+
+// Rows is a subquery that reads a JSON list of fees, with the columns of a daily charge.
+func Rows(list string) string {
+	return `(SELECT account, subscription, offering, component, currency, invoice, tax_code, day, period_start, period_end,
+			amount, unearned, credited, 'fee'::TEXT AS kind, period_start AS first_at, period_start AS last_at,
+			NULL::INT8 AS line_rate
+		FROM jsonb_to_recordset(` + list + `) AS f (account TEXT, subscription TEXT, offering TEXT, component TEXT,
+			currency TEXT, invoice TEXT, tax_code TEXT, day DATE, period_start TIMESTAMPTZ, period_end TIMESTAMPTZ,
+			amount INT8, unearned INT8, credited INT8))`
+}
+
+// service is one whose periods are needed.
+type service struct {
+	ID, Account string
+	Ended       bool
+	Running     money.Amount // the daily charges of its fees that cover later days
+}
+
+// selectServices lists them for the end of day $1, which is the instant $2, or $3 in Unix microseconds.
+const selectServices = `WITH running AS (SELECT account, subscription, min(day) AS since, sum(amount)::INT8 AS amount
+		FROM ` + charged.Fees + ` AS c WHERE kind = 'fee' AND day <= $1 AND period_end > $2 GROUP BY account, subscription),
+	touched AS (SELECT r.subscription FROM running AS r JOIN ` + charged.Fees + ` AS c
+			ON c.account = r.account AND c.subscription = r.subscription AND c.day >= r.since
+			WHERE c.kind = 'fee_refund' AND c.day <= $1
+		UNION SELECT subscription FROM published.fee_lines WHERE corrects_line > 0 AND issue_date <= $1 AND period_to > $1
+		UNION SELECT o.subscription FROM published.orders AS o WHERE o.action = 'change_offering' AND o.status = 'executed'
+			AND o.subscription IN (SELECT subscription FROM ` + corerows.BegunFees + ` AS b))
+	SELECT s.id, s.account, e.subscription IS NOT NULL AS ended, coalesce(r.amount, 0) AS running
+	FROM touched AS t JOIN published.subscriptions AS s ON s.id = t.subscription
+	LEFT JOIN running AS r ON r.subscription = s.id
+	LEFT JOIN (SELECT DISTINCT subscription FROM published.orders
+		WHERE action = 'terminate' AND status = 'executed' AND done_at < $3) AS e ON e.subscription = s.id
+	WHERE r.subscription IS NOT NULL OR e.subscription IS NULL AND (s.closed_at = 0 OR s.closed_at >= $3)`
+
+// Read returns the services that it answers for at the end of a day, and their fees. end is the following midnight.
+// It answers for none in a month that 0.4.0 has closed, so that the report still agrees with the books.
+func Read(ctx context.Context, tx store.Tx, env *feature.Env, day, end time.Time) (ids []string, _ []Fee, _ error) {
+	fees := []Fee{}
+	frozen, err := closes.BeforePeriods(ctx, tx, day)
+	if err != nil {
+		return nil, nil, err
+	}
+	if frozen {
+		return nil, fees, nil
+	}
+	all, err := db.Rows[service](ctx, tx, "list services with reduced fees", selectServices, day, end, end.UnixMicro())
+	if err != nil {
+		return nil, nil, err
+	}
+	for services := range slices.Chunk(all, batch) {
+		periods, err := timeline.Past(ctx, tx, env, db.Column(services, func(s service) string { return s.ID }))
+		if err != nil {
+			return nil, nil, err
+		}
+		for _, s := range services {
+			booked := slices.DeleteFunc(periods[s.ID], func(p *timeline.Period) bool { return p.Day.After(day) })
+			if s.explainedBy(booked, end) {
+				ids = append(ids, s.ID)
+				fees = append(fees, s.fees(unearned(booked, day, s.Ended))...)
+			}
+		}
+	}
+	return ids, fees, nil
+}
+
+// explainedBy reports whether the periods have all of the service's running fees. They lack those of a lost epoch.
+func (s service) explainedBy(periods []*timeline.Period, end time.Time) bool {
+	var paid money.Amount
+	for _, p := range periods {
+		if p.Until.After(end) {
+			paid += p.Paid
+		}
+	}
+	return paid >= s.Running
+}
+
+// fees divides unearned amounts among the invoice lines that charged them. Days that were paid elsewhere have none.
+func (s service) fees(parts []part) (out []Fee) {
+	for _, x := range parts {
+		p := x.payer
+		weights := db.Column(p.Lines, func(l timeline.PeriodLine) money.Amount { return l.Amount })
+		amounts, credits := timeline.Apportion(x.amount, weights), timeline.Apportion(x.credited, weights)
+		for i, l := range p.Lines {
+			f := Fee{Account: s.Account, Subscription: s.ID, Offering: p.Plan.ID, Component: l.Part, Invoice: l.Invoice,
+				Currency: p.Plan.Currency, Day: p.Day.Format(time.DateOnly), From: p.From, Until: p.Until,
+				Amount: int64(l.Amount), Unearned: int64(amounts[i]), Credited: int64(credits[i])}
+			f.TaxCode, _ = p.Plan.Earning(l.Part)
+			if f.Unearned > 0 {
+				out = append(out, f)
+			}
+		}
+	}
+	return out
+}
