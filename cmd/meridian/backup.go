@@ -247,7 +247,8 @@ func verifyRestored(log *slog.Logger) backup.Verifier {
 			return err
 		}
 		for _, f := range result.Findings {
-			if !f.OK {
+			// I10 and I11 find what customers were charged wrongly, which says nothing about the backup.
+			if !f.OK && f.ID != "I10" && f.ID != "I11" {
 				return exitcode.Check("the restored copy fails check %s: %s", f.ID, f.Detail)
 			}
 		}

@@ -48,9 +48,9 @@ func verifyCommand() *cobra.Command {
 		Long: "Compares the centre's general ledger with the ledgers and live state of the edge nodes, and optionally with a witness\n" +
 			"file of acknowledged accounting requests. It prints one line for each invariant (V1 to V9). If one is violated, its\n" +
 			"line names the first offending record and the exit status is 1. It also checks that the tables of sessions, traffic\n" +
-			"and charges equal the ledgers (P1), that invoices agree with them (I1 to I9), and with the centre's audit key that no\n" +
+			"and charges equal the ledgers (P1), that invoices agree with them (I1 to I11), and with the centre's audit key that no\n" +
 			"row of the audit log was edited or deleted (A1). S1 checks the archive files and the sums that statements start from.\n" +
-			"P2 checks the reports' roll-ups, and H1 the books of hotspot cards. S1, P2, H1 and I1 to I9 are not listed if they pass\n" +
+			"P2 checks the reports' roll-ups, and H1 the books of hotspot cards. S1, P2, H1 and I1 to I11 are not listed if they pass\n" +
 			"with nothing to check.",
 		Example: "  meridian verify --dir .demo\n" +
 			"  meridian verify --store-url postgresql://meridian@127.0.0.1:26257/meridian --edge 127.0.1.1:8090,127.0.1.2:8090 --token-file admin.token --ca ca.crt",

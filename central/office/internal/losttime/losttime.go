@@ -29,7 +29,7 @@ type Credit struct {
 }
 
 // Amounts is a subquery with the amount of each credit.
-const Amounts = `(SELECT account, subscription, outage, currency, given + pending AS amount FROM outage_credits)`
+const Amounts = `(SELECT account, subscription, outage, currency, fixed, given + pending AS amount FROM outage_credits)`
 
 const columns = `account, subscription, outage, currency, lost, fixed, set_off, given, pending, counted, invoices`
 
