@@ -10,7 +10,20 @@ func (c *ctl) subscription() *cobra.Command {
 	create := c.subscribe("subscription create", "user-two")
 	create.Use, create.Short, create.Aliases = "create", "Subscribe an account to an offering", []string{"add"}
 	show := c.show("show [ID]", "Show a subscription", "subscription show --dir .demo --login user000001", 1, "/v1/subscriptions/%s")
-	return group("subscription", "Create, list and find subscriptions", create, c.listSubscriptions(), c.orLogin(show, ownerSubscription))
+	return group("subscription", "Create, list and find subscriptions", create, c.listSubscriptions(), c.orLogin(show, ownerSubscription),
+		c.subscriptionTimeline())
+}
+
+func (c *ctl) subscriptionTimeline() *cobra.Command {
+	cmd := &cobra.Command{
+		Use: "timeline [SUBSCRIPTION_ID]", Short: "Show a service's charged periods, scheduled changes and next bills",
+		Example: examples("ctl subscription timeline --dir .demo --login user000003"),
+	}
+	query := queryFlags(cmd, map[string]string{"periods": "the `number` of newest periods to show (default: 12)"})
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		return c.get(cmd, "/v1/subscriptions/"+url.PathEscape(args[0])+"/timeline?"+query().Encode())
+	}
+	return c.orLogin(cmd, ownerSubscription)
 }
 
 // oldSubscribe does not set cobra's Deprecated, which would print a line that scripts do not expect.
