@@ -1,7 +1,7 @@
 // Package deferral computes the unearned fees of the services for which the daily charges are not enough: those with a
 // refund, a credit note or value that was carried to another plan. It takes their periods from the timeline.
 //
-// Nothing is stored. The report reads these services in its own snapshot, and sums all others in SQL.
+// Nothing is stored. The report loads these services in batches, and sums all others in SQL.
 package deferral
 
 import (
@@ -20,7 +20,7 @@ import (
 )
 
 // batch is how many services' periods are held at a time.
-const batch = 500
+const batch = 200
 
 // Fee is a charge of which a part is not earned yet. The report takes the tax out, as it does for a daily charge.
 type Fee struct {
@@ -88,8 +88,12 @@ func Read(ctx context.Context, tx store.Tx, env *feature.Env, day, end time.Time
 	if err != nil {
 		return nil, nil, err
 	}
+	const wait = `SET LOCAL idle_in_transaction_session_timeout = '2h'`
+	if _, err := db.Exec(ctx, tx, "let the report wait for the periods", wait); err != nil {
+		return nil, nil, err
+	}
 	for services := range slices.Chunk(all, batch) {
-		periods, err := timeline.Past(ctx, tx, env, db.Column(services, func(s service) string { return s.ID }))
+		periods, err := periodsOf(ctx, env, services)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -102,6 +106,15 @@ func Read(ctx context.Context, tx store.Tx, env *feature.Env, day, end time.Time
 		}
 	}
 	return ids, fees, nil
+}
+
+// periodsOf uses a transaction of the main pool, because the pool for reports cannot read through the core's stores.
+func periodsOf(ctx context.Context, env *feature.Env, services []service) (periods map[string][]*timeline.Period, err error) {
+	err = env.DB.View(ctx, "reports.periods", func(ctx context.Context, tx store.Tx) error {
+		periods, err = timeline.Past(ctx, tx, env, db.Column(services, func(s service) string { return s.ID }))
+		return err
+	})
+	return periods, err
 }
 
 // explainedBy reports whether the periods have all of the service's running fees. They lack those of a lost epoch.
