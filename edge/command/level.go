@@ -17,7 +17,7 @@ import "meridian/internal/tariff"
 // Level 1 was that of builds before 2026-12-23, whose commands did one thing and then another.
 const (
 	FirstLevel = 2 // the lowest that this version does: regions are founded with it
-	Level      = 8 // the highest
+	Level      = 9 // the highest
 )
 
 // The levels from which rules hold.
@@ -67,6 +67,10 @@ const (
 	LevelOutages         = 8 // staff declare outages, and usage records keep circuit ids and idle times
 	LevelBearers         = 8 // credit control knows APNs, visited networks and restarts; uncharged flows are listed
 	LevelDebtRests       = 8 // a terminated subscription does not poll for emergency credit to be repaid
+	LevelDueDates        = 9 // a usage limit leaves all fees out until the centre reports the account as overdue
+	LevelFirstDay        = 9 // a subscription's row can name an earlier first day
+	LevelStopped         = 9 // a contract that begins while its service is barred is paused
+	LevelRetry           = 9 // an unpaid service restarts on the first day on which its money is enough
 )
 
 // LevelOf is the level that a region must have before the command is proposed.

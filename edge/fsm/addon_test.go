@@ -164,12 +164,13 @@ func TestAddOnNeverTakesItsPlansMoney(t *testing.T) {
 		}
 		r.want("70.00 pay the plan", r.blockedOf("sub")+"/"+r.blockedOf("extra"), "/"+feed.BlockedUnpaid)
 		r.passToDay("2027-10-01")
-		r.lease(feed.Lease{Granted: (93 + 70 + 40) * eur})
+		r.want("the other 8.00 pay its last days of August", r.netOf("extra"), 39*eur)
+		r.lease(feed.Lease{Granted: (93 + 70 + 48) * eur})
 		r.want("48.00 pay neither", r.blockedOf("sub")+"/"+r.blockedOf("extra"), feed.BlockedUnpaid+"/"+feed.BlockedUnpaid)
-		r.lease(feed.Lease{Granted: (93 + 70 + 60) * eur})
+		r.lease(feed.Lease{Granted: (93 + 70 + 68) * eur})
 		r.want("68.00 pay the plan", r.blockedOf("sub")+"/"+r.blockedOf("extra"), "/"+feed.BlockedUnpaid)
-		r.want("charged for July alone", r.netOf("extra"), 31*eur)
-		r.lease(feed.Lease{Granted: (93 + 70 + 85) * eur})
+		r.want("not charged for October", r.netOf("extra"), 39*eur)
+		r.lease(feed.Lease{Granted: (93 + 70 + 93) * eur})
 		r.want("the last 31.00 pay the add-on", r.blockedOf("extra"), "")
 	}
 }

@@ -55,6 +55,9 @@ func (s *State) giveAllowance(sub *Subscription, o *version, i int, now int64) {
 	}
 	b := s.allowanceBucket(sub, a)
 	first := sub.allowanceAnchor(a, now)
+	if start, ok := s.firstDayOf(sub); ok && a.Every != nil && a.ValidFor == nil { // it renews with the fee
+		first = start.First
+	}
 	if b != nil && b.Made.From != 0 { // more than bonuses for payments
 		first = b.Made.First
 	}

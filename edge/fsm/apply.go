@@ -101,6 +101,9 @@ func (s *State) applySetLevel(c *command.SetLevel) command.Result {
 	if c.Level <= s.Level {
 		return command.Result{Code: command.Repeated}
 	}
+	if s.Level < command.LevelRetry && c.Level >= command.LevelRetry {
+		s.reviewStopped()
+	}
 	s.Level = c.Level
 	s.noteAllAddresses()
 	s.setPaces()

@@ -168,6 +168,7 @@ func (s *State) forgetSubscription(sub *Subscription) {
 	}
 	s.leaveAccount(sub)
 	s.subscriptions.remove(sub.ID)
+	s.dropFirstDay(sub)
 	sub.forgotten = true
 	for _, sess := range sub.open() {
 		s.strays[sess] = struct{}{}

@@ -72,6 +72,7 @@ func (s *State) announce(p *contract.Plan, held uint32) *contract.Plan {
 func (s *State) activate(sub *Subscription, p *contract.Plan, now int64) {
 	k := &sub.Contract
 	if k.Activated == 0 {
+		s.dropFirstDay(sub)
 		p.Activate(k, now)
 		if sub.cutOver != 0 {
 			p.TakeOver(k, sub.PaidUntil)
@@ -82,7 +83,7 @@ func (s *State) activate(sub *Subscription, p *contract.Plan, now int64) {
 		if sub.Lapsed {
 			k.Pause(max(sub.PaidUntil, 1))
 		}
-		if len(sub.pauses()) > 0 {
+		if len(sub.pauses()) > 0 || sub.Barred && s.Level >= command.LevelStopped {
 			k.Pause(now)
 		}
 	}

@@ -134,6 +134,9 @@ func (s *State) applyService(e *feed.Service) {
 		sub.keeps().had = slices.Clone(e.Given)
 	}
 	now := max(e.At, s.seconds())
+	if len(e.Charged) > 0 {
+		s.dropFirstDay(sub)
+	}
 	s.goOn(sub, e, now)
 	s.restorePauses(sub, e.Pauses)
 	s.countOn(sub, e.Counted, now)

@@ -116,6 +116,7 @@ func (s *State) applySubscription(e *feed.Subscription, ver uint64) {
 	if sub == nil {
 		sub, way = &Subscription{Offering: s.words.one(e.Offering), Version: 1}, s.way(e.Account)
 		s.startMigrated(sub, e)
+		s.noteFirstDay(e)
 		s.sellWith(sub, e.Promotion)
 	} else {
 		if s.logins.get(sub.Login) == sub {
@@ -168,15 +169,18 @@ func (s *State) applyLease(l *feed.Lease, ver uint64) {
 	if s.Level >= command.LevelPostpaid {
 		b.CreditLimit, b.Postpaid = l.CreditLimit, l.Postpaid
 	}
+	becameOverdue := false
 	if s.Level >= command.LevelUsageLimit {
-		s.applyUsageLimit(l)
+		becameOverdue = s.applyUsageLimit(l)
 	}
 	if feed.IsBudget(l.Account) {
 		s.applySlice(b, l.LowWater, b.G-had)
 	}
 	s.replaceLoans(b, b.G-had)
 	s.settle(b)
-	s.withinLimit(b)
+	if !becameOverdue || b.Available() > 0 { // a row that only brings the flag is no sign of a payment
+		s.withinLimit(b)
+	}
 	for _, sub := range s.subscriptionsOf(l.Account) {
 		if given && (b.Made.Subscription == "" || b.Made.Subscription == sub.ID) {
 			s.cameBack(sub, b, l.Period, b.G-had)

@@ -1,6 +1,9 @@
 package fsm
 
-import "meridian/internal/canon"
+import (
+	"meridian/edge/command"
+	"meridian/internal/canon"
+)
 
 // inForce is the version by which a subscription is served and charged at t (Unix
 // seconds): the newest valid one, unless the version that it holds, or one that came
@@ -104,6 +107,9 @@ func (s *State) bought(sub *Subscription, now int64) {
 	}
 	if sub.Contract.Bought != 0 {
 		now = sub.Contract.Bought
+		if versions := s.versionsOf(sub.Offering); len(versions) > 0 && s.Level >= command.LevelFirstDay {
+			now = max(now, versions[0].ValidFrom) // its first day may be before the plan was published
+		}
 	}
 	if o := s.offeringAt(sub.Offering, now); o != nil {
 		sub.Held = o.Version

@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"slices"
 
+	"meridian/edge/command"
 	"meridian/internal/contract"
 	"meridian/internal/journal"
+	"meridian/internal/money"
 )
 
 // maxBill bounds the charges of one subscription that one look at it executes; the
@@ -31,6 +33,9 @@ func (s *State) renewFees(sub *Subscription) {
 		return
 	}
 	p := s.fees(o)
+	if start, ok := s.firstDayOf(sub); ok && !s.startEarlier(sub, p, start) {
+		return
+	}
 	s.activate(sub, p, now)
 	s.minimums(sub, o, now-s.Policy.StaleAfter)
 	if sub.feesStopped() {
@@ -50,6 +55,7 @@ func (s *State) renewFees(sub *Subscription) {
 		sub.Lapsed = true
 		sub.Contract.Pause(bill[0].Due)
 		s.disconnectAll(sub)
+		s.retryLater(sub, p, bill[0].Due)
 	case len(bill) > 0:
 		sub.Contract = *next
 		sub.Version++
@@ -88,6 +94,7 @@ func (s *State) recover(sub *Subscription, p *contract.Plan, now int64) {
 	}
 	if !s.payBill(sub, p, bill) {
 		s.payUsed(sub, p, bill)
+		s.retryLater(sub, p, now)
 		return
 	}
 	sub.Contract, sub.Lapsed = *next, sub.overLimit()
@@ -95,6 +102,40 @@ func (s *State) recover(sub *Subscription, p *contract.Plan, now int64) {
 		sub.Version++
 	}
 	s.rest(sub, p, more)
+}
+
+// retryLater sets the timer of a subscription that could not pay at an instant, for the first day on which it can.
+func (s *State) retryLater(sub *Subscription, p *contract.Plan, failed int64) {
+	if s.Level < command.LevelRetry {
+		return
+	}
+	if at, ok := p.Affordable(&sub.Contract, s.facts(sub, p), s.moneyFor(sub, p), failed); ok {
+		s.wakeRenewal(sub, max(at, s.seconds()+1))
+	}
+}
+
+// moneyFor is what the account has for a plan's fees, without offline credit.
+func (s *State) moneyFor(sub *Subscription, p *contract.Plan) (sum money.Amount) {
+	for _, b := range s.usable(sub.Account, journal.Unit(p.Currency)) {
+		sum += money.Amount(b.Available())
+	}
+	return sum
+}
+
+// reviewStopped applies the rules of feature level 9 to the services that stopped below it.
+func (s *State) reviewStopped() {
+	for at := uint64(0); at < done; {
+		at = s.subscriptions.some(at, func(sub *Subscription) {
+			switch k := &sub.Contract; {
+			case sub.Terminated || k.Activated == 0:
+			case sub.Barred && k.Paused == 0:
+				s.beforeSubscription(sub)
+				k.Pause(k.Activated)
+			case sub.feesStopped():
+				s.wakeRenewal(sub, s.seconds()+1)
+			}
+		})
+	}
 }
 
 // payUsed pays of a bill for which there is not enough what was used in arrears, fee by

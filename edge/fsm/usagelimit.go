@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"meridian/edge/balance"
+	"meridian/edge/command"
 	"meridian/internal/contract"
 	"meridian/internal/feed"
 	"meridian/internal/journal"
@@ -28,6 +29,10 @@ type usageLimit struct {
 	Uncounted int64      `json:"u,omitempty"` // the centre's total, and what the region has added since
 	Cleared   int64      `json:"c,omitempty"` // the centre's total
 	Months    []feeMonth `json:"m,omitempty"` // since the account last owed no fee, oldest first
+
+	// From feature level 9 on, as the lease says.
+	Overdue bool  `json:"o,omitempty"`
+	Charges int64 `json:"x,omitempty"`
 }
 
 // feeMonth is the fees that were booked in one calendar month.
@@ -74,14 +79,18 @@ func (s *State) putUsageLimit(bucket string, u *usageLimit) {
 
 // applyUsageLimit takes the kind of limit and the centre's totals from a lease. Unpaid fees that another region or
 // epoch has booked come without their dates, so they are taken as booked now.
-func (s *State) applyUsageLimit(l *feed.Lease) {
+func (s *State) applyUsageLimit(l *feed.Lease) (becameOverdue bool) {
 	if !l.UsageLimit {
 		if _, had := s.records[usageLimitRecord+l.Bucket]; had {
 			s.dropRecord(usageLimitRecord + l.Bucket)
 		}
-		return
+		return false
 	}
 	u, _ := s.usageLimitOf(l.Bucket)
+	if s.Level >= command.LevelDueDates {
+		becameOverdue = l.Overdue && !u.Overdue
+		u.Overdue, u.Charges = l.Overdue, l.ChargesUncounted
+	}
 	foreign := l.FeesUncounted - u.Uncounted
 	u.Uncounted, u.Cleared = max(u.Uncounted, l.FeesUncounted), l.FeesCleared
 	switch {
@@ -91,10 +100,29 @@ func (s *State) applyUsageLimit(l *feed.Lease) {
 		u.note(min(foreign, u.unpaid()), s.seconds(), s.seconds())
 	}
 	s.putUsageLimit(l.Bucket, &u)
+	return becameOverdue
+}
+
+// paysOnTime reports whether the region may assume that an account has nothing overdue.
+func (s *State) paysOnTime(u *usageLimit) bool {
+	const microsPerDay = 86400 * 1_000_000
+	if s.Level < command.LevelDueDates || u.Overdue {
+		return false
+	}
+	value, scheduled := s.Setting(feed.SettingDueDates, feed.SettingDueDates)
+	if !scheduled {
+		return false
+	}
+	var rule feed.DueDates
+	if err := json.Unmarshal([]byte(value), &rule); err != nil {
+		return false
+	}
+	return s.Mode != command.Isolated || (s.Now-s.ModeSince)/microsPerDay < rule.IsolationDays
 }
 
 // exempt returns how much of a bill does not count against the account's limit, and records that. It is the part
-// that the customer's own money does not pay, as far as the unpaid fees stay within those of two periods.
+// that the customer's own money does not pay. Unless the account pays on time, the unpaid fees must stay within
+// those of two periods.
 func (s *State) exempt(p *contract.Plan, buckets []*balance.Bucket, price int64) (cash *balance.Bucket, amount int64) {
 	i := slices.IndexFunc(buckets, func(b *balance.Bucket) bool { return b.Postpaid })
 	if i < 0 {
@@ -118,7 +146,10 @@ func (s *State) exempt(p *contract.Plan, buckets []*balance.Bucket, price int64)
 	}
 	now := s.seconds()
 	u.note(price, now, monthStart(p, now, 0))
-	amount = max(min(price, u.since(monthStart(p, now, periodMonths(p)))-unpaid), 0)
+	amount = price
+	if !s.paysOnTime(&u) {
+		amount = max(min(price, u.since(monthStart(p, now, periodMonths(p)))-unpaid), 0)
+	}
 	u.Uncounted += amount
 	s.putUsageLimit(cash.ID, &u)
 	return cash, amount

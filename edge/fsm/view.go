@@ -194,7 +194,7 @@ type AccountView struct {
 	Postpaid    bool  `json:",omitempty"`
 	Reclaimed   int64 `json:",omitempty"` // what the centre still asks back for a debt or a lowered limit
 
-	UncountedFees int64 `json:",omitempty"` // unpaid fees that do not count against a usage limit
+	UncountedFees int64 `json:",omitempty"` // unpaid fees and charges that do not count against a usage limit
 }
 
 // Net is the customer's own money as the region knows it, negative while credit is in use.
@@ -210,7 +210,7 @@ func (s *State) Account(id string) []AccountView {
 		v := AccountView{Bucket: b.ID, Unit: b.Unit, Expires: b.Expires, Available: b.Available(), Held: b.H, Uncut: b.U, Granted: b.G, Spent: b.S, LentUnpaid: b.Debt()}
 		v.CreditLimit, v.Postpaid = b.CreditLimit, b.Postpaid
 		if u, ok := s.usageLimitOf(b.ID); ok && b.ReclaimTo < returnAll {
-			v.UncountedFees = u.unpaid()
+			v.UncountedFees = u.unpaid() + u.Charges
 		}
 		if b.ReclaimTo < returnAll {
 			v.Reclaimed = max(b.ReclaimTo-b.X, 0)

@@ -23,16 +23,18 @@ func (s *State) Fees(ids []string) (v feed.FeeStatuses, ok bool) {
 		if sub.feesStopped() && len(sub.pauses()) == 0 {
 			fee.UnpaidSince = cmp.Or(sub.Contract.Paused, s.seconds())
 		}
-		fee.OverLimit, fee.NoMoney = sub.overLimit(), s.creditUsedUp(sub)
+		fee.OverLimit = sub.overLimit()
+		if cash := s.cashOf(sub.Account); cash != nil && s.lacksUsageMoney(sub) {
+			fee.NoMoney, fee.MoneyUsedUp = cash.Postpaid, !cash.Postpaid
+		}
 		v.Subscriptions[i] = fee
 	}
 	return v, true
 }
 
-// creditUsedUp reports whether a postpaid subscription is offline because nothing is left to pay for its usage.
-func (s *State) creditUsedUp(sub *Subscription) bool {
-	cash := s.cashOf(sub.Account)
-	if cash == nil || !cash.Postpaid || s.inService(sub) {
+// lacksUsageMoney reports whether a subscription is offline because nothing is left to pay for its usage.
+func (s *State) lacksUsageMoney(sub *Subscription) bool {
+	if s.inService(sub) {
 		return false
 	}
 	o := s.inForce(sub, s.seconds())

@@ -7,8 +7,6 @@ import (
 	"meridian/internal/charging"
 	"meridian/internal/contract"
 	"meridian/internal/feed"
-	"meridian/internal/journal"
-	"meridian/internal/money"
 	"meridian/internal/rating"
 	"meridian/internal/tariff"
 )
@@ -49,9 +47,7 @@ func (s *State) position(sub *Subscription, o *version) contract.Position {
 		x.State = x.State.Clone()
 	}
 	s.follow(sub, x.State, s.announce(x.Plan, sub.Held))
-	for _, b := range s.usable(sub.Account, journal.Unit(o.Currency)) {
-		x.Money += money.Amount(b.Available())
-	}
+	x.Money = s.moneyFor(sub, x.Plan)
 	x.Facts = func(p *contract.Plan) *contract.Facts {
 		f := s.facts(sub, p)
 		if p.ID == o.ID {
@@ -85,7 +81,7 @@ func (s *State) standingView(sub *Subscription) *feed.Standing {
 		return out
 	}
 	out.Version = o.Version
-	if q, err := s.position(sub, o).Resume(); err == nil {
+	if q, err := s.quoteStart(sub, o); err == nil {
 		out.Resume = q
 	}
 	if o = o.of(""); o == nil || out.Blocked != "" {

@@ -108,6 +108,9 @@ func (x Position) begun() *State {
 	s := x.State.Clone()
 	if s.Activated == 0 {
 		x.Plan.Activate(s, x.Now)
+		if x.Barred {
+			s.Pause(x.Now)
+		}
 	}
 	x.Plan.Sync(s, x.Now)
 	return s

@@ -105,6 +105,10 @@ type Subscription struct {
 	// Promotion was sold with Offering: see tariff.Offer. Like Offering, it counts where the subscription is new.
 	// Regions below feature level 7 ignore it.
 	Promotion string `json:"promotion,omitempty"`
+
+	// FirstDay is when a service began that was entered later, in Unix seconds; 0 = it begins on arrival. It counts
+	// where the subscription is new. Regions below feature level 9 ignore it.
+	FirstDay int64 `json:"first_day,omitempty"`
 }
 
 // PasswordAAD is the associated data that a subscription's password is sealed with.
@@ -145,6 +149,11 @@ type Lease struct {
 	UsageLimit    bool  `json:"usage_limit,omitempty"`
 	FeesUncounted int64 `json:"fees_uncounted,omitempty"`
 	FeesCleared   int64 `json:"fees_cleared,omitempty"`
+
+	// Overdue says that an account with a usage limit is late with a payment: see DueDates. ChargesUncounted is the
+	// centre's own unpaid charges that the limit leaves out. Regions below feature level 9 ignore both.
+	Overdue          bool  `json:"overdue,omitempty"`
+	ChargesUncounted int64 `json:"charges_uncounted,omitempty"`
 }
 
 // Action is what an order asks the home edge to do.
@@ -398,6 +407,8 @@ func check(entity any) string {
 			return fmt.Sprintf("credit_limit is %d: must be from 0 to 2^60", e.CreditLimit)
 		case outside(e.FeesUncounted) || outside(e.FeesCleared):
 			return fmt.Sprintf("fees_uncounted %d, fees_cleared %d: must be from 0 to 2^60", e.FeesUncounted, e.FeesCleared)
+		case outside(e.ChargesUncounted):
+			return fmt.Sprintf("charges_uncounted is %d: must be from 0 to 2^60", e.ChargesUncounted)
 		case outside(e.ExpiresAt):
 			return fmt.Sprintf("expires_at is %d: give Unix seconds, or 0", e.ExpiresAt)
 		}
@@ -417,6 +428,9 @@ func check(entity any) string {
 		}
 		if e.CutOver < 0 || e.CutOver >= 1<<32 || outside(e.PaidUntil) {
 			return fmt.Sprintf("cut_over is %d and paid_until is %d: give Unix seconds, or 0", e.CutOver, e.PaidUntil)
+		}
+		if e.FirstDay < 0 || e.FirstDay >= 1<<32 {
+			return fmt.Sprintf("first_day is %d: give Unix seconds, or 0", e.FirstDay)
 		}
 		if outside(e.Since) {
 			return fmt.Sprintf("since is %d: give Unix seconds, or 0", e.Since)

@@ -74,6 +74,10 @@ func (p *plain) lease(e *Lease) {
 			e.UsageLimit = p.truth()
 		case "fees_uncounted":
 			e.FeesUncounted = p.number()
+		case "overdue":
+			e.Overdue = p.truth()
+		case "charges_uncounted":
+			e.ChargesUncounted = p.number()
 		case "fees_cleared":
 			e.FeesCleared = p.number()
 		default:
@@ -110,6 +114,8 @@ func (p *plain) subscription(e *Subscription) {
 			e.Address = p.text()
 		case "since":
 			e.Since = p.number()
+		case "first_day":
+			e.FirstDay = p.number()
 		case "cut_over":
 			e.CutOver = p.number()
 		case "paid_until":

@@ -25,6 +25,8 @@ type FeeStatus struct {
 
 	OverLimit bool `json:"over_limit,omitempty"` // a fee has exceeded the credit limit, so the service is stopped
 	NoMoney   bool `json:"no_money,omitempty"`   // the fees are paid, but nothing is left to pay for usage
+
+	MoneyUsedUp bool `json:"money_used_up,omitempty"` // NoMoney, for a prepaid account
 }
 
 // AddressHolders is the response to QueryAddress.

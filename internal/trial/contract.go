@@ -49,7 +49,8 @@ type contracted struct {
 	p      *person
 	state  *contract.State
 	facts  contract.Facts
-	lapsed bool // what fell due could not be paid
+	lapsed bool  // what fell due could not be paid
+	retry  int64 // of a lapsed one: when its money will be enough; 0 = never
 }
 
 // plan is the version in force, linked to the one before while the contract is still on that.
@@ -125,6 +126,7 @@ func (t *Trial) life(e *Event, lang why.Language, out *[]Rated) {
 		t.conclude(e, c, list, err, lang, out)
 	case eventPause:
 		list, err := c.plan().Suspend(c.state, &c.facts, at)
+		c.lapsed, c.retry = false, 0 // no money restarts it before the pause ends
 		t.conclude(e, c, list, err, lang, out)
 	case eventResume:
 		c.lapsed = c.lapsed || c.state.Paused != 0
@@ -204,7 +206,7 @@ func (t *Trial) catchUp(e *Event, at int64, lang why.Language, out *[]Rated) {
 		if v == nil {
 			break
 		}
-		if !c.lapsed {
+		if !c.lapsed || c.retriesBy(from-1) {
 			t.fallDue(e, c, from-1, lang, out)
 		}
 		t.minimums(e, c, from, lang, out)
@@ -220,12 +222,20 @@ func (t *Trial) catchUp(e *Event, at int64, lang why.Language, out *[]Rated) {
 // as a region does. A subscription that cannot pay lapses until it can.
 func (t *Trial) fallDue(e *Event, c *contracted, at int64, lang why.Language, out *[]Rated) {
 	t.minimums(e, c, at, lang, out)
-	if c.lapsed {
+	if c.lapsed && !c.retriesBy(at) {
 		t.renew(c.p, time.Unix(at, 0).In(c.p.v.zone))
 		t.recover(e, c, at, lang, out)
 		return
 	}
 	for range maxDue {
+		if c.lapsed {
+			if !c.retriesBy(at) {
+				return
+			}
+			t.renew(c.p, time.Unix(c.retry, 0).In(c.p.v.zone))
+			t.recover(e, c, c.retry, lang, out)
+			continue
+		}
 		due, ok := c.plan().Due(c.state)
 		if !ok || due > at {
 			t.renew(c.p, time.Unix(at, 0).In(c.p.v.zone))
@@ -243,7 +253,8 @@ func (t *Trial) fallDue(e *Event, c *contracted, at int64, lang why.Language, ou
 			c.lapsed = true
 			c.state.Pause(due)
 			*out = append(*out, t.lapsed(e, c, due))
-			return
+			c.retryAfter(due)
+			continue
 		}
 		c.state = next
 		t.chargeDue(e, c, bill, lang, out)
@@ -266,45 +277,6 @@ func (t *Trial) bill(e *Event, c *contracted, p *contract.Plan, next *contract.S
 		*bill = append(*bill, x)
 	}
 	return true
-}
-
-// recover goes on with a lapsed or paused subscription when what it owes, and what
-// begins now, can be paid.
-func (t *Trial) recover(e *Event, c *contracted, at int64, lang why.Language, out *[]Rated) {
-	p := c.plan()
-	p.Sync(c.state, at)
-	next, bill := c.state.Clone(), []contract.Charge(nil)
-	if !t.bill(e, c, p, next, &bill, at, false) {
-		return
-	}
-	p.Resume(next, at)
-	if !t.bill(e, c, p, next, &bill, at, false) {
-		return
-	}
-	if !c.p.affords(bill) {
-		t.chargeUsed(e, c, p, bill, lang, out)
-		return
-	}
-	c.state, c.lapsed = next, false
-	t.chargeDue(e, c, bill, lang, out)
-}
-
-// chargeUsed charges of a bill for which there is not enough what was used in arrears,
-// fee by fee, up to the one that cannot be paid.
-func (t *Trial) chargeUsed(e *Event, c *contracted, p *contract.Plan, bill []contract.Charge, lang why.Language, out *[]Rated) {
-	for _, x := range bill[:p.Used(bill)] {
-		if !c.p.affords([]contract.Charge{x}) {
-			return
-		}
-		p.Take(c.state, &x)
-		t.chargeDue(e, c, []contract.Charge{x}, lang, out)
-	}
-}
-
-func (t *Trial) lapsed(e *Event, c *contracted, at int64) Rated {
-	r := t.row(e, c, ratedLapsed, "", at)
-	r.Barred = c.standing()
-	return r
 }
 
 func (p *person) affords(bill []contract.Charge) bool {

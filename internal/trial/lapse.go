@@ -1,0 +1,55 @@
+package trial
+
+import (
+	"meridian/internal/contract"
+	"meridian/internal/money"
+	"meridian/internal/why"
+)
+
+// retryAfter notes the first day after an instant on which a lapsed subscription can pay, as a region's timer does.
+func (c *contracted) retryAfter(failed int64) {
+	c.retry, _ = c.plan().Affordable(c.state, &c.facts, money.Amount(c.p.money.Value), failed)
+}
+
+func (c *contracted) retriesBy(at int64) bool { return c.retry != 0 && c.retry <= at }
+
+// recover goes on with a lapsed or paused subscription when what it owes, and what
+// begins now, can be paid.
+func (t *Trial) recover(e *Event, c *contracted, at int64, lang why.Language, out *[]Rated) {
+	p := c.plan()
+	p.Sync(c.state, at)
+	c.retry = 0
+	next, bill := c.state.Clone(), []contract.Charge(nil)
+	if !t.bill(e, c, p, next, &bill, at, false) {
+		return
+	}
+	p.Resume(next, at)
+	if !t.bill(e, c, p, next, &bill, at, false) {
+		return
+	}
+	if !c.p.affords(bill) {
+		t.chargeUsed(e, c, p, bill, lang, out)
+		c.retryAfter(at)
+		return
+	}
+	c.state, c.lapsed = next, false
+	t.chargeDue(e, c, bill, lang, out)
+}
+
+// chargeUsed charges of a bill for which there is not enough what was used in arrears,
+// fee by fee, up to the one that cannot be paid.
+func (t *Trial) chargeUsed(e *Event, c *contracted, p *contract.Plan, bill []contract.Charge, lang why.Language, out *[]Rated) {
+	for _, x := range bill[:p.Used(bill)] {
+		if !c.p.affords([]contract.Charge{x}) {
+			return
+		}
+		p.Take(c.state, &x)
+		t.chargeDue(e, c, []contract.Charge{x}, lang, out)
+	}
+}
+
+func (t *Trial) lapsed(e *Event, c *contracted, at int64) Rated {
+	r := t.row(e, c, ratedLapsed, "", at)
+	r.Barred = c.standing()
+	return r
+}
