@@ -55,7 +55,7 @@ func FeedRow(s Subscription) feedrow.Subscription {
 	return feedrow.Subscription{
 		ID: s.ID, Account: s.Account, Login: s.Login, Password: s.Password, NTHash: s.NTHash, Offering: s.Offering, Terminated: s.Terminated, Moving: s.MovingTo, Gone: s.ClosedAt != 0,
 		OverdueSince: s.OverdueSince, Address: s.Address, Since: s.Since, Birthday: s.Birthday, SpeedCap: s.SpeedCap,
-		CutOver: s.CutOver, PaidUntil: s.PaidUntil, Barred: s.Barred && s.CutOver != 0, Promotion: s.Promotion}
+		CutOver: s.CutOver, PaidUntil: s.PaidUntil, Barred: s.Barred && s.CutOver != 0, Promotion: s.Promotion, FirstDay: s.FirstDay}
 }
 
 // Row is the subscription's row in its home's feed.

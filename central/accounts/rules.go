@@ -66,6 +66,10 @@ type NewSubscription struct {
 	// promotion, and no fee is due before PaidUntil, in Unix seconds.
 	Continues bool
 	PaidUntil int64
+
+	// FirstDay is when a service began that is entered late, in Unix seconds. Its home charges the fees from then on, and
+	// needs feature level 9 for that.
+	FirstDay int64
 }
 
 // NewNAS asks for a NAS registry entry. Secret is in clear text here and

@@ -64,6 +64,8 @@ type Subscription struct {
 	PaidUntil int64 // the end of what that system had charged, Unix seconds
 
 	Promotion string // that was sold with Offering, "" = none: see tariff.Offer
+
+	FirstDay int64 // see NewSubscription
 }
 
 // NAS is a device that a region serves. Its secret is sealed with the region's

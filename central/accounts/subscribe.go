@@ -64,6 +64,7 @@ func (s *Service) SubscribeTx(ctx context.Context, tx store.Tx, in []NewSubscrip
 		out[i] = Subscription{ID: n.ID, Account: n.Account, Home: n.Home, Login: n.Login, Password: password, NTHash: hash,
 			Offering: n.Offering, Version: 1, CreatedAt: s.Now().UnixMicro(), Address: n.Address, Birthday: n.Birthday, ReferredBy: n.ReferredBy, OverdueSince: known.accounts[n.Account].OverdueSince}
 		out[i].Since, _ = sinceOf(n.Since) // the rules have read it
+		out[i].FirstDay = n.FirstDay
 		if n.Continues {
 			out[i].CutOver, out[i].Since, out[i].PaidUntil = s.Now().Unix(), s.Now().Unix(), n.PaidUntil
 		}

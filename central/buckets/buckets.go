@@ -203,6 +203,7 @@ func (s *State) Announce(l *Lease) (centralfeed.Change, error) {
 	}
 	if s.Terms.UsageOnly {
 		row.UsageLimit, row.FeesUncounted, row.FeesCleared = true, s.Fees.Uncounted, s.Fees.Cleared
+		row.Overdue, row.ChargesUncounted = s.Fees.Overdue, s.uncountedCharges()
 	}
 	if s.sliced() {
 		row.LowWater = s.lowWater()

@@ -68,10 +68,10 @@ func (c *Claim) instalment(n, at int64) journal.Journal {
 		journal.CustomerPrepaid+c.Account, c.ledgerAccount(), c.Unit, n)
 }
 
-// OpenClaims is what all open claims on the bucket still lack, Owed included, but for the fees that a usage
-// limit leaves out.
+// OpenClaims is what all open claims on the bucket still lack, Owed included, but for the fees and charges
+// that a usage limit leaves out.
 func (s *State) OpenClaims() int64 {
-	sum := s.Owed - s.UncountedFees()
+	sum := s.Owed - s.uncountedOwed() - min(s.uncountedCharges(), s.openCharges())
 	for i := range s.Claims {
 		sum += s.Claims[i].Open()
 	}
@@ -105,7 +105,8 @@ func (s *State) Rebalance(homeEpoch uint64, at int64) (Outcome, error) {
 		return s.Slice()
 	}
 	var out Outcome
-	if err := s.collectFees(); err != nil {
+	charges := s.Fees.Charges
+	if err := s.collectBeyondLimit(); err != nil {
 		return out, err
 	}
 	if err := s.serve(&out, at); err != nil {
@@ -121,7 +122,8 @@ func (s *State) Rebalance(homeEpoch uint64, at int64) (Outcome, error) {
 	}
 	told := s.reclaim()
 	// A region resumes a postpaid account that went over its limit when it gets a lease row.
-	backInLimit := s.Terms.Postpaid && len(out.Journals) > 0 && s.OpenClaims() == s.OpenExcess()
+	debtChanged := len(out.Journals) > 0 || s.Fees.Charges != charges
+	backInLimit := s.Terms.Postpaid && debtChanged && s.OpenClaims() == s.OpenExcess()+s.withheld()
 	if home != nil && (s.termsChanged || backInLimit) {
 		told[home] = true
 	}
@@ -168,12 +170,17 @@ func (s *State) serve(out *Outcome, at int64) error {
 	slices.SortFunc(s.Claims, func(a, b Claim) int {
 		return cmp.Or(cmp.Compare(s.rank(&a), s.rank(&b)), cmp.Compare(a.At, b.At), cmp.Compare(a.ID, b.ID))
 	})
+	payable := s.openCharges() - s.Fees.Charges
 	for i := range s.Claims {
 		c := &s.Claims[i]
 		if s.rank(c) > 0 {
 			free -= s.serveOwed(out, free, at)
 		}
 		n := min(free, c.Open())
+		if c.Kind.waits() {
+			n = min(n, payable)
+			payable -= n
+		}
 		if n <= 0 {
 			continue
 		}
@@ -194,6 +201,7 @@ func (s *State) serve(out *Outcome, at int64) error {
 func (s *State) reclaim() map[*Lease]bool {
 	told := map[*Lease]bool{}
 	lack := s.OpenClaims() - s.OpenExcess()
+	lack -= s.withheld()
 	for i := range s.Leases {
 		l := &s.Leases[i]
 		if l.Ended {

@@ -5,10 +5,16 @@ package buckets
 type Fees struct {
 	Uncounted int64 // by the regions' entries
 	Cleared   int64 // paid, or counted after all because the kind of limit has changed
+
+	Charges int64 // the part of the centre's own open claims that waits for money beyond the limit: see charges.go
+	Overdue bool  // the account is late with a payment, so Charges count against the limit
 }
 
-// UncountedFees is the part of Owed that does not count against the limit.
-func (b *Bucket) UncountedFees() int64 { return min(b.Fees.Uncounted-b.Fees.Cleared, b.Owed) }
+// UncountedFees is the debt that does not count against the limit: the regions' fees and the centre's own charges.
+func (b *Bucket) UncountedFees() int64 { return b.uncountedOwed() + b.uncountedCharges() }
+
+// uncountedOwed is the part of Owed that does not count against the limit.
+func (b *Bucket) uncountedOwed() int64 { return min(b.Fees.Uncounted-b.Fees.Cleared, b.Owed) }
 
 // clearFees has an amount of the uncounted fees collected like any other debt.
 func (s *State) clearFees(amount int64) {
@@ -20,7 +26,7 @@ func (s *State) clearFees(amount int64) {
 
 // collectFees clears the uncounted fees that the account can pay and still have its whole limit for usage.
 func (s *State) collectFees() error {
-	uncounted := s.UncountedFees()
+	uncounted := s.uncountedOwed()
 	if uncounted == 0 {
 		return nil
 	}
@@ -28,16 +34,24 @@ func (s *State) collectFees() error {
 		s.clearFees(uncounted)
 		return nil
 	}
-	available, err := s.Unleased()
+	surplus, err := s.surplus()
 	if err != nil {
 		return err
+	}
+	s.clearFees(min(surplus+s.Respent, uncounted))
+	return nil
+}
+
+// surplus is the money beyond the limit, after the debts that count against it. It is negative while credit is in use.
+func (s *State) surplus() (int64, error) {
+	available, err := s.Unleased()
+	if err != nil {
+		return 0, err
 	}
 	for i := range s.Leases {
 		if l := &s.Leases[i]; !l.Ended {
 			available += l.Totals.Out() - (l.Totals.B - l.Totals.P)
 		}
 	}
-	available += s.Respent - s.OpenClaims()
-	s.clearFees(min(available-s.Terms.Total(), uncounted))
-	return nil
+	return available - s.OpenClaims() - s.Terms.Total(), nil
 }

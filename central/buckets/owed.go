@@ -28,12 +28,16 @@ func (s *State) Reconcile(unclaimed, at int64) []journal.Journal {
 
 // OpenReceivable is the part of the account's receivable that this bucket's claims cover, without Owed.
 func (s *State) OpenReceivable() int64 {
-	return s.OpenClaims() + s.UncountedFees() - s.OpenExcess() - s.Owed
+	sum := -s.OpenExcess()
+	for i := range s.Claims {
+		sum += s.Claims[i].Open()
+	}
+	return sum
 }
 
 // serveOwed pays Owed from free, and returns how much it took. Debited only rises, so it makes the source unique.
 func (s *State) serveOwed(out *Outcome, free, at int64) int64 {
-	n := min(free, s.Owed-s.UncountedFees())
+	n := min(free, s.Owed-s.uncountedOwed())
 	if n <= 0 {
 		return 0
 	}

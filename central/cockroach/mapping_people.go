@@ -88,12 +88,12 @@ func (t accountStore) InsertAccounts(ctx context.Context, in []accounts.Account)
 	return err
 }
 
-const subscriptionColumns = `id, account, home, login, password, nt_hash, offering, barred, terminated, version, created_at, closed_at, moving_to, overdue_since, address, since, birthday, referred_by, speed_cap, cut_over, paid_until, promotion`
+const subscriptionColumns = `id, account, home, login, password, nt_hash, offering, barred, terminated, version, created_at, closed_at, moving_to, overdue_since, address, since, birthday, referred_by, speed_cap, cut_over, paid_until, promotion, first_day`
 
 func (t accountStore) InsertSubscriptions(ctx context.Context, in []accounts.Subscription) error {
 	_, err := t.exec(ctx, "insert subscriptions", `WITH noted AS (`+noteServices+`FROM unnest($2::TEXT[]) AS n (account) RETURNING 1)
 		INSERT INTO subscriptions (`+subscriptionColumns+`)
-		SELECT `+subscriptionColumns+` FROM unnest($1::TEXT[], $2::TEXT[], $3::TEXT[], $4::TEXT[], $5::BYTEA[], $6::BYTEA[], $7::TEXT[], $8::BOOL[], $9::BOOL[], $10::INT8[], $11::INT8[], $12::INT8[], $13::TEXT[], $14::INT8[], $15::TEXT[], $16::INT8[], $17::TEXT[], $18::TEXT[], $19::INT8[], $20::INT8[], $21::INT8[], $22::TEXT[])
+		SELECT `+subscriptionColumns+` FROM unnest($1::TEXT[], $2::TEXT[], $3::TEXT[], $4::TEXT[], $5::BYTEA[], $6::BYTEA[], $7::TEXT[], $8::BOOL[], $9::BOOL[], $10::INT8[], $11::INT8[], $12::INT8[], $13::TEXT[], $14::INT8[], $15::TEXT[], $16::INT8[], $17::TEXT[], $18::TEXT[], $19::INT8[], $20::INT8[], $21::INT8[], $22::TEXT[], $23::INT8[])
 			AS t (`+subscriptionColumns+`)`,
 		column(in, func(s accounts.Subscription) string { return s.ID }), column(in, func(s accounts.Subscription) string { return s.Account }),
 		column(in, func(s accounts.Subscription) string { return s.Home }), column(in, func(s accounts.Subscription) string { return s.Login }),
@@ -108,7 +108,8 @@ func (t accountStore) InsertSubscriptions(ctx context.Context, in []accounts.Sub
 		column(in, func(s accounts.Subscription) string { return s.ReferredBy }),
 		column(in, func(s accounts.Subscription) int64 { return s.SpeedCap }),
 		column(in, func(s accounts.Subscription) int64 { return s.CutOver }), column(in, func(s accounts.Subscription) int64 { return s.PaidUntil }),
-		column(in, func(s accounts.Subscription) string { return s.Promotion }))
+		column(in, func(s accounts.Subscription) string { return s.Promotion }),
+		column(in, func(s accounts.Subscription) int64 { return s.FirstDay }))
 	return err
 }
 
@@ -231,7 +232,7 @@ func scanAccount(r pgx.CollectableRow) (a accounts.Account, err error) {
 }
 
 func scanSubscription(r pgx.CollectableRow) (s accounts.Subscription, err error) {
-	return s, r.Scan(&s.ID, &s.Account, &s.Home, &s.Login, &s.Password, &s.NTHash, &s.Offering, &s.Barred, &s.Terminated, &s.Version, &s.CreatedAt, &s.ClosedAt, &s.MovingTo, &s.OverdueSince, &s.Address, &s.Since, &s.Birthday, &s.ReferredBy, &s.SpeedCap, &s.CutOver, &s.PaidUntil, &s.Promotion)
+	return s, r.Scan(&s.ID, &s.Account, &s.Home, &s.Login, &s.Password, &s.NTHash, &s.Offering, &s.Barred, &s.Terminated, &s.Version, &s.CreatedAt, &s.ClosedAt, &s.MovingTo, &s.OverdueSince, &s.Address, &s.Since, &s.Birthday, &s.ReferredBy, &s.SpeedCap, &s.CutOver, &s.PaidUntil, &s.Promotion, &s.FirstDay)
 }
 
 func (t accountStore) Subscriptions(ctx context.Context, ids []string) ([]accounts.Subscription, error) {

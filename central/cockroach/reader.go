@@ -193,6 +193,9 @@ func (r *Reader) Buckets(ctx context.Context, fn func(verify.CentreBucket) error
 	}, func(s buckets.State) error {
 		b := verify.CentreBucket{ID: s.ID, Account: s.Account, Unit: s.Unit, Credited: s.Credited, Debited: s.Debited, CreditLimit: s.Terms.Total(), Owed: s.Owed}
 		b.UncountedFees = s.UncountedFees()
+		if s.Fees.Overdue { // its charges count, but credit still does not pay them
+			b.UncountedFees += s.Fees.Charges
+		}
 		for _, l := range s.Leases {
 			t := l.Totals
 			b.Leases = append(b.Leases, verify.LeaseTotals{Region: l.Region, Epoch: l.Epoch, G: t.G, T: t.T, S: t.S, X: t.X, B: t.B, P: t.P, Released: l.Released})

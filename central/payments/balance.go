@@ -25,7 +25,7 @@ type Balance struct {
 	Postpaid  bool
 
 	UsageOnly     bool         // the limit is on usage only
-	UncountedFees money.Amount // the unpaid fees that do not count against it
+	UncountedFees money.Amount // the unpaid fees and charges that do not count against it
 }
 
 type sumKey struct {

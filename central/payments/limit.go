@@ -20,7 +20,7 @@ type CreditLimit struct {
 	Amount   money.Amount
 	Postpaid bool
 
-	UsageOnly bool // fees do not count against the limit, for up to two unpaid periods
+	UsageOnly bool // fees do not count against the limit: see buckets.Fees
 }
 
 // SetCreditLimitTx sets an account's limit, and whether it is postpaid. The books change at once. A region applies the
@@ -42,6 +42,21 @@ func (s *Service) SetPromisedTx(ctx context.Context, tx store.Tx, account string
 		return err
 	}
 	return s.setCredit(ctx, tx, account, func(c *buckets.Credit) { c.Promised = int64(amount) })
+}
+
+// SetOverdueTx sets whether an account with a usage limit is late with a payment. Announce that it is late only to a
+// home with feature level 9: an older region takes every lease row as a sign that the service may resume.
+func (s *Service) SetOverdueTx(ctx context.Context, tx store.Tx, account string, overdue, announce bool) error {
+	w, err := s.open(ctx, tx, []string{account})
+	if err != nil {
+		return err
+	}
+	state := w.cash(account)
+	if state == nil {
+		return missingAccount(account)
+	}
+	state.SetOverdue(overdue, announce)
+	return s.commit(ctx, tx, "overdue/"+account, w)
 }
 
 // WithdrawCreditTx withdraws the limit and the promised payment of an account whose subscriptions are all terminated.

@@ -71,7 +71,7 @@ type CentreBucket struct {
 
 	CreditLimit   int64 // with a promised payment
 	Owed          int64 // overrun and unpaid fees that the bucket has yet to pay
-	UncountedFees int64 // the part of Owed that a usage limit leaves out
+	UncountedFees int64 // the debt that is paid only from money beyond a usage limit
 }
 
 // ErrRow is wrapped by an error of Entries that tells of a row whose columns are not

@@ -1,0 +1,61 @@
+package buckets
+
+// Under a usage limit, the centre's own charges and imported debts are paid only from money beyond the limit. While the
+// account is overdue, as much credit is withheld from its region. That credit does not pay them, so the region gets it
+// back as soon as nothing is overdue.
+
+// waits reports whether a usage limit leaves out claims of this kind. Money that has left the account always counts.
+func (k ClaimKind) waits() bool { return k == OpeningDebt || k.Counterpart() != "" && k != Payout }
+
+// openCharges sums the open claims of the kinds that wait.
+func (s *State) openCharges() (sum int64) {
+	for i := range s.Claims {
+		if c := &s.Claims[i]; c.Kind.waits() {
+			sum += c.Open()
+		}
+	}
+	return sum
+}
+
+func (b *Bucket) uncountedCharges() int64 {
+	if b.Fees.Overdue {
+		return 0
+	}
+	return b.Fees.Charges
+}
+
+// collectBeyondLimit decides which fees and charges the money beyond a usage limit pays.
+func (s *State) collectBeyondLimit() error {
+	s.Fees.Charges = 0
+	if s.Terms.UsageOnly {
+		s.Fees.Charges = s.openCharges()
+	}
+	if err := s.collectFees(); err != nil {
+		return err
+	}
+	if s.Fees.Charges == 0 {
+		return nil
+	}
+	surplus, err := s.surplus()
+	if err != nil {
+		return err
+	}
+	unpaid := s.uncountedCharges() - surplus
+	s.Fees.Charges = max(min(unpaid, s.Fees.Charges), 0)
+	return nil
+}
+
+// withheld is the credit that the centre already keeps back for the charges of an overdue account.
+func (s *State) withheld() int64 {
+	if !s.Fees.Overdue {
+		return 0
+	}
+	free, _ := s.Unleased() // serve has reported an overflow
+	return min(free, s.Fees.Charges)
+}
+
+// SetOverdue sets whether the account is late with a payment. With announce, the next Rebalance tells its home.
+func (s *State) SetOverdue(overdue, announce bool) {
+	s.Fees.Overdue = overdue
+	s.termsChanged = s.termsChanged || announce
+}
