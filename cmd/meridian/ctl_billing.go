@@ -244,6 +244,7 @@ func (c *ctl) billingSettings() *cobra.Command {
 	f.Bool("scheduled", false, "bill each account when its cycle ends; --scheduled=false turns that off")
 	f.Int("wait-days", 0, "`days` that a scheduled run waits for an offline region")
 	f.Int("term-days", 0, "the default payment term in `days`")
+	f.Int("isolation-days", 0, "`days` for which an offline region leaves all fees out of usage limits")
 	f.Int("outlier-factor", 0, "hold an invoice that is this many `times` more or less than the previous cycle's; 0 holds none")
 	f.String("outlier-minimum", "", "hold no invoice that differs by less than this `amount`")
 	return c.showOrChange(cmd, func([]string) string { return "/v1/billing/settings" })

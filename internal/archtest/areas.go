@@ -18,7 +18,8 @@ func Areas() []Area {
 	area := func(name, features string) Area { return Area{name, strings.Fields(features)} }
 	return []Area{
 		area("platform", "db jobs events feature console platform projection calendar throttle regionactions regionsettings reference "+
-			"restored backups housekeeping agenda sandbox branchfilter clause hold loop outbox readtx rollup roster settings tz"),
+			"restored backups housekeeping agenda sandbox branchfilter clause hold loop outbox readtx rollup roster settings tz "+
+			"regionlevel"),
 		area("staff", "roles signin inbox auditlog"),
 		area("customers", "customers care pauses warnings offerings naming bundles addons discounts selection minterm "+
 			"ownfields timeline"),

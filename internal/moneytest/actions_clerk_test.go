@@ -24,7 +24,7 @@ func (t *turn) plain() bool {
 		!slices.ContainsFunc(t.services, func(x *service) bool { return x.plan.requires == s.plan })
 }
 
-// startInThePast charges each period what it would have cost from the earlier day, less what it costs from today.
+// startInThePast charges at once what a start on the earlier day would have cost by now.
 func startInThePast(t *turn) string {
 	if t.offline || t.hasRandomID || len(t.services) > mostServices {
 		return ""
@@ -35,24 +35,27 @@ func startInThePast(t *turn) string {
 		"login": sale["login"], "password": "secret", "date": since.String()}
 	var shown struct {
 		Cost struct {
-			PastDays amount `json:"past_days"`
+			Total amount
 		}
 	}
 	var made struct{ Subscription string }
 	t.post("/v1/service-changes/preview", request, &shown)
 	t.post("/v1/service-changes", request, &made)
 	t.service = t.newService(made.Subscription, p, nil)
-	var total amount
-	for f, at, today := t.service.fees[0], since.start(), t.today.start(); at < today; {
-		first, next := f.period(at)
-		cost := func(from instant) amount { return t.share(f.price, f.days(from, next), f.days(first, next), true) }
-		end := min(next, today)
-		c := &charge{kind: burst, plan: p, part: f.name, exact: cost(at) - cost(end), from: end.day() - 1, until: end.day()}
-		t.service.write(c) // the centre books it as it books burst
-		total, at = total+c.exact, end
+	s, f, before := t.service, t.service.fees[0], len(t.written)
+	s.sold = t.account.now - (t.today.start() - since.start())
+	f.origin, f.next = s.sold, s.sold
+	for s.renew(); f.due() <= t.account.now; s.renew() {
+		s.chargeArrears()
 	}
-	t.same("the preview's fees for past days", shown.Cost.PastDays, total)
-	t.service.renew()
+	var total amount
+	for _, c := range t.written[before:] {
+		total += c.exact
+		if c.kind == fee {
+			c.from = c.begin.day()
+		}
+	}
+	t.same("the preview's total", shown.Cost.Total, total)
 	return fmt.Sprintf("start as of %s on %s", since, p.name)
 }
 

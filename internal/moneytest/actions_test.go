@@ -330,6 +330,7 @@ func rentOrReturn(t *turn) string {
 	serial, sum := fmt.Sprint(t.id, "-", len(t.debts)), 150*whole
 	t.post("/v1/equipment", object{"serials": []string{serial}, "model": "router", "deposit": sum}, nil)
 	t.post("/v1/equipment-rentals", object{"subscription": t.service.id, "serial": serial}, &rental)
+	t.leaveCharge(sum)
 	t.deposit, t.account.balance = t.owe("deposit", sum, t.today), t.account.balance-sum
 	t.rental = rental.ID
 	t.settle()

@@ -10,6 +10,8 @@ type creditLimit struct {
 	tight, onUsage bool
 	sum            amount
 	uncounted      amount // the unpaid fees that a limit on usage leaves out
+	charges        amount // the centre's own unpaid charges, which it leaves out unless the account is overdue
+	overdue        bool
 	regionHas      amount // the least that was available when the region was cut off
 
 	// inexact is set while the uncounted fees are only known to be within the debt: after an outage or a move, and when
@@ -40,7 +42,8 @@ func (a *account) setOffline(offline bool) {
 	a.offline = offline
 }
 
-// leaveUncounted adds what the customer's money does not pay of a fee to the uncounted fees, up to those of two periods.
+// leaveUncounted adds what the customer's money does not pay of a fee to the uncounted fees. While the account is
+// overdue, they stay within those of two periods.
 func (a *account) leaveUncounted(c *charge) {
 	if !a.limit.onUsage || c.kind != fee && c.kind != oneTime {
 		return
@@ -56,12 +59,55 @@ func (a *account) leaveUncounted(c *charge) {
 		}
 	}
 	unpaid := max(c.exact-max(a.balance, 0), 0)
+	if !a.limit.overdue {
+		a.limit.uncounted += unpaid
+		return
+	}
 	a.limit.uncounted = max(a.limit.uncounted, min(a.limit.uncounted+unpaid, most))
 }
 
-// limitUncounted keeps the uncounted fees within the debt, because a credit restores the limit first.
+// leaveCharge notes what the customer's money does not pay of a charge that the centre is about to book.
+func (a *account) leaveCharge(sum amount) {
+	if a.limit.onUsage && sum > 0 {
+		a.limitUncounted()
+		a.limit.charges += max(sum-max(a.balance, 0), 0)
+	}
+}
+
+// refundMeetsCharges reports whether a refund arrives together with a fee while the centre's charges are unpaid. The
+// rules leave open which of them it pays, and that shows once the account is overdue.
+func (a *account) refundMeetsCharges() bool {
+	has := func(kinds ...chargeKind) bool {
+		return slices.ContainsFunc(a.written, func(c *charge) bool { return slices.Contains(kinds, c.kind) })
+	}
+	return a.strict && a.limit.charges > 0 && has(refund) && has(fee, oneTime)
+}
+
+// late reports whether a debt is open seven days after its due date. An account that is not strict has a hold.
+func (a *account) late() bool {
+	return a.strict && slices.ContainsFunc(a.debts, func(d *debt) bool { return d.open > 0 && d.due+7 <= a.today })
+}
+
+// flagOverdue is the centre's hourly look at the account.
+func (a *account) flagOverdue() {
+	a.limitUncounted()
+	a.limit.overdue = a.late() && (a.limit.overdue || len(a.services) > 0)
+}
+
+// leftOut is the debt that does not count against the limit.
+func (l *creditLimit) leftOut() amount { return l.uncounted + l.charges*amount(count(!l.overdue)) }
+
+// limitUncounted keeps what is left out within the debt. A credit pays what counts first, then fees, then charges.
 func (a *account) limitUncounted() {
-	a.limit.uncounted = min(a.limit.uncounted, max(-a.balance, 0))
+	l, debt := &a.limit, max(-a.balance, 0)
+	if l.overdue {
+		l.uncounted = min(l.uncounted, debt)
+		l.charges = min(l.charges, debt-l.uncounted)
+	} else {
+		l.charges = min(l.charges, debt)
+		l.uncounted = min(l.uncounted, debt-l.charges)
+	}
+	l.overdue = l.overdue && a.late()
 	a.limit.inexact = a.limit.inexact && (a.offline || a.balance < 0)
 }
 
@@ -75,7 +121,7 @@ func (a *account) available() (least, most amount) {
 			least -= max(c.exact, 0)
 		}
 	} else if !a.limit.inexact {
-		least += a.limit.uncounted
+		least += a.limit.leftOut()
 		most = least
 	}
 	if len(a.lent) > 0 {

@@ -197,9 +197,7 @@ func (a *account) recover(most amount, f *fund) {
 // revive reverses up to an amount of a debt's write-off, and returns how much.
 func (a *account) revive(d *debt, most amount) amount {
 	sum := max(min(d.writtenOff, most), 0)
-	if sum > 0 { // the payment comes first, and the revived debt is no fee
-		a.limitUncounted()
-	}
+	a.leaveCharge(sum)
 	d.writtenOff, d.open, a.balance = d.writtenOff-sum, d.open+sum, a.balance-sum
 	return sum
 }
@@ -258,9 +256,13 @@ func (a *account) runTo(end instant) {
 			next = s.nextEvent(next)
 		}
 		a.givenUntil[a.now] = a.given
+		newHour := next/60 != a.now/60
 		a.now, a.today = next, next.day()
 		a.serve()
-		if a.collect(); next != midnight {
+		if a.collect(); newHour {
+			a.flagOverdue()
+		}
+		if next != midnight {
 			continue
 		}
 		if a.dun(); a.today == a.today.firstOfMonth() {
@@ -286,10 +288,10 @@ func (a *account) givenBefore(c *charge) (sum amount) {
 func (a *account) collect() {
 	a.limitUncounted()
 	defer a.limitUncounted()
-	exhausted := a.balance+a.limit.sum+a.limit.uncounted < 0
+	exhausted := a.balance+a.limit.sum+a.limit.leftOut() < 0
 	a.refundNotes = map[*debt]*paper{}
 	defer func() { a.refundNotes = nil }()
-	var inexact bool
+	inexact := a.refundMeetsCharges()
 	for _, c := range a.written {
 		if c.after == nil {
 			c.after = new(a.givenBefore(c))

@@ -91,6 +91,9 @@ func (a *account) book(c *charge) {
 	}
 	if c.kind != refund || c.reduces.debt == nil {
 		a.unbilled = append(a.unbilled, c)
+		if c.kind == manual || c.kind == burst {
+			a.leaveCharge(c.exact)
+		}
 		if a.spend(c.exact); c.kind == manual || c.kind == burst {
 			a.settle()
 		}
@@ -156,6 +159,7 @@ func (d *debt) feeLinesFor(on day) (lines [][]*charge) {
 func (a *account) debitNote(sum amount, r rate, due day) *debt {
 	d := a.owe("debit_note", sum, due)
 	d.lines, a.issue("debit_note", sum, a.taxIn(sum, r)).debt = []*charge{{kind: manual, debt: d, rate: r, left: sum}}, d
+	a.leaveCharge(sum)
 	a.spend(sum)
 	a.settle()
 	return d
@@ -299,6 +303,7 @@ func (a *account) invoice() bool {
 		return false
 	}
 	a.unbilled, a.carry = slices.DeleteFunc(a.unbilled, func(c *charge) bool { return c.billableFrom <= a.now }), carry
+	a.leaveCharge(added)
 	a.spend(added)
 	d, p := a.owe("invoice", max(total, 0), a.today+termDays), a.issue("invoice", total, tax)
 	d.lines, p.debt = lines, d

@@ -36,3 +36,10 @@ func ArchivedSince(ctx context.Context, tx store.Tx, regions []string, at time.T
 		AND NOT restored AND last_us > $2 AND (cardinality($1::TEXT[]) = 0 OR region = ANY($1::TEXT[])))`,
 		append([]string{}, regions...), at.UnixMicro())
 }
+
+// LastEntry returns the newest entry of some kinds in a region's present epoch, or nil if it has none.
+func LastEntry(ctx context.Context, tx store.Tx, region string, kinds ...int16) ([]byte, error) {
+	return db.Value[[]byte](ctx, tx, "read a region's last entry", `SELECT (SELECT raw FROM ledger_entries
+		WHERE region = $1 AND epoch = (SELECT epoch FROM regions WHERE name = $1) AND kind = ANY($2::INT2[])
+		ORDER BY seq DESC LIMIT 1)`, region, kinds)
+}

@@ -63,6 +63,8 @@ func rules() []rule {
 			web.Mark("Check that the router exports each subscriber's flows once, before NAT and without sampling, and that they reach a node.")},
 		{NeverInvoiced, (*scan).neverInvoiced, account, web.Mark("Charges never invoiced"), web.Mark("The charges"),
 			web.Mark("Look for a held or failed invoice in the billing runs, or invoice the account now.")},
+		{invoiceMissed, (*scan).invoiceMissed, account, web.Mark("Scheduled invoice not issued"), web.Mark("The charges"),
+			web.Mark("Look for a held or failed invoice in the billing runs, or invoice the account now.")},
 		{check.BalanceMismatch, (*scan).balanceMismatch, account, web.Mark("Balance differs from its history"),
 			web.Mark("The balance less what its history gives"),
 			web.Mark("Ask an admin to verify the ledger, and to check who can write to the database.")},

@@ -301,6 +301,9 @@ func settingsPage(r *console.Request) error {
 	if r.Submitted() {
 		in := billingSettingsChange{Scheduled: new(f.Checked("scheduled")), WaitDays: wholeNumber(r, "wait_days"), TermDays: wholeNumber(r, "term_days"),
 			OutlierFactor: wholeNumber(r, "outlier_factor"), OutlierMinimum: new(f.Decimal("outlier_minimum"))}
+		if f.Decimal("isolation_days") != "" {
+			in.IsolationDays = wholeNumber(r, "isolation_days")
+		}
 		if r.Submit("/v1/billing/settings", in, nil) {
 			return r.Redirect(runsPath, web.T(r, "The settings are saved."))
 		}
@@ -316,6 +319,9 @@ func settingsPage(r *console.Request) error {
 			Hint: web.T(r, "Each account is billed when its cycle ends. Cycles that have already ended are billed at once, so run a preview first.")}),
 		f.Input(web.Field{Name: "wait_days", Label: web.T(r, "Days to wait for an offline region"), Type: "numeric", Required: true}),
 		f.Input(web.Field{Name: "term_days", Label: web.T(r, "Payment term in days"), Type: "numeric", Required: true}),
+		f.Input(web.Field{Name: "isolation_days", Type: "numeric",
+			Label: web.T(r, "Days for which an offline region assumes that invoices are paid"),
+			Hint:  web.T(r, "After that, a limit on usage leaves out only the fees of two periods.")}),
 		f.Input(web.Field{Name: "outlier_factor",
 			Label: web.T(r, "Hold an invoice that differs from the previous cycle this many times"), Type: "numeric",
 			Required: true,

@@ -30,6 +30,7 @@ type Settings struct {
 	TermDays       int    `doc:"The payment term of accounts that have none of their own." json:"term_days"`
 	OutlierFactor  int    `doc:"An invoice is held if it is this many times more or less than the previous cycle's. 0 holds none." json:"outlier_factor"`
 	OutlierMinimum string `doc:"An invoice is not held if it differs by less than this amount." json:"outlier_minimum"`
+	IsolationDays  int    `doc:"For how long an offline region leaves all fees out of usage limits." json:"isolation_days"`
 }
 
 type billingSettingsChange struct {
@@ -38,6 +39,7 @@ type billingSettingsChange struct {
 	TermDays       *int    `json:"term_days,omitempty" maximum:"365" minimum:"0"`
 	OutlierFactor  *int    `json:"outlier_factor,omitempty" maximum:"1000" minimum:"0"`
 	OutlierMinimum *string `json:"outlier_minimum,omitempty" maxLength:"30"`
+	IsolationDays  *int    `json:"isolation_days,omitempty" maximum:"730" minimum:"1"`
 }
 
 func settingRow(name string) settings.Row {
@@ -46,6 +48,7 @@ func settingRow(name string) settings.Row {
 
 func loadSettings(ctx context.Context, tx store.Tx) (Settings, error) {
 	defaults := Settings{WaitDays: 3, TermDays: invoices.DefaultTermDays, OutlierFactor: 3, OutlierMinimum: "50.00"}
+	defaults.IsolationDays = defaultIsolationDays
 	return settings.Load(ctx, tx, settingRow(runSettings), defaults)
 }
 
@@ -89,11 +92,15 @@ func (s *Service) setSettings(ctx context.Context, tx store.Tx, c *api.Call, in 
 	settings.Change(&out.TermDays, in.TermDays)
 	settings.Change(&out.OutlierFactor, in.OutlierFactor)
 	settings.Change(&out.OutlierMinimum, in.OutlierMinimum)
+	settings.Change(&out.IsolationDays, in.IsolationDays)
 	var faults fault.Collector
 	minimum, err := money.Parse(out.OutlierMinimum)
 	faults.Need(err == nil && minimum >= 0, "outlier_minimum", out.OutlierMinimum, "not a valid amount", "write an amount such as 50.00")
 	faults.Need(out.OutlierFactor != 1, "outlier_factor", "1", "this would hold every invoice that differs", "use 2 or more, or 0 to hold none")
 	if err := faults.Err(); err != nil {
+		return out, err
+	}
+	if err := s.sendDueDates(ctx, tx, out); err != nil {
 		return out, err
 	}
 	tx.AfterCommit(func() { s.settingsChanged.Store(true) })

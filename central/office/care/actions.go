@@ -64,11 +64,11 @@ func (s *service) sale(
 	if err != nil {
 		return out, err
 	}
-	past, pastTotal, err := s.pastLines(ctx, tx, out.offering, sold, how.since)
+	past, err := s.earlierDays(ctx, tx, out.offering, &backdated{offering, sold, buyer, f, how.since})
 	if err != nil {
 		return out, err
 	}
-	before, first := f.available, how.deposit+pastTotal
+	before, first := f.available, how.deposit+past.apart
 	f.available, f.debts = max(before-first, 0), f.debts+max(first-before, 0)
 	now := max(s.Now().Unix(), out.offering.ValidFrom, how.at)
 	plan, err := catalog.Sold(offering, now)
@@ -76,22 +76,19 @@ func (s *service) sale(
 		return out, err
 	}
 	out.offering = plan.Offering
-	facts := contract.Facts{Holds: []string{offering}}
-	for i := range buyer.Holds {
-		facts.Holds = append(facts.Holds, buyer.Holds[i].ID, buyer.Holds[i].PriceOf)
-	}
+	facts := factsOfSale(&buyer, offering)
 	x := timeline.Sale{Plan: plan, At: now, Promotion: sold, Facts: facts, Money: f.available}.Position()
 	if how.continues {
 		sold, x.State.Promotion = "", ""
 		plan.Activate(x.State, now)
 		plan.TakeOver(x.State, how.paidUntil.Unix())
 	}
-	q, err := x.Resume()
+	q, pastTotal, err := past.quote(x)
 	q = f.underLimit(q)
 	out.preview = previewOf(q, out.offering, out.offering, f, sold)
 	out.preview.Available, out.preview.Deposit = before.String(), unlessZero(how.deposit)
-	out.preview.Lines, out.preview.PastDays = append(past, out.preview.Lines...), unlessZero(pastTotal)
-	out.preview.Total = (contract.Total(q.Opening) + pastTotal).String()
+	out.preview.Lines, out.preview.PastDays = append(past.lines, out.preview.Lines...), unlessZero(pastTotal)
+	out.preview.Total = (contract.Total(q.Opening) + past.apart).String()
 	out.preview.warnOfUsage(q, out.offering)
 	if how.at != 0 {
 		out.preview = out.preview.on(how.at, 0)

@@ -31,6 +31,7 @@ func Register(env *feature.Env, base *customers.Service) {
 	base.Hold(customers.Holder{Name: "notes", Export: s.exportNotes, Erase: eraseNotes, Tables: []string{"customer_notes"}})
 	env.Run(s.asker.probe)
 	s.registerDiscounts()
+	env.Core.Changes.Subscribe(s.guardChanges)
 	env.API.OrderWarnings = s.warningsWithAddOns
 
 	op := func(path, id, summary string, need access.Permission, refs api.Refs) api.Op {

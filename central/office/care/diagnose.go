@@ -132,8 +132,12 @@ func (x *serviceFacts) diagnose(account *accountFacts, now time.Time) (status.Se
 		if out.Cause == feed.BlockedNoMoney || out.Cause == feed.BlockedUnpaid && standing.Resume.Short == 0 {
 			out.State, out.Cause = status.Pending, status.PaymentInTransit
 		}
-	} else if out.Cause == feed.BlockedUnpaid && standing.Resume.Short == 0 { // the centre has the money, and the region is offline
+	} else if out.Cause == feed.BlockedUnpaid && standing.Resume.Short == 0 && !out.Live && x.paidSinceHeard {
 		out.State, out.Cause = status.Pending, status.PaymentInTransit
+	}
+	if out.Cause == feed.BlockedUnpaid && standing.Resume.Short == 0 && out.Live {
+		// Below feature level 9, only a payment makes the region try again.
+		standing.Resume.Short = 1
 	}
 	if out.State == status.Limited {
 		out.DownBps = standing.DownBps

@@ -64,6 +64,8 @@ type serviceFacts struct {
 	fixedAt   time.Time // of the last session start or password reset: earlier refusals are history
 	heardAt   time.Time
 
+	paidSinceHeard bool // of an unpaid service: money has come in that its region may not have
+
 	reply reply
 	live  feed.Live
 }
@@ -308,6 +310,11 @@ func (s *service) readService(
 			x.barReason = bars[len(bars)-1].Reason
 		}
 	}
+	if x.known.Unpaid {
+		if x.paidSinceHeard, err = paidSince(ctx, tx, customer, account.ID, x.heardAt); err != nil {
+			return err
+		}
+	}
 	since := s.Now().Add(-refusalAge)
 	x.fixedAt, err = db.Value[time.Time](ctx, tx, "find the last login or password reset", `
 		SELECT coalesce(max(at), $3) FROM (
@@ -324,4 +331,12 @@ func (f *overviewFacts) account(id string) *accountFacts {
 		}
 	}
 	return &accountFacts{}
+}
+
+// paidSince reports whether an account has had a payment or a promised payment since an instant.
+func paidSince(ctx context.Context, tx store.Tx, customer, account string, since time.Time) (bool, error) {
+	return db.Value[bool](ctx, tx, "look for a recent payment", `SELECT EXISTS (SELECT 1 FROM events
+			WHERE customer = $1 AND at >= $3 AND account = $2 AND kind = 'account.promise_changed' AND amount > 0)
+		OR EXISTS (SELECT 1 FROM published.payments WHERE account = $2 AND at_us >= $4)`,
+		customer, account, since, since.UnixMicro())
 }

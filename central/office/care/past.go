@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/fault"
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/timeline"
@@ -145,9 +144,6 @@ func (s *service) pastLines(
 ) (lines []PreviewLine, total money.Amount, _ error) {
 	if from.IsZero() {
 		return nil, 0, nil
-	}
-	if from.Before(s.Now().AddDate(0, -4, 0)) {
-		return nil, 0, fault.Bad("since", from.Format(time.RFC3339), "the day is too long ago", "choose a later day")
 	}
 	zone, err := zones.Load(zones.Latest, o.Zone)
 	if err != nil {

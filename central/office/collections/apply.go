@@ -81,8 +81,9 @@ func (s *Service) review(ctx context.Context, tx store.Tx, accounts []string, se
 	if ctx.Value(collecting{}) != nil {
 		return nil
 	}
-	ids, err := db.Values[string](ctx, tx, "find restricted accounts", `SELECT DISTINCT account
-		FROM collection_restrictions WHERE account = ANY($1::TEXT[])`, accounts)
+	ids, err := db.Values[string](ctx, tx, "find restricted accounts", `SELECT account
+		FROM collection_restrictions WHERE account = ANY($1::TEXT[])
+		UNION SELECT payer FROM overdue_limits WHERE payer = ANY($1::TEXT[])`, accounts)
 	if err != nil || len(ids) == 0 {
 		return err
 	}
@@ -104,6 +105,11 @@ func (s *Service) review(ctx context.Context, tx store.Tx, accounts []string, se
 		w := s.begin(tx, r.moment, d)
 		if err := w.apply(ctx, d.lift()); err != nil {
 			return err
+		}
+		if d.late(r.today()) == 0 {
+			if err := s.clearFlags(ctx, tx, d.Account); err != nil {
+				return err
+			}
 		}
 	}
 	return nil

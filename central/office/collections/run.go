@@ -106,8 +106,15 @@ func (s *Service) pick(ctx context.Context, after string) (picked, error) {
 	})
 }
 
-// run commits each account by itself. After a crash it starts over, and finds nothing due on the accounts that are done.
 func (s *Service) run(ctx context.Context, r *jobs.Run) error {
+	if err := s.takeSteps(ctx, r); err != nil {
+		return err
+	}
+	return s.flagLimits(ctx, r)
+}
+
+// takeSteps commits each account by itself. After a crash it starts over, and finds nothing due on those that are done.
+func (s *Service) takeSteps(ctx context.Context, r *jobs.Run) error {
 	for after := ""; ; {
 		next, err := s.pick(ctx, after)
 		if err != nil {

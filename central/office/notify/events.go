@@ -28,7 +28,7 @@ func followed() []events.Kind {
 		invoices.EventIssued, observe.PaymentReceived, observe.OrderExecuted, events.ServiceSuspended,
 		events.ServiceResumed, events.PauseStarted, events.PauseEnded,
 		"collection.step", "collection.restored", "balance.low", "balance.short", "usage.threshold", "price.changed",
-		"plan.retiring", "plan.kept",
+		"plan.retiring", "plan.kept", "account.overdue", "balance.used_up",
 	}
 }
 
@@ -134,7 +134,7 @@ func (f *facts) outdates(t *topic) []string {
 		if strings.HasPrefix(f.account.Balance, "-") {
 			return []string{"balance.low", "balance.short"}
 		}
-		return []string{"balance.low", "balance.short", "collection.remind"}
+		return []string{"balance.low", "balance.short", "collection.remind", "account.overdue", "balance.used_up"}
 	case "service.resumed":
 		return []string{"service.suspended", "service.limit_reached"}
 	case "service.suspended", "service.limit_reached":

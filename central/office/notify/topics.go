@@ -57,6 +57,8 @@ var ofEvents = []topic{
 	{"payment.received", immediate, messageLife, "amount"},
 	{"balance.low", ordinary, warningLife, "threshold"},
 	{"balance.short", ordinary, warningLife, "amount fee due"},
+	{"balance.used_up", ordinary, warningLife, "login plan"},
+	{"account.overdue", ordinary, messageLife, "amount"},
 	{"usage.threshold", ordinary, warningLife, "login plan usage"},
 	{"service.suspended", ordinary, warningLife, "login plan"},
 	{"service.limit_reached", ordinary, warningLife, "login plan"},

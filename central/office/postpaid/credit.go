@@ -28,16 +28,16 @@ type AccountCredit struct {
 	Class         CreditClass `json:"class" needs:"money:read"`
 
 	Kind          string `doc:"Of a postpaid account's limit." enum:"fixed,usage" json:"kind,omitempty"`
-	UncountedFees string `doc:"Unpaid fees that do not count against a usage limit." json:"uncounted_fees,omitempty" needs:"money:read"`
+	UncountedFees string `doc:"Unpaid fees and charges that do not count against a usage limit." json:"uncounted_fees,omitempty" needs:"money:read"`
 	LimitNeeded   string `doc:"What the fees can reach before an invoice is due. A fixed limit below it stops the service." json:"limit_needed,omitempty" needs:"money:read"`
 
-	Warning string `doc:"Says that a fixed limit is too small." json:"warning,omitempty" needs:"money:read"`
+	Warning string `doc:"Says that the limit can stop a customer who pays on time." json:"warning,omitempty" needs:"money:read"`
 }
 
 // Kinds of credit limits.
 const (
 	fixedLimit = "fixed" // fees and usage count against it
-	usageLimit = "usage" // fees do not, for up to two unpaid periods
+	usageLimit = "usage" // fees do not, while the account pays on time
 )
 
 // account is what decisions about an account's credit depend on.
@@ -101,6 +101,11 @@ func (s service) credit(ctx context.Context, tx store.Tx, id string) (AccountCre
 		return AccountCredit{}, err
 	}
 	out := a.public(s.Now())
+	if out.Kind == usageLimit {
+		if out.Warning, err = s.warnOfLongTerms(ctx, tx, id); err != nil {
+			return out, err
+		}
+	}
 	needed, err := fixedlimit.OfAccount(ctx, tx, s.Env, id, "")
 	if needed > 0 {
 		out.LimitNeeded = needed.String()

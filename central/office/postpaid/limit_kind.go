@@ -21,14 +21,17 @@ func limitKindName(ctx context.Context, kind string) string {
 func (v view) limitKindField() templ.Component {
 	return v.Form.Radios(web.Field{Name: "kind", Label: web.T(v, "Kind of limit"), Required: true, Options: []web.Option{
 		{Value: usageLimit, Label: limitKindName(v, usageLimit),
-			Hint: web.T(v, "Fees do not count against the limit, for up to two unpaid periods.")},
+			Hint: web.T(v, "Fees do not count against the limit while invoices are paid on time.")},
 		{Value: fixedLimit, Label: limitKindName(v, fixedLimit),
 			Hint: web.T(v, "Fees and usage both count against the limit.")},
 	}})
 }
 
-// smallLimitNotice warns if a limit is fixed and too small for the account's fees.
+// smallLimitNotice warns if a limit is too small for the account's fees.
 func (v view) smallLimitNotice(kind string, limit money.Amount) templ.Component {
+	if kind == usageLimit && v.credit.Kind == usageLimit && v.credit.Warning != "" {
+		return web.Notice(web.Warn, "", web.T(v, v.credit.Warning))
+	}
 	if kind != fixedLimit || limit >= amountOf(v.credit.LimitNeeded) {
 		return web.Group()
 	}

@@ -126,6 +126,9 @@ func (p *Projector) askRegion(ctx context.Context, region string) (more bool, er
 		if err != nil {
 			return err
 		}
+		if err := p.reportUsedUp(ctx, tx, ids, &reply, rows); err != nil {
+			return err
+		}
 		var c statusChanges
 		for i := range due {
 			// A row that the ledger has changed meanwhile stays due.

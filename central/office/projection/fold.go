@@ -53,8 +53,9 @@ type batch struct {
 	watermark  int64
 	dailyLag   int64 // of that watermark
 
-	spenders  map[string]bool // accounts
-	exhausted []string        // those of them whose credit may be used up
+	spenders  map[string]bool    // accounts
+	exhausted []string           // those of them whose credit may be used up
+	lastUses  map[string]lastUse // by subscription
 }
 
 // rows is about how many rows the batch changes.
@@ -66,7 +67,7 @@ func (b *batch) rows() int {
 func newBatch() *batch {
 	return &batch{sessions: map[sessionKey]Session{}, addresses: map[addressKey]span{}, traffic: map[trafficKey]traffic{}, charges: map[Charge]money.Amount{},
 		details: map[Charge]*detail{}, movements: map[Movement]money.Amount{}, promotions: map[promotionKey]promotionCost{}, samples: map[sampleKey]Sample{},
-		spenders: map[string]bool{}}
+		spenders: map[string]bool{}, lastUses: map[string]lastUse{}}
 }
 
 // add folds in one entry. For a usage charge, record is its usage record, and t are that record's terms.
@@ -77,6 +78,7 @@ func (b *batch) add(r *ledgerRow, e, record *journal.Entry, t *terms) {
 	} else {
 		b.noteContract(e, t)
 		b.noteSpending(e)
+		b.noteUse(e)
 	}
 	switch {
 	case e.Kind == journal.KindUsage && !r.Voided:

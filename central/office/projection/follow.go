@@ -196,6 +196,9 @@ func (p *Projector) projectEntries(ctx context.Context, g generation, c cursor) 
 		if err := p.findExhausted(ctx, tx, b); err != nil {
 			return nil, err
 		}
+		if err := p.findUsedUp(ctx, tx, b, c); err != nil {
+			return nil, err
+		}
 		return b, b.dropExpired(ctx, tx)
 	})
 	if err != nil {
@@ -221,6 +224,9 @@ func (p *Projector) projectEntries(ctx context.Context, g generation, c cursor) 
 			return errOvertaken
 		}
 		if err := p.write(ctx, tx, b); err != nil {
+			return err
+		}
+		if err := p.checkUsedUp(ctx, tx, b.lastUses); err != nil {
 			return err
 		}
 		if err := p.checkExhausted(ctx, tx, b.exhausted); err != nil {

@@ -108,12 +108,15 @@ func (s *service) connect(ctx context.Context, tx store.Tx, o *record) (err erro
 	if sub.ReferredBy, err = dealers.Referrer(ctx, tx, o.Code, o.Account); err != nil {
 		return err
 	}
+	if err := s.setFirstDay(ctx, tx, o, &sub); err != nil {
+		return err
+	}
 	made, err := s.Core.Accounts.SubscribeTx(context.WithValue(ctx, selling{}, true), tx, []accounts.NewSubscription{sub})
 	if err != nil {
 		return err
 	}
 	o.Subscription = made[0].ID
-	if err := s.chargePastDays(ctx, tx, o); err != nil {
+	if err := s.chargePastDays(ctx, tx, o, &sub); err != nil {
 		return err
 	}
 	if err := s.Dealers.Activated(ctx, tx, o.Code, o.ID, o.Subscription); err != nil {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"meridian/central/accounts"
 	"meridian/central/fault"
 	"meridian/central/office/care"
 	"meridian/central/office/entities"
@@ -54,9 +55,21 @@ func (s *service) pastInstant(ctx context.Context, tx store.Tx, o *record, date 
 	return at.UTC(), err
 }
 
-// chargePastDays books the fees for the days before today, of which the region knows nothing.
-func (s *service) chargePastDays(ctx context.Context, tx store.Tx, o *record) error {
+// setFirstDay has the region charge a backdated start, if it can.
+func (s *service) setFirstDay(ctx context.Context, tx store.Tx, o *record, sub *accounts.NewSubscription) error {
 	if o.past.IsZero() {
+		return nil
+	}
+	inRegion, err := care.StartsInRegion(ctx, tx, s.Env, sub, o.Promotion, o.past)
+	if inRegion {
+		sub.FirstDay = o.past.Unix()
+	}
+	return err
+}
+
+// chargePastDays books the fees for the days before today, unless the region charges them.
+func (s *service) chargePastDays(ctx context.Context, tx store.Tx, o *record, sub *accounts.NewSubscription) error {
+	if o.past.IsZero() || sub.FirstDay != 0 {
 		return nil
 	}
 	fees, err := care.PastFees(ctx, tx, s.Env, o.Offering, o.Promotion, o.past)

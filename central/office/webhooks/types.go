@@ -11,9 +11,9 @@ const TestType = "webhook.test"
 // Types lists the event types that a filter may name. An endpoint without a filter gets any other too.
 func Types() []string {
 	return []string{
-		"account.credit_limit_changed", "account.opened", "account.payer_changed", "account.promise_changed",
+		"account.credit_limit_changed", "account.opened", "account.overdue", "account.payer_changed", "account.promise_changed",
 		"adjustment.posted",
-		"balance.low", "balance.short",
+		"balance.low", "balance.short", "balance.used_up",
 		"card.declined", "card.removed", "card.saved",
 		"collection.restored", "collection.step",
 		"contract.issued",

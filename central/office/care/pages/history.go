@@ -171,6 +171,8 @@ func eventText(ctx context.Context, e *care.HistoryEntry) string {
 			discounts.Given: web.Mark("Personal discount given"), discounts.Ended: web.Mark("Personal discount ended"),
 			"card.saved": web.Mark("Card saved for automatic payments"), "card.removed": web.Mark("Saved card removed"),
 			"card.declined":   web.Mark("Automatic card payment declined"),
+			"balance.used_up": web.Mark("Service stopped: no money is left for usage"),
+			"account.overdue": web.Mark("Payment overdue: fees count against the credit limit"),
 			"collection.step": web.Mark("Debt collection step taken"), "collection.restored": web.Mark("Restriction for debt lifted"),
 		}[kind], journeyText(e.Kind), e.Kind))
 	}

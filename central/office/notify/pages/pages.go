@@ -69,6 +69,8 @@ func topicName(ctx context.Context, topic string) string {
 		"balance.low": web.Mark("Low balance"), "balance.short": web.Mark("Balance will not cover the next fee"),
 		"usage.threshold":   web.Mark("Usage threshold reached"),
 		"service.suspended": web.Mark("Service suspended: fee not paid"), "service.resumed": web.Mark("Service resumed"),
+		"balance.used_up":       web.Mark("Service stopped: no money is left for usage"),
+		"account.overdue":       web.Mark("Payment overdue: fees count against the credit limit"),
 		"service.limit_reached": web.Mark("Service suspended: credit limit reached"),
 		"plan.changed":          web.Mark("Plan changed"), "price.changed": web.Mark("Price changes"),
 		"outage.planned": web.Mark("Work is planned"), "outage.cancelled": web.Mark("Planned work is cancelled"),

@@ -75,7 +75,7 @@ func TestBillingPages(t *testing.T) {
 	shows(w.Page(admin, "/console/billing/tax"), "7.125%", "LOW", "9.975%", "business")
 	submit("/console/billing/settings", "wait_days", "5", "term_days", "10", "outlier_factor", "0", "outlier_minimum", "1")
 	var settings billing.Settings
-	if w.Get("/v1/billing/settings", &settings); settings != (billing.Settings{WaitDays: 5, TermDays: 10, OutlierMinimum: "1"}) {
+	if w.Get("/v1/billing/settings", &settings); settings != (billing.Settings{WaitDays: 5, TermDays: 10, OutlierMinimum: "1", IsolationDays: 60}) {
 		t.Errorf("the settings are %+v", settings)
 	}
 }

@@ -244,12 +244,12 @@ func testPages(t *testing.T, w postpaidWorld) {
 		w.SubmitPage(u, base+"/adjust", "kind", "manual_charge", "amount", "15", "reason", "<script>x</script>", "_key", "charge", "_step", "confirm")
 	}
 	w.SubmitPage(u, base+"/promised-payment", "amount", "10", "days", "2", "_key", "promise")
-	w.expect(t, s, "-15.00, 200.00, 195.00")
-	shows(w.Page(u, base+"/credit"), "Postpaid", "On usage only", "Trusted", "Manual charge", "End promised payment", "195.00")
+	w.expect(t, s, "-15.00, 200.00, 210.00")
+	shows(w.Page(u, base+"/credit"), "Postpaid", "On usage only", "Trusted", "Manual charge", "End promised payment", "210.00")
 	shows(w.Page(u, base+"/history"), "Credit limit set to 200.00", "Promised payment of 10.00", "Manual charge")
 	shows(w.Page(u, base+"/statement"), "Manual charge")
 	w.SubmitPage(u, base+"/end-promise", "_key", "end")
-	w.expect(t, s, "-15.00, 200.00, 185.00")
+	w.expect(t, s, "-15.00, 200.00, 200.00")
 
 	class := []string{"id", "vip", "name", "VIP", "limit", "900", "promise_amount", "50", "promise_days", "7"}
 	w.SubmitPage(u, "/console/credit-classes/edit", append(class, "_key", "class")...)

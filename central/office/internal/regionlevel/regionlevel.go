@@ -1,0 +1,59 @@
+// Package regionlevel finds out a region's feature level, also while the region is offline.
+package regionlevel
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"time"
+
+	"meridian/central/internal/corerows"
+	"meridian/central/office/feature"
+	"meridian/central/store"
+	"meridian/internal/feed"
+	"meridian/internal/journal"
+)
+
+// The levels from which regions have a rule. They repeat edge/command, which the centre does not import.
+const (
+	DueDates = 9 // a usage limit follows the flag Overdue
+	FirstDay = 9 // a subscription can begin on an earlier day
+	Stopped  = 9 // a contract that begins while its service is barred is paused
+)
+
+// wait bounds a question to a region.
+const wait = 2 * time.Second
+
+// Reached reports whether a region is known to have a level. A level never falls, so it asks the region only if the
+// ledger's hourly watermark does not state that level yet.
+func Reached(ctx context.Context, tx store.Tx, env *feature.Env, region string, level uint64) (bool, error) {
+	raw, err := corerows.LastEntry(ctx, tx, region, int16(journal.KindWatermark), int16(journal.KindEpoch))
+	if err != nil {
+		return false, err
+	}
+	if len(raw) == 0 { // it has not started
+		return false, nil
+	}
+	stated, err := journal.DecodeEntry(raw)
+	if err != nil {
+		return false, fmt.Errorf("read the last watermark of region %s: %w", region, err)
+	}
+	return stated.Level() >= level || ask(ctx, env, region) >= level, nil
+}
+
+// ask returns 0 for a region that is offline, or too old to know the question.
+func ask(ctx context.Context, env *feature.Env, region string) uint64 {
+	ctx, cancel := context.WithTimeout(ctx, wait)
+	defer cancel()
+	body, err := env.Core.Regions.Ask(ctx, region, feed.QueryStatus, "")
+	if err != nil {
+		return 0
+	}
+	var status struct {
+		Level uint64 `json:"feature_level"`
+	}
+	if err := json.Unmarshal(body, &status); err != nil {
+		return 0
+	}
+	return status.Level
+}
