@@ -186,13 +186,15 @@ type orderBody struct {
 	Result       string `json:"result,omitempty" needs:"money:read"` // Detail in plain words; Detail is the ledger's text, which never changes
 	DoneAt       string `json:"done_at,omitempty"`
 
+	Cause string `doc:"Why it was placed, if that is known." enum:"customer,operator,takeover,collections" json:"cause,omitempty"`
+
 	Warnings []string `doc:"When the order is placed: why it will stop the service, such as a balance that does not cover the new plan." json:"warnings,omitempty" needs:"money:read"`
 }
 
 func orderOf(o orders.Order) orderBody {
 	out := orderBody{ID: o.ID, Subscription: o.Subscription, Account: o.Account, Region: o.Region, Action: string(o.Action), Offering: o.Offering, To: o.To,
 		Reason: o.Reason, PlacedAt: instant(o.PlacedAt), Status: o.Status, Detail: o.Detail, DoneAt: instant(o.DoneAt),
-		Result: why.PlainDetail(journal.KindOrder, o.Detail)}
+		Result: why.PlainDetail(journal.KindOrder, o.Detail), Cause: string(o.Cause)}
 	if o.Action == feed.ActionChange {
 		out.To, out.Promotion = "", o.To
 	}

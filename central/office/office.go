@@ -256,6 +256,7 @@ func (o *wiring) sales(env *feature.Env) {
 	o.Equipment = equipment.Register(env, o.Customers)
 	o.Termination = termination.Register(env, o.Customers, o.Billing)
 	o.Termination.Collections = o.debts
+	o.debts.TerminateWith(o.Termination.EndForDebt)
 	advisor.Register(env, o.Billing)
 	launch.Register(env, o.Billing)
 	o.Dealers = dealers.Register(env)
@@ -264,6 +265,7 @@ func (o *wiring) sales(env *feature.Env) {
 	o.flows = sales.RegisterFlows(env, sales.Deps{
 		Customers: o.Customers, Screening: o.Screening, Contracts: o.Contracts, Equipment: o.Equipment,
 		Termination: o.Termination, Leads: o.Leads, Dealers: o.Dealers, Notify: o.Notify, Tickets: o.Tickets,
+		Billing: o.Billing,
 	})
 	salespages.Register(env.Console)
 	o.TicketPages.AddCard(salespages.VisitsCard())

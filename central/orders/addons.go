@@ -8,6 +8,7 @@ import (
 
 	"meridian/central/accounts"
 	"meridian/central/fault"
+	"meridian/central/internal/cause"
 	"meridian/central/observe"
 	"meridian/central/store"
 	"meridian/internal/addon"
@@ -28,7 +29,7 @@ func (s *Service) recordAddOns(
 		if len(ids) == 0 {
 			continue
 		}
-		cause := executed[slices.IndexFunc(executed, func(o *Order) bool { return o.ID == a.Order })]
+		base := executed[slices.IndexFunc(executed, func(o *Order) bool { return o.ID == a.Order })]
 		subs, err := s.Accounts(tx).Subscriptions(ctx, ids)
 		if err != nil {
 			return nil, nil, fmt.Errorf("read the add-ons that ended with order %s: %w", a.Order, err)
@@ -36,11 +37,11 @@ func (s *Service) recordAddOns(
 		for i := range subs {
 			sub := &subs[i]
 			known := slices.ContainsFunc(ended, func(o Order) bool { return o.Subscription == sub.ID })
-			if known || sub.Terminated || sub.Account != cause.Account {
+			if known || sub.Terminated || sub.Account != base.Account {
 				continue
 			}
-			o := Order{Account: sub.Account, Region: cause.Region, Status: Open, Order: feed.Order{ID: s.NewID(),
-				Subscription: sub.ID, Action: feed.ActionTerminate, Reason: endedWithPlan, PlacedAt: a.At - 1, Epoch: cause.Epoch}}
+			o := Order{Account: sub.Account, Region: base.Region, Status: Open, Cause: base.Cause, Order: feed.Order{ID: s.NewID(),
+				Subscription: sub.ID, Action: feed.ActionTerminate, Reason: endedWithPlan, PlacedAt: a.At - 1, Epoch: base.Epoch}}
 			if err := s.Stores(tx).Insert(ctx, o); err != nil {
 				return nil, nil, fmt.Errorf("store the end of add-on %s: %w", sub.ID, err)
 			}
@@ -56,7 +57,7 @@ func (s *Service) recordAddOns(
 
 // endOrphans orders the end of the add-ons that have lost their plan as subscriptions changed from before to after.
 // Their region has not ended them if it is below feature level 8, or had not received them yet.
-func (s *Service) endOrphans(ctx context.Context, tx store.Tx, before, after []accounts.Subscription) error {
+func (s *Service) endOrphans(ctx context.Context, tx store.Tx, executed []*Order, before, after []accounts.Subscription) error {
 	was, changed := map[string]*accounts.Subscription{}, map[string][]accounts.Subscription{}
 	for i := range before {
 		if sub := &before[i]; sub.Terminated != after[i].Terminated || sub.Offering != after[i].Offering {
@@ -74,6 +75,12 @@ func (s *Service) endOrphans(ctx context.Context, tx store.Tx, before, after []a
 	for i := range subs {
 		changed[subs[i].Account] = append(changed[subs[i].Account], subs[i])
 	}
+	causes := map[string]cause.Cause{}
+	for _, o := range executed {
+		if o.Action == feed.ActionChange || o.Action == feed.ActionTerminate {
+			causes[o.Account] = o.Cause
+		}
+	}
 	offerings := map[string]*tariff.Offering{}
 	for _, account := range ids {
 		if len(changed[account]) < 2 {
@@ -88,7 +95,7 @@ func (s *Service) endOrphans(ctx context.Context, tx store.Tx, before, after []a
 			return err
 		}
 		for _, d := range addon.Ending(had, has) {
-			if err := s.endOrphan(ctx, tx, d.ID); err != nil {
+			if err := s.endOrphan(ctx, tx, d.ID, causes[account]); err != nil {
 				return err
 			}
 		}
@@ -123,7 +130,7 @@ func (s *Service) services(ctx context.Context, tx store.Tx, subs []accounts.Sub
 	return list, nil
 }
 
-func (s *Service) endOrphan(ctx context.Context, tx store.Tx, subscription string) error {
+func (s *Service) endOrphan(ctx context.Context, tx store.Tx, subscription string, why cause.Cause) error {
 	open, err := s.Stores(tx).OpenOf(ctx, []string{subscription})
 	if err != nil {
 		return fmt.Errorf("list the open orders of add-on %s: %w", subscription, err)
@@ -132,6 +139,6 @@ func (s *Service) endOrphan(ctx context.Context, tx store.Tx, subscription strin
 		return nil
 	}
 	_, err = s.place(ctx, tx, feed.Order{Subscription: subscription, Action: feed.ActionTerminate,
-		Reason: endedWithPlan}, Terms{})
+		Reason: endedWithPlan}, Terms{Cause: why})
 	return err
 }

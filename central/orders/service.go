@@ -20,6 +20,7 @@ import (
 	"meridian/central/buckets"
 	"meridian/central/fault"
 	"meridian/central/feed"
+	"meridian/central/internal/cause"
 	"meridian/central/observe"
 	"meridian/central/store"
 	feedrow "meridian/internal/feed"
@@ -126,11 +127,12 @@ func (s *Service) PlaceInTx(ctx context.Context, tx store.Tx, in feedrow.Order, 
 	return s.SellTx(ctx, tx, in, Terms{Channel: channel})
 }
 
-// Terms is how a plan change was sold.
+// Terms is why an order is placed, and how a plan change was sold.
 type Terms struct {
 	Channel   string
 	PromoCode string
 	Sale      string // the id under which a promotion was reserved, if any
+	Cause     cause.Cause
 }
 
 // SellTx is PlaceInTx for an order that may have a promo code, or a promotion that was reserved.
@@ -187,7 +189,7 @@ func (s *Service) place(ctx context.Context, tx store.Tx, in feedrow.Order, term
 		return Order{}, fmt.Errorf("read the epoch of region %s: %w", sub.Home, err)
 	}
 	in.PlacedAt = s.instant()
-	o := Order{Order: in, Account: sub.Account, Region: sub.Home, Status: Open}
+	o := Order{Order: in, Account: sub.Account, Region: sub.Home, Status: Open, Cause: terms.Cause}
 	if err := s.Stores(tx).Insert(ctx, o); errors.Is(err, store.ErrExists) {
 		return Order{}, fault.New(fault.Exists, "id", in.ID, "the order already exists", "choose another id")
 	} else if err != nil {
@@ -401,7 +403,7 @@ func (s *Service) project(ctx context.Context, tx store.Tx, executed []*Order) e
 	if err := s.Feed.Append(ctx, tx, rows...); err != nil {
 		return err
 	}
-	return s.endOrphans(ctx, tx, before, subs)
+	return s.endOrphans(ctx, tx, executed, before, subs)
 }
 
 // tells are the actions of which the home is told that the centre knows of them: once

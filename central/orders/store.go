@@ -3,6 +3,7 @@ package orders
 import (
 	"context"
 
+	"meridian/central/internal/cause"
 	"meridian/internal/feed"
 	"meridian/internal/money"
 )
@@ -22,6 +23,8 @@ type Order struct {
 	Status  string // Open, Executed or Refused
 	Detail  string // what the home said
 	DoneAt  int64  // region time of the answer, Unix microseconds
+
+	Cause cause.Cause
 }
 
 // Answer is what an entry says about an order.

@@ -45,6 +45,7 @@ func (c *ctl) previewMassChange() *cobra.Command {
 		"channel", "a message's `channel`: email, sms or telegram",
 		"subject", "an e-mail's subject `text`",
 		"text", "a message's `text`",
+		"caused-by", "`who` ends the services: customer (the default), collections, or operator, which waives exit fees",
 		"cause", "a termination's reason `code`")
 	f := cmd.Flags()
 	ids := f.StringSlice("ids", nil, "select these `ids` of the list")

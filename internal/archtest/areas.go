@@ -28,7 +28,7 @@ func Areas() []Area {
 		area("payments", "intake cashdesk vouchers bank terminals gateways books emergency"),
 		area("network", "network loginrules alerts cdrsources pools replies nocaccess realms exporters cgnat"),
 		area("support", "notify tickets mailbox outages webhooks partners"),
-		area("sales", "leads dealers advisor launch sales screening contracts equipment termination mass"),
+		area("sales", "leads dealers advisor launch sales screening contracts equipment termination mass moves"),
 		area("takeover", "branches merging"),
 		area("selfcare", "portal selfcare"),
 		area("insight", "reports analytics assurance churn campaigns simulation setup sitemap"),

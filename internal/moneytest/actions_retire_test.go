@@ -33,6 +33,14 @@ func (s *service) waiveAfter(rise day) {
 	}
 }
 
+// withdraw cancels the change that waits, and its waiver.
+func (s *service) withdraw() {
+	for i := range min(len(s.terms), len(s.waiting.terms)) {
+		s.terms[i].waivedThrough = s.waiting.terms[i].waivedThrough
+	}
+	s.waiting = nil
+}
+
 type planForecast struct {
 	ID             string
 	Ready, Stopped bool
@@ -119,7 +127,8 @@ func retirePlan(t *turn) string {
 		t.same(fmt.Sprint("the limit is why it stays ", m.Notes), strings.Contains(fmt.Sprint(m.Notes), "credit limit"), true)
 		return "try to retire the plan"
 	}
-	s.waiting, s.freeSetUp = &waitingChange{order: outlook.Scheduled[0].Order, plan: p, at: at - 15}, append(s.freeSetUp, p)
+	s.waiting = &waitingChange{order: outlook.Scheduled[0].Order, plan: p, at: at - 15, imposed: true,
+		terms: slices.Clone(s.terms)}
 	s.personal = slices.DeleteFunc(s.personal, func(d personalDiscount) bool { return d.plan == p && d.until > t.now })
 	if row.New > row.Old {
 		s.waiveAfter(at.day())

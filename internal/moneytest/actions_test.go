@@ -197,7 +197,7 @@ func cancelChange(t *turn) string {
 		return ""
 	}
 	t.post("/v1/service-changes/"+t.service.waiting.order+"/cancel", object{}, nil)
-	t.service.waiting = nil
+	t.service.withdraw()
 	return "cancel the change"
 }
 

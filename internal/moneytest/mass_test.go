@@ -87,16 +87,25 @@ func massDiscount(t *turn) string {
 	return fmt.Sprintf("give %d%% off until %s", percent, last)
 }
 
+type massTotal struct{ Amount, Monthly amount }
+
+func (c *client) massTotal(m massChange) massTotal {
+	var change struct{ Totals []massTotal }
+	c.get("/v1/mass-changes/"+m.ID, &change)
+	return append(change.Totals, massTotal{})[0]
+}
+
 func massChangePlan(t *turn) string {
 	if !t.changeable() {
 		return ""
 	}
 	p := pick(t, t.plans(), func(p *plan) bool { return p != t.service.plan })
-	t.finishMass(t.mass(object{"action": "change_plan", "offering": p.id(), "force": true}, "subscriptions", t.service.id))
-	if p.yearlyOn(t.today) > t.service.plan.yearlyOn(t.today) {
+	m := t.mass(object{"action": "change_plan", "offering": p.id(), "force": true}, "subscriptions", t.service.id)
+	t.finishMass(m)
+	if t.massTotal(m).Monthly > 0 { // TestTheCauseDecidesTermSetUpAndExitFee checks this amount
 		t.service.waiveAfter(t.today)
 	}
-	t.service.change(p, nil)
+	t.service.changeBy(true, p, nil)
 	return "change to " + p.name + " by a mass change"
 }
 
@@ -196,7 +205,7 @@ func TestMassChangesWaitForARegionThatIsCutOff(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, newCalendar(1, 120))
 	w.post("/v1/offerings", "id: flat\nname: flat\ncurrency: EUR\nservice: internet\noverrun: owed\n"+
-		"profile: {session_limit: 1, interim: 60s}\none_time: [{name: set-up, price: 7.00}]\n---\n"+
+		"profile: {session_limit: 1, interim: 60s}\nrecurring: [{name: fee, price: 7.00, every: month}]\n---\n"+
 		"id: free\nname: free\ncurrency: EUR\nservice: internet\noverrun: owed\n"+
 		"profile: {session_limit: 1, interim: 60s}\none_time: [{name: joining, price: 1.00}]\n")
 	c := &customer{client: w.client(), site: w.sandbox, t: t}

@@ -9,6 +9,9 @@ type waitingChange struct {
 	order string
 	plan  *plan
 	at    instant
+
+	imposed bool
+	terms   []term // as they were before an imposed change
 }
 
 // startFee adds a fee that begins after the sale. It is charged by days, unless it starts its own anniversaries.
@@ -59,7 +62,10 @@ func (s *service) changeTime() instant {
 }
 
 // change moves the service to another plan, with a promotion or without.
-func (s *service) change(p *plan, deal *promotion) {
+func (s *service) change(p *plan, deal *promotion) { s.changeBy(false, p, deal) }
+
+func (s *service) changeBy(provider bool, p *plan, deal *promotion) {
+	s.freeSetUp = provider
 	at := s.changeTime()
 	begins, kept := max(s.runsOnUntil(p), at), s.kept()
 	var runOn []*runningFee

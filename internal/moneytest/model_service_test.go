@@ -28,7 +28,7 @@ type service struct {
 	countedOn day                 // when a carried amount last paid a fee
 	lastFees  map[string]*lastFee // by plan and name
 	planSince instant
-	freeSetUp []*plan // those to which a retirement was to move it
+	freeSetUp bool // the provider has decided its last plan change
 }
 
 // term is a contract's minimum term, with its fee for leaving before the last day.
@@ -134,7 +134,7 @@ func (a *account) serve() {
 		}
 		if w := s.waiting; w != nil && w.at == a.now {
 			s.waiting = nil
-			s.change(w.plan, nil)
+			s.changeBy(w.imposed, w.plan, nil)
 		}
 		if s.chargeArrears(); a.now == a.today.start() {
 			s.adoptVersion()
@@ -176,7 +176,7 @@ func (s *service) chargeArrears() {
 func (s *service) renew() {
 	if s.setUpDue && !s.paused {
 		s.setUpDue = false
-		s.writeOnce(oneTime, "set-up", s.promotedSetUp()*amount(count(!slices.Contains(s.freeSetUp, s.plan))))
+		s.writeOnce(oneTime, "set-up", s.promotedSetUp()*amount(count(!s.freeSetUp)))
 	}
 	for _, f := range s.fees {
 		if _, next := f.period(f.next); !s.paused && !f.over && !f.arrears && f.next <= s.owner.now {

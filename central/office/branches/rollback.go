@@ -10,6 +10,7 @@ import (
 
 	"meridian/central/accounts"
 	"meridian/central/fault"
+	"meridian/central/internal/cause"
 	"meridian/central/office/db"
 	"meridian/central/office/internal/loop"
 	"meridian/central/office/jobs"
@@ -141,7 +142,8 @@ func (w *worker) terminate(ctx context.Context, tx store.Tx, r *Run, b *waveBatc
 		if err == nil && !slices.ContainsFunc(open, func(o orders.Order) bool {
 			return o.Subscription == id && o.Action == feed.ActionTerminate && o.NotBefore == 0
 		}) {
-			_, err = w.Core.Orders.PlaceTx(ctx, tx, feed.Order{Subscription: id, Action: feed.ActionTerminate, Reason: rollBackName(r.Branch, r.Number)})
+			end := feed.Order{Subscription: id, Action: feed.ActionTerminate, Reason: rollBackName(r.Branch, r.Number)}
+			_, err = w.Core.Orders.SellTx(ctx, tx, end, orders.Terms{Cause: cause.Takeover})
 		}
 	}
 	return err

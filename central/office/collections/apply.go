@@ -130,6 +130,12 @@ func (w *work) apply(ctx context.Context, acts []act) error {
 				return fmt.Errorf("%s on subscription %s: %w", a.action, r.Subscription, err)
 			}
 		}
+		if a.action == Terminate {
+			ids := db.Column(a.services, func(r restriction) string { return r.Subscription })
+			if err := w.terminate(ctx, w.tx, ids); err != nil {
+				return fmt.Errorf("terminate the services of account %s: %w", w.d.Account, err)
+			}
+		}
 		w.announce(a)
 	}
 	if err := w.saveRestrictions(ctx); err != nil {
@@ -209,8 +215,6 @@ func (w *work) onService(ctx context.Context, action Action, r restriction) (err
 		now.Pause = PausePrefix + w.env.NewID()
 		w.d.restrictions[id] = now
 		_, err = core.Orders.PauseTx(ctx, w.tx, orders.Pause{ID: now.Pause, Subscription: id, Cause: feed.PauseDebt})
-	case Terminate:
-		_, err = core.Orders.PlaceTx(ctx, w.tx, feed.Order{Subscription: id, Action: feed.ActionTerminate})
 	case Restore:
 		return w.liftFrom(ctx, r)
 	}

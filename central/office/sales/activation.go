@@ -22,6 +22,9 @@ type ActivationRequest struct {
 
 // activate carries the order out, or schedules it. A scheduled order can be activated again with another date.
 func (s *service) activate(ctx context.Context, tx store.Tx, c *api.Call, o *record, in ActivationRequest) error {
+	if o.move != nil {
+		return s.redateMove(ctx, tx, o, in.Date)
+	}
 	at, err := s.instant(ctx, tx, o, in.Date)
 	if err != nil {
 		return err
@@ -70,10 +73,10 @@ func (s *service) carryOut(ctx context.Context, tx store.Tx, o *record, saved st
 	case o.Process == NewConnection:
 		return s.connect(ctx, tx, o)
 	case o.Process == PlanChange:
-		return s.command(ctx, tx, o, feed.Order{Action: feed.ActionChange, Offering: o.Offering, NotBefore: o.notBefore})
+		return s.command(ctx, tx, o, feed.Order{Action: feed.ActionChange, Offering: o.Offering, NotBefore: o.notBefore, Expires: o.expires})
 	case o.Process == Termination:
 		t, err := s.Termination.Start(ctx, tx, termination.Request{Order: saved, Subscriptions: []string{o.Subscription},
-			Reason: o.Reason, Note: o.Note, AsOf: o.past})
+			Reason: o.Reason, Note: o.Note, AsOf: o.past, Cause: o.Cause})
 		o.Termination = t.ID
 		return err
 	case o.FromRegion != "":
@@ -94,7 +97,7 @@ func (s *service) checkOrigin(ctx context.Context, tx store.Tx, c *api.Call, o *
 
 func (s *service) command(ctx context.Context, tx store.Tx, o *record, command feed.Order) error {
 	command.Subscription, command.Reason = o.Subscription, o.CommandNote
-	placed, err := s.Core.Orders.SellTx(ctx, tx, command, orders.Terms{Channel: o.channel(), Sale: o.ID})
+	placed, err := s.Core.Orders.SellTx(ctx, tx, command, orders.Terms{Channel: o.channel(), Sale: o.ID, Cause: o.Cause})
 	o.Command = placed.ID
 	return err
 }

@@ -9,6 +9,7 @@ import (
 	"meridian/central/accounts"
 	"meridian/central/api"
 	"meridian/central/fault"
+	"meridian/central/internal/cause"
 	"meridian/central/internal/corerows"
 	"meridian/central/office/customers"
 	"meridian/central/office/customers/normal"
@@ -48,7 +49,7 @@ func (s *service) newOrder(ctx context.Context, tx store.Tx, process Process, cu
 	o = &record{
 		Order: Order{
 			ID: s.NewID(), Process: process, State: Open, Step: Application, Customer: customer,
-			Subscription: subscription, CreatedAt: s.Now().UTC(),
+			Subscription: subscription, CreatedAt: s.Now().UTC(), Cause: cause.Customer,
 		},
 	}
 	o.settings, err = readSettings(ctx, tx, process)
@@ -63,7 +64,7 @@ func (s *service) newOrder(ctx context.Context, tx store.Tx, process Process, cu
 // open numbers and announces an order that will be saved, and reserves its service.
 func (s *service) open(ctx context.Context, tx store.Tx, o *record) (err error) {
 	kind := heldSubscription
-	if o.Replaces != "" {
+	if o.Replaces != "" && !o.overtakes {
 		kind = heldImposed
 	}
 	if o.Process != Repair { // a visit keeps no other order out

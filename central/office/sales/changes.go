@@ -1,6 +1,7 @@
 package sales
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -9,6 +10,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/fault"
+	"meridian/central/internal/cause"
 	"meridian/central/office/db"
 	"meridian/central/office/termination"
 	"meridian/central/store"
@@ -40,6 +42,8 @@ type ChangeRequest struct {
 
 	// Channel and CommandNote are set by self-care, whose changes have no steps for staff.
 	Channel, CommandNote string `json:"-"`
+
+	Cause cause.Cause `json:"-"` // the default is the customer
 }
 
 // Change is the response of POST /v1/service-changes.
@@ -70,7 +74,7 @@ func (s *service) draft(ctx context.Context, tx store.Tx, user access.Principal,
 	o := d.record
 	o.Offering, o.Account, o.Region, o.Login, o.Password = in.Offering, in.Account, in.Region, strings.TrimSpace(in.Login), in.Password
 	o.Reason, o.Note, o.Date, o.Channel, o.CommandNote = in.Reason, strings.TrimSpace(in.Note), in.Date, in.Channel, in.CommandNote
-	o.PromoCode, o.unattended = in.PromoCode, user.Login == ""
+	o.PromoCode, o.Cause = in.PromoCode, cmp.Or(in.Cause, o.Cause)
 	if err := in.check(); err != nil {
 		return d, err
 	}

@@ -48,9 +48,12 @@ func (s *service) sendUntil(ctx context.Context, query string, until time.Time) 
 	for _, id := range due {
 		err := s.whenDue(ctx, id, until, s.sendDue)
 		if faults := fault.List(err); len(faults) > 0 && faults[0].Code != fault.Unavailable {
-			err = s.whenDue(ctx, id, until, func(ctx context.Context, _ store.Tx, o *record) error {
+			err = s.whenDue(ctx, id, until, func(ctx context.Context, tx store.Tx, o *record) error {
 				o.ScheduledAt, o.Date = nil, ""
 				s.note(ctx, o, LogFailed, faults[0].Message)
+				if o.move != nil {
+					return s.dropMove(ctx, tx, o, faults[0].Message)
+				}
 				return nil
 			})
 		}
@@ -93,8 +96,12 @@ func (s *service) sendDue(ctx context.Context, tx store.Tx, o *record) error {
 	if replaced, err := s.givesWay(ctx, tx, o); err != nil {
 		return err
 	} else if replaced {
+		o.replaced = true
 		s.note(ctx, o, LogCancelled, "another change has replaced it")
 		return s.undo(ctx, tx, o)
+	}
+	if o.move != nil {
+		return s.sendMove(ctx, tx, o, *o.ScheduledAt)
 	}
 	if o.ScheduledAt.After(s.Now()) {
 		o.notBefore = o.ScheduledAt.Unix()

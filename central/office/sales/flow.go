@@ -151,6 +151,9 @@ func (s *service) cancel(ctx context.Context, tx store.Tx, _ *api.Call, o *recor
 
 // undo cancels an order. There is no money to return: even deposits are taken only on activation.
 func (s *service) undo(ctx context.Context, tx store.Tx, o *record) error {
+	if err := s.withdrawEffects(ctx, tx, o); err != nil {
+		return err
+	}
 	if err := s.Equipment.Cancel(ctx, tx, o.ID); err != nil {
 		return err
 	}
@@ -179,6 +182,9 @@ type sendBackRequest struct {
 func (s *service) sendBack(ctx context.Context, tx store.Tx, _ *api.Call, o *record, in sendBackRequest) error {
 	if err := mayReverse(o, in.Reason); err != nil {
 		return err
+	}
+	if o.move != nil {
+		return conflict("the provider has decided this change, so it has no earlier step", "start a new order")
 	}
 	if !slices.Contains(o.Passed(), in.Step) {
 		return fault.Bad("step", string(in.Step), "the order has not passed this step", "choose an earlier step")

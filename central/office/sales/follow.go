@@ -110,6 +110,11 @@ func (s *service) advance(ctx context.Context, tx store.Tx, id string, served bo
 	if refusal != "" {
 		o.State = Open
 		s.note(ctx, o, LogRefused, refusal)
+		if o.move != nil {
+			if err := s.moveRefused(ctx, tx, o, refusal); err != nil {
+				return err
+			}
+		}
 		return s.save(ctx, tx, o)
 	}
 	if platform, err := partners.Awaited(ctx, s.Env, tx, o.Subscription); err != nil || platform != "" {

@@ -1,68 +1,226 @@
 package sales
 
 import (
+	"cmp"
 	"context"
-	"slices"
 	"time"
 
 	"meridian/central/access"
+	"meridian/central/accounts"
+	"meridian/central/internal/cause"
 	"meridian/central/office/care"
 	"meridian/central/office/db"
-	"meridian/central/orders"
+	"meridian/central/office/events"
+	"meridian/central/office/internal/addons"
+	"meridian/central/office/internal/moves"
+	"meridian/central/office/termination"
 	"meridian/central/store"
-	"meridian/internal/feed"
 )
 
 // heldImposed takes the place of heldSubscription, so that an imposed change keeps no other order out.
 const heldImposed = "imposed"
 
-// Impose schedules a plan change that the provider has decided, for just before an instant. The customer cannot cancel
-// it, but it gives way to any other plan change or termination.
+// Impose is Move for the first renewal from an instant on.
 func (f *Flows) Impose(ctx context.Context, tx store.Tx, subscription, offering string, at time.Time) (Change, error) {
-	s := f.s
-	in := ChangeRequest{Process: PlanChange, Subscription: subscription, Offering: offering, Date: Now, Channel: care.Channel}
-	d, err := s.draft(ctx, tx, access.Principal{}, &in)
+	in := moves.Request{Move: moves.Move{Subscription: subscription, Target: offering, At: at, AtRenewal: true}}
+	made, err := f.Move(ctx, tx, in)
 	if err != nil {
 		return Change{}, err
+	}
+	sub, err := f.s.Core.Accounts.Subscription(ctx, tx, "subscription", subscription)
+	return Change{Order: made.Order, ScheduledAt: made.ScheduledAt, Subscription: sub.ID, Account: sub.Account}, err
+}
+
+// Move carries out or schedules a plan change that the provider has decided. The customer cannot cancel it, but it gives
+// way to any other plan change or termination. If only its region is offline, it returns the result with the error.
+func (f *Flows) Move(ctx context.Context, tx store.Tx, in moves.Request) (out moves.Result, _ error) {
+	s := f.s
+	d, err := s.draft(ctx, tx, access.Principal{}, &ChangeRequest{Process: PlanChange, Subscription: in.Subscription,
+		Offering: in.Target, Date: Now, Channel: care.Channel, Cause: cause.Operator})
+	if err != nil {
+		return out, err
 	}
 	o := d.record
 	sub, err := s.liveService(ctx, tx, o)
 	if err != nil {
-		return Change{}, err
+		return out, err
 	}
-	o.Replaces, o.Date, d.at = sub.Offering, "", justBefore(at).UTC()
-	if err := s.sell(ctx, tx, o, OfferRequest{Offering: offering}); err != nil {
-		return Change{}, err
+	o.move, o.Replaces, o.Date = &in.Move, sub.Offering, in.Date
+	if in.Date != "" {
+		if err := s.setTiming(ctx, tx, o, &sub); err != nil {
+			return out, err
+		}
+	}
+	if err := checkOtherMove(ctx, tx, o); err != nil {
+		return out, err
+	}
+	if err := s.sell(ctx, tx, o, OfferRequest{Offering: in.Target}); err != nil {
+		return out, err
+	}
+	subject := moves.Subject{Subscription: sub, Customer: o.Customer, Sold: o.Promotion, Quote: in.Quote}
+	if out, err = s.planner.Check(ctx, tx, &subject, o.move); err != nil {
+		return out, err
+	}
+	if len(o.move.Given) > 0 {
+		if err := s.planner.Discounts.CheckRegion(ctx, sub.Home); err != nil {
+			return out, err
+		}
+	}
+	o.move.Rise, out.Taper = out.Rise, o.move.Taper
+	if err := s.placeMove(ctx, tx, o, &out); err != nil {
+		return out, err
+	}
+	out.LeaveBefore, err = s.waiveForRise(ctx, tx, o, cmp.Or(out.Order, out.Command), &out)
+	return out, err
+}
+
+// setTiming gives a move the timing rule of its order's date.
+func (s *service) setTiming(ctx context.Context, tx store.Tx, o *record, sub *accounts.Subscription) (err error) {
+	o.move.At, o.move.AtRenewal = time.Time{}, o.Date == PeriodEnd
+	if o.Date != "" && o.Date != Now {
+		o.move.At, err = s.boundary(ctx, tx, o, sub, o.Date)
+	}
+	return err
+}
+
+// checkOtherMove refuses a second move of a service. Only a mass change may overtake the retirement of a plan.
+func checkOtherMove(ctx context.Context, tx store.Tx, o *record) error {
+	others, err := db.Rows[struct{ Move *moves.Move }](ctx, tx, "find an imposed change", `SELECT o.move::JSONB AS move
+		FROM sales_holds AS h JOIN sales_orders AS o ON o.id = h.sales_order WHERE h.kind = $1 AND h.value = $2`,
+		heldImposed, o.Subscription)
+	if err != nil {
+		return err
+	}
+	o.overtakes = len(others) > 0
+	if o.overtakes && (o.move.Notice || !hasNotice(others[0].Move)) {
+		return errHeld(heldImposed)
+	}
+	return nil
+}
+
+// hasNotice reports whether the customer was told of an imposed change. One of release 0.4.0 has no stored move.
+func hasNotice(m *moves.Move) bool { return m == nil || m.Notice }
+
+// placeMove sends a new move, or saves its order for later.
+func (s *service) placeMove(ctx context.Context, tx store.Tx, o *record, planned *moves.Result) error {
+	if o.move.At.IsZero() {
+		err := s.carryOut(ctx, tx, o, "")
+		planned.Command = o.Command
+		return err
+	}
+	if err := s.DataKey.Err(); err != nil {
+		return err
 	}
 	if err := s.open(ctx, tx, o); err != nil {
-		return Change{}, err
+		return err
 	}
-	if err := s.scheduleDraft(ctx, tx, d); err != nil {
-		return Change{}, err
+	o.move.At, planned.Order, planned.ScheduledAt = planned.At, o.ID, sendTime(planned)
+	if err := s.scheduleDraft(ctx, tx, draft{record: o, at: planned.ScheduledAt}); err != nil {
+		return err
 	}
-	return Change{Order: o.ID, ScheduledAt: d.at, Subscription: sub.ID, Account: o.Account}, s.save(ctx, tx, o)
+	return s.save(ctx, tx, o)
+}
+
+// sendTime returns when a move goes to its region.
+func sendTime(planned *moves.Result) time.Time {
+	if planned.Renewal {
+		return justBefore(planned.At).UTC()
+	}
+	return planned.At.UTC()
+}
+
+// waiveForRise lets a customer whose bill rises leave without the exit fees of the service and of its add-ons.
+func (s *service) waiveForRise(ctx context.Context, tx store.Tx, o *record, order string, planned *moves.Result) (time.Time, error) {
+	if max(planned.Rise, o.move.Rise) <= 0 {
+		return time.Time{}, nil
+	}
+	return s.waiveFees(ctx, tx, &o.Order, order, planned.At)
+}
+
+func (s *service) waiveFees(ctx context.Context, tx store.Tx, o *Order, order string, rise time.Time) (time.Time, error) {
+	account, err := addons.Read(ctx, tx, s.Env, o.Account)
+	if err != nil {
+		return time.Time{}, err
+	}
+	ids := db.Column(account.Ending(nil, o.Subscription), func(sub accounts.Subscription) string { return sub.ID })
+	return termination.WaiveForOrder(ctx, tx, order, append(ids, o.Subscription), rise)
+}
+
+// watchPrices keeps the promise of a price notice to a service that is being moved to the plan: it may leave for free.
+func (s *service) watchPrices(ctx context.Context, tx store.Tx, e events.Event) error {
+	if e.Data["leave_by"] == "" {
+		return nil
+	}
+	waiting, err := db.Rows[struct {
+		Order
+		Move *moves.Move
+	}](ctx, tx, "find the moves to a plan", `SELECT o.id, o.account, o.subscription, o.offering, o.move::JSONB AS move
+		FROM sales_holds AS h JOIN sales_orders AS o ON o.id = h.sales_order
+		WHERE h.kind IN ('subscription', 'imposed') AND h.value = $1 AND o.offering = $2 AND o.move IS NOT NULL`,
+		e.Subscription, e.Data["offering"])
+	if err != nil {
+		return err
+	}
+	for i := range waiting {
+		o := &waiting[i]
+		zone, err := s.zoneOf(ctx, tx, o.Offering)
+		if err != nil {
+			return err
+		}
+		if _, err := s.waiveFees(ctx, tx, &o.Order, o.ID, o.Move.At.In(zone)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// sendMove checks a saved move again. It sends the move if it is due by an instant, and otherwise schedules it.
+func (s *service) sendMove(ctx context.Context, tx store.Tx, o *record, due time.Time) error {
+	sub, err := s.liveService(ctx, tx, o)
+	if err != nil {
+		return err
+	}
+	// The check must see the service's future without this order.
+	if _, err := db.Exec(ctx, tx, "unschedule an order", `UPDATE sales_orders SET scheduled_at = NULL WHERE id = $1`, o.ID); err != nil {
+		return err
+	}
+	subject := moves.Subject{Subscription: sub, Customer: o.Customer, Sold: o.Promotion, Sending: due}
+	planned, err := s.planner.Check(ctx, tx, &subject, o.move)
+	if err != nil {
+		return err
+	}
+	if _, err := s.waiveForRise(ctx, tx, o, o.ID, &planned); err != nil {
+		return err
+	}
+	if at := sendTime(&planned); at.After(s.Now()) {
+		if at.After(due) {
+			o.move.At = planned.At
+			s.schedule(ctx, o, at)
+			return nil
+		}
+		o.notBefore = at.Unix()
+	}
+	if planned.Renewal { // afterwards the old plan's next period is paid
+		o.expires = planned.At.Unix()
+	}
+	return s.send(ctx, tx, o)
+}
+
+// redateMove gives a scheduled move the date that a clerk has chosen.
+func (s *service) redateMove(ctx context.Context, tx store.Tx, o *record, date string) error {
+	sub, err := s.liveService(ctx, tx, o)
+	if err != nil {
+		return err
+	}
+	o.Date = date
+	if err := s.setTiming(ctx, tx, o, &sub); err != nil {
+		return err
+	}
+	return s.sendMove(ctx, tx, o, s.Now())
 }
 
 // Imposed reports whether a service waits for an imposed change.
 func (*Flows) Imposed(ctx context.Context, tx store.Tx, subscription string) (bool, error) {
 	return db.Value[bool](ctx, tx, "find an imposed change",
 		`SELECT EXISTS (SELECT 1 FROM sales_holds WHERE kind = $1 AND value = $2)`, heldImposed, subscription)
-}
-
-// givesWay reports whether an order is imposed, and another change of its service is done, sent or scheduled.
-func (s *service) givesWay(ctx context.Context, tx store.Tx, o *record) (bool, error) {
-	if o.Replaces == "" {
-		return false, nil
-	}
-	sub, err := s.Core.Accounts.Subscription(ctx, tx, "subscription", o.Subscription)
-	if err != nil || sub.Offering != o.Replaces {
-		return true, err
-	}
-	open, err := s.DB.Orders(tx).OpenOf(ctx, []string{sub.ID})
-	if err != nil || slices.ContainsFunc(open, func(c orders.Order) bool { return c.Action == feed.ActionChange }) {
-		return true, err
-	}
-	return db.Value[bool](ctx, tx, "find a scheduled order", `SELECT EXISTS (SELECT 1 FROM sales_holds AS h
-		JOIN sales_orders AS o ON o.id = h.sales_order WHERE h.kind = $1 AND h.value = $2 AND o.scheduled_at IS NOT NULL)`,
-		heldSubscription, sub.ID)
 }

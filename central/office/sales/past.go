@@ -20,7 +20,7 @@ const maxDaysBack = 90
 // A start has the present time of day, so that the days up to now are whole also for a fee by anniversary.
 func (s *service) pastInstant(ctx context.Context, tx store.Tx, o *record, date string) (at time.Time, _ error) {
 	day, _ := time.Parse(time.DateOnly, date) // dayOf reports a bad one
-	if day.IsZero() || o.unattended || o.Process != NewConnection && o.Process != Termination {
+	if day.IsZero() || o.Channel != "" || o.Process != NewConnection && o.Process != Termination {
 		return at, nil
 	}
 	zone, err := s.zoneOf(ctx, tx, o.Offering)

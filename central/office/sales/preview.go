@@ -96,7 +96,7 @@ func (s *service) quote(ctx context.Context, c *api.Call, d draft) (Preview, err
 		return out, err
 	}
 	if d.Process == Termination {
-		p, err := s.Termination.Quote(ctx, c, []string{d.Subscription}, cmp.Or(d.past, d.at))
+		p, err := s.Termination.QuoteFor(ctx, c, []string{d.Subscription}, cmp.Or(d.past, d.at), d.Cause)
 		out.Termination = &p
 		return out, err
 	}
@@ -117,6 +117,9 @@ func (s *service) quote(ctx context.Context, c *api.Call, d draft) (Preview, err
 	}
 	if d.Version == 0 || d.Offered { // a saved order has the term of its sale
 		out.NewTerm = status.TermOf(cost.Plan.Term, cost.Promotions)
+	}
+	if !d.Cause.Rules().ExitFee {
+		return out, nil
 	}
 	return out, s.addExitFees(ctx, out.AddOns, cmp.Or(d.at, s.Now()))
 }

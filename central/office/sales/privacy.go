@@ -52,7 +52,7 @@ func (s *service) erase(ctx context.Context, tx store.Tx, customer string) error
 		if err != nil {
 			return err
 		}
-		if err := write(ctx, tx, &o.Order, nil); err != nil {
+		if err := write(ctx, tx, o, nil); err != nil {
 			return err
 		}
 	}

@@ -12,6 +12,9 @@ import (
 	"strings"
 	"time"
 
+	"meridian/central/internal/cause"
+	"meridian/central/office/billing"
+	"meridian/central/office/care"
 	"meridian/central/office/contracts"
 	"meridian/central/office/customers"
 	"meridian/central/office/dealers"
@@ -20,11 +23,13 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/agenda"
 	"meridian/central/office/internal/loop"
+	"meridian/central/office/internal/moves"
 	"meridian/central/office/leads"
 	"meridian/central/office/notify"
 	"meridian/central/office/screening"
 	"meridian/central/office/termination"
 	"meridian/central/office/tickets"
+	"meridian/central/office/warnings"
 )
 
 // States of an order.
@@ -67,6 +72,9 @@ type Order struct {
 	ActivatedAt  *time.Time `json:"activated_at,omitempty"`
 	ClosedAt     *time.Time `json:"closed_at,omitempty"`
 	Ticket       string     `doc:"Of a repair." json:"ticket,omitempty"`
+
+	Cause   cause.Cause `doc:"Why it was placed, if that is known." enum:"customer,operator,takeover,collections" json:"cause,omitempty"`
+	Problem string      `doc:"Why a plan change that the provider has decided was cancelled on its date." json:"problem,omitempty"`
 }
 
 // Reversible reports whether the order can still be sent back or cancelled.
@@ -148,10 +156,14 @@ type record struct {
 	Data
 	settings  Settings
 	notBefore int64 // of a command that is sent ahead, in Unix seconds
+	expires   int64 // of a command that must come before a renewal
 
-	unattended bool      // self-care or a mass change has asked for it
-	past       time.Time // the start of the first day of service, or the end of the last, if that is before today
-	takenOver  *handover // of a connection that continues another customer's service
+	move      *moves.Move // of a plan change that the provider has decided
+	overtakes bool        // the service already waits for another such change, which gives way
+	replaced  bool        // this one is cancelled because it gives way
+
+	past      time.Time // the start of the first day of service, or the end of the last, if that is before today
+	takenOver *handover // of a connection that continues another customer's service
 }
 
 // Deps are the features that the steps call.
@@ -165,12 +177,14 @@ type Deps struct {
 	Dealers     *dealers.Service
 	Notify      *notify.Service
 	Tickets     *tickets.Service // without it there are no repairs
+	Billing     *billing.Service // adds the tax when a move compares a net price with a gross one
 }
 
 type service struct {
 	*feature.Env
 	Deps
-	wake loop.Signal
+	wake    loop.Signal
+	planner moves.Planner
 }
 
 // Register is RegisterFlows for a program without self-care.
@@ -181,12 +195,15 @@ func Register(env *feature.Env, deps Deps) { RegisterFlows(env, deps) }
 // RegisterFlows adds the routes, and the loops that carry out scheduled orders and follow activations.
 func RegisterFlows(env *feature.Env, deps Deps) *Flows {
 	s := &service{Env: env, Deps: deps, wake: loop.NewSignal()}
+	s.planner = moves.Planner{Env: env, Billing: deps.Billing, Discounts: care.NewComingDiscounts(env)}
 	s.routes()
 	s.Customers.Hold(customers.Holder{Name: "sales_orders", Export: s.export, Own: s.exportOwn, Erase: s.erase, Tables: []string{"sales_orders"}})
 	env.Core.Changes.Subscribe(guardHolds)
 	env.Core.Changes.Subscribe(s.guardBlocklist)
 	env.Core.Changes.Subscribe(s.watchEnds)
+	env.Core.Changes.Subscribe(s.watchMoves)
 	env.Core.Changes.Subscribe(s.bindDirectSales)
+	env.Events.Consume("sales.prices", []events.Kind{warnings.PriceChanged}, s.watchPrices)
 	s.Termination.OnInvoiced(s.farewell)
 	loop.Start(env, loop.Loop{Name: "carry out scheduled orders", Every: scheduleEvery, Step: s.carryOutDue,
 		When: feature.Probe{Due: []string{`SELECT 1 FROM sales_orders WHERE state = 'open' AND scheduled_at <= $1`}, Args: env.AtNow},

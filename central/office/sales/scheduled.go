@@ -1,6 +1,7 @@
 package sales
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -8,6 +9,7 @@ import (
 	"meridian/central/access"
 	"meridian/central/api"
 	"meridian/central/fault"
+	"meridian/central/internal/cause"
 	"meridian/central/office/db"
 	"meridian/central/office/equipment"
 	"meridian/central/store"
@@ -65,8 +67,9 @@ func (s *service) scheduled(ctx context.Context, tx store.Tx, user access.Princi
 		if err != nil {
 			return nil, err
 		}
+		imposed := o.Replaces != "" || cmp.Or(o.Cause, cause.Customer) != cause.Customer
 		out = append(out, Scheduled{id, o.Number, o.Process, o.Account, o.Subscription, o.Login, plan, o.Offering, o.Region,
-			o.ScheduledAt.UTC(), o.Reason == "non_payment" || len(rented) > 0 || o.Replaces != ""})
+			o.ScheduledAt.UTC(), o.Reason == "non_payment" || len(rented) > 0 || imposed})
 	}
 	return out, err
 }
@@ -102,6 +105,11 @@ func (f *Flows) Change(ctx context.Context, tx store.Tx, in ChangeRequest) (Chan
 		return Change{}, errNoFlows()
 	}
 	return f.s.makeChange(ctx, tx, &api.Call{}, in)
+}
+
+// ChangeAs is Change in the name of a staff user, whose role decides which steps need another person.
+func (f *Flows) ChangeAs(ctx context.Context, tx store.Tx, user access.Principal, in ChangeRequest) (Change, error) {
+	return f.s.makeChange(ctx, tx, &api.Call{User: user}, in)
 }
 
 // Scheduled lists the next scheduled orders of some customers.

@@ -7,7 +7,6 @@ import (
 
 	"meridian/central/observe"
 	"meridian/central/office/calendar"
-	"meridian/central/office/care"
 	"meridian/central/office/contracts"
 	"meridian/central/office/db"
 	"meridian/central/office/internal/bundles"
@@ -65,10 +64,9 @@ func (s *service) startTerm(ctx context.Context, tx store.Tx, o *record) error {
 	return termination.Bind(ctx, tx, bound)
 }
 
-// offerTerm gives an order the promotion that it was sold, and the term of that offer. A change that the provider has
-// decided binds nobody.
+// offerTerm gives an order the promotion that it was sold, and the term of that offer if its cause begins one.
 func (s *service) offerTerm(ctx context.Context, tx store.Tx, o *record, promotion string) error {
-	if o.Promotion = promotion; o.unattended && o.channel() == care.Channel {
+	if o.Promotion = promotion; !o.Cause.Rules().Term {
 		return nil
 	}
 	plan, err := bundles.InForce(ctx, tx, s.Env, o.Offering)

@@ -118,7 +118,7 @@ func (s *Service) step(ctx context.Context, tx store.Tx, t *Termination) error {
 }
 
 // confirm notes the services that have ended, and repeats a command that the region has refused.
-func (s *Service) confirm(ctx context.Context, tx store.Tx, t *Termination, services []EndedService) (err error) {
+func (s *Service) confirm(ctx context.Context, tx store.Tx, t *Termination, services []EndedService) error {
 	for _, x := range services {
 		switch {
 		case x.EndedAt != nil:
@@ -129,7 +129,11 @@ func (s *Service) confirm(ctx context.Context, tx store.Tx, t *Termination, serv
 			x.EndedAt = new(s.env.Now())
 		case x.Refused:
 			t.Waiting, t.Problem = forRegion, x.Detail
-			if x.Command, err = s.command(ctx, tx, x.Subscription); err != nil {
+			refused, _, err := s.env.Core.Orders.FindTx(ctx, tx, x.Command)
+			if err != nil {
+				return err
+			}
+			if x.Command, err = s.command(ctx, tx, x.Subscription, refused.Cause); err != nil {
 				return err
 			}
 		default:

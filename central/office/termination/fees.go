@@ -51,6 +51,10 @@ func (f *ExitFee) declined(at time.Time) money.Amount {
 func PassFees(ctx context.Context, tx store.Tx, from, to, language string) error {
 	_, err := db.Exec(ctx, tx, "pass fees for leaving early on",
 		`UPDATE exit_fees SET subscription = $2, language = $3 WHERE subscription = $1`, from, to, language)
+	if err != nil {
+		return err
+	}
+	_, err = db.Exec(ctx, tx, "pass waivers on", `UPDATE exit_fee_waivers SET subscription = $2 WHERE subscription = $1`, from, to)
 	return err
 }
 
@@ -83,25 +87,16 @@ func ExitFeeAt(ctx context.Context, tx store.Tx, subscription string, at time.Ti
 func contractFees(ctx context.Context, tx store.Tx, subscription string, at time.Time) ([]ExitFee, error) {
 	fees, err := db.Rows[ExitFee](ctx, tx, "read fees for leaving early", `SELECT subscription, amount, language, free_from,
 			steps, unit,
-			coalesce(signed_at, $3::TIMESTAMPTZ) AS signed_at, coalesce(waived_until, $3::TIMESTAMPTZ) AS waived_until
-		FROM exit_fees WHERE subscription = $1 AND free_from > $2 ORDER BY free_from DESC`,
+			coalesce(signed_at, $3::TIMESTAMPTZ) AS signed_at,
+			greatest(coalesce(waived_until, $3::TIMESTAMPTZ), (SELECT coalesce(max(w.waived_until), $3::TIMESTAMPTZ)
+				FROM exit_fee_waivers AS w WHERE w.subscription = $1 AND w.sales_order = f.sales_order)) AS waived_until
+		FROM exit_fees AS f WHERE subscription = $1 AND free_from > $2 ORDER BY free_from DESC`,
 		subscription, at, time.Time{})
 	for i := range fees {
 		fees[i].Amount = fees[i].declined(at)
 	}
 	slices.SortStableFunc(fees, func(a, b ExitFee) int { return cmp.Compare(b.Amount, a.Amount) })
 	return fees, err
-}
-
-// WaiveAfterRise frees a service of its present contracts' fees, because staff move it to a higher price at an instant.
-// It returns when the fees apply again, or the zero time if a rise waives nothing.
-func WaiveAfterRise(ctx context.Context, tx store.Tx, subscription string, rise time.Time) (time.Time, error) {
-	until, err := warnings.ExitDeadline(ctx, tx, rise)
-	if err == nil {
-		_, err = db.Exec(ctx, tx, "waive fees after a price rise", `UPDATE exit_fees SET waived_until = $2
-			WHERE subscription = $1 AND (waived_until IS NULL OR waived_until < $2)`, subscription, until)
-	}
-	return until, err
 }
 
 // chargeFees charges the services that have ended early, also those that have no termination.
@@ -151,6 +146,10 @@ func (s *Service) chargeFee(ctx context.Context, tx store.Tx, subscription strin
 
 func dropFees(ctx context.Context, tx store.Tx, subscription string) error {
 	_, err := db.Exec(ctx, tx, "delete fees for leaving early", `DELETE FROM exit_fees WHERE subscription = $1`, subscription)
+	if err != nil {
+		return err
+	}
+	_, err = db.Exec(ctx, tx, "delete waivers", `DELETE FROM exit_fee_waivers WHERE subscription = $1`, subscription)
 	return err
 }
 

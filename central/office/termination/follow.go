@@ -80,8 +80,7 @@ func (s *Service) observe(ctx context.Context, tx store.Tx, changes []observe.Ch
 		c := &changes[i]
 		ended := c.Kind == observe.OrderExecuted && c.Action == string(feed.ActionTerminate)
 		if ended {
-			if _, err := db.Exec(ctx, tx, "mark a fee for leaving early", `UPDATE exit_fees SET ended_at = $2 WHERE subscription = $1 AND ended_at IS NULL`,
-				c.Subscription, time.UnixMicro(c.At)); err != nil {
+			if err := s.markFees(ctx, tx, c); err != nil {
 				return err
 			}
 		}

@@ -8,6 +8,7 @@ import (
 
 	"meridian/central/accounts"
 	"meridian/central/api"
+	"meridian/central/internal/cause"
 	"meridian/central/office/billing"
 	"meridian/central/office/care"
 	"meridian/central/office/db"
@@ -109,16 +110,21 @@ func (s *Service) preview(ctx context.Context, c *api.Call, in previewRequest) (
 
 // Quote previews the end of services at an instant, or now if that is zero. Call it outside a transaction.
 func (s *Service) Quote(ctx context.Context, c *api.Call, subscriptions []string, at time.Time) (Preview, error) {
-	return s.quote(ctx, c, subscriptions, at, "")
+	return s.QuoteFor(ctx, c, subscriptions, at, cause.Customer)
+}
+
+// QuoteFor is Quote for an end with a cause, which decides whether exit fees apply.
+func (s *Service) QuoteFor(ctx context.Context, c *api.Call, subscriptions []string, at time.Time, why cause.Cause) (Preview, error) {
+	return s.quote(ctx, c, subscriptions, at, func(string) bool { return !why.Rules().ExitFee })
 }
 
 // QuoteWithoutFee is Quote for a service that ends now, and whose minimum term passes to somebody else.
 func (s *Service) QuoteWithoutFee(ctx context.Context, c *api.Call, subscription string) (Preview, error) {
-	return s.quote(ctx, c, []string{subscription}, time.Time{}, subscription)
+	return s.quote(ctx, c, []string{subscription}, time.Time{}, func(id string) bool { return id == subscription })
 }
 
 func (s *Service) quote(
-	ctx context.Context, c *api.Call, subscriptions []string, at time.Time, free string,
+	ctx context.Context, c *api.Call, subscriptions []string, at time.Time, free func(subscription string) bool,
 ) (Preview, error) {
 	subs, err := store.Read(ctx, s.env.DB, "termination.endable", func(ctx context.Context, tx store.Tx) ([]accounts.Subscription, error) {
 		return s.withAddOns(ctx, tx, subscriptions)
@@ -154,7 +160,7 @@ func (s *Service) quote(
 		if err != nil {
 			return Preview{}, err
 		}
-		if subs[i].ID == free {
+		if free(subs[i].ID) {
 			fee = ExitFee{}
 		}
 		credit, err := s.creditsOf(ctx, &subs[i], past, quote.Lines)

@@ -11,9 +11,11 @@ import (
 	"meridian/central/accounts"
 	"meridian/central/api"
 	"meridian/central/fault"
+	"meridian/central/internal/cause"
 	"meridian/central/office/billing"
 	"meridian/central/office/db"
 	"meridian/central/office/internal/addons"
+	"meridian/central/orders"
 	"meridian/central/store"
 	"meridian/internal/feed"
 )
@@ -32,6 +34,8 @@ type Request struct {
 	Note          string   `doc:"Required with the reason other." json:"note,omitempty"`
 
 	AsOf time.Time `json:"-"` // the end of a last day of service before today; the caller has checked it
+
+	Cause cause.Cause `json:"-"`
 }
 
 // Check validates the reason and the note.
@@ -115,7 +119,7 @@ func (s *Service) Start(ctx context.Context, tx store.Tx, in Request) (Terminati
 		return t, err
 	}
 	for i := range subs {
-		command, err := s.command(ctx, tx, subs[i].ID)
+		command, err := s.command(ctx, tx, subs[i].ID, in.Cause)
 		if err != nil {
 			return t, err
 		}
@@ -129,8 +133,9 @@ func (s *Service) Start(ctx context.Context, tx store.Tx, in Request) (Terminati
 }
 
 // command orders a subscription's region to end it, and returns the order's id.
-func (s *Service) command(ctx context.Context, tx store.Tx, subscription string) (string, error) {
-	o, err := s.env.Core.Orders.PlaceTx(ctx, tx, feed.Order{Subscription: subscription, Action: feed.ActionTerminate})
+func (s *Service) command(ctx context.Context, tx store.Tx, subscription string, why cause.Cause) (string, error) {
+	end := feed.Order{Subscription: subscription, Action: feed.ActionTerminate}
+	o, err := s.env.Core.Orders.SellTx(ctx, tx, end, orders.Terms{Cause: why})
 	return o.ID, err
 }
 
@@ -164,6 +169,7 @@ func (s *Service) insert(ctx context.Context, tx store.Tx, in *Request, first *a
 }
 
 func (s *Service) startRoute(ctx context.Context, tx store.Tx, c *api.Call, in Request) (Termination, error) {
+	in.Cause = cause.Customer
 	t, err := s.Start(ctx, tx, in)
 	c.Object = "account/" + t.Account
 	return t, err

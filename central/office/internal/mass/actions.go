@@ -22,6 +22,7 @@ type Action struct {
 	unit               string // what a row is
 	required, optional string // fields of MassTerms
 	early              bool   // on a date, it must come before the renewal of that instant
+	tries              bool   // estimate runs the action, so a preview does not call apply
 
 	estimate step // optional: gives a row of the preview its amounts and its warning
 	apply    step // sets Command, SalesOrder and EffectiveAt if the row is to wait for them
@@ -36,7 +37,7 @@ func Actions() []Action {
 	)
 	return []Action{
 		{Name: "change_plan", Permission: order, Opposite: "change_plan", unit: line, optional: "offering force",
-			estimate: (*worker).estimatePlan, apply: (*worker).order, withdraw: (*worker).cancelOrder},
+			estimate: (*worker).estimatePlan, tries: true, apply: (*worker).changePlan, withdraw: (*worker).cancelOrder},
 		{Name: "discount", Permission: adjust, Opposite: "end_discount", unit: line,
 			required: "until", optional: "percent amount currency",
 			estimate: (*worker).estimateDiscount, apply: (*worker).discount, withdraw: (*worker).withdrawDiscount},
@@ -57,8 +58,8 @@ func Actions() []Action {
 		{Name: "untag", Permission: edit, Opposite: "tag", unit: customer, required: "tag", apply: (*worker).tag},
 		{Name: "message", Permission: edit, unit: customer, required: "channel text", optional: "subject",
 			apply: (*worker).message},
-		{Name: "terminate", Permission: order, unit: line, optional: "cause force",
-			estimate: (*worker).estimateEnd, apply: (*worker).order, withdraw: (*worker).cancelOrder},
+		{Name: "terminate", Permission: order, unit: line, optional: "cause caused_by force",
+			estimate: (*worker).estimateEnd, apply: (*worker).terminate, withdraw: (*worker).cancelOrder},
 	}
 }
 

@@ -5,13 +5,17 @@ import (
 	"context"
 	"slices"
 
+	"meridian/central/access"
+	"meridian/central/accounts"
+	"meridian/central/api"
 	"meridian/central/office/care"
+	"meridian/central/office/db"
+	"meridian/central/office/internal/addons"
 	"meridian/central/office/internal/bundles"
-	"meridian/central/office/internal/tz"
+	"meridian/central/office/internal/moves"
 	"meridian/central/office/sales"
 	"meridian/central/office/termination"
 	"meridian/central/store"
-	"meridian/internal/contract"
 	"meridian/internal/feed"
 	"meridian/internal/money"
 )
@@ -44,12 +48,9 @@ func (w *worker) checkTerm(ctx context.Context, tx store.Tx, r *row) error {
 	return w.warn(r, "a minimum term is running")
 }
 
-func (w *worker) request(r *row) sales.ChangeRequest {
-	in := sales.ChangeRequest{Process: sales.PlanChange, Subscription: r.Subscription, Offering: r.Target, Date: w.Terms.When}
-	if w.action.Name == "terminate" {
-		in.Process, in.Reason, in.Note = sales.Termination, w.Terms.Cause, w.Terms.Reason
-	}
-	return in
+func (w *worker) endRequest(r *row) sales.ChangeRequest {
+	return sales.ChangeRequest{Process: sales.Termination, Subscription: r.Subscription, Date: w.Terms.When,
+		Reason: w.Terms.Cause, Note: w.Terms.Reason, Cause: w.Terms.CausedBy}
 }
 
 // quote gives a row the charges less the refunds of an order at the row's time.
@@ -60,18 +61,6 @@ func (w *worker) quote(ctx context.Context, tx store.Tx, r *row, action feed.Act
 		r.Amount, err = money.Parse(cost.Total)
 	}
 	return cost, err
-}
-
-func (w *worker) quoteOrder(ctx context.Context, tx store.Tx, r *row, action feed.Action) (cost care.OrderPreview, err error) {
-	if w.Terms.When != Now {
-		if r.EffectiveAt, err = w.Flows.Check(ctx, tx, w.request(r)); err != nil {
-			return cost, err
-		}
-	}
-	if err := w.checkTerm(ctx, tx, r); err != nil {
-		return cost, err
-	}
-	return w.quote(ctx, tx, r, action)
 }
 
 const addOnsEnd = "add-ons end with it"
@@ -92,10 +81,18 @@ func (w *worker) estimatePlan(ctx context.Context, tx store.Tx, r *row) error {
 	case from.Service != to.Service || len(from.Requires) > 0 && len(to.Requires) == 0:
 		return refuse("it is another kind of service")
 	}
-	r.Monthly = (contract.Yearly(to) - contract.Yearly(from)) / 12
-	switch cost, err := w.quoteOrder(ctx, tx, r, feed.ActionChange); {
-	case err != nil:
+	made, err := w.impose(ctx, tx, r, w.moveRequest(r))
+	if err != nil {
 		return err
+	}
+	if err := w.checkTerm(ctx, tx, r); err != nil {
+		return err
+	}
+	r.Monthly = made.Rise
+	if r.Amount, err = money.Parse(made.Cost.Total); err != nil {
+		return err
+	}
+	switch cost := &made.Cost; {
 	case cost.Short || cost.NoUsageMoney:
 		return w.warn(r, "the balance does not cover the new plan")
 	case cost.LimitNeeded != "":
@@ -106,17 +103,93 @@ func (w *worker) estimatePlan(ctx context.Context, tx store.Tx, r *row) error {
 	return nil
 }
 
-func (w *worker) estimateEnd(ctx context.Context, tx store.Tx, r *row) error {
-	cost, err := w.quoteOrder(ctx, tx, r, feed.ActionTerminate)
+func (w *worker) moveRequest(r *row) moves.Request {
+	return moves.Request{Date: w.Terms.When, Move: moves.Move{Subscription: r.Subscription, Target: r.Target, Reason: w.Terms.Reason}}
+}
+
+// impose places a row's move. In a preview, which is rolled back, the result also has the cost.
+func (w *worker) impose(ctx context.Context, tx store.Tx, r *row, in moves.Request) (moves.Result, error) {
+	if err := w.changeable(ctx, tx, r); err != nil {
+		return moves.Result{}, err
+	}
+	in.Quote = w.State == Previewing
+	made, err := w.Flows.Move(ctx, tx, in)
+	r.EffectiveAt = made.ScheduledAt
+	if !in.Quote {
+		r.Command, r.SalesOrder = made.Command, made.Order
+	} else if f := refusal(err); f != nil && offline(f) { // the row will wait for its region
+		return made, nil
+	}
+	return made, err
+}
+
+func (w *worker) changePlan(ctx context.Context, tx store.Tx, r *row) error {
+	if _, err := w.impose(ctx, tx, r, w.moveRequest(r)); err != nil {
+		return err
+	}
+	return w.checkTerm(ctx, tx, r)
+}
+
+func (w *worker) estimateEnd(ctx context.Context, tx store.Tx, r *row) (err error) {
+	if w.Terms.When != Now {
+		if r.EffectiveAt, err = w.Flows.Check(ctx, tx, w.endRequest(r)); err != nil {
+			return err
+		}
+	}
+	if err := w.checkTerm(ctx, tx, r); err != nil {
+		return err
+	}
+	cost, err := w.quote(ctx, tx, r, feed.ActionTerminate)
 	if err != nil {
 		return err
 	}
 	if len(cost.AddOns) > 0 {
 		r.Note = cmp.Or(r.Note, addOnsEnd)
 	}
-	fee, err := termination.ExitFeeAt(ctx, tx, r.Subscription, cmp.Or(r.EffectiveAt, w.Now()))
-	r.Amount += fee.Amount
+	if !w.Terms.CausedBy.Rules().ExitFee {
+		return nil
+	}
+	fees, err := w.exitFees(ctx, tx, r)
+	r.Amount += fees
 	return err
+}
+
+// exitFees returns what the terms of a service and of its add-ons ask for an end at the row's time.
+func (w *worker) exitFees(ctx context.Context, tx store.Tx, r *row) (sum money.Amount, _ error) {
+	account, err := addons.Read(ctx, tx, w.Env, r.Account)
+	if err != nil {
+		return 0, err
+	}
+	ids := db.Column(account.Ending(nil, r.Subscription), func(sub accounts.Subscription) string { return sub.ID })
+	for _, id := range append(ids, r.Subscription) {
+		fee, err := termination.ExitFeeAt(ctx, tx, id, cmp.Or(r.EffectiveAt, w.Now()))
+		if err != nil {
+			return 0, err
+		}
+		sum += fee.Amount
+	}
+	return sum, nil
+}
+
+// mayWaive refuses an end without exit fees, unless the user could waive those by hand.
+func (w *worker) mayWaive(ctx context.Context, tx store.Tx, r *row) error {
+	fees, err := w.exitFees(ctx, tx, r)
+	if err != nil {
+		return err
+	}
+	if fees == 0 {
+		return nil
+	}
+	waived := []api.Value{{Limit: access.BalancesAdjust, Account: r.Account, Amount: fees, Given: true}}
+	allowance := w.API.AllowanceOf(w.user)
+	_, within, err := allowance.Take(ctx, tx, waived)
+	if err != nil {
+		return err
+	}
+	if !within || !w.user.Can(access.BalancesAdjust) {
+		return refuse("your role may not waive this exit fee, so ask a colleague")
+	}
+	return allowance.Save(ctx, tx)
 }
 
 // openCommand returns the id of a command that the service's region has not answered, or "".
@@ -139,18 +212,22 @@ func (w *worker) idle(ctx context.Context, tx store.Tx, r *row, actions ...feed.
 }
 
 func (w *worker) changeable(ctx context.Context, tx store.Tx, r *row) error {
+	service := api.Ref{Field: "subscription", Kind: api.SubscriptionRef, ID: r.Subscription}
+	if err := w.API.CheckScope(ctx, tx, w.user, service); err != nil {
+		return err
+	}
 	if err := w.unchanged(ctx, tx, r); err != nil {
 		return err
 	}
 	return w.idle(ctx, tx, r, feed.ActionChange, feed.ActionTerminate)
 }
 
-func (w *worker) order(ctx context.Context, tx store.Tx, r *row) (err error) {
+func (w *worker) terminate(ctx context.Context, tx store.Tx, r *row) error {
 	if err := w.changeable(ctx, tx, r); err != nil {
 		return err
 	}
-	var made sales.Change
-	if err := w.call(ctx, tx, "/v1/service-changes", "", w.request(r), &made); err != nil {
+	made, err := w.Flows.ChangeAs(ctx, tx, w.user, w.endRequest(r))
+	if err != nil {
 		return err
 	}
 	if made.Order != "" && made.ScheduledAt.IsZero() {
@@ -161,12 +238,13 @@ func (w *worker) order(ctx context.Context, tx store.Tx, r *row) (err error) {
 			return err
 		}
 	}
-	if err := w.checkTerm(ctx, tx, r); err != nil || r.Monthly <= 0 || !w.Terms.Force {
+	if err := w.checkTerm(ctx, tx, r); err != nil {
 		return err
 	}
-	rise := cmp.Or(r.EffectiveAt, w.Now()).In(tz.Of(w.Installation))
-	_, err = termination.WaiveAfterRise(ctx, tx, r.Subscription, rise)
-	return err
+	if w.Terms.CausedBy.Rules().ExitFee {
+		return nil
+	}
+	return w.mayWaive(ctx, tx, r)
 }
 
 func (w *worker) cancelOrder(ctx context.Context, tx store.Tx, r *row) error {

@@ -11,11 +11,10 @@ import (
 	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
 	"meridian/central/office/events"
+	"meridian/central/office/internal/moves"
 	"meridian/central/office/notify"
-	"meridian/central/office/termination"
 	"meridian/central/store"
 	"meridian/internal/contract"
-	"meridian/internal/feed"
 	"meridian/internal/money"
 )
 
@@ -25,7 +24,7 @@ const RetirePlan = "retire_plan"
 // Events that tell a customer of a wave, and of its withdrawal. docs/admin/webhooks.md lists their data.
 const (
 	EventRetiring events.Kind = "plan.retiring"
-	EventKept     events.Kind = "plan.kept"
+	EventKept     events.Kind = moves.EventKept
 )
 
 // Move is what a forecast has planned for one service. Its times are in the plan's zone.
@@ -39,7 +38,7 @@ type Move struct {
 
 func waveAction() *Action {
 	return &Action{Name: RetirePlan, Permission: access.BalancesAdjust, unit: corerows.BySubscription,
-		estimate: (*worker).estimateMove, apply: (*worker).announceMove, withdraw: (*worker).withdrawMove}
+		estimate: (*worker).estimateMove, tries: true, apply: (*worker).announceMove, withdraw: (*worker).withdrawMove}
 }
 
 // Waves makes the mass changes of package retire.
@@ -78,16 +77,15 @@ func (w *worker) estimateMove(ctx context.Context, tx store.Tx, r *row) error {
 	if err != nil {
 		return err
 	}
-	r.EffectiveAt = m.Move.At
-	switch cost, err := w.quote(ctx, tx, r, feed.ActionChange); {
+	switch made, err := w.imposeMove(ctx, tx, r, &m); {
 	case err != nil:
 		return err
-	case cost.LimitNeeded != "":
+	case made.Cost.LimitNeeded != "":
 		return refuse("the credit limit does not cover the new plan")
-	case len(cost.AddOns) > 0:
+	case len(made.Cost.AddOns) > 0:
 		return refuse(addOnsEnd)
 	}
-	r.Amount, r.Monthly = -m.Discount, m.NewBill-m.OldBill
+	r.EffectiveAt, r.Amount, r.Monthly = m.Move.At, -m.Discount, m.NewBill-m.OldBill
 	on, err := w.Notify.Enabled(ctx, tx)
 	if err != nil {
 		return err
@@ -101,66 +99,45 @@ func (w *worker) estimateMove(ctx context.Context, tx store.Tx, r *row) error {
 	return err
 }
 
-// announceMove schedules the plan change with its discounts, and tells the customer.
+// imposeMove schedules the plan change with the forecast's discounts, which replace any on the new plan.
+func (w *worker) imposeMove(ctx context.Context, tx store.Tx, r *row, m *plannedMove) (moves.Result, error) {
+	if r.EffectiveAt = m.Move.At; !m.Move.InTerm {
+		if err := w.checkTerm(ctx, tx, r); err != nil {
+			return moves.Result{}, err
+		}
+	}
+	if err := w.discounts.Set(ctx, tx, r.Subscription, r.Target, "", nil); err != nil {
+		return moves.Result{}, err
+	}
+	taper := slices.DeleteFunc(m.Move.Discounts, func(d contract.Discount) bool { return d.SetUp }) // of an older forecast
+	return w.impose(ctx, tx, r, moves.Request{Move: moves.Move{
+		Subscription: r.Subscription, Target: r.Target, Reason: w.Terms.Reason, At: m.Move.At, AtRenewal: true,
+		Notice: true, Rise: m.NewBill - m.OldBill, Taper: taper,
+	}})
+}
+
+// announceMove schedules the plan change, and tells the customer.
 func (w *worker) announceMove(ctx context.Context, tx store.Tx, r *row) error {
 	m, err := w.readMove(ctx, tx, r)
 	if err != nil {
 		return err
 	}
-	if err := w.changeable(ctx, tx, r); err != nil {
-		return err
-	}
-	if r.EffectiveAt = m.Move.At; !m.Move.InTerm {
-		if err := w.checkTerm(ctx, tx, r); err != nil {
-			return err
-		}
-	}
-	if err := w.discounts.Set(ctx, tx, r.Subscription, r.Target, w.Terms.Reason, m.Move.Discounts); err != nil {
-		return err
-	}
-	made, err := w.Flows.Impose(ctx, tx, r.Subscription, r.Target, m.Move.At)
+	made, err := w.imposeMove(ctx, tx, r, &m)
 	if err != nil {
 		return err
 	}
-	r.SalesOrder, r.EffectiveAt = made.Order, made.ScheduledAt
-	return w.tellOfMove(ctx, tx, r, &m)
-}
-
-func (w *worker) tellOfMove(ctx context.Context, tx store.Tx, r *row, m *plannedMove) error {
-	zone, err := w.zoneOf(ctx, tx, r.Offering)
-	if err != nil {
-		return err
-	}
-	day := func(unix int64) string { return time.Unix(unix, 0).In(zone).Format(time.DateOnly) }
-	data := map[string]string{"offering": r.Target, "old": m.OldBill.String(), "from": day(m.Move.At.Unix())}
-	if steps := m.Move.Discounts; m.Discount > 0 {
+	day := func(unix int64) string { return time.Unix(unix, 0).In(made.At.Location()).Format(time.DateOnly) }
+	data := map[string]string{"offering": r.Target, "old": m.OldBill.String(), "from": day(made.At.Unix())}
+	if steps := made.Taper; m.Discount > 0 && len(steps) > 0 {
 		data["discount"], data["discount_until"] = m.Discount.String(), day(steps[len(steps)-1].Until-1)
 	}
-	if m.NewBill > m.OldBill {
-		until, err := termination.WaiveAfterRise(ctx, tx, r.Subscription, m.Move.At.In(zone))
-		if err != nil {
-			return err
-		}
-		if !until.IsZero() {
-			data["leave_by"] = day(until.Unix() - 1)
-		}
+	if !made.LeaveBefore.IsZero() {
+		data["leave_by"] = day(made.LeaveBefore.Unix() - 1)
 	}
 	return w.Events.Emit(ctx, tx, events.Event{Kind: EventRetiring, Customer: r.Customer, Account: r.Account,
 		Subscription: r.Subscription, Amount: m.NewBill, Currency: money.Currency(r.Currency), Data: data})
 }
 
-// withdrawMove leaves the discounts to a customer who has changed the plan meanwhile.
 func (w *worker) withdrawMove(ctx context.Context, tx store.Tx, r *row) error {
-	if err := w.Flows.Cancel(ctx, tx, r.SalesOrder); err != nil {
-		return err
-	}
-	sub, err := w.Core.Accounts.Subscription(ctx, tx, "id", r.Subscription)
-	if err != nil || sub.Offering != r.Offering {
-		return err
-	}
-	if err := w.discounts.Set(ctx, tx, r.Subscription, r.Target, "", nil); err != nil {
-		return err
-	}
-	return w.Events.Emit(ctx, tx, events.Event{Kind: EventKept, Customer: r.Customer, Account: r.Account,
-		Subscription: r.Subscription, Data: map[string]string{"offering": r.Offering}})
+	return w.Flows.Cancel(ctx, tx, r.SalesOrder)
 }

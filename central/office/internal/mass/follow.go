@@ -77,17 +77,36 @@ func (x results) update(r *row) {
 		}
 	case command.Status == orders.Refused:
 		r.State, r.Note = Failed, care.OrderRefusal(command.Detail)
+	case order.Problem != "":
+		r.State, r.Note = Failed, order.Problem
 	case order.State == sales.Cancelled:
 		r.State, r.Note = Cancelled, ""
 	case order.Reversible() && order.ScheduledAt == nil:
 		r.State, r.Note = Failed, "the order was refused, and waits for a clerk"
 	case order.Reversible():
-		r.EffectiveAt = *order.ScheduledAt
+		r.State, r.EffectiveAt = Scheduled, *order.ScheduledAt
 	case command.Status == orders.Open, order.State == sales.Waiting:
 		r.State = Sent
 	default:
 		r.State = Done
 	}
+}
+
+// followPostponed withdraws a move that has missed its renewal, if its change was withdrawn while it was on its way.
+func (s *service) followPostponed(ctx context.Context, tx store.Tx, r *row) error {
+	c, err := lockChange(ctx, tx, r.MassChange)
+	if err != nil {
+		return err
+	}
+	if c.State != Cancelled && c.State != Cancelling {
+		return nil
+	}
+	if r.Target == "" || s.DataKey.Err() != nil {
+		r.State = Sent
+		return nil
+	}
+	r.State, r.Note = Cancelled, ""
+	return s.Flows.Cancel(ctx, tx, r.SalesOrder)
 }
 
 func (s *service) followRows(ctx context.Context, tx store.Tx, rows []row) error {
@@ -103,6 +122,11 @@ func (s *service) followRows(ctx context.Context, tx store.Tx, rows []row) error
 			released[r.MassChange] = true
 		} else if s.Sandbox == nil { // its clock stands still, so a later look might never come
 			r.DueAt = s.Now().Add(min(s.Now().Sub(r.EffectiveAt).Abs()/4, time.Minute))
+		}
+		if before.State == Sent && r.State == Scheduled {
+			if err := s.followPostponed(ctx, tx, &r); err != nil {
+				return err
+			}
 		}
 		if r != before {
 			changed = append(changed, r)

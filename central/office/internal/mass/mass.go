@@ -84,7 +84,7 @@ type MassChange struct {
 type MassTotal struct {
 	Currency string `json:"currency"`
 	Amount   string `doc:"Charges less refunds, credits and discounts." json:"amount"`
-	Monthly  string `doc:"Of plan changes: how list prices, or a wave's bills, change per month." json:"monthly"`
+	Monthly  string `doc:"Of plan changes: how the customers' own bills change per month." json:"monthly"`
 }
 
 // MassNote counts the rows that have the same note.

@@ -159,6 +159,9 @@ func (w *worker) tryRow(ctx context.Context, tx store.Tx, r *row) error {
 			return err
 		}
 	}
+	if w.action.tries {
+		return nil
+	}
 	trial := *r
 	return w.apply(ctx, tx, &trial)
 }

@@ -105,7 +105,7 @@ func (w *worker) apply(ctx context.Context, tx store.Tx, r *row) error {
 	switch now := w.Now(); {
 	case r.EffectiveAt.After(now):
 		r.State = Scheduled
-	case r.Command != "":
+	case r.Command != "" || r.SalesOrder != "":
 		r.State, r.EffectiveAt = Sent, now
 	default:
 		r.State, r.EffectiveAt = Done, now

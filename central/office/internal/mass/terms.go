@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"meridian/central/fault"
+	"meridian/central/internal/cause"
 	"meridian/central/office/billing"
 	"meridian/central/office/internal/discounts"
 	"meridian/central/office/internal/outages/impact"
@@ -36,6 +37,8 @@ type MassTerms struct {
 	Text     string `doc:"Of a message. {name} is the customer's name." json:"text,omitempty" maxLength:"4000"`
 	Cause    string `doc:"A termination's reason code. The default is other." json:"cause,omitempty" maxLength:"40"`
 
+	CausedBy cause.Cause `doc:"Of a termination. Default: customer. operator waives exit fees." enum:"customer,operator,collections" json:"caused_by,omitempty"`
+
 	TaxCode *string `doc:"Of a credit or a charge. The default is the default tax." json:"tax_code,omitempty" maxLength:"32"`
 	Force   bool    `doc:"Do not skip rows for a warning, such as a minimum term." json:"force,omitempty"`
 
@@ -52,7 +55,7 @@ func (t *MassTerms) checkFields(faults *fault.Collector) {
 		"offering": t.Offering != "", "percent": t.Percent != "", "amount": t.Amount != "", "currency": t.Currency != "",
 		"until": t.Until != "", "tag": t.Tag != "", "channel": t.Channel != "", "subject": t.Subject != "",
 		"text": t.Text != "", "cause": t.Cause != "", "tax_code": t.TaxCode != nil, "force": t.Force,
-		"outage": t.Outage != "", "rule": t.Rule != nil,
+		"outage": t.Outage != "", "rule": t.Rule != nil, "caused_by": t.CausedBy != "",
 	}
 	for _, name := range slices.Sorted(maps.Keys(given)) {
 		require(faults, name, given[name] || !a.Requires(name))

@@ -105,7 +105,7 @@ func termInputs(r *console.Request, a *mass.Action, earlier string) (inputs []te
 			TaxCode: cmp.Or(t.TaxCode, &taxes.Default)})
 	}
 	for _, field := range termFields(r, a.Name, plans) {
-		switch field.Required = a.Requires(field.Name); {
+		switch field.Required = a.Requires(field.Name) || field.Name == "caused_by"; {
 		case !a.Takes(field.Name):
 		case field.Name == "tax_code":
 			if f.Get("tax_code") != "" || taxes.Default != "" { // otherwise the API applies the default tax
@@ -160,6 +160,7 @@ func termFields(ctx context.Context, action string, plans []web.Option) []web.Fi
 		{Name: "text", Label: web.T(ctx, "Message"), Rows: 8,
 			Hint: web.T(ctx, "Write {field} for the customer's name. For advertising, use a campaign.",
 				web.LTR(ctx, "{name}"))},
+		{Name: "caused_by", Label: web.T(ctx, "Who ends the services"), Options: causeOptions(ctx)},
 		{Name: "cause", Label: web.T(ctx, "Why they leave"), Options: termination.ReasonOptions(ctx)},
 		{Name: "force", Label: web.T(ctx, "Include rows with a warning"), Type: "checkbox",
 			Hint: web.T(ctx, "Such as a minimum term, or too little money for the new plan.")},

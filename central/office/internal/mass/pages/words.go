@@ -3,6 +3,7 @@ package pages
 import (
 	"context"
 
+	"meridian/central/internal/cause"
 	"meridian/central/office/internal/mass"
 	"meridian/internal/web"
 )
@@ -55,6 +56,15 @@ func noteText(ctx context.Context, note string) string {
 func channelOptions(ctx context.Context) []web.Option {
 	return []web.Option{
 		{Value: "email", Label: web.T(ctx, "E-mail")}, {Value: "sms", Label: "SMS"}, {Value: "telegram", Label: "Telegram"},
+	}
+}
+
+func causeOptions(ctx context.Context) []web.Option {
+	return []web.Option{
+		{Label: web.None},
+		{Value: string(cause.Operator), Label: web.T(ctx, "We do: no exit fee")},
+		{Value: string(cause.Customer), Label: web.T(ctx, "The customers: exit fees apply")},
+		{Value: string(cause.Collections), Label: web.T(ctx, "We do, for debt: exit fees apply")},
 	}
 }
 

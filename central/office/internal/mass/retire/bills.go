@@ -6,10 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"meridian/central/office/calendar"
 	"meridian/central/office/internal/charges"
+	"meridian/central/office/internal/moves"
 	"meridian/central/office/internal/timeline"
-	"meridian/central/office/invoices"
 	"meridian/central/office/projection"
 	"meridian/internal/contract"
 	"meridian/internal/money"
@@ -21,20 +20,6 @@ type bill struct {
 	total, revenue money.Amount // with tax, and without
 	lowest         int64        // see rateUsage
 	doubt          string       // NotRated or NoUsage if the amounts lack a part
-}
-
-// invoice has billing compose some charges. It leaves out the rounding line, which belongs to the account.
-func (x *subject) invoice(ctx context.Context, rows []projection.Unbilled, end time.Time) (total, net money.Amount, _ error) {
-	list, err := x.billing.Invoices(ctx, x.Region, []time.Time{end}, rows)
-	if err != nil || list[0] == nil {
-		return 0, 0, err
-	}
-	for _, l := range list[0].Lines {
-		if l.Kind != invoices.LineRounding {
-			total, net = total+l.Net+l.Tax, net+l.Net
-		}
-	}
-	return total, net, nil
 }
 
 // monthly prices a version for a service. Its fees follow a contract or, if that is nil, are the lasting ones of a new sale.
@@ -68,7 +53,7 @@ func (e *engine) monthly(ctx context.Context, x *subject, o *tariff.Offering, te
 		rows = append(rows, charges.Split(o, charges.New(o, projection.OneTime, fees[i].Component, fees[i].Amount, at))...)
 	}
 	b = bill{lowest: lowest, doubt: x.doubtOf(o)}
-	b.total, b.revenue, err = x.invoice(ctx, rows, first)
+	b.total, b.revenue, err = moves.Invoice(ctx, x.billing, x.Region, rows, first)
 	return b, err
 }
 
@@ -83,23 +68,14 @@ func (x *subject) doubtOf(o *tariff.Offering) string {
 	return ""
 }
 
-// discountsFor waives the new plan's set-up charges, because the customer has not asked for it, and tapers a rise.
-func (e *engine) discountsFor(x *subject, p *plan) (list []contract.Discount) {
-	day := midnight(x.Move.At)
-	starts := []int64{day.Add(-time.Hour).Unix()} // the order comes a little early
-	for n := range e.TaperMonths {
-		starts = append(starts, calendar.AddMonths(day, n+1).Unix())
-	}
-	if len(p.OneTime) > 0 {
-		list = append(list, contract.Discount{Offering: p.ID, SetUp: true, Percent: tariff.Hundred,
-			From: e.now.Unix(), Until: day.AddDate(1, 0, 0).Unix()})
-	}
+// discountsFor tapers a rise.
+func (e *engine) discountsFor(x *subject, p *plan) []contract.Discount {
 	rise := x.NewBill - x.OldBill
 	if rise > 0 && x.billing.Net(p.ID) {
 		net, _ := money.MulDiv(int64(rise), int64(x.NewRevenue), int64(x.NewBill), money.HalfUp) // at most the rise
 		rise = money.Amount(net)
 	}
-	return append(list, p.Taper(rise, starts)...)
+	return p.Taper(rise, moves.Months(x.Move.At, e.TaperMonths))
 }
 
 // planMove gives a service that moves its discounts, and forecasts its first whole billing cycle on the new plan.
@@ -136,7 +112,7 @@ func (e *engine) planMove(ctx context.Context, x *subject, promotion string) err
 		}
 	}
 	rows = slices.DeleteFunc(rows, func(c projection.Unbilled) bool { return c.Kind.Billable(c.FirstAt, cycle[0]) })
-	x.Expected, _, err = x.invoice(ctx, rows, cycle[1])
+	x.Expected, _, err = moves.Invoice(ctx, x.billing, x.Region, rows, cycle[1])
 	return err
 }
 

@@ -13,6 +13,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/internal/addons"
 	"meridian/central/office/internal/mass"
+	"meridian/central/office/internal/moves"
 	"meridian/central/office/internal/offerings/replay"
 	"meridian/central/office/sales"
 	"meridian/central/store"
@@ -76,12 +77,12 @@ func (e *engine) loadContract(ctx context.Context, tx store.Tx, x *subject) (err
 		return err
 	}
 	day, _ := time.ParseInLocation(time.DateOnly, e.Day, zone) // checkTerms has read it
-	if p, _, err = p.Forward(day.Unix() - 1); err != nil {
+	at, running, err := moves.Renewal(p, day)
+	if err != nil {
 		return err
 	}
-	at := day.Add(30 * time.Minute) // its order comes a quarter of an hour earlier
-	if due, ok := p.Plan.Due(p.State); ok && due > p.Now {
-		at = time.Unix(due, 0).In(zone)
+	if !running {
+		at = day.Add(30 * time.Minute)
 	}
 	x.Move = mass.Move{At: at, TellBy: midnight(at).AddDate(0, 0, 1-e.NoticeDays), InTerm: e.InTerm || x.Chosen != ""}
 	x.held = p.Plan.At(at.Unix()).Offering

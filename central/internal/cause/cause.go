@@ -1,0 +1,32 @@
+// Package cause names why an order was placed, and decides what follows from that. See docs/office/orders.md.
+package cause
+
+// Cause is stored with an order. It is empty for an order of POST /v1/orders or of an earlier release.
+type Cause string
+
+// Causes.
+const (
+	Customer    Cause = "customer" // also through staff
+	Operator    Cause = "operator"
+	Takeover    Cause = "takeover"
+	Collections Cause = "collections"
+)
+
+// Rules is what an order asks of the customer.
+type Rules struct {
+	Term    bool // the offer's minimum term begins
+	SetUp   bool // the new plan's set-up charges are due
+	ExitFee bool // an end within a minimum term costs its fee
+}
+
+// Rules returns the cause's rules.
+func (c Cause) Rules() Rules {
+	switch c {
+	case Operator, Takeover:
+		return Rules{}
+	case Collections:
+		return Rules{ExitFee: true}
+	default:
+		return Rules{Term: true, SetUp: true, ExitFee: true}
+	}
+}

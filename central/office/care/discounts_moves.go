@@ -1,0 +1,53 @@
+package care
+
+import (
+	"context"
+	"slices"
+
+	"meridian/central/access"
+	"meridian/central/accounts"
+	"meridian/central/store"
+	"meridian/internal/contract"
+)
+
+// Replace removes some discounts of a service and adds others. Unlike Set, it leaves the rest, and asks no region.
+func (c ComingDiscounts) Replace(
+	ctx context.Context, tx store.Tx, sub *accounts.Subscription, reason string, old, steps []contract.Discount,
+) error {
+	if slices.Equal(old, steps) {
+		return nil
+	}
+	list, err := readDiscounts(ctx, tx, sub.Home, sub.ID)
+	if err != nil {
+		return err
+	}
+	list = slices.DeleteFunc(list, func(d storedDiscount) bool { return slices.Contains(old, d.Discount) })
+	user, _ := access.PrincipalFrom(ctx)
+	for _, d := range steps {
+		list = append(list, storedDiscount{Discount: d, Reason: reason, By: user.Login})
+	}
+	return c.s.saveDiscounts(ctx, tx, sub, list)
+}
+
+// EndSetUp makes an offering's set-up charges due again for plan changes after an instant, in Unix seconds.
+func (c ComingDiscounts) EndSetUp(ctx context.Context, tx store.Tx, sub *accounts.Subscription, offering string, at int64) error {
+	list, err := readDiscounts(ctx, tx, sub.Home, sub.ID)
+	if err != nil {
+		return err
+	}
+	changed := false
+	for i := range list {
+		if d := &list[i]; d.SetUp && d.Offering == offering && d.Until > at+1 {
+			d.Until, changed = at+1, true
+		}
+	}
+	if !changed {
+		return nil
+	}
+	return c.s.saveDiscounts(ctx, tx, sub, list)
+}
+
+// CheckRegion refuses a region that is offline, or too old to apply discounts.
+func (c ComingDiscounts) CheckRegion(ctx context.Context, region string) error {
+	return c.s.checkRegion(ctx, region)
+}

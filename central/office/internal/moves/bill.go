@@ -1,0 +1,114 @@
+package moves
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"meridian/central/office/billing"
+	"meridian/central/office/internal/charges"
+	"meridian/central/office/invoices"
+	"meridian/central/office/projection"
+	"meridian/central/store"
+	"meridian/internal/contract"
+	"meridian/internal/money"
+	"meridian/internal/rating"
+	"meridian/internal/tariff"
+)
+
+// lastingMonths is how long after a move its bill is compared again, when the new plan's first discounts have ended.
+const lastingMonths = 25
+
+func listBill(o *tariff.Offering) money.Amount { return contract.Yearly(o) / 12 }
+
+// rise returns how a move changes the customer's own fees for a month. A rise that a promotion only delays counts too.
+func (p *Planner) rise(ctx context.Context, tx store.Tx, x *Subject, now contract.Position, target *tariff.Offering, at time.Time) (money.Amount, error) {
+	stays, _, err := now.Forward(at.Unix() - 1)
+	if err != nil {
+		return 0, err
+	}
+	prices, err := rating.Compile(target, rating.Env{NoTables: true})
+	if err != nil {
+		return 0, err
+	}
+	moved := stays
+	moved.Now, moved.Sold = at.Unix(), x.Sold
+	if moved, err = moved.Changed(&contract.Plan{Offering: target, Rating: prices}); err != nil {
+		return 0, err
+	}
+	tax, err := p.taxOf(ctx, tx, x, stays.Plan.Offering, target)
+	if err != nil {
+		return 0, err
+	}
+	riseAt := func(at time.Time) (money.Amount, error) {
+		before, err := monthly(ctx, x, tax, stays, at)
+		if err != nil {
+			return 0, err
+		}
+		after, err := monthly(ctx, x, tax, moved, at)
+		return after - before, err
+	}
+	first, err := riseAt(at)
+	if err != nil {
+		return 0, err
+	}
+	if first > 0 || len(target.Promotions) == 0 {
+		return first, nil
+	}
+	lasting, err := riseAt(at.AddDate(0, lastingMonths, 0))
+	if lasting > 0 {
+		return lasting, err
+	}
+	return first, err
+}
+
+// taxOf returns nil unless only one of two plans has prices without tax.
+func (p *Planner) taxOf(ctx context.Context, tx store.Tx, x *Subject, from, to *tariff.Offering) (tax *billing.Forecaster, _ error) {
+	net, err := billing.NetOfferings(ctx, tx)
+	if err != nil {
+		return nil, err
+	}
+	if p.Billing == nil || slices.Contains(net, from.ID) == slices.Contains(net, to.ID) {
+		return tax, nil
+	}
+	if tax, err = p.Billing.Forecaster(ctx, tx, from, to); err != nil {
+		return nil, err
+	}
+	return tax.For(ctx, tx, x.Account)
+}
+
+// monthly returns a contract's fees for an average month. They are as invoiced, unless tax is nil.
+func monthly(ctx context.Context, x *Subject, tax *billing.Forecaster, c contract.Position, at time.Time) (sum money.Amount, _ error) {
+	fees, err := c.Monthly(at.Unix())
+	if err != nil {
+		return 0, err
+	}
+	o := c.Plan.At(at.Unix()).Offering
+	var rows []projection.Unbilled
+	for i := range fees {
+		sum += fees[i].Amount
+		rows = append(rows, charges.Split(o, charges.New(o, projection.OneTime, fees[i].Component, fees[i].Amount, at))...)
+	}
+	if tax == nil {
+		return sum, nil
+	}
+	sum, _, err = Invoice(ctx, tax, x.Home, rows, at.AddDate(0, 1, 0))
+	return sum, err
+}
+
+// Invoice has billing compose some charges. It leaves out the rounding line, which belongs to the account.
+func Invoice(ctx context.Context, f *billing.Forecaster, region string, rows []projection.Unbilled, end time.Time) (total, net money.Amount, _ error) {
+	list, err := f.Invoices(ctx, region, []time.Time{end}, rows)
+	if err != nil {
+		return 0, 0, err
+	}
+	if list[0] == nil {
+		return 0, 0, nil
+	}
+	for _, l := range list[0].Lines {
+		if l.Kind != invoices.LineRounding {
+			total, net = total+l.Net+l.Tax, net+l.Net
+		}
+	}
+	return total, net, nil
+}

@@ -1,0 +1,40 @@
+package moves
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"meridian/central/accounts"
+	"meridian/central/internal/cause"
+	"meridian/central/office/calendar"
+	"meridian/central/store"
+	"meridian/internal/contract"
+	"meridian/internal/tariff"
+)
+
+// Months returns the starts of the first n months after a move, and the end of the last, in Unix seconds.
+func Months(at time.Time, n int) []int64 {
+	day := time.Date(at.Year(), at.Month(), at.Day(), 0, 0, 0, 0, at.Location())
+	starts := []int64{day.Add(-time.Hour).Unix()} // the order comes a little early
+	for month := range n {
+		starts = append(starts, calendar.AddMonths(day, month+1).Unix())
+	}
+	return starts
+}
+
+// giveDiscounts gives a service the discounts of a move at an instant, in place of those for an earlier instant.
+func (p *Planner) giveDiscounts(ctx context.Context, tx store.Tx, sub *accounts.Subscription, m *Move, at time.Time, setUp bool) error {
+	starts := Months(at, len(m.Taper))
+	for i := range m.Taper {
+		m.Taper[i].From, m.Taper[i].Until = starts[i], starts[i+1]
+	}
+	old := m.Given
+	m.Given = slices.Clone(m.Taper)
+	if setUp && !cause.Operator.Rules().SetUp {
+		// The time is wide, because the region's clock may lag and the order may be late. The order's result ends it.
+		m.Given = append(m.Given, contract.Discount{Offering: m.Target, SetUp: true, Percent: tariff.Hundred,
+			From: m.AnnouncedAt.Add(-time.Hour).Unix(), Until: at.AddDate(1, 0, 0).Unix()})
+	}
+	return p.Discounts.Replace(ctx, tx, sub, m.Reason, old, m.Given)
+}

@@ -1,0 +1,67 @@
+// Package moves has the rules for a plan change that the provider has decided: when it happens, what it may cost, and
+// which discounts come with it. Package sales places its order. See docs/office/mass-changes.md.
+package moves
+
+import (
+	"time"
+
+	"meridian/central/office/billing"
+	"meridian/central/office/care"
+	"meridian/central/office/events"
+	"meridian/central/office/feature"
+	"meridian/internal/contract"
+	"meridian/internal/money"
+)
+
+// EventKept tells a customer that a move of which they had a notice will not happen.
+const EventKept events.Kind = "plan.kept"
+
+// Move is stored with the sales order.
+type Move struct {
+	Subscription string `json:"subscription"`
+	Target       string `json:"target"`
+	Reason       string `json:"reason,omitempty"`
+
+	// The timing rule. The move happens at At, or at once if that is zero. With AtRenewal, it waits from then on for
+	// the end of the running period.
+	At        time.Time `json:"at,omitzero"`
+	AtRenewal bool      `json:"at_renewal,omitempty"`
+
+	// What was announced. The first Check sets it, except for the Rise of a notice, which includes usage.
+	Notice      bool         `json:"notice,omitempty"` // the customer gets a notice of the move
+	AnnouncedAt time.Time    `json:"announced_at"`
+	Version     uint32       `json:"version"`    // of the target
+	Bill        money.Amount `json:"bill_micro"` // that version's fees for a month
+	Rise        money.Amount `json:"rise_micro"` // of the customer's own monthly bill
+
+	Taper []contract.Discount `json:"taper,omitempty"` // one step for each month from At on
+	Given []contract.Discount `json:"given,omitempty"` // the discounts that the service has got for the move
+}
+
+// Request asks for a move.
+type Request struct {
+	Move
+	Date  string // as in a customer's change; it takes the place of the timing rule
+	Quote bool   // the result is to have the cost
+}
+
+// Result is what a move will do.
+type Result struct {
+	At      time.Time // in the plan's zone; it is now for a move that is due
+	Renewal bool      // the old plan would be renewed at At
+	Rise    money.Amount
+	Cost    care.OrderPreview // if it was asked for
+
+	// Set when the order is placed.
+	Order, Command string
+	ScheduledAt    time.Time
+	LeaveBefore    time.Time           // without an exit fee
+	Taper          []contract.Discount // from At on
+}
+
+// Planner applies the rules.
+type Planner struct {
+	*feature.Env
+	Billing   *billing.Service // without it, prices are compared as the catalog states them
+	Discounts care.ComingDiscounts
+}

@@ -1,0 +1,70 @@
+package termination
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"meridian/central/observe"
+	"meridian/central/office/db"
+	"meridian/central/office/warnings"
+	"meridian/central/store"
+)
+
+// WaiveAfterRise frees a service of its present contracts' fees, because staff move it to a higher price at an instant.
+// It returns when the fees apply again, or the zero time if a rise waives nothing.
+func WaiveAfterRise(ctx context.Context, tx store.Tx, subscription string, rise time.Time) (time.Time, error) {
+	return WaiveForOrder(ctx, tx, "rise at "+rise.Format(time.RFC3339), []string{subscription}, rise)
+}
+
+// WaiveForOrder is WaiveAfterRise for a rise that an order brings. A repeat for the order moves the waiver's end.
+func WaiveForOrder(ctx context.Context, tx store.Tx, order string, subscriptions []string, rise time.Time) (time.Time, error) {
+	until, err := warnings.ExitDeadline(ctx, tx, rise)
+	if err != nil {
+		return until, err
+	}
+	if until.IsZero() {
+		return until, nil
+	}
+	_, err = db.Exec(ctx, tx, "waive fees after a price rise", `INSERT INTO exit_fee_waivers
+		(subscription, sales_order, source, waived_until)
+		SELECT subscription, sales_order, $2::TEXT, $3::TIMESTAMPTZ FROM exit_fees WHERE subscription = ANY($1::TEXT[])
+		ON CONFLICT (subscription, sales_order, source) DO UPDATE SET waived_until = excluded.waived_until`,
+		subscriptions, order, until)
+	return until, err
+}
+
+// WithdrawWaivers removes the waivers of an order that will not be carried out. A customer who has acted on them keeps
+// them: they stay for a service that is being ended, and pass to leaving, a scheduled termination, unless that is empty.
+func WithdrawWaivers(ctx context.Context, tx store.Tx, order, leaving string) error {
+	if leaving != "" {
+		_, err := db.Exec(ctx, tx, "pass waivers to a termination",
+			`UPDATE exit_fee_waivers SET source = $2 WHERE source = $1`, order, leaving)
+		return err
+	}
+	_, err := db.Exec(ctx, tx, "withdraw waivers", `DELETE FROM exit_fee_waivers AS w WHERE source = $1
+		AND NOT EXISTS (SELECT 1 FROM terminated_services AS x WHERE x.subscription = w.subscription)
+		AND NOT EXISTS (SELECT 1 FROM exit_fees AS f WHERE f.subscription = w.subscription AND f.ended_at IS NOT NULL)`, order)
+	return err
+}
+
+// markFees makes the fees of a service that has ended due, or drops them if the cause of its end asks for none.
+func (s *Service) markFees(ctx context.Context, tx store.Tx, end *observe.Change) error {
+	marked, err := db.Exec(ctx, tx, "mark a fee for leaving early",
+		`UPDATE exit_fees SET ended_at = $2 WHERE subscription = $1 AND ended_at IS NULL`,
+		end.Subscription, time.UnixMicro(end.At))
+	if err != nil {
+		return err
+	}
+	if marked == 0 {
+		return nil
+	}
+	order, _, err := s.env.Core.Orders.FindTx(ctx, tx, end.Order)
+	if err != nil {
+		return fmt.Errorf("read order %s: %w", end.Order, err)
+	}
+	if order.Cause.Rules().ExitFee {
+		return nil
+	}
+	return dropFees(ctx, tx, end.Subscription)
+}

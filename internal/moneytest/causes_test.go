@@ -1,0 +1,212 @@
+package moneytest
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+const (
+	from27th  = ", day: 27, cancel: unused, " + calendarMonth
+	boundTerm = "term: {months: 12, exit_fee: 120.00}\n"
+)
+
+// impose makes a mass change of the customer's service.
+func (c *customer) impose(request object) massChange {
+	request["force"] = true
+	m := c.mass(request, "subscriptions", c.id)
+	c.site.settle()
+	return m
+}
+
+func (c *customer) moveTo(plan, when string) massChange {
+	return c.impose(object{"action": "change_plan", "offering": plan, "when": when})
+}
+
+func (c *customer) withdrawMass(m massChange) {
+	c.do("/v1/mass-changes/"+m.ID+"/cancel", object{}, nil)
+	c.awaitMass(&m, func() bool { return m.State == "cancelled" })
+}
+
+func (c *customer) buyBoundAddOn() {
+	c.do("/v1/subscriptions", object{"account": c.id, "home": "main", "login": c.id + "-tv", "password": "secret",
+		"offering": "tv"}, nil)
+}
+
+func (c *customer) previewOfScheduledEnd() string {
+	var outlook struct{ Scheduled [1]struct{ Order string } }
+	var preview struct{ Termination any }
+	c.get("/v1/customers/"+c.id+"/service-changes", &outlook)
+	c.get("/v1/sales-orders/"+outlook.Scheduled[0].Order+"/preview", &preview)
+	return fmt.Sprint(preview.Termination)
+}
+
+// causeCase acts on 27 December, when a month of 31 days is paid. It has the balance on 30 December.
+type causeCase struct {
+	name, plan string
+	act        func(*customer)
+	balance    string
+}
+
+func setUpCauseCases() []causeCase {
+	own := func(c *customer) { c.schedule(object{"process": "plan_change", "offering": "wired"}) }
+	return []causeCase{
+		{"a move has no set-up charge", "plain", func(c *customer) {
+			c.want("the preview", c.massTotal(c.moveTo("wired", "now")), "{0.00 0.00}")
+		}, "-31.00"},
+		{"nor has one on a day", "plain", func(c *customer) { c.moveTo("wired", "2027-12-29") }, "-31.00"},
+		{"a later change by the customer has one", "plain", func(c *customer) {
+			c.moveTo("wired", "now")
+			c.moveTo("plain", "now")
+			own(c)
+		}, "-81.00"},
+		{"also after a withdrawal", "plain", func(c *customer) {
+			c.withdrawMass(c.moveTo("wired", "period_end"))
+			own(c)
+		}, "-81.00"},
+	}
+}
+
+func exitCauseCases() []causeCase {
+	leave := func(c *customer) { c.schedule(leaving("2027-12-28")) }
+	end := func(request object) func(*customer) {
+		return func(c *customer) {
+			c.buyBoundAddOn()
+			request["action"] = "terminate"
+			c.impose(request)
+		}
+	}
+	return []causeCase{
+		{"a move begins no term", "plain", func(c *customer) {
+			c.moveTo("bound", "now")
+			leave(c)
+		}, "-2.00"},
+		{"an equal bill waives nothing", "bound", func(c *customer) {
+			c.moveTo("plain", "now")
+			leave(c)
+		}, "-122.00"},
+		{"a rise frees the add-on too", "bound", func(c *customer) {
+			c.buyBoundAddOn()
+			c.moveTo("high", "period_end")
+			leave(c)
+		}, "-4.00"},
+		{"a lost discount is a rise", "bound", func(c *customer) {
+			c.do("/v1/subscriptions/"+c.id+"/discounts", object{"percent": "50", "until": "2028-12-01", "reason": "a friend"}, nil)
+			c.want("the preview", c.massTotal(c.moveTo("plain", "period_end")), "{31.00 15.50}")
+			leave(c)
+		}, "-2.00"},
+		{"added tax is a rise", "bound", func(c *customer) {
+			c.want("the preview", c.massTotal(c.moveTo("net", "period_end")), "{30.00 4.70}")
+			leave(c)
+		}, "-2.00"},
+		{"a withdrawn rise waives nothing", "bound", func(c *customer) {
+			c.withdrawMass(c.moveTo("high", "period_end"))
+			leave(c)
+		}, "-122.00"},
+		{"unless the customer has given notice", "bound", func(c *customer) {
+			m := c.moveTo("high", "period_end")
+			leave(c)
+			c.withdrawMass(m)
+		}, "-2.00"},
+		{"the provider ends it", "bound", end(object{"caused_by": "operator"}), "-2.00"},
+		{"the provider ends it on a day", "bound", func(c *customer) {
+			end(object{"caused_by": "operator", "when": "2027-12-28"})(c)
+			c.want("an exit fee in the order's preview", strings.Contains(c.previewOfScheduledEnd(), "120.00"), "false")
+		}, "-4.00"},
+		{"it ends for debt", "bound", end(object{"caused_by": "collections"}), "-242.00"},
+		{"no cause is named", "bound", end(object{}), "-242.00"},
+	}
+}
+
+func TestTheCauseDecidesTermSetUpAndExitFee(t *testing.T) {
+	t.Parallel()
+	plan := func(id, price, more string) string { return speedPlan(id, 10, price+from27th, more) }
+	tv := fmt.Sprintf("id: tv\nname: tv\ncurrency: EUR\nzone: %s\nservices: [tv]\nrequires: [bound, high]\n"+
+		"recurring: [{name: fee, tax: STD, price: 31.00%s}]\n%s", zone, from27th, boundTerm)
+	s := retirementSandbox(t, plan("plain", "31.00", ""), plan("wired", "31.00", setUpCharge), plan("net", "30.00", ""),
+		plan("bound", "31.00", boundTerm), plan("high", "62.00", ""), plan("kept", "20.00", "grandfathered: true"), tv)
+	s.post("/v1/billing/tax/net-prices", object{"offering": "net", "net": true})
+	cases := append(setUpCauseCases(), exitCauseCases()...)
+	c := &customer{client: s.client(), site: s, t: t, id: "holder"}
+	c.connect("kept")
+	for i, x := range cases {
+		c.id = fmt.Sprint("case", i)
+		c.connect(x.plan)
+	}
+	s.settle()
+	s.post("/v1/offerings?urgent=test", plan("kept", "40.00", "valid_from: 2027-12-29"))
+	for i, x := range cases {
+		c.id = fmt.Sprint("case", i)
+		x.act(c)
+	}
+	s.advance(object{"to": "2027-12-30"})
+	for i, x := range cases {
+		c.want(x.name, c.balance(fmt.Sprint("case", i)), x.balance)
+	}
+	c.id = "holder"
+	c.want("the rise from the version that is held", c.massTotal(c.moveTo("plain", "period_end")), "{31.00 11.00}")
+	var list struct{ Items []struct{ Cause string } }
+	c.get("/v1/sales-orders?customer=holder", &list)
+	c.want("the order's cause", list.Items, "[{operator}]")
+	s.verify()
+	s.wantNoWrongFees()
+}
+
+// prepaidWith connects an account that has no credit.
+func (s *sandbox) prepaidWith(id, plan, sum string) *customer {
+	c := &customer{client: s.client(), site: s, t: s.t, id: id}
+	c.post("/v1/customers", object{"id": id, "kind": "individual", "name": id}, nil)
+	c.post("/v1/accounts", object{"id": id, "customer": id, "currency": "EUR"}, nil)
+	c.post("/v1/deposits", object{"account": id, "amount": sum, "method": "bank"}, nil)
+	c.do("/v1/subscriptions", object{"id": id, "account": id, "home": "main", "login": id, "password": "secret", "offering": plan}, nil)
+	return c
+}
+
+// Fees are for three days and are not refunded. The first period ends on 30 December at about 14:00.
+func TestAMoveIsCheckedAgainWhenItIsDue(t *testing.T) {
+	t.Parallel()
+	plan := func(id, price, more string) string { return speedPlan(id, 10, price+", every: 3 days", more) }
+	s := retirementSandbox(t, plan("old", "3.00", ""), plan("bound", "3.00", boundTerm), plan("high", "9.00", setUpCharge),
+		plan("quiet", "3.00", ""), plan("told", "3.00", ""))
+	w := &world{sandbox: s, regions: 1}
+	w.connectThroughRelay()
+	people := s.subscribers("old", "surprised warned away")
+	poor := s.prepaidWith("poor", "old", "3.00")
+	const stops = "[{the service would stop in paid days, so move it at the end of its period}]"
+	poor.want("a move that the balance does not cover", poor.moveTo("high", "now").Notes, stops)
+	dated := poor.moveTo("high", "2027-12-29")
+
+	c := people["surprised"]
+	unannounced := c.moveTo("quiet", "period_end")
+	s.post("/v1/offerings?urgent=test", plan("quiet", "6.00", "valid_from: 2027-12-29"))
+
+	s.advance(object{"to": "2027-12-31"})
+	c.awaitMass(&dated, func() bool { return dated.State == "done" })
+	c.want("the same on its day", dated.Notes, stops)
+	c.awaitMass(&unannounced, func() bool { return unannounced.State == "done" })
+	c.want("a higher price than announced", []any{unannounced.Rows, c.balance(c.id)}, "[map[failed:1] -6.00]")
+
+	// The region misses the orders for 2 and 3 January. Each move waits three days, with its discount and its waiver.
+	late := s.subscribers("bound", "late")["late"]
+	f := c.forecast(forecasts, object{"plans": []string{"bound"}, "targets": []string{"high"}, "in_term": true,
+		"taper_months": 1, "notice_days": 1, "day": "2028-01-02"})
+	c.wave(f.ID, 0)
+	people["away"].moveTo("high", "period_end")
+	w.setCut(true)
+	s.advance(object{"to": "2028-01-04", "without": []string{mainRegion}})
+	w.setCut(false)
+	s.advance(object{"to": "2028-01-07"})
+	c.want("three old fees and a new one", c.balance("away"), "-18.00")
+	c.want("two old fees and a reduced one", c.balance("late"), "-9.00")
+	var outlook struct {
+		Terms []struct {
+			WaivedUntil string `json:"waived_until"`
+		}
+	}
+	var given struct{ Items []struct{ Until string } }
+	late.get("/v1/customers/late/service-changes", &outlook)
+	late.get("/v1/subscriptions/late/discounts", &given)
+	late.want("the ends of the waiver and the discount", []any{outlook.Terms, given.Items},
+		"[[{2028-02-05T23:00:00Z}] [{2028-02-05T23:00:00Z}]]")
+	s.verify()
+}
