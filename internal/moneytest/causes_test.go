@@ -55,6 +55,9 @@ func setUpCauseCases() []causeCase {
 			c.want("the preview", c.massTotal(c.moveTo("wired", "now")), "{0.00 0.00}")
 		}, "-31.00"},
 		{"nor has one on a day", "plain", func(c *customer) { c.moveTo("wired", "2027-12-29") }, "-31.00"},
+		{"a move at a renewal gets that day's version", "daily", func(c *customer) {
+			c.want("the preview", c.massTotal(c.moveTo("kept", "2027-12-29")).Amount, "37.42")
+		}, "-39.42"},
 		{"a later change by the customer has one", "plain", func(c *customer) {
 			c.moveTo("wired", "now")
 			c.moveTo("plain", "now")
@@ -121,10 +124,11 @@ func exitCauseCases() []causeCase {
 func TestTheCauseDecidesTermSetUpAndExitFee(t *testing.T) {
 	t.Parallel()
 	plan := func(id, price, more string) string { return speedPlan(id, 10, price+from27th, more) }
-	tv := fmt.Sprintf("id: tv\nname: tv\ncurrency: EUR\nzone: %s\nservices: [tv]\nrequires: [bound, high]\n"+
+	tv := fmt.Sprintf("id: tv\nname: tv\ncurrency: EUR\nzone: %s\nservices: [tv]\nrequires: [bound]\n"+
 		"recurring: [{name: fee, tax: STD, price: 31.00%s}]\n%s", zone, from27th, boundTerm)
 	s := retirementSandbox(t, plan("plain", "31.00", ""), plan("wired", "31.00", setUpCharge), plan("net", "30.00", ""),
-		plan("bound", "31.00", boundTerm), plan("high", "62.00", ""), plan("kept", "20.00", "grandfathered: true"), tv)
+		plan("bound", "31.00", boundTerm), plan("high", "62.00", ""), plan("kept", "20.00", "grandfathered: true"), tv,
+		speedPlan("daily", 10, "1.00, every: day, anchor: calendar, proration: actual-days, cancel: unused", ""))
 	s.post("/v1/billing/tax/net-prices", object{"offering": "net", "net": true})
 	cases := append(setUpCauseCases(), exitCauseCases()...)
 	c := &customer{client: s.client(), site: s, t: t, id: "holder"}
@@ -170,7 +174,7 @@ func TestAMoveIsCheckedAgainWhenItIsDue(t *testing.T) {
 		plan("quiet", "3.00", ""), plan("told", "3.00", ""))
 	w := &world{sandbox: s, regions: 1}
 	w.connectThroughRelay()
-	people := s.subscribers("old", "surprised warned away")
+	people := s.subscribers("old", "surprised away")
 	poor := s.prepaidWith("poor", "old", "3.00")
 	const stops = "[{the service would stop in paid days, so move it at the end of its period}]"
 	poor.want("a move that the balance does not cover", poor.moveTo("high", "now").Notes, stops)
@@ -179,8 +183,16 @@ func TestAMoveIsCheckedAgainWhenItIsDue(t *testing.T) {
 	c := people["surprised"]
 	unannounced := c.moveTo("quiet", "period_end")
 	s.post("/v1/offerings?urgent=test", plan("quiet", "6.00", "valid_from: 2027-12-29"))
+	warned := s.subscribers("bound", "stays leaves")
+	for _, c := range warned {
+		c.moveTo("told", "period_end")
+	}
+	s.post("/v1/offerings?urgent=test", plan("told", "6.00", "valid_from: 2027-12-29"))
+	c.do("/v1/catalog/offerings/told/notice", object{"version": 2}, nil)
+	warned["leaves"].schedule(leaving(""))
 
 	s.advance(object{"to": "2027-12-31"})
+	c.want("the balances after a price notice", []amount{c.balance("stays"), c.balance("leaves")}, "[-9.00 -3.00]")
 	c.awaitMass(&dated, func() bool { return dated.State == "done" })
 	c.want("the same on its day", dated.Notes, stops)
 	c.awaitMass(&unannounced, func() bool { return unannounced.State == "done" })

@@ -180,10 +180,6 @@ func (s *service) sendMove(ctx context.Context, tx store.Tx, o *record, due time
 	if err != nil {
 		return err
 	}
-	// The check must see the service's future without this order.
-	if _, err := db.Exec(ctx, tx, "unschedule an order", `UPDATE sales_orders SET scheduled_at = NULL WHERE id = $1`, o.ID); err != nil {
-		return err
-	}
 	subject := moves.Subject{Subscription: sub, Customer: o.Customer, Sold: o.Promotion, Sending: due}
 	planned, err := s.planner.Check(ctx, tx, &subject, o.move)
 	if err != nil {

@@ -12,7 +12,6 @@ import (
 	"meridian/central/store"
 	"meridian/internal/contract"
 	"meridian/internal/money"
-	"meridian/internal/rating"
 	"meridian/internal/tariff"
 )
 
@@ -22,21 +21,19 @@ const lastingMonths = 25
 func listBill(o *tariff.Offering) money.Amount { return contract.Yearly(o) / 12 }
 
 // rise returns how a move changes the customer's own fees for a month. A rise that a promotion only delays counts too.
-func (p *Planner) rise(ctx context.Context, tx store.Tx, x *Subject, now contract.Position, target *tariff.Offering, at time.Time) (money.Amount, error) {
+func (p *Planner) rise(ctx context.Context, tx store.Tx, x *Subject, now contract.Position, joined *contract.Plan, at time.Time) (money.Amount, error) {
 	stays, _, err := now.Forward(at.Unix() - 1)
 	if err != nil {
 		return 0, err
 	}
-	prices, err := rating.Compile(target, rating.Env{NoTables: true})
-	if err != nil {
-		return 0, err
-	}
+	target := *joined.At(at.Unix())
+	target.Coming = nil // a later version is a rise of its own
 	moved := stays
 	moved.Now, moved.Sold = at.Unix(), x.Sold
-	if moved, err = moved.Changed(&contract.Plan{Offering: target, Rating: prices}); err != nil {
+	if moved, err = moved.Changed(&target); err != nil {
 		return 0, err
 	}
-	tax, err := p.taxOf(ctx, tx, x, stays.Plan.Offering, target)
+	tax, err := p.taxOf(ctx, tx, x, stays.Plan.Offering, target.Offering)
 	if err != nil {
 		return 0, err
 	}

@@ -7,6 +7,7 @@ import (
 	"meridian/central/accounts"
 	"meridian/central/fault"
 	"meridian/central/office/care"
+	"meridian/central/office/internal/timeline"
 	"meridian/central/office/warnings"
 	"meridian/central/store"
 	"meridian/internal/contract"
@@ -25,9 +26,16 @@ type Subject struct {
 }
 
 // Check finds when a move happens, gives its discounts for that time, and refuses a move that breaks a rule. It runs
-// for the preview, when the order is placed, and again when it is due. The order must not be scheduled meanwhile.
+// for the preview, when the order is placed, and again when it is due.
 func (p *Planner) Check(ctx context.Context, tx store.Tx, x *Subject, m *Move) (out Result, _ error) {
-	position, err := care.Position(ctx, tx, p.Env, &x.Subscription)
+	line, err := timeline.LoadOne(ctx, tx, p.Env, &x.Subscription)
+	if err != nil {
+		return out, err
+	}
+	if err := line.Catalog.Read(ctx, tx, m.Target); err != nil {
+		return out, err
+	}
+	position, err := line.Staying().Position()
 	if err != nil {
 		return out, err
 	}
@@ -38,23 +46,20 @@ func (p *Planner) Check(ctx context.Context, tx store.Tx, x *Subject, m *Move) (
 	if out.At, out.Renewal, err = m.when(position, p.Now().In(zone)); err != nil {
 		return out, err
 	}
-	target, err := p.Core.Catalog.SoldAtTx(ctx, tx, m.Target, out.At.Unix())
+	joined, err := p.joinedPlan(ctx, tx, line, m, &out)
 	if err != nil {
 		return out, err
 	}
+	target := joined.At(out.At.Unix()).Offering
 	if err := p.checkAnnounced(ctx, tx, x, m, target); err != nil {
 		return out, err
 	}
 	if m.Notice {
 		out.Rise = m.Rise + listBill(target) - m.Bill
-	} else if out.Rise, err = p.rise(ctx, tx, x, position, target, out.At); err != nil {
+	} else if out.Rise, err = p.rise(ctx, tx, x, position, joined, out.At); err != nil {
 		return out, err
 	}
-	early, err := p.Core.Catalog.SoldAtTx(ctx, tx, m.Target, out.At.Add(-time.Hour).Unix()) // the order may get this one
-	if err != nil {
-		return out, err
-	}
-	setUp := len(target.OneTime)+len(early.OneTime) > 0
+	setUp := len(target.OneTime)+len(joined.OneTime) > 0
 	if err := p.giveDiscounts(ctx, tx, &x.Subscription, m, out.At, setUp); err != nil {
 		return out, err
 	}
@@ -67,6 +72,32 @@ func (p *Planner) Check(ctx context.Context, tx store.Tx, x *Subject, m *Move) (
 		out.Cost, err = p.estimate(ctx, tx, x, feed.ActionChange, m.Target, out.At)
 	}
 	return out, err
+}
+
+// joinedPlan returns the target as the service will get it. A move that comes just before a renewal would keep a
+// grandfathered version that is replaced at the renewal. So it comes on time instead, if the old fee is refunded.
+func (p *Planner) joinedPlan(ctx context.Context, tx store.Tx, line *timeline.Line, m *Move, planned *Result) (*contract.Plan, error) {
+	at := planned.At.Unix()
+	onTime, err := line.Catalog.Sold(m.Target, at)
+	if err != nil {
+		return nil, err
+	}
+	if !planned.Renewal {
+		return onTime, nil
+	}
+	early, err := line.Catalog.Sold(m.Target, at-1)
+	if err != nil {
+		return nil, err
+	}
+	if early.At(at).Version == onTime.Version {
+		return early, nil
+	}
+	kept, err := care.NotRefundedUntil(ctx, tx, p.Env, &line.Subscription, p.Now())
+	if !kept.IsZero() {
+		return early, err
+	}
+	m.AtRenewal, planned.Renewal = false, false
+	return onTime, err
 }
 
 func (p *Planner) estimate(ctx context.Context, tx store.Tx, x *Subject, action feed.Action, target string, at time.Time) (care.OrderPreview, error) {

@@ -85,9 +85,11 @@ func (e *engine) loadContract(ctx context.Context, tx store.Tx, x *subject) (err
 		at = day.Add(30 * time.Minute)
 	}
 	x.Move = mass.Move{At: at, TellBy: midnight(at).AddDate(0, 0, 1-e.NoticeDays), InTerm: e.InTerm || x.Chosen != ""}
-	x.held = p.Plan.At(at.Unix()).Offering
-	x.position, _, err = p.Forward(at.Unix() - 1)
-	return err
+	if x.position, _, err = p.Forward(at.Unix() - 1); err != nil {
+		return err
+	}
+	x.held = x.position.Plan.At(at.Unix()).Offering
+	return nil
 }
 
 func midnight(t time.Time) time.Time {
