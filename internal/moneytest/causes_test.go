@@ -188,7 +188,7 @@ func TestAMoveIsCheckedAgainWhenItIsDue(t *testing.T) {
 		c.moveTo("told", "period_end")
 	}
 	s.post("/v1/offerings?urgent=test", plan("told", "6.00", "valid_from: 2027-12-29"))
-	c.do("/v1/catalog/offerings/told/notice", object{"version": 2}, nil)
+	c.do("/v1/offerings/told/notice", object{"version": 2}, nil)
 	warned["leaves"].schedule(leaving(""))
 
 	s.advance(object{"to": "2027-12-31"})
