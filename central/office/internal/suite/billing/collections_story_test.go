@@ -70,7 +70,7 @@ func TestAnInvoiceIsCollected(t *testing.T) {
 	run(8)
 	want("written off after a chargeback", "0.00 6")
 	c.Equal("terminated", c.Texts(`SELECT subscription FROM orders WHERE action = 'terminate'`), []string{s.Subscription})
-	c.Equal("the final settlement", c.Texts(`SELECT t.reason || ' ' || o.cause FROM terminations AS t
-		JOIN terminated_services AS x ON x.termination = t.id JOIN orders AS o ON o.id = x.command WHERE t.final`),
+	c.Equal("the termination", c.Texts(`SELECT t.reason || ' ' || o.cause FROM terminations AS t
+		JOIN terminated_services AS x ON x.termination = t.id JOIN orders AS o ON o.id = x.command`),
 		[]string{"non_payment collections"})
 }
