@@ -101,6 +101,14 @@ func massChangePlan(t *turn) string {
 	}
 	p := pick(t, t.plans(), func(p *plan) bool { return p != t.service.plan })
 	m := t.mass(object{"action": "change_plan", "offering": p.id(), "force": true}, "subscriptions", t.service.id)
+	if strings.Contains(fmt.Sprint(m.Notes), "would stop in paid days") {
+		var most amount
+		for _, f := range p.feesOn(t.today) {
+			most += f.price
+		}
+		t.same("the credit may be too small for the move", t.account.balance+t.limit.sum <= most, true)
+		return "try a mass change that would stop the service"
+	}
 	t.finishMass(m)
 	if t.massTotal(m).Monthly > 0 { // TestTheCauseDecidesTermSetUpAndExitFee checks this amount
 		t.service.waiveAfter(t.today)

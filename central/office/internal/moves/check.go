@@ -8,6 +8,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/care"
 	"meridian/central/office/internal/timeline"
+	"meridian/central/office/projection"
 	"meridian/central/office/warnings"
 	"meridian/central/store"
 	"meridian/internal/contract"
@@ -138,7 +139,14 @@ func (p *Planner) checkPaidDays(ctx context.Context, tx store.Tx, x *Subject, no
 		}
 		stops = !staying.NoUsageMoney
 	}
-	if stops {
+	if !stops {
+		return nil
+	}
+	statuses, err := projection.Statuses(ctx, tx, []string{x.ID})
+	if err != nil {
+		return err
+	}
+	if !statuses[x.ID].Unpaid { // otherwise its credit limit has stopped it already
 		return fault.New(fault.Conflict, "when", "",
 			"the service would stop in paid days, so move it at the end of its period", "preview the change again")
 	}
