@@ -54,6 +54,7 @@ func Rows(list string) string {
 type service struct {
 	ID, Account string
 	Ended       bool
+	AsOf        *time.Time   // of a backdated end
 	Running     money.Amount // the daily charges of its fees that cover later days
 }
 
@@ -66,11 +67,12 @@ const selectServices = `WITH running AS (SELECT account, subscription, min(day) 
 		UNION SELECT subscription FROM published.fee_lines WHERE corrects_line > 0 AND issue_date <= $1 AND period_to > $1
 		UNION SELECT o.subscription FROM published.orders AS o WHERE o.action = 'change_offering' AND o.status = 'executed'
 			AND o.subscription IN (SELECT subscription FROM ` + corerows.BegunFees + ` AS b))
-	SELECT s.id, s.account, e.subscription IS NOT NULL AS ended, coalesce(r.amount, 0) AS running
+	SELECT s.id, s.account, e.subscription IS NOT NULL AS ended, past.as_of, coalesce(r.amount, 0) AS running
 	FROM touched AS t JOIN published.subscriptions AS s ON s.id = t.subscription
 	LEFT JOIN running AS r ON r.subscription = s.id
 	LEFT JOIN (SELECT DISTINCT subscription FROM published.orders
 		WHERE action = 'terminate' AND status = 'executed' AND done_at < $3) AS e ON e.subscription = s.id
+	LEFT JOIN published.backdated_ends AS past ON past.subscription = e.subscription
 	WHERE r.subscription IS NOT NULL OR e.subscription IS NULL AND (s.closed_at = 0 OR s.closed_at >= $3)`
 
 // Read returns the services that it answers for at the end of a day, and their fees. end is the following midnight.
@@ -101,6 +103,7 @@ func Read(ctx context.Context, tx store.Tx, env *feature.Env, day, end time.Time
 			booked := slices.DeleteFunc(periods[s.ID], func(p *timeline.Period) bool { return p.Day.After(day) })
 			if s.explainedBy(booked, end) {
 				ids = append(ids, s.ID)
+				booked = slices.DeleteFunc(booked, s.endedBefore)
 				fees = append(fees, s.fees(unearned(booked, day, s.Ended))...)
 			}
 		}
@@ -126,6 +129,12 @@ func (s service) explainedBy(periods []*timeline.Period, end time.Time) bool {
 		}
 	}
 	return paid >= s.Running
+}
+
+// endedBefore reports whether a period began after the service's backdated end. It has no days left to earn, even if a
+// part of its fee was set off against other credits.
+func (s service) endedBefore(p *timeline.Period) bool {
+	return s.AsOf != nil && p.Continues == nil && p.From.After(*s.AsOf)
 }
 
 // fees divides unearned amounts among the invoice lines that charged them. Days that were paid elsewhere have none.
