@@ -66,7 +66,8 @@ func (t *turn) served() bool { return t.service != nil && !t.offline }
 
 // changeable reports whether staff can change the service's plan. An add-on stays one.
 func (t *turn) changeable() bool {
-	return t.served() && !t.service.paused && t.service.plan.requires == nil && t.service.waiting == nil
+	return t.served() && !t.service.paused && t.service.plan.requires == nil && t.service.waiting == nil &&
+		!t.service.creditedInFull()
 }
 
 // atOnce completes a request for a change of the service today.

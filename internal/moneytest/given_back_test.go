@@ -42,7 +42,7 @@ func (w givenBackCases) sell() {
 		"steps": []object{{"days": 2, "action": "late_fee", "fee": "5.00"}}})
 	for plan, ids := range map[string]string{
 		"unused": "outage paused late waiting", "arrears": "accruing", "mixed": "mixed",
-		"home": "kept holiday run-on carried credited", "": "next prepaid",
+		"home": "kept holiday run-on carried credited forgiven", "": "next prepaid",
 	} {
 		for id := range strings.FieldsSeq(ids) {
 			c := &customer{client: w.client(), site: w.sandbox, t: w.t, id: id}
@@ -62,12 +62,13 @@ func (w givenBackCases) sell() {
 		c.do("/v1/subscriptions", object{"id": sale[0], "account": c.id, "home": mainRegion, "login": sale[0],
 			"password": "secret", "offering": sale[1]}, nil)
 	}
-	for id := range strings.FieldsSeq("outage late carried credited") {
+	for id := range strings.FieldsSeq("outage late carried credited forgiven") {
 		w.of[id].bill()
 	}
 	w.of["late"].pay("2.40", "")
 	w.of["holiday"].pay("30.00", "")
-	w.of["credited"].creditInvoice()
+	w.of["forgiven"].creditInvoice()
+	w.post("/v1/invoices/"+w.of["credited"].invoice.ID+"/credit-notes", object{"reason": "sorry", "amount": "20.00"})
 }
 
 // changeService previews a change and makes it.
@@ -110,8 +111,14 @@ func (w givenBackCases) pauseAndChange() {
 
 	c := w.of["credited"]
 	shown := c.changeService(object{"process": "plan_change", "offering": "double"})
-	c.want("19 credited days that are carried over", []amount{shown.ChargedAgain, c.newest("debit_note").Total}, "[22.80 22.80]")
+	c.want("22.80 carried over, with 5.20 left", []amount{shown.ChargedAgain, c.newest("debit_note").Total}, "[17.60 17.60]")
 	c.want("19 days of the new plan", c.balance(c.id), "-45.60")
+
+	c = w.of["forgiven"]
+	c.wantRefused("/v1/service-changes/preview",
+		object{"process": "plan_change", "subscription": c.id, "offering": "double", "date": "now"}, "credited in full")
+	c.changeService(object{"process": "plan_change", "offering": "double"})
+	c.want("while the change waits", c.balance(c.id), "0.00")
 }
 
 func (w givenBackCases) backdatedEnds() {

@@ -46,9 +46,10 @@ func (a *account) uncarried(line *charge) amount {
 }
 
 // debitReused issues a debit note for each line of which more was carried away than was left, beyond rounding.
+// A line that is credited in full stays so.
 func (a *account) debitReused() {
 	for _, line := range a.carriedLines {
-		if sum := -a.uncarried(line); sum > a.coin {
+		if sum := -a.uncarried(line); sum > a.coin && line.left > 0 {
 			a.debitNote(sum, line.rate, a.today+termDays)
 		}
 	}
@@ -63,4 +64,12 @@ func (a *account) reachesCarried(amounts map[*charge]amount) bool {
 		}
 	}
 	return false
+}
+
+// creditedInFull reports whether nothing is left of a line of a kept fee. Staff then cannot carry it over.
+func (s *service) creditedInFull() bool {
+	spent := func(line *charge) bool { return line.debt != nil && line.exact > 0 && line.left <= 0 }
+	return slices.ContainsFunc(s.kept(), func(f *runningFee) bool {
+		return spent(f.paid) || slices.ContainsFunc(f.paid.parts, spent)
+	})
 }

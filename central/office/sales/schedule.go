@@ -35,8 +35,8 @@ func (s *service) zoneOf(ctx context.Context, tx store.Tx, offering string) (*ti
 	return zones.Load(zones.Latest, plan.Zone)
 }
 
-// instant returns when an order with a date is carried out, or the zero time for at once.
-func (s *service) instant(ctx context.Context, tx store.Tx, o *record, date string) (at time.Time, err error) {
+// requestedInstant returns the instant that an order's date stands for, or the zero time for at once.
+func (s *service) requestedInstant(ctx context.Context, tx store.Tx, o *record, date string) (at time.Time, err error) {
 	if o.past, err = s.pastInstant(ctx, tx, o, date); err != nil || !o.past.IsZero() {
 		return at, err
 	}

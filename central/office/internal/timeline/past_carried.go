@@ -24,18 +24,23 @@ func (p *Period) creditable(l *PeriodLine) (left money.Amount, ok bool) {
 			left = l.Gross - p.Plan.Currency.Round(fractionOf(l.Gross, int64(part.Amount), int64(paid[i].Amount)))
 		}
 	}
+	return p.Plan.Currency.Round(left - p.credited(l)), true
+}
+
+// credited adds up the credits of one of the period's lines, with tax.
+func (p *Period) credited(l *PeriodLine) (sum money.Amount) {
 	for i := range p.Reductions {
 		if r := &p.Reductions[i]; r.line == l {
-			left -= r.gross
+			sum += r.gross
 		}
 	}
-	return p.Plan.Currency.Round(left), true
+	return sum
 }
 
 // Reused returns how much of a line was carried away although credit notes had given it back, with tax. Rounding alone
-// can make that one minor unit, which does not count.
+// can make that one minor unit, which does not count. A line that was credited in full is never charged again.
 func (p *Period) Reused(l *PeriodLine) money.Amount {
-	if left, _ := p.creditable(l); -left > p.Plan.Currency.MinorUnit() {
+	if left, _ := p.creditable(l); -left > p.Plan.Currency.MinorUnit() && p.credited(l) < l.Gross {
 		return -left
 	}
 	return 0
@@ -57,30 +62,40 @@ func (p *Period) stillPays(periods []*Period, at time.Time) bool {
 	return unspent > 0
 }
 
-// ReusedByChange returns the sum that Reused will have after a change of plan at an instant.
+// Reuse is what a change of plan would carry over of credited fees.
+type Reuse struct {
+	Amount money.Amount // the sum of Reused
+	Until  time.Time    // the end of the last of them that is credited in full, or zero
+}
+
+// ReusedByChange returns the Reuse of a change of plan at an instant.
 func ReusedByChange(
 	ctx context.Context, tx store.Tx, env *feature.Env, subscription string, x *contract.Position,
 	to *tariff.Offering, at time.Time,
-) (sum money.Amount, _ error) {
+) (out Reuse, _ error) {
 	from := x.Plan.At(x.Now)
 	if from.ID == to.ID {
-		return 0, nil
+		return out, nil
 	}
 	next, err := new(Catalog).Compile(to)
 	if err != nil {
-		return 0, err
+		return out, err
 	}
 	closing, err := contract.Change(from, next, x.State.Clone(), nil, at.Unix())
 	if err != nil {
-		return 0, err
+		return out, err
 	}
 	periods, err := PastAfter(ctx, tx, env, subscription, from, closing)
 	for _, p := range periods {
 		for i := 0; i < len(p.Lines) && p.Pending(Carried) > 0; i++ {
-			sum += p.Reused(&p.Lines[i])
+			l := &p.Lines[i]
+			out.Amount += p.Reused(l)
+			if _, carried := p.creditable(l); carried && p.credited(l) >= l.Gross && p.Until.After(out.Until) {
+				out.Until = p.Until
+			}
 		}
 	}
-	return sum, err
+	return out, err
 }
 
 // CreditLimit returns the most that can be credited of an invoice's line, with tax. There is such a limit only while
