@@ -2,10 +2,12 @@ package billing
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	"meridian/central/access"
 	"meridian/central/office/db"
+	"meridian/central/office/entities"
 	"meridian/central/store"
 )
 
@@ -51,4 +53,21 @@ func (s *Service) InvoiceNow(ctx context.Context, tx store.Tx, id string) error 
 func HasNetPrices(ctx context.Context, tx store.Tx, offering string) (bool, error) {
 	rules, err := loadTaxRules(ctx, tx)
 	return slices.Contains(rules.Net, offering), err
+}
+
+// IssueRefundNotes issues an account's credit notes for refunds ahead of their job. It leaves them to the job while the
+// projections are rebuilt, or a number series is unconfirmed.
+func (s *Service) IssueRefundNotes(ctx context.Context, tx store.Tx, account string) error {
+	confirmed, err := entities.Confirmed(ctx, tx, entities.CreditNote)
+	if err != nil {
+		return err
+	}
+	if !confirmed {
+		return nil
+	}
+	_, err = s.refund(ctx, tx, []string{account})
+	if errors.Is(err, errRebuilding) {
+		return nil
+	}
+	return err
 }

@@ -86,7 +86,7 @@ func (s *Service) step(ctx context.Context, tx store.Tx, t *Termination) error {
 		return err
 	}
 	for i := range services { // before the final invoice, whichever loop comes first
-		if err := s.chargeFee(ctx, tx, services[i].Subscription); err != nil {
+		if err := s.chargeAfterRefund(ctx, tx, services[i].Subscription, t.State != Ending); err != nil {
 			return err
 		}
 	}

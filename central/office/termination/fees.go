@@ -105,7 +105,7 @@ func (s *Service) chargeFees(ctx context.Context) error {
 		return db.Values[string](ctx, tx, "list fees to charge", `SELECT DISTINCT subscription FROM exit_fees WHERE ended_at IS NOT NULL`)
 	})
 	for _, id := range ended {
-		err = errors.Join(err, s.env.DB.Do(ctx, "termination.fee", func(ctx context.Context, tx store.Tx) error { return s.chargeFee(ctx, tx, id) }))
+		err = errors.Join(err, s.collectAndCharge(ctx, id))
 	}
 	return err
 }
