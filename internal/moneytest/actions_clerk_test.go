@@ -17,11 +17,21 @@ func (p *plan) byCalendarDays() bool {
 	return p.promotable() && p.parts == nil && len(fees) == 1 && fees[0].firstDay > 0 && fees[0].proration == actualDays
 }
 
-// plain reports whether the service has only such a fee, and nothing depends on it.
-func (t *turn) plain() bool {
+// onlyFee returns the service's fee, if it has one with an invoice line for each period. TestPairs has the other plans.
+func (t *turn) onlyFee() *runningFee {
 	s := t.service
-	return t.changeable() && s.plan.byCalendarDays() && len(s.fees) == 1 && s.pause == nil && t.deposit == nil &&
-		!slices.ContainsFunc(t.services, func(x *service) bool { return x.plan.requires == s.plan })
+	if !t.served() || s.plan.parts != nil || len(s.fees) != 1 || s.fees[0].over || s.fees[0].daily() {
+		return nil
+	}
+	return s.fees[0]
+}
+
+func (f *runningFee) proratedByCalendar() bool {
+	return f != nil && f.firstDay > 0 && f.proration != none
+}
+
+func (t *turn) hasAddOn() bool {
+	return slices.ContainsFunc(t.services, func(x *service) bool { return x.plan.requires == t.service.plan })
 }
 
 // startInThePast charges at once what a start on the earlier day would have cost by now.
@@ -30,7 +40,11 @@ func startInThePast(t *turn) string {
 		return ""
 	}
 	p := pick(t, t.plans(), func(p *plan) bool { return p.byCalendarDays() && p.versions[0].fees[0].firstDay == 1 })
-	since, sale := t.recentDay(90), t.saleOf(p)
+	since := max(t.recentDay(90), t.world.launched+1) // the model has no start across versions
+	if since >= t.today {
+		return ""
+	}
+	sale := t.saleOf(p)
 	request := object{"process": "new_connection", "customer": t.id, "account": t.id, "region": t.home, "offering": p.id(),
 		"login": sale["login"], "password": "secret", "date": since.String()}
 	var shown struct {
@@ -61,10 +75,10 @@ func startInThePast(t *turn) string {
 
 // endInThePast credits the days after the last day that the region's refund leaves charged.
 func endInThePast(t *turn) string {
-	if !t.plain() || t.service.fees[0].cancel != unused || t.service.fees[0].paid == nil {
+	s, f := t.service, t.onlyFee()
+	if !f.proratedByCalendar() || f.cancel != unused || t.hasAddOn() || t.deposit != nil {
 		return ""
 	}
-	s, f := t.service, t.service.fees[0]
 	last := max(t.recentDay(60), s.planSince.day()+1)
 	carried := func(c *charge) bool {
 		return c.service == s.id && c.kind == fee && c.end > (last+1).start() && c.value != c.exact
@@ -147,7 +161,13 @@ func handOver(t *turn) string {
 		t.same("a handover that loses paid days is accepted", t.try("/v1/service-changes", request, nil), false)
 		return "try to hand over in vain"
 	}
-	if !t.plain() || t.other.home != t.home || len(t.other.services) > mostServices || t.service.fees[0].cancel == full {
+	if !t.changeable() || !t.onlyFee().proratedByCalendar() || t.deposit != nil {
+		return ""
+	}
+	if p := t.service.plan; p.discount != nil || len(p.feesOn(t.today)) > 1 { // the new holder buys today's version
+		return ""
+	}
+	if t.other.home != t.home || len(t.other.services) > mostServices || t.service.fees[0].cancel == full {
 		return ""
 	}
 	old, f, withTerm := t.service, t.service.fees[0], t.dice.IntN(2) == 0

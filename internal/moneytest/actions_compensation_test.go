@@ -8,7 +8,7 @@ import (
 
 // compensateOutage credits some whole days of the paid period, in which the account took no step.
 func compensateOutage(t *turn) string {
-	if !t.plain() || t.limit.tight || t.service.fees[0].paid == nil {
+	if f := t.onlyFee(); f == nil || f.paid == nil || t.limit.tight || t.service.lapsed {
 		return ""
 	}
 	paid := t.service.fees[0].paid
@@ -22,6 +22,8 @@ func compensateOutage(t *turn) string {
 	paid.outages = append(paid.outages, &lostTime{from: first, until: t.today})
 	if paid.debt != nil {
 		t.creditLostHours(paid)
+	} else if t.prepaid {
+		t.invoice()
 	}
 	return "compensate an outage since " + first.String()
 }

@@ -12,8 +12,8 @@ const (
 	exitDays  = 30
 )
 
-func (p *plan) yearlyOn(d day) (sum amount) {
-	for _, f := range p.feesOn(d) {
+func (s *service) yearlyOn(d day) (sum amount) {
+	for _, f := range s.feesOn(d) {
 		sum += f.yearly()
 	}
 	return sum
@@ -23,7 +23,7 @@ func (p *plan) yearlyOn(d day) (sum amount) {
 func (s *service) priceHasRisen(today day) bool {
 	return slices.ContainsFunc(s.plan.versions[1:], func(v version) bool {
 		recent := v.from.start() > s.planSince && v.from <= today && today <= v.from+exitDays
-		return recent && s.plan.yearlyOn(v.from) > s.plan.yearlyOn(v.from-1)
+		return recent && s.yearlyOn(v.from) > s.yearlyOn(v.from-1)
 	})
 }
 
@@ -106,7 +106,7 @@ func retirePlan(t *turn) string {
 		!slices.Contains(t.plans(), s.plan) {
 		return ""
 	}
-	if len(s.fees) != 1 || s.fees[0].firstDay != 1 || s.fees[0].over {
+	if !s.renewsOnAFirst() {
 		return ""
 	}
 	p := pick(t, t.plans(), func(p *plan) bool { return p != s.plan && len(p.versions) == 1 })

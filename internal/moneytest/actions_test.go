@@ -104,7 +104,7 @@ func (t *turn) subscribeTo(plans []*plan) string {
 
 // saleOf returns the request for the account's next service. The last termination has withdrawn the credit limit.
 func (t *turn) saleOf(p *plan) object {
-	if len(t.services) == 0 {
+	if len(t.services) == 0 && !t.prepaid {
 		t.grantLimit()
 	}
 	id := t.nextServiceID()
@@ -142,7 +142,7 @@ func buyAddOn(t *turn) string {
 
 // use sells messages at the node, which refuses them beyond the credit limit.
 func use(t *turn) string {
-	if t.service == nil || t.service.paused {
+	if t.service == nil || t.service.paused || t.service.lapsed {
 		return ""
 	}
 	n, node := 1+t.dice.Int64N(300), t.world.node(t.home)
@@ -180,7 +180,7 @@ func changePlan(t *turn) string {
 // periods that end with a month, when no region is cut off.
 func changeLater(t *turn) string {
 	s := t.service
-	if !t.changeable() || s.pause != nil || len(s.fees) != 1 || s.fees[0].firstDay != 1 || s.fees[0].over || len(s.kept()) == 0 {
+	if !t.changeable() || s.pause != nil || !s.renewsOnAFirst() || len(s.kept()) == 0 {
 		return ""
 	}
 	p := pick(t, t.plans(), func(p *plan) bool { return p != s.plan && len(p.versions) == 1 && s.runsOnUntil(p) > t.now })
@@ -191,6 +191,10 @@ func changeLater(t *turn) string {
 	t.post("/v1/service-changes", object{"process": "plan_change", "subscription": s.id, "offering": p.id()}, &made)
 	s.waiting = &waitingChange{order: made.Order, plan: p, at: s.runsOnUntil(p) - 15}
 	return "ask for " + p.name + ", which waits"
+}
+
+func (s *service) renewsOnAFirst() bool {
+	return len(s.fees) == 1 && s.fees[0].firstDay == 1 && !s.fees[0].over && !s.fees[0].daily()
 }
 
 func cancelChange(t *turn) string {
@@ -289,9 +293,6 @@ func (t *turn) endedOn(lastDay day, how string) string {
 	if sum := t.service.exitFee(lastDay); sum > 0 {
 		how += " within the term"
 		t.book(&charge{kind: manual, exact: sum, code: t.service.plan.code, from: t.today})
-		if t.service.plan.net { // the tax of the refund may be credited before or after this fee
-			t.limit.inexact = true
-		}
 	}
 	if len(t.services) == 0 {
 		t.invoice()

@@ -18,7 +18,7 @@ const (
 type recurring struct {
 	name              string
 	price             amount
-	months            int
+	months            int // 0 for a day
 	firstDay          int // of a calendar period; 0 for a fee by anniversary
 	arrears           bool
 	proration, cancel string
@@ -26,8 +26,10 @@ type recurring struct {
 
 // version has a plan's fees from a day on.
 type version struct {
-	from day
-	fees []*recurring
+	from          day
+	fees          []*recurring
+	until         day // when it expires, if it does
+	grandfathered bool
 }
 
 // plan is an offering with fees, and messages at a price below a coin's precision.
@@ -45,14 +47,17 @@ type plan struct {
 
 func (p *plan) id() string { return p.name + "-" + strings.ToLower(p.currency.code) }
 
-func (p *plan) feesOn(d day) (fees []*recurring) {
+// versionOn is the version that is on sale: the newest valid one.
+func (p *plan) versionOn(d day) (newest version) {
 	for _, v := range p.versions {
-		if v.from <= d {
-			fees = v.fees
+		if v.from <= d && (v.until == 0 || d < v.until) {
+			newest = v
 		}
 	}
-	return fees
+	return newest
 }
+
+func (p *plan) feesOn(d day) []*recurring { return p.versionOn(d).fees }
 
 func newPlan(name string, c currency, fees ...*recurring) *plan {
 	return &plan{name: name, currency: c, code: "STD", message: c.coin * 7_345 / 1000, versions: []version{{fees: fees}}}
@@ -119,9 +124,35 @@ func randomPlans(dice *rand.Rand, c currency, first, last day) (all []*plan) {
 				p.revise(dice, from)
 			}
 		}
+		p.limitVersions(dice, longestGap)
 		all = append(all, p)
 	}
-	return all
+	return append(all, dailyPlans(c, (first+last)/2)...)
+}
+
+// limitVersions lets some plans have a grandfathered version, and some a version that expires.
+func (p *plan) limitVersions(dice *rand.Rand, longest int) {
+	if len(p.versions) == 1 {
+		return
+	}
+	switch i := dice.IntN(len(p.versions) - 1); dice.IntN(3) {
+	case 0:
+		p.versions[i].grandfathered = true
+	case 1:
+		v := &p.versions[i+1]
+		v.until = v.from + 1 + day(dice.IntN(longest))
+	}
+}
+
+// dailyPlans returns a cheap plan, one with a net price, and a dear one whose price rises on a day.
+func dailyPlans(c currency, rise day) []*plan {
+	fee := func(coins amount) *recurring {
+		return &recurring{name: "fee", price: coins * c.coin, firstDay: 1, proration: none, cancel: none}
+	}
+	net, dear := newPlan("daily-net", c, fee(133)), newPlan("daily-dear", c, fee(299))
+	net.net = true
+	dear.versions = append(dear.versions, version{from: rise, fees: []*recurring{fee(349)}})
+	return []*plan{newPlan("daily", c, fee(100)), net, dear}
 }
 
 // revise adds a version that raises, lowers, renames, adds or removes a fee, or that changes nothing.
@@ -146,7 +177,7 @@ func (p *plan) revise(dice *rand.Rand, from day) {
 			fees = slices.Delete(fees, i, i+1)
 		}
 	}
-	p.versions = append(p.versions, version{from, fees})
+	p.versions = append(p.versions, version{from: from, fees: fees})
 }
 
 // addOns returns an add-on for each plan, and one for some of the add-ons.
@@ -166,7 +197,7 @@ func addOns(dice *rand.Rand, plans []*plan) (all []*plan) {
 
 func (f *recurring) String() string {
 	text := fmt.Sprintf("name: %s, price: %s, every: %s, proration: %s", f.name, f.price,
-		map[int]string{1: "month", 3: "quarter", 12: "year"}[f.months], f.proration)
+		map[int]string{0: "day", 1: "month", 3: "quarter", 12: "year"}[f.months], f.proration)
 	if f.firstDay > 0 {
 		text += ", anchor: calendar"
 	}
@@ -185,6 +216,8 @@ func (p *plan) describe(today day) string {
 	for _, v := range p.versions {
 		if v.from <= today {
 			text += fmt.Sprintf("\n    from %s %q", v.from, v.fees)
+			text += strings.Repeat(" until "+v.until.String(), count(v.until != 0))
+			text += strings.Repeat(", grandfathered", count(v.grandfathered))
 		}
 	}
 	return text
@@ -208,6 +241,12 @@ recurring: [%s]
 `, p.id(), p.currency.code, zone, p.code, p.message, coinsPerMB*p.currency.coin, strings.Join(fees, ", "))
 	if v.from != 0 {
 		text += fmt.Sprintf("valid_from: %s\n", v.from)
+	}
+	if v.until != 0 {
+		text += fmt.Sprintf("valid_until: %s\n", v.until)
+	}
+	if v.grandfathered {
+		text += "grandfathered: true\n"
 	}
 	if p.setUp > 0 {
 		text += fmt.Sprintf("one_time: [{name: set-up, price: %s, tax: %s}]\n", p.setUp, p.code)

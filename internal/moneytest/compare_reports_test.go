@@ -112,15 +112,15 @@ func (c *client) compareRecurringRevenue(accounts []*account, days string) {
 	}
 	for _, a := range accounts {
 		for _, s := range a.services {
-			for _, f := range s.plan.feesOn(a.today) {
+			for _, f := range s.feesOn(a.today) {
 				whole := &charge{plan: s.plan, code: s.plan.code, exact: f.price}
 				if whole.divide(); whole.parts == nil {
 					whole.parts = []*charge{whole}
 				}
 				for _, x := range whole.parts {
 					net := x.exact - a.taxIn(x.exact, a.taxes.on(x.code, a.today))*amount(count(!x.net()))
-					want.add(s.plan.id(), net/amount(f.months), a.coin)
-					off, slack := s.lastFees[s.plan.id()+f.name].discountOf(net/amount(f.months), f.price, a)
+					want.add(s.plan.id(), f.perYear()*net/12, a.coin*max(f.perYear()/12, 1))
+					off, slack := s.lastFees[s.plan.id()+f.name].discountOf(f.perYear()*net/12, f.price, a)
 					want.add(s.plan.id()+" discounts", off, slack)
 				}
 			}

@@ -50,7 +50,7 @@ func (a *account) leaveUncounted(c *charge) {
 	}
 	months := 12
 	for _, f := range c.plan.feesOn(a.today) {
-		months = min(months, f.months)
+		months = min(months, max(f.months, 1))
 	}
 	var most amount
 	for _, x := range a.history {
@@ -144,5 +144,7 @@ func (c *client) compareAvailable(a *account) {
 // plans returns the plans that the account may take. Under a tight limit they have no set-up charge, because invoices
 // and reports list the part of one that exceeds the limit as a recurring fee.
 func (t *turn) plans() []*plan {
-	return slices.DeleteFunc(slices.Clone(t.world.plans[t.code]), func(p *plan) bool { return t.limit.tight && p.setUp > 0 })
+	return slices.DeleteFunc(slices.Clone(t.world.plans[t.code]), func(p *plan) bool {
+		return t.limit.tight && p.setUp > 0 || t.prepaid && !p.suitsPrepaid()
+	})
 }

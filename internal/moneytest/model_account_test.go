@@ -16,6 +16,7 @@ type account struct {
 	now      instant
 	today    day
 	exempt   bool
+	prepaid  bool
 	strict   bool // collections charges it late fees
 	offline  bool // its region is cut off
 
@@ -300,7 +301,7 @@ func (a *account) collect() {
 			later := min(a.gifts, a.given-*c.after)
 			c.booked, a.history = a.today, append(a.history, c)
 			a.leaveUncounted(c)
-			inexact = inexact || c.kind == burst || c.kind == refund && (exhausted || c.reduces.corrected())
+			inexact = inexact || c.kind == burst || c.kind == refund && (exhausted || c.reduces.line().corrected())
 			a.book(c)
 			a.limitUncounted()
 			a.gifts = max(a.gifts, later)

@@ -103,7 +103,7 @@ func (s *service) changeBy(provider bool, p *plan, deal *promotion) {
 
 // adoptVersion follows the plan's version of today.
 func (s *service) adoptVersion() {
-	version := s.plan.feesOn(s.owner.today)
+	version := s.feesOn(s.owner.today)
 	named := func(name string) func(*recurring) bool { return func(x *recurring) bool { return x.name == name } }
 	added := slices.DeleteFunc(slices.Clone(version), func(x *recurring) bool {
 		return slices.ContainsFunc(s.fees, func(f *runningFee) bool { return !f.over && f.name == x.name })

@@ -16,6 +16,9 @@ type runningFee struct {
 
 // period returns the start of the period around an instant, and of the next one.
 func (f *runningFee) period(at instant) (first, next instant) {
+	if f.daily() {
+		return f.dayStart(at), f.dayStart(at) + oneDay
+	}
 	origin := f.origin
 	if f.firstDay > 0 {
 		origin = dayOf(time.Date(2027, time.January, f.firstDay, 0, 0, 0, 0, time.UTC)).start()
@@ -71,7 +74,16 @@ func (f *runningFee) due() instant {
 }
 
 // yearly is the list price of a year, by which plans are compared.
-func (f *recurring) yearly() amount { return f.price * amount(12/f.months) }
+func (f *recurring) yearly() amount { return f.price * f.perYear() }
+
+func (f *recurring) daily() bool { return f != nil && f.months == 0 }
+
+func (f *recurring) perYear() amount {
+	if f.daily() {
+		return 365
+	}
+	return amount(12 / f.months)
+}
 
 // chargeFee charges a fee from where it stopped until the start of a day in the same period.
 func (s *service) chargeFee(f *runningFee, until instant) *charge {

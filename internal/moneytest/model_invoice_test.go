@@ -41,6 +41,9 @@ type charge struct {
 	part  string    // the component's name, or the part of a bundle
 	parts []*charge // of a bundle's fee or refund; they are booked in its place
 
+	days     []*charge // of a line that sums daily fees
+	summedIn *charge   // that line
+
 	debt   *debt
 	rate   rate
 	billed amount // with tax
@@ -54,6 +57,8 @@ type charge struct {
 }
 
 func (c *charge) net() bool { return c.plan != nil && c.plan.net }
+
+func (c *charge) line() *charge { return cmp.Or(c.summedIn, c) }
 
 // corrected reports whether a fee's invoice has been credited or written off, so that a refund may cause a debit.
 func (c *charge) corrected() bool {
@@ -88,6 +93,9 @@ func (a *account) book(c *charge) {
 	if c.parts != nil {
 		a.bookParts(c)
 		return
+	}
+	if c.kind == refund {
+		c.reduces = c.reduces.line()
 	}
 	if c.kind != refund || c.reduces.debt == nil {
 		a.unbilled = append(a.unbilled, c)
@@ -212,13 +220,16 @@ func (a *account) lines() (lines []*charge, carry amount) {
 		}
 		for _, line := range a.taxed(c) {
 			i := slices.IndexFunc(lines, func(l *charge) bool {
-				return l.kind == usage && c.kind == usage && l.service == c.service && l.plan == c.plan && l.part == c.part && l.rate == line.rate
+				summed := c.kind == usage || c.kind == fee && c.terms.daily()
+				return summed && l.kind == c.kind && l.service == c.service && l.plan == c.plan && l.part == c.part && l.rate == line.rate
 			})
 			if i < 0 {
 				lines = append(lines, line)
 			} else {
 				sum := *lines[i]
 				sum.exact += line.exact
+				sum.until = line.until
+				sum.days = slices.Concat(sum.days, []*charge{lines[i], line})
 				lines[i] = &sum
 			}
 		}
@@ -311,7 +322,11 @@ func (a *account) invoice() bool {
 		if line.debt, line.billed = d, line.left; line.net() != lines[0].net() { // gross and net prices at one rate are rounded together
 			p.slack = 2 * a.coin
 		}
+		for _, c := range line.days {
+			c.summedIn = line
+		}
 		if line.kind == refund { // the fee is on this invoice too
+			line.reduces = line.reduces.line()
 			line.reduces.left, line.left = line.reduces.left+line.left, 0
 		}
 	}

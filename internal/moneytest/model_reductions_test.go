@@ -25,7 +25,7 @@ func (a *account) forfeit() (sum amount) {
 func (s *service) carryAway(f *runningFee, paid *charge, from instant) amount {
 	value := f.worth(paid, from)
 	money := charge{plan: paid.plan, exact: max(value-paid.value+paid.exact, 0)}
-	lines, parts := []*charge{paid}, []*charge{&money}
+	lines, parts := []*charge{paid.line()}, []*charge{&money}
 	if money.divide(); paid.parts != nil {
 		lines, parts = paid.parts, money.parts
 	}

@@ -16,6 +16,7 @@ type service struct {
 	carried   amount // from days that were paid under another plan
 	withheld  amount // of refunds; it is carried over once all fees are settled
 	paused    bool   // by a pause of its own, or with the plan that it requires
+	lapsed    bool   // for lack of prepaid money
 	pause     *pause // running or scheduled
 	waiting   *waitingChange
 	setUpDue  bool
@@ -99,6 +100,17 @@ func (s *service) take(p *plan, deal *promotion) {
 	s.planSince = s.owner.now
 }
 
+// feesOn follows the plan's versions from the day of the purchase, until one is grandfathered.
+func (s *service) feesOn(d day) []*recurring {
+	bought := s.planSince.day()
+	for _, v := range s.plan.versions {
+		if held := max(v.from, bought); v.grandfathered && held <= d && s.plan.versionOn(held).from == v.from {
+			return v.fees
+		}
+	}
+	return s.plan.feesOn(d)
+}
+
 func (s *service) write(c *charge) {
 	if c.service, c.code = s.id, c.plan.code; c.terms != nil {
 		c.divide()
@@ -118,7 +130,7 @@ func (s *service) nextEvent(latest instant) instant {
 		latest = min(latest, s.waiting.at)
 	}
 	for _, f := range s.fees {
-		if !s.paused && !f.over {
+		if !s.paused && !s.lapsed && !f.over {
 			latest = min(latest, f.due())
 		}
 	}
@@ -174,6 +186,9 @@ func (s *service) chargeArrears() {
 
 // renew charges the set-up and the fees in advance that are due.
 func (s *service) renew() {
+	if s.lapses() {
+		return
+	}
 	if s.setUpDue && !s.paused {
 		s.setUpDue = false
 		s.writeOnce(oneTime, "set-up", s.promotedSetUp()*amount(count(!s.freeSetUp)))
@@ -189,16 +204,22 @@ func (s *service) renew() {
 func (s *service) suspend() {
 	for _, f := range s.fees {
 		s.chargeUsedDays(f, s.owner.now)
-		f.refund = s.refundFee(f, f.dayStart(s.owner.now))
+		f.refund = cmp.Or(s.refundFee(f, f.dayStart(s.owner.now)), f.refund)
 	}
 	s.paused, s.carried, s.withheld = true, s.carried+s.withheld, 0
 }
 
-// resume charges the rest of each period by days.
 func (s *service) resume() {
-	s.paused = false
+	s.paused, s.lapsed = false, false
+	if !s.lapses() {
+		s.restartFees()
+	}
+}
+
+// restartFees charges the rest of each period by days.
+func (s *service) restartFees() {
 	for _, f := range s.fees {
-		if f.paid = s.chargeAgain(f); f.next <= s.owner.now {
+		if f.paid = cmp.Or(s.chargeAgain(f), f.paid); f.next <= s.owner.now {
 			f.next, f.byDays = s.owner.now, true
 		}
 	}

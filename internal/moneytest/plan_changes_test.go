@@ -87,7 +87,7 @@ func casePlans() []*plan {
 	inMarch := func(p *plan, name string, price amount) *plan {
 		f := *p.versions[0].fees[0]
 		f.name, f.price = name, price*whole
-		p.versions = append(p.versions, version{dayIn2027(time.March, 1), []*recurring{&f}})
+		p.versions = append(p.versions, version{from: dayIn2027(time.March, 1), fees: []*recurring{&f}})
 		return p
 	}
 	home, address, rising := monthly("home", 31, actualDays, unused), monthly("address", 10, actualDays, unused), monthly("rising", 31, actualDays, none)
@@ -107,7 +107,7 @@ func sameAmountCases(name string, terms recurring) ([]planCase, []*plan) {
 	terms.price = 47_110_000
 	plain, revised := newPlan(name, currencies()[0], &terms), newPlan(name+"-revised", currencies()[0], &terms)
 	for _, from := range []day{dayIn2027(time.January, 20), dayIn2027(time.February, 1), dayIn2027(time.February, 15)} {
-		revised.versions = append(revised.versions, version{from, []*recurring{&terms}})
+		revised.versions = append(revised.versions, version{from: from, fees: []*recurring{&terms}})
 	}
 	steps := timeline{"03-01": (*customer).leave, "02-10": func(c *customer) {
 		c.post("/v1/subscriptions/"+c.id+"/pauses", object{"from": "2027-02-12", "until": "2027-02-20"}, nil)

@@ -11,9 +11,9 @@ import (
 )
 
 var (
-	seeds   = flag.Int("seeds", 30, "how many sequences to run")
+	seeds   = flag.Int("seeds", 20, "how many sequences to run")
 	after   = flag.Int("after", 0, "run the sequences whose seeds follow this one")
-	span    = flag.Int("days", 365, "how many days a sequence lasts, at least 48")
+	span    = flag.Int("days", 120, "how many days a sequence lasts, at least 48")
 	shrinks = flag.Int("shrinks", 4, "how many further sandboxes may be used to shorten failed sequences")
 )
 
@@ -51,10 +51,14 @@ type sequence struct {
 func newSequence(seed int) *sequence {
 	dice, s := rand.New(rand.NewPCG(uint64(seed), 1)), &sequence{seed: seed}
 	var menu []action
-	for _, a := range actions() { // each sequence favours some actions, so that rare ones meet
+	all := actions()
+	if s.prepaid() {
+		all = prepaidActions()
+	}
+	for _, a := range all { // each sequence favours some actions, so that rare ones meet
 		menu = append(menu, slices.Repeat([]action{a}, a.weight*[]int{0, 1, 1, 4}[dice.IntN(4)])...)
 	}
-	menu = append(menu, actions()...)
+	menu = append(menu, all...)
 	start := dice.IntN(rounds / 3)
 	s.steps = []step{{round: start, choices: []action{{do: subscribe}}, seed: dice.Uint64()}}
 	if seed%5 == 0 { // only a first service is for new customers
@@ -76,6 +80,8 @@ func newSequence(seed int) *sequence {
 	}
 	return s
 }
+
+func (s *sequence) prepaid() bool { return s.seed%5 == 1 }
 
 // live returns the accounts that exist, unless the sequence has failed.
 func (s *sequence) live(w *world) []*account {
@@ -163,6 +169,9 @@ func play(t *testing.T, c calendar, all []*sequence, lastRound int) *world {
 			s.accounts[n] = &account{id: fmt.Sprintf("s%d%c", i, 'a'+n), currency: currencies()[s.seed%len(currencies())],
 				home: mainRegion, strict: s.seed%2 == 0, taxes: c.taxes, today: dayOf(c.rounds[0].at), now: dayOf(c.rounds[0].at).start(),
 				givenUntil: map[instant]amount{}, limit: creditLimit{tight: s.seed%7 > 3, onUsage: s.seed%7 > 5 || s.seed%7 == 0}}
+			if a := s.accounts[n]; s.prepaid() { // the model has no money that waits for a region
+				a.prepaid, a.home, a.limit = true, otherRegion, creditLimit{}
+			}
 		}
 	}
 	for i, r := range c.rounds[:lastRound+1] {

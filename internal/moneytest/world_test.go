@@ -100,6 +100,7 @@ type world struct {
 	bundles     map[string][]*plan // by currency
 	slaPolicies map[string]string  // by currency
 	regions     int
+	launched    day // when the promotions gave the plans a new version
 	link        *relay
 	leased      *leasedLines
 	peers       *peers
@@ -110,6 +111,7 @@ type world struct {
 
 func newWorld(t *testing.T, c calendar) *world {
 	w := &world{sandbox: newSandbox(t, c.rounds[0].at.Add(-2*time.Hour)), plans: map[string][]*plan{}, slaPolicies: map[string]string{}, regions: 2}
+	w.launched = dayOf(c.rounds[0].at)
 	w.post("/v1/regions", object{"name": otherRegion})
 	w.connectThroughRelay()
 
