@@ -106,7 +106,15 @@ func versionsBetween(versions []*tariff.Offering, from, until int64) []*tariff.O
 
 // checkVersions refuses a start in the days of other prices, because a region charges all days by today's version.
 func (b *backdated) checkVersions(versions []*tariff.Offering, today *tariff.Offering) error {
-	prices := func(o *tariff.Offering) []any { return []any{o.Recurring, o.OneTime, o.Promotions} }
+	prices := func(o *tariff.Offering) []any {
+		list := []any{o.Recurring, o.OneTime}
+		for _, x := range o.Promotions {
+			if x.Offer == nil || x.ID == b.promotion { // other offers do not concern this sale
+				list = append(list, x)
+			}
+		}
+		return list
+	}
 	for _, o := range versions {
 		if o.Version != today.Version && (o.Grandfathered || !reflect.DeepEqual(prices(o), prices(today))) {
 			return fault.New(fault.Conflict, "date", "", "the plan's prices have changed since this day",
