@@ -24,7 +24,6 @@ func (p *Plan) first(s *State) (index int, at int64, w span) {
 	if s.Once < len(p.OneTime) && s.Paused == 0 {
 		index, at = s.Once, s.Bought
 	}
-	arrears := false
 	for i := range p.Recurring {
 		r := &p.Recurring[i]
 		x := s.part(r.Name)
@@ -46,8 +45,8 @@ func (p *Plan) first(s *State) (index int, at int64, w span) {
 				continue
 			}
 		}
-		if index < 0 || due < at || due == at && index >= len(p.OneTime) && r.Due == tariff.Arrears && !arrears {
-			index, at, w, arrears = len(p.OneTime)+i, due, next, r.Due == tariff.Arrears
+		if index < 0 || due < at || due == at && index >= len(p.OneTime) && p.precedes(s, r, &p.Recurring[index-len(p.OneTime)]) {
+			index, at, w = len(p.OneTime)+i, due, next
 		}
 	}
 	for i := range s.Former {
@@ -56,6 +55,15 @@ func (p *Plan) first(s *State) (index int, at int64, w span) {
 		}
 	}
 	return index, at, w
+}
+
+// precedes reports whether a fee is charged before one that is listed earlier and is due at the same instant. Fees in
+// arrears come first. Carried value is never refunded, so it then goes to the fees that are not refundable anyway.
+func (p *Plan) precedes(s *State, r, earlier *tariff.Recurring) bool {
+	if earlier.Due == tariff.Arrears {
+		return false
+	}
+	return r.Due == tariff.Arrears || s.Carry > 0 && !p.CarryAsListed && refundable(earlier) && !refundable(r)
 }
 
 // Used counts the charges at the head of a bill that are for service which was used:
