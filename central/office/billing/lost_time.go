@@ -89,16 +89,19 @@ func (s *Service) PriceLostTime(ctx context.Context, tx store.Tx, c *losttime.Cr
 // CreditLostTime issues the notes of a stored credit for the fees that are invoiced. The others get theirs with their
 // invoice, which with invoiceNow is issued at once, if the account can have one.
 func (s *Service) CreditLostTime(ctx context.Context, tx store.Tx, c *losttime.Credit, invoiceNow bool) error {
-	if err := s.issueCredit(ctx, tx, c); err != nil || c.Pending == 0 || !invoiceNow {
-		return err
+	if !invoiceNow {
+		return s.issueCredit(ctx, tx, c)
 	}
 	b, err := s.planOffCycle(ctx, tx, access.Principal{}, c.Account, s.now())
 	if fault.Is(err, fault.Conflict) || fault.Is(err, fault.Invalid) {
-		return nil
+		return s.issueCredit(ctx, tx, c)
 	} else if err != nil {
 		return err
 	}
-	return s.apply(ctx, tx, b)
+	if b.bills[0].outcome != issued {
+		return s.issueCredit(ctx, tx, c)
+	}
+	return s.apply(ctx, tx, b) // it issues the credit after the invoice
 }
 
 // issuePendingCredits issues the notes that have waited for the accounts' invoices.
