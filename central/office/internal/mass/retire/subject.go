@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"meridian/central/accounts"
+	"meridian/central/fault"
 	"meridian/central/office/billing"
 	"meridian/central/office/care"
 	"meridian/central/office/db"
@@ -15,6 +16,7 @@ import (
 	"meridian/central/office/internal/mass"
 	"meridian/central/office/internal/moves"
 	"meridian/central/office/internal/offerings/replay"
+	"meridian/central/office/internal/timeline"
 	"meridian/central/office/sales"
 	"meridian/central/store"
 	"meridian/internal/contract"
@@ -41,10 +43,29 @@ func (e *engine) load(ctx context.Context, tx store.Tx, ids []string, chosen map
 	if err := store.ByKey(ctx, tx); err != nil {
 		return nil, err
 	}
+	subs, err := e.DB.Accounts(tx).Subscriptions(ctx, ids)
+	if err != nil {
+		return nil, fmt.Errorf("read subscriptions: %w", err)
+	}
+	byID := map[string]accounts.Subscription{}
+	for i := range subs {
+		byID[subs[i].ID] = subs[i]
+		subs[i].Terminated = false // one that has ended since it was chosen still gets its row
+	}
+	lines, err := timeline.Load(ctx, tx, e.Env, subs)
+	if err != nil {
+		return nil, err
+	}
 	for held := 0; len(list) < len(ids) && held < replay.MaxEntries; {
 		id := ids[len(list)]
-		x := &subject{row: row{Subscription: id, Chosen: chosen[id]}}
-		for _, step := range []func(context.Context, store.Tx, *subject) error{e.loadContract, e.loadBuyer, e.loadSample} {
+		x := &subject{row: row{Subscription: id, Chosen: chosen[id]}, sub: byID[id]}
+		if lines[id] == nil {
+			return nil, fault.Missing("subscription", id, "the subscription", "check the subscription id")
+		}
+		if err := e.findChange(x, lines[id]); err != nil {
+			return nil, fmt.Errorf("service %s: %w", id, err)
+		}
+		for _, step := range []func(context.Context, store.Tx, *subject) error{e.loadBuyer, e.loadSample} {
 			if err := step(ctx, tx, x); err != nil {
 				return nil, fmt.Errorf("service %s: %w", id, err)
 			}
@@ -62,13 +83,10 @@ func (e *engine) load(ctx context.Context, tx store.Tx, ids []string, chosen map
 	return list, err
 }
 
-// loadContract finds when a service changes: at its first renewal from the terms' day on, or else early on that day.
-func (e *engine) loadContract(ctx context.Context, tx store.Tx, x *subject) (err error) {
-	if x.sub, err = e.Core.Accounts.Subscription(ctx, tx, "subscription", x.Subscription); err != nil {
-		return err
-	}
+// findChange finds when a service changes: at its first renewal from the terms' day on, or else early on that day.
+func (e *engine) findChange(x *subject, line *timeline.Line) error {
 	x.Account, x.Region, x.Offering = x.sub.Account, x.sub.Home, x.sub.Offering
-	p, err := care.Position(ctx, tx, e.Env, &x.sub)
+	p, err := line.Staying().Position()
 	if err != nil {
 		return err
 	}
