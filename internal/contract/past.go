@@ -5,8 +5,29 @@ import (
 	"meridian/internal/tariff"
 )
 
-// Unused returns what the end of a contract at an instant refunds of a fee that was paid in advance for a period.
-func (p *Plan) Unused(fee *tariff.Recurring, paid money.Amount, from, to, at int64) (money.Amount, error) {
+// Unused returns what the end of a contract at an instant would have saved of a fee that was charged for a period. A fee
+// in arrears is by the day if it is prorated.
+func (p *Plan) Unused(component string, paid money.Amount, from, to, at int64) (money.Amount, error) {
+	r := p.recurring(component)
+	if p.Part(component) != nil {
+		r = p.Bundle()
+	}
+	if from > at {
+		return paid, nil
+	}
+	if r == nil {
+		return 0, nil
+	}
+	rule := *r
+	if rule.Due == tariff.Arrears && prorates(r) {
+		rule.Cancel = tariff.PartCredit
+	}
+	c, err := p.credit(&rule, &Part{Anchor: from, From: from, To: to, Paid: paid}, at, true)
+	return c.Amount, err
+}
+
+// UnusedOf returns what the end of a contract at an instant refunds of a fee that was paid in advance for a period.
+func UnusedOf(p *Plan, fee *tariff.Recurring, paid money.Amount, from, to, at int64) (money.Amount, error) {
 	// A period may begin within a day, but it ends on an anniversary.
 	c, err := p.credit(fee, &Part{Anchor: to, From: from, To: to, Paid: paid}, at, true)
 	return c.Amount, err

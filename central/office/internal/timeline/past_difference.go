@@ -65,7 +65,7 @@ func (p *Period) keptAt(periods []*Period, at int64) (money.Amount, error) {
 	case e.Until <= at || e.Cut.At != 0 && e.Cut.At <= at:
 		return p.Paid - e.Cut.Refunded, nil
 	}
-	unused, err := p.Plan.Unused(p.Fee, p.Value, e.From, e.Until, at)
+	unused, err := contract.UnusedOf(p.Plan, p.Fee, p.Value, e.From, e.Until, at)
 	return max(p.Paid-unused, 0), err
 }
 
