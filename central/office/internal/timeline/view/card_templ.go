@@ -92,7 +92,7 @@ func card(d *drawing, b *bar, all web.Action) templ.Component {
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
-			templ_7745c5c3_Err = d.table(ctx, d.future, web.T(ctx, "No fee lies ahead.")).Render(ctx, templ_7745c5c3_Buffer)
+			templ_7745c5c3_Err = d.table(ctx, d.future, web.T(ctx, "No fee is scheduled.")).Render(ctx, templ_7745c5c3_Buffer)
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
