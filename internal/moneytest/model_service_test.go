@@ -193,7 +193,13 @@ func (s *service) renew() {
 		s.setUpDue = false
 		s.writeOnce(oneTime, "set-up", s.promotedSetUp()*amount(count(!s.freeSetUp)))
 	}
-	for _, f := range s.fees {
+	// A carried amount first pays the fees that are not refundable.
+	unrefundableFirst := func(x, y *runningFee) int { return cmp.Compare(count(x.cancel != none), count(y.cancel != none)) }
+	fees := slices.Clone(s.fees)
+	if s.carried > 0 {
+		slices.SortStableFunc(fees, unrefundableFirst)
+	}
+	for _, f := range fees {
 		if _, next := f.period(f.next); !s.paused && !f.over && !f.arrears && f.next <= s.owner.now {
 			f.paid = s.chargeFee(f, next)
 		}
