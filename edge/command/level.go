@@ -70,7 +70,7 @@ const (
 	LevelDueDates        = 9 // a usage limit leaves all fees out until the centre reports the account as overdue
 	LevelFirstDay        = 9 // a subscription's row can name an earlier first day
 	LevelStopped         = 9 // a contract that begins while its service is barred is paused
-	LevelCarryOrder      = 9 // carried value first pays the fees that are not refundable
+	LevelKeptValue       = 9 // carried value first pays the fees that are not refundable, and a new epoch keeps what a pause has settled
 	LevelRetry           = 9 // an unpaid service restarts on the first day on which its money is enough
 )
 

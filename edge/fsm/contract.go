@@ -17,7 +17,7 @@ func (v *version) contract() *contract.Plan {
 func (s *State) fees(v *version) *contract.Plan {
 	p := v.contract()
 	p.Unrounded, p.Legacy = s.Level < command.LevelWholeFees, s.Level < command.LevelPaidDays
-	p.CarryAsListed = s.Level < command.LevelCarryOrder
+	p.BeforeLevel9 = s.Level < command.LevelKeptValue
 	return p
 }
 

@@ -154,6 +154,7 @@ func (s *State) goOn(sub *Subscription, e *feed.Service, now int64) {
 	}
 	p := o.contract()
 	p.AnchorByDay = s.Level < command.LevelAnniversary
+	p.BeforeLevel9 = s.Level < command.LevelKeptValue
 	list := make([]contract.Charged, len(e.Charged))
 	for i, c := range e.Charged {
 		list[i] = contract.Charged(c)

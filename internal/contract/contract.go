@@ -28,8 +28,8 @@ type Plan struct {
 	Unrounded bool
 	// Legacy keeps the rules of regions below feature level 8 for new versions, changes of offering and promotions.
 	Legacy bool
-	// CarryAsListed lets carried value pay fees in the offering's order, as regions below feature level 9 do.
-	CarryAsListed bool
+	// BeforeLevel9 lets carried value pay fees in the offering's order, and has Recover forget what a pause has settled.
+	BeforeLevel9 bool
 
 	Since  int64 // from when this version is in force; read only of Coming
 	Coming *Plan // the version that will replace this one, for forecasts; nil = none is known

@@ -76,8 +76,40 @@ func (p *Plan) Recover(from *Recovery) State {
 			x.Interrupted.ByDays = w.from != w.begin && r.Due == tariff.Arrears
 		}
 	}
+	if from.Paused != 0 && !p.BeforeLevel9 {
+		p.recoverPause(&s, from)
+	}
 	p.recall(&s, from.History.Discounts)
 	return s
+}
+
+// recoverPause corrects the fees of a suspended contract, whose entries all end at the suspension. Its first day is not
+// owed in arrears, and a refunded period still ends on its anniversary.
+func (p *Plan) recoverPause(s *State, from *Recovery) {
+	for _, c := range from.Charged {
+		r, x := p.recurring(c.Component), s.part(c.Component)
+		if r == nil || x == nil {
+			continue
+		}
+		if r.Due == tariff.Arrears {
+			if days := p.clock(r, x.Anchor); days.day(x.Next) == days.day(from.Paused) {
+				x.Next, x.To = max(x.Next, from.Paused), max(x.To, from.Paused)
+			}
+		} else if k := newestOf(from.History.Periods, p.ID, r.Name); k.Cut >= from.Paused && !prorates(r) {
+			c.Until = k.Until
+			x.Anchor = p.anchor(r, s.Activated, c)
+		}
+	}
+}
+
+// newestOf returns the period of an offering's fee. It is zero if there is none.
+func newestOf(periods []PaidPeriod, offering, component string) PaidPeriod {
+	for _, x := range periods {
+		if x.Offering == offering && x.Component == component {
+			return x
+		}
+	}
+	return PaidPeriod{}
 }
 
 // running divides the periods in advance that have not ended into those with the plan's own terms, and former ones.

@@ -48,6 +48,9 @@ func (l *Line) recoverContract() error {
 		plan.Activate(&state, l.now)
 		plan.TakeOver(&state, l.PaidUntil)
 	}
+	if state.Activated == 0 && l.FirstDay != 0 && !l.Barred && from.Paused == 0 { // its first fees are on their way
+		plan.Activate(&state, l.FirstDay)
+	}
 	state.Since, state.Promotion = l.Since, l.Promotion
 	if over := state.Over(plan); l.Barred && over != 0 {
 		state.Pause(min(over, l.stoppedSince()))
