@@ -59,7 +59,7 @@ func startAdvisor(t *testing.T) *advisorWorld {
 		e := &journal.Entry{Region: "north", Epoch: 1, Seq: uint64(len(records)) + 1, At: from.UnixMicro(),
 			Kind: journal.KindRecurring, Account: s.Account, Subscription: s.Subscription, Offering: "promo", Version: 1,
 			Ref: fmt.Sprint(s.Subscription, "/monthly fee/", from.Unix()), Quantity: 31 * 86400,
-			Unit: "EUR", Amount: 12_500_000, Detail: "price 25.00; Half price (half) -12.50"}
+			Bucket: s.Account + "/cash", Unit: "EUR", Amount: 12_500_000, Detail: "price 25.00; Half price (half) -12.50"}
 		records = append(records, ledger.Record{Region: e.Region, Epoch: e.Epoch, Seq: e.Seq, Raw: e.Encode(), Entry: e})
 	}
 	w.Tx(func(ctx context.Context, tx store.Tx) error { return w.Env.DB.Ledger(tx).AppendEntries(ctx, records) })

@@ -102,7 +102,7 @@ func scheduledChanges(s shop) {
 	mine := "/my/services/" + sub.Subscription + "/plan?offering=northern&date=period_end"
 	s.Contains(customer.Page(mine).Text(), "If you change on")
 	customer.SubmitPage(mine, "_step", "confirm")
-	s.Contains(customer.Page("/my/services").Text(), "Scheduled changes", "New plan: Northern")
+	s.Contains(customer.Page("/my/services").Text(), "What comes next", "New plan: Northern")
 	customer.Post("/my/api/scheduled/cancel", cancel(), nil)
 	ending := s.change(body{"process": "termination", "subscription": sub.Subscription, "reason": "non_payment", "date": s.day(3)})
 	customer.Refused(http.StatusConflict, http.MethodPost, "/my/api/scheduled/cancel", cancel())
