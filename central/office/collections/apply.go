@@ -132,7 +132,7 @@ func (w *work) apply(ctx context.Context, acts []act) error {
 		}
 		if a.action == Terminate {
 			ids := db.Column(a.services, func(r restriction) string { return r.Subscription })
-			if err := w.terminate(ctx, w.tx, ids); err != nil {
+			if err := (*w.terminate)(ctx, w.tx, ids); err != nil {
 				return fmt.Errorf("terminate the services of account %s: %w", w.d.Account, err)
 			}
 		}

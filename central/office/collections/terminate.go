@@ -11,7 +11,7 @@ import (
 
 // TerminateWith has fn end the services of debtors and settle their accounts. Call it while the features register.
 func (s *Service) TerminateWith(fn func(ctx context.Context, tx store.Tx, subscriptions []string) error) {
-	s.terminate = fn
+	s.terminate = &fn
 }
 
 // orderEnds ends services in a program that has no final settlements.
