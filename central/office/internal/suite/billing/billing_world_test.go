@@ -39,7 +39,7 @@ id: fibre
 name: Fibre
 currency: EUR
 service: internet
-recurring: [{name: line, price: 12.00, every: month, anchor: calendar, tax: STD}]
+recurring: [{name: line, price: 12.00, every: month, anchor: calendar, cancel: unused, tax: STD}]
 usage: [{name: data, unit: bytes, tax: STD, rates: [{price: 1.00 per GB}]}]
 profile: {session_limit: 1, interim: 60s, up: 10Mbit, down: 50Mbit}
 reservation: {quota: 10MB, ttl: 180s}

@@ -274,7 +274,7 @@ func TestBrowserCredit(t *testing.T) {
 	b.Axe()
 	b.Screenshot("credit-adjust")
 	b.Click("Book 45.00")
-	b.See("The adjustment was booked.", "87.00")
+	b.See("The adjustment was booked.", "33.00", "120.00 EUR available") // a charge that is not due leaves the limit alone
 	b.Check("credit")
 	b.Open("/console/credit-classes")
 	b.Check("credit-classes")
