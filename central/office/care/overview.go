@@ -251,14 +251,6 @@ func (s *service) readServices(ctx context.Context, tx store.Tx, f *overviewFact
 	if err != nil {
 		return err
 	}
-	open, err := s.DB.Orders(tx).OpenOf(ctx, ids)
-	if err != nil {
-		return fmt.Errorf("read open orders: %w", err)
-	}
-	pauses, err := orders.Pauses(ctx, s.DB.Orders(tx), ids)
-	if err != nil {
-		return err
-	}
 	lines, err := timeline.Load(ctx, tx, s.Env, db.Column(f.services, func(x serviceFacts) accounts.Subscription { return x.sub }))
 	if err != nil {
 		return err
@@ -274,12 +266,6 @@ func (s *service) readServices(ctx context.Context, tx store.Tx, f *overviewFact
 		if x.parts, err = bundles.Parts(ctx, tx, s.Env, x.offering); err != nil {
 			return err
 		}
-		x.pauses = livePauses(pauses, x.sub.ID)
-		for k := range open {
-			if o := &open[k]; o.Subscription == x.sub.ID && !o.Action.OfBonus() && !scheduledPause(o) {
-				x.waiting = append(x.waiting, status.Order{ID: o.ID, Action: string(o.Action), PlacedAt: micros(o.PlacedAt)})
-			}
-		}
 		if !x.sub.Terminated {
 			if err := s.readService(ctx, tx, f.out.ID, x, lines[x.sub.ID], f.account(x.sub.Account)); err != nil {
 				return err
@@ -292,6 +278,12 @@ func (s *service) readServices(ctx context.Context, tx store.Tx, f *overviewFact
 func (s *service) readService(
 	ctx context.Context, tx store.Tx, customer string, x *serviceFacts, line *timeline.Line, account *accountFacts,
 ) error {
+	x.pauses = line.LivePauses
+	for i := range line.OpenOrders {
+		if o := &line.OpenOrders[i]; !o.Action.OfBonus() && !scheduledPause(o) {
+			x.waiting = append(x.waiting, status.Order{ID: o.ID, Action: string(o.Action), PlacedAt: micros(o.PlacedAt)})
+		}
+	}
 	start, err := line.Estimate(timeline.Order{Action: feed.ActionUnbar}, account.funds.available)
 	if err != nil {
 		return err

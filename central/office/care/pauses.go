@@ -15,10 +15,6 @@ func scheduledPause(o *orders.Order) bool {
 	return (o.Action == feed.ActionPause || o.Action == feed.ActionResume) && o.NotBefore != 0
 }
 
-func livePauses(all []orders.Pause, subscription string) []orders.Pause {
-	return slices.DeleteFunc(slices.Clone(all), func(p orders.Pause) bool { return p.Subscription != subscription || !p.Live() })
-}
-
 // addPauses lists the service's pauses. A region that does not respond follows their dates by itself, so the standing
 // is then estimated from those.
 func (x *serviceFacts) addPauses(out *status.Service, standing *feed.Standing, now time.Time) {

@@ -18,8 +18,7 @@ import (
 // promotions' budgets. Its methods change nothing.
 type Line struct {
 	Schedule
-	Discounts  []contract.Discount // personal ones
-	Unreported money.Amount        // the fees that its region has taken by now, and has not reported yet
+	Unreported money.Amount // the fees that its region has taken by now, and has not reported yet
 
 	entries   []journal.Entry
 	history   contract.History

@@ -3,9 +3,7 @@ package timeline
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
@@ -106,21 +104,25 @@ func (l *loader) readAccounts(ctx context.Context) error {
 }
 
 func (l *loader) readStates(ctx context.Context) error {
+	homes := db.Column(l.ids, func(id string) string { return l.all[id].Home })
 	rows, err := db.Rows[struct {
 		ID                string
 		Changed, BarredAt int64
 		LapsedAt          *time.Time
+		Discounts         []contract.Discount
 	}](ctx, l.tx, "read the states of services", `SELECT s.id,
 			(SELECT coalesce(max(o.done_at), 0) FROM published.orders AS o
 				WHERE o.subscription = s.id AND o.action = 'change_offering' AND o.status = 'executed') AS changed,
 			(SELECT coalesce(max(o.done_at), 0) FROM published.orders AS o
 				WHERE o.subscription = s.id AND o.action = 'bar' AND o.status = 'executed') AS barred_at,
 			(SELECT t.unpaid_since FROM published.subscription_status AS t
-				WHERE t.subscription = s.id AND t.unpaid AND t.cause = '') AS lapsed_at
-		FROM unnest($1::TEXT[]) AS s (id)`, l.ids)
+				WHERE t.subscription = s.id AND t.unpaid AND t.cause = '') AS lapsed_at,
+			coalesce((SELECT d.discounts FROM published.service_discounts AS d
+				WHERE d.subscription = s.id AND d.region = s.home), '[]')::JSONB AS discounts
+		FROM unnest($1::TEXT[], $2::TEXT[]) AS s (id, home)`, l.ids, homes)
 	for _, row := range rows {
 		s := l.all[row.ID]
-		s.changed, s.lapsed = row.Changed, row.LapsedAt != nil
+		s.changed, s.lapsed, s.Discounts = row.Changed, row.LapsedAt != nil, row.Discounts
 		if s.lapsed {
 			s.stopped = row.LapsedAt.Unix()
 		} else if s.Barred {
@@ -134,6 +136,9 @@ func (l *loader) readPauses(ctx context.Context) error {
 	all, err := orders.Pauses(ctx, l.env.DB.Orders(l.tx), l.ids)
 	for i := range all {
 		p, s := &all[i], l.all[all[i].Subscription]
+		if p.Live() {
+			s.LivePauses = append(s.LivePauses, *p)
+		}
 		if p.State == orders.PauseActive {
 			s.pauses = append(s.pauses, contract.Pause{From: min(time.UnixMicro(p.StartedAt).Unix(), l.now), Until: p.Until})
 		} else if p.Live() && !p.Ending {
@@ -152,6 +157,7 @@ func (l *loader) readOrders(ctx context.Context) error {
 	followed := []feed.Action{feed.ActionChange, feed.ActionTerminate, feed.ActionBar, feed.ActionUnbar}
 	for i := range sent {
 		o, s := &sent[i], l.all[sent[i].Subscription]
+		s.OpenOrders = append(s.OpenOrders, *o)
 		if slices.Contains(followed, o.Action) && (o.Expires == 0 || o.Expires > l.now) {
 			s.order(Order{ID: o.ID, At: o.NotBefore, Action: o.Action, Offering: o.Offering, Promotion: o.To})
 		}
@@ -260,27 +266,7 @@ func (l *loader) readLines(ctx context.Context) (map[string]*Line, error) {
 	if err := l.catalog.read(ctx, l.tx, earlier); err != nil {
 		return nil, err
 	}
-	if err := l.readDiscounts(ctx, lines); err != nil {
-		return nil, err
-	}
 	return lines, l.recoverContracts(ctx, lines)
-}
-
-func (l *loader) readDiscounts(ctx context.Context, lines map[string]*Line) error {
-	rows, err := db.Rows[struct{ Subscription, Region, Discounts string }](ctx, l.tx, "read personal discounts",
-		`SELECT subscription, region, discounts FROM published.service_discounts WHERE subscription = ANY($1::TEXT[])`,
-		slices.Sorted(maps.Keys(lines)))
-	if err != nil {
-		return err
-	}
-	for _, row := range rows {
-		if line := lines[row.Subscription]; line.Home == row.Region {
-			if err := json.Unmarshal([]byte(row.Discounts), &line.Discounts); err != nil {
-				return fmt.Errorf("read the discounts of subscription %s: %w", line.ID, err)
-			}
-		}
-	}
-	return nil
 }
 
 // recoverContracts rebuilds the contracts. Where a fee is due that the ledger lacks, the balance decides whether the

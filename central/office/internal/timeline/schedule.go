@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"meridian/central/accounts"
+	coreorders "meridian/central/orders"
 	"meridian/internal/addon"
 	"meridian/internal/contract"
 	"meridian/internal/feed"
@@ -31,7 +32,10 @@ func (o Order) leavesPlan() bool {
 // Schedule is a running service with its plans and everything that is ordered for it.
 type Schedule struct {
 	accounts.Subscription
-	Catalog *Catalog
+	Catalog    *Catalog
+	Discounts  []contract.Discount // personal ones
+	OpenOrders []coreorders.Order  // of every kind, as its region has them
+	LivePauses []coreorders.Pause  // as they were ordered
 
 	now     int64
 	bought  uint32           // the version of its plan
