@@ -57,9 +57,9 @@ func startInThePast(t *turn) string {
 	t.post("/v1/service-changes", request, &made)
 	t.service = t.newService(made.Subscription, p, nil)
 	s, f, before := t.service, t.service.fees[0], len(t.written)
-	s.sold = t.account.now - (t.today.start() - since.start())
+	s.sold = t.now - (t.today.start() - since.start())
 	f.origin, f.next = s.sold, s.sold
-	for s.renew(); f.due() <= t.account.now; s.renew() {
+	for s.renew(); f.due() <= t.now; s.renew() {
 		s.chargeArrears()
 	}
 	var total amount

@@ -103,7 +103,7 @@ func (s *service) followPostponed(ctx context.Context, tx store.Tx, r *row) erro
 	}
 	if r.Target == "" || s.DataKey.Err() != nil {
 		r.State = Sent
-		return nil
+		return nil //nolint:nilerr // without the data key the order cannot be cancelled, so it goes on
 	}
 	r.State, r.Note = Cancelled, ""
 	return s.Flows.Cancel(ctx, tx, r.SalesOrder)

@@ -30,10 +30,12 @@ func (l *ledgerPlayer) book(charges []contract.Charge, err error) {
 		e := expectedEntry("s", l.plan, &c)
 		e.At = time.Unix(c.Due, 0).UnixMicro()
 		l.entries = append(l.entries, e)
-		if c.Kind == contract.Credit {
+		switch c.Kind {
+		case contract.Credit:
 			l.total -= c.Amount
-		} else if c.Kind == contract.Fee {
+		case contract.Fee:
 			l.total += c.Amount
+		default:
 		}
 	}
 }

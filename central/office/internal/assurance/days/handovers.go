@@ -74,7 +74,7 @@ func (c *checker) chargedTwice(ctx context.Context, h handover) (money.Amount, e
 		return 0, nil
 	}
 	credited, err := db.Value[int64](ctx, c.tx, "sum the holders' credits", `SELECT coalesce(sum(amount), 0)::INT8 FROM (
-		SELECT amount FROM `+charged.FeeCredits+` AS n WHERE account IN ($1, $2) AND subscription IN ($3, $4)
+		SELECT amount FROM `+charged.FeeNoteLines+` AS n WHERE account IN ($1, $2) AND subscription IN ($3, $4)
 		UNION ALL SELECT 0 - amount FROM adjustments WHERE account IN ($1, $2) AND kind = 'manual_credit' AND created_at >= $5
 		) AS u`, h.FormerAccount, h.NextAccount, h.Former, h.Next, time.UnixMicro(h.AtUs))
 	return next[0].Currency.Round(twice - money.Amount(credited)), err

@@ -67,7 +67,7 @@ func (c *checker) returnedTwice(ctx context.Context, s backdatedEnd) (money.Amou
 		Outages, Ended, Debited money.Amount
 		Lines                   int64
 	}](ctx, c.tx, "sum a service's credits", `WITH credits AS (
-			SELECT invoice, reason, amount FROM `+charged.FeeCredits+` AS n WHERE account = $1 AND subscription = $2)
+			SELECT invoice, reason, amount FROM `+charged.FeeNoteLines+` AS n WHERE account = $1 AND subscription = $2)
 		SELECT count(*) AS lines, coalesce(sum(amount) FILTER (WHERE reason ~ $3), 0)::INT8 AS outages,
 			coalesce(sum(amount) FILTER (WHERE reason ~ $4), 0)::INT8 AS ended,
 			(SELECT coalesce(sum(total), 0)::INT8 FROM published.invoices WHERE kind = 'debit_note' AND state <> 'draft'

@@ -5,9 +5,9 @@ package charged
 const Fees = `(SELECT account, subscription, day, kind, amount, period_end FROM daily_charges
 	WHERE kind IN ('fee', 'fee_refund'))`
 
-// FeeCredits is a subquery with the lines of credit notes that reduce a fee, apart from the regions' own refunds. amount
+// FeeNoteLines is a subquery with the lines of credit notes that reduce a fee, apart from the regions' own refunds. amount
 // is positive, and at the ledger's prices.
-const FeeCredits = `(SELECT s.account, l.subscription, v.corrects AS invoice, v.reason,
+const FeeNoteLines = `(SELECT s.account, l.subscription, v.corrects AS invoice, v.reason,
 		0 - l.net - CASE WHEN fee.net_price THEN 0 ELSE l.tax END AS amount
 	FROM invoice_shares AS s JOIN invoices AS v ON v.id = s.invoice
 	JOIN invoice_lines AS l ON l.invoice = s.invoice AND l.account = s.account
