@@ -78,7 +78,7 @@ func everyTableFollowsAMerge(f *branch) {
 		// The roll-up copies it again from the accounts that a merge has moved.
 		[]string{"rollup_services.customer"},
 		// These hold no id of a customer in Meridian.
-		strings.Fields(`branch_accounts.source_customer bank_payers.payer`))
+		strings.Fields(`branch_accounts.source_customer bank_payers.payer overdue_limits.payer`))
 	columns := fixture.Values[string](f.T, f.Env.Reports, `SELECT c.table_name || '.' || c.column_name FROM information_schema.columns AS c
 		JOIN information_schema.tables AS t ON t.table_schema = c.table_schema AND t.table_name = c.table_name
 		WHERE c.table_schema = 'public' AND t.table_type = 'BASE TABLE' AND c.data_type = 'text'
