@@ -2,6 +2,7 @@ package moneytest
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -26,6 +27,15 @@ func (c *customer) moveTo(plan, when string) massChange {
 func (c *customer) withdrawMass(m massChange) {
 	c.do("/v1/mass-changes/"+m.ID+"/cancel", object{}, nil)
 	c.awaitMass(&m, func() bool { return m.State == "cancelled" })
+}
+
+// undoMass makes the opposite of a plan change.
+func (c *customer) undoMass(m massChange) massChange {
+	c.awaitMass(&m, func() bool { return m.State == "done" })
+	back := c.mass(object{"action": "change_plan", "rows_of": m.ID, "force": true}, "")
+	c.site.settle()
+	c.awaitMass(&back, func() bool { return back.State == "done" })
+	return back
 }
 
 func (c *customer) buyBoundAddOn() {
@@ -58,6 +68,19 @@ func setUpCauseCases() []causeCase {
 		{"a move at a renewal gets that day's version", "daily", func(c *customer) {
 			c.want("the preview", c.massTotal(c.moveTo("kept", "2027-12-29")).Amount, "37.42")
 		}, "-39.42"},
+		{"or the version before, if the old fee is not refunded", "firm", func(c *customer) {
+			f := c.forecast(forecasts, object{"plans": []string{"firm"}, "targets": []string{"kept"}, "notice_days": 1,
+				"day": "2027-12-29"})
+			c.post(forecasts+"/"+f.ID+"/overrule", object{"subscription": c.id, "target": "kept"}, nil)
+			c.want("the forecast", c.forecastRows(f.ID)[c.id].New, "20.00")
+			c.want("the preview of 29 days", c.massTotal(c.moveTo("kept", "2027-12-29")).Amount, "18.71")
+		}, "-20.71"},
+		{"a move at a renewal reuses no credited fee", "yearly", func(c *customer) {
+			c.bill()
+			c.do("/v1/invoices/"+c.invoice.ID+"/credit-notes", object{"reason": "a gift"}, nil)
+			c.want("at once", c.moveTo("high", "now").Rows, "map[skipped:1]")
+			c.want("at the renewal", c.moveTo("high", "period_end").Rows, "map[scheduled:1]")
+		}, "0.00"},
 		{"a later change by the customer has one", "plain", func(c *customer) {
 			c.moveTo("wired", "now")
 			c.moveTo("plain", "now")
@@ -121,6 +144,30 @@ func exitCauseCases() []causeCase {
 	}
 }
 
+// riseCases have a term with a fee of 120.00, and leave after two days.
+func riseCases() []causeCase {
+	leaves := func(name, plan, balance string, act func(*customer)) causeCase {
+		return causeCase{name, plan, func(c *customer) {
+			act(c)
+			c.schedule(leaving("2027-12-28"))
+		}, balance}
+	}
+	return []causeCase{
+		leaves("an undone rise", "bound", "-122.00", func(c *customer) { c.undoMass(c.moveTo("high", "now")) }),
+		leaves("an undone fall", "bound", "-122.00", func(c *customer) { c.undoMass(c.moveTo("kept", "now")) }),
+		leaves("a rise that is made again", "bound", "-4.00", func(c *customer) {
+			c.undoMass(c.undoMass(c.moveTo("high", "now")))
+		}),
+		leaves("a fall that is undone at a higher price", "former", "-4.00", func(c *customer) {
+			m := c.moveTo("kept", "now")
+			c.site.post("/v1/offerings?urgent=test", speedPlan("former", 10, "62.00"+from27th, ""))
+			c.undoMass(m)
+		}),
+		leaves("a price for unknown usage", "bound", "-2.00", func(c *customer) { c.moveTo("metered", "period_end") }),
+		leaves("the same, undone", "bound", "-122.00", func(c *customer) { c.undoMass(c.moveTo("metered", "now")) }),
+	}
+}
+
 func TestTheCauseDecidesTermSetUpAndExitFee(t *testing.T) {
 	t.Parallel()
 	plan := func(id, price, more string) string { return speedPlan(id, 10, price+from27th, more) }
@@ -128,9 +175,11 @@ func TestTheCauseDecidesTermSetUpAndExitFee(t *testing.T) {
 		"recurring: [{name: fee, tax: STD, price: 31.00%s}]\n%s", zone, from27th, boundTerm)
 	s := retirementSandbox(t, plan("plain", "31.00", ""), plan("wired", "31.00", setUpCharge), plan("net", "30.00", ""),
 		plan("bound", "31.00", boundTerm), plan("high", "62.00", ""), plan("kept", "20.00", "grandfathered: true"), tv,
+		plan("metered", "31.00", meteredAt("2.00", 1000)), plan("former", "31.00", boundTerm+"grandfathered: true"),
+		speedPlan("firm", 10, "1.00, every: day, anchor: calendar", ""), speedPlan("yearly", 10, "366.00, every: year", ""),
 		speedPlan("daily", 10, "1.00, every: day, anchor: calendar, proration: actual-days, cancel: unused", ""))
 	s.post("/v1/billing/tax/net-prices", object{"offering": "net", "net": true})
-	cases := append(setUpCauseCases(), exitCauseCases()...)
+	cases := slices.Concat(setUpCauseCases(), exitCauseCases(), riseCases())
 	c := &customer{client: s.client(), site: s, t: t, id: "holder"}
 	c.connect("kept")
 	for i, x := range cases {
@@ -171,7 +220,7 @@ func TestAMoveIsCheckedAgainWhenItIsDue(t *testing.T) {
 	t.Parallel()
 	plan := func(id, price, more string) string { return speedPlan(id, 10, price+", every: 3 days", more) }
 	s := retirementSandbox(t, plan("old", "3.00", ""), plan("bound", "3.00", boundTerm), plan("high", "9.00", setUpCharge),
-		plan("quiet", "3.00", ""), plan("told", "3.00", ""))
+		plan("quiet", "3.00", ""), plan("told", "3.00", ""), plan("retired", "3.00", ""))
 	w := &world{sandbox: s, regions: 1}
 	w.connectThroughRelay()
 	people := s.subscribers("old", "surprised away")
@@ -179,6 +228,12 @@ func TestAMoveIsCheckedAgainWhenItIsDue(t *testing.T) {
 	const stops = "[{the service would stop in paid days, so move it at the end of its period}]"
 	poor.want("a move that the balance does not cover", poor.moveTo("high", "now").Notes, stops)
 	dated := poor.moveTo("high", "2027-12-29")
+	poor.want("its preview for a later day", dated.Notes, "[{the move needs a payment before its day, or else it is refused}]")
+	rich := s.prepaidWith("rich", "old", "12.00")
+	rich.want("the same with enough money", rich.moveTo("high", "2027-12-29").Notes, "[]")
+	tardy := s.prepaidWith("tardy", "retired", "3.00")
+	tardy.wave(tardy.forecast(forecasts, object{"plans": []string{"retired"}, "targets": []string{"old"}, "notice_days": 1,
+		"day": "2028-01-01"}).ID, 0)
 
 	c := people["surprised"]
 	unannounced := c.moveTo("quiet", "period_end")
@@ -197,6 +252,11 @@ func TestAMoveIsCheckedAgainWhenItIsDue(t *testing.T) {
 	c.want("the same on its day", dated.Notes, stops)
 	c.awaitMass(&unannounced, func() bool { return unannounced.State == "done" })
 	c.want("a higher price than announced", []any{unannounced.Rows, c.balance(c.id)}, "[map[failed:1] -6.00]")
+
+	var next struct{ Scheduled []struct{ At string } }
+	tardy.do("/v1/deposits", object{"account": "tardy", "amount": "9.00", "method": "bank"}, nil)
+	tardy.get("/v1/customers/tardy/service-changes", &next)
+	tardy.want("the date after a late payment", next.Scheduled, "[{2028-01-02T22:45:00Z}]")
 
 	// The region misses the orders for 2 and 3 January. Each move waits three days, with its discount and its waiver.
 	late := s.subscribers("bound", "late")["late"]

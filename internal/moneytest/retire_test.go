@@ -258,6 +258,33 @@ func TestAPriceRiseIsForecastAndFreesFromTheExitFee(t *testing.T) {
 	people["early"].schedule(leaving(""))
 	people["last"].schedule(leaving("2028-01-26"))
 	people["late"].schedule(leaving("2028-01-27"))
+	moveMetered := meteredCustomers(s)
 	s.advance(object{"to": "2028-01-29"})
+	moveMetered()
 	c.want("the balances", []amount{c.balance("early"), c.balance("last"), c.balance("late")}, "[-0.32 -10.00 -69.88]")
+}
+
+// meteredCustomers connects two customers with a term, of whom one uses 2 GB beyond the allowance. The function that it
+// returns moves both to a lower fee with a higher usage price, which needs a month of usage.
+func meteredCustomers(s *sandbox) (move func()) {
+	s.post("/v1/offerings", speedPlan("metered", 10, "10.00"+from27th, meteredAt("1.00", 1000)+boundTerm))
+	s.post("/v1/offerings", speedPlan("steep", 10, "9.00"+from27th, meteredAt("3.00", 1000)))
+	people := s.subscribers("metered", "heavy light")
+	at := time.Date(2028, time.January, 10, 12, 0, 0, 0, berlin())
+	s.advance(object{"to": at.Format(time.RFC3339)})
+	s.session("heavy", at, 3_000_000_000)
+	s.session("light", at.Add(time.Second), 500_000_000)
+	return func() {
+		for id, want := range map[string]string{"heavy": "[3.00 [{}]]", "light": "[-1.00 [{120.00}]]"} {
+			var outlook struct {
+				Terms []struct {
+					Fee string `json:"exit_fee"`
+				}
+			}
+			c := people[id]
+			rise := c.massTotal(c.moveTo("steep", "period_end")).Monthly
+			c.get("/v1/customers/"+id+"/service-changes", &outlook)
+			c.want("the rise and the exit fee of "+id, []any{rise, outlook.Terms}, want)
+		}
+	}
 }

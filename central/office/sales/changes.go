@@ -94,8 +94,10 @@ func (s *service) draft(ctx context.Context, tx store.Tx, user access.Principal,
 	if err := s.checkBlocklist(ctx, tx, o); err != nil {
 		return d, err
 	}
-	if d.at, err = s.instant(ctx, tx, o, in.Date); err != nil {
-		return d, err
+	if isMove := o.Process == PlanChange && o.Cause == cause.Operator; !isMove { // a move has its own timing rule
+		if d.at, err = s.instant(ctx, tx, o, in.Date); err != nil {
+			return d, err
+		}
 	}
 	if d.guided = o.chooseSteps(user, in); o.Process == Termination && d.at.IsZero() && !d.guided {
 		return d, nil // it overtakes any running order

@@ -75,6 +75,9 @@ func (s *service) whenDue(ctx context.Context, id string, until time.Time,
 		if err != nil || o.ScheduledAt == nil || o.ScheduledAt.After(until) {
 			return err
 		}
+		if err := s.adopt(ctx, tx, o); err != nil {
+			return err
+		}
 		if err := do(ctx, tx, o); err != nil {
 			return err
 		}

@@ -44,6 +44,9 @@ func change[In request](s *service, do action[In]) api.Writer[In, Order] {
 			return Order{}, conflict("the order was changed meanwhile", "check the order and try again")
 		}
 		c.Object, c.Before = "sales-order/"+o.ID, o.Order
+		if err := s.adopt(ctx, tx, o); err != nil {
+			return Order{}, err
+		}
 		if err := do(ctx, tx, c, o, in); err != nil {
 			return Order{}, err
 		}

@@ -107,6 +107,9 @@ func (s *service) advance(ctx context.Context, tx store.Tx, id string, served bo
 	if err != nil || !done {
 		return err
 	}
+	if err := s.adopt(ctx, tx, o); err != nil {
+		return err
+	}
 	if refusal != "" {
 		o.State = Open
 		s.note(ctx, o, LogRefused, refusal)

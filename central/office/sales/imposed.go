@@ -61,6 +61,11 @@ func (f *Flows) Move(ctx context.Context, tx store.Tx, in moves.Request) (out mo
 	if out, err = s.planner.Check(ctx, tx, &subject, o.move); err != nil {
 		return out, err
 	}
+	if !out.Renewal && in.Date != "" { // like a customer's change, it must not carry over a fee that is credited in full
+		if _, err := s.instant(ctx, tx, o, in.Date); err != nil {
+			return out, err
+		}
+	}
 	if len(o.move.Given) > 0 {
 		if err := s.planner.Discounts.CheckRegion(ctx, sub.Home); err != nil {
 			return out, err
@@ -76,7 +81,7 @@ func (f *Flows) Move(ctx context.Context, tx store.Tx, in moves.Request) (out mo
 
 // setTiming gives a move the timing rule of its order's date.
 func (s *service) setTiming(ctx context.Context, tx store.Tx, o *record, sub *accounts.Subscription) (err error) {
-	o.move.At, o.move.AtRenewal = time.Time{}, o.Date == PeriodEnd
+	o.move.At, o.move.First, o.move.AtRenewal = time.Time{}, time.Time{}, o.Date == PeriodEnd
 	if o.Date != "" && o.Date != Now {
 		o.move.At, err = s.boundary(ctx, tx, o, sub, o.Date)
 	}
@@ -131,7 +136,7 @@ func sendTime(planned *moves.Result) time.Time {
 
 // waiveForRise lets a customer whose bill rises leave without the exit fees of the service and of its add-ons.
 func (s *service) waiveForRise(ctx context.Context, tx store.Tx, o *record, order string, planned *moves.Result) (time.Time, error) {
-	if max(planned.Rise, o.move.Rise) <= 0 {
+	if !planned.Frees {
 		return time.Time{}, nil
 	}
 	return s.waiveFees(ctx, tx, &o.Order, order, planned.At)
@@ -174,18 +179,25 @@ func (s *service) watchPrices(ctx context.Context, tx store.Tx, e events.Event) 
 	return nil
 }
 
-// sendMove checks a saved move again. It sends the move if it is due by an instant, and otherwise schedules it.
-func (s *service) sendMove(ctx context.Context, tx store.Tx, o *record, due time.Time) error {
+// reviewMove checks a saved move again, and brings its discounts and its waiver up to date.
+func (s *service) reviewMove(ctx context.Context, tx store.Tx, o *record, due time.Time) (moves.Result, error) {
 	sub, err := s.liveService(ctx, tx, o)
 	if err != nil {
-		return err
+		return moves.Result{}, err
 	}
 	subject := moves.Subject{Subscription: sub, Customer: o.Customer, Sold: o.Promotion, Sending: due}
 	planned, err := s.planner.Check(ctx, tx, &subject, o.move)
 	if err != nil {
-		return err
+		return planned, err
 	}
-	if _, err := s.waiveForRise(ctx, tx, o, o.ID, &planned); err != nil {
+	_, err = s.waiveForRise(ctx, tx, o, o.ID, &planned)
+	return planned, err
+}
+
+// sendMove sends a saved move if it is still due by an instant, and otherwise schedules it.
+func (s *service) sendMove(ctx context.Context, tx store.Tx, o *record, due time.Time) error {
+	planned, err := s.reviewMove(ctx, tx, o, due)
+	if err != nil {
 		return err
 	}
 	if at := sendTime(&planned); at.After(s.Now()) {

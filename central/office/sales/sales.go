@@ -204,6 +204,8 @@ func RegisterFlows(env *feature.Env, deps Deps) *Flows {
 	env.Core.Changes.Subscribe(s.watchMoves)
 	env.Core.Changes.Subscribe(s.bindDirectSales)
 	env.Events.Consume("sales.prices", []events.Kind{warnings.PriceChanged}, s.watchPrices)
+	env.Events.Consume("sales.renewals", []events.Kind{events.ServiceResumed, events.PauseEnded}, s.watchRenewals)
+	loop.Start(env, loop.Loop{Name: "adopt the moves of 0.4.0", Every: time.Hour, AtOnce: true, RealTime: true, Step: s.adoptAll})
 	s.Termination.OnInvoiced(s.farewell)
 	loop.Start(env, loop.Loop{Name: "carry out scheduled orders", Every: scheduleEvery, Step: s.carryOutDue,
 		When: feature.Probe{Due: []string{`SELECT 1 FROM sales_orders WHERE state = 'open' AND scheduled_at <= $1`}, Args: env.AtNow},

@@ -78,7 +78,8 @@ func write(ctx context.Context, tx store.Tx, o *record, sealed []byte) error {
 		ON CONFLICT (id) DO UPDATE SET version = excluded.version, state = excluded.state, step = excluded.step, owner = excluded.owner,
 			assignee = excluded.assignee, account = excluded.account, subscription = excluded.subscription, region = excluded.region,
 			offering = excluded.offering, due_at = excluded.due_at, activated_at = excluded.activated_at, closed_at = excluded.closed_at,
-			scheduled_at = excluded.scheduled_at, sealed = excluded.sealed, problem = excluded.problem, move = excluded.move`,
+			scheduled_at = excluded.scheduled_at, sealed = excluded.sealed, problem = excluded.problem, move = excluded.move,
+			cause = excluded.cause`,
 		o.ID, o.Number, o.Version, o.Process, o.Steps, o.State, o.Step, o.Owner, o.Assignee, o.Customer, o.Account, o.Subscription, o.Region,
 		o.Lead, o.Offering, o.CreatedAt, o.DueAt, o.ActivatedAt, o.ClosedAt, o.ScheduledAt, o.Ticket, o.Cause, o.Problem, sealed, move)
 	return err

@@ -44,7 +44,29 @@ func WithdrawWaivers(ctx context.Context, tx store.Tx, order, leaving string) er
 	}
 	_, err := db.Exec(ctx, tx, "withdraw waivers", `DELETE FROM exit_fee_waivers AS w WHERE source = $1
 		AND NOT EXISTS (SELECT 1 FROM terminated_services AS x WHERE x.subscription = w.subscription)
-		AND NOT EXISTS (SELECT 1 FROM exit_fees AS f WHERE f.subscription = w.subscription AND f.ended_at IS NOT NULL)`, order)
+		AND NOT EXISTS (SELECT 1 FROM exit_fees AS f WHERE f.subscription = w.subscription AND f.ended_at IS NOT NULL)
+		AND NOT EXISTS (SELECT 1 FROM published.scheduled_changes AS c
+			WHERE c.subscription = w.subscription AND c.process = 'termination' AND c.id <> $1)`, order)
+	return err
+}
+
+// AdoptWaivers gives an order the waivers that release 0.4.0 stored without one, so that they can be withdrawn. That
+// release kept only the latest end, so the service gets back the waiver of an earlier rise, unless that is zero.
+func AdoptWaivers(ctx context.Context, tx store.Tx, order, subscription string, earlier time.Time) error {
+	_, err := db.Exec(ctx, tx, "give waivers their order", `INSERT INTO exit_fee_waivers
+		(subscription, sales_order, source, waived_until)
+		SELECT subscription, sales_order, $2::TEXT, waived_until FROM exit_fees
+		WHERE subscription = $1 AND waived_until IS NOT NULL
+		ON CONFLICT (subscription, sales_order, source) DO NOTHING`, subscription, order)
+	if err != nil {
+		return err
+	}
+	kept, err := warnings.ExitDeadline(ctx, tx, earlier)
+	if err != nil {
+		return err
+	}
+	_, err = db.Exec(ctx, tx, "shorten waivers without an order",
+		`UPDATE exit_fees SET waived_until = $2 WHERE subscription = $1 AND waived_until > $2`, subscription, kept)
 	return err
 }
 

@@ -65,9 +65,14 @@ func FreeExit(ctx context.Context, tx store.Tx, subscription string, signed, at 
 	return until, err
 }
 
-// rises reports whether a version can cost its subscribers more. A usage price counts unless it has plainly fallen.
+// rises reports whether a version can cost its subscribers more.
 func rises(old, next *tariff.Offering) bool {
-	return contract.Dearer(old, next) || slices.ContainsFunc(next.Usage, func(u tariff.Usage) bool {
+	return contract.Dearer(old, next) || UsageRises(old, next)
+}
+
+// UsageRises reports whether a usage price has changed, and has not plainly fallen.
+func UsageRises(old, next *tariff.Offering) bool {
+	return slices.ContainsFunc(next.Usage, func(u tariff.Usage) bool {
 		i := slices.IndexFunc(old.Usage, func(x tariff.Usage) bool { return x.Name == u.Name })
 		if i < 0 || !u.Priced() {
 			return u.Priced() && u.Sessions() // nobody has to buy a new pack

@@ -81,9 +81,12 @@ func (w *worker) estimatePlan(ctx context.Context, tx store.Tx, r *row) error {
 	case from.Service != to.Service || len(from.Requires) > 0 && len(to.Requires) == 0:
 		return refuse("it is another kind of service")
 	}
-	made, err := w.impose(ctx, tx, r, w.moveRequest(r))
+	made, err := w.movePlan(ctx, tx, r)
 	if err != nil {
 		return err
+	}
+	if made.Uncovered { // the customer may still pay, so the row is not skipped
+		r.Note = "the move needs a payment before its day, or else it is refused"
 	}
 	if err := w.checkTerm(ctx, tx, r); err != nil {
 		return err
@@ -103,8 +106,13 @@ func (w *worker) estimatePlan(ctx context.Context, tx store.Tx, r *row) error {
 	return nil
 }
 
-func (w *worker) moveRequest(r *row) moves.Request {
-	return moves.Request{Date: w.Terms.When, Move: moves.Move{Subscription: r.Subscription, Target: r.Target, Reason: w.Terms.Reason}}
+func (w *worker) movePlan(ctx context.Context, tx store.Tx, r *row) (moves.Result, error) {
+	undone, _, err := undoneBy(ctx, tx, &w.Terms, r)
+	if err != nil {
+		return moves.Result{}, err
+	}
+	move := moves.Move{Subscription: r.Subscription, Target: r.Target, Reason: w.Terms.Reason, Undoes: undone}
+	return w.impose(ctx, tx, r, moves.Request{Date: w.Terms.When, Move: move})
 }
 
 // impose places a row's move. In a preview, which is rolled back, the result also has the cost.
@@ -124,7 +132,7 @@ func (w *worker) impose(ctx context.Context, tx store.Tx, r *row, in moves.Reque
 }
 
 func (w *worker) changePlan(ctx context.Context, tx store.Tx, r *row) error {
-	if _, err := w.impose(ctx, tx, r, w.moveRequest(r)); err != nil {
+	if _, err := w.movePlan(ctx, tx, r); err != nil {
 		return err
 	}
 	return w.checkTerm(ctx, tx, r)

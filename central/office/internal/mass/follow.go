@@ -141,5 +141,8 @@ func (s *service) followRows(ctx context.Context, tx store.Tx, rows []row) error
 			return err
 		}
 	}
+	if err := s.followUndoing(ctx, tx, changed); err != nil {
+		return err
+	}
 	return saveRows(ctx, tx, changed)
 }

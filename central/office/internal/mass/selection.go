@@ -113,6 +113,9 @@ func copyKeys(ctx context.Context, tx store.Tx, user access.Principal, c *change
 	if back && from.Terms.Action != c.Terms.Action {
 		return errNoPlan()
 	}
+	if back && from.Terms.Undoes == "" { // the opposite of an undoing makes the first change again
+		c.Terms.Undoes = earlier
+	}
 	_, err = db.Exec(ctx, tx, "copy a selection", `INSERT INTO mass_keys (mass_change, line, kind, value, target)
 		SELECT $1::TEXT, row_number() OVER (ORDER BY unit), $3::TEXT, unit, CASE WHEN $4::BOOL THEN offering ELSE '' END
 		FROM mass_rows WHERE mass_change = $2 AND state = 'done'`, c.ID, earlier, ActionNamed(from.Terms.Action).unit, back)

@@ -43,6 +43,7 @@ type MassTerms struct {
 	Force   bool    `doc:"Do not skip rows for a warning, such as a minimum term." json:"force,omitempty"`
 
 	Forecast string `doc:"Of retire_plan: the forecast whose wave it is." form:"-" json:"forecast,omitempty"`
+	Undoes   string `doc:"In responses: the plan change that this one reverses." form:"-" json:"undoes,omitempty"`
 
 	Outage string                   `doc:"Of compensate, in place of a selection." form:"-" json:"outage,omitempty" maxLength:"200"`
 	Rule   *impact.CompensationRule `doc:"In responses: the rule at the preview." form:"-" json:"rule,omitempty"`
@@ -55,7 +56,7 @@ func (t *MassTerms) checkFields(faults *fault.Collector) {
 		"offering": t.Offering != "", "percent": t.Percent != "", "amount": t.Amount != "", "currency": t.Currency != "",
 		"until": t.Until != "", "tag": t.Tag != "", "channel": t.Channel != "", "subject": t.Subject != "",
 		"text": t.Text != "", "cause": t.Cause != "", "tax_code": t.TaxCode != nil, "force": t.Force,
-		"outage": t.Outage != "", "rule": t.Rule != nil, "caused_by": t.CausedBy != "",
+		"outage": t.Outage != "", "rule": t.Rule != nil, "caused_by": t.CausedBy != "", "undoes": t.Undoes != "",
 	}
 	for _, name := range slices.Sorted(maps.Keys(given)) {
 		require(faults, name, given[name] || !a.Requires(name))

@@ -20,13 +20,31 @@ const lastingMonths = 25
 
 func listBill(o *tariff.Offering) money.Amount { return contract.Yearly(o) / 12 }
 
-// rise returns how a move changes the customer's own fees for a month. A rise that a promotion only delays counts too.
-func (p *Planner) rise(ctx context.Context, tx store.Tx, x *Subject, now contract.Position, joined *contract.Plan, at time.Time) (money.Amount, error) {
-	stays, _, err := now.Forward(at.Unix() - 1)
+// judge returns how a move changes the customer's own bill for a month, and whether they may therefore leave for free.
+func (p *Planner) judge(ctx context.Context, tx store.Tx, x *Subject, m *Move, a *Arrival) (rise money.Amount, frees bool, _ error) {
+	if m.Notice {
+		rise = m.Rise + listBill(a.Target()) - m.Bill
+		return rise, max(rise, m.Rise) > 0, nil
+	}
+	used, err := p.compareUsage(ctx, tx, m, a)
+	if err != nil {
+		return 0, false, err
+	}
+	if rise, err = p.rise(ctx, tx, x, a, used); err != nil {
+		return 0, false, err
+	}
+	highest := max(rise, m.Rise) // an announced rise still counts
+	return rise, used.mayRise || highest > 0 && !m.Undoes.RestoredBy(highest), nil
+}
+
+// rise returns how a move changes the fees and usage charges of a month. A rise that a promotion only delays counts too.
+func (p *Planner) rise(ctx context.Context, tx store.Tx, x *Subject, a *Arrival, used usageBills) (money.Amount, error) {
+	at := a.at
+	stays, _, err := a.now.Forward(at.Unix() - 1)
 	if err != nil {
 		return 0, err
 	}
-	target := *joined.At(at.Unix())
+	target := *a.joined.At(at.Unix())
 	target.Coming = nil // a later version is a rise of its own
 	moved := stays
 	moved.Now, moved.Sold = at.Unix(), x.Sold
@@ -38,11 +56,11 @@ func (p *Planner) rise(ctx context.Context, tx store.Tx, x *Subject, now contrac
 		return 0, err
 	}
 	riseAt := func(at time.Time) (money.Amount, error) {
-		before, err := monthly(ctx, x, tax, stays, at)
+		before, err := monthly(ctx, x, tax, stays, used.before, at)
 		if err != nil {
 			return 0, err
 		}
-		after, err := monthly(ctx, x, tax, moved, at)
+		after, err := monthly(ctx, x, tax, moved, used.after, at)
 		return after - before, err
 	}
 	first, err := riseAt(at)
@@ -74,23 +92,31 @@ func (p *Planner) taxOf(ctx context.Context, tx store.Tx, x *Subject, from, to *
 	return tax.For(ctx, tx, x.Account)
 }
 
-// monthly returns a contract's fees for an average month. They are as invoiced, unless tax is nil.
-func monthly(ctx context.Context, x *Subject, tax *billing.Forecaster, c contract.Position, at time.Time) (sum money.Amount, _ error) {
+// monthly adds a contract's fees for an average month to its usage charges. The sum is as invoiced, unless tax is nil.
+func monthly(
+	ctx context.Context, x *Subject, tax *billing.Forecaster, c contract.Position, used []contract.Charge, at time.Time,
+) (sum money.Amount, _ error) {
 	fees, err := c.Monthly(at.Unix())
 	if err != nil {
 		return 0, err
 	}
-	o := c.Plan.At(at.Unix()).Offering
-	var rows []projection.Unbilled
-	for i := range fees {
-		sum += fees[i].Amount
-		rows = append(rows, charges.Split(o, charges.New(o, projection.OneTime, fees[i].Component, fees[i].Amount, at))...)
+	all := slices.Concat(fees, used)
+	if tax != nil {
+		sum, _, err = Invoice(ctx, tax, x.Home, Rows(c.Plan.At(at.Unix()).Offering, all, at), at.AddDate(0, 1, 0))
+		return sum, err
 	}
-	if tax == nil {
-		return sum, nil
+	for i := range all {
+		sum += all[i].Amount
 	}
-	sum, _, err = Invoice(ctx, tax, x.Home, rows, at.AddDate(0, 1, 0))
-	return sum, err
+	return sum, nil
+}
+
+// Rows prepares the charges of an average month for Invoice.
+func Rows(o *tariff.Offering, month []contract.Charge, at time.Time) (rows []projection.Unbilled) {
+	for i := range month {
+		rows = append(rows, charges.Split(o, charges.New(o, projection.OneTime, month[i].Component, month[i].Amount, at))...)
+	}
+	return rows
 }
 
 // Invoice has billing compose some charges. It leaves out the rounding line, which belongs to the account.

@@ -13,8 +13,8 @@ import (
 	"meridian/central/store"
 	"meridian/internal/contract"
 	"meridian/internal/feed"
+	"meridian/internal/money"
 	"meridian/internal/tariff"
-	"meridian/internal/zones"
 )
 
 // Subject is the service that moves.
@@ -33,72 +33,78 @@ func (p *Planner) Check(ctx context.Context, tx store.Tx, x *Subject, m *Move) (
 	if err != nil {
 		return out, err
 	}
-	if err := line.Catalog.Read(ctx, tx, m.Target); err != nil {
-		return out, err
-	}
-	position, err := line.Staying().Position()
+	a, err := Arrive(ctx, tx, p.Env, line, m)
 	if err != nil {
 		return out, err
 	}
-	zone, err := zones.Load(zones.Latest, position.Plan.Zone)
-	if err != nil {
+	out.At, out.Renewal = a.at, a.renewal
+	if err := p.checkAnnounced(ctx, tx, x, m, a.Target()); err != nil {
 		return out, err
 	}
-	if out.At, out.Renewal, err = m.when(position, p.Now().In(zone)); err != nil {
+	if out.Rise, out.Frees, err = p.judge(ctx, tx, x, m, a); err != nil {
 		return out, err
 	}
-	joined, err := p.joinedPlan(ctx, tx, line, m, &out)
-	if err != nil {
+	setUp := len(a.Target().OneTime)+len(a.joined.OneTime) > 0
+	if err := p.giveDiscounts(ctx, tx, &x.Subscription, m, a.at, setUp); err != nil {
 		return out, err
 	}
-	target := joined.At(out.At.Unix()).Offering
-	if err := p.checkAnnounced(ctx, tx, x, m, target); err != nil {
-		return out, err
-	}
-	if m.Notice {
-		out.Rise = m.Rise + listBill(target) - m.Bill
-	} else if out.Rise, err = p.rise(ctx, tx, x, position, joined, out.At); err != nil {
-		return out, err
-	}
-	setUp := len(target.OneTime)+len(joined.OneTime) > 0
-	if err := p.giveDiscounts(ctx, tx, &x.Subscription, m, out.At, setUp); err != nil {
-		return out, err
-	}
-	if !out.Renewal && (!out.At.After(p.Now()) || !out.At.After(x.Sending)) {
-		if err := p.checkPaidDays(ctx, tx, x, position, m.Target); err != nil {
+	later := a.at.After(p.Now()) && a.at.After(x.Sending)
+	if !a.renewal && !later {
+		if err := p.checkPaidDays(ctx, tx, x, a.now, m.Target); err != nil {
 			return out, err
 		}
 	}
-	if x.Quote {
-		out.Cost, err = p.estimate(ctx, tx, x, feed.ActionChange, m.Target, out.At)
+	if !x.Quote {
+		return out, nil
+	}
+	if out.Cost, err = p.quote(ctx, tx, x, a); err != nil {
+		return out, err
+	}
+	if !a.renewal && later {
+		out.Uncovered, err = p.uncovered(ctx, tx, a, &out.Cost)
 	}
 	return out, err
 }
 
-// joinedPlan returns the target as the service will get it. A move that comes just before a renewal would keep a
-// grandfathered version that is replaced at the renewal. So it comes on time instead, if the old fee is refunded.
-func (p *Planner) joinedPlan(ctx context.Context, tx store.Tx, line *timeline.Line, m *Move, planned *Result) (*contract.Plan, error) {
-	at := planned.At.Unix()
-	onTime, err := line.Catalog.Sold(m.Target, at)
+// quote returns the charges less the refunds of a move.
+func (p *Planner) quote(ctx context.Context, tx store.Tx, x *Subject, a *Arrival) (care.OrderPreview, error) {
+	if !a.replaced {
+		return p.estimate(ctx, tx, x, feed.ActionChange, a.joined.ID, a.at)
+	}
+	// The order gets the version of the second before the renewal, and its first fee follows at the renewal.
+	cost, err := p.estimate(ctx, tx, x, feed.ActionChange, a.joined.ID, a.at.Add(-time.Second))
+	if cost.NextFeeAt.Equal(a.at) {
+		cost.Total = (amountOf(cost.Total) + amountOf(cost.NextFee)).String()
+	}
+	return cost, err
+}
+
+// amountOf reads an amount of a preview, where zero may be absent.
+func amountOf(text string) money.Amount {
+	amount, _ := money.Parse(text)
+	return amount
+}
+
+func inPaidDays(c contract.Position) bool {
+	return !c.Unpaid && c.State.Paused == 0 && c.State.PaidUntil(c.Plan) > c.Now
+}
+
+// uncovered reports whether checkPaidDays will refuse a move for a later day, unless money comes in until then.
+func (p *Planner) uncovered(ctx context.Context, tx store.Tx, a *Arrival, cost *care.OrderPreview) (bool, error) {
+	then, fees, err := a.now.Forward(a.at.Unix())
 	if err != nil {
-		return nil, err
+		return false, err
 	}
-	if !planned.Renewal {
-		return onTime, nil
+	if !inPaidDays(then) {
+		return false, nil
 	}
-	early, err := line.Catalog.Sold(m.Target, at-1)
+	balances, err := p.Core.Payments.BalancesTx(ctx, tx, []string{a.line.Account})
 	if err != nil {
-		return nil, err
+		return false, err
 	}
-	if early.At(at).Version == onTime.Version {
-		return early, nil
-	}
-	kept, err := care.NotRefundedUntil(ctx, tx, p.Env, &line.Subscription, p.Now())
-	if !kept.IsZero() {
-		return early, err
-	}
-	m.AtRenewal, planned.Renewal = false, false
-	return onTime, err
+	b := balances[a.line.Account]
+	left := max(b.Available-a.line.Unreported-fees, 0)
+	return !b.UsageOnly && amountOf(cost.Total) > left, nil
 }
 
 func (p *Planner) estimate(ctx context.Context, tx store.Tx, x *Subject, action feed.Action, target string, at time.Time) (care.OrderPreview, error) {
@@ -124,7 +130,7 @@ func (p *Planner) checkAnnounced(ctx context.Context, tx store.Tx, x *Subject, m
 
 // checkPaidDays refuses a move that would stop a service whose present period is paid.
 func (p *Planner) checkPaidDays(ctx context.Context, tx store.Tx, x *Subject, now contract.Position, target string) error {
-	if now.Unpaid || now.State.Paused != 0 || now.State.PaidUntil(now.Plan) <= now.Now {
+	if !inPaidDays(now) {
 		return nil
 	}
 	cost, err := p.estimate(ctx, tx, x, feed.ActionChange, target, time.Time{})

@@ -26,8 +26,11 @@ type Move struct {
 	// the end of the running period.
 	At        time.Time `json:"at,omitzero"`
 	AtRenewal bool      `json:"at_renewal,omitempty"`
+	First     time.Time `json:"first,omitzero"` // At before any renewal shifted; the move never comes earlier
 
-	// What was announced. The first Check sets it, except for the Rise of a notice, which includes usage.
+	Undoes *Undone `json:"undoes,omitempty"`
+
+	// What was announced. The first Check sets it, except for the Rise of a notice, which the forecast gives.
 	Notice      bool         `json:"notice,omitempty"` // the customer gets a notice of the move
 	AnnouncedAt time.Time    `json:"announced_at"`
 	Version     uint32       `json:"version"`    // of the target
@@ -37,6 +40,15 @@ type Move struct {
 	Taper []contract.Discount `json:"taper,omitempty"` // one step for each month from At on
 	Given []contract.Discount `json:"given,omitempty"` // the discounts that the service has got for the move
 }
+
+// Undone is an executed move that another one reverses.
+type Undone struct {
+	Rise     money.Amount `json:"rise_micro"`
+	JudgedAt time.Time    `json:"judged_at"` // both moves are judged by the usage before this instant
+}
+
+// RestoredBy reports whether the rise of the opposite move leaves the bill no higher than before both.
+func (u *Undone) RestoredBy(rise money.Amount) bool { return u != nil && u.Rise+rise <= 0 }
 
 // Request asks for a move.
 type Request struct {
@@ -50,7 +62,11 @@ type Result struct {
 	At      time.Time // in the plan's zone; it is now for a move that is due
 	Renewal bool      // the old plan would be renewed at At
 	Rise    money.Amount
-	Cost    care.OrderPreview // if it was asked for
+	Frees   bool // the bill rises, so the customer may leave without an exit fee
+
+	// Set if a quote was asked for.
+	Cost      care.OrderPreview
+	Uncovered bool // without a payment, the move will be refused on its day
 
 	// Set when the order is placed.
 	Order, Command string

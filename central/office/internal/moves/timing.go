@@ -1,9 +1,16 @@
 package moves
 
 import (
+	"context"
 	"time"
 
+	"meridian/central/office/care"
+	"meridian/central/office/feature"
+	"meridian/central/office/internal/timeline"
+	"meridian/central/store"
 	"meridian/internal/contract"
+	"meridian/internal/tariff"
+	"meridian/internal/zones"
 )
 
 // Renewal returns the end of the period that a service has just before an instant. ok is false if none is running.
@@ -36,4 +43,66 @@ func (m *Move) when(p contract.Position, now time.Time) (at time.Time, renewal b
 		return end, true, nil
 	}
 	return at, false, nil
+}
+
+// Arrival says when a service joins the target of a move, and which version it gets.
+type Arrival struct {
+	line     *timeline.Line
+	now      contract.Position // if it stays on its plan
+	at       time.Time         // in the plan's zone
+	renewal  bool              // the old plan would be renewed then, so the order comes a little early
+	joined   *contract.Plan
+	replaced bool // it keeps a grandfathered version that is no longer sold at that renewal
+}
+
+// Target returns the version that charges the first fee.
+func (a *Arrival) Target() *tariff.Offering { return a.joined.At(a.at.Unix()).Offering }
+
+// Arrive is the first part of Check. It writes nothing, so a forecast can run it for each possible target.
+func Arrive(ctx context.Context, tx store.Tx, env *feature.Env, line *timeline.Line, m *Move) (*Arrival, error) {
+	if err := line.Catalog.Read(ctx, tx, m.Target); err != nil {
+		return nil, err
+	}
+	position, err := line.Staying().Position()
+	if err != nil {
+		return nil, err
+	}
+	zone, err := zones.Load(zones.Latest, position.Plan.Zone)
+	if err != nil {
+		return nil, err
+	}
+	a := &Arrival{line: line, now: position}
+	if a.at, a.renewal, err = m.when(position, env.Now().In(zone)); err != nil {
+		return nil, err
+	}
+	if a.joined, err = line.Catalog.Sold(m.Target, a.at.Unix()); err != nil {
+		return nil, err
+	}
+	if a.renewal {
+		err = a.joinEarly(ctx, tx, env, m)
+	}
+	return a, err
+}
+
+// joinEarly takes the version that is sold just before the renewal. If that one is grandfathered and is replaced at the
+// renewal, the move comes on time instead, provided that the old fee is refunded.
+func (a *Arrival) joinEarly(ctx context.Context, tx store.Tx, env *feature.Env, m *Move) error {
+	early, err := a.line.Catalog.Sold(m.Target, a.at.Unix()-1)
+	if err != nil {
+		return err
+	}
+	if early.At(a.at.Unix()).Version == a.joined.Version {
+		a.joined = early
+		return nil
+	}
+	kept, err := care.NotRefundedUntil(ctx, tx, env, &a.line.Subscription, a.at.Add(-time.Second))
+	if err != nil {
+		return err
+	}
+	if kept.IsZero() {
+		m.AtRenewal, a.renewal = false, false
+	} else {
+		a.joined, a.replaced = early, true
+	}
+	return nil
 }

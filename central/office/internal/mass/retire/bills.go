@@ -2,12 +2,12 @@ package retire
 
 import (
 	"context"
-	"maps"
 	"slices"
 	"time"
 
 	"meridian/central/office/internal/charges"
 	"meridian/central/office/internal/moves"
+	"meridian/central/office/internal/moves/sample"
 	"meridian/central/office/internal/timeline"
 	"meridian/central/office/projection"
 	"meridian/internal/contract"
@@ -18,7 +18,7 @@ import (
 // bill is a service's average month under one plan.
 type bill struct {
 	total, revenue money.Amount // with tax, and without
-	lowest         int64        // see rateUsage
+	lowest         int64        // see sample.Usage.Rate
 	doubt          string       // NotRated or NoUsage if the amounts lack a part
 }
 
@@ -28,7 +28,7 @@ func (e *engine) monthly(ctx context.Context, x *subject, o *tariff.Offering, te
 	if err != nil {
 		return b, err
 	}
-	at := x.Move.At.In(p.zone)
+	at := x.Move.At.In(p.Location)
 	if terms == nil {
 		terms = new(timeline.Sale{Plan: &p.Plan, At: at.Unix(), Since: x.since(), Facts: *x.facts(nil)(&p.Plan)}.Position())
 	}
@@ -36,40 +36,28 @@ func (e *engine) monthly(ctx context.Context, x *subject, o *tariff.Offering, te
 	if err != nil {
 		return b, err
 	}
-	months, first := max(x.sample.months, 1), midnight(at).AddDate(0, 1, 1-at.Day())
-	used, lowest, err := e.rateUsage(x, p, "", first, first.AddDate(0, months, 0))
+	used, lowest, err := x.usage.Monthly(p, x.subscriber(""))
 	if err != nil {
 		return b, err
 	}
-	sums := map[string]money.Amount{}
-	for i := range used {
-		sums[used[i].Component] += used[i].Amount
-	}
-	for _, name := range slices.Sorted(maps.Keys(sums)) {
-		fees = append(fees, contract.Charge{Component: name, Amount: sums[name] / money.Amount(months)})
-	}
-	var rows []projection.Unbilled
-	for i := range fees {
-		rows = append(rows, charges.Split(o, charges.New(o, projection.OneTime, fees[i].Component, fees[i].Amount, at))...)
-	}
 	b = bill{lowest: lowest, doubt: x.doubtOf(o)}
-	b.total, b.revenue, err = moves.Invoice(ctx, x.billing, x.Region, rows, first)
+	rows := moves.Rows(o, append(fees, used...), at)
+	b.total, b.revenue, err = moves.Invoice(ctx, x.billing, x.Region, rows, sample.NextMonth(at))
 	return b, err
 }
 
 func (x *subject) doubtOf(o *tariff.Offering) string {
-	shared := slices.ContainsFunc(o.Allowances, func(a tariff.Allowance) bool { return a.Shared != nil })
 	switch {
-	case o.Burst() != nil, shared && len(x.buyer.Holds) > 0:
+	case !sample.Rates(o, len(x.buyer.Holds) == 0):
 		return NotRated
-	case x.sample.months == 0 && needsUsage(o):
+	case x.usage.Months == 0 && sample.Needed(o):
 		return NoUsage
 	}
 	return ""
 }
 
 // discountsFor tapers a rise.
-func (e *engine) discountsFor(x *subject, p *plan) []contract.Discount {
+func (e *engine) discountsFor(x *subject, p *sample.Plan) []contract.Discount {
 	rise := x.NewBill - x.OldBill
 	if rise > 0 && x.billing.Net(p.ID) {
 		net, _ := money.MulDiv(int64(rise), int64(x.NewRevenue), int64(x.NewBill), money.HalfUp) // at most the rise
@@ -80,7 +68,7 @@ func (e *engine) discountsFor(x *subject, p *plan) []contract.Discount {
 
 // planMove gives a service that moves its discounts, and forecasts its first whole billing cycle on the new plan.
 func (e *engine) planMove(ctx context.Context, x *subject, promotion string) error {
-	p, err := e.compile(e.soldAt(x.Target, x.Move.At), false)
+	p, err := e.compile(x.targets[x.Target], false)
 	if err != nil {
 		return err
 	}
@@ -100,13 +88,13 @@ func (e *engine) planMove(ctx context.Context, x *subject, promotion string) err
 	if err != nil {
 		return err
 	}
-	rows, _, err := e.rateUsage(x, p, promotion, x.Move.At, cycle[1])
+	rows, _, err := x.usage.Rate(p, x.subscriber(promotion), cycle[1])
 	if err != nil {
 		return err
 	}
 	for i := range fees {
 		if fee := &fees[i]; fee.Kind == contract.Fee {
-			c := charges.New(p.Offering, projection.Fee, fee.Component, fee.Amount, time.Unix(fee.Due, 0).In(p.zone))
+			c := charges.New(p.Offering, projection.Fee, fee.Component, fee.Amount, time.Unix(fee.Due, 0).In(p.Location))
 			c.PeriodStart, c.PeriodEnd = time.Unix(fee.From, 0), time.Unix(fee.To, 0)
 			rows, x.Discount = append(rows, charges.Split(p.Offering, c)...), x.Discount+fee.PersonalDiscount()
 		}

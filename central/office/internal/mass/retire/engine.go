@@ -8,13 +8,11 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/billing"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/moves/sample"
 	"meridian/central/office/offerings"
 	"meridian/central/store"
-	"meridian/internal/contract"
 	"meridian/internal/rating"
 	"meridian/internal/tariff"
-	"meridian/internal/trial"
-	"meridian/internal/zones"
 )
 
 // engine forecasts services by some terms, with the catalog as it was at its start.
@@ -27,13 +25,13 @@ type engine struct {
 	tables   map[string]*rating.Prefixes
 	billing  *billing.Forecaster
 	metered  bool // usage matters to one of the plans
-	compiled map[planKey]*plan
+	compiled map[planKey]*sample.Plan
 	tooLarge map[string]bool // accounts with more than replay.MaxEntries
 }
 
 func (s *service) newEngine(ctx context.Context, tx store.Tx, terms ForecastTerms) (*engine, error) {
 	e := &engine{service: s, ForecastTerms: terms, now: s.Now(), catalog: map[string]offerings.Versioned{},
-		tables: map[string]*rating.Prefixes{}, compiled: map[planKey]*plan{}, tooLarge: map[string]bool{}}
+		tables: map[string]*rating.Prefixes{}, compiled: map[planKey]*sample.Plan{}, tooLarge: map[string]bool{}}
 	all, err := offerings.Load(ctx, tx, s.Env)
 	if err != nil {
 		return nil, err
@@ -66,7 +64,7 @@ func (s *service) newEngine(ctx context.Context, tx store.Tx, terms ForecastTerm
 		if err := o.LoadTables(ctx, tx, s.Env, e.tables); err != nil {
 			return nil, err
 		}
-		e.metered = e.metered || slices.ContainsFunc(o.Versions, func(v tariff.Offering) bool { return usageMatters(&v) })
+		e.metered = e.metered || slices.ContainsFunc(o.Versions, func(v tariff.Offering) bool { return sample.Matters(&v) })
 	}
 	e.billing, err = s.Billing.Forecaster(ctx, tx, db.Column(used, func(o offerings.Versioned) *tariff.Offering {
 		return o.Offering
@@ -77,47 +75,22 @@ func (s *service) newEngine(ctx context.Context, tx store.Tx, terms ForecastTerm
 // unpublished is added to the number of a version that exists only in a forecast.
 const unpublished = 1 << 30
 
-// plan is one version, ready for rating.
-type plan struct {
-	contract.Plan
-	trial *trial.Trial
-	zone  *time.Location
-}
-
 type planKey struct {
 	id      string
 	version uint32
 	lasting bool
 }
 
-// compile makes a version valid at any time. If lasting is set, it drops the promotions that run out.
-func (e *engine) compile(version *tariff.Offering, lasting bool) (p *plan, err error) {
+// compile caches sample.Compile.
+func (e *engine) compile(version *tariff.Offering, lasting bool) (p *sample.Plan, err error) {
 	key := planKey{version.ID, version.Version, lasting}
 	if p := e.compiled[key]; p != nil {
 		return p, nil
 	}
-	o := *version
-	o.ValidFrom, o.ValidUntil = 0, 0
-	o.Promotions = slices.DeleteFunc(slices.Clone(o.Promotions), func(x tariff.Promotion) bool {
-		limited := x.Periods > 0 || x.Until != 0 || x.Most > 0 || x.PerPerson > 0 || x.Budget > 0 || x.Count > 0
-		return lasting && (limited || x.Kind == tariff.Trial || x.Kind == tariff.Birthday)
-	})
-	p = &plan{Plan: contract.Plan{Offering: &o}}
-	if p.Rating, err = rating.Compile(&o, rating.Env{NoTables: true}); err != nil {
-		return nil, err
-	}
-	if p.trial, err = trial.New([]tariff.Offering{o}, e.tables); err != nil {
-		return nil, err
-	}
-	if p.zone, err = zones.Load(o.TZData, o.Zone); err == nil {
+	if p, err = sample.Compile(version, e.tables, lasting); err == nil {
 		e.compiled[key] = p
 	}
 	return p, err
-}
-
-// soldAt returns the version of a plan that a service gets at an instant.
-func (e *engine) soldAt(id string, at time.Time) *tariff.Offering {
-	return tariff.OnSale(tariff.Pointers(e.catalog[id].Versions), at.Unix())
 }
 
 // imagined returns what a what-if puts in the place of a version.

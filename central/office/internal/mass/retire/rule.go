@@ -7,6 +7,7 @@ import (
 
 	"meridian/central/accounts"
 	"meridian/central/fault"
+	"meridian/central/office/internal/moves/sample"
 	"meridian/internal/contract"
 	"meridian/internal/money"
 	"meridian/internal/tariff"
@@ -113,7 +114,7 @@ func (e *engine) consider(ctx context.Context, x *subject, old bill, id string) 
 	if !slices.Contains(e.Targets, id) {
 		return b, NotSold
 	}
-	o, ruled := e.soldAt(id, x.Move.At), x.Chosen == ""
+	o, ruled := x.targets[id], x.Chosen == ""
 	switch {
 	case !e.sells(x, o):
 		return b, NotSold
@@ -149,7 +150,7 @@ func (e *engine) sells(x *subject, o *tariff.Offering) bool {
 }
 
 func slower(old, next *tariff.Profile) bool {
-	return speed(next.DownBps) < speed(old.DownBps) || speed(next.UpBps) < speed(old.UpBps)
+	return sample.Speed(next.DownBps) < sample.Speed(old.DownBps) || sample.Speed(next.UpBps) < sample.Speed(old.UpBps)
 }
 
 // sameTerms reports whether a plan has all services and sessions of the old one, and asks for no longer payment.

@@ -15,6 +15,7 @@ import (
 	"meridian/central/office/internal/addons"
 	"meridian/central/office/internal/mass"
 	"meridian/central/office/internal/moves"
+	"meridian/central/office/internal/moves/sample"
 	"meridian/central/office/internal/offerings/replay"
 	"meridian/central/office/internal/timeline"
 	"meridian/central/office/sales"
@@ -35,7 +36,9 @@ type subject struct {
 	billing  *billing.Forecaster
 	postpaid bool
 	inTerm   bool
-	sample   sample
+	usage    sample.Usage
+	line     *timeline.Line
+	targets  map[string]*tariff.Offering // the version that it would get of each new plan
 }
 
 // load reads services. chosen has the choices of staff. It stops early when it holds a lot of usage.
@@ -58,19 +61,19 @@ func (e *engine) load(ctx context.Context, tx store.Tx, ids []string, chosen map
 	}
 	for held := 0; len(list) < len(ids) && held < replay.MaxEntries; {
 		id := ids[len(list)]
-		x := &subject{row: row{Subscription: id, Chosen: chosen[id]}, sub: byID[id]}
-		if lines[id] == nil {
+		x := &subject{row: row{Subscription: id, Chosen: chosen[id]}, sub: byID[id], line: lines[id]}
+		if x.line == nil {
 			return nil, fault.Missing("subscription", id, "the subscription", "check the subscription id")
 		}
-		if err := e.findChange(x, lines[id]); err != nil {
+		if err := e.findChange(x); err != nil {
 			return nil, fmt.Errorf("service %s: %w", id, err)
 		}
-		for _, step := range []func(context.Context, store.Tx, *subject) error{e.loadBuyer, e.loadSample} {
+		for _, step := range []func(context.Context, store.Tx, *subject) error{e.findTargets, e.loadBuyer, e.loadSample} {
 			if err := step(ctx, tx, x); err != nil {
 				return nil, fmt.Errorf("service %s: %w", id, err)
 			}
 		}
-		list, held = append(list, x), held+len(x.sample.records)
+		list, held = append(list, x), held+x.usage.Len()
 	}
 	postpaid, err := e.Core.Payments.PostpaidTx(ctx, tx, db.Column(list, func(x *subject) string { return x.Account }))
 	if err != nil {
@@ -84,9 +87,9 @@ func (e *engine) load(ctx context.Context, tx store.Tx, ids []string, chosen map
 }
 
 // findChange finds when a service changes: at its first renewal from the terms' day on, or else early on that day.
-func (e *engine) findChange(x *subject, line *timeline.Line) error {
+func (e *engine) findChange(x *subject) error {
 	x.Account, x.Region, x.Offering = x.sub.Account, x.sub.Home, x.sub.Offering
-	p, err := line.Staying().Position()
+	p, err := x.line.Staying().Position()
 	if err != nil {
 		return err
 	}
@@ -102,7 +105,7 @@ func (e *engine) findChange(x *subject, line *timeline.Line) error {
 	if !running {
 		at = day.Add(30 * time.Minute)
 	}
-	x.Move = mass.Move{At: at, TellBy: midnight(at).AddDate(0, 0, 1-e.NoticeDays), InTerm: e.InTerm || x.Chosen != ""}
+	x.Move = mass.Move{At: at, TellBy: sample.Midnight(at).AddDate(0, 0, 1-e.NoticeDays), InTerm: e.InTerm || x.Chosen != ""}
 	if x.position, _, err = p.Forward(at.Unix() - 1); err != nil {
 		return err
 	}
@@ -110,8 +113,32 @@ func (e *engine) findChange(x *subject, line *timeline.Line) error {
 	return nil
 }
 
-func midnight(t time.Time) time.Time {
-	return time.Date(t.Year(), t.Month(), t.Day(), 0, 0, 0, 0, t.Location())
+// findTargets asks the rules of a move which version of each new plan the service would get.
+func (e *engine) findTargets(ctx context.Context, tx store.Tx, x *subject) error {
+	x.targets = map[string]*tariff.Offering{}
+	for _, id := range e.Targets {
+		arrival, err := moves.Arrive(ctx, tx, e.Env, x.line, &moves.Move{Target: id, At: x.Move.At, AtRenewal: true})
+		if err != nil {
+			return err
+		}
+		x.targets[id] = arrival.Target()
+	}
+	return nil
+}
+
+func (e *engine) loadSample(ctx context.Context, tx store.Tx, x *subject) (err error) {
+	if !e.metered || e.tooLarge[x.Account] {
+		return nil
+	}
+	x.usage, err = sample.Read(ctx, tx, e.Env, x.line, sample.Recent(&x.sub, e.Months, e.now.In(x.Move.At.Location())))
+	if x.usage.TooLarge {
+		e.tooLarge[x.Account] = true
+	}
+	return err
+}
+
+func (x *subject) subscriber(promotion string) replay.Subscriber {
+	return replay.Subscriber{ID: x.Subscription, Start: x.Move.At, Since: x.since(), Promotion: promotion, Holds: x.holds()}
 }
 
 func (e *engine) loadBuyer(ctx context.Context, tx store.Tx, x *subject) error {

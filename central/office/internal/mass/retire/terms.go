@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"meridian/central/fault"
+	"meridian/central/office/internal/moves/sample"
 	"meridian/central/office/internal/tz"
 	"meridian/central/office/offerings"
 	"meridian/internal/money"
@@ -67,7 +68,7 @@ func (s *service) outdated(f *PlanForecast) bool {
 // checkTerms fills in the defaults, and refuses what is wrong whatever the catalog has.
 func (s *service) checkTerms(t *ForecastTerms) error {
 	var faults fault.Collector
-	t.Name, t.Months = strings.TrimSpace(t.Name), cmp.Or(t.Months, 3)
+	t.Name, t.Months = strings.TrimSpace(t.Name), cmp.Or(t.Months, sample.DefaultMonths)
 	t.Plans = slices.Compact(slices.Sorted(slices.Values(t.Plans)))
 	t.Targets = slices.Compact(slices.Sorted(slices.Values(t.Targets)))
 	faults.Need(t.Name != "", "name", "", "this field is required", "fill it in")
