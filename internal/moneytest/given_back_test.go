@@ -14,10 +14,12 @@ func TestNoDayIsGivenBackOrChargedTwice(t *testing.T) {
 	t.Parallel()
 	w := givenBackCases{outageCases{newOutageWorld(t), map[string]*customer{}}}
 	w.sell()
+	endWithSurplus := w.oweTwoInvoices()
 	w.moveTo(april(12, 9, 0))
 	w.pauseAndChange()
 	w.moveTo(april(16, 9, 0))
 	w.backdatedEnds()
+	endWithSurplus()
 	w.waitingCredits()
 	w.carriedValue()
 	w.handovers()

@@ -94,8 +94,9 @@ func (s *Service) eachWrongFee(
 	if len(found) == 0 {
 		return err
 	}
+	undone := map[string]money.Amount{}
 	for _, fee := range fees {
-		note, err := s.reviewFee(ctx, tx, found[0].policy, fee, expected)
+		note, err := s.reviewFee(ctx, tx, found[0].policy, fee, expected, undone)
 		if err != nil {
 			return err
 		}
@@ -110,9 +111,9 @@ func (s *Service) eachWrongFee(
 }
 
 // reviewFee prices a fee as if payments and terminations had been entered on time. It returns the credit note for the
-// difference, or nil.
+// difference, or nil. It adds the fee's wrong part to undone, for the review of later fees.
 func (s *Service) reviewFee(
-	ctx context.Context, tx store.Tx, policy *CollectionPolicy, fee takenStep, expected map[string]money.Amount,
+	ctx context.Context, tx store.Tx, policy *CollectionPolicy, fee takenStep, expected, undone map[string]money.Amount,
 ) (note *invoices.Invoice, _ error) {
 	v, err := s.invoices.Load(ctx, tx, fee.Invoice)
 	if err != nil {
@@ -123,7 +124,7 @@ func (s *Service) reviewFee(
 	if err != nil {
 		return nil, err
 	}
-	ended, err := invoices.EndedBefore(ctx, tx, v, fee.At, expected)
+	ended, err := invoices.EndedBefore(ctx, tx, v, fee.At, lastDay, expected, undone)
 	if err != nil {
 		return nil, err
 	}
@@ -135,6 +136,7 @@ func (s *Service) reviewFee(
 		return nil, err
 	}
 	right := policy.feeAgain(fee, late.Open-max(late.Paid, 0)-ended, v.Currency)
+	undone[charged.ID] = max(charged.Total-right, 0)
 	excess := min(charged.Total-charged.Credited-right, charged.Creditable())
 	if excess <= 0 {
 		return note, nil
