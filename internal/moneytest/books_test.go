@@ -89,7 +89,10 @@ func TestDeferralFollowsThePeriods(t *testing.T) {
 		c.do("/v1/service-changes", object{"process": "plan_change", "subscription": c.id, "offering": plan}, nil)
 	}
 	plain, carried, left, credited := join("plain"), join("carried"), join("left"), join("credited")
+	backdated := join("backdated") // it is deferred like a year that was ended on time
 	s.advance(object{"to": "2028-01-30T12:00:00Z"})
+	change(backdated, "month")
+	backdated.changeService(object{"process": "termination", "reason": "moving", "date": "2028-01-29"})
 	change(carried, "month")
 	change(left, "month")
 	left.terminate()
@@ -112,10 +115,11 @@ func TestDeferralFollowsThePeriods(t *testing.T) {
 		}
 		return out
 	}
-	const january = "map[carried:361.00 credited:181.50 left:0.00 plain:363.00]"
-	plain.want("deferred on 30 January", deferred("2028-01-30"), "map[carried:363.00 credited:182.00 left:2.00 plain:364.00]")
+	const january = "map[backdated:363.00 carried:361.00 credited:181.50 left:0.00 plain:363.00]"
+	plain.want("deferred on 30 January", deferred("2028-01-30"),
+		"map[backdated:364.00 carried:363.00 credited:182.00 left:2.00 plain:364.00]")
 	plain.want("deferred in January", deferred("2028-01-31"), january)
 	s.post("/v1/books/periods/2028-01/close", object{})
 	plain.want("deferred after the close", deferred("2028-01-31"), january)
-	plain.want("in the books", plain.trialBalanceOf("?from=2028-01-01")["EUR liability/deferred-revenue"], "-905.50")
+	plain.want("in the books", plain.trialBalanceOf("?from=2028-01-01")["EUR liability/deferred-revenue"], "-1268.50")
 }

@@ -104,7 +104,7 @@ func Read(ctx context.Context, tx store.Tx, env *feature.Env, day, end time.Time
 			if s.explainedBy(booked, end) {
 				ids = append(ids, s.ID)
 				booked = slices.DeleteFunc(booked, s.endedBefore)
-				fees = append(fees, s.fees(unearned(booked, day, s.Ended))...)
+				fees = append(fees, s.fees(s.unearned(booked, day))...)
 			}
 		}
 	}

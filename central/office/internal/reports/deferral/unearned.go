@@ -6,6 +6,7 @@ import (
 
 	"meridian/central/office/db"
 	"meridian/central/office/internal/timeline"
+	"meridian/internal/contract"
 	"meridian/internal/money"
 	"meridian/internal/tariff"
 )
@@ -19,7 +20,7 @@ type part struct {
 
 // unearned returns the money that pays for the days after one. periods are those that were booked by then. Carried value
 // that no fee has used yet is unearned too, until the service has ended.
-func unearned(periods []*timeline.Period, day time.Time, ended bool) (out []part) {
+func (s service) unearned(periods []*timeline.Period, day time.Time) (out []part) {
 	// Period.Sources reflects later changes of plan, so the carried value is followed here as it stood on that day.
 	var carried []part
 	for _, p := range periods {
@@ -30,7 +31,7 @@ func unearned(periods []*timeline.Period, day time.Time, ended bool) (out []part
 			counted, carried = take(carried, p.Value-p.Paid)
 		}
 		payers := append([]part{own}, counted...)
-		refunded, passedOn := bookedBy(p, timeline.Refunded, day), bookedBy(p, timeline.Carried, day)
+		refunded, passedOn := bookedBy(p, timeline.Refunded, day), s.carriedBy(p, day)
 		if refunded+passedOn > 0 {
 			_, payers = take(payers, refunded)
 			passed, _ := take(payers, passedOn)
@@ -39,10 +40,19 @@ func unearned(periods []*timeline.Period, day time.Time, ended bool) (out []part
 			out = append(out, laterDays(p, payers, day)...)
 		}
 	}
-	if ended {
+	if s.Ended {
 		return out
 	}
 	return append(out, carried...)
+}
+
+// carriedBy returns the value that a period had passed on by a day. A backdated end undoes a later change of plan, so
+// a fee that is not refundable is earned over its own days, as after an end that was entered on time.
+func (s service) carriedBy(p *timeline.Period, day time.Time) money.Amount {
+	if s.AsOf != nil && !contract.Refundable(p.Fee) {
+		day = p.Date(*s.AsOf)
+	}
+	return bookedBy(p, timeline.Carried, day)
 }
 
 // bookedBy adds up a period's reductions of one kind up to a day.
