@@ -92,7 +92,7 @@ func (c *checker) returnedTwice(ctx context.Context, s backdatedEnd) (money.Amou
 var placeholder = regexp.MustCompile(`\{\w+\}`)
 
 // reasonPattern matches a reason of billing's own credit notes in any language. Nothing else tells them from the notes
-// of staff, who may credit any amount.
+// of staff, who may credit any amount. Issued notes keep their wording, so TestReleasedReasonsOfCreditNotes pins it.
 func reasonPattern(text string) string {
 	var patterns []string
 	for _, code := range lang.Codes() {

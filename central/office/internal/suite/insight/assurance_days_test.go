@@ -67,3 +67,19 @@ func TestVerifyFindsDaysThatCountTwice(t *testing.T) {
 	w.Post(invoice+"/debit-notes", body{"reason": "credited twice", "amount": "6"}, nil)
 	w.wantDays("I10", "")
 }
+
+// I10 knows billing's credit notes only by their reasons. These are the texts that 0.4.0 has stored.
+func TestReleasedReasonsOfCreditNotes(t *testing.T) {
+	t.Parallel()
+	const outage, ended = "Outage on {date}. Time without service: {duration}", "The last day of service was {date}."
+	for _, c := range []struct{ language, text, released string }{
+		{"ru", outage, "Авария {date}. Время без услуги: {duration}"},
+		{"ar", outage, "انقطاع بتاريخ {date}. مدة توقف الخدمة: {duration}"},
+		{"ru", ended, "Последний день оказания услуги: {date}."},
+		{"ar", ended, "كان آخر يوم للخدمة {date}."},
+	} {
+		if got := lang.Of(c.language).Find("billing", c.text, 0); got != c.released {
+			t.Errorf("%q in %s is now %q: reasonPattern must still match %q", c.text, c.language, got, c.released)
+		}
+	}
+}
