@@ -190,10 +190,10 @@ func dropLaterSamples(before, after any) {
 	}
 }
 
-// newItems has a part of the text of the items that the releases up to 0.4.0 added to a list.
+// newItems has a part of the text of the items that later releases added to a list.
 var newItems = map[string][]string{
 	"/v1/books/accounts": {"income/bundles/", "/hotspot", "tax-accrued", "/deferred-revenue", "deferral/",
-		"earlier-periods"},
+		"earlier-periods", "/other-entities"},
 	"/v1/sales-processes": {"repair"},
 	"/v1/jobs":            {"cards.poll", "balances.compare", "invoices.checkpoint", "mass.purge", "mass.results"},
 }

@@ -8,7 +8,7 @@ import (
 	"meridian/central/store"
 )
 
-// wrongEntity has one finding for each journal, because the accountant moves each by itself.
+// wrongEntity has one finding for each journal, because the accountant may have moved some by hand.
 func (s *scan) wrongEntity(ctx context.Context) (found []finding, _ error) {
 	journals, err := store.Read(ctx, s.Reports, "assurance.misbooked", books.Misbooked)
 	if err != nil {

@@ -79,7 +79,7 @@ func rules() []rule {
 		{imposedTerm, (*scan).imposedTerm, line, web.Mark("Minimum term begun by a mass change"), web.Mark("Fee for leaving early"),
 			web.Mark("The customer did not agree to this term. Waive the fee, or credit it if it was charged. Then close the case as accepted.")},
 		{wrongEntity, (*scan).wrongEntity, account, web.Mark("Booked in the wrong legal entity"), web.Mark("The amount of the journal"),
-			web.Mark("In your accounting program, move the journal from the default entity to that of the region. Then close the case as accepted.")},
+			web.Mark("A month-end entry moves the amount to the right entity. If you have moved it by hand, reverse that. Then close the case as accepted.")},
 		{CashDifference, (*scan).cashDifference, web.Mark("Shift"), web.Mark("Cash desk difference"), web.Mark("Expected less counted cash"),
 			web.Mark("Go through the shift's receipts with the cashier.")},
 		{check.DuplicatePayment, (*scan).duplicatePayment, payment, web.Mark("Payment booked twice"), paid,

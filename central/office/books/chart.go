@@ -28,6 +28,7 @@ func chart() []chartAccount {
 		{vouchers.CardsUnpaid, "1110", web.Mark("Hotspot cards used without a sale")},
 		{"asset/receivable", "1200", web.Mark("Customer debts")},
 		{"asset/offline-lent", "1200", web.Mark("Offline credit used")},
+		{betweenEntities, "1300", web.Mark("Due from other legal entities")},
 		{"asset/credit-line", "2100", web.Mark("Credit limits granted")},
 		{journal.Promotions, "2100", web.Mark("Promotion budgets")},
 		{"liability/prepaid", "2100", web.Mark("Customer balances")},

@@ -106,6 +106,9 @@ func (in journalQuery) pick(all entries, from string) (out []JournalLine) {
 	for k, amount := range all {
 		debit, credit := amount.sides()
 		source := strings.TrimSuffix(strings.Join([]string{"summary", k.Region, k.day, k.kind, k.Branch}, "/"), "/")
+		if k.Entity != "" {
+			source += "/" + k.Entity
+		}
 		if k.day >= from && fits(in.Account, k.account) && fits(in.Kind, k.kind) && fits(in.Region, k.Region) &&
 			fits(strings.ToUpper(in.Currency), k.Currency) && fits(in.Source, source) {
 			out = append(out, JournalLine{Day: k.day, Dated: k.day, Source: source, Kind: k.kind, Region: k.Region,

@@ -28,6 +28,9 @@ const (
 	taxKind      = "month_end_tax"
 	deferralKind = "month_end_deferral"
 	openingKind  = "month_end_opening"
+
+	sellerKind       = "month_end_entities"
+	sellerPayoutKind = "month_end_entities_payout" // reports show payouts apart from payments
 )
 
 // nettedAccounts are the technical parts of customers' balances. A month-end entry clears them.
@@ -41,6 +44,7 @@ type place struct {
 	Region     string `json:"region,omitempty"`
 	Branch     string `json:"branch,omitempty"`
 	BranchName string `json:"branch_name,omitempty"`
+	Entity     string `json:"entity,omitempty"` // empty for that of the region
 }
 
 // figure is an amount of package monthend, or the balance of one of the nettedAccounts.
@@ -50,10 +54,20 @@ type figure struct {
 	Amount sum    `json:"amount"`
 }
 
+// bookedAt is the place of the figure's own entry. Only deferred revenue is booked by branch.
+func (f figure) bookedAt() place {
+	at := place{Currency: f.Currency, Region: f.Region}
+	if f.Name == monthend.Deferred {
+		at.Branch, at.BranchName = f.Branch, f.BranchName
+	}
+	return at
+}
+
 // monthEnd is the figures at the end of a month, or of today in the running month. A close stores it.
 type monthEnd struct {
-	Day     string   `json:"day"`
-	Figures []figure `json:"figures"`
+	Day     string       `json:"day"`
+	Figures []figure     `json:"figures"`
+	Sellers []sellerLine `json:"sellers,omitempty"`
 }
 
 // total adds up one figure. e may be nil.
@@ -72,27 +86,29 @@ func (s *service) computeEnd(ctx context.Context, day string) (*monthEnd, error)
 	if err != nil {
 		return nil, err
 	}
-	e := &monthEnd{Day: day}
-	e.Figures, err = store.Read(ctx, s.Reports, "books.netted", func(ctx context.Context, tx store.Tx) ([]figure, error) {
-		return db.Rows[figure](ctx, tx, "sum customers' accounts", `SELECT account AS name, currency, region,
-			sum(debit - credit)::TEXT AS amount FROM book_totals WHERE account = ANY($1::TEXT[]) AND day <= $2 GROUP BY 1, 2, 3`,
-			nettedAccounts(), day)
-	})
-	if err != nil {
-		return nil, err
-	}
+	var figures []figure
 	for _, r := range rows {
 		for name, text := range r.Amounts {
-			f := figure{place: place{r.Currency, r.Region, r.Branch, r.BranchName}, Name: name}
+			f := figure{place: place{r.Currency, r.Region, r.Branch, r.BranchName, r.Entity}, Name: name}
 			if err := f.Amount.UnmarshalText([]byte(text)); err != nil {
 				return nil, err
 			}
 			if f.Amount.sign() != 0 {
-				e.Figures = append(e.Figures, f)
+				figures = append(figures, f)
 			}
 		}
 	}
-	return e, nil
+	return store.Read(ctx, s.Reports, "books.netted", func(ctx context.Context, tx store.Tx) (*monthEnd, error) {
+		netted, err := db.Rows[figure](ctx, tx, "sum customers' accounts", `SELECT account AS name, currency, region,
+			sum(debit - credit)::TEXT AS amount FROM book_totals WHERE account = ANY($1::TEXT[]) AND day <= $2 GROUP BY 1, 2, 3`,
+			nettedAccounts(), day)
+		if err != nil {
+			return nil, err
+		}
+		e := &monthEnd{Day: day, Figures: append(netted, figures...)}
+		e.Sellers, err = s.sellerLines(ctx, tx, e)
+		return e, err
+	})
 }
 
 // entryKey names a line of a month-end entry.
@@ -106,14 +122,21 @@ type entries map[entryKey]sum
 
 // post adds the entries that bring the ledger to a month end's figures, or takes them back. e may be nil.
 func (lines entries) post(e *monthEnd, day string, back bool) {
-	for i := 0; e != nil && i < len(e.Figures); i++ {
-		f := e.Figures[i]
+	if e == nil {
+		return
+	}
+	for _, l := range e.Sellers {
+		if back {
+			l.Amount = l.Amount.negated()
+		}
+		k := entryKey{l.place, day, l.Kind, l.Account}
+		lines[k] = lines[k].plus(l.Amount)
+	}
+	for _, f := range e.Figures {
 		if back {
 			f.Amount = f.Amount.negated()
 		}
-		if f.Name != monthend.Deferred {
-			f.Branch, f.BranchName = "", ""
-		}
+		f.place = f.bookedAt()
 		move := func(kind, debit, credit string) {
 			to, from := entryKey{f.place, day, kind, debit}, entryKey{f.place, day, kind, credit}
 			lines[to], lines[from] = lines[to].plus(f.Amount), lines[from].minus(f.Amount)
@@ -181,6 +204,19 @@ func (m monthEnds) entries(through string) entries {
 	return lines
 }
 
+// ends returns the month ends that the closes have stored.
+func (p closedPeriods) ends() (m monthEnds) {
+	for _, c := range p {
+		if c.Frozen.Opening != nil {
+			m.list, m.opening = append(m.list, c.Frozen.Opening), c.Frozen.Opening
+		}
+		if c.Frozen.End != nil {
+			m.list = append(m.list, c.Frozen.End)
+		}
+	}
+	return m
+}
+
 // monthEnds reads those of the closed months, and computes those of the open months in and just before a period.
 func (s *service) monthEnds(ctx context.Context, dates DateRange, wait time.Duration) (m monthEnds, _ error) {
 	var closed closedPeriods
@@ -196,14 +232,7 @@ func (s *service) monthEnds(ctx context.Context, dates DateRange, wait time.Dura
 	if err != nil || s.figures == nil {
 		return m, err
 	}
-	for _, p := range closed {
-		if p.Frozen.Opening != nil {
-			m.list, m.opening = append(m.list, p.Frozen.Opening), p.Frozen.Opening
-		}
-		if p.Frozen.End != nil {
-			m.list = append(m.list, p.Frozen.End)
-		}
-	}
+	m = closed.ends()
 	var days []string
 	opens := len(closed) > 0 && len(m.list) == 0 && monthOf(dates.Through) > closed.last()
 	if opens {

@@ -2,11 +2,13 @@ package books
 
 import (
 	"context"
+	"fmt"
 	"sync"
 	"time"
 
 	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
+	"meridian/central/office/entities"
 	"meridian/central/office/projection"
 	"meridian/central/store"
 )
@@ -65,11 +67,17 @@ func (s *service) openEnds(ctx context.Context, days []string, wait time.Duratio
 	return out, nil
 }
 
-// turnover changes with everything that is booked up to a day.
+// turnover changes with everything that is booked up to a day, and when a region gets another legal entity.
 func (s *service) turnover(ctx context.Context, day string) (string, error) {
 	return store.Read(ctx, s.Reports, "books.turnover", func(ctx context.Context, tx store.Tx) (string, error) {
-		return db.Value[string](ctx, tx, "sum the turnover",
+		directory, err := entities.All(ctx, tx)
+		if err != nil {
+			return "", err
+		}
+		regions := db.Column(directory, func(e entities.Entity) []string { return e.Regions })
+		debits, err := db.Value[string](ctx, tx, "sum the turnover",
 			`SELECT coalesce(sum(debit), 0)::TEXT FROM book_totals WHERE day <= $1`, day)
+		return fmt.Sprint(debits, regions), err
 	})
 }
 

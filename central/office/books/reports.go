@@ -108,7 +108,7 @@ type BranchRow struct {
 // month-end entries, other income counts as charged.
 func branchColumns(t total, withMonthEnd bool) (c columns) {
 	switch cash := t.Account == journal.Cash || t.Account == rolledUp(journal.RegionCash) || isChannelAccount(t.Account); {
-	case cash && (t.Kind == "payout" || t.Kind == payoutKind):
+	case cash && (t.Kind == "payout" || t.Kind == payoutKind || t.Kind == sellerPayoutKind):
 		return columns{5: t.balance().negated()}
 	case cash:
 		return columns{4: t.balance()}
@@ -150,7 +150,8 @@ func (s *service) branches(ctx context.Context, _ *api.Call, in entityQuery) (Re
 			continue
 		}
 		for _, f := range e.Figures {
-			k, c := [3]string{f.Currency, v.entityOf(monthOf(e.Day), f.Region), f.Region}, columns{f.Amount, f.Amount}
+			entity := cmp.Or(f.Entity, v.entityOf(monthOf(e.Day), f.Region))
+			k, c := [3]string{f.Currency, entity, f.Region}, columns{f.Amount, f.Amount}
 			if f.Name == monthend.TaxOnTop && (in.Entity == "" || in.Entity == k[1]) {
 				rows[k], totals[f.Currency] = rows[k].plus(c), totals[f.Currency].plus(c)
 			}

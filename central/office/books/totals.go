@@ -48,13 +48,13 @@ func readView(ctx context.Context, tx store.Tx, from, through, entity string, en
 		sum(debit)::TEXT AS debit, sum(credit)::TEXT AS credit FROM book_totals WHERE day <= $2 GROUP BY 1, 2, 3, 4, 5, 6, 7`, from, through)
 	for k, amount := range ends.entries(through) {
 		t := total{Account: k.account, Currency: k.Currency, Region: k.Region, Kind: k.kind, Month: monthOf(k.day),
-			Before: k.day < from, Branch: k.Branch, BranchName: k.BranchName}
+			Before: k.day < from, Branch: k.Branch, BranchName: k.BranchName, Entity: k.Entity}
 		t.Debit, t.Credit = amount.sides()
 		v.totals = append(v.totals, t)
 	}
 	for i := range v.totals {
 		t := &v.totals[i]
-		t.Entity = v.entityOf(t.Month, t.Region)
+		t.Entity = cmp.Or(t.Entity, v.entityOf(t.Month, t.Region))
 	}
 	v.ends = ends
 	v.totals = slices.DeleteFunc(v.totals, func(t total) bool { return entity != "" && t.Entity != entity })

@@ -148,7 +148,7 @@ func (w *workbookWriter) addDeferred(ctx context.Context) error {
 	w.sheet(ctx, "Deferred revenue", "Legal entity", "Region", web.Mark("Branch"), "Currency", "Amount")
 	for _, f := range frozen.End.Figures {
 		if f.Name == monthend.Deferred {
-			entity := entityName(directory, cmp.Or(frozen.Entities[f.Region], entities.DefaultID))
+			entity := entityName(directory, cmp.Or(f.Entity, frozen.Entities[f.Region], entities.DefaultID))
 			w.row(entity, f.Region, f.BranchName, f.Currency, f.Amount.text(f.Currency))
 		}
 	}

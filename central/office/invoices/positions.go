@@ -31,7 +31,7 @@ func (e DayEnd) Positions() string {
 	issued := ` JOIN invoices AS v ON v.id = l.invoice AND v.state <> 'draft' AND v.kind <> 'pro_forma'
 		AND v.issue_date <= ` + e.Day
 	before := `at_us < ` + e.Micros
-	later := ` FROM invoice_allocations AS l` + issued + ` WHERE ` + allocatedAfter(e.Day, e.Instant)
+	later := ` FROM invoice_allocations AS l` + issued + ` WHERE ` + valuedate.AllocatedAfter(e.Day, e.Instant)
 	rows := []string{
 		`SELECT l.account, '' AS unit, l.open,
 			l.carry + CASE WHEN l.` + DocumentSQL + ` THEN least(l.total, 0) ELSE 0 - l.total END AS other

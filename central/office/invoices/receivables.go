@@ -18,7 +18,7 @@ import (
 func ReceivablesSQL(day, end, unit string) string {
 	const columns = `v.entity, v.region, v.currency, v.account, v.customer, v.due_date`
 	counts := `v.state <> 'draft' AND v.kind NOT IN ('credit_note', 'pro_forma') AND v.issue_date <= ` + day
-	later := ` FROM invoice_allocations AS l JOIN invoices AS v ON v.id = l.invoice WHERE ` + allocatedAfter(day, end) +
+	later := ` FROM invoice_allocations AS l JOIN invoices AS v ON v.id = l.invoice WHERE ` + valuedate.AllocatedAfter(day, end) +
 		` AND ` + counts
 	return `(SELECT ` + columns + `, v.open::DECIMAL AS amount FROM invoices AS v
 			LEFT JOIN (SELECT DISTINCT l.invoice` + later + `) AS since ON since.invoice = v.id
@@ -27,13 +27,6 @@ func ReceivablesSQL(day, end, unit string) string {
 			SELECT ` + columns + `, (` + unit + `)::DECIMAL AS unit, sum(l.amount) + (SELECT sum(n.open)
 			FROM invoice_shares AS n WHERE n.invoice = v.id) AS amount` + later + `
 			GROUP BY v.id, ` + columns + `) AS v WHERE amount >= unit)`
-}
-
-// allocatedAfter is the condition that the allocation l to the item v counts only after a day. The allocations that came
-// with a payment or its reversal count from that value date.
-func allocatedAfter(day, end string) string {
-	return `l.at >= ` + end + ` AND l.at > v.created_at AND NOT EXISTS (SELECT 1 FROM ` + valuedate.Rows + ` AS vd
-		WHERE vd.payment = l.source AND vd.at >= l.at AND vd.booked <= ` + day + `)`
 }
 
 // Lateness is what was open of an item at an instant, and how much of that had in fact been paid.

@@ -7,6 +7,7 @@ import (
 
 	"meridian/central/internal/corerows"
 	"meridian/central/office/db"
+	"meridian/central/office/entities"
 	"meridian/central/office/internal/monthend"
 	"meridian/central/office/internal/reports/deferral"
 	"meridian/central/office/invoices"
@@ -91,7 +92,7 @@ func (c catalog) zones() parameter {
 }
 
 // monthEndPlans lists the statements of MonthEnd.
-func monthEndPlans(day time.Time) []plan {
+func monthEndPlans(day time.Time, bySeller bool) []plan {
 	month := period{monthOf(day), day.AddDate(0, 0, 1)}
 	balances := balancesReport()
 	balances.facts = balances.facts[:1]
@@ -108,14 +109,23 @@ func monthEndPlans(day time.Time) []plan {
 		}
 	}
 	cards := cardRevenue().with(columns{"booked": `x.gross - x.tax`, "charged": `x.gross - x.tax`})
+	deferred := deferredReport()
+	byRegion := []string{"region", "branch", "currency"}
+	keys := byRegion
+	if bySeller {
+		keys = append([]string{sellerKey}, byRegion...)
+		balances.facts = balancesBySeller(balances.facts[0])
+		deferred.facts = chargesBySeller(deferred.facts)
+		income = chargesBySeller(income)
+	}
 	return []plan{
-		{period: month, definition: balances},
-		{period: month, definition: deferredReport()},
-		{period: month, definition: definition{facts: append(income, cards, documents), measures: []measure{
+		{period: month, keys: keys, definition: balances},
+		{period: month, keys: keys, definition: deferred},
+		{period: month, keys: keys, definition: definition{facts: append(income, cards, documents), measures: []measure{
 			total(monthend.Revenue, "", moneyKind), total(monthend.Invoiced, "", moneyKind),
 			total(monthend.MayRound, "", moneyKind), sumOf(monthend.TaxInPrices, "", moneyKind, `booked - revenue`),
 			sumOf(monthend.TaxOnTop, "", moneyKind, `charged - booked`)}}},
-		{period: period{time.Unix(0, 0).UTC(), month.end}, definition: definition{facts: revenueFacts(),
+		{period: period{time.Unix(0, 0).UTC(), month.end}, keys: byRegion, definition: definition{facts: revenueFacts(),
 			measures: []measure{sumOf(monthend.TaxSoFar, "", moneyKind, `booked - revenue`)}}},
 	}
 }
@@ -131,8 +141,12 @@ func (s *Service) MonthEnd(ctx context.Context, day time.Time) (out []monthend.F
 		if _, err := db.Exec(ctx, tx, "lengthen the timeout", `SET LOCAL statement_timeout = '2h'`); err != nil {
 			return err
 		}
-		for _, p := range monthEndPlans(day) {
-			p.keys, p.sort, p.limit = []string{"region", "branch", "currency"}, "region", maxRows
+		sellers, err := entities.All(ctx, tx)
+		if err != nil {
+			return err
+		}
+		for _, p := range monthEndPlans(day, len(sellers) > 1) {
+			p.sort, p.limit = "region", maxRows
 			items, _, err := s.readOnce(ctx, tx, p, c, nil)
 			if err != nil {
 				return err
@@ -142,6 +156,7 @@ func (s *Service) MonthEnd(ctx context.Context, day time.Time) (out []monthend.F
 			}
 			for _, r := range items {
 				f := monthend.Figures{Region: r["region"], Branch: r["branch"], Currency: r["currency"], Amounts: row{}}
+				f.Entity = r[sellerKey]
 				if f.Branch != "" {
 					f.BranchName = r["branch"+nameSuffix]
 				}

@@ -44,7 +44,7 @@ type taxBasis struct {
 // row's invoice line, or else the one that an invoice would use. The part of a refund that was debited again has none, as
 // the debit has none. OFFSET 0 makes the database compute it once for a row.
 func withTaxRate(b taxBasis) string {
-	return ` LEFT JOIN ` + billing.AccountTaxes + ` AS tp ON tp.account = x.account
+	return withProfile + `
 		LEFT JOIN unnest(@tax_entities, @tax_codes, @tax_since, @tax_until, @tax_rates) AS tr (entity, code, since, upto, rate)
 			ON tr.entity = coalesce(nullif(tp.entity, ''), @tax_sellers ->> ` + b.home + `, '` + entities.DefaultID + `')
 			AND tr.code = ` + b.code + ` AND ` + b.day + ` >= tr.since AND ` + b.day + ` < tr.upto

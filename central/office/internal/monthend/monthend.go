@@ -11,6 +11,7 @@ import (
 // Figures are one branch's amounts in a region and currency, as exact decimals by name.
 type Figures struct {
 	Region, Branch, BranchName, Currency string
+	Entity                               string // the seller; empty for the legal entity of the region
 	Amounts                              map[string]string
 }
 

@@ -58,3 +58,10 @@ func Record(ctx context.Context, tx store.Tx, env *feature.Env, dates ...Date) (
 // ReviewJob is the job with which collections checks an account's late fees after something was entered late. Its
 // argument is the account's id.
 const ReviewJob = "collections.late-fees"
+
+// AllocatedAfter is the condition that the allocation l to the item v counts only after a day. The allocations that came
+// with a payment or its reversal count from that value date.
+func AllocatedAfter(day, end string) string {
+	return `l.at >= ` + end + ` AND l.at > v.created_at AND NOT EXISTS (SELECT 1 FROM ` + Rows + ` AS vd
+		WHERE vd.payment = l.source AND vd.at >= l.at AND vd.booked <= ` + day + `)`
+}

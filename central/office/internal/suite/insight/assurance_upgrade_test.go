@@ -25,6 +25,16 @@ func TestAssuranceListsImposedTermsAndWrongEntities(t *testing.T) {
 	w.alter(`UPDATE book_lines SET region = ''
 		WHERE source IN (SELECT source FROM book_lines WHERE owner IN ('moved', 'other'))`)
 
+	// The journal stays listed, and a month-end entry moves its amount.
+	var entry struct {
+		Items []struct{ Region, Debit, Credit string }
+	}
+	w.Await("the month end is computed", func() bool {
+		w.Get("/v1/books/journal?from=2020-01-01&through=2999-01-01&kind=month_end_entities&account=asset/cash", &entry)
+		return len(entry.Items) > 0
+	})
+	w.Equal("the cash that is moved", fmt.Sprint(entry.Items), "[{ 0.00 12.00} {north 12.00 0.00}]")
+
 	for number, name := range []string{"moved", "signed"} {
 		w.alter(`INSERT INTO sales_orders (id, number, version, process, steps, state, step, owner, assignee, customer, account,
 				subscription, region, lead, offering, created_at, due_at, activated_at, term_ends_at)
