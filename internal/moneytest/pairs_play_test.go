@@ -106,6 +106,7 @@ func (t *pairTable) play() {
 		}
 	}
 	t.each((*pair).comparePaidDays)
+	t.compareWithTimelines()
 	t.eachLine((*pairLine).leave)
 	t.finishStep()
 	t.each((*pair).compareMoney)
