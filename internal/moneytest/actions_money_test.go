@@ -142,8 +142,13 @@ func dispute(t *turn) string {
 	var ticket struct{ ID string }
 	sum := t.upTo(min(d.lines[0].left, d.creditable()))
 	t.post("/v1/tickets/disputes", object{"invoice": d.id, "line": 1, "amount": sum, "text": "too much"}, &ticket)
-	t.post("/v1/tickets/"+ticket.ID+"/dispute/credit", object{}, nil)
-	t.creditNote(d, map[*charge]amount{d.lines[0]: sum})
+	parts := map[*charge]amount{d.lines[0]: sum}
+	if !t.try("/v1/tickets/"+ticket.ID+"/dispute/credit", object{}, nil) {
+		t.same("a refused dispute reaches value that was carried away", t.reachesCarried(parts), true)
+		t.post("/v1/tickets/"+ticket.ID+"/dispute/withdraw", object{}, nil)
+		return fmt.Sprintf("dispute %s of line 1 of %s in vain", sum, d)
+	}
+	t.creditNote(d, parts)
 	return fmt.Sprintf("dispute and credit %s of line 1 of %s", sum, d)
 }
 
@@ -152,6 +157,13 @@ func dispute(t *turn) string {
 func breachSLA(t *turn) string {
 	var ticket struct{ ID string }
 	sum := t.upTo(slaPenalty * t.coin)
+	for _, d := range t.debts {
+		for _, c := range slices.Concat(d.feeLinesFor(t.today)...) {
+			if t.reachesCarried(map[*charge]amount{c: sum}) { // the model does not follow which days that value pays
+				return ""
+			}
+		}
+	}
 	t.post(t.path("sla-policy"), object{"policy": t.world.slaPolicies[t.code]}, nil)
 	t.post("/v1/tickets", object{"customer": t.id, "account": t.id, "subject": "no service", "text": "since the morning"}, &ticket)
 	t.then = func() {

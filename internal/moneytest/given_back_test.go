@@ -15,11 +15,18 @@ func TestNoDayIsGivenBackOrChargedTwice(t *testing.T) {
 	w := givenBackCases{outageCases{newOutageWorld(t), map[string]*customer{}}}
 	w.sell()
 	endWithSurplus := w.oweTwoInvoices()
+	w.creditFees()
+	w.importTwo()
 	w.moveTo(april(12, 9, 0))
 	w.pauseAndChange()
+	w.carryCreditedFees()
+	w.creditCarriedFee()
 	w.moveTo(april(16, 9, 0))
 	w.backdatedEnds()
 	endWithSurplus()
+	w.laterCharges()
+	w.refundCreditedFee()
+	w.importedDays()
 	w.waitingCredits()
 	w.carriedValue()
 	w.handovers()
@@ -39,12 +46,15 @@ func (w givenBackCases) sell() {
 		w.post("/v1/offerings", outagePlan(id, fee))
 	}
 	w.post("/v1/offerings", outagePlan("extra", monthlyFee)+"requires: [daily]\n")
+	w.post("/v1/offerings", outagePlan("fitted", strings.Replace(refundable, "36", "72", 1))+
+		"one_time: [{name: set-up, price: 49.00, tax: STD}]\n")
 	w.post("/v1/collections/calendar", object{"weekend": []string{}, "holidays": []string{}, "from_hour": 0, "until_hour": 24})
 	w.post("/v1/collections/policies", object{"class": "standard", "active": true, "minimum": "0",
 		"steps": []object{{"days": 2, "action": "late_fee", "fee": "5.00"}}})
 	for plan, ids := range map[string]string{
-		"unused": "outage paused late waiting", "arrears": "accruing", "mixed": "mixed",
-		"home": "kept holiday run-on carried credited forgiven", "": "next prepaid",
+		"unused": "outage paused late waiting billed leaver", "arrears": "accruing", "mixed": "mixed",
+		"home": "kept holiday run-on carried credited forgiven fitted ordered scheduled moved disputed",
+		"":     "next prepaid plain",
 	} {
 		for id := range strings.FieldsSeq(ids) {
 			c := &customer{client: w.client(), site: w.sandbox, t: w.t, id: id}
@@ -58,11 +68,12 @@ func (w givenBackCases) sell() {
 	}
 	w.post("/v1/accounts/next/credit-limit", object{"amount": "1000"})
 	w.post("/v1/accounts/late/billing-profile", object{"term_days": 1})
-	c := w.of["prepaid"]
-	c.pay("27.20", "") // one day of the plan, and the add-on's month
-	for _, sale := range [][2]string{{"prepaid", "daily"}, {"extra", "extra"}} {
-		c.do("/v1/subscriptions", object{"id": sale[0], "account": c.id, "home": mainRegion, "login": sale[0],
-			"password": "secret", "offering": sale[1]}, nil)
+	for _, c := range []*customer{w.of["prepaid"], w.of["plain"]} {
+		c.pay("27.20", "") // one day of the plan, and the add-on's month
+		for _, sale := range [][2]string{{c.id, "daily"}, {c.id + "-extra", "extra"}} {
+			c.do("/v1/subscriptions", object{"id": sale[0], "account": c.id, "home": mainRegion, "login": sale[0],
+				"password": "secret", "offering": sale[1]}, nil)
+		}
 	}
 	for id := range strings.FieldsSeq("outage late carried credited forgiven") {
 		w.of[id].bill()
@@ -172,7 +183,7 @@ func (w givenBackCases) newHolders() {
 	c := w.of["next"]
 	c.want("both holders", []amount{c.balance("run-on"), c.balance(c.id)}, "[-25.20 0.00]")
 	c.lose(april(17, 0, 0), april(18, 0, 0))
-	c.want("goodwill for an inherited day", []amount{c.balance(c.id), c.payable(c.id)}, "[0.60 0.00]")
+	c.want("goodwill at the previous holder's price", []amount{c.balance(c.id), c.payable(c.id)}, "[1.20 0.00]")
 }
 
 // lapsedPlan ends a plan that has lived on its add-on's refund. The end charges 18.00 of that again.
@@ -180,4 +191,8 @@ func (w givenBackCases) lapsedPlan() {
 	c := w.of["prepaid"]
 	c.want("the refund of 24.00, less six days", c.balance(c.id), "12.00")
 	c.leaveOwing("now", "0.00")
+
+	c = w.of["plain"]
+	c.do("/v1/orders", object{"subscription": c.id, "action": "terminate"}, nil)
+	c.want("the same by a plain order", []any{c.credited(), c.balance(c.id)}, "[[6.00] 0.00]")
 }

@@ -14,6 +14,7 @@ import (
 // lineCredit is an amount to give back of an invoice's line, with the dates that it is for.
 type lineCredit struct {
 	amount      money.Amount
+	whole       money.Amount // that would credit all of the line; 0 stands for the line's exact amount
 	first, last time.Time
 }
 

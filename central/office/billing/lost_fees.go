@@ -10,7 +10,6 @@ import (
 	"meridian/central/accounts"
 	"meridian/central/office/care"
 	"meridian/central/office/db"
-	"meridian/central/office/internal/losttime"
 	"meridian/central/office/internal/timeline"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
@@ -18,9 +17,6 @@ import (
 	"meridian/internal/tariff"
 	"meridian/internal/uptime"
 )
-
-// paidElsewhere stands for the invoice of days that another billing system or holder has paid.
-const paidElsewhere = "paid-elsewhere"
 
 // lostFee is the part of an invoice line that pays for time in which its service was down.
 type lostFee struct {
@@ -35,9 +31,9 @@ type lostFee struct {
 	setOff, credit money.Amount      // what SLA credits have given already, and what remains
 }
 
-// lostFees lists the fees for a credit's time, with tax.
-func (s *Service) lostFees(ctx context.Context, tx store.Tx, c *losttime.Credit) (fees []*lostFee, _ error) {
-	sub, err := s.env.Core.Accounts.Subscription(ctx, tx, "subscription", c.Subscription)
+// lostFees lists a service's fees for some time, with tax.
+func (s *Service) lostFees(ctx context.Context, tx store.Tx, subscription string, lost uptime.Spans) (fees []*lostFee, _ error) {
+	sub, err := s.env.Core.Accounts.Subscription(ctx, tx, "subscription", subscription)
 	if err != nil {
 		return nil, err
 	}
@@ -46,9 +42,51 @@ func (s *Service) lostFees(ctx context.Context, tx store.Tx, c *losttime.Credit)
 		return nil, err
 	}
 	for _, p := range periods {
-		fees = append(fees, lostFeesOf(p, c.Lost)...)
+		fees = append(fees, lostFeesOf(p, lost)...)
 	}
-	return fees, s.addTax(ctx, tx, c.Account, fees)
+	if err := s.addTax(ctx, tx, sub.Account, fees); err != nil {
+		return nil, err
+	}
+	return fees, s.priceInherited(ctx, tx, subscription, fees)
+}
+
+// priceInherited gives inherited time the worth that the previous holder has paid for it. Time for which that holder has
+// no fee keeps the list price.
+func (s *Service) priceInherited(ctx context.Context, tx store.Tx, subscription string, fees []*lostFee) error {
+	fees = slices.DeleteFunc(slices.Clone(fees), func(f *lostFee) bool { return f.period.Origin != timeline.Inherited })
+	if len(fees) == 0 {
+		return nil
+	}
+	previous, err := timeline.HandedOverFrom(ctx, tx, subscription)
+	if previous == "" {
+		return err
+	}
+	paid, err := s.lostFees(ctx, tx, previous, lostTimeOf(fees))
+	if err != nil {
+		return err
+	}
+	var worth money.Amount
+	for _, f := range paid {
+		worth += f.worth
+	}
+	listed := make([]money.Amount, len(fees))
+	for i, f := range fees {
+		unpaid := f.lost.Without(lostTimeOf(paid)...).Seconds()
+		listed[i] = timeline.Apportion(f.worth, []money.Amount{money.Amount(f.lost.Seconds() - unpaid), money.Amount(unpaid)})[0]
+	}
+	for i, part := range timeline.Apportion(worth, listed) {
+		f := fees[i]
+		f.worth += part - listed[i]
+		f.left = max(f.left, f.worth)
+	}
+	return nil
+}
+
+func lostTimeOf(fees []*lostFee) (lost uptime.Spans) {
+	for _, f := range fees {
+		lost = uptime.Union(slices.Concat(lost, f.lost)...)
+	}
+	return lost
 }
 
 // runningPeriods returns a service's periods, with those in arrears that have begun and are not charged yet.
@@ -88,7 +126,7 @@ func lostFeesOf(p *timeline.Period, lost uptime.Spans) (fees []*lostFee) {
 // lineOn returns the line that has a part of a period on a day. A change of the tax rate divides a fee in arrears.
 func lineOn(p *timeline.Period, part string, day time.Time) (found timeline.PeriodLine) {
 	if p.Origin != timeline.Charged {
-		return timeline.PeriodLine{Part: part, Invoice: paidElsewhere}
+		return timeline.PeriodLine{Part: part, Invoice: timeline.PaidElsewhere}
 	}
 	for _, l := range p.Lines {
 		if l.Part == part && (found.Part == "" || !l.First.After(day)) {
@@ -100,7 +138,7 @@ func lineOn(p *timeline.Period, part string, day time.Time) (found timeline.Peri
 
 // addTax loads the fees' invoices, and adds the tax to net prices.
 func (s *Service) addTax(ctx context.Context, tx store.Tx, account string, fees []*lostFee) (err error) {
-	documents := map[string]*invoices.Invoice{"": nil, paidElsewhere: nil}
+	documents := map[string]*invoices.Invoice{"": nil, timeline.PaidElsewhere: nil}
 	for _, f := range fees {
 		id := f.line.Invoice
 		if _, loaded := documents[id]; !loaded {

@@ -11,17 +11,17 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/entities"
 	"meridian/central/office/internal/losttime"
+	"meridian/central/office/internal/timeline"
 	"meridian/central/office/invoices"
 	"meridian/central/office/postpaid"
 	"meridian/central/store"
 	"meridian/internal/money"
-	"meridian/internal/uptime"
 	"meridian/internal/web"
 )
 
 // shareCredit divides a credit among its fees, and returns those that are not done. None gets more than is left of it.
 func (s *Service) shareCredit(ctx context.Context, tx store.Tx, c *losttime.Credit) ([]*lostFee, error) {
-	fees, err := s.lostFees(ctx, tx, c)
+	fees, err := s.lostFees(ctx, tx, c.Subscription, c.Lost)
 	if err != nil {
 		return nil, err
 	}
@@ -137,7 +137,7 @@ func (s *Service) issueCredit(ctx context.Context, tx store.Tx, c *losttime.Cred
 			continue
 		}
 		c.Invoices = append(c.Invoices, f.line.Invoice)
-		if f.line.Invoice == paidElsewhere {
+		if f.line.Invoice == timeline.PaidElsewhere {
 			err = s.giveGoodwill(ctx, tx, c, fees)
 		} else {
 			err = s.issueOutageNote(ctx, tx, f.document, fees)
@@ -174,7 +174,7 @@ func (s *Service) giveGoodwill(ctx context.Context, tx store.Tx, c *losttime.Cre
 		return err
 	}
 	for _, f := range fees {
-		if f.line.Invoice != paidElsewhere || f.credit <= 0 {
+		if f.line.Invoice != timeline.PaidElsewhere || f.credit <= 0 {
 			continue
 		}
 		credit := postpaid.Unbilled{ID: s.env.NewID(), Account: c.Account, Amount: -f.credit}
@@ -188,10 +188,7 @@ func (s *Service) giveGoodwill(ctx context.Context, tx store.Tx, c *losttime.Cre
 }
 
 func outageReason(ctx context.Context, fees []*lostFee) string {
-	var lost uptime.Spans
-	for _, f := range fees {
-		lost = uptime.Union(slices.Concat(lost, f.lost)...)
-	}
+	lost := lostTimeOf(fees)
 	first, _ := fees[0].period.Dates(lost.Hull())
 	length := web.Duration(ctx, time.Duration(lost.Seconds())*time.Second)
 	return web.Plain(web.T(ctx, "Outage on {date}. Time without service: {duration}", web.Date(ctx, first), length))

@@ -1,11 +1,14 @@
 package billing
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
 	"time"
 
+	"meridian/central/accounts"
+	"meridian/central/office/internal/invoices/charged"
 	"meridian/central/office/internal/timeline"
 	"meridian/central/office/internal/valuedate"
 	"meridian/central/office/invoices"
@@ -45,13 +48,47 @@ func pastCredits(overcharges []timeline.Overcharge) map[string]lineCredits {
 	return out
 }
 
+// difference is what a service stands charged beyond an end at an earlier instant.
+type difference struct {
+	fees   []timeline.Overcharge
+	extras []charged.Extra
+}
+
+func differenceTo(
+	ctx context.Context, tx store.Tx, sub *accounts.Subscription, periods []*timeline.Period, at time.Time,
+) (difference, error) {
+	fees, surplus, err := timeline.Overcharges(periods, at)
+	if err != nil {
+		return difference{}, err
+	}
+	extras, err := invoices.ExtrasAfter(ctx, tx, sub, periods, at)
+	for i := range extras {
+		setOff := min(extras[i].Amount, surplus)
+		extras[i].Amount -= setOff
+		surplus -= setOff
+	}
+	return difference{fees, slices.DeleteFunc(extras, func(x charged.Extra) bool { return x.Amount == 0 })}, err
+}
+
+// credits is pastCredits with the extras, which are credited for all the days of their lines.
+func (d difference) credits() map[string]lineCredits {
+	out := pastCredits(d.fees)
+	for _, x := range d.extras {
+		if out[x.Invoice] == nil {
+			out[x.Invoice] = lineCredits{}
+		}
+		out[x.Invoice][x.Line] = &lineCredit{amount: x.Amount, whole: x.Whole}
+	}
+	return out
+}
+
 // withTax returns the credit of a line with the line's tax.
 func (all lineCredits) withTax(v *invoices.Invoice, n int) money.Amount {
 	c, l := all[n], &v.Lines[n-1]
 	if c == nil || l.Amount <= 0 {
 		return 0
 	}
-	return invoices.Spread(l.Net+l.Tax, []money.Amount{c.amount, l.Exact - c.amount}, v.Currency.MinorUnit())[0]
+	return invoices.Spread(l.Net+l.Tax, []money.Amount{c.amount, cmp.Or(c.whole, l.Exact) - c.amount}, v.Currency.MinorUnit())[0]
 }
 
 // limit adds the tax to an invoice's credits, and leaves no more than is left of each line. refunds are those that
@@ -74,7 +111,7 @@ func (all lineCredits) limit(ctx context.Context, tx store.Tx, v *invoices.Invoi
 		c, l := all[n], &v.Lines[n-1]
 		c.amount, most = amount, most-amount
 		c.first = earlier(later(c.first, l.From), l.To)
-		c.last = later(earlier(c.last, l.To), c.first)
+		c.last = later(earlier(cmp.Or(c.last, l.To), l.To), c.first)
 	}
 	return nil
 }
@@ -111,38 +148,51 @@ func (s *Service) CreditPastDays(
 	if _, err := s.refund(ctx, tx, []string{account}); err != nil {
 		return err
 	}
-	reason := func(ctx context.Context, p *timeline.Period) string {
-		return web.T(ctx, "The last day of service was {date}.", web.Date(ctx, p.Date(at)))
-	}
 	for _, id := range subscriptions {
-		find := func() ([]timeline.Overcharge, error) {
-			periods, err := s.periodsOf(ctx, tx, id)
-			if err != nil {
-				return nil, err
-			}
-			if err := s.netPendingCredits(ctx, tx, account, periods); err != nil {
-				return nil, err
-			}
-			return timeline.Overcharges(periods, at)
-		}
-		if err := s.creditOvercharges(ctx, tx, account, find, reason); err != nil {
+		if err := s.creditDifference(ctx, tx, id, at); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
+func (s *Service) creditDifference(ctx context.Context, tx store.Tx, subscription string, at time.Time) error {
+	sub, err := s.env.Core.Accounts.Subscription(ctx, tx, "subscription", subscription)
+	if err != nil {
+		return err
+	}
+	plans, err := s.loadOfferings(ctx, tx, []string{sub.Offering})
+	if err != nil {
+		return err
+	}
+	if plan := plans[sub.Offering]; plan != nil {
+		at = at.In(plan.zone)
+	}
+	find := func() (none difference, _ error) {
+		periods, err := s.periodsOf(ctx, tx, sub.ID)
+		if err != nil {
+			return none, err
+		}
+		if err := s.netCompensation(ctx, tx, sub.Account, periods); err != nil {
+			return none, err
+		}
+		return differenceTo(ctx, tx, &sub, periods, at)
+	}
+	return s.creditOvercharges(ctx, tx, sub.Account, find, func(ctx context.Context) string {
+		return web.T(ctx, "The last day of service was {date}.", web.Date(ctx, invoices.Day(at)))
+	})
+}
+
 // creditOvercharges issues a note for each invoice that has some. If one is on no invoice yet, it invoices the account
 // and finds them again. The late fees of those invoices are then reviewed.
 func (s *Service) creditOvercharges(
-	ctx context.Context, tx store.Tx, account string,
-	find func() ([]timeline.Overcharge, error), reason func(context.Context, *timeline.Period) string,
+	ctx context.Context, tx store.Tx, account string, find func() (difference, error), reason func(context.Context) string,
 ) error {
 	found, err := find()
 	if err != nil {
 		return err
 	}
-	if pastCredits(found)[""] != nil {
+	if found.credits()[""] != nil {
 		if err := s.InvoiceNow(ctx, tx, account); err != nil {
 			return err
 		}
@@ -150,11 +200,11 @@ func (s *Service) creditOvercharges(
 			return err
 		}
 	}
-	return s.eachPastCredit(ctx, tx, pastCredits(found), nil, func(v *invoices.Invoice, credits lineCredits) error {
+	return s.eachPastCredit(ctx, tx, found.credits(), nil, func(v *invoices.Invoice, credits lineCredits) error {
 		if _, err := s.env.Jobs.Enqueue(ctx, tx, jobs.Request{Kind: valuedate.ReviewJob, Args: v.Account}); err != nil {
 			return err
 		}
-		return s.issueForDays(ctx, tx, v, credits, web.Plain(reason(s.inLanguage(ctx, v.Language), found[0].Period)))
+		return s.issueForDays(ctx, tx, v, credits, web.Plain(reason(s.inLanguage(ctx, v.Language))))
 	})
 }
 

@@ -8,7 +8,7 @@ import (
 	"meridian/central/accounts"
 	"meridian/central/fault"
 	"meridian/central/office/care"
-	"meridian/central/office/internal/losttime"
+	"meridian/central/office/internal/invoices/charged"
 	"meridian/central/office/internal/timeline"
 	"meridian/central/office/invoices"
 	"meridian/central/store"
@@ -23,37 +23,60 @@ import (
 func (s *Service) PastDaysEffect(
 	ctx context.Context, tx store.Tx, sub *accounts.Subscription, at time.Time, closing []care.PreviewLine,
 ) (total money.Amount, _ error) {
-	total, _, err := s.PastDaysByInvoice(ctx, tx, sub, at, closing)
-	return total, err
+	credits, err := s.EndCredits(ctx, tx, sub, at, closing)
+	return credits.PastDays, err
 }
 
-// PastDaysByInvoice is PastDaysEffect. It also returns how much each invoice is reduced, with the end's refunds.
-func (s *Service) PastDaysByInvoice(
+// EndCredits returns all that the centre will credit a running service, whose end has these lines. at is zero unless the
+// end is backdated.
+func (s *Service) EndCredits(
 	ctx context.Context, tx store.Tx, sub *accounts.Subscription, at time.Time, closing []care.PreviewLine,
-) (total money.Amount, byInvoice map[string]money.Amount, _ error) {
-	if at.IsZero() {
-		return 0, nil, nil
-	}
+) (out charged.EndCredits, _ error) {
 	periods, err := s.periodsAfterEnd(ctx, tx, sub, closing)
 	if err != nil {
-		return 0, nil, err
+		return out, err
 	}
+	for _, p := range periods {
+		out.Outages += min(p.Pending(timeline.Credited), max(p.Value-p.Reduced(timeline.Refunded)-p.Reduced(timeline.Carried), 0))
+	}
+	spent, err := s.spentRefunds(ctx, tx, sub, s.env.Now(), periods)
+	if err != nil {
+		return out, err
+	}
+	for _, o := range spent {
+		out.Spent += o.Amount
+	}
+	if !at.IsZero() {
+		out.PastDays, out.ByInvoice, err = s.previewDifference(ctx, tx, sub, periods, at)
+	}
+	return out, err
+}
+
+// previewDifference returns the credit of a backdated end, and how much each invoice is reduced with the end's refunds.
+func (s *Service) previewDifference(
+	ctx context.Context, tx store.Tx, sub *accounts.Subscription, periods []*timeline.Period, at time.Time,
+) (total money.Amount, byInvoice map[string]money.Amount, _ error) {
 	if slices.ContainsFunc(periods, func(p *timeline.Period) bool { return p.Disputed && p.Until.After(at) }) {
 		return 0, nil, fault.New(fault.Conflict, "date", "", web.Mark("a fee for this time is invoiced, but the region's records lack it"),
 			web.Mark("terminate the service today, and issue a credit note for the past days"))
 	}
-	found, err := timeline.Overcharges(periods, at)
+	found, err := differenceTo(ctx, tx, sub, periods, at)
 	if err != nil {
 		return 0, nil, err
 	}
-	for _, o := range found {
+	for _, x := range found.extras {
+		if x.Invoice == "" {
+			total += x.Amount
+		}
+	}
+	for _, o := range found.fees {
 		if p := o.Period; pastCredits([]timeline.Overcharge{o})[""] != nil {
 			total += min(o.Amount, max(p.Paid-p.Reduced(timeline.Refunded)-p.Reduced(timeline.Credited), 0))
 		}
 	}
 	refunds := pastCredits(pendingRefunds(periods))
 	byInvoice = map[string]money.Amount{}
-	err = s.eachPastCredit(ctx, tx, pastCredits(found), refunds, func(v *invoices.Invoice, credits lineCredits) error {
+	err = s.eachPastCredit(ctx, tx, found.credits(), refunds, func(v *invoices.Invoice, credits lineCredits) error {
 		for _, c := range credits {
 			total += c.amount
 			byInvoice[v.ID] += c.amount
@@ -75,27 +98,8 @@ func pendingRefunds(periods []*timeline.Period) (refunds []timeline.Overcharge) 
 	return refunds
 }
 
-// PendingCreditsEffect returns the compensation for outages that the next invoice brings a running service, whose end has
-// these lines. It leaves out the tax on net prices.
-func (s *Service) PendingCreditsEffect(
-	ctx context.Context, tx store.Tx, sub *accounts.Subscription, closing []care.PreviewLine,
-) (total money.Amount, _ error) {
-	pending, err := losttime.Pending(ctx, tx, []string{sub.Account})
-	if err != nil {
-		return 0, err
-	}
-	if len(pending) == 0 {
-		return 0, nil
-	}
-	periods, err := s.periodsAfterEnd(ctx, tx, sub, closing)
-	for _, p := range periods {
-		total += min(p.Pending(timeline.Credited), p.Value-p.Reduced(timeline.Refunded)-p.Reduced(timeline.Carried))
-	}
-	return total, err
-}
-
 // periodsAfterEnd returns a running service's periods as an end with these lines will leave them. If that end is in a
-// later period, it returns those that have begun.
+// later period of a fee in arrears, it returns those that have begun.
 func (s *Service) periodsAfterEnd(
 	ctx context.Context, tx store.Tx, sub *accounts.Subscription, closing []care.PreviewLine,
 ) (periods []*timeline.Period, _ error) {
@@ -104,16 +108,18 @@ func (s *Service) periodsAfterEnd(
 		return nil, err
 	}
 	const skew = 60 // seconds between the region's clock and the centre's
-	charges := chargesOf(closing)
-	if slices.ContainsFunc(charges, func(c contract.Charge) bool { return c.Kind == contract.Fee && c.From > x.Now+skew }) {
+	plan, charges := x.Plan.At(x.Now), chargesOf(closing)
+	inArrears := slices.ContainsFunc(plan.Recurring, func(r tariff.Recurring) bool { return r.Due == tariff.Arrears })
+	ahead := slices.ContainsFunc(charges, func(c contract.Charge) bool { return c.Kind == contract.Fee && c.From > x.Now+skew })
+	if inArrears && ahead {
 		periods, err = timeline.PastAndAccrued(ctx, tx, s.env, sub.ID, &x)
 	} else {
-		periods, err = timeline.PastAfter(ctx, tx, s.env, sub.ID, x.Plan.At(x.Now), charges)
+		periods, err = timeline.PastAfter(ctx, tx, s.env, sub.ID, plan, charges)
 	}
 	if err != nil {
 		return nil, err
 	}
-	return periods, s.netPendingCredits(ctx, tx, sub.Account, periods)
+	return periods, s.netCompensation(ctx, tx, sub.Account, periods)
 }
 
 // chargesOf reads the amounts that care has written into a preview.
@@ -130,14 +136,20 @@ func chargesOf(lines []care.PreviewLine) []contract.Charge {
 	return charges
 }
 
-// netPendingCredits takes the tax off the pending credits of net prices, so that all amounts are at the ledger's prices.
-func (s *Service) netPendingCredits(ctx context.Context, tx store.Tx, account string, periods []*timeline.Period) error {
+// netCompensation takes the tax off the pending credits and the goodwill of net prices, so that all amounts are at the
+// ledger's prices.
+func (s *Service) netCompensation(ctx context.Context, tx store.Tx, account string, periods []*timeline.Period) error {
 	for _, p := range periods {
+		var taxed []*timeline.Reduction
 		for i := range p.Reductions {
-			r := &p.Reductions[i]
-			if !r.Pending || r.Kind != timeline.Credited {
-				continue
+			if r := &p.Reductions[i]; r.Pending && r.Kind == timeline.Credited {
+				taxed = append(taxed, r)
 			}
+		}
+		for i := range p.Goodwill {
+			taxed = append(taxed, &p.Goodwill[i])
+		}
+		for _, r := range taxed {
 			rate, err := s.rateToAdd(ctx, tx, account, p, p.Plan.Split(p.Component, 0, p.Value)[0].Name)
 			if err != nil {
 				return err

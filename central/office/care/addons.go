@@ -12,6 +12,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/care/status"
 	"meridian/central/office/internal/addons"
+	"meridian/central/office/internal/timeline"
 	"meridian/central/store"
 	"meridian/internal/addon"
 	"meridian/internal/feed"
@@ -23,6 +24,19 @@ import (
 type OrderPreview struct {
 	Preview
 	AddOns []addons.EndingAddOn `doc:"The add-ons that are terminated with it. They are not in the lines or the total." json:"add_ons,omitempty"`
+
+	ChargedAgain string `doc:"Debited beside the total, for unused days that were already credited." json:"charged_again,omitempty" needs:"money:read"`
+}
+
+// chargedAgain returns an order's ChargedAgain.
+func (s *service) chargedAgain(ctx context.Context, tx store.Tx, in orderPreviewRequest) (string, error) {
+	if in.Action == string(feed.ActionTerminate) {
+		in.Offering = ""
+	} else if in.Action != string(feed.ActionChange) {
+		return "", nil
+	}
+	reuse, err := timeline.ReusedByOrder(ctx, tx, s.Env, in.Subscription, in.Offering, unix(s.later(in.At)))
+	return unlessZero(reuse.Amount), err
 }
 
 // endingAddOns lists the add-ons that an order will terminate.
@@ -55,7 +69,10 @@ func (s *service) previewWithAddOns(ctx context.Context, c *api.Call, in orderPr
 		return out, err
 	}
 	ending, err := store.Read(ctx, s.DB, "care.ending_add_ons",
-		func(ctx context.Context, tx store.Tx) ([]accounts.Subscription, error) {
+		func(ctx context.Context, tx store.Tx) (_ []accounts.Subscription, err error) {
+			if out.ChargedAgain, err = s.chargedAgain(ctx, tx, in); err != nil {
+				return nil, err
+			}
 			return s.endingAddOns(ctx, tx, in.Subscription, feed.Action(in.Action), in.Offering)
 		})
 	if err != nil {

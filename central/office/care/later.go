@@ -95,7 +95,7 @@ func EstimateOrder(
 	ctx context.Context, tx store.Tx, env *feature.Env, req feed.QuoteRequest, at time.Time,
 ) (out OrderPreview, err error) {
 	s := &service{Env: env}
-	asked := orderPreviewRequest{Subscription: req.Subscription, Action: string(req.Action), Offering: req.Offering}
+	asked := orderPreviewRequest{Subscription: req.Subscription, Action: string(req.Action), Offering: req.Offering, At: at}
 	if req.Promotion, err = s.promotionOfChange(ctx, tx, &asked); err != nil {
 		return out, err
 	}
@@ -104,6 +104,9 @@ func EstimateOrder(
 		return out, err
 	}
 	out.Preview = facts.preview(facts.estimate)
+	if out.ChargedAgain, err = s.chargedAgain(ctx, tx, asked); err != nil {
+		return out, err
+	}
 	ending, err := s.endingAddOns(ctx, tx, req.Subscription, req.Action, req.Offering)
 	for i := range ending {
 		out.AddOns = append(out.AddOns, addons.EndingAddOn{Subscription: ending[i].ID})

@@ -3,8 +3,10 @@ package console
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"net/http"
+	"strconv"
 	"strings"
 
 	"meridian/central/access"
@@ -43,7 +45,7 @@ func (r *Request) Explain(err error) string {
 
 // explain replaces the remedies that are meant for programs.
 func (r *Request) explain(f *fault.Error) string {
-	message, remedy := web.T(r, f.Message), web.T(r, f.Remedy)
+	message, remedy := web.T(r, f.Message), r.remedy(f.Remedy)
 	need, lacksPermission := strings.CutPrefix(f.Remedy, "ask an admin for a role with the permission ")
 	switch {
 	case f.Code == fault.Internal:
@@ -60,6 +62,16 @@ func (r *Request) explain(f *fault.Error) string {
 		remedy = ""
 	}
 	return strings.TrimSpace(web.Isolate(r, web.Sentence(message)) + " " + web.Isolate(r, web.Sentence(remedy)))
+}
+
+// remedy translates a remedy. One that has figures in it is not in the catalogs as it stands.
+func (r *Request) remedy(text string) string {
+	var amount string
+	var line int
+	if _, err := fmt.Sscanf(text, "credit at most %s of line %d", &amount, &line); err == nil {
+		return web.T(r, "credit at most {amount} of line {line}, and give any more as goodwill", amount, strconv.Itoa(line))
+	}
+	return web.T(r, text)
 }
 
 // fail responds with the page for err.

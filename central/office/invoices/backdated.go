@@ -29,7 +29,7 @@ func EndedBefore(
 				JOIN invoice_lines AS l ON l.invoice = n.id AND l.account = s.account
 				JOIN published.backdated_ends AS e ON e.subscription = l.subscription
 			WHERE s.account = ANY($1::TEXT[]) AND s.kind = 'credit_note' AND s.issued_at IS NOT NULL AND n.created_at >= $3
-				AND l.kind IN ('fee', 'fee_refund') AND e.as_of < $3 AND e.requested_at >= $3
+				AND l.kind IN ('fee', 'fee_refund', 'one_time', 'manual') AND e.as_of < $3 AND e.requested_at >= $3
 				AND (n.created_at >= e.requested_at OR l.period_from > e.as_of::DATE)
 			UNION ALL SELECT invoice, amount FROM unnest($5::TEXT[], $6::INT8[]) AS t (invoice, amount)),
 		credits AS (SELECT invoice, sum(amount) AS amount FROM given GROUP BY invoice),

@@ -17,6 +17,7 @@ import (
 	"meridian/central/store"
 	"meridian/internal/feed"
 	"meridian/internal/lang"
+	"meridian/internal/money"
 	"meridian/internal/web"
 )
 
@@ -29,15 +30,9 @@ const reusedJob = "invoices.reused-credits"
 // reusedRetry is how long that job waits for the series of debit notes to be confirmed.
 const reusedRetry = 10 * time.Minute
 
-// checkCarried refuses a credit note for money that has yet to pay for a running service's new plan.
-func (s *Service) checkCarried(ctx context.Context, tx store.Tx, note *Invoice) error {
-	running, err := db.Values[string](ctx, tx, "find the running services of a note",
-		`SELECT id FROM published.subscriptions WHERE id = ANY($1::TEXT[]) AND NOT terminated`,
-		db.Column(note.Lines, func(l Line) string { return l.Subscription }))
-	if err != nil {
-		return err
-	}
-	past, err := timeline.Past(ctx, tx, s.env, running)
+// CheckCarried refuses a credit note for money that has yet to pay for a running service's new plan.
+func (s *Service) CheckCarried(ctx context.Context, tx store.Tx, note *Invoice) error {
+	past, err := s.runningPast(ctx, tx, db.Column(note.Lines, func(l Line) string { return l.Subscription }))
 	if err != nil {
 		return err
 	}
@@ -50,6 +45,30 @@ func (s *Service) checkCarried(ctx context.Context, tx store.Tx, note *Invoice) 
 		}
 	}
 	return nil
+}
+
+// uncarried is LineLeft without the money that CheckCarried protects.
+func (s *Service) uncarried(ctx context.Context, tx store.Tx, v *Invoice, line int) (money.Amount, error) {
+	left, err := LineLeft(ctx, tx, v, line)
+	if err != nil {
+		return 0, err
+	}
+	service := v.Lines[line-1].Subscription
+	past, err := s.runningPast(ctx, tx, []string{service})
+	if most, limited := timeline.CreditLimit(past[service], v.ID, line, s.env.Now()); limited {
+		left = min(left, v.Currency.Round(most))
+	}
+	return left, err
+}
+
+// runningPast returns the periods of those services that have not ended.
+func (s *Service) runningPast(ctx context.Context, tx store.Tx, services []string) (map[string][]*timeline.Period, error) {
+	running, err := db.Values[string](ctx, tx, "find the running services of a note",
+		`SELECT id FROM published.subscriptions WHERE id = ANY($1::TEXT[]) AND NOT terminated`, services)
+	if err != nil {
+		return nil, err
+	}
+	return timeline.Past(ctx, tx, s.env, running)
 }
 
 // watchChanges enqueues reusedJob for the plan changes of accounts that have had a credit note.
@@ -126,13 +145,18 @@ func (s *Service) reusedNotes(ctx context.Context, tx store.Tx, change planChang
 			if err != nil {
 				return nil, err
 			}
-			id := sha256.Sum256(fmt.Appendf(nil, "%s/%d/%d", l.Invoice, l.N, p.From.Unix()))
-			note.ID = hex.EncodeToString(id[:16])
-			note.From, note.To = p.Date(p.Stop), l.Last
+			note.ID, note.From, note.To = reusedNoteID(p, l), p.Date(p.Stop), l.Last
+			debit := &note.Lines[0]
+			debit.Subscription, debit.From, debit.To = change.Subscription, note.From, note.To
 			notes = append(notes, note)
 		}
 	}
 	issued, err := db.Values[string](ctx, tx, "find issued notes", `SELECT id FROM invoices WHERE id = ANY($1::TEXT[])`,
 		db.Column(notes, func(v *Invoice) string { return v.ID }))
 	return slices.DeleteFunc(notes, func(v *Invoice) bool { return slices.Contains(issued, v.ID) }), err
+}
+
+func reusedNoteID(p *timeline.Period, l *timeline.PeriodLine) string {
+	id := sha256.Sum256(fmt.Appendf(nil, "%s/%d/%d", l.Invoice, l.N, p.From.Unix()))
+	return hex.EncodeToString(id[:16])
 }

@@ -82,7 +82,7 @@ func (s *Service) buildCredit(ctx context.Context, tx store.Tx, user access.Prin
 	if err != nil {
 		return nil, err
 	}
-	return note, s.checkCarried(ctx, tx, note)
+	return note, s.CheckCarried(ctx, tx, note)
 }
 
 func (s *Service) previewCredit(ctx context.Context, tx store.Tx, c *api.Call, in CreditNoteRequest) (InvoiceDetail, error) {

@@ -101,7 +101,7 @@ func (s *Service) CreditFees(ctx context.Context, tx store.Tx, account string, a
 		if err != nil {
 			return 0, err
 		}
-		left, err := LineLeft(ctx, tx, v, fee.N)
+		left, err := s.uncarried(ctx, tx, v, fee.N)
 		if err != nil {
 			return 0, err
 		}

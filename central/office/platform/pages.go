@@ -82,7 +82,7 @@ func title(ctx context.Context, kind string) string {
 		return web.T(ctx, "Review of late fees")
 	case "invoices.reused-credits":
 		return web.T(ctx, "Credited days that count towards the new plan")
-	case "billing.credits":
+	case "billing.credits", "termination.add-on-debt":
 		return web.T(ctx, "Issue credit notes for refunds")
 	case "projection.rebuild":
 		return web.T(ctx, "Rebuild usage data")

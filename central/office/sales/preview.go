@@ -33,7 +33,7 @@ type Preview struct {
 	NewTerm   minterm.MinimumTerm `doc:"The minimum term that the offer begins." json:"new_term,omitzero"`
 	PaidUntil time.Time           `doc:"Of a handover: the previous holder has paid until then." json:"paid_until,omitzero"`
 
-	ChargedAgain string `doc:"A debit note for credited days that count towards the new plan, with tax." json:"charged_again,omitempty" needs:"money:read"`
+	ChargedAgain string `doc:"Debited beside the total, for unused days that were already credited." json:"charged_again,omitempty" needs:"money:read"`
 }
 
 func (s *service) previewChange(ctx context.Context, c *api.Call, in ChangeRequest) (Preview, error) {
@@ -111,10 +111,7 @@ func (s *service) quote(ctx context.Context, c *api.Call, d draft) (Preview, err
 	if _, err = s.API.Do(ctx, c.User, api.Local{Method: http.MethodGet, Target: target, From: c.From}, &cost); err != nil {
 		return out, err
 	}
-	out.Cost, out.AddOns = &cost.Preview, cost.AddOns
-	if out.ChargedAgain, err = s.chargedAgain(ctx, d); err != nil {
-		return out, err
-	}
+	out.Cost, out.AddOns, out.ChargedAgain = &cost.Preview, cost.AddOns, cost.ChargedAgain
 	if d.Version == 0 || d.Offered { // a saved order has the term of its sale
 		out.NewTerm = status.TermOf(cost.Plan.Term, cost.Promotions)
 	}

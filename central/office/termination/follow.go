@@ -80,6 +80,9 @@ func (s *Service) observe(ctx context.Context, tx store.Tx, changes []observe.Ch
 		c := &changes[i]
 		ended := c.Kind == observe.OrderExecuted && c.Action == string(feed.ActionTerminate)
 		if ended {
+			if err := s.watchPlainEnd(ctx, tx, c); err != nil {
+				return err
+			}
 			if err := s.markFees(ctx, tx, c); err != nil {
 				return err
 			}

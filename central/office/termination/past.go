@@ -44,8 +44,8 @@ func (s *Service) creditPastDays(ctx context.Context, tx store.Tx, t *Terminatio
 func (s *Service) owesCredits(ctx context.Context, tx store.Tx, t *Termination, services []EndedService) (bool, error) {
 	owes := t.AsOf != nil
 	err := s.eachEnded(ctx, tx, services, func(sub *accounts.Subscription) error {
-		spent, err := s.billing.SpentRefunds(ctx, tx, sub, t.RequestedAt, nil)
-		owes = owes || spent > 0
+		spent, err := s.billing.HasSpentRefunds(ctx, tx, sub, t.RequestedAt)
+		owes = owes || spent
 		return err
 	})
 	return owes, err

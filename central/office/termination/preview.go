@@ -13,6 +13,7 @@ import (
 	"meridian/central/office/care"
 	"meridian/central/office/db"
 	"meridian/central/office/equipment"
+	"meridian/central/office/internal/invoices/charged"
 	"meridian/central/office/internal/timeline"
 	"meridian/central/office/invoices"
 	"meridian/central/payments"
@@ -143,7 +144,7 @@ func (s *Service) quote(
 		when = at.UTC().Format(time.RFC3339)
 	}
 	var change money.Amount
-	var credits []expectedCredits
+	var credits []charged.EndCredits
 	for i := range subs {
 		var quote care.Preview
 		target := web.URL(web.Path("/v1/subscriptions", subs[i].ID, "order-preview"), "action", string(feed.ActionTerminate), "at", when)
@@ -172,7 +173,7 @@ func (s *Service) quote(
 		change, quoted.Exact = change-total-feesUntil-fee.Amount, quoted.Exact && quote.Exact
 		quoted.Services = append(quoted.Services,
 			PreviewService{subs[i].ID, subs[i].Login, quote.Plan.Name, (-total).String(), quote.FeesUntil, unlessZero(fee.Amount), fee.FreeFrom,
-				!slices.Contains(subscriptions, subs[i].ID), unlessZero(credit.pastDays)})
+				!slices.Contains(subscriptions, subs[i].ID), unlessZero(credit.PastDays)})
 	}
 	return store.Read(ctx, s.env.DB, "termination.preview", func(ctx context.Context, tx store.Tx) (Preview, error) {
 		credited, err := s.withCredits(ctx, tx, subs[0].Account, past, change, credits)

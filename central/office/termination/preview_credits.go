@@ -6,44 +6,29 @@ import (
 
 	"meridian/central/accounts"
 	"meridian/central/office/care"
+	"meridian/central/office/internal/invoices/charged"
 	"meridian/central/store"
 	"meridian/internal/money"
 )
 
-// expectedCredits are what the centre will credit after a service's end.
-type expectedCredits struct {
-	pastDays  money.Amount            // for the days after an earlier last day
-	byInvoice map[string]money.Amount // the same with the end's refunds
-	outages   money.Amount            // compensation that waits for an invoice
-	spent     money.Amount            // an add-on's refund that has paid for its plan; it is only credited against a debt
-}
-
 func (s *Service) creditsOf(
 	ctx context.Context, sub *accounts.Subscription, asOf time.Time, closing []care.PreviewLine,
-) (expectedCredits, error) {
-	read := func(ctx context.Context, tx store.Tx) (c expectedCredits, err error) {
-		if c.pastDays, c.byInvoice, err = s.billing.PastDaysByInvoice(ctx, tx, sub, asOf, closing); err != nil {
-			return c, err
-		}
-		if c.outages, err = s.billing.PendingCreditsEffect(ctx, tx, sub, closing); err != nil {
-			return c, err
-		}
-		c.spent, err = s.billing.SpentRefunds(ctx, tx, sub, s.env.Now(), closing)
-		return c, err
-	}
-	return store.Read(ctx, s.env.DB, "termination.past", read)
+) (charged.EndCredits, error) {
+	return store.Read(ctx, s.env.DB, "termination.past", func(ctx context.Context, tx store.Tx) (charged.EndCredits, error) {
+		return s.billing.EndCredits(ctx, tx, sub, asOf, closing)
+	})
 }
 
 // withCredits adds the services' credits to a change of their account's balance, and the late fees that they undo.
 func (s *Service) withCredits(
-	ctx context.Context, tx store.Tx, account string, asOf time.Time, change money.Amount, credits []expectedCredits,
+	ctx context.Context, tx store.Tx, account string, asOf time.Time, change money.Amount, credits []charged.EndCredits,
 ) (money.Amount, error) {
 	var spent money.Amount
 	byInvoice := map[string]money.Amount{}
 	for _, c := range credits {
-		change += c.pastDays + c.outages
-		spent += c.spent
-		for id, amount := range c.byInvoice {
+		change += c.PastDays + c.Outages
+		spent += c.Spent
+		for id, amount := range c.ByInvoice {
 			byInvoice[id] += amount
 		}
 	}

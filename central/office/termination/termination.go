@@ -18,6 +18,7 @@ import (
 	"meridian/central/office/internal/agenda"
 	"meridian/central/office/internal/loop"
 	"meridian/central/office/internal/readtx"
+	"meridian/central/office/jobs"
 	"meridian/central/store"
 	"meridian/internal/web"
 )
@@ -96,6 +97,7 @@ func Register(env *feature.Env, people *customers.Service, bills *billing.Servic
 	s := &Service{env: env, people: people, billing: bills, texts: web.MustCatalog(textContext)}
 	people.Hold(customers.Holder{Name: "terminations", Export: s.export, Own: exportOwn, Erase: erase,
 		Tables: []string{"terminations", "terminated_services"}})
+	env.Jobs.Register(jobs.Kind{Name: addOnDebtJob, Run: s.waiveAddOnDebt})
 	env.Core.Changes.Subscribe(s.observe)
 	env.Events.Consume("termination.equipment", []events.Kind{equipment.TakenBack}, func(ctx context.Context, tx store.Tx, e events.Event) error {
 		return s.wake(ctx, tx, []string{e.Account})

@@ -217,6 +217,9 @@ func (s *Service) creditDispute(ctx context.Context, tx store.Tx, c *api.Call, i
 		if err != nil {
 			return err
 		}
+		if err := s.invoices.CheckCarried(ctx, tx, note); err != nil {
+			return err
+		}
 		if err := s.invoices.Issue(ctx, tx, []*invoices.Invoice{note}); err != nil {
 			return err
 		}

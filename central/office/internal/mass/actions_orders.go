@@ -58,9 +58,16 @@ func (w *worker) quote(ctx context.Context, tx store.Tx, r *row, action feed.Act
 	asked := feed.QuoteRequest{Subscription: r.Subscription, Action: action, Offering: r.Target}
 	cost, err := care.EstimateOrder(ctx, tx, w.Env, asked, r.EffectiveAt)
 	if err == nil {
-		r.Amount, err = money.Parse(cost.Total)
+		r.Amount, err = amountOf(&cost)
 	}
 	return cost, err
+}
+
+// amountOf is an order's total with the credited days that are charged again.
+func amountOf(cost *care.OrderPreview) (money.Amount, error) {
+	again, _ := money.Parse(cost.ChargedAgain) // absent if there are none
+	total, err := money.Parse(cost.Total)
+	return total + again, err
 }
 
 const addOnsEnd = "add-ons end with it"
@@ -92,7 +99,7 @@ func (w *worker) estimatePlan(ctx context.Context, tx store.Tx, r *row) error {
 		return err
 	}
 	r.Monthly = made.Rise
-	if r.Amount, err = money.Parse(made.Cost.Total); err != nil {
+	if r.Amount, err = amountOf(&made.Cost); err != nil {
 		return err
 	}
 	switch cost := &made.Cost; {

@@ -15,7 +15,7 @@ import (
 )
 
 // Past returns the periods of some services by subscription, in the order in which they were charged. It takes five
-// statements. A fee in arrears has a period once it is charged.
+// or six statements. A fee in arrears has a period once it is charged.
 func Past(ctx context.Context, tx store.Tx, env *feature.Env, subscriptions []string) (map[string][]*Period, error) {
 	return readPast(ctx, tx, env, subscriptions, nil)
 }
@@ -57,7 +57,9 @@ func expectedEntry(subscription string, plan *contract.Plan, c *contract.Charge)
 type pastService struct {
 	ID, Account, Offering     string
 	CutOver, Since, PaidUntil int64
+	ChangedBy                 string // the customer, if days were paid elsewhere and the plan has changed
 
+	firstPlan string // see readFirstPlans
 	entries   []journal.Entry
 	charged   []feed.Period
 	elsewhere feed.Cut
@@ -68,8 +70,12 @@ type pastService struct {
 func readPast(
 	ctx context.Context, tx store.Tx, env *feature.Env, ids []string, expected []journal.Entry,
 ) (map[string][]*Period, error) {
-	services, err := db.Rows[pastService](ctx, tx, "read the origins of services", `SELECT id, account, offering,
-		cut_over, since, paid_until FROM published.subscriptions WHERE id = ANY($1::TEXT[])`, ids)
+	services, err := db.Rows[pastService](ctx, tx, "read the origins of services", `SELECT s.id, s.account, s.offering,
+			s.cut_over, s.since, s.paid_until, coalesce((SELECT max(a.customer)
+				FROM published.orders AS o JOIN published.accounts AS a ON a.id = o.account
+				WHERE s.paid_until > s.cut_over AND o.subscription = s.id AND o.action = 'change_offering'
+					AND o.status = 'executed'), '') AS changed_by
+		FROM published.subscriptions AS s WHERE s.id = ANY($1::TEXT[])`, ids)
 	if err != nil {
 		return nil, err
 	}
@@ -89,6 +95,9 @@ func readPast(
 	for _, s := range byID {
 		slices.SortStableFunc(s.entries, func(a, b journal.Entry) int { return cmp.Compare(a.At, b.At) })
 		s.charged, s.elsewhere = feed.PeriodsOf(append(s.entries, expected...))
+	}
+	if err := readFirstPlans(ctx, tx, byID); err != nil {
+		return nil, err
 	}
 	plans, err := readPastPlans(ctx, tx, services)
 	if err != nil {

@@ -1,14 +1,9 @@
 package timeline
 
 import (
-	"context"
 	"time"
 
-	"meridian/central/office/feature"
-	"meridian/central/store"
-	"meridian/internal/contract"
 	"meridian/internal/money"
-	"meridian/internal/tariff"
 )
 
 // creditable returns what is left of one of the period's invoiced lines after its credits and the money that was
@@ -38,9 +33,9 @@ func (p *Period) credited(l *PeriodLine) (sum money.Amount) {
 }
 
 // Reused returns how much of a line was carried away although credit notes had given it back, with tax. Rounding alone
-// can make that one minor unit, which does not count. A line that was credited in full is never charged again.
+// can make that one minor unit, which does not count.
 func (p *Period) Reused(l *PeriodLine) money.Amount {
-	if left, _ := p.creditable(l); -left > p.Plan.Currency.MinorUnit() && p.credited(l) < l.Gross {
+	if left, _ := p.creditable(l); -left > p.Plan.Currency.MinorUnit() {
 		return -left
 	}
 	return 0
@@ -60,42 +55,6 @@ func (p *Period) stillPays(periods []*Period, at time.Time) bool {
 		}
 	}
 	return unspent > 0
-}
-
-// Reuse is what a change of plan would carry over of credited fees.
-type Reuse struct {
-	Amount money.Amount // the sum of Reused
-	Until  time.Time    // the end of the last of them that is credited in full, or zero
-}
-
-// ReusedByChange returns the Reuse of a change of plan at an instant.
-func ReusedByChange(
-	ctx context.Context, tx store.Tx, env *feature.Env, subscription string, x *contract.Position,
-	to *tariff.Offering, at time.Time,
-) (out Reuse, _ error) {
-	from := x.Plan.At(x.Now)
-	if from.ID == to.ID {
-		return out, nil
-	}
-	next, err := new(Catalog).Compile(to)
-	if err != nil {
-		return out, err
-	}
-	closing, err := contract.Change(from, next, x.State.Clone(), nil, at.Unix())
-	if err != nil {
-		return out, err
-	}
-	periods, err := PastAfter(ctx, tx, env, subscription, from, closing)
-	for _, p := range periods {
-		for i := 0; i < len(p.Lines) && p.Pending(Carried) > 0; i++ {
-			l := &p.Lines[i]
-			out.Amount += p.Reused(l)
-			if _, carried := p.creditable(l); carried && p.credited(l) >= l.Gross && p.Until.After(out.Until) {
-				out.Until = p.Until
-			}
-		}
-	}
-	return out, err
 }
 
 // CreditLimit returns the most that can be credited of an invoice's line, with tax. There is such a limit only while

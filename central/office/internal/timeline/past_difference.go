@@ -26,19 +26,20 @@ type Overcharge struct {
 // Overcharges compares what an ended service stands charged with what an end in an earlier second would have left. It
 // takes the difference from the newest periods first, and never charges more.
 //
-// Compensation for an outage after that second has returned some of the difference already. Other credits are kept,
-// so the caller must limit each amount to what is left of its line.
-func Overcharges(periods []*Period, lastSecond time.Time) (out []Overcharge, _ error) {
+// Compensation for an outage after that second, also as goodwill, has returned some of the difference already. Other
+// credits are kept, so the caller must limit each amount to what is left of its line. surplus is what the service has got
+// back beyond the difference.
+func Overcharges(periods []*Period, lastSecond time.Time) (out []Overcharge, surplus money.Amount, _ error) {
 	at := lastSecond.Unix()
 	var total money.Amount
 	for _, p := range slices.Backward(periods) {
 		kept, err := p.keptAt(periods, at)
 		if err != nil {
-			return nil, err
+			return nil, 0, err
 		}
 		forfeit, err := p.forfeitAt(periods, at)
 		if err != nil {
-			return nil, err
+			return nil, 0, err
 		}
 		compensated, lost := p.compensatedFrom(at + 1)
 		over := p.Paid - p.Reduced(Refunded) - compensated - kept - forfeit
@@ -51,7 +52,7 @@ func Overcharges(periods []*Period, lastSecond time.Time) (out []Overcharge, _ e
 		out[i].Amount = min(out[i].Amount, max(total, 0))
 		total -= out[i].Amount
 	}
-	return slices.DeleteFunc(out, func(o Overcharge) bool { return o.Amount == 0 }), nil
+	return slices.DeleteFunc(out, func(o Overcharge) bool { return o.Amount == 0 }), max(-total, 0), nil
 }
 
 // keptAt returns the money that the period would have cost, had the contract been cancelled at an instant.
@@ -117,8 +118,9 @@ func Forfeit(ctx context.Context, tx store.Tx, env *feature.Env, account string)
 
 // compensatedFrom returns the compensation for the outages from an instant on, and their time.
 func (p *Period) compensatedFrom(from int64) (sum money.Amount, lost []uptime.Span) {
-	for i := range p.Reductions {
-		r := &p.Reductions[i]
+	given := slices.Concat(p.Reductions, p.Goodwill)
+	for i := range given {
+		r := &given[i]
 		later := r.Lost.Within(from, math.MaxInt64)
 		sum += p.Plan.Currency.Round(fractionOf(r.Amount, later.Seconds(), r.Lost.Seconds()))
 		lost = append(lost, later...)

@@ -28,10 +28,10 @@ type pastLine struct {
 
 // pastOutage is a service's compensation for one outage.
 type pastOutage struct {
-	Subscription string
-	Lost         uptime.Spans
-	Pending      money.Amount
-	Invoices     []string
+	Subscription   string
+	Lost           uptime.Spans
+	Given, Pending money.Amount
+	Invoices       []string
 }
 
 func readPastDocuments(ctx context.Context, tx store.Tx, services map[string]*pastService) error {
@@ -51,7 +51,7 @@ func readPastDocuments(ctx context.Context, tx store.Tx, services map[string]*pa
 		s.lines = append(s.lines, lines[i])
 	}
 	outages, err := db.Rows[pastOutage](ctx, tx, "read the compensation of services", `SELECT subscription, lost, pending,
-		invoices FROM published.outage_credits`+ofServices+` ORDER BY outage`, accounts, ids)
+		given, invoices FROM published.outage_credits`+ofServices+` ORDER BY outage`, accounts, ids)
 	for _, o := range outages {
 		s := services[o.Subscription]
 		s.outages = append(s.outages, o)
@@ -74,6 +74,7 @@ func (s *pastService) attachDocuments(periods []*Period) {
 		}
 	}
 	for _, o := range s.outages {
+		attachGoodwill(periods, o)
 		attachPending(periods, o)
 	}
 }

@@ -130,7 +130,7 @@ func (p *Period) applyCut(c feed.Cut) {
 }
 
 // paidElsewhere returns a period for each fee that another billing system or holder had paid beyond the service's
-// start. Nothing records their plan, so they have the first one that charged the service, or else the present one.
+// start. They have the service's first plan. Without a record of it, the first one that charged a fee stands in.
 func (s *pastService) paidElsewhere(plans pastPlans) (out []*Period, _ error) {
 	if s.CutOver == 0 || s.PaidUntil <= s.CutOver {
 		return nil, nil
@@ -139,7 +139,7 @@ func (s *pastService) paidElsewhere(plans pastPlans) (out []*Period, _ error) {
 	if len(s.charged) > 0 {
 		offering = cmp.Or(s.charged[0].Offering, offering)
 	}
-	plan, err := plans.find(offering, 0, s.CutOver)
+	plan, err := plans.find(cmp.Or(s.firstPlan, offering), 0, s.CutOver)
 	if err != nil {
 		return nil, err
 	}

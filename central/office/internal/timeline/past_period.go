@@ -42,6 +42,7 @@ type Period struct {
 	Continues  *Period      // the period whose rest this one charges after a pause
 	Lines      []PeriodLine // they add up to Paid; a bundle has several, and so has a fee at two tax rates
 	Reductions []Reduction  // the region's, and then the credits in the order of their notes
+	Goodwill   []Reduction  // for outages in days that were paid elsewhere; each has only Lost, and an Amount with tax
 
 	// Disputed is set if a fee for this time or the next is invoiced, but is not in the ledger. A lost epoch can leave one.
 	Disputed bool

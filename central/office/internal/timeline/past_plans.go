@@ -28,7 +28,7 @@ func newPastPlans(c *Catalog) pastPlans { return pastPlans{c, map[*tariff.Offeri
 func readPastPlans(ctx context.Context, tx store.Tx, services []pastService) (pastPlans, error) {
 	var ids []string
 	for i := range services {
-		ids = append(ids, services[i].Offering)
+		ids = append(ids, services[i].Offering, cmp.Or(services[i].firstPlan, services[i].Offering))
 		for k := range services[i].charged {
 			ids = append(ids, services[i].charged[k].Offering)
 		}

@@ -143,7 +143,7 @@ func compareEnds(t *testing.T, plans pastPlans, steps []string) error {
 	}
 	for _, day := range []int{3, 8, 9, 12, 15, 18, 25, 31, 40, 65} {
 		at := january(day+1, 0) - 1
-		found, err := Overcharges(periods, time.Unix(at, 0))
+		found, _, err := Overcharges(periods, time.Unix(at, 0))
 		if err != nil {
 			return err
 		}

@@ -206,7 +206,7 @@ func changePlanFlow(r *console.Request, o *status.Overview, s *status.Service) f
 						web.Date(r, p.Cost.NextFeeAt)))),
 				when(len(s.Plan.Parts) > 0 && r.Query("part") == "", web.Notice(web.Warn, "", bundles.Leaving(r, s.Plan.Parts, p.Cost.Plan.ID))),
 				when(p.ChargedAgain != "", paragraph(web.T(r,
-					"Days that were already credited count towards the new plan, so a debit note charges {amount} again.",
+					"Unused days were already credited, so {amount} is charged again.",
 					web.Money(r, p.ChargedAgain, p.Cost.Currency)))),
 				when(s.Barred, paragraph(web.T(r, "The service is barred. The new plan is charged when the bar is lifted."))))
 		},

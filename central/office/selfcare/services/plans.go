@@ -280,6 +280,8 @@ type PlanPreview struct {
 
 	Promotions []status.Promotion `doc:"The promotions that reduce the first or the next fee." json:"promotions,omitempty"`
 	Promotion  string             `doc:"The id of the promotion that comes with the change." json:"promotion,omitempty"`
+
+	ChargedAgain string `doc:"Debited beside the total, for unused days that were already credited." json:"charged_again,omitempty"`
 }
 
 // PlanPreviewLine is a charge or a refund.
@@ -312,12 +314,12 @@ func (s *service) previewPlan(ctx context.Context, c *portal.Call, in previewReq
 	if err != nil {
 		return out, err
 	}
-	var p care.Preview
+	var p care.OrderPreview
 	at := only(!out.At.IsZero(), out.At.Format(time.RFC3339))
 	err = c.Get(ctx, web.URL(web.Path("/v1/subscriptions", in.Subscription, "order-preview"), "offering", in.Offering, "channel", Channel, "at", at,
 		"promo_code", in.PromoCode), &p)
 	out.Plan.Promotions, out.Promotion, out.Carried = p.Promotions, p.Promotion, p.Carried
-	out.Plan.Term = p.Plan.Term
+	out.Plan.Term, out.ChargedAgain = p.Plan.Term, p.ChargedAgain
 	out.Exact, out.Total, out.Left, out.ToPay, out.Owed = p.Exact, p.Total, p.Left, p.ToPay, p.Owed
 	out.NoUsageMoney, out.NextFee, out.NextFeeAt, out.Promotions = p.NoUsageMoney && out.Plan.Metered, p.NextFee, p.NextFeeAt, p.Promotions
 	out.Lines = db.Column(p.Lines, func(l care.PreviewLine) PlanPreviewLine { return PlanPreviewLine{l.Kind, l.Plan, l.To, l.Amount} })

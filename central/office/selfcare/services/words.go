@@ -176,6 +176,7 @@ func totalItems(ctx context.Context, p *PlanPreview) (items []portal.Item) {
 		add(charged, "", p.Total)
 	}
 	add(web.T(ctx, "Unused days"), web.T(ctx, "They count towards the new plan's fees, and are not refunded."), p.Carried)
+	add(web.T(ctx, "Charged again"), web.T(ctx, "These unused days were already credited."), p.ChargedAgain)
 	add(web.T(ctx, "Available afterwards"), "", p.Left)
 	add(web.T(ctx, "Next fee"), web.Date(ctx, p.NextFeeAt), p.NextFee)
 	if len(p.Promotions) > 0 {
