@@ -109,6 +109,9 @@ func (s *State) Rebalance(homeEpoch uint64, at int64) (Outcome, error) {
 	if err := s.collectBeyondLimit(); err != nil {
 		return out, err
 	}
+	if err := s.releaseCapped(&out, at); err != nil {
+		return out, err
+	}
 	if err := s.serve(&out, at); err != nil {
 		return out, err
 	}

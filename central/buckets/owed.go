@@ -21,9 +21,14 @@ func (s *State) Reconcile(unclaimed, at int64) []journal.Journal {
 	if refund <= 0 {
 		return nil
 	}
-	s.Credited += refund
-	return []journal.Journal{journal.Transfer(fmt.Sprintf("%s%s/refund/%d", DebtSource, s.ID, s.Credited), at, journal.DebtPaid,
-		journal.Receivable+s.Account, journal.CustomerPrepaid+s.Account, s.Unit, refund)}
+	return []journal.Journal{s.refundDebt(refund, at)}
+}
+
+// refundDebt credits the bucket against the account's receivable, which leaves the balance as it is.
+func (s *State) refundDebt(amount, at int64) journal.Journal {
+	s.Credited += amount
+	return journal.Transfer(fmt.Sprintf("%s%s/refund/%d", DebtSource, s.ID, s.Credited), at, journal.DebtPaid,
+		journal.Receivable+s.Account, journal.CustomerPrepaid+s.Account, s.Unit, amount)
 }
 
 // OpenReceivable is the part of the account's receivable that this bucket's claims cover, without Owed.

@@ -168,7 +168,7 @@ const bucketColumns = `id, account, unit, home, priority, expires_at, allowance,
 
 // bucketRead adds the columns that a new bucket leaves at their defaults.
 const bucketRead = bucketColumns + `, postpaid, credit_limit, promised, owed, usage_only, fees_uncounted, fees_cleared,
-	charges_waiting, overdue`
+	charges_waiting, overdue, fees_capped`
 
 func (t bucketStore) InsertBuckets(ctx context.Context, in []buckets.Bucket) error {
 	_, err := t.exec(ctx, "insert buckets", `INSERT INTO buckets (`+bucketColumns+`)
@@ -186,7 +186,7 @@ func scanBucket(r pgx.CollectableRow) (b buckets.Bucket, err error) {
 	var unit string
 	err = r.Scan(&b.ID, &b.Account, &unit, &b.Home, &b.Priority, &b.ExpiresAt, &b.Allowance, &b.Credited, &b.Debited, &b.Given,
 		&b.Terms.Postpaid, &b.Terms.Limit, &b.Terms.Promised, &b.Owed, &b.Terms.UsageOnly, &b.Fees.Uncounted, &b.Fees.Cleared,
-		&b.Fees.Charges, &b.Fees.Overdue)
+		&b.Fees.Charges, &b.Fees.Overdue, &b.Fees.Capped)
 	b.Unit = journal.Unit(unit)
 	return b, err
 }
@@ -259,11 +259,11 @@ func (t bucketStore) SaveBuckets(ctx context.Context, in []buckets.Bucket) error
 		SET home = d.home, allowance = d.allowance, credited = d.credited, debited = d.debited,
 			postpaid = d.postpaid, credit_limit = d.credit_limit, promised = d.promised, owed = d.owed,
 			usage_only = d.usage_only, fees_uncounted = d.fees_uncounted, fees_cleared = d.fees_cleared,
-			charges_waiting = d.charges_waiting, overdue = d.overdue
+			charges_waiting = d.charges_waiting, overdue = d.overdue, fees_capped = d.fees_capped
 		FROM unnest($1::TEXT[], $2::TEXT[], $3::INT8[], $4::INT8[], $5::INT8[], $6::BOOL[], $7::INT8[], $8::INT8[], $9::INT8[],
-				$10::BOOL[], $11::INT8[], $12::INT8[], $13::INT8[], $14::BOOL[])
+				$10::BOOL[], $11::INT8[], $12::INT8[], $13::INT8[], $14::BOOL[], $15::INT8[])
 			AS d (id, home, allowance, credited, debited, postpaid, credit_limit, promised, owed,
-				usage_only, fees_uncounted, fees_cleared, charges_waiting, overdue) WHERE b.id = d.id`,
+				usage_only, fees_uncounted, fees_cleared, charges_waiting, overdue, fees_capped) WHERE b.id = d.id`,
 		column(in, func(b buckets.Bucket) string { return b.ID }), column(in, func(b buckets.Bucket) string { return b.Home }),
 		column(in, func(b buckets.Bucket) int64 { return b.Allowance }), column(in, func(b buckets.Bucket) int64 { return b.Credited }),
 		column(in, func(b buckets.Bucket) int64 { return b.Debited }), column(in, func(b buckets.Bucket) bool { return b.Terms.Postpaid }),
@@ -273,7 +273,8 @@ func (t bucketStore) SaveBuckets(ctx context.Context, in []buckets.Bucket) error
 		column(in, func(b buckets.Bucket) int64 { return b.Fees.Uncounted }),
 		column(in, func(b buckets.Bucket) int64 { return b.Fees.Cleared }),
 		column(in, func(b buckets.Bucket) int64 { return b.Fees.Charges }),
-		column(in, func(b buckets.Bucket) bool { return b.Fees.Overdue }))
+		column(in, func(b buckets.Bucket) bool { return b.Fees.Overdue }),
+		column(in, func(b buckets.Bucket) int64 { return b.Fees.Capped }))
 }
 
 func (t bucketStore) SaveLeases(ctx context.Context, in []buckets.Lease) error {

@@ -195,7 +195,7 @@ func (o *wiring) customers(env *feature.Env) {
 }
 
 func (o *wiring) billing(env *feature.Env) {
-	postpaid.Register(env)
+	postpaid.RegisterWithPayers(env, billing.PayerOf)
 	entities.Register(env)
 	o.Invoices = invoices.Register(env, o.Customers)
 	o.projector.OnMovements(o.Invoices.ObserveMovements)

@@ -21,7 +21,8 @@ func (s *Service) lockDebtors(ctx context.Context, tx store.Tx, records []ledger
 		if e == nil || records[i].Suspense || e.Amount == 0 {
 			continue
 		}
-		if e.Kind == journal.KindOwed || (e.Kind == journal.KindOverrun || e.Kind == journal.KindReversed) && e.Detail != "absorbed" {
+		overrun := (e.Kind == journal.KindOverrun || e.Kind == journal.KindReversed) && e.Detail != "absorbed"
+		if e.Kind == journal.KindOwed || overrun || journal.Capped(e) > 0 {
 			accounts, ids = append(accounts, e.Account), append(ids, buckets.CashID(e.Account))
 		}
 	}
@@ -36,12 +37,13 @@ func (s *Service) lockDebtors(ctx context.Context, tx store.Tx, records []ledger
 }
 
 // noteUncounted adds the fees that the records leave out of usage limits to their cash buckets, which lockDebtors has
-// locked. It must run just before collect, which makes them part of what the accounts owe.
+// locked. It must run just before collect, which makes them part of what the accounts owe. It adds the capped fees too.
 func (s *Service) noteUncounted(ctx context.Context, tx store.Tx, records []ledger.Record) error {
-	sums := map[string]int64{}
+	sums, capped := map[string]int64{}, map[string]int64{}
 	for i := range records {
-		if e := records[i].Entry; e != nil && !records[i].Suspense && e.Uncounted() > 0 {
+		if e := records[i].Entry; e != nil && !records[i].Suspense && e.Uncounted()+journal.Capped(e) > 0 {
 			sums[buckets.CashID(e.Account)] += e.Uncounted()
+			capped[buckets.CashID(e.Account)] += journal.Capped(e)
 		}
 	}
 	if len(sums) == 0 {
@@ -54,6 +56,7 @@ func (s *Service) noteUncounted(ctx context.Context, tx store.Tx, records []ledg
 	for i := range found {
 		fees := &found[i].Fees
 		fees.Uncounted += min(sums[found[i].ID], buckets.MaxTotal-fees.Uncounted)
+		fees.Capped += min(capped[found[i].ID], buckets.MaxTotal-fees.Capped)
 	}
 	return s.Buckets(tx).SaveBuckets(ctx, found)
 }

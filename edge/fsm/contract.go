@@ -44,8 +44,8 @@ func (s *State) follow(sub *Subscription, k *contract.State, p *contract.Plan) {
 	}
 }
 
-// announce tells a forecast of the versions that will replace the plan for a subscriber who holds a version.
-func (s *State) announce(p *contract.Plan, held uint32) *contract.Plan {
+// announce tells a forecast of the versions that replace the plan after an instant, for a subscriber who holds a version.
+func (s *State) announce(p *contract.Plan, held uint32, after int64) *contract.Plan {
 	if p.Legacy {
 		return p
 	}
@@ -56,7 +56,7 @@ func (s *State) announce(p *contract.Plan, held uint32) *contract.Plan {
 	slices.Sort(instants)
 	last := p
 	for _, at := range instants {
-		if at <= s.seconds() {
+		if at <= after {
 			continue
 		}
 		if v := s.heldAt(p.ID, held, at); v != nil && v.Version != last.Version {
@@ -124,6 +124,7 @@ func (s *State) bill(
 
 // changeContract ends the old offering's charges and begins the new one's.
 func (s *State) changeContract(sub *Subscription, to *version) {
+	s.oweEarlier(sub)
 	now := s.seconds()
 	from := s.inForce(sub, now)
 	if from == nil || from.ID == to.ID && (from == to || s.Level < command.LevelPaidDays) {
@@ -157,6 +158,7 @@ func (s *State) finish(sub *Subscription, p *contract.Plan) {
 // endContract charges what was used in arrears and gives back what the offering
 // says.
 func (s *State) endContract(sub *Subscription) {
+	s.oweEarlier(sub)
 	now := s.seconds()
 	o := s.inForce(sub, now)
 	if o == nil || sub.Contract.Activated == 0 || sub.Contract.Ended != 0 {

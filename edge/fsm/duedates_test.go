@@ -5,6 +5,7 @@ import (
 
 	"meridian/edge/command"
 	"meridian/internal/feed"
+	"meridian/internal/journal"
 	"meridian/internal/tariff"
 )
 
@@ -29,6 +30,11 @@ func TestUsageLimitLeavesOutAllFeesUntilOverdue(t *testing.T) {
 	r.want("service until the next fee", r.blocked(), "")
 	r.passTo(dayOf2027(5, 5))
 	r.want("service after it", r.blocked(), feed.BlockedOverLimit)
+	var capped int64
+	for i := range r.entries {
+		capped += journal.Capped(&r.entries[i])
+	}
+	r.want("noted as beyond the cap", capped, 60*eur)
 	lease.Granted, lease.Overdue = 100*eur, false
 	r.lease(lease)
 	r.passTo(dayOf2027(6, 5))

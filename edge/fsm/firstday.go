@@ -9,7 +9,8 @@ import (
 )
 
 // A service that is entered late has its first day on its row. Its contract begins on that day, once the account can
-// pay the fees since then. The money often arrives after the row, so a record keeps the day until then.
+// pay the fees since then. The money often arrives after the row, so a record keeps the day until then. A plan
+// change, a pause or a termination does not wait for the money.
 
 // firstDayRecord, followed by a subscription, is the key of an earlierStart.
 const firstDayRecord = "first-day/"
@@ -52,34 +53,61 @@ func (s *State) dropFirstDay(sub *Subscription) {
 	}
 }
 
+// earlierOf returns the uncharged time before a subscription's row arrived, with its versions, or nil.
+func (s *State) earlierOf(sub *Subscription) *contract.EarlierStart {
+	start, ok := s.firstDayOf(sub)
+	if !ok {
+		return nil
+	}
+	sold := s.onSaleFrom(sub.Offering, start.First)
+	first := s.offeringAt(sub.Offering, sold)
+	if first == nil {
+		return nil
+	}
+	plan := s.announce(s.fees(first), first.Version, sold)
+	return &contract.EarlierStart{Plan: plan, First: start.First, Until: start.Arrived}
+}
+
 // startEarlier begins a contract on its first day, and charges all that fell due until the row arrived. If the account
 // cannot pay that, it charges nothing and reports false.
-func (s *State) startEarlier(sub *Subscription, p *contract.Plan, start earlierStart) bool {
-	next := sub.Contract.Clone()
-	bill, err := p.Backdate(next, s.facts(sub, p), start.First, start.Arrived)
+func (s *State) startEarlier(sub *Subscription, o *version) bool {
+	x, bill, err := s.position(sub, o).CaughtUp()
 	if err != nil {
 		s.Anomalies++ // prices are bounded where they enter
 		return false
 	}
-	if !s.payBill(sub, p, bill) {
+	if !s.payBill(sub, x.Plan, bill) {
 		sub.Lapsed = true
 		return false
 	}
-	sub.Contract, sub.Lapsed = *next, sub.overLimit()
 	sub.Version++
-	if due, ok := p.Due(next); ok && due < s.seconds() { // it was not served while it waited for the money
-		sub.Lapsed = true
-		sub.Contract.Pause(due)
-	}
-	s.giveAllowances(sub)
-	s.dropFirstDay(sub)
+	s.keepStarted(sub, x)
 	return true
 }
 
-// quoteStart quotes what a subscription must pay to be served.
-func (s *State) quoteStart(sub *Subscription, o *version) (contract.Quote, error) {
-	if start, ok := s.firstDayOf(sub); ok {
-		return s.position(sub, o).Backdated(start.First)
+// oweEarlier begins a contract that still waits for its money, so that an order finds it as after a timely start. The
+// account owes what it cannot pay.
+func (s *State) oweEarlier(sub *Subscription) {
+	if _, waits := s.firstDayOf(sub); !waits || s.Gathering { // the epoch before may have charged it
+		return
 	}
-	return s.position(sub, o).Resume()
+	s.bought(sub, s.seconds())
+	o := s.inForce(sub, s.seconds())
+	if o == nil {
+		return
+	}
+	x, bill, err := s.position(sub, o).CaughtUp()
+	if err != nil {
+		s.Anomalies++
+		return
+	}
+	s.conclude(sub, x.Plan, bill)
+	s.keepStarted(sub, x)
+}
+
+// keepStarted takes over the contract of an earlier start that has been charged.
+func (s *State) keepStarted(sub *Subscription, x contract.Position) {
+	sub.Contract, sub.Lapsed = *x.State, x.Unpaid || sub.overLimit()
+	s.giveAllowances(sub)
+	s.dropFirstDay(sub)
 }

@@ -105,13 +105,20 @@ func (s *State) bought(sub *Subscription, now int64) {
 	if sub.Held != 0 {
 		return
 	}
-	if sub.Contract.Bought != 0 {
-		now = sub.Contract.Bought
-		if versions := s.versionsOf(sub.Offering); len(versions) > 0 && s.Level >= command.LevelFirstDay {
-			now = max(now, versions[0].ValidFrom) // its first day may be before the plan was published
-		}
+	if start, waits := s.firstDayOf(sub); waits {
+		now = s.onSaleFrom(sub.Offering, start.First)
+	} else if sub.Contract.Bought != 0 {
+		now = s.onSaleFrom(sub.Offering, sub.Contract.Bought)
 	}
 	if o := s.offeringAt(sub.Offering, now); o != nil {
 		sub.Held = o.Version
 	}
+}
+
+// onSaleFrom moves a first day that lies before an offering's first version to the start of that version.
+func (s *State) onSaleFrom(offering string, first int64) int64 {
+	if versions := s.versionsOf(offering); len(versions) > 0 && s.Level >= command.LevelFirstDay {
+		return max(first, versions[0].ValidFrom)
+	}
+	return first
 }

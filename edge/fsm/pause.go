@@ -71,6 +71,7 @@ func (s *State) tryPause(sub *Subscription, o *feed.Order) (refused string) {
 	}
 	now := s.seconds()
 	if len(sub.pauses()) == 0 {
+		s.oweEarlier(sub)
 		s.suspendContract(sub, now)
 	}
 	x := sub.keeps()

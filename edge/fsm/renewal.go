@@ -33,7 +33,7 @@ func (s *State) renewFees(sub *Subscription) {
 		return
 	}
 	p := s.fees(o)
-	if start, ok := s.firstDayOf(sub); ok && !s.startEarlier(sub, p, start) {
+	if _, waits := s.firstDayOf(sub); waits && !s.startEarlier(sub, o) {
 		return
 	}
 	s.activate(sub, p, now)

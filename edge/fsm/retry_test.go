@@ -19,6 +19,13 @@ func TestAnUnpaidServiceRestartsWhenItsMoneyIsEnough(t *testing.T) {
 			r := regionAt(t, dayOf2027(1, 31), feed.Lease{Granted: eur + c.left}, monthlyPlan("home", 31*eur))
 			r.passTo(dayOf2027(2, 1))
 			r.want("the timer", r.s.NextRenewal(), c.day)
+			sub := r.s.subscriptions.get("sub")
+			x := r.s.position(sub, r.s.inForce(sub, r.now))
+			x.Retry = x.Money
+			_, steps, err := x.Walk(c.day)
+			if err != nil || len(steps) != 1 || steps[0].At != c.day || int64(steps[0].Amount) != c.price {
+				t.Errorf("the walk has %+v, %v", steps, err)
+			}
 			r.reloaded()
 			r.passTo(c.day - 1)
 			r.want("service before", r.blocked(), feed.BlockedUnpaid)

@@ -220,6 +220,7 @@ type State struct {
 	timers   timerHeap
 	till     till  // scratch
 	exempted int64 // scratch of payExempt
+	capped   int64 // scratch from exempt to the entries of its bill
 	out      []verify.RawEntry
 	frozen   []*Frozen
 }

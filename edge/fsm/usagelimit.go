@@ -33,6 +33,8 @@ type usageLimit struct {
 	// From feature level 9 on, as the lease says.
 	Overdue bool  `json:"o,omitempty"`
 	Charges int64 `json:"x,omitempty"`
+
+	Capped int64 `json:"p,omitempty"` // the fees in Months that the centre may yet add to Uncounted
 }
 
 // feeMonth is the fees that were booked in one calendar month.
@@ -92,10 +94,12 @@ func (s *State) applyUsageLimit(l *feed.Lease) (becameOverdue bool) {
 		u.Overdue, u.Charges = l.Overdue, l.ChargesUncounted
 	}
 	foreign := l.FeesUncounted - u.Uncounted
+	own := min(max(foreign, 0), u.Capped)
+	foreign, u.Capped = foreign-own, u.Capped-own
 	u.Uncounted, u.Cleared = max(u.Uncounted, l.FeesUncounted), l.FeesCleared
 	switch {
 	case u.unpaid() == 0:
-		u.Months = nil
+		u.Months, u.Capped = nil, 0
 	case foreign > 0:
 		u.note(min(foreign, u.unpaid()), s.seconds(), s.seconds())
 	}
@@ -103,18 +107,20 @@ func (s *State) applyUsageLimit(l *feed.Lease) (becameOverdue bool) {
 	return becameOverdue
 }
 
-// paysOnTime reports whether the region may assume that an account has nothing overdue.
-func (s *State) paysOnTime(u *usageLimit) bool {
-	const microsPerDay = 86400 * 1_000_000
-	if s.Level < command.LevelDueDates || u.Overdue {
-		return false
-	}
+// dueDates reports false unless usage limits follow due dates, which needs scheduled billing.
+func (s *State) dueDates() (rule feed.DueDates, ok bool) {
 	value, scheduled := s.Setting(feed.SettingDueDates, feed.SettingDueDates)
-	if !scheduled {
-		return false
+	if !scheduled || s.Level < command.LevelDueDates {
+		return rule, false
 	}
-	var rule feed.DueDates
-	if err := json.Unmarshal([]byte(value), &rule); err != nil {
+	err := json.Unmarshal([]byte(value), &rule)
+	return rule, err == nil
+}
+
+// paysOnTime reports whether the region may assume that an account has nothing overdue.
+func (s *State) paysOnTime(u *usageLimit, rule feed.DueDates) bool {
+	const microsPerDay = 86400 * 1_000_000
+	if u.Overdue {
 		return false
 	}
 	return s.Mode != command.Isolated || (s.Now-s.ModeSince)/microsPerDay < rule.IsolationDays
@@ -122,7 +128,7 @@ func (s *State) paysOnTime(u *usageLimit) bool {
 
 // exempt returns how much of a bill does not count against the account's limit, and records that. It is the part
 // that the customer's own money does not pay. Unless the account pays on time, the unpaid fees must stay within
-// those of two periods.
+// those of two periods. The entries note what exceeds that cap, so that the centre can give its credit back.
 func (s *State) exempt(p *contract.Plan, buckets []*balance.Bucket, price int64) (cash *balance.Bucket, amount int64) {
 	i := slices.IndexFunc(buckets, func(b *balance.Bucket) bool { return b.Postpaid })
 	if i < 0 {
@@ -147,8 +153,13 @@ func (s *State) exempt(p *contract.Plan, buckets []*balance.Bucket, price int64)
 	now := s.seconds()
 	u.note(price, now, monthStart(p, now, 0))
 	amount = price
-	if !s.paysOnTime(&u) {
+	rule, byDueDates := s.dueDates()
+	if !byDueDates || !s.paysOnTime(&u, rule) {
 		amount = max(min(price, u.since(monthStart(p, now, periodMonths(p)))-unpaid), 0)
+	}
+	if byDueDates {
+		s.capped = price - amount
+		u.Capped += s.capped
 	}
 	u.Uncounted += amount
 	s.putUsageLimit(cash.ID, &u)
@@ -186,11 +197,23 @@ func (s *State) payFee(sub *Subscription, p *contract.Plan, c *contract.Charge) 
 	s.payCharge(sub, p, buckets, c, true)
 }
 
-// markExempt notes in an owed fee's entry how much of it does not count against the limit.
+// markExempt notes in a fee's entry how much of it does not count against the limit, and how much exceeds the cap.
 func (s *State) markExempt(e *journal.Entry) {
-	if n := min(s.exempted, e.Amount); e.Kind == journal.KindOwed && n > 0 {
-		s.exempted -= n
-		e.Detail = journal.WithUncounted(e.Detail, money.Amount(n))
+	var exempt int64
+	switch e.Kind {
+	case journal.KindOwed:
+		exempt = min(s.exempted, e.Amount)
+	case journal.KindRecurring, journal.KindOneTime:
+	default:
+		return
+	}
+	if n := min(s.capped, e.Amount-exempt); n > 0 {
+		s.capped -= n
+		e.Detail = journal.WithCapped(e.Detail, money.Amount(n))
+	}
+	if exempt > 0 {
+		s.exempted -= exempt
+		e.Detail = journal.WithUncounted(e.Detail, money.Amount(exempt))
 	}
 }
 

@@ -34,7 +34,7 @@ func (s *State) Quote(req feed.QuoteRequest) (q contract.Quote, ok bool) {
 			return q, false
 		}
 		x.Sold = req.Promotion
-		q, err = x.Change(s.announce(s.fees(to), to.Version))
+		q, err = x.Change(s.announce(s.fees(to), to.Version, x.Now))
 	default:
 		return q, false
 	}
@@ -46,7 +46,8 @@ func (s *State) position(sub *Subscription, o *version) contract.Position {
 	if x.State.Version == 0 {
 		x.State = x.State.Clone()
 	}
-	s.follow(sub, x.State, s.announce(x.Plan, sub.Held))
+	s.follow(sub, x.State, s.announce(x.Plan, sub.Held, x.Now))
+	x.Earlier = s.earlierOf(sub)
 	x.Money = s.moneyFor(sub, x.Plan)
 	x.Facts = func(p *contract.Plan) *contract.Facts {
 		f := s.facts(sub, p)
@@ -81,7 +82,7 @@ func (s *State) standingView(sub *Subscription) *feed.Standing {
 		return out
 	}
 	out.Version = o.Version
-	if q, err := s.quoteStart(sub, o); err == nil {
+	if q, err := s.position(sub, o).Resume(); err == nil {
 		out.Resume = q
 	}
 	if o = o.of(""); o == nil || out.Blocked != "" {

@@ -89,7 +89,8 @@ func (x Position) Forward(at int64) (_ Position, fees money.Amount, _ error) {
 }
 
 // Walk returns the position at a later instant, and every charge and refund up to it. It follows the events, the pauses
-// and the versions, and assumes that each fee is paid on time. An unpaid contract is charged only after a pause or a bar.
+// and the versions, and assumes that each fee is paid on time. An unpaid contract is charged only after a pause or a bar,
+// or once Retry pays for its restart.
 func (x Position) Walk(until int64) (Position, []Step, error) {
 	w := walker{x: x}
 	w.x.State, w.x.Money = x.State.Clone(), plenty
@@ -122,9 +123,9 @@ func (w *walker) next(limit int64) int64 {
 			}
 		}
 	}
-	if !x.Unpaid && !x.stopped() {
+	if (!x.Unpaid || x.retries()) && !x.stopped() {
 		w.sync()
-		if due, ok := x.Plan.Due(x.State); ok {
+		if due, ok := w.due(); ok {
 			next = min(next, due)
 		}
 		if x.Plan.Coming != nil {
@@ -132,6 +133,29 @@ func (w *walker) next(limit int64) int64 {
 		}
 	}
 	return max(next, x.Now+1)
+}
+
+// retries reports whether the region may restart an unpaid contract without a payment. An earlier start never gets cheaper.
+func (x Position) retries() bool { return x.Retry > 0 && x.Earlier == nil }
+
+// due returns when the next fee is charged: at its renewal, or when an unpaid contract restarts.
+func (w *walker) due() (at int64, ok bool) {
+	switch x := &w.x; {
+	case !x.Unpaid:
+		return x.Plan.Due(x.State)
+	case w.affordsRestart():
+		return x.Now, true
+	default:
+		return x.Plan.Affordable(x.State, x.facts(x.Plan), x.Retry, x.Now)
+	}
+}
+
+func (w *walker) affordsRestart() bool {
+	x := &w.x
+	w.sync()
+	price, err := x.Plan.resumePrice(x.State.Clone(), x.facts(x.Plan), x.Now)
+	w.note(nil, err)
+	return price <= x.Retry
 }
 
 // stepTo handles one instant. Pauses and events come before a renewal of the same instant.
@@ -152,7 +176,20 @@ func (w *walker) stepTo(at int64) {
 		w.resume()
 	case !x.Unpaid:
 		w.renew()
+	case x.retries() && w.affordsRestart():
+		w.resume()
 	}
+}
+
+// catchUp charges an earlier start that still waits. That takes all the money, or the start would not have waited.
+func (w *walker) catchUp() {
+	if w.x.Earlier == nil {
+		return
+	}
+	x, charges, err := w.x.CaughtUp()
+	x.Retry = 0
+	w.x = x
+	w.note(charges, err)
 }
 
 func (w *walker) sync() {
@@ -177,12 +214,14 @@ func (w *walker) renew() {
 
 func (w *walker) suspend() {
 	x := &w.x
+	w.catchUp()
 	w.sync()
 	w.note(x.Plan.Suspend(x.State, x.facts(x.Plan), x.Now))
 }
 
 func (w *walker) resume() {
 	x := &w.x
+	w.catchUp()
 	if x.State.Paused != 0 {
 		w.renew() // fees in arrears for the days before the stop
 	}
@@ -194,6 +233,9 @@ func (w *walker) resume() {
 
 func (w *walker) execute(e Event) {
 	x := &w.x
+	if e.Kind == Changes || e.Kind == Ends {
+		w.catchUp()
+	}
 	w.sync()
 	switch e.Kind {
 	case Changes:
@@ -225,7 +267,8 @@ func (w *walker) change(to *Plan, sold string) {
 func (x Position) Running() (Position, []Step, error) {
 	x.Barred, x.Unpaid, x.Pauses, x.Events = false, false, nil, nil
 	w := walker{x: x}
-	if x.State.Paused != 0 {
+	w.catchUp()
+	if w.x.State.Paused != 0 {
 		w.resume()
 	} else {
 		w.renew()

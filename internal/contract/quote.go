@@ -1,6 +1,8 @@
 package contract
 
 import (
+	"slices"
+
 	"meridian/internal/money"
 )
 
@@ -19,6 +21,9 @@ type Position struct {
 
 	Pauses []Pause // that are running or scheduled; a region sets Barred instead
 	Events []Event // by time; only Walk follows them
+
+	Earlier *EarlierStart // nil unless a backdated start is still to be charged
+	Retry   money.Amount  // with which the region will try to restart an unpaid contract; only Walk reads it
 }
 
 // Quote is what an order will charge and refund. Regions send it to the centre as JSON.
@@ -59,15 +64,24 @@ const maxQuoteLines = 64
 // waits for, or those that lifting a bar brings. For a contract in good standing it has only Next.
 func (x Position) Resume() (Quote, error) {
 	q := Quote{Money: x.Money, Left: x.Money}
+	x, earlier, err := x.CaughtUp()
+	if err != nil {
+		return q, err
+	}
 	x.Plan = x.inForce()
-	err := x.open(&q, x.Plan, x.begun(), x.Unpaid || x.stopped())
+	err = x.open(&q, x.Plan, x.begun(), earlier, x.Unpaid || x.stopped())
 	return q, err
 }
 
 // Change quotes a change to another plan. A barred contract pays for the new plan when the bar is lifted.
 func (x Position) Change(to *Plan) (Quote, error) {
+	x, earlier, err := x.CaughtUp()
+	if err != nil {
+		return Quote{}, err
+	}
 	x.Plan = x.inForce()
 	q, s := Quote{Money: x.Money, Left: x.Money}, x.begun()
+	q.close(earlier)
 	if to.ID != x.Plan.ID {
 		closing, err := Change(x.Plan, to, s, x.facts(x.Plan), x.Now)
 		if err != nil {
@@ -84,15 +98,24 @@ func (x Position) Change(to *Plan) (Quote, error) {
 		return q, nil
 	}
 	to.Sync(s, x.Now)
-	return q, x.open(&q, to, s, x.Unpaid)
+	return q, x.open(&q, to, s, nil, x.Unpaid)
 }
 
 // Cancel quotes a termination.
 func (x Position) Cancel() (Quote, error) {
 	q := Quote{Money: x.Money, Left: x.Money}
+	x, earlier, err := x.CaughtUp()
+	if err != nil {
+		return q, err
+	}
+	q.close(earlier)
 	x.Plan = x.inForce()
 	closing, err := x.Plan.Cancel(x.State.Clone(), x.facts(x.Plan), x.Now)
 	q.close(closing)
+	if len(earlier) > 0 { // the refunds of its fees pay their debt
+		repaid := min(q.Left, q.Owed)
+		q.Left, q.Owed = q.Left-repaid, q.Owed-repaid
+	}
 	return q, err
 }
 
@@ -116,13 +139,14 @@ func (x Position) begun() *State {
 	return s
 }
 
-// open adds the charges that are due now, and those that follow them.
-func (x Position) open(q *Quote, p *Plan, s *State, paused bool) error {
-	f := x.facts(p)
+// open adds the charges of an earlier start, those that are due now, and those that follow them.
+func (x Position) open(q *Quote, p *Plan, s *State, earlier []Charge, paused bool) error {
+	f := x.factsAfter(p, earlier)
 	opening, err := p.takeDue(s, f, x.Now)
 	if err != nil {
 		return err
 	}
+	opening = slices.Concat(earlier, opening)
 	if paused {
 		p.Resume(s, x.Now)
 		more, err := p.takeDue(s, f, x.Now)
@@ -203,6 +227,16 @@ func (x Position) Renewed() (Position, error) {
 	if x.State = x.begun(); x.stopped() {
 		return x, nil
 	}
+	started, earlier, err := x.CaughtUp()
+	if err != nil {
+		return x, err
+	}
+	if started.Money -= Total(linesOf(earlier)); started.Money < 0 && x.Earlier != nil {
+		x.State.Pause(x.Now)
+		x.Unpaid = true
+		return x, nil
+	}
+	x = started
 	paid := x.State.Clone()
 	due, err := x.Plan.takeDue(paid, x.facts(x.Plan), x.Now)
 	if price := Total(linesOf(due)); price <= x.Money {

@@ -31,23 +31,15 @@ const paidBefore = " paid before"
 
 // WithPaidBefore returns the detail of a further entry of a bundle's fee, of which other balances have paid an amount.
 func WithPaidBefore(detail string, paid money.Amount) string {
-	if detail == "" {
-		return paid.String() + paidBefore
-	}
-	return paid.String() + paidBefore + "; " + detail
+	return withNote(detail, paid, paidBefore)
 }
 
-// CutPaidBefore undoes WithPaidBefore. It returns any other detail as it is, with zero. It drops the note of
-// WithUncounted too, so the rest is the same for all entries of a fee.
+// CutPaidBefore undoes WithPaidBefore. It returns any other detail as it is, with zero. It drops the notes of
+// WithUncounted and WithCapped too, so the rest is the same for all entries of a fee.
 func CutPaidBefore(detail string) (rest string, paid money.Amount) {
-	detail, _ = cutUncounted(detail)
-	first, rest, _ := strings.Cut(detail, "; ")
-	if text, ok := strings.CutSuffix(first, paidBefore); ok {
-		if paid, err := money.Parse(text); err == nil && paid > 0 {
-			return rest, paid
-		}
-	}
-	return detail, 0
+	detail, _ = cutNote(detail, uncountedSuffix)
+	detail, _ = cutNote(detail, cappedSuffix)
+	return cutNote(detail, paidBefore)
 }
 
 // PaidBefore is what earlier entries have paid of the same fee of a bundle.

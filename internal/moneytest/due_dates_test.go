@@ -25,8 +25,11 @@ func TestWhoIsServed(t *testing.T) {
 	c := dueDates{&customer{client: s.client(), site: s, t: t}}
 	c.startEarlier()
 	c.useUpTheMoney()
+	c.oweTwoFees()
 	c.payLate()
 	c.wantRefusal("ann", "2028-01-29", "prices have changed")
+	c.holdAfterAFee()
+	c.restartByTimer()
 	s.must(c.err)
 	s.wantNoWrongFees()
 	s.verify()
@@ -109,11 +112,15 @@ func (c dueDates) useUpTheMoney() {
 // payLate has a branch with a limit of 50.00 on usage, whose head office is late with an invoice of 1 February.
 func (c dueDates) payLate() {
 	c.newAccount("head", object{"kind": "company"})
-	c.post("/v1/accounts/head/billing-profile", object{"consolidated": true, "term_days": 0}, nil)
+	c.post("/v1/accounts/head/billing-profile", object{"consolidated": true, "term_days": 30}, nil)
 	c.newAccount("branch", object{"kind": "company", "parent": "head"})
 	c.post("/v1/accounts/branch/credit-limit", object{"amount": "50", "kind": "usage"}, nil)
 	c.do("/v1/service-changes", c.sale("branch", "home", "now"), nil)
-	c.want("a warning of 30 days to pay", strings.Contains(c.credit("branch").Warning, "scheduled billing"), "true")
+	c.post("/v1/accounts/branch/billing-profile", object{"term_days": 0}, nil)
+	c.want("a warning of the payer's 30 days", strings.Contains(c.credit("branch").Warning, "scheduled billing"), "true")
+	c.post("/v1/accounts/branch/billing-profile", object{"term_days": 30}, nil)
+	c.post("/v1/accounts/head/billing-profile", object{"term_days": 0}, nil)
+	c.want("a warning of the branch's own term", c.credit("branch").Warning, "")
 	c.post("/v1/billing/settings", object{"scheduled": true}, nil)
 	c.adjust("manual_charge", "20")
 	c.want("credit after a charge", c.credit("branch"), "{50.00 }")
@@ -135,4 +142,42 @@ func (c dueDates) payLate() {
 	c.id = "head"
 	c.pay("90", "") // 8.00 for January, 62.00 for February and the first charge
 	c.want("available with 500.00 that is not due", c.credit("branch").Available, "50.00")
+}
+
+// oweTwoFees has an account with a limit of 50.00 on usage, which does not pay its invoice of 1 February.
+func (c dueDates) oweTwoFees() {
+	c.newAccount("dora", object{"kind": "individual"})
+	c.post("/v1/accounts/dora/billing-profile", object{"term_days": 0}, nil)
+	c.post("/v1/accounts/dora/credit-limit", object{"amount": "50", "kind": "usage"}, nil)
+	c.do("/v1/service-changes", c.sale("dora", "home", "2028-01-01"), nil)
+}
+
+func (c dueDates) blocked(customer string) bool {
+	var overview struct{ Services []struct{ State string } }
+	c.get("/v1/customers/"+customer+"/overview", &overview)
+	c.site.must(c.err)
+	return overview.Services[0].State == "blocked"
+}
+
+func (c dueDates) holdAfterAFee() {
+	c.site.advance(object{"to": "2028-03-01T12:00:00Z"})
+	c.want("blocked by the third fee", c.blocked("dora"), "true")
+	c.do("/v1/accounts/dora/collection-holds", object{"reason": "disputed"}, nil)
+	c.want("blocked under a hold", c.blocked("dora"), "false")
+	c.want("available under a hold", c.credit("dora").Available, "50.00")
+	c.want("the balance under a hold", c.balance("dora"), "-186.00")
+}
+
+// restartByTimer begins on 1 March, with the money for 30 of its 31 days.
+func (c dueDates) restartByTimer() {
+	c.newAccount("emil", object{"kind": "individual"})
+	c.pay("61", "")
+	var made struct{ Subscription string }
+	c.do("/v1/service-changes", c.sale("emil", "home", "now"), &made)
+	var shown struct{ Bills []struct{ At, Total string } }
+	c.get("/v1/subscriptions/"+made.Subscription+"/timeline", &shown)
+	c.want("the bills of an unpaid service", shown.Bills,
+		"[{2028-03-02T00:00:00Z 60.00} {2028-04-01T00:00:00Z 62.00} {2028-05-01T00:00:00Z 62.00}]")
+	c.site.advance(object{"to": "2028-03-02T01:00:00Z"})
+	c.want("the balance after its restart", c.balance("emil"), "1.00")
 }

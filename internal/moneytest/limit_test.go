@@ -11,6 +11,7 @@ type creditLimit struct {
 	sum            amount
 	uncounted      amount // the unpaid fees that a limit on usage leaves out
 	charges        amount // the centre's own unpaid charges, which it leaves out unless the account is overdue
+	capped         amount // the unpaid fees that count only because the account is overdue
 	overdue        bool
 	regionHas      amount // the least that was available when the region was cut off
 
@@ -63,7 +64,9 @@ func (a *account) leaveUncounted(c *charge) {
 		a.limit.uncounted += unpaid
 		return
 	}
-	a.limit.uncounted = max(a.limit.uncounted, min(a.limit.uncounted+unpaid, most))
+	within := max(min(unpaid, most-a.limit.uncounted), 0)
+	a.limit.uncounted += within
+	a.limit.capped += unpaid - within
 }
 
 // leaveCharge notes what the customer's money does not pay of a charge that the centre is about to book.
@@ -107,7 +110,11 @@ func (a *account) limitUncounted() {
 		l.charges = min(l.charges, debt)
 		l.uncounted = min(l.uncounted, debt-l.charges)
 	}
+	l.capped = min(l.capped, debt-l.uncounted-l.charges)
 	l.overdue = l.overdue && a.late()
+	if !l.overdue {
+		l.uncounted, l.capped = l.uncounted+l.capped, 0
+	}
 	a.limit.inexact = a.limit.inexact && (a.offline || a.balance < 0)
 }
 

@@ -104,6 +104,15 @@ func loadPayer(ctx context.Context, tx store.Tx, id string) (*account, error) {
 	return loadAccount(ctx, tx, a.billedBy)
 }
 
+// PayerOf returns the id of the account that takes an account's invoice.
+func PayerOf(ctx context.Context, tx store.Tx, id string) (string, error) {
+	a, err := loadAccount(ctx, tx, id)
+	if err != nil {
+		return "", err
+	}
+	return cmp.Or(a.billedBy, a.ID), nil
+}
+
 // companies is a part of the tree of companies and their units.
 type companies struct {
 	parent map[string]string

@@ -104,7 +104,7 @@ func versionsBetween(versions []*tariff.Offering, from, until int64) []*tariff.O
 	return out
 }
 
-// checkVersions refuses a start in the days of other prices, because a region charges all days by today's version.
+// checkVersions refuses a start in the days of other prices, because the sale is checked and quoted by today's version.
 func (b *backdated) checkVersions(versions []*tariff.Offering, today *tariff.Offering) error {
 	prices := func(o *tariff.Offering) []any {
 		list := []any{o.Recurring, o.OneTime}

@@ -15,7 +15,7 @@ import (
 )
 
 // NextFee estimates a subscription's next fee from its timeline, which also decides the version of its plan. due is in
-// Unix seconds. The amount is 0 if no fee lies ahead, as for a service that is unpaid now.
+// Unix seconds. The amount is 0 if no fee lies ahead, as for a service that waits for a payment.
 func NextFee(
 	ctx context.Context, tx store.Tx, env *feature.Env, sub *accounts.Subscription, _ *tariff.Offering,
 ) (amount money.Amount, due int64, err error) {

@@ -13,13 +13,13 @@ const ClassSQL = `coalesce(nullif(k.class, ''), CASE WHEN c.kind = 'company' THE
 
 // Classes lists the credit classes, the built-in ones first.
 func Classes(ctx context.Context, tx store.Tx, env *feature.Env) ([]CreditClass, error) {
-	list, err := service{env}.classes(ctx, tx)
+	list, err := service{Env: env}.classes(ctx, tx)
 	return db.Column(list, class.public), err
 }
 
 // DeniedCredit lists, by id, up to limit accounts that were given a class without promised payments. It scans a table.
 func DeniedCredit(ctx context.Context, tx store.Tx, env *feature.Env, limit int) ([]string, error) {
-	list, err := service{env}.classes(ctx, tx)
+	list, err := service{Env: env}.classes(ctx, tx)
 	if err != nil {
 		return nil, err
 	}

@@ -18,8 +18,7 @@ const longestShortTerm = 27
 // warnOfLongTerms returns a warning if an account's usage limit leaves out only the fees of two periods, although its
 // invoices are due later than that.
 func (s service) warnOfLongTerms(ctx context.Context, tx store.Tx, account string) (string, error) {
-	long, err := db.Value[bool](ctx, tx, "read an account's billing terms", `SELECT EXISTS (SELECT 1 FROM published.billing_terms
-		WHERE account = $1 AND (cycle IN ('quarterly', 'yearly') OR term_days > $2))`, account, longestShortTerm)
+	long, err := s.hasLongTerms(ctx, tx, account)
 	if err != nil {
 		return "", err
 	}
@@ -49,4 +48,17 @@ func (s service) warnOfLongTerms(ctx context.Context, tx store.Tx, account strin
 		return "", nil
 	}
 	return web.Mark("A third unpaid fee can stop the service before an invoice is due. Upgrade the region, or raise the limit."), nil
+}
+
+// hasLongTerms looks at the cycle and the payment term of an account's invoices. A branch has those of its payer.
+func (s service) hasLongTerms(ctx context.Context, tx store.Tx, account string) (bool, error) {
+	if s.payerOf != nil {
+		payer, err := s.payerOf(ctx, tx, account)
+		if err != nil {
+			return false, err
+		}
+		account = payer
+	}
+	return db.Value[bool](ctx, tx, "read an account's billing terms", `SELECT EXISTS (SELECT 1 FROM published.billing_terms
+		WHERE account = $1 AND (cycle IN ('quarterly', 'yearly') OR term_days > $2))`, account, longestShortTerm)
 }

@@ -24,7 +24,7 @@ func AssignClass(ctx context.Context, tx store.Tx, account, class string, replac
 // BookCharge books a manual charge for the account's next invoice. It checks no permission.
 func BookCharge(ctx context.Context, tx store.Tx, env *feature.Env, account string, amount money.Amount, text, taxCode string) error {
 	user, _ := access.PrincipalFrom(ctx)
-	_, err := service{env}.adjust(ctx, tx, &api.Call{User: user},
+	_, err := service{Env: env}.adjust(ctx, tx, &api.Call{User: user},
 		adjustmentRequest{Account: account, Kind: string(payments.ManualCharge), Amount: amount.String(), Reason: text, TaxCode: taxCode})
 	return err
 }
@@ -35,4 +35,4 @@ func ParseSum(field, text string, currency money.Currency) (money.Amount, error)
 }
 
 // DefaultCurrency is the currency of the built-in classes: the installation's, or EUR if it names none.
-func DefaultCurrency(env *feature.Env) money.Currency { return service{env}.currency() }
+func DefaultCurrency(env *feature.Env) money.Currency { return service{Env: env}.currency() }

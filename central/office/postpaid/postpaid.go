@@ -3,6 +3,7 @@
 package postpaid
 
 import (
+	"context"
 	"fmt"
 	"strings"
 
@@ -12,15 +13,22 @@ import (
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/readtx"
 	"meridian/central/office/jobs"
+	"meridian/central/store"
 	"meridian/internal/money"
 	"meridian/internal/tariff"
 )
 
-type service struct{ *feature.Env }
+type service struct {
+	*feature.Env
+	payerOf func(ctx context.Context, tx store.Tx, account string) (string, error) // may be nil
+}
 
 // Register adds the routes, the pages and the job that ends promised payments.
-func Register(env *feature.Env) {
-	s := service{env}
+func Register(env *feature.Env) { RegisterWithPayers(env, nil) }
+
+// RegisterWithPayers is Register with a function that finds the account that takes an account's invoice.
+func RegisterWithPayers(env *feature.Env, payerOf func(context.Context, store.Tx, string) (string, error)) {
+	s := service{Env: env, payerOf: payerOf}
 	env.Jobs.Register(jobs.Kind{Name: expiryJob, Run: jobs.Steps(s.expire), Irrevocable: true})
 
 	const tag = "Credit and adjustments"

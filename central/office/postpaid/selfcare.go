@@ -10,7 +10,7 @@ import (
 
 // CreditOf returns an account's credit, and whether it can take its class's largest promised payment now.
 func CreditOf(ctx context.Context, tx store.Tx, env *feature.Env, account string) (_ AccountCredit, mayPromise bool, _ error) {
-	a, err := service{env}.account(ctx, tx, account)
+	a, err := service{Env: env}.account(ctx, tx, account)
 	if err != nil {
 		return AccountCredit{}, false, err
 	}
@@ -20,6 +20,6 @@ func CreditOf(ctx context.Context, tx store.Tx, env *feature.Env, account string
 
 // Promise grants a promised payment for as long as the account's class allows.
 func Promise(ctx context.Context, tx store.Tx, env *feature.Env, account, amount string) error {
-	_, err := service{env}.promise(ctx, tx, &api.Call{}, promiseRequest{Account: account, Amount: amount})
+	_, err := service{Env: env}.promise(ctx, tx, &api.Call{}, promiseRequest{Account: account, Amount: amount})
 	return err
 }

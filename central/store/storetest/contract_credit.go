@@ -142,6 +142,12 @@ func testUsageLimit(t *testing.T, open Opener) {
 	refund.Kind, refund.At, counted.At = journal.KindCredit, start+3_000_000, start+3_000_000
 	send(refund, counted)
 	w.stands("a refund pays uncounted fees, not the counted fee after it", -40, 40, 50, 30)
+
+	w = withUsageLimit(t, open)
+	spent, owed := fee("u1", 3000, 30), unpaidFee(3000, 30)
+	spent.Detail, owed.Detail = journal.WithCapped("", 30), journal.WithCapped("", 30)
+	w.sender()(uncounted(1000), fee("u1", 2000, 20), spent, owed)
+	w.stands("a capped fee gives its credit back if nothing is overdue on its arrival", -140, 30, 80, 0)
 }
 
 func testOverrunIsCollected(t *testing.T, open Opener) {

@@ -19,6 +19,7 @@ const (
 	DueDates = 9 // a usage limit follows the flag Overdue
 	FirstDay = 9 // a subscription can begin on an earlier day
 	Stopped  = 9 // a contract that begins while its service is barred is paused
+	Retry    = 9 // an unpaid service restarts on the first day on which its money is enough
 )
 
 // wait bounds a question to a region.

@@ -47,9 +47,6 @@ func (l *Line) recoverContract() error {
 		plan.Activate(&state, l.now)
 		plan.TakeOver(&state, l.PaidUntil)
 	}
-	if state.Activated == 0 && l.FirstDay != 0 && !l.Barred && from.Paused == 0 { // its first fees are on their way
-		plan.Activate(&state, l.FirstDay)
-	}
 	state.Since, state.Promotion = l.Since, l.Promotion
 	if over := state.Over(plan); l.Barred && over != 0 {
 		state.Pause(min(over, l.stoppedSince()))
@@ -58,7 +55,10 @@ func (l *Line) recoverContract() error {
 		state.Interrupt(from.Paused)
 	}
 	l.recovered = contract.Position{Plan: plan, State: &state, Barred: l.Barred, Now: l.now, Pauses: pauses}
-	return nil
+	if state.Activated == 0 && l.FirstDay != 0 && l.changed == 0 {
+		l.recovered.Earlier, err = l.earlierStart()
+	}
+	return err
 }
 
 func (l *Line) renew(available money.Amount) (err error) {

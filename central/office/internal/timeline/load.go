@@ -304,5 +304,5 @@ func (l *loader) recoverContracts(ctx context.Context, lines map[string]*Line) e
 			line.Unreported = b.Available - line.present.Money
 		}
 	}
-	return nil
+	return l.expectRestarts(ctx, due, balances)
 }

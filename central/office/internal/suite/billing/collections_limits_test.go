@@ -3,6 +3,7 @@ package billing_test
 import (
 	"bytes"
 	"testing"
+	"time"
 
 	"meridian/central/office/internal/fixture"
 	"meridian/internal/journal"
@@ -41,6 +42,38 @@ func TestARegionBelowLevelNine(t *testing.T) {
 	f.Equal("notices", f.Number(`SELECT count(*) FROM events WHERE kind = 'account.overdue'`), int64(1))
 	f.Equal("the warning", warning(), "")
 	f.Post("/v1/orders", change, nil)
+}
+
+func TestAnOldRegionChangesNoBarredServiceThatNeverBegan(t *testing.T) {
+	t.Parallel()
+	f := startCollections(t, "2027-03-01")
+	const fee = ", name: Plan, currency: EUR, recurring: [{name: fee, price: 10.00, every: month}]}"
+	f.Post("/v1/offerings", "{id: tv, requires: [home]"+fee, nil)
+	f.Post("/v1/offerings", "{id: other"+fee, nil)
+	barred := func(subscription string, at time.Time) body {
+		f.Post("/v1/orders", body{"subscription": subscription, "action": "bar"}, nil)
+		f.Exec(`UPDATE orders SET status = 'executed', done_at = $2 WHERE subscription = $1`, subscription, at.UnixMicro())
+		f.Exec(`UPDATE subscriptions SET barred = true WHERE id = $1`, subscription)
+		return body{"subscription": subscription, "action": "change_offering", "offering": "other"}
+	}
+	refused := func(change body) {
+		t.Helper()
+		f.Contains(f.Refused(409, post, "/v1/orders", change).Remedy, "lift the bar first")
+	}
+	begun := barred(f.Subscriber("Bea Begun", "bea", "north", "").Subscription, f.Now())
+	f.Post("/v1/orders", begun, nil)
+
+	beforeThePlan := noon(t, "2000-01-01")
+	refused(barred(f.Subscriber("Al Ahead", "al", "north", "").Subscription, beforeThePlan))
+
+	var addOn struct{ ID string }
+	f.Post("/v1/subscriptions", body{"account": f.Subscriber("Wim Waits", "wim", "north", "").Account,
+		"home": "north", "offering": "tv", "login": "wim-tv", "password": "secret"}, &addOn)
+	refused(barred(addOn.ID, f.Now()))
+
+	rebuilt := barred(f.Subscriber("Eve Epoch", "eve", "north", "").Subscription, f.Now())
+	f.Exec(`UPDATE regions SET epoch = epoch + 1 WHERE name = 'north'`)
+	refused(rebuilt)
 }
 
 func TestAMissedInvoiceIsACase(t *testing.T) {
