@@ -3,6 +3,7 @@ package invoices
 import (
 	"context"
 	"slices"
+	"time"
 
 	"meridian/central/observe"
 	"meridian/central/office/db"
@@ -70,11 +71,37 @@ func (s *Service) Payable(ctx context.Context, tx store.Tx, account string, free
 // noCharges are the kinds of debits that buy nothing, so they spend no gift.
 var noCharges = []string{"deposit_held", "gift_out", string(payments.RefundReduced), string(payments.WriteOffReversed)}
 
+// regionClockLag is how far the time of a region's entry may lie before that of the credit which caused it.
+const regionClockLag = 10 * time.Second
+
+// releasingGift returns the index of the gift that made the first flow possible, or 0. A fee that waits for money is
+// charged as soon as a gift arrives, but by the region's clock, so it can seem to come first.
+func releasingGift(flows []flow, balance money.Amount) int {
+	if balance <= 0 {
+		return 0
+	}
+	for i, f := range flows {
+		switch {
+		case f.At-flows[0].At > regionClockLag.Microseconds():
+			return 0
+		case f.Gift > 0 && balance < 0:
+			return i
+		case f.Kind != "charge":
+			return 0
+		}
+		balance += f.Amount
+	}
+	return 0
+}
+
 // unspent returns what is left of an account's gifts, and the money that came in less what went out. Gifts pay a debt and
 // later charges before money does.
 func unspent(flows []flow) (gifts, cash money.Amount) {
 	var balance money.Amount
-	for _, f := range flows {
+	for i := range flows {
+		k := i + releasingGift(flows[i:], balance)
+		flows[i], flows[k] = flows[k], flows[i]
+		f := flows[i]
 		balance, cash, gifts = balance+f.Amount, cash+f.Cash, gifts+f.Gift
 		if f.Amount < 0 && f.Cash == 0 && f.Gift == 0 && !slices.Contains(noCharges, f.Kind) {
 			gifts += f.Amount
