@@ -33,10 +33,14 @@ func (c *checker) checkBank(ctx context.Context) error {
 			UNION ALL SELECT 'entered', currency, amount FROM confirmed
 			UNION ALL SELECT 'statements', currency, amount::DECIMAL FROM `+bank.Transactions+` AS t
 				WHERE of_customer AND day BETWEEN $1::TEXT AND $2::TEXT) AS u GROUP BY kind, currency
-		UNION ALL (SELECT 'unidentified', id, '', day, currency, amount::TEXT FROM `+bank.Transactions+` AS t
-			WHERE waits AND day BETWEEN $1::TEXT AND $2::TEXT ORDER BY day, id LIMIT $3)
-		UNION ALL (SELECT 'unconfirmed', payment, customer, day, currency, amount::TEXT FROM entered AS e
-			WHERE NOT EXISTS (SELECT 1 FROM confirmed AS k WHERE k.payment = e.payment) ORDER BY day, payment LIMIT $3)
+		UNION ALL SELECT kind, id, customer, day, currency, amount FROM (
+			SELECT kind, id, customer, day, currency, amount,
+				row_number() OVER (PARTITION BY currency ORDER BY day, id) AS n FROM (
+				SELECT 'unidentified' AS kind, id, '' AS customer, day, currency, amount::TEXT AS amount
+					FROM `+bank.Transactions+` AS t WHERE waits AND day BETWEEN $1::TEXT AND $2::TEXT
+				UNION ALL SELECT 'unconfirmed', payment, customer, day, currency, amount::TEXT FROM entered AS e
+					WHERE NOT EXISTS (SELECT 1 FROM confirmed AS k WHERE k.payment = e.payment)) AS u) AS listed
+			WHERE n <= $3
 		ORDER BY day, id`, c.dates.From, c.dates.Through, monthend.MaxRows+1, c.start.UnixMicro())
 	seen := db.Column(found, func(r foundRow) string { return r.Currency })
 	for _, currency := range distinct(append(seen, c.currencies...)) {
