@@ -175,7 +175,8 @@ func servicePage(r *console.Request, o *status.Overview, s *status.Service) erro
 		{Label: web.T(r, "Sessions"), Href: frame.Link(o.ID, "sessions", "service", s.ID), Hide: !r.Can(access.SessionsRead)},
 		{Label: "RADIUS", Href: web.URL("/console/replies/edit", "subscription", s.ID), Hide: !r.CanOpen("/console/replies/edit")},
 	}
-	return r.Render(head.Title, web.Header(head), frame.Summary(r, o), timelineCard(r, s), inside(web.Columns(),
+	summary := frame.Summary(r, withoutScheduledPauses(*o, s.ID))
+	return r.Render(head.Title, web.Header(head), summary, timelineCard(r, o.ID, s), inside(web.Columns(),
 		inside(web.Stack(), inside(web.Card(web.T(r, "Traffic per day, GB")), orProblem(r, err, trafficChart(r, traffic))), liveCards(r, o)),
 		inside(web.Card(web.T(r, "Service"), links...), web.Facts(facts...))))
 }

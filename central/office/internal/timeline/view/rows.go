@@ -17,6 +17,7 @@ import (
 type Links struct {
 	Document func(TimelineDocument) string
 	Order    func(TimelineOrder) string
+	Pauses   string // where a scheduled pause can be cancelled
 }
 
 // shape is how the bar draws a row. It is a class of the style sheet.
@@ -57,6 +58,7 @@ func (t *ServiceTimeline) Card(ctx context.Context, links Links) templ.Component
 	for _, p := range t.Pauses {
 		r := row{at: p.From, from: p.From, until: p.Until, shape: paused, what: web.Text(web.T(ctx, "Paused"))}
 		if p.From.After(web.LocaleOf(ctx).Now) {
+			r.what.Href = links.Pauses
 			d.future = append(d.future, r)
 		} else {
 			d.past = append(d.past, r)
