@@ -251,8 +251,6 @@ func settledSnapshot(t *testing.T, api *officetest.Client, ids map[string][]stri
 var corrected = regexp.MustCompile(strings.Join([]string{
 	`^/v1/roles\S* \S*\.description was "Creates and publishes offerings\.`,
 	`^/v1/\S+ \S*\.permissions had \d+ items and has \d+$`, // regions:help
-	`^/v1/assurance \.rules had 2[06] items and has 28$`,
-	`^/v1/notification-topics \.items had 2[23] items and has 30$`,
 	`^/v1/dashboard \S+\.(definition was|revenue was|columns had 4 items and has 5)`, // revenue is without tax
 	`^/v1/dashboard \S+\.columns had 6 items and has 7$`,                             // churn in the old system
 	`^/v1/dashboard \S+\.columns had 7 items and has 8$`,                             // overdue
@@ -266,11 +264,18 @@ var corrected = regexp.MustCompile(strings.Join([]string{
 	`^/v1/dashboard \S+\.previous_(churn|churn_rate|net_change|opening) was `,
 }, "|"))
 
+// correctedSince matches the differences that the changelog announces after 0.4.0.
+var correctedSince = regexp.MustCompile(strings.Join([]string{
+	`^/v1/assurance \.rules had 2[068] items and has 31$`,
+	`^/v1/notification-topics \.items had (22|23|30) items and has 32$`,
+	`^/v1/accounts/rita/credit \.limit_needed was "10.00" and is "13.00"$`, // it covers the scheduled plan
+}, "|"))
+
 // requireKept requires the same responses from another build, apart from corrected results.
 func (s snapshot) requireKept(t *testing.T, api *officetest.Client) {
 	t.Helper()
 	eventually(t, patience, func() error { // regions reconnect first
-		found := s.differences(api)
+		found := slices.DeleteFunc(s.differences(api), correctedSince.MatchString)
 		if *before040 {
 			found = slices.DeleteFunc(found, corrected.MatchString)
 		}
