@@ -52,8 +52,11 @@ func (l *lostTime) hoursFrom(d day) int64 {
 	return max(int64(l.until.inBerlin().Sub(max(d, l.from).inBerlin())/time.Hour), 0)
 }
 
-func (l *lostTime) worth(c *charge) amount {
-	return c.exact * amount(l.hoursFrom(l.from)) / amount(24*(c.end-c.begin)/oneDay)
+// worth is the price of the lost hours with a tax on top, rounded once.
+func (l *lostTime) worth(money currency, c *charge, tax rate) amount {
+	hours := int64(24 * (c.end - c.begin) / oneDay)
+	price := c.exact / money.coin * amount(hundred+tax) // in thousandths of a percent of a coin
+	return currency{coin: 1}.share(price, l.hoursFrom(l.from), hours*hundred, false) * money.coin
 }
 
 // creditLostHours issues a note for each outage that waits for an invoiced fee.
@@ -62,11 +65,8 @@ func (a *account) creditLostHours(c *charge) {
 		if l.given != nil {
 			continue
 		}
-		worth := l.worth(c)
-		if c.net() {
-			worth += worth * amount(c.rate) / hundred
-		}
-		sum := max(min(a.share(worth, 1, 1, false), c.left, c.debt.creditable()), 0)
+		worth := l.worth(a.currency, c, c.rate*rate(count(c.net())))
+		sum := max(min(worth, c.left, c.debt.creditable()), 0)
 		if sum > 0 {
 			a.creditNote(c.debt, map[*charge]amount{c: sum})
 		}
@@ -80,7 +80,7 @@ func (a *account) creditLostHours(c *charge) {
 // compensatedFrom is the compensation for a fee's days from one on.
 func (a *account) compensatedFrom(c *charge, first day) (sum amount) {
 	for _, l := range c.outages {
-		given := a.share(l.worth(c), 1, 1, false)
+		given := l.worth(a.currency, c, 0)
 		if l.given != nil {
 			given = *l.given
 		}
