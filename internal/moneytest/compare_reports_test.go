@@ -88,6 +88,8 @@ type lastFee struct {
 	price, value amount
 	on           day
 	blurred      bool // the sums of its day do not tell its discount
+	charge       *charge
+	previous     *lastFee
 }
 
 // discountOf returns the same share of a monthly amount. The fewer days the fee had, the more its rounding weighs.
@@ -95,6 +97,8 @@ func (l *lastFee) discountOf(monthly, wholePrice amount, a *account) (off, slack
 	switch {
 	case l == nil:
 		return 0, 0
+	case slices.Contains(a.written, l.charge): // the centre has not heard of it
+		return l.previous.discountOf(monthly, wholePrice, a)
 	case l.blurred || l.price == 0 || a.today-l.on > 390:
 		return 0, monthly + a.coin
 	}

@@ -114,9 +114,9 @@ func (s *service) newFee(f *runningFee, terms *recurring, value amount, begin, e
 		s.countedOn = today
 	}
 	mixed := s.countedOn == today && (s.deal != nil || len(s.personal) > 0)
-	s.lastFees[key] = &lastFee{value: value, on: today, blurred: twice || mixed}
 	c := &charge{kind: fee, plan: f.plan, terms: terms, part: terms.name, value: value, exact: value - counted, begin: begin, end: end,
 		from: s.owner.today, until: (end - 1).day() + 1}
+	s.lastFees[key] = &lastFee{value: value, on: today, blurred: twice || mixed, charge: c, previous: s.lastFees[key]}
 	if value != 0 {
 		s.write(c)
 	}
