@@ -50,6 +50,7 @@ var volatile = regexp.MustCompile(`^(` + strings.Join([]string{
 	`\S+/statement \.to`,
 	`/v1/sales-orders/\S+/preview \.cost\.lines\[\d+\]\.(from|to)`,
 	`/v1/dashboard/home \.(online_since|panels\.\w+\.renewing|regions\[\d+\]\.at)`,
+	`/v1/dashboard \.items\[\d+\]\.renewing`,
 	// An open termination bills its account at each attempt to continue.
 	`/v1/accounts/hans/billing-profile \.billed_until`,
 	// A region's leader, and how far its ledger and feed have come.
