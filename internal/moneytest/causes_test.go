@@ -155,6 +155,13 @@ func riseCases() []causeCase {
 	return []causeCase{
 		leaves("an undone rise", "bound", "-122.00", func(c *customer) { c.undoMass(c.moveTo("high", "now")) }),
 		leaves("an undone fall", "bound", "-122.00", func(c *customer) { c.undoMass(c.moveTo("kept", "now")) }),
+		leaves("a term that was signed at the lower price", "plain", "-4.00", func(c *customer) {
+			m := c.moveTo("kept", "now")
+			c.site.settle()
+			c.buyBoundAddOn()
+			c.site.settle()
+			c.undoMass(m)
+		}),
 		leaves("a rise that is made again", "bound", "-4.00", func(c *customer) {
 			c.undoMass(c.undoMass(c.moveTo("high", "now")))
 		}),

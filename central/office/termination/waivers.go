@@ -70,6 +70,12 @@ func AdoptWaivers(ctx context.Context, tx store.Tx, order, subscription string, 
 	return err
 }
 
+// SignedSince reports whether a term with an exit fee has begun for one of an account's services after an instant.
+func SignedSince(ctx context.Context, tx store.Tx, account string, since time.Time) (bool, error) {
+	return db.Value[bool](ctx, tx, "find a newer term", `SELECT EXISTS (SELECT 1 FROM published.subscriptions AS s
+		JOIN exit_fees AS f ON f.subscription = s.id WHERE s.account = $1 AND f.signed_at > $2)`, account, since)
+}
+
 // markFees makes the fees of a service that has ended due, or drops them if the cause of its end asks for none.
 func (s *Service) markFees(ctx context.Context, tx store.Tx, end *observe.Change) error {
 	marked, err := db.Exec(ctx, tx, "mark a fee for leaving early",

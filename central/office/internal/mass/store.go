@@ -47,7 +47,10 @@ func readChange(ctx context.Context, tx store.Tx, user access.Principal, id stri
 }
 
 func saveChange(ctx context.Context, tx store.Tx, c *change) error {
-	terms, err := json.Marshal(c.Terms)
+	terms, err := json.Marshal(struct {
+		MassTerms
+		OwnBills bool `json:"own_bills"` // release 0.4.0 compared list prices instead
+	}{c.Terms, true})
 	if err != nil {
 		return fmt.Errorf("encode mass change %s: %w", c.ID, err)
 	}

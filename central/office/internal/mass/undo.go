@@ -14,7 +14,8 @@ import (
 )
 
 // undoneBy returns the move that a row reverses, with its order or command. It returns nil if there is none, or if the
-// service has another plan than that move gave it.
+// service has another plan than that move gave it. It also returns nil for a fall whose end is a real rise: the customer
+// has signed a term since, or only the list price is known to have fallen.
 func undoneBy(ctx context.Context, tx store.Tx, terms *MassTerms, r *row) (_ *moves.Undone, order string, _ error) {
 	if terms.Undoes == "" {
 		return nil, "", nil
@@ -24,9 +25,19 @@ func undoneBy(ctx context.Context, tx store.Tx, terms *MassTerms, r *row) (_ *mo
 		SalesOrder, Command string
 	}](ctx, tx, "read the move to undo", `SELECT r.monthly AS rise, c.created_at AS judged_at, r.sales_order, r.command
 		FROM mass_rows AS r JOIN mass_changes AS c ON c.id = r.mass_change
-		WHERE r.mass_change = $1 AND r.unit = $2 AND r.target = $3`, terms.Undoes, r.Unit, r.Offering)
+		WHERE r.mass_change = $1 AND r.unit = $2 AND r.target = $3
+			AND (r.monthly > 0 OR (c.terms::JSONB ->> 'own_bills') IS NOT NULL)`, terms.Undoes, r.Unit, r.Offering)
 	if len(found) == 0 {
 		return nil, "", err
+	}
+	if found[0].Rise <= 0 {
+		signed, err := termination.SignedSince(ctx, tx, r.Account, found[0].JudgedAt)
+		if err != nil {
+			return nil, "", err
+		}
+		if signed {
+			return nil, "", nil
+		}
 	}
 	return &found[0].Undone, cmp.Or(found[0].SalesOrder, found[0].Command), err
 }
