@@ -214,9 +214,6 @@ func dropNewItems(path string, before, after any) {
 			return recurs && !strings.Contains(earlier, fmt.Sprint(job["id"]))
 		})
 	}
-	if !*before040 {
-		return
-	}
 	for _, text := range newItems[path] {
 		if items, ok := is["items"].([]any); ok && !strings.Contains(fmt.Sprint(before), text) {
 			is["items"] = slices.DeleteFunc(items, func(item any) bool { return strings.Contains(fmt.Sprint(item), text) })
@@ -251,7 +248,7 @@ func settledSnapshot(t *testing.T, api *officetest.Client, ids map[string][]stri
 // corrected matches the differences that the changelog announces up to 0.4.0.
 var corrected = regexp.MustCompile(strings.Join([]string{
 	`^/v1/roles\S* \S*\.description was "Creates and publishes offerings\.`,
-	`^/v1/\S+ \S*\.permissions had \d+ items and has \d+$`, // regions:help
+	`^/v1/\S+ \S*\.permissions had \d+ items and has \d+$`,                           // regions:help
 	`^/v1/dashboard \S+\.(definition was|revenue was|columns had 4 items and has 5)`, // revenue is without tax
 	`^/v1/dashboard \S+\.columns had 6 items and has 7$`,                             // churn in the old system
 	`^/v1/dashboard \S+\.columns had 7 items and has 8$`,                             // overdue
