@@ -22,3 +22,23 @@ func (w givenBackCases) oweTwoInvoices() (end func()) {
 		both.leaveOwing("2028-04-11", "0.00")
 	}
 }
+
+// oweOnTwoDays is such a customer with invoices of 20.00 and 7.80, who pays the first late fee before the second is
+// charged. Had the end been entered on time, those 5.00 would have paid the rest of the second invoice.
+func (w givenBackCases) oweOnTwoDays() (payFee, end func()) {
+	c := &customer{client: w.client(), site: w.sandbox, t: w.t, id: "paid-fee"}
+	c.open("unused")
+	c.bill()
+	c.pay("25.20", "")
+	for days, sum := range []string{"20.00", "7.80"} {
+		c.post("/v1/accounts/"+c.id+"/billing-profile", object{"term_days": days}, nil)
+		c.adjust("manual_charge", sum)
+		c.bill()
+	}
+	payFee = func() {
+		fee := c.documents(c.id)[0]
+		c.want("the first late fee", fee.Total, "5.00")
+		c.pay("5.00", fee.ID)
+	}
+	return payFee, func() { c.leaveOwing("2028-04-11", "0.00") }
+}

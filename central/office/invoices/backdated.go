@@ -37,16 +37,21 @@ func EndedBefore(
 			WHERE account = ANY($1::TEXT[]) AND at >= $3 AND NOT EXISTS (SELECT 1 FROM `+valuedate.Rows+` AS vd
 				WHERE vd.payment = l.source AND vd.claim = '' AND vd.at >= $3 AND vd.received <= $9::DATE)
 			GROUP BY invoice),
+		undone AS (SELECT t.invoice, greatest(t.amount + coalesce((SELECT sum(n.total)
+				FROM invoice_shares AS s JOIN invoices AS n ON n.id = s.invoice
+				WHERE s.account = ANY($1::TEXT[]) AND s.issued_at IS NOT NULL AND s.kind = 'credit_note'
+					AND n.corrects = t.invoice AND n.created_at < $3), 0), 0) AS amount
+			FROM unnest($7::TEXT[], $8::INT8[]) AS t (invoice, amount)),
 		items AS (SELECT i.kind <> 'deposit' AND (i.due_date, i.created_at, i.seq) < (v.due_date, v.created_at, v.seq) AS ahead,
-				i.created_at <= $4 AS older,
-				coalesce(c.amount, 0) - greatest(i.open + coalesce(a.amount, 0) - coalesce(u.amount, 0), 0) AS surplus
+				i.created_at <= $4 OR u.invoice IS NOT NULL AS frees,
+				coalesce(c.amount, 0) + coalesce(u.amount, 0) - greatest(i.open + coalesce(a.amount, 0), 0) AS surplus
 			FROM invoices AS i JOIN invoices AS v ON v.id = $2
 				LEFT JOIN credits AS c ON c.invoice = i.id LEFT JOIN since AS a ON a.invoice = i.id
-				LEFT JOIN unnest($7::TEXT[], $8::INT8[]) AS u (invoice, amount) ON u.invoice = i.id
+				LEFT JOIN undone AS u ON u.invoice = i.id
 			WHERE i.id <> $2 AND i.created_at < $3 AND i.id IN (SELECT invoice FROM invoice_shares
 				WHERE account = ANY($1::TEXT[]) AND issued_at IS NOT NULL AND kind <> 'pro_forma'))
 		SELECT (coalesce((SELECT amount FROM credits WHERE invoice = $2), 0) + greatest(coalesce(sum(surplus), 0), 0))::INT8
-		FROM items WHERE ahead OR older AND surplus > 0`,
+		FROM items WHERE ahead OR frees AND surplus > 0`,
 		accountsOf([]*Invoice{v}), v.ID, at, v.CreatedAt, ids, amounts, fees, feeAmounts, day)
 }
 
