@@ -81,7 +81,18 @@ func TestMoneyFollowsTheSeller(t *testing.T) {
 		"recurring:-72.00 revenue:56.00 tax-included:12.00 tax-payable:-12.00")
 	resold.wantBooks("agency", "2028-02", "cash:54.00 debit-notes:-6.00 deferred-revenue:-27.00 manual-charges:-12.00 "+
 		"recurring:-36.00 revenue:27.00 tax-included:9.00 tax-payable:-9.00")
+	resold.rentsFrom("agency")
 	s.verify()
+}
+
+// rentsFrom wants an unpaid deposit among the receivables of the billing profile's entity.
+func (c *customer) rentsFrom(entity string) {
+	c.post("/v1/accounts/"+c.id+"/billing-profile", object{"entity": entity}, nil)
+	c.post("/v1/equipment", object{"serials": []string{"r1"}, "model": "router", "deposit": "150.00"}, nil)
+	c.do("/v1/equipment-rentals", object{"serial": "r1", "subscription": c.id}, nil)
+	var owed struct{ Items []struct{ Total amount } }
+	c.get("/v1/books/receivables?entity="+entity, &owed)
+	c.want("the receivables of "+entity, owed.Items, "[{150.00}]")
 }
 
 func (c *customer) moveToOtherRegion() {

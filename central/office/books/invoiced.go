@@ -11,8 +11,10 @@ import (
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/internal/corerows"
+	"meridian/central/office/billing"
 	"meridian/central/office/db"
 	"meridian/central/office/entities"
+	"meridian/central/office/internal/invoices/bookregion"
 	"meridian/central/office/internal/rollup"
 	"meridian/central/office/invoices"
 	"meridian/central/office/vouchers"
@@ -45,9 +47,10 @@ type ReceivableRow struct {
 // agedItems has each item's open amount at the end of day $1, which is the instant $2. $5 and $6 are the currencies
 // without cents and their minor units.
 func agedItems() string {
-	return `WITH aged AS (SELECT currency, account, customer, amount, $1::DATE - due_date AS days FROM ` +
-		invoices.ReceivablesSQL(`$1::DATE`, `$2::TIMESTAMPTZ`, `coalesce(($6::INT8[])[array_position($5::TEXT[], v.currency)], 10000)`) + ` AS o
-		WHERE $3::TEXT IN ('', entity) AND $4::TEXT IN ('', region)) `
+	return `WITH aged AS (SELECT currency, x.account, customer, amount, $1::DATE - due_date AS days FROM ` +
+		invoices.ReceivablesSQL(`$1::DATE`, `$2::TIMESTAMPTZ`, `coalesce(($6::INT8[])[array_position($5::TEXT[], v.currency)], 10000)`) + ` AS x
+		LEFT JOIN ` + billing.AccountTaxes + ` AS tp ON tp.account = x.account
+		WHERE $3::TEXT IN ('', ` + bookregion.ItemSeller + `) AND $4::TEXT IN ('', region)) `
 }
 
 const ageColumns = `sum(CASE WHEN days <= 0 THEN amount ELSE 0 END)::TEXT AS a, sum(CASE WHEN days BETWEEN 1 AND 30 THEN amount ELSE 0 END)::TEXT AS b,

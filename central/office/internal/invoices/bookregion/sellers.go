@@ -25,9 +25,11 @@ const (
 )
 
 // Charges is a subquery with the daily charges and their regions. entity is NULL until a charge is invoiced.
+// It leaves out usage that two regions have shared on the day of a move, so each keeps the part that it has booked.
 const Charges = `(SELECT x.account, x.day, x.kind, x.currency, x.amount, ` + OfCharge + ` AS region, v.entity
 	FROM daily_charges AS x LEFT JOIN published.subscriptions AS s ON s.id = x.subscription` + WithStay + `
-	LEFT JOIN invoices AS v ON v.id = x.invoice WHERE x.amount <> 0)`
+	LEFT JOIN invoices AS v ON v.id = x.invoice
+	WHERE x.amount <> 0 AND (stay.left_at IS NULL OR x.last_at <= to_timestamp(stay.left_at::FLOAT8 * 0.000001)))`
 
 // Documented is a subquery with the centre's journals that belong to a document, and that document's entity.
 const Documented = `(SELECT 'invoice-tax/' || region || '/' || id AS source, entity FROM invoices WHERE tax <> 0
