@@ -11,7 +11,7 @@ import (
 func (w givenBackCases) creditFees() {
 	w.of["scheduled"].changeService(object{"process": "plan_change", "offering": "double", "date": "2028-04-12"})
 	for id, sum := range map[string]string{
-		"fitted": "20.00", "moved": "20.00", "leaver": "20.00", "ordered": "25.20", "scheduled": "25.20",
+		"fitted": "20.00", "moved": "20.00", "leaver": "20.00", "ordered": "24.20", "scheduled": "25.20",
 	} {
 		w.of[id].bill()
 		w.post("/v1/invoices/"+w.of[id].invoice.ID+"/credit-notes", object{"reason": "sorry", "amount": sum})
@@ -27,14 +27,15 @@ func (c *customer) chargedAgainBy(query string) amount {
 
 func (w givenBackCases) carryCreditedFees() {
 	c := w.of["ordered"]
-	c.want("the previewed debit", c.chargedAgainBy("offering=double"), "22.80")
+	c.want("the previewed debit", c.chargedAgainBy("offering=double"), "21.80")
 	c.do("/v1/orders", object{"subscription": c.id, "action": "change_offering", "offering": "double"}, nil)
 	moved := c.mass(object{"action": "change_plan", "offering": "double", "force": true}, "subscriptions", "moved")
 	c.want("a fee of 22.80 and a debit of 17.60", moved.Totals, "[{40.40}]")
 	for _, id := range []string{"fitted", "billed"} {
 		w.of[id].changeService(object{"process": "plan_change", "offering": "fitted"})
 	}
-	for _, id := range []string{"ordered", "scheduled", "moved"} {
+	c.want("only the difference, because the old fee was forgiven", c.balance("scheduled"), "-22.80")
+	for _, id := range []string{"ordered", "moved"} {
 		c.want("19 days of the new plan for "+id, c.balance(id), "-45.60")
 	}
 }

@@ -46,9 +46,10 @@ func (a *account) uncarried(line *charge) amount {
 }
 
 // debitReused issues a debit note for each line of which more was carried away than was left, beyond rounding.
+// A line that is credited in full stays so.
 func (a *account) debitReused() {
 	for _, line := range a.carriedLines {
-		if sum := -a.uncarried(line); sum > a.coin {
+		if sum := -a.uncarried(line); sum > a.coin && line.left > 0 {
 			a.debitNote(sum, line.rate, a.today+termDays)
 		}
 	}

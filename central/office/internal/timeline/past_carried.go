@@ -33,9 +33,9 @@ func (p *Period) credited(l *PeriodLine) (sum money.Amount) {
 }
 
 // Reused returns how much of a line was carried away although credit notes had given it back, with tax. Rounding alone
-// can make that one minor unit, which does not count.
+// can make that one minor unit, which does not count. A line that was credited in full is never charged again.
 func (p *Period) Reused(l *PeriodLine) money.Amount {
-	if left, _ := p.creditable(l); -left > p.Plan.Currency.MinorUnit() {
+	if left, _ := p.creditable(l); -left > p.Plan.Currency.MinorUnit() && p.credited(l) < l.Gross {
 		return -left
 	}
 	return 0
