@@ -66,6 +66,9 @@ func (w givenBackCases) laterCharges() {
 	c.want("with the set-up charge and a debit note", c.balance(c.id), "-94.60")
 	c.leaveOwing("2028-04-11", "5.20")
 
+	c.want("a day that a debit note has paid", w.of["ordered"].lose(april(13, 0, 0), april(14, 0, 0)).Notes,
+		"[{a debit note has paid for this time, so credit that note by hand}]")
+
 	w.of["billed"].bill()
 	w.of["billed"].leaveOwing("2028-04-11", "2.40")
 }

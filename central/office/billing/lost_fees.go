@@ -29,6 +29,7 @@ type lostFee struct {
 
 	document       *invoices.Invoice // nil without an invoice
 	setOff, credit money.Amount      // what SLA credits have given already, and what remains
+	capped         bool              // less is left of its line than the time is worth
 }
 
 // lostFees lists a service's fees for some time, with tax.

@@ -44,6 +44,7 @@ func (s *Service) shareCredit(ctx context.Context, tx store.Tx, c *losttime.Cred
 			return nil, err
 		}
 		share := min(shares[i], rest, room)
+		f.capped = room < min(shares[i], rest)-c.Currency.MinorUnit()
 		f.setOff = min(share, setOff)
 		f.credit = share - f.setOff
 		rest, setOff = rest-share, setOff-f.setOff
@@ -74,6 +75,16 @@ func (f *lostFee) room(ctx context.Context, tx store.Tx, others []*lostFee) (mon
 	return min(whole, ofLine, ofDocument), nil
 }
 
+// paidByDebitNote reports whether the fee is carried value that was credited and then debited again.
+func (f *lostFee) paidByDebitNote() bool {
+	for i := range f.payer.Lines {
+		if f.payer != f.period && f.payer.Reused(&f.payer.Lines[i]) > 0 {
+			return true
+		}
+	}
+	return false
+}
+
 // PriceLostTime sets the pending amount of a new credit, and reports whether all of its fees are invoiced.
 func (s *Service) PriceLostTime(ctx context.Context, tx store.Tx, c *losttime.Credit) (invoiced bool, _ error) {
 	if err := checkProjections(ctx, tx); err != nil {
@@ -81,6 +92,10 @@ func (s *Service) PriceLostTime(ctx context.Context, tx store.Tx, c *losttime.Cr
 	}
 	fees, err := s.shareCredit(ctx, tx, c)
 	for _, f := range fees {
+		if f.capped && f.paidByDebitNote() {
+			return false, fault.New(fault.Conflict, "", "",
+				web.Mark("a debit note has paid for this time, so credit that note by hand"), "")
+		}
 		c.Pending += f.credit
 	}
 	return !slices.ContainsFunc(fees, func(f *lostFee) bool { return f.line.Invoice == "" }), err
