@@ -28,15 +28,28 @@ type OrderPreview struct {
 	ChargedAgain string `doc:"Debited beside the total, for unused days that were already credited." json:"charged_again,omitempty" needs:"money:read"`
 }
 
-// chargedAgain returns an order's ChargedAgain.
-func (s *service) chargedAgain(ctx context.Context, tx store.Tx, in orderPreviewRequest) (string, error) {
+// chargedAgain returns the ChargedAgain of an order and of the add-ons that end with it.
+func (s *service) chargedAgain(
+	ctx context.Context, tx store.Tx, in orderPreviewRequest, ending []accounts.Subscription,
+) (string, error) {
 	if in.Action == string(feed.ActionTerminate) {
 		in.Offering = ""
 	} else if in.Action != string(feed.ActionChange) {
 		return "", nil
 	}
-	reuse, err := timeline.ReusedByOrder(ctx, tx, s.Env, in.Subscription, in.Offering, unix(s.later(in.At)))
-	return unlessZero(reuse.Amount), err
+	targets := map[string]string{in.Subscription: in.Offering}
+	for i := range ending {
+		targets[ending[i].ID] = ""
+	}
+	var sum money.Amount
+	for id, offering := range targets {
+		reuse, err := timeline.ReusedByOrder(ctx, tx, s.Env, id, offering, unix(s.later(in.At)))
+		if err != nil {
+			return "", err
+		}
+		sum += reuse.Amount
+	}
+	return unlessZero(sum), nil
 }
 
 // endingAddOns lists the add-ons that an order will terminate.
@@ -69,11 +82,13 @@ func (s *service) previewWithAddOns(ctx context.Context, c *api.Call, in orderPr
 		return out, err
 	}
 	ending, err := store.Read(ctx, s.DB, "care.ending_add_ons",
-		func(ctx context.Context, tx store.Tx) (_ []accounts.Subscription, err error) {
-			if out.ChargedAgain, err = s.chargedAgain(ctx, tx, in); err != nil {
+		func(ctx context.Context, tx store.Tx) ([]accounts.Subscription, error) {
+			ending, err := s.endingAddOns(ctx, tx, in.Subscription, feed.Action(in.Action), in.Offering)
+			if err != nil {
 				return nil, err
 			}
-			return s.endingAddOns(ctx, tx, in.Subscription, feed.Action(in.Action), in.Offering)
+			out.ChargedAgain, err = s.chargedAgain(ctx, tx, in, ending)
+			return ending, err
 		})
 	if err != nil {
 		return out, err

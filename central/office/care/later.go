@@ -104,7 +104,7 @@ func EstimateOrder(
 		return out, err
 	}
 	out.Preview = facts.preview(facts.estimate)
-	if out.ChargedAgain, err = s.chargedAgain(ctx, tx, asked); err != nil {
+	if out.ChargedAgain, err = s.chargedAgain(ctx, tx, asked, nil); err != nil {
 		return out, err
 	}
 	ending, err := s.endingAddOns(ctx, tx, req.Subscription, req.Action, req.Offering)
