@@ -228,6 +228,7 @@ func (a *account) lines() (lines []*charge, carry amount) {
 			} else {
 				sum := *lines[i]
 				sum.exact += line.exact
+				sum.carried += line.carried
 				sum.until = line.until
 				sum.days = slices.Concat(sum.days, []*charge{lines[i], line})
 				lines[i] = &sum
