@@ -120,7 +120,7 @@ func emergencyCredit(t *turn) string {
 	if !t.offline || t.service == nil || t.service.paused || t.code != "EUR" {
 		return ""
 	}
-	if least, _ := t.available(); least <= 0 { // a loan that does not restore the service is refused
+	if t.available() <= 0 { // a loan that does not restore the service is refused
 		return ""
 	}
 	sum, left := t.upTo(emergencyLimit), emergencyLimit

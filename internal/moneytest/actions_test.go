@@ -149,8 +149,8 @@ func use(t *turn) string {
 	price := amount(n) * t.service.plan.message
 	sale := object{"id": fmt.Sprint(t.id, t.world.now.Unix()), "subscription": t.service.id, "usage": "messages",
 		"quantity": n, "at": t.world.now.Format(time.RFC3339)}
-	if least, most := t.available(); price > least {
-		if price <= most || t.offline {
+	if price > t.available() {
+		if t.offline || len(t.lent) > 0 {
 			return ""
 		}
 		t.same("a sale beyond the credit limit is accepted", node.try("/v1/events", sale, nil), false)
@@ -304,7 +304,6 @@ func move(t *turn) string {
 	if !t.served() || slices.ContainsFunc(t.services, func(s *service) bool { return s.paused || s.waiting != nil }) || t.world.cut || t.borrowing() {
 		return ""
 	}
-	t.limit.inexact = true
 	t.home = map[string]string{mainRegion: otherRegion, otherRegion: mainRegion}[t.home]
 	t.order(object{"action": "move", "to": t.home})
 	return "move to " + t.home

@@ -14,10 +14,6 @@ type creditLimit struct {
 	capped         amount // the unpaid fees that count only because the account is overdue
 	overdue        bool
 	regionHas      amount // the least that was available when the region was cut off
-
-	// inexact is set while the uncounted fees are only known to be within the debt: after an outage or a move, and when
-	// a debit of the centre meets a region's refund, because their order is open.
-	inexact bool
 }
 
 func (t *turn) grantLimit() {
@@ -38,7 +34,7 @@ func setLimit(t *turn) string {
 
 func (a *account) setOffline(offline bool) {
 	if offline && !a.offline {
-		a.limit.regionHas, a.limit.inexact = a.balance+a.limit.sum, true
+		a.limit.regionHas = a.balance + a.limit.sum
 	}
 	a.offline = offline
 }
@@ -77,15 +73,6 @@ func (a *account) leaveCharge(sum amount) {
 	}
 }
 
-// refundMeetsCharges reports whether a refund arrives together with a fee while the centre's charges are unpaid. The
-// rules leave open which of them it pays, and that shows once the account is overdue.
-func (a *account) refundMeetsCharges() bool {
-	has := func(kinds ...chargeKind) bool {
-		return slices.ContainsFunc(a.written, func(c *charge) bool { return slices.Contains(kinds, c.kind) })
-	}
-	return a.strict && a.limit.charges > 0 && has(refund) && has(fee, oneTime)
-}
-
 // late reports whether a debt is open seven days after its due date. An account that is not strict has a hold.
 func (a *account) late() bool {
 	return a.strict && slices.ContainsFunc(a.debts, func(d *debt) bool { return d.open > 0 && d.due+7 <= a.today })
@@ -115,26 +102,19 @@ func (a *account) limitUncounted() {
 	if !l.overdue {
 		l.uncounted, l.capped = l.uncounted+l.capped, 0
 	}
-	a.limit.inexact = a.limit.inexact && (a.offline || a.balance < 0)
 }
 
-// available is the range of what the account can spend. An offline region knows nothing of what the centre has booked.
-func (a *account) available() (least, most amount) {
-	least = a.balance + a.limit.sum
-	most = least + max(-a.balance, 0)*amount(count(a.limit.onUsage))
-	if a.offline {
-		least = a.limit.regionHas
-		for _, c := range a.written {
-			least -= max(c.exact, 0)
-		}
-	} else if !a.limit.inexact {
-		least += a.limit.leftOut()
-		most = least
+// available is what the account can spend. An offline region knows nothing of what the centre has booked, so the
+// amount is then only a lower bound.
+func (a *account) available() amount {
+	if !a.offline {
+		return a.balance + a.limit.sum + a.limit.leftOut()
 	}
-	if len(a.lent) > 0 {
-		most += emergencyLimit
+	least := a.limit.regionHas
+	for _, c := range a.written {
+		least -= max(c.exact, 0)
 	}
-	return least, most
+	return least
 }
 
 func (c *client) compareAvailable(a *account) {
@@ -143,9 +123,7 @@ func (c *client) compareAvailable(a *account) {
 	}
 	var credit struct{ Available amount }
 	c.get("/v1/accounts/"+a.id+"/credit", &credit)
-	if least, most := a.available(); credit.Available < max(least, 0) || credit.Available > max(most, 0) {
-		c.same("available", credit.Available, max(least, 0))
-	}
+	c.same("available", credit.Available, max(a.available(), 0))
 }
 
 // plans returns the plans that the account may take. Under a tight limit they have no set-up charge, because invoices

@@ -289,10 +289,8 @@ func (a *account) givenBefore(c *charge) (sum amount) {
 func (a *account) collect() {
 	a.limitUncounted()
 	defer a.limitUncounted()
-	exhausted := a.balance+a.limit.sum+a.limit.leftOut() < 0
 	a.refundNotes = map[*debt]*paper{}
 	defer func() { a.refundNotes = nil }()
-	inexact := a.refundMeetsCharges()
 	for _, c := range a.written {
 		if c.after == nil {
 			c.after = new(a.givenBefore(c))
@@ -301,7 +299,6 @@ func (a *account) collect() {
 			later := min(a.gifts, a.given-*c.after)
 			c.booked, a.history = a.today, append(a.history, c)
 			a.leaveUncounted(c)
-			inexact = inexact || c.kind == burst || c.kind == refund && (exhausted || c.reduces.line().corrected())
 			a.book(c)
 			a.limitUncounted()
 			a.gifts = max(a.gifts, later)
@@ -311,7 +308,6 @@ func (a *account) collect() {
 	if a.offline {
 		return
 	}
-	a.limit.inexact = a.limit.inexact || inexact
 	if slices.ContainsFunc(a.written, func(c *charge) bool { return c.kind == refund }) {
 		a.settle() // a plan change's refund and new fee arrive together
 	}

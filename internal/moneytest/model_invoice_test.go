@@ -60,11 +60,6 @@ func (c *charge) net() bool { return c.plan != nil && c.plan.net }
 
 func (c *charge) line() *charge { return cmp.Or(c.summedIn, c) }
 
-// corrected reports whether a fee's invoice has been credited or written off, so that a refund may cause a debit.
-func (c *charge) corrected() bool {
-	return c.debt != nil && c.debt.credited+c.debt.writtenOff > 0 || slices.ContainsFunc(c.parts, (*charge).corrected)
-}
-
 // paper is an issued invoice or note.
 type paper struct {
 	kind       string
