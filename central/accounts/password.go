@@ -52,10 +52,15 @@ func (s *Service) SetPasswordTx(ctx context.Context, tx store.Tx, in NewPassword
 
 // FeedRow is what a subscription's home is told of it.
 func FeedRow(s Subscription) feedrow.Subscription {
+	var entered int64
+	if s.FirstDay != 0 {
+		entered = s.CreatedAt / 1_000_000
+	}
 	return feedrow.Subscription{
 		ID: s.ID, Account: s.Account, Login: s.Login, Password: s.Password, NTHash: s.NTHash, Offering: s.Offering, Terminated: s.Terminated, Moving: s.MovingTo, Gone: s.ClosedAt != 0,
 		OverdueSince: s.OverdueSince, Address: s.Address, Since: s.Since, Birthday: s.Birthday, SpeedCap: s.SpeedCap,
-		CutOver: s.CutOver, PaidUntil: s.PaidUntil, Barred: s.Barred && s.CutOver != 0, Promotion: s.Promotion, FirstDay: s.FirstDay}
+		CutOver: s.CutOver, PaidUntil: s.PaidUntil, Barred: s.Barred && s.CutOver != 0, Promotion: s.Promotion,
+		FirstDay: s.FirstDay, Entered: entered}
 }
 
 // Row is the subscription's row in its home's feed.

@@ -253,7 +253,7 @@ func (s *Service) services(ctx context.Context, tx store.Tx, o Opening, subs []a
 			Version:      sub.Version, Epoch: o.Epoch, At: s.Now().Unix(), Known: known, Offering: sub.Offering, Barred: sub.Barred, BarredSince: barred[sub.ID] / 1_000_000, Terminated: sub.Terminated, Charged: feedrow.FeesOf(fees[sub.ID]), Given: given[sub.ID], Counted: counted[sub.ID],
 			Pauses: paused[sub.ID], History: feedrow.HistoryOf(fees[sub.ID]),
 		}
-		row.Subscription.FirstDay = sub.FirstDay
+		row.Subscription.FirstDay, row.Subscription.Entered = sub.FirstDay, accounts.FeedRow(*sub).Entered
 		if out[i], err = feed.NewChange(o.Region, feedrow.KindService, sub.ID, o.Epoch, row); err != nil {
 			return nil, err
 		}

@@ -26,7 +26,11 @@ func (s *State) noteFirstDay(row *feed.Subscription) {
 	if s.Level < command.LevelFirstDay || row.FirstDay == 0 {
 		return
 	}
-	value, _ := json.Marshal(earlierStart{First: row.FirstDay, Arrived: s.seconds()}) // integers always encode
+	start := earlierStart{First: row.FirstDay, Arrived: s.seconds()}
+	if row.Entered >= row.FirstDay { // the row also arrives after a move, and in a new epoch
+		start.Arrived = min(start.Arrived, row.Entered)
+	}
+	value, _ := json.Marshal(start) // integers always encode
 	s.putRecord(firstDayRecord+row.ID, string(value))
 }
 

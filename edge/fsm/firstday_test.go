@@ -50,6 +50,15 @@ func TestAnEarlierFirstDayDoesNotChargePeriodsOfWaiting(t *testing.T) {
 	r.want("charged until the end of April, and from 22 July", r.net(), (100+10)*eur)
 }
 
+func TestAnEarlierFirstDayThatArrivesLateChargesNoWaiting(t *testing.T) {
+	r := regionAt(t, dayOf2027(7, 22), feed.Lease{Granted: 500 * eur}, perGigabyte())
+	r.feed(feed.KindOffering, "home@1", monthlyPlan("home", 31*eur))
+	r.feed(feed.KindSubscription, "late", &feed.Subscription{ID: "late", Account: "a", Login: "late", Offering: "home",
+		FirstDay: dayOf2027(1, 25), Entered: dayOf2027(4, 2)})
+	r.want("service", r.blockedOf("late"), "")
+	r.want("charged until the end of April, and from 22 July", r.net(), (100+10)*eur)
+}
+
 func TestAnEarlierFirstDayIsChargedOnceAcrossEpochs(t *testing.T) {
 	for _, before := range []int64{0, 60 * eur} {
 		o := sixtyEvery(tariff.Year, 1)

@@ -109,6 +109,8 @@ type Subscription struct {
 	// FirstDay is when a service began that was entered later, in Unix seconds; 0 = it begins on arrival. It counts
 	// where the subscription is new. Regions below feature level 9 ignore it.
 	FirstDay int64 `json:"first_day,omitempty"`
+	// Entered is when such a service was entered. Periods that begin later are charged only if they are served.
+	Entered int64 `json:"entered,omitempty"`
 }
 
 // PasswordAAD is the associated data that a subscription's password is sealed with.

@@ -116,6 +116,8 @@ func (p *plain) subscription(e *Subscription) {
 			e.Since = p.number()
 		case "first_day":
 			e.FirstDay = p.number()
+		case "entered":
+			e.Entered = p.number()
 		case "cut_over":
 			e.CutOver = p.number()
 		case "paid_until":

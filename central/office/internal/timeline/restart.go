@@ -16,11 +16,7 @@ func (l *Line) earlierStart() (*contract.EarlierStart, error) {
 	if err != nil {
 		return nil, err
 	}
-	start := &contract.EarlierStart{Plan: plan, First: l.FirstDay, Until: l.now}
-	if l.lapsed {
-		start.Until = entered
-	}
-	return start, nil
+	return &contract.EarlierStart{Plan: plan, First: l.FirstDay, Until: entered}, nil
 }
 
 // expectRestarts gives unpaid lines the money with which their regions will try to restart them.
