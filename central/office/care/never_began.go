@@ -7,10 +7,12 @@ import (
 
 	"meridian/central/accounts"
 	"meridian/central/fault"
+	"meridian/central/internal/cause"
 	"meridian/central/observe"
 	"meridian/central/office/internal/regionlevel"
 	"meridian/central/office/internal/timeline"
 	"meridian/central/office/projection"
+	"meridian/central/orders"
 	"meridian/central/store"
 	"meridian/internal/contract"
 	"meridian/internal/feed"
@@ -93,7 +95,10 @@ func (s *service) barredBeforeStart(ctx context.Context, tx store.Tx, sub *timel
 	if err != nil {
 		return false, err
 	}
-	if len(bars) == 0 { // its import has barred it
+	repeats := func(o orders.Order) bool {
+		return o.Action == feed.ActionBar && o.Cause == cause.Takeover && o.NotBefore == 0
+	}
+	if bars = slices.DeleteFunc(bars, repeats); len(bars) == 0 { // its import has barred it
 		return sub.CutOver != 0, nil
 	}
 	bar := &bars[len(bars)-1]

@@ -71,6 +71,10 @@ func TestAnOldRegionChangesNoBarredServiceThatNeverBegan(t *testing.T) {
 		"home": "north", "offering": "tv", "login": "wim-tv", "password": "secret"}, &addOn)
 	refused(barred(addOn.ID, f.Now()))
 
+	imported := f.Subscriber("Ida Import", "ida", "north", "").Subscription
+	f.Exec(`UPDATE subscriptions SET barred = true, cut_over = $2 WHERE id = $1`, imported, f.Now().Unix())
+	refused(barred(imported, f.Now()))
+
 	rebuilt := barred(f.Subscriber("Eve Epoch", "eve", "north", "").Subscription, f.Now())
 	f.Exec(`UPDATE regions SET epoch = epoch + 1 WHERE name = 'north'`)
 	refused(rebuilt)
