@@ -155,10 +155,11 @@ func riseCases() []causeCase {
 	return []causeCase{
 		leaves("an undone rise", "bound", "-122.00", func(c *customer) { c.undoMass(c.moveTo("high", "now")) }),
 		leaves("an undone fall", "bound", "-122.00", func(c *customer) { c.undoMass(c.moveTo("kept", "now")) }),
-		leaves("a term that was signed at the lower price", "plain", "-4.00", func(c *customer) {
+		leaves("a term that was signed after the fall", "plain", "-2.00", func(c *customer) {
 			m := c.moveTo("kept", "now")
 			c.site.settle()
-			c.buyBoundAddOn()
+			c.do("/v1/service-changes", object{"process": "plan_change", "subscription": c.id, "offering": "bound"}, nil)
+			c.moveTo("kept", "now")
 			c.site.settle()
 			c.undoMass(m)
 		}),

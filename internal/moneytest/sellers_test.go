@@ -88,8 +88,8 @@ func TestMoneyFollowsTheSeller(t *testing.T) {
 // rentsFrom wants an unpaid deposit among the receivables of the billing profile's entity.
 func (c *customer) rentsFrom(entity string) {
 	c.post("/v1/accounts/"+c.id+"/billing-profile", object{"entity": entity}, nil)
-	c.post("/v1/equipment", object{"serials": []string{"r1"}, "model": "router", "deposit": "150.00"}, nil)
-	c.do("/v1/equipment-rentals", object{"serial": "r1", "subscription": c.id}, nil)
+	c.post("/v1/equipment", object{"serials": []string{"SN1001"}, "model": "router", "deposit": "150.00"}, nil)
+	c.do("/v1/equipment-rentals", object{"serial": "SN1001", "subscription": c.id}, nil)
 	var owed struct{ Items []struct{ Total amount } }
 	c.get("/v1/books/receivables?entity="+entity, &owed)
 	c.want("the receivables of "+entity, owed.Items, "[{150.00}]")
