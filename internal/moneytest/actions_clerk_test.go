@@ -44,6 +44,9 @@ func startInThePast(t *turn) string {
 	if since >= t.today {
 		return ""
 	}
+	if p.versions[0].fees[0].arrears && t.gifts > 0 { // the model does not keep the balances of past days
+		return ""
+	}
 	sale := t.saleOf(p)
 	request := object{"process": "new_connection", "customer": t.id, "account": t.id, "region": t.home, "offering": p.id(),
 		"login": sale["login"], "password": "secret", "date": since.String()}

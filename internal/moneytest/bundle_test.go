@@ -93,8 +93,11 @@ func (a *account) bookParts(c *charge) {
 		case line.exact == 0 && c.exact != 0:
 		case c.kind == fee || line.reduces.debt == nil:
 			a.book(line)
-		case a.refundable(line) > 0:
-			invoice, back[line.reduces] = line.reduces.debt, a.refundable(line)
+		default:
+			a.noteExcess(line)
+			if sum := a.refundable(line); sum > 0 {
+				invoice, back[line.reduces] = line.reduces.debt, sum
+			}
 		}
 	}
 	if invoice != nil {

@@ -12,6 +12,7 @@ type creditLimit struct {
 	uncounted      amount // the unpaid fees that a limit on usage leaves out
 	charges        amount // the centre's own unpaid charges, which it leaves out unless the account is overdue
 	capped         amount // the unpaid fees that count only because the account is overdue
+	excess         amount // of the refunds that are being booked, beyond what is left of their lines
 	overdue        bool
 	regionHas      amount // the least that was available when the region was cut off
 }
@@ -55,7 +56,7 @@ func (a *account) leaveUncounted(c *charge) {
 			most += x.exact
 		}
 	}
-	unpaid := max(c.exact-max(a.balance, 0), 0)
+	unpaid := max(c.exact-max(a.balance+a.limit.excess, 0), 0)
 	if !a.limit.overdue {
 		a.limit.uncounted += unpaid
 		return
@@ -69,8 +70,21 @@ func (a *account) leaveUncounted(c *charge) {
 func (a *account) leaveCharge(sum amount) {
 	if a.limit.onUsage && sum > 0 {
 		a.limitUncounted()
-		a.limit.charges += max(sum-max(a.balance, 0), 0)
+		a.limit.charges += max(sum-max(a.balance+a.limit.excess, 0), 0)
 	}
+}
+
+// noteExcess keeps the part of a refund that a credit note has already given. The region refunds it all the same, and
+// the centre takes it back afterwards, by a charge of its own.
+func (a *account) noteExcess(c *charge) {
+	given := a.refundable(c)
+	if given < c.reduces.left {
+		return
+	}
+	if c.net() {
+		given -= a.taxIn(given, c.reduces.rate)
+	}
+	a.limit.excess += max(-c.exact-given, 0)
 }
 
 // late reports whether a debt is open seven days after its due date. An account that is not strict has a hold.
@@ -89,7 +103,7 @@ func (l *creditLimit) leftOut() amount { return l.uncounted + l.charges*amount(c
 
 // limitUncounted keeps what is left out within the debt. A credit pays what counts first, then fees, then charges.
 func (a *account) limitUncounted() {
-	l, debt := &a.limit, max(-a.balance, 0)
+	l, debt := &a.limit, max(-a.balance-a.limit.excess, 0)
 	if l.overdue {
 		l.uncounted = min(l.uncounted, debt)
 		l.charges = min(l.charges, debt-l.uncounted)

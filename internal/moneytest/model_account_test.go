@@ -311,6 +311,7 @@ func (a *account) collect() {
 	if slices.ContainsFunc(a.written, func(c *charge) bool { return c.kind == refund }) {
 		a.settle() // a plan change's refund and new fee arrive together
 	}
-	a.written = nil
+	a.leaveCharge(a.limit.excess)
+	a.written, a.limit.excess = nil, 0
 	a.debitReused()
 }

@@ -102,6 +102,7 @@ func (a *account) book(c *charge) {
 		}
 		return
 	}
+	a.noteExcess(c)
 	if sum := a.refundable(c); sum > 0 {
 		a.creditNote(c.reduces.debt, map[*charge]amount{c.reduces: sum})
 		if note := a.refundNotes[c.reduces.debt]; note != nil && c.net() {
