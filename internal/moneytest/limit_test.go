@@ -13,6 +13,7 @@ type creditLimit struct {
 	charges        amount // the centre's own unpaid charges, which it leaves out unless the account is overdue
 	capped         amount // the unpaid fees that count only because the account is overdue
 	excess         amount // of the refunds that are being booked, beyond what is left of their lines
+	taxBack        amount // that the centre adds to those refunds
 	overdue        bool
 	regionHas      amount // the least that was available when the region was cut off
 }
@@ -56,7 +57,7 @@ func (a *account) leaveUncounted(c *charge) {
 			most += x.exact
 		}
 	}
-	unpaid := max(c.exact-max(a.balance+a.limit.excess, 0), 0)
+	unpaid := max(c.exact-max(a.balanceBeforeNotes(), 0), 0)
 	if !a.limit.overdue {
 		a.limit.uncounted += unpaid
 		return
@@ -70,22 +71,23 @@ func (a *account) leaveUncounted(c *charge) {
 func (a *account) leaveCharge(sum amount) {
 	if a.limit.onUsage && sum > 0 {
 		a.limitUncounted()
-		a.limit.charges += max(sum-max(a.balance+a.limit.excess, 0), 0)
+		a.limit.charges += max(sum-max(a.balanceBeforeNotes(), 0), 0)
 	}
 }
 
-// noteExcess keeps the part of a refund that a credit note has already given. The region refunds it all the same, and
-// the centre takes it back afterwards, by a charge of its own.
+// noteExcess keeps what the credit note of a refund changes, after all that the region has charged with the refund.
+// The centre then adds the tax on a net price, and takes back what earlier notes have given, by a charge of its own.
 func (a *account) noteExcess(c *charge) {
 	given := a.refundable(c)
-	if given < c.reduces.left {
-		return
+	kept := min(given, -c.exact)
+	if c.net() && given == c.reduces.left {
+		kept = min(kept, given-a.taxIn(given, c.reduces.rate))
 	}
-	if c.net() {
-		given -= a.taxIn(given, c.reduces.rate)
-	}
-	a.limit.excess += max(-c.exact-given, 0)
+	a.limit.excess += -c.exact - kept
+	a.limit.taxBack += given - kept
 }
+
+func (a *account) balanceBeforeNotes() amount { return a.balance + a.limit.excess - a.limit.taxBack }
 
 // late reports whether a debt is open seven days after its due date. An account that is not strict has a hold.
 func (a *account) late() bool {
@@ -103,7 +105,7 @@ func (l *creditLimit) leftOut() amount { return l.uncounted + l.charges*amount(c
 
 // limitUncounted keeps what is left out within the debt. A credit pays what counts first, then fees, then charges.
 func (a *account) limitUncounted() {
-	l, debt := &a.limit, max(-a.balance-a.limit.excess, 0)
+	l, debt := &a.limit, max(-a.balanceBeforeNotes(), 0)
 	if l.overdue {
 		l.uncounted = min(l.uncounted, debt)
 		l.charges = min(l.charges, debt-l.uncounted)

@@ -312,6 +312,6 @@ func (a *account) collect() {
 		a.settle() // a plan change's refund and new fee arrive together
 	}
 	a.leaveCharge(a.limit.excess)
-	a.written, a.limit.excess = nil, 0
+	a.written, a.limit.excess, a.limit.taxBack = nil, 0, 0
 	a.debitReused()
 }
