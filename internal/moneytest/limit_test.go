@@ -12,10 +12,12 @@ type creditLimit struct {
 	uncounted      amount // the unpaid fees that a limit on usage leaves out
 	charges        amount // the centre's own unpaid charges, which it leaves out unless the account is overdue
 	capped         amount // the unpaid fees that count only because the account is overdue
-	excess         amount // of the refunds that are being booked, beyond what is left of their lines
-	taxBack        amount // that the centre adds to those refunds
+	excess         amount // that the centre charges after the region's entries that are being booked
+	taxBack        amount // that the centre adds to the refunds among them
 	overdue        bool
 	regionHas      amount // the least that was available when the region was cut off
+	regionOwns     amount // the balance at that time
+	unreclaimed    amount // the centre's charges since then
 }
 
 func (t *turn) grantLimit() {
@@ -34,9 +36,15 @@ func setLimit(t *turn) string {
 	return fmt.Sprint("set the credit limit to ", t.limit.sum)
 }
 
+// setOffline cuts the account's region off, or connects it. The centre cannot take money back from a region that is cut
+// off, so the region's fees get it before the centre's charges do.
 func (a *account) setOffline(offline bool) {
+	l := &a.limit
 	if offline && !a.offline {
-		a.limit.regionHas = a.balance + a.limit.sum
+		l.regionHas, l.regionOwns, l.unreclaimed = a.balance+l.sum, a.balance, 0
+	}
+	if a.offline && !offline && l.regionOwns > 0 {
+		l.excess = min(l.unreclaimed, max(l.regionOwns-a.balance, 0))
 	}
 	a.offline = offline
 }
@@ -71,6 +79,7 @@ func (a *account) leaveUncounted(c *charge) {
 func (a *account) leaveCharge(sum amount) {
 	if a.limit.onUsage && sum > 0 {
 		a.limitUncounted()
+		a.limit.unreclaimed += sum
 		a.limit.charges += max(sum-max(a.balanceBeforeNotes(), 0), 0)
 	}
 }
