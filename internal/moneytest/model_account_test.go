@@ -198,7 +198,11 @@ func (a *account) recover(most amount, f *fund) {
 // revive reverses up to an amount of a debt's write-off, and returns how much.
 func (a *account) revive(d *debt, most amount) amount {
 	sum := max(min(d.writtenOff, most), 0)
-	a.leaveCharge(sum)
+	if a.refundNotes != nil { // the note of a refund follows all that the region has charged with it
+		a.limit.excess += sum
+	} else {
+		a.leaveCharge(sum)
+	}
 	d.writtenOff, d.open, a.balance = d.writtenOff-sum, d.open+sum, a.balance-sum
 	return sum
 }
@@ -291,6 +295,10 @@ func (a *account) collect() {
 	defer a.limitUncounted()
 	a.refundNotes = map[*debt]*paper{}
 	defer func() { a.refundNotes = nil }()
+	refunds := slices.ContainsFunc(a.written, func(c *charge) bool { return c.kind == refund })
+	if l := &a.limit; refunds && !a.offline && !l.overdue { // they pay the region's fees before the centre's charges
+		l.excess, l.charges = l.excess+l.charges, 0
+	}
 	for _, c := range a.written {
 		if c.after == nil {
 			c.after = new(a.givenBefore(c))
@@ -308,7 +316,7 @@ func (a *account) collect() {
 	if a.offline {
 		return
 	}
-	if slices.ContainsFunc(a.written, func(c *charge) bool { return c.kind == refund }) {
+	if refunds {
 		a.settle() // a plan change's refund and new fee arrive together
 	}
 	a.leaveCharge(a.limit.excess)
