@@ -21,10 +21,15 @@ func (c ComingDiscounts) Replace(
 	if err != nil {
 		return err
 	}
-	list = slices.DeleteFunc(list, func(d storedDiscount) bool { return slices.Contains(old, d.Discount) })
 	user, _ := access.PrincipalFrom(ctx)
+	author := user.Login
+	replaced := func(d storedDiscount) bool { return slices.Contains(old, d.Discount) }
+	if i := slices.IndexFunc(list, replaced); i >= 0 { // a move that shifts keeps the author of its discounts
+		author = list[i].By
+	}
+	list = slices.DeleteFunc(list, replaced)
 	for _, d := range steps {
-		list = append(list, storedDiscount{Discount: d, Reason: reason, By: user.Login})
+		list = append(list, storedDiscount{Discount: d, Reason: reason, By: author})
 	}
 	return c.s.saveDiscounts(ctx, tx, sub, list)
 }
