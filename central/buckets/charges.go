@@ -45,6 +45,27 @@ func (s *State) collectBeyondLimit() error {
 	return nil
 }
 
+// restoreUncounted turns the unpaid debits that cancel a credit into uncounted fees. That credit has lowered those
+// fees, so counting its debit would take usage credit from an overdue account whose debt has not grown.
+func (s *State) restoreUncounted(out *Outcome, at int64) {
+	for i := range s.Claims {
+		c := &s.Claims[i]
+		if c.Kind != RefundReduced && c.Kind != WriteOffReversed {
+			continue
+		}
+		unpaid := min(c.Open(), s.Fees.Charges, MaxTotal-s.Credited, MaxTotal-s.Fees.Uncounted)
+		if unpaid <= 0 {
+			continue
+		}
+		s.Owed += unpaid
+		s.Fees.Uncounted += unpaid
+		s.Fees.Charges -= unpaid
+		s.termsChanged = true
+		out.Journals = append(out.Journals, s.refundDebt(unpaid, at))
+		s.payClaim(out, c, unpaid, at)
+	}
+}
+
 // withheld is the credit that the centre already keeps back for the charges of an overdue account.
 func (s *State) withheld() int64 {
 	if !s.Fees.Overdue {

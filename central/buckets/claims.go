@@ -109,6 +109,7 @@ func (s *State) Rebalance(homeEpoch uint64, at int64) (Outcome, error) {
 	if err := s.collectBeyondLimit(); err != nil {
 		return out, err
 	}
+	s.restoreUncounted(&out, at)
 	if err := s.releaseCapped(&out, at); err != nil {
 		return out, err
 	}
@@ -188,13 +189,19 @@ func (s *State) serve(out *Outcome, at int64) error {
 			continue
 		}
 		free -= n
-		c.Served += n
-		s.Debited += n
-		out.Journals = append(out.Journals, c.instalment(n, at))
-		out.Claims = append(out.Claims, *c)
+		s.payClaim(out, c, n, at)
 	}
 	s.serveOwed(out, free, at)
 	return nil
+}
+
+// payClaim debits the bucket for a part of a claim. The outcome lists the claim once, with its latest total.
+func (s *State) payClaim(out *Outcome, c *Claim, amount, at int64) {
+	c.Served += amount
+	s.Debited += amount
+	out.Journals = append(out.Journals, c.instalment(amount, at))
+	out.Claims = slices.DeleteFunc(out.Claims, func(earlier Claim) bool { return earlier.ID == c.ID })
+	out.Claims = append(out.Claims, *c)
 }
 
 // reclaim sets how much each region should have returned: all that the open claims

@@ -13,6 +13,7 @@ type creditLimit struct {
 	charges        amount // the centre's own unpaid charges, which it leaves out unless the account is overdue
 	capped         amount // the unpaid fees that count only because the account is overdue
 	excess         amount // that the centre charges after the region's entries that are being booked
+	reversed       amount // the part of excess that cancels a credit
 	taxBack        amount // that the centre adds to the refunds among them
 	overdue        bool
 	regionHas      amount // the least that was available when the region was cut off
@@ -84,6 +85,15 @@ func (a *account) leaveCharge(sum amount) {
 	}
 }
 
+// leaveReversal notes what the customer's money does not pay of a debit that cancels a credit. It never counts.
+func (a *account) leaveReversal(sum amount) {
+	if a.limit.onUsage && sum > 0 {
+		a.limitUncounted()
+		a.limit.unreclaimed += sum
+		a.limit.uncounted += max(sum-max(a.balanceBeforeNotes(), 0), 0)
+	}
+}
+
 // noteExcess keeps what the credit note of a refund changes, after all that the region has charged with the refund.
 // The centre then adds the tax on a net price, and takes back what earlier notes have given, by a charge of its own.
 func (a *account) noteExcess(c *charge) {
@@ -93,6 +103,7 @@ func (a *account) noteExcess(c *charge) {
 		kept = min(kept, given-a.taxIn(given, c.reduces.rate))
 	}
 	a.limit.excess += -c.exact - kept
+	a.limit.reversed += -c.exact - kept
 	a.limit.taxBack += given - kept
 }
 

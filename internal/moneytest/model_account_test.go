@@ -200,8 +200,9 @@ func (a *account) revive(d *debt, most amount) amount {
 	sum := max(min(d.writtenOff, most), 0)
 	if a.refundNotes != nil { // the note of a refund follows all that the region has charged with it
 		a.limit.excess += sum
+		a.limit.reversed += sum
 	} else {
-		a.leaveCharge(sum)
+		a.leaveReversal(sum)
 	}
 	d.writtenOff, d.open, a.balance = d.writtenOff-sum, d.open+sum, a.balance-sum
 	return sum
@@ -319,7 +320,9 @@ func (a *account) collect() {
 	if refunds {
 		a.settle() // a plan change's refund and new fee arrive together
 	}
-	a.leaveCharge(a.limit.excess)
-	a.written, a.limit.excess, a.limit.taxBack = nil, 0, 0
+	a.leaveCharge(a.limit.excess - a.limit.reversed)
+	a.limit.excess = a.limit.reversed
+	a.leaveReversal(a.limit.reversed)
+	a.written, a.limit.excess, a.limit.reversed, a.limit.taxBack = nil, 0, 0, 0
 	a.debitReused()
 }
