@@ -9,7 +9,6 @@ import (
 
 	"meridian/central/accounts"
 	"meridian/central/imports"
-	"meridian/central/internal/cause"
 	"meridian/central/observe"
 	"meridian/central/office/db"
 	"meridian/central/office/postpaid"
@@ -74,7 +73,7 @@ func (l *loader) placeSteps(ctx context.Context, tx store.Tx, u *unit) (err erro
 		s, id := u.subscriptions[i].Steps, u.target.Subscriptions[i].ID
 		for _, o := range []feed.Order{{Action: feed.ActionUnbar, NotBefore: s.UnbarAt}, {Action: feed.ActionBar, NotBefore: s.BarAt}} {
 			if o.Subscription, o.Reason = id, reason; o.NotBefore != 0 && err == nil {
-				_, err = l.Core.Orders.SellTx(ctx, tx, o, orders.Terms{Cause: cause.Takeover})
+				_, err = l.Core.Orders.SellTx(ctx, tx, o, orders.Terms{})
 			}
 		}
 		if s.Suspend && err == nil {

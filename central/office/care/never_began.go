@@ -96,7 +96,7 @@ func (s *service) barredBeforeStart(ctx context.Context, tx store.Tx, sub *timel
 		return false, err
 	}
 	repeats := func(o orders.Order) bool {
-		return o.Action == feed.ActionBar && o.Cause == cause.Takeover && o.NotBefore == 0
+		return o.Action == feed.ActionBar && o.Cause == cause.Takeover
 	}
 	if bars = slices.DeleteFunc(bars, repeats); len(bars) == 0 { // its import has barred it
 		return sub.CutOver != 0, nil
