@@ -8,7 +8,8 @@ import (
 	"meridian/central/store"
 )
 
-// wrongEntity has one finding for each journal, because the accountant may have moved some by hand.
+// wrongEntity lists the journal entries in the wrong legal entity's books. Each is a finding of its own, so that an
+// accountant can dismiss those that are already corrected.
 func (s *scan) wrongEntity(ctx context.Context) (found []finding, _ error) {
 	journals, err := store.Read(ctx, s.Reports, "assurance.misbooked", books.Misbooked)
 	if err != nil {
