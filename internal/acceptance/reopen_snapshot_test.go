@@ -268,6 +268,9 @@ var correctedSince = regexp.MustCompile(strings.Join([]string{
 	`^/v1/notification-topics \.items had (22|23|30) items and has 32$`,
 	`^/v1/accounts/rita/credit \.limit_needed was "10.00" and is "13.00"$`, // it covers the scheduled plan
 
+	// A fee by days counts for 365/12 days a month, not 30.
+	`^/v1/dashboard/home \.panels\.recurring\.result\.items\[\d+\]\.(opening|closing|discounts|new) was `,
+
 	// A waiting order of a retirement becomes the operator's move.
 	`^/v1/sales-orders\S* \S*\.version was "1" and is "2"$`,
 }, "|"))
