@@ -67,7 +67,8 @@ func (p *Plan) nearPeriodEnd(s *State, now int64) int64 {
 		if l.fee.Due == tariff.Arrears && end <= now {
 			end = p.span(l.fee, l.Part).until
 		}
-		if s.Paused == 0 && now < end && end <= now+endMargin {
+		outlastsBar := !p.BeforeLevel9 && !s.suspended() && l.fee.Due != tariff.Arrears
+		if (s.Paused == 0 || outlastsBar) && now < end && end <= now+endMargin {
 			return end
 		}
 	}
