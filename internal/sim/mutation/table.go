@@ -53,7 +53,7 @@ func Table() []Mutation {
 		},
 		{
 			Name: "claim-served-twice", Breaks: "what serves a claim is debited once", Seed: 1, Caught: "V1",
-			Edits: []Edit{{"central/buckets/claims.go", "		s.Debited += n\n", "		s.Debited += n\n		s.Credited += n\n"}},
+			Edits: []Edit{{"central/buckets/claims.go", "	s.Debited += amount\n", "	s.Debited += amount\n	s.Credited += amount\n"}},
 		},
 		{
 			Name: "reclaim-ignores-holds", Breaks: "the edge returns what is neither held nor used", Seed: 4, Caught: "panic",
