@@ -68,6 +68,10 @@ type Account struct {
 	ClosedAt    time.Time    `csv:"closed_at"`
 	Closed      bool         `csv:"closed"`
 	Group       string       `csv:"group"` // a district or another label, to choose waves by
+
+	BillingDay    int64  `csv:"billing_day" json:",omitempty"`    // of the month; 0 is the day on which its fees fall due
+	DaysToPay     string `csv:"days_to_pay" json:",omitempty"`    // a whole number; empty is the term of its last invoice
+	PayerAccounts string `csv:"payer_accounts" json:",omitempty"` // bank accounts that pay for it, separated by commas
 }
 
 // Plan is a row of plans.csv.
@@ -75,7 +79,7 @@ type Plan struct {
 	Origin
 	ID         string       `csv:"id,required"`
 	Name       string       `csv:"name"`
-	Price      money.Amount `csv:"price"`  // per period, tax included
+	Price      money.Amount `csv:"price"`  // per period; with tax, unless NetPrice is set
 	Period     string       `csv:"period"` // a count and a unit: 1 month, 30 days, 12 hours; empty is 1 month
 	DownKbps   int64        `csv:"down_kbps"`
 	UpKbps     int64        `csv:"up_kbps"`
@@ -84,6 +88,12 @@ type Plan struct {
 	// SpeedUnknown says that a speed applies which the reader cannot read. Such a plan cannot be grandfathered.
 	SpeedUnknown bool  `csv:"speed_unknown"`
 	Sessions     int64 `csv:"max_sessions"` // 0 is one
+
+	Service  string `csv:"service" json:",omitempty"`    // the kind, such as tv; empty is internet
+	AddOn    bool   `csv:"add_on" json:",omitempty"`     // it needs another service of the account, and follows it
+	TaxRate  string `csv:"tax_rate" json:",omitempty"`   // per cent; empty is the default tax
+	NetPrice bool   `csv:"net_price" json:",omitempty"`  // its prices and discounts are without tax
+	Arrears  bool   `csv:"in_arrears" json:",omitempty"` // the fee is due at the end of its period
 }
 
 // NoSessionLimit is the max_sessions of a login that has no limit.
@@ -95,7 +105,7 @@ type Subscription struct {
 	ID           string        `csv:"id,required"`
 	Account      string        `csv:"account,required"`
 	Plan         string        `csv:"plan"`
-	Login        string        `csv:"login,required"`
+	Login        string        `csv:"login"` // an internet service needs one
 	Password     string        `csv:"password,secret"`
 	PasswordType string        `csv:"password_type"` // clear (or empty), or a type of package passhash
 	Status       string        `csv:"status"`        // active (or empty), suspended (until its debt is paid), blocked, paused, closed
@@ -111,6 +121,16 @@ type Subscription struct {
 	MAC          string        `csv:"mac"`          // bound
 	Sessions     int64         `csv:"max_sessions"` // 0 is the plan's
 	Reply        string        `csv:"reply"`        // RADIUS attributes, each on a line as Name = value
+
+	Arrears         bool         `csv:"in_arrears" json:",omitempty"` // whatever its plan says
+	DiscountPercent string       `csv:"discount_percent" json:",omitempty"`
+	DiscountAmount  money.Amount `csv:"discount_amount" json:",omitempty"` // per period, after the percentage
+	DiscountUntil   time.Time    `csv:"discount_until" json:",omitzero"`   // zero is no end
+	TermUntil       time.Time    `csv:"term_until" json:",omitzero"`       // the end of the minimum term
+	TermFrom        time.Time    `csv:"term_from" json:",omitzero"`        // zero is Since
+	ExitFee         money.Amount `csv:"exit_fee" json:",omitempty"`        // with tax
+	ExitFeeDeclines bool         `csv:"exit_fee_declines" json:",omitempty"`
+	PausedUntil     time.Time    `csv:"paused_until" json:",omitzero"` // zero is until staff resume it
 
 	IMSI   string `csv:"imsi" json:",omitempty"`
 	MSISDN string `csv:"msisdn" json:",omitempty"`
