@@ -17,7 +17,7 @@ import (
 func branchCommand() *cobra.Command {
 	return group("branch", "Extract and check the data of an acquired branch, offline",
 		branchExtractCommand(), branchCheckCommand(), branchSampleCommand(), branchTemplateCommand(),
-		branchMappingCommand(), branchStatementCommand(),
+		branchMappingCommand(), branchStatementCommand(), branchQueriesCommand(),
 	)
 }
 

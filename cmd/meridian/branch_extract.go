@@ -19,7 +19,7 @@ import (
 
 func branchExtractCommand() *cobra.Command {
 	var o extract.Options
-	var out, keyFile, passwordFile string
+	var out, keyFile, passwordFile, queriesFile string
 	var asJSON bool
 	cmd := &cobra.Command{
 		Use: "extract", Short: "Read another billing system, and write a migration package", Args: cobra.NoArgs,
@@ -28,11 +28,14 @@ func branchExtractCommand() *cobra.Command {
 		Example: examples(
 			"branch extract --system abills --from mysql://reader@db.example/abills --password-file FILE --key-file "+
 				"FILE --name North --currency EUR --zone Europe/Riga --out north.zip",
+			"branch extract --queries FILE --from TABLES --name Lake --currency PLN --zone Europe/Warsaw --out lake.zip",
 			"branch extract --system mikrotik --from FILE --encoding windows-1256 --name Delta --currency EGP --zone Africa/Cairo --out delta.zip"),
 	}
 	f := cmd.Flags()
 	f.StringVar(&o.System, "system", "", "the old system's `name`: "+strings.Join(extract.Systems(), ", "))
-	f.StringVar(&o.Source, "from", "", "the `source`: mysql://USER@HOST:PORT/DATABASE, the same with postgres://, or MikroTik's export file")
+	f.StringVar(&queriesFile, "queries", "", "in place of --system: a `file` of SQL queries, such as meridian branch queries prints")
+	f.StringVar(&o.Source, "from", "", "the `source`: mysql://USER@HOST:PORT/DATABASE, the same with postgres://, or MikroTik's export file; "+
+		"with --queries, also a folder, ZIP file or workbook of tables")
 	f.StringVar(&passwordFile, "password-file", "", "a `file` with the database's password")
 	f.StringVar(&o.Name, "name", "", "the branch's `name`")
 	f.StringVar(&o.Currency, "currency", "", "the currency `code` of its amounts")
@@ -44,7 +47,7 @@ func branchExtractCommand() *cobra.Command {
 	f.TimeVar(&o.At, "as-of", time.Time{}, []string{time.RFC3339}, "the `time` at which a copy of the source was made, in RFC 3339 (default: now)")
 	f.StringVar(&out, "out", "", "the `file` to write")
 	f.BoolVar(&asJSON, "json", false, "print JSON")
-	for _, name := range []string{"system", "from", "name", "currency", "zone", "out"} {
+	for _, name := range []string{"from", "name", "currency", "zone", "out"} {
 		_ = cmd.MarkFlagRequired(name) // it exists
 	}
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
@@ -54,12 +57,16 @@ func branchExtractCommand() *cobra.Command {
 		if err := errors.Join(branchSecret(&o.Key, "key-file", keyFile), branchSecret(&o.Password, "password-file", passwordFile)); err != nil {
 			return err
 		}
+		var err error
+		if o.Queries, err = readQueriesFile(queriesFile); err != nil {
+			return err
+		}
 		if err := o.Validate(); err != nil {
 			return exitcode.Misuse("%w", err)
 		}
 		var summary extract.Summary
-		err := writeBranchFile(out, func(w io.Writer) (err error) {
-			if summary, err = extract.Run(cmd.Context(), w, o); errors.Is(err, extract.ErrUnreachable) {
+		err = writeBranchFile(out, func(w io.Writer) (err error) {
+			if summary, err = runExtract(cmd.Context(), w, o); errors.Is(err, extract.ErrUnreachable) {
 				return exitcode.Missing("%w", err)
 			}
 			return err

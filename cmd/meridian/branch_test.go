@@ -13,6 +13,8 @@ import (
 func TestBranchOfflineCommands(t *testing.T) {
 	dir := t.TempDir()
 	const extract = "extract --name North --currency eur --zone UTC --out DIR/north.zip --system "
+	const lake = "extract --name Lake --currency PLN --zone Europe/Warsaw --as-of 2026-09-17T00:00:00+02:00 --out DIR/lake.zip " +
+		"--queries ../../deploy/branch/normalised.sql --from "
 	for _, c := range []struct {
 		args string
 		code int
@@ -30,6 +32,11 @@ func TestBranchOfflineCommands(t *testing.T) {
 		{extract + "mikrotik --from DIR/ppp.rsc --encoding windows-1251", exitcode.Done, "subscriptions.csv  5"},
 		{"check DIR/north.zip", exitcode.Done, "not checked: the source keeps no money"},
 		{"check DIR/north.zip --json", exitcode.Done, `"findings": []`},
+		{"queries", exitcode.Done, "-- table: subscriptions"},
+		{lake + "DIR/none", exitcode.Usage, "neither a database URL nor a folder"},
+		{lake + "DIR --system utm5", exitcode.Usage, "keep one"},
+		{lake + "../../internal/branch/extract/testdata/normalised", exitcode.Done, "subscriptions.csv  161"},
+		{"check DIR/lake.zip", exitcode.Done, "Lake"},
 	} {
 		var out bytes.Buffer
 		if code := run(strings.Fields("branch "+strings.ReplaceAll(c.args, "DIR", dir)), &out, &out); code != c.code ||
@@ -37,7 +44,7 @@ func TestBranchOfflineCommands(t *testing.T) {
 			t.Errorf("%s: status %d, want %d and %q in:\n%s", c.args, code, c.code, c.want, &out)
 		}
 	}
-	if files, _ := os.ReadDir(dir); len(files) != 4 {
+	if files, _ := os.ReadDir(dir); len(files) != 5 {
 		t.Errorf("the commands left %v", files)
 	}
 }

@@ -34,7 +34,8 @@ type device struct {
 
 type plan struct {
 	pack.Plan
-	length int64 // of a period, in seconds
+	list   money.Amount // with tax
+	length int64        // of a period, in seconds
 	used   bool
 }
 
@@ -67,7 +68,7 @@ type subscription struct {
 	login                       string
 	account                     *account
 	plan                        *plan
-	price                       money.Amount
+	price                       money.Amount // with tax, after its discount
 	charged                     lastCharge
 	since, freeUntil, paidUntil int64
 	lastStart, lastStop         int64
@@ -75,6 +76,7 @@ type subscription struct {
 	address                     netip.Addr
 	line, sessionLine           int32
 	active, closed, online      bool
+	arrears                     bool
 }
 
 // PeriodLength reads a period such as 3 months, in seconds. A month counts as 30 days.
@@ -100,11 +102,12 @@ func (c *checker) readPlans(ctx context.Context) error {
 			c.bad(one("", row.Origin, 0), "Plan %q is listed twice: keep one row.", row.ID)
 			return
 		}
-		if c.plans[row.ID] = (&plan{Plan: row, length: length}); row.Price > 0 && row.PricePerMB == 0 {
+		c.plans[row.ID] = &plan{Plan: row, list: row.WithTax(row.Price, c.p.Branch.Currency), length: length}
+		if row.Price > 0 && row.PricePerMB == 0 && row.NeedsLogin() {
 			c.byPrice = append(c.byPrice, c.plans[row.ID])
 		}
 	})
-	slices.SortStableFunc(c.byPrice, func(a, b *plan) int { return cmp.Compare(a.monthly(a.Price), b.monthly(b.Price)) })
+	slices.SortStableFunc(c.byPrice, func(a, b *plan) int { return cmp.Compare(a.monthly(a.list), b.monthly(b.list)) })
 	return err
 }
 
@@ -167,12 +170,21 @@ func (c *checker) readSubscriptions(ctx context.Context) error {
 			bad("has the status %q: write active, suspended, blocked, paused or closed", row.Status)
 		case s.plan == noPlan && row.Plan != "" && status != "closed":
 			bad("names plan %q, which is not in the package", row.Plan)
+		case row.Login == "" && s.plan.NeedsLogin() && status != "closed" && !s.account.closed:
+			bad("has no login: fill it in, or give its plan another service than internet")
+		case row.DiscountAmount < 0 || row.ExitFee < 0:
+			bad("has a negative discount_amount or exit_fee: write it without the sign")
 		}
 		s.closed = status == "closed" || s.account.closed
-		s.active, s.price = (status == "active" || status == "suspended") && !s.closed, *cmp.Or(row.Price, &s.plan.Price)
+		s.active = (status == "active" || status == "suspended") && !s.closed
+		s.price = c.feeAt(row, s.plan, c.now)
+		s.arrears = row.Arrears || s.plan.Arrears
+		if end := unix(row.DiscountUntil); end != 0 && end <= c.now && c.feeAt(row, s.plan, end-1) == 0 {
+			s.freeUntil = max(s.freeUntil, end)
+		}
 		if p := s.plan; p.SpeedUnknown && !p.used && !s.closed {
 			p.used = true
-			c.add(UnknownSpeed, p.ID, one("", p.Origin, p.Price),
+			c.add(UnknownSpeed, p.ID, one("", p.Origin, p.list),
 				"The speed of plan %q is unknown: map it to an offering, unless its reply attributes set the speed.",
 				cmp.Or(p.Name, p.ID))
 		}
@@ -182,11 +194,13 @@ func (c *checker) readSubscriptions(ctx context.Context) error {
 				bad("has the ip_address %q: write one such as 192.0.2.1", row.Address)
 			}
 		}
-		if other := c.byLogin[c.fold(s.login)]; other == nil || other.closed {
+		switch other := c.byLogin[c.fold(s.login)]; {
+		case s.login == "":
+		case other == nil || other.closed:
 			c.byLogin[c.fold(s.login)] = s
-		} else if other.account == s.account && s.boundMAC != 0 && s.boundMAC != other.boundMAC && c.byDevice[device{other, s.boundMAC}] == nil {
+		case other.account == s.account && s.boundMAC != 0 && s.boundMAC != other.boundMAC && c.byDevice[device{other, s.boundMAC}] == nil:
 			c.byDevice[device{other, s.boundMAC}] = s
-		} else if !s.closed {
+		case !s.closed:
 			bad("has the login %q, which account %q also uses: close or rename one", s.login, other.account.id)
 		}
 		c.byID[strings.Clone(row.ID)], c.subscriptions, c.subscriptionsFile = s, append(c.subscriptions, s), row.File

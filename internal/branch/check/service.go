@@ -8,22 +8,35 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"meridian/internal/branch/pack"
 	"meridian/internal/money"
 )
 
+// feeAt returns what a period that begins at a time costs, with tax.
+func (c *checker) feeAt(row pack.Subscription, p *plan, at int64) money.Amount {
+	currency := c.p.Branch.Currency
+	return p.WithTax(row.OldPrice(p.Plan, time.Unix(at, 0), currency), currency)
+}
+
 // checkTerms compares an active subscription with its plan.
 func (c *checker) checkTerms(row pack.Subscription, s *subscription) {
 	p := s.plan
+	subject, who := strconv.Quote(s.login), "Login "+strconv.Quote(s.login)
+	if s.login == "" {
+		who = "Subscription " + strconv.Quote(row.ID)
+		subject = who
+	}
 	add := func(rule string, facts any, amount money.Amount, format string, args ...any) {
-		c.add(rule, fmt.Sprintf("%q %v", s.login, facts), one(s.account.id, row.Origin, amount), "Login %q %s.", s.login, fmt.Sprintf(format, args...))
+		c.add(rule, fmt.Sprintf("%s %v", subject, facts), one(s.account.id, row.Origin, amount), "%s %s.", who, fmt.Sprintf(format, args...))
 	}
 	name := cmp.Or(p.Name, p.ID)
+	lasting := c.feeAt(row, p, c.now+seconds(EndlessAfter)) // a discount that ends is no leak
 	switch {
-	case s.price < p.Price:
-		add(BelowListPrice, s.price, p.monthly(sum(p.Price, -s.price)), "pays %v, and plan %q costs %v", s.price, name, p.Price)
-	case s.price <= 0 && p.PricePerMB == 0:
+	case lasting < p.list:
+		add(BelowListPrice, s.price, p.monthly(sum(p.list, -s.price)), "pays %v, and plan %q costs %v", s.price, name, p.list)
+	case lasting <= 0 && p.PricePerMB == 0 && p.NeedsLogin():
 		add(BelowListPrice, s.price, c.priceOf(p.DownKbps, p.UpKbps), "is in service, and has no plan with a price")
 	}
 	if p.DownKbps > 0 && row.DownKbps > p.DownKbps || p.UpKbps > 0 && row.UpKbps > p.UpKbps {
@@ -38,14 +51,14 @@ func (c *checker) checkTerms(row pack.Subscription, s *subscription) {
 		add(EndlessFreePeriod, s.paidUntil, p.monthly(s.price), "is marked as paid until %s", c.date(s.paidUntil))
 	}
 	if s.account.test || LooksLikeTest(s.login) {
-		add(TestAccount, "", p.monthly(p.Price), "is in service, and it or its customer is named like a test")
+		add(TestAccount, "", p.monthly(p.list), "is in service, and it or its customer is named like a test")
 	}
 }
 
 // priceOf returns the monthly price of the cheapest plan with that speed, or else of the most expensive plan.
 func (c *checker) priceOf(down, up int64) (price money.Amount) {
 	for _, p := range c.byPrice {
-		if price = p.monthly(p.Price); p.DownKbps >= down && p.UpKbps >= up {
+		if price = p.monthly(p.list); p.DownKbps >= down && p.UpKbps >= up {
 			break
 		}
 	}
@@ -95,20 +108,27 @@ func (c *checker) withLogin(e evidence, s *subscription, amount money.Amount) ev
 // billedUntil returns the end of the service that was charged for, or 0 if the package cannot tell.
 // Charges count for more than the paid-until date, which an employee can move.
 func (c *checker) billedUntil(s *subscription) int64 {
+	period := s.plan.length + s.plan.length/60 // a year is longer than 12 times 30 days
+	nextFee := s.paidUntil
+	if s.arrears && nextFee != 0 {
+		nextFee += period
+	}
 	if c.firstCharge == 0 {
-		return s.paidUntil
+		return nextFee
 	}
 	if s.price <= 0 {
 		return 0
 	}
-	period := s.plan.length + s.plan.length/60 // a year is longer than 12 times 30 days
 	until := max(s.since, s.freeUntil, unix(c.p.Branch.HistoryFrom)) + period
 	if s.paidUntil != 0 && s.freeUntil == 0 {
-		until = min(until, s.paidUntil)
+		until = min(until, nextFee)
 	}
 	for _, last := range []lastCharge{s.charged, s.account.charged} {
 		if last.at != 0 {
 			periods := min(max(int64(last.amount/s.price), 1), 1000) // several may be charged at once
+			if s.arrears {
+				periods = 1
+			}
 			until = max(until, last.at+periods*period)
 		}
 	}
@@ -129,6 +149,7 @@ func (c *checker) checkUse() {
 	for _, s := range c.subscriptions {
 		seen, until := c.lastOnline(s), c.billedUntil(s)
 		switch {
+		case s.login == "" || !s.plan.NeedsLogin() && seen == 0: // it has no sessions to compare
 		case seen > c.now-seconds(UnbilledAfter) && until != 0 && seen > max(until, s.freeUntil)+seconds(grace):
 			from := max(until, s.freeUntil, c.firstSession)
 			c.add(OnlineNotBilled, s.login, c.withLogin(evidence{}, s, scale(s.price, (seen-from)/s.plan.length+1, 1)),

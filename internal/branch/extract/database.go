@@ -58,6 +58,9 @@ func connect(u *url.URL, password string) (*sql.DB, error) {
 		}
 		config.Password, config.ConnectTimeout = cmp.Or(password, config.Password), connectTimeout
 		config.RuntimeParams["timezone"], config.RuntimeParams["datestyle"], config.RuntimeParams["client_encoding"] = "UTC", "ISO", "UTF8"
+		if config.DefaultQueryExecMode == pgx.QueryExecModeSimpleProtocol { // it would run several statements
+			config.DefaultQueryExecMode = pgx.QueryExecModeExec
+		}
 		return stdlib.OpenDB(*config, stdlib.OptionAfterConnect(func(ctx context.Context, conn *pgx.Conn) (err error) {
 			if stored := conn.PgConn().ParameterStatus("server_encoding"); stored == "SQL_ASCII" || stored == "LATIN1" {
 				_, err = conn.Exec(ctx, "SET client_encoding = "+stored) // the bytes as they are
@@ -139,6 +142,10 @@ func (db *database) scan(statement string, width int, visit func([]sql.NullStrin
 		return err
 	}
 	defer func() { _ = rows.Close() }() // Err has its error
+	return scanRows(rows, width, visit)
+}
+
+func scanRows(rows *sql.Rows, width int, visit func([]sql.NullString) bool) error {
 	cells, pointers := make([]sql.NullString, width), make([]any, width)
 	for i := range cells {
 		pointers[i] = &cells[i]
@@ -219,9 +226,7 @@ func (x *extraction) rows(name, columns string) iter.Seq[*row] {
 		if x.err != nil {
 			return
 		}
-		if t.engine == "MyISAM" || t.engine == "Aria" {
-			x.note("Some tables are %s, which has no snapshots. Stop the old system's writes, or extract from a copy.", t.engine)
-		}
+		x.noteEngine(t)
 		statement := "SELECT " + strings.Join(selected, ", ") + " FROM " + x.db.quote(t.name) + " t"
 		if key, _, _ := strings.Cut(columns, " "); key == "id" || key == "uid" {
 			statement += " ORDER BY t." + x.db.quote(t.columns[key].name)
@@ -235,6 +240,12 @@ func (x *extraction) rows(name, columns string) iter.Seq[*row] {
 		if err != nil {
 			x.fail(fmt.Errorf("read table %s: %w", name, err))
 		}
+	}
+}
+
+func (x *extraction) noteEngine(t *table) {
+	if t.engine == "MyISAM" || t.engine == "Aria" {
+		x.note("Some tables are %s, which has no snapshots. Stop the old system's writes, or extract from a copy.", t.engine)
 	}
 }
 

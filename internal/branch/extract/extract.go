@@ -12,6 +12,7 @@ import (
 	"fmt"
 	"io"
 	"math/big"
+	"os"
 	"slices"
 	"strings"
 	"time"
@@ -27,7 +28,9 @@ import (
 // Options say what to read, and what the source does not know about itself.
 type Options struct {
 	System   string
-	Source   string // a mysql:// or postgres:// URL; for mikrotik, a file
+	Source   string // a mysql:// or postgres:// URL; for mikrotik, a file; for Queries, also files of tables
+	Queries  string // the content of a file of queries, in place of System
+	Scratch  string // if NeedsScratch: the URL of an empty private PostgreSQL, as its superuser
 	Password string // of the database, unless the URL has it
 	Name     string
 	Currency string
@@ -65,6 +68,7 @@ type extraction struct {
 	charset encoding.Encoding
 	from    time.Time
 	db      *database
+	queries map[string]query // by table
 	out     io.Writer
 	w       *pack.Writer
 	err     error
@@ -90,8 +94,10 @@ func (o Options) prepare() (*extraction, error) {
 	x.votes = map[string]map[string]int{}
 	var err error
 	switch x.zone, err = zones.Load(zones.Latest, o.Zone); {
-	case !slices.Contains(Systems(), o.System):
-		return nil, fmt.Errorf("--system is %q: use one of %s", o.System, strings.Join(Systems(), ", "))
+	case o.Queries != "" && o.System != "":
+		return nil, errors.New("both --system and --queries are given: keep one")
+	case o.Queries == "" && !slices.Contains(Systems(), o.System):
+		return nil, fmt.Errorf("--system is %q: use one of %s, or pass --queries", o.System, strings.Join(Systems(), ", "))
 	case err != nil || o.Zone == "":
 		return nil, fmt.Errorf("--zone is %q: name the zone of the branch's clocks, such as Europe/Berlin", o.Zone)
 	case money.Currency(o.Currency).Validate() != nil:
@@ -113,7 +119,17 @@ func (o Options) prepare() (*extraction, error) {
 			return nil, fmt.Errorf("--history-from is %q: write a past date such as 2025-01-01", o.HistoryFrom)
 		}
 	}
-	if o.System != "mikrotik" {
+	if o.Queries != "" {
+		x.System = queriesSystem
+		if x.queries, err = parseQueries(o.Queries); err != nil {
+			return nil, fmt.Errorf("--queries: %w", err)
+		}
+	}
+	if o.NeedsScratch() {
+		if _, err := os.Stat(o.Source); err != nil { // it would quote a mistyped URL with its password
+			return nil, errors.New("--from is neither a database URL nor a folder, ZIP file or workbook that can be read: correct it")
+		}
+	} else if o.System != "mikrotik" {
 		_, err = sourceURL(o.Source)
 	}
 	return x, err
@@ -125,6 +141,12 @@ func Run(ctx context.Context, w io.Writer, o Options) (Summary, error) {
 	if err != nil {
 		return Summary{}, err
 	}
+	if o.NeedsScratch() {
+		o.Password = ""
+		if o.Source, err = x.loadScratch(ctx); err != nil {
+			return Summary{}, err
+		}
+	}
 	if x.out = w; o.System != "mikrotik" {
 		if x.db, err = openDatabase(ctx, o); err != nil {
 			return Summary{}, fmt.Errorf("%w: %w", ErrUnreachable, err)
@@ -133,7 +155,8 @@ func Run(ctx context.Context, w io.Writer, o Options) (Summary, error) {
 	}
 	map[string]func(*extraction){
 		"freeradius": readFreeRADIUS, "daloradius": readFreeRADIUS, "abills": readABillS, "utm5": readUTM5, "phpnuxbill": readNuxBill, "mikrotik": readMikroTik,
-	}[o.System](x)
+		queriesSystem: readQueries,
+	}[x.System](x)
 	defer x.w.Discard()
 	for _, n := range x.routers {
 		x.writeNAS(n)

@@ -167,6 +167,7 @@ func find[T pack.Row](t *testing.T, p *pack.Package, match func(T) bool) T {
 //meridian:deep
 func TestReaders(t *testing.T) {
 	server := mariadbtest.Start(t)
+	t.Run("queries", func(t *testing.T) { queriesOverMySQL(t, server) })
 	data, _ := generate(t, "package", true)
 	want := facts(t, open(t, data), "u000010")
 	const noBilling = "contact price balance history "

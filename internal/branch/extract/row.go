@@ -160,7 +160,7 @@ func (r *row) dateAndTime(date, clock string) time.Time {
 
 // parseTime reads a date that does not exist, such as 2019-02-00, as none, and lists that.
 func (r *row) parseTime(column, text string, zone *time.Location) time.Time {
-	if text == "" || strings.HasPrefix(text, "0000-00-00") || strings.HasPrefix(text, "1970-01-01") {
+	if isZeroDate(text) {
 		return time.Time{}
 	}
 	for _, layout := range []string{time.DateTime, time.DateOnly, time.DateTime + "Z07"} {
@@ -170,6 +170,10 @@ func (r *row) parseTime(column, text string, zone *time.Location) time.Time {
 	}
 	r.x.changed(r.origin(), "", "%s is %.40q, which is not a date, and was read as none", column, text)
 	return time.Time{}
+}
+
+func isZeroDate(text string) bool {
+	return text == "" || strings.HasPrefix(text, "0000-00-00") || strings.HasPrefix(text, "1970-01-01")
 }
 
 // bounded keeps 9999-12-31, which stands for never, within four digits in every zone.
@@ -183,9 +187,11 @@ func (r *row) unix(column string) time.Time {
 	return time.Time{}
 }
 
-// address reads text, or a signed or unsigned 32-bit number.
-func (r *row) address(column string) string {
-	text := strings.TrimSuffix(strings.TrimSuffix(r.text(column), "/32"), "/128")
+func (r *row) address(column string) string { return addressOf(r.text(column)) }
+
+// addressOf reads text, or a signed or unsigned 32-bit number.
+func addressOf(text string) string {
+	text = strings.TrimSuffix(strings.TrimSuffix(text, "/32"), "/128")
 	if n, err := strconv.ParseInt(text, 10, 64); err == nil {
 		text = netip.AddrFrom4([4]byte{byte(n >> 24), byte(n >> 16), byte(n >> 8), byte(n)}).String()
 	}

@@ -110,7 +110,7 @@ func (s *scan) parseMapped(field any, row *tabular.Row, c column) error {
 		return nil
 	case Choices(c.name) != nil:
 		choice, err := s.mapped.meaning(row, c.name)
-		parseSealed(field, choice, false) // it sets a text or a flag
+		parseSealed(field, choice, &c) // it sets a text or a flag
 		return err
 	case len(from) > 1:
 		*field.(*string) = joinCells(row, from)

@@ -76,6 +76,9 @@ func (m *Mapping) Options() tabular.Options {
 	return tabular.Options{Encoding: m.Encoding, Decimal: m.Decimal, DateOrder: m.DateOrder}
 }
 
+// UsualEmptyValues lists what databases write into an export for an empty cell.
+func UsualEmptyValues() []string { return []string{"NULL", `\N`} }
+
 // MappedTables lists the tables that a file can be.
 func MappedTables() []string {
 	return []string{"customers", "accounts", "plans", "subscriptions", "nas", "invoices", "payments", "charges", "sessions"}
@@ -240,11 +243,10 @@ func (m *Mapping) Questions() (list []MappingQuestion) {
 }
 
 func (m *Mapping) missingFields(f *MappedFile) (list []MappingQuestion) {
-	required := map[string]bool{"amount": true, "total": true, "account": true} // a package may leave these empty
 	for _, table := range m.servedBy(f.Table) {
 		for _, c := range tableNamed(table).columns {
-			own := table == f.Table || c.name == "login"
-			if own && (c.required || required[c.name]) && f.layoutAs(table)[c.name] == nil {
+			needed := table == f.Table && tableNamed(table).needs(c) || c.name == "login"
+			if needed && f.layoutAs(table)[c.name] == nil {
 				list = append(list, MappingQuestion{File: f.File, Field: c.name, Text: "choose the column that holds this"})
 			}
 		}

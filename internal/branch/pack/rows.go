@@ -2,6 +2,7 @@ package pack
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"encoding/csv"
 	"errors"
@@ -47,12 +48,7 @@ func Rows[T Row](ctx context.Context, p *Package) iter.Seq2[T, error] {
 		var row, zero T
 		origin := any(&row).(interface{ origin() *Origin }).origin()
 		s := scan{p: p, table: t, file: file.name, fields: t.fields(reflect.ValueOf(&row).Elem())}
-		switch r := any(&row).(type) {
-		case *Customer:
-			s.own = &r.Fields
-		case *Subscription:
-			s.own = &r.Fields
-		}
+		s.own = ownFieldsOf(&row)
 		if file.layout != nil {
 			var err error
 			if s.mapped, err = p.newMapped(ctx, file.layout, &row); err != nil {
@@ -134,8 +130,15 @@ func (s *scan) sealed(ctx context.Context, in io.Reader) error {
 		return fmt.Errorf("read %s: %w", s.file, err)
 	}
 	header[0] = strings.TrimPrefix(header[0], byteOrderMark)
-	positions := make([]int, len(s.fields))
-	for i, c := range s.table.columns {
+	columns := slices.Clone(s.table.columns)
+	for _, name := range header {
+		if s.own != nil && OwnKey(name) != "" {
+			columns = append(columns, column{name: name})
+			s.fields = append(s.fields, OwnField{s.own, OwnKey(name)})
+		}
+	}
+	positions := make([]int, len(columns))
+	for i, c := range columns {
 		positions[i] = slices.Index(header, c.name)
 	}
 	for r.ReuseRecord = true; ctx.Err() == nil; {
@@ -151,11 +154,11 @@ func (s *scan) sealed(ctx context.Context, in io.Reader) error {
 		}
 		var bad *RowError
 		for i, at := range positions {
-			c := &s.table.columns[i]
+			c := &columns[i]
 			switch empty := at < 0 || cells[at] == ""; {
 			case empty && c.required && bad == nil:
 				bad = emptyCell(c.name)
-			case !empty && !parseSealed(s.fields[i], cells[at], c.secret) && bad == nil:
+			case !empty && !parseSealed(s.fields[i], cells[at], c) && bad == nil:
 				bad = &RowError{Column: c.name, What: "is malformed", Remedy: "extract the package again"}
 			}
 		}
@@ -170,18 +173,24 @@ func emptyCell(column string) *RowError {
 	return &RowError{Column: column, What: "is empty", Remedy: "fill it in"}
 }
 
-func parseSealed(field any, cell string, secret bool) (ok bool) {
+func parseSealed(field any, cell string, c *column) (ok bool) {
 	var err error
 	switch v := field.(type) {
+	case OwnField:
+		var text string
+		if !parseSealed(&text, cell, c) {
+			return false
+		}
+		v.Set(text)
 	case *string:
 		if !isText(cell) {
 			return false
 		}
-		text, ok := unhex(strings.TrimPrefix(cell, "'"), secret)
-		if ok {
-			*v = text
+		text, ok := unhex(strings.TrimPrefix(cell, "'"), c.secret)
+		if !ok {
+			return false
 		}
-		return ok
+		*v, err = Normal(c.name, text)
 	case *bool:
 		*v = cell == "yes"
 		return *v
@@ -247,7 +256,12 @@ func (s *scan) fill(row *tabular.Row) (bad *RowError) {
 		return rowError(row.Err)
 	}
 	if s.own != nil {
-		*s.own = row.OwnFields()
+		for key, cell := range *cmp.Or(row.OwnFields(), new(map[string]string)) {
+			if text, ok := unhex(cell, false); ok {
+				cell = text
+			}
+			OwnField{s.own, key}.Set(cell)
+		}
 	}
 	if s.mapped != nil {
 		return s.fillMapped(row)
@@ -280,7 +294,10 @@ func (s *scan) parseEdited(field any, row *tabular.Row, c column, header string)
 		if !ok {
 			return row.Problem(header, "begins with "+hexPrefix+" but is not text in hexadecimal", "correct the cell")
 		}
-		*v = text
+		var bad error
+		if *v, bad = Normal(c.name, text); bad != nil {
+			return row.Problem(header, bad.Error(), "correct the cell")
+		}
 	case *bool:
 		*v, err = row.Bool(header)
 	case *int64:

@@ -44,6 +44,7 @@ type spool struct {
 	rows    int
 	row     any // a *T that fields point into
 	fields  []any
+	ownKeys []string // in the order of their cells, which follow the columns
 }
 
 // NewWriter begins the package of branch b. Call Close, or Discard.
@@ -84,6 +85,10 @@ func (w *Writer) spool(t *table) (*spool, error) {
 	if s := w.spools[t]; s != nil {
 		return s, nil
 	}
+	return w.newSpool(t, t.header())
+}
+
+func (w *Writer) newSpool(t *table, header []string) (*spool, error) {
 	file, err := os.CreateTemp("", "meridian-package-")
 	if err != nil {
 		return nil, err
@@ -95,7 +100,7 @@ func (w *Writer) spool(t *table) (*spool, error) {
 	if s.deflate, err = flate.NewWriter(s.buffer, flate.BestSpeed); err != nil {
 		return nil, err
 	}
-	return s, errors.Join(os.Remove(file.Name()), s.write([]byte(byteOrderMark+strings.Join(t.header(), ",")+"\r\n")))
+	return s, errors.Join(os.Remove(file.Name()), s.write(appendLine([]byte(byteOrderMark), header)))
 }
 
 func (s *spool) write(line []byte) error {
@@ -113,6 +118,7 @@ func (w *Writer) writeRow(t *table, s *spool) error {
 		}
 		line = w.appendCell(line, field, t.columns[i].secret)
 	}
+	line = s.appendOwnFields(line)
 	w.line = append(line, "\r\n"...)
 	if s.rows++; s.rows > t.maxRows {
 		return fmt.Errorf("more than %d rows", t.maxRows)
@@ -126,11 +132,7 @@ func (w *Writer) writeRow(t *table, s *spool) error {
 func (w *Writer) appendCell(line []byte, field any, secret bool) []byte {
 	switch v := field.(type) {
 	case *string:
-		cell := escape(*v, secret)
-		if strings.ContainsAny(cell, ",\"\n;\t") {
-			return append(append(append(line, '"'), strings.ReplaceAll(cell, `"`, `""`)...), '"')
-		}
-		return append(line, cell...)
+		return appendQuoted(line, escape(*v, secret))
 	case *bool:
 		if *v {
 			return append(line, "yes"...)
@@ -157,6 +159,20 @@ func (w *Writer) appendCell(line []byte, field any, secret bool) []byte {
 	return line
 }
 
+func appendQuoted(line []byte, cell string) []byte {
+	if strings.ContainsAny(cell, ",\"\n;\t") {
+		return append(append(append(line, '"'), strings.ReplaceAll(cell, `"`, `""`)...), '"')
+	}
+	return append(line, cell...)
+}
+
+func appendLine(line []byte, cells []string) []byte {
+	for _, cell := range cells {
+		line = append(appendQuoted(line, cell), ',')
+	}
+	return append(line[:len(line)-1], "\r\n"...)
+}
+
 // appendAmount never writes three decimals: 1.255 could be read as a thousand and more.
 func appendAmount(line []byte, a money.Amount) []byte {
 	line = append(line, a.String()...)
@@ -175,6 +191,9 @@ func (w *Writer) Close() error {
 	archive := zip.NewWriter(w.out)
 	for _, t := range tables {
 		s, err := w.spool(t)
+		if err == nil && s.ownKeys != nil {
+			s, err = w.widen(t, s)
+		}
 		if err == nil {
 			err = s.copyTo(archive, t.name+".csv")
 		}
@@ -195,8 +214,10 @@ func (w *Writer) Discard() {
 	}
 }
 
+func (s *spool) flush() error { return errors.Join(s.deflate.Close(), s.buffer.Flush()) }
+
 func (s *spool) copyTo(archive *zip.Writer, name string) error {
-	if err := errors.Join(s.deflate.Close(), s.buffer.Flush()); err != nil {
+	if err := s.flush(); err != nil {
 		return err
 	}
 	size, err := s.file.Seek(0, io.SeekCurrent)

@@ -1,0 +1,105 @@
+package pack
+
+import (
+	"encoding/csv"
+	"errors"
+	"io"
+	"maps"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/klauspost/compress/flate"
+)
+
+// OwnPrefix begins the name of a column that holds one of the operator's own fields.
+const OwnPrefix = "fields."
+
+// OwnKey returns the key of the own field that a column's name stands for, or "".
+func OwnKey(name string) string {
+	if key, has := strings.CutPrefix(strings.ToLower(name), OwnPrefix); has {
+		return key
+	}
+	return ""
+}
+
+// ownFieldsOf returns where a row keeps its own fields, or nil if its table has none.
+func ownFieldsOf(row any) **map[string]string {
+	switch r := row.(type) {
+	case *Customer:
+		return &r.Fields
+	case *Subscription:
+		return &r.Fields
+	}
+	return nil
+}
+
+// OwnField is one own field of a row.
+type OwnField struct {
+	fields **map[string]string
+	key    string
+}
+
+// Set stores a value, unless it is empty.
+func (f OwnField) Set(value string) {
+	if value == "" {
+		return
+	}
+	if *f.fields == nil {
+		*f.fields = &map[string]string{}
+	}
+	(**f.fields)[f.key] = strings.Clone(value)
+}
+
+// appendOwnFields appends a cell for each key that the table has had so far.
+func (s *spool) appendOwnFields(line []byte) []byte {
+	own := ownFieldsOf(s.row)
+	if own == nil || *own == nil {
+		return line
+	}
+	values := **own
+	for _, key := range slices.Sorted(maps.Keys(values)) {
+		if !slices.Contains(s.ownKeys, key) {
+			s.ownKeys = append(s.ownKeys, key)
+		}
+	}
+	for _, key := range s.ownKeys {
+		line = appendQuoted(append(line, ','), escape(values[key], false))
+	}
+	return line
+}
+
+// widen writes a table again with a column for each own field. Their keys are known only after the last row.
+func (w *Writer) widen(t *table, narrow *spool) (*spool, error) {
+	defer func() { _ = narrow.file.Close() }() // its content is no longer needed
+	if err := narrow.flush(); err != nil {
+		return nil, err
+	}
+	header := t.header()
+	for _, key := range narrow.ownKeys {
+		header = append(header, OwnPrefix+key)
+	}
+	wide, err := w.newSpool(t, header)
+	if err != nil {
+		return nil, err
+	}
+	wide.rows = narrow.rows
+	r := csv.NewReader(flate.NewReader(io.NewSectionReader(narrow.file, 0, math.MaxInt64)))
+	r.FieldsPerRecord = -1
+	if _, err := r.Read(); err != nil {
+		return nil, err
+	}
+	for {
+		cells, err := r.Read()
+		if errors.Is(err, io.EOF) {
+			return wide, nil
+		}
+		if err != nil {
+			return nil, err
+		}
+		cells = append(cells, make([]string, len(header)-len(cells))...)
+		if err := wide.write(appendLine(nil, cells)); err != nil {
+			return nil, err
+		}
+	}
+}
