@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"meridian/central/fault"
+	"meridian/central/internal/cause"
 	"meridian/central/store"
 	"meridian/internal/feed"
 )
@@ -28,7 +29,8 @@ type Pause struct {
 	Subscription string
 	Cause        string // feed.PauseHoliday or feed.PauseDebt
 	Reason       string
-	From, Until  int64 // Unix seconds; From 0 = at once, Until 0 = until ResumeTx
+	From, Until  int64       // Unix seconds; From 0 = at once, Until 0 = until ResumeTx
+	OrderCause   cause.Cause // why its orders are placed; optional
 
 	// The rest is set when the pause is read.
 	Account            string
@@ -61,12 +63,12 @@ func (s *Service) PauseTx(ctx context.Context, tx store.Tx, in Pause) (Pause, er
 		return Pause{}, err
 	}
 	start, err := s.place(ctx, tx, feed.Order{ID: in.ID, Subscription: in.Subscription, Action: feed.ActionPause, To: in.Cause,
-		NotBefore: in.From, Expires: in.Until, Reason: in.Reason}, Terms{})
+		NotBefore: in.From, Expires: in.Until, Reason: in.Reason}, Terms{Cause: in.OrderCause})
 	if err == nil && in.Until != 0 {
 		_, err = s.place(ctx, tx, feed.Order{
 			ID: feed.PauseEnd(start.ID), Subscription: in.Subscription, Action: feed.ActionResume, To: start.ID,
 			NotBefore: in.Until,
-		}, Terms{})
+		}, Terms{Cause: in.OrderCause})
 	}
 	return pauseOf(&start), err
 }

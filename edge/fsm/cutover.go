@@ -1,6 +1,8 @@
 package fsm
 
 import (
+	"cmp"
+
 	"meridian/edge/command"
 	"meridian/internal/feed"
 	"meridian/internal/tariff"
@@ -16,6 +18,14 @@ const hasCutOver = 1 << 57
 func (s *State) startMigrated(sub *Subscription, row *feed.Subscription) {
 	if s.Level >= command.LevelCutOver && row.CutOver != 0 {
 		sub.PaidUntil, sub.Barred = row.PaidUntil, row.Barred
+	}
+}
+
+// pauseMigrated begins the contract of a migrated subscription that is paused before it was ever served.
+func (s *State) pauseMigrated(sub *Subscription, o *version, now int64) {
+	paidUntil := cmp.Or(sub.PaidUntil, int64(sub.cutOver))
+	if s.Level >= command.LevelStopped && sub.cutOver != 0 && paidUntil <= now {
+		s.fees(o).TakeOverPaused(&sub.Contract, paidUntil, now)
 	}
 }
 

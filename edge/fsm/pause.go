@@ -83,7 +83,11 @@ func (s *State) tryPause(sub *Subscription, o *feed.Order) (refused string) {
 // suspendContract charges the days used in arrears and refunds the days paid in advance.
 func (s *State) suspendContract(sub *Subscription, now int64) {
 	o := s.inForce(sub, now)
-	if o == nil || sub.Contract.Activated == 0 {
+	if o == nil {
+		return
+	}
+	if sub.Contract.Activated == 0 {
+		s.pauseMigrated(sub, o, now)
 		return
 	}
 	s.minimums(sub, o, now)

@@ -21,7 +21,7 @@ func Change(from, to *Plan, s *State, f *Facts, at int64) ([]Charge, error) {
 	now := at
 	at = from.nearPeriodEnd(s, now)
 	start, suspended := from.runsOnUntil(s, Yearly(to.Offering), at), s.suspended()
-	imported, err := from.carryImported(s, start, at)
+	imported, err := from.carryImported(s, f, start, at)
 	if err != nil {
 		return nil, err
 	}
@@ -114,9 +114,9 @@ func (p *Plan) divide(s *State, start, at int64) (former []Former) {
 	return former
 }
 
-// carryImported carries over, at the list price, the days that another billing system has charged and that do not
+// carryImported carries over the value of the days that another billing system has charged and that do not
 // run on until start.
-func (p *Plan) carryImported(s *State, start, at int64) (charges []Charge, _ error) {
+func (p *Plan) carryImported(s *State, f *Facts, start, at int64) (charges []Charge, _ error) {
 	rest := int64(0)
 	for _, l := range p.terms(s) {
 		if !s.imported(l, at) {
@@ -127,7 +127,7 @@ func (p *Plan) carryImported(s *State, start, at int64) (charges []Charge, _ err
 			continue
 		}
 		w := p.span(l.fee, &Part{Anchor: l.Anchor, Next: at})
-		value, err := p.Prorate(l.fee.Price, p.clock(l.fee, l.Anchor).count(at, l.Next), w.next-w.begin)
+		value, err := p.ImportedValue(f, l.fee, p.clock(l.fee, l.Anchor).count(at, l.Next), w.next-w.begin)
 		if err != nil {
 			return nil, err
 		}

@@ -26,6 +26,8 @@ type Discount struct {
 	Percent  tariff.Percent `json:"ppm,omitempty"`
 	Amount   money.Amount   `json:"amount_micro,omitempty"` // off a whole period of the offering's highest fee
 	SetUp    bool           `json:"set_up,omitempty"`       // it reduces the one-time charges instead
+
+	Imported bool `json:"imported,omitempty"` // it has also reduced the days that another billing system charged
 }
 
 // name states the terms in a ledger entry, from which the charge is explained later.

@@ -57,7 +57,7 @@ func (s *source) readAnswers(ctx context.Context) (err error) {
 		login := s.fold(a.Login)
 		a.Shared = s.network.mayBeForeign(&a)
 		switch i, known := s.logins[login]; {
-		case s.network.isForeign(&a, known):
+		case login == "", s.network.isForeign(&a, known):
 		case known && s.chosen[i]:
 			return s.access.answers.add(s.file, i, a)
 		case !known && (a.Accepted || a.Source == parity.Rules):
@@ -143,11 +143,17 @@ func (l *loader) compareAccess(u *unit) error {
 		old, sub := &u.subscriptions[i], &u.target.Subscriptions[i]
 		// A wave also bars a service that has not begun or has ended by its own time, which is later than the extract.
 		dated := statusOf(&old.Subscription) == "active" || statusOf(&old.Subscription) == statusSuspended
+		paused := old.Steps.Pause && old.Steps.PauseUntil == 0
 		services[i] = parity.Service{Offering: l.offeringOf[old.Key], PaidUntil: sub.PaidUntil,
-			StartsAt: max(old.StartsAt.Unix(), 0), EndsAt: max(old.EndsAt.Unix(), 0),
-			Barred: sub.Barred && !dated, Suspended: old.Steps.Suspend, NoPassword: sub.Password != old.Password,
+			StartsAt: max(old.StartsAt.Unix(), 0), EndsAt: max(old.EndsAt.Unix(), 0), Discounts: old.Steps.Discounts,
+			Barred: sub.Barred && !dated || paused, Suspended: old.Steps.Suspend, NoPassword: sub.Password != old.Password,
 			Address: sub.Address, MAC: old.MAC, PasswordType: sub.PasswordType}
-		l.carryReply(old, &services[i])
+		if statusOf(&old.Subscription) == statusPaused {
+			services[i].StartsAt = max(services[i].StartsAt, old.PausedUntil.Unix())
+		}
+		if old.Login != "" {
+			l.carryReply(old, &services[i])
+		}
 		if i == 0 && u.numberTaken {
 			services[i].Known = append(services[i].Known, parity.Difference{Cause: parity.Number, Old: u.Number})
 		}
@@ -177,6 +183,9 @@ func (l *loader) compareAccess(u *unit) error {
 		}
 	}
 	for i := range services {
+		if u.subscriptions[i].Login == "" && len(services[i].Known) == 0 { // only its fees count
+			continue
+		}
 		u.problems = append(u.problems, l.judge(l.fold(u.subscriptions[i].Login), u.ID, &services[i], own[i], lastPayment)...)
 	}
 	for _, login := range slices.Sorted(maps.Keys(strangers)) {

@@ -84,7 +84,7 @@ func (l *loader) prepare(ctx context.Context, tx store.Tx, units []unit) (*impor
 			}
 		}
 		if !u.blocked() {
-			migration.Accounts, offered = append(migration.Accounts, u.target), append(offered, u)
+			migration.Accounts, offered = append(migration.Accounts, l.barUntilPaused(u)), append(offered, u)
 		}
 	}
 	records, refusals, err := l.Core.Imports.PrepareMigrationTx(ctx, tx, migration)

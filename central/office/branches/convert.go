@@ -31,7 +31,8 @@ const (
 type unit struct {
 	pack.Account
 	position      int
-	numberTaken   bool // terminals find another account by its contract number
+	numberTaken   bool     // terminals find another account by its contract number
+	barredBriefly []string // see barUntilPaused
 	people        []pack.Customer
 	subscriptions []oldSubscription
 	entries       []oldEntry
@@ -147,12 +148,9 @@ func (l *loader) convertSubscription(u *unit, i int) (out imports.MigratedSubscr
 		out.Since = since.Format(time.RFC3339)
 	}
 	switch statusOf(&sub.Subscription) {
-	case "active", statusSuspended:
+	case "active", statusSuspended, statusPaused:
 	case "blocked":
 		out.Barred = true
-	case "paused":
-		out.Barred = true
-		u.note(Warning, sub.Origin, "the paused subscription becomes a blocked one, which pays no fees", "unblock it when the customer returns")
 	default:
 		u.note(Error, sub.Origin, "the status is unknown", "write active, suspended, blocked, paused or closed")
 	}
@@ -160,7 +158,8 @@ func (l *loader) convertSubscription(u *unit, i int) (out imports.MigratedSubscr
 		sub.MAC = ""
 		u.note(Warning, sub.Origin, "mac is not a MAC address, so the login is not bound to one", "")
 	}
-	if sub.Password == "" && out.PasswordType != passhash.Any && (out.Barred || loginrule.ParseMAC(sub.Login) != "") {
+	offline := out.Barred || statusOf(&sub.Subscription) == statusPaused
+	if sub.Password == "" && out.PasswordType != passhash.Any && (offline || loginrule.ParseMAC(sub.Login) != "") {
 		out.Password, out.PasswordType = rand.Text(), ""
 		u.note(Warning, sub.Origin, "the subscription has no password, and gets a random one", "set one, or let the NAS identify it by a login rule")
 	}

@@ -49,6 +49,7 @@ func (w *worker) checkRegion(ctx context.Context) error {
 	for n := 1; n < levelAttempts && !online && !settled && !overridden; n++ {
 		level, online = w.regionLevel(ctx)
 	}
+	w.level = level
 	switch {
 	case online && level < cutOverLevel:
 		return conflict("region "+w.branch.Region+" runs an older release, which would charge paid periods again", "upgrade all its nodes first")

@@ -147,7 +147,7 @@ func (h *history) statusOf(sub *accounts.Subscription) string {
 	case slices.ContainsFunc(pauses, func(p feed.Pause) bool { return p.Cause == feed.PauseDebt }):
 		return statusSuspended
 	case len(pauses) > 0:
-		return "paused"
+		return statusPaused
 	}
 	return "active"
 }

@@ -1,59 +1,60 @@
 package branches
 
 import (
-	"context"
-	"regexp"
 	"slices"
-	"strings"
 	"time"
 
-	"meridian/central/accounts"
 	"meridian/central/imports"
-	"meridian/central/observe"
-	"meridian/central/office/db"
-	"meridian/central/office/postpaid"
-	"meridian/central/orders"
-	"meridian/central/store"
-	"meridian/internal/feed"
+	"meridian/central/office/internal/minterm"
+	"meridian/internal/contract"
 	"meridian/internal/tariff"
 )
 
-// steps are the orders that keep the old system's dates and its block for debt. The region executes them by its own clock.
+// steps is what continues a subscription's old contract. Times are Unix seconds, and 0 is none.
 type steps struct {
-	UnbarAt, BarAt int64 // Unix seconds; 0 = none
+	UnbarAt, BarAt int64 // a later start, and an expiry that staff can extend
+	EndAt          int64 // after a notice: the first instant without service
+	Pause          bool
+	PauseUntil     int64
 	Suspend        bool  // until the debt is paid
 	SuspendUntil   int64 // or until the next fee decides; 0 = only a payment ends it
+
+	Discounts []contract.Discount // at most one
+	Term      *minterm.Imported
 }
 
-// debtPause begins the id of the pause that continues an old system's block for debt.
-const debtPause = "branch-debt-"
+const (
+	statusPaused = "paused"
 
-// schedule decides on a subscription's steps. A service that has ended or has not begun is barred, so staff can lift that.
+	// maxNoticeYears bounds a notice. A later end stands for "never", and its order would keep all other orders out.
+	maxNoticeYears = 3
+)
+
+// schedule decides on a subscription's steps. A service that has expired or has not begun is barred, so staff can lift that.
 func (l *loader) schedule(u *unit, sub *oldSubscription, out *imports.MigratedSubscription, o *tariff.Offering) {
-	now := later(l.Now(), l.pack.Branch.ExtractedAt)
+	now := later(l.Now(), l.pack.Branch.ExtractedAt).In(l.pack.Location())
 	prepaidFee := fees(o) > 0 && !u.Postpaid && (!u.CreditUntil.IsZero() || !u.Unlimited && u.CreditLimit == 0)
 	if sub.Free && prepaidFee && sub.EndsAt.Equal(sub.PaidUntil) {
 		sub.EndsAt = time.Time{} // staff moved this date for each payment, and now the offering's fee does
 	}
-	if !sub.EndsAt.IsZero() && !sub.EndsAt.After(later(now, sub.StartsAt)) {
-		if out.Barred = true; statusOf(&sub.Subscription) == statusSuspended && fees(o) == 0 {
-			u.note(Warning, sub.Origin,
-				"the paid time is over, and the offering has no fee that could renew it, so the service is barred",
-				"map its plan to an offering with a fee, and a payment will resume it")
-		}
-	}
+	l.scheduleEnd(u, sub, out, o, now)
+	l.scheduleDiscount(u, sub, out.PaidUntil, o, now)
+	scheduleTerm(u, sub, o.Currency, now)
 	if out.Barred {
 		return
 	}
-	if !sub.EndsAt.IsZero() && sub.EndsAt.Before(now.AddDate(maxPaidYears, 0, 0)) {
-		sub.Steps.BarAt = sub.EndsAt.Unix() - 1 // before a fee that is due at the same time
-	}
-	year, month, day := now.In(l.pack.Location()).Date()
+	l.schedulePause(u, sub, now)
+	year, month, day := now.Date()
 	switch suspended := statusOf(&sub.Subscription) == statusSuspended; {
 	case sub.StartsAt.After(now):
 		out.Barred, sub.Steps.UnbarAt = true, sub.StartsAt.Unix()
+	case sub.Steps.Pause:
 	case suspended && !prepaidFee:
 		sub.Steps.Suspend = true
+		if u.Postpaid && u.Balance >= 0 {
+			u.note(Warning, sub.Origin, "the service is suspended without a debt, and stays so until the next payment",
+				"correct its status, or resume it after the wave")
+		}
 	case suspended && out.PaidUntil > now.Unix():
 		sub.Steps.Suspend, sub.Steps.SuspendUntil = true, out.PaidUntil
 	case fees(o) > 0 && out.PaidUntil < time.Date(year, month, day+1, 0, 0, 0, 0, l.pack.Location()).Unix():
@@ -63,63 +64,43 @@ func (l *loader) schedule(u *unit, sub *oldSubscription, out *imports.MigratedSu
 	}
 }
 
-// asBefore is the reason of the orders that a wave places.
-func asBefore(branch string) string { return "as in the old system of branch " + branch }
-
-// placeSteps places the orders of an account that has just been stored, and the end of its promised payment.
-func (l *loader) placeSteps(ctx context.Context, tx store.Tx, u *unit) (err error) {
-	reason := asBefore(l.branch.ID)
-	for i := 0; i < len(u.subscriptions) && err == nil; i++ {
-		s, id := u.subscriptions[i].Steps, u.target.Subscriptions[i].ID
-		for _, o := range []feed.Order{{Action: feed.ActionUnbar, NotBefore: s.UnbarAt}, {Action: feed.ActionBar, NotBefore: s.BarAt}} {
-			if o.Subscription, o.Reason = id, reason; o.NotBefore != 0 && err == nil {
-				_, err = l.Core.Orders.SellTx(ctx, tx, o, orders.Terms{})
-			}
-		}
-		if s.Suspend && err == nil {
-			_, err = l.Core.Orders.PauseTx(ctx, tx, orders.Pause{
-				ID: debtPause + id, Subscription: id, Cause: feed.PauseDebt, Until: s.SuspendUntil, Reason: reason,
-			})
-		}
-	}
-	if u.target.Credit.Promised > 0 && err == nil {
-		err = postpaid.EndPromiseAt(ctx, tx, l.Env, u.target.ID, l.Now(), u.CreditUntil)
-	}
-	return err
+// expires reports whether a subscription's end is a date that staff extend, such as FreeRADIUS's Expiration.
+func (l *loader) expires(sub *oldSubscription) bool {
+	withoutNotices := []string{"freeradius", "daloradius", "abills", "phpnuxbill"}
+	return slices.Contains(withoutNotices, l.pack.Branch.System) || sub.Free && sub.EndsAt.Equal(sub.PaidUntil)
 }
 
-// migratedAccount matches the ids that loader.id makes, so that other accounts' payments cost no query.
-var migratedAccount = regexp.MustCompile(`^a-[0-9a-f]{8}\d{7}$`)
+func (l *loader) scheduleEnd(u *unit, sub *oldSubscription, out *imports.MigratedSubscription, o *tariff.Offering, now time.Time) {
+	if sub.EndsAt.IsZero() {
+		return
+	}
+	over := !sub.EndsAt.After(later(now, sub.StartsAt))
+	out.Barred = out.Barred || over
+	switch notice := !l.expires(sub) && sub.EndsAt.Before(now.AddDate(maxNoticeYears, 0, 0)); {
+	case notice && sub.EndsAt.After(l.pack.Branch.ExtractedAt):
+		sub.Steps.EndAt = sub.EndsAt.Unix()
+	case over && statusOf(&sub.Subscription) == statusSuspended && fees(o) == 0:
+		u.note(Warning, sub.Origin,
+			"the paid time is over, and the offering has no fee that could renew it, so the service is barred",
+			"map its plan to an offering with a fee, and a payment will resume it")
+	case notice:
+		u.note(Warning, sub.Origin, "the service had ended before the extract but is not closed, so it is barred",
+			"give it the status closed if the customer has left")
+	case !out.Barred && sub.EndsAt.Before(now.AddDate(maxPaidYears, 0, 0)):
+		sub.Steps.BarAt = sub.EndsAt.Unix() - 1 // before a fee that is due at the same time
+	}
+}
 
-// resumePaid ends the suspensions that a wave has placed, once their account's debt is paid or within its credit.
-func (s *service) resumePaid(ctx context.Context, tx store.Tx, changes []observe.Change) error {
-	var paid []string
-	for i := range changes {
-		c := &changes[i]
-		gives := c.Kind == observe.PaymentReceived || c.Kind == observe.AdjustmentPosted ||
-			c.Kind == observe.CreditLimitChanged || c.Kind == observe.PromiseChanged
-		if gives && c.Amount > 0 && migratedAccount.MatchString(c.Account) {
-			paid = append(paid, c.Account)
-		}
+// schedulePause leaves out a pause that has ended between the extract and now.
+func (l *loader) schedulePause(u *unit, sub *oldSubscription, now time.Time) {
+	paused, until := statusOf(&sub.Subscription) == statusPaused, sub.PausedUntil
+	switch {
+	case until.IsZero(), until.After(now.AddDate(maxPaidYears, 0, 0)):
+		sub.Steps.Pause = paused
+	case paused != until.After(l.pack.Branch.ExtractedAt):
+		u.note(Error, sub.Origin, "paused_until contradicts the status at the time of the extract",
+			"correct the status, or leave paused_until empty")
+	case until.After(now):
+		sub.Steps.Pause, sub.Steps.PauseUntil = true, until.Unix()
 	}
-	if len(paid) == 0 {
-		return nil
-	}
-	subs, err := s.DB.Accounts(tx).SubscriptionsOfAll(ctx, paid)
-	if subs = slices.DeleteFunc(subs, func(sub accounts.Subscription) bool { return sub.Terminated }); err != nil || len(subs) == 0 {
-		return err
-	}
-	pauses, err := orders.Pauses(ctx, s.DB.Orders(tx), db.Column(subs, func(sub accounts.Subscription) string { return sub.ID }))
-	if pauses = slices.DeleteFunc(pauses, func(p orders.Pause) bool {
-		return !strings.HasPrefix(p.ID, debtPause) || !p.Live() || p.Ending
-	}); err != nil || len(pauses) == 0 {
-		return err
-	}
-	balances, err := s.Core.Payments.BalancesTx(ctx, tx, db.Column(pauses, func(p orders.Pause) string { return p.Account }))
-	for _, p := range pauses {
-		if b := balances[p.Account]; err == nil && b.Balance+b.Limit+b.Promised >= 0 {
-			_, err = s.Core.Orders.ResumeTx(ctx, tx, p.Subscription, p.ID)
-		}
-	}
-	return err
 }

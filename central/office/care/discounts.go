@@ -60,7 +60,7 @@ func (x *discounted) live(d storedDiscount) bool {
 
 func (x *discounted) view(d storedDiscount) discounts.ServiceDiscount {
 	out := discounts.ServiceDiscount{Offering: d.Offering, Amount: unlessZero(d.Amount), Currency: string(x.plan.Currency),
-		From: unix(d.From), Until: unix(d.Until), Live: x.live(d), Reason: d.Reason, By: d.By}
+		From: unix(d.From), Until: unix(d.Until), Endless: d.Until == discounts.NoEnd, Live: x.live(d), Reason: d.Reason, By: d.By}
 	if d.Percent > 0 {
 		out.Percent = strings.TrimSuffix(d.Percent.Text(), "%")
 	}

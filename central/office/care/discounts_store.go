@@ -69,6 +69,15 @@ func (s *service) saveDiscounts(ctx context.Context, tx store.Tx, sub *accounts.
 	return nil
 }
 
+// ImportDiscount gives its discount to a service that the same transaction imports. A region gets settings before
+// subscriptions, so it applies to the first fee.
+func ImportDiscount(
+	ctx context.Context, tx store.Tx, env *feature.Env, region, subscription string, d contract.Discount, reason, by string,
+) error {
+	list := []storedDiscount{{Discount: d, Reason: reason, By: by}}
+	return regionsettings.Put(ctx, env, tx, discountsRef(region, subscription), list)
+}
+
 // ComingDiscounts gives discounts on a plan that a service will change to.
 type ComingDiscounts struct{ s *service }
 

@@ -52,7 +52,10 @@ func (d *debtor) progress(m moment, debts ...*debt) (out CollectionProgress) {
 		out.Due, out.Days = date(debts[0].Due), int(m.today().Sub(debts[0].Due)/day)
 	}
 	for _, action := range Actions() {
-		if slices.ContainsFunc(debts, func(v *debt) bool { return !v.done[string(action)+"/1"].IsZero() }) {
+		taken := func(v *debt) bool {
+			return !v.done[string(action)+"/1"].IsZero() || action == Suspend && v.hasImportedStep()
+		}
+		if slices.ContainsFunc(debts, taken) {
 			out.Stage = action
 		}
 	}

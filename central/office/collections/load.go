@@ -126,7 +126,7 @@ func (s *Service) load(ctx context.Context, tx store.Tx, r rules, ids []string) 
 	}
 	for _, d := range out {
 		d.debts = slices.DeleteFunc(d.debts, func(v *debt) bool { // on its due date, an invoice counts only if a step is set for that day
-			return v.Due.Equal(r.today()) && v.feeOf == "" && (d.policy == nil || d.policy.Steps[0].Days > 0)
+			return v.Due.Equal(r.today()) && v.feeOf == "" && !v.hasImportedStep() && (d.policy == nil || d.policy.Steps[0].Days > 0)
 		})
 	}
 	return out, nil

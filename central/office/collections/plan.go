@@ -113,6 +113,9 @@ func (d *debtor) mayBeCutOff(today time.Time) bool {
 	if d.policy == nil {
 		return false
 	}
+	if slices.ContainsFunc(d.debts, (*debt).hasImportedStep) {
+		return true
+	}
 	for i, s := range d.policy.Steps {
 		reached := func(v *debt) bool {
 			_, ran := v.done[d.policy.key(i)]
@@ -176,7 +179,7 @@ func later(a, b time.Time) time.Time {
 
 // wanted returns the restrictions that the steps taken and the present debts call for.
 func (d *debtor) wanted() map[string]restriction {
-	out := map[string]restriction{}
+	out := d.importedSuspensions()
 	if d.held() != "" {
 		return out
 	}

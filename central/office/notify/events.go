@@ -45,7 +45,7 @@ func topicOf(e *events.Event) *topic {
 		name = "plan.changed"
 	case e.Kind == events.ServiceSuspended && e.Data["cause"] != "":
 		name = "service.limit_reached"
-	case e.Kind == events.PauseStarted && forDebt:
+	case e.Kind == events.PauseStarted && forDebt && !strings.HasPrefix(e.Data["pause"], "branch-"): // a takeover only continues it
 		name = string(events.ServiceSuspended)
 	case e.Kind == events.PauseEnded && forDebt:
 		name = string(events.ServiceResumed)

@@ -151,6 +151,7 @@ func (s *service) takeOverTerm(ctx context.Context, tx store.Tx, h *handover) er
 	o := h.next
 	h.term, o.Offered, o.FeePassed = &terms[0], true, true
 	o.TermMonths, o.TermFrom = signed.TermMonths, cmp.Or(signed.TermFrom, *signed.ActivatedAt)
+	o.TermUntil = signed.TermUntil
 	if h.term.ExitFee != "" || !h.term.WaivedUntil.IsZero() {
 		o.ExitFee, o.Declining = cmp.Or(signed.ExitFee, h.term.ExitFee), signed.Declining
 	}

@@ -112,6 +112,7 @@ type Data struct {
 	Offered   bool      `doc:"The plan or the promotion sets the term and its fee." json:"term_offered,omitempty"`
 	Declining bool      `doc:"That fee falls with each completed month." json:"declining,omitempty"`
 	TermFrom  time.Time `doc:"The start of a term that began before the activation." json:"term_from,omitzero"`
+	TermUntil time.Time `doc:"The end of a term that was agreed in another billing system." json:"term_until,omitzero"`
 	FeePassed bool      `doc:"The term and its fee were taken over from the previous holder." json:"term_taken_over,omitempty"`
 	Phone     string    `doc:"For the visit. It is masked like the street." json:"phone,omitempty" needs:"personal:read"`
 }

@@ -37,7 +37,7 @@ func (s *service) startTerm(ctx context.Context, tx store.Tx, o *record) error {
 		return nil
 	}
 	from := cmp.Or(o.TermFrom, *o.ActivatedAt).UTC()
-	end := calendar.AddMonths(from, o.TermMonths)
+	end := cmp.Or(o.TermUntil, calendar.AddMonths(from, o.TermMonths))
 	_, err := db.Exec(ctx, tx, "start a minimum term", `UPDATE sales_orders SET term_ends_at = $2 WHERE id = $1`, o.ID, end)
 	if err != nil || o.ExitFee == "" || o.FeePassed {
 		return err

@@ -63,10 +63,14 @@ func discountFacts(r *console.Request, d *discounts.ServiceDiscount) templ.Compo
 		size = web.Text(web.Decimal(r, d.Percent) + "%")
 	}
 	const halfDay = 12 * time.Hour // the plan's zone may not be the reader's
+	lastDay := web.Date(r, d.Until.Add(-halfDay))
+	if d.Endless {
+		lastDay = web.T(r, "No end date")
+	}
 	return web.Facts(
 		web.Fact{Label: web.T(r, "Off each period"), Value: size},
 		web.Fact{Label: web.T(r, "Starts"), Value: web.TimeCell(r, d.From)},
-		web.Fact{Label: web.T(r, "Last day"), Value: web.Text(web.Date(r, d.Until.Add(-halfDay)))},
+		web.Fact{Label: web.T(r, "Last day"), Value: web.Text(lastDay)},
 		web.Fact{Label: web.T(r, "Fees reduced"), Value: web.Text(web.Number(r, d.Fees)), Hide: d.Fees == 0},
 		web.Fact{Label: web.T(r, "Total discount"), Value: web.MoneyCell(r, d.Worth, d.Currency), Hide: d.Worth == ""},
 		web.Fact{Label: web.T(r, "Reason"), Value: web.Text(d.Reason).WithNote(d.By)},

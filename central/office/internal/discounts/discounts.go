@@ -21,6 +21,9 @@ const (
 
 const maxYears = 3
 
+// NoEnd is the end of a discount that a takeover has brought without one: 1 January 9999, in Unix seconds.
+const NoEnd = 253370764800
+
 // DiscountRequest asks for a discount on one service.
 type DiscountRequest struct {
 	Subscription string `json:"-" path:"id"`
@@ -40,6 +43,7 @@ type ServiceDiscount struct {
 	Currency string    `json:"currency"`
 	From     time.Time `json:"from"`
 	Until    time.Time `doc:"Fees that begin at or after this time are not reduced." json:"until"`
+	Endless  bool      `doc:"It has no end, and until is in the year 9999." json:"endless,omitempty"`
 	Live     bool      `doc:"It is running, or still to begin." json:"live"`
 	Reason   string    `json:"reason" needs:"personal:read"`
 	By       string    `json:"by"`

@@ -58,6 +58,7 @@ type pastService struct {
 	ID, Account, Offering     string
 	CutOver, Since, PaidUntil int64
 	ChangedBy                 string // the customer, if days were paid elsewhere and the plan has changed
+	Discounts                 []contract.Discount
 
 	firstPlan string // see readFirstPlans
 	entries   []journal.Entry
@@ -74,7 +75,9 @@ func readPast(
 			s.cut_over, s.since, s.paid_until, coalesce((SELECT max(a.customer)
 				FROM published.orders AS o JOIN published.accounts AS a ON a.id = o.account
 				WHERE s.paid_until > s.cut_over AND o.subscription = s.id AND o.action = 'change_offering'
-					AND o.status = 'executed'), '') AS changed_by
+					AND o.status = 'executed'), '') AS changed_by,
+			coalesce((SELECT d.discounts FROM published.service_discounts AS d
+				WHERE d.subscription = s.id AND d.region = s.home), '[]')::JSONB AS discounts
 		FROM published.subscriptions AS s WHERE s.id = ANY($1::TEXT[])`, ids)
 	if err != nil {
 		return nil, err

@@ -155,7 +155,7 @@ func (s *pastService) paidElsewhere(plans pastPlans) (out []*Period, _ error) {
 		if s.Since == s.CutOver { // a handover starts the tenure again
 			p.Origin = Inherited
 		}
-		if p.Value, err = p.listPrice(); err != nil {
+		if p.Value, err = p.importedValue(&contract.Facts{Discounts: s.Discounts}); err != nil {
 			return nil, err
 		}
 		if part.Next > s.CutOver {
@@ -183,11 +183,11 @@ func (s *pastService) carryElsewhere(periods []*Period) {
 	}
 }
 
-// listPrice prices the period's days, which may lie in several periods of its fee.
-func (p *Period) listPrice() (sum money.Amount, _ error) {
+// importedValue prices the period's days, which may lie in several periods of its fee.
+func (p *Period) importedValue(facts *contract.Facts) (sum money.Amount, _ error) {
 	for from, until := p.From.Unix(), p.Until.Unix(); from < until; {
 		days := p.Plan.DaysOf(p.Fee, until, from)
-		price, err := p.Plan.Prorate(p.Fee.Price, days.Count(from, min(days.End(), until)), days.Length())
+		price, err := p.Plan.ImportedValue(facts, p.Fee, days.Count(from, min(days.End(), until)), days.Length())
 		if err != nil {
 			return 0, err
 		}

@@ -31,7 +31,8 @@ func (p *HolidayPause) live() bool {
 }
 
 func (l *line) holidayOf(p *pauses.Pause) HolidayPause {
-	due := p.State == orders.PauseScheduled && p.From <= l.pauses.Today || p.State == orders.PauseActive && p.Until <= l.pauses.Today
+	over := p.Until != "" && p.Until <= l.pauses.Today
+	due := p.State == orders.PauseScheduled && p.From <= l.pauses.Today || p.State == orders.PauseActive && over
 	return HolidayPause{ID: p.ID, From: p.From, Until: p.Until, State: p.State, Waiting: due || p.Ending, Ending: p.Ending,
 		EndRefused: p.Live() && !p.Ending && p.Result != "", EndedAt: p.EndedAt}
 }

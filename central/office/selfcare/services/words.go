@@ -144,6 +144,8 @@ func pauseItem(ctx context.Context, p *HolidayPause) portal.Item {
 		item.Note = web.T(ctx, "It could not be ended. Contact support.")
 	case p.State == orders.PauseRefused:
 		item.Note = web.T(ctx, "It could not be started, so fees continue. Contact support.")
+	case p.live() && p.Until == "":
+		item.Note = web.T(ctx, "No end date")
 	case p.live():
 		item.Note = web.T(ctx, "Service resumes on {date}", web.Day(ctx, p.Until))
 	case !p.EndedAt.IsZero():

@@ -25,6 +25,7 @@ type Service struct {
 	Barred, Suspended, NoPassword bool
 	Address, MAC                  string
 	PasswordType                  string
+	Discounts                     []contract.Discount
 	Reply                         *Carried
 	Known                         []Difference // found in the package itself
 
@@ -93,7 +94,8 @@ func (r *running) next(now int64) (more bool) {
 
 // bill takes the charges that are due, which a region pays together or not at all.
 func (r *running) bill() (price money.Amount, _ error) {
-	for facts := new(contract.Facts); ; {
+	facts := &contract.Facts{Discounts: r.Discounts}
+	for {
 		c, due, err := r.plan.Next(&r.state, facts, r.due)
 		if err != nil || !due {
 			return price, err

@@ -1,0 +1,78 @@
+package branches
+
+import (
+	"context"
+	"regexp"
+	"slices"
+	"strings"
+
+	"meridian/central/accounts"
+	"meridian/central/observe"
+	"meridian/central/office/db"
+	"meridian/central/office/internal/tz"
+	"meridian/central/office/invoices"
+	"meridian/central/orders"
+	"meridian/central/payments"
+	"meridian/central/store"
+	"meridian/internal/money"
+)
+
+// debtPause begins the id of an imported suspension that collections do not follow: that of a prepaid account, of one
+// with nothing overdue, or from a wave of release 0.4.0 or before.
+const debtPause = "branch-debt-"
+
+// migratedAccount matches the ids that loader.id makes, so that other accounts' payments cost no query.
+var migratedAccount = regexp.MustCompile(`^a-[0-9a-f]{8}\d{7}$`)
+
+// resumePaid ends those suspensions once their account's debt is paid or promised.
+func (s *service) resumePaid(ctx context.Context, tx store.Tx, changes []observe.Change) error {
+	var paid []string
+	for i := range changes {
+		c := &changes[i]
+		gives := c.Kind == observe.PaymentReceived || c.Kind == observe.AdjustmentPosted || c.Kind == observe.PromiseChanged
+		if gives && c.Amount > 0 && migratedAccount.MatchString(c.Account) {
+			paid = append(paid, c.Account)
+		}
+	}
+	if len(paid) == 0 {
+		return nil
+	}
+	subs, err := s.DB.Accounts(tx).SubscriptionsOfAll(ctx, paid)
+	if subs = slices.DeleteFunc(subs, func(sub accounts.Subscription) bool { return sub.Terminated }); err != nil || len(subs) == 0 {
+		return err
+	}
+	pauses, err := orders.Pauses(ctx, s.DB.Orders(tx), db.Column(subs, func(sub accounts.Subscription) string { return sub.ID }))
+	if pauses = slices.DeleteFunc(pauses, func(p orders.Pause) bool {
+		return !strings.HasPrefix(p.ID, debtPause) || !p.Live() || p.Ending
+	}); err != nil || len(pauses) == 0 {
+		return err
+	}
+	balances, err := s.Core.Payments.BalancesTx(ctx, tx, db.Column(pauses, func(p orders.Pause) string { return p.Account }))
+	if err != nil {
+		return err
+	}
+	for _, p := range pauses {
+		b := balances[p.Account]
+		due, err := s.debtDue(ctx, tx, &b)
+		if err != nil {
+			return err
+		}
+		if due > b.Promised {
+			continue
+		}
+		if _, err := s.Core.Orders.ResumeTx(ctx, tx, p.Subscription, p.ID); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// debtDue is the part of an account's debt that is due. A prepaid account has no time to pay.
+func (s *service) debtDue(ctx context.Context, tx store.Tx, b *payments.Balance) (money.Amount, error) {
+	if !b.Postpaid || b.Balance >= 0 {
+		return -b.Balance, nil
+	}
+	today := invoices.Day(s.Now().In(tz.Of(s.Installation)))
+	return db.Value[money.Amount](ctx, tx, "sum what is due", `SELECT coalesce(sum(open), 0)::INT8 FROM published.invoices
+		WHERE account = $1 AND open > 0 AND state <> 'draft' AND due_date <= $2::DATE`, b.Account, today)
+}
