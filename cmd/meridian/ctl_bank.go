@@ -27,7 +27,7 @@ func (c *ctl) bank() *cobra.Command {
 	c.write(addAgent, "/v1/bank/agents", func() any { return agent })
 	mustMark(addAgent, "name")
 	mustMark(addAgent, "bank-account")
-	return group("bank", "Import bank statements", c.bankImport(), addAgent)
+	return group("bank", "Import bank statements", c.bankImport(), c.bankAccept(), addAgent)
 }
 
 func (c *ctl) bankImport() *cobra.Command {

@@ -23,6 +23,8 @@ var thinCommands = []thinCommand{
 		post: "/v1/assurance/cases/%s/reopen"},
 	{use: "assurance show CASE_ID", short: "Show a case",
 		get: "/v1/assurance/cases/%s"},
+	{use: "bank suggestions", short: "List the waiting transfers that have one clear suggestion",
+		list: "/v1/bank/suggestions", columns: "id amount party text name number invoice agrees"},
 	{use: "bank unidentified", short: "List the transactions that wait for a person",
 		list: "/v1/bank/unidentified", columns: "id date amount currency party text reason"},
 	{use: "billing list", short: "List billing runs, newest first",

@@ -24,6 +24,7 @@ func routeLabels() map[string]string { //nolint:funlen // a table
 		"/v1/cash/payouts":                   web.Mark("Balance paid out"),
 		"/v1/bank/imports":                   web.Mark("Bank statement uploaded"),
 		"/v1/bank/imports/{id}/start":        web.Mark("Bank statement imported"),
+		"/v1/bank/suggestions/accept":        web.Mark("Bank transaction credited"),
 		"/v1/bank/transactions/{id}/assign":  web.Mark("Bank transaction credited"),
 		"/v1/bank/transactions/{id}/ignore":  web.Mark("Bank transaction ignored"),
 		"/v1/bank/transactions/{id}/reverse": web.Mark("Payment reversed"),

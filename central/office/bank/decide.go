@@ -11,6 +11,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/office/db"
 	"meridian/central/office/intake"
+	"meridian/central/office/internal/customers/payref"
 	"meridian/central/store"
 )
 
@@ -234,7 +235,8 @@ func (s *service) uncredit(ctx context.Context, tx store.Tx, c *api.Call, l *lin
 		if err := s.takeBack(ctx, tx, l, b, byMistake); err != nil {
 			return err
 		}
-		if _, err := deletePayer(ctx, tx, s.payerHash(&l.Details), b.Account); err != nil {
+		imported := payref.BankKey(s.DataKey, l.Details.PartyAccount)
+		if _, err := deletePayer(ctx, tx, b.Account, s.payerHash(&l.Details), imported); err != nil {
 			return err
 		}
 		_, err = db.Exec(ctx, tx, "unindex a bank line", `DELETE FROM bank_terms

@@ -61,6 +61,9 @@ type Suggestion struct {
 	Payment string `json:"payment,omitempty"`
 	Date    string `doc:"Of the payment." json:"date,omitempty"`
 	Amount  string `doc:"Of the payment." json:"amount,omitempty"`
+
+	asked   money.Amount // what its invoice asks for
+	guessed bool         // nothing in the text presents the number as an invoice's
 }
 
 func holders(ctx context.Context, tx store.Tx, accounts []string) (map[string]Holder, error) {

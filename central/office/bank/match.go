@@ -17,6 +17,7 @@ import (
 type account struct {
 	ID       string
 	Number   int64
+	Name     string // of its customer
 	Currency money.Currency
 }
 
@@ -27,16 +28,28 @@ type directory struct {
 	currency map[string]money.Currency      // by account
 	payers   map[string][]string            // accounts by the payer's hash; "" for an agent
 
-	contracts  map[string][]string // migrated accounts, by their old contract number in capitals
-	rolledBack []string            // accounts that a roll-back has taken out of use
+	names      map[string]string // of customers, by account
+	oldDebts   oldDebts
+	rolledBack []string // accounts that a roll-back has taken out of use
 }
 
 func lookUp(ctx context.Context, tx store.Tx, all []mentions, payerHashes []string) (*directory, error) {
 	d := &directory{
 		invoices: map[string][]*invoices.Invoice{}, accounts: map[string][]string{},
-		currency: map[string]money.Currency{}, payers: map[string][]string{},
+		currency: map[string]money.Currency{}, payers: map[string][]string{}, names: map[string]string{},
+	}
+	old, err := findQuotes(ctx, tx, all)
+	if err != nil {
+		return nil, err
+	}
+	if d.oldDebts, err = readOldDebts(ctx, tx, old); err != nil {
+		return nil, err
 	}
 	var numbers, ids []string
+	for _, n := range old {
+		numbers = append(numbers, n.Number)
+		ids = append(ids, n.Number, n.Account)
+	}
 	for _, m := range all {
 		numbers = append(numbers, slices.Concat(m.invoices, m.numbered, m.bare)...)
 		ids = append(ids, slices.Concat(m.accounts, m.bare, m.numbered, m.other)...)
@@ -57,6 +70,7 @@ func lookUp(ctx context.Context, tx store.Tx, all []mentions, payerHashes []stri
 	for i := range docs {
 		if v := &docs[i]; v.Kind != invoices.KindCreditNote {
 			d.invoices[v.Number], d.currency[v.Account] = append(d.invoices[v.Number], v), v.Currency
+			ids = append(ids, v.Account)
 		}
 	}
 	known, err := db.Rows[struct{ Payer, Account string }](ctx, tx, "read known payers", `SELECT payer, account
@@ -67,19 +81,21 @@ func lookUp(ctx context.Context, tx store.Tx, all []mentions, payerHashes []stri
 	for _, k := range known {
 		d.payers[k.Payer], ids = append(d.payers[k.Payer], k.Account), append(ids, k.Account)
 	}
-	found, err := db.Rows[account](ctx, tx, "find accounts", `SELECT id, coalesce(number, 0) AS number, currency
-		FROM published.accounts WHERE id = ANY($1::TEXT[])
-		UNION SELECT id, number, currency FROM published.accounts WHERE number = ANY($2::INT8[])`, ids, accountNumbers)
+	found, err := db.Rows[account](ctx, tx, "find accounts", `SELECT id, number, currency,
+			(SELECT c.name FROM published.customers AS c WHERE c.id = a.customer) AS name
+		FROM (SELECT id, coalesce(number, 0) AS number, currency, customer FROM published.accounts WHERE id = ANY($1::TEXT[])
+			UNION SELECT id, number, currency, customer FROM published.accounts WHERE number = ANY($2::INT8[])) AS a`, ids, accountNumbers)
 	if err != nil {
 		return nil, err
 	}
 	for _, a := range found {
+		d.names[a.ID] = a.Name
 		d.currency[a.ID], d.accounts[a.ID] = a.Currency, append(d.accounts[a.ID], a.ID)
 		if number := strconv.FormatInt(a.Number, 10); a.Number != 0 {
 			d.accounts[number] = append(d.accounts[number], a.ID)
 		}
 	}
-	return d, d.addMigrated(ctx, tx, all)
+	return d, d.addRolledBack(ctx, tx)
 }
 
 func distinct(list []string) []string { return slices.Compact(slices.Sorted(slices.Values(list))) }
@@ -111,8 +127,9 @@ func looksLikeAccount(w string) bool {
 	return len(w) >= 5 && len(w) <= 9 && strings.Trim(w, "0123456789") == ""
 }
 
-// match decides a credit. payers are the accounts that its payer has paid for.
-func (d *directory) match(l *line, m *mentions, payers []string) {
+// match decides a credit.
+func (d *directory) match(l *line, m *mentions, from *payer) {
+	payers := from.known
 	named, labelled, bare := d.invoicesOf(m, l.Amount), d.accountsOf(m.accounts...), d.accountsOf(m.bare...)
 	numbers := slices.DeleteFunc(distinct(m.bare), func(w string) bool { return !looksLikeAccount(w) })
 	l.set(Unidentified, Ambiguous)
@@ -141,7 +158,10 @@ func (d *directory) match(l *line, m *mentions, payers []string) {
 	case len(payers) == 0:
 		l.set(Unidentified, NoMatch)
 	}
-	d.matchMigrated(l, m, payers)
+	d.matchOld(l, m, from)
+	if slices.ContainsFunc(l.Bookings, func(b booking) bool { return slices.Contains(d.rolledBack, b.Account) }) {
+		l.set(Unidentified, NoMatch)
+	}
 	if slices.ContainsFunc(l.Bookings, func(b booking) bool { return d.currency[b.Account] != l.Currency }) {
 		l.set(Unidentified, OtherCurrency)
 	} else if l.Amount > tariff.MaxPrice {

@@ -107,7 +107,8 @@ func (p *planner) suggestMistyped(ctx context.Context, l *line, text string) (ou
 	}
 	slices.SortStableFunc(found, func(a, b invoices.Invoice) int { return cmp.Compare(rank(&b), rank(&a)) })
 	for i := 0; i < min(len(found), most) && rank(&found[i]) > 0; i++ {
-		out = append(out, Suggestion{Holder: Holder{Account: found[i].Account}, Why: "invoice", Invoice: found[i].Number})
+		out = append(out, Suggestion{Holder: Holder{Account: found[i].Account}, Why: "invoice", Invoice: found[i].Number,
+			asked: found[i].Open, guessed: ranks[found[i].Number] == 0})
 	}
 	return out, err
 }

@@ -3,12 +3,14 @@ package bank
 import (
 	"cmp"
 	"context"
+	"slices"
 	"strings"
 
 	"meridian/central/api"
 	"meridian/central/fault"
 	"meridian/central/office/db"
 	"meridian/central/office/feature"
+	"meridian/central/office/internal/customers/payref"
 	"meridian/central/store"
 	"meridian/internal/bankfile"
 )
@@ -28,15 +30,21 @@ type NewAgent struct {
 }
 
 func (s *service) savePayers(ctx context.Context, tx store.Tx, list []Payer) (err error) {
+	key := func(p Payer) string { return p.ID + " " + p.Account }
+	slices.SortFunc(list, func(a, b Payer) int { return cmp.Compare(key(a), key(b)) })
+	list = slices.CompactFunc(list, func(a, b Payer) bool { return key(a) == key(b) })
 	sealed := make([][]byte, len(list))
 	for i, p := range list {
 		if sealed[i], err = s.seal("bank payer", p.ID, NewAgent{p.Name, p.BankAccount}); err != nil {
 			return err
 		}
 	}
-	_, err = db.Exec(ctx, tx, "store known payers", `INSERT INTO bank_payers (payer, account, sealed) SELECT payer, account, sealed
-		FROM unnest($1::TEXT[], $2::TEXT[], $3::BYTEA[]) AS t (payer, account, sealed) ON CONFLICT (payer, account) DO NOTHING`,
-		db.Column(list, func(p Payer) string { return p.ID }), db.Column(list, func(p Payer) string { return p.Account }), sealed)
+	_, err = db.Exec(ctx, tx, "store known payers", `INSERT INTO bank_payers (payer, account, sealed, bank_key)
+		SELECT payer, account, sealed, bank_key
+		FROM unnest($1::TEXT[], $2::TEXT[], $3::BYTEA[], $4::TEXT[]) AS t (payer, account, sealed, bank_key)
+		ON CONFLICT (payer, account) DO UPDATE SET bank_key = excluded.bank_key WHERE bank_payers.bank_key = ''`,
+		db.Column(list, func(p Payer) string { return p.ID }), db.Column(list, func(p Payer) string { return p.Account }), sealed,
+		db.Column(list, func(p Payer) string { return payref.BankKey(s.DataKey, p.BankAccount) }))
 	return err
 }
 
@@ -107,15 +115,15 @@ type forgetRequest struct {
 }
 
 func forgetPayer(ctx context.Context, tx store.Tx, _ *api.Call, in forgetRequest) (Payer, error) {
-	n, err := deletePayer(ctx, tx, in.ID, in.Account)
+	n, err := deletePayer(ctx, tx, in.Account, in.ID)
 	if err == nil && n == 0 {
 		err = fault.Missing("id", in.ID, "the payer", "reload the list")
 	}
 	return Payer{ID: in.ID, Account: in.Account}, err
 }
 
-func deletePayer(ctx context.Context, tx store.Tx, hash, account string) (int64, error) {
-	return db.Exec(ctx, tx, "forget a payer", `DELETE FROM bank_payers WHERE payer = $1 AND account = $2`, hash, account)
+func deletePayer(ctx context.Context, tx store.Tx, account string, hashes ...string) (int64, error) {
+	return db.Exec(ctx, tx, "forget a payer", `DELETE FROM bank_payers WHERE payer = ANY($1::TEXT[]) AND account = $2`, hashes, account)
 }
 
 // Conditions on the rows of the customer $1. An account's terms begin with its id and a space, and "!" follows the space.

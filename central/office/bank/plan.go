@@ -11,6 +11,7 @@ import (
 	"meridian/central/office/db"
 	"meridian/central/office/entities"
 	"meridian/central/office/intake"
+	"meridian/central/office/internal/customers/payref"
 	"meridian/central/store"
 	"meridian/internal/money"
 )
@@ -84,7 +85,7 @@ func (p *planner) plan(ctx context.Context, all []*line) (fresh []*line, _ error
 				p.credits[term] = append(p.credits[term], l)
 			}
 		} else if l.Reason == Outgoing {
-			if err := p.planDebit(ctx, l, d.payers[p.payerHash(&l.Details)]); err != nil {
+			if err := p.planDebit(ctx, l, p.payerOf(d, l).known); err != nil {
 				return nil, err
 			}
 			p.remember(l, p.terms(l)...)
@@ -98,6 +99,7 @@ func (p *planner) directoryFor(ctx context.Context, lines []*line) (*directory, 
 	named := make([]mentions, len(lines))
 	for i, l := range lines {
 		named[i], hashes = mentionsIn(&l.Details, p.patterns), append(hashes, p.payerHash(&l.Details), p.agentHash(l.Details.PartyAccount))
+		hashes = append(hashes, payref.BankKey(p.DataKey, l.Details.PartyAccount))
 	}
 	d, err := lookUp(ctx, p.tx, named, hashes)
 	return d, named, err
@@ -105,7 +107,7 @@ func (p *planner) directoryFor(ctx context.Context, lines []*line) (*directory, 
 
 func (p *planner) classify(d *directory, l *line, m *mentions) {
 	payer := p.payerHash(&l.Details)
-	payers := distinct(slices.Concat(d.payers[payer], p.learned[payer]))
+	from := p.payerOf(d, l)
 	switch {
 	case l.Details.Internal:
 		l.set(Ignored, Internal)
@@ -113,7 +115,7 @@ func (p *planner) classify(d *directory, l *line, m *mentions) {
 		l.set(Ignored, Agent)
 	case l.Amount < 0:
 		l.set(Ignored, Outgoing)
-	case l.Details.Reversal && len(payers) > 0: // perhaps a payout, which the customer has then not received
+	case l.Details.Reversal && len(from.known) > 0: // perhaps a payout, which the customer has then not received
 		l.set(Unidentified, CameBack)
 	case l.Details.Reversal:
 		l.set(Ignored, CameBack)
@@ -123,7 +125,7 @@ func (p *planner) classify(d *directory, l *line, m *mentions) {
 		for _, id := range p.learned[payer] {
 			d.currency[id] = p.currency[id]
 		}
-		d.match(l, m, payers)
+		d.match(l, m, from)
 		for _, b := range l.Bookings {
 			if payer != "" {
 				p.learned[payer], p.currency[b.Account] = distinct(append(p.learned[payer], b.Account)), l.Currency

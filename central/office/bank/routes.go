@@ -43,6 +43,11 @@ func (s *service) routes() {
 	api.Post(s.API, mayWait(op("/transactions/{id}/reverse", "reverse-by-bank-transaction", "Book a debit as the reversal of a payment")), s.reverse)
 	api.Post(s.API, mayWait(op("/transactions/{id}/undo", "undo-bank-transaction", "Reverse a transaction's payments and put it back into the queue")), s.undo)
 
+	likely := op("/suggestions", "list-bank-suggestions", "List the waiting transfers that have one clear suggestion")
+	likely.Description = "A page looks at up to 200 waiting transfers, so it may be empty and still have a next page."
+	readtx.Get(s.Env, likely, s.listLikely)
+	api.Post(s.API, mayWait(op("/suggestions/accept", "accept-bank-suggestions", "Credit many transfers at once")), s.acceptMatches)
+
 	readtx.Get(s.Env, op("/payers", "list-bank-payers", "List the agents, or an account's known payers"), s.listPayers)
 	api.Post(s.API, op("/agents", "add-bank-agent", "Add a bank account whose transfers are never credited"), s.addAgent)
 	api.Post(s.API, op("/payers/{id}/forget", "forget-bank-payer", "Remove an agent or a known payer"), forgetPayer)

@@ -13,6 +13,7 @@ import (
 	"meridian/central/office/customers/normal"
 	"meridian/central/office/db"
 	"meridian/central/office/intake"
+	"meridian/central/office/internal/customers/payref"
 	"meridian/central/store"
 	"meridian/internal/money"
 	"meridian/internal/tabular"
@@ -27,7 +28,7 @@ func because(why string, accounts []string) []Suggestion {
 func (d *directory) suggestInvoices(numbers []string) (out []Suggestion) {
 	for _, number := range numbers {
 		for _, v := range d.invoices[number] {
-			out = append(out, Suggestion{Holder: Holder{Account: v.Account}, Why: "invoice", Invoice: v.Number})
+			out = append(out, Suggestion{Holder: Holder{Account: v.Account}, Why: "invoice", Invoice: v.Number, asked: v.Open})
 		}
 	}
 	return out
@@ -71,16 +72,27 @@ func (p *planner) suggestAccounts(ctx context.Context, l *line) (out []Suggestio
 	if err != nil {
 		return nil, err
 	}
-	mistyped, err := p.suggestMistyped(ctx, l, l.Details.Text+" ; "+l.Details.Reference)
+	more, err := p.candidates(ctx, d, l, &named[0])
+	return append(out, more...), err
+}
+
+// candidates lists the accounts that a line's text and payer point to, each once for every reason.
+func (p *planner) candidates(ctx context.Context, d *directory, l *line, m *mentions) ([]Suggestion, error) {
+	text := m.text
+	for _, q := range slices.Backward(m.quotes) { // the digits of an old number are no mistyped number of Meridian's
+		if !q.Partial {
+			text = q.Before + ";" + text[len(q.Before)+len(q.Typed):]
+		}
+	}
+	mistyped, err := p.suggestMistyped(ctx, l, text+" ; "+l.Details.Reference)
 	if err != nil {
 		return nil, err
 	}
 	similar, err := byName(ctx, p.tx, l.Details.Party)
-	m := named[0]
-	out = slices.Concat(out, d.suggestInvoices(slices.Concat(m.invoices, m.numbered, m.bare)), because("account", d.accountsOf(m.accounts...)),
-		because("contract", d.contractsOf(m.contractWords()...)), mistyped, because("payer", d.payers[p.payerHash(&l.Details)]),
-		because("account", d.accountsOf(slices.Concat(m.bare, m.numbered, m.other)...)),
-		because("contract", d.contractsOf(slices.Concat(m.numbered, m.other)...)), because("name", similar))
+	from := p.payerOf(d, l)
+	out := slices.Concat(d.suggestInvoices(slices.Concat(m.invoices, m.numbered, m.bare)), because("account", d.accountsOf(m.accounts...)),
+		d.suggestOld(m, from), mistyped, because("payer", slices.Concat(from.known, from.imported)),
+		because("account", d.accountsOf(slices.Concat(m.bare, m.numbered, m.other)...)), because("name", similar))
 	return slices.DeleteFunc(out, func(x Suggestion) bool { return l.Amount > 0 && slices.Contains(d.rolledBack, x.Account) }), err
 }
 
@@ -161,7 +173,15 @@ func findAccounts(ctx context.Context, tx store.Tx, _ *api.Call, in findRequest)
 	if err != nil {
 		return out, err
 	}
-	found := slices.Concat(because("account", d.accountsOf(q)), d.suggestInvoices(numbers), because("contract", d.contractsOf(q)))
+	old, err := payref.Find(ctx, tx, q)
+	if err != nil {
+		return out, err
+	}
+	debts, err := readOldDebts(ctx, tx, old)
+	if err != nil {
+		return out, err
+	}
+	found := slices.Concat(because("account", d.accountsOf(q)), d.suggestInvoices(numbers), db.Column(old, debts.suggest))
 	if user, _ := access.PrincipalFrom(ctx); len(found) == 0 && user.Can(access.PersonalRead) {
 		why := "login"
 		ids, err := db.Values[string](ctx, tx, "find a login", `SELECT account FROM published.subscriptions WHERE login = $1`, q)

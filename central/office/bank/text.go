@@ -14,12 +14,14 @@ import (
 
 // mentions is what a payment's text may name.
 type mentions struct {
-	invoices  []string // numbers with letters, which nothing else looks like
-	numbered  []string // numbers after a word for "invoice"
-	accounts  []string // words after a word for "account"
-	bare      []string // other words with digits
-	other     []string // numbers after a word such as "order"
-	contracts []string // words after a word for "contract"; the longer ones are in bare too
+	invoices []string // numbers with letters, which nothing else looks like
+	numbered []string // numbers after a word for "invoice"
+	accounts []string // words after a word for "account"
+	bare     []string // other words with digits
+	other    []string // numbers after a word such as "order"
+
+	text   string
+	quotes []quote // the old numbers in it; lookUp sets them
 }
 
 // maxMentions bounds the look-ups for one text.
@@ -38,7 +40,7 @@ var (
 	invoiceLabel = regexp.MustCompile(`(?i)(?:^|\PL)(?:invoices?|inv|bill|rechnung\pL*|re|factu\pL+|faktur\pL+|сч[её]т\pL*|сч|(?:ال|لل)?فاتورة)` + labelEnd)
 	otherLabel   = regexp.MustCompile(
 		`(?i)(?:^|\PL)(?:order\pL*|ref\pL*|cheque|check|tel|phone|auftrag|заказ\pL*|п/п|тел|инн|акт\pL*|реестр\pL*|сумма)` + labelEnd)
-	contractLabel = regexp.MustCompile(`(?i)(?:^|\PL)(?:contract|agreement|vertrag\pL*|дог|договор\pL*|(?:ال|ل|لل)?عقد)` + labelEnd)
+	contractLabel = regexp.MustCompile(`(?i)(?:^|\PL)(?:contract|agreement|vertrag\pL*|umow\pL+|дог|договор\pL*|(?:ال|ل|لل)?عقد)` + labelEnd)
 	// A label that touches its number, a number that touches the next word, and the start of an ISO 11649 reference.
 	glued       = regexp.MustCompile(`(?i)(л/с|лс|account|حساب|\bRF\d\d)(\d{4})`)
 	punctuation = regexp.MustCompile(`(\d[.,])(\pL)|(\pL[.,])(\d)`)
@@ -91,15 +93,13 @@ func hasLetter(s string) bool { return strings.ContainsFunc(s, unicode.IsLetter)
 func mentionsIn(d *details, patterns []seriesPattern) (m mentions) {
 	const shortest, labelBytes = 5, 60
 	var text string
+	m.text = tabular.Clean(d.Text)
 	m.invoices, text = cutInvoices(tabular.Clean(d.Text), patterns)
 	inReference, _ := cutInvoices(d.Reference, patterns)
 	m.invoices = append(m.invoices, inReference...)
 	text = punctuation.ReplaceAllString(glued.ReplaceAllString(text, "$1 $2"), "$1$3 $2$4")
 	for _, at := range word.FindAllStringIndex(text, -1) {
 		w, before := text[at[0]:at[1]], text[max(at[0]-labelBytes, 0):at[0]]
-		if hasDigit(w) && len(m.contracts) < maxMentions && contractLabel.MatchString(before) {
-			m.contracts = append(m.contracts, w)
-		}
 		if !hasDigit(w) || amountOrDay.MatchString(w) || len(m.invoices)+len(m.accounts)+len(m.numbered)+len(m.bare)+len(m.other) >= maxMentions {
 			continue
 		}

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"meridian/central/office/entities"
+	"meridian/central/office/internal/customers/payref"
 	"meridian/central/office/invoices"
 	"meridian/internal/money"
 )
@@ -14,7 +15,8 @@ func TestMatching(t *testing.T) {
 	const amount = 30 * money.Micro
 	d := &directory{invoices: map[string][]*invoices.Invoice{},
 		accounts: map[string][]string{"100230": {"ann"}, "100248": {"bob"}, "acc000003": {"cy"}, "700011": {"usd"}},
-		currency: map[string]money.Currency{"ann": "EUR", "bob": "EUR", "cy": "EUR", "usd": "USD"}, contracts: map[string][]string{"880001": {"cy"}}}
+		currency: map[string]money.Currency{"ann": "EUR", "bob": "EUR", "cy": "EUR", "usd": "USD"}}
+	old := payref.Index{"880001": {{Number: "880001", Digits: "880001", Kind: payref.Contract, Account: "cy"}}}
 	for _, v := range []*invoices.Invoice{
 		{Number: "INV-2027-000101", Account: "ann", Open: 20 * money.Micro}, {Number: "INV-2027-000102", Account: "bob", Open: 10 * money.Micro},
 		{Number: "ACME-INV-2027-000101", Account: "cy", Open: amount}, {Number: "4711", Account: "bob", Open: amount},
@@ -58,7 +60,9 @@ func TestMatching(t *testing.T) {
 		if c.payer != "" {
 			payers = []string{c.payer}
 		}
-		d.match(l, new(mentionsIn(&l.Details, testPatterns)), payers)
+		m := mentionsIn(&l.Details, testPatterns)
+		m.quotes = quotesIn(m.text, old)
+		d.match(l, &m, &payer{known: payers})
 		got := string(l.Reason)
 		for _, b := range l.Bookings {
 			got += " " + b.Account

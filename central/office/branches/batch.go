@@ -63,6 +63,7 @@ func (l *loader) prepare(ctx context.Context, tx store.Tx, units []unit) (*impor
 	if err != nil {
 		return nil, err
 	}
+	checkPayers(units)
 	if err := l.checkSIMs(ctx, tx, units); err != nil {
 		return nil, err
 	}
@@ -128,6 +129,9 @@ func (l *loader) write(ctx context.Context, tx store.Tx, units []unit, records *
 		return err
 	}
 	if err := l.writeSIMs(ctx, tx, units); err != nil {
+		return err
+	}
+	if err := l.writePayers(ctx, tx, units); err != nil {
 		return err
 	}
 	if err := l.keepApart(ctx, tx, units); err != nil {

@@ -9,6 +9,7 @@ import (
 	"meridian/central/office/customers"
 	"meridian/central/office/customers/normal"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/customers/taxnumber"
 	"meridian/central/office/internal/merging"
 	"meridian/central/store"
 )
@@ -36,11 +37,18 @@ func newSeenCustomers() *seenCustomers {
 func (s *seenCustomers) add(p *customers.Person) (match customers.Match) {
 	self := &seenCustomer{id: strings.Clone(p.ID), name: strings.Clone(p.Name)}
 	for _, mark := range p.Marks() {
-		hash := maphash.Comparable(s.seed, mark)
-		if other := s.first[hash]; other == nil {
+		forms := []string{mark.Value}
+		if mark.Kind == "tax_id" {
+			forms = taxnumber.Forms(mark.Value)
+		}
+		for _, form := range forms {
+			other := s.first[maphash.Comparable(s.seed, customers.Mark{Kind: mark.Kind, Value: form})]
+			if other != nil && match.ID == "" && other.id != p.ID && mark.Joins(p.Name, other.name) {
+				match = customers.Match{ID: other.id, Name: other.name, By: mark.Kind}
+			}
+		}
+		if hash := maphash.Comparable(s.seed, mark); s.first[hash] == nil {
 			s.first[hash] = self
-		} else if match.ID == "" && other.id != p.ID && mark.Joins(p.Name, other.name) {
-			match = customers.Match{ID: other.id, Name: other.name, By: mark.Kind}
 		}
 	}
 	if len(p.Addresses) == 0 {

@@ -11,6 +11,7 @@ import (
 	"meridian/central/accounts"
 	"meridian/central/fault"
 	"meridian/central/internal/cause"
+	"meridian/central/office/bank"
 	"meridian/central/office/db"
 	"meridian/central/office/internal/loop"
 	"meridian/central/office/jobs"
@@ -199,6 +200,9 @@ func (w *worker) reverse(ctx context.Context, tx store.Tx, r *Run, b *waveBatch)
 	if err := execAll(ctx, tx, b.ids, `DELETE FROM branch_history WHERE account = ANY($1::TEXT[])`,
 		`DELETE FROM branch_records WHERE account = ANY($1::TEXT[])`,
 		`DELETE FROM branch_sessions WHERE account = ANY($1::TEXT[])`); err != nil {
+		return err
+	}
+	if err := bank.ForgetImportedPayers(ctx, tx, b.ids); err != nil {
 		return err
 	}
 	if err := forgetLifetimes(ctx, tx, b.ids); err != nil {

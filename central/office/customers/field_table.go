@@ -9,6 +9,7 @@ import (
 
 	"meridian/central/fault"
 	"meridian/central/office/customers/normal"
+	"meridian/central/office/internal/customers/taxnumber"
 	"meridian/central/office/internal/ownfields"
 )
 
@@ -52,7 +53,7 @@ var builtInFields = []recordField{
 	fieldOf("document", func(r *Record) **Document { return &r.Document }, maskDocument,
 		agreed("their identity documents differ", func(d *Document) string { return normal.Code(d.Number) })),
 	fieldOf("tax_number", func(r *Record) *string { return &r.TaxNumber }, normal.MaskCode,
-		agreed("their tax numbers differ", normal.Code)),
+		mergeTaxNumbers),
 	fieldOf("tax_branch_code", func(r *Record) *string { return &r.TaxBranchCode }, normal.MaskText, ownOrOther),
 }
 
@@ -153,6 +154,17 @@ func agreed[T comparable](message string, key func(T) string) func(own, other T)
 		}
 		return cmp.Or(own, other), nil
 	}
+}
+
+// mergeTaxNumbers keeps the notation that has the country's prefix.
+func mergeTaxNumbers(own, other string) (string, error) {
+	if !taxnumber.Same(own, other) {
+		return agreed("their tax numbers differ", normal.Code)(own, other)
+	}
+	if len(normal.Code(other)) > len(normal.Code(own)) {
+		return other, nil
+	}
+	return own, nil
 }
 
 // both merges lists.

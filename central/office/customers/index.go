@@ -14,6 +14,7 @@ import (
 	"meridian/central/observe"
 	"meridian/central/office/customers/normal"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/customers/taxnumber"
 	"meridian/central/store"
 )
 
@@ -115,6 +116,9 @@ func (h *hasher) sum(kind, value string, size int) string {
 func (h *hasher) word(kind, value string) string { return hashMark + h.sum(kind, value, 12) }
 func (h *hasher) email(email string) string      { return h.word("email", strings.ToLower(email)) }
 func (h *hasher) code(code string) string        { return h.word("code", normal.Code(code)) }
+
+// taxForms hashes each notation of a tax number, because the index has only the one that was entered.
+func (h *hasher) taxForms(number string) []string { return db.Column(taxnumber.Forms(number), h.code) }
 
 // phone hashes the last four digits as the word, and each longer tail as the next part of other.
 // One row then serves every length: the hashes of a shorter tail are a prefix.

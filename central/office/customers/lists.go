@@ -67,7 +67,7 @@ type Summary struct {
 	Regions      []string  `json:"regions"  nullable:"false"`
 	Statuses     []string  `doc:"The statuses that the customer's subscriptions have." json:"statuses" nullable:"false"`
 	States       []string  `doc:"Their states." json:"states" nullable:"false"`
-	MatchedBy    string    `doc:"What q has found." enum:"name,phone,email,document,login,account,id,ip,mac,contract,address,similar_name,field" json:"matched_by,omitempty"`
+	MatchedBy    string    `doc:"What q has found." enum:"name,phone,email,document,login,account,id,ip,mac,contract,address,similar_name,field,old_invoice,bank_account" json:"matched_by,omitempty"`
 
 	Services *serviceSummary `doc:"Present if it was asked for." json:"services,omitempty"`
 }

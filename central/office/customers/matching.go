@@ -8,6 +8,7 @@ import (
 
 	"meridian/central/office/customers/normal"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/customers/taxnumber"
 	"meridian/central/store"
 )
 
@@ -41,6 +42,10 @@ func (p *Personal) Marks() (out []Mark) {
 	return out
 }
 
+func (m Mark) same(other Mark) bool {
+	return m == other || m.Kind == "tax_id" && other.Kind == m.Kind && taxnumber.Same(m.Value, other.Value)
+}
+
 // Joins reports whether a shared mark makes two records likely duplicates. Strangers can share a contact, so their
 // names must then share a word too.
 func (m Mark) Joins(name, other string) bool {
@@ -68,7 +73,7 @@ func (a Address) Same(b Address) bool {
 func (p *Person) Resembles(other *Person) string {
 	theirs := other.Marks()
 	for _, mark := range p.Marks() {
-		if slices.Contains(theirs, mark) && mark.Joins(p.Name, other.Name) {
+		if slices.ContainsFunc(theirs, mark.same) && mark.Joins(p.Name, other.Name) {
 			return mark.Kind
 		}
 	}
@@ -123,11 +128,15 @@ type candidatePair struct{ Person, Customer string }
 // candidatePairs reads from the search index who shares a mark with a person, or two words of the name and a house.
 func (s *Service) candidatePairs(ctx context.Context, tx store.Tx, people []Person) (_ []candidatePair, err error) {
 	var marks []term
-	var homes [][]any
+	var homes, taxNumbers [][]any
+	h := hasher{s: s}
 	for i := range people {
 		r := &Record{ID: people[i].ID, Personal: people[i].Personal}
 		if marks, err = s.appendMarks(marks, r); err != nil {
 			return nil, err
+		}
+		if r.TaxNumber != "" {
+			taxNumbers = append(taxNumbers, []any{r.ID, h.taxForms(r.TaxNumber)[1:]})
 		}
 		streets, err := s.appendAddresses(nil, r)
 		if err != nil {
@@ -143,10 +152,15 @@ func (s *Service) candidatePairs(ctx context.Context, tx store.Tx, people []Pers
 	if err != nil {
 		return nil, err
 	}
+	taxpayers, err := db.PerKey[candidatePair](ctx, tx, "match other notations of tax numbers", `SELECT ?::TEXT AS person, customer
+		FROM customer_terms WHERE word = ANY(?::TEXT[]) AND other = '' ORDER BY word, customer LIMIT 5`, taxNumbers)
+	if err != nil {
+		return nil, err
+	}
 	residents, err := db.PerKey[candidatePair](ctx, tx, "match names and addresses", `SELECT ?::TEXT AS person, customer FROM (
 		SELECT customer FROM customer_terms WHERE word = ? AND other = ?
 		INTERSECT SELECT customer FROM customer_terms WHERE word = ANY(?::TEXT[]) AND other = ANY(?::TEXT[])) AS t ORDER BY customer LIMIT 5`, homes)
-	pairs = append(pairs, residents...)
+	pairs = slices.Concat(pairs, taxpayers, residents)
 	slices.SortFunc(pairs, func(a, b candidatePair) int {
 		return cmp.Or(cmp.Compare(a.Person, b.Person), cmp.Compare(a.Customer, b.Customer))
 	})

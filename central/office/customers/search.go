@@ -71,10 +71,10 @@ func (x *search) page(ctx context.Context) (api.List[string], error) {
 func (x *search) run(ctx context.Context, want int) error {
 	x.want, x.matchedBy = want, map[string]string{}
 	text := strings.TrimSpace(x.filter.Q)
-	sources := []func(context.Context, string) error{x.byAccount, x.byOldContract}
+	sources := []func(context.Context, string) error{x.byAccount, x.byOldNumber}
 	if x.user.Can(access.PersonalRead) {
-		sources = append(sources, x.byLogin, x.byNetworkAddress, x.bySealed, x.byUnindexedName, x.byName, x.byAddress,
-			x.byLoginPrefix)
+		sources = append(sources, x.byLogin, x.byNetworkAddress, x.bySealed, x.byBankAccount, x.byUnindexedName, x.byName,
+			x.byAddress, x.byLoginPrefix)
 	}
 	if sources = append(sources, x.byOwnField); x.user.Can(access.PersonalRead) {
 		sources = append(sources, x.bySimilarName)

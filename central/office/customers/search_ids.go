@@ -10,6 +10,8 @@ import (
 	"unicode/utf8"
 
 	"meridian/central/office/customers/normal"
+	"meridian/central/office/db"
+	"meridian/central/office/internal/customers/payref"
 	"meridian/central/office/projection"
 )
 
@@ -49,16 +51,44 @@ func (x *search) byAccount(ctx context.Context, text string) error {
 	return x.subscribers(ctx, "id", among(x.user, "s.id", []string{text}), "")
 }
 
-// byOldContract finds the number that a migrated account had in its old billing system.
-func (x *search) byOldContract(ctx context.Context, text string) error {
-	if text == "" {
+// byOldNumber finds the contract and invoice numbers that a migrated account had in its old billing system.
+func (x *search) byOldNumber(ctx context.Context, text string) error {
+	found, err := payref.Find(ctx, x.tx, text)
+	if err != nil {
+		return err
+	}
+	accounts := map[string][]string{}
+	for _, n := range found {
+		accounts[n.Kind] = append(accounts[n.Kind], n.Account)
+	}
+	if err := x.owners(ctx, "contract", accounts[payref.Contract]); err != nil {
+		return err
+	}
+	return x.owners(ctx, "old_invoice", accounts[payref.Invoice])
+}
+
+// byBankAccount finds the customers for whom a bank account is known to pay.
+func (x *search) byBankAccount(ctx context.Context, text string) error {
+	key := payref.BankKey(x.s.env.DataKey, text)
+	if key == "" {
 		return nil
 	}
-	q := among(x.user, "m.number", []string{text, strings.ToLower(text), strings.ToUpper(text)})
-	q.And("NOT m.rolled_back")
+	accounts, err := db.Values[string](ctx, x.tx, "search by bank account",
+		`SELECT account FROM published.bank_payers WHERE bank_key = $1 ORDER BY account LIMIT $2`, key, maxFound)
+	if err != nil {
+		return err
+	}
+	return x.owners(ctx, "bank_account", accounts)
+}
+
+// owners adds the customers of those accounts that the user may see.
+func (x *search) owners(ctx context.Context, by string, accounts []string) error {
+	if len(accounts) == 0 {
+		return nil
+	}
+	q := among(x.user, "a.id", accounts)
 	q.visibleAccount()
-	return x.lookup(ctx, "contract", q, `SELECT a.customer FROM `+accountsFrom+` JOIN published.branch_accounts AS m ON m.account = a.id`,
-		" ORDER BY a.customer LIMIT "+strconv.Itoa(maxFound))
+	return x.lookup(ctx, by, q, `SELECT a.customer FROM `+accountsFrom, " ORDER BY a.customer LIMIT "+strconv.Itoa(maxFound))
 }
 
 func (x *search) subscribers(ctx context.Context, by string, q *query, rest string) error {
@@ -131,7 +161,7 @@ func (x *search) bySealed(ctx context.Context, text string) error {
 	if len(normal.Code(text)) < minPrefix || !strings.ContainsFunc(text, unicode.IsDigit) {
 		return nil
 	}
-	return x.byPairs(ctx, "document", []string{h.code(text)}, "", nil)
+	return x.byPairs(ctx, "document", h.taxForms(text), "", nil)
 }
 
 // withPhone returns those of the customers who have a phone number that the digits are a notation of.

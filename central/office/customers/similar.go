@@ -25,14 +25,14 @@ func (s *Service) Similar(ctx context.Context, tx store.Tx, name string, p *Pers
 			found[id] = slices.Compact(append(found[id], field))
 		}
 	}
-	exact := func(field, word string) {
-		find(field, func(x *search) error { return x.byPairs(ctx, field, []string{word}, "", nil) })
+	exact := func(field string, words ...string) {
+		find(field, func(x *search) error { return x.byPairs(ctx, field, words, "", nil) })
 	}
 	if p.Document != nil {
 		exact("document", h.code(p.Document.Number))
 	}
 	if p.TaxNumber != "" {
-		exact("tax_number", h.code(p.TaxNumber))
+		exact("tax_number", h.taxForms(p.TaxNumber)...)
 	}
 	for _, phone := range p.Phones {
 		if digits, _ := normal.Digits(phone); len(digits) >= normal.MaxTail {

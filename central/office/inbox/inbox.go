@@ -266,7 +266,7 @@ func (s service) addRequest(ctx context.Context, tx store.Tx, a *Approval, p app
 		a.Kind = "credit_limit"
 	case held.Route == "POST /v1/vouchers/redeem":
 		a.Kind, a.Request.Method, a.Request.Note = "payment", "voucher", held.Field("code") // the serial number
-	case held.Route == "POST /v1/bank/transactions/{id}/assign":
+	case held.Route == "POST /v1/bank/transactions/{id}/assign", held.Route == "POST /v1/bank/suggestions/accept":
 		a.Kind, a.Request.Method = "payment", "bank"
 	case held.Route == "POST /v1/accounts/{id}/promised-payment":
 		a.Kind = "promised_payment"

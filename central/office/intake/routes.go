@@ -225,7 +225,8 @@ func InvoiceOf(ctx context.Context, tx store.Tx, field, account, name string) (s
 		return "", nil
 	}
 	found, err := db.Values[string](ctx, tx, "find an invoice", `SELECT i.id FROM invoice_shares AS s JOIN published.invoices AS i ON i.id = s.invoice
-		WHERE s.account = $1 AND (i.id = $2 OR i.number = $2) AND i.number <> '' ORDER BY i.open DESC LIMIT 1`, account, name)
+		WHERE s.account = $1 AND (i.id = $2 OR i.number = $2 OR i.kind = 'opening_debt' AND i.reason = $2) AND i.number <> ''
+		ORDER BY i.open DESC LIMIT 1`, account, name)
 	if err == nil && len(found) == 0 {
 		err = fault.Bad(field, name, "the account has no such invoice", "check the number, or leave it out to settle the oldest invoice")
 	}

@@ -89,7 +89,7 @@ func (w wording) services(lines []*invoices.Line, p pricing) (rows []row) {
 		changed := l.Service != service || service != "" && l.Subscription != subscription
 		if changed && l.Kind != invoices.LineRounding {
 			subscription, service = l.Subscription, l.Service
-			rows = append(rows, row{serviceRow, []string{cmp.Or(oneLine(service), web.T(w, "Other charges and credits"))}})
+			rows = append(rows, row{serviceRow, []string{cmp.Or(w.service(l), web.T(w, "Other charges and credits"))}})
 		}
 		tax := w.rate(l.TaxCategory, l.TaxRate)
 		switch mixed := p.net && p.gross && l.TaxRate > 0; {
@@ -105,6 +105,14 @@ func (w wording) services(lines []*invoices.Line, p pricing) (rows []row) {
 		rows = append(rows, row{itemRow, cells})
 	}
 	return rows
+}
+
+// service names a line's plan and login.
+func (w wording) service(l *invoices.Line) string {
+	if l.Service == "" || l.Login == "" {
+		return oneLine(l.Service)
+	}
+	return web.Join(w, oneLine(l.Service), oneLine(l.Login))
 }
 
 func (w wording) description(l *invoices.Line) string {

@@ -201,6 +201,8 @@ type Line struct {
 	// Compute sets these. They add up to the invoice's Net and Tax.
 	Net, Tax money.Amount
 
+	Login string // of the subscription, if that is network access; saving and issuing set it
+
 	most *remainder // on a credit note: what is left of the invoice's line, which bounds Net and Tax
 }
 

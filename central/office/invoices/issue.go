@@ -146,6 +146,9 @@ func (s *Service) prepare(ctx context.Context, tx store.Tx, docs []*Invoice) err
 	if err := s.DeleteDrafts(ctx, tx, drafts); err != nil {
 		return err
 	}
+	if err := setLogins(ctx, tx, docs); err != nil {
+		return err
+	}
 	return s.setParties(ctx, tx, docs)
 }
 

@@ -75,7 +75,7 @@ func loadParts(ctx context.Context, tx store.Tx, ids []string, byID map[string]*
 	lines, err := db.Rows[struct {
 		Invoice string
 		Line
-	}](ctx, tx, "read invoice lines", `SELECT invoice, account, subscription, service, kind, offering, component, ref, description,
+	}](ctx, tx, "read invoice lines", `SELECT invoice, account, subscription, service, login, kind, offering, component, ref, description,
 		coalesce(period_from, `+zeroDate+`) AS period_from, coalesce(period_to, `+zeroDate+`) AS period_to, quantity, unit, exact, discount, amount,
 		net_price, tax_code, tax_category, tax_rate, exemption, net, tax, corrects FROM invoice_lines WHERE invoice = ANY($1::TEXT[]) ORDER BY invoice, n`, ids)
 	if err != nil {

@@ -31,7 +31,7 @@ type Service struct {
 func Register(env *feature.Env, c *customers.Service) *Service {
 	s := &Service{env: env, customers: c, zone: tz.Of(env.Installation)}
 	s.routes()
-	c.Hold(customers.Holder{Name: "invoices", Export: s.export, Merge: mergeCustomers})
+	c.Hold(customers.Holder{Name: "invoices", Export: s.export, Erase: eraseLogins, Merge: mergeCustomers})
 	env.Core.Changes.Subscribe(s.observe)
 	env.Core.Changes.Subscribe(s.noteTransfers)
 	env.Core.Changes.Subscribe(s.watchChanges)

@@ -144,6 +144,7 @@ func insertLines(ctx context.Context, tx store.Tx, docs []*Invoice) error {
 	c := partsOf(docs, func(v *Invoice) []Line { return v.Lines })
 	c.text("account", func(l row) string { return l.v.Account })
 	c.text("subscription", func(l row) string { return l.v.Subscription })
+	c.text("login", func(l row) string { return l.v.Login })
 	c.text("service", func(l row) string { return l.v.Service })
 	c.text("kind", func(l row) string { return l.v.Kind })
 	c.text("offering", func(l row) string { return l.v.Offering })

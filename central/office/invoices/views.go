@@ -83,6 +83,7 @@ type InvoiceLine struct {
 	Tax          string `json:"tax"`
 	Creditable   string `doc:"What is left to credit, with tax." json:"creditable,omitempty"`
 	HasCharges   bool   `doc:"The line sums charges of the ledger, which its route charges lists." json:"has_charges,omitempty"`
+	Login        string `doc:"Of the service, as at issue." json:"login,omitempty" needs:"personal:read"`
 }
 
 // InvoiceTax is the sum of one rate.
@@ -143,7 +144,7 @@ func (v *Invoice) detail(today time.Time, left remainders) InvoiceDetail {
 	for i := range v.Lines {
 		l := &v.Lines[i]
 		line := InvoiceLine{Line: i + 1, Account: l.Account, Subscription: l.Subscription, Service: l.Service, Kind: l.Kind, Description: l.Description,
-			PeriodFrom: dateText(l.From), PeriodTo: dateText(l.To), Quantity: l.Quantity, Unit: l.Unit,
+			PeriodFrom: dateText(l.From), PeriodTo: dateText(l.To), Quantity: l.Quantity, Unit: l.Unit, Login: l.Login,
 			Discount: v.unlessZero(l.Discount), Amount: v.text(l.Amount),
 			Price:    v.text(l.Amount + l.Discount),
 			NetPrice: l.NetPrice, TaxCategory: l.TaxCategory, TaxPercent: RateText(l.TaxRate), Net: v.text(l.Net), Tax: v.text(l.Tax),

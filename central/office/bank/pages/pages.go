@@ -36,6 +36,7 @@ func Register(c *console.Console) {
 	p.Post(importsPath+"/{id}/start", need, startImport)
 	p.Post(importsPath+"/{id}/discard", need, discardImport)
 	p.Get(queuePath, need, queuePage)
+	p.Form(likelyPath, need, likelyPage)
 	p.Get(transactionsPath+"/{id}", need, transactionPage)
 	p.Form(transactionsPath+"/{id}/assign", need, assignPage)
 	p.Form(transactionsPath+"/{id}/ignore", need, ignorePage)
@@ -70,8 +71,8 @@ func stateName(ctx context.Context, s bank.State) string {
 func reasonText(ctx context.Context, r bank.Reason) string {
 	return web.T(ctx, map[bank.Reason]string{
 		bank.ByInvoice: web.Mark("By invoice number"), bank.ByAccount: web.Mark("By account number"), bank.ByPayer: web.Mark("By known payer"),
-		bank.ByOriginal: web.Mark("Returns an earlier transfer"),
-		bank.Agent:      web.Mark("An agent's settlement"), bank.Outgoing: web.Mark("Outgoing transfer"), bank.Internal: web.Mark("Between own accounts"),
+		bank.ByOriginal: web.Mark("Returns an earlier transfer"), "contract": web.Mark("Old contract number"),
+		bank.Agent: web.Mark("An agent's settlement"), bank.Outgoing: web.Mark("Outgoing transfer"), bank.Internal: web.Mark("Between own accounts"),
 		bank.CameBack: web.Mark("An outgoing transfer came back"), bank.Payout: web.Mark("A payout that is booked already"),
 		bank.NoMatch: web.Mark("Names no known invoice or account"), bank.Ambiguous: web.Mark("May be for more than one account"),
 		bank.Batch: web.Mark("A batch whose parts are missing or do not add up"), bank.OtherCurrency: web.Mark("The account is in another currency"),

@@ -19,7 +19,8 @@ import (
 
 func queuePage(r *console.Request) error {
 	return console.List[bank.Line]{
-		Title: web.T(r, "Unidentified payments"), Path: "/v1/bank/unidentified", Header: top(r), Personal: true, Columns: lineColumns(r, true, false),
+		Title: web.T(r, "Unidentified payments"), Path: "/v1/bank/unidentified", Personal: true, Columns: lineColumns(r, true, false),
+		Header:  top(r, web.Action{Label: web.T(r, "Accept suggestions"), Href: likelyPath}),
 		Filters: []web.Field{{Name: "amount", Label: web.T(r, "Amount"), Type: "decimal"}},
 		Empty:   web.T(r, "Every imported transaction has been dealt with."),
 	}.Serve(r)

@@ -82,8 +82,8 @@ func label(ctx context.Context, code string) string {
 		"phone":        web.Mark("Phone"), "email": web.Mark("E-mail"), "document": web.Mark("Document or tax number"), "login": web.Mark("Login"),
 		"ip": web.Mark("IP address"), "mac": web.Mark("MAC address"), "contract": web.Mark("Old contract number"),
 		"address": web.Mark("Postal address"), customers.SimilarName: web.Mark("Similar name"),
-		"field": web.Mark("Own fields"),
-		"cash":  web.Mark("Cash"), "card": web.Mark("Card"), "bank": web.Mark("Bank transfer"), "opening balance": web.Mark("Opening balance"),
+		"field": web.Mark("Own fields"), "old_invoice": web.Mark("Invoice number"), "bank_account": web.Mark("Bank account"),
+		"cash": web.Mark("Cash"), "card": web.Mark("Card"), "bank": web.Mark("Bank transfer"), "opening balance": web.Mark("Opening balance"),
 		"voucher": web.Mark("Voucher"), "import": web.Mark("First payment"),
 	}[code], code))
 }

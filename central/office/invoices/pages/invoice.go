@@ -157,7 +157,7 @@ func describe(ctx context.Context, l *line) string {
 func lineTable(r *console.Request, d *detail, lines []line) templ.Component {
 	return web.Table([]web.Column[line]{
 		{Title: web.T(r, "Description"), Cell: func(l line) web.Cell {
-			return web.Custom(lineText(describe(r, &l), web.Join(r, l.Service, period(r, l.PeriodFrom, l.PeriodTo))))
+			return web.Custom(lineText(describe(r, &l), web.Join(r, l.Service, l.Login, period(r, l.PeriodFrom, l.PeriodTo))))
 		}},
 		{Title: web.T(r, "Quantity"), Numeric: true, Hide: !slices.ContainsFunc(lines, func(l line) bool { return l.Quantity != 0 }),
 			Cell: func(l line) web.Cell { return quantity(r, l.Quantity, l.Unit) }},

@@ -43,6 +43,7 @@ type BillLine struct {
 	To          string `doc:"The last day." format:"date" json:"to,omitempty"`
 	Amount      string `doc:"With tax." json:"amount"`
 	Rounding    bool   `json:"rounding,omitempty"`
+	Login       string `json:"login,omitempty"`
 }
 
 func (s *service) billOf(c *portal.Call, v *invoices.Invoice, buyer string) Bill {
@@ -116,7 +117,7 @@ func (s *service) getBill(ctx context.Context, tx store.Tx, c *portal.Call, in b
 	for i := range v.Lines {
 		l := &v.Lines[i]
 		line := BillLine{
-			Line: i + 1, Branch: branches[l.Account], Service: l.Service, Description: l.Description,
+			Line: i + 1, Branch: branches[l.Account], Service: l.Service, Login: l.Login, Description: l.Description,
 			Amount: (l.Net + l.Tax).String(), Rounding: l.Kind == invoices.LineRounding,
 		}
 		if !l.From.IsZero() {

@@ -188,7 +188,7 @@ func (l *BillLine) note(ctx context.Context) string {
 	if l.To != l.From {
 		period += " – " + web.Day(ctx, l.To)
 	}
-	return web.Join(ctx, l.Branch, l.Service, period)
+	return web.Join(ctx, l.Branch, l.Service, l.Login, period)
 }
 
 func paymentsPage(v visit) error {

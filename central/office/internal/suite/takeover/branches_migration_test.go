@@ -27,6 +27,7 @@ func TestMigration(t *testing.T) {
 		{"sample", allSteps}, {"case9", negativeInvoices}, {"dirty", dirtyRows}, {"twins", duplicatesAndCollisions}, {"changes", changesSinceTheExtract},
 		{"erasure", erasure}, {"speeds", unknownSpeedAndLastDay}, {"refusals", refusals},
 		{"contracts", oldContractNumbers}, {"statement", oneStatementInBothSystems},
+		{"numbers", oldInvoiceNumbers}, {"payers", importedPayers}, {"taxes", taxNumbersWithPrefixes},
 		// From here on north has a ledger but does not respond, so each wave and roll-back waits for it.
 		{"back", rollBack}, {"again", afterARollBack},
 		{"expiry", func(f *branch) {

@@ -14,10 +14,15 @@ import (
 )
 
 // transfer imports a bank statement with one credit of today, and checks what becomes of it.
-func (f *branch) transfer(amount, payer, text, want string) (l bank.Line) {
+func (f *branch) transfer(amount, payer, text, want string) bank.Line {
 	f.T.Helper()
-	file := fmt.Sprintf("Date,Amount,Currency,Payer,Payer account,Purpose\n%s,%s,EUR,%s,XX00TEST0000000001,%s\n",
-		time.Now().UTC().Format(time.DateOnly), amount, payer, text)
+	return f.transferFrom("XX00TEST0000000001", amount, payer, text, want)
+}
+
+func (f *branch) transferFrom(bankAccount, amount, payer, text, want string) (l bank.Line) {
+	f.T.Helper()
+	file := fmt.Sprintf("Date,Amount,Currency,Payer,Payer account,Purpose\n%s,%s,EUR,%s,%s,%s\n",
+		time.Now().UTC().Format(time.DateOnly), amount, payer, bankAccount, text)
 	var i bank.Import
 	f.Post("/v1/bank/imports", bank.Upload{Name: "statement", Content: base64.StdEncoding.EncodeToString([]byte(file)), Start: true}, &i)
 	f.Await("the statement is imported", func() bool {

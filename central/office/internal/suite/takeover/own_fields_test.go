@@ -35,6 +35,7 @@ func TestOwnFieldsInAMigrationPackage(t *testing.T) {
 	f.Contains(fmt.Sprint(f.problems(f.run("/waves", everyone))), "fields.floor: not a number")
 	f.Want(f.Text(`SELECT id FROM subscriptions WHERE login = 'ann'`),
 		f.IDsAt("/v1/subscriptions?fields=word%3Dswordfish%0Alaid%3D2020-05-01"))
+	f.Want("[Ann Lee by field] [Ann Lee by field]", found(f.Client, "swordfish"), found(f.Client, "2020-05-01"))
 	identifiers := "/v1/subscriptions/" + f.Text(`SELECT id FROM subscriptions WHERE login = 'ann'`) + "/identifiers"
 	f.Contains(f.Do("GET", identifiers, "", nil).Body, "001010000000007")
 }
