@@ -58,7 +58,8 @@ ORDER BY t.id;
 
 -- table: subscriptions
 WITH assigned AS (
-    SELECT *, to_timestamp(datefrom)::date AS starts, to_timestamp(nullif(dateto, 0))::date + 1 AS ends
+    SELECT id, customerid, tariffid, at, backwardperiod, suspended, pdiscount, vdiscount, datefrom,
+           to_timestamp(datefrom)::date AS starts, to_timestamp(nullif(dateto, 0))::date + 1 AS ends
     FROM assignments
 ), sequels AS (
     -- A discount ends where a row at the full price follows on the next day. The two are one subscription.
@@ -123,7 +124,8 @@ ORDER BY a.id;
 -- table: invoices
 -- Payments settle the oldest invoices, so the debt is in the newest.
 WITH totals AS (
-    SELECT d.*, -(SELECT coalesce(sum(value), 0) FROM cash WHERE docid = d.id AND type = 0) AS total
+    SELECT d.id, d.customerid, d.fullnumber, d.cdate, d.paytime,
+           -(SELECT coalesce(sum(value), 0) FROM cash WHERE docid = d.id AND type = 0) AS total
     FROM documents d WHERE d.type = 1
 )
 SELECT i.id,

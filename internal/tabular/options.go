@@ -117,6 +117,8 @@ type Schema struct {
 	AssumePoint bool
 	// OwnFields also takes the columns whose header is "fields." and a key. Row.OwnFields has their cells.
 	OwnFields bool
+	// Empty lists the values that read as an empty cell, such as NULL.
+	Empty []string
 
 	anyColumns bool // see Headers
 }

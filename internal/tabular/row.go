@@ -32,7 +32,7 @@ func (r *Row) position(column string) int {
 // In a file whose header has a space after each separator, that one space is not part of the cell.
 func (r *Row) Raw(column string) string {
 	i := r.position(column)
-	if i < 0 {
+	if i < 0 || slices.Contains(r.reader.schema.Empty, strings.TrimSpace(r.cells[i])) {
 		return ""
 	}
 	if r.reader.padded && i > 0 {
@@ -63,6 +63,18 @@ func (r *Row) Code(column string) (string, error) {
 		return "", r.Problem(column, "is a spreadsheet's error value", "correct the cell")
 	}
 	return text, nil
+}
+
+// Percent returns the Text of a cell that holds per cent. A worksheet stores 0.23 where it shows 23%, which gives "23%".
+func (r *Row) Percent(column string) string {
+	text, i := r.Text(column), r.position(column)
+	if i < 0 || i >= len(r.shown) || !strings.Contains(r.shown[i], "%") || !storedFloat.MatchString(text) {
+		return text
+	}
+	n, _ := splitNumber(text)
+	n.exponent = min(n.exponent+2, 30)
+	percent, _ := n.value('.')
+	return percent + "%"
 }
 
 // Bool reads yes or no, true or false, 1 or 0, and the Russian, German and Arabic words for them.

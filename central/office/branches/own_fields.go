@@ -3,6 +3,7 @@ package branches
 import (
 	"context"
 	"maps"
+	"slices"
 	"strings"
 
 	"meridian/central/fault"
@@ -24,7 +25,11 @@ func checkOwnFields(ctx context.Context, tx store.Tx, units []unit) error {
 		if u.fields = nil; u.blocked() {
 			continue
 		}
-		u.takeFields(ofCustomers, u.people[0].Origin, u.people[0].Fields, "")
+		// A mapped row can be both a customer and a service, and the service takes the fields of both.
+		sameRow := func(s oldSubscription) bool { return s.Origin == u.people[0].Origin }
+		if !slices.ContainsFunc(u.subscriptions, sameRow) {
+			u.takeFields(ofCustomers, u.people[0].Origin, u.people[0].Fields, "")
+		}
 		for k := range u.subscriptions {
 			u.takeFields(all, u.subscriptions[k].Origin, u.subscriptions[k].Fields, u.target.Subscriptions[k].ID)
 		}

@@ -3,12 +3,16 @@ package branches
 import (
 	"cmp"
 	"context"
+	"slices"
 	"time"
 
+	"meridian/central/office/billing"
 	"meridian/central/office/db"
+	"meridian/central/office/internal/timeline"
 	"meridian/central/store"
 	"meridian/internal/branch/acquisition"
 	"meridian/internal/branch/check"
+	"meridian/internal/contract"
 	"meridian/internal/loginrule"
 	"meridian/internal/money"
 	"meridian/internal/tariff"
@@ -17,10 +21,18 @@ import (
 // liveReader reads moved accounts as a statement needs them, with their history in both systems.
 type liveReader struct {
 	*service
-	terms map[string]acquisition.Service // by offering
+	terms map[string]liveTerms // by offering
 }
 
-func newLiveReader(s *service) *liveReader { return &liveReader{s, map[string]acquisition.Service{}} }
+// liveTerms are an offering's list prices.
+type liveTerms struct {
+	acquisition.Service
+	monthly  money.Amount   // as the timeline counts it
+	addedTax tariff.Percent // if the prices are net
+	currency money.Currency
+}
+
+func newLiveReader(s *service) *liveReader { return &liveReader{s, map[string]liveTerms{}} }
 
 type liveBatch struct {
 	waveBatch
@@ -76,12 +88,13 @@ func (r *liveReader) read(ctx context.Context, tx store.Tx, wave *Run, after str
 
 func (r *liveReader) readServices(ctx context.Context, tx store.Tx, b *liveBatch) error {
 	type row struct {
+		Subscription                                        string
 		Account, Offering, State, Name, Login, Address, MAC string
 		Since, ClosedAt, PaidUntil, Seen, SeenBefore        *time.Time
 		PaidBefore                                          int64
 	}
 	rows, err := db.Rows[row](ctx, tx, "read the services of moved accounts",
-		`SELECT v.account, v.state, v.since, v.closed_at, v.paid_until,
+		`SELECT v.subscription, v.account, v.state, v.since, v.closed_at, v.paid_until,
 			coalesce(v.offering, '') AS offering, coalesce(s.login, '') AS login, coalesce(s.address, '') AS address,
 			coalesce(s.paid_until, 0) AS paid_before, (SELECT name FROM published.customers WHERE id = v.customer) AS name,
 			coalesce((SELECT value::JSONB ->> 'mac' FROM region_settings WHERE kind = $2 AND key = s.id AND value <> ''), '') AS mac,
@@ -90,23 +103,52 @@ func (r *liveReader) readServices(ctx context.Context, tx store.Tx, b *liveBatch
 				AND strpos(lower(s.login), lower(o.login)) = 1) AS seen_before
 		FROM analytics.subscriptions AS v LEFT JOIN published.subscriptions AS s ON s.id = v.subscription
 		WHERE v.account = ANY($1::TEXT[])`, b.ids, string(loginrule.KindBinding))
+	if err != nil {
+		return err
+	}
+	subs, err := r.DB.Accounts(tx).SubscriptionsOfAll(ctx, b.ids)
+	if err != nil {
+		return err
+	}
+	lines, err := timeline.Load(ctx, tx, r.Env, subs)
+	if err != nil {
+		return err
+	}
 	unix := func(t *time.Time) int64 { return max(cmp.Or(t, &time.Time{}).Unix(), 0) }
 	for _, row := range rows {
-		s, err := r.termsOf(ctx, tx, row.Offering)
+		terms, err := r.termsOf(ctx, tx, row.Offering)
 		if err != nil {
 			return err
 		}
+		s := terms.Service
+		if line := lines[row.Subscription]; line != nil && terms.monthly > 0 {
+			bill, err := line.MonthlyBill(r.Now().Unix())
+			if err != nil {
+				return err
+			}
+			price, _ := money.MulDiv(int64(s.List), int64(bill), int64(terms.monthly), money.HalfUp) // both are published prices
+			s.Price = money.Amount(price)
+		}
+		s.List, s.Price = terms.withTax(s.List), terms.withTax(s.Price)
 		s.Since, s.Ended, s.Seen = unix(row.Since), unix(row.ClosedAt), max(unix(row.Seen), unix(row.SeenBefore))
 		s.PaidUntil, s.Identities = max(unix(row.PaidUntil), row.PaidBefore), []string{row.MAC, row.Address}
 		s.Closed, s.Stopped = row.State == "terminated", row.State == "barred" || row.State == "paused"
 		s.Test = check.LooksLikeTest(row.Name) || check.LooksLikeTest(row.Login)
 		b.byID[row.Account].Services = append(b.byID[row.Account].Services, s)
 	}
-	return err
+	return nil
+}
+
+func (t *liveTerms) withTax(price money.Amount) money.Amount {
+	if t.addedTax == 0 {
+		return price
+	}
+	tax, _ := money.MulDiv(int64(price), int64(t.addedTax), int64(tariff.Hundred), money.HalfUp) // it is at most the price
+	return t.currency.Round(price + money.Amount(tax))
 }
 
 // termsOf gives an offering's fees for the longest of their periods.
-func (r *liveReader) termsOf(ctx context.Context, tx store.Tx, id string) (acquisition.Service, error) {
+func (r *liveReader) termsOf(ctx context.Context, tx store.Tx, id string) (liveTerms, error) {
 	s, known := r.terms[id]
 	if known || id == "" {
 		return s, nil
@@ -124,8 +166,18 @@ func (r *liveReader) termsOf(ctx context.Context, tx store.Tx, id string) (acqui
 		price, _ := money.MulDiv(int64(fee.Price), s.Period, length(fee.Every),
 			money.HalfUp) // a published price is far from overflow
 		s.Price += money.Amount(price)
+		s.monthly += contract.PerMonth(fee.Price, fee.Every)
 	}
 	s.List, s.Metered = s.Price, o.Metered()
+	s.AddOn, s.NoLogin, s.currency = len(o.Requires) > 0, !o.Access(), o.Currency
+	taxes, err := billing.LoadTaxSchedule(ctx, tx, r.Env)
+	if err != nil {
+		return s, err
+	}
+	if slices.Contains(taxes.Net, id) && len(o.Recurring) > 0 {
+		taxes.Net = nil // so that Included gives the rate
+		s.addedTax = taxes.Included(id, o.Recurring[0].Tax, r.Now())
+	}
 	r.terms[id] = s
 	return s, nil
 }

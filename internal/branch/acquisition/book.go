@@ -24,6 +24,8 @@ type Service struct {
 	Since, Ended, Seen             int64
 	PaidUntil, FreeUntil           int64
 	Closed, Stopped, Test, Metered bool
+	AddOn                          bool     // it brings revenue, and is not a further subscriber
+	NoLogin                        bool     // it has no sessions
 	Identities                     []string // its login, bound MAC address and fixed IP address
 }
 
@@ -127,7 +129,10 @@ func (b *Book) Add(a *Account) {
 		if s.PaidUntil == 0 && a.lastFee != 0 {
 			s.PaidUntil = b.periodEnd(a.lastFee, s.Period)
 		}
-		if b.addLifetime(s); !s.Closed {
+		if !s.AddOn {
+			b.addLifetime(s)
+		}
+		if !s.Closed {
 			b.addService(a, s)
 		}
 	}
@@ -207,16 +212,26 @@ func (b *Book) classOf(a *Account, s *Service) string {
 		return "overdue"
 	case !b.NoPayments && a.lastPaid < since && !paidAhead:
 		return "not_paying"
-	case !b.NoSessions && s.Seen < b.daysAgo(rule.OnlineDays):
+	case !b.NoSessions && b.isOffline(a, s):
 		return "offline"
 	}
 	return "qualifying"
 }
 
+// isOffline judges an add-on by the other services of its account.
+func (b *Book) isOffline(a *Account, s *Service) bool {
+	if s.AddOn {
+		return !slices.ContainsFunc(a.Services, func(base Service) bool { return !base.AddOn && !base.Closed && !b.isOffline(a, &base) })
+	}
+	return !s.NoLogin && s.Seen < b.daysAgo(b.head.Rule.OnlineDays)
+}
+
 func (b *Book) addService(a *Account, s *Service) {
 	class := b.classOf(a, s)
-	b.counts["services"]++
-	b.counts[class]++
+	if !s.AddOn {
+		b.counts["services"]++
+		b.counts[class]++
+	}
 	b.amounts["listed"] += scale(s.List, Month, s.Period)
 	if b.isFree(s) {
 		return

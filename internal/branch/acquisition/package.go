@@ -119,8 +119,13 @@ func (r *reader) subscription(row pack.Subscription) {
 	}
 	period, _ := check.PeriodLength(plan.Period) // the check counts one that cannot be read
 	ended := unix(row.EndsAt) != 0 && unix(row.EndsAt) <= r.now
+	if row.PaidUntil.IsZero() && (row.Arrears || plan.Arrears) && status != "closed" && !a.closed { // its last fee paid for no day ahead
+		row.PaidUntil = r.p.Branch.ExtractedAt
+	}
+	currency, nextFee := r.p.Branch.Currency, time.Unix(max(r.now, unix(row.PaidUntil)), 0)
 	a.Services = append(a.Services, Service{
-		List: plan.Price, Price: *cmp.Or(row.Price, &plan.Price), Period: period, Metered: plan.PricePerMB > 0,
+		List: plan.WithTax(plan.Price, currency), Price: plan.WithTax(row.OldPrice(plan, nextFee, currency), currency),
+		Period: period, Metered: plan.PricePerMB > 0, AddOn: plan.AddOn, NoLogin: !plan.NeedsLogin(),
 		Since: unix(row.Since), Ended: cmp.Or(unix(row.EndsAt), a.closedAt), Seen: r.sessions[login].seen,
 		PaidUntil: unix(row.PaidUntil), FreeUntil: unix(row.FreeUntil),
 		Closed:     a.closed || status == "closed",

@@ -98,6 +98,9 @@ func (c *checker) readPlans(ctx context.Context) error {
 		if !ok {
 			c.bad(one("", row.Origin, 0), "Plan %q has the period %q: write one such as 1 month or 30 days.", row.ID, row.Period)
 		}
+		if row.NetPrice && row.TaxRate == "" {
+			c.bad(one("", row.Origin, row.Price), "Plan %q has a price without tax, and no tax_rate: add it.", row.ID)
+		}
 		if c.plans[row.ID] != nil {
 			c.bad(one("", row.Origin, 0), "Plan %q is listed twice: keep one row.", row.ID)
 			return

@@ -126,13 +126,14 @@ func (a *abills) readUsers() map[string]pack.Account {
 		}
 		return account
 	}
-	for r := range a.optional("companies", "id name bill_id | ext_bill_id credit credit_date tax_number address phone contract_id") {
+	for r := range a.optional("companies", "id name bill_id | ext_bill_id credit credit_date tax_number address phone contract_id bank_account") {
 		id, bill := "company:"+r.key(), r.raw("bill_id")
 		write(a.extraction, pack.Customer{
 			Origin: r.origin(), ID: id, Name: r.text("name"), Company: true, TaxID: r.text("tax_number"),
 			Address: r.text("address"), Phone: r.text("phone"),
 		})
-		companies[r.key()], bills[bill], a.bonus[r.raw("ext_bill_id")] = bill, withCredit(r, pack.Account{Customer: id, Number: r.text("contract_id")}), bill
+		account := pack.Account{Customer: id, Number: r.text("contract_id"), PayerAccounts: r.text("bank_account")}
+		companies[r.key()], bills[bill], a.bonus[r.raw("ext_bill_id")] = bill, withCredit(r, account), bill
 	}
 	people, contracts := a.readPeople()
 	groups := a.names("groups", "gid", "name")

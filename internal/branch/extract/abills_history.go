@@ -51,7 +51,7 @@ func (a *abills) kindOfFee(method, description string, amount money.Amount) (kin
 // lastFee is when a service was last charged. Among several of a user, a fee is known by its plan or else its amount.
 func (u *abillsUser) lastFee(v *abillsService) (last time.Time) {
 	for fee, at := range u.fees {
-		if at.After(last) && (u.services == 1 || fee.plan == v.Plan || fee.plan == "" && (fee.amount == v.price() || v.plan.daily && fee.amount < v.price())) {
+		if at.After(last) && (u.services == 1 || fee.plan == v.Plan || fee.plan == "" && (fee.amount == v.fee || v.plan.daily && fee.amount < v.fee)) {
 			last = at
 		}
 	}

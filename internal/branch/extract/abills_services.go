@@ -38,6 +38,7 @@ type abillsService struct {
 	plan      *abillsPlan
 	status    int64
 	activated time.Time
+	fee       money.Amount // after today's discount, and not rounded
 	answer    pack.Access
 }
 
@@ -199,11 +200,9 @@ func (a *abills) readService(r *row) *abillsService {
 	if v.EndsAt = r.time("expire"); v.EndsAt.IsZero() || !u.expires.IsZero() && u.expires.Before(v.EndsAt) {
 		v.EndsAt = u.expires
 	}
-	a.setPrice(&v.Subscription, u, p, r.amount("personal_tp"))
+	a.setPrice(v, r.amount("personal_tp"))
 	return v
 }
-
-func (v *abillsService) price() money.Amount { return *cmp.Or(v.Price, &v.plan.Price) }
 
 // writeServices writes an account's services. Of those that share a login, one without a MAC address comes first.
 func (a *abills) writeServices(account *pack.Account, services []*abillsService) {
@@ -225,9 +224,11 @@ func (a *abills) writeServices(account *pack.Account, services []*abillsService)
 			if v.FreeUntil.After(next) {
 				next = v.FreeUntil
 			}
-			fee := renewal{next, v.plan.Period, v.price(), &v.answer.EndsAt}
+			fee := renewal{next: next, period: v.plan.Period, price: v.fee, ends: &v.answer.EndsAt,
+				fullPrice: *cmp.Or(v.Price, &v.plan.Price), fullFrom: v.DiscountUntil}
 			if v.plan.daily && fee.period != "1 day" { // the month's fee is taken day by day
 				fee.period, fee.price = "1 day", a.times(fee.price, 12, 365)
+				fee.fullPrice = a.times(fee.fullPrice, 12, 365)
 			}
 			renewals = append(renewals, fee)
 		}
@@ -310,7 +311,7 @@ func (a *abills) paidUntil(v *abillsService) (until time.Time) {
 		return v.EndsAt
 	case v.plan.term && v.answer.Reason == "" && !until.After(a.At): // the term begins with the first login
 		return a.nextFee(v, today)
-	case v.answer.Reason != "" || v.plan.daily || v.plan.term || v.price() == 0:
+	case v.answer.Reason != "" || v.plan.daily || v.plan.term || v.fee == 0:
 		return until
 	case !v.activated.IsZero():
 		if next := a.nextFee(v, v.activated); next.After(until) {
@@ -323,20 +324,28 @@ func (a *abills) paidUntil(v *abillsService) (until time.Time) {
 	return a.nextFee(v, today)
 }
 
-func (a *abills) setPrice(s *pack.Subscription, u *abillsUser, p *abillsPlan, personal money.Amount) {
+func (a *abills) setPrice(s *abillsService, personal money.Amount) {
+	u, p := s.user, s.plan
 	price := p.Price
 	if personal > 0 && p.Period != "1 month" {
 		a.changed(s.Origin, s.Account, "the personal monthly fee of %v is not carried over, since the plan is not monthly", personal)
 	} else if personal > 0 {
 		price = personal + 30*p.dayFee
 	}
+	s.fee = price
 	switch ends := !u.discountUntil.IsZero(); {
 	case !p.discountable || u.discount == 0 || ends && u.discountUntil.Before(a.At):
 	case ends && u.discount >= 100*unit:
 		s.FreeUntil = u.discountUntil
+	case u.discount > 0:
+		percent := min(u.discount, 100*unit)
+		s.DiscountPercent, s.DiscountUntil = percent.String(), u.discountUntil
+		s.fee = a.times(price, 100*unit-percent, 100*unit)
 	default:
-		if price = a.times(price, max(100*unit-u.discount, 0), 100*unit); ends {
-			a.changed(s.Origin, s.Account, "the discount is carried over without its end on %s", u.discountUntil.Format(time.DateOnly))
+		price = a.times(price, 100*unit-u.discount, 100*unit)
+		s.fee = price
+		if ends {
+			a.changed(s.Origin, s.Account, "the surcharge is carried over without its end on %s", u.discountUntil.Format(time.DateOnly))
 		}
 	}
 	if price != p.Price {

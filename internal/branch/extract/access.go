@@ -86,6 +86,9 @@ type renewal struct {
 	period string
 	price  money.Amount
 	ends   *time.Time // is lowered to the first fee that cannot be paid
+
+	fullPrice money.Amount
+	fullFrom  time.Time // the end of a discount, if it has one
 }
 
 // maxRenewals is how many fees of one account runOut follows. Money that lasts longer counts as endless.
@@ -100,6 +103,9 @@ func (x *extraction) runOut(funds money.Amount, services ...renewal) {
 				(first == nil || s.next.Before(first.next)) {
 				first = s
 			}
+		}
+		if first != nil && !first.fullFrom.IsZero() && !first.next.Before(first.fullFrom) {
+			first.price = first.fullPrice
 		}
 		switch {
 		case first == nil:

@@ -57,6 +57,7 @@ func (f *freeRADIUS) readDaloPlans() (plans map[string]*pack.Plan, postpaid map[
 		p := pack.Plan{
 			Origin: r.origin(), ID: "plan:" + r.key(), Name: r.text("planname"),
 			Price: f.price(r.amount("plancost"), r.amount("plantax")), Period: periods[r.raw("planrecurringperiod")],
+			TaxRate: taxRate(r.amount("plantax")),
 		}
 		p.DownKbps, p.UpKbps, p.SpeedUnknown = speeds[name].down, speeds[name].up, speeds[name].unknown
 		if currency := r.text("plancurrency"); currency != "" && !strings.EqualFold(currency, f.Currency) {

@@ -80,8 +80,10 @@ func dirtyCases() []dirtyCase {
 			UPDATE payment SET notes = 'card 4111 1111 1111 1111, order 4111111111111112' WHERE id = 100;
 			DELETE FROM payment WHERE id DIV 100 = 2; DELETE FROM invoice WHERE id DIV 100 = 2; DELETE FROM invoice_items WHERE invoice_id DIV 100 = 2;
 			INSERT INTO invoice VALUES (7, 7, '2027-04-02', 3); INSERT INTO invoice_items (invoice_id, amount) VALUES (7, 70), (8, 80);
+			UPDATE billing_plans SET planTax = '20';
 			INSERT INTO billing_plans (id, planName, planCost) VALUES (9, 'Odd', '1,500');`,
-		facts:    map[string]string{"u000001 name": "سلمى", "u000003 name": "Иван", "u000004 name": "João Müller", "u000002 balance": "0.00"},
+		facts: map[string]string{"u000001 name": "سلمى", "u000003 name": "Иван", "u000004 name": "João Müller", "u000002 balance": "0.00",
+			"u000001 tax": "20"},
 		problems: []string{"invoice:7 70.00 false", "invoice_items 80.00 false", `"1,500"`},
 		more: func(t *testing.T, server *mariadbtest.Server, _ extract.Options, p *pack.Package) {
 			if in := all[pack.Invoice](t, p); in[0].Number != "1" || in[0].Open != 300e6 || in[1].Number != "2" || in[1].Open != -300e6 {
@@ -104,6 +106,7 @@ func dirtyCases() []dirtyCase {
 		system: "abills",
 		script: `INSERT INTO companies VALUES (1, 'Mill Ltd', 900, 20); INSERT INTO bills VALUES (900, -7.123456, 0), (901, 5, 3), (902, 6, 0);
 			INSERT INTO fees VALUES (1, 1, 900, '2027-04-01', 10, 2.876544, 1, '');
+			ALTER TABLE companies ADD bank_account text DEFAULT 'XX01'; UPDATE users SET reduction_date = '2027-07-01' WHERE uid = 3;
 			UPDATE users SET company_id = 1 WHERE uid < 3;
 			UPDATE users SET ext_bill_id = 901, reduction = 12.5, credit = 50, credit_date = '2027-01-01', registration = '2019-02-00' WHERE uid = 3;
 			UPDATE users_pi SET fio = CAST('Пётр' AS BINARY) WHERE uid = 3; UPDATE users_pi SET fio = LEFT(CAST('Светлана' AS BINARY), 11) WHERE uid = 4;
@@ -111,7 +114,8 @@ func dirtyCases() []dirtyCase {
 			UPDATE payments SET date = '0000-00-00' WHERE id = 501;
 			DELETE FROM payments WHERE uid IN (6, 32) AND date < '2027-02-01'; DELETE FROM fees WHERE uid IN (6, 32) AND date < '2027-02-01';
 			UPDATE tarif_plans SET month_fee = 0, day_fee = 0.6 WHERE tp_id = 2;`,
-		facts: map[string]string{"u000001 balance": "-7.123456", "u000002 name": "Mill Ltd", "u000002 credit": "20.00", "u000003 price": "26.25/1 month",
+		facts: map[string]string{"u000001 balance": "-7.123456", "u000002 name": "Mill Ltd", "u000002 credit": "20.00", "u000003 price": "30.00/1 month",
+			"u000003 discount": "12.5% 0.00 until 2027-07-01", "u000001 payers": "XX01",
 			"u000003 credit": "0.00", "u000003 name": "Пётр", "own name": "Светл", "own password": "пароль", "own status": "paused",
 			"u000005 price": "0.60/1 day", "u000005 paid": "2027-04-01 22:00:00"},
 		problems: []string{"bills:901 5.00 false a bonus", "bills:902 6.00 false", "2019-02-00", "payments:501 18.00 false"},
@@ -140,9 +144,11 @@ func dirtyCases() []dirtyCase {
 			WHERE account_id = 3; DELETE FROM payment_transactions WHERE account_id = 3;
 			INSERT INTO discount_transactions_all VALUES (1, 3, 0, -19.5, 19.5, UNIX_TIMESTAMP('2027-04-20'),
 			3); UPDATE accounts SET balance = -19.5, is_blocked = 16 WHERE id = 3;
+			CREATE TABLE periodic_service_links AS SELECT 6 id, 0.5 cost_coef;
 			CREATE TABLE invoices AS SELECT seq id, 3 account_id, 1800000000 invoice_date FROM seq_1_to_3;
 			CREATE TABLE invoice_entry AS SELECT id, id invoice_id, 10 sum_cost, 2 tax_amount FROM invoices;`,
 		facts: map[string]string{"first price": "12.00/1 month", "u000010 price": "0.00/1 month", "u000010 ip": "192.168.1.1",
+			"u000006 price": "30.00/1 month", "u000006 discount": "% 15.00 until -", "u000006 tax": "20",
 			"u000003 paid": "2027-04-20 22:00:00", "u000003 status": "blocked"},
 		problems: []string{"other.gone", "99.00 was only promised", `"first" pays`, "block code 16"},
 		more: func(t *testing.T, _ *mariadbtest.Server, o extract.Options, p *pack.Package) {
@@ -155,7 +161,8 @@ func dirtyCases() []dirtyCase {
 		},
 	}, {
 		system: "phpnuxbill",
-		script: `INSERT INTO tbl_customers_fields VALUES (1, 1, 'TV Bill', '5'), (2, 1, 'Router Bill', '50:3'), (3, 1, 'Cable Bill', '50:0');
+		script: `INSERT INTO tbl_customers_fields VALUES (1, 1, 'TV Bill', '5'), (2, 1, 'Router Bill', '50:3'), (3, 1, 'Cable Bill', '50:0'),
+				(4, 1, 'Pole No', '17');
 			UPDATE tbl_customers SET email = '1', phonenumber = '0', pppoe_username = '', pppoe_password = '', balance = -4 WHERE id = 2;
 			DELETE FROM tbl_transactions WHERE user_id = 2;
 			INSERT INTO tbl_transactions VALUES (1, 'web-u000002', 0, 'Home', '18,50', '2027-04-01', '12:00', 'Cash - Anna', 'PPPOE', 1);
@@ -163,6 +170,7 @@ func dirtyCases() []dirtyCase {
 			'4' price, '2027-04-02 12:00:00' paid_date, 2 status;
 			CREATE TABLE tbl_voucher AS SELECT 1 id, 3 id_plan, '0' status, 's3cret' code;`,
 		facts: map[string]string{"u000001 price": "17.00/1 month", "web-u000002 contact": "", "web-u000002 password": "self-care",
+			"u000001 fields": "&map[pole_no:17]",
 			"web-u000002 history": "2027-04-01 10:00:00 +0000 UTC 18.50 cash anna\n" +
 				"2027-04-02 10:00:00 +0000 UTC -4.00 transfer \n2027-04-01 10:00:00 +0000 UTC 18.50 fee\n"},
 		problems: []string{"150.00 false 3 instalments", "tbl_voucher:1 30.00 false"},

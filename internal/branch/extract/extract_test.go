@@ -133,6 +133,10 @@ func facts(t *testing.T, p *pack.Package, login string) map[string]string {
 		"contact": c.Phone + c.Email, "plan": plan.Name,
 		"speed": fmt.Sprint(cmp.Or(s.DownKbps, plan.DownKbps), cmp.Or(s.UpKbps, plan.UpKbps)), "paid": s.PaidUntil.Format(time.DateTime),
 		"price": cmp.Or(s.Price, &plan.Price).String() + "/" + plan.Period, "balance": a.Balance.String(), "credit": a.CreditLimit.String()}
+	if s.DiscountPercent != "" || s.DiscountAmount != 0 {
+		f["discount"] = fmt.Sprintf("%s%% %v until %s", s.DiscountPercent, s.DiscountAmount, localTimes(p, s.DiscountUntil))
+	}
+	f["tax"], f["payers"], f["fields"] = plan.TaxRate, a.PayerAccounts, fmt.Sprint(c.Fields)
 	for _, e := range all[pack.Session](t, p) {
 		if e.Origin = (pack.Origin{}); e.Login == login {
 			f["sessions"] += fmt.Sprintln(e)
@@ -171,7 +175,7 @@ func TestReaders(t *testing.T) {
 	data, _ := generate(t, "package", true)
 	want := facts(t, open(t, data), "u000010")
 	const noBilling = "contact price balance history "
-	lacks := map[string]string{"freeradius": noBilling + "name", "mikrotik": noBilling + "paid sessions nas", "utm5": "speed"}
+	lacks := map[string]string{"freeradius": noBilling + "name", "mikrotik": noBilling + "paid sessions nas", "utm5": "speed tax", "daloradius": "tax"}
 	for _, system := range sample.Systems()[1:] {
 		t.Run(system, func(t *testing.T) {
 			data, defects := generate(t, system, false)

@@ -18,7 +18,8 @@ type nuxBill struct {
 	*extraction
 	plans      map[string]nuxPlan
 	byUsername map[string]string
-	noBalance  bool // the site renews nobody from the balance
+	fields     map[string]*map[string]string // own fields, by customer
+	noBalance  bool                          // the site renews nobody from the balance
 }
 
 type nuxPlan struct {
@@ -39,7 +40,8 @@ type nuxRecharge struct {
 
 func readNuxBill(x *extraction) {
 	x.begin(pack.Branch{})
-	n := &nuxBill{extraction: x, plans: map[string]nuxPlan{}, byUsername: map[string]string{}}
+	n := &nuxBill{extraction: x, plans: map[string]nuxPlan{}, byUsername: map[string]string{},
+		fields: map[string]*map[string]string{}}
 	for r := range x.optional("tbl_appconfig", "id setting value") {
 		switch on := r.raw("value") == "yes"; r.raw("setting") {
 		case "enable_balance":
@@ -133,7 +135,7 @@ func (n *nuxBill) readExtras() map[string]money.Amount {
 	for r := range n.optional("tbl_customers_fields", "id customer_id field_name field_value") {
 		id, name := r.raw("customer_id"), r.text("field_name")
 		if !strings.HasSuffix(name, "Bill") && name != "Invoice" {
-			n.changed(r.origin(), id, "the field %q is not carried over", name)
+			n.keepField(r, id, name)
 			continue
 		}
 		each, count, instalments := strings.Cut(r.raw("field_value"), ":")
@@ -153,6 +155,18 @@ func (n *nuxBill) readExtras() map[string]money.Amount {
 	return extras
 }
 
+// keepField makes an own field of a customer's field. Expired Date is a rule of billing, which a text would not keep.
+func (n *nuxBill) keepField(r *row, customer, name string) {
+	if name == "Expired Date" || sqlName(name) == "" {
+		n.changed(r.origin(), customer, "the field %q is not carried over", name)
+		return
+	}
+	if n.fields[customer] == nil {
+		n.fields[customer] = &map[string]string{}
+	}
+	(*n.fields[customer])[sqlName(name)] = r.remark("field_value")
+}
+
 func (n *nuxBill) readCustomers() {
 	recharges, extras := n.readRecharges(), n.readExtras()
 	for r := range n.rows("tbl_customers", "id username password | pppoe_username pppoe_password pppoe_ip fullname address city district phonenumber email "+
@@ -163,7 +177,7 @@ func (n *nuxBill) readCustomers() {
 		}
 		delete(recharges, id)
 		c := pack.Customer{Origin: r.origin(), ID: id, Name: cmp.Or(r.text("fullname"), r.text("username")), Company: r.raw("account_type") == "Business",
-			Address: join(", ", r.text("address"), r.text("city")), Since: r.time("created_at")}
+			Address: join(", ", r.text("address"), r.text("city")), Since: r.time("created_at"), Fields: n.fields[id]}
 		if r.set("phonenumber") {
 			c.Phone = r.text("phonenumber")
 		}
@@ -244,7 +258,7 @@ func (n *nuxBill) judge(r *row, s *pack.Subscription, recharge nuxRecharge, bala
 	switch s.Status = "active"; {
 	case !manual:
 		answer.EndsAt = time.Time{}
-		n.runOut(balance, renewal{recharge.until, plan.Period, price, &answer.EndsAt})
+		n.runOut(balance, renewal{next: recharge.until, period: plan.Period, price: price, ends: &answer.EndsAt})
 	case price == 0:
 		s.EndsAt = recharge.until
 	case balance >= price:

@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"meridian/central/embedded"
+	"meridian/internal/branch/acquisition"
 	"meridian/internal/branch/check"
 	"meridian/internal/branch/extract"
 	"meridian/internal/branch/mariadbtest"
@@ -185,6 +186,16 @@ func workedExample(t *testing.T, scratch string) {
 		if !strings.HasSuffix(got[key], want) {
 			t.Errorf("%s: got %q, want %q", key, got[key], want)
 		}
+	}
+	judgeExample(t, p)
+}
+
+func judgeExample(t *testing.T, p *pack.Package) {
+	figures, err := acquisition.OfPackage(t.Context(), p, "hash", acquisition.QualifyingRule{})
+	// Of 153 logins 8 have left, 5 are paused, 1 is free and 1 is idle. TV makes no subscriber.
+	v := figures.Values
+	if got := fmt.Sprintln(v["services"], v["stopped"], v["free"], v["offline"]); err != nil || got != "145 5 1 1\n" {
+		t.Errorf("the statement has %v, %v", v, err)
 	}
 	for _, f := range findings(t, p) {
 		if f.Severity == check.Critical || f.Rule == check.BadRow {

@@ -143,6 +143,14 @@ func (x *extraction) price(net, taxPercent money.Amount) money.Amount {
 	return x.times(net, 100*unit+taxPercent, 100*unit*minor) * minor
 }
 
+// taxRate leaves the default tax to a source that adds none, since its prices may include one.
+func taxRate(percent money.Amount) string {
+	if percent <= 0 || percent > 100*unit {
+		return ""
+	}
+	return percent.String()
+}
+
 // time reads a date or a time. MySQL's TIMESTAMP comes in the session's zone, which is UTC.
 func (r *row) time(column string) time.Time {
 	if r.table.columns[column].kind == "timestamp" {

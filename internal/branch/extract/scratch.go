@@ -133,6 +133,9 @@ func (t *scratchTable) next(r *tabular.Reader) ([]any, error) {
 	cells := make([]any, len(t.headers))
 	for i, header := range t.headers {
 		cell := row.Raw(header)
+		if percent := row.Percent(header); percent != row.Text(header) {
+			cell = strings.TrimSuffix(percent, "%")
+		}
 		if cell == "" || slices.Contains(pack.UsualEmptyValues(), cell) || strings.HasPrefix(cell, "0000-00-00") {
 			continue
 		}

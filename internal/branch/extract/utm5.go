@@ -36,6 +36,7 @@ type utmBundle struct {
 	period                utmPeriod
 	since                 time.Time
 	list, cost            money.Amount // before tax
+	undiscounted          money.Amount // cost without the links' factors
 	charged               money.Amount // in the current period
 	logins                []pack.Subscription
 }
@@ -152,6 +153,7 @@ func (u *utm5) readBundles() {
 			}
 			u.bundles = append(u.bundles, b)
 		}
+		b.undiscounted += cost
 		if factor, has := factors[r.key()]; has {
 			cost = u.times(cost, factor, unit)
 		}
@@ -236,7 +238,8 @@ func (u *utm5) writeBundle(b *utmBundle, written map[string]bool) {
 		}
 		return
 	}
-	plan := pack.Plan{Name: b.name, Price: u.price(b.list, terms.taxPercent), Period: b.period.name(), SpeedUnknown: true}
+	plan := pack.Plan{Name: b.name, Price: u.price(b.list, terms.taxPercent), Period: b.period.name(), SpeedUnknown: true,
+		TaxRate: taxRate(terms.taxPercent)}
 	plan.ID = join("-", b.tariff, strings.ReplaceAll(plan.Period, " ", ""), "tax"+strings.TrimSuffix(terms.taxPercent.String(), ".00"))
 	if !written[plan.ID] {
 		written[plan.ID] = true
@@ -246,15 +249,19 @@ func (u *utm5) writeBundle(b *utmBundle, written map[string]bool) {
 	if terms.status != "active" {
 		answer.Reason = "the account is " + terms.status
 	} else if !account.Unlimited {
-		u.runOut(account.Balance+account.CreditLimit, renewal{u.paidUntil(b, price), plan.Period, price, &answer.EndsAt})
+		u.runOut(account.Balance+account.CreditLimit, renewal{next: u.paidUntil(b, price), period: plan.Period, price: price, ends: &answer.EndsAt})
 	}
 	for i, s := range b.logins {
 		s.Account, s.Plan, s.Status, s.Since, s.PaidUntil = b.account, plan.ID, terms.status, b.since, u.paidUntil(b, price)
 		if i > 0 {
 			s.Price = new(money.Amount)
 			u.changed(s.Origin, s.Account, "the login is free, since %q pays for the same tariff", b.logins[0].Login)
-		} else if price != plan.Price {
-			s.Price = &price
+		} else {
+			full := max(u.price(b.undiscounted, terms.taxPercent), price)
+			s.DiscountAmount = full - price
+			if full != plan.Price {
+				s.Price = &full
+			}
 		}
 		u.subscription(s, answer)
 	}

@@ -120,6 +120,7 @@ func (p *Package) Apply(m *Mapping, name string, at time.Time) (err error) {
 	p.Branch = Branch{Name: name, System: TablesSystem, Currency: m.Currency, Zone: m.Zone, ExtractedAt: at.UTC(),
 		NoMoney:    true,
 		IgnoreCase: m.IgnoreCase, Encoding: m.Encoding, Decimal: m.Decimal, DateOrder: m.DateOrder}
+	p.empty = m.Empty
 	p.MappingHash = fmt.Sprintf("%x", sha256.Sum256(m.File()))
 	for _, f := range m.Files {
 		for _, table := range m.servedBy(f.Table) {

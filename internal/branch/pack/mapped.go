@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"strings"
+	"time"
 
 	"meridian/internal/money"
 	"meridian/internal/tabular"
@@ -98,6 +99,11 @@ func (s *scan) fillMapped(row *tabular.Row) *RowError {
 	for i, c := range s.table.columns {
 		faults = append(faults, s.parseMapped(s.fields[i], row, c))
 	}
+	for field, from := range s.mapped.layout {
+		if key := OwnKey(field); key != "" && s.own != nil {
+			OwnField{s.own, key}.Set(row.Text(from[0].Header))
+		}
+	}
 	if err := errors.Join(append(faults, s.mapped.derive(row))...); err != nil {
 		return rowError(err)
 	}
@@ -118,7 +124,12 @@ func (s *scan) parseMapped(field any, row *tabular.Row, c column) error {
 	case c.required && (row.Text(from[0].Header) == "" || strings.HasPrefix(row.Text(from[0].Header), "0000-00-00")):
 		return row.Problem(from[0].Header, "is empty", "fill it in")
 	default:
-		return s.parseEdited(field, row, c, from[0].Header)
+		err := s.parseEdited(field, row, c, from[0].Header)
+		if from[0].End == LastCovered && EndChoices(c.name) != nil {
+			end := field.(*time.Time)
+			*end = endOfDay(*end, s.p.zone)
+		}
+		return err
 	}
 }
 
@@ -147,7 +158,7 @@ func (m *mapped) derive(row *tabular.Row) (err error) {
 			v.Balance = -v.Balance
 		}
 	case *Plan:
-		return errors.Join(m.megabits(row, "down_mbps", &v.DownKbps), m.megabits(row, "up_mbps", &v.UpKbps), m.needTax(row))
+		return errors.Join(m.megabits(row, "down_mbps", &v.DownKbps), m.megabits(row, "up_mbps", &v.UpKbps), m.taxBasis(row, v))
 	case *Subscription:
 		v.Plan = cmp.Or(m.plans[v.Plan], v.Plan)
 		if cmp.Or(v.Status, "active") == "active" {
@@ -165,12 +176,9 @@ func (m *mapped) derive(row *tabular.Row) (err error) {
 	return err
 }
 
-func (m *mapped) needTax(row *tabular.Row) error {
+func (m *mapped) taxBasis(row *tabular.Row, p *Plan) error {
 	included, err := m.meaning(row, "tax_included")
-	if included == "no" {
-		return row.Problem(m.layout["tax_included"][0].Header, "says that the price is without tax",
-			"export the prices with tax")
-	}
+	p.NetPrice = p.NetPrice || included == "no" || m.layout["price_without_tax"] != nil
 	return err
 }
 

@@ -22,12 +22,14 @@ const MaxMapping = 512 << 10
 
 // Mapping says how to read the tables that another system has exported. An empty answer is an open question.
 type Mapping struct {
+	Version    int          `doc:"From 2, each column of end dates needs an end_date." json:"version,omitempty"`
 	Currency   string       `json:"currency"`
 	Zone       string       `json:"time_zone"`
 	IgnoreCase bool         `json:"logins_ignore_case,omitempty"`
 	Encoding   string       `json:"encoding,omitempty"`
 	Decimal    string       `json:"decimal,omitempty"`
 	DateOrder  string       `json:"date_order,omitempty"`
+	Empty      []string     `doc:"Values that stand for an empty cell." json:"empty_values,omitempty"`
 	Files      []MappedFile `json:"files"`
 }
 
@@ -43,6 +45,7 @@ type MappedColumn struct {
 	Header string            `json:"header"`
 	Field  string            `json:"field"`
 	Values map[string]string `json:"values,omitempty"` // what each of its values means, if the field has Choices
+	End    string            `doc:"last_covered_day or first_uncovered_day." json:"end_date,omitempty"`
 }
 
 // ParseMapping reads a mapping file.
@@ -87,7 +90,7 @@ func MappedTables() []string {
 // derivedFields exist only in a mapping. See mapped.derive.
 var derivedFields = map[string][]string{
 	"customers": {"status"}, "accounts": {"debt"}, "payments": {"direction"}, "charges": {"direction"},
-	"plans": {"down_mbps", "up_mbps", "tax_included"}, "subscriptions": {"down_mbps", "up_mbps"},
+	"plans": {"down_mbps", "up_mbps", "tax_included", "price_without_tax"}, "subscriptions": {"down_mbps", "up_mbps"},
 }
 
 // Choices lists what a value of a field can mean. It is nil for a field whose cells are read as they are.
@@ -103,9 +106,12 @@ func Choices(field string) []string {
 		return []string{"keep", "reverse", "skip"}
 	case "period":
 		return []string{"1 month", "3 months", "6 months", "1 year", "30 days", "1 week", "1 day"}
+	case "service":
+		return []string{"internet", "tv", "voice", "partner"}
 	case "vendor":
 		return []string{"mikrotik", "accel-ppp", "cisco", "juniper", "huawei", "nokia", "coovachilli", "generic"}
-	case "company", "postpaid", "closed", "unlimited_credit", "speed_unknown", "tax_included":
+	case "company", "postpaid", "closed", "unlimited_credit", "speed_unknown", "tax_included",
+		"add_on", "net_price", "in_arrears", "exit_fee_declines":
 		return []string{"yes", "no"}
 	}
 	return nil
@@ -147,6 +153,9 @@ func (m *Mapping) Fields(table string) (fields []string) {
 	return fields
 }
 
+// HasOwnFields reports whether a table's columns can be the operator's own fields.
+func HasOwnFields(table string) bool { return table == "customers" || table == "subscriptions" }
+
 // layout has the columns of a file by field.
 type layout map[string][]MappedColumn
 
@@ -155,6 +164,9 @@ func (f *MappedFile) layoutAs(table string) layout {
 	l := layout{}
 	for _, c := range f.Columns {
 		l[c.Field] = append(l[c.Field], c)
+	}
+	if net := l["price_without_tax"]; net != nil {
+		l["price"] = net
 	}
 	switch {
 	case l["id"] != nil:
@@ -187,7 +199,7 @@ func (l layout) schema() (s tabular.Schema) {
 func IsSecret(field string) bool { return field == "password" || field == "secret" }
 
 func isMoney(field string) bool {
-	return field == "debt" || slices.ContainsFunc(tables, func(t *table) bool {
+	return field == "debt" || field == "price_without_tax" || slices.ContainsFunc(tables, func(t *table) bool {
 		return slices.ContainsFunc(t.columns, func(c column) bool {
 			return c.name == field && t.row.FieldByIndex(c.index).Type == reflect.TypeFor[money.Amount]()
 		})
@@ -256,19 +268,22 @@ func (m *Mapping) missingFields(f *MappedFile) (list []MappingQuestion) {
 
 func (m *Mapping) openColumns(f *MappedFile) (list []MappingQuestion) {
 	fields, taken := append(m.Fields(f.Table), Ignore), map[string]bool{}
-	sameAs := strings.NewReplacer("debt", "balance", "_mbps", "_kbps")
+	sameAs := strings.NewReplacer("debt", "balance", "_mbps", "_kbps", "_without_tax", "", "tax_included", "net_price")
 	for _, c := range f.Columns {
 		ask := func(value, text string, choices []string) {
 			list = append(list, MappingQuestion{File: f.File, Header: c.Header, Value: value, Text: text, Choices: choices})
 		}
+		own := HasOwnFields(f.Table) && OwnKey(c.Field) != ""
 		switch choices := Choices(c.Field); {
-		case !slices.Contains(fields, c.Field):
+		case !own && !slices.Contains(fields, c.Field):
 			ask("", "say what this column holds", fields)
 		case taken[sameAs.Replace(c.Field)] && c.Field != Ignore && !Joins(f.Table, c.Field):
 			ask("", "another column holds the same", nil)
+		case EndChoices(c.Field) != nil && !slices.Contains(EndChoices(c.Field), m.EndOf(c)):
+			ask("", "say in end_date which day this date is", EndChoices(c.Field))
 		case choices != nil:
 			for _, value := range slices.Sorted(maps.Keys(c.Values)) {
-				if !slices.Contains(choices, c.Values[value]) {
+				if !slices.Contains(choices, c.Values[value]) && !slices.Contains(m.Empty, value) {
 					ask(value, "say what this value means", choices)
 				}
 			}

@@ -93,6 +93,9 @@ func TestRowsComeBackAsWritten(t *testing.T) {
 			Login: "+49<script>", Plan: "=1+1", Password: password, Price: new(money.Amount(i * 1_255_000)), PaidUntil: branch.ExtractedAt, Sessions: 2})
 	}
 	want[1].Price = nil
+	want[2].Fields = &map[string]string{"pole": `=1,"2";-3`}
+	want[4].Fields = &map[string]string{"door": "+7", "pole": "8"}
+	want[5].DiscountPercent = "12.125"
 	data := written(t, want...)
 	if !bytes.Equal(data, written(t, want...)) {
 		t.Error("the same rows gave other bytes")

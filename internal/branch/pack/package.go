@@ -40,7 +40,8 @@ type Package struct {
 	files  map[*table]entry
 	closer io.Closer
 
-	exported []entry // the tables of another system, which Apply gives a meaning
+	exported []entry  // the tables of another system, which Apply gives a meaning
+	empty    []string // the values that stand for an empty cell in them
 
 	mu       sync.Mutex
 	warnings []string

@@ -218,6 +218,7 @@ func (s *scan) edited(ctx context.Context, in io.Reader, sheet string) error {
 	}
 	if s.mapped != nil {
 		schema = s.mapped.layout.schema()
+		schema.Empty = s.p.empty
 	}
 	schema.OwnFields = s.own != nil
 	options := s.p.options()
@@ -289,6 +290,8 @@ func (s *scan) parseEdited(field any, row *tabular.Row, c column, header string)
 			_, err = row.Code(header)
 		} else if slices.Contains(identifiers, c.name) {
 			text, err = row.Code(header)
+		} else if isPercent(c.name) {
+			text = row.Percent(header)
 		}
 		text, ok := unhex(text, c.secret)
 		if !ok {

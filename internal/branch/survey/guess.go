@@ -7,6 +7,7 @@ import (
 	"unicode"
 
 	"meridian/internal/branch/pack"
+	"meridian/internal/tabular"
 )
 
 var secretHeader = regexp.MustCompile(`(?i)passw|\bpass\b|pwd|secret|has[łl]o|contraseña|senha|парол|секрет|مرور`)
@@ -50,18 +51,20 @@ func guessTable(name string) string {
 	return ""
 }
 
-// fieldWords are the usual headers of a field, in any table or in one. A speed without a unit is never guessed.
+// fieldWords are the usual headers of a field, in any table or in one. The name of a column of the subscriber import
+// stands for all its headers. A speed without a unit is never guessed.
 var fieldWords = map[string]string{
 	"customers.id":      "customerid clientid userid uid",
 	"customers.address": "street city zipcode postcode адрес улица город العنوان",
-	"customers.company": "category customertype",
+	"customers.company": "category customertype kind",
+	"customers.number":  "accountid",
+	"accounts.id":       "accountid",
 	"plans.id":          "planid tariffid",
-	"subscriptions.id":  "serviceid",
+	"subscriptions.id":  "serviceid subscriptionid",
 	"nas.address":       "ip iphost host ipaddress nasip nasname",
 	"invoices.number":   "invoicenumber",
 
-	"name":         "fullname firstname lastname surname title shortname фио имя фамилия название الاسم",
-	"phone":        "phonenumber telephone mobile телефон الهاتف",
+	"name":         "firstname lastname surname title shortname фамилия название",
 	"email":        "emailaddress mail почта",
 	"tax_id":       "vatid vatnumber taxnumber инн",
 	"note":         "notes comment description комментарий примечание ملاحظات",
@@ -70,21 +73,22 @@ var fieldWords = map[string]string{
 	"customer":     "customerid clientid userid uid",
 	"account":      "accountid customerid clientid userid uid",
 	"number":       "contract contractnumber accountnumber договор номердоговора лицевойсчет",
-	"balance":      "accountbalance баланс الرصيد",
+	"balance":      "accountbalance",
 	"debt":         "долг задолженность",
 	"postpaid":     "billingtype",
 	"price":        "monthlyfee monthlyprice цена стоимость абонплата السعر",
 	"tax_included": "vatincluded",
+	"group":        "region",
 	"down_kbps":    "downloadspeedkbps downloadkbps",
 	"up_kbps":      "uploadspeedkbps uploadkbps",
 	"down_mbps":    "downloadspeedmbps downloadmbps",
 	"up_mbps":      "uploadspeedmbps uploadmbps",
-	"plan":         "planid tariff tariffid тариф الباقة",
-	"login":        "servicelogin username pppoelogin логин اسمالمستخدم",
-	"password":     "servicepassword pppoepassword пароль كلمةالمرور",
+	"plan":         "planid tariffid offering",
+	"login":        "servicelogin pppoelogin",
+	"password":     "servicepassword pppoepassword",
 	"ends_at":      "enddate billingenddate",
 	"paid_until":   "оплаченодо",
-	"ip_address":   "ip ipv4 staticip framedipaddress",
+	"ip_address":   "ipv4",
 	"mac":          "macaddress callingstationid",
 	"secret":       "radiussecret sharedsecret",
 	"vendor":       "nastype type",
@@ -100,9 +104,40 @@ var fieldWords = map[string]string{
 	"stop":         "disconnected stoptime endtime acctstoptime",
 	"up_bytes":     "upload acctinputoctets",
 	"down_bytes":   "download acctoutputoctets",
+
+	"billing_day":       "billday invoiceday деньсписания",
+	"days_to_pay":       "paytime paymentterm paymentterms duedays",
+	"payer_accounts":    "iban bankaccount расчетныйсчет",
+	"service":           "servicetype servicekind типуслуги",
+	"add_on":            "isaddon",
+	"tax_rate":          "vatrate vatpercent taxpercent ндсpercent ставкандс",
+	"price_without_tax": "netvalue pricenet ценабезндс",
+	"in_arrears":        "billedinarrears backwardperiod",
+	"discount_percent":  "pdiscount скидкаpercent",
+	"discount_amount":   "vdiscount суммаскидки",
+	"discount_until":    "discountend discountenddate скидкадо",
+	"term_from":         "contractstart termstart",
+	"term_until":        "termend minimumtermend commitmentend",
+	"exit_fee":          "terminationfee earlyterminationfee",
+	"paused_until":      "pauseend",
 }
 
 func guessField(table, header string, fields []string, taken map[string]bool) string {
+	if own := pack.OwnKey(header); own != "" && pack.HasOwnFields(table) {
+		return pack.OwnPrefix + own
+	}
+	if key(header) == "netprice" { // it is an amount in most systems, and a flag in a package
+		return ""
+	}
+	for _, name := range []string{strings.ReplaceAll(header, "%", "percent"), header, tabular.SubscriberColumn(header)} {
+		if field := fieldNamed(table, name, fields, taken); field != "" {
+			return field
+		}
+	}
+	return ""
+}
+
+func fieldNamed(table, header string, fields []string, taken map[string]bool) string {
 	for _, field := range fields {
 		words := key(field) + " " + fieldWords[field] + " " + fieldWords[table+"."+field]
 		if among(words, key(header)) && (!taken[field] || pack.Joins(table, field)) {
@@ -121,11 +156,12 @@ var valueWords = map[string]string{
 	"bank":   "banktransfer wiretransfer банк",
 	"card":   "creditcard карта بطاقة",
 	"fee":    "service subscription абонплата",
+	"tv":     "iptv television",
 	"yes":    "true да نعم",
 	"no":     "false нет لا",
 
 	"1 month": "month monthly", "3 months": "quarterly", "1 year": "year yearly",
-	"company.yes": "business company", "company.no": "individual person private residential",
+	"company.yes": "business company organization organisation", "company.no": "individual person private residential",
 	"postpaid.yes": "postpaid", "postpaid.no": "prepaid",
 }
 

@@ -5,6 +5,7 @@ package survey
 import (
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"strings"
 
@@ -50,6 +51,8 @@ type column struct {
 	header  string
 	values  []string // the first different ones
 	matters bool
+	empty   []string // those of pack.UsualEmptyValues that it has
+	isNew   bool     // the earlier mapping lacks it, and it is not ignored
 }
 
 func (f *file) read(headers []string, r *tabular.Reader) error {
@@ -71,6 +74,9 @@ func (f *file) add(row *tabular.Row) {
 	var sample []string
 	for i := range f.columns {
 		c := &f.columns[i]
+		if raw := strings.TrimSpace(row.Raw(c.header)); slices.Contains(pack.UsualEmptyValues(), raw) && !slices.Contains(c.empty, raw) {
+			c.empty = append(c.empty, raw)
+		}
 		if len(c.values) == maxValues {
 			continue
 		}
@@ -90,6 +96,9 @@ func (f *file) add(row *tabular.Row) {
 func Run(ctx context.Context, tables *pack.Package, earlier pack.Mapping) (TableSurvey, error) {
 	out := TableSurvey{Mapping: earlier, Samples: map[string][][]string{}, Questions: []pack.MappingQuestion{}}
 	m, names := &out.Mapping, tables.Exported()
+	if len(earlier.Files) == 0 {
+		m.Version = pack.MappingVersion
+	}
 	m.Currency, m.Files = strings.ToUpper(m.Currency), make([]pack.MappedFile, len(names))
 	files, readable := make([]file, len(names)), m
 	if m.Options().Validate() != nil { // Questions reports it
@@ -114,6 +123,8 @@ func Run(ctx context.Context, tables *pack.Package, earlier pack.Mapping) (Table
 		out.Samples[mapped.File] = seen.sample(mapped)
 		out.Guessed = out.Guessed || seen.guessed
 	}
+	proposeEmpty(m, files)
+	raiseVersion(m, files)
 	for _, old := range earlier.Files {
 		exported := slices.ContainsFunc(m.Files, func(f pack.MappedFile) bool { return f.Table == old.Table })
 		if !exported && slices.Contains(pack.MappedTables(), old.Table) {
@@ -124,13 +135,45 @@ func Run(ctx context.Context, tables *pack.Package, earlier pack.Mapping) (Table
 	return out, nil
 }
 
+// proposeEmpty adds the empty values of new columns. Earlier columns alone never change what a mapping means.
+func proposeEmpty(m *pack.Mapping, files []file) {
+	for _, f := range files {
+		for _, c := range f.columns {
+			if c.isNew {
+				m.Empty = slices.Concat(m.Empty, slices.DeleteFunc(c.empty, func(v string) bool { return slices.Contains(m.Empty, v) }))
+			}
+		}
+	}
+	for _, f := range m.Files {
+		for _, c := range f.Columns {
+			maps.DeleteFunc(c.Values, func(value, _ string) bool { return slices.Contains(m.Empty, value) })
+		}
+	}
+}
+
+// raiseVersion makes a mapping ask about the end dates of new columns. Its earlier ones keep their meaning.
+func raiseVersion(m *pack.Mapping, files []file) {
+	hasNew := func(f file) bool { return slices.ContainsFunc(f.columns, func(c column) bool { return c.isNew }) }
+	if m.Version != 0 || !slices.ContainsFunc(files, hasNew) {
+		return
+	}
+	for i, f := range m.Files {
+		for k, c := range f.Columns {
+			if files[i].problem != nil || !files[i].columns[k].isNew {
+				f.Columns[k].End = m.EndOf(c)
+			}
+		}
+	}
+	m.Version = pack.MappingVersion
+}
+
 const gone = "this was read before and is missing now: export it again, or save the mapping without it"
 
 // recall finds a file's earlier answers by its name, or else by its headers, since a name may carry a date.
 func (f *file) recall(name string, names []string, earlier []pack.MappedFile) (found pack.MappedFile) {
-	sameHeader := func(a pack.MappedColumn, b column) bool { return a.Header == b.header }
+	sameHeader := func(a pack.MappedColumn, b column) bool { return key(a.Header) == key(b.header) }
 	for _, old := range earlier {
-		if old.File == name {
+		if old.File == name || strings.EqualFold(old.File, name) && !slices.Contains(names, old.File) {
 			found = old
 			break
 		}
@@ -149,23 +192,24 @@ func (f *file) recall(name string, names []string, earlier []pack.MappedFile) (f
 func (f *file) propose(mapped *pack.MappedFile, fields []string) (questions []pack.MappingQuestion) {
 	earlier, taken := map[string]pack.MappedColumn{}, map[string]bool{}
 	for _, old := range mapped.Columns {
-		if slices.ContainsFunc(f.columns, func(c column) bool { return c.header == old.Header }) {
-			earlier[old.Header], taken[old.Field] = old, true
-		} else if slices.Contains(fields, old.Field) {
+		if slices.ContainsFunc(f.columns, func(c column) bool { return key(c.header) == key(old.Header) }) {
+			earlier[key(old.Header)], taken[old.Field] = old, true
+		} else if slices.Contains(fields, old.Field) || fields != nil && pack.OwnKey(old.Field) != "" {
 			questions = append(questions, pack.MappingQuestion{File: mapped.File, Header: old.Header, Text: gone})
 		}
 	}
 	mapped.Columns = make([]pack.MappedColumn, len(f.columns))
 	for i, seen := range f.columns {
-		c, known := earlier[seen.header]
+		c, known := earlier[key(seen.header)]
 		if !known && fields != nil {
 			c.Field = guessField(mapped.Table, seen.header, fields, taken)
 			taken[c.Field], f.guessed = true, f.guessed || c.Field != ""
 			if c.Field == "" && !seen.matters {
 				c.Field = pack.Ignore
 			}
+			f.columns[i].isNew = c.Field != pack.Ignore
 		}
-		mapped.Columns[i] = pack.MappedColumn{Header: seen.header, Field: c.Field, Values: seen.meanings(c)}
+		mapped.Columns[i] = pack.MappedColumn{Header: seen.header, Field: c.Field, Values: seen.meanings(c), End: c.End}
 	}
 	return questions
 }

@@ -37,6 +37,7 @@ func settle(t *testing.T, p *pack.Package, answers map[string]string) pack.Mappi
 		for i := range f.Columns {
 			c := &f.Columns[i]
 			c.Field += answers[c.Header]
+			c.End = answers[c.Header+" is"]
 			for value := range c.Values {
 				c.Values[value] += answers[c.Header+"="+value]
 			}
@@ -85,7 +86,8 @@ func TestAnUnknownSystemLoadsAsItIs(t *testing.T) {
 	}
 	defer p.Close()
 	m := settle(t, p, map[string]string{"Status=Blocked": "suspended", "Status=Inactive": "closed", "Status=Disabled": "closed",
-		"Billing type=Recurring": "yes", "Payment type=PayU": "card", "Type=Debit": "keep", "VAT": "ignore"})
+		"Billing type=Recurring": "yes", "Payment type=PayU": "card", "Type=Debit": "keep", "VAT": "ignore",
+		"Billing end date is": pack.LastCovered})
 	if samples := fmt.Sprint(run(t, p, m).Samples); strings.Contains(samples, "haslo") || strings.Contains(samples, "secret") {
 		t.Errorf("the samples show a password: %s", samples)
 	}
@@ -113,7 +115,7 @@ func TestOneTableGivesCustomersAccountsAndServices(t *testing.T) {
 	wantRows(t, p, func(c pack.Customer) []any { return []any{c.ID, c.Name, c.File, c.Line} }, "[ann Ann Lis clients.csv 4]", "Bob Kot")
 	wantRows(t, p, func(a pack.Account) []any { return []any{a.Customer, a.Balance, a.Closed} }, "[ann -12.50 false]", "[bob 3.00 true]")
 	wantRows(t, p, func(s pack.Subscription) []any { return []any{s.Account, s.Plan, s.Status} }, "[ann 7 active]", "[bob 7 closed]")
-	wantRows(t, p, func(p pack.Plan) []any { return []any{p.Price, p.DownKbps} }, "[69.00 2500]", "the price is without tax")
+	wantRows(t, p, func(p pack.Plan) []any { return []any{p.Price, p.DownKbps, p.NetPrice} }, "[69.00 2500 false]", "[50.00 10000 true]")
 	wantRows(t, p, func(c pack.Charge) []any { return []any{c.Amount} }, "[69.00]", "[-9.00]")
 }
 

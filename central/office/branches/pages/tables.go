@@ -5,16 +5,23 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/a-h/templ"
 
+	"meridian/central/access"
+	"meridian/central/api"
 	"meridian/central/office/branches"
+	"meridian/central/office/internal/ownfields"
 	"meridian/internal/branch/pack"
 	"meridian/internal/branch/survey"
 	"meridian/internal/web"
 )
 
-const tablesPage = "/extract/tables"
+const (
+	tablesPage = "/extract/tables"
+	endSuffix  = "-end" // after a column's name in the form, for what its end dates mean
+)
 
 // tables asks which uploaded table and column is which.
 func (v *view) tables() error {
@@ -34,8 +41,31 @@ func (v *view) tables() error {
 	}
 	if !v.Submitted() {
 		v.Form.Fill(found.Mapping)
+		v.Form.Set("empty_values", strings.Join(found.Mapping.Empty, "\n"))
 	}
-	return v.Render(v.branch.Name, v.top(extractStep), tablesForm(v, &found))
+	var own api.List[ownfields.OwnField]
+	if v.Can(access.CustomersRead) {
+		if err := v.Get(ownfields.Route, &own); err != nil {
+			return err
+		}
+	}
+	return v.Render(v.branch.Name, v.top(extractStep), tablesForm(v, &found, own.Items))
+}
+
+// columnChoices adds the operator's own fields to those of a file's table.
+func columnChoices(file *pack.MappedFile, fields []string, own ownfields.List) []string {
+	var names []string
+	if pack.HasOwnFields(file.Table) {
+		for _, f := range own {
+			names = append(names, pack.OwnPrefix+f.Key)
+		}
+		for _, c := range file.Columns {
+			if pack.OwnKey(c.Field) != "" && !slices.Contains(names, c.Field) {
+				names = append(names, c.Field)
+			}
+		}
+	}
+	return slices.Concat([]string{pack.Ignore}, fields, names)
 }
 
 func fieldName(positions ...any) string {
@@ -46,12 +76,15 @@ func valuesOf(c *pack.MappedColumn) []string { return slices.Sorted(maps.Keys(c.
 
 // answered returns the mapping with the form's answers. A changed table or column gets new proposals.
 func (v *view) answered(shown pack.Mapping) pack.Mapping {
-	m := web.Bind(v, v.Form, pack.Mapping{Files: []pack.MappedFile{}})
+	m := web.Bind(v, v.Form, pack.Mapping{Version: pack.MappingVersion, Files: []pack.MappedFile{}})
 	for i, old := range shown.Files {
 		file := pack.MappedFile{File: old.File, Table: v.Form.Get(fieldName(i))}
 		for k := 0; k < len(old.Columns) && (file.Table == old.Table || file.Table == pack.Ignore); k++ {
 			c := pack.MappedColumn{Header: old.Columns[k].Header, Field: v.Form.Get(fieldName(i, k)),
 				Values: map[string]string{}}
+			if pack.EndChoices(c.Field) != nil {
+				c.End = v.Form.Get(fieldName(i, k) + endSuffix)
+			}
 			for n, value := range valuesOf(&old.Columns[k]) {
 				if c.Field == old.Columns[k].Field {
 					c.Values[value] = v.Form.Get(fieldName(i, k, n))

@@ -10,12 +10,13 @@ import "github.com/a-h/templ"
 import templruntime "github.com/a-h/templ/runtime"
 
 import (
+	"meridian/central/office/internal/ownfields"
 	"meridian/internal/branch/pack"
 	"meridian/internal/branch/survey"
 	"meridian/internal/web"
 )
 
-func tablesForm(v *view, found *survey.TableSurvey) templ.Component {
+func tablesForm(v *view, found *survey.TableSurvey, own ownfields.List) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {
@@ -76,7 +77,7 @@ func tablesForm(v *view, found *survey.TableSurvey) templ.Component {
 					var templ_7745c5c3_Var5 string
 					templ_7745c5c3_Var5, templ_7745c5c3_Err = templ.JoinStringErrs(web.T(ctx, "Check the proposals, and answer what is open. The answers are kept for the next extract."))
 					if templ_7745c5c3_Err != nil {
-						return templ.Error{Err: templ_7745c5c3_Err, FileName: `tables.templ`, Line: 14, Col: 111}
+						return templ.Error{Err: templ_7745c5c3_Err, FileName: `tables.templ`, Line: 15, Col: 111}
 					}
 					_, templ_7745c5c3_Err = templ_7745c5c3_Buffer.WriteString(templ.EscapeString(templ_7745c5c3_Var5))
 					if templ_7745c5c3_Err != nil {
@@ -116,6 +117,10 @@ func tablesForm(v *view, found *survey.TableSurvey) templ.Component {
 					if templ_7745c5c3_Err != nil {
 						return templ_7745c5c3_Err
 					}
+					templ_7745c5c3_Err = f.TextArea(web.Field{Name: "empty_values", Label: web.T(ctx, "Values that mean empty, one on each line"), Code: true}).Render(ctx, templ_7745c5c3_Buffer)
+					if templ_7745c5c3_Err != nil {
+						return templ_7745c5c3_Err
+					}
 					templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 4, "</div>")
 					if templ_7745c5c3_Err != nil {
 						return templ_7745c5c3_Err
@@ -137,7 +142,7 @@ func tablesForm(v *view, found *survey.TableSurvey) templ.Component {
 				return templ_7745c5c3_Err
 			}
 			for i := range found.Mapping.Files {
-				templ_7745c5c3_Err = fileCard(v, found, i, &found.Mapping.Files[i]).Render(ctx, templ_7745c5c3_Buffer)
+				templ_7745c5c3_Err = fileCard(v, found, i, &found.Mapping.Files[i], own).Render(ctx, templ_7745c5c3_Buffer)
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}
@@ -160,7 +165,7 @@ func tablesForm(v *view, found *survey.TableSurvey) templ.Component {
 	})
 }
 
-func fileCard(v *view, found *survey.TableSurvey, i int, file *pack.MappedFile) templ.Component {
+func fileCard(v *view, found *survey.TableSurvey, i int, file *pack.MappedFile, own ownfields.List) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {
@@ -233,7 +238,7 @@ func fileCard(v *view, found *survey.TableSurvey, i int, file *pack.MappedFile) 
 						return templ_7745c5c3_Err
 					}
 					for k, c := range file.Columns {
-						templ_7745c5c3_Err = v.choice(fieldName(i, k), c.Header, c.Field, append([]string{pack.Ignore}, fields...)).Render(ctx, templ_7745c5c3_Buffer)
+						templ_7745c5c3_Err = v.choice(fieldName(i, k), c.Header, c.Field, columnChoices(file, fields, own)).Render(ctx, templ_7745c5c3_Buffer)
 						if templ_7745c5c3_Err != nil {
 							return templ_7745c5c3_Err
 						}
@@ -243,6 +248,12 @@ func fileCard(v *view, found *survey.TableSurvey, i int, file *pack.MappedFile) 
 						return templ_7745c5c3_Err
 					}
 					for k, c := range file.Columns {
+						if ends := pack.EndChoices(c.Field); ends != nil {
+							templ_7745c5c3_Err = v.choice(fieldName(i, k)+endSuffix, web.T(ctx, "The date in {column} is", c.Header), found.Mapping.EndOf(c), ends).Render(ctx, templ_7745c5c3_Buffer)
+							if templ_7745c5c3_Err != nil {
+								return templ_7745c5c3_Err
+							}
+						}
 						for n, value := range valuesOf(&c) {
 							templ_7745c5c3_Err = v.choice(fieldName(i, k, n), c.Header+": "+value, c.Values[value], pack.Choices(c.Field)).Render(ctx, templ_7745c5c3_Buffer)
 							if templ_7745c5c3_Err != nil {

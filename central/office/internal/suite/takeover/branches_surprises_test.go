@@ -97,6 +97,7 @@ func TestStatementOfTheLiveBranchAgreesWithItsPackage(t *testing.T) {
 	f.run("/waves", everyone)
 	both := f.run("/statements", "{}").Result.Statements
 	for _, v := range []map[string]string{both[0].Values, both[1].Values} {
+		f.Want("20.00", v["agreed"])
 		f.Want("2 1 1 1", v["services"], v["overdue"], v["qualifying"], v["left"])
 		f.Want("20.00 10.00 10.00 40.00", v["listed"], v["debt_30"], v["debt_older"], v["prepaid"])
 	}
