@@ -94,7 +94,7 @@ func (r *liveReader) readServices(ctx context.Context, tx store.Tx, b *liveBatch
 		PaidBefore                                          int64
 	}
 	rows, err := db.Rows[row](ctx, tx, "read the services of moved accounts",
-		`SELECT v.subscription, v.account, v.state, v.since, v.closed_at, v.paid_until,
+		`SELECT coalesce(v.subscription, '') AS subscription, v.account, v.state, v.since, v.closed_at, v.paid_until,
 			coalesce(v.offering, '') AS offering, coalesce(s.login, '') AS login, coalesce(s.address, '') AS address,
 			coalesce(s.paid_until, 0) AS paid_before, (SELECT name FROM published.customers WHERE id = v.customer) AS name,
 			coalesce((SELECT value::JSONB ->> 'mac' FROM region_settings WHERE kind = $2 AND key = s.id AND value <> ''), '') AS mac,
