@@ -159,6 +159,7 @@ type wiring struct {
 	forms     *invoiceforms.Service
 	debts     *collections.Service
 	flows     *sales.Flows
+	waves     mass.Waves
 }
 
 func (o *wiring) platform(env *feature.Env) error {
@@ -269,15 +270,15 @@ func (o *wiring) sales(env *feature.Env) {
 	})
 	salespages.Register(env.Console)
 	o.TicketPages.AddCard(salespages.VisitsCard())
-	waves := mass.Register(env, mass.Deps{
+	o.waves = mass.Register(env, mass.Deps{
 		Customers: o.Customers, Flows: o.flows, Pauses: o.holidays, Notify: o.Notify, Billing: o.Billing,
 	})
-	retire.Register(env, retire.Deps{Waves: waves, Billing: o.Billing, AtRisk: churn.AtHighRisk})
+	retire.Register(env, retire.Deps{Waves: o.waves, Billing: o.Billing, AtRisk: churn.AtHighRisk})
 	masspages.Register(env.Console)
 }
 
 func (o *wiring) takeover(env *feature.Env) {
-	branches.Register(env, o.Customers)
+	branches.RegisterWithFollowUp(env, o.Customers, o.Billing, o.Notify, o.waves)
 	branches.RegisterRehearsal(env, o.advance)
 	branchpages.Register(env.Console)
 	merging.Register(env, o.Customers, o.Billing)

@@ -33,6 +33,8 @@ func (c *ctl) branch() *cobra.Command {
 		c.branchList("findings", "List the findings of the check", "key severity rule amount message waiver", "severity", "rule"),
 		c.branchList("differences", "List the logins that Meridian would answer otherwise",
 			"key cause login old new nas reason sources waiver", "cause"),
+		c.branchList("changes", "List the old system's open changes to accounts that have moved", "source kind message value until remedy", "only"),
+		c.branchList("bars", "List the bars that stand for a pause or an end", "source subscription message value remedy", "only"),
 		c.branchList("accounts", "Compare each account of a run with the old system", "source number class old new note", "class"),
 		c.branchList("problems", "List the rows that a run could not carry over", "severity row account message remedy", "severity"))
 	return cmd
@@ -95,7 +97,11 @@ func (c *ctl) branchList(name, short, columns string, filters ...string) *cobra.
 		cmd.MarkFlagsMutuallyExclusive("step", "wave")
 	}
 	for _, filter := range filters {
-		f.String(filter, "", "only rows with this `"+filter+"`")
+		usage := "only rows with this `" + filter + "`"
+		if filter == "only" {
+			usage = onlyUsage
+		}
+		f.String(filter, "", usage)
 	}
 	f.String("after", "", "start after this `cursor`, the \"next\" value of the previous page")
 	f.Bool("all", false, fmt.Sprintf("show every row, not just %d", maxPage))

@@ -202,6 +202,7 @@ func (c *ctl) branchWave() *cobra.Command {
 	f.IntVar(&in.Count, "count", 0, "at most this `number` of accounts")
 	f.BoolVar(&in.Rest, "rest", false, "all accounts that have not moved; not for the first wave")
 	f.BoolVar(&in.HoldBack, "hold-back", false, "leave out accounts that have an error, a critical finding or an access difference, instead of failing")
+	f.BoolVar(&in.Letters, "letters", false, "send each customer the new account number, how to pay, and the next bill")
 	f.StringVar(&in.Override, "override", "", "the `reason` to cut over without a go from a parallel run, or into an offline region")
 	cmd.MarkFlagsOneRequired("group", "plan", "accounts", "count", "rest")
 	return cmd

@@ -13,6 +13,8 @@ import (
 
 const massPath = "/v1/mass-changes"
 
+const onlyUsage = "only a branch's rows in this `list` of kinds, accounts or services, separated by commas"
+
 func (c *ctl) massChange() *cobra.Command {
 
 	rows := &cobra.Command{Use: "rows ID", Short: "List the preview or the result of each row", Args: cobra.ExactArgs(1),
@@ -27,7 +29,8 @@ func (c *ctl) massChange() *cobra.Command {
 func (c *ctl) previewMassChange() *cobra.Command {
 	cmd := &cobra.Command{Use: "preview ACTION", Short: "Select customers, and preview an action", Args: cobra.ExactArgs(1),
 		Long: "It changes nothing, and prints the id to start.\n\nThe actions are change_plan, discount, end_discount, " +
-			"credit, charge, pause, resume, bar, unbar, tag, untag, message and terminate.",
+			"credit, charge, credit_limit, pause, resume, bar, unbar, tag, untag, message and terminate.\n" +
+			"With --branch, catch_up applies what \"ctl branch changes\" lists, and convert_bars what \"ctl branch bars\" lists.",
 		Example: examples(`ctl mass-change preview credit --dir .demo --list accounts --all --amount 5 --reason "Outage"`)}
 	fields := textFields(cmd,
 		"list", "select from this `list`: customers, accounts or subscriptions",
@@ -41,6 +44,9 @@ func (c *ctl) previewMassChange() *cobra.Command {
 		"currency", "`code` of the amount's currency; the default is the installation's",
 		"tax-code", "`code` of a credit or a charge; the default is the default tax",
 		"until", "a discount's last `day`, or the day on which a pause ends",
+		"kind", "a credit limit's `kind`: fixed or usage",
+		"branch", "`id` of the acquired branch, for catch_up and convert_bars",
+		"only", onlyUsage,
 		"tag", "the `tag` to add or remove",
 		"channel", "a message's `channel`: email, sms or telegram",
 		"subject", "an e-mail's subject `text`",

@@ -32,6 +32,12 @@ func (l *loader) batch(ctx context.Context, m mode, fresh, moved []unit, next in
 			if err := l.write(ctx, tx, good, records); err != nil {
 				return err
 			}
+			if err := l.rememberFacts(ctx, tx, good); err != nil {
+				return err
+			}
+			if err := l.sendLetters(ctx, tx, r, good); err != nil {
+				return err
+			}
 			if found, err = l.stored(ctx, tx, good); err != nil {
 				return err
 			}

@@ -158,6 +158,7 @@ type WaveRequest struct {
 	Rest     bool     `doc:"All accounts that have not moved. The first wave is a pilot, and needs a filter instead." json:"rest,omitempty"`
 	HoldBack bool     `doc:"Leave out and list the accounts that have an error, or a critical finding or an access difference without a waiver, instead of failing." json:"hold_back,omitempty"`
 	Override string   `doc:"The reason to cut over although no parallel run gave a go, or the region is offline." json:"override,omitempty" maxLength:"500"`
+	Letters  bool     `doc:"Send each customer the new account number, how to pay, and the next bill." json:"letters,omitempty"`
 }
 
 // ParallelRequest is the request of POST /v1/branches/{id}/parallel-runs.

@@ -79,17 +79,12 @@ func (e *oldEntry) counts(cutOver time.Time) bool {
 type entryKey struct{ Account, Side, SourceID string }
 
 // keepChanges reduces a moved account to what is new in the old system. It reports false if nothing may be booked.
-func (u *unit) keepChanges(a *movedAccount, known map[entryKey]bool, links []link) bool {
+func (u *unit) keepChanges(a *movedAccount, known map[entryKey]bool) bool {
 	change, blocked := u.Balance-a.OldBalance, u.blocked()
 	u.problems = nil
 	u.entries = slices.DeleteFunc(slices.Clone(u.entries), func(e oldEntry) bool { return known[entryKey{a.Account, e.Side, e.ID}] })
 	if effect(u.entries...) != change { // this extract may reach further back
 		u.entries = slices.DeleteFunc(u.entries, func(e oldEntry) bool { return !e.At.After(a.AsOf) })
-	}
-	for _, sub := range u.subscriptions {
-		if !slices.ContainsFunc(links, func(k link) bool { return k.Source == sub.ID }) {
-			u.note(Warning, sub.Origin, "the subscription was added after its account had moved, and is left out", "add it to account "+a.Account)
-		}
 	}
 	switch {
 	case effect(u.entries...) != change:
@@ -143,17 +138,20 @@ func (u *unit) leaveOutTransfers(booked []transfer) {
 	}
 }
 
-// catchUp books what the old system has recorded for moved accounts since their last extract.
+// catchUp books what the old system has recorded for moved accounts since their last extract, and lists its changes.
 func (l *loader) catchUp(ctx context.Context, tx store.Tx, r *Run, m mode, units []unit) (lines []line, err error) {
 	if len(units) == 0 {
 		return nil, nil
+	}
+	if lines, err = l.compareFacts(ctx, tx, r, units); err != nil {
+		return nil, err
 	}
 	ids := targets(units)
 	behind, err := db.Rows[movedAccount](ctx, tx, "read moved accounts", `SELECT `+movedColumns+`,
 			(SELECT c.name = $3 FROM published.accounts AS a JOIN published.customers AS c ON c.id = a.customer WHERE a.id = b.account) AS erased
 		FROM branch_accounts AS b WHERE account = ANY($1::TEXT[]) AND as_of < $2 ORDER BY account`, ids, l.pack.Branch.ExtractedAt, customers.ErasedName)
 	if len(behind) == 0 {
-		return nil, err
+		return lines, err
 	}
 	keys, err := db.Rows[entryKey](ctx, tx, "read known entries", `SELECT account, side, source_id FROM branch_history WHERE account = ANY($1::TEXT[])
 		UNION ALL SELECT account, side, source_id FROM branch_records WHERE account = ANY($1::TEXT[])`, ids)
@@ -173,12 +171,8 @@ func (l *loader) catchUp(ctx context.Context, tx store.Tx, r *Run, m mode, units
 	var book []payments.Adjustment
 	for i := range behind {
 		a := &behind[i]
-		links, err := a.links()
-		if err != nil {
-			return nil, err
-		}
 		u, booked := &units[slices.Index(ids, a.Account)], measure{}
-		if u.keepChanges(a, known, links) {
+		if u.keepChanges(a, known) {
 			u.leaveOutTransfers(transfers)
 			changed, booked = append(changed, *u), measure{1, effect(u.entries...)}
 			for _, e := range u.entries {

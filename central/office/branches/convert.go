@@ -35,6 +35,7 @@ type unit struct {
 	barredBriefly []string // see barUntilPaused
 	people        []pack.Customer
 	subscriptions []oldSubscription
+	extracted     []oldSubscription // before convert has changed them
 	entries       []oldEntry
 	sessions      []pack.Session
 	answers       []parity.Old

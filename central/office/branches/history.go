@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"meridian/central/api"
+	"meridian/central/office/branches/internal/changes"
 	"meridian/central/office/db"
 	"meridian/central/store"
 	"meridian/internal/branch/pack"
@@ -208,6 +209,11 @@ func eraseCustomer(ctx context.Context, tx store.Tx, customer string) error {
 		`UPDATE branch_accounts SET note = '' WHERE account = ANY($1::TEXT[])`,
 		`DELETE FROM branch_sessions WHERE account = ANY($1::TEXT[])`); err != nil {
 		return err
+	}
+	for _, a := range owned {
+		if err := changes.Forget(ctx, tx, a.Branch, a.Account); err != nil {
+			return err
+		}
 	}
 	runs, err := db.Rows[Run](ctx, tx, "list runs with personal data", `SELECT branch, kind, number FROM branch_runs
 		WHERE branch > '' AND kind IN ('map', 'check', 'dry-run', 'roll-back')`)

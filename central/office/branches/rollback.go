@@ -12,6 +12,7 @@ import (
 	"meridian/central/fault"
 	"meridian/central/internal/cause"
 	"meridian/central/office/bank"
+	"meridian/central/office/branches/internal/changes"
 	"meridian/central/office/db"
 	"meridian/central/office/internal/loop"
 	"meridian/central/office/jobs"
@@ -203,6 +204,9 @@ func (w *worker) reverse(ctx context.Context, tx store.Tx, r *Run, b *waveBatch)
 		return err
 	}
 	if err := bank.ForgetImportedPayers(ctx, tx, b.ids); err != nil {
+		return err
+	}
+	if err := changes.Forget(ctx, tx, r.Branch, b.ids...); err != nil {
 		return err
 	}
 	if err := forgetLifetimes(ctx, tx, b.ids); err != nil {

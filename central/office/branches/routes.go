@@ -6,6 +6,7 @@ import (
 
 	"meridian/central/access"
 	"meridian/central/api"
+	"meridian/central/office/branches/internal/letter"
 	"meridian/central/office/customers"
 	"meridian/central/office/feature"
 	"meridian/central/office/internal/loop"
@@ -23,6 +24,7 @@ const tag = "Branches"
 type service struct {
 	*feature.Env
 	customers *customers.Service
+	letters   *letter.Sender // nil: waves send none
 }
 
 func readOp(path, id, summary string, and ...access.Permission) api.Op {
@@ -38,7 +40,11 @@ func writeOp(path, id, summary string, and ...access.Permission) api.Op {
 
 // Register adds the routes and jobs.
 func Register(env *feature.Env, base *customers.Service) {
-	s, a := &service{env, base}, env.API
+	(&service{Env: env, customers: base}).register()
+}
+
+func (s *service) register() {
+	env, base, a := s.Env, s.customers, s.API
 	env.Jobs.Register(jobs.Kind{Name: runJob, Run: s.work})
 	env.Jobs.Register(jobs.Kind{Name: handBackJob, Run: jobs.Steps(s.handBackLate)})
 	env.Jobs.ScheduleChore(jobs.Kind{Name: purgeJob, Run: jobs.Steps(s.purge)}, jobs.Every(24*time.Hour))

@@ -1,10 +1,10 @@
 package branches
 
 import (
-	"slices"
 	"time"
 
 	"meridian/central/imports"
+	"meridian/central/office/branches/internal/changes"
 	"meridian/central/office/internal/minterm"
 	"meridian/internal/contract"
 	"meridian/internal/tariff"
@@ -66,8 +66,7 @@ func (l *loader) schedule(u *unit, sub *oldSubscription, out *imports.MigratedSu
 
 // expires reports whether a subscription's end is a date that staff extend, such as FreeRADIUS's Expiration.
 func (l *loader) expires(sub *oldSubscription) bool {
-	withoutNotices := []string{"freeradius", "daloradius", "abills", "phpnuxbill"}
-	return slices.Contains(withoutNotices, l.pack.Branch.System) || sub.Free && sub.EndsAt.Equal(sub.PaidUntil)
+	return changes.HasExpiries(l.pack.Branch.System) || sub.Free && sub.EndsAt.Equal(sub.PaidUntil)
 }
 
 func (l *loader) scheduleEnd(u *unit, sub *oldSubscription, out *imports.MigratedSubscription, o *tariff.Offering, now time.Time) {

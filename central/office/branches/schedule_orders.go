@@ -8,6 +8,7 @@ import (
 
 	"meridian/central/imports"
 	"meridian/central/internal/cause"
+	"meridian/central/office/branches/internal/changes"
 	"meridian/central/office/care"
 	"meridian/central/office/collections"
 	"meridian/central/office/postpaid"
@@ -19,7 +20,7 @@ import (
 )
 
 // asBefore is the reason of the orders that a wave places.
-func asBefore(branch string) string { return "as in the old system of branch " + branch }
+func asBefore(branch string) string { return changes.WaveReason + branch }
 
 func (s *steps) stopped() bool { return s.Pause || s.Suspend }
 

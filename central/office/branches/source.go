@@ -266,7 +266,7 @@ func (s *source) readCustomers(ctx context.Context) error {
 			if bad != nil {
 				err = errors.Join(err, s.problems.add(s.file, i, badRow(Error, c.Origin, bad)))
 			}
-			if s.chosen[i] {
+			if s.chosen[i] || s.moved[i] {
 				err = errors.Join(err, s.people.add(s.file, i, c))
 			}
 		}

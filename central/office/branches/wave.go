@@ -38,6 +38,11 @@ func (s *service) startWave(ctx context.Context, c *call, in WaveRequest) (Run, 
 	if err := b.noRollBackOpen(); err != nil {
 		return Run{}, err
 	}
+	if in.Letters {
+		if err := s.letters.Check(ctx, c.tx); err != nil {
+			return Run{}, err
+		}
+	}
 	mapped, err := readDecisions(ctx, c.tx, b.ID, planList)
 	if err != nil {
 		return Run{}, err
@@ -147,6 +152,7 @@ type loader struct {
 	customerOf map[string]string           // the customer in Meridian of a root of sameAs
 	undecided  map[string]bool
 	apart      map[string][]*Duplicate // by old customer, the pairs that are different people
+	closedRows map[[2]string]closedRow
 }
 
 // mode is what a pass over the accounts does.
@@ -295,6 +301,9 @@ func (l *loader) blockFindings(ctx context.Context) error {
 
 // pass goes through the accounts in batches, from where the run stands.
 func (l *loader) pass(ctx context.Context, m mode) error {
+	if err := l.readClosed(ctx); err != nil {
+		return err
+	}
 	for n := int(l.run.nextAccount) / partitionSize; n*partitionSize < len(l.chosen); n++ {
 		units, err := l.units(n)
 		if err != nil {
@@ -306,6 +315,7 @@ func (l *loader) pass(ctx context.Context, m mode) error {
 		var fresh, moved []unit
 		rows := 0
 		for i := range units {
+			units[i].extracted = slices.Clone(units[i].subscriptions)
 			switch u := &units[i]; {
 			case int64(u.position) < l.run.nextAccount:
 			case l.chosen[u.position]:
@@ -328,5 +338,8 @@ func (l *loader) pass(ctx context.Context, m mode) error {
 			}
 		}
 	}
-	return nil
+	if m == rehearsal {
+		return nil
+	}
+	return l.compareVanished(ctx)
 }

@@ -41,6 +41,7 @@ var told = []topic{
 	{accessTopic, immediate, messageLife, "change"},
 	{"order.welcome", ordinary, messageLife, "login plan link"},
 	{"order.terminated", ordinary, messageLife, "login"},
+	{"account.moved", bulk, messageLife, "company how_to_pay next_bill"},
 	{"outage.planned", bulk, messageLife, "text from until"},
 	{"outage.started", bulk, warningLife, "text from"},
 	{"outage.ended", bulk, warningLife, "text"},

@@ -55,6 +55,8 @@ func Register(c *console.Console) {
 	p.Get(one+"/rehearsal", read, on((*view).rehearsal))
 	p.Post(one+"/rehearsal", write, on((*view).rehearse))
 	p.Get(one+"/wave", read, on((*view).waves))
+	p.Get(one+"/wave/changes", read, on((*view).movedChanges))
+	p.Get(one+"/wave/bars", read, on((*view).movedBars))
 	p.Form(one+"/new-wave", write, on((*view).newWave))
 	p.Get(one+"/wave/{number}", read, on((*view).wave))
 	p.Get(one+"/wave/{number}/problems", read, on((*view).wave))

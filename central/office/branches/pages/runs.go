@@ -101,7 +101,7 @@ func (v *view) reconciliation(run branches.Run, top templ.Component) error {
 	if run.State == "" || run.State == branches.Running {
 		return v.pending(run, top)
 	}
-	above := web.Group(result(v, run, v.totals(run)), v.runTabs(run))
+	above := web.Group(v.changesNotice(run), result(v, run, v.totals(run)), v.runTabs(run))
 	if strings.HasSuffix(v.HTTP.URL.Path, "/problems") {
 		return v.problemList(run, top, above)
 	}

@@ -44,7 +44,7 @@ func (v *view) waveTable(waves []branches.Run, undo bool) templ.Component {
 
 func (v *view) waves() error {
 	return v.Render(v.branch.Name, v.top(branches.KindWave, web.Action{Label: web.T(v, "Rehearsal"), Href: v.page + "/rehearsal"},
-		v.change(web.T(v, "New wave"), "/new-wave")), card("", v.waveTable(v.branch.Waves, false)))
+		v.change(web.T(v, "New wave"), "/new-wave")), v.waveTabs(), card("", v.waveTable(v.branch.Waves, false)))
 }
 
 func (v *view) wave() error {
@@ -100,6 +100,7 @@ func (v *view) waveFacts(in branches.WaveRequest) templ.Component {
 		web.Fact{Label: web.T(v, "Groups"), Value: web.Text(web.Join(v, in.Groups...)), Hide: len(in.Groups) == 0},
 		web.Fact{Label: web.T(v, "Only these accounts"), Value: web.Text(few(in.Accounts)), Hide: len(in.Accounts) == 0},
 		web.Fact{Label: web.T(v, "At most this many accounts"), Value: v.count(int64(in.Count)), Hide: in.Count == 0},
+		web.Fact{Label: web.T(v, "Send each customer a letter"), Value: web.Text(web.T(v, "Yes")), Hide: !in.Letters},
 		web.Fact{Label: web.T(v, "Extracted"), Value: web.TimeCell(v, extracted).WithNote(web.Ago(v, extracted))},
 		web.Fact{Label: web.T(v, "Parallel run"), Value: v.stepState(step{kind: branches.KindParallel}).WithNote(in.Override)},
 		web.Fact{Label: web.T(v, "Hours in which a wave can be rolled back"), Value: v.count(int64(v.branch.Settings.RollBackHours))})

@@ -47,6 +47,8 @@ func Actions() []Action {
 			required: "amount", optional: "currency tax_code", estimate: (*worker).estimateAmount, apply: (*worker).adjust},
 		{Name: "charge", Permission: adjust, Opposite: "credit", unit: account,
 			required: "amount", optional: "currency tax_code", estimate: (*worker).estimateAmount, apply: (*worker).adjust},
+		{Name: CreditLimit, Permission: access.CreditWrite, unit: account, optional: "amount currency kind force",
+			estimate: (*worker).setLimit, tries: true, apply: (*worker).setLimit},
 		{Name: "pause", Permission: order, Opposite: "resume", unit: line, required: "until",
 			estimate: (*worker).estimatePause, apply: (*worker).pause, withdraw: (*worker).cancelPause},
 		{Name: "resume", Permission: order, Opposite: "pause", unit: line,
@@ -65,7 +67,7 @@ func Actions() []Action {
 
 // ActionNamed returns an action, or nil.
 func ActionNamed(name string) *Action {
-	for _, a := range append(Actions(), *waveAction(), *outageAction()) {
+	for _, a := range append(Actions(), *waveAction(), *outageAction(), branchAction(CatchUp), branchAction(ConvertBars)) {
 		if a.Name == name {
 			return &a
 		}
@@ -80,6 +82,8 @@ func (a *Action) missing(user access.Principal) access.Permission {
 		return a.Permission
 	case a.Name == RetirePlan && !user.Can(access.ServicesWrite):
 		return access.ServicesWrite
+	case a.Requires("branch") && !user.Can(access.BranchesMigrate):
+		return access.BranchesMigrate
 	}
 	return ""
 }

@@ -102,7 +102,12 @@ func (w *worker) estimatePlan(ctx context.Context, tx store.Tx, r *row) error {
 	if r.Amount, err = amountOf(&made.Cost); err != nil {
 		return err
 	}
-	switch cost := &made.Cost; {
+	return w.checkCost(r, &made.Cost)
+}
+
+// checkCost warns of a plan change that would stop the service or its add-ons.
+func (w *worker) checkCost(r *row, cost *care.OrderPreview) error {
+	switch {
 	case cost.Short || cost.NoUsageMoney:
 		return w.warn(r, "the balance does not cover the new plan")
 	case cost.LimitNeeded != "":
@@ -151,11 +156,14 @@ func (w *worker) estimateEnd(ctx context.Context, tx store.Tx, r *row) (err erro
 			return err
 		}
 	}
-	if err := w.checkTerm(ctx, tx, r); err != nil {
-		return err
-	}
 	cost, err := w.quote(ctx, tx, r, feed.ActionTerminate)
 	if err != nil {
+		return err
+	}
+	if err := w.creditPastDays(ctx, tx, r, cost.Lines); err != nil {
+		return err
+	}
+	if err := w.checkTerm(ctx, tx, r); err != nil {
 		return err
 	}
 	if len(cost.AddOns) > 0 {

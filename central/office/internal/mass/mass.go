@@ -112,6 +112,7 @@ type service struct {
 	*feature.Env
 	Deps
 	discounts care.ComingDiscounts
+	branches  Branches
 }
 
 // Register adds the routes, the jobs and the loop.

@@ -58,12 +58,21 @@ func endSelection(ctx context.Context, tx store.Tx, c *change) error {
 	return saveChange(ctx, tx, c)
 }
 
-func (w *worker) selectNext(ctx context.Context) error {
-	keys, next, err := w.nextKeys(ctx, w.progress.Checkpoint)
-	if err != nil {
-		return err
+// nextSelected returns the next rows, the stored keys that they come from, and the cursor after them.
+func (w *worker) nextSelected(ctx context.Context) (rows []row, keys []key, next string, err error) {
+	if w.Terms.Branch != "" {
+		rows, next, err = w.nextTasks(ctx, w.progress.Checkpoint)
+		return rows, nil, next, err
 	}
-	rows, err := w.expand(ctx, keys)
+	if keys, next, err = w.nextKeys(ctx, w.progress.Checkpoint); err != nil {
+		return nil, nil, "", err
+	}
+	rows, err = w.expand(ctx, keys)
+	return rows, keys, next, err
+}
+
+func (w *worker) selectNext(ctx context.Context) error {
+	rows, keys, next, err := w.nextSelected(ctx)
 	if err != nil {
 		return err
 	}
@@ -77,7 +86,7 @@ func (w *worker) selectNext(ctx context.Context) error {
 			return errTooMany()
 		case next == "":
 			return endSelection(ctx, tx, &w.change)
-		case w.List != "":
+		case w.List != "", w.Terms.Branch != "":
 			return nil
 		}
 		return dropKeys(ctx, tx, w.ID, keys[len(keys)-1].Line)

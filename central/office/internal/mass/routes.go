@@ -37,7 +37,7 @@ func (s *service) routes() {
 	write := func(path, id, summary string) api.Op {
 		op := read(path, id, summary)
 		op.Description = "It needs the permission of the single action."
-		op.Permission, op.Or = access.ServicesWrite, []access.Permission{access.BalancesAdjust, access.CustomersWrite}
+		op.Permission, op.Or = access.ServicesWrite, []access.Permission{access.BalancesAdjust, access.CustomersWrite, access.CreditWrite}
 		op.And = []access.Permission{access.CustomersRead}
 		return op
 	}

@@ -66,6 +66,9 @@ func (s *service) storeSelection(ctx context.Context, tx store.Tx, user access.P
 	if c.Terms.Action == Compensate {
 		return selectOutage(ctx, tx, user, c, in)
 	}
+	if c.Terms.Branch != "" {
+		return s.selectBranch(ctx, tx, user, &c.Terms, in)
+	}
 	ways := slices.DeleteFunc([]bool{len(in.IDs) > 0, in.All, in.File != "", in.RowsOf != ""},
 		func(on bool) bool { return !on })
 	if listed := len(in.IDs) > 0 || in.All; len(ways) != 1 || listed != (in.List != "") || !listed && in.Filter != "" {
@@ -108,6 +111,9 @@ func copyKeys(ctx context.Context, tx store.Tx, user access.Principal, c *change
 	from, err := readChange(ctx, tx, user, earlier)
 	if err != nil {
 		return err
+	}
+	if from.Terms.Branch != "" {
+		return fault.Bad("rows_of", earlier, "the rows of that change have different actions", "select from a list")
 	}
 	back := c.Terms.Action == "change_plan" && c.Terms.Offering == ""
 	if back && from.Terms.Action != c.Terms.Action {

@@ -22,7 +22,7 @@ import (
 
 // MassTerms is what a mass change does, and when. Each action takes only its own fields.
 type MassTerms struct {
-	Action string `enum:"change_plan,discount,end_discount,credit,charge,pause,resume,bar,unbar,tag,untag,message,terminate,retire_plan,compensate" json:"action"`
+	Action string `enum:"change_plan,discount,end_discount,credit,charge,pause,resume,bar,unbar,tag,untag,message,terminate,retire_plan,compensate,credit_limit,catch_up,convert_bars" json:"action"`
 	When   string `doc:"now, which is the default, period_end, or a day as 2027-07-01." json:"when,omitempty" maxLength:"20"`
 	Reason string `doc:"Invoices show that of a credit or a charge. Leave personal data out." json:"reason" maxLength:"100"`
 
@@ -42,6 +42,11 @@ type MassTerms struct {
 	TaxCode *string `doc:"Of a credit or a charge. The default is the default tax." json:"tax_code,omitempty" maxLength:"32"`
 	Force   bool    `doc:"Do not skip rows for a warning, such as a minimum term." json:"force,omitempty"`
 
+	Kind string `doc:"Of a credit limit. Without it or the amount, each account keeps its own." enum:"fixed,usage" json:"kind,omitempty"`
+
+	Branch string `doc:"Of catch_up and convert_bars, in place of a selection." json:"branch,omitempty" maxLength:"200"`
+	Only   string `doc:"With branch: kinds, or ids of accounts or services, separated by commas." json:"only,omitempty" maxLength:"20000"`
+
 	Forecast string `doc:"Of retire_plan: the forecast whose wave it is." form:"-" json:"forecast,omitempty"`
 	Undoes   string `doc:"In responses: the plan change that this one reverses." form:"-" json:"undoes,omitempty"`
 
@@ -57,6 +62,7 @@ func (t *MassTerms) checkFields(faults *fault.Collector) {
 		"until": t.Until != "", "tag": t.Tag != "", "channel": t.Channel != "", "subject": t.Subject != "",
 		"text": t.Text != "", "cause": t.Cause != "", "tax_code": t.TaxCode != nil, "force": t.Force,
 		"outage": t.Outage != "", "rule": t.Rule != nil, "caused_by": t.CausedBy != "", "undoes": t.Undoes != "",
+		"kind": t.Kind != "", "branch": t.Branch != "", "only": t.Only != "",
 	}
 	for _, name := range slices.Sorted(maps.Keys(given)) {
 		require(faults, name, given[name] || !a.Requires(name))
@@ -117,6 +123,8 @@ func (s *service) checkValues(ctx context.Context, tx store.Tx, t *MassTerms, no
 			t.TaxCode = new("")
 			*t.TaxCode, err = billing.DefaultTaxCode(ctx, tx)
 		}
+	case CreditLimit:
+		err = t.checkLimit()
 	case "terminate":
 		t.Cause = cmp.Or(t.Cause, "other")
 		if !slices.Contains(termination.Reasons(), t.Cause) {

@@ -80,6 +80,7 @@ func topicName(ctx context.Context, topic string) string {
 		"collection.slow_down": web.Mark("Debt: speed reduced"),
 		"collection.suspend":   web.Mark("Debt: service suspended"), "collection.terminate": web.Mark("Debt: service terminated"),
 		"collection.agency": web.Mark("Debt: passed to an agency"), "collection.restored": web.Mark("Debt: restriction lifted"),
+		"account.moved":  web.Mark("Account taken over from a branch"),
 		"access.changed": web.Mark("Contacts or access changed"),
 		"order.welcome":  web.Mark("Welcome after activation"), "order.terminated": web.Mark("Termination completed"),
 		"ticket.received": web.Mark("Ticket received"), "ticket.reply": web.Mark("Reply to a ticket"), "ticket.closed": web.Mark("Ticket closed"),

@@ -163,7 +163,7 @@ func (v *view) facts() (facts []web.Fact) {
 		}
 		facts = append(facts, web.Fact{Label: field.Label, Value: web.Text(text + field.Unit)})
 	}
-	return append(facts, web.Fact{Label: web.T(r, "When"), Value: web.Text(whenText(r, t.When))})
+	return append(facts, web.Fact{Label: web.T(r, "When"), Value: web.Text(whenText(r, t.When)), Hide: t.Branch != ""})
 }
 
 func ruleFacts(ctx context.Context, rule *impact.CompensationRule) []web.Fact {
@@ -203,7 +203,7 @@ func (v *view) columns(file bool) []web.Column[mass.MassRow] {
 		text(web.T(r, "Account"), services || action.Takes("amount"), func(x row) string { return x.AccountNumber }),
 		text(web.T(r, "Login"), services && r.Can(access.PersonalRead), func(x row) string { return x.Login }),
 		text(web.T(r, "Plan"), services, func(x row) string { return planName(v.plans, x.Offering) }),
-		text(web.T(r, "New plan"), action.Takes("offering") || v.Terms.Forecast != "",
+		text(web.T(r, "New plan"), action.Takes("offering") || action.Name == mass.CatchUp || v.Terms.Forecast != "",
 			func(x row) string { return planName(v.plans, x.Target) }),
 		{Title: web.T(r, "Status"), Cell: func(x row) web.Cell { return stateTag(r, x.State).WithNote(noteText(r, x.Note)) }},
 		text(web.T(r, "Reason"), file, func(x row) string { return noteText(r, x.Note) }),

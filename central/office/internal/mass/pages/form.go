@@ -24,6 +24,10 @@ func newPage(r *console.Request) error {
 	title, actions := web.T(r, "New mass change"), allowed(r)
 	head := web.Head{Title: title, Back: web.Action{Label: web.T(r, "Mass changes"), Href: listPath}}
 	in := mass.MassRequest{MassSelection: web.Bind(r, &web.Form{Values: r.HTTP.URL.Query()}, mass.MassSelection{})}
+	ofBranch := r.Query("action") == mass.CatchUp || r.Query("action") == mass.ConvertBars
+	if ofBranch {
+		actions = []mass.Action{*mass.ActionNamed(r.Query("action"))}
+	}
 	switch {
 	case len(actions) == 0:
 		return r.Render(title, web.Header(head), web.Empty(web.T(r, "Your role cannot change customers.")))
@@ -37,7 +41,7 @@ func newPage(r *console.Request) error {
 		head.Details = []string{web.T(r, "The rows that the earlier mass change has changed")}
 	}
 	action := actions[max(slices.IndexFunc(actions, func(a mass.Action) bool { return a.Name == r.Query("action") }), 0)]
-	fromFile := in.List == "" && in.RowsOf == ""
+	fromFile := in.List == "" && in.RowsOf == "" && !ofBranch
 	if r.Submitted() {
 		if in.MassTerms = readTerms(r, action.Name); fromFile {
 			in.File = readFile(r)
@@ -102,7 +106,7 @@ func termInputs(r *console.Request, a *mass.Action, earlier string) (inputs []te
 	f := r.Form
 	if t := before.Terms; !r.Submitted() {
 		f.Fill(mass.MassTerms{When: mass.Now, Cause: "other", Amount: t.Amount, Currency: t.Currency, Tag: t.Tag,
-			TaxCode: cmp.Or(t.TaxCode, &taxes.Default)})
+			TaxCode: cmp.Or(t.TaxCode, &taxes.Default), Branch: r.Query("branch"), Only: r.Query("only")})
 	}
 	for _, field := range termFields(r, a.Name, plans) {
 		switch field.Required = a.Requires(field.Name) || field.Name == "caused_by"; {
@@ -152,6 +156,12 @@ func termFields(ctx context.Context, action string, plans []web.Option) []web.Fi
 		{Name: "amount", Label: amount, Type: "decimal"},
 		{Name: "currency", Label: web.T(ctx, "Currency"), Code: true,
 			Hint: web.T(ctx, "Leave it empty for your main currency.")},
+		{Name: "kind", Label: web.T(ctx, "Kind of limit"), Options: []web.Option{
+			{Label: web.None}, {Value: "usage", Label: web.T(ctx, "On usage only")}, {Value: "fixed", Label: web.T(ctx, "Fixed")},
+		}, Hint: web.T(ctx, "Leave the amount or the kind empty to keep each account's own.")},
+		{Name: "branch", Label: web.T(ctx, "Acquired branch"), Code: true},
+		{Name: "only", Label: web.T(ctx, "Only these rows"), Code: true,
+			Hint: web.T(ctx, "Old account ids or kinds of changes, separated by commas.")},
 		{Name: "tax_code", Label: web.T(ctx, "Tax code")},
 		{Name: "until", Label: untilLabel(ctx, action), Type: "date"},
 		{Name: "tag", Label: web.T(ctx, "Tag")},

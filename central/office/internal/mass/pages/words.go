@@ -14,6 +14,8 @@ var actionNames = map[string]string{
 	"credit": web.Mark("Credit an amount"), "charge": web.Mark("Charge an amount"),
 	"pause": web.Mark("Holiday pause"), "resume": web.Mark("End the pause"),
 	"bar": web.Mark("Bar"), "unbar": web.Mark("Unbar"), "tag": web.Mark("Add a tag"), "untag": web.Mark("Remove a tag"),
+	mass.CreditLimit: web.Mark("Credit limit"),
+	mass.CatchUp:     web.Mark("Changes in the old system"), mass.ConvertBars: web.Mark("Bars to convert"),
 	mass.RetirePlan: web.Mark("Retire plans"), mass.Compensate: web.Mark("Compensate an outage"),
 }
 
