@@ -3,6 +3,7 @@ package moneytest
 import (
 	"archive/zip"
 	"bytes"
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -165,8 +166,8 @@ func (w *world) importLines(lines []*pairLine) {
 		"branch":        "name,currency,time_zone,extracted_at\nold,EUR," + zone + "," + w.now.Format(time.RFC3339) + "\n",
 		"plans":         "id,name,price,down_kbps,up_kbps\n",
 		"customers":     "id,name\n",
-		"accounts":      "id,customer,balance\n",
-		"subscriptions": "id,account,login,plan,password,since,paid_until\n",
+		"accounts":      "id,customer,balance,postpaid\n",
+		"subscriptions": "id,account,login,plan,password,since,paid_until," + statusColumns + "\n",
 	}
 	mapping := "map old"
 	for _, l := range lines {
@@ -176,8 +177,11 @@ func (w *world) importLines(lines []*pairLine) {
 			mapping += fmt.Sprintf(" --plan %s=%[1]s", plan)
 		}
 		tables["customers"] += fmt.Sprintf("%s,%[1]s\n", l.login)
-		tables["accounts"] += fmt.Sprintf("%s,%[1]s,0\n", l.login)
-		tables["subscriptions"] += fmt.Sprintf("%s,%[1]s,%[1]s,%s,secret,%s,%s\n", l.login, plan, soldOn, l.pair.kind.importedUntil)
+		status := cmp.Or(l.pair.status, &importedStatus{columns: ",,,,"})
+		l.paid = -status.debt
+		tables["accounts"] += fmt.Sprintf("%s,%[1]s,%s,%t\n", l.login, -status.debt, status.debt > 0)
+		tables["subscriptions"] += fmt.Sprintf("%s,%[1]s,%[1]s,%s,secret,%s,%s,%s\n",
+			l.login, plan, soldOn, l.pair.kind.importedUntil, status.columns)
 	}
 	wave := fmt.Sprint("wave old --override test --count ", len(lines))
 	file := w.writePackage(tables)
@@ -213,7 +217,7 @@ func (l *pairLine) findImported() {
 		l.get("/v1/accounts/"+s.Account, &account)
 		l.service = s.ID
 		l.holders = []*lineHolder{{customer: account.Customer, account: s.Account}}
-		l.paid = l.paidElsewhere()
+		l.paid += l.paidElsewhere()
 		l.fund(l.holder())
 	}
 }

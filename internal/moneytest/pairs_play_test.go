@@ -181,7 +181,7 @@ func (l *pairLine) act(a *lineAction) {
 // checkAccess logs in. A line without money is served in its paid days, and otherwise as its twin is.
 func (p *pair) checkAccess() {
 	l := p.line
-	if l.today() < p.days[0]-1 {
+	if l.today() < p.days[0]-1 || p.status != nil && l.steps == 0 {
 		return
 	}
 	served := l.world.admits(l.login, "secret")

@@ -14,7 +14,7 @@ type listedRefusal struct {
 func listedRefusals() []listedRefusal {
 	ended := func(l *pairLine) bool { return l.ended }
 	handedOver := func(l *pairLine) bool { return len(l.holders) > 1 }
-	waiting := func(l *pairLine) bool { return l.waiting != nil }
+	waiting := func(l *pairLine) bool { return l.waiting != nil || l.pair.has("notice") }
 	after := func(actions ...string) func(*pairLine) bool {
 		return func(l *pairLine) bool {
 			return slices.Contains(actions, l.pair.actions[0].name) && l.pair.line.steps == 2
@@ -28,8 +28,8 @@ func listedRefusals() []listedRefusal {
 		{"late-payment pause bar upgrade downgrade scheduled move discount handover end backdated-end", "is terminated", ended},
 		{"add-on", "requires offering", ended},
 		{"upgrade downgrade scheduled move handover", "already has a running order", waiting},
-		{"pause", "overlap", after("pause")},
-		{"late-payment", "overlap", after("late-payment")},
+		{"pause", "already has a pause", after("pause")},
+		{"late-payment", "already has a pause", after("late-payment")},
 		{"discount", "already has a discount", after("discount")},
 		{"outage", "is left to credit", nothingLost},
 		{"payout", "only 0.00 can be paid out", func(l *pairLine) bool { return l.stoppedBy("no money") }},

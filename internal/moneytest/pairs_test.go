@@ -42,10 +42,15 @@ func TestPairs(t *testing.T) {
 			}
 		}
 	}
+	for _, p := range importedPairs() {
+		if wanted.MatchString(p.String()) {
+			pairs = append(pairs, p)
+		}
+	}
 	if len(pairs) == 0 {
 		t.Fatalf("no pair matches %s: add -all-variants, or shorten the name", wanted)
 	}
-	for some := range slices.Chunk(pairs, len(actions)*len(actions)) {
+	for some := range slices.Chunk(pairs, (len(actions)+1)*len(actions)) {
 		t.Run(fmt.Sprint(len(some), " from ", some[0].actions[0].name), func(t *testing.T) {
 			newPairTable(t, some).check("")
 		})

@@ -54,6 +54,9 @@ func (p *pair) twinSkips(i int) bool {
 }
 
 func (p *pair) needsTwin() bool {
+	if p.status != nil && !p.status.hasTwin(p.actions[1]) {
+		return false
+	}
 	return p.twinOrigin() != p.origin || p.twinSkips(0) || p.twinSkips(1) || p.has("backdated-end")
 }
 

@@ -60,16 +60,21 @@ type pair struct {
 	actions [2]*lineAction
 	days    [2]day
 	kind    planKind
-	origin  string // sold, backdated or imported
-	payment string // prepaid or postpaid
-	offer   string // list, promoted or grandfathered
+	origin  string          // sold, backdated or imported
+	payment string          // prepaid or postpaid
+	offer   string          // list, promoted or grandfathered
+	status  *importedStatus // if the import brings the first action
 
 	id         string
 	line, twin *pairLine // there is no twin if it would do the same
 }
 
 func (p *pair) String() string {
-	return fmt.Sprintf("%s,%s/%s/%s/%s/%s/%d,%d", p.actions[0].name, p.actions[1].name, p.kind.name, p.origin, p.payment,
+	first := p.actions[0].name
+	if p.status != nil {
+		first = "imported-" + first
+	}
+	return fmt.Sprintf("%s,%s/%s/%s/%s/%s/%d,%d", first, p.actions[1].name, p.kind.name, p.origin, p.payment,
 		p.offer, p.days[0].time().Day(), p.days[1].time().Day())
 }
 
